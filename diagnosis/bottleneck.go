@@ -358,7 +358,7 @@ func burstOf(s *result.Strategy) (node *result.Node, longest span) {
 func isNoise(s *result.Strategy, n *result.Node, burst span) bool {
 	length := float64(burst.last+1-burst.first) * s.Series.Bucket
 	_, background := background(n, burst)
-	usual := n.Commands * length
+	usual := float64(n.Commands * length)
 	needed := usual * saturated / max(n.Utilization, 1e-6)
 	return background < dominant && needed <= usual+float64(4*math.Sqrt(usual))+2 &&
 		!slices.ContainsFunc(n.Calls, func(c result.Call) bool { return c.Longest >= longEnough*length*1e6 })
