@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -209,8 +208,8 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 	}
 
 	rules, _, _ := migration.RulesOf(t.Planner)
-	e.Reshuffle = operator.Reshuffle{Count: t.Count, By: operator.Quantity(t.By), Within: decimal(t.Within),
-		Balancing: migration.Rebalancing{Rules: rules, Threshold: decimal(t.Threshold),
+	e.Reshuffle = operator.Reshuffle{Count: t.Count, By: operator.Quantity(t.By), Within: migration.DecimalOf(t.Within),
+		Balancing: migration.Rebalancing{Rules: rules, Threshold: migration.DecimalOf(t.Threshold),
 			UseEmpty: t.UseEmpty || e.Do == fault.DoScaleOut}}
 	most := float64(migration.DecimalMax / migration.One)
 	for _, name := range v.find("weights").table().keys {
@@ -218,7 +217,7 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 		at, weight := v.find("weights").get(name), t.Weights[name]
 		b.note(at, err)
 		b.refuse(weight < 0 || weight > most, at, "%v is out of range (0 to %v)", weight, most)
-		e.Weights = append(e.Weights, fault.Weight{Place: p, Weight: decimal(min(weight, most))})
+		e.Weights = append(e.Weights, fault.Weight{Place: p, Weight: migration.DecimalOf(min(weight, most))})
 	}
 
 	e.Tool = migration.RedisCLI()
@@ -226,11 +225,6 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 	e.Tool.Batch, e.Tool.Timeout, e.Tool.Answer, e.Tool.Replace = t.Batch, t.Timeout, t.Answer, t.Replace
 	e.Pace = operator.Pace{Parallel: t.Parallel, Pause: t.Pause, Skip: t.OnError == "skip", Low: t.LowTraffic,
 		Below: t.Below, SlowAt: t.SlowAt, StopAt: t.StopAt}
-}
-
-// decimal returns a number as the planners count.
-func decimal(x float64) migration.Decimal {
-	return migration.Decimal(math.Round(x * float64(migration.One)))
 }
 
 // parseRanges reads slots such as "0-5460, 7", or "none".

@@ -130,13 +130,11 @@ type Slots [][]slots.Range
 func (s Slots) Table() (*slots.Table, error) {
 	table := slots.Whole(slots.None)
 	for primary, ranges := range s {
-		for _, r := range ranges {
-			for slot := int(r.First); slot <= int(r.Last); slot++ {
-				if table[slot] != slots.None {
-					return nil, fmt.Errorf("slot %d belongs to primary %d and to primary %d", slot, table[slot], primary)
-				}
-				table[slot] = slots.Owner(primary)
+		for slot := range slots.In(ranges...) {
+			if table[slot] != slots.None {
+				return nil, fmt.Errorf("slot %d belongs to primary %d and to primary %d", slot, table[slot], primary)
 			}
+			table[slot] = slots.Owner(primary)
 		}
 	}
 	if slot := slices.Index(table[:], slots.None); slot >= 0 {

@@ -68,16 +68,14 @@ func (o *outline) whole() []string {
 func (o *outline) lowest() error {
 	owners := *o.layout.Owners
 	for i, s := range o.steps {
-		next := 0
-		for _, r := range s.ranges {
-			for slot := int(r.First); slot <= int(r.Last); slot++ {
-				for ; next < slot; next++ {
-					if owners[next] == s.source {
-						return fmt.Errorf("step %d moves chosen slots, and --cluster moves the lowest ones", i+1)
-					}
+		next := slots.Slot(0)
+		for slot := range slots.In(s.ranges...) {
+			for ; next < slot; next++ {
+				if owners[next] == s.source {
+					return fmt.Errorf("step %d moves chosen slots, and --cluster moves the lowest ones", i+1)
 				}
-				owners[slot] = s.target
 			}
+			owners[slot] = s.target
 		}
 	}
 	return nil

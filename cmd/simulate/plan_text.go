@@ -58,22 +58,9 @@ func newOutline(t *topology, p *planner, f *planFlags, made *migration.Plan) (*o
 		}
 	}
 	for i := range o.steps {
-		o.steps[i].ranges = joined(o.steps[i].ranges)
+		o.steps[i].ranges = slots.Join(o.steps[i].ranges)
 	}
 	return o, nil
-}
-
-// joined returns ranges in ascending order, with adjacent ones as one.
-func joined(ranges []slots.Range) (all []slots.Range) {
-	slices.SortFunc(ranges, func(a, b slots.Range) int { return int(a.First) - int(b.First) })
-	for _, r := range ranges {
-		if n := len(all); n > 0 && all[n-1].Last+1 == r.First {
-			all[n-1].Last = r.Last
-		} else {
-			all = append(all, r)
-		}
-	}
-	return all
 }
 
 // summary says in a few lines what the plan changes.

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -195,7 +194,7 @@ bytes or keys.`,
 				set: parsed(&f.within, parsePercent)}}
 		},
 		plan: func(t *topology, f *planFlags) (*migration.Plan, error) {
-			return migration.Balance(t.layout, t.usage, decimal(f.within))
+			return migration.Balance(t.layout, t.usage, migration.DecimalOf(f.within))
 		},
 		idle: func(*planFlags) string { return "all primaries are within the limit, or no move brings them there" },
 	},
@@ -221,7 +220,7 @@ func (f *planFlags) rules() migration.Rules {
 func (f *planFlags) limit() migration.Decimal {
 	switch {
 	case f.has("threshold"):
-		return decimal(f.threshold)
+		return migration.DecimalOf(f.threshold)
 	case f.rules().Fair:
 		return 0
 	}
@@ -250,7 +249,7 @@ func (f *planFlags) rebalancing(t *topology) (migration.Rebalancing, error) {
 		case given[n]:
 			return r, fmt.Errorf("--weight: %s has two weights", t.name(n))
 		}
-		r.Weights[n], given[n] = decimal(w), true
+		r.Weights[n], given[n] = migration.DecimalOf(w), true
 	}
 	return r, nil
 }
@@ -304,11 +303,6 @@ func (f *planFlags) sources(t *topology) (from []slots.Owner, err error) {
 func (t *topology) reshardCommand(sources string, to slots.Owner, count int) []string {
 	return []string{"reshard", t.address(0), "--cluster-from", sources, "--cluster-to", t.id(to),
 		"--cluster-slots", strconv.Itoa(count), "--cluster-yes"}
-}
-
-// decimal returns a number in millionths.
-func decimal(x float64) migration.Decimal {
-	return migration.Decimal(math.Round(x * float64(migration.One)))
 }
 
 // decimalText returns a decimal as people write it.

@@ -19,8 +19,7 @@ func (m *Run) uncovered() (all []result.Uncovered) {
 		return nil
 	}
 	for _, b := range m.cl.Outage.Unserved {
-		all = append(all, result.Uncovered{Slots: rangeOf(b.Range), Count: int(b.Last-b.First) + 1,
-			Since: seconds(b.Since)})
+		all = append(all, result.Uncovered{Slots: b.String(), Count: b.Len(), Since: seconds(b.Since)})
 	}
 	return all
 }

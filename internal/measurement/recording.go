@@ -156,14 +156,8 @@ func (m *Run) ownerships() (all []result.Ownership) {
 	if m.slotless() {
 		return nil
 	}
-	table := m.cl.Shape.Table()
-	for first := 0; first < slotCount; {
-		last := first
-		for last+1 < slotCount && table[last+1] == table[first] {
-			last++
-		}
-		all = append(all, result.Ownership{First: first, Last: last, Node: m.nameOf(table[first])})
-		first = last + 1
+	for r, owner := range m.cl.Shape.Table().All {
+		all = append(all, result.Ownership{First: int(r.First), Last: int(r.Last), Node: m.nameOf(owner)})
 	}
 	for _, e := range m.cl.Timeline.Events {
 		if e.Kind != wire.EventSlotOwner || e.About != e.Node {

@@ -1,7 +1,6 @@
 package measurement
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -203,9 +202,9 @@ const rangesMost, namesMost = 3, 3
 // rangesOf formats slots as ranges.
 func rangesOf(list []slots.Range) string {
 	var words []string
-	ranges := joined(list)
+	ranges := slots.Join(list)
 	for _, r := range ranges[:min(rangesMost, len(ranges))] {
-		words = append(words, rangeOf(r))
+		words = append(words, r.String())
 	}
 	text := strings.Join(words, ", ")
 	if more := len(ranges) - len(words); more > 0 {
@@ -221,27 +220,4 @@ func (m *Run) ownersText(s *step) string {
 		return fmt.Sprintf("slots %s have no owner", text)
 	}
 	return fmt.Sprintf("slots %s belong to %s, configEpoch %d", text, m.nameOf(s.first.About), s.first.C)
-}
-
-func rangeOf(r slots.Range) string {
-	if r.First == r.Last {
-		return fmt.Sprint(r.First)
-	}
-	return fmt.Sprintf("%d-%d", r.First, r.Last)
-}
-
-// joined sorts ranges and joins those that touch.
-func joined(ranges []slots.Range) []slots.Range {
-	slices.SortFunc(ranges, func(a, b slots.Range) int {
-		return cmp.Or(cmp.Compare(a.First, b.First), cmp.Compare(a.Last, b.Last))
-	})
-	var out []slots.Range
-	for _, r := range ranges {
-		if last := len(out) - 1; last >= 0 && int(r.First) <= int(out[last].Last)+1 {
-			out[last].Last = max(out[last].Last, r.Last)
-			continue
-		}
-		out = append(out, r)
-	}
-	return out
 }

@@ -70,8 +70,8 @@ var modules = map[string][]string{
 }
 
 // kernelUse is what the pure state machines may take of package sim: enough to
-// say when and who, and to draw by name; not to send anything.
-var kernelUse = []string{"Time", "Never", "ActorID", "Stream", "NewStream", "Below", "Mix"}
+// say when and who, to draw by name and to keep values; not to send anything.
+var kernelUse = []string{"Time", "Never", "ActorID", "Stream", "NewStream", "Below", "Mix", "Slab", "Bitset"}
 
 // checkImports holds shipped files to the tables. Tests may import what they
 // need: the real network and nodes are their doubles.

@@ -9,9 +9,8 @@ import (
 type Cache struct {
 	bound   int
 	places  table
-	entries []Entry  // entry 0 stands for both ends of the list of all, by when they were used
-	free    []uint32 // entries that are not in use
-	sketch  *sketch  // nil: it is LRU
+	entries sim.Slab[Entry] // entry 0 stands for both ends of the list of all, by when they were used
+	sketch  *sketch         // nil: it is LRU
 }
 
 // An Entry is a value that a process has read.
@@ -25,7 +24,8 @@ type Entry struct {
 
 // NewCache returns an empty cache.
 func NewCache(c *Config) *Cache {
-	cache := &Cache{bound: c.Entries, entries: make([]Entry, 1)}
+	cache := &Cache{bound: c.Entries}
+	cache.entries.New()
 	if c.Policy == TinyLFU {
 		cache.sketch = newSketch(c.Entries)
 	}
@@ -45,35 +45,29 @@ func (c *Cache) Look(key wire.Key) *Entry {
 	if i == 0 {
 		return nil
 	}
-	if c.entries[0].older != i {
+	if c.entries.All[0].older != i {
 		c.unlink(i)
 		c.link(i)
 	}
-	return &c.entries[i]
+	return &c.entries.All[i]
 }
 
 // Put keeps a value that was read, if it is worth it. It returns the number of the copy that it does not need any more,
 // of an older value, of one that it gave up, or of this one; 0 if there is none.
 func (c *Cache) Put(now sim.Time, key wire.Key, expires sim.Time, number uint32) (dropped uint32) {
 	if i := c.places.get(key); i != 0 {
-		e := &c.entries[i]
+		e := &c.entries.All[i]
 		dropped, e.Copy, e.Expires = e.Copy, number, expires
 		return dropped
 	}
 	if c.places.used >= c.bound {
-		victim := &c.entries[c.entries[0].newer]
+		victim := &c.entries.All[c.entries.All[0].newer]
 		if c.sketch != nil && victim.Expires > now && c.sketch.count(key) <= c.sketch.count(victim.Key) {
 			return number
 		}
 		dropped = c.Drop(victim.Key)
 	}
-	i := uint32(len(c.entries))
-	if n := len(c.free); n > 0 {
-		i, c.free = c.free[n-1], c.free[:n-1]
-	} else {
-		c.entries = append(c.entries, Entry{})
-	}
-	c.entries[i] = Entry{Key: key, Copy: number, Expires: expires}
+	i := c.entries.Add(Entry{Key: key, Copy: number, Expires: expires})
 	c.link(i)
 	c.places.set(key, i)
 	return dropped
@@ -85,33 +79,33 @@ func (c *Cache) Drop(key wire.Key) (dropped uint32) {
 	if i == 0 {
 		return 0
 	}
-	dropped = c.entries[i].Copy
+	dropped = c.entries.All[i].Copy
 	c.unlink(i)
 	c.places.remove(key)
-	c.free = append(c.free, i)
+	c.entries.Free(i)
 	return dropped
 }
 
 // Each calls f with every entry, the one used last first.
 func (c *Cache) Each(f func(*Entry)) {
-	for i := c.entries[0].older; i != 0; i = c.entries[i].older {
-		f(&c.entries[i])
+	for i := c.entries.All[0].older; i != 0; i = c.entries.All[i].older {
+		f(&c.entries.All[i])
 	}
 }
 
 // Oldest returns the key that was used longest ago, of a cache that is not empty.
-func (c *Cache) Oldest() wire.Key { return c.entries[c.entries[0].newer].Key }
+func (c *Cache) Oldest() wire.Key { return c.entries.All[c.entries.All[0].newer].Key }
 
 // link makes an entry the one that was used last.
 func (c *Cache) link(i uint32) {
-	last := c.entries[0].older
-	c.entries[i].older, c.entries[i].newer = last, 0
-	c.entries[last].newer, c.entries[0].older = i, i
+	last := c.entries.All[0].older
+	c.entries.All[i].older, c.entries.All[i].newer = last, 0
+	c.entries.All[last].newer, c.entries.All[0].older = i, i
 }
 
 func (c *Cache) unlink(i uint32) {
-	e := &c.entries[i]
-	c.entries[e.older].newer, c.entries[e.newer].older = e.newer, e.older
+	e := &c.entries.All[i]
+	c.entries.All[e.older].newer, c.entries.All[e.newer].older = e.newer, e.older
 }
 
 // A sketch counts how often keys were asked for of late, a little too high now and

@@ -8,9 +8,8 @@ import (
 // A SingleFlight holds the reads of one process that are under way and, for each, the list of
 // those that wait for its answer (request coalescing).
 type SingleFlight struct {
-	places table
-	all    []flight // 0 stays empty
-	free   []uint32
+	places table // 1 more than the number of the read
+	reads  sim.Slab[flight]
 }
 
 type flight struct{ first, last uint32 }
@@ -20,24 +19,14 @@ func (f *SingleFlight) Open(key wire.Key) bool {
 	if f.places.get(key) != 0 {
 		return false
 	}
-	if len(f.all) == 0 {
-		f.all = make([]flight, 1)
-	}
-	i := uint32(len(f.all))
-	if n := len(f.free); n > 0 {
-		i, f.free = f.free[n-1], f.free[:n-1]
-		f.all[i] = flight{}
-	} else {
-		f.all = append(f.all, flight{})
-	}
-	f.places.set(key, i)
+	f.places.set(key, f.reads.Add(flight{})+1)
 	return true
 }
 
 // Join has somebody, of a number that is not 0, wait for a key that is being read. It
 // returns who came before, 0 for nobody.
 func (f *SingleFlight) Join(key wire.Key, who uint32) (before uint32) {
-	x := &f.all[f.places.get(key)]
+	x := &f.reads.All[f.places.get(key)-1]
 	if before = x.last; before == 0 {
 		x.first = who
 	}
@@ -52,8 +41,8 @@ func (f *SingleFlight) Close(key wire.Key) (first uint32) {
 		return 0
 	}
 	f.places.remove(key)
-	f.free = append(f.free, i)
-	return f.all[i].first
+	f.reads.Free(i - 1)
+	return f.reads.All[i-1].first
 }
 
 // Any returns one of the keys that are being read, if there is one.

@@ -150,30 +150,6 @@ func (c *Checker) differ(a, b int) string {
 	return ""
 }
 
-// Disputed returns about how many slots nodes that are awake and know each other disagree.
-func (c *Checker) Disputed() (n int) {
-	first := -1
-	var views []*slots.Table
-	for id, node := range c.Nodes {
-		if !node.Awake() || node.State() == nil || first >= 0 && !c.Nodes[first].State().Knows(slots.Owner(id)) {
-			continue
-		}
-		if first < 0 {
-			first = id
-		}
-		views = append(views, node.View())
-	}
-	for slot := range slots.Count {
-		for _, v := range views {
-			if v[slot] != views[0][slot] {
-				n++
-				break
-			}
-		}
-	}
-	return n
-}
-
 // mayDiffer reports whether nodes may permanently disagree on the owner of a slot. They may if the slot is open
 // somewhere, since claims do not change the owner of a slot that is being imported, or if two tools contradicted each
 // other. They may as well if the source got a larger configEpoch than the target just when it gave the slot away.

@@ -8,9 +8,8 @@ import (
 // Copies are the values that client processes have read and keep. The next write to a key makes all copies of it old,
 // whoever executes it: so each copy is looked at once in its life, however often it is written.
 type copies struct {
-	all  []copied // copy 0 is none
-	free []uint32
-	head []uint32 // by key: the first of the copies that no write has made old
+	sim.Slab[copied]          // copy 0 is none
+	head             []uint32 // by key: the first of the copies that no write has made old
 }
 
 type copied struct {
@@ -20,10 +19,11 @@ type copied struct {
 	listed, out bool
 }
 
-func newCopies(keys int) *copies { return &copies{all: make([]copied, 1), head: make([]uint32, keys)} }
-
 // KeepCopies begins to note copies.
-func (wh *WriteHistory) KeepCopies() { wh.copies = newCopies(len(wh.Writes)) }
+func (wh *WriteHistory) KeepCopies() {
+	wh.copies = &copies{head: make([]uint32, len(wh.Writes))}
+	wh.copies.New()
+}
 
 // Copied notes a read that a client keeps, and returns the number of the copy.
 func (wh *WriteHistory) Copied(at sim.Time, node sim.ActorID, key wire.Key) uint32 {
@@ -38,13 +38,13 @@ func (wh *WriteHistory) Copy(key wire.Key) uint32 { return wh.copies.add(key, si
 
 // Again returns the number of another copy of the same value.
 func (wh *WriteHistory) Again(copy uint32) uint32 {
-	x := wh.copies.all[copy]
+	x := wh.copies.All[copy]
 	return wh.copies.add(x.key, x.missed)
 }
 
 // Missed returns when the first write to its key was executed that a copy lacks, or
 // sim.Never. That may lie a little ahead of the clock.
-func (wh *WriteHistory) Missed(copy uint32) sim.Time { return wh.copies.all[copy].missed }
+func (wh *WriteHistory) Missed(copy uint32) sim.Time { return wh.copies.All[copy].missed }
 
 // Forget tells that nobody keeps a copy any more. Copy 0 is none.
 func (wh *WriteHistory) Forget(copy uint32) {
@@ -54,43 +54,37 @@ func (wh *WriteHistory) Forget(copy uint32) {
 }
 
 func (c *copies) add(key wire.Key, missed sim.Time) uint32 {
-	i := uint32(len(c.all))
-	if n := len(c.free); n > 0 {
-		i, c.free = c.free[n-1], c.free[:n-1]
-	} else {
-		c.all = append(c.all, copied{})
-	}
-	c.all[i] = copied{missed: missed, key: key}
+	i := c.Add(copied{missed: missed, key: key})
 	if missed == sim.Never {
-		x := &c.all[i]
+		x := &c.All[i]
 		x.listed, x.next = true, c.head[key]
-		c.all[x.next].prev = i
+		c.All[x.next].prev = i
 		c.head[key] = i
 	}
 	return i
 }
 
 func (c *copies) remove(i uint32) {
-	x := &c.all[i]
+	x := &c.All[i]
 	if x.out {
 		panic("checker: a copy is forgotten twice")
 	}
 	if x.listed {
-		c.all[x.next].prev = x.prev
+		c.All[x.next].prev = x.prev
 		if x.prev == 0 {
 			c.head[x.key] = x.next
 		} else {
-			c.all[x.prev].next = x.next
+			c.All[x.prev].next = x.next
 		}
 	}
 	x.out = true
-	c.free = append(c.free, i)
+	c.Free(i)
 }
 
 // wrote makes the copies of a key old.
 func (c *copies) wrote(at sim.Time, key wire.Key) {
-	for i := c.head[key]; i != 0; i = c.all[i].next {
-		c.all[i].missed, c.all[i].listed = at, false
+	for i := c.head[key]; i != 0; i = c.All[i].next {
+		c.All[i].missed, c.All[i].listed = at, false
 	}
 	c.head[key] = 0
 }
@@ -100,5 +94,5 @@ func (wh *WriteHistory) Kept() int {
 	if wh.copies == nil {
 		return 0
 	}
-	return len(wh.copies.all) - 1 - len(wh.copies.free)
+	return wh.copies.Len() - 1
 }

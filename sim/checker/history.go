@@ -60,8 +60,8 @@ type WriteHistory struct {
 	unacked    []uint32   // by key: writes that were not acknowledged; nil as long as there are none
 	lostIn     []uint32   // by key: 1 more than the place of its last Loss
 	leftovers  leftovers
-	moved      []uint64 // by key: a copy of it has been moved or removed; nil where none has
-	copies     *copies  // that clients have read and kept; nil where they keep none
+	moved      sim.Bitset[wire.Key] // a copy of the key has been moved or removed
+	copies     *copies              // that clients have read and kept; nil where they keep none
 
 	recent, most int // writes that are remembered by themselves: always; and for a node that is sent nothing
 }
@@ -282,7 +282,7 @@ func (wh *WriteHistory) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offse
 func (wh *WriteHistory) log(at sim.Time, h *holder, key wire.Key, offset uint64, acked amount) {
 	sh := h.shard
 	h.offset, h.in.end, wh.now = offset, offset, at
-	if len(sh.holders) == 1 && sh.origin != nil && h.has(sh.common) && !wh.hasMoved(key) {
+	if len(sh.holders) == 1 && sh.origin != nil && h.has(sh.common) && !wh.moved.Has(key) {
 		sh.common = h.point // there is nobody who could lack it
 		return
 	}
@@ -302,7 +302,7 @@ func (wh *WriteHistory) link(sh *shard) {
 	for n := max(sh.linked, sh.log.Head()); n < sh.log.Tail(); n++ {
 		w := sh.log.At(n)
 		switch {
-		case wh.hasMoved(w.key):
+		case wh.moved.Has(w.key):
 			w.before, sh.last[w.key] = sh.last[w.key], n+1
 		case wh.home[w.key] == sh.number: // else a slot changed hands where none may, and wh.last is of another shard
 			w.before, wh.last[w.key] = wh.last[w.key], n+1
@@ -354,7 +354,7 @@ func (wh *WriteHistory) missed(node sim.ActorID, key wire.Key) sim.Time {
 		return sim.Never
 	}
 	sh := h.shard
-	if wh.hasMoved(key) {
+	if wh.moved.Has(key) {
 		sh = wh.shards[wh.home[key]]
 	}
 	if sh.authority == nil || h.in == sh.authority && h.writes {

@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"math/bits"
 	"slices"
 
 	"hotslot/sim/keyspace"
@@ -16,16 +15,6 @@ type Places struct {
 	Stranded int                  // likewise: that a primary has, but not the owner of their slot
 	Missing  int                  // keys that no node has, and that were not deleted or evicted and have not expired
 	Fates    [keyspace.Losses]int // of those, what became of their copies
-}
-
-// Add adds the counts of another run.
-func (p *Places) Add(o Places) {
-	p.Doubled += o.Doubled
-	p.Stranded += o.Stranded
-	p.Missing += o.Missing
-	for f, n := range o.Fates {
-		p.Fates[f] += n
-	}
 }
 
 // Places counts the keys in the wrong places.
@@ -82,18 +71,15 @@ func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, key wire.Key
 }
 
 // OpenSlots returns how many slots are migrating or importing for a primary that is up.
-func (c *Checker) OpenSlots() (n int) {
-	var open slotSet
+func (c *Checker) OpenSlots() int {
+	var open slots.Set
 	for _, node := range c.Nodes {
 		if !node.Up() || node.State() == nil || !node.State().IsPrimary() {
 			continue
 		}
 		for _, o := range node.State().Open() {
-			open[o.Slot/64] |= 1 << (o.Slot % 64)
+			open.Add(o.Slot)
 		}
 	}
-	for _, word := range open {
-		n += bits.OnesCount64(word)
-	}
-	return n
+	return open.Len()
 }

@@ -3,15 +3,15 @@ package checker
 import (
 	"slices"
 
+	"hotslot/sim"
 	"hotslot/sim/wire"
 )
 
 // leftovers are writes that are not remembered by themselves any more, though some nodes lack them: what some have and
 // others have not is kept apart, key by key.
 type leftovers struct {
-	head []uint32   // by key: its last one; nil until there is any
-	all  []leftover // 0 is none
-	free []uint32
+	head               []uint32 // by key: its last one; nil until there is any
+	sim.Slab[leftover]          // 0 is none
 }
 
 // A leftover is writes to one key, from one to another. Its write is the last of them, with the instant of the first
@@ -26,7 +26,7 @@ func (l *leftovers) of(key wire.Key) *leftover {
 	if l.head == nil || l.head[key] == 0 {
 		return nil
 	}
-	return &l.all[l.head[key]]
+	return &l.All[l.head[key]]
 }
 
 // next returns the leftover before another of the same key, or nil.
@@ -34,30 +34,24 @@ func (l *leftovers) next(x *leftover) *leftover {
 	if x.before == 0 {
 		return nil
 	}
-	return &l.all[x.before]
+	return &l.All[x.before]
 }
 
 // push adds a leftover of a key, as the last one.
 func (l *leftovers) push(keys int, x leftover) {
 	if l.head == nil {
-		l.head, l.all = make([]uint32, keys), make([]leftover, 1)
+		l.head, l.All = make([]uint32, keys), make([]leftover, 1)
 	}
 	x.before = uint64(l.head[x.key])
-	if n := len(l.free); n > 0 {
-		l.head[x.key], l.free = l.free[n-1], l.free[:n-1]
-		l.all[l.head[x.key]] = x
-	} else {
-		l.head[x.key] = uint32(len(l.all))
-		l.all = append(l.all, x)
-	}
+	l.head[x.key] = l.Add(x)
 }
 
 // drop removes the last leftover of a key.
 func (l *leftovers) drop(key wire.Key) {
 	i := l.head[key]
-	l.head[key] = uint32(l.all[i].before)
-	l.all[i] = leftover{}
-	l.free = append(l.free, i)
+	l.head[key] = uint32(l.All[i].before)
+	l.All[i] = leftover{}
+	l.Free(i)
 }
 
 // clear removes all leftovers of a key.
@@ -89,7 +83,7 @@ func (wh *WriteHistory) retire(sh *shard) {
 		if !had && wh.awaited(sh, w) {
 			break
 		}
-		if had && sh.origin != nil && !wh.hasMoved(w.key) {
+		if had && sh.origin != nil && !wh.moved.Has(w.key) {
 			wh.leftovers.clear(w.key)
 			forgotten = w.point
 		} else if !w.isLost() {

@@ -122,8 +122,8 @@ func (wh *WriteHistory) lose(at sim.Time, node sim.ActorID) {
 		for n := sh.log.Head(); n != sh.log.Tail(); n++ {
 			wh.loseWrite(sh.log.At(n))
 		}
-		for i := range wh.leftovers.all {
-			if l := &wh.leftovers.all[i]; l.in != nil && l.in.shard == sh {
+		for i := range wh.leftovers.All {
+			if l := &wh.leftovers.All[i]; l.in != nil && l.in.shard == sh {
 				wh.loseWrite(&l.write)
 			}
 		}
@@ -154,7 +154,7 @@ func (sh *shard) cut(event int) (lost bool) {
 
 // loseWrite counts a write if it has just been lost. Those of keys that have moved are counted at the end.
 func (wh *WriteHistory) loseWrite(w *write) {
-	if w.isLost() && w.offset <= w.in.was && !wh.hasMoved(w.key) && !wh.Gone(w.key) {
+	if w.isLost() && w.offset <= w.in.was && !wh.moved.Has(w.key) && !wh.Gone(w.key) {
 		wh.count(w.key, w.acked.count())
 	}
 }
@@ -167,7 +167,7 @@ func (wh *WriteHistory) loseOrigin(sh *shard) {
 	}
 	for k, writes := range wh.Writes {
 		key := wire.Key(k)
-		if writes > 0 && wh.home[k] == sh.number && !wh.hasMoved(key) && !wh.Gone(key) {
+		if writes > 0 && wh.home[k] == sh.number && !wh.moved.Has(key) && !wh.Gone(key) {
 			wh.count(key, wh.left(key)-wh.remembered(sh, key))
 		}
 	}
@@ -243,7 +243,7 @@ func (wh *WriteHistory) copyOf(node sim.ActorID, key wire.Key) uint32 {
 	if node == Nobody {
 		return 0
 	}
-	h, moved := &wh.holders[node], wh.hasMoved(key)
+	h, moved := &wh.holders[node], wh.moved.Has(key)
 	sh := h.shard
 	if !moved {
 		sh = wh.shards[wh.home[key]]

@@ -38,7 +38,7 @@ func (wh *WriteHistory) note(at sim.Time, node sim.ActorID, key wire.Key, offset
 func (wh *WriteHistory) lastOf(sh *shard, key wire.Key) uint64 {
 	wh.link(sh)
 	switch {
-	case wh.hasMoved(key):
+	case wh.moved.Has(key):
 		return sh.last[key]
 	case wh.home[key] != sh.number:
 		return 0
@@ -46,19 +46,11 @@ func (wh *WriteHistory) lastOf(sh *shard, key wire.Key) uint64 {
 	return wh.last[key]
 }
 
-// hasMoved reports whether a copy of a key has ever been moved or removed.
-func (wh *WriteHistory) hasMoved(key wire.Key) bool {
-	return wh.moved != nil && wh.moved[key/64]>>(key%64)&1 != 0
-}
-
 // uproot makes the writes to a key a leftover that were forgotten because all nodes have them, before the key moves for
 // the first time: until then they are what is nowhere else.
 func (wh *WriteHistory) uproot(key wire.Key) {
-	if wh.hasMoved(key) {
+	if wh.moved.Has(key) {
 		return
-	}
-	if wh.moved == nil {
-		wh.moved = make([]uint64, (len(wh.Writes)+63)/64)
 	}
 	sh := wh.shards[wh.home[key]]
 	wh.link(sh)
@@ -74,6 +66,6 @@ func (wh *WriteHistory) uproot(key wire.Key) {
 			wh.leftovers.push(len(wh.Writes), later[i])
 		}
 	}
-	wh.moved[key/64] |= 1 << (key % 64)
+	wh.moved.Put(key, true)
 	sh.last[key] = wh.last[key]
 }

@@ -2,7 +2,6 @@ package checker
 
 import (
 	"cmp"
-	"math/bits"
 	"slices"
 	"time"
 
@@ -43,17 +42,14 @@ type outageMeter struct {
 	Outages
 	servers [slots.Count]uint16   // nodes that serve the slot
 	since   [slots.Count]sim.Time // when it became unavailable
-	hit     slotSet               // slots that were unavailable at any time
-	served  []slotSet             // by node: the slots that it serves
+	hit     slots.Set             // slots that were unavailable at any time
+	served  []slots.Set           // by node: the slots that it serves
 	down    int                   // slots that nobody serves
 	at      sim.Time              // of the last change
 }
 
-// A slotSet is a set of slots.
-type slotSet [slots.Count / 64]uint64
-
 func newOutageMeter(nodes int) *outageMeter {
-	return &outageMeter{served: make([]slotSet, nodes), down: slots.Count}
+	return &outageMeter{served: make([]slots.Set, nodes), down: slots.Count}
 }
 
 // concerns reports whether an event at a node may change what it serves.
@@ -63,51 +59,34 @@ func (m *outageMeter) concerns(e wire.Event) bool {
 		wire.EventLoaded, wire.EventBusy, wire.EventNotBusy:
 		return true
 	case wire.EventSlotOwner:
-		return e.About == e.Node || m.served[e.Node].any(int(e.A), int(e.B))
-	}
-	return false
-}
-
-// any reports whether a slot from first to last is in the set.
-func (s *slotSet) any(first, last int) bool {
-	for w := first / 64; w <= last/64; w++ {
-		word := s[w]
-		if w == first/64 {
-			word &= ^uint64(0) << (first % 64)
-		}
-		if w == last/64 {
-			word &= ^uint64(0) >> (63 - last%64)
-		}
-		if word != 0 {
-			return true
+		for slot := e.A; slot <= e.B; slot++ {
+			if e.About == e.Node || m.served[e.Node].Has(slots.Slot(slot)) {
+				return true
+			}
 		}
 	}
 	return false
 }
 
 // set tells which slots a node serves from an instant on.
-func (m *outageMeter) set(at sim.Time, node slots.Owner, now *slotSet) {
+func (m *outageMeter) set(at sim.Time, node slots.Owner, now *slots.Set) {
 	m.at = max(m.at, at)
 	was := &m.served[node]
-	for w := range now {
-		for gone := was[w] &^ now[w]; gone != 0; gone &= gone - 1 {
-			slot := w*64 + bits.TrailingZeros64(gone)
-			if m.servers[slot]--; m.servers[slot] == 0 {
-				m.lost(slot)
-			}
+	for slot := range was.Without(now).All {
+		if m.servers[slot]--; m.servers[slot] == 0 {
+			m.lost(slot)
 		}
-		for come := now[w] &^ was[w]; come != 0; come &= come - 1 {
-			slot := w*64 + bits.TrailingZeros64(come)
-			if m.servers[slot]++; m.servers[slot] == 1 {
-				m.found(slot)
-			}
+	}
+	for slot := range now.Without(was).All {
+		if m.servers[slot]++; m.servers[slot] == 1 {
+			m.found(slot)
 		}
 	}
 	*was = *now
 }
 
 // lost notes that nobody serves a slot any more.
-func (m *outageMeter) lost(slot int) {
+func (m *outageMeter) lost(slot slots.Slot) {
 	m.since[slot] = m.at
 	switch last := len(m.Each) - 1; {
 	case last < 0 || m.Each[last].To < m.at:
@@ -115,12 +94,12 @@ func (m *outageMeter) lost(slot int) {
 	default: // it goes on, or ended at this instant
 		m.Each[last].To = sim.Never
 	}
-	m.hit[slot/64] |= 1 << (slot % 64)
+	m.hit.Add(slot)
 	m.down++
 }
 
 // found notes that a slot is served again.
-func (m *outageMeter) found(slot int) {
+func (m *outageMeter) found(slot slots.Slot) {
 	m.down--
 	m.took(slot, m.at)
 	last := len(m.Each) - 1
@@ -134,7 +113,7 @@ func (m *outageMeter) found(slot int) {
 }
 
 // took adds what a slot has missed until an instant. It may have been lost in a cycle that ends after the run.
-func (m *outageMeter) took(slot int, until sim.Time) {
+func (m *outageMeter) took(slot slots.Slot, until sim.Time) {
 	missed := max(0, until.Sub(m.since[slot]))
 	m.SlotTime += missed
 	m.Longest = max(m.Longest, missed)
@@ -142,16 +121,14 @@ func (m *outageMeter) took(slot int, until sim.Time) {
 
 // settle returns the outage up to the end of the run.
 func (m *outageMeter) settle(end sim.Time) Outages {
-	for slot := range m.servers {
+	for slot := range slots.Slot(slots.Count) {
 		if m.servers[slot] == 0 {
-			m.unserved(slots.Slot(slot))
+			m.unserved(slot)
 			m.took(slot, end)
 			m.since[slot] = end
 		}
 	}
-	for _, word := range m.hit {
-		m.Slots += bits.OnesCount64(word)
-	}
+	m.Slots = m.hit.Len()
 	return m.Outages
 }
 
@@ -168,26 +145,15 @@ func (m *outageMeter) unserved(slot slots.Slot) {
 // reset forgets what was before the run: that no slot was served.
 func (m *outageMeter) reset() {
 	m.Outages = Outages{}
-	m.hit = slotSet{}
+	m.hit = slots.Set{}
 }
 
 // servedBy returns the slots that a node serves.
-func (c *Checker) servedBy(id int) *slotSet {
+func (c *Checker) servedBy(id int) *slots.Set {
 	if !c.Nodes[id].Serving() {
-		return new(slotSet)
+		return new(slots.Set)
 	}
-	return c.ownedBy(id)
-}
-
-// ownedBy returns the slots that a node owns, as it believes.
-func (c *Checker) ownedBy(id int) *slotSet {
-	var set slotSet
-	for slot, owner := range c.Nodes[id].View() {
-		if int(owner) == id {
-			set[slot/64] |= 1 << (slot % 64)
-		}
-	}
-	return &set
+	return c.Nodes[id].View().Owned(slots.Owner(id))
 }
 
 // outlast has threads that are occupied when the run ends come to the end of what they do, where
@@ -203,6 +169,6 @@ func (c *Checker) outlast(end sim.Time) {
 		return cmp.Compare(c.Nodes[a].ServesAgain(), c.Nodes[b].ServesAgain())
 	})
 	for _, id := range late {
-		c.outages.set(c.Nodes[id].ServesAgain(), slots.Owner(id), c.ownedBy(id))
+		c.outages.set(c.Nodes[id].ServesAgain(), slots.Owner(id), c.Nodes[id].View().Owned(slots.Owner(id)))
 	}
 }

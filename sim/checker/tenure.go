@@ -1,6 +1,9 @@
 package checker
 
 import (
+	"slices"
+
+	"hotslot/sim/keyspace"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -19,10 +22,9 @@ type Tenure struct {
 type tenures struct {
 	owner  *slots.Table
 	over   []Tenure
-	keys   []wire.Key // by slot; nil as long as none has changed its owner
-	first  []uint32   // by slot: where its keys begin; and the end of all
-	before []uint32   // by key: its commands when its slot changed owner last
-	ofSlot []uint64   // by slot: likewise
+	keys   *keyspace.Index // nil as long as no slot has changed its owner
+	before []uint32        // by key: its commands when its slot changed owner last
+	ofSlot []uint64        // by slot: likewise
 }
 
 // ownerChanged looks for the new owner of slots, who says so first. Commands on keys that were migrated earlier (ASK)
@@ -48,13 +50,14 @@ func (c *Checker) newTenures(first, last int, node slots.Owner) {
 			continue
 		}
 		if t.keys == nil {
-			t.sort(c.Keys.Slots)
+			t.keys = keyspace.NewIndex(c.Keys.Slots, c.Keys.Values, nil) // the nodes' one must stay unsorted
+			t.before, t.ofSlot = make([]uint32, len(c.Keys.Slots)), make([]uint64, slots.Count)
 		}
 		c.Meter.Settle()
 		if one := c.tenure(slots.Slot(slot)); one.Commands > 0 {
 			t.over = append(t.over, one)
 		}
-		for _, key := range t.in(slots.Slot(slot)) {
+		for _, key := range t.keys.In(slots.Slot(slot)) {
 			t.before[key] = uint32(c.Meter.KeyCommands.Of(key))
 		}
 		t.ofSlot[slot] = c.Meter.Slots[slot].Commands
@@ -62,30 +65,11 @@ func (c *Checker) newTenures(first, last int, node slots.Owner) {
 	}
 }
 
-// sort puts the keys in the order of their slots.
-func (t *tenures) sort(slotOf []slots.Slot) {
-	t.keys, t.before, t.ofSlot = make([]wire.Key, len(slotOf)), make([]uint32, len(slotOf)), make([]uint64, slots.Count)
-	t.first = make([]uint32, slots.Count+2)
-	for _, slot := range slotOf {
-		t.first[slot+2]++
-	}
-	for slot := range slots.Count {
-		t.first[slot+2] += t.first[slot+1]
-	}
-	for key, slot := range slotOf {
-		t.keys[t.first[slot+1]] = wire.Key(key)
-		t.first[slot+1]++
-	}
-}
-
-// in returns the keys of a slot.
-func (t *tenures) in(slot slots.Slot) []wire.Key { return t.keys[t.first[slot]:t.first[slot+1]] }
-
 // tenure returns that of a slot's present owner.
 func (c *Checker) tenure(slot slots.Slot) Tenure {
 	t := &c.tenures
 	one := Tenure{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots[slot].Commands - t.ofSlot[slot]}
-	for _, key := range t.in(slot) {
+	for _, key := range t.keys.In(slot) {
 		if n := uint64(uint32(c.Meter.KeyCommands.Of(key)) - t.before[key]); n > one.OfKey {
 			one.Key, one.OfKey = key, n
 		}
@@ -98,7 +82,7 @@ func (c *Checker) Tenures() []Tenure {
 	if c.tenures.keys == nil {
 		return nil
 	}
-	all := c.tenures.over[:len(c.tenures.over):len(c.tenures.over)]
+	all := slices.Clip(c.tenures.over)
 	for slot := range slots.Slot(slots.Count) {
 		if one := c.tenure(slot); one.Commands > 0 {
 			all = append(all, one)

@@ -40,7 +40,7 @@ func (wh *WriteHistory) takeBackLogged(p point, key wire.Key) (taken, found bool
 			continue
 		}
 		if found = true; w.acked == 1 {
-			if w.isLost() && !wh.hasMoved(key) {
+			if w.isLost() && !wh.moved.Has(key) {
 				wh.takeBackLost(p, key)
 			}
 			w.acked = 0
@@ -60,11 +60,11 @@ func (wh *WriteHistory) takeBackRetired(p point, key wire.Key) bool {
 	}
 	switch {
 	case p.offset > p.in.kept:
-		if !wh.hasMoved(key) && !wh.takeBackLost(p, key) {
+		if !wh.moved.Has(key) && !wh.takeBackLost(p, key) {
 			return false
 		}
 	case l == nil: // it was forgotten because all have it
-		if wh.hasMoved(key) || sh.origin == nil || !sh.common.has(p) {
+		if wh.moved.Has(key) || sh.origin == nil || !sh.common.has(p) {
 			return false
 		}
 	case l.acked&absolute != 0: // what this node wrote is in copies alone
@@ -106,7 +106,7 @@ func (wh *WriteHistory) takeBack(key wire.Key, since sim.Time) {
 	}
 	wh.unacked[key]++
 	for _, sh := range wh.shards {
-		if wh.hasMoved(key) {
+		if wh.moved.Has(key) {
 			wh.each(sh, key, func(w *write) bool {
 				if w.acked > absolute && w.at >= since {
 					w.acked--

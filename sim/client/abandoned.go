@@ -7,7 +7,7 @@ import (
 
 // drop takes note of a message that has come too late.
 func (c *Client) drop(m *wire.Message) {
-	k := &c.calls.all[m.Call]
+	k := &c.calls.All[m.Call]
 	k.waiting--
 	c.waste(m)
 	if f := k.pipelineOf(m); f != nil {
@@ -46,19 +46,14 @@ func (c *Client) dropEnded(ref sim.Ref) bool {
 		c.sched.Free(ref)
 		return true
 	}
-	if m.Call == 0 || c.calls.all[m.Call].live {
+	if m.Call == 0 || c.calls.All[m.Call].live {
 		return false
 	}
-	for {
-		m := c.sched.At(ref)
-		next := m.Next
+	for ref, m := range chain(c.sched, ref) {
 		c.drop(m)
 		c.sched.Free(ref)
-		if next == ref {
-			return true
-		}
-		ref = next
 	}
+	return true
 }
 
 // waste gives up the copy that a reply would have brought.
@@ -79,7 +74,7 @@ func (c *Client) GaveUp(m *wire.Message) bool {
 	case m.Call == 0:
 		return false
 	case m.Command.Surveys():
-		k := &c.calls.all[m.Call]
+		k := &c.calls.All[m.Call]
 		if q := k.inquiry(m.Part); k.live && q.waits && q.number == m.Hops {
 			return false
 		}
@@ -103,7 +98,7 @@ func (c *Client) Stuck() int {
 func (c *Client) Open() int {
 	n := 0
 	if c.LocalCache != nil {
-		n += c.LocalCache.waiters.used + c.LocalCache.cacheFills.used
+		n += c.LocalCache.waiters.Len() - 1 + c.LocalCache.cacheFills.Len()
 	}
 	c.calls.each(func(*call) { n++ })
 	return n
@@ -115,13 +110,13 @@ func (c *Client) TellWaiting() {
 	if c.LocalCache == nil {
 		return
 	}
-	for _, w := range c.LocalCache.waiters.all {
+	for _, w := range c.LocalCache.waiters.All {
 		if w.generator != nil {
 			w.generator.Waits(w.start)
 		}
 	}
-	for i := range c.LocalCache.cacheFills.all {
-		if x := &c.LocalCache.cacheFills.all[i]; x.used {
+	for i := range c.LocalCache.cacheFills.All {
+		if x := &c.LocalCache.cacheFills.All[i]; x.used {
 			x.generator.Waits(x.end.Start)
 		}
 	}

@@ -64,7 +64,7 @@ func (c *background) send(now sim.Time, ref sim.Ref, m *wire.Message) {
 
 // send sends a command for a cache fill that waits for the answer: GET, or SET for the lock of its key.
 func (lc *LocalCache) send(now sim.Time, number uint32, command wire.Command) {
-	x := &lc.cacheFills.all[number]
+	x := &lc.cacheFills.All[number]
 	x.end.Commands++
 	x.end.RoundTrips++
 	ref, m := lc.background.write(now, x, command)
@@ -90,7 +90,7 @@ func (lc *LocalCache) fillAnswered(now sim.Time, m *wire.Message) {
 	if m.Command == wire.GET && m.Verdict == wire.OK {
 		copy = uint32(m.Offset)
 	}
-	x := &lc.cacheFills.all[number]
+	x := &lc.cacheFills.All[number]
 	found := m.Flags&wire.Nil == 0
 	if !x.used || x.awaits != m.ID {
 		lc.forget(copy)

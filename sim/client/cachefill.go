@@ -49,31 +49,21 @@ type cacheFill struct {
 
 // cacheFills is a slab of them.
 type cacheFills struct {
-	all  []cacheFill
-	free []uint32
-	used int
-	sum  uint64 // that there have been
+	sim.Slab[cacheFill]
+	sum uint64 // that there have been
 }
 
 func (s *cacheFills) add(x *cacheFill) uint32 {
-	i := uint32(len(s.all))
-	if n := len(s.free); n > 0 {
-		i, s.free = s.free[n-1], s.free[:n-1]
-	} else {
-		s.all = append(s.all, cacheFill{})
-	}
-	s.all[i] = *x
+	i := s.Add(*x)
 	s.sum++
-	s.all[i].used, s.all[i].serial = true, s.sum
-	s.used++
+	s.All[i].used, s.All[i].serial = true, s.sum
 	return i
 }
 
 func (s *cacheFills) remove(i uint32) cacheFill {
-	x := s.all[i]
-	s.all[i].used = false
-	s.free = append(s.free, i)
-	s.used--
+	x := s.All[i]
+	s.All[i].used = false
+	s.Free(i)
 	return x
 }
 
@@ -81,7 +71,7 @@ func (s *cacheFills) remove(i uint32) cacheFill {
 func (lc *LocalCache) fetch(now sim.Time, number uint32) {
 	o := lc.origin
 	o.recorder.Begin(now)
-	x := &lc.cacheFills.all[number]
+	x := &lc.cacheFills.All[number]
 	there := now.Add(o.OneWay)
 	from, to := o.servers.Serve(there, o.work.At(o.draws.work.At(uint64(x.op.ID))))
 	back := to.Add(o.OneWay)
@@ -94,13 +84,13 @@ func (lc *LocalCache) fetch(now sim.Time, number uint32) {
 // post wakes a cache fill at an instant.
 func (lc *LocalCache) post(at sim.Time, number uint32) {
 	ref, m := lc.sched.New()
-	*m = wire.Message{Kind: wire.CacheFill, Call: number, Offset: lc.cacheFills.all[number].serial}
+	*m = wire.Message{Kind: wire.CacheFill, Call: number, Offset: lc.cacheFills.All[number].serial}
 	lc.sched.Post(at, lc.id, ref)
 }
 
 // goOn is for a cache fill that has waited: the value is loaded, or it is time to ask for it again.
 func (lc *LocalCache) goOn(now sim.Time, number uint32, serial uint64) {
-	switch x := &lc.cacheFills.all[number]; {
+	switch x := &lc.cacheFills.All[number]; {
 	case !x.used || x.serial != serial:
 	case x.polls:
 		lc.send(now, number, wire.GET)

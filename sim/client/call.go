@@ -73,48 +73,32 @@ type pipeline struct {
 }
 
 // calls is a slab of calls. Number 0 stays empty: it is no call.
-type calls struct {
-	all  []call
-	free []uint32
-}
-
-func (s *calls) new() uint32 {
-	if n := len(s.free); n > 0 {
-		number := s.free[n-1]
-		s.free = s.free[:n-1]
-		return number
-	}
-	if len(s.all) == 0 {
-		s.all = append(s.all, call{})
-	}
-	s.all = append(s.all, call{})
-	return uint32(len(s.all) - 1)
-}
+type calls struct{ sim.Slab[call] }
 
 // Keys returns the keys of a command that has several.
 func (c *Client) Keys(m *wire.Message) []wire.KeyRef {
-	k := &c.calls.all[m.Call]
+	k := &c.calls.All[m.Call]
 	p := &k.parts[m.Part]
 	return k.keys[p.first:p.last]
 }
 
 // late reports whether the client has given up on a reply, or will have by the time it arrives.
 func (s *calls) late(at sim.Time, m *wire.Message) bool {
-	k := &s.all[m.Call]
+	k := &s.All[m.Call]
 	return !k.live || at > k.until() || m.Hops != k.parts[m.Part].hops
 }
 
 // forget frees the record of a call that has ended and of which no message is under way.
 func (s *calls) forget(number uint32) {
-	if k := &s.all[number]; !k.live && k.waiting == 0 {
-		s.free = append(s.free, number)
+	if k := &s.All[number]; !k.live && k.waiting == 0 {
+		s.Free(number)
 	}
 }
 
 // stuck returns how many calls have not ended though nothing is under way that could end them.
 func (s *calls) stuck(now sim.Time) (n int) {
-	for i := range s.all {
-		k := &s.all[i]
+	for i := range s.All {
+		k := &s.All[i]
 		limited := k.until() != sim.Never && k.until() >= now
 		if k.live && k.waiting == 0 && !limited {
 			n++
@@ -125,8 +109,8 @@ func (s *calls) stuck(now sim.Time) (n int) {
 
 // each calls f with each call that has not ended.
 func (s *calls) each(f func(*call)) {
-	for i := range s.all {
-		if k := &s.all[i]; k.live {
+	for i := range s.All {
+		if k := &s.All[i]; k.live {
 			f(k)
 		}
 	}
@@ -134,8 +118,8 @@ func (s *calls) each(f func(*call)) {
 
 // beginCall starts an operation that is kept track of.
 func (c *Client) beginCall(now sim.Time, g *generator, op *wire.Op, n uint64, process int) {
-	number := c.calls.new()
-	k := &c.calls.all[number]
+	number := c.calls.New()
+	k := &c.calls.All[number]
 	*k = call{generator: g, op: *op, n: n, process: process, live: true, start: now, deadline: sim.Never, end: sim.Never,
 		keys: k.keys[:0], parts: k.parts[:0], pipelines: k.pipelines[:0], last: now}
 	if c.Deadline > 0 {
@@ -158,7 +142,7 @@ func (c *Client) beginCall(now sim.Time, g *generator, op *wire.Op, n uint64, pr
 
 // sendCall splits an operation and sends its first command, or all.
 func (c *Client) sendCall(now sim.Time, number uint32) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	k.split()
 	for i := range k.parts {
 		c.address(k, &k.parts[i])
@@ -229,7 +213,7 @@ func (c *Client) address(k *call, p *part) {
 
 // sendPart sends the next part of a call and, where a pipeline goes to each node, all that follow for the same node.
 func (c *Client) sendPart(now sim.Time, number uint32) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	node := k.parts[k.sent].node
 	k.pipelines = append(k.pipelines, pipeline{node: node})
 	head := c.writePart(now, number)
@@ -244,7 +228,7 @@ func (c *Client) sendPart(now sim.Time, number uint32) {
 
 // writePart writes the next command of a call.
 func (c *Client) writePart(now sim.Time, number uint32) sim.Ref {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	p := &k.parts[k.sent]
 	p.start = k.start
 	if k.second || k.sequential() && k.sent > 0 {
@@ -262,7 +246,7 @@ func (c *Client) writePart(now sim.Time, number uint32) sim.Ref {
 
 // fill writes a command of a call on its message.
 func (c *Client) fill(number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	p := &k.parts[part]
 	*m = wire.Message{ID: k.op.ID, Start: p.start, First: p.sentFirst, Command: k.op.Command,
 		Value: k.op.ValueBytes, Process: uint16(k.process), Next: ref, Call: number, Part: part, Hops: p.hops,
@@ -287,7 +271,7 @@ func (c *Client) fill(number uint32, part uint16, ref sim.Ref, m *wire.Message) 
 
 // sentPart notes that a command of a call leaves on a connection.
 func (c *Client) sentPart(m *wire.Message) {
-	k := &c.calls.all[m.Call]
+	k := &c.calls.All[m.Call]
 	p := &k.parts[m.Part]
 	p.sent, p.sentFirst = true, m.First
 	k.pipelines[p.pipeline].conn = m.Conn
@@ -303,7 +287,7 @@ func (k *call) sequential() bool {
 
 // answer adds a command's answer to its call, and ends the call with the last.
 func (c *Client) answer(at sim.Time, m *wire.Message) {
-	k := &c.calls.all[m.Call]
+	k := &c.calls.All[m.Call]
 	k.open--
 	k.waiting--
 	k.parts[m.Part].sent = false
@@ -355,7 +339,7 @@ func (c *Client) countExpiry(k *call, m *wire.Message) {
 
 // secondPass begins the second pass of a call, if it has one and its process is still there. It reports whether it has.
 func (c *Client) secondPass(at sim.Time, number uint32) bool {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	if !k.twice() {
 		return false
 	}
@@ -378,7 +362,7 @@ func (c *Client) Unexpired() int { return c.unexpired }
 
 // endCall records the end of a call.
 func (c *Client) endCall(number uint32) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	k.live = false
 	c.end = metrics.End{Start: k.start, At: k.last, Blame: k.blame, Kind: k.op.Kind,
 		Commands: k.commands + uint32(k.inquiries), RoundTrips: k.trips + uint32(k.inquiries), Verdict: k.verdict}

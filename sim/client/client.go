@@ -82,6 +82,7 @@ func New(sched *sim.Scheduler[wire.Message], net *network.Network, c Config, sha
 		processes: make([]process, c.Processes), Processors: newProcessors(&c, seed),
 		keepsCalls: c.Timeout+c.Deadline > 0 || c.Retries > 0 || c.Stateless || c.CloseRemoved}
 	cl.id = sched.Register(cl)
+	cl.calls.New() // number 0 is no call
 	cl.links.Client = cl
 	cl.inquirer = inquirer{cl, sim.NewStream(seed, "client/seed")}
 	cl.refresher = newRefresher(cl, topology)

@@ -23,8 +23,7 @@ type dial struct {
 
 // dials is a slab of them, with what is recorded of all.
 type dials struct {
-	all      []dial
-	free     []uint32
+	sim.Slab[dial]
 	serials  uint64            // of attempts, and of pauses between them
 	record   *metrics.Recorder // nil where there is no load
 	open     int               // connections of pools, with those that are being opened
@@ -85,14 +84,7 @@ func (c *connections) connectTimeout() time.Duration {
 // connect opens a connection that a pool has counted: for a chain of commands or, where none
 // needs it, to lie in the pool.
 func (c *connections) connect(at sim.Time, process uint16, node sim.ActorID, chain sim.Ref, needed bool) {
-	number := uint32(len(c.dials.all))
-	if n := len(c.dials.free); n > 0 {
-		number, c.dials.free = c.dials.free[n-1], c.dials.free[:n-1]
-	} else {
-		c.dials.all = append(c.dials.all, dial{})
-	}
-	c.dials.all[number] = dial{process: process, node: node, chain: chain, needed: needed}
-	c.attempt(at, number)
+	c.attempt(at, c.dials.Add(dial{process: process, node: node, chain: chain, needed: needed}))
 }
 
 // attempt sends what opens a connection, and limits the time for it.
@@ -101,7 +93,7 @@ func (c *connections) attempt(at sim.Time, number uint32) {
 		c.dials.record.Begin(at)
 	}
 	c.dials.serials++
-	d := &c.dials.all[number]
+	d := &c.dials.All[number]
 	d.serial = c.dials.serials
 	late := at.Add(c.connectTimeout())
 	ref, m := c.sched.New()
@@ -120,18 +112,18 @@ func dialID(serial uint64) wire.OpID {
 // remind posts a message about the present attempt of a dial, or its pause.
 func (c *connections) remind(at sim.Time, number uint32, what uint16) {
 	ref, m := c.sched.New()
-	*m = wire.Message{Kind: wire.Dialing, Call: number, Offset: c.dials.all[number].serial, Part: what}
+	*m = wire.Message{Kind: wire.Dialing, Call: number, Offset: c.dials.All[number].serial, Part: what}
 	c.sched.Post(at, c.id, ref)
 }
 
 // dialing reports whether a message is about an attempt that has not ended.
-func (c *connections) dialing(m *wire.Message) bool { return c.dials.all[m.Call].serial == m.Offset }
+func (c *connections) dialing(m *wire.Message) bool { return c.dials.All[m.Call].serial == m.Offset }
 
 // dialed deals with the answer to HELLO, with none, and with what it is time for.
 func (c *connections) dialed(now sim.Time, ref sim.Ref, m *wire.Message) {
 	number, live := m.Call, c.dialing(m)
 	if live && m.Kind == wire.Dial { // the node's host has not answered
-		c.net.Dial(now, c.dials.all[number].node, ref, m)
+		c.net.Dial(now, c.dials.All[number].node, ref, m)
 		return
 	}
 	kind, what, verdict := m.Kind, m.Part, m.Verdict
@@ -161,8 +153,8 @@ func (c *connections) dialed(now sim.Time, ref sim.Ref, m *wire.Message) {
 // or fail with it. It reports whether there is one. It stands for the thread that has lost the
 // connection: that one tries to replace it before it does anything else.
 func (c *connections) adopt(process uint16, node sim.ActorID, ref sim.Ref) bool {
-	for i := range c.dials.all {
-		if d := &c.dials.all[i]; d.serial != 0 && !d.needed && d.process == process && d.node == node {
+	for i := range c.dials.All {
+		if d := &c.dials.All[i]; d.serial != 0 && !d.needed && d.process == process && d.node == node {
 			d.needed, d.chain = true, ref
 			return true
 		}
@@ -172,21 +164,21 @@ func (c *connections) adopt(process uint16, node sim.ActorID, ref sim.Ref) bool 
 
 // endDial forgets a dial, and returns what it was.
 func (c *connections) endDial(number uint32) dial {
-	d := c.dials.all[number]
-	c.dials.all[number] = dial{}
-	c.dials.free = append(c.dials.free, number)
+	d := c.dials.All[number]
+	c.dials.All[number] = dial{}
+	c.dials.Free(number)
 	return d
 }
 
 // notConnected deals with an attempt that has failed. The commands that needed the connection
 // have failed with it. A pool that keeps its connections tries again after a pause.
 func (c *connections) notConnected(now sim.Time, number uint32, v wire.Verdict) {
-	d := c.dials.all[number]
+	d := c.dials.All[number]
 	p := c.pool(d.process, d.node)
 	if c.Pool.Keep {
 		c.dials.serials++
 		again := dial{process: d.process, node: d.node, failed: min(d.failed, 254) + 1, serial: c.dials.serials}
-		c.dials.all[number] = again
+		c.dials.All[number] = again
 		rest := max(pauseMin,
 			pause(c.Pool.Backoff, c.Pool.BackoffMax, uint16(again.failed), c.dials.draws, again.serial))
 		c.remind(now.Add(rest), number, dialPause)
@@ -255,9 +247,7 @@ func (c *connections) unserved(now sim.Time, node sim.ActorID, ref sim.Ref, v wi
 	if c.dropEnded(ref) {
 		return
 	}
-	for {
-		m := c.sched.At(ref)
-		next := m.Next
+	for ref, m := range chain(c.sched, ref) {
 		m.From, m.Conn, m.Verdict, m.Sent, m.Wait, m.Work = node, 0, v, now, 0, 0
 		if m.Command.Surveys() {
 			c.refresher.answered(now, m)
@@ -268,12 +258,8 @@ func (c *connections) unserved(now sim.Time, node sim.ActorID, ref sim.Ref, v wi
 			m.First = now
 		}
 		if m.Call != 0 {
-			c.calls.all[m.Call].parts[m.Part].sentFirst = m.First
+			c.calls.All[m.Call].parts[m.Part].sentFirst = m.First
 		}
 		c.failed(now, ref, m)
-		if next == ref {
-			return
-		}
-		ref = next
 	}
 }

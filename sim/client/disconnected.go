@@ -72,16 +72,12 @@ func (c *links) queued(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Mess
 	if l := c.of(m.Process, node); !l.down || now >= l.next {
 		return false
 	}
-	for {
-		next := m.Next
-		k := &c.calls.all[m.Call]
+	for ref, m := range chain(c.sched, ref) {
+		k := &c.calls.All[m.Call]
 		k.pipelines[k.parts[m.Part].pipeline].waiting--
 		c.queue(now, node, ref, m)
-		if next == ref {
-			return true
-		}
-		ref, m = next, c.sched.At(next)
 	}
+	return true
 }
 
 // overdue reports whether a command has waited for its node for as long as it may.
@@ -112,8 +108,8 @@ func (c *links) detour(k *call, p *part) sim.ActorID {
 // closeRemoved closes the connections of a process to nodes that its new slot map lacks, or that are disconnected. All
 // commands fail that wait for those nodes or their answers; what was sent may be tried again.
 func (c *links) closeRemoved(now sim.Time, process uint16) {
-	for number := range c.calls.all {
-		k := &c.calls.all[number]
+	for number := range c.calls.All {
+		k := &c.calls.All[number]
 		if !k.live || k.process != int(process) {
 			continue
 		}

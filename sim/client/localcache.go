@@ -50,19 +50,16 @@ type waiter struct {
 }
 
 // waiters is a slab of them. Number 0 is nobody.
-type waiters struct {
-	all  []waiter
-	free []uint32
-	used int
-}
+type waiters struct{ sim.Slab[waiter] }
 
 // Trust gives the client what it has in front of the cluster, and behind it, and the
 // truth about that. Keys are numbered from 0 to keys-1.
 func (c *Client) Trust(truth Truth, keys int, span metrics.Span, origin cache.Origin) {
 	lc := &LocalCache{Client: c, config: &c.Cache, truth: truth, reads: make([]cache.SingleFlight, c.Processes),
 		lifetimes: sim.NewStream(c.seed, "cache/lifetime")}
-	lc.waiters.all = make([]waiter, 1)
-	lc.buffers.by, lc.buffers.deliveries = make([][]buffer, 64), make([]delivery, 1)
+	lc.waiters.New() // number 0 is none, here and below
+	lc.buffers.deliveries.New()
+	lc.buffers.by = make([][]buffer, 64)
 	lc.buffers.sent, lc.buffers.lost = make([]uint32, keys), make([]uint32, keys)
 	c.LocalCache = lc
 	lc.background.start(c, span)
@@ -160,17 +157,9 @@ func (lc *LocalCache) hit(now sim.Time, g *generator, n uint64, process int, cop
 
 // wait puts an operation behind the read of the same key that is under way.
 func (lc *LocalCache) wait(now sim.Time, g *generator, op *wire.Op, n uint64, process int) {
-	w := &lc.waiters
-	i := uint32(len(w.all))
-	if last := len(w.free) - 1; last >= 0 {
-		i, w.free = w.free[last], w.free[:last]
-	} else {
-		w.all = append(w.all, waiter{})
-	}
-	w.used++
-	w.all[i] = waiter{generator: g, start: now, n: n}
+	i := lc.waiters.Add(waiter{generator: g, start: now, n: n})
 	if before := lc.reads[process].Join(op.Key, i); before != 0 {
-		w.all[before].next = i
+		lc.waiters.All[before].next = i
 	}
 }
 
@@ -244,10 +233,9 @@ func (lc *LocalCache) invalidated(now sim.Time, process int, key wire.Key) {
 
 // leave takes a waiter off the slab.
 func (w *waiters) leave(i uint32) waiter {
-	w.free = append(w.free, i)
-	w.used--
-	left := w.all[i]
-	w.all[i].generator = nil
+	w.Free(i)
+	left := w.All[i]
+	w.All[i].generator = nil
 	return left
 }
 

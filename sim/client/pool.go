@@ -1,6 +1,7 @@
 package client
 
 import (
+	"iter"
 	"time"
 
 	"hotslot/sim"
@@ -255,32 +256,35 @@ func (p *pool) pop() spare {
 
 // Waiting calls f with every command that waits for a connection.
 func (c *Client) Waiting(f func(*wire.Message)) {
-	for i := range c.conns.pools {
-		p := &c.conns.pools[i]
-		for _, ref := range p.waiting[p.head:] {
-			c.conns.eachOf(ref, f)
-		}
+	var waiting []sim.Ref
+	for _, p := range c.conns.pools {
+		waiting = append(waiting, p.waiting[p.head:]...)
 	}
-	for i := range c.conns.dials.all {
-		if d := &c.conns.dials.all[i]; d.needed {
-			c.conns.eachOf(d.chain, f)
+	for _, d := range c.conns.dials.All {
+		if d.needed {
+			waiting = append(waiting, d.chain)
 		}
 	}
 	for i := range c.processes {
-		for _, ref := range c.processes[i].fetch.held {
-			c.conns.eachOf(ref, f)
+		waiting = append(waiting, c.processes[i].fetch.held...)
+	}
+	for _, first := range waiting {
+		for _, m := range chain(c.sched, first) {
+			f(m)
 		}
 	}
 }
 
-// eachOf calls f with every command of a chain.
-func (c *connections) eachOf(ref sim.Ref, f func(*wire.Message)) {
-	for {
-		m := c.sched.At(ref)
-		f(m)
-		if m.Next == ref {
-			return
+// chain yields the commands that travel together, from the first one. The caller may change or free each.
+func chain(sched *sim.Scheduler[wire.Message], first sim.Ref) iter.Seq2[sim.Ref, *wire.Message] {
+	return func(yield func(sim.Ref, *wire.Message) bool) {
+		for ref := first; ; {
+			m := sched.At(ref)
+			next := m.Next
+			if !yield(ref, m) || next == ref {
+				return
+			}
+			ref = next
 		}
-		ref = m.Next
 	}
 }

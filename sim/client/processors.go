@@ -58,14 +58,10 @@ func (p *Processors) cost(m *wire.Message) time.Duration {
 // write has a process write a chain of commands. It returns when they can leave.
 func (p *Processors) write(now sim.Time, sched *sim.Scheduler[wire.Message], ref sim.Ref) sim.Time {
 	left := now
-	for {
-		m := sched.At(ref)
+	for _, m := range chain(sched, ref) {
 		left = max(left, p.work(now, int(m.Process), p.cost(m)))
-		if m.Next == ref {
-			return left
-		}
-		ref = m.Next
 	}
+	return left
 }
 
 // Utilization returns the share of the measured time that the cores of all processes have worked.

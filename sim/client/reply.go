@@ -37,7 +37,7 @@ func (c *Client) decides(m *wire.Message) bool {
 		return true
 	case wire.OK:
 		if m.Call != 0 {
-			k := &c.calls.all[m.Call]
+			k := &c.calls.All[m.Call]
 			return k.sequential() && k.sent < len(k.parts) || k.twice()
 		}
 		return false
@@ -120,7 +120,7 @@ func (c *Client) land(at sim.Time, m *wire.Message) {
 	if c.links.all != nil && m.Verdict < wire.Connection {
 		c.links.of(m.Process, m.From).down = false
 	}
-	k := &c.calls.all[m.Call]
+	k := &c.calls.All[m.Call]
 	f := &k.pipelines[k.parts[m.Part].pipeline]
 	f.waiting--
 	f.last = max(f.last, at)
@@ -211,7 +211,7 @@ func (c *Client) followRedirection(now sim.Time, ref sim.Ref, m *wire.Message) {
 	m.Verdict, m.Next = wire.OK, ref
 	to := sim.ActorID(m.Owner)
 	if m.Call != 0 {
-		k := &c.calls.all[m.Call]
+		k := &c.calls.All[m.Call]
 		k.pipelines = append(k.pipelines, pipeline{node: to, waiting: 1})
 		p := &k.parts[m.Part]
 		p.pipeline, p.hops, p.sent = uint16(len(k.pipelines)-1), m.Hops, false
@@ -229,6 +229,6 @@ func (c *Client) redirects(m *wire.Message) int {
 	if m.Call == 0 {
 		return int(m.Hops)
 	}
-	p := &c.calls.all[m.Call].parts[m.Part]
+	p := &c.calls.All[m.Call].parts[m.Part]
 	return int(p.hops) - int(p.tries)
 }

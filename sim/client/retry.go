@@ -111,7 +111,7 @@ func (c *Client) failed(now sim.Time, ref sim.Ref, m *wire.Message) {
 	if !waits {
 		tries := uint16(0)
 		if m.Call != 0 {
-			tries = c.calls.all[m.Call].parts[m.Part].tries
+			tries = c.calls.All[m.Call].parts[m.Part].tries
 		}
 		c.refresher.want(now, m.Process, m.Verdict, m.From, tries)
 	}
@@ -119,7 +119,7 @@ func (c *Client) failed(now sim.Time, ref sim.Ref, m *wire.Message) {
 	case m.Call != 0 && waits:
 		c.land(now, m)
 		c.links.queue(now, m.From, ref, m)
-	case m.Call != 0 && c.retries.may(m.Verdict, &c.calls.all[m.Call], m.Part):
+	case m.Call != 0 && c.retries.may(m.Verdict, &c.calls.All[m.Call], m.Part):
 		c.count(now, m)
 		c.land(now, m)
 		c.putOff(now, m.Call, m.Part, m.Verdict, ref, m)
@@ -133,7 +133,7 @@ func (c *Client) failed(now sim.Time, ref sim.Ref, m *wire.Message) {
 func (c *Client) putOff(now sim.Time, number uint32, part uint16, v wire.Verdict, ref sim.Ref, m *wire.Message) {
 	p := c.setAside(number, part, ref, m)
 	p.tries++
-	if k := &c.calls.all[number]; k.generator.Measuring(now) {
+	if k := &c.calls.All[number]; k.generator.Measuring(now) {
 		k.generator.Measured.Retries++
 		if k.op.Command.Writes() && (v == wire.Connection || v == wire.Timeout) {
 			k.generator.Measured.Repeated++
@@ -152,7 +152,7 @@ func (c *Client) putOff(now sim.Time, number uint32, part uint16, v wire.Verdict
 
 // setAside has the message of a command wait until it is sent once more. An answer to the last attempt is void.
 func (c *Client) setAside(number uint32, index uint16, ref sim.Ref, m *wire.Message) *part {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	p := &k.parts[index]
 	p.hops++
 	p.sent, p.waits = false, false
@@ -164,7 +164,7 @@ func (c *Client) setAside(number uint32, index uint16, ref sim.Ref, m *wire.Mess
 // again tries a command once more, after its pause.
 func (c *Client) again(now sim.Time, ref sim.Ref, m *wire.Message) {
 	number, part := m.Call, m.Part
-	switch k := &c.calls.all[number]; {
+	switch k := &c.calls.All[number]; {
 	case !k.live:
 		c.discard(ref, m)
 	case c.links.overdue(now, &k.parts[part]):
@@ -179,7 +179,7 @@ func (c *Client) again(now sim.Time, ref sim.Ref, m *wire.Message) {
 // resend sends a command once more, to whoever is believed to be its node now. One that has waited for a connection is
 // in the queue of that.
 func (c *Client) resend(now sim.Time, number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	if !k.parts[part].waits {
 		c.address(k, &k.parts[part])
 	}
@@ -189,14 +189,14 @@ func (c *Client) resend(now sim.Time, number uint32, part uint16, ref sim.Ref, m
 
 // exhaust has a command fail that has waited for its node for too long.
 func (c *Client) exhaust(now sim.Time, ref sim.Ref, m *wire.Message) {
-	node := c.calls.all[m.Call].parts[m.Part].node
+	node := c.calls.All[m.Call].parts[m.Part].node
 	c.refill(m.Call, m.Part, ref, m)
 	c.conns.unserved(now, node, ref, wire.Exhausted)
 }
 
 // refill writes a command on its message again, which was put aside.
 func (c *Client) refill(number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	p := &k.parts[part]
 	c.fill(number, part, ref, m)
 	k.pipelines = append(k.pipelines, pipeline{node: p.node, waiting: 1})
@@ -206,7 +206,7 @@ func (c *Client) refill(number uint32, part uint16, ref sim.Ref, m *wire.Message
 // retryLost tries the commands of a call again that have not been answered in
 // time, if all may be. It reports whether they are.
 func (c *Client) retryLost(now sim.Time, number uint32) bool {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	for i := range k.parts {
 		if k.parts[i].sent && !c.retries.may(wire.Timeout, k, uint16(i)) {
 			return false

@@ -37,7 +37,7 @@ type inquirer struct {
 
 // inquire asks a seed for the slot map, for all commands of a call or for one.
 func (c *inquirer) inquire(now sim.Time, number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	q := k.inquiry(part)
 	k.inquiries++
 	q.waits, q.number = true, k.inquiries
@@ -51,7 +51,7 @@ func (c *inquirer) inquire(now sim.Time, number uint32, part uint16, ref sim.Ref
 
 // inquired takes the answer of a seed.
 func (c *inquirer) inquired(now sim.Time, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.all[m.Call]
+	k := &c.calls.All[m.Call]
 	number, part := m.Call, m.Part
 	if q := k.inquiry(part); !k.live || !q.waits || q.number != m.Hops {
 		c.discard(ref, m)
@@ -77,7 +77,7 @@ func (c *inquirer) inquired(now sim.Time, ref sim.Ref, m *wire.Message) {
 
 // inquireElsewhere asks the next seed, and gives the call up after the last.
 func (c *inquirer) inquireElsewhere(now sim.Time, number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	q := k.inquiry(part)
 	if q.tries++; int(q.tries) < min(c.Primaries, 255) {
 		c.inquire(now, number, part, ref, m)
@@ -91,7 +91,7 @@ func (c *inquirer) inquireElsewhere(now sim.Time, number uint32, part uint16, re
 // inquiriesTimeOut asks the next seed for each inquiry of a call that waits, and reports whether there is one. The
 // answer of the last is not waited for any more.
 func (c *inquirer) inquiriesTimeOut(now sim.Time, number uint32) bool {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	waits := false
 	for i := -1; i < len(k.parts); i++ {
 		part := uint16(beforeParts)
@@ -112,7 +112,7 @@ func (c *inquirer) inquiriesTimeOut(now sim.Time, number uint32) bool {
 
 // discard frees a message of a call that nobody waits for any more, and that is not on a connection.
 func (c *Client) discard(ref sim.Ref, m *wire.Message) {
-	c.calls.all[m.Call].waiting--
+	c.calls.All[m.Call].waiting--
 	number := m.Call
 	c.sched.Free(ref)
 	c.calls.forget(number)
@@ -120,7 +120,7 @@ func (c *Client) discard(ref sim.Ref, m *wire.Message) {
 
 // giveUp ends a call without an answer. The connections that it waits on are closed.
 func (c *Client) giveUp(now sim.Time, number uint32, verdict wire.Verdict) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	c.conns.closeAll(now, k)
 	k.last, k.verdict = now, verdict
 	k.blame = metrics.Blame{}

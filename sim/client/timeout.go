@@ -15,7 +15,7 @@ type deadline struct {
 
 // limit sets the deadline of a call that is sending a command now.
 func (c *Client) limit(number uint32) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	k.deadline = c.sched.Now().Add(c.refresher.answerTimeout())
 	c.await(&c.deadlines, deadline{at: k.deadline, call: number})
 }
@@ -40,7 +40,7 @@ func (c *Client) counts(d deadline) bool {
 		f := &c.processes[d.process-1].fetch
 		return f.busy && f.deadline == d.at
 	}
-	k := &c.calls.all[d.call]
+	k := &c.calls.All[d.call]
 	return k.live && (k.deadline == d.at || k.end == d.at)
 }
 
@@ -50,7 +50,7 @@ func (c *Client) Until(m *wire.Message) sim.Time {
 	if m.Call == 0 || m.Command >= wire.ClusterSlots {
 		return sim.Never
 	}
-	k := &c.calls.all[m.Call]
+	k := &c.calls.All[m.Call]
 	switch {
 	case m.Conn != 0 && (c.Pipelined || k.generator.conns != 0):
 		return sim.Never
@@ -97,7 +97,7 @@ func (c *Client) expireOf(all *sim.Ring[deadline], now sim.Time) sim.Time {
 
 // timeOut is for a call that has not been answered in time: what it waits for is tried again, or it ends.
 func (c *Client) timeOut(now sim.Time, number uint32) {
-	k := &c.calls.all[number]
+	k := &c.calls.All[number]
 	if now < k.end && c.Stateless && c.inquirer.inquiriesTimeOut(now, number) {
 		return
 	}

@@ -54,14 +54,13 @@ type delivery struct {
 
 // buffering is all that waits, and what became of it.
 type buffering struct {
-	by         [][]buffer // by load and process; nil where nothing of a load waits
-	deliveries []delivery // on their way; number 0 is none
-	free       []uint32
-	ops        [64]uint64    // by load: writes that were acknowledged by their process
-	sent       []uint32      // by key: commands that brought them to the cluster
-	lost       []uint32      // by key: writes that never got there
-	Lost       uint64        // of all keys
-	Oldest     time.Duration // that a write has waited, at most
+	by         [][]buffer         // by load and process; nil where nothing of a load waits
+	deliveries sim.Slab[delivery] // on their way; number 0 is none
+	ops        [64]uint64         // by load: writes that were acknowledged by their process
+	sent       []uint32           // by key: commands that brought them to the cluster
+	lost       []uint32           // by key: writes that never got there
+	Lost       uint64             // of all keys
+	Oldest     time.Duration      // that a write has waited, at most
 }
 
 // takes has a write wait, if its load says so. It reports whether it does.
@@ -147,13 +146,7 @@ func (lc *LocalCache) consign(now sim.Time, process int, key wire.Key, slot slot
 	s.Oldest = max(s.Oldest, now.Sub(since))
 	x := cacheFill{process: process, op: wire.Op{Key: key, Slot: slot}}
 	ref, m := lc.background.write(now, &x, command)
-	number := uint32(len(s.deliveries))
-	if n := len(s.free); n > 0 {
-		number, s.free = s.free[n-1], s.free[:n-1]
-		s.deliveries[number] = delivery{key, amount}
-	} else {
-		s.deliveries = append(s.deliveries, delivery{key, amount})
-	}
+	number := s.deliveries.Add(delivery{key, amount})
 	m.ID |= 1 << numberBits
 	if number < 1<<numberBits {
 		m.ID |= wire.OpID(number)
@@ -169,8 +162,8 @@ func (lc *LocalCache) delivered(m *wire.Message, arrived bool) {
 	if number == 0 {
 		return
 	}
-	w := s.deliveries[number]
-	s.free = append(s.free, number)
+	w := s.deliveries.All[number]
+	s.deliveries.Free(number)
 	if arrived {
 		s.sent[w.key]++
 	} else {
@@ -208,8 +201,8 @@ func (c *Client) Crash(now sim.Time, process int) {
 			lc.lose(b.queue.First().key, 1)
 		}
 	}
-	for number := range lc.cacheFills.all {
-		if x := &lc.cacheFills.all[number]; x.used && x.process == process {
+	for number := range lc.cacheFills.All {
+		if x := &lc.cacheFills.All[number]; x.used && x.process == process {
 			gone := lc.cacheFills.remove(uint32(number))
 			lc.complete(now, &gone, wire.Connection)
 		}

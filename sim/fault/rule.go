@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -74,7 +75,7 @@ func (s *Schedule) checkAlerts(now sim.Time) {
 		}
 		if now.Sub(v.since) >= rule.For {
 			s.plan(now.Add(time.Duration(s.Events[v.event].When.At)), v.event)
-			s.alerts = append(s.alerts[:i], s.alerts[i+1:]...)
+			s.alerts = slices.Delete(s.alerts, i, i+1)
 			i--
 		}
 	}

@@ -118,9 +118,7 @@ func (s *Schedule) add(it item) {
 	for i > 0 && s.agenda[i-1].at > it.at {
 		i--
 	}
-	s.agenda = append(s.agenda, item{})
-	copy(s.agenda[i+1:], s.agenda[i:])
-	s.agenda[i] = it
+	s.agenda = slices.Insert(s.agenda, i, it)
 	if i == 0 {
 		s.Sched.SetAlarm(s.id, max(it.at, s.Sched.Now()))
 		s.calm()
@@ -167,7 +165,7 @@ func (s *Schedule) happened(at sim.Time, name string, seen *wire.Event) {
 			continue
 		}
 		event := s.waiting[i]
-		s.waiting = append(s.waiting[:i], s.waiting[i+1:]...)
+		s.waiting = slices.Delete(s.waiting, i, i+1)
 		i--
 		s.plan(max(at, s.Sched.Now()).Add(time.Duration(w.At)), event)
 	}

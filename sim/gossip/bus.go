@@ -242,11 +242,7 @@ func (b *bus) sendUpdate(to, about slots.Owner) {
 	u := b.newPacket(Update)
 	u.About, u.ClaimEpoch, u.Update = about, b.peer[about].epoch, b.claimOf(about)
 	if b.unclaimed != (Claim{}) {
-		told := *u.Update
-		for w := range told {
-			told[w] &^= b.unclaimed[w]
-		}
-		u.Update = &told
+		u.Update = u.Update.Without(&b.unclaimed)
 	}
 	b.send(to, u)
 }

@@ -1,8 +1,6 @@
 package gossip
 
 import (
-	"math/bits"
-
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -31,7 +29,7 @@ func (cl *cluster) setOwner(slot slots.Slot, to slots.Owner) {
 		return
 	}
 	cl.table[slot], cl.runs = to, nil
-	cl.unclaimed.clear(slot)
+	cl.unclaimed.Remove(slot)
 	cl.replicaCountsOutdated = true
 	if from == slots.None {
 		cl.unassigned--
@@ -87,10 +85,8 @@ func (r *ranges) give(slot slots.Slot) {
 
 // giveAll gives all slots of a list to the owner.
 func (r *ranges) giveAll(list []slots.Range) {
-	for _, part := range list {
-		for slot := int(part.First); slot <= int(part.Last); slot++ {
-			r.give(slots.Slot(slot))
-		}
+	for slot := range slots.In(list...) {
+		r.give(slot)
 	}
 }
 
@@ -111,13 +107,10 @@ func (r *ranges) end() {
 // newerOwner returns the owner of the first slot that a packet claims though another node than its sender owns
 // it with a larger configEpoch; slots.None if there is no such slot.
 func (cl *cluster) newerOwner(p *Packet) slots.Owner {
-	for w, word := range p.Claim {
-		for ; word != 0; word &= word - 1 {
-			slot := slots.Slot(64*w + bits.TrailingZeros64(word))
-			owner := cl.table[slot]
-			if owner != p.Sender && !cl.isUnclaimed(slot) && cl.peer[owner].epoch > p.ConfigEpoch {
-				return owner
-			}
+	for slot := range p.Claim.All {
+		owner := cl.table[slot]
+		if owner != p.Sender && !cl.isUnclaimed(slot) && cl.peer[owner].epoch > p.ConfigEpoch {
+			return owner
 		}
 	}
 	return slots.None

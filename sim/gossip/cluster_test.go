@@ -32,8 +32,8 @@ func TestClaimsFollowTheTable(t *testing.T) {
 		assigned := 0
 		for node := range slots.Owner(nodes) {
 			assigned += cl.Slots(node)
-			if c := cl.claimOf(node); c.count() != cl.Slots(node) || c.Has(slot) != (node == to) {
-				t.Fatalf("step %d: node %d claims %d slots and has %d", i, node, c.count(), cl.Slots(node))
+			if c := cl.claimOf(node); c.Len() != cl.Slots(node) || c.Has(slot) != (node == to) {
+				t.Fatalf("step %d: node %d claims %d slots and has %d", i, node, c.Len(), cl.Slots(node))
 			}
 		}
 		if assigned+cl.unassigned != slots.Count {

@@ -37,11 +37,9 @@ func (s *State) Claim(now sim.Time, list []slots.Range, epoch uint64, f *Facts, 
 	s.peer[s.self].epoch = epoch
 	s.currentEpoch = max(s.currentEpoch, epoch)
 	r := ranges{cl: &s.cluster, owner: s.self}
-	for _, part := range list {
-		for slot := int(part.First); slot <= int(part.Last); slot++ {
-			if s.table[slot] != s.self {
-				r.give(slots.Slot(slot))
-			}
+	for slot := range slots.In(list...) {
+		if s.table[slot] != s.self {
+			r.give(slot)
 		}
 	}
 	r.end()
@@ -76,16 +74,14 @@ func (s *State) DelSlots(now sim.Time, list []slots.Range, f *Facts, out *Out) s
 // first slot that does not fit, or slots.Count.
 func (s *State) reassign(now sim.Time, list []slots.Range, to slots.Owner, f *Facts, out *Out) slots.Slot {
 	s.enter(now, f, out)
-	for _, part := range list {
-		for slot := int(part.First); slot <= int(part.Last); slot++ {
-			if (s.table[slot] == slots.None) == (to == slots.None) {
-				why := wire.Busy
-				if to == slots.None {
-					why = wire.Unassigned
-				}
-				s.refuse(why, slots.None, slots.Slot(slot))
-				return slots.Slot(slot)
+	for slot := range slots.In(list...) {
+		if (s.table[slot] == slots.None) == (to == slots.None) {
+			why := wire.Busy
+			if to == slots.None {
+				why = wire.Unassigned
 			}
+			s.refuse(why, slots.None, slot)
+			return slot
 		}
 	}
 	todo := s.todo

@@ -26,7 +26,7 @@ func (l *Layout) claim(node slots.Owner) *Claim {
 		}
 		for slot, owner := range l.Slots {
 			if owner != slots.None {
-				l.claims[owner].set(slots.Slot(slot))
+				l.claims[owner].Add(slots.Slot(slot))
 			}
 		}
 	}

@@ -48,13 +48,9 @@ func (s *State) Lists(c wire.Command, node slots.Owner, f *Facts) bool {
 // it.
 func (s *State) ClusterSlots(f *Facts) string {
 	var lines []string
-	for first := 0; first < slots.Count; {
-		owner, last := s.table[first], first
-		for last+1 < slots.Count && s.table[last+1] == owner {
-			last++
-		}
+	for r, owner := range s.table.All {
 		if owner != slots.None {
-			lines = append(lines, strconv.Itoa(first), strconv.Itoa(last))
+			lines = append(lines, strconv.Itoa(int(r.First)), strconv.Itoa(int(r.Last)))
 			for i, node := range s.shardOf(owner) {
 				if i == 0 || s.Lists(wire.ClusterSlots, node, f) {
 					name := &s.env.Names[node]
@@ -62,7 +58,6 @@ func (s *State) ClusterSlots(f *Facts) string {
 				}
 			}
 		}
-		first = last + 1
 	}
 	return join(lines)
 }
@@ -121,9 +116,4 @@ func (s *State) offsetOf(node slots.Owner, f *Facts) uint64 {
 	return s.peer[node].offset
 }
 
-func join(lines []string) string {
-	if len(lines) == 0 {
-		return "\n"
-	}
-	return strings.Join(lines, "\n") + "\n"
-}
+func join(lines []string) string { return strings.Join(lines, "\n") + "\n" }

@@ -45,16 +45,16 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 			switch {
 			case owner == sender:
 				if claim.Has(slot) {
-					s.unclaimed.clear(slot)
+					s.unclaimed.Remove(slot)
 				} else if s.env.Unclaimed {
-					s.unclaimed.set(slot)
+					s.unclaimed.Add(slot)
 				}
 				continue
 			case !s.isUnclaimed(slot) && s.peer[owner].epoch >= epoch, s.isImporting(slot):
 				continue
 			}
 			if owner == s.self {
-				own.set(slot)
+				own.Add(slot)
 			}
 			if owner == mine && owner != slots.None {
 				lost++
@@ -77,7 +77,7 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 func (s *State) afterSlotLoss(sender, mine slots.Owner, lost int, claim, own *Claim) {
 	migrates := s.env.AllowReplicaMigration || !s.env.MigrationOption
 	switch {
-	case lost > 0 && s.peer[mine].owned == 0 && (migrates || claim.count() == lost):
+	case lost > 0 && s.peer[mine].owned == 0 && (migrates || claim.Len() == lost):
 		s.becomeReplicaOf(sender)
 	case s.env.NoSubReplicas && s.leaveSubReplica():
 	default:
@@ -98,7 +98,7 @@ func (s *State) afterShardLoss(sender, mine slots.Owner, lost int, claim, own *C
 		s.deleteKeys(own)
 	case s.env.AllowReplicaMigration || sibling:
 		s.becomeReplicaOf(sender)
-	case s.isPrimary(s.self) && claim.count() >= lost && s.env.LateBroadcast:
+	case s.isPrimary(s.self) && claim.Len() >= lost && s.env.LateBroadcast:
 		s.deleteKeys(own)
 	}
 }

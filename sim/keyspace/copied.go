@@ -1,6 +1,7 @@
 package keyspace
 
 import (
+	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -15,9 +16,9 @@ const PageBytes = 4096
 // It leaves out huge pages, which Redis turns off for itself (disable-thp).
 type CopyOnWrite struct {
 	db      *DB
-	written []uint64 // by key: its pages have been copied
-	own     int64    // written values, without the pages that they share with others
-	most    int64    // bytes copied at one time
+	written sim.Bitset[wire.Key] // their pages have been copied
+	own     int64                // written values, without the pages that they share with others
+	most    int64                // bytes copied at one time
 	pages
 }
 
@@ -94,14 +95,9 @@ func (c *CopyOnWrite) Write(key wire.Key, bytes uint32, givenBack float64) int64
 	if c.db.Elements == nil || c.db.Elements[key] == 0 {
 		own = ownPages(int64(bytes))
 		part = max(PageBytes, int64(bytes)-own)
-		if c.written == nil {
-			c.written = make([]uint64, (c.db.Count+63)/64)
-		}
-		word, bit := &c.written[key/64], uint64(1)<<(key%64)
-		if *word&bit != 0 {
+		if !c.written.Put(key, true) {
 			return 0
 		}
-		*word |= bit
 	}
 	entry := int64(PageBytes)
 	if bytes > embedded {

@@ -45,8 +45,8 @@ func (c *cacheTrial) hitRate(has func(at sim.Time, key wire.Key) bool, put func(
 func (c *cacheTrial) ofNode(policy string, samples int) float64 {
 	m := schema.Default[Memory]()
 	m.MaxmemoryPolicy, m.MaxmemorySamples = policy, samples
-	m.Maxmemory = int64(c.capacity) * (InCluster.Key + stringBytes(100))
-	db := New(&Keys{Dataset: Dataset{Count: c.keys, Values: slices.Repeat([]uint32{100}, c.keys)}, Costs: new(Costs), Overhead: InCluster,
+	m.Maxmemory = int64(c.capacity) * (inCluster.Key + stringBytes(100))
+	db := New(&Keys{Dataset: Dataset{Count: c.keys, Values: slices.Repeat([]uint32{100}, c.keys)}, Costs: new(Costs), Overhead: inCluster,
 		Memory: m}, 0, 0)
 	drawn := uint64(0)
 	return c.hitRate(func(at sim.Time, key wire.Key) bool {

@@ -21,11 +21,11 @@ type Index struct {
 	first []uint32   // by slot: where its keys begin; and the end of all
 	rank  []uint32   // by key: its place among those of its slot; nil until they are sorted
 
-	absent []uint64     // by key: not there when the run begins; nil: all are
-	gone   []uint64     // by key: it need not be anywhere; nil: all have to
-	holes  []slots.Slot // slots of absent keys
-	losses []Loss       // by key; nil: none is lost
-	moved  []bool       // by slot: its keys need not be where they were; nil: all have to
+	absent sim.Bitset[wire.Key] // not there when the run begins
+	gone   sim.Bitset[wire.Key] // see Gone
+	holes  []slots.Slot         // slots of absent keys
+	losses []Loss               // by key; nil: none is lost
+	moved  slots.Set            // their keys need not be where they were
 }
 
 // NewIndex returns the index of keys numbered from 0 with these slots and sizes of values in bytes (nil: all 0), whose
@@ -76,39 +76,20 @@ func (x *Index) arrange() {
 
 // Lack says which keys are not there when the run begins.
 func (x *Index) Lack(keys []wire.Key) {
-	x.absent = make([]uint64, (len(x.slot)+63)/64)
 	for _, key := range keys {
-		x.absent[key/64] |= 1 << (key % 64)
+		x.absent.Put(key, true)
 	}
 	x.gone = slices.Clone(x.absent)
 	for slot := range slots.Slot(slots.Count) {
-		if slices.ContainsFunc(x.In(slot), x.lacks) {
+		if slices.ContainsFunc(x.In(slot), x.absent.Has) {
 			x.holes = append(x.holes, slot)
 		}
 	}
 }
 
-// lacks reports whether a key is not there when the run begins.
-func (x *Index) lacks(key wire.Key) bool { return x.absent[key/64]>>(key%64)&1 != 0 }
-
-// setGone notes whether a key need not be anywhere any more, or that it has been written.
-func (x *Index) setGone(key wire.Key, gone bool) {
-	if x.gone == nil {
-		if !gone {
-			return
-		}
-		x.gone = make([]uint64, (len(x.slot)+63)/64)
-	}
-	if gone {
-		x.gone[key/64] |= 1 << (key % 64)
-	} else {
-		x.gone[key/64] &^= 1 << (key % 64)
-	}
-}
-
 // Gone reports whether a key need not be anywhere: it was not there when the run began and no client has written it, or
 // it was deleted, has expired or was evicted.
-func (x *Index) Gone(key wire.Key) bool { return x.gone != nil && x.gone[key/64]>>(key%64)&1 != 0 }
+func (x *Index) Gone(key wire.Key) bool { return x.gone.Has(key) }
 
 // In returns the keys of a slot, in the order of their numbers unless they are scattered.
 func (x *Index) In(slot slots.Slot) []wire.Key {
@@ -117,15 +98,10 @@ func (x *Index) In(slot slots.Slot) []wire.Key {
 }
 
 // Move notes that a slot, or its keys, may be another node's from now on.
-func (x *Index) Move(slot slots.Slot) {
-	if x.moved == nil {
-		x.moved = make([]bool, slots.Count)
-	}
-	x.moved[slot] = true
-}
+func (x *Index) Move(slot slots.Slot) { x.moved.Add(slot) }
 
 // Moved reports whether a slot has been opened, given away or taken since the run began.
-func (x *Index) Moved(slot slots.Slot) bool { return x.moved != nil && x.moved[slot] }
+func (x *Index) Moved(slot slots.Slot) bool { return x.moved.Has(slot) }
 
 // Value returns the size of a key's value in bytes.
 func (x *Index) Value(key wire.Key) uint32 { return x.value[key] }

@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -20,7 +21,7 @@ type KeySet struct {
 type slotKeys struct {
 	slot  slots.Slot
 	count uint32
-	has   []uint64 // by rank
+	has   sim.Bitset[uint32] // by rank
 }
 
 // newKeySet returns the keys of the slots of a primary when the run begins, or none.
@@ -49,7 +50,7 @@ func (k *KeySet) split(x *Index, slot slots.Slot) *slotKeys {
 	s := slotKeys{slot: slot, has: make([]uint64, (n+63)/64)}
 	if k.whole(x, slot) {
 		for rank, key := range x.In(slot) {
-			if x.absent == nil || !x.lacks(key) {
+			if !x.absent.Has(key) {
 				s.put(uint32(rank), true)
 			}
 		}
@@ -75,7 +76,7 @@ func (k *KeySet) splitKeys(slot slots.Slot) *slotKeys {
 // has reports whether the set has a key.
 func (k *KeySet) has(x *Index, slot slots.Slot, key wire.Key) bool {
 	if s := k.splitKeys(slot); s != nil {
-		return s.contains(x.rank[key])
+		return s.has.Has(x.rank[key])
 	}
 	return k.whole(x, slot)
 }
@@ -110,14 +111,11 @@ func (k *KeySet) Clone() KeySet {
 	return c
 }
 
-func (s *slotKeys) contains(rank uint32) bool { return s.has[rank/64]>>(rank%64)&1 != 0 }
-
 // put adds or removes a key, and reports whether that changed anything.
 func (s *slotKeys) put(rank uint32, has bool) bool {
-	if s.contains(rank) == has {
+	if !s.has.Put(rank, has) {
 		return false
 	}
-	s.has[rank/64] ^= 1 << (rank % 64)
 	if has {
 		s.count++
 	} else {

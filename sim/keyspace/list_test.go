@@ -12,7 +12,7 @@ import (
 
 // newList returns a node whose only key is a list.
 func newList(length int, element uint32) *DB {
-	k := &Keys{Overhead: InCluster, Dataset: Dataset{Count: 1, Values: []uint32{element * uint32(length)}, Elements: []uint32{uint32(length)},
+	k := &Keys{Overhead: inCluster, Dataset: Dataset{Count: 1, Values: []uint32{element * uint32(length)}, Elements: []uint32{uint32(length)},
 		Types: []Type{List}}, Costs: new(Costs), Memory: Memory{Maxmemory: 1 << 20}}
 	k.Index = NewIndex([]slots.Slot{0}, k.Values, slots.Even(1))
 	db := New(k, 0, 0)
@@ -48,7 +48,7 @@ func TestLists(t *testing.T) {
 		}
 		bytes := int64(0)
 		if length > 0 {
-			bytes = InCluster.Key + InCluster.collectionBytes(List, int64(length), element*int64(length))
+			bytes = inCluster.Key + inCluster.collectionBytes(List, int64(length), element*int64(length))
 		}
 		total, _ := db.Lists()
 		if _, used := db.UsedMemory(); int(db.Elements[0]) != length || int(total) != length ||

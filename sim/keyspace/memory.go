@@ -148,7 +148,7 @@ func Fill(nodes []*DB, view *slots.Table) {
 			for _, c := range copies[id] {
 				c.Put(key, false)
 			}
-			k.Index.setGone(key, true)
+			k.Index.gone.Put(key, true)
 		}
 	})
 }

@@ -16,9 +16,6 @@ type Overhead struct {
 	Tabled [types]int64 // an element of a collection that is not packed
 }
 
-// InCluster is that of Redis 7.0.15 in a cluster.
-var InCluster = Overhead{88, 40, [types]int64{Hash: 65, List: 3, Set: 63, ZSet: 117}}
-
 // keyBytes returns what a key takes without its value.
 func (k *Keys) keyBytes(key wire.Key) int64 {
 	const terminator, typical = 1, 32

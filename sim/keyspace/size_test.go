@@ -13,14 +13,17 @@ func TestMemoryMeasured(t *testing.T) {
 		elements, each, used := x[0], x[1], x[2]
 		kind := slices.Index(Types(), names[i])
 		if kind < 0 {
-			if got := InCluster.Key + stringBytes(each); got != used {
+			if got := inCluster.Key + stringBytes(each); got != used {
 				t.Errorf("a string of %d bytes takes %d, measured were %d", each, got, used)
 			}
 			continue
 		}
-		got := InCluster.collectionBytes(Type(kind), elements, elements*each)
+		got := inCluster.collectionBytes(Type(kind), elements, elements*each)
 		if off := got*100/used - 100; off < -13 || off > 13 {
 			t.Errorf("a %s of %d elements of %d bytes takes %d, measured were %d", names[i], elements, each, got, used)
 		}
 	}
 }
+
+// inCluster is the overhead of Redis 7.0.15 in a cluster.
+var inCluster = Overhead{88, 40, [types]int64{Hash: 65, List: 3, Set: 63, ZSet: 117}}

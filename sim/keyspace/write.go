@@ -55,7 +55,7 @@ func (db *DB) Write(at sim.Time, command wire.Command, slot slots.Slot, key wire
 	case command.Grows() || !db.Lacks(slot, key):
 		db.hold(at, key)
 		if db.Index.Sparse() {
-			db.Index.setGone(key, false)
+			db.Index.gone.Put(key, false)
 			return db.Put(key, true)
 		}
 	}
@@ -71,7 +71,7 @@ func (db *DB) Delete(key wire.Key) Change {
 	if db.Index == nil {
 		return Unchanged
 	}
-	db.Index.setGone(key, true)
+	db.Index.gone.Put(key, true)
 	return db.Put(key, false)
 }
 
@@ -92,7 +92,7 @@ func (db *DB) Rename(at sim.Time, from, to wire.KeyRef) (old, renamed Change) {
 	}
 	old = db.Delete(from.Key)
 	renamed = db.Put(to.Key, true)
-	db.Index.setGone(to.Key, false)
+	db.Index.gone.Put(to.Key, false)
 	db.hold(at, to.Key)
 	return old, renamed
 }

@@ -75,11 +75,5 @@ func (p *Plan) reshard(owners slots.Table, sources []slots.Owner, target slots.O
 
 // slotsOf returns the slots that a node owns, in ascending order.
 func slotsOf(owners *slots.Table, node slots.Owner) []slots.Slot {
-	var own []slots.Slot
-	for slot, owner := range owners {
-		if owner == node {
-			own = append(own, slots.Slot(slot))
-		}
-	}
-	return own
+	return slices.Collect(owners.Owned(node).All)
 }

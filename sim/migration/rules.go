@@ -1,5 +1,7 @@
 package migration
 
+import "math"
+
 // A Decimal is a number with up to six digits behind the point, in millionths:
 // what people type as weight or as percentage.
 type Decimal int64
@@ -10,6 +12,9 @@ const (
 	DefaultThreshold         = 2 * One // per cent; redis-cli.c: CLUSTER_MANAGER_REBALANCE_THRESHOLD
 	DecimalMax               = 1_000_000 * One
 )
+
+// DecimalOf rounds a number to a Decimal.
+func DecimalOf(x float64) Decimal { return Decimal(math.Round(x * float64(One))) }
 
 // Rules are what programs that rebalance do differently.
 type Rules struct {

@@ -15,15 +15,15 @@ import (
 type Export struct {
 	Task     *Task
 	conn     uint32
-	has      [slots.Count / 64]uint64 // its slots
-	inFlight int64                    // bytes that the target has not answered
-	output   replication.Part         // writes that have not been sent
-	over     sim.Time                 // since when they are above the soft limit; sim.Never
-	heard    sim.Time                 // when the target answered last
-	told     sim.Time                 // when something was sent last
-	paused   sim.Time                 // since when writes wait
-	until    sim.Time                 // for how long they do at most
-	drained  bool                     // the target has been told that there are no more
+	slots    slots.Set
+	inFlight int64            // bytes that the target has not answered
+	output   replication.Part // writes that have not been sent
+	over     sim.Time         // since when they are above the soft limit; sim.Never
+	heard    sim.Time         // when the target answered last
+	told     sim.Time         // when something was sent last
+	paused   sim.Time         // since when writes wait
+	until    sim.Time         // for how long they do at most
+	drained  bool             // the target has been told that there are no more
 
 	left    replication.Part // of the snapshot, that has not been sent
 	piece   int64            // bytes of it that are read at once
@@ -71,7 +71,7 @@ func (a *Atomic) mayExport(list []slots.Range) bool {
 // exportOf returns the export that a slot belongs to.
 func (a *Atomic) exportOf(slot slots.Slot) *Export {
 	for _, x := range a.exports {
-		if x.has[slot/64]>>(slot%64)&1 != 0 {
+		if x.slots.Has(slot) {
 			return x
 		}
 	}
@@ -82,7 +82,7 @@ func (a *Atomic) exportOf(slot slots.Slot) *Export {
 func (a *Atomic) export(now sim.Time, t *Task) sim.Time {
 	x := &Export{Task: t, conn: a.NewConn(), heard: now, over: sim.Never, piece: pieceSize}
 	for slot := range slots.In(t.Ranges...) {
-		x.has[slot/64] |= 1 << (slot % 64)
+		x.slots.Add(slot)
 	}
 	t.State = Connecting
 	a.exports = append(a.exports, x)

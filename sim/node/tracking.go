@@ -36,8 +36,7 @@ type tracker struct {
 	*Tracking
 	head   []uint32           // by key: the first of its pairs
 	keys   keyspace.RandomSet // that have pairs
-	pairs  []pair             // pair 0 is none
-	free   []uint32
+	pairs  sim.Slab[pair]     // pair 0 is none
 	push   []push
 	sent   uint64
 	random sim.Stream // of the keys that are forgotten
@@ -57,7 +56,8 @@ type push struct {
 }
 
 func newTracker(t *Tracking, random sim.Stream) *tracker {
-	x := &tracker{Tracking: t, pairs: make([]pair, 1), random: random}
+	x := &tracker{Tracking: t, random: random}
+	x.pairs.New()
 	if !t.Broadcast {
 		x.head, x.keys = make([]uint32, t.Keys), keyspace.NewRandomSet(t.Keys)
 	}
@@ -77,20 +77,13 @@ func (t *tracker) remember(process uint16, key wire.Key) time.Duration {
 	if t.Broadcast {
 		return 0
 	}
-	for i := t.head[key]; i != 0; i = t.pairs[i].next {
-		if t.pairs[i].process == process {
+	for i := t.head[key]; i != 0; i = t.pairs.All[i].next {
+		if t.pairs.All[i].process == process {
 			return trackAgainCost
 		}
 	}
 	t.keys.Add(key)
-	i := uint32(len(t.pairs))
-	if n := len(t.free); n > 0 {
-		i, t.free = t.free[n-1], t.free[:n-1]
-	} else {
-		t.pairs = append(t.pairs, pair{})
-	}
-	t.pairs[i] = pair{process, t.head[key]}
-	t.head[key] = i
+	t.head[key] = t.pairs.Add(pair{process, t.head[key]})
 	for t.KeysMax > 0 && t.keys.Len() > t.KeysMax { // trackingLimitUsedSlots
 		t.drawn++
 		t.wrote(t.keys.Draw(t.random.At(t.drawn)))
@@ -115,9 +108,9 @@ func (t *tracker) wrote(key wire.Key) {
 		return
 	}
 	for i != 0 {
-		t.push = append(t.push, push{t.pairs[i].process, key})
-		t.free = append(t.free, i)
-		i = t.pairs[i].next
+		t.push = append(t.push, push{t.pairs.All[i].process, key})
+		t.pairs.Free(i)
+		i = t.pairs.All[i].next
 	}
 	t.head[key] = 0
 	t.keys.Remove(key)
@@ -177,7 +170,7 @@ func (n *Node) Tracked() (keys, pairs int) {
 	if n.tracker == nil {
 		return 0, 0
 	}
-	return n.tracker.keys.Len(), len(n.tracker.pairs) - 1 - len(n.tracker.free)
+	return n.tracker.keys.Len(), n.tracker.pairs.Len() - 1
 }
 
 // Pushed returns how many invalidations the node has sent.

@@ -3,6 +3,7 @@ package sentinel
 import (
 	"time"
 
+	"hotslot/sim"
 	"hotslot/sim/slots"
 )
 
@@ -57,26 +58,21 @@ type Info struct {
 }
 
 // Messages are the messages of a run on their way. Released ones are used again.
-type Messages struct {
-	all  []*Message
-	free []uint32
-}
+type Messages struct{ slab sim.Slab[*Message] }
 
 // New returns a copy of a message, with a number.
 func (m *Messages) New(message Message) *Message {
-	if n := len(m.free); n > 0 {
-		message.Number = m.free[n-1]
-		m.free = m.free[:n-1]
-		*m.all[message.Number] = message
-	} else {
-		message.Number = uint32(len(m.all))
-		m.all = append(m.all, &message)
+	message.Number = m.slab.New()
+	kept := &m.slab.All[message.Number]
+	if *kept == nil {
+		*kept = new(Message)
 	}
-	return m.all[message.Number]
+	**kept = message
+	return *kept
 }
 
 // At returns the message of a number.
-func (m *Messages) At(number uint32) *Message { return m.all[number] }
+func (m *Messages) At(number uint32) *Message { return m.slab.All[number] }
 
 // Release frees a message that was read or lost.
-func (m *Messages) Release(number uint32) { m.free = append(m.free, number) }
+func (m *Messages) Release(number uint32) { m.slab.Free(number) }

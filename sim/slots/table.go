@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"slices"
 )
 
 // Owner is the number of a node, counted from 0.
@@ -12,7 +13,7 @@ type Owner uint16
 // None is no node: the owner of a slot that is not assigned.
 const None Owner = math.MaxUint16
 
-// A Table is somebody's belief about which node owns each slot. It is 32 KiB.
+// A Table says which node owns each slot, as one node or client sees it. It is 32 KiB.
 type Table [Count]Owner
 
 // Even returns the table that redis-cli --cluster create gives to n primaries,
@@ -88,19 +89,39 @@ func Runs(table *Table, runs []int) {
 	}
 }
 
-// Ranges returns the slots that a table gives to owner, in ascending order and in as few ranges as possible.
-func Ranges(table *Table, owner Owner) []Range {
-	var ranges []Range
-	for first := 0; first < Count; first++ {
-		if table[first] != owner {
+// All yields each range of consecutive slots that have one owner, or None, in ascending order.
+func (t *Table) All(yield func(Range, Owner) bool) {
+	first := Slot(0)
+	for slot := range Slot(Count) {
+		if slot+1 < Count && t[slot+1] == t[slot] {
 			continue
 		}
-		last := first
-		for last+1 < Count && table[last+1] == owner {
-			last++
+		if !yield(Range{first, slot}, t[slot]) {
+			return
 		}
-		ranges = append(ranges, Range{Slot(first), Slot(last)})
-		first = last
+		first = slot + 1
+	}
+}
+
+// Ranges returns the slots that a table gives to a node, in ascending order and in as few ranges as possible.
+func Ranges(table *Table, node Owner) (ranges []Range) {
+	for r, owner := range table.All {
+		if owner == node {
+			ranges = append(ranges, r)
+		}
 	}
 	return ranges
+}
+
+// Join sorts ranges, and returns them with those that touch or overlap as one.
+func Join(ranges []Range) (joined []Range) {
+	slices.SortFunc(ranges, func(a, b Range) int { return int(a.First) - int(b.First) })
+	for _, r := range ranges {
+		if last := len(joined) - 1; last >= 0 && r.First <= joined[last].Last+1 {
+			joined[last].Last = max(joined[last].Last, r.Last)
+		} else {
+			joined = append(joined, r)
+		}
+	}
+	return joined
 }

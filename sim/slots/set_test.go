@@ -1,0 +1,30 @@
+package slots
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestSet(t *testing.T) {
+	table, want := Whole(0), []Slot{0, 63, 64, Count - 1}
+	for _, slot := range want {
+		table[slot] = 1
+	}
+	s := table.Owned(1)
+	if got := slices.Collect(s.All); !slices.Equal(got, want) || s.Len() != len(want) {
+		t.Errorf("%d slots: %v, want %v", s.Len(), got, want)
+	}
+	if *Whole(0).Owned(0).Without(s) != *table.Owned(0) {
+		t.Error("all slots without those of one node are not those of the other")
+	}
+	if s.Remove(63); s.Has(63) || !s.Has(64) {
+		t.Errorf("without slot 63: %v", slices.Collect(s.All))
+	}
+}
+
+func TestJoin(t *testing.T) {
+	got := Join([]Range{{20, 20}, {5, 9}, {0, 4}, {6, 7}, {11, 19}})
+	if want := []Range{{0, 9}, {11, 20}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
