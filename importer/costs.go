@@ -193,3 +193,8 @@ func (c *Costs) Correct(measured, simulated, requests []float64) {
 	c.Idle = max(0, c.Idle+idle)
 	c.Request = math.Max(0.5, c.Request+request*1e6)
 }
+
+// usec returns how long a command runs, on average over all nodes.
+func (e *Evidence) usec(name string) float64 {
+	return cmp.Or(e.calls[name], e.Histogram[name]).Mean()
+}

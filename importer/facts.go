@@ -3,7 +3,6 @@ package importer
 import (
 	"regexp"
 	"slices"
-	"strings"
 
 	"hotslot/sim/slots"
 )
@@ -130,40 +129,3 @@ func (r *reader) config(words []string) error {
 func isSlowLog(w []string) bool {
 	return len(w) > 3 && isNumber(w[0]) && isNumber(w[1]) && len(w[1]) == 10 && isNumber(w[2]) && !isNumber(w[3])
 }
-
-// clientLine reads a line of CLIENT LIST.
-func (r *reader) clientLine(line []byte) error {
-	fields := map[string]string{}
-	for _, word := range strings.Fields(string(line)) {
-		name, value, _ := strings.Cut(word, "=")
-		fields[name] = value
-	}
-	if flags := fields["flags"]; strings.ContainsAny(flags, "SMO") || fields["cmd"] == "client|list" || fields["addr"] == "" {
-		return nil
-	}
-	host := fields["addr"][:max(0, strings.LastIndexByte(fields["addr"], ':'))]
-	process := host + " " + fields["name"]
-	if r.state == nil { // the first one of this node
-		r.state = true
-		r.ClientsOf++
-	}
-	r.Clients[process]++
-	if library := fields["lib-name"]; library != "" {
-		r.Libraries[library+" "+fields["lib-ver"]]++
-	}
-	return nil
-}
-
-var latencies = regexp.MustCompile(`[\d.]+`)
-
-// latencyLine reads what redis-cli --latency prints: the shortest, longest and mean round trip in milliseconds, and how
-// many there were.
-func (r *reader) latencyLine(line []byte) error {
-	if n := latencies.FindAllString(string(line), 4); len(n) == 4 {
-		r.Pings = append(r.Pings, Ping{MeanUsec: number(n[2]) * 1000, Count: number(n[3])})
-	}
-	return nil
-}
-
-// A Ping is what redis-cli --latency measured.
-type Ping struct{ MeanUsec, Count float64 }

@@ -9,8 +9,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -69,84 +67,6 @@ func (d *Draft) Role(i int) string {
 		}
 	}
 	return fmt.Sprintf("replica %d.%d", of, nth)
-}
-
-// A page is a TOML file whose tables are aligned, with comments in a column.
-type page struct {
-	strings.Builder
-	name  string // of the current table
-	lines []line // of it
-}
-
-// A line is a setting, or a part of one that takes several lines: then it has no name.
-type line struct{ name, value, comment string }
-
-// set adds a setting. The value is TOML.
-func (p *page) set(name, value, comment string) {
-	p.lines = append(p.lines, line{name, value, strings.Map(printable, comment)})
-}
-
-// printable replaces what may not stand in a comment.
-func printable(r rune) rune {
-	if unicode.IsControl(r) || r == utf8.RuneError {
-		return '?'
-	}
-	return r
-}
-
-// quote writes text as TOML does, which knows fewer escapes than Go, and has no way to write bytes that are not UTF-8.
-func quote(text string) string {
-	var b strings.Builder
-	for _, r := range text {
-		switch {
-		case r == '"' || r == '\\':
-			b.WriteByte('\\')
-			b.WriteRune(r)
-		case unicode.IsControl(r):
-			fmt.Fprintf(&b, "\\u%04X", r)
-		default:
-			b.WriteRune(r)
-		}
-	}
-	return `"` + b.String() + `"`
-}
-
-// text adds a setting whose value is text.
-func (p *page) text(name, value, comment string) { p.set(name, quote(value), comment) }
-
-// table ends the current table and begins another. Tables without settings are left out.
-func (p *page) table(name string) {
-	const most = 60 // columns before a comment
-	names, width := 0, 0
-	for _, l := range p.lines {
-		names = max(names, len(l.name))
-	}
-	write := func(l line) string {
-		if l.name == "" {
-			return l.value
-		}
-		return fmt.Sprintf("%-*s = %s", names, l.name, l.value)
-	}
-	for _, l := range p.lines {
-		if n := utf8.RuneCountInString(write(l)); l.comment != "" && n <= most {
-			width = max(width, n)
-		}
-	}
-	if p.name != "" && len(p.lines) > 0 {
-		fmt.Fprintf(p, "\n[%s]\n", p.name)
-	}
-	for _, l := range p.lines {
-		text := write(l)
-		switch pad := width - utf8.RuneCountInString(text); {
-		case l.comment == "":
-			fmt.Fprintln(p, text)
-		case pad < 0:
-			fmt.Fprintf(p, "# %s\n%s\n", l.comment, text)
-		default:
-			fmt.Fprintf(p, "%s%s  # %s\n", text, strings.Repeat(" ", pad), l.comment)
-		}
-	}
-	p.name, p.lines = name, nil
 }
 
 // String returns the scenario as TOML.
@@ -267,14 +187,6 @@ func (e *Evidence) replicas() []int {
 	return all
 }
 
-// list writes numbers: one if all are equal.
-func list(numbers []int) string {
-	if slices.Max(numbers) == slices.Min(numbers) {
-		return strconv.Itoa(numbers[0])
-	}
-	return strings.ReplaceAll(fmt.Sprint(numbers), " ", ", ")
-}
-
 // slots returns the slots of each primary. Those of which nobody knows the owner go to the primary before them, since a
 // scenario needs one for each.
 func (d *Draft) slots() (all []string) {
@@ -313,30 +225,6 @@ func (d *Draft) version() (known, real string) {
 		return known, strings.ToUpper(product[:1]) + product[1:] + " " + version
 	}
 	return "", ""
-}
-
-// library returns the profile of the client library that has most connections, and how it calls itself. Of its releases
-// it is the newest that is not newer than theirs, or else the oldest.
-func (d *Draft) library() (known, real string) {
-	most := 0
-	for _, library := range slices.Sorted(maps.Keys(d.Evidence.Libraries)) {
-		if n := d.Evidence.Libraries[library]; n > most {
-			real, most = library, n
-		}
-	}
-	name, version, _ := strings.Cut(real, " ")
-	name, _, _ = strings.Cut(strings.ToLower(name), "(") // go-redis(,go1.24): what follows is about the application
-	if strings.HasPrefix(name, "glide") {                // GlideJava, GlidePy
-		name = "valkey-glide"
-	}
-	for _, profile := range d.Options.Libraries {
-		if of, release, is := strings.Cut(profile, "@"); is && of == name {
-			if known = profile; !newer(release, version) {
-				break
-			}
-		}
-	}
-	return known, real
 }
 
 // newer reports whether a version such as "8.4" is newer than one such as "8.2.1".
@@ -399,92 +287,6 @@ func (d *Draft) node(p *page) {
 	}
 }
 
-// micros writes microseconds with three digits.
-func micros(usec float64) string {
-	return strconv.FormatFloat(rounded(usec, 3), 'f', -1, 64) + "us"
-}
-
-// rounded returns a number with so many digits.
-func rounded(x float64, digits int) float64 {
-	if x == 0 {
-		return 0
-	}
-	unit := math.Pow(10, math.Floor(math.Log10(math.Abs(x)))+1-float64(digits))
-	if unit < 1 { // a division is exact where a product is not
-		return math.Round(x/unit) / math.Round(1/unit)
-	}
-	return math.Round(x/unit) * unit
-}
-
-// several writes how many there are of something.
-func several(n int, one, more string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return strconv.Itoa(n) + " " + more
-}
-
-// figure writes a number with so many digits, as people do: 29,800 or 0.73.
-func figure(x float64, digits int) string {
-	text := strconv.FormatFloat(rounded(x, digits), 'f', -1, 64)
-	whole, _, _ := strings.Cut(text, ".")
-	for i := len(whole) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
-}
-
-func (d *Draft) client(p *page) {
-	e := d.Evidence
-	p.table("network")
-	if e.Local() && d.Measured {
-		p.text("one_way", fmt.Sprintf("lognormal(%s, %s)", micros(wakeUp+d.Costs.Request*otherEnd), micros(wakeUpTail)),
-			"CLIENT LIST: clients are on the machines of the nodes. Waiting for their cores grows with the load, and is not simulated")
-	} else if trip := e.roundTrip(); trip > 0 {
-		way := max(1, (trip-d.Costs.Request)/2)
-		p.text("one_way", fmt.Sprintf("lognormal(%s, %s)", micros(way*0.9), micros(way*2.5)),
-			"redis-cli --latency: "+micros(trip)+" there and back; the P99 is a guess")
-	} else {
-		p.text("one_way", "100us", "a guess: one data centre")
-	}
-	p.table("client")
-	if share := e.ReadsOfReplicas(); share > 0.02 {
-		from := "any"
-		if share > 0.9 {
-			from = "replica"
-		}
-		p.text("read_from", from, fmt.Sprintf("INFO: replicas serve %.0f%% of the reads", 100*share))
-	}
-	if known, real := d.library(); known != "" {
-		p.text("library", known, "CLIENT LIST: "+real)
-	}
-	if n := e.pipelining(); n > 1.3 && !pipelines(d.Workloads) {
-		p.set("pipelined", "true", fmt.Sprintf("INFO: nodes read %s commands at a time", figure(n, 2)))
-		if len(e.Clients) == 0 {
-			p.set("connections", "1", "a guess: of each process to each node, as clients have that pipeline")
-		}
-	}
-	if len(e.Clients) == 0 {
-		return
-	}
-	connections := 0
-	for _, n := range e.Clients {
-		connections += n
-	}
-	p.set("processes", strconv.Itoa(len(e.Clients)), "CLIENT LIST, by address and name")
-	p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientsOf))))),
-		fmt.Sprintf("CLIENT LIST: %d connections to %d nodes", connections, e.ClientsOf))
-}
-
-// Over loopback, a packet takes the time to wake a thread, and the kernel's work for a socket at the other end: about a
-// third of what a node spends on a command beside its execution. One thread in a hundred waits for a core, here of two
-// that were a quarter busy. Measured on nine clusters with two different clients.
-const (
-	wakeUp     = 10.0 // microseconds
-	wakeUpTail = 80.0 // P99
-	otherEnd   = 1.0 / 3
-)
-
 // shareMachines reports whether several nodes have the same address.
 func (e *Evidence) shareMachines() bool {
 	seen := map[string]bool{}
@@ -495,26 +297,6 @@ func (e *Evidence) shareMachines() bool {
 		seen[n.Host] = true
 	}
 	return false
-}
-
-// Local reports whether all clients are on the machines of the nodes.
-func (e *Evidence) Local() bool {
-	for process := range e.Clients {
-		if !strings.HasPrefix(process, "127.") && !strings.HasPrefix(process, "[::1]") {
-			return false
-		}
-	}
-	return len(e.Clients) > 0
-}
-
-// roundTrip returns the mean round trip of a PING in microseconds; 0: unknown.
-func (e *Evidence) roundTrip() float64 {
-	sum, n := 0.0, 0.0
-	for _, p := range e.Pings {
-		sum += p.MeanUsec * p.Count
-		n += p.Count
-	}
-	return sum / max(n, 1)
 }
 
 func (d *Draft) workload(p *page, w *Workload) {
@@ -586,28 +368,6 @@ func (d *Draft) workload(p *page, w *Workload) {
 	}
 }
 
-// isNamed reports whether the keys are names, and no pattern.
-func (w *Workload) isNamed() bool { return w.Count == 1 && w.Tags == 0 && w.Fields == 0 }
-
-// isCounter reports whether a workload only increments one key.
-func (w *Workload) isCounter() bool {
-	for name := range w.Calls {
-		if commandOf(name) != wire.INCR {
-			return false
-		}
-	}
-	return len(w.Keys) == 1 && w.isNamed() && max(w.Size, w.Pipeline) == 1
-}
-
-// numbers lists the numbers below n as texts.
-func numbers(n int) string {
-	all := make([]string, n)
-	for i := range all {
-		all[i] = strconv.Quote(strconv.Itoa(i))
-	}
-	return "[" + strings.Join(all, ", ") + "]"
-}
-
 // calls writes how often clients call each command, most often first.
 func calls(w *Workload) string {
 	names := slices.SortedFunc(maps.Keys(w.Calls), func(a, b string) int {
@@ -652,9 +412,4 @@ func (d *Draft) mix(w *Workload) string {
 		}
 	}
 	return strings.Join(all, ", ")
-}
-
-// usec returns how long a command runs, on average over all nodes.
-func (e *Evidence) usec(name string) float64 {
-	return cmp.Or(e.calls[name], e.Histogram[name]).Mean()
 }

@@ -65,11 +65,3 @@ func extremes(primaries []*Node) (fewest, most int) {
 	}
 	return slices.Min(owned), slices.Max(owned)
 }
-
-// owned returns how many slots a node has.
-func (n *Node) owned() (sum int) {
-	for _, r := range n.Slots {
-		sum += r.Len()
-	}
-	return sum
-}

@@ -316,3 +316,11 @@ func (r *reader) checkLine(line []byte) error {
 	}
 	return nil
 }
+
+// owned returns how many slots a node has.
+func (n *Node) owned() (sum int) {
+	for _, r := range n.Slots {
+		sum += r.Len()
+	}
+	return sum
+}

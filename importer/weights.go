@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"maps"
 	"path/filepath"
 	"slices"
 
@@ -78,22 +77,4 @@ func alone(e *Evidence, n *Node, dir string) bool {
 		}
 	}
 	return true
-}
-
-// ReadsOfReplicas returns the share of all reads that replicas serve.
-func (e *Evidence) ReadsOfReplicas() float64 {
-	all, replicas := 0.0, 0.0
-	for _, n := range e.Nodes {
-		if n.Load == nil {
-			continue
-		}
-		for _, name := range slices.Sorted(maps.Keys(n.Load.Calls)) {
-			if reads := n.Load.Calls[name].Calls; !commandOf(name).Writes() {
-				if all += reads; n.Replica {
-					replicas += reads
-				}
-			}
-		}
-	}
-	return replicas / max(all, 1e-9)
 }

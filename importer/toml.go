@@ -1,0 +1,141 @@
+package importer
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// A page is a TOML file whose tables are aligned, with comments in a column.
+type page struct {
+	strings.Builder
+	name  string // of the current table
+	lines []line // of it
+}
+
+// A line is a setting, or a part of one that takes several lines: then it has no name.
+type line struct{ name, value, comment string }
+
+// set adds a setting. The value is TOML.
+func (p *page) set(name, value, comment string) {
+	p.lines = append(p.lines, line{name, value, strings.Map(printable, comment)})
+}
+
+// printable replaces what may not stand in a comment.
+func printable(r rune) rune {
+	if unicode.IsControl(r) || r == utf8.RuneError {
+		return '?'
+	}
+	return r
+}
+
+// quote writes text as TOML does, which knows fewer escapes than Go, and has no way to write bytes that are not UTF-8.
+func quote(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		switch {
+		case r == '"' || r == '\\':
+			b.WriteByte('\\')
+			b.WriteRune(r)
+		case unicode.IsControl(r):
+			fmt.Fprintf(&b, "\\u%04X", r)
+		default:
+			b.WriteRune(r)
+		}
+	}
+	return `"` + b.String() + `"`
+}
+
+// text adds a setting whose value is text.
+func (p *page) text(name, value, comment string) { p.set(name, quote(value), comment) }
+
+// table ends the current table and begins another. Tables without settings are left out.
+func (p *page) table(name string) {
+	const most = 60 // columns before a comment
+	names, width := 0, 0
+	for _, l := range p.lines {
+		names = max(names, len(l.name))
+	}
+	write := func(l line) string {
+		if l.name == "" {
+			return l.value
+		}
+		return fmt.Sprintf("%-*s = %s", names, l.name, l.value)
+	}
+	for _, l := range p.lines {
+		if n := utf8.RuneCountInString(write(l)); l.comment != "" && n <= most {
+			width = max(width, n)
+		}
+	}
+	if p.name != "" && len(p.lines) > 0 {
+		fmt.Fprintf(p, "\n[%s]\n", p.name)
+	}
+	for _, l := range p.lines {
+		text := write(l)
+		switch pad := width - utf8.RuneCountInString(text); {
+		case l.comment == "":
+			fmt.Fprintln(p, text)
+		case pad < 0:
+			fmt.Fprintf(p, "# %s\n%s\n", l.comment, text)
+		default:
+			fmt.Fprintf(p, "%s%s  # %s\n", text, strings.Repeat(" ", pad), l.comment)
+		}
+	}
+	p.name, p.lines = name, nil
+}
+
+// list writes numbers: one if all are equal.
+func list(numbers []int) string {
+	if slices.Max(numbers) == slices.Min(numbers) {
+		return strconv.Itoa(numbers[0])
+	}
+	return strings.ReplaceAll(fmt.Sprint(numbers), " ", ", ")
+}
+
+// numbers lists the numbers below n as texts.
+func numbers(n int) string {
+	all := make([]string, n)
+	for i := range all {
+		all[i] = strconv.Quote(strconv.Itoa(i))
+	}
+	return "[" + strings.Join(all, ", ") + "]"
+}
+
+// micros writes microseconds with three digits.
+func micros(usec float64) string {
+	return strconv.FormatFloat(rounded(usec, 3), 'f', -1, 64) + "us"
+}
+
+// rounded returns a number with so many digits.
+func rounded(x float64, digits int) float64 {
+	if x == 0 {
+		return 0
+	}
+	unit := math.Pow(10, math.Floor(math.Log10(math.Abs(x)))+1-float64(digits))
+	if unit < 1 { // a division is exact where a product is not
+		return math.Round(x/unit) / math.Round(1/unit)
+	}
+	return math.Round(x/unit) * unit
+}
+
+// several writes how many there are of something.
+func several(n int, one, more string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return strconv.Itoa(n) + " " + more
+}
+
+// figure writes a number with so many digits, as people do: 29,800 or 0.73.
+func figure(x float64, digits int) string {
+	text := strconv.FormatFloat(rounded(x, digits), 'f', -1, 64)
+	whole, _, _ := strings.Cut(text, ".")
+	for i := len(whole) - 3; i > 0; i -= 3 {
+		text = text[:i] + "," + text[i:]
+	}
+	return text
+}
