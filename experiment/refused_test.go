@@ -65,7 +65,7 @@ node = "primary 0"
 `), Options{}).Strategies[0]
 	var got []string
 	for _, step := range s.Timeline {
-		if text, is := strings.CutPrefix(step.Text, "refuses an order: "); is {
+		if text, is := strings.CutPrefix(step.Text, "refuses a command: "); is {
 			got = append(got, step.Node+": "+text)
 		}
 	}
@@ -82,7 +82,7 @@ node = "primary 0"
 	if !slices.Equal(got, want) {
 		t.Errorf("refused are %q", got)
 	}
-	finding := strings.Replace(want[0], ":", " refused an order:", 1)
+	finding := strings.Replace(want[0], ":", " refused a command:", 1)
 	if !slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Text == finding }) {
 		t.Errorf("findings are %v", s.Findings)
 	}

@@ -244,8 +244,7 @@ func works(group []*result.Strategy) (lines []line) {
 // reasons returns a sentence for each reason that strategies with an outcome have in common.
 func reasons(group []*result.Strategy, outcome result.Outcome) (said []string) {
 	ref := group[0]
-	var whys []string
-	names := map[string][]string{} // by reason
+	var all noted
 	for _, s := range group[1:] {
 		if s.Diagnosis.Outcome != outcome {
 			continue
@@ -254,13 +253,10 @@ func reasons(group []*result.Strategy, outcome result.Outcome) (said []string) {
 		if figure := progress(s, ref); figure != "" {
 			name = fmt.Sprintf("%s (%s)", name, figure)
 		}
-		if names[why] == nil {
-			whys = append(whys, why)
-		}
-		names[why] = append(names[why], name)
+		all.add(name, why)
 	}
-	for _, why := range whys {
-		sentence := text.List(names[why])
+	for _, why := range all.texts {
+		sentence := text.List(all.names[why])
 		if why != "" {
 			sentence += ": " + why
 		}

@@ -114,7 +114,8 @@ func (b *binder) event(name string, v *value) fault.Event {
 	}
 	e := fault.Event{Name: name, Do: fault.Do(t.Do), When: b.when(v, &t),
 		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.With),
-		For: t.For.Mean(), Length: t.Length.Mean() + t.Latency.Mean(), Chance: t.chance(), Loss: t.Loss, OneWay: t.Direction == "one-way", BusOnly: t.BusOnly,
+		For: t.For.Mean(), Length: t.Length.Mean() + t.Latency.Mean(), Chance: t.chance(),
+		Loss: t.Loss, OneWay: t.Direction == "one-way", BusOnly: t.BusOnly,
 		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, Ends: t.Ends, Policy: t.Policy}
 	switch t.Mode {
 	case "force":

@@ -14,12 +14,6 @@ type lineIndex struct {
 	tooDeep  bool           // nested deeper than nestingMax
 }
 
-// offset returns the place of a path; ok is false if it is unknown.
-func (x *lineIndex) offset(path string) (offset int, ok bool) {
-	offset, ok = x.offsets[path]
-	return offset, ok
-}
-
 // line returns the line of an offset, from 1.
 func (x *lineIndex) line(offset int) int {
 	n, _ := slices.BinarySearch(x.newlines, offset)

@@ -99,8 +99,8 @@ func (s *Settings) Lacks(p fault.Place) string {
 	case fault.AtPrimaries, fault.AtReplicas:
 		what, most, i = "primary", c.Primaries, p.J
 	case fault.AtReplica:
-		if what, most = "replica", c.Replicas.Most(); p.I < c.Primaries {
-			most, i, who = c.Replicas.Of(p.I), p.J, fmt.Sprintf("primary %d", p.I)
+		if what, most = "primary", c.Primaries; p.I < c.Primaries {
+			what, most, i, who = "replica", c.Replicas.Of(p.I), p.J, fmt.Sprintf("primary %d", p.I)
 		}
 	case fault.AtMachine:
 		what, most = "machine", c.machines()

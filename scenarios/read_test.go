@@ -14,6 +14,7 @@ import (
 
 	"hotslot/scenarios/schema"
 	"hotslot/sim"
+	"hotslot/sim/gossip"
 	"hotslot/sim/node"
 	"hotslot/workloads"
 )
@@ -184,7 +185,7 @@ func TestListedNamesRead(t *testing.T) {
 	for _, name := range node.Profiles() {
 		sets = append(sets, "node.costs="+name)
 	}
-	for _, name := range Versions() {
+	for _, name := range gossip.Versions() {
 		sets = append(sets, "cluster.version="+name)
 	}
 	for _, set := range sets {

@@ -151,7 +151,7 @@ func earliest(w *measurement.Window, events []fault.Event) time.Duration {
 	if w.ToEvent == "" {
 		return w.To
 	}
-	i := slices.IndexFunc(events, func(e fault.Event) bool { return e.Name == w.ToEvent })
+	i := eventIndex(events, w.ToEvent)
 	if i < 0 || w.ToEnd || events[i].When.After != "" || events[i].When.Rule != nil || events[i].When.Never() {
 		return 0
 	}
@@ -173,11 +173,11 @@ func reasonsOf(metric string) []string {
 	if metric != "keys.missing" {
 		return Reasons()
 	}
-	var fates []string
+	var reasons []string
 	for f := keyspace.Dropped; f < keyspace.Losses; f++ {
-		fates = append(fates, f.String())
+		reasons = append(reasons, f.String())
 	}
-	return fates
+	return reasons
 }
 
 // kindsOf returns the kinds that a metric can select: of errors, or of timeline events.
@@ -296,4 +296,15 @@ func (t *Threshold) sense() error {
 		return fmt.Errorf("never true, whatever %s is. Write another limit", metric.Name)
 	}
 	return nil
+}
+
+// errorKinds returns the words that an operation can fail with.
+func errorKinds() []string {
+	var kinds []string
+	for v := wire.OK + 1; v < wire.Verdicts; v++ {
+		if code := v.String(); !slices.Contains(kinds, code) {
+			kinds = append(kinds, code)
+		}
+	}
+	return kinds
 }

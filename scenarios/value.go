@@ -165,7 +165,7 @@ type tomlReader struct {
 
 // value returns the value of a path. If its own place is unknown, it has that of the table or list around it.
 func (r *tomlReader) value(path string, offset int, raw any) *value {
-	if own, ok := r.index.offset(path); ok {
+	if own, ok := r.index.offsets[path]; ok {
 		offset = own
 	}
 	v := &value{file: r.file, line: r.index.line(offset), path: path, data: raw}
@@ -183,8 +183,7 @@ func (r *tomlReader) value(path string, offset int, raw any) *value {
 // table returns a table with its keys in the order of the file.
 func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
 	keys := slices.SortedFunc(maps.Keys(raw), func(x, y string) int {
-		atX, _ := r.index.offset(joinPath(path, x))
-		atY, _ := r.index.offset(joinPath(path, y))
+		atX, atY := r.index.offsets[joinPath(path, x)], r.index.offsets[joinPath(path, y)]
 		return cmp.Or(cmp.Compare(atX, atY), cmp.Compare(x, y))
 	})
 	t := newTable()

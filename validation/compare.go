@@ -1,6 +1,7 @@
 package validation
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"sync"
@@ -161,7 +162,7 @@ func (r *Report) Sound() bool {
 	return rejected == r.Rejected() && rejected <= r.ByChance()
 }
 
-// onAllCores returns what f returns for 0 to n-1, in that order, or the first error in it.
+// onAllCores returns what f returns for 0 to n-1, in that order, and the first error.
 func onAllCores[T any](n int, f func(i int) (T, error)) ([]T, error) {
 	results, errs := make([]T, n), make([]error, n)
 	var wg sync.WaitGroup
@@ -174,10 +175,5 @@ func onAllCores[T any](n int, f func(i int) (T, error)) ([]T, error) {
 		})
 	}
 	wg.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return nil, err
-		}
-	}
-	return results, nil
+	return results, cmp.Or(errs...)
 }

@@ -79,12 +79,7 @@ func asymptotic(x float64) float64 {
 	return min(1, max(0, 2*p))
 }
 
-func abs(x int) int {
-	if x < 0 {
-		return -x
-	}
-	return x
-}
+func abs(x int) int { return max(x, -x) }
 
 // median returns the median of a sample, not a number if it is empty.
 func median(xs []float64) float64 {

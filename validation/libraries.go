@@ -2,7 +2,6 @@ package validation
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -55,7 +54,8 @@ func compareLibraries(ctx context.Context, data Data, _ int, r *Report) error {
 		}
 		for i, f := range figures {
 			if x := t.number(row, f.column); x != none {
-				c := Check{Set: library, What: event + ": " + f.name, Measured: x, Simulated: medianOf(runs, i),
+				simulated := median(each(runs, func(e experience) float64 { return e[i] }))
+				c := Check{Set: library, What: event + ": " + f.name, Measured: x, Simulated: simulated,
 					Tolerance: 0.5, Factor: true, Slack: 1}
 				if i == outage {
 					c.Tolerance, c.Factor = 0.15, false
@@ -82,12 +82,6 @@ const (
 var figures = [...]struct{ column, name string }{
 	outage: {"outage_s", "outage, s"}, failed: {"failed", "failed operations"}, lost: {"lost", "lost writes"},
 	requests: {"requests", "slot map requests"},
-}
-
-// medianOf returns the median of a figure.
-func medianOf(runs []experience, figure int) float64 {
-	slices.SortFunc(runs, func(a, b experience) int { return cmp.Compare(a[figure], b[figure]) })
-	return runs[len(runs)/2][figure]
 }
 
 // run returns what a client has in a run.

@@ -35,22 +35,17 @@ type partition struct {
 }
 
 // quantities are what is compared of partitions, and where it is written down.
-func quantities() []struct {
+var quantities = []struct {
 	what, column, unit string
 	of                 func(partition) float64
-} {
-	return []struct {
-		what, column, unit string
-		of                 func(partition) float64
-	}{
-		{"minority refuses", "t_state_fail_minority_log_ms", "ms", func(p partition) float64 { return p.refuses }},
-		{"election won", "t_won_ms", "ms", func(p partition) float64 { return p.won }},
-		{"majority down", "t_other_primary_down_ms", "ms", func(p partition) float64 { return p.down }},
-		{"majority up again", "t_other_primary_ok_again_ms", "ms", func(p partition) float64 { return p.upAgain }},
-		{"acknowledged and lost", "lost_after_cut", "", func(p partition) float64 { return p.lost }},
-		{"heal to replica", "heal_to_replica_ms", "ms", func(p partition) float64 { return p.demoted }},
-		{"heal to ok", "heal_to_minority_state_ok_log_ms", "ms", func(p partition) float64 { return p.rejoined }},
-	}
+}{
+	{"minority refuses", "t_state_fail_minority_log_ms", "ms", func(p partition) float64 { return p.refuses }},
+	{"election won", "t_won_ms", "ms", func(p partition) float64 { return p.won }},
+	{"majority down", "t_other_primary_down_ms", "ms", func(p partition) float64 { return p.down }},
+	{"majority up again", "t_other_primary_ok_again_ms", "ms", func(p partition) float64 { return p.upAgain }},
+	{"acknowledged and lost", "lost_after_cut", "", func(p partition) float64 { return p.lost }},
+	{"heal to replica", "heal_to_replica_ms", "ms", func(p partition) float64 { return p.demoted }},
+	{"heal to ok", "heal_to_minority_state_ok_log_ms", "ms", func(p partition) float64 { return p.rejoined }},
 }
 
 // comparePartitions compares what happens after a primary is isolated.
@@ -63,7 +58,7 @@ func comparePartitions(ctx context.Context, data Data, trials int, r *Report) er
 	if err != nil {
 		return err
 	}
-	for _, q := range quantities() {
+	for _, q := range quantities {
 		var real []float64
 		for row := range t.rows {
 			x := t.number(row, q.column)
@@ -115,13 +110,18 @@ func part(ctx context.Context, seed uint64) (partition, error) {
 			Source: writer{load: i, key: wire.Key(key), slot: c.Keys.Slots[key]}})
 	}
 	cl := cluster.New(c)
-	done := func(cl *cluster.Cluster) uint64 { return cl.Recorders[0].Done }
-	before, after := newNote(cl, cut, done), newNote(cl, cut.Add(partitionTime), done)
+	var done [2]uint64 // writes until the cut, and until it heals
+	for i, at := range []sim.Time{cut, cut.Add(partitionTime)} {
+		if err := cl.RunUntil(at); err != nil {
+			return partition{}, err
+		}
+		done[i] = cl.Recorders[0].Done
+	}
 	if err := cl.Run(ctx); err != nil {
 		return partition{}, err
 	}
 	p := observe(cl, slots.Owner(alone))
-	p.acked = float64(after.value - before.value)
+	p.acked = float64(done[1] - done[0])
 	return p, nil
 }
 

@@ -49,11 +49,14 @@ func pingRate(ctx context.Context, shape client.Shape, timeout time.Duration, ru
 	counts, err := onAllCores(runs, func(i int) (pings uint64, err error) {
 		cl := cluster.New(loopback(uint64(i)+1, shape, timeout, Settling+rateTime))
 		newPoller(cl)
-		before := newNote(cl, sim.Time(Settling), sentPings)
+		if err := cl.RunUntil(sim.Time(Settling)); err != nil {
+			return 0, err
+		}
+		before := sentPings(cl)
 		if err := cl.Run(ctx); err != nil {
 			return 0, err
 		}
-		return sentPings(cl) - before.value, nil
+		return sentPings(cl) - before, nil
 	})
 	if err != nil {
 		return 0, err

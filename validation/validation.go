@@ -102,11 +102,5 @@ func (t *Trial) from(a, b Phase) float64 {
 
 // sample returns what a phase took in each trial in which it happened.
 func sample(trials []Trial, p Phase) []float64 {
-	var xs []float64
-	for i := range trials {
-		if trials[i][p] >= 0 {
-			xs = append(xs, trials[i][p])
-		}
-	}
-	return xs
+	return each(trials, func(t Trial) float64 { return t[p] })
 }

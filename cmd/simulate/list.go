@@ -29,20 +29,42 @@ type topic struct {
 }
 
 func topics() []topic {
+	nameAlone := func(name string) []string { return []string{name} }
 	return []topic{
 		{"settings", "Settings of a scenario file", pointToSettings, ""},
 		{"scenarios", "Scenarios in " + scenarioFolder + string(filepath.Separator), listScenarios, ""},
-		{"profiles", "Cost profiles of nodes", listProfiles, ""},
-		{"versions", "Versions, and the releases whose rules they have", listVersions, ""},
-		{"clusters", "Kinds of clusters, and alternatives to a cluster", listClusters, ""},
-		{"libraries", "Client libraries", listNames(scenarios.Libraries), ""},
-		{"curves", "Popularity curves", listNames(workloads.Curves), ""},
-		{"presets", "Presets of workloads", listPresets, ""},
+		{"profiles", "Cost profiles of nodes", rowsOf(node.Profiles, func(name string) []string {
+			_, about, _ := node.Profile(name)
+			return []string{name, about}
+		}), ""},
+		{"versions", "Versions, and the releases whose rules they have", rowsOf(gossip.Versions, func(name string) []string {
+			_, about, _ := gossip.Version(name)
+			return []string{name, about}
+		}), ""},
+		{"clusters", "Kinds of clusters, and alternatives to a cluster",
+			rowsOf(scenarios.Kinds, func(k scenarios.KindInfo) []string { return []string{string(k.Name), k.Meaning} }), ""},
+		{"libraries", "Client libraries", rowsOf(scenarios.Libraries, nameAlone), ""},
+		{"curves", "Popularity curves", rowsOf(workloads.Curves, nameAlone), ""},
+		{"presets", "Presets of workloads",
+			rowsOf(workloads.Presets, func(p workloads.Preset) []string { return []string{p.Name, p.About} }), ""},
 		{"commands", "Commands of Redis, by the one that each runs as", listCommands, "recorded"},
 		{"metrics", "Metrics of thresholds", listMetrics, ""},
-		{"rules", "Rules of findings", listRules, ""},
-		{"actions", "Actions of events", listActs, "events"},
-		{"timeline", "Timeline events", listNames(scenarios.EventKinds), "kinds"},
+		{"rules", "Rules of findings",
+			rowsOf(measurement.Rules, func(r measurement.Rule) []string { return []string{r.Name, r.Meaning} }), ""},
+		{"actions", "Actions of events", rowsOf(scenarios.Actions, func(a scenarios.Action) []string {
+			return []string{a.Name, a.Meaning + "; takes " + strings.Join(a.Keys, ", ")}
+		}), "events"},
+		{"timeline", "Timeline events", rowsOf(scenarios.EventKinds, nameAlone), "kinds"},
+	}
+}
+
+// rowsOf returns a function that lists things, a row for each.
+func rowsOf[T any](all func() []T, row func(T) []string) func() ([][]string, error) {
+	return func() (rows [][]string, _ error) {
+		for _, one := range all() {
+			rows = append(rows, row(one))
+		}
+		return rows, nil
 	}
 }
 
@@ -143,54 +165,6 @@ func listScenarios() ([][]string, error) {
 	return rows, err
 }
 
-func listProfiles() ([][]string, error) {
-	var rows [][]string
-	for _, name := range node.Profiles() {
-		_, about, _ := node.Profile(name)
-		rows = append(rows, []string{name, about})
-	}
-	return rows, nil
-}
-
-// listVersions lists the versions of servers, the oldest first.
-func listVersions() ([][]string, error) {
-	var rows [][]string
-	for _, name := range scenarios.Versions() {
-		_, about, _ := gossip.Version(name)
-		rows = append(rows, []string{name, about})
-	}
-	return rows, nil
-}
-
-// listActs lists the actions of events, with their settings.
-func listActs() ([][]string, error) {
-	var rows [][]string
-	for _, a := range scenarios.Actions() {
-		rows = append(rows, []string{a.Name, a.Meaning + "; takes " + strings.Join(a.Keys, ", ")})
-	}
-	return rows, nil
-}
-
-// listClusters lists the values of cluster.kind.
-func listClusters() ([][]string, error) {
-	var rows [][]string
-	for _, k := range scenarios.Kinds() {
-		rows = append(rows, []string{string(k.Name), k.Meaning})
-	}
-	return rows, nil
-}
-
-// listNames lists names without a meaning.
-func listNames(names func() []string) func() ([][]string, error) {
-	return func() ([][]string, error) {
-		var rows [][]string
-		for _, name := range names() {
-			rows = append(rows, []string{name})
-		}
-		return rows, nil
-	}
-}
-
 // listMetrics lists the metrics of thresholds, with units and selectors.
 func listMetrics() ([][]string, error) {
 	var rows [][]string
@@ -213,24 +187,6 @@ func listMetrics() ([][]string, error) {
 			about += "; of the whole run only"
 		}
 		rows = append(rows, []string{m.Name, about})
-	}
-	return rows, nil
-}
-
-// listRules lists when each finding is reported.
-func listRules() ([][]string, error) {
-	var rows [][]string
-	for _, r := range measurement.Rules() {
-		rows = append(rows, []string{r.Name, r.Meaning})
-	}
-	return rows, nil
-}
-
-// listPresets lists well-known workloads.
-func listPresets() ([][]string, error) {
-	var rows [][]string
-	for _, p := range workloads.Presets() {
-		rows = append(rows, []string{p.Name, p.About})
 	}
 	return rows, nil
 }

@@ -2,11 +2,9 @@ package measurement
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -150,14 +148,8 @@ func (m *Run) statesDown() (n int) {
 
 // deadOwners returns how many slot owners are down at the end of the run.
 func (m *Run) deadOwners() (n int) {
-	var owners []slots.Owner
-	for _, owner := range m.owners.last {
-		if owner != slots.None && !slices.Contains(owners, owner) {
-			owners = append(owners, owner)
-		}
-	}
-	for _, owner := range owners {
-		if !m.cl.Nodes[owner].Up() {
+	for i, node := range m.cl.Nodes {
+		if !node.Up() && m.slotsOf(i) > 0 {
 			n++
 		}
 	}
@@ -167,10 +159,9 @@ func (m *Run) deadOwners() (n int) {
 // onBus returns for which part of the time each node was busy with the cluster bus. What the last packets take beyond
 // the end does not count.
 func (q *query) onBus() []float64 {
-	return q.nodes(q.bus(func(b *node.Bus) float64 { return min(1, b.Work.Seconds()/q.duration()) }))
+	return q.nodes(func(i int) float64 { return min(1, q.load(i).Bus.Work.Seconds()/q.duration()) })
 }
 
-// bus returns a function that returns a counter of a node's cluster bus.
-func (m *Run) bus(of func(*node.Bus) float64) func(int) float64 {
-	return func(i int) float64 { return of(&m.load(i).Bus) }
-}
+// busBytes and busMessages return what a node sent on the cluster bus.
+func (m *Run) busBytes(i int) float64    { return float64(m.load(i).Bus.BytesOut) }
+func (m *Run) busMessages(i int) float64 { return float64(m.load(i).Bus.Sent) }

@@ -98,8 +98,8 @@ func (f *failover) decided() int {
 // outage, else the beginning of the run.
 func (f *failover) cause(decided int) sim.Time {
 	struck, began := sim.Never, sim.Never
-	if spells := f.outages(); len(spells) > 0 {
-		began = spells[0].From
+	if outages := f.outages(); len(outages) > 0 {
+		began = outages[0].From
 	}
 	suspecting := map[slots.Owner]bool{} // looked up and counted, never walked
 	for _, e := range f.cl.Timeline.Events[:decided+1] {
@@ -186,33 +186,25 @@ func (f *failover) known() sim.Time {
 		return sim.Never
 	}
 	won := f.cl.Timeline.Events[i]
-	waiting := make([]bool, f.cl.Shape.Original())
-	left := len(waiting)
-	for i := range waiting {
-		waiting[i] = true
+	waiting := map[slots.Owner]bool{} // looked up and counted, never walked
+	for node := range slots.Owner(f.cl.Shape.Original()) {
+		waiting[node] = true
 	}
-	done := func(node slots.Owner) {
-		if int(node) < len(waiting) && waiting[node] {
-			waiting[node] = false
-			left--
-		}
-	}
-	done(won.Node)
+	delete(waiting, won.Node)
 	for _, e := range f.cl.Timeline.Events {
 		switch e.Kind {
 		case wire.EventKill, wire.EventLose, wire.EventPause:
-			done(e.Node)
+			delete(waiting, e.Node)
 		case wire.EventRestart, wire.EventResume:
-			if int(e.Node) < len(waiting) && e.At <= won.At && e.Node != won.Node && !waiting[e.Node] {
+			if int(e.Node) < f.cl.Shape.Original() && e.At <= won.At && e.Node != won.Node {
 				waiting[e.Node] = true
-				left++
 			}
 		case wire.EventSlotOwner:
 			if e.About == won.Node && e.At >= f.from {
-				done(e.Node)
+				delete(waiting, e.Node)
 			}
 		}
-		if left == 0 && e.At >= won.At {
+		if len(waiting) == 0 && e.At >= won.At {
 			return e.At
 		}
 	}

@@ -11,9 +11,8 @@ import (
 // findings applies the rules of thumb of operators to the run.
 func (m *Run) findings() []result.Finding {
 	found := m.busyNodes()
-	suspects := len(found)
 	seen := map[string]bool{}
-	for _, f := range found[:suspects] {
+	for _, f := range found {
 		i, _ := m.node(f.Subject)
 		if hot, ok := m.hotSlotOf(i); ok && !seen[hot.Subject] {
 			seen[hot.Subject] = true
@@ -91,7 +90,7 @@ func (m *Run) fullSlots() []result.Finding {
 	if m.slotless() {
 		return found
 	}
-	median, used := m.medianKeys(), len(m.keysIn)-m.emptySlots()
+	median, used := m.medianKeys(), len(m.keyCounts())
 	for slot, n := range m.keysIn {
 		f := result.Finding{Subject: fmt.Sprintf("slot %d", slot)}
 		switch {
@@ -121,16 +120,6 @@ func (m *Run) sharedTag(slot slots.Slot) string {
 		}
 	}
 	return ""
-}
-
-func (m *Run) emptySlots() int {
-	n := 0
-	for _, keys := range m.keysIn {
-		if keys == 0 {
-			n++
-		}
-	}
-	return n
 }
 
 // countFindings returns how many findings fit a selector.

@@ -31,7 +31,7 @@ func (m *Run) refusedOrders() []result.Finding {
 	for _, e := range m.cl.Timeline.Events {
 		if e.Kind == wire.EventRefused {
 			name := m.nameOf(e.Node)
-			found = append(found, finding("refused-order", name, 1, "%s refused an order: %s", name, refusalOf(e,
+			found = append(found, finding("refused-order", name, 1, "%s refused a command: %s", name, refusalOf(e,
 				m.nameOf(e.About))))
 		}
 	}

@@ -187,10 +187,7 @@ func (m *Run) unavailableSlots(nodes []health) []result.Finding {
 				clock(n.ServesAgain()))}
 		}
 	}
-	states, nobody := m.statesDown(), 0
-	for _, owner := range m.owners.last {
-		nobody += int(indicator(owner == slots.None))
-	}
+	states, nobody := m.statesDown(), m.owners.last.Owned(slots.None).Len()
 	switch {
 	case nobody > 0 && states == 0:
 		return []result.Finding{finding(ruleDown, "cluster", float64(nobody), "no node owns %s when the run ends",

@@ -159,7 +159,7 @@ var table = []Metric{
 
 	{Name: "stale.rate", over: allLookups, Unit: Share,
 		Meaning: "share of the keys read that were returned with stale data",
-		of:      (*query).staleRate},
+		of:      func(q *query) float64 { return q.staleReads() / allLookups(q) }},
 	{Name: "stale.count", Meaning: "keys that were returned with stale data", of: (*query).staleReads},
 	{Name: "stale.age", over: (*query).staleReads, Unit: Micros, Meaning: "mean age of the stale data",
 		of: (*query).staleAge},
@@ -311,31 +311,22 @@ var table = []Metric{
 
 	{Name: "bus.bytes", Unit: BytesPerSecond, Selectors: ofNode,
 		Meaning: "cluster bus bytes per second that a node sends",
-		of: func(q *query) float64 {
-			return mean(q.selected(q.bus(func(b *node.Bus) float64 { return float64(b.BytesOut) }))) / q.duration()
-		}},
+		of:      func(q *query) float64 { return mean(q.selected(q.busBytes)) / q.duration() }},
 	{Name: "bus.bytes.mean", Unit: BytesPerSecond, Meaning: "cluster bus bytes per second, mean of all nodes",
-		of: func(q *query) float64 {
-			return mean(q.nodes(q.bus(func(b *node.Bus) float64 { return float64(b.BytesOut) }))) / q.duration()
-		}},
+		of: func(q *query) float64 { return mean(q.nodes(q.busBytes)) / q.duration() }},
 	{Name: "bus.messages", Unit: PerSecond, Selectors: ofNode,
 		Meaning: "cluster bus messages per second that a node sends",
-		of: func(q *query) float64 {
-			return mean(q.selected(q.bus(func(b *node.Bus) float64 { return float64(b.Sent) }))) / q.duration()
-		}},
+		of:      func(q *query) float64 { return mean(q.selected(q.busMessages)) / q.duration() }},
 	{Name: "bus.message_bytes", Unit: Bytes, Meaning: "mean size of a cluster bus message",
-		of: func(q *query) float64 {
-			return ratio(sum(q.nodes(q.bus(func(b *node.Bus) float64 { return float64(b.BytesOut) }))),
-				sum(q.nodes(q.bus(func(b *node.Bus) float64 { return float64(b.Sent) }))))
-		}},
+		of: func(q *query) float64 { return ratio(sum(q.nodes(q.busBytes)), sum(q.nodes(q.busMessages))) }},
 	{Name: "bus.queue.max", Unit: Bytes, Selectors: ofNode, Meaning: "largest send buffer of a cluster bus link",
 		of: func(q *query) float64 {
-			return largest(q.selected(q.bus(func(b *node.Bus) float64 { return float64(b.QueueMax) })))
+			return largest(q.selected(func(i int) float64 { return float64(q.load(i).Bus.QueueMax) }))
 		}},
 	{Name: "bus.connects", Unit: PerSecond, Selectors: ofNode,
 		Meaning: "cluster bus connection attempts per second, all nodes",
 		of: func(q *query) float64 {
-			return sum(q.selected(q.bus(func(b *node.Bus) float64 { return float64(b.Connects) }))) / q.duration()
+			return sum(q.selected(func(i int) float64 { return float64(q.load(i).Bus.Connects) })) / q.duration()
 		}},
 	{Name: "bus.utilization.max", Unit: Share,
 		Meaning: "CPU spent on the cluster bus, on the node that spends the most",
@@ -364,10 +355,7 @@ var table = []Metric{
 	{Name: "migration.round_trips", total: true, Selectors: []string{"event", "command"},
 		Meaning: "round trips of the migration tool and of MIGRATE",
 		of: func(q *query) float64 {
-			return sum(q.migrationsBy(func(g *operator.Migration) float64 {
-				return roundTrips(g,
-					q.Selector["command"])
-			}))
+			return sum(q.migrationsBy(func(g *operator.Migration) float64 { return roundTrips(g, q.Selector["command"]) }))
 		}},
 	{Name: "migration.failed", total: true, Selectors: ofEvent,
 		Meaning: "slot migrations that failed or never started",

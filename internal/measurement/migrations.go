@@ -24,30 +24,14 @@ func (m *Run) uncovered() (all []result.Uncovered) {
 	return all
 }
 
-// places locates all keys, once.
-func (m *Run) places() checker.Places {
-	if m.where == nil {
-		p := m.cl.Places()
-		m.where = &p
-	}
-	return *m.where
-}
-
 // total adds up a quantity over all nodes.
-func (m *Run) total(of func(*node.Usage) float64) (sum float64) {
-	for _, n := range m.cl.Nodes {
-		sum += of(n.Usage())
-	}
-	return sum
+func (m *Run) total(of func(*node.Usage) float64) float64 {
+	return sum(m.nodes(func(i int) float64 { return of(m.load(i)) }))
 }
 
 // blockTarget returns the longest time that incoming keys blocked a main thread.
 func (m *Run) blockTarget() float64 {
-	longest := time.Duration(0)
-	for _, n := range m.cl.Nodes {
-		longest = max(longest, n.Usage().Restored.Longest)
-	}
-	return micros(longest)
+	return largest(m.nodes(func(i int) float64 { return micros(m.load(i).Restored.Longest) }))
 }
 
 // migrationsBy returns a quantity of each selected migration.
@@ -145,4 +129,12 @@ func (m *Run) p99(from, to sim.Time) result.Mean {
 		return result.One(math.NaN())
 	}
 	return result.One(micros(w.Quantile(0.99)))
+}
+
+// places locates all keys, once.
+func (m *Run) places() checker.Places {
+	if m.where == nil {
+		m.where = new(m.cl.Places())
+	}
+	return *m.where
 }

@@ -48,9 +48,6 @@ func (m *Run) Value(of Quantity) float64 {
 		}
 		return metric.of(q)
 	}
-	if metric.in == nil {
-		metric.in = func(*query) float64 { panic("measurement: " + of.String() + " needs a run of its own") }
-	}
 	var happened bool
 	switch q.from, q.to, happened = m.bounds(of.Window); {
 	case !happened:
@@ -58,7 +55,7 @@ func (m *Run) Value(of Quantity) float64 {
 	case q.from >= q.to:
 		return math.NaN() // the run is shorter
 	}
-	return metric.in(q)
+	return metric.in(q) // a metric without it needs a run of its own: see Apart
 }
 
 // Apart returns the window of a quantity if no run has its value but one in which only the window is measured.
@@ -111,11 +108,6 @@ func (m *Run) bytesPerOp() float64 {
 // staleReads counts the keys that reads returned with stale data: an MGET may return several.
 func (m *Run) staleReads() float64 { return float64(m.cl.History.Stale + m.all.Stale) }
 
-// staleRate returns their share of all keys that were read: from nodes, local caches, or with another read.
-func (m *Run) staleRate() float64 {
-	return ratio(m.staleReads(), sum(m.nodes(m.lookups))+float64(m.all.Hits+m.all.Coalesced))
-}
-
 func (m *Run) staleAge() float64 {
 	return ratio(micros(m.cl.History.StaleAge+m.all.StaleAge), m.staleReads())
 }
@@ -155,9 +147,14 @@ func (m *Run) counterLost(name string) float64 {
 	return lost
 }
 
+// keyCounts returns the number of keys of each slot that has any.
+func (m *Run) keyCounts() []int {
+	return slices.DeleteFunc(slices.Clone(m.keysIn), func(n int) bool { return n == 0 })
+}
+
 // medianKeys returns the keys of the median slot, without empty slots.
 func (m *Run) medianKeys() int {
-	used := slices.DeleteFunc(slices.Clone(m.keysIn), func(n int) bool { return n == 0 })
+	used := m.keyCounts()
 	if len(used) == 0 {
 		return 0
 	}

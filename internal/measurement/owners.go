@@ -95,14 +95,7 @@ func (m *Run) ioThreads(i int) float64 {
 }
 
 // slotsOf returns how many slots a node owns at the end of the run.
-func (m *Run) slotsOf(i int) (n float64) {
-	for _, owner := range m.owners.last {
-		if owner == slots.Owner(i) {
-			n++
-		}
-	}
-	return n
-}
+func (m *Run) slotsOf(i int) float64 { return float64(m.owners.last.Owned(slots.Owner(i)).Len()) }
 
 // machines returns the number of machines of all nodes that ever ran.
 func (m *Run) machines() int {

@@ -124,7 +124,7 @@ const curvePoints = 61
 func latencyOf(h *metrics.Histogram) result.Latency {
 	at := func(p float64) float64 { return micros(h.Quantile(p)) }
 	l := result.Latency{
-		Mean: ratio(micros(h.Sum().Total()), float64(h.Count())),
+		Mean: meanLatency(h),
 		P50:  at(0.5), P90: at(0.9), P95: at(0.95), P99: result.One(at(0.99)),
 		P999: at(0.999), P9999: at(0.9999), Max: micros(h.Max()),
 	}

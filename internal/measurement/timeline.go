@@ -2,6 +2,7 @@ package measurement
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"hotslot/result"
@@ -9,34 +10,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// numberNames names the numbers A, B and C of an event.
-var numberNames = [wire.EventKinds][]string{
-	wire.EventRestart: {"kept_data"}, wire.EventBlock: {"length_ns"}, wire.EventFork: {"length_ns"},
-	wire.EventDisk: {"longer_ns"}, wire.EventSaving: {"bytes", "rewrites_aof"}, wire.EventSaved: {"copied_bytes", "rewrites_aof"},
-	wire.EventFAIL:              {"reports"},
-	wire.EventElectionScheduled: {"delay_ms", "rank", "offset"}, wire.EventElectionDelayed: {"added_ms", "rank"},
-	wire.EventElectionStarted: {"epoch"}, wire.EventElectionExpired: {"epoch"}, wire.EventNoElection: {"age_ms"},
-	wire.EventVoteGranted: {"epoch"}, wire.EventVoteRefused: {"epoch", "claimed_epoch", "slot_epoch"}, wire.EventElectionWon: {"epoch"},
-	wire.EventEpochCollision: {"epoch"}, wire.EventBecamePrimary: {"config_epoch"},
-	wire.EventSlotOwner: {"first", "last", "config_epoch"}, wire.EventManualFailover: {"mode"},
-	wire.EventWritesPaused: {"until_ns"}, wire.EventPartialResync: {"bytes"}, wire.EventFullResync: {"bytes"},
-	wire.EventSynced: {"offset"}, wire.EventWriteLost: {"writes", "keys"}, wire.EventKeysDropped: {"keys"},
-	wire.EventLoaded: {"bytes"}, wire.EventBusy: {"after_ns"},
-	wire.EventKeysMoved: {"keys", "bytes", "slot"}, wire.EventMigrationStarted: {"slots"},
-	wire.EventMigrationDone: {"slots", "keys"}, wire.EventMigrationFailed: {"slots", "keys"},
-	wire.EventSlotMigrating: {"first", "last"}, wire.EventSlotImporting: {"first", "last"},
-	wire.EventSlotStable: {"first", "last"},
-	wire.EventODown:      {"sentinels", "quorum"}, wire.EventNewEpoch: {"epoch"}, wire.EventVoteForLeader: {"epoch"},
-	wire.EventElectedLeader: {"epoch"}, wire.EventPromotedReplica: {"config_epoch"},
-	wire.EventSwitchPrimary: {"", "config_epoch"},
-	wire.EventAtomicStarted: {"slots", "task"}, wire.EventAtomicSnapshot: {"bytes", "task"},
-	wire.EventAtomicStreaming: {"waiting", "task"}, wire.EventAtomicPaused: {"", "task"},
-	wire.EventAtomicDone: {"keys", "task", "paused_ns"}, wire.EventAtomicFailed: {"", "task"},
-}
-
 // numbersOf returns the numbers of an event.
 func numbersOf(e wire.Event) []result.Count {
-	names := numberNames[e.Kind]
+	names := strings.Fields(kinds[e.Kind].numbers)
 	if len(names) == 0 {
 		return nil
 	}
@@ -45,7 +21,7 @@ func numbersOf(e wire.Event) []result.Count {
 	}
 	numbers := make([]result.Count, 0, len(names))
 	for i, name := range names {
-		if name != "" {
+		if name != "_" {
 			numbers = append(numbers, result.Count{Name: name, Value: [...]int64{e.A, e.B, e.C}[i]})
 		}
 	}
@@ -95,9 +71,4 @@ func (m *Run) eventOf(e wire.Event) string {
 }
 
 // nameOf returns a node's name; "" for none.
-func (m *Run) nameOf(node slots.Owner) string {
-	if node == slots.None {
-		return ""
-	}
-	return m.cl.NodeName(int(node))
-}
+func (m *Run) nameOf(node slots.Owner) string { return nodeName(m.cl, node) }

@@ -2,7 +2,6 @@ package measurement
 
 import (
 	"fmt"
-	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/operator"
@@ -21,7 +20,7 @@ func (m *Run) failure(g *operator.Migration) string {
 	case g.Refused != "":
 		return g.Refused
 	case len(g.Unfixed) > 0:
-		return fmt.Sprintf("the tool does not know how to mend slot %d", g.Unfixed[0])
+		return fmt.Sprintf("the tool does not know how to fix slot %d", g.Unfixed[0])
 	case g.Ended == sim.Never && g.Moved == 0 && g.Waited > 0:
 		return "it waited for its time until the run was over"
 	case g.Ended == sim.Never:
@@ -56,46 +55,6 @@ func (m *Run) answerText(g *operator.Migration) string {
 		return fmt.Sprintf("%s at %s: %s", which, source, text)
 	}
 	return fmt.Sprintf("%s from %s to %s: %s", which, source, m.nameOf(g.At.Target), text)
-}
-
-// migrationText describes the progress of a slot migration.
-func (m *Run) migrationText(e wire.Event, about string) (text string, is bool) {
-	event, count := m.eventOf(e), plural(int(e.A), "slot")
-	switch e.Kind {
-	case wire.EventMigrationStarted:
-		if e.A == 0 { // it mends what is open
-			return event + " begins", true
-		}
-		return fmt.Sprintf("%s begins to move %s", event, count), true
-	case wire.EventMigrationDone:
-		if e.A == 0 {
-			return event + " is done: there was nothing to do", true
-		}
-		return fmt.Sprintf("%s is done: %s with %s", event, count, plural(int(e.B), "key")), true
-	case wire.EventMigrationFailed:
-		return fmt.Sprintf("%s has failed after %s: %s", event, count, m.failureOf(event)), true
-	}
-	return atomicText(e, about)
-}
-
-// atomicText describes the progress of an atomic slot migration.
-func atomicText(e wire.Event, about string) (text string, is bool) {
-	switch e.Kind {
-	case wire.EventAtomicStarted:
-		return fmt.Sprintf("begins to export %s to %s", plural(int(e.A), "slot"), about), true
-	case wire.EventAtomicSnapshot:
-		return fmt.Sprintf("forks a child that writes a snapshot of the slots: %d bytes", e.A), true
-	case wire.EventAtomicStreaming:
-		return fmt.Sprintf("the snapshot has been sent; %d bytes of writes wait", e.A), true
-	case wire.EventAtomicPaused:
-		return "pauses writes", true
-	case wire.EventAtomicDone:
-		return fmt.Sprintf("the slots have changed owner, with %s; writes waited for %v", plural(int(e.A), "key"),
-			time.Duration(e.C)), true
-	case wire.EventAtomicFailed:
-		return fmt.Sprintf("the export to %s has failed%s", about, because(e.Reason)), true
-	}
-	return "", false
 }
 
 // slotsText describes slots that are opened, closed or emptied one after another.

@@ -169,7 +169,7 @@ func isTurn(k wire.EventKind) bool {
 	return false
 }
 
-// A step is a result.Step that may still grow.
+// step returns a finished step as a result has it.
 func (m *Run) step(s *step) result.Step {
 	out := result.Step{Seconds: seconds(s.first.At), Until: seconds(s.last), Since: result.Number(math.NaN()),
 		Kind:  s.first.Kind.String(),

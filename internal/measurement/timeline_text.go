@@ -1,7 +1,9 @@
 package measurement
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"hotslot/sim/cluster"
@@ -10,57 +12,196 @@ import (
 	"hotslot/sim/wire"
 )
 
-// text describes an event: faults in plain words, the rest as the log of Redis 7.0 does (cluster.c, replication.c),
-// but with the names of nodes.
-func (m *Run) text(e wire.Event) string {
-	if isFault(e.Kind) {
-		return m.faultText(e)
-	}
-	about := m.nameOf(e.About)
-	if text, is := m.sentinelText(e, about); is {
-		return text
-	}
-	switch e.Kind {
-	case wire.EventPFAIL:
-		return fmt.Sprintf("*** NODE %s possibly failing", about)
-	case wire.EventPFAILCleared:
-		return fmt.Sprintf("%s answers again", about)
-	case wire.EventFAIL:
-		if e.A == 0 {
-			return fmt.Sprintf("FAIL message received about %s", about)
-		}
-		return fmt.Sprintf("Marking node %s as failing (quorum reached).", about)
-	case wire.EventFAILCleared:
-		if e.Reason == wire.NobodyTook {
-			return fmt.Sprintf("Clear FAIL state for node %s: is reachable again and nobody is serving its slots "+
-				"after some time.", about)
-		}
-		return fmt.Sprintf("Clear FAIL state for node %s: replica is reachable again.", about)
-	case wire.EventStateFail:
-		return fmt.Sprintf("Cluster state changed: fail%s", because(e.Reason))
-	case wire.EventStateOK:
-		return "Cluster state changed: ok"
-	case wire.EventEpochCollision:
-		return fmt.Sprintf("WARNING: configEpoch collision with node %s. configEpoch set to %d", about, e.A)
-	case wire.EventReplicaMigrated:
-		return fmt.Sprintf("Migrating to orphaned master %s", about)
-	case wire.EventBecamePrimary:
-		return fmt.Sprintf("configEpoch set to %d; serves the slots%s", e.A, of(about))
-	case wire.EventBecameReplica:
-		return fmt.Sprintf("Reconfiguring myself as a replica of %s", about)
-	}
-	if text, is := electionText(e, about); is {
-		return text
-	}
-	return m.dataText(e, about)
+// kinds has a row for each kind of event: the names of its numbers A, B and C ("_" hides one), and its text. Faults are
+// in plain words, the rest is as in the log of Redis 7.0 (cluster.c, replication.c, sentinel.c), with the names of
+// nodes. See field for what braces stand for.
+var kinds = [wire.EventKinds]struct{ numbers, text string }{
+	// What is done to the cluster.
+	wire.EventKill:           {"", "is killed"},
+	wire.EventLose:           {"", "is lost with its host"},
+	wire.EventRestart:        {"kept_data", "is restarted, empty"},
+	wire.EventPause:          {"", "is paused"},
+	wire.EventResume:         {"", "is resumed"},
+	wire.EventBlock:          {"length_ns", "is blocked for {A ns}"},
+	wire.EventDisk:           {"longer_ns", "its disk takes {A ns} longer for each fsync"},
+	wire.EventFork:           {"length_ns", "forks, and is blocked for {A ns}"},
+	wire.EventPartition:      {"", "the partition {event} begins"},
+	wire.EventHeal:           {"", "{event} is over"},
+	wire.EventLinkChange:     {"", "the bad link {event} begins"},
+	wire.EventReplicationCut: {"", "its replication link to {about} is cut"},
+
+	// Failure detection and roles.
+	wire.EventMeet:            {"", "meets {about}"},
+	wire.EventPFAIL:           {"", "*** NODE {about} possibly failing"},
+	wire.EventPFAILCleared:    {"", "{about} answers again"},
+	wire.EventFAIL:            {"reports", "Marking node {about} as failing (quorum reached)."},
+	wire.EventFAILCleared:     {"", "Clear FAIL state for node {about}: replica is reachable again."},
+	wire.EventStateFail:       {"", "Cluster state changed: fail{because}"},
+	wire.EventStateOK:         {"", "Cluster state changed: ok"},
+	wire.EventEpochCollision:  {"epoch", "WARNING: configEpoch collision with node {about}. configEpoch set to {A}"},
+	wire.EventReplicaMigrated: {"", "Migrating to orphaned master {about}"},
+	wire.EventBecamePrimary:   {"config_epoch", "configEpoch set to {A}; serves the slots{of}"},
+	wire.EventBecameReplica:   {"", "Reconfiguring myself as a replica of {about}"},
+
+	// Elections and manual failovers.
+	wire.EventElectionScheduled: {"delay_ms rank offset", "Start of election delayed for {A} milliseconds (rank #{B}, offset {C})."},
+	wire.EventElectionDelayed:   {"added_ms rank", "Replica rank updated to #{B}, added {A} milliseconds of delay."},
+	wire.EventElectionStarted:   {"epoch", "Starting a failover election for epoch {A}."},
+	wire.EventElectionExpired:   {"epoch", "Currently unable to failover: Failover attempt expired."},
+	wire.EventElectionWon:       {"epoch", "Failover election won: I'm the new master."},
+	wire.EventNoElection:        {"age_ms", "Currently unable to failover: {reason}"},
+	wire.EventVoteGranted:       {"epoch", "Failover auth granted to {about} for epoch {A}"},
+	wire.EventVoteRefused:       {"epoch claimed_epoch slot_epoch", "Failover auth denied to {about}: {reason}"},
+	wire.EventManualFailover:    {"mode", "Manual failover user request accepted."},
+	wire.EventManualFailoverEnd: {"", "Manual failover over: {reason}"},
+	wire.EventWritesPaused:      {"until_ns", "pauses {paused} for a failover"},
+	wire.EventWritesResumed:     {"", "resumes {paused}"},
+
+	// Replication, persistence and scripts.
+	wire.EventReplicationLost: {"", "Connection with master lost.{because}"},
+	wire.EventPartialResync:   {"bytes", "Successful partial resynchronization with master {about}, {A} bytes."},
+	wire.EventFullResync:      {"bytes", "Full resync from master {about}, {A} bytes{because}"},
+	wire.EventSynced:          {"offset", "MASTER <-> REPLICA sync: Finished with success"},
+	wire.EventWriteLost:       {"writes keys", "lost: {A acknowledged write} to {B key}"},
+	wire.EventLoaded:          {"bytes", "DB loaded from disk: {A} bytes"},
+	wire.EventSaving:          {"bytes rewrites_aof", "Background saving started"},
+	wire.EventSaved:           {"copied_bytes rewrites_aof", "Background saving terminated with success"},
+	wire.EventBusy:            {"after_ns", "Slow script detected: still in execution after {A ms} milliseconds."},
+	wire.EventNotBusy:         {"", "the script is over"},
+
+	// Slot migration. Steps describe single slots together: see slotsText and ownersText.
+	wire.EventSlotOwner:        {"first last config_epoch", ""},
+	wire.EventSlotMigrating:    {"first last", ""},
+	wire.EventSlotImporting:    {"first last", ""},
+	wire.EventSlotStable:       {"first last", ""},
+	wire.EventKeysMoved:        {"keys bytes slot", ""},
+	wire.EventKeysDropped:      {"keys", "drops {A key} of slots that it does not own any more"},
+	wire.EventMigrationStarted: {"slots", "{event} begins to move {A slot}"},
+	wire.EventMigrationDone:    {"slots keys", "{event} is done: {A slot} with {B key}"},
+	wire.EventMigrationFailed:  {"slots keys", "{event} has failed after {A slot}: {failure}"},
+	wire.EventAtomicStarted:    {"slots task", "begins to export {A slot} to {about}"},
+	wire.EventAtomicSnapshot:   {"bytes task", "forks a child that writes a snapshot of the slots: {A} bytes"},
+	wire.EventAtomicStreaming:  {"waiting task", "the snapshot has been sent; {A} bytes of writes wait"},
+	wire.EventAtomicPaused:     {"_ task", "pauses writes"},
+	wire.EventAtomicDone:       {"keys task paused_ns", "the slots have changed owner, with {A key}; writes waited for {C ns}"},
+	wire.EventAtomicFailed:     {"_ task", "the export to {about} has failed{because}"},
+
+	// Sentinels. Their log calls other kinds by name, after a plus.
+	wire.EventSUp:             {"", "-sdown {about}"},
+	wire.EventODown:           {"sentinels quorum", "+odown {about} #quorum {A}/{B}"},
+	wire.EventOUp:             {"", "-odown {about}"},
+	wire.EventTiltOver:        {"", "-tilt {about}"},
+	wire.EventNewEpoch:        {"epoch", "+new-epoch {A}"},
+	wire.EventVoteForLeader:   {"epoch", "+vote-for-leader {about} {A}"},
+	wire.EventElectedLeader:   {"epoch", ""},
+	wire.EventPromotedReplica: {"config_epoch", ""},
+	wire.EventSwitchPrimary:   {"_ config_epoch", "+switch-master {A node} {about}"},
+	wire.EventFailoverAborted: {"", "-failover-abort-{reason} {about}"},
 }
 
-// of names the former owner of slots, if it is known.
-func of(about string) string {
-	if about == "" {
-		return ""
+// reasonTexts are the words of the log for why there is no election (clusterLogCantFailover), or no vote
+// (clusterSendFailoverAuthIfNeeded).
+var reasonTexts = [wire.Reasons]string{
+	wire.DataAge:      "Disconnected from master for longer than allowed.",
+	wire.NoFailover:   "cluster-replica-no-failover is set",
+	wire.OldEpoch:     "reqEpoch ({A}) is less than curEpoch",
+	wire.AlreadyVoted: "already voted for epoch {A}",
+	wire.NotReplica:   "it is a master node",
+	wire.PrimaryUp:    "its master is up",
+	wire.VotedShard:   "can't vote about this master before twice the node timeout",
+	wire.StaleSlots:   "a slot's epoch ({C}) is larger than reqEpoch ({B})",
+}
+
+// text describes an event.
+func (m *Run) text(e wire.Event) string {
+	switch {
+	case e.Kind == wire.EventRefused:
+		return "refuses a command: " + refusalOf(e, m.nameOf(e.About))
+	case e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario:
+		return fmt.Sprintf("is blocked for %s by %s", length(time.Duration(e.A)), blockedBy(m.cl, e.B, wire.Key(e.C)))
 	}
-	return " of " + about
+	return strings.TrimSpace(m.expand(m.template(e), e))
+}
+
+// template returns the text of an event's kind, or that of a special case.
+func (m *Run) template(e wire.Event) string {
+	for _, special := range []struct {
+		kind wire.EventKind
+		is   bool
+		text string
+	}{
+		{wire.EventKill, e.A == 1, "is shut down"},
+		{wire.EventRestart, e.A == 1, "is restarted with its data"},
+		{wire.EventRestart, e.B == 1, "is started for the first time"},
+		{wire.EventDisk, e.A == 0, "its disk is as fast as before"},
+		{wire.EventFAIL, e.A == 0, "FAIL message received about {about}"},
+		{wire.EventFAILCleared, e.Reason == wire.NobodyTook,
+			"Clear FAIL state for node {about}: is reachable again and nobody is serving its slots after some time."},
+		{wire.EventBecamePrimary, m.slotless(), "MASTER MODE enabled, in the place of {about}"},
+		{wire.EventBecameReplica, m.slotless(), "REPLICAOF {about} enabled"},
+		{wire.EventManualFailover, e.A == int64(gossip.FailoverForce), "Forced failover user request accepted."},
+		{wire.EventManualFailover, e.A == int64(gossip.FailoverTakeover), "Taking over the master user request accepted."},
+		{wire.EventManualFailoverEnd, e.Reason == wire.TimedOut, "Manual failover timed out."},
+		{wire.EventReplicationLost, e.A == 1, "MASTER <-> REPLICA sync: connection lost{because}"},
+		{wire.EventSaving, e.B == 1, "Background append only file rewriting started"},
+		{wire.EventSaved, e.B == 1, "Background AOF rewrite terminated with success"},
+		{wire.EventMigrationStarted, e.A == 0, "{event} begins"}, // it fixes open slots
+		{wire.EventMigrationDone, e.A == 0, "{event} is done: there was nothing to do"},
+	} {
+		if special.kind == e.Kind && special.is {
+			return special.text
+		}
+	}
+	if e.Kind >= wire.EventSDown {
+		return cmp.Or(kinds[e.Kind].text, "+"+e.Kind.String()+" {about}")
+	}
+	return cmp.Or(kinds[e.Kind].text, e.Kind.String()+"{of}{because}")
+}
+
+// expand replaces the names in braces by the fields of an event.
+func (m *Run) expand(template string, e wire.Event) string {
+	before, rest, found := strings.Cut(template, "{")
+	if !found {
+		return template
+	}
+	name, after, _ := strings.Cut(rest, "}")
+	return before + m.field(name, e) + m.expand(after, e)
+}
+
+// field formats a field of an event. A number may be followed by its unit, or by what it counts.
+func (m *Run) field(name string, e wire.Event) string {
+	switch name {
+	case "about":
+		return m.nameOf(e.About)
+	case "of":
+		return strings.TrimSuffix(" of "+m.nameOf(e.About), " of ")
+	case "event":
+		return m.eventOf(e)
+	case "failure":
+		return m.failureOf(m.eventOf(e))
+	case "reason":
+		return m.expand(cmp.Or(reasonTexts[e.Reason], e.Reason.String()), e)
+	case "because":
+		return because(e.Reason)
+	case "paused":
+		if m.cl.Rules.PausesReads {
+			return "reads and writes"
+		}
+		return "writes"
+	}
+	n := [...]int64{e.A, e.B, e.C}[name[0]-'A']
+	switch unit := strings.TrimSpace(name[1:]); unit {
+	case "":
+		return fmt.Sprint(n)
+	case "ns":
+		return time.Duration(n).String()
+	case "ms":
+		return fmt.Sprint(time.Duration(n).Milliseconds())
+	case "node":
+		return m.nameOf(slots.Owner(n))
+	default:
+		return plural(int(n), unit)
+	}
 }
 
 func because(r wire.Reason) string {
@@ -68,52 +209,6 @@ func because(r wire.Reason) string {
 		return ""
 	}
 	return fmt.Sprintf(" (%s)", r)
-}
-
-// faultText describes faults.
-func (m *Run) faultText(e wire.Event) string {
-	switch e.Kind {
-	case wire.EventKill:
-		if e.A == 1 {
-			return "is shut down"
-		}
-		return "is killed"
-	case wire.EventLose:
-		return "is lost with its host"
-	case wire.EventRestart:
-		switch {
-		case e.A == 1:
-			return "is restarted with its data"
-		case e.B == 1:
-			return "is started for the first time"
-		}
-		return "is restarted, empty"
-	case wire.EventPause:
-		return "is paused"
-	case wire.EventResume:
-		return "is resumed"
-	case wire.EventBlock:
-		if e.B != wire.BlockedByScenario {
-			return fmt.Sprintf("is blocked for %s by %s", length(time.Duration(e.A)), blockedBy(m.cl, e.B, wire.Key(e.C)))
-		}
-		return fmt.Sprintf("is blocked for %v", time.Duration(e.A))
-	case wire.EventDisk:
-		if e.A == 0 {
-			return "its disk is as fast as before"
-		}
-		return fmt.Sprintf("its disk takes %v longer for each fsync", time.Duration(e.A))
-	case wire.EventFork:
-		return fmt.Sprintf("forks, and is blocked for %v", time.Duration(e.A))
-	case wire.EventPartition:
-		return fmt.Sprintf("the partition %s begins", m.eventOf(e))
-	case wire.EventHeal:
-		return fmt.Sprintf("%s is over", m.eventOf(e))
-	case wire.EventLinkChange:
-		return fmt.Sprintf("the bad link %s begins", m.eventOf(e))
-	case wire.EventReplicationCut:
-		return fmt.Sprintf("its replication link to %s is cut", m.nameOf(e.About))
-	}
-	return e.Kind.String()
 }
 
 // blockedBy names what blocked a node, given the number B of an EventBlock, and the key if it was a command.
@@ -134,127 +229,7 @@ func blockedBy(cl *cluster.Cluster, by int64, key wire.Key) string {
 	return c.String()
 }
 
-// electionText describes elections and manual failovers.
-func electionText(e wire.Event, about string) (text string, is bool) {
-	switch e.Kind {
-	case wire.EventElectionScheduled:
-		return fmt.Sprintf("Start of election delayed for %d milliseconds (rank #%d, offset %d).", e.A, e.B, e.C), true
-	case wire.EventElectionDelayed:
-		return fmt.Sprintf("Replica rank updated to #%d, added %d milliseconds of delay.", e.B, e.A), true
-	case wire.EventElectionStarted:
-		return fmt.Sprintf("Starting a failover election for epoch %d.", e.A), true
-	case wire.EventElectionExpired:
-		return "Currently unable to failover: Failover attempt expired.", true
-	case wire.EventElectionWon:
-		return "Failover election won: I'm the new master.", true
-	case wire.EventVoteGranted:
-		return fmt.Sprintf("Failover auth granted to %s for epoch %d", about, e.A), true
-	case wire.EventVoteRefused:
-		return fmt.Sprintf("Failover auth denied to %s: %s", about, refusal(e)), true
-	case wire.EventNoElection:
-		why := map[wire.Reason]string{
-			wire.DataAge:    "Disconnected from master for longer than allowed.",
-			wire.NoFailover: "cluster-replica-no-failover is set",
-		}
-		if why[e.Reason] == "" {
-			return fmt.Sprintf("Currently unable to failover: %s", e.Reason), true
-		}
-		return fmt.Sprintf("Currently unable to failover: %s", why[e.Reason]), true
-	case wire.EventManualFailover:
-		mode := map[int64]string{0: "Manual failover", 1: "Forced failover", 2: "Taking over the master"}[e.A]
-		return fmt.Sprintf("%s user request accepted.", mode), true
-	case wire.EventManualFailoverEnd:
-		if e.Reason == wire.TimedOut {
-			return "Manual failover timed out.", true
-		}
-		return fmt.Sprintf("Manual failover over: %s", e.Reason), true
-	}
-	return "", false
-}
-
-// refusal returns why a vote was refused (clusterSendFailoverAuthIfNeeded).
-func refusal(e wire.Event) string {
-	switch e.Reason {
-	case wire.OldEpoch:
-		return fmt.Sprintf("reqEpoch (%d) is less than curEpoch", e.A)
-	case wire.AlreadyVoted:
-		return fmt.Sprintf("already voted for epoch %d", e.A)
-	case wire.NotReplica:
-		return "it is a master node"
-	case wire.PrimaryUp:
-		return "its master is up"
-	case wire.VotedShard:
-		return "can't vote about this master before twice the node timeout"
-	case wire.StaleSlots:
-		return fmt.Sprintf("a slot's epoch (%d) is larger than reqEpoch (%d)", e.C, e.B)
-	}
-	return e.Reason.String()
-}
-
-// dataText describes replication, and kinds without a text of their own.
-func (m *Run) dataText(e wire.Event, about string) string {
-	switch e.Kind {
-	case wire.EventReplicationLost:
-		if e.A == 1 {
-			return fmt.Sprintf("MASTER <-> REPLICA sync: connection lost%s", because(e.Reason))
-		}
-		return fmt.Sprintf("Connection with master lost.%s", because(e.Reason))
-	case wire.EventPartialResync:
-		return fmt.Sprintf("Successful partial resynchronization with master %s, %d bytes.", about, e.A)
-	case wire.EventFullResync:
-		return fmt.Sprintf("Full resync from master %s, %d bytes%s", about, e.A, because(e.Reason))
-	case wire.EventSynced:
-		return "MASTER <-> REPLICA sync: Finished with success"
-	case wire.EventWriteLost:
-		return fmt.Sprintf("lost: %s to %s", plural(int(e.A), "acknowledged write"), plural(int(e.B), "key"))
-	case wire.EventLoaded:
-		return fmt.Sprintf("DB loaded from disk: %d bytes", e.A)
-	case wire.EventSaving:
-		return savingText(e.B, "Background saving started", "Background append only file rewriting started")
-	case wire.EventSaved:
-		return savingText(e.B, "Background saving terminated with success",
-			"Background AOF rewrite terminated with success")
-	case wire.EventBusy:
-		return fmt.Sprintf("Slow script detected: still in execution after %d milliseconds.", e.A/1e6)
-	case wire.EventNotBusy:
-		return "the script is over"
-	case wire.EventKeysDropped:
-		return fmt.Sprintf("drops %s of slots that it does not own any more", plural(int(e.A), "key"))
-	case wire.EventWritesPaused:
-		return "pauses " + m.paused() + " for a failover"
-	case wire.EventWritesResumed:
-		return "resumes " + m.paused()
-	case wire.EventMeet:
-		return fmt.Sprintf("meets %s", about)
-	case wire.EventRefused:
-		return refuses + refusalOf(e, about)
-	}
-	if text, is := m.migrationText(e, about); is {
-		return text
-	}
-	return e.Kind.String() + of(about) + because(e.Reason)
-}
-
-// savingText returns what the log says of a snapshot, or of the append-only file that is written anew.
-func savingText(rewrites int64, snapshot, file string) string {
-	if rewrites == 1 {
-		return file
-	}
-	return snapshot
-}
-
-// refuses begins the text of a refused command of an operator.
-const refuses = "refuses an order: "
-
-// refusalOf returns the error reply of such a command.
+// refusalOf returns the error reply to a command of an operator.
 func refusalOf(e wire.Event, about string) string {
 	return wire.Refusal(e.A).Text(slots.Slot(e.B), about)
-}
-
-// paused returns which commands a manual failover pauses.
-func (m *Run) paused() string {
-	if rules, _, _ := gossip.Version(m.cl.Config.Version); rules.PausesReads {
-		return "reads and writes"
-	}
-	return "writes"
 }

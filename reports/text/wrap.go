@@ -3,6 +3,7 @@ package text
 import (
 	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/rivo/uniseg"
 )
@@ -59,7 +60,8 @@ func cut(s string, width int) (head, tail string) {
 		head, tail, state = head+cluster, rest, next
 	}
 	if i := strings.LastIndexAny(head, "-"+glue); i > 0 {
-		head, tail = head[:i+1], head[i+1:]+tail
+		_, size := utf8.DecodeRuneInString(head[i:])
+		head, tail = head[:i+size], head[i+size:]+tail
 	}
 	return head, tail
 }

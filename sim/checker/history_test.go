@@ -36,7 +36,7 @@ func newTrial(t *rapid.T, short bool) *trial {
 		r.a.shards = append(r.a.shards, l)
 		r.a.nodes[i] = member{line: l, primary: true, shard: i}
 		for j := range shape.Replicas {
-			r.a.nodes[shape.Replica(i, j)] = member{line: l, shard: i}
+			r.a.nodes[shape.Primaries+i*shape.Replicas+j] = member{line: l, shard: i}
 		}
 	}
 	r.a.nodes[6].shard = -1

@@ -14,7 +14,7 @@ import (
 func TestUnacknowledgedLate(t *testing.T) {
 	const key, writes = wire.Key(0), 100
 	shape := client.Shape{Primaries: 1, Replicas: 1}
-	primary, replica := sim.ActorID(0), shape.Replica(0, 0)
+	primary, replica := sim.ActorID(0), sim.ActorID(1)
 	write := func(l *WriteHistory) {
 		for i := range uint64(writes) {
 			l.Wrote(sim.Time(i), primary, key, 10*(i+1))
@@ -91,7 +91,7 @@ func TestUnacknowledgedAfterMove(t *testing.T) {
 				now, offset = now+1, offset+10
 				l.Wrote(now, node, key, offset)
 			}
-			l.Applied(shape.Replica(int(node), 0), offset)
+			l.Applied(sim.ActorID(shape.Primaries)+node, offset)
 		}
 		write(0)
 		l.Restored(now+1, 1, key, offset+10, 0)
@@ -102,7 +102,7 @@ func TestUnacknowledgedAfterMove(t *testing.T) {
 		for i := range uint64(writes) {
 			if c.busy {
 				l.Wrote(now, 0, key+1, offset+10*i)
-				l.Applied(shape.Replica(0, 0), offset+10*i)
+				l.Applied(sim.ActorID(shape.Primaries), offset+10*i)
 			}
 		}
 		want := writes - 1

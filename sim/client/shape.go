@@ -44,35 +44,6 @@ func (s *Shape) Nodes() int { return s.Original() + s.Added }
 // Original returns how many nodes there are at the beginning.
 func (s *Shape) Original() int { return s.Primaries*(1+s.Replicas) + len(s.More) }
 
-// ReplicasOf returns how many replicas primary i has.
-func (s *Shape) ReplicasOf(i int) int {
-	n := s.Replicas
-	for _, primary := range s.More {
-		if primary == i {
-			n++
-		}
-	}
-	return n
-}
-
-// Replica returns the address of replica j of primary i, which there is.
-func (s *Shape) Replica(i, j int) sim.ActorID {
-	if j < s.Replicas {
-		return sim.ActorID(s.Primaries + i*s.Replicas + j)
-	}
-	node := s.Primaries * (1 + s.Replicas)
-	for k, primary := range s.More {
-		if primary != i {
-			continue
-		}
-		if j == s.Replicas {
-			return sim.ActorID(node + k)
-		}
-		j--
-	}
-	panic("client: no such replica")
-}
-
 // Place returns whose replica a node is at the beginning, and which one. A primary is
 // replica -1 of itself, and a node that joins later is of primary -1.
 func (s *Shape) Place(node int) (primary, replica int) {

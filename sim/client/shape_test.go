@@ -24,14 +24,16 @@ func TestShape(t *testing.T) {
 		if got := s.PrimaryOf(); !slices.Equal(got, tt.want) {
 			t.Errorf("%+v: primaries %v, want %v", s, got, tt.want)
 		}
-		replicas := 0
-		for i := range s.Primaries {
-			for j := range s.ReplicasOf(i) {
-				replicas++
-				if p, r := s.Place(int(s.Replica(i, j))); p != i || r != j {
-					t.Errorf("%+v: replica %d.%d is at %d, which is replica %d.%d", s, i, j, s.Replica(i, j), p, r)
-				}
+		replicas, seen := 0, map[slots.Owner]int{}
+		for id, of := range tt.want {
+			if of == none || int(of) == id {
+				continue
 			}
+			if p, r := s.Place(id); p != int(of) || r != seen[of] {
+				t.Errorf("%+v: node %d is replica %d.%d, want %d.%d", s, id, p, r, of, seen[of])
+			}
+			seen[of]++
+			replicas++
 		}
 		if s.Primaries+replicas != s.Original() || s.Original()+s.Added != s.Nodes() {
 			t.Errorf("%+v: %d replicas, %d nodes at the beginning, %d in all", s, replicas, s.Original(), s.Nodes())
