@@ -107,19 +107,19 @@ func (f *Fixer) Take(o *Order) {
 		f.took(o)
 	case f.stage == viewing:
 		f.views[f.asked] = a.View
+		f.nextPrimary()
 	default:
 		f.counts[f.asked] = a.Count
-	}
-	if f.stage == viewing || f.stage == counting || f.stage == surveying {
-		if f.asked++; f.asked == len(f.Primaries) {
-			f.asked = 0
-			f.asks()
-		}
+		f.nextPrimary()
 	}
 }
 
-// asks goes on when all primaries have been asked.
-func (f *Fixer) asks() {
+// nextPrimary turns to the next primary or, when all have answered, to the next stage.
+func (f *Fixer) nextPrimary() {
+	if f.asked++; f.asked < len(f.Primaries) {
+		return
+	}
+	f.asked = 0
 	switch f.stage {
 	case viewing:
 		f.list()

@@ -1,0 +1,116 @@
+package fault_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"hotslot/scenarios/schema"
+	"hotslot/sim"
+	"hotslot/sim/client"
+	"hotslot/sim/cluster"
+	"hotslot/sim/fault"
+	"hotslot/sim/gossip"
+	"hotslot/sim/network"
+	"hotslot/sim/node"
+	"hotslot/sim/operator"
+	"hotslot/sim/wire"
+)
+
+const second = sim.Time(time.Second)
+
+// run does events to three idle primaries with a replica each, for ten seconds. The node timeout is one second.
+func run(t *testing.T, events ...fault.Event) *cluster.Cluster {
+	t.Helper()
+	c := cluster.Config{Seed: 1, Shape: client.Shape{Primaries: 3, Replicas: 1}, Duration: 10 * time.Second,
+		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](), Events: events,
+		Node: schema.Default[node.Config](), Network: schema.Default[network.Config](),
+		Client: schema.Default[client.Config]()}
+	c.Costs, _, _ = node.Profile("redis-7.0.15")
+	c.Control.NodeTimeout = time.Second
+	cl := cluster.New(c)
+	if err := cl.Run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return cl
+}
+
+func primary(i int) []fault.Place { return []fault.Place{{Kind: fault.AtPrimary, I: i}} }
+
+// A fault with a duration is undone when that is over.
+func TestFaultsEnd(t *testing.T) {
+	for do, kinds := range map[fault.Do][2]wire.EventKind{
+		fault.DoKill:      {wire.EventKill, wire.EventRestart},
+		fault.DoLose:      {wire.EventLose, wire.EventRestart},
+		fault.DoFreeze:    {wire.EventPause, wire.EventResume},
+		fault.DoPartition: {wire.EventPartition, wire.EventHeal},
+		fault.DoLink:      {wire.EventLinkChange, wire.EventHeal},
+	} {
+		cl := run(t, fault.Event{Do: do, Nodes: primary(1), When: fault.When{At: second}, For: 2 * time.Second})
+		began, _ := cl.Timeline.First(kinds[0], 0)
+		ended, _ := cl.Timeline.First(kinds[1], 0)
+		if began.At != second || ended.At != 3*second || !cl.Nodes[1].Awake() || !cl.Net.Whole() {
+			t.Errorf("%s lasts from %v to %v", do, began.At, ended.At)
+		}
+	}
+}
+
+// An event waits for another one, for the timeline or for an alert. Its place is looked up when it happens.
+func TestEventsWait(t *testing.T) {
+	owner := []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: 0}}
+	stall := func(when fault.When) fault.Event {
+		return fault.Event{Name: "stall", Do: fault.DoStall, Length: time.Millisecond, Nodes: owner, When: when}
+	}
+	traffic := func(above bool) *fault.Rule {
+		return &fault.Rule{Terms: []fault.Term{{Metric: "throughput", Above: above, Limit: 1}}, For: 2 * time.Second}
+	}
+	cl := run(t,
+		fault.Event{Name: "first", Do: fault.DoKill, Nodes: owner, When: fault.When{At: second}},
+		stall(fault.When{After: "first", At: 7 * second}),
+		stall(fault.When{After: "election-won", At: second}),
+		stall(fault.When{After: "partition"}),
+		stall(fault.When{Rule: traffic(false), At: 5 * second}),
+		stall(fault.When{Rule: traffic(true)}))
+	won, _ := cl.Timeline.First(wire.EventElectionWon, 0)
+	want := []sim.Time{second, 8 * second, won.At + second, sim.Never, (7 * second).Add(operator.LookEvery), sim.Never}
+	if !slices.Equal(cl.Faults.Began, want) {
+		t.Errorf("events at %v, want %v", cl.Faults.Began, want)
+	}
+	if nodes := slices.Concat(cl.Faults.Done[:3]...); !slices.Equal(nodes, []int{0, 3, 3}) {
+		t.Errorf("the owners of slot 0 are %v, want the primary and then its replica", nodes)
+	}
+}
+
+// A random instant is known before the run, and other events do not change it.
+func TestScheduledAt(t *testing.T) {
+	events := []fault.Event{
+		{Name: "other", Do: fault.DoThaw, When: fault.When{Until: second}},
+		{Name: "cut", Do: fault.DoPartition, Nodes: primary(0), When: fault.When{At: second, Until: 2 * second}},
+		{Name: "over", Do: fault.DoHeal, Ends: "cut", When: fault.When{After: "cut", At: second}},
+	}
+	healed, _ := run(t, events...).Timeline.First(wire.EventHeal, 0)
+	if at, known := fault.ScheduledAt(events[1:], 1, "over"); !known || at != healed.At || at <= 2*second {
+		t.Errorf("scheduled at %v (%v), healed at %v", at, known, healed.At)
+	}
+}
+
+// An event repeats until the run ends, or so many times. Each time has a length of its own.
+func TestOccurrences(t *testing.T) {
+	for times, want := range map[int]int{0: 5, 3: 3} {
+		e := fault.Event{Name: "stall", When: fault.When{At: second}, Chance: fault.Chance{Times: times,
+			Every: sim.Constant(2 * time.Second), Length: sim.Distribution{Shape: sim.ShapeUniform, B: time.Second}}}
+		all := fault.Occurrences([]fault.Event{e}, 1, 10*second)
+		if len(all) != want || all[want-1].When.At != sim.Time(2*want-1)*second || all[0].Length == all[1].Length {
+			t.Errorf("times = %d: %+v", times, all)
+		}
+	}
+}
+
+func TestDeadNodeRefusesCommands(t *testing.T) {
+	replica := []fault.Place{{Kind: fault.AtReplica}}
+	cl := run(t, fault.Event{Do: fault.DoKill, Nodes: replica, When: fault.When{At: second}},
+		fault.Event{Do: fault.DoTakeover, Nodes: replica, When: fault.When{At: 2 * second}})
+	if e, _ := cl.Timeline.First(wire.EventRefused, 0); e.A != int64(wire.NoProcess) || cl.OwnerOf(0) != 0 {
+		t.Errorf("%+v, and node %d owns slot 0", e, cl.OwnerOf(0))
+	}
+}

@@ -1,0 +1,109 @@
+package operator_test
+
+import (
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"hotslot/scenarios/schema"
+	"hotslot/sim"
+	"hotslot/sim/client"
+	"hotslot/sim/cluster"
+	"hotslot/sim/fault"
+	"hotslot/sim/gossip"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/migration"
+	"hotslot/sim/network"
+	"hotslot/sim/node"
+	"hotslot/sim/operator"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// run does events to three idle primaries. Slots 0 to 3 have 50 keys each.
+func run(t *testing.T, events ...fault.Event) (*cluster.Cluster, []*operator.Migration) {
+	t.Helper()
+	costs, _, _ := node.Profile("redis-7.0.15")
+	cl := cluster.New(cluster.Config{Shape: client.Shape{Primaries: 3}, Duration: 3 * time.Second, Events: events,
+		Keys: keyspace.Dataset{Count: 200, Slots: slices.Repeat([]slots.Slot{0, 1, 2, 3}, 50),
+			Values: slices.Repeat([]uint32{100}, 200)},
+		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](), Costs: costs,
+		Node: schema.Default[node.Config](), Client: schema.Default[client.Config](),
+		Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)}})
+	if err := cl.Run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return cl, cl.Operator.Migrations()
+}
+
+// event returns an action on primary 1 after some milliseconds. A move brings slots 0 to 3 there.
+func event(ms sim.Time, do fault.Do, pace operator.Pace) fault.Event {
+	return fault.Event{Name: string(do), Do: do, When: fault.When{At: ms * sim.Time(time.Millisecond)},
+		Nodes: []fault.Place{{Kind: fault.AtPrimary, I: 1}}, Ranges: []slots.Range{{First: 0, Last: 3}},
+		Tool: migration.RedisCLI(), Pace: pace, Ends: string(fault.DoMoveSlots)}
+}
+
+// Twenty batches take twenty pauses, shared among the sessions.
+func TestPauseAndParallel(t *testing.T) {
+	for parallel, want := range map[int]time.Duration{1: 2 * time.Second, 2: time.Second, 9: time.Second / 2} {
+		cl, jobs := run(t, event(100, fault.DoMoveSlots, operator.Pace{Parallel: parallel, Pause: time.Second / 10}))
+		j := jobs[0]
+		if took := j.Ended.Sub(j.Began); took < want || took > want+want/10 {
+			t.Errorf("%d sessions take %v, want a little more than %v", parallel, took, want)
+		}
+		if j.Moved != 4 || j.Keys != 200 || j.Commands[wire.MIGRATE] != 20 || cl.OwnerOf(3) != 1 {
+			t.Errorf("%d sessions: %+v", parallel, j)
+		}
+	}
+}
+
+// An interrupted job leaves its slots open. redis-cli plans nothing then, until fix has completed the moves.
+func TestInterruptAndFix(t *testing.T) {
+	pace := operator.Pace{Parallel: 2, Pause: 100 * time.Millisecond}
+	cl, jobs := run(t, event(100, fault.DoMoveSlots, pace), event(250, fault.DoInterrupt, pace),
+		event(500, fault.DoRebalance, pace), event(1000, fault.DoFix, pace))
+	if j := jobs[0]; !j.Stopped || j.Moved != 0 || j.Keys != 40 {
+		t.Errorf("interrupted: %+v", j)
+	}
+	if why := jobs[1].Refused; why != "slot 0 is open at primary 0" {
+		t.Errorf("rebalance says %q", why)
+	}
+	if j := jobs[2]; j.Moved != 2 || cl.OpenSlots() != 0 || cl.Places().Stranded != 0 {
+		t.Errorf("%d slots are open after %+v", cl.OpenSlots(), j)
+	}
+}
+
+// A job stops at its first failure, unless it skips the slot. It waits for a paused node only until its timeout.
+func TestTargetFails(t *testing.T) {
+	for _, tt := range []struct {
+		do       fault.Do
+		skip     bool
+		failures int
+		verdict  wire.Verdict
+	}{
+		{fault.DoKill, false, 1, wire.Connection},
+		{fault.DoKill, true, 4, wire.Connection},
+		{fault.DoFreeze, false, 1, wire.Timeout},
+	} {
+		move := event(500, fault.DoMoveSlots, operator.Pace{Skip: tt.skip})
+		move.Tool.Answer = time.Second
+		cl, jobs := run(t, event(100, tt.do, operator.Pace{}), move)
+		if j := jobs[0]; j.Failures != tt.failures || j.Failed.Verdict != tt.verdict || cl.Operator.Complete() {
+			t.Errorf("%+v: %d failures, the first with %v", tt, j.Failures, j.Failed.Verdict)
+		}
+	}
+}
+
+// Monitoring shows the last second.
+func TestMonitorSeesBusyPrimary(t *testing.T) {
+	stall := event(1250, fault.DoStall, operator.Pace{})
+	stall.Length = 600 * time.Millisecond
+	cl, _ := run(t, stall)
+	for at, want := range map[time.Duration]float64{time.Second: 0, 2 * time.Second: 0.6, 3 * time.Second: 0} {
+		seen := cl.Faults.Monitor.Look(sim.Time(at))
+		if math.Abs(seen.UtilizationMax-want) > 0.01 || math.Abs(seen.UtilizationMean-want/3) > 0.01 {
+			t.Errorf("at %v: %+v, want %v of one primary in three", at, seen, want)
+		}
+	}
+}
