@@ -110,7 +110,7 @@ func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	flag := strings.HasPrefix(tree.at("duration").file, "--") || strings.HasPrefix(tree.at("warmup").file, "--")
 	end := s.Warmup + s.Duration
 	known := e.When.After == "" && e.When.Rule == nil && e.When.At != sim.Never
-	c := &e.Chance
+	c := &e.Random
 	b.refuse(c.Times > 0 && !t.has("every"), t.at("times"), `needs every. Set every = "10s", for example`)
 	b.refuse(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "0 is no interval. Write a longer one")
 	b.refuse(c.Times == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.OccurrencesMax, t.at("every"),

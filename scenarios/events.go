@@ -114,7 +114,7 @@ func (b *binder) event(name string, v *value) fault.Event {
 	}
 	e := fault.Event{Name: name, Do: fault.Do(t.Do), When: b.when(v, &t),
 		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.With),
-		For: t.For.Mean(), Length: t.Length.Mean() + t.Latency.Mean(), Chance: t.chance(),
+		For: t.For.Mean(), Length: t.Length.Mean() + t.Latency.Mean(), Random: t.random(),
 		Loss: t.Loss, OneWay: t.Direction == "one-way", BusOnly: t.BusOnly,
 		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, Ends: t.Ends, Policy: t.Policy}
 	switch t.Mode {
@@ -135,15 +135,15 @@ func (b *binder) event(name string, v *value) fault.Event {
 	return e
 }
 
-// chance returns what is drawn each time that the event happens.
-func (t *eventTable) chance() fault.Chance {
+// random returns what is drawn each time that the event happens.
+func (t *eventTable) random() fault.Random {
 	drawn := func(d sim.Distribution) sim.Distribution {
 		if d.Shape == sim.ShapeConstant {
 			return sim.Distribution{}
 		}
 		return d
 	}
-	c := fault.Chance{Delay: drawn(t.Delay), For: drawn(t.For), Length: drawn(t.Length), Every: t.Every, Times: t.Times}
+	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Length: drawn(t.Length), Every: t.Every, Times: t.Times}
 	if t.Latency != (sim.Distribution{}) {
 		c.Length = drawn(t.Latency)
 	}
@@ -209,7 +209,7 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 	}
 
 	rules, _, _ := migration.RulesOf(t.Planner)
-	e.Reshuffle = operator.Reshuffle{Count: t.Count, By: operator.Quantity(t.By), Within: migration.DecimalOf(t.Within),
+	e.Selection = operator.Selection{Count: t.Count, By: operator.Quantity(t.By), Within: migration.DecimalOf(t.Within),
 		Balancing: migration.Rebalancing{Rules: rules, Threshold: migration.DecimalOf(t.Threshold),
 			UseEmpty: t.UseEmpty || e.Do == fault.DoScaleOut}}
 	most := float64(migration.DecimalMax / migration.One)

@@ -193,7 +193,7 @@ within = 0.05
 		t.Errorf("scale-out is %+v", *grow)
 	}
 	if !reflect.DeepEqual(drain.Others, []fault.Place{place(fault.AtPrimary, 1, 0)}) ||
-		level.Reshuffle.By != operator.ByBytes || level.Reshuffle.Within != migration.One/20 {
+		level.Selection.By != operator.ByBytes || level.Selection.Within != migration.One/20 {
 		t.Errorf("drain is %+v, balance %+v", *drain, *level)
 	}
 }

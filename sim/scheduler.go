@@ -221,7 +221,7 @@ func (s *Scheduler[M]) Ahead(at Time) bool {
 	return true
 }
 
-// SetAlarm has the actor woken at an instant whatever its mailbox holds, once.
+// SetAlarm wakes the actor at an instant whatever its mailbox holds, once.
 // It replaces an alarm that was set before; Never clears it.
 func (s *Scheduler[M]) SetAlarm(id ActorID, at Time) {
 	a := &s.actors[id]
@@ -274,7 +274,7 @@ func (s *Scheduler[M]) Run(end Time) {
 	s.now = end
 }
 
-// catchUp has actors woken at the end of a Run for quiet messages that were due until then. It reports whether there
+// catchUp wakes actors at the end of a Run for quiet messages that were due until then. It reports whether there
 // are any.
 func (s *Scheduler[M]) catchUp(end Time) (any bool) {
 	for id := range s.actors {

@@ -99,7 +99,7 @@ func (d Data) experiments() (all []experiment) {
 	}
 	others := []experiment{{partitionSet, comparePartitions}, {migrationSet, compareMigrations},
 		{rateSet, compareRates}, {mitigationSet, compareMitigations}, {librarySet, compareLibraries}}
-	for _, w := range watchDesigns {
+	for _, w := range sentinelDesigns {
 		others = append(others, experiment{w.name, w.compare})
 	}
 	for _, e := range others {

@@ -78,7 +78,7 @@ func migrate(ctx context.Context, seed uint64) (replicaMigration, error) {
 	if err := cl.Run(ctx); err != nil {
 		return m, err
 	}
-	at := cl.Timeline.Scripted[1]
+	at := cl.Timeline.Began[1]
 	since := func(kind wire.EventKind) float64 {
 		e, ok := cl.Timeline.First(kind, at)
 		if !ok {

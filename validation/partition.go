@@ -149,7 +149,7 @@ func (w writer) Keys(_ wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 // observe reads a trial from the timeline of a run.
 func observe(cl *cluster.Cluster, alone slots.Owner) partition {
 	p := partition{none, none, none, none, none, float64(cl.History.LostWrites), none, none}
-	cut := cl.Timeline.Scripted[0]
+	cut := cl.Timeline.Began[0]
 	heal := cut.Add(partitionTime)
 	note := func(x *float64, at sim.Time, since sim.Time) {
 		if *x < 0 {

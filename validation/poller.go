@@ -11,7 +11,7 @@ import (
 // A poller is the program that took the measurements, as far as the servers noticed it: it asks one after another how
 // it is (CLUSTER INFO), rests, and begins again. It leaves out those that it has stopped itself.
 //
-// It matters. Whatever wakes a server has it reckon anew how long it may sleep until its next tick, rounded up to a
+// It matters. A server that wakes computes again how long it may sleep until its next tick, rounded up to a
 // whole millisecond; and servers that are asked in close order round alike, so that ticks which once fall together stay
 // together.
 type poller struct {

@@ -15,15 +15,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A watchDesign is what was done to a primary with two replicas and three Sentinels, again
+// A sentinelDesign is what was done to a primary with two replicas and three Sentinels, again
 // and again: killed and later restarted, or paused.
-type watchDesign struct {
+type sentinelDesign struct {
 	name      string // of its file
 	do        fault.Do
 	downAfter time.Duration
 }
 
-var watchDesigns = []watchDesign{
+var sentinelDesigns = []sentinelDesign{
 	{"sentinel_kill_1000", fault.DoKill, time.Second},
 	{"sentinel_stop_2000", fault.DoFreeze, 2 * time.Second},
 }
@@ -38,16 +38,16 @@ const (
 	watchSave = 2 * time.Millisecond
 )
 
-// A watchPhase is an instant of a failover, by the column that has it, and which line of the
-// timeline tells it: the n-th of a kind. Where nth is 0 it is how many there are.
-type watchPhase struct {
+// A sentinelPhase is an instant of a failover, by the column that has it, and which line of the
+// timeline tells it: the n-th of a kind. If nth is 0 it is how many there are.
+type sentinelPhase struct {
 	what, column string
 	kind         wire.EventKind
 	nth          int
 	back         bool // it counts from when the victim is back, else from its death
 }
 
-var watchPhases = []watchPhase{
+var sentinelPhases = []sentinelPhase{
 	{"first +sdown", "sdown_ms", wire.EventSDown, 1, false},
 	{"+sdown by a quorum", "sdown_ms", wire.EventSDown, 2, false},
 	{"+odown", "odown_ms", wire.EventODown, 1, false},
@@ -62,7 +62,7 @@ var watchPhases = []watchPhase{
 }
 
 // compare compares the failovers that Sentinels carry out, phase by phase.
-func (d watchDesign) compare(ctx context.Context, data Data, trials int, r *Report) error {
+func (d sentinelDesign) compare(ctx context.Context, data Data, trials int, r *Report) error {
 	t, err := data.table(d.name + ".csv")
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func (d watchDesign) compare(ctx context.Context, data Data, trials int, r *Repo
 	if err != nil {
 		return err
 	}
-	for _, p := range watchPhases {
+	for _, p := range sentinelPhases {
 		if p.back && d.do == fault.DoFreeze {
 			continue // those that were paused were killed afterwards, and restarted
 		}
@@ -106,7 +106,7 @@ func (d watchDesign) compare(ctx context.Context, data Data, trials int, r *Repo
 
 // config returns a run in which the primary is taken away again and again, for as long as in
 // the trials that were measured.
-func (d watchDesign) config(seed uint64, gone []float64) cluster.Config {
+func (d sentinelDesign) config(seed uint64, gone []float64) cluster.Config {
 	c := loopback(seed, client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}, 0,
 		Settling+time.Duration(len(gone))*watchInterval)
 	c.Costs.Save = watchSave
@@ -121,11 +121,11 @@ func (d watchDesign) config(seed uint64, gone []float64) cluster.Config {
 }
 
 // instants returns when the phase was in each trial, in milliseconds, or how often.
-func (p watchPhase) instants(t *checker.Timeline) (all []float64) {
-	for i, began := range t.Scripted {
+func (p sentinelPhase) instants(t *checker.Timeline) (all []float64) {
+	for i, began := range t.Began {
 		end := sim.Never
-		if i+1 < len(t.Scripted) {
-			end = t.Scripted[i+1]
+		if i+1 < len(t.Began) {
+			end = t.Began[i+1]
 		}
 		n := 0
 		for _, e := range t.Events {

@@ -65,7 +65,7 @@ func (s *session) run(ctx context.Context, seed uint64) ([]Trial, error) {
 	}
 	var trials []Trial
 	events := cl.Timeline.Events
-	for _, at := range cl.Timeline.Scripted {
+	for _, at := range cl.Timeline.Began {
 		n := 0
 		for n < len(events) && events[n].At < at.Add(s.Down()) {
 			n++

@@ -214,7 +214,7 @@ func TestArrivalsNeverGoBack(t *testing.T) {
 	})
 }
 
-// A clock that stands still while a load is off and the time that it shows are
+// A clock that stops while a load is off and the time that it shows are
 // each other's inverse while the load is on.
 func TestOnOffClock(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

@@ -12,7 +12,7 @@ type ending struct {
 	lifetimes sim.Stream
 }
 
-// ending has the commands of a source say for how long keys live, if the workload tells.
+// ending adds the TTL of a workload, if it has one, to the commands of a source.
 func (w *Workload) ending(o origin, source Source) Source {
 	if w.life == nil {
 		return source

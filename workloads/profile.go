@@ -12,7 +12,7 @@ import (
 )
 
 // profile is the rate of a load over time: constant between changes, which are in order of time, the first at 0. Its
-// time is that of a clock that stands still while an on/off load is off, so that being off costs nothing.
+// time is that of a clock that stops while an on/off load is off, so that being off costs nothing.
 type profile []change
 
 // A change of the rate.

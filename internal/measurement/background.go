@@ -29,7 +29,7 @@ func (m *Run) background() [][]result.Work {
 		}
 	}
 	for i := range all {
-		l := m.load(i)
+		l := m.usage(i)
 		for _, w := range []struct {
 			name string
 			kind result.BottleneckKind
@@ -79,7 +79,7 @@ func (m *Run) unnoticed(node int, background []result.Work) []float64 {
 
 // during returns the CPU of a node over time that one piece of work took.
 func (m *Run) during(node int, from sim.Time, length time.Duration) []float64 {
-	busy := slices.Clone(m.load(node).Series)
+	busy := slices.Clone(m.usage(node).Series)
 	for b := range busy {
 		begin := sim.Time(b) * sim.Time(m.cl.Span.Bucket)
 		within := min(from.Add(length), begin.Add(m.cl.Span.Bucket)).Sub(max(from, begin))

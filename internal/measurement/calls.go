@@ -20,7 +20,7 @@ func (m *Run) calls(i int) (all []result.Call) {
 		}
 		all = append(all, call)
 	}
-	l := m.load(i)
+	l := m.usage(i)
 	for c := range l.Calls {
 		add(wire.Command(c).String(), &l.Calls[c], wire.Command(c).Keyed(), false)
 	}

@@ -16,7 +16,7 @@ var never, unknowable = math.Inf(1), math.Inf(-1)
 func (m *Run) instant(name string) (sim.Time, bool) {
 	for i := range m.cl.Config.Events {
 		if m.cl.Config.Events[i].Name == name {
-			at := m.cl.Timeline.Scripted[i]
+			at := m.cl.Timeline.Began[i]
 			return at, at != sim.Never
 		}
 	}
@@ -34,7 +34,7 @@ func (m *Run) firstEvent(name string) (sim.Time, bool) {
 		return m.instant(name)
 	}
 	first := sim.Never
-	for _, at := range m.cl.Timeline.Scripted {
+	for _, at := range m.cl.Timeline.Began {
 		first = min(first, at)
 	}
 	return first, first != sim.Never
@@ -159,9 +159,9 @@ func (m *Run) deadOwners() (n int) {
 // onBus returns for which part of the time each node was busy with the cluster bus. What the last packets take beyond
 // the end does not count.
 func (q *query) onBus() []float64 {
-	return q.nodes(func(i int) float64 { return min(1, q.load(i).Bus.Work.Seconds()/q.duration()) })
+	return q.nodes(func(i int) float64 { return min(1, q.usage(i).Bus.Work.Seconds()/q.duration()) })
 }
 
 // busBytes and busMessages return what a node sent on the cluster bus.
-func (m *Run) busBytes(i int) float64    { return float64(m.load(i).Bus.BytesOut) }
-func (m *Run) busMessages(i int) float64 { return float64(m.load(i).Bus.Sent) }
+func (m *Run) busBytes(i int) float64    { return float64(m.usage(i).Bus.BytesOut) }
+func (m *Run) busMessages(i int) float64 { return float64(m.usage(i).Bus.Sent) }

@@ -11,7 +11,7 @@ import (
 // A failover is the subject of the metrics time.*: one node failed, and another took over.
 type failover struct {
 	*Run
-	of   slots.Owner // the node; slots.None where none was so much as suspected
+	of   slots.Owner // the node; slots.None if none was so much as suspected
 	from sim.Time    // what the times count from
 }
 
@@ -126,7 +126,7 @@ func (f *failover) cause(decided int) sim.Time {
 		return struck
 	}
 	last := sim.Time(0)
-	for _, at := range f.cl.Timeline.Scripted {
+	for _, at := range f.cl.Timeline.Began {
 		if at <= began && at != sim.Never {
 			last = max(last, at)
 		}

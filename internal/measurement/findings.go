@@ -26,7 +26,7 @@ func (m *Run) findings() []result.Finding {
 				"%.0f%% of the commands of %s are for the key %s", 100*share, m.cl.NodeName(i), name))
 		}
 	}
-	return slices.Concat(m.failoverFindings(), m.unfinished(), m.skippedEvents(), m.refusedOrders(), found,
+	return slices.Concat(m.failoverFindings(), m.unfinished(), m.skippedEvents(), m.refusedCommands(), found,
 		m.connectionStorm(), m.refusedClients(), m.missingKeys(),
 		m.fullSlots(), m.bigKeys(), m.fanOut(), m.fullMemory(), m.samplerFindings())
 }

@@ -13,7 +13,7 @@ import (
 // skippedEvents finds events of the scenario that never happened. Events that wait for a skipped event are left out.
 func (m *Run) skippedEvents() []result.Finding {
 	var found []result.Finding
-	for i, at := range m.cl.Timeline.Scripted {
+	for i, at := range m.cl.Timeline.Began {
 		if at != sim.Never || m.cl.Config.Events[i].Again {
 			continue
 		}
@@ -25,8 +25,8 @@ func (m *Run) skippedEvents() []result.Finding {
 	return fewOfEach(found)
 }
 
-// refusedOrders finds commands of operators that a node refused.
-func (m *Run) refusedOrders() []result.Finding {
+// refusedCommands finds commands of operators that a node refused.
+func (m *Run) refusedCommands() []result.Finding {
 	var found []result.Finding
 	for _, e := range m.cl.Timeline.Events {
 		if e.Kind == wire.EventRefused {
@@ -43,7 +43,7 @@ func (m *Run) whySkipped(w *fault.When) string {
 	const late = "it was due when the run was over"
 	happened := func(name string) (is, did bool) {
 		i := slices.IndexFunc(m.cl.Config.Events, func(e fault.Event) bool { return e.Name == name })
-		return i >= 0, i >= 0 && m.cl.Timeline.Scripted[i] != sim.Never
+		return i >= 0, i >= 0 && m.cl.Timeline.Began[i] != sim.Never
 	}
 	switch {
 	case w.Rule != nil && w.At == 0:

@@ -21,14 +21,14 @@ const (
 	ruleSnapshots     = "resync-loop"
 )
 
-// troublesMost limits the findings of one rule.
-const troublesMost = 4
+// findingsMost limits the findings of one rule.
+const findingsMost = 4
 
 // A health is the state of a node's process at one point of the timeline.
 type health struct {
 	since sim.Time // of its present state
 	what  wire.EventKind
-	down  bool     // no process, or one that is frozen
+	down  bool     // no process, or a paused one
 	busy  sim.Time // until when it does not look at its connections
 	order bool     // a manual failover is under way
 }
@@ -151,7 +151,7 @@ func fewOfEach(all []result.Finding) []result.Finding {
 	n := map[string]int{}
 	return slices.DeleteFunc(all, func(f result.Finding) bool {
 		n[f.Rule]++
-		return n[f.Rule] > troublesMost
+		return n[f.Rule] > findingsMost
 	})
 }
 
@@ -171,7 +171,7 @@ func (m *Run) unavailableSlots(nodes []health) []result.Finding {
 		}
 	}
 	for i, n := range owned {
-		if n > 0 && nodes[i].down && len(found) < troublesMost {
+		if n > 0 && nodes[i].down && len(found) < findingsMost {
 			found = append(found, finding(ruleDown, m.cl.NodeName(i), float64(n),
 				"%s is down and its %s unavailable when the run ends: %s", m.cl.NodeName(i), pluralIs(n, "slot"),
 				m.whyNoFailover(i, nodes, owned)))
@@ -205,7 +205,7 @@ func (m *Run) unavailableSlots(nodes []health) []result.Finding {
 // keys.
 func (m *Run) downServers(nodes []health) (found []result.Finding) {
 	for i := range m.cl.Nodes {
-		if nodes[i].down && m.role(i) == "primary" && len(found) < troublesMost {
+		if nodes[i].down && m.role(i) == "primary" && len(found) < findingsMost {
 			found = append(found, finding(ruleDown, m.cl.NodeName(i), 1,
 				"%s is down and its keys are unavailable when the run ends", m.cl.NodeName(i)))
 		}

@@ -74,7 +74,7 @@ func (m *Run) fullMemory() []result.Finding {
 		}
 	}
 	for i := range m.cl.Nodes {
-		l := m.load(i)
+		l := m.usage(i)
 		gaveUp := "the memory of %s is full: it evicted %s"
 		if n := l.EvictedElements; n > 0 {
 			gaveUp += fmt.Sprintf(", with %s of lists", plural(int(n), "element"))

@@ -69,7 +69,7 @@ func (m *Run) peersBy(count func(node int) uint64) *peers {
 func (m *Run) keyed(node int, writes bool) (count uint64) {
 	for c := range wire.Commands {
 		if c.Keyed() && c.Writes() == writes {
-			count += m.load(node).Calls[c].Count
+			count += m.usage(node).Calls[c].Count
 		}
 	}
 	return count

@@ -44,7 +44,7 @@ func (m *Run) misplacedKeys() []result.MisplacedKeys {
 		{Where: result.Doubled, Keys: p.Doubled, Why: "one copy was not deleted when they moved, or was written anew"},
 		{Where: result.Stranded, Keys: p.Stranded, Why: "their slot and they have not moved together"},
 	}
-	for f, n := range p.Fates {
+	for f, n := range p.Losses {
 		all = append(all, result.MisplacedKeys{Where: result.Missing, Keys: n, Why: keyspace.Loss(f).Reason()})
 	}
 	return all
@@ -52,7 +52,7 @@ func (m *Run) misplacedKeys() []result.MisplacedKeys {
 
 // missing returns how many keys are lost, for one reason or for any.
 func (m *Run) missing(reason string) float64 {
-	for f, n := range m.places().Fates {
+	for f, n := range m.places().Losses {
 		if keyspace.Loss(f).String() == reason {
 			return float64(n)
 		}

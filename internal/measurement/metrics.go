@@ -321,12 +321,12 @@ var table = []Metric{
 		of: func(q *query) float64 { return ratio(sum(q.nodes(q.busBytes)), sum(q.nodes(q.busMessages))) }},
 	{Name: "bus.queue.max", Unit: Bytes, Selectors: ofNode, Meaning: "largest send buffer of a cluster bus link",
 		of: func(q *query) float64 {
-			return largest(q.selected(func(i int) float64 { return float64(q.load(i).Bus.QueueMax) }))
+			return largest(q.selected(func(i int) float64 { return float64(q.usage(i).Bus.QueueMax) }))
 		}},
 	{Name: "bus.connects", Unit: PerSecond, Selectors: ofNode,
 		Meaning: "cluster bus connection attempts per second, all nodes",
 		of: func(q *query) float64 {
-			return sum(q.selected(func(i int) float64 { return float64(q.load(i).Bus.Connects) })) / q.duration()
+			return sum(q.selected(func(i int) float64 { return float64(q.usage(i).Bus.Connects) })) / q.duration()
 		}},
 	{Name: "bus.utilization.max", Unit: Share,
 		Meaning: "CPU spent on the cluster bus, on the node that spends the most",
@@ -471,12 +471,12 @@ var table = []Metric{
 	{Name: "memory.copied.max", whole: true, Unit: Bytes,
 		Meaning: "most memory that one primary needed beside its own, because a forked process kept the old pages (copy-on-write)",
 		of: func(q *query) float64 {
-			return largest(q.nodes(func(i int) float64 { return float64(q.load(i).CopiedMax) }))
+			return largest(q.nodes(func(i int) float64 { return float64(q.usage(i).CopiedMax) }))
 		}},
 	{Name: "output_buffers.max", whole: true, Unit: Bytes,
 		Meaning: "largest total of client output buffers on one node",
 		of: func(q *query) float64 {
-			return largest(q.nodes(func(i int) float64 { return float64(q.load(i).UnsentMax) }))
+			return largest(q.nodes(func(i int) float64 { return float64(q.usage(i).UnsentMax) }))
 		}},
 	{Name: "output_buffers.disconnected", Meaning: "clients disconnected by client-output-buffer-limit",
 		of: used(func(l *node.Usage) float64 { return float64(l.Disconnected) })},

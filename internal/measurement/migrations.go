@@ -26,12 +26,12 @@ func (m *Run) uncovered() (all []result.Uncovered) {
 
 // total adds up a quantity over all nodes.
 func (m *Run) total(of func(*node.Usage) float64) float64 {
-	return sum(m.nodes(func(i int) float64 { return of(m.load(i)) }))
+	return sum(m.nodes(func(i int) float64 { return of(m.usage(i)) }))
 }
 
 // blockTarget returns the longest time that incoming keys blocked a main thread.
 func (m *Run) blockTarget() float64 {
-	return largest(m.nodes(func(i int) float64 { return micros(m.load(i).Restored.Longest) }))
+	return largest(m.nodes(func(i int) float64 { return micros(m.usage(i).Restored.Longest) }))
 }
 
 // migrationsBy returns a quantity of each selected migration.

@@ -32,11 +32,11 @@ func (m *Run) totals() (t node.SlotUsage) {
 	return t
 }
 
-// load returns the counters of a node.
-func (m *Run) load(i int) *node.Usage { return m.cl.Nodes[i].Usage() }
+// usage returns the counters of a node.
+func (m *Run) usage(i int) *node.Usage { return m.cl.Nodes[i].Usage() }
 
 // utilization returns the CPU of a node's main thread.
-func (m *Run) utilization(i int) float64 { return m.load(i).Busy.Seconds() / m.duration() }
+func (m *Run) utilization(i int) float64 { return m.usage(i).Busy.Seconds() / m.duration() }
 
 // nic returns the utilization of a node's network card, in the busier direction.
 func (m *Run) nic(i int) float64 {
@@ -50,7 +50,7 @@ func (m *Run) bytesOut(i int) float64 {
 		out, _ := m.cl.Net.Busy(m.cl.Nodes[i].ID())
 		return out.Seconds() * float64(bandwidth)
 	}
-	return float64(m.load(i).BytesOut)
+	return float64(m.usage(i).BytesOut)
 }
 
 // nodes returns a quantity of each node.
@@ -95,7 +95,7 @@ func ratio(a, b float64) float64 {
 }
 
 // commandsOf returns how many commands a node executed.
-func (m *Run) commandsOf(i int) float64 { return float64(m.load(i).Commands) }
+func (m *Run) commandsOf(i int) float64 { return float64(m.usage(i).Commands) }
 
 // nodeShare returns the share of a node's commands that are for its hottest key.
 func (m *Run) nodeShare(i int) float64 {
@@ -127,29 +127,29 @@ func (m *Run) memory(i int) float64 {
 func (m *Run) lookups(i int) (keys float64) {
 	for c := range wire.Commands {
 		if c.Keyed() && !c.Publishes() && (!c.Writes() || c == wire.LPOP) {
-			keys += float64(m.load(i).Calls[c].AllKeys)
+			keys += float64(m.usage(i).Calls[c].AllKeys)
 		}
 	}
 	return keys
 }
 
-// surveyed returns the topology requests that a node received, and the time that they took.
-func (m *Run) surveyed(i int) (requests uint64, work time.Duration) {
+// topologyUsage returns the topology requests that a node received, and the time that they took.
+func (m *Run) topologyUsage(i int) (requests uint64, work time.Duration) {
 	for c := range wire.Commands {
 		if c.Surveys() {
-			requests += m.load(i).Calls[c].Count
-			work += m.load(i).Calls[c].Work
+			requests += m.usage(i).Calls[c].Count
+			work += m.usage(i).Calls[c].Work
 		}
 	}
 	return requests, work
 }
 
 func (m *Run) topologyRequests(i int) float64 {
-	requests, _ := m.surveyed(i)
+	requests, _ := m.topologyUsage(i)
 	return float64(requests) / m.duration()
 }
 
 func (m *Run) topologyCPU(i int) float64 {
-	_, work := m.surveyed(i)
+	_, work := m.topologyUsage(i)
 	return work.Seconds() / m.duration()
 }

@@ -194,11 +194,13 @@ func (m *Run) growing(looks []int, added uint64) int {
 
 // overloaded reports whether latency or a queue of writes keeps growing until the run ends, or would if clients did not
 // give up.
-func (m *Run) overloaded() bool { return m.all.overloaded() || m.growingQueue() > 0 || m.givenUp() }
+func (m *Run) overloaded() bool {
+	return m.all.overloaded() || m.growingQueue() > 0 || m.clientsGiveUp()
+}
 
-// givenUp reports whether, in the last quarter of the run, at least 0.5% of the operations end because clients do not
-// wait any longer, while something that they wait for is always in use.
-func (m *Run) givenUp() bool {
+// clientsGiveUp reports whether, in the last quarter of the run, at least 0.5% of the operations end because clients do
+// not wait any longer, while something that they wait for is always in use.
+func (m *Run) clientsGiveUp() bool {
 	const always = 0.99
 	last := quarter(m.cl.Span.From, m.cl.Span.To.Sub(m.cl.Span.From), 3)
 	given := m.all.failedIn(last, m.cl.Span.To, wire.Timeout.String()) +
@@ -209,7 +211,7 @@ func (m *Run) givenUp() bool {
 	background := m.background()
 	first := int(time.Duration(last) / m.cl.Span.Bucket)
 	for i := range m.cl.Nodes {
-		busy := m.shares(m.load(i).Series)[first:]
+		busy := m.shares(m.usage(i).Series)[first:]
 		for _, work := range background[i] {
 			for b, share := range work.CPU[first:] {
 				busy[b] -= share

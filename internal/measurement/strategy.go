@@ -155,7 +155,7 @@ func (m *Run) perNode() []result.Node {
 	var nodes []result.Node
 	background := m.background()
 	for i := range m.cl.Nodes {
-		l := m.load(i)
+		l := m.usage(i)
 		n := result.Node{
 			ID: m.cl.NodeName(i), Role: m.role(i), Utilization: m.utilization(i),
 			Commands: m.commandsOf(i) / m.duration(), QueueMean: l.Stay.Seconds() / m.duration(),
@@ -254,7 +254,7 @@ func (m *Run) Series(now sim.Time) (result.Series, [][]float64) {
 	buckets := min(int(time.Duration(now)/m.cl.Span.Bucket), m.cl.Span.Buckets())
 	cpu := make([][]float64, len(m.cl.Nodes))
 	for i := range cpu {
-		cpu[i] = m.shares(m.load(i).Series)[:buckets]
+		cpu[i] = m.shares(m.usage(i).Series)[:buckets]
 	}
 	return m.series(buckets), cpu
 }
@@ -262,7 +262,7 @@ func (m *Run) Series(now sim.Time) (result.Series, [][]float64) {
 // marks returns when the events of the scenario happened, and when the first election was won.
 func (m *Run) marks() []result.Mark {
 	var marks []result.Mark
-	for i, at := range m.cl.Timeline.Scripted {
+	for i, at := range m.cl.Timeline.Began {
 		if at != sim.Never && !m.cl.Config.Events[i].Again {
 			marks = append(marks, result.Mark{Name: m.cl.Config.Events[i].Name, Seconds: seconds(at)})
 		}

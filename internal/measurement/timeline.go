@@ -55,9 +55,9 @@ func (m *Run) eventOf(e wire.Event) string {
 		if e.B != 0 {
 			return "" // commands did it
 		}
-		for i, nodes := range m.cl.Timeline.Struck {
+		for i, nodes := range m.cl.Timeline.Targets {
 			event := &m.cl.Config.Events[i]
-			if m.cl.Timeline.Scripted[i] == e.At && event.Length == time.Duration(e.A) &&
+			if m.cl.Timeline.Began[i] == e.At && event.Length == time.Duration(e.A) &&
 				slices.Contains(nodes, int(e.Node)) {
 				return event.Name
 			}

@@ -17,7 +17,7 @@ import (
 type step struct {
 	first wire.Event
 	last  sim.Time
-	fault sim.Time // the latest one before it; negative where there was none
+	fault sim.Time // the latest one before it; negative if there was none
 	nodes []slots.Owner
 	there map[slots.Owner]bool // the same; looked up, never walked
 	times int
@@ -108,7 +108,7 @@ func (f *folder) add(e wire.Event) {
 	s := f.open[key]
 	switch {
 	case s == nil, isFault(e.Kind) && e.At != s.last, e.At.Sub(s.last) > f.soon,
-		isTurn(e.Kind) && s.there[e.Node]: // it has gone the other way meanwhile
+		toggles(e.Kind) && s.there[e.Node]: // it has gone the other way meanwhile
 		s = &step{first: e, fault: f.fault, there: map[slots.Owner]bool{}}
 		f.open[key] = s
 		f.steps = append(f.steps, s)
@@ -158,8 +158,8 @@ func commonOf(e wire.Event) wire.Event {
 // isFault reports whether an event is done to the cluster.
 func isFault(k wire.EventKind) bool { return k <= wire.EventFork }
 
-// isTurn reports whether the opposite event must come before a node repeats this one.
-func isTurn(k wire.EventKind) bool {
+// toggles reports whether the opposite event must come before a node repeats this one.
+func toggles(k wire.EventKind) bool {
 	switch k {
 	case wire.EventPFAIL, wire.EventPFAILCleared, wire.EventFAIL, wire.EventFAILCleared, wire.EventStateFail,
 		wire.EventStateOK, wire.EventBecamePrimary, wire.EventBecameReplica, wire.EventSDown, wire.EventSUp,

@@ -24,7 +24,7 @@ func played(events ...wire.Event) *Run {
 	m.cl.Config.Control.NodeTimeout = 2 * time.Second
 	m.cl.Shape = client.Shape{Primaries: 3, Replicas: 1}
 	m.cl.Config.Events = []fault.Event{{Name: "kill-a"}, {Name: "late"}}
-	m.cl.Timeline = checker.Timeline{Events: events, Scripted: []sim.Time{at(5), sim.Never}}
+	m.cl.Timeline = checker.Timeline{Events: events, Began: []sim.Time{at(5), sim.Never}}
 	m.cl.Span.To = at(100)
 	m.all.latency = metrics.NewHistogram()
 	return m
@@ -198,7 +198,7 @@ func TestTimesOfOneFailover(t *testing.T) {
 		events := append(before, killed()...)
 		slices.SortStableFunc(events, func(a, b wire.Event) int { return int(a.At - b.At) })
 		m := played(events...)
-		m.cl.Timeline.Scripted = []sim.Time{at(1), at(5)}
+		m.cl.Timeline.Began = []sim.Time{at(1), at(5)}
 		for metric, want := range map[string]float64{"time.pfail": 2.1, "time.quorum": 2.4, "time.fail": 2.5,
 			"time.election": 3.3, "time.won": 3.302, "time.ok": 3.305} {
 			if got := m.Value(Quantity{Metric: metric}); math.Abs(got-want*1e6) > 0.5 {
@@ -213,7 +213,7 @@ func TestTimesOfOneFailover(t *testing.T) {
 func TestTimesWithoutAFault(t *testing.T) {
 	m := played(killed()[1:]...)
 	for scripted, want := range map[sim.Time]float64{at(4): 3.1, at(8): 7.1, sim.Never: 7.1} {
-		m.cl.Timeline.Scripted = []sim.Time{scripted}
+		m.cl.Timeline.Began = []sim.Time{scripted}
 		if got := m.Value(Quantity{Metric: "time.pfail"}); math.Abs(got-want*1e6) > 0.5 {
 			t.Errorf("what is done at %v: suspected after %v µs, want %v s", scripted, got, want)
 		}

@@ -15,6 +15,8 @@ var phrases = []struct {
 }{
 	{regexp.MustCompile(`\b(TODO|FIXME|HACK)\b`), "finish it"},
 	{regexp.MustCompile(`\bhas \w+ be\b`), "use a plain verb"},
+	{regexp.MustCompile(`\bhas (an?|the|each|all) \w+ (be|go|do|get|send|fail|begin|learn|woken)\b`), "use a plain verb"},
+	{regexp.MustCompile(`\b(stands|stood) still\b`), "say that it is blocked"},
 	{regexp.MustCompile(`^\W*Who `), "begin with the subject, a noun"},
 	{regexp.MustCompile(`\b(for ever|hardly|by chance)\b`), "say it directly"},
 }
@@ -28,6 +30,7 @@ var names = map[string]string{
 	"station": "serverPool", "jam": "retransmission", "vigil": "alertRule", "ledger": "writeHistory", "mend": "fix",
 	"astray": "misplaced", "relief": "verdict", "census": "topology", "lane": "fifo, conn, session",
 	"luck": "random numbers", "heir": "promoted replica", "spell": "outage", "foreseen": "schedule",
+	"habit": "steadyState", "fates": "losses", "spells": "outages", "uproot": "markMoved",
 }
 
 // Text that a comment quotes may say what it likes, such as Redis's own words.

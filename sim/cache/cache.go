@@ -32,12 +32,11 @@ func NewCache(c *Config) *Cache {
 	return cache
 }
 
-// Len returns how many entries there are, those that have ended included.
+// Len returns how many entries there are, expired ones included.
 func (c *Cache) Len() int { return c.places.used }
 
-// Look returns the entry of a key that is asked for, nil if there is none. It may have
-// ended. It is good until the next change.
-func (c *Cache) Look(key wire.Key) *Entry {
+// Get returns the entry of a key, which may have expired; nil for a miss. It is valid until the next change.
+func (c *Cache) Get(key wire.Key) *Entry {
 	if c.sketch != nil {
 		c.sketch.add(key)
 	}
@@ -52,8 +51,8 @@ func (c *Cache) Look(key wire.Key) *Entry {
 	return &c.entries.All[i]
 }
 
-// Put keeps a value that was read, if it is worth it. It returns the number of the copy that it does not need any more,
-// of an older value, of one that it gave up, or of this one; 0 if there is none.
+// Put stores a value, if the policy admits it. It returns the copy that is no longer needed: the replaced one, the
+// evicted one or the rejected one; 0 if there is none.
 func (c *Cache) Put(now sim.Time, key wire.Key, expires sim.Time, number uint32) (dropped uint32) {
 	if i := c.places.get(key); i != 0 {
 		e := &c.entries.All[i]
@@ -73,7 +72,7 @@ func (c *Cache) Put(now sim.Time, key wire.Key, expires sim.Time, number uint32)
 	return dropped
 }
 
-// Drop gives up the entry of a key, and returns the number of its copy; 0 if there is none.
+// Drop removes the entry of a key, and returns the number of its copy; 0 if there is none.
 func (c *Cache) Drop(key wire.Key) (dropped uint32) {
 	i := c.places.get(key)
 	if i == 0 {

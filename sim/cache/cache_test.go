@@ -37,7 +37,7 @@ func trace(t *testing.T, keys, length int, theta float64) []wire.Key {
 func hitRatio(c *cache.Cache, asked []wire.Key) float64 {
 	hits := 0
 	for i, key := range asked {
-		if e := c.Look(key); e == nil {
+		if e := c.Get(key); e == nil {
 			c.Put(0, key, sim.Never, 0)
 		} else if i >= len(asked)/2 {
 			hits++
@@ -111,7 +111,7 @@ func TestLRUExactly(t *testing.T) {
 	var list []wire.Key // the one used last at the end
 	for i, key := range asked {
 		at := slices.Index(list, key)
-		hit := c.Look(key) != nil
+		hit := c.Get(key) != nil
 		if hit != (at >= 0) {
 			t.Fatalf("request %d for key %d: hit %v, in the list at %d", i, key, hit, at)
 		}
@@ -148,7 +148,7 @@ func TestCopiesAreGivenBack(t *testing.T) {
 			case 0:
 				give(c.Drop(key))
 			case 1:
-				if e := c.Look(key); e != nil && (e.Key != key || !held[e.Copy]) {
+				if e := c.Get(key); e != nil && (e.Key != key || !held[e.Copy]) {
 					t.Fatalf("key %d has copy %d of key %d", key, e.Copy, e.Key)
 				}
 			default:
@@ -228,7 +228,7 @@ func BenchmarkHit(b *testing.B) {
 	draws := sim.NewStream(1, "keys")
 	b.ResetTimer()
 	for i := range b.N {
-		if c.Look(wire.Key(sim.Below(draws.At(uint64(i)), 10_000))) == nil {
+		if c.Get(wire.Key(sim.Below(draws.At(uint64(i)), 10_000))) == nil {
 			b.Fatal("a miss")
 		}
 	}

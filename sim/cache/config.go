@@ -1,8 +1,8 @@
-// Package cache models what an application process keeps in front of the cluster: a local cache of what it has read,
-// and the book of who waits for a read that is under way already, so that one command answers many (coalescing).
+// Package cache models what an application process keeps in front of the cluster: a local cache, request
+// coalescing (single-flight), a write buffer, and the database behind the cache.
 //
-// A cache holds a bounded number of entries, each for a time to live that chance may shorten or lengthen. When it is
-// full it gives up the entry that was used longest ago (LRU), and with TinyLFU it does so only for a key that is asked
+// A cache holds a bounded number of entries, each for a time to live with optional random jitter. When it is
+// full it evicts the least recently used entry (LRU), and with TinyLFU it does so only for a key that is asked
 // for more often (Einziger, Friedman and Manes, "TinyLFU: A Highly Efficient Cache Admission Policy", ACM Transactions
 // on Storage, 2017): frequencies are counted in a count-min sketch of small counters, all of which are halved every so
 // often.
@@ -31,7 +31,7 @@ type Config struct {
 	TrackingKeysMax int        `toml:"tracking_table_max_keys" default:"1000000" range:"0 to 50000000" about:"keys that a node remembers for invalidate = \"tracking\"; 0: no limit (tracking-table-max-keys)"`
 }
 
-// Policy says which entry a full cache gives up.
+// Policy says which entry a full cache evicts.
 type Policy string
 
 // Coalesce says what a read of a process does if the same key is being read already.
@@ -65,8 +65,7 @@ func (c *Config) Tracks() bool {
 	return c.Entries > 0 && (c.Invalidate == InvalidateTracking || c.Invalidate == InvalidateBroadcast)
 }
 
-// Lifetime returns how long an entry lives, with the luck of a draw: the TTL, less or
-// more by up to Jitter of it, all alike. It must not be asked where TTL is 0.
+// Lifetime draws how long an entry lives: the TTL, plus or minus up to a share of it. The TTL must not be 0.
 func Lifetime(ttl time.Duration, jitter float64, draw uint64) time.Duration {
 	if jitter == 0 {
 		return ttl

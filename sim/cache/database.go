@@ -28,8 +28,8 @@ type Origin struct {
 // On reports whether there is an origin.
 func (o *Origin) On() bool { return o.Servers > 0 }
 
-// Ends returns when a key ends in the cluster, of so many keys, that is there when the run begins.
-func (o *Origin) Ends(seed uint64, keys int) []sim.Time {
+// ExpireAt returns when each key expires that the cluster has at the start.
+func (o *Origin) ExpireAt(seed uint64, keys int) []sim.Time {
 	ends := make([]sim.Time, keys)
 	if !o.Warm {
 		return ends

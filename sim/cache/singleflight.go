@@ -23,8 +23,8 @@ func (f *SingleFlight) Open(key wire.Key) bool {
 	return true
 }
 
-// Join has somebody, of a number that is not 0, wait for a key that is being read. It
-// returns who came before, 0 for nobody.
+// Join adds a waiter, whose number is not 0, to the read of a key. It returns the waiter before it; 0 if there is
+// none.
 func (f *SingleFlight) Join(key wire.Key, who uint32) (before uint32) {
 	x := &f.reads.All[f.places.get(key)-1]
 	if before = x.last; before == 0 {
@@ -61,18 +61,18 @@ func (f *SingleFlight) Any() (key wire.Key, any bool) {
 // Len returns how many keys are being read.
 func (f *SingleFlight) Len() int { return f.places.used }
 
-// Warnings remember when a process was last told that its copy of a key is old. A reply
-// that had been asked for before may be of the old value: it must not be kept.
-type Warnings struct{ places table }
+// Invalidations remember when a process last got an invalidation for each key. The reply to an earlier read may be
+// stale, and must not be cached.
+type Invalidations struct{ places table }
 
-// tick is how finely they do, 262 us: 32 bits of it are thirteen days. A reply that was
-// asked for in the same tick is taken to have been asked for before.
+// tick is the resolution of these times, 262 µs, so that 32 bits last thirteen days. A read in the same tick
+// counts as earlier.
 const tick = 18
 
-// Warn remembers a key.
-func (w *Warnings) Warn(now sim.Time, key wire.Key) { w.places.set(key, uint32(now>>tick)+1) }
+// Add notes an invalidation.
+func (w *Invalidations) Add(now sim.Time, key wire.Key) { w.places.set(key, uint32(now>>tick)+1) }
 
-// Since reports whether a key may have been warned of since an instant.
-func (w *Warnings) Since(at sim.Time, key wire.Key) bool {
+// Since reports whether a key may have been invalidated since an instant.
+func (w *Invalidations) Since(at sim.Time, key wire.Key) bool {
 	return w.places.get(key) >= uint32(at>>tick)+1
 }

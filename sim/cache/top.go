@@ -2,8 +2,7 @@ package cache
 
 import "hotslot/sim/wire"
 
-// A Sampler has each process find out which keys it asks for most, with so many counters
-// and of a share of its operations.
+// A Sampler configures how each process finds its hottest keys.
 type Sampler struct {
 	Counters int     `toml:"counters" range:"0 to 10000000" about:"counters with which each process finds its hottest keys; 0: it does not count"`
 	Share    float64 `toml:"share" default:"1" unit:"share" range:"above 0 to 1" about:"share of its operations that a process counts"`

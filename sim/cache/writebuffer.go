@@ -11,12 +11,11 @@ import (
 // Buffer is how writes wait in the process that makes them. They are acknowledged at
 // once, and what waits is lost if the process dies.
 type Buffer struct {
-	// Every has a process add up the increments of a key (INCR, DECR). So often it sends the
-	// sums, and one sooner when there are Count of its increments (0: no matter how many).
+	// Every is the interval at which a process sends the sum of its increments of a key (INCR, DECR). It sends a
+	// sum sooner after Count increments, unless that is 0.
 	Every time.Duration
 	Count int
-	// Rate has writes of single keys wait in a queue, out of which so many a second are
-	// sent by all processes together; 0: there is none.
+	// Rate is how many queued writes all processes together send in a second; 0: writes are not queued.
 	Rate float64
 }
 

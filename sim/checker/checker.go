@@ -125,8 +125,8 @@ func (c *Checker) longBlock() time.Duration {
 	return time.Second
 }
 
-// Occupied notes that a node may serve other slots than before: its thread does one thing for long, or is through with
-// that, or something was done to its process.
+// Occupied notes that a node may serve other slots than before: its thread is blocked or resumes, or a fault has
+// struck its process.
 func (c *Checker) Occupied(at sim.Time, node sim.ActorID) {
 	c.outages.set(at, slots.Owner(node), c.servedBy(int(node)))
 }
@@ -135,7 +135,7 @@ func (c *Checker) Occupied(at sim.Time, node sim.ActorID) {
 func (c *Checker) Finish() {
 	end := c.Sched.Now()
 	c.Meter.Settle()
-	c.outlast(end)
+	c.resumeBlocked(end)
 	c.Outage = c.outages.settle(end)
 	if c.Still {
 		c.Timeline.sort()
@@ -156,8 +156,8 @@ func (c *Checker) Finish() {
 	c.Timeline.sort()
 }
 
-// survivor returns who has the last word on each key when the run is over: the
-// owner of its slot as most nodes see it, or who that one would send a client to (ASK).
+// survivor returns which node serves each key at the end: the owner of its slot as most nodes see it, or the
+// target of its ASK.
 func (c *Checker) survivor() func(wire.Key) sim.ActorID {
 	var owners [slots.Count]sim.ActorID
 	var found [slots.Count]bool

@@ -59,12 +59,11 @@ func (t *control) violated(e wire.Event, what string) {
 	}
 }
 
-// settling returns how long a cluster may take to be of one mind after the last
-// fault: to detect it, to fail an election and repeat it, and to lift a FAIL.
+// settling returns how long nodes may disagree after the last fault: they detect it, repeat a failed election, and
+// clear FAIL.
 func (c *Checker) settling() time.Duration { return 12*c.NodeTimeout + 15*time.Second }
 
-// checkControl: what the control plane has done is what it may do, and if the
-// last fault was long ago the nodes are of one mind.
+// checkControl checks votes and elections and, long after the last fault, that all nodes agree.
 func (c *Checker) checkControl() string {
 	if c.control == nil {
 		return ""
@@ -81,7 +80,7 @@ func (c *Checker) checkControl() string {
 	return c.checkAgreement()
 }
 
-// checkExports: nobody still gives slots away atomically, long after the last fault.
+// checkExports checks that no atomic slot migration goes on long after the last fault.
 func (c *Checker) checkExports() string {
 	if c.Sched.Now().Sub(c.lastDone()) < c.settling()+c.ReplTimeout {
 		return ""
@@ -108,8 +107,8 @@ func (c *Checker) lastDone() sim.Time {
 	return max(c.control.quiet, c.tools.ended)
 }
 
-// checkAgreement: every node that is up, and not frozen, has the same owner for each slot, who is a primary; and no two
-// primaries with slots share a configuration epoch. Of slots that an operator has moved see mayDiffer.
+// checkAgreement checks that all running nodes have the same owner for each slot, and that no two primaries with
+// slots share a configEpoch. See mayDiffer for migrated slots.
 func (c *Checker) checkAgreement() string {
 	first := -1
 	epochs := map[uint64]int{} // looked up, never walked

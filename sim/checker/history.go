@@ -265,7 +265,7 @@ func (wh *WriteHistory) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offse
 		wh.born[key], wh.home[key] = at, number
 	case wh.Still:
 	case wh.home[key] != number: // its slot has moved without it
-		wh.uproot(key)
+		wh.markMoved(key)
 		if wh.Gone(key) {
 			wh.note(at, node, key, offset, absolute|amount(wh.left(key)))
 		}

@@ -25,7 +25,7 @@ func (v *Violation) Error() string {
 // Check holds the run against what must be true at its end. It returns a *Violation. A run is undisturbed if nothing
 // was done to the cluster but to move slots, and all tools that did so have come to their end.
 func (c *Checker) Check(undisturbed bool) error {
-	for _, check := range []func() string{c.checkOperations, c.checkBlame, c.checkLittle, c.checkWork,
+	for _, check := range []func() string{c.checkOperations, c.checkBreakdown, c.checkLittle, c.checkWork,
 		c.checkControl, c.checkSentinels, c.checkHistory, func() string { return c.checkKeys(undisturbed) },
 		c.checkReplicas,
 		c.checkMemory} {
@@ -36,7 +36,7 @@ func (c *Checker) Check(undisturbed bool) error {
 	return nil
 }
 
-// checkOperations: every operation that has begun has ended or is under way. The
+// checkOperations checks that every operation that has begun has ended or is under way. The
 // latter are counted one by one, in mailboxes, nodes and pools.
 func (c *Checker) checkOperations() string {
 	begun, over := uint64(0), uint64(0)
@@ -70,7 +70,7 @@ func (c *Checker) checkOperations() string {
 	return ""
 }
 
-// checkMemory: what nodes take their memory to be is what they hold.
+// checkMemory checks that the used memory of each node is that of its keys and buffers.
 func (c *Checker) checkMemory() string {
 	for i, n := range c.Nodes {
 		if keys, outputs := n.MemoryErrors(); keys != 0 || outputs != 0 {
@@ -81,8 +81,8 @@ func (c *Checker) checkMemory() string {
 	return ""
 }
 
-// checkBlame: no part of any operation's time is negative.
-func (c *Checker) checkBlame() string {
+// checkBreakdown checks that no part of any operation's time is negative.
+func (c *Checker) checkBreakdown() string {
 	for _, r := range c.Recorders {
 		if r.Latency.Min() < 0 {
 			return fmt.Sprintf("load %s: an operation spent a negative time somewhere", r.Name)
@@ -91,8 +91,8 @@ func (c *Checker) checkBlame() string {
 	return ""
 }
 
-// checkLittle: Little's law. The number of operations under way, summed up over the measured time from when they began
-// and ended, is the sum of the latencies of those that ended, but for those that were under way at either end.
+// checkLittle checks Little's law: the integral of the operations in flight equals the sum of their latencies,
+// except for those in flight at either end.
 func (c *Checker) checkLittle() string {
 	span := c.Span.To.Sub(c.Span.From).Seconds()
 	for _, r := range c.Recorders {
@@ -108,7 +108,7 @@ func (c *Checker) checkLittle() string {
 	return ""
 }
 
-// checkHistory: the account of writes is exact.
+// checkHistory checks that the account of writes is exact.
 func (c *Checker) checkHistory() string {
 	if l := c.History; l.Blurred+l.Unresolved > 0 {
 		return fmt.Sprintf("of %d writes it is not known who had them, of %d whether they were acknowledged",
@@ -122,11 +122,11 @@ func (c *Checker) checkHistory() string {
 	return ""
 }
 
-// checkKeys: no key is lost by being moved, but where a node lost or dropped its copy; and where nothing else has
-// happened than that slots were moved, every key is where it belongs.
+// checkKeys checks that migration alone loses no key. In an undisturbed run every key must be with the owner of
+// its slot.
 func (c *Checker) checkKeys(undisturbed bool) string {
 	p := c.Places()
-	if lost := p.Fates[keyspace.NotLost] + p.Fates[keyspace.GivenAway]; lost > 0 {
+	if lost := p.Losses[keyspace.NotLost] + p.Losses[keyspace.GivenAway]; lost > 0 {
 		return fmt.Sprintf("%d keys are nowhere, of which no node has lost a copy", lost)
 	}
 	if p.Doubled+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !c.tools.rivals {
@@ -136,7 +136,7 @@ func (c *Checker) checkKeys(undisturbed bool) string {
 	return ""
 }
 
-// checkReplicas: who has applied all that its primary has executed has the same keys.
+// checkReplicas checks that a replica with the offset of its primary has the same keys.
 func (c *Checker) checkReplicas() string {
 	for i, n := range c.Nodes {
 		if slot := n.Differs(); slot < slots.Count {
@@ -146,7 +146,7 @@ func (c *Checker) checkReplicas() string {
 	return ""
 }
 
-// checkWork: no thread worked longer than the time that there was.
+// checkWork checks that no thread worked longer than the measured time.
 func (c *Checker) checkWork() string {
 	for i, n := range c.Nodes {
 		if l := n.Usage(); l.Busy > c.Span.To.Sub(c.Span.From) {

@@ -14,7 +14,7 @@ type Places struct {
 	Doubled  int                  // keys of slots that have moved that more than one primary has
 	Stranded int                  // likewise: that a primary has, but not the owner of their slot
 	Missing  int                  // keys that no node has, and that were not deleted or evicted and have not expired
-	Fates    [keyspace.Losses]int // of those, what became of their copies
+	Losses   [keyspace.Losses]int // of those, by how the last copy was lost
 }
 
 // Places counts the keys in the wrong places.
@@ -66,7 +66,7 @@ func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, key wire.Key
 		p.Stranded++
 	case !anywhere && !c.Index.Gone(key) && (expires == nil || expires.At[key] > c.Sched.Now()):
 		p.Missing++
-		p.Fates[loss]++
+		p.Losses[loss]++
 	}
 }
 

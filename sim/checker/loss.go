@@ -64,8 +64,8 @@ func (wh *WriteHistory) Resynced(at sim.Time, node, from sim.ActorID) {
 	wh.lose(at, node)
 }
 
-// Parted notes that nobody sends a node what it lacks any more, if he did who is named: neither to it nor to the
-// snapshot that was taken for it. What has been sent, up to an offset, it may still read.
+// Parted notes that a primary stops feeding a replica, and the snapshot for it. The replica may still read what
+// was sent, up to an offset.
 func (wh *WriteHistory) Parted(node, from sim.ActorID, sent uint64) {
 	for _, h := range []*holder{&wh.holders[node], wh.snapshot(node)} {
 		if h.feeder == from {
@@ -221,8 +221,8 @@ func (wh *WriteHistory) count(key wire.Key, n uint32) {
 	l.Writes += uint64(n)
 }
 
-// Settle ends the account, once: what those do not have who are to be asked for a key from now on is lost, whoever else
-// has it. The key's primary is told by surviving, or Nobody.
+// Settle ends the account, once. A write is lost if the node that serves its key lacks it, even if another node
+// has it. surviving returns that node, or Nobody.
 func (wh *WriteHistory) Settle(at sim.Time, surviving func(wire.Key) sim.ActorID) {
 	wh.Losses = append(wh.Losses, Loss{At: at, Node: Nobody})
 	for k, writes := range wh.Writes {

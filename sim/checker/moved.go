@@ -10,10 +10,10 @@ import (
 // the key before.
 //
 // Writes to keys that have moved, or been removed, are counted as lost when the run ends (see Settle): those that are
-// not in the copy of who is asked then. Reads of an old copy are stale if the key has been written in its new place
+// not in the copy that is served then. Reads of an old copy are stale if the key has been written in its new place
 // since it got there, and their age counts from the first such write.
 func (wh *WriteHistory) Restored(at sim.Time, node sim.ActorID, key wire.Key, offset uint64, from sim.ActorID) {
-	wh.uproot(key)
+	wh.markMoved(key)
 	wh.note(at, node, key, offset, absolute|amount(wh.copyOf(from, key)))
 	wh.home[key] = wh.holders[node].shard.number
 }
@@ -21,7 +21,7 @@ func (wh *WriteHistory) Restored(at sim.Time, node sim.ActorID, key wire.Key, of
 // Removed notes that a primary has deleted its copy of a key, because it was moved or because the key's slot is
 // another's, after which its replication offset is offset. Its replicas have theirs until they have come to that.
 func (wh *WriteHistory) Removed(at sim.Time, node sim.ActorID, key wire.Key, offset uint64) {
-	wh.uproot(key)
+	wh.markMoved(key)
 	wh.note(at, node, key, offset, absolute)
 }
 
@@ -46,9 +46,9 @@ func (wh *WriteHistory) lastOf(sh *shard, key wire.Key) uint64 {
 	return wh.last[key]
 }
 
-// uproot makes the writes to a key a leftover that were forgotten because all nodes have them, before the key moves for
-// the first time: until then they are what is nowhere else.
-func (wh *WriteHistory) uproot(key wire.Key) {
+// markMoved prepares the first move of a key. Its writes that were forgotten because all nodes have them become a
+// leftover, since other shards lack them.
+func (wh *WriteHistory) markMoved(key wire.Key) {
 	if wh.moved.Has(key) {
 		return
 	}

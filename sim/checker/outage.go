@@ -156,9 +156,8 @@ func (c *Checker) servedBy(id int) *slots.Set {
 	return c.Nodes[id].View().Owned(slots.Owner(id))
 }
 
-// outlast has threads that are occupied when the run ends come to the end of what they do, where
-// that is soon: their slots are served late, and not left.
-func (c *Checker) outlast(end sim.Time) {
+// resumeBlocked ends the outage of nodes that are blocked when the run ends, if they resume within the node timeout.
+func (c *Checker) resumeBlocked(end sim.Time) {
 	var late []int
 	for id, n := range c.Nodes {
 		if n.ServesAgain() < end.Add(c.NodeTimeout) {

@@ -8,10 +8,10 @@ import (
 	"hotslot/sim/wire"
 )
 
-// checkSentinels: where nothing has been wrong for long, one server is the primary, the
-// others follow it, and all Sentinels know.
+// checkSentinels checks, long after the last fault, that one server is the primary, the others follow it, and all
+// Sentinels know it.
 func (c *Checker) checkSentinels() string {
-	if len(c.Sentinels) == 0 || !c.Net.Whole() || c.Sched.Now().Sub(c.lastFault()) < c.watchSettling() {
+	if len(c.Sentinels) == 0 || !c.Net.Whole() || c.Sched.Now().Sub(c.lastFault()) < c.sentinelSettling() {
 		return ""
 	}
 	for _, s := range c.Sentinels {
@@ -24,7 +24,7 @@ func (c *Checker) checkSentinels() string {
 			return ""
 		}
 	}
-	primary := c.watched()
+	primary := c.sentinelPrimary()
 	for i, s := range c.Sentinels {
 		if p := s.State().Primary(); p != primary {
 			return fmt.Sprintf("sentinel %d takes %s for the primary, others %s", i, c.NodeName(int(p)),
@@ -40,9 +40,9 @@ func (c *Checker) checkSentinels() string {
 	return ""
 }
 
-// watchSettling returns how long it may take until all is well again after the last fault: to
+// sentinelSettling returns how long it may take until all is well again after the last fault: to
 // find the primary down, to fail twice, to promote, and to correct who follows whom.
-func (c *Checker) watchSettling() time.Duration {
+func (c *Checker) sentinelSettling() time.Duration {
 	return 2*c.Settings.Sentinel.DownAfter + 7*c.Settings.Sentinel.FailoverTimeout + 90*time.Second
 }
 

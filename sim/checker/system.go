@@ -61,7 +61,7 @@ func (s *System) Primaries() (primaries []slots.Owner) {
 // latest configuration.
 func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	if len(s.Sentinels) > 0 {
-		return s.watched()
+		return s.sentinelPrimary()
 	}
 	votes := make([]int, len(s.Nodes)+1)
 	for id, n := range s.Nodes {
@@ -84,8 +84,8 @@ func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	return slots.Owner(best)
 }
 
-// watched returns the primary of the latest configuration that a Sentinel has.
-func (s *System) watched() slots.Owner {
+// sentinelPrimary returns the primary of the latest configuration that a Sentinel has.
+func (s *System) sentinelPrimary() slots.Owner {
 	latest := s.Sentinels[0].State()
 	for _, other := range s.Sentinels[1:] {
 		if other.State().ConfigEpoch() > latest.ConfigEpoch() {

@@ -11,10 +11,10 @@ import (
 // A Timeline is what happened in a run, in order.
 type Timeline struct {
 	Events []wire.Event
-	// Scripted says when each event of the scenario happened, by its place in
+	// Began says when each event of the scenario happened, by its place in
 	// Config.Events; sim.Never if it did not.
-	Scripted []sim.Time
-	Struck   [][]int // the nodes that each was done to
+	Began   []sim.Time
+	Targets [][]int // the nodes that each was done to
 }
 
 // First returns the first event of a kind at or after an instant, at any node.
@@ -27,8 +27,8 @@ func (t *Timeline) First(kind wire.EventKind, from sim.Time) (wire.Event, bool) 
 	return wire.Event{}, false
 }
 
-// sort puts the events in the order of time. A node tells of a turn when it
-// begins, so two nodes may tell of theirs the other way round.
+// sort sorts the events by time. A node reports those of an event loop cycle when it begins, so they may come out
+// of order.
 func (t *Timeline) sort() {
 	slices.SortStableFunc(t.Events, func(a, b wire.Event) int { return cmp.Compare(a.At, b.At) })
 }

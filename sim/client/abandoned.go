@@ -9,7 +9,7 @@ import (
 func (c *Client) drop(m *wire.Message) {
 	k := &c.calls.All[m.Call]
 	k.waiting--
-	c.waste(m)
+	c.discardCopy(m)
 	if f := k.pipelineOf(m); f != nil {
 		f.late++
 		c.conns.retire(f)
@@ -25,7 +25,7 @@ func (c *Client) ignore(m *wire.Message) {
 }
 
 // pipelineOf returns the pipeline of a command, of one that has been tried again
-// since, nil where it was on a connection that nobody else uses.
+// since, nil if it was on a connection that nobody else uses.
 func (k *call) pipelineOf(m *wire.Message) *pipeline {
 	if p := &k.parts[m.Part]; p.hops == m.Hops {
 		return &k.pipelines[p.pipeline]
@@ -56,8 +56,8 @@ func (c *Client) dropEnded(ref sim.Ref) bool {
 	return true
 }
 
-// waste gives up the copy that a reply would have brought.
-func (c *Client) waste(m *wire.Message) {
+// discardCopy gives up the copy that a reply would have brought.
+func (c *Client) discardCopy(m *wire.Message) {
 	if m.Flags&wire.Copied != 0 && m.Command == wire.GET && m.Kind == wire.Reply && m.Verdict == wire.OK {
 		c.LocalCache.forget(uint32(m.Offset))
 	}

@@ -13,7 +13,7 @@ type arrivals struct {
 	generators []*generator
 }
 
-// add has a load begin.
+// add starts an open load.
 func (a *arrivals) add(g *generator) {
 	a.generators = append(a.generators, g)
 	g.next = g.Arrivals.Next()
@@ -54,7 +54,7 @@ func (a *arrivals) Wake(now sim.Time) {
 	}
 }
 
-// sleep has the actor woken when the next operation is due.
+// sleep sets the alarm for the next operation.
 func (a *arrivals) sleep(until sim.Time) {
 	if until != sim.Never {
 		a.client.sched.SetAlarm(a.id, until)

@@ -20,7 +20,7 @@ type askings struct {
 	all []asked
 }
 
-// sendAsking has ASKING sent before a command that has come back with ASK.
+// sendAsking sends ASKING before a command that has come back with ASK.
 func (c *Client) sendAsking(now sim.Time, m *wire.Message) {
 	if c.Asking == AskingOnce && c.askings.cover(now, m) {
 		m.Flags |= wire.Unasked

@@ -21,12 +21,12 @@ type background struct {
 // start makes the load that these commands belong to.
 func (c *background) start(cl *Client, span metrics.Span) {
 	c.Client = cl
-	c.generator = &generator{Demand: Demand{Name: "chores", Number: backgroundLoad},
+	c.generator = &generator{Demand: Demand{Name: "background", Number: backgroundLoad},
 		Recorder: metrics.NewRecorder(span), client: cl}
 	cl.enlist(c.generator)
 }
 
-// Background returns what is recorded of the commands that no load brings; nothing where there are none.
+// Background returns what is recorded of the commands that no load brings; nothing if there are none.
 func (lc *LocalCache) Background() []*metrics.Recorder {
 	if lc == nil {
 		return nil
@@ -34,7 +34,7 @@ func (lc *LocalCache) Background() []*metrics.Recorder {
 	return []*metrics.Recorder{lc.background.generator.Recorder}
 }
 
-// numberBits is how many bits of a background command's identity say for which cache fill it is or, where the bit above
+// numberBits is how many bits of a background command's identity say for which cache fill it is or, if the bit above
 // them is set, which delivery.
 const numberBits = 20
 

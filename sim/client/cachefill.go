@@ -67,7 +67,7 @@ func (s *cacheFills) remove(i uint32) cacheFill {
 	return x
 }
 
-// fetch has the origin load the value for a cache fill.
+// fetch loads the value for a cache fill from the database.
 func (lc *LocalCache) fetch(now sim.Time, number uint32) {
 	o := lc.origin
 	o.recorder.Begin(now)
@@ -88,8 +88,8 @@ func (lc *LocalCache) post(at sim.Time, number uint32) {
 	lc.sched.Post(at, lc.id, ref)
 }
 
-// goOn is for a cache fill that has waited: the value is loaded, or it is time to ask for it again.
-func (lc *LocalCache) goOn(now sim.Time, number uint32, serial uint64) {
+// resumeFill is for a cache fill that has waited: the value is loaded, or it is time to ask for it again.
+func (lc *LocalCache) resumeFill(now sim.Time, number uint32, serial uint64) {
 	switch x := &lc.cacheFills.All[number]; {
 	case !x.used || x.serial != serial:
 	case x.polls:

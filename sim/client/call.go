@@ -211,7 +211,7 @@ func (c *Client) address(k *call, p *part) {
 	}
 }
 
-// sendPart sends the next part of a call and, where a pipeline goes to each node, all that follow for the same node.
+// sendPart sends the next part of a call and, if a pipeline goes to each node, all that follow for the same node.
 func (c *Client) sendPart(now sim.Time, number uint32) {
 	k := &c.calls.All[number]
 	node := k.parts[k.sent].node

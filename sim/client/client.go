@@ -161,7 +161,7 @@ func (c *Client) Measure(span metrics.Span) {
 	}
 }
 
-// enlist has a load found by its number.
+// enlist registers a generator under its number.
 func (c *Client) enlist(g *generator) {
 	for len(c.generators) <= g.Number {
 		c.generators = append(c.generators, nil)

@@ -119,7 +119,7 @@ const (
 	RefreshFromOwn   RefreshFrom = "own"    // for each process always the same one, chosen at random
 
 	AnswerLargest RefreshAnswer = "largest" // the one with the most known nodes, when all have answered
-	AnswerFirst   RefreshAnswer = "first"   // whoever answers first is believed
+	AnswerFirst   RefreshAnswer = "first"   // the first answer
 
 	Connect WhenDisconnected = "connect" // to that node, on a new connection
 	Detour  WhenDisconnected = "detour"  // to any primary, whose MOVED may name a new owner
@@ -153,6 +153,6 @@ type Batching struct {
 	Split      Split
 	Chunk      int // most keys of one command; 0: no limit
 	ChunkFirst bool
-	// ThenExpire has EXPIRE sent for each key when all have been written.
+	// ThenExpire sends EXPIRE for each key when all have been written.
 	ThenExpire bool
 }

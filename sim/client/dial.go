@@ -10,7 +10,7 @@ import (
 )
 
 // A dial is the opening of a connection of a pool: the kernels shake hands, the process sends
-// HELLO, and the connection is there when that is answered. Where Pool.ConnectTimeout is 0 there
+// HELLO, and the connection is there when that is answered. If Pool.ConnectTimeout is 0 there
 // are none: connections are there when they are needed.
 type dial struct {
 	process uint16
@@ -25,7 +25,7 @@ type dial struct {
 type dials struct {
 	sim.Slab[dial]
 	serials  uint64            // of attempts, and of pauses between them
-	record   *metrics.Recorder // nil where there is no load
+	record   *metrics.Recorder // nil if there is no load
 	open     int               // connections of pools, with those that are being opened
 	openMost int
 	draws    sim.Stream
@@ -59,7 +59,7 @@ func (c *connections) shrink(p *pool) {
 	c.dials.open--
 }
 
-// keep has all pools begin with all of their connections.
+// keep opens all connections of all pools at the start.
 func (c *connections) keep() {
 	for i := range c.pools {
 		node := sim.ActorID(i % c.Nodes())
@@ -81,7 +81,7 @@ func (c *connections) connectTimeout() time.Duration {
 	return cmp.Or(c.Pool.ConnectTimeout, c.Timeout, 127*time.Second)
 }
 
-// connect opens a connection that a pool has counted: for a chain of commands or, where none
+// connect opens a connection that a pool has counted: for a chain of commands or, if none
 // needs it, to lie in the pool.
 func (c *connections) connect(at sim.Time, process uint16, node sim.ActorID, chain sim.Ref, needed bool) {
 	c.attempt(at, c.dials.Add(dial{process: process, node: node, chain: chain, needed: needed}))
@@ -149,9 +149,9 @@ func (c *connections) dialed(now sim.Time, ref sim.Ref, m *wire.Message) {
 	}
 }
 
-// adopt has a chain of commands get a connection that is being opened for nobody in particular,
-// or fail with it. It reports whether there is one. It stands for the thread that has lost the
-// connection: that one tries to replace it before it does anything else.
+// adopt assigns a chain of commands to a spare connection that is being opened, and reports whether there is one.
+// The chain fails if the attempt does. It stands for the thread that lost the connection, which first tries to
+// replace it.
 func (c *connections) adopt(process uint16, node sim.ActorID, ref sim.Ref) bool {
 	for i := range c.dials.All {
 		if d := &c.dials.All[i]; d.serial != 0 && !d.needed && d.process == process && d.node == node {
@@ -204,7 +204,7 @@ func (c *connections) hangUp(at sim.Time, process uint16, node sim.ActorID) {
 	c.replace(at, process, node)
 }
 
-// replace has a pool do without a connection that is closed, or open another in its place.
+// replace removes a closed connection from its pool, and opens another if the pool needs it.
 func (c *connections) replace(at sim.Time, process uint16, node sim.ActorID) {
 	number := c.pool(process, node)
 	p := &c.pools[number]
@@ -219,7 +219,7 @@ func (c *connections) replace(at sim.Time, process uint16, node sim.ActorID) {
 	}
 }
 
-// connectForNext opens a connection for who has waited longest for one of a pool, if anybody does.
+// connectForNext opens connections for the first waiters of a pool, as far as it has room.
 func (c *connections) connectForNext(at sim.Time, number int) {
 	p := &c.pools[number]
 	for !p.idle() && p.open < c.Connections {
@@ -230,8 +230,8 @@ func (c *connections) connectForNext(at sim.Time, number int) {
 	}
 }
 
-// HungUp is told that a node's host has closed the connections of a process, and when it learns
-// of that. Those that carry a command are told of by the answer to that.
+// HungUp closes the idle connections of a process to a node whose host has reset them. Busy ones fail with their
+// command.
 func (c *Client) HungUp(at sim.Time, process int, node sim.ActorID) {
 	p := &c.conns.pools[c.conns.pool(uint16(process), node)]
 	lost := p.free
@@ -242,7 +242,7 @@ func (c *Client) HungUp(at sim.Time, process int, node sim.ActorID) {
 	}
 }
 
-// unserved has a chain of commands fail that could not be sent.
+// unserved fails a chain of commands that could not be sent.
 func (c *connections) unserved(now sim.Time, node sim.ActorID, ref sim.Ref, v wire.Verdict) {
 	if c.dropEnded(ref) {
 		return

@@ -16,7 +16,7 @@ type link struct {
 	next  sim.Time // when the process tries again
 }
 
-// links are the connections of all processes to all nodes; none where it does not matter whether they are there.
+// links are the connections of all processes to all nodes; none if it does not matter whether they are there.
 type links struct {
 	*Client
 	all []link // by process and node
@@ -43,7 +43,7 @@ func (c *links) disconnected(now sim.Time, process uint16, node sim.ActorID) (wa
 	}
 	l.tries++
 	l.next = now.Add(max(pauseMin, c.retries.backoff(l.tries, uint64(process)<<32|uint64(node))))
-	if patience, is := c.refresher.caused(process, wire.Connection, 0); is && now >= l.since.Add(patience) {
+	if delay, is := c.refresher.caused(process, wire.Connection, 0); is && now >= l.since.Add(delay) {
 		l.since = now
 		c.refresher.loadAt(now, now, process, wire.Connection, node)
 	}

@@ -127,7 +127,7 @@ func (c *Client) processesOf(d *Demand) (processes []int) {
 	return processes
 }
 
-// Wake has workers go on that have thought.
+// Wake resumes the workers whose think time is over.
 func (g *generator) Wake(now sim.Time) {
 	for {
 		ref, m, _ := g.client.sched.Take(g.id)
@@ -140,7 +140,7 @@ func (g *generator) Wake(now sim.Time) {
 	}
 }
 
-// round has a worker send its next pipeline.
+// round sends the next pipeline of a worker.
 func (g *generator) round(now sim.Time, w int) {
 	k := g.workers[w].rounds
 	g.workers[w].rounds++

@@ -25,20 +25,20 @@ type Truth interface {
 // there from when the reply has come.
 type LocalCache struct {
 	*Client
-	config     *cache.Config
-	caches     []*cache.Cache // by process; none where they have none
-	reads      []cache.SingleFlight
-	warned     []cache.Warnings // by process; none where nobody tells them anything
-	waiters    waiters
-	truth      Truth
-	end        metrics.End   // scratch
-	keys       []wire.KeyRef // scratch
-	lifetimes  sim.Stream
-	origin     *origin // nil where there is none
-	cacheFills cacheFills
-	background background
-	buffers    buffering
-	off        [Parts]bool // that are switched off
+	config        *cache.Config
+	caches        []*cache.Cache // by process; none where they have none
+	reads         []cache.SingleFlight
+	invalidations []cache.Invalidations // by process; none where nobody tells them anything
+	waiters       waiters
+	truth         Truth
+	end           metrics.End   // scratch
+	keys          []wire.KeyRef // scratch
+	lifetimes     sim.Stream
+	origin        *origin // nil where there is none
+	cacheFills    cacheFills
+	background    background
+	buffers       buffering
+	off           [Parts]bool // that are switched off
 }
 
 // A waiter is an operation that waits for the answer to another.
@@ -70,7 +70,7 @@ func (c *Client) Trust(truth Truth, keys int, span metrics.Span, origin cache.Or
 		return
 	}
 	if lc.config.Tracks() {
-		lc.warned = make([]cache.Warnings, c.Processes)
+		lc.invalidations = make([]cache.Invalidations, c.Processes)
 	}
 	for p := range c.Processes {
 		own := cache.NewCache(lc.config)
@@ -115,7 +115,7 @@ func (lc *LocalCache) serves(now sim.Time, g *generator, op *wire.Op, n uint64, 
 	}
 	var e *cache.Entry
 	if lc.caches != nil && !lc.off[CachePart] {
-		if e = lc.caches[process].Look(op.Key); e != nil && e.Expires > now {
+		if e = lc.caches[process].Get(op.Key); e != nil && e.Expires > now {
 			lc.hit(now, g, n, process, e.Copy)
 			return true
 		}
@@ -131,7 +131,7 @@ func (lc *LocalCache) serves(now sim.Time, g *generator, op *wire.Op, n uint64, 
 	return true
 }
 
-// dropOwn has a process give up its copies of what it writes.
+// dropOwn removes the keys that a process writes from its local cache.
 func (lc *LocalCache) dropOwn(g *generator, op *wire.Op, n uint64, process int) {
 	switch {
 	case lc.caches == nil:
@@ -213,7 +213,7 @@ func (lc *LocalCache) arrived(now sim.Time, x *cacheFill) {
 	}
 	switch {
 	case verdict != wire.OK:
-	case lc.caches == nil, lc.off[CachePart], x.absent, lc.warned != nil && lc.warned[x.process].Since(x.sent,
+	case lc.caches == nil, lc.off[CachePart], x.absent, lc.invalidations != nil && lc.invalidations[x.process].Since(x.sent,
 		x.op.Key):
 		lc.forget(x.copy)
 	default:
@@ -227,7 +227,7 @@ func (lc *LocalCache) arrived(now sim.Time, x *cacheFill) {
 
 // invalidated gives up a copy that a node says is old.
 func (lc *LocalCache) invalidated(now sim.Time, process int, key wire.Key) {
-	lc.warned[process].Warn(now, key)
+	lc.invalidations[process].Add(now, key)
 	lc.forget(lc.caches[process].Drop(key))
 }
 

@@ -51,7 +51,7 @@ func (c *refresher) hangUp(now sim.Time, number uint16) {
 	f.lent = f.lent[:0]
 }
 
-// unlock ends a fetch, and has the commands go on that have waited for that.
+// unlock ends a fetch, and resumes the commands that waited for it.
 func (c *refresher) unlock(now sim.Time, number uint16) {
 	f := &c.processes[number].fetch
 	f.busy = false

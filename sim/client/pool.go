@@ -172,8 +172,8 @@ func (c *connections) retire(f *pipeline) {
 	}
 }
 
-// callWhenFree has the client woken when the next connection is free, or who waits has
-// waited for long enough, unless it will be by then.
+// callWhenFree wakes the client when the next connection is free or the first waiter times out, unless it wakes
+// earlier.
 func (c *connections) callWhenFree(now sim.Time, number int) {
 	p := &c.pools[number]
 	at := sim.Never
@@ -195,7 +195,7 @@ func (c *connections) callWhenFree(now sim.Time, number int) {
 	c.sched.Post(at, c.id, ref)
 }
 
-// freed lets those who wait longest have the connections that are free. Who has waited for too long gives up.
+// freed gives free connections to the first waiters, and fails those that have timed out.
 func (c *connections) freed(now sim.Time, number int) {
 	p := &c.pools[number]
 	p.call = 0

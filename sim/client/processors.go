@@ -55,7 +55,7 @@ func (p *Processors) cost(m *wire.Message) time.Duration {
 	return cost
 }
 
-// write has a process write a chain of commands. It returns when they can leave.
+// write charges a process for a chain of commands. It returns when they can leave.
 func (p *Processors) write(now sim.Time, sched *sim.Scheduler[wire.Message], ref sim.Ref) sim.Time {
 	left := now
 	for _, m := range chain(sched, ref) {

@@ -38,7 +38,7 @@ type router struct {
 	nodes       int
 	primaryOnly bool          // reads go to primaries too
 	known       []sim.ActorID // at first: any of them is asked for a slot that has no owner
-	nearest     []nearestNode // by process and primary; nil where nobody looks for it
+	nearest     []nearestNode // by process and primary; nil if nobody looks for it
 	net         *network.Network
 	draws       struct{ replica, stranger sim.Stream }
 }
@@ -154,7 +154,7 @@ func (r *router) preferred(process int, b *slotMap, owner slots.Owner, id wire.O
 // near; of a message Refresh, that it is time for that.
 const measuring = 1
 
-// startMeasuring has each process begin with that.
+// startMeasuring starts the search for the nearest nodes in each process.
 func (c *refresher) startMeasuring() {
 	for i := range c.processes {
 		ref, m := c.sched.New()
@@ -163,7 +163,7 @@ func (c *refresher) startMeasuring() {
 	}
 }
 
-// measure has a process ask all nodes that it may read from, to see who is the first to answer.
+// measure asks all nodes that a process may read from, to see which answers first.
 func (c *refresher) measure(now sim.Time, number uint16) {
 	p := &c.processes[number]
 	if p.round++; p.round == 0 {

@@ -109,7 +109,7 @@ func (c *refresher) paused(now sim.Time, ref sim.Ref, m *wire.Message) {
 	}
 }
 
-// loadAt has a process load the slot map at an instant, because of an error of a node, but not too soon after the last
+// loadAt loads a process's slot map at an instant, because of an error of a node, but not too soon after the last
 // time. It does so once, however many errors there are meanwhile.
 func (c *refresher) loadAt(now, at sim.Time, number uint16, v wire.Verdict, node sim.ActorID) {
 	f := &c.processes[number].fetch
@@ -207,7 +207,7 @@ func (c *refresher) askSome(now sim.Time, number uint16) {
 	}
 }
 
-// expect has a process wait for the answers to the next so many questions.
+// expect makes a process wait for the answers to the next so many questions.
 func (c *refresher) expect(now sim.Time, number uint16, n int) {
 	f := &c.processes[number].fetch
 	f.busy, f.since, f.asked, f.waiting, f.deadline = true, f.count, n, n, sim.Never
@@ -368,7 +368,7 @@ func (c *refresher) conclude(now sim.Time, number uint16) {
 // wanted, as the part of a message Refresh, says that an error has made a process want the slot map.
 const wanted = 2
 
-// startPeriodic has each process load the slot map when it is too old. The first has just got it when the run begins,
+// startPeriodic reloads each process's slot map when it is too old. The first has just got it when the run begins,
 // the others one after another before that, unless all have got it together.
 func (c *refresher) startPeriodic() {
 	for i := range c.processes {

@@ -15,11 +15,11 @@ type Balancer interface {
 	Passed(m *wire.Message, e *metrics.End)
 }
 
-// Balance has the processes send everything to one address. They must know of one node.
+// Balance makes the processes send everything to one address. They must know of one node.
 func (c *Client) Balance(b Balancer) { c.balancer, c.bare = b, false }
 
-// A Relay has a client carry out the requests of others: it is a proxy, and the client
-// stands between it and the nodes. A request is known by its message.
+// A Relay is a proxy that passes the requests of applications to a client of its own. A request is known by its
+// message.
 type Relay interface {
 	// Keys appends the keys of a request that has several to buf and returns it.
 	Keys(request sim.Ref, buf []wire.KeyRef) []wire.KeyRef
@@ -28,7 +28,7 @@ type Relay interface {
 	Answered(request sim.Ref, e *metrics.End, copy uint32, absent bool)
 }
 
-// RelayFor has the client work for a relay of what other processes send, and returns what is recorded of it, by the
+// RelayFor makes the client serve the applications behind a relay, and returns what is recorded of it, by the
 // load of theirs. Split says how each load's requests become commands.
 func (c *Client) RelayFor(r Relay, others *Client, split func(generator int) Batching) []*metrics.Recorder {
 	c.relay = r

@@ -6,7 +6,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Early is told of a reply when it leaves the node. What comes of most replies is known then: the operation ends when
+// Early is told of a reply when it leaves the node. The outcome of most replies is known then: the operation ends when
 // they arrive. It returns false for those that make the client do something else.
 func (c *Client) Early(at sim.Time, m *wire.Message) bool {
 	if m.Command >= wire.ClusterSlots { // no application waits for it
@@ -167,7 +167,7 @@ func (c *Client) Wake(now sim.Time) {
 		case m.Kind == wire.CacheFill:
 			number, serial := m.Call, m.Offset
 			c.sched.Free(ref)
-			c.LocalCache.goOn(now, number, serial)
+			c.LocalCache.resumeFill(now, number, serial)
 		case m.Command == wire.INVALIDATE:
 			c.LocalCache.invalidated(now, int(m.Process), m.Key)
 			c.sched.Free(ref)

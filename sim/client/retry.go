@@ -150,7 +150,7 @@ func (c *Client) putOff(now sim.Time, number uint32, part uint16, v wire.Verdict
 	c.sched.Post(at, c.id, ref)
 }
 
-// setAside has the message of a command wait until it is sent once more. An answer to the last attempt is void.
+// setAside keeps the message of a command until it is sent once more. An answer to the last attempt is void.
 func (c *Client) setAside(number uint32, index uint16, ref sim.Ref, m *wire.Message) *part {
 	k := &c.calls.All[number]
 	p := &k.parts[index]
@@ -176,7 +176,7 @@ func (c *Client) again(now sim.Time, ref sim.Ref, m *wire.Message) {
 	}
 }
 
-// resend sends a command once more, to whoever is believed to be its node now. One that has waited for a connection is
+// resend sends a command once more, to its node in the current slot map. One that has waited for a connection is
 // in the queue of that.
 func (c *Client) resend(now sim.Time, number uint32, part uint16, ref sim.Ref, m *wire.Message) {
 	k := &c.calls.All[number]
@@ -187,7 +187,7 @@ func (c *Client) resend(now sim.Time, number uint32, part uint16, ref sim.Ref, m
 	c.send(now, k.parts[part].node, ref, m)
 }
 
-// exhaust has a command fail that has waited for its node for too long.
+// exhaust fails a command that has waited for its node for too long.
 func (c *Client) exhaust(now sim.Time, ref sim.Ref, m *wire.Message) {
 	node := c.calls.All[m.Call].parts[m.Part].node
 	c.refill(m.Call, m.Part, ref, m)

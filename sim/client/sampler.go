@@ -26,7 +26,7 @@ type Sampled struct {
 	Seen, Truth float64
 }
 
-// CountKeys has processes count which keys they ask for, of so many, if they are set to.
+// CountKeys starts the samplers of the processes, if they are configured, for so many keys.
 func (c *Client) CountKeys(keys int) {
 	if c.Sampler.Counters == 0 || keys == 0 {
 		return

@@ -19,7 +19,7 @@ type buffer struct {
 }
 
 // newBuffers returns the buffers of a load, one for each process. Processes were started at
-// any time before the run, so each has its own turn to send what waits.
+// any time before the run, so each has its own time to send what waits.
 func (lc *LocalCache) newBuffers(g *generator) []buffer {
 	all, draws := make([]buffer, len(lc.processes)), sim.NewStream(lc.seed, "buffer/phase").Sub(g.Number)
 	for process := range all {
@@ -28,7 +28,7 @@ func (lc *LocalCache) newBuffers(g *generator) []buffer {
 	return all
 }
 
-// pause returns how long it is from one turn of a process to the next.
+// pause returns how long it is from one flush of a process to the next.
 func (lc *LocalCache) pause(g *generator) time.Duration {
 	if g.Buffer.Every > 0 {
 		return g.Buffer.Every
@@ -54,7 +54,7 @@ type delivery struct {
 
 // buffering is all that waits, and what became of it.
 type buffering struct {
-	by         [][]buffer         // by load and process; nil where nothing of a load waits
+	by         [][]buffer         // by load and process; nil if nothing of a load waits
 	deliveries sim.Slab[delivery] // on their way; number 0 is none
 	ops        [64]uint64         // by load: writes that were acknowledged by their process
 	sent       []uint32           // by key: commands that brought them to the cluster
@@ -63,7 +63,7 @@ type buffering struct {
 	Oldest     time.Duration      // that a write has waited, at most
 }
 
-// takes has a write wait, if its load says so. It reports whether it does.
+// takes buffers a write, if its load says so. It reports whether it does.
 func (lc *LocalCache) takes(now sim.Time, g *generator, op *wire.Op, process int) bool {
 	if !g.Buffer.On() || op.Keys != 1 || lc.off[BufferPart] {
 		return false
@@ -102,7 +102,7 @@ func (lc *LocalCache) takes(now sim.Time, g *generator, op *wire.Op, process int
 	return true
 }
 
-// postFlush has a buffer looked at at an instant.
+// postFlush schedules the flush of a buffer.
 func (lc *LocalCache) postFlush(at sim.Time, generator, process int) {
 	ref, m := lc.sched.New()
 	*m = wire.Message{Kind: wire.Flush, Call: uint32(generator), Process: uint16(process)}
@@ -212,7 +212,7 @@ func (c *Client) Crash(now sim.Time, process int) {
 	}
 }
 
-// startAnew has a process deal with the nodes as when it begins.
+// startAnew resets what a process knows of the nodes.
 func (c *Client) startAnew(now sim.Time, process int) {
 	if c.balancer != nil {
 		c.conns.reopen(process)

@@ -78,7 +78,7 @@ func article() Config {
 		{Name: "move", When: at(10)},
 		{Name: "add", When: at(1), Do: fault.DoAdd, Nodes: place(fault.AtAdded, 0)},
 	}
-	c.Events[0].Reshuffle.Balancing = migration.Rebalancing{Rules: migration.DefaultRules(),
+	c.Events[0].Selection.Balancing = migration.Rebalancing{Rules: migration.DefaultRules(),
 		Threshold: migration.DefaultThreshold, UseEmpty: true}
 	return c
 }

@@ -171,7 +171,7 @@ func (cl *Cluster) finish() error {
 	cl.addProxyTimes()
 	cl.Checker.Finish()
 	if cl.Faults != nil {
-		cl.Timeline.Scripted, cl.Timeline.Struck = cl.Faults.Began, cl.Faults.Done
+		cl.Timeline.Began, cl.Timeline.Targets = cl.Faults.Began, cl.Faults.Done
 	}
 	if err := cl.Check(cl.undisturbed()); err != nil {
 		return err

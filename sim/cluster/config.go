@@ -65,7 +65,7 @@ func (c *Config) ownLists() {
 func (c *Config) expireAt() []sim.Time {
 	at := slices.Clone(c.Keys.ExpireAt)
 	if c.Origin.On() {
-		at = c.Origin.Ends(c.Seed, c.Keys.Count)
+		at = c.Origin.ExpireAt(c.Seed, c.Keys.Count)
 		for _, key := range c.Keys.Permanent {
 			at[key] = sim.Never
 		}

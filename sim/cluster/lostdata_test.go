@@ -113,7 +113,8 @@ func TestEmptyReplicaPromoted(t *testing.T) {
 			Nodes: place(fault.AtReplica, 0)})
 		cl := New(c)
 		run(t, cl)
-		if p := cl.Places(); missesOf(cl) < 1000 || p.Missing < askedKeys/5 || p.Missing != p.Fates[keyspace.Replaced] {
+		if p := cl.Places(); missesOf(cl) < 1000 || p.Missing < askedKeys/5 ||
+			p.Missing != p.Losses[keyspace.Replaced] {
 			t.Errorf("%d misses, and in the end %+v", missesOf(cl), p)
 		}
 	}

@@ -37,7 +37,7 @@ func loses(do fault.Do, primary int) fault.Event {
 func lastOf(cl *Cluster, kind wire.EventKind, at func(slots.Owner) bool) (last time.Duration, n int) {
 	for _, e := range cl.Timeline.Events {
 		if e.Kind == kind && at(e.Node) {
-			last, n = e.At.Sub(cl.Timeline.Scripted[0]), n+1
+			last, n = e.At.Sub(cl.Timeline.Began[0]), n+1
 		}
 	}
 	return last, n
@@ -120,7 +120,7 @@ func TestPublishedSuspicionsForgotten(t *testing.T) {
 		failed := 0
 		for seed := range uint64(seeds) {
 			cl := published(t, version, seed, 48, 1, 15*time.Second, 64*time.Second, loses(fault.DoKill, 7))
-			if e, ok := cl.Timeline.First(wire.EventFAIL, 0); ok && e.At.Sub(cl.Timeline.Scripted[0]) <= time.Minute {
+			if e, ok := cl.Timeline.First(wire.EventFAIL, 0); ok && e.At.Sub(cl.Timeline.Began[0]) <= time.Minute {
 				failed++
 			}
 			if _, n := lastOf(cl, wire.EventPFAIL, func(slots.Owner) bool { return true }); n < 95 {
@@ -148,7 +148,7 @@ func TestPublishedReplicaAsksTooEarly(t *testing.T) {
 			continue
 		}
 		refused++
-		won := first(t, cl, wire.EventElectionWon, 0).Sub(cl.Timeline.Scripted[0])
+		won := first(t, cl, wire.EventElectionWon, 0).Sub(cl.Timeline.Began[0])
 		if e.Reason != wire.PrimaryUp || won < 150*time.Second || won > 172*time.Second {
 			t.Errorf("seed %d: a vote is refused (%v), and one is won after %v", seed, e.Reason, won)
 		}

@@ -105,7 +105,7 @@ func TestSentinelsOnTwoSides(t *testing.T) {
 	}
 }
 
-// A Sentinel whose timer has stood still looks on for half a minute.
+// A Sentinel whose timer has been paused looks on for half a minute.
 func TestSentinelTilts(t *testing.T) {
 	cl := watchedRun(t, 1, 60*time.Second, sentinel.Config{},
 		fault.Event{Name: "e", When: at(5), Do: fault.DoFreeze, Nodes: place(fault.AtSentinel, 1),

@@ -33,7 +33,7 @@ type Event struct {
 	OneWay   bool          // partition, link: only what goes from Nodes to Others
 	BusOnly  bool          // partition, link: only the cluster bus
 	Again    bool          // it has happened before under another name: see Occurrences
-	Chance   Chance        // of what is drawn anew each time: For, Length and the delay are the means then
+	Random   Random        // of what is drawn anew each time: For, Length and the delay are the means then
 	KeepData bool          // restart, or after a kill or lose that ends: with the data that the process had
 	Mode     gossip.FailoverMode
 	Ranges   []slots.Range // claim, addslots, delslots
@@ -43,7 +43,7 @@ type Event struct {
 	Policy string      // maxmemory-policy
 	Part   client.Part // of what is in front of the cluster: turn-on, turn-off
 
-	Reshuffle operator.Reshuffle // of slots: which of them go where, …
+	Selection operator.Selection // of slots: which of them go where, …
 	Weights   []Weight           // … of nodes, …
 	Tool      migration.Tool     // … how, …
 	Pace      operator.Pace      // … and how fast
@@ -64,8 +64,7 @@ type When struct {
 	// where that is named) counts; At is then the delay after it.
 	After      string
 	AfterEvent string
-	// Rule has the event happen once it has held for long enough; At is then the delay
-	// after that.
+	// Rule triggers the event once it has held for long enough; At is then the delay.
 	Rule *Rule
 }
 
@@ -83,9 +82,9 @@ const (
 	DoFreeze         Do = "freeze"          // SIGSTOP
 	DoThaw           Do = "thaw"            // SIGCONT
 	DoSlow           Do = "slow"            // one command that takes Length
-	DoStall          Do = "stall"           // the thread stands still for Length: a page fault, a slow disk
+	DoStall          Do = "stall"           // the thread is blocked for Length: a page fault, a slow disk
 	DoSlowDisk       Do = "slow-disk"       // each fsync takes longer by Length
-	DoFork           Do = "fork"            // the process forks, and stands still for Length meanwhile
+	DoFork           Do = "fork"            // the process forks, and is blocked for Length meanwhile
 	DoPartition      Do = "partition"       // Nodes and Others do not hear each other
 	DoHeal           Do = "heal"            // ends the partition or the bad link of the event Ends
 	DoLink           Do = "link"            // latency and loss between Nodes and Others

@@ -7,9 +7,9 @@ import (
 	"hotslot/sim"
 )
 
-// Chance is what differs each time that an event happens, or from run to run. A zero Distribution leaves the event as
+// Random is what differs each time that an event happens, or from run to run. A zero Distribution leaves the event as
 // it is.
-type Chance struct {
+type Random struct {
 	Delay, For, Length sim.Distribution
 	Every              sim.Distribution // from one time to the next; 0: it happens once
 	Times              int              // at most; 0: until the run ends
@@ -18,19 +18,19 @@ type Chance struct {
 // OccurrencesMax is how often an event may happen, on average.
 const OccurrencesMax = 10_000
 
-// Occurrences returns the events of a run that ends at an instant: those of the scenario, with what chance decides, and
+// Occurrences returns the events of a run that ends at an instant: those of the scenario, with their random values, and
 // behind them an event for each further time that one happens. The first time keeps the event's name, which is what
 // others wait for.
 func Occurrences(events []Event, seed uint64, end sim.Time) []Event {
 	var all, more []Event
 	for _, e := range events {
 		draws := sim.NewStream(seed, "fault/lengths/"+e.Name)
-		every, gap := e.Chance.Every.Quantiles(), sim.Time(0)
+		every, gap := e.Random.Every.Quantiles(), sim.Time(0)
 		all = append(all, e.draw(draws.Sub(0)))
-		if e.Chance.Every == (sim.Distribution{}) || e.When.Never() {
+		if e.Random.Every == (sim.Distribution{}) || e.When.Never() {
 			continue
 		}
-		for n := 1; (n < e.Chance.Times || e.Chance.Times == 0) && n < 2*OccurrencesMax; n++ {
+		for n := 1; (n < e.Random.Times || e.Random.Times == 0) && n < 2*OccurrencesMax; n++ {
 			gap = gap.Add(max(time.Nanosecond, every.At(draws.At(uint64(n)))))
 			next := e.draw(draws.Sub(n))
 			next.Name, next.Again = fmt.Sprintf("%s#%d", e.Name, n+1), true
@@ -59,9 +59,9 @@ func (e Event) draw(draws sim.Stream) Event {
 		}
 		return max(time.Nanosecond, d.Quantiles().At(draws.At(n)))
 	}
-	e.For, e.Length = of(e.Chance.For, 0, e.For), of(e.Chance.Length, 1, e.Length)
+	e.For, e.Length = of(e.Random.For, 0, e.For), of(e.Random.Length, 1, e.Length)
 	if e.When.After != "" || e.When.Rule != nil {
-		e.When.At = sim.Time(of(e.Chance.Delay, 2, time.Duration(e.When.At)))
+		e.When.At = sim.Time(of(e.Random.Delay, 2, time.Duration(e.When.At)))
 	}
 	return e
 }

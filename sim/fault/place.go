@@ -23,7 +23,7 @@ const (
 	AtPrimaries                      // those that were primaries I to J
 	AtReplicas                       // all replicas that these had
 	AtReplica                        // the node that was replica J of primary I at the beginning
-	AtPrimaryOfSlot                  // whoever is primary of slot I when the event happens, as a majority sees it
+	AtPrimaryOfSlot                  // the primary of slot I when the event happens, as a majority sees it
 	AtReplicaOfSlot                  // its replica J then
 	AtMachine                        // all nodes on machine I
 	AtZone                           // all nodes in zone I
@@ -134,9 +134,9 @@ func (m *Map) at(p Place, id int) bool {
 	case AtReplicaOfSlot:
 		return id == m.ReplicaOf(slots.Slot(p.I), p.J)
 	case AtMachine:
-		return m.Machine(id) == p.I && m.there(id)
+		return m.Machine(id) == p.I && m.started(id)
 	case AtZone:
-		return m.Zone(id) == p.I && m.there(id)
+		return m.Zone(id) == p.I && m.started(id)
 	case AtAdded:
 		return id == m.Shape.Original()+p.I
 	case AtAllAdded:
@@ -144,7 +144,7 @@ func (m *Map) at(p Place, id int) bool {
 	case AtBusiest:
 		return slots.Owner(id) == m.busiest()
 	case AtAll:
-		return m.there(id)
+		return m.started(id)
 	case AtSentinels:
 		return id >= m.Shape.Nodes()
 	case AtSentinel:
@@ -168,5 +168,5 @@ func (m *Map) busiest() slots.Owner {
 	return busiest
 }
 
-// there reports whether a node, or a Sentinel, has been started, be it up or not.
-func (m *Map) there(id int) bool { return m.Joined(id) || m.Nodes[id].Begun() }
+// started reports whether a node, or a Sentinel, has been started, be it up or not.
+func (m *Map) started(id int) bool { return m.Joined(id) || m.Nodes[id].Begun() }

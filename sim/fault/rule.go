@@ -25,14 +25,14 @@ type Term struct {
 // 1, and throughput is in operations a second, as in thresholds.
 var ruleMetrics = []struct {
 	name string
-	of   func(*operator.Sight) float64
+	of   func(*operator.Sample) float64
 }{
-	{"throughput", func(s *operator.Sight) float64 { return s.Throughput }},
-	{"errors.rate", func(s *operator.Sight) float64 { return s.ErrorRate }},
-	{"p99", func(s *operator.Sight) float64 { return float64(s.P99) / float64(time.Microsecond) }},
-	{"node.utilization.max", func(s *operator.Sight) float64 { return s.UtilizationMax }},
-	{"node.utilization.mean", func(s *operator.Sight) float64 { return s.UtilizationMean }},
-	{"slot.share.max", func(s *operator.Sight) float64 { return s.SlotShareMax }},
+	{"throughput", func(s *operator.Sample) float64 { return s.Throughput }},
+	{"errors.rate", func(s *operator.Sample) float64 { return s.ErrorRate }},
+	{"p99", func(s *operator.Sample) float64 { return float64(s.P99) / float64(time.Microsecond) }},
+	{"node.utilization.max", func(s *operator.Sample) float64 { return s.UtilizationMax }},
+	{"node.utilization.mean", func(s *operator.Sample) float64 { return s.UtilizationMean }},
+	{"slot.share.max", func(s *operator.Sample) float64 { return s.SlotShareMax }},
 }
 
 // RuleMetrics returns the names of what rules can be about.
@@ -44,7 +44,7 @@ func RuleMetrics() (names []string) {
 }
 
 // holds reports whether all terms hold of what is seen.
-func (r *Rule) holds(s *operator.Sight) bool {
+func (r *Rule) holds(s *operator.Sample) bool {
 	for _, t := range r.Terms {
 		for _, m := range ruleMetrics {
 			if x := m.of(s); m.name == t.Metric && (t.Above && x <= t.Limit || !t.Above && x >= t.Limit) {
@@ -58,7 +58,7 @@ func (r *Rule) holds(s *operator.Sight) bool {
 // An alertRule is an event that waits for its rule.
 type alertRule struct {
 	event int
-	since sim.Time // the rule has held; sim.Never where it does not
+	since sim.Time // the rule has held; sim.Never if it does not
 }
 
 // checkAlerts checks the alert rules. An event happens once, when its rule has held for long enough.

@@ -43,20 +43,20 @@ type Observer interface {
 
 // An item of the agenda.
 type item struct {
-	at    sim.Time
-	event int
-	act   act
+	at     sim.Time
+	event  int
+	action action
 }
 
-// act says what an item is: the event itself, or something around it.
-type act uint8
+// An action says what an item is: the event itself, or something around it.
+type action uint8
 
 const (
-	begin    act = iota // the event
-	announce            // a kill that is about to come, so that the event loop cycle ends with it
-	end                 // what an event does when its time is over
-	fill                // nodes that were added get slots, when all know them
-	look                // at what monitoring shows
+	begin    action = iota // the event
+	announce               // a kill that is about to come, so that the event loop cycle ends with it
+	end                    // what an event does when its time is over
+	fill                   // nodes that were added get slots, when all know them
+	look                   // at what monitoring shows
 )
 
 // Register makes the schedule an actor, which knows when the first events are due.
@@ -77,12 +77,12 @@ func (s *Schedule) Register() {
 	if len(s.alerts) > 0 {
 		s.add(item{sim.Time(operator.LookEvery), -1, look})
 	}
-	s.calm()
+	s.lookahead()
 }
 
-// calm tells the network until when nothing is done to anybody: clients and nodes may work ahead of the clock so far.
-// Events that wait for something else, and tools that move slots, may come at any time.
-func (s *Schedule) calm() {
+// lookahead tells the network until when nothing is done to anybody: clients and nodes may work ahead of the clock so
+// far. Events that wait for something else, and tools that move slots, may come at any time.
+func (s *Schedule) lookahead() {
 	until := sim.Never
 	if len(s.waiting) > 0 || s.Operator != nil {
 		until = 0
@@ -121,7 +121,7 @@ func (s *Schedule) add(it item) {
 	s.agenda = slices.Insert(s.agenda, i, it)
 	if i == 0 {
 		s.Sched.SetAlarm(s.id, max(it.at, s.Sched.Now()))
-		s.calm()
+		s.lookahead()
 	}
 }
 
@@ -130,7 +130,7 @@ func (s *Schedule) Wake(now sim.Time) {
 	for len(s.agenda) > 0 && s.agenda[0].at <= now {
 		it := s.agenda[0]
 		s.agenda = s.agenda[1:]
-		switch it.act {
+		switch it.action {
 		case announce:
 			s.announced[it.event] = s.HostsAt(s.Events[it.event].Nodes)
 			for _, id := range s.announced[it.event] {
@@ -151,7 +151,7 @@ func (s *Schedule) Wake(now sim.Time) {
 	if len(s.agenda) > 0 {
 		s.Sched.SetAlarm(s.id, s.agenda[0].at)
 	}
-	s.calm()
+	s.lookahead()
 }
 
 // Notice looks whether events wait for what has happened.
@@ -205,7 +205,7 @@ func (s *Schedule) do(now sim.Time, event int) {
 		}
 	case DoSlow, DoStall, DoSlowDisk, DoFork, DoCutReplication:
 		for _, id := range ids {
-			s.hinder(now, id, e)
+			s.block(now, id, e)
 		}
 	case DoTurnOff, DoTurnOn:
 		s.Client.LocalCache.Turn(e.Part, e.Do == DoTurnOn)
@@ -222,16 +222,16 @@ func (s *Schedule) do(now sim.Time, event int) {
 		for _, id := range s.NodesAt(append(slices.Clone(e.Nodes), e.Others...)) {
 			s.command(now, id, &Event{Do: DoAdd})
 		}
-		s.add(item{now.Add(joinLook), event, fill})
+		s.add(item{now.Add(joinPoll), event, fill})
 	case DoMoveSlots, DoReshard, DoRebalance, DoDrain, DoHottest, DoIsolate, DoBalance, DoFix:
-		s.reshuffle(now, event)
+		s.moveSlots(now, event)
 	case DoFailover, DoTakeover, DoAdd, DoReplicate, DoForget, DoClaim, DoAddSlots, DoDelSlots:
 		for _, id := range s.HostsAt(e.Nodes) {
 			s.order(now, id, e)
 		}
 	case DoMonitor, DoPolicy:
 		for _, id := range ids {
-			s.tell(id, e)
+			s.clientCommand(id, e)
 		}
 	default:
 		if ids = s.announced[event]; ids == nil {
@@ -247,7 +247,7 @@ func (s *Schedule) do(now sim.Time, event int) {
 	}
 }
 
-// A Process is a node or a Sentinel, of which much the same can become.
+// A Process is a node or a Sentinel, which the same faults can strike.
 type Process interface {
 	Up() bool
 	KillAt(at sim.Time)
@@ -286,8 +286,8 @@ func (s *Schedule) process(now sim.Time, id int, e *Event) {
 	}
 }
 
-// tell sends a node a command of a client.
-func (s *Schedule) tell(id int, e *Event) {
+// clientCommand sends a node a command of a client.
+func (s *Schedule) clientCommand(id int, e *Event) {
 	switch n := s.Nodes[id]; e.Do {
 	case DoMonitor:
 		n.Monitor(1)
@@ -296,8 +296,8 @@ func (s *Schedule) tell(id int, e *Event) {
 	}
 }
 
-// hinder keeps a node's thread, or its replication link, from working.
-func (s *Schedule) hinder(now sim.Time, id int, e *Event) {
+// block blocks a node's thread, slows its disk or cuts its replication link.
+func (s *Schedule) block(now sim.Time, id int, e *Event) {
 	n := s.Nodes[id]
 	switch e.Do {
 	case DoSlow, DoStall:

@@ -97,7 +97,7 @@ func TestScheduledAt(t *testing.T) {
 // An event repeats until the run ends, or so many times. Each time has a length of its own.
 func TestOccurrences(t *testing.T) {
 	for times, want := range map[int]int{0: 5, 3: 3} {
-		e := fault.Event{Name: "stall", When: fault.When{At: second}, Chance: fault.Chance{Times: times,
+		e := fault.Event{Name: "stall", When: fault.When{At: second}, Random: fault.Random{Times: times,
 			Every: sim.Constant(2 * time.Second), Length: sim.Distribution{Shape: sim.ShapeUniform, B: time.Second}}}
 		all := fault.Occurrences([]fault.Event{e}, 1, 10*second)
 		if len(all) != want || all[want-1].When.At != sim.Time(2*want-1)*second || all[0].Length == all[1].Length {

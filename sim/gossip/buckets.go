@@ -16,7 +16,7 @@ type chain struct{ first, length uint16 }
 type chains struct {
 	buckets []chain
 	nodes   int // in them
-	turn    int // what first counts from, in the roster
+	offset  int // what first counts from, in the roster
 }
 
 // pick maps a draw, of which the upper half counts, onto the places of the roster.
@@ -24,7 +24,7 @@ func (c *chains) pick(draw uint64) int {
 	const half = 32
 	draw = draw >> half * uint64(len(c.buckets))
 	chain := c.buckets[draw>>half]
-	place := c.turn + int(chain.first) + int(draw&(1<<half-1)*uint64(chain.length)>>half)
+	place := c.offset + int(chain.first) + int(draw&(1<<half-1)*uint64(chain.length)>>half)
 	if place >= c.nodes {
 		place -= c.nodes
 	}

@@ -24,7 +24,7 @@ func TestChains(t *testing.T) {
 			for _, chain := range c.buckets {
 				want := draws / len(c.buckets) / int(chain.length)
 				for i := range chain.length {
-					node := (c.turn + int(chain.first+i)) % tt.nodes
+					node := (c.offset + int(chain.first+i)) % tt.nodes
 					if picked[node] += own[node]; own[node] < want-2 || own[node] > want+2 {
 						t.Fatalf("%d nodes: one of %d in its bucket is picked %d times, want %d",
 							tt.nodes, chain.length, own[node], want)

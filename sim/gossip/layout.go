@@ -115,7 +115,7 @@ func (s *State) settle(history sim.Stream) {
 // all nodes within half the node timeout, or nodes do not learn pongs from gossip, all ages are equally likely. If they
 // were in larger clusters, all nodes would ping all others at the same time, every half timeout, for minutes.
 func (s *State) usualAge(node slots.Owner, draw uint64) millis {
-	if h := s.env.habit(len(s.roster)); h != nil {
+	if h := s.env.steadyState(len(s.roster)); h != nil {
 		ages := h.ages[int(node)%len(h.ages)]
 		return ages[sim.Below(draw, len(ages))]
 	}

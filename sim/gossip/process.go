@@ -67,7 +67,7 @@ func (pr *process) happened(e wire.Event) {
 	pr.out.Events = append(pr.out.Events, e)
 }
 
-// act asks the node to do something, after what was asked before.
+// queueAction asks the node to do something, after what was asked before.
 func (pr *process) queueAction(a Action) { pr.out.Actions = append(pr.out.Actions, a) }
 
 // timeout returns cluster-node-timeout.

@@ -17,7 +17,7 @@ type Env struct {
 	Names []Name // by node
 	Packets
 	Out    Out               // scratch for the State that is called
-	habits *habit            // nil until it is asked for
+	steady *steadyState      // nil until it is asked for
 	quiet  sim.Time          // until when heartbeats are only counted
 	pages  []*page           // free ones
 	tables map[int][][]chain // by number of nodes

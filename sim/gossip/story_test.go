@@ -24,7 +24,7 @@ import (
 //	run for=D hide=KIND,…           goes on, and shows what happens: when first and last, what,
 //	                                and at which nodes
 //	kill, lose, restart, freeze, thaw node=I,…
-//	                                the process or the host is gone, begins anew, stands still
+//	                                the process or the host is gone, begins anew, is paused
 //	cut nodes=I,…                   keeps nodes from all others, until heal
 //	offset node=I is=N link=down    what the node says of its replication
 //	failover node=I mode=M          CLUSTER FAILOVER; M is FORCE or TAKEOVER

@@ -14,7 +14,7 @@ import (
 type Deletion struct {
 	Key      wire.Key
 	Elements uint32        // of its value, if that was a list
-	Change   Change        // Unchanged where it is not known which keys the node has
+	Change   Change        // Unchanged if it is not known which keys the node has
 	At       sim.Time      // when the thread was done with it
 	Took     time.Duration // including the search for it
 }

@@ -13,7 +13,7 @@ import (
 
 // A lfu is the access frequencies of a node's keys, as it keeps them under an LFU policy: for each a logarithmic
 // counter and the minute in which that was made smaller last (evict.c). They belong to the objects that are the keys'
-// values. Where maxmemory is 0, small integers are one object for all keys that have them, and so share a counter
+// values. If maxmemory is 0, small integers are one object for all keys that have them, and so share a counter
 // (tryObjectEncodingEx).
 type lfu struct {
 	counter []uint8    // by object: of each key, then of each shared integer
@@ -107,7 +107,7 @@ func (db *DB) Touch(at sim.Time, key wire.Key, draw uint64, primary bool) {
 	}
 }
 
-// Hottest returns the largest LFU counter of the keys of the node's own slots; 0 where it keeps none.
+// Hottest returns the largest LFU counter of the keys of the node's own slots; 0 if it keeps none.
 func (db *DB) Hottest(at sim.Time, view *slots.Table, owner slots.Owner) (most uint8) {
 	if db.lfu != nil {
 		db.EachOwned(view, owner, func(key wire.Key) { most = max(most, db.lfu.decayed(at, key)) })

@@ -52,7 +52,7 @@ type usedMemory struct {
 	drawn    uint64
 }
 
-// newUsedMemory returns that of a node without keys. Where slots do not move, no two primaries have a key, so that they
+// newUsedMemory returns that of a node without keys. If slots do not move, no two primaries have a key, so that they
 // can share the tables.
 func (k *Keys) newUsedMemory() *usedMemory {
 	if k.lastUsed == nil {
@@ -223,7 +223,7 @@ func secondOf(at sim.Time) uint32 { return uint32(at / sim.Time(time.Second)) }
 // otherBytes returns what the hash tables take: that of the keys beyond a bucket for each, and that of the TTLs.
 func (db *DB) otherBytes() int64 { return db.TableBytes() + int64(db.used.volatile.Len())*db.TTL }
 
-// UsedMemory returns how many keys the node has, or its primary, and what they take; 0 where memory has no limit.
+// UsedMemory returns how many keys the node has, or its primary, and what they take; 0 if memory has no limit.
 func (db *DB) UsedMemory() (keys int, bytes int64) {
 	if db.used == nil {
 		return 0, 0

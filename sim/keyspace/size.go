@@ -48,7 +48,7 @@ func stringBytes(length int64) int64 {
 	return object + allocated(10+length)
 }
 
-// allocated returns what jemalloc gives to who asks for so many bytes: up to 128 a multiple of 16,
+// allocated returns what jemalloc allocates for so many bytes: up to 128 a multiple of 16,
 // then one of four sizes between two powers of two.
 func allocated(size int64) int64 {
 	step := int64(16)

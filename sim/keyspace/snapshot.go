@@ -8,7 +8,7 @@ import (
 // Snapshot returns the node's keys as a child has them that is forked now.
 func (db *DB) Snapshot() KeySet { return db.keys.Clone() }
 
-// SnapshotBytes returns how large a snapshot of the node's keys would be; 0 where the slots of keys are not known.
+// SnapshotBytes returns how large a snapshot of the node's keys would be; 0 if the slots of keys are not known.
 func (db *DB) SnapshotBytes() (bytes int64) {
 	for slot := slots.Slot(0); db.Index != nil && slot < slots.Count; slot++ {
 		bytes += db.snapshotBytesOf(slot)

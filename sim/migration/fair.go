@@ -8,7 +8,7 @@ import (
 )
 
 // fairShares computes what each party is due: its exact share, 16384 times its weight by the sum of weights, rounded
-// down for some and up for the others, so that nothing is left over. Where weights are equal no two parties differ by
+// down for some and up for the others, so that nothing is left over. If weights are equal no two parties differ by
 // more than one slot, and weight 0 is due none.
 //
 // It costs the fewest moves that this can cost. A plan moves what parties own beyond what they are due, and a slot more

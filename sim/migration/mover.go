@@ -66,11 +66,11 @@ type step uint8
 const (
 	importing step = iota
 	migrating
-	asking  // which keys there are
-	sending // some of them
-	telling // the new owner
-	ending  // the old one
-	spreading
+	asking       // which keys there are
+	sending      // some of them
+	assignTarget // the new owner
+	assignSource // the old one
+	assignOthers
 	done
 )
 
@@ -103,11 +103,11 @@ func (m *Mover) Next(o *Order) bool {
 		o.To, o.Command, o.Node = m.Source, wire.MIGRATE, m.Target
 		o.Keys = append(o.Keys, m.keys...)
 		o.Replace, o.Timeout = m.Replace, m.Timeout
-	case telling:
+	case assignTarget:
 		o.To, o.Action, o.Node = m.Target, wire.ToNode, m.Target
-	case ending:
+	case assignSource:
 		o.To, o.Action, o.Node = m.Source, wire.ToNode, m.Target
-	case spreading:
+	case assignOthers:
 		o.To, o.Action, o.Node = m.Others[m.other], wire.ToNode, m.Target
 	}
 	return !m.Over
@@ -121,7 +121,7 @@ func (m *Mover) Take(o *Order) {
 		m.Bytes += a.Bytes
 	}
 	// A source that has lost its last slot may be a replica of the target by now.
-	tolerable := m.step == ending && a.Refusal == wire.OnlyPrimaries
+	tolerable := m.step == assignSource && a.Refusal == wire.OnlyPrimaries
 	if a.Failed() && !tolerable {
 		m.fail(a)
 		m.Over = true
@@ -135,12 +135,12 @@ func (m *Mover) Take(o *Order) {
 		if m.last {
 			m.step = m.emptied()
 		}
-	case ending:
-		m.step = spreading
+	case assignSource:
+		m.step = assignOthers
 		if m.Thrifty || len(m.Others) == 0 {
 			m.step = done
 		}
-	case spreading:
+	case assignOthers:
 		if m.other++; m.other == len(m.Others) {
 			m.step = done
 		}
@@ -165,7 +165,7 @@ func (m *Mover) emptied() step {
 	if m.Cold {
 		return done
 	}
-	return telling
+	return assignTarget
 }
 
 // BetweenBatches reports whether the next command begins a batch, or the move.

@@ -1,9 +1,7 @@
-// Package migration is slots on the move. It is pure: no time of its own, and
-// chance only from a stream that is handed in. It has three parts:
+// Package migration models slot migration. It has no clock and sends nothing. Its parts:
 //
 //   - planners say which slots move from where to where and in which order: those
-//     of redis-cli.c (clusterManagerCommandCreate,
-//     clusterManagerOptimizeAntiAffinity, clusterManagerCommandReshard,
+//     of redis-cli.c (clusterManagerCommandReshard,
 //     clusterManagerComputeReshardTable, clusterManagerCommandRebalance) and of
 //     redis-trib.rb of Redis 3 and 4, move for move. Three things are no copy: the
 //     fair rules of Rebalance, which round without leaving anything over, and the
@@ -11,7 +9,8 @@
 //     Isolate, Balance);
 //   - a Mover moves one slot key by key, command by command
 //     (clusterManagerMoveSlot);
-//   - a Fixer closes what slots a move that broke off has left open
+//   - a Transfer is the source's side of MIGRATE, and an Atomic a node's side of atomic slot migration;
+//   - a Fixer closes the slots that an interrupted move has left open
 //     (clusterManagerFixOpenSlot, clusterManagerFixSlotsCoverage).
 package migration
 

@@ -9,7 +9,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Reshard plans what redis-cli --cluster reshard does: so many slots move to a target, from the given sources or, where
+// Reshard plans what redis-cli --cluster reshard does: so many slots move to a target, from the given sources or, if
 // there are none given, from all other primaries. As there, rounding can make it a few slots fewer than count, and
 // sources that have fewer than that give all they have (clusterManagerCommandReshard).
 func Reshard(l *Layout, sources []slots.Owner, target slots.Owner, count int) (*Plan, error) {

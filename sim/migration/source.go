@@ -266,7 +266,7 @@ func (a *Atomic) Snapshot(now sim.Time, x *Export, snapshot replication.Part, ke
 	a.happened(now, x, wire.EventAtomicSnapshot, snapshot.Bytes)
 }
 
-// Forked notes that the child runs, for whose fork the thread has stood still.
+// Forked notes that the child runs, and how long the fork blocked the thread.
 func (x *Export) Forked(now sim.Time, stall time.Duration) { x.Task.Fork, x.filled = stall, now }
 
 // NextPiece returns when there is a piece of the snapshot in the pipe from the child.

@@ -75,7 +75,7 @@ func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 	i := a.imports[k]
 	i.heard = now
 	switch {
-	case what.Brings():
+	case what.HasData():
 		if what == Piece {
 			i.memory += replication.Share(t.Held, int64(m.Value), t.Snapshot)
 		}

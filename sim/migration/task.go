@@ -25,7 +25,7 @@ type Task struct {
 	Held     int64         // bytes of memory that its keys take
 	Streamed int64         // bytes of writes that came meanwhile
 	Peak     int64         // bytes of them that waited to be sent, at most
-	Fork     time.Duration // for how long the source stood still to fork
+	Fork     time.Duration // how long the fork blocked the source
 	Pause    time.Duration // for how long all writes to the source waited
 	Retries  int           // of a task that is pulled
 }
@@ -95,12 +95,12 @@ const (
 	Abort                   // the task has failed
 )
 
-// Brings reports whether it is keys or writes, for which the target may need memory.
-func (s Sync) Brings() bool { return s == Piece || s == Writes }
+// HasData reports whether it is keys or writes, for which the target may need memory.
+func (s Sync) HasData() bool { return s == Piece || s == Writes }
 
-// A Carrier migrates slots atomically (valkey-cli --cluster-use-atomic-slot-migration): it begins a task for all slots
-// that go from one node to another, and asks for its state until that is over.
-type Carrier struct {
+// An AtomicMover migrates slots atomically (valkey-cli --cluster-use-atomic-slot-migration): it begins a task for all
+// slots that go from one node to another, and asks for its state until that is over.
+type AtomicMover struct {
 	Result
 	Pull   bool // the target is asked, else the source
 	Status Task // what was heard of it last
@@ -114,13 +114,13 @@ type Carrier struct {
 const PollEvery = 100 * time.Millisecond
 
 // Start begins to migrate slots.
-func (c *Carrier) Start(ranges []slots.Range, source, target slots.Owner) {
-	*c = Carrier{Pull: c.Pull, ranges: ranges,
+func (c *AtomicMover) Start(ranges []slots.Range, source, target slots.Owner) {
+	*c = AtomicMover{Pull: c.Pull, ranges: ranges,
 		Result: Result{At: Move{ranges[0], source, target}}}
 }
 
 // Next writes the next command on an Order. It returns false when there is none any more.
-func (c *Carrier) Next(o *Order) bool {
+func (c *AtomicMover) Next(o *Order) bool {
 	if c.over {
 		return false
 	}
@@ -137,7 +137,7 @@ func (c *Carrier) Next(o *Order) bool {
 }
 
 // Take takes the answer to the command.
-func (c *Carrier) Take(o *Order) {
+func (c *AtomicMover) Take(o *Order) {
 	a := &o.Answer
 	switch {
 	case a.Failed():
@@ -157,7 +157,7 @@ func (c *Carrier) Take(o *Order) {
 }
 
 // Len returns how many slots there are.
-func (c *Carrier) Len() int { return count(c.ranges) }
+func (c *AtomicMover) Len() int { return count(c.ranges) }
 
 // BetweenBatches reports whether nothing has been begun yet.
-func (c *Carrier) BetweenBatches() bool { return c.number == 0 }
+func (c *AtomicMover) BetweenBatches() bool { return c.number == 0 }

@@ -17,7 +17,7 @@ type Dialer interface {
 // Notify says who opens connections. Without it, they are there when they are needed.
 func (n *Network) Notify(d Dialer) { n.dialer = d }
 
-// Dial has a process open a connection to a node: the message waits there as the connection
+// Dial opens a process's connection to a node: the message waits there as the connection
 // does, until the process accepts it. Its Start is when the client will have given up, and its Sent
 // is before all else, which tells the node to look at it first.
 func (n *Network) Dial(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {

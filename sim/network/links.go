@@ -73,8 +73,8 @@ func (n *Network) remember() {
 	}
 }
 
-// Open has a node open a link to another, of a generation; id is the identity of what is drawn about it. The node gets
-// a message Opened or Refused, or none as long as nothing comes back; the other one a message Accept.
+// Open opens a link from a node to another, of a generation; id is the identity of what is drawn about it. The node
+// gets a message Opened or Refused, or none as long as nothing comes back; the other one a message Accept.
 func (n *Network) Open(depart sim.Time, from, to sim.ActorID, generation uint8, id wire.OpID) {
 	if !n.constant || !n.unlimited {
 		n.remember()
@@ -85,7 +85,7 @@ func (n *Network) Open(depart sim.Time, from, to sim.ActorID, generation uint8, 
 	n.connect(depart, wire.Message{From: from, Owner: ownerOf(to), Conn: uint32(generation), ID: id})
 }
 
-// OpenStream has a replica connect to its primary.
+// OpenStream connects a replica to its primary.
 func (n *Network) OpenStream(depart sim.Time, from, to sim.ActorID, generation uint32, id wire.OpID) {
 	n.replicaConns[from] = replicaConn{generation: generation, state: opening, primary: to}
 	n.connect(depart, wire.Message{From: from, Owner: ownerOf(to), Conn: generation, ID: id, Flags: wire.OnStream})

@@ -183,7 +183,7 @@ func (n *Network) ToNode(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire
 	n.toNode(depart, node, ref, m)
 }
 
-// Through has the requests for a node reach another actor first, at the same host.
+// Through routes the requests for a node through another actor, at the same host.
 func (n *Network) Through(node, actor sim.ActorID) {
 	for int(node) >= len(n.doors) {
 		n.doors = append(n.doors, sim.ActorID(len(n.doors)))
@@ -191,7 +191,7 @@ func (n *Network) Through(node, actor sim.ActorID) {
 	n.doors[node] = actor
 }
 
-// Occupy has a host send something to somebody of whom nothing else is known.
+// Occupy sends bytes from a host to a receiver that is not simulated.
 func (n *Network) Occupy(depart sim.Time, host sim.ActorID, bytes int64) {
 	if !n.unlimited {
 		n.nics[host].send(depart, bytes)
@@ -217,7 +217,7 @@ func (n *Network) toNode(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire
 	n.post(depart, n.follow(last, depart, from, to, m, 0, m.Bytes()), node, ref, m)
 }
 
-// post has a request arrive at a node.
+// post delivers a request to a node.
 func (n *Network) post(depart, arrive sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	if n.Watch != nil {
 		n.Watch(depart, arrive, node, m)

@@ -90,7 +90,7 @@ func (n *Network) Fits(replica sim.ActorID, bytes int64) bool {
 	return true
 }
 
-// Fill has the socket to a replica be full for now: its primary has written SendBytes.
+// Fill marks the socket to a replica as full for now: its primary has written SendBytes.
 func (n *Network) Fill(replica sim.ActorID) { n.replicaConns[replica].full = true }
 
 // Read tells that a replica has read so many bytes from its primary. What it tells belatedly, because it was not woken

@@ -177,7 +177,7 @@ func endsAfter(m *wire.Message, attempts int) bool {
 	return m.Kind == wire.Request && m.Flags&wire.Taken == 0 && attempts > rtoTries
 }
 
-// timedOut has a client learn from its own kernel that a connection is gone (ETIMEDOUT).
+// timedOut tells a client, as its own kernel does, that a connection is gone (ETIMEDOUT).
 func (n *Network) timedOut(now sim.Time, ref sim.Ref, m *wire.Message) {
 	m.Kind, m.Verdict, m.From, m.Wait, m.Work = wire.Reply, wire.Connection, sim.ActorID(m.Owner), 0, 0
 	n.toClient(now, ref, m, 0)

@@ -102,7 +102,7 @@ func (n *Network) Whole() bool {
 	return len(n.retransmissions) == 0
 }
 
-// disturb has everything looked at on its way from now on.
+// disturb checks every message for faults from now on.
 func (n *Network) disturb() {
 	n.disturbed, n.plain = true, false
 	n.remember()

@@ -74,7 +74,7 @@ func (mb *member) fork(at sim.Time, bytes int64) sim.Time {
 	return until
 }
 
-// forkTime returns for how long the thread stands still when the node forks and holds so many bytes.
+// forkTime returns for how long the thread is blocked when the node forks and holds so many bytes.
 func (mb *member) forkTime(dataset int64) time.Duration {
 	draw := mb.draws.fsync.Sub(2).At(uint64(mb.child.serial))
 	if mb.ForkStall != (sim.Distribution{}) {

@@ -40,14 +40,14 @@ func (mb *member) setExpire(at sim.Time, m *wire.Message) (lock bool) {
 	}
 	if m.Flags&wire.NX != 0 {
 		if until, changed := x.Lock(at, m); changed {
-			mb.noteEnd(at, replication.LockEnds, m.Key, until)
+			mb.noteEnd(at, replication.LockExpires, m.Key, until)
 		}
 		return true
 	}
 	for _, k := range mb.keysOf(m) {
 		before := x.At[k.Key]
 		if x.SetExpire(at, m, k.Key); x.At[k.Key] != before {
-			mb.noteEnd(at, replication.KeyEnds, k.Key, x.At[k.Key])
+			mb.noteEnd(at, replication.KeyExpires, k.Key, x.At[k.Key])
 		}
 	}
 	return false
@@ -68,7 +68,7 @@ func (mb *member) takeEnd(at sim.Time, e replication.Effect) {
 	if mb.Rules.ReplicatesRelativeTTL && end > 0 && end < sim.Never {
 		end += at
 	}
-	if e.Kind == replication.LockEnds {
+	if e.Kind == replication.LockExpires {
 		mb.db.Expires.SetLock(e.Key, end)
 	} else {
 		mb.db.Expires.At[e.Key] = end
@@ -95,7 +95,7 @@ func (mb *member) rename(at sim.Time, m *wire.Message) {
 	old, renamed := mb.db.Rename(at, keys[0], keys[1])
 	if x := mb.db.Expires; x != nil {
 		for _, k := range keys[:2] {
-			mb.noteEnd(at, replication.KeyEnds, k.Key, x.At[k.Key])
+			mb.noteEnd(at, replication.KeyExpires, k.Key, x.At[k.Key])
 		}
 	}
 	mb.noteKey(keys[0].Key, old)
@@ -132,7 +132,7 @@ func (mb *member) makeRoom(at sim.Time, m *wire.Message) sim.Time {
 		argument = 0
 	}
 	at, full := mb.performEvictions(at, argument)
-	if full && (m.Command.Grows() || m.Command == wire.SYNCSLOTS && migration.Sync(m.Key).Brings()) {
+	if full && (m.Command.Grows() || m.Command == wire.SYNCSLOTS && migration.Sync(m.Key).HasData()) {
 		m.Verdict = wire.OutOfMemory
 	}
 	return at

@@ -254,7 +254,7 @@ func (s *server) computeCycle(now, limit sim.Time, arrived []sim.Delivery) bool 
 
 // feedsPlainly reports whether each replica has been sent all of the stream, and takes so many bytes more at once.
 func (s *server) feedsPlainly(bytes int64) bool {
-	if !s.repl.Even(bytes) || s.repl.InTurns {
+	if !s.repl.Even(bytes) || s.repl.OnePiecePerCycle {
 		return false
 	}
 	for i := 0; s.Timers && i < len(s.repl.Replicas); i++ {

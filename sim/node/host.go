@@ -28,7 +28,7 @@ type process struct {
 	born      sim.Time      // when it was started last
 	severed   sim.Time      // when it has closed all clients' connections last, if only by being started
 	killAt    sim.Time      // when it ends, if that is known; else sim.Never
-	busyUntil sim.Time      // when its thread is through with what it does
+	busyUntil sim.Time      // when its thread is done with what it does
 }
 
 // mode is what has become of a process.

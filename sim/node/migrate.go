@@ -124,7 +124,7 @@ func (mb *member) restoreCommand(at sim.Time, m *wire.Message) {
 func (mb *member) restoreEnd(at sim.Time, key wire.Key, from sim.ActorID) {
 	if x := mb.db.Expires; x != nil {
 		x.At[key] = mb.common.nodes[from].db.Expires.At[key]
-		mb.noteEnd(at, replication.KeyEnds, key, x.At[key])
+		mb.noteEnd(at, replication.KeyExpires, key, x.At[key])
 	}
 }
 

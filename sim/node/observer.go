@@ -42,7 +42,7 @@ type Observer interface {
 	// replication offset is offset.
 	Removed(at sim.Time, node sim.ActorID, key wire.Key, offset uint64)
 	// Occupied tells that the thread of a node does one thing for so long that it serves nobody,
-	// or that it is through with that.
+	// or that it is done with that.
 	Occupied(at sim.Time, node sim.ActorID)
 	// Happened tells of an event for the timeline.
 	Happened(e wire.Event)

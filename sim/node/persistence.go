@@ -148,7 +148,7 @@ func (mb *member) flushAppendOnlyFile(at sim.Time) sim.Time {
 	return at
 }
 
-// awaitDisk blocks the thread until the disk is through with a file.
+// awaitDisk blocks the thread until the disk is done with a file.
 func (mb *member) awaitDisk(at, until sim.Time) sim.Time {
 	mb.usage.spent(&mb.usage.Syncing, at, until)
 	mb.noteBlock(at, until, wire.BlockedByFsync)

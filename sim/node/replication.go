@@ -25,7 +25,7 @@ func (s *Shared) replicationEnv() *replication.Env {
 			ConnectsInReplicationCron: s.Rules.ConnectsInReplicationCron}}
 	if s.Timers {
 		e.Config, e.PieceBytes = s.Replication.Config, 1<<20
-		if e.InTurns = s.Rules.LimitsReplicaWrites && s.WriteBytesMax > 0; e.InTurns {
+		if e.OnePiecePerCycle = s.Rules.LimitsReplicaWrites && s.WriteBytesMax > 0; e.OnePiecePerCycle {
 			e.PieceBytes = s.WriteBytesMax
 		}
 	}
@@ -178,7 +178,7 @@ func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
 		sent.ID = wire.NewOpID(streamLoad, m.Offset&(1<<wire.LoadBits-1))
 		mb.usage.sent(at, bytes, 0)
 		mb.Net.Stream(at, mb.lag.Draw(mb.draws.lag, m.Offset), mb.id, id, ref, sent)
-		if mb.repl.InTurns {
+		if mb.repl.OnePiecePerCycle {
 			_, more := mb.repl.Next(i)
 			mb.repl.CatchUp = mb.repl.CatchUp || more // in the next cycle
 			return at
@@ -323,7 +323,7 @@ func (mb *member) takeEffect(at sim.Time, e replication.Effect) {
 	switch e.Kind {
 	case replication.KeyAdded, replication.KeyRemoved:
 		mb.db.Put(e.Key, e.Kind == replication.KeyAdded)
-	case replication.KeyEnds, replication.LockEnds:
+	case replication.KeyExpires, replication.LockExpires:
 		mb.takeEnd(at, e)
 	case replication.SlotSet:
 		now := mb.Sched.Now()

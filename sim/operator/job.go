@@ -26,7 +26,7 @@ type Migration struct {
 	Event        string   // of the scenario, that began it
 	Began, Ended sim.Time // Ended is sim.Never as long as it goes on
 	Slots        int      // that were to be moved
-	Moved        int      // that have been; of a fix: that have been closed or given to somebody
+	Moved        int      // that have been; of a fix: that have been closed or given an owner
 	Keys         int64
 	Bytes        int64                 // of their values
 	Commands     [wire.Commands]uint64 // that the tool has sent, and RESTOREs
@@ -83,8 +83,8 @@ type Pace struct {
 // watches reports whether the pace depends on what happens.
 func (p *Pace) watches() bool { return len(p.Low) > 0 || p.Below > 0 || p.SlowAt > 0 || p.StopAt > 0 }
 
-// goes reports whether the pace lets a batch go.
-func (p *Pace) goes(now sim.Time, w *Monitor) bool {
+// allows reports whether the pace lets a batch go.
+func (p *Pace) allows(now sim.Time, w *Monitor) bool {
 	low := len(p.Low) == 0
 	for _, span := range p.Low {
 		low = low || span.From <= now && now < span.To

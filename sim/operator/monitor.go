@@ -15,8 +15,8 @@ const (
 	lookBack  = time.Second
 )
 
-// A Sight is what monitoring shows of the last second, or of the last bucket of the run's series where that is longer.
-type Sight struct {
+// A Sample is what monitoring shows of the last second, or of the last bucket of the run's series where that is longer.
+type Sample struct {
 	Throughput float64       // operations that ended well, per second
 	ErrorRate  float64       // share of those that ended which failed
 	P99        time.Duration // of those that ended well
@@ -31,7 +31,7 @@ type Sight struct {
 // A Monitor is an operator's monitoring.
 type Monitor struct {
 	*checker.System
-	seen  Sight
+	seen  Sample
 	tick  sim.Time // when it was seen, in LookEvery
 	sum   metrics.Window
 	shown slotCounts // commands by slot, at the beginning of the second
@@ -41,22 +41,22 @@ type Monitor struct {
 type slotCounts [slots.Count]uint64
 
 // Look returns what there is to be seen at an instant.
-func (w *Monitor) Look(now sim.Time) *Sight {
+func (w *Monitor) Look(now sim.Time) *Sample {
 	if tick := now / sim.Time(LookEvery); tick != w.tick {
 		w.tick = tick
-		w.see(now)
+		w.sample(now)
 	}
 	return &w.seen
 }
 
-// see looks at the buckets of the series that have ended in the last second.
-func (w *Monitor) see(now sim.Time) {
+// sample looks at the buckets of the series that have ended in the last second.
+func (w *Monitor) sample(now sim.Time) {
 	bucket := sim.Time(w.Span.Bucket)
 	last := min(int(now/bucket), w.Span.Buckets())
 	first := max(0, min(last-1, int((now-sim.Time(lookBack)+bucket-1)/bucket)))
 	length := time.Duration(bucket) * time.Duration(last-first)
 	share := w.seen.SlotShareMax
-	w.seen, w.sum = Sight{SlotShareMax: share}, metrics.Window{}
+	w.seen, w.sum = Sample{SlotShareMax: share}, metrics.Window{}
 	if length <= 0 {
 		return
 	}
@@ -75,12 +75,12 @@ func (w *Monitor) see(now sim.Time) {
 		w.seen.ErrorRate = float64(failed) / float64(ended)
 	}
 	w.seen.P99 = w.sum.Quantile(0.99)
-	w.seeNodes(first, last, length)
-	w.seeSlots(now)
+	w.sampleNodes(first, last, length)
+	w.sampleSlots(now)
 }
 
-// seeNodes looks at the threads of the primaries.
-func (w *Monitor) seeNodes(first, last int, length time.Duration) {
+// sampleNodes looks at the threads of the primaries.
+func (w *Monitor) sampleNodes(first, last int, length time.Duration) {
 	primaries := 0
 	for id, n := range w.Nodes {
 		if !n.Up() || n.PrimaryOf() != slots.Owner(id) {
@@ -100,8 +100,8 @@ func (w *Monitor) seeNodes(first, last int, length time.Duration) {
 	}
 }
 
-// seeSlots looks at the commands of the slots once a second.
-func (w *Monitor) seeSlots(now sim.Time) {
+// sampleSlots looks at the commands of the slots once a second.
+func (w *Monitor) sampleSlots(now sim.Time) {
 	second := now / sim.Time(lookBack)
 	if second == w.since {
 		return

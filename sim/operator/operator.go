@@ -47,7 +47,7 @@ type session struct {
 	job               *job
 	work              worker
 	mover             migration.Mover
-	carry             migration.Carrier
+	atomic            migration.AtomicMover
 	order             migration.Order
 	conns             []uint32 // by node; 0 for those that it has not talked to
 
@@ -56,7 +56,7 @@ type session struct {
 	cancelled *job   // the job of that command, if it has ended before the answer
 }
 
-// A worker says which command comes next, and is told what comes of it.
+// A worker says which command comes next, and takes its answer.
 type worker interface {
 	Next(*migration.Order) bool // false: there is none any more
 	Take(*migration.Order)
@@ -160,9 +160,9 @@ func (o *Operator) begin(now sim.Time, j *job, number int) {
 			}
 			return same
 		})
-		s.work, s.Result = &s.carry, &s.carry.Result
-		s.carry.Pull = o.Rules.Atomic == gossip.AtomicPull
-		s.carry.Start(ranges, next.Source, next.Target)
+		s.work, s.Result = &s.atomic, &s.atomic.Result
+		s.atomic.Pull = o.Rules.Atomic == gossip.AtomicPull
+		s.atomic.Start(ranges, next.Source, next.Target)
 	} else {
 		if j.moves[0].First++; next.First == next.Last {
 			j.moves = j.moves[1:]
@@ -181,7 +181,7 @@ func (o *Operator) others(a, b slots.Owner) []slots.Owner {
 // proceed sends the next command of a session, unless the pace makes it wait or stop.
 func (o *Operator) proceed(now sim.Time, number int) {
 	s := o.sessions[number]
-	if wait := o.holdBack(now, s); wait > 0 {
+	if wait := o.throttle(now, s); wait > 0 {
 		s.job.Waited += wait
 		o.pause(now.Add(wait), number)
 		return
@@ -189,10 +189,10 @@ func (o *Operator) proceed(now sim.Time, number int) {
 	o.send(now, number)
 }
 
-// holdBack returns how long a session waits before its next batch of keys.
-func (o *Operator) holdBack(now sim.Time, s *session) time.Duration {
+// throttle returns how long a session waits before its next batch of keys.
+func (o *Operator) throttle(now sim.Time, s *session) time.Duration {
 	pace := &s.job.pace
-	between := s.work == &s.mover && s.mover.BetweenBatches() || s.work == &s.carry && s.carry.BetweenBatches()
+	between := s.work == &s.mover && s.mover.BetweenBatches() || s.work == &s.atomic && s.atomic.BetweenBatches()
 	if !between || !pace.watches() {
 		return 0
 	}
@@ -200,7 +200,7 @@ func (o *Operator) holdBack(now sim.Time, s *session) time.Duration {
 		s.job.Stopped, s.job.Refused = true, fmt.Sprintf("P99 is above %v", pace.StopAt)
 		s.job.moves = nil // the slots that are on their way get there
 	}
-	if pace.goes(now, o.Monitor) || s.job.Stopped {
+	if pace.allows(now, o.Monitor) || s.job.Stopped {
 		return 0
 	}
 	return LookEvery
@@ -226,8 +226,8 @@ func (o *Operator) send(now sim.Time, number int) {
 		m.Value = o.Index.Mean(s.order.Keys)
 	}
 	s.sent = o.sent
-	if patience := s.job.tool.Answer; patience > 0 {
-		o.remind(now.Add(patience), number, s.sent)
+	if timeout := s.job.tool.Answer; timeout > 0 {
+		o.remind(now.Add(timeout), number, s.sent)
 	}
 	o.Net.ToNode(now, sim.ActorID(s.order.To), ref, m)
 }
@@ -328,10 +328,10 @@ func (o *Operator) worked(now sim.Time, number int) {
 			o.Happened(wire.Event{At: now, Kind: wire.EventKeysMoved, Node: s.At.Source, About: s.At.Target,
 				A: int64(s.Keys), B: s.Bytes, C: int64(s.At.First)})
 		}
-	case &s.carry:
-		t := &s.carry.Status
+	case &s.atomic:
+		t := &s.atomic.Status
 		j.Peak, j.Fork, j.Pause = max(j.Peak, t.Peak), max(j.Fork, t.Fork), max(j.Pause, t.Pause)
-		j.Retries, j.Reason, moved = j.Retries+t.Retries, t.Reason, s.carry.Len()
+		j.Retries, j.Reason, moved = j.Retries+t.Retries, t.Reason, s.atomic.Len()
 	default:
 		j.Moved, j.Unfixed, moved = j.fixer.Fixed, j.fixer.Unfixed, 0
 	}

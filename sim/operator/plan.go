@@ -17,7 +17,7 @@ type Task struct {
 	Method Method
 	Tool   migration.Tool
 	Pace   Pace
-	Reshuffle
+	Selection
 
 	// Nodes are those that get slots or, for Drain, give them away. Others are the other side: those that give
 	// (Reshard) or get them (Drain); empty: all.
@@ -39,7 +39,7 @@ const (
 	Hottest   Method = "hottest"    // the hottest slots go from the busiest to the idlest node
 	Isolate   Method = "isolate"    // the slot of Ranges gets a node of its own
 	Balance   Method = "balance"    // the load is balanced with few moves
-	Fix       Method = "fix"        // redis-cli --cluster fix: open slots are closed, lost ones are given to somebody
+	Fix       Method = "fix"        // redis-cli --cluster fix: open slots are closed, lost ones are given an owner
 )
 
 // Moves reports whether a method of that name moves slots.
@@ -48,8 +48,8 @@ func Moves(name string) bool {
 		Method(name))
 }
 
-// A Reshuffle says which slots an operator has move.
-type Reshuffle struct {
+// A Selection says which slots an operator moves.
+type Selection struct {
 	Count     int                   // reshard, scale-out: slots to a node; hottest: moves at most
 	Balancing migration.Rebalancing // rebalance, drain, scale-out without Count; its weights come from Task.WeightOf
 	By        Quantity              // hottest, isolate, balance: what counts as load
@@ -70,7 +70,7 @@ const (
 // Quantities returns the quantities.
 func Quantities() []Quantity { return []Quantity{ByWork, ByCommands, ByBytes, ByKeys} }
 
-// Do begins a task. What comes of it is in Migrations.
+// Do begins a task. Its outcome is in Migrations.
 func (o *Operator) Do(now sim.Time, t *Task) {
 	if t.Method == Fix {
 		o.fix(now, t)
@@ -110,11 +110,11 @@ func (o *Operator) plan(t *Task) (*migration.Plan, error) {
 		}
 		return migration.Drain(l, t.Nodes, t.balancing(l))
 	case Hottest:
-		return migration.Hottest(l, o.load(t.By), t.Count)
+		return migration.Hottest(l, o.usage(t.By), t.Count)
 	case Isolate:
-		return migration.Isolate(l, o.load(t.By), t.Ranges[0].First)
+		return migration.Isolate(l, o.usage(t.By), t.Ranges[0].First)
 	case Balance:
-		return migration.Balance(l, o.load(t.By), t.Within)
+		return migration.Balance(l, o.usage(t.By), t.Within)
 	default:
 		return migration.Rebalance(l, t.balancing(l))
 	}
@@ -149,24 +149,24 @@ func (t *Task) balancing(l *migration.Layout) migration.Rebalancing {
 	return b
 }
 
-// load returns what each slot costs.
-func (o *Operator) load(by Quantity) *migration.SlotUsage {
-	load := new(migration.SlotUsage)
+// usage returns what each slot costs.
+func (o *Operator) usage(by Quantity) *migration.SlotUsage {
+	usage := new(migration.SlotUsage)
 	o.Meter.Settle()
-	for slot := range load {
+	for slot := range usage {
 		m, early := &o.Meter.Slots[slot], &o.Meter.Early[slot]
 		switch by {
 		case ByCommands:
-			load[slot] = int64(m.Commands + early.Commands)
+			usage[slot] = int64(m.Commands + early.Commands)
 		case ByBytes:
-			load[slot] = o.Keys.SlotBytes[slot]
+			usage[slot] = o.Keys.SlotBytes[slot]
 		case ByKeys:
-			load[slot] = int64(len(o.Index.In(slots.Slot(slot))))
+			usage[slot] = int64(len(o.Index.In(slots.Slot(slot))))
 		default:
-			load[slot] = int64(m.Work + early.Work)
+			usage[slot] = int64(m.Work + early.Work)
 		}
 	}
-	return load
+	return usage
 }
 
 // movesTo returns a plan that brings ranges of slots to a node, from whoever owns them.
@@ -197,9 +197,9 @@ func fillEach(l *migration.Layout, targets []slots.Owner, count int) (*migration
 	return all, nil
 }
 
-// Acquainted reports whether a node and all primaries know each other, and it takes the
+// KnownToAll reports whether a node and all primaries know each other, and it takes the
 // cluster to be up and knows whose the slots are.
-func (o *Operator) Acquainted(node slots.Owner) bool {
+func (o *Operator) KnownToAll(node slots.Owner) bool {
 	view := o.Nodes[node].View()
 	if !o.Nodes[node].State().OK() || slices.Contains(view[:], slots.None) {
 		return false

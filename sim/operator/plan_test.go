@@ -38,7 +38,7 @@ func TestPaceKeepsToLowTraffic(t *testing.T) {
 	p := Pace{Low: []Interval{{From: 10, To: 20}, {From: 30, To: 40}}}
 	monitor := &Monitor{System: new(checker.System)}
 	for now, want := range map[sim.Time]bool{9: false, 10: true, 19: true, 20: false, 35: true} {
-		if got := p.goes(now, monitor); got != want {
+		if got := p.allows(now, monitor); got != want {
 			t.Errorf("at %d it goes on: %v", now, got)
 		}
 	}

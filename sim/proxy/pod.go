@@ -10,7 +10,7 @@ import (
 // A pod is one process of the proxy, with several threads. It is an actor.
 //
 // A worker does one thing after another, and sleeps if there is nothing to do. What nodes have answered goes before new
-// requests: it comes on few connections, each of which is read to its end when its turn has come. Where there are more
+// requests: it comes on few connections, each of which is read to its end when its turn has come. If there are more
 // workers than cores, those that have something to do take turns.
 type pod struct {
 	*Proxy
@@ -23,9 +23,9 @@ type pod struct {
 	sent    []sim.Ref        // requests that nodes are asked about
 }
 
-// turn is for how long a thread keeps its core while others wait for one: base_slice_ns of
+// timeSlice is for how long a thread keeps its core while others wait for one: base_slice_ns of
 // Linux's scheduler, on eight cores and more.
-const turn = 3 * time.Millisecond
+const timeSlice = 3 * time.Millisecond
 
 // A worker is a thread.
 type worker struct {
@@ -75,12 +75,12 @@ func (d *pod) Wake(now sim.Time) {
 	}
 }
 
-// take has a worker get something to do.
+// take queues a request or an answer for a worker, and wakes it.
 func (d *pod) take(now sim.Time, number uint16, ref sim.Ref, m *wire.Message) {
 	w := &d.workers[number]
 	if m.Kind == wire.Request {
 		*d.stay(ref) = stay{from: now}
-		d.join(ref, m)
+		d.enqueue(ref, m)
 		w.requests.Push(d.sched, ref)
 	} else {
 		w.answers.Push(d.sched, ref)
@@ -110,7 +110,7 @@ func (d *pod) schedule(now sim.Time) {
 	}
 }
 
-// work has a worker begin with the next thing.
+// work starts a worker on its next message.
 func (d *pod) work(now sim.Time, w *worker) {
 	w.current = w.next().Pop(d.sched)
 	half := d.time.At(d.times.At(uint64(d.sched.At(w.current).ID))) / 2
@@ -135,7 +135,7 @@ func (d *pod) worked(now sim.Time, number uint16, ref sim.Ref, m *wire.Message) 
 	switch {
 	case w.next().Empty():
 		w.sleep(d, now)
-	case d.ready.Len() > 0 && now >= w.since.Add(turn):
+	case d.ready.Len() > 0 && now >= w.since.Add(timeSlice):
 		d.ready.Push(number)
 	default:
 		w.running = true
@@ -165,7 +165,7 @@ func (d *pod) back(place int) {
 	d.sent = d.sent[:last]
 }
 
-// refuse has an application learn that its connection is gone.
+// refuse tells an application that its connection is closed.
 func (d *pod) refuse(now sim.Time, ref sim.Ref, m *wire.Message) {
 	if m.Kind == wire.Reply && m.Verdict == wire.OK && m.Command == wire.GET && m.Flags&wire.Copied != 0 {
 		d.truth.Forget(uint32(m.Offset))
@@ -180,7 +180,7 @@ func (d *pod) refuse(now sim.Time, ref sim.Ref, m *wire.Message) {
 func (p *Proxy) Crash(now sim.Time, number int) {
 	d := p.pods[number]
 	d.born = now
-	d.disband(now)
+	d.dropReplies(now)
 	for i := range d.workers {
 		w := &d.workers[i]
 		for !w.next().Empty() {
@@ -226,5 +226,5 @@ func (p *Proxy) Held(f func(*wire.Message)) {
 			held(ref)
 		}
 	}
-	p.standing(f)
+	p.eachQueued(f)
 }

@@ -23,7 +23,7 @@ type Proxy struct {
 	Config
 	Applications *client.Client
 	// Recorders are of what the pods' own client does, by the number of the load that it
-	// does it for; nil where there is no such load.
+	// does it for; nil if there is no such load.
 	Recorders []*metrics.Recorder
 
 	sched    *sim.Scheduler[wire.Message]
@@ -52,7 +52,7 @@ type Truth interface {
 type end struct {
 	accepted    bool
 	pod, worker uint16
-	line
+	replyQueue
 }
 
 // New returns pods that stand before a client of the cluster, and the applications' client before them.
@@ -73,7 +73,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 	return p
 }
 
-// Serve has the pods ready for all loads of the applications. Split says how requests of a load become commands.
+// Serve prepares the pods for all loads of the applications. Split says how requests of a load become commands.
 func (p *Proxy) Serve(split func(load int) client.Batching) {
 	p.Recorders = p.nodes.RelayFor(p, p.Applications, split)
 }

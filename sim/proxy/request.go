@@ -20,7 +20,7 @@ type stay struct {
 	inside   time.Duration // the rest
 
 	answered bool    // the reply waits for those before it, where requests share the connection; …
-	next     sim.Ref // … who has come after it there
+	next     sim.Ref // … the next request of that connection
 }
 
 // stay returns what is known of a request's stay.

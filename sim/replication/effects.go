@@ -14,7 +14,7 @@ type Effect struct {
 	Kind   EffectKind
 	Slot   slots.Slot
 	Key    wire.Key        // but of SlotSet
-	End    sim.Time        // KeyEnds, LockEnds: as the command says it, an instant or a length
+	End    sim.Time        // KeyExpires, LockExpires: as the command says it, an instant or a length
 	Action wire.SlotAction // SlotSet
 	Node   slots.Owner     // SlotSet
 	offset uint64          // of the stream after the command
@@ -25,11 +25,11 @@ type EffectKind uint8
 
 // The kinds of effects.
 const (
-	KeyAdded   EffectKind = iota // RESTORE, or a write to a key that did not exist
-	KeyRemoved                   // DEL, by clients or by the node
-	KeyEnds                      // SETEX, EXPIRE, or a write that ends a TTL
-	LockEnds                     // SET with NX and PX, or DEL of a lock
-	SlotSet                      // CLUSTER SETSLOT, in versions that replicate it
+	KeyAdded    EffectKind = iota // RESTORE, or a write to a key that did not exist
+	KeyRemoved                    // DEL, by clients or by the node
+	KeyExpires                    // SETEX, EXPIRE, or a write that ends a TTL
+	LockExpires                   // SET with NX and PX, or DEL of a lock
+	SlotSet                       // CLUSTER SETSLOT, in versions that replicate it
 )
 
 // effects are those of one replication id, in the order of the stream. What it shares with the id before is there.

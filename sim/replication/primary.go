@@ -188,8 +188,8 @@ const backlogTTL = time.Hour
 func (s *State) expireBacklog(now sim.Time) {
 	switch {
 	case len(s.Replicas) > 0 || !s.Primary || !s.history.backlog:
-		s.lonelyAt = now
-	case now.Sub(s.lonelyAt) > backlogTTL:
+		s.noReplicasSince = now
+	case now.Sub(s.noReplicasSince) > backlogTTL:
 		s.history = history{id: s.newID()}
 	}
 }

@@ -70,7 +70,7 @@ func (s *State) Follow(now sim.Time, primary sim.ActorID) {
 func (s *State) Promote(now sim.Time) {
 	s.hangUp(now, wire.RoleChange)
 	s.Link = Link{conn: s.Link.conn}
-	s.Primary, s.lonelyAt = true, now
+	s.Primary, s.noReplicasSince = true, now
 	s.rename()
 	s.history.createBacklog(s.Offset)
 	s.dropReplicas(wire.RoleChange)

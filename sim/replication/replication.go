@@ -27,12 +27,12 @@ type Env struct {
 	Config
 	Rules
 	// Timers says that nodes run Cron. Without it replicas stay in sync, and acknowledge only if they are asked to.
-	Timers     bool
-	PingPeriod time.Duration // repl-ping-replica-period, whole seconds
-	PieceBytes int64         // written to a replica at once, at most
-	InTurns    bool          // an event loop cycle writes one piece of the stream to a replica
-	Seed       uint64
-	Address    func(sim.ActorID) (host string, port int)
+	Timers           bool
+	PingPeriod       time.Duration // repl-ping-replica-period, whole seconds
+	PieceBytes       int64         // written to a replica at once, at most
+	OnePiecePerCycle bool          // an event loop cycle writes one piece of the stream to a replica
+	Seed             uint64
+	Address          func(sim.ActorID) (host string, port int)
 
 	Out     Out       // scratch: for whichever State is called, one at a time
 	ids     uint32    // replication ids so far
@@ -92,8 +92,8 @@ type State struct {
 	total    Part      // all that was ever written
 	snapshot snapshot
 
-	seconds  uint64   // runs of replicationCron
-	lonelyAt sim.Time // since when there has been no replica (repl_no_slaves_since)
+	seconds         uint64   // runs of replicationCron
+	noReplicasSince sim.Time // since when there has been no replica (repl_no_slaves_since)
 }
 
 // New returns the State of a primary. Seconds is how often its cron job has run: every PingPeriod it sends a PING.
@@ -160,7 +160,7 @@ func (s *State) Stop() {
 // Restart begins with the data that the process had, or without (loadDataFromDisk). Only a snapshot tells the
 // replication id, and it is written when a process is shut down, not when it crashes.
 func (s *State) Restart(now sim.Time, keepsData, crashed bool) {
-	s.seconds, s.lonelyAt = 0, now
+	s.seconds, s.noReplicasSince = 0, now
 	if !keepsData {
 		s.Offset, s.history = 0, history{id: s.newID()}
 		return

@@ -54,10 +54,10 @@ func (s *State) replicaPromoted() {
 
 // correctRole makes a server follow the current primary. It waits first, since hellos about a newer primary may
 // be on their way.
-func (s *State) correctRole(node slots.Owner, kind wire.EventKind, patience time.Duration, since sim.Time) {
+func (s *State) correctRole(node slots.Owner, kind wire.EventKind, delay time.Duration, since sim.Time) {
 	p := &s.peers[s.primary]
 	sane := p.primary && !p.down && !s.odown && s.since(p.infoAt) < 2*infoPeriod
-	if node == s.failover.promoted || !sane || !s.wasUpFor(node, patience) || s.since(since) <= patience {
+	if node == s.failover.promoted || !sane || !s.wasUpFor(node, delay) || s.since(since) <= delay {
 		return
 	}
 	s.send(node, Message{Kind: ReplicaOf, Primary: s.primary})

@@ -64,7 +64,7 @@ type Out struct {
 	Links  []Link
 	Send   []Outgoing
 	Events []wire.Event
-	// At is when the process is through with it: later than the call if it has written its
+	// At is when the process is done: later than the call if it has written its
 	// configuration to disk. Whatever is sent leaves then.
 	At sim.Time
 	// Switched says that there is another primary, which clients are told

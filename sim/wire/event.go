@@ -9,7 +9,7 @@ import (
 type Event struct {
 	At    sim.Time
 	Kind  EventKind
-	Node  slots.Owner // where it happened: whose belief, whose act
+	Node  slots.Owner // where it happened: the node that sees or does it
 	About slots.Owner // which node it is about; slots.None where there is none
 	// Reason says why, for the kinds that have one.
 	Reason Reason
@@ -41,14 +41,14 @@ const (
 	EventLose                            // the host is gone
 	EventRestart                         // A: 1 if it kept its data; B: 1 if it had never run before
 	EventPause                           // the process is paused
-	EventResume                          // and thawed
+	EventResume                          // and resumed
 	EventBlock                           // the thread does one thing for A ns; B, C: see BlockedBy
 	EventPartition                       // A: number of the scenario's event; B: 1 if it parts nodes, not clients alone
 	EventHeal                            // A: number of the scenario's event
 	EventLinkChange                      // as EventPartition
 	EventReplicationCut                  // About: the primary
 	EventDisk                            // each fsync takes longer by A ns from now on; 0: as before
-	EventFork                            // A: how long the thread stands still, ns
+	EventFork                            // A: how long the thread is blocked, ns
 
 	// Failure detection and state.
 	EventPFAIL        // About is suspected
@@ -130,7 +130,7 @@ const (
 	EventSwitchPrimary    // About: the new primary; A: the old one; B: configuration epoch
 	EventConvertToReplica // About says that it is a primary, and is told to follow
 	EventFixReplicaConfig // About follows another one, and is told whom to follow
-	EventTilt             // the Sentinel's timer has stood still: for a while it only looks on
+	EventTilt             // the Sentinel's timer was delayed: for a while it only looks on
 	EventTiltOver         //
 
 	EventKinds // how many there are

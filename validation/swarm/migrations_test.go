@@ -69,7 +69,7 @@ func setMigration(d *dice, c *cluster.Config, e *fault.Event, added *int) {
 	primary := func() []fault.Place {
 		return []fault.Place{{Kind: fault.AtPrimary, I: d.below(c.Shape.Primaries)}}
 	}
-	e.Reshuffle = operator.Reshuffle{Count: 1 + d.below(100), Within: migration.One / 10,
+	e.Selection = operator.Selection{Count: 1 + d.below(100), Within: migration.One / 10,
 		By:        pick(d, operator.Quantities()...),
 		Balancing: migration.Rebalancing{Rules: migration.DefaultRules(), Threshold: migration.DefaultThreshold}}
 	switch d.below(9) {

@@ -2,65 +2,67 @@ package gossip
 
 import "hotslot/sim"
 
-// A habit is what heartbeats come to in a large cluster to which nothing has happened for long. Gossip spreads a pong
-// like an epidemic, and a node pings another only if it has not heard of a newer one. So few nodes ping each, and the
-// others learn of it together. The pongs of some nodes are simulated at all that know them; the others are like these.
-type habit struct {
+// A steadyState describes the heartbeats of a large cluster to which nothing has happened for long. Gossip spreads a
+// pong like an epidemic, and a node pings another only if it has not heard of a newer one. So few nodes ping each, and
+// the others learn of it together. The pongs of some nodes are simulated at all that know them; the others are like
+// these.
+type steadyState struct {
 	ages  [][]millis // by node, as far as they go: how old its pong is at each of the others
-	pings int        // that a node sends in habitUnit ticks
+	pings int        // that a node sends in steadyUnit ticks
 }
 
 const (
-	habitNodes   = 32
-	habitSeconds = 64 // after which the beginning does not matter
-	habitWaves   = 8  // of them, the last ones, are examples: pings come in waves
-	habitMean    = 13 // seconds, over which the packets are averaged that bring gossip
-	habitUnit    = 1 << 16
-	ticksASecond = 1000 / tickMillis
+	steadyNodes   = 32
+	steadySeconds = 64 // after which the beginning does not matter
+	steadyWaves   = 8  // of them, the last ones, are examples: pings come in waves
+	steadyMean    = 13 // seconds, over which the packets are averaged that bring gossip
+	steadyUnit    = 1 << 16
+	ticksASecond  = 1000 / tickMillis
 )
 
-// habit returns the habit of a cluster of so many nodes; nil if it is small enough for each gossip section to matter.
-func (e *Env) habit(nodes int) *habit {
+// steadyState returns the steady state of a cluster of so many nodes; nil if it is small enough for each gossip section
+// to matter.
+func (e *Env) steadyState(nodes int) *steadyState {
 	entries := e.gossipEntries(nodes)
 	if entries == fewEntries || !e.PongTimesFromGossip {
 		return nil
 	}
-	if e.habits == nil {
-		e.habits = newHabit(nodes, entries, e.pingInterval(), sim.NewStream(e.Seed, "gossip/habit"))
+	if e.steady == nil {
+		e.steady = newSteadyState(nodes, entries, e.pingInterval(), sim.NewStream(e.Seed, "gossip/habit"))
 	}
-	return e.habits
+	return e.steady
 }
 
-// newHabit simulates the pongs of some nodes, tick by tick.
-func newHabit(nodes, entries int, interval millis, draws sim.Stream) *habit {
-	h, sent := new(habit), 0
+// newSteadyState simulates the pongs of some nodes, tick by tick.
+func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *steadyState {
+	h, sent := new(steadyState), 0
 	means := [ticksASecond]int{} // pings of a node, by tick: gossip has whole seconds, so pings come in step with them
-	pongs := make([]pongsOfOne, habitNodes)
+	pongs := make([]pongsOfOne, steadyNodes)
 	for i := range pongs {
 		for j := range uint64(nodes) {
 			pongs[i] = append(pongs[i], -epidemicAge(interval, draws.Sub(i).At(j)))
 		}
 	}
-	for tick := 1; tick <= habitSeconds*ticksASecond; tick++ {
+	for tick := 1; tick <= steadySeconds*ticksASecond; tick++ {
 		now, pings, mean := millis(tick*tickMillis), 0, &means[tick%ticksASecond]
 		for i, pong := range pongs {
 			draws := draws.Sub(i).Sub(tick)
-			heard := (entries**mean + int(draws.At(0)%habitUnit)) / habitUnit
+			heard := (entries**mean + int(draws.At(0)%steadyUnit)) / steadyUnit
 			pong.spread(heard, now, now-interval, draws.Sub(0)) // by PINGs, which leave before answers come
 			pings += pong.ping(now, now-interval, draws)
 			pong.spread(heard, now, now-interval, draws.Sub(1)) // by PONGs
 		}
-		*mean += (pings*habitUnit/habitNodes - *mean) / habitMean
-		if tick > habitSeconds/2*ticksASecond {
+		*mean += (pings*steadyUnit/steadyNodes - *mean) / steadyMean
+		if tick > steadySeconds/2*ticksASecond {
 			sent += pings
 		}
-		if tick%ticksASecond == 0 && tick > (habitSeconds-habitWaves)*ticksASecond {
+		if tick%ticksASecond == 0 && tick > (steadySeconds-steadyWaves)*ticksASecond {
 			for _, pong := range pongs {
 				h.ages = append(h.ages, pong.ages(now))
 			}
 		}
 	}
-	h.pings = sent * habitUnit / (habitNodes * habitSeconds / 2 * ticksASecond)
+	h.pings = sent * steadyUnit / (steadyNodes * steadySeconds / 2 * ticksASecond)
 	return h
 }
 
@@ -111,7 +113,7 @@ func (pong pongsOfOne) ages(now millis) []millis {
 // Rest tells, when a run begins, until when nothing happens to the cluster and nobody can tell one heartbeat from
 // another. Nodes of a large cluster only count them. They exchange packets again one node timeout before.
 func (e *Env) Rest(until sim.Time) {
-	if e.habits != nil {
+	if e.steady != nil {
 		e.quiet = max(0, until.Add(-e.NodeTimeout))
 	}
 }
@@ -119,8 +121,8 @@ func (e *Env) Rest(until sim.Time) {
 // countHeartbeats counts the packets that a node sends and receives in a tick while the cluster is quiet.
 func (s *State) countHeartbeats() {
 	nodes := len(s.roster)
-	h := s.env.habit(nodes)
-	sent := func(ticks int) int { return (ticks*h.pings + int(s.self)*habitUnit/nodes) / habitUnit }
+	h := s.env.steadyState(nodes)
+	sent := func(ticks int) int { return (ticks*h.pings + int(s.self)*steadyUnit/nodes) / steadyUnit }
 	pings := sent(s.quiet+1) - sent(s.quiet)
 	s.quiet++
 	for _, t := range []Type{Ping, Pong} { // as many come as go

@@ -10,14 +10,14 @@ import (
 	"hotslot/sim/slots"
 )
 
-// joinLook is how often redis-cli looks whether nodes have heard of each other (clusterManagerWaitForClusterJoin).
-const joinLook = time.Second
+// joinPoll is how often redis-cli looks whether nodes have heard of each other (clusterManagerWaitForClusterJoin).
+const joinPoll = time.Second
 
-// reshuffle lets an operator move slots as an event wants it.
-func (s *Schedule) reshuffle(now sim.Time, event int) {
+// moveSlots lets an operator move slots as an event wants it.
+func (s *Schedule) moveSlots(now sim.Time, event int) {
 	e := &s.Events[event]
 	t := &operator.Task{Event: e.Name, Number: event, Method: operator.Method(e.Do), Tool: e.Tool, Pace: e.Pace,
-		Reshuffle: e.Reshuffle, Nodes: s.owners(e.Nodes), Others: s.owners(e.Others), Ranges: e.Ranges}
+		Selection: e.Selection, Nodes: s.owners(e.Nodes), Others: s.owners(e.Others), Ranges: e.Ranges}
 	t.WeightOf = func(node slots.Owner) migration.Decimal {
 		weight := migration.One
 		for _, w := range e.Weights {
@@ -48,8 +48,8 @@ func (s *Schedule) fill(now sim.Time, event int) {
 	e := &s.Events[event]
 	added, replicas := s.owners(e.Nodes), s.owners(e.Others)
 	for _, node := range slices.Concat(added, replicas) {
-		if !s.Nodes[node].Up() || !s.Operator.Acquainted(node) {
-			s.add(item{now.Add(joinLook), event, fill})
+		if !s.Nodes[node].Up() || !s.Operator.KnownToAll(node) {
+			s.add(item{now.Add(joinPoll), event, fill})
 			return
 		}
 	}
@@ -61,8 +61,8 @@ func (s *Schedule) fill(now sim.Time, event int) {
 		}
 	}
 	if follow {
-		s.add(item{now.Add(joinLook), event, fill})
+		s.add(item{now.Add(joinPoll), event, fill})
 		return
 	}
-	s.reshuffle(now, event)
+	s.moveSlots(now, event)
 }

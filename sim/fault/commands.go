@@ -13,7 +13,7 @@ func (s *Schedule) order(now sim.Time, id int, e *Event) {
 	case e.Do != DoAdd && !s.processOf(id).Up():
 		s.Observer.Happened(wire.Event{At: now, Kind: wire.EventRefused, Node: slots.Owner(id), About: slots.None,
 			A: int64(wire.NoProcess)})
-	case id >= len(s.Nodes): // whom nothing but a failover can be asked for
+	case id >= len(s.Nodes): // a Sentinel has no other command
 		s.Sentinels[id-len(s.Nodes)].Failover(now)
 	default:
 		s.command(now, id, e)
@@ -34,7 +34,7 @@ func (s *Schedule) command(now sim.Time, id int, e *Event) {
 		n.Failover(now, gossip.FailoverTakeover)
 	case DoAdd:
 		n.Restart(now, false)
-		if peer := s.someone(id); peer != slots.None {
+		if peer := s.anyPrimary(id); peer != slots.None {
 			n.Meet(now, peer)
 		}
 		if other != slots.None {
@@ -53,8 +53,8 @@ func (s *Schedule) command(now sim.Time, id int, e *Event) {
 	}
 }
 
-// someone returns a primary that is up, for a new node to meet; slots.None if there is none.
-func (s *Schedule) someone(but int) slots.Owner {
+// anyPrimary returns a primary that is up, for a new node to meet; slots.None if there is none.
+func (s *Schedule) anyPrimary(but int) slots.Owner {
 	for id, n := range s.Nodes {
 		if id != but && n.Up() && n.PrimaryOf() == slots.Owner(id) {
 			return slots.Owner(id)
