@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

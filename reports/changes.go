@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // A document is what the reports of a search and of a comparison consist of.

@@ -18,7 +18,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 )
 
 // The sizes of a drawn story, in pixels.

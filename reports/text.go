@@ -4,7 +4,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"

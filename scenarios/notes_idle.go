@@ -3,7 +3,7 @@ package scenarios
 import (
 	"strings"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim/client"
 	"hotslot/sim/gossip"
 )

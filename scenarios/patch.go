@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim/fault"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/workloads"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 )
 
 // Options are what the command line sets over the file.

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/node"

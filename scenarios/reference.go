@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 )

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 )
 
 // Each row of the schema is complete: it has a meaning of one line, its range and its choices can be read, and its

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"hotslot/internal/measurement"
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim/fault"
 )
 

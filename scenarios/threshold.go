@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"hotslot/internal/measurement"
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 )
 
 // ownName refers to the strategy that a threshold is about.

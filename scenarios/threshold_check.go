@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hotslot/internal/measurement"
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"

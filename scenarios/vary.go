@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 )
 
 // A sweep is a setting with the values that it takes in turn.

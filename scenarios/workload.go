@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"

@@ -3,7 +3,7 @@ package validation
 import (
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"

@@ -14,10 +14,10 @@ import (
 
 	"hotslot/experiment"
 	"hotslot/importer"
+	"hotslot/internal/schema"
 	"hotslot/reports"
 	"hotslot/result"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 )
 
 // Main is the command with all that it takes from its surroundings.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 )
 
 // completers are lines for the start file of a shell. Each shell asks

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/schema"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"

@@ -8,9 +8,9 @@ import (
 
 	"hotslot/experiment"
 	"hotslot/importer"
+	"hotslot/internal/schema"
 	"hotslot/result"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 	"hotslot/sim/gossip"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hotslot/importer"
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/schema"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 )
 
 // An overstepped limit ends a simulation as an interrupt does: what is finished is reported.

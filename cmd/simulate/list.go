@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/schema"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 	"hotslot/sim/gossip"
 	"hotslot/sim/node"
 	"hotslot/sim/wire"

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"hotslot/internal/schema"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 )
 
 // pointToSettings replaces the settings in the list of all topics, which would be twice as long.

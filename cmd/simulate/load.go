@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"hotslot/importer"
+	"hotslot/internal/schema"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 )
 
 // extension is that of scenario files.

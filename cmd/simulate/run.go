@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"hotslot/experiment"
+	"hotslot/internal/schema"
 	"hotslot/reports"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 	"hotslot/sim/cluster"
 )
 

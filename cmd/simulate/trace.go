@@ -7,9 +7,9 @@ import (
 	"io"
 
 	"hotslot/experiment"
+	"hotslot/internal/schema"
 	"hotslot/reports"
 	"hotslot/scenarios"
-	"hotslot/scenarios/schema"
 )
 
 // Formats of traces, beside text and JSON.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 )
 
 // A verb is something that the command does, such as run, or a group of verbs, such as plan.

@@ -6,7 +6,7 @@ import (
 
 	"gonum.org/v1/plot/plotter"
 
-	"hotslot/reports/text"
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 

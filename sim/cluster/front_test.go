@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/checker"

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"

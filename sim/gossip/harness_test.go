@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"

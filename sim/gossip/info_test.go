@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim/slots"
 )
 

@@ -3,7 +3,7 @@ package gossip
 import (
 	"testing"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/slots"
 )

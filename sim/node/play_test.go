@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/golden"
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/network"

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"

@@ -3,7 +3,7 @@ package replication
 import (
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 )
 

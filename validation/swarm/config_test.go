@@ -3,7 +3,7 @@ package swarm
 import (
 	"time"
 
-	"hotslot/scenarios/schema"
+	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
