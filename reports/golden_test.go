@@ -2,17 +2,15 @@ package reports
 
 import (
 	"bytes"
-	"flag"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"hotslot/internal/golden"
 	"hotslot/result"
 )
-
-var rewrite = flag.Bool("rewrite", false, "rewrite the texts in testdata")
 
 // Each result in testdata becomes the texts beside it.
 func TestGolden(t *testing.T) {
@@ -32,21 +30,14 @@ func TestGolden(t *testing.T) {
 			{".xml", func(w io.Writer) error { return JUnit(w, r) }},
 		} {
 			path := strings.TrimSuffix(file, ".json") + report.end
-			want, err := os.ReadFile(path)
-			if os.IsNotExist(err) && !*rewrite {
+			if _, err := os.Stat(path); os.IsNotExist(err) {
 				continue // not every result has every report
 			}
 			var got bytes.Buffer
 			if err := report.render(&got); err != nil {
 				t.Fatal(err)
 			}
-			if *rewrite && want != nil {
-				if err := os.WriteFile(path, got.Bytes(), 0o644); err != nil {
-					t.Fatal(err)
-				}
-			} else if !bytes.Equal(got.Bytes(), want) && want != nil {
-				t.Errorf("%s differs; -rewrite writes:\n%s", path, &got)
-			}
+			golden.File(t, path, got.String())
 		}
 	}
 }

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -12,14 +11,13 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/golden"
 	"hotslot/internal/schema"
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/node"
 	"hotslot/workloads"
 )
-
-var rewrite = flag.Bool("rewrite", false, "replace the expected errors in testdata")
 
 // Each file in testdata/bad has beside it what is to be said of it.
 func TestBadFiles(t *testing.T) {
@@ -38,25 +36,8 @@ func TestBadFiles(t *testing.T) {
 			if s != nil || !errors.As(err, &all) {
 				t.Fatalf("got scenario %v and error %v, want Errors", s, err)
 			}
-			checkGolden(t, strings.TrimSuffix(file, ".toml")+".errors", err.Error()+"\n")
+			golden.File(t, strings.TrimSuffix(file, ".toml")+".errors", err.Error()+"\n")
 		})
-	}
-}
-
-func checkGolden(t *testing.T, file, got string) {
-	t.Helper()
-	if *rewrite {
-		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 

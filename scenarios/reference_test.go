@@ -9,6 +9,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"hotslot/internal/golden"
 	"hotslot/internal/schema"
 )
 
@@ -104,7 +105,7 @@ Editors with a TOML language server complete and check settings by a JSON Schema
 				strings.ReplaceAll(s.Text(), "|", `\|`))
 		}
 	}
-	checkGolden(t, "../docs/settings.md", b.String())
+	golden.File(t, "../docs/settings.md", b.String())
 }
 
 // The JSON Schema has each setting.
@@ -134,4 +135,14 @@ func TestJSONSchema(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The page of actions has each row of their table.
+func TestActionsPage(t *testing.T) {
+	page := "# Actions\n\nWhat `do` of an event can be, as `simulate list actions` prints it. " +
+		"The [settings](settings.md) of `event.NAME` say when.\n\n| action | meaning | settings |\n|---|---|---|\n"
+	for _, a := range Actions() {
+		page += fmt.Sprintf("| `%s` | %s | %s |\n", a.Name, a.Meaning, strings.Join(a.Keys, ", "))
+	}
+	golden.File(t, "../docs/actions.md", page)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/internal/golden"
 	"hotslot/scenarios"
 )
 
@@ -60,4 +61,21 @@ func TestScenariosInGuides(t *testing.T) {
 			}
 		}
 	}
+}
+
+// The page of the command has the help of each verb.
+func TestCommandPage(t *testing.T) {
+	page := "# The command\n\nEach section is what `--help` prints.\n"
+	var add func(line string, v *verb)
+	add = func(line string, v *verb) {
+		v.line = line
+		page += "\n## " + line + "\n\n```text\n" + v.help() + "```\n"
+		for _, below := range v.verbs {
+			if below.short != "" && below.instead == "" {
+				add(line+" "+below.name, below)
+			}
+		}
+	}
+	add("simulate", new(Main).root())
+	golden.File(t, "../../docs/cli.md", page)
 }

@@ -23,7 +23,7 @@ import (
 	"testing"
 )
 
-var rewrite = flag.Bool("rewrite", false, "replace the expected output in testdata")
+var rewrite = flag.Bool("rewrite", false, "replace the expected output in testdata and docs")
 
 // Run runs every file testdata/*.txt as a subtest. For each file, start returns
 // the function that carries out its commands, in order, and returns the output.
@@ -53,5 +53,20 @@ func Run(t *testing.T, start func(t *testing.T) func(*Case) string) {
 				t.Fatal(err)
 			}
 		})
+	}
+}
+
+// File compares a text with the content of a file. With -rewrite it writes the file instead.
+func File(t *testing.T, path, got string) {
+	t.Helper()
+	if *rewrite {
+		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if want, err := os.ReadFile(path); err != nil {
+		t.Error(err)
+	} else if got != string(want) {
+		t.Errorf("%s differs. With -rewrite this test writes:\n%s", path, got)
 	}
 }

@@ -1,14 +1,12 @@
 package measurement
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
-)
 
-var rewrite = flag.Bool("rewrite", false, "rewrite docs/metrics.md")
+	"hotslot/internal/golden"
+)
 
 // The reference page has each metric and each rule, as the tables have them.
 func TestReferencePage(t *testing.T) {
@@ -45,13 +43,5 @@ The rules of thumb that the metric ` + "`findings`" + ` counts: ` + "`findings{r
 	for _, r := range Rules() {
 		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Name, r.Meaning)
 	}
-	const file = "../../docs/metrics.md"
-	if *rewrite {
-		if err := os.WriteFile(file, []byte(b.String()), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if page, err := os.ReadFile(file); err != nil || string(page) != b.String() {
-		t.Errorf("%s differs from the tables (%v); write it with: go test ./measurement -rewrite", file, err)
-	}
+	golden.File(t, "../../docs/metrics.md", b.String())
 }
