@@ -84,7 +84,7 @@ func (mb *member) takeSlots(at sim.Time, t *migration.Task) sim.Time {
 			t.Keys++
 			t.Bytes += int64(mb.db.Index.Value(key))
 			mb.noteKey(key, mb.db.Restore(at, key))
-			mb.restoreEnd(at, key, source.id)
+			mb.restoreExpire(at, key, source.id)
 			mb.Observer.Restored(at, mb.id, key, mb.repl.Offset, source.id)
 		})
 	}

@@ -117,11 +117,11 @@ func (mb *member) setSlotOf(e replication.Effect) gossip.SetSlot {
 
 // dropSlots deletes the keys of slots that the node has lost (delKeysInSlot).
 func (mb *member) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
+	if mb.db.Index == nil {
+		return at
+	}
 	dropped := int64(0)
-	for slot := range slots.Slot(slots.Count) {
-		if !lost.Has(slot) || mb.db.Index == nil {
-			continue
-		}
+	for slot := range lost.All {
 		mb.db.Index.Move(slot)
 		mb.db.EachKeyIn(slot, func(key wire.Key) {
 			dropped++

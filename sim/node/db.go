@@ -40,30 +40,30 @@ func (mb *member) setExpire(at sim.Time, m *wire.Message) (lock bool) {
 	}
 	if m.Flags&wire.NX != 0 {
 		if until, changed := x.Lock(at, m); changed {
-			mb.noteEnd(at, replication.LockExpires, m.Key, until)
+			mb.propagateExpire(at, replication.LockExpires, m.Key, until)
 		}
 		return true
 	}
 	for _, k := range mb.keysOf(m) {
 		before := x.At[k.Key]
 		if x.SetExpire(at, m, k.Key); x.At[k.Key] != before {
-			mb.noteEnd(at, replication.KeyExpires, k.Key, x.At[k.Key])
+			mb.propagateExpire(at, replication.KeyExpires, k.Key, x.At[k.Key])
 		}
 	}
 	return false
 }
 
-// noteEnd tells the replicas when a key or a lock ends. In older versions they are told how long it lives, which begins
-// when they hear of it (SETEX, where it is SET with PXAT since 7.0).
-func (mb *member) noteEnd(at sim.Time, kind replication.EffectKind, key wire.Key, end sim.Time) {
+// propagateExpire tells the replicas when a key or a lock expires. Before 7.0 they get a TTL (SETEX, not SET with
+// PXAT), which counts from when they read it.
+func (mb *member) propagateExpire(at sim.Time, kind replication.EffectKind, key wire.Key, end sim.Time) {
 	if mb.Rules.ReplicatesRelativeTTL && end > at && end < sim.Never {
 		end -= at
 	}
 	mb.repl.Note(replication.Effect{Kind: kind, Key: key, End: end})
 }
 
-// takeEnd notes what the replication stream says of the end of a key or a lock.
-func (mb *member) takeEnd(at sim.Time, e replication.Effect) {
+// applyExpire sets when a key or a lock expires, as the replication stream says.
+func (mb *member) applyExpire(at sim.Time, e replication.Effect) {
 	end := e.End
 	if mb.Rules.ReplicatesRelativeTTL && end > 0 && end < sim.Never {
 		end += at
@@ -95,7 +95,7 @@ func (mb *member) rename(at sim.Time, m *wire.Message) {
 	old, renamed := mb.db.Rename(at, keys[0], keys[1])
 	if x := mb.db.Expires; x != nil {
 		for _, k := range keys[:2] {
-			mb.noteEnd(at, replication.KeyExpires, k.Key, x.At[k.Key])
+			mb.propagateExpire(at, replication.KeyExpires, k.Key, x.At[k.Key])
 		}
 	}
 	mb.noteKey(keys[0].Key, old)

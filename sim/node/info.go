@@ -7,8 +7,8 @@ import (
 )
 
 // Info returns what the node answers to CLUSTER INFO, NODES, SLOTS, SHARDS or SLOT-STATS, to INFO replication or
-// commandstats, to SLOWLOG GET, or what redis-cli --hotkeys or --bigkeys prints of it, named in small messages; what it
-// says of clusters where it runs no control plane is Redis's error.
+// commandstats, to SLOWLOG GET, or what redis-cli --hotkeys or --bigkeys prints of it, named in lower case.
+// Without a control plane, CLUSTER commands get the error of Redis.
 func (n *Node) Info(now sim.Time, what string) string {
 	s := n.State()
 	switch {

@@ -116,15 +116,15 @@ func (mb *member) restoreCommand(at sim.Time, m *wire.Message) {
 	m.Offset = mb.repl.Feed(m.RequestBytes(), m.Work)
 	mb.db.Index.Move(m.Slot)
 	mb.noteKey(m.Key, mb.db.Restore(at, m.Key))
-	mb.restoreEnd(at, m.Key, mb.Net.PeerOf(m))
+	mb.restoreExpire(at, m.Key, mb.Net.PeerOf(m))
 	mb.Observer.Restored(at, mb.id, m.Key, m.Offset, mb.Net.PeerOf(m))
 }
 
-// restoreEnd takes over when a key expires from the node that has sent it.
-func (mb *member) restoreEnd(at sim.Time, key wire.Key, from sim.ActorID) {
+// restoreExpire takes over when a key expires from the node that has sent it.
+func (mb *member) restoreExpire(at sim.Time, key wire.Key, from sim.ActorID) {
 	if x := mb.db.Expires; x != nil {
 		x.At[key] = mb.common.nodes[from].db.Expires.At[key]
-		mb.noteEnd(at, replication.KeyExpires, key, x.At[key])
+		mb.propagateExpire(at, replication.KeyExpires, key, x.At[key])
 	}
 }
 

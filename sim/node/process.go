@@ -11,17 +11,17 @@ import (
 
 // Serving reports whether the node executes commands for its slots, as it believes: it runs, is a primary, takes
 // the cluster to be up, and its thread is free.
-func (n *Node) Serving() bool { return n.willing() && !n.process.occupied }
+func (n *Node) Serving() bool { return n.mayServe() && !n.process.occupied }
 
-// willing reports whether nothing but its thread keeps a node from executing commands.
-func (n *Node) willing() bool {
+// mayServe reports whether nothing but its thread keeps a node from executing commands.
+func (n *Node) mayServe() bool {
 	return n.Awake() && n.repl.Primary && n.refusals&(down|loading|busy) == 0
 }
 
 // ServesAgain returns when the thread of a node is free that serves nobody because of that alone; sim.Never for any
 // other node.
 func (n *Node) ServesAgain() sim.Time {
-	if !n.process.occupied || !n.willing() {
+	if !n.process.occupied || !n.mayServe() {
 		return sim.Never
 	}
 	return n.process.busyUntil
@@ -74,12 +74,12 @@ func (nw *networking) noteLongCycle(until sim.Time) {
 // Kill ends the process (SIGKILL). Its kernel closes the connections, so clients and other nodes learn of it.
 func (n *Node) Kill(now sim.Time) { n.end(now, 0) }
 
-// end ends the process. inOrder is 1 if it is shut down.
-func (n *Node) end(now sim.Time, inOrder int64) {
+// end ends the process. shutdown is 1 if it is shut down.
+func (n *Node) end(now sim.Time, shutdown int64) {
 	if !n.Up() {
 		return
 	}
-	n.happened(now, wire.EventKill, inOrder)
+	n.happened(now, wire.EventKill, shutdown)
 	n.stopsWork(now)
 	n.process.mode = dead
 	n.forgetAll(now)

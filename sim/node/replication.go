@@ -324,7 +324,7 @@ func (mb *member) takeEffect(at sim.Time, e replication.Effect) {
 	case replication.KeyAdded, replication.KeyRemoved:
 		mb.db.Put(e.Key, e.Kind == replication.KeyAdded)
 	case replication.KeyExpires, replication.LockExpires:
-		mb.takeEnd(at, e)
+		mb.applyExpire(at, e)
 	case replication.SlotSet:
 		now := mb.Sched.Now()
 		mb.control.state.SetSlot(now, mb.setSlotOf(e), mb.facts(now), &mb.Env.Out)

@@ -31,9 +31,9 @@ type slowCommand struct {
 // How many slow commands are kept, from when on one is slow (slowlog-max-len,
 // slowlog-log-slower-than), and how many are told of.
 const (
-	slowMost = 128
-	slowFrom = 10 * time.Millisecond
-	slowTold = 10
+	slowMost  = 128
+	slowFrom  = 10 * time.Millisecond
+	slowShown = 10
 )
 
 // CountCommands starts the node's statistics.
@@ -107,7 +107,7 @@ func (s *stats) slowLog(keyName func(wire.Key) string) string {
 		return "(empty array)\n"
 	}
 	var b strings.Builder
-	for i := range min(len(s.slow), slowTold) {
+	for i := range min(len(s.slow), slowShown) {
 		c := s.slow[len(s.slow)-1-i]
 		fmt.Fprintf(&b, "%d) 1) (integer) %d\n   2) (integer) %d\n   3) (integer) %d\n", i+1, c.number,
 			int64(c.at/sim.Time(time.Second)), c.work.Microseconds())

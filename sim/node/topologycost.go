@@ -23,22 +23,23 @@ func keptCost(nodes, bytes int) time.Duration {
 	return time.Duration(nodes)*30 + time.Duration(bytes/16)
 }
 
-// survey returns how long the answer to CLUSTER SLOTS, SHARDS or NODES is, and what it costs. Until Redis 6.2, or
-// 7.0, that took a pass over all slots for each node.
-func (c *Costs) survey(question wire.Command, r *gossip.Rules, there gossip.TopologySize) (bytes int, d time.Duration) {
+// topologyReply returns how long the answer to CLUSTER SLOTS, SHARDS or NODES is, and what it costs. Until Redis 6.2,
+// or 7.0, that took a pass over all slots for each node.
+func (c *Costs) topologyReply(question wire.Command, r *gossip.Rules, size gossip.TopologySize) (
+	bytes int, d time.Duration) {
 	passes := 1
 	switch question {
 	case wire.ClusterSlots:
-		bytes = there.Ranges*slotsRange + there.Listed*slotsNode
+		bytes = size.Ranges*slotsRange + size.Listed*slotsNode
 		if !r.SlotsInOnePass {
-			passes = there.Primaries
+			passes = size.Primaries
 		}
 	case wire.ClusterShards:
-		bytes = there.Ranges*shardsRange + there.Nodes*shardsNode
+		bytes = size.Ranges*shardsRange + size.Nodes*shardsNode
 	case wire.ClusterNodes:
-		bytes = there.Ranges*nodesRange + there.Nodes*nodesNode
+		bytes = size.Ranges*nodesRange + size.Nodes*nodesNode
 		if !r.NodesInOnePass {
-			passes = there.Nodes
+			passes = size.Nodes
 		}
 		if r.NodesTakeLong { // measured: 125 µs with Valkey 9.0.3, 29 with Redis 7.0.15, for six nodes
 			passes *= 5
@@ -61,18 +62,18 @@ func (mb *member) costOfSurvey(m *wire.Message) time.Duration {
 		m.Value = replicaBytes
 		return mb.Costs.Commands[m.Command].Base
 	}
-	there := mb.topologySize()
-	bytes, cost := mb.Costs.survey(m.Command, &mb.Rules, there)
+	size := mb.topologySize()
+	bytes, cost := mb.Costs.topologyReply(m.Command, &mb.Rules, size)
 	m.Value = uint32(bytes)
 	if m.Command != wire.ClusterSlots || !mb.Rules.CachesClusterSlots {
 		return cost
 	}
-	last, now := mb.control.answer, answer{listed: there.Listed}
+	last, now := mb.control.answer, answer{listed: size.Listed}
 	if state := mb.control.state; state != nil {
 		now.saves = state.Saves()
 	}
 	if mb.control.answer = now; now == last {
-		return keptCost(there.Nodes, bytes)
+		return keptCost(size.Nodes, bytes)
 	}
 	return cost
 }

@@ -36,10 +36,10 @@ func TestSurveyCosts(t *testing.T) {
 		}
 		rules, _, _ := gossip.Version(row[0])
 		question, _ := wire.ParseCommand(row[4])
-		there := measuredMap(int(number(1)), int(number(2)), int(number(3)), rules.ClusterSlotsOmitsEmpty)
-		bytes, cost := c.survey(question, &rules, there)
+		size := measuredMap(int(number(1)), int(number(2)), int(number(3)), rules.ClusterSlotsOmitsEmpty)
+		bytes, cost := c.topologyReply(question, &rules, size)
 		if rules.CachesClusterSlots && question == wire.ClusterSlots {
-			cost = keptCost(there.Nodes, bytes)
+			cost = keptCost(size.Nodes, bytes)
 		}
 		if got := float64(bytes) / number(5); got < 0.85 || got > 1.15 {
 			t.Errorf("%v: %d bytes", row, bytes)
