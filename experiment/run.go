@@ -77,6 +77,10 @@ func newPlan(s scenarios.Strategy, wanted []measurement.Quantity, cache *workloa
 			known[w.Keys()] = base
 			p.keys.Lengths = append(p.keys.Lengths, keyspace.NameLength{First: base, Bytes: w.Keys().NameBytes})
 			p.keys.Count += w.Keys().Len()
+			if spec.Sample > 0 {
+				p.keys.Samples = append(p.keys.Samples, keyspace.Sample{First: base, End: wire.Key(p.keys.Count),
+					Each: float64(spec.Count) / float64(spec.Sample)})
+			}
 			p.keys.Values = slices.Grow(p.keys.Values, w.Keys().Len())
 			name := wire.NameBytes(w.Keys().NameBytes)
 			for key, slot := range w.Keys().Slots {

@@ -257,8 +257,9 @@ type Cost struct {
 	Invalidations   float64 `json:"invalidations_per_second,omitzero" metric:"invalidations"`
 	OriginRate      float64 `json:"origin_per_second,omitzero"` // reads of the database behind the cache
 	Evicted         float64 `json:"evicted_keys_per_second,omitzero"`
-	IOThreads       int     `json:"io_threads,omitzero"`                          // of each node, beside its main thread
-	Buffered        float64 `json:"withheld_us,omitzero" metric:"buffer.age.max"` // longest time that a client buffered an acknowledged write
+	MemoryNeeded    float64 `json:"memory_needed,omitzero" metric:"memory.needed"` // share of maxmemory; above 1 the keys do not fit
+	IOThreads       int     `json:"io_threads,omitzero"`                           // of each node, beside its main thread
+	Buffered        float64 `json:"withheld_us,omitzero" metric:"buffer.age.max"`  // longest time that a client buffered an acknowledged write
 	Proxies         int     `json:"proxies,omitzero"`
 	ZoneBytes       float64 `json:"zone_bytes_per_s,omitzero" metric:"bytes.between_zones"` // that leave a zone
 	PricePerMonth   float64 `json:"price_per_month,omitzero"`                               // 0 without prices

@@ -35,6 +35,7 @@ func (b *binder) check(tree *value, s *Settings) {
 			`nodes do not know the clients of a proxy. Set it in [proxy.cache], or write "none"`)
 	}
 	b.checkOrigin(tree.find("origin"), s)
+	s.SampleAbove(simulatedKeysMax)
 	b.checkWorkloads(tree, s)
 	b.checkEvents(tree, s)
 	b.checkSize(tree, s)

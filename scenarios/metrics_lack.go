@@ -13,6 +13,7 @@ func lacksFor(metric string, s *Settings) string {
 		there   bool
 		setting string
 	}{
+		{"memory.needed", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"memory.max", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"proxy.", s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
 		{"origin.", s.Origin.On(), "origin.servers = 1 or more"},

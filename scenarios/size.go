@@ -1,15 +1,30 @@
 package scenarios
 
 import (
+	"slices"
 	"time"
+
+	"hotslot/sim/fault"
 )
 
 // Limits of a run.
 const (
-	runMax        = 10 * 24 * time.Hour
-	operationsMax = 1e10 // of open loads: about an hour of one core
-	runBytesMax   = 8e9
+	runMax           = 10 * 24 * time.Hour
+	operationsMax    = 1e10 // of open loads: about an hour of one core
+	runBytesMax      = 8e9
+	simulatedKeysMax = 50_000_000 // of a workload; of more, a sample is simulated
 )
+
+// SampleAbove lets a sample stand for the keys of each workload that has more than some. If slots migrate, each key
+// takes its time, so all are simulated.
+func (s *Settings) SampleAbove(keys int) {
+	if slices.ContainsFunc(s.Events, fault.Event.Moves) {
+		return
+	}
+	for i := range s.Workloads {
+		s.Workloads[i].SampleAbove(keys)
+	}
+}
 
 // checkSize notes a run that would take too long, or more memory than most machines have.
 func (b *binder) checkSize(tree *value, s *Settings) {

@@ -238,8 +238,6 @@ func (b *binder) checkKeys(t *value, w *Workload) {
 	distinct := numbered || tagged && w.Tags.PerPrimary == 0 && w.Tags.Count >= w.Count
 	b.refuse(w.Count > 1 && !distinct, keys,
 		"%d keys have the same name. Add %%d for their number", w.Count)
-	b.refuse(w.Count*len(w.Fields) > keysMax, t.at("fields"),
-		"count and fields make %d keys. The limit is %d", w.Count*len(w.Fields), keysMax)
 	b.refuse(tagged && !t.has("tags"), keys, "%%t needs tags. Set tags = 16, for example")
 	b.refuse(!tagged && t.has("tags"), tags, "keys have no %%t. Add it or remove tags")
 	b.refuse(fielded && !t.has("fields"), keys,

@@ -32,7 +32,7 @@ func newKeys(names naming) *Keys {
 		}
 		sum += len(some)
 	}
-	k.NameBytes = (sum + len(k.Slots)/2) / max(1, len(k.Slots))
+	k.NameBytes = (sum+len(k.Slots)/2)/max(1, len(k.Slots)) + names.furtherDigits()
 	return k
 }
 

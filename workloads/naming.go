@@ -16,6 +16,7 @@ type naming struct {
 	pattern []part
 	list    []string // where not empty: the names by number, instead of the pattern
 	count   int      // of numbers
+	among   int      // numbers that these are a sample of; 0: they are all
 	tags    []string // %t of number i is tag i mod len(tags)
 	fields  []string // what %f stands for, at least one
 	copies  copies
@@ -42,6 +43,9 @@ func (s Spec) names(primaries int) (naming, error) {
 		return naming{list: shards, count: len(shards), fields: []string{""}, copies: copies{each: 1}}, nil
 	}
 	n := naming{list: s.KeyList, count: s.count(), fields: s.Fields, copies: s.copies()}
+	if s.Sample > 0 {
+		n.among = s.Count
+	}
 	if len(n.fields) == 0 {
 		n.fields = []string{""}
 	}

@@ -1,6 +1,7 @@
 package workloads
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -38,7 +39,8 @@ type Spec struct {
 	Key        string     `toml:"key" only:"counter" about:"its key, such as \"page:view:count\""`
 	KeyPattern string     `toml:"keys" only:"keys, batch, burst" about:"names of the keys: \"product:%d\", with %d: number, %t: tag, %f: field; or a list of names"`
 	KeyList    []string   // `toml:"keys"` where that is a list
-	Count      int        `toml:"count" default:"1" range:"1 to 200000000" only:"keys, batch, burst" about:"%d is a number from 0 to count-1"`
+	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst" about:"%d is a number from 0 to count-1; above 50 million keys, a sample is simulated"`
+	Sample     int        // the first so many numbers stand for all; 0: all are simulated
 	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values of %f, such as [\"name\", \"price\"]; each number has all of them"`
 	Tags       Tags       `toml:"tags" only:"keys, batch, burst" about:"values of %t: a number of tags, or a table"`
 	Popularity Popularity `toml:"popularity" only:"keys, batch" about:"how often each key is used: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\" or one of simulate list curves"`
@@ -180,12 +182,12 @@ func (s Spec) from(otherwise time.Duration) time.Duration {
 
 func (s Spec) shards() int { return max(1, s.Shards) }
 
-// count returns how many numbers there are.
+// count returns how many numbers are simulated.
 func (s Spec) count() int {
 	if len(s.KeyList) > 0 {
 		return len(s.KeyList)
 	}
-	return max(1, s.Count)
+	return max(1, cmp.Or(s.Sample, s.Count))
 }
 
 // division returns among whom the keys are divided. Slots of a cluster are the same however many primaries there are.

@@ -83,13 +83,13 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 	w := &Workload{
 		spec:    spec,
 		keys:    cache.keysOf(names),
-		popular: spec.popularity().sampler(spec.count(), cache),
+		popular: spec.sampler(spec.popularity(), cache),
 		mix:     newMix(spec.shares()),
 		sizes:   newSizes(spec),
 		life:    life,
 	}
 	if spec.WritePopularity != nil {
-		w.written = spec.WritePopularity.sampler(spec.count(), cache)
+		w.written = spec.sampler(*spec.WritePopularity, cache)
 	}
 	return w, nil
 }

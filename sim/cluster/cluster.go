@@ -26,6 +26,7 @@ type Cluster struct {
 	Faults           *fault.Schedule    // nil if nothing is done to the cluster
 	Operator         *operator.Operator // nil if no slots move
 	Dumped           []Dumped
+	Needed           int64 // bytes for all data of the fullest primary; known if memory has a limit
 
 	Queued []int // writes that wait in the queues of client processes, at 256 instants of the run, warm-up included
 	Listed []int // elements of all lists, at the same instants

@@ -27,9 +27,6 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 	shared.Keys = &keyspace.Keys{Dataset: c.Keys, Costs: &c.Costs.Costs, Memory: c.Node.Memory, Seed: c.Seed,
 		SlotsMove: c.moves(), LazyFree: rules.LazyFlush, EvictsWithoutTimeLimit: rules.EvictsWithoutTimeLimit,
 		OneTable: !rules.KeysScattered}
-	if memory := &shared.Keys.Memory; memory.Maxmemory > 0 {
-		memory.Maxmemory = max(1, memory.Maxmemory-c.Node.Dataset)
-	}
 	m := rules.Memory
 	shared.Keys.Overhead = keyspace.Overhead{Key: m.Key, TTL: m.TTL, Tabled: [...]int64{keyspace.Hash: m.Hash, keyspace.List: 3,
 		keyspace.Set: m.Set, keyspace.ZSet: m.ZSet}}
@@ -41,6 +38,7 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 			KeysMax: caller.Cache.TrackingKeysMax, Processes: caller.Processes, Keys: c.Keys.Count}
 	}
 	shared.Keys.ExpireAt = c.expireAt()
+	cl.reserveMemory(shared.Keys)
 	if c.Gossip {
 		cl.enableTimers(shared)
 	}
@@ -59,6 +57,26 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 		shared.Orders = cl.Operator
 	}
 	return shared
+}
+
+// reserveMemory takes the room of data that is not simulated off maxmemory: node.dataset, and the keys that samples
+// stand for. Each primary holds as many of these as the fullest one. If only a share of all keys fits, that share of
+// the sample does.
+func (cl *Cluster) reserveMemory(k *keyspace.Keys) {
+	n := &cl.Config.Node
+	if n.Maxmemory == 0 && k.Samples == nil {
+		return
+	}
+	all, simulated := k.Needed(cl.Config.Shape.Table())
+	cl.Needed = n.Dataset + all
+	others := float64(all - simulated)
+	if n.Maxmemory > 0 && others > 0 {
+		others *= min(1, float64(n.Maxmemory-n.Dataset)/float64(all))
+	}
+	n.Dataset += int64(others)
+	if n.Maxmemory > 0 {
+		k.Memory.Maxmemory = max(1, n.Maxmemory-n.Dataset)
+	}
 }
 
 // keyLists knows the keys of commands. It gets its client after the nodes, which are made first.

@@ -28,6 +28,7 @@ type Dataset struct {
 	Integers  []wire.Key            // by key: 1 more than its value, if that is a small integer, else 0; nil: none is
 	Names     func(wire.Key) string // nil: keys are named by number
 	Lengths   []NameLength          // of these names, in the order of the keys; nil: wire.TypicalName
+	Samples   []Sample              // keys that stand for more
 	Missing   []wire.Key            // that do not exist
 	Permanent []wire.Key            // without a TTL, even if the others are cached from a database
 	ExpireAt  []sim.Time            // by key; sim.Never: it has no TTL; nil if no command sets one
