@@ -5,19 +5,15 @@
 // the search goes on from there, three cures deep at most.
 //
 // It does not try what needs other data or other commands than the scenario has, such as Lua scripts or another model
-// of the data, and no versions of Redis.
+// of the data.
 package advice
 
 import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"math"
-	"reflect"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"hotslot/diagnosis"
@@ -66,8 +62,12 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 		s.Thresholds = s.Limits // others say what the scenario expects of its strategies
 		r, err := simulate(ctx, s)
 		if r == nil || ctx.Err() != nil {
-			return nil, nil, err
+			return nil, nil, cmp.Or(err, ctx.Err())
 		}
+		for i := range r.Thresholds { // whatever metric the user has chosen to keep
+			r.Thresholds[i].IsLimit = true
+		}
+		diagnosis.Add(r)
 		return s, r, nil // without strategies that are too large to be run
 	}
 	s, r, err := firstProblem(own, run)
@@ -78,33 +78,34 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 	if err != nil {
 		return advice, err
 	}
-	from, settings := &r.Strategies[0], &s.Strategies[0].Settings
-	base := candidate{lines: ownLines(s.Strategies[0].Changes)}
+	first := newPatient(&s.Strategies[0].Settings, &r.Strategies[0])
+	p, base := first, candidate{lines: ownLines(s.Strategies[0].Changes)}
+	var all []candidate
 	for range rounds {
-		tried := valid(read, name, candidates(settings, from, base, file.Strategies))
+		tried := valid(read, name, candidates(p, base, file.Strategies))
 		if len(tried) == 0 {
 			break
 		}
 		changed, err := try(run, advice, name, tried)
-		if errors.Is(err, context.Canceled) {
-			advice.Partial = true
-			rank(advice)
+		if advice.Partial = errors.Is(err, context.Canceled); advice.Partial {
+			rank(advice, all)
 			return advice, err
 		}
 		if err != nil {
 			return nil, err
 		}
-		best := promising(advice.Result, tried, from)
-		done := len(from.Diagnosis.Problems) == 0 || slices.ContainsFunc(advice.Result.Strategies, worksWell)
+		all = append(all, tried...)
+		best := promising(advice.Result, tried, p.outcome)
+		done := len(p.outcome.Diagnosis.Problems) == 0 || slices.ContainsFunc(advice.Result.Strategies, worksWell)
 		if best == nil || done {
 			break
 		}
-		i := slices.IndexFunc(tried, func(c candidate) bool { return c.name == best.Name })
-		from, base = best, tried[i]
-		settings = &changed.Strategies[slices.IndexFunc(changed.Strategies,
-			func(s scenarios.Strategy) bool { return s.Name == best.Name })].Settings
+		base = tried[slices.IndexFunc(tried, func(c candidate) bool { return c.name == best.Name })]
+		i := slices.IndexFunc(changed.Strategies, func(s scenarios.Strategy) bool { return s.Name == best.Name })
+		p = newPatient(&changed.Strategies[i].Settings, best)
 	}
-	rank(advice)
+	rank(advice, all)
+	advice.RuledOut = first.ruledOut(all)
 	return advice, nil
 }
 
@@ -137,24 +138,29 @@ func worksWell(s result.Strategy) bool {
 type candidate struct {
 	name  string
 	lines []string // of the strategy
-	work  string
+	cures []*cure
 }
 
-// candidates returns the cures against what limits a strategy, under names that no strategy of the file has.
-func candidates(settings *scenarios.Settings, s *result.Strategy, base candidate,
-	taken []scenarios.Strategy) (all []candidate) {
-
-	b := &s.Diagnosis.Bottleneck
-	p, kind := &patient{settings, s, hottest(settings, b)}, b.Kind
-	switch problems := s.Diagnosis.Problems; {
-	case kind != "" || len(problems) == 0:
-	case problems[0] == result.MissesLimits: // nothing is short, but more of it may be quicker
-		kind = result.ByNode
-	default: // and yet operations fail
-		kind = result.ByFault
+// costs returns what no run shows of a candidate, and its work in words.
+func (c *candidate) costs() (costs []result.Extra, work string) {
+	atomicity, people := result.Extra{Kind: result.LostAtomicity}, result.Extra{Kind: result.EngineeringWork}
+	for _, one := range c.cures {
+		if slices.Contains(lessAtomic, one.name) {
+			atomicity.Value++
+		}
+		if !strings.Contains(work, one.work) {
+			work = joined(work, "; ", one.work)
+			people.Value++
+		}
 	}
-	for _, c := range cures {
-		if !slices.Contains(c.against, kind) {
+	return slices.DeleteFunc([]result.Extra{atomicity, people}, func(e result.Extra) bool { return e.Value == 0 }), work
+}
+
+// candidates returns the cures against what limits a patient, under names that no strategy of the file has.
+func candidates(p *patient, base candidate, taken []scenarios.Strategy) (all []candidate) {
+	for i := range cures {
+		c := &cures[i]
+		if c.against != nil && !p.suffers(c.against...) {
 			continue
 		}
 		if lines := c.settings(p); lines != nil && !slices.Contains(base.lines, lines[0]) {
@@ -162,8 +168,7 @@ func candidates(settings *scenarios.Settings, s *result.Strategy, base candidate
 			for slices.ContainsFunc(taken, func(s scenarios.Strategy) bool { return s.Name == name }) {
 				name += "-advised"
 			}
-			all = append(all, candidate{name, over(base.lines, lines),
-				joined(base.work, "; ", c.work)})
+			all = append(all, candidate{name, over(base.lines, lines), append(slices.Clone(base.cures), c)})
 		}
 	}
 	return all
@@ -206,7 +211,7 @@ func over(base, lines []string) []string {
 	return append(kept, lines...)
 }
 
-// try runs the candidates and adds them to the advice. It returns the scenario with them.
+// try runs the candidates and adds them to the result of the advice. It returns the scenario with them.
 func try(run runner, a *result.Advice, reference string, all []candidate) (*scenarios.Scenario, error) {
 	s, r, err := run(with(reference, all...))
 	if err != nil {
@@ -223,9 +228,6 @@ func try(run runner, a *result.Advice, reference string, all []candidate) (*scen
 		if d := &r.Strategies[i].Diagnosis; d.Outcome == result.OtherFault && !d.Severe() {
 			d.Outcome = result.Works
 		}
-	}
-	for _, c := range all {
-		a.Cures = append(a.Cures, result.Cure{Name: c.name, Settings: table(c.name, c.lines), Work: c.work})
 	}
 	a.Result = r
 	return s, nil
@@ -270,24 +272,21 @@ func disturbed(s *result.Strategy) float64 {
 	return s.Errors.Rate + slow
 }
 
-// rank puts the cures that work first, by cost, then those that help, by what they serve, and then the others.
-func rank(a *result.Advice) {
+// rank lists the cures that were tried: those that work, by cost, then those that help, by how much, then the others.
+func rank(a *result.Advice, tried []candidate) {
 	outcomes := []result.Outcome{result.Works, result.Better, result.Helps}
 	of := map[string]*result.Strategy{}
 	for i := range a.Result.Strategies {
 		of[a.Result.Strategies[i].Name] = &a.Result.Strategies[i]
 	}
-	a.Cures = slices.DeleteFunc(a.Cures, func(c result.Cure) bool { return of[c.Name] == nil }) // too large to be run
-	for i := range a.Cures {
-		a.Cures[i].Outcome = of[a.Cures[i].Name].Diagnosis.Outcome
+	for _, c := range tried {
+		if s := of[c.name]; s != nil { // else it was too large to be run
+			costs, work := c.costs()
+			s.Diagnosis.Costs = append(s.Diagnosis.Costs, costs...)
+			a.Cures = append(a.Cures, result.Cure{Name: c.name, Outcome: s.Diagnosis.Outcome,
+				Settings: table(c.name, c.lines), Work: work})
+		}
 	}
-	all := slices.Clone(a.Cures)
-	// A combination has to do more than its first part.
-	a.Cures = slices.DeleteFunc(a.Cures, func(c result.Cure) bool {
-		return slices.ContainsFunc(all, func(part result.Cure) bool {
-			return strings.HasPrefix(c.Name, part.Name+"-and-") && c.Outcome == part.Outcome && !more(of[c.Name], of[part.Name])
-		})
-	})
 	place := func(c result.Cure) int {
 		if i := slices.Index(outcomes, c.Outcome); i >= 0 {
 			return i
@@ -296,114 +295,56 @@ func rank(a *result.Advice) {
 	}
 	slices.SortStableFunc(a.Cures, func(x, y result.Cure) int {
 		s, t := of[x.Name], of[y.Name]
-		by := cmp.Or(place(x)-place(y), s.Diagnosis.Rank-t.Diagnosis.Rank)
-		if by == 0 && place(x) < len(outcomes) {
-			by = cmp.Or(cmp.Compare(s.Cost.LostWrites, t.Cost.LostWrites), level(disturbed(s))-level(disturbed(t)),
-				level(t.Throughput.Mean)-level(s.Throughput.Mean), diagnosis.Cheaper(s, t))
+		switch {
+		case place(x) != place(y) || place(x) == len(outcomes):
+			return place(x) - place(y)
+		case x.Outcome == result.Works:
+			return diagnosis.Cheaper(s, t)
 		}
-		return by
+		return cmp.Or(level(s.Cost.LostWrites)-level(t.Cost.LostWrites), level(disturbed(s))-level(disturbed(t)),
+			level(t.Throughput.Mean)-level(s.Throughput.Mean), level(outage(s))-level(outage(t)),
+			diagnosis.Cheaper(s, t))
 	})
+	for i, c := range a.Cures {
+		if c.Outcome == result.Works {
+			of[c.Name].Diagnosis.Rank = i + 1
+		}
+	}
+	dropNeedless(a, of)
 }
 
-// level returns the same number for figures that differ little.
-func level(x float64) int { return int(math.Floor(2 * math.Log2(max(x, 1e-3)))) }
+// dropNeedless removes the combinations that do not work, and do no more than their first part.
+func dropNeedless(a *result.Advice, of map[string]*result.Strategy) {
+	all, r := slices.Clone(a.Cures), a.Result
+	a.Cures = slices.DeleteFunc(a.Cures, func(c result.Cure) bool {
+		return c.Outcome != result.Works && slices.ContainsFunc(all, func(part result.Cure) bool {
+			return strings.HasPrefix(c.Name, part.Name+"-and-") && c.Outcome == part.Outcome && !more(of[c.Name], of[part.Name])
+		})
+	})
+	dropped := func(name string) bool {
+		named := func(c result.Cure) bool { return c.Name == name }
+		return slices.ContainsFunc(all, named) && !slices.ContainsFunc(a.Cures, named)
+	}
+	r.Strategies = slices.DeleteFunc(r.Strategies, func(s result.Strategy) bool { return dropped(s.Name) })
+	r.Thresholds = slices.DeleteFunc(r.Thresholds, func(t result.Threshold) bool { return dropped(t.Strategy) })
+}
+
+// level returns the same number for figures that differ little: it rises by two when they double.
+func level(x float64) int {
+	_, exponent := math.Frexp(max(x*x, 1e-6))
+	return exponent
+}
+
+// outage returns the longest time in which a slot had no primary.
+func outage(s *result.Strategy) float64 {
+	if !s.Diagnosis.Has(result.Unavailable) {
+		return 0
+	}
+	return s.Control.Longest.Mean
+}
 
 // more reports whether a strategy helps noticeably more than another one.
 func more(a, b *result.Strategy) bool {
 	return a.Throughput.Mean >= noticeable*b.Throughput.Mean || disturbed(b) > noticeable*disturbed(a) ||
 		b.Cost.LostWrites > noticeable*a.Cost.LostWrites
-}
-
-// hottest returns the workload that a bottleneck serves most: the one that it names, the one with its key, or the one
-// with most operations or bytes.
-func hottest(s *scenarios.Settings, b *result.Bottleneck) *scenarios.Workload {
-	hot, most := &scenarios.Workload{}, -1.0
-	for i := range s.Workloads {
-		w := &s.Workloads[i]
-		if w.Name == b.Workload || b.Key != "" && has(w, b.Key) {
-			return w
-		}
-		load := w.Rate
-		if b.Kind == result.ByNetwork {
-			load *= float64(w.ValueSize)
-		}
-		if load > most {
-			hot, most = w, load
-		}
-	}
-	return hot
-}
-
-// has reports whether a workload has a key.
-func has(w *scenarios.Workload, key string) bool {
-	if w.Key != "" || w.KeyList != nil {
-		return w.Key == key || slices.Contains(w.KeyList, key)
-	}
-	pattern := verbs.ReplaceAllString(regexp.QuoteMeta(w.KeyPattern), ".+")
-	is, err := regexp.MatchString("^"+pattern+"$", key)
-	return err == nil && is && w.KeyPattern != ""
-}
-
-// verbs are what stands for a part of a key in a pattern.
-var verbs = regexp.MustCompile(`%[0-9]*[dtf]`)
-
-// ownLines returns the lines of a strategy, for those that build upon it.
-func ownLines(changes []scenarios.Change) (lines []string) {
-	for len(changes) > 0 {
-		path, _, _ := strings.Cut(changes[0].Path, "[")
-		n := 1
-		for n < len(changes) && strings.HasPrefix(changes[n].Path, path+"[") {
-			n++
-		}
-		lines = append(lines, path+" = "+whole(path, changes[:n]))
-		changes = changes[n:]
-	}
-	return lines
-}
-
-// whole writes the value at a path as TOML. A list of tables is one value, of which each change is a part.
-func whole(path string, changes []scenarios.Change) string {
-	if changes[0].Path == path {
-		return literal(reflect.ValueOf(changes[0].Value))
-	}
-	var parts []string
-	if strings.HasPrefix(changes[0].Path, path+".") {
-		own := slices.Clone(changes)
-		for i := range own {
-			own[i].Path = strings.TrimPrefix(own[i].Path, path+".")
-		}
-		return "{ " + strings.Join(ownLines(own), ", ") + " }"
-	}
-	for len(changes) > 0 {
-		index, _, _ := strings.Cut(strings.TrimPrefix(changes[0].Path, path), "]")
-		element, n := path+index+"]", 1
-		for n < len(changes) && strings.HasPrefix(changes[n].Path, element) {
-			n++
-		}
-		parts = append(parts, whole(element, changes[:n]))
-		changes = changes[n:]
-	}
-	return "[" + strings.Join(parts, ", ") + "]"
-}
-
-// literal writes a value as TOML.
-func literal(v reflect.Value) string {
-	switch v.Kind() {
-	case reflect.Interface:
-		return literal(v.Elem())
-	case reflect.String:
-		return strconv.Quote(v.String())
-	case reflect.Slice:
-		parts := make([]string, v.Len())
-		for i := range parts {
-			parts[i] = literal(v.Index(i))
-		}
-		return "[" + strings.Join(parts, ", ") + "]"
-	}
-	return fmt.Sprint(v.Interface())
-}
-
-// table returns a strategy as TOML.
-func table(name string, lines []string) string {
-	return fmt.Sprintf("[strategy.%s]\n%s\n", name, strings.Join(append(lines, ""), "\n"))
 }

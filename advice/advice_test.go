@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -81,6 +82,14 @@ keys  = "user:%d"
 count = 10_000
 rate  = "330k/s"
 mix   = { set = 1.0 }`, "more-primaries", "cluster.replicas = 1"},
+		"keys that do not fit": {`
+maxmemory = "100KB"
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 5000
+rate  = "1k/s"
+mix   = { set = 1.0 }`, "more-memory", "node.maxmemory"},
 		"two counters": {`
 [cluster]
 primaries = 8
@@ -152,17 +161,56 @@ func TestCuresOfScenarios(t *testing.T) {
 			if testing.Short() {
 				t.Skip("simulates for long")
 			}
-			a, err := Find(t.Context(), func(o scenarios.Options) (*scenarios.Scenario, error) {
-				o.Set = []string{"seeds=1"}
-				return scenarios.Read("../scenarios/"+test.file+".toml", o)
-			}, "", simulate)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if c := a.Cures[0]; c.Name != test.want || c.Outcome == result.NoHelp || c.Outcome == result.Worse {
-				t.Errorf("got %s, which is %s, want %s", c.Name, c.Outcome, test.want)
-			}
+			wantCure(t, test.file, "", test.want)
 		})
+	}
+}
+
+// Some incidents are those of a later strategy, or of what only a limit makes a problem.
+func TestCuresOfStrategies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates for long")
+	}
+	wantCure(t, "claims/s07-read-your-own-write", "lag-3ms", "primary-reads", "stale.count == 0")
+	wantCure(t, "claims/s15-alternatives", "standalone", "cluster-advised")
+	wantCure(t, "claims/s42-chunks-before-grouping", "drawing", "pipeline-per-node", "commands_per_op <= 3")
+	wantCure(t, "cases/c26-one-asking-for-a-pipeline", "once", "asking-for-each")
+	wantCure(t, "cases/c36-data-too-old", "killed-after-70s", "replicas-of-any-age")
+	wantCure(t, "cases/c54-spare-replica-stays", "redis-3_0_5", "upgrade")
+	wantCure(t, "cases/c79-value-above-the-replicas-buffer", "", "larger-replica-buffer", "full_resyncs == 0")
+}
+
+func wantCure(t *testing.T, file, strategy, want string, keep ...string) {
+	t.Helper()
+	a, err := Find(t.Context(), func(o scenarios.Options) (*scenarios.Scenario, error) {
+		o.Set, o.Keep = []string{"seeds=1"}, keep
+		return scenarios.Read("../scenarios/"+file+".toml", o)
+	}, strategy, simulate)
+	if err != nil || len(a.Cures) == 0 {
+		t.Fatalf("%s: no cure: %v", file, err)
+	}
+	if c := a.Cures[0]; c.Name != want || c.Outcome == result.NoHelp || c.Outcome == result.Worse {
+		t.Errorf("%s: got %s, which is %s, want %s", file, c.Name, c.Outcome, want)
+	}
+}
+
+// A cure may change what the command line sets. It costs what no run shows, and cures for reads are ruled out.
+func TestAdviceOnACounter(t *testing.T) {
+	a, err := Find(t.Context(), func(o scenarios.Options) (*scenarios.Scenario, error) {
+		o.Set = []string{"duration=100ms", "workload.views.shards=1"}
+		return scenarios.Parse("f.toml", []byte(cluster+`
+[workload]
+views = { kind = "counter", key = "views", rate = "130k/s" }`), o)
+	}, "", simulate)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := a.Result.Strategies[1].Diagnosis
+	if d.Rank != 1 || !slices.Contains(d.Costs, result.Extra{Kind: result.LostAtomicity, Value: 1}) {
+		t.Errorf("the sharded counter: %+v", d)
+	}
+	if len(a.RuledOut) != 2 || !slices.Contains(a.RuledOut[0].Cures, "replica-reads") {
+		t.Errorf("ruled out: %+v", a.RuledOut)
 	}
 }
 

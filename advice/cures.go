@@ -1,9 +1,8 @@
 package advice
 
 import (
+	"cmp"
 	"fmt"
-	"math"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -13,22 +12,13 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
-	"hotslot/sim/wire"
-	"hotslot/workloads"
 )
-
-// A patient is a strategy with a problem.
-type patient struct {
-	settings *scenarios.Settings
-	outcome  *result.Strategy
-	hot      *scenarios.Workload // that the bottleneck serves most; nil without workloads
-}
 
 // A cure is one row: what people do about a bottleneck.
 type cure struct {
 	name    string
 	against []result.BottleneckKind
-	work    string // for people, beside changing a setting; %s is the hot workload
+	work    string // for people, beside changing a setting
 	// settings returns the lines of the strategy; none if the patient cannot have the cure.
 	settings func(p *patient) []string
 }
@@ -43,7 +33,13 @@ var (
 	disks    = []result.BottleneckKind{result.ByDisk}
 	database = []result.BottleneckKind{result.ByDatabase}
 	outages  = []result.BottleneckKind{result.ByFault}
+	memory   = []result.BottleneckKind{result.ByMemory}
+	anything []result.BottleneckKind // the cure looks for its own symptom
 )
+
+// lessAtomic are the cures that make several commands of one, or part keys that one transaction could take.
+var lessAtomic = []string{"sharded-counter", "divided-key", "narrow-hash-tag", "copies", "copies-of-the-hottest", "cluster",
+	"smaller-batches", "smaller-collections", "split-by-slot", "shorter-commands"}
 
 // cures are tried in this order.
 var cures = []cure{
@@ -73,14 +69,13 @@ var cures = []cure{
 			p.set(p.copied() && p.hot.Count > 10, "copy_keys = 10")...)
 	}},
 	{"move-hot-slot", append(slices.Clone(oneKey), result.ByBurst), "", func(p *patient) []string {
-		const most = 0.75 // of the commands: more would saturate another node as well
 		idle, key, b := p.idlest(), p.hotKey(), &p.outcome.Diagnosis.Bottleneck
 		before := max(0, b.FromS-1)
-		return lines(p.settings.Cluster.Gossip && idle != "" && key != "" && b.CommandShare < most,
+		return lines(p.settings.Cluster.Gossip && idle != "" && key != "" && !p.fillsNode(),
 			fmt.Sprintf(`event.move-hot-slot.at = "%gs"`, before), `event.move-hot-slot.do = "move-slots"`,
 			fmt.Sprintf("event.move-hot-slot.key = %q", key), fmt.Sprintf("event.move-hot-slot.node = %q", idle))
 	}},
-	{"local-cache", append(slices.Clone(busyCPU), result.ByNetwork), "", func(p *patient) []string {
+	{"local-cache", append(slices.Clone(busyCPU), result.ByNetwork), "keep values in each process", func(p *patient) []string {
 		if !p.reads() || p.settings.Client.Cache.Entries > 0 {
 			return nil
 		}
@@ -102,17 +97,76 @@ var cures = []cure{
 		if p.settings.Cluster.Kind != scenarios.KindCluster || p.settings.Cluster.Primaries > 500 {
 			return nil
 		}
-		more := []string{fmt.Sprintf("cluster.primaries = %d", 2*p.settings.Cluster.Primaries)}
+		more := []string{fmt.Sprintf("cluster.primaries = %d", p.primaries())}
 		if r := p.settings.Cluster.Replicas; len(r) > 1 { // one number for each of the primaries that there are
 			more = append(more, fmt.Sprintf("cluster.replicas = %d", r.Most()))
 		}
 		return more
 	}},
+	{"cluster", slices.Concat(anyNode, outages), "use a cluster client; keys of one command need a common hash tag", func(p *patient) []string {
+		c := &p.settings.Cluster
+		return lines(c.Kind != scenarios.KindCluster && c.Primaries == 1, `cluster.kind = "cluster"`,
+			fmt.Sprintf("cluster.primaries = %d", max(3, p.primaries())))
+	}},
+	{"more-memory", memory, "", func(p *patient) []string {
+		limit := float64(p.settings.Node.Maxmemory)
+		return lines(limit > 0, fmt.Sprintf(`node.maxmemory = "%dMB"`, 1+int64(p.growth()*limit/1e6)))
+	}},
+	{"eviction", memory, "be ready to lose any key", func(p *patient) []string {
+		cached := p.settings.Origin.On() || p.hot.TTL.Mean() > 0 // other keys may be the only copy
+		return lines(cached && p.outcome.Errors.Kinds["OOM"] > 0, `node.maxmemory_policy = "allkeys-lfu"`)
+	}},
+	{"compact-values", []result.BottleneckKind{result.ByNetwork, result.ByClient}, "encode values in half the bytes, if they allow it",
+		func(p *patient) []string {
+			decoding := p.settings.Client.CPUPerValue
+			if decoding == 0 && (p.hot.ValueSize < 1000 || p.hot.Count == 1) { // a single value is better cached
+				return nil
+			}
+			return append(p.set(true, "value_size = %d", p.hot.ValueSize/2),
+				lines(decoding > 0, fmt.Sprintf("client.cpu_per_value = %q", decoding/2))...)
+		}},
+	{"all-replicas", busyCPU, "", func(p *patient) []string {
+		return lines(p.settings.Client.ReadFrom == "nearest-replica", `client.read_from = "replica"`)
+	}},
+	{"reads-in-own-zone", busyCPU, "", func(p *patient) []string {
+		const own = "az-affinity-replicas-and-primary"
+		return lines(p.reads() && p.settings.Cluster.Zones > 1 && p.settings.Client.ReadFrom != own, fmt.Sprintf("client.read_from = %q", own))
+	}},
+	{"no-monitor", anything, "", func(p *patient) []string {
+		return p.events(func(e *fault.Event) []string {
+			return lines(e.Do == fault.DoMonitor && !e.When.Never(), `at = "never"`)
+		})
+	}},
+	{"follow-moved", anything, "", func(p *patient) []string {
+		return lines(p.settings.Client.OnMoved == "ignore" && p.outcome.Redirects.Moved > 0, `client.on_moved = "refresh"`)
+	}},
+	{"asking-for-each", anything, "", func(p *patient) []string {
+		return lines(p.settings.Client.Asking == "once" && p.outcome.Redirects.Ask > 0, `client.asking = "each"`)
+	}},
+	{"fair-replies", anything, "", func(p *patient) []string {
+		return lines(p.settings.Node.WriteBytesMax == 0, `node.max_write_per_turn = "64KiB"`)
+	}},
+	{"invalidation", anything, "", func(p *patient) []string {
+		c := &p.settings.Client.Cache
+		return lines(p.misses("stale.") && c.Entries > 0 && !c.Tracks(), `client.cache.invalidate = "tracking"`)
+	}},
+	{"broadcast-invalidation", anything, "", func(p *patient) []string {
+		return lines(p.misses("tracking."), `client.cache.invalidate = "broadcast"`)
+	}},
+	{"fair-rebalance", anything, "plan it with simulate plan", func(p *patient) []string {
+		return p.events(func(e *fault.Event) []string { return lines(e.Moves() && p.misses("node.slots"), `planner = "fair"`) })
+	}},
+	{"primary-reads", anything, "", func(p *patient) []string {
+		return lines(p.misses("stale.") && p.settings.Client.ReadFrom != client.FromPrimary, `client.read_from = "primary"`)
+	}},
+	{"set-with-ttl", anything, "write each key with SET EX", func(p *patient) []string {
+		return append(p.set(p.hot.ThenExpire, `command = "setex"`), p.set(p.hot.ThenExpire, "then_expire = false")...)
+	}},
 	{"io-threads", append(slices.Clone(busyCPU), result.ByNetwork), "", func(p *patient) []string {
 		return lines(p.settings.Node.IOThreads <= 1, "node.io_threads = 4")
 	}},
-	{"pipeline-per-node", busyCPU, "", func(p *patient) []string {
-		can := p.hot.Kind == "batch" && p.hot.Size > 1 && p.hot.Split != client.SplitNode
+	{"pipeline-per-node", append(slices.Clone(busyCPU), result.ByClient), "", func(p *patient) []string {
+		can := p.hot.Kind == "batch" && p.hot.Size > 1 && cmp.Or(p.hot.Split, p.settings.Client.Split) != client.SplitNode
 		return append(p.set(can, "split = %q", client.SplitNode), p.set(can, "chunk = 0")...)
 	}},
 	{"sharded-pubsub", busyCPU, "subscribe with SSUBSCRIBE", func(p *patient) []string {
@@ -131,10 +185,17 @@ var cures = []cure{
 		return lines(p.settings.Client.RefreshEvery > 0 && strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER"),
 			`client.refresh_every = "0s"`, "client.refresh_on_error = true")
 	}},
+	{"staggered-slot-maps", anything, "", func(p *patient) []string {
+		c := &p.settings.Client
+		return lines(c.RefreshTogether, "client.refresh_together = false", fmt.Sprintf("client.refresh_sources = %d", min(5, c.RefreshSources)))
+	}},
+	{"throttled-slot-maps", anything, "", func(p *patient) []string {
+		return lines(p.settings.Client.RefreshConcurrently, "client.refresh_concurrently = false", `client.refresh_min_interval = "1s"`)
+	}},
 	{"lazy-free", longWork, "", func(p *patient) []string {
 		return []string{"node.lazyfree_lazy_eviction = true", "node.lazyfree_lazy_user_del = true"}
 	}},
-	{"smaller-collections", append(slices.Clone(longWork), outages...), "split each collection over 16 keys; who needs all of it reads 16",
+	{"smaller-collections", append(slices.Clone(longWork), outages...), "split each collection over 16 keys; a read of all takes 16 commands",
 		func(p *patient) (all []string) {
 			for _, w := range p.settings.Workloads {
 				if w.Elements >= 1000 {
@@ -171,17 +232,17 @@ var cures = []cure{
 	{"more-proxies", []result.BottleneckKind{result.ByProxy}, "", func(p *patient) []string {
 		return []string{fmt.Sprintf("proxy.pods = %d", 2*p.settings.Proxy.Pods)}
 	}},
-	{"request-coalescing", append(database, oneKey...), "", func(p *patient) []string {
+	{"request-coalescing", append(database, oneKey...), "let reads of one key share a request", func(p *patient) []string {
 		return lines(p.reads() && p.settings.Client.Cache.Coalesce == "off", `client.cache.coalesce = "wait"`)
 	}},
-	{"ttl-jitter", database, "", func(p *patient) []string {
+	{"ttl-jitter", database, "vary each TTL at random", func(p *patient) []string {
 		return lines(p.settings.Origin.Jitter == 0 && p.hot.Count > 1, "origin.jitter = 0.25")
 	}},
-	{"serve-stale", database, "", func(p *patient) []string {
+	{"serve-stale", database, "answer with the old value while one request loads the new one", func(p *patient) []string {
 		return lines(p.settings.Client.Cache.Entries == 0, "client.cache.entries = 10000", `client.cache.ttl = "1s"`,
 			`client.cache.coalesce = "stale"`, `client.cache.stale_for = "5s"`)
 	}},
-	{"stampede-lock", database, "", func(p *patient) []string {
+	{"stampede-lock", database, "take a lock with SET NX before reading the database", func(p *patient) []string {
 		return lines(p.settings.Origin.Lock == 0, fmt.Sprintf("origin.lock = %q", 5*p.settings.Origin.Load.Mean()))
 	}},
 	{"split-by-slot", outages, "", func(p *patient) []string {
@@ -229,27 +290,47 @@ var cures = []cure{
 	{"fresh-slot-map", outages, "", func(p *patient) []string {
 		return lines(!p.settings.Client.RefreshOnError, "client.refresh_on_error = true", `client.refresh_every = "15s"`)
 	}},
-	{"reconnect-backoff", outages, "", func(p *patient) []string {
+	{"reconnect-backoff", anything, "", func(p *patient) []string {
 		pool := &p.settings.Client.Pool
-		return lines(pool.Keep && pool.BackoffMax < 10*time.Second, `client.pool.backoff = "50ms"`, `client.pool.backoff_max = "1m"`)
+		return lines(pool.Keep && pool.BackoffMax < 10*time.Second && (p.suffers(outages...) || p.found("connection-storm")),
+			`client.pool.backoff = "50ms"`, `client.pool.backoff_max = "1m"`)
 	}},
-	{"short-pool-wait", outages, "answer without the value if there is no connection", func(p *patient) []string {
+	{"short-pool-wait", append(slices.Clone(outages), result.ByConnections), "answer without the value if there is no connection", func(p *patient) []string {
 		c := &p.settings.Client
 		return lines(c.Connections > 0 && !c.Pipelined && (c.Pool.Wait == 0 || c.Pool.Wait > time.Second), `client.pool.wait = "200ms"`)
 	}},
-	{"larger-backlog", outages, "", func(p *patient) []string {
+	{"larger-backlog", anything, "", func(p *patient) []string {
 		return lines(p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 1, `node.repl_backlog_size = "256MB"`)
 	}},
+	{"larger-replica-buffer", anything, "", func(p *patient) []string {
+		limit := p.settings.Node.ReplicaBufferHard
+		return lines(limit > 0 && p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 0 &&
+			(p.found("resync-loop") || len(p.settings.Events) == 0),
+			fmt.Sprintf("node.client_output_buffer_limit_replica = %d", 8*limit), "node.client_output_buffer_limit_replica_soft = 0")
+	}},
+	{"replicas-in-sync", outages, "", func(p *patient) []string {
+		c := &p.settings.Client
+		return lines(c.ReadFrom != client.FromPrimary && !c.CheckReplicas, "client.check_replicas = true")
+	}},
+	{"listen-to-sentinels", outages, "", func(p *patient) []string {
+		return lines(!p.settings.Client.ListensToSentinels, "client.listens_to_sentinels = true")
+	}},
+	{"takeover", outages, "run CLUSTER FAILOVER TAKEOVER, since no majority is left to vote", func(p *patient) []string {
+		c := &p.settings.Cluster
+		replicas, last := p.orphans()
+		return lines(c.Kind == scenarios.KindCluster && 2*len(replicas) >= c.Primaries, `event.takeover-by-hand.do = "takeover"`,
+			fmt.Sprintf("event.takeover-by-hand.at = %q", last+2*c.NodeTimeout),
+			fmt.Sprintf("event.takeover-by-hand.nodes = [%s]", strings.Join(replicas, ", ")))
+	}},
 	{"longer-node-timeout", outages, "", func(p *patient) []string {
-		alive := slices.ContainsFunc(p.outcome.Findings, func(f result.Finding) bool { return f.Rule == "false-failover" })
-		return lines(alive && p.settings.Cluster.NodeTimeout.Seconds() < 15, `cluster.node_timeout = "15s"`)
+		return lines(p.found("false-failover") && p.settings.Cluster.NodeTimeout.Seconds() < 15, `cluster.node_timeout = "15s"`)
 	}},
 	{"min-replicas", outages, "", func(p *patient) []string {
 		return lines(p.outcome.Cost.LostWrites > 0 && p.settings.Node.MinReplicasToWrite == 0,
 			"node.min_replicas_to_write = 1", `node.min_replicas_max_lag = "1s"`)
 	}},
 	{"replicas-of-any-age", outages, "", func(p *patient) []string {
-		return lines(p.settings.Cluster.Replicas.Most() > 0 && slices.ContainsFunc(p.outcome.Findings, isDown),
+		return lines(p.settings.Cluster.Replicas.Most() > 0 && p.found("cluster-down"),
 			"cluster.replica_validity_factor = 0")
 	}},
 	{"replicas", outages, "", func(p *patient) []string {
@@ -257,10 +338,11 @@ var cures = []cure{
 		cut := slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool { // which would not name the new ones
 			return e.Do == fault.DoPartition && !e.When.Never()
 		})
-		return lines(n <= 2 && !cut, fmt.Sprintf("cluster.replicas = %d", n))
+		lacking := p.outcome.Diagnosis.Bottleneck.Kind == result.ByFault && (n == 1 || p.found("cluster-down"))
+		return lines(lacking && n <= 2 && !cut, fmt.Sprintf("cluster.replicas = %d", n))
 	}},
 	{"retries", outages, "make writes safe to repeat", func(p *patient) []string {
-		return lines(p.settings.Client.Retries < 100, "client.retries = 100", `client.retry_backoff_max = "500ms"`)
+		return lines(!p.outcome.Idle && p.settings.Client.Retries < 100, "client.retries = 100", `client.retry_backoff_max = "500ms"`)
 	}},
 	{"client-timeout", outages, "make writes safe to repeat", func(p *patient) []string {
 		const hangs = 60e6 // µs
@@ -273,110 +355,15 @@ var cures = []cure{
 	}},
 	{"retries-and-shorter-node-timeout", outages, "make writes safe to repeat",
 		func(p *patient) []string {
-			return lines(p.settings.Client.Retries < 100 && p.settings.Cluster.NodeTimeout.Seconds() > 5, "client.retries = 100",
+			return lines(!p.outcome.Idle && p.settings.Client.Retries < 100 && p.settings.Cluster.NodeTimeout.Seconds() > 5, "client.retries = 100",
 				`client.retry_backoff_max = "500ms"`, `cluster.node_timeout = "5s"`)
 		}},
-}
-
-// crossing returns the line that a cure has for each workload whose operations take keys of several slots: for scripts,
-// which cannot be split, or for other commands.
-func (p *patient) crossing(scripts bool, line func(*scenarios.Workload) string) (all []string) {
-	for i := range p.settings.Workloads {
-		w := &p.settings.Workloads[i]
-		command, _ := wire.ParseCommand(w.Command)
-		if p.outcome.Errors.Kinds["CROSSSLOT"] > 0 && w.Kind == "batch" && (command == wire.EVAL) == scripts &&
-			(!scripts || w.KeyList != nil) {
-			all = append(all, fmt.Sprintf("workload.%s.%s", w.Name, line(w)))
-		}
-	}
-	return all
-}
-
-// isDown reports whether a finding tells that slots have no primary when the run ends.
-func isDown(f result.Finding) bool { return f.Rule == "cluster-down" }
-
-// idlest returns the primary with most time to spare; "" if none has twice as much as the busiest one.
-func (p *patient) idlest() string {
-	var idle, busy *result.Node
-	for i := range p.outcome.Nodes {
-		n := &p.outcome.Nodes[i]
-		if n.Role != "primary" {
-			continue
-		}
-		if idle == nil || n.Utilization < idle.Utilization {
-			idle = n
-		}
-		if busy == nil || n.Utilization > busy.Utilization {
-			busy = n
-		}
-	}
-	if idle == nil || 2*idle.Utilization > busy.Utilization {
-		return ""
-	}
-	return idle.ID
-}
-
-// hotKey returns the key that the bottleneck is about; "" if there are several.
-func (p *patient) hotKey() string {
-	if p.hot.Count == 1 && p.hot.KeyPattern != "" && !verbs.MatchString(p.hot.KeyPattern) {
-		return p.hot.KeyPattern
-	}
-	return p.outcome.Diagnosis.Bottleneck.Key
-}
-
-// lasting returns a TTL for which a local cache is of use: each process reads a hot key ten times meanwhile.
-func (p *patient) lasting() time.Duration {
-	ttl := 100 * time.Millisecond
-	if keys := max(p.hot.Count, len(p.hot.KeyList)); keys == 1 && p.hot.Rate > 0 {
-		ten := 10 * float64(p.settings.Client.Processes) / p.hot.Rate
-		ttl = max(ttl, time.Duration(math.Ceil(ten))*time.Second)
-	}
-	return ttl
-}
-
-// wideTag is a hash tag that all keys of a pattern share, with what follows up to the number.
-var wideTag = regexp.MustCompile(`\{([^%}]+)\}([^%]*?):?%d`)
-
-// lines returns lines if a condition is true.
-func lines(can bool, all ...string) []string {
-	if !can {
-		return nil
-	}
-	return all
-}
-
-// set returns a setting of the hot workload if a condition is true.
-func (p *patient) set(can bool, format string, value ...any) []string {
-	return lines(can, "workload."+p.hot.Name+"."+fmt.Sprintf(format, value...))
-}
-
-// copied reports whether copies of the keys of the hot workload would be read. In a burst it is too late for them.
-func (p *patient) copied() bool {
-	return p.outcome.Diagnosis.Bottleneck.ToS == 0 && p.reads() && p.hot.Kind != "counter" && p.hot.Kind != "recorded"
-}
-
-// events returns the lines that a cure has for each event.
-func (p *patient) events(lines func(*fault.Event) []string) (all []string) {
-	for i := range p.settings.Events {
-		for _, line := range lines(&p.settings.Events[i]) {
-			all = append(all, fmt.Sprintf("event.%s.%s", p.settings.Events[i].Name, line))
-		}
-	}
-	return all
-}
-
-// reads reports whether the hot workload reads values that could come from elsewhere.
-func (p *patient) reads() bool {
-	switch p.hot.Kind {
-	case "keys":
-		return slices.ContainsFunc(p.hot.Mix, func(s workloads.Share) bool { return isRead(s.Command) })
-	case "batch":
-		return isRead(p.hot.Command)
-	}
-	return p.hot.Kind == "recorded"
-}
-
-func isRead(name string) bool {
-	c, known := wire.ParseCommand(name)
-	return known && !c.Writes()
+	{"upgrade", anything, "upgrade all nodes", func(p *patient) []string {
+		versions := gossip.Versions()
+		newest := versions[len(versions)-1]
+		// Versions differ in failovers, replication and eviction, not in what a hot key does.
+		matters := p.suffers(result.ByFault, result.ByBackground, result.ByBlocking) ||
+			p.outcome.Diagnosis.Has(result.MissesLimits) && !p.suffers(oneKey...)
+		return lines(matters && p.settings.Cluster.Rules() != newest, fmt.Sprintf("cluster.version = %q", newest))
+	}},
 }

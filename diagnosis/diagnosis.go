@@ -290,9 +290,11 @@ func change(s, ref *result.Strategy) result.Outcome {
 	return result.Similar
 }
 
-// Cheaper orders strategies that work: below 90%, no writes at risk, fewest machines, no stale reads, no evicted
-// keys, fewest further costs, fewest commands.
+// Cheaper orders strategies that work: below 90%, no writes at risk, least money, fewest machines, no stale reads, no
+// evicted keys, no lost atomicity, fewest further costs, fewest commands.
 func Cheaper(a, b *result.Strategy) int {
+	const samePrice = 1.01 // transfer between zones varies from run to run
+	least := samePrice * min(a.Cost.PricePerMonth, b.Cost.PricePerMonth)
 	rank := func(s *result.Strategy) []float64 {
 		amount := map[result.CostKind]float64{}
 		for _, c := range s.Diagnosis.Costs {
@@ -302,8 +304,9 @@ func Cheaper(a, b *result.Strategy) int {
 		if s.Diagnosis.Has(result.NearLimit) {
 			nearLimit = 1
 		}
-		return []float64{nearLimit, amount[result.BufferedWrites], amount[result.Machines], amount[result.StaleReads],
-			amount[result.EvictedKeys], float64(len(s.Diagnosis.Costs)), s.Cost.CommandsPerOp}
+		return []float64{nearLimit, amount[result.BufferedWrites], max(least, s.Cost.PricePerMonth), amount[result.Machines],
+			amount[result.StaleReads], amount[result.EvictedKeys], amount[result.LostAtomicity],
+			float64(len(s.Diagnosis.Costs)), s.Cost.CommandsPerOp}
 	}
 	return slices.Compare(rank(a), rank(b))
 }

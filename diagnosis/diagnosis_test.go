@@ -157,3 +157,18 @@ func TestCosts(t *testing.T) {
 		}
 	}
 }
+
+// Transfer between zones may cost more than further machines do.
+func TestCheaper(t *testing.T) {
+	with := func(price float64, kind result.CostKind) *result.Strategy {
+		return &result.Strategy{Cost: result.Cost{PricePerMonth: price},
+			Diagnosis: result.Diagnosis{Costs: []result.Extra{{Kind: kind, Value: 1}}}}
+	}
+	order := []*result.Strategy{with(901, result.EngineeringWork), with(900, result.LostAtomicity),
+		with(900, result.StaleReads), with(1050, result.Machines), with(2000, result.StaleReads)}
+	for i := range order[1:] {
+		if Cheaper(order[i], order[i+1]) >= 0 {
+			t.Errorf("number %d is not cheaper than the next one", i)
+		}
+	}
+}

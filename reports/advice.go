@@ -5,15 +5,15 @@ import (
 	"io"
 	"strings"
 
+	"hotslot/internal/text"
 	"hotslot/result"
 )
 
 // Advice writes for people what is wrong, what solves it, and the settings of the cures that work.
 func Advice(w io.Writer, a *result.Advice, style Style) error {
-	if err := Text(w, a.Result, style); err != nil {
-		return err
-	}
 	p := newPage(style)
+	p.report(result.Rounded(a.Result))
+	p.section(ruledOut(a))
 	p.section(untried(a))
 	for _, c := range effective(a) {
 		p.section(section{lines: cureLines(c)})
@@ -29,6 +29,7 @@ func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 		return err
 	}
 	var b strings.Builder
+	ruledOut(a).markdown(&b)
 	untried(a).markdown(&b)
 	for _, c := range effective(a) {
 		section{lines: cureLines(c)}.markdown(&b)
@@ -36,6 +37,15 @@ func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// ruledOut says which common cures cannot help, and why.
+func ruledOut(a *result.Advice) (s section) {
+	label := "CANNOT HELP"
+	for _, r := range a.RuledOut {
+		s.lines, label = append(s.lines, line{label, text.List(r.Cures) + ": " + r.Why + "."}), ""
+	}
+	return s
 }
 
 // untried says that cures are missing, if they are, or that none helps.

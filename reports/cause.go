@@ -232,6 +232,10 @@ func cost(c result.Extra) string {
 		return fmt.Sprintf("%s stale reads (%s)", text.Percent(n), text.Micros.Short(c.AgeUs))
 	case result.BufferedWrites:
 		return "writes buffered " + text.Micros.Short(n)
+	case result.LostAtomicity:
+		return "less atomicity"
+	case result.EngineeringWork:
+		return "engineering work"
 	case result.CrossSlotErrors:
 		return text.Plural(n, "CROSSSLOT error")
 	}

@@ -89,6 +89,9 @@ func HTML(w io.Writer, r *result.Result, e *Engine, lessons ...Lesson) error {
 // AdviceHTML writes what Advice writes as a page.
 func AdviceHTML(w io.Writer, a *result.Advice) error {
 	c := contentOf(result.Rounded(a.Result))
+	for _, l := range ruledOut(a).lines {
+		c.Verdict = append(c.Verdict, pageLine{l.label, l.text})
+	}
 	for _, cure := range effective(a) {
 		c.Cures = append(c.Cures, pageLine{cureLines(cure)[0].text, cure.Settings})
 	}

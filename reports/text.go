@@ -25,15 +25,8 @@ const (
 func Text(w io.Writer, r *result.Result, style Style) error {
 	r = result.Rounded(r)
 	p := newPage(style)
-	p.header(r)
-	for _, s := range summary(r, style.Details) {
-		p.section(s)
-	}
-	if style.Details {
-		for _, s := range details(r) {
-			p.section(s)
-		}
-	} else if names := detailNames(r); names != "" {
+	p.report(r)
+	if names := detailNames(r); names != "" && !style.Details {
 		p.section(section{lines: []line{{"MORE", "--details: " + names + ". --out DIR: all reports as files."}}})
 	}
 	if told := dumps(r); told != "" {
@@ -54,6 +47,18 @@ func newPage(style Style) *page {
 		style.Width = defaultWidth
 	}
 	return &page{style: style}
+}
+
+// report writes the first screen, and the details if the style wants them.
+func (p *page) report(r *result.Result) {
+	p.header(r)
+	sections := summary(r, p.style.Details)
+	if p.style.Details {
+		sections = append(sections, details(r)...)
+	}
+	for _, s := range sections {
+		p.section(s)
+	}
 }
 
 // header writes the title at the left and file, runs and duration at the right, or below if they do not fit; then the

@@ -135,4 +135,8 @@ const (
 	BufferedWrites       CostKind = "buffered-writes" // µs that a process keeps an acknowledged write, at most
 	CrossSlotErrors      CostKind = "crossslot-errors"
 	WritesLost           CostKind = "lost-writes"
+
+	// No run shows these, so only advice has them. Their value is the number of cures that cause them.
+	LostAtomicity   CostKind = "lost-atomicity"   // one command or transaction becomes several
+	EngineeringWork CostKind = "engineering-work" // beside changing a setting
 )

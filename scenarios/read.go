@@ -23,7 +23,7 @@ type Options struct {
 	Auto       bool           // as many seeds as it takes
 	Load       float64        // times the offered load of the file; 0: as it is
 	Keep       []string       // further limits for capacity.keep
-	More       string         // further strategies as TOML, which [vary] leaves as they are
+	More       string         // further strategies as TOML, whose settings neither [vary] nor Set change
 	// AnyFile lets recordings lie anywhere. Else only those below the scenario's folder are read: a scenario from
 	// somebody else cannot make others public.
 	AnyFile bool
@@ -228,6 +228,9 @@ func (l *loader) strategy(name string, base, patch *value) Errors {
 	tree := merge(base, patch)
 	if l.sets != nil {
 		tree = merge(tree, l.sets)
+		if added := l.more.get(name); added != nil {
+			tree = merge(tree, added)
+		}
 	}
 	tree = given(tree)
 	own := binder{recordings: l.recordings}
