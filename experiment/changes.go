@@ -136,6 +136,10 @@ func (m *comparison) compare(mean estimator, was, is []result.SeedFigure, worse 
 	if !paired {
 		d.Low, d.High = c.After.Low-c.Before.High, c.After.High-c.Before.Low
 	}
+	// The interval of a few seeds is wide. If each of them differs by more than is allowed, they agree all the same.
+	if paired && len(differences) > 0 && (slices.Min(differences) > worse || slices.Max(differences) < -worse) {
+		d.Low, d.High = slices.Min(differences), slices.Max(differences)
+	}
 	c.Change = result.Number(math.NaN())
 	if c.Before.Mean != 0 {
 		c.Change = result.Number(c.After.Mean/c.Before.Mean - 1)

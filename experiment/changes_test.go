@@ -101,3 +101,13 @@ func TestCompareOtherLoads(t *testing.T) {
 		}
 	}
 }
+
+// Two seeds that are both far worse do not disagree, however wide their interval is.
+func TestFewSeedsThatAgree(t *testing.T) {
+	runs := func(a, b float64) *result.Strategy {
+		return &result.Strategy{Runs: []result.SeedFigure{{Seed: 1, P99: a}, {Seed: 2, P99: b}}}
+	}
+	if c := changesOf(newMean, runs(200, 200), runs(900, 1400), 0.05); !c.Fails() {
+		t.Errorf("got %+v", c.Metrics)
+	}
+}
