@@ -19,20 +19,23 @@ import (
 // A Question asks how much load the strategies of a scenario carry, or what it takes to carry a load.
 type Question struct {
 	Options
-	Load float64 // with Vary: times the scenario's offered load
-	Vary string  // path of a setting; "": the load is varied
-	From int     // least value of that setting
-	To   int     // greatest value
-	Lose string  // place whose nodes die, such as "busiest primary"; "": none do
+	Load  float64 // with Vary: times the scenario's offered load
+	Vary  string  // path of a setting; "": the load is varied
+	From  int     // least value of that setting
+	To    int     // greatest value
+	Lose  string  // place whose nodes die, such as "busiest primary"; "": none do
+	Shard Shard   // answers for its share of the strategies; the zero value: for all
 	// Read returns the scenario with one strategy and further settings, such as cluster.primaries=3.
 	Read func(strategy string, set ...string) (*scenarios.Scenario, error)
 }
 
 const (
-	precision  = 0.01 // of the highest load
-	shorter    = 4    // times shorter are the first trials
-	enough     = 5e5  // operations tell a load that is carried from one that is 1% above
-	trialsMost = 40   // of a strategy at one length
+	precision  = 0.01      // of the highest load
+	shorter    = 4         // times shorter are the first trials
+	enough     = 5e5       // operations tell a load that is carried from one that is 1% above
+	fewest     = 1000      // operations that a run keeps, however low its load is
+	trialsMost = 40        // loads of a strategy at one length
+	keysMost   = 5_000_000 // of a workload; of more, a sample is simulated, since each run stores them anew
 	// electionMost is how long an election takes that is won at the first try, with the delay before it.
 	electionMost = 2 * time.Second
 )
@@ -54,27 +57,30 @@ func Capacity(ctx context.Context, s *scenarios.Scenario, q Question) (*result.C
 		Scenario: scenarioOf(s),
 		Load:     q.Load, Vary: q.Vary, From: q.From, To: q.To, Lost: q.Lose}
 	var all []*search
-	for _, strategy := range s.Strategies {
+	for i, strategy := range s.Strategies {
 		one := &search{strategy: strategy, axis: factors(precision), question: &q, begin: []float64{1}}
 		if q.Vary != "" {
 			one.axis, one.begin = values(q.From, q.To), []float64{-float64(q.To)}
 		}
 		one.limits = limitsOf(s, &strategy)
-		if len(one.limits) == 0 {
+		if !slices.ContainsFunc(one.limits, func(l scenarios.Threshold) bool { return l.Expr != fits.Expr || q.Vary != "" }) {
 			return nil, ErrUnlimited
 		}
-		if q.Lose != "" { // a scenario that cannot have the loss is told before the search
-			after := &search{question: &q, strategy: strategy, before: one}
-			if _, err := after.trial(one.begin[0], true); err != nil {
-				return nil, err
-			}
+		first, err := one.check()
+		if err != nil {
+			return nil, err
+		}
+		for _, w := range first.strategy.Settings.Workloads {
+			out.Sampled = out.Sampled || w.Sample > 0
 		}
 		for _, l := range one.limits {
 			if !slices.Contains(out.Keep, l.Expr) {
 				out.Keep = append(out.Keep, l.Expr)
 			}
 		}
-		all = append(all, one)
+		if q.Shard.has(i) {
+			all = append(all, one)
+		}
 	}
 	err := searchAll(ctx, t, all)
 	if q.Lose != "" {
@@ -109,8 +115,15 @@ var (
 		Op: "<", Low: 0.001}
 )
 
-// limitsOf returns the limits of a strategy: those of the scenario, and that an open load is served at all.
+// fits is the limit of nodes that may not evict keys.
+var fits = scenarios.Threshold{Expr: "memory.needed <= 100%", Quantity: measurement.Quantity{Metric: "memory.needed"},
+	Op: "<=", Low: 1}
+
+// limitsOf returns the limits of a strategy: that its keys fit, those of the scenario, and that an open load is served.
 func limitsOf(s *scenarios.Scenario, strategy *scenarios.Strategy) (limits []scenarios.Threshold) {
+	if n := &strategy.Settings.Node; n.Maxmemory > 0 && n.MaxmemoryPolicy == "noeviction" {
+		limits = append(limits, fits)
+	}
 	for _, l := range s.Limits {
 		if l.Strategy == strategy.Name {
 			limits = append(limits, l)
@@ -178,9 +191,29 @@ type search struct {
 	before   *search            // the same without a loss; nil: this is it
 }
 
+// check returns the first trial, or why the scenario cannot have the range or the loss. So no search ends halfway.
+func (s *search) check() (trial, error) {
+	last := *s
+	if s.question.Lose != "" {
+		last.before = s
+	}
+	if _, err := last.trial(s.most, true); err != nil {
+		return trial{}, err
+	}
+	return last.trial(s.begin[0], true)
+}
+
+// telling returns the points that tell where the limit is. A value may fail although a smaller one holds.
+func (s *search) telling(known []point) []point {
+	if s.question.Vary == "" {
+		return known
+	}
+	return fromSmallest(known)
+}
+
 // afterLoss returns the search with nodes that die, from the highest load without that down; nil if there is none.
 func (s *search) afterLoss() *search {
-	low, _ := edge(s.whole, holding[0])
+	low, _ := edge(s.telling(s.whole), holding[0])
 	if low == nil {
 		return nil
 	}
@@ -194,7 +227,7 @@ func (s *search) afterLoss() *search {
 func (s *search) loss() []string {
 	settings := s.strategy.Settings
 	if !s.before.timed() {
-		shorten(&settings, true)
+		setLength(&settings, 1, true)
 	}
 	at := settings.Warmup + time.Second
 	return []string{fmt.Sprintf("event.worst-minute={ at = %q, do = \"kill\", node = %q }", at, s.question.Lose),
@@ -208,14 +241,18 @@ func (s *search) next(whole bool) []float64 {
 		known, stride = s.whole, -2
 	}
 	switch {
-	case !whole && s.timed(), len(known) >= trialsMost:
+	case !whole && s.timed():
+		return nil
+	case known != nil && s.question.Vary != "":
+		return s.nextValues(known, stride)
+	case len(known) >= trialsMost:
 		return nil
 	case known != nil:
 		return s.axis.next(known, stride)
 	case s.short == nil:
 		return s.begin
 	}
-	low, high := edge(s.short, holding[0])
+	low, high := edge(s.telling(s.short), holding[0])
 	var ends []float64
 	for _, end := range []*point{low, high} {
 		if end != nil {
@@ -223,6 +260,24 @@ func (s *search) next(whole bool) []float64 {
 		}
 	}
 	return ends
+}
+
+// nextValues returns the positions of the next values: by bisection, then those that it has overlooked. Of these, a
+// value that has failed in a short trial gets no whole run.
+func (s *search) nextValues(known []point, stride int) []float64 {
+	left := fromSmallest(known)
+	if next := s.axis.next(left, stride+len(known)-len(left)); next != nil {
+		return next
+	}
+	for _, p := range s.short {
+		if p.verdict == result.Fail && !slices.ContainsFunc(known, func(q point) bool { return q.at == p.at }) {
+			left = append(left, p)
+		}
+	}
+	if at, is := s.overlooked(left); is {
+		return []float64{at}
+	}
+	return nil
 }
 
 // timed reports whether a shorter run would be another one: something happens at an instant.
@@ -255,14 +310,16 @@ func (s *search) trial(at float64, whole bool) (trial, error) {
 		strategy = changed.Strategies[0]
 	}
 	strategy.Settings = strategy.Settings.Times(factor)
+	strategy.Settings.SampleAbove(keysMost)
 	if !s.timed() {
-		shorten(&strategy.Settings, whole)
+		setLength(&strategy.Settings, factor, whole)
 	}
 	return trial{strategy, s.limits}, nil
 }
 
-// shorten ends a run when it has told enough.
-func shorten(s *scenarios.Settings, whole bool) {
+// setLength ends a run when it has told enough. At a small factor of the load it lasts longer: a handful of operations
+// would keep or break any limit at random.
+func setLength(s *scenarios.Settings, factor float64, whole bool) {
 	rate := 0.0
 	for _, w := range s.Workloads {
 		rate += w.Rate
@@ -270,6 +327,8 @@ func shorten(s *scenarios.Settings, whole bool) {
 	share := 1.0
 	if operations := float64(rate * s.Duration.Seconds()); operations > enough {
 		share = enough / operations
+	} else if operations > 0 {
+		share = max(1, min(fewest/operations, 1/factor))
 	}
 	if !whole {
 		share /= shorter
@@ -286,13 +345,23 @@ func (s *search) learn(at float64, o outcome, whole bool) {
 		if o.verdict == result.Fail && use >= 1 { // the hot node serves what it can, the others all that comes
 			use = o.strategy.Offered / max(1, o.strategy.Throughput.Mean)
 		}
-		if p.guess = at / max(use, 1e-6); s.question.Vary != "" {
+		switch {
+		case s.question.Vary != "" && o.broken == fits.Expr:
+			p.guess = at * o.strategy.Cost.MemoryNeeded
+		case o.atAnyLoad():
+			p.guess = s.least
+		case s.question.Vary != "":
 			p.guess = at * use
+		default:
+			p.guess = at / max(use, 1e-6)
 		}
+		p.spread = o.spread()
 	}
 	if !whole {
 		s.short = append(s.short, p)
-		return
+		if settled := at == s.least && o.hopeless(); !settled {
+			return
+		}
 	}
 	s.whole, s.outcomes = append(s.whole, p), append(s.outcomes, o)
 	s.draw(at, o)
@@ -356,14 +425,17 @@ func busiestUse(s *result.Strategy) float64 {
 // answer sums up what the whole runs have shown.
 func (s *search) answer() result.Carried {
 	if b := s.before; b != nil { // more than without a loss is not carried
-		if _, high := edge(b.whole, holding[1]); high != nil {
+		if _, high := edge(b.telling(b.whole), holding[1]); high != nil {
 			s.whole, s.outcomes = append(s.whole, *high), append(s.outcomes, b.outcomes[slices.Index(b.whole, *high)])
 		}
 	}
 	c := result.Carried{Name: s.strategy.Name, Limit: result.GivesWay{Slot: -1}}
 	unknown := result.Number(math.NaN())
-	low, _ := edge(s.whole, holding[0])
-	_, high := edge(s.whole, holding[1])
+	low, open := edge(s.telling(s.whole), holding[0])
+	_, high := edge(s.telling(s.whole), holding[1])
+	if s.question.Vary != "" { // the next value tells why no smaller one is enough, even if seeds disagree about it
+		high = open
+	}
 	c.Factor, c.Rate = [2]result.Number{0, unknown}, [2]result.Number{0, unknown}
 	factor := func(p *point) result.Number {
 		if s.question.Vary != "" {
@@ -375,10 +447,11 @@ func (s *search) answer() result.Carried {
 		o := s.outcomes[slices.Index(s.whole, *low)].strategy
 		c.Factor[0], c.Rate[0] = factor(low), result.Number(o.Throughput.Mean)
 		c.Cost = result.CarriedCost{Machines: o.Cost.Machines, PricePerMonth: o.Cost.PricePerMonth}
+		c.Memory = o.Cost.MemoryNeeded
 		if s.question.Vary != "" {
 			c.Needs = int(-low.at)
 		}
-		if o.Control != nil && s.before != nil {
+		if o.Control != nil && o.Control.Longest.Mean > 0 && s.before != nil {
 			c.Outage = o.Control.Longest.Mean / 1e6
 		}
 	}
@@ -386,12 +459,17 @@ func (s *search) answer() result.Carried {
 		o := s.outcomes[slices.Index(s.whole, *high)]
 		c.Factor[1], c.Limit.Metric = factor(high), o.broken
 		if o.strategy != nil {
-			if s.before != nil { // the failover was over by then
+			if s.before != nil && !o.atAnyLoad() { // the failover was over by then
 				diagnosis.WithoutFault(o.strategy)
 			}
 			b := &o.strategy.Diagnosis.Bottleneck
 			c.Rate[1] = result.Number(o.strategy.Offered)
-			c.Limit = result.GivesWay{Metric: o.broken, Node: b.Node, Slot: b.Slot, Key: b.Key, Strategy: o.strategy}
+			c.Limit = result.GivesWay{Metric: o.broken, Node: b.Node, Slot: b.Slot, Key: b.Key,
+				Strategy: o.strategy, Measured: o.measured}
+			c.Memory = cmp.Or(c.Memory, o.strategy.Cost.MemoryNeeded)
+			if b.Kind == result.BySlot {
+				c.Limit.Keys = b.Keys
+			}
 			if b.Kind == "" {
 				c.Limit.Node = busiest(o.strategy).ID
 			}

@@ -164,3 +164,24 @@ func TestCapacityAfterLoss(t *testing.T) {
 		t.Errorf("carries %v times the load, and %v after a loss with an outage of %v s: %+v", b.Factor, a.Factor, a.Outage, a.Limit)
 	}
 }
+
+// A key with a value of 1,000 bytes takes a little more than 1.1 KB. Nothing is written, so no operation fails.
+func TestClusterIsSizedForItsData(t *testing.T) {
+	for _, test := range [][2]string{{"20000", "2MB"}, {"2000000000", "200GB"}} {
+		read := func(_ string, set ...string) (*scenarios.Scenario, error) {
+			return scenarios.Parse("f.toml", []byte(oneNode), scenarios.Options{Set: append(set, "duration=50ms", "warmup=0s",
+				"seeds=1", "workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1])})
+		}
+		s, err := read("")
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := Capacity(t.Context(), s, Question{Load: 1, Vary: "cluster.primaries", From: 11, To: 13, Read: read})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Strategies[0]; got.Needs != 12 || got.Limit.Metric != fits.Expr {
+			t.Errorf("%s keys: got %+v, want 12 primaries", test[0], got)
+		}
+	}
+}

@@ -99,8 +99,8 @@ type experiment struct {
 	options  Options
 	cache    *workloads.Cache
 	plans    []*plan
-	samples  [][]*sample        // by strategy and seed; nil where not finished
-	mine     func(run int) bool // nil: all runs are
+	samples  [][]*sample // by strategy and seed; nil where not finished
+	shard    Shard       // whose runs are made
 	overruns overruns
 	auto     *result.Auto // how the number of seeds came about; nil: it was given
 }
@@ -181,7 +181,7 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 		wg.Go(func() {
 			for i, ok := take(); ok; i, ok = take() {
 				seed, strategy := i/len(e.plans), i%len(e.plans)
-				if (e.mine == nil || e.mine(i)) && !e.overruns.known(strategy) {
+				if e.shard.has(i) && e.samples[strategy][seed] == nil && !e.overruns.known(strategy) {
 					s, err := e.runOne(ctx, e.plans[strategy], e.seed(seed))
 					if err != nil && !e.overruns.took(strategy, err) {
 						cancel(err)
@@ -284,11 +284,18 @@ func (e *experiment) result(partial bool) *result.Result {
 
 // scenarioOf says which scenario was run, and by what.
 func scenarioOf(s *scenarios.Scenario) result.Scenario {
-	about := result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.About}
-	if build, ok := debug.ReadBuildInfo(); ok {
-		about.By = build.Main.Version
+	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.About, By: Version()}
+}
+
+// release is set by the linker, see .ci/release.
+var release string
+
+// Version returns the version of the simulator: that of its release, or else what Go knows of the build.
+func Version() string {
+	if build, ok := debug.ReadBuildInfo(); ok && release == "" {
+		return build.Main.Version
 	}
-	return about
+	return release
 }
 
 // modelOf sums up the simulated cluster.

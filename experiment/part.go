@@ -13,13 +13,23 @@ import (
 	"hotslot/workloads"
 )
 
-// A Part is some of the runs of an experiment, so that several machines can share it. It is plain data, from which
-// Merge makes the result to the last bit.
+// A Shard is the share of one of several machines: number Index, from 1, of so many.
+type Shard struct {
+	Index int `json:"index"`
+	Of    int `json:"of"`
+}
+
+// has reports whether a shard has the i-th of all that is shared out. Each takes every n-th, so that all take about as
+// long. The zero value has everything.
+func (s Shard) has(i int) bool { return s.Of == 0 || i%s.Of == s.Index-1 }
+
+// A Part is what a shard has found: some runs of an experiment, or the capacity of some strategies. It is plain data,
+// from which Merge and MergeCapacity make the whole to the last bit.
 type Part struct {
-	Hash  string    `json:"hash"`  // of the scenario
-	Index int       `json:"index"` // from 1 to Of
-	Of    int       `json:"of"`
-	Runs  []PartRun `json:"runs"`
+	Hash string `json:"hash"` // of the scenario
+	Shard
+	Runs     []PartRun        `json:"runs"`
+	Capacity *result.Capacity `json:"capacity,omitzero"`
 }
 
 // A PartRun is the outcome of one run.
@@ -51,10 +61,10 @@ func (r *PartRun) sample() *sample {
 	return s
 }
 
-// RunPart runs part number index of so many. Every part takes each n-th run, so that all take about as long.
-func RunPart(ctx context.Context, s *scenarios.Scenario, index, of int, o Options) (*Part, error) {
+// RunPart makes the runs of a shard. If results decide how many seeds there are, it runs all that may be needed.
+func RunPart(ctx context.Context, s *scenarios.Scenario, shard Shard, o Options) (*Part, error) {
 	e := &experiment{scenario: s, options: o, cache: workloads.NewCache(), overruns: overruns{of: map[int]*RunError{}},
-		mine: func(run int) bool { return run%of == index-1 }}
+		shard: shard}
 	if err := e.prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -64,7 +74,7 @@ func RunPart(ctx context.Context, s *scenarios.Scenario, index, of int, o Option
 	if err := e.overruns.first(); err != nil {
 		return nil, err // of one strategy, which no part could run
 	}
-	p := &Part{Hash: s.Hash, Index: index, Of: of}
+	p := &Part{Hash: s.Hash, Shard: shard}
 	for i, samples := range e.samples {
 		for seed, r := range samples {
 			if r == nil {
@@ -92,7 +102,7 @@ func Merge(s *scenarios.Scenario, parts []*Part) (*result.Result, error) {
 	for _, p := range parts {
 		for _, r := range p.Runs {
 			i := slices.IndexFunc(s.Strategies, func(st scenarios.Strategy) bool { return st.Name == r.Strategy })
-			if i < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.plans[i].wanted) {
+			if i < 0 || r.Seed < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.plans[i].wanted) {
 				return nil, fmt.Errorf("part %d was run with other settings", p.Index)
 			}
 			e.samples[i][r.Seed] = r.sample()
@@ -101,18 +111,42 @@ func Merge(s *scenarios.Scenario, parts []*Part) (*result.Result, error) {
 	if len(e.finished()) < s.Seeds {
 		return nil, fmt.Errorf("the parts lack some of %d seeds: they were run with other settings", s.Seeds)
 	}
-	return e.result(false), nil
+	_, err := e.runSeeds(context.Background()) // runs nothing, but stops at the seed at which one machine would
+	return e.result(false), err
+}
+
+// MergeCapacity is Merge for the parts of a search.
+func MergeCapacity(s *scenarios.Scenario, parts []*Part) (*result.Capacity, error) {
+	if err := complete(s, parts); err != nil {
+		return nil, err
+	}
+	whole, found := *parts[0].Capacity, map[string]result.Carried{}
+	whole.Runs, whole.Strategies = 0, nil
+	for _, p := range parts {
+		whole.Runs += p.Capacity.Runs
+		for _, one := range p.Capacity.Strategies {
+			found[one.Name] = one
+		}
+	}
+	for _, strategy := range s.Strategies {
+		one, is := found[strategy.Name]
+		if !is {
+			return nil, fmt.Errorf("the parts lack strategy %s: they were run with other settings", strategy.Name)
+		}
+		whole.Strategies = append(whole.Strategies, one)
+	}
+	return &whole, nil
 }
 
 // complete reports parts that are missing, doubled, or of something else.
 func complete(s *scenarios.Scenario, parts []*Part) error {
-	times := make([]int, parts[0].Of)
+	times := make([]int, max(0, parts[0].Of))
 	for _, p := range parts {
 		switch {
 		case p.Hash != s.Hash:
 			return fmt.Errorf("part %d is of another version of %s. Run it again", p.Index, s.File)
 		case p.Of != len(times) || p.Index < 1 || p.Index > p.Of:
-			return fmt.Errorf("part %d is one of %d, and others are of %d", p.Index, p.Of, len(times))
+			return fmt.Errorf("part %d is one of %d, and others are of %d. Delete the older ones", p.Index, p.Of, len(times))
 		}
 		times[p.Index-1]++
 	}
@@ -126,9 +160,10 @@ func complete(s *scenarios.Scenario, parts []*Part) error {
 	}
 	switch {
 	case missing != nil:
-		return fmt.Errorf("of %d parts, these are missing: %s", len(times), strings.Join(missing, ", "))
+		return fmt.Errorf("of %d parts, these are missing: %s. Run them, such as with --shard %s/%[1]d", len(times),
+			strings.Join(missing, ", "), missing[0])
 	case doubled != nil:
-		return fmt.Errorf("these parts are there twice: %s", strings.Join(doubled, ", "))
+		return fmt.Errorf("these parts are there twice: %s. Delete one of each", strings.Join(doubled, ", "))
 	}
 	return nil
 }

@@ -14,8 +14,18 @@ type point struct {
 	verdict result.Verdict
 	// guess is where the verdict changes, as far as this trial can tell: the load at which its busiest resource is in
 	// use all the time. 0: unknown.
-	guess float64
+	guess  float64
+	spread spread
 }
+
+// A spread is how the load lies on the nodes. It tells what a value that fails says of other values.
+type spread int
+
+const (
+	even        spread = iota // all nodes are alike: smaller values fail too, unless the value itself adds work
+	uneven                    // hot slots meet on a node: with a smaller value they may lie apart
+	indivisible               // one slot is too much, or the load is not the cause: smaller values fail too
+)
 
 // An axis is what a search varies: the limits hold at low positions and fail at high ones.
 type axis struct {
@@ -71,6 +81,41 @@ func (a *axis) next(known []point, stride int) (wanted []float64) {
 		}
 	}
 	return wanted
+}
+
+// overlooked returns the position of a value that bisection has passed over, and that may be enough; false if there is
+// none. It walks down from the smallest value that holds, until one fails that rules out all smaller ones. If no value
+// holds, the greatest may be too great, so it also doubles its way up from the least.
+func (a *axis) overlooked(known []point) (at float64, is bool) {
+	tried := func(at float64) int { return slices.IndexFunc(known, func(p point) bool { return p.at == at }) }
+	low, high := edge(fromSmallest(known), holding[0])
+	if high == nil {
+		return 0, false
+	}
+	if low == nil && high.spread != indivisible {
+		for at := a.most; at > a.least; at *= 2 {
+			if tried(at) < 0 {
+				return at, true
+			}
+		}
+	}
+	for at := high.at; at <= a.most; at++ {
+		i := tried(at)
+		if i < 0 {
+			return at, true
+		}
+		if known[i].spread != uneven {
+			break
+		}
+	}
+	return 0, false
+}
+
+// fromSmallest returns the points of the smallest value that holds, and of all smaller ones.
+func fromSmallest(known []point) []point {
+	return slices.DeleteFunc(slices.Clone(known), func(p point) bool {
+		return slices.ContainsFunc(known, func(q point) bool { return q.verdict == result.Pass && q.at > p.at })
+	})
 }
 
 // holding are the two readings of an inconclusive verdict.

@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"math"
+	"slices"
 	"testing"
 
 	"hotslot/result"
@@ -74,6 +75,26 @@ func TestSearchFindsTheSmallestValue(t *testing.T) {
 			t.Errorf("%v fails, want %d", high, needs-1)
 		case trials > 12:
 			t.Errorf("%d trials for %d", trials, needs)
+		}
+	}
+}
+
+// More is not always better: hot slots may meet on one node of a larger cluster, and too many shards add work.
+func TestSearchFindsValuesThatBisectionOverlooks(t *testing.T) {
+	for _, test := range []struct {
+		holds  []int
+		spread spread
+	}{{[]int{9, 16, 17, 40, 64}, uneven}, {[]int{23}, uneven}, {[]int{10, 11, 12, 13}, even}} {
+		s := &search{axis: values(3, 64), question: &Question{Vary: "n"}}
+		for next := []float64{-64}; next != nil; next = s.nextValues(s.whole, 2) {
+			p := point{at: next[0], verdict: result.Fail, spread: test.spread}
+			if slices.Contains(test.holds, int(-p.at)) {
+				p.verdict = result.Pass
+			}
+			s.whole = append(s.whole, p)
+		}
+		if low, _ := edge(s.telling(s.whole), holding[0]); low == nil || int(-low.at) != test.holds[0] {
+			t.Errorf("of %v it found %+v", test.holds, low)
 		}
 	}
 }

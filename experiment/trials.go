@@ -30,8 +30,9 @@ type trial struct {
 // An outcome is what came of a trial.
 type outcome struct {
 	verdict  result.Verdict
-	broken   string           // the first limit that does not hold; "" if all do
-	strategy *result.Strategy // nil if the trial was too large to be run, which counts as failed
+	broken   string            // the first limit that does not hold; "" if all do
+	measured *result.Threshold // that limit; nil if the load is not served
+	strategy *result.Strategy  // nil if the trial was too large to be run, which counts as failed
 }
 
 // run runs trials side by side, each with so many seeds.
@@ -69,13 +70,45 @@ func outcomeOf(r *result.Result, name string) outcome {
 		return o
 	}
 	o.strategy, o.verdict = &r.Strategies[i], result.Pass
-	if o.strategy.Diagnosis.Has(result.Overloaded) { // whatever the limits are: the load is not carried
-		o.verdict, o.broken = result.Fail, keepsUp.Expr
-	}
 	for _, t := range r.Thresholds {
 		if t.Strategy == name && t.Verdict != result.Pass && o.verdict != result.Fail {
-			o.verdict, o.broken = t.Verdict, t.Expr
+			o.verdict, o.broken, o.measured = t.Verdict, t.Expr, &t
 		}
 	}
+	if o.strategy.Diagnosis.Has(result.Overloaded) && !o.atAnyLoad() { // whatever the limits are
+		o.verdict, o.broken, o.measured = result.Fail, keepsUp.Expr, nil
+	}
 	return o
+}
+
+// atAnyLoad reports whether a trial fails for a reason that less load is unlikely to remove: the keys do not fit, or
+// slots are left without a primary.
+func (o *outcome) atAnyLoad() bool {
+	return o.verdict == result.Fail && (o.broken == fits.Expr || len(o.strategy.Uncovered) > 0)
+}
+
+// hopeless reports whether a trial fails by so much, and for such a reason, that neither a longer run nor a smaller
+// cluster can pass.
+func (o *outcome) hopeless() bool {
+	const far = 0.8 // of the offered load
+	return o.strategy != nil && o.verdict == result.Fail && o.spread() == indivisible &&
+		(o.atAnyLoad() || o.strategy.Throughput.Mean < far*o.strategy.Offered)
+}
+
+// spread returns how the load of a trial lies on the nodes.
+func (o *outcome) spread() spread {
+	const alone, ahead = 0.9, 1.1
+	if b := &o.strategy.Diagnosis.Bottleneck; o.atAnyLoad() || b.Slot >= 0 && b.CommandShare >= alone {
+		return indivisible
+	}
+	hot, sum, peers := busiest(o.strategy), 0.0, 0.0
+	for _, n := range o.strategy.Nodes {
+		if n.Role == hot.Role {
+			sum, peers = sum+n.Utilization, peers+1
+		}
+	}
+	if hot.Utilization > ahead*sum/peers {
+		return uneven
+	}
+	return even
 }

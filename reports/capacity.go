@@ -3,6 +3,7 @@ package reports
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"hotslot/internal/text"
@@ -12,14 +13,32 @@ import (
 // Explain fills in why each strategy carries no more: the sentence that a report of its run would have.
 func Explain(c *result.Capacity) {
 	for i := range c.Strategies {
-		limit := &c.Strategies[i].Limit
-		if s := limit.Strategy; s != nil {
-			n := busiestNode(s)
-			if limit.Text = strings.TrimSuffix(cause(s), "."); limit.Text == "" && n.Utilization >= worthTelling {
-				limit.Text = fmt.Sprintf("The busiest node is %s, at %s CPU", n.ID, text.Percent(n.Utilization))
-			}
-		}
+		c.Strategies[i].Limit.Text = givesWay(&c.Strategies[i])
 	}
+}
+
+func givesWay(c *result.Carried) string {
+	s, t := c.Limit.Strategy, c.Limit.Measured
+	switch {
+	case s == nil && text.Finite(float64(c.Factor[1])):
+		return "The run is too large to be simulated"
+	case s == nil:
+		return ""
+	case t != nil && t.Verdict == result.Inconclusive:
+		return "Seeds disagree: " + value(*t) + " on average"
+	case t != nil && metricOf(*t) == "memory.needed":
+		return fmt.Sprintf("The keys of the fullest primary need %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
+	case len(s.Uncovered) > 0:
+		return "Slots stay unavailable: no replica takes over"
+	case cause(s) != "":
+		return strings.TrimSuffix(cause(s), ".")
+	case t != nil && c.Nothing():
+		return "It is " + value(*t) + " although nothing is saturated"
+	}
+	if n := busiestNode(s); n.Utilization >= worthTelling {
+		return fmt.Sprintf("The busiest node is %s, at %s CPU", n.ID, text.Percent(n.Utilization))
+	}
+	return ""
 }
 
 // Capacity writes for people how much load each strategy carries.
@@ -49,10 +68,16 @@ func capacitySections(c *result.Capacity) []section {
 	if c.Vary != "" {
 		s.lines = append(s.lines, line{"LOAD", fmt.Sprintf("%gx the scenario's", c.Load)}, line{"ANSWER", smallest(c)})
 	}
+	if none := carryNothing(c); c.Vary == "" && none != nil {
+		s.lines = append(s.lines, line{"ANSWER", "The limits hold at no load, however low (" + text.List(none) + ")."})
+	}
+	if c.Sampled {
+		s.lines = append(s.lines, line{"KEYS", "a sample is simulated; memory and the shares of hot keys are reckoned for all"})
+	}
 	if c.Lost != "" {
 		s.lines = append(s.lines, line{"LOST", c.Lost + ": the limits hold again after the failover"})
 	}
-	t := text.Table{Keep: 3, Heads: []string{"STRATEGY", "CARRIES", "", "UNTIL", "OUTAGE", "MACHINES", "A MONTH"}}
+	t := text.Table{Keep: 3, Heads: []string{"STRATEGY", "CARRIES", "", "UNTIL", "OUTAGE", "MEMORY", "MACHINES", "A MONTH"}}
 	if c.Vary != "" {
 		t.Heads[1], t.Heads[3] = strings.ToUpper(c.Vary), "LIMITED BY"
 	}
@@ -65,14 +90,31 @@ func capacitySections(c *result.Capacity) []section {
 		if one.Cost.Machines > 0 {
 			machines = text.Count.Short(float64(one.Cost.Machines))
 		}
+		memory := ""
+		if one.Memory > 0 {
+			memory = text.Percent(one.Memory)
+		}
 		load, rate := carries(c, one)
-		t.Add(one.Name, load, rate, until(one), outage, machines, price)
+		t.Add(one.Name, load, rate, until(one), outage, memory, machines, price)
 	}
-	all := []section{s, {table: t}}
+	var more section
+	if c.Advised != "" {
+		more.lines = append(more.lines, line{"TRY", "what would help: " + c.Advised})
+	}
 	if c.Shown != "" {
-		all = append(all, section{lines: []line{{"MORE", "the whole report at this load: " + c.Shown}}})
+		more.lines = append(more.lines, line{"MORE", "the whole report at this load: " + c.Shown})
 	}
-	return all
+	return []section{s, {table: t}, more}
+}
+
+// carryNothing returns the strategies that are known to keep their limits at no load.
+func carryNothing(c *result.Capacity) (names []string) {
+	for _, s := range c.Strategies {
+		if s.Nothing() && !c.Partial {
+			names = append(names, s.Name)
+		}
+	}
+	return names
 }
 
 // smallest says in a sentence what it takes to carry a load, or why no value is enough.
@@ -82,26 +124,37 @@ func smallest(c *result.Capacity) string {
 		what = "number of " + strings.ReplaceAll(setting, "_", " ")
 	}
 	var said []string
-	for i := range c.Strategies {
-		s, while := &c.Strategies[i], ""
+	for i, s := range c.Strategies {
+		alike := func(o result.Carried) bool { return o.Needs == 0 && obstacle(&o.Limit) == obstacle(&s.Limit) }
 		switch {
 		case s.Needs > 0:
 			said = append(said, fmt.Sprintf("With %d, %s carries %s.", s.Needs, s.Name, load))
-			continue
 		case c.Partial:
 			said = append(said, fmt.Sprintf("What %s needs is not known yet.", s.Name))
-			continue
-		case s.Limit.Strategy != nil && s.Limit.Strategy.Diagnosis.Bottleneck.Keys > 1:
-			keys := text.Count.Number(float64(s.Limit.Strategy.Diagnosis.Bottleneck.Keys))
-			while = fmt.Sprintf(" while %s keys share slot %d", keys, s.Limit.Slot)
-		case s.Limit.Key != "":
-			while = fmt.Sprintf(" while %s is one key", s.Limit.Key)
-		case s.Limit.Slot >= 0:
-			while = fmt.Sprintf(" while slot %d takes so much of it", s.Limit.Slot)
+		case slices.IndexFunc(c.Strategies, alike) == i:
+			var names []string
+			for _, o := range c.Strategies {
+				if alike(o) {
+					names = append(names, o.Name)
+				}
+			}
+			said = append(said, fmt.Sprintf("No %s up to %d carries %s%s (%s).", what, c.To, load, obstacle(&s.Limit), text.List(names)))
 		}
-		said = append(said, fmt.Sprintf("No %s up to %d carries %s%s (%s).", what, c.To, load, while, s.Name))
 	}
 	return strings.Join(said, " ")
+}
+
+// obstacle names what has to change before more nodes help, as the end of a sentence; "" if nothing stands out.
+func obstacle(l *result.GivesWay) string {
+	switch {
+	case l.Key != "" && l.Keys <= 1:
+		return fmt.Sprintf(" while %s is one key", l.Key)
+	case l.Keys > 1:
+		return fmt.Sprintf(" while %s keys share slot %d", text.Count.Number(float64(l.Keys)), l.Slot)
+	case l.Slot >= 0:
+		return fmt.Sprintf(" while slot %d takes so much of it", l.Slot)
+	}
+	return ""
 }
 
 // carries tells the highest load, as a factor and as a rate; or the value that a load needs.
@@ -130,7 +183,7 @@ func until(s *result.Carried) string {
 	fails := s.Limit.Metric + " fails"
 	switch {
 	case s.Limit.Metric == "":
-		return ""
+		return s.Limit.Text
 	case s.Limit.Text == "":
 		return fails
 	case strings.HasPrefix(s.Limit.Metric, "overloaded"):

@@ -35,6 +35,27 @@ func Markdown(w io.Writer, r *result.Result) error {
 	return err
 }
 
+// MarkdownOfAll writes several results as one comment: a summary, whose first row is its head, and each report. Only
+// those with thresholds that did not pass are unfolded.
+func MarkdownOfAll(w io.Writer, summary [][]string, results []*result.Result) error {
+	var b strings.Builder
+	table := text.Table{Heads: summary[0], Rows: summary[1:]}
+	table.Markdown(&b)
+	for _, r := range results {
+		open := ""
+		if r.Partial || verdicts(r)[result.Pass] < len(r.Thresholds) {
+			open = " open"
+		}
+		fmt.Fprintf(&b, "\n<details%s><summary>%s</summary>\n\n", open, escapeHTML(text.Clean(r.Scenario.File)))
+		if err := Markdown(&b, r); err != nil {
+			return err
+		}
+		b.WriteString("\n</details>\n")
+	}
+	_, err := io.WriteString(w, strings.TrimPrefix(b.String(), "\n"))
+	return err
+}
+
 // markdown writes the lines as a list, and the table.
 func (s section) markdown(b *strings.Builder) {
 	if len(s.lines) > 0 {

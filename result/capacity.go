@@ -17,9 +17,11 @@ type Capacity struct {
 	To         int       `json:"to,omitzero"`       // and the greatest
 	Lost       string    `json:"lost,omitzero"`     // what dies before the limits are measured, such as "busiest primary"
 	Currency   string    `json:"currency,omitzero"` // of prices; "" without any
+	Sampled    bool      `json:"sampled,omitzero"`  // a sample stood for the keys of some workload
 	Runs       int       `json:"runs"`              // that it took
 	Partial    bool      `json:"partial"`           // interrupted: intervals are wider than they had to be
 	Shown      string    `json:"shown,omitzero"`    // command that shows the highest load of a strategy; "" if there is none
+	Advised    string    `json:"advised,omitzero"`  // command that finds a cure for a strategy that keeps its limits nowhere
 }
 
 // A Carried is what one strategy carries.
@@ -30,11 +32,15 @@ type Carried struct {
 	Factor [2]Number   `json:"factor"`
 	Rate   [2]Number   `json:"rate"` // operations per second at these loads
 	Limit  GivesWay    `json:"limit"`
-	Curve  []LoadPoint `json:"curve"`             // by load or by value; far below the limit of one short run
-	Needs  int         `json:"needs,omitzero"`    // with Vary: the smallest value that carries the load; 0: none does
-	Outage float64     `json:"outage_s,omitzero"` // with Lost: the longest time that a slot had no primary, at the highest load
+	Curve  []LoadPoint `json:"curve"`                  // by load or by value; far below the limit of one short run
+	Needs  int         `json:"needs,omitzero"`         // with Vary: the smallest value that carries the load; 0: none does
+	Outage float64     `json:"outage_s,omitzero"`      // with Lost: the longest time that a slot had no primary, at the highest load
+	Memory float64     `json:"memory_needed,omitzero"` // share of maxmemory that the keys of the fullest primary need
 	Cost   CarriedCost `json:"cost"`
 }
+
+// Nothing reports whether the limits held at no load, or with no value.
+func (c *Carried) Nothing() bool { return c.Factor[0] == 0 }
 
 // GivesWay says what breaks first just above the highest load, or with the greatest value if none is enough.
 type GivesWay struct {
@@ -42,9 +48,11 @@ type GivesWay struct {
 	Node   string `json:"node,omitzero"` //
 	Slot   int    `json:"slot"`          // -1 if none stands out
 	Key    string `json:"key,omitzero"`
-	Text   string `json:"text"` // why, in a sentence
+	Keys   int    `json:"keys,omitzero"` // in the slot, if no single one is to blame
+	Text   string `json:"text"`          // why, in a sentence
 
-	Strategy *Strategy `json:"-"` // the outcome at that load; nil if it was read from JSON, or nothing broke
+	Strategy *Strategy  `json:"-"` // the outcome at that load; nil if it was read from JSON, or nothing broke
+	Measured *Threshold `json:"-"` // the limit at that load; nil likewise
 }
 
 // A LoadPoint is the outcome of all runs at one load.

@@ -8,7 +8,7 @@ import (
 // breakable are the metrics that get worse with the load, by their beginnings.
 var breakable = strings.Fields(`p50 p9 mean max errors. unanswered overloaded lost_ counter.lost stale. node.utilization
 	replica.utilization io_threads.utilization client.utilization client.pool_waits proxy.utilization nic.utilization
-	memory.max evicted_keys output_buffers. origin. outage. recovery_time`)
+	memory.max memory.needed evicted_keys output_buffers. origin. outage. recovery_time`)
 
 // limits reads what must hold at any load: capacity.keep with what the command line adds to it, for every strategy. If
 // there is neither, it takes the thresholds of each strategy that too much load breaks.
@@ -35,8 +35,11 @@ func (l *loader) limits(more []string) {
 			if expr, is := one.data.(string); is { // or the header has complained
 				before := len(c.read)
 				c.threshold(one, expr, i, true)
-				if len(c.read) > before && !c.read[before].isUpper() {
-					c.fail(one, `%q is no limit that more load breaks. Write one with <, <= or == 0, such as "p99 < 5ms"`, expr)
+				if len(c.read) == before {
+					continue
+				}
+				if t := &c.read[before]; !t.isUpper() || t.Reference != nil {
+					c.fail(one, `%q is no fixed limit that more load breaks. Write one with <, <= or == 0, such as "p99 < 5ms"`, expr)
 					break
 				}
 			}

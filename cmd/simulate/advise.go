@@ -15,19 +15,21 @@ import (
 )
 
 func (m *Main) adviseVerb() *verb {
-	var set []string
+	var set, keep []string
 	format, strategy, cache, quiet := textFormat, "", "", false
 	options, load := experiment.Options{}, 0.0
 	var v *verb
 	v = &verb{
 		name: "advise", args: "FILE", least: 1, most: 1, short: "Find what solves a scenario's problem, the cheapest first",
 		long: `Find out what limits a scenario, try the known cures under the same load, and rank
-those that work by what they cost: writes at risk, machines, stale reads, further
-costs, extra commands. The settings that it prints can be pasted as strategies.`,
+those that work by what they cost: writes at risk, money, machines, stale reads,
+lost atomicity, engineering work, extra commands. It says which common cures cannot
+help. The settings that it prints can be pasted as strategies.`,
 		example: `  simulate advise scenarios/hot-counter.toml
   simulate advise my.toml --strategy today --set workload.sessions.rate=900k/s`,
 		options: []*option{
 			{name: "strategy", value: "NAME", help: "the strategy to cure (default: the first one with a problem,\nbeginning with the baseline)", set: word(&strategy)},
+			keepOption(&keep),
 			{name: "load", value: "FACTOR", help: "times the offered load, such as 1.5", set: parsed(&load, parseFactor)},
 			{name: "set", value: "PATH=VALUE", help: "change a setting under every strategy (repeatable)", set: each(&set)},
 			{name: "format", value: "FORMAT", help: "format of standard output",
@@ -43,7 +45,7 @@ costs, extra commands. The settings that it prints can be pasted as strategies.`
 			}
 			file, began := files[0], time.Now()
 			reader := func(o scenarios.Options) (*scenarios.Scenario, error) {
-				o.Set, o.Load = set, load
+				o.Set, o.Keep, o.Load = set, keep, load
 				return read(file, o)
 			}
 			var err error
@@ -66,7 +68,8 @@ costs, extra commands. The settings that it prints can be pasted as strategies.`
 					plural(len(a.Cures), "cure", "cures"), time.Since(began).Seconds())
 			}
 			if errors.Is(err, advice.ErrNoProblem) {
-				m.complain("%s: %v. How much more it carries: %s", file, err, commandLine(append([]string{"capacity", file}, v.given("strategy", "set")...)...))
+				m.complain("%s: %v. If you see one, name a limit, such as --keep 'p99 < 1ms'. How much more it carries: %s",
+					file, err, commandLine(append([]string{"capacity", file}, v.given("strategy", "keep", "set")...)...))
 			}
 			if err := answer(m, format, a, reports.Advice, reports.AdviceMarkdown, reports.AdviceHTML); err != nil {
 				return m.fail(err)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -74,24 +73,5 @@ func TestSharedCache(t *testing.T) {
 	all.Wait()
 	if left, _ := filepath.Glob(filepath.Join(folder, "cache", ".*")); left != nil {
 		t.Errorf("left behind: %v", left)
-	}
-}
-
-// Machines that share a folder find the capacity of some strategies each. The whole answer then needs no run.
-func TestCapacityOnSeveralMachines(t *testing.T) {
-	folder := t.TempDir()
-	file, cache := write(t, folder, "tiny.toml", tiny), filepath.Join(folder, "cache")
-	for _, part := range []string{"1/2", "2/2"} {
-		if got := call("capacity", file, "--shard", part, "--cache", cache); got.status != 0 {
-			t.Errorf("part %s: %+v", part, got)
-		}
-	}
-	contains(t, "a part too many", call("capacity", file, "--shard", "3/3", "--cache", cache).err, "nothing is left for part 3")
-	contains(t, "no folder", call("capacity", file, "--shard", "1/2").err, "--shard needs --cache DIR")
-	want, got := call("capacity", file, "--format", "json"), call("capacity", file, "--format", "json", "--cache", cache)
-	all, found, seconds := 0, 0, 0.0
-	_, told, _ := strings.Cut(got.err, ": ")
-	if _, err := fmt.Sscanf(told, "%d runs in %f s, %d of them", &all, &seconds, &found); err != nil || all != found || got.out != want.out {
-		t.Errorf("%v: %s\n%s\nwant\n%s", err, got.err, got.out, want.out)
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,11 +24,11 @@ type capacityFlags struct {
 	format   string
 	quiet    bool
 	cache    string
-	part     part
+	out      string
 }
 
 func (m *Main) capacityVerb() *verb {
-	f := &capacityFlags{format: textFormat}
+	f := &capacityFlags{format: textFormat, question: experiment.Question{Load: 1}}
 	f.verb = &verb{
 		name: "capacity", args: "FILE", least: 1, most: 1, short: "Find the highest load that each strategy carries",
 		long: `Find the highest multiple of the offered load at which each strategy keeps its
@@ -44,7 +45,7 @@ the failover. That takes longer, since each run has one.`,
   simulate capacity scenarios/hot-counter.toml --strategy baseline --lose primary`,
 		options: []*option{
 			{name: "strategy", value: "NAMES", help: "only these strategies, such as a,b", set: list(&f.Strategies)},
-			{name: "keep", value: "LIMIT", help: "a limit that must hold, such as 'p99 < 5ms' (repeatable)", set: each(&f.Keep)},
+			keepOption(&f.Keep),
 			{name: "load", value: "FACTOR", help: "with --vary: times the scenario's offered load (default 1)",
 				set: parsed(&f.question.Load, parseFactor)},
 			{name: "vary", value: "PATH=RANGE", help: "find the smallest value of a setting, such as cluster.primaries=3..64",
@@ -59,13 +60,18 @@ the failover. That takes longer, since each run has one.`,
 			{name: "jobs", value: "N", help: "runs at a time (default: one for each core)",
 				set: parsed(&f.question.Jobs, number(1, unlimited))},
 			cacheOption(&f.cache),
-			m.shardOption(&f.part, "answer for only part K of N of the strategies, into --cache, where a last call\n"+
-				"without it finds all runs"),
+			m.shardOption(&f.question.Shard, "search for only part K of N of the strategies, for simulate merge"),
+			{name: "out", value: "DIR", help: "with --shard: write the part into this folder", set: word(&f.out)},
 			{name: "quiet", help: "no notes on standard error", set: turnOn(&f.quiet)},
 		},
 		run: func(ctx context.Context, files []string) error { return m.capacity(ctx, files[0], f) },
 	}
 	return f.verb
+}
+
+// keepOption is the flag that adds a limit.
+func keepOption(limits *[]string) *option {
+	return &option{name: "keep", value: "LIMIT", help: "a limit that must hold, such as 'p99 < 5ms' (repeatable)", set: each(limits)}
 }
 
 // parseFactor parses a multiple of a load.
@@ -84,7 +90,7 @@ func (f *capacityFlags) vary(value string) error {
 	least, err1 := strconv.Atoi(from)
 	most, err2 := strconv.Atoi(to)
 	if !is || err1 != nil || err2 != nil || least < 1 || least > most {
-		return fmt.Errorf("%q is no range of a setting. Write one such as cluster.primaries=3..64", value)
+		return fmt.Errorf("%q is no range of a setting, in whole numbers from 1 up. Write one such as cluster.primaries=3..64", value)
 	}
 	f.question.Vary, f.question.From, f.question.To = path, least, most
 	return nil
@@ -104,6 +110,9 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if f.has("load") && !f.has("vary") {
 		return errors.New("--load needs a setting to vary, such as --vary cluster.primaries=3..64")
 	}
+	if f.has("shard") != (f.out != "") {
+		return errors.New("--shard and --out DIR need each other. To save a whole answer: --format json >FILE")
+	}
 	loaded, status := m.load([]string{file}, f.Options)
 	if status != exitPassed {
 		return status
@@ -113,31 +122,20 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		return m.fail(err)
 	}
 	if f.has("shard") {
-		if f.question.Cache == nil {
-			return errors.New("--shard needs --cache DIR, where machines share their runs")
-		}
-		s, i := loaded[0], 0
-		s.Strategies = slices.DeleteFunc(s.Strategies, func(scenarios.Strategy) bool { i++; return !f.part.has(i - 1) })
-		if len(s.Strategies) == 0 {
-			m.complain("%s has %s: nothing is left for part %d", file, plural(i, "strategy", "strategies"), f.part.index)
-			return nil
+		if err := tryFolder(f.out); err != nil {
+			return m.fail(fmt.Errorf("--out: %w", err))
 		}
 	}
-	f.question.Load = max(f.question.Load, 0.001)
-	if !f.has("load") {
-		f.question.Load = 1
-	}
-	f.question.Read = func(strategy string, set ...string) (*scenarios.Scenario, error) {
-		changed := f.Options
-		changed.Set, changed.Strategies = slices.Concat(f.Set, set), []string{strategy}
-		return scenarios.Read(file, changed)
-	}
+	f.question.Read = func(strategy string, set ...string) (*scenarios.Scenario, error) { return f.read(file, strategy, set) }
 	began := time.Now()
 	if m.Live && !f.quiet {
 		runs := 0
 		f.question.Progress = func(int, int) { runs++; fmt.Fprintf(m.Stderr, "\r%s: %d runs", printable(file), runs) }
 	}
 	found, err := experiment.Capacity(m.interruptible(ctx), loaded[0], f.question)
+	if errors.Is(err, experiment.ErrUnlimited) {
+		err = misuse(err.Error())
+	}
 	if found == nil {
 		return m.fail(fmt.Errorf("%s: %w", file, err))
 	}
@@ -149,33 +147,74 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		fmt.Fprintf(m.Stderr, "\r%s: %d runs in %.1f s%s\n", printable(file), found.Runs, time.Since(began).Seconds(), cached)
 	}
 	reports.Explain(found)
-	found.Shown = f.show(file, found)
-	if err := answer(m, f.format, found, reports.Capacity, reports.CapacityMarkdown, reports.CapacityHTML); err != nil {
+	switch {
+	case !f.has("shard"):
+		return m.printCapacity(file, f.Options, found, f.format)
+	case found.Partial:
+		return exitInterrupted
+	}
+	saved := savedPart{source(), []string{file}, 0, f.Options,
+		&experiment.Part{Hash: loaded[0].Hash, Shard: f.question.Shard, Capacity: found}}
+	if _, err := saved.save(f.out); err != nil {
 		return m.fail(err)
 	}
-	if found.Partial {
+	return nil
+}
+
+// read reads a strategy with the settings of a trial. Mistakes in these are those of the flags that led to them.
+func (f *capacityFlags) read(file, strategy string, set []string) (*scenarios.Scenario, error) {
+	changed := f.Options
+	changed.Set, changed.Strategies = slices.Concat(f.Set, set), []string{strategy}
+	s, err := scenarios.Read(file, changed)
+	var all scenarios.Errors
+	if errors.As(err, &all) {
+		for i := range all {
+			if all[i].File == "--set" {
+				all[i].File = strings.Join(f.given("vary", "lose"), " ")
+			}
+		}
+	}
+	return s, err
+}
+
+// printCapacity prints what a search has found.
+func (m *Main) printCapacity(file string, o scenarios.Options, c *result.Capacity, format string) error {
+	if c.Lost == "" { // no other verb kills what --lose does
+		addNextSteps(c, file, o)
+	}
+	if err := answer(m, format, c, reports.Capacity, reports.CapacityMarkdown, reports.CapacityHTML); err != nil {
+		return m.fail(err)
+	}
+	if c.Partial {
 		return exitInterrupted
 	}
 	return nil
 }
 
-// show returns the command that runs the first strategy that carries something, at its highest load or with the value
-// that it needs. A run does not kill what --lose does.
-func (f *capacityFlags) show(file string, c *result.Capacity) string {
-	for i := range c.Strategies {
-		s, load := &c.Strategies[i], c.Load
-		flags := f.given("seeds", "set")
-		switch {
-		case c.Lost != "":
-			return ""
-		case s.Needs > 0:
-			flags = append(flags, "--set", fmt.Sprintf("%s=%d", c.Vary, s.Needs))
-		case c.Vary == "" && s.Factor[0] > 0:
-			load = float64(s.Factor[0])
-		default:
-			continue
+// addNextSteps adds two commands. One runs the first strategy that carries something, at its highest load or with the
+// value that it needs. The other seeks a cure for the first strategy for which no value is enough.
+func addNextSteps(c *result.Capacity, file string, o scenarios.Options) {
+	for _, s := range slices.Backward(c.Strategies) {
+		var flags []string
+		for _, set := range o.Set {
+			flags = append(flags, "--set", set)
 		}
-		return reproduce([]string{file}, append(flags, "--strategy", s.Name, "--load", fmt.Sprintf("%.3g", load))...)
+		load := float64(s.Factor[0])
+		if c.Vary != "" {
+			load, flags = c.Load, append(flags, "--set", fmt.Sprintf("%s=%d", c.Vary, cmp.Or(s.Needs, c.To)))
+		}
+		flags = append(flags, "--strategy", s.Name, "--load", fmt.Sprint(load))
+		switch {
+		case !s.Nothing():
+			if o.Seeds != nil {
+				flags = append(flags, "--seeds", strconv.Itoa(*o.Seeds))
+			}
+			c.Shown = reproduce([]string{file}, flags...)
+		case c.Vary != "" && !c.Partial:
+			for _, limit := range o.Keep {
+				flags = append(flags, "--keep", limit)
+			}
+			c.Advised = commandLine(append([]string{"advise", file}, flags...)...)
+		}
 	}
-	return ""
 }

@@ -21,7 +21,7 @@ func TestCapacity(t *testing.T) {
 	if err := json.Unmarshal([]byte(got.out), &found); err != nil || len(found.Strategies) != 1 {
 		t.Fatalf("%v in %s", err, got.out)
 	}
-	if want := fmt.Sprintf("simulate run %s --set cluster.primaries=4 --strategy baseline --load %.3g", file,
+	if want := fmt.Sprintf("simulate run %s --set cluster.primaries=4 --strategy baseline --load %g", file,
 		found.Strategies[0].Factor[0]); found.Shown != want {
 		t.Errorf("it is shown by %s, want %s", found.Shown, want)
 	}
@@ -38,6 +38,9 @@ func TestCapacity(t *testing.T) {
 		{"--vary cluster.primaries", "no range"},
 		{"--vary cluster.primaries=5..2", "no range"},
 		{"--vary cluster.primarys=1..2", "Did you mean cluster.primaries"},
+		{"--vary cluster.primaries=1..2000", "--vary cluster.primaries=1..2000: cluster.primaries: 2000 is out of range"},
+		{"--keep 'p99 < 2 * self.p50'", "no fixed limit"},
+		{"--shard 1/2", "--out DIR"},
 		{"--lose everybody", `unknown place "everybody"`},
 		{"--keep p99", "not a comparison"},
 		{"--keep never.heard<3", "unknown metric"},

@@ -110,9 +110,13 @@ func (m *Main) do(ctx context.Context, v *verb, words []string) error {
 
 // version returns what the command was built from.
 func version() string {
-	from, commit := "of unknown version", "unknown"
+	return fmt.Sprintf("%s, %s %s/%s\n", source(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+}
+
+// source returns what the command was built from. Builds of one source have the same results on all machines.
+func source() string {
+	commit := "unknown"
 	if info, ok := debug.ReadBuildInfo(); ok {
-		from = info.Main.Version
 		for _, s := range info.Settings {
 			switch {
 			case s.Key == "vcs.revision":
@@ -122,8 +126,7 @@ func version() string {
 			}
 		}
 	}
-	from += ", commit " + commit + ","
-	return fmt.Sprintf("hotslot %s %s %s/%s\n", from, runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return fmt.Sprintf("hotslot %s, commit %s", experiment.Version(), commit)
 }
 
 // root returns the command with all its verbs.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,17 +13,12 @@ import (
 	"strings"
 
 	"hotslot/experiment"
+	"hotslot/result"
 	"hotslot/scenarios"
 )
 
-// A part is one of several machines' shares of the runs: number index, from 1, of so many.
-type part struct{ index, of int }
-
-// has reports whether a part has the i-th of all things that are shared out.
-func (p part) has(i int) bool { return i%p.of == p.index-1 }
-
 // shardOption is the flag that chooses a part.
-func (m *Main) shardOption(to *part, help string) *option {
+func (m *Main) shardOption(to *experiment.Shard, help string) *option {
 	return &option{name: "shard", value: "K/N", help: help + ";\nauto: as the job array says (Slurm, Kubernetes, AWS Batch, CI), or auto/N",
 		set: func(value string) (err error) { *to, err = parsePart(value, m.Env); return err }}
 }
@@ -45,7 +41,7 @@ var arrays = []array{
 }
 
 // parsePart parses 3/20, auto, or auto/20.
-func parsePart(value string, env func(string) string) (p part, err error) {
+func parsePart(value string, env func(string) string) (p experiment.Shard, err error) {
 	index, of, _ := strings.Cut(value, "/")
 	if index == "auto" {
 		i := slices.IndexFunc(arrays, func(a array) bool { return env(a.index) != "" })
@@ -59,10 +55,13 @@ func parsePart(value string, env func(string) string) (p part, err error) {
 			first = a.from
 		}
 		index, of = strconv.Itoa(number-first+1), cmp.Or(of, env(a.count))
+		if of == "" {
+			return p, errors.New("the job does not know how many parts there are. Write their number, such as auto/20")
+		}
 	}
-	p.index, _ = strconv.Atoi(index)
-	p.of, _ = strconv.Atoi(of)
-	if p.index < 1 || p.index > p.of {
+	p.Index, _ = strconv.Atoi(index)
+	p.Of, _ = strconv.Atoi(of)
+	if p.Index < 1 || p.Index > p.Of {
 		return p, fmt.Errorf("%q is not a part. Write one such as 3/20, or auto/20", value)
 	}
 	return p, nil
@@ -71,36 +70,52 @@ func parsePart(value string, env func(string) string) (p part, err error) {
 // A savedPart is a part with what it takes to read its scenario again.
 type savedPart struct {
 	Version string            `json:"version"`
-	File    string            `json:"file"`
+	Files   []string          `json:"files"` // of the call
+	File    int               `json:"file"`  // which of them it is a part of
 	Options scenarios.Options `json:"options"`
 	*experiment.Part
 }
 
-// runPart runs a part of each scenario and writes it into its folder. A part that ran before is replaced.
+// question returns all that decides a part beside its scenario and its number.
+func (p *savedPart) question() string {
+	asked := []any{p.Files, p.Options}
+	if c := p.Capacity; c != nil {
+		asked = append(asked, c.Load, c.Vary, c.From, c.To, c.Lost)
+	}
+	text, _ := json.Marshal(asked) // of what was JSON before
+	return string(text)
+}
+
+// save writes a part into a folder, and returns its path. A part that ran before is replaced.
+func (p *savedPart) save(folder string) (path string, err error) {
+	text, err := json.Marshal(p)
+	if err != nil {
+		return "", err
+	}
+	if err := os.MkdirAll(folder, 0o755); err != nil {
+		return "", err
+	}
+	path = filepath.Join(folder, fmt.Sprintf("part-%d-of-%d.json", p.Index, p.Of))
+	temporary := path + ".tmp" // so that a job that is killed leaves no half of a part
+	if err := os.WriteFile(temporary, text, 0o644); err != nil {
+		return "", err
+	}
+	return path, os.Rename(temporary, path)
+}
+
+// runPart runs a part of each scenario and writes it into its folder.
 func (b *batch) runPart(ctx context.Context) error {
 	for i, s := range b.scenarios {
-		if err := os.MkdirAll(b.folders[i], 0o755); err != nil {
-			return b.fail(err)
-		}
-		share := b.flags.part
-		p, err := experiment.RunPart(ctx, s, share.index, share.of, experiment.Options{Jobs: b.flags.jobs,
-			Cache: b.flags.cache})
+		p, err := experiment.RunPart(ctx, s, b.flags.part, experiment.Options{Jobs: b.flags.jobs, Cache: b.flags.cache})
 		if ctx.Err() != nil {
 			return exitInterrupted
 		}
 		if err != nil {
 			return b.fail(fmt.Errorf("%s: %w", b.files[i], err))
 		}
-		text, err := json.Marshal(savedPart{version(), b.files[i], b.flags.Options, p})
+		saved := savedPart{source(), b.files, i, b.flags.Options, p}
+		path, err := saved.save(b.folders[i])
 		if err != nil {
-			return b.fail(err)
-		}
-		path := filepath.Join(b.folders[i], fmt.Sprintf("part-%d-of-%d.json", p.Index, p.Of))
-		temporary := path + ".tmp" // so that a job that is killed leaves no half of a part
-		if err := os.WriteFile(temporary, text, 0o644); err != nil {
-			return b.fail(err)
-		}
-		if err := os.Rename(temporary, path); err != nil {
 			return b.fail(err)
 		}
 		fmt.Fprintf(b.notes(), "%s: %s in %s\n", b.files[i], plural(len(p.Runs), "run", "runs"), path)
@@ -110,64 +125,98 @@ func (b *batch) runPart(ctx context.Context) error {
 
 func (m *Main) mergeVerb() *verb {
 	format := textFormat
-	// A page shows a recording, which parts do not have.
-	printed := slices.DeleteFunc(slices.Clone(formats), func(f string) bool { return f == htmlFormat })
 	return &verb{
 		name: "merge", args: "DIR...", least: 1, most: unlimited, short: "Make one result of the parts that several machines ran",
-		long: `Make one result of the parts that run --shard K/N --out DIR wrote, on as many
-machines as you like: byte for byte what a single run prints. The parts may be in one
-folder or in several. A part that is missing or doubled is named.`,
+		long: `Make one result of the parts that run or capacity wrote with --shard K/N --out DIR,
+on as many machines as you like: byte for byte what a single call prints. The parts may
+be in one folder or in several. A part that is missing or doubled is named.`,
 		example: `  simulate run scenarios/hot-counter.toml --seeds 40 --shard 3/20 --out parts
   simulate merge parts
   simulate merge parts-*/ --format json`,
-		options: []*option{{name: "format", value: "FORMAT", help: "format of standard output", words: printed, set: word(&format)}},
+		options: []*option{{name: "format", value: "FORMAT", help: "format of standard output", words: formats, set: word(&format)}},
 		run:     func(_ context.Context, folders []string) error { return m.merge(folders, format) },
 	}
 }
 
-func (m *Main) merge(folders []string, format string) error {
-	var all []savedPart
-	var parts []*experiment.Part
+// readParts reads the parts in some folders and in their folders, which must all be of one call. It returns one of them,
+// and all by scenario.
+func readParts(folders []string) (first *savedPart, parts [][]*experiment.Part, err error) {
+	var paths []string
 	for _, folder := range folders {
-		paths, _ := filepath.Glob(filepath.Join(folder, "part-*-of-*.json"))
-		for _, path := range paths {
-			text, err := os.ReadFile(path)
-			var p savedPart
-			if err == nil {
-				err = json.Unmarshal(text, &p)
-			}
-			switch {
-			case err != nil || p.Part == nil:
-				return m.fail(misuse(fmt.Sprintf("%s is not a part: %v", path, err)))
-			case p.Version != version():
-				return m.fail(misuse(fmt.Sprintf("%s was made by %s; this is %s", path, strings.TrimSpace(p.Version),
-					strings.TrimSpace(version()))))
-			case len(all) > 0 && p.File != all[0].File:
-				return m.fail(misuse(fmt.Sprintf("%s is of %s, and others are of %s. Merge them one by one", path, p.File,
-					all[0].File)))
-			}
-			all, parts = append(all, p), append(parts, p.Part)
+		for _, within := range []string{"", "*"} {
+			found, _ := filepath.Glob(filepath.Join(folder, within, "part-*-of-*.json"))
+			paths = append(paths, found...)
 		}
 	}
-	if all == nil {
-		return m.fail(misuse("no parts in " + strings.Join(folders, ", ") +
-			". Make them with: simulate run FILE --shard 1/2 --out DIR"))
+	if paths == nil {
+		return nil, nil, fmt.Errorf("no parts in %s. Make them with: simulate run FILE --shard 1/2 --out DIR", strings.Join(folders, ", "))
 	}
-	loaded, status := m.load([]string{all[0].File}, all[0].Options)
-	if status != exitPassed {
-		return status
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, nil, err
+		}
+		p := new(savedPart)
+		err = json.Unmarshal(text, p)
+		switch {
+		case p.Version != "" && p.Version != source():
+			return nil, nil, fmt.Errorf("%s was made by %s; this is %s. Use one version for all", path, p.Version, source())
+		case err != nil || p.Part == nil || p.File < 0 || p.File >= len(p.Files):
+			return nil, nil, fmt.Errorf("%s is damaged. Run this part again", path)
+		case first == nil:
+			first, parts = p, make([][]*experiment.Part, len(p.Files))
+		case p.question() != first.question():
+			return nil, nil, fmt.Errorf("%s and %s were run with different files or flags. Only --shard may differ", paths[0], path)
+		}
+		parts[p.File] = append(parts[p.File], p.Part)
 	}
-	r, err := experiment.Merge(loaded[0], parts)
+	if i := slices.IndexFunc(parts, func(of []*experiment.Part) bool { return of == nil }); i >= 0 {
+		return nil, nil, fmt.Errorf("all parts of %s are missing. Name the folder of --out, or run them again", first.Files[i])
+	}
+	return first, parts, nil
+}
+
+func (m *Main) merge(folders []string, format string) error {
+	first, parts, err := readParts(folders)
 	if err != nil {
 		return m.fail(misuse(err.Error()))
 	}
-	out := &printer{w: m.Stdout, format: format, files: []string{all[0].File}, style: m.style()}
-	end := exitOfResult(r)
-	if err := out.add(r, end); err != nil {
+	loaded, status := m.load(first.Files, first.Options)
+	switch {
+	case status != exitPassed:
+		return status
+	case first.Capacity == nil:
+		return m.mergeRuns(first.Files, loaded, parts, format)
+	case !slices.Contains(answerFormats, format):
+		return fmt.Errorf("--format: capacity has no %s. Available: %s", format, strings.Join(answerFormats, ", "))
+	}
+	found, err := experiment.MergeCapacity(loaded[0], parts[0])
+	if err != nil {
+		return m.fail(misuse(err.Error()))
+	}
+	return m.printCapacity(first.Files[0], first.Options, found, format)
+}
+
+// mergeRuns prints the result of each file, or nothing if one is incomplete.
+func (m *Main) mergeRuns(files []string, loaded []*scenarios.Scenario, parts [][]*experiment.Part,
+	format string) (err error) {
+
+	if format == htmlFormat {
+		return errors.New("--format html: a page shows a recording, which parts of runs lack. Choose another format")
+	}
+	results := make([]*result.Result, len(files))
+	for i, s := range loaded {
+		if results[i], err = experiment.Merge(s, parts[i]); err != nil {
+			return m.fail(misuse(files[i] + ": " + err.Error()))
+		}
+	}
+	out, status := &printer{w: m.Stdout, format: format, files: files, style: m.style()}, exitPassed
+	for _, r := range results {
+		status = worse(status, exitOfResult(r))
+		err = cmp.Or(err, out.add(r, exitOfResult(r)))
+	}
+	if err := cmp.Or(err, out.finish()); err != nil {
 		return m.fail(err)
 	}
-	if err := out.finish(); err != nil {
-		return m.fail(err)
-	}
-	return end
+	return status
 }

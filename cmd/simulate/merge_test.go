@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 )
 
@@ -35,7 +36,34 @@ func TestPartsMergeToTheSameBytes(t *testing.T) {
 	contains(t, "changed", call("merge", parts).err, "another version of tiny.toml")
 }
 
+func TestPartsOfOtherCalls(t *testing.T) {
+	folder := t.TempDir()
+	file, other := write(t, folder, "tiny.toml", tiny), write(t, folder, "other.toml", tiny)
+	for _, args := range [][]string{
+		{"run", file, other},
+		{"run", file, "--seeds", "auto", "--duration", "5ms", "--strategy", "baseline"},
+		{"capacity", file},
+		{"capacity", file, "--load", "30", "--vary", "cluster.primaries=1..3"},
+	} {
+		parts := t.TempDir()
+		shard := func(k string, more ...string) {
+			call(slices.Concat(args, more, []string{"--out", parts, "--shard", k})...)
+		}
+		shard("1/3")
+		shard("3/3")
+		contains(t, "missing", call("merge", parts).err, "missing: 2. Run them, such as with --shard 2/3")
+		shard("2/3", "--set", "client.processes=3")
+		contains(t, "other flags", call("merge", parts).err, "different files or flags")
+		shard("2/3")
+		want, got := call(append(args, "--format", "json")...), call("merge", parts, "--format", "json")
+		if got.out != want.out || got.status != want.status || got.out == "" {
+			t.Errorf("%v: merged %d bytes, want %d: %s", args, len(got.out), len(want.out), got.err)
+		}
+	}
+}
+
 func TestPartOfAnArray(t *testing.T) {
+	type part struct{ index, of int }
 	for _, test := range []struct {
 		value string
 		env   map[string]string
@@ -51,7 +79,7 @@ func TestPartOfAnArray(t *testing.T) {
 		{"0/3", nil, part{}}, {"4/3", nil, part{}}, {"x", nil, part{}},
 	} {
 		got, err := parsePart(test.value, func(name string) string { return test.env[name] })
-		if (err != nil) != (test.want == part{}) || err == nil && got != test.want {
+		if (err != nil) != (test.want == part{}) || err == nil && (part{got.Index, got.Of}) != test.want {
 			t.Errorf("%s with %v: got %v, %v, want %v", test.value, test.env, got, err, test.want)
 		}
 	}

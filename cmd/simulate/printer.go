@@ -46,7 +46,7 @@ func answer[T any](m *Main, format string, found *T, text func(io.Writer, *T, re
 	})
 }
 
-// A printer prints results in one format: text and Markdown one by one, the others together at the end.
+// A printer prints results in one format: text one by one, the others together at the end.
 type printer struct {
 	w      io.Writer
 	format string
@@ -72,8 +72,8 @@ func (p *printer) add(r *result.Result, end exit) error {
 		return p.print(p.rule(), func(w io.Writer) error { return reports.Dumps(w, r) })
 	case p.format == textFormat:
 		return p.print(p.rule(), func(w io.Writer) error { return reports.Text(w, r, p.style) })
-	case p.format == markdownFormat:
-		return p.print("---", func(w io.Writer) error { return reports.Markdown(w, r) })
+	case p.format == markdownFormat && len(p.files) == 1:
+		return p.print("", func(w io.Writer) error { return reports.Markdown(w, r) })
 	case p.format == githubFormat:
 		return reports.GitHub(p.w, p.files[len(p.results)-1], r)
 	case p.format == htmlFormat:
@@ -90,7 +90,12 @@ func (p *printer) finish() error {
 	there := slices.DeleteFunc(slices.Clone(p.results), func(r *result.Result) bool { return r == nil })
 	switch {
 	case p.format == textFormat && len(p.files) > 1 && !p.dumps:
-		return p.print(p.rule(), p.summary)
+		return p.print(p.rule(), func(w io.Writer) error {
+			_, err := io.WriteString(w, table(p.summary()))
+			return err
+		})
+	case p.format == markdownFormat && len(p.files) > 1:
+		return reports.MarkdownOfAll(p.w, p.summary(), there)
 	case len(there) == 0:
 		return nil
 	case p.format == jsonFormat:
@@ -133,8 +138,8 @@ func (p *printer) json(w io.Writer, there []*result.Result) error {
 	return err
 }
 
-// summary renders a table with the exit of each file.
-func (p *printer) summary(w io.Writer) error {
+// summary returns a table with the exit of each file.
+func (p *printer) summary() [][]string {
 	rows := [][]string{{"SCENARIO", "THRESHOLDS", "PASSED", "FAILED", "INCONCLUSIVE"}}
 	for i, file := range p.files {
 		row := []string{printable(file), "not run", "-", "-", "-"}
@@ -149,6 +154,5 @@ func (p *printer) summary(w io.Writer) error {
 		}
 		rows = append(rows, row)
 	}
-	_, err := io.WriteString(w, table(rows))
-	return err
+	return rows
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 
@@ -26,7 +25,7 @@ type runFlags struct {
 	maxMemory   int64 // bytes; 0: no limit
 	details     bool
 	static      bool
-	part        part
+	part        experiment.Shard
 	quiet       bool
 	cacheFolder string
 	cache       *experiment.Cache // nil: none
@@ -143,9 +142,6 @@ func (m *Main) run(ctx context.Context, files []string, f *runFlags) error {
 	for _, s := range loaded {
 		if err := checkDumps(f.dumps, s); err != nil {
 			return err
-		}
-		if s.Auto && f.has("shard") {
-			return fmt.Errorf("--shard: %s decides by its results how many seeds it needs. Give a number, such as --seeds 40", s.File)
 		}
 	}
 	var err error

@@ -213,7 +213,7 @@ func TestFormats(t *testing.T) {
 			return count(out, "THRESHOLDS   all 2 passed", n)
 		}},
 		{"markdown", func(out string, n int) error {
-			return errors.Join(count(out, "tiny counter", n), count(out, "\n\n---\n\n", n-1))
+			return errors.Join(count(out, "tiny counter", n), count(out, "| SCENARIO |", min(1, n-1)))
 		}},
 		{"json", func(out string, n int) error {
 			if n == 1 {
