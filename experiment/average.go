@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/stable"
 	"hotslot/result"
 )
 
@@ -32,7 +33,7 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 	for i := range s.Nodes {
 		averageNode(&s.Nodes[i], i, samples)
 	}
-	slices.SortFunc(s.Slots.Hottest, func(x, y result.Slot) int { return cmp.Compare(x.Slot, y.Slot) })
+	stable.Sort(s.Slots.Hottest, func(x, y result.Slot) int { return cmp.Compare(x.Slot, y.Slot) })
 	s.Slots.Hottest = measurement.Hottest(s.Slots.Hottest)
 	return s
 }
@@ -176,7 +177,7 @@ func averageNode(n *result.Node, i int, samples []*sample) {
 		}
 	}
 	n.KeyShare = newMean(shares).Mean
-	slices.SortFunc(n.Calls, func(x, y result.Call) int {
+	stable.Sort(n.Calls, func(x, y result.Call) int {
 		return cmp.Or(cmp.Compare(y.CPU, x.CPU), cmp.Compare(x.Command, y.Command))
 	})
 }

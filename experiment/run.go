@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/stable"
 	"hotslot/result"
 	"hotslot/scenarios"
 	"hotslot/sim"
@@ -51,7 +52,8 @@ type plan struct {
 func newPlan(s scenarios.Strategy, wanted []measurement.Quantity, cache *workloads.Cache) (*plan, error) {
 	// The order of the file decides nothing.
 	byName := func(x, y scenarios.Workload) int { return strings.Compare(x.Name, y.Name) }
-	s.Settings.Workloads = slices.SortedFunc(slices.Values(s.Settings.Workloads), byName)
+	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
+	stable.Sort(s.Settings.Workloads, byName)
 	p := &plan{strategy: s, wanted: wanted, keysIn: make([]int, slots.Count),
 		keys: keyspace.Dataset{SlotBytes: make([]int64, slots.Count)}}
 	p.keys.Names = p.keyName
@@ -111,7 +113,7 @@ func inOrder(all []result.Workload, s *scenarios.Settings) {
 	place := func(w result.Workload) int {
 		return slices.IndexFunc(s.Workloads, func(o scenarios.Workload) bool { return o.Name == w.Name })
 	}
-	slices.SortFunc(all, func(x, y result.Workload) int { return place(x) - place(y) })
+	stable.SortBy(all, place)
 }
 
 // smallIntegers returns for each key 1 more than its value if that is a small integer; nil if no value is.

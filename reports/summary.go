@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/stable"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -164,7 +165,8 @@ func shownStrategies(r *result.Result, all bool) []*result.Strategy {
 		}
 		return 2
 	}
-	order := slices.SortedStableFunc(slices.Values(shown), func(a, b *result.Strategy) int { return rank(a) - rank(b) })
+	order := slices.Clone(shown)
+	stable.SortBy(order, rank)
 	keep := order[:rowsMost-1]
 	return slices.DeleteFunc(shown, func(s *result.Strategy) bool { return !slices.Contains(keep, s) })
 }

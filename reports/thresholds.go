@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/stable"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -95,9 +96,9 @@ func verdicts(r *result.Result) map[result.Verdict]int {
 // byUrgency returns the thresholds with those that failed first, then the inconclusive ones.
 func byUrgency(thresholds []result.Threshold) []result.Threshold {
 	order := []result.Verdict{result.Fail, result.Inconclusive, result.Pass}
-	return slices.SortedStableFunc(slices.Values(thresholds), func(a, b result.Threshold) int {
-		return slices.Index(order, a.Verdict) - slices.Index(order, b.Verdict)
-	})
+	thresholds = slices.Clone(thresholds)
+	stable.SortBy(thresholds, func(t result.Threshold) int { return slices.Index(order, t.Verdict) })
+	return thresholds
 }
 
 // value tells what was measured for a threshold.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/internal/stable"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -201,7 +202,7 @@ func works(group []*result.Strategy) (lines []line) {
 	if len(all) == 0 {
 		return nil
 	}
-	slices.SortFunc(all, func(a, b *result.Strategy) int { return a.Diagnosis.Rank - b.Diagnosis.Rank })
+	stable.Sort(all, func(a, b *result.Strategy) int { return a.Diagnosis.Rank - b.Diagnosis.Rank })
 	first := all[0]
 	said := served(first)
 	if n := busiestNode(first); n.Utilization >= worthTelling {
@@ -334,7 +335,7 @@ func errorKinds(e result.Errors) (kinds []string) {
 			kinds = append(kinds, kind)
 		}
 	}
-	slices.SortFunc(kinds, func(a, b string) int {
+	stable.Sort(kinds, func(a, b string) int {
 		return cmp.Or(cmp.Compare(e.Kinds[b], e.Kinds[a]), cmp.Compare(a, b))
 	})
 	return kinds

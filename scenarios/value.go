@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -11,6 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/BurntSushi/toml"
+
+	"hotslot/internal/stable"
 )
 
 // A value is one value of a scenario file and its place. It keeps both through all patches, so that an error names the
@@ -182,10 +183,8 @@ func (r *tomlReader) value(path string, offset int, raw any) *value {
 
 // table returns a table with its keys in the order of the file.
 func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
-	keys := slices.SortedFunc(maps.Keys(raw), func(x, y string) int {
-		atX, atY := r.index.offsets[joinPath(path, x)], r.index.offsets[joinPath(path, y)]
-		return cmp.Or(cmp.Compare(atX, atY), cmp.Compare(x, y))
-	})
+	keys := slices.Sorted(maps.Keys(raw))
+	stable.SortBy(keys, func(key string) int { return r.index.offsets[joinPath(path, key)] })
 	t := newTable()
 	for _, key := range keys {
 		v := r.value(joinPath(path, key), offset, raw[key])

@@ -8,6 +8,7 @@ import (
 	"sort"
 	"time"
 
+	"hotslot/internal/stable"
 	"hotslot/sim"
 )
 
@@ -59,7 +60,7 @@ func gap(ratePerSecond, mean float64) uint64 {
 // rate that it finds, and a step that comes before its end cuts it short.
 func (s Spec) rates() []Step {
 	steps := append([]Step{{Rate: s.Rate}}, s.Steps...)
-	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
+	stable.Sort(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	if s.Ramp == nil {
 		return steps
 	}

@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"hotslot/sim"
+	"hotslot/sim/cluster"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
 // A failover is the subject of the metrics time.*: one node failed, and another took over.
 type failover struct {
-	*Run
+	cl   *cluster.Cluster
 	of   slots.Owner // the node; slots.None if none was so much as suspected
 	from sim.Time    // what the times count from
 }
@@ -39,7 +40,7 @@ func untilFirst(kinds ...wire.EventKind) func(*query) float64 {
 
 // failover returns the failover that an event of the scenario has caused; without a name, the first one.
 func (m *Run) failover(name string) (f failover, ok bool) {
-	f = failover{Run: m, of: slots.None}
+	f = failover{cl: m.cl, of: slots.None}
 	if name != "" {
 		if f.from, ok = m.instant(name); !ok {
 			return f, false
@@ -157,7 +158,7 @@ func (f *failover) first(kinds ...wire.EventKind) int {
 // quorum returns when a majority flagged the node PFAIL: of the original primaries, or of the Sentinels.
 func (f *failover) quorum() sim.Time {
 	voters := f.cl.Shape.Primaries
-	if f.slotless() {
+	if f.cl.Shape.By != slots.HashSlots {
 		voters = f.cl.Shape.Sentinels
 	}
 	suspecting := map[slots.Owner]bool{}
@@ -178,7 +179,7 @@ func (f *failover) quorum() sim.Time {
 // known returns when the last of the other nodes, or of the Sentinels, learned the new owner. Nodes that joined later
 // do not count, nor do nodes that die first.
 func (f *failover) known() sim.Time {
-	if f.slotless() {
+	if f.cl.Shape.By != slots.HashSlots {
 		return f.switched()
 	}
 	i := f.first(wire.EventBecamePrimary)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"hotslot/internal/stable"
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/slots"
@@ -29,11 +30,11 @@ func (f *failover) over() sim.Time {
 
 // outages returns the times in which slots were unavailable or a running node reported cluster_state:fail, by their
 // beginnings. They may overlap.
-func (m *Run) outages() []checker.Outage {
-	outages := slices.Clone(m.cl.Outage.Each)
+func (f *failover) outages() []checker.Outage {
+	outages := slices.Clone(f.cl.Outage.Each)
 	down := map[slots.Owner]bool{} // looked up and counted, never walked
 	since := sim.Never
-	for _, e := range m.cl.Timeline.Events {
+	for _, e := range f.cl.Timeline.Events {
 		switch e.Kind {
 		case wire.EventStateFail:
 			down[e.Node] = true
@@ -49,6 +50,6 @@ func (m *Run) outages() []checker.Outage {
 	if since != sim.Never {
 		outages = append(outages, checker.Outage{From: since, To: sim.Never})
 	}
-	slices.SortStableFunc(outages, func(a, b checker.Outage) int { return cmp.Compare(a.From, b.From) })
+	stable.Sort(outages, func(a, b checker.Outage) int { return cmp.Compare(a.From, b.From) })
 	return outages
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/stable"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/metrics"
@@ -272,6 +273,6 @@ func (m *Run) marks() []result.Mark {
 			marks = append(marks, result.Mark{Name: e.Kind.String(), Seconds: seconds(e.At)})
 		}
 	}
-	slices.SortStableFunc(marks, func(a, b result.Mark) int { return cmp.Compare(a.Seconds, b.Seconds) })
+	stable.SortBy(marks, func(m result.Mark) float64 { return m.Seconds })
 	return marks
 }

@@ -88,6 +88,7 @@ func checkImports(r *reporter, p *pkg) {
 			path := importPath(spec)
 			own, isOwn := ownPackage(path)
 			switch {
+			case own == "internal/stable": // as if it were of the standard library
 			case isOwn && !matches(allowed, own):
 				r.report(spec.Pos(), "imports", "%s may not import %s", p.dir, path)
 			case !isOwn && isModule(path) && !matches(home(path), p.dir):

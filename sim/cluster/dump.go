@@ -1,9 +1,9 @@
 package cluster
 
 import (
-	"cmp"
 	"slices"
 
+	"hotslot/internal/stable"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 )
@@ -48,7 +48,9 @@ func (cl *Cluster) dumpUntil(end sim.Time) {
 
 // inOrder returns dumps by their instants.
 func inOrder(dumps []Dump) []Dump {
-	return slices.SortedStableFunc(slices.Values(dumps), func(a, b Dump) int { return cmp.Compare(a.At, b.At) })
+	dumps = slices.Clone(dumps)
+	stable.SortBy(dumps, func(d Dump) sim.Time { return d.At })
+	return dumps
 }
 
 // neverAsked answers the dumps that are due after the end of the run.

@@ -3,6 +3,7 @@ package migration
 import (
 	"slices"
 
+	"hotslot/internal/stable"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -133,8 +134,7 @@ func (f *Fixer) nextPrimary() {
 			b.holders += min(n, 1)
 		}
 		if f.place++; f.place == len(f.uncovered) {
-			several := func(u uncovered) int { return min(u.holders, 2) }
-			slices.SortStableFunc(f.uncovered, func(a, b uncovered) int { return several(a) - several(b) })
+			stable.SortBy(f.uncovered, func(u uncovered) int { return min(u.holders, 2) })
 			f.place, f.stage = 0, covering
 			f.cover()
 		}
