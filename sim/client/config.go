@@ -25,7 +25,7 @@ type Config struct {
 	Chunk         int              `toml:"chunk" range:"0 to 4096" about:"most keys of a command; 0: no limit"`
 	ChunkFirst    bool             `toml:"chunk_first" about:"keys are divided into chunks before they are grouped by slot, not after"`
 	CPUPerCommand sim.Distribution `toml:"cpu_per_command" toml-proxy:"-" about:"CPU time of the process for sending a command and reading its reply, or a distribution"`
-	CPUPerValue   time.Duration    `toml:"cpu_per_value" toml-proxy:"-" about:"CPU time of the process for encoding or decoding a value"`
+	CPUPerValue   time.Duration    `toml:"cpu_per_value" toml-proxy:"-" about:"CPU time of the process for encoding or decoding a value, or each element of a collection that it reads whole"`
 	CPUPerSlotMap time.Duration    `toml:"cpu_per_slot_map" toml-proxy:"-" about:"CPU time of the process for reading a slot map"`
 	Cores         int              `toml:"cores" default:"1" range:"1 to 1024" toml-proxy:"-" about:"cores of each process"`
 

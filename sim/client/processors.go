@@ -10,6 +10,8 @@ import (
 
 // Processors are the cores of all processes, and what work takes of them.
 type Processors struct {
+	Elements []uint32 // by key: of a collection, each of which is a value to decode; nil: no key is one
+
 	free       [][]sim.Time // by process: when each of its cores is free
 	perCommand *sim.Quantiles
 	perValue   time.Duration
@@ -49,7 +51,9 @@ func (p *Processors) work(now sim.Time, process int, d time.Duration) sim.Time {
 // with it.
 func (p *Processors) cost(m *wire.Message) time.Duration {
 	cost := p.perCommand.At(p.draws.At(m.Draw()))
-	if m.Command.CarriesValues() {
+	if m.Command == wire.HGETALL && p.Elements != nil {
+		cost += time.Duration(max(1, p.Elements[m.Key])) * p.perValue
+	} else if m.Command.CarriesValues() {
 		cost += time.Duration(m.Keys) * p.perValue
 	}
 	return cost

@@ -2,9 +2,11 @@ package client
 
 import (
 	"testing"
+	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/metrics"
+	"hotslot/sim/wire"
 )
 
 // Work takes the core that is free first, and counts as far as it is done in the measured time.
@@ -21,5 +23,18 @@ func TestProcessors(t *testing.T) {
 	}
 	if want := (6.0 + 6 + 4 + 5) / 40; p.Utilization() != want {
 		t.Errorf("utilization %v, want %v", p.Utilization(), want)
+	}
+}
+
+// A process decodes each element of a collection that it reads whole.
+func TestCostOfElements(t *testing.T) {
+	p := newProcessors(&Config{Processes: 1, CPUPerValue: time.Microsecond}, 1)
+	p.Elements = []uint32{0, 12_000}
+	for command, want := range map[wire.Command]time.Duration{
+		wire.HGETALL: 12 * time.Millisecond, wire.HGET: time.Microsecond,
+	} {
+		if got := p.cost(&wire.Message{Command: command, Key: 1, Keys: 1}); got != want {
+			t.Errorf("%v takes %v, want %v", command, got, want)
+		}
 	}
 }

@@ -20,6 +20,7 @@ func (cl *Cluster) addClients() {
 	}
 	cl.Client.Measure(cl.Span)
 	cl.Caller.Measure(cl.Span)
+	cl.Client.Processors.Elements = cl.Config.Keys.Elements
 	cl.Client.CountKeys(cl.Config.Keys.Count)
 	if cl.Config.inFront() {
 		cl.History.KeepCopies()
