@@ -23,14 +23,14 @@ var (
 
 // disguiseKeys renames the keys of workloads, and the workloads after them.
 func (d *Draft) disguiseKeys() {
-	owners := d.Evidence.Owners()
+	owners, names := d.Evidence.Owners(), disguise{}
 	for i := range d.Workloads {
 		w := &d.Workloads[i]
 		shown := make([]string, len(w.Keys))
 		for k, key := range w.Keys {
-			name := "k" + strconv.Itoa(len(d.names.real)+1)
-			if known := slices.Index(d.names.real, key); known >= 0 { // another workload uses the same keys
-				shown[k] = d.names.shown[known]
+			name := "k" + strconv.Itoa(len(names.real)+1)
+			if known := slices.Index(names.real, key); known >= 0 { // another workload uses the same keys
+				shown[k] = names.shown[known]
 				continue
 			}
 			if w.isNamed() {
@@ -38,12 +38,15 @@ func (d *Draft) disguiseKeys() {
 			} else {
 				shown[k] = pseudonym(key, name, min(w.Count, 50), owners)
 			}
-			d.names.real = append(d.names.real, key)
-			d.names.shown = append(d.names.shown, shown[k])
+			names.real = append(names.real, key)
+			names.shown = append(names.shown, shown[k])
 		}
 		w.Keys = shown
 	}
 	name(d.Workloads)
+	if d.Hot.Key = names.show(d.Hot.Key); d.Hot.Key != "" {
+		d.Hot.Slot = int(slots.Of(d.Hot.Key))
+	}
 }
 
 // pseudonym returns a pattern with other words than a given one, and with its numbers, hash tags and signs. Its first
@@ -90,6 +93,7 @@ func numbered(pattern string, n int) string {
 
 // withWords replaces each text between the numbers and braces of a pattern by a name. Signs at its ends stay.
 func withWords(pattern, name string) string {
+	pattern = strings.ReplaceAll(pattern, "%%", "_")
 	var b strings.Builder
 	word := func(text string) {
 		if text == "" || len(text) == 1 && !isWordByte(text[0]) {
@@ -126,15 +130,4 @@ func (n *disguise) show(key string) string {
 		}
 	}
 	return ""
-}
-
-// Hottest returns the hot slot, whose key has the name that it has in the scenario.
-func (d *Draft) Hottest() Hot {
-	hot := d.Evidence.Hottest()
-	if d.Options.Anonymous && hot.Key != "" {
-		if hot.Key = d.names.show(hot.Key); hot.Key != "" {
-			hot.Slot = int(slots.Of(hot.Key))
-		}
-	}
-	return hot
 }

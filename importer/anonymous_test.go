@@ -33,7 +33,7 @@ func TestAnonymous(t *testing.T) {
 			t.Errorf("%q is in\n%s", secret, text)
 		}
 	}
-	hot := d.Hottest()
+	hot := d.Hot
 	if hot.Key == "" || hot.Slot != int(slots.Of("views:home")) || slots.Of(hot.Key) != slots.Of("views:home") {
 		t.Errorf("the hot key is %+v", hot)
 	}

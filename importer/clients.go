@@ -15,7 +15,7 @@ func (d *Draft) client(p *page) {
 	p.table("network")
 	if e.Local() && d.Measured {
 		p.text("one_way", fmt.Sprintf("lognormal(%s, %s)", micros(wakeUp+d.Costs.Request*otherEnd), micros(wakeUpTail)),
-			"CLIENT LIST: clients are on the machines of the nodes. Waiting for their cores grows with the load, and is not simulated")
+			"clients use loopback; as measured on other machines")
 	} else if trip := e.roundTrip(); trip > 0 {
 		way := max(1, (trip-d.Costs.Request)/2)
 		p.text("one_way", fmt.Sprintf("lognormal(%s, %s)", micros(way*0.9), micros(way*2.5)),
@@ -34,6 +34,9 @@ func (d *Draft) client(p *page) {
 	if known, real := d.library(); known != "" {
 		p.text("library", known, "CLIENT LIST: "+real)
 	}
+	if slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Elements > 0 }) {
+		p.text("cpu_per_value", "0.3us", "a guess: hiredis decodes a field of a hash in that time, ioredis in 2.4us, plain redis-py in 5us")
+	}
 	if n := e.pipelining(); n > 1.3 && !pipelines(d.Workloads) {
 		p.set("pipelined", "true", fmt.Sprintf("INFO: nodes read %s commands at a time", figure(n, 2)))
 		if len(e.Clients) == 0 {
@@ -47,7 +50,7 @@ func (d *Draft) client(p *page) {
 	for _, n := range e.Clients {
 		connections += n
 	}
-	p.set("processes", strconv.Itoa(len(e.Clients)), "CLIENT LIST, by address and name")
+	p.set("processes", strconv.Itoa(min(len(e.Clients), 10_000)), "CLIENT LIST, by address and name")
 	p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientsOf))))),
 		fmt.Sprintf("CLIENT LIST: %d connections to %d nodes", connections, e.ClientsOf))
 }
@@ -85,14 +88,22 @@ const (
 	otherEnd   = 1.0 / 3
 )
 
-// Local reports whether all clients are on the machines of the nodes.
+// Local reports whether all clients are on the machines of the nodes, by their addresses or else the nodes'.
 func (e *Evidence) Local() bool {
-	for process := range e.Clients {
-		if !strings.HasPrefix(process, "127.") && !strings.HasPrefix(process, "[::1]") {
-			return false
+	addresses := slices.Collect(maps.Keys(e.Clients))
+	for _, t := range e.Recordings {
+		if _, address, is := strings.Cut(string(t.client), " "); is { // behind the database
+			addresses = append(addresses, address)
 		}
 	}
-	return len(e.Clients) > 0
+	if len(addresses) == 0 && len(e.Nodes) > 1 {
+		for _, n := range e.Nodes {
+			addresses = append(addresses, n.Host)
+		}
+	}
+	return len(addresses) > 0 && !slices.ContainsFunc(addresses, func(a string) bool {
+		return !strings.HasPrefix(a, "127.") && !strings.HasPrefix(a, "[::1]") && a != "::1"
+	})
 }
 
 // roundTrip returns the mean round trip of a PING in microseconds; 0: unknown.

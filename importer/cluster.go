@@ -8,6 +8,7 @@ package importer
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -60,6 +61,8 @@ func (e *Evidence) Cluster() (*Cluster, error) {
 	c := New(0)
 	for _, n := range nodes {
 		switch {
+		case !isID(n.ID):
+			return nil, errors.New("no source says which slots the primaries have. Add the output of redis-cli cluster nodes")
 		case n.unreachable && len(n.Slots) > 0:
 			return nil, fmt.Errorf("%v: %s owns slots and is unreachable, so redis-cli moves nothing", n.place, n.Address())
 		case n.unreachable || n.Replica:
@@ -114,8 +117,9 @@ func (c *Cluster) assign(owned []slots.Range, to int) error {
 // digits of its id.
 func (c *Cluster) Find(text string) (slots.Owner, error) {
 	var found []int
+	var names []string
 	for i, p := range c.Primaries {
-		switch {
+		switch names = append(names, p.Name); {
 		case text == p.Name:
 			return slots.Owner(i), nil
 		case text != "" && strings.HasPrefix(p.ID, text), !c.Real() && text == strconv.Itoa(i):
@@ -126,22 +130,10 @@ func (c *Cluster) Find(text string) (slots.Owner, error) {
 	case 1:
 		return slots.Owner(found[0]), nil
 	case 0:
-		return 0, fmt.Errorf("unknown primary %q. Available: %s", text, c.names())
+		return 0, fmt.Errorf("unknown primary %q. Available: %s", text, some(names))
 	}
 	return 0, fmt.Errorf("%q may be %s or %s. Give more digits of the id", text, c.Primaries[found[0]].Name,
 		c.Primaries[found[1]].Name)
-}
-
-// names lists the first few primaries.
-func (c *Cluster) names() string {
-	var names []string
-	for _, p := range c.Primaries[:min(5, len(c.Primaries))] {
-		names = append(names, p.Name)
-	}
-	if len(c.Primaries) > len(names) {
-		names = append(names, "…")
-	}
-	return strings.Join(names, ", ")
 }
 
 // parseAddress reads an address such as "127.0.0.1:7000@17000,host.name". A node that does not know its own address

@@ -3,7 +3,6 @@ package importer
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 
 	"hotslot/sim/wire"
@@ -20,12 +19,12 @@ type Costs struct {
 	Fitted   int                      // nodes that say so
 }
 
-// Priors of the fit. An idle Redis 7.0 takes 0.15 % of a core for its timers, and more with a cluster bus and
-// monitoring. Nodes with few commands take more for each. That looks like a larger constant, but does not block clients
-// for a millisecond ten times a second, as one would. Two measurements of one cluster differ by some hundredths of the
-// value.
+// Priors of the fit. The timers of an idle node take 0.13 to 0.18 % of a core (Redis 7.0 and 8.8, Valkey 9.1); the
+// simulator adds the cluster bus. Nodes with few commands take more for each. That looks like a larger constant, but
+// does not block clients for a millisecond ten times a second, as one would. Two measurements of one cluster differ by
+// some hundredths of the value.
 const (
-	idleCPU   = 0.0025
+	idleCPU   = 0.0015
 	idleSigma = 0.0007
 	noise     = 0.05
 )
@@ -91,20 +90,14 @@ func (e *Evidence) Costs(work []Workload) (c Costs, ok bool) {
 // each further key of a batch takes.
 func (e *Evidence) execution(work []Workload) (of map[wire.Command]float64, key float64) {
 	all := map[wire.Command]Calls{}
-	sizes := map[string]int{}
-	for _, w := range work {
-		for name := range w.Calls {
-			sizes[name] = max(sizes[name], w.Size)
-		}
-	}
 	for _, name := range slices.Sorted(maps.Keys(e.calls)) {
 		c := e.calls[name]
 		as := runsAs(commandOf(name), c.Mean())
-		if long := wholes(work, name); long > 0 { // of the others, the median is typical
-			others := max(0, c.Calls-long)
+		if whole := wholes(work, name); whole > 0 { // of the others, the median is typical
+			others := max(0, c.Calls-whole)
 			quick := Calls{others, min(others*cmp.Or(e.typical(name), e.usec("get")), c.Usec)}
 			all[wire.HGET] = all[wire.HGET].plus(quick)
-			c, as = Calls{long, c.Usec - quick.Usec}, wire.HGETALL
+			c, as = Calls{whole, c.Usec - quick.Usec}, wire.HGETALL
 		}
 		all[as] = all[as].plus(c)
 	}
@@ -112,26 +105,41 @@ func (e *Evidence) execution(work []Workload) (of map[wire.Command]float64, key 
 	for as, c := range all {
 		of[as] = c.Mean()
 	}
-	// Of a batch, the first key takes what a single one does, and the others the rest.
-	keys, rest := 0.0, 0.0
-	for _, name := range slices.Sorted(maps.Keys(sizes)) {
-		if size := float64(sizes[name]); size > 1 && e.calls[name].Calls > 0 {
+	return of, takeKeys(of, work)
+}
+
+// takeKeys takes the time for further keys out of that of batches, and returns it. The first key takes what a GET does.
+func takeKeys(usec map[wire.Command]float64, work []Workload) (key float64) {
+	calls, further := map[wire.Command]float64{}, map[wire.Command]float64{} // keys, a second
+	for _, w := range work {
+		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
 			as := commandOf(name)
-			first := min(of[as], cmp.Or(of[wire.GET], of[as]/size))
-			keys += (size - 1) * e.calls[name].Calls
-			rest += (of[as] - first) * e.calls[name].Calls
-		}
-	}
-	if keys > 0 {
-		key = rest / keys
-		for _, name := range slices.Sorted(maps.Keys(sizes)) {
-			size := sizes[name]
-			if as := commandOf(name); size > 1 {
-				of[as] = max(0.1, of[as]-key*float64(size-1))
+			if calls[as] += w.Calls[name]; w.Size > 1 && usec[as] > 0 {
+				further[as] += w.Calls[name] * float64(w.Size-1)
 			}
 		}
 	}
-	return of, key
+	keys, rest := 0.0, 0.0
+	for _, as := range slices.Sorted(maps.Keys(further)) {
+		first := min(usec[as], cmp.Or(usec[wire.GET], usec[as]/(1+further[as]/calls[as])))
+		keys += further[as]
+		rest += (usec[as] - first) * calls[as]
+	}
+	for as := range further {
+		key = rest / keys
+		usec[as] = max(0.1, usec[as]-key*further[as]/calls[as])
+	}
+	return key
+}
+
+// usec returns how long a command of a workload runs in the scenario.
+func (d *Draft) usec(w *Workload, name string) float64 {
+	as := d.runsAs(w, name)
+	usec := d.Costs.Commands[as] + d.Costs.Key*float64(w.Size-1)
+	if as == wire.HGETALL {
+		usec += d.Costs.Element * float64(w.Elements)
+	}
+	return usec
 }
 
 // wholes returns how often in a second a command reads a large collection as a whole.
@@ -191,7 +199,7 @@ func (c *Costs) Correct(measured, simulated, requests []float64) {
 	}
 	idle, request := fit(gap, requests, weight, 0, idleSigma/2)
 	c.Idle = max(0, c.Idle+idle)
-	c.Request = math.Max(0.5, c.Request+request*1e6)
+	c.Request = max(0.5, c.Request+request*1e6)
 }
 
 // usec returns how long a command runs, on average over all nodes.

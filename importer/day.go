@@ -11,7 +11,9 @@ import (
 type Day struct {
 	From  time.Time
 	Step  time.Duration
-	Rates []float64 // commands a second in each step, at all primaries
+	Rates []float64     // commands a second at all primaries: the mean of each step, or the peak in its step
+	Peak  time.Time     // when the busiest minutes begin, …
+	For   time.Duration // … and how long they are
 }
 
 // dayMin is how long a history must be for its changes to matter.
@@ -53,10 +55,18 @@ func (e *Evidence) Day() *Day {
 	if to-from < dayMin {
 		return nil
 	}
-	steps := min(most, scrapes-1)
-	d := &Day{From: time.Unix(int64(from), 0).UTC(), Rates: make([]float64, steps),
-		Step: time.Duration((to - from) / float64(steps) * float64(time.Second)).Round(time.Second)}
-	length := (to - from) / float64(steps)
+	const shortest = 60 // seconds of a peak
+	rates, fine := e.rates(from, to, min(most, scrapes-1)), e.rates(from, to, min(scrapes-1, int((to-from)/shortest)))
+	whole, peak := time.Duration((to-from)*float64(time.Second)), slices.Index(fine, slices.Max(fine))
+	d := &Day{From: time.Unix(int64(from), 0).UTC(), Rates: rates, Step: whole / time.Duration(len(rates)), For: whole / time.Duration(len(fine))}
+	d.Peak = d.From.Add(time.Duration(peak) * d.For)
+	d.Rates[peak*len(rates)/len(fine)] = fine[peak] // the mean of an hour hides a burst
+	return d
+}
+
+// rates returns the commands a second at all primaries in equal steps of a time.
+func (e *Evidence) rates(from, to float64, steps int) []float64 {
+	rates, length := make([]float64, steps), (to-from)/float64(steps)
 	for _, n := range e.Primaries() {
 		calls, seconds := make([]float64, steps), make([]float64, steps)
 		h := n.Server.history()
@@ -65,7 +75,7 @@ func (e *Evidence) Day() *Day {
 			if rate < 0 { // the server was restarted, so nobody knows
 				continue
 			}
-			for step := range calls {
+			for step := int((h[i-1].At - from) / length); step <= min(steps-1, int((h[i].At-from)/length)); step++ {
 				begins := from + float64(step)*length
 				if shared := min(h[i].At, begins+length) - max(h[i-1].At, begins); shared > 0 {
 					calls[step] += rate * shared
@@ -74,27 +84,27 @@ func (e *Evidence) Day() *Day {
 			}
 		}
 		for step := range calls {
-			d.Rates[step] += calls[step] / max(seconds[step], 1)
+			rates[step] += calls[step] / max(seconds[step], 1)
 		}
 	}
-	return d
+	return rates
 }
 
-// around returns the samples of a history from the last before the busiest step to the first after it; all if there is
+// around returns the samples of a history from the last before the peak to the first after it; all if there is
 // no day.
 func (d *Day) around(h []*Sample) []*Sample {
 	if d == nil {
 		return h
 	}
 	const slack = 1 // second: steps are rounded
-	from := float64(d.From.Unix()) + float64(slices.Index(d.Rates, slices.Max(d.Rates)))*d.Step.Seconds()
+	from := float64(d.Peak.Unix())
 	first, last := 0, len(h)
 	for i, x := range h {
 		if x.At <= from+slack {
 			first = i
 		}
 	}
-	for i := len(h) - 1; i > first && h[i].At >= from+d.Step.Seconds()-slack; i-- {
+	for i := len(h) - 1; i > first && h[i].At >= from+d.For.Seconds()-slack; i-- {
 		last = i + 1
 	}
 	return h[first:last]

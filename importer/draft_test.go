@@ -2,9 +2,11 @@ package importer
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 
+	"hotslot/result"
 	"hotslot/scenarios"
 	"hotslot/sim/gossip"
 )
@@ -33,7 +35,7 @@ func served(digit string, gets int) string {
 func monitored(digit string, commands ...string) string {
 	text := "10.0.0." + digit + ":6379> monitor\n"
 	for i, command := range commands {
-		text += fmt.Sprintf("1797982993.%06d [0 10.0.0.9:58776] %s\n", 1000*i, command)
+		text += fmt.Sprintf("%d.%06d [0 10.0.0.9:58776] %s\n", 1797982993+i/1000, i%1000*1000, command)
 	}
 	return text
 }
@@ -49,6 +51,11 @@ func says(t *testing.T, text string, wants ...string) {
 	}
 }
 
+var options = Options{Versions: gossip.Versions(), Valid: func(text string) bool {
+	_, err := scenarios.Parse("x", []byte(text), scenarios.Options{})
+	return err == nil
+}}
+
 // valid returns the scenario that the sources make, of which all strategies are valid.
 func valid(t *testing.T, texts ...string) string {
 	t.Helper()
@@ -56,7 +63,7 @@ func valid(t *testing.T, texts ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := e.Draft(Options{Versions: gossip.Versions()}).String()
+	text := e.Draft(options).String()
 	if _, err := scenarios.Parse("x", []byte(text), scenarios.Options{}); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -171,11 +178,11 @@ func TestHottestOfEqualKeys(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if hot := e.Hottest(); hot.Key != "" {
+		if hot := e.Draft(Options{}).Hot; hot.Key != "" {
 			t.Fatalf("a third is not half of the slot: %v", hot)
 		}
 		e, _ = read(t, member("1", "", "0-16383"), monitored("1", `"GET" "{a}b"`, `"GET" "{a}a"`))
-		if hot := e.Hottest(); hot.Key != "{a}a" {
+		if hot := e.Draft(Options{}).Hot; hot.Key != "{a}a" {
 			t.Fatalf("got %v", hot)
 		}
 	}
@@ -256,5 +263,119 @@ func TestPipelining(t *testing.T) {
 			"cmdstat_get:calls=%d,usec=%d\n", 1_797_982_993_000_000+i*10_000_000, 1+i, 1+10_000*i, 1+100_000*i, 1+200_000*i)
 	}
 	text = valid(t, member("1", "", "0-16383"), "10.0.0.1:6379> info all\n"+text)
-	says(t, text, "nodes read 10 commands at a time", "a command takes 7.7", "connections = 1")
+	says(t, text, "nodes read 10 commands at a time", "a command takes 7.8", "connections = 1")
+}
+
+// drafted returns the draft of sources.
+func drafted(t *testing.T, texts ...string) *Draft {
+	t.Helper()
+	e, err := read(t, texts...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e.Draft(options)
+}
+
+// Settings that the simulator lacks are named, and do not spoil the scenario.
+func TestSettings(t *testing.T) {
+	d := drafted(t, member("1", "", "0-16383"), "maxmemory\n1024000\nmaxmemory-policy\nallkeys-new\nappendonly\nyes\nappendfsync\nno\n"+
+		"cluster-node-timeout\n5000\nio-threads\nhunter2\n")
+	text := d.String() + strings.Join(d.Evidence.Notes, "\n")
+	says(t, text, "appendonly = true", `appendfsync = "no"`, `node_timeout = "5s"`, "maxmemory-policy allkeys-new is not simulated")
+	if !options.Valid(d.String()) || strings.Contains(text, "hunter2") {
+		t.Error(text)
+	}
+}
+
+// Keys without numbers take bounded memory. Their load stays, and rare ones are not named.
+func TestManyPatterns(t *testing.T) {
+	var text strings.Builder
+	letters := func(r rune) rune { return r - '0' + 'g' }
+	for i := range 3 * patternsMax {
+		fmt.Fprintf(&text, "%.6f [0 10.0.0.9:1] \"GET\" \"%s:%[2]s:token\"\n", 1e9+float64(i)/1000, strings.Map(letters, fmt.Sprint(i)))
+	}
+	d := drafted(t, text.String())
+	if n := len(d.Evidence.Recordings[0].patterns); n > 2*patternsMax+1 || math.Abs(d.rate()-1000) > 1 || strings.Contains(d.String(), "token") {
+		t.Errorf("%d patterns, %v commands a second in\n%s", n, d.rate(), d)
+	}
+}
+
+// Neither a spoiled line nor a value of megabytes ends a recording.
+func TestOddLinesOfRecording(t *testing.T) {
+	d := drafted(t, monitored("1", `"GET" "a"`+"\nnoise", `"SET" "a" "`+strings.Repeat("x", 2<<20)+`"`))
+	says(t, d.String()+strings.Join(d.Evidence.Notes, "\n"), "value_size = 2097152", "0:3: not a command that was recorded")
+	if n := len(d.Evidence.Recordings); n != 1 {
+		t.Errorf("%d recordings", n)
+	}
+}
+
+// The logs of two applications add up if they are of the same time.
+func TestRecordingsSideBySide(t *testing.T) {
+	for from, want := range map[int]float64{0: 0.4, 100: 0.2} {
+		const log = "time,command,key\n%d,GET,a\n%d,GET,b\n"
+		d := drafted(t, member("1", "", "0-8191")+member("2", "", "8192-16383"), fmt.Sprintf(log, 0, 10), fmt.Sprintf(log, from, from+10))
+		if math.Abs(d.rate()-want) > 1e-9 {
+			t.Errorf("from %d s on: %v commands a second, want %v", from, d.rate(), want)
+		}
+	}
+}
+
+// Without MONITOR, tools tell what is hot, but not by listing it first.
+func TestHotByTools(t *testing.T) {
+	const scan = "# Scanning the entire keyspace\nhot key found with counter: %d\tkeyname: \"b\"\nhot key found with counter: 20\tkeyname: \"c\"\n"
+	nodes := member("1", "", "0-8191") + member("2", "", "8192-16383")
+	even, uneven := served("1", 10_000)+served("2", 10_000), served("1", 30_000)+served("2", 10_000)
+	for _, tt := range []struct{ nodes, info, tool, want string }{
+		{nodes, even, "key\nb\ndb\n0\nqps\n400\n", "20% of them for b (slot 3300)"},
+		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", "25% of them in slot 7"},
+		{nodes, uneven, fmt.Sprintf(scan, 160), "50% of them for b (slot 3300)"},
+		{nodes, uneven, fmt.Sprintf(scan, 22), ""},
+		{nodes, "", fmt.Sprintf(scan, 160), "slot 3300 is hot"},
+		{strings.Replace(nodes, "8191", "8191 [7->-"+strings.Repeat("2", 40)+"]", 1), even + "cmdstat_asking:calls=4000,usec=1\n", "",
+			"20% of them in slot 7"},
+	} {
+		if hot := drafted(t, tt.nodes, tt.info, tt.tool).Hot; hot.Slot >= 0 && hot.String() != tt.want || hot.Slot < 0 && tt.want != "" {
+			t.Errorf("%q: got %v, want %s", tt.tool, hot, tt.want)
+		}
+	}
+}
+
+// A long read that is too rare for a recording blocks the node that counts it. SLOWLOG names its key.
+func TestRareSlowCommand(t *testing.T) {
+	for _, recorded := range []string{"", monitored("1", `"GET" "a:1"`, `"GET" "a:2"`)} {
+		d := drafted(t, member("1", "", "0-16383"), served("1", 10_000)+"cmdstat_smembers:calls=2,usec=40000\n", recorded,
+			"12\n1797982331\n20000\nSMEMBERS\nall:users\n10.0.0.9:1\n\n")
+		if b := d.Blocks(); len(b) != 1 || !similar(fmt.Sprint(b[0].Key, " ", b[0].Usec, b[0].Waiting), "all:users 20000 0.004") {
+			t.Errorf("got %+v", b)
+		}
+	}
+}
+
+// With MONITOR of the busiest primary alone, the hot key has its true share.
+func TestOneRecording(t *testing.T) {
+	d := drafted(t, open(t, "testdata/hot-key/cluster-nodes.txt"), open(t, "testdata/hot-key/monitor-7002.txt.gz"))
+	if !similar(d.Hot.String(), "40% of them for views:home (slot 9702)") || !d.Evidence.Local() {
+		t.Errorf("got %v; clients are local: %v", d.Hot, d.Evidence.Local())
+	}
+}
+
+// A burst of five minutes is the peak of its day, though its hour is quiet.
+func TestShortPeak(t *testing.T) {
+	var calls []string
+	for i := range 289 {
+		calls = append(calls, fmt.Sprintf(`[%d,"%d"]`, 1797897600+300*i, 300_000*(i+4*(i/150))))
+	}
+	d := drafted(t, `{"data":{"result":[`+series("redis_commands_total", "get", "redis", "10.0.0.1:6379", calls...)+`]}}`)
+	says(t, d.String(), "5,000 commands a second", `{ at = "12s", rate = "1000/s" }`, `{ at = "13s", rate = "5000/s" }`)
+}
+
+// Each command of each node is compared. Those that run as the same one share its rate.
+func TestCompare(t *testing.T) {
+	d := drafted(t, member("1", "", "0-16383"), served("1", 10_000)+"cmdstat_zadd:calls=3000,usec=9000\ncmdstat_sadd:calls=1000,usec=3000\n")
+	calls := []result.Call{{Command: "GET", Rate: 500}, {Command: "HSET", Rate: 440}}
+	got := ""
+	for _, c := range d.Compare(&result.Strategy{Nodes: []result.Node{{ID: "primary 0", Calls: calls}}})[0].Commands {
+		got += fmt.Sprintf("%s %.0f %.0f %.0f %v; ", c.Name, c.Rate, c.SimulatedRate, c.SimulatedUsec, c.Close())
+	}
+	says(t, got, "get 1000 500 2 false; zadd 300 330 3 true; sadd 100 110 3 true")
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"hotslot/sim/migration"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -19,34 +20,42 @@ type Evidence struct {
 	Recordings []*Traffic
 	SlotStats  map[int]map[string]float64 // by slot and field
 	HotKeys    []HotKey
-	Types      map[string]*Collection // by name of the type, such as "hash"
-	Config     map[string][]string    // settings, and the different values that nodes have
-	Clients    map[string]int         // connections of each process that was seen, …
-	ClientsOf  int                    // … at so many nodes
-	Libraries  map[string]int         // connections by client library
+	BigKeys    map[string]BigKey   // by name
+	SlowKeys   map[string]string   // by name: the command for which SLOWLOG has it
+	Config     map[string][]string // settings, and the different values that nodes have
+	Clients    map[string]int      // connections of each process that was seen, …
+	ClientsOf  int                 // … at so many nodes
+	Libraries  map[string]int      // connections by client library
 	Pings      []Ping
 	Benchmarks map[wire.Command]float64 // how many a second a node served
 	Histogram  map[string]Calls         // by LATENCY HISTOGRAM of all nodes, since they started
 	Notes      []string                 // what is odd about the sources
 
-	calls    map[string]Calls // a second at all nodes, by command
-	infos    []*info
-	scrapes  map[scrape]*info
-	watched  map[string]*Server // by instance, of monitoring systems
-	stored   dataset            // by MEMORY STATS
-	gauges   map[string]map[float64]gauge
-	myself   map[string]string // by file or prompt: id of the node that answered
-	halfOpen []Open
-	ignored  []string // files in which nothing is known
-	refused  []string // what servers said instead of an answer
+	calls     map[string]Calls // a second at all nodes, by command
+	infos     []*info
+	scrapes   map[scrape]*info
+	watched   map[string]*Server // by instance, of monitoring systems
+	stored    dataset            // by MEMORY STATS
+	gauges    map[string]map[float64]gauge
+	myself    map[string]string    // by file or prompt: id of the node that answered
+	table     *migration.SlotUsage // that somebody has written for a plan, …
+	tableErr  error                // … and what is wrong with it, which matters to no import
+	halfOpen  []Open
+	ignored   []string // files in which nothing is known
+	refused   []string // what servers said instead of an answer
+	lastError string   // the first word of the last error of a server, such as "NOAUTH"
 }
 
 // NewEvidence returns evidence of nothing.
 func NewEvidence() *Evidence {
-	return &Evidence{SlotStats: map[int]map[string]float64{}, Types: map[string]*Collection{}, Config: map[string][]string{},
-		Benchmarks: map[wire.Command]float64{}, Histogram: map[string]Calls{}, Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrape]*info{}, watched: map[string]*Server{}, myself: map[string]string{},
-		gauges: map[string]map[float64]gauge{}}
+	return &Evidence{SlotStats: map[int]map[string]float64{}, BigKeys: map[string]BigKey{}, SlowKeys: map[string]string{},
+		Config: map[string][]string{}, Benchmarks: map[wire.Command]float64{}, Histogram: map[string]Calls{},
+		Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrape]*info{}, watched: map[string]*Server{},
+		myself: map[string]string{}, gauges: map[string]map[float64]gauge{}}
 }
+
+// refuse notes why a source tells nothing. That is an error if no other one does.
+func (e *Evidence) refuse(at place, why string) { e.refused = append(e.refused, at.String()+": "+why) }
 
 func (e *Evidence) note(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(e.Notes, text) {
@@ -62,6 +71,14 @@ func (e *Evidence) Primaries() (all []*Node) {
 		}
 	}
 	return all
+}
+
+// byID returns the node with an id; nil if there is none.
+func (e *Evidence) byID(id string) *Node {
+	if i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.ID == id }); i >= 0 {
+		return e.Nodes[i]
+	}
+	return nil
 }
 
 // Owners returns the number of the primary of each slot; slots.None: nobody knows.
@@ -80,7 +97,7 @@ func (e *Evidence) Owners() *slots.Table {
 // Settle puts together what belongs together, when all is read.
 func (e *Evidence) Settle() error {
 	if len(e.ignored) > 0 {
-		e.note("nothing known in %s", strings.Join(e.ignored[:min(5, len(e.ignored))], ", "))
+		e.note("nothing known in %s", some(e.ignored))
 	}
 	if err := e.oneCluster(); err != nil {
 		return err
@@ -97,7 +114,7 @@ func (e *Evidence) Settle() error {
 		e.invent(servers)
 	}
 	e.assign(servers)
-	if len(e.Nodes) == 0 {
+	if len(e.Primaries()) == 0 {
 		return e.nothing()
 	}
 	e.Notes = append(e.Notes, e.refused...)
@@ -111,26 +128,21 @@ func (e *Evidence) Settle() error {
 		e.note("no source says which primary has %d of the slots. Here the primaries before them have them. Save "+
 			"redis-cli cluster nodes whole", unknown)
 	}
-	for _, name := range settings {
-		if values := e.Config[name]; len(values) > 1 && name != "port" {
-			e.note("%s is %s, by node. The scenario has one setting for all", name, strings.Join(values, " or "))
-		}
-	}
-	e.weigh()
-	return nil
+	return e.weigh()
 }
 
 // nothing returns why there is no cluster: what a server said instead, if one did.
 func (e *Evidence) nothing() error {
-	if len(e.refused) > 0 {
+	why := "no cluster found: no source names a node"
+	switch {
+	case len(e.refused) > 0:
 		return errors.New(e.refused[0])
+	case len(e.Nodes) > 0:
+		why = e.Nodes[0].place.file + ": no primary found"
+	case len(e.ignored) > 0:
+		why = "no cluster found in " + some(e.ignored)
 	}
-	where := ""
-	if len(e.ignored) > 0 {
-		where = " in " + strings.Join(e.ignored[:min(3, len(e.ignored))], ", ")
-	}
-	return fmt.Errorf("no cluster found%s. Save the output of redis-cli cluster nodes and, of each node, twice that of "+
-		"redis-cli info all", where)
+	return errors.New(why + ". Save the output of redis-cli cluster nodes and, of each node, twice that of redis-cli info all")
 }
 
 // settleOpen completes open slots of which redis-cli --cluster check tells one side at a time.
@@ -138,9 +150,7 @@ func (e *Evidence) settleOpen() {
 	for _, o := range e.halfOpen {
 		for _, other := range e.halfOpen {
 			if o.Slot == other.Slot && o.To == "migrating" && other.To == "importing" {
-				if open := (Open{o.Slot, o.From, other.From}); !slices.Contains(e.Open, open) {
-					e.Open = append(e.Open, open)
-				}
+				e.open(Open{o.Slot, o.From, other.From})
 			}
 		}
 	}
@@ -188,9 +198,7 @@ func (e *Evidence) servers() (all []*Server) {
 				}
 			}
 			o.run, o.port = cmp.Or(o.run, s.run), cmp.Or(o.port, s.port)
-			for name, word := range s.Words {
-				o.Words[name] = word
-			}
+			maps.Copy(o.Words, s.Words)
 		}
 		if i.sample.At == 0 {
 			i.sample.At = i.sample.Numbers["uptime_in_seconds"]
@@ -262,7 +270,7 @@ func (e *Evidence) assign(servers []*Server) {
 	}
 	if len(files) > 0 {
 		e.note("%s: which node is this? Name the file after its address, such as 10.0.0.7:6379.txt",
-			strings.Join(slices.Compact(files[:min(5, len(files))]), ", "))
+			some(slices.Compact(files)))
 	}
 }
 
@@ -291,13 +299,13 @@ func (e *Evidence) fits(s *Server, n *Node, certain bool) bool {
 // or "-" for ":".
 func mentions(text, address string) bool {
 	for _, form := range []string{address, strings.ReplaceAll(address, ":", "_"), strings.ReplaceAll(address, ":", "-")} {
-		for from := 0; ; {
+		for from := 0; form != ""; {
 			i := strings.Index(text[from:], form)
 			if i < 0 {
 				break
 			}
-			from += i + len(form)
-			if from == len(text) || !isWordByte(text[from]) {
+			begins := from+i == 0 || !isNumber(text[from+i-1:from+i])
+			if from += i + len(form); begins && (from == len(text) || !isWordByte(text[from])) {
 				return true
 			}
 		}
@@ -328,7 +336,8 @@ func oneGroup(servers []*Server) error {
 // invent makes nodes of the servers if nobody says how the cluster is made up. Their slots are unknown.
 func (e *Evidence) invent(servers []*Server) {
 	for i, s := range servers {
-		n := &Node{ID: fmt.Sprint(i), Host: "unknown", Port: int(number(s.port)), Replica: s.Words["role"] == "slave", Server: s}
+		n := &Node{ID: fmt.Sprint(i), Host: "unknown", Port: int(number(s.port)), Replica: s.Words["role"] == "slave", Server: s,
+			place: place{file: s.file}}
 		for _, hint := range s.hints {
 			if host, port, err := parseAddress(strings.TrimPrefix(hint, "redis://")); err == nil && host != "" {
 				n.Host, n.Port = host, port
@@ -349,23 +358,16 @@ func (e *Evidence) invent(servers []*Server) {
 			}
 		}
 	}
-	if len(servers) > 0 {
-		e.order()
-		primaries := e.Primaries()
-		for i, r := range evenRanges(len(primaries)) {
-			primaries[i].Slots = []slots.Range{r}
-		}
-		if len(primaries) > 1 {
-			e.note("no source says which slots the primaries have, so they have equal shares here. Add the output of " +
-				"redis-cli cluster nodes")
-		}
+	facts := len(e.Recordings) + len(e.HotKeys) + len(e.SlotStats) + len(e.Histogram) + len(e.Benchmarks)
+	if len(servers) == 0 && (facts > 0 || e.table != nil) {
+		e.Nodes = []*Node{{Host: "unknown"}}
 	}
-}
-
-func evenRanges(n int) (all []slots.Range) {
-	table := slots.Even(max(1, n))
-	for i := range n {
-		all = append(all, slots.Ranges(table, slots.Owner(i))...)
+	e.order()
+	primaries := e.Primaries()
+	table := slots.Even(max(1, len(primaries)))
+	for i, n := range primaries {
+		n.Slots = slots.Ranges(table, slots.Owner(i))
 	}
-	return all
+	e.note("no source says how the cluster is made up, so its slots are spread evenly over %s here. Add the output of "+
+		"redis-cli cluster nodes", several(len(primaries), "primary", "primaries"))
 }

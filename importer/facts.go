@@ -2,9 +2,9 @@ package importer
 
 import (
 	"regexp"
-	"slices"
+	"strings"
 
-	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // slotStats reads CLUSTER SLOT-STATS: a slot, then names and values.
@@ -35,13 +35,12 @@ func (r *reader) slotStats(words []string) error {
 
 // A HotKey is a key that a tool found hot.
 type HotKey struct {
-	Name  string
-	Share float64 // of the execution time of its node; 0: unknown
-	Tool  string
+	Name    string
+	Share   float64 // of the execution time of its node; 0: unknown
+	Rate    float64 // commands a second; 0: unknown
+	Counter float64 // of an LFU policy, which grows with the root of the uses
+	Tool    string
 }
-
-// Slot returns the slot of the key.
-func (k HotKey) Slot() slots.Slot { return slots.Of(k.Name) }
 
 // hotKeys reads HOTKEYS GET: names and values, among them a list of keys by time.
 func (r *reader) hotKeys(words []string) error {
@@ -53,7 +52,7 @@ func (r *reader) hotKeys(words []string) error {
 		case "by-cpu-time-us":
 			for i++; i+1 < len(words) && isNumber(words[i+1]); i += 2 {
 				if all > 0 && len(r.HotKeys) < 10_000 {
-					r.HotKeys = append(r.HotKeys, HotKey{words[i], number(words[i+1]) / all, "HOTKEYS"})
+					r.HotKeys = append(r.HotKeys, HotKey{Name: words[i], Share: number(words[i+1]) / all, Tool: "HOTKEYS"})
 				}
 			}
 			return nil
@@ -62,14 +61,27 @@ func (r *reader) hotKeys(words []string) error {
 	return nil
 }
 
-// A Collection is the largest key of a type, by redis-cli --bigkeys.
-type Collection struct {
-	Biggest string
-	Most    float64 // its elements; of strings, bytes
+// hotKeyRates reads HOTKEYS GET of Valkey: key, db and qps of each key.
+func (r *reader) hotKeyRates(words []string) error {
+	for i := 0; i+1 < len(words); i += 2 {
+		switch words[i] {
+		case "key":
+			r.HotKeys = append(r.HotKeys, HotKey{Name: words[i+1], Tool: "HOTKEYS"})
+		case "qps":
+			r.HotKeys[len(r.HotKeys)-1].Rate = number(words[i+1])
+		}
+	}
+	return nil
+}
+
+// A BigKey is the largest key of a type at a node, by redis-cli --bigkeys.
+type BigKey struct {
+	Type string
+	Size int // elements; of a string, bytes
 }
 
 var (
-	scanBiggest = regexp.MustCompile(`^Biggest +(\w+) found (?:so far )?['"]+(.*?)['"]+ has (\d+) (\w+)`)
+	scanBiggest = regexp.MustCompile(`^Biggest +(string|hash|list|set|zset) found (?:so far )?['"]+(.*?)['"]+ has (\d{1,9}) (\w+)`)
 	scanHot     = regexp.MustCompile(`^hot key found with counter: (\d+)\s+keyname: "?(.*?)"?$`)
 )
 
@@ -77,50 +89,10 @@ var (
 func (r *reader) scanLine(line []byte) error {
 	text := string(line)
 	if m := scanHot.FindStringSubmatch(text); m != nil {
-		r.HotKeys = append(r.HotKeys, HotKey{Name: m[2], Tool: "redis-cli --hotkeys"})
+		r.HotKeys = append(r.HotKeys, HotKey{Name: unquote(`"` + m[2] + `"`), Counter: number(m[1]), Tool: "redis-cli --hotkeys"})
 	}
-	if m := scanBiggest.FindStringSubmatch(text); m != nil {
-		if c := r.collection(m[1]); number(m[3]) > c.Most && (m[4] == "bytes") == (m[1] == "string") {
-			c.Biggest, c.Most = m[2], number(m[3])
-		}
-	}
-	return nil
-}
-
-func (r *reader) collection(kind string) *Collection {
-	c := r.Types[kind]
-	if c == nil {
-		c = &Collection{}
-		r.Types[kind] = c
-	}
-	return c
-}
-
-// settings are the settings that CONFIG GET may tell. All others, passwords among them, are never kept.
-var settings = []string{"maxmemory", "maxmemory-policy", "maxmemory-samples", "io-threads", "io-threads-do-reads",
-	"cluster-node-timeout", "cluster-require-full-coverage", "cluster-allow-reads-when-down", "cluster-migration-barrier",
-	"cluster-replica-validity-factor", "lazyfree-lazy-eviction", "lazyfree-lazy-user-del", "repl-backlog-size",
-	"min-replicas-to-write", "min-slaves-to-write", "hz", "tcp-backlog", "busy-reply-threshold", "port", "appendonly"}
-
-// isConfig reports whether a reply consists of settings and their values.
-func isConfig(w []string) bool {
-	known := 0
-	for i := 0; i < len(w); i += 2 {
-		if slices.Contains(settings, w[i]) || w[i] == "requirepass" || w[i] == "masterauth" {
-			known++
-		}
-	}
-	return known > 0
-}
-
-// config reads CONFIG GET.
-func (r *reader) config(words []string) error {
-	for i := 0; i+1 < len(words); i += 2 {
-		if name := words[i]; slices.Contains(settings, name) {
-			if !slices.Contains(r.Config[name], words[i+1]) {
-				r.Config[name] = append(r.Config[name], words[i+1])
-			}
-		}
+	if m := scanBiggest.FindStringSubmatch(text); m != nil && (m[4] == "bytes") == (m[1] == "string") {
+		r.BigKeys[m[2]] = BigKey{m[1], int(number(m[3]))}
 	}
 	return nil
 }
@@ -128,4 +100,14 @@ func (r *reader) config(words []string) error {
 // isSlowLog reports whether a reply begins as SLOWLOG GET does: a number, a time, a duration and a command.
 func isSlowLog(w []string) bool {
 	return len(w) > 3 && isNumber(w[0]) && isNumber(w[1]) && len(w[1]) == 10 && isNumber(w[2]) && !isNumber(w[3])
+}
+
+// slowLog reads SLOWLOG GET for the keys of commands that read a collection. Other arguments may be values.
+func (r *reader) slowLog(words []string) error {
+	for ; len(words) > 4; words = words[1:] {
+		if name := strings.ToLower(words[3]); isSlowLog(words) && commandOf(name) == wire.HGETALL {
+			r.SlowKeys[words[4]] = name
+		}
+	}
+	return nil
 }

@@ -19,6 +19,7 @@ type family struct {
 	tally
 	words     int // how many words stand in the place of word
 	rate      float64
+	covered   float64            // share of its keys whose primaries were recorded
 	uses      map[string]use     // by command
 	keys      map[string]float64 // by name: how often it is used
 	used      float64            // how often all are used, as recorded
@@ -105,6 +106,7 @@ func (f *family) workloads(total float64, primaries int) (all []Workload) {
 	single := Workload{Calls: map[string]float64{}, Size: 1, Source: "MONITOR"}
 	single.Keys, single.Count, single.Tags = f.naming(0)
 	single.Popularity = f.popularity(single.Count)
+	const batchMax = 4096 // keys, in a scenario
 	written, bytes := 0, 0
 	for _, name := range slices.Sorted(maps.Keys(f.uses)) {
 		u, rate := f.uses[name], f.uses[name].rate
@@ -112,13 +114,13 @@ func (f *family) workloads(total float64, primaries int) (all []Workload) {
 			written += u.calls
 			bytes += u.bytes
 		}
-		size := int(math.Round(float64(u.keys) / float64(u.calls)))
-		if together := float64(u.calls) / float64(u.calls-u.behind); size == 1 && together >= 1.5 {
+		size := min(int(math.Round(float64(u.keys)/float64(u.calls))), batchMax)
+		if together := float64(u.calls) / float64(u.calls-u.behind); size == 1 && together >= 1.5 && single.Count > 1 && name != "publish" {
 			if f.spread() { // of a pipeline, each primary sees its part
 				together *= float64(primaries)
 			}
 			p := single
-			p.Calls, p.Pipeline = map[string]float64{name: rate}, int(math.Round(together))
+			p.Calls, p.Pipeline = map[string]float64{name: rate}, min(int(math.Round(together)), single.Count, batchMax)
 			all = append(all, p)
 			continue
 		}
@@ -213,19 +215,21 @@ func (f *family) count(i, tags int, grouped bool) int {
 	if f.once > 0 && !grouped {
 		seen += f.once * (f.once - 1) / 2 / (f.twice + 1)
 	}
+	seen /= f.covered
 	n := (f.most[i] + 1) * float64(tags)
 	if n > 3*seen+10 || grouped && n > 100*seen {
 		n = seen
 	}
-	return int(min(max(2, n), 50e6))
+	return int(min(max(2, n), keysSimulated))
 }
 
 // values returns how many values a hole has.
 func (f *family) values(i int) int {
 	seen := map[string]bool{}
 	for name := range f.keys {
-		_, values := shapeOf(name)
-		seen[values[i]] = true
+		if _, values := shapeOf(name); i < len(values) {
+			seen[values[i]] = true
+		}
 	}
 	return len(seen)
 }
@@ -239,10 +243,10 @@ func (f *family) popularity(count int) string {
 	for _, u := range f.uses {
 		calls += float64(u.calls)
 	}
-	if uniform := calls * calls / 2 / float64(count); f.pairs < 1.1*uniform+3*math.Sqrt(uniform) {
+	if uniform := calls * calls / 2 / float64(count) / f.covered; f.pairs < 1.1*uniform+3*math.Sqrt(uniform) {
 		return "" // as often as if all keys were equal, as far as so few commands can tell
 	}
-	same := f.collision / f.used / f.used // probability that two commands are for the same key
+	same := f.collision / f.used / f.used * f.covered // probability that two commands are for the same key
 	low, high := 0.0, 3.0
 	for range 30 {
 		theta := (low + high) / 2
@@ -292,6 +296,9 @@ func (f *family) top(n int) []string {
 func (f *family) ranked(top []string) bool {
 	for _, name := range top {
 		_, values := shapeOf(name)
+		if len(values) != len(f.varies) {
+			return false
+		}
 		for i, v := range values {
 			if n, err := strconv.Atoi(v); f.varies[i] && (err != nil || n > 10) {
 				return false
@@ -308,7 +315,7 @@ func (f *family) split(w Workload, all float64) []Workload {
 	}
 	hottest, used, left := []Workload(nil), f.used, 1.0
 	for _, name := range f.top(5) {
-		share := f.keys[name] / used
+		share := f.keys[name] / used * f.covered
 		if share*w.Rate() < 0.02*all {
 			break
 		}

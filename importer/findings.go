@@ -3,8 +3,8 @@ package importer
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
+	"strings"
 
 	"hotslot/sim/slots"
 )
@@ -13,19 +13,29 @@ import (
 type Hot struct {
 	Slot  int     // -1: no slot stands out
 	Key   string  // the key that takes most of it; "": several share it
-	Share float64 // of all commands of the cluster
+	Share float64 // of all commands of the cluster; 0: unknown
 }
 
 // String describes the slot in a few words.
 func (h Hot) String() string {
+	if h.Share == 0 {
+		return fmt.Sprintf("slot %d is hot", h.Slot)
+	}
 	if h.Key != "" {
 		return fmt.Sprintf("%.0f%% of them for %s (slot %d)", 100*h.Share, h.Key, h.Slot)
 	}
 	return fmt.Sprintf("%.0f%% of them in slot %d", 100*h.Share, h.Slot)
 }
 
-// Named reports whether there is a source that names hot slots or keys.
-func (e *Evidence) Named() bool { return len(e.Recordings)+len(e.HotKeys)+len(e.SlotStats) > 0 }
+// CountsSlots reports whether a source counts the commands of slots. Tools for hot keys miss a slot with many keys.
+func (e *Evidence) CountsSlots() bool {
+	for _, stats := range e.SlotStats {
+		if stats["cpu-usec"] > 0 {
+			return true
+		}
+	}
+	return len(e.Recordings) > 0
+}
 
 // Watched reports whether there are recordings of all primaries, as far as there are any.
 func (e *Evidence) Watched() bool { return len(e.Recordings) == 0 || e.covered() > 0.99 }
@@ -33,32 +43,28 @@ func (e *Evidence) Watched() bool { return len(e.Recordings) == 0 || e.covered()
 // hotShare is the share of all commands from which on a slot or key is called hot.
 const hotShare = 0.06
 
-// Hottest returns the hot slot, by the recordings or else by the workloads that other sources suggest.
-func (e *Evidence) Hottest() Hot {
-	var rates [slots.Count]float64
-	keys, total := map[string]float64{}, 0.0
+// hottest returns the hot slot, by the recordings and by the workloads that other sources suggest.
+func (d *Draft) hottest() Hot {
+	e := d.Evidence
+	if d.Guessed() {
+		return e.named()
+	}
+	rates, keys := e.slotRates(), map[string]float64{}
 	for _, t := range e.Recordings {
-		for slot, n := range t.slots {
-			rates[slot] += float64(n) * t.weight
-		}
 		for name, k := range t.keys {
 			if k.count > t.commands/100 {
-				keys[name] += float64(k.count) * t.weight
-			}
-		}
-		total += float64(t.commands) * t.weight / e.covered()
-	}
-	if len(e.Recordings) == 0 {
-		for _, w := range e.Workloads() {
-			rate := w.Rate()
-			if total += rate; len(w.Keys) == 1 && w.Count == 1 {
-				if rates[slots.Of(w.Keys[0])] += rate; w.Source != slotStats { // which names no key
-					keys[w.Keys[0]] += rate
-				}
+				keys[name] += float64(k.count) * t.each()
 			}
 		}
 	}
-	hot, most := Hot{Slot: -1}, math.Max(total, 1e-9)
+	for _, w := range d.Workloads {
+		if w.slot() >= 0 && !strings.HasPrefix(w.Source, "MONITOR") {
+			if rates[w.slot()] += w.Rate(); w.realKey() != "" {
+				keys[w.Keys[0]] += w.Rate()
+			}
+		}
+	}
+	hot, most := Hot{Slot: -1}, d.rate()
 	for slot, rate := range rates {
 		if share := rate / most; share >= hotShare && share > hot.Share {
 			hot.Slot, hot.Share = slot, share
@@ -71,4 +77,52 @@ func (e *Evidence) Hottest() Hot {
 		}
 	}
 	return hot
+}
+
+// named returns the first key or slot that a tool finds hot.
+func (e *Evidence) named() Hot {
+	for _, n := range e.Primaries() {
+		if k := e.hotKey(n); k.Tool != "" {
+			return Hot{Slot: int(slots.Of(k.Name)), Key: k.Name}
+		}
+		if slot := e.hotSlot(n, 0.5); slot >= 0 { // without INFO, the list may be a small part of the load
+			return Hot{Slot: slot}
+		}
+	}
+	return Hot{Slot: -1}
+}
+
+// slotRates returns the recorded commands a second of each slot.
+func (e *Evidence) slotRates() []float64 {
+	rates := make([]float64, slots.Count)
+	for _, t := range e.Recordings {
+		each := t.each()
+		for slot, n := range t.slots {
+			rates[slot] += float64(n) * each
+		}
+	}
+	return rates
+}
+
+// A Block is a read of a large collection, which all other commands of its node wait for.
+type Block struct {
+	Command, Key string // Key is "" if it is unknown
+	Rate, Usec   float64
+	Waiting      float64 // share of all commands of the cluster that arrive meanwhile
+}
+
+// Blocks returns the reads that block a node for a millisecond or longer.
+func (d *Draft) Blocks() (all []Block) {
+	for _, w := range d.Workloads {
+		for _, name := range w.Whole {
+			usec := d.usec(&w, name)
+			for _, n := range d.Evidence.Primaries() {
+				if n.owns(w.slot()) && n.Load != nil && usec >= 1000 {
+					waiting := w.Calls[name] * usec / 1e6 * n.Load.Rate() / d.rate()
+					all = append(all, Block{name, w.realKey(), w.Calls[name], usec, waiting})
+				}
+			}
+		}
+	}
+	return all
 }

@@ -31,7 +31,7 @@ func (r *reader) gaugesOf(all []gaugeSeries) {
 			continue
 		}
 		if len(series.Values) == 0 {
-			r.refused = append(r.refused, fmt.Sprintf("%v: CloudWatch has no %s for this time", r.began, metric))
+			r.refuse(r.began, "CloudWatch has no "+metric+" for this time")
 			continue
 		}
 		if seen[metric]++; node == "" {
@@ -95,7 +95,7 @@ func (e *Evidence) fillGauges() {
 		cpu, reads, writes := 0.0, Calls{}, Calls{}
 		for i, at := range append(times, times[len(times)-1]+period) {
 			s := newSample()
-			s.At, s.History = at, true
+			s.At, s.History, s.source = at, true, "CloudWatch"
 			s.Numbers["used_cpu_user_main_thread"] = cpu
 			s.Commands["get"], s.Commands["set"] = reads, writes
 			if e.infos = append(e.infos, &info{server: server, sample: s}); i == len(times) {

@@ -62,7 +62,7 @@ func TestCloudWatch(t *testing.T) {
 		var got []string
 		for _, n := range e.Nodes {
 			l := n.Load
-			got = append(got, fmt.Sprintf("%s %v %.0f%% %.0f %.0f %v", n.Name, n.Replica, 100*l.CPU, l.Calls["get"].Calls, l.Calls["set"].Calls,
+			got = append(got, fmt.Sprintf("%s %v %.0f%% %.0f %.0f %.6g", n.Name, n.Replica, 100*l.CPU, l.Calls["get"].Calls, l.Calls["set"].Calls,
 				l.Calls["get"].Mean()))
 		}
 		want := "shop-0001-001 false 20% 4000 1000 3, shop-0002-001 false 20% 4000 1000 3, " +

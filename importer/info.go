@@ -16,6 +16,7 @@ type Sample struct {
 	Commands map[string]Calls   // by name in lower case, such as "get" or "config|get"
 	Typical  map[string]float64 // by name: microseconds that half of the calls take at most
 	History  bool               // from a monitoring system, which has many
+	source   string             // file and line
 }
 
 // Calls are how often a command was called, and how long it ran in all.
@@ -61,7 +62,7 @@ func (r *reader) infoLine(line []byte) error {
 	i, _ := r.state.(*info)
 	if i == nil || i.again(name) {
 		i = &info{server: &Server{Words: map[string]string{}, file: r.file, hints: []string{r.address, r.file}}, sample: newSample()}
-		r.state = i
+		r.state, i.sample.source = i, r.place.String()
 		r.infos = append(r.infos, i)
 	}
 	i.last = name
@@ -74,14 +75,16 @@ func (r *reader) infoLine(line []byte) error {
 		i.sample.At = number(value) / 1e6
 	case strings.HasPrefix(name, "cmdstat_"):
 		fields := fieldsOf(value)
+		if !isNumber(fields["calls"]) || !isNumber(fields["usec"]) {
+			return fmt.Errorf("%v: this line of INFO lacks the numbers calls and usec. Save redis-cli info all again", r.place)
+		}
 		i.sample.Commands[strings.ToLower(name[len("cmdstat_"):])] = Calls{number(fields["calls"]), number(fields["usec"])}
 	case strings.HasPrefix(name, "latency_percentiles_usec_"):
 		i.sample.Typical[strings.ToLower(name[len("latency_percentiles_usec_"):])] = number(fieldsOf(value)["p50"])
 	case strings.HasPrefix(name, "db") && strings.Contains(value, "keys="):
-		fields := fieldsOf(value)
-		i.sample.Numbers["keys"] += number(fields["keys"])
-		i.sample.Numbers["expires"] += number(fields["expires"])
-		i.sample.Numbers["avg_ttl"] = max(i.sample.Numbers["avg_ttl"], number(fields["avg_ttl"]))
+		i.sample.Numbers["keys"] += number(fieldsOf(value)["keys"])
+	case name == "maxmemory" || name == "maxmemory_policy":
+		r.configure(strings.ReplaceAll(name, "_", "-"), value)
 	case slices.Contains(keptWords, name):
 		i.server.Words[name] = value
 	case value != "" && strings.Trim(value, "0123456789.") == "":
@@ -126,16 +129,12 @@ var metricNames = map[string]string{
 	"redis_cpu_user_main_thread_seconds_total": "used_cpu_user_main_thread",
 	"redis_cpu_sys_seconds_total":              "used_cpu_sys",
 	"redis_cpu_user_seconds_total":             "used_cpu_user",
-	"redis_commands_processed_total":           "total_commands_processed",
 	"redis_net_input_bytes_total":              "total_net_input_bytes",
 	"redis_net_output_bytes_total":             "total_net_output_bytes",
 	"redis_uptime_in_seconds":                  "uptime_in_seconds",
-	"redis_memory_used_bytes":                  "used_memory",
-	"redis_memory_max_bytes":                   "maxmemory",
+	"redis_total_reads_processed":              "total_reads_processed",
+	"redis_memory_used_dataset_bytes":          "used_memory_dataset",
 	"redis_db_keys":                            "keys",
-	"redis_connected_clients":                  "connected_clients",
-	"redis_connected_slaves":                   "connected_slaves",
-	"redis_io_threads_active":                  "io_threads_active",
 }
 
 var (
@@ -174,7 +173,7 @@ func (r *reader) metric(name string, labels map[string]string, at, value float64
 			r.watched[labels["instance"]] = server
 		}
 		i = &info{server: server, sample: newSample()}
-		i.sample.At, i.sample.History = at, at > 0
+		i.sample.At, i.sample.History, i.sample.source = at, at > 0, r.began.String()
 		r.scrapes[key] = i
 		r.infos = append(r.infos, i)
 	}
@@ -226,14 +225,13 @@ func (r *reader) metrics(document []byte) bool {
 	}
 	for _, series := range answer.Data.Result {
 		if len(series.Metric) > 0 && series.Metric["__name__"] == "" {
-			r.refused = append(r.refused, fmt.Sprintf("%v: series without the names of their metrics, as rate() has them. "+
-				`Ask for the counters: {__name__=~"redis_.+"}`, r.began))
+			r.refuse(r.began, `series without the names of their metrics, as rate() has them. Ask for the counters: {__name__=~"redis_.+"}`)
 			return true
 		}
 		for _, v := range append(series.Values, series.Value) {
 			at, _ := v[0].(float64)
 			text, _ := v[1].(string)
-			if at > 0 {
+			if at > 0 && text != "NaN" {
 				r.metric(series.Metric["__name__"], series.Metric, at, number(text))
 			}
 		}
@@ -242,9 +240,9 @@ func (r *reader) metrics(document []byte) bool {
 	found := len(answer.Data.Result) + len(answer.MetricDataResults)
 	switch {
 	case answer.Status == "error":
-		r.refused = append(r.refused, fmt.Sprintf("%v: Prometheus answers: %s", r.began, answer.Error))
+		r.refuse(r.began, "Prometheus answers: "+answer.Error)
 	case answer.Status == "success" && found == 0:
-		r.refused = append(r.refused, fmt.Sprintf("%v: the query has no result. Look at its labels and its time", r.began))
+		r.refuse(r.began, "the query has no result. Look at its labels and its time")
 	}
 	return found > 0 || answer.Status != ""
 }

@@ -3,8 +3,10 @@ package importer
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,11 +16,11 @@ import (
 // A kind is one kind of output that operators have. Most say by each line what they are: these have begins and read.
 // Replies that redis-cli prints element by element, or as JSON, are read as a whole: these have is and reply.
 type kind struct {
-	name   string                             // as Redis or the tool calls it
-	begins func(line []byte) bool             // whether an output may begin so
-	goes   func(line []byte) bool             // whether it may go on so
-	read   func(r *reader, line []byte) error //
-	is     func(words []string) bool          // whether the elements of a reply are of this kind
+	name   string                 // as Redis or the tool calls it
+	begins func(line []byte) bool // whether an output may begin so
+	goes   func(line []byte) bool // whether it may go on so
+	read   func(r *reader, line []byte) error
+	is     func(words []string) bool // whether the elements of a reply are of this kind
 	reply  func(r *reader, words []string) error
 }
 
@@ -54,9 +56,10 @@ var kinds = []kind{
 	{name: "CLUSTER SLOT-STATS", is: func(w []string) bool { return isNumber(w[0]) && len(w) > 2 && w[1] == "key-count" },
 		reply: (*reader).slotStats},
 	{name: "HOTKEYS", is: has("tracking-active", "by-cpu-time-us"), reply: (*reader).hotKeys},
+	{name: "HOTKEYS of Valkey", is: func(w []string) bool { return w[0] == "key" && has("qps")(w) }, reply: (*reader).hotKeyRates},
 	{name: "LATENCY HISTOGRAM", is: has("histogram_usec"), reply: (*reader).histogram},
 	{name: "MEMORY STATS", is: has("peak.allocated"), reply: (*reader).memoryStats},
-	{name: "SLOWLOG", is: isSlowLog, reply: (*reader).skip},
+	{name: "SLOWLOG", is: isSlowLog, reply: (*reader).slowLog},
 	{name: "CONFIG GET", is: isConfig, reply: (*reader).config},
 }
 
@@ -75,26 +78,25 @@ func has(any ...string) func([]string) bool {
 
 func isNumber(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
 
-// number returns a number, or 0.
+// number returns a count or a time; 0 if a text is none.
 func number(s string) float64 {
-	x, _ := strconv.ParseFloat(s, 64)
-	return x
+	if x, _ := strconv.ParseFloat(s, 64); x > 0 && x <= math.MaxUint64 {
+		return x
+	}
+	return 0
 }
 
 // nothing reads a line that tells nothing.
 func (r *reader) nothing([]byte) error { return nil }
 
-// skip reads a reply that tells nothing which INFO does not tell better.
-func (r *reader) skip([]string) error { return nil }
-
 // errorLine reads what a server answered instead. Tools for hot keys refuse many servers, which is no news.
 func (r *reader) errorLine(line []byte) error {
 	text := strings.TrimPrefix(string(line), "(error) ")
-	if strings.HasPrefix(text, "NOAUTH") {
-		r.refused = append(r.refused, fmt.Sprintf("%v: the server wants a password, and answered nothing else. Run "+
-			"redis-cli again with REDISCLI_AUTH set", r.place))
-	} else if strings.HasPrefix(text, "An error occurred ") || strings.HasPrefix(text, "Error from server ") {
-		r.refused = append(r.refused, fmt.Sprintf("%v: %s", r.place, text)) // aws, kubectl
+	switch r.lastError, _, _ = strings.Cut(text, " "); {
+	case r.lastError == "NOAUTH":
+		r.refuse(r.place, "the server wants a password, and answered nothing else. Run redis-cli again with REDISCLI_AUTH set")
+	case r.lastError == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // aws, kubectl
+		r.refuse(r.place, text)
 	}
 	return nil
 }
@@ -137,6 +139,10 @@ func (r *reader) reply(block []string) error {
 	if isJSON([]byte(strings.TrimSpace(block[0]))) {
 		return r.json(strings.Join(block, "\n"))
 	}
+	if !r.known && beginsSlotTable(block) {
+		r.tableErr = r.slotTable(block)
+		return nil
+	}
 	words := elements(block)
 	if len(words) == 0 {
 		return nil
@@ -154,6 +160,9 @@ func (r *reader) replyOf(words []string) error {
 			return nil
 		}
 	}
+	if r.traffic != nil {
+		r.traffic.spoil(r.began.line, len(words))
+	}
 	return nil
 }
 
@@ -166,8 +175,10 @@ func (r *reader) json(text string) error {
 		if err := in.Decode(&document); err == io.EOF {
 			return nil
 		} else if err != nil {
-			line := r.began.line + strings.Count(text[:min(len(text), int(in.InputOffset()))], "\n")
-			return fmt.Errorf("%s:%d: JSON that is not complete: %w", r.file, line, err)
+			if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
+				text = text[:min(len(text), int(syntax.Offset))]
+			}
+			return fmt.Errorf("%s:%d: JSON that is not complete: %w. Save it again", r.file, r.began.line+strings.Count(text, "\n"), err)
 		}
 		if r.memtier(document) || r.metrics(document) {
 			r.known = true

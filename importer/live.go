@@ -47,11 +47,14 @@ func (e *Evidence) ReadLive(ctx context.Context, source string, w Watch) error {
 	if err != nil {
 		return err
 	}
+	if w.secret != nil || os.Getenv("REDISCLI_AUTH")+os.Getenv("VALKEYCLI_AUTH") != "" {
+		w.Say("each node> AUTH, before each command")
+	}
 	if err := w.ask(ctx, e, address, "CLUSTER", "NODES"); err != nil {
 		return err
 	}
 	w.given = map[string]string{}
-	if n := e.answering(address); n != nil { // which may call itself by an address that only other nodes can reach
+	if n := e.byID(e.myself[address]); n != nil { // which may call itself by an address that only other nodes can reach
 		w.given[n.Address()] = address
 	}
 	var all []string
@@ -63,17 +66,22 @@ func (e *Evidence) ReadLive(ctx context.Context, source string, w Watch) error {
 	if len(all) == 0 { // no cluster, but one server
 		all = []string{address}
 	}
-	for _, once := range [][]string{{"CONFIG", "GET", "maxmemory*"}, {"CONFIG", "GET", "io-threads"},
-		{"CONFIG", "GET", "cluster-node-timeout"}, {"CONFIG", "GET", "cluster-require-full-coverage"}, {"CLIENT", "LIST"}} {
-		if err := w.ask(ctx, e, address, once...); err != nil {
+	// Servers before Redis 7.0 take one pattern, and none of these fits a password.
+	for _, pattern := range []string{"cluster-*", "max*", "io-threads*", "repl-*", "min-replicas-*", "append*", "busy-*"} {
+		if _, err := w.each(ctx, e, []string{address}, "CONFIG", "GET", pattern); err != nil {
 			return err
+		} else if e.lastError != "" { // managed services have no CONFIG
+			break
 		}
+	}
+	if err := w.ask(ctx, e, address, "CLIENT", "LIST"); err != nil {
+		return err
 	}
 	told := len(all)
 	if all, err = w.each(ctx, e, all, "INFO", "ALL"); err != nil {
 		return err
 	}
-	if len(all) < told {
+	if len(all) < told && e.lastError == "" {
 		e.note("%d of %d nodes cannot be reached from here by the addresses in CLUSTER NODES. Run this where the application runs", told-len(all), told)
 	}
 	primaries := slices.DeleteFunc(slices.Clone(all), func(node string) bool {
@@ -84,7 +92,10 @@ func (e *Evidence) ReadLive(ctx context.Context, source string, w Watch) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	return w.run(ctx, e, address, "PING, for a second", "--latency")
+	if err := w.run(ctx, e, address, "PING, for a second", "--latency"); err != nil {
+		e.note("%v", err)
+	}
+	return nil
 }
 
 // watch finds out what happens at the nodes for a while, with what their version has for it.
@@ -103,16 +114,20 @@ func (w *Watch) watch(ctx context.Context, e *Evidence, all, primaries []string)
 			return err
 		}
 	}
-	var tracking, counting []string
+	var tracking, sampling, counting []string
 	seconds := strconv.Itoa(int(w.For.Seconds()) + 1)
 	for _, node := range primaries {
 		if e.since(node, "8.2", "8.0") {
 			counting = append(counting, node)
 		}
+		if e.since(node, "", "9.2") {
+			sampling = append(sampling, node)
+		}
 		if e.since(node, "8.6", "") {
 			tracking = append(tracking, node)
 		}
 	}
+	// A node refuses this while somebody else tracks its keys, whose results must stay.
 	if tracking, err = w.each(ctx, e, tracking, "HOTKEYS", "START", "METRICS", "1", "CPU", "DURATION", seconds); err != nil {
 		return err
 	}
@@ -125,19 +140,10 @@ func (w *Watch) watch(ctx context.Context, e *Evidence, all, primaries []string)
 		nodes   []string
 		command []string
 	}{{all, []string{"INFO", "ALL"}}, {counting, []string{"CLUSTER", "SLOT-STATS", "ORDERBY", "CPU-USEC", "LIMIT", "100"}},
-		{tracking, []string{"HOTKEYS", "GET"}}, {tracking, []string{"HOTKEYS", "STOP"}}, {tracking, []string{"HOTKEYS", "RESET"}}} {
+		{append(sampling, tracking...), []string{"HOTKEYS", "GET"}},
+		{tracking, []string{"HOTKEYS", "STOP"}}, {tracking, []string{"HOTKEYS", "RESET"}}} {
 		if _, err := w.each(ctx, e, last.nodes, last.command...); err != nil {
 			return err
-		}
-	}
-	return nil
-}
-
-// answering returns the node that answered at an address; nil if it did not say which one it is.
-func (e *Evidence) answering(address string) *Node {
-	for _, n := range e.Nodes {
-		if e.myself[address] == n.ID {
-			return n
 		}
 	}
 	return nil
@@ -186,11 +192,7 @@ func (w *Watch) open(source string) (address string, err error) {
 	if name := u.User.Username(); name != "" {
 		w.options = append(w.options, "--user", name)
 	}
-	port := u.Port()
-	if port == "" {
-		port = "6379"
-	}
-	return u.Hostname() + ":" + port, nil
+	return u.Hostname() + ":" + cmp.Or(u.Port(), "6379"), nil
 }
 
 // patience is how long a node may take to answer.
@@ -203,13 +205,18 @@ func (w *Watch) ask(ctx context.Context, e *Evidence, node string, command ...st
 	return w.run(ctx, e, node, strings.Join(command, " "), command...)
 }
 
-// each asks nodes, and returns those that answer. Others are noted.
+// each asks nodes, and returns those that answer without an error. Others are noted.
 func (w *Watch) each(ctx context.Context, e *Evidence, nodes []string, command ...string) (live []string, err error) {
 	for _, node := range nodes {
-		if err := w.ask(ctx, e, node, command...); err == nil {
-			live = append(live, node)
-		} else if e.note("%v", err); ctx.Err() != nil {
+		switch err := w.ask(ctx, e, node, command...); {
+		case ctx.Err() != nil:
 			return nil, ctx.Err()
+		case err != nil:
+			e.note("%v", err)
+		case e.lastError == "":
+			live = append(live, node)
+		case e.lastError != "NOPERM": // which has its note
+			e.note("%s refuses %s. The import goes on without it", node, strings.Join(command[:2], " "))
 		}
 	}
 	return live, nil
@@ -243,14 +250,14 @@ func (w *Watch) run(ctx context.Context, e *Evidence, node, told string, args ..
 	if err := c.Start(); err != nil {
 		return err
 	}
-	refusals := len(e.refused)
+	e.lastError = ""
 	reading := e.ReadFrom(node, io.MultiReader(strings.NewReader(node+"> \n"), out))
 	if reading != nil {
 		io.Copy(io.Discard, out) // so that redis-cli can end
 	}
 	err = c.Wait()
 	switch text, _, _ := strings.Cut(strings.TrimSpace(errs.String()), "\n"); {
-	case len(e.refused) > refusals:
+	case e.lastError == "NOAUTH":
 		return fmt.Errorf("%s: the server wants another password. Set REDISCLI_AUTH, or write it into the URL", node)
 	case err != nil && strings.Contains(text, "reset by peer") && !slices.Contains(w.options, "--tls"):
 		return fmt.Errorf("%s: %s. If the server wants TLS, write rediss://", node, text)

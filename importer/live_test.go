@@ -1,108 +1,122 @@
 package importer
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
-	"slices"
+	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 )
 
-// cluster starts servers on loopback that form a cluster with a password, and returns the port of the first.
-func cluster(t *testing.T, password string, ports ...int) func(port int, command ...string) string {
+const password = "not-a-real-password"
+
+// call sends a command to the server at a port.
+func call(port string, command ...string) string {
+	out, _ := exec.Command("redis-cli", append([]string{"-p", port, "-a", password}, command...)...).Output()
+	return string(out)
+}
+
+// await waits until the answer to a command has a text in it.
+func await(t *testing.T, text, port string, command ...string) {
 	t.Helper()
-	server, err := exec.LookPath("redis-server")
+	for end := time.Now().Add(time.Minute); !strings.Contains(call(port, command...), text); {
+		time.Sleep(50 * time.Millisecond)
+		if time.Now().After(end) {
+			t.Fatalf("no %s in the answer to %s: %s", text, command, call(port, command...))
+		}
+	}
+}
+
+// freePort returns a port that nobody listens on.
+func freePort(t *testing.T) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		t.Skip("redis-server is not installed")
+		t.Fatal(err)
 	}
-	t.Setenv("REDISCLI_AUTH", password)
-	call := func(port int, command ...string) string {
-		out, _ := exec.Command("redis-cli", append([]string{"-p", fmt.Sprint(port)}, command...)...).CombinedOutput()
-		return strings.TrimSpace(string(out))
-	}
-	for i, port := range ports {
-		c := exec.Command(server, "--port", fmt.Sprint(port), "--cluster-enabled", "yes", "--save", "", "--dir", t.TempDir(),
-			"--requirepass", password, "--masterauth", password)
+	defer l.Close()
+	return strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
+}
+
+// cluster starts two primaries on loopback, and returns their ports.
+func cluster(t *testing.T, server string) (ports []string) {
+	var buses []string
+	for i := range 2 {
+		ports, buses = append(ports, freePort(t)), append(buses, freePort(t))
+		c := exec.Command(server, "--bind", "127.0.0.1", "--port", ports[i], "--cluster-port", buses[i], "--cluster-enabled", "yes",
+			"--cluster-node-timeout", "20000", "--save", "", "--dir", t.TempDir(), "--requirepass", password)
 		if err := c.Start(); err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { c.Process.Kill(); c.Wait() })
-		for range 100 {
-			if call(port, "ping") == "PONG" {
-				break
-			}
-			time.Sleep(20 * time.Millisecond)
-		}
-		each := 16384 / len(ports)
-		last := min(16383, each*(i+1)-1)
-		if i == len(ports)-1 {
-			last = 16383
-		}
-		call(port, "cluster", "addslotsrange", fmt.Sprint(each*i), fmt.Sprint(last))
-		call(port, "config", "set", "cluster-node-timeout", "2000")
-		call(port, "cluster", "meet", "127.0.0.1", fmt.Sprint(ports[0]))
+		await(t, "PONG", ports[i], "ping")
+		call(ports[i], "config", "set", "cluster-slot-stats-enabled", "yes")
+		call(ports[i], "cluster", "addslotsrange", fmt.Sprint(8192*i), fmt.Sprint(8192*i+8191))
 	}
-	for range 200 {
-		if strings.Contains(call(ports[0], "cluster", "info"), "cluster_state:ok") &&
-			strings.Count(call(ports[0], "cluster", "nodes"), "connected") == len(ports) {
-			return call
-		}
-		time.Sleep(50 * time.Millisecond)
-	}
-	t.Skip("no cluster could be started: " + call(ports[0], "cluster", "info"))
-	return nil
-}
-
-// Of a running cluster only those commands are asked that were named before: its own statistics tell.
-func TestReadLive(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes some seconds")
-	}
-	const password = "not-a-real-password"
-	ports := []int{27411, 27412}
-	call := cluster(t, password, ports...)
-	for i := range 50 {
-		call(ports[i%2], "set", keyIn("k", func(slot int) bool { return slot/8192 == i%2 }), "value")
-	}
+	call(ports[1], "cluster", "meet", "127.0.0.1", ports[0], buses[0])
 	for _, port := range ports {
+		await(t, "cluster_state:ok", port, "cluster", "info")
 		call(port, "config", "resetstat")
 	}
-	os.Unsetenv("REDISCLI_AUTH") // t.Setenv restores it
-	var said []string
-	e := NewEvidence()
-	err := e.ReadLive(t.Context(), fmt.Sprintf("redis://:%s@127.0.0.1:%d", password, ports[1]), Watch{
-		For: time.Second, Say: func(command string) { said = append(said, command) }})
-	if err == nil {
-		err = e.Settle()
+	return ports
+}
+
+// A running cluster gets only the commands that were named before: its own statistics tell. REDIS_SERVERS lists the
+// programs to try, which must be there; else it is redis-server, if that is installed.
+func TestReadLive(t *testing.T) {
+	servers := os.Getenv("REDIS_SERVERS")
+	if _, err := exec.LookPath("redis-server"); servers == "" && (err != nil || testing.Short()) {
+		t.Skip("needs redis-server, and some seconds")
 	}
-	if err != nil {
+	for _, server := range strings.Fields(cmp.Or(servers, "redis-server")) {
+		t.Run(filepath.Base(server), func(t *testing.T) {
+			t.Parallel()
+			importLive(t, cluster(t, server))
+		})
+	}
+}
+
+func importLive(t *testing.T, ports []string) {
+	load := exec.Command("redis-cli", "-p", ports[0], "-a", password, "-r", "-1", "-i", "0.002", "incr", "views")
+	if err := load.Start(); err != nil {
 		t.Fatal(err)
 	}
-	if len(e.Nodes) != 2 || e.Nodes[0].Port != ports[0] || e.Nodes[0].Server == nil || e.Nodes[1].Server == nil ||
-		len(e.Pings) != 1 || len(e.Config["cluster-node-timeout"]) != 1 {
-		t.Errorf("got %+v, pings %v, settings %v; %v", e.Nodes, e.Pings, e.Config, e.Notes)
+	defer func() { load.Process.Kill(); load.Wait() }()
+	said := ""
+	e, w := NewEvidence(), Watch{For: 600 * time.Millisecond, Say: func(command string) { said += strings.ToLower(command) + "\n" }}
+	if !strings.Contains(call(ports[0], "config", "get", "cluster-slot-stats-enabled"), "enabled") {
+		w.Monitor = time.Second // nothing else finds the hot slot
 	}
-	if text := strings.Join(said, "\n"); strings.Contains(text, password) {
-		t.Errorf("the password is in\n%s", text)
+	if err := errors.Join(e.ReadLive(t.Context(), "redis://:"+password+"@127.0.0.1:"+ports[1], w), e.Settle()); err != nil {
+		t.Fatal(err)
 	}
-	allowed := []string{"auth", "config|resetstat", "info"}
-	for _, command := range said {
-		_, command, _ = strings.Cut(command, "> ")
-		words := strings.Fields(strings.ToLower(strings.Trim(command, ",")))
-		allowed = append(allowed, strings.Trim(words[0], ","), strings.Join(words[:min(2, len(words))], "|"))
+	d := e.Draft(options)
+	text := said + d.String()
+	says(t, text, "primaries = 2", `node_timeout = "20s"`, "slot 5383", "counters of the nodes", "each node> auth")
+	if len(e.Pings) != 1 || !options.Valid(d.String()) || strings.Contains(text, password) || w.Monitor == 0 && strings.Contains(said, "monitor") {
+		t.Errorf("pings %v, notes %q, in\n%s", e.Pings, e.Notes, text)
 	}
-	t.Setenv("REDISCLI_AUTH", password)
 	for _, port := range ports {
-		for line := range strings.Lines(call(port, "info", "commandstats")) {
-			name, _, _ := strings.Cut(strings.TrimPrefix(line, "cmdstat_"), ":")
-			if strings.HasPrefix(line, "cmdstat_") && !slices.Contains(allowed, name) {
-				t.Errorf("%s was sent, which nobody named: %q", name, said)
+		stats := regexp.MustCompile(`cmdstat_(.+):calls=(\d+)`).FindAllStringSubmatch(call(port, "info", "commandstats"), -1)
+		if len(stats) == 0 {
+			t.Errorf("%s has no statistics", port)
+		}
+		for _, m := range stats {
+			name, sent := strings.ReplaceAll(m[1], "|", " "), int(number(m[2]))
+			named := strings.Count(said, port+"> "+name)
+			ours := name == "incr" || name == "config resetstat" || name == "config get" && port == ports[0] && sent == 1
+			if sent != named && !ours && name != "auth" && (name != "ping" || named == 0) {
+				t.Errorf("%s got %s %d times, after\n%s", port, name, sent, said)
 			}
 		}
 	}
-	err = NewEvidence().ReadLive(t.Context(), fmt.Sprintf("redis://:wrong@127.0.0.1:%d", ports[0]), Watch{Say: func(string) {}})
+	err := NewEvidence().ReadLive(t.Context(), "redis://:wrong@127.0.0.1:"+ports[0], w)
 	if err == nil || !strings.Contains(err.Error(), "the server wants another password") {
 		t.Errorf("with a wrong password: %v", err)
 	}
@@ -157,5 +171,17 @@ func TestMonitorOfDeadPrimary(t *testing.T) {
 	err := e.ReadLive(t.Context(), "redis://alice@10.0.0.1", Watch{Monitor: 5 * time.Second, Say: func(string) {}})
 	if err != nil || len(e.Nodes) != 2 || len(e.Recordings) != 1 || !strings.Contains(strings.Join(e.Notes, "\n"), "10.0.0.2:6379: Could not") {
 		t.Errorf("%v; %d nodes, %d recordings, notes %q", err, len(e.Nodes), len(e.Recordings), e.Notes)
+	}
+}
+
+// If somebody else tracks hot keys, that is neither stopped nor reset.
+func TestTrackingOfOthers(t *testing.T) {
+	redisCLI(t, `
+*"INFO ALL") echo redis_version:8.8.0 ;;
+*"HOTKEYS START"*) echo ERR hotkey tracking session already in progress ;;`)
+	said := ""
+	err := NewEvidence().ReadLive(t.Context(), "redis://localhost", Watch{Say: func(command string) { said += command + "\n" }})
+	if err != nil || strings.Count(said, "HOTKEYS") != 1 {
+		t.Errorf("%v; sent\n%s", err, said)
 	}
 }

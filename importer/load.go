@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -15,10 +16,11 @@ type Load struct {
 	CPU      float64          // share of a core that its main thread took
 	Calls    map[string]Calls // by name: calls of clients
 	Requests float64          // reads from connections, whoever sent them: commands that are pipelined are one
-	In, Out  float64          // bytes
+	Out      float64          // bytes to clients
+	Asking   float64          // commands for slots that it imports
 	Seconds  float64          // length of that time
 	Since    bool             // it is the time since the server started, or since CONFIG RESETSTAT
-	At       float64          // when that time began, where it is known
+	last     *Sample          // at its end
 }
 
 // Rate returns the calls of clients.
@@ -67,8 +69,7 @@ func (s *Server) load(peak *Day) *Load {
 	slices.Reverse(kept)
 	for _, one := range kept {
 		if up := one.Numbers["uptime_in_seconds"]; up > 0 && len(one.Commands) > 0 {
-			start := newSample()
-			l := change(start, one, up)
+			l := change(newSample(), one, up)
 			l.Since = true
 			return l
 		}
@@ -87,10 +88,8 @@ func between(samples []*Sample) *Load {
 		if last.At-first.At < 0.5 {
 			return nil
 		}
-		if last.cpu() >= first.cpu() && last.calls() >= first.calls() {
-			l := change(first, last, last.At-first.At)
-			l.At = first.At
-			return l
+		if last.follows(first) {
+			return change(first, last, last.At-first.At)
 		}
 		samples = samples[1:] // the server was restarted, or its statistics reset
 	}
@@ -127,25 +126,32 @@ func (s *Sample) cpu() float64 {
 	return s.Numbers["used_cpu_sys"] + s.Numbers["used_cpu_user"]
 }
 
-func (s *Sample) calls() (sum float64) {
-	for _, c := range s.Commands {
-		sum += c.Calls
+// follows reports whether no counter is lower than in an earlier sample.
+func (s *Sample) follows(earlier *Sample) bool {
+	for name, c := range earlier.Commands {
+		if isAsked(name) && s.Commands[name].Calls < c.Calls {
+			return false
+		}
 	}
-	return sum
+	return s.cpu() >= earlier.cpu()
 }
 
 // change returns what happened from one sample to another.
 func change(from, to *Sample, seconds float64) *Load {
 	grown := func(name string) float64 { return max(0, to.Numbers[name]-from.Numbers[name]) / seconds }
 	l := &Load{CPU: (to.cpu() - from.cpu()) / seconds, Calls: map[string]Calls{}, Seconds: seconds,
-		Requests: grown("total_reads_processed"), In: grown("total_net_input_bytes"), Out: grown("total_net_output_bytes") - grown("total_net_repl_output_bytes")}
+		Requests: grown("total_reads_processed"), Out: grown("total_net_output_bytes") - grown("total_net_repl_output_bytes"),
+		Asking: (to.Commands["asking"].Calls - from.Commands["asking"].Calls) / seconds, last: to}
+	if to.Numbers["used_cpu_user_main_thread"] == 0 { // of all threads
+		l.CPU = min(l.CPU, 1)
+	}
 	scanned := to.Commands["scan"].Calls > from.Commands["scan"].Calls
 	for _, name := range slices.Sorted(maps.Keys(to.Commands)) { // the order of a sum of floats counts
 		c := to.Commands[name]
 		if scanned && slices.Contains(scanning, name) {
 			continue
 		}
-		calls, usec := c.Calls-from.Commands[name].Calls, c.Usec-from.Commands[name].Usec
+		calls, usec := c.Calls-from.Commands[name].Calls, max(0, c.Usec-from.Commands[name].Usec)
 		if calls <= 0 || !isAsked(name) {
 			continue
 		}
@@ -183,8 +189,17 @@ var _, omitted = recording.Likes()
 // isAsked reports whether clients send a command for the sake of keys or channels, and not operators or nodes.
 func isAsked(name string) bool { return !slices.Contains(omitted, base(name)) }
 
+// rateMax is more commands a second than a node can serve.
+const rateMax = 20e6
+
+// possible reports whether one thread can do so much, if its clock is somewhat off.
+func (l *Load) possible() bool {
+	return l.CPU < 1.5 && l.Rate() < rateMax && l.sum(func(c Calls) float64 { return c.Usec }) < 10e6
+}
+
 // measure finds out what each node did, without what scripts called.
-func (e *Evidence) measure() {
+func (e *Evidence) measure() error {
+	var once []string
 	scripted, day := e.scripted(), e.Day()
 	e.calls = map[string]Calls{}
 	for _, n := range e.Nodes {
@@ -192,9 +207,12 @@ func (e *Evidence) measure() {
 		if n.Load = l; l == nil {
 			continue
 		}
+		if !l.possible() {
+			return fmt.Errorf("%s: by these counters %s served %.3g commands a second at %.0f%% CPU, which no node can. Save them again",
+				l.last.source, n.Address(), l.Rate(), 100*l.CPU)
+		}
 		if l.Since {
-			e.note("only one INFO of %s: its rates and CPU are means since it started. Save another one 30 seconds later",
-				n.Address())
+			once = append(once, n.Address())
 		}
 		inside := scripted
 		if len(inside) == 0 {
@@ -207,6 +225,11 @@ func (e *Evidence) measure() {
 			e.calls[name] = e.calls[name].plus(l.Calls[name])
 		}
 	}
+	if len(once) > 0 {
+		e.note("%s: only one whole INFO since the counters began, so rates and CPU are means since the start. Save another one "+
+			"30 seconds later", some(once))
+	}
+	return nil
 }
 
 // scripted returns the share of the calls of each command that came from scripts, by the recordings.

@@ -5,9 +5,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
-
-	"hotslot/sim/slots"
 )
 
 // A HalfMoved slot is an open one that gets many commands, with some of its keys at the target.
@@ -27,25 +24,28 @@ func (d *Draft) halfMoved() (all []HalfMoved) {
 	e := d.Evidence
 	for _, o := range e.Open {
 		target := slices.IndexFunc(e.Primaries(), func(n *Node) bool { return n.ID == o.To })
-		there, everywhere, total := 0.0, 0.0, 0.0
-		for _, t := range e.Recordings {
-			rate := float64(t.slots[o.Slot]) * t.weight
-			everywhere += rate
-			total += float64(t.commands) * t.weight
-			if t.node != nil && t.node.ID == o.To {
-				there += rate
-			}
-		}
-		if target < 0 || everywhere < total/100 || everywhere == 0 {
+		if target < 0 {
 			continue
 		}
-		keys := 0
-		for _, w := range d.Workloads {
-			if tag, is := slots.Tag(w.Keys[0]); is && !strings.Contains(tag, "%") && int(slots.Of(w.Keys[0])) == o.Slot {
-				keys += w.Count
+		n, there, everywhere, keys := e.Primaries()[target], 0.0, 0.0, 0
+		for _, t := range e.Recordings {
+			if t.node == n {
+				there += float64(t.slots[o.Slot]) * t.each()
 			}
 		}
-		share := there / everywhere
+		if there == 0 && n.Load != nil && len(e.Open) == 1 {
+			there = n.Load.Asking
+		}
+		for _, w := range d.Workloads {
+			if w.slot() == o.Slot {
+				keys += w.Count
+				everywhere += w.Rate()
+			}
+		}
+		if everywhere < d.rate()/100 {
+			continue
+		}
+		share := min(there/everywhere, 0.99) // with its last key, the migration would end
 		if moved := int(math.Round(share * float64(keys))); moved > 0 {
 			all = append(all, HalfMoved{o.Slot, target, moved, share})
 		}
@@ -62,7 +62,7 @@ func (d *Draft) open(p *page) {
 		p.text("do", "move-slots", "CLUSTER NODES: the migration has not ended")
 		p.text("node", fmt.Sprintf("primary %d", h.Target), "")
 		p.text("slots", strconv.Itoa(h.Slot), "")
-		p.set("batch", strconv.Itoa(min(h.Moved, batchMax)), fmt.Sprintf("MONITOR: the target serves %.0f%% of its commands", 100*h.Share))
+		p.set("batch", strconv.Itoa(min(h.Moved, batchMax)), fmt.Sprintf("the target serves %.0f%% of its commands", 100*h.Share))
 		p.text("pause", "1h", "so that the other keys stay")
 	}
 }

@@ -20,6 +20,9 @@ import (
 // ReadPath reads a file, or all that is in a folder. Sources are known by their content; what is none is noted. An
 // error names file and line. Settle must follow the last one.
 func (e *Evidence) ReadPath(path string) error {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		path = filepath.Clean(path) + string(filepath.Separator) // so that a link to a folder is followed
+	}
 	return filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil && file != path:
@@ -41,30 +44,26 @@ func (e *Evidence) ReadPath(path string) error {
 	})
 }
 
-// readFile reads a file, compressed or not.
 func (e *Evidence) readFile(file string) error {
 	f, err := os.Open(file)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	in := bufio.NewReader(f)
+	return e.ReadFrom(file, f)
+}
+
+// decoded returns a reader of UTF-8, whether a source is compressed or not. Windows PowerShell writes UTF-16.
+func decoded(from io.Reader) (*bufio.Reader, error) {
+	in := bufio.NewReader(from)
 	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" {
 		unpacked, err := gzip.NewReader(in)
 		if err != nil {
-			return fmt.Errorf("%s: %w", file, err)
+			return nil, err
 		}
-		return e.ReadFrom(file, decoded(bufio.NewReader(unpacked)))
+		in = bufio.NewReader(unpacked)
 	}
-	return e.ReadFrom(file, decoded(in))
-}
-
-// decoded returns a reader of UTF-8. Windows PowerShell writes what it redirects to a file as UTF-16.
-func decoded(from *bufio.Reader) io.Reader {
-	if mark, _ := from.Peek(2); string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff" {
-		return transform.NewReader(from, unicode.BOMOverride(transform.Nop))
-	}
-	return from
+	return bufio.NewReaderSize(transform.NewReader(in, unicode.BOMOverride(transform.Nop)), 1<<16), nil
 }
 
 // A place is where something stands.
@@ -83,6 +82,7 @@ type reader struct {
 	current *kind
 	began   place    // of the current output
 	state   any      // what the current kind keeps between lines
+	traffic *Traffic // of MONITOR, which spoiled lines do not end
 	block   []string // lines that are of no kind by themselves
 	bytes   int      // of these
 	depth   int      // open brackets of JSON
@@ -91,25 +91,31 @@ type reader struct {
 	empty   bool     // there was nothing but blank lines
 }
 
-// Limits of a line and of an output that is read as a whole.
+// Limits of what is read as a whole, in bytes.
 const (
-	lineMax  = 1 << 20
-	blockMax = 512 << 20
+	jsonMax  = 512 << 20 // also of a line
+	replyMax = 8 << 20   // CLUSTER SLOT-STATS of all slots takes half of that on a terminal
 )
 
 // ReadFrom reads one file, or what a server answers.
 func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 	r := &reader{Evidence: e, place: place{file: file}, empty: true}
-	in := bufio.NewReaderSize(from, lineMax)
+	in, err := decoded(from)
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
 	for {
 		line, err := in.ReadSlice('\n')
-		r.line++
+		if r.line++; !r.known && bytes.IndexByte(line, 0) >= 0 {
+			r.refuse(r.place, "this is no text. If it is an archive, unpack it")
+			return nil
+		}
 		if errors.Is(err, bufio.ErrBufferFull) {
 			line, err = readLong(in, line)
 		}
 		if errors.Is(err, io.ErrUnexpectedEOF) {
 			r.note("%v: the compressed file is cut off here. What stands before counts", r.place)
-			err = io.EOF
+			line, err = nil, io.EOF
 		}
 		if err != nil && err != io.EOF {
 			return fmt.Errorf("%v: %w", r.place, err)
@@ -132,21 +138,15 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 	return nil
 }
 
-// readLong reads the rest of a long line. JSON may be one line; of anything else the beginning is enough.
+// readLong reads the rest of a long line: JSON, or a command with a large value.
 func readLong(in *bufio.Reader, first []byte) ([]byte, error) {
-	line := bytes.Clone(first)
-	whole := bytes.IndexByte([]byte("[{"), bytes.TrimLeft(line, "\ufeff \t")[0]) >= 0
-	for {
+	for line := bytes.Clone(first); len(line) <= jsonMax; {
 		more, err := in.ReadSlice('\n')
-		if whole {
-			if line = append(line, more...); len(line) > blockMax {
-				return nil, fmt.Errorf("the line is longer than %d MiB", blockMax>>20)
-			}
-		}
-		if !errors.Is(err, bufio.ErrBufferFull) {
+		if line = append(line, more...); !errors.Is(err, bufio.ErrBufferFull) {
 			return line, err
 		}
 	}
+	return nil, fmt.Errorf("the line is longer than %d MiB. Leave this file out", jsonMax>>20)
 }
 
 var (
@@ -166,9 +166,6 @@ func (r *reader) take(line []byte) error {
 	if bytes.IndexByte(line, '\x1b') >= 0 {
 		line = colour.ReplaceAll(line, nil)
 	}
-	if r.line == 1 {
-		line = bytes.TrimPrefix(line, []byte("\ufeff"))
-	}
 	plain := bytes.TrimSpace(line)
 	if r.depth > 0 || r.current == nil && len(r.block) == 0 && len(plain) > 0 && isJSON(plain) {
 		r.empty = false
@@ -176,7 +173,7 @@ func (r *reader) take(line []byte) error {
 	}
 	if node, ok := r.marks(plain); ok {
 		err := r.end()
-		r.address = node
+		r.address, r.traffic = node, nil
 		return err
 	}
 	r.empty = r.empty && len(plain) == 0
@@ -188,7 +185,9 @@ func (r *reader) take(line []byte) error {
 			if err := r.end(); err != nil {
 				return err
 			}
-			r.current, r.began, r.known = k, r.place, true
+			if r.current, r.began, r.known = k, r.place, true; i > 0 {
+				r.traffic = nil
+			}
 			return k.read(r, plain)
 		}
 	}
@@ -197,7 +196,10 @@ func (r *reader) take(line []byte) error {
 			return err
 		}
 	}
-	return r.keep(line)
+	if r.keep(line); r.bytes > replyMax { // a log, or something else that is no reply
+		return r.end()
+	}
+	return nil
 }
 
 // isJSON reports whether a line begins JSON, and not a report such as "[OK] …".
@@ -226,32 +228,31 @@ func (r *reader) jsonLine(line []byte) error {
 			r.depth--
 		}
 	}
-	if err := r.keep(line); err != nil || r.depth > 0 {
-		return err
+	switch r.keep(line); {
+	case r.bytes > jsonMax:
+		return fmt.Errorf("%v: the JSON is longer than %d MiB. Ask for fewer metrics, or for longer steps", r.began, jsonMax>>20)
+	case r.depth > 0:
+		return nil
 	}
 	return r.end()
 }
 
 // keep adds a line to the block.
-func (r *reader) keep(line []byte) error {
+func (r *reader) keep(line []byte) {
 	if len(r.block) == 0 {
 		if len(bytes.TrimSpace(line)) == 0 {
-			return nil
+			return
 		}
 		r.began = r.place
 	}
-	if r.bytes += len(line) + 1; r.bytes > blockMax {
-		return fmt.Errorf("%v: the output is longer than %d MiB, and is nothing that can be read in parts", r.began,
-			blockMax>>20)
-	}
+	r.bytes += len(line) + 1
 	r.block = append(r.block, string(line))
-	return nil
 }
 
 // marks reports whether a line stands between outputs: a prompt with a command, or a heading. It returns the address of
 // the node that they name.
 func (r *reader) marks(line []byte) (node string, is bool) {
-	if len(line) == 0 || len(line) > 500 {
+	if len(line) == 0 || len(line) > 500 || isMonitor(line) || bytes.HasPrefix(line, []byte("id=")) {
 		return "", false
 	}
 	if m := prompt.FindSubmatch(line); m != nil {
@@ -277,7 +278,7 @@ func (r *reader) marks(line []byte) (node string, is bool) {
 // end completes the current output, or finds out what a block is.
 func (r *reader) end() error {
 	current, block := r.current, r.block
-	r.current, r.block, r.bytes, r.member = nil, nil, 0, ""
+	r.current, r.block, r.bytes, r.depth, r.member = nil, nil, 0, 0, ""
 	if current != nil {
 		r.state = nil
 		return nil

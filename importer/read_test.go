@@ -102,7 +102,7 @@ func TestWorkloads(t *testing.T) {
 				t.Errorf("%s: got  %s\nwant %s", tt.folder, got, tt.want[i])
 			}
 		}
-		if hot := e.Hottest(); hot.Slot >= 0 && !similar(hot.String(), tt.hot) || hot.Slot < 0 && tt.hot != "" {
+		if hot := e.Draft(Options{}).Hot; hot.Slot >= 0 && !similar(hot.String(), tt.hot) || hot.Slot < 0 && tt.hot != "" {
 			t.Errorf("%s: the hottest is %v, want %s", tt.folder, hot, tt.hot)
 		}
 	}
@@ -133,7 +133,7 @@ func TestWithoutMonitor(t *testing.T) {
 		t.Errorf("got %+v", all)
 	}
 	e.HotKeys, e.SlotStats = nil, map[int]map[string]float64{9702: {"cpu-usec": 5000}, 9703: {"cpu-usec": 100}}
-	if hot := e.Hottest(); hot.Key != "" || hot.Slot != 9702 || !similar(hot.String(), "40% of them in slot 9702") {
+	if hot := e.Draft(Options{}).Hot; hot.Key != "" || hot.Slot != 9702 || !similar(hot.String(), "40% of them in slot 9702") {
 		t.Errorf("by CLUSTER SLOT-STATS the hottest is %+v", hot)
 	}
 	e.SlotStats = nil
@@ -161,7 +161,7 @@ func TestSecretsStayOut(t *testing.T) {
 	if got := e.Config["maxmemory"]; !slices.Equal(got, []string{"1024000"}) {
 		t.Errorf("maxmemory is %v", got)
 	}
-	if !slices.ContainsFunc(e.Notes, func(note string) bool { return strings.HasSuffix(note, "1 such lines are left out") }) {
+	if !slices.ContainsFunc(e.Notes, func(note string) bool { return strings.HasSuffix(note, "1 line is left out") }) {
 		t.Errorf("no note on the broken line: %q", e.Notes)
 	}
 	if text := e.Draft(Options{}).String() + strings.Join(e.Notes, "\n"); strings.Contains(text, secret) {
@@ -176,6 +176,15 @@ func TestSpoiledSources(t *testing.T) {
 		`0:2: "16384" is not a slot (0 to 16383)`:                           "\n" + id + " h:1@2 master - 0 0 1 connected 0-16384\n",
 		`0:1: "9-3" ends before it begins`:                                  id + " h:1@2 master - 0 0 1 connected 9-3\n",
 		`0:1: "h:70000" is not HOST:PORT`:                                   id + " h:70000@2 master - 0 0 1 connected 9\n",
+		"0:1: this line of CLUSTER NODES is cut off":                        id + " h:1@2 mas",
+		`0:1: "99999" is not a slot`:                                        id + " h:1@2 master - 0 0 1 connected 9 [99999->-" + id + "]\n",
+		"0:2: slot 5 already belongs to 10.0.0.1:6379":                      member("1", "", "0-5") + member("2", "", "5-9"),
+		"0:8: this line of INFO lacks the numbers":                          strings.Replace(served("1", 10), "calls=1000", "calls=NaN", 1),
+		"0:11: by these counters 10.0.0.1:6379 served 1e+08":                served("1", 1e9),
+		"0: no primary found":                                               "redis_version:7.0.15\nrole:slave\n",
+		"0:1: this is no text. If it is an archive":                         "nodes.txt\x00\x00\x00",
+		"no cluster found: no source names a node":                          strings.Repeat(" ", 2<<20),
+		"0:3: JSON that is not complete":                                    "{\n\"a\": 1,\n?\n}",
 		"0:1: JSON that is not complete":                                    `{"status":"success","data":{"result":[`,
 		"0:1: CLUSTER SHARDS: it ends before the nodes of a shard":          "slots\n0\n5\n",
 		"0:1: CLUSTER SLOTS: \"x\" stands where slots should":               "0\n5\nh\n7001\n" + id + "\nx\n",

@@ -16,9 +16,10 @@ import (
 
 // Options say how a scenario is written.
 type Options struct {
-	Anonymous bool     // nodes and keys have pseudonyms
-	Versions  []string // that the simulator knows, oldest first
-	Libraries []string // client libraries that it knows, such as "jedis@8.0", newest release first
+	Anonymous bool                       // nodes and keys have pseudonyms
+	Versions  []string                   // that the simulator knows, oldest first
+	Libraries []string                   // client libraries that it knows, such as "jedis@8.0", newest release first
+	Valid     func(scenario string) bool // reports whether it accepts a scenario; nil: all
 }
 
 // A Draft is a scenario that is not yet finished: its costs may still be corrected.
@@ -28,13 +29,16 @@ type Draft struct {
 	Costs     Costs
 	Measured  bool // Costs are fitted; else they are those of the default profile
 	Options   Options
-	names     disguise // of keys, if they have pseudonyms
+	Hot       Hot
+	settings  map[string][]line // of the nodes, by table
 }
 
 // Draft returns the scenario that the evidence suggests.
 func (e *Evidence) Draft(opts Options) *Draft {
 	d := &Draft{Evidence: e, Workloads: e.Workloads(), Options: opts}
 	d.Costs, d.Measured = e.Costs(d.Workloads)
+	d.Hot = d.hottest()
+	d.chooseSettings()
 	if opts.Anonymous {
 		d.disguiseKeys()
 	}
@@ -45,9 +49,12 @@ func (e *Evidence) Draft(opts Options) *Draft {
 func (d *Draft) Label(i int) string {
 	n := d.Evidence.Nodes[i]
 	switch {
-	case d.Options.Anonymous:
+	case d.Options.Anonymous || n.Port == 0:
 		return "node-" + strconv.Itoa(i+1)
-	case n.Name != "" && n.Name != "?":
+	case n.Name == "" || n.Name == "?":
+	case slices.ContainsFunc(d.Evidence.Nodes, func(o *Node) bool { return o != n && o.Name == n.Name }):
+		return n.Name + ":" + strconv.Itoa(n.Port)
+	default:
 		return n.Name
 	}
 	return n.Address()
@@ -74,7 +81,7 @@ func (d *Draft) String() string {
 	p := new(page)
 	d.questions(p)
 	d.cluster(p)
-	d.node(p)
+	d.costs(p)
 	d.client(p)
 	for i := range d.Workloads {
 		d.workload(p, &d.Workloads[i])
@@ -101,7 +108,7 @@ func (d *Draft) questions(p *page) {
 	} else {
 		ask("Was redis-cli --latency run on an application's machine? If not, change network.one_way")
 	}
-	if d.Workloads[0].Source == unknownLoad {
+	if d.Guessed() {
 		ask("How many commands a second do clients send, and for which keys? workload.%s", d.Workloads[0].Name)
 	}
 	if e.Day() == nil {
@@ -120,8 +127,8 @@ func (d *Draft) questions(p *page) {
 	}
 	p.WriteByte('\n')
 	busy := ""
-	if hot := d.Hottest(); hot.Slot >= 0 {
-		busy = ", " + hot.String()
+	if d.Hot.Slot >= 0 {
+		busy = ", " + d.Hot.String()
 	}
 	p.text("title", fmt.Sprintf("%s, %s commands a second%s", several(len(e.Primaries()), "primary", "primaries"),
 		figure(rate, 4), busy), "")
@@ -144,6 +151,7 @@ func duration(rate float64) time.Duration {
 	return min(20*time.Second, max(2*time.Second, time.Duration(20_000/max(rate, 1))*time.Second))
 }
 
+// cluster writes the nodes and their settings.
 func (d *Draft) cluster(p *page) {
 	e := d.Evidence
 	primaries := e.Primaries()
@@ -151,7 +159,11 @@ func (d *Draft) cluster(p *page) {
 	if version, real := d.version(); version != "" {
 		p.text("version", version, "INFO: "+real)
 	}
-	p.set("primaries", strconv.Itoa(len(primaries)), "")
+	source := "as the nodes list each other"
+	if !isID(primaries[0].ID) {
+		source = "a guess, and so are their slots"
+	}
+	p.set("primaries", strconv.Itoa(len(primaries)), source)
 	if replicas := e.replicas(); slices.Max(replicas) > 0 {
 		p.set("replicas", list(replicas), "")
 	}
@@ -161,18 +173,9 @@ func (d *Draft) cluster(p *page) {
 		p.set("", fmt.Sprintf("  %q,", ranges), fmt.Sprintf("primary %d: %s", i, label))
 	}
 	p.set("", "]", "")
-	for _, setting := range []string{"cluster-node-timeout", "cluster-require-full-coverage"} {
-		values := e.Config[setting]
-		if len(values) == 0 {
-			continue
-		}
-		name := strings.ReplaceAll(strings.TrimPrefix(setting, "cluster-"), "-", "_")
-		value := strconv.FormatBool(values[0] == "yes")
-		if isNumber(values[0]) {
-			value = quote((time.Duration(number(values[0])) * time.Millisecond).String())
-		}
-		p.set(name, value, "CONFIG GET")
-	}
+	p.lines = append(p.lines, d.settings["cluster"]...)
+	p.table("node")
+	p.lines = append(p.lines, d.settings["node"]...)
 }
 
 // replicas returns how many replicas each primary has.
@@ -238,18 +241,9 @@ func newer(a, b string) bool {
 	return false
 }
 
-func (d *Draft) node(p *page) {
+// costs writes what commands cost. It continues the table of the nodes.
+func (d *Draft) costs(p *page) {
 	e, c := d.Evidence, &d.Costs
-	p.table("node")
-	for _, setting := range []string{"io-threads", "maxmemory", "maxmemory-policy"} {
-		if v := e.Config[setting]; len(v) > 0 && v[0] != "0" && v[0] != "1" && v[0] != "noeviction" {
-			value := v[0]
-			if !isNumber(value) {
-				value = quote(value)
-			}
-			p.set(strings.ReplaceAll(setting, "-", "_"), value, "CONFIG GET")
-		}
-	}
 	if !d.Measured && len(e.Benchmarks) == 0 {
 		p.text("costs", "round-100k", "no INFO says how much CPU a command takes, so this is a round figure")
 		return
@@ -291,7 +285,7 @@ func (d *Draft) node(p *page) {
 func (e *Evidence) shareMachines() bool {
 	seen := map[string]bool{}
 	for _, n := range e.Nodes {
-		if seen[n.Host] {
+		if seen[n.Host] && n.Host != "unknown" {
 			return true
 		}
 		seen[n.Host] = true
@@ -301,17 +295,17 @@ func (e *Evidence) shareMachines() bool {
 
 func (d *Draft) workload(p *page, w *Workload) {
 	p.table("workload." + w.Name)
-	rate := fmt.Sprintf("%v/s", rounded(w.operations(), 4))
+	rate := perSecond(w.operations(), 4)
 	if w.isCounter() {
 		p.text("kind", "counter", "")
 		p.text("key", w.Keys[0], w.Source)
-		p.text("rate", rate, calls(w))
+		p.text("rate", rate, d.rateSource())
 		return
 	}
 	if size := max(w.Size, w.Pipeline); size > 1 {
 		p.text("kind", "batch", "")
 		for name := range w.Calls {
-			p.text("command", strings.ToLower(commandOf(name).String()), strings.ToUpper(name))
+			p.text("command", strings.ToLower(d.runsAs(w, name).String()), strings.ToUpper(name))
 		}
 		if w.Pipeline > 1 {
 			p.text("split", "per-node", "a pipeline: commands that came together from one client")
@@ -334,8 +328,8 @@ func (d *Draft) workload(p *page, w *Workload) {
 		sized = "of each element: what was written, or else read"
 	}
 	if !strings.HasPrefix(w.Source, "MONITOR") {
-		counted, sized = "a guess", "memory for each key"
-		if known, _ := d.Evidence.keys(); known > 0 {
+		counted, sized = "a guess", "an estimate, by the memory of the nodes or by what they sent"
+		if known, _ := d.Evidence.keys(); known == w.Count {
 			counted = "all keys, by INFO or MEMORY STATS"
 		}
 	}
@@ -343,7 +337,7 @@ func (d *Draft) workload(p *page, w *Workload) {
 		p.set("count", strconv.Itoa(w.Count), counted)
 	}
 	if w.Tags > 0 {
-		p.set("tags", strconv.Itoa(w.Tags), "")
+		p.set("tags", strconv.Itoa(w.Tags), "those that were used")
 	}
 	if w.Fields > 0 {
 		p.set("fields", numbers(w.Fields), "")
@@ -351,7 +345,7 @@ func (d *Draft) workload(p *page, w *Workload) {
 	if w.Popularity != "" {
 		p.text("popularity", w.Popularity, "how often a key was used again")
 	}
-	p.text("rate", rate, "")
+	p.text("rate", rate, d.rateSource())
 	mix := d.mix(w)
 	if max(w.Size, w.Pipeline) == 1 {
 		p.set("mix", "{ "+mix+" }", calls(w))
@@ -382,22 +376,44 @@ func calls(w *Workload) string {
 	return strings.Join(all, ", ")
 }
 
+// rateSource says where the rates are from, and how sure they are.
+func (d *Draft) rateSource() string {
+	e := d.Evidence
+	i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.Load != nil && !n.Load.Since })
+	switch {
+	case d.Guessed():
+		return "a guess"
+	case !e.Watched():
+		return "measured at some primaries, and assumed for the others"
+	case i >= 0:
+		return fmt.Sprintf("by the counters of the nodes over %.0f s", e.Nodes[i].Load.Seconds)
+	case len(e.Recordings) > 0:
+		return fmt.Sprintf("counted in %.3g s of commands", e.Recordings[0].span())
+	}
+	return "INFO: the mean since the start, which may be far from the peak"
+}
+
+// runsAs returns the command of the simulator that stands for one of a workload.
+func (d *Draft) runsAs(w *Workload, name string) wire.Command {
+	as := runsAs(commandOf(name), d.Evidence.usec(name))
+	switch {
+	case slices.Contains(w.Whole, name):
+		return wire.HGETALL
+	case as == wire.HGETALL && wholes(d.Workloads, name) > 0: // the others of its name are the quick ones
+		return wire.HGET
+	case as == wire.SET && w.TTL > 0:
+		return wire.SETEX
+	}
+	return as
+}
+
 // mix returns the shares of the simulator's commands, which add up to 1.
 func (d *Draft) mix(w *Workload) string {
 	shares, sum := map[wire.Command]int{}, 0
 	const whole = 100_000
 	var most wire.Command
 	for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-		as := runsAs(commandOf(name), d.Evidence.usec(name))
-		switch {
-		case slices.Contains(w.Whole, name):
-			as = wire.HGETALL
-		case as == wire.HGETALL && d.Costs.Element > 0: // the others of its name are the quick ones
-			as = wire.HGET
-		}
-		if as == wire.SET && w.TTL > 0 {
-			as = wire.SETEX
-		}
+		as := d.runsAs(w, name)
 		n := int(math.Round(w.Calls[name] / w.Rate() * whole))
 		shares[as] += n
 		if sum += n; shares[as] > shares[most] {

@@ -3,6 +3,8 @@ package importer
 import (
 	"strings"
 	"testing"
+
+	"hotslot/sim/migration"
 )
 
 // Answers to CLUSTER SLOT-STATS of two nodes, as redis-cli writes them into a file and onto a terminal.
@@ -16,35 +18,43 @@ const (
 		"2) 1) (integer) 7\n   2) 1# \"key-count\" => (integer) 0\n      2# \"cpu-usec\" => (integer) 2\n"
 )
 
-func TestReadSlotUsage(t *testing.T) {
+func TestSlotUsage(t *testing.T) {
 	for _, text := range []string{
 		statsRaw, statsTTY, statsMap, "# us\nslot\tload\n12182 27\n 7;2\n", "12182,27\r\n7,2\r\n",
 	} {
-		usage, err := ReadSlotUsage("f", text, "cpu-usec")
+		usage, err := usageOf(t, text, "cpu-usec")
 		if err != nil || usage[12182] != 27 || usage[7] != 2 || usage[0] != 0 {
 			t.Errorf("%q: usage of %d and %d, %v", text, usage[12182], usage[7], err)
 		}
 	}
-	keys, err := ReadSlotUsage("f", statsRaw, "key-count")
+	keys, err := usageOf(t, statsRaw, "key-count")
 	if err != nil || keys[12182] != 1 || keys[7] != 0 {
 		t.Errorf("%d keys, %v", keys[12182], err)
 	}
 }
 
-func TestReadSlotUsageRefuses(t *testing.T) {
+func TestSlotUsageRefuses(t *testing.T) {
 	for _, tt := range []struct{ text, want string }{
 		{"0,1\n1\n", "f:2: expected a slot and a number"},
-		{"slot,load\nslot,load\n", `f:2: "slot" is not a slot`},
+		{"slot,load\n0,1\nslot,load\n", "f:3: expected a slot and a number"},
 		{"0,1\n16384,1\n", `f:2: "16384" is not a slot`},
 		{"0,-1\n", `f:1: "-1" is not a whole number`},
 		{"0,1.5\n", `f:1: "1.5" is not a whole number`},
 		{"0,1\n0,1\n", "f:2: slot 0 occurs twice"},
-		{"7\nkey-count\n0\n", "f: this CLUSTER SLOT-STATS output has no cpu-usec. Set cluster-slot-stats-enabled yes"},
-		{strings.ReplaceAll(statsRaw, "cpu", "x"), "f: the CLUSTER SLOT-STATS of this server have key-count, network-bytes-in, " +
+		{"7\nkey-count\n0\n", "this CLUSTER SLOT-STATS output has no cpu-usec. Set cluster-slot-stats-enabled yes"},
+		{strings.ReplaceAll(statsRaw, "cpu", "x"), "the CLUSTER SLOT-STATS of this server have key-count, network-bytes-in, " +
 			"x-usec, but no cpu-usec. Choose another"},
 	} {
-		if _, err := ReadSlotUsage("f", tt.text, "cpu-usec"); err == nil || !strings.HasPrefix(err.Error(), tt.want) {
+		if _, err := usageOf(t, tt.text, "cpu-usec"); err == nil || !strings.Contains(err.Error(), tt.want) {
 			t.Errorf("%q: an error of %v, want %s", tt.text, err, tt.want)
 		}
 	}
+}
+
+func usageOf(t *testing.T, text, field string) (*migration.SlotUsage, error) {
+	e, err := read(t, "f\x00"+text)
+	if err != nil {
+		return nil, err
+	}
+	return e.SlotUsage(field)
 }

@@ -3,7 +3,6 @@ package importer
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -27,9 +26,8 @@ func (d *Draft) strategies(p *page) {
 			p.text("event."+h.event()+".at", "never", "")
 		}
 	}
-	hot := d.Hottest()
 	for _, w := range d.Workloads {
-		if w.isCounter() && w.Keys[0] == hot.Key {
+		if w.isCounter() && w.Keys[0] == d.Hot.Key {
 			p.table("strategy." + w.Name + "-in-8-keys")
 			p.set("workload."+w.Name+".shards", "8", "each increment goes to one of them")
 		}
@@ -49,11 +47,12 @@ func (d *Draft) day(p *page) {
 	p.text("duration", (time.Duration(len(day.Rates)) * time.Second).String(),
 		fmt.Sprintf("each second stands for %s minutes, from %s on", figure(day.Step.Minutes(), 3), day.From.Format("2006-01-02 15:04 UTC")))
 	for _, w := range d.Workloads {
-		var steps []string
+		p.set("workload."+w.Name+".steps", "[", "")
 		for i, rate := range day.Rates {
-			steps = append(steps, fmt.Sprintf(`{ at = "%ds", rate = "%v/s" }`, i+1, rounded(max(rate, now/1000)/now*w.operations(), 3)))
+			p.set("", fmt.Sprintf(`  { at = "%ds", rate = %q },`, i+1, perSecond(rate/now*w.operations(), 3)),
+				day.From.Add(time.Duration(i)*day.Step).Format("Mon 15:04"))
 		}
-		p.set("workload."+w.Name+".steps", "["+strings.Join(steps, ", ")+"]", "")
+		p.set("", "]", "")
 	}
 }
 

@@ -139,3 +139,17 @@ func figure(x float64, digits int) string {
 	}
 	return text
 }
+
+// some lists the first few names.
+func some(names []string) string {
+	const most = 5
+	if len(names) > most {
+		return strings.Join(names[:most], ", ") + ", …"
+	}
+	return strings.Join(names, ", ")
+}
+
+// perSecond writes a rate with so many digits.
+func perSecond(rate float64, digits int) string {
+	return strconv.FormatFloat(rounded(max(rate, 0.001), digits), 'f', -1, 64) + "/s"
+}

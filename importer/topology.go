@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"hotslot/sim/slots"
@@ -43,10 +42,10 @@ type Open struct {
 	From, To string // ids
 }
 
-var nodesPattern = regexp.MustCompile(`^([0-9a-f]{40}) (\S*:\d+\S*) (\S*(?:master|slave|handshake|noaddr)\S*) (\S+) \d+ \d+ \d+ (\w+)(.*)$`)
+var nodesPattern = regexp.MustCompile(`^([0-9a-f]{40}) (\S*:\d+\S*) (\S*(?:master|slave|handshake|noaddr|noflags)\S*) (\S+) \d+ \d+ \d+ (\w+)(.*)$`)
 
 func isNodesLine(line []byte) bool {
-	return len(line) > 60 && line[40] == ' ' && bytes.IndexByte(line, ':') > 0 && nodesPattern.Match(line)
+	return len(line) > 41 && line[40] == ' ' && isID(string(line[:40])) && bytes.ContainsRune(line, ':')
 }
 
 func goesNodes(line []byte) bool {
@@ -81,9 +80,16 @@ func (e *Evidence) oneCluster() error {
 	for _, n := range e.Nodes {
 		for _, r := range n.Slots {
 			for slot := int(r.First); slot <= int(r.Last); slot++ {
-				if other := owners[slot]; other != nil && other.cluster != n.cluster {
+				switch other := owners[slot]; {
+				case other == nil || other == n:
+				case other.cluster != n.cluster:
 					return fmt.Errorf("%v: %s is of another cluster than %s in %v. Import one cluster at a time", n.place,
 						n.Address(), other.Address(), other.place)
+				case n.unreachable || other.unreachable: // which has not learned of its failover
+				case n.place.file == other.place.file:
+					return fmt.Errorf("%v: slot %d already belongs to %s. Save redis-cli cluster nodes again", n.place, slot, other.Address())
+				default:
+					e.note("%v: %s has slots that %s has in %v. Save all files at the same time", n.place, n.Address(), other.Address(), other.place)
 				}
 				owners[slot] = n
 			}
@@ -95,7 +101,9 @@ func (e *Evidence) oneCluster() error {
 // nodesLine reads a line of CLUSTER NODES, or of nodes.conf.
 func (r *reader) nodesLine(line []byte) error {
 	m := nodesPattern.FindStringSubmatch(string(line))
-	if m == nil {
+	if m == nil && isNodesLine(line) {
+		return fmt.Errorf("%v: this line of CLUSTER NODES is cut off or spoiled. Save redis-cli cluster nodes again", r.place)
+	} else if m == nil {
 		return nil
 	}
 	host, port, err := parseAddress(m[2])
@@ -131,30 +139,38 @@ func (r *reader) nodesLine(line []byte) error {
 	var owned []slots.Range
 	for _, text := range strings.Fields(m[6]) {
 		if open, is := strings.CutPrefix(text, "["); is {
-			r.openSlot(n.ID, strings.TrimSuffix(open, "]"))
-			continue
+			err = r.openSlot(n.ID, strings.TrimSuffix(open, "]"))
+		} else {
+			owned, err = appendRange(owned, text)
 		}
-		if owned, err = appendRange(owned, text); err != nil {
+		if err != nil {
 			return fmt.Errorf("%v: %w", r.place, err)
 		}
 	}
-	if owned != nil || myself {
+	if owned != nil || myself || n.Replica {
 		n.Slots = owned
 	}
 	return nil
 }
 
 // openSlot reads a slot that migrates, such as "1974->-ID", or that is imported, such as "1974-<-ID".
-func (r *reader) openSlot(node, text string) {
+func (r *reader) openSlot(node, text string) (err error) {
 	slot, other, out := strings.Cut(text, "->-")
 	o := Open{From: node, To: other}
 	if !out {
 		slot, other, _ = strings.Cut(text, "-<-")
 		o = Open{From: other, To: node}
 	}
-	o.Slot, _ = strconv.Atoi(slot)
-	if !slices.Contains(r.Open, o) {
-		r.Open = append(r.Open, o)
+	if o.Slot, err = parseSlot(slot); err == nil {
+		r.open(o)
+	}
+	return err
+}
+
+// open notes an open slot, of which both nodes tell.
+func (e *Evidence) open(o Open) {
+	if !slices.ContainsFunc(e.Open, func(known Open) bool { return known.Slot == o.Slot }) {
+		e.Open = append(e.Open, o)
 	}
 }
 
@@ -188,6 +204,9 @@ func (r *reader) shards(words []string) error {
 				return err
 			}
 		}
+		if len(words) > 0 && words[0] == "" { // a shard without slots
+			words = words[1:]
+		}
 		if len(words) == 0 || words[0] != "nodes" {
 			return errors.New("it ends before the nodes of a shard")
 		}
@@ -203,10 +222,7 @@ func (r *reader) shards(words []string) error {
 			n := r.node(id)
 			if n.Host == "" {
 				n.Host, n.Name = fields["ip"], fields["hostname"]
-				n.Port = int(number(fields["port"]) + 0)
-				if n.Port == 0 {
-					n.Port = int(number(fields["tls-port"]))
-				}
+				n.Port = int(cmp.Or(number(fields["port"]), number(fields["tls-port"])))
 			}
 			n.Replica = fields["role"] == "replica" || fields["role"] == "slave"
 			n.Failed = fields["health"] == "failed" || fields["health"] == "fail"
@@ -323,4 +339,9 @@ func (n *Node) owned() (sum int) {
 		sum += r.Len()
 	}
 	return sum
+}
+
+// owns reports whether a node has a slot.
+func (n *Node) owns(slot int) bool {
+	return slices.ContainsFunc(n.Slots, func(r slots.Range) bool { return int(r.First) <= slot && slot <= int(r.Last) })
 }

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"math"
 	"strconv"
@@ -27,6 +28,7 @@ type Traffic struct {
 	slots    [slots.Count]int32
 	written  [slots.Count]int32 // by writes
 	client   []byte             // that sent the last command, …
+	previous time.Duration      // … when, …
 	use      *use               // … and what that was
 	spoiled  int                // lines that make no sense, …
 	line     int                // … and the first of them
@@ -91,6 +93,9 @@ const hole = "\x00"
 // keysMax is how many keys are counted. Beyond it, those are forgotten that were used least.
 const keysMax = 1 << 19
 
+// patternsMax is how many patterns are told apart. Further keys count by their beginning, and at last as one pattern.
+const patternsMax = 2000
+
 func isMonitor(line []byte) bool {
 	if len(line) < 20 || line[0] < '0' || line[0] > '9' {
 		return false
@@ -110,6 +115,9 @@ func isCommandTable(line []byte) bool {
 // recordedLine reads a line of MONITOR, or of a CSV file of commands, whose first line names the columns.
 func (r *reader) recordedLine(line []byte) error {
 	t, _ := r.state.(*Traffic)
+	if t == nil && isMonitor(line) {
+		t = r.traffic
+	}
 	if t == nil {
 		t = &Traffic{where: r.place, calls: map[string]int{}, scripted: map[string]int{}, keys: map[string]*keyUse{},
 			patterns: map[string]*pattern{}}
@@ -120,6 +128,7 @@ func (r *reader) recordedLine(line []byte) error {
 			return nil
 		}
 		t.parser, _ = recording.NewParser(nil)
+		r.traffic = t
 	}
 	t.add(line, r.line)
 	return nil
@@ -130,25 +139,23 @@ func (t *Traffic) add(line []byte, number int) {
 	l, ok, err := t.parser.Parse(line)
 	switch {
 	case err != nil:
-		if t.spoiled++; t.spoiled == 1 {
-			t.line = number
-		}
+		t.spoil(number, 1)
 		return
-	case !ok:
+	case !ok || !l.Script && len(l.Keys) == 0:
 		return
 	case l.Script:
 		t.scripted[l.Name]++
 		return
 	}
-	if t.commands == 0 {
+	if t.commands == 0 || l.At < t.first {
 		t.first = l.At
 	}
 	const together = 20 * time.Microsecond // no client sends its next command as soon as that after an answer
-	pipelined := l.At-t.last < together && bytes.Equal(l.Client, t.client)
+	pipelined := (l.At-t.previous).Abs() < together && len(l.Client) > 0 && bytes.Equal(l.Client, t.client)
 	if !pipelined {
 		t.client = append(t.client[:0], l.Client...)
 	}
-	t.last = max(t.last, l.At)
+	t.last, t.previous = max(t.last, l.At), l.At
 	t.commands++
 	t.calls[l.Name]++
 	slot := slots.Of(string(l.Keys[0]))
@@ -186,6 +193,9 @@ func (t *Traffic) add(line []byte, number int) {
 		u.inside = 1 + difference(string(l.Keys[0]), string(l.Keys[1]))
 	}
 }
+
+// spoil counts lines that make no sense.
+func (t *Traffic) spoil(first, lines int) { t.line, t.spoiled = cmp.Or(t.line, first), t.spoiled+lines }
 
 // forget drops the keys that were used least, which say least, until at most so many are left.
 func (t *Traffic) forget(most int) {
@@ -226,6 +236,11 @@ func (t *Traffic) span() float64 { return max((t.last - t.first).Seconds(), 1e-3
 // patternOf returns the pattern of a key, and notes what varies.
 func (t *Traffic) patternOf(key string) *pattern {
 	shape, values := shapeOf(key)
+	for i, prefix := range []string{key[:cmp.Or(strings.IndexByte(key, '}')+1, strings.IndexByte(key, ':')+1)], "key:"} {
+		if len(t.patterns) >= (i+1)*patternsMax && t.patterns[shape] == nil {
+			shape, values = strings.Map(printable, prefix)+hole, []string{"x" + strconv.Itoa(t.commands)}
+		}
+	}
 	p := t.patterns[shape]
 	if p == nil {
 		p = &pattern{shape: shape, first: values, varies: make([]bool, len(values)), most: make([]float64, len(values)),
@@ -278,6 +293,9 @@ func shapeOf(key string) (shape string, values []string) {
 // tokenEnd returns where the word ends that begins at i, and whether it is a number or an id: a UUID, or letters and
 // digits mixed.
 func tokenEnd(key string, i int) (end int, id bool) {
+	if key[i] == hole[0] || key[i] == word[0] { // of a binary id
+		return i + 1, true
+	}
 	const uuid = 36
 	if len(key) >= i+uuid && strings.Count(key[i:i+uuid], "-") == 4 && key[i+8] == '-' && key[i+23] == '-' &&
 		strings.Trim(key[i:i+uuid], "0123456789abcdefABCDEF-") == "" {

@@ -36,12 +36,13 @@ func mergeWords(families []*family) []*family {
 		if len(group) < many {
 			return families
 		}
-		merged := group[0]
+		merged, absorbed := group[0], map[*family]bool{}
 		for _, f := range group[1:] {
 			merged.absorb(f)
+			absorbed[f] = true
 		}
 		merged.shape, merged.words = best, len(group)
-		families = slices.DeleteFunc(families, func(f *family) bool { return f != merged && slices.Contains(group, f) })
+		families = slices.DeleteFunc(families, func(f *family) bool { return absorbed[f] })
 	}
 }
 

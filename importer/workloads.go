@@ -48,81 +48,160 @@ func (w Workload) part(share float64) Workload {
 	return w
 }
 
+// long is how many microseconds a command takes at least that reads a large collection.
+const long = 100
+
 // runsAs returns the command of the simulator that stands for one of Redis, which takes usec to run. Collections do not
 // grow or shrink here, and only long reads count as those of a whole collection.
 func runsAs(c wire.Command, usec float64) wire.Command {
-	const long = 100
 	switch {
 	case c == wire.HGETALL && usec < long:
 		return wire.HGET
-	case c == wire.LPUSH:
+	case c == wire.LPUSH || c == wire.LPOP || c == wire.HDEL:
 		return wire.HSET
-	case c == wire.LPOP:
-		return wire.HDEL
 	}
 	return c
 }
 
+// add adds a multiple of some calls to those of a workload.
+func (w *Workload) add(calls map[string]float64, times float64) {
+	for name, rate := range calls {
+		if w.Calls[name] += times * rate; w.Calls[name] < 1e-9 {
+			delete(w.Calls, name)
+		}
+	}
+}
+
+// slot returns the slot of all keys; -1 if they have several.
+func (w *Workload) slot() int {
+	if tag, tagged := slots.Tag(w.Keys[0]); len(w.Keys) == 1 && (w.isNamed() || tagged && !strings.Contains(tag, "%")) {
+		return int(slots.Of(w.Keys[0]))
+	}
+	return -1
+}
+
 // Workloads returns the offered load: by the recordings if there are some, else by the commands of each node and what
 // tools say of hot keys.
-func (e *Evidence) Workloads() []Workload {
-	if len(e.Recordings) == 0 {
-		return e.guess()
+func (e *Evidence) Workloads() (all []Workload) {
+	rest := e.anyKeys()
+	if len(e.Recordings) > 0 {
+		all = e.recorded(&rest)
+	} else {
+		all = e.guess(&rest)
 	}
+	for _, n := range e.Nodes {
+		if n.Replica {
+			rest.add(e.unrecorded(n).Calls, 1)
+		}
+	}
+	e.collections(all)
+	if all = largest(all, &rest); rest.Rate() > 0 {
+		all = append(all, rest)
+	}
+	if len(all) == 0 {
+		rest.Calls, rest.Source = e.shares(1000), unknownLoad
+		all = append(all, rest)
+	}
+	e.readSizes(all)
+	for i := range all {
+		all[i].replaceBinary()
+	}
+	name(all)
+	return all
+}
+
+// recorded returns the workloads of the recordings, and adds to rest what only INFO has counted.
+func (e *Evidence) recorded(rest *Workload) (all []Workload) {
 	families, covered, total := e.families(), e.covered(), 0.0
 	for _, f := range families {
-		seen := 1.0
-		if covered < 0.999 && f.spread() {
-			seen = covered
+		if f.covered = 1; covered < 0.999 && f.spread() {
+			f.covered = covered
 		}
 		for _, name := range slices.Sorted(maps.Keys(f.uses)) {
 			u := f.uses[name]
-			u.rate /= seen
+			u.rate /= f.covered
 			f.uses[name] = u
 			f.rate += u.rate
 		}
 		total += f.rate
 	}
-	slices.SortFunc(families, func(a, b *family) int {
-		return cmp.Or(cmp.Compare(b.rate, a.rate), strings.Compare(a.shape, b.shape))
-	})
-	const most = 24 // a scenario has 32 at most, and nobody reads as many
-	var all []Workload
-	for _, f := range families[:min(most, len(families))] {
+	slices.SortStableFunc(families, func(a, b *family) int { return cmp.Compare(b.rate, a.rate) })
+	for _, f := range families {
 		all = append(all, f.workloads(total, len(e.Primaries()))...)
 	}
-	if unseen := e.unseenReads(); len(unseen) > 0 {
-		all = append(all, Workload{Keys: []string{"key:%d"}, Count: 100_000, Calls: unseen, Size: 1,
-			Source: "INFO of replicas; nobody says which keys"})
-	}
-	for i, w := range all {
-		if key := w.Keys[0]; !utf8.ValidString(key) {
-			slot := int(slots.Of(key))
-			all[i].Keys = []string{keyIn("binary-key", func(s int) bool { return s == slot })}
-			all[i].Source += "; the key is binary, and this one has the same slot"
-		}
-	}
-	e.collections(all)
-	e.readSizes(all)
-	name(all)
-	return all
-}
-
-// unseenReads returns the reads, by command, of replicas of which there is no recording.
-func (e *Evidence) unseenReads() map[string]float64 {
-	unseen := map[string]float64{}
-	for _, n := range e.Nodes {
-		recorded := func(t *Traffic) bool { return t.node == n }
-		if !n.Replica || n.Load == nil || slices.ContainsFunc(e.Recordings, recorded) {
-			continue
-		}
-		for name, c := range n.Load.Calls {
-			if !commandOf(name).Writes() {
-				unseen[name] += c.Calls
+	for _, n := range e.Primaries() {
+		if n.Load != nil && !n.Load.Since {
+			w := e.unrecorded(n)
+			all = append(all, e.takeSlow(n, &w)...)
+			if w.Rate() > excess*n.Load.Rate() && n.owned() > 0 {
+				w.Keys, w.Source, _ = e.busyKeys(n)
+				all = append(all, w)
+			} else {
+				rest.add(w.Calls, 1)
 			}
 		}
 	}
-	return unseen
+	return all
+}
+
+// largest returns the workloads that matter, and adds the calls of the others to rest. So the scenario stays short, and
+// has no key that was used once, such as the token of a session.
+func largest(all []Workload, rest *Workload) []Workload {
+	const most = 24 // a scenario has 32 at most
+	total, weights := rest.Rate(), make([]float64, len(all))
+	for _, w := range all {
+		total += w.Rate()
+	}
+	weight := func(w Workload) float64 {
+		if len(w.Whole) > 0 {
+			return total + w.Rate()
+		}
+		return w.Rate() * float64(w.Size) * max(1, float64(w.Value)/10_000) // so many bytes cost as much as a command
+	}
+	for i, w := range all {
+		weights[i] = weight(w)
+	}
+	least := total / 1000
+	if slices.Sort(weights); len(all) > most {
+		least = max(least, weights[len(all)-most-1])
+	}
+	return slices.DeleteFunc(all, func(w Workload) bool {
+		if weight(w) > least {
+			return false
+		}
+		rest.add(w.Calls, 1)
+		return true
+	})
+}
+
+// replaceBinary replaces keys that TOML cannot hold.
+func (w *Workload) replaceBinary() {
+	key, slot := w.Keys[0], w.slot()
+	switch {
+	case key != "" && utf8.ValidString(key):
+	case w.isNamed():
+		w.Keys = []string{keyIn("binary-key", func(s int) bool { return s == slot })}
+		w.Source += "; the key is binary, and this one has the same slot"
+	default:
+		w.Keys = []string{strings.ToValidUTF8(key, "?")}
+	}
+}
+
+// unrecorded returns what clients sent to a node by INFO, except commands that recordings stand for. The writes of a
+// replica are those of its primary.
+func (e *Evidence) unrecorded(n *Node) Workload {
+	w := Workload{Calls: map[string]float64{}, Count: 1, Size: 1}
+	if n.Load == nil {
+		return w
+	}
+	own := n.Replica || slices.ContainsFunc(e.Recordings, func(t *Traffic) bool { return t.node == n })
+	for name, c := range n.Load.Calls {
+		recorded := func(t *Traffic) bool { return t.calls[name] > 0 && (t.node == n || t.node == nil || !own) }
+		if !slices.ContainsFunc(e.Recordings, recorded) && !(n.Replica && commandOf(name).Writes()) {
+			w.Calls[name] = c.Calls
+		}
+	}
+	return w
 }
 
 // covered returns the share of the slots whose primaries have been recorded, or of which nobody knows the primary.
@@ -137,7 +216,8 @@ func (e *Evidence) covered() float64 {
 		}
 	}
 	for i, n := range e.Primaries() {
-		if seen[i]*1000 <= commands { // redirected clients may have asked for some of its keys
+		idle := n.Load != nil && n.Load.Rate() < 1
+		if seen[i]*1000 <= commands && !idle { // redirected clients may have asked for some of its keys
 			missing += n.owned()
 		}
 	}
@@ -147,21 +227,24 @@ func (e *Evidence) covered() float64 {
 // collections finds out which keys are large collections that commands read as a whole. Each such command blocks its
 // node, however quick others of its name are.
 func (e *Evidence) collections(all []Workload) {
-	const large = 1000 // elements
 	for i := range all {
 		w := &all[i]
-		for kind, c := range e.Types {
-			if len(w.Keys) != 1 || w.Keys[0] != c.Biggest || kind == "string" || c.Most < large {
-				continue
+		big := e.BigKeys[w.Keys[0]]
+		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
+			slow := w.isNamed() && runsAs(commandOf(name), e.usec(name)) == wire.HGETALL ||
+				e.SlowKeys[w.Keys[0]] == name && e.longest(name, w.Calls[name]) > long
+			if (slow || big.isLarge() && e.readsWhole(name, w.Calls[name])) && !slices.Contains(w.Whole, name) {
+				w.Whole = append(w.Whole, name)
 			}
-			for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-				if e.readsWhole(name, w.Calls[name]) {
-					w.Whole, w.Elements, w.Type = append(w.Whole, name), int(c.Most), kind
-				}
-			}
+		}
+		if len(w.Whole) > 0 && big.isLarge() {
+			w.Elements, w.Type = big.Size, big.Type
 		}
 	}
 }
+
+// isLarge reports whether a key is a collection that takes long to read.
+func (k BigKey) isLarge() bool { return k.Type != "string" && k.Size >= 1000 }
 
 // readSizes sets how large the values are that nobody wrote while it was recorded. Their replies are what nodes sent
 // beside others. If there are large collections, it is those whose elements matter, and if there are small ones, nobody
@@ -177,13 +260,13 @@ func (e *Evidence) readSizes(all []Workload) {
 	}
 	for i := range all {
 		w := &all[i]
-		if c := e.Types["string"]; c != nil && w.isNamed() && w.Keys[0] == c.Biggest {
-			w.Value = int(c.Most)
+		if big := e.BigKeys[w.Keys[0]]; big.Type == "string" {
+			w.Value = big.Size
 		}
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
 			as, keys := commandOf(name), w.Calls[name]*float64(w.Size)
 			switch {
-			case slices.Contains(w.Whole, name):
+			case slices.Contains(w.Whole, name) && w.Elements > 0:
 				elements += keys * float64(w.Elements)
 			case as.Writes():
 				sent -= w.Calls[name] * written
@@ -206,7 +289,7 @@ func (e *Evidence) readSizes(all []Workload) {
 	}
 	if elements == 0 && !small && sent > 0 {
 		for _, w := range unknown {
-			w.Value = int(max(1, sent/values-header))
+			w.Value = int(min(max(1, sent/values-header), valueMax))
 		}
 	}
 }
@@ -214,7 +297,6 @@ func (e *Evidence) readSizes(all []Workload) {
 // readsWhole reports whether a command, called so often in a second for a large collection, reads all its elements.
 // With some it depends on their arguments, so their time tells.
 func (e *Evidence) readsWhole(name string, calls float64) bool {
-	const long = 100 // microseconds
 	switch name {
 	case "hgetall", "hkeys", "hvals", "smembers":
 		return true
@@ -268,4 +350,12 @@ func (w *Workload) isCounter() bool {
 		}
 	}
 	return len(w.Keys) == 1 && w.isNamed() && max(w.Size, w.Pipeline) == 1
+}
+
+// realKey returns the only key; "" if there are several, or if it is made up.
+func (w *Workload) realKey() string {
+	if len(w.Keys) > 1 || !w.isNamed() || w.Source == slotStats || w.Source == unknownKeys {
+		return ""
+	}
+	return w.Keys[0]
 }

@@ -2,9 +2,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
+	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"hotslot/experiment"
 	"hotslot/importer"
@@ -22,8 +26,14 @@ type importFlags struct {
 	out string
 }
 
+func isScenario(text string) bool {
+	_, err := scenarios.Parse("imported.toml", []byte(text), scenarios.Options{})
+	return err == nil
+}
+
 func (m *Main) importVerb() *verb {
-	f := &importFlags{Options: importer.Options{Versions: gossip.Versions(), Libraries: scenarios.Libraries()}, Watch: importer.Watch{For: 30 * time.Second}}
+	f := &importFlags{Options: importer.Options{Versions: gossip.Versions(), Libraries: scenarios.Libraries(), Valid: isScenario},
+		Watch: importer.Watch{For: 30 * time.Second}}
 	f.verb = &verb{
 		name: "import", args: "SOURCE...", least: 1, most: unlimited, short: "Make a scenario of a real cluster's dumps",
 		long: `Make a scenario of what you have of a real cluster, and show how well it fits
@@ -35,7 +45,7 @@ its content. Best are, as redis-cli prints them:
   monitor           of each primary, for 10 seconds, not at the peak
 
 Also understood: CLUSTER SHARDS and SLOTS, nodes.conf, CLUSTER SLOT-STATS, HOTKEYS,
---hotkeys, --bigkeys, --latency, CONFIG GET, CLIENT LIST, LATENCY HISTOGRAM,
+--hotkeys, --bigkeys, --latency, CONFIG GET, CLIENT LIST, SLOWLOG, LATENCY HISTOGRAM,
 MEMORY STATS, CSV of commands, redis_exporter, Prometheus range queries, CloudWatch
 get-metric-data, redis-benchmark, memtier_benchmark.
 Values and passwords are never kept.
@@ -67,24 +77,22 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 	if _, err := os.Lstat(f.out); err == nil { // before a running cluster is asked for minutes
 		return errExists(f.out)
 	}
-	ctx = m.interruptible(ctx)
-	evidence, err := m.gather(ctx, sources, f)
-	switch {
-	case ctx.Err() != nil:
-		return exitInterrupted
-	case err != nil:
-		m.complain("%v", err)
-		return exitUsage
+	if (f.has("for") || f.has("monitor")) && !slices.ContainsFunc(sources, importer.IsLive) {
+		return errors.New("--for and --monitor need a running cluster, such as redis://10.0.0.7:6379")
+	}
+	evidence, err := m.gather(ctx, f.Watch, sources...)
+	if err != nil {
+		return err
 	}
 	d := evidence.Draft(f.Options)
 	for _, note := range evidence.Notes {
-		m.complain("%s", note)
+		m.complain("%s", harmless(note))
 	}
 	now, err := m.calibrate(ctx, d)
 	if err != nil {
 		return m.fail(err)
 	}
-	report := imported{d, now, f.out}.String()
+	report := harmless(imported{d, now, f.out}.String())
 	if f.out == "" {
 		fmt.Fprint(m.Stderr, report)
 		return m.print(d.String())
@@ -95,25 +103,46 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 	return m.print(report)
 }
 
-// gather reads all sources.
-func (m *Main) gather(ctx context.Context, sources []string, f *importFlags) (*importer.Evidence, error) {
-	e := importer.NewEvidence()
-	f.Say = func(command string) { fmt.Fprintln(m.Stderr, command) }
+// gather reads the sources of a real cluster, and tells what is wrong with them.
+func (m *Main) gather(ctx context.Context, w importer.Watch, sources ...string) (e *importer.Evidence, err error) {
+	e = importer.NewEvidence()
+	w.Say = func(command string) { fmt.Fprintln(m.Stderr, harmless(command)) }
+	// A signal ends the reading of files at once, but MONITOR must not outlive the command.
+	if slices.ContainsFunc(sources, importer.IsLive) {
+		ctx = m.interruptible(ctx)
+	}
 	for _, source := range sources {
-		var err error
 		switch {
+		case err != nil:
 		case source == "-":
 			err = e.ReadFrom("standard input", m.Stdin)
 		case importer.IsLive(source):
-			err = e.ReadLive(ctx, source, f.Watch)
+			err = e.ReadLive(ctx, source, w)
 		default:
 			err = e.ReadPath(source)
 		}
-		if err != nil {
-			return nil, err
-		}
 	}
-	return e, e.Settle()
+	if err == nil {
+		err = e.Settle()
+	}
+	switch {
+	case ctx.Err() != nil:
+		return nil, exitInterrupted
+	case err != nil:
+		m.complain("%s", harmless(err.Error()))
+		return nil, exitUsage
+	}
+	return e, nil
+}
+
+// harmless replaces what a terminal would obey in a text that quotes sources.
+func harmless(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r != '\n' && unicode.IsControl(r) {
+			return '?'
+		}
+		return r
+	}, text)
 }
 
 // corrections is how often the costs of an imported cluster are corrected by a simulation.
@@ -127,7 +156,9 @@ func (m *Main) calibrate(ctx context.Context, d *importer.Draft) (*result.Strate
 		if err != nil {
 			return nil, fmt.Errorf("internal error: the scenario is not valid: %w", err)
 		}
-		s.Seeds = 1
+		if s.Seeds = 1; len(d.Blocks()) > 0 { // one run has too few of them
+			s.Seeds = 6
+		}
 		r, err := m.Simulate(ctx, s, experiment.Options{})
 		if err != nil {
 			return nil, err

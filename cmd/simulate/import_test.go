@@ -12,17 +12,18 @@ import (
 )
 
 // Clusters with a known load are imported and changed. The CPU of their nodes after the change was measured, too: it
-// must be met within 15 %, without editing the scenario.
+// must be met within 15 %, and the P99 within 25 %, without editing the scenario.
 func TestImport(t *testing.T) {
 	for _, tt := range []struct {
 		folder, found string
 		change        string
 		cpu           []float64 // of the primaries after the change, as measured
+		p99           float64   // in microseconds
 	}{
 		{"hot-key", "HOT KEY   views:home (slot 9702, on 127.0.0.1:7002): 40%", "workload.views-home.shards=8",
-			[]float64{0.0847, 0.0992, 0.0793}},
-		{"wide-tag", "HOT SLOT  10956, on 127.0.0.1:7003: 41%", "cluster.primaries=4", []float64{0.0347, 0.0344, 0.1154, 0.0346}},
-		{"batches-lua", "HOT SLOT  none", "client.chunk=10", []float64{0.0761, 0.0759, 0.0759}},
+			[]float64{0.0847, 0.0992, 0.0793}, 158.7},
+		{"wide-tag", "HOT SLOT  10956, on 127.0.0.1:7003: 41%", "cluster.primaries=4", []float64{0.0347, 0.0344, 0.1154, 0.0346}, 173.1},
+		{"batches-lua", "HOT SLOT  none", "client.chunk=10", []float64{0.0761, 0.0759, 0.0759}, 387.1},
 	} {
 		file := filepath.Join(t.TempDir(), "cluster.toml")
 		got := newMain().call(t.Context(), "import", "../../importer/testdata/"+tt.folder, "--out", file)
@@ -39,6 +40,9 @@ func TestImport(t *testing.T) {
 		r, err := experiment.Run(t.Context(), s, experiment.Options{})
 		if err != nil {
 			t.Fatal(err)
+		}
+		if got := r.Strategies[0].Latency.P99.Mean; got < 0.75*tt.p99 || got > 1.25*tt.p99 {
+			t.Errorf("%s, %s: the P99 is %v µs, measured %v", tt.folder, tt.change, got, tt.p99)
 		}
 		for i, want := range tt.cpu {
 			if got := nodeOf(r, i).Utilization; got < 0.85*want || got > 1.15*want {
@@ -87,5 +91,14 @@ func TestImportIntoExistingFile(t *testing.T) {
 	contains(t, "the error", got.err, file+" exists. Choose another name")
 	if text, _ := os.ReadFile(file); string(text) != "mine" || got.status == 0 {
 		t.Errorf("status %d, and the file has %q", got.status, text)
+	}
+}
+
+// A plan takes the sources of an import.
+func TestPlanOfDumps(t *testing.T) {
+	const dumps = "../../importer/testdata/wide-tag"
+	for _, sources := range [][]string{{dumps}, {"--nodes", dumps + "/cluster-nodes.txt", "--load", dumps, "--by", "commands"}} {
+		got := call(append([]string{"plan", "balance"}, sources...)...)
+		contains(t, "the plan", got.out+got.err, "127.0.0.1:7003", "Slot 10956 alone has 4")
 	}
 }

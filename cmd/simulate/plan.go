@@ -2,13 +2,10 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"os"
 	"slices"
-	"strings"
+	"time"
 
 	"hotslot/experiment"
 	"hotslot/importer"
@@ -59,6 +56,7 @@ scenario at its start, or that of --primaries or --slots-of. The usage of slots 
 measured in a run of the scenario, or read from a file (--load), such as the output
 of CLUSTER SLOT-STATS.`,
 		example: `  redis-cli -p 7000 cluster nodes | simulate plan rebalance --nodes - --use-empty
+  simulate plan balance dumps/
   simulate plan rebalance --primaries 4 --weight 3=0
   simulate plan hottest scenarios/hot-counter.toml`,
 	}
@@ -82,7 +80,8 @@ func (m *Main) plannerVerb(p *planner) *verb {
 		f.options = p.options(f)
 	}
 	f.options = append(f.options,
-		&option{name: "nodes", value: "FILE", help: "the cluster: output of CLUSTER NODES, SHARDS or SLOTS\n(-: standard input)",
+		&option{name: "nodes", value: "SOURCE", help: "the cluster: CLUSTER NODES or any other source of import,\n" +
+			"such as a folder or redis://HOST:PORT (-: standard input)",
 			set: word(&f.nodes)},
 		&option{name: "primaries", value: "N", help: "or a number of primaries with the slots that\n" +
 			"redis-cli --cluster create assigns", set: parsed(&f.primaries, number(1, primariesMax))},
@@ -94,8 +93,8 @@ func (m *Main) plannerVerb(p *planner) *verb {
 			set: each(&f.Strategies)},
 		&option{name: "seed", value: "N", help: "seed of the run, instead of the scenario's first",
 			set: optional(&f.Seed, parseSeed)},
-		&option{name: "load", value: "FILE", help: "usage of each slot: lines of slot and number, or output of\n" +
-			"CLUSTER SLOT-STATS of all primaries (-: standard input)", set: word(&f.usage)},
+		&option{name: "load", value: "SOURCE", help: "usage of each slot: lines of slot and number, or output of\n" +
+			"CLUSTER SLOT-STATS or MONITOR of all primaries\n(-: standard input)", set: word(&f.usage)},
 		&option{name: "by", value: "QUANTITY", help: "what counts as usage", words: quantities, set: word(&f.by)},
 		&option{name: "format", value: "FORMAT", help: "format of the plan",
 			words: []string{textFormat, jsonFormat, commandsFormat}, set: word(&f.format)},
@@ -156,6 +155,9 @@ func (m *Main) topology(ctx context.Context, f *planFlags, args []string) (*topo
 		return nil, fmt.Errorf("--load and --nodes cannot both read standard input")
 	}
 	var s *scenarios.Scenario
+	if len(args) == 1 && f.nodes == "" && isRealCluster(args[0]) {
+		f.nodes, args = args[0], nil
+	}
 	if len(args) == 1 {
 		loaded, status := m.load(args, f.Options)
 		if status != exitPassed {
@@ -165,7 +167,11 @@ func (m *Main) topology(ctx context.Context, f *planFlags, args []string) (*topo
 	} else if f.has("strategy") || f.has("seed") {
 		return nil, fmt.Errorf("--strategy and --seed need a scenario FILE")
 	}
-	c, err := m.clusterOf(f, s)
+	e, err := m.evidenceOf(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	c, err := clusterOf(f, s, e)
 	if err != nil {
 		return nil, err
 	}
@@ -180,15 +186,21 @@ func (m *Main) topology(ctx context.Context, f *planFlags, args []string) (*topo
 	for i := range c.Primaries {
 		t.layout.Nodes = append(t.layout.Nodes, slots.Owner(i))
 	}
-	t.usage, err = m.usageOf(ctx, f, s)
+	t.usage, err = m.usageOf(ctx, f, s, e)
 	return t, err
 }
 
+// isRealCluster reports whether an argument is a running cluster or a folder of dumps, and no scenario.
+func isRealCluster(source string) bool {
+	info, err := os.Stat(source)
+	return importer.IsLive(source) || err == nil && info.IsDir()
+}
+
 // clusterOf returns the primaries and their slots.
-func (m *Main) clusterOf(f *planFlags, s *scenarios.Scenario) (*importer.Cluster, error) {
+func clusterOf(f *planFlags, s *scenarios.Scenario, e *importer.Evidence) (*importer.Cluster, error) {
 	given := 0
-	for _, name := range []string{"primaries", "slots-of", "nodes"} {
-		if f.has(name) {
+	for _, has := range []bool{f.has("primaries"), f.has("slots-of"), f.nodes != ""} {
+		if has {
 			given++
 		}
 	}
@@ -201,20 +213,9 @@ func (m *Main) clusterOf(f *planFlags, s *scenarios.Scenario) (*importer.Cluster
 			return nil, fmt.Errorf("--slots-of: %w", err)
 		}
 		return c, nil
-	case f.has("nodes"):
+	case f.nodes != "":
 		if f.empty > 0 {
 			return nil, fmt.Errorf("--empty does not go with --nodes. Add the nodes to the cluster first")
-		}
-		text, err := m.read("nodes", f.nodes)
-		if err != nil {
-			return nil, err
-		}
-		e := importer.NewEvidence()
-		if err := e.ReadFrom(f.nodes, strings.NewReader(text)); err != nil {
-			return nil, err
-		}
-		if err := e.Settle(); err != nil {
-			return nil, fmt.Errorf("%s: %w", f.nodes, err)
 		}
 		return e.Cluster()
 	case s != nil && given == 0:
@@ -237,15 +238,13 @@ var statsFields = map[operator.Quantity]string{
 }
 
 // usageOf returns the usage of each slot; nil: it is unknown.
-func (m *Main) usageOf(ctx context.Context, f *planFlags, s *scenarios.Scenario) (*migration.SlotUsage, error) {
+func (m *Main) usageOf(ctx context.Context, f *planFlags, s *scenarios.Scenario,
+	e *importer.Evidence) (*migration.SlotUsage, error) {
+
 	by := operator.Quantity(f.by)
 	switch {
-	case f.has("load"):
-		text, err := m.read("load", f.usage)
-		if err != nil {
-			return nil, err
-		}
-		return importer.ReadSlotUsage(f.usage, text, statsFields[by])
+	case f.has("load"), s == nil && e != nil && (f.has("by") || e.CountsSlots() && e.Watched()):
+		return e.SlotUsage(statsFields[by])
 	case s == nil && f.has("by"):
 		return nil, fmt.Errorf("--by needs a scenario FILE, or --load")
 	case s == nil:
@@ -262,21 +261,11 @@ func (m *Main) usageOf(ctx context.Context, f *planFlags, s *scenarios.Scenario)
 	return usage, nil
 }
 
-// read reads the file that a flag names.
-func (m *Main) read(flag, file string) (string, error) {
-	if file == "-" {
-		text, err := io.ReadAll(m.Stdin)
-		if err != nil {
-			return "", m.fail(fmt.Errorf("--%s: %w", flag, err))
-		}
-		return string(text), nil
+// evidenceOf reads --nodes and --load as import reads its sources; nil if there are none.
+func (m *Main) evidenceOf(ctx context.Context, f *planFlags) (*importer.Evidence, error) {
+	sources := slices.DeleteFunc(slices.Compact([]string{f.nodes, f.usage}), func(s string) bool { return s == "" })
+	if len(sources) == 0 {
+		return nil, nil
 	}
-	text, err := os.ReadFile(file)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return "", fmt.Errorf("--%s: %s does not exist", flag, file)
-	case err != nil:
-		return "", m.fail(fmt.Errorf("--%s: %w", flag, err))
-	}
-	return string(text), nil
+	return m.gather(ctx, importer.Watch{For: time.Second}, sources...)
 }

@@ -245,7 +245,7 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan rebalance --empty 998", three, "at most 1000 primaries"},
 		{"plan rebalance a.toml b.toml", nil, `unexpected argument "b.toml"`},
 		{"plan rebalance none.toml", nil, "none.toml does not exist"},
-		{"plan rebalance --nodes none", nil, "--nodes: none does not exist"},
+		{"plan rebalance --nodes none", nil, "none: no such file or folder"},
 		{"plan rebalance --slots-of 0-16383", three, "exclude each other"},
 		{"plan rebalance --slots-of 0-16384", nil, `"16384" is not a slot`},
 		{"plan rebalance --slots-of 5-0", nil, "ends before it begins"},
