@@ -10,10 +10,19 @@ type mailbox struct {
 	quiet Ring[key] // messages that need not wake the actor, in the order in which they are due
 }
 
-// follows reports whether a message can simply be appended to the fifo; else it is
-// pushed elsewhere. It and append are short enough to be inlined.
-func (b *mailbox) follows(k key) bool { return k.at >= b.end && !b.fifo.full() }
+// push adds the newest message.
+func (b *mailbox) push(k key) {
+	if b.fifo.full() {
+		b.fifo.grow()
+	}
+	if k.at >= b.end || b.fifo.Len() == 0 {
+		b.append(k)
+	} else {
+		b.overtake(k)
+	}
+}
 
+// append adds a message to the end of a fifo that is not full.
 func (b *mailbox) append(k key) {
 	b.fifo.put(k)
 	b.end = k.at
@@ -22,49 +31,35 @@ func (b *mailbox) append(k key) {
 // overtakenMax is how many messages one overtakes at most without going to the heap.
 const overtakenMax = 16
 
-// pushElsewhere adds a message to a fifo that has to grow, in its middle, or to the late ones.
-func (b *mailbox) pushElsewhere(k key) {
+// overtake adds the newest message in the middle of such a fifo, or to the late ones.
+func (b *mailbox) overtake(k key) {
 	f := &b.fifo
-	if f.Len() > overtakenMax && before(k, *f.At(f.tail - overtakenMax - 1)) == 1 {
+	keys, place, head := f.buf, int(f.tail), int(f.head)
+	if f.Len() > overtakenMax && k.at < keys[(place-overtakenMax-1)&(len(keys)-1)].at {
 		b.late.push(k)
 		return
 	}
-	f.Push(k)
-	buf, mask, place := f.buf, uint64(len(f.buf)-1), f.tail-1
-	for ; place > f.head && before(k, buf[(place-1)&mask]) == 1; place-- {
-		buf[place&mask] = buf[(place-1)&mask]
+	for ; place > head && k.at < keys[(place-1)&(len(keys)-1)].at; place-- {
+		keys[place&(len(keys)-1)] = keys[(place-1)&(len(keys)-1)]
 	}
-	buf[place&mask] = k
-	b.end = f.At(f.tail - 1).at
+	keys[place&(len(keys)-1)] = k
+	f.tail++
 }
 
 // quietMax is how many quiet messages wait for their actor to wake. They are read again before caches lose them.
 const quietMax = 64
 
-// pushQuiet adds a quiet message. It reports whether the message has to wake the actor after all.
-func (b *mailbox) pushQuiet(k key) (loud bool) {
-	n := b.quiet.Len()
-	if n >= quietMax || n > 0 && k.at < b.quiet.At(b.quiet.tail-1).at {
-		return true
+// firstOf returns the first key of a fifo, or never.
+func firstOf(fifo *Ring[key]) key {
+	if fifo.Len() == 0 {
+		return never
 	}
-	b.quiet.Push(k)
-	return false
-}
-
-// pour puts the quiet messages that are due at or before now among the others.
-func (b *mailbox) pour(now Time) {
-	for b.quiet.Len() > 0 && b.quiet.First().at <= uint64(now) {
-		b.pushElsewhere(*b.quiet.First())
-		b.quiet.Drop()
-	}
+	return *fifo.First()
 }
 
 // first returns the key of the message that is due first, or never, quiet ones apart.
 func (b *mailbox) first() key {
-	k := never
-	if b.fifo.Len() > 0 {
-		k = *b.fifo.First()
-	}
+	k := firstOf(&b.fifo)
 	if len(b.late) > 0 && before(b.late[0], k) == 1 {
 		k = b.late[0]
 	}
@@ -73,28 +68,19 @@ func (b *mailbox) first() key {
 
 // take removes and returns the message that is due first, if it is due at or before now.
 func (b *mailbox) take(now Time) (k key, ok bool) {
-	if len(b.late) > 0 {
-		return b.takeEither(now)
+	k, fifo := b.first(), &b.fifo
+	if b.quiet.Len() > 0 && before(*b.quiet.First(), k) == 1 {
+		k, fifo = *b.quiet.First(), &b.quiet
 	}
-	if b.fifo.Len() == 0 || b.fifo.First().at > uint64(now) {
-		return key{}, false
-	}
-	k = *b.fifo.First()
-	b.fifo.Drop()
-	return k, true
-}
-
-// takeEither does the same where some are late.
-func (b *mailbox) takeEither(now Time) (key, bool) {
-	k := b.first()
 	switch {
 	case k.at > uint64(now):
 		return key{}, false
-	case b.fifo.Len() > 0 && k == *b.fifo.First():
-		b.fifo.Drop()
-		return k, true
+	case k == b.late.first():
+		b.late.pop()
+	default:
+		fifo.Drop()
 	}
-	return b.late.pop(), true
+	return k, true
 }
 
 // each calls f with the key of every message, in no particular order.

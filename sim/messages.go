@@ -10,7 +10,6 @@ type Ref uint32
 type messages[M any] struct {
 	chunks []*[chunk]M
 	free   []Ref
-	used   int // messages ever handed out, freed ones included
 }
 
 // chunk is how many messages are allocated at a time.
@@ -22,19 +21,24 @@ var ErrTooManyMessages = fmt.Errorf("more than %d messages are under way at once
 
 // new returns a message; what it holds is left over from its last use.
 func (l *messages[M]) new() Ref {
-	if n := len(l.free); n > 0 {
-		ref := l.free[n-1]
-		l.free = l.free[:n-1]
-		return ref
+	if len(l.free) == 0 {
+		l.grow()
 	}
-	if l.used > refMask {
+	ref := l.free[len(l.free)-1]
+	l.free = l.free[:len(l.free)-1]
+	return ref
+}
+
+// grow adds a chunk of free messages.
+func (l *messages[M]) grow() {
+	first := len(l.chunks) * chunk
+	if first > refMask {
 		panic(ErrTooManyMessages)
 	}
-	if l.used/chunk == len(l.chunks) {
-		l.chunks = append(l.chunks, new([chunk]M))
+	l.chunks = append(l.chunks, new([chunk]M))
+	for ref := first + chunk - 1; ref >= first; ref-- {
+		l.free = append(l.free, Ref(ref))
 	}
-	l.used++
-	return Ref(l.used - 1)
 }
 
 func (l *messages[M]) at(ref Ref) *M {

@@ -6,18 +6,21 @@ import "math/bits"
 // run is a function of its inputs alone. A key is 16 bytes: the four children of a heap node span one cache line.
 type key struct {
 	at    uint64 // due instant in nanoseconds
-	order uint64 // sequence number << refBits | Ref or ActorID
+	order uint64 // from the top: sequence number, bulk, and Ref or ActorID
 }
 
 const (
 	refBits = 24
 	refMask = 1<<refBits - 1 // also the most messages that may be pending
+	bulk    = 1 << refBits
 )
 
 // never is later than every key in use.
 var never = key{at: 1<<64 - 1, order: 1<<64 - 1}
 
 func (k key) ref() Ref { return Ref(k.order & refMask) }
+
+func (k key) delivery() Delivery { return Delivery{Time(k.at), k.ref(), k.order&bulk != 0} }
 
 // before reports 1 if a is due before b, else 0, without a branch: the outcome
 // is close to random, so a predicted branch would be wrong half of the time.
@@ -29,6 +32,14 @@ func before(a, b key) int {
 
 // A heap is a 4-ary min-heap of keys. The children of i are 4i+1 to 4i+4.
 type heap []key
+
+// first returns the key that is due first, or never.
+func (q heap) first() key {
+	if len(q) == 0 {
+		return never
+	}
+	return q[0]
+}
 
 func (q *heap) push(k key) {
 	*q = append(*q, k)

@@ -61,11 +61,7 @@ func TestMailboxAgainstSort(t *testing.T) {
 		for n, step := range rapid.SliceOfN(rapid.IntRange(-30, 10), 50, 300).Draw(t, "steps") {
 			if step >= -20 {
 				clock = max(0, clock+step)
-				if k := numbered(clock, n); b.follows(k) {
-					b.append(k)
-				} else {
-					b.pushElsewhere(k)
-				}
+				b.push(numbered(clock, n))
 				sorted = insert(sorted, numbered(clock, n))
 			}
 			if now := Time(clock + step); now >= 0 && step%3 == 0 {

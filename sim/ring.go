@@ -48,6 +48,9 @@ func (r *Ring[T]) put(x T) {
 // Drop removes the oldest member. The ring must not be empty.
 func (r *Ring[T]) Drop() { r.head++ }
 
+// Skip removes the n oldest members, from 0 to Len.
+func (r *Ring[T]) Skip(n int) { r.head += uint64(n) }
+
 func (r *Ring[T]) full() bool { return r.tail-r.head == uint64(len(r.buf)) }
 
 func (r *Ring[T]) grow() {

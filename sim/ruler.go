@@ -34,6 +34,12 @@ func (r *Ruler) Mark(at Time) int {
 	return r.mark
 }
 
+// Next returns the first mark after an instant; Never if there is none.
+func (r *Ruler) Next(at Time) Time {
+	r.Mark(at)
+	return r.to
+}
+
 func (r *Ruler) find(at Time) {
 	next, _ := slices.BinarySearch(r.marks, at+1)
 	r.mark, r.from, r.to = next-1, r.marks[next-1], Never

@@ -25,6 +25,14 @@ type Actor interface {
 	Wake(now Time)
 }
 
+// A Promiser is an actor that knows more of its future than when it wakes next. Others work ahead of the clock by such
+// promises, as by the null messages of Chandy and Misra ("Distributed Simulation", 1979).
+type Promiser interface {
+	// SilentUntil returns an instant before which the actor sends nothing that makes another one act, unless it is
+	// sent such a message itself.
+	SilentUntil(now Time) Time
+}
+
 // A Scheduler owns the clock, the messages and the order of one run.
 //
 // M should be a struct of plain values without pointers. Whatever is due at the
@@ -92,38 +100,20 @@ func (s *Scheduler[M]) Free(ref Ref) { s.messages.free = append(s.messages.free,
 
 // Post sends a message to an actor, due at the given instant. It panics if that is in the past.
 func (s *Scheduler[M]) Post(at Time, to ActorID, ref Ref) {
-	if at < s.now {
+	s.post(key{uint64(at), s.next() | uint64(ref)}, to)
+}
+
+func (s *Scheduler[M]) post(k key, to ActorID) {
+	if Time(k.at) < s.now {
 		panic("sim: a message posted into the past")
 	}
-	k := key{uint64(at), s.next() | uint64(ref)}
 	a := &s.actors[to]
-	if a.box.follows(k) {
-		a.box.append(k)
-	} else {
-		a.box.pushElsewhere(k)
-	}
+	a.box.push(k)
 	if to == s.awake {
 		return // its place in the queue is found when it goes back to sleep
 	}
 	if wake := max(k.at, uint64(a.hold)); wake < s.queue.at(to) {
 		s.queue.set(to, key{wake, k.order&^refMask | uint64(to)})
-	}
-}
-
-// PostQuiet sends a message that need not wake the actor before it has lost patience: see Ignore. It must be due no
-// earlier than the last one.
-func (s *Scheduler[M]) PostQuiet(at Time, to ActorID, ref Ref) {
-	a := &s.actors[to]
-	if a.patience <= at {
-		s.Post(at, to, ref)
-		return
-	}
-	k := key{uint64(at), s.next() | uint64(ref)}
-	if loud := a.box.pushQuiet(k); loud {
-		s.sequence--
-		s.Post(at, to, ref)
-	} else if to != s.awake && a.box.quiet.Len() == 1 {
-		s.reschedule(to)
 	}
 }
 
@@ -135,11 +125,7 @@ func (s *Scheduler[M]) Ignore(id ActorID, until Time) { s.actors[id].patience = 
 // Take removes the message that is due first from an actor's mailbox and returns it with its message and the instant at
 // which it was due. The message is nil if none is due at or before now.
 func (s *Scheduler[M]) Take(id ActorID) (ref Ref, m *M, due Time) {
-	b := &s.actors[id].box
-	if b.quiet.Len() > 0 {
-		b.pour(s.now)
-	}
-	k, ok := b.take(s.now)
+	k, ok := s.actors[id].box.take(s.now)
 	if !ok {
 		return 0, nil, 0
 	}
@@ -149,50 +135,56 @@ func (s *Scheduler[M]) Take(id ActorID) (ref Ref, m *M, due Time) {
 
 // A Delivery is a message that was taken, and when it was due.
 type Delivery struct {
-	Due Time
-	Ref Ref
+	Due  Time
+	Ref  Ref
+	Bulk bool // it was sent by PostAll, which may tell the receiver what it is without a look at it
 }
 
-// TakeAll takes all messages that are due at or before an instant, up to a number. It appends them to
-// a list, in the order in which Take would have returned them, and returns that. The instant may lie
-// ahead if nothing will be posted any more that is due before.
-func (s *Scheduler[M]) TakeAll(id ActorID, now Time, most int, to []Delivery) []Delivery {
+// TakeAll takes all messages that are due at or before an instant. It appends them to a list, in the order in which
+// Take would have returned them, and returns that. The instant may lie ahead if nothing will be posted any more that is
+// due before.
+func (s *Scheduler[M]) TakeAll(id ActorID, until Time, to []Delivery) []Delivery {
 	b := &s.actors[id].box
-	if b.quiet.Len() > 0 {
-		b.pour(now)
+	if len(b.late) == 0 && b.quiet.Len() == 0 && s.Trace == nil {
+		return s.takeBefore(id, &b.fifo, uint64(until)+1, to)
 	}
-	if len(b.late) == 0 && s.Trace == nil {
-		return s.takeFIFO(id, uint64(now), &b.fifo, most, to)
-	}
-	for range most {
-		k, ok := b.take(now)
+	for {
+		if s.Trace == nil {
+			end := min(uint64(until)+1, b.late.first().at)
+			to = s.takeBefore(id, &b.quiet, min(end, firstOf(&b.fifo).at), to)
+			to = s.takeBefore(id, &b.fifo, min(end, firstOf(&b.quiet).at), to)
+		}
+		k, ok := b.take(until)
 		if !ok {
-			break
+			return to
 		}
 		s.deliver(id, k)
-		to = append(to, Delivery{Time(k.at), k.ref()})
+		to = append(to, k.delivery())
 	}
-	return to
 }
 
-// takeFIFO does what TakeAll does where nothing is late, and nobody told of it.
-func (s *Scheduler[M]) takeFIFO(id ActorID, now uint64, fifo *Ring[key], most int, to []Delivery) []Delivery {
-	from, end := len(to), len(to)+min(most, fifo.Len())
-	to = slices.Grow(to, end-from)[:end]
-	print, first := s.fingerprint, fifo.head
-	i := from
-	for ; i < len(to); i++ {
-		k := fifo.At(first + uint64(i-from))
-		if k.at > now {
+// takeBefore takes the messages of a fifo that are due before an instant.
+func (s *Scheduler[M]) takeBefore(id ActorID, fifo *Ring[key], end uint64, to []Delivery) []Delivery {
+	if firstOf(fifo).at >= end {
+		return to
+	}
+	if cap(to)-len(to) < fifo.Len() {
+		to = slices.Grow(to, len(to)+fifo.Len()) // doubles
+	}
+	room := to[len(to) : len(to)+fifo.Len()]
+	keys, head, print, n := fifo.buf, int(fifo.head), s.fingerprint, 0
+	for ; n < len(room); n++ {
+		k := keys[(head+n)&(len(keys)-1)]
+		if k.at >= end {
 			break
 		}
 		print = (print ^ k.at ^ uint64(id)<<48) * fingerprintPrime
-		to[i] = Delivery{Time(k.at), k.ref()}
+		room[n] = k.delivery()
 	}
 	s.fingerprint = print
-	s.delivered += uint64(i - from)
-	fifo.head += uint64(i - from)
-	return to[:i]
+	s.delivered += uint64(n)
+	fifo.head += uint64(n)
+	return to[:len(to)+n]
 }
 
 // deliver counts a message that is taken.
@@ -251,6 +243,39 @@ func (s *Scheduler[M]) End() Time { return s.end }
 // Due returns when an actor that sleeps is woken next, by what is known now; Never if it is not.
 func (s *Scheduler[M]) Due(id ActorID) Time { return Time(min(s.queue.at(id), uint64(Never))) }
 
+// SilentUntil returns an instant before which none of the actors that sleep sends anything that makes another one act,
+// from now to End. An actor that is no Promiser may do so whenever it wakes.
+func (s *Scheduler[M]) SilentUntil() Time {
+	until := s.end
+	for id := ActorID(0); int(id) < len(s.actors) && until > s.now; id++ {
+		a := &s.actors[id]
+		if p, is := a.Actor.(Promiser); is {
+			if held := Time(min(uint64(a.hold), a.alarm.at)); held < until {
+				until = min(until, max(held, p.SilentUntil(s.now)))
+			}
+		} else if id != s.awake {
+			until = min(until, s.Due(id))
+		}
+	}
+	return max(until, s.now)
+}
+
+// Coming calls f with the messages that are on their way to an actor, quiet ones apart, until f returns false. They are
+// in no particular order.
+func (s *Scheduler[M]) Coming(id ActorID, f func(Delivery) bool) {
+	b := &s.actors[id].box
+	for n := b.fifo.head; n != b.fifo.tail; n++ {
+		if k := b.fifo.At(n); !f(k.delivery()) {
+			return
+		}
+	}
+	for _, k := range b.late {
+		if !f(k.delivery()) {
+			return
+		}
+	}
+}
+
 // Run wakes whoever is due at or before end, in order, then sets the clock to end.
 func (s *Scheduler[M]) Run(end Time) {
 	s.end = end
@@ -293,7 +318,7 @@ func (s *Scheduler[M]) wake(id ActorID, at Time) {
 }
 
 // InUse returns how many messages have been made and not freed.
-func (s *Scheduler[M]) InUse() int { return s.messages.used - len(s.messages.free) }
+func (s *Scheduler[M]) InUse() int { return len(s.messages.chunks)*chunk - len(s.messages.free) }
 
 // Pending calls f with every message that is on its way, and its receiver.
 func (s *Scheduler[M]) Pending(f func(to ActorID, due Time, m *M)) {
@@ -310,9 +335,13 @@ func (s *Scheduler[M]) reschedule(id ActorID) {
 		k.at = max(k.at, uint64(a.hold))
 		k.order = k.order&^refMask | uint64(id)
 	}
-	if a.box.quiet.Len() > 0 {
-		if q := max(a.box.quiet.First().at, uint64(a.patience), uint64(a.hold)); q < k.at {
-			k = key{q, a.box.quiet.First().order&^refMask | uint64(id)}
+	if quiet := &a.box.quiet; quiet.Len() > 0 {
+		patience := uint64(a.patience)
+		if quiet.Len() > quietMax {
+			patience = min(patience, quiet.At(quiet.head+quietMax).at)
+		}
+		if q := max(quiet.First().at, patience, uint64(a.hold)); q < k.at {
+			k = key{q, quiet.First().order&^refMask | uint64(id)}
 		}
 	}
 	if before(a.alarm, k) == 1 {
@@ -324,5 +353,5 @@ func (s *Scheduler[M]) reschedule(id ActorID) {
 // next returns a sequence number in its place in a key.
 func (s *Scheduler[M]) next() uint64 {
 	s.sequence++
-	return s.sequence << refBits
+	return s.sequence << (refBits + 1)
 }

@@ -159,7 +159,7 @@ func TestQuietMessages(t *testing.T) {
 		for _, at := range at {
 			ref, m := a.s.New()
 			*m = int(at)
-			a.s.PostQuiet(at, a.id, ref)
+			a.s.PostQuiet(a.id, []Envelope[int]{{At: at, Ref: ref}})
 		}
 	}
 	a.s.Ignore(a.id, 50)
@@ -293,7 +293,7 @@ func TestPastPanics(t *testing.T) {
 
 func TestTooManyMessages(t *testing.T) {
 	s := NewScheduler[int]()
-	s.messages.used = refMask + 1
+	s.messages.chunks = make([]*[chunk]int, (refMask+1)/chunk)
 	defer func() {
 		if r := recover(); r != ErrTooManyMessages {
 			t.Errorf("panic with %v", r)

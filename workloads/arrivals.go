@@ -76,6 +76,28 @@ func (a *Arrivals) Next() sim.Time {
 	return a.onOff.time(at)
 }
 
+// Times fills a list with what the next calls of Next would return.
+//
+//go:noinline
+func (a *Arrivals) Times(times []sim.Time) {
+	n := 0
+	if a.increments != nil && a.onOff.Off == 0 { // a Poisson process, as long as its rate stays
+		for ; n < len(times); n++ {
+			at, fraction := a.after(uint64(a.increments.At(a.draws.At(a.n))))
+			if at >= a.stretch.until {
+				break
+			}
+			times[n], a.now, a.fraction = at, at, fraction
+			a.n++
+		}
+	}
+	for ; n < len(times); n++ {
+		if times[n] = sim.Never; n == 0 || times[n-1] != sim.Never {
+			times[n] = a.Next()
+		}
+	}
+}
+
 // cross finds the next operation where it is in another stretch than the last.
 func (a *Arrivals) cross(increment uint64) (sim.Time, uint64) {
 	for a.stretch.until != sim.Never {

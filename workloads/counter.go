@@ -24,12 +24,26 @@ func (s *increments) Op(n uint64, op *wire.Op) {
 	s.aim(op, s.at(n))
 }
 
+// Ops fills a list with increment n and those that follow it.
+//
+//go:noinline
+func (s *increments) Ops(n uint64, ops []wire.Op) {
+	for i := range ops {
+		s.Op(n+uint64(i), &ops[i])
+	}
+}
+
 func (s *increments) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 	return append(buf, s.ref(s.at(ordinal(op.ID))))
 }
 
 // at returns the shard of increment n.
-func (s *increments) at(n uint64) int { return sim.Below(s.shard.At(n), len(s.slots)) }
+func (s *increments) at(n uint64) int {
+	if len(s.slots) == 1 {
+		return 0
+	}
+	return sim.Below(s.shard.At(n), len(s.slots))
+}
 
 // total reads a counter: a GET of its one key, or an MGET of all its shards, which the application adds up.
 type total struct{ origin }

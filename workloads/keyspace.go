@@ -21,13 +21,6 @@ type keyspace struct {
 	command sim.Stream
 	field   sim.Stream
 	replica sim.Stream
-	ahead   ahead
-}
-
-// ahead is some operations in their order, and the indexes of their keys.
-type ahead struct {
-	ops   [32]wire.Op
-	index [32]int
 }
 
 // A choice is a command of a mix, for the draws below a bound that those before it in the mix have left.
@@ -76,17 +69,26 @@ func newKeyspace(o origin, w *Workload) *keyspace {
 
 func (s *keyspace) Op(n uint64, op *wire.Op) { s.aim(op, s.make(n, op)) }
 
-// Ops returns operation n and those that follow it. Their keys' slots are far apart in memory, and
-// many loads from there at once take no longer than one.
-func (s *keyspace) Ops(n uint64) []wire.Op {
-	a := &s.ahead
-	for i := range a.ops {
-		a.index[i] = s.make(n+uint64(i), &a.ops[i])
+// Ops fills a list with operation n and those that follow it. Their keys' slots are far apart in memory, and many
+// loads from there at once take no longer than one.
+//
+//go:noinline
+func (s *keyspace) Ops(n uint64, ops []wire.Op) {
+	popular, _ := s.sampler.(*pieces)
+	if popular != nil && s.written == nil && s.sizes == nil && s.fields == 1 && s.copies.each == 1 {
+		for i := range ops { // as make does, where the number of a key is its index
+			op, n := &ops[i], n+uint64(i)
+			*op = s.ops[s.choose(n)]
+			op.ID, op.Key = op.ID|wire.OpID(n), wire.Key(popular.number(s.draws.At(n)))
+		}
+	} else {
+		for i := range ops {
+			ops[i].Key = wire.Key(s.make(n+uint64(i), &ops[i]))
+		}
 	}
-	for i := range a.ops {
-		s.aim(&a.ops[i], a.index[i])
+	for i := range ops {
+		s.aim(&ops[i], int(ops[i].Key))
 	}
-	return a.ops[:]
 }
 
 // make fills in operation n but for its key, and returns the index of that.

@@ -84,5 +84,5 @@ func (p *pieces) number(draw uint64) int {
 	}
 	c := &p.list[at]
 	offset, _ := bits.Mul64(draw-c.from, c.scale)
-	return c.first + int(offset>>c.shift)
+	return c.first + int(offset>>(c.shift&63))
 }

@@ -36,10 +36,7 @@ func (o *origin) stream(name string) sim.Stream { return sim.NewStream(o.seed, n
 // begin fills in operation n but for its key.
 func (o *origin) begin(op *wire.Op, n uint64, command wire.Command, keys int) {
 	op.ID = wire.NewOpID(o.load, n)
-	op.Command, op.Kind = command, wire.ReadOp
-	if command.Writes() {
-		op.Kind = wire.WriteOp
-	}
+	op.Command, op.Kind = command, command.Kind()
 	op.Keys, op.Key, op.Slot = uint16(keys), 0, 0
 	op.ValueBytes, op.Life = o.valueBytes, 0
 	if command.Whole() {

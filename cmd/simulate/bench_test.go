@@ -32,6 +32,12 @@ func BenchmarkTimers(b *testing.B) {
 		scenarios.Options{Strategies: []string{"gives-up-2s"}})
 }
 
+// BenchmarkHotCounter measures an operation of the README's scenario, over all of its strategies.
+func BenchmarkHotCounter(b *testing.B) {
+	const rate = 7 * 180_000
+	benchmark(b, "hot-counter.toml", time.Duration(b.N+rate/100)*time.Second/rate, scenarios.Options{})
+}
+
 // BenchmarkKinds measures an operation of each kind of traffic of scenarios/bench, without what a run costs however
 // short it is. With FLOOR, which names the compiled testdata/floor.cpp, it is also a multiple of what that takes,
 // measured in turns with it. Both are the least processor time of some runs, which depends little on what else the

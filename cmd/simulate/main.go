@@ -18,6 +18,7 @@ import (
 )
 
 func main() {
+	useHugePages()
 	if os.Getenv("GOGC") == "" {
 		paceCollector(nil)
 	}

@@ -1,7 +1,6 @@
 package measurement
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -11,16 +10,18 @@ import (
 
 // usedSlots returns the slots that received commands, hottest first.
 func (m *Run) usedSlots() []int {
-	var used []int
-	for slot := range m.cl.Meter.Slots {
-		if m.cl.Meter.Slots[slot].Commands > 0 {
-			used = append(used, slot)
+	used := make([]int64, 0, slotCount) // numbers that sort by commands, then by slot
+	for slot := range int64(slotCount) {
+		if commands := int64(m.cl.Meter.Slots[slot].Commands); commands > 0 {
+			used = append(used, slot-commands*slotCount)
 		}
 	}
-	slices.SortStableFunc(used, func(a, b int) int {
-		return cmp.Compare(m.cl.Meter.Slots[b].Commands, m.cl.Meter.Slots[a].Commands)
-	})
-	return used
+	slices.Sort(used)
+	list := make([]int, len(used))
+	for i, n := range used {
+		list[i] = int(n & (slotCount - 1))
+	}
+	return list
 }
 
 // totals returns the commands and the execution time of all slots.

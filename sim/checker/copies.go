@@ -30,7 +30,7 @@ func (wh *WriteHistory) Copied(at sim.Time, node sim.ActorID, key wire.Key) uint
 	if wh.copies == nil {
 		return 0
 	}
-	return wh.copies.add(key, wh.missed(node, key))
+	return wh.copies.add(key, wh.missed(sim.Never, node, key))
 }
 
 // Copy returns the number of a copy that is as new as can be.

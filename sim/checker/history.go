@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -54,6 +55,7 @@ type WriteHistory struct {
 	histories  int // so far
 	promotions int
 	now        sim.Time   // of what was told last
+	began      sim.Time   // of the write that WroteAll is at
 	born       []sim.Time // by key: its first write
 	home       []uint16   // by key: its shard
 	last       []uint64   // by key: 1 more than the number of its last write in the log of its shard
@@ -149,7 +151,8 @@ func common(p, q point) point {
 type write struct {
 	point
 	at     sim.Time
-	before uint64 // 1 more than the number of the write to the same key before it
+	began  sim.Time // its event loop cycle, if that was computed ahead of the clock
+	before uint64   // 1 more than the number of the write to the same key before it
 	key    wire.Key
 	acked  amount // 1 if it was acknowledged
 }
@@ -278,6 +281,26 @@ func (wh *WriteHistory) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offse
 	wh.log(at, h, key, offset, 1)
 }
 
+// WroteAll notes several writes by a primary.
+//
+//go:noinline
+func (wh *WriteHistory) WroteAll(id sim.ActorID, writes []node.Write) {
+	h := &wh.holders[id]
+	logged := wh.Still && !wh.Unread && wh.copies == nil && h.writes && len(h.shard.holders) > 1
+	for i := range writes {
+		w := &writes[i]
+		if logged && i < len(writes)-1 && wh.Writes[w.Key] > 0 { // Wrote does the rest with the last one
+			wh.Writes[w.Key]++
+			e := h.shard.log.Extend()
+			e.point, e.at, e.began, e.before, e.key, e.acked = point{h.in, w.Offset}, w.At, w.Began, 0, w.Key, 1
+			continue
+		}
+		wh.began = w.Began
+		wh.Wrote(w.At, id, w.Key, w.Offset)
+	}
+	wh.began = 0
+}
+
 // log adds an entry to the history that a primary writes.
 func (wh *WriteHistory) log(at sim.Time, h *holder, key wire.Key, offset uint64, acked amount) {
 	sh := h.shard
@@ -287,7 +310,7 @@ func (wh *WriteHistory) log(at sim.Time, h *holder, key wire.Key, offset uint64,
 		return
 	}
 	w := sh.log.Extend()
-	w.point, w.at, w.before, w.key, w.acked = h.point, at, 0, key, acked
+	w.point, w.at, w.began, w.before, w.key, w.acked = h.point, at, wh.began, 0, key, acked
 	if sh.log.Len() > sh.roof {
 		wh.retire(sh)
 	}
@@ -335,20 +358,26 @@ func (wh *WriteHistory) Applied(node sim.ActorID, offset uint64) {
 	h.point = now
 }
 
-// Read notes a read.
-func (wh *WriteHistory) Read(at sim.Time, node sim.ActorID, key wire.Key) {
+// UpToDate reports whether a node writes the history that counts, for all of its keys.
+func (wh *WriteHistory) UpToDate(node sim.ActorID) bool {
+	h := &wh.holders[node]
+	return h.writes && h.in == h.shard.authority && wh.moved == nil
+}
+
+// Read notes a read, of an event loop cycle that began at another instant.
+func (wh *WriteHistory) Read(began, at sim.Time, node sim.ActorID, key wire.Key) {
 	if at < wh.from || at >= wh.to {
 		return
 	}
-	if missed := wh.missed(node, key); missed <= at {
+	if missed := wh.missed(began, node, key); missed <= at {
 		wh.Stale++
 		wh.StaleAge += at.Sub(missed)
 	}
 }
 
 // missed returns when the first write to a key was executed that a node lacks, of those in the history that counts;
-// sim.Never if it lacks none.
-func (wh *WriteHistory) missed(node sim.ActorID, key wire.Key) sim.Time {
+// sim.Never if it lacks none. Writes of cycles that begin after now do not count.
+func (wh *WriteHistory) missed(now sim.Time, node sim.ActorID, key wire.Key) sim.Time {
 	h := &wh.holders[node]
 	if h.shard == nil {
 		return sim.Never
@@ -365,7 +394,7 @@ func (wh *WriteHistory) missed(node sim.ActorID, key wire.Key) sim.Time {
 	wh.each(sh, key, func(w *write) bool {
 		has := h.has(w.point)
 		hasFirst = hasFirst || has && w.at <= wh.born[key]
-		if newest.has(w.point) {
+		if w.began <= now && newest.has(w.point) {
 			if replaced = w.acked&absolute != 0; replaced || has {
 				return false // what was before has nothing to do with the copy, or is in it
 			}

@@ -187,7 +187,7 @@ func (r *trial) read(node int) {
 	if r.a.moved[key] {
 		return
 	}
-	r.Read(r.now, sim.ActorID(node), key)
+	r.Read(r.now, r.now, sim.ActorID(node), key)
 	r.a.read(r.now, node, key)
 }
 

@@ -2,6 +2,7 @@ package checker
 
 import (
 	"slices"
+	"sort"
 
 	"hotslot/sim"
 	"hotslot/sim/wire"
@@ -76,6 +77,12 @@ func (wh *WriteHistory) retire(sh *shard) {
 	for _, h := range sh.holders[1:] {
 		all = common(all, h.point)
 	}
+	if old := sh.log.Len() - wh.recent; old > 1 && len(sh.histories) == 1 && sh.origin != nil && wh.moved == nil &&
+		wh.leftovers.head == nil { // those that all have come first, and only the last of them matters
+
+		had := sort.Search(old, func(i int) bool { return !all.has(sh.log.At(sh.log.Head() + uint64(i)).point) })
+		sh.log.Skip(max(0, had-1))
+	}
 	forgotten := sh.common
 	for sh.log.Len() > wh.recent {
 		w := sh.log.First()
@@ -94,7 +101,7 @@ func (wh *WriteHistory) retire(sh *shard) {
 	if forgotten.has(sh.common) {
 		sh.common = forgotten
 	}
-	sh.roof = sh.log.Len() + wh.recent
+	sh.roof = sh.log.Len() + wh.recent/2
 }
 
 // awaited reports whether a node is going to apply a write, or may do so: it is being sent what it lacks, or it lacks

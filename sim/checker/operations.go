@@ -10,10 +10,25 @@ import (
 // messages calls f with every message that is in a mailbox, a node, a proxy or a pool, and says
 // whether it is an operation under way of which there is no other record.
 func (c *Checker) messages(f func(m *wire.Message, operation bool)) {
-	sent := func(m *wire.Message) {
-		f(m, (m.Kind == wire.Request || m.Kind == wire.Reply) && m.Call == 0 && m.Command < wire.ClusterSlots)
+	unrecorded := func(m *wire.Message) bool { return m.Call == 0 && m.Command < wire.ClusterSlots }
+	const together = 64 // the queue of a saturated node is in no cache, and many loads take as long as one
+	some := make([]*wire.Message, 0, together)
+	flush := func() {
+		var command [together]bool
+		for i, m := range some {
+			command[i] = m.Kind <= wire.Reply
+		}
+		for i, m := range some {
+			f(m, command[i] && unrecorded(m))
+		}
+		some = some[:0]
 	}
-	unsent := func(m *wire.Message) { f(m, m.Call == 0 && m.Command < wire.ClusterSlots) }
+	sent := func(m *wire.Message) {
+		if some = append(some, m); len(some) == together {
+			flush()
+		}
+	}
+	unsent := func(m *wire.Message) { f(m, unrecorded(m)) }
 	c.Sched.Pending(func(_ sim.ActorID, _ sim.Time, m *wire.Message) { sent(m) })
 	for _, n := range c.Nodes {
 		n.Held(sent)
@@ -23,6 +38,7 @@ func (c *Checker) messages(f func(m *wire.Message, operation bool)) {
 		c.Proxy.Held(sent)
 		c.Caller.Waiting(unsent)
 	}
+	flush()
 }
 
 // SettleWaiting counts the operations that are unanswered when the run is over.

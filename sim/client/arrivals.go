@@ -1,6 +1,12 @@
 package client
 
-import "hotslot/sim"
+import (
+	"hotslot/sim"
+	"hotslot/sim/metrics"
+	"hotslot/sim/network"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
 
 // arrivals is the actor that begins the operations of all open loads, in the order in which they are due.
 //
@@ -11,12 +17,18 @@ type arrivals struct {
 	client     *Client
 	id         sim.ActorID
 	generators []*generator
+	needless   int               // so many operations begin before nodes are asked again how long they stay silent
+	servers    []server          // by node, as of then
+	room       int               // bytes that may still be sent ahead
+	recorders  metrics.Recorders // of the generators
+	requests   [64]wire.Envelope // scratch
 }
 
 // add starts an open load.
 func (a *arrivals) add(g *generator) {
 	a.generators = append(a.generators, g)
-	g.next = g.Arrivals.Next()
+	a.recorders[g.Number] = g.Recorder
+	g.advance()
 	first, _ := a.first()
 	a.sleep(first.next)
 }
@@ -36,13 +48,14 @@ func (a *arrivals) first() (first *generator, others sim.Time) {
 // Wake begins what is due, and what can be begun with it.
 func (a *arrivals) Wake(now sim.Time) {
 	for {
+		if a.needless <= 0 && a.sendAhead(now) {
+			return
+		}
 		horizon := a.client.horizon(now)
 		g, others := a.first()
 		for g.next <= horizon {
-			for until := min(horizon, others); g.next <= until; g.next = g.Arrivals.Next() {
-				n := g.begun
-				g.begun++
-				a.client.begin(g.next, g, n, g.processOf(n))
+			for until := min(horizon, others); g.next <= until; a.needless-- {
+				g.beginNext()
 			}
 			g, others = a.first()
 		}
@@ -52,6 +65,85 @@ func (a *arrivals) Wake(now sim.Time) {
 		}
 		now = g.next
 	}
+}
+
+// A server says which slots a node serves: those that its view gives to its shard.
+type server struct {
+	view  *slots.Table
+	shard slots.Owner
+}
+
+// sendAhead begins the operations that are due while all others are silent, and sleeps until the next one. It stops
+// before an operation that may break the silence: all but a plain command to the right node. It reports whether it has
+// begun any.
+func (a *arrivals) sendAhead(now sim.Time) bool {
+	c := a.client
+	a.needless = max(8, c.Nodes()) // which pay for asking
+	if !c.direct() || c.waits || c.net.Horizon(now) == now {
+		return false
+	}
+	until := min(c.net.Calm(), c.sched.SilentUntil())
+	if until <= c.horizon(now) {
+		return false
+	}
+	a.servers = a.servers[:0]
+	for node := range sim.ActorID(c.Nodes()) {
+		a.servers = append(a.servers, server{c.refresher.topology.View(node), c.refresher.topology.Shard(node)})
+	}
+	a.room = network.AheadBytes
+	for list, n := a.requests[:], len(a.requests); n == len(list); a.needless -= n {
+		c.sched.NewAll(list)
+		n = a.write(until, list)
+		c.sched.FreeAll(list[n:])
+		c.net.ToNodes(list[:n])
+	}
+	for _, g := range a.generators {
+		u := &g.upcoming
+		g.BeginAll(u.due[u.counted:u.next])
+		u.counted = u.next
+	}
+	g, _ := a.first()
+	if g.next == now {
+		return false
+	}
+	c.net.Silence(min(until, g.next))
+	a.sleep(g.next)
+	return true
+}
+
+// write writes such commands that are due before an instant, as many as there are envelopes, and returns their number.
+//
+//go:noinline
+func (a *arrivals) write(until sim.Time, list []wire.Envelope) int {
+	c := a.client
+	g, others := a.first()
+	for i := range list {
+		if g.next >= until {
+			return i
+		}
+		u := &g.upcoming
+		op, process := &u.ops[u.next%upcomingMax], int(u.process[u.next%upcomingMax])
+		e, b := &list[i], &c.processes[process].slotMap
+		owner := b.table[op.Slot]
+		a.room -= network.RequestWeight + int(op.ValueBytes) + int(g.Longer)
+		if op.Keys != 1 || !op.Command.Plain() || owner == slots.None || a.room < 0 {
+			return i
+		}
+		g.request(g.next, op, process, e.Ref, e.M)
+		e.At, e.To, e.M.First = g.next, sim.ActorID(owner), g.next
+		if !c.router.primaryOnly && !op.Command.Writes() {
+			if node, replica := c.router.target(process, b, op, op.Slot, 0); replica {
+				e.To, e.M.Flags = node, wire.Readonly
+			}
+		}
+		if s := &a.servers[e.To]; s.shard != owner || s.view[op.Slot] != owner {
+			return i
+		}
+		if g.advance(); g.next > others {
+			g, others = a.first()
+		}
+	}
+	return len(list)
 }
 
 // sleep sets the alarm for the next operation.

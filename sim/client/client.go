@@ -55,6 +55,7 @@ type Client struct {
 	keepsCalls bool        // a record is kept of every operation
 	bare       bool        // a command leaves at once, on a connection that nobody else uses
 	pipelines  bool        // some load sends several commands on one connection
+	waits      bool        // some load waits for its replies, or for replicas
 	LocalCache *LocalCache // nil where there is nothing in front of the cluster
 	Samplers   *Samplers   // nil where processes count nothing
 	balancer   Balancer    // nil where processes talk to nodes themselves
@@ -107,6 +108,7 @@ func New(sched *sim.Scheduler[wire.Message], net *network.Network, c Config, sha
 		}
 	}
 	net.Connect(cl.id, cl)
+	net.ConnectBulk(&cl.arrivals.recorders)
 	if c.Pool.ConnectTimeout > 0 {
 		net.Notify(cl)
 	}
@@ -140,10 +142,10 @@ func (c *Client) Add(d Demand, span metrics.Span) *metrics.Recorder {
 	c.enlist(g)
 	c.Measure(span)
 	c.pipelines = c.pipelines || d.Batch.Split == SplitNode
+	c.waits = c.waits || g.Closed || d.Acks > 0
 	if g.Closed {
 		g.start()
 	} else {
-		g.ahead, _ = d.Source.(Ahead)
 		c.arrivals.add(g)
 	}
 	return g.Recorder
@@ -189,8 +191,7 @@ func firstMap(name string, shape Shape) *slots.Table {
 func (c *Client) NewConn() uint32 { return c.conns.newConn() }
 
 // begin starts operation n of a load.
-func (c *Client) begin(now sim.Time, g *generator, n uint64, process int) {
-	op := g.op(n)
+func (c *Client) begin(now sim.Time, g *generator, op *wire.Op, n uint64, process int) {
 	g.Begin(now)
 	if c.Samplers != nil {
 		c.Samplers.see(g, op, process)
@@ -202,22 +203,15 @@ func (c *Client) begin(now sim.Time, g *generator, n uint64, process int) {
 		c.beginCall(now, g, op, n, process)
 		return
 	}
+	node, replica := c.router.target(process, &c.processes[process].slotMap, op, op.Slot, 0)
 	ref, m := c.sched.New()
 	*m = wire.Message{} // a literal with values would be put together elsewhere and copied
-	m.ID, m.Start, m.Command, m.Value = op.ID, now, op.Command, op.ValueBytes
-	m.Process, m.Next, m.Key, m.Slot, m.Keys = uint16(process), ref, op.Key, op.Slot, 1
-	m.Offset, m.Longer = uint64(op.Life), g.Longer
+	g.request(now, op, process, ref, m)
+	if replica {
+		m.Flags = wire.Readonly
+	}
 	if g.Acks > 0 && op.Command.Writes() {
 		m.Acks = g.Acks
-	}
-	b := &c.processes[process].slotMap
-	owner := b.table[op.Slot]
-	node := sim.ActorID(owner)
-	if !c.router.primaryOnly || owner == slots.None { // most often there is nothing to choose
-		replica := false
-		if node, replica = c.router.target(process, b, op, op.Slot, 0); replica {
-			m.Flags = wire.Readonly
-		}
 	}
 	if c.LocalCache != nil {
 		c.LocalCache.mark(m)
@@ -228,6 +222,15 @@ func (c *Client) begin(now sim.Time, g *generator, n uint64, process int) {
 		return
 	}
 	c.send(now, node, ref, m)
+}
+
+// request writes the command of an operation on one key on an empty message.
+func (g *generator) request(now sim.Time, op *wire.Op, process int, ref sim.Ref, m *wire.Message) {
+	m.ID, m.Start = op.ID, now
+	m.Command, m.Value = op.Command, op.ValueBytes
+	m.Key, m.Slot, m.Keys = op.Key, op.Slot, 1
+	m.Process, m.Next = uint16(process), ref
+	m.Offset, m.Longer = uint64(op.Life), g.Longer
 }
 
 // send sends a chain of commands that travel together to a node: a message, the

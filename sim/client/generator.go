@@ -21,14 +21,19 @@ type Source interface {
 
 // An Ahead is a Source that knows many operations at a time. Open loads ask it for those, instead of for each.
 type Ahead interface {
-	// Ops returns operation n, and as many of those that follow it as it likes. They are good until
-	// the next call.
-	Ops(n uint64) []wire.Op
+	// Ops fills a list with operation n and those that follow it.
+	Ops(n uint64, ops []wire.Op)
 }
 
 // Arrivals says when the operations of an open load are due: each call returns the next instant, or sim.Never.
 type Arrivals interface {
 	Next() sim.Time
+}
+
+// A Timetable is Arrivals that know many instants at a time.
+type Timetable interface {
+	// Times fills a list with what the next calls of Next would return.
+	Times(times []sim.Time)
 }
 
 // Demand is one load as the client is given it: open where it has Arrivals, else closed.
@@ -60,20 +65,29 @@ type Demand struct {
 type generator struct {
 	Demand
 	*metrics.Recorder
-	id      sim.ActorID
-	client  *Client
-	begun   uint64    // operations of an open load
-	ahead   Ahead     // nil where the source is none, or the load closed
-	ops     []wire.Op // that it has told, …
-	first   uint64    // … from this one on
-	next    sim.Time
-	workers []worker
-	conns   uint32 // number of the first worker's own connection; 0 where they have none
-	think   *sim.Quantiles
-	draws   struct{ process, think sim.Stream }
+	id       sim.ActorID
+	client   *Client
+	next     sim.Time // when the next operation of an open load is due
+	upcoming upcoming
+	workers  []worker
+	conns    uint32 // number of the first worker's own connection; 0 where they have none
+	think    *sim.Quantiles
+	draws    struct{ process, think sim.Stream }
 
 	processes []int // that carry it; nil: all
 }
+
+// upcoming is the next operations of an open load.
+type upcoming struct {
+	first     uint64 // the number of the first
+	next, end uint   // those between have not begun
+	counted   uint   // those before are known to the recorder
+	ops       [upcomingMax]wire.Op
+	due       [upcomingMax]sim.Time
+	process   [upcomingMax]uint16
+}
+
+const upcomingMax = 64
 
 // A worker of a closed load.
 type worker struct {
@@ -90,23 +104,41 @@ func (g *generator) processOf(n uint64) int {
 	return sim.Below(g.draws.process.At(n), len(g.client.processes))
 }
 
-// op returns operation n, for use until the next is asked for.
-func (g *generator) op(n uint64) *wire.Op {
-	if i := n - g.first; i < uint64(len(g.ops)) {
-		return &g.ops[i]
+// advance goes on to the next operation of an open load.
+func (g *generator) advance() {
+	u := &g.upcoming
+	if u.next++; u.next >= u.end {
+		g.refill()
 	}
-	return g.ask(n)
+	g.next = u.due[u.next%upcomingMax]
 }
 
-// ask asks the source for operation n.
-func (g *generator) ask(n uint64) *wire.Op {
-	if g.ahead != nil {
-		g.ops, g.first = g.ahead.Ops(n), n
-		return &g.ops[0]
+// refill asks for the operations that follow the upcoming ones: many, if the demand knows them ahead.
+//
+//go:noinline
+func (g *generator) refill() {
+	u := &g.upcoming
+	g.BeginAll(u.due[u.counted:u.end])
+	u.first, u.next, u.counted, u.end = u.first+uint64(u.end), 0, 0, 1
+	ahead, _ := g.Source.(Ahead)
+	if timetable, is := g.Arrivals.(Timetable); is && ahead != nil {
+		u.end = upcomingMax
+		timetable.Times(u.due[:])
+		ahead.Ops(u.first, u.ops[:])
+	} else if u.due[0] = g.Arrivals.Next(); u.due[0] != sim.Never {
+		g.Source.Op(u.first, &u.ops[0])
 	}
-	op := &g.client.op
-	g.Source.Op(n, op)
-	return op
+	for i := range u.process[:u.end] {
+		u.process[i] = uint16(g.processOf(u.first + uint64(i)))
+	}
+}
+
+// beginNext begins the next operation of an open load.
+func (g *generator) beginNext() {
+	u := &g.upcoming
+	u.counted++
+	g.client.begin(g.next, g, &u.ops[u.next], u.first+uint64(u.next), int(u.process[u.next]))
+	g.advance()
 }
 
 // workerProcess returns the process that a worker is in.
@@ -147,7 +179,8 @@ func (g *generator) round(now sim.Time, w int) {
 	g.workers[w].waiting = g.Pipeline
 	for i := range uint64(g.Pipeline) {
 		n := (k*uint64(g.Pipeline)+i)*uint64(len(g.workers)) + uint64(w)
-		g.client.begin(now, g, n, g.workerProcess(w))
+		g.Source.Op(n, &g.client.op)
+		g.client.begin(now, g, &g.client.op, n, g.workerProcess(w))
 	}
 }
 

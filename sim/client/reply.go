@@ -81,10 +81,7 @@ func (c *Client) endCommand(at sim.Time, m *wire.Message) {
 	if c.balancer != nil {
 		c.balancer.Passed(m, e)
 	}
-	e.Kind = wire.ReadOp
-	if m.Command.Writes() {
-		e.Kind = wire.WriteOp
-	}
+	e.Kind = m.Command.Kind()
 	if m.Flags&wire.Copied != 0 && c.LocalCache.replied(at, g, m) {
 		return
 	}

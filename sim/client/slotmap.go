@@ -17,6 +17,8 @@ type Topology interface {
 	// one itself if it is a primary, slots.None if it is of no use: it is not known, has failed,
 	// or is left out of such answers.
 	PrimaryOf(node, other sim.ActorID, question wire.Command) slots.Owner
+	// Shard returns the primary whose slots a node serves; slots.None if its process does not run.
+	Shard(node sim.ActorID) slots.Owner
 	// InSync reports whether a replica has a link to its primary, by its INFO replication.
 	InSync(node sim.ActorID) bool
 }

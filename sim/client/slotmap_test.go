@@ -100,3 +100,5 @@ func TestSlotMapsAreShared(t *testing.T) {
 		t.Error("a slot that moves to another shard changes who is whose replica")
 	}
 }
+
+func (s *stage) Shard(sim.ActorID) slots.Owner { return slots.None }

@@ -144,6 +144,9 @@ func (t *troubles) PrimaryOf(node, other sim.ActorID, _ wire.Command) slots.Owne
 // InSync is what a replica tells of its link.
 func (t *troubles) InSync(node sim.ActorID) bool { return !t.unsynced[int(node)] }
 
+// Shard names none, so that clients expect any reply.
+func (t *troubles) Shard(sim.ActorID) slots.Owner { return slots.None }
+
 // change makes a reply what the story wants it to be.
 func (t *troubles) change(at sim.Time, m *wire.Message) {
 	for _, a := range t.answers {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"flag"
 	"fmt"
 	"reflect"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
+	"hotslot/sim/metrics"
 	"hotslot/sim/node"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -75,6 +77,11 @@ func courseOf(t *testing.T, c Config, change func(*Cluster)) (course [4]any) {
 	cl := New(c)
 	change(cl)
 	run(t, cl)
+	for _, r := range cl.Recorders { // they remember the part of the run that they were told of last
+		r.Begin(0)
+		r.End(&metrics.End{})
+		r.Refused(0, wire.Moved)
+	}
 	var loads []node.Usage
 	var offsets []uint64
 	for _, n := range cl.Nodes {
@@ -96,31 +103,89 @@ func sameCourse(t *testing.T, name string, got, want [4]any) {
 	}
 }
 
-// The same holds for random clusters and workloads, from idle ones to such that are asked for too much.
+var fastPathScenarios = flag.Int("scenarios", 60, "how many random scenarios hold the fast path to the slow one")
+
+// The same holds for random clusters, workloads and faults, from idle clusters to such that are asked for too much.
 func TestFastPathOnRandomScenarios(t *testing.T) {
-	scenario := func(seed int) Config {
-		draws, next := sim.NewStream(uint64(seed), "scenario"), uint64(0)
-		pick := func(n int) int {
-			next++
-			return sim.Below(draws.At(next), n)
-		}
-		writes := float64(pick(11)) / 10
-		c := setup(t, 1+pick(3), workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1 + pick(3000),
-			Rate: float64(1000 * (1 + pick(150))), ValueSize: int64(10 * pick(200)),
-			Mix: []workloads.Share{{Command: "get", Share: 1 - writes}, {Command: "set", Share: writes}}})
-		c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: time.Duration(20+pick(80)) * time.Microsecond,
-			B: time.Duration(1+pick(80)) * time.Microsecond}
-		c.Seed, c.Shape.Replicas, c.Costs.Shape = uint64(seed), pick(3), sim.ShapeExponential
-		c.Warmup, c.Duration = time.Duration(pick(50))*time.Millisecond, time.Duration(100+pick(200))*time.Millisecond
-		c.Gossip, c.Version, c.Control = pick(3) > 0, "redis-7.2", schema.Default[gossip.Config]()
-		c.Client.ReadFrom = []client.ReadFrom{client.FromPrimary, client.FromPrimary, client.FromAny}[pick(3)]
-		c.Client.Connections = []int{0, 0, 8}[pick(3)]
-		c.Client.Pipelined = c.Client.Connections > 0 && pick(2) > 0
-		c.Node.Save = []string{"", "1 50"}[pick(2)]
-		return c
-	}
-	for seed := range 24 {
-		got, want := courseOf(t, scenario(seed), func(*Cluster) {}), courseOf(t, scenario(seed), stepByStep)
+	for seed := range *fastPathScenarios {
+		got, want := courseOf(t, randomRun(t, seed), func(*Cluster) {}), courseOf(t, randomRun(t, seed), stepByStep)
 		sameCourse(t, fmt.Sprintf("scenario %d", seed), got, want)
+	}
+}
+
+// randomRun draws a run of some 20,000 operations. Most of what leaves the fast path is rare in it.
+func randomRun(t *testing.T, seed int) Config {
+	draws, next := sim.NewStream(uint64(seed), "scenario"), uint64(0)
+	pick := func(n int) int {
+		next++
+		return sim.Below(draws.At(next), n)
+	}
+	rare := func() bool { return pick(9) == 0 }
+	rate, writes, fails := float64(1000*(1+pick(150))), float64(pick(11))/10, pick(4) == 0
+	if fails {
+		rate /= 15
+	}
+	specs := []workloads.Spec{{Kind: "keys", KeyPattern: "key:%d", Count: 1 + pick(3000), Rate: rate,
+		ValueSize: int64(10 * pick(200)), Mix: []workloads.Share{{Command: "get", Share: 1 - writes}, {Command: "set", Share: writes}}}}
+	if pick(2) == 0 {
+		specs = append(specs, workloads.Spec{Kind: "counter", Key: "counter", Rate: rate * float64(1+pick(10)) / 10})
+	}
+	if rare() {
+		specs = append(specs, workloads.Spec{Kind: "batch", KeyPattern: "item:%d", Count: 100, Command: "mget", Size: 5, Rate: 300})
+	}
+	if rare() {
+		specs = append(specs, workloads.Spec{Kind: "keys", KeyPattern: "large:%d", Count: 9, ValueSize: 100_000, Rate: 100,
+			Mix: specs[0].Mix})
+	}
+	c := setup(t, 3, specs...)
+	if pick(2) == 0 {
+		c.Costs, _, _ = node.Profile("redis-7.0.15")
+	}
+	c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: time.Duration(20+pick(80)) * time.Microsecond,
+		B: time.Duration(1+pick(80)) * time.Microsecond}
+	c.Seed, c.Shape.Replicas, c.Costs.Shape = uint64(seed), pick(3), sim.ShapeExponential
+	c.Warmup, c.Duration = time.Duration(pick(50))*time.Millisecond, time.Duration(100+pick(200))*time.Millisecond
+	c.Gossip, c.Version, c.Control = fails || pick(4) > 0, "redis-7.2", schema.Default[gossip.Config]()
+	c.Node.Replication = schema.Default[node.Replication]()
+	c.Client.Processes = 1 + pick(5)
+	c.Client.ReadFrom = []client.ReadFrom{client.FromPrimary, client.FromAny, client.FromReplica}[pick(5)/2]
+	for _, change := range []func(){
+		func() { c.Client.Connections, c.Client.Pipelined = 8, pick(2) > 0 },
+		func() { c.Client.Timeout = 5 * time.Millisecond },
+		func() { c.Client.SlotMap = client.SlotMapShifted },
+		func() { c.Network.NodeBandwidth = 1e9 },
+		func() { c.Node.ReadyMax = 1 + pick(300) },
+		func() { c.Node.Save = "1 50" },
+	} {
+		if rare() {
+			change()
+		}
+	}
+	if fails {
+		c.Duration, c.Control.NodeTimeout = 3*time.Second, 300*time.Millisecond
+		do := []fault.Do{fault.DoKill, fault.DoSlow, fault.DoRestart}[pick(3)]
+		c.Events = []fault.Event{{Name: "fault", Do: do, When: at(0.2), Length: 2 * time.Second, Nodes: place(fault.AtPrimary, 0)}}
+	}
+	return c
+}
+
+// A healthy cluster is woken a few times for hundreds of operations, and so is one that has been through a failover.
+func TestHealthyNodesWorkInBatches(t *testing.T) {
+	c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 10, Rate: 60_000,
+		Mix: []workloads.Share{{Command: "get", Share: 1}}})
+	c.Shape.Replicas, c.Duration, c.Node.Replication = 1, 3*time.Second, schema.Default[node.Replication]()
+	c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
+	c.Events = []fault.Event{{Name: "failover", Do: fault.DoFailover, When: at(1), Nodes: place(fault.AtReplica, 0)}}
+	cl := New(c)
+	for _, second := range []float64{0, 2} {
+		cl.RunUntil(sim.Time(second * 1e9))
+		events, begun := cl.Sched.Events(), cl.Recorders[0].Begun
+		cl.RunUntil(sim.Time((second + 0.9) * 1e9))
+		if each := float64(cl.Sched.Events()-events) / float64(cl.Recorders[0].Begun-begun); each > 1.05 {
+			t.Errorf("from %v s on, an operation takes %.2f events, its delivery included", second, each)
+		}
+	}
+	if cl.Nodes[0].PrimaryOf() == 0 {
+		t.Error("there was no failover")
 	}
 }

@@ -77,16 +77,16 @@ func NewHistogram() *Histogram { return &Histogram{cells: make([]cell, blameCell
 
 // Record adds an operation.
 func (h *Histogram) Record(latency time.Duration, b *Blame) {
-	h.add(cellOf(latency), latency, b)
+	h.tally(cellOf(latency), latency).Add(b)
 }
 
-// add adds an operation to its cell.
-func (h *Histogram) add(at int, latency time.Duration, b *Blame) {
+// tally counts an operation in its cell, and returns the sums that its time is to be added to.
+func (h *Histogram) tally(at int, latency time.Duration) *Blame {
 	c := &h.cells[at]
 	c.count++
-	c.sum.Add(b)
 	h.count++
 	h.max = max(h.max, latency)
+	return &c.sum
 }
 
 // Add adds all that another histogram holds.

@@ -87,6 +87,30 @@ func (r *Recorder) Begin(at sim.Time) {
 	}
 }
 
+// BeginAll tells of operations that are due at some instants, in ascending order.
+func (r *Recorder) BeginAll(due []sim.Time) {
+	if len(due) == 0 {
+		return
+	}
+	first, last, n := due[0], due[len(due)-1], uint64(len(due))
+	if last >= min(r.To, r.starts.Next(first)) || first < r.From && last >= r.From {
+		for _, at := range due {
+			r.Begin(at)
+		}
+		return
+	}
+	r.Begun += n
+	r.Due[r.starts.Mark(first)] += n
+	if first >= r.From {
+		r.Measured.Begun += n
+	}
+	early := r.early
+	for _, at := range due {
+		early += r.To.Sub(max(at, r.From))
+	}
+	r.early = early
+}
+
 // An End is how an operation ended.
 type End struct {
 	Start, At  sim.Time
@@ -104,8 +128,8 @@ func (r *Recorder) End(e *End) {
 		r.Waits(e.Start)
 		return
 	}
-	r.gone += r.To.Sub(max(e.At, r.From))
 	if e.Verdict != wire.OK {
+		r.gone += r.To.Sub(max(e.At, r.From))
 		r.patience = max(r.patience, e.At.Sub(e.Start))
 		r.Failed[e.Verdict]++
 		r.Broken[r.ends.Mark(e.At)][e.Verdict]++
@@ -114,22 +138,59 @@ func (r *Recorder) End(e *End) {
 		}
 		return
 	}
-	r.Done++
 	latency := e.At.Sub(e.Start)
-	cell := cellOf(latency)
-	w := &r.Series[r.ends.Mark(e.At)]
-	w.add(cell, latency)
-	w.last = max(w.last, e.At)
-	if r.ByStart != nil {
-		r.ByStart[r.partOf(e.Start)].add(cell, latency)
-	}
+	cell := r.succeeded(e.At, latency)
 	if e.At < r.From {
 		return
 	}
-	r.Latency.add(cell, latency, &e.Blame)
+	r.Latency.tally(cell, latency).Add(&e.Blame)
 	r.Measured.Ops[e.Kind]++
 	r.Measured.Commands[e.Kind] += uint64(e.Commands)
 	r.Measured.RoundTrips += uint64(e.RoundTrips)
+}
+
+// Recorders are those of some loads, by their numbers; nil for the others.
+type Recorders [1 << (wire.IDBits - wire.LoadBits)]*Recorder
+
+// EarlyAll does what End does for replies that arrive at the instants of their envelopes, as long as each ends an
+// operation of one of the loads that was one command, left at once and succeeded. It returns how many do.
+//
+//go:noinline
+func (all *Recorders) EarlyAll(list []wire.Envelope) int {
+	for i := range list {
+		at, m := list[i].At, list[i].M
+		r := all[m.ID.Load()]
+		if r == nil || m.Call|uint32(m.Hops) != 0 || m.Sent != m.Start || m.Verdict != wire.OK ||
+			m.Flags&^wire.Readonly != 0 || m.Command >= wire.ClusterSlots || at >= r.To {
+
+			return i
+		}
+		latency := at.Sub(m.Start)
+		if cell := r.succeeded(at, latency); at >= r.From {
+			sum, kind := r.Latency.tally(cell, latency), m.Command.Kind()
+			sum.Network += latency - m.Wait - m.Work
+			sum.ServerWait += m.Wait
+			sum.Execution += m.Work
+			r.Measured.Ops[kind]++
+			r.Measured.Commands[kind]++
+			r.Measured.RoundTrips++
+		}
+	}
+	return len(list)
+}
+
+// succeeded adds an operation that ends well before To to the series, and returns the cell of its latency.
+func (r *Recorder) succeeded(at sim.Time, latency time.Duration) (cell int) {
+	if r.ByStart != nil {
+		r.ByStart[r.partOf(at.Add(-latency))].Record(latency)
+	}
+	w := &r.Series[r.ends.Mark(at)]
+	cell = cellOf(latency)
+	w.add(cell, latency)
+	w.last = max(w.last, at)
+	r.gone += r.To.Sub(max(at, r.From))
+	r.Done++
+	return cell
 }
 
 // Refused tells of a reply to a command that is not OK.

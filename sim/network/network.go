@@ -44,6 +44,7 @@ type Network struct {
 	constant  bool           // every latency is the same
 	least     time.Duration  // of all latencies
 	lookahead sim.Time       // see Calm
+	silence   sim.Time       // see Silence
 	draws     struct{ latency, loss sim.Stream }
 	zones     [][]*sim.Quantiles // nil where hosts are in one zone, or all zones alike
 	zone      []uint8            // by host
@@ -55,6 +56,7 @@ type Network struct {
 	nics     []nic // by host: nodes, then client processes
 	nodes    int
 	early    Early
+	bulk     Bulk // nil where there is none
 	client   sim.ActorID
 	dialer   Dialer // nil where no connections are opened
 	Clients  Clients
@@ -142,7 +144,7 @@ func (n *Network) Near(node sim.ActorID, process int) bool {
 
 // Connect says which actor stands for all client processes, and who is told early of what is sent to it.
 func (n *Network) Connect(client sim.ActorID, early Early) {
-	n.client, n.early = client, early
+	n.client, n.early, n.bulk = client, early, nil
 	n.timeouts, _ = early.(ClientTimeouts)
 }
 
@@ -233,11 +235,7 @@ func (n *Network) ToClient(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wi
 		if n.Watch != nil {
 			n.Watch(depart, at, n.client, m)
 		}
-		if n.early.Early(at, m) {
-			n.sched.Free(ref)
-			return
-		}
-		n.sched.Post(at, n.client, ref)
+		n.arrive(at, ref, m)
 		return
 	}
 	if !n.disturbed || !n.hinders(depart, ref, m, n.ofReply(m)) {
@@ -273,6 +271,11 @@ func (n *Network) toClient(depart sim.Time, ref sim.Ref, m *wire.Message, rest i
 	if n.Watch != nil {
 		n.Watch(depart, at, n.client, m)
 	}
+	n.arrive(at, ref, m)
+}
+
+// arrive gives a reply to the client: at once if it decides nothing, else at its instant.
+func (n *Network) arrive(at sim.Time, ref sim.Ref, m *wire.Message) {
 	if n.early.Early(at, m) {
 		n.sched.Free(ref)
 		return
@@ -287,13 +290,24 @@ func (n *Network) Lookahead(until sim.Time) { n.lookahead = until }
 // Calm returns until when nothing is done to the network, to nodes or to clients.
 func (n *Network) Calm() sim.Time { return n.lookahead }
 
-// Horizon returns up to when it is known what reaches whom: what is sent from now on arrives later,
-// and nothing else happens. It is at least now.
+// Silence says that all requests have been sent that leave before an instant, and that nothing else leaves until then
+// but their replies and the replication stream.
+func (n *Network) Silence(until sim.Time) { n.silence = until }
+
+// AheadBytes is how much clients send ahead of the clock at a time, each request counted as RequestWeight and its
+// value. So few requests stay in the processor's cache until they are answered, and fill no socket of a replica.
+const (
+	AheadBytes    = 256 << 10
+	RequestWeight = 512
+)
+
+// Horizon returns up to when it is known what reaches whom, the replication stream apart: what is sent from now on
+// arrives later, and nothing else happens. It is at least now.
 func (n *Network) Horizon(now sim.Time) sim.Time {
 	if !n.plain || n.lookahead <= now {
 		return now
 	}
-	horizon := min(now.Add(n.least), n.lookahead, n.sched.End()+1)
+	horizon := min(max(now, n.silence).Add(n.least), n.lookahead, n.sched.End()+1)
 	if n.actor {
 		horizon = min(horizon, n.sched.Due(n.id))
 	}

@@ -19,12 +19,11 @@ func (n *Network) Stream(depart sim.Time, lag time.Duration, from, to sim.ActorI
 	}
 	last := &n.conn(to, 0).toNode
 	if !last.used || last.depart != depart {
-		latency := lag + n.draw(m, 0, int(from), int(to))
-		*last = passage{depart: depart, arrive: last.arrive, latency: latency, used: true}
+		last.depart, last.latency, last.used = depart, lag+n.draw(m, 0, int(from), int(to)), true
 	}
-	last.arrive = max(last.arrive, n.travel(depart, int(from), int(to), last.latency, m.Bytes()))
+	last.arrive = max(last.arrive, n.travel(depart, int(from), int(to), last.latency, int64(m.Value)))
 	if m.Flags&wire.GetAck == 0 && n.replicaConns[to].unread < quietBytes {
-		n.sched.PostQuiet(last.arrive, to, ref)
+		n.sched.PostQuiet(to, []wire.Envelope{{At: last.arrive, Ref: ref}})
 		return
 	}
 	n.sched.Post(last.arrive, to, ref)
@@ -72,10 +71,12 @@ func (n *Network) StreamTakes(m *wire.Message) bool {
 	return ok
 }
 
-// HasRoom reports whether Fits would, and one write takes as much.
-func (n *Network) HasRoom(replica sim.ActorID, bytes int64) bool {
-	s := &n.replicaConns[replica]
-	return !s.full && s.unread+bytes <= SocketBytes && bytes <= SendBytes
+// Room returns how many bytes the socket to a replica takes in one write. It is SendBytes if the replica keeps up.
+func (n *Network) Room(replica sim.ActorID) int64 {
+	if s := &n.replicaConns[replica]; !s.full {
+		return min(SocketBytes-s.unread, SendBytes)
+	}
+	return 0
 }
 
 // Fits reports whether the socket to a replica takes so many bytes more. If not,

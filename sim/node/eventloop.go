@@ -19,9 +19,7 @@ import (
 // happens elsewhere may change a long cycle, so that is halted and continues when its time has come.
 func (s *server) Wake(now sim.Time) {
 	if s.patient {
-		if now = s.catchUp(now); now == sim.Never {
-			return
-		}
+		now = s.catchUp(now)
 	}
 	core := s.core()
 	if !s.runnable(now, core) {

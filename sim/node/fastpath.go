@@ -1,7 +1,8 @@
 package node
 
 import (
-	"slices"
+	"cmp"
+	"math"
 	"time"
 
 	"hotslot/sim"
@@ -9,182 +10,406 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A plainCycle is a cycle of the event loop on the fast path.
-type plainCycle struct {
-	jobs     []job
-	executed sim.Time // when the last command is
-	end      sim.Time // when all are answered
-	writes   int      // commands that write, …
-	first    int      // … the first of them, …
-	stream   int64    // … and what they add to the replication stream, in bytes
+// Most cycles are plain: the thread reads commands on one key each, or the replication stream, executes and answers
+// them, and has nothing else to do. The fast path computes many such cycles together, one step for all of them at a
+// time. The result is the same that processEvents comes to.
+
+// A batch is the plain cycles that are computed together. One node is at that at a time.
+type batch struct {
+	jobs    [jobsMax]job
+	replies [jobsMax]wire.Envelope // in the order in which they leave
+	writes  [jobsMax]Write
+	writers [jobsMax]uint16        // the job of each write
+	parts   [jobsMax]wire.Envelope // of the stream, for one replica
 }
 
-// write adds the i-th command, which writes so many bytes.
-func (c *plainCycle) write(i int, bytes int64) {
-	if c.writes == 0 {
-		c.first = i
-	}
-	c.writes++
-	c.stream += bytes
-}
+// jobsMax is how many jobs a batch has at most.
+const jobsMax = 256
 
-// A job is one command of such a cycle.
+// A job is a command of a batch, or a part of the replication stream that a replica reads.
 type job struct {
-	m              *wire.Message
-	ref            sim.Ref
-	request, reply uint32 // bytes
+	price
+	m     *wire.Message
+	ref   sim.Ref
+	place uint32 // among the replies
+
+	due, began         sim.Time // when it has come, and when its cycle begins
+	executed, answered sim.Time
 }
 
-// A price is what plain commands of one name cost, and how large they are. Most are as large as the one before.
+// A price is what a plain command costs, and how large it is.
 type price struct {
-	value          uint32 // for values of so many bytes, …
-	longer         int16  // … and names of keys
-	whole          bool   // one write takes the reply
-	request, reply uint32 // bytes
-	stream         int64  // bytes that a write adds to the replication stream
-	work, writing  time.Duration
+	work, writing  time.Duration // executing it, and writing the reply
+	replay         time.Duration // the most that it costs a replica
+	request, reply uint32        // bytes
+	stream         uint32        // bytes on the replication stream
+	writes         uint32        // 1 if it does
+}
+
+// A lastPrice is that of the last command of a name. Most are as large as the one before.
+type lastPrice struct {
+	price
+	value  uint32 // as in its message
+	longer int16
+	plain  bool // it is such a command, and one write takes the reply
 }
 
 // fastPath computes the cycle that begins now, if it is plain, and those that follow as long as everything is known
-// that reaches the node. In a plain cycle the thread reads commands on one key each, every one from its own
-// connection, executes and answers them, and has nothing else to do. The result is the same that processEvents
-// comes to step by step. It returns when the last cycle is over. Messages for later cycles stay.
+// that reaches the node. It returns when the last one is over. Messages for later cycles stay.
 func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
-	if len(s.taken) == 0 || !s.fastPathApplies() {
+	if len(s.taken) == 0 || s.taken[0].Due > now || s.clients > 0 || !s.unoccupied() {
 		return 0, false
 	}
-	horizon := now
-	if s.Cores == nil {
-		horizon = s.Net.Horizon(now)
-		s.aeApiPoll(horizon)
+	serves, follows := s.servesPlainly(), s.followsPlainly(now)
+	if m := s.Sched.At(s.taken[0].Ref); !(serves && m.Kind == wire.Request && m.Conn == 0 || follows) {
+		return 0, false
 	}
-	c, arrived := &s.plain, s.taken
-	c.jobs = slices.Grow(c.jobs[:0], len(arrived))
-	begin, busy, first := now, now, now.Add(s.Costs.Turn)
-	limit := min(s.process.killAt, s.timers.due-1, s.Meter.steadyUntil(first))
-	measured := s.Meter.measuring(first)
-	tallies := s.Meter.tally(len(arrived), measured)
-	done := 0
-	for done < len(arrived) && now <= horizon {
-		if due := arrived[done].Due; due > now {
-			s.usage.busy(busy, now)
-			now, busy = due, due
+	horizon := s.horizon()
+	s.aeApiPoll(horizon)
+	limit := min(s.process.killAt, s.timers.due-1, s.Meter.steadyUntil(now), s.usage.ruler.Next(now))
+	for end = now; len(s.taken) > 0 && max(end, s.taken[0].Due) <= horizon; plain = true {
+		jobs, known := s.priceJobs(s.listJobs(serves, follows)), horizon
+		if len(jobs) < len(s.taken) {
+			known = min(horizon, s.taken[len(jobs)].Due-1)
 		}
-		if !s.computeCycle(now, min(limit, now.Add(cycleMax)), arrived[done:]) ||
-			c.writes > 0 && now > begin && s.WritesSeen { // a write is for others to see at its time
-
+		if jobs = s.planCycles(jobs, end, known, limit); len(jobs) == 0 {
 			break
 		}
-		s.executeCycle(now.Add(s.Costs.Turn), measured, tallies[done:])
-		s.answerCycle(measured)
-		done += len(c.jobs)
-		now, end = c.end, c.end
+		s.runJobs(jobs, s.Meter.measuring(now))
+		s.dropTaken(len(jobs))
+		end, s.polled = jobs[jobs[len(jobs)-1].place].answered, s.polled[:0]
 	}
-	if done == 0 {
-		return 0, false
-	}
-	s.Meter.tallied(done)
-	s.usage.busy(busy, max(busy, end)) // a request that the loop has left for later may come after the end
-	s.polled = s.polled[:0]
-	s.taken, s.clients = append(arrived[:0], arrived[done:]...), max(0, s.clients-done)
-	return end, true
+	return end, plain
 }
 
-// fastPathApplies reports whether the thread has nothing to do but to serve clients.
-func (s *server) fastPathApplies() bool {
-	return s.servesPlainly() && s.process.severed == 0 &&
-		len(s.left)+len(s.outputs)+len(s.toNodes)+len(s.links.packets)+s.blocked.waits.Len() == 0 &&
-		!s.blocked.resumed && !s.repl.CatchUp && s.cycle.pending == nil && s.script.m == nil &&
+// unoccupied reports whether earlier cycles have left nothing to do.
+func (s *server) unoccupied() bool {
+	return len(s.left)+len(s.outputs)+len(s.toNodes)+len(s.links.packets)+s.blocked.waits.Len() == 0 &&
+		!s.blocked.resumed && !s.repl.CatchUp && s.cycle.pending == nil && s.script.m == nil && !s.unread.any() &&
 		(s.control.state == nil || !s.control.state.Pending())
 }
 
-// servesPlainly reports whether plain commands have no other effects than those of executePlain: the node is a primary
-// that has all keys of its slots, and nobody watches.
+// servesPlainly reports whether plain commands have no other effects than those of executeJobs and replayJobs: the node
+// has all keys of its slots, and nobody watches.
 func (s *server) servesPlainly() bool {
-	return s.repl.Primary && s.refusals == 0 && !s.common.superseded && s.db.Static() && !s.AppendOnly &&
-		!s.child.active && !s.atomic.Exporting() && s.Input.Design == OneThread && s.tracker == nil &&
-		s.stats == nil && s.monitors.clients == 0
-}
-
-// isPlain reports whether a request is for one key of the node, and wants nothing but its value.
-func (s *server) isPlain(m *wire.Message) bool {
-	return m.Keys == 1 && m.Flags&^wire.Readonly == 0 && m.Acks == 0 && m.Command.Plain() && s.view[m.Slot] == s.shard
-}
-
-// price returns what such a command costs.
-func (s *server) price(m *wire.Message) *price {
-	p := &s.common.prices[m.Command]
-	if p.value != m.Value || p.longer != m.Longer {
-		*p = s.newPrice(m.Command, m.Value, m.Longer)
-	}
-	return p
+	return s.refusals == 0 && s.db.Static() && !s.AppendOnly && !s.child.active && !s.atomic.Exporting() &&
+		s.Input.Design == OneThread && s.tracker == nil && s.stats == nil && s.monitors.clients == 0 &&
+		(!s.common.superseded || !s.repl.Primary || s.Observer.UpToDate(s.id))
 }
 
 // newPrice returns what a command on one key costs, with a value and a name of some length.
-func (s *Shared) newPrice(command wire.Command, value uint32, longer int16) price {
-	m := wire.Message{Command: command, Keys: 1, Value: value, Longer: longer}
+func (s *Shared) newPrice(command wire.Command, value uint32, longer int16) lastPrice {
+	m := wire.Message{Command: command, Keys: 1, Value: value, Longer: longer, Work: math.MaxInt64}
 	reply := m.ReplyBytes()
-	stream, _ := s.replayed(&m)
-	return price{value: value, longer: longer, whole: s.WriteBytesMax == 0 || reply <= s.WriteBytesMax,
-		request: uint32(m.RequestBytes()), reply: uint32(reply), stream: stream,
-		work: s.Costs.Commands[command].Of(&m), writing: s.Costs.writing(reply)}
-}
-
-// plainWork returns how long a command takes that has a price.
-func (s *server) plainWork(m *wire.Message, p *price) time.Duration {
-	if s.Costs.Shape == sim.ShapeConstant {
-		return p.work
+	p := price{request: uint32(m.RequestBytes()), reply: uint32(reply), work: s.Costs.Commands[command].Of(&m),
+		writing: s.Costs.writing(reply)}
+	if command.Writes() {
+		stream, replay := s.replayed(&m)
+		p.writes, p.stream, p.replay = 1, uint32(stream), replay
 	}
-	return s.Meter.scale(p.work, s.draws.cost.At(m.Draw()))
+	return lastPrice{p, value, longer, command.Plain() && (s.WriteBytesMax == 0 || reply <= s.WriteBytesMax)}
 }
 
-// executePlain executes such a command, and leaves it to a tally to count it by slot and key.
-func (s *server) executePlain(at sim.Time, m *wire.Message, request uint32, measured bool) tally {
+// listJobs makes jobs of the first messages that were taken: requests on connections of their own, if the node serves
+// such, and the stream, if it follows one.
+//
+//go:noinline
+func (s *server) listJobs(serves, follows bool) []job {
+	taken := s.taken[:min(len(s.taken), jobsMax, s.readyMost())]
+	jobs := s.common.batch.jobs[:len(taken)]
+	for i, d := range taken {
+		m := s.Sched.At(d.Ref)
+		if !(serves && m.Kind == wire.Request && m.Conn == 0 || follows && s.isStream(m)) {
+			return jobs[:i]
+		}
+		j := &jobs[i]
+		j.m, j.ref, j.due = m, d.Ref, d.Due
+	}
+	return jobs
+}
+
+// priceJobs finds out what jobs cost, and returns them up to the first that is not plain. A plain command is for one
+// key of the node, and wants nothing but its value.
+//
+//go:noinline
+func (s *server) priceJobs(jobs []job) []job {
+	for i := range jobs {
+		j, m := &jobs[i], jobs[i].m
+		if m.Kind == wire.Replicate {
+			j.price = price{}
+			j.work, j.stream = m.Work, m.Value
+			continue
+		}
+		if m.Keys != 1 || m.Flags&^wire.Readonly != 0 || m.Acks != 0 || m.Sent < s.process.severed {
+			return jobs[:i]
+		}
+		p := &s.common.prices[m.Command]
+		if p.value != m.Value || p.longer != m.Longer {
+			*p = s.newPrice(m.Command, m.Value, m.Longer)
+		}
+		if !p.plain || s.view[m.Slot] != s.shard || !s.repl.Primary && (p.writes > 0 || m.Flags == 0) {
+			return jobs[:i]
+		}
+		if j.price = p.price; s.Costs.Shape != sim.ShapeConstant {
+			j.work = s.Meter.scale(p.work, s.draws.cost.At(m.Draw()))
+		}
+	}
+	return jobs
+}
+
+// planCycles finds out when jobs are executed and answered by a thread that is free from an instant on, in cycles that
+// begin by a horizon and are over by a limit. It charges the thread, and returns the jobs of these cycles.
+//
+//go:noinline
+func (s *server) planCycles(jobs []job, from, horizon, limit sim.Time) []job {
+	costs, replicas, room := s.Costs, time.Duration(len(s.repl.Replicas)), s.streamRoom()
+	if !s.repl.Even() {
+		room = 0
+	}
+	first, end, busy := 0, from, time.Duration(0)
+	for first < len(jobs) {
+		began := max(end, jobs[first].due)
+		at, next := began.Add(costs.Turn), first
+		var writing, writes, feeding time.Duration
+		var bytes int64
+		for ; next < len(jobs) && jobs[next].due <= began; next++ {
+			j := &jobs[next]
+			at = at.Add(costs.Read + j.work)
+			j.began, j.executed = began, at
+			writing, writes, bytes = writing+j.writing, writes+time.Duration(j.writes), bytes+int64(j.stream)
+		}
+		if replicas > 0 {
+			feeding = writes*costs.Feed + min(writes, 1)*replicas*s.streaming(bytes)
+		}
+		at, room = at.Add(writing+feeding), room-bytes
+		if began > horizon || at > limit || at.Sub(began) > cycleMax || room < 0 ||
+			s.WritesSeen && writes > 0 && began > s.Sched.Now() {
+
+			break
+		}
+		end, busy = at, busy+at.Sub(began)
+		for place := uint32(next); first < next; first++ { // the first reply leaves last
+			j := &jobs[first]
+			place--
+			j.answered, j.place = at, place
+			before := feeding * time.Duration(j.writes) // the stream leaves just before the reply to the first write
+			at, feeding = at.Add(-j.writing-before), feeding-before
+		}
+	}
+	s.usage.busy(from, from.Add(busy)) // all in one bucket of the series
+	return jobs[:first]
+}
+
+// runJobs executes and answers jobs as planned.
+//
+//go:noinline
+func (s *server) runJobs(jobs []job, measured bool) {
+	b := &s.common.batch
+	replies := b.replies[:len(jobs)]
+	if !s.repl.Primary {
+		s.Net.ToClients(s.id, s.replayJobs(jobs, replies))
+		return
+	}
+	offset := s.repl.Offset
+	writers := s.executeJobs(jobs, measured)
+	for i := range jobs {
+		s.answerJob(&jobs[i], measured, &replies[jobs[i].place])
+	}
+	if len(writers) > 0 && len(s.repl.Replicas) > 0 {
+		before := jobs[writers[0]].place // which matters to a network card with a limit, where a batch is one cycle
+		s.Net.ToClients(s.id, replies[:before])
+		s.feedJobs(offset, writers)
+		replies = replies[before:]
+	}
+	s.Net.ToClients(s.id, replies)
+}
+
+// answerJob puts the reply to a job into an envelope.
+func (s *server) answerJob(j *job, measured bool, e *wire.Envelope) {
+	m, stay := j.m, j.answered.Sub(j.due)
+	m.Wait = stay - j.work
+	e.At, e.M, e.Ref = j.answered, m, j.ref
 	if measured {
-		s.usage.call(m, int64(request))
+		s.usage.answered(m, int64(j.reply), stay)
 	}
-	if s.Meter.Watch != nil {
-		s.watched(at, m)
-	}
-	m.Kind, m.Verdict, m.Owner = wire.Reply, wire.OK, s.shard
-	if m.Command.Writes() {
-		s.propagate(at, m)
-	}
-	return tally{m.Work, m.Key, m.Slot}
 }
 
-// readPlain does what readQueries does, for connections that follow each other and have sent one plain command each. It
-// stops before the first other one, and before a command that the cycle would be halted by.
+// streamRoom returns how many bytes of the replication stream plain cycles may write, or read.
+func (s *server) streamRoom() int64 {
+	if !s.repl.Primary {
+		return s.Rules.StreamRead
+	}
+	if len(s.repl.Replicas) == 0 {
+		return math.MaxInt64
+	}
+	room := s.repl.Room()
+	for i := 0; s.Timers && i < len(s.repl.Replicas); i++ {
+		room = min(room, s.Net.Room(s.repl.Replicas[i].ID))
+	}
+	return room
+}
+
+// executeJobs does what call does for the commands of a primary, and returns which of them write.
+//
+//go:noinline
+func (s *server) executeJobs(jobs []job, measured bool) (writers []uint16) {
+	tallies := s.Meter.tally(len(jobs), measured)[:len(jobs)]
+	b, written := &s.common.batch, uint32(0)
+	for i := range jobs {
+		j := &jobs[i]
+		m := j.m
+		m.Kind, m.Verdict, m.Owner, m.Work = wire.Reply, wire.OK, s.shard, j.work
+		tallies[i] = tally{j.work, m.Key, m.Slot}
+		b.writers[written] = uint16(i) // without a branch, which would be mispredicted
+		written += j.writes
+		if measured {
+			s.usage.BytesIn += int64(j.request)
+			s.usage.Calls[m.Command].add(j.work, m.Key, 1)
+		}
+	}
+	if measured {
+		s.usage.Commands += uint64(len(jobs))
+	}
+	for i := 0; s.Meter.Watch != nil && i < len(jobs); i++ {
+		s.watched(jobs[i].executed, jobs[i].m)
+	}
+	if written > 0 {
+		s.propagateJobs(b.writers[:written])
+	}
+	return b.writers[:written]
+}
+
+// propagateJobs does what propagate does.
+func (s *server) propagateJobs(writers []uint16) {
+	b := &s.common.batch
+	writes, offset, replay := b.writes[:len(writers)], s.repl.Offset, time.Duration(0)
+	for i, number := range writers {
+		j := &b.jobs[number]
+		offset, replay = offset+uint64(j.stream), replay+min(j.work, j.replay)
+		j.m.Offset = offset
+		writes[i] = Write{j.began, j.executed, offset, j.m.Key}
+	}
+	s.repl.Feed(int64(offset-s.repl.Offset), replay)
+	s.disk.changes += int64(len(writes))
+	if len(s.repl.Replicas) > 0 {
+		s.cycle.feeding += time.Duration(len(writes)) * s.Costs.Feed
+	}
+	s.Observer.WroteAll(s.id, writes)
+}
+
+// feedJobs does what feedReplicas does, for the writes that follow an offset: those of a cycle are one part.
+//
+//go:noinline
+func (s *server) feedJobs(offset uint64, writers []uint16) {
+	b, bytes := &s.common.batch, int64(s.repl.Offset-offset)
+	s.cycle.feeding = 0
+	s.repl.FeedEven()
+	for r := range s.repl.Replicas {
+		replica, later := &s.repl.Replicas[r], time.Duration(len(s.repl.Replicas)-1-r)
+		parts, n := b.parts[:len(writers)], 0
+		s.Sched.NewAll(parts)
+		for i := 0; i < len(writers); n++ {
+			first, m := &b.jobs[writers[i]], parts[n].M
+			for ; i < len(writers) && b.writes[i].Began == first.began; i++ {
+				j := &b.jobs[writers[i]]
+				m.Value, m.Work, m.Offset = m.Value+j.stream, m.Work+min(j.work, j.replay), b.writes[i].Offset
+			}
+			m.ID, m.Wait = streamID(m.Offset), s.lag.Draw(s.draws.lag, m.Offset)
+			m.Owner, m.Conn, m.Part = slots.Owner(replica.ID), replica.Conn(), uint16(r)
+			if parts[n].At = first.answered.Add(-first.writing); later > 0 {
+				parts[n].At = parts[n].At.Add(-later * s.streaming(int64(m.Value)))
+			}
+		}
+		s.Sched.FreeAll(parts[n:])
+		if s.Timers {
+			s.Net.Fits(replica.ID, bytes)
+		}
+		s.usage.sent(parts[0].At, bytes, 0)
+		s.Net.StreamAll(s.id, replica.ID, parts[:n])
+	}
+}
+
+// readPlain does what readQueries does, in a cycle that is not plain, for connections that follow each other and have
+// sent one plain command each. It stops before the first other one, and before a command that would halt the cycle.
 func (s *server) readPlain(at sim.Time) sim.Time {
 	c := &s.cycle
-	if c.whileBlocked || !s.servesPlainly() {
+	if c.whileBlocked || !s.repl.Primary || s.onlyRequest(&s.ready[c.next]) == nil || !s.servesPlainly() {
 		return at
 	}
 	limit, measured := min(c.limit, s.Meter.steadyUntil(at)), s.Meter.measuring(at)
-	most := min(len(s.ready)-c.next, talliesMax)
-	tallies := s.Meter.tally(most, measured)
-	done := 0
-	for ; done < most; c.next++ {
-		e := &s.ready[c.next]
-		m := s.onlyRequest(e)
-		if m == nil || !s.isPlain(m) {
-			break
+	for most := plainLeast; ; most = min(4*most, jobsMax/2) { // so that little is in vain where few are plain
+		ready := s.ready[c.next:min(len(s.ready), c.next+most)]
+		jobs, n := s.priceJobs(s.listRequests(ready)), 0
+		for ; n < len(jobs) && at.Add(s.Costs.Read+jobs[n].work) <= limit; n++ {
+			at = at.Add(s.Costs.Read + jobs[n].work)
+			jobs[n].began, jobs[n].executed = 0, at
+			if ready[n].m == nil {
+				s.takeOnly(&ready[n])
+			}
 		}
-		p := s.price(m)
-		work := s.plainWork(m, p)
-		end := at.Add(s.Costs.Read + work)
-		if end > limit {
-			break
+		if n > 0 {
+			s.executeJobs(jobs[:n], measured)
 		}
-		if e.m == nil {
-			s.takeOnly(e)
+		if c.next += n; n < most {
+			return at
 		}
-		at, m.Work = end, work
-		tallies[done] = s.executePlain(at, m, p.request, measured)
-		done++
 	}
-	s.Meter.tallied(done)
-	return at
+}
+
+// plainLeast is how many connections of such a cycle are worth a batch.
+const plainLeast = 4
+
+// listRequests makes jobs of the requests of connections, up to the first that has not sent just one.
+func (s *server) listRequests(ready []entry) []job {
+	jobs := s.common.batch.jobs[:len(ready)]
+	for i := range ready {
+		m := ready[i].m
+		if m == nil {
+			m = s.onlyRequest(&ready[i])
+		}
+		if m == nil || m.Kind != wire.Request {
+			return jobs[:i]
+		}
+		jobs[i].m, jobs[i].due = m, sim.Time(m.Wait)
+	}
+	return jobs
+}
+
+// writePlain does what writeReplies does, from the i-th connection back, for those that get one reply in one write. It
+// returns the first that it leaves: that of the stream or number 0 at the latest, or one that would halt the cycle.
+//
+//go:noinline
+func (s *server) writePlain(at sim.Time, i, streamAfter int) (sim.Time, int) {
+	stop := max(0, i-jobsMax/2)
+	if streamAfter <= i {
+		stop = max(stop, streamAfter)
+	}
+	ready, replies, n := s.ready[stop+1:i+1], &s.common.batch.replies, 0
+	if s.io != nil {
+		return at, i
+	}
+	for ; n < len(ready); n++ {
+		e := &ready[len(ready)-1-n]
+		if e.m == nil || e.m.Kind != wire.Reply || e.m.Conn != 0 {
+			break
+		}
+		replies[n].At, replies[n].M, replies[n].Ref = sim.Time(e.m.Wait), e.m, e.ref
+	}
+	limit, most := min(s.cycle.limit, s.process.killAt), cmp.Or(s.WriteBytesMax, math.MaxInt64)
+	for k := range replies[:n] {
+		e := &replies[k]
+		bytes := e.M.ReplyBytes()
+		written := at.Add(s.Costs.writing(bytes))
+		if bytes > most || written > limit {
+			n = k
+			break
+		}
+		stay := written.Sub(e.At)
+		at, e.At, e.M.Wait = written, written, stay-e.M.Work
+		s.usage.replied(at, e.M, bytes, stay)
+	}
+	s.Net.ToClients(s.id, replies[:n])
+	return at, i - n
 }
 
 // onlyRequest returns the request of a connection that has sent just one, which one read takes; else nil.
@@ -211,112 +436,4 @@ func (nw *networking) takeOnly(e *entry) {
 	e.first = uint32(len(nw.replies))
 	nw.replies = append(nw.replies, c.in.Pop(nw.Sched))
 	e.last, c.ready, c.resumed = e.first+1, false, false
-}
-
-// computeCycle finds out when the commands of a cycle are executed and answered. It reports whether the cycle is plain,
-// and over by a limit.
-func (s *server) computeCycle(now, limit sim.Time, arrived []sim.Delivery) bool {
-	c, costs := &s.plain, s.Costs
-	arrived = arrived[:min(len(arrived), s.readyMost())]
-	jobs := c.jobs[:len(arrived)]
-	c.writes, c.stream = 0, 0
-	executed, writing := now.Add(costs.Turn), time.Duration(0)
-	i := 0
-	for ; i < len(arrived) && arrived[i].Due <= now; i++ {
-		next := arrived[i]
-		m := s.Sched.At(next.Ref)
-		if m.Kind != wire.Request || m.Conn != 0 || !s.isPlain(m) || executed > limit {
-			return false
-		}
-		p := s.price(m)
-		if !p.whole {
-			return false
-		}
-		if m.Command.Writes() {
-			c.write(i, p.stream)
-		}
-		m.Wait = time.Duration(next.Due)
-		m.Work = s.plainWork(m, p)
-		executed = executed.Add(costs.Read + m.Work)
-		writing += p.writing
-		jobs[i] = job{m, next.Ref, p.request, p.reply}
-	}
-	c.jobs = jobs[:i]
-	if c.writes > 0 && len(s.repl.Replicas) > 0 {
-		if !s.feedsPlainly(c.stream) {
-			return false
-		}
-		writing += time.Duration(c.writes)*costs.Feed + time.Duration(len(s.repl.Replicas))*s.streaming(c.stream)
-	}
-	c.executed, c.end = executed, executed.Add(writing)
-	return c.end <= limit
-}
-
-// feedsPlainly reports whether each replica has been sent all of the stream, and takes so many bytes more at once.
-func (s *server) feedsPlainly(bytes int64) bool {
-	if !s.repl.Even(bytes) || s.repl.OnePiecePerCycle {
-		return false
-	}
-	for i := 0; s.Timers && i < len(s.repl.Replicas); i++ {
-		if !s.Net.HasRoom(s.repl.Replicas[i].ID, bytes) {
-			return false
-		}
-	}
-	return true
-}
-
-// feedEven is feedReplicas where all replicas have been sent all that was written before, and have room.
-func (s *server) feedEven(at sim.Time) sim.Time {
-	at = at.Add(s.cycle.feeding)
-	s.cycle.feeding = 0
-	part := s.repl.FeedEven()
-	lag := s.lag.Draw(s.draws.lag, s.repl.Offset)
-	for i := range s.repl.Replicas {
-		r := &s.repl.Replicas[i]
-		if s.Timers {
-			s.Net.Fits(r.ID, part.Bytes)
-		}
-		at = at.Add(s.streaming(part.Bytes))
-		ref, m := s.Sched.New()
-		*m = wire.Message{}
-		m.ID, m.Offset = wire.NewOpID(streamLoad, s.repl.Offset&(1<<wire.LoadBits-1)), s.repl.Offset
-		m.Owner, m.Conn, m.Part = slots.Owner(r.ID), r.Conn(), uint16(i)
-		m.Value, m.Work = uint32(part.Bytes), part.Work
-		s.usage.sent(at, part.Bytes, 0)
-		s.Net.Stream(at, lag, s.id, r.ID, ref, m)
-	}
-	return at
-}
-
-// executeCycle executes the commands of a cycle.
-func (s *server) executeCycle(at sim.Time, measured bool, tallies []tally) {
-	jobs := s.plain.jobs
-	tallies = tallies[:len(jobs)]
-	for i := range jobs {
-		j := &jobs[i]
-		at = at.Add(s.Costs.Read + j.m.Work)
-		tallies[i] = s.executePlain(at, j.m, j.request, measured)
-	}
-}
-
-// answerCycle writes the replies, the last one first, and the replication stream just before that of the first write.
-func (s *server) answerCycle(measured bool) {
-	c := &s.plain
-	jobs, at, feeds := c.jobs, c.executed, -1
-	if c.writes > 0 && len(s.repl.Replicas) > 0 {
-		feeds = c.first
-	}
-	for i := len(jobs) - 1; i >= 0; i-- {
-		if i == feeds {
-			at = s.feedEven(at)
-		}
-		m, bytes := jobs[i].m, int64(jobs[i].reply)
-		at = at.Add(s.Costs.writing(bytes))
-		stay := at.Sub(sim.Time(m.Wait))
-		m.Wait = stay - m.Work
-		if measured {
-			s.usage.answered(m, bytes, stay)
-		}
-		s.Net.ToClient(at, s.id, jobs[i].ref, m, bytes)
-	}
 }

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"slices"
+
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -8,78 +10,75 @@ import (
 // A replica that has nothing to do but to follow its primary is not woken for each part of the replication stream.
 // What it would have done is computed when it wakes for something else, or when somebody looks.
 
+// followsPlainly reports whether the node is a replica to which the stream does nothing but to keep it busy and to
+// change its keys, and nothing is done to it at an instant.
+func (s *server) followsPlainly(at sim.Time) bool {
+	return !s.repl.Primary && at < s.Net.Calm() && s.repl.InSync() && len(s.repl.Replicas) == 0 && s.Cores == nil &&
+		!s.persists() && s.process.killAt == sim.Never && !s.unread.any() && !s.loading.active && !s.child.active &&
+		s.stats == nil && s.monitors.clients == 0 && s.refusals&^paused == 0 && !s.cycle.halted &&
+		s.Input.Design == OneThread
+}
+
+// isStream reports whether a message is a part of the replication stream that wants no answer.
+func (s *server) isStream(m *wire.Message) bool {
+	return m.Kind == wire.Replicate && m.Flags == 0 && s.repl.Hears(m.From, m.Conn)
+}
+
 // ignoreStream says until when the replica need not be woken for what its primary sends: its next timer, or until
 // something may be done to it. Its thread sleeps from an instant on, which may be in the past.
 func (s *server) ignoreStream(at sim.Time) {
-	until := sim.Time(0)
-	if !s.repl.Primary && s.repl.InSync() && len(s.repl.Replicas) == 0 && s.Cores == nil && s.process.severed == 0 &&
-		!s.persists() &&
-		s.process.killAt == sim.Never && !s.unread.any() && !s.loading.active && !s.child.active && s.stats == nil &&
-		s.monitors.clients == 0 && s.refusals&^paused == 0 && !s.cycle.halted && s.Input.Design == OneThread {
-
+	now, until := s.Sched.Now(), sim.Time(0)
+	if s.followsPlainly(now) {
 		until = min(s.timers.due, s.Net.Calm()) - 1
 	}
-	now := s.Sched.Now()
 	s.patient = until > now || at < now
 	s.Sched.Ignore(s.id, until)
 }
 
-// catchUp computes the cycles that the replica has had since it was woken last. It returns when the next one begins,
-// which may be in the past; sim.Never if there is nothing more to do now.
+// catchUp returns when the first cycle begins that has not been computed: now, or in the past.
 func (s *server) catchUp(now sim.Time) sim.Time {
-	rings := now >= s.alarm
-	if rings {
+	if now >= s.alarm {
 		s.alarm = sim.Never
 	}
 	if s.cycle.halted || s.unread.any() || len(s.left)+len(s.links.packets)+len(s.outputs) > 0 {
 		return min(now, s.process.busyUntil) // the thread has not slept since
 	}
 	s.aeApiPoll(now)
-	done := 0
-	for done < len(s.taken) {
-		start := max(s.process.busyUntil, s.taken[done].Due)
-		if start >= now {
-			break
-		}
-		read := s.followCycle(start, s.taken[done:])
-		if read == 0 {
-			now = start
-			break
-		}
-		done += read
-	}
-	s.taken = s.taken[:copy(s.taken, s.taken[done:])]
-	if len(s.taken) == 0 && !rings {
-		s.Sched.Hold(s.id, s.process.busyUntil)
-		if done > 0 && s.alarm > s.timers.due { // as pollFrom does
-			s.setAlarm(s.timers.due)
-		}
-		return sim.Never
-	}
-	return now
+	return min(now, s.nextTaken(s.process.busyUntil))
 }
 
-// followCycle computes a cycle in which the replica reads nothing but the replication stream, and returns how many
-// parts of it there are; 0 if the cycle is not that simple.
-func (s *server) followCycle(start sim.Time, arrived []sim.Delivery) (read int) {
-	end, bytes := start.Add(s.Costs.Turn), int64(0)
-	for ; read < len(arrived) && arrived[read].Due <= start; read++ {
-		m := s.Sched.At(arrived[read].Ref)
-		if m.Kind != wire.Replicate || m.Flags != 0 || !s.repl.Hears(m.From, m.Conn) {
-			return 0
+// replayJobs applies the stream at a replica, and executes the reads between its parts. Parts that follow each other
+// are applied as one, unless keys may come and go, or the primary waits for room. It returns the replies, in a list
+// that has a place for each job.
+func (s *server) replayJobs(jobs []job, replies []wire.Envelope) []wire.Envelope {
+	clear(replies)
+	reads := false
+	joins := s.db.Static() && s.Net.Room(s.id) > 0
+	for i := range jobs {
+		j, m := &jobs[i], jobs[i].m
+		switch {
+		case m.Kind == wire.Request:
+			m.Kind, m.Verdict, m.Owner, m.Work = wire.Reply, wire.OK, s.shard, j.work
+			s.usage.received(j.executed, int64(j.request))
+			s.usage.executed(j.executed, m)
+			if s.Meter.Watch != nil {
+				s.watched(j.executed, m)
+			}
+			if s.Net.Awaited(j.executed, m) {
+				s.Observer.Read(j.began, j.executed, s.id, m.Key)
+			}
+			s.answerJob(j, s.Meter.measuring(j.answered), &replies[j.place])
+			reads = true
+			continue
+		case joins && i+1 < len(jobs) && jobs[i+1].m.Kind == wire.Replicate:
+			jobs[i+1].m.Value += m.Value
+		default:
+			s.apply(j.executed.Add(-m.Work), m)
 		}
-		bytes += int64(m.Value)
-		end = end.Add(s.Costs.Read + m.Work)
+		s.Sched.Free(j.ref)
 	}
-	if bytes > s.Rules.StreamRead || end >= s.timers.due || read > s.readyMost() {
-		return 0
+	if !reads {
+		return nil
 	}
-	at := start.Add(s.Costs.Turn)
-	for _, d := range arrived[:read] {
-		at = s.apply(at.Add(s.Costs.Read), s.Sched.At(d.Ref))
-		s.Sched.Free(d.Ref)
-	}
-	s.usage.busy(start, end)
-	s.process.busyUntil, s.polled = end, s.polled[:0]
-	return read
+	return slices.DeleteFunc(replies, func(e wire.Envelope) bool { return e.M == nil })
 }

@@ -14,7 +14,8 @@ type networking struct {
 	io      *ioThreads // nil where the main thread reads and writes
 	cached  []wire.Key // 1 more than each key that the processor has in its caches; nil where nobody asks
 	single  [1]sim.Ref
-	ordered []entry // scratch
+	ordered []entry        // scratch
+	front   []sim.Delivery // where the memory of taken begins
 }
 
 // messages are all that a process has received and has not answered, and all that it has still to send. Nothing else

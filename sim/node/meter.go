@@ -207,18 +207,17 @@ type tally struct {
 // talliesMax is how many commands are added together, but for cycles with more.
 const talliesMax = 256
 
-// tally returns room for so many commands on one key each. Call tallied with the number that was used.
+// tally returns room for so many commands on one key each, to be filled in.
 func (t *Meter) tally(commands int, measured bool) []tally {
 	l := &t.tallies
 	if len(l.list)+commands > talliesMax || l.measured != measured {
 		t.Settle()
 		l.measured = measured
 	}
-	l.list = slices.Grow(l.list, commands)
-	return l.list[len(l.list) : len(l.list)+commands]
+	first := len(l.list)
+	l.list = slices.Grow(l.list, commands)[:first+commands]
+	return l.list[first:]
 }
-
-func (t *Meter) tallied(commands int) { t.tallies.list = t.tallies.list[:len(t.tallies.list)+commands] }
 
 // Settle brings Slots, Early and KeyCommands up to date.
 func (t *Meter) Settle() {
@@ -299,20 +298,6 @@ func (l *Usage) executed(at sim.Time, m *wire.Message) {
 	}
 }
 
-// call counts a command of the fast path that is executed between From and To, but not for its slot and key.
-func (l *Usage) call(m *wire.Message, request int64) {
-	l.Commands++
-	l.BytesIn += request
-	l.Calls[m.Command].add(m.Work, m.Key, m.Keys)
-}
-
-// answered counts the reply to such a command.
-func (l *Usage) answered(m *wire.Message, bytes int64, stay time.Duration) {
-	l.BytesOut += bytes
-	l.Stay += stay
-	l.Calls[m.Command].Written += bytes
-}
-
 // add counts a call.
 func (c *CallUsage) add(work time.Duration, key wire.Key, keys uint16) {
 	c.Count++
@@ -365,10 +350,15 @@ func (l *Usage) sent(at sim.Time, bytes int64, stay time.Duration) {
 // replied counts the same of a reply that the thread has written itself.
 func (l *Usage) replied(at sim.Time, m *wire.Message, bytes int64, stay time.Duration) {
 	if l.meter.measuring(at) {
-		l.BytesOut += bytes
-		l.Stay += stay
-		l.Calls[m.Command].Written += bytes
+		l.answered(m, bytes, stay)
 	}
+}
+
+// answered counts such a reply that leaves between From and To.
+func (l *Usage) answered(m *wire.Message, bytes int64, stay time.Duration) {
+	l.BytesOut += bytes
+	l.Stay += stay
+	l.Calls[m.Command].Written += bytes
 }
 
 // sentPackets counts packets of the bus.

@@ -2,7 +2,6 @@ package node
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -49,25 +48,37 @@ func (nw *networking) nextTaken(until sim.Time) sim.Time {
 // what it has taken already.
 func (nw *networking) aeApiPoll(until sim.Time) {
 	before := len(nw.taken)
-	nw.taken = nw.Sched.TakeAll(nw.id, until, nw.readyMost(), nw.taken)
+	nw.taken = nw.Sched.TakeAll(nw.id, until, nw.taken)
 	if 0 < before && before < len(nw.taken) && nw.taken[before].Due < nw.taken[before-1].Due {
 		slices.SortStableFunc(nw.taken, func(a, b sim.Delivery) int { return cmp.Compare(a.Due, b.Due) })
 		nw.clients = 0
 	}
 }
 
+// dropTaken removes the first messages that were taken. The rest moves up only when as many have gone, since the queue
+// of a saturated node is long.
+func (nw *networking) dropTaken(n int) {
+	if cap(nw.taken) > cap(nw.front) {
+		nw.front = nw.taken[:0]
+	}
+	nw.taken, nw.clients = nw.taken[n:], max(0, nw.clients-n)
+	if cap(nw.front)-cap(nw.taken) >= len(nw.taken) {
+		nw.taken = append(nw.front, nw.taken...)
+	}
+}
+
 // letNodesPass takes what other nodes have sent out of the queue of clients, if there are more of those than a process
 // accepts (maxclients): those beyond wait outside, and a poll returns everybody else.
 func (nw *networking) letNodesPass(now sim.Time) {
-	if len(nw.taken) < nw.readyMost() {
+	if most := nw.readyMost(); len(nw.taken) < most || nw.taken[most-1].Due > now {
 		nw.clients = 0
 		return
 	}
-	nw.taken = nw.Sched.TakeAll(nw.id, now, math.MaxInt, nw.taken)
-	waiting := nw.taken[:nw.clients]
-	for _, d := range nw.taken[nw.clients:] {
+	waiting, rest := nw.taken[:nw.clients], nw.taken[nw.clients:]
+	for ; len(rest) > 0 && rest[0].Due <= now; rest = rest[1:] {
+		d := rest[0]
 		switch m := nw.Sched.At(d.Ref); {
-		case m.Kind == wire.Request || m.Kind == wire.Dial || d.Due > now:
+		case d.Bulk || m.Kind == wire.Request || m.Kind == wire.Dial:
 			waiting = append(waiting, d)
 		case nw.unread.any() && nw.fromPrimary(m):
 			m.Wait = time.Duration(d.Due)
@@ -77,7 +88,7 @@ func (nw *networking) letNodesPass(now sim.Time) {
 			nw.left = append(nw.left, entry{m: m, ref: d.Ref})
 		}
 	}
-	nw.taken, nw.clients = waiting, len(waiting)
+	nw.taken, nw.clients = append(waiting, rest...), len(waiting)
 }
 
 // listReady lists the connections that are ready, in the order in which epoll returns them.
@@ -94,16 +105,14 @@ func (s *server) listReady(now sim.Time) {
 		s.ready, s.left = append(s.ready, s.left...), s.left[:0]
 	}
 	i, most := 0, s.readyMost()
-	for ; len(s.ready) < most; i++ {
-		if i == len(s.taken) && i >= most {
-			s.taken = s.Sched.TakeAll(s.id, now, most, s.taken)
+	for ; len(s.ready) < most && i < len(s.taken) && s.taken[i].Due <= now; i++ {
+		if d := s.taken[i]; d.Bulk && s.process.severed == 0 { // a long queue is not in the processor's cache
+			s.ready = append(s.ready, entry{m: s.Sched.At(d.Ref), ref: d.Ref})
+		} else {
+			s.receive(d)
 		}
-		if i == len(s.taken) || s.taken[i].Due > now {
-			break
-		}
-		s.receive(s.taken[i])
 	}
-	s.taken, s.clients = s.taken[:copy(s.taken, s.taken[i:])], max(0, s.clients-i)
+	s.dropTaken(i)
 	s.keepOrder(s.ready[first:], now == s.process.busyUntil)
 }
 
@@ -111,6 +120,9 @@ func (s *server) listReady(now sim.Time) {
 // at its end. Epoll is level-triggered: it keeps whom it has returned on its list until it finds nothing to read there,
 // and appends others as their requests arrive.
 func (nw *networking) keepOrder(ready []entry, again bool) {
+	if len(nw.conns) == 0 {
+		return
+	}
 	if again && len(nw.polled) > 0 {
 		for i := range ready {
 			if ready[i].conn != 0 {

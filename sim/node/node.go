@@ -81,7 +81,7 @@ type Shared struct {
 	Processes   int            // of clients
 	WaitTimeout time.Duration  // how long a write waits for the replicas that it asks for; 0: without limit
 	Tracking    *Tracking      // how nodes help clients that keep copies; nil where they do not
-	WritesSeen  bool           // clients read from replicas or keep copies: it matters when a write is executed
+	WritesSeen  bool           // clients keep copies: it matters when a write is executed
 
 	Timers     bool           // nodes run serverCron and all of replication; else nothing ever happens to them
 	Standalone bool           // cluster-enabled no: nodes take any key, and replicas any read
@@ -110,7 +110,8 @@ type common struct {
 	forkPerGiB *sim.Quantiles
 	savePoints []SavePoint
 	topology   gossip.TopologySize // where there is no control plane
-	prices     [wire.Commands]price
+	prices     [wire.Commands]lastPrice
+	batch      batch
 }
 
 // A snapshot is what a child writes for replicas: its keys, and which slots are open.
@@ -128,7 +129,6 @@ type Node struct{ server }
 // A server is the thread of a Redis process: its event loop, and the commands that it executes.
 type server struct {
 	member
-	plain    plainCycle
 	patient  bool // parts of the replication stream do not wake it
 	timers   timers
 	monitors monitors

@@ -32,6 +32,9 @@ func (s *server) writeReplies(at sim.Time, streamAfter, i int) sim.Time {
 		i = 0
 	}
 	for i--; i >= 0; i-- {
+		if i >= plainLeast {
+			at, i = s.writePlain(at, i, streamAfter)
+		}
 		if i == streamAfter {
 			at = s.feedReplicas(at)
 		}

@@ -93,7 +93,7 @@ func (s *server) lookupKeyRead(at sim.Time, slot slots.Slot, key wire.Key, count
 			s.expireIfNeeded(at, key)
 		}
 	case counts:
-		s.Observer.Read(at, s.id, key)
+		s.Observer.Read(s.Sched.Now(), at, s.id, key)
 	}
 	return found
 }

@@ -46,6 +46,9 @@ func (s *Shared) address(id sim.ActorID) (host string, port int) {
 // streamLoad takes the place of a load in the identity of what nodes send each other.
 const streamLoad = 63
 
+// streamID returns the identity of the part of the stream that ends at an offset.
+func streamID(offset uint64) wire.OpID { return wire.NewOpID(streamLoad, offset&(1<<wire.LoadBits-1)) }
+
 // carryOutReplication does what replication wants done, in the time that this takes.
 func (mb *member) carryOutReplication(at sim.Time) sim.Time {
 	o := &mb.repl.Out
@@ -175,7 +178,7 @@ func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
 		mb.repl.Wrote(at, i, &m)
 		ref, sent := mb.Sched.New()
 		*sent = m
-		sent.ID = wire.NewOpID(streamLoad, m.Offset&(1<<wire.LoadBits-1))
+		sent.ID = streamID(m.Offset)
 		mb.usage.sent(at, bytes, 0)
 		mb.Net.Stream(at, mb.lag.Draw(mb.draws.lag, m.Offset), mb.id, id, ref, sent)
 		if mb.repl.OnePiecePerCycle {

@@ -1,6 +1,8 @@
 package replication
 
 import (
+	"cmp"
+	"math"
 	"math/bits"
 	"time"
 
@@ -31,29 +33,36 @@ func (s *State) Feed(bytes int64, work time.Duration) uint64 {
 	return s.Offset
 }
 
-// Even reports whether all replicas have been sent all of the stream, and get so many bytes more in one piece.
-func (s *State) Even(bytes int64) bool {
-	if hard := s.ReplicaBufferHard; s.asksAcks || bytes > s.PieceBytes || hard > 0 && bytes >= hard ||
-		s.ReplicaBufferSoft > 0 && bytes >= s.ReplicaBufferSoft {
-
-		return false
-	}
+// Even reports whether all of the stream has been given to all replicas.
+func (s *State) Even() bool {
 	for i := range s.Replicas {
-		r := &s.Replicas[i]
-		if r.state != online || r.onAck || r.closed || r.output.Bytes > 0 || r.buffered != s.Offset {
+		if s.Replicas[i].buffered != s.Offset {
 			return false
 		}
 	}
 	return true
 }
 
-// FeedEven is TakeWritten, and FeedReplica, Next and Wrote for each replica, where Even says that they have nothing to
-// decide.
-func (s *State) FeedEven() Part {
+// Room returns how many bytes of the stream all replicas get at once and in one piece; 0 if one of them would not.
+func (s *State) Room() int64 {
+	if s.asksAcks || s.OnePiecePerCycle {
+		return 0
+	}
+	for i := range s.Replicas {
+		r := &s.Replicas[i]
+		if r.state != online || r.onAck || r.closed || r.output.Bytes > 0 {
+			return 0
+		}
+	}
+	return min(s.PieceBytes, cmp.Or(s.ReplicaBufferHard, math.MaxInt64)-1, cmp.Or(s.ReplicaBufferSoft, math.MaxInt64)-1)
+}
+
+// FeedEven is TakeWritten, and FeedReplica, Next and Wrote for each replica, if they were Even and had Room.
+func (s *State) FeedEven() {
 	for i := range s.Replicas {
 		s.Replicas[i].buffered, s.Replicas[i].softSince = s.Offset, sim.Never
 	}
-	return s.TakeWritten()
+	s.TakeWritten()
 }
 
 // Conn returns the generation of the replica's connection.

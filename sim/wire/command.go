@@ -232,6 +232,9 @@ func (c Command) String() string { return commands[c].name }
 // Writes reports whether c may change data, so that only a primary executes it.
 func (c Command) Writes() bool { return writing.has(c) }
 
+// Kind returns whether an operation of this one command reads or writes.
+func (c Command) Kind() OpKind { return OpKind(writing >> (c & 63) & 1) }
+
 // Multi reports whether c takes several keys, which must share a slot.
 func (c Command) Multi() bool { return c.is(multi) }
 

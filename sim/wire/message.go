@@ -149,6 +149,9 @@ type Message struct {
 	Flags   Flags
 }
 
+// An Envelope is one of several messages that are sent together.
+type Envelope = sim.Envelope[Message]
+
 // Draw returns the index of draws about this command on this hop: it is different for each command of an operation and
 // for each hop. The two lowest of the 64 bits are free for the caller.
 func (m *Message) Draw() uint64 {

@@ -1,0 +1,61 @@
+package node
+
+import (
+	"hotslot/sim"
+	"hotslot/sim/network"
+	"hotslot/sim/wire"
+)
+
+// Between two timers, healthy nodes have nothing to tell each other or their clients. They promise that, so clients
+// send the requests of some milliseconds at once, and nodes compute the cycles for all of them.
+
+// horizon returns up to when the node knows all that reaches it. It is now at least.
+func (s *server) horizon() sim.Time {
+	now := s.Sched.Now()
+	switch primary := s.repl.Link.Primary; {
+	case s.Cores != nil:
+		return now
+	case s.repl.Primary:
+		return s.Net.Horizon(now)
+	case s.keepsUp(now) && s.Observer.UpToDate(primary): // no further than its primary has computed
+		return max(now, min(s.Net.Horizon(now), s.Sched.Due(primary)-1))
+	}
+	return now
+}
+
+// keepsUp reports whether a replica follows its primary plainly, and so closely that the primary does not wait for it.
+func (s *server) keepsUp(now sim.Time) bool {
+	return s.followsPlainly(now) && s.Net.Room(s.id) == network.SendBytes
+}
+
+// SilentUntil returns an instant before which the node sends nothing but the replication stream and replies that end
+// their operations, if it gets no more than network.AheadBytes of plain commands for its own slots meanwhile. A
+// process that does not run has no slots.
+func (s *server) SilentUntil(now sim.Time) sim.Time {
+	switch {
+	case !s.Up():
+		return s.Sched.Due(s.id)
+	case s.cycle.halted || !s.servesPlainly() || !s.unoccupied() || s.persists() || s.OutputLimit != OutputLimit{} ||
+		s.process.severed > now,
+		s.repl.Primary && s.streamRoom() < 2*network.AheadBytes,
+		!s.repl.Primary && !s.keepsUp(now):
+
+		return now
+	}
+	until, weight := s.timers.due, 0
+	look := func(d sim.Delivery) bool {
+		m := s.Sched.At(d.Ref)
+		plain := m.Kind == wire.Request && m.Conn == 0 && m.Call == 0 && len(s.priceJobs([]job{{m: m}})) > 0
+		if !plain && !s.isStream(m) {
+			until = min(until, d.Due)
+		}
+		if weight += network.RequestWeight + int(m.Value) + int(m.Longer); weight > network.AheadBytes {
+			until = now
+		}
+		return until > now
+	}
+	for i := 0; i < len(s.taken) && look(s.taken[i]); i++ {
+	}
+	s.Sched.Coming(s.id, look)
+	return until
+}
