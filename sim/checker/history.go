@@ -96,7 +96,11 @@ type shard struct {
 	roof   int                 // length at which writes are retired
 	linked uint64              // writes up to this one know the one before it to the same key
 	last   map[wire.Key]uint64 // WriteHistory.last of keys that have moved; looked up, never walked
+
+	newest [newestCells]uint64 // by the lowest bits of keys: the highest offset of a write to any of them
 }
+
+const newestCells = 1024
 
 // A history is what a primary writes from its promotion on.
 type history struct {
@@ -291,6 +295,7 @@ func (wh *WriteHistory) WroteAll(id sim.ActorID, writes []node.Write) {
 		w := &writes[i]
 		if logged && i < len(writes)-1 && wh.Writes[w.Key] > 0 { // Wrote does the rest with the last one
 			wh.Writes[w.Key]++
+			h.shard.newest[w.Key%newestCells] = max(h.shard.newest[w.Key%newestCells], w.Offset)
 			e := h.shard.log.Extend()
 			e.point, e.at, e.began, e.before, e.key, e.acked = point{h.in, w.Offset}, w.At, w.Began, 0, w.Key, 1
 			continue
@@ -305,6 +310,7 @@ func (wh *WriteHistory) WroteAll(id sim.ActorID, writes []node.Write) {
 func (wh *WriteHistory) log(at sim.Time, h *holder, key wire.Key, offset uint64, acked amount) {
 	sh := h.shard
 	h.offset, h.in.end, wh.now = offset, offset, at
+	sh.newest[key%newestCells] = max(sh.newest[key%newestCells], offset)
 	if len(sh.holders) == 1 && sh.origin != nil && h.has(sh.common) && !wh.moved.Has(key) {
 		sh.common = h.point // there is nobody who could lack it
 		return
@@ -367,6 +373,11 @@ func (wh *WriteHistory) UpToDate(node sim.ActorID) bool {
 // Read notes a read, of an event loop cycle that began at another instant.
 func (wh *WriteHistory) Read(began, at sim.Time, node sim.ActorID, key wire.Key) {
 	if at < wh.from || at >= wh.to {
+		return
+	}
+	if h := &wh.holders[node]; wh.moved == nil && h.in != nil && h.in == h.shard.authority && h.in == h.shard.origin &&
+		h.shard.newest[key%newestCells] <= h.offset { // most reads, without a look at tables of all keys
+
 		return
 	}
 	if missed := wh.missed(began, node, key); missed <= at {

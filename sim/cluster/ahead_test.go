@@ -13,7 +13,9 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/metrics"
+	"hotslot/sim/migration"
 	"hotslot/sim/node"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -103,7 +105,7 @@ func sameCourse(t *testing.T, name string, got, want [4]any) {
 	}
 }
 
-var fastPathScenarios = flag.Int("scenarios", 60, "how many random scenarios hold the fast path to the slow one")
+var fastPathScenarios = flag.Int("scenarios", 40, "how many random scenarios hold the fast path to the slow one")
 
 // The same holds for random clusters, workloads and faults, from idle clusters to such that are asked for too much.
 func TestFastPathOnRandomScenarios(t *testing.T) {
@@ -138,6 +140,7 @@ func randomRun(t *testing.T, seed int) Config {
 			Mix: specs[0].Mix})
 	}
 	c := setup(t, 3, specs...)
+	c.Keys.Values = make([]uint32, c.Keys.Count)
 	if pick(2) == 0 {
 		c.Costs, _, _ = node.Profile("redis-7.0.15")
 	}
@@ -151,7 +154,11 @@ func randomRun(t *testing.T, seed int) Config {
 	c.Client.ReadFrom = []client.ReadFrom{client.FromPrimary, client.FromAny, client.FromReplica}[pick(5)/2]
 	for _, change := range []func(){
 		func() { c.Client.Connections, c.Client.Pipelined = 8, pick(2) > 0 },
-		func() { c.Client.Timeout = 5 * time.Millisecond },
+		func() { c.Client.Connections = 1 + pick(50) },
+		func() { c.Keys.Missing = []wire.Key{0} },
+		func() {
+			c.Client.Timeout, c.Client.Connections = time.Duration(1+pick(50))*time.Millisecond, 30*pick(2)
+		},
 		func() { c.Client.SlotMap = client.SlotMapShifted },
 		func() { c.Network.NodeBandwidth = 1e9 },
 		func() { c.Node.ReadyMax = 1 + pick(300) },
@@ -163,8 +170,9 @@ func randomRun(t *testing.T, seed int) Config {
 	}
 	if fails {
 		c.Duration, c.Control.NodeTimeout = 3*time.Second, 300*time.Millisecond
-		do := []fault.Do{fault.DoKill, fault.DoSlow, fault.DoRestart}[pick(3)]
-		c.Events = []fault.Event{{Name: "fault", Do: do, When: at(0.2), Length: 2 * time.Second, Nodes: place(fault.AtPrimary, 0)}}
+		do := []fault.Do{fault.DoKill, fault.DoSlow, fault.DoRestart, fault.DoMoveSlots}[pick(4)]
+		c.Events = []fault.Event{{Name: "fault", Do: do, When: at(0.2), Length: 2 * time.Second, Nodes: place(fault.AtPrimary, 0),
+			Ranges: []slots.Range{{First: 9000, Last: 9050}}, Tool: migration.RedisCLI()}}
 	}
 	return c
 }

@@ -31,6 +31,7 @@ type Schedule struct {
 	agenda    []item      // what is known to come, in order
 	cuts      []int       // by event: the number of its partition or link in the network; -1 none
 	announced [][]int     // by event: the nodes that will be killed, as they were chosen when that was announced
+	tools     int         // that move slots, or have until a moment ago
 	alerts    []alertRule // events that wait for a rule
 }
 
@@ -57,7 +58,11 @@ const (
 	end                    // what an event does when its time is over
 	fill                   // nodes that were added get slots, when all know them
 	look                   // at what monitoring shows
+	settle                 // all nodes have carried out what a tool has told them
 )
+
+// settling is how long after the end of a tool that is.
+const settling = time.Second
 
 // Register makes the schedule an actor, which knows when the first events are due.
 func (s *Schedule) Register() {
@@ -84,7 +89,7 @@ func (s *Schedule) Register() {
 // far. Events that wait for something else, and tools that move slots, may come at any time.
 func (s *Schedule) lookahead() {
 	until := sim.Never
-	if len(s.waiting) > 0 || s.Operator != nil {
+	if len(s.waiting) > 0 || s.tools > 0 {
 		until = 0
 	} else if len(s.agenda) > 0 {
 		until = s.agenda[0].at
@@ -144,6 +149,8 @@ func (s *Schedule) Wake(now sim.Time) {
 			s.end(now, it.event)
 		case fill:
 			s.fill(now, it.event)
+		case settle:
+			s.tools--
 		case look:
 			s.checkAlerts(now)
 		}
@@ -154,8 +161,16 @@ func (s *Schedule) Wake(now sim.Time) {
 	s.lookahead()
 }
 
-// Notice looks whether events wait for what has happened.
-func (s *Schedule) Notice(e wire.Event) { s.happened(e.At, "", &e) }
+// Notice looks whether events wait for what has happened, and whether tools are at work.
+func (s *Schedule) Notice(e wire.Event) {
+	switch e.Kind {
+	case wire.EventMigrationStarted:
+		s.tools++
+	case wire.EventMigrationDone, wire.EventMigrationFailed:
+		s.add(item{e.At.Add(settling), -1, settle})
+	}
+	s.happened(e.At, "", &e)
+}
 
 // happened looks whether events wait for another event, by its name, or for something on the timeline.
 func (s *Schedule) happened(at sim.Time, name string, seen *wire.Event) {

@@ -134,8 +134,7 @@ func New(k *Keys, id sim.ActorID, of slots.Owner) DB {
 	return db
 }
 
-// Static reports whether it is certain that the node has all keys of its slots and nothing happens to them: none
-// expires, is evicted or is a collection, and it does not matter which ones are used.
-func (db *DB) Static() bool {
-	return !db.Index.Sparse() && db.Expires == nil && db.Elements == nil && db.used == nil && db.lfu == nil
+// Timeless reports whether using a key that the node has changes nothing: keys do not expire, grow or age.
+func (db *DB) Timeless() bool {
+	return db.Expires == nil && db.Elements == nil && db.used == nil && db.lfu == nil
 }

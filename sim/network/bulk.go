@@ -35,11 +35,11 @@ func (n *Network) ToNodes(list []wire.Envelope) {
 	n.sched.PostAll(list)
 }
 
-// ToClients does what ToClient does for whole replies of a node, likewise.
+// ToClients does what ToClient does for whole replies of a node, which leave at the instants of their envelopes.
 //
 //go:noinline
 func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
-	if !n.Indifferent() || n.bulk == nil {
+	if !n.Indifferent() || n.bulk == nil || len(n.conns[node]) > 1 { // some connections keep their order
 		for _, e := range list {
 			n.ToClient(e.At, node, e.Ref, e.M, e.M.ReplyBytes())
 		}

@@ -23,8 +23,11 @@ type batch struct {
 	parts   [jobsMax]wire.Envelope // of the stream, for one replica
 }
 
-// jobsMax is how many jobs a batch has at most.
-const jobsMax = 256
+// A batch has no more jobs than stay in the processor's nearest cache, but for a single cycle with more.
+const (
+	jobsMost = 128
+	jobsMax  = 1024
+)
 
 // A job is a command of a batch, or a part of the replication stream that a replica reads.
 type job struct {
@@ -61,23 +64,37 @@ func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
 		return 0, false
 	}
 	serves, follows := s.servesPlainly(), s.followsPlainly(now)
-	if m := s.Sched.At(s.taken[0].Ref); !(serves && m.Kind == wire.Request && m.Conn == 0 || follows) {
+	if m := s.Sched.At(s.taken[0].Ref); !(serves && m.Kind == wire.Request || follows) {
 		return 0, false
 	}
 	horizon := s.horizon()
 	s.aeApiPoll(horizon)
-	limit := min(s.process.killAt, s.timers.due-1, s.Meter.steadyUntil(now), s.usage.ruler.Next(now))
+	limit := min(s.process.killAt, s.timers.due-1, s.Meter.steadyUntil(now))
 	for end = now; len(s.taken) > 0 && max(end, s.taken[0].Due) <= horizon; plain = true {
-		jobs, known := s.priceJobs(s.listJobs(serves, follows)), horizon
+		taken := s.taken[:min(len(s.taken), jobsMax, s.readyMost())]
+		if len(taken) > jobsMost && taken[jobsMost].Due > max(end, taken[0].Due) {
+			taken = taken[:jobsMost]
+		}
+		jobs, known := s.listJobs(taken, serves, follows), horizon
+		if len(s.conns) > 0 {
+			jobs = s.readOnce(jobs, taken[0].Due <= end && (plain || now == s.process.busyUntil))
+		}
+		jobs = s.priceJobs(jobs)
 		if len(jobs) < len(s.taken) {
 			known = min(horizon, s.taken[len(jobs)].Due-1)
 		}
 		if jobs = s.planCycles(jobs, end, known, limit); len(jobs) == 0 {
 			break
 		}
+		last := jobs[jobs[len(jobs)-1].place:] // the jobs of the last cycle
+		end, s.polled = last[0].answered, s.polled[:0]
+		for i := range last {
+			if m := last[i].m; m.Conn != 0 && m.Kind == wire.Request {
+				s.polled = append(s.polled, m.Conn)
+			}
+		}
 		s.runJobs(jobs, s.Meter.measuring(now))
 		s.dropTaken(len(jobs))
-		end, s.polled = jobs[jobs[len(jobs)-1].place].answered, s.polled[:0]
 	}
 	return end, plain
 }
@@ -89,10 +106,11 @@ func (s *server) unoccupied() bool {
 		(s.control.state == nil || !s.control.state.Pending())
 }
 
-// servesPlainly reports whether plain commands have no other effects than those of executeJobs and replayJobs: the node
-// has all keys of its slots, and nobody watches.
+// servesPlainly reports whether plain commands have no other effects than those of executeJobs and replayJobs: nothing
+// depends on when keys are used, and nobody watches.
 func (s *server) servesPlainly() bool {
-	return s.refusals == 0 && s.db.Static() && !s.AppendOnly && !s.child.active && !s.atomic.Exporting() &&
+	return s.refusals == 0 && s.db.Timeless() && (s.repl.Primary || !s.db.Index.Sparse()) &&
+		!s.AppendOnly && !s.child.active && !s.atomic.Exporting() &&
 		s.Input.Design == OneThread && s.tracker == nil && s.stats == nil && s.monitors.clients == 0 &&
 		(!s.common.superseded || !s.repl.Primary || s.Observer.UpToDate(s.id))
 }
@@ -110,16 +128,15 @@ func (s *Shared) newPrice(command wire.Command, value uint32, longer int16) last
 	return lastPrice{p, value, longer, command.Plain() && (s.WriteBytesMax == 0 || reply <= s.WriteBytesMax)}
 }
 
-// listJobs makes jobs of the first messages that were taken: requests on connections of their own, if the node serves
-// such, and the stream, if it follows one.
+// listJobs makes jobs of the first of some messages: requests, if the node serves plainly, and the stream, if it
+// follows plainly.
 //
 //go:noinline
-func (s *server) listJobs(serves, follows bool) []job {
-	taken := s.taken[:min(len(s.taken), jobsMax, s.readyMost())]
+func (s *server) listJobs(taken []sim.Delivery, serves, follows bool) []job {
 	jobs := s.common.batch.jobs[:len(taken)]
 	for i, d := range taken {
 		m := s.Sched.At(d.Ref)
-		if !(serves && m.Kind == wire.Request && m.Conn == 0 || follows && s.isStream(m)) {
+		if !(serves && m.Kind == wire.Request && int(m.Conn) < max(1, len(s.conns)) || follows && s.isStream(m)) {
 			return jobs[:i]
 		}
 		j := &jobs[i]
@@ -128,11 +145,38 @@ func (s *server) listJobs(serves, follows bool) []job {
 	return jobs
 }
 
+// readOnce returns jobs up to the first whose connection has more to read than this one request, is about to be closed
+// by a timeout, or would be read out of turn (keepOrder): it comes twice or, if the thread has not slept since, was
+// read in the last cycle.
+func (nw *networking) readOnce(jobs []job, again bool) []job {
+	nw.batches++
+	for i := 0; again && i < len(nw.polled); i++ {
+		nw.conns[nw.polled[i]].batch = nw.batches
+	}
+	for i := range jobs {
+		if m := jobs[i].m; m.Conn != 0 && m.Kind == wire.Request {
+			c := &nw.conns[m.Conn]
+			if c.ready || c.resumed || c.batch == nw.batches || m.RequestBytes() > readBytesMax ||
+				m.Call != 0 && !nw.Net.Awaited(nw.Sched.Now().Add(2*cycleMax), m) {
+
+				return jobs[:i]
+			}
+			c.batch = nw.batches
+		}
+	}
+	return jobs
+}
+
 // priceJobs finds out what jobs cost, and returns them up to the first that is not plain. A plain command is for one
-// key of the node, and wants nothing but its value.
+// key that the node has, and wants nothing but its value.
 //
 //go:noinline
 func (s *server) priceJobs(jobs []job) []job {
+	for i := 0; s.repl.Primary && s.db.Index.Sparse() && i < len(jobs); i++ {
+		if m := jobs[i].m; m.Keys != 1 || !m.Command.Plain() || !s.db.Has(m.Slot, m.Key) || s.db.Index.Gone(m.Key) {
+			jobs = jobs[:i]
+		}
+	}
 	for i := range jobs {
 		j, m := &jobs[i], jobs[i].m
 		if m.Kind == wire.Replicate {
@@ -166,7 +210,8 @@ func (s *server) planCycles(jobs []job, from, horizon, limit sim.Time) []job {
 	if !s.repl.Even() {
 		room = 0
 	}
-	first, end, busy := 0, from, time.Duration(0)
+	first, end := 0, from
+	busy, bucket := time.Duration(0), s.usage.ruler.Next(from) // in the bucket of the series that ends then
 	for first < len(jobs) {
 		began := max(end, jobs[first].due)
 		at, next := began.Add(costs.Turn), first
@@ -187,7 +232,11 @@ func (s *server) planCycles(jobs []job, from, horizon, limit sim.Time) []job {
 
 			break
 		}
-		end, busy = at, busy+at.Sub(began)
+		if end, busy = at, busy+at.Sub(began); end > bucket {
+			s.usage.busy(from, from.Add(busy-end.Sub(began)))
+			s.usage.busy(began, end)
+			from, busy, bucket = end, 0, s.usage.ruler.Next(end)
+		}
 		for place := uint32(next); first < next; first++ { // the first reply leaves last
 			j := &jobs[first]
 			place--
@@ -196,7 +245,7 @@ func (s *server) planCycles(jobs []job, from, horizon, limit sim.Time) []job {
 			at, feeding = at.Add(-j.writing-before), feeding-before
 		}
 	}
-	s.usage.busy(from, from.Add(busy)) // all in one bucket of the series
+	s.usage.busy(from, from.Add(busy))
 	return jobs[:first]
 }
 
@@ -337,7 +386,7 @@ func (s *server) readPlain(at sim.Time) sim.Time {
 		return at
 	}
 	limit, measured := min(c.limit, s.Meter.steadyUntil(at)), s.Meter.measuring(at)
-	for most := plainLeast; ; most = min(4*most, jobsMax/2) { // so that little is in vain where few are plain
+	for most := plainLeast; ; most = min(4*most, jobsMost) { // so that little is in vain where few are plain
 		ready := s.ready[c.next:min(len(s.ready), c.next+most)]
 		jobs, n := s.priceJobs(s.listRequests(ready)), 0
 		for ; n < len(jobs) && at.Add(s.Costs.Read+jobs[n].work) <= limit; n++ {
@@ -380,7 +429,7 @@ func (s *server) listRequests(ready []entry) []job {
 //
 //go:noinline
 func (s *server) writePlain(at sim.Time, i, streamAfter int) (sim.Time, int) {
-	stop := max(0, i-jobsMax/2)
+	stop := max(0, i-jobsMost)
 	if streamAfter <= i {
 		stop = max(stop, streamAfter)
 	}

@@ -16,7 +16,7 @@ func (s *server) followsPlainly(at sim.Time) bool {
 	return !s.repl.Primary && at < s.Net.Calm() && s.repl.InSync() && len(s.repl.Replicas) == 0 && s.Cores == nil &&
 		!s.persists() && s.process.killAt == sim.Never && !s.unread.any() && !s.loading.active && !s.child.active &&
 		s.stats == nil && s.monitors.clients == 0 && s.refusals&^paused == 0 && !s.cycle.halted &&
-		s.Input.Design == OneThread
+		s.Input.Design == OneThread && !s.common.setslotReplicated
 }
 
 // isStream reports whether a message is a part of the replication stream that wants no answer.
@@ -48,12 +48,12 @@ func (s *server) catchUp(now sim.Time) sim.Time {
 }
 
 // replayJobs applies the stream at a replica, and executes the reads between its parts. Parts that follow each other
-// are applied as one, unless keys may come and go, or the primary waits for room. It returns the replies, in a list
+// are applied as one, unless it matters when keys are written, or the primary waits for room. It returns the replies, in a list
 // that has a place for each job.
 func (s *server) replayJobs(jobs []job, replies []wire.Envelope) []wire.Envelope {
 	clear(replies)
 	reads := false
-	joins := s.db.Static() && s.Net.Room(s.id) > 0
+	joins := s.db.Timeless() && s.Net.Room(s.id) > 0
 	for i := range jobs {
 		j, m := &jobs[i], jobs[i].m
 		switch {

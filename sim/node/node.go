@@ -103,15 +103,17 @@ type common struct {
 	// superseded says that a node has been promoted or has lost its data: there may be
 	// a primary now that reads what is stale.
 	superseded bool
-	migration  *migration.AtomicEnv
-	nodes      []*Node
-	fsync      *sim.Quantiles // of Persistence.Fsync, and likewise
-	forkStall  *sim.Quantiles
-	forkPerGiB *sim.Quantiles
-	savePoints []SavePoint
-	topology   gossip.TopologySize // where there is no control plane
-	prices     [wire.Commands]lastPrice
-	batch      batch
+	// setslotReplicated says that a replication stream may change more than keys.
+	setslotReplicated bool
+	migration         *migration.AtomicEnv
+	nodes             []*Node
+	fsync             *sim.Quantiles // of Persistence.Fsync, and likewise
+	forkStall         *sim.Quantiles
+	forkPerGiB        *sim.Quantiles
+	savePoints        []SavePoint
+	topology          gossip.TopologySize // where there is no control plane
+	prices            [wire.Commands]lastPrice
+	batch             batch
 }
 
 // A snapshot is what a child writes for replicas: its keys, and which slots are open.
