@@ -58,7 +58,7 @@ func (e *Evidence) Costs(work []Workload) (c Costs, ok bool) {
 		if l == nil || l.CPU <= 0 || l.Rate()*l.Seconds < least {
 			continue
 		}
-		execution := l.sum(func(c Calls) float64 { return c.Usec / 1e6 })
+		execution := l.usec() / 1e6
 		cpu = append(cpu, l.CPU-min(execution, 0.9*l.CPU))
 		requests = append(requests, l.arrivals(work))
 		weight = append(weight, noise*l.CPU+0.0005)

@@ -327,7 +327,9 @@ func TestHotByTools(t *testing.T) {
 	even, uneven := served("1", 10_000)+served("2", 10_000), served("1", 30_000)+served("2", 10_000)
 	for _, tt := range []struct{ nodes, info, tool, want string }{
 		{nodes, even, "key\nb\ndb\n0\nqps\n400\n", "20% of them for b (slot 3300)"},
-		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", "25% of them in slot 7"},
+		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", ""}, // one interruption
+		{nodes, served("1", 1e6) + served("2", 1e6), "7\nkey-count\n1\ncpu-usec\n1001000\n", "25% of them in slot 7"},
+		{nodes, uneven, "tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nb\n9\n", "50% of them for b (slot 3300)"},
 		{nodes, uneven, fmt.Sprintf(scan, 160), "50% of them for b (slot 3300)"},
 		{nodes, uneven, fmt.Sprintf(scan, 22), ""},
 		{nodes, "", fmt.Sprintf(scan, 160), "slot 3300 is hot"},

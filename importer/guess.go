@@ -85,7 +85,7 @@ func (w *Workload) above(usual map[string]float64, n *Node) Workload {
 func (e *Evidence) takeHot(n *Node, from *Workload, usual map[string]float64) []Workload {
 	keys, source, share := e.busyKeys(n)
 	hot, all := from.above(usual, n), from.Rate()
-	if hot.Rate() < 0.8*share*all { // the other primaries have hot keys, too, or nobody asked them
+	if hot.Rate() <= excess*all { // the other primaries may have hot keys, too, or nobody asked them
 		hot = from.part(min(share, 1))
 	}
 	if hot.Rate() <= excess*all {
@@ -104,6 +104,12 @@ func (e *Evidence) takeSlow(n *Node, from *Workload) (all []Workload) {
 		}
 		w := Workload{Keys: []string{keyIn("large", n.owns)}, Source: unknownKeys, Count: 1, Size: 1,
 			Calls: map[string]float64{name: from.Calls[name]}, Whole: []string{name}}
+		for _, k := range e.HotKeys {
+			if n.owns(int(slots.Of(k.Name))) && n.Load.isSlowKey(k) {
+				w.Keys[0], w.Source = k.Name, k.Tool
+				break
+			}
+		}
 		for _, key := range slices.Sorted(maps.Keys(e.BigKeys)) { // a command begins with the letter of its type
 			if big := e.BigKeys[key]; big.isLarge() && big.Type[0] == name[0] && n.owns(int(slots.Of(key))) {
 				w.Keys[0], w.Source = key, "redis-cli --bigkeys"
@@ -124,6 +130,32 @@ func (e *Evidence) takeSlow(n *Node, from *Workload) (all []Workload) {
 func (l *Load) slow(name string) bool {
 	c := l.Calls[name]
 	return runsAs(commandOf(name), c.Mean()) == wire.HGETALL && c.Calls < hotShare*l.Rate()
+}
+
+// slowShare returns the highest share of the execution time that such a command has.
+func (l *Load) slowShare() (share float64) {
+	for name, c := range l.Calls {
+		if l.slow(name) {
+			share = max(share, c.Usec/l.usec())
+		}
+	}
+	return share
+}
+
+// isSlowKey reports whether a key takes the time of such a command. It is large then, and not hot.
+func (l *Load) isSlowKey(k HotKey) bool {
+	slow := l.slowShare()
+	return slow >= standsOut && math.Abs(k.Share-slow) < slow/4
+}
+
+// shareOfCalls returns the share of the commands that a share of the execution time stands for; 0 if a few commands may
+// have taken that time. Servers count it on the wall clock, so one interruption adds milliseconds.
+func (l *Load) shareOfCalls(share float64) float64 {
+	const interruption = 100_000 // microseconds, at most
+	if l.slowShare() >= standsOut || share*l.usec()*l.Seconds < interruption {
+		return 0
+	}
+	return share
 }
 
 // takeOpen takes the calls for an open slot out of those of its two primaries. The target counts an ASKING for each of
@@ -186,11 +218,13 @@ func (e *Evidence) shares(rate float64) map[string]float64 {
 // busyKeys returns the keys that make a primary busier than others, who says so, and their share of its commands; 0:
 // that is unknown.
 func (e *Evidence) busyKeys(n *Node) (keys []string, source string, share float64) {
-	if k := e.hotKey(n); k.Tool != "" {
+	if k := e.hotKey(n); k.Rate > 0 {
 		return []string{k.Name}, k.Tool, k.Share
+	} else if k.Tool != "" {
+		return []string{k.Name}, k.Tool, n.Load.shareOfCalls(k.Share)
 	}
 	if slot := e.hotSlot(n, standsOut); slot >= 0 {
-		return []string{keyOf(slot)}, slotStats, e.slotShare(n, slot)
+		return []string{keyOf(slot)}, slotStats, n.Load.shareOfCalls(e.slotShare(n, slot))
 	}
 	for i := range 16 {
 		keys = append(keys, keyIn(fmt.Sprintf("busy-%d", i), n.owns))
@@ -204,22 +238,15 @@ const standsOut = 0.1
 // hotKey returns the key of a primary that stands out among those that tools list. Some key always comes first.
 func (e *Evidence) hotKey(n *Node) HotKey {
 	own := slices.DeleteFunc(slices.Clone(e.HotKeys), func(k HotKey) bool { return !n.owns(int(slots.Of(k.Name))) })
-	slow, rates := 0.0, 0.0 // the share of the time that large collections take, which makes no key hot
+	rates := 0.0
 	for _, k := range own {
 		rates += k.Rate
 	}
-	if l := n.Load; l != nil {
-		rates = l.Rate()
-		for name, c := range l.Calls {
-			if l.slow(name) {
-				slow = max(slow, c.Usec/l.sum(func(c Calls) float64 { return c.Usec }))
-			}
-		}
+	if n.Load != nil {
+		rates = n.Load.Rate()
+		own = slices.DeleteFunc(own, n.Load.isSlowKey)
 	}
 	for _, k := range own {
-		if math.Abs(k.Share-slow) < slow/2 {
-			continue
-		}
 		if k.Share = cmp.Or(k.Share, k.Rate/max(rates, 1)); k.Share >= standsOut {
 			return k
 		}
@@ -252,7 +279,7 @@ func (e *Evidence) hotSlot(n *Node, least float64) int {
 // slotShare returns a slot's share of the commands of its primary. CLUSTER SLOT-STATS and INFO count since the start.
 func (e *Evidence) slotShare(n *Node, slot int) float64 {
 	all := change(newSample(), n.Load.last, 1)
-	return e.shareOf(slot, all.sum(func(c Calls) float64 { return c.Usec }), n.Load.last.Numbers["total_net_input_bytes"])
+	return e.shareOf(slot, all.usec(), n.Load.last.Numbers["total_net_input_bytes"])
 }
 
 // shareOf returns a slot's share of commands that took some time and bytes of requests. It is the lower of the two

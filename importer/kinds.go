@@ -2,6 +2,7 @@ package importer
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -92,10 +93,11 @@ func (r *reader) nothing([]byte) error { return nil }
 // errorLine reads what a server answered instead. Tools for hot keys refuse many servers, which is no news.
 func (r *reader) errorLine(line []byte) error {
 	text := strings.TrimPrefix(string(line), "(error) ")
-	switch r.lastError, _, _ = strings.Cut(text, " "); {
-	case r.lastError == "NOAUTH":
+	code, _, _ := strings.Cut(text, " ")
+	switch r.lastError = cmp.Or(code, r.lastError); { // an empty line follows
+	case code == "NOAUTH":
 		r.refuse(r.place, "the server wants a password, and answered nothing else. Run redis-cli again with REDISCLI_AUTH set")
-	case r.lastError == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // aws, kubectl
+	case code == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // aws, kubectl
 		r.refuse(r.place, text)
 	}
 	return nil

@@ -178,7 +178,7 @@ func TestMonitorOfDeadPrimary(t *testing.T) {
 func TestTrackingOfOthers(t *testing.T) {
 	redisCLI(t, `
 *"INFO ALL") echo redis_version:8.8.0 ;;
-*"HOTKEYS START"*) echo ERR hotkey tracking session already in progress ;;`)
+*"HOTKEYS START"*) echo ERR hotkey tracking session already in progress; echo ;;`)
 	said := ""
 	err := NewEvidence().ReadLive(t.Context(), "redis://localhost", Watch{Say: func(command string) { said += command + "\n" }})
 	if err != nil || strings.Count(said, "HOTKEYS") != 1 {

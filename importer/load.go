@@ -26,6 +26,9 @@ type Load struct {
 // Rate returns the calls of clients.
 func (l *Load) Rate() float64 { return l.sum(func(c Calls) float64 { return c.Calls }) }
 
+// usec returns how long they run.
+func (l *Load) usec() float64 { return l.sum(func(c Calls) float64 { return c.Usec }) }
+
 // arrivals returns how many reads from connections a second of the simulation has: those that there were or, if nobody
 // knows which commands came together, one for each. Each then has its part of the cost of a read.
 func (l *Load) arrivals(work []Workload) float64 {
@@ -194,7 +197,7 @@ const rateMax = 20e6
 
 // possible reports whether one thread can do so much, if its clock is somewhat off.
 func (l *Load) possible() bool {
-	return l.CPU < 1.5 && l.Rate() < rateMax && l.sum(func(c Calls) float64 { return c.Usec }) < 10e6
+	return l.CPU < 1.5 && l.Rate() < rateMax && l.usec() < 10e6
 }
 
 // measure finds out what each node did, without what scripts called.
