@@ -78,7 +78,7 @@ func Capacity(ctx context.Context, s *scenarios.Scenario, q Question) (*result.C
 				out.Keep = append(out.Keep, l.Expr)
 			}
 		}
-		if q.Shard.has(i) {
+		if q.Shard.Has(i) {
 			all = append(all, one)
 		}
 	}

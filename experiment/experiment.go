@@ -181,7 +181,7 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 		wg.Go(func() {
 			for i, ok := take(); ok; i, ok = take() {
 				seed, strategy := i/len(e.plans), i%len(e.plans)
-				if e.shard.has(i) && e.samples[strategy][seed] == nil && !e.overruns.known(strategy) {
+				if e.shard.Has(i) && e.samples[strategy][seed] == nil && !e.overruns.known(strategy) {
 					s, err := e.runOne(ctx, e.plans[strategy], e.seed(seed))
 					if err != nil && !e.overruns.took(strategy, err) {
 						cancel(err)

@@ -5,23 +5,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
-	"strings"
 
 	"hotslot/result"
 	"hotslot/scenarios"
 	"hotslot/workloads"
 )
-
-// A Shard is the share of one of several machines: number Index, from 1, of so many.
-type Shard struct {
-	Index int `json:"index"`
-	Of    int `json:"of"`
-}
-
-// has reports whether a shard has the i-th of all that is shared out. Each takes every n-th, so that all take about as
-// long. The zero value has everything.
-func (s Shard) has(i int) bool { return s.Of == 0 || i%s.Of == s.Index-1 }
 
 // A Part is what a shard has found: some runs of an experiment, or the capacity of some strategies. It is plain data,
 // from which Merge and MergeCapacity make the whole to the last bit.
@@ -140,30 +128,12 @@ func MergeCapacity(s *scenarios.Scenario, parts []*Part) (*result.Capacity, erro
 
 // complete reports parts that are missing, doubled, or of something else.
 func complete(s *scenarios.Scenario, parts []*Part) error {
-	times := make([]int, max(0, parts[0].Of))
+	var shards []Shard
 	for _, p := range parts {
-		switch {
-		case p.Hash != s.Hash:
+		if p.Hash != s.Hash {
 			return fmt.Errorf("part %d is of another version of %s. Run it again", p.Index, s.File)
-		case p.Of != len(times) || p.Index < 1 || p.Index > p.Of:
-			return fmt.Errorf("part %d is one of %d, and others are of %d. Delete the older ones", p.Index, p.Of, len(times))
 		}
-		times[p.Index-1]++
+		shards = append(shards, p.Shard)
 	}
-	var missing, doubled []string
-	for i, n := range times {
-		if name := strconv.Itoa(i + 1); n == 0 {
-			missing = append(missing, name)
-		} else if n > 1 {
-			doubled = append(doubled, name)
-		}
-	}
-	switch {
-	case missing != nil:
-		return fmt.Errorf("of %d parts, these are missing: %s. Run them, such as with --shard %s/%[1]d", len(times),
-			strings.Join(missing, ", "), missing[0])
-	case doubled != nil:
-		return fmt.Errorf("these parts are there twice: %s. Delete one of each", strings.Join(doubled, ", "))
-	}
-	return nil
+	return CheckShards(shards)
 }

@@ -155,7 +155,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	}
 	saved := savedPart{source(), []string{file}, 0, f.Options,
 		&experiment.Part{Hash: loaded[0].Hash, Shard: f.question.Shard, Capacity: found}}
-	if _, err := saved.save(f.out); err != nil {
+	if _, err := saved.Save(f.out, saved); err != nil {
 		return m.fail(err)
 	}
 	return nil

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"hotslot/experiment"
@@ -20,51 +19,7 @@ import (
 // shardOption is the flag that chooses a part.
 func (m *Main) shardOption(to *experiment.Shard, help string) *option {
 	return &option{name: "shard", value: "K/N", help: help + ";\nauto: as the job array says (Slurm, Kubernetes, AWS Batch, CI), or auto/N",
-		set: func(value string) (err error) { *to, err = parsePart(value, m.Env); return err }}
-}
-
-// An array names the variables in which an engine tells a job its number, that of the first one, and how many there
-// are.
-type array struct {
-	index, first, count string
-	from                int // number of the first one, if no variable tells
-}
-
-// arrays are the engines that are known.
-var arrays = []array{
-	{"SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_MIN", "SLURM_ARRAY_TASK_COUNT", 1},
-	{"JOB_COMPLETION_INDEX", "", "", 0}, // Kubernetes, whose jobs do not know how many they are
-	{"AWS_BATCH_JOB_ARRAY_INDEX", "", "AWS_BATCH_JOB_ARRAY_SIZE", 0},
-	{"CI_NODE_INDEX", "", "CI_NODE_TOTAL", 1}, // GitLab
-	{"CIRCLE_NODE_INDEX", "", "CIRCLE_NODE_TOTAL", 0},
-	{"BUILDKITE_PARALLEL_JOB", "", "BUILDKITE_PARALLEL_JOB_COUNT", 0},
-}
-
-// parsePart parses 3/20, auto, or auto/20.
-func parsePart(value string, env func(string) string) (p experiment.Shard, err error) {
-	index, of, _ := strings.Cut(value, "/")
-	if index == "auto" {
-		i := slices.IndexFunc(arrays, func(a array) bool { return env(a.index) != "" })
-		if i < 0 {
-			return p, fmt.Errorf("this is no job of an array that is known. Write its number, such as 3/20")
-		}
-		a := arrays[i]
-		number, _ := strconv.Atoi(env(a.index))
-		first, err := strconv.Atoi(env(a.first))
-		if rerun := of != "" && of != env(a.count); err != nil || rerun { // of single parts
-			first = a.from
-		}
-		index, of = strconv.Itoa(number-first+1), cmp.Or(of, env(a.count))
-		if of == "" {
-			return p, errors.New("the job does not know how many parts there are. Write their number, such as auto/20")
-		}
-	}
-	p.Index, _ = strconv.Atoi(index)
-	p.Of, _ = strconv.Atoi(of)
-	if p.Index < 1 || p.Index > p.Of {
-		return p, fmt.Errorf("%q is not a part. Write one such as 3/20, or auto/20", value)
-	}
-	return p, nil
+		set: func(value string) (err error) { *to, err = experiment.ParseShard(value, m.Env); return err }}
 }
 
 // A savedPart is a part with what it takes to read its scenario again.
@@ -86,23 +41,6 @@ func (p *savedPart) question() string {
 	return string(text)
 }
 
-// save writes a part into a folder, and returns its path. A part that ran before is replaced.
-func (p *savedPart) save(folder string) (path string, err error) {
-	text, err := json.Marshal(p)
-	if err != nil {
-		return "", err
-	}
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return "", err
-	}
-	path = filepath.Join(folder, fmt.Sprintf("part-%d-of-%d.json", p.Index, p.Of))
-	temporary := path + ".tmp" // so that a job that is killed leaves no half of a part
-	if err := os.WriteFile(temporary, text, 0o644); err != nil {
-		return "", err
-	}
-	return path, os.Rename(temporary, path)
-}
-
 // runPart runs a part of each scenario and writes it into its folder.
 func (b *batch) runPart(ctx context.Context) error {
 	for i, s := range b.scenarios {
@@ -114,7 +52,7 @@ func (b *batch) runPart(ctx context.Context) error {
 			return b.fail(fmt.Errorf("%s: %w", b.files[i], err))
 		}
 		saved := savedPart{source(), b.files, i, b.flags.Options, p}
-		path, err := saved.save(b.folders[i])
+		path, err := saved.Save(b.folders[i], saved)
 		if err != nil {
 			return b.fail(err)
 		}
@@ -144,7 +82,7 @@ func readParts(folders []string) (first *savedPart, parts [][]*experiment.Part, 
 	var paths []string
 	for _, folder := range folders {
 		for _, within := range []string{"", "*"} {
-			found, _ := filepath.Glob(filepath.Join(folder, within, "part-*-of-*.json"))
+			found, _ := filepath.Glob(filepath.Join(folder, within, experiment.PartFiles))
 			paths = append(paths, found...)
 		}
 	}

@@ -61,26 +61,3 @@ func TestPartsOfOtherCalls(t *testing.T) {
 		}
 	}
 }
-
-func TestPartOfAnArray(t *testing.T) {
-	type part struct{ index, of int }
-	for _, test := range []struct {
-		value string
-		env   map[string]string
-		want  part
-	}{
-		{"3/20", nil, part{3, 20}},
-		{"auto", map[string]string{"SLURM_ARRAY_TASK_ID": "7", "SLURM_ARRAY_TASK_MIN": "5", "SLURM_ARRAY_TASK_COUNT": "4"}, part{3, 4}},
-		{"auto/20", map[string]string{"SLURM_ARRAY_TASK_ID": "17", "SLURM_ARRAY_TASK_MIN": "17", "SLURM_ARRAY_TASK_COUNT": "1"}, part{17, 20}},
-		{"auto/20", map[string]string{"JOB_COMPLETION_INDEX": "0"}, part{1, 20}},
-		{"auto", map[string]string{"AWS_BATCH_JOB_ARRAY_INDEX": "9", "AWS_BATCH_JOB_ARRAY_SIZE": "10"}, part{10, 10}},
-		{"auto", map[string]string{"CI_NODE_INDEX": "2", "CI_NODE_TOTAL": "5"}, part{2, 5}},
-		{"auto", nil, part{}}, {"auto", map[string]string{"JOB_COMPLETION_INDEX": "0"}, part{}},
-		{"0/3", nil, part{}}, {"4/3", nil, part{}}, {"x", nil, part{}},
-	} {
-		got, err := parsePart(test.value, func(name string) string { return test.env[name] })
-		if (err != nil) != (test.want == part{}) || err == nil && (part{got.Index, got.Of}) != test.want {
-			t.Errorf("%s with %v: got %v, %v, want %v", test.value, test.env, got, err, test.want)
-		}
-	}
-}

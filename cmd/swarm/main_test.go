@@ -14,13 +14,23 @@ func TestSwarm(t *testing.T) {
 	if status != 0 || !strings.Contains(out, "scenarios  ") || !strings.Contains(out, "rare: split vote") {
 		t.Errorf("exit status %d:\n%s", status, out)
 	}
-	if _, again := call("-seeds", "6", "-duration", "5s"); again != out {
-		t.Errorf("a second time:\n%s", again)
+	parts := t.TempDir()
+	for _, step := range []struct{ shard, seeds, want string }{
+		{"3/3", "6", "of 3 parts, these are missing: 1, 2"}, {"2/3", "1", "differ in flags"}, {"2/3", "6", "missing: 1"},
+	} {
+		call("-seeds", step.seeds, "-duration", "5s", "-shard", step.shard, "-out", parts)
+		if status, got := call("-merge", parts); status != 2 || !strings.Contains(got, step.want) {
+			t.Errorf("%v: exit status %d: %s", step, status, got)
+		}
+	}
+	call("-seeds", "6", "-duration", "5s", "-shard", "1/3", "-out", parts)
+	if status, merged := call("-merge", parts); status != 0 || merged != out {
+		t.Errorf("merged: exit status %d:\n%s", status, merged)
 	}
 	if status, out := call("--help"); status != 0 || !strings.Contains(out, "-twice") {
 		t.Errorf("--help: exit status %d:\n%s", status, out)
 	}
-	for _, args := range [][]string{{"-seeds", "0"}, {"-duration", "2h"}, {"all"}, {"-x"}} {
+	for _, args := range [][]string{{"-seeds", "0"}, {"-duration", "2h"}, {"all"}, {"-x"}, {"-shard", "1/2"}, {"-merge", "."}} {
 		if status, out := call(args...); status != 2 {
 			t.Errorf("%v: exit status %d:\n%s", args, status, out)
 		}

@@ -11,17 +11,24 @@ import (
 
 // control is what must hold of the control plane whatever happens, and what it has seen so far.
 type control struct {
-	voted   []int64       // by node: the last epoch it voted in, …
-	votes   []slots.Owner // … and for whom
-	winners []slots.Owner // by epoch: who won it
-	quiet   sim.Time      // when the last fault began or healed, and when a slot was opened or closed last
-	broken  string        // the first thing that did not hold
+	voted   []int64             // by node: the last epoch it voted in, …
+	votes   []slots.Owner       // … and for whom
+	winners []slots.Owner       // by epoch: who won it
+	granted map[candidacy]int64 // votes
+	quiet   sim.Time            // when the last fault began or healed, and when a slot was opened or closed last
+	broken  string              // the first thing that did not hold
 	at      sim.Time
+}
+
+// A candidacy is that of a replica in an epoch.
+type candidacy struct {
+	replica slots.Owner
+	epoch   int64
 }
 
 // newControl returns what must hold of so many nodes.
 func newControl(nodes int) *control {
-	return &control{voted: make([]int64, nodes), votes: make([]slots.Owner, nodes)}
+	return &control{voted: make([]int64, nodes), votes: make([]slots.Owner, nodes), granted: map[candidacy]int64{}}
 }
 
 // happened holds an event against what must be true.
@@ -32,7 +39,11 @@ func (t *control) happened(e wire.Event) {
 			t.violated(e, fmt.Sprintf("node %d votes in epoch %d after one in %d", e.Node, e.A, t.voted[e.Node]))
 		}
 		t.voted[e.Node], t.votes[e.Node] = e.A, e.About
+		t.granted[candidacy{e.About, e.A}]++
 	case wire.EventElectionWon:
+		if granted := t.granted[candidacy{e.Node, e.A}]; e.B > granted {
+			t.violated(e, fmt.Sprintf("node %d has won epoch %d with %d votes, but got %d in it", e.Node, e.A, e.B, granted))
+		}
 		for len(t.winners) <= int(e.A) {
 			t.winners = append(t.winners, slots.None)
 		}

@@ -25,6 +25,9 @@ func (c *Checker) Places() (p Places) {
 	}
 	var holders []int
 	for slot := range slots.Slot(slots.Count) {
+		if len(c.Index.In(slot)) == 0 {
+			continue
+		}
 		holders = holders[:0]
 		for id, n := range c.Nodes {
 			if n.DB().HasKeysIn(slot) {

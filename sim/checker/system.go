@@ -63,7 +63,7 @@ func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	if len(s.Sentinels) > 0 {
 		return s.sentinelPrimary()
 	}
-	votes := make([]int, len(s.Nodes)+1)
+	votes := append(make([]int, 0, 32), make([]int, len(s.Nodes)+1)...) // on the stack, in most clusters
 	for id, n := range s.Nodes {
 		if n.Up() {
 			owner := min(int(n.View()[slot]), len(s.Nodes))

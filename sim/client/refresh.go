@@ -60,7 +60,9 @@ func newRefresher(c *Client, t Topology) refresher {
 		r.asksWith = command
 	}
 	for v := range r.pauses {
-		r.pauses[v] = r.causes[v].After.Quantiles()
+		if r.causes[v].Nth > 0 {
+			r.pauses[v] = r.causes[v].After.Quantiles()
+		}
 	}
 	r.draws.fetch = sim.NewStream(c.seed, "client/fetch")
 	r.draws.own = sim.NewStream(c.seed, "client/own-node")

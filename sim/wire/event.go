@@ -66,7 +66,7 @@ const (
 	EventNoElection        // Reason says what keeps a replica of a failed primary from it
 	EventVoteGranted       // About: who asked; A: epoch
 	EventVoteRefused       // About: who asked; A: epoch; Reason; StaleSlots: B: its configEpoch; C: that of a slot
-	EventElectionWon       // A: epoch
+	EventElectionWon       // A: epoch; B: votes that it has counted
 	EventEpochCollision    // About: the other primary; A: the new epoch
 	EventBecamePrimary     // About: whose place it takes, if any; A: configuration epoch
 	EventBecameReplica     // About: its primary

@@ -62,6 +62,14 @@ func (d draft) without(is func(*setting) bool) draft {
 	return slices.DeleteFunc(slices.Clone(d), func(s setting) bool { return is(&s) })
 }
 
+// set returns the draft with settings in the place of those with the same path.
+func (d draft) set(settings ...setting) draft {
+	for _, s := range settings {
+		d = append(d.without(func(o *setting) bool { return o.path() == s.path() }), s)
+	}
+	return d
+}
+
 // parse reads the draft as the command reads a file.
 func (d draft) parse() (*scenarios.Scenario, error) {
 	return scenarios.Parse("swarm.toml", []byte(d.String()), scenarios.Options{})
@@ -102,7 +110,7 @@ func (d draft) repaired() (draft, *scenarios.Scenario, bool) {
 		})
 		idle := setting{"cluster", "gossip", "true"}
 		if len(d) == before && !slices.Contains(d, idle) { // nothing else is left to do
-			d = append(d.without(func(s *setting) bool { return s.in("cluster.gossip") }), idle)
+			d = d.set(idle)
 			continue
 		}
 		if len(d) == before {

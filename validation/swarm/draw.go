@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -50,31 +51,25 @@ func draw(seed uint64) draft {
 		{"cluster", "primaries", fmt.Sprint(pick(d, 1, 2, 3, 3, 3, 4, 6))},
 		{"cluster", "replicas", fmt.Sprint(pick(d, 0, 1, 1, 2, 3))},
 		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`, `"1s"`)}}
-	own := []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} // drawn here
 	if d.coin(5) {
 		all = append(all, setting{"cluster", "kind", strconv.Quote(pick(d, "standalone", "sentinel", "sharded", "hazelcast",
 			"ignite"))}, setting{"cluster", "down_after", `"1s"`})
 	}
-	for _, table := range scenarios.AllSettings() {
-		for i := range table {
-			s := &table[i]
-			first, key, nested := strings.Cut(s.Path, ".")
-			general := slices.Contains([]string{"cluster", "node", "client", "network", "proxy", "origin"}, first)
-			if general && nested && !slices.Contains(own, s.Path) && (d.coin(25) || s.Path == "cluster.version") {
-				all = all.with(d, first, key, s)
-			}
-		}
-	}
-	for i := range pick(d, 0, 1, 1, 2, 3) {
+	all = all.set(general(d)...)
+	workloads := pick(d, 0, 1, 1, 2, 3)
+	for i := range workloads {
 		all = append(all, workload(d, fmt.Sprintf("workload.w%d", i))...)
 	}
 	for i := range d.below(7) {
 		all = append(all, event(d, fmt.Sprintf("event.e%d", i))...)
 	}
-	if stormy {
-		for _, s := range storm(d) {
-			all = append(all.without(func(o *setting) bool { return o.path() == s.path() }), s)
-		}
+	switch {
+	case stormy && d.coin(5):
+		all = all.set(massFailure(d)...)
+	case stormy:
+		all = all.set(storm(d)...)
+	case workloads == 0: // is cheap enough to go on until all nodes must agree
+		all = all.set(setting{"", "duration", `"40s"`})
 	}
 	if d.coin(5) { // strategies change some settings
 		all = append(all, setting{"strategy.as-it-is", "", ""})
@@ -87,11 +82,29 @@ func draw(seed uint64) draft {
 	return append(all, thresholds(d)...)
 }
 
+// general returns some settings of the tables that a scenario has only one of.
+func general(d *dice) (all draft) {
+	for _, part := range parts {
+		if d.coin(14) {
+			all = all.set(part...)
+		}
+	}
+	own := []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} // drawn elsewhere
+	for _, s := range settingsOf("") {
+		table, key, _ := strings.Cut(s.Path, ".")
+		single := slices.Contains([]string{"cluster", "node", "client", "network", "proxy", "origin", "prices"}, table)
+		likely := map[string]int{"cluster.version": 1, "client.library": 5}[s.Path]
+		if single && !slices.Contains(own, s.Path) && d.coin(cmp.Or(likely, 25)) {
+			all = all.with(d, table, key, &s)
+		}
+	}
+	return all
+}
+
 // with adds a setting with any value that its type has.
 func (all draft) with(d *dice, table, key string, s *scenarios.Setting) draft {
 	if value := valueOf(d, s); value != "" {
-		all = append(all.without(func(o *setting) bool { return o.table == table && o.key == key }),
-			setting{table, key, value})
+		all = all.set(setting{table, key, value})
 	}
 	return all
 }
@@ -101,13 +114,8 @@ func valueOf(d *dice, s *scenarios.Setting) string {
 	if s.Choices != nil {
 		return strconv.Quote(pick(d, s.Choices...))
 	}
-	switch s.Path {
-	case "node.save":
-		return strconv.Quote(pick(d, "1 1", "3 100 1 5000"))
-	case "cluster.cores": // each is a node in data grids
-		return pick(d, "0", "1", "3")
-	case "client.refresh_every": // by each process
-		return strconv.Quote(pick(d, "0s", "50ms", "1s"))
+	if some := examples[s.Path]; some != nil {
+		return pick(d, some...)
 	}
 	switch s.Type {
 	case "duration":
@@ -135,7 +143,7 @@ func valueOf(d *dice, s *scenarios.Setting) string {
 
 // workload returns a workload of any kind.
 func workload(d *dice, table string) draft {
-	kind := pick(d, "keys", "keys", "keys", "counter", "batch", "burst")
+	kind := pick(d, "keys", "keys", "keys", "keys", "counter", "batch", "burst", "memtier")
 	count := fmt.Sprint(pick(d, 1, 10, 1000, 20_000))
 	all := draft{{table, "kind", strconv.Quote(kind)}}
 	switch kind {
@@ -145,17 +153,16 @@ func workload(d *dice, table string) draft {
 		all = append(all, setting{table, "every", pick(d, `"200ms"`, `"1s"`)}, setting{table, "size", pick(d, "10", "500")})
 	case "batch":
 		all = append(all, setting{table, "size", pick(d, "2", "5", "20")})
-	}
-	if kind != "counter" {
-		all = append(all, setting{table, "keys", strconv.Quote(pick(d, "k:%d", "{a}%d", "{q%d}x"))},
-			setting{table, "count", count})
+	case "memtier":
+		all = append(all, draft{{table, "key_maximum", count}, {table, "clients", pick(d, "1", "5")}, {table, "threads", "2"},
+			{table, "rate_limiting", "50"}}...)
 	}
 	if kind == "keys" && d.coin(2) {
 		one, two := pick(d, "get", "hgetall", "lpop", "mget"), pick(d, "set", "setex", "incr", "del", "lpush", "expire", "eval")
 		all = append(all, setting{table, "mix", fmt.Sprintf("{ %s = 0.7, %s = 0.3 }", one, two)})
 	}
 	switch {
-	case kind == "burst":
+	case kind == "burst", kind == "memtier":
 	case d.coin(3):
 		all = append(all, setting{table, "workers", pick(d, "1", "10", "40")},
 			setting{table, "think", pick(d, `"20ms"`, `"exponential(50ms)"`)})
@@ -164,12 +171,20 @@ func workload(d *dice, table string) draft {
 	}
 	for _, s := range settingsOf("workload.NAME.") {
 		key := strings.TrimPrefix(s.Path, "workload.NAME.")
-		own := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think", "preset"}
+		own := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think", "preset",
+			"clients", "threads", "rate_limiting", "tags.count", "tags.template", "tags.per_primary"}
 		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(own, key) && d.coin(12) {
 			all = all.with(d, table, key, &s)
 		}
 	}
-	return all
+	if kind == "counter" || kind == "memtier" {
+		return all
+	}
+	keys := pick(d, "k:%d", "{a}%d", "{q%d}x")
+	for _, s := range all {
+		keys += map[string]string{"fields": ":%f", "tags": "{%t}"}[s.key]
+	}
+	return append(all, setting{table, "keys", strconv.Quote(keys)}, setting{table, "count", count})
 }
 
 // storm returns faults of a cluster that come soon after one another while clients write and slots migrate: elections
@@ -212,6 +227,17 @@ func storm(d *dice) draft {
 	return all
 }
 
+// massFailure returns the death of as many primaries as a cluster survives, in zones that are far apart: replicas compete
+// for epochs, and votes arrive after their election is over.
+func massFailure(d *dice) draft {
+	primaries := pick(d, 5, 7, 9)
+	return draft{{"cluster", "kind", `"cluster"`}, {"cluster", "primaries", fmt.Sprint(primaries)},
+		{"cluster", "replicas", pick(d, "1", "2")}, {"cluster", "zones", "3"}, {"cluster", "node_timeout", `"1s"`},
+		{"network", "one_way", fmt.Sprintf(`{ within = "1ms", between = "%dms" }`, 20+d.below(130))},
+		{"event.mass", "at", `"100ms"`}, {"event.mass", "do", `"kill"`},
+		{"event.mass", "nodes", fmt.Sprintf(`"primaries 0 to %d"`, primaries/2-1)}}
+}
+
 // settingsOf returns the settings whose path begins so.
 func settingsOf(begin string) (all []scenarios.Setting) {
 	for _, table := range scenarios.AllSettings() {
@@ -234,9 +260,7 @@ func event(d *dice, table string) draft {
 			}
 		}
 	}
-	first := d.instant()
-	at := pick(d, fmt.Sprintf("%dms", first), fmt.Sprintf("random(%dms, %dms)", first, first+1+d.below(d.length)))
-	all := draft{{table, "do", strconv.Quote(a.Name)}, {table, "at", strconv.Quote(at)}}
+	all := append(trigger(d, table), setting{table, "do", strconv.Quote(a.Name)})
 	needed, example, _ := strings.Cut(a.Example, " = ")
 	if needed != "" {
 		all = append(all, setting{table, needed, example})
@@ -263,10 +287,35 @@ func event(d *dice, table string) draft {
 			all = all.with(d, table, key, &s)
 		}
 	}
-	if d.coin(15) {
-		all = append(all, setting{table, "every", pick(d, `"1s"`, `"exponential(2s)"`)})
+	if a.Name == "forget" {
+		all = all.set(setting{table, "to", pick(d, examples["event.NAME.to"]...)})
+	}
+	if end := pick(d, "heal", "interrupt", "", ""); end == "heal" && slices.Contains(a.Keys, "direction") ||
+		end == "interrupt" && slices.Contains(a.Keys, "tool") {
+		name, next := strconv.Quote(strings.TrimPrefix(table, "event.")), table+"-ends"
+		all = append(all, draft{{next, "do", strconv.Quote(end)}, {next, "ends", name}, {next, "after", name},
+			{next, "delay", `"exponential(300ms)"`}}...)
 	}
 	return all
+}
+
+// trigger returns when an event happens: at an instant, again and again, after something else, or by a rule.
+func trigger(d *dice, table string) draft {
+	example := func(key string) setting { return setting{table, key, pick(d, examples["event.NAME."+key]...)} }
+	first := d.instant()
+	at := setting{table, "at",
+		pick(d, fmt.Sprintf(`"%dms"`, first), fmt.Sprintf(`"random(%dms, %dms)"`, first, first+1+d.below(d.length)))}
+	switch d.below(15) {
+	case 0:
+		return draft{at, {table, "every", pick(d, `"1s"`, `"exponential(2s)"`)}, {table, "times", pick(d, "2", "6")}}
+	case 1:
+		return draft{example("when")}
+	case 2:
+		return draft{example("after")}
+	case 3:
+		return draft{example("after"), example("of")}
+	}
+	return draft{at}
 }
 
 // thresholds returns conditions of many metrics, for their values: no share may be above 100%, and none below 0.

@@ -8,9 +8,9 @@ import (
 var digits = regexp.MustCompile(`[\d.]+(ms|µs|ns|s)?`)
 
 // sortOf returns what failures of one kind have in common: their words, without names, numbers and times.
-func sortOf(err error) string {
-	text := digits.ReplaceAllString(err.Error(), "N")
-	return text[:min(len(text), 60)]
+func sortOf(what string) string {
+	text := []rune(digits.ReplaceAllString(what, "N"))
+	return string(text[:min(len(text), 60)])
 }
 
 // attemptsMost limits how often a smaller scenario is tried.

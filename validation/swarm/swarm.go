@@ -6,12 +6,14 @@
 package swarm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"hash/fnv"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,65 +30,79 @@ type Options struct {
 	Seeds    int           // how many
 	Duration time.Duration // virtual time of each run; 0: drawn from the seed
 	Twice    bool          // run each scenario twice and compare the results
-	// Found, if set, gets each failure at once, before it is known whether another one is of its kind.
-	Found func(*Failure)
 }
 
 // A Failure is a fault of the simulator that a seed has found.
 type Failure struct {
 	Seed     uint64
-	Err      error  // a *checker.Violation, a panic, or what is impossible in the result
+	What     string // a violated invariant, a panic, or what is impossible in the result
 	Scenario string // the smallest scenario file that fails in the same way
 }
 
-// Error says what is wrong, and with which seed.
-func (f *Failure) Error() string { return fmt.Sprintf("seed %d: %v", f.Seed, f.Err) }
+// String says what is wrong, and with which seed.
+func (f *Failure) String() string { return fmt.Sprintf("seed %d: %s", f.Seed, f.What) }
 
-// Unwrap returns what is wrong.
-func (f *Failure) Unwrap() error { return f.Err }
+// An Outcome is what happened in some scenarios.
+type Outcome struct {
+	Tally    Tally
+	Failures []*Failure // the first of each kind, by seed
+}
 
-// Run runs the scenarios on all cores. It returns what happened in them, and the first failure of each kind. The result
-// does not depend on the number of cores. The error is that of the context.
-func Run(ctx context.Context, o Options) (Tally, []*Failure, error) {
-	tallies, failures := make([]Tally, o.Seeds), make([]*Failure, o.Seeds)
+// Merge returns the outcome of all scenarios of several outcomes, in whatever order these are.
+func Merge(parts []Outcome) Outcome {
+	all, known := Outcome{Tally: Tally{}}, map[string]bool{}
+	var failures []*Failure
+	for _, p := range parts {
+		all.Tally.merge(p.Tally)
+		failures = append(failures, p.Failures...)
+	}
+	slices.SortFunc(failures, func(f, g *Failure) int { return cmp.Compare(f.Seed, g.Seed) })
+	for _, f := range failures {
+		if sort := sortOf(f.What); !known[sort] {
+			known[sort], all.Failures = true, append(all.Failures, f)
+		}
+	}
+	return all
+}
+
+// Run runs the scenarios of a shard on all cores, until the context ends. The outcome does not depend on the number of
+// cores. found gets each failure at once, before it is shrunk.
+func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Failure)) Outcome {
+	outcomes := make([]Outcome, runtime.GOMAXPROCS(0))
 	var next atomic.Int64
 	var wg sync.WaitGroup
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
-	for range runtime.GOMAXPROCS(0) {
+	for core := range outcomes {
+		mine := &outcomes[core]
+		mine.Tally = Tally{}
 		wg.Go(func() {
-			for i := int(next.Add(1)) - 1; i < o.Seeds && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
-				tallies[i], failures[i] = o.run(ctx, o.Seed+uint64(i))
-				if f := failures[i]; f != nil && o.Found != nil && ctx.Err() == nil {
-					o.Found(f)
+			for i := int(next.Add(1)) - 1; i < o.Seeds; i = int(next.Add(1)) - 1 {
+				if !shard.Has(i) {
+					continue
+				}
+				tally, f := o.run(ctx, o.Seed+uint64(i))
+				if ctx.Err() != nil {
+					return
+				}
+				if mine.Tally.merge(tally); f != nil {
+					mine.Failures = append(mine.Failures, f)
+					found(f)
 				}
 			}
 		})
 	}
 	wg.Wait()
-	all, known := Tally{}, map[string]*Failure{}
-	var found []*Failure
-	for i := range tallies {
-		all.merge(tallies[i])
-		f := failures[i]
-		if f == nil || ctx.Err() != nil {
-			continue
-		}
-		all["failures: "+sortOf(f.Err)]++
-		if known[sortOf(f.Err)] == nil {
-			known[sortOf(f.Err)] = f
-			f.Scenario = o.shrink(ctx, f)
-			found = append(found, f)
-		}
+	all := Merge(outcomes)
+	for _, f := range all.Failures {
+		f.Scenario = o.shrink(ctx, f)
 	}
-	return all, found, ctx.Err()
+	return all
 }
 
 // draft returns the scenario of a seed without contradictions; nil if nothing is left of it.
 func (o *Options) draft(seed uint64) (draft, *scenarios.Scenario) {
 	d := draw(seed)
 	if o.Duration > 0 {
-		d = append(d.without(func(s *setting) bool { return s.table == "" && s.key == "duration" }),
-			setting{"", "duration", fmt.Sprintf("%q", o.Duration)})
+		d = d.set(setting{"", "duration", fmt.Sprintf("%q", o.Duration)})
 	}
 	d, s, ok := d.repaired()
 	if !ok {
@@ -106,7 +122,7 @@ func (o *Options) run(ctx context.Context, seed uint64) (Tally, *Failure) {
 	case errors.Is(err, cluster.ErrOverrun):
 		return Tally{"scenarios": 1, "scenarios whose queues grow too long": 1}, nil
 	case err != nil:
-		return Tally{"scenarios": 1}, &Failure{Seed: seed, Err: err}
+		return Tally{"scenarios": 1, "failures: " + sortOf(err.Error()): 1}, &Failure{Seed: seed, What: err.Error()}
 	}
 	t := tallyOf(d, r)
 	t["checksum of all results"] = int(sum)
@@ -122,9 +138,6 @@ func (o *Options) simulate(ctx context.Context, s *scenarios.Scenario) (r *resul
 	}()
 	for jobs := range 2 {
 		before := sum
-		if o.Twice { // the second time with more threads
-			runtime.GOMAXPROCS(1 + jobs)
-		}
 		r, err = experiment.Run(ctx, s, experiment.Options{Jobs: 1 + jobs, Lines: true})
 		if run := new(experiment.RunError); errors.As(err, &run) {
 			err = run.Err
@@ -155,13 +168,13 @@ func (o *Options) simulate(ctx context.Context, s *scenarios.Scenario) (r *resul
 // shrink returns the smallest scenario file that fails as a seed does.
 func (o *Options) shrink(ctx context.Context, f *Failure) string {
 	d, _ := o.draft(f.Seed)
-	sort := sortOf(f.Err)
+	sort := sortOf(f.What)
 	return shrink(d, func(smaller draft) bool {
 		s, err := smaller.parse()
 		if err != nil || ctx.Err() != nil {
 			return false
 		}
 		_, _, err = o.simulate(ctx, s)
-		return err != nil && sortOf(err) == sort
+		return err != nil && sortOf(err.Error()) == sort
 	}).String()
 }

@@ -3,9 +3,11 @@ package swarm
 import (
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
+	"hotslot/experiment"
 	"hotslot/result"
 	"hotslot/scenarios"
 )
@@ -16,11 +18,9 @@ func TestRun(t *testing.T) {
 	if testing.Short() {
 		seeds = 10
 	}
-	tally, failures, err := Run(t.Context(), Options{Seed: 1, Seeds: seeds, Twice: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range failures {
+	all := Run(t.Context(), Options{Seed: 1, Seeds: seeds, Twice: true}, experiment.Shard{}, func(*Failure) {})
+	tally := all.Tally
+	for _, f := range all.Failures {
 		t.Errorf("%v\n%s", f, f.Scenario)
 	}
 	if tally["scenarios"] < seeds*9/10 || !testing.Short() && tally["event: election-won"] == 0 {
@@ -45,16 +45,29 @@ func TestFound(t *testing.T) {
 	}
 }
 
-// Cores share the seeds, and the sum is that of single runs.
-func TestRunIsDeterministic(t *testing.T) {
-	whole, _, _ := Run(t.Context(), Options{Seed: 7, Seeds: 4, Duration: 1e9})
-	parts := Tally{}
-	for seed := range uint64(4) {
-		one, _, _ := Run(t.Context(), Options{Seed: 7 + seed, Seeds: 1, Duration: 1e9})
-		parts.merge(one)
+func TestMergeKeepsTheFirstFailureOfEachKind(t *testing.T) {
+	late, early, other := &Failure{Seed: 9, What: "node 1 lies"}, &Failure{Seed: 2, What: "node 7 lies"}, &Failure{Seed: 5, What: "panic"}
+	got := Merge([]Outcome{{Tally{"a": 1}, []*Failure{other, late}}, {Tally{"a": 2}, []*Failure{early}}})
+	if want := (Outcome{Tally{"a": 3}, []*Failure{early, other}}); !reflect.DeepEqual(got, want) {
+		t.Errorf("%v, want %v", got, want)
 	}
-	if !reflect.DeepEqual(whole, parts) {
-		t.Errorf("together:\n%sone by one:\n%s", whole.Text(), parts.Text())
+}
+
+// A new setting with a notation of its own needs examples.
+func TestEverySettingIsDrawn(t *testing.T) {
+	var all strings.Builder
+	for seed := range uint64(500) {
+		for _, s := range draw(seed) {
+			all.WriteString(" " + s.key + ".")
+		}
+	}
+	for _, s := range settingsOf("") {
+		_, key, nested := strings.Cut(strings.Replace(s.Path, ".NAME", "", 1), ".")
+		needsFile := slices.Equal(s.Only, []string{"recorded"})
+		if nested && !needsFile && !slices.Contains([]string{"*", "keep", "preset", "tags.template"}, key) &&
+			valueOf(new(dice), &s) == "" && !strings.Contains(all.String(), " "+key+".") {
+			t.Errorf("%s is never drawn", s.Path)
+		}
 	}
 }
 

@@ -1,0 +1,60 @@
+package swarm
+
+// examples are the values of settings that have a notation of their own, or for which most values of their type make
+// a run take minutes.
+var examples = map[string][]string{
+	"prices.machine":       {`"$0.206/h"`},
+	"prices.zone_transfer": {`"$0.01/GB"`},
+	"cluster.cores":        {"0", "1", "3"}, // each is a node in data grids
+	"cluster.slots":        {`["0-99, 5461-16383", "100-5460", "none"]`, `["0", "1-16382", "16383"]`},
+	"cluster.placement":    {`{ "primaries 0 to 1" = "machine 0" }`, `{ "primary 0" = "zone 1" }`},
+	"node.costs.commands":  {`{ get = "5us", eval = "20ms" }`, `{ set = "1ms" }`},
+	"node.save":            {`"1 1"`, `"3 100 1 5000"`},
+	"network.zones":        {`[["50us", "1ms"], ["30ms", "50us"]]`},
+	"client.refresh_every": {`"0s"`, `"50ms"`, `"1s"`}, // by each process
+	"client.slot_map":      {`"shifted"`, `"primaries:2"`},
+	"client.retry_pauses":  {`{ CLUSTERDOWN = "250ms" }`, `{ TRYAGAIN = "1ms", CONNECTION = "1s" }`},
+	"client.refresh_on":    {`{}`, `{ MOVED = "every 10th", TIMEOUT = "every 2nd of a command" }`, `{ ASK = "0s", CONNECTION = "1s" }`},
+	"client.zones":         {"[0, 1]"},
+
+	"node.slot_migration_max_failover_repl_bytes": {"-1", `"1KB"`},
+
+	"workload.NAME.fields":           {`["name", "price"]`},
+	"workload.NAME.tags":             {"1", "16", `{ template = "t%d", per_primary = 2 }`},
+	"workload.NAME.popularity":       {`"zipf(0.99)"`, `"hot-key(0.6)"`, `"meta-kvcache"`},
+	"workload.NAME.write_popularity": {`"zipf(2)"`, `"uniform"`},
+	"workload.NAME.steps":            {`[{ at = "200ms", rate = "0/s" }, { at = "400ms", rate = "1k/s" }]`},
+	"workload.NAME.value_sizes":      {`[{ bytes = "10B", bytes_max = "1KB", weight = 9 }, { bytes = "1MB", weight = 1 }]`},
+	"workload.NAME.ratio":            {`"1:0"`, `"1:1"`},
+	"workload.NAME.key_pattern":      {`"G:G"`, `"S:Z"`, `"P:P"`},
+	"workload.NAME.key_prefix":       {`"{m}"`},
+	"workload.NAME.data_size_range":  {`"10-1000"`},
+	"workload.NAME.data_size_list":   {`"32:9,1000:1"`},
+	"workload.NAME.expiry_range":     {`"1-2"`},
+
+	"event.NAME.when":        {`"node.utilization.max > 1% for 200ms"`, `"throughput > 10/s"`},
+	"event.NAME.after":       {`"e0"`, `"pfail"`, `"election-started"`, `"election-won"`},
+	"event.NAME.of":          {`"e0"`},
+	"event.NAME.from":        {`"primary 2"`, `"clients"`},
+	"event.NAME.to":          {`"primary 1"`, `"primary 2"`, `"replica 0.0"`},
+	"event.NAME.epoch":       {"1", "9"},
+	"event.NAME.with":        {`"added 1"`},
+	"event.NAME.weights":     {`{ "primary 0" = 1.1 }`},
+	"event.NAME.low_traffic": {`["1s-2s"]`},
+}
+
+// parts turn on what is off by default. Without them, the other settings of a part would seldom have an effect.
+var parts = []draft{
+	{{"proxy", "pods", "2"}},
+	{{"proxy", "pods", "1"}, {"proxy", "read_from", `"any"`}, {"proxy", "retries", "2"}, {"proxy", "timeout", `"100ms"`}},
+	{{"origin", "servers", "4"}, {"origin", "ttl", `"1s"`}},
+	{{"client", "cache.entries", "100"}, {"client", "cache.ttl", `"200ms"`}},
+	{{"client", "cache.entries", "100"}, {"client", "cache.ttl", `"200ms"`}, {"client", "cache.coalesce", `"stale"`},
+		{"client", "cache.stale_for", `"1s"`}},
+	{{"client", "connections", "2"}, {"client", "pool.connect_timeout", `"200ms"`}},
+	{{"client", "retries", "3"}, {"client", "timeout", `"200ms"`}},
+	{{"node", "maxmemory", `"200KB"`}, {"node", "maxmemory_policy", `"allkeys-lru"`}},
+	{{"cluster", "primaries", "3"}, {"cluster", "replicas", "[1, 1, 3]"}}, // some to migrate
+	{{"cluster", "zones", "2"}},
+	{{"", "seeds", "2"}},
+}
