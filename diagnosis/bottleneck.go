@@ -38,7 +38,7 @@ func bottleneck(s *result.Strategy) result.Bottleneck {
 		return b
 	case s.Client.PoolWaits >= poolWaits && clientWaits:
 		return result.Bottleneck{Kind: result.ByConnections, Slot: -1, Use: s.Client.PoolWaits}
-	case s.Client.OriginPeak >= saturated && clientWaits:
+	case s.Client.OriginPeak >= saturated && (clientWaits || s.Throughput.Mean == 0):
 		return result.Bottleneck{Kind: result.ByDatabase, Slot: -1, Use: s.Client.OriginPeak}
 	}
 	if node, burst := burstOf(s); node != nil {

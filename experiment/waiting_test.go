@@ -43,7 +43,7 @@ coalesce = "wait"
 timeout = "50ms"
 [thresholds]
 "*"       = ["errors.rate in [70%, 80%]", "errors.rate from 0s to 400ms == 0", "errors.rate from 600ms to 2s == 100%",
-             "overloaded == 0"]
+             "overloaded == 1"]
 waits     = ["unanswered in [1300, 1500]", "p50 > 300ms", "p99 > 1300ms",
              "p99 from 0s to 400ms < 1ms", "findings{rule: unanswered} == 1"]
 pool      = ["unanswered in [1300, 1500]", "p99 > 1300ms"]

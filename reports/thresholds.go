@@ -136,6 +136,8 @@ func why(r *result.Result, t result.Threshold) string {
 		return ""
 	case off < 0:
 		return text.Percent(-off) + " too low"
+	case off >= 9:
+		return fmt.Sprintf("%.0f times the limit", off+1)
 	}
 	return text.Percent(off) + " too high"
 }

@@ -26,6 +26,7 @@ const (
 func (b *binder) check(tree *value, s *Settings) {
 	b.checkCluster(tree, s)
 	b.checkNode(tree.at("node"), s)
+	b.checkVersion(tree, s)
 	b.checkClient(tree.at("client"), &s.Client, s)
 	if s.Proxy.Pods > 0 {
 		b.refuse(s.Proxy.Pods*s.Proxy.Workers > 10_000, tree.at("proxy.workers"),
@@ -70,6 +71,23 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 		"latency between zones needs zones. Set cluster.zones = 2 or more")
 	b.refuse(rows != nil && (len(rows) != zones || slices.ContainsFunc(rows, short)), tree.at("network.zones"),
 		"needs %d lists of %d latencies each, one for each zone", zones, zones)
+}
+
+// checkVersion refuses what came with a later version.
+func (b *binder) checkVersion(tree *value, s *Settings) {
+	since := func(version, path string, values ...any) {
+		if v := tree.find(path); v != nil && slices.Contains(values, v.data) {
+			b.refuse(s.Cluster.before(version), v, "%s does not have it. Set cluster.version = %q or later", s.Cluster.Version, version)
+		}
+	}
+	since("redis-4.0", "node.maxmemory_policy", "allkeys-lfu", "volatile-lfu")
+	since("redis-4.0", "node.lazyfree_lazy_eviction", true)
+	since("redis-4.0", "node.replica_lazy_flush", true)
+	since("redis-4.0", "cluster.replica_no_failover", true)
+	since("redis-6.0", "node.lazyfree_lazy_user_del", true)
+	since("redis-6.0", "cluster.allow_reads_when_down", true)
+	since("redis-6.0", "client.cache.invalidate", "tracking", "broadcast")
+	since("redis-6.2", "cluster.allow_replica_migration", false)
 }
 
 func (b *binder) checkNode(t *value, s *Settings) {

@@ -64,7 +64,7 @@ type eventTable struct {
 	Answer     time.Duration       `toml:"answer_timeout" range:"1ms to 24h" about:"longest wait of the tool for an answer; else no limit"`
 	Replace    bool                `toml:"replace" about:"keys that the target has are overwritten (--cluster-replace)"`
 	Parallel   int                 `toml:"parallel" default:"1" range:"1 to 1000" about:"slots that migrate at the same time"`
-	Pause      time.Duration       `toml:"pause" range:"0s to 24h" about:"pause after each batch of keys"`
+	Pause      sim.Distribution    `toml:"pause" range:"0s to 24h" about:"pause after each batch of keys, or a distribution"`
 	LowTraffic []operator.Interval `toml:"low_traffic" about:"times in which slots may migrate, such as [\"5s-10s\"]; else always"`
 	Below      float64             `toml:"below" unit:"/s" about:"migration pauses while clients do more operations than this, such as \"50k/s\""`
 	SlowAt     time.Duration       `toml:"slow_at" range:"0s to 24h" about:"migration pauses while the P99 latency of clients is above this"`
@@ -179,7 +179,7 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 		return fault.When{At: sim.Never}
 	}
 	name, args, ok := schema.ParseCall(t.At)
-	if ok && name == "random" && len(args) == 2 {
+	if ok && (name == "random" || name == "uniform") && len(args) == 2 {
 		from, err1 := schema.ParseDuration(args[0])
 		until, err2 := schema.ParseDuration(args[1])
 		if err1 == nil && err2 == nil && until >= from {

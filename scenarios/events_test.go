@@ -176,7 +176,7 @@ within = 0.05
 	move, grow, drain, level := &events[0], &events[1], &events[2], &events[3]
 	tool := migration.RedisCLI()
 	tool.Thrifty, tool.Batch, tool.Timeout, tool.Answer, tool.Replace = true, 100, 5*time.Second, 7*time.Second, true
-	pace := operator.Pace{Parallel: 3, Pause: 10 * time.Millisecond, Skip: true, Below: 100_000,
+	pace := operator.Pace{Parallel: 3, Pause: sim.Constant(10 * time.Millisecond), Skip: true, Below: 100_000,
 		SlowAt: 2 * time.Millisecond, StopAt: 10 * time.Millisecond, Low: []operator.Interval{{From: at(5 * time.Second), To: at(10 * time.Second)},
 			{From: at(20 * time.Second), To: at(30 * time.Second)}}}
 	if !reflect.DeepEqual(move.Ranges, []slots.Range{{First: 0, Last: 99}, {First: 200, Last: 200}}) ||

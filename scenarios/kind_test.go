@@ -61,7 +61,8 @@ cores = 2
 func TestKindsRefuse(t *testing.T) {
 	const kind = "[cluster]\nkind = \"standalone\"\n[workload.a]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
 	for text, want := range map[string]string{
-		"cluster.kind = \"shard\"":                                                                                        `cluster.kind: unknown value "shard". Did you mean "sharded"?`,
+		"cluster.kind = \"shard\"": `cluster.kind: unknown value "shard". Did you mean "sharded"?`,
+		kind + "[strategy.a]\ncluster.version = \"redis-5\"\nnode.lazyfree_lazy_user_del = true": `redis-5.0 does not have it`,
 		"cluster.distribution = \"jump\"":                                                                                 `unknown value "jump"`,
 		kind + "[client]\nslot_map = \"shifted\"":                                                                         `client.slot_map: cluster.kind = "standalone" has no slots`,
 		kind + "[event.e]\nat = \"1s\"\ndo = \"takeover\"\nnode = \"primary 0\"":                                          `event.e.do: "takeover" needs a cluster`,

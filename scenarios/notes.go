@@ -78,10 +78,10 @@ func (s *Settings) notes() (notes []string) {
 			note("workload."+w.Name+".buffer_every", "the interval is longer than the run, so no sum is sent by it")
 		}
 	}
-	if c := &s.Client.Cache; c.Entries > 0 && !c.Tracks() && c.TTL >= run {
+	if c := &s.Client.Cache; c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
 		note("client.cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)
 	}
-	if ttl := s.Origin.TTL; s.Origin.On() && !s.Origin.Warm && ttl >= run {
+	if ttl := s.Origin.TTL; s.Origin.On() && !s.Origin.Warm && ttl.At(0) >= run {
 		note("origin.ttl", "the TTL of %v is longer than the run, so no value expires", ttl)
 	}
 	if trip := 2 * s.Network.OneWay.Mean(); trip >= run {

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -50,7 +51,7 @@ func (b *binder) checkSize(tree *value, s *Settings) {
 		blamed, fewer = tree.at("duration"), "operations than can be served, or a shorter run"
 	}
 	b.refuse(m.sum() > runBytesMax, blamed,
-		"%.0f GB of memory exceed the limit of %.0f GB. Use fewer %s", m.sum()/1e9, runBytesMax/1e9, fewer)
+		"%.0f GB of memory exceed the limit of %.0f GB. Use fewer %s", math.Ceil(m.sum()/1e9), runBytesMax/1e9, fewer)
 }
 
 func (s *Settings) length() time.Duration { return s.Warmup + s.Duration }

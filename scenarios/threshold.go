@@ -403,7 +403,7 @@ type valueUnit measurement.Unit
 func (u valueUnit) units() map[string]float64 {
 	switch measurement.Unit(u) {
 	case measurement.Micros:
-		return map[string]float64{"ns": 1e-3, "us": 1, "µs": 1, "μs": 1, "ms": 1e3, "s": 1e6}
+		return map[string]float64{"ns": 1e-3, "us": 1, "µs": 1, "μs": 1, "ms": 1e3, "s": 1e6, "m": 60e6, "h": 3600e6}
 	case measurement.PerSecond:
 		return map[string]float64{"": 1, "/s": 1, "k": 1e3, "k/s": 1e3, "M": 1e6, "M/s": 1e6}
 	case measurement.Share:

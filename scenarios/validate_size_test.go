@@ -9,13 +9,13 @@ import (
 // A run that no memory has room for is refused, and what takes the most is blamed.
 func TestRunThatDoesNotFit(t *testing.T) {
 	for _, test := range []struct{ set, want string }{
-		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: 11 GB of memory"},
+		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: 12 GB of memory"},
 		{"cluster.primaries=1000 cluster.replicas=1", ""},
 		{"client.processes=10000 client.connections=10000 client.pool.connect_timeout=1s client.pool.keep=true",
-			"client.connections: 90 GB of memory"},
+			"client.connections: 91 GB of memory"},
 		{"client.processes=10000 client.connections=10000", ""},
 		{"workload.w.count=50000000", ""},
-		{"workload.w.count=50000000 workload.w.copies=8", "workload: 16 GB of memory"},
+		{"workload.w.count=50000000 workload.w.copies=8", "workload: 17 GB of memory"},
 	} {
 		const text = "[workload.w]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 10\nrate = \"1k/s\"\n"
 		_, err := Parse("f", []byte(text), Options{Set: strings.Fields(test.set)})

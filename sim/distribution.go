@@ -34,10 +34,20 @@ func Exponential(mean time.Duration) Distribution {
 
 // Quantiles tabulates d.
 func (d Distribution) Quantiles() *Quantiles {
-	return Tabulate(func(p float64) time.Duration {
-		return time.Duration(int64(min(d.at(p)+0.5, longest)))
-	})
+	return Tabulate(d.quantile)
 }
+
+// At returns the duration of a draw without a table, for what is seldom drawn.
+func (d Distribution) At(draw uint64) time.Duration {
+	return d.quantile(float64(float64(draw>>11) / (1 << 53)))
+}
+
+func (d Distribution) quantile(p float64) time.Duration {
+	return time.Duration(int64(min(d.at(p)+0.5, longest)))
+}
+
+// IsZero reports whether d is always 0, which many settings take for "none".
+func (d Distribution) IsZero() bool { return d.A == 0 && d.B == 0 }
 
 // Mean returns the mean of d.
 func (d Distribution) Mean() time.Duration {

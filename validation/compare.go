@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"sync"
 
-	"gonum.org/v1/gonum/stat/distuv"
+	"gonum.org/v1/gonum/mathext"
 )
 
 // Level is the probability below which two samples are said to be of different distributions.
@@ -139,8 +139,8 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 // ByChance returns how many comparisons may be rejected though the simulator is right: in one
 // of a hundred such reports it is more.
 func (r *Report) ByChance() (n int) {
-	rejected := distuv.Binomial{N: float64(len(r.Comparisons)), P: Level}
-	for rejected.Survival(float64(n)) > Level {
+	all := len(r.Comparisons)
+	for n < all && mathext.RegIncBeta(float64(n+1), float64(all-n), Level) > Level { // binomial tail
 		n++
 	}
 	return n

@@ -82,7 +82,7 @@ func (m *Main) do(ctx context.Context, v *verb, words []string) error {
 		return m.print(version())
 	}
 	if v.instead != "" {
-		return fmt.Errorf("%s is a command of its own. Run: %s", v.name, v.instead)
+		return v.run(ctx, words) // with flags of its own
 	}
 	if v.line == "simulate" && len(words) > 0 && filepath.Ext(words[0]) == extension {
 		return fmt.Errorf("%s is not a command. To run it: %s", words[0], commandLine(append([]string{"run"}, words...)...))

@@ -238,7 +238,8 @@ func TestOtherCommands(t *testing.T) {
 		t.Errorf("--version: %+v", got)
 	}
 	swarm := call("swarm", "--seeds", "9")
-	contains(t, "swarm", swarm.err, "Run: go run ./cmd/swarm\n")
+	contains(t, "swarm", swarm.err, "run: go run ./cmd/swarm --seeds 9\n")
+	contains(t, "validate", call("validate", "--config", "x").err, "unknown configuration")
 	if swarm.status != int(exitUsage) {
 		t.Errorf("swarm: exit status %d", swarm.status)
 	}

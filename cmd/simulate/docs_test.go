@@ -35,8 +35,8 @@ func TestCommandsInGuides(t *testing.T) {
 			for _, command := range commands.FindAllStringSubmatch(line, -1) {
 				found++
 				v, rest := newMain().root().find(shellWords(strings.TrimSpace(command[1])))
-				if len(rest) == 0 && v.run != nil {
-					continue // the sentence is about the verb
+				if len(rest) == 0 && v.run != nil || v.instead != "" {
+					continue // the sentence is about the verb, or that reads its flags itself
 				}
 				args, err := v.parse(rest)
 				if err != nil || v.run == nil && len(args) > 0 {

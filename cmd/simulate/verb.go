@@ -23,7 +23,7 @@ type verb struct {
 	options     []*option
 	verbs       []*verb
 	run         func(ctx context.Context, args []string) error // nil: only its verbs do something
-	instead     string                                         // the command that does it, which users need not compile
+	instead     string                                         // how to call it, if it has flags of its own
 }
 
 // unlimited is the most arguments of a verb that takes any number.

@@ -17,24 +17,16 @@ func (m *Run) origin() *metrics.Recorder {
 	return metrics.NewRecorder(m.cl.Span)
 }
 
-// originPeak returns the utilization of the database behind the cache in its busiest bucket.
-func (m *Run) originPeak() float64 {
-	r := m.cl.Client.LocalCache.Origin()
-	if r == nil || r.Latency.Count() == 0 {
-		return 0
+// originSeconds returns for how long a server of the database behind the cache was busy in each bucket, on average.
+func (m *Run) originSeconds() (seconds []float64) {
+	for _, busy := range m.cl.Client.LocalCache.OriginBusy() {
+		seconds = append(seconds, busy.Seconds()/float64(m.cl.Config.Origin.Servers))
 	}
-	most := uint64(0)
-	g := group{recorders: []*metrics.Recorder{r}}
-	for i := range r.Buckets() {
-		begin := sim.Time(i) * sim.Time(r.Bucket)
-		if end := begin.Add(r.Bucket); begin >= r.From && end <= r.To {
-			w := g.window(begin, end)
-			most = max(most, w.Count())
-		}
-	}
-	work := r.Latency.Sum().Execution.Seconds() / float64(r.Latency.Count())
-	return min(1, float64(most)*work/r.Bucket.Seconds()/float64(m.cl.Config.Origin.Servers))
+	return seconds
 }
+
+// originPeak returns the utilization of the database in its busiest bucket.
+func (m *Run) originPeak() float64 { return largest(m.originSeconds()) / m.cl.Span.Bucket.Seconds() }
 
 // originRate returns the reads per second of the database behind the cache in a window.
 func (m *Run) originRate(from, to sim.Time) float64 {

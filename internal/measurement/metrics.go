@@ -236,7 +236,7 @@ var table = []Metric{
 	{Name: "blame.proxy", over: successes, Unit: Micros, Meaning: "mean time per operation in the proxy",
 		of: func(q *query) float64 { return q.ops.spent(q.ops.latency.Sum().Proxy) }},
 	{Name: "overloaded",
-		Meaning: "1 if latency or a write queue keeps growing until the run ends, or clients give up waiting; else 0",
+		Meaning: "1 if latency or a write queue keeps growing until the run ends, clients give up waiting, or nothing is served any more; else 0",
 		of:      func(q *query) float64 { return indicator(q.overloaded()) }},
 	{Name: "retries", Meaning: "commands that clients retried",
 		of: func(q *query) float64 { return float64(q.all.Retries) }},
@@ -374,14 +374,13 @@ var table = []Metric{
 		of:      migrated(largest, func(g *operator.Migration) float64 { return float64(g.Peak) })},
 	{Name: "migration.retries", total: true, Selectors: ofEvent, Meaning: "migrations that the target retried",
 		of: migrated(sum, func(g *operator.Migration) float64 { return float64(g.Retries) })},
-	{Name: "migrate.mean", whole: true, Unit: Micros, Selectors: ofEvent, Meaning: "mean duration of a MIGRATE",
+	{Name: "migrate.mean", over: migrated(sum, migrates), whole: true, Unit: Micros, Selectors: ofEvent, Meaning: "mean duration of a MIGRATE",
 		of: migrated(largest, func(g *operator.Migration) float64 {
-			return ratio(micros(g.Work[wire.MIGRATE]), float64(g.Commands[wire.MIGRATE]))
+			return ratio(micros(g.Work[wire.MIGRATE]), migrates(g))
 		})},
-	{Name: "restore.mean", whole: true, Unit: Micros, Meaning: "mean duration of a RESTORE",
+	{Name: "restore.mean", over: restores, whole: true, Unit: Micros, Meaning: "mean duration of a RESTORE",
 		of: func(q *query) float64 {
-			return ratio(q.total(func(l *node.Usage) float64 { return float64(l.Restored.Work) })/1e3,
-				q.total(func(l *node.Usage) float64 { return float64(l.Restored.Keys) }))
+			return ratio(q.total(func(l *node.Usage) float64 { return float64(l.Restored.Work) })/1e3, restores(q))
 		}},
 	{Name: "slots.open", Meaning: "open slots (migrating or importing) at the end of the run",
 		of: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
@@ -446,10 +445,7 @@ var table = []Metric{
 	{Name: "origin.peak", Unit: PerSecond, Meaning: "the same, in the busiest bucket of the series",
 		of: func(q *query) float64 { return busiest(q.origin(), 0, q.origin().Bucket) }},
 	{Name: "origin.utilization", Unit: Share, Meaning: "share of time that the database servers were busy",
-		of: func(q *query) float64 {
-			servers := float64(max(1, q.cl.Config.Origin.Servers))
-			return q.origin().Latency.Sum().Execution.Seconds() / q.duration() / servers
-		}},
+		of: func(q *query) float64 { return sum(q.originSeconds()) / q.duration() }},
 	{Name: "origin.mean", over: originReads, Unit: Micros, Meaning: "mean latency of the database, queueing included",
 		of: func(q *query) float64 { return meanLatency(q.origin().Latency) }},
 	{Name: "origin.p99", over: originReads, Unit: Micros, Meaning: "99th percentile of database latency",
@@ -555,6 +551,12 @@ func allLookups(q *query) float64 {
 }
 
 func originReads(q *query) float64 { return float64(q.origin().Latency.Count()) }
+
+func migrates(g *operator.Migration) float64 { return float64(g.Commands[wire.MIGRATE]) }
+
+func restores(q *query) float64 {
+	return q.total(func(l *node.Usage) float64 { return float64(l.Restored.Keys) })
+}
 
 func successes(q *query) float64 { return float64(q.ops.latency.Count()) }
 

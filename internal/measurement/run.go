@@ -195,7 +195,16 @@ func (m *Run) growing(looks []int, added uint64) int {
 // overloaded reports whether latency or a queue of writes keeps growing until the run ends, or would if clients did not
 // give up.
 func (m *Run) overloaded() bool {
-	return m.all.overloaded() || m.growingQueue() > 0 || m.clientsGiveUp()
+	return m.all.overloaded() || m.growingQueue() > 0 || m.clientsGiveUp() || m.dead()
+}
+
+// dead reports whether the load is not carried where latencies cannot tell: in the last quarter of the run nothing
+// succeeds though operations fail or wait, or 0.5% of all operations wait throughout it.
+func (m *Run) dead() bool {
+	from, to := m.cl.Span.From, m.cl.Span.To
+	last := quarter(from, to.Sub(from), 3)
+	waiting, served := m.all.failedIn(0, last, wire.Unanswered.String()), m.all.window(last, to)
+	return waiting*200 > m.all.due(from, to) || served.Count() == 0 && m.all.failedIn(last, to, "") > 0
 }
 
 // clientsGiveUp reports whether, in the last quarter of the run, at least 0.5% of the operations end because clients do

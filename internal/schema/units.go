@@ -58,6 +58,9 @@ func amount(text string, units map[string]float64, most float64, what string) (f
 // ParseDuration reads a duration as Go or a report writes it, such as "1.5ms" or "370 µs".
 func ParseDuration(text string) (time.Duration, error) {
 	d, err := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
+	if days, unit, ok := SplitNumber(text); ok && unit == "d" {
+		return 0, fmt.Errorf(`%q: the longest unit is the hour. Write "%gh"`, text, 24*days)
+	}
 	if err != nil || d < 0 {
 		return 0, fmt.Errorf(`%q is not a duration. Write one such as "10s" or "1.5ms"`, text)
 	}

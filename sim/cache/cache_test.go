@@ -166,7 +166,7 @@ func TestJitterSpreadsLifetimes(t *testing.T) {
 	draws := sim.NewStream(1, "test")
 	least, most, sum := time.Hour, time.Duration(0), time.Duration(0)
 	for i := range uint64(10_000) {
-		d := cache.Lifetime(100*time.Second, 0.15, draws.At(i))
+		d := cache.Lifetime(sim.Constant(100*time.Second), 0.15, draws.At(i))
 		least, most, sum = min(least, d), max(most, d), sum+d
 	}
 	if least.Round(100*time.Millisecond) != 85*time.Second || most.Round(100*time.Millisecond) != 115*time.Second {
@@ -175,7 +175,7 @@ func TestJitterSpreadsLifetimes(t *testing.T) {
 	if mean := sum / 10_000; mean < 99700*time.Millisecond || mean > 100300*time.Millisecond {
 		t.Errorf("mean lifetime %v, want 100 s", mean)
 	}
-	if cache.Lifetime(time.Second, 0, 1<<63) != time.Second {
+	if cache.Lifetime(sim.Constant(time.Second), 0, 1<<63) != time.Second {
 		t.Error("without jitter, lifetimes differ from the TTL")
 	}
 }

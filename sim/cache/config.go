@@ -13,16 +13,20 @@
 // the cost of the memory that values take in the process, beyond a count of bytes.
 package cache
 
-import "time"
+import (
+	"time"
+
+	"hotslot/sim"
+)
 
 // Config is what a process has in front of the cluster.
 type Config struct {
-	Entries int           `toml:"entries" range:"0 to 10000000" about:"values in the local cache of each process; 0: no cache"`
-	TTL     time.Duration `toml:"ttl" bare:"s" about:"how long a process keeps a value; 0: until it is evicted or invalidated"`
-	Jitter  float64       `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
-	Policy  Policy        `toml:"policy" default:"lru" choices:"lru, tinylfu" about:"which value is evicted when the cache is full: the least recently used, or tinylfu, which keeps popular keys"`
-	Warm    bool          `toml:"warm" about:"the cache is full at the start, with the first keys of the first workload"`
-	Cost    time.Duration `toml:"cost" default:"200ns" range:"from 10ns" about:"CPU time of the process for a read that the cache answers"`
+	Entries int              `toml:"entries" range:"0 to 10000000" about:"values in the local cache of each process; 0: no cache"`
+	TTL     sim.Distribution `toml:"ttl" bare:"s" about:"how long a process keeps a value, or a distribution; 0: until it is evicted or invalidated"`
+	Jitter  float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
+	Policy  Policy           `toml:"policy" default:"lru" choices:"lru, tinylfu" about:"which value is evicted when the cache is full: the least recently used, or tinylfu, which keeps popular keys"`
+	Warm    bool             `toml:"warm" about:"the cache is full at the start, with the first keys of the first workload"`
+	Cost    time.Duration    `toml:"cost" default:"200ns" range:"from 10ns" about:"CPU time of the process for a read that the cache answers"`
 
 	Coalesce Coalesce      `toml:"coalesce" default:"off" choices:"off, wait, stale" about:"what a read does if the same read is in flight: it is sent too (off), waits for its reply, or takes the stale value"`
 	StaleFor time.Duration `toml:"stale_for" about:"how long after it has expired coalesce = \"stale\" may take a value"`
@@ -66,7 +70,8 @@ func (c *Config) Tracks() bool {
 }
 
 // Lifetime draws how long an entry lives: the TTL, plus or minus up to a share of it. The TTL must not be 0.
-func Lifetime(ttl time.Duration, jitter float64, draw uint64) time.Duration {
+func Lifetime(d sim.Distribution, jitter float64, draw uint64) time.Duration {
+	ttl := max(1, d.At(sim.Mix(draw)))
 	if jitter == 0 {
 		return ttl
 	}

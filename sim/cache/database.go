@@ -12,10 +12,10 @@ import (
 type Origin struct {
 	Servers int              `toml:"servers" range:"0 to 10000" about:"values that the database behind the cluster loads at the same time; 0: no database"`
 	Load    sim.Distribution `toml:"load" default:"5ms" about:"time of the database for a value, or a distribution"`
-	OneWay  time.Duration    `toml:"one_way" default:"100us" about:"latency of one direction between client processes and the database"`
+	OneWay  sim.Distribution `toml:"one_way" default:"100us" about:"latency of one direction between client processes and the database, or a distribution"`
 
-	TTL    time.Duration `toml:"ttl" bare:"s" about:"how long the cluster keeps a value that was loaded; 0: no limit"`
-	Jitter float64       `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
+	TTL    sim.Distribution `toml:"ttl" bare:"s" about:"how long the cluster keeps a value that was loaded, or a distribution; 0: no limit"`
+	Jitter float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
 
 	Warm       bool          `toml:"warm" default:"true" about:"the cluster has all values at the start, with any part of their TTL left"`
 	FilledOver time.Duration `toml:"filled_over" about:"time over which they were written, from the start of the run; 0: long before it"`
@@ -37,7 +37,7 @@ func (o *Origin) ExpireAt(seed uint64, keys int) []sim.Time {
 	written, lifetimes := sim.NewStream(seed, "origin/written"), sim.NewStream(seed, "origin/lifetime")
 	for key := range ends {
 		switch {
-		case o.TTL == 0:
+		case o.TTL.IsZero():
 			ends[key] = sim.Never
 		case o.FilledOver == 0:
 			ends[key] = sim.Time(below(written.At(uint64(key)), Lifetime(o.TTL, o.Jitter, lifetimes.At(uint64(key)))))

@@ -152,7 +152,12 @@ func (c *Checker) checkAgreement() string {
 func (c *Checker) differ(a, b int) string {
 	one, other := c.Nodes[a].View(), c.Nodes[b].View()
 	for slot := range one {
-		if one[slot] != other[slot] && !c.mayDiffer(slots.Slot(slot)) {
+		if one[slot] == other[slot] {
+			continue
+		}
+		// Only the owner tells of a slot. If it is down or has dropped the slot, only some know who had it.
+		untold := (one[slot] == slots.None || other[slot] == slots.None) && !c.claimed(slots.Slot(slot))
+		if !untold && !c.mayDiffer(slots.Slot(slot)) {
 			return fmt.Sprintf("slot %d is of node %d for %s and of node %d for %s", slot,
 				one[slot], c.NodeName(a), other[slot], c.NodeName(b))
 		}

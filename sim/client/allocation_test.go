@@ -34,7 +34,7 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 		"timeouts":  {Timeout: 250 * time.Microsecond, Retries: 2, RetryOn: []string{"TIMEOUT"}, Connections: 50},
 		"refreshes": {RefreshOnError: true, RefreshEvery: time.Millisecond},
 		"stateless": {Stateless: true, Retries: 1},
-		"cached":    {Cache: cache.Config{Entries: 10, TTL: 50 * time.Microsecond, Cost: time.Microsecond}},
+		"cached":    {Cache: cache.Config{Entries: 10, TTL: sim.Constant(50 * time.Microsecond), Cost: time.Microsecond}},
 		"coalesced": {Cache: cache.Config{Coalesce: cache.CoalesceWait, Cost: time.Microsecond}},
 	} {
 		load := new(steady)

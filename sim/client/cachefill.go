@@ -1,6 +1,8 @@
 package client
 
 import (
+	"time"
+
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/metrics"
@@ -12,20 +14,33 @@ type origin struct {
 	cache.Origin
 	servers  *cache.ServerPool
 	recorder *metrics.Recorder // of loads
+	busy     []time.Duration   // of all servers, by bucket, within the measurement
 	work     *sim.Quantiles
-	draws    struct{ work, life sim.Stream }
+	draws    struct{ work, life, way sim.Stream }
 }
 
 func newOrigin(c cache.Origin, seed uint64, span metrics.Span) *origin {
 	o := &origin{Origin: c, servers: cache.NewServerPool(c.Servers), recorder: metrics.NewRecorder(span),
-		work: c.Load.Quantiles()}
+		work: c.Load.Quantiles(), busy: make([]time.Duration, span.Buckets())}
 	o.draws.work, o.draws.life = sim.NewStream(seed, "origin/work"), sim.NewStream(seed, "origin/lifetime")
+	o.draws.way = sim.NewStream(seed, "origin/way")
 	return o
+}
+
+// book counts a server as busy, also with a load that does not end within the run.
+func (o *origin) book(from, to sim.Time) {
+	span := &o.recorder.Span
+	for from, to = max(from, span.From), min(to, span.To); from < to; {
+		bucket := from / sim.Time(span.Bucket)
+		end := min(to, (bucket+1)*sim.Time(span.Bucket))
+		o.busy[bucket] += end.Sub(from)
+		from = end
+	}
 }
 
 // lifetime returns the TTL, in nanoseconds, of a value that is written to the cluster; 0: none.
 func (o *origin) lifetime(id wire.OpID) uint64 {
-	if o.TTL == 0 {
+	if o.TTL.IsZero() {
 		return 0
 	}
 	return uint64(cache.Lifetime(o.TTL, o.Jitter, o.draws.life.At(uint64(id))))
@@ -72,10 +87,12 @@ func (lc *LocalCache) fetch(now sim.Time, number uint32) {
 	o := lc.origin
 	o.recorder.Begin(now)
 	x := &lc.cacheFills.All[number]
-	there := now.Add(o.OneWay)
+	out, home := o.OneWay.At(o.draws.way.At(uint64(x.op.ID))), o.OneWay.At(o.draws.way.Sub(1).At(uint64(x.op.ID)))
+	there := now.Add(out)
 	from, to := o.servers.Serve(there, o.work.At(o.draws.work.At(uint64(x.op.ID))))
-	back := to.Add(o.OneWay)
-	lc.end = metrics.End{Start: now, At: back, Blame: metrics.Blame{Network: 2 * o.OneWay,
+	o.book(from, to)
+	back := to.Add(home)
+	lc.end = metrics.End{Start: now, At: back, Blame: metrics.Blame{Network: out + home,
 		ServerWait: from.Sub(there), Execution: to.Sub(from)}, Kind: wire.ReadOp, Commands: 1, RoundTrips: 1}
 	o.recorder.End(&lc.end)
 	lc.post(back, number)
@@ -136,6 +153,14 @@ func (lc *LocalCache) complete(now sim.Time, x *cacheFill, verdict wire.Verdict)
 
 // ordinal returns which operation of its load one is.
 func ordinal(id wire.OpID) uint64 { return uint64(id) & (1<<wire.LoadBits - 1) }
+
+// OriginBusy returns for how long the servers of the origin have worked in each bucket; nil where there is none.
+func (lc *LocalCache) OriginBusy() []time.Duration {
+	if lc.Origin() == nil {
+		return nil
+	}
+	return lc.origin.busy
+}
 
 // Origin returns what is recorded of loads from the origin; nil where there is none.
 func (lc *LocalCache) Origin() *metrics.Recorder {

@@ -21,11 +21,11 @@ import (
 //	buffer_every=TIME queue_rate=N  writes wait in the process
 //	crash=TIME                      client 0 crashes
 func configureFront(c *golden.Case, config *cluster.Config) {
-	config.Client.Cache = cache.Config{Entries: c.Int("entries", 0), TTL: c.Duration("ttl", 0), Cost: time.Microsecond,
+	config.Client.Cache = cache.Config{Entries: c.Int("entries", 0), TTL: sim.Constant(c.Duration("ttl", 0)), Cost: time.Microsecond,
 		Coalesce: cache.Coalesce(cmp.Or(c.String("coalesce"), "off")), StaleFor: c.Duration("stale_for", 0),
 		Invalidate: cache.Invalidate(cmp.Or(c.String("invalidate"), "none"))}
 	load := c.Duration("load", 5*time.Millisecond)
-	config.Origin = cache.Origin{Servers: c.Int("origin", 0), Load: sim.Constant(load), OneWay: 100 * time.Microsecond,
+	config.Origin = cache.Origin{Servers: c.Int("origin", 0), Load: sim.Constant(load), OneWay: sim.Constant(100 * time.Microsecond),
 		Lock: c.Duration("lock", 0), Poll: c.Duration("poll", 2*time.Millisecond)}
 	if at := c.Duration("crash", 0); at > 0 {
 		config.Events = []fault.Event{{Name: "crash", Do: fault.DoCrash, When: fault.When{At: sim.Time(at)},

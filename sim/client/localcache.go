@@ -84,10 +84,11 @@ func (c *Client) Trust(truth Truth, keys int, span metrics.Span, origin cache.Or
 // left returns when an entry ends of a cache that is warm when the run begins: as if it
 // had been there for any part of its life.
 func (lc *LocalCache) left(process int, key uint64) sim.Time {
-	if lc.config.TTL == 0 {
+	if lc.config.TTL.IsZero() {
 		return sim.Never
 	}
-	return sim.Time(sim.Below(lc.lifetimes.Sub(process).At(key), int(lc.config.TTL)))
+	draw := lc.lifetimes.Sub(process).At(key)
+	return sim.Time(sim.Below(draw, int(cache.Lifetime(lc.config.TTL, 0, draw))))
 }
 
 // keeps reports whether what an operation reads is kept.
@@ -218,7 +219,7 @@ func (lc *LocalCache) arrived(now sim.Time, x *cacheFill) {
 		lc.forget(x.copy)
 	default:
 		expires := sim.Never
-		if lc.config.TTL > 0 {
+		if !lc.config.TTL.IsZero() {
 			expires = now.Add(cache.Lifetime(lc.config.TTL, lc.config.Jitter, lc.lifetimes.At(uint64(x.op.ID))))
 		}
 		lc.forget(lc.caches[x.process].Put(now, x.op.Key, expires, x.copy))

@@ -52,7 +52,7 @@ func New(c Config) *Cluster {
 	monitor := &operator.Monitor{System: system}
 	if c.moves() {
 		cl.Operator = &operator.Operator{System: system, Rules: c.rules(), Version: c.Version, Monitor: monitor,
-			Happened: cl.Happened}
+			Pauses: sim.NewStream(c.Seed, "operator/pause"), Happened: cl.Happened}
 	}
 
 	lists := new(keyLists)

@@ -70,7 +70,7 @@ func breakOff(t *testing.T, version string, m mishap, lanes int, fix bool) *Clus
 	c := x.config()
 	c.Version, c.Shape.Replicas = version, 1
 	c.Control.NodeTimeout = time.Second
-	c.Events[0].Pace = operator.Pace{Parallel: lanes, Pause: 2 * time.Millisecond}
+	c.Events[0].Pace = operator.Pace{Parallel: lanes, Pause: sim.Constant(2 * time.Millisecond)}
 	c.Events = append(c.Events, fault.Event{Name: "stop", When: at(1.15), Do: fault.DoInterrupt, Ends: "move"})
 	c.Events = append(c.Events, m.events...)
 	for i := range 3 {

@@ -56,7 +56,7 @@ func TestCoalescingLeavesWhatTheorySays(t *testing.T) {
 func TestHitsWithATTL(t *testing.T) {
 	const rate, ttl = 20_000.0, 0.01
 	cl := fronted(t, workloads.Spec{Count: 1, Rate: rate, Mix: gets}, 1, 5*time.Second, func(c *Config) {
-		c.Client.Cache.Entries, c.Client.Cache.TTL = 10, 10*time.Millisecond
+		c.Client.Cache.Entries, c.Client.Cache.TTL = 10, sim.Constant(10*time.Millisecond)
 		c.Client.Cache.Coalesce = cache.CoalesceWait
 	})
 	run(t, cl)
@@ -74,7 +74,7 @@ func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 	writes := map[wire.Key][]sim.Time{}
 	cl := fronted(t, workloads.Spec{Count: 20, Rate: 20_000, Mix: []workloads.Share{{Command: "get", Share: 0.98},
 		{Command: "set", Share: 0.02}}}, 3, time.Second, func(c *Config) {
-		c.Client.Cache.Entries, c.Client.Cache.TTL = 30, 100*time.Millisecond
+		c.Client.Cache.Entries, c.Client.Cache.TTL = 30, sim.Constant(100*time.Millisecond)
 	})
 	spy := &spy{WriteHistory: cl.History, writes: writes, read: map[uint32]bound{}, t: t, now: cl.Sched.Now}
 	// With latencies of half a millisecond, a write that reaches its node at t is executed
@@ -175,7 +175,7 @@ func swarm(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 			{Command: "get", Share: 0.8}, {Command: "set", Share: 0.1}, {Command: "incr", Share: 0.1}}}
 	return fronted(t, spec, seed, 400*time.Millisecond, func(c *Config) {
 		near := &c.Client.Cache
-		near.Entries, near.TTL, near.Jitter = 20*pick(3), time.Duration(pick(3))*20*time.Millisecond, 0.3
+		near.Entries, near.TTL, near.Jitter = 20*pick(3), sim.Constant(time.Duration(pick(3))*20*time.Millisecond), 0.3
 		near.Policy = []cache.Policy{cache.LRU, cache.TinyLFU}[pick(2)]
 		near.Coalesce = []cache.Coalesce{cache.CoalesceOff, cache.CoalesceWait, cache.CoalesceStale}[pick(3)]
 		near.StaleFor, near.Warm = 10*time.Millisecond, pick(2) == 1
@@ -184,7 +184,7 @@ func swarm(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 		near.TrackingKeysMax = []int{0, 5}[pick(2)]
 		if pick(3) > 0 {
 			c.Origin = cache.Origin{Servers: 1 + pick(5), Load: sim.Exponential(2 * time.Millisecond),
-				Warm: pick(2) == 1, TTL: time.Duration(pick(3)) * 30 * time.Millisecond, Jitter: 0.2,
+				Warm: pick(2) == 1, TTL: sim.Constant(time.Duration(pick(3)) * 30 * time.Millisecond), Jitter: 0.2,
 				Poll: 3 * time.Millisecond,
 				Lock: time.Duration(pick(2)) * 20 * time.Millisecond, Recheck: pick(2) == 1}
 		}

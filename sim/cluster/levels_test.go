@@ -102,7 +102,7 @@ func TestTwoLevelsHitAsCheSays(t *testing.T) {
 		c.Warmup = time.Second
 		c.Client.Processes, c.Client.Cache.Entries = processes, entries
 		c.Network.OneWay = sim.Constant(10 * time.Microsecond)
-		c.Origin = cache.Origin{Servers: 100, Load: sim.Constant(10 * time.Microsecond), TTL: ttl, Warm: true}
+		c.Origin = cache.Origin{Servers: 100, Load: sim.Constant(10 * time.Microsecond), TTL: sim.Constant(ttl), Warm: true}
 	})
 	run(t, cl)
 

@@ -189,7 +189,7 @@ func proxied(t *testing.T, seed uint64) *Cluster {
 		p := pods(c, 1+pick(3), 1+pick(4), time.Duration(10+pick(60))*time.Microsecond)
 		p.CPUs, p.Assign, p.Connections = pick(3), []proxy.Assign{proxy.Even, proxy.Uneven}[pick(2)], 1+pick(3)
 		p.Cache = schema.Default[cache.Config]()
-		p.Cache.Entries, p.Cache.TTL, p.Cache.Warm = 20*pick(3), 20*time.Millisecond, pick(2) == 0
+		p.Cache.Entries, p.Cache.TTL, p.Cache.Warm = 20*pick(3), sim.Constant(20*time.Millisecond), pick(2) == 0
 		p.Cache.Coalesce = []cache.Coalesce{cache.CoalesceOff, cache.CoalesceWait}[pick(2)]
 		p.Cache.Invalidate = []cache.Invalidate{cache.InvalidateNone, cache.InvalidateTracking}[pick(2)]
 		p.Timeout, p.Retries, p.RetryOn = 0, 0, nil

@@ -104,7 +104,7 @@ func openLoads() []openLoad {
 		{"M/D/1", node.CostSpec{Profile: "round-100k"}, set, 1},
 		{"M/M/1", node.CostSpec{Profile: "round-100k", Distribution: "exponential"}, set, 2},
 		{"M/G/1", // 0.9 × 5 µs and 0.1 × 55 µs
-			node.CostSpec{Profile: "round-100k", CommandTime: map[string]time.Duration{"set": us(5), "incr": us(55)}},
+			node.CostSpec{Profile: "round-100k", CommandTime: map[string]sim.Distribution{"set": {A: us(5)}, "incr": {A: us(55)}}},
 			[]workloads.Share{{Command: "set", Share: 0.9}, {Command: "incr", Share: 0.1}}, 0.9*0.25 + 0.1*30.25},
 	}
 }

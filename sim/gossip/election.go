@@ -234,7 +234,8 @@ func (fo *failover) askForVotes() {
 // winElection promotes the replica after a majority has voted for it.
 func (fo *failover) winElection() {
 	e := &fo.election
-	fo.happened(wire.Event{Kind: wire.EventElectionWon, About: fo.peer[fo.self].of, A: int64(e.epoch), B: int64(e.votes)})
+	fo.happened(wire.Event{Kind: wire.EventElectionWon, About: fo.peer[fo.self].of, A: int64(e.epoch),
+		B: int64(e.votes)})
 	fo.peer[fo.self].epoch = max(fo.peer[fo.self].epoch, e.epoch)
 	fo.becomePrimary()
 }

@@ -35,6 +35,9 @@ func (s *server) cost(m *wire.Message) time.Duration {
 		mean += s.db.RehashStep()
 	}
 	mean += s.costOfAsking(m)
+	if drawn := s.Costs.Drawn[m.Command]; drawn != nil {
+		return max(0, mean-s.Costs.Commands[m.Command].Base+drawn.Draw(s.draws.cost, m.Draw()))
+	}
 	if s.Costs.Shape == sim.ShapeConstant {
 		return mean
 	}

@@ -79,6 +79,8 @@ type Costs struct {
 	// Shape is how the cost of a command varies around its mean: constant or
 	// exponential.
 	Shape sim.Shape
+	// Drawn has the distribution of Base for commands that have one of their own. Shape does not apply to them.
+	Drawn [wire.Commands]*sim.Quantiles
 }
 
 // moving returns what the elements of a collection cost that is taken apart or put together to be moved, where each of
@@ -201,44 +203,44 @@ func (c *Costs) GetsPerSecond() float64 {
 // CostSpec is a cost profile as a scenario gives it: a profile's name and what
 // differs. A nil field stands as the profile has it.
 type CostSpec struct {
-	Profile      string                   `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"profile whose CPU times apply where none is given below; node.costs = \"round-100k\" is short for it"`
-	Speed        *float64                 `toml:"speed" range:"0.001 to 1000" about:"speed of the nodes' cores, times that of the core on which the CPU times were measured: 2 halves them"`
-	Turn         *time.Duration           `toml:"turn" about:"each event loop cycle"`
-	Connection   *time.Duration           `toml:"connection" about:"reading from and writing to a connection in a cycle, half each"`
-	Command      *time.Duration           `toml:"command" about:"any command with one key"`
-	CommandTime  map[string]time.Duration `toml:"commands" about:"single commands with one key, such as { get = \"5us\", eval = \"2ms\" }"`
-	Key          *time.Duration           `toml:"key" about:"each key of a command after the first"`
-	Byte         *float64                 `toml:"byte_ns" range:"0 to 1000" about:"nanoseconds for each byte of a value, read or written"`
-	Move         *float64                 `toml:"move_ns" range:"0 to 1000000" about:"nanoseconds for each byte left in the query buffer after a command, as before Redis 5.0"`
-	Cron         *time.Duration           `toml:"cron" about:"periodic work of a node (serverCron)"`
-	CronNode     *time.Duration           `toml:"cron_node" about:"checking each other node in it (clusterCron)"`
-	BusMessage   *time.Duration           `toml:"bus_message" about:"sending or receiving a packet of the cluster bus"`
-	BusEntry     *time.Duration           `toml:"bus_entry" about:"each gossip entry in such a packet"`
-	BusCopy      *time.Duration           `toml:"bus_copy" about:"sending a published message to each other node"`
-	BusPublish   *time.Duration           `toml:"bus_publish" about:"receiving a message that was published at another node"`
-	Element      *time.Duration           `toml:"element" about:"reading or freeing an element of a collection"`
-	FarElement   *time.Duration           `toml:"far_element" about:"each element after the first 16,384"`
-	LazyFree     *time.Duration           `toml:"lazy_free" about:"passing a collection to the thread that frees it (lazyfree)"`
-	Evict        *time.Duration           `toml:"evict" about:"evicting a key"`
-	EvictSample  *time.Duration           `toml:"evict_sample" about:"sampling a key for eviction"`
-	Expire       *time.Duration           `toml:"expire" about:"deleting an expired key"`
-	Monitor      *time.Duration           `toml:"monitor" about:"each command while a client runs MONITOR"`
-	MonitorCopy  *time.Duration           `toml:"monitor_copy" about:"each command for each further client that runs MONITOR"`
-	Parse        *time.Duration           `toml:"parse" about:"part of a command's time for parsing it, which I/O threads save the main thread"`
-	Memory       *time.Duration           `toml:"memory" about:"part of a command's time for memory access to each key, which prefetching saves"`
-	HandOver     *time.Duration           `toml:"hand_over" about:"passing a connection to an I/O thread, or taking it back"`
-	ShareOut     *time.Duration           `toml:"share_out" about:"reading from or writing to a connection by the I/O threads of Redis 6 and 7"`
-	Save         *time.Duration           `toml:"save" about:"writing nodes.conf to disk"`
-	Append       *time.Duration           `toml:"append" about:"a write that is added to the append-only file"`
-	CopyPage     *time.Duration           `toml:"copy_page" about:"the first write to a page of memory while a forked process shares it"`
-	Scan         *time.Duration           `toml:"scan" about:"a pass over all slots, for CLUSTER SLOTS and similar commands"`
-	Feed         *time.Duration           `toml:"feed" about:"a write that is sent to replicas, however many"`
-	StreamByte   *float64                 `toml:"stream_byte_ns" about:"nanoseconds for each byte of writes, for each replica"`
-	Connect      *time.Duration           `toml:"connect" about:"an attempt to connect to another node"`
-	Accept       *time.Duration           `toml:"accept" about:"accepting a connection"`
-	Dump         *time.Duration           `toml:"dump_element" about:"each element of a large collection that MIGRATE sends"`
-	Restore      *time.Duration           `toml:"restore_element" about:"each element of a large collection that RESTORE receives"`
-	Distribution string                   `toml:"distribution" choices:"constant, exponential" about:"how the time of a command varies; else constant"`
+	Profile      string                      `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"profile whose CPU times apply where none is given below; node.costs = \"round-100k\" is short for it"`
+	Speed        *float64                    `toml:"speed" range:"0.001 to 1000" about:"speed of the nodes' cores, times that of the core on which the CPU times were measured: 2 halves them"`
+	Turn         *time.Duration              `toml:"turn" about:"each event loop cycle"`
+	Connection   *time.Duration              `toml:"connection" about:"reading from and writing to a connection in a cycle, half each"`
+	Command      *sim.Distribution           `toml:"command" about:"any command with one key, or a distribution"`
+	CommandTime  map[string]sim.Distribution `toml:"commands" about:"single commands with one key, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
+	Key          *time.Duration              `toml:"key" about:"each key of a command after the first"`
+	Byte         *float64                    `toml:"byte_ns" range:"0 to 1000" about:"nanoseconds for each byte of a value, read or written"`
+	Move         *float64                    `toml:"move_ns" range:"0 to 1000000" about:"nanoseconds for each byte left in the query buffer after a command, as before Redis 5.0"`
+	Cron         *time.Duration              `toml:"cron" about:"periodic work of a node (serverCron)"`
+	CronNode     *time.Duration              `toml:"cron_node" about:"checking each other node in it (clusterCron)"`
+	BusMessage   *time.Duration              `toml:"bus_message" about:"sending or receiving a packet of the cluster bus"`
+	BusEntry     *time.Duration              `toml:"bus_entry" about:"each gossip entry in such a packet"`
+	BusCopy      *time.Duration              `toml:"bus_copy" about:"sending a published message to each other node"`
+	BusPublish   *time.Duration              `toml:"bus_publish" about:"receiving a message that was published at another node"`
+	Element      *time.Duration              `toml:"element" about:"reading or freeing an element of a collection"`
+	FarElement   *time.Duration              `toml:"far_element" about:"each element after the first 16,384"`
+	LazyFree     *time.Duration              `toml:"lazy_free" about:"passing a collection to the thread that frees it (lazyfree)"`
+	Evict        *time.Duration              `toml:"evict" about:"evicting a key"`
+	EvictSample  *time.Duration              `toml:"evict_sample" about:"sampling a key for eviction"`
+	Expire       *time.Duration              `toml:"expire" about:"deleting an expired key"`
+	Monitor      *time.Duration              `toml:"monitor" about:"each command while a client runs MONITOR"`
+	MonitorCopy  *time.Duration              `toml:"monitor_copy" about:"each command for each further client that runs MONITOR"`
+	Parse        *time.Duration              `toml:"parse" about:"part of a command's time for parsing it, which I/O threads save the main thread"`
+	Memory       *time.Duration              `toml:"memory" about:"part of a command's time for memory access to each key, which prefetching saves"`
+	HandOver     *time.Duration              `toml:"hand_over" about:"passing a connection to an I/O thread, or taking it back"`
+	ShareOut     *time.Duration              `toml:"share_out" about:"reading from or writing to a connection by the I/O threads of Redis 6 and 7"`
+	Save         *time.Duration              `toml:"save" about:"writing nodes.conf to disk"`
+	Append       *time.Duration              `toml:"append" about:"a write that is added to the append-only file"`
+	CopyPage     *time.Duration              `toml:"copy_page" about:"the first write to a page of memory while a forked process shares it"`
+	Scan         *time.Duration              `toml:"scan" about:"a pass over all slots, for CLUSTER SLOTS and similar commands"`
+	Feed         *time.Duration              `toml:"feed" about:"a write that is sent to replicas, however many"`
+	StreamByte   *float64                    `toml:"stream_byte_ns" about:"nanoseconds for each byte of writes, for each replica"`
+	Connect      *time.Duration              `toml:"connect" about:"an attempt to connect to another node"`
+	Accept       *time.Duration              `toml:"accept" about:"accepting a connection"`
+	Dump         *time.Duration              `toml:"dump_element" about:"each element of a large collection that MIGRATE sends"`
+	Restore      *time.Duration              `toml:"restore_element" about:"each element of a large collection that RESTORE receives"`
+	Distribution string                      `toml:"distribution" choices:"constant, exponential" about:"how the time of a command varies; else constant"`
 }
 
 // Resolve returns the costs that a specification describes. It returns an error if a profile or a command is unknown.
@@ -250,7 +252,7 @@ func (s CostSpec) Resolve() (Costs, error) {
 	if s.Connection != nil {
 		c.Read, c.Write = *s.Connection/2, *s.Connection-*s.Connection/2
 	}
-	for _, x := range []struct{ to, from *time.Duration }{{&c.Turn, s.Turn}, {&c.Refuse, s.Command}, {&c.Cron, s.Cron},
+	for _, x := range []struct{ to, from *time.Duration }{{&c.Turn, s.Turn}, {&c.Cron, s.Cron},
 		{&c.CronNode, s.CronNode}, {&c.BusMessage, s.BusMessage}, {&c.BusEntry, s.BusEntry}, {&c.BusCopy, s.BusCopy},
 		{&c.BusPublish, s.BusPublish}, {&c.Save, s.Save}, {&c.Append, s.Append}, {&c.CopyPage, s.CopyPage},
 		{&c.Feed, s.Feed}, {&c.Connect, s.Connect},
@@ -302,9 +304,15 @@ func divide(costs reflect.Value, by float64) {
 
 // resolveCommands replaces the costs of commands: first those of all, then those of single ones.
 func (s CostSpec) resolveCommands(c *Costs) error {
+	var drawn *sim.Quantiles
+	if s.Command != nil {
+		c.Refuse, drawn = s.Command.Mean(), s.tabulate(*s.Command)
+	}
 	for i := range c.Commands {
 		cost := &c.Commands[i]
-		replace(&cost.Base, s.Command)
+		if s.Command != nil {
+			cost.Base, c.Drawn[i] = s.Command.Mean(), drawn
+		}
 		replace(&cost.Key, s.Key)
 		if wire.Command(i).Surveys() {
 			replace(&cost.Scan, s.Scan)
@@ -320,9 +328,20 @@ func (s CostSpec) resolveCommands(c *Costs) error {
 		if command.Surveys() { // it takes so long whatever there is to tell
 			c.Commands[command] = wire.Cost{}
 		}
-		c.Commands[command].Base = d
+		c.Commands[command].Base, c.Drawn[command] = d.Mean(), s.tabulate(d)
 	}
 	return nil
+}
+
+// tabulate returns the times of a command at the speed of the cores; nil if they do not vary.
+func (s CostSpec) tabulate(d sim.Distribution) *sim.Quantiles {
+	if d.Shape == sim.ShapeConstant {
+		return nil
+	}
+	if s.Speed != nil {
+		divide(reflect.ValueOf(&d).Elem(), *s.Speed)
+	}
+	return d.Quantiles()
 }
 
 // replace sets a cost if a scenario gives it.

@@ -11,8 +11,8 @@ import (
 func TestResolve(t *testing.T) {
 	us := func(n int) *time.Duration { d := time.Duration(n) * time.Microsecond; return &d }
 	bytes := 0.5
-	spec := CostSpec{Profile: "round-100k", Turn: us(1), Connection: us(3), Command: us(20), Key: us(4), Byte: &bytes, Save: us(600),
-		CommandTime: map[string]time.Duration{"eval": time.Millisecond}, Distribution: "exponential"}
+	spec := CostSpec{Profile: "round-100k", Turn: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, Key: us(4), Byte: &bytes, Save: us(600),
+		CommandTime: map[string]sim.Distribution{"eval": {A: time.Millisecond}}, Distribution: "exponential"}
 	c, err := spec.Resolve()
 	if err != nil {
 		t.Fatal(err)
@@ -35,7 +35,7 @@ func TestResolve(t *testing.T) {
 		t.Errorf("on a core twice as fast, costs are %+v", fast)
 	}
 	for _, spec := range []CostSpec{
-		{}, {Profile: "redis"}, {Profile: "round-100k", CommandTime: map[string]time.Duration{"zjoin": 1}},
+		{}, {Profile: "redis"}, {Profile: "round-100k", CommandTime: map[string]sim.Distribution{"zjoin": {}}},
 	} {
 		if _, err := spec.Resolve(); err == nil {
 			t.Errorf("%+v is taken", spec)

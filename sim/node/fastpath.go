@@ -125,7 +125,8 @@ func (s *Shared) newPrice(command wire.Command, value uint32, longer int16) last
 		stream, replay := s.replayed(&m)
 		p.writes, p.stream, p.replay = 1, uint32(stream), replay
 	}
-	return lastPrice{p, value, longer, command.Plain() && (s.WriteBytesMax == 0 || reply <= s.WriteBytesMax)}
+	plain := command.Plain() && s.Costs.Drawn[command] == nil
+	return lastPrice{p, value, longer, plain && (s.WriteBytesMax == 0 || reply <= s.WriteBytesMax)}
 }
 
 // listJobs makes jobs of the first of some messages: requests, if the node serves plainly, and the stream, if it

@@ -70,9 +70,9 @@ type Interval struct{ From, To sim.Time }
 
 // Pace says how hard an operator drives a migration.
 type Pace struct {
-	Parallel int           // slots that move at the same time; 0 is 1
-	Pause    time.Duration // after each batch of keys
-	Skip     bool          // a slot that cannot be moved is left, and the next one begun; redis-cli stops
+	Parallel int              // slots that move at the same time; 0 is 1
+	Pause    sim.Distribution // after each batch of keys
+	Skip     bool             // a slot that cannot be moved is left, and the next one begun; redis-cli stops
 
 	Low    []Interval    // nothing is moved at other times, where there are any
 	Below  float64       // nor while clients get more operations done in a second; 0: whatever they do

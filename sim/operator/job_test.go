@@ -47,7 +47,7 @@ func event(ms sim.Time, do fault.Do, pace operator.Pace) fault.Event {
 // Twenty batches take twenty pauses, shared among the sessions.
 func TestPauseAndParallel(t *testing.T) {
 	for parallel, want := range map[int]time.Duration{1: 2 * time.Second, 2: time.Second, 9: time.Second / 2} {
-		cl, jobs := run(t, event(100, fault.DoMoveSlots, operator.Pace{Parallel: parallel, Pause: time.Second / 10}))
+		cl, jobs := run(t, event(100, fault.DoMoveSlots, operator.Pace{Parallel: parallel, Pause: sim.Constant(time.Second / 10)}))
 		j := jobs[0]
 		if took := j.Ended.Sub(j.Began); took < want || took > want+want/10 {
 			t.Errorf("%d sessions take %v, want a little more than %v", parallel, took, want)
@@ -60,7 +60,7 @@ func TestPauseAndParallel(t *testing.T) {
 
 // An interrupted job leaves its slots open. redis-cli plans nothing then, until fix has completed the moves.
 func TestInterruptAndFix(t *testing.T) {
-	pace := operator.Pace{Parallel: 2, Pause: 100 * time.Millisecond}
+	pace := operator.Pace{Parallel: 2, Pause: sim.Constant(100 * time.Millisecond)}
 	cl, jobs := run(t, event(100, fault.DoMoveSlots, pace), event(250, fault.DoInterrupt, pace),
 		event(500, fault.DoRebalance, pace), event(1000, fault.DoFix, pace))
 	if j := jobs[0]; !j.Stopped || j.Moved != 0 || j.Keys != 40 {

@@ -27,6 +27,7 @@ type Operator struct {
 	Rules    gossip.Rules
 	Version  string // that has these rules
 	Monitor  *Monitor
+	Pauses   sim.Stream       // of Pace.Pause
 	Happened func(wire.Event) // is told when a job begins and ends
 
 	id       sim.ActorID
@@ -310,7 +311,7 @@ func (o *Operator) take(now sim.Time, m *wire.Message) {
 	}
 	switch m.Command {
 	case wire.MIGRATE:
-		pause += s.job.pace.Pause
+		pause += s.job.pace.Pause.At(o.Pauses.At(o.sent))
 	case wire.MIGRATESLOTS, wire.MIGRATIONIMPORT, wire.GETSLOTMIGRATIONS:
 		pause += migration.PollEvery
 	}

@@ -227,8 +227,8 @@ func storm(d *dice) draft {
 	return all
 }
 
-// massFailure returns the death of as many primaries as a cluster survives, in zones that are far apart: replicas compete
-// for epochs, and votes arrive after their election is over.
+// massFailure returns the death of as many primaries as a cluster survives, in zones that are far apart: replicas
+// compete for epochs, and votes arrive after their election is over.
 func massFailure(d *dice) draft {
 	primaries := pick(d, 5, 7, 9)
 	return draft{{"cluster", "kind", `"cluster"`}, {"cluster", "primaries", fmt.Sprint(primaries)},

@@ -60,7 +60,7 @@ func toolOf(d *dice, version string) migration.Tool {
 
 // paceOf returns any pace.
 func paceOf(d *dice) operator.Pace {
-	return operator.Pace{Parallel: pick(d, 1, 1, 2, 5), Pause: pick(d, 0, 5*time.Millisecond, 100*time.Millisecond),
+	return operator.Pace{Parallel: pick(d, 1, 1, 2, 5), Pause: sim.Constant(pick(d, 0, 5*time.Millisecond, 100*time.Millisecond)),
 		Skip: d.coin(2), SlowAt: pick(d, 0, 0, 10*time.Millisecond), StopAt: pick(d, 0, 0, 0, 100*time.Millisecond)}
 }
 

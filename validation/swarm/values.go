@@ -8,7 +8,7 @@ var examples = map[string][]string{
 	"cluster.cores":        {"0", "1", "3"}, // each is a node in data grids
 	"cluster.slots":        {`["0-99, 5461-16383", "100-5460", "none"]`, `["0", "1-16382", "16383"]`},
 	"cluster.placement":    {`{ "primaries 0 to 1" = "machine 0" }`, `{ "primary 0" = "zone 1" }`},
-	"node.costs.commands":  {`{ get = "5us", eval = "20ms" }`, `{ set = "1ms" }`},
+	"node.costs.commands":  {`{ get = "5us", eval = "20ms" }`, `{ set = "lognormal(100us, 20ms)" }`},
 	"node.save":            {`"1 1"`, `"3 100 1 5000"`},
 	"network.zones":        {`[["50us", "1ms"], ["30ms", "50us"]]`},
 	"client.refresh_every": {`"0s"`, `"50ms"`, `"1s"`}, // by each process
