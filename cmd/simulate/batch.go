@@ -188,7 +188,7 @@ func (b *batch) run(ctx context.Context) error {
 	status := exitPassed
 	for i := range b.files {
 		if ctx.Err() != nil {
-			status = worse(status, exitInterrupted)
+			status = worse(status, b.stopped(ctx, b.files[i]))
 			break
 		}
 		r, end := b.simulate(ctx, i)
@@ -248,11 +248,7 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 		cached = c.Found.Swap(0)
 	}
 	progress.clear()
-	ended := exitInterrupted
-	if limit := new(overstepped); errors.As(context.Cause(ctx), limit) {
-		ended = limit.status
-		b.complain("%s: %s", file, limit.why)
-	}
+	ended := b.stopped(ctx, file)
 	switch {
 	case r != nil && r.Partial && len(r.Seeds) == 0:
 		b.complain("%s: interrupted before any seed was finished under every strategy", file)

@@ -293,7 +293,7 @@ func TestListSettings(t *testing.T) {
 	all := call("list", "settings").out
 	contains(t, "settings", all, "seed ", "\n\ncluster.kind ", "workload.NAME.rate ", "event.NAME.for ")
 	ttl := call("list", "settings", "ttl").out
-	contains(t, "ttl", ttl, "client.cache.ttl  0  how long", "origin.ttl  0")
+	contains(t, "ttl", ttl, `client.cache.ttl  "0s"  how long`, `origin.ttl  "0s"`)
 	if n := strings.Count(ttl, "\n"); n != 5 { // with those between the tables
 		t.Errorf("ttl: %d lines, want 5", n)
 	}

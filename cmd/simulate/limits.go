@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -35,6 +36,7 @@ func (f *runFlags) limited(ctx context.Context) (context.Context, context.Cancel
 			overstepped{fmt.Sprintf("ended after %v (--max-time)", f.maxTime), exitInterrupted})
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
+	before := debug.SetMemoryLimit(-1)
 	if f.maxMemory > 0 {
 		debug.SetMemoryLimit(f.maxMemory - f.maxMemory/10) // near it, garbage is collected more often
 		go func() {
@@ -46,7 +48,16 @@ func (f *runFlags) limited(ctx context.Context) (context.Context, context.Cancel
 			}
 		}()
 	}
-	return ctx, func() { cancel(nil); stop() }
+	return ctx, func() { cancel(nil); stop(); debug.SetMemoryLimit(before) }
+}
+
+// stopped tells which limit has ended the runs of a file, if any has, and returns the exit status for their early end.
+func (m *Main) stopped(ctx context.Context, file string) exit {
+	if limit := new(overstepped); errors.As(context.Cause(ctx), limit) {
+		m.complain("%s: %s", file, limit.why)
+		return limit.status
+	}
+	return exitInterrupted
 }
 
 // paceCollector sets how much garbage there may be: a quarter of what is in use, since a large cluster takes gigabytes,

@@ -46,7 +46,7 @@ func (b *batch) runPart(ctx context.Context) error {
 	for i, s := range b.scenarios {
 		p, err := experiment.RunPart(ctx, s, b.flags.part, experiment.Options{Jobs: b.flags.jobs, Cache: b.flags.cache})
 		if ctx.Err() != nil {
-			return exitInterrupted
+			return b.stopped(ctx, b.files[i])
 		}
 		if err != nil {
 			return b.fail(fmt.Errorf("%s: %w", b.files[i], err))

@@ -22,7 +22,7 @@ import (
 // Config is what a process has in front of the cluster.
 type Config struct {
 	Entries int              `toml:"entries" range:"0 to 10000000" about:"values in the local cache of each process; 0: no cache"`
-	TTL     sim.Distribution `toml:"ttl" bare:"s" about:"how long a process keeps a value, or a distribution; 0: until it is evicted or invalidated"`
+	TTL     sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long a process keeps a value, or a distribution; 0: until it is evicted or invalidated"`
 	Jitter  float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
 	Policy  Policy           `toml:"policy" default:"lru" choices:"lru, tinylfu" about:"which value is evicted when the cache is full: the least recently used, or tinylfu, which keeps popular keys"`
 	Warm    bool             `toml:"warm" about:"the cache is full at the start, with the first keys of the first workload"`

@@ -14,7 +14,7 @@ type Origin struct {
 	Load    sim.Distribution `toml:"load" default:"5ms" about:"time of the database for a value, or a distribution"`
 	OneWay  sim.Distribution `toml:"one_way" default:"100us" about:"latency of one direction between client processes and the database, or a distribution"`
 
-	TTL    sim.Distribution `toml:"ttl" bare:"s" about:"how long the cluster keeps a value that was loaded, or a distribution; 0: no limit"`
+	TTL    sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long the cluster keeps a value that was loaded, or a distribution; 0: no limit"`
 	Jitter float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
 
 	Warm       bool          `toml:"warm" default:"true" about:"the cluster has all values at the start, with any part of their TTL left"`

@@ -88,7 +88,23 @@ func (c *Checker) checkControl() string {
 	if what := c.checkExports(); what != "" {
 		return what
 	}
+	if c.ignored() {
+		return ""
+	}
 	return c.checkAgreement()
+}
+
+// ignored reports whether a node has forgotten one that still runs, and so does not hear what that claims.
+func (c *Checker) ignored() bool {
+	original := c.Nodes[:c.Shape.Original()]
+	for _, n := range original {
+		for id, other := range original {
+			if n != other && n.Awake() && other.Awake() && n.State() != nil && !n.State().Knows(slots.Owner(id)) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // checkExports checks that no atomic slot migration goes on long after the last fault.

@@ -47,7 +47,10 @@ func (n *Network) Send(depart sim.Time, ref sim.Ref, m *wire.Message) {
 func (n *Network) stream(depart sim.Time, ref sim.Ref, m *wire.Message) {
 	from, to := int(m.From), int(m.Owner)
 	last := &n.conn(sim.ActorID(to), 0).toNode
-	if s := &n.replicaConns[from]; s.primary == sim.ActorID(to) && s.generation == m.Conn {
+	// After two nodes have swapped roles, their closed connection may have the generation of the new one.
+	replica, open := n.replicaOf(m)
+	toReplica := open && int(replica) == to
+	if s := &n.replicaConns[from]; s.primary == sim.ActorID(to) && s.generation == m.Conn && !toReplica {
 		last = &n.conn(sim.ActorID(from), 0).toClient // from the replica
 	}
 	n.sched.Post(n.follow(last, depart, from, to, m, 0, m.Bytes()), sim.ActorID(to), ref)

@@ -47,7 +47,8 @@ func event(ms sim.Time, do fault.Do, pace operator.Pace) fault.Event {
 // Twenty batches take twenty pauses, shared among the sessions.
 func TestPauseAndParallel(t *testing.T) {
 	for parallel, want := range map[int]time.Duration{1: 2 * time.Second, 2: time.Second, 9: time.Second / 2} {
-		cl, jobs := run(t, event(100, fault.DoMoveSlots, operator.Pace{Parallel: parallel, Pause: sim.Constant(time.Second / 10)}))
+		cl, jobs := run(t, event(100, fault.DoMoveSlots, operator.Pace{Parallel: parallel,
+			Pause: sim.Constant(time.Second / 10)}))
 		j := jobs[0]
 		if took := j.Ended.Sub(j.Began); took < want || took > want+want/10 {
 			t.Errorf("%d sessions take %v, want a little more than %v", parallel, took, want)
