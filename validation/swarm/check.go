@@ -33,7 +33,8 @@ func check(r *result.Result) string {
 	for _, t := range r.Thresholds {
 		m, _, _ := strings.Cut(t.Expr, " ")
 		metric, _ := measurement.FindMetric(m)
-		if x := float64(t.Value); x < 0 || metric.Unit == measurement.Share && !t.Never && x > 1+slack {
+		share := metric.Unit == measurement.Share && m != "memory.needed" // which may be more than there is
+		if x := float64(t.Value); x < 0 || share && !t.Never && x > 1+slack {
 			return fmt.Sprintf("%s is %v", m, t.Value)
 		}
 	}
