@@ -84,6 +84,7 @@ type loader struct {
 	sets     *value // settings of the command line; nil: none
 	chosen   []string
 	variants map[string][]string // by strategy: what [vary] makes of it
+	swept    map[string][]*value // by variant: its value in each sweep; nil if it has its own
 }
 
 // spared reports whether mistakes of a strategy do not matter: it does not run, and may not fit what the command line

@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -76,7 +77,7 @@ func (c *thresholdChecker) list(key string, v *value) {
 // threshold parses a threshold of strategy number s. If it is meant for all strategies, the one that it refers to is
 // left out.
 func (c *thresholdChecker) threshold(at *value, expr string, s int, forAll bool) {
-	t, err := parseThreshold(expr, c.names[s], c.names)
+	t, err := parseThreshold(expr, c.names[s], slices.Concat(c.names, slices.Sorted(maps.Keys(c.variants))))
 	if err != nil {
 		c.fail(at, "%v", err)
 		return
@@ -84,17 +85,23 @@ func (c *thresholdChecker) threshold(at *value, expr string, s int, forAll bool)
 	if !strings.HasPrefix(at.file, "--") {
 		t.Line = at.line
 	}
-	if ref := t.Reference; ref != nil {
-		itself := ref.Strategy == t.Strategy && ref.Quantity.String() == t.Quantity.String()
-		if itself && forAll && !strings.Contains(expr, ownName) {
-			return
+	if t.Reference == nil {
+		c.quantity(at, t.Quantity, &c.scenario.Strategies[s])
+		c.read = append(c.read, t)
+		return
+	}
+	for _, name := range c.counterparts(t.Reference.Strategy, t.Strategy) {
+		ref, other := &Reference{name, t.Reference.Quantity}, slices.Index(c.names, name)
+		itself := other == s && ref.Quantity.String() == t.Quantity.String()
+		if other < 0 || itself && forAll && !strings.Contains(expr, ownName) {
+			continue
 		}
-		other := slices.Index(c.names, ref.Strategy)
+		t.Reference = ref
 		c.quantity(at, ref.Quantity, &c.scenario.Strategies[other])
 		c.acyclic(at, t)
+		c.quantity(at, t.Quantity, &c.scenario.Strategies[s])
+		c.read = append(c.read, t)
 	}
-	c.quantity(at, t.Quantity, &c.scenario.Strategies[s])
-	c.read = append(c.read, t)
 }
 
 // quantity reports names that the strategy does not have, and metrics that it does not measure.

@@ -22,7 +22,7 @@ func (l *loader) vary(patches *value) *value {
 	if v == nil {
 		return patches
 	}
-	l.variants = map[string][]string{}
+	l.variants, l.swept = map[string][]string{}, map[string][]*value{}
 	varied := newTable()
 	sweeps := l.sweeps(v, nil)
 	for _, name := range patches.table().keys {
@@ -82,6 +82,7 @@ func (l *loader) combine(strategies *table, s sweep) *table {
 	for _, name := range strategies.keys {
 		if own := strategies.values[name]; own.has(strings.Join(s.path, ".")) {
 			combined.set(name, own)
+			l.swept[name] = append(l.swept[name], nil)
 			continue
 		}
 		for _, v := range s.values {
@@ -96,9 +97,21 @@ func (l *loader) combine(strategies *table, s sweep) *table {
 			}
 			variant := fmt.Sprintf("%s-%s-%s", name, s.path[len(s.path)-1], nameOf(v))
 			combined.set(variant, merge(strategies.values[name], change))
+			l.swept[variant] = append(slices.Clone(l.swept[name]), v)
 		}
 	}
 	return combined
+}
+
+// counterparts returns what a name stands for in a threshold of a strategy: its variants with the same values.
+func (l *loader) counterparts(name, strategy string) []string {
+	if l.variants[name] == nil {
+		return []string{name}
+	}
+	agree := func(a, b *value) bool { return a == b || a == nil || b == nil }
+	return slices.DeleteFunc(slices.Clone(l.variants[name]), func(variant string) bool {
+		return !slices.EqualFunc(l.swept[variant], l.swept[strategy], agree)
+	})
 }
 
 var unnamed = regexp.MustCompile(`[^A-Za-z0-9_]+`)

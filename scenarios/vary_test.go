@@ -53,3 +53,15 @@ func TestVary(t *testing.T) {
 		}
 	}
 }
+
+func TestVariantsAreComparedWithTheirCounterparts(t *testing.T) {
+	s, err := Parse("f.toml", []byte(varied), Options{Set: []string{`thresholds.split=["p99 < baseline"]`}})
+	if err != nil || len(s.Thresholds) != 4 {
+		t.Fatalf("%+v, %v", s, err)
+	}
+	for _, one := range s.Thresholds {
+		if want := strings.Replace(one.Strategy, "split", "baseline", 1); one.Reference.Strategy != want {
+			t.Errorf("%s is compared with %s", one.Strategy, one.Reference.Strategy)
+		}
+	}
+}
