@@ -234,14 +234,18 @@ func try(run runner, a *result.Advice, reference string, all []candidate) (*scen
 }
 
 // promising returns the best candidate that relieves a strategy; nil if none does. The best is the first in the order
-// of the cures, unless another one serves noticeably more.
+// of the cures, unless another one serves noticeably more. The cheapest one that works comes before all others.
 func promising(r *result.Result, tried []candidate, from *result.Strategy) (best *result.Strategy) {
 	for _, c := range tried {
 		i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == c.name })
-		if i < 0 || !relieves(&r.Strategies[i], from) {
+		if i < 0 {
 			continue
 		}
-		if s := &r.Strategies[i]; best == nil || s.Throughput.Mean > noticeable*best.Throughput.Mean {
+		s := &r.Strategies[i]
+		if s.Diagnosis.Rank == 1 {
+			return s
+		}
+		if relieves(s, from) && (best == nil || s.Throughput.Mean > noticeable*best.Throughput.Mean) {
 			best = s
 		}
 	}
@@ -301,9 +305,12 @@ func rank(a *result.Advice, tried []candidate) {
 		case x.Outcome == result.Works:
 			return diagnosis.Cheaper(s, t)
 		}
-		return cmp.Or(level(s.Cost.LostWrites)-level(t.Cost.LostWrites), level(disturbed(s))-level(disturbed(t)),
-			level(t.Throughput.Mean)-level(s.Throughput.Mean), level(outage(s))-level(outage(t)),
-			diagnosis.Cheaper(s, t))
+		first, second := level(disturbed(s))-level(disturbed(t)), level(t.Throughput.Mean)-level(s.Throughput.Mean)
+		if a.Result.Strategies[0].Closed() { // workers that hang send nothing, so few of their operations fail
+			first, second = second, first
+		}
+		return cmp.Or(level(s.Cost.LostWrites)-level(t.Cost.LostWrites), first, second,
+			level(outage(s))-level(outage(t)), diagnosis.Cheaper(s, t))
 	})
 	for i, c := range a.Cures {
 		if c.Outcome == result.Works {
