@@ -55,7 +55,9 @@ func (t *control) happened(e wire.Event) {
 			t.violated(e, fmt.Sprintf("nodes %d and %d have both won epoch %d", w, e.Node, e.A))
 		}
 		t.winners[e.A] = e.Node
-	case wire.EventKill, wire.EventLose, wire.EventRestart, wire.EventPause, wire.EventResume, wire.EventBlock,
+	case wire.EventBlock:
+		t.quiet = max(t.quiet, e.At.Add(time.Duration(e.A)))
+	case wire.EventKill, wire.EventLose, wire.EventRestart, wire.EventPause, wire.EventResume,
 		wire.EventPartition, wire.EventHeal, wire.EventLinkChange, wire.EventReplicationCut, wire.EventMeet,
 		wire.EventSlotMigrating, wire.EventSlotImporting, wire.EventSlotStable, wire.EventKeysMoved,
 		wire.EventAtomicStarted, wire.EventAtomicDone, wire.EventAtomicFailed:
