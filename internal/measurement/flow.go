@@ -1,6 +1,7 @@
 package measurement
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -8,8 +9,8 @@ import (
 )
 
 // A flow is the answers to one load, by bucket. A node answers at the end of a cycle of its event loop, and a full one
-// takes 100 ms for that. So there may be no answer in a bucket though nothing is wrong: then the answers of each cycle
-// count as given evenly since those before.
+// takes 100 ms for that. The buckets between have only the answers of other nodes, and would look healthy. So the
+// answers of a cycle count as given evenly since the cycle before.
 type flow struct {
 	windows  []metrics.Window
 	answered []float64
@@ -29,49 +30,67 @@ func newFlow(r *metrics.Recorder, buckets int) flow {
 		}
 		f.answered[i], f.tells[i] = float64(f.windows[i].Count()), i
 	}
-	gap := false
-	for i := 1; i+1 < buckets; i++ {
-		gap = gap || f.gapAt(i, r.Bucket)
+	cycles := f.longCycles(r.Bucket)
+	if !slices.ContainsFunc(cycles, func(c cycle) bool { return c.last > c.first+1 }) {
+		return f // each bucket has the end of one
 	}
-	if gap {
-		f.spread(r.Bucket)
+	for _, c := range cycles {
+		f.spread(c, r.Bucket)
 	}
+	f.finish(cycles[len(cycles)-1], min(r.To, sim.Time(buckets)*sim.Time(r.Bucket)), r.Bucket)
 	return f
 }
 
-// gapAt reports whether a bucket has no answers only because one cycle ended just before it and the next just behind.
-func (f *flow) gapAt(i int, bucket time.Duration) bool {
-	before, after := &f.windows[i-1], &f.windows[i+1]
-	return f.windows[i].Count() == 0 && min(before.Count(), after.Count()) >= together &&
-		after.Last().Sub(before.Last()) < 2*bucket
+// A cycle is the time between two bursts of late answers.
+type cycle struct {
+	first, last int // buckets of the bursts
+	from, to    sim.Time
+	rate        float64 // answers in a nanosecond
+	shown       int     // bucket whose latencies stand for it
 }
 
-// spread counts answers evenly since those before, unless that is longer ago than two buckets.
-func (f *flow) spread(bucket time.Duration) {
-	clear(f.answered)
-	before := sim.Time(0)
+// behind reports whether a node was behind from one burst to the next: the later answers have waited all that time,
+// and the earlier ones half as long. A single stall is not that, so it stays a gap in the series.
+func behind(before, after *metrics.Window) bool {
+	length := after.Last().Sub(before.Last())
+	return after.Quantile(0.99) >= length*9/10 && before.Quantile(0.99) >= length/2
+}
+
+// longCycles returns the cycles that end with late answers.
+func (f *flow) longCycles(bucket time.Duration) (all []cycle) {
+	first, answers := -1, 0.0
 	for i := range f.windows {
 		w := &f.windows[i]
-		if w.Count() == 0 {
+		answers += f.answered[i]
+		if w.Count() < together || w.Quantile(0.99) < bucket/2 {
 			continue
 		}
-		from, to := before, w.Last()
-		if to.Sub(from) >= 2*bucket || to == from {
-			from = min(sim.Time(i)*sim.Time(bucket), to-1)
+		if first < 0 || !behind(&f.windows[first], w) {
+			first, answers = i-1, f.answered[i] // the node begins to fall behind
 		}
-		for b := int(time.Duration(from) / bucket); b <= i; b++ {
-			begin := sim.Time(b) * sim.Time(bucket)
-			part := max(0, min(to, begin.Add(bucket)).Sub(max(from, begin)))
-			f.answered[b] += float64(w.Count()) * float64(part) / float64(to.Sub(from))
-			if f.windows[b].Count() == 0 && part > 0 {
-				f.tells[b] = i
-			}
+		if first >= 0 && f.windows[first].Count() >= together {
+			from := f.windows[first].Last()
+			all = append(all, cycle{first, i, from, w.Last(), answers / float64(w.Last().Sub(from)), i})
 		}
-		before = to
+		first, answers = i, 0
 	}
-	// What the last cycle has done is answered after the run.
-	last := len(f.answered) - 1
-	if part := before.Sub(sim.Time(last) * sim.Time(bucket)); part > 0 && part < bucket {
-		f.answered[last] *= float64(bucket) / float64(part)
+	return all
+}
+
+// spread counts the answers of a cycle evenly over it.
+func (f *flow) spread(c cycle, bucket time.Duration) {
+	for b := c.first; b <= c.last; b++ {
+		if b > c.first {
+			f.answered[b], f.tells[b] = 0, c.shown
+		}
+		begin := sim.Time(b) * sim.Time(bucket)
+		f.answered[b] += float64(c.rate * float64(min(c.to, begin.Add(bucket)).Sub(max(c.from, begin))))
+	}
+}
+
+// finish continues the last cycle if the run ends during the next one, whose answers come too late to be counted.
+func (f *flow) finish(last cycle, end sim.Time, bucket time.Duration) {
+	if end.Sub(last.to) < last.to.Sub(last.from)*3/2 {
+		f.spread(cycle{last.last, len(f.answered) - 1, last.to, end, last.rate, last.shown}, bucket)
 	}
 }
