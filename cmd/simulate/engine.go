@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"compress/gzip"
 	"embed"
 	"errors"
@@ -71,16 +72,14 @@ var engineBuild = []string{"build", "-trimpath", "-buildvcs=false", "-pgo=off", 
 // buildEngine builds the simulator for web pages into a folder, unless the one there is up to date.
 func buildEngine(folder string) error {
 	module := filepath.Join(folder, strings.TrimSuffix(engineModule, ".gz"))
-	old, _ := os.Stat(module)
 	build := exec.Command("go", append(engineBuild, "-o", module, "hotslot/cmd/simulate")...)
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	if said, err := build.CombinedOutput(); err != nil {
 		reason, _, _ := strings.Cut(strings.TrimSpace(string(said)), "\n")
 		return fmt.Errorf("go build: %w: %s", err, reason)
 	}
-	built, err := os.Stat(module)
-	_, lacking := os.Stat(filepath.Join(folder, engineModule))
-	if err != nil || lacking == nil && old != nil && old.ModTime().Equal(built.ModTime()) {
+	built, err := os.ReadFile(module)
+	if err != nil || holds(filepath.Join(folder, engineModule), built) {
 		return err
 	}
 	root, err := exec.Command("go", "env", "GOROOT").Output()
@@ -91,23 +90,34 @@ func buildEngine(folder string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(compress(module, filepath.Join(folder, engineModule)),
-		os.WriteFile(filepath.Join(folder, engineLoader), loader, 0o644))
+	return errors.Join(os.WriteFile(filepath.Join(folder, engineLoader), loader, 0o644),
+		compress(built, filepath.Join(folder, engineModule)))
 }
 
-// compress writes a compressed copy of a file.
-func compress(from, to string) error {
-	content, err := os.ReadFile(from)
+// holds reports whether a compressed file has some content. Times of files do not tell: go build touches its output.
+func holds(path string, content []byte) bool {
+	packed, _ := os.ReadFile(path) // none is no gzip
+	zip, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return false
+	}
+	plain, err := io.ReadAll(zip)
+	return err == nil && bytes.Equal(plain, content)
+}
+
+// compress writes a compressed file. It appears as a whole, since another command may make a page meanwhile.
+func compress(content []byte, path string) error {
+	file, err := os.CreateTemp(filepath.Dir(path), ".engine-*")
 	if err != nil {
 		return err
 	}
-	file, err := os.Create(to)
-	if err != nil {
-		return err
-	}
+	defer os.Remove(file.Name())
 	zip, _ := gzip.NewWriterLevel(file, gzip.BestCompression) // a level that there is
 	_, err = zip.Write(content)
-	return errors.Join(err, zip.Close(), file.Close())
+	if err := errors.Join(err, zip.Close(), file.Close()); err != nil {
+		return err
+	}
+	return os.Rename(file.Name(), path)
 }
 
 // serve reports whether a web page has loaded the command, which then serves that. Here it never has.
