@@ -57,6 +57,13 @@ const tests = {
     }
   },
 
+  async 'prints dark on white, whatever the theme'() {
+    const page = await open('sweep.html', {colorScheme: 'dark'});
+    await page.evaluate(() => addEventListener('beforeprint', () => { window.printed = color('ink'); }));
+    await page.pdf();
+    assert.deepEqual(await page.evaluate(() => [printed, color('ink')]), ['#1b1b19', '#e9e7e1']);
+  },
+
   async 'writes numbers as the command does'() {
     const page = await open('counter.html');
     const wrong = await page.evaluate(async () => {
@@ -78,6 +85,7 @@ const tests = {
     await page.locator('.pick').nth(1).focus();
     await page.keyboard.press('Enter');
     assert.equal(await page.locator('#shown').innerText(), 'six-primaries');
+    assert.equal(await page.evaluate(() => document.activeElement.textContent), 'six-primaries');
     await page.selectOption('#strategy', 'baseline');
     assert.equal(await page.locator('#shown').textContent(), 'baseline');
     await page.click('#play');
@@ -90,11 +98,14 @@ const tests = {
 
   async 'answers a slider, and gives the bytes of the command'() {
     const page = await open('counter.html');
-    const shards = page.locator('.lever', {hasText: 'share the count'}).locator('input');
+    const shards = page.locator('.lever', {hasText: 'Keys for'}).locator('input');
     await shards.focus();
     await shards.press('PageUp');
     await page.waitForFunction(() => /RESULT/.test(document.querySelector('#effect').textContent));
     assert.match(await page.locator('#effect').innerText(), /RESULT It serves/);
+    await page.fill('#key', 'page:view:count:1');
+    await page.press('#key', 'Enter');
+    await page.waitForFunction(() => [...document.querySelectorAll('#request option')].every(option => option.text.includes('count:1: ')));
     assert.match(page.url(), /#strategy=baseline&workload\.views\.shards=\d+/);
     const words = ['run', 'lessons/failover.toml', '--seeds=1', '--format=html', '--static'], text = fs.readFileSync(words[1], 'utf8');
     const answer = await page.evaluate(([all, files]) => thorough.run(all, files), [words, {[words[1]]: text}]);
@@ -103,7 +114,8 @@ const tests = {
   },
 
   async 'lets go of no slider that is held'() {
-    const page = await open('counter.html'), lever = page.locator('.lever', {hasText: 'share the count'}), slider = lever.locator('input');
+    const page = await open('counter.html'), lever = page.locator('.lever', {hasText: 'Keys for'}), slider = lever.locator('input');
+    await slider.scrollIntoViewIfNeeded();
     const {x, y, width, height} = await slider.boundingBox(), values = [];
     await page.mouse.move(x + 8, y + height / 2); // its knob, at the lowest value
     await page.mouse.down();
@@ -135,13 +147,11 @@ const tests = {
   async 'names the command that answers if it lacks recorded traffic'() {
     const page = await open('monitor.html');
     await page.locator('.lever input[type=range]').first().press('PageUp');
-    assert.match(await page.locator('#whatif').innerText(), /does not have the recorded traffic of \S*monitor[^]*simulate run \S+ .*--set=/);
+    assert.match(await page.locator('#whatif').innerText(), /does not have the recorded traffic of \S*monitor[^]*simulate run \S+ --any-file .*--load=/);
   },
 
   async 'shows an experiment of the address, and a changed scenario'() {
-    const page = await open('counter.html');
-    await page.goto(page.url() + '#strategy=sixteen-keys&cluster.primaries=1');
-    await page.reload();
+    const page = await open('counter.html#strategy=sixteen-keys&cluster.primaries=1&kill=nobody&load=x');
     await page.waitForFunction(() => /sixteen-keys, changed/.test(document.querySelector('#shown').textContent));
     await page.locator('#scenario summary').click();
     await page.fill('#text', 'title = "Mine"\nduration = "100ms"\n[workload.a]\nkind = "keys"\nrate = "1k/s"\nkyes = "a:%d"\n');
@@ -150,6 +160,9 @@ const tests = {
     await page.fill('#text', 'title = "Mine"\nduration = "100ms"\n[workload.a]\nkind = "keys"\nrate = "1k/s"\nkeys = "a:%d"\n');
     await page.click('#run');
     await page.waitForFunction(() => document.querySelector('#title').textContent === 'Mine');
+    await page.press('#load', 'End');
+    await page.reload(); // the link has both the scenario and the slider
+    await page.locator('#effect', {hasText: /It serves [34]\.\d+ k\/s/}).waitFor();
   },
 
   async 'shows hostile names as text'() {
@@ -166,6 +179,8 @@ const tests = {
     assert.match(await page.locator('#why').innerText(), /^No: 100,000\./);
     await page.locator('#strategies').waitFor(); // once it is simulated
     assert.match(await page.locator('#title').innerText(), /16 cores/);
+    await page.reload();
+    await page.locator('#question', {hasText: '16 cores'}).waitFor();
   },
 };
 
@@ -178,8 +193,9 @@ for (const [name, test] of Object.entries(tests)) {
     console.log(`ok: the page ${name} (${Date.now() - began} ms)`);
   } catch (error) {
     failed++;
-    console.log(`FAIL: the page ${name}: ${error.stack}`);
+    console.log(`FAIL: the page ${name}: ${error.stack}`, complaints.splice(0));
   }
+  for (const context of browser.contexts()) await context.close(); // or their simulators would run on
 }
 await browser.close();
 process.exit(failed ? 1 : 0);

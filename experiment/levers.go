@@ -6,6 +6,9 @@ import (
 	"hotslot/sim/client"
 )
 
+// fewKeys is how many keys a workload has at most if copies of them all are worth trying.
+const fewKeys = 100
+
 // levers returns the settings that matter in a run.
 func levers(s *scenarios.Settings) (all []result.Lever) {
 	for _, w := range s.Workloads {
@@ -13,20 +16,22 @@ func levers(s *scenarios.Settings) (all []result.Lever) {
 		number := func(key, name, do string, value, low, high float64) {
 			all = append(all, result.Lever{Path: path + key, Name: name, Do: do, Value: value, Low: low, High: high})
 		}
-		if w.Rate > 0 {
-			number("rate", "Operations of "+w.Name, "", w.Rate, w.Rate/10, 4*w.Rate)
+		if w.Rate > 0 && len(s.Workloads) > 1 { // a page has a lever of its own for all traffic
+			number("rate", "Traffic of "+w.Name, "", w.Rate, w.Rate/10, 4*w.Rate)
 			all[len(all)-1].Unit = "/s"
 		}
-		if w.Workers > 0 {
+		if w.Workers > 0 && len(s.Workloads) > 1 {
 			number("workers", "Workers of "+w.Name, "", float64(w.Workers), 1, 4*float64(w.Workers))
 		}
 		switch w.Kind {
 		case "counter":
-			number("shards", "Keys that share the count of "+w.Key, "split "+w.Key+" over %s keys", float64(w.Shards), 1, 64)
+			number("shards", "Keys for "+w.Key, "split "+w.Key+" over %s keys", float64(w.Shards), 1, 64)
 		case "batch", "burst":
 			number("size", "Keys at once in "+w.Name, "ask for %s keys at once in "+w.Name, float64(w.Size), 1, 4*float64(w.Size))
 		case "keys":
-			number("copies", "Copies of each key of "+w.Name, "keep %s copies of each key of "+w.Name, float64(w.Copies), 1, 16)
+			if w.Count <= fewKeys || w.Copies > 1 {
+				number("copies", "Copies of keys of "+w.Name, "keep %s copies of keys of "+w.Name, float64(w.Copies), 1, 16)
+			}
 		}
 	}
 	if c := &s.Cluster; c.HasSlots() {
@@ -34,7 +39,8 @@ func levers(s *scenarios.Settings) (all []result.Lever) {
 			Low: 1, High: max(16, 2*float64(c.Primaries))},
 			result.Lever{Path: "cluster.replicas", Name: "Replicas of each primary", Do: "give each primary %s replicas",
 				Value: float64(c.Replicas.Most()), High: 3},
-			result.Lever{Path: "cluster.node_timeout", Name: "Node timeout", Value: c.NodeTimeout.Seconds(), Low: 1, High: 60, Unit: "s"})
+			result.Lever{Path: "cluster.node_timeout", Name: "Node timeout", Do: "set the node timeout to %s s",
+				Value: c.NodeTimeout.Seconds(), Low: 1, High: 60, Unit: "s"})
 	}
 	return append(all,
 		toggle("client.retries", "Clients retry failed commands", "let clients retry failed commands", s.Client.Retries > 0, "60", "0"),

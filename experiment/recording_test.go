@@ -138,6 +138,9 @@ kind = "keys"
 keys = "user:%d"
 rate = "1k/s"
 mix  = { set = 1 }`)
+		if longest := slices.Max(s.Recording.Waits[0]); float64(longest) < 0.9*test.took/1000 {
+			t.Errorf("%s: the longest wait is %d ms", test.name, longest)
+		}
 		ops := s.Recording.Operations
 		i := slices.IndexFunc(ops, func(o result.Operation) bool { return o.Command == "SET" })
 		if b := ops[i].Hops[0].Before; b == nil || b.By != test.by || math.Abs(b.ByTook/test.took-1) > 0.1 {
@@ -196,5 +199,31 @@ node = "primary 0"`)
 	last := r.Owners[len(r.Owners)-1]
 	if last.Node != "replica 0.0" || last.Seconds < (3*time.Second).Seconds() {
 		t.Errorf("the last change of an owner is %+v", last)
+	}
+}
+
+// A cycle of the event loop may be many buckets long, and other nodes answer the same workload meanwhile.
+func TestNoHealthBetweenCycles(t *testing.T) {
+	s := record(t, `
+duration   = "1.5s"
+warmup     = "0s"
+node       = { costs = "round-100k" }
+workload.a = { kind = "keys", keys = ["{a}1", "{a}2", "{a}3", "b"], rate = "180k/s" }`)
+	for b := len(s.Series.P99) / 3; b < len(s.Series.P99); b++ {
+		if served := s.Series.Throughput[b]; math.Abs(served/145e3-1) > 0.2 || s.Series.P99[b] < 100e3 {
+			t.Errorf("bucket %d: %.0f/s, P99 %.0f µs", b, served, s.Series.P99[b])
+		}
+	}
+}
+
+// A slot is hot only while it has the load.
+func TestRecordedHotSlots(t *testing.T) {
+	hot := record(t, `
+duration   = "1s"
+warmup     = "0s"
+node       = { costs = "round-100k" }
+workload.a = { kind = "counter", key = "a", rate = "100/s", steps = [{ at = "500ms", rate = "50k/s" }] }`).Recording.HotSlots
+	if late := hot[15]; len(hot[5]) > 0 || len(late) != 1 || late[0].Slot != 15495 || late[0].Share != 1 {
+		t.Errorf("hot slots: %v", hot)
 	}
 }

@@ -184,13 +184,12 @@ func (p *plan) counters() (keys []wire.Key) {
 	return keys
 }
 
-// run runs the plan with a seed. The first run also has the timeline and the dumps.
+// run runs the plan with a seed. The first run also has the timeline, the dumps and the recording.
 func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sample, error) {
-	var dumps []cluster.Dump
-	if first {
-		dumps = o.Dumps
+	if !first {
+		o.Dumps, o.Record = nil, nil
 	}
-	m, err := p.measure(ctx, seed, dumps, o.Record)
+	m, err := p.measure(ctx, seed, o.Dumps, o.Record)
 	if err != nil {
 		if m != nil && o.Lines {
 			return &sample{lines: m.Lines()}, err
@@ -208,14 +207,12 @@ func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sa
 	if first {
 		out.Timeline = m.Timeline()
 	}
-	if recording := m.Recording(); recording != nil {
-		for _, p99 := range recording.P99 {
-			out.Series.P99Began = append(out.Series.P99Began, result.One(float64(p99)))
+	if r := m.Recording(); r != nil {
+		r.Throughput, r.Errors = slices.Clone(out.Series.Throughput), slices.Clone(out.Series.Errors)
+		for i := range out.Nodes {
+			r.CPU = append(r.CPU, slices.Clone(out.Nodes[i].CPU))
 		}
-		if first {
-			recording.Levers = levers(&p.strategy.Settings)
-			out.Recording = recording
-		}
+		r.Levers, out.Recording = levers(&p.strategy.Settings), r
 	}
 	return out, nil
 }

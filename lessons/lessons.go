@@ -15,8 +15,10 @@ var texts embed.FS
 func All() []reports.Lesson {
 	all := []reports.Lesson{
 		{Name: "Slots and tags", File: "tags.toml",
-			Question: "Three primaries get 90,000 requests a second, and a command takes 10 µs. How busy is the busiest primary?",
-			Choices:  []string{"30%", "45%", "90%"}, Answer: 2,
+			Question: "A cluster hashes each key to one of 16,384 slots; of a key with braces, only the part in them. Three servers, the " +
+				"primaries, share the slots. They get 90,000 requests a second for {shop}:cart:1, {shop}:cart:2 and so on, and each takes " +
+				"10 µs. How busy is the busiest primary?",
+			Choices: []string{"30%", "45%", "90%"}, Answer: 2,
 			Why: "All keys have the hash tag {shop}, so they share one slot. Its primary gets all commands: 90,000 × 10 µs are 0.9 s of " +
 				"CPU in each second. Without the tag, each primary gets a third."},
 		{Name: "One thread", File: "thread.toml",
@@ -72,7 +74,7 @@ func All() []reports.Lesson {
 	}
 	for i := range all {
 		text, _ := texts.ReadFile(all[i].File) // which is there: a test runs them all
-		all[i].Text = string(text)
+		all[i].File, all[i].Text = "lessons/"+all[i].File, string(text)
 	}
 	return all
 }

@@ -1,8 +1,10 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"hotslot/internal/text"
@@ -22,7 +24,7 @@ func newAnswerPage(title, from string) *answerPage {
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src %s; script-src %s">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src %s; script-src %s; base-uri 'none'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <title>%s · hotslot</title>
@@ -62,7 +64,7 @@ func (p *answerPage) section(s section) {
 		}
 		p.WriteString("</tr>\n")
 	}
-	p.WriteString("<div class=\"scroll\"><table class=\"plain\">\n")
+	p.WriteString("<div class=\"scroll\" tabindex=\"0\"><table class=\"plain\">\n")
 	row(s.table.Heads, "th")
 	for _, cells := range s.table.Rows {
 		row(cells, "td")
@@ -85,6 +87,7 @@ func (p *answerPage) writeTo(w io.Writer, drawn any) error {
 func CapacityHTML(w io.Writer, c *result.Capacity) error {
 	c = result.Rounded(c)
 	p := newAnswerPage(titleOf(&c.Scenario), capacityModel(c))
+	p.headline(c)
 	p.loads(c)
 	sections := capacitySections(c)
 	for _, s := range sections[:2] {
@@ -95,6 +98,20 @@ func CapacityHTML(w io.Writer, c *result.Capacity) error {
 		p.section(s)
 	}
 	return p.writeTo(w, c)
+}
+
+// headline says how much the first strategy carries, and which one carries most.
+func (p *answerPage) headline(c *result.Capacity) {
+	if c.Vary != "" || len(c.Strategies) == 0 {
+		return
+	}
+	first := c.Strategies[0]
+	best := slices.MaxFunc(c.Strategies, func(a, b result.Carried) int { return cmp.Compare(a.Factor[0], b.Factor[0]) })
+	said := fmt.Sprintf("%s carries %s times today's load", first.Name, text.Ratio(float64(first.Factor[0])))
+	if best.Factor[0] > first.Factor[1] {
+		said += fmt.Sprintf(", %s %s times", best.Name, text.Ratio(float64(best.Factor[0])))
+	}
+	fmt.Fprintf(p, "<h2 class=\"headline\">%s.</h2>\n", escapeHTML(text.Clean(said)))
 }
 
 // loads draws how much each strategy carries as a bar, beside a line for today's load.

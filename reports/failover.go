@@ -3,6 +3,7 @@ package reports
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -13,27 +14,40 @@ import (
 // actorsMost is how many nodes the story of a failover shows.
 const actorsMost = 8
 
+// settling is how long after an election, in microseconds, events still belong to it.
+const settling = 1_000_000
+
 // A failover is what a recording has about the first node that others took for failed.
 type failover struct {
 	*result.Recording
 	Story
 	failed string
 	began  int64 // microseconds from the beginning of the run
+	until  int64 // later events are of another failure
 	last   int64 // of what has been told
 }
 
 // FailoverStory tells how a cluster dealt with the first node that failed; a story without steps if none did.
 func FailoverStory(r *result.Recording) Story {
-	f := failover{Recording: r}
-	i := slices.IndexFunc(r.Events, func(e result.Event) bool { return e.Kind == "pfail" })
-	if i < 0 {
+	f := failover{Recording: r, until: math.MaxInt64}
+	// A node that was replaced tells more than one that failed, and that more than one that was only suspected.
+	for _, kind := range []string{"pfail", "fail", "election-won"} {
+		i := slices.IndexFunc(r.Events, func(e result.Event) bool {
+			return e.Kind == kind && slices.ContainsFunc(r.Events, func(p result.Event) bool {
+				return p.Kind == "pfail" && p.About == e.About && p.Micros <= e.Micros
+			})
+		})
+		if i >= 0 {
+			f.failed = r.Events[i].About
+		}
+	}
+	if f.failed == "" {
 		return Story{}
 	}
-	f.failed = r.Events[i].About
-	if fail := f.first("fail"); fail != nil {
-		f.failed = fail.About // others were suspected only
+	f.Name = "Failure of " + f.failed
+	if won := f.first("election-won"); won != nil {
+		f.Name, f.until = "Failover of "+f.failed, won.Micros+settling
 	}
-	f.Name = "Failover of " + f.failed
 	f.chooseActors()
 	f.tellFault()
 	f.tellSuspicions()
@@ -46,25 +60,31 @@ func FailoverStory(r *result.Recording) Story {
 // about returns the events of a kind about the failed node, or of it, since the fault.
 func (f *failover) about(kind string) (all []*result.Event) {
 	for i := range f.Events {
-		if e := &f.Events[i]; e.Kind == kind && e.Micros >= f.began && (e.About == f.failed || e.About == "") {
+		if e := &f.Events[i]; e.Kind == kind && e.Micros >= f.began && e.Micros < f.until &&
+			(e.About == f.failed || e.About == "") {
 			all = append(all, e)
 		}
 	}
 	return all
 }
 
+// first returns the first of those events; nil if there is none.
 func (f *failover) first(kind string) *result.Event {
-	i := slices.IndexFunc(f.Events, func(e result.Event) bool { return e.Kind == kind })
-	if i < 0 {
-		return nil
+	if all := f.about(kind); all != nil {
+		return all[0]
 	}
-	return &f.Events[i]
+	return nil
 }
 
 // chooseActors takes the failed node, those that acted, and others while there is room.
 func (f *failover) chooseActors() {
 	f.actor(f.failed)
-	for _, kind := range []string{"election-won", "election-started", "vote-granted", "fail", "pfail"} {
+	for _, kind := range []string{"election-won", "fail", "pfail"} {
+		if e := f.first(kind); e != nil {
+			f.actor(e.Node)
+		}
+	}
+	for _, kind := range []string{"election-started", "vote-granted", "fail", "pfail"} {
 		for _, e := range f.Events {
 			if e.Kind == kind && len(f.Actors) < actorsMost {
 				f.actor(e.Node)
@@ -118,7 +138,7 @@ func (f *failover) tellFault() {
 			f.Steps = nil
 			step := f.add(e.Micros, fmt.Sprintf("%s: %s.", text.Capital(f.failed), done),
 				"No other node knows yet. Clients get errors or no replies.", f.failed)
-			step.Ends = e.Kind == "kill"
+			step.Ends = e.Kind == "kill" || e.Kind == "lose"
 		}
 	}
 	if f.Steps == nil {
@@ -136,7 +156,7 @@ func (f *failover) tellSuspicions() {
 		if i == 0 {
 			meaning = "The node has not answered for the node timeout. This is the opinion of one node."
 		}
-		f.add(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capital(e.Node), f.failed), meaning, e.Node)
+		f.add(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capital(e.Node), f.failed), meaning, e.Node).Label = "PFAIL"
 	}
 	fails := f.about("fail")
 	if len(fails) == 0 {
@@ -167,17 +187,19 @@ func (f *failover) tellSuspicions() {
 
 // tellElection tells who asks for votes, and who gets them.
 func (f *failover) tellElection() {
-	for _, e := range f.about("election-scheduled")[:min(1, len(f.about("election-scheduled")))] {
+	if e := f.first("election-scheduled"); e != nil {
 		f.add(e.Micros, fmt.Sprintf("%s waits %s before it asks for votes.", text.Capital(e.Node),
 			text.Micros.Number(float64(e.Numbers["delay_ms"])*1000)),
-			"So FAIL reaches all nodes first, and the replica with the newest data is ahead of others.", e.Node)
+			"So FAIL reaches all nodes first, and the replica with the newest data is ahead of others.", e.Node).Label = "waits"
 	}
 	for _, e := range f.about("election-started") {
 		if won := f.first("election-won"); won != nil && e.Micros > won.Micros {
 			break
 		}
 		step := f.add(e.Micros, fmt.Sprintf("%s starts an election in epoch %d.", text.Capital(e.Node), e.Numbers["epoch"]), "", e.Node)
-		f.arrows(step, "FAILOVER_AUTH_REQUEST", e.Node, "", e.Micros)
+		if f.arrows(step, "FAILOVER_AUTH_REQUEST", e.Node, "", e.Micros); step.Arrows != nil {
+			step.Arrows[0].Label += fmt.Sprintf(", epoch %d", e.Numbers["epoch"])
+		}
 	}
 	won := f.about("election-won")
 	if len(won) == 0 {
@@ -188,33 +210,37 @@ func (f *failover) tellElection() {
 	if n := f.arrows(&votes, "FAILOVER_AUTH_ACK", "", e.Node, f.last); n > 0 {
 		votes.Micros = float64(e.Micros - f.began)
 		for _, p := range f.Packets {
-			if p.Type == "FAILOVER_AUTH_ACK" && p.To == e.Node {
+			if p.Type == "FAILOVER_AUTH_ACK" && p.To == e.Node && p.Sent >= float64(f.last) {
 				votes.Micros = min(votes.Micros, max(0, p.Sent-float64(f.began)))
 			}
 		}
 		f.Steps = append(f.Steps, votes)
 	}
 	f.add(e.Micros, fmt.Sprintf("%s has a majority and is promoted.", text.Capital(e.Node)),
-		"It takes over the slots with a new configEpoch, the highest, so that all nodes believe it.", e.Node)
+		"It takes over the slots with a new configEpoch, the highest, so that all nodes believe it.", e.Node).Label = "promoted"
 }
 
 // tellEnd tells when the cluster serves all slots again.
 func (f *failover) tellEnd() {
 	won := f.about("election-won")
 	if len(won) == 0 {
-		f.add(f.last, "No replica is promoted before the run ends.", "")
+		if back := cmp.Or(f.first("fail-cleared"), f.first("pfail-cleared")); back != nil && back.Micros >= f.last {
+			f.add(back.Micros, fmt.Sprintf("%s hears from %s again.", text.Capital(back.Node), f.failed), "No replica was promoted.", back.Node)
+		} else {
+			f.add(f.last, "No replica is promoted in its place before the run ends.", "")
+		}
 		return
 	}
 	var last int64
 	var nodes []string
 	for _, e := range f.about("state-ok") {
-		if e.Micros < won[0].Micros+1_000_000 && e.Micros >= won[0].Micros {
+		if e.Micros >= won[0].Micros {
 			last = e.Micros
 			nodes = append(nodes, e.Node)
 		}
 	}
 	if last > 0 {
-		f.add(last, "All nodes know the new primary, and the cluster serves all slots.",
+		f.add(last, "The nodes know the new primary, and the cluster serves all slots.",
 			fmt.Sprintf("The failover took %s.", text.Micros.Number(float64(last-f.began))), nodes...)
 	}
 }

@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
@@ -22,11 +23,16 @@ func headline(r *result.Result) string {
 		}
 		tried++
 		if s.Diagnosis.Outcome == result.Works && s.Diagnosis.Rank == 1 {
-			return text.Capital(text.List(actions(s, ref))) + "."
+			return remedy(s, ref)
 		}
 	}
 	switch {
 	case ref.Diagnosis.Outcome == result.NoProblem && !ref.Idle:
+		for _, t := range r.Thresholds {
+			if t.Strategy == ref.Name && t.Verdict == result.Fail {
+				return "A threshold failed: " + t.Expr + "."
+			}
+		}
 		return "No problem at this load."
 	case ref.Diagnosis.Outcome != result.HasProblem || tried == 0:
 		return ""
@@ -34,42 +40,58 @@ func headline(r *result.Result) string {
 	return "Nothing that was tried solves this."
 }
 
-// actions tells what it takes to get from one strategy to another. Where there are words for some of the changes, the
-// others are left to the table of settings.
-func actions(to, from *result.Strategy) []string {
-	var said, settings []string
+// remedy says what it takes to get from one strategy to another. It names the strategy if words are lacking.
+func remedy(to, from *result.Strategy) string {
+	words, settings := actions(to, from)
+	switch {
+	case words != nil && settings == nil:
+		return text.Capital(text.List(words)) + "."
+	case words != nil:
+		return text.Capital(text.List(words)) + ", as in " + to.Name + "."
+	case len(settings) == 1:
+		return "Set " + settings[0] + "."
+	}
+	return "The strategy " + to.Name + " solves this."
+}
+
+// actions returns the changes from one strategy to another: in words if a lever has some, else as settings.
+func actions(to, from *result.Strategy) (words, settings []string) {
 	for _, path := range slices.Sorted(maps.Keys(to.Changes)) {
 		value := to.Changes[path]
 		if reflect.DeepEqual(value, from.Changes[path]) {
 			continue
 		}
-		settings = append(settings, fmt.Sprintf("set %s to %v", path, value))
-		if to.Recording == nil {
-			continue
+		if l := leverOf(to, path); l.Do == "" || l.Value == 0 || l.Value == leverOf(from, path).Value {
+			written, _ := json.Marshal(value) // which came from TOML
+			settings = append(settings, path+" = "+string(written))
+		} else {
+			said := strings.ReplaceAll(l.Do, "%s", text.Count.Short(l.Value))
+			words = append(words, strings.Replace(said, " 1 replicas", " a replica", 1))
 		}
-		for _, l := range to.Recording.Levers {
-			if l.Path == path && l.Do != "" && l.Value > 0 {
-				said = append(said, strings.ReplaceAll(l.Do, "%s", text.Count.Short(l.Value)))
+	}
+	return words, settings
+}
+
+// leverOf returns the lever for a setting; the zero value if there is none. The size of a cache is its switch.
+func leverOf(s *result.Strategy, path string) result.Lever {
+	if s.Recording != nil {
+		for _, l := range s.Recording.Levers {
+			if l.Path == strings.TrimSuffix(path, ".entries") {
+				return l
 			}
 		}
 	}
-	switch {
-	case said != nil:
-		return said
-	case len(settings) == 1:
-		return settings
-	}
-	return []string{to.Name + " solves this"}
+	return result.Lever{}
 }
 
 const oneByOne = "A primary executes commands one after another"
 
 // mechanisms explain bottlenecks to somebody who has not heard of hash slots.
 var mechanisms = map[result.BottleneckKind]string{
-	result.ByKey: "A key belongs to one hash slot, and a slot to one server, its primary. That executes commands one after " +
+	result.ByKey: "A key belongs to one hash slot, and a slot to one server, its primary. A primary executes commands one after " +
 		"another, so more servers do not help a single key.",
-	result.BySlot: "All keys of a hash slot are on one server, its primary. That executes commands one after another, so more " +
-		"servers do not help a single slot.",
+	result.BySlot: "All keys of a hash slot are on one server, its primary. A primary executes commands one after another, " +
+		"so more servers do not help a single slot.",
 	result.ByCommand:  oneByOne + ": while a long one runs, all others wait.",
 	result.ByBlocking: oneByOne + ": while a long one runs, all others wait.",
 	result.ByFork: "To write a snapshot, a server forks. That copies its page table, and blocks it for about 10 ms for each GiB " +

@@ -23,7 +23,7 @@ import (
 var pageFiles embed.FS
 
 var pageScripts = []string{"dom.js", "numbers.js", "run.js", "cluster.js", "time.js", "plot.js", "compare.js", "latency.js", "steps.js",
-	"engine.js", "whatif.js", "lessons.js", "app.js"}
+	"engine.js", "levers.js", "whatif.js", "lessons.js", "app.js"}
 
 // A pageContent is what the scripts show: the result, and what reports say of it in words.
 type pageContent struct {
@@ -38,6 +38,7 @@ type pageContent struct {
 	Strategies pageTable      `json:"strategies"`
 	Tally      string         `json:"tally"` // of the thresholds
 	Tables     []pageTable    `json:"tables"`
+	Changes    []string       `json:"changes"` // by strategy: how it differs from the baseline
 	Stories    []pageStories  `json:"stories"` // by strategy
 	Lessons    []Lesson       `json:"lessons,omitempty"`
 	Cures      []pageLine     `json:"cures,omitempty"` // what to do, and the settings for that
@@ -191,6 +192,8 @@ func contentOf(r *result.Result) *pageContent {
 			told.Failover = FailoverStory(s.Recording)
 		}
 		c.Stories = append(c.Stories, told)
+		words, settings := actions(&s, &r.Strategies[r.Baseline])
+		c.Changes = append(c.Changes, strings.Join(append(words, settings...), "; "))
 	}
 	c.Strategies = tableOf("strategies", strategies(r, true))
 	if len(r.Thresholds) > 0 {
@@ -208,25 +211,34 @@ func contentOf(r *result.Result) *pageContent {
 	return c
 }
 
-// drawable returns the result as pictures need it: series to a thousandth, and no operations and packets, of which the
-// page has stories.
+// drawable returns the result as pictures need it. Pictures in time show the recorded run: in a mean of seeds,
+// operations would still fail after the replica has taken over. What the page has stories of is left out.
 func drawable(r *result.Result) *result.Result {
 	short := *r
 	short.Strategies = slices.Clone(r.Strategies)
 	for i := range short.Strategies {
 		s := &short.Strategies[i]
 		s.Nodes = slices.Clone(s.Nodes)
+		if all := s.Recording; all != nil && len(all.CPU) == len(s.Nodes) {
+			s.Series.Throughput, s.Series.Errors = all.Throughput, all.Errors
+			for j := range s.Nodes {
+				s.Nodes[j].CPU = all.CPU[j]
+			}
+			s.Recording = &result.Recording{P99: all.P99, Queues: all.Queues, Waits: all.Waits, SlotCPU: all.SlotCPU,
+				HotSlots: all.HotSlots, Owners: all.Owners, Levers: all.Levers,
+				Events: slices.DeleteFunc(slices.Clone(all.Events), func(e result.Event) bool { return !slices.Contains(drawnEvents, e.Kind) })}
+		} else {
+			s.Recording = nil
+		}
 		for j := range s.Nodes {
 			s.Nodes[j].CPU = coarse(s.Nodes[j].CPU)
-		}
-		if s.Recording != nil {
-			recording := *s.Recording
-			recording.Operations, recording.Packets = nil, nil
-			s.Recording = &recording
 		}
 	}
 	return &short
 }
+
+// drawnEvents are the kinds of events that the picture of the cluster shows.
+var drawnEvents = []string{"kill", "lose", "restart", "pause", "resume"}
 
 // coarse rounds shares to a thousandth.
 func coarse(shares []float64) []float64 {

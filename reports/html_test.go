@@ -98,7 +98,7 @@ func TestHeadline(t *testing.T) {
 		strategies []result.Strategy
 		want       string
 	}{
-		{[]result.Strategy{ref, vain, cure}, "Split views over 16 keys."},
+		{[]result.Strategy{ref, vain, cure}, "Split views over 16 keys, as in cure."},
 		{[]result.Strategy{ref, vain}, "Nothing that was tried solves this."},
 		{[]result.Strategy{ref}, ""},
 		{[]result.Strategy{{Diagnosis: result.Diagnosis{Outcome: result.NoProblem}}, vain}, "No problem at this load."},

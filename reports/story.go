@@ -19,12 +19,13 @@ type Story struct {
 
 // A StoryStep is one thing that happens. Actors are numbers: their places in the story.
 type StoryStep struct {
-	Micros float64      `json:"us"`             // since the story began
-	Title  string       `json:"title"`          // what happens, in a sentence
-	Text   string       `json:"text"`           // what that means; may be empty
-	At     []int        `json:"at,omitempty"`   // actors where it happens
-	For    float64      `json:"for_us"`         // how long it takes there; 0 if it is an instant
-	Ends   bool         `json:"ends,omitempty"` // these actors end here
+	Micros float64      `json:"us"`              // since the story began
+	Label  string       `json:"label,omitempty"` // a word beside it in a diagram
+	Title  string       `json:"title"`           // what happens, in a sentence
+	Text   string       `json:"text"`            // what that means; may be empty
+	At     []int        `json:"at,omitempty"`    // actors where it happens
+	For    float64      `json:"for_us"`          // how long it takes there; 0 if it is an instant
+	Ends   bool         `json:"ends,omitempty"`  // these actors end here
 	Arrows []StoryArrow `json:"arrows,omitempty"`
 }
 
@@ -34,6 +35,17 @@ type StoryArrow struct {
 	To    int     `json:"to"`
 	Label string  `json:"label,omitempty"`
 	Takes float64 `json:"us"` // until it arrives
+}
+
+// after returns the time of a step. It has milliseconds even after many seconds, since an election takes no more.
+func (s *StoryStep) after() string {
+	switch {
+	case s.Micros < 0.5:
+		return "0"
+	case s.Micros >= 1e6:
+		return fmt.Sprintf("%.3f s", s.Micros/1e6)
+	}
+	return text.Micros.Number(s.Micros)
 }
 
 // actor returns the place of an actor, and adds one that is new.
@@ -67,8 +79,18 @@ func OperationStory(o *result.Operation) Story {
 		s.Steps = append(s.Steps, StoryStep{Micros: o.First - o.Due, Title: "The client sends the command and gets no reply.",
 			Text: fmt.Sprintf("It tries again after %s.", text.Micros.Number(first.Sent-o.First)), At: []int{0}})
 	}
+	var refusals []string
 	for i := range o.Hops {
 		s.hop(o, i)
+		if reply := o.Hops[i].Reply; reply != "OK" && !slices.Contains(refusals, reply) {
+			refusals = append(refusals, reply)
+		}
+	}
+	if refusals != nil {
+		s.Name += " (" + strings.Join(refusals, ", ") + ")"
+	}
+	if o.Hops[len(o.Hops)-1].Reply != "OK" {
+		s.Steps[len(s.Steps)-1].Text = "The command does not succeed in this run."
 	}
 	return s
 }
@@ -115,11 +137,15 @@ func (s *Story) hop(o *result.Operation, i int) {
 	if wait > shortWait {
 		waits.Title = fmt.Sprintf("It waits %s for the main thread, which executes it in %s.", text.Micros.Number(wait),
 			text.Micros.Number(h.Execution))
+		waits.Label = "waits " + text.Micros.Number(wait)
 		if h.Before != nil {
 			waits.Text = behind(o, h.Before)
-		} else if wait > longWait {
+		} else if wait > longWait && h.Reply == "OK" {
 			waits.Text = "Meanwhile the thread executed no other command: it had work of its own, such as heartbeats."
 		}
+	}
+	if h.Reply != "OK" {
+		waits.Title = fmt.Sprintf("It is at the node for %s, and is not executed.", text.Micros.Number(waits.For))
 	}
 	reply := StoryStep{Micros: h.Left - o.Due, Arrows: []StoryArrow{{node, 0, h.Reply, h.Back - h.Left}}}
 	switch h.Reply {

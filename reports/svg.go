@@ -11,7 +11,7 @@ import (
 // The sizes of a drawn story, in pixels.
 const (
 	svgColumn = 130 // of an actor
-	svgRow    = 34  // of a step
+	svgRow    = 40  // of a step
 	svgLeft   = 80  // for times
 	svgText   = 620 // for sentences
 	svgTop    = 60
@@ -48,15 +48,16 @@ func (s *Story) draw(b *strings.Builder, top int) {
 	}
 	for i, step := range s.Steps {
 		y := top + svgTop + i*svgRow + svgRow/2
-		if step.Micros >= 0.5 {
-			write(svgLeft-8, y+4, `text-anchor="end"`, text.Micros.Number(step.Micros))
-		}
+		write(svgLeft-8, y+4, `text-anchor="end"`, step.after())
 		for _, at := range step.At {
 			fmt.Fprintf(b, "<circle cx=\"%d\" cy=\"%d\" r=\"4.5\" fill=\"#1b1b19\"/>\n", x(at), y)
 		}
 		for _, a := range step.Arrows {
 			fmt.Fprintf(b, "<path d=\"M%d %dL%d %d\" stroke=\"#1b1b19\" stroke-width=\"1.5\" marker-end=\"url(#head)\"/>\n", x(a.From), y-7,
 				x(a.To), y+9)
+			if a.Label != "" {
+				write((x(a.From)+x(a.To))/2, y-8, `text-anchor="middle" font-size="11"`, a.Label)
+			}
 		}
 		write(svgLeft+len(s.Actors)*svgColumn+10, y+4, "", step.Title)
 	}

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"reflect"
+	"slices"
 	"strings"
 
 	"hotslot/internal/text"
@@ -14,8 +16,13 @@ import (
 // others that were redirected or refused, and a failover if there was one.
 func Stories(r *result.Recording, slowest int) (all []Story) {
 	for i := range r.Operations {
-		if o := &r.Operations[i]; i < slowest || len(o.Hops) > 1 {
-			all = append(all, OperationStory(o))
+		o := &r.Operations[i]
+		if odd := o.Example && o.Hops[0].Reply != "OK"; i >= slowest && !odd {
+			continue
+		}
+		story := OperationStory(o) // an example may be the slowest, too
+		if !slices.ContainsFunc(all, func(s Story) bool { return reflect.DeepEqual(s, story) }) {
+			all = append(all, story)
 		}
 	}
 	if f := FailoverStory(r); len(f.Steps) > 0 {
@@ -37,11 +44,7 @@ func Trace(w io.Writer, stories []Story, style Style) error {
 		p.WriteString(style.bold(text.Clean(s.Name)) + "\n")
 		table := text.Table{Heads: []string{"AFTER", "WHERE", "WHAT"}}
 		for _, step := range s.Steps {
-			after := "0"
-			if step.Micros >= 0.5 {
-				after = text.Micros.Number(step.Micros)
-			}
-			table.Add(after, s.where(step), strings.TrimSpace(step.Title+" "+step.Text))
+			table.Add(step.after(), s.where(step), strings.TrimSpace(step.Title+" "+step.Text))
 		}
 		table.Text(&p.Builder, "  ", style.Width, style.bold)
 	}
@@ -59,7 +62,7 @@ func (s *Story) where(step StoryStep) string {
 		if from := step.Arrows[0].From; len(names) == 1 || step.Arrows[1].From == from {
 			return s.Actors[from] + " → " + some(names)
 		}
-		return "→ " + names[0]
+		return fmt.Sprintf("%d nodes → %s", len(names), names[0])
 	}
 	for _, at := range step.At {
 		names = append(names, s.Actors[at])

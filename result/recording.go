@@ -5,11 +5,16 @@ package result
 //
 // Lists "by bucket" go by the buckets of Series, and those "by node" by the strategy's Nodes.
 type Recording struct {
-	P99        []Number    `json:"p99_us"`   // by bucket: of the operations that began in it; unknown if too many have no answer
-	Queues     [][]float64 `json:"queues"`   // by node and bucket: requests that wait or are executed
-	SlotCPU    []byte      `json:"slot_cpu"` // by slot: see SlotLevel
-	Owners     []Ownership `json:"owners"`   // who serves which slots, from when on
-	Events     []Event     `json:"events"`   // the first of the timeline
+	P99        []Number    `json:"p99_us"`     // by bucket: of the operations that began in it; unknown if too many have no answer
+	Throughput []float64   `json:"throughput"` // by bucket, as in Series, which has the mean of all seeds
+	Errors     []float64   `json:"errors"`     // likewise
+	CPU        [][]float64 `json:"cpu"`        // by node and bucket
+	Queues     [][]float64 `json:"queues"`     // by node and bucket: requests that wait or are executed
+	Waits      [][]int64   `json:"waits_ms"`   // likewise: the longest of the requests that came; -1: unknown
+	SlotCPU    []byte      `json:"slot_cpu"`   // by slot: see SlotLevels
+	HotSlots   [][]HotSlot `json:"hot_slots"`  // by equal parts of the run
+	Owners     []Ownership `json:"owners"`     // who serves which slots, from when on
+	Events     []Event     `json:"events"`     // the first of the timeline
 	Operations []Operation `json:"operations"`
 	Packets    []Packet    `json:"packets"` // of the cluster bus that tell something new, not plain heartbeats
 	Levers     []Lever     `json:"levers"`
@@ -29,9 +34,15 @@ type Lever struct {
 	Off   string  `json:"off,omitempty"`  // and for 0
 }
 
-// SlotLevels are the levels of SlotCPU: level n stands for a share of 2^((n-SlotLevels)/4) of a main thread, and 0 for
+// SlotLevels are the levels of SlotCPU: level n stands for up to 2^(n-SlotLevels) of a main thread, and 0 for
 // none.
-const SlotLevels = 96
+const SlotLevels = 24
+
+// A HotSlot is a slot whose commands take more than 2% of its node's execution time.
+type HotSlot struct {
+	Slot  int     `json:"slot"`
+	Share float64 `json:"share"`
+}
 
 // An Ownership says who serves a range of slots from an instant on.
 type Ownership struct {
@@ -61,6 +72,7 @@ type Operation struct {
 	Due     float64 `json:"due_us"`   // when the application wanted it
 	First   float64 `json:"first_us"` // when it first left the client
 	Hops    []Hop   `json:"hops"`
+	Example bool    `json:"example,omitempty"` // of a kind of reply; else the slowest of a part of the run
 }
 
 // A Hop is a command at one node.

@@ -37,6 +37,8 @@ type Result struct {
 	Currency   string      `json:"currency,omitzero"` // of prices; "" without any
 
 	Lines []Line `json:"-"` // the timeline of every run, if it was asked for
+
+	SlowMotion float64 `json:"slow_motion,omitzero"` // of a preview: rates and queues are so many times too small
 }
 
 // Auto says why an experiment that decides itself how many seeds it needs has no fewer, and no more. Its intervals hold
@@ -277,10 +279,9 @@ type Finding struct {
 type Series struct {
 	Bucket     float64   `json:"bucket_s" seeds:"first"`
 	Throughput []float64 `json:"throughput"`
-	P99        []float64 `json:"p99_us"`                 // 0 in an empty bucket
-	P99Began   []Mean    `json:"p99_began_us,omitempty"` // of the operations that began in it; with a recording
-	Errors     []float64 `json:"errors"`                 // failed operations per second
-	Moved      []float64 `json:"moved"`                  // redirections per second
+	P99        []float64 `json:"p99_us"` // 0 in an empty bucket
+	Errors     []float64 `json:"errors"` // failed operations per second
+	Moved      []float64 `json:"moved"`  // redirections per second
 	Ask        []float64 `json:"ask"`
 	TryAgain   []float64 `json:"tryagain"`
 	Measured   int       `json:"measured_from"` // index of the first bucket that is wholly after the warm-up

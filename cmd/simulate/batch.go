@@ -266,7 +266,8 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 		fmt.Fprintf(b.notes(), "%s: %s\n", file, speed(r, elapsed))
 	}
 	if r.Scenario.Text != "" {
-		r.Scenario.Arguments = append([]string{file}, b.flags.given("strategy", "seed", "seeds", "duration", "load", "set")...)
+		r.Scenario.Arguments = append([]string{file},
+			b.flags.given("strategy", "seed", "seeds", "duration", "load", "set", "any-file")...)
 		r.Scenario.Files, r.Scenario.Absent = recorded(s)
 	}
 	end := exitOfResult(r)

@@ -10,11 +10,14 @@ import (
 
 	"hotslot/experiment"
 	"hotslot/reports"
+	"hotslot/result"
+	"hotslot/scenarios"
 )
 
 // serve answers the web page that has loaded the command. It returns false if there is none: then the command
-// runs as everywhere. The page has a function hotslotReady, which gets a function of two: the arguments, and what is
-// called with the exit status, standard output and standard error.
+// runs as everywhere. The page has a function hotslotReady, which gets a function of three: the arguments, by what
+// factor a preview may be smaller than the run, and what is called with the exit status, standard output and
+// standard error.
 func serve(m *Main) bool {
 	ready := js.Global().Get("hotslotReady")
 	if ready.Type() != js.TypeFunction {
@@ -23,7 +26,7 @@ func serve(m *Main) bool {
 	m.Catch, m.Simulate, m.Content = nil, experiment.Repeatedly(), reports.Content
 	debug.SetGCPercent(100) // somebody waits
 	ready.Invoke(js.FuncOf(func(_ js.Value, given []js.Value) any {
-		words, answer := make([]string, given[0].Length()), given[1]
+		words, smaller, answer := make([]string, given[0].Length()), given[1].Float(), given[2]
 		for i := range words {
 			words[i] = given[0].Index(i).String()
 		}
@@ -31,12 +34,30 @@ func serve(m *Main) bool {
 			var out, notes strings.Builder
 			call := *m
 			call.Stdout, call.Stderr = &out, &notes
+			if smaller > 1 {
+				call.Simulate = preview{m, smaller}.simulate
+			}
 			status := call.Run(context.Background(), words)
 			answer.Invoke(status, out.String(), notes.String())
 		}()
 		return nil
 	}))
 	select {}
+}
+
+// A preview simulates runs that are some times smaller.
+type preview struct {
+	*Main
+	smaller float64
+}
+
+func (p preview) simulate(ctx context.Context, s *scenarios.Scenario, o experiment.Options) (*result.Result, error) {
+	slower := experiment.Preview(s, p.smaller)
+	r, err := p.Simulate(ctx, s, o)
+	if r != nil {
+		r.SlowMotion = slower
+	}
+	return r, err
 }
 
 // findEngine finds none: a page has it already.

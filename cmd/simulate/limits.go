@@ -129,6 +129,10 @@ func (f *runFlags) limitOptions() []*option {
 			set: parsed(&f.maxTime, schema.ParseDuration)},
 		{name: "max-memory", value: "SIZE", help: "end the runs if they take more memory, such as 4GB (default: 80% of what\nthe machine has)",
 			set: parsed(&f.maxMemory, schema.ParseSize)},
-		{name: "any-file", help: "let recordings lie outside of the scenario's folder", set: turnOn(&f.AnyFile)},
+		anyFileOption(&f.AnyFile),
 	}
+}
+
+func anyFileOption(to *bool) *option {
+	return &option{name: "any-file", help: "let recordings lie outside of the scenario's folder", set: turnOn(to)}
 }

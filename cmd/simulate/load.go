@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 
 	"hotslot/importer"
@@ -83,6 +84,9 @@ func explainFile(file string, err error) error {
 }
 
 func isClusterNodes(text string) bool {
+	if runtime.GOOS == "js" {
+		return false // or each web page would carry the importer
+	}
 	e := importer.NewEvidence()
 	return e.ReadFrom("", strings.NewReader(text)) == nil && len(e.Nodes) > 0
 }

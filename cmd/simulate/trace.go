@@ -20,8 +20,8 @@ const (
 
 func (m *Main) traceVerb() *verb {
 	var focus experiment.Focus
-	var strategies, set []string
-	var seed *uint64
+	one := 1
+	options := scenarios.Options{Seeds: &one}
 	slowest, format := 3, textFormat
 	return &verb{
 		name: "trace", args: "FILE", least: 1, most: 1, short: "Show single operations and a failover step by step",
@@ -35,18 +35,22 @@ refused; then the first failover.`,
 		options: []*option{
 			{name: "key", value: "KEY", help: "operations for this key only", set: word(&focus.Key)},
 			{name: "slowest", value: "N", help: "number of slow operations (default 3)", set: parsed(&slowest, number(0, 20))},
-			{name: "at", value: "TIME", help: "operations that are under way then, warm-up included, such as 2s",
+			{name: "at", value: "TIME", help: "operations that are under way then or begin next,\n" +
+				"warm-up included, such as 2s",
 				set: parsed(&focus.At, schema.ParseDuration)},
-			{name: "strategy", value: "NAME", help: "strategy to run, instead of the baseline", set: each(&strategies)},
-			{name: "seed", value: "N", help: "seed of the run", set: optional(&seed, parseSeed)},
+			{name: "strategy", value: "NAME", help: "strategy to run, instead of the baseline", set: each(&options.Strategies)},
+			{name: "seed", value: "N", help: "seed of the run", set: optional(&options.Seed, parseSeed)},
+			{name: "duration", value: "TIME", help: "virtual time to measure, instead of the scenario's",
+				set: optional(&options.Duration, schema.ParseDuration)},
+			{name: "load", value: "FACTOR", help: "times the offered load, such as 1.5",
+				set: parsed(&options.Load, parseFactor)},
 			{name: "set", value: "PATH=VALUE", help: "change a setting, such as cluster.primaries=6 (repeatable)",
-				set: each(&set)},
+				set: each(&options.Set)},
+			anyFileOption(&options.AnyFile),
 			{name: "format", value: "FORMAT", help: "format of standard output; perfetto is for ui.perfetto.dev",
 				words: []string{textFormat, jsonFormat, svgFormat, perfettoFormat}, set: word(&format)},
 		},
 		run: func(ctx context.Context, files []string) error {
-			one := 1
-			options := scenarios.Options{Strategies: strategies, Seed: seed, Seeds: &one, Set: set}
 			loaded, status := m.load(files, options)
 			if status != exitPassed {
 				return status

@@ -70,6 +70,17 @@ func TestTrace(t *testing.T) {
 	}
 }
 
+// A trace has what a failover does to operations, and the election of a cluster with many nodes that suspect.
+func TestTraceOfFailures(t *testing.T) {
+	file := write(t, t.TempDir(), "eventful.toml", eventful)
+	slowest, _, _ := strings.Cut(call("trace", file, "--set", "client.retries=60").out, "\n")
+	contains(t, "the slowest operation", slowest, " s (CONNECTION")
+	contains(t, "an operation that fails", call("trace", file, "--set", "client.retries=0", "--at", "3.5s").out, "does not succeed")
+	contains(t, "a quiet moment", call("trace", file, "--load", "0.01", "--at", "200ms").out, "The reply is back")
+	contains(t, "a large cluster", call("trace", file, "--set", "cluster.primaries=60", "--format", "svg").out,
+		"is promoted.", "FAILOVER_AUTH_ACK")
+}
+
 type perfettoFlow struct {
 	Ph string
 	ID int

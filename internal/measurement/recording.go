@@ -9,27 +9,33 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/metrics"
+	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// A Recorder watches a run from inside: see result.Recording. It takes a few percent of the run's time.
+// A Recorder watches a run from inside: see result.Recording.
 type Recorder struct {
 	cl     *cluster.Cluster
 	queues [][]presence // by node and bucket
 	calls  callWatch
 	bus    busWatch
+	slots  slotWatch
 }
 
 // A presence sums up the requests that come to a node and leave it in a bucket.
 type presence struct {
 	more int64         // requests that came, less those that left
 	stay time.Duration // from when they came until the bucket ended, less the same of those that left
+
+	longest time.Duration // that one of those that came stayed
+	open    bool          // some of them have no answer
 }
 
 // Record watches a run that has not begun.
 func Record(cl *cluster.Cluster, focus Focus) *Recorder {
-	r := &Recorder{cl: cl, queues: make([][]presence, len(cl.Nodes)), bus: newBusWatch(cl)}
+	r := &Recorder{cl: cl, queues: make([][]presence, len(cl.Nodes)), bus: newBusWatch(cl),
+		slots: newSlotWatch(cl.Span.To, len(cl.Nodes))}
 	for i := range r.queues {
 		r.queues[i] = make([]presence, cl.Span.Buckets()+1) // the last is for what is over after the end
 	}
@@ -38,8 +44,21 @@ func Record(cl *cluster.Cluster, focus Focus) *Recorder {
 		recorder.ByStart = make([]metrics.Window, recorder.Parts())
 	}
 	cl.Net.Watch = r.watch
-	cl.Meter.Watch = r.calls.did
+	cl.Meter.Watch = r.did
 	return r
+}
+
+// did notes what the thread of a node has finished.
+func (r *Recorder) did(id sim.ActorID, d node.Deed) {
+	command, is := wire.BlockedBy(int64(d.By))
+	if !is {
+		r.calls.threads[id].blocks.add(d)
+		return
+	}
+	r.calls.threads[id].add(d)
+	if slotOf := r.cl.Config.Keys.Slots; command.Keyed() && int(d.Key) < len(slotOf) {
+		r.slots.executed(id, slotOf[d.Key], &d)
+	}
 }
 
 func (r *Recorder) watch(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
@@ -50,7 +69,8 @@ func (r *Recorder) watch(depart, arrive sim.Time, to sim.ActorID, m *wire.Messag
 		if m.Verdict == wire.Connection && m.Sent >= 0 { // it died with the node, which may not have read it yet
 			waits = m.Sent
 		}
-		r.count(int(m.From), waits, 1)
+		p := r.count(int(m.From), waits, 1)
+		p.longest = max(p.longest, depart.Sub(waits))
 		r.count(int(m.From), depart, -1)
 		r.calls.reply(came, depart, arrive, m)
 	case m.Kind == wire.Bus:
@@ -59,12 +79,13 @@ func (r *Recorder) watch(depart, arrive sim.Time, to sim.ActorID, m *wire.Messag
 }
 
 // count counts a request that comes to a node (1), or leaves it (-1).
-func (r *Recorder) count(node int, at sim.Time, n int64) {
+func (r *Recorder) count(node int, at sim.Time, n int64) *presence {
 	width := sim.Time(r.cl.Span.Bucket)
 	bucket := min(at/width, sim.Time(len(r.queues[node])-1))
 	p := &r.queues[node][bucket]
 	p.more += n
 	p.stay += time.Duration(n) * ((bucket + 1) * width).Sub(at)
+	return p
 }
 
 // Recording returns what the run's recorder has seen; nil if it has none.
@@ -74,17 +95,21 @@ func (m *Run) Recording() *result.Recording {
 		return nil
 	}
 	r.countPending()
-	out := &result.Recording{P99: m.p99ByStart(), SlotCPU: m.slotLevels(), Owners: m.ownerships(), Events: m.firstEvents(),
+	out := &result.Recording{P99: m.p99ByStart(), SlotCPU: m.slotLevels(), HotSlots: r.slots.parts(),
+		Owners: m.ownerships(), Events: m.firstEvents(),
 		Operations: r.calls.operations(), Packets: r.bus.packets, NoKey: r.calls.key == noKey}
 	buckets := r.cl.Span.Buckets()
 	for _, node := range r.queues {
-		queue, before := make([]float64, buckets), int64(0)
+		queue, waits, before := make([]float64, buckets), make([]int64, buckets), int64(0)
 		for i := range queue {
 			mean := float64(before) + float64(node[i].stay)/float64(r.cl.Span.Bucket)
 			queue[i] = max(0, math.Round(mean*10)/10)
 			before += node[i].more
+			if waits[i] = node[i].longest.Milliseconds(); node[i].open {
+				waits[i] = -1
+			}
 		}
-		out.Queues = append(out.Queues, queue)
+		out.Queues, out.Waits = append(out.Queues, queue), append(out.Waits, waits)
 	}
 	return out
 }
@@ -94,7 +119,7 @@ func (m *Run) Recording() *result.Recording {
 func (r *Recorder) countPending() {
 	pending := func(node int, m *wire.Message) {
 		if m.Kind == wire.Request && r.cl.Nodes[node].Up() {
-			r.count(node, m.Sent, 1)
+			r.count(node, m.Sent, 1).open = true
 		}
 	}
 	r.cl.Sched.Pending(func(to sim.ActorID, due sim.Time, m *wire.Message) {
@@ -139,18 +164,6 @@ func (m *Run) p99ByStart() []result.Number {
 	return all
 }
 
-// slotLevels returns how much CPU the commands for each slot took, as levels: see result.SlotLevels.
-func (m *Run) slotLevels() []byte {
-	levels := make([]byte, slotCount)
-	for slot := range levels {
-		if work := m.cl.Meter.Slots[slot].Work.Seconds() / m.duration(); work > 0 {
-			level := math.Round(result.SlotLevels + float64(4*math.Log2(work)))
-			levels[slot] = byte(max(1, min(result.SlotLevels+8, level)))
-		}
-	}
-	return levels
-}
-
 // ownerships returns who served which slots. A node says so of itself first.
 func (m *Run) ownerships() (all []result.Ownership) {
 	if m.slotless() {
@@ -175,17 +188,18 @@ func (m *Run) ownerships() (all []result.Ownership) {
 	return all
 }
 
-// eventsMost is how many events of the timeline a recording has.
+// eventsMost is how many events of each kind a recording has. So many suspicions leave room for an election.
 const eventsMost = 300
 
 // firstEvents returns the first events of the timeline. What happens to single slots is left to ownerships.
 func (m *Run) firstEvents() (all []result.Event) {
+	seen := map[string]int{}
 	for _, l := range m.Lines() {
 		if strings.HasPrefix(l.Kind, "slot-") || l.Kind == wire.EventKeysMoved.String() {
 			continue
 		}
-		if len(all) == eventsMost {
-			break
+		if seen[l.Kind]++; seen[l.Kind] > eventsMost {
+			continue
 		}
 		e := result.Event{Micros: l.Micros, Node: l.Node, Kind: l.Kind, About: l.About, Reason: l.Reason}
 		for _, n := range l.Numbers {

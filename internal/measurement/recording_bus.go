@@ -15,6 +15,7 @@ type busWatch struct {
 	env     *gossip.Env // nil if there is no bus
 	packets []result.Packet
 	said    map[suspicion]bool
+	kept    [gossip.Types]int
 }
 
 // A suspicion is what a node says of another to a third.
@@ -24,8 +25,8 @@ type suspicion struct {
 }
 
 const (
-	packetsMost = 300
-	talkersMost = 32 // nodes of a cluster whose heartbeats are read
+	packetsMost = 300 // of each type
+	talkersMost = 32  // nodes of a cluster whose heartbeats are read
 )
 
 func newBusWatch(cl *cluster.Cluster) busWatch {
@@ -42,10 +43,13 @@ var packetTypes = [gossip.Types]string{"PING", "PONG", "MEET", "FAIL", "PUBLISH"
 
 // sent looks at a packet that leaves.
 func (w *busWatch) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
-	if w.env == nil || len(w.packets) >= packetsMost {
+	if w.env == nil {
 		return
 	}
 	p := w.env.At(m.Call)
+	if w.kept[p.Type] >= packetsMost {
+		return
+	}
 	switch p.Type {
 	case gossip.Publish, gossip.PublishShard:
 		return
@@ -77,5 +81,6 @@ func (w *busWatch) add(depart, arrive sim.Time, to sim.ActorID, m *wire.Message,
 	case flag&gossip.PFAIL != 0:
 		p.Flag = "PFAIL"
 	}
+	w.kept[kind]++
 	w.packets = append(w.packets, p)
 }

@@ -14,11 +14,12 @@ import (
 )
 
 // A callWatch picks single commands: the slowest of each part of the run, an ordinary one, and the first of each kind
-// that a node sent elsewhere or refused, or that got no reply at first.
+// that a node sent elsewhere or refused, or that got no reply at first, and one that never succeeded.
 type callWatch struct {
 	cl       *cluster.Cluster
 	key      wire.Key // the only one that counts; see everyKey
 	at       sim.Time // commands count that are under way then; 0: all
+	next     sim.Time // when the next one begins, which counts too
 	length   sim.Time // of a part
 	part     sim.Time // that goes on
 	slowest  [partsMost]call
@@ -26,7 +27,8 @@ type callWatch struct {
 	odd      []call
 	told     verdicts // of the odd ones
 	refused  map[attempt]refusals
-	threads  []threadLog // by node
+	older    map[attempt]refusals // forgotten when refused is full again
+	threads  []threadLog          // by node
 }
 
 // An attempt is a command of an operation.
@@ -76,7 +78,7 @@ const (
 
 func newCallWatch(cl *cluster.Cluster, f Focus) callWatch {
 	w := callWatch{cl: cl, length: cl.Span.To/partsMost + 1, refused: map[attempt]refusals{}, key: everyKey, at: sim.Time(f.At),
-		threads: make([]threadLog, len(cl.Nodes))}
+		next: sim.Never, threads: make([]threadLog, len(cl.Nodes))}
 	if f.Key != "" {
 		w.key = noKey
 		for key := range wire.Key(cl.Config.Keys.Count) {
@@ -96,21 +98,26 @@ func (w *callWatch) reply(came, left, back sim.Time, m *wire.Message) {
 		return // a client asks for the slot map
 	}
 	number := w.threads[m.From].executed()
-	if w.key != everyKey && w.key != m.Key || w.at != 0 && (m.Start > w.at || back < w.at) {
+	if w.key != everyKey && w.key != m.Key || w.at != 0 && m.Start > w.next {
 		return
 	}
-	if part := min(left/w.length, partsMost-1); part > w.part {
+	if w.at != 0 && m.Start >= w.at {
+		w.next = m.Start
+	}
+	if left >= (w.part+1)*w.length && w.part < partsMost-1 {
 		w.count(&w.slowest[w.part])
-		w.part = part
+		w.part = min(left/w.length, partsMost-1)
 	}
 	s := &w.slowest[w.part]
 	switch {
 	case m.Verdict != wire.OK || m.Hops > 0 || m.Sent > m.First:
 		w.oddly(call{m: *m, came: came, left: left, back: back, number: number})
+	case back < w.at:
 	case back.Sub(m.Start) > s.took():
 		*s = call{m: *m, came: came, left: left, back: back, number: number}
 	case w.ordinary.back == 0 && w.part >= partsMost/2:
 		w.ordinary = call{m: *m, came: came, left: left, back: back, number: number}
+		w.count(&w.ordinary)
 	}
 	if !s.counted && w.threads[s.m.From].executed()-s.number > deedsKept/4 {
 		w.count(s) // before the log forgets details
@@ -120,32 +127,56 @@ func (w *callWatch) reply(came, left, back sim.Time, m *wire.Message) {
 // oddly keeps a command that was refused until it succeeds.
 func (w *callWatch) oddly(c call) {
 	id := attempt{c.m.ID, c.m.Part}
-	r := w.refused[id]
+	r, is := w.refused[id]
+	if !is {
+		r = w.older[id]
+		delete(w.older, id)
+	}
 	if c.m.Verdict != wire.OK {
-		if len(w.refused) >= refusedMost {
-			clear(w.refused)
+		if !is && len(w.refused) >= refusedMost {
+			w.older, w.refused = w.refused, map[attempt]refusals{}
 		}
 		w.refused[id] = refusals{append(r.calls, c), r.kinds | 1<<c.m.Verdict}
 		return
 	}
 	delete(w.refused, id)
-	if r.calls == nil {
+	if c.back < w.at {
+		return
+	}
+	if c.earlier = r.calls; r.calls == nil {
 		r.kinds = 1 << anyFailure
 	}
 	if r.kinds&^w.told != 0 {
 		w.told |= r.kinds
 		w.count(&c)
-		c.earlier = r.calls
 		w.odd = append(w.odd, c)
 	}
+	if s := &w.slowest[w.part]; c.took() > s.took() {
+		*s = c
+	}
+}
+
+// failed returns the first of the kept commands that never succeeded; the zero call if there is none.
+func (w *callWatch) failed() (first call) {
+	for _, kept := range []map[attempt]refusals{w.older, w.refused} {
+		for _, r := range kept {
+			c := r.calls[len(r.calls)-1]
+			c.earlier = r.calls[:len(r.calls)-1]
+			if c.back >= w.at && (first.back == 0 || cmp.Or(cmp.Compare(c.back, first.back), cmp.Compare(c.m.ID, first.m.ID),
+				cmp.Compare(c.m.Part, first.m.Part)) < 0) {
+				first = c
+			}
+		}
+	}
+	return first
 }
 
 // count finds out what a command waited behind.
 func (w *callWatch) count(c *call) {
-	c.counted = true
-	if c.back > 0 {
+	if c.back > 0 && !c.counted {
 		c.before = w.threads[c.m.From].behind(w.cl, c)
 	}
+	c.counted = true
 }
 
 // operations returns the picked commands: the slowest first, then the odd ones and the ordinary one.
@@ -153,9 +184,13 @@ func (w *callWatch) operations() (all []result.Operation) {
 	w.count(&w.slowest[w.part])
 	picked := slices.Clone(w.slowest[:])
 	slices.SortStableFunc(picked, func(a, b call) int { return cmp.Compare(b.took(), a.took()) })
-	for _, c := range slices.Concat(picked, w.odd, []call{w.ordinary}) {
-		if c.back > 0 {
-			all = append(all, w.operation(&c))
+	slowest := len(picked)
+	picked = slices.Concat(picked, w.odd, []call{w.failed(), w.ordinary})
+	for i := range picked {
+		if c := &picked[i]; c.back > 0 {
+			o := w.operation(c)
+			o.Example = i >= slowest
+			all = append(all, o)
 		}
 	}
 	return all

@@ -13,8 +13,9 @@ import (
 // A threadLog has what the thread of a node did, to say what a request waited behind: the latest commands one by one,
 // and of earlier ones a sample of each 16, 256 and 4096. So it reaches back some millions.
 type threadLog struct {
-	levels [4]ring[sample]
-	blocks ring[node.Deed] // what was no command
+	levels  [4]ring[sample]
+	longest [4]node.Deed    // by level: since the last sample for the next one
+	blocks  ring[node.Deed] // what was no command
 }
 
 // A sample stands for commands that followed each other: it has the last one, and the one that took longest.
@@ -53,15 +54,6 @@ func (r *ring[T]) latest(yield func(*T) bool) {
 	}
 }
 
-// did notes what the thread of a node is through with.
-func (w *callWatch) did(node sim.ActorID, d node.Deed) {
-	if _, is := wire.BlockedBy(int64(d.By)); is {
-		w.threads[node].add(d)
-	} else {
-		w.threads[node].blocks.add(d)
-	}
-}
-
 // forgot reports whether a level lacks some of what was done since an instant.
 func (l *threadLog) forgot(level int, since sim.Time) bool {
 	r := &l.levels[level]
@@ -74,19 +66,14 @@ func (l *threadLog) executed() int { return l.levels[0].next }
 func (l *threadLog) add(d node.Deed) {
 	s := sample{d.Until, d.Key, d}
 	for i := range l.levels {
-		r := &l.levels[i]
+		r, longest := &l.levels[i], &l.longest[i]
+		if s.longest.Took >= longest.Took {
+			*longest = s.longest
+		}
 		if r.add(s); r.next%perSample != 0 {
 			return
 		}
-		n := 0
-		for of := range r.latest {
-			if of.longest.Took > s.longest.Took {
-				s.longest = of.longest
-			}
-			if n++; n == perSample {
-				break
-			}
-		}
+		s.longest, *longest = *longest, node.Deed{}
 	}
 }
 

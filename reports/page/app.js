@@ -2,7 +2,7 @@
 class Page {
   constructor(content) {
     this.whatIf = engine.exists() ? new WhatIf(this) : null;
-    this.cluster = new ClusterPicture(byId('nodes'), this.whatIf && (node => this.whatIf.ask('kill', this.whatIf.asked.kill === node ? '' : node)));
+    this.cluster = new ClusterPicture(byId('nodes'), this.whatIf && (node => this.whatIf.ask('kill', this.whatIf.valueOf('kill') === node ? '' : node)));
     this.time = new TimeLine(byId('time'), bucket => this.goTo(bucket));
     this.request = new Steps(byId('request'), 'One request, step by step');
     this.failover = new Steps(byId('failover'), 'A failover, step by step');
@@ -10,25 +10,35 @@ class Page {
     byId('pace').onchange = () => { if (this.playing) { this.stop(); this.play(); } };
     byId('back').onclick = () => this.goTo(this.bucket - 1);
     byId('forward').onclick = () => this.goTo(this.bucket + 1);
-    byId('strategy').onchange = () => this.choose(this.runs[byId('strategy').value]);
+    byId('strategy').onchange = () => this.pick(this.runs[byId('strategy').value]);
     byId('theme').onclick = () => { document.documentElement.dataset.theme = isDark() ? 'light' : 'dark'; this.redraw(); };
     systemDark.addEventListener('change', () => this.redraw());
     let width = innerWidth;
     addEventListener('resize', () => { if (innerWidth !== width) { width = innerWidth; this.redraw(); } });
+    addEventListener('beforeprint', () => this.print());
+    byId('skip').onclick = event => { event.preventDefault(); byId('cluster').focus(); }; // the address keeps its experiment
     this.read(content);
+    if (content.lessons) this.lessons = new Lessons(this, content.lessons);
+  }
+
+  // print draws the pictures for paper: light, and as wide as a sheet.
+  print() {
+    const {dataset} = document.documentElement, {theme = ''} = dataset;
+    dataset.theme = 'paper';
+    this.redraw();
+    addEventListener('afterprint', () => { dataset.theme = theme; this.redraw(); }, {once: true});
   }
 
   // read takes the content of a page: the result, and what Go says of it.
   read(content) {
     const {result} = this.content = content;
-    this.runs = result.strategies.filter(s => s.seeds_finished > 0).map(s => new Run(result, s));
+    this.runs = result.strategies.flatMap((s, i) => s.seeds_finished ? Object.assign(new Run(result, s), {stories: content.stories[i], changes: content.changes[i]}) : []);
     this.baseline = this.runs.find(run => run.strategy === result.strategies[result.baseline]) || this.runs[0];
     this.cure = this.runs.find(run => run.strategy.diagnosis.rank === 1 && run.strategy.diagnosis.reference === this.baseline.name);
     this.longestQueue = Math.max(1, ...this.runs.map(run => run.longestQueue()));
     fill(byId('strategy'), this.runs.map((run, i) => el('option', {value: i}, run.name)));
     this.head();
     this.basis();
-    if (this.whatIf) this.whatIf.forget();
     this.choose(this.baseline);
   }
 
@@ -40,21 +50,20 @@ class Page {
       byId(id).textContent = text;
       byId(id).hidden = !text;
     }
-    fill(byId('provenance'), provenance, model && [el('br'), model], partial && el('b', {class: 'bad'}, ' ' + partial));
-    fill(byId('verdict'), verdict.filter(said => said.text).map(said => el('div', {class: said.label.toLowerCase().replace(/ /g, '-') || 'more'}, el('dt', {}, said.label), el('dd', {}, said.text))));
-    fill(byId('figures'), this.cure && this.figures(this.baseline, this.cure));
-  }
-
-  figures(before, after) {
-    const runs = [before, after], about = run => run.slower > 1 ? '≈ ' : '', p99 = run => run.strategy.latency.p99_us.mean, time = microsAlike(runs.map(p99)), rows = [
-      ['Served', run => about(run) + (run.strategy.offered ? percent(run.shares().served) : rate(run.slower * run.strategy.throughput.mean))],
-      ['Failed', run => (run.strategy.errors.rate ? about(run) : '') + percent(run.shares().failed)],
-      runs.some(run => run.shares().waiting > 0.005) && ['Still waiting', run => run.shares().waiting > 0.005 ? about(run) + percent(run.shares().waiting) : '0'],
-      [runs.some(run => run.shares().failed > 0.01) ? 'P99 of the served' : 'P99: 99% are faster', run => about(run) && !run.strategy.overloaded ? '…' : about(run) + time(p99(run))], ['Busiest node', run => about(run) + run.busy()],
-      ['Machines', run => run.strategy.bill.machines]].filter(Boolean);
-    const covers = run => before.measured === after.measured ? '' : `, ${seconds(run.measured)}`;
-    return el('table', {}, el('thead', {}, el('tr', {}, el('td'), runs.map(run => el('th', {scope: 'col'}, run.name + covers(run))))),
-      el('tbody', {}, rows.map(([name, of]) => el('tr', {}, el('th', {scope: 'row'}, name), runs.map(run => el('td', {}, String(of(run))))))));
+    byId('headline').classList.toggle('long', headline.length > 44);
+    const key = this.baseline.strategy.diagnosis.bottleneck.key, at = key ? headline.indexOf(` ${key} `) + 1 : 0;
+    if (at) fill(byId('headline'), headline.slice(0, at), el('span', {class: 'bad'}, key), headline.slice(at + key.length));
+    fill(byId('provenance'), model);
+    fill(byId('runs'), provenance);
+    const failed = this.content.result.thresholds.some(t => t.verdict !== 'pass');
+    fill(byId('warning'), partial, failed && ` Thresholds: ${this.content.tally}.`);
+    // The problem and the best answer to it stand first. The other strategies are judged below their table.
+    const lines = (verdict || []).filter(said => said.text), first = lines.filter(said => said.label !== 'LOAD').slice(0, 2);
+    const row = said => el('div', {class: said.label.toLowerCase().replace(/ /g, '-') || 'more'}, el('dt', {}, said.label), el('dd', {}, said.text));
+    const open = this.baseline.strategy.diagnosis.outcome === 'problem' && !this.cure && !this.content.cures;
+    fill(byId('verdict'), first.map(row), open && row({label: 'NEXT', text: 'To search for a cure: ' + commandLine(['advise', argumentsOf(this.content.result)[0]])}));
+    fill(byId('verdicts'), lines.length > first.length && lines.slice(lines[0] === first[0] ? 1 : 0).map(row));
+    fill(byId('figures'), this.cure && figuresOf(this.baseline, this.cure));
   }
 
   basis() {
@@ -63,8 +72,8 @@ class Page {
     if (cures) fill(byId('settings'), cures.map(cure => el('div', {}, el('p', {}, cure.label), el('pre', {}, cure.text.trim()))));
     fill(byId('about'), about.trim().split(/\n\n+/).filter(Boolean).map(paragraph => el('p', {}, paragraph)));
     byId('command').textContent = commandLine([cures ? 'advise' : 'run', ...argumentsOf(result)]);
-    fill(byId('tables'), tables.map(table => el('details', {open: table.name === 'thresholds' && table.rows.some(row => row[0] !== '✓')}, el('summary', {}, capital(table.name), table.name === 'thresholds' && ': ' + this.content.tally),
-      el('div', {class: 'scroll'}, el('table', {class: 'plain'}, el('thead', {}, el('tr', {}, table.heads.map(head => head ? el('th', {scope: 'col'}, head) : el('td')))),
+    fill(byId('tables'), (tables || []).map(table => el('details', {open: table.name === 'thresholds' && table.rows.some(row => row[0] !== '✓')}, el('summary', {}, capital(table.name), table.name === 'thresholds' && ': ' + this.content.tally),
+      el('div', {class: 'scroll', tabindex: 0}, el('table', {class: 'plain'}, el('thead', {}, el('tr', {}, table.heads.map(head => head ? el('th', {scope: 'col'}, head) : el('td')))),
         el('tbody', {}, table.rows.map(row => el('tr', {}, row.map(cell => el('td', {}, cell))))))))));
     byId('scenario').hidden = !text;
     byId('text').value = text || '';
@@ -73,8 +82,15 @@ class Page {
   // choose takes a strategy, from which experiments start.
   choose(run) {
     this.chosen = run;
-    if (this.whatIf) this.whatIf.show(run);
+    this.stop();
+    this.whatIf?.begin(run);
     this.show(run);
+  }
+
+  // pick takes the strategy that somebody asks for.
+  pick(run) {
+    this.choose(run);
+    this.whatIf?.note();
   }
 
   // show shows a run in all pictures: that of a strategy, or what an experiment came to, which begins where the run
@@ -85,30 +101,33 @@ class Page {
     this.counterpart = run !== this.chosen ? this.chosen : run === this.baseline ? this.cure : this.baseline;
     this.untouched = !same;
     this.redraw(same ? run.bucketAt(at) : this.telling());
-    const stories = run.stories || this.content.stories[this.content.result.strategies.indexOf(run.strategy)];
-    this.request.show(stories.operations || []);
-    this.failover.show([stories.failover]);
+    if (run.slower === 1) this.request.show(run.stories.operations || []); // in slow motion they take too long
+    this.failover.show([run.stories.failover]);
   }
 
-  // telling returns an instant worth looking at first: when most fails, else well into what is measured.
+  // telling returns an instant worth looking at first: when half of the failures have happened, or a stall, else well into what is measured.
   telling() {
-    const failing = this.run.series.errors, most = Math.max(...failing);
-    return most > 0 ? failing.indexOf(most) : this.run.bucketAt(this.run.middle);
+    const {run} = this, failing = run.series.errors, half = sum(failing) / 2, middle = run.bucketAt(run.middle);
+    let failed = 0;
+    if (half > 0) return failing.findIndex(now => (failed += now) >= half);
+    const p99 = failing.map((_, i) => i < run.series.measured_from ? 0 : run.p99(i)), worst = Math.max(...p99);
+    return p99[middle] && worst > 10 * p99[middle] ? p99.indexOf(worst) : middle;
   }
 
   redraw(bucket = this.bucket) {
     const {run, runs} = this;
     byId('theme').textContent = isDark() ? 'Light' : 'Dark';
-    byId('changed').hidden = run === this.chosen;
+    fill(byId('changed'), run === this.chosen ? cut(run.changes, 70) : [el('b', {}, run.preview && run.slower === 1 ? `changed, its first ${seconds(run.length)}: ` : 'changed: '),
+      keyFigures([this.chosen, run]).filter(([name]) => /^(Served|P99)/.test(name)).map(([name, was, is]) => `${name.split(/\W/)[0]} ${was} → ${is}`).join(' · ')]);
     byId('shown').textContent = run === this.chosen ? run.name : this.chosen.name + ', changed';
     byId('strategy').value = runs.indexOf(this.chosen);
     byId('strategy').hidden = runs.length < 2;
     this.cluster.show(run, Math.max(this.longestQueue, run.longestQueue()));
-    this.time.show(run, runs);
+    this.time.show(run, runs, this.counterpart);
     if (run.slower > 1) return this.draw(bucket); // the other pictures are about short latencies, too
-    showSweep(runs, chosen => this.choose(chosen));
+    showSweep(runs, chosen => this.pick(chosen));
     compareStrategies(byId('strategies'), this.content.strategies, runs, this.chosen, chosen => {
-      this.choose(chosen);
+      this.pick(chosen);
       byId('cluster').scrollIntoView({behavior: isCalm() ? 'auto' : 'smooth'});
     });
     latencyCurve(byId('curve'), runs.includes(run) ? runs : [...runs, run], run, this.counterpart);
@@ -122,7 +141,7 @@ class Page {
     this.bucket = clamp(bucket, 0, this.run.buckets - 1);
     this.cluster.draw(this.bucket);
     fill(byId('now'), this.cluster.tell(this.bucket));
-    byId('clock').textContent = `${this.run.secondsAt(this.bucket).toFixed(this.run.length < 20 ? 2 : 1)} s of ${seconds(this.run.length)}`;
+    byId('clock').textContent = `${this.run.secondsAt(this.bucket).toFixed(this.run.length < 20 ? 2 : 1)} s of ${Number(this.run.length.toPrecision(4))} s`;
     this.time.draw(this.bucket, `${byId('clock').textContent}. ${byId('now').textContent}`);
   }
 
@@ -165,7 +184,6 @@ const commandLine = words => ['simulate', ...words].map(word => /^[\w./:=@%+,-]+
 unpacked(byId('content').textContent).json().then(content => {
   byId('page').hidden = false;
   const page = new Page(content);
-  if (content.lessons) new Lessons(page, content.lessons);
-  document.documentElement.dataset.ready = 'yes';
-  if (page.whatIf) page.whatIf.open().then(() => page.whatIf.warm());
+  document.documentElement.dataset.ready = Math.round(performance.now());
+  requestAnimationFrame(() => setTimeout(() => page.whatIf?.open())); // the engine is unpacked after the first picture
 });

@@ -3,7 +3,6 @@
 const full = 0.97;
 const shardsMost = 24; // that are drawn; of more, the busiest
 const queueLeast = 100; // requests that wait, from which on there is room for a queue
-const hotSlot = 0.02; // share of a main thread from which on a slot is drawn as a dot
 
 class ClusterPicture {
   constructor(host, kill) {
@@ -25,8 +24,7 @@ class ClusterPicture {
     this.drawn = null;
     this.vessels = [];
     this.queuesDrawn = [];
-    const picture_ = picture(this.width, this.floor + 3.4 * em(), null, this.axis(), this.shards.map((shard, i) => this.shard(shard, i)));
-    fill(this.drawing, picture_);
+    fill(this.drawing, picture(this.width, this.floor + (this.isWide() ? 2.2 : 3.4) * em(), null, this.axis(), this.shards.map((shard, i) => this.shard(shard, i))));
     this.describe(shards.length);
   }
 
@@ -48,11 +46,12 @@ class ClusterPicture {
     for (let i = 0; squares && this.unit * squares < longestQueue; i++) this.unit = [1, 2, 5][i % 3] * 10 ** Math.floor(i / 3);
     const rows = squares ? Math.ceil(Math.floor(own / this.unit) / this.across) : 0;
     this.rim = (rows ? rows * this.pitch + 8 : 0) + 1.5 * em();
-    this.depth = Math.round(clamp(0.17 * width, 120, 230));
+    this.depth = Math.round(clamp(0.15 * width, 110, 210));
     this.floor = this.rim + this.depth;
   }
 
-  replicaWidth() { return clamp(0.11 * this.inner, 2, 24); }
+  isWide() { return this.shards.every(shard => this.bodyOf(shard) > 10 * em()); }
+  replicaWidth() { return Math.min(24, this.inner / Math.max(9, ...this.shards.map(shard => 3 * shard.replicas.length))); }
   bodyOf(shard) { return this.inner - shard.replicas.length * 1.4 * this.replicaWidth(); }
   columnOf(i) { return this.left + i * this.column + this.gap / 2; }
 
@@ -66,9 +65,8 @@ class ClusterPicture {
 
   shard(shard, i) {
     const {run, floor} = this, x = this.columnOf(i), body = this.bodyOf(shard), node = run.nodes[shard.primary];
-    const wide = body > 11 * em(), named = this.inner > 5.5 * em();
-    const group = el('g', {class: this.kill ? 'node' : null, onclick: () => this.kill && this.kill(node.id)},
-      el('rect', {x: x - this.gap / 2, y: 0, width: this.column, height: floor + 3 * em(), fill: 'transparent'}));
+    const wide = this.isWide(), named = this.inner > 5.5 * em();
+    const group = el('g');
     const vessel = this.vessel(shard.primary, x, body, group);
     const queue = {shard, x, wide: body > 8 * em(), squares: el('path', {class: 'hot'}), wait: el('text', {x, class: 'hot-text strong'})};
     this.queuesDrawn.push(queue);
@@ -82,8 +80,8 @@ class ClusterPicture {
     shard.replicas.forEach((replica, k) => {
       const width = this.replicaWidth();
       const left = x + body + (0.4 + 1.4 * k) * width;
-      this.vessel(replica, left, width, group, 'small');
-      if (width > 0.8 * em()) group.append(el('text', {x: left + width / 2, y: floor + 1.4 * em(), class: 'soft', 'text-anchor': 'middle'}, 'R'));
+      const role = this.vessel(replica, left, width, group, 'small').role = el('text', {x: left + width / 2, y: floor + 1.4 * em(), 'text-anchor': 'middle'});
+      if (width > 0.8 * em()) group.append(role);
     });
     return group;
   }
@@ -92,32 +90,44 @@ class ClusterPicture {
     const vessel = {node, x, width, level: el('rect', {x, width, class: 'work'}), hot: el('rect', {x, width, class: 'worked'}),
       wall: el('path', {d: `M${x} ${this.rim}V${this.floor}H${x + width}V${this.rim}`, class: 'wall ' + size}),
       dead: el('text', {x: x + width / 2, y: this.rim + this.depth / 2, class: 'strong', 'text-anchor': 'middle'})};
-    group.append(vessel.level, vessel.hot, vessel.wall, vessel.dead);
+    const {id} = this.run.nodes[node];
+    group.append(el('g', this.kill && {class: 'node', onclick: () => this.kill(id)}, el('title', {}, this.kill ? 'Kill ' + id : id),
+      el('rect', {x, y: this.rim, width, height: this.depth, fill: 'transparent'}), vessel.level, vessel.hot, vessel.wall, vessel.dead));
     this.vessels.push(vessel);
     return vessel;
   }
 
   // draw shows a bucket.
   draw(bucket) {
-    const {run, floor, depth} = this, at = run.secondsAt(bucket), owners = run.owners(at), hot = this.hotShares(owners);
+    const {run, floor, depth} = this, at = run.secondsAt(bucket), owners = run.owners(at), hotSlots = run.hotSlots(bucket);
     for (const v of this.vessels) {
-      const down = run.isDown(run.nodes[v.node].id, at), level = down ? 0 : clamp(run.nodes[v.node].load[bucket] || 0, 0, 1);
+      const down = run.isDown(run.nodes[v.node].id, at), level = down ? 0 : clamp((v.role ? run.replicaLoad(v.node, bucket) : run.nodes[v.node].load[bucket]) || 0, 0, 1);
       const set = (rect, share) => { rect.setAttribute('y', floor - share * depth); rect.setAttribute('height', share * depth); };
+      const hot = Math.min(level, sum(hotSlots.filter(({slot}) => owners.table[slot] === v.node).map(({cpu}) => cpu)));
+      const trouble = run.trouble(run.nodes[v.node].id, at), owns = owners.table.includes(v.node);
       set(v.level, level);
-      set(v.hot, level * hot[v.node]);
+      set(v.hot, hot);
       v.level.classList.toggle('full', level > full);
       v.hot.classList.toggle('full', level > full);
       v.wall.classList.toggle('down', down);
-      v.wall.classList.toggle('small', owners.state > 0 && !owners.table.includes(v.node));
-      v.dead.textContent = down ? (v.width > 3 * em() ? 'down' : '×') : '';
+      v.wall.classList.toggle('small', owners.state > 0 && !owns);
+      if (v.role) v.role.textContent = owns ? 'P' : 'R';
+      v.role?.setAttribute('class', owns ? 'strong' : 'soft');
+      v.dead.textContent = trouble && (v.width > 4 * em() ? trouble : '×');
       if (!v.percent) continue;
       v.percent.textContent = down ? '' : percent(level);
-      for (const text of v.key) text.classList.toggle('gone', level * hot[v.node] * depth < 3.4 * em());
+      for (const text of v.key) text.classList.toggle('gone', hot * depth < 3.4 * em());
     }
     for (const queue of this.queuesDrawn) this.drawQueue(queue, bucket, at);
-    if (this.drawn !== owners || this.themed !== isDark()) this.drawSlots(owners);
-    this.drawn = owners;
-    this.themed = isDark();
+    const states = this.shards.map(shard => this.stateOf(shard, owners, bucket)), drawn = JSON.stringify([owners.state, hotSlots.map(({slot, cpu}) => [slot, cpu.toFixed(1)]), states]);
+    if (drawn !== this.drawn) this.drawSlots(owners, hotSlots, states);
+    this.drawn = drawn;
+  }
+
+  // stateOf returns whether the slots of a shard are 'unserved', on a node that is 'full', or neither.
+  stateOf({primary, replicas}, owners, bucket) {
+    const {run} = this, owner = run.nodes[replicas.find(node => owners.table.includes(node)) ?? primary];
+    return run.trouble(owner.id, run.secondsAt(bucket)) ? 'unserved' : owner.load[bucket] > full ? 'full' : '';
   }
 
   // drawQueue piles up what waits at a primary and its replicas, and says how long at the one with most.
@@ -126,7 +136,7 @@ class ClusterPicture {
     const n = this.queues ? Math.floor(sum(queues) / this.unit) : 0, longest = up[queues.indexOf(Math.max(...queues))];
     squares.setAttribute('d', this.squares(x, n));
     wait.setAttribute('y', this.rim - 8 - Math.ceil(n / this.across) * this.pitch);
-    wait.textContent = n ? (wide ? 'wait ' : '') + short(micros(run.waiting(longest, bucket))) + (wide && longest !== shard.primary ? ' at ' + run.nodes[longest].id : '') : '';
+    wait.textContent = n && run.waiting(longest, bucket) ? (wide ? 'wait ' : '') + short(micros(run.waiting(longest, bucket))) + (wide && longest !== shard.primary ? ' at ' + run.nodes[longest].id : '') : '';
   }
 
   squares(x, n) {
@@ -138,27 +148,14 @@ class ClusterPicture {
     return path;
   }
 
-  // hotShares returns for each node which part of the CPU of its slots is for hot ones.
-  hotShares(owners) {
-    const cpu = this.run.slotCPU(), all = this.run.nodes.map(() => 0), hot = this.run.nodes.map(() => 0);
-    cpu.forEach((load, slot) => {
-      const owner = owners.table[slot];
-      if (owner < 0) return;
-      all[owner] += load;
-      if (load >= hotSlot) hot[owner] += load;
-    });
-    return all.map((load, i) => load ? hot[i] / load : 0);
-  }
-
   // drawSlots draws whose the slots are, row by row, each node's below it; a hot one as a dot as large as its load.
-  drawSlots(owners) {
-    const {run, slots} = this, cpu = run.slotCPU(), height = Math.round(clamp(0.08 * this.width, 56, 110)), scale = devicePixelRatio || 1;
+  drawSlots(owners, hotSlots, states) {
+    const {run, slots} = this, cpu = run.slotCPU(), height = Math.round(clamp(0.06 * this.width, 48, 90)), scale = devicePixelRatio || 1;
     slots.hidden = !cpu.length || !owners.state;
     if (slots.hidden) return;
     slots.width = this.width * scale;
     slots.height = height * scale;
     slots.style.width = this.width + 'px';
-    slots.style.height = height + 'px';
     const g = slots.getContext('2d');
     g.scale(scale, scale);
     g.font = `600 ${em()}px ${getComputedStyle(document.body).fontFamily}`;
@@ -166,10 +163,9 @@ class ClusterPicture {
       g.fillStyle = color('soft');
       g.fillText('slots', 0, em());
     }
-    const most = Math.max(...this.shards.map(shard => this.slotsOf(shard, owners).length));
-    const cell = Math.sqrt(this.inner * height / Math.max(1, most)), hottest = cpu.indexOf(Math.max(...cpu));
-    this.shards.forEach((shard, i) => this.drawShardSlots(g, this.columnOf(i), cell, this.slotsOf(shard, owners), cpu, hottest,
-      [shard.primary, ...shard.replicas].some(node => run.nodes[node].utilization > full)));
+    const owned = this.shards.map(shard => this.slotsOf(shard, owners)), most = Math.max(1, ...owned.map(mine => mine.length));
+    const columns = Math.ceil(Math.sqrt(most * this.inner / height)), cell = {columns, wide: this.inner / columns, tall: height / Math.ceil(most / columns)};
+    owned.forEach((mine, i) => this.drawShardSlots(g, {x: this.columnOf(i), height, ...cell}, mine, hotSlots, states[i]));
   }
 
   slotsOf(shard, owners) {
@@ -178,54 +174,54 @@ class ClusterPicture {
     return mine;
   }
 
-  drawShardSlots(g, x, cell, mine, cpu, hottest, isFull) {
-    const columns = Math.max(1, Math.floor(this.inner / cell)), place = k => [x + (k % columns + 0.5) * this.inner / columns, (Math.floor(k / columns) + 0.5) * cell];
-    g.fillStyle = color('ink');
+  drawShardSlots(g, {x, height, columns, wide, tall}, mine, hotSlots, state) {
+    const levels = this.run.slotCPU(), place = k => [x + k % columns * wide, Math.floor(k / columns) * tall];
+    const write = (text, left, top, textAlign) => {
+      Object.assign(g, {fillStyle: color('ink'), strokeStyle: color('paper'), lineWidth: 4, lineJoin: 'round', textAlign});
+      if (this.inner > 9 * em()) for (const how of ['strokeText', 'fillText']) g[how](text, left, clamp(top + 4, em(), height - 3));
+    };
+    g.fillStyle = color(state === 'unserved' ? 'hot' : 'ink');
     mine.forEach((slot, k) => {
-      const [cx, cy] = place(k);
-      g.globalAlpha = 0.09 + (cpu[slot] ? clamp(0.012 * (Math.log2(cpu[slot]) + 19), 0, 0.28) : 0);
-      g.fillRect(cx - this.inner / columns / 2, cy - cell / 2, this.inner / columns, cell);
+      g.globalAlpha = state === 'unserved' ? 0.4 : 0.09 + clamp(0.012 * (Math.log2(levels[slot]) + 19), 0, 0.28);
+      g.fillRect(...place(k), wide, tall);
     });
     g.globalAlpha = 1;
-    mine.forEach((slot, k) => {
-      if (cpu[slot] < hotSlot) return;
-      const [cx, cy] = place(k), radius = Math.max(2, 15 * Math.sqrt(cpu[slot]));
-      g.fillStyle = color(isFull ? 'hot' : 'worked');
+    if (state === 'unserved') return mine.length && write('not served', x + this.inner / 2, height / 2, 'center');
+    const hottest = hotSlots.reduce((a, b) => b.cpu > a.cpu ? b : a, hotSlots[0]);
+    for (const {slot, cpu} of hotSlots.filter(hot => mine.includes(hot.slot))) {
+      const [left, top] = place(mine.indexOf(slot)), radius = clamp(15 * Math.sqrt(cpu), 2, 20);
+      const cx = clamp(left, x + radius, x + this.inner - radius), cy = clamp(top, radius, height - radius), right = cx > x + this.inner / 2;
+      g.fillStyle = color(state === 'full' ? 'hot' : 'worked');
       g.beginPath();
       g.arc(cx, cy, radius, 0, 7);
       g.fill();
-      if (slot !== hottest || this.inner < 9 * em()) return;
-      const right = cx > x + this.inner / 2;
-      g.fillStyle = color('ink');
-      g.strokeStyle = color('paper');
-      g.lineWidth = 4;
-      g.textAlign = right ? 'right' : 'left';
-      for (const write of ['strokeText', 'fillText']) g[write]('slot ' + slot, cx + (right ? -1 : 1) * (radius + 5), cy + 4);
-      g.textAlign = 'left';
-    });
+      if (slot === hottest.slot && cpu > 0.1) write('slot ' + slot, cx + (right ? -1 : 1) * (radius + 5), cy, right ? 'right' : 'left');
+    }
   }
 
   describe(shards) {
     const {run} = this, square = name => el('i', {class: 'key ' + name}), queued = this.queues && run.recording && run.recording.queues.some(q => Math.max(...q) >= this.unit);
-    fill(this.legend, 'Level: how busy the main thread is that executes commands; ', square('worked'), 'for slots that take more than 2% of a thread. ',
-      square('hot'), 'At its limit', queued && `; each square above the rim is ${this.unit > 1 ? count(this.unit) + ' waiting requests' : 'a waiting request'}`, '. ',
-      run.slotCPU().length > 0 && 'Below: whose the 16,384 slots are; a dot is as large as the load of its slot. ',
-      this.shards.some(shard => shard.replicas.length) && 'Narrow vessels (R) began as replicas; thick walls are primaries. ',
+    fill(this.legend, "Each vessel is a server's main thread, filled as far as it is busy: ", square('worked'), 'with hot slots, ',
+      square('hot'), 'at its limit', queued && `. A square above the rim is ${this.unit > 1 ? count(this.unit) + ' waiting requests' : 'a waiting request'}`, '. ',
+      run.slotCPU().length > 0 && 'Below it is its share of the 16,384 slots; a dot is a hot one. ',
+      this.shards.some(shard => shard.replicas.length) && 'R is a replica, P one that was promoted. ',
       shards > this.shards.length && `The ${this.shards.length} busiest of ${shards} primaries are shown.`);
   }
 
   // tell says what the picture shows.
   tell(bucket) {
     const {run} = this, at = run.secondsAt(bucket), failing = run.failing(bucket);
-    const down = run.nodes.filter(node => run.isDown(node.id, at)).map(node => node.id);
-    const fact = down.length ? capital(down.slice(0, 3).join(', ')) + (down.length > 1 ? ' are down. ' : ' is down. ') : '';
+    const fact = ['down', 'paused'].map(trouble => {
+      const ids = run.nodes.map(node => node.id).filter(id => run.trouble(id, at) === trouble);
+      return ids.length > 0 && `${ids.length > 2 ? ids.length + ' nodes' : capital(ids.join(' and '))} ${ids.length > 1 ? 'are' : 'is'} ${trouble}. `;
+    });
     if (failing > 0.005) return [fact, el('b', {}, percent(failing) + ' of the operations fail.')];
     const queues = run.nodes.map((_, i) => run.queue(i, bucket)), longest = queues.indexOf(Math.max(...queues)), node = run.nodes[longest];
-    if (queues[longest] >= 100 && run.waiting(longest, bucket) >= 1000) {
-      return [fact, el('b', {}, `${count(queues[longest])} requests wait at ${node.id}. `), `One that comes now is answered after ${run.slower > 1 ? 'about ' : ''}${short(micros(run.waiting(longest, bucket)))}. `,
+    if (queues[longest] >= 10 && run.waiting(longest, bucket) >= 1000) {
+      return [fact, el('b', {}, `${count(Math.round(queues[longest]))} requests wait at ${node.id}. `), `One that comes now waits up to ${short(micros(run.waiting(longest, bucket)))}. `,
         node.hottest_key_share > 0.2 && `${percent(node.hottest_key_share)} of its commands are for ${node.hottest_key}.`];
     }
     const busy = run.busiest(bucket);
-    return [fact, el('b', {}, 'No queue grows. '), busy && `The busiest main thread, of ${busy.id}, is at ${percent(busy.load[bucket])}.`];
+    return [fact, run.recording && el('b', {}, 'No node has a long queue. '), busy && `The busiest main thread, of ${busy.id}, is at ${percent(busy.load[bucket])}.`];
   }
 }

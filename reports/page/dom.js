@@ -1,7 +1,7 @@
 'use strict';
 
 // Everything on the page is made by el. It takes texts as texts, so a name from a scenario can never become markup.
-const inSVG = new Set(['svg', 'g', 'path', 'rect', 'line', 'circle', 'text', 'tspan', 'defs', 'pattern', 'desc']);
+const inSVG = new Set(['svg', 'g', 'path', 'rect', 'line', 'circle', 'text', 'tspan', 'defs', 'pattern', 'title']);
 
 function el(name, attributes, ...children) {
   const made = inSVG.has(name) ? document.createElementNS('http://www.w3.org/2000/svg', name) : document.createElement(name);
@@ -10,12 +10,20 @@ function el(name, attributes, ...children) {
     else if (value === true) made.setAttribute(key, '');
     else if (value !== false && value != null) made.setAttribute(key, value);
   }
-  made.append(...children.flat(Infinity).filter(child => child != null && child !== false));
+  made.append(...present(children));
   return made;
 }
 
+const present = children => children.flat(Infinity).filter(child => child != null && child !== false);
 const byId = id => document.getElementById(id);
-const fill = (element, ...children) => element.replaceChildren(...children.flat(Infinity).filter(child => child != null && child !== false));
+
+// fill replaces what is in an element. The keyboard's focus stays, if the control that has it is made again.
+function fill(element, ...children) {
+  const focused = element.contains(document.activeElement) && document.activeElement.id;
+  element.replaceChildren(...present(children));
+  if (focused) byId(focused)?.focus({preventScroll: true});
+}
+
 const clamp = (x, low, high) => Math.max(low, Math.min(high, x));
 const sum = list => list.reduce((a, b) => a + b, 0);
 const cut = (text, most) => text.length > most ? text.slice(0, Math.max(1, Math.floor(most) - 1)) + '…' : text;
@@ -42,6 +50,10 @@ const picture = (width, height, name, ...children) => el('svg', {width, height, 
 
 const line = (x1, y1, x2, y2, attributes) => el('line', {x1, y1, x2, y2, ...attributes});
 
+// gridLines draws a line with its value for each tick of the y axis.
+const gridLines = (ticks, y, left, right, write) => ticks.map(v => [line(left, y(v), right, y(v), {class: 'grid'}),
+  el('text', {x: left - 7, y: y(v) + 4, class: 'soft', 'text-anchor': 'end'}, short(write(v)))]);
+
 // curveThrough returns the path through points; a point without a height interrupts it.
 function curveThrough(points) {
   let path = '', pen = 'M';
@@ -57,6 +69,12 @@ function curveThrough(points) {
 
 // unpacked returns what gzip in base64 holds, as a response, which can be read as JSON.
 const unpacked = text => unzipped(Uint8Array.from(atob(text.trim()), letter => letter.charCodeAt(0)), 'application/json');
+
+// packed returns a text as unpacked takes it.
+async function packed(text) {
+  const bytes = await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream('gzip'))).arrayBuffer();
+  return btoa(Array.from(new Uint8Array(bytes), byte => String.fromCharCode(byte)).join(''));
+}
 
 function unzipped(bytes, type) {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')), {headers: {'content-type': type}});

@@ -5,21 +5,21 @@ function latencyCurve(host, runs, chosen, counterpart) {
   const {low, high, ticks} = decadesAround(runs.flatMap(run => pointsOf(run).map(point => point[1])).concat(chosen.limit || []));
   const x = linear(0, 4, left, right), y = logarithmic(low, high, bottom, top);
   const curve = run => curveThrough(pointsOf(run).map(([q, us]) => [x(q), us > 0 ? y(us) : null]));
-  const heightOf = run => y(pointsOf(run).at(-20)[1] || low), below = counterpart && heightOf(chosen) > heightOf(counterpart);
+  const heightOf = run => y(pointsOf(run).at(-20)?.[1] || low), below = counterpart && heightOf(chosen) > heightOf(counterpart);
   const name = (run, under) => label(x(2.7), clamp(heightOf(run) + (under ? 1.5 : -0.6) * em(), em(), bottom - 4), run.name, {class: 'halo strong', 'text-anchor': 'middle'});
   const p = chosen.strategy.latency;
   fill(host, picture(width, height, `${chosen.name}: half of the operations take up to ${micros(p.p50_us)}, 99% up to ${micros(p.p99_us.mean)}, 99.9% up to ${micros(p.p999_us)}`,
-    ticks.map(v => el('g', {}, line(left, y(v), right, y(v), {class: 'grid'}), el('text', {x: left - 7, y: y(v) + 4, class: 'soft', 'text-anchor': 'end'}, short(micros(v))))),
+    gridLines(ticks, y, left, right, micros),
     [[0.301, '50%'], [1, '90%'], [2, '99%'], [3, '99.9%'], [4, '99.99%']].map(([q, text]) => el('text', {x: x(q), y: bottom + 1.4 * em(), class: 'soft', 'text-anchor': q === 4 ? 'end' : 'middle'}, text)),
     el('text', {x: left, y: bottom + 2.8 * em(), class: 'soft'}, '… of the operations take no longer'),
-    chosen.limit && line(left, y(chosen.limit), right, y(chosen.limit), {class: 'limit'}),
+    chosen.limit && [line(left, y(chosen.limit), right, y(chosen.limit), {class: 'limit'}), label(x(2), y(chosen.limit) - 5, 'threshold of the P99', {'text-anchor': 'end'})],
     runs.filter(run => run !== chosen && run !== counterpart).map(run => el('path', {d: curve(run), class: 'other'})),
     counterpart && el('path', {d: curve(counterpart), class: 'counterpart'}), el('path', {d: curve(chosen), class: 'chosen'}),
     counterpart && name(counterpart, !below), name(chosen, below)));
 }
 
 const stops = [['client_us', 'waits in the client', 'client'], ['network_us', 'network', 'work'], ['server_wait_us', 'waits for the main thread', 'hot'],
-  ['execution_us', 'executes', 'ink'], ['redirect_us', 'earlier hops', 'worked'], ['proxy_us', 'proxy', 'proxy']];
+  ['execution_us', 'executes', 'ink'], ['redirect_us', 'redirections and retries', 'worked'], ['proxy_us', 'proxy', 'proxy']];
 
 // breakdownOf splits up the time of a mean operation and of the slowest, in the order in which it passes.
 function breakdownOf(host, runs) {

@@ -50,7 +50,7 @@ const logarithmic = (low, high, from, to) => {
 // decadesAround returns the powers of ten from below the smallest to the largest value, and a limit above that.
 function decadesAround(values) {
   const known = values.filter(v => v > 0);
-  if (!known.length) return {low: 1, high: 10, ticks: [1, 10]};
+  if (!known.length) return {low: 1, high: 10, ticks: []};
   const low = 10 ** Math.floor(Math.log10(Math.min(...known))), high = Math.max(10 * low, 1.3 * Math.max(...known)), ticks = [];
   for (let v = low; v <= high; v *= 10) ticks.push(v);
   return {low, high, ticks};

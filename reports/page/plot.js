@@ -8,7 +8,7 @@ function plotLines(host, {places, lines, limit, what, write, log}) {
   const names = apart(lines.map(l => y(l.points.at(-1).y)), 1.2 * em());
   let free = -Infinity;
   fill(host, picture(width, height, null, el('text', {x: 0, y: em(), class: 'soft'}, what),
-    ticks.map(v => el('g', {}, line(left, y(v), right, y(v), {class: 'grid'}), el('text', {x: left - 7, y: y(v) + 4, class: 'soft', 'text-anchor': 'end'}, short(write(v))))),
+    gridLines(ticks, y, left, right, write),
     places.map(([at, text]) => {
       if (x(at) - free < 0.62 * em() * text.length) return null;
       free = x(at) + 0.35 * em() * text.length;
@@ -67,7 +67,7 @@ function showSweep(runs, choose) {
   byId('sweep').hidden = !sweep;
   if (!sweep) return;
   const {path, values, lines} = sweep, key = path.split('.').pop(), at = run => values.indexOf(run.strategy.changes[path]);
-  byId('varied').textContent = capital(key.replace(/_/g, ' ')) + ': how many it takes'.repeat(values.every(Number.isInteger));
+  byId('varied').textContent = `The effect of ${path}`;
   if (!byId('metric').options.length) fill(byId('metric'), sweepMetrics.map(([name], i) => el('option', {value: i}, name)));
   byId('metric').onchange = () => showSweep(runs, choose);
   const [what, of, write, log] = sweepMetrics[byId('metric').value];

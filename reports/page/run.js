@@ -1,8 +1,9 @@
 // A Run is one strategy of the result, with what pictures ask of it. Its buckets are those of the series. It may have been
 // simulated in slow motion.
 class Run {
-  constructor(result, strategy, slower = 1) {
-    this.slower = slower; // than true, which queues make up for; short latencies are not known then
+  constructor(result, strategy) {
+    this.preview = result.slow_motion > 0;
+    this.slower = result.slow_motion || 1; // than true, which queues make up for; short latencies are not known then
     this.strategy = strategy;
     this.name = strategy.name;
     this.nodes = strategy.nodes;
@@ -22,13 +23,13 @@ class Run {
   secondsAt(bucket) { return Math.min(this.length, (bucket + 0.5) * this.series.bucket_s); }
 
   // p99 goes by when operations began if that was recorded; null is unknown.
-  p99(bucket) { return this.interval(bucket).mean; }
-
-  // interval returns the P99 with its confidence interval over all seeds.
-  interval(bucket) {
-    const {p99_began_us: began, p99_us: ended} = this.series, p99 = began ? began[bucket] : {mean: ended[bucket], n: 1};
-    return this.slower > 1 && p99.mean < 200 * this.slower ? {mean: null, n: 0} : p99;
+  p99(bucket) {
+    const p99 = (this.recording || this.series).p99_us[bucket];
+    return this.slower > 1 && p99 < 200 * this.slower ? null : p99;
   }
+
+  // knowsP99 reports whether a preview tells the P99. Slow motion has long waits right, the start of a run only steady ones.
+  knowsP99() { return !this.preview || (this.slower > 1) === this.strategy.overloaded; }
 
   // queue returns how many requests wait at a node. It shrinks and grows with each cycle of the event loop, so this is the
   // mean of the buckets around in which about as many wait.
@@ -36,6 +37,13 @@ class Run {
     if (!this.recording) return 0;
     const queue = this.recording.queues[node], now = queue[bucket], near = queue.slice(Math.max(0, bucket - 4), bucket + 5).filter(q => q >= now / 2 && q <= 2 * now);
     return this.slower * sum(near) / near.length;
+  }
+
+  // replicaLoad returns the CPU of a replica over a tenth of a second. A full primary feeds it once in each cycle of that
+  // length, so it is at 100% and idle by turns.
+  replicaLoad(node, bucket) {
+    const reach = Math.floor(0.05 / this.series.bucket_s), near = this.nodes[node].load.slice(Math.max(0, bucket - reach), bucket + reach + 1);
+    return sum(near) / near.length;
   }
 
   // longestQueue returns how many requests wait at most at a primary and its replicas.
@@ -50,9 +58,11 @@ class Run {
     return failed ? failed / (failed + this.series.throughput[bucket]) : 0;
   }
 
-  // waiting returns how long a request waits that comes to a node now, in microseconds: as long as its thread is busy with
-  // those before.
+  // waiting returns how long a request waits that comes to a node now, in microseconds. If the run ends before
+  // its answer, that is as long as the thread is busy with those before.
   waiting(node, bucket) {
+    const known = this.recording.waits_ms[node][bucket];
+    if (known >= 0) return 1000 * known;
     const {commands_per_s: served, load} = this.nodes[node], {measured_from: from, bucket_s: width} = this.series;
     const busy = width * sum(load.filter((_, i) => i >= from && this.recording.queues[node][i] > 0)); // a replica is busy without clients, too
     return served ? Number((this.queue(node, bucket) * busy / (this.slower * served * this.measured) * 1e6).toPrecision(2)) : 0;
@@ -84,14 +94,19 @@ class Run {
     return this.nodes.reduce((a, b) => load(b) > load(a) ? b : a, this.nodes[0]);
   }
 
-  // isDown reports whether a node was killed and has not been started again.
-  isDown(id, seconds) {
-    let down = false;
-    for (const e of this.recording ? this.recording.events : []) {
-      if (e.t_us > seconds * 1e6) break;
-      if (e.node === id && (e.kind === 'kill' || e.kind === 'restart')) down = e.kind === 'kill';
-    }
-    return down;
+  // trouble returns whether a node is 'down' or 'paused' at an instant; '' if it runs.
+  trouble(id, seconds) {
+    const last = this.recording?.events?.findLast(e => e.node === id && e.t_us <= seconds * 1e6);
+    return {kill: 'down', lose: 'down', pause: 'paused'}[last?.kind] || '';
+  }
+
+  isDown(id, seconds) { return this.trouble(id, seconds) === 'down'; }
+
+  // hotSlots returns the slots that take more than 2% of a main thread in a bucket, with their CPU.
+  hotSlots(bucket) {
+    const parts = this.recording?.hot_slots || [[]], at = this.secondsAt(bucket), {table} = this.owners(at);
+    return parts[Math.min(parts.length - 1, Math.floor(at / this.length * parts.length))]
+      .map(({slot, share}) => ({slot, cpu: share * this.nodes[table[slot]]?.load[bucket]})).filter(({cpu}) => cpu > 0.02);
   }
 
   // shards returns the primaries as they began, each with its replicas, by their places among the nodes.
@@ -116,7 +131,7 @@ class Run {
   slotCPU() {
     if (!this.levels) {
       const coded = this.recording ? atob(this.recording.slot_cpu || '') : '';
-      this.levels = Float32Array.from(coded, c => c === '\0' ? 0 : 2 ** ((c.charCodeAt(0) - 96) / 4));
+      this.levels = Float32Array.from(coded, c => c === '\0' ? 0 : 2 ** (c.charCodeAt(0) - 24));
     }
     return this.levels;
   }

@@ -3,206 +3,191 @@
 class WhatIf {
   constructor(page) {
     this.page = page;
-    this.asked = {}; // values by path of the lever
-    this.question = null; // the newest
-    byId('whatif').hidden = byId('rerun').hidden = byId('share').hidden = false;
+    this.source = {}; // the part of the address that names a lesson or has an edited scenario
+    for (const id of ['whatif', 'rerun', 'share', 'find']) byId(id).hidden = false;
+    byId('static').hidden = true;
     byId('text').readOnly = false;
     byId('text-label').textContent = 'Change it, and run it here.';
-    byId('kill').onchange = () => this.ask('kill', byId('kill').value);
-    byId('reset').onclick = () => { this.asked = {}; this.show(this.run); this.simulate(); };
+    byId('reset').onclick = () => page.pick(this.run);
     byId('run').onclick = () => this.runText();
     byId('share').onclick = () => this.share();
     byId('whatif').onsubmit = event => event.preventDefault();
+    byId('find').onsubmit = event => { event.preventDefault(); this.trace(); };
+    addEventListener('hashchange', () => location.reload()); // somebody has pasted another link
   }
 
-  // forget ends the experiment before the page shows another scenario.
-  forget() {
-    Object.assign(this, {asked: {}, question: {}, edited: ''});
-    fill(byId('effect'));
+  get result() { return this.page.content.result; }
+
+  // absent has the names of recorded traffic that is not in the page, without which nothing can be simulated here.
+  get absent() { return this.result.scenario.absent || []; }
+
+  // begin ends the experiment, and begins another from a strategy.
+  begin(run) {
+    thorough.stop();
+    Object.assign(this, {run, levers: leversOf(run, this.page.runs), asked: new Map(), question: null});
+    this.offer();
+    this.invite();
   }
 
-  // show offers the levers of a strategy, as they are or as they were set.
-  show(run) {
-    this.run = run;
-    this.levers = (run.recording && run.recording.levers) || [];
-    const fails = this.asked.kill || (run.recording && run.recording.events.some(event => event.kind === 'kill'));
-    fill(byId('levers'), this.levers.map((lever, i) => lever.on ? this.toggle(lever, i) : (fails || lever.path !== nodeTimeout) && this.slider(lever, i)));
-    fill(byId('kill'), el('option', {value: ''}, 'no node'), run.nodes.slice(0, 60).map(node => el('option', {selected: this.asked.kill === node.id}, node.id)));
-    if (!Object.keys(this.asked).length) this.say(this.invitation());
+  // offer shows the levers. Those that matter only if something fails appear then.
+  offer() {
+    const fails = this.asked.has('kill') || this.run.strategy.errors.rate > 0 || this.run.recording?.events?.length > 0;
+    const shown = this.levers.filter(({path}) => fails || this.asked.has(path) || ![nodeTimeout, 'client.retries'].includes(path));
+    const controls = levers => levers.map(lever => lever.control(lever, this.valueOf(lever.path), value => this.ask(lever.path, value)));
+    const further = shown.filter(lever => lever.further);
+    fill(byId('levers'), controls(shown.filter(lever => !lever.further)), further.length > 0 &&
+      el('details', {open: further.some(({path}) => this.asked.has(path))}, el('summary', {}, 'More settings of the strategies'), controls(further)));
   }
 
-  toggle(lever, i) {
-    const input = el('input', {type: 'checkbox', id: 'lever' + i, onchange: () => this.ask(lever.path, Number(input.checked))});
-    input.checked = Boolean(this.valueOf(lever));
-    return el('p', {class: 'lever'}, el('label', {for: 'lever' + i}, input, ' ', lever.name));
-  }
-
-  slider(lever, i) {
-    const values = valuesOf(lever), text = {'/s': rate, s: seconds}[lever.unit] || count;
-    const output = el('output', {for: 'lever' + i}), input = el('input', {type: 'range', id: 'lever' + i, min: 0, max: values.length - 1, step: 1});
-    const say = value => {
-      output.textContent = text(value);
-      input.setAttribute('aria-valuetext', text(value));
-    };
-    input.value = values.filter(value => value < this.valueOf(lever)).length;
-    say(this.valueOf(lever));
-    input.oninput = () => {
-      say(values[input.value]);
-      this.ask(lever.path, values[input.value]);
-    };
-    return el('p', {class: 'lever'}, el('label', {for: 'lever' + i}, lever.name), output, input);
-  }
-
-  valueOf(lever) { return this.asked[lever.path] ?? lever.value; }
+  lever(path) { return this.levers.find(lever => lever.path === path); }
+  valueOf(path) { return this.asked.get(path) ?? this.lever(path)?.value; }
 
   ask(path, value) {
-    const lever = this.levers.find(l => l.path === path);
-    if (lever ? value === lever.value : !value) delete this.asked[path];
-    else this.asked[path] = value;
-    if (path === 'kill') this.show(this.run);
+    if (value === this.lever(path).value) this.asked.delete(path);
+    else this.asked.set(path, value);
+    if (path === 'kill') this.offer();
     this.simulate();
   }
 
-  // words are the arguments of the command that answers. In slow motion, all that costs CPU takes so many times as long and
-  // comes as much more rarely: threads, queues and failovers look the same, and there is less to simulate.
-  words(slower = 1) {
-    const {result} = this.page.content, given = argumentsOf(result), load = Number(given[given.indexOf('--load') + 1]) || 1;
-    const set = Object.entries(this.asked).flatMap(([path, value]) => {
-      if (path === 'kill') return killing(value, result, this.killedFor());
-      const lever = this.levers.find(l => l.path === path);
-      if (!lever) return [];
-      return [`--set=${path}=${lever.on ? (value ? lever.on : lever.off) : lever.unit ? value + lever.unit : value}`];
-    });
-    const words = ['run', ...withoutOptions(given, ['--strategy', '--seeds', '--load']), '--strategy=' + this.run.name, '--seeds=1', ...set];
-    if (load !== 1 || slower > 1) words.push('--load=' + load / slower);
-    return slower > 1 ? [...words, '--set=node.costs.speed=' + 1 / slower, '--set=node.max_connections_per_turn=' + Math.ceil(10128 / slower)] : words;
+  // words returns the arguments of the experiment, for the verbs run and trace.
+  words() {
+    const given = argumentsOf(this.result), load = (given.includes('--load') ? given[given.lastIndexOf('--load') + 1] : 1) * (this.valueOf('load') ?? 1);
+    const set = [...this.asked].filter(([path]) => this.lever(path).written).map(([path, value]) => `--set=${path}=${this.lever(path).written(value)}`);
+    if (this.asked.has('kill')) set.push(`--set=event.killed={at = "${this.killedAt()}s", do = "kill", node = "${this.valueOf('kill')}"}`);
+    if (this.duration() > this.result.duration_s) set.push(`--duration=${this.duration()}s`);
+    if (load !== 1) set.push('--load=' + Number(load.toPrecision(9)));
+    return [...withoutOptions(given, ['--strategy', '--seeds', '--load']), '--strategy=' + this.run.name, ...set];
   }
 
-  // slowness returns how slow the motion must be for an answer at once.
-  slowness() {
-    const {offered, throughput} = this.run.strategy, rates = this.levers.filter(l => l.unit === '/s');
-    const more = sum(rates.map(l => this.valueOf(l))) / (sum(rates.map(l => l.value)) || 1) || 1;
-    const operations = Math.max(offered, throughput.mean) * more * Math.max(this.run.length, this.asked.kill ? this.page.content.result.warmup_s + this.killedFor() : 0);
-    return clamp(Math.ceil(operations / operationsAtOnce), 1, 1000);
+  command() { return ['run', ...this.words(), '--seeds=1']; }
+  files(text = this.result.scenario.text) { return {...this.result.scenario.files, [argumentsOf(this.result)[0]]: text}; }
+  killedAt() { return this.result.warmup_s + 1; }
+
+  // duration returns how many seconds are measured. After a kill, nodes find out within one and a half node timeouts, and
+  // then there is an election.
+  duration() {
+    return Math.max(this.result.duration_s, this.asked.has('kill') ? Math.ceil(1.5 * (this.valueOf(nodeTimeout) ?? sentinelTimeout)) + 5 : 0);
   }
 
-  // killedFor returns how many seconds a run must have for a failover: nodes find out after the node timeout, or half as much
-  // again, and then there is an election.
-  killedFor() {
-    const lever = this.levers.find(l => l.path === nodeTimeout);
-    return lever ? Math.ceil(1.5 * this.valueOf(lever)) + 5 : 10;
+  // excess returns by what factor the experiment is too large for an answer at once.
+  excess() {
+    const {offered, throughput, nodes} = this.run.strategy, rates = this.levers.filter(l => l.unit === '/s');
+    const more = (sum(rates.map(l => this.valueOf(l.path))) / sum(rates.map(l => l.value)) || 1) * (this.valueOf('load') ?? 1);
+    const commands = Math.max(offered, throughput.mean, sum(nodes.map(node => node.commands_per_s))) * more * (this.result.warmup_s + this.duration());
+    return clamp(Math.round(commands / commandsAtOnce), 1, 1000);
   }
 
-  // simulate answers twice if it has to: at once in slow motion, and then as the command does.
+  call(caller, smaller) { return caller.run([...this.command(), '--format=html'], this.files(), smaller); }
+
+  // simulate answers twice if it has to: at once with a preview, and then as the command does.
   async simulate() {
-    const question = this.question = {}, slower = this.slowness();
-    history.replaceState(null, '', '#' + this.address());
+    const question = this.question = {}, excess = this.excess();
+    this.note();
     thorough.stop();
-    if (!Object.keys(this.asked).length) return this.answered(null);
-    if (this.absent().length) return this.refer();
-    this.say('Simulating …');
+    if (!this.asked.size) {
+      this.invite();
+      return this.page.show(this.run, true); // the levers stay: one of them may be held
+    }
+    if (this.absent.length) return fill(byId('effect'), el('pre', {}, commandLine(this.command())));
+    byId('hint').textContent = 'Simulating …';
     byId('effect').classList.add('busy');
-    for (const pace of slower > 1 ? [slower, 1] : [1]) {
-      const answer = await (pace === slower ? quick : thorough).run([...this.words(pace), '--format=html'], this.files());
+    for (const smaller of new Set([excess, 1])) {
+      const answer = await this.call(smaller === excess ? quick : thorough, smaller);
       if (this.question !== question || !answer) return;
-      this.answered(answer.out ? JSON.parse(answer.out) : null, answer, pace);
-      if (!answer.out) return;
+      if (!answer.out) {
+        this.say('That cannot be simulated:', el('p', {class: 'bad'}, answer.notes.trim()));
+        return this.page.show(this.run, true);
+      }
+      this.answered(JSON.parse(answer.out), answer.took);
     }
   }
 
-  // warm has the tables of keys built before somebody asks.
+  // warm builds the tables of keys before somebody asks.
   async warm() {
-    if (!Object.keys(this.asked).length && !this.absent().length) await quick.run([...this.words(Math.max(2, this.slowness())), '--format=html'], this.files());
+    if (!this.asked.size && !this.absent.length) await this.call(quick, 2 * this.excess());
   }
 
-  files() {
-    const {result} = this.page.content;
-    return {[argumentsOf(result)[0]]: result.scenario.text, ...result.scenario.files};
+  // say tells what the simulator does, and what came out.
+  say(hint, ...effect) {
+    byId('hint').textContent = hint;
+    byId('effect').classList.remove('busy');
+    fill(byId('effect'), effect);
   }
 
-  // absent returns the names of recorded traffic that is not in the page, without which nothing can be simulated here.
-  absent() { return this.page.content.result.scenario.absent || []; }
-
-  // refer tells which command answers instead.
-  refer() {
-    this.say(this.invitation());
-    fill(byId('effect'), el('pre', {}, commandLine(this.words())));
-  }
-
-  // say tells what the simulator is doing.
-  say(text) { byId('hint').textContent = text; }
-
-  invitation() {
-    const absent = this.absent();
-    return absent.length ? `This page does not have the recorded traffic of ${absent.join(', ')}. Move something for the command that simulates it:`
-      : 'Move something: the simulator is in this page and answers at once. To kill a node, click on it.';
+  invite() {
+    this.killed = undefined;
+    this.say(this.absent.length ? `This page does not have the recorded traffic of ${this.absent.join(', ')}. Move something for the command that simulates it:`
+      : 'Move something: the simulator is in this page. To kill a node, click on it.');
   }
 
   // answered shows before and after together, and what is new in all pictures.
-  answered(content, answer, slower) {
-    byId('effect').classList.remove('busy');
-    this.say(!answer ? this.invitation() : !content ? 'That cannot be simulated:' : slower > 1 ? 'Roughly, from a run in slow motion. The whole run follows …'
-      : `${count(content.result.simulated.operations)} operations simulated in ${seconds(answer.took / 1000)}`);
-    if (!content) {
-      fill(byId('effect'), answer && el('p', {class: 'bad'}, answer.notes.trim()));
-      if (!answer) this.page.show(this.page.chosen, true); // the levers stay: one of them may be held
-      return;
+  answered({result, verdict, stories}, took) {
+    const after = Object.assign(new Run(result, result.strategies[0]), {name: 'changed', stories: stories[0]}), figures = figuresOf(this.run, after), said = verdict?.[0];
+    if (after.preview) {
+      this.say(`${after.slower > 1 ? 'Roughly, from a run in slow motion' : `Only the first ${seconds(after.length)}`}. The whole run follows …`, figures);
+    } else {
+      this.say(`${count(result.simulated.operations)} operations simulated in ${seconds(took / 1000)}`, figures,
+        said && el('p', {}, el('b', {}, said.label + ' '), said.text.replace(this.run.name + ': ', '').replace(this.run.name + ' ', 'It ')), el('pre', {}, commandLine(this.command())));
     }
-    const after = new Run(content.result, content.result.strategies[0], slower), said = content.verdict[0];
-    after.name = 'changed';
-    after.stories = content.stories[0];
-    fill(byId('effect'), slower === 1 && el('p', {}, el('b', {}, said.label + ' '), said.text.replace(this.run.name + ': ', '').replace(this.run.name, 'It')), this.page.figures(this.run, after),
-      slower === 1 && el('pre', {}, commandLine(this.words())));
     this.page.show(after, true);
-    if (this.asked.kill && this.asked.kill !== this.killed) this.page.playFrom(killedAt(content.result) - 0.3);
-    this.killed = this.asked.kill;
+    if (after.length < this.killedAt() + 1) return;
+    if (this.asked.has('kill') && this.asked.get('kill') !== this.killed) this.page.playFrom(this.killedAt() - 0.3);
+    this.killed = this.asked.get('kill');
+  }
+
+  // trace runs the experiment again, and follows the requests for a key or at an instant.
+  async trace() {
+    const key = byId('key').value, at = byId('at').value, {run} = this.page;
+    const words = ['trace', ...this.words(), '--slowest=20', ...(key ? ['--key=' + key] : []), ...(at ? [`--at=${Number(at)}s`] : [])];
+    byId('found').textContent = this.absent.length ? commandLine(words) : 'Simulating …';
+    const answer = !this.absent.length && await aside.run([...words, '--format=json'], this.files());
+    if (!answer) return;
+    byId('found').textContent = answer.out ? '' : answer.notes.split('\n')[0];
+    if (answer.out && run === this.page.run) this.page.request.show(JSON.parse(answer.out));
   }
 
   async runText() {
-    const text = byId('text').value, [file] = argumentsOf(this.page.content.result), absent = this.absent().filter(name => text.includes(name));
+    const text = byId('text').value, [file] = argumentsOf(this.result), absent = this.absent.filter(name => text.includes(name));
     byId('said').textContent = absent.length ? `This page does not have ${absent.join(', ')}. Save the text as a file, and run: ${commandLine(['run', file])}` : 'Simulating …';
-    if (absent.length) return;
-    const answer = await thorough.run(['run', file, '--seeds=1', '--format=html'], {[file]: text});
+    const answer = !absent.length && await aside.run(['run', file, '--seeds=1', '--format=html'], this.files(text));
     if (!answer) return;
     byId('said').textContent = answer.out ? `Done in ${seconds(answer.took / 1000)}. The whole page shows it.` : answer.notes.trim();
-    if (!answer.out) return;
+    if (!answer.out) return byId('said').scrollIntoView({block: 'nearest'});
+    this.source = {scenario: await packed(text)};
+    this.page.lessons?.leave();
     this.page.read(JSON.parse(answer.out));
-    this.edited = text;
-    history.replaceState(null, '', '#' + await this.addressOfText(text));
+    this.note();
   }
 
-  address() {
-    const parts = new URLSearchParams(this.edited ? {} : {strategy: this.run.name});
-    for (const [path, value] of Object.entries(this.asked)) parts.set(path, value);
-    return parts.toString();
-  }
+  // note writes the experiment into the address.
+  note() { setAddress([...Object.entries(this.source), ['strategy', this.run.name], ...this.asked]); }
 
-  async addressOfText(text) {
-    const packed = new Uint8Array(await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream('gzip'))).arrayBuffer());
-    return new URLSearchParams({scenario: btoa(String.fromCharCode(...packed))}).toString();
-  }
-
-  // open repeats the experiment of the address.
+  // open repeats the experiment of the address. It takes only values that the levers have, or numbers between them.
   async open() {
-    const parts = new URLSearchParams(location.hash.slice(1)), text = parts.get('scenario'), run = this.page.runs.find(r => r.name === parts.get('strategy'));
-    if (text) {
-      try {
-        byId('text').value = await unpacked(text).text();
-      } catch {
-        byId('said').textContent = 'The address is damaged: this is the page without its experiment.';
-        return;
-      }
-      return this.runText();
+    const parts = new URLSearchParams(location.hash.slice(1));
+    if (parts.has('scenario')) await this.openText(parts.get('scenario'));
+    else if (parts.has('lesson')) await this.page.lessons?.follow(parts.get('lesson') - 1, parts.has('strategy'));
+    const run = this.page.runs.find(r => r.name === parts.get('strategy'));
+    if (run) this.page.pick(run);
+    for (const {path, values, control} of this.levers.filter(lever => parts.has(lever.path))) {
+      const value = control === list ? parts.get(path) : Number(parts.get(path));
+      if (values.includes(value) || control === slider && value > values[0] && value < values.at(-1)) this.asked.set(path, value);
     }
-    if (run) this.page.choose(run);
-    for (const [path, value] of parts) {
-      if (path === 'kill') this.asked.kill = value;
-      else if (this.levers.some(l => l.path === path)) this.asked[path] = Number(value);
+    if (!this.asked.size) return this.warm();
+    this.offer();
+    this.simulate();
+  }
+
+  async openText(letters) {
+    this.page.lessons?.leave();
+    byId('scenario').open = true;
+    try {
+      byId('text').value = await unpacked(letters).text();
+    } catch {
+      byId('said').textContent = 'The address is damaged: this is the page without its scenario.';
+      return byId('said').scrollIntoView();
     }
-    if (Object.keys(this.asked).length) {
-      this.show(this.run);
-      this.simulate();
-    }
+    await this.runText();
   }
 
   async share() {
@@ -217,21 +202,11 @@ class WhatIf {
   }
 }
 
-// valuesOf returns the values that a slider goes through: evenly over small numbers, and by factors over large ones. Each
-// step is another value, and the scenario's own is among them.
-function valuesOf({low, high, unit, value}) {
-  const even = high <= 24, steps = even ? high - low : 100;
-  const all = Array.from({length: steps + 1}, (_, i) => even ? low + i : Number((low * (high / low) ** (i / steps)).toPrecision(2)));
-  return [...new Set([...all.map(v => unit === '/s' ? v : Math.round(v)), value])].sort((a, b) => a - b);
-}
-
 const nodeTimeout = 'cluster.node_timeout';
-const operationsAtOnce = 40_000; // that are simulated well within a second
+const sentinelTimeout = 30; // seconds: the default of down-after-milliseconds
+const commandsAtOnce = 20_000; // that are simulated well within a second
+
+const setAddress = parts => history.replaceState(null, '', '#' + new URLSearchParams(parts));
 
 // withoutOptions leaves out options with their values.
 const withoutOptions = (words, names) => words.filter((word, i) => !names.includes(word) && !names.includes(words[i - 1]));
-
-// killing returns what kills a node early in a run that is long enough for a failover.
-const killedAt = result => result.warmup_s + 1;
-const killing = (node, result, least) => [`--set=event.killed.at=${killedAt(result)}s`, '--set=event.killed.do=kill', '--set=event.killed.node=' + node,
-  ...(result.duration_s < least ? [`--duration=${least}s`] : [])];

@@ -36,16 +36,18 @@ globalThis.fs = {
 let command;
 const started = new Promise(done => { globalThis.hotslotReady = simulate => { command = simulate; done(); }; });
 
+onunhandledrejection = ({reason}) => reportError(reason); // or the page would wait for an answer
+
 onmessage = async ({data}) => {
   if (data.module) {
     const go = new Go();
     process.cwd = () => '/'; // which Go's script leaves out
-    go.run(await WebAssembly.instantiate(data.module, go.importObject));
-    return;
+    await go.run(await WebAssembly.instantiate(data.module, go.importObject));
+    throw new Error('it has exited');
   }
   await started;
   for (const [name, text] of Object.entries(data.files)) files.set(name, new TextEncoder().encode(text));
   opened.clear();
   const began = performance.now();
-  command(data.words, (status, out, notes) => postMessage({status, out, notes, took: performance.now() - began}));
+  command(data.words, data.smaller, (status, out, notes) => postMessage({status, out, notes, took: performance.now() - began}));
 };

@@ -35,10 +35,13 @@ node = "primary 0"
 at   = "1s"
 [strategy.now]
 `
-	run := func(o scenarios.Options) *result.Strategy {
-		s, err := scenarios.Parse("slow.toml", []byte(text), o)
+	run := func(slower float64) *result.Strategy {
+		s, err := scenarios.Parse("slow.toml", []byte(text), scenarios.Options{Set: []string{"node.costs.speed=0.3"}})
 		if err != nil {
 			t.Fatal(err)
+		}
+		if got := Preview(s, slower); got != slower {
+			t.Fatalf("%v times slower, want %v", got, slower)
 		}
 		r, err := Run(context.Background(), s, Options{})
 		if err != nil {
@@ -46,8 +49,7 @@ at   = "1s"
 		}
 		return &r.Strategies[0]
 	}
-	fast := run(scenarios.Options{Set: []string{"node.costs.speed=0.3"}})
-	slow := run(scenarios.Options{Load: 0.1, Set: []string{"node.costs.speed=0.03", "node.max_connections_per_turn=1013"}})
+	fast, slow := run(1), run(10)
 	for _, of := range []struct {
 		name       string
 		fast, slow float64
@@ -58,5 +60,19 @@ at   = "1s"
 		if of.fast == 0 || math.Abs(of.slow/of.fast-1) > 0.15 {
 			t.Errorf("%s: %g, and in slow motion %g", of.name, of.fast, of.slow)
 		}
+	}
+}
+
+// Memory would not fill in slow motion, so the preview is the beginning of the true run.
+func TestPreviewEndsEarly(t *testing.T) {
+	s := parse(t, `
+duration   = "10s"
+node       = { maxmemory = "10MB" }
+workload.a = { kind = "keys", keys = "a:%d", rate = "1k/s" }
+event.late = { do = "kill", node = "primary 0", at = "5s" }`)
+	slower := Preview(s, 10)
+	r := run(t, s, Options{Record: new(Focus)})
+	if slower != 1 || r.Duration != 1 || r.Strategies[0].Throughput.Mean < 900 {
+		t.Errorf("%v times slower, %v s at %v/s", slower, r.Duration, r.Strategies[0].Throughput.Mean)
 	}
 }
