@@ -333,4 +333,10 @@ func TestLimits(t *testing.T) {
 		t.Errorf("--max-memory: exit status %d", got.status)
 	}
 	contains(t, "--max-memory", got.err, "(--max-memory)")
+	for _, args := range [][]string{{"capacity", file}, {"advise", file}, {"compare", file, file}} {
+		got = call(append(args, "--max-time", "1ns")...)
+		if contains(t, args[0], got.err, "(--max-time)"); got.status != int(exitInterrupted) {
+			t.Errorf("%s: exit status %d", args[0], got.status)
+		}
+	}
 }

@@ -28,8 +28,30 @@ func (o overstepped) Error() string { return o.why }
 // Is matches the end of a context, which the experiment takes it for.
 func (o overstepped) Is(target error) bool { return target == context.Canceled }
 
+// A budget is what a command may take; 0: there is no limit.
+type budget struct {
+	maxTime   time.Duration
+	maxMemory int64 // bytes
+}
+
+// withBudget gives a verb the flags --max-time and --max-memory.
+func (m *Main) withBudget(v *verb) *verb {
+	b, run := &budget{maxMemory: memoryOfMachine()}, v.run
+	v.options = append(v.options, b.limitOptions()...)
+	v.run = func(ctx context.Context, args []string) error {
+		ctx, stop := b.limited(ctx)
+		defer stop()
+		err := run(ctx, args)
+		if errors.Is(err, exitInterrupted) {
+			return m.stopped(ctx, v.name)
+		}
+		return err
+	}
+	return v
+}
+
 // limited returns a context that ends when the command has run for too long, or takes too much memory.
-func (f *runFlags) limited(ctx context.Context) (context.Context, context.CancelFunc) {
+func (f *budget) limited(ctx context.Context) (context.Context, context.CancelFunc) {
 	stop := context.CancelFunc(func() {})
 	if f.maxTime > 0 {
 		ctx, stop = context.WithTimeoutCause(ctx, f.maxTime,
@@ -43,7 +65,7 @@ func (f *runFlags) limited(ctx context.Context) (context.Context, context.Cancel
 			for tick := time.Tick(50 * time.Millisecond); ctx.Err() == nil; <-tick {
 				if inUse() > f.maxMemory {
 					cancel(overstepped{fmt.Sprintf("takes more than %s of memory (--max-memory). "+
-						"Write fewer --jobs, a shorter --duration or a higher limit", gigabytes(f.maxMemory)), exitInternal})
+						"Run less at a time or for a shorter duration, or raise the limit", gigabytes(f.maxMemory)), exitInternal})
 				}
 			}
 		}()
@@ -123,13 +145,12 @@ func memoryOfMachine() int64 {
 }
 
 // limitOptions are the flags that limit what a scenario may take.
-func (f *runFlags) limitOptions() []*option {
+func (f *budget) limitOptions() []*option {
 	return []*option{
-		{name: "max-time", value: "TIME", help: "end the runs after this much real time, such as 10m, and report what is\nfinished",
+		{name: "max-time", value: "TIME", help: "end the runs after this much real time, such as 10m",
 			set: parsed(&f.maxTime, schema.ParseDuration)},
 		{name: "max-memory", value: "SIZE", help: "end the runs if they take more memory, such as 4GB (default: 80% of what\nthe machine has)",
 			set: parsed(&f.maxMemory, schema.ParseSize)},
-		anyFileOption(&f.AnyFile),
 	}
 }
 

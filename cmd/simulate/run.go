@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"strings"
-	"time"
 
 	"hotslot/experiment"
 	"hotslot/internal/schema"
@@ -17,12 +16,11 @@ import (
 type runFlags struct {
 	*verb // knows which of them were given
 	scenarios.Options
+	budget
 	format      string
 	out, events string
 	dumps       []cluster.Dump
 	jobs        int
-	maxTime     time.Duration
-	maxMemory   int64 // bytes; 0: no limit
 	details     bool
 	static      bool
 	part        experiment.Shard
@@ -35,7 +33,7 @@ type runFlags struct {
 var decisive = []string{"strategy", "seed", "seeds", "duration", "load", "set", "format", "details", "static", "dump"}
 
 func (m *Main) runVerb() *verb {
-	f := &runFlags{format: textFormat, maxMemory: memoryOfMachine()}
+	f := &runFlags{format: textFormat, budget: budget{maxMemory: memoryOfMachine()}}
 	f.verb = &verb{
 		name: "run", args: "FILE...", least: 1, most: unlimited, short: "Run scenarios and compare their strategies",
 		long: `Run every strategy of the scenarios with every seed, compare them, and check the
@@ -79,7 +77,7 @@ as partial; the second one kills.`,
 		},
 		run: func(ctx context.Context, files []string) error { return m.run(ctx, files, f) },
 	}
-	f.options = append(f.options, f.limitOptions()...)
+	f.options = append(append(f.options, f.limitOptions()...), anyFileOption(&f.AnyFile))
 	return f.verb
 }
 
