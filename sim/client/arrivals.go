@@ -82,7 +82,7 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 	if !c.direct() || c.waits || c.net.Horizon(now) == now {
 		return false
 	}
-	until := min(c.net.Calm(), c.sched.SilentUntil())
+	until := min(c.net.Lookahead, c.sched.SilentUntil())
 	if until <= c.horizon(now) {
 		return false
 	}
@@ -106,7 +106,7 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 	if g.next == now {
 		return false
 	}
-	c.net.Silence(min(until, g.next))
+	c.net.Silence = min(until, g.next)
 	a.sleep(g.next)
 	return true
 }

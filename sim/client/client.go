@@ -108,7 +108,7 @@ func New(sched *sim.Scheduler[wire.Message], net *network.Network, c Config, sha
 		}
 	}
 	net.Connect(cl.id, cl)
-	net.ConnectBulk(&cl.arrivals.recorders)
+	net.Bulk = &cl.arrivals.recorders
 	if c.Pool.ConnectTimeout > 0 {
 		net.Notify(cl)
 	}

@@ -53,7 +53,7 @@ func TestAheadOfTheClock(t *testing.T) {
 		want := course(k.replicas, k.timers, k.opened, stepByStep)
 		for name, change := range map[string]func(*Cluster){
 			"ahead":              func(*Cluster) {},
-			"plain, at its time": func(cl *Cluster) { cl.Net.Lookahead(0) },
+			"plain, at its time": func(cl *Cluster) { cl.Net.Lookahead = 0 },
 			"clients alone ahead": func(cl *Cluster) {
 				for _, n := range cl.Nodes {
 					n.CountCommands()
@@ -67,7 +67,7 @@ func TestAheadOfTheClock(t *testing.T) {
 
 // stepByStep executes all commands one by one, and all at their time.
 func stepByStep(cl *Cluster) {
-	cl.Net.Lookahead(0)
+	cl.Net.Lookahead = 0
 	for _, n := range cl.Nodes {
 		n.CountCommands() // who counts commands one by one executes them so
 	}

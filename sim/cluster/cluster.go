@@ -78,7 +78,7 @@ func New(c Config) *Cluster {
 		cl.Observe(cl.Faults.Notice)
 		cl.Faults.Register()
 	} else {
-		cl.Net.Lookahead(sim.Never)
+		cl.Net.Lookahead = sim.Never
 	}
 	return cl
 }

@@ -94,7 +94,7 @@ func (s *Schedule) lookahead() {
 	} else if len(s.agenda) > 0 {
 		until = s.agenda[0].at
 	}
-	s.Net.Lookahead(until)
+	s.Net.Lookahead = until
 }
 
 // First returns when something is done first that is known to come, or looked at.

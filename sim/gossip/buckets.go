@@ -25,10 +25,7 @@ func (c *chains) pick(draw uint64) int {
 	draw = draw >> half * uint64(len(c.buckets))
 	chain := c.buckets[draw>>half]
 	place := c.offset + int(chain.first) + int(draw&(1<<half-1)*uint64(chain.length)>>half)
-	if place >= c.nodes {
-		place -= c.nodes
-	}
-	return place
+	return place - c.nodes&((c.nodes-1-place)>>63) // modulo nodes, without a branch that would be mispredicted
 }
 
 // rehash updates the buckets after nodes were added or removed.

@@ -34,19 +34,18 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 	lost := 0     // slots of this node's shard that go to the sender
 	var own Claim // of them, this node's own
 	r := ranges{cl: &s.cluster, owner: sender}
-	var theirs Claim // no other slot than these, and those that the sender claims, is looked at
+	var theirs Claim // only slots in which the claim differs from these are looked at
 	if s.peer[sender].owned > 0 {
 		theirs = *s.claimOf(sender)
 	}
 	for w := range claim {
-		for word := claim[w] | theirs[w]; word != 0; word &= word - 1 {
+		s.unclaimed[w] &^= claim[w] & theirs[w]
+		for word := claim[w] ^ theirs[w]; word != 0; word &= word - 1 {
 			slot := slots.Slot(64*w + bits.TrailingZeros64(word))
 			owner := s.table[slot]
 			switch {
 			case owner == sender:
-				if claim.Has(slot) {
-					s.unclaimed.Remove(slot)
-				} else if s.env.Unclaimed {
+				if s.env.Unclaimed {
 					s.unclaimed.Add(slot)
 				}
 				continue

@@ -11,9 +11,6 @@ type Bulk interface {
 	EarlyAll(list []wire.Envelope) int
 }
 
-// ConnectBulk says who is told of replies before the Early receiver of the last Connect.
-func (n *Network) ConnectBulk(b Bulk) { n.bulk = b }
-
 // ToNodes does what ToNode does for requests that leave at the instants of their envelopes, each on a connection of its
 // own. Those that are delivered as bulk have their arrival in Wait.
 //
@@ -39,7 +36,7 @@ func (n *Network) ToNodes(list []wire.Envelope) {
 //
 //go:noinline
 func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
-	if !n.Indifferent() || n.bulk == nil || len(n.conns[node]) > 1 { // some connections keep their order
+	if !n.Indifferent() || n.Bulk == nil || len(n.conns[node]) > 1 { // some connections keep their order
 		for _, e := range list {
 			n.ToClient(e.At, node, e.Ref, e.M, e.M.ReplyBytes())
 		}
@@ -50,7 +47,7 @@ func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
 		e.At = e.At.Add(n.latency.Draw(n.draws.latency, e.M.Draw()^1))
 	}
 	for len(list) > 0 {
-		ended := n.bulk.EarlyAll(list)
+		ended := n.Bulk.EarlyAll(list)
 		n.sched.FreeAll(list[:ended])
 		if ended == len(list) {
 			return

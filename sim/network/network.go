@@ -38,17 +38,21 @@ type Early interface {
 
 // A Network connects nodes and client processes.
 type Network struct {
-	doors     []sim.ActorID // by node: who gets requests for it first; empty where it does
-	sched     *sim.Scheduler[wire.Message]
-	latency   *sim.Quantiles // within zone 0, or between all hosts
-	constant  bool           // every latency is the same
-	least     time.Duration  // of all latencies
-	lookahead sim.Time       // see Calm
-	silence   sim.Time       // see Silence
-	draws     struct{ latency, loss sim.Stream }
-	zones     [][]*sim.Quantiles // nil where hosts are in one zone, or all zones alike
-	zone      []uint8            // by host
-	apart     bool               // there are several
+	doors    []sim.ActorID // by node: who gets requests for it first; empty where it does
+	sched    *sim.Scheduler[wire.Message]
+	latency  *sim.Quantiles // within zone 0, or between all hosts
+	constant bool           // every latency is the same
+	least    time.Duration  // of all latencies
+	draws    struct{ latency, loss sim.Stream }
+	zones    [][]*sim.Quantiles // nil where hosts are in one zone, or all zones alike
+	zone     []uint8            // by host
+	apart    bool               // there are several
+
+	// Lookahead is the instant before which nothing is done to the network, to nodes or to clients; 0: at any time.
+	Lookahead sim.Time
+	// Silence is the instant before which nothing leaves but requests that have been sent already, their replies and
+	// the replication stream.
+	Silence sim.Time
 
 	// BetweenZones is how many bytes have left a zone so far.
 	BetweenZones int64
@@ -56,7 +60,7 @@ type Network struct {
 	nics     []nic // by host: nodes, then client processes
 	nodes    int
 	early    Early
-	bulk     Bulk // nil where there is none
+	Bulk     Bulk // is told of replies before early; nil: nobody. Connect clears it
 	client   sim.ActorID
 	dialer   Dialer // nil where no connections are opened
 	Clients  Clients
@@ -144,7 +148,7 @@ func (n *Network) Near(node sim.ActorID, process int) bool {
 
 // Connect says which actor stands for all client processes, and who is told early of what is sent to it.
 func (n *Network) Connect(client sim.ActorID, early Early) {
-	n.client, n.early, n.bulk = client, early, nil
+	n.client, n.early, n.Bulk = client, early, nil
 	n.timeouts, _ = early.(ClientTimeouts)
 }
 
@@ -283,17 +287,6 @@ func (n *Network) arrive(at sim.Time, ref sim.Ref, m *wire.Message) {
 	n.sched.Post(at, n.client, ref)
 }
 
-// Lookahead says that nothing is done to the network, to nodes or to clients before an instant. Where
-// nobody says so, something may be done at any time.
-func (n *Network) Lookahead(until sim.Time) { n.lookahead = until }
-
-// Calm returns until when nothing is done to the network, to nodes or to clients.
-func (n *Network) Calm() sim.Time { return n.lookahead }
-
-// Silence says that all requests have been sent that leave before an instant, and that nothing else leaves until then
-// but their replies and the replication stream.
-func (n *Network) Silence(until sim.Time) { n.silence = until }
-
 // AheadBytes is how much clients send ahead of the clock at a time, each request counted as RequestWeight and its
 // value. So few requests stay in the processor's cache until they are answered, and fill no socket of a replica.
 const (
@@ -304,10 +297,10 @@ const (
 // Horizon returns up to when it is known what reaches whom, the replication stream apart: what is sent from now on
 // arrives later, and nothing else happens. It is at least now.
 func (n *Network) Horizon(now sim.Time) sim.Time {
-	if !n.plain || n.lookahead <= now {
+	if !n.plain || n.Lookahead <= now {
 		return now
 	}
-	horizon := min(max(now, n.silence).Add(n.least), n.lookahead, n.sched.End()+1)
+	horizon := min(max(now, n.Silence).Add(n.least), n.Lookahead, n.sched.End()+1)
 	if n.actor {
 		horizon = min(horizon, n.sched.Due(n.id))
 	}

@@ -48,7 +48,7 @@ func (mb *member) carryOutMigration(at sim.Time) sim.Time {
 			}
 		case migration.Replicate:
 			mb.repl.Feed(int64(a.Message.Value), time.Duration(a.Message.Offset))
-			mb.usage.Restored.inTurn = true
+			mb.usage.Restored.inCycle = true
 		case migration.TakeSlots:
 			mb.repl.Feed(a.Message.RequestBytes(), 0) // so that the replicas have them, too
 			at = mb.takeSlots(at, a.Task)

@@ -16,7 +16,7 @@ func (s *server) followsPlainly(at sim.Time) bool {
 	if s.control.state != nil && s.control.state.Pending() {
 		return false // a manual failover begins as soon as the stream has reached an offset
 	}
-	return !s.repl.Primary && at < s.Net.Calm() && s.repl.InSync() && len(s.repl.Replicas) == 0 && s.Cores == nil &&
+	return !s.repl.Primary && at < s.Net.Lookahead && s.repl.InSync() && len(s.repl.Replicas) == 0 && s.Cores == nil &&
 		!s.persists() && s.process.killAt == sim.Never && !s.unread.any() && !s.loading.active && !s.child.active &&
 		s.stats == nil && s.monitors.clients == 0 && s.refusals&^paused == 0 && !s.cycle.halted &&
 		s.Input.Design == OneThread && !s.common.setslotReplicated
@@ -32,7 +32,7 @@ func (s *server) isStream(m *wire.Message) bool {
 func (s *server) ignoreStream(at sim.Time) {
 	now, until := s.Sched.Now(), sim.Time(0)
 	if s.followsPlainly(now) {
-		until = min(s.timers.due, s.Net.Calm()) - 1
+		until = min(s.timers.due, s.Net.Lookahead) - 1
 	}
 	s.patient = until > now || at < now
 	s.Sched.Ignore(s.id, until)

@@ -121,7 +121,7 @@ type Usage struct {
 	Restored struct {
 		Keys          uint64
 		Work, Longest time.Duration
-		inTurn        bool
+		inCycle       bool
 	}
 
 	Bus Bus // its part in the cluster bus
@@ -151,7 +151,7 @@ func (l *Usage) restored(work time.Duration) {
 	l.Restored.Keys++
 	l.Restored.Work += work
 	l.Restored.Longest = max(l.Restored.Longest, work) // one that takes long ends in another cycle than it began
-	l.Restored.inTurn = true
+	l.Restored.inCycle = true
 }
 
 // missed counts a read of a key that was not there.
@@ -242,8 +242,8 @@ func (l *Usage) helped(from, to sim.Time) {
 
 // busy adds a cycle.
 func (l *Usage) busy(from, to sim.Time) {
-	if l.Restored.inTurn {
-		l.Restored.inTurn = false
+	if l.Restored.inCycle {
+		l.Restored.inCycle = false
 		l.Restored.Longest = max(l.Restored.Longest, to.Sub(from))
 	}
 	l.Busy += max(0, min(to, l.meter.To).Sub(max(from, l.meter.From)))

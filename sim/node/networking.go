@@ -75,6 +75,9 @@ func (nw *networking) letNodesPass(now sim.Time) {
 		nw.clients = 0
 		return
 	}
+	for nw.clients < len(nw.taken) && nw.taken[nw.clients].Bulk {
+		nw.clients++
+	}
 	waiting, rest := nw.taken[:nw.clients], nw.taken[nw.clients:]
 	for ; len(rest) > 0 && rest[0].Due <= now; rest = rest[1:] {
 		d := rest[0]
@@ -106,11 +109,12 @@ func (s *server) listReady(now sim.Time) {
 		s.ready, s.left = append(s.ready, s.left...), s.left[:0]
 	}
 	i, most := 0, s.readyMost()
-	for ; len(s.ready) < most && i < len(s.taken) && s.taken[i].Due <= now; i++ {
-		if d := s.taken[i]; d.Bulk && s.process.severed == 0 { // a long queue is not in the processor's cache
-			s.ready = append(s.ready, entry{m: s.Sched.At(d.Ref), ref: d.Ref})
+	for len(s.ready) < most && i < len(s.taken) && s.taken[i].Due <= now {
+		if s.taken[i].Bulk && s.process.severed == 0 {
+			i += s.receiveBulk(now, s.taken[i:min(len(s.taken), i+most-len(s.ready))])
 		} else {
-			s.receive(d)
+			s.receive(s.taken[i])
+			i++
 		}
 	}
 	s.dropTaken(i)
@@ -178,6 +182,17 @@ func (nw *networking) receive(d sim.Delivery) {
 		c.ready = true
 		nw.ready = append(nw.ready, entry{conn: m.Conn})
 	}
+}
+
+// receiveBulk does the same for the first of some messages that have come in bulk, and returns their number. It need
+// not look at them, and a long queue is not in the processor's cache.
+func (nw *networking) receiveBulk(now sim.Time, taken []sim.Delivery) (n int) {
+	ready, sched := nw.ready, nw.Sched
+	for ; n < len(taken) && taken[n].Bulk && taken[n].Due <= now; n++ {
+		ready = append(ready, entry{m: sched.At(taken[n].Ref), ref: taken[n].Ref})
+	}
+	nw.ready = ready
+	return n
 }
 
 // readQueries reads from each connection that is ready. A cycle that was halted by a command continues with it.

@@ -1,6 +1,9 @@
 package slots
 
-import "math/bits"
+import (
+	"math"
+	"math/bits"
+)
 
 // A Set is a bitmap of slots, as in the header of a packet of the cluster bus.
 type Set [Count / 64]uint64
@@ -45,9 +48,18 @@ func (s *Set) Without(other *Set) *Set {
 // Owned returns the slots of a node.
 func (t *Table) Owned(node Owner) *Set {
 	s := new(Set)
-	for slot, owner := range t {
-		if owner == node {
-			s.Add(Slot(slot))
+	for w := range s {
+		owners := t[64*w : 64*w+64]
+		if *(*[63]Owner)(owners) == *(*[63]Owner)(owners[1:]) { // most ranges are long
+			if owners[0] == node {
+				s[w] = math.MaxUint64
+			}
+			continue
+		}
+		for bit, owner := range owners {
+			if owner == node {
+				s[w] |= 1 << bit
+			}
 		}
 	}
 	return s
