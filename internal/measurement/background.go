@@ -33,7 +33,7 @@ func (m *Run) background() [][]result.Work {
 		for _, w := range []struct {
 			name string
 			kind result.BottleneckKind
-			*node.Chore
+			*node.BackgroundWork
 		}{{byLoading, result.ByBackground, &l.Loading}, {byForking, result.ByFork, &l.Forking},
 			{bySyncing, result.ByDisk, &l.Syncing}} {
 			if w.Series != nil {

@@ -166,8 +166,8 @@ func (m *Run) medianKeys() int {
 func (g *group) failedIn(from, to sim.Time, code string) (n uint64) {
 	for _, r := range g.recorders {
 		first, end := r.Between(from, to)
-		for i := range r.Broken[first:end] {
-			for v, failed := range r.Broken[first+i] {
+		for i := range r.Failures[first:end] {
+			for v, failed := range r.Failures[first+i] {
 				if code == "" || wire.Verdict(v).String() == code {
 					n += uint64(failed)
 				}

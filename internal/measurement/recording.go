@@ -49,7 +49,7 @@ func Record(cl *cluster.Cluster, focus Focus) *Recorder {
 }
 
 // did notes what the thread of a node has finished.
-func (r *Recorder) did(id sim.ActorID, d node.Deed) {
+func (r *Recorder) did(id sim.ActorID, d node.Activity) {
 	command, is := wire.BlockedBy(int64(d.By))
 	if !is {
 		r.calls.threads[id].blocks.add(d)

@@ -119,7 +119,7 @@ func (w *callWatch) reply(came, left, back sim.Time, m *wire.Message) {
 		w.ordinary = call{m: *m, came: came, left: left, back: back, number: number}
 		w.count(&w.ordinary)
 	}
-	if !s.counted && w.threads[s.m.From].executed()-s.number > deedsKept/4 {
+	if !s.counted && w.threads[s.m.From].executed()-s.number > samplesKept/4 {
 		w.count(s) // before the log forgets details
 	}
 }

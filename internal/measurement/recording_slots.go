@@ -39,7 +39,7 @@ func newSlotWatch(end sim.Time, nodes int) slotWatch {
 }
 
 // executed counts a command for its slot.
-func (w *slotWatch) executed(by sim.ActorID, slot slots.Slot, d *node.Deed) {
+func (w *slotWatch) executed(by sim.ActorID, slot slots.Slot, d *node.Activity) {
 	for d.Until >= w.until && len(w.hot) < partsMost {
 		w.endPart()
 	}

@@ -14,20 +14,20 @@ import (
 // and of earlier ones a sample of each 16, 256 and 4096. So it reaches back some millions.
 type threadLog struct {
 	levels  [4]ring[sample]
-	longest [4]node.Deed    // by level: since the last sample for the next one
-	blocks  ring[node.Deed] // what was no command
+	longest [4]node.Activity    // by level: since the last sample for the next one
+	blocks  ring[node.Activity] // what was no command
 }
 
 // A sample stands for commands that followed each other: it has the last one, and the one that took longest.
 type sample struct {
 	until   sim.Time
 	key     wire.Key
-	longest node.Deed
+	longest node.Activity
 }
 
 const (
-	deedsKept = 4096 // at each level
-	perSample = 16   // samples of the level below
+	samplesKept = 4096 // at each level
+	perSample   = 16   // samples of the level below
 )
 
 // A ring has the latest of some things.
@@ -37,10 +37,10 @@ type ring[T any] struct {
 }
 
 func (r *ring[T]) add(x T) {
-	if len(r.all) < deedsKept {
+	if len(r.all) < samplesKept {
 		r.all = append(r.all, x)
 	} else {
-		r.all[r.next%deedsKept] = x
+		r.all[r.next%samplesKept] = x
 	}
 	r.next++
 }
@@ -48,7 +48,7 @@ func (r *ring[T]) add(x T) {
 // latest returns the latest things, the last one first, until a function returns false.
 func (r *ring[T]) latest(yield func(*T) bool) {
 	for i := r.next - 1; i >= r.next-len(r.all); i-- {
-		if !yield(&r.all[i%deedsKept]) {
+		if !yield(&r.all[i%samplesKept]) {
 			return
 		}
 	}
@@ -57,13 +57,13 @@ func (r *ring[T]) latest(yield func(*T) bool) {
 // forgot reports whether a level lacks some of what was done since an instant.
 func (l *threadLog) forgot(level int, since sim.Time) bool {
 	r := &l.levels[level]
-	return r.next > len(r.all) && r.all[r.next%deedsKept].until > since
+	return r.next > len(r.all) && r.all[r.next%samplesKept].until > since
 }
 
 // executed returns how many commands the thread has executed.
 func (l *threadLog) executed() int { return l.levels[0].next }
 
-func (l *threadLog) add(d node.Deed) {
+func (l *threadLog) add(d node.Activity) {
 	s := sample{d.Until, d.Key, d}
 	for i := range l.levels {
 		r, longest := &l.levels[i], &l.longest[i]
@@ -73,14 +73,14 @@ func (l *threadLog) add(d node.Deed) {
 		if r.add(s); r.next%perSample != 0 {
 			return
 		}
-		s.longest, *longest = *longest, node.Deed{}
+		s.longest, *longest = *longest, node.Activity{}
 	}
 }
 
 // worthNaming is the share of a wait from which on it is told what took it, if that took so long at a time.
 const (
 	worthNaming = 0.1
-	longDeed    = 100 * time.Microsecond
+	longWork    = 100 * time.Microsecond
 )
 
 // behind returns what the thread did between the arrival of a request and its reply: the commands that it completed,
@@ -92,9 +92,9 @@ func (l *threadLog) behind(cl *cluster.Cluster, c *call) *result.Before {
 	}
 	var order []doing
 	took, keys := map[doing]time.Duration{}, map[wire.Key]int{}
-	spent := func(d *node.Deed) {
+	spent := func(d *node.Activity) {
 		what := doing{d.By, d.Key}
-		if d.Took < longDeed {
+		if d.Took < longWork {
 			return
 		}
 		if took[what] == 0 {
@@ -106,7 +106,7 @@ func (l *threadLog) behind(cl *cluster.Cluster, c *call) *result.Before {
 	for ; level < len(l.levels)-1 && l.forgot(level, c.came); level++ {
 		each *= perSample
 	}
-	own := node.Deed{Took: c.m.Work, Key: c.m.Key, By: int32(wire.BlockedByCommand(c.m.Command))}
+	own := node.Activity{Took: c.m.Work, Key: c.m.Key, By: int32(wire.BlockedByCommand(c.m.Command))}
 	met := c.m.Verdict != wire.OK // it was not executed
 	n, top := 0, wire.Key(0)
 	for s := range l.levels[level].latest {

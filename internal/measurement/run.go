@@ -95,7 +95,7 @@ func (g *group) unanswered(from, to sim.Time, f func(waited time.Duration)) {
 	for _, r := range g.recorders {
 		first, end := r.Between(from, to)
 		for i := first; i < end; i++ {
-			for range r.Broken[i][wire.Unanswered] {
+			for range r.Failures[i][wire.Unanswered] {
 				f(r.Waited(i))
 			}
 		}
@@ -137,10 +137,10 @@ func begun(r *metrics.Recorder, from, to sim.Time) (n uint64) {
 }
 
 // redirects counts the redirections in a window.
-func (g *group) redirects(from, to sim.Time) (sum metrics.Asides) {
+func (g *group) redirects(from, to sim.Time) (sum metrics.Redirections) {
 	for _, r := range g.recorders {
 		first, end := r.Between(from, to)
-		for _, a := range r.Asides[first:end] {
+		for _, a := range r.Redirections[first:end] {
 			sum.Moved += a.Moved
 			sum.Ask += a.Ask
 			sum.TryAgain += a.TryAgain

@@ -249,8 +249,8 @@ const (
 	Parts                    // how many there are
 )
 
-// Turn switches a part off or on, in all processes.
-func (lc *LocalCache) Turn(p Part, on bool) {
+// Switch turns a part off or on, in all processes.
+func (lc *LocalCache) Switch(p Part, on bool) {
 	if lc == nil {
 		return
 	}

@@ -128,7 +128,7 @@ func TestDoubledTime(t *testing.T) {
 			Mix:  []workloads.Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}},
 			Rate: 400_000 / float64(factor), Arrivals: "constant"})
 		costs, _, _ := node.Profile("redis-7.0.15")
-		for _, d := range []*time.Duration{&costs.Turn, &costs.Read, &costs.Write, &costs.Refuse} {
+		for _, d := range []*time.Duration{&costs.Cycle, &costs.Read, &costs.Write, &costs.Refuse} {
 			*d *= factor
 		}
 		for i := range costs.Commands {

@@ -223,9 +223,9 @@ func (s *Schedule) do(now sim.Time, event int) {
 			s.block(now, id, e)
 		}
 	case DoTurnOff, DoTurnOn:
-		s.Client.LocalCache.Turn(e.Part, e.Do == DoTurnOn)
+		s.Client.LocalCache.Switch(e.Part, e.Do == DoTurnOn)
 		if s.Proxy != nil {
-			s.Caller.LocalCache.Turn(e.Part, e.Do == DoTurnOn)
+			s.Caller.LocalCache.Switch(e.Part, e.Do == DoTurnOn)
 		}
 	case DoCrash:
 		s.crash(now, e.Nodes)

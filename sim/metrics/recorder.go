@@ -11,14 +11,14 @@ import (
 // ends. It may be told of an end before that instant is reached.
 type Recorder struct {
 	Span
-	Name    string     // of the load
-	Closed  bool       // the load waits for its replies
-	Latency *Histogram // of the operations that ended well between From and To
-	Series  []Window   // of all that ended well, by the part of the run in which they ended
-	Due     []uint64   // operations that began, by part
-	Broken  []Broken   // operations that failed, by the part in which they ended; see Settle
-	Asides  []Asides   // redirections, by the part in which the client got them
-	ByStart []Window   // of all that ended well, by the part in which they began; nil unless somebody has made it
+	Name         string         // of the load
+	Closed       bool           // the load waits for its replies
+	Latency      *Histogram     // of the operations that ended well between From and To
+	Series       []Window       // of all that ended well, by the part of the run in which they ended
+	Due          []uint64       // operations that began, by part
+	Failures     []Failures     // operations that failed, by the part in which they ended; see Settle
+	Redirections []Redirections // redirections, by the part in which the client got them
+	ByStart      []Window       // of all that ended well, by the part in which they began; nil unless it is wanted
 
 	Begun  uint64 // operations, from the start of the run
 	Done   uint64 // well, by the end of the run
@@ -35,11 +35,11 @@ type Recorder struct {
 	patience time.Duration // the longest that an operation took that failed
 }
 
-// Broken counts operations that failed, by verdict.
-type Broken [wire.Verdicts]uint32
+// Failures counts operations that failed, by verdict.
+type Failures [wire.Verdicts]uint32
 
-// Asides counts replies that send a command elsewhere, or away.
-type Asides struct{ Moved, Ask, TryAgain uint32 }
+// Redirections counts replies that send a command elsewhere, or away.
+type Redirections struct{ Moved, Ask, TryAgain uint32 }
 
 // Measured is what happened between From and To.
 type Measured struct {
@@ -67,7 +67,7 @@ type Measured struct {
 func NewRecorder(s Span) *Recorder {
 	parts, ruler := s.Parts(), sim.NewRuler(s.marks)
 	return &Recorder{Span: s, Latency: NewHistogram(), Series: make([]Window, parts), Due: make([]uint64, parts),
-		Broken: make([]Broken, parts), Asides: make([]Asides, parts), starts: ruler, ends: ruler, refusals: ruler,
+		Failures: make([]Failures, parts), Redirections: make([]Redirections, parts), starts: ruler, ends: ruler, refusals: ruler,
 		waiting: make([]uint32, parts)}
 }
 
@@ -132,7 +132,7 @@ func (r *Recorder) End(e *End) {
 		r.gone += r.To.Sub(max(e.At, r.From))
 		r.patience = max(r.patience, e.At.Sub(e.Start))
 		r.Failed[e.Verdict]++
-		r.Broken[r.ends.Mark(e.At)][e.Verdict]++
+		r.Failures[r.ends.Mark(e.At)][e.Verdict]++
 		if e.At >= r.From {
 			r.Measured.Failed[e.Verdict]++
 		}
@@ -203,17 +203,17 @@ func (r *Recorder) Refused(at sim.Time, v wire.Verdict) {
 	}
 	switch v {
 	case wire.Moved:
-		r.Asides[r.refusals.Mark(at)].Moved++
+		r.Redirections[r.refusals.Mark(at)].Moved++
 	case wire.Ask:
-		r.Asides[r.refusals.Mark(at)].Ask++
+		r.Redirections[r.refusals.Mark(at)].Ask++
 	case wire.TryAgain:
-		r.Asides[r.refusals.Mark(at)].TryAgain++
+		r.Redirections[r.refusals.Mark(at)].TryAgain++
 	}
 }
 
 // Behind takes over from the recorder of a proxy what only that has seen: redirections, and what its own cache did.
 func (r *Recorder) Behind(proxy *Recorder) {
-	r.Asides = proxy.Asides
+	r.Redirections = proxy.Redirections
 	m, o := &r.Measured, &proxy.Measured
 	m.Replies, m.Unreplicated = o.Replies, o.Unreplicated
 	m.Hits += o.Hits

@@ -170,7 +170,7 @@ func TestCutAt(t *testing.T) {
 		for i := first; i < end; i++ {
 			due[0] += r.Due[i]
 			well[0] += r.Series[i].Count()
-			for _, n := range r.Broken[i] {
+			for _, n := range r.Failures[i] {
 				failed[0] += uint64(n)
 			}
 		}

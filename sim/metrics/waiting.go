@@ -29,7 +29,7 @@ func (r *Recorder) Settle(longest time.Duration) {
 		if r.Waited(i) <= longest+overdue {
 			continue
 		}
-		r.Broken[i][wire.Unanswered] = n
+		r.Failures[i][wire.Unanswered] = n
 		r.Failed[wire.Unanswered] += uint64(n)
 		r.Measured.Failed[wire.Unanswered] += uint64(n)
 	}

@@ -8,8 +8,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// wires are the connections between nodes.
-type wires struct {
+// nodeLinks are the connections between nodes.
+type nodeLinks struct {
 	links        []link                // of the bus, by who opens and who accepts
 	replicaConns []replicaConn         // of replication, by replica
 	waiting      map[uint32]wire.Queue // by link: what waits for it to be open
@@ -57,7 +57,7 @@ const (
 	synTries = 7
 )
 
-func (w *wires) init(nodes int) {
+func (w *nodeLinks) init(nodes int) {
 	w.links = make([]link, nodes*nodes)
 	w.replicaConns = make([]replicaConn, nodes)
 	w.waiting = make(map[uint32]wire.Queue)

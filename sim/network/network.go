@@ -79,8 +79,8 @@ type Network struct {
 
 	id    sim.ActorID // of the network itself, where it is an actor
 	actor bool
-	wires
-	troubles
+	nodeLinks
+	faultState
 }
 
 // A conn is one connection: the last message in each direction.
@@ -129,8 +129,8 @@ func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, proce
 		n.latency = n.zones[0][0]
 	}
 	n.plain = n.unlimited
-	n.wires.init(nodes)
-	n.troubles.init(nodes)
+	n.nodeLinks.init(nodes)
+	n.faultState.init(nodes)
 	return n
 }
 

@@ -94,7 +94,7 @@ func (mb *member) carryOutGossip(at sim.Time) sim.Time {
 	}
 	mb.usage.busWork(began, at)
 	if o.Uneventful > 0 { // a cycle reads each, and another one sends it
-		at = at.Add(time.Duration(2*o.Uneventful) * c.Turn)
+		at = at.Add(time.Duration(2*o.Uneventful) * c.Cycle)
 		mb.usage.sentPackets(at, o.Uneventful, o.UneventfulBytes)
 	}
 	for i := range o.Actions {

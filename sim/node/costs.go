@@ -15,9 +15,9 @@ import (
 
 // Costs is a cost profile: what the node's thread spends on what. Byte costs are in picoseconds.
 type Costs struct {
-	// Turn is the fixed cost of one round of the event loop: poll, the hooks
+	// Cycle is the fixed cost of one round of the event loop: poll, the hooks
 	// before and after it.
-	Turn time.Duration
+	Cycle time.Duration
 	// Read and Write are the cost of one read from, and of one write to, one
 	// connection.
 	Read, Write time.Duration
@@ -147,7 +147,7 @@ func profiles() map[string]profile {
 // With appendonly a cycle took 3.4 µs longer, and each SET in a pipeline 0.9 µs. SETs of keys that a child shares took
 // 4 to 9 µs longer for each page that they copied (keyspace.CopyOnWrite), when all else took twice as long as usual.
 func redis7015() Costs {
-	c := Costs{Turn: 2400, Read: 1775, Write: 1775, WriteByte: 210, Refuse: 300,
+	c := Costs{Cycle: 2400, Read: 1775, Write: 1775, WriteByte: 210, Refuse: 300,
 		Parse: 280, HandOver: 150, ShareOut: 400,
 		Feed: 50, StreamByte: 380,
 		Monitor: 2300, MonitorCopy: 400,
@@ -205,7 +205,7 @@ func (c *Costs) GetsPerSecond() float64 {
 type CostSpec struct {
 	Profile      string                      `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"profile whose CPU times apply where none is given below; node.costs = \"round-100k\" is short for it"`
 	Speed        *float64                    `toml:"speed" range:"0.001 to 1000" about:"speed of the nodes' cores, times that of the core on which the CPU times were measured: 2 halves them"`
-	Turn         *time.Duration              `toml:"turn" about:"each event loop cycle"`
+	Cycle        *time.Duration              `toml:"turn" about:"each event loop cycle"`
 	Connection   *time.Duration              `toml:"connection" about:"reading from and writing to a connection in a cycle, half each"`
 	Command      *sim.Distribution           `toml:"command" about:"any command with one key, or a distribution"`
 	CommandTime  map[string]sim.Distribution `toml:"commands" about:"single commands with one key, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
@@ -252,7 +252,7 @@ func (s CostSpec) Resolve() (Costs, error) {
 	if s.Connection != nil {
 		c.Read, c.Write = *s.Connection/2, *s.Connection-*s.Connection/2
 	}
-	for _, x := range []struct{ to, from *time.Duration }{{&c.Turn, s.Turn}, {&c.Cron, s.Cron},
+	for _, x := range []struct{ to, from *time.Duration }{{&c.Cycle, s.Cycle}, {&c.Cron, s.Cron},
 		{&c.CronNode, s.CronNode}, {&c.BusMessage, s.BusMessage}, {&c.BusEntry, s.BusEntry}, {&c.BusCopy, s.BusCopy},
 		{&c.BusPublish, s.BusPublish}, {&c.Save, s.Save}, {&c.Append, s.Append}, {&c.CopyPage, s.CopyPage},
 		{&c.Feed, s.Feed}, {&c.Connect, s.Connect},

@@ -11,13 +11,13 @@ import (
 func TestResolve(t *testing.T) {
 	us := func(n int) *time.Duration { d := time.Duration(n) * time.Microsecond; return &d }
 	bytes := 0.5
-	spec := CostSpec{Profile: "round-100k", Turn: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, Key: us(4), Byte: &bytes, Save: us(600),
+	spec := CostSpec{Profile: "round-100k", Cycle: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, Key: us(4), Byte: &bytes, Save: us(600),
 		CommandTime: map[string]sim.Distribution{"eval": {A: time.Millisecond}}, Distribution: "exponential"}
 	c, err := spec.Resolve()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c.Turn != *us(1) || c.Read+c.Write != *us(3) || c.Refuse != *us(20) || c.Shape != sim.ShapeExponential {
+	if c.Cycle != *us(1) || c.Read+c.Write != *us(3) || c.Refuse != *us(20) || c.Shape != sim.ShapeExponential {
 		t.Errorf("costs %+v", c)
 	}
 	if got, want := c.Commands[wire.GET], (wire.Cost{Base: *us(20), Key: *us(4), Byte: 500}); got != want {
@@ -29,7 +29,7 @@ func TestResolve(t *testing.T) {
 	twice := 2.0
 	spec.Speed = &twice
 	halved := wire.Cost{Base: *us(10), Key: *us(2), Byte: 250}
-	if fast, _ := spec.Resolve(); fast.Turn != 500 || fast.Commands[wire.GET] != halved || fast.Save != c.Save ||
+	if fast, _ := spec.Resolve(); fast.Cycle != 500 || fast.Commands[wire.GET] != halved || fast.Save != c.Save ||
 		fast.Shape != c.Shape {
 
 		t.Errorf("on a core twice as fast, costs are %+v", fast)

@@ -55,7 +55,7 @@ func (s *server) processEvents(at sim.Time) sim.Time {
 	c := &s.cycle
 	switch c.step {
 	case waking: // first comes what earlier cycles have left
-		at = at.Add(s.Costs.Turn)      // epoll_wait
+		at = at.Add(s.Costs.Cycle)     // epoll_wait
 		s.askReplicas()                // REPLCONF GETACK, for clients in WAIT
 		at = s.clusterWriteHandler(at) // packets of the cluster bus
 		at = s.sendReplyToClient(at)   // the rest of large replies

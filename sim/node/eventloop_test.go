@@ -38,7 +38,7 @@ func tell(c *golden.Case) string {
 		c.Errorf("unknown command")
 		return ""
 	}
-	costs := Costs{Turn: c.Duration("turn", 0), Read: c.Duration("read", 0), Write: c.Duration("write", 0)}
+	costs := Costs{Cycle: c.Duration("turn", 0), Read: c.Duration("read", 0), Write: c.Duration("write", 0)}
 	for _, command := range []wire.Command{wire.GET, wire.SET, wire.EVAL} {
 		costs.Commands[command].Base = c.Duration(strings.ToLower(command.String()), 0)
 	}

@@ -215,7 +215,7 @@ func (s *server) planCycles(jobs []job, from, horizon, limit sim.Time) []job {
 	busy, bucket := time.Duration(0), s.usage.ruler.Next(from) // in the bucket of the series that ends then
 	for first < len(jobs) {
 		began := max(end, jobs[first].due)
-		at, next := began.Add(costs.Turn), first
+		at, next := began.Add(costs.Cycle), first
 		var writing, writes, feeding time.Duration
 		var bytes int64
 		for ; next < len(jobs) && jobs[next].due <= began; next++ {

@@ -51,8 +51,8 @@ func (s *server) catchUp(now sim.Time) sim.Time {
 }
 
 // replayJobs applies the stream at a replica, and executes the reads between its parts. Parts that follow each other
-// are applied as one, unless it matters when keys are written, or the primary waits for room. It returns the replies, in a list
-// that has a place for each job.
+// are applied as one, unless it matters when keys are written, or the primary waits for room. It returns the
+// replies, in a list that has a place for each job.
 func (s *server) replayJobs(jobs []job, replies []wire.Envelope) []wire.Envelope {
 	clear(replies)
 	reads := false

@@ -20,14 +20,14 @@ type Meter struct {
 	KeyCommands Counts
 
 	// Watch, if set, is told of each command that a node has executed, and of what else has blocked its thread.
-	Watch func(node sim.ActorID, d Deed)
+	Watch func(node sim.ActorID, d Activity)
 
 	tallies tallies
 	unit    *sim.Quantiles // exponential of mean unitMean
 }
 
-// A Deed is one thing that a thread did, and nothing else meanwhile.
-type Deed struct {
+// An Activity is one thing that a thread did, and nothing else meanwhile.
+type Activity struct {
 	Until sim.Time
 	Took  time.Duration
 	Key   wire.Key // of a command
@@ -99,7 +99,7 @@ type Usage struct {
 	Series   []time.Duration // Busy, by bucket from the start of the run
 
 	// Parts of Series that no client has asked for: loading data, forking for a snapshot, and waiting for the disk.
-	Loading, Forking, Syncing Chore
+	Loading, Forking, Syncing BackgroundWork
 
 	Calls [wire.Commands]CallUsage // by command, those that were executed
 
@@ -127,8 +127,8 @@ type Usage struct {
 	Bus Bus // its part in the cluster bus
 }
 
-// A Chore is something that the thread does for the process itself.
-type Chore struct {
+// A BackgroundWork is something that the thread does for the process itself.
+type BackgroundWork struct {
 	Series  []time.Duration // by bucket from the start of the run; nil if there was none
 	Longest time.Duration   // at a stretch
 }
@@ -272,8 +272,8 @@ func (l *Usage) loaded(from, to sim.Time) {
 	l.spent(&l.Loading, from, to)
 }
 
-// spent adds the part of a cycle that went into a chore.
-func (l *Usage) spent(c *Chore, from, to sim.Time) {
+// spent adds the part of a cycle that went into background work.
+func (l *Usage) spent(c *BackgroundWork, from, to sim.Time) {
 	if c.Series == nil {
 		c.Series = make([]time.Duration, len(l.Series))
 	}

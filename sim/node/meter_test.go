@@ -10,7 +10,7 @@ import (
 )
 
 func TestLoad(t *testing.T) {
-	costs := Costs{Turn: time.Microsecond, Refuse: 2 * time.Microsecond}
+	costs := Costs{Cycle: time.Microsecond, Refuse: 2 * time.Microsecond}
 	costs.Commands[wire.GET] = wire.Cost{Base: 10 * time.Microsecond}
 	r := newRig(costs, 0, 0)
 	const us = sim.Time(time.Microsecond)

@@ -374,7 +374,7 @@ func (mb *member) readMessage(at sim.Time, e *entry) sim.Time {
 	case wire.Stall:
 		at = at.Add(m.Work)
 		if mb.Meter.Watch != nil {
-			mb.Meter.Watch(mb.id, Deed{Until: at, Took: m.Work, By: wire.BlockedByScenario})
+			mb.Meter.Watch(mb.id, Activity{Until: at, Took: m.Work, By: wire.BlockedByScenario})
 		}
 		mb.cycle.worked -= m.Work // of which the timeline has told
 		mb.cycle.halted = at > mb.cycle.limit

@@ -10,7 +10,7 @@ import (
 
 // One poll returns no more connections than the event loop's table holds.
 func TestPollIsBounded(t *testing.T) {
-	costs := Costs{Turn: time.Microsecond}
+	costs := Costs{Cycle: time.Microsecond}
 	r := newRig(costs, 0, 0)
 	const readyMax = 10000 + 128
 	for n := range readyMax + 1 {

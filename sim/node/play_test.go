@@ -84,7 +84,7 @@ func castOf(c *golden.Case) cast {
 	r.ForkStall, r.Dataset = sim.Constant(c.Duration("fork", 0)), int64(c.Int("dataset", 0))
 	r.SnapshotRate, r.LoadRate = int64(c.Int("snapshot_rate", 0)), int64(c.Int("load_rate", 0))
 	r.FlushRate, r.ReplicaServeStale = int64(c.Int("flush_rate", 0)), c.Int("stale", 1) == 1
-	costs := Costs{Turn: c.Duration("turn", 0), Write: c.Duration("write", 0), Cron: c.Duration("cron", 0)}
+	costs := Costs{Cycle: c.Duration("turn", 0), Write: c.Duration("write", 0), Cron: c.Duration("cron", 0)}
 	for _, command := range []wire.Command{wire.GET, wire.SET, wire.EVAL} {
 		costs.Commands[command].Base = c.Duration(strings.ToLower(command.String()), 0)
 	}

@@ -43,7 +43,7 @@ func (nw *networking) occupy(now, until sim.Time) {
 func (nw *networking) noteBlock(from, to sim.Time, by int64) {
 	took := to.Sub(from)
 	if nw.Meter.Watch != nil {
-		nw.Meter.Watch(nw.id, Deed{Until: to, Took: took, By: int32(by)})
+		nw.Meter.Watch(nw.id, Activity{Until: to, Took: took, By: int32(by)})
 	}
 	if took >= occupiedMin {
 		nw.Observer.Happened(wire.Event{At: from, Kind: wire.EventBlock, Node: slots.Owner(nw.id), About: slots.None,

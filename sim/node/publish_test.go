@@ -34,7 +34,7 @@ func TestPublishCosts(t *testing.T) {
 			continue // a comment, or the names of the columns
 		}
 		rows++
-		spent := c.Turn/connections + c.Read + c.Write + c.Commands[wire.PUBLISH].Base
+		spent := c.Cycle/connections + c.Read + c.Write + c.Commands[wire.PUBLISH].Base
 		for range nodes - 1 {
 			spent += c.BusCopy
 		}

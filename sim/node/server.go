@@ -32,7 +32,7 @@ func (s *server) processCommand(at sim.Time, e *entry, ref sim.Ref, m *wire.Mess
 
 // watched tells of a command that has been executed.
 func (s *server) watched(at sim.Time, m *wire.Message) {
-	s.Meter.Watch(s.id, Deed{Until: at, Took: m.Work, Key: m.Key, By: int32(wire.BlockedByCommand(m.Command))})
+	s.Meter.Watch(s.id, Activity{Until: at, Took: m.Work, Key: m.Key, By: int32(wire.BlockedByCommand(m.Command))})
 }
 
 // call applies the effects of a command, at the end of its execution.

@@ -65,7 +65,7 @@ func (w *Monitor) sample(now sim.Time) {
 	for _, r := range w.Recorders {
 		for i := from; i < to; i++ {
 			w.sum.Add(&r.Series[i])
-			for _, n := range r.Broken[i] {
+			for _, n := range r.Failures[i] {
 				failed += uint64(n)
 			}
 		}

@@ -19,8 +19,8 @@ type Fault struct {
 	Loss    float64       // share of the messages that have to be sent again, 0 to 1
 }
 
-// troubles are what is wrong with the network.
-type troubles struct {
+// faultState are what is wrong with the network.
+type faultState struct {
 	disturbed       bool // something is wrong, or has been
 	faults          []fault
 	gone            []bool // by node: its host has vanished
@@ -45,7 +45,7 @@ type Undelivered interface {
 	Undelivered(m *wire.Message)
 }
 
-func (t *troubles) init(nodes int) {
+func (t *faultState) init(nodes int) {
 	t.gone = make([]bool, nodes)
 	t.retransmissions = make(map[uint64]retransmission)
 }
