@@ -82,7 +82,7 @@ func (c *clients) dial(server int) (*connection, error) {
 // operate does an operation. A read of a key that the process has a copy of sends nothing.
 func (p *process) operate(ctx context.Context, all []command, reads bool) error {
 	key := all[0].key
-	if p.Cache.TTL == 0 || len(all) > 1 {
+	if p.Cache.TTL.IsZero() || len(all) > 1 {
 		return p.do(ctx, all, reads)
 	}
 	p.Lock()
@@ -94,7 +94,7 @@ func (p *process) operate(ctx context.Context, all []command, reads bool) error 
 	err := p.do(ctx, all, reads)
 	if reads && err == nil {
 		p.Lock()
-		p.copies[key] = time.Now().Add(p.Cache.TTL)
+		p.copies[key] = time.Now().Add(p.Cache.TTL.At(rand.Uint64()))
 		p.Unlock()
 	}
 	return err
