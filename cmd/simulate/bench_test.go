@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"os/exec"
+	"path"
 	"strconv"
 	"strings"
 	"syscall"
@@ -43,14 +44,17 @@ func BenchmarkHotCounter(b *testing.B) {
 // measured in turns with it. Both are the least processor time of some runs, which depends little on what else the
 // machine does.
 func BenchmarkKinds(b *testing.B) {
-	for _, file := range []string{"../../scenarios/bench/three-primaries.toml", "../../scenarios/bench/kinds.toml"} {
+	useHugePages() // as main does
+	paceCollector(nil)
+	for _, scenario := range []string{"bench/three-primaries", "hot-counter", "bench/kinds"} {
+		file := "../../scenarios/" + scenario + ".toml"
 		s, err := scenarios.Read(file, scenarios.Options{})
 		if err != nil {
 			b.Fatal(err)
 		}
 		for i := range s.Strategies {
 			name := s.Strategies[i].Name
-			b.Run(name, func(b *testing.B) { measureKind(b, file, name) })
+			b.Run(path.Base(scenario)+"/"+name, func(b *testing.B) { measureKind(b, file, name) })
 		}
 	}
 }
@@ -76,7 +80,8 @@ func measureKind(b *testing.B, file, strategy string) {
 // runKind returns how long a run of a strategy takes, and how many operations there are in it.
 func runKind(b *testing.B, file, strategy string, duration time.Duration) (time.Duration, int) {
 	b.Helper()
-	s, err := scenarios.Read(file, scenarios.Options{Strategies: []string{strategy}, Duration: &duration})
+	s, err := scenarios.Read(file, scenarios.Options{Strategies: []string{strategy}, Seeds: new(1),
+		Duration: &duration})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -92,10 +92,11 @@ func (m *Run) fullSlots() []result.Finding {
 	}
 	median, used := m.medianKeys(), len(m.keyCounts())
 	for slot, n := range m.keysIn {
+		if n < few || len(found) == most {
+			continue
+		}
 		f := result.Finding{Subject: fmt.Sprintf("slot %d", slot)}
 		switch {
-		case n < few || len(found) == most:
-			continue
 		case n > times*median:
 			f.Rule, f.Value = "slot-hundreds-of-times-the-keys", ratio(float64(n), float64(median))
 			f.Text = fmt.Sprintf("slot %d holds %d keys, the median slot %d", slot, n, median) + m.sharedTag(slots.Slot(slot))

@@ -12,7 +12,7 @@ import (
 // takes 100 ms for that. The buckets between have only the answers of other nodes, and would look healthy. So the
 // answers of a cycle count as given evenly since the cycle before.
 type flow struct {
-	windows  []metrics.Window
+	windows  []*metrics.Window
 	answered []float64
 	tells    []int // by bucket: the one whose latencies are its own
 }
@@ -21,12 +21,17 @@ type flow struct {
 const together = 100
 
 func newFlow(r *metrics.Recorder, buckets int) flow {
-	f := flow{make([]metrics.Window, buckets), make([]float64, buckets), make([]int, buckets)}
+	f := flow{make([]*metrics.Window, buckets), make([]float64, buckets), make([]int, buckets)}
 	for i := range buckets {
 		from := sim.Time(i) * sim.Time(r.Bucket)
 		first, end := r.Between(from, from.Add(r.Bucket))
-		for part := first; part < end; part++ {
-			f.windows[i].Add(&r.Series[part])
+		if end == first+1 { // few buckets are cut
+			f.windows[i] = &r.Series[first]
+		} else {
+			f.windows[i] = new(metrics.Window)
+			for part := first; part < end; part++ {
+				f.windows[i].Add(&r.Series[part])
+			}
 		}
 		f.answered[i], f.tells[i] = float64(f.windows[i].Count()), i
 	}
@@ -60,12 +65,12 @@ func behind(before, after *metrics.Window) bool {
 func (f *flow) longCycles(bucket time.Duration) (all []cycle) {
 	first, answers := -1, 0.0
 	for i := range f.windows {
-		w := &f.windows[i]
+		w := f.windows[i]
 		answers += f.answered[i]
 		if w.Count() < together || w.Quantile(0.99) < bucket/2 {
 			continue
 		}
-		if first < 0 || !behind(&f.windows[first], w) {
+		if first < 0 || !behind(f.windows[first], w) {
 			first, answers = i-1, f.answered[i] // the node begins to fall behind
 		}
 		if first >= 0 && f.windows[first].Count() >= together {

@@ -234,7 +234,7 @@ func (m *Run) series(buckets int) result.Series {
 		var w metrics.Window
 		answered := 0.0
 		for _, f := range flows {
-			w.Add(&f.windows[f.tells[i]])
+			w.Add(f.windows[f.tells[i]])
 			answered += f.answered[i]
 		}
 		s.Throughput = append(s.Throughput, ratio(answered, to.Sub(from).Seconds()))

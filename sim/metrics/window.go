@@ -38,7 +38,7 @@ func (w *Window) Add(o *Window) {
 	if o.count == 0 {
 		return
 	}
-	for i, n := range o.cells {
+	for i, n := range o.cells[:cellOf(o.max)/wide+1] {
 		w.cells[i] += n
 	}
 	w.count += o.count

@@ -8,6 +8,7 @@
 //	output.go       writing replies, and what does not fit into one write
 //	process.go      the life of the process: start, shutdown, kill, pause
 //	fastpath.go     the same for most cycles, several at a time
+//	lookahead.go    how far ahead of the clock they are known
 //
 // The node's part in its cluster:
 //
