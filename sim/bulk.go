@@ -1,8 +1,8 @@
 package sim
 
 // Whoever has many messages at a time does one step for all of them, and then the next. Such short loops keep their
-// state in registers, and wait for the memory of many messages at once. They are not inlined: the build's
-// profile has the compiler inline what a hot function calls, but only one level deep.
+// state in registers, and wait for the memory of many messages at once. Those that call other functions are marked
+// noinline: by the build's profile the compiler inlines what a hot function calls, but only one level deep.
 
 // An Envelope is one of several messages that are sent together.
 type Envelope[M any] struct {

@@ -137,7 +137,7 @@ func (s *Scheduler[M]) Take(id ActorID) (ref Ref, m *M, due Time) {
 type Delivery struct {
 	Due  Time
 	Ref  Ref
-	Bulk bool // it was sent by PostAll, which may tell the receiver what it is without a look at it
+	Bulk bool // it was sent by PostAll
 }
 
 // TakeAll takes all messages that are due at or before an instant. It appends them to a list, in the order in which

@@ -14,14 +14,14 @@ import (
 // something reaches the client before: so that operation can begin now, with the instant at
 // which it is due written on it, and no event is spent on it.
 type arrivals struct {
-	client     *Client
-	id         sim.ActorID
-	generators []*generator
-	needless   int               // so many operations begin before nodes are asked again how long they stay silent
-	servers    []server          // by node, as of then
-	room       int               // bytes that may still be sent ahead
-	recorders  metrics.Recorders // of the generators
-	requests   [64]wire.Envelope // scratch
+	client      *Client
+	id          sim.ActorID
+	generators  []*generator
+	untilAsking int               // operations until nodes are asked again how long they stay silent
+	servers     []server          // by node, as of then
+	room        int               // bytes that may still be sent ahead
+	recorders   metrics.Recorders // of the generators
+	requests    [64]wire.Envelope // scratch
 }
 
 // add starts an open load.
@@ -33,7 +33,8 @@ func (a *arrivals) add(g *generator) {
 	a.sleep(first.next)
 }
 
-// first returns the load whose next operation is due first, and when that of another one is.
+// first returns the load whose next operation is due first, the one added first in a tie, and when that of
+// another one is.
 func (a *arrivals) first() (first *generator, others sim.Time) {
 	first, others = a.generators[0], sim.Never
 	for _, g := range a.generators[1:] {
@@ -48,16 +49,16 @@ func (a *arrivals) first() (first *generator, others sim.Time) {
 // Wake begins what is due, and what can be begun with it.
 func (a *arrivals) Wake(now sim.Time) {
 	for {
-		if a.needless <= 0 && a.sendAhead(now) {
+		if a.untilAsking <= 0 && a.sendAhead(now) {
 			return
 		}
 		horizon := a.client.horizon(now)
 		g, others := a.first()
 		for g.next <= horizon {
-			for until := min(horizon, others); g.next <= until; a.needless-- {
-				g.beginNext()
+			a.untilAsking--
+			if g.beginNext(); g.next >= others {
+				g, others = a.first()
 			}
-			g, others = a.first()
 		}
 		if horizon > now || !a.client.sched.Ahead(g.next) {
 			a.sleep(g.next)
@@ -78,7 +79,7 @@ type server struct {
 // begun any.
 func (a *arrivals) sendAhead(now sim.Time) bool {
 	c := a.client
-	a.needless = max(8, c.Nodes()) // which pay for asking
+	a.untilAsking = max(8, c.Nodes()) // asking a node takes about as long as an operation
 	if !c.direct() || c.waits || c.net.Horizon(now) == now {
 		return false
 	}
@@ -91,9 +92,9 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 		a.servers = append(a.servers, server{c.refresher.topology.View(node), c.refresher.topology.Shard(node)})
 	}
 	a.room = network.AheadBytes
-	for list, n := a.requests[:], len(a.requests); n == len(list); a.needless -= n {
+	for list, n := a.requests[:], len(a.requests); n == len(list); a.untilAsking -= n {
 		c.sched.NewAll(list)
-		n = a.write(until, list)
+		n = a.fill(until, list)
 		c.sched.FreeAll(list[n:])
 		c.net.ToNodes(list[:n])
 	}
@@ -111,10 +112,10 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 	return true
 }
 
-// write writes such commands that are due before an instant, as many as there are envelopes, and returns their number.
+// fill fills envelopes with the plain commands that are due before an instant, and returns how many there are.
 //
 //go:noinline
-func (a *arrivals) write(until sim.Time, list []wire.Envelope) int {
+func (a *arrivals) fill(until sim.Time, list []wire.Envelope) int {
 	c := a.client
 	g, others := a.first()
 	for i := range list {
@@ -139,7 +140,7 @@ func (a *arrivals) write(until sim.Time, list []wire.Envelope) int {
 		if s := &a.servers[e.To]; s.shard != owner || s.view[op.Slot] != owner {
 			return i
 		}
-		if g.advance(); g.next > others {
+		if g.advance(); g.next >= others {
 			g, others = a.first()
 		}
 	}

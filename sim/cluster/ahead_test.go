@@ -122,7 +122,7 @@ func randomRun(t *testing.T, seed int) Config {
 		next++
 		return sim.Below(draws.At(next), n)
 	}
-	rare := func() bool { return pick(9) == 0 }
+	rare := func() bool { return pick(12) == 0 }
 	rate, writes, fails := float64(1000*(1+pick(150))), float64(pick(11))/10, pick(4) == 0
 	if fails {
 		rate /= 15
@@ -138,6 +138,9 @@ func randomRun(t *testing.T, seed int) Config {
 	if rare() {
 		specs = append(specs, workloads.Spec{Kind: "keys", KeyPattern: "large:%d", Count: 9, ValueSize: 100_000, Rate: 100,
 			Mix: specs[0].Mix})
+	}
+	if rare() {
+		specs = append(specs, workloads.Spec{Kind: "counter", Key: "closed", Workers: 2, Think: sim.Exponential(time.Millisecond)})
 	}
 	c := setup(t, 3, specs...)
 	c.Keys.Values = make([]uint32, c.Keys.Count)
@@ -162,6 +165,8 @@ func randomRun(t *testing.T, seed int) Config {
 		func() { c.Client.SlotMap = client.SlotMapShifted },
 		func() { c.Network.NodeBandwidth = 1e9 },
 		func() { c.Node.ReadyMax = 1 + pick(300) },
+		func() { c.Placement.Zones = 3 },
+		func() { c.Node.IOThreads = 2 },
 		func() { c.Node.Save = "1 50" },
 	} {
 		if rare() {
@@ -170,7 +175,7 @@ func randomRun(t *testing.T, seed int) Config {
 	}
 	if fails {
 		c.Duration, c.Control.NodeTimeout = 3*time.Second, 300*time.Millisecond
-		do := []fault.Do{fault.DoKill, fault.DoSlow, fault.DoRestart, fault.DoMoveSlots}[pick(4)]
+		do := []fault.Do{fault.DoKill, fault.DoSlow, fault.DoRestart, fault.DoMoveSlots, fault.DoFreeze}[pick(5)]
 		c.Events = []fault.Event{{Name: "fault", Do: do, When: at(0.2), Length: 2 * time.Second, Nodes: place(fault.AtPrimary, 0),
 			Ranges: []slots.Range{{First: 9000, Last: 9050}}, Tool: migration.RedisCLI()}}
 	}
@@ -196,4 +201,16 @@ func TestHealthyNodesWorkInBatches(t *testing.T) {
 	if cl.Nodes[0].PrimaryOf() == 0 {
 		t.Error("there was no failover")
 	}
+}
+
+// Operations of two loads that are due at the same instant begin in the same order, however far the client looks ahead.
+func TestLoadsInStep(t *testing.T) {
+	config := func() Config {
+		counter := workloads.Spec{Kind: "counter", Key: "counter", Rate: 20_000, Arrivals: "constant"}
+		c := setup(t, 1, counter, counter)
+		c.Costs, _, _ = node.Profile("redis-7.0.15")
+		c.Duration = 100 * time.Millisecond
+		return c
+	}
+	sameCourse(t, "constant arrivals", courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
 }

@@ -31,7 +31,7 @@ type Schedule struct {
 	agenda    []item      // what is known to come, in order
 	cuts      []int       // by event: the number of its partition or link in the network; -1 none
 	announced [][]int     // by event: the nodes that will be killed, as they were chosen when that was announced
-	tools     int         // that move slots, or have until a moment ago
+	tools     int         // number of tools that move slots, or have ended and not settled
 	alerts    []alertRule // events that wait for a rule
 }
 
@@ -61,7 +61,7 @@ const (
 	settle                 // all nodes have carried out what a tool has told them
 )
 
-// settling is how long after the end of a tool that is.
+// settling is how long nodes may still act on the commands of a tool that has ended.
 const settling = time.Second
 
 // Register makes the schedule an actor, which knows when the first events are due.

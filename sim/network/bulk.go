@@ -5,14 +5,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Bulk receiver is an Early one for many replies at a time.
-type Bulk interface {
+// A BulkEarly receiver is an Early one for many replies at a time.
+type BulkEarly interface {
 	// EarlyAll deals with the first replies of a list, each at the instant of its envelope, and returns their number.
 	EarlyAll(list []wire.Envelope) int
 }
 
 // ToNodes does what ToNode does for requests that leave at the instants of their envelopes, each on a connection of its
-// own. Those that are delivered as bulk have their arrival in Wait.
+// own. Nothing else is delivered as Bulk, so a node knows of such a message that it is a request, has Conn 0, and
+// has its arrival in Wait.
 //
 //go:noinline
 func (n *Network) ToNodes(list []wire.Envelope) {
@@ -59,7 +60,8 @@ func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
 	}
 }
 
-// StreamAll does what Stream does for parts that want no answer, likewise. Each has its lag in Wait.
+// StreamAll does what Stream does for parts that want no answer and leave at the instants of their envelopes.
+// Each has its lag in Wait.
 //
 //go:noinline
 func (n *Network) StreamAll(from, to sim.ActorID, list []wire.Envelope) {

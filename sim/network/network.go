@@ -60,7 +60,7 @@ type Network struct {
 	nics     []nic // by host: nodes, then client processes
 	nodes    int
 	early    Early
-	Bulk     Bulk // is told of replies before early; nil: nobody. Connect clears it
+	Bulk     BulkEarly // is told of replies before early; nil: nobody. Connect clears it
 	client   sim.ActorID
 	dialer   Dialer // nil where no connections are opened
 	Clients  Clients

@@ -32,7 +32,7 @@ func (s *server) Wake(now sim.Time) {
 		c.step, c.began, c.worked, c.replied = waking, now, 0, 0
 		s.aeApiPoll(now)
 		s.letNodesPass(now)
-		if end, all := s.fastPath(now); all { // most cycles are simple, and computed several at a time
+		if end, plain := s.fastPath(now); plain { // most cycles are simple, and computed several at a time
 			s.sleep(end, core)
 			return
 		}

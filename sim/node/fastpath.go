@@ -16,17 +16,17 @@ import (
 
 // A batch is the plain cycles that are computed together. One node is at that at a time.
 type batch struct {
-	jobs    [jobsMax]job
-	replies [jobsMax]wire.Envelope // in the order in which they leave
-	writes  [jobsMax]Write
-	writers [jobsMax]uint16        // the job of each write
-	parts   [jobsMax]wire.Envelope // of the stream, for one replica
+	jobs    [batchCapacity]job
+	replies [batchCapacity]wire.Envelope // in the order in which they leave
+	writes  [batchCapacity]Write
+	writers [batchCapacity]uint16        // the job of each write
+	parts   [batchCapacity]wire.Envelope // of the stream, for one replica
 }
 
 // A batch has no more jobs than stay in the processor's nearest cache, but for a single cycle with more.
 const (
-	jobsMost = 128
-	jobsMax  = 1024
+	batchTarget   = 128
+	batchCapacity = 1024
 )
 
 // A job is a command of a batch, or a part of the replication stream that a replica reads.
@@ -63,7 +63,10 @@ func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
 	if len(s.taken) == 0 || s.taken[0].Due > now || s.clients > 0 || !s.unoccupied() {
 		return 0, false
 	}
-	serves, follows := s.servesPlainly(), s.followsPlainly(now)
+	serves, follows, target := s.servesPlainly(), s.followsPlainly(now), batchTarget
+	if s.db.Index.Sparse() { // the stream changes which keys a replica has, and each miss ends a batch
+		serves, target = serves && s.repl.Primary, batchTarget/8
+	}
 	if m := s.Sched.At(s.taken[0].Ref); !(serves && m.Kind == wire.Request || follows) {
 		return 0, false
 	}
@@ -71,9 +74,9 @@ func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
 	s.aeApiPoll(horizon)
 	limit := min(s.process.killAt, s.timers.due-1, s.Meter.steadyUntil(now))
 	for end = now; len(s.taken) > 0 && max(end, s.taken[0].Due) <= horizon; plain = true {
-		taken := s.taken[:min(len(s.taken), jobsMax, s.readyMost())]
-		if len(taken) > jobsMost && taken[jobsMost].Due > max(end, taken[0].Due) {
-			taken = taken[:jobsMost]
+		taken := s.taken[:min(len(s.taken), batchCapacity, s.readyMost())]
+		if len(taken) > target && taken[target].Due > max(end, taken[0].Due) {
+			taken = taken[:target]
 		}
 		jobs, known := s.listJobs(taken, serves, follows), horizon
 		if len(s.conns) > 0 {
@@ -109,8 +112,7 @@ func (s *server) unoccupied() bool {
 // servesPlainly reports whether plain commands have no other effects than those of executeJobs and replayJobs: nothing
 // depends on when keys are used, and nobody watches.
 func (s *server) servesPlainly() bool {
-	return s.refusals == 0 && s.db.Timeless() && (s.repl.Primary || !s.db.Index.Sparse()) &&
-		!s.AppendOnly && !s.child.active && !s.atomic.Exporting() &&
+	return s.refusals == 0 && s.db.Timeless() && !s.AppendOnly && !s.child.active && !s.atomic.Exporting() &&
 		s.Input.Design == OneThread && s.tracker == nil && s.stats == nil && s.monitors.clients == 0 &&
 		(!s.common.superseded || !s.repl.Primary || s.Observer.UpToDate(s.id))
 }
@@ -387,7 +389,7 @@ func (s *server) readPlain(at sim.Time) sim.Time {
 		return at
 	}
 	limit, measured := min(c.limit, s.Meter.steadyUntil(at)), s.Meter.measuring(at)
-	for most := plainLeast; ; most = min(4*most, jobsMost) { // so that little is in vain where few are plain
+	for most := plainLeast; ; most = min(4*most, batchTarget) { // so that little is in vain where few are plain
 		ready := s.ready[c.next:min(len(s.ready), c.next+most)]
 		jobs, n := s.priceJobs(s.listRequests(ready)), 0
 		for ; n < len(jobs) && at.Add(s.Costs.Read+jobs[n].work) <= limit; n++ {
@@ -430,12 +432,12 @@ func (s *server) listRequests(ready []entry) []job {
 //
 //go:noinline
 func (s *server) writePlain(at sim.Time, i, streamAfter int) (sim.Time, int) {
-	stop := max(0, i-jobsMost)
+	stop := max(0, i-batchTarget)
 	if streamAfter <= i {
 		stop = max(stop, streamAfter)
 	}
 	ready, replies, n := s.ready[stop+1:i+1], &s.common.batch.replies, 0
-	if s.io != nil {
+	if s.io != nil || s.stats != nil {
 		return at, i
 	}
 	for ; n < len(ready); n++ {

@@ -14,7 +14,7 @@ type entry struct {
 	m           *wire.Message // the request of a connection that has only one, or a message from another node
 	ref         sim.Ref       // its message
 	conn        uint32        // else the connection's number
-	first, last uint32        // and its replies, in Node.replies
+	first, last uint32        // and its replies, in messages.replies
 }
 
 // answered reports whether there is something to write to the connection.
@@ -185,7 +185,7 @@ func (nw *networking) receive(d sim.Delivery) {
 }
 
 // receiveBulk does the same for the first of some messages that have come in bulk, and returns their number. It need
-// not look at them, and a long queue is not in the processor's cache.
+// not look at them (see Network.ToNodes), and a long queue is not in the processor's cache.
 func (nw *networking) receiveBulk(now sim.Time, taken []sim.Delivery) (n int) {
 	ready, sched := nw.ready, nw.Sched
 	for ; n < len(taken) && taken[n].Bulk && taken[n].Due <= now; n++ {
