@@ -130,6 +130,7 @@ class Page {
       this.pick(chosen);
       byId('cluster').scrollIntoView({behavior: isCalm() ? 'auto' : 'smooth'});
     });
+    byId('curve').closest('section').hidden = Boolean(run.strategy.idle);
     latencyCurve(byId('curve'), runs.includes(run) ? runs : [...runs, run], run, this.counterpart);
     breakdownOf(byId('breakdown'), [run, this.counterpart].filter(Boolean));
     if (this.request.story) this.request.draw();

@@ -1,7 +1,7 @@
 // The cluster as vessels: how full one is shows how busy the node's main thread is, and what waits for it piles up above
 // the rim. Below are the slots of each node. Orange means: at its limit, or waiting for what is.
 const full = 0.97;
-const shardsMost = 24; // that are drawn; of more, the busiest
+const shardsMost = 24; // that are drawn; of more, those with faults and the busiest
 const queueLeast = 100; // requests that wait, from which on there is room for a queue
 
 class ClusterPicture {
@@ -17,7 +17,8 @@ class ClusterPicture {
   // show draws a run. The longest queue of all runs sets how many requests a square stands for.
   show(run, longestQueue) {
     this.run = run;
-    const shards = run.shards(), load = shard => Math.max(...[shard.primary, ...shard.replicas].map(i => run.nodes[i].utilization));
+    const struck = new Set(run.recording?.events?.map(event => event.node));
+    const shards = run.shards(), load = shard => Math.max(...[shard.primary, ...shard.replicas].map(i => struck.has(run.nodes[i].id) ? 2 : run.nodes[i].utilization));
     const busiest = [...shards].sort((a, b) => load(b) - load(a)).slice(0, shardsMost);
     this.shards = shards.filter(shard => busiest.includes(shard));
     this.layout(longestQueue, run.longestQueue());
@@ -115,7 +116,7 @@ class ClusterPicture {
       v.role?.setAttribute('class', owns ? 'strong' : 'soft');
       v.dead.textContent = trouble && (v.width > 4 * em() ? trouble : '×');
       if (!v.percent) continue;
-      v.percent.textContent = down ? '' : percent(level);
+      v.percent.textContent = down || this.column < 3.4 * em() ? '' : percent(level);
       for (const text of v.key) text.classList.toggle('gone', hot * depth < 3.4 * em());
     }
     for (const queue of this.queuesDrawn) this.drawQueue(queue, bucket, at);
@@ -205,7 +206,7 @@ class ClusterPicture {
       square('hot'), 'at its limit', queued && `. A square above the rim is ${this.unit > 1 ? count(this.unit) + ' waiting requests' : 'a waiting request'}`, '. ',
       run.slotCPU().length > 0 && 'Below it is its share of the 16,384 slots; a dot is a hot one. ',
       this.shards.some(shard => shard.replicas.length) && 'R is a replica, P one that was promoted. ',
-      shards > this.shards.length && `The ${this.shards.length} busiest of ${shards} primaries are shown.`);
+      shards > this.shards.length && `${this.shards.length} of ${shards} primaries are shown: those with faults, and the busiest.`);
   }
 
   // tell says what the picture shows.

@@ -69,7 +69,7 @@ class TimeLine {
     let last = run.buckets;
     while (last > 0 && run.p99(last - 1) == null) last--;
     const from = x(last * run.series.bucket_s), width = x(run.length) - from;
-    return run.slower === 1 && !run.series.errors.slice(last).some(Boolean) && width > 12 * em() && label(from + 8, last ? y(run.p99(last - 1)) + 4 : bottom - 7, 'no answer before the run ends', {class: 'halo soft'});
+    return run.slower === 1 && !run.series.errors.slice(last).some(Boolean) && width > 12 * em() && label(from + 8, last ? y(run.p99(last - 1)) + 4 : bottom - 7, run.strategy.idle ? 'no workload' : 'no answer before the run ends', {class: 'halo soft'});
   }
 
   // marks draws events, and names those that have room in one of two rows.

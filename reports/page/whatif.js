@@ -71,9 +71,9 @@ class WhatIf {
 
   // excess returns by what factor the experiment is too large for an answer at once.
   excess() {
-    const {offered, throughput, nodes} = this.run.strategy, rates = this.levers.filter(l => l.unit === '/s');
+    const {offered, throughput, nodes, errors} = this.run.strategy, rates = this.levers.filter(l => l.unit === '/s');
     const more = (sum(rates.map(l => this.valueOf(l.path))) / sum(rates.map(l => l.value)) || 1) * (this.valueOf('load') ?? 1);
-    const commands = Math.max(offered, throughput.mean, sum(nodes.map(node => node.commands_per_s))) * more * (this.result.warmup_s + this.duration());
+    const commands = Math.max(offered * (1 + attemptsOfFailures * errors.rate), throughput.mean, sum(nodes.map(node => node.commands_per_s))) * more * (this.result.warmup_s + this.duration());
     return clamp(Math.round(commands / commandsAtOnce), 1, 1000);
   }
 
@@ -204,6 +204,7 @@ class WhatIf {
 
 const nodeTimeout = 'cluster.node_timeout';
 const sentinelTimeout = 30; // seconds: the default of down-after-milliseconds
+const attemptsOfFailures = 5; // a guess at the timeouts and retries of an operation that fails
 const commandsAtOnce = 20_000; // that are simulated well within a second
 
 const setAddress = parts => history.replaceState(null, '', '#' + new URLSearchParams(parts));
