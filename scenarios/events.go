@@ -43,7 +43,7 @@ type eventTable struct {
 	KeepData  bool             `toml:"keep_data" about:"the process restarts with its data"`
 	Mode      string           `toml:"mode" default:"default" choices:"default, force, takeover" about:"mode of CLUSTER FAILOVER"`
 	Slots     []slots.Range    `toml:"slots" about:"slots, such as \"0-5460\" or \"7, 12-20\""`
-	Epoch     uint64           `toml:"epoch" about:"configEpoch of the node"`
+	Epoch     uint64           `toml:"epoch" about:"configEpoch of the node, unless it has a larger one"`
 	Ends      string           `toml:"ends" about:"name of the event that is ended"`
 	Policy    string           `toml:"policy" list:"policies" about:"new value of maxmemory-policy"`
 	Part      string           `toml:"part" choices:"cache, coalescing, buffer" about:"what is turned on or off in all processes"`

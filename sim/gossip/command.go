@@ -28,6 +28,9 @@ func (s *State) Replicate(now sim.Time, primary slots.Owner, keys bool, f *Facts
 // becomes a primary.
 func (s *State) Claim(now sim.Time, list []slots.Range, epoch uint64, f *Facts, out *Out) {
 	s.enter(now, f, out)
+	if shard := s.peer[s.self].of; shard != slots.None { // no server lowers the epoch that it has told others
+		epoch = max(epoch, s.peer[shard].epoch)
+	}
 	if !s.isPrimary(s.self) {
 		old := s.peer[s.self].of
 		s.setRole(s.self, s.self)

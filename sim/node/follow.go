@@ -13,8 +13,8 @@ import (
 // followsPlainly reports whether the node is a replica to which the stream does nothing but to keep it busy and to
 // change its keys, and nothing is done to it at an instant.
 func (s *server) followsPlainly(at sim.Time) bool {
-	if s.control.state != nil && s.control.state.Pending() {
-		return false // a manual failover begins as soon as the stream has reached an offset
+	if len(s.toNodes) > 0 || s.control.state != nil && s.control.state.Pending() {
+		return false // its next cycle may send something: an ACK after a full sync, or the start of a manual failover
 	}
 	return !s.repl.Primary && at < s.Net.Lookahead && s.repl.InSync() && len(s.repl.Replicas) == 0 && s.Cores == nil &&
 		!s.persists() && s.process.killAt == sim.Never && !s.unread.any() && !s.loading.active && !s.child.active &&
