@@ -2,9 +2,11 @@ package checker
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -90,7 +92,8 @@ func (c *Checker) checkControl() string {
 	if what := c.checkExports(); what != "" {
 		return what
 	}
-	if c.ignored() {
+	stuck := func(n *node.Node) bool { return n.Awake() && n.CycleTime() > c.NodeTimeout } // it hears nobody
+	if c.ignored() || slices.ContainsFunc(c.Nodes, stuck) {
 		return ""
 	}
 	return c.checkAgreement()

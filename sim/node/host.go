@@ -59,6 +59,9 @@ func (h *host) happened(at sim.Time, kind wire.EventKind, a int64) {
 	h.Observer.Happened(wire.Event{At: at, Kind: kind, Node: slots.Owner(h.id), About: slots.None, A: a})
 }
 
+// CycleTime returns how long the latest cycle of the event loop has taken so far.
+func (n *Node) CycleTime() time.Duration { return n.cycle.worked }
+
 // Block keeps the thread busy with one thing: a slow command, or a page fault.
 func (h *host) Block(now sim.Time, d time.Duration) {
 	h.happened(now, wire.EventBlock, int64(d))
