@@ -3,12 +3,14 @@ package swarm
 import (
 	"regexp"
 	"slices"
+	"strings"
 )
 
 var digits = regexp.MustCompile(`[\d.]+(ms|µs|ns|s)?`)
 
 // sortOf returns what failures of one kind have in common: their words, without names, numbers and times.
 func sortOf(what string) string {
+	what, _, _ = strings.Cut(what, "\n") // a stack follows
 	text := []rune(digits.ReplaceAllString(what, "N"))
 	return string(text[:min(len(text), 60)])
 }
