@@ -32,6 +32,7 @@ func costs(s, ref *result.Strategy) []result.Extra {
 		all = append(all, result.Extra{Kind: result.StaleReads, Value: s.Cost.StaleRate, AgeUs: s.Cost.StaleAge})
 	}
 	add(result.BufferedWrites, s.Cost.Buffered)
+	add(result.LostDurability, float64(ref.Cost.Durability-s.Cost.Durability))
 	add(result.CrossSlotErrors, s.Cost.CrossSlot)
 	add(result.WritesLost, s.Cost.LostWrites)
 	return all

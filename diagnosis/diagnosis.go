@@ -305,7 +305,8 @@ func Cheaper(a, b *result.Strategy) int {
 		if s.Diagnosis.Has(result.NearLimit) {
 			nearLimit = 1
 		}
-		return []float64{nearLimit, amount[result.BufferedWrites], max(least, s.Cost.PricePerMonth), amount[result.Machines],
+		return []float64{nearLimit, amount[result.BufferedWrites], amount[result.LostDurability],
+			max(least, s.Cost.PricePerMonth), amount[result.Machines],
 			amount[result.StaleReads], amount[result.EvictedKeys], amount[result.LostAtomicity],
 			float64(len(s.Diagnosis.Costs)), s.Cost.CommandsPerOp}
 	}

@@ -172,3 +172,13 @@ func TestCheaper(t *testing.T) {
 		}
 	}
 }
+
+func TestLessDurabilityIsACost(t *testing.T) {
+	synced, unsynced := &result.Strategy{Cost: result.Cost{Durability: 3}}, &result.Strategy{Cost: result.Cost{Durability: 2}}
+	if got := costs(unsynced, synced); len(got) != 1 || got[0].Kind != result.LostDurability {
+		t.Errorf("less durability costs %v", got)
+	}
+	if got := costs(synced, unsynced); got != nil {
+		t.Errorf("more durability costs %v", got)
+	}
+}

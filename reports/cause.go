@@ -232,6 +232,8 @@ func cost(c result.Extra) string {
 		return fmt.Sprintf("%s stale reads (%s)", text.Percent(n), text.Micros.Short(c.AgeUs))
 	case result.BufferedWrites:
 		return "writes buffered " + text.Micros.Short(n)
+	case result.LostDurability:
+		return "less durability"
 	case result.LostAtomicity:
 		return "less atomicity"
 	case result.EngineeringWork:

@@ -40,7 +40,7 @@ func changesDocument(c *result.Changes) document {
 func compared(c *result.Changes) string {
 	what := "another scenario than before"
 	if c.Before.Hash == c.After.Hash {
-		what = "the same scenario as before"
+		what = "the same scenario file as before"
 	}
 	if c.Before.By != c.After.By {
 		what += fmt.Sprintf(" · simulated by hotslot %s, now %s: differences may be due to that", c.Before.By, c.After.By)

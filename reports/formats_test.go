@@ -71,7 +71,7 @@ func TestErrorsOfWritersAreReturned(t *testing.T) {
 	if err := os.WriteFile(file, nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if err := WriteFolder(filepath.Join(file, "below"), r); err == nil || !strings.Contains(err.Error(), file) {
+	if err := WriteFolder(filepath.Join(file, "below"), r, nil); err == nil || !strings.Contains(err.Error(), file) {
 		t.Errorf("error is %v, want %s in it", err, file)
 	}
 }
@@ -81,7 +81,7 @@ func TestPlotsOfTheFormerResultGo(t *testing.T) {
 	r, dir := read(t, "testdata/idle.json"), t.TempDir()
 	plot := filepath.Join(dir, "load.png")
 	for _, stays := range []bool{true, false} {
-		if err := errors.Join(os.WriteFile(plot, nil, 0o644), WriteFolder(dir, r)); err != nil {
+		if err := errors.Join(os.WriteFile(plot, nil, 0o644), WriteFolder(dir, r, nil)); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := os.Stat(plot); (err == nil) != stays {

@@ -31,7 +31,7 @@ var files = []struct {
 	{"result.json", func(w io.Writer, r *result.Result) error { return result.Write(w, r) }},
 	{"report.md", Markdown},
 	{"series.csv", func(w io.Writer, r *result.Result) error { return CSV(w, r) }},
-	{"report.html", func(w io.Writer, r *result.Result) error { return HTML(w, r, nil) }},
+	{"report.html", nil}, // HTML, which also takes the simulator
 	{"junit.xml", func(w io.Writer, r *result.Result) error { return JUnit(w, r) }},
 }
 
@@ -45,8 +45,9 @@ func Paths(dir string) []string {
 }
 
 // WriteFolder writes every report of a result into a folder. A new folder has all files as soon as it is there. In one
-// that was there each file is replaced as a whole, and plots of the former result are deleted.
-func WriteFolder(dir string, r *result.Result) error {
+// that was there each file is replaced as a whole, and plots of the former result are deleted. The page has the
+// simulator in it, unless that is nil.
+func WriteFolder(dir string, r *result.Result, engine *Engine) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return err
@@ -65,7 +66,7 @@ func WriteFolder(dir string, r *result.Result) error {
 		return err
 	}
 	defer os.RemoveAll(fresh)
-	if err := errors.Join(os.Chmod(fresh, 0o755), writeAll(fresh, r)); err != nil {
+	if err := errors.Join(os.Chmod(fresh, 0o755), writeAll(fresh, r, engine)); err != nil {
 		return err
 	}
 	if isNew {
@@ -85,10 +86,14 @@ func WriteFolder(dir string, r *result.Result) error {
 }
 
 // writeAll writes the reports into an empty folder.
-func writeAll(dir string, r *result.Result) error {
+func writeAll(dir string, r *result.Result, engine *Engine) error {
 	for i, path := range Paths(dir) {
+		render := files[i].render
+		if render == nil {
+			render = func(w io.Writer, r *result.Result) error { return HTML(w, r, engine) }
+		}
 		var body bytes.Buffer
-		if err := files[i].render(&body, r); err != nil {
+		if err := render(&body, r); err != nil {
 			return fmt.Errorf("%s: %w", files[i].name, err)
 		}
 		if err := os.WriteFile(path, body.Bytes(), 0o644); err != nil {

@@ -132,6 +132,7 @@ const (
 	DatabaseReads        CostKind = "database-reads"  // per second
 	EvictedKeys          CostKind = "evicted-keys"    // per second
 	StaleReads           CostKind = "stale-reads"     // share of the reads
+	LostDurability       CostKind = "lost-durability" // steps of Cost.Durability
 	BufferedWrites       CostKind = "buffered-writes" // µs that a process keeps an acknowledged write, at most
 	CrossSlotErrors      CostKind = "crossslot-errors"
 	WritesLost           CostKind = "lost-writes"

@@ -261,6 +261,7 @@ type Cost struct {
 	Evicted         float64 `json:"evicted_keys_per_second,omitzero"`
 	MemoryNeeded    float64 `json:"memory_needed,omitzero" metric:"memory.needed"` // share of maxmemory; above 1 the keys do not fit
 	IOThreads       int     `json:"io_threads,omitzero"`                           // of each node, beside its main thread
+	Durability      int     `json:"durability,omitzero"`                           // 0: nothing is on disk; 1: snapshots; 2 to 4: AOF with appendfsync no, everysec, always
 	Buffered        float64 `json:"withheld_us,omitzero" metric:"buffer.age.max"`  // longest time that a client buffered an acknowledged write
 	Proxies         int     `json:"proxies,omitzero"`
 	ZoneBytes       float64 `json:"zone_bytes_per_s,omitzero" metric:"bytes.between_zones"` // that leave a zone

@@ -101,6 +101,8 @@ func (b *binder) event(name string, v *value) fault.Event {
 	case !isTable(v):
 	case t.Do == "":
 		b.fail(v, `do is missing. Write one such as do = "kill"`)
+	case t.Do == "pause" || t.Do == "resume": // as the timeline calls them
+		b.fail(v.at("do"), `unknown action %q. Write "freeze" to pause a process, and "thaw" to resume it`, t.Do)
 	case a.Name == "":
 		b.note(v.at("do"), schema.Choose("action", t.Do, actionNames()))
 	default:

@@ -179,9 +179,9 @@ func (b *batch) run(ctx context.Context) error {
 	out := &printer{w: b.Stdout, format: b.flags.format, files: b.files,
 		dumps: b.flags.quiet && b.flags.dumps != nil, style: b.style(), content: b.Content}
 	out.style.Details = b.flags.details
-	if b.flags.format == htmlFormat && !b.flags.static && b.Engine != nil {
+	if (b.flags.format == htmlFormat || b.folders != nil) && !b.flags.static && b.Engine != nil {
 		var err error
-		if out.engine, err = b.Engine(b.notes()); err != nil {
+		if out.engine, err = b.Engine(b.notes()); err != nil && b.flags.format == htmlFormat {
 			b.complain("the page has no simulator in it: %v", err)
 		}
 	}
@@ -191,7 +191,7 @@ func (b *batch) run(ctx context.Context) error {
 			status = worse(status, b.stopped(ctx, b.files[i]))
 			break
 		}
-		r, end := b.simulate(ctx, i)
+		r, end := b.simulate(ctx, i, out.engine)
 		if err := out.add(r, end); err != nil {
 			end = worse(end, b.fail(err))
 		}
@@ -214,7 +214,7 @@ func (b *batch) notes() io.Writer {
 }
 
 // simulate runs the i-th scenario and writes its folder. The result may be nil.
-func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
+func (b *batch) simulate(ctx context.Context, i int, engine *reports.Engine) (*result.Result, exit) {
 	s, file := b.scenarios[i], b.files[i]
 	for _, note := range s.Notes() {
 		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, printable(note))
@@ -278,7 +278,7 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 		end = worse(end, b.fail(fmt.Errorf("%s: %w", file, err)))
 	}
 	if b.folders != nil {
-		if err := reports.WriteFolder(b.folders[i], r); err != nil {
+		if err := reports.WriteFolder(b.folders[i], r, engine); err != nil {
 			end = worse(end, b.fail(err))
 		} else if _, err := os.Stat(filepath.Join("cmd", "plots")); err == nil { // in a clone
 			fmt.Fprintf(b.notes(), "%s: draw plots with: go run ./cmd/plots %s\n", file, shellQuote(b.folders[i]))

@@ -16,7 +16,7 @@ func TestCompareAndReport(t *testing.T) {
 	saved := filepath.Join(folder, "result.json")
 
 	got := call("compare", folder, file) // its result.json
-	contains(t, "equal", got.out, "no difference", "the same scenario as before")
+	contains(t, "equal", got.out, "no difference", "the same scenario file as before")
 	if got.status != 0 || strings.Contains(got.out, "STRATEGY") {
 		t.Errorf("equal inputs: exit status %d, printed %s", got.status, got.out)
 	}

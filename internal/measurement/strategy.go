@@ -214,6 +214,7 @@ func (m *Run) cost() result.Cost {
 	return result.Cost{
 		Primaries: m.cl.Shape.Primaries, Machines: m.machines(), Proxies: m.cl.Config.Proxy.Pods,
 		IOThreads:  m.cl.Config.Node.IOThreads - 1,
+		Durability: m.cl.Config.Node.Durability(),
 		LostWrites: m.lostWrites(),
 		OriginRate: m.originRate(m.cl.Span.From, m.cl.Span.To),
 		Evicted:    m.total(func(l *node.Usage) float64 { return float64(l.Evictions.Count) }) / m.duration(),

@@ -3,6 +3,7 @@ package node
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -25,6 +26,18 @@ type Persistence struct {
 
 // persists reports whether the process writes its data to disk.
 func (p *Persistence) persists() bool { return p.AppendOnly || p.Save != "" }
+
+// Durability ranks how few writes a power failure costs: 0 without persistence, 1 with snapshots, and 2 to 4 with the
+// append-only file by appendfsync.
+func (p *Persistence) Durability() int {
+	switch {
+	case p.AppendOnly:
+		return 2 + slices.Index([]string{"no", "everysec", "always"}, p.AppendFsync)
+	case p.Save != "":
+		return 1
+	}
+	return 0
+}
 
 // A SavePoint makes a process write a snapshot when its last one is so old and there were so many changes since
 // (saveparam).
