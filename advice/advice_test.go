@@ -66,6 +66,14 @@ rate  = "240k/s"
 mix   = { set = 1.0 }
 [thresholds]
 "*" = ["p99 < 300us"]`, "more-primaries", "cluster.primaries = 6"},
+		"a timeout below the round trip": {`
+[client]
+timeout = "100us"
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 100
+rate  = "1k/s"`, "longer-client-timeout", `client.timeout = "1ms"`},
 		"all primaries": {`
 [workload.users]
 kind  = "keys"

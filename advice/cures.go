@@ -350,6 +350,11 @@ var cures = []cure{
 		return lines(hang && p.settings.Client.Timeout == 0, `client.timeout = "1s"`, "client.retries = 100",
 			`client.retry_on = ["TIMEOUT", "CONNECTION", "CLUSTERDOWN"]`)
 	}},
+	{"longer-client-timeout", anything, "", func(p *patient) []string {
+		healthy := len(p.settings.Events) == 0 && p.outcome.Diagnosis.Bottleneck.Kind == ""
+		return lines(healthy && p.outcome.Errors.Kinds["TIMEOUT"] > 0 && p.settings.Client.Timeout > 0,
+			fmt.Sprintf("client.timeout = %q", 10*p.settings.Client.Timeout))
+	}},
 	{"shorter-node-timeout", outages, "", func(p *patient) []string {
 		return lines(p.settings.Cluster.NodeTimeout.Seconds() > 5, `cluster.node_timeout = "5s"`)
 	}},

@@ -77,6 +77,8 @@ func (p *patient) ruledOut(tried []candidate) (all []result.RuledOut) {
 	add(p.suffers(busyCPU...) && !p.outcome.Idle && !p.reads(), "they relieve reads, and the load of "+p.hot.Name+" is writes",
 		"local-cache", "replica-reads", "copies", "request-coalescing")
 	add(p.suffers(oneKey...) && p.fillsNode(), "the slot would bring its load to any other node", "move-hot-slot")
+	add(p.suffers(oneKey...) && p.hot.Recording != nil, "a recording is played as it is. To try them, make workloads of it "+
+		"with simulate import", "sharded-counter", "divided-key")
 	add(p.suffers(result.ByAllNodes), "no key or slot stands out, and no primary has time to spare", "divided-key",
 		"move-hot-slot", "balance-slots")
 	add(p.suffers(result.ByClient, result.ByProxy, result.ByDatabase, result.ByDisk), "the bottleneck is not the CPU of the nodes",

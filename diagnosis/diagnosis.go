@@ -71,6 +71,13 @@ func comparable(a, b *result.Strategy) bool {
 		alike(a, b, "workload.", ".workers")
 }
 
+// measuresElse reports whether operations are measured over another time around the events of a run. A fault in the
+// warm-up, or a longer run, makes the same errors look fewer.
+func measuresElse(s, ref *result.Strategy) bool {
+	return !s.Idle && ref.Control != nil && len(ref.Control.Marks) > 0 &&
+		!(alike(s, ref, "warmup", "") && alike(s, ref, "duration", ""))
+}
+
 // alike reports whether two strategies change the same of the settings whose path begins and ends so, and in the same
 // way.
 func alike(a, b *result.Strategy, begin, end string) bool {
@@ -150,7 +157,7 @@ func outcome(r *result.Result, s, ref *result.Strategy) result.Outcome {
 		return result.HasProblem
 	case s == ref:
 		return result.NoProblem
-	case strikesElse(s, ref):
+	case strikesElse(s, ref) || measuresElse(s, ref):
 		return result.OtherFault
 	case breaks(s, ref):
 		return result.Worse

@@ -182,3 +182,12 @@ func TestLessDurabilityIsACost(t *testing.T) {
 		t.Errorf("more durability costs %v", got)
 	}
 }
+
+func TestAFaultInTheWarmUpIsNoCure(t *testing.T) {
+	ref := &result.Strategy{Control: &result.Control{Marks: []result.Mark{{Name: "kill", Seconds: 5}}}}
+	hidden := *ref
+	hidden.Changes = map[string]any{"warmup": "8s"}
+	if got := outcome(&result.Result{}, &hidden, ref); got != result.OtherFault {
+		t.Errorf("outcome %q", got)
+	}
+}

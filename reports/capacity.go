@@ -75,7 +75,7 @@ func capacitySections(c *result.Capacity) []section {
 		s.lines = append(s.lines, line{"KEYS", "a sample is simulated; memory and the shares of hot keys are reckoned for all"})
 	}
 	if c.Lost != "" {
-		s.lines = append(s.lines, line{"LOST", c.Lost + ": the limits hold again after the failover"})
+		s.lines = append(s.lines, line{"LOST", c.Lost + ": the limits must hold again after the failover"})
 	}
 	t := text.Table{Keep: 3, Heads: []string{"STRATEGY", "CARRIES", "", "UNTIL", "OUTAGE", "MEMORY", "MACHINES", "A MONTH"}}
 	if c.Vary != "" {

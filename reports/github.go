@@ -39,7 +39,7 @@ func GitHubError(w io.Writer, path string, line int, mistake string) error {
 
 var githubEscapes = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
 
-func githubText(s string) string { return githubEscapes.Replace(s) }
+func githubText(s string) string { return text.Clean(githubEscapes.Replace(s)) }
 
 func githubProperty(s string) string {
 	return strings.NewReplacer(":", "%3A", ",", "%2C").Replace(githubText(s))

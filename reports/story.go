@@ -101,7 +101,7 @@ func behind(o *result.Operation, b *result.Before) string {
 	if b.By != "" {
 		by := text.Capital(text.Clean(b.By))
 		if b.By == o.Command+" of "+o.Key {
-			by = "Another " + text.Clean(b.By)
+			by = "Other calls of " + text.Clean(b.By)
 		}
 		said = append(said, fmt.Sprintf("%s took %s of the wait.", by, text.Micros.Number(b.ByTook)))
 	}

@@ -102,7 +102,7 @@ func columns(r *result.Result, metrics []string) []column {
 			if !unavailable || s.Control == nil {
 				return ""
 			}
-			return text.Micros.Mean(s.Control.Longest)
+			return longestOutage(s.Control)
 		}},
 		{head: "MIGRATION", cell: func(s *result.Strategy) string { took, _ := migrating(s); return took }},
 		{head: "P99 DURING", cell: func(s *result.Strategy) string { _, p99 := migrating(s); return p99 }},

@@ -168,12 +168,20 @@ func limits(s *result.Strategy) string {
 	return text.List(all)
 }
 
+// longestOutage returns how long slots were unavailable: at least so long, if some still are when a run ends.
+func longestOutage(c *result.Control) string {
+	if c.Uncovered > 0 {
+		return "≥ " + text.Micros.Mean(c.Longest)
+	}
+	return text.Micros.Mean(c.Longest)
+}
+
 func unavailable(s *result.Strategy) string {
 	what := "slots"
 	if s.Slotless {
 		what = "keys"
 	}
-	return what + " are unavailable for " + text.Micros.Mean(s.Control.Longest)
+	return what + " are unavailable for " + longestOutage(s.Control)
 }
 
 // served says what a strategy serves, and how fast.
@@ -209,7 +217,7 @@ func works(group []*result.Strategy) (lines []line) {
 		said = strings.TrimSuffix(said, ", no errors") + fmt.Sprintf(", %s at %s", n.ID, text.Percent(n.Utilization))
 	}
 	if first.Control != nil && first.Control.Longest.Mean > 0 {
-		said += ", outage " + text.Micros.Mean(first.Control.Longest)
+		said += ", outage " + longestOutage(first.Control)
 	}
 	price := costs(first)
 	if was := group[0].Latency.P99.Mean; was > 0 && first.Latency.P99.Mean >= muchSlower*was {

@@ -117,3 +117,16 @@ func TestWorseThanBefore(t *testing.T) {
 		t.Errorf("%v, %s", err, b.String())
 	}
 }
+
+func TestAnOutageThatIsNotOver(t *testing.T) {
+	s := &result.Strategy{Control: &result.Control{Longest: result.One(8e6), Uncovered: 5461}}
+	if got := unavailable(s); got != "slots are unavailable for ≥ 8.00 s" {
+		t.Error(got)
+	}
+}
+
+func TestAnnotationsHaveNoControlCharacters(t *testing.T) {
+	if got := githubText("a\x1b[2J\nb"); got != "a [2J%0Ab" {
+		t.Errorf("%q", got)
+	}
+}

@@ -4,27 +4,28 @@ package result
 // metrics time.* do. A time that did not come with every seed is a mean over the N seeds with which it did, and unknown
 // if N is 0.
 type Control struct {
-	PFAIL          Mean   `json:"pfail_us" metric:"time.pfail"`
-	Quorum         Mean   `json:"quorum_us" metric:"time.quorum"`
-	FAIL           Mean   `json:"fail_us" metric:"time.fail"`
-	Scheduled      Mean   `json:"scheduled_us" metric:"time.scheduled"`
-	Election       Mean   `json:"election_us" metric:"time.election"`
-	Won            Mean   `json:"won_us" metric:"time.won"`
-	Owner          Mean   `json:"owner_us" metric:"time.owner"`
-	OK             Mean   `json:"ok_us" metric:"time.ok"`
-	SlotSeconds    Mean   `json:"outage_slot_seconds" metric:"outage.slot_seconds"`
-	Slots          Mean   `json:"outage_slots" metric:"outage.slots"`
-	Longest        Mean   `json:"outage_longest_us" metric:"outage.longest"`
-	Recovery       Mean   `json:"recovery_us" metric:"recovery_time"`
-	Elections      Mean   `json:"elections" metric:"elections"`
-	ElectionsWon   Mean   `json:"elections_won" metric:"elections.won"`
-	Promotions     Mean   `json:"promotions" metric:"promotions"`
-	FullResyncs    Mean   `json:"full_resyncs" metric:"full_resyncs"`
-	PartialResyncs Mean   `json:"partial_resyncs" metric:"partial_resyncs"`
-	LostWrites     Mean   `json:"lost_writes" metric:"lost_writes"`
-	LostKeys       Mean   `json:"lost_keys" metric:"lost_keys"`
-	PrimariesDown  Mean   `json:"primaries_down" metric:"primaries.down"`
-	Marks          []Mark `json:"marks" seeds:"first"` // of the first seed
+	PFAIL          Mean    `json:"pfail_us" metric:"time.pfail"`
+	Quorum         Mean    `json:"quorum_us" metric:"time.quorum"`
+	FAIL           Mean    `json:"fail_us" metric:"time.fail"`
+	Scheduled      Mean    `json:"scheduled_us" metric:"time.scheduled"`
+	Election       Mean    `json:"election_us" metric:"time.election"`
+	Won            Mean    `json:"won_us" metric:"time.won"`
+	Owner          Mean    `json:"owner_us" metric:"time.owner"`
+	OK             Mean    `json:"ok_us" metric:"time.ok"`
+	SlotSeconds    Mean    `json:"outage_slot_seconds" metric:"outage.slot_seconds"`
+	Slots          Mean    `json:"outage_slots" metric:"outage.slots"`
+	Longest        Mean    `json:"outage_longest_us" metric:"outage.longest"`
+	Uncovered      float64 `json:"outage_slots_at_end,omitzero" metric:"slots.uncovered"` // above 0, Longest is a lower bound
+	Recovery       Mean    `json:"recovery_us" metric:"recovery_time"`
+	Elections      Mean    `json:"elections" metric:"elections"`
+	ElectionsWon   Mean    `json:"elections_won" metric:"elections.won"`
+	Promotions     Mean    `json:"promotions" metric:"promotions"`
+	FullResyncs    Mean    `json:"full_resyncs" metric:"full_resyncs"`
+	PartialResyncs Mean    `json:"partial_resyncs" metric:"partial_resyncs"`
+	LostWrites     Mean    `json:"lost_writes" metric:"lost_writes"`
+	LostKeys       Mean    `json:"lost_keys" metric:"lost_keys"`
+	PrimariesDown  Mean    `json:"primaries_down" metric:"primaries.down"`
+	Marks          []Mark  `json:"marks" seeds:"first"` // of the first seed
 }
 
 // A Mark is an event of the scenario, or the first election that was won.

@@ -1,7 +1,7 @@
 // The strategies, a row each: the cells of the text report, with the nodes' CPU and the P99 drawn on common scales.
 function compareStrategies(host, table, runs, chosen, choose) {
   const byName = new Map(runs.map(run => [run.name, run]));
-  const {low, high, ticks} = decadesAround(runs.map(run => run.strategy.latency.p99_us.mean)), width = 150, x = logarithmic(low, high, 12, width - 14);
+  const {low, high, ticks} = decadesAround(runs.flatMap(run => [run.strategy.latency.p99_us.mean, ...run.limit ? [run.limit] : []])), width = 150, x = logarithmic(low, high, 12, width - 14);
   const each = Math.ceil(4 * em() / (ticks.length > 1 ? x(ticks[1]) - x(ticks[0]) : width));
   const scale = picture(width, 1.3 * em(), null, ticks.map((v, i) => i % each ? null : el('text', {x: x(v), y: em(), class: 'soft', 'text-anchor': 'middle'}, short(micros(v)))));
   const busy = runs.some(run => run.busiest().utilization > 0.05); // else the bars would be empty
