@@ -276,7 +276,7 @@ func disturbed(s *result.Strategy) float64 {
 	return s.Errors.Rate + slow
 }
 
-// rank lists the cures that were tried: those that work, by cost, then those that help, by how much, then the others.
+// rank lists the cures that were tried: those that hold, by cost, then those that help, by how much, then the others.
 func rank(a *result.Advice, tried []candidate) {
 	outcomes := []result.Outcome{result.Works, result.Better, result.Helps}
 	of := map[string]*result.Strategy{}
@@ -297,6 +297,8 @@ func rank(a *result.Advice, tried []candidate) {
 		}
 		return len(outcomes)
 	}
+	work := func(c result.Cure) int { return min(1, len(c.Work)) } // a setting alone is the least
+	closed, enough := a.Result.Strategies[0].Closed(), enoughRate(a.Result)
 	slices.SortStableFunc(a.Cures, func(x, y result.Cure) int {
 		s, t := of[x.Name], of[y.Name]
 		switch {
@@ -304,9 +306,15 @@ func rank(a *result.Advice, tried []candidate) {
 			return place(x) - place(y)
 		case x.Outcome == result.Works:
 			return diagnosis.Cheaper(s, t)
+		case x.Outcome == result.Better && closed:
+			faster := cmp.Compare(t.Throughput.Mean, s.Throughput.Mean)
+			if min(s.Throughput.Mean, t.Throughput.Mean) < enough {
+				return faster
+			}
+			return cmp.Or(diagnosis.Cheaper(s, t), work(x)-work(y), faster)
 		}
 		first, second := level(disturbed(s))-level(disturbed(t)), level(t.Throughput.Mean)-level(s.Throughput.Mean)
-		if a.Result.Strategies[0].Closed() { // workers that hang send nothing, so few of their operations fail
+		if closed { // workers that hang send nothing, so few of their operations fail
 			first, second = second, first
 		}
 		return cmp.Or(level(s.Cost.LostWrites)-level(t.Cost.LostWrites), first, second,
@@ -318,6 +326,18 @@ func rank(a *result.Advice, tried []candidate) {
 		}
 	}
 	dropNeedless(a, of)
+}
+
+// enoughRate returns the throughput at which a cure holds if workers send as fast as they can, and so ask for no rate:
+// twice that of the patient, or half that of the best cure.
+func enoughRate(r *result.Result) float64 {
+	best := 0.0
+	for i := range r.Strategies {
+		if s := &r.Strategies[i]; s.Diagnosis.Outcome == result.Better {
+			best = max(best, s.Throughput.Mean)
+		}
+	}
+	return min(2*r.Strategies[0].Throughput.Mean, best/2)
 }
 
 // dropNeedless removes the combinations that do not work, and do no more than their first part.

@@ -29,6 +29,12 @@ kind = "counter"
 key  = "views"
 rate = "130k/s"
 reads = "10/s"`, "sharded-counter", `workload.page-views.shards = 16`},
+		"a counter that is mostly read": {`
+[workload.likes]
+kind  = "counter"
+key   = "likes"
+rate  = "100/s"
+reads = "130k/s"`, "request-coalescing", `coalesce = "wait"`},
 		"a wide tag": {`
 [strategy.wide.workload]
 users.keys = "{user}:%d"
@@ -132,7 +138,7 @@ rate = "120k/s"`, "sharded-counter-and-sharded-counter", "workload.b.shards = 16
 func TestCuresOfScenarios(t *testing.T) {
 	for _, test := range []struct{ file, want string }{
 		{"copies-of-the-hottest", "copies-of-the-hottest"},
-		{"lock-holder-dies", "stampede-lock"},
+		{"lock-holder-dies", "request-coalescing"}, // ten processes are few for the database, and a lock takes commands
 		{"long-script", "shorter-commands"},
 		{"claims/s02-even-keys-scale", "more-primaries"},
 		{"claims/s05-counter-split", "sharded-counter"},
@@ -147,6 +153,7 @@ func TestCuresOfScenarios(t *testing.T) {
 		{"claims/s32-coalescing-flattens-a-spike", "request-coalescing"},
 		{"claims/s40-tags-collapse-a-batch", "split-by-slot"},
 		{"claims/s43-group-by-node", "pipeline-per-node"},
+		{"claims/s45-value-encodings", "compact-values"},
 		{"claims/s50-node-timeout", "shorter-node-timeout"},
 		{"claims/s52-validity-factor", "replicas-and-retries"},
 		{"claims/s54-minority-primary", "longer-node-timeout"},
@@ -157,6 +164,7 @@ func TestCuresOfScenarios(t *testing.T) {
 		{"cases/c06-rate-limit-counter", "sharded-counter"},
 		{"cases/c09-cached-list-of-25-megabytes", "local-cache"},
 		{"cases/c11-ten-thousand-at-once", "spread-burst"},
+		{"cases/c12-pipeline-depth", "deeper-pipelines"},
 		{"cases/c15-crossslot-on-one-shard", "split-by-slot"},
 		{"cases/c17-cluster-slots-costs-a-core", "keep-slot-map"},
 		{"cases/c25-three-ways-for-two-keys", "atomic-migration"},
@@ -164,6 +172,8 @@ func TestCuresOfScenarios(t *testing.T) {
 		{"cases/c61-publish-capacity", "sharded-pubsub"},
 		{"cases/c66-few-connections", "more-proxies"},
 		{"cases/c74-coalescing-proxy", "request-coalescing"},
+		{"cases/c76-four-io-threads", "io-threads"},
+		{"cases/c83-scripts-and-min-replicas", "replicas"},
 	} {
 		t.Run(test.file, func(t *testing.T) {
 			if testing.Short() {
@@ -186,6 +196,7 @@ func TestCuresOfStrategies(t *testing.T) {
 	wantCure(t, "cases/c36-data-too-old", "killed-after-70s", "replicas-of-any-age")
 	wantCure(t, "cases/c54-spare-replica-stays", "redis-3_0_5", "upgrade")
 	wantCure(t, "cases/c79-value-above-the-replicas-buffer", "", "larger-replica-buffer", "full_resyncs == 0")
+	wantCure(t, "cases/c58-idle-gossip", "nodes-100-15s", "rarer-pings", "bus.bytes < 30KB/s")
 }
 
 func wantCure(t *testing.T, file, strategy, want string, keep ...string) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/diagnosis"
 	"hotslot/result"
 	"hotslot/scenarios"
 	"hotslot/sim/client"
@@ -68,7 +69,7 @@ var cures = []cure{
 		return append(p.set(p.copied() && p.hot.Count > 10, "copies = %d", 4*max(1, p.hot.Copies)),
 			p.set(p.copied() && p.hot.Count > 10, "copy_keys = 10")...)
 	}},
-	{"move-hot-slot", append(slices.Clone(oneKey), result.ByBurst), "", func(p *patient) []string {
+	{"move-hot-slot", append(slices.Clone(oneKey), result.ByNode, result.ByBurst), "", func(p *patient) []string {
 		idle, key, b := p.idlest(), p.hotKey(), &p.outcome.Diagnosis.Bottleneck
 		before := max(0, b.FromS-1)
 		return lines(p.settings.Cluster.Gossip && idle != "" && key != "" && !p.fillsNode(),
@@ -165,6 +166,11 @@ var cures = []cure{
 	{"io-threads", append(slices.Clone(busyCPU), result.ByNetwork), "", func(p *patient) []string {
 		return lines(p.settings.Node.IOThreads <= 1, "node.io_threads = 4")
 	}},
+	{"deeper-pipelines", []result.BottleneckKind{result.ByNode, result.ByAllNodes}, "send 16 commands before reading their replies",
+		func(p *patient) []string {
+			quick := 16*p.outcome.Latency.P50 < diagnosis.Patience/10 // each command waits for all of its pipeline
+			return p.set(quick && p.hot.Workers > 0 && p.hot.Think.Mean() == 0 && p.hot.Pipeline < 16, "pipeline = 16")
+		}},
 	{"pipeline-per-node", append(slices.Clone(busyCPU), result.ByClient), "", func(p *patient) []string {
 		can := p.hot.Kind == "batch" && p.hot.Size > 1 && cmp.Or(p.hot.Split, p.settings.Client.Split) != client.SplitNode
 		return append(p.set(can, "split = %q", client.SplitNode), p.set(can, "chunk = 0")...)
@@ -325,6 +331,10 @@ var cures = []cure{
 	{"longer-node-timeout", outages, "", func(p *patient) []string {
 		return lines(p.found("false-failover") && p.settings.Cluster.NodeTimeout.Seconds() < 15, `cluster.node_timeout = "15s"`)
 	}},
+	{"rarer-pings", anything, "be ready for slower failovers", func(p *patient) []string {
+		longer := min(3*p.settings.Cluster.NodeTimeout, time.Minute)
+		return lines(p.misses("bus.") && longer > p.settings.Cluster.NodeTimeout, fmt.Sprintf("cluster.node_timeout = %q", longer))
+	}},
 	{"min-replicas", outages, "", func(p *patient) []string {
 		return lines(p.outcome.Cost.LostWrites > 0 && p.settings.Node.MinReplicasToWrite == 0,
 			"node.min_replicas_to_write = 1", `node.min_replicas_max_lag = "1s"`)
@@ -339,7 +349,8 @@ var cures = []cure{
 			return e.Do == fault.DoPartition && !e.When.Never()
 		})
 		lacking := p.outcome.Diagnosis.Bottleneck.Kind == result.ByFault && (n == 1 || p.found("cluster-down"))
-		return lines(lacking && n <= 2 && !cut, fmt.Sprintf("cluster.replicas = %d", n))
+		noSpare := p.outcome.Errors.Kinds["NOREPLICAS"] > 0 && n == p.settings.Node.MinReplicasToWrite+1
+		return lines((lacking && n <= 2 || noSpare) && !cut, fmt.Sprintf("cluster.replicas = %d", n))
 	}},
 	{"retries", outages, "make writes safe to repeat", func(p *patient) []string {
 		return lines(!p.outcome.Idle && p.settings.Client.Retries < 100, "client.retries = 100", `client.retry_backoff_max = "500ms"`)

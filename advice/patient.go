@@ -38,7 +38,7 @@ func newPatient(settings *scenarios.Settings, s *result.Strategy) *patient {
 	}
 	slow := d.Problems[0] == result.MissesLimits || len(settings.Events) == 0 && s.Errors.Kinds["TIMEOUT"] > 0
 	suspect(!slow || len(settings.Events) > 0, result.ByFault)
-	suspect(slow, result.ByNode)
+	suspect(slow && !s.Idle, result.ByNode)
 	suspect(slow && slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.NIC > n.Utilization }),
 		result.ByNetwork)
 	suspect(slow && p.found("key-above-20-percent", "keys-in-few-slots", "slot-hundreds-of-times-the-keys"), result.BySlot)
@@ -192,7 +192,14 @@ func (p *patient) hotKey() string {
 	if p.hot.Count == 1 && p.hot.KeyPattern != "" && !verbs.MatchString(p.hot.KeyPattern) {
 		return p.hot.KeyPattern
 	}
-	return p.outcome.Diagnosis.Bottleneck.Key
+	const large = 0.25 // of a CPU: too little to be the bottleneck, but the node has time to spare without it
+	b := &p.outcome.Diagnosis.Bottleneck
+	for _, slot := range p.outcome.Slots.Hottest {
+		if b.Kind == result.ByNode && slot.Node == b.Node && slot.CPU >= large {
+			return slot.Key
+		}
+	}
+	return b.Key
 }
 
 // lasting returns a TTL for which a local cache is of use: each process reads a hot key ten times meanwhile.
@@ -241,13 +248,15 @@ func (p *patient) reads() bool {
 	switch p.hot.Kind {
 	case "keys":
 		return slices.ContainsFunc(p.hot.Mix, func(s workloads.Share) bool { return isRead(s.Command) })
-	case "batch":
+	case "batch", "burst":
 		return isRead(p.hot.Command)
+	case "counter":
+		return p.hot.Workers == 0 && p.hot.Reads > p.hot.Rate
 	}
 	return p.hot.Kind == "recorded"
 }
 
 func isRead(name string) bool {
 	c, known := wire.ParseCommand(name)
-	return known && !c.Writes()
+	return known && !c.Writes() && !c.Publishes()
 }

@@ -298,8 +298,8 @@ func change(s, ref *result.Strategy) result.Outcome {
 	return result.Similar
 }
 
-// Cheaper orders strategies that work: below 90%, no writes at risk, least money, fewest machines, no stale reads, no
-// evicted keys, no lost atomicity, fewest further costs, fewest commands.
+// Cheaper orders strategies that work: below 90%, no writes at risk, least money, fewest machines and client
+// processes, no stale reads, no evicted keys, no lost atomicity, fewest further costs, fewest commands.
 func Cheaper(a, b *result.Strategy) int {
 	const samePrice = 1.01 // transfer between zones varies from run to run
 	least := samePrice * min(a.Cost.PricePerMonth, b.Cost.PricePerMonth)
@@ -314,7 +314,7 @@ func Cheaper(a, b *result.Strategy) int {
 		}
 		return []float64{nearLimit, amount[result.BufferedWrites], amount[result.LostDurability],
 			max(least, s.Cost.PricePerMonth), amount[result.Machines],
-			amount[result.StaleReads], amount[result.EvictedKeys], amount[result.LostAtomicity],
+			amount[result.ClientProcesses], amount[result.StaleReads], amount[result.EvictedKeys], amount[result.LostAtomicity],
 			float64(len(s.Diagnosis.Costs)), s.Cost.CommandsPerOp}
 	}
 	return slices.Compare(rank(a), rank(b))
