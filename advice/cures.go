@@ -179,7 +179,7 @@ var cures = []cure{
 		return p.set(len(p.hot.Mix) == 1 && p.hot.Mix[0].Command == "publish", "mix = { spublish = 1.0 }")
 	}},
 	{"spread-burst", []result.BottleneckKind{result.ByBurst, result.ByKey, result.BySlot}, "spread the job over its interval",
-		func(p *patient) []string { return p.set(p.hot.Every > 0, "over = %q", p.hot.Every*3/4) }},
+		func(p *patient) []string { return p.set(!p.hot.Every.IsZero(), "over = %q", p.hot.Every.Mean()*3/4) }},
 	{"smaller-batches", longWork, "", func(p *patient) []string {
 		return lines(p.settings.Client.Chunk == 0 || p.settings.Client.Chunk > 50, "client.chunk = 50")
 	}},

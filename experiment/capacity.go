@@ -285,7 +285,7 @@ func (s *search) timed() bool {
 	settings := &s.strategy.Settings
 	return s.before != nil || len(settings.Events) > 0 ||
 		slices.ContainsFunc(settings.Workloads, func(w scenarios.Workload) bool {
-			return w.Steps != nil || w.Ramp != nil || w.OnOff != nil || w.Every > 0 || w.Recording != nil
+			return w.Steps != nil || w.Ramp != nil || w.OnOff != nil || !w.Every.IsZero() || w.Recording != nil
 		}) ||
 		slices.ContainsFunc(s.limits, func(l scenarios.Threshold) bool {
 			return l.Quantity.Window != (measurement.Window{})

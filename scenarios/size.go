@@ -61,8 +61,8 @@ func (s *Settings) operations() (n float64) {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		perSecond := w.Rate + w.Reads
-		if w.Every > 0 {
-			perSecond += float64(w.Size) / w.Every.Seconds()
+		if w.Every.Mean() > 0 {
+			perSecond += float64(w.Size) / w.Every.Mean().Seconds()
 		}
 		n += perSecond*s.length().Seconds() + w.Replayed(s.length())
 	}

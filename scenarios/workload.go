@@ -184,7 +184,7 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 	switch {
 	case w.Kind == "burst":
 		b.require(t, "every", `"1s"`)
-		b.refuse(w.Over > w.Every && w.Every > 0, t.at("over"),
+		b.refuse(w.Over.Mean() > w.Every.Mean() && !w.Every.IsZero(), t.at("over"),
 			"%v is longer than every. Write at most %v", w.Over, w.Every)
 		return
 	case w.Kind == "recorded":

@@ -109,7 +109,7 @@ func (d sentinelDesign) compare(ctx context.Context, data Data, trials int, r *R
 func (d sentinelDesign) config(seed uint64, gone []float64) cluster.Config {
 	c := loopback(seed, client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}, 0,
 		Settling+time.Duration(len(gone))*watchInterval)
-	c.Costs.Save = watchSave
+	c.Costs.Save = sim.Constant(watchSave)
 	c.Sentinel = sentinel.Config{Quorum: 2, DownAfter: d.downAfter, FailoverTimeout: watchTimeout, ParallelSyncs: 1}
 	for i, ms := range gone {
 		at := sim.Time(Settling + time.Duration(i)*watchInterval)

@@ -27,7 +27,7 @@ type Arrivals struct {
 	draws      sim.Stream
 	increments *sim.Quantiles // nil: constant
 	profile    profile
-	onOff      OnOff
+	onOff      periods
 	burst      burst // instead of all that, where its size is not 0
 }
 
@@ -42,16 +42,18 @@ const (
 // NewArrivals returns the arrivals of an open load.
 func NewArrivals(spec Spec, seed uint64, load int) *Arrivals {
 	a := &Arrivals{draws: sim.NewStream(seed, "load/arrivals").Sub(load)}
+	lengths := sim.NewStream(seed, "load/periods").Sub(load)
 	if spec.Kind == burstKind {
-		a.burst = burst{size: uint64(spec.Size), from: spec.from(spec.Every), every: spec.Every,
-			over: spec.Over}
+		a.burst = burst{uint64(spec.Size), spec.from(spec.Every.Mean()), newPeriods(spec.Every, spec.Over, lengths,
+			func(every, over time.Duration) (_, _ time.Duration) { return min(over, every), every })}
 		return a
 	}
 	mean := 1.0
 	if spec.Arrivals != constantArrivals {
 		a.increments, mean = unitExponential()
 	}
-	a.profile, a.onOff = newProfile(spec, mean), spec.onOff()
+	a.onOff = spec.OnOff.periods(lengths)
+	a.profile = newProfile(spec, mean, &a.onOff)
 	a.enter(0)
 	return a
 }
@@ -81,7 +83,7 @@ func (a *Arrivals) Next() sim.Time {
 //go:noinline
 func (a *Arrivals) Times(times []sim.Time) {
 	n := 0
-	if a.increments != nil && a.onOff.Off == 0 { // a Poisson process, as long as its rate stays
+	if a.increments != nil && a.onOff.begins == nil { // a Poisson process, as long as its rate stays
 		for ; n < len(times); n++ {
 			at, fraction := a.after(uint64(a.increments.At(a.draws.At(a.n))))
 			if at >= a.stretch.until {
@@ -160,15 +162,17 @@ func meanOf(table *sim.Quantiles) float64 {
 	return mean
 }
 
-// burst is size operations at an instant, and again after every, all at once or evenly spread over a time.
+// burst is size operations at an instant, and again in each period, all at once or evenly spread over a time.
 type burst struct {
-	size              uint64
-	from, every, over time.Duration
+	size    uint64
+	from    time.Duration
+	periods periods
 }
 
 // at returns when operation n starts.
 func (b *burst) at(n uint64) sim.Time {
-	hi, lo := bits.Mul64(n%b.size, uint64(b.over))
+	begin, over := b.periods.nth(n / b.size)
+	hi, lo := bits.Mul64(n%b.size, uint64(over))
 	spread, _ := bits.Div64(hi, lo, b.size)
-	return sim.Time(b.from) + sim.Time(n/b.size)*sim.Time(b.every) + sim.Time(spread)
+	return begin.Add(min(b.from+time.Duration(spread), sim.Never.Sub(begin)))
 }

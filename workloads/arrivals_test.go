@@ -121,11 +121,11 @@ func TestProfiles(t *testing.T) {
 			[]window{{0, 2e9, 2000}}},
 		{"nothing, then something", Spec{Steps: []Step{{At: s, Rate: 1000}}},
 			[]window{{0, 1e9, 0}, {1e9, 2e9, 1000}}},
-		{"on and off", Spec{Rate: 1000, OnOff: &OnOff{On: s, Off: 3 * s}},
+		{"on and off", Spec{Rate: 1000, OnOff: onOff(s, 3*s)},
 			[]window{{0, 1e9, 1000}, {1e9, 4e9, 0}, {4e9, 5e9, 1000}, {5e9, 8e9, 0}, {8e9, 9e9, 1000}}},
-		{"on and off with a step", Spec{Rate: 1000, OnOff: &OnOff{On: s, Off: s}, Steps: []Step{{At: 1500e6, Rate: 100}}},
+		{"on and off with a step", Spec{Rate: 1000, OnOff: onOff(s, s), Steps: []Step{{At: 1500e6, Rate: 100}}},
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 0}, {2e9, 3e9, 100}}},
-		{"off until the rate is 0", Spec{Rate: 1000, OnOff: &OnOff{On: s, Off: s}, Steps: []Step{{At: s, Rate: 0}}},
+		{"off until the rate is 0", Spec{Rate: 1000, OnOff: onOff(s, s), Steps: []Step{{At: s, Rate: 0}}},
 			[]window{{0, 1e9, 1000}, {1e9, 99e9, 0}}},
 		{"ramp", Spec{Rate: 0, Ramp: &Ramp{To: 1000, From: s, Over: 4 * s}},
 			[]window{{0, 1e9, 0}, {1e9, 3e9, 500}, {3e9, 5e9, 1500}, {5e9, 6e9, 1000}}},
@@ -156,8 +156,8 @@ func TestProfiles(t *testing.T) {
 func TestNothingForEver(t *testing.T) {
 	for _, spec := range []Spec{
 		{},
-		{Rate: 0, OnOff: &OnOff{On: 1, Off: 1}},
-		{Rate: 0.001, Arrivals: "constant", OnOff: &OnOff{On: 1, Off: math.MaxInt64 - 1}},
+		{Rate: 0, OnOff: onOff(1, 1)},
+		{Rate: 0.001, Arrivals: "constant", OnOff: onOff(1, math.MaxInt64-1)},
 		{Rate: 1, Arrivals: "constant", Steps: []Step{{At: 10, Rate: 0}}},
 	} {
 		a := NewArrivals(spec, 1, 0)
@@ -199,33 +199,57 @@ func TestArrivalsNeverGoBack(t *testing.T) {
 			Arrivals: rapid.SampledFrom([]string{"poisson", "constant"}).Draw(t, "arrivals"),
 			Steps:    []Step{{At: time.Duration(length.Draw(t, "step")), Rate: rate.Draw(t, "rate")}},
 			Ramp:     &Ramp{To: rate.Draw(t, "to"), From: time.Duration(length.Draw(t, "from")), Over: time.Duration(length.Draw(t, "over"))},
-			OnOff:    &OnOff{On: time.Duration(length.Draw(t, "on")), Off: time.Duration(length.Draw(t, "off"))},
+			OnOff:    onOff(time.Duration(length.Draw(t, "on")), time.Duration(length.Draw(t, "off"))),
 		}
-		cycle := sim.Time(spec.OnOff.On + spec.OnOff.Off)
+		cycle := sim.Time(spec.OnOff.On.A + spec.OnOff.Off.A)
 		a := NewArrivals(spec, 1, 0)
 		last := sim.Time(0)
 		for range 1000 {
 			at := a.Next()
-			if at < last || at != sim.Never && at%cycle >= sim.Time(spec.OnOff.On) {
-				t.Fatalf("an operation at %d after one at %d; on for %d of %d", at, last, spec.OnOff.On, cycle)
+			if at < last || at != sim.Never && at%cycle >= sim.Time(spec.OnOff.On.A) {
+				t.Fatalf("an operation at %d after one at %d; on for %d of %d", at, last, spec.OnOff.On.A, cycle)
 			}
 			last = at
 		}
 	})
 }
 
-// A clock that stops while a load is off and the time that it shows are
-// each other's inverse while the load is on.
+func onOff(on, off time.Duration) *OnOff { return &OnOff{sim.Constant(on), sim.Constant(off)} }
+
+// The clock of a load and the time of the run are each other's inverse while the load is on.
 func TestOnOffClock(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		length := rapid.Int64Range(1, 1000)
-		o := OnOff{On: time.Duration(length.Draw(t, "on")), Off: time.Duration(length.Draw(t, "off"))}
-		shown := sim.Time(rapid.Int64Range(0, 1e15).Draw(t, "shown"))
-		at := o.time(shown)
-		if phase := at % sim.Time(o.On+o.Off); phase >= sim.Time(o.On) || o.clock(at) != shown {
-			t.Fatalf("%+v: %d on the clock is %d, when the clock shows %d", o, shown, at, o.clock(at))
+		o := onOff(time.Duration(length.Draw(t, "on")), time.Duration(length.Draw(t, "off")))
+		if rapid.Bool().Draw(t, "random") {
+			o.On.Shape, o.Off.Shape = sim.ShapeExponential, sim.ShapeExponential
+		}
+		p, shown := o.periods(sim.NewStream(1, "test")), sim.Time(rapid.Int64Range(0, 1e15).Draw(t, "shown"))
+		if at := p.time(shown); p.clock(at) != shown || p.clock(at+1) != shown+1 {
+			t.Fatalf("%+v: %d on the clock is %d, when the clock shows %d", o, shown, at, p.clock(at))
 		}
 	})
+}
+
+func TestBurstsAtRandomIntervals(t *testing.T) {
+	const bursts = 2 * periodsMax
+	a := NewArrivals(Spec{Kind: "burst", Size: 2, Every: sim.Exponential(time.Second), Over: sim.Exponential(time.Second)}, 1, 0)
+	var began, last sim.Time
+	long := 0
+	for range bursts {
+		first, second := a.Next(), a.Next()
+		if first < last || second < first {
+			t.Fatalf("%v and %v follow %v", first, second, last)
+		}
+		if first.Sub(began) > time.Second {
+			long++
+		}
+		began, last = first, second
+	}
+	mean, share := began.Sub(0).Seconds()/bursts, float64(long)/bursts
+	if math.Abs(mean-1) > 0.05 || math.Abs(share-1/math.E) > 0.03 {
+		t.Errorf("intervals of %.3f s, %.3f of them above the mean", mean, share)
+	}
 }
 
 func TestBurstArrivals(t *testing.T) {
@@ -240,7 +264,7 @@ func TestBurstArrivals(t *testing.T) {
 		{&beginning, 0, []sim.Time{0, 0, 0, 10, 10, 10, 20}},
 		{&later, 9, []sim.Time{3, 6, 9, 13, 16, 19, 23}},
 	} {
-		a := NewArrivals(Spec{Kind: "burst", Size: 3, Every: 10, From: tt.from, Over: tt.over}, 1, 0)
+		a := NewArrivals(Spec{Kind: "burst", Size: 3, Every: sim.Constant(10), From: tt.from, Over: sim.Constant(tt.over)}, 1, 0)
 		for n, want := range tt.want {
 			if got := a.Next(); got != want {
 				t.Errorf("from %v over %d: operation %d at %d, want %d", tt.from, tt.over, n, got, want)
@@ -252,8 +276,8 @@ func TestBurstArrivals(t *testing.T) {
 func TestNextDoesNotAllocate(t *testing.T) {
 	for _, spec := range []Spec{
 		{Rate: 1e6},
-		{Rate: 1e6, OnOff: &OnOff{On: 1e5, Off: 1e5}, Ramp: &Ramp{To: 10, Over: 1e6}},
-		{Kind: "burst", Size: 10, Every: 10},
+		{Rate: 1e6, OnOff: onOff(1e5, 1e5), Ramp: &Ramp{To: 10, Over: 1e6}},
+		{Kind: "burst", Size: 10, Every: sim.Constant(10)},
 	} {
 		a := NewArrivals(spec, 1, 0)
 		if got := testing.AllocsPerRun(1000, func() { a.Next() }); got != 0 {

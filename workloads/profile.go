@@ -3,7 +3,6 @@ package workloads
 import (
 	"cmp"
 	"math"
-	"math/bits"
 	"slices"
 	"sort"
 	"time"
@@ -34,10 +33,10 @@ type stretch struct {
 const rampStairs = 256
 
 // newProfile returns the profile of spec for increments of a given mean.
-func newProfile(spec Spec, mean float64) profile {
+func newProfile(spec Spec, mean float64, onOff *periods) profile {
 	var p profile
 	for _, step := range spec.rates() {
-		at := spec.onOff().clock(sim.Time(step.At))
+		at := onOff.clock(sim.Time(step.At))
 		p = append(p, change{at, gap(step.Rate, mean)})
 	}
 	return p
@@ -102,27 +101,4 @@ func (p profile) at(t sim.Time) stretch {
 		t = until
 	}
 	return stretch{sim.Never, sim.Never, 0}
-}
-
-// clock returns how much of the time before t is on.
-func (o OnOff) clock(t sim.Time) sim.Time {
-	if o.Off == 0 {
-		return t
-	}
-	on, cycle := sim.Time(o.On), sim.Time(o.On+o.Off)
-	return t/cycle*on + min(t%cycle, on)
-}
-
-// time returns when the clock shows t, or sim.Never if that is too far away. At
-// the end of an on it is the beginning of the next.
-func (o OnOff) time(t sim.Time) sim.Time {
-	if o.Off == 0 || t == sim.Never {
-		return t
-	}
-	on := sim.Time(o.On)
-	hi, off := bits.Mul64(uint64(t/on), uint64(o.Off))
-	if hi > 0 || off > uint64(sim.Never-t) {
-		return sim.Never
-	}
-	return t + sim.Time(off)
 }

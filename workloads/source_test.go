@@ -40,7 +40,7 @@ func everyKind() map[string]Spec {
 		}),
 		"keys, profile": with(products, func(s *Spec) {
 			s.Steps, s.Ramp = []Step{{At: 3e8, Rate: 50}}, &Ramp{To: 9000, From: 1e8, Over: 1e8}
-			s.OnOff = &OnOff{On: 2e7, Off: 1e7}
+			s.OnOff = onOff(2e7, 1e7)
 		}),
 		"keys, sequential": with(products, func(s *Spec) { s.Popularity = Popularity{Kind: "sequential"} }),
 		"batch":            mget,
@@ -52,7 +52,7 @@ func everyKind() map[string]Spec {
 		"batch, fields": with(mget, func(s *Spec) {
 			s.KeyPattern, s.Fields, s.Size = "{u:%d}:%f", []string{"a", "b", "c"}, 3
 		}),
-		"burst": {Kind: "burst", KeyPattern: "{job}:%d", Count: 300, Command: "set", Size: 100, Every: 1e9},
+		"burst": {Kind: "burst", KeyPattern: "{job}:%d", Count: 300, Command: "set", Size: 100, Every: sim.Constant(1e9)},
 	}
 }
 

@@ -71,8 +71,8 @@ type Spec struct {
 	Size       int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys of an operation; burst: operations of a burst"`
 	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"keys by popularity (random), with consecutive numbers (given), or with these shuffled"`
 
-	Every time.Duration `toml:"every" range:"above 0" only:"burst" about:"interval between bursts"`
-	Over  time.Duration `toml:"over" only:"burst" about:"time over which the operations of a burst are spread; else all come at once"`
+	Every sim.Distribution `toml:"every" range:"above 0" only:"burst" about:"interval between bursts, or a distribution"`
+	Over  sim.Distribution `toml:"over" only:"burst" about:"time over which the operations of a burst are spread, or a distribution; else all come at once"`
 
 	// Kind recorded: the commands of a recording, when they came, or at Rate where that is
 	// given. Recording is File, read and checked.
@@ -166,8 +166,8 @@ type Ramp struct {
 
 // OnOff lets operations come for On and stay away for Off, again and again. The rate is that during On.
 type OnOff struct {
-	On  time.Duration `toml:"on" range:"above 0" about:"duration of each period with operations"`
-	Off time.Duration `toml:"off" about:"duration of each pause in between"`
+	On  sim.Distribution `toml:"on" range:"above 0" about:"duration of each period with operations, or a distribution"`
+	Off sim.Distribution `toml:"off" about:"duration of each pause in between, or a distribution"`
 }
 
 // from returns when a burst or a replay begins, if the file says so.
@@ -196,14 +196,6 @@ func (s Spec) division(primaries int) slots.Division {
 		return slots.Division{}
 	}
 	return slots.Division{Primaries: primaries, By: s.By}
-}
-
-// onOff returns when operations come; the zero value is always.
-func (s Spec) onOff() OnOff {
-	if s.OnOff == nil {
-		return OnOff{}
-	}
-	return *s.OnOff
 }
 
 // popularity returns how often each number is asked for: a burst writes its keys one after another.

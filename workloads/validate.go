@@ -117,9 +117,9 @@ func (s Spec) checkBurst() error {
 	switch {
 	case s.Size < 1:
 		return fmt.Errorf("a burst of %d operations", s.Size)
-	case s.Every <= 0:
+	case s.Every.Mean() <= 0:
 		return fmt.Errorf("a burst every %v", s.Every)
-	case s.Over < 0 || s.Over > s.Every:
+	case s.Over.Mean() < 0 || s.Over.Mean() > s.Every.Mean():
 		return fmt.Errorf("a burst over %v: must be from 0 to the %v until the next", s.Over, s.Every)
 	case s.Copies > 1:
 		return errors.New("bursts have no copies")
@@ -144,7 +144,7 @@ func (s Spec) checkRates() error {
 			checkNotBefore("a ramp", r.From, 0), checkNotBefore("length of a ramp", r.Over, 0))
 	}
 	if o := s.OnOff; o != nil {
-		errs = append(errs, checkNotBefore("on", o.On, 1), checkNotBefore("off", o.Off, 0))
+		errs = append(errs, checkNotBefore("on", o.On.Mean(), 1), checkNotBefore("off", o.Off.Mean(), 0))
 	}
 	return errors.Join(errs...)
 }

@@ -32,7 +32,7 @@ func TestInvalidSpecs(t *testing.T) {
 			[]string{"step is +Inf", "a step at -1ns"}},
 		{counter, func(s *Spec) { s.Ramp = &Ramp{-1, -1, -1} },
 			[]string{"leads to is -1", "a ramp at -1ns", "length of a ramp at -1ns"}},
-		{counter, func(s *Spec) { s.OnOff = &OnOff{0, -1} }, []string{"on at 0s", "off at -1ns"}},
+		{counter, func(s *Spec) { s.OnOff = onOff(0, -1) }, []string{"on at 0s", "off at -1ns"}},
 
 		{products, func(s *Spec) { s.KeyPattern = "%x" }, []string{"after % must come"}},
 		{products, func(s *Spec) { s.KeyPattern = "p:%t:%f" },
@@ -55,8 +55,8 @@ func TestInvalidSpecs(t *testing.T) {
 			[]string{"70000 keys of a batch, copies included"}},
 
 		{burst, func(s *Spec) { s.Size = 0 }, []string{"burst of 0"}},
-		{burst, func(s *Spec) { s.Every = 0 }, []string{"every 0s"}},
-		{burst, func(s *Spec) { s.Over = 2e9 }, []string{"over 2s"}},
+		{burst, func(s *Spec) { s.Every.A = 0 }, []string{"every 0s"}},
+		{burst, func(s *Spec) { s.Over.A = 2e9 }, []string{"over 2s"}},
 		{burst, func(s *Spec) { s.Copies = 2 }, []string{"no copies"}},
 	} {
 		spec := with(tt.spec, tt.change)

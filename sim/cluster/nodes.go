@@ -123,7 +123,7 @@ func (cl *Cluster) enableTimers(shared *node.Shared) {
 	if cl.Shape.Sentinels > 0 {
 		c.Sentinel.Sentinels = cl.Shape.Sentinels
 		shared.Sentinels = &sentinel.Env{Config: c.Sentinel, Seed: c.Seed, Servers: cl.Shape.Nodes(),
-			Save: c.Costs.Save}
+			Save: c.Costs.Save.At}
 	}
 	shared.Timers = true
 	if c.Placement.Cores > 0 {

@@ -90,7 +90,7 @@ func (mb *member) carryOutGossip(at sim.Time) sim.Time {
 	at = at.Add(time.Duration(o.Built+o.Taken)*c.BusMessage + time.Duration(o.Entries+o.TakenEntries)*c.BusEntry +
 		time.Duration(o.Copies)*c.BusCopy + time.Duration(o.TakenCopies)*c.BusPublish)
 	if o.Saved {
-		at = at.Add(c.Save + mb.disk.slower)
+		at = at.Add(mb.saving(at) + mb.disk.slower)
 	}
 	mb.usage.busWork(began, at)
 	if o.Uneventful > 0 { // a cycle reads each, and another one sends it
@@ -109,6 +109,11 @@ func (mb *member) carryOutGossip(at sim.Time) sim.Time {
 	}
 	o.Reset()
 	return at
+}
+
+// saving returns how long it takes to write the node's configuration to disk at an instant.
+func (h *host) saving(at sim.Time) time.Duration {
+	return h.Costs.Save.At(sim.NewStream(h.Seed, "node/save").Sub(int(h.id)).At(uint64(at)))
 }
 
 // updateRefusals notes which commands the node refuses by what the State believes now.

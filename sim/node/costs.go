@@ -68,7 +68,7 @@ type Costs struct {
 	Connect, Accept time.Duration
 	// Save is the cost of writing nodes.conf to disk for good, which nothing is sent
 	// before that depends on it (clusterSaveConfig with fsync).
-	Save time.Duration
+	Save sim.Distribution
 	// Append is the cost of adding a write to the append-only file, beside that of the bytes, and CopyPage that of the
 	// first write to a page of memory that a child shares.
 	Append, CopyPage time.Duration
@@ -153,7 +153,7 @@ func redis7015() Costs {
 		Monitor: 2300, MonitorCopy: 400,
 		Cron: 60 * time.Microsecond, CronNode: 500, BusMessage: 18 * time.Microsecond, BusEntry: 350,
 		BusCopy: 1300, BusPublish: 1900,
-		Save: 600 * time.Microsecond, Append: 900, CopyPage: 2 * time.Microsecond,
+		Save: sim.Constant(600 * time.Microsecond), Append: 900, CopyPage: 2 * time.Microsecond,
 		Moved: 3400, DumpElement: 1200, RestoreElement: 740,
 		Connect: 50 * time.Microsecond, Accept: 20 * time.Microsecond, TimerSlack: 270 * time.Microsecond}
 	c.Costs = keyspace.Costs{Evict: 1400, EvictSample: 150, Expire: 1900, FreeLong: 500,
@@ -230,7 +230,7 @@ type CostSpec struct {
 	Memory       *time.Duration              `toml:"memory" about:"part of a command's time for memory access to each key, which prefetching saves"`
 	HandOver     *time.Duration              `toml:"hand_over" about:"passing a connection to an I/O thread, or taking it back"`
 	ShareOut     *time.Duration              `toml:"share_out" about:"reading from or writing to a connection by the I/O threads of Redis 6 and 7"`
-	Save         *time.Duration              `toml:"save" about:"writing nodes.conf to disk"`
+	Save         *sim.Distribution           `toml:"save" about:"writing nodes.conf to disk, or a distribution"`
 	Append       *time.Duration              `toml:"append" about:"a write that is added to the append-only file"`
 	CopyPage     *time.Duration              `toml:"copy_page" about:"the first write to a page of memory while a forked process shares it"`
 	Scan         *time.Duration              `toml:"scan" about:"a pass over all slots, for CLUSTER SLOTS and similar commands"`
@@ -254,7 +254,7 @@ func (s CostSpec) Resolve() (Costs, error) {
 	}
 	for _, x := range []struct{ to, from *time.Duration }{{&c.Cycle, s.Cycle}, {&c.Cron, s.Cron},
 		{&c.CronNode, s.CronNode}, {&c.BusMessage, s.BusMessage}, {&c.BusEntry, s.BusEntry}, {&c.BusCopy, s.BusCopy},
-		{&c.BusPublish, s.BusPublish}, {&c.Save, s.Save}, {&c.Append, s.Append}, {&c.CopyPage, s.CopyPage},
+		{&c.BusPublish, s.BusPublish}, {&c.Append, s.Append}, {&c.CopyPage, s.CopyPage},
 		{&c.Feed, s.Feed}, {&c.Connect, s.Connect},
 		{&c.Accept, s.Accept}, {&c.LazyFree, s.LazyFree}, {&c.Evict, s.Evict}, {&c.EvictSample, s.EvictSample},
 		{&c.Expire, s.Expire}, {&c.Monitor, s.Monitor}, {&c.MonitorCopy, s.MonitorCopy}, {&c.Parse, s.Parse},
@@ -268,6 +268,7 @@ func (s CostSpec) Resolve() (Costs, error) {
 			replace(&e.Far, s.FarElement)
 		}
 	}
+	replace(&c.Save, s.Save)
 	if s.Move != nil {
 		c.Move = picoseconds(*s.Move)
 	}
@@ -345,7 +346,7 @@ func (s CostSpec) tabulate(d sim.Distribution) *sim.Quantiles {
 }
 
 // replace sets a cost if a scenario gives it.
-func replace(cost, given *time.Duration) {
+func replace[T any](cost, given *T) {
 	if given != nil {
 		*cost = *given
 	}

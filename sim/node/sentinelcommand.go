@@ -35,7 +35,7 @@ func (mb *member) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
 		mb.passOn(m.From, l)
 		answer.Kind = sentinel.Published
 	case sentinel.ReplicaOf:
-		return mb.replicaOf(at, l.Primary).Add(mb.Costs.Save) // CONFIG REWRITE
+		return mb.replicaOf(at, l.Primary).Add(mb.saving(at)) // CONFIG REWRITE
 	}
 	mb.writeTo(m.From, uint8(m.Conn), answer)
 	return at

@@ -48,7 +48,7 @@ type Env struct {
 	Servers int
 	// Save is how long it takes to write a Sentinel's configuration to disk, for which the
 	// process waits (sentinelFlushConfig).
-	Save time.Duration
+	Save func(draw uint64) time.Duration // nil: no time
 	Messages
 }
 

@@ -171,4 +171,10 @@ func (s *State) happened(kind wire.EventKind, about slots.Owner, a, b int64) {
 }
 
 // save writes the configuration to disk (sentinelFlushConfig).
-func (s *State) save() { s.setClock(s.out.At.Add(s.env.Save)) }
+func (s *State) save() {
+	if s.env.Save == nil {
+		return
+	}
+	draw := sim.NewStream(s.env.Seed, "sentinel/save").At(uint64(s.out.At))
+	s.setClock(s.out.At.Add(s.env.Save(draw)))
+}
