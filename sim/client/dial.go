@@ -233,6 +233,9 @@ func (c *connections) connectForNext(at sim.Time, number int) {
 // HungUp closes the idle connections of a process to a node whose host has reset them. Busy ones fail with their
 // command.
 func (c *Client) HungUp(at sim.Time, process int, node sim.ActorID) {
+	if int(node) >= c.Nodes() {
+		return // a Sentinel, to which there is no pool
+	}
 	p := &c.conns.pools[c.conns.pool(uint16(process), node)]
 	lost := p.free
 	p.free = nil

@@ -89,6 +89,13 @@ func (c *Config) moves() bool {
 	return c.Shape.By == slots.HashSlots && slices.ContainsFunc(c.Events, fault.Event.Moves)
 }
 
+// assignsSlots reports whether a node may get slots without their keys.
+func (c *Config) assignsSlots() bool {
+	return slices.ContainsFunc(c.Events, func(e fault.Event) bool {
+		return e.Do == fault.DoClaim || e.Do == fault.DoAddSlots
+	})
+}
+
 // rules returns how the version of the run differs from others.
 func (c *Config) rules() gossip.Rules {
 	rules, _, _ := gossip.Version(c.Version)

@@ -25,7 +25,8 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 		WaitTimeout: c.Client.WaitTimeout, Standalone: c.Shape.By != slots.HashSlots,
 		WritesSeen: c.inFront()}
 	shared.Keys = &keyspace.Keys{Dataset: c.Keys, Costs: &c.Costs.Costs, Memory: c.Node.Memory, Seed: c.Seed,
-		SlotsMove: c.moves(), LazyFree: rules.LazyFlush, EvictsWithoutTimeLimit: rules.EvictsWithoutTimeLimit,
+		SlotsMove: c.moves() || c.assignsSlots(),
+		LazyFree:  rules.LazyFlush, EvictsWithoutTimeLimit: rules.EvictsWithoutTimeLimit,
 		OneTable: !rules.KeysScattered}
 	m := rules.Memory
 	shared.Keys.Overhead = keyspace.Overhead{Key: m.Key, TTL: m.TTL, Tabled: [...]int64{keyspace.Hash: m.Hash, keyspace.List: 3,
