@@ -60,7 +60,7 @@ func BenchmarkKinds(b *testing.B) {
 }
 
 func measureKind(b *testing.B, file, strategy string) {
-	const rate, turns = 90_000, 3 // operations per second of most of them
+	const rate, turns = 90_000, 7 // operations per second of most of them
 	const never = time.Duration(math.MaxInt64)
 	least, short, long, few, many := never, never, never, 0, 0
 	for range turns {
