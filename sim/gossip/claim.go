@@ -16,12 +16,27 @@ func (cl *cluster) claimOf(node slots.Owner) *Claim {
 
 // agrees reports whether a claim is equal to the slots of a node in the table.
 func (cl *cluster) agrees(node slots.Owner, c *Claim) bool {
-	if cl.peer[node].claim == c {
+	mine := cl.peer[node].claim
+	if mine == c {
 		return true
 	}
-	if *cl.claimOf(node) != *c {
+	if mine != nil && *mine != *c || mine == nil && !cl.matches(node, c) {
 		return false
 	}
 	cl.peer[node].claim = c // so that the next comparison is one of pointers
+	return true
+}
+
+// matches compares a claim with the table, slot by slot. It makes no set of the node's slots: one for each pair of
+// nodes takes a gigabyte when 330 of 1,000 primaries fail.
+func (cl *cluster) matches(node slots.Owner, c *Claim) bool {
+	if c.Len() != int(cl.peer[node].owned) {
+		return false
+	}
+	for slot := range c.All {
+		if cl.table[slot] != node {
+			return false
+		}
+	}
 	return true
 }

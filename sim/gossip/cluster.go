@@ -107,8 +107,9 @@ func (r *ranges) end() {
 // newerOwner returns the owner of the first slot that a packet claims though another node than its sender owns
 // it with a larger configEpoch; slots.None if there is no such slot.
 func (cl *cluster) newerOwner(p *Packet) slots.Owner {
-	for slot := range p.Claim.Without(cl.claimOf(p.Sender)).All {
-		if owner := cl.table[slot]; !cl.isUnclaimed(slot) && cl.peer[owner].epoch > p.ConfigEpoch {
+	for slot := range p.Claim.All {
+		owner := cl.table[slot]
+		if owner != p.Sender && !cl.isUnclaimed(slot) && cl.peer[owner].epoch > p.ConfigEpoch {
 			return owner
 		}
 	}
