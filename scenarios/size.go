@@ -16,7 +16,7 @@ const (
 	simulatedKeysMax = 50_000_000 // of a workload; of more, a sample is simulated
 )
 
-// SampleAbove lets a sample stand for the keys of each workload that has more than some. If slots migrate, each key
+// SampleAbove takes a sample of the keys of each workload that has more than some. If slots migrate, each key
 // takes its time, so all are simulated.
 func (s *Settings) SampleAbove(keys int) {
 	if slices.ContainsFunc(s.Events, fault.Event.Moves) {

@@ -1,6 +1,6 @@
 package sim
 
-// Whoever has many messages at a time does one step for all of them, and then the next. Such short loops keep their
+// These functions do one step for many messages, before the next step begins. Such short loops keep their
 // state in registers, and wait for the memory of many messages at once. Those that call other functions are marked
 // noinline: by the build's profile the compiler inlines what a hot function calls, but only one level deep.
 

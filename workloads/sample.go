@@ -10,7 +10,7 @@ import (
 // sampleKeys is how many keys stand for a larger number: 61 in each slot.
 const sampleKeys = 1_000_000
 
-// SampleAbove lets a sample stand for the keys if there are more than some. Keys stay as they are if the first ones are
+// SampleAbove takes a sample of the keys if there are more than some. Keys stay as they are if the first ones are
 // unlike the others: smaller, or with only some of the tags.
 func (s *Spec) SampleAbove(keys int) {
 	fields := max(1, len(s.Fields))

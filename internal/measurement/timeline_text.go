@@ -12,7 +12,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// kinds has a row for each kind of event: the names of its numbers A, B and C ("_" hides one), and its text. Faults are
+// kinds lists for each kind of event the names of its numbers A, B and C ("_" hides one), and its text. Faults are
 // in plain words, the rest is as in the log of Redis 7.0 (cluster.c, replication.c, sentinel.c), with the names of
 // nodes. See field for what braces stand for.
 var kinds = [wire.EventKinds]struct{ numbers, text string }{

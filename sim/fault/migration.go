@@ -13,7 +13,7 @@ import (
 // joinPoll is how often redis-cli looks whether nodes have heard of each other (clusterManagerWaitForClusterJoin).
 const joinPoll = time.Second
 
-// moveSlots lets an operator move slots as an event wants it.
+// moveSlots starts the slot migration of an event.
 func (s *Schedule) moveSlots(now sim.Time, event int) {
 	e := &s.Events[event]
 	t := &operator.Task{Event: e.Name, Number: event, Method: operator.Method(e.Do), Tool: e.Tool, Pace: e.Pace,

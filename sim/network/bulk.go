@@ -61,7 +61,7 @@ func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
 }
 
 // StreamAll does what Stream does for parts that want no answer and leave at the instants of their envelopes.
-// Each has its lag in Wait.
+// It reads the lag of each from Wait.
 //
 //go:noinline
 func (n *Network) StreamAll(from, to sim.ActorID, list []wire.Envelope) {

@@ -79,7 +79,7 @@ type Costs struct {
 	// Shape is how the cost of a command varies around its mean: constant or
 	// exponential.
 	Shape sim.Shape
-	// Drawn has the distribution of Base for commands that have one of their own. Shape does not apply to them.
+	// Drawn is the distribution of Base for commands that have one of their own. Shape does not apply to them.
 	Drawn [wire.Commands]*sim.Quantiles
 }
 
