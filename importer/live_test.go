@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -11,6 +12,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
@@ -34,21 +36,28 @@ func await(t *testing.T, text, port string, command ...string) {
 	}
 }
 
-// freePort returns a port that nobody listens on.
-func freePort(t *testing.T) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
+// givenPorts are those that freePort has returned. Their servers may not listen yet.
+var givenPorts sync.Map
+
+// freePort returns a port that nobody listens on. It is below those that the kernel gives to outgoing connections.
+func freePort() string {
+	for {
+		port := strconv.Itoa(20000 + rand.IntN(10000))
+		if _, given := givenPorts.LoadOrStore(port, true); given {
+			continue
+		}
+		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil {
+			l.Close()
+			return port
+		}
 	}
-	defer l.Close()
-	return strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
 }
 
 // cluster starts two primaries on loopback, and returns their ports.
 func cluster(t *testing.T, server string) (ports []string) {
 	var buses []string
 	for i := range 2 {
-		ports, buses = append(ports, freePort(t)), append(buses, freePort(t))
+		ports, buses = append(ports, freePort()), append(buses, freePort())
 		c := exec.Command(server, "--bind", "127.0.0.1", "--port", ports[i], "--cluster-port", buses[i], "--cluster-enabled", "yes",
 			"--cluster-node-timeout", "20000", "--save", "", "--dir", t.TempDir(), "--requirepass", password)
 		if err := c.Start(); err != nil {
