@@ -327,6 +327,8 @@ func TestHotByTools(t *testing.T) {
 	even, uneven := served("1", 10_000)+served("2", 10_000), served("1", 30_000)+served("2", 10_000)
 	for _, tt := range []struct{ nodes, info, tool, want string }{
 		{nodes, even, "key\nb\ndb\n0\nqps\n400\n", "20% of them for b (slot 3300)"},
+		{nodes, even, `[{"key":"b","db":0,"qps":400},{"key":"c","db":0,"qps":9}]`, "20% of them for b (slot 3300)"},
+		{nodes, even, "1) 1# \"key\" => \"b\"\n   2# \"db\" => (integer) 0\n   3# \"qps\" => (integer) 400\n", "20% of them for b (slot 3300)"},
 		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", ""}, // one interruption
 		{nodes, served("1", 1e6) + served("2", 1e6), "7\nkey-count\n1\ncpu-usec\n1001000\n", "25% of them in slot 7"},
 		{nodes, uneven, "tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nb\n9\n", "50% of them for b (slot 3300)"},

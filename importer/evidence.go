@@ -36,7 +36,7 @@ type Evidence struct {
 	scrapes   map[scrape]*info
 	watched   map[string]*Server // by instance, of monitoring systems
 	stored    dataset            // by MEMORY STATS
-	gauges    map[string]map[float64]gauge
+	gauges    map[string]map[string]gauge
 	myself    map[string]string    // by file or prompt: id of the node that answered
 	table     *migration.SlotUsage // that somebody has written for a plan, …
 	tableErr  error                // … and what is wrong with it, which matters to no import
@@ -51,7 +51,7 @@ func NewEvidence() *Evidence {
 	return &Evidence{SlotStats: map[int]map[string]float64{}, BigKeys: map[string]BigKey{}, SlowKeys: map[string]string{},
 		Config: map[string][]string{}, Benchmarks: map[wire.Command]float64{}, Histogram: map[string]Calls{},
 		Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrape]*info{}, watched: map[string]*Server{},
-		myself: map[string]string{}, gauges: map[string]map[float64]gauge{}}
+		myself: map[string]string{}, gauges: map[string]map[string]gauge{}}
 }
 
 // refuse notes why a source tells nothing. That is an error if no other one does.

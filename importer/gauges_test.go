@@ -79,3 +79,39 @@ func TestCloudWatch(t *testing.T) {
 		t.Errorf("without metrics: %v; notes %q", err, e.Notes)
 	}
 }
+
+// Each of these answers says that one node is 20% busy with 1,000 reads a second.
+func TestCloudWatchHoweverItWasAsked(t *testing.T) {
+	const (
+		both    = `"2026-12-01T00:05:00Z", "2026-12-01T00:00:00Z"`
+		python  = `"2026-12-01 00:05:00+00:00", "2026-12-01 00:00:00+00:00"`
+		earlier = `1796082900, 1.7960826E9`
+	)
+	series := func(label, times string, value int) string {
+		return fmt.Sprintf(`{"Id": "m", "Label": %q, "Timestamps": [%s], "Values": [%d, %[3]d]}`, label, times, value)
+	}
+	cpu, reads := series("EngineCPUUtilization Average", both, 20), series("GetTypeCmds Sum", both, 300_000)
+	for form, all := range map[string][]string{
+		"two statistics": {cpu, reads},
+		"the other two":  {series("EngineCPUUtilization Sum", both, 100), series("GetTypeCmds Average", both, 60_000)},
+		"also extremes":  {series("EngineCPUUtilization Maximum", both, 90), cpu, reads, series("GetTypeCmds Minimum", both, 1)},
+		"two periods":    {series("EngineCPUUtilization Average 300", both, 20), series("GetTypeCmds Sum 3600", "1796083200", 3_600_000)},
+		"two pages":      {cpu, reads, series("EngineCPUUtilization Average", earlier, 20), series("GetTypeCmds Sum", earlier, 300_000)},
+		"from Python":    {cpu, series("GetTypeCmds Sum", python, 300_000)},
+		"all dimensions": {series("AWS/ElastiCache shop-001 0001 EngineCPUUtilization", both, 20), series("shop-001 GetTypeCmds", both, 300_000)},
+	} {
+		e, err := read(t, `{"MetricDataResults": [`+strings.Join(all, ",")+"]}")
+		if err != nil {
+			t.Errorf("%s: %v", form, err)
+			continue
+		}
+		l := e.Nodes[0].Load
+		if got := fmt.Sprintf("%d %.2f %.0f", len(e.Nodes), l.CPU, l.Rate()); got != "1 0.20 1000" {
+			t.Errorf("%s: nodes, CPU and rate are %s", form, got)
+		}
+	}
+	_, err := read(t, `{"MetricDataResults": [`+series("GetTypeCmds", `"noon"`, 1)+"]}")
+	if err == nil || !strings.Contains(err.Error(), "0:1: CloudWatch: a time") {
+		t.Errorf("without times: %v", err)
+	}
+}
