@@ -13,8 +13,13 @@ import (
 func (d *Draft) client(p *page) {
 	e := d.Evidence
 	p.table("network")
+	sockets := 0.0 // microseconds of a process for each command
 	if e.Local() && d.Measured {
-		p.text("one_way", fmt.Sprintf("lognormal(%s, %s)", micros(wakeUp+d.Costs.Request*otherEnd), micros(wakeUpTail)),
+		way := d.Costs.Request * otherEnd
+		if d.chargesClients() {
+			sockets, way = 2*way, 0
+		}
+		p.text("one_way", fmt.Sprintf("lognormal(%s, %s)", micros(wakeUp+way), micros(wakeUpTail+way)),
 			"clients use loopback; as measured on other machines")
 	} else if trip := e.roundTrip(); trip > 0 {
 		way := max(1, (trip-d.Costs.Request)/2)
@@ -34,10 +39,13 @@ func (d *Draft) client(p *page) {
 	if known, real := d.library(); known != "" {
 		p.text("library", known, "CLIENT LIST: "+real)
 	}
+	if sockets > 0 {
+		p.text("cpu_per_command", micros(sockets), "a guess: to write and read a socket, by what that takes the nodes on the same machine")
+	}
 	if slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Elements > 0 }) {
 		p.text("cpu_per_value", "0.3us", "a guess: hiredis decodes a field of a hash in that time, ioredis in 2.4us, plain redis-py in 5us")
 	}
-	if n := e.pipelining(); n > 1.3 && !pipelines(d.Workloads) {
+	if n := e.pipelining(); n > pipelined && !pipelines(d.Workloads) {
 		p.set("pipelined", "true", fmt.Sprintf("INFO: nodes read %s commands at a time", figure(n, 2)))
 		if len(e.Clients) == 0 {
 			p.set("connections", "1", "a guess: of each process to each node, as clients have that pipeline")
@@ -84,9 +92,20 @@ func (d *Draft) library() (known, real string) {
 // that were a quarter busy. Measured on nine clusters with two different clients.
 const (
 	wakeUp     = 10.0 // microseconds
-	wakeUpTail = 80.0 // P99
+	wakeUpTail = 70.0 // P99
 	otherEnd   = 1.0 / 3
 )
+
+// pipelined is the number of commands in a read from which on clients are taken to pipeline.
+const pipelined = 1.3
+
+// chargesClients reports whether the work for sockets takes the CPU of a process, so that commands which it sends at
+// once leave one after the other. Else it is a mere delay: a pipeline is one write, and few processes would limit the
+// capacity by their cores, which no dump tells.
+func (d *Draft) chargesClients() bool {
+	e := d.Evidence
+	return len(e.Clients) >= 2*len(e.Primaries()) && e.pipelining() <= pipelined && !pipelines(d.Workloads)
+}
 
 // Local reports whether all clients are on the machines of the nodes, by their addresses or else the nodes'.
 func (e *Evidence) Local() bool {

@@ -383,3 +383,14 @@ func TestCompare(t *testing.T) {
 	}
 	says(t, got, "get 1000 500 2 false; zadd 300 330 3 true; sadd 100 110 3 true")
 }
+
+// Over loopback, the work for sockets counts once: in the processes if they are many, else on the way.
+func TestSocketsOfLocalClients(t *testing.T) {
+	const client = "id=1 addr=127.0.0.1:5000 name=%s flags=N cmd=get\n"
+	node, info := member("1", "", "0-16383"), served("1", 4000)
+	says(t, valid(t, node, info, fmt.Sprintf(client+client, "a", "b")), `one_way = "lognormal(10us, 70us)"`, `cpu_per_command = "163us"`)
+	one := valid(t, node, info, fmt.Sprintf(client+client, "a", "a"))
+	if says(t, one, `one_way = "lognormal(91.4us, 151us)"`); strings.Contains(one, "cpu_per_command") {
+		t.Errorf("one process limits the load of\n%s", one)
+	}
+}
