@@ -331,8 +331,10 @@ func TestNoAllocation(t *testing.T) {
 			cl := New(c)
 			cl.Sched.Run(sim.Time(600 * time.Millisecond))
 			before := cl.Recorders[0].Done
-			stretch := func() { cl.Sched.Run(cl.Sched.Now().Add(60 * time.Millisecond)) }
-			allocations := min(testing.AllocsPerRun(1, stretch), testing.AllocsPerRun(1, stretch), testing.AllocsPerRun(1, stretch))
+			stretch := func() float64 {
+				return testing.AllocsPerRun(1, func() { cl.Sched.Run(cl.Sched.Now().Add(60 * time.Millisecond)) })
+			}
+			allocations := min(stretch(), stretch(), stretch())
 			if n := cl.Recorders[0].Done - before; allocations > 0 || n < 2_000 {
 				t.Errorf("%v allocations in %d operations", allocations, n/6)
 			}
