@@ -30,6 +30,22 @@ func (m *Run) countKeys() {
 	}
 }
 
+// countUnsampled adds the keys that those of a sample stand for.
+func (m *Run) countUnsampled() {
+	for _, s := range m.cl.Keys.Samples {
+		there, added := 0.0, 0
+		for key := s.First; key < s.End; key++ {
+			if m.exists(key) {
+				there++
+				all := int(there * (s.Each - 1))
+				m.keysIn[m.cl.Keys.Slots[key]] += all - added
+				added = all
+			}
+		}
+		m.stored += added
+	}
+}
+
 // exists reports whether the owner of a key's slot has it.
 func (m *Run) exists(key wire.Key) bool {
 	slot := m.cl.Keys.Slots[key]

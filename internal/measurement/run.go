@@ -66,6 +66,7 @@ func New(strategy string, cl *cluster.Cluster, all []Workload, of []int) *Run {
 	}
 	m.owners = m.findOwners()
 	m.countKeys()
+	m.countUnsampled()
 	m.tenures = cl.Tenures()
 	m.hot = m.findHottest()
 	return m
