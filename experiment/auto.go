@@ -54,7 +54,7 @@ func (e *experiment) open() (open []string) {
 	paired := e.paired(e.finished())
 	for _, t := range e.scenario.Thresholds {
 		is := e.judge(t, paired)
-		unknown := math.IsNaN(float64(is.Value)) || math.IsNaN(float64(is.Limit))
+		unknown := math.IsNaN(float64(is.Value)) || math.IsNaN(float64(is.Limit)) || is.Why == result.CutShort
 		if is.Verdict == result.Inconclusive && !unknown {
 			open = append(open, fmt.Sprintf("%s of %s", t.Expr, t.Strategy))
 		}

@@ -131,8 +131,10 @@ func (e *experiment) prepare(ctx context.Context) error {
 func (e *experiment) wantedOf(strategy string) []measurement.Quantity {
 	var wanted []measurement.Quantity
 	add := func(name string, q measurement.Quantity) {
-		if name == strategy && indexOf(wanted, q) < 0 {
-			wanted = append(wanted, q)
+		for _, q := range []measurement.Quantity{q, q.AtMost()} {
+			if name == strategy && indexOf(wanted, q) < 0 {
+				wanted = append(wanted, q)
+			}
 		}
 	}
 	for _, t := range e.scenario.Thresholds {
@@ -334,8 +336,19 @@ func (e *experiment) paired(seeds []int) [][]*sample {
 	return paired
 }
 
-// judge evaluates a threshold on the seeds that are finished.
+// judge evaluates a threshold on the seeds that are finished. Where a value is only a lower bound, the threshold
+// passes only if it would with any larger one.
 func (e *experiment) judge(t scenarios.Threshold, paired [][]*sample) result.Threshold {
+	is := e.judgeAsMeasured(t, paired)
+	for _, worst := range worstCases(t) {
+		if is.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass {
+			is.Verdict, is.Why = result.Inconclusive, result.CutShort
+		}
+	}
+	return is
+}
+
+func (e *experiment) judgeAsMeasured(t scenarios.Threshold, paired [][]*sample) result.Threshold {
 	values := e.values(t.Strategy, t.Quantity, paired)
 	if t.Reference == nil {
 		return judge(e.estimator(), t, values, nil)

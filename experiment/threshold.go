@@ -27,6 +27,19 @@ func judge(mean estimator, t scenarios.Threshold, values, reference []float64) r
 		N: value.N, Never: value.Mean == never, Limit: result.Number(limit(t, value.Mean, reference)), IsLimit: t.IsLimit()}
 }
 
+// worstCases returns a threshold with either side at its upper bound, where more on that side could make it fail.
+func worstCases(t scenarios.Threshold) (all []scenarios.Threshold) {
+	if left := t; t.EachSeed || t.Op[0] != '>' {
+		left.Quantity = t.Quantity.AtMost()
+		all = append(all, left)
+	}
+	if right, r := t, t.Reference; r != nil && (t.EachSeed || t.Op[0] != '<') {
+		right.Reference = &scenarios.Reference{Strategy: r.Strategy, Quantity: r.Quantity.AtMost()}
+		all = append(all, right)
+	}
+	return all
+}
+
 // limit returns the value that a threshold compares with; of a range, the nearer end.
 func limit(t scenarios.Threshold, value float64, reference []float64) float64 {
 	switch {

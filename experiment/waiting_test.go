@@ -52,6 +52,34 @@ times-out = ["unanswered == 0", "p50 == never", "p99 from 0s to 400ms < 1ms", "f
 `)
 }
 
+// A third of the slots is down for the last half of a second, and their operations wait.
+func TestLowerBounds(t *testing.T) {
+	for expr, want := range map[string]result.Verdict{
+		"outage.longest < 10s":                        result.Inconclusive,
+		"outage.longest in [100ms, 1s] in every seed": result.Inconclusive,
+		"outage.longest < 100ms":                      result.Fail,
+		"outage.longest > 100ms":                      result.Pass,
+		"outage.slot_seconds < 1M":                    result.Inconclusive,
+		"outage.slot_seconds from 0s to 900ms < 1M":   result.Pass,
+		"mean < 10s":                                  result.Inconclusive,
+		"p99 < 10s":                                   result.Inconclusive,
+		"p99 from 400ms to 1s < 10s":                  result.Inconclusive,
+		"max from 0s to 400ms < 1ms":                  result.Pass,
+		"p50 < self.max":                              result.Pass,
+		"p50 > 0.00001 * self.max":                    result.Inconclusive,
+	} {
+		got := run(t, parse(t, `
+duration   = "1s"
+warmup     = "0s"
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s" }
+event.lose = { at = "500ms", do = "lose", node = "primary 0" }
+thresholds."*" = ["`+expr+`"]`), Options{}).Thresholds[0]
+		if got.Verdict != want {
+			t.Errorf("%s: %s (%s), want %s", expr, got.Verdict, got.Why, want)
+		}
+	}
+}
+
 // A node that is overloaded answers all in the end: those that wait are no errors.
 func TestOverloadAnswers(t *testing.T) {
 	pass(t, `

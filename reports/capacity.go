@@ -24,7 +24,7 @@ func givesWay(c *result.Carried) string {
 		return "The run is too large to be simulated"
 	case s == nil:
 		return ""
-	case t != nil && t.Verdict == result.Inconclusive:
+	case t != nil && t.Verdict == result.Inconclusive && t.Why != result.CutShort:
 		return "Seeds disagree: " + value(*t) + " on average"
 	case t != nil && metricOf(*t) == "memory.needed":
 		return fmt.Sprintf("The keys of the fullest primary need %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)

@@ -123,6 +123,9 @@ const (
 	Inconclusive Verdict = "inconclusive"
 )
 
+// CutShort is why a threshold is inconclusive that rests on a lower bound.
+const CutShort = "only a lower bound: the run ends before it is over"
+
 // A Line is one event of the timeline of a run.
 type Line struct {
 	Seed     uint64

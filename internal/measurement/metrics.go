@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/sim"
 	"hotslot/sim/metrics"
 	"hotslot/sim/node"
 	"hotslot/sim/operator"
@@ -26,6 +27,9 @@ type Metric struct {
 
 	// over is what it is a share of, or a mean over. Without any the value is unknown, and not 0.
 	over func(*query) float64
+
+	// cut reports whether the run ends during what is measured, so that the value is only a lower bound.
+	cut func(*query) bool
 
 	whole bool // it is about the whole run, or the time since an event, and has no window
 	total bool // it counts from the beginning of the run on, whatever part is measured
@@ -62,14 +66,14 @@ var table = []Metric{
 		Meaning: "operations per second that open workloads send (offered load)",
 		of:      func(q *query) float64 { return q.offered(q.ops) },
 		in:      func(q *query) float64 { return perSecond(q.ops.due(q.from, q.to), q.from, q.to) }},
-	latency("mean", "mean latency", meanLatency, (*metrics.Window).Mean),
+	latency("mean", "mean latency", 1, meanLatency, (*metrics.Window).Mean),
 	quantile("p50", 0.5, "50th percentile of latency (median)"),
 	quantile("p90", 0.9, "90th percentile of latency"),
 	quantile("p95", 0.95, "95th percentile of latency"),
 	quantile("p99", 0.99, "99th percentile of latency"),
 	quantile("p99.9", 0.999, "99.9th percentile of latency"),
 	quantile("p99.99", 0.9999, "99.99th percentile of latency"),
-	latency("max", "longest latency", func(h *metrics.Histogram) float64 { return micros(h.Max()) },
+	latency("max", "longest latency", 1, func(h *metrics.Histogram) float64 { return micros(h.Max()) },
 		(*metrics.Window).Max),
 
 	{Name: "errors.rate", Unit: Share, Selectors: []string{"kind", "workload"},
@@ -268,11 +272,11 @@ var table = []Metric{
 		Meaning: "from the fault until all slots are served and every node reports ok; 0 if never down",
 		of:      reached((*failover).over)},
 
-	{Name: "outage.slot_seconds", total: true, Meaning: "unavailable time, summed over all slots",
+	{Name: "outage.slot_seconds", cut: uncovered, total: true, Meaning: "unavailable time, summed over all slots",
 		of: func(q *query) float64 { return q.cl.Outage.SlotTime.Seconds() }},
 	{Name: "outage.slots", whole: true, Meaning: "slots that were unavailable at some time",
 		of: func(q *query) float64 { return float64(q.cl.Outage.Slots) }},
-	{Name: "outage.longest", whole: true, Unit: Micros, Meaning: "longest time that one slot was unavailable",
+	{Name: "outage.longest", cut: uncovered, whole: true, Unit: Micros, Meaning: "longest time that one slot was unavailable",
 		of: func(q *query) float64 { return micros(q.cl.Outage.Longest) }},
 	{Name: "recovery_time", whole: true, Unit: Micros,
 		Meaning: `longest time with an unavailable slot; "never" if the run ends with one`, of: (*query).recovery},
@@ -366,7 +370,7 @@ var table = []Metric{
 	{Name: "migration.block.target", whole: true, Unit: Micros,
 		Meaning: "longest time that a migration blocked the target",
 		of:      (*query).blockTarget},
-	{Name: "migration.pause", whole: true, Unit: Micros, Selectors: ofEvent,
+	{Name: "migration.pause", cut: migrating, whole: true, Unit: Micros, Selectors: ofEvent,
 		Meaning: "longest write pause of an atomic slot migration",
 		of:      migrated(largest, func(g *operator.Migration) float64 { return micros(g.Pause) })},
 	{Name: "migration.buffer.max", whole: true, Unit: Bytes, Selectors: ofEvent,
@@ -423,7 +427,7 @@ var table = []Metric{
 	{Name: "coalesced.count", Selectors: ofWorkload,
 		Meaning: "reads served by another read in progress (request coalescing)",
 		of:      func(q *query) float64 { return float64(q.ops.Coalesced) }},
-	{Name: "buffer.age.max", whole: true, Unit: Micros,
+	{Name: "buffer.age.max", cut: queueGrows, whole: true, Unit: Micros,
 		Meaning: "longest time that a client buffered an acknowledged write",
 		of:      func(q *query) float64 { oldest, _ := q.cl.Client.LocalCache.Waited(); return micros(oldest) }},
 	{Name: "buffer.lost", total: true, Meaning: "acknowledged writes lost when a client crashed",
@@ -507,13 +511,13 @@ func counted(name, meaning string, ofNodes, ofSentinels wire.EventKind, selector
 
 // quantile returns the row of a percentile of latency.
 func quantile(name string, p float64, meaning string) Metric {
-	return latency(name, meaning, func(h *metrics.Histogram) float64 { return micros(h.Quantile(p)) },
+	return latency(name, meaning, p, func(h *metrics.Histogram) float64 { return micros(h.Quantile(p)) },
 		func(w *metrics.Window) time.Duration { return w.Quantile(p) })
 }
 
-// latency returns the row of a latency. Unanswered operations count with the time that they have waited. If most
-// operations fail, those that succeed say nothing of it: the others never do.
-func latency(name, meaning string, of func(*metrics.Histogram) float64,
+// latency returns the row of a latency that depends on the fastest share p of the operations. Unanswered ones count
+// with the time that they have waited. If most fail, those that succeed say nothing of it: the others never do.
+func latency(name, meaning string, p float64, of func(*metrics.Histogram) float64,
 	in func(*metrics.Window) time.Duration) Metric {
 
 	known := func(failed, all uint64, latency func() float64) float64 {
@@ -526,6 +530,14 @@ func latency(name, meaning string, of func(*metrics.Histogram) float64,
 		return latency()
 	}
 	return Metric{Name: name, Unit: Micros, Selectors: ofWorkload, Meaning: meaning,
+		cut: func(q *query) bool {
+			answered, waiting := q.ops.latency.Count(), q.ops.Failed[wire.Unanswered]
+			if q.Window != (Window{}) {
+				w := q.ops.window(q.from, q.to)
+				answered, waiting = w.Count(), q.ops.failedIn(q.from, q.to, wire.Unanswered.String())
+			}
+			return waiting > 0 && metrics.Rank(p, answered+waiting) > answered
+		},
 		of: func(q *query) float64 {
 			failed := q.ops.failed("") - q.ops.Failed[wire.Unanswered]
 			all := q.ops.withUnanswered
@@ -541,6 +553,15 @@ func latency(name, meaning string, of func(*metrics.Histogram) float64,
 
 func meanLatency(h *metrics.Histogram) float64 {
 	return ratio(micros(h.Sum().Total()), float64(h.Count()))
+}
+
+// What the end of a run can cut short.
+func uncovered(q *query) bool { return q.cl.Outage.Uncovered > 0 }
+
+func queueGrows(q *query) bool { return q.growingQueue() > 0 }
+
+func migrating(q *query) bool {
+	return sum(q.migrationsBy(func(g *operator.Migration) float64 { return indicator(g.Ended == sim.Never) })) > 0
 }
 
 // What shares and means are over.

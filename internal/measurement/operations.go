@@ -46,7 +46,7 @@ func (m *Run) Value(of Quantity) float64 {
 		if metric.over != nil && metric.over(q) == 0 {
 			return math.NaN()
 		}
-		return metric.of(q)
+		return q.bound(&metric, metric.of(q))
 	}
 	var happened bool
 	switch q.from, q.to, happened = m.bounds(of.Window); {
@@ -55,7 +55,15 @@ func (m *Run) Value(of Quantity) float64 {
 	case q.from >= q.to:
 		return math.NaN() // the run is shorter
 	}
-	return metric.in(q) // a metric without it needs a run of its own: see Apart
+	return q.bound(&metric, metric.in(q)) // a metric without it needs a run of its own: see Apart
+}
+
+// bound returns the value that was measured, or its upper bound if that is asked for.
+func (q *query) bound(metric *Metric, value float64) float64 {
+	if q.most && metric.cut(q) {
+		return never
+	}
+	return value
 }
 
 // Apart returns the window of a quantity if no run has its value but one in which only the window is measured.

@@ -17,6 +17,15 @@ type Quantity struct {
 	Metric   string
 	Selector map[string]string // such as workload: page-views, node: primary 0
 	Window   Window
+	most     bool // see AtMost
+}
+
+// AtMost returns the quantity that is the upper bound of this one. It is the same value, or never if the run ends
+// during what is measured.
+func (q Quantity) AtMost() Quantity {
+	metric, _ := FindMetric(q.Metric)
+	q.most = metric.cut != nil && (q.Window == Window{} || metric.in != nil)
+	return q
 }
 
 // String returns the quantity as a threshold writes it.
