@@ -24,7 +24,7 @@ var (
 		fault.DoTakeover, fault.DoClaim, fault.DoAddSlots, fault.DoDelSlots, fault.DoInterrupt}
 	atSentinels = []fault.Do{fault.DoKill, fault.DoLose, fault.DoRestart, fault.DoFreeze, fault.DoThaw,
 		fault.DoPartition, fault.DoLink, fault.DoFailover}
-	takesAway = []fault.Do{fault.DoKill, fault.DoLose, fault.DoCrash, fault.DoRestart, fault.DoPartition}
+	takesAway = []fault.Do{fault.DoKill, fault.DoLose, fault.DoRestart, fault.DoPartition}
 )
 
 // isSentinel reports whether a place has Sentinels alone.

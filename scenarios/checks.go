@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -73,11 +74,49 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 		"needs %d lists of %d latencies each, one for each zone", zones, zones)
 }
 
+// laterCommands are those that Redis 3.2 lacks, with the first version of each product that has them.
+var laterCommands = []struct{ redis, valkey, names string }{
+	{"redis-4.0", "valkey-8.0", "unlink"},
+	{"redis-5.0", "valkey-8.0", `xack xadd xclaim xdel xgroup xlen xpending xrange xread xreadgroup xrevrange xsetid xtrim
+		zpopmin zpopmax bzpopmin bzpopmax`},
+	{"redis-6.0", "valkey-8.0", "bitfield_ro lpos"},
+	{"redis-6.2", "valkey-8.0", `blmove copy geosearch geosearchstore getdel getex hrandfield lmove smismember xautoclaim
+		zdiff zdiffstore zinter zmscore zrandmember zrangestore zunion`},
+	{"redis-7.0", "valkey-8.0", `blmpop bzmpop eval_ro evalsha_ro expiretime fcall fcall_ro lcs lmpop pexpiretime
+		sintercard sort_ro spublish zintercard zmpop`},
+	{"redis-7.4", "valkey-9", "hexpire hexpireat hexpiretime hpersist hpexpire hpexpireat hpexpiretime hpttl httl"},
+	{"redis-8", "valkey-9", "hgetex hsetex"},
+	{"redis-8", "valkey-9.1", "hgetdel"},
+}
+
+// firstWith returns the first version with a command, of the same product as another one; "" if all have it.
+func firstWith(command, like string) string {
+	for _, later := range laterCommands {
+		switch {
+		case !slices.Contains(strings.Fields(later.names), strings.ToLower(command)):
+		case strings.HasPrefix(like, "valkey"):
+			return later.valkey
+		default:
+			return later.redis
+		}
+	}
+	return ""
+}
+
 // checkVersion refuses what came with a later version.
 func (b *binder) checkVersion(tree *value, s *Settings) {
+	needs := func(version string, v *value) {
+		b.refuse(s.Cluster.before(version), v, "%s does not have it. Set cluster.version = %q or later", s.Cluster.Version, version)
+	}
 	since := func(version, path string, values ...any) {
 		if v := tree.find(path); v != nil && slices.Contains(values, v.data) {
-			b.refuse(s.Cluster.before(version), v, "%s does not have it. Set cluster.version = %q or later", s.Cluster.Version, version)
+			needs(version, v)
+		}
+	}
+	for _, w := range s.Workloads {
+		t := tree.at("workload").get(w.Name)
+		for _, name := range w.commands() {
+			needs(firstWith(name, s.Cluster.Version), cmp.Or(t.find(joinPath("mix", name)), t.at("command")))
 		}
 	}
 	since("redis-4.0", "node.maxmemory_policy", "allkeys-lfu", "volatile-lfu")

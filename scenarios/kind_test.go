@@ -91,10 +91,26 @@ func TestCommandsOfRedis(t *testing.T) {
 	for _, f := range wire.Families {
 		for name := range strings.FieldsSeq(f.Names) {
 			_, err := Parse("x.toml", []byte(fmt.Sprintf("[workload.w]\nkind = \"keys\"\nkeys = \"k:%%d\"\ncount = 9\n"+
-				"rate = \"1/s\"\nmix = { %s = 1 }\n[node.costs.commands]\n%s = \"1us\"\n", name, name)), Options{})
+				"rate = \"1/s\"\nmix = { %s = 1 }\n[node.costs.commands]\n%s = \"1us\"\n", name, name)),
+				Options{Set: []string{"cluster.version=redis-8"}})
 			if err != nil {
 				t.Error(err)
 			}
+		}
+	}
+}
+
+func TestCommandsOfAVersion(t *testing.T) {
+	for _, x := range []struct{ version, workload, want string }{
+		{"redis-3.0", `kind = "keys", mix = { XADD = 1 }`, `mix.XADD: redis-3.0 does not have it. Set cluster.version = "redis-5.0"`},
+		{"redis-3.0", `kind = "batch", size = 2, command = "unlink"`, `w.command: redis-3.0 does not have it`},
+		{"redis-7.4", `kind = "keys", mix = { hexpire = 1 }`, ""},
+		{"valkey-8.1", `kind = "keys", mix = { hexpire = 1 }`, `"valkey-9" or later`},
+	} {
+		_, err := Parse("x", fmt.Appendf(nil, `cluster.version = %q
+workload.w = { keys = ["a", "b"], rate = "1/s", %s }`, x.version, x.workload), Options{})
+		if (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) {
+			t.Errorf("%s, %s: %v", x.version, x.workload, err)
 		}
 	}
 }
