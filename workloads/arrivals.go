@@ -53,7 +53,7 @@ func NewArrivals(spec Spec, seed uint64, load int) *Arrivals {
 		a.increments, mean = unitExponential()
 	}
 	a.onOff = spec.OnOff.periods(lengths)
-	a.profile = newProfile(spec, mean, &a.onOff)
+	a.profile = newProfile(spec.rates(sim.NewStream(seed, "load/ramp").Sub(load).At(0)), mean, &a.onOff)
 	a.enter(0)
 	return a
 }

@@ -127,11 +127,11 @@ func TestProfiles(t *testing.T) {
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 0}, {2e9, 3e9, 100}}},
 		{"off until the rate is 0", Spec{Rate: 1000, OnOff: onOff(s, s), Steps: []Step{{At: s, Rate: 0}}},
 			[]window{{0, 1e9, 1000}, {1e9, 99e9, 0}}},
-		{"ramp", Spec{Rate: 0, Ramp: &Ramp{To: 1000, From: s, Over: 4 * s}},
+		{"ramp", Spec{Rate: 0, Ramp: &Ramp{To: 1000, From: s, Over: sim.Constant(4 * s)}},
 			[]window{{0, 1e9, 0}, {1e9, 3e9, 500}, {3e9, 5e9, 1500}, {5e9, 6e9, 1000}}},
-		{"ramp down from a step", Spec{Rate: 10, Steps: []Step{{At: s, Rate: 1000}}, Ramp: &Ramp{To: 0, From: s, Over: 2 * s}},
+		{"ramp down from a step", Spec{Rate: 10, Steps: []Step{{At: s, Rate: 1000}}, Ramp: &Ramp{To: 0, From: s, Over: sim.Constant(2 * s)}},
 			[]window{{0, 1e9, 10}, {1e9, 3e9, 1000}, {3e9, 9e9, 0}}},
-		{"ramp that a step cuts short", Spec{Rate: 1000, Steps: []Step{{At: 2 * s, Rate: 10}}, Ramp: &Ramp{To: 3000, From: s, Over: 2 * s}},
+		{"ramp that a step cuts short", Spec{Rate: 1000, Steps: []Step{{At: 2 * s, Rate: 10}}, Ramp: &Ramp{To: 3000, From: s, Over: sim.Constant(2 * s)}},
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 1500}, {2e9, 4e9, 20}}},
 		{"ramp in no time", Spec{Rate: 1000, Ramp: &Ramp{To: 100, From: s}},
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 100}}},
@@ -198,7 +198,7 @@ func TestArrivalsNeverGoBack(t *testing.T) {
 			Rate:     rate.Draw(t, "rate"),
 			Arrivals: rapid.SampledFrom([]string{"poisson", "constant"}).Draw(t, "arrivals"),
 			Steps:    []Step{{At: time.Duration(length.Draw(t, "step")), Rate: rate.Draw(t, "rate")}},
-			Ramp:     &Ramp{To: rate.Draw(t, "to"), From: time.Duration(length.Draw(t, "from")), Over: time.Duration(length.Draw(t, "over"))},
+			Ramp:     &Ramp{To: rate.Draw(t, "to"), From: time.Duration(length.Draw(t, "from")), Over: sim.Constant(time.Duration(length.Draw(t, "over")))},
 			OnOff:    onOff(time.Duration(length.Draw(t, "on")), time.Duration(length.Draw(t, "off"))),
 		}
 		cycle := sim.Time(spec.OnOff.On.A + spec.OnOff.Off.A)
@@ -276,7 +276,7 @@ func TestBurstArrivals(t *testing.T) {
 func TestNextDoesNotAllocate(t *testing.T) {
 	for _, spec := range []Spec{
 		{Rate: 1e6},
-		{Rate: 1e6, OnOff: onOff(1e5, 1e5), Ramp: &Ramp{To: 10, Over: 1e6}},
+		{Rate: 1e6, OnOff: onOff(1e5, 1e5), Ramp: &Ramp{To: 10, Over: sim.Constant(1e6)}},
 		{Kind: "burst", Size: 10, Every: sim.Constant(10)},
 	} {
 		a := NewArrivals(spec, 1, 0)

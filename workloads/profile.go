@@ -32,10 +32,10 @@ type stretch struct {
 // middle, so that as many operations come as if it were straight.
 const rampStairs = 256
 
-// newProfile returns the profile of spec for increments of a given mean.
-func newProfile(spec Spec, mean float64, onOff *periods) profile {
+// newProfile returns the profile of some rates for increments of a given mean.
+func newProfile(rates []Step, mean float64, onOff *periods) profile {
 	var p profile
-	for _, step := range spec.rates() {
+	for _, step := range rates {
 		at := onOff.clock(sim.Time(step.At))
 		p = append(p, change{at, gap(step.Rate, mean)})
 	}
@@ -56,8 +56,8 @@ func gap(ratePerSecond, mean float64) uint64 {
 }
 
 // rates lists the changes of the rate in order of time. A ramp begins with the
-// rate that it finds, and a step that comes before its end cuts it short.
-func (s Spec) rates() []Step {
+// rate that it finds, and a step that comes before its end cuts it short. The draw decides its length.
+func (s Spec) rates(draw uint64) []Step {
 	steps := append([]Step{{Rate: s.Rate}}, s.Steps...)
 	stable.Sort(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	if s.Ramp == nil {
@@ -65,7 +65,7 @@ func (s Spec) rates() []Step {
 	}
 	next := sort.Search(len(steps), func(i int) bool { return steps[i].At > s.Ramp.From })
 	rates := slices.Clone(steps[:next])
-	for _, stair := range s.Ramp.stairs(steps[next-1].Rate) {
+	for _, stair := range s.Ramp.stairs(steps[next-1].Rate, s.Ramp.Over.At(draw)) {
 		if next == len(steps) || stair.At < steps[next].At {
 			rates = append(rates, stair)
 		}
@@ -74,16 +74,16 @@ func (s Spec) rates() []Step {
 }
 
 // stairs returns the steps that stand for a ramp from a given rate.
-func (r Ramp) stairs(from float64) []Step {
+func (r Ramp) stairs(from float64, over time.Duration) []Step {
 	stairs := make([]Step, rampStairs+1)
 	for i := range rampStairs {
 		climbed := (float64(i) + 0.5) / rampStairs
 		stairs[i] = Step{
-			At:   r.From + time.Duration(i)*r.Over/rampStairs,
+			At:   r.From + time.Duration(i)*over/rampStairs,
 			Rate: from + float64((r.To-from)*climbed),
 		}
 	}
-	stairs[rampStairs] = Step{At: r.From + r.Over, Rate: r.To}
+	stairs[rampStairs] = Step{At: r.From + over, Rate: r.To}
 	return stairs
 }
 

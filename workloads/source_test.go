@@ -39,7 +39,7 @@ func everyKind() map[string]Spec {
 			s.KeyPattern, s.Fields = "{u:%d}:%f", []string{"a", "b", "c"}
 		}),
 		"keys, profile": with(products, func(s *Spec) {
-			s.Steps, s.Ramp = []Step{{At: 3e8, Rate: 50}}, &Ramp{To: 9000, From: 1e8, Over: 1e8}
+			s.Steps, s.Ramp = []Step{{At: 3e8, Rate: 50}}, &Ramp{To: 9000, From: 1e8, Over: sim.Constant(1e8)}
 			s.OnOff = onOff(2e7, 1e7)
 		}),
 		"keys, sequential": with(products, func(s *Spec) { s.Popularity = Popularity{Kind: "sequential"} }),

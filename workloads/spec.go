@@ -159,9 +159,9 @@ type Step struct {
 
 // A Ramp lets the rate rise or fall in a straight line.
 type Ramp struct {
-	To   float64       `toml:"to" unit:"/s" about:"rate at the end of the ramp"`
-	From time.Duration `toml:"from" about:"start of the ramp"`
-	Over time.Duration `toml:"over" range:"above 0" about:"duration of the ramp"`
+	To   float64          `toml:"to" unit:"/s" about:"rate at the end of the ramp"`
+	From time.Duration    `toml:"from" about:"start of the ramp"`
+	Over sim.Distribution `toml:"over" range:"above 0" about:"duration of the ramp, or a distribution"`
 }
 
 // OnOff lets operations come for On and stay away for Off, again and again. The rate is that during On.

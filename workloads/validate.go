@@ -141,7 +141,7 @@ func (s Spec) checkRates() error {
 	}
 	if r := s.Ramp; r != nil {
 		errs = append(errs, checkRate("rate that a ramp leads to", r.To),
-			checkNotBefore("a ramp", r.From, 0), checkNotBefore("length of a ramp", r.Over, 0))
+			checkNotBefore("a ramp", r.From, 0), checkNotBefore("length of a ramp", r.Over.Mean(), 0))
 	}
 	if o := s.OnOff; o != nil {
 		errs = append(errs, checkNotBefore("on", o.On.Mean(), 1), checkNotBefore("off", o.Off.Mean(), 0))

@@ -4,6 +4,8 @@ import (
 	"math"
 	"strings"
 	"testing"
+
+	"hotslot/sim"
 )
 
 func TestValidSpecs(t *testing.T) {
@@ -30,7 +32,7 @@ func TestInvalidSpecs(t *testing.T) {
 			[]string{"rate is NaN", "reads is -1", `arrivals "steady"`}},
 		{counter, func(s *Spec) { s.Steps = []Step{{-1, math.Inf(1)}} },
 			[]string{"step is +Inf", "a step at -1ns"}},
-		{counter, func(s *Spec) { s.Ramp = &Ramp{-1, -1, -1} },
+		{counter, func(s *Spec) { s.Ramp = &Ramp{-1, -1, sim.Constant(-1)} },
 			[]string{"leads to is -1", "a ramp at -1ns", "length of a ramp at -1ns"}},
 		{counter, func(s *Spec) { s.OnOff = onOff(0, -1) }, []string{"on at 0s", "off at -1ns"}},
 
