@@ -101,8 +101,10 @@ func (c *Client) timeOut(now sim.Time, number uint32) {
 	if now < k.end && c.Stateless && c.inquirer.inquiriesTimeOut(now, number) {
 		return
 	}
+	// An attempt that the operation's deadline cuts short says nothing of its node, if others get their whole timeout.
+	short := now < k.deadline && 0 < c.Timeout && c.Timeout < c.Deadline
 	for i := range k.parts {
-		if p := &k.parts[i]; p.sent {
+		if p := &k.parts[i]; p.sent && !short {
 			c.refresher.want(now, uint16(k.process), wire.Timeout, k.pipelines[p.pipeline].node, p.tries)
 		}
 	}
