@@ -233,6 +233,13 @@ func (n *Network) Close(from, to sim.ActorID) {
 	n.discard(i)
 }
 
+// CloseInbound closes the link that a peer has opened to a node, and tells the peer.
+func (n *Network) CloseInbound(at sim.Time, node, peer sim.ActorID) {
+	if generation, ok := n.Reaches(peer, node); ok {
+		n.close(at, node, peer, uint32(generation), 0, wire.Reset)
+	}
+}
+
 // discard drops what waits for a link to be open.
 func (n *Network) discard(i uint32) {
 	if n.held == 0 {

@@ -134,6 +134,8 @@ func (mb *member) carryOutAction(at sim.Time, a *gossip.Action) sim.Time {
 		mb.Net.Open(at, mb.id, sim.ActorID(a.Node), a.Link, mb.identity())
 	case gossip.Disconnect:
 		mb.Net.Close(mb.id, sim.ActorID(a.Node))
+	case gossip.CloseInbound:
+		mb.Net.CloseInbound(at, mb.id, sim.ActorID(a.Node))
 	case gossip.Promote:
 		mb.promote(at)
 	case gossip.Follow:
