@@ -315,8 +315,10 @@ func (s *Schedule) clientCommand(id int, e *Event) {
 func (s *Schedule) block(now sim.Time, id int, e *Event) {
 	n := s.Nodes[id]
 	switch e.Do {
-	case DoSlow, DoStall:
+	case DoSlow:
 		n.Block(now, e.Length)
+	case DoStall:
+		n.Stall(now, e.Length)
 	case DoSlowDisk:
 		n.SlowDisk(now, e.Length)
 	case DoFork:

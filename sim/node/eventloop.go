@@ -167,6 +167,7 @@ type cycle struct {
 	step         step
 	began        sim.Time      // or what is left of it after the last EventBlock, …
 	worked       time.Duration // … and what the thread has done since
+	offCore      time.Duration // for how long it has waited since it took a core
 	next         int           // the connection that is read next
 	limit        sim.Time      // when the cycle is halted at the latest
 	halted       bool
@@ -241,7 +242,7 @@ func (s *server) sleep(at sim.Time, core *sim.Time) {
 		s.pollFrom(at)
 	}
 	if core != nil {
-		*core = at
+		*core, s.cycle.offCore = at.Add(-s.cycle.offCore), 0
 	}
 }
 

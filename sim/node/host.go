@@ -62,25 +62,31 @@ func (h *host) happened(at sim.Time, kind wire.EventKind, a int64) {
 // CycleTime returns how long the latest cycle of the event loop has taken so far.
 func (n *Node) CycleTime() time.Duration { return n.cycle.worked }
 
-// Block keeps the thread busy with one thing: a slow command, or a page fault.
+// Block keeps the thread busy with one thing, such as a slow command.
 func (h *host) Block(now sim.Time, d time.Duration) {
 	h.happened(now, wire.EventBlock, int64(d))
-	h.stall(now, d)
+	h.stall(now, d, 0)
+}
+
+// Stall makes the thread wait, as for a page fault. Others have its core meanwhile.
+func (h *host) Stall(now sim.Time, d time.Duration) {
+	h.happened(now, wire.EventBlock, int64(d))
+	h.stall(now, d, d)
 }
 
 // Fork is a fork for the process's own reasons: the thread copies the page table.
 func (h *host) Fork(now sim.Time, d time.Duration) {
 	h.happened(now, wire.EventFork, int64(d))
-	h.stall(now, d)
+	h.stall(now, d, 0)
 }
 
-// stall keeps the thread busy.
-func (h *host) stall(now sim.Time, d time.Duration) {
+// stall keeps the thread busy for some time, of which it spends a part off its core.
+func (h *host) stall(now sim.Time, d, offCore time.Duration) {
 	if !h.Up() {
 		return
 	}
 	ref, m := h.Sched.New()
-	*m = wire.Message{Kind: wire.Stall, From: h.id, Work: d}
+	*m = wire.Message{Kind: wire.Stall, From: h.id, Work: d, Offset: uint64(offCore)}
 	h.Sched.Post(now, h.id, ref)
 }
 

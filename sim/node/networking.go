@@ -376,6 +376,7 @@ func (mb *member) readMessage(at sim.Time, e *entry) sim.Time {
 		if mb.Meter.Watch != nil {
 			mb.Meter.Watch(mb.id, Activity{Until: at, Took: m.Work, By: wire.BlockedByScenario})
 		}
+		mb.cycle.offCore += time.Duration(m.Offset)
 		mb.cycle.worked -= m.Work // of which the timeline has told
 		mb.cycle.halted = at > mb.cycle.limit
 		return at

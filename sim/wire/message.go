@@ -91,7 +91,7 @@ const (
 	Opened  // the connection that the node was opening is open
 	Refused // nobody listens where the node was connecting to
 	Closed  // the other end of a connection is gone; Part: the Reason, if it is known
-	Stall   // to oneself: the thread is busy for Work, and does nothing else
+	Stall   // to oneself: the thread is busy for Work, and does nothing else; for Offset ns of it, it needs no core
 	Order   // to oneself: an operator's command, number Call
 
 	Handshake  // replica to primary: step Part of what comes before PSYNC
