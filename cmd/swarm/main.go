@@ -74,10 +74,13 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 			return fail(1, err)
 		}
 	}
-	all := swarm.Run(ctx, o, shard, func(f *swarm.Failure) { // a search takes long, and may be ended before its time
+	all, err := swarm.Run(ctx, o, shard, func(f *swarm.Failure) { // a search takes long, and may be ended early
 		what, _, _ := strings.Cut(f.String(), "\n")
 		fmt.Fprintln(stderr, "swarm:", what)
 	})
+	if err != nil {
+		return fail(1, err)
+	}
 	status := report(stdout, all)
 	if ctx.Err() != nil {
 		return 130

@@ -3,6 +3,7 @@ package swarm
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -70,16 +71,21 @@ func (d draft) set(settings ...setting) draft {
 	return d
 }
 
-// parse reads the draft as the command reads a file.
-func (d draft) parse() (*scenarios.Scenario, error) {
-	return scenarios.Parse("swarm.toml", []byte(d.String()), scenarios.Options{})
+// parse reads the draft as the command reads a file in a folder.
+func (d draft) parse(folder string) (*scenarios.Scenario, error) {
+	const name = "swarm.toml"
+	s, err := scenarios.Parse(filepath.Join(folder, name), []byte(d.String()), scenarios.Options{})
+	if err == nil {
+		s.File = name // so that results are the same in any folder
+	}
+	return s, err
 }
 
 // repaired returns the draft without what contradicts the rest, and its scenario. Each mistake names a setting, which
 // goes; else its table does. It is false if nothing valid is left.
-func (d draft) repaired() (draft, *scenarios.Scenario, bool) {
+func (d draft) repaired(folder string) (draft, *scenarios.Scenario, bool) {
 	for range 100 {
-		s, err := d.parse()
+		s, err := d.parse(folder)
 		var all scenarios.Errors
 		if !errors.As(err, &all) {
 			return d, s, err == nil

@@ -79,7 +79,11 @@ func draw(seed uint64) draft {
 			}
 		}
 	}
-	return append(all, thresholds(d)...)
+	all = append(all, thresholds(d)...)
+	if workloads > 0 && d.coin(6) {
+		all = append(all, givenWorkload(d, "workload.given")...)
+	}
+	return all
 }
 
 // general returns some settings of the tables that a scenario has only one of.
@@ -111,11 +115,11 @@ func (all draft) with(d *dice, table, key string, s *scenarios.Setting) draft {
 
 // valueOf returns a value for a setting, as a file has it; "" if its notation is not known.
 func valueOf(d *dice, s *scenarios.Setting) string {
-	if s.Choices != nil {
-		return strconv.Quote(pick(d, s.Choices...))
-	}
 	if some := examples[s.Path]; some != nil {
 		return pick(d, some...)
+	}
+	if s.Choices != nil {
+		return strconv.Quote(pick(d, s.Choices...))
 	}
 	switch s.Type {
 	case "duration":
@@ -185,6 +189,21 @@ func workload(d *dice, table string) draft {
 		keys += map[string]string{"fields": ":%f", "tags": "{%t}"}[s.key]
 	}
 	return append(all, setting{table, "keys", strconv.Quote(keys)}, setting{table, "count", count})
+}
+
+// givenWorkload returns a workload whose commands are those of a preset, or of a recording.
+func givenWorkload(d *dice, table string) draft {
+	if d.coin(2) {
+		return draft{{table, "preset", valueOf(d, &settingsOf("workload.NAME.preset")[0])}, {table, "count", "1000"},
+			{table, "rate", d.rate(1000)}}
+	}
+	all := draft{{table, "kind", `"recorded"`}, {table, "file", strconv.Quote(recordingName)}, {table, "loop", "true"}}
+	for _, s := range settingsOf("workload.NAME.") {
+		if slices.Contains(s.Only, "recorded") && d.coin(6) {
+			all = all.with(d, table, strings.TrimPrefix(s.Path, "workload.NAME."), &s)
+		}
+	}
+	return all
 }
 
 // storm returns faults of a cluster that come soon after one another while clients write and slots migrate: elections

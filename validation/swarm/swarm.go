@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -30,6 +31,8 @@ type Options struct {
 	Seeds    int           // how many
 	Duration time.Duration // virtual time of each run; 0: drawn from the seed
 	Twice    bool          // run each scenario twice and compare the results
+
+	folder string // with the recording
 }
 
 // A Failure is a fault of the simulator that a seed has found.
@@ -67,7 +70,12 @@ func Merge(parts []Outcome) Outcome {
 
 // Run runs the scenarios of a shard on all cores, until the context ends. The outcome does not depend on the number of
 // cores. found gets each failure at once, before it is shrunk.
-func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Failure)) Outcome {
+func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Failure)) (_ Outcome, err error) {
+	o.folder, err = newFolder()
+	defer os.RemoveAll(o.folder)
+	if err != nil {
+		return Outcome{}, err
+	}
 	outcomes := make([]Outcome, runtime.GOMAXPROCS(0))
 	var next atomic.Int64
 	var wg sync.WaitGroup
@@ -95,7 +103,7 @@ func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Fai
 	for _, f := range all.Failures {
 		f.Scenario = o.shrink(ctx, f)
 	}
-	return all
+	return all, nil
 }
 
 // draft returns the scenario of a seed without contradictions; nil if nothing is left of it.
@@ -104,7 +112,7 @@ func (o *Options) draft(seed uint64) (draft, *scenarios.Scenario) {
 	if o.Duration > 0 {
 		d = d.set(setting{"", "duration", fmt.Sprintf("%q", o.Duration)})
 	}
-	d, s, ok := d.repaired()
+	d, s, ok := d.repaired(o.folder)
 	if !ok {
 		return nil, nil
 	}
@@ -170,7 +178,7 @@ func (o *Options) shrink(ctx context.Context, f *Failure) string {
 	d, _ := o.draft(f.Seed)
 	sort := sortOf(f.What)
 	return shrink(d, func(smaller draft) bool {
-		s, err := smaller.parse()
+		s, err := smaller.parse(o.folder)
 		if err != nil || ctx.Err() != nil {
 			return false
 		}

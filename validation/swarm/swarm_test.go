@@ -10,6 +10,7 @@ import (
 	"hotslot/experiment"
 	"hotslot/result"
 	"hotslot/scenarios"
+	"hotslot/sim"
 )
 
 // TestRun runs some seeds, one of which tells more of what went wrong than a sentence.
@@ -18,7 +19,10 @@ func TestRun(t *testing.T) {
 	if testing.Short() {
 		seeds = 10
 	}
-	all := Run(t.Context(), Options{Seed: 1, Seeds: seeds, Twice: true}, experiment.Shard{}, func(*Failure) {})
+	all, err := Run(t.Context(), Options{Seed: 1, Seeds: seeds, Twice: true}, experiment.Shard{}, func(*Failure) {})
+	if err != nil {
+		t.Fatal(err)
+	}
 	tally := all.Tally
 	for _, f := range all.Failures {
 		t.Errorf("%v\n%s", f, f.Scenario)
@@ -63,17 +67,28 @@ func TestEverySettingIsDrawn(t *testing.T) {
 	}
 	for _, s := range settingsOf("") {
 		_, key, nested := strings.Cut(strings.Replace(s.Path, ".NAME", "", 1), ".")
-		needsFile := slices.Equal(s.Only, []string{"recorded"})
-		if nested && !needsFile && !slices.Contains([]string{"*", "keep", "preset", "tags.template"}, key) &&
+		if nested && !slices.Contains([]string{"*", "keep", "tags.template"}, key) &&
 			valueOf(new(dice), &s) == "" && !strings.Contains(all.String(), " "+key+".") {
 			t.Errorf("%s is never drawn", s.Path)
 		}
 	}
 }
 
+// What is refused is left out in silence, so a recording that cannot be read would never run.
+func TestRecordingsAndPresetsAreValid(t *testing.T) {
+	var all strings.Builder
+	for seed := range uint64(10) {
+		d, _, _ := givenWorkload(&dice{Stream: sim.NewStream(seed, "swarm"), length: 1000}, "workload.w").repaired("testdata/found")
+		all.WriteString(d.String())
+	}
+	if !strings.Contains(all.String(), recordingName) || !strings.Contains(all.String(), "preset") {
+		t.Error(all.String())
+	}
+}
+
 // What fails is left of a scenario, and nothing else.
 func TestShrink(t *testing.T) {
-	d, _, ok := draw(3).repaired()
+	d, _, ok := draw(3).repaired("testdata/found")
 	if !ok {
 		t.Fatal("nothing is valid")
 	}
