@@ -20,7 +20,7 @@ func TestCapacityAgainstSweeps(t *testing.T) {
 	if testing.Short() {
 		t.Skip("hundreds of runs")
 	}
-	missed := 0
+	missed, searched, swept := 0, 0, 0
 	for i := range *sweeps {
 		s := parse(t, randomScenario(rand.New(rand.NewPCG(uint64(i), 1))))
 		c, err := Capacity(context.Background(), s, Question{})
@@ -53,6 +53,8 @@ func TestCapacityAgainstSweeps(t *testing.T) {
 		if 5*c.Runs > sweep.runs {
 			t.Errorf("scenario %d: %d runs, the sweep takes %d", i, c.Runs, sweep.runs)
 		}
+		searched, swept = searched+c.Runs, swept+sweep.runs
+		t.Logf("%d of %d limits found in %d runs; the sweeps take %d", i+1-missed, i+1, searched, swept)
 	}
 	if missed > *sweeps/20 {
 		t.Errorf("%d of %d limits are elsewhere", missed, *sweeps)
