@@ -139,6 +139,17 @@ type candidate struct {
 	name  string
 	lines []string // of the strategy
 	cures []*cure
+	main  []string // the first line of each cure
+}
+
+// isUndoneBy reports whether the lines of a further cure take back another one.
+func (c *candidate) isUndoneBy(next *cure, lines []string) bool {
+	for i, line := range c.main {
+		if c.cures[i] != next && !slices.Contains(over([]string{line}, lines), line) {
+			return true
+		}
+	}
+	return false
 }
 
 // costs returns what no run shows of a candidate, and its work in words.
@@ -163,12 +174,14 @@ func candidates(p *patient, base candidate, taken []scenarios.Strategy) (all []c
 		if c.against != nil && !p.suffers(c.against...) {
 			continue
 		}
-		if lines := c.settings(p); lines != nil && !slices.Contains(base.lines, lines[0]) {
+		lines := c.settings(p)
+		if lines != nil && !slices.Contains(base.lines, lines[0]) && !base.isUndoneBy(c, lines) {
 			name := joined(base.name, "-and-", c.name)
 			for slices.ContainsFunc(taken, func(s scenarios.Strategy) bool { return s.Name == name }) {
 				name += "-advised"
 			}
-			all = append(all, candidate{name, over(base.lines, lines), append(slices.Clone(base.cures), c)})
+			all = append(all, candidate{name, over(base.lines, lines), append(slices.Clone(base.cures), c),
+				append(slices.Clone(base.main), lines[0])})
 		}
 	}
 	return all
@@ -273,10 +286,11 @@ func disturbed(s *result.Strategy) float64 {
 		}
 		slow = 1 - p.Quantile
 	}
-	return s.Errors.Rate + slow
+	return s.Unanswered() + slow
 }
 
-// rank lists the cures that were tried: those that hold, by cost, then those that help, by how much, then the others.
+// rank lists the cures that were tried: those that hold, by cost, then those that help, by the limits that they
+// keep and by how much they help, then the others.
 func rank(a *result.Advice, tried []candidate) {
 	outcomes := []result.Outcome{result.Works, result.Better, result.Helps}
 	of := map[string]*result.Strategy{}
@@ -317,8 +331,9 @@ func rank(a *result.Advice, tried []candidate) {
 		if closed { // workers that hang send nothing, so few of their operations fail
 			first, second = second, first
 		}
-		return cmp.Or(level(s.Cost.LostWrites)-level(t.Cost.LostWrites), first, second,
-			level(outage(s))-level(outage(t)), diagnosis.Cheaper(s, t))
+		return cmp.Or(len(s.Diagnosis.Missed)-len(t.Diagnosis.Missed),
+			level(s.Cost.LostWrites)-level(t.Cost.LostWrites), first, second,
+			level(outage(s))-level(outage(t)), diagnosis.Cheaper(s, t), len(s.Changes)-len(t.Changes))
 	})
 	for i, c := range a.Cures {
 		if c.Outcome == result.Works {

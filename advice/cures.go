@@ -20,7 +20,7 @@ type cure struct {
 	name    string
 	against []result.BottleneckKind
 	work    string // for people, beside changing a setting
-	// settings returns the lines of the strategy; none if the patient cannot have the cure.
+	// settings returns the lines of the strategy, the main one first; none if the patient cannot have the cure.
 	settings func(p *patient) []string
 }
 
@@ -63,11 +63,11 @@ var cures = []cure{
 		return lines(wideTag.MatchString(p.hot.KeyPattern), all...)
 	}},
 	{"copies", oneKey, "write each copy of a hot key; read one at random", func(p *patient) []string {
-		return p.set(p.copied(), "copies = %d", 8*max(1, p.hot.Copies))
+		return p.setForKeys(p.copied(), "copies = %d", 8*max(1, p.hot.Copies))
 	}},
 	{"copies-of-the-hottest", oneKey, "write each copy of the ten hottest keys; read one at random", func(p *patient) []string {
-		return append(p.set(p.copied() && p.hot.Count > 10, "copies = %d", 4*max(1, p.hot.Copies)),
-			p.set(p.copied() && p.hot.Count > 10, "copy_keys = 10")...)
+		return append(p.setForKeys(p.copied() && p.hot.Count > 10, "copies = %d", 4*max(1, p.hot.Copies)),
+			p.setForKeys(p.copied() && p.hot.Count > 10, "copy_keys = 10")...)
 	}},
 	{"move-hot-slot", append(slices.Clone(oneKey), result.ByNode, result.ByBurst), "", func(p *patient) []string {
 		idle, key, b := p.idlest(), p.hotKey(), &p.outcome.Diagnosis.Bottleneck
@@ -86,8 +86,8 @@ var cures = []cure{
 		if !p.reads() || p.settings.Client.ReadFrom != "primary" {
 			return nil
 		}
-		return []string{fmt.Sprintf("cluster.replicas = %d", max(1, p.settings.Cluster.Replicas.Most())),
-			`client.read_from = "any"`}
+		return []string{`client.read_from = "any"`,
+			fmt.Sprintf("cluster.replicas = %d", max(1, p.settings.Cluster.Replicas.Most()))}
 	}},
 	{"balance-slots", append(slices.Clone(oneKey), result.ByNode, result.ByBurst), "", func(p *patient) []string {
 		c := &p.settings.Cluster
@@ -138,6 +138,22 @@ var cures = []cure{
 			return lines(e.Do == fault.DoMonitor && !e.When.Never(), `at = "never"`)
 		})
 	}},
+	{"no-local-cache", anything, "", func(p *patient) []string {
+		const useful = 0.2                                                          // hit rate
+		written := p.outcome.Cost.StaleRate > 0 || p.outcome.Cost.Invalidations > 0 // else it is harmless
+		return lines(p.settings.Client.Cache.Entries > 0 && written && p.outcome.Client.HitRate < useful, "client.cache.entries = 0")
+	}},
+	{"no-copies", []result.BottleneckKind{result.ByNode, result.ByAllNodes, result.ByMemory}, "", func(p *patient) []string {
+		return p.setForKeys(p.hot.Copies > 1, "copies = 1")
+	}},
+	{"no-proxy", outages, "use a cluster client, which has a connection to each node", func(p *patient) []string {
+		return lines(p.settings.Proxy.Pods > 0 && p.settings.Cluster.Kind == scenarios.KindCluster, "proxy.pods = 0")
+	}},
+	{"no-retries-after-timeouts", anyNode, "", func(p *patient) []string {
+		c := &p.settings.Client
+		return lines(c.Retries > 0 && slices.Contains(c.RetryOn, "TIMEOUT") && p.outcome.Errors.Kinds["TIMEOUT"] > 0,
+			`client.retry_on = ["CLUSTERDOWN", "TRYAGAIN", "LOADING"]`)
+	}},
 	{"follow-moved", anything, "", func(p *patient) []string {
 		return lines(p.settings.Client.OnMoved == "ignore" && p.outcome.Redirects.Moved > 0, `client.on_moved = "refresh"`)
 	}},
@@ -183,9 +199,9 @@ var cures = []cure{
 	{"smaller-batches", longWork, "", func(p *patient) []string {
 		return lines(p.settings.Client.Chunk == 0 || p.settings.Client.Chunk > 50, "client.chunk = 50")
 	}},
-	{"keep-slot-map", longWork, "keep processes, or their connections, from request to request", func(p *patient) []string {
-		return lines(p.settings.Client.Stateless && strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER"),
-			"client.stateless = false")
+	{"keep-slot-map", slices.Concat(longWork, outages), "keep processes, or their connections, from request to request", func(p *patient) []string {
+		matters := p.suffers(outages...) || strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER")
+		return lines(p.settings.Client.Stateless && matters, "client.stateless = false")
 	}},
 	{"rarer-slot-maps", longWork, "", func(p *patient) []string {
 		return lines(p.settings.Client.RefreshEvery > 0 && strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER"),
@@ -201,12 +217,13 @@ var cures = []cure{
 	{"lazy-free", longWork, "", func(p *patient) []string {
 		return []string{"node.lazyfree_lazy_eviction = true", "node.lazyfree_lazy_user_del = true"}
 	}},
-	{"smaller-collections", append(slices.Clone(longWork), outages...), "split each collection over 16 keys; a read of all takes 16 commands",
+	{"smaller-collections", append(slices.Clone(longWork), outages...), "split each collection over 16 keys or more; a read of all takes a command for each",
 		func(p *patient) (all []string) {
 			for _, w := range p.settings.Workloads {
 				if w.Elements >= 1000 {
-					all = append(all, fmt.Sprintf("workload.%s.elements = %d", w.Name, w.Elements/16),
-						fmt.Sprintf("workload.%s.stored_size = %d", w.Name, w.StoredSize/16))
+					parts := max(16, w.Elements/10_000) // so that no part is a big key itself
+					all = append(all, fmt.Sprintf("workload.%s.elements = %d", w.Name, w.Elements/parts),
+						fmt.Sprintf("workload.%s.stored_size = %d", w.Name, int64(w.StoredSize)/int64(parts)))
 				}
 			}
 			return all
@@ -279,6 +296,11 @@ var cures = []cure{
 				fmt.Sprintf("every = %q", 2*step), fmt.Sprintf("times = %d", e.Length/step))
 		})
 	}},
+	{"replica-migration", outages, "", func(p *patient) []string {
+		c := &p.settings.Cluster
+		return append(lines(!c.AllowReplicaMigration, "cluster.allow_replica_migration = true"),
+			lines(c.MigrationBarrier > 1, "cluster.migration_barrier = 1")...)
+	}},
 	{"partial-coverage", outages, "", func(p *patient) []string {
 		return lines(p.outcome.Errors.Kinds["CLUSTERDOWN"] > 0 && p.settings.Cluster.RequireFullCoverage,
 			"cluster.require_full_coverage = false")
@@ -345,12 +367,13 @@ var cures = []cure{
 	}},
 	{"replicas", outages, "", func(p *patient) []string {
 		n := p.settings.Cluster.Replicas.Most() + 1
-		cut := slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool { // which would not name the new ones
-			return e.Do == fault.DoPartition && !e.When.Never()
+		// Some faults would spare a new replica only because they do not name it.
+		shared := slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool {
+			return (e.Do == fault.DoPartition || strikesShard(&e)) && !e.When.Never()
 		})
 		lacking := p.outcome.Diagnosis.Bottleneck.Kind == result.ByFault && (n == 1 || p.found("cluster-down"))
 		noSpare := p.outcome.Errors.Kinds["NOREPLICAS"] > 0 && n == p.settings.Node.MinReplicasToWrite+1
-		return lines((lacking && n <= 2 || noSpare) && !cut, fmt.Sprintf("cluster.replicas = %d", n))
+		return lines((lacking && n <= 2 || noSpare) && !shared, fmt.Sprintf("cluster.replicas = %d", n))
 	}},
 	{"retries", outages, "make writes safe to repeat", func(p *patient) []string {
 		return lines(!p.outcome.Idle && p.settings.Client.Retries < 100, "client.retries = 100", `client.retry_backoff_max = "500ms"`)

@@ -119,6 +119,13 @@ func (p *patient) orphans() (replicas []string, last time.Duration) {
 	return replicas, last
 }
 
+// strikesShard reports whether an event names a primary with its replica, so a further replica would share their fate.
+func strikesShard(e *fault.Event) bool {
+	return slices.ContainsFunc(e.Nodes, func(at fault.Place) bool {
+		return at.Kind == fault.AtReplica && slices.Contains(e.Nodes, fault.Place{Kind: fault.AtPrimary, I: at.I})
+	})
+}
+
 // hottest returns the workload that a bottleneck serves most: the one that it names, the one with its key, or the one
 // with most operations or bytes.
 func hottest(s *scenarios.Settings, b *result.Bottleneck) *scenarios.Workload {
@@ -226,6 +233,23 @@ func lines(can bool, all ...string) []string {
 // set returns a setting of the hot workload if a condition is true.
 func (p *patient) set(can bool, format string, value ...any) []string {
 	return lines(can, "workload."+p.hot.Name+"."+fmt.Sprintf(format, value...))
+}
+
+// setForKeys is set for all workloads with keys of the hot one: writers must know of the copies that readers use.
+func (p *patient) setForKeys(can bool, format string, value ...any) []string {
+	all := p.set(can, format, value...)
+	for i := range p.settings.Workloads {
+		if w := &p.settings.Workloads[i]; can && w != p.hot && (namesKeyOf(w, p.hot) || namesKeyOf(p.hot, w)) {
+			all = append(all, "workload."+w.Name+"."+fmt.Sprintf(format, value...))
+		}
+	}
+	return all
+}
+
+// namesKeyOf reports whether a workload names a key of another one, or the same pattern.
+func namesKeyOf(w, other *scenarios.Workload) bool {
+	return slices.ContainsFunc(append([]string{w.Key, w.KeyPattern}, w.KeyList...),
+		func(key string) bool { return key != "" && has(other, key) })
 }
 
 // copied reports whether copies of the keys of the hot workload would be read. In a burst it is too late for them.

@@ -198,7 +198,8 @@ func limitsOpen(r *result.Result, s, ref *result.Strategy) int {
 }
 
 // solves reports whether a strategy has neither the problem of its reference nor a new one. Lost writes are the
-// caller's matter if the reference loses none. Errors that have become long waits are not solved.
+// caller's matter if the reference loses none. Errors that have become long waits are not solved, nor is an outage
+// that does not end.
 func solves(s, ref *result.Strategy) bool {
 	if s.Latency.P90 >= Patience && ref.Latency.P90 < Patience {
 		return false
@@ -210,7 +211,7 @@ func solves(s, ref *result.Strategy) bool {
 				return false
 			}
 		case result.Unavailable:
-			if ref.Diagnosis.Problems[0] == p || !ref.Diagnosis.Has(p) ||
+			if ref.Diagnosis.Problems[0] == p || !ref.Diagnosis.Has(p) || s.Control.Uncovered > 0 ||
 				s.Control.Longest.Mean > noticeable*ref.Control.Longest.Mean {
 				return false
 			}
@@ -242,6 +243,7 @@ func effect(s, ref *result.Strategy, lossy bool, open int) result.Outcome {
 	if lossy {
 		lost = 0
 	}
+	failed := max(s.Errors.Rate, min(s.Unanswered(), ref.Errors.Rate)) // to hang is no better than to fail
 	main := ref.Diagnosis.Problems[0]
 	p99, was := s.Latency.P99.Mean, ref.Latency.P99.Mean
 	slower := was > 0 && p99 >= noticeable*was
@@ -259,7 +261,7 @@ func effect(s, ref *result.Strategy, lossy bool, open int) result.Outcome {
 	}{
 		{result.LostWrites, lost, ref.Cost.LostWrites, 0, noticeable},
 		{result.Overloaded, ref.Throughput.Mean, s.Throughput.Mean, 0, noticeable}, // more is better
-		{result.OperationsFail, s.Errors.Rate, ref.Errors.Rate, fewErrors, noticeable},
+		{result.OperationsFail, failed, ref.Errors.Rate, fewErrors, noticeable},
 		{result.Overloaded, unserved(s), unserved(ref), float64(sameLoad * ref.Offered), 2},
 		{result.Unavailable, outage(s), outage(ref), shortPause, noticeable},
 		{result.Unavailable, hangs, hung, Patience, noticeable},
@@ -299,7 +301,8 @@ func change(s, ref *result.Strategy) result.Outcome {
 }
 
 // Cheaper orders strategies that work: below 90%, no writes at risk, least money, fewest machines and client
-// processes, no stale reads, no evicted keys, no lost atomicity, fewest further costs, fewest commands.
+// processes, no stale reads, no evicted keys, no lost atomicity, no hot slot left, fewest further costs, fewest
+// commands.
 func Cheaper(a, b *result.Strategy) int {
 	const samePrice = 1.01 // transfer between zones varies from run to run
 	least := samePrice * min(a.Cost.PricePerMonth, b.Cost.PricePerMonth)
@@ -308,14 +311,17 @@ func Cheaper(a, b *result.Strategy) int {
 		for _, c := range s.Diagnosis.Costs {
 			amount[c.Kind] = c.Value
 		}
-		nearLimit := 0.0
+		nearLimit, hotSlot := 0.0, 0.0
 		if s.Diagnosis.Has(result.NearLimit) {
 			nearLimit = 1
+		}
+		if slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Rule == "hot-slot" }) {
+			hotSlot = 1
 		}
 		return []float64{nearLimit, amount[result.BufferedWrites], amount[result.LostDurability],
 			max(least, s.Cost.PricePerMonth), amount[result.Machines],
 			amount[result.ClientProcesses], amount[result.StaleReads], amount[result.EvictedKeys], amount[result.LostAtomicity],
-			float64(len(s.Diagnosis.Costs)), s.Cost.CommandsPerOp}
+			hotSlot, float64(len(s.Diagnosis.Costs)), s.Cost.CommandsPerOp}
 	}
 	return slices.Compare(rank(a), rank(b))
 }

@@ -16,6 +16,8 @@ func TestOutcome(t *testing.T) {
 	both.OverloadedSeeds, both.Throughput, both.Errors.Rate = 1, one(70_000), 0.1
 	burst := strategy("reference", 0.2, 0.95)
 	burst.Latency.P99 = one(50_000)
+	down := failing
+	down.Control = &result.Control{Longest: one(9e6)}
 	fine := strategy("reference", 0.2, 0.3)
 	strict := strategy("strict", 0.2, 0.3)
 	for _, tt := range []struct {
@@ -33,6 +35,11 @@ func TestOutcome(t *testing.T) {
 		{"no more", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(72_000) }, result.NoHelp},
 		{"less", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(40_000) }, result.Worse},
 		{"fewer errors", failing, func(s *result.Strategy) { s.Errors.Rate = 0.05 }, result.Helps},
+		{"operations hang instead", failing, func(s *result.Strategy) { s.Throughput = one(0.9 * s.Offered) }, result.Worse},
+		{"no errors in an outage", down, func(s *result.Strategy) { s.Control = down.Control }, result.Works},
+		{"no errors yet in an outage without end", down, func(s *result.Strategy) {
+			s.Control = &result.Control{Longest: one(9e6), Uncovered: 10}
+		}, result.Helps},
 		{"more errors", failing, func(s *result.Strategy) { s.Errors.Rate = 0.5 }, result.Worse},
 		{"fewer errors, but all of a workload", failing, func(s *result.Strategy) {
 			s.Errors.Rate = 0.05

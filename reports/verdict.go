@@ -247,7 +247,21 @@ func works(group []*result.Strategy) (lines []line) {
 	if len(limited) > 0 {
 		lines = append(lines, line{"", "At the limit: " + text.List(limited) + "."})
 	}
-	return lines
+	return append(lines, remains(all)...)
+}
+
+// remains says which of the strategies that work still have an outage. Run alone, each has that as its problem.
+func remains(working []*result.Strategy) []line {
+	var names []string
+	for _, s := range working {
+		if s.Diagnosis.Has(result.Unavailable) {
+			names = append(names, fmt.Sprintf("%s (%s)", s.Name, longestOutage(s.Control)))
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []line{{"", "The outage remains under " + text.List(names) + ": operations that it hits have to wait."}}
 }
 
 // reasons returns a sentence for each reason that strategies with an outcome have in common.
@@ -310,6 +324,7 @@ var blocking = []result.BottleneckKind{result.ByBlocking, result.ByFork, result.
 // reason says why a strategy does not solve the problem of its reference.
 func reason(s, ref *result.Strategy) string {
 	d := &s.Diagnosis
+	waiting := s.Unanswered() - s.Errors.Rate
 	switch {
 	case d.Has(result.NothingSucceeds):
 		return "no operation succeeds" + mostly(s)
@@ -317,6 +332,8 @@ func reason(s, ref *result.Strategy) string {
 		return fmt.Sprintf("%s, %s errors", text.Plural(s.Cost.LostWrites, "lost write"), text.Percent(s.Errors.Rate))
 	case d.Has(result.LostWrites):
 		return text.Plural(s.Cost.LostWrites, "acknowledged write") + " lost"
+	case d.Has(result.OperationsFail) && d.Has(result.Unavailable) && waiting >= worthTelling:
+		return failing(s) + ", and " + text.Percent(waiting) + " still wait"
 	case d.Has(result.OperationsFail):
 		return failing(s)
 	case d.Has(result.Overloaded):

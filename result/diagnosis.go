@@ -24,6 +24,14 @@ func (d *Diagnosis) Severe() bool { return len(d.Problems) > 0 && d.Problems[0] 
 // Closed reports whether most of the load waits for its replies, so that a faster cluster gets more of it.
 func (s *Strategy) Closed() bool { return s.Throughput.Mean > 1.2*s.Offered }
 
+// Unanswered returns the share of the operations that fail, or pile up without an answer.
+func (s *Strategy) Unanswered() float64 {
+	if s.Offered == 0 || !s.Diagnosis.Has(Overloaded) {
+		return s.Errors.Rate
+	}
+	return max(s.Errors.Rate, 1-s.Throughput.Mean/s.Offered)
+}
+
 // An Outcome is how a strategy compares with its reference.
 type Outcome string
 
