@@ -12,25 +12,22 @@ type Keys struct {
 
 // newKeys hashes every name.
 func newKeys(names naming) *Keys {
+	const block = 100
 	k := &Keys{Slots: make([]slots.Slot, names.len()), names: names}
-	find := names.division.Finder()
-	var name, some []byte // one name, and many behind each other: a string for each would take longer than its slot
-	var ends [1024]int
+	find, numbered := names.division.Finder(), names.numbered()
+	var name []byte
 	sum := 0
-	for first := 0; first < len(k.Slots); first += len(ends) {
-		part := k.Slots[first:min(first+len(ends), len(k.Slots))]
-		some = some[:0]
-		for i := range part {
-			name = names.append(name[:0], first+i)
-			some = append(some, name...)
-			ends[i] = len(some)
+	for i := 0; i < len(k.Slots); {
+		name = names.append(name[:0], i)
+		slot, alike := find.Of(string(name)), k.Slots[i:i+1]
+		if numbered && i >= 2*block {
+			alike = k.Slots[i:min(i+block, len(k.Slots))]
 		}
-		text, begin := string(some), 0
-		for i := range part {
-			part[i] = find.Of(text[begin:ends[i]])
-			begin = ends[i]
+		alike[0] = slot
+		for j := 1; j < len(alike); j++ { // CRC16 is linear: the last two digits change it as in any other hundred
+			alike[j] = slot ^ k.Slots[block] ^ k.Slots[block+j]
 		}
-		sum += len(some)
+		i, sum = i+len(alike), sum+len(alike)*len(name)
 	}
 	k.NameBytes = (sum+len(k.Slots)/2)/max(1, len(k.Slots)) + names.furtherDigits()
 	return k

@@ -200,3 +200,14 @@ func appendCopy(name []byte, i int) []byte {
 	end := bytes.IndexByte(name, '{') + 1 + len(tag)
 	return slices.Insert(name, end, appendNumber([]byte{'#'}, i, 0)...)
 }
+
+// numbered reports whether names differ in one number alone, which is their index, and are hashed by CRC16.
+func (n *naming) numbered() bool {
+	verbs := ""
+	for _, p := range n.pattern {
+		if p.verb != 0 {
+			verbs += string(p.verb)
+		}
+	}
+	return verbs == "d" && len(n.list) == 0 && n.len() == n.count && n.division.By == slots.HashSlots
+}
