@@ -82,12 +82,12 @@ func (m *Main) stopped(ctx context.Context, file string) exit {
 	return exitInterrupted
 }
 
-// paceCollector sets how much garbage there may be: a quarter of what is in use, since a large cluster takes gigabytes,
-// but at least 64 MB, since each collection takes time. It runs again after each.
+// paceCollector sets how much garbage there may be: a twentieth of what is in use, since a large cluster takes
+// gigabytes, but at least 64 MB, since each collection takes time. It runs again after each.
 func paceCollector(*[16]byte) {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	debug.SetGCPercent(int(max(25, 100*(64<<20)/max(1<<20, live[0].Value.Uint64()))))
+	debug.SetGCPercent(int(max(5, 100*(64<<20)/max(1<<20, live[0].Value.Uint64()))))
 	runtime.SetFinalizer(new([16]byte), paceCollector)
 }
 

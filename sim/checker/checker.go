@@ -99,7 +99,7 @@ func (c *Checker) Happened(e wire.Event) {
 	if e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario && time.Duration(e.A) < c.longBlock() {
 		return
 	}
-	c.Timeline.Events = append(c.Timeline.Events, e)
+	c.Timeline.add(e)
 	c.tools.happened(e)
 	c.ownerChanged(e)
 	if c.control != nil {

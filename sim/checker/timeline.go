@@ -32,3 +32,12 @@ func (t *Timeline) First(kind wire.EventKind, from sim.Time) (wire.Event, bool) 
 func (t *Timeline) sort() {
 	slices.SortStableFunc(t.Events, func(a, b wire.Event) int { return cmp.Compare(a.At, b.At) })
 }
+
+// add appends an event. A failure of many nodes has millions, and append would leave many copies of them behind. Room
+// that is not written to takes no memory.
+func (t *Timeline) add(e wire.Event) {
+	if len(t.Events) == cap(t.Events) {
+		t.Events = append(make([]wire.Event, 0, max(16, 4*len(t.Events))), t.Events...)
+	}
+	t.Events = append(t.Events, e)
+}
