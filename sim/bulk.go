@@ -18,6 +18,9 @@ func (s *Scheduler[M]) NewAll(list []Envelope[M]) {
 	for len(l.free) < len(list) {
 		l.grow()
 	}
+	if l.sorted = min(l.sorted, len(l.free)); len(l.free) > l.sorted+2*chunk {
+		l.sortFree()
+	}
 	rest := len(l.free) - len(list)
 	refs, chunks := l.free[rest:], l.chunks
 	for i := range list {
@@ -45,10 +48,10 @@ func (s *Scheduler[M]) FreeAll(list []Envelope[M]) {
 func (s *Scheduler[M]) PostAll(list []Envelope[M]) {
 	for i := range list {
 		e := &list[i]
-		b := &s.actors[e.To].box
+		b, hold := &s.actors[e.To].box, s.actors[e.To].hold
 		f, k := &b.fifo, key{uint64(e.At), s.next() | bulk | uint64(e.Ref)}
 		switch {
-		case f.Len() == 0 || f.full() || k.at < f.First().at: // the actor may wake earlier by it
+		case f.Len() == 0 || f.full() || uint64(max(e.At, hold)) < s.queue.at(e.To): // the actor may wake earlier by it
 			s.post(k, e.To)
 		case k.at >= b.end:
 			b.append(k)

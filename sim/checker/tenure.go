@@ -43,7 +43,7 @@ func (c *Checker) ownerChanged(e wire.Event) {
 func (c *Checker) newTenures(first, last int, node slots.Owner) {
 	t := &c.tenures
 	if t.owner == nil {
-		t.owner = c.Shape.Table()
+		t.owner = new(*c.Shape.Table())
 	}
 	for slot := first; slot <= last; slot++ {
 		if t.owner[slot] == node {

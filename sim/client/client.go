@@ -180,6 +180,7 @@ func firstMap(name string, shape Shape) *slots.Table {
 	}
 	table := shape.Table()
 	if name == SlotMapShifted {
+		table = new(*table)
 		for s, owner := range table {
 			table[s] = (owner + 1) % slots.Owner(shape.Primaries)
 		}

@@ -29,11 +29,10 @@ func (s *Shape) sentinels() (ids []sim.ActorID) {
 	return ids
 }
 
-// Table returns who owns each slot at first.
+// Table returns who owns each slot at first. It must not be changed.
 func (s *Shape) Table() *slots.Table {
 	if s.Owners != nil {
-		table := *s.Owners
-		return &table
+		return s.Owners
 	}
 	return slots.Division{Primaries: s.Primaries, By: s.By}.Table()
 }

@@ -39,7 +39,7 @@ type Cluster struct {
 // New assembles a run. Every random stream is named for what it decides, so that a new component, with a new name,
 // leaves all other draws as they were.
 func New(c Config) *Cluster {
-	c.Shape.Added = fault.Added(c.Events)
+	c.Shape.Added, c.Shape.Owners = fault.Added(c.Events), c.Shape.Table()
 	c.ownLists()
 	sched, caller, span := sim.NewScheduler[wire.Message](), c.caller(), c.span()
 	system := &checker.System{Shape: c.Shape, Span: span, Sched: sched, Keys: c.Keys,

@@ -43,7 +43,7 @@ func TestWhatChangesNothing(t *testing.T) {
 			c.Shape.Primaries, c.Client.SlotMap = 4, client.SlotMapPrimaries+"3"
 		}, before: func(cl *Cluster) {
 			for _, n := range cl.Nodes {
-				*n.View() = *slots.Even(3)
+				n.SetView(slots.Even(3))
 			}
 		}},
 	} {

@@ -9,7 +9,11 @@ import (
 type cluster struct {
 	nodes
 
-	table      slots.Table
+	// TableCopied, if set, is told of the table that takes the place of the Layout's when the first slot changes hands.
+	TableCopied func(*slots.Table)
+
+	table      *slots.Table
+	shared     bool // the table is the Layout's: one for all nodes stays in the processor's cache
 	openSlots  openSlots
 	unclaimed  Claim // slots that their owner does not claim any more (owner_not_claiming_slot)
 	unassigned int   // number of slots without owner
@@ -27,6 +31,12 @@ func (cl *cluster) setOwner(slot slots.Slot, to slots.Owner) {
 	from := cl.table[slot]
 	if from == to {
 		return
+	}
+	if cl.shared {
+		cl.table, cl.shared = new(*cl.table), false
+		if cl.TableCopied != nil {
+			cl.TableCopied(cl.table)
+		}
 	}
 	cl.table[slot], cl.runs = to, nil
 	cl.unclaimed.Remove(slot)
@@ -123,4 +133,4 @@ func (cl *cluster) isUnclaimed(slot slots.Slot) bool {
 }
 
 // Table returns the owner of each slot, as this node believes. The table changes with the State.
-func (cl *cluster) Table() *slots.Table { return &cl.table }
+func (cl *cluster) Table() *slots.Table { return cl.table }

@@ -13,9 +13,7 @@ func TestClaimsFollowTheTable(t *testing.T) {
 	const nodes = 5
 	cl := cluster{nodes: newNodes(&Env{Config: schema.Default[Config](), Names: make([]Name, nodes)}, 0)}
 	cl.unassigned = slots.Count
-	for slot := range cl.table {
-		cl.table[slot] = slots.None
-	}
+	cl.table = slots.Whole(slots.None)
 	draws := sim.NewStream(1, "test/owners")
 	for i := range uint64(3000) {
 		d := draws.At(i)

@@ -83,7 +83,7 @@ func (s *State) ClusterNodes() string {
 		fmt.Fprintf(&b, "%s %s:%d@%d %s %s %d %d %d %s", s.id(node), name.Host, name.Port, name.Port+busPort,
 			s.flagsOf(node), of, s.unixMillis(p.pingSent), s.unixMillis(s.pong[node]), epoch, link)
 		if p.owned > 0 {
-			for _, r := range slots.Ranges(&s.table, node) {
+			for _, r := range slots.Ranges(s.table, node) {
 				b.WriteString(" " + r.String())
 			}
 		}

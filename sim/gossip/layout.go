@@ -44,9 +44,6 @@ func New(env *Env, self slots.Owner, layout *Layout) *State {
 	s.draws = draws{pings: own("gossip/pings"), sections: own("gossip/sections"), elections: own("gossip/elections"),
 		hash: own("gossip/hash")}
 	s.iteration = sim.Below(own("gossip/phase").At(0), 10)
-	for i := range s.table {
-		s.table[i] = slots.None
-	}
 	s.addNode(self)
 	if env.ReplicaNoFailover {
 		s.set(self, NoFailover)
@@ -55,6 +52,7 @@ func New(env *Env, self slots.Owner, layout *Layout) *State {
 		s.pong[self] = longAgo // it learns from others when they heard of it
 	}
 	if layout.PrimaryOf[self] == slots.None {
+		s.table = slots.Whole(slots.None)
 		s.setRole(self, self)
 		s.ok, s.firstCall = false, never
 	} else {
@@ -73,7 +71,7 @@ func (s *State) join(layout *Layout) {
 			s.setRole(of, of)
 		}
 	}
-	s.table, s.unassigned = *layout.Slots, 0
+	s.table, s.shared, s.unassigned = layout.Slots, true, 0
 	for _, owner := range layout.Slots {
 		if owner == slots.None {
 			s.unassigned++

@@ -106,7 +106,7 @@ func (w *world) disagree() string {
 	epochs := map[uint64]slots.Owner{}
 	for _, s := range w.nodes {
 		switch {
-		case s.table != first.table:
+		case *s.table != *first.table:
 			for slot, owner := range s.table {
 				if owner != first.table[slot] {
 					return fmt.Sprintf("slot %d is of node %d for %d and of %d for 0", slot, owner, s.self,

@@ -222,7 +222,7 @@ func view(s *State) string {
 		if of := s.peer[node].of; of != node && of != slots.None {
 			fmt.Fprintf(&b, " of %d", of)
 		}
-		for _, r := range slots.Ranges(&s.table, node) {
+		for _, r := range slots.Ranges(s.table, node) {
 			fmt.Fprintf(&b, " %v", r)
 		}
 		if s.isPrimary(node) {

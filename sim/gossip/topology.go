@@ -21,7 +21,7 @@ type TopologySize struct {
 func (s *State) TopologySize(f *Facts) TopologySize {
 	if s.runs == nil {
 		s.runs = make([]int, s.count())
-		slots.Runs(&s.table, s.runs)
+		slots.Runs(s.table, s.runs)
 	}
 	var c TopologySize
 	for _, node := range s.roster {
@@ -71,7 +71,7 @@ func (s *State) ClusterShards(f *Facts) string {
 			continue
 		}
 		lines = append(lines, "slots")
-		ranges := slots.Ranges(&s.table, primary)
+		ranges := slots.Ranges(s.table, primary)
 		for _, r := range ranges {
 			lines = append(lines, strconv.Itoa(int(r.First)), strconv.Itoa(int(r.Last)))
 		}

@@ -28,6 +28,7 @@ func (n *Node) join() {
 	self := slots.Owner(n.id)
 	n.control.state = gossip.New(n.Env, self, n.Layout)
 	n.view = n.control.state.Table()
+	n.control.state.TableCopied = n.SetView
 	n.repl.Primary = n.control.state.IsPrimary()
 	n.shard = n.control.state.PrimaryOf(self)
 	for peer := range n.Env.Names {

@@ -259,7 +259,7 @@ func (s *server) runJobs(jobs []job, measured bool) {
 	b := &s.common.batch
 	replies := b.replies[:len(jobs)]
 	if !s.repl.Primary {
-		s.Net.ToClients(s.id, s.replayJobs(jobs, replies))
+		s.Net.ToClients(s.id, s.replayJobs(jobs, measured, replies))
 		return
 	}
 	offset := s.repl.Offset
@@ -311,16 +311,12 @@ func (s *server) executeJobs(jobs []job, measured bool) (writers []uint16) {
 		j := &jobs[i]
 		m := j.m
 		m.Kind, m.Verdict, m.Owner, m.Work = wire.Reply, wire.OK, s.shard, j.work
-		tallies[i] = tally{j.work, m.Key, m.Slot}
+		tallies[i] = tally{j.work, m.Key, m.Slot, true}
 		b.writers[written] = uint16(i) // without a branch, which would be mispredicted
 		written += j.writes
 		if measured {
-			s.usage.BytesIn += int64(j.request)
-			s.usage.Calls[m.Command].add(j.work, m.Key, 1)
+			s.usage.called(j)
 		}
-	}
-	if measured {
-		s.usage.Commands += uint64(len(jobs))
 	}
 	for i := 0; s.Meter.Watch != nil && i < len(jobs); i++ {
 		s.watched(jobs[i].executed, jobs[i].m)
@@ -419,7 +415,7 @@ func (s *server) listRequests(ready []entry) []job {
 		if m == nil {
 			m = s.onlyRequest(&ready[i])
 		}
-		if m == nil || m.Kind != wire.Request {
+		if m == nil || m.Kind != wire.Request || m.Sent < s.process.severed {
 			return jobs[:i]
 		}
 		jobs[i].m, jobs[i].due = m, sim.Time(m.Wait)

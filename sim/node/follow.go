@@ -53,7 +53,7 @@ func (s *server) catchUp(now sim.Time) sim.Time {
 // replayJobs applies the stream at a replica, and executes the reads between its parts. Parts that follow each other
 // are applied as one, unless it matters when keys are written, or the primary waits for room. It returns the
 // replies, in a list that has a place for each job.
-func (s *server) replayJobs(jobs []job, replies []wire.Envelope) []wire.Envelope {
+func (s *server) replayJobs(jobs []job, measured bool, replies []wire.Envelope) []wire.Envelope {
 	clear(replies)
 	reads := false
 	joins := s.db.Timeless() && s.Net.Room(s.id) > 0
@@ -62,15 +62,17 @@ func (s *server) replayJobs(jobs []job, replies []wire.Envelope) []wire.Envelope
 		switch {
 		case m.Kind == wire.Request:
 			m.Kind, m.Verdict, m.Owner, m.Work = wire.Reply, wire.OK, s.shard, j.work
-			s.usage.received(j.executed, int64(j.request))
-			s.usage.executed(j.executed, m)
+			s.Meter.tally(1, measured)[0] = tally{work: j.work, slot: m.Slot}
+			if measured {
+				s.usage.called(j)
+			}
 			if s.Meter.Watch != nil {
 				s.watched(j.executed, m)
 			}
 			if s.Net.Awaited(j.executed, m) {
 				s.Observer.Read(j.began, j.executed, s.id, m.Key)
 			}
-			s.answerJob(j, s.Meter.measuring(j.answered), &replies[j.place])
+			s.answerJob(j, measured, &replies[j.place])
 			reads = true
 			continue
 		case joins && i+1 < len(jobs) && jobs[i+1].m.Kind == wire.Replicate:

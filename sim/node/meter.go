@@ -199,9 +199,10 @@ type tallies struct {
 
 // A tally is one command of them.
 type tally struct {
-	work time.Duration
-	key  wire.Key
-	slot slots.Slot
+	work  time.Duration
+	key   wire.Key
+	slot  slots.Slot
+	byKey bool // it counts for its key, too
 }
 
 // talliesMax is how many commands are added together, but for cycles with more.
@@ -226,7 +227,9 @@ func (t *Meter) Settle() {
 		table = &t.Slots
 		keys := t.KeyCommands
 		for i := range list {
-			keys.Add(list[i].key)
+			if list[i].byKey {
+				keys.Add(list[i].key)
+			}
 		}
 	}
 	for i := range list {
@@ -296,6 +299,13 @@ func (l *Usage) executed(at sim.Time, m *wire.Message) {
 	if m.Command.Keyed() {
 		l.meter.Slots[m.Slot].add(work)
 	}
+}
+
+// called counts a command of the fast path, but for its tally.
+func (l *Usage) called(j *job) {
+	l.Commands++
+	l.BytesIn += int64(j.request)
+	l.Calls[j.m.Command].add(j.work, j.m.Key, 1)
 }
 
 // add counts a call.

@@ -189,7 +189,9 @@ func (nw *networking) receive(d sim.Delivery) {
 func (nw *networking) receiveBulk(now sim.Time, taken []sim.Delivery) (n int) {
 	ready, sched := nw.ready, nw.Sched
 	for ; n < len(taken) && taken[n].Bulk && taken[n].Due <= now; n++ {
-		ready = append(ready, entry{m: sched.At(taken[n].Ref), ref: taken[n].Ref})
+		ready = append(ready, entry{}) // a literal with values would be put together elsewhere and copied
+		e := &ready[len(ready)-1]
+		e.m, e.ref = sched.At(taken[n].Ref), taken[n].Ref
 	}
 	nw.ready = ready
 	return n

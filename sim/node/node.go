@@ -244,8 +244,11 @@ func (n *Node) initialBytes() int64 {
 	return bytes
 }
 
-// View returns which primary has each slot, as the node believes. It may be changed.
+// View returns which primary has each slot, as the node believes. Other nodes may share the table.
 func (n *Node) View() *slots.Table { return n.view }
+
+// SetView replaces that table. Where there is a control plane, only that may do so.
+func (n *Node) SetView(table *slots.Table) { n.view, n.atomic.View = table, table }
 
 // State returns the node's part in the control plane; nil if there is none.
 func (n *Node) State() *gossip.State { return n.control.state }

@@ -112,15 +112,15 @@ const (
 // A Message is one flat value for all kinds, as in etcd's raft. A request is written once and travels: the node writes
 // its verdict on it and sends it back, the client that follows a redirect sends it on.
 type Message struct {
-	ID    OpID
-	Start sim.Time // when the operation was due to start
-	First sim.Time // when the command first left the client
-	Sent  sim.Time // when it left for the node that has it now
-
 	// Wait is the time at the node, from arrival until the reply left, less
 	// Work. While the message is at the node, it holds the instant of arrival.
 	Wait time.Duration
 	Work time.Duration // execution by the node's thread
+
+	ID    OpID
+	Start sim.Time // when the operation was due to start
+	First sim.Time // when the command first left the client
+	Sent  sim.Time // when it left for the node that has it now
 
 	// Offset is, of Replicate, up to where the stream is in this message; of a
 	// write that is executed, the replication offset that it left; of a read with the
@@ -140,13 +140,13 @@ type Message struct {
 	Owner   slots.Owner // redirects: the node to try next
 	Keys    uint16
 	Part    uint16 // which command of its operation
-	Kind    Kind
 	Command Command
 	Verdict Verdict
 	Hops    uint16 // redirections followed so far
 	Longer  int16  // bytes that the names of its keys have on average, less TypicalName
 	Acks    uint8  // replicas that must have acknowledged a write before it is answered (WAIT); 0 for none
 	Flags   Flags
+	Kind    Kind // last, as Wait is first: nodes read these two of many messages at once, which fetches the rest
 }
 
 // An Envelope is one of several messages that are sent together.

@@ -61,6 +61,9 @@ func inBadWeather(t *testing.T, seed uint64) (*cluster.Cluster, *weather) {
 	c.RefreshEvery, c.Stateless = pick(d, 0, 0, time.Millisecond), d.below(5) == 0
 	config.Demands[0].Acks, c.WaitTimeout = uint8(pick(d, 0, 0, 1)), 500*us
 	cl := cluster.New(config)
+	for _, n := range cl.Nodes { // the weather changes what each believes
+		n.SetView(new(*n.View()))
+	}
 	w := &weather{Client: cl.Client, cl: cl, draws: d.Sub(1), bad: pick(d, 5, 50, 300)}
 	if loss := pick(d, 0, 0.02); loss > 0 {
 		cl.Net.Impose(network.Fault{A: network.Side{Nodes: slices.Repeat([]bool{true}, len(cl.Nodes))},
