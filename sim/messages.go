@@ -11,7 +11,7 @@ type Ref uint32
 
 // messages is a slab of messages. They stay where they are, so a pointer to one is good until the message is freed.
 type messages[M any] struct {
-	chunks []*[chunk]M
+	chunks [][]M // not pointers to arrays: Go checks those for nil by a load, which misses the cache
 	free   []Ref
 	sorted int      // so many of the free ones have not been used since sortFree
 	marks  []uint64 // scratch: a bit for each message
@@ -40,7 +40,7 @@ func (l *messages[M]) grow() {
 	if first > refMask {
 		panic(ErrTooManyMessages)
 	}
-	l.chunks = append(l.chunks, new([chunk]M))
+	l.chunks = append(l.chunks, make([]M, chunk))
 	l.marks = append(l.marks, make([]uint64, chunk/64)...)
 	for ref := first + chunk - 1; ref >= first; ref-- {
 		l.free = append(l.free, Ref(ref))

@@ -293,7 +293,7 @@ func TestPastPanics(t *testing.T) {
 
 func TestTooManyMessages(t *testing.T) {
 	s := NewScheduler[int]()
-	s.messages.chunks = make([]*[chunk]int, (refMask+1)/chunk)
+	s.messages.chunks = make([][]int, (refMask+1)/chunk)
 	defer func() {
 		if r := recover(); r != ErrTooManyMessages {
 			t.Errorf("panic with %v", r)

@@ -25,6 +25,7 @@ type Checker struct {
 	Outage   Outages // complete when the run is over
 
 	observers []func(wire.Event)
+	left      struct{ messages, operations int } // when the run is over
 	outages   *outageMeter
 	control   *control // nil if there is no control plane
 	tools     tools
@@ -135,6 +136,7 @@ func (c *Checker) Occupied(at sim.Time, node sim.ActorID) {
 func (c *Checker) Finish() {
 	end := c.Sched.Now()
 	c.Meter.Settle()
+	c.countMessages()
 	c.resumeBlocked(end)
 	c.Outage = c.outages.settle(end)
 	if c.Still {

@@ -22,8 +22,8 @@ func (v *Violation) Error() string {
 	return fmt.Sprintf("invariant violated at %v with seed %d: %s", v.At, v.Seed, v.What)
 }
 
-// Check holds the run against what must be true at its end. It returns a *Violation. A run is undisturbed if nothing
-// was done to the cluster but to move slots, and all tools that did so have come to their end.
+// Check holds the run against what must be true after Finish. It returns a *Violation. A run is undisturbed if
+// nothing was done to the cluster but to move slots, and all tools that did so have come to their end.
 func (c *Checker) Check(undisturbed bool) error {
 	for _, check := range []func() string{c.checkOperations, c.checkBreakdown, c.checkLittle, c.checkWork,
 		c.checkControl, c.checkSentinels, c.checkHistory, func() string { return c.checkKeys(undisturbed) },
@@ -41,7 +41,7 @@ func (c *Checker) Check(undisturbed bool) error {
 func (c *Checker) checkOperations() string {
 	begun, over := uint64(0), uint64(0)
 	recorders := append(c.Client.LocalCache.Background(), c.Recorders...)
-	messages, underWay := 0, c.Client.Open()
+	messages, underWay := c.left.messages+c.Net.Held(), c.left.operations+c.Client.Open()
 	if c.Proxy != nil { // what the applications ask for is asked for once more by the proxy
 		recorders = append(recorders, c.Proxy.Recorders...)
 		underWay += c.Caller.Open()
@@ -52,13 +52,6 @@ func (c *Checker) checkOperations() string {
 			over += r.Begun - r.InFlight() + r.Late
 		}
 	}
-	c.messages(func(_ *wire.Message, operation bool) {
-		messages++
-		if operation {
-			underWay++
-		}
-	})
-	messages += c.Net.Held()
 	switch {
 	case begun != over+uint64(underWay):
 		return fmt.Sprintf("%d operations began, %d ended, %d are under way", begun, over, underWay)

@@ -34,6 +34,10 @@ func (c *Checker) Places() (p Places) {
 				holders = append(holders, id)
 			}
 		}
+		hasAll := func(id int) bool { return c.Nodes[id].Up() && c.Nodes[id].DB().KeysIn(slot) == len(c.Index.In(slot)) }
+		if !c.Index.Moved(slot) && slices.ContainsFunc(holders, hasAll) {
+			continue
+		}
 		owner := c.OwnerOf(slot)
 		for _, key := range c.Index.In(slot) {
 			c.locate(&p, holders, slot, key, owner)

@@ -41,13 +41,19 @@ func (c *Checker) messages(f func(m *wire.Message, operation bool)) {
 	flush()
 }
 
-// SettleWaiting counts the operations that are unanswered when the run is over.
-func (c *Checker) SettleWaiting() {
+// countMessages counts the messages that are left when the run is over, and notes the operations that wait among them.
+func (c *Checker) countMessages() {
 	c.messages(func(m *wire.Message, operation bool) {
+		c.left.messages++
 		if operation {
+			c.left.operations++
 			c.Client.Waits(m)
 		}
 	})
+}
+
+// SettleWaiting counts the operations that are unanswered when the run is over. It comes after Finish.
+func (c *Checker) SettleWaiting() {
 	c.Client.TellWaiting()
 	longest := time.Duration(0)
 	for _, r := range c.Recorders {

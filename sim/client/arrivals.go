@@ -137,7 +137,7 @@ func (a *arrivals) fill(until sim.Time, list []wire.Envelope) int {
 				e.To, e.M.Flags = node, wire.Readonly
 			}
 		}
-		if s := &a.servers[e.To]; s.shard != owner || s.view[op.Slot] != owner {
+		if s := &a.servers[e.To]; s.shard != owner || s.view != b.table && s.view[op.Slot] != owner {
 			return i
 		}
 		if g.advance(); g.next >= others {

@@ -14,23 +14,25 @@ type Layout struct {
 	// replica has no data.
 	Offset uint64
 
-	claims []*Claim // by node; made when they are asked for first, and shared by all States
+	claims []*Claim // by node, shared by all States
+	owned  []uint16 // how many slots each has
 }
 
-// claim returns the slots of a node.
-func (l *Layout) claim(node slots.Owner) *Claim {
-	if l.claims == nil {
-		l.claims = make([]*Claim, len(l.PrimaryOf))
-		for i := range l.claims {
-			l.claims[i] = new(Claim)
-		}
-		for slot, owner := range l.Slots {
-			if owner != slots.None {
-				l.claims[owner].Add(slots.Slot(slot))
-			}
+// findClaims finds the slots of each node, once.
+func (l *Layout) findClaims() {
+	if l.claims != nil {
+		return
+	}
+	l.claims, l.owned = make([]*Claim, len(l.PrimaryOf)), make([]uint16, len(l.PrimaryOf))
+	for i := range l.claims {
+		l.claims[i] = new(Claim)
+	}
+	for slot, owner := range l.Slots {
+		if owner != slots.None {
+			l.claims[owner].Add(slots.Slot(slot))
+			l.owned[owner]++
 		}
 	}
-	return l.claims[node]
 }
 
 // New returns the State of a node at the beginning of a run: all links are open, and all nodes have answered
@@ -71,20 +73,20 @@ func (s *State) join(layout *Layout) {
 			s.setRole(of, of)
 		}
 	}
-	s.table, s.shared, s.unassigned = layout.Slots, true, 0
-	for _, owner := range layout.Slots {
-		if owner == slots.None {
-			s.unassigned++
-			continue
+	s.table, s.shared = layout.Slots, true
+	layout.findClaims()
+	for node, owned := range layout.owned {
+		if owned > 0 {
+			s.peer[node].owned = owned
+			s.unassigned -= int(owned)
+			s.set(slots.Owner(node), slotted)
 		}
-		s.peer[owner].owned++
-		s.set(owner, slotted)
 	}
 	for node, of := range layout.PrimaryOf {
 		if node := slots.Owner(node); of != slots.None {
 			s.addNode(node)
 			s.setRole(node, of)
-			s.peer[node].epoch, s.peer[node].claim = layout.Epochs[node], layout.claim(node)
+			s.peer[node].epoch, s.peer[node].claim = layout.Epochs[node], layout.claims[node]
 			if of != node {
 				s.peer[node].offset, s.peer[of].offset = layout.Offset, layout.Offset
 			}

@@ -23,11 +23,15 @@ func (n *Network) ToNodes(list []wire.Envelope) {
 		}
 		return
 	}
+	latency, constant := n.latency.Constant()
 	for i := range list {
 		e := &list[i]
 		m := e.M
 		m.Kind, m.From, m.Sent = wire.Request, n.client, e.At
-		e.At = e.At.Add(n.latency.Draw(n.draws.latency, m.Draw()))
+		if !constant {
+			latency = n.latency.At(n.draws.latency.At(m.Draw()))
+		}
+		e.At = e.At.Add(latency)
 		m.Wait = e.At.Sub(0)
 	}
 	n.sched.PostAll(list)
@@ -43,9 +47,13 @@ func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
 		}
 		return
 	}
+	latency, constant := n.latency.Constant()
 	for i := range list {
 		e := &list[i]
-		e.At = e.At.Add(n.latency.Draw(n.draws.latency, e.M.Draw()^1))
+		if !constant {
+			latency = n.latency.At(n.draws.latency.At(e.M.Draw() ^ 1))
+		}
+		e.At = e.At.Add(latency)
 	}
 	for len(list) > 0 {
 		ended := n.Bulk.EarlyAll(list)

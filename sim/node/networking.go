@@ -17,6 +17,13 @@ type entry struct {
 	first, last uint32        // and its replies, in messages.replies
 }
 
+// appendEntry adds a connection with one message to a list.
+func appendEntry(list []entry, m *wire.Message, ref sim.Ref) []entry {
+	list = append(list, entry{}) // a literal with values would be put together elsewhere and copied
+	list[len(list)-1].m, list[len(list)-1].ref = m, ref
+	return list
+}
+
 // answered reports whether there is something to write to the connection.
 func (e *entry) answered() bool {
 	if e.m != nil {
@@ -173,7 +180,7 @@ func (nw *networking) receive(d sim.Delivery) {
 		return
 	}
 	if m.Conn == 0 || !request {
-		nw.ready = append(nw.ready, entry{m: m, ref: d.Ref})
+		nw.ready = appendEntry(nw.ready, m, d.Ref)
 		return
 	}
 	c := nw.connection(m.Conn)
@@ -189,9 +196,7 @@ func (nw *networking) receive(d sim.Delivery) {
 func (nw *networking) receiveBulk(now sim.Time, taken []sim.Delivery) (n int) {
 	ready, sched := nw.ready, nw.Sched
 	for ; n < len(taken) && taken[n].Bulk && taken[n].Due <= now; n++ {
-		ready = append(ready, entry{}) // a literal with values would be put together elsewhere and copied
-		e := &ready[len(ready)-1]
-		e.m, e.ref = sched.At(taken[n].Ref), taken[n].Ref
+		ready = appendEntry(ready, sched.At(taken[n].Ref), taken[n].Ref)
 	}
 	nw.ready = ready
 	return n
