@@ -18,7 +18,7 @@ func (s *Scheduler[M]) NewAll(list []Envelope[M]) {
 	for len(l.free) < len(list) {
 		l.grow()
 	}
-	if l.sorted = min(l.sorted, len(l.free)); len(l.free) > l.sorted+2*chunk {
+	if len(l.free) > l.sorted+2*chunk {
 		l.sortFree()
 	}
 	rest := len(l.free) - len(list)
@@ -30,7 +30,7 @@ func (s *Scheduler[M]) NewAll(list []Envelope[M]) {
 		*m = zero
 		list[i].M, list[i].Ref = m, ref
 	}
-	l.free = l.free[:rest]
+	l.free, l.sorted = l.free[:rest], min(l.sorted, rest)
 }
 
 // FreeAll gives up the messages of some envelopes.

@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"testing"
+	"time"
 
 	"hotslot/internal/schema"
 	"hotslot/sim"
@@ -37,5 +38,24 @@ func TestClaimsFollowTheTable(t *testing.T) {
 		if assigned+cl.unassigned != slots.Count {
 			t.Fatalf("step %d: %d slots have an owner, and %d have none", i, assigned, cl.unassigned)
 		}
+	}
+}
+
+// Nodes share the table of their layout, and what one of them learns stays its own.
+func TestTableIsCopiedOnWrite(t *testing.T) {
+	rules, _, _ := Version("redis-7.0")
+	env := &Env{Config: config(5 * time.Second), Rules: rules, Names: make([]Name, 2)}
+	layout := &Layout{Slots: slots.Even(2), PrimaryOf: []slots.Owner{0, 1}, Epochs: []uint64{1, 2}}
+	one, other := New(env, 0, layout), New(env, 1, layout)
+	view := one.Table()
+	if view != other.Table() {
+		t.Error("each node has a table before any slot has moved")
+	}
+	one.TableCopied = func(table *slots.Table) { view = table }
+	one.setOwner(0, 1)
+	one.setOwner(1, 1)
+	if view[0] != 1 || view[1] != 1 || *other.Table() != *slots.Even(2) {
+		t.Errorf("the first slots are of %v for the node that moved them, and of %v for the other", view[:2],
+			other.Table()[:2])
 	}
 }
