@@ -178,6 +178,9 @@ func randomRun(t *testing.T, seed int) Config {
 		do := []fault.Do{fault.DoKill, fault.DoSlow, fault.DoRestart, fault.DoMoveSlots, fault.DoFreeze}[pick(5)]
 		c.Events = []fault.Event{{Name: "fault", Do: do, When: at(0.2), Length: 2 * time.Second, Nodes: place(fault.AtPrimary, 0),
 			Ranges: []slots.Range{{First: 9000, Last: 9050}}, Tool: migration.RedisCLI()}}
+		if c.Shape.Replicas > 0 && do != fault.DoMoveSlots && pick(2) == 0 {
+			c.Events[0].Nodes = place(fault.AtReplica, 0)
+		}
 	}
 	return c
 }
@@ -200,6 +203,24 @@ func TestHealthyNodesWorkInBatches(t *testing.T) {
 	}
 	if cl.Nodes[0].PrimaryOf() == 0 {
 		t.Error("there was no failover")
+	}
+}
+
+// A replica that is hit while it ignores its stream answers as one that has been awake.
+func TestFaultOfAnIdleReplica(t *testing.T) {
+	for _, do := range []fault.Do{fault.DoKill, fault.DoLose, fault.DoFreeze, fault.DoRestart, fault.DoSlow} {
+		config := func() Config {
+			c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 100, Rate: 100,
+				Mix: []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}}})
+			c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: oneWay / 2, B: oneWay / 2}
+			c.Shape.Replicas, c.Duration, c.Node.Replication = 1, 2*time.Second, schema.Default[node.Replication]()
+			c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
+			c.Client.ReadFrom = client.FromReplica
+			c.Events = []fault.Event{{Name: "fault", Do: do, When: at(0.55), Length: time.Second,
+				Nodes: place(fault.AtReplica, 0)}}
+			return c
+		}
+		sameCourse(t, string(do), courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
 	}
 }
 

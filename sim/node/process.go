@@ -206,6 +206,8 @@ func (s *server) forgetAll(now sim.Time) {
 	s.messages.each(s.Sched, func(ref sim.Ref) { s.giveUp(now, ref) })
 	s.messages = messages{}
 	s.cycle = cycle{limit: sim.Never}
+	s.patient = false
+	s.Sched.Ignore(s.id, 0)
 	s.monitors = monitors{}
 	s.db.ForgetFrequencies()
 	s.transfer, s.sockets = migration.Transfer{}, nil
