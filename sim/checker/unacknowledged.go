@@ -11,15 +11,10 @@ func (wh *WriteHistory) Unacknowledged(node sim.ActorID, key wire.Key, offset ui
 	known := false
 	for g := wh.holders[node].wrote; g != nil; g = g.earlier {
 		taken, found := wh.takeBackLogged(point{g, offset}, key)
-		if taken {
+		if taken || offset > g.fork.offset && offset <= g.end && wh.takeBackRetired(point{g, offset}, key) {
 			return
 		}
 		known = known || found
-	}
-	for g := wh.holders[node].wrote; g != nil; g = g.earlier {
-		if offset > g.fork.offset && offset <= g.end && wh.takeBackRetired(point{g, offset}, key) {
-			return
-		}
 	}
 	if known {
 		return // it has been taken back before
