@@ -88,9 +88,14 @@ const tests = {
     assert.equal(await page.evaluate(() => document.activeElement.textContent), 'six-primaries');
     await page.selectOption('#strategy', 'baseline');
     assert.equal(await page.locator('#shown').textContent(), 'baseline');
-    await page.click('#play');
-    assert.match(await now(), /^0\.\d+ s of/); // from the start
-    await page.click('#play');
+    await page.locator('#time input').press('End');
+    const playsFrom = await page.evaluate(() => {
+      const play = document.querySelector('#play');
+      play.click();
+      play.click();
+      return document.querySelector('#time input').value;
+    });
+    assert.equal(playsFrom, '0');
     await page.locator('#request .diagram').focus();
     await page.keyboard.press('ArrowDown');
     assert.match(await page.locator('#request .caption').innerText(), /waits .* for the main thread/);
@@ -133,8 +138,12 @@ const tests = {
   async 'shows at once what happens if a node of a busy cluster is killed'() {
     const page = await open('busy.html');
     await page.waitForFunction(() => quick.worker && !quick.busy); // the tables of a million keys are built
+    await page.evaluate(() => { // the whole run may replace the hint between two looks
+      const hint = document.querySelector('#hint');
+      new MutationObserver(() => window.hints += hint.textContent).observe(hint, {childList: true});
+    });
     await page.selectOption('#kill', 'primary 0');
-    await page.waitForFunction(() => /slow motion/.test(document.querySelector('#hint').textContent));
+    await page.waitForFunction(() => /slow motion/.test(window.hints));
     await page.locator('#nodes text', {hasText: /^down$/}).waitFor(); // it plays on to there
   },
 

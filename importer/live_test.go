@@ -97,6 +97,8 @@ func importLive(t *testing.T, ports []string) {
 		t.Fatal(err)
 	}
 	defer func() { load.Process.Kill(); load.Wait() }()
+	await(t, "cmdstat_incr", ports[0], "info", "commandstats")
+	call(ports[0], "config", "resetstat")
 	said := ""
 	e, w := NewEvidence(), Watch{For: 600 * time.Millisecond, Say: func(command string) { said += strings.ToLower(command) + "\n" }}
 	if !strings.Contains(call(ports[0], "config", "get", "cluster-slot-stats-enabled"), "enabled") {

@@ -555,7 +555,7 @@ func meanLatency(h *metrics.Histogram) float64 {
 	return ratio(micros(h.Sum().Total()), float64(h.Count()))
 }
 
-// What the end of a run can cut short.
+// These functions report whether the end of a run cuts something short.
 func uncovered(q *query) bool { return q.cl.Outage.Uncovered > 0 }
 
 func queueGrows(q *query) bool { return q.growingQueue() > 0 }

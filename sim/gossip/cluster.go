@@ -9,7 +9,7 @@ import (
 type cluster struct {
 	nodes
 
-	// TableCopied, if set, is told of the table that takes the place of the Layout's when the first slot changes hands.
+	// TableCopied, if set, receives the table that replaces the Layout's when the first slot changes hands.
 	TableCopied func(*slots.Table)
 
 	table      *slots.Table
@@ -132,5 +132,5 @@ func (cl *cluster) isUnclaimed(slot slots.Slot) bool {
 	return cl.table[slot] == slots.None || cl.unclaimed.Has(slot)
 }
 
-// Table returns the owner of each slot, as this node believes. The table changes with the State.
+// Table returns the owner of each slot, as this node believes. It is current until TableCopied is called.
 func (cl *cluster) Table() *slots.Table { return cl.table }

@@ -74,7 +74,7 @@ func TestEverySettingIsDrawn(t *testing.T) {
 	}
 }
 
-// What is refused is left out in silence, so a recording that cannot be read would never run.
+// The swarm drops settings that are refused, so a recording that cannot be read would never run.
 func TestRecordingsAndPresetsAreValid(t *testing.T) {
 	var all strings.Builder
 	for seed := range uint64(10) {
