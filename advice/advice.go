@@ -175,7 +175,8 @@ func candidates(p *patient, base candidate, taken []scenarios.Strategy) (all []c
 			continue
 		}
 		lines := c.settings(p)
-		if lines != nil && !slices.Contains(base.lines, lines[0]) && !base.isUndoneBy(c, lines) {
+		if lines != nil && p.hasSetting(lines[0]) && !slices.Contains(base.lines, lines[0]) &&
+			!base.isUndoneBy(c, lines) {
 			name := joined(base.name, "-and-", c.name)
 			for slices.ContainsFunc(taken, func(s scenarios.Strategy) bool { return s.Name == name }) {
 				name += "-advised"
@@ -240,6 +241,8 @@ func try(run runner, a *result.Advice, reference string, all []candidate) (*scen
 	for i := range r.Strategies { // that something else happens to the cluster is what some cures are
 		if d := &r.Strategies[i].Diagnosis; d.Outcome == result.OtherFault && !d.Severe() {
 			d.Outcome = result.Works
+		} else if d.Outcome == result.OtherFault {
+			d.Outcome = diagnosis.Judge(r, &r.Strategies[i], &r.Strategies[0])
 		}
 	}
 	a.Result = r
@@ -266,15 +269,16 @@ func promising(r *result.Result, tried []candidate, from *result.Strategy) (best
 }
 
 // relieves reports whether a strategy loses fewer writes than another one. If that loses none, it must serve as much,
-// and disturb half as many operations or be limited by something else.
+// and disturb half as many operations, be limited by something else, or keep more limits with errors left to cure.
 func relieves(s, from *result.Strategy) bool {
 	if lost := from.Cost.LostWrites; lost > 0 {
 		return noticeable*s.Cost.LostWrites < lost
 	}
 	was, is := &from.Diagnosis.Bottleneck, &s.Diagnosis.Bottleneck
+	keepsMore := len(s.Diagnosis.Missed) < len(from.Diagnosis.Missed)
 	same := is.Kind == was.Kind && is.Key == was.Key && is.Slot == was.Slot
 	return s.Cost.LostWrites == 0 && noticeable*s.Throughput.Mean >= from.Throughput.Mean &&
-		(!same || 2*disturbed(s) < disturbed(from))
+		(!same || 2*disturbed(s) < disturbed(from) || keepsMore && !answersAll(s))
 }
 
 // disturbed returns the share of the operations that fail, or take so long that nobody waits for them.
@@ -287,6 +291,11 @@ func disturbed(s *result.Strategy) float64 {
 		slow = 1 - p.Quantile
 	}
 	return s.Unanswered() + slow
+}
+
+// answersAll reports whether operations succeed in the end, however long they take.
+func answersAll(s *result.Strategy) bool {
+	return !s.Diagnosis.Has(result.OperationsFail) && !s.Diagnosis.Has(result.Overloaded)
 }
 
 // rank lists the cures that were tried: those that hold, by cost, then those that help, by the limits that they
@@ -330,6 +339,8 @@ func rank(a *result.Advice, tried []candidate) {
 		first, second := level(disturbed(s))-level(disturbed(t)), level(t.Throughput.Mean)-level(s.Throughput.Mean)
 		if closed { // workers that hang send nothing, so few of their operations fail
 			first, second = second, first
+		} else if answersAll(s) != answersAll(t) { // late is better than never
+			first = cmp.Compare(s.Unanswered(), t.Unanswered())
 		}
 		return cmp.Or(len(s.Diagnosis.Missed)-len(t.Diagnosis.Missed),
 			level(s.Cost.LostWrites)-level(t.Cost.LostWrites), first, second,
@@ -341,6 +352,19 @@ func rank(a *result.Advice, tried []candidate) {
 		}
 	}
 	dropNeedless(a, of)
+	orderHelps(a)
+}
+
+// orderHelps lets the strategies that only help change places, so that reports name the best one first.
+func orderHelps(a *result.Advice) {
+	helps := slices.DeleteFunc(slices.Clone(a.Cures), func(c result.Cure) bool { return c.Outcome != result.Helps })
+	was := slices.Clone(a.Result.Strategies)
+	for i := range was {
+		if was[i].Diagnosis.Outcome == result.Helps {
+			best := slices.IndexFunc(was, func(s result.Strategy) bool { return s.Name == helps[0].Name })
+			a.Result.Strategies[i], helps = was[best], helps[1:]
+		}
+	}
 }
 
 // enoughRate returns the throughput at which a cure holds if workers send as fast as they can, and so ask for no rate:

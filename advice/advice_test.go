@@ -240,3 +240,40 @@ func find(text string) (*result.Advice, error) {
 		return scenarios.Parse("f.toml", []byte(text), o)
 	}, "", simulate)
 }
+
+func TestCuresOfAKilledPrimary(t *testing.T) {
+	for _, test := range []struct{ settings, first, also string }{
+		{`event.k.for = "500ms"`, "persistence", "delayed-restart"},
+		{`cluster.primaries = 2`, "three-primaries", "takeover"},
+		{`thresholds."*" = ["outage.longest < 4s"]`, "shorter-node-timeout", "retries"},
+		{"cluster.kind = 'sentinel'\ncluster.down_after = '3s'", "retries", "cluster"},
+	} {
+		a, err := find(`
+duration = "20s"
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "50/s", mix = { get = 0.8, set = 0.2 } }
+cluster.replicas = 1
+cluster.node_timeout = "3s"
+event.k.at = "3s"
+event.k.do = "kill"
+event.k.node = "primary 0"
+` + test.settings)
+		if err != nil {
+			t.Fatal(err)
+		}
+		helps := func(c result.Cure) bool { return c.Name == test.also && c.Outcome == result.Helps }
+		if !strings.Contains(a.Cures[0].Name, test.first) || !slices.ContainsFunc(a.Cures, helps) {
+			t.Errorf("%s: got %+v", test.settings, a.Cures)
+		}
+	}
+}
+
+func TestAGridHasNoIOThreads(t *testing.T) {
+	a, err := find(`cluster.kind = "hazelcast"
+workload.views = { kind = "counter", key = "views", rate = "130k/s" }` + cluster)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a.Result.Model.Members != 3 || slices.ContainsFunc(a.Cures, func(c result.Cure) bool { return c.Name == "io-threads" }) {
+		t.Errorf("got %+v for %+v", a.Cures, a.Result.Model)
+	}
+}

@@ -343,6 +343,26 @@ var cures = []cure{
 	{"listen-to-sentinels", outages, "", func(p *patient) []string {
 		return lines(!p.settings.Client.ListensToSentinels, "client.listens_to_sentinels = true")
 	}},
+	{"persistence", outages, "keep the append-only file on a disk that outlives the process", func(p *patient) []string {
+		kept := p.events(func(e *fault.Event) []string { return lines(restartsEmpty(e), "keep_data = true") })
+		if slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool { return e.Do == fault.DoLose }) {
+			kept = append(kept, `node.appendfsync = "always"`) // the kernel's buffers go with the host
+		}
+		return lines(p.found("empty-restart"), append(kept, "node.appendonly = true")...)
+	}},
+	{"delayed-restart", outages, "restart a primary only when its replica has taken over", func(p *patient) []string {
+		timeout, _ := p.settings.FailureTimeout()
+		failover := smoothFailover(timeout)
+		can := p.found("empty-restart") && timeout > 0 && p.settings.Cluster.Replicas.Most() > 0
+		return p.events(func(e *fault.Event) []string {
+			return lines(can && restartsEmpty(e) && 0 < e.For && e.For < failover, fmt.Sprintf("for = %q", failover))
+		})
+	}},
+	{"three-primaries", outages, "", func(p *patient) []string { // of fewer, no majority is left when one fails
+		c := &p.settings.Cluster
+		return lines(c.Kind == scenarios.KindCluster && c.Primaries < 3 && p.found("cluster-down"),
+			"cluster.primaries = 3", fmt.Sprintf("cluster.replicas = %d", max(1, c.Replicas.Most())))
+	}},
 	{"takeover", outages, "run CLUSTER FAILOVER TAKEOVER, since no majority is left to vote", func(p *patient) []string {
 		c := &p.settings.Cluster
 		replicas, last := p.orphans()
@@ -390,7 +410,12 @@ var cures = []cure{
 			fmt.Sprintf("client.timeout = %q", 10*p.settings.Client.Timeout))
 	}},
 	{"shorter-node-timeout", outages, "", func(p *patient) []string {
-		return lines(p.settings.Cluster.NodeTimeout.Seconds() > 5, `cluster.node_timeout = "5s"`)
+		c := &p.settings.Cluster
+		return lines(c.Watching() == 0, p.shorter("cluster.node_timeout", c.NodeTimeout)...)
+	}},
+	{"shorter-down-after", outages, "", func(p *patient) []string {
+		c := &p.settings.Cluster
+		return lines(c.Watching() > 0 && p.found("failover"), p.shorter("cluster.down_after", c.DownAfter)...)
 	}},
 	{"retries-and-shorter-node-timeout", outages, "make writes safe to repeat",
 		func(p *patient) []string {

@@ -84,8 +84,38 @@ func (p *patient) ruledOut(tried []candidate) (all []result.RuledOut) {
 	add(p.suffers(result.ByClient, result.ByProxy, result.ByDatabase, result.ByDisk), "the bottleneck is not the CPU of the nodes",
 		"more-primaries", "io-threads")
 	add(p.suffers(longWork...), "the main thread executes a long command alone", "io-threads")
+	add(p.misses("outage.") && p.found("failover") && p.settings.Cluster.NodeTimeout <= time.Second,
+		"below 1 s a slow command is enough for a failover", "shorter-node-timeout")
 	add(p.suffers(result.ByMemory), "each replica holds all keys of its primary", "replicas")
 	return all
+}
+
+// hasSetting reports whether the servers have what a line sets. Of Redis's own settings a data grid has only those of
+// memory.
+func (p *patient) hasSetting(line string) bool {
+	ofRedis := strings.HasPrefix(line, "node.") || strings.HasPrefix(line, "cluster.version")
+	return p.settings.Cluster.Members() == 0 || !ofRedis || strings.HasPrefix(line, "node.maxmemory")
+}
+
+// shorter returns the line that shortens the timeout after which a node counts as down. It goes below 5 s only for the
+// sake of a limit that even smooth failovers miss, and never below 1 s: a slow command would then be enough for one.
+func (p *patient) shorter(setting string, timeout time.Duration) []string {
+	to := 5 * time.Second
+	delayed := slices.ContainsFunc(p.outcome.Runs,
+		func(f result.SeedFigure) bool { return f.Outage > 1e6*smoothFailover(timeout).Seconds() })
+	if timeout <= to && !delayed && p.outcome.Diagnosis.Has(result.MissesLimits) && p.found("failover") {
+		to = max(time.Second, timeout/2)
+	}
+	return lines(to < timeout, fmt.Sprintf("%s = %q", setting, to))
+}
+
+// smoothFailover returns how long a failover takes at most if its first election is won.
+func smoothFailover(timeout time.Duration) time.Duration { return 2*timeout + 2*time.Second }
+
+// restartsEmpty reports whether an event brings a process back without its data.
+func restartsEmpty(e *fault.Event) bool {
+	crash := e.Do == fault.DoKill || e.Do == fault.DoLose
+	return (e.Do == fault.DoRestart || crash && e.For > 0) && !e.KeepData && !e.When.Never()
 }
 
 // fillsNode reports whether the hot slot has so many of its node's commands that it would saturate another node too.

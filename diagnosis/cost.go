@@ -1,6 +1,10 @@
 package diagnosis
 
-import "hotslot/result"
+import (
+	"slices"
+
+	"hotslot/result"
+)
 
 // dearer is the factor from which on a figure counts as higher than that of the reference: less is noise.
 const dearer = 1.05
@@ -18,7 +22,9 @@ func costs(s, ref *result.Strategy) []result.Extra {
 	add(result.IOThreads, float64(s.Cost.IOThreads-ref.Cost.IOThreads))
 	add(result.ClientProcesses, float64(s.Client.Processes-ref.Client.Processes))
 	all = append(all, commands(s, ref)...)
-	if ref.Cost.StoredKeys > 0 {
+	lost := slices.ContainsFunc(ref.MisplacedKeys,
+		func(k result.MisplacedKeys) bool { return k.Where == result.Missing })
+	if ref.Cost.StoredKeys > 0 && !lost { // to keep keys is no cost
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
 	if was := memory(ref); was > 0 && !alike(s, ref, "node.maxmemory", "") {

@@ -129,6 +129,11 @@ func examine(s *result.Strategy, missed []string) result.Diagnosis {
 			d.Bottleneck = f
 		}
 	}
+	for _, f := range s.Findings {
+		if f.Rule == "growing-queue" && d.Bottleneck.Kind == "" {
+			d.Bottleneck = result.Bottleneck{Kind: result.ByClient, Node: f.Subject, Slot: -1, Text: f.Text}
+		}
+	}
 	return d
 }
 
@@ -159,9 +164,16 @@ func outcome(r *result.Result, s, ref *result.Strategy) result.Outcome {
 		return result.NoProblem
 	case strikesElse(s, ref) || measuresElse(s, ref):
 		return result.OtherFault
+	}
+	return Judge(r, s, ref)
+}
+
+// Judge compares a strategy with its reference even if other things happen to their clusters.
+func Judge(r *result.Result, s, ref *result.Strategy) result.Outcome {
+	switch {
 	case breaks(s, ref):
 		return result.Worse
-	case !problem:
+	case len(ref.Diagnosis.Problems) == 0:
 		return change(s, ref)
 	}
 	lossy := s.Diagnosis.Has(result.LostWrites) && !ref.Diagnosis.Has(result.LostWrites)
@@ -260,7 +272,7 @@ func effect(s, ref *result.Strategy, lossy bool, open int) result.Outcome {
 		times          float64 // less or more by this factor is a difference
 	}{
 		{result.LostWrites, lost, ref.Cost.LostWrites, 0, noticeable},
-		{result.Overloaded, ref.Throughput.Mean, s.Throughput.Mean, 0, noticeable}, // more is better
+		{result.Overloaded, served(ref), served(s), 0, noticeable}, // more is better
 		{result.OperationsFail, failed, ref.Errors.Rate, fewErrors, noticeable},
 		{result.Overloaded, unserved(s), unserved(ref), float64(sameLoad * ref.Offered), 2},
 		{result.Unavailable, outage(s), outage(ref), shortPause, noticeable},
@@ -282,8 +294,16 @@ func effect(s, ref *result.Strategy, lossy bool, open int) result.Outcome {
 	return result.NoHelp
 }
 
+// served returns the throughput without the writes that only pile up in the clients.
+func served(s *result.Strategy) float64 {
+	if s.Client.Queued == 0 {
+		return s.Throughput.Mean
+	}
+	return max(0, s.Throughput.Mean-s.Client.Queued/(s.Series.Bucket*float64(len(s.Series.Throughput))))
+}
+
 // unserved returns how many operations a second more come than are answered.
-func unserved(s *result.Strategy) float64 { return max(0, s.Offered-s.Throughput.Mean) }
+func unserved(s *result.Strategy) float64 { return max(0, s.Offered-served(s)) }
 
 // change compares a strategy with a reference that has no problem.
 func change(s, ref *result.Strategy) result.Outcome {

@@ -34,6 +34,10 @@ func TestOutcome(t *testing.T) {
 			result.Helps},
 		{"no more", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(72_000) }, result.NoHelp},
 		{"less", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(40_000) }, result.Worse},
+		{"most writes pile up in the clients", hot, func(s *result.Strategy) {
+			s.OverloadedSeeds, s.Client.Queued = 1, 0.6*s.Offered
+			s.Series = result.Series{Bucket: 1, Throughput: []float64{s.Offered}}
+		}, result.Worse},
 		{"fewer errors", failing, func(s *result.Strategy) { s.Errors.Rate = 0.05 }, result.Helps},
 		{"operations hang instead", failing, func(s *result.Strategy) { s.Throughput = one(0.9 * s.Offered) }, result.Worse},
 		{"no errors in an outage", down, func(s *result.Strategy) { s.Control = down.Control }, result.Works},

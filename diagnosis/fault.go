@@ -15,6 +15,7 @@ var causes = []struct {
 	{"out-of-memory", result.ByMemory},
 	{"resync-loop", result.ByFault},
 	{"cluster-down", result.ByFault},
+	{"empty-restart", result.ByFault},
 	{"false-failover", result.ByFault},
 	{"failover", result.ByFault},
 	{"growing-queue", result.ByClient},

@@ -3,6 +3,7 @@ package experiment
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -182,9 +183,11 @@ func averageNode(n *result.Node, i int, samples []*sample) {
 	})
 }
 
-// commonFindings keeps the findings of most seeds, with the mean of their values and the text of the first.
+// commonFindings keeps the findings of most seeds, with the mean of their values and the text of the first. A
+// text whose figure is not about the mean says which run it is of.
 func commonFindings(samples []*sample) (kept []result.Finding) {
-	for _, r := range samples {
+	const near = 0.1
+	for run, r := range samples {
 		for _, f := range r.Findings {
 			same := func(g result.Finding) bool { return f.Rule == g.Rule && f.Subject == g.Subject }
 			if slices.ContainsFunc(kept, same) {
@@ -197,7 +200,11 @@ func commonFindings(samples []*sample) (kept []result.Finding) {
 				}
 			}
 			if 2*len(values) > len(samples) {
-				f.Value = newMean(values).Mean
+				mean := newMean(values).Mean
+				if math.Abs(f.Value-mean) > near*mean {
+					f.Text += fmt.Sprintf(" (run %d of %d)", run+1, len(samples))
+				}
+				f.Value = mean
 				kept = append(kept, f)
 			}
 		}

@@ -24,12 +24,13 @@ var comparisons = []comparison{
 	{"node.utilization.max", "%", false, true, func(f *result.SeedFigure) float64 { return f.CPU }},
 	{"lost_writes", "", false, false, func(f *result.SeedFigure) float64 { return f.LostWrites }},
 	{"stale.rate", "%", false, false, func(f *result.SeedFigure) float64 { return f.StaleRate }},
+	{"outage.longest", "us", false, false, func(f *result.SeedFigure) float64 { return f.Outage }},
 }
 
 // figureOf returns what the run of one seed came to.
 func figureOf(seed uint64, s *result.Strategy) result.SeedFigure {
 	f := result.SeedFigure{Seed: seed, Throughput: s.Throughput.Mean, P50: s.Latency.P50, P99: s.Latency.P99.Mean,
-		Errors: s.Errors.Rate, LostWrites: s.Cost.LostWrites, StaleRate: s.Cost.StaleRate}
+		Errors: s.Errors.Rate, LostWrites: s.Cost.LostWrites, StaleRate: s.Cost.StaleRate, Outage: outageOf(s)}
 	for _, n := range s.Nodes {
 		if n.Role == "primary" {
 			f.CPU = max(f.CPU, n.Utilization)
@@ -38,11 +39,31 @@ func figureOf(seed uint64, s *result.Strategy) result.SeedFigure {
 	return f
 }
 
+// outageOf returns the longest time in which a slot was unavailable.
+func outageOf(s *result.Strategy) float64 {
+	if s.Control == nil || s.Control.Longest.N == 0 {
+		return 0
+	}
+	return s.Control.Longest.Mean
+}
+
+// runsOf returns the figures of each seed. If a saved result has only the mean of its outages, that stands for each.
+func runsOf(s *result.Strategy) []result.SeedFigure {
+	runs := slices.Clone(s.Runs)
+	if !slices.ContainsFunc(runs, func(f result.SeedFigure) bool { return f.Outage > 0 }) {
+		for i := range runs {
+			runs[i].Outage = outageOf(s)
+		}
+	}
+	return runs
+}
+
 // Compare returns what has changed from one result to another, strategy by strategy. If both have the same seeds, these
 // are compared one by one, so that a few show a difference. If one decided itself how many seeds it has, the intervals
 // allow for that. Worse is the share by which a metric may be worse.
 func Compare(before, after *result.Result, worse float64) *result.Changes {
 	c := &result.Changes{Schema: result.ChangesSchema, Before: before.Scenario, After: after.Scenario, Worse: worse,
+		Duration: [2]float64{before.Duration, after.Duration}, Warmup: [2]float64{before.Warmup, after.Warmup},
 		Verdict: result.Pass}
 	mean := newMean
 	if before.Auto != nil || after.Auto != nil {
@@ -80,7 +101,7 @@ func changesOf(mean estimator, was, is *result.Strategy, worse float64) result.S
 	c := result.StrategyChanges{Name: is.Name, Before: was, After: is, Offered: [2]float64{was.Offered, is.Offered},
 		NewFindings: findingsWithout(is, was), Gone: findingsWithout(was, is)}
 	for _, m := range comparisons {
-		c.Metrics = append(c.Metrics, m.compare(mean, was.Runs, is.Runs, worse))
+		c.Metrics = append(c.Metrics, m.compare(mean, runsOf(was), runsOf(is), worse))
 	}
 	if t := &c.Metrics[0]; (t.Verdict == result.IsWorse || t.Verdict == result.IsBetter) && followsLoad(was, is) {
 		t.Verdict, t.Allowed = result.IsOffered, true

@@ -111,3 +111,18 @@ func TestFewSeedsThatAgree(t *testing.T) {
 		t.Errorf("got %+v", c.Metrics)
 	}
 }
+
+// A failover is better than a shard that stays down, and worse than no fault.
+func TestCompareOutages(t *testing.T) {
+	of := func(outage float64, findings ...result.Finding) *result.Strategy {
+		return &result.Strategy{Runs: []result.SeedFigure{{Seed: 1}}, Findings: findings,
+			Control: &result.Control{Longest: result.One(outage)}}
+	}
+	down, replaced := of(28e6, result.Finding{Rule: "cluster-down"}), of(5e6, result.Finding{Rule: "failover"})
+	if c := changesOf(newMean, down, replaced, 0.05); c.Fails() {
+		t.Errorf("after a shard that stays down: %+v", c)
+	}
+	if c := changesOf(newMean, of(0), replaced, 0.05); !c.Fails() {
+		t.Errorf("after no fault: %+v", c)
+	}
+}

@@ -311,7 +311,7 @@ func modelOf(s *scenarios.Settings) result.Model {
 	}
 	return result.Model{Gets: gets, Version: s.Cluster.Rules(), Primaries: s.Cluster.Primaries,
 		Replicas: s.Cluster.Replicas.Most(), Costs: profile.Profile, CostsChanged: changed,
-		Loopback: !changed && node.Local(profile.Profile)}
+		Members: s.Cluster.Members(), Loopback: !changed && node.Local(profile.Profile)}
 }
 
 // finished returns the indices of the seeds that were run under every strategy.

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"strings"
 	"testing"
 
 	"hotslot/result"
@@ -113,5 +114,26 @@ keeps-up = ["overloaded == 0", "findings{rule: growing-queue} == 0"]
 `)
 	if n := r.Strategies[0].Client.Queued; n < 14000 || n > 16000 {
 		t.Errorf("%g writes wait, want those of 3 s, 5,000 a second", n)
+	}
+}
+
+// Operations that wait for the end of a long cycle are no errors, wherever in it the run ends.
+func TestLongCycles(t *testing.T) {
+	pass(t, `
+node.costs = { profile = "round-100k", speed = 0.05 }
+workload.w = { kind = "counter", key = "k", rate = "7k/s" }
+vary.duration = ["2s", "2250ms", "2500ms", "2750ms", "3s"]
+thresholds."*" = ["overloaded == 1", "errors.rate == 0"]
+thresholds.baseline-duration-3s = ["findings{rule: long-cycle} == 1"]`)
+}
+
+func TestUnansweredBeforeTheirDeadline(t *testing.T) {
+	found := pass(t, `
+duration   = "1s"
+client.deadline = "1m"
+workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
+event.lose = { at = "500ms", do = "lose", node = "primary 0" }`).Strategies[0].Findings
+	if !strings.HasSuffix(found[len(found)-1].Text, "client.deadline ends them after 60.00 s") {
+		t.Errorf("got %+v", found)
 	}
 }

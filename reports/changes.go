@@ -54,6 +54,11 @@ const otherLoad = 0.05
 func changesSections(c *result.Changes) []section {
 	var verdict section
 	t := text.Table{Keep: 5, Heads: []string{"STRATEGY", "METRIC", "BEFORE", "AFTER", "CHANGE", ""}}
+	if c.Duration[0] != c.Duration[1] || c.Warmup[0] != c.Warmup[1] {
+		verdict.lines = []line{{"DURATION", fmt.Sprintf("%g s after %g s of warm-up before, %g s after %g s now. "+
+			"A fault or a growing queue weighs differently in each: run both for the same time.",
+			c.Duration[0], c.Warmup[0], c.Duration[1], c.Warmup[1])}}
+	}
 	var different, worse []string
 	for i := range c.Strategies {
 		s := &c.Strategies[i]

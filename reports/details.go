@@ -44,7 +44,7 @@ func breakdown(r *result.Result) section {
 		for _, x := range []struct {
 			of    string
 			blame result.Breakdown
-		}{{"successful", st.Breakdown.All}, {"slowest 1%", st.Breakdown.Slowest}} {
+		}{{"successful", st.Breakdown.All}, {"their slowest 1%", st.Breakdown.Slowest}} {
 			b := x.blame
 			parts := []float64{b.Client, b.Network, b.ServerWait, b.Execution, b.Redirect, b.Proxy}
 			whole := 0.0
@@ -75,7 +75,7 @@ func findings(r *result.Result) section {
 	for _, s := range baselineFirst(r) {
 		b := &s.Diagnosis.Bottleneck
 		for _, f := range s.Findings {
-			if f.Rule != missedEvent && f.Text != b.Text && f.Subject != "key "+b.Key &&
+			if f.Rule != missedEvent && f.Rule != longCycle && f.Text != b.Text && f.Subject != "key "+b.Key &&
 				f.Subject != fmt.Sprint("slot ", b.Slot) {
 				all.add(s.Name, f.Text)
 			}

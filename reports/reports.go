@@ -174,8 +174,11 @@ func modelOf(m *result.Model) string {
 	if m.Version == "" {
 		return ""
 	}
-	said := fmt.Sprintf("%s · %s, %s each · costs %s", m.Version, text.Plural(float64(m.Primaries), "primary"),
-		text.Plural(float64(m.Replicas), "replica"), m.Costs)
+	nodes := text.Plural(float64(m.Primaries), "primary")
+	if m.Members > 0 {
+		nodes = fmt.Sprintf("%s, %d threads as primaries", text.Plural(float64(m.Members), "member"), m.Primaries)
+	}
+	said := fmt.Sprintf("%s · %s, %s each · costs %s", m.Version, nodes, text.Plural(float64(m.Replicas), "replica"), m.Costs)
 	if m.CostsChanged {
 		said += " (changed)"
 	}

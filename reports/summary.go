@@ -37,9 +37,9 @@ func summary(r *result.Result, all bool) []section {
 		t = strategies(r, all)
 	}
 	if all { // the others are among the details
-		return []section{{lines: missed(r)}, {table: t}, thresholds(r, all)}
+		return []section{{lines: caveats(r)}, {table: t}, thresholds(r, all)}
 	}
-	return []section{{lines: missed(r)}, {table: t}, failovers(r), migrations(r), timeline(r), thresholds(r, all)}
+	return []section{{lines: caveats(r)}, {table: t}, failovers(r), migrations(r), timeline(r), thresholds(r, all)}
 }
 
 // strategies compares the strategies. Metrics that only thresholds name have columns if the table stays within a line.

@@ -50,16 +50,44 @@ func verdict(r *result.Result) (lines []line) {
 			}
 		}
 	}
-	return append(lines, missed(r)...)
+	return append(lines, caveats(r)...)
 }
 
-// missed tells which events of the scenario never happened, so that nobody takes the figures for those of a cluster
-// that bore them.
-func missed(r *result.Result) (lines []line) {
+// caveats tells what the figures hide: a seed far from the mean, an event that never happened, a run that is too short.
+func caveats(r *result.Result) []line {
+	return slices.Concat(worstSeeds(r), foundBy(r, missedEvent, "NOT TESTED"), foundBy(r, longCycle, "SHORT RUN"))
+}
+
+// worstSeeds names the seed of each strategy whose outage is far above the mean, or else whose errors are.
+func worstSeeds(r *result.Result) (lines []line) {
+	const far = 1.5
+	label := "WORST SEED"
+	for _, s := range shownStrategies(r, false) {
+		if len(s.Runs) == 0 {
+			continue
+		}
+		longest := slices.MaxFunc(s.Runs, func(a, b result.SeedFigure) int { return cmp.Compare(a.Outage, b.Outage) })
+		most := slices.MaxFunc(s.Runs, func(a, b result.SeedFigure) int { return cmp.Compare(a.Errors, b.Errors) })
+		var said string
+		switch {
+		case s.Control != nil && longest.Outage > max(1e6, far*s.Control.Longest.Mean):
+			said = fmt.Sprintf("an outage of %s with seed %d", text.Micros.Number(longest.Outage), longest.Seed)
+		case most.Errors > max(0.01, far*s.Errors.Rate):
+			said = fmt.Sprintf("%s errors with seed %d", text.Percent(most.Errors), most.Seed)
+		default:
+			continue
+		}
+		lines, label = append(lines, line{label, s.Name + ": " + said + "."}), ""
+	}
+	return lines
+}
+
+// foundBy tells the findings of a rule, and of which strategies they are true.
+func foundBy(r *result.Result, rule, label string) (lines []line) {
 	var all noted
 	for _, s := range baselineFirst(r) {
 		for _, f := range s.Findings {
-			if f.Rule == missedEvent {
+			if f.Rule == rule {
 				all.add(s.Name, f.Text)
 			}
 		}
@@ -69,13 +97,16 @@ func missed(r *result.Result) (lines []line) {
 		if names := all.names[t]; len(names) < len(r.Strategies) {
 			said += ", under " + text.List(names)
 		}
-		lines = append(lines, line{"NOT TESTED", said + "."})
+		lines = append(lines, line{label, said + "."})
 	}
 	return lines
 }
 
-// missedEvent is the rule of findings about events that never happened.
-const missedEvent = "missed-event"
+// The rules of findings that are caveats.
+const (
+	missedEvent = "missed-event"
+	longCycle   = "long-cycle"
+)
 
 // groupsOf returns the strategies by their reference, which comes first.
 func groupsOf(r *result.Result) (groups [][]*result.Strategy) {
@@ -121,6 +152,9 @@ func problem(s *result.Strategy) string {
 		said = fmt.Sprintf("%s serves %s of %s", s.Name, text.Rate.Mean(s.Throughput), text.Rate.Number(s.Offered))
 		if s.Throughput.Mean*noChangeAbove > s.Offered {
 			said = fmt.Sprintf("%s serves %s, but its latency keeps growing", s.Name, text.Rate.Mean(s.Throughput))
+		}
+		if s.Client.Queued > 0 {
+			said = fmt.Sprintf("%s accepts %s, but its queue of writes keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
 		if s.OverloadedSeeds > 0 && s.OverloadedSeeds < s.Seeds {
 			said += fmt.Sprintf(" in %d of %d runs", s.OverloadedSeeds, s.Seeds)
@@ -296,7 +330,7 @@ func progress(s, ref *result.Strategy) string {
 	}
 	switch s.Diagnosis.Outcome {
 	case result.Helps:
-		if s.Throughput.Mean >= 1.2*ref.Throughput.Mean {
+		if s.Throughput.Mean >= 1.2*ref.Throughput.Mean && s.Client.Queued == 0 {
 			return times
 		}
 		if p := ref.Diagnosis.Problems[0]; p == result.NearLimit || p == result.MissesLimits {
@@ -338,6 +372,8 @@ func reason(s, ref *result.Strategy) string {
 		return failing(s)
 	case d.Has(result.Overloaded):
 		return limitedBy(s, ref)
+	case d.Has(result.Unavailable) && s.Latency.P90 >= 1e6:
+		return unavailable(s) + ", and a tenth of the operations wait for " + latency(s.Latency.P90) + " or longer"
 	case d.Has(result.Unavailable):
 		return unavailable(s)
 	case d.Has(result.NearLimit) && ref.Diagnosis.Outcome == result.HasProblem,

@@ -130,3 +130,21 @@ func TestAnnotationsHaveNoControlCharacters(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+func TestWorstSeed(t *testing.T) {
+	of := func(name string, worst float64) result.Strategy {
+		return result.Strategy{Name: name, Control: &result.Control{Longest: result.One(5.8e6)},
+			Runs: []result.SeedFigure{{Seed: 1, Outage: 5e6}, {Seed: 11, Outage: worst}}}
+	}
+	got := caveats(&result.Result{Strategies: []result.Strategy{of("near", 6e6), of("far", 17.2e6)}})
+	if len(got) != 1 || got[0].text != "far: an outage of 17.2 s with seed 11." {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestOtherDuration(t *testing.T) {
+	got := changesSections(&result.Changes{Duration: [2]float64{30, 15}})[0].lines
+	if len(got) != 2 || got[1].label != "DURATION" {
+		t.Errorf("got %q", got)
+	}
+}

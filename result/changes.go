@@ -11,10 +11,12 @@ type Changes struct {
 	Before     Scenario          `json:"before"`
 	After      Scenario          `json:"after"`
 	Worse      float64           `json:"worse_allowed"` // share by which a metric may be worse
-	Strategies []StrategyChanges `json:"strategies"`    // that both have
-	Added      []string          `json:"added"`         // strategies that only the second result has
+	Duration   [2]float64        `json:"duration_s"`    // of each run, before and after
+	Warmup     [2]float64        `json:"warmup_s"`
+	Strategies []StrategyChanges `json:"strategies"` // that both have
+	Added      []string          `json:"added"`      // strategies that only the second result has
 	Removed    []string          `json:"removed"`
-	Verdict    Verdict           `json:"verdict"` // fail if anything is worse than allowed, or there is a new finding
+	Verdict    Verdict           `json:"verdict"` // fail if anything is worse than allowed, or a new finding does harm
 }
 
 // StrategyChanges are the differences of one strategy.
@@ -30,9 +32,21 @@ type StrategyChanges struct {
 	After  *Strategy `json:"-"`
 }
 
-// Fails reports whether a metric is worse than allowed, or a finding is new.
+// Fails reports whether a metric is worse than allowed, or a new finding does harm.
 func (s *StrategyChanges) Fails() bool {
-	return len(s.NewFindings) > 0 || slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return !m.Allowed })
+	return slices.ContainsFunc(s.NewFindings, s.harms) ||
+		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return !m.Allowed })
+}
+
+// harms reports whether a new finding is bad whatever the metrics say. A failover is as good or bad as its outage.
+func (s *StrategyChanges) harms(f Finding) bool {
+	switch f.Rule {
+	case "failover", "manual-failover", "client-sampler", "long-cycle":
+		return false
+	case "evicts-keys":
+		return !slices.ContainsFunc(s.Gone, func(gone Finding) bool { return gone.Rule == "out-of-memory" })
+	}
+	return true
 }
 
 // A MetricChange is the difference of one metric.
@@ -68,4 +82,5 @@ type SeedFigure struct {
 	CPU        float64 `json:"utilization_max"` // of the busiest primary
 	LostWrites float64 `json:"lost_writes"`
 	StaleRate  float64 `json:"stale_rate"`
+	Outage     float64 `json:"outage_longest_us,omitzero"`
 }

@@ -68,8 +68,9 @@ type Scenario struct {
 type Model struct {
 	Version      string  `json:"version"`
 	Primaries    int     `json:"primaries"`
-	Replicas     int     `json:"replicas"` // of each primary
-	Costs        string  `json:"costs"`    // name of the cost profile
+	Members      int     `json:"members,omitzero"` // of a data grid, whose threads are the primaries
+	Replicas     int     `json:"replicas"`         // of each primary
+	Costs        string  `json:"costs"`            // name of the cost profile
 	CostsChanged bool    `json:"costs_changed"`
 	Loopback     bool    `json:"costs_over_loopback,omitempty"` // where a node does about twice what it does over a network
 	Gets         float64 `json:"gets_per_s"`                    // that a node's main thread serves by these costs; 0 if they take no time

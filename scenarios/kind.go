@@ -74,6 +74,14 @@ func (c *Cluster) Rules() string {
 	return c.Version
 }
 
+// Members returns how many members a data grid has; 0 of any other kind.
+func (c *Cluster) Members() int {
+	if c.threads == 0 {
+		return 0
+	}
+	return c.Primaries / c.threads
+}
+
 // before reports whether the cluster has the rules of an older version.
 func (c *Cluster) before(version string) bool {
 	all := gossip.Versions()

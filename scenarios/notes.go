@@ -87,10 +87,10 @@ func (s *Settings) notes() (notes []string) {
 	if trip := 2 * s.Network.OneWay.Mean(); trip >= run {
 		note("network.one_way", "a mean round trip takes %v, so no reply arrives", trip)
 	}
-	if failureTimeout, path := s.failureTimeout(); failureTimeout > 0 {
+	if FailureTimeout, path := s.FailureTimeout(); FailureTimeout > 0 {
 		for i := range s.Events {
-			if e := &s.Events[i]; silences(e, failureTimeout) && time.Duration(e.When.At)+failureTimeout >= run {
-				note("event."+e.Name, "the node is PFAIL only after %s = %v, which is after the run", path, failureTimeout)
+			if e := &s.Events[i]; silences(e, FailureTimeout) && time.Duration(e.When.At)+FailureTimeout >= run {
+				note("event."+e.Name, "the node is PFAIL only after %s = %v, which is after the run", path, FailureTimeout)
 			}
 		}
 	}
@@ -110,15 +110,15 @@ func isNoCount(name string) bool {
 }
 
 // silences reports whether an event, at a time that is known, ends a node for longer than others have patience.
-func silences(e *fault.Event, failureTimeout time.Duration) bool {
+func silences(e *fault.Event, FailureTimeout time.Duration) bool {
 	w := &e.When
-	return (e.Do == fault.DoKill || e.Do == fault.DoLose) && (e.For == 0 || e.For > failureTimeout) &&
+	return (e.Do == fault.DoKill || e.Do == fault.DoLose) && (e.For == 0 || e.For > FailureTimeout) &&
 		w.After == "" && w.Rule == nil && w.At != sim.Never
 }
 
-// failureTimeout returns for how long a node may be silent before another suspects it, and the
+// FailureTimeout returns for how long a node may be silent before another suspects it, and the
 // setting that says so; 0 where nobody does.
-func (s *Settings) failureTimeout() (time.Duration, string) {
+func (s *Settings) FailureTimeout() (time.Duration, string) {
 	switch c := &s.Cluster; {
 	case c.Watching() > 0:
 		return c.DownAfter, "cluster.down_after"

@@ -21,7 +21,7 @@ func (m *Main) compareVerb() *verb {
 run --out, or the output of run --format json) or a scenario, which is run with the
 seeds of the other one. Equal inputs have equal results, so every difference is real.
 
-Exit status 3 if a metric is worse than allowed, or if there is a new finding, such
+Exit status 3 if a metric is worse than allowed, or a new finding does harm, such
 as many keys in one slot; 2 if no strategy is in both.`,
 		example: `  simulate compare main/result.json scenarios/hot-counter.toml
   simulate compare before.json after.json --worse 10% --format markdown`,

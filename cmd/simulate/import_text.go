@@ -74,8 +74,8 @@ func (r imported) headroom(nodes []importer.Comparison) string {
 	case nodes[len(nodes)-1].Measured < 0:
 		among = " of those with an INFO"
 	}
-	return fmt.Sprintf("%s is busiest%s, at %s CPU: it carries at least %s times this load", busiest.Node, among,
-		text.Percent(busiest.Measured), text.Ratio(full/busiest.Measured))
+	return fmt.Sprintf("%s is busiest%s, at %s CPU: enough for %s times this load, but latency may give way sooner",
+		busiest.Node, among, text.Percent(busiest.Measured), text.Ratio(full/busiest.Measured))
 }
 
 // latency says what clients see in the simulation, and how far that can be trusted.

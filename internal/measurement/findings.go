@@ -26,7 +26,8 @@ func (m *Run) findings() []result.Finding {
 				"%.0f%% of the commands of %s are for the key %s", 100*share, m.cl.NodeName(i), name))
 		}
 	}
-	return slices.Concat(m.failoverFindings(), m.unfinished(), m.skippedEvents(), m.refusedCommands(), found,
+	return slices.Concat(m.failoverFindings(), m.emptyRestart(), m.longCycles(),
+		m.unfinished(), m.skippedEvents(), m.refusedCommands(), found,
 		m.connectionStorm(), m.refusedClients(), m.missingKeys(),
 		m.fullSlots(), m.bigKeys(), m.fanOut(), m.fullMemory(), m.samplerFindings())
 }
@@ -162,9 +163,11 @@ func Rules() []Rule {
 		{"manual-failover", "a manual failover"},
 		{"cluster-down", "slots are unavailable at the end of the run"},
 		{"lost-writes", "acknowledged writes were lost"},
+		{"empty-restart", "keys are lost, and a primary restarted without its data before a replica replaced it"},
 		{"resync-loop", "a replica needed three full resyncs or more"},
 		{"unanswered", "operations are unanswered at the end of the run"},
 		{"growing-queue", "queues of buffered writes grow until the run ends"},
+		{"long-cycle", "an event loop cycle of an overloaded node takes a sixth of the run: throughput depends on where it ends"},
 		{"missed-event", "an event of the scenario never happened"},
 		{"refused-order", "a node refused a command of an operator"},
 	}

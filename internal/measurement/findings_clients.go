@@ -79,7 +79,9 @@ func (m *Run) unfinished() []result.Finding {
 		longest := time.Duration(0)
 		m.all.unanswered(0, sim.Never, func(waited time.Duration) { longest = max(longest, waited) })
 		why := ""
-		if m.cl.Config.Client.Timeout == 0 {
+		if c := &m.cl.Config.Client; c.Deadline > 0 {
+			why = "; client.deadline ends them after " + length(c.Deadline)
+		} else if c.Timeout == 0 {
 			why = "; client.timeout is 0, so they never time out"
 		}
 		found = append(found, finding("unanswered", "clients", float64(n),

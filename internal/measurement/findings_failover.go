@@ -74,6 +74,29 @@ func (m *Run) failoverFindings() []result.Finding {
 	return found
 }
 
+// emptyRestart finds the first primary that came back without its keys while they were still its own. Its replicas
+// then drop theirs.
+func (m *Run) emptyRestart() []result.Finding {
+	primary := make([]bool, m.cl.Shape.Hosts())
+	for i := range m.cl.Shape.Original() {
+		_, replica := m.cl.Shape.Place(i)
+		primary[i] = replica < 0
+	}
+	for _, e := range m.cl.Timeline.Events {
+		switch {
+		case e.Kind == wire.EventBecamePrimary && e.About != slots.None:
+			primary[e.About], primary[e.Node] = false, true
+		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[e.Node] && m.places().Missing > 0:
+			who, lost := m.nameOf(e.Node), m.places().Missing
+			return []result.Finding{finding("empty-restart", who, float64(lost),
+				"%s restarted empty at %s, and no replica had taken over: %s lost. "+
+					"A restart loads data from disk only if its event has keep_data = true",
+				who, clock(e.At), pluralIs(lost, "key"))}
+		}
+	}
+	return nil
+}
+
 // note updates the state with an event.
 func (h *health) note(e wire.Event) {
 	switch e.Kind {

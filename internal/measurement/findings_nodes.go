@@ -1,6 +1,8 @@
 package measurement
 
 import (
+	"time"
+
 	"hotslot/result"
 	"hotslot/sim/wire"
 )
@@ -29,6 +31,22 @@ func (m *Run) busyNodes() (found []result.Finding) {
 		}
 	}
 	return found
+}
+
+// longCycles finds an overload with so few event loop cycles that it matters where in one the run ends: replies leave
+// at the end of a cycle, and only they count.
+func (m *Run) longCycles() []result.Finding {
+	longest := m.cl.LongCycle()
+	for _, e := range m.cl.Timeline.Events {
+		if e.Kind == wire.EventBlock && e.B == wire.BlockedByCycle {
+			longest = max(longest, time.Duration(e.A))
+		}
+	}
+	if longest.Seconds() < m.duration()/6 || !m.overloaded() {
+		return nil
+	}
+	return []result.Finding{finding("long-cycle", "cluster", 1,
+		"run longer before you compare throughputs: one event loop cycle takes over a sixth of the run")}
 }
 
 // Peers are the nodes that serve one kind of commands: of each shard the primary, or the replica that got more of

@@ -103,6 +103,21 @@ func (g *group) unanswered(from, to sim.Time, f func(waited time.Duration)) {
 	}
 }
 
+// overdue returns how many operations began before an instant, and have waited for longer when the run ends than any
+// took. They are unanswered, or in a long cycle of their node.
+func (g *group) overdue(before sim.Time) (n uint64) {
+	longest := metrics.Longest(g.recorders)
+	for _, r := range g.recorders {
+		_, end := r.Between(0, before)
+		for i := range end {
+			if r.Overdue(i, longest) {
+				n += r.Pending(i)
+			}
+		}
+	}
+	return n
+}
+
 // duration returns the measured time in seconds.
 func (m *Run) duration() float64 { return m.cl.Span.To.Sub(m.cl.Span.From).Seconds() }
 
@@ -165,7 +180,8 @@ func (g *group) overloaded() bool {
 	length := span.To.Sub(span.From)
 	early := g.window(quarter(span.From, length, 1), quarter(span.From, length, 2))
 	late := g.window(quarter(span.From, length, 3), span.To)
-	return late.Mean()-early.Mean() > length/2/200
+	silent := late.Count() == 0 && grown >= together // one cycle takes all of the last quarter
+	return silent || late.Mean()-early.Mean() > length/2/200
 }
 
 // growingQueue returns the buffered writes of the clients at the end of the run if they keep growing, else 0.
@@ -204,7 +220,7 @@ func (m *Run) overloaded() bool {
 func (m *Run) dead() bool {
 	from, to := m.cl.Span.From, m.cl.Span.To
 	last := quarter(from, to.Sub(from), 3)
-	waiting, served := m.all.failedIn(0, last, wire.Unanswered.String()), m.all.window(last, to)
+	waiting, served := m.all.overdue(last), m.all.window(last, to)
 	return waiting*200 > m.all.due(from, to) || served.Count() == 0 && m.all.failedIn(last, to, "") > 0
 }
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/metrics"
 	"hotslot/sim/wire"
 )
 
@@ -55,11 +56,23 @@ func (c *Checker) countMessages() {
 // SettleWaiting counts the operations that are unanswered when the run is over. It comes after Finish.
 func (c *Checker) SettleWaiting() {
 	c.Client.TellWaiting()
-	longest := time.Duration(0)
+	longest := metrics.Longest(c.Recorders)
+	// A node answers when its cycle ends, and under overload each cycle is longer than the last. One that is out of all
+	// proportion to what came before is a stall.
+	const growthMax = 10
 	for _, r := range c.Recorders {
-		longest = max(longest, r.Longest())
+		r.Settle(longest + min(c.LongCycle(), growthMax*longest))
 	}
-	for _, r := range c.Recorders {
-		r.Settle(longest)
+}
+
+// LongCycle returns the longest of the latest event loop cycles of the nodes that serve; 0 if all are short, since the
+// fast path does not time those.
+func (c *Checker) LongCycle() (longest time.Duration) {
+	const short = 50 * time.Millisecond
+	for _, n := range c.Nodes {
+		if n.Serving() && n.CycleTime() > short {
+			longest = max(longest, n.CycleTime())
+		}
 	}
+	return longest
 }

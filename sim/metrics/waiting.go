@@ -20,13 +20,21 @@ func (r *Recorder) Pending(part int) uint64 { return uint64(r.waiting[part]) }
 func (r *Recorder) partOf(at sim.Time) int { return min(r.starts.Mark(at), len(r.waiting)-1) }
 
 // Longest returns the longest time that an operation took that has ended, well or not.
-func (r *Recorder) Longest() time.Duration { return max(r.Latency.Max(), r.patience) }
+func Longest(all []*Recorder) (longest time.Duration) {
+	for _, r := range all {
+		longest = max(longest, r.Latency.Max(), r.patience)
+	}
+	return longest
+}
+
+// Overdue reports whether operations that began in a part have waited for clearly more than the longest time.
+func (s *Span) Overdue(part int, longest time.Duration) bool { return s.Waited(part) > longest+overdue }
 
 // Settle counts, when the run is over, the operations that are unanswered: those that have waited for longer than any
 // took that has ended, of any load. They count as failed in the part of the run in which they began.
 func (r *Recorder) Settle(longest time.Duration) {
 	for i, n := range r.waiting {
-		if r.Waited(i) <= longest+overdue {
+		if !r.Overdue(i, longest) {
 			continue
 		}
 		r.Failures[i][wire.Unanswered] = n

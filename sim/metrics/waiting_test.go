@@ -31,7 +31,7 @@ func TestUnanswered(t *testing.T) {
 		r.Waits(at(100))
 		r.Waits(at(600))
 		r.End(&End{Start: at(950), At: at(1100)}) // late, and no wonder
-		r.Settle(r.Longest())
+		r.Settle(Longest([]*Recorder{r}))
 		if got := r.Failed[wire.Unanswered]; got != test.want || r.Measured.Failed[wire.Unanswered] != got {
 			t.Errorf("%s: %d are unanswered, want %d", test.name, got, test.want)
 		}
