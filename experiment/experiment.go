@@ -337,13 +337,16 @@ func (e *experiment) paired(seeds []int) [][]*sample {
 }
 
 // judge evaluates a threshold on the seeds that are finished. Where a value is only a lower bound, the threshold
-// passes only if it would with any larger one.
+// passes only if it would with any larger one, and does not fail for being too low.
 func (e *experiment) judge(t scenarios.Threshold, paired [][]*sample) result.Threshold {
 	is := e.judgeAsMeasured(t, paired)
+	open := !t.EachSeed && is.Value < is.Limit && !is.Never &&
+		slices.Contains(e.values(t.Strategy, t.Quantity.AtMost(), paired), never)
 	for _, worst := range worstCases(t) {
-		if is.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass {
-			is.Verdict, is.Why = result.Inconclusive, result.CutShort
-		}
+		open = open || is.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
+	}
+	if open {
+		is.Verdict, is.Why = result.Inconclusive, result.CutShort
 	}
 	return is
 }
