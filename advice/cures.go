@@ -151,8 +151,12 @@ var cures = []cure{
 	}},
 	{"no-retries-after-timeouts", anyNode, "", func(p *patient) []string {
 		c := &p.settings.Client
-		return lines(c.Retries > 0 && slices.Contains(c.RetryOn, "TIMEOUT") && p.outcome.Errors.Kinds["TIMEOUT"] > 0,
-			`client.retry_on = ["CLUSTERDOWN", "TRYAGAIN", "LOADING"]`)
+		others := slices.DeleteFunc(slices.Clone(c.RetryOn), func(kind string) bool { return kind == "TIMEOUT" })
+		line := `client.retry_on = ["` + strings.Join(others, `", "`) + `"]`
+		if len(others) == 0 {
+			line = "client.retries = 0"
+		}
+		return lines(c.Retries > 0 && len(others) < len(c.RetryOn) && p.outcome.Errors.Kinds["TIMEOUT"] > 0, line)
 	}},
 	{"follow-moved", anything, "", func(p *patient) []string {
 		return lines(p.settings.Client.OnMoved == "ignore" && p.outcome.Redirects.Moved > 0, `client.on_moved = "refresh"`)

@@ -76,6 +76,7 @@ func (p *patient) ruledOut(tried []candidate) (all []result.RuledOut) {
 	}
 	add(p.suffers(busyCPU...) && !p.outcome.Idle && !p.reads(), "they relieve reads, and the load of "+p.hot.Name+" is writes",
 		"local-cache", "replica-reads", "copies", "request-coalescing")
+	add(p.suffers(oneKey...) && p.reads() && p.counted(), "a counter writes the key, and has no copies", "copies")
 	add(p.suffers(oneKey...) && p.fillsNode(), "the slot would bring its load to any other node", "move-hot-slot")
 	add(p.suffers(oneKey...) && p.hot.Recording != nil, "a recording is played as it is. To try them, make workloads of it "+
 		"with simulate import", "sharded-counter", "divided-key")
@@ -265,7 +266,7 @@ func (p *patient) set(can bool, format string, value ...any) []string {
 	return lines(can, "workload."+p.hot.Name+"."+fmt.Sprintf(format, value...))
 }
 
-// setForKeys is set for all workloads with keys of the hot one: writers must know of the copies that readers use.
+// setForKeys returns a setting for each workload with keys of the hot one: writers must know of the readers' copies.
 func (p *patient) setForKeys(can bool, format string, value ...any) []string {
 	all := p.set(can, format, value...)
 	for i := range p.settings.Workloads {
@@ -284,7 +285,13 @@ func namesKeyOf(w, other *scenarios.Workload) bool {
 
 // copied reports whether copies of the keys of the hot workload would be read. In a burst it is too late for them.
 func (p *patient) copied() bool {
-	return p.outcome.Diagnosis.Bottleneck.ToS == 0 && p.reads() && p.hot.Kind != "counter" && p.hot.Kind != "recorded"
+	return p.outcome.Diagnosis.Bottleneck.ToS == 0 && p.reads() && !p.counted() && p.hot.Kind != "recorded"
+}
+
+// counted reports whether a key of the hot workload is a counter.
+func (p *patient) counted() bool {
+	return p.hot.Kind == "counter" || slices.ContainsFunc(p.settings.Workloads,
+		func(w scenarios.Workload) bool { return w.Kind == "counter" && namesKeyOf(&w, p.hot) })
 }
 
 // events returns the lines that a cure has for each event.

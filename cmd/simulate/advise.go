@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -67,7 +68,13 @@ help. The settings that it prints can be pasted as strategies.`,
 				fmt.Fprintf(m.Stderr, "%s: %s tried in %.1f s\n", printable(file),
 					plural(len(a.Cures), "cure", "cures"), time.Since(began).Seconds())
 			}
-			if errors.Is(err, advice.ErrNoProblem) {
+			open := slices.IndexFunc(a.Result.Thresholds,
+				func(t result.Threshold) bool { return t.Why == result.CutShort })
+			switch {
+			case !errors.Is(err, advice.ErrNoProblem):
+			case open >= 0:
+				m.complain("%s: the run ends before %s is decided. Set a longer duration", file, a.Result.Thresholds[open].Expr)
+			default:
 				m.complain("%s: %v. If you see one, name a limit, such as --keep 'p99 < 1ms'. How much more it carries: %s",
 					file, err, commandLine(append([]string{"capacity", file}, v.given("strategy", "keep", "set")...)...))
 			}

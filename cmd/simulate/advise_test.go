@@ -17,3 +17,18 @@ func TestAdviseOneStrategyOfTheFile(t *testing.T) {
 	got := call("advise", file, "--strategy", "sharded", "--set", "cluster.primaries=4")
 	contains(t, "without a problem", got.err, "simulate capacity "+file+" --strategy sharded --set cluster.primaries=4\n")
 }
+
+func TestAdviseSaysWhatItCannotTry(t *testing.T) {
+	late := write(t, t.TempDir(), "late.toml", `
+duration   = "1s"
+warmup     = "0s"
+event.kill = { at = "500ms", do = "kill", node = "primary 0" }`)
+	contains(t, "an outage at the end", call("advise", late, "--keep", "outage.longest < 10s").err, "Set a longer duration")
+
+	counted := write(t, t.TempDir(), "counted.toml", `
+duration       = "1s"
+node.costs     = { command = "1ms" }
+workload.read  = { kind = "keys", keys = "views", rate = "1500/s" }
+workload.write = { kind = "counter", key = "views", rate = "10/s" }`)
+	contains(t, "a counter that is read", call("advise", counted).out, "a counter writes the key")
+}
