@@ -48,7 +48,7 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 		if rules.KeysScattered {
 			cl.Index.Scatter()
 		}
-		if len(c.Keys.Missing) > 0 {
+		if len(c.Keys.Missing) > 0 || c.assignsSlots() { // a node that is given a slot lacks its keys
 			cl.Index.Lack(c.Keys.Missing)
 		}
 		shared.Keys.Index = cl.Index
