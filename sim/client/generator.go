@@ -91,7 +91,7 @@ const upcomingMax = 64
 
 // A worker of a closed load.
 type worker struct {
-	rounds  uint64   // pipelines sent
+	sent    uint64   // operations
 	waiting int      // operations of the pipeline that have not ended
 	last    sim.Time // when the last of those that have ended did
 }
@@ -174,15 +174,18 @@ func (g *generator) Wake(now sim.Time) {
 
 // round sends the next pipeline of a worker.
 func (g *generator) round(now sim.Time, w int) {
-	k := g.workers[w].rounds
-	g.workers[w].rounds++
+	first := g.workers[w].sent
+	g.workers[w].sent += uint64(g.Pipeline)
 	g.workers[w].waiting = g.Pipeline
 	for i := range uint64(g.Pipeline) {
-		n := (k*uint64(g.Pipeline)+i)*uint64(len(g.workers)) + uint64(w)
+		n := g.operation(w, first+i)
 		g.Source.Op(n, &g.client.op)
 		g.client.begin(now, g, &g.client.op, n, g.workerProcess(w))
 	}
 }
+
+// operation returns the number, among those of the load, of a worker's k-th operation.
+func (g *generator) operation(w int, k uint64) uint64 { return k*uint64(len(g.workers)) + uint64(w) }
 
 // conn returns the connection that operation n travels on, or 0 where it is the client's business.
 func (g *generator) conn(n uint64) uint32 {
@@ -197,13 +200,15 @@ func (g *generator) ended(at sim.Time, n uint64) {
 	if len(g.workers) == 0 {
 		return
 	}
-	w := &g.workers[n%uint64(len(g.workers))]
+	i := int(n % uint64(len(g.workers)))
+	w := &g.workers[i]
 	w.last = max(w.last, at)
 	if w.waiting--; w.waiting > 0 {
 		return
 	}
-	pause := g.think.At(g.draws.think.At(n))
-	g.post(w.last.Add(pause), int(n%uint64(len(g.workers))))
+	// Draw for the last operation that was sent: which one ends last differs between strategies.
+	pause := g.think.At(g.draws.think.At(g.operation(i, w.sent-1)))
+	g.post(w.last.Add(pause), i)
 }
 
 // post wakes a worker at an instant.

@@ -224,6 +224,19 @@ func TestFaultOfAnIdleReplica(t *testing.T) {
 	}
 }
 
+// A worker thinks equally long whichever reply to its pipeline is computed last.
+func TestPipelineOverSeveralNodes(t *testing.T) {
+	config := func() Config {
+		c := setup(t, 3, workloads.Spec{Kind: "counter", Key: "counter", Rate: 20_000},
+			workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 100, Mix: []workloads.Share{{Command: "get", Share: 1}},
+				Workers: 10, Pipeline: 5, Think: sim.Exponential(time.Millisecond)})
+		c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: oneWay, B: oneWay / 4}
+		c.Duration = 300 * time.Millisecond
+		return c
+	}
+	sameCourse(t, "pipelines", courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
+}
+
 // Operations of two loads that are due at the same instant begin in the same order, however far the client looks ahead.
 func TestLoadsInStep(t *testing.T) {
 	config := func() Config {
