@@ -87,7 +87,8 @@ func (m *Main) stopped(ctx context.Context, file string) exit {
 func paceCollector(*[16]byte) {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	debug.SetGCPercent(int(max(5, 100*(64<<20)/max(1<<20, live[0].Value.Uint64()))))
+	const least = 4 << 20 // the runtime applies the percentage to this much, however little is in use
+	debug.SetGCPercent(int(max(5, 100*(64<<20)/max(least, live[0].Value.Uint64()))))
 	runtime.SetFinalizer(new([16]byte), paceCollector)
 }
 
