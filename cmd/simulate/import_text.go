@@ -81,9 +81,12 @@ func (r imported) headroom(nodes []importer.Comparison) string {
 // latency says what clients see in the simulation, and how far that can be trusted.
 func (r imported) latency() string {
 	l, doubt := r.now.Latency, ""
-	if r.Evidence.Local() {
+	switch slowest := r.now.Breakdown.Slowest; {
+	case len(r.Blocks()) > 0 && slowest.Client > slowest.ServerWait/2:
+		doubt = ". The P99 is a guess: commands wait while clients decode big replies. Set client.cpu_per_value and client.cores"
+	case r.Evidence.Local():
 		doubt = ". With more load, do not rely on the P99: clients share cores with the nodes"
-	} else if len(r.Evidence.Pings) == 0 {
+	case len(r.Evidence.Pings) == 0:
 		doubt = " with a network that is a guess. Add redis-cli --latency"
 	}
 	return fmt.Sprintf("P50 %s, P99 %s, P99.9 %s, simulated%s", timeOf(l.P50), timeOf(l.P99.Mean), timeOf(l.P999), doubt)
