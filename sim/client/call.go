@@ -28,7 +28,8 @@ type call struct {
 	blame    metrics.Blame
 	commands uint32
 	trips    uint32
-	verdict  wire.Verdict // the first that is not OK
+	verdict  wire.Verdict // the first that is not OK, …
+	failed   sim.Time     // … and when it came
 	copy     uint32       // of a read that is kept: the number of the copy, …
 	absent   bool         // … that there was none to keep, …
 	asked    sim.Time     // … and when the command left that has read it
@@ -144,15 +145,16 @@ func (c *Client) beginCall(now sim.Time, g *generator, op *wire.Op, n uint64, pr
 func (c *Client) sendCall(now sim.Time, number uint32) {
 	k := &c.calls.All[number]
 	k.split()
-	for i := range k.parts {
-		c.address(k, &k.parts[i])
+	parts := k.parts[k.sent:] // a second pass numbers on, so that its commands have draws of their own
+	for i := range parts {
+		c.address(k, &parts[i])
 	}
 	if k.sequential() {
 		c.sendPart(now, number)
 		return
 	}
 	if k.generator.Batch.Split == SplitNode {
-		slices.SortStableFunc(k.parts, func(a, b part) int { return int(a.node) - int(b.node) })
+		slices.SortStableFunc(parts, func(a, b part) int { return int(a.node) - int(b.node) })
 	}
 	for k.sent < len(k.parts) {
 		c.sendPart(now, number)
@@ -295,9 +297,7 @@ func (c *Client) answer(at sim.Time, m *wire.Message) {
 		k.copy, k.absent, k.asked = uint32(m.Offset), m.Flags&wire.Nil != 0, m.Sent
 	}
 	k.generator.countAcks(at, m)
-	if k.verdict == wire.OK {
-		k.verdict = m.Verdict
-	}
+	k.judge(at, m.Verdict)
 	c.countExpiry(k, m)
 	e := &c.end
 	cost(at, m, e)
@@ -319,6 +319,13 @@ func (c *Client) answer(at sim.Time, m *wire.Message) {
 	}
 	if k.open == 0 && !c.secondPass(at, m.Call) {
 		c.endCall(m.Call)
+	}
+}
+
+// judge keeps the error that arrives first. Replies are not computed in that order.
+func (k *call) judge(at sim.Time, v wire.Verdict) {
+	if v != wire.OK && (k.verdict == wire.OK || at < k.failed) {
+		k.verdict, k.failed = v, at
 	}
 }
 
@@ -352,7 +359,6 @@ func (c *Client) secondPass(at sim.Time, number uint32) bool {
 	}
 	k.second, k.before, k.trips1 = true, k.blame, k.trips
 	k.op.Command, k.op.ValueBytes = wire.EXPIRE, 0
-	k.parts, k.pipelines, k.sent = k.parts[:0], k.pipelines[:0], 0
 	c.sendCall(at, number)
 	return true
 }

@@ -143,6 +143,7 @@ func (c *Client) Add(d Demand, span metrics.Span) *metrics.Recorder {
 	c.Measure(span)
 	c.pipelines = c.pipelines || d.Batch.Split == SplitNode
 	c.waits = c.waits || g.Closed || d.Acks > 0
+	c.keepsCalls = c.keepsCalls || d.Batch.ThenExpire // also of a batch of one key
 	if g.Closed {
 		g.start()
 	} else {
