@@ -327,8 +327,6 @@ func progress(s, ref *result.Strategy) string {
 	times := text.Ratio(s.Throughput.Mean/ref.Throughput.Mean) + "x"
 	if ref.Throughput.Mean == 0 {
 		times = text.Rate.Number(s.Throughput.Mean)
-	} else if c := s.Comparison; c != nil && c.With == ref.Name && c.Throughput.N == s.Throughput.N {
-		times = text.Ratio(c.Throughput.Mean) + "x" // seed by seed, as in the table
 	}
 	switch s.Diagnosis.Outcome {
 	case result.Helps:

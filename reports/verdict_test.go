@@ -93,10 +93,6 @@ func TestProgress(t *testing.T) {
 	if got := progress(s, ref); got != "P99 85.2 ms" {
 		t.Errorf("%q", got)
 	}
-	s.Throughput, s.Comparison = result.One(25), &result.Comparison{Throughput: result.One(2.68)}
-	if got, column := progress(s, ref), ratio(s.Comparison); got != column+"x" {
-		t.Errorf("the verdict says %s, and the table %s", got, column)
-	}
 }
 
 // A strategy under which the same burst has another slot as its cause has not moved on.
