@@ -42,7 +42,7 @@ func (d *Draft) client(p *page) {
 	if sockets > 0 {
 		p.text("cpu_per_command", micros(sockets), "a guess: to write and read a socket, by what that takes the nodes on the same machine")
 	}
-	if slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Elements > 0 }) {
+	if d.Decodes() {
 		p.text("cpu_per_value", "0.3us", "a guess: hiredis decodes a field of a hash in that time, ioredis in 2.4us, plain redis-py in 5us")
 	}
 	if n := e.pipelining(); n > pipelined && !pipelines(d.Workloads) {
@@ -61,6 +61,11 @@ func (d *Draft) client(p *page) {
 	p.set("processes", strconv.Itoa(min(len(e.Clients), 10_000)), "CLIENT LIST, by address and name")
 	p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientsOf))))),
 		fmt.Sprintf("CLIENT LIST: %d connections to %d nodes", connections, e.ClientsOf))
+}
+
+// Decodes reports whether clients read whole collections. No source tells how long they take to decode one.
+func (d *Draft) Decodes() bool {
+	return slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Elements > 0 })
 }
 
 // library returns the profile of the client library that has most connections, and how it calls itself. Of its releases

@@ -352,7 +352,7 @@ func TestRareSlowCommand(t *testing.T) {
 		if b := d.Blocks(); len(b) != 1 || !similar(fmt.Sprint(b[0].Key, " ", b[0].Usec, b[0].Waiting), "all:users 20000 0.004") {
 			t.Errorf("got %+v", b)
 		}
-		if !strings.Contains(d.String(), "Have the nodes a CPU limit") {
+		if !strings.Contains(d.String(), "a CPU limit?") {
 			t.Errorf("the owner is not asked what makes it longer:\n%s", d)
 		}
 	}

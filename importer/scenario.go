@@ -120,9 +120,11 @@ func (d *Draft) questions(p *page) {
 	if len(e.Clients) == 0 {
 		ask("How many application processes are there? client.processes")
 	}
-	if len(d.Blocks()) > 0 {
+	if d.Decodes() {
 		ask("How fast do clients decode a big reply, and on how many cores? client.cpu_per_value and client.cores")
-		ask("Have the nodes a CPU limit, as in a container? A big read can use it up, and then the P99 is higher than simulated")
+	}
+	if len(d.Blocks()) > 0 {
+		ask("Do the nodes have a CPU limit? If nr_throttled in cpu.stat grows, big reads block them for longer than simulated")
 	}
 	if e.shareMachines() {
 		ask("Nodes share machines. How many cores have they for themselves? cluster.machines and cluster.cores")

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hotslot/experiment"
+	"hotslot/importer"
 	"hotslot/result"
 	"hotslot/scenarios"
 )
@@ -79,6 +80,27 @@ func TestImportOfHotSlotWithoutOwner(t *testing.T) {
 	}
 	got := newMain().call(t.Context(), "import", dir)
 	contains(t, "the report", got.err, "HOT KEY   views (slot 5383, of a primary that no source names)")
+}
+
+// A tail that comes of a guess about the clients is called a guess.
+func TestImportOfBigReplies(t *testing.T) {
+	e := importer.NewEvidence()
+	if err := e.ReadFrom("nodes", strings.NewReader(strings.Repeat("1", 40)+
+		" 10.0.0.1:6379@16379 master - 0 0 1 connected 0-16383\n")); err != nil {
+		t.Fatal(err)
+	}
+	if err := e.Settle(); err != nil {
+		t.Fatal(err)
+	}
+	r := imported{Draft: e.Draft(importer.Options{}), now: &result.Strategy{}}
+	r.Workloads[0].Elements, r.now.Latency.P99 = 12_000, result.One(1500)
+	contains(t, "the scenario", r.Draft.String(), "How fast do clients decode")
+	for wait, want := range map[float64]bool{20: false, 2000: true} {
+		r.now.Breakdown.Slowest.Client = wait
+		if got := table(r.findings([]importer.Comparison{{Measured: -1}})); strings.Contains(got, "client.cpu_per_value") != want {
+			t.Errorf("with %v µs in the client:\n%s", wait, got)
+		}
+	}
 }
 
 // A scenario that somebody has edited is not overwritten.

@@ -39,6 +39,10 @@ func (r imported) findings(nodes []importer.Comparison) [][]string {
 	if r.Measured {
 		rows = append(rows, []string{"LATENCY", r.latency()})
 	}
+	if wait := r.now.Breakdown.Slowest.Client; r.Decodes() && wait > r.now.Latency.P99.Mean/2 {
+		rows = append(rows, []string{"CLIENTS", fmt.Sprintf("the slowest 1%% spend %s in clients that decode big replies. "+
+			"That is a guess: set client.cpu_per_value and client.cores", timeOf(wait))})
+	}
 	for _, b := range r.Blocks() {
 		when := "they are the P99"
 		if b.Waiting < 0.01 {
@@ -81,12 +85,9 @@ func (r imported) headroom(nodes []importer.Comparison) string {
 // latency says what clients see in the simulation, and how far that can be trusted.
 func (r imported) latency() string {
 	l, doubt := r.now.Latency, ""
-	switch slowest := r.now.Breakdown.Slowest; {
-	case len(r.Blocks()) > 0 && slowest.Client > slowest.ServerWait/2:
-		doubt = ". The P99 is a guess: commands wait while clients decode big replies. Set client.cpu_per_value and client.cores"
-	case r.Evidence.Local():
+	if r.Evidence.Local() {
 		doubt = ". With more load, do not rely on the P99: clients share cores with the nodes"
-	case len(r.Evidence.Pings) == 0:
+	} else if len(r.Evidence.Pings) == 0 {
 		doubt = " with a network that is a guess. Add redis-cli --latency"
 	}
 	return fmt.Sprintf("P50 %s, P99 %s, P99.9 %s, simulated%s", timeOf(l.P50), timeOf(l.P99.Mean), timeOf(l.P999), doubt)
