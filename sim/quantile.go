@@ -55,10 +55,10 @@ func (q *Quantiles) At(u uint64) time.Duration {
 			level, i = &q.levels[2], u>>(64-cellBits)
 		}
 	}
-	low, high := level[i], level[i+1]
+	low, high := level[i%cells], level[i%cells+1] // without checks of bounds
 	const fractionBits = 20
-	more, less := bits.Mul64(uint64(high-low), u<<cellBits>>(64-fractionBits))
-	return low + time.Duration(more<<(64-fractionBits)|less>>fractionBits)
+	more, _ := bits.Mul64(uint64(high-low), u>>(64-cellBits-fractionBits)<<(64-fractionBits))
+	return low + time.Duration(more)
 }
 
 // Draw returns draw i of a stream.

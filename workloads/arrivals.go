@@ -84,20 +84,29 @@ func (a *Arrivals) Next() sim.Time {
 func (a *Arrivals) Times(times []sim.Time) {
 	n := 0
 	if a.increments != nil && a.onOff.begins == nil { // a Poisson process, as long as its rate stays
-		for ; n < len(times); n++ {
-			at, fraction := a.after(uint64(a.increments.At(a.draws.At(a.n))))
-			if at >= a.stretch.until {
-				break
-			}
-			times[n], a.now, a.fraction = at, at, fraction
-			a.n++
-		}
+		n = a.steady(times)
 	}
 	for ; n < len(times); n++ {
 		if times[n] = sim.Never; n == 0 || times[n-1] != sim.Never {
 			times[n] = a.Next()
 		}
 	}
+}
+
+// steady fills a list with Poisson arrivals until the rate changes, and returns how many there are.
+//
+//go:noinline
+func (a *Arrivals) steady(times []sim.Time) int {
+	increments := a.increments
+	for i := range times {
+		at, fraction := a.after(uint64(increments.At(a.draws.At(a.n))))
+		if at >= a.stretch.until {
+			return i
+		}
+		times[i], a.now, a.fraction = at, at, fraction
+		a.n++
+	}
+	return len(times)
 }
 
 // cross finds the next operation where it is in another stretch than the last.

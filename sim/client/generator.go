@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"time"
 
 	"hotslot/sim"
@@ -96,12 +97,17 @@ type worker struct {
 	last    sim.Time // when the last of those that have ended did
 }
 
-// processOf draws the process that an operation happens in.
-func (g *generator) processOf(n uint64) int {
-	if g.processes != nil {
-		return g.processes[sim.Below(g.draws.process.At(n), len(g.processes))]
+// drawProcesses draws the processes in which operation n and those that follow it happen.
+//
+//go:noinline
+func (g *generator) drawProcesses(n uint64, list []uint16) {
+	draws, among := g.draws.process, cmp.Or(len(g.processes), len(g.client.processes))
+	for i := range list {
+		list[i] = uint16(sim.Below(draws.At(n+uint64(i)), among))
 	}
-	return sim.Below(g.draws.process.At(n), len(g.client.processes))
+	for i := 0; g.processes != nil && i < len(list); i++ {
+		list[i] = uint16(g.processes[list[i]])
+	}
 }
 
 // advance goes on to the next operation of an open load.
@@ -128,9 +134,7 @@ func (g *generator) refill() {
 	} else if u.due[0] = g.Arrivals.Next(); u.due[0] != sim.Never {
 		g.Source.Op(u.first, &u.ops[0])
 	}
-	for i := range u.process[:u.end] {
-		u.process[i] = uint16(g.processOf(u.first + uint64(i)))
-	}
+	g.drawProcesses(u.first, u.process[:u.end])
 }
 
 // beginNext begins the next operation of an open load.

@@ -180,7 +180,26 @@ func (s *server) priceJobs(jobs []job) []job {
 			jobs = jobs[:i]
 		}
 	}
-	for i := range jobs {
+	n, unknown := s.lookUpPrices(jobs, 0)
+	for ; unknown; n, unknown = s.lookUpPrices(jobs, n) {
+		m := jobs[n].m
+		s.common.prices[m.Command] = s.newPrice(m.Command, m.Value, m.Longer)
+	}
+	for i := 0; s.Costs.Shape != sim.ShapeConstant && i < n; i++ {
+		if j := &jobs[i]; j.m.Kind != wire.Replicate {
+			j.work = s.Meter.scale(j.work, s.draws.cost.At(j.m.Draw()))
+		}
+	}
+	return jobs[:n]
+}
+
+// lookUpPrices gives jobs, from the i-th on, the last price of their command. It returns the first that is not plain,
+// or whose price is unknown since it has another size.
+//
+//go:noinline
+func (s *server) lookUpPrices(jobs []job, i int) (first int, unknown bool) {
+	prices, view := s.common.prices[:], s.view[:]
+	for ; i < len(jobs); i++ {
 		j, m := &jobs[i], jobs[i].m
 		if m.Kind == wire.Replicate {
 			j.price = price{}
@@ -188,20 +207,18 @@ func (s *server) priceJobs(jobs []job) []job {
 			continue
 		}
 		if m.Keys != 1 || m.Flags&^wire.Readonly != 0 || m.Acks != 0 || m.Sent < s.process.severed {
-			return jobs[:i]
+			break
 		}
-		p := &s.common.prices[m.Command]
+		p := &prices[m.Command]
 		if p.value != m.Value || p.longer != m.Longer {
-			*p = s.newPrice(m.Command, m.Value, m.Longer)
+			return i, true
 		}
-		if !p.plain || s.view[m.Slot] != s.shard || !s.repl.Primary && (p.writes > 0 || m.Flags == 0) {
-			return jobs[:i]
+		if !p.plain || view[m.Slot] != s.shard || !s.repl.Primary && (p.writes > 0 || m.Flags == 0) {
+			break
 		}
-		if j.price = p.price; s.Costs.Shape != sim.ShapeConstant {
-			j.work = s.Meter.scale(p.work, s.draws.cost.At(m.Draw()))
-		}
+		j.price = p.price
 	}
-	return jobs
+	return i, false
 }
 
 // planCycles finds out when jobs are executed and answered by a thread that is free from an instant on, in cycles that

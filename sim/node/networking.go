@@ -82,15 +82,13 @@ func (nw *networking) letNodesPass(now sim.Time) {
 		nw.clients = 0
 		return
 	}
-	for nw.clients < len(nw.taken) && nw.taken[nw.clients].Bulk {
-		nw.clients++
-	}
+	nw.clients += leadingBulk(nw.taken[nw.clients:], sim.Never)
 	waiting, rest := nw.taken[:nw.clients], nw.taken[nw.clients:]
-	for ; len(rest) > 0 && rest[0].Due <= now; rest = rest[1:] {
-		d := rest[0]
+	for len(rest) > 0 && rest[0].Due <= now {
+		d, n := rest[0], max(1, leadingBulk(rest, now))
 		switch m := nw.Sched.At(d.Ref); {
 		case d.Bulk || m.Kind == wire.Request || m.Kind == wire.Dial:
-			waiting = append(waiting, d)
+			waiting = append(waiting, rest[:n]...)
 		case nw.unread.any() && nw.fromPrimary(m):
 			m.Wait = time.Duration(d.Due)
 			nw.unread.push(entry{m: m, ref: d.Ref})
@@ -98,8 +96,19 @@ func (nw *networking) letNodesPass(now sim.Time) {
 			m.Wait = time.Duration(d.Due)
 			nw.left = append(nw.left, entry{m: m, ref: d.Ref})
 		}
+		rest = rest[n:]
 	}
 	nw.taken, nw.clients = append(waiting, rest...), len(waiting)
+}
+
+// leadingBulk returns how many messages at the start of a list were sent in bulk, and are due by an instant.
+func leadingBulk(list []sim.Delivery, by sim.Time) int {
+	for i := range list {
+		if !list[i].Bulk || list[i].Due > by {
+			return i
+		}
+	}
+	return len(list)
 }
 
 // listReady lists the connections that are ready, in the order in which epoll returns them.
