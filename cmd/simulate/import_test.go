@@ -82,7 +82,7 @@ func TestImportOfHotSlotWithoutOwner(t *testing.T) {
 	contains(t, "the report", got.err, "HOT KEY   views (slot 5383, of a primary that no source names)")
 }
 
-// A tail that comes of a guess about the clients is called a guess.
+// A tail that rests on a guess about the clients is called a guess.
 func TestImportOfBigReplies(t *testing.T) {
 	e := importer.NewEvidence()
 	if err := e.ReadFrom("nodes", strings.NewReader(strings.Repeat("1", 40)+

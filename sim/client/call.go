@@ -145,7 +145,7 @@ func (c *Client) beginCall(now sim.Time, g *generator, op *wire.Op, n uint64, pr
 func (c *Client) sendCall(now sim.Time, number uint32) {
 	k := &c.calls.All[number]
 	k.split()
-	parts := k.parts[k.sent:] // a second pass numbers on, so that its commands have draws of their own
+	parts := k.parts[k.sent:] // continue the numbering in a second pass, so that its commands have draws of their own
 	for i := range parts {
 		c.address(k, &parts[i])
 	}
@@ -297,7 +297,7 @@ func (c *Client) answer(at sim.Time, m *wire.Message) {
 		k.copy, k.absent, k.asked = uint32(m.Offset), m.Flags&wire.Nil != 0, m.Sent
 	}
 	k.generator.countAcks(at, m)
-	k.judge(at, m.Verdict)
+	k.keepFirstError(at, m.Verdict)
 	c.countExpiry(k, m)
 	e := &c.end
 	cost(at, m, e)
@@ -322,8 +322,8 @@ func (c *Client) answer(at sim.Time, m *wire.Message) {
 	}
 }
 
-// judge keeps the error that arrives first. Replies are not computed in that order.
-func (k *call) judge(at sim.Time, v wire.Verdict) {
+// keepFirstError keeps the error that arrives first. Replies are not computed in that order.
+func (k *call) keepFirstError(at sim.Time, v wire.Verdict) {
 	if v != wire.OK && (k.verdict == wire.OK || at < k.failed) {
 		k.verdict, k.failed = v, at
 	}
