@@ -53,6 +53,7 @@ func write(w io.Writer, v reflect.Value) {
 			v = v.Elem()
 		}
 		write(w, v)
+	case reflect.Func: // its address differs from process to process
 	case reflect.Struct:
 		for i := range v.NumField() {
 			write(w, v.Field(i))

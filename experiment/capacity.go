@@ -225,7 +225,7 @@ func (s *search) afterLoss() *search {
 
 // loss returns the settings by which nodes die a second after the warm-up. What is measured begins after the failover.
 func (s *search) loss() []string {
-	settings := s.strategy.Settings
+	settings := s.strategy.Settings.Longest()
 	if !s.before.timed() {
 		setLength(&settings, 1, true)
 	}

@@ -217,6 +217,9 @@ func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample,
 	}
 	s, err := until(ctx, func() (*sample, error) {
 		whole, err := p.build()
+		if p.strategy.Settings.Random() {
+			whole, err = planOfSeed(p.strategy, seed, p.wanted, e.cache)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -19,6 +19,7 @@ import (
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/network"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -106,6 +107,16 @@ func newPlan(s scenarios.Strategy, wanted []measurement.Quantity, cache *workloa
 	}
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counters()
 	return p, nil
+}
+
+// planOfSeed is newPlan for one run, with the lengths that its seed draws.
+func planOfSeed(s scenarios.Strategy, seed uint64, wanted []measurement.Quantity, cache *workloads.Cache) (
+	p *plan, err error) {
+
+	if s.Settings, err = s.Settings.Draw(seed); err != nil {
+		return nil, err
+	}
+	return newPlan(s, wanted, cache)
 }
 
 // inOrder puts the outcomes of workloads in the order of the file.
@@ -327,12 +338,33 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 	for i, w := range p.workloads {
 		for _, l := range w.Loads(seed, i*workloads.LoadsMax, w.First) {
 			d := demand(l, s.Workloads[i], splits)
-			d.Longer = longer(w.Keys())
+			d.Longer, d.Pooled = longer(w.Keys()), l.Workers > 0 && p.poolsWorkers()
 			c.Demands = append(c.Demands, d)
 			of = append(of, i)
 		}
 	}
 	return cluster.New(c), of
+}
+
+// poolsWorkers reports whether nodes must tell the connections of workers apart, which takes a third more time. They
+// must if maxclients can be reached, or if epoll's order can differ from that of arrival: a worker's next request comes
+// while the node still writes to the others.
+func (p *plan) poolsWorkers() bool {
+	s := &p.strategy.Settings
+	const pairsMax = 250_000 // of a node and a pool, each of which takes memory
+	if s.Cluster.Primaries*s.Cluster.Primaries > pairsMax/max(1, s.Client.Processes) {
+		return false
+	}
+	workers, writing := 0, 0.0
+	for _, w := range p.workloads {
+		if w.Spec.Workers > 0 {
+			bytes := int64(slices.Max(p.keys.Values[w.First:][:w.Keys().Len()])) * int64(max(1, w.Spec.Size))
+			workers += w.Spec.Workers
+			reply := p.costs.Write + time.Duration(bytes*p.costs.WriteByte/1000)
+			writing += float64(float64(w.Spec.Workers) * float64(reply))
+		}
+	}
+	return workers > network.DefaultMaxclients || workers > 1 && writing > float64(2*s.Network.Least())
 }
 
 // longer returns how many bytes more the names of keys take on the wire than where nobody says how long they are.

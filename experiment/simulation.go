@@ -27,7 +27,7 @@ type Simulation struct {
 func Start(s *scenarios.Scenario, strategy string, seed uint64) (*Simulation, error) {
 	for _, candidate := range s.Strategies {
 		if strategy == "" || candidate.Name == strategy {
-			p, err := newPlan(candidate, nil, workloads.NewCache())
+			p, err := planOfSeed(candidate, seed, nil, workloads.NewCache())
 			if err != nil {
 				return nil, err
 			}

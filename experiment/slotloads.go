@@ -25,7 +25,7 @@ func slotLoads(ctx context.Context, s *scenarios.Scenario, strategy int, by oper
 	if c := &st.Settings.Cluster; !c.HasSlots() {
 		return nil, fmt.Errorf("there are no slots under strategy %s, whose kind is %q", st.Name, c.Kind)
 	}
-	p, err := newPlan(st, nil, workloads.NewCache())
+	p, err := planOfSeed(st, s.Seed, nil, workloads.NewCache())
 	if err != nil {
 		return nil, err
 	}

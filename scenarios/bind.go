@@ -26,6 +26,8 @@ import (
 type binder struct {
 	errs       Errors
 	recordings *recordings
+	random     []*value                 // distributions in settings that have one value for a whole run
+	drawn      map[*value]time.Duration // in place of those; nil: their means
 }
 
 // fail notes a mistake at a value. Only tables can have several: of any other value the first one counts.
@@ -116,6 +118,12 @@ func (b *binder) table(v *value, target any, name string) {
 // set fills a field: first by the types that have a notation of their own, then by the kind of the type.
 func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 	switch p := field.Addr().Interface().(type) {
+	case *time.Duration:
+		if s.Key == "duration" || s.Key == "warmup" { // runs are averaged instant by instant
+			b.note(v, s.Set(field, v.data))
+		} else {
+			b.note(v, s.Set(field, b.length(v)))
+		}
 	case *workloads.Popularity:
 		parseText(b, v, p, parsePopularity)
 	case *fault.Place:
@@ -289,11 +297,11 @@ func (b *binder) causes(v *value, causes *client.Causes) {
 // pauses reads how long a client waits before it retries after single errors, upon what a library has set.
 func (b *binder) pauses(v *value, pauses *client.Pauses) {
 	b.refuse(!isTable(v), v, `%s is not a table. Write one such as { CLUSTERDOWN = "250ms" }`, schema.Kind(v.data))
-	*pauses = pauses.With("", 0)
+	*pauses = pauses.With("", sim.Distribution{})
 	for _, name := range v.table().keys {
-		pause := time.Duration(0)
+		pause := sim.Distribution{}
 		b.note(v.get(name), schema.Choose("error", name, client.RetryKinds()))
-		parseText(b, v.get(name), &pause, schema.ParseDuration)
+		parseText(b, v.get(name), &pause, schema.ParseDistribution)
 		*pauses = pauses.With(name, pause)
 	}
 }

@@ -188,6 +188,9 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 			return fault.When{At: sim.Time(from), Until: sim.Time(until)}
 		}
 	}
+	if _, err := schema.ParseDistribution(t.At); err == nil {
+		t.At = b.length(v.get("at")).(string)
+	}
 	at, err := schema.ParseDuration(t.At)
 	b.refuse(err != nil, v.at("at"), `%q is not a time. Write one such as "5s", "random(5s, 10s)" or "never"`, t.At)
 	return fault.When{At: sim.Time(at)}

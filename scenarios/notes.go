@@ -18,7 +18,8 @@ func (s *Scenario) Notes() []string {
 	var texts []string
 	under := map[string][]string{}
 	for i := range s.Strategies {
-		for _, text := range s.Strategies[i].Settings.notes() {
+		settings := &s.Strategies[i].Settings
+		for _, text := range append(settings.notes(), settings.random.notes(s.Seed)...) {
 			if under[text] == nil {
 				texts = append(texts, text)
 			}

@@ -255,6 +255,7 @@ func (b *binder) settings(tree *value) Settings {
 		}
 	}
 	b.check(tree, &s)
+	s.random = b.randomLengths(tree)
 	return s
 }
 

@@ -89,6 +89,17 @@ All settings of a scenario file, as ` + "`simulate list settings`" + ` prints th
 has too have the same names there, with "-" for "_"; otherwise Redis's name follows in parentheses. NAME is a name that
 you choose.
 
+Each length of time may be a distribution: "uniform(from, to)", "exponential(mean)", "lognormal(median, p99)" or
+"shifted(constant, mean)".
+
+- What differs from one time to the next is drawn each time: latencies, stalls, commands, TTLs. The meaning of such a
+  setting says "or a distribution", or shows one.
+- Any other length, such as a timeout, an interval or a small CPU cost, is drawn once for each run. It is the same in
+  all nodes, processes and strategies, so several seeds show how much a result depends on it. A note says so. Draws lie
+  between the quantiles of 0.05% and 99.95%, which must both be allowed values. Estimates and advice use the mean.
+- Runs are compared over the same time, so duration, warmup and the windows of thresholds cannot be drawn. Nor can the
+  times within the texts of when and low_traffic; delay moves an event at random.
+
 Editors with a TOML language server complete and check settings by a JSON Schema. Write it with
 ` + "`simulate list schema > schema.json`, and put `#:schema ./schema.json`" + ` into the first line of a scenario.
 `)

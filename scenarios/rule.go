@@ -37,7 +37,9 @@ func parseRule(text string) (*fault.Rule, error) {
 		case "and":
 			continue
 		case "for":
-			if r.For, err = schema.ParseDuration(p.next()); err != nil {
+			if r.For, err = schema.ParseDuration(p.next()); strings.Contains(text, "(") {
+				return nil, fmt.Errorf(`%q: a rule watches for a fixed time. Write one such as "for 2s", and the distribution as delay`, text)
+			} else if err != nil {
 				return nil, err
 			}
 		case "":

@@ -32,6 +32,8 @@ type Settings struct {
 	Workloads []Workload     `toml:"workload"` // a table by name; here in the order of the file
 
 	Events []fault.Event `toml:"event"` // likewise
+
+	random *randomLengths // nil: all seeds have the same settings
 }
 
 // Cluster describes the servers, whether they are a cluster or not.

@@ -51,7 +51,7 @@ func (m *Run) refusedClients() []result.Finding {
 	who := m.cl.NodeName(slices.Index(rejected, most))
 	return []result.Finding{finding("maxclients", who, most,
 		"%s refused %.0f connections: max number of clients reached (node.maxclients = %d)", who, most,
-		m.cl.Config.Node.Maxclients)}
+		m.cl.Net.Clients.Most())}
 }
 
 // connectsPeak returns the connection attempts in the worst second of the measured time.

@@ -61,6 +61,9 @@ func ParseDuration(text string) (time.Duration, error) {
 	if days, unit, ok := SplitNumber(text); ok && unit == "d" {
 		return 0, fmt.Errorf(`%q: the longest unit is the hour. Write "%gh"`, text, 24*days)
 	}
+	if name, _, called := strings.Cut(text, "("); called && shapes[name] != sim.ShapeConstant {
+		return 0, fmt.Errorf(`%s(…) is not allowed: runs are compared over the same time. Write a duration such as "10s"`, name)
+	}
 	if err != nil || d < 0 {
 		return 0, fmt.Errorf(`%q is not a duration. Write one such as "10s" or "1.5ms"`, text)
 	}
@@ -93,6 +96,10 @@ func ParseShare(text string) (float64, error) {
 	return amount(text, map[string]float64{"%": 0.01}, math.Inf(1), `share. Write one such as "5%" or 0.05`)
 }
 
+var shapes = map[string]sim.Shape{
+	"exponential": sim.ShapeExponential, "uniform": sim.ShapeUniform, "lognormal": sim.ShapeLognormal, "shifted": sim.ShapeShifted,
+}
+
 // ParseDistribution reads a duration, or a distribution of durations.
 func ParseDistribution(text string) (sim.Distribution, error) {
 	name, args, ok := ParseCall(text)
@@ -100,25 +107,19 @@ func ParseDistribution(text string) (sim.Distribution, error) {
 		d, err := ParseDuration(name)
 		return sim.Constant(d), err
 	}
-	d, takes := sim.Distribution{}, 2
-	switch name {
-	case "exponential":
-		d.Shape, takes = sim.ShapeExponential, 1
-	case "uniform":
-		d.Shape = sim.ShapeUniform
-	case "lognormal":
-		d.Shape = sim.ShapeLognormal
-	case "shifted":
-		d.Shape = sim.ShapeShifted
-	default:
-		ok = false
+	d, takes := sim.Distribution{Shape: shapes[name]}, 2
+	if d.Shape == sim.ShapeExponential {
+		takes = 1
 	}
-	if !ok || len(args) != takes {
+	if !ok || d.Shape == sim.ShapeConstant || len(args) != takes {
 		return d, fmt.Errorf(`%q is not a distribution. Write a duration, "exponential(mean)", "uniform(from, to)", `+
 			`"lognormal(median, p99)" or "shifted(constant, mean)"`, text)
 	}
 	for i, field := range []*time.Duration{&d.A, &d.B}[:takes] {
 		var err error
+		if strings.Contains(args[i], "(") {
+			return d, fmt.Errorf("%q has a distribution in a distribution. Write durations in the parentheses", text)
+		}
 		if *field, err = ParseDuration(args[i]); err != nil {
 			return d, err
 		}

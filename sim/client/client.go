@@ -89,7 +89,7 @@ func New(sched *sim.Scheduler[wire.Message], net *network.Network, c Config, sha
 	cl.refresher = newRefresher(cl, topology)
 	cl.retries = newRetries(&cl.Config, seed)
 	cl.arrivals = arrivals{client: cl, id: sched.Register(&cl.arrivals)}
-	cl.bare = c.Connections == 0 && !c.Pipelined && !cl.Processors.busy
+	cl.bare = c.Connections == 0 && net.Clients.Maxclients == 0 && !c.Pipelined && !cl.Processors.busy
 	start := slotMap{table: firstMap(c.SlotMap, shape), roles: shape.firstRoles()}
 	cl.router = newRouter(&cl.Config, &cl.Shape, net, start.known, seed)
 	for i := range cl.processes {
@@ -218,7 +218,7 @@ func (c *Client) begin(now sim.Time, g *generator, op *wire.Op, n uint64, proces
 	if c.LocalCache != nil {
 		c.LocalCache.mark(m)
 	}
-	if c.bare && g.conns == 0 {
+	if c.bare && g.conns == 0 && !g.Pooled {
 		m.First = now
 		c.net.ToNode(now, node, ref, m)
 		return
@@ -250,11 +250,17 @@ func (c *Client) send(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Messa
 			i += sim.Below(c.conns.draws.At(uint64(m.ID)), c.Connections)
 		}
 		c.transmit(now, node, ref, c.shared[i])
-	case c.Connections > 0 || m.Next != ref:
+	case c.pooled(g) || m.Next != ref:
 		c.conns.borrow(now, node, ref, m)
 	default:
 		c.transmit(now, node, ref, 0)
 	}
+}
+
+// pooled reports whether nodes know the connections of a load: they count for maxclients, and keep their place in
+// epoll's list.
+func (c *Client) pooled(g *generator) bool {
+	return c.Connections > 0 || g.Pooled || c.net.Clients.Maxclients > 0
 }
 
 // transmit puts a chain of commands on the wire, on a connection. They leave

@@ -35,7 +35,7 @@ type Config struct {
 	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"longest pause before a retry; 0: no limit"`
 	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"part of each pause that is random: half of it (equal), all of it (full) or nothing"`
 
-	RetryPauses    Pauses `toml:"retry_pauses" about:"pauses before a retry after some errors, such as { CLUSTERDOWN = \"250ms\" }, instead of those of retry_backoff"`
+	RetryPauses    Pauses `toml:"retry_pauses" about:"pause after some errors instead of retry_backoff, or a distribution: { CLUSTERDOWN = \"250ms\" }"`
 	RetryTogether  bool   `toml:"retry_together" about:"commands that fail during a pause are retried at its end, with those that began it"`
 	MaxAttempts    int    `toml:"max_attempts" range:"0 to 1000" about:"most attempts at a command, with redirections and retries; 0: no further limit"`
 	RetryReadsOnly bool   `toml:"retry_reads_only" about:"writes are not retried"`

@@ -49,6 +49,7 @@ type Demand struct {
 	Workers  int              // of a closed load: each does one thing after another
 	Think    sim.Distribution // pause of a worker between two of them
 	Pipeline int              // commands that a worker sends at once; above 1 it has a connection of its own
+	Pooled   bool             // other workers borrow theirs from pools, even if those have no limit
 
 	Batch Batching
 

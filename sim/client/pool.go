@@ -101,7 +101,7 @@ func (c *connections) borrow(now sim.Time, node sim.ActorID, ref sim.Ref, m *wir
 		c.lend(now, node, ref, p.pop().conn)
 	case c.Connections == 0 || p.open < c.Connections:
 		c.grow(p)
-		if c.Pool.ConnectTimeout > 0 || c.Connections > 0 && c.net.Clients.Full(node) {
+		if c.Pool.ConnectTimeout > 0 || c.pooled(g) && c.net.Clients.Full(node) {
 			c.connect(now, m.Process, node, ref, true)
 			return
 		}

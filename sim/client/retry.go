@@ -22,10 +22,10 @@ func RetryKinds() []string {
 }
 
 // Pauses are those before a retry, by Verdict; 0: that of Config.RetryBackoff. Nil: all are.
-type Pauses []time.Duration
+type Pauses []sim.Distribution
 
 // With returns the pauses with another one for the errors of a name. The receiver does not change.
-func (p Pauses) With(name string, pause time.Duration) Pauses {
+func (p Pauses) With(name string, pause sim.Distribution) Pauses {
 	return with(p, name, pause)
 }
 
@@ -61,8 +61,8 @@ func (r *retries) attempt(hops uint16) bool { return r.MaxAttempts == 0 || int(h
 
 // pause returns the pause before a command is tried again for the n-th time, after an error.
 func (r *retries) pause(v wire.Verdict, n uint16, index uint64) time.Duration {
-	if r.RetryPauses != nil && r.RetryPauses[v] > 0 {
-		return r.RetryPauses[v]
+	if r.RetryPauses != nil && !r.RetryPauses[v].IsZero() {
+		return r.RetryPauses[v].At(r.draws.Sub(int(n)).At(index))
 	}
 	return r.backoff(n, index)
 }

@@ -100,7 +100,7 @@ func configurePool(c *golden.Case, config *cluster.Config) {
 	config.Client.Pool = client.Pool{ConnectTimeout: c.Duration("connect_timeout", 0), Keep: c.Int("keep", 0) == 1,
 		Backoff: c.Duration("backoff", 0), BackoffMax: c.Duration("backoff_max", 0), Wait: c.Duration("wait", 0),
 		Forgets: c.Int("forgets", 0) == 1, Locked: c.Int("locked", 0) == 1}
-	config.Node.TCPBacklog, config.Node.Maxclients = c.Int("tcp_backlog", 511), c.Int("maxclients", 10000)
+	config.Node.TCPBacklog, config.Node.Maxclients = c.Int("tcp_backlog", 511), c.Int("maxclients", 0)
 	config.Version = c.String("version")
 }
 
@@ -128,7 +128,7 @@ func configureTroubles(c *golden.Case, config *client.Config) {
 		if err != nil {
 			c.Errorf("retry_pauses: %v", err)
 		}
-		config.RetryPauses = config.RetryPauses.With(name, d)
+		config.RetryPauses = config.RetryPauses.With(name, sim.Constant(d))
 	}
 	config.Deadline, config.MaxAttempts = c.Duration("deadline", 0), c.Int("max_attempts", 0)
 	config.RetryTogether, config.RetryReadsOnly = c.Int("retry_together", 0) == 1, c.Int("retry_reads_only", 0) == 1

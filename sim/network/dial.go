@@ -1,6 +1,7 @@
 package network
 
 import (
+	"cmp"
 	"time"
 
 	"hotslot/sim"
@@ -56,12 +57,18 @@ func (n *Network) Unanswered(now sim.Time, ref sim.Ref, m *wire.Message) {
 
 // Clients is how many connections of client pools each node has accepted, and does not know to be closed.
 type Clients struct {
-	Maxclients int // that a node accepts; 0: any number
+	Maxclients int // that a node accepts; 0: DefaultMaxclients
 	of         []int
 }
 
+// DefaultMaxclients is maxclients if redis.conf does not set it.
+const DefaultMaxclients = 10_000
+
+// Most returns how many clients a node accepts.
+func (c *Clients) Most() int { return cmp.Or(c.Maxclients, DefaultMaxclients) }
+
 // Full reports whether a node refuses further clients.
-func (c *Clients) Full(node sim.ActorID) bool { return c.Maxclients > 0 && c.of[node] >= c.Maxclients }
+func (c *Clients) Full(node sim.ActorID) bool { return c.of[node] >= c.Most() }
 
 // Add tells that a node has another client.
 func (c *Clients) Add(node sim.ActorID) { c.of[node]++ }

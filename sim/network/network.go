@@ -94,6 +94,17 @@ type passage struct {
 	used           bool
 }
 
+// Least returns the shortest of all latencies.
+func (c *Config) Least() time.Duration {
+	least := c.OneWay.Quantiles().At(0)
+	for _, row := range c.Zones {
+		for _, d := range row {
+			least = min(least, d.Quantiles().At(0))
+		}
+	}
+	return least
+}
+
 // New returns a network of so many nodes, which must be the actors 0 to nodes-1, and so many client processes, which
 // are one actor, client. Requests come from other hosts too: see Tool and Peer.
 func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, processes int) *Network {
@@ -116,12 +127,11 @@ func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, proce
 			n.nics[i].measured = span{0, sim.Never}
 		}
 	}
-	n.least = c.OneWay.Quantiles().At(0)
+	n.least = c.Least()
 	for _, row := range c.Zones {
 		var tables []*sim.Quantiles
 		for _, d := range row {
 			tables = append(tables, d.Quantiles())
-			n.least = min(n.least, d.Quantiles().At(0))
 		}
 		n.zones = append(n.zones, tables)
 	}

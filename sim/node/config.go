@@ -8,6 +8,7 @@ import (
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/migration"
+	"hotslot/sim/network"
 	"hotslot/sim/replication"
 )
 
@@ -16,7 +17,7 @@ type Config struct {
 	Costs              CostSpec         `toml:"costs" about:"CPU times: the name of a profile, or a table with the settings below"`
 	ReplicationLag     sim.Distribution `toml:"replication_lag" about:"delay of writes to a replica beyond that of the network, or a distribution"`
 	WriteBytesMax      int64            `toml:"max_write_per_turn" default:"64KiB" unit:"bytes" about:"most bytes written to a connection in an event loop cycle; 0: no limit (NET_MAX_WRITES_PER_EVENT)"`
-	Maxclients         int              `toml:"maxclients" default:"10000" range:"1 to 1000000" about:"most connections of client pools that a node accepts; it refuses others (maxclients)"`
+	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" about:"clients beyond this are refused; 0: 10000, but a rate without client.connections waits (maxclients)"`
 	ReadyMax           int              `toml:"max_connections_per_turn" range:"0 to 1000000" about:"most connections served in an event loop cycle; 0: the size of its table, which is maxclients and 128"`
 	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, the main thread included; from Redis 6.0 (io-threads)"`
 	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" about:"Redis 6 and 7: I/O threads also read (io-threads-do-reads)"`
@@ -35,7 +36,7 @@ func (c *Config) readyMost() int {
 	if c.ReadyMax > 0 {
 		return c.ReadyMax
 	}
-	return cmp.Or(c.Maxclients, 10000) + 128
+	return cmp.Or(c.Maxclients, network.DefaultMaxclients) + 128
 }
 
 // input returns the threads of a process, by the rules of its version.

@@ -11,6 +11,8 @@
 package proxy
 
 import (
+	"math"
+
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/metrics"
@@ -64,6 +66,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 		time:  c.Time.Quantiles(), times: sim.NewStream(seed, "proxy/time")}
 	hop := network.Config{OneWay: c.Hop, NodeBandwidth: c.Bandwidth, ClientBandwidth: links.ClientBandwidth}
 	p.net = network.New(sched, hop, sim.NewStream(seed, "proxy/hop").At(0), c.Pods, apps.Processes)
+	p.net.Clients.Maxclients = math.MaxInt32 // pods refuse nobody
 	for i := range c.Pods {
 		p.pods = append(p.pods, newPod(p, i))
 		p.net.Through(sim.ActorID(i), p.pods[i].id)

@@ -123,7 +123,8 @@ func valueOf(d *dice, s *scenarios.Setting) string {
 	}
 	switch s.Type {
 	case "duration":
-		return strconv.Quote(pick(d, "0s", "1us", "1ms", "10ms", "100ms", "1s", "3s"))
+		return strconv.Quote(pick(d, "0s", "1us", "1ms", "10ms", "100ms", "1s", "3s", "uniform(100ms, 2s)",
+			"lognormal(1ms, 30ms)"))
 	case "distribution":
 		return strconv.Quote(pick(d, "1us", "1ms", "50ms", "1s", "exponential(2ms)", "uniform(1ms, 200ms)",
 			"lognormal(1ms, 30ms)", "shifted(100us, 1ms)"))

@@ -13,7 +13,7 @@ var examples = map[string][]string{
 	"network.zones":        {`[["50us", "1ms"], ["30ms", "50us"]]`},
 	"client.refresh_every": {`"0s"`, `"50ms"`, `"1s"`}, // by each process
 	"client.slot_map":      {`"shifted"`, `"primaries:2"`},
-	"client.retry_pauses":  {`{ CLUSTERDOWN = "250ms" }`, `{ TRYAGAIN = "1ms", CONNECTION = "1s" }`},
+	"client.retry_pauses":  {`{ CLUSTERDOWN = "250ms" }`, `{ TRYAGAIN = "exponential(1ms)", CONNECTION = "1s" }`},
 	"client.refresh_on":    {`{}`, `{ MOVED = "every 10th", TIMEOUT = "every 2nd of a command" }`, `{ ASK = "0s", CONNECTION = "1s" }`},
 	"client.zones":         {"[0, 1]"},
 
