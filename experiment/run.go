@@ -43,7 +43,6 @@ type plan struct {
 	costs     node.Costs
 	workloads []measurement.Workload
 	keys      keyspace.Dataset // of all workloads
-	keysIn    []int            // by slot
 	wanted    []measurement.Quantity
 	stopAt    sim.Time              // before the end of the run; 0: it is whole
 	build     func() (*plan, error) // returns the same with its tables
@@ -55,8 +54,8 @@ func newPlan(s scenarios.Strategy, wanted []measurement.Quantity, cache *workloa
 	byName := func(x, y scenarios.Workload) int { return strings.Compare(x.Name, y.Name) }
 	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
 	stable.Sort(s.Settings.Workloads, byName)
-	p := &plan{strategy: s, wanted: wanted, keysIn: make([]int, slots.Count),
-		keys: keyspace.Dataset{SlotBytes: make([]int64, slots.Count)}}
+	p := &plan{strategy: s, wanted: wanted,
+		keys: keyspace.Dataset{SlotKeys: make([]int, slots.Count), SlotBytes: make([]int64, slots.Count)}}
 	p.keys.Names = p.keyName
 	var err error
 	if p.costs, err = s.Settings.Node.Costs.Resolve(); err != nil {
@@ -84,20 +83,12 @@ func newPlan(s scenarios.Strategy, wanted []measurement.Quantity, cache *workloa
 				p.keys.Samples = append(p.keys.Samples, keyspace.Sample{First: base, End: wire.Key(p.keys.Count),
 					Each: float64(spec.Count) / float64(spec.Sample)})
 			}
-			p.keys.Values = slices.Grow(p.keys.Values, w.Keys().Len())
-			name := wire.NameBytes(w.Keys().NameBytes)
-			for key, slot := range w.Keys().Slots {
-				stored := w.Stored(key)
-				p.keysIn[slot]++
-				p.keys.SlotBytes[slot] += stored + name
-				p.keys.Values = append(p.keys.Values, uint32(stored))
-			}
+			p.addKeys(w)
 			if collections {
 				elements = append(elements, slices.Repeat([]uint32{uint32(spec.Elements)}, w.Keys().Len())...)
 				kind := keyspace.Type(max(0, slices.Index(keyspace.Types(), spec.Type)))
 				types = append(types, slices.Repeat([]keyspace.Type{kind}, w.Keys().Len())...)
 			}
-			p.keys.Slots = append(p.keys.Slots, w.Keys().Slots...)
 		}
 		p.workloads = append(p.workloads, measurement.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
 			First: base})
@@ -107,6 +98,33 @@ func newPlan(s scenarios.Strategy, wanted []measurement.Quantity, cache *workloa
 	}
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counters()
 	return p, nil
+}
+
+// addKeys adds the slots and sizes of a workload's keys to the tables.
+func (p *plan) addKeys(w *workloads.Workload) {
+	keys, d := w.Keys(), &p.keys
+	name := wire.NameBytes(keys.NameBytes)
+	d.Slots = append(d.Slots, keys.Slots...)
+	for slot, in := range keys.InSlot {
+		d.SlotKeys[slot] += int(in.Count)
+	}
+	if w.Alike() {
+		stored := w.Stored(0)
+		d.Values = append(d.Values, make([]uint32, keys.Len())...)
+		for key := d.Count - keys.Len(); key < d.Count; key++ {
+			d.Values[key] = uint32(stored)
+		}
+		for slot, in := range keys.InSlot {
+			d.SlotBytes[slot] += int64(in.Count) * (stored + name)
+		}
+		return
+	}
+	d.Values = slices.Grow(d.Values, keys.Len())
+	for key, slot := range keys.Slots {
+		stored := w.Stored(key)
+		d.SlotBytes[slot] += stored + name
+		d.Values = append(d.Values, uint32(stored))
+	}
 }
 
 // planOfSeed is newPlan for one run, with the lengths that its seed draws.

@@ -32,7 +32,7 @@ func slotLoads(ctx context.Context, s *scenarios.Scenario, strategy int, by oper
 	load := new(migration.SlotUsage)
 	switch by {
 	case operator.ByKeys:
-		for slot, n := range p.keysIn {
+		for slot, n := range p.keys.SlotKeys {
 			load[slot] = int64(n)
 		}
 		for _, key := range p.missing(s.Seed) {

@@ -43,45 +43,25 @@ func (s *Scheduler[M]) FreeAll(list []Envelope[M]) {
 }
 
 // PostAll does what Post does for each envelope, in their order. They are delivered as Bulk.
-//
-//go:noinline
 func (s *Scheduler[M]) PostAll(list []Envelope[M]) {
-	for i := range list {
-		e := &list[i]
-		b, hold := &s.actors[e.To].box, s.actors[e.To].hold
-		f, k := &b.fifo, key{uint64(e.At), s.next() | bulk | uint64(e.Ref)}
-		switch {
-		case f.Len() == 0 || f.full() || uint64(max(e.At, hold)) < s.queue.at(e.To): // the actor may wake earlier by it
-			s.post(k, e.To)
-		case k.at >= b.end:
-			b.append(k)
-		default:
-			b.overtake(k)
-		}
+	for list = s.postBehind(list); len(list) > 0; list = s.postBehind(list[1:]) {
+		s.post(key{list[0].At, s.next() | bulk | uint64(list[0].Ref)}, list[0].To)
 	}
 }
 
-// PostQuiet sends messages to an actor that need not wake it before it has lost patience: see Ignore.
-func (s *Scheduler[M]) PostQuiet(to ActorID, list []Envelope[M]) {
-	a := &s.actors[to]
-	quiet, last := &a.box.quiet, Time(0)
-	waiting := quiet.Len()
-	if waiting > 0 {
-		last = Time(quiet.At(quiet.tail - 1).at)
-	}
+// postBehind posts messages while they are due after others, and so wake nobody earlier. It returns the rest.
+//
+//go:noinline
+func (s *Scheduler[M]) postBehind(list []Envelope[M]) []Envelope[M] {
+	actors := s.actors
 	for i := range list {
 		e := &list[i]
-		if e.At >= a.patience || e.At < last {
-			s.Post(e.At, to, e.Ref)
-			continue
+		b, k := &actors[e.To].box, key{Due: e.At}
+		if b.fifo.full() || !b.behindOthers(k) {
+			return list[i:]
 		}
-		if quiet.full() {
-			quiet.grow()
-		}
-		last = e.At
-		quiet.put(key{uint64(e.At), s.next() | uint64(e.Ref)})
+		k.order = s.next() | bulk | uint64(e.Ref)
+		b.insert(k)
 	}
-	if (waiting == 0 || quiet.Len() > quietMax) && quiet.Len() > waiting && to != s.awake {
-		s.reschedule(to)
-	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"encoding/binary"
 	"hash/fnv"
 	"math"
 	"slices"
@@ -135,17 +136,11 @@ func TestQuantilesMean(t *testing.T) {
 func TestQuantilesGolden(t *testing.T) {
 	h := fnv.New64a()
 	for _, d := range some() {
-		for _, level := range d.Quantiles().levels {
-			for _, v := range level {
-				var b [8]byte
-				for i := range b {
-					b[i] = byte(v >> (8 * i))
-				}
-				h.Write(b[:])
-			}
+		for _, v := range d.Quantiles().points[:lastCell+2] {
+			h.Write(binary.LittleEndian.AppendUint64(nil, uint64(v)))
 		}
 	}
-	if got, want := h.Sum64(), uint64(0x9ca1625a3f47f0df); got != want {
+	if got, want := h.Sum64(), uint64(0xa9c2a8b2fee822); got != want {
 		t.Errorf("hash %#x, want %#x", got, want)
 	}
 }

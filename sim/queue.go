@@ -2,12 +2,16 @@ package sim
 
 import "math/bits"
 
-// A key says when something is due and what it is. Keys order by time, then by the order in which they were made, so a
-// run is a function of its inputs alone. A key is 16 bytes: the four children of a heap node span one cache line.
-type key struct {
-	at    uint64 // due instant in nanoseconds
+// A Delivery says when a message is due and which one it is. Deliveries order by time, then by the order in which they
+// were made, so a run is a function of its inputs alone. One is 16 bytes: the four children of a heap node span one
+// cache line.
+type Delivery struct {
+	Due   Time
 	order uint64 // from the top: sequence number, bulk, and Ref or ActorID
 }
+
+// A key is a Delivery, or the wake-up of an actor.
+type key = Delivery
 
 const (
 	refBits = 24
@@ -16,17 +20,25 @@ const (
 )
 
 // never is later than every key in use.
-var never = key{at: 1<<64 - 1, order: 1<<64 - 1}
+var never = key{Due: Never, order: 1<<64 - 1}
 
-func (k key) ref() Ref { return Ref(k.order & refMask) }
+// Ref returns the handle of the message.
+func (d Delivery) Ref() Ref { return Ref(d.order & refMask) }
 
-func (k key) delivery() Delivery { return Delivery{Time(k.at), k.ref(), k.order&bulk != 0} }
+// Bulk reports whether the message was sent by PostAll.
+func (d Delivery) Bulk() bool { return d.order&bulk != 0 }
+
+// Before reports whether a message is delivered before another one.
+func (d Delivery) Before(other Delivery) bool { return before(d, other) == 1 }
+
+// Compare returns -1 if a message is delivered before another one, 1 if after it, and 0 for the same.
+func (d Delivery) Compare(other Delivery) int { return before(other, d) - before(d, other) }
 
 // before reports 1 if a is due before b, else 0, without a branch: the outcome
 // is close to random, so a predicted branch would be wrong half of the time.
 func before(a, b key) int {
 	_, borrow := bits.Sub64(a.order, b.order, 0)
-	_, borrow = bits.Sub64(a.at, b.at, borrow)
+	_, borrow = bits.Sub64(uint64(a.Due), uint64(b.Due), borrow)
 	return int(borrow)
 }
 

@@ -12,15 +12,15 @@ import (
 // which what is equal stays in the order in which it came.
 func insert(sorted []key, k key) []key {
 	sorted = append(sorted, k)
-	slices.SortStableFunc(sorted, func(a, b key) int { return cmp.Compare(a.at, b.at) })
+	slices.SortStableFunc(sorted, func(a, b key) int { return cmp.Compare(a.Due, b.Due) })
 	return sorted
 }
 
 // numbered returns the n-th key to be made.
-func numbered(at, n int) key { return key{uint64(at), uint64(n) << refBits} }
+func numbered(at, n int) key { return key{Time(at), uint64(n) << refBits} }
 
 func TestBefore(t *testing.T) {
-	ascending := []key{{0, 0}, {0, 1}, {0, 1<<64 - 1}, {1, 0}, {1, 1}, {1<<63 - 1, 5}, {1 << 63, 0}, never}
+	ascending := []key{{0, 0}, {0, 1}, {0, 1<<64 - 1}, {1, 0}, {1, 1}, {Never - 1, 5}, {Never, 0}, never}
 	for i, a := range ascending {
 		for j, b := range ascending {
 			if got := before(a, b) == 1; got != (i < j) {
@@ -66,7 +66,7 @@ func TestMailboxAgainstSort(t *testing.T) {
 			}
 			if now := Time(clock + step); now >= 0 && step%3 == 0 {
 				got, ok := b.take(now)
-				if want := len(sorted) > 0 && sorted[0].at <= uint64(now); ok != want {
+				if want := len(sorted) > 0 && sorted[0].Due <= now; ok != want {
 					t.Fatalf("take at %d of %v: %v", now, sorted, ok)
 				} else if ok {
 					if got != sorted[0] {
@@ -87,7 +87,7 @@ func checkMailbox(t *rapid.T, b *mailbox, sorted []key) {
 	}
 	var all []key
 	b.each(func(k key) { all = insert(all, k) })
-	slices.SortFunc(all, func(a, b key) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.order, b.order)) })
+	slices.SortFunc(all, func(a, b key) int { return cmp.Or(cmp.Compare(a.Due, b.Due), cmp.Compare(a.order, b.order)) })
 	if b.first() != first || !slices.Equal(all, sorted) {
 		t.Fatalf("first %v of %v; want %v", b.first(), all, sorted)
 	}
@@ -113,7 +113,7 @@ func TestWakeupsAgainstScan(t *testing.T) {
 				t.Fatalf("first of %v is %v", keys, got)
 			}
 			for i := range keys {
-				if got, want := w.firstBut(ActorID(i)), scan(keys, i).at; got != want {
+				if got, want := w.firstBut(ActorID(i)), scan(keys, i).Due; got != want {
 					t.Fatalf("first of %v but %d is at %d, want %d", keys, i, got, want)
 				}
 			}
@@ -125,7 +125,7 @@ func TestWakeupsAgainstScan(t *testing.T) {
 func scan(keys []key, but int) key {
 	least := never
 	for i, k := range keys {
-		if i != but && (k.at < least.at || k.at == least.at && k.order < least.order) {
+		if i != but && (k.Due < least.Due || k.Due == least.Due && k.order < least.order) {
 			least = k
 		}
 	}

@@ -22,6 +22,12 @@ func (r *Ring[T]) At(n uint64) *T { return &r.buf[n&uint64(len(r.buf)-1)] }
 // First returns the oldest member. The ring must not be empty.
 func (r *Ring[T]) First() *T { return r.At(r.head) }
 
+// Front returns the oldest members, as far as they lie in one piece of memory.
+func (r *Ring[T]) Front() []T {
+	first := r.buf[r.head&uint64(len(r.buf)-1):]
+	return first[:min(len(first), r.Len())]
+}
+
 // Push adds a member.
 func (r *Ring[T]) Push(x T) {
 	if r.full() {
@@ -30,11 +36,15 @@ func (r *Ring[T]) Push(x T) {
 	r.put(x)
 }
 
-// Extend adds a member, to be filled in: it still holds what was there before.
-func (r *Ring[T]) Extend() *T {
-	if r.full() {
+// Grow makes room for n members more.
+func (r *Ring[T]) Grow(n int) {
+	for r.Len()+n > len(r.buf) {
 		r.grow()
 	}
+}
+
+// Next adds a member for which Grow has made room, to be filled in: it still holds what was there before.
+func (r *Ring[T]) Next() *T {
 	r.tail++
 	return &r.buf[(r.tail-1)&uint64(len(r.buf)-1)]
 }

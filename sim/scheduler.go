@@ -42,7 +42,7 @@ type Scheduler[M any] struct {
 	queue       wakeups
 	actors      []actor
 	messages    messages[M]
-	sequence    uint64  // of messages and alarms
+	sequence    uint64  // of messages and alarms, in its place in a key
 	awake       ActorID // whose Wake is running
 	end         Time    // of the Run that is going on
 	woken       uint64
@@ -58,7 +58,8 @@ type actor struct {
 	box      mailbox
 	alarm    key // when to wake whatever the mailbox holds
 	hold     Time
-	patience Time // until when quiet messages do not wake it
+	deferred key  // the first message that it has deferred
+	patience Time // until when that does not wake it
 }
 
 const (
@@ -71,7 +72,7 @@ func NewScheduler[M any]() *Scheduler[M] { return &Scheduler[M]{awake: nobody} }
 
 // Register adds an actor and returns its address.
 func (s *Scheduler[M]) Register(a Actor) ActorID {
-	s.actors = append(s.actors, actor{Actor: a, alarm: never})
+	s.actors = append(s.actors, actor{Actor: a, alarm: never, deferred: never})
 	s.queue.add()
 	return ActorID(len(s.actors) - 1)
 }
@@ -100,11 +101,11 @@ func (s *Scheduler[M]) Free(ref Ref) { s.messages.free = append(s.messages.free,
 
 // Post sends a message to an actor, due at the given instant. It panics if that is in the past.
 func (s *Scheduler[M]) Post(at Time, to ActorID, ref Ref) {
-	s.post(key{uint64(at), s.next() | uint64(ref)}, to)
+	s.post(key{at, s.next() | uint64(ref)}, to)
 }
 
 func (s *Scheduler[M]) post(k key, to ActorID) {
-	if Time(k.at) < s.now {
+	if k.Due < s.now {
 		panic("sim: a message posted into the past")
 	}
 	a := &s.actors[to]
@@ -112,15 +113,32 @@ func (s *Scheduler[M]) post(k key, to ActorID) {
 	if to == s.awake {
 		return // its place in the queue is found when it goes back to sleep
 	}
-	if wake := max(k.at, uint64(a.hold)); wake < s.queue.at(to) {
+	if wake := max(k.Due, a.hold); wake < s.queue.at(to) {
 		s.queue.set(to, key{wake, k.order&^refMask | uint64(to)})
 	}
 }
 
-// Ignore says until when quiet messages need not wake the actor that is awake. It takes those that have come when it
-// is woken for something else, when its patience ends, or when Run does; it has to do then what it would have done in
-// time.
-func (s *Scheduler[M]) Ignore(id ActorID, until Time) { s.actors[id].patience = until }
+// Reserve returns the place that a message due at an instant would have if it were posted now. Its sender keeps it in a
+// form of its own, and may never need a message: see Defer and PostReserved.
+func (s *Scheduler[M]) Reserve(at Time) Delivery { return key{at, s.next()} }
+
+// PostReserved puts a message at a place that was reserved, which may be in the past. The actor must be awake.
+func (s *Scheduler[M]) PostReserved(place Delivery, to ActorID, ref Ref) {
+	place.order |= uint64(ref)
+	s.actors[to].box.late.push(place)
+}
+
+// Defer says which reserved place an actor has to attend to first, nil for none, and until when that need not wake it.
+// It is woken then, or when Run ends, and has to do what it would have done in time.
+func (s *Scheduler[M]) Defer(id ActorID, first *Delivery, until Time) {
+	a := &s.actors[id]
+	if a.deferred, a.patience = never, until; first != nil {
+		a.deferred = *first
+	}
+	if id != s.awake {
+		s.reschedule(id)
+	}
+}
 
 // Take removes the message that is due first from an actor's mailbox and returns it with its message and the instant at
 // which it was due. The message is nil if none is due at or before now.
@@ -129,15 +147,8 @@ func (s *Scheduler[M]) Take(id ActorID) (ref Ref, m *M, due Time) {
 	if !ok {
 		return 0, nil, 0
 	}
-	s.deliver(id, k)
-	return k.ref(), s.messages.at(k.ref()), Time(k.at)
-}
-
-// A Delivery is a message that was taken, and when it was due.
-type Delivery struct {
-	Due  Time
-	Ref  Ref
-	Bulk bool // it was sent by PostAll
+	s.deliver(id, k, 1)
+	return k.Ref(), s.messages.at(k.Ref()), k.Due
 }
 
 // TakeAll takes all messages that are due at or before an instant. It appends them to a list, in the order in which
@@ -145,54 +156,50 @@ type Delivery struct {
 // due before.
 func (s *Scheduler[M]) TakeAll(id ActorID, until Time, to []Delivery) []Delivery {
 	b := &s.actors[id].box
-	if len(b.late) == 0 && b.quiet.Len() == 0 && s.Trace == nil {
-		return s.takeBefore(id, &b.fifo, uint64(until)+1, to)
+	if len(b.late) == 0 && s.Trace == nil {
+		return s.takeUntil(id, &b.fifo, until, to)
 	}
 	for {
 		if s.Trace == nil {
-			end := min(uint64(until)+1, b.late.first().at)
-			to = s.takeBefore(id, &b.quiet, min(end, firstOf(&b.fifo).at), to)
-			to = s.takeBefore(id, &b.fifo, min(end, firstOf(&b.quiet).at), to)
+			to = s.takeUntil(id, &b.fifo, min(until, b.late.first().Due-1), to)
 		}
 		k, ok := b.take(until)
 		if !ok {
 			return to
 		}
-		s.deliver(id, k)
-		to = append(to, k.delivery())
+		s.deliver(id, k, 1)
+		to = append(to, k)
 	}
 }
 
-// takeBefore takes the messages of a fifo that are due before an instant.
-func (s *Scheduler[M]) takeBefore(id ActorID, fifo *Ring[key], end uint64, to []Delivery) []Delivery {
-	if firstOf(fifo).at >= end {
-		return to
-	}
-	if cap(to)-len(to) < fifo.Len() {
-		to = slices.Grow(to, len(to)+fifo.Len()) // doubles
-	}
-	room := to[len(to) : len(to)+fifo.Len()]
-	keys, head, print, n := fifo.buf, int(fifo.head), s.fingerprint, 0
-	for ; n < len(room); n++ {
-		k := keys[(head+n)&(len(keys)-1)]
-		if k.at >= end {
-			break
+// takeUntil takes the messages of a fifo that are due at or before an instant.
+func (s *Scheduler[M]) takeUntil(id ActorID, fifo *Ring[key], until Time, to []Delivery) []Delivery {
+	for fifo.Len() > 0 && fifo.First().Due <= until { // twice, if the ring wraps around
+		keys := fifo.Front()
+		n := len(keys)
+		if keys[n-1].Due > until {
+			for n = 1; keys[n].Due <= until; n++ {
+			}
 		}
-		print = (print ^ k.at ^ uint64(id)<<48) * fingerprintPrime
-		room[n] = k.delivery()
+		if cap(to)-len(to) < n {
+			to = slices.Grow(to, len(to)+n) // doubles, also a long queue
+		}
+		if s.deliver(id, keys[n-1], n); n == 1 {
+			to = append(to, keys[0]) // without a call
+		} else {
+			to = append(to, keys[:n]...)
+		}
+		fifo.Skip(n)
 	}
-	s.fingerprint = print
-	s.delivered += uint64(n)
-	fifo.head += uint64(n)
-	return to[:len(to)+n]
+	return to
 }
 
-// deliver counts a message that is taken.
-func (s *Scheduler[M]) deliver(id ActorID, k key) {
-	s.delivered++
-	s.fingerprint = (s.fingerprint ^ k.at ^ uint64(id)<<48) * fingerprintPrime
+// deliver counts n messages that are taken together, of which k is the last.
+func (s *Scheduler[M]) deliver(id ActorID, k key, n int) {
+	s.delivered += uint64(n)
+	s.fingerprint = (s.fingerprint ^ uint64(k.Due) ^ uint64(id)<<48 ^ s.delivered<<32) * fingerprintPrime
 	if s.Trace != nil {
-		s.Trace(Time(k.at), id, s.messages.at(k.ref()))
+		s.Trace(k.Due, id, s.messages.at(k.Ref()))
 	}
 }
 
@@ -203,8 +210,8 @@ func (s *Scheduler[M]) Ahead(at Time) bool {
 		panic("sim: ahead into the past")
 	}
 	a := &s.actors[s.awake]
-	if at > s.end || uint64(at) >= s.queue.firstBut(s.awake) ||
-		uint64(at) > max(a.box.first().at, uint64(a.hold)) {
+	if at > s.end || at >= s.queue.firstBut(s.awake) ||
+		at > max(a.box.first().Due, a.hold) {
 		return false
 	}
 	a.alarm = never
@@ -222,7 +229,7 @@ func (s *Scheduler[M]) SetAlarm(id ActorID, at Time) {
 		if at < s.now {
 			panic("sim: an alarm set in the past")
 		}
-		a.alarm = key{uint64(at), s.next() | uint64(id)}
+		a.alarm = key{at, s.next() | uint64(id)}
 	}
 	if id != s.awake {
 		s.reschedule(id)
@@ -241,7 +248,7 @@ func (s *Scheduler[M]) Hold(id ActorID, until Time) {
 func (s *Scheduler[M]) End() Time { return s.end }
 
 // Due returns when an actor that sleeps is woken next, by what is known now; Never if it is not.
-func (s *Scheduler[M]) Due(id ActorID) Time { return Time(min(s.queue.at(id), uint64(Never))) }
+func (s *Scheduler[M]) Due(id ActorID) Time { return s.queue.at(id) }
 
 // SilentUntil returns an instant before which none of the actors that sleep sends anything that makes another one act,
 // from now to End. An actor that is no Promiser may do so whenever it wakes.
@@ -250,7 +257,7 @@ func (s *Scheduler[M]) SilentUntil() Time {
 	for id := ActorID(0); int(id) < len(s.actors) && until > s.now; id++ {
 		a := &s.actors[id]
 		if p, is := a.Actor.(Promiser); is {
-			if held := Time(min(uint64(a.hold), a.alarm.at)); held < until {
+			if held := min(a.hold, a.alarm.Due); held < until {
 				until = min(until, max(held, p.SilentUntil(s.now)))
 			}
 		} else if id != s.awake {
@@ -260,17 +267,17 @@ func (s *Scheduler[M]) SilentUntil() Time {
 	return max(until, s.now)
 }
 
-// Coming calls f with the messages that are on their way to an actor, quiet ones apart, until f returns false. They are
-// in no particular order.
+// Coming calls f with the messages that are on their way to an actor, until f returns false. They are in no
+// particular order.
 func (s *Scheduler[M]) Coming(id ActorID, f func(Delivery) bool) {
 	b := &s.actors[id].box
 	for n := b.fifo.head; n != b.fifo.tail; n++ {
-		if k := b.fifo.At(n); !f(k.delivery()) {
+		if !f(*b.fifo.At(n)) {
 			return
 		}
 	}
 	for _, k := range b.late {
-		if !f(k.delivery()) {
+		if !f(k) {
 			return
 		}
 	}
@@ -281,14 +288,14 @@ func (s *Scheduler[M]) Run(end Time) {
 	s.end = end
 	for len(s.actors) > 0 {
 		k := s.queue.first()
-		if k.at > uint64(end) && !s.catchUp(end) {
+		if (k.Due > end || k == never) && !s.catchUp(end) {
 			break
 		}
 		k = s.queue.first()
 		s.awake = ActorID(k.order & refMask)
-		s.now = Time(k.at)
+		s.now = k.Due
 		a := &s.actors[s.awake]
-		if a.alarm.at <= k.at {
+		if a.alarm.Due <= k.Due {
 			a.alarm = never
 		}
 		s.wake(s.awake, s.now)
@@ -299,12 +306,12 @@ func (s *Scheduler[M]) Run(end Time) {
 	s.now = end
 }
 
-// catchUp wakes actors at the end of a Run for quiet messages that were due until then. It reports whether there
-// are any.
+// catchUp wakes actors at the end of a Run for what they have deferred, if it was due until then. It reports whether
+// there are any.
 func (s *Scheduler[M]) catchUp(end Time) (any bool) {
 	for id := range s.actors {
-		if a := &s.actors[id]; a.box.quiet.Len() > 0 && a.box.quiet.First().at <= uint64(end) && a.hold <= end {
-			s.queue.set(ActorID(id), key{uint64(end), s.next() | uint64(id)})
+		if a := &s.actors[id]; a.deferred != never && a.deferred.Due <= end && a.hold <= end {
+			s.queue.set(ActorID(id), key{end, s.next() | uint64(id)})
 			any = true
 		}
 	}
@@ -323,7 +330,7 @@ func (s *Scheduler[M]) InUse() int { return len(s.messages.chunks)*chunk - len(s
 // Pending calls f with every message that is on its way, and its receiver.
 func (s *Scheduler[M]) Pending(f func(to ActorID, due Time, m *M)) {
 	for id := range s.actors {
-		s.actors[id].box.each(func(k key) { f(ActorID(id), Time(k.at), s.messages.at(k.ref())) })
+		s.actors[id].box.each(func(k key) { f(ActorID(id), k.Due, s.messages.at(k.Ref())) })
 	}
 }
 
@@ -332,17 +339,11 @@ func (s *Scheduler[M]) reschedule(id ActorID) {
 	a := &s.actors[id]
 	k := a.box.first()
 	if k != never {
-		k.at = max(k.at, uint64(a.hold))
+		k.Due = max(k.Due, a.hold)
 		k.order = k.order&^refMask | uint64(id)
 	}
-	if quiet := &a.box.quiet; quiet.Len() > 0 {
-		patience := uint64(a.patience)
-		if quiet.Len() > quietMax {
-			patience = min(patience, quiet.At(quiet.head+quietMax).at)
-		}
-		if q := max(quiet.First().at, patience, uint64(a.hold)); q < k.at {
-			k = key{q, quiet.First().order&^refMask | uint64(id)}
-		}
+	if at := max(a.deferred.Due, a.patience, a.hold); at < k.Due {
+		k = key{at, a.deferred.order | uint64(id)}
 	}
 	if before(a.alarm, k) == 1 {
 		k = a.alarm
@@ -352,6 +353,6 @@ func (s *Scheduler[M]) reschedule(id ActorID) {
 
 // next returns a sequence number in its place in a key.
 func (s *Scheduler[M]) next() uint64 {
-	s.sequence++
-	return s.sequence << (refBits + 1)
+	s.sequence += 2 * bulk
+	return s.sequence
 }

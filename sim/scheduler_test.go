@@ -151,25 +151,28 @@ func TestHoldKeepsMessages(t *testing.T) {
 	a.check(t, "10: 10 due 10", "50: 20 due 20 30 due 30", "60: 60 due 60")
 }
 
-// Quiet messages are taken in their order with the others, when the actor wakes for those, when it has lost patience,
-// and when the clock stops.
-func TestQuietMessages(t *testing.T) {
-	a := newScript(8)
-	quiet := func(at ...Time) {
-		for _, at := range at {
+// A reserved place wakes its actor when that has lost patience or the clock stops, and keeps its order among messages.
+func TestDeferredMessages(t *testing.T) {
+	a := newScript(0)
+	early := a.s.Reserve(20)
+	a.post(20)
+	late, last := a.s.Reserve(30), a.s.Reserve(45)
+	post := func(place, next *Delivery) func(Time) {
+		return func(now Time) {
 			ref, m := a.s.New()
-			*m = int(at)
-			a.s.PostQuiet(a.id, []Envelope[int]{{At: at, Ref: ref}})
+			*m = -int(place.Due)
+			a.s.PostReserved(*place, a.id, ref)
+			a.s.Defer(a.id, next, 50)
+			for _, d := range a.s.TakeAll(a.id, now, nil) {
+				a.log[len(a.log)-1] += fmt.Sprint(" ", *a.s.At(d.Ref()))
+				a.s.Free(d.Ref())
+			}
 		}
 	}
-	a.s.Ignore(a.id, 50)
-	quiet(10, 20, 30, 60)
-	a.post(25, 20)
-	quiet(40, 45)
-	a.s.Run(48)
-	quiet(61)
-	a.check(t, "20: 10 due 10 20 due 20 20 due 20", "25: 25 due 25", "48: 30 due 30 40 due 40 45 due 45",
-		"60: 60 due 60", "61: 61 due 61")
+	a.s.Defer(a.id, &early, 50)
+	a.acts[1], a.acts[2], a.acts[3] = post(&early, &late), post(&late, &last), post(&last, nil)
+	a.s.Run(40)
+	a.check(t, "20: -20 20", "40: -30", "50: -45")
 }
 
 func TestHoldByAnother(t *testing.T) {

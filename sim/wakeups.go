@@ -31,16 +31,16 @@ func (w *wakeups) add() {
 func (w *wakeups) first() key { return w.tree[1] }
 
 // firstBut returns when the first of all actors but one wakes.
-func (w *wakeups) firstBut(id ActorID) uint64 {
-	first := never.at
+func (w *wakeups) firstBut(id ActorID) Time {
+	first := never.Due
 	for i := w.leaves + int(id); i > 1; i /= 2 {
-		first = min(first, w.tree[i^1].at)
+		first = min(first, w.tree[i^1].Due)
 	}
 	return first
 }
 
 // at returns when an actor wakes.
-func (w *wakeups) at(id ActorID) uint64 { return w.tree[w.leaves+int(id)].at }
+func (w *wakeups) at(id ActorID) Time { return w.tree[w.leaves+int(id)].Due }
 
 // set changes when an actor wakes.
 func (w *wakeups) set(id ActorID, k key) {
@@ -52,7 +52,7 @@ func (w *wakeups) set(id ActorID, k key) {
 	for i > 1 {
 		other := w.tree[i^1]
 		lost := -uint64(before(other, k)) // all ones if the other is first
-		k.at ^= (k.at ^ other.at) & lost
+		k.Due ^= (k.Due ^ other.Due) & Time(lost)
 		k.order ^= (k.order ^ other.order) & lost
 		i /= 2
 		w.tree[i] = k

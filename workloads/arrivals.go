@@ -97,16 +97,18 @@ func (a *Arrivals) Times(times []sim.Time) {
 //
 //go:noinline
 func (a *Arrivals) steady(times []sim.Time) int {
-	increments := a.increments
-	for i := range times {
-		at, fraction := a.after(uint64(increments.At(a.draws.At(a.n))))
+	increments, draws, first := a.increments, a.draws, a.n
+	now, fraction, gap := a.now, a.fraction, a.stretch.gap
+	n := 0
+	for ; n < len(times); n++ {
+		at, rest := after(now, fraction, gap, uint64(increments.At(draws.At(first+uint64(n)))))
 		if at >= a.stretch.until {
-			return i
+			break
 		}
-		times[i], a.now, a.fraction = at, at, fraction
-		a.n++
+		times[n], now, fraction = at, at, rest
 	}
-	return len(times)
+	a.now, a.fraction, a.n = now, fraction, first+uint64(n)
+	return n
 }
 
 // cross finds the next operation where it is in another stretch than the last.
@@ -129,10 +131,16 @@ func (a *Arrivals) enter(t sim.Time) {
 
 // after returns the instant of an increment from now, as if the stretch had no end.
 func (a *Arrivals) after(increment uint64) (sim.Time, uint64) {
-	hi, lo := bits.Mul64(increment, a.stretch.gap) // in units of 2^-52 ns
+	return after(a.now, a.fraction, a.stretch.gap, increment)
+}
+
+// after returns an instant and a fraction of a nanosecond, an increment of some gap later.
+func after(now sim.Time, fraction, gap, increment uint64) (sim.Time, uint64) {
+	hi, lo := bits.Mul64(increment, gap) // in units of 2^-52 ns
 	const shift = oneBits + gapBits
-	fraction, carry := bits.Add64(a.fraction, lo<<(64-shift), 0)
-	return a.now + sim.Time(hi<<(64-shift)|lo>>shift) + sim.Time(carry), fraction
+	fraction, carry := bits.Add64(fraction, lo<<(64-shift), 0)
+	at, _ := bits.Add64(uint64(now), hi<<(64-shift)|lo>>shift, carry)
+	return sim.Time(at), fraction
 }
 
 // rest returns the increment from now to the end of the stretch, rounded down.

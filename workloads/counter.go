@@ -28,8 +28,18 @@ func (s *increments) Op(n uint64, op *wire.Op) {
 //
 //go:noinline
 func (s *increments) Ops(n uint64, ops []wire.Op) {
+	first := s.op
+	first.ID |= wire.OpID(n)
+	s.aim(&first, 0)
 	for i := range ops {
-		s.Op(n+uint64(i), &ops[i])
+		ops[i] = first
+		ops[i].ID += wire.OpID(i)
+	}
+	if shards, draws := s.slots, s.shard; len(shards) > 1 {
+		for i := range ops {
+			shard := sim.Below(draws.At(n+uint64(i)), len(shards))
+			ops[i].Key, ops[i].Slot = first.Key+wire.Key(shard), shards[shard]
+		}
 	}
 }
 

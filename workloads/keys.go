@@ -1,13 +1,24 @@
 package workloads
 
-import "hotslot/sim/slots"
+import (
+	"slices"
+
+	"hotslot/sim/slots"
+)
 
 // Keys are the keys of a workload. A key is an index here, and its slot is looked up; its name is put together only
 // when somebody wants to read it. Keys do not change, so that any number of runs share them.
 type Keys struct {
 	Slots     []slots.Slot // by key index
+	InSlot    []SlotKeys   // by slot
 	NameBytes int          // mean length of a name
 	names     naming
+}
+
+// SlotKeys are the keys of a workload that have one slot.
+type SlotKeys struct {
+	Count int32
+	First int32 // the lowest index, if there is any
 }
 
 // newKeys hashes every name.
@@ -28,6 +39,10 @@ func newKeys(names naming) *Keys {
 			alike[j] = slot ^ k.Slots[block] ^ k.Slots[block+j]
 		}
 		i, sum = i+len(alike), sum+len(alike)*len(name)
+	}
+	k.InSlot = make([]SlotKeys, slots.Count)
+	for i, slot := range slices.Backward(k.Slots) {
+		k.InSlot[slot] = SlotKeys{k.InSlot[slot].Count + 1, int32(i)}
 	}
 	k.NameBytes = (sum+len(k.Slots)/2)/max(1, len(k.Slots)) + names.furtherDigits()
 	return k

@@ -97,6 +97,9 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 // Keys returns the workload's keys.
 func (w *Workload) Keys() *Keys { return w.keys }
 
+// Alike reports whether Stored is the same for all keys.
+func (w *Workload) Alike() bool { return w.sizes == nil && w.spec.Recording == nil }
+
 // Stored returns what a key takes where it is stored when a run begins, in bytes.
 func (w *Workload) Stored(key int) int64 {
 	if w.sizes != nil {

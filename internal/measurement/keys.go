@@ -10,9 +10,7 @@ import (
 // countKeys counts the keys that there are: those that workloads name, if no node has ever lacked one.
 func (m *Run) countKeys() {
 	if !m.cl.Index.Sparse() {
-		for _, slot := range m.cl.Keys.Slots {
-			m.keysIn[slot]++
-		}
+		copy(m.keysIn, m.cl.Keys.SlotKeys)
 		m.stored = len(m.cl.Keys.Slots)
 		return
 	}

@@ -266,16 +266,20 @@ type hotKey struct {
 // commands returns how many commands primaries executed for a key.
 func (m *Run) commands(k wire.Key) uint64 { return m.cl.Meter.KeyCommands.Of(k) }
 
-// findHottest looks at each key once. Of keys with as many commands, the one with the smallest number counts.
+// findHottest looks at each key that was used. Of keys with as many commands, the one with the smallest number counts.
 func (m *Run) findHottest() hottest {
 	h := hottest{inSlot: make([]wire.Key, slotCount), onNode: make([]hotKey, len(m.cl.Nodes))}
 	most := make([]uint64, slotCount) // 1 more than the commands on inSlot
-	for i, w := range m.workloads {
-		for j, slot := range w.Keys().Slots {
-			k := m.workloads[i].First + wire.Key(j)
-			if n := m.commands(k); n >= most[slot] {
-				h.inSlot[slot], most[slot] = k, n+1
+	for _, w := range m.workloads {
+		for slot, in := range w.Keys().InSlot {
+			if in.Count > 0 && most[slot] == 0 {
+				h.inSlot[slot], most[slot] = w.First+wire.Key(in.First), 1
 			}
+		}
+	}
+	for k, n := range m.cl.Meter.KeyCommands.Used() {
+		if slot := m.cl.Keys.SlotOf(k); n >= most[slot] {
+			h.inSlot[slot], most[slot] = k, n+1
 		}
 	}
 	for slot, n := range most {

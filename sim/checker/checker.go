@@ -135,7 +135,6 @@ func (c *Checker) Occupied(at sim.Time, node sim.ActorID) {
 // Finish completes the account when the run is over.
 func (c *Checker) Finish() {
 	end := c.Sched.Now()
-	c.Meter.Settle()
 	c.countMessages()
 	c.resumeBlocked(end)
 	c.Outage = c.outages.settle(end)

@@ -289,21 +289,42 @@ func (wh *WriteHistory) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offse
 //
 //go:noinline
 func (wh *WriteHistory) WroteAll(id sim.ActorID, writes []node.Write) {
-	h := &wh.holders[id]
-	logged := wh.Still && !wh.Unread && wh.copies == nil && h.writes && len(h.shard.holders) > 1
-	for i := range writes {
-		w := &writes[i]
-		if logged && i < len(writes)-1 && wh.Writes[w.Key] > 0 { // Wrote does the rest with the last one
-			wh.Writes[w.Key]++
-			h.shard.newest[w.Key%newestCells] = max(h.shard.newest[w.Key%newestCells], w.Offset)
-			e := h.shard.log.Extend()
-			e.point, e.at, e.began, e.before, e.key, e.acked = point{h.in, w.Offset}, w.At, w.Began, 0, w.Key, 1
-			continue
+	if wh.Unread {
+		for i := range writes {
+			wh.Writes[writes[i].Key]++
 		}
-		wh.began = w.Began
-		wh.Wrote(w.At, id, w.Key, w.Offset)
+		return
+	}
+	h := &wh.holders[id]
+	logged := wh.Still && wh.copies == nil && h.writes && len(h.shard.holders) > 1
+	for len(writes) > 0 {
+		if logged {
+			writes = writes[wh.logAgain(h, writes[:len(writes)-1]):] // Wrote does the rest with the last one
+		}
+		wh.began = writes[0].Began
+		wh.Wrote(writes[0].At, id, writes[0].Key, writes[0].Offset)
+		writes = writes[1:]
 	}
 	wh.began = 0
+}
+
+// logAgain logs writes up to the first to a key that has had none, and returns their number.
+//
+//go:noinline
+func (wh *WriteHistory) logAgain(h *holder, writes []node.Write) int {
+	sh, counts := h.shard, wh.Writes
+	sh.log.Grow(len(writes))
+	for i := range writes {
+		w := &writes[i]
+		if counts[w.Key] == 0 {
+			return i
+		}
+		counts[w.Key]++
+		sh.newest[w.Key%newestCells] = max(sh.newest[w.Key%newestCells], w.Offset)
+		e := sh.log.Next()
+		e.point, e.at, e.began, e.before, e.key, e.acked = point{h.in, w.Offset}, w.At, w.Began, 0, w.Key, 1
+	}
+	return len(writes)
 }
 
 // log adds an entry to the history that a primary writes.
@@ -315,7 +336,8 @@ func (wh *WriteHistory) log(at sim.Time, h *holder, key wire.Key, offset uint64,
 		sh.common = h.point // there is nobody who could lack it
 		return
 	}
-	w := sh.log.Extend()
+	sh.log.Grow(1)
+	w := sh.log.Next()
 	w.point, w.at, w.began, w.before, w.key, w.acked = h.point, at, wh.began, 0, key, acked
 	if sh.log.Len() > sh.roof {
 		wh.retire(sh)

@@ -53,7 +53,6 @@ func (c *Checker) newTenures(first, last int, node slots.Owner) {
 			t.keys = keyspace.NewIndex(c.Keys.Slots, c.Keys.Values, nil) // the nodes' one must stay unsorted
 			t.before, t.ofSlot = make([]uint32, len(c.Keys.Slots)), make([]uint64, slots.Count)
 		}
-		c.Meter.Settle()
 		if one := c.tenure(slots.Slot(slot)); one.Commands > 0 {
 			t.over = append(t.over, one)
 		}

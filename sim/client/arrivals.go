@@ -19,6 +19,7 @@ type arrivals struct {
 	generators  []*generator
 	untilAsking int               // operations until nodes are asked again how long they stay silent
 	servers     []server          // by node, as of then
+	table       *slots.Table      // the slot map of all processes, if they have the same and read from primaries
 	room        int               // bytes that may still be sent ahead
 	recorders   metrics.Recorders // of the generators
 	requests    [64]wire.Envelope // scratch
@@ -70,8 +71,25 @@ func (a *arrivals) Wake(now sim.Time) {
 
 // A server says which slots a node serves: those that its view gives to its shard.
 type server struct {
-	view  *slots.Table
-	shard slots.Owner
+	view   *slots.Table
+	shard  slots.Owner
+	agrees bool // it is a primary, and its view is the table of all processes
+}
+
+// survey notes what nodes and processes believe, which stays so while they are silent.
+func (a *arrivals) survey() {
+	c := a.client
+	a.table, a.servers = c.processes[0].table, a.servers[:0]
+	for i := range c.processes {
+		if c.processes[i].table != a.table || !c.router.primaryOnly {
+			a.table = nil
+			break
+		}
+	}
+	for node := range sim.ActorID(c.Nodes()) {
+		view, shard := c.refresher.topology.View(node), c.refresher.topology.Shard(node)
+		a.servers = append(a.servers, server{view, shard, view == a.table && shard == slots.Owner(node)})
+	}
 }
 
 // sendAhead begins the operations that are due while all others are silent, and sleeps until the next one. It stops
@@ -79,7 +97,7 @@ type server struct {
 // begun any.
 func (a *arrivals) sendAhead(now sim.Time) bool {
 	c := a.client
-	a.untilAsking = max(8, c.Nodes()) // asking a node takes about as long as an operation
+	a.untilAsking = max(8, c.Nodes(), len(c.processes)/16) // asking a node takes about as long as an operation
 	if !c.direct() || c.waits || c.net.Horizon(now) == now {
 		return false
 	}
@@ -87,10 +105,7 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 	if until <= c.horizon(now) {
 		return false
 	}
-	a.servers = a.servers[:0]
-	for node := range sim.ActorID(c.Nodes()) {
-		a.servers = append(a.servers, server{c.refresher.topology.View(node), c.refresher.topology.Shard(node)})
-	}
+	a.survey()
 	a.room = network.AheadBytes
 	for list, n := a.requests[:], len(a.requests); n == len(list); a.untilAsking -= n {
 		c.sched.NewAll(list)
@@ -116,28 +131,16 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 //
 //go:noinline
 func (a *arrivals) fill(until sim.Time, list []wire.Envelope) int {
-	c := a.client
 	g, others := a.first()
 	for i := range list {
-		if g.next >= until {
-			return i
-		}
-		u := &g.upcoming
+		e, u := &list[i], &g.upcoming
 		op, process := &u.ops[u.next%upcomingMax], int(u.process[u.next%upcomingMax])
-		e, b := &list[i], &c.processes[process].slotMap
-		owner := b.table[op.Slot]
 		a.room -= network.RequestWeight + int(op.ValueBytes) + int(g.Longer)
-		if op.Keys != 1 || !op.Command.Plain() || owner == slots.None || a.room < 0 {
+		if g.next >= until || op.Keys != 1 || !op.Command.Plain() || a.room < 0 {
 			return i
 		}
 		g.request(g.next, op, process, e.Ref, e.M)
-		e.At, e.To, e.M.First = g.next, sim.ActorID(owner), g.next
-		if !c.router.primaryOnly && !op.Command.Writes() {
-			if node, replica := c.router.target(process, b, op, op.Slot, 0); replica {
-				e.To, e.M.Flags = node, wire.Readonly
-			}
-		}
-		if s := &a.servers[e.To]; s.shard != owner || s.view != b.table && s.view[op.Slot] != owner {
+		if e.At, e.M.First = g.next, g.next; !a.toOwner(op, e) && !a.route(process, op, e) {
 			return i
 		}
 		if g.advance(); g.next >= others {
@@ -145,6 +148,33 @@ func (a *arrivals) fill(until sim.Time, list []wire.Envelope) int {
 		}
 	}
 	return len(list)
+}
+
+// toOwner addresses a command to the owner of its slot, if all agree on that.
+func (a *arrivals) toOwner(op *wire.Op, e *wire.Envelope) bool {
+	if a.table == nil {
+		return false
+	}
+	e.To = sim.ActorID(a.table[op.Slot%slots.Count])
+	return int(e.To) < len(a.servers) && a.servers[e.To].agrees
+}
+
+// route addresses a command as its process would, and reports whether that node serves it.
+//
+//go:noinline
+func (a *arrivals) route(process int, op *wire.Op, e *wire.Envelope) bool {
+	c := a.client
+	b := &c.processes[process].slotMap
+	owner := b.table[op.Slot]
+	if owner == slots.None {
+		return false
+	}
+	node, replica := c.router.target(process, b, op, op.Slot, 0)
+	if e.To = node; replica {
+		e.M.Flags = wire.Readonly
+	}
+	s := &a.servers[node]
+	return s.shard == owner && (s.view == b.table || s.view[op.Slot] == owner)
 }
 
 // sleep sets the alarm for the next operation.

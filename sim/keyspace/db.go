@@ -21,6 +21,7 @@ import (
 type Dataset struct {
 	Count     int                   // how many keys there are
 	Slots     []slots.Slot          // by key; nil: not known, and all count as in slot 0
+	SlotKeys  []int                 // by slot: how many keys it has; nil: nobody has counted
 	SlotBytes []int64               // by slot: bytes of its keys in a snapshot; nil: nobody has counted
 	Values    []uint32              // by key: bytes of its value; needed if slots migrate or memory has a limit
 	Elements  []uint32              // by key: elements of its value, if that is a collection; nil: none is

@@ -27,12 +27,20 @@ type Recorder struct {
 
 	Measured Measured
 
+	latest       part // in which the last operation ended well
 	starts, ends sim.Ruler
 	refusals     sim.Ruler
 	early, gone  time.Duration // see Present
 
 	waiting  []uint32      // see Waits; by the part in which they began
 	patience time.Duration // the longest that an operation took that failed
+}
+
+// A part is a part of the run, up to To at most.
+type part struct {
+	from   sim.Time
+	length time.Duration
+	window *Window
 }
 
 // Failures counts operations that failed, by verdict.
@@ -138,8 +146,15 @@ func (r *Recorder) End(e *End) {
 		}
 		return
 	}
+	if !r.latest.has(e.At) {
+		r.enter(e.At)
+	}
 	latency := e.At.Sub(e.Start)
-	cell := r.succeeded(e.At, latency)
+	if r.ByStart != nil {
+		r.ByStart[r.partOf(e.Start)].Record(latency)
+	}
+	cell := cellOf(latency)
+	r.succeeded(e.At, latency, cell)
 	if e.At < r.From {
 		return
 	}
@@ -153,7 +168,8 @@ func (r *Recorder) End(e *End) {
 type Recorders [1 << (wire.IDBits - wire.LoadBits)]*Recorder
 
 // EarlyAll does what End does for replies that arrive at the instants of their envelopes, as long as each ends an
-// operation of one of the loads that was one command, left at once and succeeded. It returns how many do.
+// operation of one of the loads that was one command, left at once and succeeded, in the same part of the run as
+// the one before. It returns how many do.
 //
 //go:noinline
 func (all *Recorders) EarlyAll(list []wire.Envelope) int {
@@ -161,12 +177,13 @@ func (all *Recorders) EarlyAll(list []wire.Envelope) int {
 		at, m := list[i].At, list[i].M
 		r := all[m.ID.Load()]
 		if r == nil || m.Call|uint32(m.Hops) != 0 || m.Sent != m.Start || m.Verdict != wire.OK ||
-			m.Flags&^wire.Readonly != 0 || m.Command >= wire.ClusterSlots || at >= r.To {
+			m.Flags&^wire.Readonly != 0 || m.Command >= wire.ClusterSlots || !r.latest.has(at) || r.ByStart != nil {
 
 			return i
 		}
 		latency := at.Sub(m.Start)
-		if cell := r.succeeded(at, latency); at >= r.From {
+		cell := cellOf(latency)
+		if r.succeeded(at, latency, cell); at >= r.From {
 			sum, kind := r.Latency.tally(cell, latency), m.Command.Kind()
 			sum.Network += latency - m.Wait - m.Work
 			sum.ServerWait += m.Wait
@@ -179,18 +196,23 @@ func (all *Recorders) EarlyAll(list []wire.Envelope) int {
 	return len(list)
 }
 
-// succeeded adds an operation that ends well before To to the series, and returns the cell of its latency.
-func (r *Recorder) succeeded(at sim.Time, latency time.Duration) (cell int) {
-	if r.ByStart != nil {
-		r.ByStart[r.partOf(at.Add(-latency))].Record(latency)
-	}
-	w := &r.Series[r.ends.Mark(at)]
-	cell = cellOf(latency)
+// has reports whether an instant is in the part.
+func (p *part) has(at sim.Time) bool { return uint64(at-p.from) < uint64(p.length) }
+
+// enter makes the part of an instant before To the latest.
+func (r *Recorder) enter(at sim.Time) {
+	i := r.ends.Mark(at)
+	from, to := r.marks[i], min(r.marks[i+1], r.To)
+	r.latest = part{from, to.Sub(from), &r.Series[i]}
+}
+
+// succeeded adds an operation that ends well in the latest part to the series.
+func (r *Recorder) succeeded(at sim.Time, latency time.Duration, cell int) {
+	w := r.latest.window
 	w.add(cell, latency)
 	w.last = max(w.last, at)
-	r.gone += r.To.Sub(max(at, r.From))
+	r.gone += time.Duration(r.To - max(at, r.From))
 	r.Done++
-	return cell
 }
 
 // Refused tells of a reply to a command that is not OK.

@@ -1,6 +1,8 @@
 package network
 
 import (
+	"time"
+
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -14,8 +16,6 @@ type BulkEarly interface {
 // ToNodes does what ToNode does for requests that leave at the instants of their envelopes, each on a connection of its
 // own. Nothing else is delivered as Bulk, so a node knows of such a message that it is a request, has Conn 0, and
 // has its arrival in Wait.
-//
-//go:noinline
 func (n *Network) ToNodes(list []wire.Envelope) {
 	if !n.Indifferent() || n.doors != nil {
 		for _, e := range list {
@@ -23,23 +23,43 @@ func (n *Network) ToNodes(list []wire.Envelope) {
 		}
 		return
 	}
-	latency, constant := n.latency.Constant()
-	for i := range list {
-		e := &list[i]
-		m := e.M
-		m.Kind, m.From, m.Sent = wire.Request, n.client, e.At
-		if !constant {
-			latency = n.latency.At(n.draws.latency.At(m.Draw()))
-		}
-		e.At = e.At.Add(latency)
-		m.Wait = e.At.Sub(0)
-	}
+	n.delayRequests(list)
 	n.sched.PostAll(list)
 }
 
-// ToClients does what ToClient does for whole replies of a node, which leave at the instants of their envelopes.
+// delayRequests moves the instants of envelopes from when requests leave to when they arrive.
 //
 //go:noinline
+func (n *Network) delayRequests(list []wire.Envelope) {
+	table, draws := n.latency, n.draws.latency
+	latency, constant := table.Constant()
+	for i := range list {
+		e := &list[i]
+		m := e.M
+		if !constant {
+			latency = table.At(draws.At(m.Draw()))
+		}
+		m.Kind, m.From, m.Sent = wire.Request, n.client, e.At
+		e.At += sim.Time(latency)
+		m.Wait = time.Duration(e.At)
+	}
+}
+
+// delayReplies does the same for replies.
+//
+//go:noinline
+func (n *Network) delayReplies(list []wire.Envelope) {
+	table, draws := n.latency, n.draws.latency
+	latency, constant := table.Constant()
+	for i := range list {
+		if !constant {
+			latency = table.At(draws.At(list[i].M.Draw() ^ 1))
+		}
+		list[i].At += sim.Time(latency)
+	}
+}
+
+// ToClients does what ToClient does for whole replies of a node, which leave at the instants of their envelopes.
 func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
 	if !n.Indifferent() || n.Bulk == nil || len(n.conns[node]) > 1 { // some connections keep their order
 		for _, e := range list {
@@ -47,14 +67,7 @@ func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
 		}
 		return
 	}
-	latency, constant := n.latency.Constant()
-	for i := range list {
-		e := &list[i]
-		if !constant {
-			latency = n.latency.At(n.draws.latency.At(e.M.Draw() ^ 1))
-		}
-		e.At = e.At.Add(latency)
-	}
+	n.delayReplies(list)
 	for len(list) > 0 {
 		ended := n.Bulk.EarlyAll(list)
 		n.sched.FreeAll(list[:ended])
@@ -66,29 +79,4 @@ func (n *Network) ToClients(node sim.ActorID, list []wire.Envelope) {
 		n.arrive(e.At, e.Ref, e.M)
 		list = list[ended+1:]
 	}
-}
-
-// StreamAll does what Stream does for parts that want no answer and leave at the instants of their envelopes.
-// It reads the lag of each from Wait.
-//
-//go:noinline
-func (n *Network) StreamAll(from, to sim.ActorID, list []wire.Envelope) {
-	if !n.plain || n.apart || n.replicaConns[to].unread >= quietBytes {
-		for _, e := range list {
-			n.Stream(e.At, e.M.Wait, from, to, e.Ref, e.M)
-		}
-		return
-	}
-	last := &n.conn(to, 0).toNode
-	for i := range list {
-		e := &list[i]
-		m := e.M
-		m.Kind, m.From = wire.Replicate, from
-		if last.depart != e.At || !last.used {
-			last.depart, last.latency, last.used = e.At, m.Wait+n.latency.Draw(n.draws.latency, m.Draw()), true
-		}
-		last.arrive = max(last.arrive, e.At.Add(last.latency))
-		e.At = last.arrive
-	}
-	n.sched.PostQuiet(to, list)
 }

@@ -1,37 +1,9 @@
 package network
 
 import (
-	"time"
-
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
-
-// Stream sends a part of the replication stream, or something else on the connection that a replica has opened, from
-// its primary to the replica, where it arrives later by lag than it would.
-func (n *Network) Stream(depart sim.Time, lag time.Duration, from, to sim.ActorID, ref sim.Ref, m *wire.Message) {
-	m.Kind, m.From = wire.Replicate, from
-	if n.disturbed {
-		m.Owner = ownerOf(to)
-		if n.hinders(depart, ref, m, n.routeOf(m)) {
-			return
-		}
-	}
-	last := &n.conn(to, 0).toNode
-	if !last.used || last.depart != depart {
-		last.depart, last.latency, last.used = depart, lag+n.draw(m, 0, int(from), int(to)), true
-	}
-	last.arrive = max(last.arrive, n.travel(depart, int(from), int(to), last.latency, int64(m.Value)))
-	if m.Flags&wire.GetAck == 0 && n.replicaConns[to].unread < quietBytes {
-		n.sched.PostQuiet(to, []wire.Envelope{{At: last.arrive, Ref: ref}})
-		return
-	}
-	n.sched.Post(last.arrive, to, ref)
-}
-
-// quietBytes is how much of the stream may wait for a replica to wake for something else: far from where its primary
-// has to wait.
-const quietBytes = SocketBytes / 16
 
 // Send sends what a message says on the connection of a replica and its primary:
 // From is one of the two, Owner the other, Conn the generation of the connection.

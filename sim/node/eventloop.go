@@ -30,12 +30,15 @@ func (s *server) Wake(now sim.Time) {
 		c.halted = false
 	} else { // a new cycle
 		c.step, c.began, c.worked, c.replied = waking, now, 0, 0
-		s.aeApiPoll(now)
-		s.letNodesPass(now)
+		s.take(now)
 		if end, plain := s.fastPath(now); plain { // most cycles are simple, and computed several at a time
 			s.sleep(end, core)
 			return
 		}
+		if s.stream.Len() > 0 {
+			s.aeApiPoll(now)
+		}
+		s.letNodesPass(now)
 		if s.listReady(now); s.sleepsOn(now) {
 			return
 		}

@@ -3,9 +3,11 @@ package node
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/network"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -17,10 +19,12 @@ import (
 // A batch is the plain cycles that are computed together. One node is at that at a time.
 type batch struct {
 	jobs    [batchCapacity]job
+	merged  [batchCapacity]job // those of a replica, with the stream between them
+	cycles  [batchCapacity]plainCycle
 	replies [batchCapacity]wire.Envelope // in the order in which they leave
-	writes  [batchCapacity]Write
 	writers [batchCapacity]uint16        // the job of each write
-	parts   [batchCapacity]wire.Envelope // of the stream, for one replica
+	writes  [batchCapacity]Write
+	parts   [batchCapacity]network.Part // of the stream
 }
 
 // A batch has no more jobs than stay in the processor's nearest cache, but for a single cycle with more.
@@ -32,12 +36,34 @@ const (
 // A job is a command of a batch, or a part of the replication stream that a replica reads.
 type job struct {
 	price
-	m     *wire.Message
-	ref   sim.Ref
-	place uint32 // among the replies
+	sim.Delivery
+	m        *wire.Message // nil for the stream
+	executed sim.Time
+	ahead    time.Duration // what the replies to the jobs before it in its cycle take to write
+	cycle    uint32
+	fed      bool // one of those jobs writes
+}
 
-	due, began         sim.Time // when it has come, and when its cycle begins
-	executed, answered sim.Time
+// A plainCycle is one cycle of a batch. The reply to its first job leaves last, and the stream just before the reply to
+// its first write.
+type plainCycle struct {
+	began, end       sim.Time
+	writing, feeding time.Duration // of replies, and of the stream
+	bytes            int64         // on the stream
+	writes           uint32
+	first, last      uint16 // of its jobs
+}
+
+// cycleOf returns the cycle of a job.
+func (b *batch) cycleOf(j *job) *plainCycle { return &b.cycles[j.cycle%batchCapacity] }
+
+// answered returns when the reply to one of its jobs leaves.
+func (c *plainCycle) answered(j *job) sim.Time {
+	feeding := c.feeding
+	if !j.fed {
+		feeding = 0
+	}
+	return c.end - sim.Time(j.ahead+feeding)
 }
 
 // A price is what a plain command costs, and how large it is.
@@ -60,46 +86,69 @@ type lastPrice struct {
 // fastPath computes the cycle that begins now, if it is plain, and those that follow as long as everything is known
 // that reaches the node. It returns when the last one is over. Messages for later cycles stay.
 func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
-	if len(s.taken) == 0 || s.taken[0].Due > now || s.clients > 0 || !s.unoccupied() {
+	if s.nextCycle(now) > now || s.crowded(now) || !s.unoccupied() {
 		return 0, false
 	}
-	serves, follows, target := s.servesPlainly(), s.followsPlainly(now), batchTarget
+	serves, follows, target := s.servesPlainly(), s.followsQuietly(now), batchTarget
 	if s.db.Index.Sparse() { // the stream changes which keys a replica has, and each miss ends a batch
 		serves, target = serves && s.repl.Primary, batchTarget/8
 	}
-	if m := s.Sched.At(s.taken[0].Ref); !(serves && m.Kind == wire.Request || follows) {
+	if !follows && (!serves || s.stream.Len() > 0 || s.Sched.At(s.taken[0].Ref()).Kind != wire.Request) {
 		return 0, false
 	}
 	horizon := s.horizon()
-	s.aeApiPoll(horizon)
+	s.take(horizon)
 	limit := min(s.process.killAt, s.timers.due-1, s.Meter.steadyUntil(now))
-	for end = now; len(s.taken) > 0 && max(end, s.taken[0].Due) <= horizon; plain = true {
-		taken := s.taken[:min(len(s.taken), batchCapacity, s.readyMost())]
-		if len(taken) > target && taken[target].Due > max(end, taken[0].Due) {
-			taken = taken[:target]
+	for end = now; s.nextCycle(end) <= horizon; plain = true {
+		if s.stream.Len() > quietLeast {
+			if after := s.skipStream(end, min(horizon, s.nextTaken(0)-1), limit); after != end {
+				end = after
+				continue
+			}
 		}
-		jobs, known := s.listJobs(taken, serves, follows), horizon
-		if len(s.conns) > 0 {
-			jobs = s.readOnce(jobs, taken[0].Due <= end && (plain || now == s.process.busyUntil))
+		began, known := s.nextCycle(end), horizon
+		var jobs []job
+		if serves {
+			taken := s.taken[:min(len(s.taken), batchCapacity, s.readyMost())]
+			if len(taken) > target && taken[target].Due > began {
+				taken = taken[:target]
+			}
+			jobs = s.listJobs(taken)
+			if len(s.conns) > 0 {
+				jobs = s.readOnce(jobs, began == end && (plain || now == s.process.busyUntil))
+			}
+			jobs = s.priceJobs(jobs)
 		}
-		jobs = s.priceJobs(jobs)
 		if len(jobs) < len(s.taken) {
 			known = min(horizon, s.taken[len(jobs)].Due-1)
+		}
+		if s.stream.Len() > 0 {
+			jobs, known = s.mergeStream(jobs, began, known)
 		}
 		if jobs = s.planCycles(jobs, end, known, limit); len(jobs) == 0 {
 			break
 		}
-		last := jobs[jobs[len(jobs)-1].place:] // the jobs of the last cycle
-		end, s.polled = last[0].answered, s.polled[:0]
-		for i := range last {
-			if m := last[i].m; m.Conn != 0 && m.Kind == wire.Request {
-				s.polled = append(s.polled, m.Conn)
-			}
+		end = s.common.batch.cycleOf(&jobs[len(jobs)-1]).end
+		if len(s.conns) > 0 {
+			s.notePolled(jobs)
 		}
-		s.runJobs(jobs, s.Meter.measuring(now))
-		s.dropTaken(len(jobs))
+		if measured := s.Meter.measuring(now); s.repl.Primary {
+			s.runJobs(jobs, measured)
+		} else {
+			s.replayJobs(jobs, measured)
+		}
 	}
 	return end, plain
+}
+
+// notePolled notes which connections the last cycle of some jobs has read, for keepOrder.
+func (nw *networking) notePolled(jobs []job) {
+	nw.polled = nw.polled[:0]
+	for i := int(nw.common.batch.cycleOf(&jobs[len(jobs)-1]).first); i < len(jobs); i++ {
+		if m := jobs[i].m; m != nil && m.Conn != 0 {
+			nw.polled = append(nw.polled, m.Conn)
+		}
+	}
 }
 
 // unoccupied reports whether earlier cycles have left nothing to do.
@@ -131,19 +180,14 @@ func (s *Shared) newPrice(command wire.Command, value uint32, longer int16) last
 	return lastPrice{p, value, longer, plain && (s.WriteBytesMax == 0 || reply <= s.WriteBytesMax)}
 }
 
-// listJobs makes jobs of the first of some messages: requests, if the node serves plainly, and the stream, if it
-// follows plainly.
+// listJobs makes jobs of some messages.
 //
 //go:noinline
-func (s *server) listJobs(taken []sim.Delivery, serves, follows bool) []job {
-	jobs := s.common.batch.jobs[:len(taken)]
+func (nw *networking) listJobs(taken []sim.Delivery) []job {
+	jobs, sched := nw.common.batch.jobs[:len(taken)], nw.Sched
 	for i, d := range taken {
-		m := s.Sched.At(d.Ref)
-		if !(serves && m.Kind == wire.Request && int(m.Conn) < max(1, len(s.conns)) || follows && s.isStream(m)) {
-			return jobs[:i]
-		}
 		j := &jobs[i]
-		j.m, j.ref, j.due = m, d.Ref, d.Due
+		j.Delivery, j.m = d, sched.At(d.Ref())
 	}
 	return jobs
 }
@@ -158,7 +202,7 @@ func (nw *networking) readOnce(jobs []job, again bool) []job {
 	}
 	for i := range jobs {
 		if m := jobs[i].m; m.Conn != 0 && m.Kind == wire.Request {
-			c := &nw.conns[m.Conn]
+			c := nw.connection(m.Conn)
 			if c.ready || c.resumed || c.batch == nw.batches || m.RequestBytes() > readBytesMax ||
 				m.Call != 0 && !nw.Net.Awaited(nw.Sched.Now().Add(2*cycleMax), m) {
 
@@ -176,7 +220,10 @@ func (nw *networking) readOnce(jobs []job, again bool) []job {
 //go:noinline
 func (s *server) priceJobs(jobs []job) []job {
 	for i := 0; s.repl.Primary && s.db.Index.Sparse() && i < len(jobs); i++ {
-		if m := jobs[i].m; m.Keys != 1 || !m.Command.Plain() || !s.db.Has(m.Slot, m.Key) || s.db.Index.Gone(m.Key) {
+		m := jobs[i].m
+		if m.Kind != wire.Request || m.Keys != 1 || !m.Command.Plain() || !s.db.Has(m.Slot, m.Key) ||
+			s.db.Index.Gone(m.Key) {
+
 			jobs = jobs[:i]
 		}
 	}
@@ -186,9 +233,7 @@ func (s *server) priceJobs(jobs []job) []job {
 		s.common.prices[m.Command] = s.newPrice(m.Command, m.Value, m.Longer)
 	}
 	for i := 0; s.Costs.Shape != sim.ShapeConstant && i < n; i++ {
-		if j := &jobs[i]; j.m.Kind != wire.Replicate {
-			j.work = s.Meter.scale(j.work, s.draws.cost.At(j.m.Draw()))
-		}
+		jobs[i].work = s.Meter.scale(jobs[i].work, s.draws.cost.At(jobs[i].m.Draw()))
 	}
 	return jobs[:n]
 }
@@ -198,22 +243,20 @@ func (s *server) priceJobs(jobs []job) []job {
 //
 //go:noinline
 func (s *server) lookUpPrices(jobs []job, i int) (first int, unknown bool) {
-	prices, view := s.common.prices[:], s.view[:]
-	for ; i < len(jobs); i++ {
-		j, m := &jobs[i], jobs[i].m
-		if m.Kind == wire.Replicate {
-			j.price = price{}
-			j.work, j.stream = m.Work, m.Value
-			continue
-		}
-		if m.Keys != 1 || m.Flags&^wire.Readonly != 0 || m.Acks != 0 || m.Sent < s.process.severed {
+	prices, view, replica, numbered := s.common.prices[:], s.view[:], !s.repl.Primary, len(s.conns) > 0
+	for ; uint(i) < uint(len(jobs)); i++ {
+		j := &jobs[i]
+		m := j.m
+		if m.Kind != wire.Request || m.Keys != 1 || m.Flags&^wire.Readonly != 0 || m.Acks != 0 ||
+			m.Sent < s.process.severed || m.Conn != 0 && !numbered {
+
 			break
 		}
 		p := &prices[m.Command]
 		if p.value != m.Value || p.longer != m.Longer {
 			return i, true
 		}
-		if !p.plain || view[m.Slot] != s.shard || !s.repl.Primary && (p.writes > 0 || m.Flags == 0) {
+		if !p.plain || view[m.Slot%slots.Count] != s.shard || replica && (p.writes > 0 || m.Flags == 0) {
 			break
 		}
 		j.price = p.price
@@ -221,86 +264,113 @@ func (s *server) lookUpPrices(jobs []job, i int) (first int, unknown bool) {
 	return i, false
 }
 
-// planCycles finds out when jobs are executed and answered by a thread that is free from an instant on, in cycles that
-// begin by a horizon and are over by a limit. It charges the thread, and returns the jobs of these cycles.
-//
-//go:noinline
+// planCycles finds out when jobs are executed by a thread that is free from an instant on, in cycles that begin by a
+// horizon and are over by a limit. It charges the thread, and returns the jobs of these cycles.
 func (s *server) planCycles(jobs []job, from, horizon, limit sim.Time) []job {
-	costs, replicas, room := s.Costs, time.Duration(len(s.repl.Replicas)), s.streamRoom()
+	if len(jobs) == 0 {
+		return nil
+	}
+	cycles, room := s.timeJobs(jobs, from), s.streamRoom()
 	if !s.repl.Even() {
 		room = 0
 	}
-	first, end := 0, from
-	busy, bucket := time.Duration(0), s.usage.ruler.Next(from) // in the bucket of the series that ends then
-	for first < len(jobs) {
-		began := max(end, jobs[first].due)
-		at, next := began.Add(costs.Cycle), first
-		var writing, writes, feeding time.Duration
-		var bytes int64
-		for ; next < len(jobs) && jobs[next].due <= began; next++ {
-			j := &jobs[next]
-			at = at.Add(costs.Read + j.work)
-			j.began, j.executed = began, at
-			writing, writes, bytes = writing+j.writing, writes+time.Duration(j.writes), bytes+int64(j.stream)
-		}
-		if replicas > 0 {
-			feeding = writes*costs.Feed + min(writes, 1)*replicas*s.streaming(bytes)
-		}
-		at, room = at.Add(writing+feeding), room-bytes
-		if began > horizon || at > limit || at.Sub(began) > cycleMax || room < 0 ||
-			s.WritesSeen && writes > 0 && began > s.Sched.Now() {
+	writesUntil := horizon
+	if s.WritesSeen {
+		writesUntil = s.Sched.Now()
+	}
+	n, busy := 0, sim.Time(0)
+	for ; n < len(cycles); n++ {
+		c := &cycles[n]
+		if room -= c.bytes; room < 0 || c.began > horizon || c.end > limit || c.end-c.began > sim.Time(cycleMax) ||
+			c.began > writesUntil && c.writes > 0 {
 
 			break
 		}
-		if end, busy = at, busy+at.Sub(began); end > bucket {
-			s.usage.busy(from, from.Add(busy-end.Sub(began)))
-			s.usage.busy(began, end)
-			from, busy, bucket = end, 0, s.usage.ruler.Next(end)
-		}
-		for place := uint32(next); first < next; first++ { // the first reply leaves last
-			j := &jobs[first]
-			place--
-			j.answered, j.place = at, place
-			before := feeding * time.Duration(j.writes) // the stream leaves just before the reply to the first write
-			at, feeding = at.Add(-j.writing-before), feeding-before
+		busy += c.end - c.began
+	}
+	switch {
+	case n == 0:
+		return nil
+	case cycles[n-1].end <= s.usage.ruler.Next(from): // all are in one bucket of the series
+		s.usage.busy(from, from+busy)
+	default:
+		for _, c := range cycles[:n] {
+			s.usage.busy(c.began, c.end)
 		}
 	}
-	s.usage.busy(from, from.Add(busy))
-	return jobs[:first]
+	return jobs[:cycles[n-1].last+1]
 }
 
-// runJobs executes and answers jobs as planned.
+// timeJobs divides some jobs into the cycles of a thread that is free from an instant on.
 //
 //go:noinline
-func (s *server) runJobs(jobs []job, measured bool) {
-	b := &s.common.batch
-	replies := b.replies[:len(jobs)]
-	if !s.repl.Primary {
-		s.Net.ToClients(s.id, s.replayJobs(jobs, measured, replies))
-		return
-	}
-	offset := s.repl.Offset
-	writers := s.executeJobs(jobs, measured)
+func (s *server) timeJobs(jobs []job, free sim.Time) []plainCycle {
+	cycles, n := &s.common.batch.cycles, uint32(0)
+	c, at := cycles[0].begin(max(free, jobs[0].Due), 0), max(free, jobs[0].Due)+sim.Time(s.Costs.Cycle)
 	for i := range jobs {
-		s.answerJob(&jobs[i], measured, &replies[jobs[i].place])
+		j := &jobs[i]
+		at += sim.Time(s.Costs.Read + j.work)
+		j.executed, j.ahead, j.cycle, j.fed = at, c.writing, n, c.writes > 0
+		c.writing, c.writes, c.bytes = c.writing+j.writing, c.writes+j.writes, c.bytes+int64(j.stream)
+		if i+1 < len(jobs) && jobs[i+1].Due <= c.began {
+			continue
+		}
+		if replicas := time.Duration(len(s.repl.Replicas)); replicas > 0 {
+			writes := time.Duration(c.writes)
+			c.feeding = writes*s.Costs.Feed + min(writes, 1)*replicas*s.streaming(c.bytes)
+		}
+		c.end, c.last = at+sim.Time(c.writing+c.feeding), uint16(i)
+		if n++; i+1 < len(jobs) {
+			at = max(c.end, jobs[i+1].Due)
+			c = cycles[n%batchCapacity].begin(at, i+1)
+			at += sim.Time(s.Costs.Cycle)
+		}
 	}
-	if len(writers) > 0 && len(s.repl.Replicas) > 0 {
-		before := jobs[writers[0]].place // which matters to a network card with a limit, where a batch is one cycle
-		s.Net.ToClients(s.id, replies[:before])
-		s.feedJobs(offset, writers)
-		replies = replies[before:]
-	}
-	s.Net.ToClients(s.id, replies)
+	return cycles[:n]
 }
 
-// answerJob puts the reply to a job into an envelope.
-func (s *server) answerJob(j *job, measured bool, e *wire.Envelope) {
-	m, stay := j.m, j.answered.Sub(j.due)
-	m.Wait = stay - j.work
-	e.At, e.M, e.Ref = j.answered, m, j.ref
-	if measured {
-		s.usage.answered(m, int64(j.reply), stay)
+// begin empties a cycle that begins at an instant with a job.
+func (c *plainCycle) begin(at sim.Time, first int) *plainCycle {
+	*c = plainCycle{}
+	c.began, c.first = at, uint16(first)
+	return c
+}
+
+// runJobs executes and answers the jobs of a primary as planned.
+func (s *server) runJobs(jobs []job, measured bool) {
+	offset := s.repl.Offset
+	writers := s.executeJobs(jobs, measured)
+	replies := s.answerJobs(jobs, measured)
+	if len(writers) > 0 && len(s.repl.Replicas) > 0 {
+		if !s.Net.Indifferent() { // a network card with a limit sends in order; a batch is one cycle then
+			before := slices.IndexFunc(replies, func(e wire.Envelope) bool { return e.M == jobs[writers[0]].m })
+			s.Net.ToClients(s.id, replies[:before])
+			replies = replies[before:]
+		}
+		s.feedParts(offset, s.listParts(writers))
 	}
+	s.Net.ToClients(s.id, replies)
+	s.dropTaken(len(jobs))
+}
+
+// answerJobs returns the replies to jobs, in the order in which they leave. The envelopes of the stream are empty.
+//
+//go:noinline
+func (s *server) answerJobs(jobs []job, measured bool) []wire.Envelope {
+	b, usage := &s.common.batch, s.usage
+	for i := range jobs {
+		j := &jobs[i]
+		c := b.cycleOf(j)
+		m, e := j.m, &b.replies[(c.first+c.last-uint16(i))%batchCapacity]
+		if e.At, e.M, e.Ref = c.answered(j), m, j.Ref(); m == nil {
+			continue
+		}
+		stay := time.Duration(e.At - j.Due)
+		if m.Wait = stay - j.work; measured {
+			usage.answered(m, int64(j.reply), stay)
+		}
+	}
+	return b.replies[:len(jobs)]
 }
 
 // streamRoom returns how many bytes of the replication stream plain cycles may write, or read.
@@ -322,19 +392,15 @@ func (s *server) streamRoom() int64 {
 //
 //go:noinline
 func (s *server) executeJobs(jobs []job, measured bool) (writers []uint16) {
-	tallies := s.Meter.tally(len(jobs), measured)[:len(jobs)]
 	b, written := &s.common.batch, uint32(0)
 	for i := range jobs {
 		j := &jobs[i]
 		m := j.m
 		m.Kind, m.Verdict, m.Owner, m.Work = wire.Reply, wire.OK, s.shard, j.work
-		tallies[i] = tally{j.work, m.Key, m.Slot, true}
-		b.writers[written] = uint16(i) // without a branch, which would be mispredicted
+		b.writers[written%batchCapacity] = uint16(i) // without a branch, which would be mispredicted
 		written += j.writes
-		if measured {
-			s.usage.called(j)
-		}
 	}
+	s.usage.executedAll(jobs, measured, true)
 	for i := 0; s.Meter.Watch != nil && i < len(jobs); i++ {
 		s.watched(jobs[i].executed, jobs[i].m)
 	}
@@ -349,10 +415,10 @@ func (s *server) propagateJobs(writers []uint16) {
 	b := &s.common.batch
 	writes, offset, replay := b.writes[:len(writers)], s.repl.Offset, time.Duration(0)
 	for i, number := range writers {
-		j := &b.jobs[number]
+		j := &b.jobs[number%batchCapacity]
 		offset, replay = offset+uint64(j.stream), replay+min(j.work, j.replay)
 		j.m.Offset = offset
-		writes[i] = Write{j.began, j.executed, offset, j.m.Key}
+		writes[i] = Write{b.cycleOf(j).began, j.executed, offset, j.m.Key}
 	}
 	s.repl.Feed(int64(offset-s.repl.Offset), replay)
 	s.disk.changes += int64(len(writes))
@@ -362,35 +428,56 @@ func (s *server) propagateJobs(writers []uint16) {
 	s.Observer.WroteAll(s.id, writes)
 }
 
-// feedJobs does what feedReplicas does, for the writes that follow an offset: those of a cycle are one part.
+// listParts returns the parts of the stream that some writes make, one for each cycle, as they leave for the last
+// replica.
 //
 //go:noinline
-func (s *server) feedJobs(offset uint64, writers []uint16) {
-	b, bytes := &s.common.batch, int64(s.repl.Offset-offset)
+func (s *server) listParts(writers []uint16) []network.Part {
+	b, n := &s.common.batch, uint(0)
+	var depart sim.Time
+	var work time.Duration
+	for i, number := range writers {
+		j := &b.jobs[number%batchCapacity]
+		c := b.cycleOf(j)
+		if !j.fed {
+			n, work, depart = n+1, 0, c.end-sim.Time(j.ahead+j.writing)
+		}
+		work += min(j.work, j.replay)
+		p := &b.parts[(n-1)%batchCapacity]
+		p.Depart, p.Work, p.Bytes, p.Offset = depart, work, uint32(c.bytes), b.writes[i%batchCapacity].Offset
+	}
+	return b.parts[:n]
+}
+
+// feedParts does what feedReplicas does, for the parts that follow an offset.
+func (s *server) feedParts(offset uint64, parts []network.Part) {
+	bytes := int64(s.repl.Offset - offset)
 	s.cycle.feeding = 0
 	s.repl.FeedEven()
-	for r := range s.repl.Replicas {
-		replica, later := &s.repl.Replicas[r], time.Duration(len(s.repl.Replicas)-1-r)
-		parts, n := b.parts[:len(writers)], 0
-		s.Sched.NewAll(parts)
-		for i := 0; i < len(writers); n++ {
-			first, m := &b.jobs[writers[i]], parts[n].M
-			for ; i < len(writers) && b.writes[i].Began == first.began; i++ {
-				j := &b.jobs[writers[i]]
-				m.Value, m.Work, m.Offset = m.Value+j.stream, m.Work+min(j.work, j.replay), b.writes[i].Offset
-			}
-			m.ID, m.Wait = streamID(m.Offset), s.lag.Draw(s.draws.lag, m.Offset)
-			m.Owner, m.Conn, m.Part = slots.Owner(replica.ID), replica.Conn(), uint16(r)
-			if parts[n].At = first.answered.Add(-first.writing); later > 0 {
-				parts[n].At = parts[n].At.Add(-later * s.streaming(int64(m.Value)))
-			}
+	lag, constant := s.lag.Constant()
+	for i := range parts {
+		p := &parts[i]
+		if p.ID, p.Lag = streamID(p.Offset), lag; !constant {
+			p.Lag = s.lag.At(s.draws.lag.At(p.Offset))
 		}
-		s.Sched.FreeAll(parts[n:])
+	}
+	s.shiftParts(parts, 1-len(s.repl.Replicas))
+	for r := range s.repl.Replicas {
+		replica := &s.repl.Replicas[r]
+		s.shiftParts(parts, min(r, 1))
 		if s.Timers {
 			s.Net.Fits(replica.ID, bytes)
 		}
-		s.usage.sent(parts[0].At, bytes, 0)
-		s.Net.StreamAll(s.id, replica.ID, parts[:n])
+		s.usage.sent(parts[0].Depart, bytes, 0)
+		s.Net.StreamAll(&wire.Message{From: s.id, Owner: slots.Owner(replica.ID), Conn: replica.Conn(), Part: uint16(r)},
+			parts)
+	}
+}
+
+// shiftParts delays parts by the time that it takes to write them to so many replicas.
+func (s *server) shiftParts(parts []network.Part, replicas int) {
+	for i := 0; replicas != 0 && i < len(parts); i++ {
+		parts[i].Depart = parts[i].Depart.Add(time.Duration(replicas) * s.streaming(int64(parts[i].Bytes)))
 	}
 }
 
@@ -401,13 +488,14 @@ func (s *server) readPlain(at sim.Time) sim.Time {
 	if c.whileBlocked || !s.repl.Primary || s.onlyRequest(&s.ready[c.next]) == nil || !s.servesPlainly() {
 		return at
 	}
+	s.common.batch.cycles[0].began = 0 // the cycle is not ahead of the clock
 	limit, measured := min(c.limit, s.Meter.steadyUntil(at)), s.Meter.measuring(at)
 	for most := plainLeast; ; most = min(4*most, batchTarget) { // so that little is in vain where few are plain
 		ready := s.ready[c.next:min(len(s.ready), c.next+most)]
 		jobs, n := s.priceJobs(s.listRequests(ready)), 0
 		for ; n < len(jobs) && at.Add(s.Costs.Read+jobs[n].work) <= limit; n++ {
 			at = at.Add(s.Costs.Read + jobs[n].work)
-			jobs[n].began, jobs[n].executed = 0, at
+			jobs[n].cycle, jobs[n].executed = 0, at
 			if ready[n].m == nil {
 				s.takeOnly(&ready[n])
 			}
@@ -432,10 +520,10 @@ func (s *server) listRequests(ready []entry) []job {
 		if m == nil {
 			m = s.onlyRequest(&ready[i])
 		}
-		if m == nil || m.Kind != wire.Request || m.Sent < s.process.severed {
+		if m == nil {
 			return jobs[:i]
 		}
-		jobs[i].m, jobs[i].due = m, sim.Time(m.Wait)
+		jobs[i].m = m
 	}
 	return jobs
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"hotslot/sim"
+	"hotslot/sim/network"
 	"hotslot/sim/wire"
 )
 
@@ -22,6 +23,11 @@ func (s *server) followsPlainly(at sim.Time) bool {
 		s.Input.Design == OneThread && !s.common.setslotReplicated
 }
 
+// followsQuietly reports whether the node does so, and quiet parts of the stream wait for it.
+func (s *server) followsQuietly(at sim.Time) bool {
+	return s.stream.Len() > 0 && s.followsPlainly(at) && s.repl.Hears(s.stream.From, s.stream.Conn)
+}
+
 // isStream reports whether a message is a part of the replication stream that wants no answer.
 func (s *server) isStream(m *wire.Message) bool {
 	return m.Kind == wire.Replicate && m.Flags == 0 && s.repl.Hears(m.From, m.Conn)
@@ -35,7 +41,7 @@ func (s *server) ignoreStream(at sim.Time) {
 		until = min(s.timers.due, s.Net.Lookahead) - 1
 	}
 	s.patient = until > now || at < now
-	s.Sched.Ignore(s.id, until)
+	s.Net.Ignore(s.id, until)
 }
 
 // catchUp returns when the first cycle begins that has not been computed: now, or in the past.
@@ -46,44 +52,109 @@ func (s *server) catchUp(now sim.Time) sim.Time {
 	if s.cycle.halted || s.unread.any() || len(s.left)+len(s.links.packets)+len(s.outputs) > 0 {
 		return min(now, s.process.busyUntil) // the thread has not slept since
 	}
-	s.aeApiPoll(now)
-	return min(now, s.nextTaken(s.process.busyUntil))
+	s.take(now)
+	return min(now, s.nextCycle(s.process.busyUntil))
 }
 
-// replayJobs applies the stream at a replica, and executes the reads between its parts. Parts that follow each other
-// are applied as one, unless it matters when keys are written, or the primary waits for room. It returns the
-// replies, in a list that has a place for each job.
-func (s *server) replayJobs(jobs []job, measured bool, replies []wire.Envelope) []wire.Envelope {
-	clear(replies)
-	reads := false
-	joins := s.db.Timeless() && s.Net.Room(s.id) > 0
-	for i := range jobs {
-		j, m := &jobs[i], jobs[i].m
-		switch {
-		case m.Kind == wire.Request:
-			m.Kind, m.Verdict, m.Owner, m.Work = wire.Reply, wire.OK, s.shard, j.work
-			s.Meter.tally(1, measured)[0] = tally{work: j.work, slot: m.Slot}
-			if measured {
-				s.usage.called(j)
-			}
-			if s.Meter.Watch != nil {
-				s.watched(j.executed, m)
-			}
-			if s.Net.Awaited(j.executed, m) {
-				s.Observer.Read(j.began, j.executed, s.id, m.Key)
-			}
-			s.answerJob(j, measured, &replies[j.place])
-			reads = true
-			continue
-		case joins && i+1 < len(jobs) && jobs[i+1].m.Kind == wire.Replicate:
-			jobs[i+1].m.Value += m.Value
-		default:
-			s.apply(j.executed.Add(-m.Work), m)
+// quietLeast is how many quiet parts are worth skipStream.
+const quietLeast = 4
+
+// skipStream does what planCycles and replayJobs do, for a replica that gets nothing but the stream until a horizon. It
+// returns when the thread is free again.
+func (s *server) skipStream(free, horizon, limit sim.Time) sim.Time {
+	if !s.db.Timeless() || s.Net.Room(s.id) == 0 {
+		return free
+	}
+	stream, costs := s.stream, s.Costs
+	limit = min(limit, s.usage.ruler.Next(free), stream.First().Due.Add(cycleMax))
+	parts, bytes, busy, end := 0, int64(0), sim.Time(0), free
+	for list := stream.Front(); parts < len(list); {
+		began := max(end, list[parts].Due)
+		at, next, read := began+sim.Time(costs.Cycle), parts, int64(0)
+		for ; next < len(list) && list[next].Due <= began; next++ {
+			at, read = at+sim.Time(costs.Read+list[next].Work), read+int64(list[next].Bytes)
 		}
-		s.Sched.Free(j.ref)
+		if began > horizon || at > limit || bytes+read > s.Rules.StreamRead || next == len(list) {
+			break
+		}
+		parts, bytes, busy, end = next, bytes+read, busy+at-began, at
 	}
-	if !reads {
-		return nil
+	if parts > 0 {
+		s.usage.busy(free, free+busy)
+		stream.Skip(parts - 1)
+		m := stream.Message(stream.First().Content)
+		m.Value = uint32(bytes)
+		stream.Drop()
+		s.apply(end.Add(-m.Work), &m)
 	}
-	return slices.DeleteFunc(replies, func(e wire.Envelope) bool { return e.M == nil })
+	return end
+}
+
+// mergeStream returns the reads of a replica with the quiet parts of the stream between them, as far as they are due by
+// a horizon. If that makes a batch too large, it returns an earlier horizon. The first cycle begins at an instant.
+//
+//go:noinline
+func (s *server) mergeStream(reads []job, began, horizon sim.Time) ([]job, sim.Time) {
+	jobs, stream := s.common.batch.merged[:min(batchCapacity, s.readyMost())], s.stream
+	for n, part := 0, stream.Head(); ; n++ {
+		var next *network.QuietPart
+		due := sim.Never
+		if part != stream.Tail() {
+			next = stream.At(part)
+			due = next.Due
+		}
+		read := len(reads) > 0 && (next == nil || reads[0].Before(next.Delivery))
+		if read {
+			due = reads[0].Due
+		}
+		switch {
+		case due > horizon || n == len(jobs) || n >= batchTarget && due > began:
+			return jobs[:n], min(horizon, due-1)
+		case read:
+			jobs[n], reads = reads[0], reads[1:]
+		default:
+			j := &jobs[n]
+			j.price, j.m = price{}, nil
+			j.Due, j.work, j.stream = due, next.Work, next.Bytes
+			part++
+		}
+	}
+}
+
+// replayJobs applies the stream at a replica, and executes and answers the reads between its parts. Parts that follow
+// each other are applied as one, unless it matters when keys are written, or the primary waits for room.
+func (s *server) replayJobs(jobs []job, measured bool) {
+	joins, bytes, reads := s.db.Timeless() && s.Net.Room(s.id) > 0, uint32(0), 0
+	for i := range jobs {
+		j := &jobs[i]
+		if j.m != nil {
+			s.readAtReplica(jobs[i:i+1], measured)
+			reads++
+			continue
+		}
+		if bytes += j.stream; !joins || i+1 == len(jobs) || jobs[i+1].m != nil {
+			m := s.stream.Message(s.stream.First().Content)
+			m.Value, bytes = bytes, 0
+			s.apply(j.executed.Add(-j.work), &m)
+		}
+		s.stream.Drop()
+	}
+	if reads > 0 {
+		replies := slices.DeleteFunc(s.answerJobs(jobs, measured), func(e wire.Envelope) bool { return e.M == nil })
+		s.Net.ToClients(s.id, replies)
+		s.dropTaken(reads)
+	}
+}
+
+// readAtReplica does what call does for the one job of a list.
+func (s *server) readAtReplica(one []job, measured bool) {
+	j, m := &one[0], one[0].m
+	m.Kind, m.Verdict, m.Owner, m.Work = wire.Reply, wire.OK, s.shard, j.work
+	s.usage.executedAll(one, measured, false)
+	if s.Meter.Watch != nil {
+		s.watched(j.executed, m)
+	}
+	if s.Net.Awaited(j.executed, m) {
+		s.Observer.Read(s.common.batch.cycleOf(j).began, j.executed, s.id, m.Key)
+	}
 }

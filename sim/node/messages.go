@@ -2,6 +2,7 @@ package node
 
 import (
 	"hotslot/sim"
+	"hotslot/sim/network"
 	"hotslot/sim/wire"
 )
 
@@ -9,6 +10,7 @@ import (
 type networking struct {
 	host
 	messages
+	stream  *network.QuietStream // what its primary has sent without waking it
 	cycle   cycle
 	budget  readBudget // of the connection that is being read
 	io      *ioThreads // nil where the main thread reads and writes
@@ -70,7 +72,7 @@ func (x *messages) each(s *sim.Scheduler[wire.Message], f func(sim.Ref)) {
 	}
 	eachOf(x.orphans, f)
 	for _, d := range x.taken {
-		f(d.Ref)
+		f(d.Ref())
 	}
 	eachOf(x.toNodes, f)
 	for _, p := range x.links.packets {

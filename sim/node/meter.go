@@ -1,7 +1,7 @@
 package node
 
 import (
-	"slices"
+	"iter"
 	"time"
 
 	"hotslot/sim"
@@ -9,8 +9,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Meter is what the nodes of a run measure, between two instants. Call Settle before you read anything by slot or
-// by key.
+// A Meter is what the nodes of a run measure, between two instants.
 type Meter struct {
 	From, To sim.Time
 	marks    []sim.Time // between which the buckets of the series of each node lie
@@ -22,8 +21,7 @@ type Meter struct {
 	// Watch, if set, is told of each command that a node has executed, and of what else has blocked its thread.
 	Watch func(node sim.ActorID, d Activity)
 
-	tallies tallies
-	unit    *sim.Quantiles // exponential of mean unitMean
+	unit *sim.Quantiles // exponential of mean unitMean
 }
 
 // An Activity is one thing that a thread did, and nothing else meanwhile.
@@ -34,11 +32,10 @@ type Activity struct {
 	By    int32    // as the number B of an EventBlock
 }
 
-// Counts are numbers by key, from 0. Most are small, so their lowest bytes are kept apart from the rest, close
-// together.
+// Counts are numbers by key, from 0. Most are small, so a byte of each is kept apart from the rest, close together.
 type Counts struct {
-	low  []uint8
-	rest []uint32 // in units of 256
+	low  []uint8  // 0 only if the count is
+	rest []uint32 // in units of 255
 }
 
 // NewCounts returns counts for a number of keys.
@@ -46,13 +43,27 @@ func NewCounts(keys int) Counts { return Counts{make([]uint8, keys), make([]uint
 
 // Add adds 1 to the count of a key.
 func (c *Counts) Add(key wire.Key) {
-	if c.low[key]++; c.low[key] == 0 {
+	n := c.low[key] + 1
+	if n == 0 {
+		n = 1
 		c.rest[key]++
 	}
+	c.low[key] = n
 }
 
 // Of returns the count of a key.
-func (c *Counts) Of(key wire.Key) uint64 { return uint64(c.rest[key])<<8 | uint64(c.low[key]) }
+func (c *Counts) Of(key wire.Key) uint64 { return uint64(c.rest[key])*255 + uint64(c.low[key]) }
+
+// Used yields the keys whose counts are above 0, in ascending order, with these counts.
+func (c *Counts) Used() iter.Seq2[wire.Key, uint64] {
+	return func(yield func(wire.Key, uint64) bool) {
+		for key, low := range c.low {
+			if low > 0 && !yield(wire.Key(key), c.Of(wire.Key(key))) {
+				return
+			}
+		}
+	}
+}
 
 // A SlotUsage is the sum of the commands for one slot, on all nodes.
 type SlotUsage struct {
@@ -190,54 +201,6 @@ func (t *Meter) steadyUntil(at sim.Time) sim.Time {
 	return at - 1
 }
 
-// tallies are commands that have not been added to the tables by slot and by key. The tables are too large for the
-// processor's nearest cache, and many additions together wait for memory no longer than one.
-type tallies struct {
-	list     []tally
-	measured bool // they were executed between From and To, else before
-}
-
-// A tally is one command of them.
-type tally struct {
-	work  time.Duration
-	key   wire.Key
-	slot  slots.Slot
-	byKey bool // it counts for its key, too
-}
-
-// talliesMax is how many commands are added together, but for cycles with more.
-const talliesMax = 256
-
-// tally returns room for so many commands on one key each, to be filled in.
-func (t *Meter) tally(commands int, measured bool) []tally {
-	l := &t.tallies
-	if len(l.list)+commands > talliesMax || l.measured != measured {
-		t.Settle()
-		l.measured = measured
-	}
-	first := len(l.list)
-	l.list = slices.Grow(l.list, commands)[:first+commands]
-	return l.list[first:]
-}
-
-// Settle brings Slots, Early and KeyCommands up to date.
-func (t *Meter) Settle() {
-	list, table := t.tallies.list, &t.Early
-	if t.tallies.measured {
-		table = &t.Slots
-		keys := t.KeyCommands
-		for i := range list {
-			if list[i].byKey {
-				keys.Add(list[i].key)
-			}
-		}
-	}
-	for i := range list {
-		table[list[i].slot].add(list[i].work)
-	}
-	t.tallies.list = list[:0]
-}
-
 // helped adds the time that an I/O thread worked.
 func (l *Usage) helped(from, to sim.Time) {
 	l.Helped += max(0, min(to, l.meter.To).Sub(max(from, l.meter.From)))
@@ -301,11 +264,30 @@ func (l *Usage) executed(at sim.Time, m *wire.Message) {
 	}
 }
 
-// called counts a command of the fast path, but for its tally.
-func (l *Usage) called(j *job) {
-	l.Commands++
-	l.BytesIn += int64(j.request)
-	l.Calls[j.m.Command].add(j.work, j.m.Key, 1)
+// executedAll counts the commands of some jobs, which are executed between From and To if measured, else before. Those
+// of primaries count for their keys too. The tables by slot and by key are too large for the processor's nearest cache,
+// and a short loop waits for many of their entries at once.
+//
+//go:noinline
+func (l *Usage) executedAll(jobs []job, measured, primary bool) {
+	table := &l.meter.Early
+	if measured {
+		table = &l.meter.Slots
+		bytes := int64(0)
+		for i := range jobs {
+			j := &jobs[i]
+			bytes += int64(j.request)
+			l.Calls[j.m.Command].add(j.work, j.m.Key, 1)
+		}
+		l.Commands, l.BytesIn = l.Commands+uint64(len(jobs)), l.BytesIn+bytes
+	}
+	keys, byKey := &l.meter.KeyCommands, measured && primary
+	for i := range jobs {
+		m := jobs[i].m
+		if table[m.Slot%slots.Count].add(jobs[i].work); byKey {
+			keys.Add(m.Key)
+		}
+	}
 }
 
 // add counts a call.

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -52,13 +51,29 @@ func (nw *networking) nextTaken(until sim.Time) sim.Time {
 	return max(until, nw.taken[0].Due)
 }
 
-// aeApiPoll takes the messages that arrive until an instant. What the node has posted to itself may be due before
-// what it has taken already.
+// nextCycle returns the same for those and the quiet parts of the stream.
+func (nw *networking) nextCycle(until sim.Time) sim.Time {
+	if nw.stream.Len() == 0 {
+		return nw.nextTaken(until)
+	}
+	return min(nw.nextTaken(until), max(until, nw.stream.First().Due))
+}
+
+// aeApiPoll takes all that arrives until an instant, as messages.
 func (nw *networking) aeApiPoll(until sim.Time) {
+	if nw.stream.Len() > 0 {
+		nw.Net.Unfold(nw.id, until)
+	}
+	nw.take(until)
+}
+
+// take takes the messages that arrive until an instant. What the node has posted to itself may be due before what it
+// has taken already.
+func (nw *networking) take(until sim.Time) {
 	before := len(nw.taken)
 	nw.taken = nw.Sched.TakeAll(nw.id, until, nw.taken)
-	if 0 < before && before < len(nw.taken) && nw.taken[before].Due < nw.taken[before-1].Due {
-		slices.SortStableFunc(nw.taken, func(a, b sim.Delivery) int { return cmp.Compare(a.Due, b.Due) })
+	if 0 < before && before < len(nw.taken) && nw.taken[before].Before(nw.taken[before-1]) {
+		slices.SortFunc(nw.taken, sim.Delivery.Compare)
 		nw.clients = 0
 	}
 }
@@ -75,10 +90,16 @@ func (nw *networking) dropTaken(n int) {
 	}
 }
 
+// crowded reports whether as many messages wait as a poll returns at most.
+func (nw *networking) crowded(now sim.Time) bool {
+	most := nw.readyMost()
+	return len(nw.taken) >= most && nw.taken[most-1].Due <= now
+}
+
 // letNodesPass takes what other nodes have sent out of the queue of clients, if there are more of those than a process
 // accepts (maxclients): those beyond wait outside, and a poll returns everybody else.
 func (nw *networking) letNodesPass(now sim.Time) {
-	if most := nw.readyMost(); len(nw.taken) < most || nw.taken[most-1].Due > now {
+	if !nw.crowded(now) {
 		nw.clients = 0
 		return
 	}
@@ -86,15 +107,15 @@ func (nw *networking) letNodesPass(now sim.Time) {
 	waiting, rest := nw.taken[:nw.clients], nw.taken[nw.clients:]
 	for len(rest) > 0 && rest[0].Due <= now {
 		d, n := rest[0], max(1, leadingBulk(rest, now))
-		switch m := nw.Sched.At(d.Ref); {
-		case d.Bulk || m.Kind == wire.Request || m.Kind == wire.Dial:
+		switch m := nw.Sched.At(d.Ref()); {
+		case d.Bulk() || m.Kind == wire.Request || m.Kind == wire.Dial:
 			waiting = append(waiting, rest[:n]...)
 		case nw.unread.any() && nw.fromPrimary(m):
 			m.Wait = time.Duration(d.Due)
-			nw.unread.push(entry{m: m, ref: d.Ref})
+			nw.unread.push(entry{m: m, ref: d.Ref()})
 		default:
 			m.Wait = time.Duration(d.Due)
-			nw.left = append(nw.left, entry{m: m, ref: d.Ref})
+			nw.left = append(nw.left, entry{m: m, ref: d.Ref()})
 		}
 		rest = rest[n:]
 	}
@@ -104,7 +125,7 @@ func (nw *networking) letNodesPass(now sim.Time) {
 // leadingBulk returns how many messages at the start of a list were sent in bulk, and are due by an instant.
 func leadingBulk(list []sim.Delivery, by sim.Time) int {
 	for i := range list {
-		if !list[i].Bulk || list[i].Due > by {
+		if !list[i].Bulk() || list[i].Due > by {
 			return i
 		}
 	}
@@ -126,7 +147,7 @@ func (s *server) listReady(now sim.Time) {
 	}
 	i, most := 0, s.readyMost()
 	for len(s.ready) < most && i < len(s.taken) && s.taken[i].Due <= now {
-		if s.taken[i].Bulk && s.process.severed == 0 {
+		if s.taken[i].Bulk() && s.process.severed == 0 {
 			i += s.receiveBulk(now, s.taken[i:min(len(s.taken), i+most-len(s.ready))])
 		} else {
 			s.receive(s.taken[i])
@@ -176,24 +197,24 @@ func (nw *networking) keepOrder(ready []entry, again bool) {
 
 // receive finds the connection on which a message has come.
 func (nw *networking) receive(d sim.Delivery) {
-	m := nw.Sched.At(d.Ref)
+	m := nw.Sched.At(d.Ref())
 	request := m.Kind == wire.Request
-	if m.Sent < nw.process.severed && nw.answeredByKernel(d.Ref, m) {
+	if m.Sent < nw.process.severed && nw.answeredByKernel(d.Ref(), m) {
 		return
 	}
 	if nw.io == nil || !request {
 		m.Wait = time.Duration(d.Due)
 	}
 	if nw.unread.any() && nw.fromPrimary(m) {
-		nw.unread.push(entry{m: m, ref: d.Ref})
+		nw.unread.push(entry{m: m, ref: d.Ref()})
 		return
 	}
 	if m.Conn == 0 || !request {
-		nw.ready = appendEntry(nw.ready, m, d.Ref)
+		nw.ready = appendEntry(nw.ready, m, d.Ref())
 		return
 	}
 	c := nw.connection(m.Conn)
-	c.in.Push(nw.Sched, d.Ref)
+	c.in.Push(nw.Sched, d.Ref())
 	if !c.ready {
 		c.ready = true
 		nw.ready = append(nw.ready, entry{conn: m.Conn})
@@ -204,8 +225,8 @@ func (nw *networking) receive(d sim.Delivery) {
 // not look at them (see Network.ToNodes), and a long queue is not in the processor's cache.
 func (nw *networking) receiveBulk(now sim.Time, taken []sim.Delivery) (n int) {
 	ready, sched := nw.ready, nw.Sched
-	for ; n < len(taken) && taken[n].Bulk && taken[n].Due <= now; n++ {
-		ready = appendEntry(ready, sched.At(taken[n].Ref), taken[n].Ref)
+	for ; n < len(taken) && taken[n].Bulk() && taken[n].Due <= now; n++ {
+		ready = appendEntry(ready, sched.At(taken[n].Ref()), taken[n].Ref())
 	}
 	nw.ready = ready
 	return n

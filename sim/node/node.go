@@ -188,6 +188,7 @@ func New(s *Shared, shard slots.Owner, view *slots.Table) *Node {
 	n := new(Node)
 	n.Shared, n.shard, n.view = *s, shard, view
 	n.id = s.Sched.Register(n)
+	n.stream = s.Net.Quiet(n.id)
 	n.db = keyspace.New(s.Keys, n.id, shard)
 	s.common.nodes = append(s.common.nodes, n)
 	n.usage = s.Meter.node()

@@ -207,7 +207,7 @@ func (s *server) forgetAll(now sim.Time) {
 	s.messages = messages{}
 	s.cycle = cycle{limit: sim.Never}
 	s.patient = false
-	s.Sched.Ignore(s.id, 0)
+	s.Net.Ignore(s.id, 0)
 	s.monitors = monitors{}
 	s.db.ForgetFrequencies()
 	s.transfer, s.sockets = migration.Transfer{}, nil

@@ -191,7 +191,7 @@ func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
 
 // streaming returns how long it takes to write a part of the stream to a replica.
 func (h *host) streaming(bytes int64) time.Duration {
-	return h.Costs.Write + time.Duration(bytes*h.Costs.StreamByte/1000)
+	return h.Costs.Write + time.Duration(uint64(bytes*h.Costs.StreamByte)/1000)
 }
 
 // sendPiece writes a piece of a snapshot to a replica, behind FULLRESYNC.

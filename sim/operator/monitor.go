@@ -107,7 +107,6 @@ func (w *Monitor) sampleSlots(now sim.Time) {
 		return
 	}
 	w.since = second
-	w.Meter.Settle()
 	sum, most := uint64(0), uint64(0)
 	for slot := range w.shown {
 		n := w.Meter.Slots[slot].Commands + w.Meter.Early[slot].Commands

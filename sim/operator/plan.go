@@ -152,7 +152,6 @@ func (t *Task) balancing(l *migration.Layout) migration.Rebalancing {
 // usage returns what each slot costs.
 func (o *Operator) usage(by Quantity) *migration.SlotUsage {
 	usage := new(migration.SlotUsage)
-	o.Meter.Settle()
 	for slot := range usage {
 		m, early := &o.Meter.Slots[slot], &o.Meter.Early[slot]
 		switch by {
