@@ -74,6 +74,22 @@ func TestZipfOracle(t *testing.T) {
 	}
 }
 
+// Weights that come from a series add up to what powers do.
+func TestZipfOfManyRanks(t *testing.T) {
+	for _, theta := range []float64{0.3, 0.99, 2} {
+		const count = 100_000
+		sums := make([]float64, count+1)
+		for r := 1; r <= count; r++ {
+			sums[r] = sums[r-1] + math.Pow(float64(r), -theta)
+		}
+		for r, bound := range newZipf(zipfShape{count, theta}).bounds {
+			if got, want := float64(bound)/(1<<64), sums[r+1]/sums[count]; math.Abs(got-want) > 1e-13 {
+				t.Fatalf("theta %v: ranks up to %d have a share of %v, want %v", theta, r, got, want)
+			}
+		}
+	}
+}
+
 func TestZipfChiSquare(t *testing.T) {
 	const count, n = 100, 200_000
 	z := newZipf(zipfShape{count, 0.99})

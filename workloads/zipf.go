@@ -40,14 +40,29 @@ func newZipf(shape zipfShape) *zipf {
 // bounds, because a share is known only when the sum of all is.
 func (z *zipf) fillBounds(shape zipfShape) {
 	sum := 0.0
-	for r := range z.bounds {
-		sum += sim.Pow(float64(r+1), -shape.theta)
-		z.bounds[r] = math.Float64bits(sum)
+	for first := 0; first < len(z.bounds); first += 1 + first/near {
+		rank, weight := float64(first+1), sim.Pow(float64(first+1), -shape.theta)
+		for r := first; r <= min(first+first/near, len(z.bounds)-1); r++ {
+			sum += float64(weight * binomial(float64(r-first)/rank, -shape.theta))
+			z.bounds[r] = math.Float64bits(sum)
+		}
 	}
 	sum += sim.Pow(float64(shape.count), -shape.theta)
 	for r, b := range z.bounds {
 		z.bounds[r] = fixed(math.Float64frombits(b) / sum)
 	}
+}
+
+// Ranks that differ by no more than 1/near of the smaller one share a power, which takes long to compute.
+const near = 4096
+
+// binomial returns (1+x)^y by its series: to the last bit or two, for x up to 1/near and y from -5 to 0.
+func binomial(x, y float64) float64 {
+	sum := 1.0
+	for _, k := range [...]struct{ less, share float64 }{{3, 1. / 4}, {2, 1. / 3}, {1, 1. / 2}, {0, 1}} {
+		sum = 1 + float64(float64(float64(float64(y-k.less)*k.share)*x)*sum)
+	}
+	return sum
 }
 
 func (z *zipf) fillGuide() {

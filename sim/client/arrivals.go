@@ -1,6 +1,8 @@
 package client
 
 import (
+	"time"
+
 	"hotslot/sim"
 	"hotslot/sim/metrics"
 	"hotslot/sim/network"
@@ -93,20 +95,41 @@ func (a *arrivals) survey() {
 }
 
 // sendAhead begins the operations that are due while all others are silent, and sleeps until the next one. It stops
-// before an operation that may break the silence: all but a plain command to the right node. It reports whether it has
-// begun any.
+// before an operation that may break the silence: all but a plain command that leaves at once for the right node. It
+// reports whether it has begun any.
 func (a *arrivals) sendAhead(now sim.Time) bool {
 	c := a.client
 	a.untilAsking = max(8, c.Nodes(), len(c.processes)/16) // asking a node takes about as long as an operation
-	if !c.direct() || c.waits || c.net.Horizon(now) == now {
+	if !c.ignoresReplies() || c.net.Horizon(now) == now {
 		return false
 	}
 	until := min(c.net.Lookahead, c.sched.SilentUntil())
+	for _, limit := range [...]time.Duration{c.Timeout, c.Deadline} {
+		if limit > 0 {
+			until = min(until, now.Add(limit))
+		}
+	}
 	if until <= c.horizon(now) {
 		return false
 	}
 	a.survey()
-	a.room = network.AheadBytes
+	if a.room = network.AheadBytes; c.direct() {
+		a.sendAll(until)
+	} else {
+		a.beginEach(now, until)
+	}
+	g, _ := a.first()
+	if g.next == now {
+		return false
+	}
+	c.net.Silence = min(until, g.next)
+	a.sleep(g.next)
+	return true
+}
+
+// sendAll sends the plain commands that are due before an instant, many at a time.
+func (a *arrivals) sendAll(until sim.Time) {
+	c := a.client
 	for list, n := a.requests[:], len(a.requests); n == len(list); a.untilAsking -= n {
 		c.sched.NewAll(list)
 		n = a.fill(until, list)
@@ -118,13 +141,30 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 		g.BeginAll(u.due[u.counted:u.next])
 		u.counted = u.next
 	}
-	g, _ := a.first()
-	if g.next == now {
-		return false
+}
+
+// beginEach begins them one by one, for processes that keep track of connections or of time.
+func (a *arrivals) beginEach(now, until sim.Time) {
+	for g, others := a.first(); ; a.untilAsking-- {
+		op, process := g.upcoming.peek()
+		if !a.admit(g, op, until) {
+			return
+		}
+		node, _, served := a.route(process, op)
+		if !served || !a.client.connected(now, g, process, node) {
+			return
+		}
+		if g.beginNext(); g.next >= others {
+			g, others = a.first()
+		}
 	}
-	c.net.Silence = min(until, g.next)
-	a.sleep(g.next)
-	return true
+}
+
+// admit reports whether the next operation of a load is a plain command that is due before an instant, and takes its
+// room.
+func (a *arrivals) admit(g *generator, op *wire.Op, until sim.Time) bool {
+	a.room -= network.RequestWeight + int(op.ValueBytes) + int(g.Longer)
+	return g.next < until && op.Keys == 1 && op.Command.Plain() && a.room >= 0
 }
 
 // fill fills envelopes with the plain commands that are due before an instant, and returns how many there are.
@@ -133,15 +173,17 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 func (a *arrivals) fill(until sim.Time, list []wire.Envelope) int {
 	g, others := a.first()
 	for i := range list {
-		e, u := &list[i], &g.upcoming
-		op, process := &u.ops[u.next%upcomingMax], int(u.process[u.next%upcomingMax])
-		a.room -= network.RequestWeight + int(op.ValueBytes) + int(g.Longer)
-		if g.next >= until || op.Keys != 1 || !op.Command.Plain() || a.room < 0 {
+		op, process := g.upcoming.peek()
+		if !a.admit(g, op, until) {
 			return i
 		}
+		e := &list[i]
 		g.request(g.next, op, process, e.Ref, e.M)
-		if e.At, e.M.First = g.next, g.next; !a.toOwner(op, e) && !a.route(process, op, e) {
-			return i
+		if e.At, e.M.First = g.next, g.next; !a.toOwner(op, e) {
+			var served bool
+			if e.To, e.M.Flags, served = a.route(process, op); !served {
+				return i
+			}
 		}
 		if g.advance(); g.next >= others {
 			g, others = a.first()
@@ -159,22 +201,22 @@ func (a *arrivals) toOwner(op *wire.Op, e *wire.Envelope) bool {
 	return int(e.To) < len(a.servers) && a.servers[e.To].agrees
 }
 
-// route addresses a command as its process would, and reports whether that node serves it.
+// route returns where a process sends a command and with which flags, and whether that node serves it.
 //
 //go:noinline
-func (a *arrivals) route(process int, op *wire.Op, e *wire.Envelope) bool {
+func (a *arrivals) route(process int, op *wire.Op) (node sim.ActorID, flags wire.Flags, served bool) {
 	c := a.client
 	b := &c.processes[process].slotMap
 	owner := b.table[op.Slot]
 	if owner == slots.None {
-		return false
+		return 0, 0, false
 	}
 	node, replica := c.router.target(process, b, op, op.Slot, 0)
-	if e.To = node; replica {
-		e.M.Flags = wire.Readonly
+	if replica {
+		flags = wire.Readonly
 	}
 	s := &a.servers[node]
-	return s.shard == owner && (s.view == b.table || s.view[op.Slot] == owner)
+	return node, flags, s.shard == owner && (s.view == b.table || s.view[op.Slot] == owner)
 }
 
 // sleep sets the alarm for the next operation.
@@ -197,4 +239,22 @@ func (c *Client) horizon(now sim.Time) sim.Time {
 // that others would find.
 func (c *Client) direct() bool {
 	return c.bare && !c.pipelines && !c.keepsCalls && c.LocalCache == nil && c.Samplers == nil && c.relay == nil
+}
+
+// ignoresReplies reports whether a reply that is OK and in time ends its command, and changes nothing for any other.
+func (c *Client) ignoresReplies() bool {
+	return !c.waits && c.conns.waiters == 0 && !c.Processors.busy && !c.Stateless && c.LocalCache == nil &&
+		c.Samplers == nil && c.relay == nil && c.balancer == nil
+}
+
+// connected reports whether a process has a connection to a node for a command of a load, whichever replies are still
+// to come. A pool lends the one that has been free for longest.
+func (c *Client) connected(now sim.Time, g *generator, process int, node sim.ActorID) bool {
+	switch {
+	case c.links.all != nil && c.links.of(uint16(process), node).down, c.Pool.Locked && c.processes[process].fetch.busy:
+		return false
+	case c.Pipelined || !c.pooled(g):
+		return true
+	}
+	return c.conns.pools[c.conns.pool(uint16(process), node)].hasSpare(now)
 }

@@ -121,8 +121,11 @@ func (s *calls) each(f func(*call)) {
 func (c *Client) beginCall(now sim.Time, g *generator, op *wire.Op, n uint64, process int) {
 	number := c.calls.New()
 	k := &c.calls.All[number]
-	*k = call{generator: g, op: *op, n: n, process: process, live: true, start: now, deadline: sim.Never, end: sim.Never,
-		keys: k.keys[:0], parts: k.parts[:0], pipelines: k.pipelines[:0], last: now}
+	keys, parts, pipelines := k.keys[:0], k.parts[:0], k.pipelines[:0]
+	*k = call{} // a literal with values would be put together elsewhere and copied
+	k.keys, k.parts, k.pipelines = keys, parts, pipelines
+	k.generator, k.op, k.n, k.process, k.live = g, *op, n, process, true
+	k.start, k.last, k.deadline, k.end = now, now, sim.Never, sim.Never
 	if c.Deadline > 0 {
 		k.end = now.Add(c.Deadline)
 		c.await(&c.ends, deadline{at: k.end, call: number})
@@ -165,11 +168,12 @@ func (c *Client) sendCall(now sim.Time, number uint32) {
 func (k *call) split() {
 	b := &k.generator.Batch
 	chunk := b.Chunk
-	if !k.op.Command.Multi() {
-		chunk = 1
-	} else if b.Split == SplitNone {
+	if len(k.keys) == 1 || b.Split == SplitNone && k.op.Command.Multi() {
 		k.addPart(0, len(k.keys))
 		return
+	}
+	if !k.op.Command.Multi() {
+		chunk = 1
 	}
 	if b.ChunkFirst && chunk > 0 {
 		for first := 0; first < len(k.keys); first += chunk {
@@ -250,10 +254,10 @@ func (c *Client) writePart(now sim.Time, number uint32) sim.Ref {
 func (c *Client) fill(number uint32, part uint16, ref sim.Ref, m *wire.Message) {
 	k := &c.calls.All[number]
 	p := &k.parts[part]
-	*m = wire.Message{ID: k.op.ID, Start: p.start, First: p.sentFirst, Command: k.op.Command,
-		Value: k.op.ValueBytes, Process: uint16(k.process), Next: ref, Call: number, Part: part, Hops: p.hops,
-		Key: k.keys[p.first].Key, Slot: k.keys[p.first].Slot, Keys: p.last - p.first, Offset: uint64(k.op.Life),
-		Longer: k.generator.Longer}
+	*m = wire.Message{}
+	k.generator.request(p.start, &k.op, k.process, ref, m)
+	m.First, m.Call, m.Part, m.Hops = p.sentFirst, number, part, p.hops
+	m.Key, m.Slot, m.Keys = k.keys[p.first].Key, k.keys[p.first].Slot, p.last-p.first
 	if p.mixed {
 		m.Flags |= wire.Mixed
 	}
@@ -272,13 +276,13 @@ func (c *Client) fill(number uint32, part uint16, ref sim.Ref, m *wire.Message) 
 }
 
 // sentPart notes that a command of a call leaves on a connection.
-func (c *Client) sentPart(m *wire.Message) {
+func (c *Client) sentPart(now sim.Time, m *wire.Message) {
 	k := &c.calls.All[m.Call]
 	p := &k.parts[m.Part]
 	p.sent, p.sentFirst = true, m.First
 	k.pipelines[p.pipeline].conn = m.Conn
 	if c.Timeout > 0 {
-		c.limit(m.Call)
+		c.limit(now, m.Call)
 	}
 }
 
@@ -370,8 +374,9 @@ func (c *Client) Unexpired() int { return c.unexpired }
 func (c *Client) endCall(number uint32) {
 	k := &c.calls.All[number]
 	k.live = false
-	c.end = metrics.End{Start: k.start, At: k.last, Blame: k.blame, Kind: k.op.Kind,
-		Commands: k.commands + uint32(k.inquiries), RoundTrips: k.trips + uint32(k.inquiries), Verdict: k.verdict}
+	e := &c.end
+	e.Start, e.At, e.Blame, e.Kind, e.Verdict = k.start, k.last, k.blame, k.op.Kind, k.verdict
+	e.Commands, e.RoundTrips = k.commands+uint32(k.inquiries), k.trips+uint32(k.inquiries)
 	g, last, n := k.generator, k.last, k.n
 	if c.relay != nil {
 		c.relay.Answered(sim.Ref(n), &c.end, k.copy, k.absent)

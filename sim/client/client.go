@@ -55,7 +55,7 @@ type Client struct {
 	keepsCalls bool        // a record is kept of every operation
 	bare       bool        // a command leaves at once, on a connection that nobody else uses
 	pipelines  bool        // some load sends several commands on one connection
-	waits      bool        // some load waits for its replies, or for replicas
+	waits      bool        // some load sends more when it has a reply, or waits for replicas
 	LocalCache *LocalCache // nil where there is nothing in front of the cluster
 	Samplers   *Samplers   // nil where processes count nothing
 	balancer   Balancer    // nil where processes talk to nodes themselves
@@ -142,7 +142,7 @@ func (c *Client) Add(d Demand, span metrics.Span) *metrics.Recorder {
 	c.enlist(g)
 	c.Measure(span)
 	c.pipelines = c.pipelines || d.Batch.Split == SplitNode
-	c.waits = c.waits || g.Closed || d.Acks > 0
+	c.waits = c.waits || g.Closed || d.Acks > 0 || d.Batch.ThenExpire || d.Batch.Split == SplitSlotSequential
 	c.keepsCalls = c.keepsCalls || d.Batch.ThenExpire // also of a batch of one key
 	if g.Closed {
 		g.start()
@@ -281,7 +281,7 @@ func (c *Client) transmit(now sim.Time, node sim.ActorID, ref sim.Ref, conn uint
 		}
 		m.Conn = conn
 		if m.Call != 0 {
-			c.sentPart(m)
+			c.sentPart(now, m)
 		}
 		c.net.ToNode(at, node, ref, m)
 		if next == ref {

@@ -223,7 +223,7 @@ func (c *connections) replace(at sim.Time, process uint16, node sim.ActorID) {
 func (c *connections) connectForNext(at sim.Time, number int) {
 	p := &c.pools[number]
 	for !p.idle() && p.open < c.Connections {
-		if ref := p.next(); !c.dropEnded(ref) {
+		if ref := c.next(p); !c.dropEnded(ref) {
 			c.grow(p)
 			c.connect(at, c.sched.At(ref).Process, sim.ActorID(number%c.Nodes()), ref, true)
 		}

@@ -91,6 +91,11 @@ type upcoming struct {
 
 const upcomingMax = 64
 
+// peek returns the next operation and its process.
+func (u *upcoming) peek() (*wire.Op, int) {
+	return &u.ops[u.next%upcomingMax], int(u.process[u.next%upcomingMax])
+}
+
 // A worker of a closed load.
 type worker struct {
 	sent    uint64   // operations

@@ -26,6 +26,7 @@ type connections struct {
 	*Client
 	pools   []pool // by process and node
 	dials   dials
+	waiters int      // chains of commands, in all pools
 	last    uint32   // numbers given out
 	retired []uint32 // of those, that may be given out again
 	draws   sim.Stream
@@ -97,7 +98,7 @@ func (c *connections) borrow(now sim.Time, node sim.ActorID, ref sim.Ref, m *wir
 		g.Measured.Borrows++
 	}
 	switch {
-	case p.idle() && len(p.free) > 0 && p.free[0].at <= now:
+	case p.idle() && p.hasSpare(now):
 		c.lend(now, node, ref, p.pop().conn)
 	case c.Connections == 0 || p.open < c.Connections:
 		c.grow(p)
@@ -114,6 +115,7 @@ func (c *connections) borrow(now sim.Time, node sim.ActorID, ref sim.Ref, m *wir
 		}
 		m.Sent = now
 		p.waiting = append(p.waiting, ref)
+		c.waiters++
 		c.callWhenFree(now, number)
 	}
 }
@@ -128,6 +130,9 @@ func (c *connections) lend(now sim.Time, node sim.ActorID, ref sim.Ref, conn uin
 
 // idle reports whether nobody waits for a connection of the pool.
 func (p *pool) idle() bool { return p.head == len(p.waiting) }
+
+// hasSpare reports whether a connection of the pool is free at an instant.
+func (p *pool) hasSpare(at sim.Time) bool { return len(p.free) > 0 && p.free[0].at <= at }
 
 // release gives a connection back to its pool at an instant, now or later.
 func (c *connections) release(at sim.Time, process uint16, node sim.ActorID, conn uint32) {
@@ -200,21 +205,22 @@ func (c *connections) freed(now sim.Time, number int) {
 	p := &c.pools[number]
 	p.call = 0
 	node := sim.ActorID(number % c.Nodes())
-	for !p.idle() && len(p.free) > 0 && p.free[0].at <= now {
-		if ref := p.next(); !c.dropEnded(ref) {
+	for !p.idle() && p.hasSpare(now) {
+		if ref := c.next(p); !c.dropEnded(ref) {
 			c.lend(now, node, ref, p.pop().conn)
 		}
 	}
 	for c.Pool.Wait > 0 && !p.idle() && c.sched.At(p.waiting[p.head]).Sent.Add(c.Pool.Wait) <= now {
-		c.unserved(now, node, p.next(), wire.Exhausted)
+		c.unserved(now, node, c.next(p), wire.Exhausted)
 	}
 	if !p.idle() {
 		c.callWhenFree(now, number)
 	}
 }
 
-// next removes and returns the chain that has waited longest.
-func (p *pool) next() sim.Ref {
+// next removes and returns the chain that has waited longest for a pool.
+func (c *connections) next(p *pool) sim.Ref {
+	c.waiters--
 	ref := p.waiting[p.head]
 	p.head++
 	if p.idle() || p.head > 1024 && p.head > len(p.waiting)/2 {

@@ -45,7 +45,7 @@ func (c *inquirer) inquire(now sim.Time, number uint32, part uint16, ref sim.Ref
 		Call: number, Part: part, Hops: q.number}
 	draws := c.draws.At(uint64(k.op.ID)<<8 ^ uint64(q.number-uint16(q.tries)))
 	first := sim.Below(c.refresher.favourite(k.process, draws), c.Primaries)
-	c.limit(number)
+	c.limit(now, number)
 	c.net.ToNode(now, sim.ActorID((first+int(q.tries))%c.Primaries), ref, m)
 }
 

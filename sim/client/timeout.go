@@ -14,9 +14,9 @@ type deadline struct {
 }
 
 // limit sets the deadline of a call that is sending a command now.
-func (c *Client) limit(number uint32) {
+func (c *Client) limit(now sim.Time, number uint32) {
 	k := &c.calls.All[number]
-	k.deadline = c.sched.Now().Add(c.refresher.answerTimeout())
+	k.deadline = now.Add(c.refresher.answerTimeout())
 	c.await(&c.deadlines, deadline{at: k.deadline, call: number})
 }
 

@@ -29,6 +29,7 @@ type batch struct {
 
 // A batch has no more jobs than stay in the processor's nearest cache, but for a single cycle with more.
 const (
+	batchLeast    = 4 // which is worth it
 	batchTarget   = 128
 	batchCapacity = 1024
 )
@@ -89,10 +90,8 @@ func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
 	if s.nextCycle(now) > now || s.crowded(now) || !s.unoccupied() {
 		return 0, false
 	}
-	serves, follows, target := s.servesPlainly(), s.followsQuietly(now), batchTarget
-	if s.db.Index.Sparse() { // the stream changes which keys a replica has, and each miss ends a batch
-		serves, target = serves && s.repl.Primary, batchTarget/8
-	}
+	follows := s.followsQuietly(now)
+	serves := s.servesPlainly() && (s.repl.Primary || !s.db.Index.Sparse()) // the stream changes which keys there are
 	if !follows && (!serves || s.stream.Len() > 0 || s.Sched.At(s.taken[0].Ref()).Kind != wire.Request) {
 		return 0, false
 	}
@@ -100,7 +99,7 @@ func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
 	s.take(horizon)
 	limit := min(s.process.killAt, s.timers.due-1, s.Meter.steadyUntil(now))
 	for end = now; s.nextCycle(end) <= horizon; plain = true {
-		if s.stream.Len() > quietLeast {
+		if s.stream.Len() > batchLeast {
 			if after := s.skipStream(end, min(horizon, s.nextTaken(0)-1), limit); after != end {
 				end = after
 				continue
@@ -109,15 +108,7 @@ func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
 		began, known := s.nextCycle(end), horizon
 		var jobs []job
 		if serves {
-			taken := s.taken[:min(len(s.taken), batchCapacity, s.readyMost())]
-			if len(taken) > target && taken[target].Due > began {
-				taken = taken[:target]
-			}
-			jobs = s.listJobs(taken)
-			if len(s.conns) > 0 {
-				jobs = s.readOnce(jobs, began == end && (plain || now == s.process.busyUntil))
-			}
-			jobs = s.priceJobs(jobs)
+			jobs = s.priceJobs(s.listJobs(began))
 		}
 		if len(jobs) < len(s.taken) {
 			known = min(horizon, s.taken[len(jobs)].Due-1)
@@ -125,7 +116,9 @@ func (s *server) fastPath(now sim.Time) (end sim.Time, plain bool) {
 		if s.stream.Len() > 0 {
 			jobs, known = s.mergeStream(jobs, began, known)
 		}
-		if jobs = s.planCycles(jobs, end, known, limit); len(jobs) == 0 {
+		again := began == end && (plain || now == s.process.busyUntil)
+		jobs = s.planCycles(jobs, s.readOnce(jobs, s.timeJobs(jobs, end), again), end, known, limit)
+		if s.batchSize = min(batchTarget, max(2*len(jobs), s.batchSize/2)); len(jobs) == 0 {
 			break
 		}
 		end = s.common.batch.cycleOf(&jobs[len(jobs)-1]).end
@@ -180,11 +173,19 @@ func (s *Shared) newPrice(command wire.Command, value uint32, longer int16) last
 	return lastPrice{p, value, longer, plain && (s.WriteBytesMax == 0 || reply <= s.WriteBytesMax)}
 }
 
-// listJobs makes jobs of some messages.
+// listJobs makes jobs of the first messages that were taken: not many more than the last batch had, so that little is
+// in vain where few are plain, unless the first cycle has more. That begins at an instant.
 //
 //go:noinline
-func (nw *networking) listJobs(taken []sim.Delivery) []job {
-	jobs, sched := nw.common.batch.jobs[:len(taken)], nw.Sched
+func (s *server) listJobs(began sim.Time) []job {
+	taken := s.taken[:min(len(s.taken), batchCapacity, s.readyMost())]
+	if most := max(batchLeast, s.batchSize); len(taken) > most {
+		for most < len(taken) && taken[most].Due <= began {
+			most++
+		}
+		taken = taken[:most]
+	}
+	jobs, sched := s.common.batch.jobs[:len(taken)], s.Sched
 	for i, d := range taken {
 		j := &jobs[i]
 		j.Delivery, j.m = d, sched.At(d.Ref())
@@ -192,26 +193,37 @@ func (nw *networking) listJobs(taken []sim.Delivery) []job {
 	return jobs
 }
 
-// readOnce returns jobs up to the first whose connection has more to read than this one request, is about to be closed
-// by a timeout, or would be read out of turn (keepOrder): it comes twice or, if the thread has not slept since, was
-// read in the last cycle.
-func (nw *networking) readOnce(jobs []job, again bool) []job {
-	nw.batches++
-	for i := 0; again && i < len(nw.polled); i++ {
-		nw.conns[nw.polled[i]].batch = nw.batches
+// readOnce returns cycles up to the first with a connection that has more to read than one request, is about to be
+// closed by a timeout, or would be read out of turn (keepOrder): the cycle before has read it, and the thread has not
+// slept since. If again, that is so for the first cycle.
+func (nw *networking) readOnce(jobs []job, cycles []plainCycle, again bool) []plainCycle {
+	if len(nw.conns) == 0 {
+		return cycles
 	}
-	for i := range jobs {
-		if m := jobs[i].m; m.Conn != 0 && m.Kind == wire.Request {
-			c := nw.connection(m.Conn)
-			if c.ready || c.resumed || c.batch == nw.batches || m.RequestBytes() > readBytesMax ||
-				m.Call != 0 && !nw.Net.Awaited(nw.Sched.Now().Add(2*cycleMax), m) {
-
-				return jobs[:i]
+	nw.cycles++
+	for i := 0; again && i < len(nw.polled); i++ {
+		nw.conns[nw.polled[i]].cycle = nw.cycles
+	}
+	for n := range cycles {
+		c := &cycles[n]
+		if nw.cycles++; n > 0 && c.began > cycles[n-1].end {
+			nw.cycles++
+		}
+		for i := c.first; i <= c.last; i++ {
+			m := jobs[i].m
+			if m == nil || m.Conn == 0 {
+				continue
 			}
-			c.batch = nw.batches
+			conn := nw.connection(m.Conn)
+			if conn.ready || conn.resumed || nw.cycles-conn.cycle <= uint32(min(i-c.first, 1)) ||
+				jobs[i].request > readBytesMax || m.Call != 0 && !nw.Net.Awaited(c.began.Add(2*cycleMax), m) {
+
+				return cycles[:n]
+			}
+			conn.cycle = nw.cycles
 		}
 	}
-	return jobs
+	return cycles
 }
 
 // priceJobs finds out what jobs cost, and returns them up to the first that is not plain. A plain command is for one
@@ -264,13 +276,10 @@ func (s *server) lookUpPrices(jobs []job, i int) (first int, unknown bool) {
 	return i, false
 }
 
-// planCycles finds out when jobs are executed by a thread that is free from an instant on, in cycles that begin by a
-// horizon and are over by a limit. It charges the thread, and returns the jobs of these cycles.
-func (s *server) planCycles(jobs []job, from, horizon, limit sim.Time) []job {
-	if len(jobs) == 0 {
-		return nil
-	}
-	cycles, room := s.timeJobs(jobs, from), s.streamRoom()
+// planCycles returns the jobs of the first cycles of a thread that is free from an instant on: those that begin by a
+// horizon and are over by a limit. It charges the thread for them.
+func (s *server) planCycles(jobs []job, cycles []plainCycle, from, horizon, limit sim.Time) []job {
+	room := s.streamRoom()
 	if !s.repl.Even() {
 		room = 0
 	}
@@ -305,6 +314,9 @@ func (s *server) planCycles(jobs []job, from, horizon, limit sim.Time) []job {
 //
 //go:noinline
 func (s *server) timeJobs(jobs []job, free sim.Time) []plainCycle {
+	if len(jobs) == 0 {
+		return nil
+	}
 	cycles, n := &s.common.batch.cycles, uint32(0)
 	c, at := cycles[0].begin(max(free, jobs[0].Due), 0), max(free, jobs[0].Due)+sim.Time(s.Costs.Cycle)
 	for i := range jobs {
@@ -490,7 +502,7 @@ func (s *server) readPlain(at sim.Time) sim.Time {
 	}
 	s.common.batch.cycles[0].began = 0 // the cycle is not ahead of the clock
 	limit, measured := min(c.limit, s.Meter.steadyUntil(at)), s.Meter.measuring(at)
-	for most := plainLeast; ; most = min(4*most, batchTarget) { // so that little is in vain where few are plain
+	for most := batchLeast; ; most = min(4*most, batchTarget) { // so that little is in vain where few are plain
 		ready := s.ready[c.next:min(len(s.ready), c.next+most)]
 		jobs, n := s.priceJobs(s.listRequests(ready)), 0
 		for ; n < len(jobs) && at.Add(s.Costs.Read+jobs[n].work) <= limit; n++ {
@@ -508,9 +520,6 @@ func (s *server) readPlain(at sim.Time) sim.Time {
 		}
 	}
 }
-
-// plainLeast is how many connections of such a cycle are worth a batch.
-const plainLeast = 4
 
 // listRequests makes jobs of the requests of connections, up to the first that has not sent just one.
 func (s *server) listRequests(ready []entry) []job {

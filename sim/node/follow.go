@@ -56,9 +56,6 @@ func (s *server) catchUp(now sim.Time) sim.Time {
 	return min(now, s.nextCycle(s.process.busyUntil))
 }
 
-// quietLeast is how many quiet parts are worth skipStream.
-const quietLeast = 4
-
 // skipStream does what planCycles and replayJobs do, for a replica that gets nothing but the stream until a horizon. It
 // returns when the thread is free again.
 func (s *server) skipStream(free, horizon, limit sim.Time) sim.Time {

@@ -3,7 +3,6 @@ package node
 import (
 	"hotslot/sim"
 	"hotslot/sim/network"
-	"hotslot/sim/wire"
 )
 
 // Between two timers, healthy nodes have nothing to tell each other or their clients. They promise that, so clients
@@ -45,7 +44,7 @@ func (s *server) SilentUntil(now sim.Time) sim.Time {
 	until, weight := s.timers.due, 0
 	look := func(d sim.Delivery) bool {
 		m := s.Sched.At(d.Ref())
-		plain := m.Kind == wire.Request && m.Conn == 0 && m.Call == 0 && len(s.priceJobs([]job{{m: m}})) > 0
+		plain := len(s.priceJobs([]job{{m: m}})) > 0
 		if !plain && !s.isStream(m) {
 			until = min(until, d.Due)
 		}

@@ -18,7 +18,7 @@ type networking struct {
 	single  [1]sim.Ref
 	ordered []entry        // scratch
 	front   []sim.Delivery // where the memory of taken begins
-	batches uint32         // of the fast path so far
+	cycles  uint32         // of the fast path so far, and the pauses between them
 }
 
 // messages are all that a process has received and has not answered, and all that it has still to send. Nothing else

@@ -39,7 +39,7 @@ type conn struct {
 	resumed bool       // it was blocked, and is read again
 	writing bool       // it is in outputs
 	place   uint32     // 1 more than its place among the connections of this cycle, until they are in order
-	batch   uint32     // the last one of the fast path that it was in
+	cycle   uint32     // the last one of the fast path that it was in
 }
 
 // nextTaken returns when a node that is busy until an instant continues with messages that it has taken before they

@@ -132,9 +132,10 @@ type Node struct{ server }
 // A server is the thread of a Redis process: its event loop, and the commands that it executes.
 type server struct {
 	member
-	patient  bool // parts of the replication stream do not wake it
-	timers   timers
-	monitors monitors
+	patient   bool // parts of the replication stream do not wake it
+	batchSize int  // of the fast path, as it was lately
+	timers    timers
+	monitors  monitors
 }
 
 // A member is what a process is to its cluster. Its parts are one type because each needs the others: an evicted key is

@@ -32,7 +32,7 @@ func (s *server) writeReplies(at sim.Time, streamAfter, i int) sim.Time {
 		i = 0
 	}
 	for i--; i >= 0; i-- {
-		if i >= plainLeast {
+		if i >= batchLeast {
 			at, i = s.writePlain(at, i, streamAfter)
 		}
 		if i == streamAfter {
