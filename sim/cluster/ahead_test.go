@@ -109,7 +109,11 @@ var fastPathScenarios = flag.Int("scenarios", 40, "how many random scenarios hol
 
 // The same holds for random clusters, workloads and faults, from idle clusters to such that are asked for too much.
 func TestFastPathOnRandomScenarios(t *testing.T) {
+	seeds := []int{222, 728} // in which a replica reads connections in epoll's order, after cycles without clients
 	for seed := range *fastPathScenarios {
+		seeds = append(seeds, seed)
+	}
+	for _, seed := range seeds {
 		got, want := courseOf(t, randomRun(t, seed), func(*Cluster) {}), courseOf(t, randomRun(t, seed), stepByStep)
 		sameCourse(t, fmt.Sprintf("scenario %d", seed), got, want)
 	}
@@ -173,6 +177,12 @@ func randomRun(t *testing.T, seed int) Config {
 			change()
 		}
 	}
+	if pick(3) == 0 { // as client libraries are
+		c.Client.Timeout, c.Client.Retries = time.Duration(300<<pick(12))*time.Microsecond, pick(3)
+		c.Client.Connections, c.Client.Pipelined = 1<<pick(7), pick(3) == 0
+		c.Client.Pool.ConnectTimeout = time.Duration(pick(2)) * time.Second
+		c.Client.Processes *= 1 + pick(8)
+	}
 	if fails {
 		c.Duration, c.Control.NodeTimeout = 3*time.Second, 300*time.Millisecond
 		do := []fault.Do{fault.DoKill, fault.DoSlow, fault.DoRestart, fault.DoMoveSlots, fault.DoFreeze}[pick(5)]
@@ -203,6 +213,28 @@ func TestHealthyNodesWorkInBatches(t *testing.T) {
 	}
 	if cl.Nodes[0].PrimaryOf() == 0 {
 		t.Error("there was no failover")
+	}
+}
+
+// Neither pools, pipelines and timeouts nor writes that are replicated take events of their own.
+func TestClientLibrariesWorkInBatches(t *testing.T) {
+	for name, change := range map[string]func(*client.Config){
+		"replicated writes": func(*client.Config) {},
+		"timeout":           func(c *client.Config) { c.Timeout = time.Second },
+		"pool":              func(c *client.Config) { c.Connections = 50 },
+		"pipelines":         func(c *client.Config) { c.Connections, c.Pipelined = 1, true },
+	} {
+		c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 60_000,
+			Mix: []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}}})
+		c.Shape.Replicas, c.Duration, c.Node.Replication = 1, time.Second, schema.Default[node.Replication]()
+		c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
+		c.Client.Processes = 50
+		change(&c.Client)
+		cl := New(c)
+		run(t, cl)
+		if each := float64(cl.Sched.Events()) / float64(cl.Recorders[0].Begun); each > 1.25 {
+			t.Errorf("%s: an operation takes %.2f events, its delivery included", name, each)
+		}
 	}
 }
 

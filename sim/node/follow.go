@@ -78,6 +78,7 @@ func (s *server) skipStream(free, horizon, limit sim.Time) sim.Time {
 	}
 	if parts > 0 {
 		s.usage.busy(free, free+busy)
+		s.polled = s.polled[:0]
 		stream.Skip(parts - 1)
 		m := stream.Message(stream.First().Content)
 		m.Value = uint32(bytes)
