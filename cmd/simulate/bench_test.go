@@ -39,6 +39,13 @@ func BenchmarkHotCounter(b *testing.B) {
 	benchmark(b, "hot-counter.toml", time.Duration(b.N+rate/100)*time.Second/rate, scenarios.Options{})
 }
 
+// BenchmarkLibrary measures an operation of a client library, which has pools and timeouts.
+func BenchmarkLibrary(b *testing.B) {
+	const rate = 90_000
+	benchmark(b, "bench/kinds.toml", time.Duration(b.N+rate/100)*time.Second/rate,
+		scenarios.Options{Strategies: []string{"library"}})
+}
+
 // BenchmarkKinds measures an operation of each kind of traffic of scenarios/bench, without what a run costs however
 // short it is. With FLOOR, which names the compiled testdata/floor.cpp, it is also a multiple of what that takes,
 // measured in turns with it. Both are the least processor time of some runs, which depends little on what else the
