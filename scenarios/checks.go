@@ -54,6 +54,8 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 	b.refuse(c.Quorum < 0 || c.Quorum > c.Sentinels, t.at("quorum"),
 		"%d is out of range (0 to %d, the number of Sentinels)", c.Quorum, c.Sentinels)
 	placed := t.find("placement").table()
+	b.refuse(c.threads > 0 && len(c.Placement) > 0, t.at("placement"),
+		"the threads of a data grid are on their member. Remove it")
 	for i, e := range c.Placement {
 		if len(placed.keys) > len(c.Placement) {
 			break // a mistake in one of them has been noted

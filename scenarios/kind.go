@@ -113,6 +113,9 @@ func (c *Cluster) become() {
 	if g, ok := grids[c.Kind]; ok {
 		c.Cores = cmp.Or(c.Cores, gridCores)
 		c.threads, c.Machines = max(g.threads, c.Cores), c.Primaries
+		if c.Replicas.Most() >= c.Machines { // a member keeps no backup of its own partitions
+			c.Replicas = Replicas{max(0, c.Machines-1)}
+		}
 		c.Primaries *= c.threads
 	}
 }

@@ -47,11 +47,22 @@ func (m *Run) nic(i int) float64 {
 
 // bytesOut returns the bytes that a node sent. With a limited network card they may differ from what its thread wrote.
 func (m *Run) bytesOut(i int) float64 {
-	if bandwidth := m.cl.Config.Network.NodeBandwidth; bandwidth > 0 {
-		out, _ := m.cl.Net.Busy(m.cl.Nodes[i].ID())
-		return out.Seconds() * float64(bandwidth)
+	bandwidth, id, written := m.cl.Config.Network.NodeBandwidth, m.cl.Nodes[i].ID(), float64(m.usage(i).BytesOut)
+	if bandwidth == 0 {
+		return written
 	}
-	return float64(m.usage(i).BytesOut)
+	out, _ := m.cl.Net.Busy(id)
+	sent := out.Seconds() * float64(bandwidth)
+	if !m.cl.Shape.By.IsGrid() {
+		return sent
+	}
+	together := 0.0 // threads of a member have their part of what its card has sent
+	for _, n := range m.cl.Nodes {
+		if m.cl.Net.SameCard(id, n.ID()) {
+			together += float64(n.Usage().BytesOut)
+		}
+	}
+	return sent * ratio(written, together)
 }
 
 // nodes returns a quantity of each node.

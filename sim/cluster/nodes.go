@@ -144,12 +144,16 @@ func (cl *Cluster) machines() (cores [][]sim.Time, of []int) {
 	return cores, of
 }
 
-// place sets the zone of each node and client process in the network.
+// place sets the zone of each node and client process in the network. The threads of a data grid share the card of
+// their member, whose number is that of its first thread.
 func (cl *Cluster) place() {
 	caller := cl.Config.caller()
 	nodes, processes := make([]uint8, cl.Shape.Hosts()), make([]uint8, caller.Processes)
 	for i := range nodes {
 		nodes[i] = uint8(cl.where.Zone(i))
+		if cl.Shape.By.IsGrid() {
+			cl.Net.ShareCard(sim.ActorID(i), sim.ActorID(cl.where.Machine(i)))
+		}
 	}
 	for i := range processes {
 		processes[i] = uint8(caller.Zone(i))

@@ -25,7 +25,7 @@ import (
 type Config struct {
 	OneWay          sim.Distribution     `toml:"one_way" default:"100us" also:"latency, rtt" about:"latency of one direction, or a distribution; by zones: { within = \"50us\", between = \"1ms\" }"`
 	Zones           [][]sim.Distribution `toml:"zones" about:"latency by zone of sender and receiver, such as [[\"50us\", \"1ms\"], [\"1ms\", \"50us\"]]"`
-	NodeBandwidth   int64                `toml:"node_bandwidth" unit:"bytes/s" about:"bandwidth of each node in each direction, such as \"10Gbit/s\"; 0: no limit"`
+	NodeBandwidth   int64                `toml:"node_bandwidth" unit:"bytes/s" about:"bandwidth of each node, or member of a data grid, in each direction, such as \"10Gbit/s\"; 0: no limit"`
 	ClientBandwidth int64                `toml:"client_bandwidth" unit:"bytes/s" about:"bandwidth of each client process in each direction; 0: no limit"`
 }
 
@@ -57,7 +57,7 @@ type Network struct {
 	// BetweenZones is how many bytes have left a zone so far.
 	BetweenZones int64
 
-	nics     []nic // by host: nodes, then client processes
+	nics     []*nic // by host: nodes, then client processes
 	nodes    int
 	early    Early
 	Bulk     BulkEarly // is told of replies before early; nil: nobody. Connect clears it
@@ -111,7 +111,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, proce
 	n := &Network{
 		sched: sched, latency: c.OneWay.Quantiles(), nodes: nodes,
 		unlimited: c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
-		nics:      make([]nic, nodes+processes+1), conns: make([][]conn, nodes),
+		nics:      make([]*nic, nodes+processes+1), conns: make([][]conn, nodes),
 		Clients: Clients{of: make([]int, nodes)},
 		zone:    make([]uint8, nodes+processes+1), processes: processes,
 	}
@@ -119,7 +119,9 @@ func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, proce
 	n.draws.loss = sim.NewStream(seed, "network/loss")
 	_, constant := n.latency.Constant()
 	n.constant = constant && c.Zones == nil
+	cards := make([]nic, len(n.nics))
 	for i := range n.nics {
+		n.nics[i] = &cards[i]
 		n.nics[i].picos = picosPerByte(c.NodeBandwidth)
 		if i >= nodes {
 			n.nics[i].picos = picosPerByte(c.ClientBandwidth)
@@ -150,6 +152,12 @@ func (n *Network) Place(nodes, processes []uint8) {
 	copy(n.zone[n.nodes:], processes)
 	n.apart = slices.Max(n.zone) > 0
 }
+
+// ShareCard makes a node send and receive by the card of another.
+func (n *Network) ShareCard(node, other sim.ActorID) { n.nics[node] = n.nics[other] }
+
+// SameCard reports whether two nodes send and receive by one card.
+func (n *Network) SameCard(node, other sim.ActorID) bool { return n.nics[node] == n.nics[other] }
 
 // Near reports whether a node and a client process are in one zone.
 func (n *Network) Near(node sim.ActorID, process int) bool {
@@ -394,7 +402,7 @@ func (n *Network) travel(depart sim.Time, from, to int, latency time.Duration, b
 	if n.unlimited {
 		return depart.Add(latency)
 	}
-	sender, receiver := &n.nics[from], &n.nics[to]
+	sender, receiver := n.nics[from], n.nics[to]
 	sent := sender.send(depart, bytes)
 	first := sent.Add(latency - sender.takes(bytes))
 	return max(sent.Add(latency), receiver.receive(n.sched.Now(), first, bytes))

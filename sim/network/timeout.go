@@ -31,7 +31,7 @@ func (n *Network) sendable(depart sim.Time, node int, m *wire.Message, bytes int
 	if n.timeouts == nil || int(m.Process) >= n.processes {
 		return bytes, 0
 	}
-	sender, until := &n.nics[node], n.timeouts.Until(m)
+	sender, until := n.nics[node], n.timeouts.Until(m)
 	begun := max(sender.out, depart)
 	if sender.picos == 0 || begun.Add(sender.takes(bytes)) <= until {
 		return bytes, 0

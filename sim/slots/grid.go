@@ -22,6 +22,9 @@ var grids = map[Distribution]grid{
 	Ignite:    {1024, ignitePartition, rendezvous},
 }
 
+// IsGrid reports whether keys are distributed as in a data grid.
+func (d Distribution) IsGrid() bool { return grids[d].partitions > 0 }
+
 // deal shuffles the partitions and gives them to members in turn, as Hazelcast's PartitionStateGenerator does.
 func deal(partitions, members int) []int {
 	order := make([]int, partitions)
