@@ -73,7 +73,7 @@ mode = "force"
 			For:   3 * time.Second, KeepData: true},
 		{Name: "cut", Do: fault.DoPartition, When: fault.When{At: at(time.Second), After: "kill"},
 			Nodes: []fault.Place{place(fault.AtPrimaryOfSlot, 12, 0), place(fault.AtClients, 1, 0)},
-			Others: []fault.Place{place(fault.AtPrimaryOfSlot, int(slots.Of("foo")), 0),
+			Others: []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: int(slots.Of("foo")), Key: "foo"},
 				place(fault.AtReplicaOfSlot, 7, 1)},
 			OneWay: true, BusOnly: true},
 		{Name: "late", Do: fault.DoLink, When: fault.When{After: "election-won", AfterEvent: "kill"},

@@ -30,7 +30,7 @@ var digits = regexp.MustCompile(`\b(0|[1-9]\d{0,8})\b`)
 func ParsePlace(text string) (fault.Place, error) {
 	for _, role := range []string{"primary", "replica"} {
 		if key, is := strings.CutPrefix(text, role+" of key "); is {
-			return fault.Place{Kind: placeForms[role+" of slot N"], I: int(slots.Of(key))}, nil
+			return fault.Place{Kind: placeForms[role+" of slot N"], I: int(slots.Of(key)), Key: key}, nil
 		}
 	}
 	var numbers [2]int

@@ -11,7 +11,8 @@ import (
 // A Place is one node, or several that belong together.
 type Place struct {
 	Kind PlaceKind
-	I, J int // numbers: of the primary and its replica, of the slot, machine or zone
+	I, J int    // numbers: of the primary and its replica, of the slot, machine or zone
+	Key  string // whose hash slot I is, if the place was named by a key
 }
 
 // PlaceKind is the kind of a Place.
@@ -108,6 +109,12 @@ func (m *Map) NodesAt(places []Place) []int {
 
 // HostsAt returns the nodes and, after them, the Sentinels at places.
 func (m *Map) HostsAt(places []Place) (ids []int) {
+	places = slices.Clone(places)
+	for i, p := range places {
+		if p.Key != "" { // only a cluster finds keys by their hash slot
+			places[i].I = int(slots.Division{Primaries: m.Shape.Primaries, By: m.Shape.By}.Finder().Of(p.Key))
+		}
+	}
 	for id := range m.Shape.Hosts() {
 		if slices.ContainsFunc(places, func(p Place) bool { return m.at(p, id) }) {
 			ids = append(ids, id)
