@@ -27,7 +27,7 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 	shared.Keys = &keyspace.Keys{Dataset: c.Keys, Costs: &c.Costs.Costs, Memory: c.Node.Memory, Seed: c.Seed,
 		SlotsMove: c.moves() || c.assignsSlots(),
 		LazyFree:  rules.LazyFlush, EvictsWithoutTimeLimit: rules.EvictsWithoutTimeLimit,
-		OneTable: !rules.KeysScattered}
+		OneTable: !rules.KeysScattered, CompactTables: rules.CompactTables}
 	m := rules.Memory
 	shared.Keys.Overhead = keyspace.Overhead{Key: m.Key, TTL: m.TTL, Tabled: [...]int64{keyspace.Hash: m.Hash, keyspace.List: 3,
 		keyspace.Set: m.Set, keyspace.ZSet: m.ZSet}}

@@ -236,6 +236,7 @@ type Rules struct {
 	Disk              bool  // a full sync goes through a file, without delay; else diskless
 	Backlog           int64 // default of repl-backlog-size, in bytes
 	ExpiresPaused     bool  // keys expire while clients are paused, which can break a manual failover
+	CompactTables     bool  // hashes, sets and sorted sets are in hashtable.c, not in dict.c
 	StreamRead        int64 // bytes of the replication stream that a replica reads in one cycle at most
 	Memory            Bytes
 	SlotStats         bool // CLUSTER SLOT-STATS exists

@@ -104,6 +104,7 @@ var versions = []version{
 		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesFlagFAILWithPFAIL = true, true, true
 		r.ShardRank, r.ConfigEpochResetsElection, r.OneVotePerShard, r.RefusedVoteSendsUpdate = true, true, false, true
 		r.IgnoresStalePrimary, r.LateBroadcast, r.ManualFailoverAtOnce = true, true, true
+		r.CompactTables = true
 		r.Memory = Bytes{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68} // measured with 9.0.3 and 9.1
 	}},
 	{"valkey-9", "9.0.4", "election delay by the node timeout; atomic slot migration", func(r *Rules) {

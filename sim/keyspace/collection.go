@@ -58,7 +58,17 @@ func (db *DB) elementsOf(key wire.Key) uint32 {
 
 // ReadCost returns what it costs to read all elements of a key's value.
 func (db *DB) ReadCost(key wire.Key) time.Duration {
-	return db.Costs.Elements[db.typeOf(key)].Read.Of(db.elementsOf(key))
+	return db.ofVersion(key, db.Costs.Elements[db.typeOf(key)].Read.Of(db.elementsOf(key)), 45)
+}
+
+// ofVersion returns what a walk through a value's hash table costs: so many per cent if the table is compact. With
+// 700,000 elements, Valkey 9.1 freed hashes, sets and sorted sets in 30, 25 and 39% of the time of Redis 7.0.15, and
+// read them in 38, 33 and 62%.
+func (db *DB) ofVersion(key wire.Key, cost, percent time.Duration) time.Duration {
+	if !db.CompactTables || db.IsList(key) {
+		return cost
+	}
+	return cost * percent / 100
 }
 
 // FreeCost returns what it costs the main thread to free a key's value. If it may be lazy, another thread frees one
@@ -68,10 +78,11 @@ func (db *DB) FreeCost(key wire.Key, lazy bool) time.Duration {
 	const threshold, separate = 64, 64
 	elements := db.elementsOf(key)
 	free := db.Costs.Elements[db.typeOf(key)].Free
-	if elements > 0 && db.Values[key]/elements > separate { // its pieces of memory are far apart
+	// Long elements are pieces of memory that lie far apart. A list packs them, whatever their length.
+	if elements > 0 && db.Values[key]/elements > separate && !db.IsList(key) {
 		free.Far += db.Costs.FreeLong
 	}
-	cost := free.Of(elements)
+	cost := db.ofVersion(key, free.Of(elements), 30)
 	if lazy && elements > threshold {
 		return min(cost, db.Costs.LazyFree)
 	}

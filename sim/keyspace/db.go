@@ -84,6 +84,7 @@ type Keys struct {
 	// that is too much is evicted.
 	LazyFree, EvictsWithoutTimeLimit bool
 	OneTable                         bool // all keys of a node are in one hash table; else each slot has its own
+	CompactTables                    bool // collections have buckets of a cache line, and no entry for each element
 
 	expires  []*Expires // see ExpiresOf
 	lists    *listTotals

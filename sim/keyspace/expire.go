@@ -81,7 +81,7 @@ func (db *DB) KeyIsExpired(at sim.Time, key wire.Key) bool {
 }
 
 // DeleteExpired deletes a key that a client has found expired (deleteExpiredKeyAndPropagate). It reports whether the
-// key was still there. What that costs the thread is left out.
+// key was still there. Only a collection takes the thread any time to free.
 func (db *DB) DeleteExpired(at sim.Time, key wire.Key) (d Deletion, is bool) {
 	if !db.KeyIsExpired(at, key) {
 		return d, false

@@ -63,6 +63,14 @@ func (s *server) costOfElements(m *wire.Message) (sum time.Duration) {
 		for _, k := range s.keysOf(m) {
 			sum += s.db.FreeCost(k.Key, lazy)
 		}
+	case wire.SET, wire.SETEX: // the old value is freed (dbOverwrite)
+		if m.Flags&wire.NX == 0 {
+			return s.db.FreeCost(m.Key, s.db.LazyFree)
+		}
+	case wire.RENAME:
+		if keys := s.keysOf(m); len(keys) > 1 {
+			return s.db.FreeCost(keys[1].Key, s.db.LazyFree)
+		}
 	case wire.RESTORE:
 		return moving(s.db.Elements[m.Key], s.Costs.RestoreElement)
 	case wire.MIGRATE:

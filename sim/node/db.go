@@ -169,12 +169,25 @@ func (s *server) evictionTimeProc(at sim.Time) sim.Time {
 func (mb *member) evicting() bool { return mb.Timers && mb.db.Evicting() }
 
 // expireIfNeeded deletes a key that a client has found expired. Replicas leave that to their primary.
-func (mb *member) expireIfNeeded(at sim.Time, key wire.Key) {
+func (mb *member) expireIfNeeded(at sim.Time, key wire.Key) sim.Time {
 	if mb.mayExpire() {
 		if d, is := mb.db.DeleteExpired(at, key); is {
 			mb.propagateDeletion(d)
+			return d.At
 		}
 	}
+	return at
+}
+
+// expireCollections deletes the expired keys of a command before it uses them. Large collections take long to free.
+func (mb *member) expireCollections(at sim.Time, m *wire.Message) sim.Time {
+	if mb.db.Elements == nil || !m.Command.Keyed() || m.Command.Tool() {
+		return at
+	}
+	for _, k := range mb.keysOf(m) {
+		at = mb.expireIfNeeded(at, k.Key)
+	}
+	return at
 }
 
 // activeExpireCycle deletes keys that have expired, for so long at most.

@@ -20,7 +20,7 @@ func (mb *member) migrateCommand(at sim.Time, ref sim.Ref, m *wire.Message) sim.
 		switch {
 		case !mb.db.Has(o.Slot, key):
 		case mb.db.KeyIsExpired(at, key):
-			mb.expireIfNeeded(at, key)
+			at = mb.expireIfNeeded(at, key)
 		default:
 			t.Keys = append(t.Keys, key)
 		}

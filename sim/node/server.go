@@ -45,6 +45,7 @@ func (s *server) call(at sim.Time, e *entry, ref sim.Ref, m *wire.Message) sim.T
 	at = s.monitors.feed(at, m, s.Costs)        // MONITOR
 	s.touchKeys(at, m)                          // LRU, LFU
 	s.countKeys(at, m)
+	at = s.expireCollections(at, m)
 	m.Kind = wire.Reply
 	switch {
 	case m.Command == wire.SYNCSLOTS:
