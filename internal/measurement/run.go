@@ -296,8 +296,36 @@ func (m *Run) findHottest() hottest {
 		had[is] += t.OfKey
 		h.onNode[t.Node].add(t.Key, had[is])
 	}
+	m.addReplicaReads(h.onNode)
 	h.slots = m.usedSlots()
 	return h
+}
+
+// addReplicaReads finds the hottest key of each replica that serves reads. They are counted for the replicas of a
+// shard together, and each has its part.
+func (m *Run) addReplicaReads(onNode []hotKey) {
+	reads := m.cl.Meter.ReplicaReads
+	if reads == nil {
+		return
+	}
+	hot, all := make([]hotKey, len(onNode)), make([]uint64, len(onNode)) // by the primary of the shard
+	for key, slot := range m.cl.Keys.Slots {
+		if owner := m.owners.last[slot]; owner != slots.None {
+			hot[owner].add(wire.Key(key), reads.Of(wire.Key(key)))
+		}
+	}
+	var replicas []int
+	for i, n := range m.cl.Nodes {
+		if of := n.PrimaryOf(); !m.owners.primary[i] && of != slots.None {
+			replicas = append(replicas, i)
+			all[of] += m.keyed(i, false)
+		}
+	}
+	for _, i := range replicas {
+		of := m.cl.Nodes[i].PrimaryOf()
+		part := ratio(float64(m.keyed(i, false)), float64(all[of]))
+		onNode[i].add(hot[of].key, uint64(part*float64(hot[of].commands)))
+	}
 }
 
 // add notes how many commands there were on a key.

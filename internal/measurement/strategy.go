@@ -164,7 +164,7 @@ func (m *Run) perNode() []result.Node {
 			Memory: m.memory(i), Calls: m.calls(i), Background: background[i],
 			Unnoticed: m.unnoticed(i, background[i]), CPU: m.shares(l.Series),
 		}
-		if m.owners.primary[i] && m.nodeShare(i) > 0 {
+		if m.nodeShare(i) > 0 {
 			n.HottestKey, n.KeyShare = m.cl.Config.Keys.Name(m.hot.onNode[i].key), m.nodeShare(i)
 		}
 		nodes = append(nodes, n)

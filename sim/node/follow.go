@@ -65,6 +65,7 @@ func (s *server) replayJobs(jobs []job, measured bool, replies []wire.Envelope) 
 			s.Meter.tally(1, measured)[0] = tally{work: j.work, slot: m.Slot}
 			if measured {
 				s.usage.called(j)
+				s.Meter.readAtReplica(m.Key)
 			}
 			if s.Meter.Watch != nil {
 				s.watched(j.executed, m)

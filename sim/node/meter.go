@@ -18,6 +18,8 @@ type Meter struct {
 	Early    [slots.Count]SlotUsage // the same before From
 	// KeyCommands counts, by key, the commands that primaries executed.
 	KeyCommands Counts
+	// ReplicaReads counts those that replicas executed; nil until there is one.
+	ReplicaReads *Counts
 
 	// Watch, if set, is told of each command that a node has executed, and of what else has blocked its thread.
 	Watch func(node sim.ActorID, d Activity)
@@ -53,6 +55,14 @@ func (c *Counts) Add(key wire.Key) {
 
 // Of returns the count of a key.
 func (c *Counts) Of(key wire.Key) uint64 { return uint64(c.rest[key])<<8 | uint64(c.low[key]) }
+
+// readAtReplica counts a command for a key that a replica has executed.
+func (t *Meter) readAtReplica(key wire.Key) {
+	if t.ReplicaReads == nil {
+		t.ReplicaReads = new(NewCounts(len(t.KeyCommands.low)))
+	}
+	t.ReplicaReads.Add(key)
+}
 
 // A SlotUsage is the sum of the commands for one slot, on all nodes.
 type SlotUsage struct {

@@ -10,11 +10,15 @@ import (
 
 // countKeys adds a command to the counts of its keys.
 func (s *server) countKeys(at sim.Time, m *wire.Message) {
-	if !s.repl.Primary || m.Command.Tool() || !s.Meter.measuring(at) || m.Keys != 1 && !m.Command.Keyed() {
+	if m.Command.Tool() || !s.Meter.measuring(at) || m.Keys != 1 && !m.Command.Keyed() {
 		return
 	}
 	for _, k := range s.keysOf(m) {
-		s.Meter.KeyCommands.Add(k.Key)
+		if s.repl.Primary {
+			s.Meter.KeyCommands.Add(k.Key)
+		} else {
+			s.Meter.readAtReplica(k.Key)
+		}
 	}
 }
 
