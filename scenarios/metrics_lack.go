@@ -15,6 +15,7 @@ func lacksFor(metric string, s *Settings) string {
 	}{
 		{"memory.needed", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"memory.max", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
+		{"nic.", s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
 		{"proxy.", s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
 		{"origin.", s.Origin.On(), "origin.servers = 1 or more"},
 		{"sampler.", s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},

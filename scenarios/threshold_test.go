@@ -127,3 +127,14 @@ func TestThresholdsOfAll(t *testing.T) {
 		t.Errorf("got %v, want %v", compared, want)
 	}
 }
+
+// A card without a bandwidth has no utilization. It was 0, and any limit on it passed.
+func TestCardWithoutBandwidth(t *testing.T) {
+	var s Settings
+	if lacksFor("nic.utilization.max", &s) == "" {
+		t.Error("it is measured without a bandwidth")
+	}
+	if s.Network.NodeBandwidth = 1e9; lacksFor("nic.utilization.max", &s) != "" {
+		t.Error("it is not measured with a bandwidth")
+	}
+}

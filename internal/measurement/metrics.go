@@ -124,7 +124,7 @@ var table = []Metric{
 	{Name: "node.share.max", over: allCommands, Unit: Share,
 		Meaning: "share of all commands that the busiest node executes",
 		of:      func(q *query) float64 { return ratio(largest(q.nodes(q.commandsOf)), sum(q.nodes(q.commandsOf))) }},
-	{Name: "node.max_over_mean", over: allCommands,
+	{Name: "node.max_over_mean", over: func(q *query) float64 { return sum(q.primaries(q.commandsOf)) },
 		Meaning: "commands of the busiest primary, divided by the mean of all primaries",
 		of: func(q *query) float64 {
 			return ratio(largest(q.primaries(q.commandsOf)), mean(q.primaries(q.commandsOf)))
@@ -222,8 +222,7 @@ var table = []Metric{
 	{Name: "client.connects", Unit: PerSecond, Meaning: "connection attempts per second",
 		of: func(q *query) float64 { return q.connects(q.cl.Span.From, q.cl.Span.To) },
 		in: func(q *query) float64 { return q.connects(q.from, q.to) }},
-	{Name: "client.connections", whole: true, Meaning: "most connections in the client pools",
-		of: func(q *query) float64 { _, open := q.cl.Caller.Connects(); return float64(open) }},
+	{Name: "client.connections", over: pooled, whole: true, Meaning: "most connections in the client pools", of: pooled},
 	{Name: "blame.client", over: successes, Unit: Micros,
 		Meaning: "mean time per operation in the client: waiting for a connection, CPU",
 		of:      func(q *query) float64 { return q.ops.spent(q.ops.latency.Sum().Client) }},
@@ -570,6 +569,8 @@ func allCommands(q *query) float64 { return sum(q.nodes(q.commandsOf)) }
 func allLookups(q *query) float64 {
 	return sum(q.nodes(q.lookups)) + float64(q.all.Hits+q.all.Coalesced)
 }
+
+func pooled(q *query) float64 { _, open := q.cl.Caller.Connects(); return float64(open) }
 
 func originReads(q *query) float64 { return float64(q.origin().Latency.Count()) }
 
