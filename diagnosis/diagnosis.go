@@ -120,12 +120,12 @@ func examine(s *result.Strategy, missed []string) result.Diagnosis {
 	add(s.Control != nil && s.Control.Longest.Mean >= shortPause, result.Unavailable)
 	add(len(missed) > 0, result.MissesLimits)
 	add(resource.Use >= saturated && !s.Closed(), result.NearLimit)
-	byResource := []result.Problem{result.Overloaded, result.NearLimit}
+	var byResource []result.Problem
 	if resource.Kind != "" {
-		byResource = append(byResource, result.MissesLimits)
+		byResource = []result.Problem{result.Overloaded, result.NearLimit, result.MissesLimits}
 	}
 	if len(d.Problems) > 0 && !slices.Contains(byResource, d.Problems[0]) {
-		if f, ok := fault(s); ok {
+		if f, ok := fault(s, resource); ok {
 			d.Bottleneck = f
 		}
 	}

@@ -202,3 +202,14 @@ func TestAFaultInTheWarmUpIsNoCure(t *testing.T) {
 		t.Errorf("outcome %q", got)
 	}
 }
+
+// Operations that wait for a pool, or are refused, have a cause though no resource is short.
+func TestCauseWithoutResource(t *testing.T) {
+	for rule, code := range map[string]string{"false-failover": "POOL", "maxclients": "CONNECTION"} {
+		s := &result.Strategy{Seeds: 1, Offered: 100, Findings: []result.Finding{{Rule: rule, Subject: "primary 0", Text: "why"}}}
+		s.Throughput.Mean, s.Errors.Rate, s.Errors.Kinds = 60, 0.05, map[string]float64{code: 5}
+		if got := examine(s, nil).Bottleneck; got.Text != "why" {
+			t.Errorf("%s: got %+v", rule, got)
+		}
+	}
+}

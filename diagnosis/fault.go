@@ -18,13 +18,15 @@ var causes = []struct {
 	{"empty-restart", result.ByFault},
 	{"false-failover", result.ByFault},
 	{"failover", result.ByFault},
+	{"maxclients", result.ByFault},
 	{"growing-queue", result.ByClient},
 	{"slow-readers", result.ByMemory},
 }
 
 // fault returns what happened to a cluster in which operations fail, writes are lost or slots are unavailable.
-func fault(s *result.Strategy) (result.Bottleneck, bool) {
-	if mostlyFor(s, "CROSSSLOT", "TRYAGAIN", "POOL") {
+// A pool that runs out is explained by the resource that is short, if there is one.
+func fault(s *result.Strategy, resource result.Bottleneck) (result.Bottleneck, bool) {
+	if mostlyFor(s, "CROSSSLOT", "TRYAGAIN") || resource.Kind != "" && mostlyFor(s, "CROSSSLOT", "TRYAGAIN", "POOL") {
 		return result.Bottleneck{}, false // the clients' own doing
 	}
 	find := func(rule string) (first result.Finding, others int, ok bool) {
@@ -45,8 +47,9 @@ func fault(s *result.Strategy) (result.Bottleneck, bool) {
 		}
 		return first, others, len(subjects) > 0
 	}
+	only := map[string]string{"out-of-memory": "OOM", "maxclients": "CONNECTION"} // the error that a rule explains
 	for _, c := range causes {
-		if f, others, ok := find(c.rule); ok && (c.rule != "out-of-memory" || mostlyFor(s, "OOM")) {
+		if f, others, ok := find(c.rule); ok && (only[c.rule] == "" || mostlyFor(s, only[c.rule])) {
 			return result.Bottleneck{Kind: c.kind, Node: f.Subject, Others: others, Slot: -1, Text: f.Text}, true
 		}
 	}

@@ -43,7 +43,7 @@ func (m *Run) connectionStorm() []result.Finding {
 
 // refusedClients finds nodes that have refused connections.
 func (m *Run) refusedClients() []result.Finding {
-	rejected := m.nodes(func(id int) float64 { return float64(m.cl.Nodes[id].Usage().Rejected) })
+	rejected := m.nodes(m.rejected)
 	most := slices.Max(rejected)
 	if most == 0 {
 		return nil
@@ -53,6 +53,9 @@ func (m *Run) refusedClients() []result.Finding {
 		"%s refused %.0f connections: max number of clients reached (node.maxclients = %d)", who, most,
 		m.cl.Net.Clients.Most())}
 }
+
+// rejected returns how many connections a node has refused.
+func (m *Run) rejected(i int) float64 { return float64(m.usage(i).Rejected) }
 
 // connectsPeak returns the connection attempts in the worst second of the measured time.
 func (m *Run) connectsPeak() float64 {

@@ -212,7 +212,7 @@ func (m *Run) growing(looks []int, added uint64) int {
 // overloaded reports whether latency or a queue of writes keeps growing until the run ends, or would if clients did not
 // give up.
 func (m *Run) overloaded() bool {
-	return m.all.overloaded() || m.growingQueue() > 0 || m.clientsGiveUp() || m.dead()
+	return m.all.overloaded() || m.growingQueue() > 0 || m.clientsGiveUp() || m.poolsRunOut() || m.dead()
 }
 
 // dead reports whether the load is not carried where latencies cannot tell: in the last quarter of the run nothing
@@ -225,12 +225,15 @@ func (m *Run) dead() bool {
 }
 
 // clientsGiveUp reports whether, in the last quarter of the run, at least 0.5% of the operations end because clients do
-// not wait any longer, while something that they wait for is always in use.
+// not wait any longer or are refused, while something that they wait for is always in use.
 func (m *Run) clientsGiveUp() bool {
 	const always = 0.99
 	last := quarter(m.cl.Span.From, m.cl.Span.To.Sub(m.cl.Span.From), 3)
 	given := m.all.failedIn(last, m.cl.Span.To, wire.Timeout.String()) +
 		m.all.failedIn(last, m.cl.Span.To, wire.Exhausted.String())
+	if largest(m.nodes(m.rejected)) > 0 {
+		given += m.all.failedIn(last, m.cl.Span.To, wire.Connection.String())
+	}
 	if given == 0 || given*200 < m.all.due(last, m.cl.Span.To) {
 		return false
 	}
@@ -248,6 +251,20 @@ func (m *Run) clientsGiveUp() bool {
 		}
 	}
 	return max(largest(m.proxyWorkers()), m.clientUtilization()) >= always
+}
+
+// poolsRunOut reports whether at least 0.5% of the operations find no connection in each of the last three quarters
+// of a run without an outage. A small pool leaves its node idle between requests.
+func (m *Run) poolsRunOut() bool {
+	from, length := m.cl.Span.From, m.cl.Span.To.Sub(m.cl.Span.From)
+	for i := time.Duration(1); i < 4; i++ {
+		begin, end := quarter(from, length, i), quarter(from, length, i+1)
+		failed := m.all.failedIn(begin, end, wire.Exhausted.String())
+		if failed == 0 || failed*200 < m.all.due(begin, end) {
+			return false
+		}
+	}
+	return m.cl.Outage.Slots == 0
 }
 
 // Hottest keys and slots are those with the most commands.
