@@ -55,7 +55,9 @@ func (m *Run) refusedClients() []result.Finding {
 }
 
 // rejected returns how many connections a node has refused.
-func (m *Run) rejected(i int) float64 { return float64(m.usage(i).Rejected) }
+func (m *Run) rejected(i int) float64 {
+	return float64(m.usage(i).Rejected + m.cl.Net.Clients.Refused(m.cl.Nodes[i].ID()))
+}
 
 // connectsPeak returns the connection attempts in the worst second of the measured time.
 func (m *Run) connectsPeak() float64 {

@@ -39,6 +39,7 @@ type Client struct {
 	processes  []process
 	conns      connections
 	shared     []uint32     // connections that all requests of a process to a node share
+	lasting    int          // those to one node, and those of workers with pipelines
 	generators []*generator // by number; nil where there is none
 	arrivals   arrivals     // of those that are open
 	calls      calls
@@ -103,6 +104,7 @@ func New(sched *sim.Scheduler[wire.Message], net *network.Network, c Config, sha
 	cl.conns.dials.draws = sim.NewStream(seed, "client/dial")
 	if c.Pipelined {
 		cl.shared = make([]uint32, len(cl.conns.pools)*max(1, c.Connections))
+		cl.lasting = len(cl.processes) * max(1, c.Connections)
 		for i := range cl.shared {
 			cl.shared[i] = cl.conns.newConn()
 		}
@@ -137,6 +139,7 @@ func (c *Client) Add(d Demand, span metrics.Span) *metrics.Recorder {
 		if g.Pipeline > 1 {
 			g.conns = c.conns.last + 1
 			c.conns.last += uint32(d.Workers)
+			c.lasting += d.Workers
 		}
 	}
 	c.enlist(g)
@@ -263,6 +266,9 @@ func (c *Client) pooled(g *generator) bool {
 	return c.Connections > 0 || g.Pooled || c.net.Clients.Maxclients > 0
 }
 
+// crowded reports whether a node may have to refuse connections that carry pipelines. Only then they are counted.
+func (c *Client) crowded() bool { return c.lasting > c.net.Clients.Most() }
+
 // transmit puts a chain of commands on the wire, on a connection. They leave
 // together, when the process has written them all.
 func (c *Client) transmit(now sim.Time, node sim.ActorID, ref sim.Ref, conn uint32) {
@@ -283,7 +289,9 @@ func (c *Client) transmit(now sim.Time, node sim.ActorID, ref sim.Ref, conn uint
 		if m.Call != 0 {
 			c.sentPart(m)
 		}
-		c.net.ToNode(at, node, ref, m)
+		if !c.crowded() || !c.Shares(m) || !c.net.RefusesShared(at, node, ref, m) {
+			c.net.ToNode(at, node, ref, m)
+		}
 		if next == ref {
 			return
 		}

@@ -59,6 +59,8 @@ func (n *Network) Unanswered(now sim.Time, ref sim.Ref, m *wire.Message) {
 type Clients struct {
 	Maxclients int // that a node accepts; 0: DefaultMaxclients
 	of         []int
+	shared     []map[uint32]bool // by node: connections among them that are not of a pool; see RefusesShared
+	refused    []uint64          // by node: such connections that it has refused
 }
 
 // DefaultMaxclients is maxclients if redis.conf does not set it.
@@ -76,6 +78,31 @@ func (c *Clients) Add(node sim.ActorID) { c.of[node]++ }
 // Remove tells that a client has closed its connection to a node, which may have closed it before.
 func (c *Clients) Remove(node sim.ActorID) { c.of[node] = max(0, c.of[node]-1) }
 
+// Refused returns how many connections a node has refused that are not of a pool.
+func (c *Clients) Refused(node sim.ActorID) uint64 { return c.refused[node] }
+
+// RefusesShared answers a request with an error if it is on a new connection that is not of a pool, and the node is
+// full. Such a connection is opened by its first request, and stays open.
+func (n *Network) RefusesShared(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) bool {
+	c := &n.Clients
+	if c.shared[node][m.Conn] {
+		return false
+	}
+	if !c.Full(node) {
+		if c.shared[node] == nil {
+			c.shared[node] = map[uint32]bool{}
+		}
+		c.shared[node][m.Conn] = true
+		c.Add(node)
+		return false
+	}
+	c.refused[node]++
+	m.Kind, m.Verdict, m.From, m.Sent, m.Wait, m.Work = wire.Reply, wire.Connection, node, depart, 0, 0
+	from, to := n.process(m), int(node)
+	n.sched.Post(depart.Add(n.oneWay(m, 0, from, to)+n.oneWay(m, 1, to, from)), n.client, ref)
+	return true
+}
+
 // Accepted tells that a node has accepted a connection. HELLO, which the client has sent when
 // the kernel answered it, can be read from now on, or when it arrives.
 func (n *Network) Accepted(at sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
@@ -91,7 +118,7 @@ func (n *Network) hangUp(at sim.Time, node sim.ActorID) {
 	if n.dialer == nil {
 		return
 	}
-	n.Clients.of[node] = 0
+	n.Clients.of[node], n.Clients.shared[node] = 0, nil
 	const ofClient = 1 << (wire.LoadBits - 1) // and not of a link between nodes
 	for process := range n.processes {
 		id := wire.NewOpID(closeLoad, ofClient|uint64(process)<<16|uint64(node))

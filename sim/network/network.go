@@ -112,7 +112,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, proce
 		sched: sched, latency: c.OneWay.Quantiles(), nodes: nodes,
 		unlimited: c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
 		nics:      make([]*nic, nodes+processes+1), conns: make([][]conn, nodes),
-		Clients: Clients{of: make([]int, nodes)},
+		Clients: Clients{of: make([]int, nodes), shared: make([]map[uint32]bool, nodes), refused: make([]uint64, nodes)},
 		zone:    make([]uint8, nodes+processes+1), processes: processes,
 	}
 	n.draws.latency = sim.NewStream(seed, "network/latency")
