@@ -200,6 +200,7 @@ func (p *Proxy) Crash(now sim.Time, number int) {
 			d.refuse(now, news, n)
 		}
 	}
+	p.reaccept(now, number)
 }
 
 // Busy returns for how long each worker has had something to do, in the measured time.

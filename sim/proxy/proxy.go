@@ -97,3 +97,12 @@ func (p *Proxy) Node(conn uint32) sim.ActorID {
 	}
 	return sim.ActorID(e.pod)
 }
+
+// reaccept gives each connection of a pod that has restarted to any of its workers, if the kernel assigns them.
+func (p *Proxy) reaccept(now sim.Time, pod int) {
+	for conn := range p.ends {
+		if e := &p.ends[conn]; p.Assign == Uneven && e.accepted && int(e.pod) == pod {
+			e.worker = uint16(sim.Below(p.draws.Sub(conn).At(uint64(now)), p.Workers))
+		}
+	}
+}
