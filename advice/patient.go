@@ -115,8 +115,7 @@ func smoothFailover(timeout time.Duration) time.Duration { return 2*timeout + 2*
 
 // restartsEmpty reports whether an event brings a process back without its data.
 func restartsEmpty(e *fault.Event) bool {
-	crash := e.Do == fault.DoKill || e.Do == fault.DoLose
-	return (e.Do == fault.DoRestart || crash && e.For > 0) && !e.KeepData && !e.When.Never()
+	return e.Restarts() && !e.KeepData && !e.When.Never()
 }
 
 // fillsNode reports whether the hot slot has so many of its node's commands that it would saturate another node too.

@@ -33,7 +33,7 @@ var actions = sync.OnceValue(func() []Action {
 	return []Action{
 		row("kill", target+"for keep_data", "", "the process is killed (SIGKILL), and restarts after for"),
 		row("lose", target+"for keep_data", "", "the host crashes: it sends nothing any more, not even that connections are closed"),
-		row("restart", target+"keep_data", "", "the process restarts, empty unless keep_data"),
+		row("restart", target+"keep_data", "", "the process shuts down and restarts, empty without persistence or keep_data"),
 		row("freeze", target+"for", "", "the process is paused (SIGSTOP), and resumes after for"),
 		row("thaw", target, "", "the process resumes (SIGCONT)"),
 		row("slow", target+"length", `length = "3s"`, "one native command, such as KEYS, takes length"),

@@ -40,7 +40,7 @@ type eventTable struct {
 	Loss      float64          `toml:"loss" unit:"share" range:"0 to below 1" about:"share of the messages that are lost"`
 	Direction string           `toml:"direction" default:"both" choices:"both, one-way" about:"directions that are affected; one-way: from node to from"`
 	BusOnly   bool             `toml:"bus_only" about:"only the cluster bus is affected, neither clients nor replication"`
-	KeepData  bool             `toml:"keep_data" about:"the process restarts with its data"`
+	KeepData  bool             `toml:"keep_data" about:"the process restarts with its data; else it does with node.appendonly, and after restart with node.save"`
 	Mode      string           `toml:"mode" default:"default" choices:"default, force, takeover" about:"mode of CLUSTER FAILOVER"`
 	Slots     []slots.Range    `toml:"slots" about:"slots, such as \"0-5460\" or \"7, 12-20\""`
 	Epoch     uint64           `toml:"epoch" about:"configEpoch of the node, unless it has a larger one"`

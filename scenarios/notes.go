@@ -88,6 +88,11 @@ func (s *Settings) notes() (notes []string) {
 	if trip := 2 * s.Network.OneWay.Mean(); trip >= run {
 		note("network.one_way", "a mean round trip takes %v, so no reply arrives", trip)
 	}
+	for i := range s.Events {
+		if lacking := s.lostFromDisk(&s.Events[i]); lacking != "" {
+			notes = append(notes, "event."+s.Events[i].Name+": "+lacking)
+		}
+	}
 	if FailureTimeout, path := s.FailureTimeout(); FailureTimeout > 0 {
 		for i := range s.Events {
 			if e := &s.Events[i]; silences(e, FailureTimeout) && time.Duration(e.When.At)+FailureTimeout >= run {
@@ -96,6 +101,18 @@ func (s *Settings) notes() (notes []string) {
 		}
 	}
 	return notes
+}
+
+// lostFromDisk says how a real process differs that restarts from files without the last writes; "" if it does not.
+func (s *Settings) lostFromDisk(e *fault.Event) string {
+	switch n := &s.Node; {
+	case !e.Restarts() || e.Do == fault.DoRestart || e.When.Never():
+	case !n.AppendOnly && n.Save != "":
+		return "the process restarts empty, or with all its data if keep_data = true. A real one has its last snapshot"
+	case n.AppendOnly && n.AppendFsync != "always" && e.Do == fault.DoLose && e.KeepData:
+		return "the process restarts with all its data. A real one lacks the writes since its last fsync"
+	}
+	return ""
 }
 
 // resizes reports whether a command is one after which a collection has another length.

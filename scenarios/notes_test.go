@@ -24,10 +24,11 @@ func TestNotes(t *testing.T) {
 	const over = "workload.rec: the recording ends after 4s, and no commands follow. Set loop = true, or a shorter duration" + whole
 	const unseen = "event.kill: the node is PFAIL only after cluster.node_timeout = 2s, which is after the run" + whole
 	for text, want := range map[string][]string{
-		played:                        {over},
-		played + "loop = true\n":      nil,
-		played + "speed = 0.4\n":      nil,
-		played + "rate = \"0.3/s\"\n": nil,
+		played: {over},
+		kill + "at = \"1s\"\nfor = \"1s\"\n[node]\nsave = \"60 1\"\n": {"event.kill: the process restarts empty, or with all its data if keep_data = true. A real one has its last snapshot"},
+		played + "loop = true\n":                                            nil,
+		played + "speed = 0.4\n":                                            nil,
+		played + "rate = \"0.3/s\"\n":                                       nil,
 		played + "[strategy.a]\n[strategy.b]\nduration = \"3s\"\n":          {over + " (under a)"},
 		cached + "ttl = \"10s\"\n":                                          {"client.cache.ttl: the TTL of 10s is longer than the run, so no entry expires" + whole},
 		cached + "ttl = \"10s\"\ninvalidate = \"tracking\"\n":               nil,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"hotslot/internal/schema"
+	"hotslot/sim/fault"
 )
 
 // Options are what the command line sets over the file.
@@ -252,6 +253,11 @@ func (b *binder) settings(tree *value) Settings {
 	for i := range s.Workloads {
 		if w := &s.Workloads[i]; grids[s.Cluster.Kind].syncs && !tree.has("workload."+w.Name+".wait_replicas") {
 			w.WaitReplicas = s.Cluster.Replicas.Most()
+		}
+	}
+	for i := range s.Events { // a shutdown writes a snapshot if there are save points; a crash does not
+		if e := &s.Events[i]; e.Restarts() && !tree.at("event").at(e.Name).has("keep_data") {
+			e.KeepData = s.Node.AppendOnly || s.Node.Save != "" && e.Do == fault.DoRestart
 		}
 	}
 	b.check(tree, &s)

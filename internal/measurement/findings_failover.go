@@ -90,7 +90,7 @@ func (m *Run) emptyRestart() []result.Finding {
 			who, lost := m.nameOf(e.Node), m.places().Missing
 			return []result.Finding{finding("empty-restart", who, float64(lost),
 				"%s restarted empty at %s, and no replica had taken over: %s lost. "+
-					"A restart loads data from disk only if its event has keep_data = true",
+					"With node.appendonly = true a restart loads data from disk",
 				who, clock(e.At), pluralIs(lost, "key"))}
 		}
 	}

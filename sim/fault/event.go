@@ -170,3 +170,8 @@ func (e *Event) due(seed uint64) sim.Time {
 	}
 	return at
 }
+
+// Restarts reports whether the event starts a process again.
+func (e *Event) Restarts() bool {
+	return e.Do == DoRestart || (e.Do == DoKill || e.Do == DoLose) && e.For > 0
+}
