@@ -126,7 +126,7 @@ func (cl *Cluster) enableTimers(shared *node.Shared) {
 		shared.Sentinels = &sentinel.Env{Config: c.Sentinel, Seed: c.Seed, Servers: cl.Shape.Nodes(),
 			Save: c.Costs.Save.At}
 	}
-	shared.Timers = true
+	shared.Timers, shared.PingPeriod = true, c.Control.ReplPingReplicaPeriod
 	if c.Placement.Cores > 0 {
 		shared.Cores, shared.MachineOf = cl.machines()
 	}

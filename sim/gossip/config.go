@@ -14,6 +14,6 @@ type Config struct {
 	MigrationBarrier         int           `toml:"migration_barrier" default:"1" range:"0 to 10" about:"replicas that a primary keeps when one migrates to another primary (cluster-migration-barrier)"`
 	AllowReplicaMigration    bool          `toml:"allow_replica_migration" default:"true" about:"replicas migrate to primaries that have none (cluster-allow-replica-migration)"`
 	ManualFailoverTimeout    time.Duration `toml:"manual_failover_timeout" default:"5s" range:"from 100ms" bare:"ms" about:"longest duration of a manual failover (cluster-manual-failover-timeout)"`
-	ReplPingReplicaPeriod    time.Duration `toml:"repl_ping_replica_period" default:"10s" bare:"s" about:"interval at which a primary pings its replicas, whole seconds (repl-ping-replica-period)"`
+	ReplPingReplicaPeriod    time.Duration `toml:"repl_ping_replica_period" default:"10s" range:"from 1s" bare:"s" about:"interval at which a primary pings its replicas, whole seconds (repl-ping-replica-period)"`
 	LinkSendbufLimit         int64         `toml:"link_sendbuf_limit" unit:"bytes" range:"0 to 1024TiB" about:"bytes that may wait to be sent to another node; 0: no limit (cluster-link-sendbuf-limit)"`
 }

@@ -88,6 +88,7 @@ type Shared struct {
 	Standalone bool           // cluster-enabled no: nodes take any key, and replicas any read
 	Env        *gossip.Env    // of the control plane; nil where there is none
 	Layout     *gossip.Layout // likewise
+	PingPeriod time.Duration  // at which a primary pings its replicas; 0: as by default
 	Sentinels  *sentinel.Env  // those that watch the nodes; nil where there are none
 
 	Cores     [][]sim.Time // by machine: when each core is free; nil where every process has a core of its own

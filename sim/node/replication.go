@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"time"
@@ -19,7 +20,7 @@ import (
 // replicationEnv returns what replication has in common for all nodes.
 func (s *Shared) replicationEnv() *replication.Env {
 	e := &replication.Env{Timers: s.Timers, Seed: s.Seed, Address: s.address, PieceBytes: math.MaxUint32,
-		PingPeriod: 10 * time.Second, Rules: replication.Rules{Backlog: s.Rules.Backlog, Disk: s.Rules.Disk,
+		PingPeriod: cmp.Or(s.PingPeriod, 10*time.Second), Rules: replication.Rules{Backlog: s.Rules.Backlog, Disk: s.Rules.Disk,
 			ForgetsHistory: s.Rules.ForgetsHistory, LoadsHistory: s.Rules.LoadsHistory,
 			ForgetsReplDownSince:      s.Rules.ForgetsReplDownSince,
 			ConnectsInReplicationCron: s.Rules.ConnectsInReplicationCron}}
@@ -28,9 +29,6 @@ func (s *Shared) replicationEnv() *replication.Env {
 		if e.OnePiecePerCycle = s.Rules.LimitsReplicaWrites && s.WriteBytesMax > 0; e.OnePiecePerCycle {
 			e.PieceBytes = s.WriteBytesMax
 		}
-	}
-	if s.Env != nil && s.Env.ReplPingReplicaPeriod >= time.Second {
-		e.PingPeriod = s.Env.ReplPingReplicaPeriod
 	}
 	return e
 }
