@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/binary"
 	"fmt"
+	"math"
 
 	"hotslot/sim"
 	"hotslot/sim/cache"
@@ -40,6 +41,9 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 	}
 	shared.Keys.ExpireAt = c.expireAt()
 	cl.reserveMemory(shared.Keys)
+	if c.Node.Maxmemory == 0 && c.Gossip && shared.Keys.TableMayGrow(c.Shape.Table()) {
+		shared.Keys.Memory.Maxmemory = math.MaxInt64 / 2 // only nodes with a limit count their keys
+	}
 	if c.Gossip {
 		cl.enableTimers(shared)
 	}
@@ -100,7 +104,7 @@ func (cl *Cluster) addNodes(shared *node.Shared) {
 	for range cl.Shape.Sentinels {
 		cl.Sentinels = append(cl.Sentinels, node.NewSentinel(shared))
 	}
-	if cl.Config.Node.Maxmemory > 0 {
+	if shared.Keys.Memory.Maxmemory > 0 {
 		cl.fillMemory()
 	}
 }

@@ -3,6 +3,8 @@ package keyspace
 import (
 	"math/bits"
 	"time"
+
+	"hotslot/sim/slots"
 )
 
 // A hashTable is the main dictionary of a node that has one for all its keys (dict.c, until Redis 7.2). It doubles with
@@ -28,6 +30,28 @@ func (t *hashTable) settle(keys int) {
 	t.buckets = 0
 	t.grow(keys)
 	t.old = max(0, t.old-moved*(keys-t.old))
+}
+
+// TableMayGrow reports whether the hash table of some primary doubles if clients write the keys that it lacks, and is
+// so large that they notice.
+func (k *Keys) TableMayGrow(owners *slots.Table) bool {
+	const noticed = 1 << 18 // keys
+	if !k.OneTable || len(k.Missing) == 0 || len(k.Slots) <= noticed {
+		return false
+	}
+	all, lacking := make([]uint, int(slots.None)+1), make([]uint, int(slots.None)+1)
+	for _, slot := range k.Slots {
+		all[owners[slot]]++
+	}
+	for _, key := range k.Missing {
+		lacking[owners[k.Slots[key]]]++
+	}
+	for i, keys := range all {
+		if keys > noticed && bits.Len(keys-1) > bits.Len(max(1, keys-lacking[i])-1) {
+			return true
+		}
+	}
+	return false
 }
 
 // bucketBytes is a pointer.
