@@ -53,7 +53,7 @@ func (s *Settings) notes() (notes []string) {
 		w := &s.Workloads[i]
 		if w.Sample > 0 {
 			notes = append(notes, fmt.Sprintf("workload.%s.count: a sample of %d stands for %d. Memory and the shares of hot keys "+
-				"are those of all; stored keys are extrapolated; expiries and hits of local caches are those of the sample", w.Name, w.Sample, w.Count))
+				"are those of all; stored keys are extrapolated; expiries, misses and hits of local caches are those of the sample", w.Name, w.Sample, w.Count))
 		}
 		// What is lacking at the end may be no more than the pause after the last command.
 		if ends := w.Ends(); ends > 0 && ends < run-run/100 {

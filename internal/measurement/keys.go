@@ -1,6 +1,9 @@
 package measurement
 
 import (
+	"math"
+	"slices"
+
 	"hotslot/result"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/slots"
@@ -30,20 +33,45 @@ func (m *Run) countKeys() {
 	}
 }
 
-// countUnsampled adds the keys that those of a sample stand for.
+// countUnsampled adds the keys that those of a sample stand for. A key that a client has added stands for itself.
 func (m *Run) countUnsampled() {
 	for _, s := range m.cl.Keys.Samples {
-		there, added := 0.0, 0
+		in := make([]float64, slotCount)
 		for key := s.First; key < s.End; key++ {
-			if m.exists(key) {
-				there++
-				all := int(there * (s.Each - 1))
-				m.keysIn[m.cl.Keys.Slots[key]] += all - added
-				added = all
+			in[m.cl.Keys.Slots[key]] += indicator(m.exists(key))
+		}
+		for _, key := range m.cl.Keys.Missing {
+			if s.First <= key && key < s.End {
+				in[m.cl.Keys.Slots[key]] -= indicator(m.exists(key))
 			}
+		}
+		there, added := 0.0, 0
+		for slot, keys := range withoutNoise(in) {
+			there += float64(keys*s.Each) - in[slot]
+			all := int(math.Round(there))
+			m.keysIn[slot] += all - added
+			added = all
 		}
 		m.stored += added
 	}
+}
+
+// withoutNoise returns how many keys of a sample each slot would have without sampling error. Counts vary at random as
+// much as their mean (Poisson), and a thousand times the keys would not. Only the variance beyond that is real.
+func withoutNoise(counts []float64) []float64 {
+	used := slices.DeleteFunc(slices.Clone(counts), func(n float64) bool { return n == 0 })
+	usual, squares := mean(used), 0.0
+	for _, n := range used {
+		squares += float64((n - usual) * (n - usual))
+	}
+	kept := ratio(max(0, squares-sum(used)), squares)
+	even := make([]float64, len(counts))
+	for slot, n := range counts {
+		if n > 0 {
+			even[slot] = usual + float64(kept*(n-usual))
+		}
+	}
+	return even
 }
 
 // exists reports whether the owner of a key's slot has it.
