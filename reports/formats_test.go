@@ -94,3 +94,12 @@ func TestPlotsOfTheFormerResultGo(t *testing.T) {
 type broken struct{}
 
 func (broken) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
+
+// Names of keys and strategies are in the verdict, which CI prints.
+func TestJUnitIsClean(t *testing.T) {
+	r := &result.Result{Strategies: []result.Strategy{{Name: "b\u202ec", Seeds: 1,
+		Diagnosis: result.Diagnosis{Outcome: result.NoProblem, Reference: "b\u202ec"}}}}
+	if said := suite(r).Output; said == "" || strings.Contains(said, "\u202e") {
+		t.Errorf("got %q", said)
+	}
+}

@@ -86,7 +86,7 @@ func suite(r *result.Result) junitSuite {
 		s.Cases = append(s.Cases, junitCase{Class: s.Name, Name: "all runs finish", Error: &junitMessage{partial(r)}})
 	}
 	for _, l := range verdict(r) {
-		s.Output += strings.TrimSpace(l.label+" "+l.text) + "\n"
+		s.Output += strings.TrimSpace(text.Clean(l.label+" "+l.text)) + "\n"
 	}
 	for _, t := range r.Thresholds {
 		c := junitCase{Class: t.Strategy, Name: t.Expr}
@@ -111,7 +111,7 @@ func observed(r *result.Result, t result.Threshold) string {
 		said = strings.TrimSpace("measured " + value(t) + " " + text.UnitOf(t.Unit).Interval(t.Mean()))
 	}
 	if because := why(r, t); because != "" {
-		said += "; " + because
+		said += "; " + text.Clean(because)
 	}
 	return said
 }
