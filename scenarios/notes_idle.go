@@ -1,11 +1,13 @@
 package scenarios
 
 import (
+	"slices"
 	"strings"
 
 	"hotslot/internal/schema"
 	"hotslot/sim/client"
 	"hotslot/sim/gossip"
+	"hotslot/sim/wire"
 )
 
 // idle returns notes on settings that some strategy has changed and none has a use for.
@@ -19,6 +21,10 @@ func (s *Scenario) idle() (notes []string) {
 		{"client.read_from", "cluster.replicas = 1 or more",
 			func(s *Settings) bool { return s.Client.ReadFrom != client.FromPrimary },
 			func(s *Settings) bool { return s.Cluster.Replicas.Most() > 0 }},
+		{"client.cache", "GET in a workload: other reads pass it by",
+			func(s *Settings) bool { return s.Client.Cache.On() }, mayGet},
+		{"origin", "GET in a workload: other reads pass it by",
+			func(s *Settings) bool { return s.Origin.On() }, mayGet},
 		{"proxy.workers", "proxy.pods = 1 or more",
 			func(s *Settings) bool { return s.Proxy.Workers != usual.Proxy.Workers },
 			func(s *Settings) bool { return s.Proxy.Pods > 0 }},
@@ -51,4 +57,15 @@ func (s *Scenario) idle() (notes []string) {
 		}
 	}
 	return notes
+}
+
+// mayGet reports whether a workload may send GET, the only command whose replies are cached. Workloads that do not
+// name their commands may.
+func mayGet(s *Settings) bool {
+	return slices.ContainsFunc(s.Workloads, func(w Workload) bool {
+		return len(w.commands()) == 0 || slices.ContainsFunc(w.commands(), func(name string) bool {
+			c, _ := wire.ParseCommand(name)
+			return c == wire.GET || name == "" && w.Kind != "batch"
+		})
+	})
 }

@@ -114,3 +114,19 @@ func TestInferredLists(t *testing.T) {
 		}
 	}
 }
+
+// Only GET is cached. A strategy with a cache for other reads would look as if caches were no help.
+func TestCacheWithoutGet(t *testing.T) {
+	const head = "client.cache.entries = 10\n[workload.k]\nkeys = \"k:%d\"\ncount = 9\nrate = \"1/s\"\n"
+	for text, notes := range map[string]int{
+		`kind = "keys"`: 0,
+		"kind = \"keys\"\nmix = { get = 0.5, hget = 0.5 }": 0,
+		"kind = \"keys\"\nmix = { hgetall = 1 }":           1,
+		"kind = \"batch\"\ncommand = \"mget\"\nsize = 3":   1,
+	} {
+		s, err := Parse("cache.toml", []byte(head+text), Options{})
+		if err != nil || len(s.Notes()) != notes {
+			t.Errorf("%s: want %d notes: %v", text, notes, err)
+		}
+	}
+}
