@@ -25,7 +25,7 @@ type eventTable struct {
 	After string           `toml:"after" about:"or the name of another event, or a kind of the timeline; see simulate list timeline"`
 	Of    string           `toml:"of" about:"with after = a kind: the event after which such a timeline entry counts"`
 	Delay sim.Distribution `toml:"delay" about:"with after or when: delay of the action, or a distribution"`
-	Every sim.Distribution `toml:"every" about:"interval at which the action is repeated, or a distribution; else it happens once"`
+	Every sim.Distribution `toml:"every" about:"interval at which the action is repeated, or a distribution; without at, the first time is after one interval"`
 	Times int              `toml:"times" range:"1 to 10000" about:"with every: how often it happens; else until the run ends"`
 	Do    string           `toml:"do" about:"the action; see simulate list actions"`
 
@@ -163,6 +163,8 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 	switch {
 	case t.At == "never": // a strategy may say so of an event that has an after
 		return fault.When{At: sim.Never}
+	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"): // as bursts do
+		return fault.When{At: sim.Time(t.Every.Mean())}
 	case given == 0:
 		b.refuse(isTable(v) && !v.has("at") && !v.has("after") && !v.has("when"), v,
 			`at is missing. Write one such as at = "5s"`)
