@@ -35,12 +35,15 @@ func (o *Origin) ExpireAt(seed uint64, keys int) []sim.Time {
 		return ends
 	}
 	written, lifetimes := sim.NewStream(seed, "origin/written"), sim.NewStream(seed, "origin/lifetime")
+	underway := o.TTL.Underway()
 	for key := range ends {
 		switch {
 		case o.TTL.IsZero():
 			ends[key] = sim.Never
 		case o.FilledOver == 0:
-			ends[key] = sim.Time(below(written.At(uint64(key)), Lifetime(o.TTL, o.Jitter, lifetimes.At(uint64(key)))))
+			draw := lifetimes.At(uint64(key))
+			ttl := Lifetime(sim.Constant(underway(sim.Mix(draw))), o.Jitter, draw)
+			ends[key] = sim.Time(below(written.At(uint64(key)), ttl))
 		default:
 			ends[key] = sim.Time(below(written.At(uint64(key)), o.FilledOver)).Add(
 				Lifetime(o.TTL, o.Jitter, lifetimes.At(uint64(key))))
