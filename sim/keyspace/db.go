@@ -110,6 +110,8 @@ type DB struct {
 	Memory  Memory   // its own settings, which CONFIG SET changes
 	Expires *Expires // nil: no key has a TTL
 
+	ListSizes ListSizes // as the node has them; see RevertLists
+
 	keys     KeySet
 	used     *usedMemory // nil where memory has no limit
 	lfu      *lfu        // nil where the policy is another one

@@ -1,7 +1,9 @@
 package keyspace
 
 import (
+	"maps"
 	"math"
+	"slices"
 
 	"hotslot/sim"
 	"hotslot/sim/slots"
@@ -13,7 +15,35 @@ import (
 // listTotals is what there is in all lists.
 type listTotals struct {
 	elements int64
-	longest  uint32 // the most that any list has had
+	longest  uint32    // the most that any list has had
+	first    ListSizes // when the run began
+}
+
+// A ListSize is how many elements a list has, and how many bytes they have together.
+type ListSize struct{ Elements, Bytes uint32 }
+
+// ListSizes are those of the lists that have changed in a run.
+type ListSizes map[wire.Key]ListSize
+
+// SetListSize notes the size of a list as the node itself has it: by its own command, or by the replication stream.
+func (db *DB) SetListSize(key wire.Key, size ListSize) {
+	if db.ListSizes == nil {
+		db.ListSizes = ListSizes{}
+	}
+	db.ListSizes[key] = size
+}
+
+// RevertLists gives a promoted replica's lists the sizes that it knows: pushes and pops that it has missed are lost.
+func (db *DB) RevertLists() {
+	for _, key := range slices.Sorted(maps.Keys(db.lists.first)) {
+		size, changed := db.ListSizes[key]
+		if !changed {
+			size = db.lists.first[key]
+		}
+		if db.Has(db.SlotOf(key), key) {
+			db.resize(key, size.Elements, size.Bytes)
+		}
+	}
 }
 
 // IsList reports whether a key's value is a list.
@@ -56,6 +86,9 @@ func (db *DB) pop(key wire.Key) Change {
 // resize sets how many elements a list has, and of how many bytes in all.
 func (db *DB) resize(key wire.Key, elements, bytes uint32) {
 	l := db.lists
+	if _, changed := l.first[key]; !changed {
+		l.first[key] = ListSize{db.Elements[key], db.Values[key]}
+	}
 	l.elements += int64(elements) - int64(db.Elements[key])
 	l.longest = max(l.longest, elements)
 	db.Elements[key], db.Values[key] = elements, bytes
@@ -68,7 +101,7 @@ func (db *DB) resize(key wire.Key, elements, bytes uint32) {
 
 // countLists returns what there is in all lists when a run begins.
 func (k *Keys) countLists() *listTotals {
-	l := new(listTotals)
+	l := &listTotals{first: ListSizes{}}
 	for key, elements := range k.Elements {
 		if k.IsList(wire.Key(key)) {
 			l.elements += int64(elements)

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -20,6 +21,7 @@ type child struct {
 	next    sim.Time          // when the next piece is written
 	keys    keyspace.KeySet   // in the snapshot
 	expires *keyspace.Expires // and when they expire
+	lists   keyspace.ListSizes
 	export  *migration.Export // that it is for; nil where it is for replicas
 	moving  []wire.OpenSlot
 	serial  uint32 // how many children there have been
@@ -42,7 +44,8 @@ func (c *child) kill() {
 // forkForReplicas starts a child that writes a snapshot of what the node has now.
 func (mb *member) forkForReplicas(at sim.Time) sim.Time {
 	c, bytes := &mb.child, mb.snapshotBytes()
-	*c = child{active: true, done: sim.Never, serial: c.serial + 1, expires: mb.db.Expires.Clone()}
+	*c = child{active: true, done: sim.Never, serial: c.serial + 1, expires: mb.db.Expires.Clone(),
+		lists: maps.Clone(mb.db.ListSizes)}
 	if mb.db.Index != nil {
 		c.keys = mb.db.Snapshot()
 		if mb.control.state != nil {

@@ -102,8 +102,13 @@ func (mb *member) rename(at sim.Time, m *wire.Message) {
 	mb.noteKey(keys[1].Key, renamed)
 }
 
-// noteKey tells the replicas that a key is there now, or not any more.
+// noteKey tells the replicas that a key is there now, or not any more, and how long it is if it is a list.
 func (mb *member) noteKey(key wire.Key, c keyspace.Change) {
+	if mb.db.IsList(key) {
+		size := [2]uint32{mb.db.Elements[key], mb.db.Values[key]}
+		mb.db.SetListSize(key, keyspace.ListSize{Elements: size[0], Bytes: size[1]})
+		mb.repl.Note(replication.Effect{Kind: replication.ListResized, Key: key, Size: size})
+	}
 	switch c {
 	case keyspace.Added:
 		mb.repl.Note(replication.Effect{Kind: replication.KeyAdded, Key: key})

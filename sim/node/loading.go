@@ -75,7 +75,7 @@ func (mb *member) loaded(at sim.Time) {
 		mb.happened(at, wire.EventLoaded, mb.loading.total)
 	} else {
 		from := mb.repl.Adopt()
-		mb.db.Expires = mb.fullSync.expires
+		mb.db.Expires, mb.db.ListSizes = mb.fullSync.expires, mb.fullSync.lists
 		if mb.otherBytes = mb.loading.total; mb.db.Index != nil {
 			mb.otherBytes = mb.fullSync.otherBytes
 			mb.adoptSnapshot(at, mb.fullSync)

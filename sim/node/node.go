@@ -122,6 +122,7 @@ type common struct {
 type snapshot struct {
 	keys       keyspace.KeySet
 	expires    *keyspace.Expires
+	lists      keyspace.ListSizes
 	moving     []wire.OpenSlot
 	otherBytes int64 // its bytes that are no keys
 }

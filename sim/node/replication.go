@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"time"
 
@@ -98,8 +99,8 @@ func (nw *networking) disconnected(at sim.Time, c *replication.Closed) {
 func (mb *member) replicationEvent(e wire.Event) {
 	switch e.Kind {
 	case wire.EventFullResync:
-		mb.common.nodes[e.Node].fullSync = snapshot{mb.child.keys.Clone(), mb.child.expires.Clone(), mb.child.moving,
-			mb.otherBytes}
+		mb.common.nodes[e.Node].fullSync = snapshot{mb.child.keys.Clone(), mb.child.expires.Clone(),
+			maps.Clone(mb.child.lists), mb.child.moving, mb.otherBytes}
 		mb.Observer.Snapshot(sim.ActorID(e.Node), mb.id)
 	case wire.EventPartialResync:
 		mb.Observer.Resynced(e.At, mb.id, sim.ActorID(e.About))
@@ -245,6 +246,7 @@ func (mb *member) promote(at sim.Time) {
 	mb.shard = slots.Owner(mb.id)
 	mb.carryOutReplication(at)
 	mb.common.superseded = true
+	mb.db.RevertLists()
 	mb.db.RebuildMemory()
 	mb.Observer.Promoted(at, mb.id)
 }
@@ -326,6 +328,8 @@ func (mb *member) takeEffect(at sim.Time, e replication.Effect) {
 		mb.db.Put(e.Key, e.Kind == replication.KeyAdded)
 	case replication.KeyExpires, replication.LockExpires:
 		mb.applyExpire(at, e)
+	case replication.ListResized:
+		mb.db.SetListSize(e.Key, keyspace.ListSize{Elements: e.Size[0], Bytes: e.Size[1]})
 	case replication.SlotSet:
 		now := mb.Sched.Now()
 		mb.control.state.SetSlot(now, mb.setSlotOf(e), mb.facts(now), &mb.Env.Out)

@@ -15,6 +15,7 @@ type Effect struct {
 	Slot   slots.Slot
 	Key    wire.Key        // but of SlotSet
 	End    sim.Time        // KeyExpires, LockExpires: as the command says it, an instant or a length
+	Size   [2]uint32       // ListResized: elements and bytes
 	Action wire.SlotAction // SlotSet
 	Node   slots.Owner     // SlotSet
 	offset uint64          // of the stream after the command
@@ -29,6 +30,7 @@ const (
 	KeyRemoved                    // DEL, by clients or by the node
 	KeyExpires                    // SETEX, EXPIRE, or a write that ends a TTL
 	LockExpires                   // SET with NX and PX, or DEL of a lock
+	ListResized                   // LPUSH, LPOP, or any other write to a list
 	SlotSet                       // CLUSTER SETSLOT, in versions that replicate it
 )
 
