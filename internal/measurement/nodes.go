@@ -116,6 +116,14 @@ func (m *Run) nodeShare(i int) float64 {
 	return ratio(float64(hot.commands), max(float64(hot.commands), m.commandsOf(i)))
 }
 
+// ownerShare is nodeShare for the time in which the node owned the key's slot: a key that moves is as hot as before.
+func (m *Run) ownerShare(i int) float64 {
+	if hot := &m.hot.onNode[i]; hot.among > 0 {
+		return min(1, float64(hot.commands)/float64(hot.among))
+	}
+	return m.nodeShare(i)
+}
+
 // slotShare returns the largest share of a slot in the commands, or in their execution time.
 func (m *Run) slotShare(of func(*node.SlotUsage) float64) float64 {
 	most, all := 0.0, m.totals()

@@ -278,6 +278,7 @@ type hottest struct {
 type hotKey struct {
 	key      wire.Key
 	commands uint64 // on it; 0: there is no such key
+	among    uint64 // commands of the node while it owned the key's slot; 0: all
 }
 
 // commands returns how many commands primaries executed for a key.
@@ -307,11 +308,15 @@ func (m *Run) findHottest() hottest {
 		node slots.Owner
 		key  wire.Key
 	}
-	had := map[tenure]uint64{} // a node may have had a slot several times
+	had, among := map[tenure]uint64{}, map[tenure]uint64{} // a node may have had a slot several times
 	for _, t := range m.tenures {
 		is := tenure{t.Node, t.Key}
 		had[is] += t.OfKey
-		h.onNode[t.Node].add(t.Key, had[is])
+		among[is] += t.OfNode
+		hot := &h.onNode[t.Node]
+		if hot.add(t.Key, had[is]); hot.key == t.Key {
+			hot.among = among[is]
+		}
 	}
 	m.addReplicaReads(h.onNode)
 	h.slots = m.usedSlots()

@@ -15,6 +15,7 @@ type Tenure struct {
 	Commands uint64   // on any node
 	Key      wire.Key // with the most commands of primaries, …
 	OfKey    uint64   // … and how many that were
+	OfNode   uint64   // commands of the node meanwhile, for any slot
 }
 
 // tenures follow slots from owner to owner. As long as none changes its owner nothing is kept, since the counts of the
@@ -25,6 +26,7 @@ type tenures struct {
 	keys   *keyspace.Index // nil as long as no slot has changed its owner
 	before []uint32        // by key: its commands when its slot changed owner last
 	ofSlot []uint64        // by slot: likewise
+	ofNode []uint64        // by slot: those of its new owner
 }
 
 // ownerChanged looks for the new owner of slots, who says so first. Commands on keys that were migrated earlier (ASK)
@@ -52,6 +54,7 @@ func (c *Checker) newTenures(first, last int, node slots.Owner) {
 		if t.keys == nil {
 			t.keys = keyspace.NewIndex(c.Keys.Slots, c.Keys.Values, nil) // the nodes' one must stay unsorted
 			t.before, t.ofSlot = make([]uint32, len(c.Keys.Slots)), make([]uint64, slots.Count)
+			t.ofNode = make([]uint64, slots.Count)
 		}
 		c.Meter.Settle()
 		if one := c.tenure(slots.Slot(slot)); one.Commands > 0 {
@@ -61,7 +64,7 @@ func (c *Checker) newTenures(first, last int, node slots.Owner) {
 			t.before[key] = uint32(c.Meter.KeyCommands.Of(key))
 		}
 		t.ofSlot[slot] = c.Meter.Slots[slot].Commands
-		t.owner[slot] = node
+		t.owner[slot], t.ofNode[slot] = node, c.Nodes[node].Usage().Commands
 	}
 }
 
@@ -69,6 +72,9 @@ func (c *Checker) newTenures(first, last int, node slots.Owner) {
 func (c *Checker) tenure(slot slots.Slot) Tenure {
 	t := &c.tenures
 	one := Tenure{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots[slot].Commands - t.ofSlot[slot]}
+	if one.Node != slots.None {
+		one.OfNode = c.Nodes[one.Node].Usage().Commands - t.ofNode[slot]
+	}
 	for _, key := range t.keys.In(slot) {
 		if n := uint64(uint32(c.Meter.KeyCommands.Of(key)) - t.before[key]); n > one.OfKey {
 			one.Key, one.OfKey = key, n
