@@ -81,6 +81,7 @@ func (n *Node) end(now sim.Time, shutdown int64) {
 	}
 	n.happened(now, wire.EventKill, shutdown)
 	n.stopsWork(now)
+	n.tracker.hangUp(&n.host, now)
 	n.process.mode = dead
 	n.forgetAll(now)
 	n.Net.Died(now, n.id)
@@ -145,7 +146,7 @@ func (n *Node) Restart(now sim.Time, keepData bool) {
 
 // loadDataFromDisk loads what the process had, or nothing.
 func (n *Node) loadDataFromDisk(now sim.Time, keepData, crashed bool) {
-	n.tracker.forget()
+	n.tracker.hangUp(&n.host, now) // a host that is back resets the connections
 	n.repl.Restart(now, keepData, crashed)
 	if !keepData {
 		n.otherBytes = 0

@@ -229,6 +229,7 @@ func (mb *member) follow(at sim.Time, primary slots.Owner) sim.Time {
 	if wasPrimary {
 		at = mb.carryOutMigration(mb.atomic.Cancel(at, wire.RoleChange))
 		mb.unblockAll()
+		mb.tracker.invalidateAll()
 	}
 	if mb.loading.active {
 		return at

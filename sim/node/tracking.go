@@ -14,7 +14,7 @@ import (
 // those clients an invalidation, each once, and forgets them. With BCAST it remembers nothing and sends every write
 // to all of them.
 //
-// It leaves out reads from replicas (scenarios do not allow them), keys that move away, and connections that break.
+// It leaves out reads from replicas (scenarios do not allow them), and connections that break while the process lives.
 type Tracking struct {
 	Broadcast bool
 	KeysMax   int // tracking-table-max-keys: above it a random key is forgotten, and its clients told
@@ -39,6 +39,7 @@ type tracker struct {
 	pairs  sim.Slab[pair]     // pair 0 is none
 	push   []push
 	sent   uint64
+	closed uint64     // copies that clients have dropped with their connection
 	random sim.Stream // of the keys that are forgotten
 	drawn  uint64
 }
@@ -116,16 +117,34 @@ func (t *tracker) wrote(key wire.Key) {
 	t.keys.Remove(key)
 }
 
-// forget empties the table: the process has no clients any more.
-func (t *tracker) forget() {
+// invalidateAll queues an invalidation of each key in the table. A primary that becomes a replica does so with the next
+// write on the stream, or when a full resync flushes its keys (trackingInvalidateKeysOnFlush).
+func (t *tracker) invalidateAll() {
+	for t != nil && t.keys.Len() > 0 {
+		t.wrote(t.keys.Draw(0))
+	}
+}
+
+// hangUp empties the table: the process has no clients any more. They drop what they have read on a closed connection,
+// since nobody would invalidate it.
+func (t *tracker) hangUp(h *host, at sim.Time) {
 	if t == nil {
 		return
 	}
-	t.push = t.push[:0]
-	for t.keys.Len() > 0 {
-		t.wrote(t.keys.Draw(0))
+	t.invalidateAll()
+	for _, p := range t.push {
+		t.closed++
+		t.post(h, at, p, 0)
 	}
 	t.push = t.push[:0]
+}
+
+// post sends an invalidation.
+func (t *tracker) post(h *host, at sim.Time, p push, bytes int64) {
+	ref, m := h.Sched.New()
+	*m = wire.Message{ID: wire.NewOpID(pushLoad, uint64(h.id)<<28|(t.sent+t.closed)&(1<<28-1)), Kind: wire.Reply,
+		Command: wire.INVALIDATE, Process: p.process, Key: p.key, Next: ref, Sent: at}
+	h.Net.ToClient(at, h.id, ref, m, bytes)
 }
 
 // send writes the invalidations, in one write for each client, when the replies have been written.
@@ -141,13 +160,9 @@ func (t *tracker) send(h *host, at sim.Time) sim.Time {
 		}
 		at = at.Add(h.Costs.writing(int64(last-first)*wire.InvalidationBytes) + time.Duration(last-first)*pushCost)
 		for ; first < last && at <= h.process.killAt; first++ {
-			p := t.push[first]
 			t.sent++
-			ref, m := h.Sched.New()
-			*m = wire.Message{ID: wire.NewOpID(pushLoad, uint64(h.id)<<28|t.sent&(1<<28-1)), Kind: wire.Reply,
-				Command: wire.INVALIDATE, Process: p.process, Key: p.key, Next: ref, Sent: at}
 			h.usage.sent(at, wire.InvalidationBytes, 0)
-			h.Net.ToClient(at, h.id, ref, m, wire.InvalidationBytes)
+			t.post(h, at, t.push[first], wire.InvalidationBytes)
 		}
 		first = last
 	}
