@@ -26,8 +26,9 @@ type cure struct {
 
 // What limits a node, in groups of bottlenecks.
 var (
-	oneKey   = []result.BottleneckKind{result.ByKey, result.BySlot}
-	busyCPU  = []result.BottleneckKind{result.ByKey, result.BySlot, result.ByNode, result.ByAllNodes, result.ByBurst}
+	oneKey  = []result.BottleneckKind{result.ByKey, result.BySlot}
+	busyCPU = []result.BottleneckKind{result.ByKey, result.BySlot, result.ByNode, result.ByAllNodes,
+		result.ByBurst, result.ByCores}
 	anyNode  = append([]result.BottleneckKind{result.ByCommand, result.ByNetwork, result.ByMemory}, busyCPU...)
 	longWork = []result.BottleneckKind{result.ByCommand, result.ByBlocking}
 	forks    = []result.BottleneckKind{result.ByFork}

@@ -62,8 +62,12 @@ func busiest(s *result.Strategy) (b result.Bottleneck, node *result.Node) {
 			b.Kind, b.Node, b.Use, node = kind, id, use, nil
 		}
 	}
+	threads := b.Use >= saturated // then more cores would not help
 	for _, n := range s.Nodes {
 		consider(result.ByNetwork, n.ID, n.NIC)
+		if !threads && n.Cores >= saturated {
+			consider(result.ByCores, n.ID, n.Cores)
+		}
 	}
 	consider(result.ByProxy, "", s.Proxy.UtilizationMax)
 	consider(result.ByClient, "", s.Client.Utilization)

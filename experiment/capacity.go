@@ -417,7 +417,7 @@ func busiest(s *result.Strategy) result.Node {
 func busiestUse(s *result.Strategy) float64 {
 	use := max(s.Client.Utilization, s.Proxy.UtilizationMax)
 	for _, n := range s.Nodes {
-		use = max(use, n.Utilization, n.NIC)
+		use = max(use, n.Utilization, n.NIC, n.Cores)
 	}
 	return use
 }

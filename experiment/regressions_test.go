@@ -67,3 +67,22 @@ rate = "5k/s"
 		}
 	}
 }
+
+// Eight threads on two cores are idle most of the time, and yet nothing more can be served.
+func TestSharedCoresAreTheBottleneck(t *testing.T) {
+	s := run(t, parse(t, `
+title    = "x"
+duration = "100ms"
+warmup   = "0s"
+cluster  = { kind = "ignite", cores = 2 }
+node     = { costs = "round-100k" }
+[workload.reads]
+kind  = "keys"
+keys  = "k:%d"
+count = 10_000
+rate  = "900k/s"
+`), Options{}).Strategies[0]
+	if b := s.Diagnosis.Bottleneck; b.Kind != result.ByCores || b.Use < 0.95 {
+		t.Errorf("got %+v", b)
+	}
+}

@@ -121,6 +121,8 @@ func struck(b *result.Bottleneck) string {
 func resource(b *result.Bottleneck) string {
 	use := text.Percent(b.Use)
 	switch b.Kind {
+	case result.ByCores:
+		return fmt.Sprintf("the cores that %s shares with others on its machine are at %s", b.Node, use)
 	case result.ByNetwork:
 		return fmt.Sprintf("the network card of %s is at %s", b.Node, use)
 	case result.ByClient:

@@ -105,6 +105,7 @@ const (
 	ByFork       BottleneckKind = "fork"       // of a snapshot, which blocks all commands
 	ByDisk       BottleneckKind = "disk"       // the thread waits until a file is synced, and takes no CPU
 
+	ByCores       BottleneckKind = "cores"       // the cores of a machine that several nodes share
 	ByNetwork     BottleneckKind = "network"     // the network card of a node
 	ByClient      BottleneckKind = "client"      // the CPU of the clients
 	ByConnections BottleneckKind = "connections" // operations wait for a connection of a pool

@@ -198,7 +198,8 @@ type Node struct {
 	QueueMean   float64   `json:"queue_mean"` // requests waiting or in service
 	BytesIn     float64   `json:"bytes_in_per_s"`
 	BytesOut    float64   `json:"bytes_out_per_s"`
-	NIC         float64   `json:"nic_utilization"` // of the busier direction; 0 without a limit
+	NIC         float64   `json:"nic_utilization"`            // of the busier direction; 0 without a limit
+	Cores       float64   `json:"cores_utilization,omitzero"` // of its machine, if it has a limited number
 	HottestKey  string    `json:"hottest_key"`
 	KeyShare    float64   `json:"hottest_key_share"`                    // of the node's commands
 	CPU         []float64 `json:"load"`                                 // utilization by bucket of Series

@@ -39,6 +39,22 @@ func (m *Run) usage(i int) *node.Usage { return m.cl.Nodes[i].Usage() }
 // utilization returns the CPU of a node's main thread.
 func (m *Run) utilization(i int) float64 { return m.usage(i).Busy.Seconds() / m.duration() }
 
+// cores returns for each node the utilization of its machine's cores; 0 if every process has a core of its own.
+func (m *Run) cores() []float64 {
+	shared := m.cl.Nodes[0].Shared
+	if shared.Cores == nil {
+		return make([]float64, len(m.cl.Nodes))
+	}
+	used := make([]time.Duration, len(shared.Cores))
+	for i := range m.cl.Nodes {
+		used[shared.MachineOf[i]] += max(0, m.usage(i).Busy-m.usage(i).OffCore)
+	}
+	return m.nodes(func(i int) float64 {
+		machine := shared.MachineOf[i]
+		return min(1, used[machine].Seconds()/m.duration()/float64(len(shared.Cores[machine])))
+	})
+}
+
 // nic returns the utilization of a node's network card, in the busier direction.
 func (m *Run) nic(i int) float64 {
 	out, in := m.cl.Net.Busy(m.cl.Nodes[i].ID())

@@ -250,7 +250,7 @@ func (m *Run) clientsGiveUp() bool {
 			return true
 		}
 	}
-	return max(largest(m.proxyWorkers()), m.clientUtilization()) >= always
+	return max(largest(m.proxyWorkers()), m.clientUtilization(), largest(m.cores())) >= always
 }
 
 // poolsRunOut reports whether at least 0.5% of the operations find no connection in each of the last three quarters

@@ -154,14 +154,14 @@ func errorKinds(g *group) map[string]float64 {
 
 func (m *Run) perNode() []result.Node {
 	var nodes []result.Node
-	background := m.background()
+	background, cores := m.background(), m.cores()
 	for i := range m.cl.Nodes {
 		l := m.usage(i)
 		n := result.Node{
 			ID: m.cl.NodeName(i), Role: m.role(i), Utilization: m.utilization(i),
 			Commands: m.commandsOf(i) / m.duration(), QueueMean: l.Stay.Seconds() / m.duration(),
 			BytesIn: float64(l.BytesIn) / m.duration(), BytesOut: m.bytesOut(i) / m.duration(), NIC: m.nic(i),
-			Memory: m.memory(i), Calls: m.calls(i), Background: background[i],
+			Cores: cores[i], Memory: m.memory(i), Calls: m.calls(i), Background: background[i],
 			Unnoticed: m.unnoticed(i, background[i]), CPU: m.shares(l.Series),
 		}
 		if m.nodeShare(i) > 0 {

@@ -242,6 +242,7 @@ func (s *server) sleep(at sim.Time, core *sim.Time) {
 		s.pollFrom(at)
 	}
 	if core != nil {
+		s.usage.waited(at, s.cycle.offCore)
 		*core, s.cycle.offCore = at.Add(-s.cycle.offCore), 0
 	}
 }

@@ -104,6 +104,7 @@ type Usage struct {
 	BytesIn  int64           // read, requests and replication stream
 	BytesOut int64           // written
 	Busy     time.Duration   // the thread was not asleep
+	OffCore  time.Duration   // part of Busy in which it left a shared core to others
 	Helped   time.Duration   // that I/O threads were busy, together
 	Stay     time.Duration   // sum over replies, from the request's arrival until they left
 	Series   []time.Duration // Busy, by bucket from the start of the run
@@ -251,6 +252,11 @@ func (t *Meter) Settle() {
 // helped adds the time that an I/O thread worked.
 func (l *Usage) helped(from, to sim.Time) {
 	l.Helped += max(0, min(to, l.meter.To).Sub(max(from, l.meter.From)))
+}
+
+// waited adds the part of a cycle that ends at an instant in which the thread needed no core.
+func (l *Usage) waited(to sim.Time, offCore time.Duration) {
+	l.OffCore += max(0, min(to, l.meter.To).Sub(max(to.Add(-offCore), l.meter.From)))
 }
 
 // busy adds a cycle.
