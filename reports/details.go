@@ -94,7 +94,11 @@ func misplaced(r *result.Result) section {
 			}
 		}
 		for _, u := range s.Uncovered {
-			all.add(s.Name, fmt.Sprintf("slots %s are not served since %s", u.Slots, text.Micros.Short(u.Since*1e6)))
+			which := "slots " + u.Slots + " are"
+			if u.Count == 1 {
+				which = "slot " + u.Slots + " is"
+			}
+			all.add(s.Name, fmt.Sprintf("%s not served since %s", which, text.Micros.Short(u.Since*1e6)))
 		}
 		for _, a := range s.MisplacedKeys {
 			where := map[string]string{"missing": "lost", "doubled": "on two primaries"}[string(a.Where)]

@@ -103,3 +103,11 @@ func TestJUnitIsClean(t *testing.T) {
 		t.Errorf("got %q", said)
 	}
 }
+
+func TestOneSlotIsNotServed(t *testing.T) {
+	r := &result.Result{Strategies: []result.Strategy{{Name: "a", Uncovered: []result.Uncovered{{Slots: "7", Count: 1}}}}}
+	var b strings.Builder
+	if err := Text(&b, r, Style{Details: true}); err != nil || !strings.Contains(b.String(), "slot 7 is not served") {
+		t.Errorf("%v, wrote %q", err, b.String())
+	}
+}
