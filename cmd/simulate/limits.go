@@ -142,7 +142,32 @@ func memoryOfMachine() int64 {
 		bytes, _ := strconv.ParseInt(strings.TrimSpace(string(limit)), 10, 64) // "max" is none
 		note(bytes)
 	}
+	note(memoryOfProcess())
 	return least / 5 * 4
+}
+
+// memoryOfProcess returns how much memory the process may use under ulimit -v and -d; 0 if they set no limit. Beyond
+// them Go ends with the exit status of bad usage.
+func memoryOfProcess() int64 {
+	limits, _ := os.ReadFile("/proc/self/limits")
+	status, _ := os.ReadFile("/proc/self/status")
+	return roomUnder(string(limits), string(status))
+}
+
+// roomUnder returns half of what is left under the limits of a process, since a list that grows is there twice.
+func roomUnder(limits, status string) (least int64) {
+	after := func(text, name string) (n int64) { // "unlimited" is 0
+		_, rest, _ := strings.Cut(text, name)
+		fmt.Sscan(rest, &n)
+		return n
+	}
+	for _, names := range [][2]string{{"Max address space", "VmSize:"}, {"Max data size", "VmData:"}} {
+		limit := after(limits, names[0])
+		if room := max(1<<20, (limit-after(status, names[1])<<10)/2); limit > 0 && (least == 0 || room < least) {
+			least = room
+		}
+	}
+	return least
 }
 
 // limitOptions are the flags that limit what a scenario may take.
