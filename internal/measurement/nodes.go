@@ -39,6 +39,22 @@ func (m *Run) usage(i int) *node.Usage { return m.cl.Nodes[i].Usage() }
 // utilization returns the CPU of a node's main thread.
 func (m *Run) utilization(i int) float64 { return m.usage(i).Busy.Seconds() / m.duration() }
 
+// cores returns for each node the utilization of its machine's cores; 0 if every process has a core of its own.
+func (m *Run) cores() []float64 {
+	shared := m.cl.Nodes[0].Shared
+	if shared.Cores == nil {
+		return make([]float64, len(m.cl.Nodes))
+	}
+	used := make([]time.Duration, len(shared.Cores))
+	for i := range m.cl.Nodes {
+		used[shared.MachineOf[i]] += max(0, m.usage(i).Busy-m.usage(i).OffCore)
+	}
+	return m.nodes(func(i int) float64 {
+		machine := shared.MachineOf[i]
+		return min(1, used[machine].Seconds()/m.duration()/float64(len(shared.Cores[machine])))
+	})
+}
+
 // nic returns the utilization of a node's network card, in the busier direction.
 func (m *Run) nic(i int) float64 {
 	out, in := m.cl.Net.Busy(m.cl.Nodes[i].ID())
@@ -47,11 +63,22 @@ func (m *Run) nic(i int) float64 {
 
 // bytesOut returns the bytes that a node sent. With a limited network card they may differ from what its thread wrote.
 func (m *Run) bytesOut(i int) float64 {
-	if bandwidth := m.cl.Config.Network.NodeBandwidth; bandwidth > 0 {
-		out, _ := m.cl.Net.Busy(m.cl.Nodes[i].ID())
-		return out.Seconds() * float64(bandwidth)
+	bandwidth, id, written := m.cl.Config.Network.NodeBandwidth, m.cl.Nodes[i].ID(), float64(m.usage(i).BytesOut)
+	if bandwidth == 0 {
+		return written
 	}
-	return float64(m.usage(i).BytesOut)
+	out, _ := m.cl.Net.Busy(id)
+	sent := out.Seconds() * float64(bandwidth)
+	if !m.cl.Shape.By.IsGrid() {
+		return sent
+	}
+	together := 0.0 // threads of a member have their part of what its card has sent
+	for _, n := range m.cl.Nodes {
+		if m.cl.Net.SameCard(id, n.ID()) {
+			together += float64(n.Usage().BytesOut)
+		}
+	}
+	return sent * ratio(written, together)
 }
 
 // nodes returns a quantity of each node.
@@ -103,6 +130,14 @@ func (m *Run) nodeShare(i int) float64 {
 	hot := &m.hot.onNode[i]
 	// While its slot changes hands, some commands on a key are executed by the next owner already.
 	return ratio(float64(hot.commands), max(float64(hot.commands), m.commandsOf(i)))
+}
+
+// ownerShare is nodeShare for the time in which the node owned the key's slot: a key that moves is as hot as before.
+func (m *Run) ownerShare(i int) float64 {
+	if hot := &m.hot.onNode[i]; hot.among > 0 {
+		return min(1, float64(hot.commands)/float64(hot.among))
+	}
+	return m.nodeShare(i)
 }
 
 // slotShare returns the largest share of a slot in the commands, or in their execution time.

@@ -212,7 +212,7 @@ func (m *Run) growing(looks []int, added uint64) int {
 // overloaded reports whether latency or a queue of writes keeps growing until the run ends, or would if clients did not
 // give up.
 func (m *Run) overloaded() bool {
-	return m.all.overloaded() || m.growingQueue() > 0 || m.clientsGiveUp() || m.dead()
+	return m.all.overloaded() || m.growingQueue() > 0 || m.clientsGiveUp() || m.poolsRunOut() || m.dead()
 }
 
 // dead reports whether the load is not carried where latencies cannot tell: in the last quarter of the run nothing
@@ -225,12 +225,15 @@ func (m *Run) dead() bool {
 }
 
 // clientsGiveUp reports whether, in the last quarter of the run, at least 0.5% of the operations end because clients do
-// not wait any longer, while something that they wait for is always in use.
+// not wait any longer or are refused, while something that they wait for is always in use.
 func (m *Run) clientsGiveUp() bool {
 	const always = 0.99
 	last := quarter(m.cl.Span.From, m.cl.Span.To.Sub(m.cl.Span.From), 3)
 	given := m.all.failedIn(last, m.cl.Span.To, wire.Timeout.String()) +
 		m.all.failedIn(last, m.cl.Span.To, wire.Exhausted.String())
+	if largest(m.nodes(m.rejected)) > 0 {
+		given += m.all.failedIn(last, m.cl.Span.To, wire.Connection.String())
+	}
 	if given == 0 || given*200 < m.all.due(last, m.cl.Span.To) {
 		return false
 	}
@@ -247,7 +250,21 @@ func (m *Run) clientsGiveUp() bool {
 			return true
 		}
 	}
-	return max(largest(m.proxyWorkers()), m.clientUtilization()) >= always
+	return max(largest(m.proxyWorkers()), m.clientUtilization(), largest(m.cores())) >= always
+}
+
+// poolsRunOut reports whether at least 0.5% of the operations find no connection in each of the last three quarters
+// of a run without an outage. A small pool leaves its node idle between requests.
+func (m *Run) poolsRunOut() bool {
+	from, length := m.cl.Span.From, m.cl.Span.To.Sub(m.cl.Span.From)
+	for i := time.Duration(1); i < 4; i++ {
+		begin, end := quarter(from, length, i), quarter(from, length, i+1)
+		failed := m.all.failedIn(begin, end, wire.Exhausted.String())
+		if failed == 0 || failed*200 < m.all.due(begin, end) {
+			return false
+		}
+	}
+	return m.cl.Outage.Slots == 0
 }
 
 // Hottest keys and slots are those with the most commands.
@@ -261,6 +278,7 @@ type hottest struct {
 type hotKey struct {
 	key      wire.Key
 	commands uint64 // on it; 0: there is no such key
+	among    uint64 // commands of the node while it owned the key's slot; 0: all
 }
 
 // commands returns how many commands primaries executed for a key.
@@ -294,14 +312,46 @@ func (m *Run) findHottest() hottest {
 		node slots.Owner
 		key  wire.Key
 	}
-	had := map[tenure]uint64{} // a node may have had a slot several times
+	had, among := map[tenure]uint64{}, map[tenure]uint64{} // a node may have had a slot several times
 	for _, t := range m.tenures {
 		is := tenure{t.Node, t.Key}
 		had[is] += t.OfKey
-		h.onNode[t.Node].add(t.Key, had[is])
+		among[is] += t.OfNode
+		hot := &h.onNode[t.Node]
+		if hot.add(t.Key, had[is]); hot.key == t.Key {
+			hot.among = among[is]
+		}
 	}
+	m.addReplicaReads(h.onNode)
 	h.slots = m.usedSlots()
 	return h
+}
+
+// addReplicaReads finds the hottest key of each replica that serves reads. They are counted for the replicas of a
+// shard together, and each has its part.
+func (m *Run) addReplicaReads(onNode []hotKey) {
+	reads := m.cl.Meter.ReplicaReads
+	if reads == nil {
+		return
+	}
+	hot, all := make([]hotKey, len(onNode)), make([]uint64, len(onNode)) // by the primary of the shard
+	for key, n := range reads.Used() {
+		if owner := m.owners.last[m.cl.Keys.SlotOf(key)]; owner != slots.None {
+			hot[owner].add(key, n)
+		}
+	}
+	var replicas []int
+	for i, n := range m.cl.Nodes {
+		if of := n.PrimaryOf(); !m.owners.primary[i] && of != slots.None {
+			replicas = append(replicas, i)
+			all[of] += m.keyed(i, false)
+		}
+	}
+	for _, i := range replicas {
+		of := m.cl.Nodes[i].PrimaryOf()
+		part := ratio(float64(m.keyed(i, false)), float64(all[of]))
+		onNode[i].add(hot[of].key, uint64(part*float64(hot[of].commands)))
+	}
 }
 
 // add notes how many commands there were on a key.

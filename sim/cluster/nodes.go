@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/binary"
 	"fmt"
+	"math"
 
 	"hotslot/sim"
 	"hotslot/sim/cache"
@@ -27,7 +28,7 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 	shared.Keys = &keyspace.Keys{Dataset: c.Keys, Costs: &c.Costs.Costs, Memory: c.Node.Memory, Seed: c.Seed,
 		SlotsMove: c.moves() || c.assignsSlots(),
 		LazyFree:  rules.LazyFlush, EvictsWithoutTimeLimit: rules.EvictsWithoutTimeLimit,
-		OneTable: !rules.KeysScattered}
+		OneTable: !rules.KeysScattered, CompactTables: rules.CompactTables}
 	m := rules.Memory
 	shared.Keys.Overhead = keyspace.Overhead{Key: m.Key, TTL: m.TTL, Tabled: [...]int64{keyspace.Hash: m.Hash, keyspace.List: 3,
 		keyspace.Set: m.Set, keyspace.ZSet: m.ZSet}}
@@ -40,6 +41,9 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 	}
 	shared.Keys.ExpireAt = c.expireAt()
 	cl.reserveMemory(shared.Keys)
+	if c.Node.Maxmemory == 0 && c.Gossip && shared.Keys.TableMayGrow(c.Shape.Table()) {
+		shared.Keys.Memory.Maxmemory = math.MaxInt64 / 2 // only nodes with a limit count their keys
+	}
 	if c.Gossip {
 		cl.enableTimers(shared)
 	}
@@ -100,7 +104,7 @@ func (cl *Cluster) addNodes(shared *node.Shared) {
 	for range cl.Shape.Sentinels {
 		cl.Sentinels = append(cl.Sentinels, node.NewSentinel(shared))
 	}
-	if cl.Config.Node.Maxmemory > 0 {
+	if shared.Keys.Memory.Maxmemory > 0 {
 		cl.fillMemory()
 	}
 }
@@ -126,7 +130,7 @@ func (cl *Cluster) enableTimers(shared *node.Shared) {
 		shared.Sentinels = &sentinel.Env{Config: c.Sentinel, Seed: c.Seed, Servers: cl.Shape.Nodes(),
 			Save: c.Costs.Save.At}
 	}
-	shared.Timers = true
+	shared.Timers, shared.PingPeriod = true, c.Control.ReplPingReplicaPeriod
 	if c.Placement.Cores > 0 {
 		shared.Cores, shared.MachineOf = cl.machines()
 	}
@@ -144,12 +148,16 @@ func (cl *Cluster) machines() (cores [][]sim.Time, of []int) {
 	return cores, of
 }
 
-// place sets the zone of each node and client process in the network.
+// place sets the zone of each node and client process in the network. The threads of a data grid share the card of
+// their member, whose number is that of its first thread.
 func (cl *Cluster) place() {
 	caller := cl.Config.caller()
 	nodes, processes := make([]uint8, cl.Shape.Hosts()), make([]uint8, caller.Processes)
 	for i := range nodes {
 		nodes[i] = uint8(cl.where.Zone(i))
+		if cl.Shape.By.IsGrid() {
+			cl.Net.ShareCard(sim.ActorID(i), sim.ActorID(cl.where.Machine(i)))
+		}
 	}
 	for i := range processes {
 		processes[i] = uint8(caller.Zone(i))

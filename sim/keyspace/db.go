@@ -85,6 +85,7 @@ type Keys struct {
 	// that is too much is evicted.
 	LazyFree, EvictsWithoutTimeLimit bool
 	OneTable                         bool // all keys of a node are in one hash table; else each slot has its own
+	CompactTables                    bool // collections have buckets of a cache line, and no entry for each element
 
 	expires  []*Expires // see ExpiresOf
 	lists    *listTotals
@@ -109,6 +110,8 @@ type DB struct {
 	*Keys
 	Memory  Memory   // its own settings, which CONFIG SET changes
 	Expires *Expires // nil: no key has a TTL
+
+	ListSizes ListSizes // as the node has them; see RevertLists
 
 	keys     KeySet
 	used     *usedMemory // nil where memory has no limit

@@ -102,8 +102,13 @@ func (mb *member) rename(at sim.Time, m *wire.Message) {
 	mb.noteKey(keys[1].Key, renamed)
 }
 
-// noteKey tells the replicas that a key is there now, or not any more.
+// noteKey tells the replicas that a key is there now, or not any more, and how long it is if it is a list.
 func (mb *member) noteKey(key wire.Key, c keyspace.Change) {
+	if mb.db.IsList(key) {
+		size := [2]uint32{mb.db.Elements[key], mb.db.Values[key]}
+		mb.db.SetListSize(key, keyspace.ListSize{Elements: size[0], Bytes: size[1]})
+		mb.repl.Note(replication.Effect{Kind: replication.ListResized, Key: key, Size: size})
+	}
 	switch c {
 	case keyspace.Added:
 		mb.repl.Note(replication.Effect{Kind: replication.KeyAdded, Key: key})
@@ -117,6 +122,7 @@ func (mb *member) remove(at sim.Time, key wire.Key) {
 	del := wire.Message{Command: wire.DEL, Keys: 1}
 	mb.repl.Feed(del.RequestBytes(), mb.Costs.Commands[wire.DEL].Base)
 	mb.noteKey(key, mb.db.GiveAway(key, mb.repl.Primary))
+	mb.tracker.wrote(key)
 	mb.Observer.Removed(at, mb.id, key, mb.repl.Offset)
 }
 
@@ -169,12 +175,25 @@ func (s *server) evictionTimeProc(at sim.Time) sim.Time {
 func (mb *member) evicting() bool { return mb.Timers && mb.db.Evicting() }
 
 // expireIfNeeded deletes a key that a client has found expired. Replicas leave that to their primary.
-func (mb *member) expireIfNeeded(at sim.Time, key wire.Key) {
+func (mb *member) expireIfNeeded(at sim.Time, key wire.Key) sim.Time {
 	if mb.mayExpire() {
 		if d, is := mb.db.DeleteExpired(at, key); is {
 			mb.propagateDeletion(d)
+			return d.At
 		}
 	}
+	return at
+}
+
+// expireCollections deletes the expired keys of a command before it uses them. Large collections take long to free.
+func (mb *member) expireCollections(at sim.Time, m *wire.Message) sim.Time {
+	if mb.db.Elements == nil || !m.Command.Keyed() || m.Command.Tool() {
+		return at
+	}
+	for _, k := range mb.keysOf(m) {
+		at = mb.expireIfNeeded(at, k.Key)
+	}
+	return at
 }
 
 // activeExpireCycle deletes keys that have expired, for so long at most.

@@ -17,6 +17,8 @@ type Meter struct {
 	Early    [slots.Count]SlotUsage // the same before From
 	// KeyCommands counts, by key, the commands that primaries executed.
 	KeyCommands Counts
+	// ReplicaReads counts those that replicas executed; nil until there is one.
+	ReplicaReads *Counts
 
 	// Watch, if set, is told of each command that a node has executed, and of what else has blocked its thread.
 	Watch func(node sim.ActorID, d Activity)
@@ -65,6 +67,17 @@ func (c *Counts) Used() iter.Seq2[wire.Key, uint64] {
 	}
 }
 
+// keys returns the counts by key of primaries, or of replicas.
+func (t *Meter) keys(primary bool) *Counts {
+	if primary {
+		return &t.KeyCommands
+	}
+	if t.ReplicaReads == nil {
+		t.ReplicaReads = new(NewCounts(len(t.KeyCommands.low)))
+	}
+	return t.ReplicaReads
+}
+
 // A SlotUsage is the sum of the commands for one slot, on all nodes.
 type SlotUsage struct {
 	Commands uint64
@@ -105,6 +118,7 @@ type Usage struct {
 	BytesIn  int64           // read, requests and replication stream
 	BytesOut int64           // written
 	Busy     time.Duration   // the thread was not asleep
+	OffCore  time.Duration   // part of Busy in which it left a shared core to others
 	Helped   time.Duration   // that I/O threads were busy, together
 	Stay     time.Duration   // sum over replies, from the request's arrival until they left
 	Series   []time.Duration // Busy, by bucket from the start of the run
@@ -206,6 +220,11 @@ func (l *Usage) helped(from, to sim.Time) {
 	l.Helped += max(0, min(to, l.meter.To).Sub(max(from, l.meter.From)))
 }
 
+// waited adds the part of a cycle that ends at an instant in which the thread needed no core.
+func (l *Usage) waited(to sim.Time, offCore time.Duration) {
+	l.OffCore += max(0, min(to, l.meter.To).Sub(max(to.Add(-offCore), l.meter.From)))
+}
+
 // busy adds a cycle.
 func (l *Usage) busy(from, to sim.Time) {
 	if l.Restored.inCycle {
@@ -264,9 +283,9 @@ func (l *Usage) executed(at sim.Time, m *wire.Message) {
 	}
 }
 
-// executedAll counts the commands of some jobs, which are executed between From and To if measured, else before. Those
-// of primaries count for their keys too. The tables by slot and by key are too large for the processor's nearest cache,
-// and a short loop waits for many of their entries at once.
+// executedAll counts the commands of some jobs, which are executed between From and To if measured, else before. The
+// tables by slot and by key are too large for the processor's nearest cache, and a short loop waits for many of their
+// entries at once.
 //
 //go:noinline
 func (l *Usage) executedAll(jobs []job, measured, primary bool) {
@@ -281,10 +300,10 @@ func (l *Usage) executedAll(jobs []job, measured, primary bool) {
 		}
 		l.Commands, l.BytesIn = l.Commands+uint64(len(jobs)), l.BytesIn+bytes
 	}
-	keys, byKey := &l.meter.KeyCommands, measured && primary
+	keys := l.meter.keys(primary)
 	for i := range jobs {
 		m := jobs[i].m
-		if table[m.Slot%slots.Count].add(jobs[i].work); byKey {
+		if table[m.Slot%slots.Count].add(jobs[i].work); measured {
 			keys.Add(m.Key)
 		}
 	}

@@ -10,11 +10,12 @@ import (
 
 // countKeys adds a command to the counts of its keys.
 func (s *server) countKeys(at sim.Time, m *wire.Message) {
-	if !s.repl.Primary || m.Command.Tool() || !s.Meter.measuring(at) || m.Keys != 1 && !m.Command.Keyed() {
+	if m.Command.Tool() || !s.Meter.measuring(at) || m.Keys != 1 && !m.Command.Keyed() {
 		return
 	}
+	counts := s.Meter.keys(s.repl.Primary)
 	for _, k := range s.keysOf(m) {
-		s.Meter.KeyCommands.Add(k.Key)
+		counts.Add(k.Key)
 	}
 }
 

@@ -1,7 +1,9 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"time"
 
@@ -19,7 +21,7 @@ import (
 // replicationEnv returns what replication has in common for all nodes.
 func (s *Shared) replicationEnv() *replication.Env {
 	e := &replication.Env{Timers: s.Timers, Seed: s.Seed, Address: s.address, PieceBytes: math.MaxUint32,
-		PingPeriod: 10 * time.Second, Rules: replication.Rules{Backlog: s.Rules.Backlog, Disk: s.Rules.Disk,
+		PingPeriod: cmp.Or(s.PingPeriod, 10*time.Second), Rules: replication.Rules{Backlog: s.Rules.Backlog, Disk: s.Rules.Disk,
 			ForgetsHistory: s.Rules.ForgetsHistory, LoadsHistory: s.Rules.LoadsHistory,
 			ForgetsReplDownSince:      s.Rules.ForgetsReplDownSince,
 			ConnectsInReplicationCron: s.Rules.ConnectsInReplicationCron}}
@@ -28,9 +30,6 @@ func (s *Shared) replicationEnv() *replication.Env {
 		if e.OnePiecePerCycle = s.Rules.LimitsReplicaWrites && s.WriteBytesMax > 0; e.OnePiecePerCycle {
 			e.PieceBytes = s.WriteBytesMax
 		}
-	}
-	if s.Env != nil && s.Env.ReplPingReplicaPeriod >= time.Second {
-		e.PingPeriod = s.Env.ReplPingReplicaPeriod
 	}
 	return e
 }
@@ -100,8 +99,8 @@ func (nw *networking) disconnected(at sim.Time, c *replication.Closed) {
 func (mb *member) replicationEvent(e wire.Event) {
 	switch e.Kind {
 	case wire.EventFullResync:
-		mb.common.nodes[e.Node].fullSync = snapshot{mb.child.keys.Clone(), mb.child.expires.Clone(), mb.child.moving,
-			mb.otherBytes}
+		mb.common.nodes[e.Node].fullSync = snapshot{mb.child.keys.Clone(), mb.child.expires.Clone(),
+			maps.Clone(mb.child.lists), mb.child.moving, mb.otherBytes}
 		mb.Observer.Snapshot(sim.ActorID(e.Node), mb.id)
 	case wire.EventPartialResync:
 		mb.Observer.Resynced(e.At, mb.id, sim.ActorID(e.About))
@@ -230,6 +229,7 @@ func (mb *member) follow(at sim.Time, primary slots.Owner) sim.Time {
 	if wasPrimary {
 		at = mb.carryOutMigration(mb.atomic.Cancel(at, wire.RoleChange))
 		mb.unblockAll()
+		mb.tracker.invalidateAll()
 	}
 	if mb.loading.active {
 		return at
@@ -247,6 +247,7 @@ func (mb *member) promote(at sim.Time) {
 	mb.shard = slots.Owner(mb.id)
 	mb.carryOutReplication(at)
 	mb.common.superseded = true
+	mb.db.RevertLists()
 	mb.db.RebuildMemory()
 	mb.Observer.Promoted(at, mb.id)
 }
@@ -328,6 +329,8 @@ func (mb *member) takeEffect(at sim.Time, e replication.Effect) {
 		mb.db.Put(e.Key, e.Kind == replication.KeyAdded)
 	case replication.KeyExpires, replication.LockExpires:
 		mb.applyExpire(at, e)
+	case replication.ListResized:
+		mb.db.SetListSize(e.Key, keyspace.ListSize{Elements: e.Size[0], Bytes: e.Size[1]})
 	case replication.SlotSet:
 		now := mb.Sched.Now()
 		mb.control.state.SetSlot(now, mb.setSlotOf(e), mb.facts(now), &mb.Env.Out)
