@@ -7,7 +7,7 @@ import "math/bits"
 // cache line.
 type Delivery struct {
 	Due   Time
-	order uint64 // from the top: sequence number, bulk, and Ref or ActorID
+	order uint64 // from the top: sequence number, and Ref or ActorID
 }
 
 // A key is a Delivery, or the wake-up of an actor.
@@ -16,7 +16,6 @@ type key = Delivery
 const (
 	refBits = 24
 	refMask = 1<<refBits - 1 // also the most messages that may be pending
-	bulk    = 1 << refBits
 )
 
 // never is later than every key in use.
@@ -24,9 +23,6 @@ var never = key{Due: Never, order: 1<<64 - 1}
 
 // Ref returns the handle of the message.
 func (d Delivery) Ref() Ref { return Ref(d.order & refMask) }
-
-// Bulk reports whether the message was sent by PostAll.
-func (d Delivery) Bulk() bool { return d.order&bulk != 0 }
 
 // Before reports whether a message is delivered before another one.
 func (d Delivery) Before(other Delivery) bool { return before(d, other) == 1 }

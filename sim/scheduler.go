@@ -122,7 +122,8 @@ func (s *Scheduler[M]) post(k key, to ActorID) {
 // form of its own, and may never need a message: see Defer and PostReserved.
 func (s *Scheduler[M]) Reserve(at Time) Delivery { return key{at, s.next()} }
 
-// PostReserved puts a message at a place that was reserved, which may be in the past. The actor must be awake.
+// PostReserved puts a message at a place that was reserved, which may be in the past. The actor has to take it before
+// it sleeps.
 func (s *Scheduler[M]) PostReserved(place Delivery, to ActorID, ref Ref) {
 	place.order |= uint64(ref)
 	s.actors[to].box.late.push(place)
@@ -353,6 +354,6 @@ func (s *Scheduler[M]) reschedule(id ActorID) {
 
 // next returns a sequence number in its place in a key.
 func (s *Scheduler[M]) next() uint64 {
-	s.sequence += 2 * bulk
+	s.sequence += 1 << refBits
 	return s.sequence
 }

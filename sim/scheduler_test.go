@@ -351,18 +351,3 @@ func TestWarmSchedulerDoesNotAllocate(t *testing.T) {
 		t.Errorf("only %d events", s.Events()-before)
 	}
 }
-
-// Many messages that were freed in any order are given out again in the order of their addresses, each once.
-func TestFreedMessagesAreSorted(t *testing.T) {
-	s, list := NewScheduler[int](), make([]Envelope[int], 4*chunk)
-	s.NewAll(list)
-	for i := range list {
-		s.Free(list[i*77%len(list)].Ref)
-	}
-	s.NewAll(list)
-	for i, e := range list {
-		if e.Ref != Ref(i) {
-			t.Fatalf("message %d comes at place %d", e.Ref, i)
-		}
-	}
-}

@@ -12,23 +12,7 @@ import (
 // whether it is an operation under way of which there is no other record.
 func (c *Checker) messages(f func(m *wire.Message, operation bool)) {
 	unrecorded := func(m *wire.Message) bool { return m.Call == 0 && m.Command < wire.ClusterSlots }
-	const together = 64 // the queue of a saturated node is in no cache, and many loads take as long as one
-	some := make([]*wire.Message, 0, together)
-	flush := func() {
-		var command [together]bool
-		for i, m := range some {
-			command[i] = m.Kind <= wire.Reply
-		}
-		for i, m := range some {
-			f(m, command[i] && unrecorded(m))
-		}
-		some = some[:0]
-	}
-	sent := func(m *wire.Message) {
-		if some = append(some, m); len(some) == together {
-			flush()
-		}
-	}
+	sent := func(m *wire.Message) { f(m, m.Kind <= wire.Reply && unrecorded(m)) }
 	unsent := func(m *wire.Message) { f(m, unrecorded(m)) }
 	c.Sched.Pending(func(_ sim.ActorID, _ sim.Time, m *wire.Message) { sent(m) })
 	for _, n := range c.Nodes {
@@ -39,7 +23,6 @@ func (c *Checker) messages(f func(m *wire.Message, operation bool)) {
 		c.Proxy.Held(sent)
 		c.Caller.Waiting(unsent)
 	}
-	flush()
 }
 
 // countMessages counts the messages that are left when the run is over, and notes the operations that wait among them.
@@ -48,9 +31,15 @@ func (c *Checker) countMessages() {
 		c.left.messages++
 		if operation {
 			c.left.operations++
-			c.Client.Waits(m)
+			c.Client.Waits(m.ID, m.Start)
 		}
 	})
+	for _, n := range c.Nodes {
+		n.Plain(func(p *wire.Plain) {
+			c.left.operations++
+			c.Client.Waits(p.ID, p.Start)
+		})
+	}
 }
 
 // SettleWaiting counts the operations that are unanswered when the run is over. It comes after Finish.

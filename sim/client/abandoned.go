@@ -123,8 +123,8 @@ func (c *Client) TellWaiting() {
 }
 
 // Waits tells the records of an operation that is a single command and has not ended.
-func (c *Client) Waits(m *wire.Message) {
-	if number := m.ID.Load(); number < len(c.generators) && c.generators[number] != nil {
-		c.generators[number].Waits(m.Start)
+func (c *Client) Waits(id wire.OpID, since sim.Time) {
+	if number := id.Load(); number < len(c.generators) && c.generators[number] != nil {
+		c.generators[number].Waits(since)
 	}
 }

@@ -24,7 +24,8 @@ type arrivals struct {
 	table       *slots.Table      // the slot map of all processes, if they have the same and read from primaries
 	room        int               // bytes that may still be sent ahead
 	recorders   metrics.Recorders // of the generators
-	requests    [64]wire.Envelope // scratch
+	requests    [64]wire.Plain    // scratch
+	nodes       [64]sim.ActorID   // where they go
 }
 
 // add starts an open load.
@@ -129,12 +130,9 @@ func (a *arrivals) sendAhead(now sim.Time) bool {
 
 // sendAll sends the plain commands that are due before an instant, many at a time.
 func (a *arrivals) sendAll(until sim.Time) {
-	c := a.client
-	for list, n := a.requests[:], len(a.requests); n == len(list); a.untilAsking -= n {
-		c.sched.NewAll(list)
-		n = a.fill(until, list)
-		c.sched.FreeAll(list[n:])
-		c.net.ToNodes(list[:n])
+	for n := len(a.requests); n == len(a.requests); a.untilAsking -= n {
+		n = a.fill(until)
+		a.client.net.ToNodes(a.requests[:n], a.nodes[:n])
 	}
 	for _, g := range a.generators {
 		u := &g.upcoming
@@ -167,56 +165,71 @@ func (a *arrivals) admit(g *generator, op *wire.Op, until sim.Time) bool {
 	return g.next < until && op.Keys == 1 && op.Command.Plain() && a.room >= 0
 }
 
-// fill fills envelopes with the plain commands that are due before an instant, and returns how many there are.
+// fill writes the plain requests that are due before an instant, and returns how many there are.
 //
 //go:noinline
-func (a *arrivals) fill(until sim.Time, list []wire.Envelope) int {
+func (a *arrivals) fill(until sim.Time) int {
 	g, others := a.first()
-	for i := range list {
+	for i := range a.requests {
 		op, process := g.upcoming.peek()
 		if !a.admit(g, op, until) {
 			return i
 		}
-		e := &list[i]
-		g.request(g.next, op, process, e.Ref, e.M)
-		if e.At, e.M.First = g.next, g.next; !a.toOwner(op, e) {
-			var served bool
-			if e.To, e.M.Flags, served = a.route(process, op); !served {
+		node, agreed := a.owner(op)
+		replica := false
+		if !agreed {
+			if node, replica, agreed = a.route(process, op); !agreed {
 				return i
 			}
 		}
+		g.plain(g.next, op, process, replica, &a.requests[i])
+		a.nodes[i] = node
 		if g.advance(); g.next >= others {
 			g, others = a.first()
 		}
 	}
-	return len(list)
+	return len(a.requests)
 }
 
-// toOwner addresses a command to the owner of its slot, if all agree on that.
-func (a *arrivals) toOwner(op *wire.Op, e *wire.Envelope) bool {
-	if a.table == nil {
-		return false
+// sendOne sends an operation as a plain request.
+func (a *arrivals) sendOne(now sim.Time, g *generator, op *wire.Op, process int, node sim.ActorID, replica bool) {
+	g.plain(now, op, process, replica, &a.requests[0])
+	a.nodes[0] = node
+	a.client.net.ToNodes(a.requests[:1], a.nodes[:1])
+}
+
+// plain writes the request of an operation, for a primary or for a replica.
+func (g *generator) plain(now sim.Time, op *wire.Op, process int, replica bool, p *wire.Plain) {
+	p.ID, p.Start, p.Offset, p.Key, p.Value, p.Slot = op.ID, now, uint64(op.Life), op.Key, op.ValueBytes, op.Slot
+	p.Process, p.Longer, p.Command, p.Flags = uint16(process), g.Longer, op.Command, 0
+	if replica {
+		p.Flags = wire.Readonly
 	}
-	e.To = sim.ActorID(a.table[op.Slot%slots.Count])
-	return int(e.To) < len(a.servers) && a.servers[e.To].agrees
 }
 
-// route returns where a process sends a command and with which flags, and whether that node serves it.
+// owner returns the owner of a command's slot, if all agree on that.
+func (a *arrivals) owner(op *wire.Op) (node sim.ActorID, agreed bool) {
+	if a.table == nil {
+		return 0, false
+	}
+	node = sim.ActorID(a.table[op.Slot%slots.Count])
+	return node, int(node) < len(a.servers) && a.servers[node].agrees
+}
+
+// route returns where a process sends a command, whether it asks that node as a replica, and whether the node
+// serves it.
 //
 //go:noinline
-func (a *arrivals) route(process int, op *wire.Op) (node sim.ActorID, flags wire.Flags, served bool) {
+func (a *arrivals) route(process int, op *wire.Op) (node sim.ActorID, replica, served bool) {
 	c := a.client
 	b := &c.processes[process].slotMap
 	owner := b.table[op.Slot]
 	if owner == slots.None {
-		return 0, 0, false
+		return 0, false, false
 	}
-	node, replica := c.router.target(process, b, op, op.Slot, 0)
-	if replica {
-		flags = wire.Readonly
-	}
+	node, replica = c.router.target(process, b, op, op.Slot, 0)
 	s := &a.servers[node]
-	return node, flags, s.shard == owner && (s.view == b.table || s.view[op.Slot] == owner)
+	return node, replica, s.shard == owner && (s.view == b.table || s.view[op.Slot] == owner)
 }
 
 // sleep sets the alarm for the next operation.

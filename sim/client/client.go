@@ -110,7 +110,7 @@ func New(sched *sim.Scheduler[wire.Message], net *network.Network, c Config, sha
 		}
 	}
 	net.Connect(cl.id, cl)
-	net.Bulk = &cl.arrivals.recorders
+	net.Answered = &cl.arrivals.recorders
 	if c.Pool.ConnectTimeout > 0 {
 		net.Notify(cl)
 	}
@@ -209,6 +209,10 @@ func (c *Client) begin(now sim.Time, g *generator, op *wire.Op, n uint64, proces
 		return
 	}
 	node, replica := c.router.target(process, &c.processes[process].slotMap, op, op.Slot, 0)
+	if c.net.Wants(node) && op.Command.Plain() && g.Arrivals != nil && g.Acks == 0 && c.direct() {
+		c.arrivals.sendOne(now, g, op, process, node, replica)
+		return
+	}
 	ref, m := c.sched.New()
 	*m = wire.Message{} // a literal with values would be put together elsewhere and copied
 	g.request(now, op, process, ref, m)

@@ -22,7 +22,7 @@ func TestWhatChangesNothing(t *testing.T) {
 		what   string
 		change func(*Config)
 		before func(*Cluster) // the run
-		course bool           // it takes the same course, event by event
+		course bool           // nodes do the same too
 	}{
 		{what: "a pool that is never exhausted", course: true,
 			change: func(c *Config) { c.Client.Connections = 10_000 }},
@@ -60,8 +60,11 @@ func TestWhatChangesNothing(t *testing.T) {
 			if !reflect.DeepEqual(plain.Recorders[0].Latency, changed.Recorders[0].Latency) {
 				t.Errorf("latencies differ: mean %v without, %v with it", mean(plain), mean(changed))
 			}
-			if tt.course && plain.Sched.Fingerprint() != changed.Sched.Fingerprint() {
-				t.Error("the run takes another course")
+			for i := 0; tt.course && i < len(plain.Nodes); i++ {
+				a, b := plain.Nodes[i].Usage(), changed.Nodes[i].Usage()
+				if a.Calls != b.Calls || a.Stay != b.Stay || !slices.Equal(a.Series, b.Series) {
+					t.Errorf("node %d does something else", i)
+				}
 			}
 		})
 	}

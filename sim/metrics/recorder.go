@@ -167,33 +167,40 @@ func (r *Recorder) End(e *End) {
 // Recorders are those of some loads, by their numbers; nil for the others.
 type Recorders [1 << (wire.IDBits - wire.LoadBits)]*Recorder
 
-// EarlyAll does what End does for replies that arrive at the instants of their envelopes, as long as each ends an
-// operation of one of the loads that was one command, left at once and succeeded, in the same part of the run as
-// the one before. It returns how many do.
+// EndAll does what End does for the operations that some answers end.
+func (all *Recorders) EndAll(list []wire.Answer) {
+	for list = all.endInLatest(list); len(list) > 0; list = all.endInLatest(list[1:]) {
+		a := &list[0]
+		wait := a.Left.Sub(a.Due) - a.Work
+		all[a.ID.Load()].End(&End{Start: a.Start, At: a.Arrives, Kind: a.Command.Kind(), Commands: 1, RoundTrips: 1,
+			Blame: Blame{Network: a.Arrives.Sub(a.Start) - wait - a.Work, ServerWait: wait, Execution: a.Work}})
+	}
+}
+
+// endInLatest does so as long as they end in the same part of the run as the one before, and returns the rest.
 //
 //go:noinline
-func (all *Recorders) EarlyAll(list []wire.Envelope) int {
+func (all *Recorders) endInLatest(list []wire.Answer) []wire.Answer {
 	for i := range list {
-		at, m := list[i].At, list[i].M
-		r := all[m.ID.Load()]
-		if r == nil || m.Call|uint32(m.Hops) != 0 || m.Sent != m.Start || m.Verdict != wire.OK ||
-			m.Flags&^wire.Readonly != 0 || m.Command >= wire.ClusterSlots || !r.latest.has(at) || r.ByStart != nil {
-
-			return i
+		a := &list[i]
+		p, at := a.Plain, a.Arrives
+		r := all[p.ID.Load()]
+		if !r.latest.has(at) || r.ByStart != nil {
+			return list[i:]
 		}
-		latency := at.Sub(m.Start)
+		latency := time.Duration(at - p.Start)
 		cell := cellOf(latency)
 		if r.succeeded(at, latency, cell); at >= r.From {
-			sum, kind := r.Latency.tally(cell, latency), m.Command.Kind()
-			sum.Network += latency - m.Wait - m.Work
-			sum.ServerWait += m.Wait
-			sum.Execution += m.Work
+			sum, kind, stay := r.Latency.tally(cell, latency), p.Command.Kind(), time.Duration(a.Left-p.Due)
+			sum.Network += latency - stay
+			sum.ServerWait += stay - p.Work
+			sum.Execution += p.Work
 			r.Measured.Ops[kind]++
 			r.Measured.Commands[kind]++
 			r.Measured.RoundTrips++
 		}
 	}
-	return len(list)
+	return nil
 }
 
 // has reports whether an instant is in the part.

@@ -60,7 +60,9 @@ type Network struct {
 	nics     []*nic // by host: nodes, then client processes
 	nodes    int
 	early    Early
-	Bulk     BulkEarly // is told of replies before early; nil: nobody. Connect clears it
+	Answered Answered // is told of the answers to plain requests; nil: all become messages. Connect clears it
+	inboxes  []Inbox  // by node
+	pages    []*page  // that no inbox has
 	client   sim.ActorID
 	dialer   Dialer // nil where no connections are opened
 	Clients  Clients
@@ -141,6 +143,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, proce
 		n.latency = n.zones[0][0]
 	}
 	n.plain = n.unlimited
+	n.inboxes = make([]Inbox, nodes)
 	n.nodeLinks.init(nodes)
 	n.faultState.init(nodes)
 	return n
@@ -166,7 +169,7 @@ func (n *Network) Near(node sim.ActorID, process int) bool {
 
 // Connect says which actor stands for all client processes, and who is told early of what is sent to it.
 func (n *Network) Connect(client sim.ActorID, early Early) {
-	n.client, n.early, n.Bulk = client, early, nil
+	n.client, n.early, n.Answered = client, early, nil
 	n.timeouts, _ = early.(ClientTimeouts)
 }
 
@@ -309,7 +312,7 @@ func (n *Network) arrive(at sim.Time, ref sim.Ref, m *wire.Message) {
 // value. So few requests stay in the processor's cache until they are answered, and fill no socket of a replica.
 const (
 	AheadBytes    = 256 << 10
-	RequestWeight = 512
+	RequestWeight = 256
 )
 
 // Horizon returns up to when it is known what reaches whom, the replication stream apart: what is sent from now on

@@ -129,8 +129,8 @@ func (n *Network) Ignore(replica sim.ActorID, until sim.Time) {
 	n.remind(replica)
 }
 
-// Unfold makes messages of the quiet parts that arrive until an instant, for a replica that is awake.
-func (n *Network) Unfold(replica sim.ActorID, until sim.Time) {
+// unfoldStream makes messages of the quiet parts that arrive until an instant.
+func (n *Network) unfoldStream(replica sim.ActorID, until sim.Time) {
 	q := &n.quiet[replica]
 	for ; q.Len() > 0 && q.First().Due <= until; q.Drop() {
 		ref, m := n.sched.New()
@@ -138,7 +138,6 @@ func (n *Network) Unfold(replica sim.ActorID, until sim.Time) {
 		m.Owner = ownerOf(replica)
 		n.sched.PostReserved(q.First().Delivery, replica, ref)
 	}
-	n.remind(replica)
 }
 
 // Message returns what a message with some content of the stream would say.
@@ -146,14 +145,13 @@ func (q *QuietStream) Message(c Content) wire.Message {
 	return wire.Message{Kind: wire.Replicate, From: q.From, Conn: q.Conn, Offset: c.Offset, Work: c.Work, Value: c.Bytes}
 }
 
-// remind tells the scheduler when the quiet stream wakes a replica.
-func (n *Network) remind(replica sim.ActorID) {
-	switch q := &n.quiet[replica]; {
+// first returns the place of the first part, nil for none, and when the parts wake their replica.
+func (q *QuietStream) first() (*sim.Delivery, sim.Time) {
+	switch {
 	case q.Len() == 0:
-		n.sched.Defer(replica, nil, 0)
+		return nil, sim.Never
 	case q.Len() > quietParts:
-		n.sched.Defer(replica, &q.First().Delivery, min(q.patience, q.At(q.Head()+quietParts).Due))
-	default:
-		n.sched.Defer(replica, &q.First().Delivery, q.patience)
+		return &q.First().Delivery, min(q.patience, q.At(q.Head()+quietParts).Due)
 	}
+	return &q.First().Delivery, q.patience
 }

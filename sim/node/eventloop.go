@@ -35,7 +35,7 @@ func (s *server) Wake(now sim.Time) {
 			s.sleep(end, core)
 			return
 		}
-		if s.stream.Len() > 0 {
+		if s.stream.Len()+s.inbox.Len() > 0 && !s.listsRuns(now) {
 			s.aeApiPoll(now)
 		}
 		s.letNodesPass(now)
@@ -231,6 +231,9 @@ func (s *server) sleepsOn(now sim.Time) bool {
 
 // sleep ends a cycle at an instant. If it is halted, it continues then.
 func (s *server) sleep(at sim.Time, core *sim.Time) {
+	if listed := s.inbox.Listed(); listed > 0 && !s.cycle.halted {
+		s.Net.Drop(s.id, listed)
+	}
 	switch {
 	case s.cycle.halted && s.transfer.Waiting():
 		s.awaitAnswers()

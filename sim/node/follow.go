@@ -1,8 +1,6 @@
 package node
 
 import (
-	"slices"
-
 	"hotslot/sim"
 	"hotslot/sim/network"
 	"hotslot/sim/wire"
@@ -101,9 +99,9 @@ func (s *server) mergeStream(reads []job, began, horizon sim.Time) ([]job, sim.T
 			next = stream.At(part)
 			due = next.Due
 		}
-		read := len(reads) > 0 && (next == nil || reads[0].Before(next.Delivery))
+		read := len(reads) > 0 && (next == nil || reads[0].p.Before(next.Delivery))
 		if read {
-			due = reads[0].Due
+			due = reads[0].due
 		}
 		switch {
 		case due > horizon || n == len(jobs) || n >= batchTarget && due > began:
@@ -112,8 +110,8 @@ func (s *server) mergeStream(reads []job, began, horizon sim.Time) ([]job, sim.T
 			jobs[n], reads = reads[0], reads[1:]
 		default:
 			j := &jobs[n]
-			j.price, j.m = price{}, nil
-			j.Due, j.work, j.stream = due, next.Work, next.Bytes
+			j.price, j.p, j.m = price{}, nil, nil
+			j.due, j.work, j.stream = due, next.Work, next.Bytes
 			part++
 		}
 	}
@@ -122,37 +120,34 @@ func (s *server) mergeStream(reads []job, began, horizon sim.Time) ([]job, sim.T
 // replayJobs applies the stream at a replica, and executes and answers the reads between its parts. Parts that follow
 // each other are applied as one, unless it matters when keys are written, or the primary waits for room.
 func (s *server) replayJobs(jobs []job, measured bool) {
-	joins, bytes, reads := s.db.Timeless() && s.Net.Room(s.id) > 0, uint32(0), 0
+	joins, bytes, reads := s.db.Timeless() && s.Net.Room(s.id) > 0, uint32(0), jobs[:0]
 	for i := range jobs {
 		j := &jobs[i]
-		if j.m != nil {
-			s.readAtReplica(jobs[i:i+1], measured)
-			reads++
+		if j.p != nil {
+			s.readAtReplica(j)
+			reads = append(reads, *j)
 			continue
 		}
-		if bytes += j.stream; !joins || i+1 == len(jobs) || jobs[i+1].m != nil {
+		if bytes += j.stream; !joins || i+1 == len(jobs) || jobs[i+1].p != nil {
 			m := s.stream.Message(s.stream.First().Content)
 			m.Value, bytes = bytes, 0
 			s.apply(j.executed.Add(-j.work), &m)
 		}
 		s.stream.Drop()
 	}
-	if reads > 0 {
-		replies := slices.DeleteFunc(s.answerJobs(jobs, measured), func(e wire.Envelope) bool { return e.M == nil })
-		s.Net.ToClients(s.id, replies)
-		s.dropTaken(reads)
+	if len(reads) > 0 {
+		s.usage.executedAll(reads, measured, false)
+		s.answerJobs(reads, measured)
+		s.dropJobs(reads)
 	}
 }
 
-// readAtReplica does what call does for the one job of a list.
-func (s *server) readAtReplica(one []job, measured bool) {
-	j, m := &one[0], one[0].m
-	m.Kind, m.Verdict, m.Owner, m.Work = wire.Reply, wire.OK, s.shard, j.work
-	s.usage.executedAll(one, measured, false)
-	if s.Meter.Watch != nil {
-		s.watched(j.executed, m)
+// readAtReplica does what call does for a job, but for counting it.
+func (s *server) readAtReplica(j *job) {
+	if j.p.Work = j.work; j.m != nil {
+		s.executedMessage(j)
 	}
-	if s.Net.Awaited(j.executed, m) {
-		s.Observer.Read(s.common.batch.cycleOf(j).began, j.executed, s.id, m.Key)
+	if j.m == nil || s.Net.Awaited(j.executed, j.m) {
+		s.Observer.Read(s.common.batch.cycleOf(j).began, j.executed, s.id, j.p.Key)
 	}
 }

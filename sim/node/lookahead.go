@@ -41,20 +41,30 @@ func (s *server) SilentUntil(now sim.Time) sim.Time {
 
 		return now
 	}
+	if s.inbox.Len() > batchCapacity {
+		return now
+	}
 	until, weight := s.timers.due, 0
+	jobs := s.listInbox(0, s.inbox.Len(), sim.Never)
+	for i := range jobs {
+		weight += network.RequestWeight + int(jobs[i].p.Value) + int(jobs[i].p.Longer)
+	}
+	if plain := len(s.priceJobs(jobs)); plain < len(jobs) {
+		until = min(until, jobs[plain].due)
+	}
 	look := func(d sim.Delivery) bool {
 		m := s.Sched.At(d.Ref())
-		plain := len(s.priceJobs([]job{{m: m}})) > 0
+		plain := s.listMessage(0, m) && len(s.priceJobs(s.common.batch.jobs[:1])) > 0
 		if !plain && !s.isStream(m) {
 			until = min(until, d.Due)
 		}
-		if weight += network.RequestWeight + int(m.Value) + int(m.Longer); weight > network.AheadBytes {
-			until = now
-		}
-		return until > now
+		weight += network.RequestWeight + int(m.Value) + int(m.Longer)
+		return until > now && weight <= network.AheadBytes
 	}
 	for i := 0; i < len(s.taken) && look(s.taken[i]); i++ {
 	}
-	s.Sched.Coming(s.id, look)
+	if s.Sched.Coming(s.id, look); weight > network.AheadBytes {
+		return now
+	}
 	return until
 }

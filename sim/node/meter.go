@@ -296,15 +296,15 @@ func (l *Usage) executedAll(jobs []job, measured, primary bool) {
 		for i := range jobs {
 			j := &jobs[i]
 			bytes += int64(j.request)
-			l.Calls[j.m.Command].add(j.work, j.m.Key, 1)
+			l.Calls[j.p.Command].add(j.work, j.p.Key, 1)
 		}
 		l.Commands, l.BytesIn = l.Commands+uint64(len(jobs)), l.BytesIn+bytes
 	}
 	keys := l.meter.keys(primary)
 	for i := range jobs {
-		m := jobs[i].m
-		if table[m.Slot%slots.Count].add(jobs[i].work); measured {
-			keys.Add(m.Key)
+		p := jobs[i].p
+		if table[p.Slot%slots.Count].add(p.Work); measured {
+			keys.Add(p.Key)
 		}
 	}
 }
@@ -361,15 +361,15 @@ func (l *Usage) sent(at sim.Time, bytes int64, stay time.Duration) {
 // replied counts the same of a reply that the thread has written itself.
 func (l *Usage) replied(at sim.Time, m *wire.Message, bytes int64, stay time.Duration) {
 	if l.meter.measuring(at) {
-		l.answered(m, bytes, stay)
+		l.answered(m.Command, bytes, stay)
 	}
 }
 
 // answered counts such a reply that leaves between From and To.
-func (l *Usage) answered(m *wire.Message, bytes int64, stay time.Duration) {
+func (l *Usage) answered(command wire.Command, bytes int64, stay time.Duration) {
 	l.BytesOut += bytes
 	l.Stay += stay
-	l.Calls[m.Command].Written += bytes
+	l.Calls[command].Written += bytes
 }
 
 // sentPackets counts packets of the bus.

@@ -2,6 +2,7 @@ package node
 
 import (
 	"slices"
+	"sort"
 	"time"
 
 	"hotslot/sim"
@@ -14,6 +15,7 @@ type entry struct {
 	ref         sim.Ref       // its message
 	conn        uint32        // else the connection's number
 	first, last uint32        // and its replies, in messages.replies
+	run         runState      // else it is plain requests, and first and last are their places in the inbox
 }
 
 // appendEntry adds a connection with one message to a list.
@@ -51,17 +53,26 @@ func (nw *networking) nextTaken(until sim.Time) sim.Time {
 	return max(until, nw.taken[0].Due)
 }
 
-// nextCycle returns the same for those and the quiet parts of the stream.
-func (nw *networking) nextCycle(until sim.Time) sim.Time {
-	if nw.stream.Len() == 0 {
-		return nw.nextTaken(until)
+// nextInInbox returns the same for plain requests.
+func (nw *networking) nextInInbox(until sim.Time) sim.Time {
+	if nw.inbox.Len() == 0 {
+		return sim.Never
 	}
-	return min(nw.nextTaken(until), max(until, nw.stream.First().Due))
+	return max(until, nw.inbox.First().Due)
+}
+
+// nextCycle returns the same for both, and for the quiet parts of the stream.
+func (nw *networking) nextCycle(until sim.Time) sim.Time {
+	next := min(nw.nextTaken(until), nw.nextInInbox(until))
+	if nw.stream.Len() > 0 {
+		next = min(next, max(until, nw.stream.First().Due))
+	}
+	return next
 }
 
 // aeApiPoll takes all that arrives until an instant, as messages.
 func (nw *networking) aeApiPoll(until sim.Time) {
-	if nw.stream.Len() > 0 {
+	if nw.stream.Len()+nw.inbox.Len() > 0 {
 		nw.Net.Unfold(nw.id, until)
 	}
 	nw.take(until)
@@ -71,7 +82,7 @@ func (nw *networking) aeApiPoll(until sim.Time) {
 // has taken already.
 func (nw *networking) take(until sim.Time) {
 	before := len(nw.taken)
-	nw.taken = nw.Sched.TakeAll(nw.id, until, nw.taken)
+	nw.taken, nw.polledUntil = nw.Sched.TakeAll(nw.id, until, nw.taken), max(nw.polledUntil, until)
 	if 0 < before && before < len(nw.taken) && nw.taken[before].Before(nw.taken[before-1]) {
 		slices.SortFunc(nw.taken, sim.Delivery.Compare)
 		nw.clients = 0
@@ -93,7 +104,10 @@ func (nw *networking) dropTaken(n int) {
 // crowded reports whether as many messages wait as a poll returns at most.
 func (nw *networking) crowded(now sim.Time) bool {
 	most := nw.readyMost()
-	return len(nw.taken) >= most && nw.taken[most-1].Due <= now
+	if len(nw.taken)+nw.inbox.Len() < most {
+		return false
+	}
+	return sort.Search(len(nw.taken), func(i int) bool { return nw.taken[i].Due > now })+nw.inbox.Until(now) >= most
 }
 
 // letNodesPass takes what other nodes have sent out of the queue of clients, if there are more of those than a process
@@ -103,13 +117,12 @@ func (nw *networking) letNodesPass(now sim.Time) {
 		nw.clients = 0
 		return
 	}
-	nw.clients += leadingBulk(nw.taken[nw.clients:], sim.Never)
 	waiting, rest := nw.taken[:nw.clients], nw.taken[nw.clients:]
-	for len(rest) > 0 && rest[0].Due <= now {
-		d, n := rest[0], max(1, leadingBulk(rest, now))
+	for ; len(rest) > 0 && rest[0].Due <= now; rest = rest[1:] {
+		d := rest[0]
 		switch m := nw.Sched.At(d.Ref()); {
-		case d.Bulk() || m.Kind == wire.Request || m.Kind == wire.Dial:
-			waiting = append(waiting, rest[:n]...)
+		case m.Kind == wire.Request || m.Kind == wire.Dial:
+			waiting = append(waiting, d)
 		case nw.unread.any() && nw.fromPrimary(m):
 			m.Wait = time.Duration(d.Due)
 			nw.unread.push(entry{m: m, ref: d.Ref()})
@@ -117,19 +130,8 @@ func (nw *networking) letNodesPass(now sim.Time) {
 			m.Wait = time.Duration(d.Due)
 			nw.left = append(nw.left, entry{m: m, ref: d.Ref()})
 		}
-		rest = rest[n:]
 	}
 	nw.taken, nw.clients = append(waiting, rest...), len(waiting)
-}
-
-// leadingBulk returns how many messages at the start of a list were sent in bulk, and are due by an instant.
-func leadingBulk(list []sim.Delivery, by sim.Time) int {
-	for i := range list {
-		if !list[i].Bulk() || list[i].Due > by {
-			return i
-		}
-	}
-	return len(list)
 }
 
 // listReady lists the connections that are ready, in the order in which epoll returns them.
@@ -146,13 +148,15 @@ func (s *server) listReady(now sim.Time) {
 		s.ready, s.left = append(s.ready, s.left...), s.left[:0]
 	}
 	i, most := 0, s.readyMost()
-	for len(s.ready) < most && i < len(s.taken) && s.taken[i].Due <= now {
-		if s.taken[i].Bulk() && s.process.severed == 0 {
-			i += s.receiveBulk(now, s.taken[i:min(len(s.taken), i+most-len(s.ready))])
-		} else {
-			s.receive(s.taken[i])
-			i++
+	for len(s.ready) < most {
+		if s.inbox.Len() > 0 && s.inbox.First().Due <= now {
+			most -= max(0, s.listRun(now, s.taken[i:], most-len(s.ready))-1)
 		}
+		if len(s.ready) == most || i == len(s.taken) || s.taken[i].Due > now {
+			break
+		}
+		s.receive(s.taken[i])
+		i++
 	}
 	s.dropTaken(i)
 	s.keepOrder(s.ready[first:], now == s.process.busyUntil)
@@ -221,17 +225,6 @@ func (nw *networking) receive(d sim.Delivery) {
 	}
 }
 
-// receiveBulk does the same for the first of some messages that have come in bulk, and returns their number. It need
-// not look at them (see Network.ToNodes), and a long queue is not in the processor's cache.
-func (nw *networking) receiveBulk(now sim.Time, taken []sim.Delivery) (n int) {
-	ready, sched := nw.ready, nw.Sched
-	for ; n < len(taken) && taken[n].Bulk() && taken[n].Due <= now; n++ {
-		ready = appendEntry(ready, sched.At(taken[n].Ref()), taken[n].Ref())
-	}
-	nw.ready = ready
-	return n
-}
-
 // readQueries reads from each connection that is ready. A cycle that was halted by a command continues with it.
 func (s *server) readQueries(at sim.Time) sim.Time {
 	c := &s.cycle
@@ -243,8 +236,12 @@ func (s *server) readQueries(at sim.Time) sim.Time {
 		c.next++
 	}
 	for c.next < len(s.ready) {
-		if at = s.readPlain(at); c.next == len(s.ready) {
-			break
+		if s.ready[c.next].run != noRun {
+			at = s.readRun(at)
+			continue
+		}
+		if at = s.readPlain(at); c.next == len(s.ready) || s.ready[c.next].run != noRun {
+			continue
 		}
 		if c.halted = at > c.limit; c.halted { // the process may end before it reads more
 			return at

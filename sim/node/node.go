@@ -7,8 +7,14 @@
 //	redirect.go     whose business a command is: MOVED, ASK, TRYAGAIN (getNodeByQuery)
 //	output.go       writing replies, and what does not fit into one write
 //	process.go      the life of the process: start, shutdown, kill, pause
-//	fastpath.go     the same for most cycles, several at a time
-//	lookahead.go    how far ahead of the clock they are known
+//
+// The same again, for speed. All results are as without these files:
+//
+//	batch.go        many plain commands at a time
+//	fastpath.go     cycles with nothing else, several at a time
+//	longcycle.go    the cycles of a saturated node
+//	follow.go       a replica that only follows its primary
+//	lookahead.go    how far ahead of the clock cycles are known
 //
 // The node's part in its cluster:
 //
@@ -191,7 +197,7 @@ func New(s *Shared, shard slots.Owner, view *slots.Table) *Node {
 	n := new(Node)
 	n.Shared, n.shard, n.view = *s, shard, view
 	n.id = s.Sched.Register(n)
-	n.stream = s.Net.Quiet(n.id)
+	n.stream, n.inbox = s.Net.Quiet(n.id), s.Net.Inbox(n.id)
 	n.db = keyspace.New(s.Keys, n.id, shard)
 	s.common.nodes = append(s.common.nodes, n)
 	n.usage = s.Meter.node()

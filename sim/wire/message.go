@@ -149,9 +149,6 @@ type Message struct {
 	Kind    Kind // last, as Wait is first: nodes read these two of many messages at once, which fetches the rest
 }
 
-// An Envelope is one of several messages that are sent together.
-type Envelope = sim.Envelope[Message]
-
 // Draw returns the index of draws about this command on this hop: it is different for each command of an operation and
 // for each hop. The two lowest of the 64 bits are free for the caller.
 func (m *Message) Draw() uint64 {
@@ -209,8 +206,13 @@ func (m *Message) ReplyBytes() int64 {
 	if m.Flags&Nil != 0 {
 		value = 0 // it tells what there would have been
 	}
-	s := &commands[m.Command].sizes
-	return s.status + int64(m.Keys)*s.returns*(value+valueBytes)
+	return m.Command.replyBytes(int64(m.Keys), value)
+}
+
+// replyBytes returns the size of the OK to the command, for so many keys with values of a size.
+func (c Command) replyBytes(keys, value int64) int64 {
+	s := &commands[c].sizes
+	return s.status + keys*s.returns*(value+valueBytes)
 }
 
 // RequestBytes returns the size of the command, whatever has become of it.
