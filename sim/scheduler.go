@@ -10,6 +10,9 @@
 // says so, sleeps until then and takes everything that has come meanwhile at once: no event is spent on what reaches it
 // before it can decide anything.
 //
+// An actor may also work on what is still to come, or leave for later what nobody waits for: see Promiser, TakeAll and
+// Defer. The order of what can be seen stays the same.
+//
 // What it leaves out: processes that are written as coroutines, cancelling (a generation number in the message tells
 // what is stale), parallel execution of one run (runs are what is parallel).
 package sim
@@ -58,6 +61,7 @@ type actor struct {
 	box      mailbox
 	alarm    key // when to wake whatever the mailbox holds
 	hold     Time
+	kept     key  // a message that it has taken before it was due
 	deferred key  // the first message that it has deferred
 	patience Time // until when that does not wake it
 }
@@ -72,7 +76,7 @@ func NewScheduler[M any]() *Scheduler[M] { return &Scheduler[M]{awake: nobody} }
 
 // Register adds an actor and returns its address.
 func (s *Scheduler[M]) Register(a Actor) ActorID {
-	s.actors = append(s.actors, actor{Actor: a, alarm: never, deferred: never})
+	s.actors = append(s.actors, actor{Actor: a, alarm: never, kept: never, deferred: never})
 	s.queue.add()
 	return ActorID(len(s.actors) - 1)
 }
@@ -128,6 +132,10 @@ func (s *Scheduler[M]) PostReserved(place Delivery, to ActorID, ref Ref) {
 	place.order |= uint64(ref)
 	s.actors[to].box.late.push(place)
 }
+
+// Keep wakes the actor that is awake for a message that it has taken early, as if that were still in its mailbox. It
+// lasts until the actor wakes next.
+func (s *Scheduler[M]) Keep(id ActorID, d Delivery) { s.actors[id].kept = d }
 
 // Defer says which reserved place an actor has to attend to first, nil for none, and until when that need not wake it.
 // It is woken then, or when Run ends, and has to do what it would have done in time.
@@ -296,7 +304,7 @@ func (s *Scheduler[M]) Run(end Time) {
 		s.awake = ActorID(k.order & refMask)
 		s.now = k.Due
 		a := &s.actors[s.awake]
-		if a.alarm.Due <= k.Due {
+		if a.kept = never; a.alarm.Due <= k.Due {
 			a.alarm = never
 		}
 		s.wake(s.awake, s.now)
@@ -339,12 +347,16 @@ func (s *Scheduler[M]) Pending(f func(to ActorID, due Time, m *M)) {
 func (s *Scheduler[M]) reschedule(id ActorID) {
 	a := &s.actors[id]
 	k := a.box.first()
-	if k != never {
-		k.Due = max(k.Due, a.hold)
-		k.order = k.order&^refMask | uint64(id)
+	if a.kept.Before(k) {
+		k = a.kept
 	}
-	if at := max(a.deferred.Due, a.patience, a.hold); at < k.Due {
-		k = key{at, a.deferred.order | uint64(id)}
+	if d := a.deferred; d.Due >= a.patience && d.Before(k) {
+		k = d
+	} else if d.Due < a.patience && a.patience < k.Due {
+		k = key{a.patience, d.order}
+	}
+	if k != never {
+		k = key{max(k.Due, a.hold), k.order&^refMask | uint64(id)}
 	}
 	if before(a.alarm, k) == 1 {
 		k = a.alarm

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -253,6 +254,84 @@ func TestFaultOfAnIdleReplica(t *testing.T) {
 			return c
 		}
 		sameCourse(t, string(do), courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
+	}
+}
+
+// With a constant latency, nodes often wake at the same instant. Their order, and so that of their packets, does not
+// depend on which of them has taken its messages early.
+func TestNodesThatWakeTogether(t *testing.T) {
+	for seed := range uint64(10) {
+		config := func() Config {
+			c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 100, Rate: 3000,
+				Mix: []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}}})
+			c.Costs, _, _ = node.Profile("redis-7.0.15")
+			c.Seed, c.Shape.Replicas, c.Duration, c.Node.Replication = seed, 3, 3*time.Second, schema.Default[node.Replication]()
+			c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
+			c.Control.NodeTimeout, c.Network.OneWay = 500*time.Millisecond, sim.Constant(20*time.Millisecond)
+			return c
+		}
+		sameCourse(t, fmt.Sprint("seed ", seed), courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
+	}
+}
+
+// A replica sleeps while the socket of a large reply is full, also if it wakes only to catch up with its stream.
+func TestLargeRepliesOfAnIdleReplica(t *testing.T) {
+	config := func() Config {
+		c := setup(t, 1, workloads.Spec{Kind: "counter", Key: "counter", Rate: 100},
+			workloads.Spec{Kind: "keys", KeyPattern: "large:%d", Count: 1, ValueSize: 64 << 20, Rate: 5,
+				Mix: []workloads.Share{{Command: "get", Share: 1}}})
+		c.Costs, _, _ = node.Profile("redis-7.0.15")
+		c.Shape.Replicas, c.Duration, c.Node.Replication = 1, 3*time.Second, schema.Default[node.Replication]()
+		c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
+		c.Client.ReadFrom, c.Network.OneWay = client.FromReplica, sim.Constant(20*time.Millisecond)
+		c.Node.WriteBytesMax = 64 << 10
+		return c
+	}
+	sameCourse(t, "large replies", courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
+}
+
+// A replica does not wake for the evictions of its primary, though the two share their account of memory.
+func TestReplicaOfAPrimaryThatEvicts(t *testing.T) {
+	config := func() Config {
+		c := full("allkeys-lru", 5000, 1, 30_000)
+		c.Costs.Evict, c.Demands = time.Millisecond, nil
+		ask(&c, 1, 20*time.Millisecond, func(n uint64, op *wire.Op) {
+			op.Command, op.Key, op.ValueBytes = wire.SET, wire.Key(n), 20_000
+			op.Slot = slotOfKey(op.Key)
+		})
+		c.Keys.Values = slices.Clone(c.Keys.Values)
+		for key := range 50 {
+			c.Keys.Values[key] = 20_000
+		}
+		return c
+	}
+	sameCourse(t, "evictions", courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
+}
+
+// The queue of a saturated node has no messages. Whatever happens to the node, it fares as one of messages.
+func TestFaultOfASaturatedNode(t *testing.T) {
+	faults := []fault.Do{fault.DoKill, fault.DoLose, fault.DoFreeze, fault.DoRestart, fault.DoSlow, fault.DoPartition,
+		fault.DoMoveSlots, fault.DoFailover}
+	for i := range 3 * len(faults) {
+		do := faults[i%len(faults)]
+		config := func() Config {
+			c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 300, Rate: 9000, ValueSize: 100,
+				Mix: []workloads.Share{{Command: "get", Share: 0.9}, {Command: "set", Share: 0.099}, {Command: "del", Share: 0.001}}},
+				workloads.Spec{Kind: "batch", KeyPattern: "item:%d", Count: 100, Command: "mget", Size: 3, Rate: 30})
+			c.Costs, _, _ = node.Profile("redis-7.0.15")
+			c.Costs.Read, c.Costs.Write, c.Costs.Shape = 200*time.Microsecond, 200*time.Microsecond, sim.ShapeExponential
+			c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: oneWay, B: oneWay << (i / len(faults) * 3)}
+			c.Seed, c.Shape.Replicas, c.Node.Replication = uint64(i), 1, schema.Default[node.Replication]()
+			c.Warmup, c.Duration, c.Node.ReadyMax = 300*time.Millisecond, 2*time.Second, 100+50*i
+			c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
+			c.Events = []fault.Event{{Name: "fault", Do: do, When: at(0.8 + 0.013*float64(i)), Length: time.Second,
+				Nodes: place(fault.AtPrimary, 0), Ranges: []slots.Range{{First: 9000, Last: 9001}}, Tool: migration.RedisCLI()}}
+			if do == fault.DoFailover {
+				c.Events[0].Nodes = place(fault.AtReplica, 0)
+			}
+			return c
+		}
+		sameCourse(t, fmt.Sprint(do, " ", i), courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
 	}
 }
 

@@ -148,10 +148,13 @@ func (mb *member) makeRoom(at sim.Time, m *wire.Message) sim.Time {
 // reports whether there is nothing to evict though too much memory is used. Replicas leave it to their primary, and
 // nothing is evicted while writes are paused.
 func (mb *member) performEvictions(at sim.Time, argument int64) (until sim.Time, full bool) {
+	if !mb.repl.Primary { // replica-ignore-maxmemory; the account of memory is its primary's
+		return at, false
+	}
 	_, arriving := mb.atomic.Arriving()
 	buffers := mb.unsent + mb.cycle.replied + argument + mb.links.longest // links share what all get
 	room := mb.db.Memory.Maxmemory - arriving - buffers
-	if !mb.repl.Primary || mb.refusals&paused != 0 {
+	if mb.refusals&paused != 0 {
 		room = math.MaxInt64
 	}
 	evicted, until, full := mb.db.PerformEvictions(at, room)
@@ -172,7 +175,7 @@ func (s *server) evictionTimeProc(at sim.Time) sim.Time {
 
 // evicting reports whether evictions go on in the next event loop cycle. Where no timers run, the next command does
 // that.
-func (mb *member) evicting() bool { return mb.Timers && mb.db.Evicting() }
+func (mb *member) evicting() bool { return mb.Timers && mb.repl.Primary && mb.db.Evicting() }
 
 // expireIfNeeded deletes a key that a client has found expired. Replicas leave that to their primary.
 func (mb *member) expireIfNeeded(at sim.Time, key wire.Key) sim.Time {

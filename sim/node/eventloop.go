@@ -225,7 +225,8 @@ func (s *server) sleepsOn(now sim.Time) bool {
 	if now >= until {
 		return false
 	}
-	s.setAlarm(min(until, s.nextTaken(now)))
+	s.setAlarm(until)
+	s.keepTaken()
 	return true
 }
 
@@ -270,7 +271,7 @@ func (s *server) pollFrom(at sim.Time) {
 	case !s.Timers && s.blocked.waits.Len() > 0:
 		wake = max(at, s.blocked.due())
 	}
-	wake = min(wake, s.nextTaken(at))
+	s.keepTaken()
 	if s.alarm > wake || !s.Timers {
 		s.setAlarm(wake)
 	}

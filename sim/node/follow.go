@@ -47,11 +47,11 @@ func (s *server) catchUp(now sim.Time) sim.Time {
 	if now >= s.alarm {
 		s.alarm = sim.Never
 	}
-	if s.cycle.halted || s.unread.any() || len(s.left)+len(s.links.packets)+len(s.outputs) > 0 {
+	if s.cycle.halted || s.unread.any() || len(s.left)+len(s.links.packets) > 0 {
 		return min(now, s.process.busyUntil) // the thread has not slept since
 	}
 	s.take(now)
-	return min(now, s.nextCycle(s.process.busyUntil))
+	return min(now, s.nextCycle(s.process.busyUntil), s.writableAt(s.process.busyUntil))
 }
 
 // skipStream does what planCycles and replayJobs do, for a replica that gets nothing but the stream until a horizon. It

@@ -53,6 +53,13 @@ func (nw *networking) nextTaken(until sim.Time) sim.Time {
 	return max(until, nw.taken[0].Due)
 }
 
+// keepTaken wakes the node for the first of those.
+func (nw *networking) keepTaken() {
+	if len(nw.taken) > 0 {
+		nw.Sched.Keep(nw.id, nw.taken[0])
+	}
+}
+
 // nextInInbox returns the same for plain requests.
 func (nw *networking) nextInInbox(until sim.Time) sim.Time {
 	if nw.inbox.Len() == 0 {
