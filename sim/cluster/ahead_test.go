@@ -265,7 +265,8 @@ func TestNodesThatWakeTogether(t *testing.T) {
 			c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 100, Rate: 3000,
 				Mix: []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}}})
 			c.Costs, _, _ = node.Profile("redis-7.0.15")
-			c.Seed, c.Shape.Replicas, c.Duration, c.Node.Replication = seed, 3, 3*time.Second, schema.Default[node.Replication]()
+			c.Seed, c.Shape.Replicas, c.Duration = seed, 3, 3*time.Second
+			c.Node.Replication = schema.Default[node.Replication]()
 			c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
 			c.Control.NodeTimeout, c.Network.OneWay = 500*time.Millisecond, sim.Constant(20*time.Millisecond)
 			return c
@@ -316,7 +317,8 @@ func TestFaultOfASaturatedNode(t *testing.T) {
 		do := faults[i%len(faults)]
 		config := func() Config {
 			c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 300, Rate: 9000, ValueSize: 100,
-				Mix: []workloads.Share{{Command: "get", Share: 0.9}, {Command: "set", Share: 0.099}, {Command: "del", Share: 0.001}}},
+				Mix: []workloads.Share{{Command: "get", Share: 0.9}, {Command: "set", Share: 0.099},
+					{Command: "del", Share: 0.001}}},
 				workloads.Spec{Kind: "batch", KeyPattern: "item:%d", Count: 100, Command: "mget", Size: 3, Rate: 30})
 			c.Costs, _, _ = node.Profile("redis-7.0.15")
 			c.Costs.Read, c.Costs.Write, c.Costs.Shape = 200*time.Microsecond, 200*time.Microsecond, sim.ShapeExponential
