@@ -78,12 +78,12 @@ func TestZipfOracle(t *testing.T) {
 func TestZipfOfManyRanks(t *testing.T) {
 	for _, theta := range []float64{0.3, 0.99, 2} {
 		const count = 100_000
-		sums := make([]float64, count+1)
+		totals := make([]float64, count+1)
 		for r := 1; r <= count; r++ {
-			sums[r] = sums[r-1] + math.Pow(float64(r), -theta)
+			totals[r] = totals[r-1] + math.Pow(float64(r), -theta)
 		}
 		for r, bound := range newZipf(zipfShape{count, theta}).bounds {
-			if got, want := float64(bound)/(1<<64), sums[r+1]/sums[count]; math.Abs(got-want) > 1e-13 {
+			if got, want := float64(bound)/(1<<64), totals[r+1]/totals[count]; math.Abs(got-want) > 1e-13 {
 				t.Fatalf("theta %v: ranks up to %d have a share of %v, want %v", theta, r, got, want)
 			}
 		}
