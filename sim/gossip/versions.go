@@ -35,8 +35,8 @@ var versions = []version{
 				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, Disk: true, Backlog: mega,
 				StreamRead: 16 * kilo, LimitsReplicaWrites: true, ForgetsReplDownSince: true,
 				ConnectsInReplicationCron: true, ReplicatesRelativeTTL: true,
-				// Memory was measured with 7.0.15.
-				Memory:          Bytes{Key: 72, TTL: 40, InCluster: 16, Hash: 65, Set: 63, ZSet: 117},
+				// Memory was measured with 7.0.15, and the tree of each slot's keys with 6.2.6.
+				Memory:          Bytes{Key: 72, TTL: 40, InCluster: 40, Hash: 65, Set: 63, ZSet: 117},
 				AcceptsPerCycle: 1000, EvictsWithoutTimeLimit: true, PausesReads: true, ExpiresPaused: true,
 				ScriptsIgnoreMinReplicas: true, GetAckBeforeUnblocking: true}
 		}},
@@ -68,10 +68,11 @@ var versions = []version{
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
 		r.LoadsHistory, r.Disk, r.StreamRead = true, false, 32*kilo // what the query buffer has room for
 		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
-		r.ChildFreesMemory = true
+		r.ChildFreesMemory, r.Memory.InCluster = true, 16
 	}},
 	{"redis-7.2", "7.2.6", "shard ids in pings; FORGET spreads", func(r *Rules) {
 		r.LimitsLinkWrites = true
+		r.Memory.Set = 29 // members have no entry for a value; measured with 7.4.7
 		r.ForgetSpreads, r.OnlyPrimaryFlagsFAILWithPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
 	{"redis-7.4", "7.4.1", "slots follow a failover within their shard; a hash table for each slot", func(r *Rules) {
@@ -82,13 +83,18 @@ var versions = []version{
 		r.IOThreadsOwnConnections = true
 		r.ExtensionBytes += secretBytes
 	}},
-	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, that the target asks for",
+	{"redis-8.2", "8.2.0, by its release notes", "keys lie in the objects of their values; CLUSTER SLOT-STATS",
 		func(r *Rules) {
-			r.Atomic, r.SlotStats = AtomicPull, true
-			r.Memory = Bytes{Key: 37, TTL: 24, InCluster: 6, Hash: 29, Set: 29, ZSet: 68} // measured with 8.8.0
+			r.SlotStats = true
+			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // measured with 8.8.0
 		}},
+	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, that the target asks for",
+		func(r *Rules) { r.Atomic = AtomicPull }},
 	{"redis-8.6", "commit 3339b753 of February 2026, near 8.6.0", "a promoted replica saves before it broadcasts",
-		func(r *Rules) { r.LateBroadcast = true }},
+		func(r *Rules) {
+			r.LateBroadcast = true
+			r.Memory.Hash, r.Memory.ZSet = 29, 68 // measured with 8.6.2
+		}},
 	{"valkey-8.0", "8.0.1", "voting primaries report; ties by node id; light PUBLISH", func(r *Rules) {
 		// It was forked from Redis 7.2.
 		r.ExtensionBytes, r.NewPrimaryGetsSlots, r.LateBroadcast = shardIDBytes, false, false
@@ -98,7 +104,7 @@ var versions = []version{
 		r.NoSubReplicas, r.NoSubReplicasByRole, r.ImportProtected = false, true, false
 		r.OpenSlotsReplicate, r.Atomic = true, NotAtomic
 		r.Backlog, r.LazyFlush, r.SlotStats = 10*mega, true, true
-		r.Memory = Bytes{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 63, ZSet: 117}
+		r.Memory = Bytes{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 29, ZSet: 117}
 	}},
 	{"valkey-8.1", "8.1.7", "failed shards take turns; reports are judged at once", func(r *Rules) {
 		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesFlagFAILWithPFAIL = true, true, true
