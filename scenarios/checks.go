@@ -122,12 +122,16 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 		}
 	}
 	since("redis-4.0", "node.maxmemory_policy", "allkeys-lfu", "volatile-lfu")
+	for _, name := range tree.find("event").table().keys {
+		since("redis-4.0", joinPath(joinPath("event", name), "policy"), "allkeys-lfu", "volatile-lfu")
+	}
 	since("redis-4.0", "node.lazyfree_lazy_eviction", true)
 	since("redis-4.0", "node.replica_lazy_flush", true)
 	since("redis-4.0", "cluster.replica_no_failover", true)
 	since("redis-6.0", "node.lazyfree_lazy_user_del", true)
 	since("redis-6.0", "cluster.allow_reads_when_down", true)
 	since("redis-6.0", "client.cache.invalidate", "tracking", "broadcast")
+	since("redis-6.0", "proxy.cache.invalidate", "tracking", "broadcast")
 	since("redis-6.2", "cluster.allow_replica_migration", false)
 }
 

@@ -114,3 +114,18 @@ workload.w = { keys = ["a", "b"], rate = "1/s", %s }`, x.version, x.workload), O
 		}
 	}
 }
+
+// What a version lacks is refused wherever it is written.
+func TestVersionOfEventsAndProxies(t *testing.T) {
+	for _, settings := range []string{
+		`event.e = { at = "1s", do = "maxmemory-policy", node = "all", policy = "allkeys-lfu" }`,
+		`proxy = { pods = 1, cache = { entries = 10, invalidate = "tracking" } }`,
+	} {
+		_, err := Parse("x", []byte(`cluster.version = "redis-3.0"
+workload.w = { kind = "counter", key = "a", rate = "1/s" }
+`+settings), Options{})
+		if err == nil || !strings.Contains(err.Error(), "redis-3.0 does not have it") {
+			t.Errorf("%s: %v", settings, err)
+		}
+	}
+}
