@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"math"
 	"path/filepath"
 	"testing"
 
@@ -84,5 +85,26 @@ rate  = "900k/s"
 `), Options{}).Strategies[0]
 	if b := s.Diagnosis.Bottleneck; b.Kind != result.ByCores || b.Use < 0.95 {
 		t.Errorf("got %+v", b)
+	}
+}
+
+// The bytes of operations that time out are not those of the few that succeed.
+func TestBytesOfOperationsThatFail(t *testing.T) {
+	r := run(t, parse(t, `
+title    = "x"
+duration = "1s"
+warmup   = "0s"
+cluster  = { primaries = 1 }
+node     = { costs.command = "1ms" }
+client   = { timeout = "50ms" }
+[workload.w]
+kind = "counter"
+key  = "c"
+rate = "1200/s"
+[thresholds]
+"*" = ["bytes_per_op > 100B"]
+`), Options{})
+	if bytes := r.Strategies[0].Cost.BytesPerOp; !math.IsNaN(float64(bytes)) || r.Thresholds[0].Verdict == result.Pass {
+		t.Errorf("got %v, %v", bytes, r.Thresholds[0].Verdict)
 	}
 }

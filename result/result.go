@@ -250,7 +250,7 @@ type Cost struct {
 	RoundTripsPerOp float64 `json:"round_trips_per_op" metric:"round_trips_per_op"`
 	StaleRate       float64 `json:"stale_rate" metric:"stale.rate"` // share of reads that returned stale data
 	LostWrites      float64 `json:"lost_writes"`
-	BytesPerOp      float64 `json:"bytes_per_op" metric:"bytes_per_op"` // requests and replies
+	BytesPerOp      Number  `json:"bytes_per_op" metric:"bytes_per_op"` // requests and replies
 	StaleAge        float64 `json:"stale_age_us" metric:"stale.age"`    // mean age of stale reads
 	Primaries       int     `json:"primaries"`
 	Machines        int     `json:"machines"`

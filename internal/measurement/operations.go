@@ -107,10 +107,25 @@ func (g *group) perOp(kind wire.OpKind) float64 {
 	return ratio(float64(g.Commands[kind]), float64(g.Ops[kind]))
 }
 
-// bytesPerOp returns the bytes per operation that all nodes receive and send.
+// bytesPerOp returns the bytes per operation that all nodes receive and send. It is not a number if many operations
+// fail at nodes: nobody knows which bytes were theirs.
 func (m *Run) bytesPerOp() float64 {
+	const many = 0.05
+	good, failed := float64(m.all.latency.Count()), uint64(0)
+	for v, n := range m.all.Failed {
+		if v := wire.Verdict(v); v != wire.Exhausted && v != wire.Unanswered {
+			failed += n
+		}
+	}
+	if float64(failed) > many*good {
+		return math.NaN()
+	}
+	// An overloaded node has read the requests of operations that it has not answered yet.
+	executed := sum(m.nodes(func(i int) float64 { return float64(m.keyed(i, false) + m.keyed(i, true)) }))
+	commands := float64(m.all.Commands[wire.ReadOp] + m.all.Commands[wire.WriteOp])
+	read := max(good, min(float64(m.all.Begun), ratio(good*executed, commands)))
 	in := m.total(func(l *node.Usage) float64 { return float64(l.BytesIn) })
-	return ratio(in+sum(m.nodes(m.bytesOut)), float64(m.all.latency.Count()))
+	return ratio(in, read) + ratio(sum(m.nodes(m.bytesOut)), good)
 }
 
 // staleReads counts the keys that reads returned with stale data: an MGET may return several.

@@ -72,6 +72,11 @@ func (m *Run) fill(part any, selector map[string]string) {
 		switch field := fields.Field(i).Addr().Interface().(type) {
 		case *result.Mean:
 			*field = value
+		case *result.Number:
+			*field = result.Number(math.NaN())
+			if value.N > 0 {
+				*field = result.Number(value.Mean)
+			}
 		case *float64:
 			if value.N > 0 {
 				*field = value.Mean
