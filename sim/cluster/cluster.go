@@ -47,6 +47,9 @@ func New(c Config) *Cluster {
 		Meter: node.NewMeter(span.From, span.To, span.Bucket, c.Keys.Count)}
 	system.Net.Measure(span.From, span.To)
 	system.Net.Clients.Maxclients = c.Node.Maxclients
+	if slices.ContainsFunc(c.Events, func(e fault.Event) bool { return e.Do == fault.DoLose }) {
+		system.Net.ExpectCrashes()
+	}
 	cl := &Cluster{Config: c, Checker: checker.New(system, c.checks(), c.Keys.Count), asking: inOrder(c.Dumps),
 		where: fault.Map{System: system, Placement: c.Placement}}
 	monitor := &operator.Monitor{System: system}

@@ -81,6 +81,7 @@ type Network struct {
 	actor bool
 	nodeLinks
 	faultState
+	crashes crashes
 }
 
 // A conn is one connection: the last message in each direction.
@@ -290,6 +291,13 @@ func (n *Network) toClient(depart sim.Time, ref sim.Ref, m *wire.Message, rest i
 		n.sched.Post(at, n.tool, ref)
 		return
 	}
+	if closed > 0 || !n.queues(depart, at, ref, m) {
+		n.reach(depart, at, ref, m)
+	}
+}
+
+// reach is arrive for a reply that may be watched.
+func (n *Network) reach(depart, at sim.Time, ref sim.Ref, m *wire.Message) {
 	if n.Watch != nil {
 		n.Watch(depart, at, n.client, m)
 	}

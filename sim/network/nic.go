@@ -11,6 +11,7 @@ import (
 type nic struct {
 	picos   int64    // per byte; 0 is no limit
 	out     sim.Time // when it has sent all
+	since   sim.Time // from when on it is sending until then without a pause
 	in      []span   // when it is receiving, from now on, in order and apart
 	busyOut time.Duration
 	busyIn  time.Duration
@@ -32,7 +33,10 @@ func (c *nic) takes(bytes int64) time.Duration { return time.Duration(bytes * c.
 // send returns when the last byte has left.
 func (c *nic) send(depart sim.Time, bytes int64) sim.Time {
 	took := c.takes(bytes)
-	start := max(c.out, depart)
+	start := c.out
+	if depart > start {
+		start, c.since = depart, depart
+	}
 	c.out = start.Add(took)
 	c.busyOut += c.measured.overlap(start, c.out)
 	return c.out

@@ -144,6 +144,7 @@ func (n *Network) Died(at sim.Time, node sim.ActorID) {
 func (n *Network) Vanished(node sim.ActorID) {
 	n.disturb()
 	n.gone[node], n.dead[node] = true, true
+	n.crash(node)
 	for peer := range sim.ActorID(n.nodes) {
 		n.Close(node, peer)
 	}

@@ -119,7 +119,9 @@ func (n *Network) Wake(now sim.Time) {
 			n.handshake(now, ref, m)
 			continue
 		}
-		n.retry(now, ref, m)
+		if !n.leaves(now, ref, m) {
+			n.retry(now, ref, m)
+		}
 	}
 }
 
