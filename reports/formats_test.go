@@ -2,10 +2,13 @@ package reports
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
+	"sync"
 	"testing"
 
 	"hotslot/result"
@@ -109,5 +112,30 @@ func TestOneSlotIsNotServed(t *testing.T) {
 	var b strings.Builder
 	if err := Text(&b, r, Style{Details: true}); err != nil || !strings.Contains(b.String(), "slot 7 is not served") {
 		t.Errorf("%v, wrote %q", err, b.String())
+	}
+}
+
+// Runs that write into one folder at the same time all succeed, and the files are those of one of them.
+func TestWritersOfOneFolder(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(8))
+	for range 10 {
+		dir := filepath.Join(t.TempDir(), "out")
+		var writers sync.WaitGroup
+		for i := range 8 {
+			r := read(t, "testdata/idle.json")
+			r.Scenario.Title = fmt.Sprintf("writer%d", i)
+			writers.Go(func() {
+				if err := WriteFolder(dir, r, nil); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		writers.Wait()
+		title := read(t, filepath.Join(dir, "result.json")).Scenario.Title
+		for _, name := range []string{"report.txt", "report.md", "junit.xml"} {
+			if body, _ := os.ReadFile(filepath.Join(dir, name)); !strings.Contains(string(body), title) {
+				t.Fatalf("%s is not that of %s", name, title)
+			}
+		}
 	}
 }

@@ -45,8 +45,8 @@ func Paths(dir string) []string {
 }
 
 // WriteFolder writes every report of a result into a folder. A new folder has all files as soon as it is there. In one
-// that was there each file is replaced as a whole, and plots of the former result are deleted. The page has the
-// simulator in it, unless that is nil.
+// that was there each file is replaced as a whole, and plots of the former result are deleted. Of two runs that
+// write at the same time, the files of one stay. The page has the simulator in it, unless that is nil.
 func WriteFolder(dir string, r *result.Result, engine *Engine) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -69,9 +69,14 @@ func WriteFolder(dir string, r *result.Result, engine *Engine) error {
 	if err := errors.Join(os.Chmod(fresh, 0o755), writeAll(fresh, r, engine)); err != nil {
 		return err
 	}
-	if isNew {
-		return os.Rename(fresh, dir)
+	if isNew && os.Rename(fresh, dir) == nil { // else another run may have been faster
+		return nil
 	}
+	unlock, err := lock(dir)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	_, err = os.Stat(filepath.Join(dir, "result.json"))
 	had := err == nil // else the pictures there are somebody else's
 	for i, path := range Paths(fresh) {
