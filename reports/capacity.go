@@ -36,7 +36,7 @@ func givesWay(c *result.Carried) string {
 		return "It is " + value(*t) + " although nothing is saturated"
 	}
 	if n := busiestNode(s); n.Utilization >= worthTelling {
-		return fmt.Sprintf("The busiest node is %s, at %s CPU", n.ID, text.Percent(n.Utilization))
+		return fmt.Sprintf("The busiest node is %s, at %s CPU", spoken(s, n.ID), text.Percent(n.Utilization))
 	}
 	return ""
 }

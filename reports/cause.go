@@ -9,7 +9,10 @@ import (
 )
 
 // cause says in one sentence what limits a strategy; "" if nothing does.
-func cause(s *result.Strategy) string {
+func cause(s *result.Strategy) string { return spoken(s, bottleneck(s)) }
+
+// bottleneck is cause in the words of Redis.
+func bottleneck(s *result.Strategy) string {
 	b := &s.Diagnosis.Bottleneck
 	share := text.Percent
 	cpu := fmt.Sprintf("%s is at %s CPU", text.Capital(b.Node), share(b.Use))

@@ -77,7 +77,7 @@ func findings(r *result.Result) section {
 		for _, f := range s.Findings {
 			if f.Rule != missedEvent && f.Rule != longCycle && f.Text != b.Text && f.Subject != "key "+b.Key &&
 				f.Subject != fmt.Sprint("slot ", b.Slot) {
-				all.add(s.Name, f.Text)
+				all.add(s.Name, spoken(s, f.Text))
 			}
 		}
 	}
@@ -201,7 +201,7 @@ func timeline(r *result.Result) section {
 	s.lines = []line{{"TIMELINE", fmt.Sprintf("%s, seed %d", r.Strategies[i].Name, r.Seeds[0])}}
 	steps := r.Strategies[i].Timeline
 	for _, step := range steps[:min(stepsMost, len(steps))] {
-		after, node := "", step.Node
+		after, node := "", spoken(&r.Strategies[i], step.Node)
 		if step.Since > 0 {
 			after = fmt.Sprintf("+%.3f s", step.Since)
 		}
@@ -273,7 +273,7 @@ func commands(r *result.Result) section {
 	s := detail("commands", "COMMANDS", "BUSIEST NODE", "COMMAND", "CPU", "CALLS", "SLOWEST", "KEY")
 	for i := range r.Strategies {
 		n := busiestNode(&r.Strategies[i])
-		name, node := r.Strategies[i].Name, n.ID
+		name, node := r.Strategies[i].Name, spoken(&r.Strategies[i], n.ID)
 		hot := "" // what the first command is for, if all calls take equally long
 		if b := &r.Strategies[i].Diagnosis.Bottleneck; b.Kind == result.ByKey && b.Node == n.ID {
 			hot = b.Key

@@ -108,7 +108,10 @@ func mechanism(s *result.Strategy) string {
 			"and a replica takes over."
 	}
 	if n := busiestNode(s); s.Diagnosis.Outcome == result.NoProblem && !s.Idle && n.ID != "" {
-		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", n.ID, text.Percent(n.Utilization))
+		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", spoken(s, n.ID), text.Percent(n.Utilization))
+	}
+	if kind := s.Diagnosis.Bottleneck.Kind; s.Members > 0 && mechanisms[kind] != "" {
+		return "A key belongs to one partition, and a partition to one thread of a member, which executes commands one after another."
 	}
 	return mechanisms[s.Diagnosis.Bottleneck.Kind]
 }

@@ -107,7 +107,9 @@ func suite(r *result.Result) junitSuite {
 // observed says what was measured for a threshold, and why it did not pass.
 func observed(r *result.Result, t result.Threshold) string {
 	said := "not measured"
-	if text.Finite(float64(t.Value)) {
+	if t.Never {
+		said = value(t)
+	} else if text.Finite(float64(t.Value)) {
 		said = strings.TrimSpace("measured " + value(t) + " " + text.UnitOf(t.Unit).Interval(t.Mean()))
 	}
 	if because := why(r, t); because != "" {

@@ -179,16 +179,19 @@ func modelOf(m *result.Model) string {
 	if m.Version == "" {
 		return ""
 	}
-	nodes := text.Plural(float64(m.Primaries), "primary")
+	nodes := fmt.Sprintf("%s, %s each", text.Plural(float64(m.Primaries), "primary"), text.Plural(float64(m.Replicas), "replica"))
+	server := "node"
 	if m.Members > 0 {
-		nodes = fmt.Sprintf("%s, %d threads as primaries", text.Plural(float64(m.Members), "member"), m.Primaries)
+		nodes = fmt.Sprintf("%s of %d threads, %s", text.Plural(float64(m.Members), "member"), m.Primaries/m.Members,
+			text.Plural(float64(m.Replicas), "backup"))
+		server = "thread"
 	}
-	said := fmt.Sprintf("%s · %s, %s each · costs %s", m.Version, nodes, text.Plural(float64(m.Replicas), "replica"), m.Costs)
+	said := fmt.Sprintf("%s · %s · costs %s", m.Version, nodes, m.Costs)
 	if m.CostsChanged {
 		said += " (changed)"
 	}
 	if m.Gets > 0 {
-		said += fmt.Sprintf(": a node serves %s GET", text.Rate.Number(m.Gets))
+		said += fmt.Sprintf(": a %s serves %s GET", server, text.Rate.Number(m.Gets))
 	}
 	if m.Loopback {
 		said += " on loopback, half over a network"

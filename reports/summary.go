@@ -75,7 +75,7 @@ func columns(r *result.Result, metrics []string) []column {
 	}
 	width := 0 // of the names of nodes, so that the numbers stand below each other
 	for i := range r.Strategies {
-		width = max(width, text.Width(busiestNode(&r.Strategies[i]).ID))
+		width = max(width, text.Width(spoken(&r.Strategies[i], busiestNode(&r.Strategies[i]).ID)))
 	}
 	all := []column{
 		{head: "THROUGHPUT", cell: func(s *result.Strategy) string { return text.Rate.Mean(s.Throughput) }},
@@ -95,7 +95,7 @@ func columns(r *result.Result, metrics []string) []column {
 				return ""
 			}
 			n := busiestNode(s)
-			return fmt.Sprintf("%-*s %4s", width, n.ID, text.Percent(n.Utilization))
+			return fmt.Sprintf("%-*s %4s", width, spoken(s, n.ID), text.Percent(n.Utilization))
 		}},
 		{head: "HIT RATE", cell: func(s *result.Strategy) string { return text.Percent(s.Client.HitRate) }},
 		{head: "OUTAGE", cell: func(s *result.Strategy) string {

@@ -248,7 +248,7 @@ func works(group []*result.Strategy) (lines []line) {
 	first := all[0]
 	said := served(first)
 	if n := busiestNode(first); n.Utilization >= worthTelling {
-		said = strings.TrimSuffix(said, ", no errors") + fmt.Sprintf(", %s at %s", n.ID, text.Percent(n.Utilization))
+		said = strings.TrimSuffix(said, ", no errors") + fmt.Sprintf(", %s at %s", spoken(first, n.ID), text.Percent(n.Utilization))
 	}
 	if first.Control != nil && first.Control.Longest.Mean > 0 {
 		said += ", outage " + longestOutage(first.Control)
@@ -306,7 +306,7 @@ func reasons(group []*result.Strategy, outcome result.Outcome) (said []string) {
 		if s.Diagnosis.Outcome != outcome {
 			continue
 		}
-		why, name := reason(s, ref), s.Name
+		why, name := spoken(s, reason(s, ref)), s.Name
 		if figure := progress(s, ref); figure != "" {
 			name = fmt.Sprintf("%s (%s)", name, figure)
 		}
@@ -330,6 +330,9 @@ func progress(s, ref *result.Strategy) string {
 	}
 	switch s.Diagnosis.Outcome {
 	case result.Helps:
+		if ref.Diagnosis.Has(result.LostWrites) && s.Cost.LostWrites == 0 {
+			return "no lost writes"
+		}
 		if s.Throughput.Mean >= 1.2*ref.Throughput.Mean && s.Client.Queued == 0 {
 			return times
 		}

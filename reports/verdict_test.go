@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -145,6 +146,37 @@ func TestWorstSeed(t *testing.T) {
 func TestOtherDuration(t *testing.T) {
 	got := changesSections(&result.Changes{Duration: [2]float64{30, 15}})[0].lines
 	if len(got) != 2 || got[1].label != "DURATION" {
+		t.Errorf("got %q", got)
+	}
+}
+
+// Users of a data grid know members and threads.
+func TestWordsOfAGrid(t *testing.T) {
+	s := &result.Strategy{Members: 3, Diagnosis: result.Diagnosis{Bottleneck: result.Bottleneck{Kind: result.ByKey,
+		Node: "primary 11", Use: 1, Others: 1, CommandShare: 0.5, Key: "db:primary 1", Slot: -1}}}
+	want := "Thread 3 of member 2 is at 100% CPU, like 1 other thread: 50% of its commands are for one key, db:primary 1."
+	if got := cause(s); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	if got := spoken(s, "replica 4.0"); got != "backup 0 of thread 1 of member 1" {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A strategy that helps says with what, if all that is told of it is bad.
+func TestHelpsWithLostWrites(t *testing.T) {
+	ref := &result.Strategy{Cost: result.Cost{LostWrites: 10},
+		Diagnosis: result.Diagnosis{Problems: []result.Problem{result.LostWrites}}}
+	s := &result.Strategy{Diagnosis: result.Diagnosis{Outcome: result.Helps}}
+	ref.Throughput.Mean = 1
+	if got := progress(s, ref); got != "no lost writes" {
+		t.Errorf("got %q", got)
+	}
+}
+
+// What never happened was measured all the same.
+func TestNeverInJUnit(t *testing.T) {
+	if got := observed(&result.Result{}, result.Threshold{Value: result.Number(math.NaN()), Never: true}); got != "never" {
 		t.Errorf("got %q", got)
 	}
 }

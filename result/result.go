@@ -123,6 +123,7 @@ type Strategy struct {
 	MisplacedKeys   []MisplacedKeys `json:"keys_astray"`                 // at the end, summed over all seeds
 	Idle            bool            `json:"idle,omitzero"`               // no workload
 	Slotless        bool            `json:"slotless,omitzero"`
+	Members         int             `json:"members,omitzero"` // of a data grid, whose threads are the primaries
 	Diagnosis       Diagnosis       `json:"diagnosis" seeds:"first"`
 	Recording       *Recording      `json:"recording,omitempty" seeds:"some"`
 }

@@ -39,6 +39,9 @@ func (m *Run) Strategy() *result.Strategy {
 		Idle:            len(m.groups) == 0,
 		Slotless:        m.slotless(),
 	}
+	if c.Shape.By.IsGrid() {
+		s.Members = c.Placement.Machines
+	}
 	s.Breakdown.Slowest = breakdown(m.all.latency.Slowest(0.99))
 	if len(m.cl.Timeline.Events) > 0 {
 		s.Control = &result.Control{Marks: m.marks()}
