@@ -15,7 +15,7 @@ const backgroundLoad = 61
 type background struct {
 	*Client
 	generator *generator
-	sent      uint64
+	sent      uint64 // deliveries
 }
 
 // start makes the load that these commands belong to.
@@ -41,11 +41,16 @@ const numberBits = 20
 // delivers reports whether a command brings writes that have waited.
 func delivers(id wire.OpID) bool { return id>>numberBits&1 == 1 }
 
-// write writes a command for the key of a cache fill.
+// write writes a command for the key of a cache fill. Its identity follows from that of the operation, so that other
+// fills move none of its draws; a delivery has no operation.
 func (c *background) write(now sim.Time, x *cacheFill, command wire.Command) (sim.Ref, *wire.Message) {
 	ref, m := c.sched.New()
-	c.sent++
-	ordinal := c.sent & (1<<(wire.LoadBits-numberBits-1) - 1)
+	ordinal := sim.Mix(uint64(x.op.ID) ^ uint64(x.end.Commands)<<wire.IDBits)
+	if x.generator == nil {
+		c.sent++
+		ordinal = c.sent
+	}
+	ordinal &= 1<<(wire.LoadBits-numberBits-1) - 1
 	*m = wire.Message{ID: wire.NewOpID(backgroundLoad, ordinal<<(numberBits+1)), Start: now, Command: command,
 		Process: uint16(x.process), Next: ref, Key: x.op.Key, Slot: x.op.Slot, Keys: 1}
 	return ref, m

@@ -15,9 +15,10 @@ import (
 type dial struct {
 	process uint16
 	node    sim.ActorID
-	serial  uint64 // of the attempt, or of the pause before the next; 0: nothing is being opened
-	failed  uint8  // attempts before it
-	needed  bool   // commands are to be sent on the connection, …
+	serial  uint64    // of the attempt, or of the pause before the next; 0: nothing is being opened
+	id      wire.OpID // of the attempt
+	failed  uint8     // attempts before it
+	needed  bool      // commands are to be sent on the connection, …
 	chain   sim.Ref
 }
 
@@ -25,6 +26,7 @@ type dial struct {
 type dials struct {
 	sim.Slab[dial]
 	serials  uint64            // of attempts, and of pauses between them
+	attempts map[uint64]uint64 // by process and node; looked up, never walked
 	record   *metrics.Recorder // nil if there is no load
 	open     int               // connections of pools, with those that are being opened
 	openMost int
@@ -94,19 +96,25 @@ func (c *connections) attempt(at sim.Time, number uint32) {
 	}
 	c.dials.serials++
 	d := &c.dials.All[number]
-	d.serial = c.dials.serials
+	d.serial, d.id = c.dials.serials, c.dials.identify(d.process, d.node)
 	late := at.Add(c.connectTimeout())
 	ref, m := c.sched.New()
-	*m = wire.Message{ID: dialID(d.serial), Command: wire.HELLO, First: at, Start: late,
+	*m = wire.Message{ID: d.id, Command: wire.HELLO, First: at, Start: late,
 		Process: d.process, Next: ref, Call: number, Offset: d.serial}
 	c.net.Dial(at, d.node, ref, m)
 	c.remind(late, number, dialLate)
 }
 
-// dialID returns the identity of an attempt, which no question about the cluster has.
-func dialID(serial uint64) wire.OpID {
+// identify returns the identity of the next attempt of a process at a node, which no question about the cluster has.
+// What other pools do moves none of its draws.
+func (s *dials) identify(process uint16, node sim.ActorID) wire.OpID {
 	const own = 1 << (wire.LoadBits - 1)
-	return wire.NewOpID(refreshLoad, own|serial&(own-1))
+	if s.attempts == nil {
+		s.attempts = map[uint64]uint64{}
+	}
+	pair := uint64(process)<<48 | uint64(node)<<32
+	s.attempts[pair]++
+	return wire.NewOpID(refreshLoad, own|sim.Mix(pair|s.attempts[pair])&(own-1))
 }
 
 // remind posts a message about the present attempt of a dial, or its pause.
@@ -180,7 +188,7 @@ func (c *connections) notConnected(now sim.Time, number uint32, v wire.Verdict) 
 		again := dial{process: d.process, node: d.node, failed: min(d.failed, 254) + 1, serial: c.dials.serials}
 		c.dials.All[number] = again
 		rest := max(pauseMin,
-			pause(c.Pool.Backoff, c.Pool.BackoffMax, uint16(again.failed), c.dials.draws, again.serial))
+			pause(c.Pool.Backoff, c.Pool.BackoffMax, uint16(again.failed), c.dials.draws, uint64(d.id)))
 		c.remind(now.Add(rest), number, dialPause)
 	} else {
 		c.endDial(number)
