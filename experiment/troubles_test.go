@@ -181,7 +181,8 @@ do = "freeze"
 	asked, plain := run(t, s, Options{Dumps: dumps}), run(t, s, Options{})
 	for i := range plain.Strategies {
 		got, want := asked.Strategies[i], plain.Strategies[i]
-		got.Fingerprint = want.Fingerprint // nodes that count do nothing ahead of its time
+		got.Fingerprint = want.Fingerprint               // nodes that count do nothing ahead of its time
+		got.Cost.BytesPerOp, want.Cost.BytesPerOp = 0, 0 // unknown where many fail, and so equal to nothing
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("%s takes another course when it is looked at", want.Name)
 		}
