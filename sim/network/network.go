@@ -81,7 +81,7 @@ type Network struct {
 	actor bool
 	nodeLinks
 	faultState
-	crashes crashes
+	queued map[sim.Ref]queued // replies that wait for a card; nil if no host crashes
 }
 
 // A conn is one connection: the last message in each direction.
