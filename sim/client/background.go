@@ -76,7 +76,7 @@ func (lc *LocalCache) send(now sim.Time, number uint32, command wire.Command) {
 	m.ID |= wire.OpID(number)
 	m.Flags |= wire.Copied
 	if command == wire.SET {
-		m.Flags |= wire.NX
+		m.Flags |= wire.NX | wire.Refill
 		m.Offset = uint64(lc.origin.Lock)
 	}
 	x.awaits = m.ID

@@ -136,7 +136,7 @@ func (lc *LocalCache) unlock(now sim.Time, x *cacheFill) {
 		return
 	}
 	ref, m := lc.background.write(now, x, wire.DEL)
-	m.Flags |= wire.NX
+	m.Flags |= wire.NX | wire.Refill
 	lc.background.send(now, ref, m)
 	x.end.Commands++
 }

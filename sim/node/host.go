@@ -106,7 +106,7 @@ func (h *host) unacknowledged(by sim.ActorID, m *wire.Message) {
 	switch {
 	case m.Kind != wire.Reply || m.Verdict != wire.OK || !m.Command.Writes() || m.Command.Tool():
 	case m.Flags&wire.Nil != 0: // it has changed nothing
-	case m.Flags&(wire.Refill|wire.NX) != 0: // copies of the database and their locks do not count as writes
+	case m.Flags&wire.Refill != 0: // copies of the database and their locks do not count as writes
 	default:
 		for _, k := range h.keysOf(m) {
 			h.Observer.Unacknowledged(by, k.Key, m.Offset)

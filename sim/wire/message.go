@@ -251,7 +251,7 @@ const (
 	Replace = Back     // RESTORE: what is there of the key is overwritten
 	Nil     = Back     // a reply: the key was not there, or its lock was held
 	NX      = Back     // a request: SET or DEL of the lock that stands beside the key, with NX
-	Refill  = OnStream // a request: SET of what the origin has had all along
+	Refill  = OnStream // SET of what the origin has had all along, or a command for its lock; NX is gone in a reply
 	Pushed  = Back     // a reply to CLUSTER SLOTS that nobody has asked for: there is another primary
 	Copied  = Last     // a request: the process keeps what it reads, as copy number Offset; 0 while that is not known
 	Unasked = GetAck   // a request: the client sends no ASKING for it any more
