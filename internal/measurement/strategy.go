@@ -39,6 +39,9 @@ func (m *Run) Strategy() *result.Strategy {
 		Idle:            len(m.groups) == 0,
 		Slotless:        m.slotless(),
 	}
+	if c.Shape.By.IsGrid() {
+		s.Members = c.Placement.Machines
+	}
 	s.Breakdown.Slowest = breakdown(m.all.latency.Slowest(0.99))
 	if len(m.cl.Timeline.Events) > 0 {
 		s.Control = &result.Control{Marks: m.marks()}
@@ -72,6 +75,11 @@ func (m *Run) fill(part any, selector map[string]string) {
 		switch field := fields.Field(i).Addr().Interface().(type) {
 		case *result.Mean:
 			*field = value
+		case *result.Number:
+			*field = result.Number(math.NaN())
+			if value.N > 0 {
+				*field = result.Number(value.Mean)
+			}
 		case *float64:
 			if value.N > 0 {
 				*field = value.Mean
