@@ -312,7 +312,11 @@ func modelOf(s *scenarios.Settings) result.Model {
 	if math.IsInf(gets, 0) {
 		gets = 0
 	}
-	return result.Model{Gets: gets, Version: s.Cluster.Rules(), Primaries: s.Cluster.Primaries,
+	kind := ""
+	if !s.Cluster.HasSlots() && s.Cluster.Members() == 0 {
+		kind = string(s.Cluster.Kind)
+	}
+	return result.Model{Gets: gets, Kind: kind, Version: s.Cluster.Rules(), Primaries: s.Cluster.Primaries,
 		Replicas: s.Cluster.Replicas.Most(), Costs: profile.Profile, CostsChanged: changed,
 		Members: s.Cluster.Members(), Loopback: !changed && node.Local(profile.Profile)}
 }

@@ -206,7 +206,7 @@ func timeline(r *result.Result) section {
 			after = fmt.Sprintf("+%.3f s", step.Since)
 		}
 		if node == "" && step.Nodes > 0 {
-			node = fmt.Sprintf("%d nodes", step.Nodes)
+			node = fmt.Sprintf("each of %d nodes", step.Nodes)
 		}
 		s.table.Add(fmt.Sprintf("%.3f s", step.Seconds), after, node, step.Text+repeated(step))
 	}

@@ -186,6 +186,9 @@ func modelOf(m *result.Model) string {
 			text.Plural(float64(m.Replicas), "backup"))
 		server = "thread"
 	}
+	if m.Kind != "" {
+		nodes = m.Kind + ": " + nodes
+	}
 	said := fmt.Sprintf("%s · %s · costs %s", m.Version, nodes, m.Costs)
 	if m.CostsChanged {
 		said += " (changed)"

@@ -67,6 +67,7 @@ type Scenario struct {
 // A Model says what the baseline simulates.
 type Model struct {
 	Version      string  `json:"version"`
+	Kind         string  `json:"kind,omitempty"` // cluster.kind, if that is neither a cluster nor a data grid
 	Primaries    int     `json:"primaries"`
 	Members      int     `json:"members,omitzero"` // of a data grid, whose threads are the primaries
 	Replicas     int     `json:"replicas"`         // of each primary

@@ -15,9 +15,12 @@ type messages[M any] struct {
 // chunk is how many messages are allocated at a time.
 const chunk = 1 << 10
 
+// MessagesMax is how many messages may be under way at once.
+const MessagesMax = refMask + 1
+
 // ErrTooManyMessages is what a run panics with when more messages are under way at once than it can number. The demand
 // is then far above what the cluster can serve, for a long time.
-var ErrTooManyMessages = fmt.Errorf("more than %d messages are under way at once", refMask)
+var ErrTooManyMessages = fmt.Errorf("more than %d messages are under way at once", MessagesMax)
 
 // new returns a message; what it holds is left over from its last use.
 func (l *messages[M]) new() Ref {

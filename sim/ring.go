@@ -33,7 +33,7 @@ func (r *Ring[T]) Push(x T) {
 	if r.full() {
 		r.grow()
 	}
-	r.put(x)
+	*r.Next() = x
 }
 
 // Grow makes room for n members more.
@@ -47,12 +47,6 @@ func (r *Ring[T]) Grow(n int) {
 func (r *Ring[T]) Next() *T {
 	r.tail++
 	return &r.buf[(r.tail-1)&uint64(len(r.buf)-1)]
-}
-
-// put adds a member to a ring that is not full.
-func (r *Ring[T]) put(x T) {
-	r.buf[r.tail&uint64(len(r.buf)-1)] = x
-	r.tail++
 }
 
 // Drop removes the oldest member. The ring must not be empty.

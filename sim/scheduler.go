@@ -58,12 +58,12 @@ type Scheduler[M any] struct {
 
 type actor struct {
 	Actor
-	box      mailbox
-	alarm    key // when to wake whatever the mailbox holds
-	hold     Time
-	kept     key  // a message that it has taken before it was due
-	deferred key  // the first message that it has deferred
-	patience Time // until when that does not wake it
+	box           mailbox
+	alarm         key // when to wake whatever the mailbox holds
+	hold          Time
+	kept          key  // a message that it has taken before it was due
+	deferred      key  // the first message that it has deferred
+	deferredUntil Time // until when that does not wake it
 }
 
 const (
@@ -141,7 +141,7 @@ func (s *Scheduler[M]) Keep(id ActorID, d Delivery) { s.actors[id].kept = d }
 // It is woken then, or when Run ends, and has to do what it would have done in time.
 func (s *Scheduler[M]) Defer(id ActorID, first *Delivery, until Time) {
 	a := &s.actors[id]
-	if a.deferred, a.patience = never, until; first != nil {
+	if a.deferred, a.deferredUntil = never, until; first != nil {
 		a.deferred = *first
 	}
 	if id != s.awake {
@@ -350,10 +350,10 @@ func (s *Scheduler[M]) reschedule(id ActorID) {
 	if a.kept.Before(k) {
 		k = a.kept
 	}
-	if d := a.deferred; d.Due >= a.patience && d.Before(k) {
+	if d := a.deferred; d.Due >= a.deferredUntil && d.Before(k) {
 		k = d
-	} else if d.Due < a.patience && a.patience < k.Due {
-		k = key{a.patience, d.order}
+	} else if d.Due < a.deferredUntil && a.deferredUntil < k.Due {
+		k = key{a.deferredUntil, d.order}
 	}
 	if k != never {
 		k = key{max(k.Due, a.hold), k.order&^refMask | uint64(id)}

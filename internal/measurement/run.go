@@ -357,7 +357,7 @@ func (m *Run) addReplicaReads(onNode []hotKey) {
 // add notes how many commands there were on a key.
 func (h *hotKey) add(key wire.Key, commands uint64) {
 	if commands > h.commands {
-		h.key, h.commands = key, commands
+		*h = hotKey{key: key, commands: commands}
 	}
 }
 

@@ -256,8 +256,8 @@ func (c *Client) direct() bool {
 
 // ignoresReplies reports whether a reply that is OK and in time ends its command, and changes nothing for any other.
 func (c *Client) ignoresReplies() bool {
-	return !c.waits && c.conns.waiters == 0 && !c.Processors.busy && !c.Stateless && c.LocalCache == nil &&
-		c.Samplers == nil && c.relay == nil && c.balancer == nil
+	return !c.waits && c.conns.waiters == 0 && !c.crowded() && !c.Processors.busy && !c.Stateless &&
+		c.LocalCache == nil && c.Samplers == nil && c.relay == nil && c.balancer == nil
 }
 
 // connected reports whether a process has a connection to a node for a command of a load, whichever replies are still

@@ -94,7 +94,7 @@ func courseOf(t *testing.T, c Config, change func(*Cluster)) (course [4]any) {
 		offsets = append(offsets, n.Offset())
 	}
 	return [4]any{cl.Recorders, [3]any{loads, offsets, cl.LagMax}, [2]any{cl.Meter.Slots, cl.Meter.Early},
-		[4]any{cl.Meter.KeyCommands, cl.History.Writes, cl.History.Stale, cl.History.StaleAge}}
+		[5]any{cl.Meter.KeyCommands, cl.Meter.ReplicaReads, cl.History.Writes, cl.History.Stale, cl.History.StaleAge}}
 }
 
 func sameCourse(t *testing.T, name string, got, want [4]any) {
@@ -334,6 +334,35 @@ func TestFaultOfASaturatedNode(t *testing.T) {
 			return c
 		}
 		sameCourse(t, fmt.Sprint(do, " ", i), courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
+	}
+}
+
+// Clients do not send ahead if a node may refuse their connections.
+func TestPipelinesAboveMaxclients(t *testing.T) {
+	config := func() Config {
+		c := setup(t, 1, workloads.Spec{Kind: "counter", Key: "counter", Rate: 10_000})
+		c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: oneWay / 2, B: oneWay / 2}
+		c.Duration, c.Node.Maxclients = 500*time.Millisecond, 100
+		c.Client.Processes, c.Client.Connections, c.Client.Pipelined = 50, 4, true
+		c.Client.Retries, c.Client.RetryBackoff, c.Client.RefreshOnError = 3, time.Millisecond, true
+		return c
+	}
+	sameCourse(t, "refusals", courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
+}
+
+// A long script is interrupted for a request that the node had taken before the script began.
+func TestRequestBehindALongScript(t *testing.T) {
+	for seed := range uint64(30) {
+		config := func() Config {
+			c := setup(t, 1, workloads.Spec{Kind: "counter", Key: "c", Workers: 1, Think: sim.Exponential(oneWay)})
+			c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: oneWay, B: oneWay / 2}
+			c.Seed, c.Duration, c.Node.Replication = seed, 200*time.Millisecond, schema.Default[node.Replication]()
+			c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
+			c.Node.BusyReplyThreshold, c.Costs.Commands[wire.EVAL].Base = 20*time.Millisecond, 60*time.Millisecond
+			ask(&c, 1, 30*time.Millisecond, func(_ uint64, op *wire.Op) { op.Command = wire.EVAL })
+			return c
+		}
+		sameCourse(t, fmt.Sprint("seed ", seed), courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
 	}
 }
 

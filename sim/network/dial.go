@@ -85,7 +85,7 @@ func (c *Clients) Refused(node sim.ActorID) uint64 { return c.refused[node] }
 // full. Such a connection is opened by its first request, and stays open.
 func (n *Network) RefusesShared(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) bool {
 	c := &n.Clients
-	if c.shared[node][m.Conn] {
+	if c.shared[node][m.Conn] || n.dead[node] || n.cut(n.process(m), int(node), false) { // nobody is there to refuse it
 		return false
 	}
 	if !c.Full(node) {
@@ -96,7 +96,9 @@ func (n *Network) RefusesShared(depart sim.Time, node sim.ActorID, ref sim.Ref, 
 		c.Add(node)
 		return false
 	}
-	c.refused[node]++
+	if m.Next == ref { // the last command of its pipeline
+		c.refused[node]++
+	}
 	m.Kind, m.Verdict, m.From, m.Sent, m.Wait, m.Work = wire.Reply, wire.Connection, node, depart, 0, 0
 	from, to := n.process(m), int(node)
 	n.sched.Post(depart.Add(n.oneWay(m, 0, from, to)+n.oneWay(m, 1, to, from)), n.client, ref)
@@ -115,10 +117,11 @@ func (n *Network) Accepted(at sim.Time, node sim.ActorID, ref sim.Ref, m *wire.M
 
 // hangUp tells the clients of a node that its host has closed their connections.
 func (n *Network) hangUp(at sim.Time, node sim.ActorID) {
-	if n.dialer == nil {
+	c := &n.Clients
+	if c.of[node], c.shared[node] = c.of[node]-len(c.shared[node]), nil; n.dialer == nil {
 		return
 	}
-	n.Clients.of[node], n.Clients.shared[node] = 0, nil
+	c.of[node] = 0
 	const ofClient = 1 << (wire.LoadBits - 1) // and not of a link between nodes
 	for process := range n.processes {
 		id := wire.NewOpID(closeLoad, ofClient|uint64(process)<<16|uint64(node))

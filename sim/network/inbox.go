@@ -21,10 +21,29 @@ const pageSize = 128
 
 type page [pageSize]wire.Plain
 
+// pages are those of all inboxes.
+type pages struct {
+	free []*page
+	left int // how many more may be made
+}
+
+// take returns a page that no inbox has. It panics as the scheduler does if too many requests are under way.
+func (p *pages) take() *page {
+	if last := len(p.free) - 1; last >= 0 {
+		free := p.free[last]
+		p.free = p.free[:last]
+		return free
+	}
+	if p.left--; p.left < 0 {
+		panic(sim.ErrTooManyMessages)
+	}
+	return new(page)
+}
+
 // overtakenMax is how many requests of an inbox one overtakes at most. One that is faster becomes a message.
 const overtakenMax = 16
 
-// Inbox returns that of a node.
+// Inbox returns the inbox of a node.
 func (n *Network) Inbox(node sim.ActorID) *Inbox { return &n.inboxes[node] }
 
 // Len returns how many requests there are, but for those that are listed.
@@ -33,7 +52,7 @@ func (b *Inbox) Len() int { return int(b.tail-b.head) - b.listed }
 // Listed returns how many requests are listed. It is the place of the first that is not.
 func (b *Inbox) Listed() int { return b.listed }
 
-// At returns the request at a place, counted from the oldest.
+// At returns the request at a place, from 0 for the oldest to Listed+Len-1.
 func (b *Inbox) At(i int) *wire.Plain {
 	number := b.head + uint64(i)
 	return &(*b.pages.At(number / pageSize))[number%pageSize]
@@ -54,18 +73,18 @@ func (b *Inbox) Until(at sim.Time) int {
 	return sort.Search(b.Len(), func(i int) bool { return b.At(b.listed+i).Due > at })
 }
 
-// List notes that a node has put some more requests of its inbox into a cycle.
+// List notes that a node has put more requests of its inbox into a cycle, Len at most.
 func (n *Network) List(node sim.ActorID, requests int) {
 	n.inboxes[node].listed += requests
 	n.remind(node)
 }
 
-// Drop removes the oldest requests of a node's inbox, among which are all that are listed.
+// Drop removes the oldest requests of a node's inbox: from Listed to Listed+Len of them.
 func (n *Network) Drop(node sim.ActorID, requests int) {
 	b := &n.inboxes[node]
 	b.head, b.listed = b.head+uint64(requests), 0
 	for ; b.pages.Head() < b.head/pageSize; b.pages.Drop() {
-		n.pages = append(n.pages, *b.pages.First())
+		n.pages.free = append(n.pages.free, *b.pages.First())
 	}
 	n.remind(node)
 }
@@ -118,24 +137,20 @@ func (n *Network) queue(p *wire.Plain, node sim.ActorID) bool {
 		return false
 	}
 	if b.tail/pageSize == b.pages.Tail() {
-		if len(n.pages) == 0 {
-			n.pages = append(n.pages, new(page))
-		}
-		b.pages.Push(n.pages[len(n.pages)-1])
-		n.pages = n.pages[:len(n.pages)-1]
+		b.pages.Push(n.pages.take())
 	}
 	for b.tail++; place > b.listed && p.Due < b.At(place-1).Due; place-- {
 		*b.At(place) = *b.At(place - 1)
 	}
-	p.Delivery = n.sched.Reserve(p.Due)
-	if *b.At(place) = *p; place == b.listed {
+	*b.At(place) = *p
+	if b.At(place).Delivery = n.sched.Reserve(p.Due); place == b.listed {
 		n.remind(node)
 	}
 	return true
 }
 
-// queueInPage does the same for the first requests of a list, as long as their places are behind another request in the
-// last page of an inbox. It returns their number.
+// queueInPage queues the first requests of a list, as long as their places are behind another request in the last page
+// of an inbox. It returns their number.
 //
 //go:noinline
 func (n *Network) queueInPage(list []wire.Plain, nodes []sim.ActorID) int {
@@ -192,7 +207,7 @@ func (n *Network) remind(node sim.ActorID) {
 	n.sched.Defer(node, first, until)
 }
 
-// An Answered receiver is told of the answers to plain requests when they leave.
+// An Answered receiver records the answers to plain requests when they leave.
 type Answered interface {
 	EndAll(list []wire.Answer)
 }

@@ -60,9 +60,9 @@ type Network struct {
 	nics     []*nic // by host: nodes, then client processes
 	nodes    int
 	early    Early
-	Answered Answered // is told of the answers to plain requests; nil: all become messages. Connect clears it
+	Answered Answered // nil: all requests are messages. Connect clears it
 	inboxes  []Inbox  // by node
-	pages    []*page  // that no inbox has
+	pages    pages
 	client   sim.ActorID
 	dialer   Dialer // nil where no connections are opened
 	Clients  Clients
@@ -144,7 +144,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, proce
 		n.latency = n.zones[0][0]
 	}
 	n.plain = n.unlimited
-	n.inboxes = make([]Inbox, nodes)
+	n.inboxes, n.pages.left = make([]Inbox, nodes), sim.MessagesMax/pageSize
 	n.nodeLinks.init(nodes)
 	n.faultState.init(nodes)
 	return n

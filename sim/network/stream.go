@@ -12,8 +12,8 @@ import (
 
 // A Part is what one event loop cycle of a primary writes to a replica.
 type Part struct {
-	ID     wire.OpID
-	Depart sim.Time
+	ID     wire.OpID     // of its random numbers
+	Depart sim.Time      // when the primary has written it
 	Lag    time.Duration // by which it arrives later than a packet would
 	Content
 }
@@ -22,7 +22,7 @@ type Part struct {
 type Content struct {
 	Offset uint64        // of the stream after it
 	Work   time.Duration // to apply it
-	Bytes  uint32
+	Bytes  uint32        // its length
 }
 
 // A QuietPart is a part that is on its way, or has arrived, and has no message.
@@ -34,9 +34,9 @@ type QuietPart struct {
 // A QuietStream is such parts for one replica, in the order in which they arrive.
 type QuietStream struct {
 	sim.Ring[QuietPart]
-	From     sim.ActorID // the primary
-	Conn     uint32      // the generation of its connection
-	patience sim.Time    // parts that arrive from then on are messages
+	From  sim.ActorID // the primary
+	Conn  uint32      // the generation of its connection
+	until sim.Time    // parts that arrive from then on are messages
 }
 
 // Parts wake their replica when they are so many, or so large that their primary may have to wait soon.
@@ -61,7 +61,7 @@ func (n *Network) Stream(depart sim.Time, lag time.Duration, from, to sim.ActorI
 	}
 	last.arrive = max(last.arrive, n.travel(depart, int(from), int(to), last.latency, int64(m.Value)))
 	q := n.quietFor(to, m)
-	if q == nil || last.arrive >= q.patience {
+	if q == nil || last.arrive >= q.until {
 		n.sched.Post(last.arrive, to, ref)
 		return
 	}
@@ -98,7 +98,7 @@ func (n *Network) streamQuietly(q *QuietStream, last *passage, m *wire.Message, 
 		m.ID = p.ID
 		latency := p.Lag + n.latency.At(n.draws.latency.At(m.Draw()))
 		arrive := max(last.arrive, p.Depart+sim.Time(latency))
-		if arrive >= q.patience || p.Depart == last.depart {
+		if arrive >= q.until || p.Depart == last.depart {
 			return parts[i:]
 		}
 		*last = passage{p.Depart, arrive, latency, true}
@@ -125,7 +125,7 @@ func (n *Network) Quiet(replica sim.ActorID) *QuietStream { return &n.quiet[repl
 
 // Ignore says until when the stream need not wake a replica; 0 if each part does.
 func (n *Network) Ignore(replica sim.ActorID, until sim.Time) {
-	n.quiet[replica].patience = until
+	n.quiet[replica].until = until
 	n.remind(replica)
 }
 
@@ -151,7 +151,7 @@ func (q *QuietStream) first() (*sim.Delivery, sim.Time) {
 	case q.Len() == 0:
 		return nil, sim.Never
 	case q.Len() > quietParts:
-		return &q.First().Delivery, min(q.patience, q.At(q.Head()+quietParts).Due)
+		return &q.First().Delivery, min(q.until, q.At(q.Head()+quietParts).Due)
 	}
-	return &q.First().Delivery, q.patience
+	return &q.First().Delivery, q.until
 }

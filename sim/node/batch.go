@@ -42,7 +42,7 @@ type job struct {
 	due, executed sim.Time
 	ahead         time.Duration // what the replies to the jobs before it in its cycle take to write
 	cycle         uint32
-	fed           bool // one of those jobs writes
+	fed           bool // a job before it in its cycle writes
 }
 
 // A price is what a plain command costs, and how large it is.
@@ -115,7 +115,7 @@ func (nw *networking) listMessage(i int, m *wire.Message) bool {
 }
 
 // priceJobs finds out what jobs cost, and returns them up to the first that is not plain. A plain command is for one
-// key that the node has, and wants nothing but its value.
+// key that the node has, and wants nothing but its value. If the first is one, the next ones are wanted in the inbox.
 func (s *server) priceJobs(jobs []job) []job {
 	if len(jobs) == 0 {
 		return nil

@@ -302,7 +302,7 @@ func (s *server) answerJobs(jobs []job, measured bool) {
 	s.Net.ToClients(answers)
 }
 
-// answerMessages does so for jobs that are messages, in the order in which they leave.
+// answerMessages sends the replies to jobs that are messages, in the order in which they leave.
 func (s *server) answerMessages(jobs []job, measured bool) {
 	for first, next := 0, 0; first < len(jobs); first = next {
 		for next < len(jobs) && jobs[next].cycle == jobs[first].cycle {

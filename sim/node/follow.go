@@ -21,7 +21,7 @@ func (s *server) followsPlainly(at sim.Time) bool {
 		s.Input.Design == OneThread && !s.common.setslotReplicated
 }
 
-// followsQuietly reports whether the node does so, and quiet parts of the stream wait for it.
+// followsQuietly reports whether the node follows plainly, and quiet parts of the stream wait for it.
 func (s *server) followsQuietly(at sim.Time) bool {
 	return s.stream.Len() > 0 && s.followsPlainly(at) && s.repl.Hears(s.stream.From, s.stream.Conn)
 }

@@ -54,7 +54,12 @@ func (c *Counts) Add(key wire.Key) {
 }
 
 // Of returns the count of a key.
-func (c *Counts) Of(key wire.Key) uint64 { return uint64(c.rest[key])*255 + uint64(c.low[key]) }
+func (c *Counts) Of(key wire.Key) uint64 {
+	if c.low[key] == 0 { // most keys, without a look at the larger table
+		return 0
+	}
+	return uint64(c.rest[key])*255 + uint64(c.low[key])
+}
 
 // Used yields the keys whose counts are above 0, in ascending order, with these counts.
 func (c *Counts) Used() iter.Seq2[wire.Key, uint64] {
@@ -289,9 +294,9 @@ func (l *Usage) executed(at sim.Time, m *wire.Message) {
 //
 //go:noinline
 func (l *Usage) executedAll(jobs []job, measured, primary bool) {
-	table := &l.meter.Early
+	table, keys := &l.meter.Early, (*Counts)(nil)
 	if measured {
-		table = &l.meter.Slots
+		table, keys = &l.meter.Slots, l.meter.keys(primary)
 		bytes := int64(0)
 		for i := range jobs {
 			j := &jobs[i]
@@ -300,7 +305,6 @@ func (l *Usage) executedAll(jobs []job, measured, primary bool) {
 		}
 		l.Commands, l.BytesIn = l.Commands+uint64(len(jobs)), l.BytesIn+bytes
 	}
-	keys := l.meter.keys(primary)
 	for i := range jobs {
 		p := jobs[i].p
 		if table[p.Slot%slots.Count].add(p.Work); measured {

@@ -53,14 +53,14 @@ func (nw *networking) nextTaken(until sim.Time) sim.Time {
 	return max(until, nw.taken[0].Due)
 }
 
-// keepTaken wakes the node for the first of those.
+// keepTaken wakes the node for the first message that it has taken.
 func (nw *networking) keepTaken() {
 	if len(nw.taken) > 0 {
 		nw.Sched.Keep(nw.id, nw.taken[0])
 	}
 }
 
-// nextInInbox returns the same for plain requests.
+// nextInInbox returns when a node that is busy until an instant continues with its inbox; sim.Never if that is empty.
 func (nw *networking) nextInInbox(until sim.Time) sim.Time {
 	if nw.inbox.Len() == 0 {
 		return sim.Never
@@ -68,7 +68,7 @@ func (nw *networking) nextInInbox(until sim.Time) sim.Time {
 	return max(until, nw.inbox.First().Due)
 }
 
-// nextCycle returns the same for both, and for the quiet parts of the stream.
+// nextCycle returns when it continues with anything: messages, the inbox, or quiet parts of the stream.
 func (nw *networking) nextCycle(until sim.Time) sim.Time {
 	next := min(nw.nextTaken(until), nw.nextInInbox(until))
 	if nw.stream.Len() > 0 {

@@ -50,6 +50,7 @@ func (nw *networking) compute(at sim.Time) {
 	if len(nw.left)+len(nw.links.packets) > 0 {
 		wake = min(wake, s.look)
 	}
+	nw.keepTaken()
 	nw.Sched.Hold(nw.id, min(s.look, nw.process.busyUntil))
 	nw.setAlarm(wake)
 }
