@@ -151,7 +151,7 @@ func TestHoldKeepsMessages(t *testing.T) {
 	a.check(t, "10: 10 due 10", "50: 20 due 20 30 due 30", "60: 60 due 60")
 }
 
-// A reserved place wakes its actor when it is no longer deferred or the clock stops, and keeps its order among messages.
+// A reserved place wakes its actor when the delay is over or the clock stops, and keeps its order among messages.
 func TestDeferredMessages(t *testing.T) {
 	a := newScript(0)
 	early := a.s.Reserve(20)

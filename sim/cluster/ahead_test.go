@@ -321,13 +321,14 @@ func TestFaultOfASaturatedNode(t *testing.T) {
 					{Command: "del", Share: 0.001}}},
 				workloads.Spec{Kind: "batch", KeyPattern: "item:%d", Count: 100, Command: "mget", Size: 3, Rate: 30})
 			c.Costs, _, _ = node.Profile("redis-7.0.15")
-			c.Costs.Read, c.Costs.Write, c.Costs.Shape = 200*time.Microsecond, 200*time.Microsecond, sim.ShapeExponential
+			c.Costs.Read, c.Costs.Write, c.Costs.Shape = 2*oneWay, 2*oneWay, sim.ShapeExponential
 			c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: oneWay, B: oneWay << (i / len(faults) * 3)}
 			c.Seed, c.Shape.Replicas, c.Node.Replication = uint64(i), 1, schema.Default[node.Replication]()
 			c.Warmup, c.Duration, c.Node.ReadyMax = 300*time.Millisecond, 2*time.Second, 100+50*i
 			c.Gossip, c.Version, c.Control = true, "redis-7.2", schema.Default[gossip.Config]()
 			c.Events = []fault.Event{{Name: "fault", Do: do, When: at(0.8 + 0.013*float64(i)), Length: time.Second,
-				Nodes: place(fault.AtPrimary, 0), Ranges: []slots.Range{{First: 9000, Last: 9001}}, Tool: migration.RedisCLI()}}
+				Nodes: place(fault.AtPrimary, 0), Ranges: []slots.Range{{First: 9000, Last: 9001}},
+				Tool: migration.RedisCLI()}}
 			if do == fault.DoFailover {
 				c.Events[0].Nodes = place(fault.AtReplica, 0)
 			}

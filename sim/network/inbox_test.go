@@ -34,7 +34,7 @@ func flood(latency sim.Distribution) (*Network, func(requests int)) {
 // Requests lie in the order in which they arrive, across pages. Those that overtake too many are messages.
 func TestInboxIsInOrder(t *testing.T) {
 	const requests = 10 * pageSize
-	n, send := flood(sim.Exponential(10 * time.Microsecond))
+	n, send := flood(sim.Exponential(30 * time.Microsecond))
 	send(requests)
 	b, messages := n.Inbox(0), n.sched.InUse()
 	var order []sim.Delivery
