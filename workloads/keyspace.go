@@ -75,11 +75,20 @@ func (s *keyspace) Op(n uint64, op *wire.Op) { s.aim(op, s.make(n, op)) }
 //go:noinline
 func (s *keyspace) Ops(n uint64, ops []wire.Op) {
 	popular, _ := s.sampler.(*pieces)
-	if popular != nil && s.written == nil && s.sizes == nil && s.fields == 1 && s.copies.each == 1 {
+	ranks, _ := s.sampler.(*zipf)
+	byNumber := s.written == nil && s.sizes == nil && s.fields == 1 && s.copies.each == 1
+	if byNumber && popular != nil {
 		for i := range ops { // as make does, where the number of a key is its index
 			op, n := &ops[i], n+uint64(i)
 			*op = s.ops[s.choose(n)]
 			op.ID, op.Key = op.ID|wire.OpID(n), wire.Key(popular.number(s.draws.At(n)))
+		}
+	} else if byNumber && ranks != nil {
+		ranks.numbers(s.draws, n, ops)
+		for i := range ops {
+			op, n, key := &ops[i], n+uint64(i), ops[i].Key
+			*op = s.ops[s.choose(n)]
+			op.ID, op.Key = op.ID|wire.OpID(n), key
 		}
 	} else {
 		for i := range ops {

@@ -374,3 +374,27 @@ func TestCopiesOfTheHottest(t *testing.T) {
 		}
 	}
 }
+
+// Operations that are asked for together are those that are asked for one by one.
+func TestManyOperationsAtATime(t *testing.T) {
+	mix := []Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}}
+	for _, spec := range []Spec{
+		{Kind: "counter", Key: "views", Shards: 16, Rate: 1},
+		{Kind: "keys", KeyPattern: "key:%d", Count: 5000, Rate: 1, Mix: mix},
+		{Kind: "keys", KeyPattern: "key:%d", Count: 5000, Rate: 1, Mix: mix, Popularity: Popularity{Kind: "zipf", Theta: 1.2}},
+		{Kind: "keys", KeyPattern: "key:%d", Count: 2, Rate: 1, Mix: mix, Popularity: Popularity{Kind: "zipf"}},
+	} {
+		w, err := Build(spec, 3, NewCache())
+		if err != nil {
+			t.Fatal(err)
+		}
+		source, ops := w.Loads(1, 2, 7)[0].Source, make([]wire.Op, 10_000)
+		source.(interface{ Ops(uint64, []wire.Op) }).Ops(100, ops)
+		for i, got := range ops {
+			var want wire.Op
+			if source.Op(100+uint64(i), &want); got != want {
+				t.Fatalf("%+v: operation %d is %+v, want %+v", spec.Popularity, i, got, want)
+			}
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 
 	"hotslot/sim"
+	"hotslot/sim/wire"
 )
 
 // zipf draws ranks by Zipf's law: rank r, counted from 0, is asked for in proportion to (r+1)^-theta. It inverts the
@@ -77,12 +78,31 @@ func (z *zipf) fillGuide() {
 }
 
 // number returns the rank of a draw.
-func (z *zipf) number(draw uint64) int {
-	rank := int(z.guide[draw>>z.shift])
+func (z *zipf) number(draw uint64) int { return z.search(int(z.guide[draw>>z.shift]), draw) }
+
+// search returns the rank of a draw, from one that is not larger.
+func (z *zipf) search(rank int, draw uint64) int {
 	for rank < len(z.bounds) && z.bounds[rank] <= draw {
 		rank++
 	}
 	return rank
+}
+
+// numbers gives operations the ranks of draw n and those that follow it, as their keys. Both tables are too large for
+// the processor's caches, so the first steps take no branch that waits for them.
+func (z *zipf) numbers(draws sim.Stream, n uint64, ops []wire.Op) {
+	for i := range ops {
+		ops[i].Key = wire.Key(z.guide[draws.At(n+uint64(i))>>z.shift])
+	}
+	for i := range ops {
+		if rank := int(ops[i].Key); rank < len(z.bounds) {
+			_, below := bits.Sub64(draws.At(n+uint64(i)), z.bounds[rank], 0)
+			ops[i].Key += wire.Key(1 - below)
+		}
+	}
+	for i := range ops {
+		ops[i].Key = wire.Key(z.search(int(ops[i].Key), draws.At(n+uint64(i))))
+	}
 }
 
 // fixed returns the share p of the 2^64 draws.
