@@ -27,7 +27,7 @@ const (
 const runsLeast = 16
 
 // listsRuns reports whether the cycle that begins now has runs, instead of a message for each request of the inbox.
-// It has none once the process has closed connections, since the kernel may answer then: see receive.
+// Runs stop once the process closes connections, since receive may then answer a request for the kernel.
 func (s *server) listsRuns(now sim.Time) bool {
 	b := s.inbox
 	b.Wanted = b.Wanted && s.servesPlainly()
