@@ -34,7 +34,6 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 	for i := range s.Nodes {
 		averageNode(&s.Nodes[i], i, samples)
 	}
-	stable.Sort(s.Slots.Hottest, func(x, y result.Slot) int { return cmp.Compare(x.Slot, y.Slot) })
 	s.Slots.Hottest = measurement.Hottest(s.Slots.Hottest)
 	return s
 }
@@ -124,6 +123,10 @@ func combineKind(mean estimator, out reflect.Value, values []reflect.Value, seed
 			length = max(length, v.Len())
 		}
 		out.Set(reflect.MakeSlice(out.Type(), length, length))
+		if series, is := out.Interface().([]float64); is {
+			averageSeries(series, values, seeds)
+			return
+		}
 		for i := range length {
 			out.Index(i).Set(combine(mean, parts(func(v reflect.Value) reflect.Value {
 				if i >= v.Len() {
@@ -140,6 +143,18 @@ func combineKind(mean estimator, out reflect.Value, values []reflect.Value, seed
 				out.SetMapIndex(key, combine(mean, of, seeds, ""))
 			}
 		}
+	}
+}
+
+// averageSeries sets a series of zeros to the mean of others. They are most of a result, and too long for reflection.
+func averageSeries(series []float64, values []reflect.Value, seeds int) {
+	for _, v := range values {
+		for i, x := range v.Interface().([]float64) {
+			series[i] += x
+		}
+	}
+	for i := range series {
+		series[i] /= float64(seeds)
 	}
 }
 

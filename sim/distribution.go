@@ -34,8 +34,14 @@ func Exponential(mean time.Duration) Distribution {
 
 // Quantiles tabulates d.
 func (d Distribution) Quantiles() *Quantiles {
+	if d == (Distribution{}) {
+		return zero
+	}
 	return Tabulate(d.quantile)
 }
+
+// zero is the table of all durations that are not set. Tables never change, so runs share it.
+var zero = &Quantiles{constant: true}
 
 // At returns the duration of a draw without a table, for what is seldom drawn.
 func (d Distribution) At(draw uint64) time.Duration {

@@ -12,8 +12,8 @@ import (
 // tail, is cut again into 1024 by the next. So P99.99 lies on a grid of a millionth, not of a thousandth, and the
 // longest sample is that of probability 1 - 2^-31. Between grid points samples are interpolated in a straight line.
 type Quantiles struct {
+	constant bool                    // in one cache line with the first point
 	points   [room + 1]time.Duration // each level begins in the last cell of the one before
-	constant bool
 }
 
 const (

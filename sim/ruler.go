@@ -41,7 +41,10 @@ func (r *Ruler) Next(at Time) Time {
 }
 
 func (r *Ruler) find(at Time) {
-	next, _ := slices.BinarySearch(r.marks, at+1)
+	next := r.mark + 2 // as a rule
+	if next >= len(r.marks) || at < r.marks[next-1] || at >= r.marks[next] {
+		next, _ = slices.BinarySearch(r.marks, at+1)
+	}
 	r.mark, r.from, r.to = next-1, r.marks[next-1], Never
 	if next < len(r.marks) {
 		r.to = r.marks[next]

@@ -35,7 +35,7 @@ func (s *increments) Ops(n uint64, ops []wire.Op) {
 		ops[i] = first
 		ops[i].ID += wire.OpID(i)
 	}
-	if shards, draws := s.slots, s.shard; len(shards) > 1 {
+	if shards, draws := s.keys.Slots, s.shard; len(shards) > 1 {
 		for i := range ops {
 			shard := sim.Below(draws.At(n+uint64(i)), len(shards))
 			ops[i].Key, ops[i].Slot = first.Key+wire.Key(shard), shards[shard]
@@ -49,18 +49,18 @@ func (s *increments) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 
 // at returns the shard of increment n.
 func (s *increments) at(n uint64) int {
-	if len(s.slots) == 1 {
+	if s.keys.Len() == 1 {
 		return 0
 	}
-	return sim.Below(s.shard.At(n), len(s.slots))
+	return sim.Below(s.shard.At(n), s.keys.Len())
 }
 
 // total reads a counter: a GET of its one key, or an MGET of all its shards, which the application adds up.
 type total struct{ origin }
 
 func (s *total) Op(n uint64, op *wire.Op) {
-	if len(s.slots) > 1 {
-		s.begin(op, n, wire.MGET, len(s.slots))
+	if s.keys.Len() > 1 {
+		s.begin(op, n, wire.MGET, s.keys.Len())
 		return
 	}
 	s.begin(op, n, wire.GET, 1)
@@ -68,7 +68,7 @@ func (s *total) Op(n uint64, op *wire.Op) {
 }
 
 func (s *total) Keys(_ wire.Op, buf []wire.KeyRef) []wire.KeyRef {
-	for i := range s.slots {
+	for i := range s.keys.Slots {
 		buf = append(buf, s.ref(i))
 	}
 	return buf

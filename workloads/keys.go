@@ -13,6 +13,21 @@ type Keys struct {
 	InSlot    []SlotKeys   // by slot
 	NameBytes int          // mean length of a name
 	names     naming
+	hundreds  []slots.Slot // of every hundredth key, if there are many and they are numbered; see slotOf
+}
+
+const (
+	block = 100 // numbers that differ in their last two digits
+	// cachedKeys is how many slots stay in a processor's cache beside all else.
+	cachedKeys = 1 << 15
+)
+
+// slotOf returns the slot of key i. Of many keys it reads a table that is a hundred times smaller.
+func (k *Keys) slotOf(i int) slots.Slot {
+	if k.hundreds == nil || i < block {
+		return k.Slots[i]
+	}
+	return k.hundreds[uint(i)/block] ^ k.Slots[block+uint(i)%block]
 }
 
 // SlotKeys are the keys of a workload that have one slot.
@@ -23,7 +38,6 @@ type SlotKeys struct {
 
 // newKeys hashes every name.
 func newKeys(names naming) *Keys {
-	const block = 100
 	k := &Keys{Slots: make([]slots.Slot, names.len()), names: names}
 	find, numbered := names.division.Finder(), names.numbered()
 	var name []byte
@@ -39,6 +53,9 @@ func newKeys(names naming) *Keys {
 			alike[j] = slot ^ k.Slots[block] ^ k.Slots[block+j]
 		}
 		i, sum = i+len(alike), sum+len(alike)*len(name)
+	}
+	for i := 0; numbered && len(k.Slots) > cachedKeys && i < len(k.Slots); i += block {
+		k.hundreds = append(k.hundreds, k.Slots[i]^k.Slots[block])
 	}
 	k.InSlot = make([]SlotKeys, slots.Count)
 	for i, slot := range slices.Backward(k.Slots) {

@@ -2,7 +2,6 @@ package workloads
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -24,8 +23,8 @@ type Source interface {
 type origin struct {
 	seed        uint64
 	load        int
-	base        wire.Key     // the run's number of the workload's first key
-	slots       []slots.Slot // by index
+	base        wire.Key // the run's number of the workload's first key
+	keys        *Keys
 	valueBytes  uint32
 	storedBytes uint32 // of a whole collection
 }
@@ -46,12 +45,12 @@ func (o *origin) begin(op *wire.Op, n uint64, command wire.Command, keys int) {
 
 // ref returns the key of an index.
 func (o *origin) ref(index int) wire.KeyRef {
-	return wire.KeyRef{Key: o.base + wire.Key(index), Slot: o.slots[index]}
+	return wire.KeyRef{Key: o.base + wire.Key(index), Slot: o.keys.slotOf(index)}
 }
 
 // aim sets an operation's one key.
 func (o *origin) aim(op *wire.Op, index int) {
-	op.Key, op.Slot = o.base+wire.Key(index), o.slots[index]
+	op.Key, op.Slot = o.base+wire.Key(index), o.keys.slotOf(index)
 }
 
 // ordinal returns the n of an operation.

@@ -117,7 +117,7 @@ func (w *Workload) Stored(key int) int64 {
 // Loads returns the loads of one run, numbered from first on. base is the run's number of the workload's first key.
 func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
 	o := origin{seed: seed, load: first, base: base,
-		slots: w.keys.Slots, valueBytes: uint32(w.spec.ValueSize),
+		keys: w.keys, valueBytes: uint32(w.spec.ValueSize),
 		storedBytes: uint32(w.spec.Stored())}
 	switch w.spec.Kind {
 	case counterKind:

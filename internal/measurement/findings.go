@@ -54,10 +54,9 @@ func (m *Run) hotSlotOf(node int) (result.Finding, bool) {
 
 // hottestSlot returns the slot with the most commands while it was a node's, and how many that were.
 func (m *Run) hottestSlot(node int) (hottest slots.Slot, commands float64) {
-	for _, slot := range m.hot.slots {
-		if owner, is := m.owners.of(slot); is && owner == node {
-			hottest, commands = slots.Slot(slot), float64(m.cl.Meter.Slots[slot].Commands)
-			break
+	for slot, usage := range m.cl.Meter.Slots.All() {
+		if owner, is := m.owners.of(slot); is && owner == node && float64(usage.Commands) > commands {
+			hottest, commands = slots.Slot(slot), float64(usage.Commands)
 		}
 	}
 	had := map[slots.Slot]float64{} // looked up, never walked
@@ -88,7 +87,7 @@ func (m *Run) serving(primary int) (commands float64, who string) {
 func (m *Run) fullSlots() []result.Finding {
 	const times, few, most = 100, 1000, 3
 	var found []result.Finding
-	if m.slotless() {
+	if m.slotless() || slices.Max(m.keysIn) < few {
 		return found
 	}
 	median, used := m.medianKeys(), len(m.keyCounts())

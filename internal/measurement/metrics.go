@@ -143,7 +143,7 @@ var table = []Metric{
 		of:      func(q *query) float64 { return float64(q.cl.Net.BetweenZones) / q.cl.Span.To.Sub(0).Seconds() }},
 
 	{Name: "slots.used", Meaning: "slots that received at least one command",
-		of: func(q *query) float64 { return float64(len(q.hot.slots)) }},
+		of: func(q *query) float64 { return float64(q.usedSlots()) }},
 	{Name: "slot.share.max", over: allCommands, Unit: Share, Meaning: "share of all commands for the hottest slot",
 		of: func(q *query) float64 {
 			return q.slotShare(func(l *node.SlotUsage) float64 { return float64(l.Commands) })

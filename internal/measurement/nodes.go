@@ -8,27 +8,21 @@ import (
 	"hotslot/sim/wire"
 )
 
-// usedSlots returns the slots that received commands, hottest first.
-func (m *Run) usedSlots() []int {
-	used := make([]int64, 0, slotCount) // numbers that sort by commands, then by slot
-	for slot := range int64(slotCount) {
-		if commands := int64(m.cl.Meter.Slots[slot].Commands); commands > 0 {
-			used = append(used, slot-commands*slotCount)
+// usedSlots returns how many slots received commands.
+func (m *Run) usedSlots() (n int) {
+	for _, slot := range m.cl.Meter.Slots.All() {
+		if slot.Commands > 0 {
+			n++
 		}
 	}
-	slices.Sort(used)
-	list := make([]int, len(used))
-	for i, n := range used {
-		list[i] = int(n & (slotCount - 1))
-	}
-	return list
+	return n
 }
 
 // totals returns the commands and the execution time of all slots.
 func (m *Run) totals() (t node.SlotUsage) {
-	for i := range m.cl.Meter.Slots {
-		t.Commands += m.cl.Meter.Slots[i].Commands
-		t.Work += m.cl.Meter.Slots[i].Work
+	for _, slot := range m.cl.Meter.Slots.All() {
+		t.Commands += slot.Commands
+		t.Work += slot.Work
 	}
 	return t
 }
@@ -142,9 +136,9 @@ func (m *Run) ownerShare(i int) float64 {
 
 // slotShare returns the largest share of a slot in the commands, or in their execution time.
 func (m *Run) slotShare(of func(*node.SlotUsage) float64) float64 {
-	most, all := 0.0, m.totals()
-	for i := range m.cl.Meter.Slots {
-		most = max(most, of(&m.cl.Meter.Slots[i]))
+	most, all, table := 0.0, m.totals(), m.cl.Meter.Slots.All()
+	for i := range table {
+		most = max(most, of(&table[i]))
 	}
 	return ratio(most, of(&all))
 }

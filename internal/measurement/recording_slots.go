@@ -78,7 +78,7 @@ func (w *slotWatch) parts() [][]result.HotSlot {
 func (m *Run) slotLevels() []byte {
 	levels := make([]byte, slotCount)
 	for slot := range levels {
-		if work := m.cl.Meter.Slots[slot].Work.Seconds() / m.duration(); work > 0 {
+		if work := m.cl.Meter.Slots.All()[slot].Work.Seconds() / m.duration(); work > 0 {
 			_, exponent := math.Frexp(work)
 			levels[slot] = byte(max(1, result.SlotLevels+exponent))
 		}

@@ -271,7 +271,6 @@ func (m *Run) poolsRunOut() bool {
 type hottest struct {
 	inSlot []wire.Key // by slot
 	onNode []hotKey   // by node: of its slots, as long as it had them
-	slots  []int      // those that got a command at least, hottest first
 }
 
 // A hotKey is the hottest key of a node.
@@ -308,22 +307,19 @@ func (m *Run) findHottest() hottest {
 			}
 		}
 	}
-	type tenure struct {
-		node slots.Owner
-		key  wire.Key
-	}
-	had, among := map[tenure]uint64{}, map[tenure]uint64{} // a node may have had a slot several times
+	// Sum by node and key: a node may have had a slot several times.
+	had := make(map[[2]uint32]hotKey, len(m.tenures))
 	for _, t := range m.tenures {
-		is := tenure{t.Node, t.Key}
-		had[is] += t.OfKey
-		among[is] += t.OfNode
+		is := [2]uint32{uint32(t.Node), uint32(t.Key)}
+		sum := had[is]
+		sum.commands, sum.among = sum.commands+t.OfKey, sum.among+t.OfNode
+		had[is] = sum
 		hot := &h.onNode[t.Node]
-		if hot.add(t.Key, had[is]); hot.key == t.Key {
-			hot.among = among[is]
+		if hot.add(t.Key, sum.commands); hot.key == t.Key {
+			hot.among = sum.among
 		}
 	}
 	m.addReplicaReads(h.onNode)
-	h.slots = m.usedSlots()
 	return h
 }
 

@@ -186,36 +186,45 @@ func (m *Run) slots() []result.Slot {
 		return hot
 	}
 	total := m.totals()
-	for _, slot := range m.hot.slots {
-		l := &m.cl.Meter.Slots[slot]
-		hot = append(hot, result.Slot{
+	for slot, l := range m.cl.Meter.Slots.All() {
+		if l.Commands == 0 {
+			continue
+		}
+		s := result.Slot{
 			Slot:     slot,
 			Share:    ratio(float64(l.Commands), float64(total.Commands)),
 			CPUShare: ratio(float64(l.Work), float64(total.Work)),
 			CPU:      l.Work.Seconds() / m.duration(),
-		})
+		}
+		if len(hot) < hottestMax || hotter(s, hot[hottestMax-1]) < 0 {
+			hot = Hottest(append(hot, s))
+		}
 	}
-	hot = Hottest(hot)
 	for i := range hot {
 		s := &hot[i]
 		s.Node, s.Keys = m.ownerName(s.Slot), m.keysIn[s.Slot]
 		// Commands on keys are counted on primaries. A key that is alone in its slot is known without that.
 		if key := m.hot.inSlot[s.Slot]; m.commands(key) > 0 || s.Keys == 1 && m.exists(key) {
 			s.Key = m.cl.Config.Keys.Name(key)
-			s.KeyShare = ratio(float64(m.commands(key)), float64(m.cl.Meter.Slots[s.Slot].Commands))
+			s.KeyShare = ratio(float64(m.commands(key)), float64(m.cl.Meter.Slots.All()[s.Slot].Commands))
 		}
 	}
 	return hot
 }
 
-// Hottest returns the slots that a result names, hottest first. A slot is hot by its share of the commands or of their
-// execution time.
+// hottestMax is how many slots a result names.
+const hottestMax = 8
+
+// hotter orders slots by their share of the commands or of their execution time, whichever is larger.
+func hotter(x, y result.Slot) int {
+	return cmp.Or(cmp.Compare(max(y.Share, y.CPUShare), max(x.Share, x.CPUShare)), cmp.Compare(y.Share, x.Share),
+		cmp.Compare(x.Slot, y.Slot))
+}
+
+// Hottest returns the slots that a result names, hottest first.
 func Hottest(all []result.Slot) []result.Slot {
-	const most = 8
-	slices.SortStableFunc(all, func(x, y result.Slot) int {
-		return cmp.Compare(max(y.Share, y.CPUShare), max(x.Share, x.CPUShare))
-	})
-	return all[:min(most, len(all))]
+	slices.SortFunc(all, hotter)
+	return all[:min(hottestMax, len(all))]
 }
 
 func (m *Run) cost() result.Cost {

@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -95,7 +96,7 @@ type shard struct {
 	log    sim.Ring[write]     // of all histories, in the order of time
 	roof   int                 // length at which writes are retired
 	linked uint64              // writes up to this one know the one before it to the same key
-	last   map[wire.Key]uint64 // WriteHistory.last of keys that have moved; looked up, never walked
+	last   map[wire.Key]uint64 // WriteHistory.last of keys that have moved, as far as it is in the log
 
 	newest [newestCells]uint64 // by the lowest bits of keys: the highest offset of a write to any of them
 }
@@ -362,6 +363,9 @@ func (wh *WriteHistory) link(sh *shard) {
 		}
 	}
 	sh.linked = sh.log.Tail()
+	if len(sh.last) > 2*sh.log.Len() { // it stays small enough for the processor's cache
+		maps.DeleteFunc(sh.last, func(_ wire.Key, n uint64) bool { return n <= sh.log.Head() })
+	}
 }
 
 // Applied notes how far a replica has come in the history that it follows.

@@ -43,6 +43,9 @@ func (l *leftovers) push(keys int, x leftover) {
 	if l.head == nil {
 		l.head, l.All = make([]uint32, keys), make([]leftover, 1)
 	}
+	if len(l.All) == cap(l.All) { // append grows by a quarter, and would copy each leftover four times
+		l.All = slices.Grow(l.All, len(l.All))
+	}
 	x.before = uint64(l.head[x.key])
 	l.head[x.key] = l.Add(x)
 }

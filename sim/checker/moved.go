@@ -52,6 +52,10 @@ func (wh *WriteHistory) markMoved(key wire.Key) {
 	if wh.moved.Has(key) {
 		return
 	}
+	if wh.Writes[key] == 0 {
+		wh.moved.Put(key, true)
+		return
+	}
 	sh := wh.shards[wh.home[key]]
 	wh.link(sh)
 	if n := wh.left(key) - wh.remembered(sh, key); n > 0 && sh.origin != nil {

@@ -32,11 +32,11 @@ type tenures struct {
 // ownerChanged looks for the new owner of slots, who says so first. Commands on keys that were migrated earlier (ASK)
 // count as the old owner's.
 func (c *Checker) ownerChanged(e wire.Event) {
-	if c.Shape.By != slots.HashSlots {
-		if e.Kind == wire.EventBecamePrimary {
-			c.newTenures(0, slots.Count-1, e.Node)
-		}
-	} else if e.Kind == wire.EventSlotOwner && e.About == e.Node {
+	switch hashed := c.Shape.By == slots.HashSlots; {
+	case c.Keys.Count == 0:
+	case !hashed && e.Kind == wire.EventBecamePrimary:
+		c.newTenures(0, slots.Count-1, e.Node)
+	case hashed && e.Kind == wire.EventSlotOwner && e.About == e.Node:
 		c.newTenures(int(e.A), int(e.B), e.Node)
 	}
 }
@@ -56,42 +56,50 @@ func (c *Checker) newTenures(first, last int, node slots.Owner) {
 			t.before, t.ofSlot = make([]uint32, len(c.Keys.Slots)), make([]uint64, slots.Count)
 			t.ofNode = make([]uint64, slots.Count)
 		}
-		if one := c.tenure(slots.Slot(slot)); one.Commands > 0 {
+		one := c.tenure(slots.Slot(slot))
+		for _, key := range t.keys.In(one.Slot) {
+			if n := c.Meter.KeyCommands.Of(key); n > 0 {
+				t.count(&one, key, n)
+				t.before[key] = uint32(n)
+			}
+		}
+		if one.Commands > 0 {
 			t.over = append(t.over, one)
 		}
-		for _, key := range t.keys.In(slots.Slot(slot)) {
-			t.before[key] = uint32(c.Meter.KeyCommands.Of(key))
-		}
-		t.ofSlot[slot] = c.Meter.Slots[slot].Commands
+		t.ofSlot[slot] = c.Meter.Slots.All()[slot].Commands
 		t.owner[slot], t.ofNode[slot] = node, c.Nodes[node].Usage().Commands
 	}
 }
 
-// tenure returns that of a slot's present owner.
+// tenure returns that of a slot's present owner, without its hottest key.
 func (c *Checker) tenure(slot slots.Slot) Tenure {
 	t := &c.tenures
-	one := Tenure{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots[slot].Commands - t.ofSlot[slot]}
+	one := Tenure{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots.All()[slot].Commands - t.ofSlot[slot]}
 	if one.Node != slots.None {
 		one.OfNode = c.Nodes[one.Node].Usage().Commands - t.ofNode[slot]
-	}
-	for _, key := range t.keys.In(slot) {
-		if n := uint64(uint32(c.Meter.KeyCommands.Of(key)) - t.before[key]); n > one.OfKey {
-			one.Key, one.OfKey = key, n
-		}
 	}
 	return one
 }
 
+// count notes how many commands there were for a key of a tenure's slot since the run began.
+func (t *tenures) count(one *Tenure, key wire.Key, commands uint64) {
+	if n := uint64(uint32(commands) - t.before[key]); n > one.OfKey {
+		one.Key, one.OfKey = key, n
+	}
+}
+
 // Tenures returns who had which slots, and what clients wanted of them meanwhile; nil if no slot has changed its owner.
 func (c *Checker) Tenures() []Tenure {
-	if c.tenures.keys == nil {
+	t := &c.tenures
+	if t.keys == nil {
 		return nil
 	}
-	all := slices.Clip(c.tenures.over)
+	all := append(make([]Tenure, 0, len(t.over)+slots.Count), t.over...)
 	for slot := range slots.Slot(slots.Count) {
-		if one := c.tenure(slot); one.Commands > 0 {
-			all = append(all, one)
-		}
+		all = append(all, c.tenure(slot))
 	}
-	return all
+	for key, n := range c.Meter.KeyCommands.Used() {
+		t.count(&all[len(t.over)+int(c.Keys.SlotOf(key))], key, n)
+	}
+	return slices.DeleteFunc(all, func(one Tenure) bool { return one.Commands == 0 })
 }

@@ -5,6 +5,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/metrics"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -184,9 +185,22 @@ func (k *call) split() {
 	k.group(0, len(k.keys), chunk)
 }
 
+// sortBySlot sorts up to 65,536 keys by slot, and keeps the order within each. Slot, place and key are one number,
+// since numbers sort several times faster than with a function.
+func (c *Client) sortBySlot(keys []wire.KeyRef) {
+	c.sorted = c.sorted[:0]
+	for i, k := range keys {
+		c.sorted = append(c.sorted, uint64(k.Slot)<<48|uint64(i)<<32|uint64(k.Key))
+	}
+	slices.Sort(c.sorted)
+	for i, n := range c.sorted {
+		keys[i] = wire.KeyRef{Key: wire.Key(n), Slot: slots.Slot(n >> 48)}
+	}
+}
+
 // group makes a part of each slot's keys, of at most chunk keys each unless that is 0.
 func (k *call) group(first, end, chunk int) {
-	slices.SortStableFunc(k.keys[first:end], func(a, b wire.KeyRef) int { return int(a.Slot) - int(b.Slot) })
+	k.generator.client.sortBySlot(k.keys[first:end])
 	for first < end {
 		last := first + 1
 		for last < end && k.keys[last].Slot == k.keys[first].Slot && last-first != chunk {

@@ -62,6 +62,7 @@ type Client struct {
 	balancer   Balancer    // nil where processes talk to nodes themselves
 	relay      Relay       // nil where the operations are the client's own
 	op         wire.Op     // scratch
+	sorted     []uint64    // scratch of sortBySlot
 	end        metrics.End // scratch
 }
 
@@ -161,7 +162,7 @@ func (c *Client) Measure(span metrics.Span) {
 		return
 	}
 	c.Processors.span = span
-	c.conns.dials.record = metrics.NewRecorder(span)
+	c.conns.dials.record = metrics.NewBeginRecorder(span)
 	if c.Pool.Locked {
 		c.refresher.lockedFetches(span)
 	}

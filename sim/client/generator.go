@@ -217,7 +217,7 @@ func (g *generator) ended(at sim.Time, n uint64) {
 		return
 	}
 	// Draw for the last operation that was sent: which one ends last differs between strategies.
-	pause := g.think.At(g.draws.think.At(g.operation(i, w.sent-1)))
+	pause := g.think.Draw(g.draws.think, g.operation(i, w.sent-1))
 	g.post(w.last.Add(pause), i)
 }
 

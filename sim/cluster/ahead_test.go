@@ -3,6 +3,7 @@ package cluster
 import (
 	"flag"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"testing"
@@ -93,8 +94,17 @@ func courseOf(t *testing.T, c Config, change func(*Cluster)) (course [4]any) {
 			BytesOut: l.BytesOut, Busy: l.Busy, Stay: l.Stay, Series: l.Series, Calls: l.Calls, Misses: l.Misses})
 		offsets = append(offsets, n.Offset())
 	}
-	return [4]any{cl.Recorders, [3]any{loads, offsets, cl.LagMax}, [2]any{cl.Meter.Slots, cl.Meter.Early},
-		[5]any{cl.Meter.KeyCommands, cl.Meter.ReplicaReads, cl.History.Writes, cl.History.Stale, cl.History.StaleAge}}
+	return [4]any{cl.Recorders, [3]any{loads, offsets, cl.LagMax}, [2]any{cl.Meter.Slots.All(), cl.Meter.Early.All()},
+		[5]any{counts(&cl.Meter.KeyCommands), counts(cl.Meter.ReplicaReads), cl.History.Writes, cl.History.Stale,
+			cl.History.StaleAge}}
+}
+
+// counts returns the commands by key; nil if none are counted.
+func counts(c *node.Counts) map[wire.Key]uint64 {
+	if c == nil {
+		return nil
+	}
+	return maps.Collect(c.Used())
 }
 
 func sameCourse(t *testing.T, name string, got, want [4]any) {

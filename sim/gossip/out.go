@@ -24,6 +24,11 @@ type Out struct {
 	Send    []Outgoing
 	Actions []Action
 	Events  []wire.Event
+	Effort
+}
+
+// An Effort is what a State has done that takes the node's thread time.
+type Effort struct {
 	// Built and Entries count the packets that were built and the gossip entries in
 	// them; Taken and TakenEntries those that were read. They cost CPU time.
 	Built, Entries, Taken, TakenEntries int
@@ -42,7 +47,7 @@ type Out struct {
 
 // Reset empties an Out and keeps its memory.
 func (o *Out) Reset() {
-	*o = Out{Send: o.Send[:0], Actions: o.Actions[:0], Events: o.Events[:0]}
+	o.Send, o.Actions, o.Events, o.Effort = o.Send[:0], o.Actions[:0], o.Events[:0], Effort{}
 }
 
 // An Outgoing is a packet for a node. It travels on the sender's link to that node or, if Back is true, on the

@@ -12,7 +12,9 @@ func (s *Packets) New() *Packet {
 		s.slab.All[number] = new(Packet)
 	}
 	p := s.At(number)
-	*p = Packet{Number: number, refs: 1, Entries: p.Entries[:0], Forgotten: p.Forgotten[:0]}
+	entries, forgotten := p.Entries[:0], p.Forgotten[:0]
+	*p = Packet{} // a literal with values would be put together elsewhere and copied
+	p.Number, p.refs, p.Entries, p.Forgotten = number, 1, entries, forgotten
 	return p
 }
 

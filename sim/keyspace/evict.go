@@ -96,9 +96,8 @@ func (db *DB) worst(at sim.Time) (key wire.Key, work time.Duration, ok bool) {
 	}
 	for {
 		work += db.Costs.EvictSample * time.Duration(db.Memory.MaxmemorySamples)
-		for range db.Memory.MaxmemorySamples {
-			sample := from.Draw(db.nextDraw())
-			u.consider(candidate{true, sample, db.idle(at, policy, sample)})
+		for _, c := range db.sample(at, from) {
+			u.consider(c)
 		}
 		for i := poolSize - 1; i >= 0; i-- {
 			if c := &u.pool[i]; c.there {
@@ -116,15 +115,26 @@ func (db *DB) nextDraw() uint64 {
 	return db.evict.At(db.used.drawn)
 }
 
-// idle returns how good a key is to evict, by a policy.
-func (db *DB) idle(at sim.Time, policy string, key wire.Key) uint64 {
-	switch {
-	case strings.HasSuffix(policy, "-lru"):
-		return uint64(secondOf(at) - db.lastUsed[key])
-	case strings.HasSuffix(policy, "-lfu"):
-		return math.MaxUint8 - uint64(db.lfu.decayed(at, key))
+// sample draws maxmemory-samples keys, and finds how good they are to evict. Each step is done for all of them, so
+// that the processor waits for their memory at once. The result is valid until the next call.
+func (db *DB) sample(at sim.Time, from *RandomSet) []candidate {
+	samples, policy := db.used.samples[:0], db.Memory.MaxmemoryPolicy
+	for range db.Memory.MaxmemorySamples {
+		samples = append(samples, candidate{there: true, key: from.Draw(db.nextDraw())})
 	}
-	return math.MaxUint64 - uint64(db.Expires.At[key]) // volatile-ttl
+	db.used.samples = samples
+	lru, lfu := strings.HasSuffix(policy, "-lru"), strings.HasSuffix(policy, "-lfu")
+	for i := range samples {
+		switch c := &samples[i]; {
+		case lru:
+			c.idle = uint64(secondOf(at) - db.lastUsed[c.key])
+		case lfu:
+			c.idle = math.MaxUint8 - uint64(db.lfu.decayed(at, c.key))
+		default: // volatile-ttl
+			c.idle = math.MaxUint64 - uint64(db.Expires.At[c.key])
+		}
+	}
+	return samples
 }
 
 // consider puts a key into the pool, which begins at its left end and is sorted: the best one to evict is the last.

@@ -1,7 +1,6 @@
 package keyspace
 
 import (
-	"cmp"
 	"slices"
 
 	"hotslot/sim"
@@ -65,11 +64,16 @@ func (x *Index) arrange() {
 	if !x.scattered {
 		return
 	}
+	var hashed []uint64 // the upper half of a hash, then the key: numbers sort faster than with a function
 	for slot := range slots.Slot(slots.Count) {
 		keys := x.In(slot)
-		slices.SortFunc(keys, func(a, b wire.Key) int { return cmp.Compare(sim.Mix(uint64(a)), sim.Mix(uint64(b))) })
-		for rank, key := range keys {
-			x.rank[key] = uint32(rank)
+		hashed = hashed[:0]
+		for _, key := range keys {
+			hashed = append(hashed, sim.Mix(uint64(key))>>32<<32|uint64(key))
+		}
+		slices.Sort(hashed)
+		for rank, h := range hashed {
+			keys[rank], x.rank[wire.Key(h)] = wire.Key(h), uint32(rank)
 		}
 	}
 }

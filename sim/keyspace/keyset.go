@@ -128,6 +128,9 @@ func (s *slotKeys) put(rank uint32, has bool) bool {
 // that was added last.
 func (s *slotKeys) newest(x *Index, count int, keys []wire.Key) []wire.Key {
 	all := x.In(s.slot)
+	for len(s.has) > 0 && s.has[len(s.has)-1] == 0 { // a migration empties the slot from its end
+		s.has = s.has[:len(s.has)-1]
+	}
 	for i := len(s.has) - 1; i >= 0 && count > 0; i-- {
 		for word := s.has[i]; word != 0 && count > 0; count-- {
 			bit := bits.Len64(word) - 1

@@ -48,7 +48,8 @@ type usedMemory struct {
 	lists    map[wire.Key]int64 // of those among them that are lists
 	table    hashTable
 	pool     [poolSize]candidate
-	evicting bool // the last evictions ran into their time limit
+	samples  []candidate // scratch
+	evicting bool        // the last evictions ran into their time limit
 	drawn    uint64
 }
 

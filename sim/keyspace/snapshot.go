@@ -28,10 +28,11 @@ func (db *DB) snapshotBytesOf(slot slots.Slot) (bytes int64) {
 	return bytes
 }
 
-// EachKeyIn calls f with the keys that the node has of a slot.
+// EachKeyIn calls f with the keys that the node has of a slot. f may delete the key that it gets.
 func (db *DB) EachKeyIn(slot slots.Slot, f func(wire.Key)) {
-	for _, key := range db.Index.In(slot) {
-		if db.Has(slot, key) {
+	split := db.keys.splitKeys(slot)
+	for rank, key := range db.Index.In(slot) {
+		if split != nil && split.has.Has(uint32(rank)) || split == nil && db.keys.whole(db.Index, slot) {
 			f(key)
 		}
 	}

@@ -75,6 +75,9 @@ type cell struct {
 // NewHistogram returns an empty histogram.
 func NewHistogram() *Histogram { return &Histogram{cells: make([]cell, blameCells)} }
 
+// used returns the cells up to the last one that is not empty.
+func (h *Histogram) used() []cell { return h.cells[:cellOf(h.max)+1] }
+
 // Record adds an operation.
 func (h *Histogram) Record(latency time.Duration, b *Blame) {
 	h.tally(cellOf(latency), latency).Add(b)
@@ -91,7 +94,7 @@ func (h *Histogram) tally(at int, latency time.Duration) *Blame {
 
 // Add adds all that another histogram holds.
 func (h *Histogram) Add(o *Histogram) {
-	for i := range o.cells {
+	for i := range o.used() {
 		h.cells[i].count += o.cells[i].count
 		h.cells[i].sum.Add(&o.cells[i].sum)
 	}
@@ -102,7 +105,7 @@ func (h *Histogram) Add(o *Histogram) {
 // Hash writes all that the histogram holds to a hash.
 func (h *Histogram) Hash(to io.Writer) {
 	var line []byte
-	for i := range h.cells {
+	for i := range h.used() {
 		if c := &h.cells[i]; c.count > 0 {
 			line = binary.LittleEndian.AppendUint64(line[:0], uint64(i)<<40^c.count)
 			for _, part := range [...]time.Duration{c.sum.Client, c.sum.Network, c.sum.ServerWait, c.sum.Execution,
@@ -183,7 +186,7 @@ func (h *Histogram) Slowest(p float64) (Blame, uint64) {
 	}
 	wanted := max(1, h.count-Rank(p, h.count))
 	left := wanted
-	for i := len(h.cells) - 1; i >= 0 && left > 0; i-- {
+	for i := len(h.used()) - 1; i >= 0 && left > 0; i-- {
 		c := &h.cells[i]
 		if c.count <= left {
 			sum.Add(&c.sum)

@@ -73,10 +73,19 @@ type Measured struct {
 
 // NewRecorder returns a recorder of one load.
 func NewRecorder(s Span) *Recorder {
-	parts, ruler := s.Parts(), sim.NewRuler(s.marks)
-	return &Recorder{Span: s, Latency: NewHistogram(), Series: make([]Window, parts), Due: make([]uint64, parts),
-		Failures: make([]Failures, parts), Redirections: make([]Redirections, parts), starts: ruler, ends: ruler, refusals: ruler,
-		waiting: make([]uint32, parts)}
+	r := NewBeginRecorder(s)
+	parts := r.Parts()
+	r.Latency, r.Series, r.waiting = NewHistogram(), make([]Window, parts), make([]uint32, parts)
+	r.Failures, r.Redirections = make([]Failures, parts), make([]Redirections, parts)
+	r.ends, r.refusals = r.starts, r.starts
+	return r
+}
+
+// NewBeginRecorder returns a recorder on which only Begin may be called. It saves 5 KB for each part of the run.
+func NewBeginRecorder(s Span) *Recorder {
+	r := &Recorder{Span: s}
+	r.Due, r.starts = make([]uint64, r.Parts()), sim.NewRuler(r.marks)
+	return r
 }
 
 // Measuring reports whether an instant is between From and To.

@@ -135,7 +135,7 @@ func (s *server) priceJobs(jobs []job) []job {
 		if j.m != nil {
 			draw = j.m.Draw()
 		}
-		j.work = s.Meter.scale(j.work, s.draws.cost.At(draw))
+		j.work = scale(j.work, s.draws.cost.At(draw))
 	}
 	s.inbox.Wanted = n > 0
 	return jobs[:n]

@@ -41,7 +41,7 @@ func (s *server) cost(m *wire.Message) time.Duration {
 	if s.Costs.Shape == sim.ShapeConstant {
 		return mean
 	}
-	return s.Meter.scale(mean, s.draws.cost.At(m.Draw()))
+	return scale(mean, s.draws.cost.At(m.Draw()))
 }
 
 // costOfAsking returns what the ASKING before a command costs: as much as PING.

@@ -40,8 +40,9 @@ type linkBuffers struct {
 // clusterSendMessage adds a packet to them.
 func (nw *networking) clusterSendMessage(o *gossip.Outgoing) {
 	ref, m := nw.Sched.New()
-	*m = wire.Message{Kind: wire.Bus, ID: nw.identity(), Part: busPart, From: nw.id, Owner: o.To,
-		Conn: uint32(o.Link), Call: o.Packet.Number, Value: uint32(nw.Env.Bytes(o.Packet))}
+	*m = wire.Message{}
+	m.Kind, m.ID, m.Part, m.From, m.Owner = wire.Bus, nw.identity(), busPart, nw.id, o.To
+	m.Conn, m.Call, m.Value = uint32(o.Link), o.Packet.Number, uint32(nw.Env.Bytes(o.Packet))
 	if o.Back {
 		m.Flags = wire.Back
 	}

@@ -1,11 +1,9 @@
 package node
 
 import (
-	"iter"
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -13,8 +11,8 @@ import (
 type Meter struct {
 	From, To sim.Time
 	marks    []sim.Time // between which the buckets of the series of each node lie
-	Slots    [slots.Count]SlotUsage
-	Early    [slots.Count]SlotUsage // the same before From
+	Slots    SlotCounts
+	Early    SlotCounts // the same before From
 	// KeyCommands counts, by key, the commands that primaries executed.
 	KeyCommands Counts
 	// ReplicaReads counts those that replicas executed; nil until there is one.
@@ -22,8 +20,6 @@ type Meter struct {
 
 	// Watch, if set, is told of each command that a node has executed, and of what else has blocked its thread.
 	Watch func(node sim.ActorID, d Activity)
-
-	unit *sim.Quantiles // exponential of mean unitMean
 }
 
 // An Activity is one thing that a thread did, and nothing else meanwhile.
@@ -32,44 +28,6 @@ type Activity struct {
 	Took  time.Duration
 	Key   wire.Key // of a command
 	By    int32    // as the number B of an EventBlock
-}
-
-// Counts are numbers by key, from 0. Most are small, so a byte of each is kept apart from the rest, close together.
-type Counts struct {
-	low  []uint8  // 0 only if the count is
-	rest []uint32 // in units of 255
-}
-
-// NewCounts returns counts for a number of keys.
-func NewCounts(keys int) Counts { return Counts{make([]uint8, keys), make([]uint32, keys)} }
-
-// Add adds 1 to the count of a key.
-func (c *Counts) Add(key wire.Key) {
-	n := c.low[key] + 1
-	if n == 0 {
-		n = 1
-		c.rest[key]++
-	}
-	c.low[key] = n
-}
-
-// Of returns the count of a key.
-func (c *Counts) Of(key wire.Key) uint64 {
-	if c.low[key] == 0 { // most keys, without a look at the larger table
-		return 0
-	}
-	return uint64(c.rest[key])*255 + uint64(c.low[key])
-}
-
-// Used yields the keys whose counts are above 0, in ascending order, with these counts.
-func (c *Counts) Used() iter.Seq2[wire.Key, uint64] {
-	return func(yield func(wire.Key, uint64) bool) {
-		for key, low := range c.low {
-			if low > 0 && !yield(wire.Key(key), c.Of(wire.Key(key))) {
-				return
-			}
-		}
-	}
 }
 
 // keys returns the counts by key of primaries, or of replicas.
@@ -81,12 +39,6 @@ func (t *Meter) keys(primary bool) *Counts {
 		t.ReplicaReads = new(NewCounts(len(t.KeyCommands.low)))
 	}
 	return t.ReplicaReads
-}
-
-// A SlotUsage is the sum of the commands for one slot, on all nodes.
-type SlotUsage struct {
-	Commands uint64
-	Work     time.Duration
 }
 
 // A CallUsage is the sum of the calls of one command on one node.
@@ -102,16 +54,18 @@ type CallUsage struct {
 
 const unitMean = 1 << 20
 
+// unit is the exponential distribution of mean unitMean. Tables never change, so runs share it.
+var unit = sim.Exponential(unitMean).Quantiles()
+
 // NewMeter returns a meter of a run with a number of keys.
 func NewMeter(from, to sim.Time, bucket time.Duration, keys int) *Meter {
-	return &Meter{From: from, To: to, marks: sim.Marks(bucket, to), KeyCommands: NewCounts(keys),
-		unit: sim.Exponential(unitMean).Quantiles()}
+	return &Meter{From: from, To: to, marks: sim.Marks(bucket, to), KeyCommands: NewCounts(keys)}
 }
 
 // scale returns an exponential of the given mean.
-func (t *Meter) scale(mean time.Duration, draw uint64) time.Duration {
-	unit := t.unit.At(draw)
-	return mean*(unit>>10)>>10 + mean*(unit&(1<<10-1))>>20
+func scale(mean time.Duration, draw uint64) time.Duration {
+	drawn := unit.At(draw)
+	return mean*(drawn>>10)>>10 + mean*(drawn&(1<<10-1))>>20
 }
 
 // A Usage is what one node measures of itself.
@@ -275,7 +229,7 @@ func (l *Usage) spent(c *BackgroundWork, from, to sim.Time) {
 func (l *Usage) executed(at sim.Time, m *wire.Message) {
 	if !l.meter.measuring(at) {
 		if at < l.meter.From && m.Command.Keyed() {
-			l.meter.Early[m.Slot].add(m.Work)
+			l.meter.Early.add(m.Slot, m.Work)
 		}
 		return
 	}
@@ -284,13 +238,11 @@ func (l *Usage) executed(at sim.Time, m *wire.Message) {
 	l.Calls[m.Command].add(m.Work, m.Key, m.Keys)
 	l.Calls[m.Command].Work -= m.Work - work
 	if m.Command.Keyed() {
-		l.meter.Slots[m.Slot].add(work)
+		l.meter.Slots.add(m.Slot, work)
 	}
 }
 
-// executedAll counts the commands of some jobs, which are executed between From and To if measured, else before. The
-// tables by slot and by key are too large for the processor's nearest cache, and a short loop waits for many of their
-// entries at once.
+// executedAll counts the commands of some jobs, which are executed between From and To if measured, else before.
 //
 //go:noinline
 func (l *Usage) executedAll(jobs []job, measured, primary bool) {
@@ -307,7 +259,7 @@ func (l *Usage) executedAll(jobs []job, measured, primary bool) {
 	}
 	for i := range jobs {
 		p := jobs[i].p
-		if table[p.Slot%slots.Count].add(p.Work); measured {
+		if table.add(p.Slot, p.Work); measured {
 			keys.Add(p.Key)
 		}
 	}
@@ -334,11 +286,6 @@ func (l *Usage) wentOn(at sim.Time, m *wire.Message, more time.Duration) {
 		l.Calls[m.Command].Work += min(more, at.Sub(l.meter.From))
 		l.Calls[m.Command].note(m.Work, m.Key, m.Keys)
 	}
-}
-
-func (s *SlotUsage) add(work time.Duration) {
-	s.Commands++
-	s.Work += work
 }
 
 // refused counts a write for which there was no memory.

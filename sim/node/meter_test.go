@@ -32,7 +32,7 @@ func TestLoad(t *testing.T) {
 			t.Errorf("busy for %v in bucket %d, want %d µs", got, i, want)
 		}
 	}
-	if got, want := r.Meter.Slots[7], (SlotUsage{1, 6 * time.Microsecond}); got != want {
+	if got, want := r.Meter.Slots.All()[7], (SlotUsage{1, 6 * time.Microsecond}); got != want {
 		t.Errorf("slot 7 has %+v, want %+v", got, want)
 	}
 	want := CallUsage{Count: 1, AllKeys: 1, Written: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}
@@ -50,7 +50,7 @@ func TestKeylessCommandsBelongToNoSlot(t *testing.T) {
 	r.request(0, wire.Message{Command: wire.PING})
 	r.request(0, wire.Message{Command: wire.ClusterSlots})
 	r.run()
-	if got := r.Meter.Slots[0]; got != (SlotUsage{}) {
+	if got := r.Meter.Slots.All()[0]; got != (SlotUsage{}) {
 		t.Errorf("slot 0 has %+v", got)
 	}
 	if got := r.primary.Usage().Commands; got != 2 {
@@ -75,10 +75,9 @@ func TestLongestCall(t *testing.T) {
 }
 
 func TestScale(t *testing.T) {
-	m := NewMeter(0, 1, 1, 0)
 	for _, mean := range []time.Duration{0, 1, 999, time.Microsecond, time.Second, time.Hour} {
 		for _, draw := range []uint64{0, 1 << 63, 3 << 62, math.MaxUint64} {
-			got, want := m.scale(mean, draw), float64(mean)*float64(m.unit.At(draw))/unitMean
+			got, want := scale(mean, draw), float64(mean)*float64(unit.At(draw))/unitMean
 			if math.Abs(float64(got)-want) > 2+1e-9*want {
 				t.Errorf("%v at %#x is %v, want %.0f ns", mean, draw, got, want)
 			}

@@ -99,6 +99,10 @@ func (nw *networking) take(until sim.Time) {
 // dropTaken removes the first messages that were taken. The rest moves up only when as many have gone, since the queue
 // of a saturated node is long.
 func (nw *networking) dropTaken(n int) {
+	if n == len(nw.taken) && cap(nw.taken) == cap(nw.front) { // as a rule
+		nw.taken, nw.clients = nw.taken[:0], 0
+		return
+	}
 	if cap(nw.taken) > cap(nw.front) {
 		nw.front = nw.taken[:0]
 	}
