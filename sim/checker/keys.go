@@ -6,7 +6,6 @@ import (
 	"hotslot/sim/keyspace"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
-	"hotslot/sim/wire"
 )
 
 // Places is where keys are when a run is over.
@@ -39,24 +38,23 @@ func (c *Checker) Places() (p Places) {
 			continue
 		}
 		owner := c.OwnerOf(slot)
-		for _, key := range c.Index.In(slot) {
-			c.locate(&p, holders, slot, key, owner)
+		for rank := range c.Index.In(slot) {
+			c.locate(&p, holders, slot, rank, owner)
 		}
 	}
 	return p
 }
 
-// locate counts a key, which is nowhere but at holders of its slot.
-func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, key wire.Key, owner slots.Owner) {
-	primaries, anywhere, atOwner := 0, false, false
-	loss := c.Index.Loss(key)
+// locate counts the key of a slot that has a rank. It is nowhere but at holders of the slot.
+func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, rank int, owner slots.Owner) {
+	primaries, anywhere, atOwner, down := 0, false, false, false
 	for _, id := range holders {
 		n := c.Nodes[id]
-		if !n.DB().Has(slot, key) {
+		if !n.DB().HasNth(slot, rank) {
 			continue
 		}
 		if !n.Up() {
-			loss = keyspace.Down
+			down = true
 			continue
 		}
 		anywhere = true
@@ -65,13 +63,17 @@ func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, key wire.Key
 			atOwner = atOwner || slots.Owner(id) == owner
 		}
 	}
-	expires := c.Nodes[min(int(owner), len(c.Nodes)-1)].DB().Expires
+	key, expires := c.Index.In(slot)[rank], c.Nodes[min(int(owner), len(c.Nodes)-1)].DB().Expires
 	switch moved := c.Index.Moved(slot); {
 	case moved && primaries > 1:
 		p.Doubled++
 	case moved && primaries == 1 && !atOwner:
 		p.Stranded++
 	case !anywhere && !c.Index.Gone(key) && (expires == nil || expires.At[key] > c.Sched.Now()):
+		loss := c.Index.Loss(key)
+		if down {
+			loss = keyspace.Down
+		}
 		p.Missing++
 		p.Losses[loss]++
 	}

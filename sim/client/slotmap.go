@@ -119,7 +119,8 @@ type slotMaps struct {
 func (b *slotMaps) of(t Topology, node sim.ActorID, nodes int, question wire.Command) slotMap {
 	view := t.View(node)
 	for i := range b.all {
-		if x := &b.all[i]; x.table != nil && *x.table == *view && x.sameRoles(t, node, question) {
+		x := &b.all[(b.next+len(b.all)-1-i)%len(b.all)] // the newest first: tables are long, and differ in little
+		if x.table != nil && x.sameRoles(t, node, question) && *x.table == *view {
 			return *x
 		}
 	}

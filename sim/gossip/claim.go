@@ -27,15 +27,17 @@ func (cl *cluster) agrees(node slots.Owner, c *Claim) bool {
 	return true
 }
 
-// matches compares a claim with the table, slot by slot. It makes no set of the node's slots: one for each pair of
+// matches compares a claim with the table, range by range. It makes no set of the node's slots: one for each pair of
 // nodes takes a gigabyte when 330 of 1,000 primaries fail.
 func (cl *cluster) matches(node slots.Owner, c *Claim) bool {
 	if c.Len() != int(cl.peer[node].owned) {
 		return false
 	}
-	for slot := range c.All {
-		if cl.table[slot] != node {
-			return false
+	for claimed := range c.Ranges {
+		for _, owner := range cl.table.RunsIn(claimed) {
+			if owner != node {
+				return false
+			}
 		}
 	}
 	return true

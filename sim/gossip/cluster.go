@@ -26,9 +26,9 @@ type cluster struct {
 	minorityAt   millis // when the node was last among a minority of the primaries
 }
 
-// setOwner gives a slot to a node, or to none (clusterAddSlot, clusterDelSlot).
-func (cl *cluster) setOwner(slot slots.Slot, to slots.Owner) {
-	from := cl.table[slot]
+// setOwner gives slots that have one owner to another node, or to none (clusterAddSlot, clusterDelSlot).
+func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
+	from, n := cl.table[r.First], r.Len()
 	if from == to {
 		return
 	}
@@ -38,24 +38,27 @@ func (cl *cluster) setOwner(slot slots.Slot, to slots.Owner) {
 			cl.TableCopied(cl.table)
 		}
 	}
-	cl.table[slot], cl.runs = to, nil
-	cl.unclaimed.Remove(slot)
-	cl.replicaCountsOutdated = true
+	owners := cl.table[r.First : r.Last+1]
+	for i := range owners {
+		owners[i] = to
+	}
+	cl.unclaimed.Put(r, false)
+	cl.runs, cl.replicaCountsOutdated = nil, true
 	if from == slots.None {
-		cl.unassigned--
+		cl.unassigned -= n
 	} else {
-		if cl.peer[from].owned--; cl.peer[from].owned == 0 {
+		if cl.peer[from].owned -= uint16(n); cl.peer[from].owned == 0 {
 			cl.unset(from, slotted)
 		}
 		cl.peer[from].claim = nil
 	}
 	if to == slots.None {
-		cl.unassigned++
+		cl.unassigned += n
 		return
 	}
-	cl.peer[to].owned++
+	cl.peer[to].owned += uint16(n)
 	cl.peer[to].claim = nil
-	if cl.peer[to].owned == 1 {
+	if cl.peer[to].owned == uint16(n) {
 		cl.set(to, slotted)
 		if cl.env.FirstSlotIsTarget && cl.primariesHaveReplicas() {
 			cl.set(to, MigrateTo)
@@ -66,11 +69,7 @@ func (cl *cluster) setOwner(slot slots.Slot, to slots.Owner) {
 // moveSlots gives all slots of a node to another, or to none, and records it.
 func (cl *cluster) moveSlots(from, to slots.Owner) {
 	r := ranges{cl: cl, owner: to}
-	for slot, owner := range cl.table {
-		if owner == from {
-			r.give(slots.Slot(slot))
-		}
-	}
+	r.giveAll(slots.Ranges(cl.table, from))
 	r.end()
 }
 
@@ -83,20 +82,25 @@ type ranges struct {
 }
 
 // give gives a slot to the owner.
-func (r *ranges) give(slot slots.Slot) {
-	r.cl.setOwner(slot, r.owner)
-	if r.open && slot == r.last+1 {
-		r.last = slot
+func (r *ranges) give(slot slots.Slot) { r.giveRun(slots.Range{First: slot, Last: slot}) }
+
+// giveRun gives slots that have one owner to the new one.
+func (r *ranges) giveRun(run slots.Range) {
+	r.cl.setOwner(run, r.owner)
+	if r.open && run.First == r.last+1 {
+		r.last = run.Last
 		return
 	}
 	r.end()
-	r.first, r.last, r.open = slot, slot, true
+	r.first, r.last, r.open = run.First, run.Last, true
 }
 
 // giveAll gives all slots of a list to the owner.
 func (r *ranges) giveAll(list []slots.Range) {
-	for slot := range slots.In(list...) {
-		r.give(slot)
+	for _, rest := range list {
+		for run := range r.cl.table.RunsIn(rest) {
+			r.giveRun(run)
+		}
 	}
 }
 
@@ -117,19 +121,14 @@ func (r *ranges) end() {
 // newerOwner returns the owner of the first slot that a packet claims though another node than its sender owns
 // it with a larger configEpoch; slots.None if there is no such slot.
 func (cl *cluster) newerOwner(p *Packet) slots.Owner {
-	for slot := range p.Claim.All {
-		owner := cl.table[slot]
-		if owner != p.Sender && !cl.isUnclaimed(slot) && cl.peer[owner].epoch > p.ConfigEpoch {
-			return owner
+	for claimed := range p.Claim.Without(&cl.unclaimed).Ranges {
+		for _, owner := range cl.table.RunsIn(claimed) {
+			if owner != p.Sender && owner != slots.None && cl.peer[owner].epoch > p.ConfigEpoch {
+				return owner
+			}
 		}
 	}
 	return slots.None
-}
-
-// isUnclaimed reports whether any node may claim a slot: it has no owner, or one that does not claim it any
-// more (isSlotUnclaimed).
-func (cl *cluster) isUnclaimed(slot slots.Slot) bool {
-	return cl.table[slot] == slots.None || cl.unclaimed.Has(slot)
 }
 
 // Table returns the owner of each slot, as this node believes. It is current until TableCopied is called.

@@ -24,7 +24,7 @@ func TestClaimsFollowTheTable(t *testing.T) {
 		}
 		old := cl.claimOf(0)
 		changes := old.Has(slot) != (to == 0)
-		cl.setOwner(slot, to)
+		cl.setOwner(only(slot), to)
 		if agrees := cl.agrees(0, old); agrees == changes {
 			t.Fatalf("step %d: slot %d went to node %d, and node 0's claim from before agrees: %v", i, slot, to, agrees)
 		}
@@ -52,10 +52,13 @@ func TestTableIsCopiedOnWrite(t *testing.T) {
 		t.Error("each node has a table before any slot has moved")
 	}
 	one.TableCopied = func(table *slots.Table) { view = table }
-	one.setOwner(0, 1)
-	one.setOwner(1, 1)
+	one.setOwner(only(0), 1)
+	one.setOwner(only(1), 1)
 	if view[0] != 1 || view[1] != 1 || *other.Table() != *slots.Even(2) {
 		t.Errorf("the first slots are of %v for the node that moved them, and of %v for the other", view[:2],
 			other.Table()[:2])
 	}
 }
+
+// only returns the range of one slot.
+func only(slot slots.Slot) slots.Range { return slots.Range{First: slot, Last: slot} }

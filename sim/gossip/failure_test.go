@@ -16,7 +16,7 @@ func TestMajorityFlagsFAIL(t *testing.T) {
 	for node := range slots.Owner(5) {
 		d.addNode(node)
 		d.setRole(node, node)
-		d.setOwner(slots.Slot(node), node)
+		d.setOwner(only(slots.Slot(node)), node)
 	}
 	d.countVoters()
 	const silent = 4

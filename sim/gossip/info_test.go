@@ -151,7 +151,7 @@ func TestTopologySize(t *testing.T) {
 			}
 			for range 3 {
 				for _, slot := range rapid.SliceOf(rapid.Uint16Range(0, slots.Count-1)).Draw(rt, "slots") {
-					s.setOwner(slots.Slot(slot), rapid.SampledFrom(append(primaries, slots.None)).Draw(rt, "owner"))
+					s.setOwner(only(slots.Slot(slot)), rapid.SampledFrom(append(primaries, slots.None)).Draw(rt, "owner"))
 				}
 				c := s.TopologySize(&facts)
 				if got := strings.Count(s.ClusterSlots(&facts), "\n"); got != 2*c.Ranges+4*c.Listed {

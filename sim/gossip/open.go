@@ -96,15 +96,6 @@ func (cl *cluster) AdoptOpen(now sim.Time, list []wire.OpenSlot) {
 	cl.todo |= todoSave
 }
 
-// isImporting reports whether a slot cannot change its owner since it is being imported. Only some versions protect it.
-func (cl *cluster) isImporting(slot slots.Slot) bool {
-	if !cl.env.ImportProtected || len(cl.openSlots) == 0 {
-		return false
-	}
-	_, is := cl.openSlots.peer(slot, true)
-	return is
-}
-
 // updateOpenSlot updates an open slot whose owner changes, in versions whose replicas know open slots too
 // (clusterUpdateSlotsConfigWith in Valkey 8). After a failover the import continues from the new primary. A
 // slot that went to another shard is closed.

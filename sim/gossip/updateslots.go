@@ -1,10 +1,6 @@
 package gossip
 
-import (
-	"math/bits"
-
-	"hotslot/sim/slots"
-)
+import "hotslot/sim/slots"
 
 // readSlots compares the slots that a packet claims, for its sender or the sender's primary, with the table.
 func (s *State) readSlots(p *Packet, wasPrimary bool) {
@@ -34,32 +30,19 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 	lost := 0     // slots of this node's shard that go to the sender
 	var own Claim // of them, this node's own
 	r := ranges{cl: &s.cluster, owner: sender}
-	var theirs Claim // only slots in which the claim differs from these are looked at
-	if s.peer[sender].owned > 0 {
-		theirs = *s.claimOf(sender)
-	}
-	for w := range claim {
-		s.unclaimed[w] &^= claim[w] & theirs[w]
-		for word := claim[w] ^ theirs[w]; word != 0; word &= word - 1 {
-			slot := slots.Slot(64*w + bits.TrailingZeros64(word))
-			owner := s.table[slot]
-			switch {
-			case owner == sender:
-				if s.env.Unclaimed {
-					s.unclaimed.Add(slot)
-				}
-				continue
-			case !s.isUnclaimed(slot) && s.peer[owner].epoch >= epoch, s.isImporting(slot):
-				continue
-			}
+	won := s.won(sender, epoch, claim)
+	for claimed := range won.Ranges {
+		for run, owner := range s.table.RunsIn(claimed) {
 			if owner == s.self {
-				own.Add(slot)
+				own.Put(run, true)
 			}
 			if owner == mine && owner != slots.None {
-				lost++
+				lost += run.Len()
 			}
-			s.updateOpenSlot(slot, owner, sender)
-			r.give(slot)
+			for slot := run.First; slot <= run.Last && len(s.openSlots) > 0; slot++ {
+				s.updateOpenSlot(slot, owner, sender)
+			}
+			r.giveRun(run)
 		}
 	}
 	r.end()
@@ -69,6 +52,35 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 	} else {
 		s.afterSlotLoss(sender, mine, lost, claim, &own)
 	}
+}
+
+// won returns the slots that a primary gets by a claim: those that no owner claims (isSlotUnclaimed), or one with a
+// smaller configEpoch. Some versions protect slots that this node imports. It notes which of its slots the primary does
+// not claim any more.
+func (cl *cluster) won(sender slots.Owner, epoch uint64, claim *Claim) (won Claim) {
+	var theirs Claim
+	if cl.peer[sender].owned > 0 {
+		theirs = *cl.claimOf(sender)
+	}
+	for w := range claim {
+		won[w] = claim[w] &^ theirs[w]
+		if cl.unclaimed[w] &^= claim[w] & theirs[w]; cl.env.Unclaimed {
+			cl.unclaimed[w] |= theirs[w] &^ claim[w]
+		}
+	}
+	for claimed := range won.Without(&cl.unclaimed).Ranges {
+		for run, owner := range cl.table.RunsIn(claimed) {
+			if owner != slots.None && cl.peer[owner].epoch >= epoch {
+				won.Put(run, false)
+			}
+		}
+	}
+	for _, open := range cl.openSlots {
+		if cl.env.ImportProtected && open.Importing {
+			won.Remove(open.Slot)
+		}
+	}
+	return won
 }
 
 // afterSlotLoss makes this node a replica of the new owner if its shard has lost the last slot. Else it deletes

@@ -15,6 +15,7 @@ type KeySet struct {
 	of    slots.Owner // it has the slots that this primary had when the run began; slots.None: it has none
 	slots []slotKeys  // those that are kept key by key, in no order
 	place []uint16    // by slot: 1 more than its place there; nil as long as there are none
+	whole slots.Set   // the others that it has
 }
 
 // slotKeys is which keys of a slot a node has.
@@ -30,6 +31,8 @@ func newKeySet(x *Index, of slots.Owner) KeySet {
 	if x != nil {
 		if of == slots.None {
 			x.arrange()
+		} else {
+			k.whole = *x.owners.Owned(of)
 		}
 		for _, slot := range x.holes {
 			k.split(x, slot)
@@ -48,7 +51,8 @@ func (k *KeySet) split(x *Index, slot slots.Slot) *slotKeys {
 	}
 	n := len(x.In(slot))
 	s := slotKeys{slot: slot, has: make([]uint64, (n+63)/64)}
-	if k.whole(x, slot) {
+	if k.whole.Has(slot) {
+		k.whole.Remove(slot)
 		for rank, key := range x.In(slot) {
 			if !x.absent.Has(key) {
 				s.put(uint32(rank), true)
@@ -58,11 +62,6 @@ func (k *KeySet) split(x *Index, slot slots.Slot) *slotKeys {
 	k.slots = append(k.slots, s)
 	k.place[slot] = uint16(len(k.slots))
 	return &k.slots[len(k.slots)-1]
-}
-
-// whole reports whether the set has all keys of a slot that is not split.
-func (k *KeySet) whole(x *Index, slot slots.Slot) bool {
-	return k.of != slots.None && x.owners[slot] == k.of
 }
 
 // splitKeys returns the keys of a slot that is split, else nil.
@@ -75,19 +74,29 @@ func (k *KeySet) splitKeys(slot slots.Slot) *slotKeys {
 
 // has reports whether the set has a key.
 func (k *KeySet) has(x *Index, slot slots.Slot, key wire.Key) bool {
-	if s := k.splitKeys(slot); s != nil {
-		return s.has.Has(x.rank[key])
+	if k.whole.Has(slot) {
+		return true
 	}
-	return k.whole(x, slot)
+	s := k.splitKeys(slot)
+	return s != nil && s.has.Has(x.rank[key])
+}
+
+// hasNth reports whether it has the key of a slot that has a rank. That saves a look into the table of all keys.
+func (k *KeySet) hasNth(slot slots.Slot, rank int) bool {
+	if k.whole.Has(slot) {
+		return true
+	}
+	s := k.splitKeys(slot)
+	return s != nil && s.has.Has(uint32(rank))
 }
 
 // count returns how many keys of a slot the set has.
 func (k *KeySet) count(x *Index, slot slots.Slot) int {
+	if k.whole.Has(slot) {
+		return len(x.In(slot))
+	}
 	if s := k.splitKeys(slot); s != nil {
 		return int(s.count)
-	}
-	if k.whole(x, slot) {
-		return len(x.In(slot))
 	}
 	return 0
 }
@@ -104,7 +113,7 @@ func (k *KeySet) put(x *Index, key wire.Key, has bool) bool {
 
 // Clone returns a copy that does not change with the set.
 func (k *KeySet) Clone() KeySet {
-	c := KeySet{of: k.of, slots: slices.Clone(k.slots), place: slices.Clone(k.place)}
+	c := KeySet{of: k.of, whole: k.whole, slots: slices.Clone(k.slots), place: slices.Clone(k.place)}
 	for i := range c.slots {
 		c.slots[i].has = slices.Clone(c.slots[i].has)
 	}

@@ -65,8 +65,8 @@ func (db *DB) Replace(keys KeySet, l Loss) {
 		if had.splitKeys(slot) == nil && keys.splitKeys(slot) == nil && had.of == keys.of || had.count(x, slot) == 0 {
 			continue
 		}
-		for _, key := range x.In(slot) {
-			if had.has(x, slot, key) && !keys.has(x, slot, key) {
+		for rank, key := range x.In(slot) {
+			if had.hasNth(slot, rank) && !keys.hasNth(slot, rank) {
 				x.Lose(key, l)
 			}
 		}

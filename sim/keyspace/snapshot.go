@@ -30,9 +30,8 @@ func (db *DB) snapshotBytesOf(slot slots.Slot) (bytes int64) {
 
 // EachKeyIn calls f with the keys that the node has of a slot. f may delete the key that it gets.
 func (db *DB) EachKeyIn(slot slots.Slot, f func(wire.Key)) {
-	split := db.keys.splitKeys(slot)
 	for rank, key := range db.Index.In(slot) {
-		if split != nil && split.has.Has(uint32(rank)) || split == nil && db.keys.whole(db.Index, slot) {
+		if db.HasNth(slot, rank) {
 			f(key)
 		}
 	}

@@ -24,6 +24,9 @@ func (db *DB) Lacks(slot slots.Slot, key wire.Key) bool {
 // Has reports whether the node has a key, where the slots of keys are known.
 func (db *DB) Has(slot slots.Slot, key wire.Key) bool { return db.keys.has(db.Index, slot, key) }
 
+// HasNth is Has for the key at a place in Index.In, which is faster.
+func (db *DB) HasNth(slot slots.Slot, rank int) bool { return db.keys.hasNth(slot, rank) }
+
 // LookupKey looks for a key that a client reads (lookupKey). One that has expired is not found, and is to be deleted.
 func (db *DB) LookupKey(at sim.Time, slot slots.Slot, key wire.Key) (found, expired bool) {
 	if db.Lacks(slot, key) {

@@ -180,13 +180,10 @@ func (a *Atomic) checkOwners(now sim.Time, x *Export) sim.Time {
 		return now
 	}
 	lost, gone := false, false
-	for slot := range slots.In(t.Ranges...) {
-		switch a.View[slot] {
-		case slots.Owner(a.ID):
-		case t.Target:
-			gone = true
-		default:
-			lost = true
+	for _, r := range t.Ranges {
+		for _, owner := range a.View.RunsIn(r) {
+			gone = gone || owner == t.Target
+			lost = lost || owner != t.Target && owner != slots.Owner(a.ID)
 		}
 	}
 	switch {

@@ -36,6 +36,38 @@ func (s *Set) All(yield func(Slot) bool) {
 	}
 }
 
+// Ranges yields the slots in ascending order, in as few ranges as possible.
+func (s *Set) Ranges(yield func(Range) bool) {
+	for first := s.next(0, 0); first < Count; {
+		end := s.next(first, math.MaxUint64)
+		if !yield(Range{Slot(first), Slot(end - 1)}) {
+			return
+		}
+		first = s.next(end, 0)
+	}
+}
+
+// next returns the first slot from one on whose bit differs from those of a word; Count if there is none.
+func (s *Set) next(slot uint, from uint64) uint {
+	for ; slot < Count; slot += 64 - slot%64 {
+		if word := (s[slot/64] ^ from) >> (slot % 64); word != 0 {
+			return slot + uint(bits.TrailingZeros64(word))
+		}
+	}
+	return Count
+}
+
+// Put adds or removes the slots of a range.
+func (s *Set) Put(r Range, in bool) {
+	for w := r.First / 64; w <= r.Last/64; w++ {
+		first, last := max(r.First, 64*w)%64, min(r.Last, 64*w+63)%64
+		mask := uint64(math.MaxUint64) >> (63 - last + first) << first
+		if s[w] &^= mask; in {
+			s[w] |= mask
+		}
+	}
+}
+
 // Without returns the slots that another set lacks.
 func (s *Set) Without(other *Set) *Set {
 	rest := *s

@@ -80,27 +80,40 @@ func In(ranges ...Range) iter.Seq[Slot] {
 // Runs counts, by owner, into how many ranges of consecutive slots a table divides its slots.
 // It adds to runs, which must have a place for each owner.
 func Runs(table *Table, runs []int) {
-	last := None
-	for _, owner := range table {
-		if owner != last && owner != None {
+	for _, owner := range table.All {
+		if owner != None {
 			runs[owner]++
 		}
-		last = owner
 	}
 }
 
 // All yields each range of consecutive slots that have one owner, or None, in ascending order.
-func (t *Table) All(yield func(Range, Owner) bool) {
-	first := Slot(0)
-	for slot := range Slot(Count) {
-		if slot+1 < Count && t[slot+1] == t[slot] {
-			continue
+func (t *Table) All(yield func(Range, Owner) bool) { t.RunsIn(Range{0, Count - 1})(yield) }
+
+// RunsIn yields the same of a part of the table. The caller may change the slots that it has been given.
+func (t *Table) RunsIn(r Range) iter.Seq2[Range, Owner] {
+	return func(yield func(Range, Owner) bool) {
+		for first := r.First; first <= r.Last; {
+			end := first + Slot(alike(t[first:r.Last+1]))
+			if !yield(Range{first, end - 1}, t[first]) {
+				return
+			}
+			first = end
 		}
-		if !yield(Range{first, slot}, t[slot]) {
-			return
-		}
-		first = slot + 1
 	}
+}
+
+// alike returns how many owners are equal to the first, before another one comes.
+func alike(owners []Owner) int {
+	const step = 64 // most ranges are long
+	n := 1
+	for n+step <= len(owners) && owners[n] == owners[0] && *(*[step]Owner)(owners[n-1:]) == *(*[step]Owner)(owners[n:]) {
+		n += step
+	}
+	for n < len(owners) && owners[n] == owners[0] {
+		n++
+	}
+	return n
 }
 
 // Ranges returns the slots that a table gives to a node, in ascending order and in as few ranges as possible.

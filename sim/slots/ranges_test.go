@@ -1,0 +1,67 @@
+package slots
+
+import (
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+)
+
+// drawRange draws a range that is short or long, and often begins or ends with a word of a set.
+func drawRange(t *rapid.T) Range {
+	edge := rapid.Map(rapid.IntRange(0, Count/64), func(w int) int { return 64 * w })
+	first := min(Count-1, max(0, edge.Draw(t, "word")+rapid.IntRange(-2, 2).Draw(t, "beside")))
+	length := rapid.OneOf(rapid.IntRange(1, 130), rapid.IntRange(1, Count)).Draw(t, "length")
+	return Range{Slot(first), Slot(min(Count, first+length) - 1)}
+}
+
+// What is done range by range comes to the same as slot by slot.
+func TestRangesOfSet(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var got, want Set
+		for range rapid.IntRange(0, 8).Draw(t, "changes") {
+			r, in := drawRange(t), rapid.Bool().Draw(t, "in")
+			got.Put(r, in)
+			for slot := range In(r) {
+				if want.Remove(slot); in {
+					want.Add(slot)
+				}
+			}
+		}
+		ranges := slices.Collect(got.Ranges)
+		if got != want || !slices.Equal(slices.Collect(In(ranges...)), slices.Collect(want.All)) {
+			t.Fatalf("the set has %v", ranges)
+		}
+		if joined := Join(slices.Clone(ranges)); len(joined) != len(ranges) {
+			t.Fatalf("%v could be %v", ranges, joined)
+		}
+	})
+}
+
+func TestRunsIn(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		table := new(Table)
+		for range rapid.IntRange(0, 8).Draw(t, "changes") {
+			owner := rapid.SampledFrom([]Owner{0, 1, None}).Draw(t, "owner")
+			for slot := range In(drawRange(t)) {
+				table[slot] = owner
+			}
+		}
+		part := drawRange(t)
+		var got, want []Range
+		for run, owner := range table.RunsIn(part) {
+			if got = append(got, run); owner != table[run.First] {
+				t.Fatalf("%v is not of node %d", run, owner)
+			}
+		}
+		for slot := range In(part) {
+			if slot == part.First || table[slot] != table[slot-1] {
+				want = append(want, Range{First: slot})
+			}
+			want[len(want)-1].Last = slot
+		}
+		if !slices.Equal(got, want) {
+			t.Fatalf("runs of %v are %v, want %v", part, got, want)
+		}
+	})
+}
