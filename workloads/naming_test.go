@@ -205,3 +205,18 @@ func mustName(t *testing.T, spec Spec) naming {
 func distinct(s []slots.Slot) int {
 	return len(slices.Compact(slices.Sorted(slices.Values(s))))
 }
+
+// The small table of many numbered keys has the slots of their names.
+func TestSlotOfManyKeys(t *testing.T) {
+	for _, pattern := range []string{"user:%d", "user:%d:cart", "key:%016d", "{%d}:a", "{tenant}:%d"} {
+		keys := newKeys(mustName(t, Spec{Kind: "keys", KeyPattern: pattern, Count: 100_123}))
+		if keys.hundreds == nil {
+			t.Errorf("%s has no small table", pattern)
+		}
+		for i := range keys.Len() {
+			if got, want := keys.slotOf(i), slots.Of(keys.Name(i)); got != want {
+				t.Fatalf("%s is in slot %d, want %d", keys.Name(i), got, want)
+			}
+		}
+	}
+}

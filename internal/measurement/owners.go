@@ -35,8 +35,10 @@ func (m *Run) findOwners() owners {
 			}
 		case wire.EventSlotOwner:
 			o.primary[e.Node] = o.primary[e.Node] || e.About == e.Node
-			for slot := e.A; slot <= e.B; slot++ {
-				o.stayed[slot] = o.stayed[slot] && e.About == first[slot] // which a node that joins learns
+			for run, owner := range first.RunsIn(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)}) {
+				if e.About != owner { // else a node that joins has learnt it
+					clear(o.stayed[run.First : run.Last+1])
+				}
 			}
 		}
 	}

@@ -22,9 +22,17 @@ func (c *Checker) Places() (p Places) {
 	if c.Index == nil || !c.Index.Sparse() && !down {
 		return p // everybody has all keys
 	}
+	var safe slots.Set // as a rule, nearly all
+	for _, n := range c.Nodes {
+		for r := range n.DB().Untouched().Ranges {
+			if n.Up() {
+				safe.Put(r, true)
+			}
+		}
+	}
 	var holders []int
 	for slot := range slots.Slot(slots.Count) {
-		if len(c.Index.In(slot)) == 0 {
+		if len(c.Index.In(slot)) == 0 || safe.Has(slot) && !c.Index.Moved(slot) {
 			continue
 		}
 		holders = holders[:0]

@@ -59,11 +59,9 @@ func (m *outageMeter) concerns(e wire.Event) bool {
 		wire.EventLoaded, wire.EventBusy, wire.EventNotBusy:
 		return true
 	case wire.EventSlotOwner:
-		for slot := e.A; slot <= e.B; slot++ {
-			if e.About == e.Node || m.served[e.Node].Has(slots.Slot(slot)) {
-				return true
-			}
-		}
+		var told slots.Set
+		told.Put(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)}, true)
+		return e.About == e.Node || *told.Without(&m.served[e.Node]) != told
 	}
 	return false
 }

@@ -138,8 +138,8 @@ func (db *DB) Newest(slot slots.Slot, count int, keys []wire.Key) []wire.Key {
 // Differs returns the first slot of which the node has more or fewer keys than another one; slots.Count if there is
 // none.
 func (db *DB) Differs(other *DB) int {
-	if !db.Index.Sparse() && db.keys.of == other.keys.of {
-		return slots.Count // both have all keys
+	if db.keys.whole == other.keys.whole && len(db.keys.slots)+len(other.keys.slots) == 0 {
+		return slots.Count // both have all keys of the same slots
 	}
 	for slot := range slots.Slot(slots.Count) {
 		if db.KeysIn(slot) != other.KeysIn(slot) {
@@ -148,6 +148,9 @@ func (db *DB) Differs(other *DB) int {
 	}
 	return slots.Count
 }
+
+// Untouched returns the slots of which the node has always had all keys, where the slots of keys are known.
+func (db *DB) Untouched() *slots.Set { return &db.keys.whole }
 
 // EachOwned calls f with the keys that the node has of the slots that are its own in a view.
 func (db *DB) EachOwned(view *slots.Table, owner slots.Owner, f func(wire.Key)) {

@@ -243,13 +243,11 @@ func NewReplica(s *Shared, of *Node) *Node {
 // initialBytes returns the bytes that a primary has in a snapshot, when the run begins, beside the keys of Index.
 func (n *Node) initialBytes() int64 {
 	bytes := n.Replication.Dataset
-	if n.db.Index != nil {
+	if n.db.Index != nil || n.db.SlotBytes == nil {
 		return bytes
 	}
-	for slot, size := range n.db.SlotBytes {
-		if n.view[slot] == n.shard {
-			bytes += size
-		}
+	for slot := range slots.In(slots.Ranges(n.view, n.shard)...) {
+		bytes += n.db.SlotBytes[slot]
 	}
 	return bytes
 }
