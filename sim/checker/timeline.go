@@ -28,9 +28,17 @@ func (t *Timeline) First(kind wire.EventKind, from sim.Time) (wire.Event, bool) 
 }
 
 // sort sorts the events by time. A node reports those of an event loop cycle when it begins, so they may come out
-// of order.
+// of order. Equal events of several nodes in one instant are sorted by node, whichever was computed first.
 func (t *Timeline) sort() {
 	slices.SortStableFunc(t.Events, func(a, b wire.Event) int { return cmp.Compare(a.At, b.At) })
+	for rest := t.Events; len(rest) > 0; {
+		n := 1
+		for n < len(rest) && rest[n].At == rest[0].At && rest[n].Kind == rest[0].Kind {
+			n++
+		}
+		slices.SortStableFunc(rest[:n], func(a, b wire.Event) int { return cmp.Compare(a.Node, b.Node) })
+		rest = rest[n:]
+	}
 }
 
 // add appends an event. A failure of many nodes has millions, and append would leave many copies of them behind. Room

@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -72,7 +73,8 @@ type generator struct {
 	next     sim.Time // when the next operation of an open load is due
 	upcoming upcoming
 	workers  []worker
-	conns    uint32 // number of the first worker's own connection; 0 where they have none
+	due      []uint32 // scratch: workers that go on now
+	conns    uint32   // number of the first worker's own connection; 0 where they have none
 	think    *sim.Quantiles
 	draws    struct{ process, think sim.Stream }
 
@@ -169,16 +171,19 @@ func (c *Client) processesOf(d *Demand) (processes []int) {
 	return processes
 }
 
-// Wake resumes the workers whose think time is over.
+// Wake resumes the workers whose think time is over. Those of one instant go on by their numbers, since the order of
+// their messages depends on which node was computed first.
 func (g *generator) Wake(now sim.Time) {
-	for {
-		ref, m, _ := g.client.sched.Take(g.id)
-		if m == nil {
-			return
-		}
-		w := int(m.Call)
-		g.client.sched.Free(ref)
-		g.round(now, w)
+	sched, due := g.client.sched, g.due[:0]
+	for ref, m, _ := sched.Take(g.id); m != nil; ref, m, _ = sched.Take(g.id) {
+		due = append(due, m.Call)
+		sched.Free(ref)
+	}
+	if g.due = due; len(due) > 1 {
+		slices.Sort(due)
+	}
+	for _, w := range due {
+		g.round(now, int(w))
 	}
 }
 

@@ -206,6 +206,22 @@ func randomRun(t *testing.T, seed int) Config {
 	return c
 }
 
+// With constant times, replies of different nodes arrive in the same nanosecond again and again. Their workers go on in
+// the same order, whichever node was computed first.
+func TestWorkersInStep(t *testing.T) {
+	for seed := range uint64(10) {
+		config := func() Config {
+			c := setup(t, 2, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Workers: 60,
+				Think: sim.Constant(5 * time.Millisecond), Mix: []workloads.Share{{Command: "get", Share: 1}}})
+			c.Costs, _, _ = node.Profile("redis-7.0.15")
+			c.Seed, c.Duration, c.Costs.Shape = seed, time.Second, sim.ShapeConstant
+			c.Client.Processes, c.Client.Connections, c.Client.Pipelined = 10, 1, true
+			return c
+		}
+		sameCourse(t, fmt.Sprint("seed ", seed), courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))
+	}
+}
+
 // A healthy cluster is woken a few times for hundreds of operations, and so is one that has been through a failover.
 func TestHealthyNodesWorkInBatches(t *testing.T) {
 	c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 10, Rate: 60_000,
