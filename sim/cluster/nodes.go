@@ -3,7 +3,6 @@ package cluster
 import (
 	"encoding/binary"
 	"fmt"
-	"math"
 
 	"hotslot/sim"
 	"hotslot/sim/cache"
@@ -41,9 +40,6 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 	}
 	shared.Keys.ExpireAt = c.expireAt()
 	cl.reserveMemory(shared.Keys)
-	if c.Node.Maxmemory == 0 && c.Gossip && shared.Keys.TableMayGrow(c.Shape.Table()) {
-		shared.Keys.Memory.Maxmemory = math.MaxInt64 / 2 // only nodes with a limit count their keys
-	}
 	if c.Gossip {
 		cl.enableTimers(shared)
 	}

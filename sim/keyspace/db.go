@@ -114,6 +114,7 @@ type DB struct {
 	ListSizes ListSizes // as the node has them; see RevertLists
 
 	keys     KeySet
+	table    hashTable
 	used     *usedMemory // nil where memory has no limit
 	lfu      *lfu        // nil where the policy is another one
 	expiring expireCycle
@@ -138,7 +139,8 @@ func New(k *Keys, id sim.ActorID, of slots.Owner) DB {
 	return db
 }
 
-// Timeless reports whether using a key that the node has changes nothing: keys do not expire, grow or age.
+// Timeless reports whether using a key that the node has changes nothing: keys do not expire, grow or age, and the
+// hash table is at rest.
 func (db *DB) Timeless() bool {
-	return db.Expires == nil && db.Elements == nil && db.used == nil && db.lfu == nil
+	return db.Expires == nil && db.Elements == nil && db.used == nil && db.lfu == nil && db.table.old == 0
 }

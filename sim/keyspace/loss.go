@@ -58,6 +58,7 @@ func (x *Index) Lose(key wire.Key, l Loss) {
 func (db *DB) Replace(keys KeySet, l Loss) {
 	had, x := db.keys, db.Index
 	db.keys = keys
+	db.resetTable()
 	if x == nil {
 		return
 	}

@@ -46,7 +46,6 @@ type usedMemory struct {
 	volatile RandomSet          // those that have a TTL
 	bytes    int64              // of all
 	lists    map[wire.Key]int64 // of those among them that are lists
-	table    hashTable
 	pool     [poolSize]candidate
 	evicting bool // the last evictions ran into their time limit
 	drawn    uint64
@@ -84,12 +83,17 @@ func (db *DB) RebuildMemory() {
 			db.keep(u, key)
 		}
 	}
-	u.table.settle(u.all.Len())
 	db.used = u
+	db.resetTable()
 }
 
 // ShareMemory makes the node count its keys with those of its primary.
-func (db *DB) ShareMemory(primary *DB) { db.used = primary.used }
+func (db *DB) ShareMemory(primary *DB) {
+	if db.used != primary.used {
+		db.used = primary.used
+		db.resetTable()
+	}
+}
 
 // Fill gives primaries the keys of their slots that are there when a run begins. One that has no room for all gets as
 // many as fit, at random. A value larger than all memory is there until the next command has it evicted, as when
@@ -135,7 +139,7 @@ func Fill(nodes []*DB, view *slots.Table) {
 		})
 	}
 	for _, db := range nodes {
-		db.used.table.settle(db.used.all.Len())
+		db.resetTable()
 	}
 	copies := make([][]*DB, len(nodes)) // of a primary's keys: its own and those of its replicas
 	for _, db := range nodes {
@@ -181,6 +185,7 @@ func (db *DB) countedSize(key wire.Key) int64 {
 func (db *DB) hold(at sim.Time, key wire.Key) {
 	if db.used != nil && db.keep(db.used, key) {
 		db.lastUsed[key] = secondOf(at)
+		db.resizeTable(1)
 		if db.lfu != nil {
 			db.lfu.counter[key], db.lfu.minute[key] = lfuInit, minuteOf(at)
 		}
@@ -192,7 +197,6 @@ func (db *DB) keep(u *usedMemory, key wire.Key) (added bool) {
 	if added = u.all.Add(key); added {
 		bytes := db.SizeOf(key)
 		u.bytes += bytes
-		u.table.grow(u.all.Len())
 		if db.IsList(key) {
 			if u.lists == nil {
 				u.lists = map[wire.Key]int64{}

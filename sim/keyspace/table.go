@@ -11,7 +11,8 @@ import (
 // the first key that has no bucket of its own. Then there are two tables, until all buckets have been moved: one by
 // each command on a key, and some by serverCron (dictExpand, _dictRehashStep, incrementallyRehash).
 type hashTable struct {
-	buckets int
+	buckets int // 0 as long as nobody has counted the keys
+	keys    int // if memory has no limit; else usedMemory counts them
 	old     int // buckets of the old table that have not been moved
 }
 
@@ -32,26 +33,37 @@ func (t *hashTable) settle(keys int) {
 	t.old = max(0, t.old-moved*(keys-t.old))
 }
 
-// TableMayGrow reports whether the hash table of some primary doubles if clients write the keys that it lacks, and is
-// so large that they notice.
-func (k *Keys) TableMayGrow(owners *slots.Table) bool {
-	const noticed = 1 << 18 // keys
-	if !k.OneTable || len(k.Missing) == 0 || len(k.Slots) <= noticed {
-		return false
+// smallTable is how many buckets a table has at most whose growth is part of the measured costs of commands. Smaller
+// tables matter only if memory has a limit.
+const smallTable = 1 << 18
+
+// resetTable sizes the table for the keys that the node has now. Without a limit they are counted at the first change.
+func (db *DB) resetTable() {
+	db.table = hashTable{}
+	if db.OneTable && db.used != nil {
+		db.table.settle(db.used.all.Len())
 	}
-	all, lacking := make([]uint, int(slots.None)+1), make([]uint, int(slots.None)+1)
-	for _, slot := range k.Slots {
-		all[owners[slot]]++
-	}
-	for _, key := range k.Missing {
-		lacking[owners[k.Slots[key]]]++
-	}
-	for i, keys := range all {
-		if keys > noticed && bits.Len(keys-1) > bits.Len(max(1, keys-lacking[i])-1) {
-			return true
+}
+
+// resizeTable notes that the node has got a key, or lost one (-1). Nobody knows when the table of a sample doubles.
+func (db *DB) resizeTable(change int) {
+	t := &db.table
+	switch {
+	case !db.OneTable:
+	case db.used != nil:
+		t.grow(db.used.all.Len())
+	case db.Count > smallTable && db.Samples == nil:
+		if t.buckets == 0 {
+			t.keys = -change
+			for slot := range slots.Slot(slots.Count) {
+				t.keys += db.KeysIn(slot)
+			}
+			t.grow(max(t.keys, smallTable))
+			t.old = 0
 		}
+		t.keys += change
+		t.grow(t.keys)
 	}
-	return false
 }
 
 // bucketBytes is a pointer.
@@ -62,8 +74,8 @@ func (db *DB) TableBytes() int64 {
 	if db.used == nil || !db.OneTable {
 		return 0
 	}
-	t := &db.used.table
-	buckets := t.buckets - db.used.all.Len()
+	t := &db.table
+	buckets := max(0, t.buckets-db.used.all.Len()) // a replica may not have got the last keys yet
 	if t.old > 0 {
 		buckets += t.buckets / 2
 	}
@@ -72,21 +84,17 @@ func (db *DB) TableBytes() int64 {
 
 // RehashStep moves a bucket, if the table has grown, and returns what that costs a command.
 func (db *DB) RehashStep() time.Duration {
-	if db.used == nil || !db.OneTable || db.used.table.old == 0 {
+	if db.table.old == 0 {
 		return 0
 	}
-	db.used.table.old--
+	db.table.old--
 	return db.Costs.Rehash
 }
 
 // Rehash moves buckets for a millisecond, if the table has grown, and returns how long that took.
 func (db *DB) Rehash() time.Duration {
 	const bucketsInTime = 7000
-	if db.used == nil || !db.OneTable || db.used.table.old == 0 {
-		return 0
-	}
-	t := &db.used.table
-	moved := min(t.old, bucketsInTime)
-	t.old -= moved
+	moved := min(db.table.old, bucketsInTime)
+	db.table.old -= moved
 	return time.Millisecond * time.Duration(moved) / bucketsInTime
 }

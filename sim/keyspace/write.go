@@ -39,8 +39,10 @@ func (db *DB) Put(key wire.Key, has bool) Change {
 	case !db.keys.put(db.Index, key, has):
 		return Unchanged
 	case has:
+		db.resizeTable(1)
 		return Added
 	}
+	db.resizeTable(-1)
 	return Removed
 }
 

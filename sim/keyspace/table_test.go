@@ -1,0 +1,44 @@
+package keyspace
+
+import (
+	"testing"
+	"time"
+
+	"hotslot/sim/wire"
+)
+
+// A table doubles with the key that is one too many, whether a migration or the replication stream brings it. Each node
+// moves its own buckets, and is slow only until then.
+func TestTableGrowsWithoutALimit(t *testing.T) {
+	k, first, second, replica := even(2 * smallTable)
+	k.OneTable, k.Costs.Rehash = true, time.Microsecond
+	first.Write(0, wire.DEL, 0, 0)
+	if first.Restore(0, 1); !first.Timeless() {
+		t.Fatal("the table has doubled though each key has a bucket")
+	}
+	first.Restore(0, 3)
+	second.GiveAway(3, true)
+	if first.Timeless() || first.RehashStep() == 0 || !second.Timeless() || !replica.Timeless() {
+		t.Fatal("the target does not rehash, or another node does")
+	}
+	replica.Put(3, true)
+	for first.Rehash() > 0 {
+	}
+	if !first.Timeless() || first.RehashStep() != 0 || replica.RehashStep() == 0 {
+		t.Error("the target still rehashes, or has moved the buckets of its replica")
+	}
+}
+
+// A replica shares the account of memory with its primary, but does none of its work.
+func TestReplicaRehashesItsOwnTable(t *testing.T) {
+	k, _, _, _ := even(16)
+	k.OneTable, k.Memory.Maxmemory, k.Costs.Rehash = true, 1<<20, time.Microsecond
+	first, second, replica := New(k, 0, 0), New(k, 1, 1), New(k, 2, 0)
+	replica.ShareMemory(&first)
+	Fill([]*DB{&first, &second, &replica}, k.Index.owners)
+	first.Restore(0, 1)
+	replica.Put(1, true)
+	if replica.Rehash() == 0 || first.Rehash() == 0 {
+		t.Error("one table has not grown, or another node has moved its buckets")
+	}
+}
