@@ -33,6 +33,7 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 		keyspace.Set: m.Set, keyspace.ZSet: m.ZSet}}
 	if !shared.Standalone {
 		shared.Keys.Overhead.Key += m.InCluster
+		shared.Keys.Overhead.Slot = m.Slot
 	}
 	if caller.Cache.Tracks() {
 		shared.Tracking = &node.Tracking{Broadcast: caller.Cache.Invalidate == cache.InvalidateBroadcast,

@@ -248,6 +248,7 @@ type Bytes struct {
 	Key             int64 // a key of 16 bytes with its bucket, beside its value
 	TTL             int64 // when a key expires
 	InCluster       int64 // more of it where the node is in a cluster
+	Slot            int64 // a slot that has keys, in a cluster
 	Hash, Set, ZSet int64 // an element of a collection that is not packed
 }
 

@@ -72,7 +72,7 @@ var versions = []version{
 	}},
 	{"redis-7.2", "7.2.6", "shard ids in pings; FORGET spreads", func(r *Rules) {
 		r.LimitsLinkWrites = true
-		r.Memory.Set = 29 // members have no entry for a value; measured with 7.4.7
+		r.Memory.Set = 29 // members have no entry for a value (redis#11595); measured with 7.2.11 and 7.4.7
 		r.ForgetSpreads, r.OnlyPrimaryFlagsFAILWithPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
 	{"redis-7.4", "7.4.1", "slots follow a failover within their shard; a hash table for each slot", func(r *Rules) {
@@ -82,11 +82,12 @@ var versions = []version{
 	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "I/O threads with connections of their own", func(r *Rules) {
 		r.IOThreadsOwnConnections = true
 		r.ExtensionBytes += secretBytes
+		r.Memory.Slot = 2430 // 300 counters of key sizes (redis#13592); measured with 8.6.2
 	}},
 	{"redis-8.2", "8.2.0, by its release notes", "keys lie in the objects of their values; CLUSTER SLOT-STATS",
 		func(r *Rules) {
 			r.SlotStats = true
-			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // measured with 8.8.0
+			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // redis#13806; measured with 8.6.2 and 8.8.0
 		}},
 	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, that the target asks for",
 		func(r *Rules) { r.Atomic = AtomicPull }},
@@ -95,6 +96,8 @@ var versions = []version{
 			r.LateBroadcast = true
 			r.Memory.Hash, r.Memory.ZSet = 29, 68 // measured with 8.6.2
 		}},
+	{"redis-8.8", "8.8.0 by its measured memory, else as 8.6", "slots have no histogram of key sizes",
+		func(r *Rules) { r.Memory.Slot = 0 }},
 	{"valkey-8.0", "8.0.1", "voting primaries report; ties by node id; light PUBLISH", func(r *Rules) {
 		// It was forked from Redis 7.2.
 		r.ExtensionBytes, r.NewPrimaryGetsSlots, r.LateBroadcast = shardIDBytes, false, false

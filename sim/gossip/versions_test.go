@@ -5,8 +5,8 @@ import "testing"
 // TestProfile asks for the rules of releases: they are those of the newest profile that is not newer.
 func TestProfile(t *testing.T) {
 	for release, want := range map[string]string{"redis-7.0.15": "redis-7.0", "redis-8.0": "redis-8", "redis-8.2.1": "redis-8.2",
-		"redis-8.8.0": "redis-8.6",
-		"redis-7":     "redis-7.0", "valkey-8": "valkey-8.0", "valkey-7.2.5": "redis-7.2", "valkey-10": "valkey-9.2",
+		"redis-8.10.0": "redis-8.8",
+		"redis-7":      "redis-7.0", "valkey-8": "valkey-8.0", "valkey-7.2.5": "redis-7.2", "valkey-10": "valkey-9.2",
 		"redis-3.0rc1": "redis-3.0rc1", "redis-9": "redis-9", "redis-7.1": "redis-7.1", "redis-2.8": "redis-2.8", "redis": "redis", "7.2": "7.2"} {
 		if got := Profile(release); got != want {
 			t.Errorf("%s: %s, want %s", release, got, want)

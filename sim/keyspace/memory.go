@@ -1,6 +1,7 @@
 package keyspace
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/sim"
@@ -46,6 +47,8 @@ type usedMemory struct {
 	volatile RandomSet          // those that have a TTL
 	bytes    int64              // of all
 	lists    map[wire.Key]int64 // of those among them that are lists
+	inSlot   []int32            // keys by slot; nil as long as no slot has taken memory
+	slots    int64              // bytes of the slots that have keys
 	pool     [poolSize]candidate
 	evicting bool // the last evictions ran into their time limit
 	drawn    uint64
@@ -113,12 +116,20 @@ func Fill(nodes []*DB, view *slots.Table) {
 	const ranks = 1 << 12
 	draws := sim.NewStream(k.Seed, "node/held")
 	rank := func(key wire.Key) int { return sim.Below(draws.At(uint64(key)), ranks) }
-	wanted := make([][ranks]int64, len(nodes)) // bytes of the keys of each rank
+	wanted := make([][ranks]int64, len(nodes))        // bytes of the keys of each rank
+	first := slices.Repeat([]int{ranks}, slots.Count) // by slot: the rank of the key that brings its memory
 	each(func(id slots.Owner, db *DB, key wire.Key) {
 		if size := k.SizeOf(key); size <= db.Memory.Maxmemory {
-			wanted[id][rank(key)] += size + k.ttlBytes(key)
+			r, slot := rank(key), k.SlotOf(key)
+			wanted[id][r] += size + k.ttlBytes(key)
+			first[slot] = min(first[slot], r)
 		}
 	})
+	for slot, r := range first {
+		if r < ranks {
+			wanted[view[slot]][r] += k.Slot
+		}
+	}
 	whole := make([]int, len(nodes)) // ranks of which all fit
 	for i, db := range nodes {
 		for sum := int64(0); whole[i] < ranks; whole[i]++ {
@@ -131,7 +142,10 @@ func Fill(nodes []*DB, view *slots.Table) {
 		each(func(id slots.Owner, db *DB, key wire.Key) {
 			r := rank(key)
 			size := k.SizeOf(key)
-			used := db.used.bytes + int64(db.used.volatile.Len())*db.TTL + k.ttlBytes(key)
+			used := db.used.bytes + int64(db.used.volatile.Len())*db.TTL + k.ttlBytes(key) + db.used.slots
+			if db.used.inSlot == nil || db.used.inSlot[k.SlotOf(key)] == 0 {
+				used += k.Slot
+			}
 			fits, alone := used+size <= db.Memory.Maxmemory, size > db.Memory.Maxmemory
 			if !last && r < whole[id] && !alone || last && (alone || r >= whole[id] && fits) {
 				db.hold(0, key)
@@ -197,6 +211,7 @@ func (db *DB) keep(u *usedMemory, key wire.Key) (added bool) {
 	if added = u.all.Add(key); added {
 		bytes := db.SizeOf(key)
 		u.bytes += bytes
+		db.countInSlot(u, key, 1)
 		if db.IsList(key) {
 			if u.lists == nil {
 				u.lists = map[wire.Key]int64{}
@@ -217,15 +232,35 @@ func (db *DB) release(key wire.Key) {
 	if u := db.used; u != nil && u.all.Remove(key) {
 		u.volatile.Remove(key)
 		u.bytes -= db.countedSize(key)
+		db.countInSlot(u, key, -1)
 		delete(u.lists, key)
 	}
+}
+
+// countInSlot notes that a slot has got a key, or lost one (-1). Its table comes with the first key and goes with the
+// last (KVSTORE_ALLOCATE_DICTS_ON_DEMAND, KVSTORE_FREE_EMPTY_DICTS).
+func (db *DB) countInSlot(u *usedMemory, key wire.Key, change int32) {
+	if db.Slot == 0 {
+		return
+	}
+	if u.inSlot == nil {
+		u.inSlot = make([]int32, slots.Count)
+	}
+	keys := &u.inSlot[db.SlotOf(key)]
+	if *keys == 0 || *keys+change == 0 {
+		u.slots += int64(change) * db.Slot
+	}
+	*keys += change
 }
 
 // secondOf returns an instant as the clock of the LRU policies has it (LRU_CLOCK_RESOLUTION).
 func secondOf(at sim.Time) uint32 { return uint32(at / sim.Time(time.Second)) }
 
-// otherBytes returns what the hash tables take: that of the keys beyond a bucket for each, and that of the TTLs.
-func (db *DB) otherBytes() int64 { return db.TableBytes() + int64(db.used.volatile.Len())*db.TTL }
+// otherBytes returns what the hash tables take: that of the keys beyond a bucket for each, those of the slots, and that
+// of the TTLs.
+func (db *DB) otherBytes() int64 {
+	return db.TableBytes() + db.used.slots + int64(db.used.volatile.Len())*db.TTL
+}
 
 // UsedMemory returns how many keys the node has, or its primary, and what they take; 0 if memory has no limit.
 func (db *DB) UsedMemory() (keys int, bytes int64) {

@@ -18,6 +18,7 @@ type Sample struct {
 func (k *Keys) Needed(owners *slots.Table) (all, simulated int64) {
 	primaries := int(slices.Max(owners[:])) + 1
 	whole, own := make([]int64, primaries), make([]int64, primaries)
+	inSlot := make([]int64, slots.Count)
 	count := func(key wire.Key, sign int64) {
 		owner, size, each := owners[k.SlotOf(key)], sign*(k.SizeOf(key)+k.ttlBytes(key)), 1.0
 		if owner == slots.None {
@@ -28,6 +29,7 @@ func (k *Keys) Needed(owners *slots.Table) (all, simulated int64) {
 				each = s.Each
 			}
 		}
+		inSlot[k.SlotOf(key)] += sign
 		own[owner] += size
 		whole[owner] += int64(float64(size) * each)
 	}
@@ -36,6 +38,12 @@ func (k *Keys) Needed(owners *slots.Table) (all, simulated int64) {
 	}
 	for _, key := range k.Missing {
 		count(key, -1)
+	}
+	for slot, keys := range inSlot {
+		if keys > 0 {
+			own[owners[slot]] += k.Slot
+			whole[owners[slot]] += k.Slot
+		}
 	}
 	all = slices.Max(whole)
 	return all, own[slices.Index(whole, all)]

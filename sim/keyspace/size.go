@@ -13,6 +13,7 @@ import (
 type Overhead struct {
 	Key    int64        // a key with a name of 15 to 30 bytes, with its place in the hash table
 	TTL    int64        // when a key expires
+	Slot   int64        // a slot that has keys
 	Tabled [types]int64 // an element of a collection that is not packed
 }
 

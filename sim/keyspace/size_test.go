@@ -26,4 +26,4 @@ func TestMemoryMeasured(t *testing.T) {
 }
 
 // inCluster is the overhead of Redis 7.0.15 in a cluster.
-var inCluster = Overhead{88, 40, [types]int64{Hash: 65, List: 3, Set: 63, ZSet: 117}}
+var inCluster = Overhead{Key: 88, TTL: 40, Tabled: [types]int64{Hash: 65, List: 3, Set: 63, ZSet: 117}}

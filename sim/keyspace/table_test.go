@@ -42,3 +42,20 @@ func TestReplicaRehashesItsOwnTable(t *testing.T) {
 		t.Error("one table has not grown, or another node has moved its buckets")
 	}
 }
+
+// A slot takes memory from its first key until its last one is gone.
+func TestMemoryOfSlots(t *testing.T) {
+	k, _, _, _ := even(4)
+	k.Slot, k.Memory.Maxmemory = 1000, 1<<20
+	db := New(k, 0, 0)
+	for i, step := range []struct {
+		command     wire.Command
+		key         wire.Key
+		keys, slots int64
+	}{{wire.SET, 0, 1, 1}, {wire.SET, 2, 2, 1}, {wire.SET, 1, 3, 2}, {wire.DEL, 0, 2, 2}, {wire.DEL, 2, 1, 1}} {
+		db.Write(0, step.command, k.SlotOf(step.key), step.key)
+		if _, bytes := db.UsedMemory(); bytes != step.keys*k.SizeOf(0)+step.slots*k.Slot {
+			t.Errorf("step %d: %d bytes", i, bytes)
+		}
+	}
+}
