@@ -133,11 +133,13 @@ func (m *Run) nodeShare(i int) float64 {
 }
 
 // ownerShare is nodeShare for the time in which the node owned the key's slot: a key that moves is as hot as before.
+// So is the key of a replica that is promoted.
 func (m *Run) ownerShare(i int) float64 {
-	if hot := &m.hot.onNode[i]; hot.among > 0 {
-		return min(1, float64(hot.commands)/float64(hot.among))
+	hot, share := &m.hot.onNode[i], m.nodeShare(i)
+	if hot.among > 0 {
+		share = float64(hot.commands) / float64(hot.among)
 	}
-	return m.nodeShare(i)
+	return min(1, max(share, hot.asReplica))
 }
 
 // slotShare returns the largest share of a slot in the commands, or in their execution time.

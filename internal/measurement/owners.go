@@ -1,6 +1,8 @@
 package measurement
 
 import (
+	"slices"
+
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -60,6 +62,19 @@ func (m *Run) view() *slots.Table {
 		}
 	}
 	return best.View()
+}
+
+// shardOf returns the last primary of a node's shard; slots.None if it has none. A dead node may know an earlier one.
+func (m *Run) shardOf(i int) slots.Owner {
+	n := m.cl.Nodes[i]
+	of := n.PrimaryOf()
+	if of == slots.None || slices.Contains(m.owners.last[:], of) {
+		return of
+	}
+	if slot := slices.Index(n.View()[:], of); slot >= 0 {
+		return m.owners.last[slot]
+	}
+	return slots.None
 }
 
 // ownerName returns the name of a slot's last owner; "" if it has none.

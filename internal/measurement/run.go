@@ -279,6 +279,8 @@ type hotKey struct {
 	key      wire.Key
 	commands uint64 // on it; 0: there is no such key
 	among    uint64 // commands of the node while it owned the key's slot; 0: all
+	// asReplica is the share of the hottest key in its reads as a replica, if it has been a primary too.
+	asReplica float64
 }
 
 // commands returns how many commands primaries executed for a key.
@@ -327,8 +329,8 @@ func (m *Run) findHottest() hottest {
 	return h
 }
 
-// addReplicaReads finds the hottest key of each replica that serves reads. They are counted for the replicas of a
-// shard together, and each has its part.
+// addReplicaReads finds the hottest key of each node that has served reads as a replica. They are counted for the
+// replicas of a shard together, and each has its part.
 func (m *Run) addReplicaReads(onNode []hotKey) {
 	reads := m.cl.Meter.ReplicaReads
 	if reads == nil {
@@ -340,17 +342,26 @@ func (m *Run) addReplicaReads(onNode []hotKey) {
 			hot[owner].add(key, n)
 		}
 	}
-	var replicas []int
-	for i, n := range m.cl.Nodes {
-		if of := n.PrimaryOf(); !m.owners.primary[i] && of != slots.None {
-			replicas = append(replicas, i)
-			all[of] += m.keyed(i, false)
+	shards := make([]slots.Owner, len(onNode))
+	for i := range shards {
+		if shards[i] = m.shardOf(i); shards[i] != slots.None {
+			all[shards[i]] += m.usage(i).AsReplica
 		}
 	}
-	for _, i := range replicas {
-		of := m.cl.Nodes[i].PrimaryOf()
-		part := ratio(float64(m.keyed(i, false)), float64(all[of]))
-		onNode[i].add(hot[of].key, uint64(part*float64(hot[of].commands)))
+	for i, of := range shards {
+		if of == slots.None || m.usage(i).AsReplica == 0 {
+			continue
+		}
+		h, key := &onNode[i], hot[of].key
+		commands := uint64(ratio(float64(m.usage(i).AsReplica), float64(all[of])) * float64(hot[of].commands))
+		if h.key == key && h.among > 0 {
+			h.commands, h.among = h.commands+commands, h.among+m.usage(i).AsReplica
+		} else {
+			h.add(key, commands)
+		}
+		if m.owners.primary[i] {
+			h.asReplica = ratio(float64(hot[of].commands), float64(all[of]))
+		}
 	}
 }
 

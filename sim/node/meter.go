@@ -133,7 +133,8 @@ type Usage struct {
 
 	Calls [wire.Commands]CallUsage // by command, those that were executed
 
-	Misses uint64 // keys that were read and not there
+	AsReplica uint64 // commands on keys that it executed as a replica
+	Misses    uint64 // keys that were read and not there
 	// Evictions are keys that were deleted to make room.
 	Evictions CallUsage
 	// EvictedElements are those of lists among them.
@@ -304,6 +305,9 @@ func (l *Usage) executedAll(jobs []job, measured, primary bool) {
 			l.Calls[j.p.Command].add(j.work, j.p.Key, 1)
 		}
 		l.Commands, l.BytesIn = l.Commands+uint64(len(jobs)), l.BytesIn+bytes
+		if !primary {
+			l.AsReplica += uint64(len(jobs))
+		}
 	}
 	for i := range jobs {
 		p := jobs[i].p

@@ -13,6 +13,9 @@ func (s *server) countKeys(at sim.Time, m *wire.Message) {
 	if m.Command.Tool() || !s.Meter.measuring(at) || m.Keys != 1 && !m.Command.Keyed() {
 		return
 	}
+	if !s.repl.Primary {
+		s.usage.AsReplica++
+	}
 	counts := s.Meter.keys(s.repl.Primary)
 	for _, k := range s.keysOf(m) {
 		counts.Add(k.Key)
