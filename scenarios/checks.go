@@ -133,6 +133,14 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	since("redis-6.0", "client.cache.invalidate", "tracking", "broadcast")
 	since("redis-6.0", "proxy.cache.invalidate", "tracking", "broadcast")
 	since("redis-6.2", "cluster.allow_replica_migration", false)
+	if v := tree.find("cluster.ping_interval"); v != nil && s.Cluster.PingInterval > 0 {
+		needs("redis-7.2", v)
+	}
+	const fixed = 5 * time.Second // CLUSTER_MF_TIMEOUT, until valkey#1690
+	if v := tree.find("cluster.manual_failover_timeout"); v != nil && s.Cluster.ManualFailoverTimeout != fixed {
+		b.refuse(s.Cluster.before("valkey-8.1"), v, `%s always takes 5s. Set cluster.version = "valkey-8.1" or later`,
+			s.Cluster.Version)
+	}
 }
 
 func (b *binder) checkNode(t *value, s *Settings) {

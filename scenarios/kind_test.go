@@ -129,3 +129,21 @@ workload.w = { kind = "counter", key = "a", rate = "1/s" }
 		}
 	}
 }
+
+// A time that a version has built in cannot be set to another value.
+func TestTimesThatAreFixed(t *testing.T) {
+	for settings, want := range map[string]string{
+		`version = "redis-8.6", manual_failover_timeout = "1s"`:  "redis-8.6 always takes 5s",
+		`version = "valkey-8.0", manual_failover_timeout = "1s"`: "valkey-8.0 always takes 5s",
+		`version = "valkey-8.1", manual_failover_timeout = "1s"`: "",
+		`version = "redis-7.0", manual_failover_timeout = "5s"`:  "",
+		`version = "redis-7.0", ping_interval = "1s"`:            "redis-7.0 does not have it",
+		`version = "redis-7.2", ping_interval = "1s"`:            "",
+	} {
+		_, err := Parse("x", []byte(`workload.w = { kind = "counter", key = "a", rate = "1/s" }
+cluster = { `+settings+" }"), Options{})
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", settings, err)
+		}
+	}
+}
