@@ -173,11 +173,11 @@ func (o *Options) simulate(ctx context.Context, s *scenarios.Scenario) (r *resul
 	return r, sum, nil
 }
 
-// shrink returns the smallest scenario file that fails as a seed does.
+// shrink returns the smallest scenario file that fails as a seed does. If it is interrupted, the file says so.
 func (o *Options) shrink(ctx context.Context, f *Failure) string {
 	d, _ := o.draft(f.Seed)
 	sort := sortOf(f.What)
-	return shrink(d, func(smaller draft) bool {
+	file := shrink(d, func(smaller draft) bool {
 		s, err := smaller.parse(o.folder)
 		if err != nil || ctx.Err() != nil {
 			return false
@@ -185,4 +185,8 @@ func (o *Options) shrink(ctx context.Context, f *Failure) string {
 		_, _, err = o.simulate(ctx, s)
 		return err != nil && sortOf(err.Error()) == sort
 	}).String()
+	if ctx.Err() != nil {
+		return fmt.Sprintf("# Interrupted before it was shrunk. To shrink it, run with: -seed %d -seeds 1\n%s", f.Seed, file)
+	}
+	return file
 }

@@ -1,6 +1,7 @@
 package swarm
 
 import (
+	"context"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -29,6 +30,16 @@ func TestRun(t *testing.T) {
 	}
 	if tally["scenarios"] < seeds*9/10 || !testing.Short() && tally["event: election-won"] == 0 {
 		t.Error(tally.Text())
+	}
+}
+
+// A scenario says that it may be larger than its failure needs, if there was no time to shrink it.
+func TestInterruptedShrink(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	stop()
+	o := Options{folder: t.TempDir()}
+	if file := o.shrink(ctx, &Failure{Seed: 2}); !strings.HasPrefix(file, "# Interrupted") {
+		t.Error(file)
 	}
 }
 
