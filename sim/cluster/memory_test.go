@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -64,8 +65,9 @@ func TestEvictionTenacity(t *testing.T) {
 		tenacity int
 		whole    bool
 	}{{"redis-6.0", 10, true}, {"redis-6.2", 10, false}, {"redis-7.2", 10, false}, {"redis-7.2", 100, true}} {
-		c := full("allkeys-random", 100_000, 5, 20<<20)
-		c.Seed = 6 // the large value is drawn late: when it goes, there is room
+		// Only small values have a TTL: if the large one were evicted, there would be room at once.
+		c := full("volatile-random", 100_000, 5, 20<<20)
+		c.Keys.ExpireAt = slices.Repeat([]sim.Time{sim.Time(time.Hour)}, c.Keys.Count)
 		c.Version, c.Shape, c.Node.EvictionTenacity = x.version, client.Shape{Primaries: 1}, x.tenacity
 		c.Keys.Values[0], c.Keys.Missing = 16<<20, []wire.Key{0}
 		ask(&c, 1, time.Minute, func(_ uint64, op *wire.Op) { op.Command, op.Slot = wire.SET, slotOfKey(0) })
