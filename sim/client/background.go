@@ -15,7 +15,6 @@ const backgroundLoad = 61
 type background struct {
 	*Client
 	generator *generator
-	sent      uint64 // deliveries
 }
 
 // start makes the load that these commands belong to.
@@ -34,25 +33,41 @@ func (lc *LocalCache) Background() []*metrics.Recorder {
 	return []*metrics.Recorder{lc.background.generator.Recorder}
 }
 
-// numberBits is how many bits of a background command's identity say for which cache fill it is or, if the bit above
-// them is set, which delivery.
-const numberBits = 20
+// deliveryBit is set in the identity of a background command that brings writes which have waited.
+const deliveryBit = 1 << (wire.LoadBits - 1)
 
-// delivers reports whether a command brings writes that have waited.
-func delivers(id wire.OpID) bool { return id>>numberBits&1 == 1 }
+// backgroundID returns the identity of a background command. It follows from what the command is for, so that other
+// commands move none of its draws.
+func backgroundID(of uint64) wire.OpID {
+	return wire.NewOpID(backgroundLoad, sim.Mix(of)&(deliveryBit-1))
+}
 
-// write writes a command for the key of a cache fill. Its identity follows from that of the operation, so that other
-// fills move none of its draws; a delivery has no operation.
+// awaited is what is known of commands that have no answer yet, by their identities. It is looked up, never walked.
+type awaited[T any] map[wire.OpID]T
+
+// add notes a command and returns its identity: another one if a command that is under way has the same.
+func (a awaited[T]) add(id wire.OpID, x T) wire.OpID {
+	for {
+		if _, taken := a[id]; !taken {
+			a[id] = x
+			return id
+		}
+		id = id&^(deliveryBit-1) | (id+1)&(deliveryBit-1)
+	}
+}
+
+// take forgets a command. It returns what was known of it, if anything.
+func (a awaited[T]) take(id wire.OpID) (x T, known bool) {
+	x, known = a[id]
+	delete(a, id)
+	return x, known
+}
+
+// write writes a command for the key of a cache fill.
 func (c *background) write(now sim.Time, x *cacheFill, command wire.Command) (sim.Ref, *wire.Message) {
 	ref, m := c.sched.New()
-	ordinal := sim.Mix(uint64(x.op.ID) ^ uint64(x.end.Commands)<<wire.IDBits)
-	if x.generator == nil {
-		c.sent++
-		ordinal = c.sent
-	}
-	ordinal &= 1<<(wire.LoadBits-numberBits-1) - 1
-	*m = wire.Message{ID: wire.NewOpID(backgroundLoad, ordinal<<(numberBits+1)), Start: now, Command: command,
-		Process: uint16(x.process), Next: ref, Key: x.op.Key, Slot: x.op.Slot, Keys: 1}
+	*m = wire.Message{ID: backgroundID(uint64(x.op.ID) ^ uint64(x.end.Commands)<<wire.IDBits), Start: now,
+		Command: command, Process: uint16(x.process), Next: ref, Key: x.op.Key, Slot: x.op.Slot, Keys: 1}
 	return ref, m
 }
 
@@ -69,38 +84,44 @@ func (c *background) send(now sim.Time, ref sim.Ref, m *wire.Message) {
 
 // send sends a command for a cache fill that waits for the answer: GET, or SET for the lock of its key.
 func (lc *LocalCache) send(now sim.Time, number uint32, command wire.Command) {
+	ref, m := lc.writeAwaited(now, number, command)
+	lc.background.send(now, ref, m)
+}
+
+// writeAwaited writes such a command, and notes which cache fill waits for it.
+func (lc *LocalCache) writeAwaited(now sim.Time, number uint32, command wire.Command) (sim.Ref, *wire.Message) {
 	x := &lc.cacheFills.All[number]
 	x.end.Commands++
 	x.end.RoundTrips++
 	ref, m := lc.background.write(now, x, command)
-	m.ID |= wire.OpID(number)
+	m.ID = lc.cacheFills.asking.add(m.ID, number)
 	m.Flags |= wire.Copied
 	if command == wire.SET {
 		m.Flags |= wire.NX | wire.Refill
 		m.Offset = uint64(lc.origin.Lock)
 	}
 	x.awaits = m.ID
-	lc.background.send(now, ref, m)
+	return ref, m
 }
 
 // fillAnswered takes the answer to a command that a cache fill waits for. One that finds nothing tries to get the lock.
 // With it, it loads the value if that is not there by then; without it, it asks again after a while.
 func (lc *LocalCache) fillAnswered(now sim.Time, m *wire.Message) {
-	if delivers(m.ID) {
+	if m.ID&deliveryBit != 0 {
 		lc.delivered(m, m.Verdict == wire.OK)
 		return
 	}
-	number := uint32(m.ID) & (1<<numberBits - 1)
+	number, known := lc.cacheFills.asking.take(m.ID)
 	copy := uint32(0)
 	if m.Command == wire.GET && m.Verdict == wire.OK {
 		copy = uint32(m.Offset)
 	}
-	x := &lc.cacheFills.All[number]
-	found := m.Flags&wire.Nil == 0
-	if !x.used || x.awaits != m.ID {
+	if !known {
 		lc.forget(copy)
 		return
 	}
+	x, found := &lc.cacheFills.All[number], m.Flags&wire.Nil == 0
+	x.awaits = 0
 	switch {
 	case m.Verdict != wire.OK:
 		gone := lc.cacheFills.remove(number)

@@ -59,13 +59,14 @@ type cacheFill struct {
 	polls     bool // it waits for somebody else who does
 	used      bool
 	serial    uint64    // of all that there have been, to tell it from another with its number
-	awaits    wire.OpID // the command whose answer it waits for
+	awaits    wire.OpID // the command whose answer it waits for; 0: none
 }
 
 // cacheFills is a slab of them.
 type cacheFills struct {
 	sim.Slab[cacheFill]
-	sum uint64 // that there have been
+	sum    uint64          // that there have been
+	asking awaited[uint32] // their numbers
 }
 
 func (s *cacheFills) add(x *cacheFill) uint32 {
@@ -78,6 +79,7 @@ func (s *cacheFills) add(x *cacheFill) uint32 {
 func (s *cacheFills) remove(i uint32) cacheFill {
 	x := s.All[i]
 	s.All[i].used = false
+	delete(s.asking, x.awaits)
 	s.Free(i)
 	return x
 }

@@ -57,8 +57,8 @@ type waiters struct{ sim.Slab[waiter] }
 func (c *Client) Trust(truth Truth, keys int, span metrics.Span, origin cache.Origin) {
 	lc := &LocalCache{Client: c, config: &c.Cache, truth: truth, reads: make([]cache.SingleFlight, c.Processes),
 		lifetimes: sim.NewStream(c.seed, "cache/lifetime")}
-	lc.waiters.New() // number 0 is none, here and below
-	lc.buffers.deliveries.New()
+	lc.waiters.New() // number 0 is none
+	lc.buffers.deliveries, lc.cacheFills.asking = awaited[delivery]{}, awaited[uint32]{}
 	lc.buffers.by = make([][]buffer, 64)
 	lc.buffers.sent, lc.buffers.lost = make([]uint32, keys), make([]uint32, keys)
 	c.LocalCache = lc
@@ -187,7 +187,7 @@ func (lc *LocalCache) answered(at sim.Time, x *cacheFill) (goesOn bool) {
 		lc.forget(x.copy)
 		x.copy = 0
 		number := lc.cacheFills.add(x)
-		if lc.origin.Lock > 0 && number < 1<<numberBits {
+		if lc.origin.Lock > 0 {
 			lc.send(at, number, wire.SET)
 		} else {
 			lc.fetch(at, number)

@@ -54,13 +54,13 @@ type delivery struct {
 
 // buffering is all that waits, and what became of it.
 type buffering struct {
-	by         [][]buffer         // by load and process; nil if nothing of a load waits
-	deliveries sim.Slab[delivery] // on their way; number 0 is none
-	ops        [64]uint64         // by load: writes that were acknowledged by their process
-	sent       []uint32           // by key: commands that brought them to the cluster
-	lost       []uint32           // by key: writes that never got there
-	Lost       uint64             // of all keys
-	Oldest     time.Duration      // that a write has waited, at most
+	by         [][]buffer        // by load and process; nil if nothing of a load waits
+	deliveries awaited[delivery] // on their way
+	ops        [64]uint64        // by load: writes that were acknowledged by their process
+	sent       []uint32          // by key: commands that brought them to the cluster
+	lost       []uint32          // by key: writes that never got there
+	Lost       uint64            // of all keys
+	Oldest     time.Duration     // that a write has waited, at most
 }
 
 // takes buffers a write, if its load says so. It reports whether it does.
@@ -137,7 +137,7 @@ func (lc *LocalCache) deliver(now sim.Time, process int, s cache.Sum) {
 	lc.background.send(now, ref, m)
 }
 
-// consign writes a command that brings writes which have waited.
+// consign writes a command that brings writes which have waited. Its identity is that of the first of them.
 func (lc *LocalCache) consign(now sim.Time, process int, key wire.Key, slot slots.Slot, command wire.Command,
 	amount uint32,
 	since sim.Time) (sim.Ref, *wire.Message) {
@@ -146,11 +146,8 @@ func (lc *LocalCache) consign(now sim.Time, process int, key wire.Key, slot slot
 	s.Oldest = max(s.Oldest, now.Sub(since))
 	x := cacheFill{process: process, op: wire.Op{Key: key, Slot: slot}}
 	ref, m := lc.background.write(now, &x, command)
-	number := s.deliveries.Add(delivery{key, amount})
-	m.ID |= 1 << numberBits
-	if number < 1<<numberBits {
-		m.ID |= wire.OpID(number)
-	}
+	id := backgroundID(sim.Mix(uint64(since)) ^ uint64(process)<<32 ^ uint64(key))
+	m.ID = s.deliveries.add(id|deliveryBit, delivery{key, amount})
 	m.Flags |= wire.Copied
 	return ref, m
 }
@@ -158,12 +155,10 @@ func (lc *LocalCache) consign(now sim.Time, process int, key wire.Key, slot slot
 // delivered takes the answer to a command that brought writes which had waited, or the news that there will be none.
 func (lc *LocalCache) delivered(m *wire.Message, arrived bool) {
 	s := &lc.buffers
-	number := uint32(m.ID) & (1<<numberBits - 1)
-	if number == 0 {
+	w, known := s.deliveries.take(m.ID)
+	if !known {
 		return
 	}
-	w := s.deliveries.All[number]
-	s.deliveries.Free(number)
 	if arrived {
 		s.sent[w.key]++
 	} else {
