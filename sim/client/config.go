@@ -51,7 +51,7 @@ type Config struct {
 	RefreshWith         RefreshWith   `toml:"refresh_with" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command that loads the slot map"`
 	RefreshSources      int           `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes that are asked for it at a time"`
 	RefreshAnswer       RefreshAnswer `toml:"refresh_answer" default:"largest" choices:"largest, first" about:"of several answers, the one with the most known nodes counts (largest), or the first"`
-	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, own, seeds" about:"node that is asked first: a random one, the first for all processes, each process's own, or the first even if it has just failed (seeds)"`
+	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, own, seeds" about:"node that is asked first: any, the same for all processes, or each one's own; seeds: the same, even if it has just failed"`
 	RefreshConcurrently bool          `toml:"refresh_concurrently" about:"each error causes a reload, even during another one"`
 	RefreshTogether     bool          `toml:"refresh_together" about:"refresh_every is due for all processes at the same instants"`
 
