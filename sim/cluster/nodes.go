@@ -3,7 +3,6 @@ package cluster
 import (
 	"encoding/binary"
 	"fmt"
-	"math"
 
 	"hotslot/sim"
 	"hotslot/sim/cache"
@@ -34,6 +33,7 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 		keyspace.Set: m.Set, keyspace.ZSet: m.ZSet}}
 	if !shared.Standalone {
 		shared.Keys.Overhead.Key += m.InCluster
+		shared.Keys.Overhead.Slot = m.Slot
 	}
 	if caller.Cache.Tracks() {
 		shared.Tracking = &node.Tracking{Broadcast: caller.Cache.Invalidate == cache.InvalidateBroadcast,
@@ -41,9 +41,6 @@ func (cl *Cluster) shared(lists *keyLists) *node.Shared {
 	}
 	shared.Keys.ExpireAt = c.expireAt()
 	cl.reserveMemory(shared.Keys)
-	if c.Node.Maxmemory == 0 && c.Gossip && shared.Keys.TableMayGrow(c.Shape.Table()) {
-		shared.Keys.Memory.Maxmemory = math.MaxInt64 / 2 // only nodes with a limit count their keys
-	}
 	if c.Gossip {
 		cl.enableTimers(shared)
 	}
