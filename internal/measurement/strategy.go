@@ -2,6 +2,7 @@ package measurement
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"hash/fnv"
 	"math"
@@ -107,10 +108,20 @@ func (m *Run) Fingerprint() uint64 {
 	}
 	for _, n := range m.cl.Nodes {
 		u := n.Usage()
-		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.BytesIn, u.BytesOut, u.Stay, u.Calls, u.Bus)
+		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.BytesIn, u.BytesOut, u.Stay, u.Bus)
+		for command, calls := range u.Calls {
+			if calls != (node.CallUsage{}) {
+				fmt.Fprintln(h, command, calls)
+			}
+		}
 	}
+	var line []byte // a failure of many nodes has millions of events, too many for fmt
 	for _, e := range m.cl.Timeline.Events {
-		fmt.Fprintln(h, int64(e.At), e.Kind, e.Node, e.About, e.A, e.B)
+		line = line[:0]
+		for _, n := range [...]int64{int64(e.At), int64(e.Kind), int64(e.Node), int64(e.About), e.A, e.B} {
+			line = binary.AppendVarint(line, n)
+		}
+		h.Write(line)
 	}
 	return h.Sum64()
 }

@@ -85,6 +85,12 @@ func (c *connections) pool(process uint16, node sim.ActorID) int {
 	return int(process)*c.Nodes() + int(node)
 }
 
+// before reports whether a connection is lent before another. Those of one instant go by their numbers, since the order
+// in which they were given back depends on which node was computed first.
+func (s spare) before(other spare) bool {
+	return s.at < other.at || s.at == other.at && s.conn < other.conn
+}
+
 // borrow sends a chain on a connection of the pool, now or when one is free.
 func (c *connections) borrow(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	if c.Pool.Locked && c.refresher.locked(node, ref, m) {
@@ -233,7 +239,7 @@ func (c *connections) next(p *pool) sim.Ref {
 func (p *pool) push(s spare) {
 	p.free = append(p.free, s)
 	i := len(p.free) - 1
-	for ; i > 0 && p.free[(i-1)/2].at > s.at; i = (i - 1) / 2 {
+	for ; i > 0 && s.before(p.free[(i-1)/2]); i = (i - 1) / 2 {
 		p.free[i] = p.free[(i-1)/2]
 	}
 	p.free[i] = s
@@ -247,10 +253,10 @@ func (p *pool) pop() spare {
 		return first
 	}
 	for child := 1; child < n; child = 2*i + 1 {
-		if child+1 < n && p.free[child+1].at < p.free[child].at {
+		if child+1 < n && p.free[child+1].before(p.free[child]) {
 			child++
 		}
-		if p.free[child].at >= last.at {
+		if last.before(p.free[child]) {
 			break
 		}
 		p.free[i] = p.free[child]

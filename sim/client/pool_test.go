@@ -48,3 +48,19 @@ func TestFirstMap(t *testing.T) {
 		}
 	}
 }
+
+// Connections that are free at the same instant are lent in one order, in whichever they were given back.
+func TestSparesOfOneInstant(t *testing.T) {
+	want := []spare{{at: 1, conn: 9}, {at: 2, conn: 1}, {at: 2, conn: 2}, {at: 2, conn: 3}, {at: 3, conn: 0}}
+	rapid.Check(t, func(t *rapid.T) {
+		var p pool
+		for _, s := range rapid.Permutation(want).Draw(t, "given back") {
+			p.push(s)
+		}
+		for _, s := range want {
+			if got := p.pop(); got != s {
+				t.Fatalf("%v is lent, want %v", got, s)
+			}
+		}
+	})
+}

@@ -107,7 +107,9 @@ func (t *Table) RunsIn(r Range) iter.Seq2[Range, Owner] {
 func alike(owners []Owner) int {
 	const step = 64 // most ranges are long
 	n := 1
-	for n+step <= len(owners) && owners[n] == owners[0] && *(*[step]Owner)(owners[n-1:]) == *(*[step]Owner)(owners[n:]) {
+	for n+step <= len(owners) && owners[n] == owners[0] &&
+		*(*[step]Owner)(owners[n-1:]) == *(*[step]Owner)(owners[n:]) {
+
 		n += step
 	}
 	for n < len(owners) && owners[n] == owners[0] {
