@@ -104,11 +104,14 @@ func (d *detector) needsNewLink(node slots.Owner) bool {
 
 // flagPFAIL flags a node PFAIL if it has not answered for the node timeout. It reports whether it did.
 func (d *detector) flagPFAIL(node slots.Owner) bool {
+	if d.is(node, PFAIL|FAIL) {
+		return false
+	}
 	silent := d.t - d.peer[node].pingSent
 	if d.env.DataReceivedCounts {
 		silent = min(silent, d.t-d.peer[node].dataAt)
 	}
-	if silent <= d.timeout() || d.is(node, PFAIL|FAIL) {
+	if silent <= d.timeout() {
 		return false
 	}
 	d.setFlag(node, PFAIL, true)

@@ -91,9 +91,16 @@ func (b *bus) drawEntries(wanted, fresh int) {
 	}
 	b.rehash()
 	drawn, roster := b.drawn, b.roster
-	all, well := len(roster) == len(b.flags), len(b.unlinked)+len(b.pfail)+len(b.handshakes) == 0 && !b.env.PFAILBias
+	all, well := len(roster) == len(b.flags), len(b.unlinked)+len(b.pfail)+len(b.handshakes) == 0
+	try := 0
+	if well = well && (!b.env.PFAILBias || b.failedCount == 0); well && b.env.PFAILBias {
+		try = max(0, biasedTries(tries)) // which find nobody
+	}
 	draw := uint64(0)
-	for try := 0; try < tries && fresh > 0 && wanted > 0; try++ {
+	if try&1 != 0 {
+		draw = b.draws.sections.At(draws + uint64(try/2))
+	}
+	for ; try < tries && fresh > 0 && wanted > 0; try++ {
 		if try&1 == 0 { // a draw is good for two
 			draw = b.draws.sections.At(draws + uint64(try/2))
 		} else {
@@ -116,13 +123,16 @@ func (b *bus) drawEntries(wanted, fresh int) {
 	}
 }
 
+// biasedTries returns how many tries take only nodes flagged PFAIL or FAIL, in versions with PFAILBias.
+func biasedTries(tries int) int { return tries/3 - 1 }
+
 // mayDraw reports whether a drawn node may be in a gossip section. PFAIL nodes are added anyway in some
 // versions, or come first in others. Nodes without an address are left out, and there is one node less to draw.
 func (b *bus) mayDraw(flags NodeFlags, try, tries int, fresh *int) bool {
 	switch {
 	case b.env.AllPFAILInPings && flags&PFAIL != 0:
 		return false
-	case b.env.PFAILBias && try < tries/3-1 && flags&(PFAIL|FAIL) == 0:
+	case b.env.PFAILBias && try < biasedTries(tries) && flags&(PFAIL|FAIL) == 0:
 		return false
 	case flags&(Handshake|NoAddr) != 0 || flags&(linked|slotted) == 0:
 		*fresh--
