@@ -59,9 +59,7 @@ func (m *outageMeter) concerns(e wire.Event) bool {
 		wire.EventLoaded, wire.EventBusy, wire.EventNotBusy:
 		return true
 	case wire.EventSlotOwner:
-		var told slots.Set
-		told.Put(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)}, true)
-		return e.About == e.Node || *told.Without(&m.served[e.Node]) != told
+		return e.About == e.Node || m.served[e.Node].HasAny(slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)})
 	}
 	return false
 }

@@ -32,6 +32,9 @@ func TestRangesOfSet(t *testing.T) {
 		if got != want || !slices.Equal(slices.Collect(In(ranges...)), slices.Collect(want.All)) {
 			t.Fatalf("the set has %v", ranges)
 		}
+		if r := drawRange(t); got.HasAny(r) != slices.ContainsFunc(slices.Collect(In(r)), want.Has) {
+			t.Fatalf("%v has any of %v: %t", ranges, r, got.HasAny(r))
+		}
 		if joined := Join(slices.Clone(ranges)); len(joined) != len(ranges) {
 			t.Fatalf("%v could be %v", ranges, joined)
 		}

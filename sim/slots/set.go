@@ -49,13 +49,16 @@ func (s *Set) Ranges(yield func(Range) bool) {
 
 // next returns the first slot from one on whose bit differs from those of a word; Count if there is none.
 func (s *Set) next(slot uint, from uint64) uint {
-	for ; slot < Count; slot += 64 - slot%64 {
-		if word := (s[slot/64] ^ from) >> (slot % 64); word != 0 {
-			return slot + uint(bits.TrailingZeros64(word))
+	for w, mask := slot/64, uint64(math.MaxUint64)<<(slot%64); w < Count/64; w, mask = w+1, math.MaxUint64 {
+		if word := (s[w] ^ from) & mask; word != 0 {
+			return 64*w + uint(bits.TrailingZeros64(word))
 		}
 	}
 	return Count
 }
+
+// HasAny reports whether any slot of a range is in the set.
+func (s *Set) HasAny(r Range) bool { return s.next(uint(r.First), 0) <= uint(r.Last) }
 
 // Put adds or removes the slots of a range.
 func (s *Set) Put(r Range, in bool) {
@@ -80,18 +83,9 @@ func (s *Set) Without(other *Set) *Set {
 // Owned returns the slots of a node.
 func (t *Table) Owned(node Owner) *Set {
 	s := new(Set)
-	for w := range s {
-		owners := t[64*w : 64*w+64]
-		if *(*[63]Owner)(owners) == *(*[63]Owner)(owners[1:]) { // most ranges are long
-			if owners[0] == node {
-				s[w] = math.MaxUint64
-			}
-			continue
-		}
-		for bit, owner := range owners {
-			if owner == node {
-				s[w] |= 1 << bit
-			}
+	for r, owner := range t.All {
+		if owner == node {
+			s.Put(r, true)
 		}
 	}
 	return s

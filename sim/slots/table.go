@@ -103,14 +103,16 @@ func (t *Table) RunsIn(r Range) iter.Seq2[Range, Owner] {
 	}
 }
 
-// alike returns how many owners are equal to the first, before another one comes.
+// alike returns how many owners are equal to the first, before another one comes. Most ranges are long, so it compares
+// many at a time with their neighbours.
 func alike(owners []Owner) int {
-	const step = 64 // most ranges are long
 	n := 1
-	for n+step <= len(owners) && owners[n] == owners[0] &&
-		*(*[step]Owner)(owners[n-1:]) == *(*[step]Owner)(owners[n:]) {
-
-		n += step
+	reaches := func(step int) bool { return n+step <= len(owners) && owners[n+step-1] == owners[0] }
+	for reaches(1024) && *(*[1024]Owner)(owners[n-1:]) == *(*[1024]Owner)(owners[n:]) {
+		n += 1024
+	}
+	for reaches(64) && *(*[64]Owner)(owners[n-1:]) == *(*[64]Owner)(owners[n:]) {
+		n += 64
 	}
 	for n < len(owners) && owners[n] == owners[0] {
 		n++
