@@ -355,7 +355,8 @@ func (m *Run) addReplicaReads(onNode []hotKey) {
 		} else {
 			h.add(key, commands)
 		}
-		if m.owners.primary[i] {
+		const few = 100 // reads of a key: among fewer, some key has a large share at random
+		if m.owners.primary[i] && hot[of].commands >= few {
 			h.asReplica = ratio(float64(hot[of].commands), float64(all[of]))
 		}
 	}

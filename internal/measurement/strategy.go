@@ -108,7 +108,8 @@ func (m *Run) Fingerprint() uint64 {
 	}
 	for _, n := range m.cl.Nodes {
 		u := n.Usage()
-		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.BytesIn, u.BytesOut, u.Stay, u.Bus)
+		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.AsReplica, u.BytesIn, u.BytesOut, u.Stay,
+			u.Bus)
 		for command, calls := range u.Calls {
 			if calls != (node.CallUsage{}) {
 				fmt.Fprintln(h, command, calls)

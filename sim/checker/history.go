@@ -1,7 +1,6 @@
 package checker
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -363,8 +362,14 @@ func (wh *WriteHistory) link(sh *shard) {
 		}
 	}
 	sh.linked = sh.log.Tail()
-	if len(sh.last) > 2*sh.log.Len() { // it stays small enough for the processor's cache
-		maps.DeleteFunc(sh.last, func(_ wire.Key, n uint64) bool { return n <= sh.log.Head() })
+	if len(sh.last) > 2*sh.log.Len()+wh.recent { // a small map stays in the processor's cache, and none shrinks
+		last := make(map[wire.Key]uint64, sh.log.Len())
+		for key, n := range sh.last {
+			if n > sh.log.Head() {
+				last[key] = n
+			}
+		}
+		sh.last = last
 	}
 }
 

@@ -101,3 +101,19 @@ func BenchmarkHistory(b *testing.B) {
 	l := historyOf(100_000)
 	l.writes(1, uint64(b.N), 100_000, 1, 2)
 }
+
+// However many keys have moved, a replica that lacks the last write to one reads an old value.
+func TestStaleReadsOfManyMovedKeys(t *testing.T) {
+	const keys, source, target, replica = 10_000, 0, 1, 2
+	l := NewWriteHistory([]slots.Owner{source, target, target}, keys, 0, sim.Never)
+	for key := range wire.Key(keys) {
+		at, offset := sim.Time(key), 2*uint64(key)+1
+		l.Restored(at, target, key, offset, source)
+		l.Applied(replica, offset)
+		l.Wrote(at, target, key, offset+1)
+		l.Read(at, at, replica, key)
+	}
+	if remembered := len(l.shards[1].last); l.Stale != keys || remembered > keys/2 {
+		t.Errorf("%d reads of %d are stale, and %d keys are remembered", l.Stale, keys, remembered)
+	}
+}

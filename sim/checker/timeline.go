@@ -27,18 +27,12 @@ func (t *Timeline) First(kind wire.EventKind, from sim.Time) (wire.Event, bool) 
 	return wire.Event{}, false
 }
 
-// sort sorts the events by time. A node reports those of an event loop cycle when it begins, so they may come out
-// of order. Equal events of several nodes in one instant are sorted by node, whichever was computed first.
+// sort sorts the events by time, and those of one instant by node. A node reports the events of a cycle when it begins,
+// and may work ahead of the clock, so they come out of order.
 func (t *Timeline) sort() {
-	slices.SortStableFunc(t.Events, func(a, b wire.Event) int { return cmp.Compare(a.At, b.At) })
-	for rest := t.Events; len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n].At == rest[0].At && rest[n].Kind == rest[0].Kind {
-			n++
-		}
-		slices.SortStableFunc(rest[:n], func(a, b wire.Event) int { return cmp.Compare(a.Node, b.Node) })
-		rest = rest[n:]
-	}
+	slices.SortStableFunc(t.Events, func(a, b wire.Event) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Node, b.Node))
+	})
 }
 
 // add appends an event. A failure of many nodes has millions, and append would leave many copies of them behind. Room

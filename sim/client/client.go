@@ -42,6 +42,7 @@ type Client struct {
 	lasting    int          // those to one node, and those of workers with pipelines
 	generators []*generator // by number; nil where there is none
 	arrivals   arrivals     // of those that are open
+	thinking   thinking
 	calls      calls
 	deadlines  sim.Ring[deadline] // of answers
 	ends       sim.Ring[deadline] // of operations
@@ -133,7 +134,10 @@ func (c *Client) Add(d Demand, span metrics.Span) *metrics.Recorder {
 	g.draws.think = sim.NewStream(c.seed, "load/think").Sub(g.Number)
 	g.processes = c.processesOf(&d)
 	if d.Arrivals == nil {
-		g.id, g.Closed = c.sched.Register(g), true
+		if c.thinking.client == nil {
+			c.thinking = thinking{client: c, id: c.sched.Register(&c.thinking)}
+		}
+		g.Closed = true
 		g.workers = make([]worker, d.Workers)
 		g.think = d.Think.Quantiles()
 		g.Pipeline = max(1, d.Pipeline)

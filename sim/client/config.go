@@ -51,7 +51,7 @@ type Config struct {
 	RefreshWith         RefreshWith   `toml:"refresh_with" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command that loads the slot map"`
 	RefreshSources      int           `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes that are asked for it at a time"`
 	RefreshAnswer       RefreshAnswer `toml:"refresh_answer" default:"largest" choices:"largest, first" about:"of several answers, the one with the most known nodes counts (largest), or the first"`
-	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, own, seeds" about:"node that is asked first: any, the same for all processes, or each one's own; seeds: the same, even if it has just failed"`
+	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, own, start-nodes" about:"node to ask first: any, one for all processes, or each one's own; start-nodes: one that redirects, else node 0, even if down"`
 	RefreshConcurrently bool          `toml:"refresh_concurrently" about:"each error causes a reload, even during another one"`
 	RefreshTogether     bool          `toml:"refresh_together" about:"refresh_every is due for all processes at the same instants"`
 
@@ -114,10 +114,10 @@ const (
 	WithShards RefreshWith = "cluster shards"
 	WithNodes  RefreshWith = "cluster nodes" // which has replicas without data, too
 
-	RefreshFromAny   RefreshFrom = "random" // any node
-	RefreshFromFirst RefreshFrom = "first"  // the one that all ask first
-	RefreshFromOwn   RefreshFrom = "own"    // for each process always the same one, chosen at random
-	RefreshFromSeeds RefreshFrom = "seeds"  // the one that has sent a redirection, else the first, even if that has failed
+	RefreshFromAny        RefreshFrom = "random"      // any node
+	RefreshFromFirst      RefreshFrom = "first"       // the one that all ask first
+	RefreshFromOwn        RefreshFrom = "own"         // for each process always the same one, chosen at random
+	RefreshFromStartNodes RefreshFrom = "start-nodes" // the one that has sent a redirection, else the first, even if that has failed
 
 	AnswerLargest RefreshAnswer = "largest" // the one with the most known nodes, when all have answered
 	AnswerFirst   RefreshAnswer = "first"   // the first answer

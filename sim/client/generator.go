@@ -63,18 +63,16 @@ type Demand struct {
 	Buffer cache.Buffer // where writes wait before they are sent
 }
 
-// A generator is a demand on its way through a run. A closed one is an actor of its own: messages
-// to it are workers that have thought. The open ones are begun by arrivals.
+// A generator is a demand on its way through a run. Closed ones are resumed by thinking, and open ones
+// are begun by arrivals.
 type generator struct {
 	Demand
 	*metrics.Recorder
-	id       sim.ActorID
 	client   *Client
 	next     sim.Time // when the next operation of an open load is due
 	upcoming upcoming
 	workers  []worker
-	due      []uint32 // scratch: workers that go on now
-	conns    uint32   // number of the first worker's own connection; 0 where they have none
+	conns    uint32 // number of the first worker's own connection; 0 where they have none
 	think    *sim.Quantiles
 	draws    struct{ process, think sim.Stream }
 
@@ -171,19 +169,26 @@ func (c *Client) processesOf(d *Demand) (processes []int) {
 	return processes
 }
 
-// Wake resumes the workers whose think time is over. Those of one instant go on by their numbers, since the order of
-// their messages depends on which node was computed first.
-func (g *generator) Wake(now sim.Time) {
-	sched, due := g.client.sched, g.due[:0]
-	for ref, m, _ := sched.Take(g.id); m != nil; ref, m, _ = sched.Take(g.id) {
-		due = append(due, m.Call)
+// thinking is the actor that resumes the workers of all closed loads. Its messages are workers that have thought.
+type thinking struct {
+	client *Client
+	id     sim.ActorID
+	due    []uint64 // scratch: load and number of each worker that continues now
+}
+
+// Wake resumes the workers whose think time is over, in the order of their loads and numbers. The order of their
+// messages depends on which node was computed first.
+func (t *thinking) Wake(now sim.Time) {
+	sched, due := t.client.sched, t.due[:0]
+	for ref, m, _ := sched.Take(t.id); m != nil; ref, m, _ = sched.Take(t.id) {
+		due = append(due, uint64(m.Part)<<32|uint64(m.Call))
 		sched.Free(ref)
 	}
-	if g.due = due; len(due) > 1 {
+	if t.due = due; len(due) > 1 {
 		slices.Sort(due)
 	}
-	for _, w := range due {
-		g.round(now, int(w))
+	for _, worker := range due {
+		t.client.generators[worker>>32].round(now, int(uint32(worker)))
 	}
 }
 
@@ -229,8 +234,9 @@ func (g *generator) ended(at sim.Time, n uint64) {
 // post wakes a worker at an instant.
 func (g *generator) post(at sim.Time, w int) {
 	ref, m := g.client.sched.New()
-	*m = wire.Message{Kind: wire.Next, Call: uint32(w)}
-	g.client.sched.Post(at, g.id, ref)
+	*m = wire.Message{}
+	m.Kind, m.Part, m.Call = wire.Next, uint16(g.Number), uint32(w)
+	g.client.sched.Post(at, g.client.thinking.id, ref)
 }
 
 // start sets a closed load going. The workers begin spread over a millisecond, in an order of their own.

@@ -142,7 +142,7 @@ func (c *refresher) load(now sim.Time, number uint16, v wire.Verdict, node sim.A
 		c.ask(now, number, c.asksWith, node)
 		return
 	}
-	if informed || c.Pool.Locked || c.RefreshFrom == RefreshFromSeeds {
+	if informed || c.Pool.Locked || c.RefreshFrom == RefreshFromStartNodes {
 		node = nobody // it asks anybody
 	}
 	c.beginFetch(number, node)
@@ -169,7 +169,7 @@ func (c *refresher) whom(number uint16) uint64 {
 // favourite returns the draw that decides whom a process asks first: the given one, where that may be anybody.
 func (c *refresher) favourite(process int, draws uint64) uint64 {
 	switch c.RefreshFrom {
-	case RefreshFromFirst, RefreshFromSeeds:
+	case RefreshFromFirst, RefreshFromStartNodes:
 		return 0
 	case RefreshFromOwn:
 		return c.draws.own.At(uint64(process))

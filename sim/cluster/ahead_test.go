@@ -91,7 +91,8 @@ func courseOf(t *testing.T, c Config, change func(*Cluster)) (course [4]any) {
 	for _, n := range cl.Nodes {
 		l := n.Usage()
 		loads = append(loads, node.Usage{Commands: l.Commands, BytesIn: l.BytesIn,
-			BytesOut: l.BytesOut, Busy: l.Busy, Stay: l.Stay, Series: l.Series, Calls: l.Calls, Misses: l.Misses})
+			BytesOut: l.BytesOut, Busy: l.Busy, Stay: l.Stay, Series: l.Series, Calls: l.Calls, Misses: l.Misses,
+			AsReplica: l.AsReplica})
 		offsets = append(offsets, n.Offset())
 	}
 	return [4]any{cl.Recorders, [3]any{loads, offsets, cl.LagMax}, [2]any{cl.Meter.Slots.All(), cl.Meter.Early.All()},
@@ -209,13 +210,14 @@ func randomRun(t *testing.T, seed int) Config {
 // With constant times, replies of different nodes arrive in the same nanosecond again and again. Their workers go on in
 // the same order, whichever node was computed first.
 func TestWorkersInStep(t *testing.T) {
-	for seed := range uint64(10) {
+	for seed := range uint64(8) {
 		config := func() Config {
-			c := setup(t, 2, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Workers: 60,
-				Think: sim.Constant(5 * time.Millisecond), Mix: []workloads.Share{{Command: "get", Share: 1}}})
+			load := workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Workers: 60,
+				Think: sim.Constant(5 * time.Millisecond), Mix: []workloads.Share{{Command: "get", Share: 1}}}
+			c := setup(t, 2, load, load)
 			c.Costs, _, _ = node.Profile("redis-7.0.15")
-			c.Seed, c.Duration, c.Costs.Shape = seed, time.Second, sim.ShapeConstant
-			c.Client.Processes, c.Client.Connections, c.Client.Pipelined = 10, 1, true
+			c.Seed, c.Duration, c.Costs.Shape = seed, 500*time.Millisecond, sim.ShapeConstant
+			c.Client.Processes, c.Client.Connections, c.Client.Pipelined = 10, 1, seed%2 == 0
 			return c
 		}
 		sameCourse(t, fmt.Sprint("seed ", seed), courseOf(t, config(), func(*Cluster) {}), courseOf(t, config(), stepByStep))

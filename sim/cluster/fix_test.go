@@ -6,6 +6,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/checker"
+	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/migration"
 	"hotslot/sim/operator"
@@ -140,5 +141,16 @@ func TestSetslotAsksReplicas(t *testing.T) {
 		if p := cl.Places(); p != (checker.Places{}) {
 			t.Errorf("%s, %s: %+v", c.version, c.do, p)
 		}
+	}
+}
+
+// A key that the target has got is in two places, also if the source has deleted nothing yet.
+func TestCopyIsDoubled(t *testing.T) {
+	cl := New(redis(client.Shape{Primaries: 2}, 100, time.Second))
+	slot := cl.Keys.Slots[0]
+	cl.Index.Move(slot)
+	cl.Nodes[1-cl.OwnerOf(slot)].DB().Restore(0, 0)
+	if p := cl.Places(); p != (checker.Places{Doubled: 1}) {
+		t.Errorf("%+v, want one key in two places", p)
 	}
 }

@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -62,3 +63,19 @@ func TestTableIsCopiedOnWrite(t *testing.T) {
 
 // only returns the range of one slot.
 func only(slot slots.Slot) slots.Range { return slots.Range{First: slot, Last: slot} }
+
+// A claim wins slots of smaller configEpochs, but in some versions not those that the node imports.
+func TestClaimOfImportedSlot(t *testing.T) {
+	for version, want := range map[string]int{"redis-7.0": 2, "valkey-9": 3} {
+		rules, _, _ := Version(version)
+		env := &Env{Config: config(5 * time.Second), Rules: rules, Names: make([]Name, 3)}
+		s := New(env, 2, &Layout{Slots: slots.Even(3), PrimaryOf: []slots.Owner{0, 1, 2}, Epochs: []uint64{1, 2, 3}})
+		s.openSlots.put(1, 0, true)
+		claim := *s.claimOf(1)
+		claim.Put(slots.Range{First: 0, Last: 2}, true)
+		claim.Add(slots.Count - 1)
+		if won := s.won(1, 2, &claim); won.Len() != want || !won.Has(0) || !won.Has(2) {
+			t.Errorf("%s: the claim wins %v", version, slices.Collect(won.Ranges))
+		}
+	}
+}

@@ -74,11 +74,7 @@ func (k *KeySet) splitKeys(slot slots.Slot) *slotKeys {
 
 // has reports whether the set has a key.
 func (k *KeySet) has(x *Index, slot slots.Slot, key wire.Key) bool {
-	if k.whole.Has(slot) {
-		return true
-	}
-	s := k.splitKeys(slot)
-	return s != nil && s.has.Has(x.rank[key])
+	return k.whole.Has(slot) || x.rank != nil && k.hasNth(slot, int(x.rank[key]))
 }
 
 // hasNth reports whether it has the key of a slot that has a rank. That saves a look into the table of all keys.

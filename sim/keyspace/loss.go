@@ -58,7 +58,7 @@ func (x *Index) Lose(key wire.Key, l Loss) {
 func (db *DB) Replace(keys KeySet, l Loss) {
 	had, x := db.keys, db.Index
 	db.keys = keys
-	db.resetTable()
+	db.ResetTable()
 	if x == nil {
 		return
 	}
@@ -78,4 +78,5 @@ func (db *DB) Replace(keys KeySet, l Loss) {
 func (db *DB) Erase() {
 	db.Replace(newKeySet(db.Index, slots.None), Erased)
 	db.RebuildMemory()
+	db.ResetTable()
 }

@@ -88,16 +88,11 @@ func (db *DB) RebuildMemory() {
 		}
 	}
 	db.used = u
-	db.resetTable()
+	db.resizeTable(0)
 }
 
 // ShareMemory makes the node count its keys with those of its primary.
-func (db *DB) ShareMemory(primary *DB) {
-	if db.used != primary.used {
-		db.used = primary.used
-		db.resetTable()
-	}
-}
+func (db *DB) ShareMemory(primary *DB) { db.used = primary.used }
 
 // Fill gives primaries the keys of their slots that are there when a run begins. One that has no room for all gets as
 // many as fit, at random. A value larger than all memory is there until the next command has it evicted, as when
@@ -154,7 +149,7 @@ func Fill(nodes []*DB, view *slots.Table) {
 		})
 	}
 	for _, db := range nodes {
-		db.resetTable()
+		db.ResetTable()
 	}
 	copies := make([][]*DB, len(nodes)) // of a primary's keys: its own and those of its replicas
 	for _, db := range nodes {

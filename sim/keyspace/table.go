@@ -10,8 +10,9 @@ import (
 // A hashTable is the main dictionary of a node that has one for all its keys (dict.c, until Redis 7.2). It doubles with
 // the first key that has no bucket of its own. Then there are two tables, until all buckets have been moved: one by
 // each command on a key, and some by serverCron (dictExpand, _dictRehashStep, incrementallyRehash).
+// Writes on the replication stream move none here, so a replica takes longer than in Redis.
 type hashTable struct {
-	buckets int // 0 as long as nobody has counted the keys
+	buckets int // 0 until the keys are counted
 	keys    int // if memory has no limit; else usedMemory counts them
 	old     int // buckets of the old table that have not been moved
 }
@@ -37,15 +38,16 @@ func (t *hashTable) settle(keys int) {
 // tables matter only if memory has a limit.
 const smallTable = 1 << 18
 
-// resetTable sizes the table for the keys that the node has now. Without a limit they are counted at the first change.
-func (db *DB) resetTable() {
+// ResetTable sizes the table for keys that have replaced all others. Without a limit they are counted at the first
+// change.
+func (db *DB) ResetTable() {
 	db.table = hashTable{}
 	if db.OneTable && db.used != nil {
 		db.table.settle(db.used.all.Len())
 	}
 }
 
-// resizeTable notes that the node has got a key, or lost one (-1). Nobody knows when the table of a sample doubles.
+// resizeTable notes that the node has got a key, or lost one (-1). A sample's table does not grow.
 func (db *DB) resizeTable(change int) {
 	t := &db.table
 	switch {

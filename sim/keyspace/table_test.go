@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/internal/schema"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -57,5 +59,24 @@ func TestMemoryOfSlots(t *testing.T) {
 		if _, bytes := db.UsedMemory(); bytes != step.keys*k.SizeOf(0)+step.slots*k.Slot {
 			t.Errorf("step %d: %d bytes", i, bytes)
 		}
+	}
+}
+
+// A promotion counts a node's memory anew, and leaves its hash table as it is.
+func TestPromotionKeepsTheTable(t *testing.T) {
+	const keys = 1<<16 + 1
+	m := schema.Default[Memory]()
+	m.Maxmemory = 1 << 30
+	db := New(&Keys{Dataset: Dataset{Count: keys, Values: make([]uint32, keys)}, Costs: new(Costs), Memory: m,
+		OneTable: true}, 0, 0)
+	Fill([]*DB{&db}, slots.Whole(0))
+	if db.Rehash() == 0 {
+		t.Fatal("a table that has just doubled does not rehash")
+	}
+	for db.Rehash() > 0 {
+	}
+	before := db.TableBytes()
+	if db.RebuildMemory(); db.TableBytes() != before || db.Rehash() > 0 {
+		t.Errorf("the table takes %d bytes, and took %d", db.TableBytes(), before)
 	}
 }

@@ -151,7 +151,7 @@ func (db *DB) Differs(other *DB) int {
 	return slots.Count
 }
 
-// Untouched returns the slots of which the node has always had all keys, where the slots of keys are known.
+// Untouched returns slots of which the node has all keys, and keeps no record by key. It is empty without an Index.
 func (db *DB) Untouched() *slots.Set { return &db.keys.whole }
 
 // EachOwned calls f with the keys that the node has of the slots that are its own in a view.

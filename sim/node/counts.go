@@ -8,8 +8,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Tables by key and by slot are too large for the processor's caches. So what is added to them waits in a list, until
-// that is full or somebody asks: a short loop waits for the memory of many entries at once.
+// pendingMax is how many additions wait in a list, unless the counts are read. Tables by key and by slot are too large
+// for the processor's caches, and a short loop waits for the memory of many entries at once.
 const pendingMax = 256
 
 // Counts are numbers by key, from 0. Most are small, so a byte of each is kept apart from the rest, close together.
@@ -91,19 +91,26 @@ func (c *SlotCounts) add(slot slots.Slot, work time.Duration) {
 	p := &c.pending[c.waiting%pendingMax]
 	p.slot, p.work = slot, work
 	if c.waiting++; c.waiting == pendingMax {
-		c.All()
+		c.flush()
 	}
 }
 
-// All returns the usage by slot. It is current until the next command is executed.
+// flush counts the commands that are pending.
 //
 //go:noinline
-func (c *SlotCounts) All() *[slots.Count]SlotUsage {
+func (c *SlotCounts) flush() {
 	for _, p := range c.pending[:c.waiting] {
 		usage := &c.table[p.slot%slots.Count]
 		usage.Commands++
 		usage.Work += p.work
 	}
 	c.waiting = 0
+}
+
+// All returns the usage by slot. It is current until the next command is executed.
+func (c *SlotCounts) All() *[slots.Count]SlotUsage {
+	if c.waiting > 0 {
+		c.flush()
+	}
 	return &c.table
 }

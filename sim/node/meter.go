@@ -87,7 +87,7 @@ type Usage struct {
 
 	Calls [wire.Commands]CallUsage // by command, those that were executed
 
-	AsReplica uint64 // commands on keys that it executed as a replica
+	AsReplica uint64 // commands on keys, executed while the node was a replica
 	Misses    uint64 // keys that were read and not there
 	// Evictions are keys that were deleted to make room.
 	Evictions CallUsage

@@ -107,6 +107,7 @@ func (mb *member) replicationEvent(e wire.Event) {
 		mb.db.ShareMemory(&mb.common.nodes[e.About].db)
 	case wire.EventSynced:
 		mb.db.ShareMemory(&mb.common.nodes[e.About].db)
+		mb.db.ResetTable()
 	}
 	mb.Observer.Happened(e)
 }

@@ -90,7 +90,7 @@ func Runs(table *Table, runs []int) {
 // All yields each range of consecutive slots that have one owner, or None, in ascending order.
 func (t *Table) All(yield func(Range, Owner) bool) { t.RunsIn(Range{0, Count - 1})(yield) }
 
-// RunsIn yields the same of a part of the table. The caller may change the slots that it has been given.
+// RunsIn divides a range into runs of slots that have one owner, or None. The caller may change a run that it has got.
 func (t *Table) RunsIn(r Range) iter.Seq2[Range, Owner] {
 	return func(yield func(Range, Owner) bool) {
 		for first := r.First; first <= r.Last; {
