@@ -391,9 +391,9 @@ var table = []Metric{
 	{Name: "node.slots", Selectors: ofNode, Needs: "node", Meaning: "slots that a node owns at the end of the run",
 		of: func(q *query) float64 { return q.slotsOf(q.one) }},
 	{Name: "node.slots.max", Meaning: "most slots of a primary at the end of the run",
-		of: func(q *query) float64 { return largest(q.primaries(q.slotsOf)) }},
+		of: func(q *query) float64 { return largest(q.lastPrimaries(q.slotsOf)) }},
 	{Name: "node.slots.min", Meaning: "fewest slots of a primary at the end of the run",
-		of: func(q *query) float64 { return smallest(q.primaries(q.slotsOf)) }},
+		of: func(q *query) float64 { return smallest(q.lastPrimaries(q.slotsOf)) }},
 	{Name: "slots.uncovered", Meaning: "slots that no node serves at the end of the run",
 		of: func(q *query) float64 { return float64(q.cl.Outage.Uncovered) }},
 	{Name: "keys.doubled", Meaning: "keys of migrated slots that two primaries hold at the end of the run",
@@ -407,7 +407,7 @@ var table = []Metric{
 		of: func(q *query) float64 { return float64(q.cl.Client.Unexpired()) }},
 	{Name: "lfu.counter.max", Meaning: "largest LFU access counter at the end of the run",
 		of: func(q *query) float64 {
-			return largest(q.nodes(func(i int) float64 {
+			return largest(q.running(func(i int) float64 {
 				n := q.cl.Nodes[i]
 				return float64(n.DB().Hottest(q.cl.Span.To, n.View(), slots.Owner(i)))
 			}))
@@ -434,11 +434,11 @@ var table = []Metric{
 		of: func(q *query) float64 { _, lost := q.cl.Client.LocalCache.Waited(); return float64(lost) }},
 	{Name: "tracking.keys", Meaning: "keys in the tracking tables of all nodes at the end of the run",
 		of: func(q *query) float64 {
-			return sum(q.nodes(func(i int) float64 { keys, _ := q.cl.Nodes[i].Tracked(); return float64(keys) }))
+			return sum(q.running(func(i int) float64 { keys, _ := q.cl.Nodes[i].Tracked(); return float64(keys) }))
 		}},
 	{Name: "tracking.items", Meaning: "key and client pairs in the tracking tables (tracking_total_items)",
 		of: func(q *query) float64 {
-			return sum(q.nodes(func(i int) float64 { _, items := q.cl.Nodes[i].Tracked(); return float64(items) }))
+			return sum(q.running(func(i int) float64 { _, items := q.cl.Nodes[i].Tracked(); return float64(items) }))
 		}},
 	{Name: "invalidations", whole: true, Unit: PerSecond,
 		Meaning: "invalidation messages per second, warm-up included",
@@ -459,9 +459,11 @@ var table = []Metric{
 	{Name: "stale.age.max", Unit: Micros, Meaning: "oldest stale data read from a local cache",
 		of: func(q *query) float64 { return micros(q.all.StaleMax) }},
 
-	{Name: "memory.max", Unit: Bytes,
+	{Name: "memory.max", over: func(q *query) float64 { return sum(q.running(q.isPrimary)) }, Unit: Bytes,
 		Meaning: "key memory of the fullest primary at the end of the run; needs maxmemory",
-		of:      func(q *query) float64 { return largest(q.primaries(q.memory)) }},
+		of: func(q *query) float64 {
+			return largest(q.running(func(i int) float64 { return q.isPrimary(i) * q.memory(i) }))
+		}},
 	{Name: "memory.needed", Unit: Share, whole: true,
 		Meaning: "share of maxmemory that the fullest primary needs for the keys that exist at the start; above 100% they do not fit",
 		of:      func(q *query) float64 { return ratio(float64(q.cl.Needed), float64(q.cl.Config.Node.Maxmemory)) }},

@@ -105,6 +105,36 @@ func (m *Run) each(primary bool, of func(int) float64) []float64 {
 	return x
 }
 
+// lastPrimaries returns a quantity of each node that owns slots at the end of the run, or runs as a primary then.
+func (m *Run) lastPrimaries(of func(int) float64) []float64 {
+	var x []float64
+	for i, n := range m.cl.Nodes {
+		if m.slotsOf(i) > 0 || m.owners.primary[i] && n.Up() && m.isPrimary(i) > 0 {
+			x = append(x, of(i))
+		}
+	}
+	return x
+}
+
+// isPrimary returns 1 if a node is a primary at the end of the run, or was one when it died; else 0.
+func (m *Run) isPrimary(i int) float64 {
+	if m.role(i) == "primary" {
+		return 1
+	}
+	return 0
+}
+
+// running returns a quantity of each node whose process exists at the end of the run.
+func (m *Run) running(of func(int) float64) []float64 {
+	var x []float64
+	for i, n := range m.cl.Nodes {
+		if n.Up() {
+			x = append(x, of(i))
+		}
+	}
+	return x
+}
+
 // ioThreads returns the utilization of a node's I/O threads.
 func (m *Run) ioThreads(i int) float64 {
 	threads := float64(m.cl.Config.Node.IOThreads - 1)
