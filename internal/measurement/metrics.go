@@ -159,7 +159,7 @@ var table = []Metric{
 		of: func(q *query) float64 { return float64(q.medianKeys()) }},
 	{Name: "key.share.max", over: allCommands, Unit: Share,
 		Meaning: "share of a node's commands for its hottest key while it has the key's slot, the largest of all nodes",
-		of:      func(q *query) float64 { return largest(q.nodes(q.ownerShare)) }},
+		of:      func(q *query) float64 { return q.keyShare() }},
 
 	{Name: "stale.rate", over: allLookups, Unit: Share,
 		Meaning: "share of the keys read that were returned with stale data",

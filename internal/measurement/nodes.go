@@ -126,11 +126,25 @@ func (m *Run) nodeShare(i int) float64 {
 	return ratio(float64(hot.commands), max(float64(hot.commands), m.commandsOf(i)))
 }
 
+// fewCommands is the least number of commands among which a key can stand out. One of one is 100%.
+const fewCommands = 100
+
+// keyShare returns the largest ownerShare. Nodes with few commands count only if no node has more.
+func (m *Run) keyShare() (most float64) {
+	quiet := largest(m.nodes(m.commandsOf)) < fewCommands
+	for i := range m.cl.Nodes {
+		if quiet || m.commandsOf(i) >= fewCommands {
+			most = max(most, m.ownerShare(i))
+		}
+	}
+	return most
+}
+
 // ownerShare is nodeShare for the time in which the node owned the key's slot: a key that moves is as hot as before.
 // So is the key of a replica that is promoted.
 func (m *Run) ownerShare(i int) float64 {
 	hot, share := &m.hot.onNode[i], m.nodeShare(i)
-	if hot.among > 0 {
+	if hot.among >= fewCommands {
 		share = float64(hot.commands) / float64(hot.among)
 	}
 	return min(1, max(share, hot.asReplica))

@@ -355,7 +355,7 @@ func (m *Run) addReplicaReads(onNode []hotKey) {
 		} else {
 			h.add(key, commands)
 		}
-		if m.owners.primary[i] {
+		if m.owners.primary[i] && all[of] >= fewCommands {
 			h.asReplica = ratio(float64(hot[of].commands), float64(all[of]))
 		}
 	}
