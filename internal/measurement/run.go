@@ -3,6 +3,7 @@
 package measurement
 
 import (
+	"cmp"
 	"time"
 
 	"hotslot/sim"
@@ -278,7 +279,7 @@ type hotKey struct {
 	key      wire.Key
 	commands uint64 // on it; 0: there is no such key
 	among    uint64 // commands of the node while it owned the key's slot; 0: all
-	// asReplica is the share of the hottest key in its reads as a replica, if it has been a primary too.
+	// asReplica is the share of the hottest key in its reads as a replica, while its shard had the key's slot.
 	asReplica float64
 }
 
@@ -309,17 +310,9 @@ func (m *Run) findHottest() hottest {
 			}
 		}
 	}
-	// Sum by node and key: a node may have had a slot several times.
-	had := make(map[[2]uint32]hotKey, len(m.tenures))
+	had := make(tenureTotals, len(m.tenures))
 	for _, t := range m.tenures {
-		is := [2]uint32{uint32(t.Node), uint32(t.Key)}
-		sum := had[is]
-		sum.commands, sum.among = sum.commands+t.OfKey, sum.among+t.OfNode
-		had[is] = sum
-		hot := &h.onNode[t.Node]
-		if hot.add(t.Key, sum.commands); hot.key == t.Key {
-			hot.among = sum.among
-		}
+		had.add(h.onNode, t.Node, hotKey{key: t.Key, commands: t.OfKey, among: t.OfNode})
 	}
 	m.addReplicaReads(h.onNode)
 	return h
@@ -328,36 +321,67 @@ func (m *Run) findHottest() hottest {
 // addReplicaReads finds the hottest key of each node that has served reads as a replica. They are counted for the
 // replicas of a shard together, and each has its part.
 func (m *Run) addReplicaReads(onNode []hotKey) {
-	reads := m.cl.Meter.ReplicaReads
-	if reads == nil {
+	if m.cl.Meter.ReplicaReads == nil {
 		return
 	}
-	hot, all := make([]hotKey, len(onNode)), make([]uint64, len(onNode)) // by the primary of the shard
-	for key, n := range reads.Used() {
-		if owner := m.owners.last[m.cl.Keys.SlotOf(key)]; owner != slots.None {
-			hot[owner].add(key, n)
-		}
-	}
-	shards := make([]slots.Owner, len(onNode))
+	shards, all := make([]slots.Owner, len(onNode)), make([]uint64, len(onNode)) // all: by the primary of the shard
 	for i := range shards {
 		if shards[i] = m.shardOf(i); shards[i] != slots.None {
 			all[shards[i]] += m.usage(i).AsReplica
 		}
 	}
+	hot := m.hottestReads(shards)
 	for i, of := range shards {
 		if of == slots.None || m.usage(i).AsReplica == 0 {
 			continue
 		}
-		h, key := &onNode[i], hot[of].key
-		commands := uint64(ratio(float64(m.usage(i).AsReplica), float64(all[of])) * float64(hot[of].commands))
+		h, key, among := &onNode[i], hot[of].key, cmp.Or(hot[of].among, all[of])
+		part := ratio(float64(m.usage(i).AsReplica), float64(all[of]))
+		commands := uint64(part * float64(hot[of].commands))
 		if h.key == key && h.among > 0 {
-			h.commands, h.among = h.commands+commands, h.among+m.usage(i).AsReplica
+			h.commands, h.among = h.commands+commands, h.among+uint64(part*float64(among))
 		} else {
 			h.add(key, commands)
 		}
-		if m.owners.primary[i] && all[of] >= fewCommands {
-			h.asReplica = ratio(float64(hot[of].commands), float64(all[of]))
+		if among >= fewCommands {
+			h.asReplica = ratio(float64(hot[of].commands), float64(among))
 		}
+	}
+}
+
+// hottestReads returns the key that the replicas of each shard read most while the shard had its slot, by the last
+// primary of the shard. shards has that primary for each node.
+func (m *Run) hottestReads(shards []slots.Owner) []hotKey {
+	hot := make([]hotKey, len(shards))
+	if m.tenures == nil {
+		for key, n := range m.cl.Meter.ReplicaReads.Used() {
+			if owner := m.owners.last[m.cl.Keys.SlotOf(key)]; owner != slots.None {
+				hot[owner].add(key, n)
+			}
+		}
+		return hot
+	}
+	had := tenureTotals{}
+	for _, t := range m.tenures {
+		if reads := t.Replicas; reads.OfKey > 0 && t.Node != slots.None && shards[t.Node] != slots.None {
+			had.add(hot, shards[t.Node], hotKey{key: reads.Key, commands: reads.OfKey, among: reads.All})
+		}
+	}
+	return hot
+}
+
+// TenureTotals add up tenures by node and key: a node may have had a slot several times.
+type tenureTotals map[[2]uint32]hotKey
+
+// add adds a tenure, and updates the hottest key of its node.
+func (s tenureTotals) add(onNode []hotKey, node slots.Owner, more hotKey) {
+	is := [2]uint32{uint32(node), uint32(more.key)}
+	sum := s[is]
+	sum.commands, sum.among = sum.commands+more.commands, sum.among+more.among
+	s[is] = sum
+	hot := &onNode[node]
+	if hot.add(more.key, sum.commands); hot.key == more.key {
+		hot.among = sum.among
 	}
 }
 
