@@ -10,17 +10,29 @@ import (
 // A hashTable is the main dictionary of a node that has one for all its keys (dict.c, until Redis 7.2). It doubles with
 // the first key that has no bucket of its own. Then there are two tables, until all buckets have been moved: one by
 // each command on a key, and some by serverCron (dictExpand, _dictRehashStep, incrementallyRehash).
+// If memory has a limit it shrinks, too.
 type hashTable struct {
 	buckets int // 0 as long as nobody has counted the keys
 	keys    int // if memory has no limit; else usedMemory counts them
 	old     int // buckets of the old table that have not been moved
+	before  int // buckets of the old table
 }
 
 // grow makes room for so many keys.
 func (t *hashTable) grow(keys int) {
 	if keys > t.buckets {
 		t.buckets = 1 << bits.Len(uint(max(keys, 4)-1))
-		t.old = t.buckets / 2
+		t.old, t.before = t.buckets/2, t.buckets/2
+	}
+}
+
+// shrink begins to move the keys into a table that just fits them, if they fill less than a tenth (htNeedsResize,
+// dictResize). A step passes ten empty buckets.
+func (t *hashTable) shrink(keys int) {
+	const fill, smallest = 10, 4
+	if t.old == 0 && t.buckets > smallest && keys*fill < t.buckets {
+		t.old, t.before = 1+t.buckets/fill, t.buckets
+		t.buckets = 1 << bits.Len(uint(max(keys, smallest)-1))
 	}
 }
 
@@ -77,7 +89,7 @@ func (db *DB) TableBytes() int64 {
 	t := &db.table
 	buckets := max(0, t.buckets-db.used.all.Len()) // a replica may not have got the last keys yet
 	if t.old > 0 {
-		buckets += t.buckets / 2
+		buckets += t.before
 	}
 	return int64(buckets) * bucketBytes
 }
@@ -91,9 +103,13 @@ func (db *DB) RehashStep() time.Duration {
 	return db.Costs.Rehash
 }
 
-// Rehash moves buckets for a millisecond, if the table has grown, and returns how long that took.
+// Rehash moves buckets for a millisecond, if the table has grown or shrinks, and returns how long that took
+// (databasesCron).
 func (db *DB) Rehash() time.Duration {
 	const bucketsInTime = 7000
+	if db.used != nil {
+		db.table.shrink(db.used.all.Len())
+	}
 	moved := min(db.table.old, bucketsInTime)
 	db.table.old -= moved
 	return time.Millisecond * time.Duration(moved) / bucketsInTime

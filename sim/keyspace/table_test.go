@@ -43,6 +43,37 @@ func TestReplicaRehashesItsOwnTable(t *testing.T) {
 	}
 }
 
+// A table gives its memory back once less than a tenth of it is used. Until all is moved there are two.
+func TestTableShrinks(t *testing.T) {
+	const keys = 1 << 17
+	k, _, _, _ := even(keys)
+	k.OneTable, k.Memory.Maxmemory = true, 1<<30
+	db := New(k, 0, 0)
+	for key := range wire.Key(keys) {
+		db.Restore(0, key)
+	}
+	left := keys
+	for _, step := range []struct{ keys, during, after int }{
+		{keys/10 + 1, 0, keys},
+		{keys / 10, keys + keys/8, keys / 8},
+	} {
+		for db.Rehash() > 0 {
+		}
+		for ; left > step.keys; left-- {
+			db.Delete(wire.Key(left - 1))
+		}
+		buckets := func() int { return int(db.TableBytes()/bucketBytes) + left }
+		if db.Rehash() > 0 && buckets() != step.during {
+			t.Errorf("%d keys: %d buckets while they are moved", left, buckets())
+		}
+		for db.Rehash() > 0 {
+		}
+		if buckets() != step.after {
+			t.Errorf("%d keys: %d buckets", left, buckets())
+		}
+	}
+}
+
 // A slot takes memory from its first key until its last one is gone.
 func TestMemoryOfSlots(t *testing.T) {
 	k, _, _, _ := even(4)
