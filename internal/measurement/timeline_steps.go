@@ -142,9 +142,10 @@ func commonOf(e wire.Event) wire.Event {
 		wire.EventElectionWon, wire.EventBecamePrimary, wire.EventFullResync, wire.EventPartialResync,
 		wire.EventAtomicStarted, wire.EventAtomicSnapshot, wire.EventAtomicStreaming, wire.EventAtomicPaused,
 		wire.EventAtomicDone, wire.EventAtomicFailed,
-		wire.EventMigrationStarted, wire.EventMigrationDone, wire.EventMigrationFailed,
 		wire.EventSynced, wire.EventEpochCollision, wire.EventWriteLost, wire.EventKeysDropped:
 		key.Node, key.A = e.Node, e.A
+	case wire.EventMigrationStarted, wire.EventMigrationDone, wire.EventMigrationFailed:
+		key.A, key.B, key.C = e.A, e.B, e.C // the text names the scenario's event
 	case wire.EventRefused:
 		key.A, key.B = e.A, e.B
 	case wire.EventNewEpoch, wire.EventVoteForLeader, wire.EventSwitchPrimary:

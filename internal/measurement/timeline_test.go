@@ -127,6 +127,19 @@ func TestCrowds(t *testing.T) {
 	}
 }
 
+// Two events that each move a slot are not one that does so twice.
+func TestMigrationsOfTwoEvents(t *testing.T) {
+	got := played(
+		happened(1, wire.EventMigrationStarted, none, none, 1, 0),
+		happened(1.1, wire.EventMigrationDone, none, none, 1, 5, 0),
+		happened(2, wire.EventMigrationStarted, none, none, 1, 1),
+		happened(2.1, wire.EventMigrationDone, none, none, 1, 5, 1),
+	).Timeline()
+	if len(got) != 4 || !strings.HasPrefix(got[2].Text, "late ") || !strings.HasPrefix(got[3].Text, "late ") {
+		t.Errorf("got %+v", got)
+	}
+}
+
 // Every kind of the timeline has words, and those of Redis name the node.
 func TestWords(t *testing.T) {
 	seen := map[string]wire.EventKind{}
