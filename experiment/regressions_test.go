@@ -88,6 +88,27 @@ rate  = "900k/s"
 	}
 }
 
+// Without a process there is no fullest primary, and without a message no mean size.
+func TestFiguresOfADeadCluster(t *testing.T) {
+	r := run(t, parse(t, `
+title    = "x"
+duration = "1s"
+node     = { maxmemory = "1GB" }
+event.k  = { at = "0s", do = "kill", node = "all" }
+[workload.w]
+kind = "counter"
+key  = "c"
+rate = "10/s"
+[thresholds]
+"*" = ["bus.message_bytes < 1MB", "memory.max < 1MB"]
+`), Options{})
+	for _, threshold := range r.Thresholds {
+		if threshold.Verdict != result.Inconclusive {
+			t.Errorf("%s: %v", threshold.Expr, threshold.Verdict)
+		}
+	}
+}
+
 // The bytes of operations that time out are not those of the few that succeed.
 func TestBytesOfOperationsThatFail(t *testing.T) {
 	r := run(t, parse(t, `

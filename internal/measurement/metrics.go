@@ -321,7 +321,8 @@ var table = []Metric{
 	{Name: "bus.messages", Unit: PerSecond, Selectors: ofNode,
 		Meaning: "cluster bus messages per second that a node sends",
 		of:      func(q *query) float64 { return mean(q.selected(q.busMessages)) / q.duration() }},
-	{Name: "bus.message_bytes", Unit: Bytes, Meaning: "mean size of a cluster bus message",
+	{Name: "bus.message_bytes", over: func(q *query) float64 { return sum(q.nodes(q.busMessages)) },
+		Unit: Bytes, Meaning: "mean size of a cluster bus message",
 		of: func(q *query) float64 { return ratio(sum(q.nodes(q.busBytes)), sum(q.nodes(q.busMessages))) }},
 	{Name: "bus.queue.max", Unit: Bytes, Selectors: ofNode, Meaning: "largest send buffer of a cluster bus link",
 		of: func(q *query) float64 {
