@@ -24,7 +24,7 @@ func costs(s, ref *result.Strategy) []result.Extra {
 	all = append(all, commands(s, ref)...)
 	lost := slices.ContainsFunc(ref.MisplacedKeys,
 		func(k result.MisplacedKeys) bool { return k.Where == result.Missing })
-	if ref.Cost.StoredKeys > 0 && !lost { // to keep keys is no cost
+	if ref.Cost.StoredKeys > 0 && !lost && ref.Cost.Evicted == 0 { // to keep keys is no cost
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
 	if was := memory(ref); was > 0 && !alike(s, ref, "node.maxmemory", "") {

@@ -121,6 +121,14 @@ func TestFault(t *testing.T) {
 	if b := examine(&s, nil).Bottleneck; b.Node != "primary 0" || b.Others != 1 {
 		t.Errorf("two primaries that died are %+v", b)
 	}
+	s.Findings = append(s.Findings, result.Finding{Rule: "too-few-replicas", Subject: "replica 0.0"})
+	if b := examine(&s, nil).Bottleneck; b.Node != "primary 0" {
+		t.Errorf("connections fail due to %+v", b)
+	}
+	s.Errors.Kinds["TIMEOUT"] = 20
+	if b := examine(&s, nil).Bottleneck; b.Node != "replica 0.0" {
+		t.Errorf("writes that wait for replicas time out due to %+v", b)
+	}
 	s.Errors.Kinds["CROSSSLOT"] = 90
 	if b := examine(&s, nil).Bottleneck; b.Kind != result.ByNode {
 		t.Errorf("errors of clients are due to %+v", b)
@@ -166,6 +174,13 @@ func TestCosts(t *testing.T) {
 		if got := fmt.Sprint(costs(&s, &reference)); got != tt.want {
 			t.Errorf("%s: %s, want %s", tt.name, got, tt.want)
 		}
+	}
+}
+
+func TestKeysThatFitAreNoCost(t *testing.T) {
+	full, roomy := result.Cost{StoredKeys: 100, Evicted: 5}, result.Cost{StoredKeys: 140}
+	if all := costs(&result.Strategy{Cost: roomy}, &result.Strategy{Cost: full}); len(all) > 0 {
+		t.Errorf("a node that evicts no keys costs %v", all)
 	}
 }
 

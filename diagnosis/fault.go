@@ -16,6 +16,7 @@ var causes = []struct {
 	{"resync-loop", result.ByFault},
 	{"cluster-down", result.ByFault},
 	{"empty-restart", result.ByFault},
+	{"too-few-replicas", result.ByFault},
 	{"false-failover", result.ByFault},
 	{"failover", result.ByFault},
 	{"maxclients", result.ByFault},
@@ -47,9 +48,10 @@ func fault(s *result.Strategy, resource result.Bottleneck) (result.Bottleneck, b
 		}
 		return first, others, len(subjects) > 0
 	}
-	only := map[string]string{"out-of-memory": "OOM", "maxclients": "CONNECTION"} // the error that a rule explains
+	only := map[string][]string{"out-of-memory": {"OOM"}, "maxclients": {"CONNECTION"}, // the errors that a rule explains
+		"too-few-replicas": {"TIMEOUT", "UNANSWERED"}}
 	for _, c := range causes {
-		if f, others, ok := find(c.rule); ok && (only[c.rule] == "" || mostlyFor(s, only[c.rule])) {
+		if f, others, ok := find(c.rule); ok && (only[c.rule] == nil || mostlyFor(s, only[c.rule]...)) {
 			return result.Bottleneck{Kind: c.kind, Node: f.Subject, Others: others, Slot: -1, Text: f.Text}, true
 		}
 	}

@@ -35,6 +35,8 @@ kind = "keys"
 		{"node-above-3x-mean", "", dies + even + "rate = \"2k/s\"\nmix = { get = 1 }"},
 		{"node-above-3x-mean", "primary 1", dies + even + "rate = \"2k/s\"\npopularity = \"hot-key(0.9)\"\n" +
 			"mix = { set = 1 }\n[workload.v]\nkind = \"keys\"\nrate = \"4k/s\"\nmix = { get = 1 }\n" + even},
+		{"too-few-replicas", "replica 0.0", dies + even + "rate = \"200/s\"\nmix = { set = 1 }\nwait_replicas = 1"},
+		{"too-few-replicas", "", dies + even + "rate = \"200/s\"\nmix = { set = 1 }"},
 		{"cpu-above-80-idle-peers", "primary 3", quiet + "keys = [\"item:8\"]\nworkers = 100"},
 		{"cpu-above-80-idle-peers", "", quiet + even + "workers = 2000"}, // all are busy
 		{"hot-slot", "slot 8914", quiet + "keys = [\"item:8\"]\nworkers = 100"},

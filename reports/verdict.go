@@ -384,6 +384,8 @@ func reason(s, ref *result.Strategy) string {
 		d.Outcome == result.Similar && slices.Contains(blocking, d.Bottleneck.Kind) &&
 			d.Bottleneck.Kind != ref.Diagnosis.Bottleneck.Kind:
 		return limitedBy(s, ref)
+	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits) && d.Outcome == result.Worse:
+		return "P99 " + latency(s.Latency.P99.Mean) + ", and still misses " + limits(s)
 	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits):
 		return "still misses " + limits(s)
 	case d.Has(result.MissesLimits):

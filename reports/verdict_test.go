@@ -180,3 +180,14 @@ func TestNeverInJUnit(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+// A strategy is worse for its latency, not for a limit that its reference misses too.
+func TestWorseBesideALimit(t *testing.T) {
+	var ref result.Strategy
+	ref.Diagnosis = result.Diagnosis{Problems: []result.Problem{result.MissesLimits}, Missed: []string{"memory.max < 1MB"}}
+	s := ref
+	s.Diagnosis.Outcome, s.Latency.P99 = result.Worse, result.One(950)
+	if got, want := reason(&s, &ref), "P99 950 µs, and still misses memory.max < 1MB"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -79,6 +79,10 @@ func (s *Settings) notes() (notes []string) {
 			note("workload."+w.Name+".buffer_every", "the interval is longer than the run, so no sum is sent by it")
 		}
 	}
+	if n := &s.Node; s.Cluster.Members() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
+		notes = append(notes, fmt.Sprintf("node: appendonly, save and io_threads are settings of Redis, which %s lacks. Each of "+
+			"its threads acts as Redis would", s.Cluster.Kind))
+	}
 	if c := &s.Client.Cache; c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
 		note("client.cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)
 	}

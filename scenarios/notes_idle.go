@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/schema"
 	"hotslot/sim/client"
+	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/wire"
 )
@@ -34,6 +35,28 @@ func (s *Scenario) idle() (notes []string) {
 		{"cluster.link_sendbuf_limit", `cluster.version = "redis-7.2" or later: until then the kernel takes all`,
 			func(s *Settings) bool { return s.Cluster.LinkSendbufLimit != usual.Cluster.LinkSendbufLimit },
 			func(s *Settings) bool { r, _, _ := gossip.Version(s.Cluster.Version); return r.LimitsLinkWrites }},
+		{"cluster.allow_pubsubshard_when_down", `cluster.version = "redis-7.0" or later`,
+			func(s *Settings) bool { return !s.Cluster.AllowPubsubshardWhenDown },
+			func(s *Settings) bool { return !s.Cluster.before("redis-7.0") }},
+		{"cluster.version", "Redis or Valkey in cluster.kind",
+			func(s *Settings) bool { return s.Cluster.Version != usual.Cluster.Version },
+			func(s *Settings) bool { return s.Cluster.Members() == 0 }},
+		{"node.io_threads_do_reads", "node.io_threads = 2 or more",
+			func(s *Settings) bool { return s.Node.IOThreadsDoReads },
+			func(s *Settings) bool { return s.Node.IOThreads > 1 }},
+		{"node.lfu_log_factor", "an LFU policy in node.maxmemory_policy",
+			func(s *Settings) bool { return s.Node.LFULogFactor != usual.Node.LFULogFactor }, usesLFU},
+		{"node.lfu_decay_time", "an LFU policy in node.maxmemory_policy",
+			func(s *Settings) bool { return s.Node.LFUDecayTime != usual.Node.LFUDecayTime }, usesLFU},
+		{"client.cache.tracking_table_max_keys", `client.cache.invalidate = "tracking"`,
+			func(s *Settings) bool { return s.Client.Cache.TrackingKeysMax != usual.Client.Cache.TrackingKeysMax },
+			func(s *Settings) bool { return s.Client.Cache.Tracks() }},
+		{"node.slot_migration_max_failover_repl_bytes", `an event with tool = "atomic"`,
+			func(s *Settings) bool { return s.Node.SlotMaxFailoverRepl != usual.Node.SlotMaxFailoverRepl }, migratesAtomically},
+		{"node.cluster_slot_migration_handoff_max_lag_bytes", `an event with tool = "atomic"`,
+			func(s *Settings) bool { return s.Node.SlotHandoffMaxLag != usual.Node.SlotHandoffMaxLag }, migratesAtomically},
+		{"node.cluster_slot_migration_write_pause_timeout", `an event with tool = "atomic"`,
+			func(s *Settings) bool { return s.Node.SlotPauseTimeout != usual.Node.SlotPauseTimeout }, migratesAtomically},
 		{"cluster.sentinels", `cluster.kind = "sentinel"`,
 			func(s *Settings) bool { return s.Cluster.Sentinels != usual.Cluster.Sentinels },
 			func(s *Settings) bool { return s.Cluster.Kind == KindSentinel }},
@@ -57,6 +80,17 @@ func (s *Scenario) idle() (notes []string) {
 		}
 	}
 	return notes
+}
+
+// usesLFU reports whether nodes count how often keys are used, at any time.
+func usesLFU(s *Settings) bool {
+	return strings.HasSuffix(s.Node.MaxmemoryPolicy, "-lfu") ||
+		slices.ContainsFunc(s.Events, func(e fault.Event) bool { return strings.HasSuffix(e.Policy, "-lfu") })
+}
+
+// migratesAtomically reports whether an event uses atomic slot migration.
+func migratesAtomically(s *Settings) bool {
+	return slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Tool.Atomic })
 }
 
 // mayGet reports whether a workload may send GET, the only command whose replies are cached. Workloads that do not

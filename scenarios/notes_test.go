@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 )
 
@@ -87,6 +88,13 @@ func TestSettingsWithoutEffect(t *testing.T) {
 		{"cluster.sentinels = 5", "cluster.kind = \"sentinel\""},
 		{"node.prefetch_batch_max_size = 0", "node.costs.memory = \"470ns\""},
 		{"node.maxmemory_policy = \"allkeys-lru\"", "node.maxmemory = \"1GB\""},
+		{"cluster = { version = \"redis-6.2\", allow_pubsubshard_when_down = false }", "cluster.version = \"redis-7.0\""},
+		{"cluster = { kind = \"ignite\", version = \"valkey-9\" }", "cluster.kind = \"cluster\""},
+		{"node.io_threads_do_reads = true", "node.io_threads = 4"},
+		{"node.lfu_log_factor = 3", "node.maxmemory_policy = \"allkeys-lfu\""},
+		{"node.lfu_decay_time = 3", "node.maxmemory_policy = \"allkeys-lfu\""},
+		{"node.cluster_slot_migration_write_pause_timeout = \"1s\"",
+			"cluster.version = \"redis-8.4\"\nevent.e = { at = \"1s\", do = \"drain\", node = \"primary 0\", tool = \"atomic\" }"},
 	} {
 		const workload = "\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n[strategy.as-it-is]\n"
 		if notes := parse(t, test.setting+workload).Notes(); len(notes) != 1 {
@@ -128,5 +136,13 @@ func TestCacheWithoutGet(t *testing.T) {
 		if err != nil || len(s.Notes()) != notes {
 			t.Errorf("%s: want %d notes: %v", text, notes, err)
 		}
+	}
+}
+
+func TestSettingsOfRedisInAGrid(t *testing.T) {
+	const file = "node.appendonly = true\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n" +
+		"[strategy.redis]\n[strategy.grid]\ncluster.kind = \"hazelcast\""
+	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "would (under grid)") {
+		t.Errorf("%q", notes)
 	}
 }

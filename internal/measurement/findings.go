@@ -28,7 +28,7 @@ func (m *Run) findings() []result.Finding {
 	}
 	return slices.Concat(m.failoverFindings(), m.emptyRestart(), m.longCycles(),
 		m.unfinished(), m.skippedEvents(), m.refusedCommands(), found,
-		m.connectionStorm(), m.refusedClients(), m.missingKeys(),
+		m.connectionStorm(), m.refusedClients(), m.tooFewReplicas(), m.missingKeys(),
 		m.fullSlots(), m.bigKeys(), m.fanOut(), m.fullMemory(), m.samplerFindings())
 }
 
@@ -157,6 +157,7 @@ func Rules() []Rule {
 		{"evicts-keys", "a node evicted keys"},
 		{"out-of-memory", "a node refused writes because its memory was full"},
 		{"slow-readers", "a node disconnected clients that did not read their replies"},
+		{"too-few-replicas", "at the end of the run a primary has fewer replicas than its writes wait for (WAIT)"},
 		{"failover", "a replica replaced a primary that was down"},
 		{"false-failover", "a replica replaced a primary that was alive"},
 		{"manual-failover", "a manual failover"},

@@ -4,10 +4,12 @@ import (
 	"slices"
 	"time"
 
+	"hotslot/internal/text"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/metrics"
 	"hotslot/sim/node"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -39,6 +41,28 @@ func (m *Run) connectionStorm() []result.Finding {
 	return []result.Finding{finding("connection-storm", "clients", most,
 		"clients open up to %.0f connections a second; a node accepts %.0f at most",
 		most, 1/each.Seconds())}
+}
+
+// tooFewReplicas finds a primary that serves when the run ends, and has fewer running replicas than writes wait for.
+func (m *Run) tooFewReplicas() []result.Finding {
+	wanted := 0
+	for _, d := range m.cl.Config.Demands {
+		wanted = max(wanted, int(d.Acks))
+	}
+	replicas := map[slots.Owner]int{} // by primary; looked up, never walked
+	for i, n := range m.cl.Nodes {
+		if n.Up() && int(n.PrimaryOf()) != i {
+			replicas[n.PrimaryOf()]++
+		}
+	}
+	for i, n := range m.cl.Nodes {
+		if has := replicas[slots.Owner(i)]; has < wanted && n.Serving() && m.usage(i).Commands > 0 && m.slotsOf(i) > 0 {
+			who := m.cl.NodeName(i)
+			return []result.Finding{finding("too-few-replicas", who, float64(has),
+				"writes wait for %s (WAIT), and %s has %d when the run ends", text.Plural(float64(wanted), "replica"), who, has)}
+		}
+	}
+	return nil
 }
 
 // refusedClients finds nodes that have refused connections.
