@@ -251,6 +251,18 @@ func TestZones(t *testing.T) {
 	r.check(t, "node 0: 1 at 10µs", "node 1: 4 at 10µs", "node 1: 2 at 1ms", "node 0: 3 at 2ms")
 }
 
+func TestBytesAfterTheRun(t *testing.T) {
+	far := sim.Constant(time.Millisecond)
+	r := newRig(Config{Zones: [][]sim.Distribution{{far, far}, {far, far}}})
+	r.Place([]uint8{0, 1}, []uint8{0, 1})
+	r.Measure(0, ms)
+	r.request(0, 1, 0, 1)
+	within := r.BetweenZones
+	if r.request(ms, 1, 0, 2); within == 0 || r.BetweenZones != within {
+		t.Errorf("%d bytes have left the zone in the run, and %d count", within, r.BetweenZones)
+	}
+}
+
 // The two ends' kernels take ten megabytes that are not read; the writer is told when half of them are.
 func TestSocketTakesSoMuch(t *testing.T) {
 	r := lookahead()

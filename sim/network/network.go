@@ -54,8 +54,10 @@ type Network struct {
 	// the replication stream.
 	Silence sim.Time
 
-	// BetweenZones is how many bytes have left a zone so far.
+	// BetweenZones is how many bytes have left a zone so far. A node may compute beyond the end of the run, so those
+	// that leave later do not count.
 	BetweenZones int64
+	end          sim.Time
 
 	nics     []*nic // by host: nodes, then client processes
 	nodes    int
@@ -112,7 +114,7 @@ func (c *Config) Least() time.Duration {
 // are one actor, client. Requests come from other hosts too: see Tool and Peer.
 func New(sched *sim.Scheduler[wire.Message], c Config, seed uint64, nodes, processes int) *Network {
 	n := &Network{
-		sched: sched, latency: c.OneWay.Quantiles(), nodes: nodes,
+		sched: sched, end: sim.Never, latency: c.OneWay.Quantiles(), nodes: nodes,
 		unlimited: c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
 		nics:      make([]*nic, nodes+processes+1), conns: make([][]conn, nodes),
 		Clients: Clients{of: make([]int, nodes), shared: make([]map[uint32]bool, nodes), refused: make([]uint64, nodes)},
@@ -360,8 +362,10 @@ func (n *Network) RoundTrip(from, to sim.ActorID, id wire.OpID) time.Duration {
 	return there + back
 }
 
-// Measure says between which instants it is measured how busy cards are. It is the whole run if nothing is said.
+// Measure says between which instants it is measured how busy cards are, and until when bytes between zones
+// count. It is the whole run if nothing is said.
 func (n *Network) Measure(from, to sim.Time) {
+	n.end = to
 	for i := range n.nodes {
 		n.nics[i].measured = span{from, to}
 	}
@@ -407,7 +411,7 @@ func (n *Network) travel(depart sim.Time, from, to int, latency time.Duration, b
 	if n.disturbed {
 		latency += n.delay(from, to)
 	}
-	if n.apart && n.zone[from] != n.zone[to] {
+	if n.apart && n.zone[from] != n.zone[to] && depart < n.end {
 		n.BetweenZones += bytes
 	}
 	if n.unlimited {
