@@ -24,10 +24,11 @@ func (c *Checker) Places() (p Places) {
 	}
 	var safe slots.Set // as a rule, nearly all
 	for _, n := range c.Nodes {
+		if !n.Up() {
+			continue
+		}
 		for r := range n.DB().Untouched().Ranges {
-			if n.Up() {
-				safe.Put(r, true)
-			}
+			safe.Put(r, true)
 		}
 	}
 	var holders []int

@@ -91,13 +91,11 @@ func (b *bus) drawEntries(wanted, fresh int) {
 	}
 	b.rehash()
 	drawn, roster := b.drawn, b.roster
-	all, well := len(roster) == len(b.flags), len(b.unlinked)+len(b.pfail)+len(b.handshakes) == 0
-	try := 0
-	if well = well && (!b.env.PFAILBias || b.failedCount == 0); well && b.env.PFAILBias {
-		try = max(0, biasedTries(tries)) // which find nobody
-	}
-	draw := uint64(0)
-	if try&1 != 0 {
+	all := len(roster) == len(b.flags)
+	well := len(b.unlinked)+len(b.pfail)+len(b.handshakes) == 0 && (!b.env.PFAILBias || b.failedCount == 0)
+	try, draw := 0, uint64(0)
+	if well && b.env.PFAILBias {
+		try = max(0, biasedTries(tries)) // which would find nobody
 		draw = b.draws.sections.At(draws + uint64(try/2))
 	}
 	for ; try < tries && fresh > 0 && wanted > 0; try++ {
