@@ -8,7 +8,7 @@
 //	output.go       writing replies, and what does not fit into one write
 //	process.go      the life of the process: start, shutdown, kill, pause
 //
-// The same again, for speed. All results are as without these files:
+// The same again, for speed. Results are as without these files, but for the order of what happens in one nanosecond:
 //
 //	batch.go        many plain commands at a time
 //	fastpath.go     cycles with nothing else, several at a time
