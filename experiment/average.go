@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"hotslot/internal/measurement"
-	"hotslot/internal/stable"
 	"hotslot/result"
 )
 
@@ -193,7 +192,7 @@ func averageNode(n *result.Node, i int, samples []*sample) {
 		}
 	}
 	n.KeyShare = newMean(shares).Mean
-	stable.Sort(n.Calls, func(x, y result.Call) int {
+	slices.SortStableFunc(n.Calls, func(x, y result.Call) int {
 		return cmp.Or(cmp.Compare(y.CPU, x.CPU), cmp.Compare(x.Command, y.Command))
 	})
 }

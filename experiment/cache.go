@@ -11,10 +11,10 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"sync/atomic"
 
-	"hotslot/internal/stable"
 	"hotslot/workloads"
 )
 
@@ -65,7 +65,7 @@ func write(w io.Writer, v reflect.Value) {
 		}
 	case reflect.Map:
 		keys := v.MapKeys()
-		stable.Sort(keys, func(a, b reflect.Value) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
+		slices.SortStableFunc(keys, func(a, b reflect.Value) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 		for _, key := range keys {
 			write(w, key)
 			write(w, v.MapIndex(key))

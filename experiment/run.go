@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"hotslot/internal/measurement"
-	"hotslot/internal/stable"
 	"hotslot/result"
 	"hotslot/scenarios"
 	"hotslot/sim"
@@ -53,7 +52,7 @@ func newPlan(s scenarios.Strategy, wanted []measurement.Quantity, cache *workloa
 	// The order of the file decides nothing.
 	byName := func(x, y scenarios.Workload) int { return strings.Compare(x.Name, y.Name) }
 	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
-	stable.Sort(s.Settings.Workloads, byName)
+	slices.SortStableFunc(s.Settings.Workloads, byName)
 	p := &plan{strategy: s, wanted: wanted,
 		keys: keyspace.Dataset{SlotKeys: make([]int, slots.Count), SlotBytes: make([]int64, slots.Count)}}
 	p.keys.Names = p.keyName
@@ -142,7 +141,7 @@ func inOrder(all []result.Workload, s *scenarios.Settings) {
 	place := func(w result.Workload) int {
 		return slices.IndexFunc(s.Workloads, func(o scenarios.Workload) bool { return o.Name == w.Name })
 	}
-	stable.SortBy(all, place)
+	slices.SortStableFunc(all, func(a, b result.Workload) int { return cmp.Compare(place(a), place(b)) })
 }
 
 // smallIntegers returns for each key 1 more than its value if that is a small integer; nil if no value is.

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/stable"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -166,7 +165,7 @@ func shownStrategies(r *result.Result, all bool) []*result.Strategy {
 		return 2
 	}
 	order := slices.Clone(shown)
-	stable.SortBy(order, rank)
+	slices.SortStableFunc(order, func(a, b *result.Strategy) int { return cmp.Compare(rank(a), rank(b)) })
 	keep := order[:rowsMost-1]
 	return slices.DeleteFunc(shown, func(s *result.Strategy) bool { return !slices.Contains(keep, s) })
 }

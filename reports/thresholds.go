@@ -1,11 +1,11 @@
 package reports
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"hotslot/internal/stable"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -97,7 +97,9 @@ func verdicts(r *result.Result) map[result.Verdict]int {
 func byUrgency(thresholds []result.Threshold) []result.Threshold {
 	order := []result.Verdict{result.Fail, result.Inconclusive, result.Pass}
 	thresholds = slices.Clone(thresholds)
-	stable.SortBy(thresholds, func(t result.Threshold) int { return slices.Index(order, t.Verdict) })
+	slices.SortStableFunc(thresholds, func(a, b result.Threshold) int {
+		return cmp.Compare(slices.Index(order, a.Verdict), slices.Index(order, b.Verdict))
+	})
 	return thresholds
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/stable"
 	"hotslot/internal/text"
 	"hotslot/result"
 )
@@ -244,7 +243,7 @@ func works(group []*result.Strategy) (lines []line) {
 	if len(all) == 0 {
 		return nil
 	}
-	stable.Sort(all, func(a, b *result.Strategy) int { return a.Diagnosis.Rank - b.Diagnosis.Rank })
+	slices.SortStableFunc(all, func(a, b *result.Strategy) int { return a.Diagnosis.Rank - b.Diagnosis.Rank })
 	first := all[0]
 	said := served(first)
 	if n := busiestNode(first); n.Utilization >= worthTelling {
@@ -401,7 +400,7 @@ func errorKinds(e result.Errors) (kinds []string) {
 			kinds = append(kinds, kind)
 		}
 	}
-	stable.Sort(kinds, func(a, b string) int {
+	slices.SortStableFunc(kinds, func(a, b string) int {
 		return cmp.Or(cmp.Compare(e.Kinds[b], e.Kinds[a]), cmp.Compare(a, b))
 	})
 	return kinds

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"hotslot/internal/stable"
 )
 
 // An Error is a mistake in a scenario.
@@ -52,7 +50,7 @@ func (e Errors) orNil() error {
 	if sorted == nil {
 		return nil
 	}
-	stable.Sort(sorted, func(a, b Error) int {
+	slices.SortStableFunc(sorted, func(a, b Error) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
 	})
 	return sorted

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,8 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/BurntSushi/toml"
-
-	"hotslot/internal/stable"
 )
 
 // A value is one value of a scenario file and its place. It keeps both through all patches, so that an error names the
@@ -184,7 +183,9 @@ func (r *tomlReader) value(path string, offset int, raw any) *value {
 // table returns a table with its keys in the order of the file.
 func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
 	keys := slices.Sorted(maps.Keys(raw))
-	stable.SortBy(keys, func(key string) int { return r.index.offsets[joinPath(path, key)] })
+	slices.SortStableFunc(keys, func(a, b string) int {
+		return cmp.Compare(r.index.offsets[joinPath(path, a)], r.index.offsets[joinPath(path, b)])
+	})
 	t := newTable()
 	for _, key := range keys {
 		v := r.value(joinPath(path, key), offset, raw[key])

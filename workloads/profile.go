@@ -7,7 +7,6 @@ import (
 	"sort"
 	"time"
 
-	"hotslot/internal/stable"
 	"hotslot/sim"
 )
 
@@ -59,7 +58,7 @@ func gap(ratePerSecond, mean float64) uint64 {
 // rate that it finds, and a step that comes before its end cuts it short. The draw decides its length.
 func (s Spec) rates(draw uint64) []Step {
 	steps := append([]Step{{Rate: s.Rate}}, s.Steps...)
-	stable.Sort(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
+	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
 	if s.Ramp == nil {
 		return steps
 	}

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 
-	"hotslot/internal/stable"
 	"hotslot/sim/slots"
 )
 
@@ -67,7 +67,7 @@ func (m *Main) tags(template string, primaries, perPrimary int) error {
 	if err != nil {
 		return err
 	}
-	stable.Sort(tags, func(a, b slots.Found) int { return cmp.Compare(a.Owner, b.Owner) })
+	slices.SortStableFunc(tags, func(a, b slots.Found) int { return cmp.Compare(a.Owner, b.Owner) })
 	rows := [][]string{{"PRIMARY", "SLOT", "TAG"}}
 	for _, t := range tags {
 		rows = append(rows, []string{decimalOf(t.Owner), decimalOf(t.Slot), printable(t.Tag)})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"hotslot/internal/stable"
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/slots"
@@ -50,6 +49,6 @@ func (f *failover) outages() []checker.Outage {
 	if since != sim.Never {
 		outages = append(outages, checker.Outage{From: since, To: sim.Never})
 	}
-	stable.Sort(outages, func(a, b checker.Outage) int { return cmp.Compare(a.From, b.From) })
+	slices.SortStableFunc(outages, func(a, b checker.Outage) int { return cmp.Compare(a.From, b.From) })
 	return outages
 }

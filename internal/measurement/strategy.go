@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"hotslot/internal/stable"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/metrics"
@@ -303,6 +302,6 @@ func (m *Run) marks() []result.Mark {
 			marks = append(marks, result.Mark{Name: e.Kind.String(), Seconds: seconds(e.At)})
 		}
 	}
-	stable.SortBy(marks, func(m result.Mark) float64 { return m.Seconds })
+	slices.SortStableFunc(marks, func(a, b result.Mark) int { return cmp.Compare(a.Seconds, b.Seconds) })
 	return marks
 }

@@ -2,9 +2,9 @@ package checker
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
-	"hotslot/internal/stable"
 	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -160,7 +160,7 @@ func (c *Checker) resumeBlocked(end sim.Time) {
 			late = append(late, id)
 		}
 	}
-	stable.Sort(late, func(a, b int) int {
+	slices.SortStableFunc(late, func(a, b int) int {
 		return cmp.Compare(c.Nodes[a].ServesAgain(), c.Nodes[b].ServesAgain())
 	})
 	for _, id := range late {

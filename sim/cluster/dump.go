@@ -1,9 +1,9 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 
-	"hotslot/internal/stable"
 	"hotslot/sim"
 	"hotslot/sim/fault"
 )
@@ -49,7 +49,7 @@ func (cl *Cluster) dumpUntil(end sim.Time) {
 // inOrder returns dumps by their instants.
 func inOrder(dumps []Dump) []Dump {
 	dumps = slices.Clone(dumps)
-	stable.SortBy(dumps, func(d Dump) sim.Time { return d.At })
+	slices.SortStableFunc(dumps, func(a, b Dump) int { return cmp.Compare(a.At, b.At) })
 	return dumps
 }
 

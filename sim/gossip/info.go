@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/stable"
 	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -99,7 +98,7 @@ func (s *State) ClusterNodes() string {
 func (s *State) describeOpen() string {
 	var b strings.Builder
 	list := slices.Clone(s.openSlots)
-	stable.Sort(list, func(a, z wire.OpenSlot) int { return int(a.Slot) - int(z.Slot) })
+	slices.SortStableFunc(list, func(a, z wire.OpenSlot) int { return int(a.Slot) - int(z.Slot) })
 	for _, o := range list {
 		arrow := "->-"
 		if o.Importing {

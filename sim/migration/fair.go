@@ -2,8 +2,8 @@ package migration
 
 import (
 	"cmp"
+	"slices"
 
-	"hotslot/internal/stable"
 	"hotslot/sim/slots"
 )
 
@@ -31,7 +31,7 @@ func fairShares(parties []party) {
 		}
 	}
 	saves := func(i int) int { return min(1, max(0, parties[i].count-parties[i].due)) }
-	stable.Sort(order, func(a, b int) int {
+	slices.SortStableFunc(order, func(a, b int) int {
 		return cmp.Or(cmp.Compare(saves(b), saves(a)), cmp.Compare(fraction[b], fraction[a]))
 	})
 	for _, i := range order[:left] {

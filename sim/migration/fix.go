@@ -1,9 +1,9 @@
 package migration
 
 import (
+	"cmp"
 	"slices"
 
-	"hotslot/internal/stable"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -134,7 +134,9 @@ func (f *Fixer) nextPrimary() {
 			b.holders += min(n, 1)
 		}
 		if f.place++; f.place == len(f.uncovered) {
-			stable.SortBy(f.uncovered, func(u uncovered) int { return min(u.holders, 2) })
+			slices.SortStableFunc(f.uncovered, func(a, b uncovered) int {
+				return cmp.Compare(min(a.holders, 2), min(b.holders, 2))
+			})
 			f.place, f.stage = 0, covering
 			f.cover()
 		}

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/stable"
 	"hotslot/sim/slots"
 )
 
@@ -55,7 +54,7 @@ func Rebalance(l *Layout, r Rebalancing) (*Plan, error) {
 	if !r.Rules.round(parties) {
 		return &Plan{Outcome: Endless}, nil
 	}
-	stable.Sort(parties, func(a, b party) int { return cmp.Compare(a.balance, b.balance) })
+	slices.SortStableFunc(parties, func(a, b party) int { return cmp.Compare(a.balance, b.balance) })
 	p := new(Plan)
 	if p.pair(*l.Owners, parties); len(p.Moves) == 0 {
 		p.Outcome = Balanced

@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/stable"
 	"hotslot/sim/slots"
 )
 
@@ -58,7 +57,7 @@ func (p *Plan) reshard(owners slots.Table, sources []slots.Owner, target slots.O
 	if total == 0 {
 		return
 	}
-	stable.Sort(sorted, func(a, b source) int { return cmp.Compare(len(b.own), len(a.own)) })
+	slices.SortStableFunc(sorted, func(a, b source) int { return cmp.Compare(len(b.own), len(a.own)) })
 	listed := 0
 	for i, s := range sorted {
 		n := math.Floor

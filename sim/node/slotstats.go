@@ -3,10 +3,10 @@ package node
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
-	"hotslot/internal/stable"
 	"hotslot/sim/wire"
 )
 
@@ -34,7 +34,7 @@ const orderedMost = 10
 // SLOTSRANGE 0 16383, or ORDERBY CPU-USEC LIMIT 10.
 func (s *stats) slotInfo(own []int, keys []int, ordered bool) string {
 	if ordered {
-		stable.Sort(own, func(a, b int) int {
+		slices.SortStableFunc(own, func(a, b int) int {
 			return cmp.Compare(s.slots[b].work/time.Microsecond, s.slots[a].work/time.Microsecond)
 		})
 		own = own[:min(len(own), orderedMost)]
