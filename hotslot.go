@@ -10,14 +10,14 @@ package hotslot
 import (
 	"context"
 
-	"hotslot/experiment"
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/scenarios"
 )
 
 // A Scenario is a cluster, its workloads, and the strategies to compare: what a TOML file says, checked and with all
 // defaults.
-type Scenario = scenarios.Scenario
+type Scenario = scenario.Scenario
 
 // A Simulation is one run, with one strategy and one seed. Step simulates until an instant, Observe returns what has
 // happened so far, and Result simulates to the end.
@@ -29,12 +29,12 @@ type Observation = experiment.Observation
 // Load reads a scenario file. Each of set changes a setting, as "cluster.primaries=6". An error about the content has
 // a line for each mistake, with the remedy.
 func Load(path string, set ...string) (*Scenario, error) {
-	return scenarios.Read(path, scenarios.Options{Set: set})
+	return scenario.Read(path, scenario.Options{Set: set})
 }
 
 // Parse is Load for the content of a file. The name stands in errors.
 func Parse(name string, toml []byte, set ...string) (*Scenario, error) {
-	return scenarios.Parse(name, toml, scenarios.Options{Set: set})
+	return scenario.Parse(name, toml, scenario.Options{Set: set})
 }
 
 // Run runs every strategy with every seed, on all cores, and compares them. If progress is not nil, it is called after

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 

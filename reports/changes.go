@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 

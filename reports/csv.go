@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 )
 
 // A document is what the reports of a search and of a comparison consist of.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/golden"
+	"hotslot/internal/testutil/golden"
 	"hotslot/result"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 )
 
 // The sizes of a drawn story, in pixels.

@@ -4,7 +4,7 @@ import (
 	"io"
 	"strings"
 
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 

@@ -14,15 +14,16 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/experiment"
-	"hotslot/scenarios"
+	"hotslot/internal/cli"
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
 )
 
 // BenchmarkThreePrimaries measures an operation of scenarios/bench, from the file to the result, with all statistics
 // on. As a test of the command, it is built with the command's profile.
 func BenchmarkThreePrimaries(b *testing.B) {
 	const rate = 240_000
-	benchmark(b, "bench/three-primaries.toml", time.Duration(b.N+rate/100)*time.Second/rate, scenarios.Options{})
+	benchmark(b, "bench/three-primaries.toml", time.Duration(b.N+rate/100)*time.Second/rate, scenario.Options{})
 }
 
 // BenchmarkTimers measures an operation where nodes have timers and replicas, and so little to do that most commands
@@ -30,20 +31,20 @@ func BenchmarkThreePrimaries(b *testing.B) {
 func BenchmarkTimers(b *testing.B) {
 	const rate = 1000
 	benchmark(b, "failover.toml", 100*time.Second+time.Duration(b.N)*time.Second/rate,
-		scenarios.Options{Strategies: []string{"gives-up-2s"}})
+		scenario.Options{Strategies: []string{"gives-up-2s"}})
 }
 
 // BenchmarkHotCounter measures an operation of the README's scenario, over all of its strategies.
 func BenchmarkHotCounter(b *testing.B) {
 	const rate = 7 * 180_000
-	benchmark(b, "hot-counter.toml", time.Duration(b.N+rate/100)*time.Second/rate, scenarios.Options{})
+	benchmark(b, "hot-counter.toml", time.Duration(b.N+rate/100)*time.Second/rate, scenario.Options{})
 }
 
 // BenchmarkLibrary measures an operation of a client library, which has pools and timeouts.
 func BenchmarkLibrary(b *testing.B) {
 	const rate = 90_000
 	benchmark(b, "bench/kinds.toml", time.Duration(b.N+rate/100)*time.Second/rate,
-		scenarios.Options{Strategies: []string{"library"}})
+		scenario.Options{Strategies: []string{"library"}})
 }
 
 // BenchmarkKinds measures an operation of each kind of traffic of scenarios/bench, without what a run costs however
@@ -51,17 +52,16 @@ func BenchmarkLibrary(b *testing.B) {
 // measured in turns with it. Both are the least processor time of some runs, which depends little on what else the
 // machine does.
 func BenchmarkKinds(b *testing.B) {
-	useHugePages() // as main does
-	paceCollector(nil)
-	for _, scenario := range []string{"bench/three-primaries", "hot-counter", "bench/kinds"} {
-		file := "../../scenarios/" + scenario + ".toml"
-		s, err := scenarios.Read(file, scenarios.Options{})
+	cli.TuneRuntime()
+	for _, name := range []string{"bench/three-primaries", "hot-counter", "bench/kinds"} {
+		file := "../../scenarios/" + name + ".toml"
+		s, err := scenario.Read(file, scenario.Options{})
 		if err != nil {
 			b.Fatal(err)
 		}
 		for i := range s.Strategies {
 			name := s.Strategies[i].Name
-			b.Run(path.Base(scenario)+"/"+name, func(b *testing.B) { measureKind(b, file, name) })
+			b.Run(path.Base(name)+"/"+name, func(b *testing.B) { measureKind(b, file, name) })
 		}
 	}
 }
@@ -87,7 +87,7 @@ func measureKind(b *testing.B, file, strategy string) {
 // runKind returns how long a run of a strategy takes, and how many operations there are in it.
 func runKind(b *testing.B, file, strategy string, duration time.Duration) (time.Duration, int) {
 	b.Helper()
-	s, err := scenarios.Read(file, scenarios.Options{Strategies: []string{strategy}, Seeds: new(1),
+	s, err := scenario.Read(file, scenario.Options{Strategies: []string{strategy}, Seeds: new(1),
 		Duration: &duration})
 	if err != nil {
 		b.Fatal(err)
@@ -131,10 +131,10 @@ func floor(b *testing.B) time.Duration {
 	return (run.ProcessState.UserTime() + run.ProcessState.SystemTime()) / time.Duration(n)
 }
 
-func benchmark(b *testing.B, file string, duration time.Duration, options scenarios.Options) {
+func benchmark(b *testing.B, file string, duration time.Duration, options scenario.Options) {
 	seeds := 1
 	options.Duration, options.Seeds = &duration, &seeds
-	s, err := scenarios.Read("../../scenarios/"+file, options)
+	s, err := scenario.Read("../../scenarios/"+file, options)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -14,8 +14,8 @@ import (
 	"os/signal"
 	"syscall"
 
-	"hotslot/validation"
-	"hotslot/validation/plots"
+	"hotslot/internal/validation"
+	"hotslot/internal/validation/plots"
 )
 
 func main() {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"hotslot/internal/golden"
+	"hotslot/internal/testutil/golden"
 )
 
 // The reference page has each metric and each rule, as the tables have them.
@@ -43,5 +43,5 @@ The rules of thumb that the metric ` + "`findings`" + ` counts: ` + "`findings{r
 	for _, r := range Rules() {
 		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Name, r.Meaning)
 	}
-	golden.File(t, "../../docs/metrics.md", b.String())
+	golden.File(t, "../../docs/reference/metrics.md", b.String())
 }

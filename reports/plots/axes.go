@@ -1,7 +1,7 @@
 package plots
 
 import (
-	"hotslot/internal/text"
+	"hotslot/reports/text"
 	"math"
 	"strconv"
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"hotslot/internal/golden"
+	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
 	"hotslot/sim/cache"
 	"hotslot/sim/cluster"

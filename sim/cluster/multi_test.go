@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/golden"
+	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/golden"
+	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"hotslot/internal/schema"
+	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"

@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"hotslot/internal/schema"
+	"hotslot/internal/scenario/schema"
 	"hotslot/sim/slots"
 )
 

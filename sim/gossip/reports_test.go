@@ -3,7 +3,7 @@ package gossip
 import (
 	"testing"
 
-	"hotslot/internal/schema"
+	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/slots"
 )

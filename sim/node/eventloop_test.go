@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/golden"
+	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
 	"hotslot/sim/network"
 	"hotslot/sim/slots"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"hotslot/internal/golden"
-	"hotslot/internal/schema"
+	"hotslot/internal/scenario/schema"
+	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/network"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/schema"
+	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/schema"
+	"hotslot/internal/scenario/schema"
 	"hotslot/sim/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/schema"
+	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"

@@ -3,7 +3,7 @@ package replication
 import (
 	"time"
 
-	"hotslot/internal/schema"
+	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 )
 

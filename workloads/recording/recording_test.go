@@ -14,7 +14,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"hotslot/internal/mutate"
+	"hotslot/internal/testutil/mutate"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )

@@ -1,0 +1,279 @@
+package advice
+
+import (
+	"context"
+	"errors"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+const cluster = `
+duration = "600ms"
+warmup   = "50ms"
+[node]
+costs = "round-100k"
+`
+
+// The cure of each problem, as users know it.
+func TestFirstCure(t *testing.T) {
+	for name, test := range map[string]struct{ scenario, want, settings string }{
+		"a counter": {`
+[workload.page-views]
+kind = "counter"
+key  = "views"
+rate = "130k/s"
+reads = "10/s"`, "sharded-counter", `workload.page-views.shards = 16`},
+		"a counter that is mostly read": {`
+[workload.likes]
+kind  = "counter"
+key   = "likes"
+rate  = "100/s"
+reads = "130k/s"`, "request-coalescing", `coalesce = "wait"`},
+		"a wide tag": {`
+[strategy.wide.workload]
+users.keys = "{user}:%d"
+carts.keys = "{user}:%d:cart"
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 1000
+rate  = "80k/s"
+mix   = { set = 1.0 }
+[workload.carts]
+kind  = "keys"
+keys  = "cart:%d"
+count = 1000
+rate  = "50k/s"
+mix   = { set = 1.0 }`, "narrow-hash-tag", `workload.carts.keys = "{user:%d}:cart"`},
+		"snapshots, and a strategy with the name of the cure": {`
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 100
+rate  = "1k/s"
+mix   = { set = 1.0 }
+[strategy.today]
+node = { dataset = "20GiB", save = "1 1" }
+[strategy.no-snapshots]
+[thresholds]
+"*" = ["max < 100ms"]`, "no-snapshots-advised", `node.save = ""`},
+		"a limit on a node with time to spare": {`
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 10_000
+rate  = "240k/s"
+mix   = { set = 1.0 }
+[thresholds]
+"*" = ["p99 < 300us"]`, "more-primaries", "cluster.primaries = 6"},
+		"a timeout below the round trip": {`
+[client]
+timeout = "100us"
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 100
+rate  = "1k/s"`, "longer-client-timeout", `client.timeout = "1ms"`},
+		"all primaries": {`
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 10_000
+rate  = "330k/s"
+mix   = { set = 1.0 }`, "more-primaries", "cluster.primaries = 6"},
+		"primaries with unequal replicas": {`
+[cluster]
+replicas = [0, 1, 0]
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 10_000
+rate  = "330k/s"
+mix   = { set = 1.0 }`, "more-primaries", "cluster.replicas = 1"},
+		"keys that do not fit": {`
+maxmemory = "100KB"
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+count = 5000
+rate  = "1k/s"
+mix   = { set = 1.0 }`, "more-memory", "node.maxmemory"},
+		"two counters": {`
+[cluster]
+primaries = 8
+[workload.a]
+kind = "counter"
+key  = "a"
+rate = "130k/s"
+[workload.b]
+kind = "counter"
+key  = "c"
+rate = "120k/s"`, "sharded-counter-and-sharded-counter", "workload.b.shards = 16"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a, err := find(cluster + test.scenario)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c := a.Cures[0]
+			if c.Name != test.want || c.Outcome != result.Works || !strings.Contains(c.Settings, test.settings) {
+				t.Errorf("got %+v, want %s", a.Cures, test.want)
+			}
+			more := []byte(cluster + test.scenario + "\n" + a.Cures[0].Settings)
+			pasted, err := scenario.Parse("f.toml", more, scenario.Options{})
+			if err != nil || pasted.Strategies[len(pasted.Strategies)-1].Name != test.want {
+				t.Errorf("the settings cannot be pasted: %v", err)
+			}
+		})
+	}
+}
+
+// A cure may change what the command line sets. It costs what no run shows, and cures for reads are ruled out.
+func TestAdviceOnACounter(t *testing.T) {
+	a, err := Find(t.Context(), func(o scenario.Options) (*scenario.Scenario, error) {
+		o.Set = []string{"duration=100ms", "workload.views.shards=1"}
+		return scenario.Parse("f.toml", []byte(cluster+`
+[workload]
+views = { kind = "counter", key = "views", rate = "130k/s" }`), o)
+	}, "", simulate)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := a.Result.Strategies[1].Diagnosis
+	if d.Rank != 1 || !slices.Contains(d.Costs, result.Extra{Kind: result.LostAtomicity, Value: 1}) {
+		t.Errorf("the sharded counter: %+v", d)
+	}
+	if len(a.RuledOut) != 2 || !slices.Contains(a.RuledOut[0].Cures, "replica-reads") {
+		t.Errorf("ruled out: %+v", a.RuledOut)
+	}
+}
+
+// What a strategy sets is written as TOML that sets the same.
+func TestOwnLines(t *testing.T) {
+	text := cluster + `
+[workload.users]
+kind = "keys"
+keys = "user:%d"
+rate = "3k/s"
+mix  = { get = 1.0 }
+[strategy.the-day]
+client.retry_on = ["TRYAGAIN", "CLUSTERDOWN"]
+workload.users.steps = [{ at = "0s", rate = "1k/s" }, { at = "100ms", rate = "2k/s" }]
+workload.users.mix = { get = 0.5, set = 0.5 }
+[strategy.again]
+`
+	s, err := scenario.Parse("f.toml", []byte(text), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := s.Strategies[0]
+	text += strings.Join(ownLines(want.Changes), "\n")
+	if s, err = scenario.Parse("f.toml", []byte(text), scenario.Options{}); err != nil {
+		t.Fatalf("%v in\n%s", err, text)
+	}
+	if got := s.Strategies[1]; !reflect.DeepEqual(got.Changes, want.Changes) {
+		t.Errorf("got %v, want %v", got.Changes, want.Changes)
+	}
+}
+
+// The cures of a varied strategy are not varied themselves.
+func TestVariedStrategy(t *testing.T) {
+	a, err := find(cluster + `
+[vary]
+client.connections = [4, 8]
+[workload.page-views]
+kind = "counter"
+key  = "views"
+rate = "130k/s"`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a.Result.Strategies[0].Name != "baseline-connections-4" || len(a.Cures) == 0 || a.Cures[0].Outcome != result.Works ||
+		!strings.Contains(a.Cures[0].Settings, "client.connections = 4") {
+		t.Errorf("got %+v for %s", a.Cures, a.Result.Strategies[0].Name)
+	}
+}
+
+// An interrupted search keeps what it has.
+func TestInterruptedSearch(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	reads := 0
+	a, err := Find(ctx, func(o scenario.Options) (*scenario.Scenario, error) {
+		if reads++; reads == 4 { // the one with the first cures
+			cancel()
+		}
+		return scenario.Parse("f.toml", []byte(cluster+`
+[workload.page-views]
+kind = "counter"
+key  = "views"
+rate = "130k/s"`), o)
+	}, "", simulate)
+	if !errors.Is(err, context.Canceled) || a == nil || !a.Partial || a.Result.Strategies[0].Name != "baseline" {
+		t.Errorf("got %+v, %v", a, err)
+	}
+}
+
+func TestNothingToCure(t *testing.T) {
+	a, err := find(cluster + `
+[workload.users]
+kind  = "keys"
+keys  = "user:%d"
+rate  = "3k/s"
+mix   = { get = 1.0 }`)
+	if !errors.Is(err, ErrNoProblem) || a == nil || a.Result == nil || a.Cures != nil {
+		t.Errorf("got %+v, %v", a, err)
+	}
+}
+
+func simulate(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+	return experiment.Run(ctx, s, experiment.Options{})
+}
+
+func find(text string) (*result.Advice, error) {
+	return Find(context.Background(), func(o scenario.Options) (*scenario.Scenario, error) {
+		return scenario.Parse("f.toml", []byte(text), o)
+	}, "", simulate)
+}
+
+func TestCuresOfAKilledPrimary(t *testing.T) {
+	for _, test := range []struct{ settings, first, also string }{
+		{`event.k.for = "500ms"`, "persistence", "delayed-restart"},
+		{`cluster.primaries = 2`, "three-primaries", "takeover"},
+		{`thresholds."*" = ["outage.longest < 4s"]`, "shorter-node-timeout", "retries"},
+		{"cluster.kind = 'sentinel'\ncluster.down_after = '3s'", "retries", "cluster"},
+	} {
+		a, err := find(`
+duration = "20s"
+workload.w = { kind = "keys", keys = "k:%d", count = 500, rate = "50/s", mix = { get = 0.8, set = 0.2 } }
+cluster.replicas = 1
+cluster.node_timeout = "3s"
+event.k.at = "3s"
+event.k.do = "kill"
+event.k.node = "primary 0"
+` + test.settings)
+		if err != nil {
+			t.Fatal(err)
+		}
+		helps := func(c result.Cure) bool { return c.Name == test.also && c.Outcome == result.Helps }
+		if !strings.Contains(a.Cures[0].Name, test.first) || !slices.ContainsFunc(a.Cures, helps) {
+			t.Errorf("%s: got %+v", test.settings, a.Cures)
+		}
+	}
+}
+
+func TestAGridHasNoIOThreads(t *testing.T) {
+	a, err := find(`cluster.kind = "hazelcast"
+workload.views = { kind = "counter", key = "views", rate = "130k/s" }` + cluster)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if a.Result.Model.Members != 3 || slices.ContainsFunc(a.Cures, func(c result.Cure) bool { return c.Name == "io-threads" }) {
+		t.Errorf("got %+v for %+v", a.Cures, a.Result.Model)
+	}
+}

@@ -1,0 +1,342 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/checker"
+	"hotslot/sim/cluster"
+)
+
+func TestOut(t *testing.T) {
+	folder := t.TempDir()
+	file := write(t, folder, "tiny.toml", tiny)
+	other := filepath.Join(folder, "other")
+	if err := os.Mkdir(other, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	namesake := write(t, other, "tiny.toml", tiny, failing)
+
+	out := filepath.Join(folder, "one", "deep")
+	got := call("run", file, "--seeds", "1", "--out", out, "--format", "json")
+	if got.status != 0 {
+		t.Fatalf("exit status %d: %s", got.status, got.err)
+	}
+	if written, err := os.ReadFile(filepath.Join(out, "result.json")); err != nil || string(written) != got.out {
+		t.Errorf("result.json differs from standard output: %v", err)
+	}
+	for _, name := range []string{"report.txt", "report.md", "series.csv", "junit.xml"} {
+		if info, err := os.Stat(filepath.Join(out, name)); err != nil || info.Size() == 0 {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	if left, _ := filepath.Glob(filepath.Join(out, ".probe-*")); left != nil {
+		t.Errorf("left behind: %v", left)
+	}
+
+	out = filepath.Join(folder, "two")
+	call("run", file, namesake, "--seeds", "1", "--out", out)
+	for _, name := range []string{"tiny", "tiny-2"} {
+		if _, err := os.Stat(filepath.Join(out, name, "result.json")); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// A folder has the results of one run.
+func TestOutOfAnotherRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"a.toml", "b.toml", "c.toml"} {
+		write(t, ".", name, tiny)
+	}
+	for _, tt := range []struct{ args, refused string }{
+		{"a.toml --out one/", ""},
+		{"a.toml --out one", ""},
+		{"a.toml b.toml --out one", "--out: one has results of another run. Delete them, or choose another folder"},
+		{"a.toml b.toml --out two", ""},
+		{"b.toml a.toml --out two", ""},
+		{"a.toml --out two", "--out: two/a has results of another run"},
+		{"a.toml c.toml --out two", "--out: two/b has results of another run"},
+	} {
+		got := call(append([]string{"run", "--seeds", "1"}, strings.Fields(tt.args)...)...)
+		if (got.status != 0) != (tt.refused != "") || !strings.Contains(filepath.ToSlash(got.err), tt.refused) {
+			t.Errorf("%s: exit status %d, %s", tt.args, got.status, got.err)
+		}
+	}
+
+	m, ctx := interrupted(4)
+	m.call(ctx, "run", "a.toml", "b.toml", "--seeds", "1000", "--jobs", "1", "--out", "two")
+	if left, _ := filepath.Glob("two/*"); !slices.Equal(left, []string{filepath.Join("two", "a")}) {
+		t.Errorf("after an interrupt there are %v", left)
+	}
+}
+
+func TestFolders(t *testing.T) {
+	for _, tt := range []struct{ files, want []string }{
+		{[]string{"a/x.toml"}, []string{"out"}},
+		{[]string{"a/x.toml", "b/y.toml"}, []string{"out/x", "out/y"}},
+		{[]string{"a/x.toml", "b/x.toml", "x"}, []string{"out/x", "out/x-2", "out/x-3"}},
+		{[]string{"x-2.toml", "x.toml", "a/x.toml"}, []string{"out/x-2", "out/x", "out/x-3"}},
+		{[]string{"...toml", ".toml"}, []string{"out/...toml", "out/.toml"}},
+	} {
+		got := foldersOf("out", tt.files)
+		for i := range got {
+			got[i] = filepath.ToSlash(got[i])
+		}
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("%v go to %v, want %v", tt.files, got, tt.want)
+		}
+	}
+}
+
+func TestOutIsTriedFirst(t *testing.T) {
+	file := write(t, t.TempDir(), "tiny.toml", tiny)
+	m := newMain()
+	m.Simulate = func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error) {
+		t.Error("a scenario is run")
+		return &result.Result{}, nil
+	}
+	got := m.call(context.Background(), "run", file, "--out", file) // which is no folder
+	if got.status != int(exitInternal) || got.out != "" {
+		t.Errorf("exit status %d, results %q", got.status, got.out)
+	}
+	contains(t, "errors", got.err, "--out: ", file)
+}
+
+// No output overwrites what the run reads, by whatever name, nor any scenario.
+func TestOutputsSpareInputs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.MkdirAll("out/b", 0o755); err != nil {
+		t.Fatal(err)
+	}
+	const traffic = "time,command,key\n0,GET,a\n0.01,GET,a\n"
+	kept := map[string]string{"a.toml": tiny, "b.toml": tiny, "out/series.csv": traffic, "out/b/series.csv": traffic,
+		"played.toml":  "[workload.a]\nkind = \"recorded\"\nfile = \"out/series.csv\"\n",
+		"b-plays.toml": "[workload.a]\nkind = \"recorded\"\nfile = \"out/b/series.csv\"\n"}
+	for name, text := range kept {
+		write(t, ".", name, text)
+	}
+	if err := os.Symlink("a.toml", "link"); err != nil {
+		t.Skip("no links here:", err)
+	}
+	for args, want := range map[string]string{
+		"run --events a.toml b.toml":              "--events would overwrite the scenario a.toml",
+		"run a.toml --events ./a.toml":            "--events would overwrite ./a.toml, which the run reads",
+		"run a.toml --events link":                "--events would overwrite link, which the run reads",
+		"run played.toml --events out/series.csv": "--events would overwrite out/series.csv, which the run reads",
+		"run played.toml --out out":               "--out would overwrite out/series.csv, which the run reads",
+		"run b.toml b-plays.toml --out out":       "--out would overwrite out/b/series.csv, which the run reads",
+	} {
+		got := call(strings.Fields(args)...)
+		if got.status != int(exitUsage) || got.out != "" {
+			t.Errorf("%s: exit status %d, results %q", args, got.status, got.out)
+		}
+		contains(t, args, got.err, want)
+	}
+	for name, text := range kept {
+		if now, err := os.ReadFile(name); err != nil || string(now) != text {
+			t.Errorf("%s is now %q (%v)", name, now, err)
+		}
+	}
+}
+
+func TestOutThatIsLost(t *testing.T) {
+	folder := t.TempDir()
+	file := write(t, folder, "tiny.toml", tiny)
+	out := filepath.Join(folder, "out")
+	m := newMain()
+	m.Simulate = func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
+		write(t, folder, "out", "in the way")
+		return experiment.Run(ctx, s, opts)
+	}
+	got := m.call(context.Background(), "run", file, "--seeds", "1", "--out", out)
+	if got.status != int(exitInternal) {
+		t.Errorf("exit status %d", got.status)
+	}
+	contains(t, "results", got.out, "A tiny counter") // they are not lost with the folder
+	contains(t, "errors", got.err, out)
+}
+
+// interrupted returns a command whose context is done once so many runs are over.
+func interrupted(after int) (*Main, context.Context) {
+	ctx, cancel := context.WithCancel(context.Background())
+	m := newMain()
+	m.Simulate = func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
+		report := opts.Progress
+		opts.Progress = func(done, of int) {
+			if report(done, of); done == after {
+				cancel()
+			}
+		}
+		if after == 0 {
+			cancel()
+		}
+		return experiment.Run(ctx, s, opts)
+	}
+	return m, ctx
+}
+
+func TestInterrupted(t *testing.T) {
+	folder := t.TempDir()
+	t.Chdir(folder)
+	write(t, folder, "a.toml", tiny, failing)
+	write(t, folder, "b.toml", tiny)
+	m, ctx := interrupted(4)
+	got := m.call(ctx, "run", "a.toml", "b.toml", "--seeds", "1000", "--jobs", "1", "--out", "out")
+	if got.status != int(exitInterrupted) {
+		t.Errorf("exit status %d", got.status)
+	}
+	contains(t, "results", got.out, "PARTIAL RESULT", "a.toml · 2 seeds",
+		"a.toml    interrupted  2       1       0\n", "b.toml    not run      -       -       -\n")
+	contains(t, "notes", got.err, "reproduce: simulate run a.toml b.toml --seeds 1000\n")
+	if _, err := os.Stat(filepath.Join("out", "a", "result.json")); err != nil {
+		t.Error(err)
+	}
+
+	m, ctx = interrupted(2)
+	got = m.call(ctx, "run", "a.toml", "b.toml", "--seeds", "1000", "--jobs", "1", "--format", "json")
+	var results []struct{ Partial bool }
+	if err := json.Unmarshal([]byte(got.out), &results); err != nil || len(results) != 1 || !results[0].Partial {
+		t.Errorf("error %v, results %+v", err, results)
+	}
+}
+
+func TestInterruptedAtOnce(t *testing.T) {
+	file := write(t, t.TempDir(), "tiny.toml", tiny)
+	for _, format := range formats {
+		m, ctx := interrupted(0)
+		got := m.call(ctx, "run", file, "--jobs", "1", "--format", format)
+		if format == junitFormat { // of which a build server sees the error
+			contains(t, format, got.out, `errors="1"`, "interrupted after 0 of")
+			got.out = ""
+		}
+		if got.status != int(exitInterrupted) || got.out != "" {
+			t.Errorf("%s: exit status %d, results %q", format, got.status, got.out)
+		}
+		contains(t, format, got.err, "interrupted before any seed was finished")
+	}
+}
+
+func TestInterruptedBetweenFiles(t *testing.T) {
+	folder := t.TempDir()
+	t.Chdir(folder)
+	write(t, folder, "a.toml", tiny)
+	write(t, folder, "b.toml", tiny)
+	ctx, cancel := context.WithCancel(context.Background())
+	m := newMain()
+	m.Simulate = func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+		defer cancel() // when all runs are over
+		return experiment.Run(ctx, s, o)
+	}
+	got := m.call(ctx, "run", "a.toml", "b.toml")
+	if got.status != int(exitInterrupted) {
+		t.Errorf("exit status %d", got.status)
+	}
+	contains(t, "results", got.out, "a.toml    passed      2       0       0\n",
+		"b.toml    not run     -       -       -\n")
+}
+
+// Verbs that cannot use a part of a result say that they were interrupted.
+func TestInterruptedAnswers(t *testing.T) {
+	file := write(t, t.TempDir(), "a.toml", tiny)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, args := range [][]string{{"advise", file}, {"compare", file, file}, {"trace", file}, {"capacity", file, "--keep", "p99 < 5ms"},
+		{"import", "../importer/testdata"}} {
+		got := newMain().call(ctx, args...)
+		if got.status != int(exitInterrupted) || strings.Contains(got.err, "context") {
+			t.Errorf("%s: exit status %d, %s", args[0], got.status, got.err)
+		}
+	}
+}
+
+// failOn returns an experiment that ends with an error for one of the files.
+func failOn(file string, err error) simulator {
+	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
+		if s.File == file {
+			return nil, err
+		}
+		return experiment.Run(ctx, s, opts)
+	}
+}
+
+func TestErrorsOfRuns(t *testing.T) {
+	folder := t.TempDir()
+	t.Chdir(folder)
+	write(t, folder, "bad.toml", tiny)
+	write(t, folder, "good.toml", tiny)
+	for _, tt := range []struct {
+		err  error
+		want exit
+		told string
+		row  string
+	}{
+		{&experiment.RunError{Strategy: "split", Seed: 9, Err: &checker.Violation{Seed: 9, What: "a key is lost"}},
+			exitViolation, "with seed 9: a key is lost; please report this line: " +
+				"simulate run bad.toml --strategy split --seed 9 --seeds 1 --duration 100ms\n",
+			"invariant violated  -       -       -\n"},
+		{&experiment.RunError{Strategy: "split", Seed: 9, Err: &experiment.Panic{Value: "index out of range"}},
+			exitInternal, "internal error: index out of range; please report this line: " +
+				"simulate run bad.toml --strategy split --seed 9 --seeds 1 --duration 100ms\n",
+			"error       -       -       -\n"},
+		{fmt.Errorf("%w: far too much", cluster.ErrOverrun), exitInternal,
+			"simulate: bad.toml: the run is too large: far too much\n",
+			"error       -       -       -\n"},
+	} {
+		m := newMain()
+		m.Simulate = failOn("bad.toml", tt.err)
+		got := m.call(context.Background(), "run", "bad.toml", "good.toml", "--duration", "100ms")
+		if got.status != int(tt.want) {
+			t.Errorf("%v: exit status %d, want %d", tt.err, got.status, tt.want)
+		}
+		contains(t, "errors", got.err, tt.told)
+		contains(t, "results", got.out, "A tiny counter", tt.row) // the other file is run all the same
+	}
+}
+
+// What came of the other strategies is told where some were too large to be run.
+func TestOverrunOfSomeStrategies(t *testing.T) {
+	m := newMain()
+	m.Simulate = func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
+		r, err := experiment.Run(ctx, s, o)
+		return r, errors.Join(err, &experiment.RunError{Strategy: "monster", Seed: 1, Err: cluster.ErrOverrun})
+	}
+	got := m.call(context.Background(), "run", write(t, t.TempDir(), "tiny.toml", tiny))
+	if got.status != int(exitInternal) {
+		t.Errorf("exit status %d", got.status)
+	}
+	contains(t, "results", got.out, "A tiny counter")
+	contains(t, "errors", got.err, "strategy monster, seed 1: the run is too large")
+}
+
+// What takes too long is reported as far as it is finished, and what takes too much memory ends with another status
+// than bad usage.
+func TestLimits(t *testing.T) {
+	file := write(t, t.TempDir(), "tiny.toml", tiny)
+	got := newMain().call(context.Background(), "run", file, "--seeds", "10000", "--duration", "1h", "--max-time", "50ms")
+	if got.status != int(exitInterrupted) {
+		t.Errorf("--max-time: exit status %d", got.status)
+	}
+	contains(t, "--max-time", got.err, "ended after 50ms (--max-time)")
+	got = newMain().call(context.Background(), "run", file, "--max-memory", "1KB")
+	if got.status != int(exitInternal) {
+		t.Errorf("--max-memory: exit status %d", got.status)
+	}
+	contains(t, "--max-memory", got.err, "(--max-memory)")
+	for _, args := range [][]string{{"capacity", file}, {"advise", file}, {"compare", file, file}} {
+		got = call(append(args, "--max-time", "1ns")...)
+		if contains(t, args[0], got.err, "(--max-time)"); got.status != int(exitInterrupted) {
+			t.Errorf("%s: exit status %d", args[0], got.status)
+		}
+	}
+}

@@ -1,0 +1,88 @@
+//go:build !js
+
+package cli
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/lessons"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
+)
+
+func (m *Main) learnVerb() *verb {
+	folder := ""
+	return &verb{
+		name: "learn", short: "Open ten short lessons in the browser",
+		long: `Open ten short lessons about clusters in the browser: a question to guess, what the
+simulator says, and the arithmetic behind it. The page has the simulator in it and
+needs no network.
+
+With --out it is written into a folder that any web server can host.`,
+		example: `  simulate learn
+  simulate learn --out site`,
+		options: []*option{{name: "out", value: "DIR", help: "write the page into this folder and do not open it", set: word(&folder)}},
+		run: func(ctx context.Context, _ []string) (err error) {
+			open := folder == ""
+			if open {
+				if folder, err = os.MkdirTemp("", "hotslot-"); err != nil {
+					return m.fail(err)
+				}
+			}
+			path := filepath.Join(folder, "index.html")
+			if err := m.writeLessons(ctx, path); err != nil {
+				return m.fail(err)
+			}
+			fmt.Fprintln(m.Stderr, "the lessons are in", path)
+			if open {
+				return m.open(path)
+			}
+			return nil
+		},
+	}
+}
+
+// writeLessons writes the page with the lessons, of which the first is simulated here.
+func (m *Main) writeLessons(ctx context.Context, path string) error {
+	engine, err := m.Engine(m.Stderr)
+	if err != nil {
+		return fmt.Errorf("lessons need the simulator as WebAssembly: %w", err)
+	}
+	all := lessons.All()
+	s, err := scenario.Parse(all[0].File, []byte(all[0].Text), scenario.Options{})
+	if err != nil {
+		return err
+	}
+	r, err := m.Simulate(ctx, s, experiment.Options{Record: new(experiment.Focus)})
+	if err != nil {
+		return err
+	}
+	r.Scenario.Arguments = []string{s.File}
+	var page bytes.Buffer
+	if err := reports.HTML(&page, r, engine, all...); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(path, page.Bytes(), 0o644)
+}
+
+// open opens a file in the browser. If that fails, the user has been told where it is.
+func (m *Main) open(path string) error {
+	opener := map[string]string{"darwin": "open", "windows": "explorer"}[runtime.GOOS]
+	if opener == "" {
+		opener = "xdg-open"
+	}
+	if err := exec.Command(opener, path).Start(); err != nil {
+		fmt.Fprintln(m.Stderr, "no browser opens:", err)
+	}
+	return nil
+}

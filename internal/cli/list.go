@@ -1,0 +1,204 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"hotslot/internal/measurement"
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim/gossip"
+	"hotslot/sim/node"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+	"hotslot/workloads/recording"
+)
+
+// scenarioFolder is where the shipped scenarios are, from the working directory.
+const scenarioFolder = "scenarios"
+
+// A topic is a kind of thing that can be listed, with rows of a name and its meaning.
+type topic struct {
+	name, title string
+	rows        func() ([][]string, error)
+	also        string // an older name
+}
+
+func topics() []topic {
+	nameAlone := func(name string) []string { return []string{name} }
+	return []topic{
+		{"settings", "Settings of a scenario file", pointToSettings, ""},
+		{"scenarios", "Scenarios in " + scenarioFolder + string(filepath.Separator), listScenarios, ""},
+		{"profiles", "Cost profiles of nodes", rowsOf(node.Profiles, func(name string) []string {
+			_, about, _ := node.Profile(name)
+			return []string{name, about}
+		}), ""},
+		{"versions", "Versions, and the releases whose rules they have", rowsOf(gossip.Versions, func(name string) []string {
+			_, about, _ := gossip.Version(name)
+			return []string{name, about}
+		}), ""},
+		{"clusters", "Kinds of clusters, and alternatives to a cluster",
+			rowsOf(scenario.Kinds, func(k scenario.KindInfo) []string { return []string{string(k.Name), k.Meaning} }), ""},
+		{"libraries", "Client libraries", rowsOf(scenario.Libraries, nameAlone), ""},
+		{"curves", "Popularity curves", rowsOf(workloads.Curves, nameAlone), ""},
+		{"presets", "Presets of workloads",
+			rowsOf(workloads.Presets, func(p workloads.Preset) []string { return []string{p.Name, p.About} }), ""},
+		{"commands", "Commands of Redis, by the one that each runs as", listCommands, "recorded"},
+		{"metrics", "Metrics of thresholds", listMetrics, ""},
+		{"rules", "Rules of findings",
+			rowsOf(measurement.Rules, func(r measurement.Rule) []string { return []string{r.Name, r.Meaning} }), ""},
+		{"actions", "Actions of events", rowsOf(scenario.Actions, func(a scenario.Action) []string {
+			return []string{a.Name, a.Meaning + "; takes " + strings.Join(a.Keys, ", ")}
+		}), "events"},
+		{"timeline", "Timeline events", rowsOf(scenario.EventKinds, nameAlone), "kinds"},
+	}
+}
+
+// rowsOf returns a function that lists things, a row for each.
+func rowsOf[T any](all func() []T, row func(T) []string) func() ([][]string, error) {
+	return func() (rows [][]string, _ error) {
+		for _, one := range all() {
+			rows = append(rows, row(one))
+		}
+		return rows, nil
+	}
+}
+
+func topicNames() (names []string) {
+	for _, t := range topics() {
+		names = append(names, t.name)
+	}
+	return names
+}
+
+func (m *Main) listVerb() *verb {
+	return &verb{
+		name: "list", args: "[TOPIC]", most: 2, short: "List scenarios, settings, metrics, actions and more",
+		long: `List the scenarios in the folder scenarios of the working directory, and all names
+that a scenario can use. Topics: ` + strings.Join(topicNames()[:6], ", ") + `,
+` + strings.Join(topicNames()[6:], ", ") + `.
+
+Settings are listed with their defaults and meanings; a name behind the topic
+selects a table, or the settings of that name, here or in redis.conf, or about it.
+Settings that redis.conf has too have the same names there, with '-' for '_';
+otherwise Redis's name follows in parentheses. The topic schema is a JSON Schema of scenario files, for editors.`,
+		example: `  simulate list
+  simulate list metrics
+  simulate list settings client.cache`,
+		run: func(_ context.Context, args []string) error {
+			switch {
+			case len(args) == 0:
+				return m.listAll()
+			case args[0] == "settings":
+				return m.listSettings(strings.Join(args[1:], ""))
+			case args[0] == "schema":
+				return m.print(scenario.JSONSchema())
+			case len(args) > 1:
+				return fmt.Errorf("unexpected argument %q", args[1])
+			}
+			return m.list(args[0])
+		},
+	}
+}
+
+// list prints the rows of one topic.
+func (m *Main) list(name string) error {
+	for _, t := range topics() {
+		if t.name == name || t.also == name {
+			rows, err := t.rows()
+			if err != nil {
+				return m.fail(err)
+			}
+			if len(rows) == 0 { // only the scenarios can be none
+				m.complain("no scenarios: the working directory has no folder %s", scenarioFolder)
+			}
+			return m.print(table(rows))
+		}
+	}
+	return schema.Choose("topic", name, topicNames())
+}
+
+// listAll prints every topic under its title.
+func (m *Main) listAll() error {
+	var sections []string
+	for _, t := range topics() {
+		rows, err := t.rows()
+		if err != nil {
+			return m.fail(err)
+		}
+		if len(rows) == 0 {
+			rows = [][]string{{"none"}}
+		}
+		for _, row := range rows {
+			row[0] = "  " + row[0]
+		}
+		sections = append(sections, t.title+"\n"+table(rows))
+	}
+	return m.print(strings.Join(sections, "\n"))
+}
+
+// listScenarios finds the scenarios below the folder, except in testdata.
+func listScenarios() ([][]string, error) {
+	var rows [][]string
+	err := filepath.WalkDir(scenarioFolder, func(path string, d fs.DirEntry, err error) error {
+		switch {
+		case errors.Is(err, fs.ErrNotExist) && path == scenarioFolder:
+			return nil
+		case err != nil:
+			return err
+		case d.IsDir() && d.Name() == "testdata":
+			return fs.SkipDir
+		case d.IsDir() || filepath.Ext(path) != extension:
+			return nil
+		}
+		about := "(invalid: see simulate check)"
+		if s, err := scenario.Read(path, scenario.Options{}); err == nil {
+			about = printable(s.Title)
+		}
+		rows = append(rows, []string{printable(path), about})
+		return nil
+	})
+	return rows, err
+}
+
+// listMetrics lists the metrics of thresholds, with units and selectors.
+func listMetrics() ([][]string, error) {
+	var rows [][]string
+	for _, m := range measurement.Metrics() {
+		about := m.Meaning
+		if m.Unit != measurement.Plain {
+			about += ", in " + string(m.Unit)
+		}
+		var restrictions []string
+		for _, s := range m.Selectors {
+			if s == m.Needs {
+				s += " (always)"
+			}
+			restrictions = append(restrictions, s)
+		}
+		if len(restrictions) > 0 {
+			about += "; by " + strings.Join(restrictions, ", ")
+		}
+		if !m.Window() {
+			about += "; of the whole run only"
+		}
+		rows = append(rows, []string{m.Name, about})
+	}
+	return rows, nil
+}
+
+// listCommands lists which commands run as each simulated one, and which recordings leave out.
+func listCommands() ([][]string, error) {
+	var rows [][]string
+	like, left := recording.Likes()
+	for c := range wire.Commands {
+		if len(like[c]) > 0 {
+			rows = append(rows, []string{c.String(), strings.Join(like[c], ", ")})
+		}
+	}
+	return append(rows, []string{"left out", strings.Join(left, ", ")}), nil
+}

@@ -1,0 +1,160 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// shardOption is the flag that chooses a part.
+func (m *Main) shardOption(to *experiment.Shard, help string) *option {
+	return &option{name: "shard", value: "K/N", help: help + ";\nauto: as the job array says (Slurm, Kubernetes, AWS Batch, CI), or auto/N",
+		set: func(value string) (err error) { *to, err = experiment.ParseShard(value, m.Env); return err }}
+}
+
+// A savedPart is a part with what it takes to read its scenario again.
+type savedPart struct {
+	Version string           `json:"version"`
+	Files   []string         `json:"files"` // of the call
+	File    int              `json:"file"`  // which of them it is a part of
+	Options scenario.Options `json:"options"`
+	*experiment.Part
+}
+
+// question returns all that decides a part beside its scenario and its number.
+func (p *savedPart) question() string {
+	asked := []any{p.Files, p.Options}
+	if c := p.Capacity; c != nil {
+		asked = append(asked, c.Load, c.Vary, c.From, c.To, c.Lost)
+	}
+	text, _ := json.Marshal(asked) // of what was JSON before
+	return string(text)
+}
+
+// runPart runs a part of each scenario and writes it into its folder.
+func (b *batch) runPart(ctx context.Context) error {
+	for i, s := range b.scenarios {
+		p, err := experiment.RunPart(ctx, s, b.flags.part, experiment.Options{Jobs: b.flags.jobs, Cache: b.flags.cache})
+		if ctx.Err() != nil {
+			return b.stopped(ctx, b.files[i])
+		}
+		if err != nil {
+			return b.fail(fmt.Errorf("%s: %w", b.files[i], err))
+		}
+		saved := savedPart{source(), b.files, i, b.flags.Options, p}
+		path, err := saved.Save(b.folders[i], saved)
+		if err != nil {
+			return b.fail(err)
+		}
+		fmt.Fprintf(b.notes(), "%s: %s in %s\n", b.files[i], plural(len(p.Runs), "run", "runs"), path)
+	}
+	return nil
+}
+
+func (m *Main) mergeVerb() *verb {
+	format := textFormat
+	return &verb{
+		name: "merge", args: "DIR...", least: 1, most: unlimited, short: "Make one result of the parts that several machines ran",
+		long: `Make one result of the parts that run or capacity wrote with --shard K/N --out DIR,
+on as many machines as you like: byte for byte what a single call prints. The parts may
+be in one folder or in several. A part that is missing or doubled is named.`,
+		example: `  simulate run scenarios/hot-counter.toml --seeds 40 --shard 3/20 --out parts
+  simulate merge parts
+  simulate merge parts-*/ --format json`,
+		options: []*option{{name: "format", value: "FORMAT", help: "format of standard output", words: formats, set: word(&format)}},
+		run:     func(_ context.Context, folders []string) error { return m.merge(folders, format) },
+	}
+}
+
+// readParts reads the parts in some folders and in their folders, which must all be of one call. It returns one of them,
+// and all by scenario.
+func readParts(folders []string) (first *savedPart, parts [][]*experiment.Part, err error) {
+	var paths []string
+	for _, folder := range folders {
+		for _, within := range []string{"", "*"} {
+			found, _ := filepath.Glob(filepath.Join(folder, within, experiment.PartFiles))
+			paths = append(paths, found...)
+		}
+	}
+	if paths == nil {
+		return nil, nil, fmt.Errorf("no parts in %s. Make them with: simulate run FILE --shard 1/2 --out DIR", strings.Join(folders, ", "))
+	}
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			return nil, nil, err
+		}
+		p := new(savedPart)
+		err = json.Unmarshal(text, p)
+		switch {
+		case p.Version != "" && p.Version != source():
+			return nil, nil, fmt.Errorf("%s was made by %s; this is %s. Use one version for all", path, p.Version, source())
+		case err != nil || p.Part == nil || p.File < 0 || p.File >= len(p.Files):
+			return nil, nil, fmt.Errorf("%s is damaged. Run this part again", path)
+		case first == nil:
+			first, parts = p, make([][]*experiment.Part, len(p.Files))
+		case p.question() != first.question():
+			return nil, nil, fmt.Errorf("%s and %s were run with different files or flags. Only --shard may differ", paths[0], path)
+		}
+		parts[p.File] = append(parts[p.File], p.Part)
+	}
+	if i := slices.IndexFunc(parts, func(of []*experiment.Part) bool { return of == nil }); i >= 0 {
+		return nil, nil, fmt.Errorf("all parts of %s are missing. Name the folder of --out, or run them again", first.Files[i])
+	}
+	return first, parts, nil
+}
+
+func (m *Main) merge(folders []string, format string) error {
+	first, parts, err := readParts(folders)
+	if err != nil {
+		return m.fail(misuse(err.Error()))
+	}
+	loaded, status := m.load(first.Files, first.Options)
+	switch {
+	case status != exitPassed:
+		return status
+	case first.Capacity == nil:
+		return m.mergeRuns(first.Files, loaded, parts, format)
+	case !slices.Contains(answerFormats, format):
+		return fmt.Errorf("--format: capacity has no %s. Available: %s", format, strings.Join(answerFormats, ", "))
+	}
+	found, err := experiment.MergeCapacity(loaded[0], parts[0])
+	if err != nil {
+		return m.fail(misuse(err.Error()))
+	}
+	return m.printCapacity(first.Files[0], first.Options, found, format)
+}
+
+// mergeRuns prints the result of each file, or nothing if one is incomplete.
+func (m *Main) mergeRuns(files []string, loaded []*scenario.Scenario, parts [][]*experiment.Part,
+	format string) (err error) {
+
+	if format == htmlFormat {
+		return errors.New("--format html: a page shows a recording, which parts of runs lack. Choose another format")
+	}
+	results := make([]*result.Result, len(files))
+	for i, s := range loaded {
+		if results[i], err = experiment.Merge(s, parts[i]); err != nil {
+			return m.fail(misuse(files[i] + ": " + err.Error()))
+		}
+	}
+	out, status := &printer{w: m.Stdout, format: format, files: files, style: m.style()}, exitPassed
+	for _, r := range results {
+		status = worse(status, exitOfResult(r))
+		err = cmp.Or(err, out.add(r, exitOfResult(r)))
+	}
+	if err := cmp.Or(err, out.finish()); err != nil {
+		return m.fail(err)
+	}
+	return status
+}

@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+func TestPartsMergeToTheSameBytes(t *testing.T) {
+	folder := t.TempDir()
+	file, parts := write(t, folder, "tiny.toml", tiny+inconclusive), filepath.Join(folder, "parts")
+	args := []string{"run", file, "--seeds", "3", "--seed", "7"}
+	for k := range 4 {
+		if got := call(append(args, "--out", parts, "--shard", fmt.Sprintf("%d/4", k+1))...); got.status != 0 {
+			t.Fatalf("part %d: %+v", k+1, got)
+		}
+	}
+	for _, format := range []string{"json", "text"} {
+		want, got := call(append(args, "--format", format)...), call("merge", parts, "--format", format)
+		if got.out != want.out || got.status != want.status {
+			t.Errorf("%s: merged %d bytes with exit status %d, want %d with %d", format, len(got.out), got.status,
+				len(want.out), want.status)
+		}
+	}
+	if got := call("merge", parts, "--format", "html"); got.status != int(exitUsage) {
+		t.Errorf("a page without the recording, which no part has: exit status %d", got.status)
+	}
+	contains(t, "doubled", call("merge", parts, parts).err, "these parts are there twice: 1, 2, 3, 4")
+	if err := os.Remove(filepath.Join(parts, "part-3-of-4.json")); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, "missing", call("merge", parts).err, "of 4 parts, these are missing: 3")
+	write(t, folder, "tiny.toml", tiny)
+	contains(t, "changed", call("merge", parts).err, "another version of tiny.toml")
+}
+
+func TestPartsOfOtherCalls(t *testing.T) {
+	folder := t.TempDir()
+	file, other := write(t, folder, "tiny.toml", tiny), write(t, folder, "other.toml", tiny)
+	for _, args := range [][]string{
+		{"run", file, other},
+		{"run", file, "--seeds", "auto", "--duration", "5ms", "--strategy", "baseline"},
+		{"capacity", file},
+		{"capacity", file, "--load", "30", "--vary", "cluster.primaries=1..3"},
+	} {
+		parts := t.TempDir()
+		shard := func(k string, more ...string) {
+			call(slices.Concat(args, more, []string{"--out", parts, "--shard", k})...)
+		}
+		shard("1/3")
+		shard("3/3")
+		contains(t, "missing", call("merge", parts).err, "missing: 2. Run them, such as with --shard 2/3")
+		shard("2/3", "--set", "client.processes=3")
+		contains(t, "other flags", call("merge", parts).err, "different files or flags")
+		shard("2/3")
+		want, got := call(append(args, "--format", "json")...), call("merge", parts, "--format", "json")
+		if got.out != want.out || got.status != want.status || got.out == "" {
+			t.Errorf("%v: merged %d bytes, want %d: %s", args, len(got.out), len(want.out), got.err)
+		}
+	}
+}

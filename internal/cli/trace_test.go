@@ -1,0 +1,113 @@
+package cli
+
+import (
+	"encoding/json"
+	"encoding/xml"
+	"io"
+	"strings"
+	"testing"
+)
+
+// eventful moves a slot that is in use, and then kills its primary.
+const eventful = `
+duration = "7s"
+warmup   = "0s"
+[cluster]
+node_timeout = "1s"
+replicas     = 1
+[client]
+timeout = "500ms"
+retries = 10
+[workload.shop]
+kind  = "keys"
+keys  = "{cart}<b>:%d"
+count = 400
+rate  = "1k/s"
+[event.move]
+at    = "500ms"
+do    = "move-slots"
+node  = "primary 0"
+slots = "15997"
+batch = 10
+pause = "10ms"
+[event.kill]
+at   = "3s"
+do   = "kill"
+node = "primary 0"
+`
+
+func TestTrace(t *testing.T) {
+	file := write(t, t.TempDir(), "eventful.toml", eventful)
+	told := call("trace", file, "--slowest", "1")
+	contains(t, "the trace", told.out, "ASK: the key is no longer here. Slot 15997 migrates to primary 0.", "sends ASKING and",
+		"MOVED: primary 0 owns slot 15997.", "Failover of primary 0", "marks primary 0 as PFAIL", "and tells all nodes",
+		"Replica 0.0 has a majority and is promoted.", "the cluster serves all slots")
+
+	drawn := xml.NewDecoder(strings.NewReader(call("trace", file, "--format", "svg").out))
+	for _, err := drawn.Token(); err != io.EOF; _, err = drawn.Token() {
+		if err != nil {
+			t.Fatal("the drawing is not XML: ", err)
+		}
+	}
+	var perfetto struct{ TraceEvents []perfettoFlow }
+	if err := json.Unmarshal([]byte(call("trace", file, "--format", "perfetto").out), &perfetto); err != nil {
+		t.Fatal(err)
+	}
+	begun := map[int]float64{}
+	for _, e := range perfetto.TraceEvents {
+		switch e.Ph {
+		case "s":
+			begun[e.ID] = e.TS
+		case "f":
+			if at, is := begun[e.ID]; !is || e.TS <= at {
+				t.Errorf("message %d arrives at %v and leaves at %v", e.ID, e.TS, at)
+			}
+			delete(begun, e.ID)
+		}
+	}
+	if len(begun) > 0 || len(perfetto.TraceEvents) == 0 {
+		t.Errorf("%d messages never arrive", len(begun))
+	}
+}
+
+// A trace has what a failover does to operations, and the election of a cluster with many nodes that suspect.
+func TestTraceOfFailures(t *testing.T) {
+	file := write(t, t.TempDir(), "eventful.toml", eventful)
+	slowest, _, _ := strings.Cut(call("trace", file, "--set", "client.retries=60").out, "\n")
+	contains(t, "the slowest operation", slowest, " s (CONNECTION")
+	contains(t, "an operation that fails", call("trace", file, "--set", "client.retries=0", "--at", "3.5s").out, "does not succeed")
+	contains(t, "a quiet moment", call("trace", file, "--load", "0.01", "--at", "200ms").out, "The reply is back")
+	contains(t, "a large cluster", call("trace", file, "--set", "cluster.primaries=60", "--format", "svg").out,
+		"is promoted.", "FAILOVER_AUTH_ACK")
+}
+
+type perfettoFlow struct {
+	Ph string
+	ID int
+	TS float64
+}
+
+// With a focus, only operations that it is about are told.
+func TestTraceFocus(t *testing.T) {
+	file := write(t, t.TempDir(), "eventful.toml", eventful)
+	got := call("trace", file, "--key", "{cart}<b>:7", "--set", "duration=400ms", "--slowest", "20").out
+	told, about := 0, 0
+	for line := range strings.Lines(got) {
+		if strings.HasPrefix(line, "GET ") || strings.HasPrefix(line, "SET ") {
+			told++
+			about += strings.Count(line, " {cart}<b>:7: ")
+		}
+	}
+	if told == 0 || told != about {
+		t.Errorf("%d of %d operations are for the key:\n%s", about, told, got)
+	}
+	for _, test := range []struct{ flag, value, want string }{
+		{"--key", "nothing", "has the key nothing"},
+		{"--at", "9s", "the run ends at 400ms"},
+	} {
+		none := call("trace", file, test.flag, test.value, "--set", "duration=400ms")
+		if none.status != int(exitUsage) || !strings.Contains(none.err, test.want) {
+			t.Errorf("%s %s: %+v", test.flag, test.value, none)
+		}
+	}
+}

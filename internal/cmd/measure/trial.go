@@ -1,0 +1,145 @@
+//go:build unix
+
+package main
+
+import (
+	"context"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"hotslot/internal/validation"
+)
+
+// measure takes a session of trials and adds each to the file of the design as
+// soon as it is over. An interrupted session is a shorter one.
+func measure(ctx context.Context, o options) error {
+	for _, name := range o.setups {
+		if err := measureSetup(ctx, o, name); err != nil {
+			return fmt.Errorf("%s: %w", name, err)
+		}
+	}
+	if len(o.setups) > 0 {
+		return nil
+	}
+	path := filepath.Join(o.out, "failover_"+o.design.Name()+".csv")
+	session, err := nextSession(path)
+	if err != nil {
+		return err
+	}
+	dir, err := os.MkdirTemp("", "measure")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	c, err := newCluster(ctx, o, dir)
+	defer c.end()
+	if err == nil {
+		err = c.poll(ctx, nil, validation.Settling)
+	}
+	done := 0
+	for ; done < o.trials && err == nil; done++ {
+		var row []string
+		if row, err = c.trial(ctx); err != nil {
+			break
+		}
+		fmt.Fprintf(os.Stderr, "trial %d of %d: %s\n", done+1, o.trials, strings.Join(row, ", "))
+		if err = add(path, columns, append([]string{strconv.Itoa(session)}, row...)); err == nil {
+			err = c.poll(ctx, nil, validation.PauseLeast+rand.N(validation.PauseMost-validation.PauseLeast))
+		}
+	}
+	if ctx.Err() != nil {
+		return fmt.Errorf("interrupted after %d trials", done)
+	}
+	return err
+}
+
+// columns are those of a file. The first is the session, the others are what a trial returns.
+var columns = []string{"session", "t_first_pfail_ms", "pfail_primaries_ms", "t_fail_ms", "t_election_sched_ms",
+	"election_delay_ms", "t_election_start_ms", "t_won_ms", "t_state_ok_last_ms"}
+
+// nextSession returns the number of the session that comes after those of a file, if it is there.
+func nextSession(path string) (int, error) {
+	file, err := os.Open(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return 1, nil
+	case err != nil:
+		return 0, err
+	}
+	defer file.Close()
+	rows, err := csv.NewReader(file).ReadAll()
+	if err != nil || len(rows) == 0 || !slices.Equal(rows[0], columns) {
+		return 0, fmt.Errorf("%s is of another kind; choose another folder with -out", path)
+	}
+	last, _ := strconv.Atoi(rows[len(rows)-1][0]) // there is none in the line of names
+	return last + 1, nil
+}
+
+// add adds a row to a file, which it makes if it is not there.
+func add(path string, columns, row []string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	var rows [][]string
+	if info, err := file.Stat(); err == nil && info.Size() == 0 {
+		rows = append(rows, columns)
+	}
+	return csv.NewWriter(file).WriteAll(append(rows, row))
+}
+
+// trial kills or freezes a primary, any of them, watches, and has it come back. It returns what the logs say.
+func (c *cluster) trial(ctx context.Context) ([]string, error) {
+	primaries, err := c.primaries()
+	if err != nil {
+		return nil, err
+	}
+	for _, s := range c.servers {
+		if _, err := s.news(); err != nil { // of before
+			return nil, err
+		}
+	}
+	victim := primaries[rand.N(len(primaries))]
+	began := time.Now()
+	if c.Pause {
+		err = victim.signal(syscall.SIGSTOP)
+	} else {
+		victim.kill()
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := c.poll(ctx, victim, c.Down()); err != nil {
+		return nil, err
+	}
+	l := log{began: began, victim: victim.id}
+	for _, s := range c.servers {
+		text, err := s.news()
+		if err != nil {
+			return nil, err
+		}
+		if s != victim {
+			l.read(text, slices.Contains(primaries, s))
+		}
+	}
+	if c.Pause {
+		err = victim.signal(syscall.SIGCONT)
+	} else {
+		err = victim.start()
+	}
+	return l.row(), err
+}

@@ -1,0 +1,80 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// runSeeds runs all seeds or, if the results decide how many there are, ever more of them until nothing is left open.
+// After how many it looks is fixed, so the result depends neither on time nor on the number of cores. It drops the
+// strategies that are too large to be run, and returns their errors first.
+func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
+	if !e.scenario.Auto {
+		err = e.runAll(ctx, 0)
+		return e.dropOverruns(), err
+	}
+	e.auto = new(result.Auto)
+	for from, n := 0, scenario.AutoLeast; ; from, n = n, min(scenario.AutoMost, n+max(2, n/4)) {
+		s := *e.scenario
+		s.Seeds = n
+		e.scenario = &s
+		err = e.runAll(ctx, from)
+		overrun = errors.Join(overrun, e.dropOverruns())
+		if err != nil || len(e.plans) == 0 {
+			return overrun, err
+		}
+		if open := e.open(); len(open) == 0 || n == scenario.AutoMost {
+			e.auto.Open = open
+			return overrun, nil
+		} else {
+			e.auto.Last = open
+		}
+	}
+}
+
+// estimator returns the one whose intervals are true of this experiment.
+func (e *experiment) estimator() estimator {
+	if e.scenario.Auto {
+		return anytimeMean
+	}
+	return newMean
+}
+
+// same is a difference to the baseline that does not matter.
+const same = 0.05
+
+// open returns the thresholds and comparisons that further seeds may decide. A comparison with the baseline is decided
+// if its interval excludes that there is no difference, or one of 5%.
+func (e *experiment) open() (open []string) {
+	paired := e.paired(e.finished())
+	for _, t := range e.scenario.Thresholds {
+		is := e.judge(t, paired)
+		unknown := math.IsNaN(float64(is.Value)) || math.IsNaN(float64(is.Limit)) || is.Why == result.CutShort
+		if is.Verdict == result.Inconclusive && !unknown {
+			open = append(open, fmt.Sprintf("%s of %s", t.Expr, t.Strategy))
+		}
+	}
+	baseline := e.scenario.Baseline()
+	for i, p := range e.plans {
+		if i == baseline {
+			continue
+		}
+		with := e.plans[baseline].strategy.Name
+		c := compare(e.estimator(), with, paired[i], paired[baseline])
+		for _, of := range []struct {
+			name  string
+			ratio result.Mean
+		}{{"throughput", c.Throughput}, {"p99", c.P99}} {
+			differs := of.ratio.Low > 1 || of.ratio.High < 1
+			if alike := of.ratio.Low > 1/(1+same) && of.ratio.High < 1+same; !differs && !alike && of.ratio.N > 0 {
+				open = append(open, fmt.Sprintf("%s of %s against %s", of.name, p.strategy.Name, with))
+			}
+		}
+	}
+	return open
+}

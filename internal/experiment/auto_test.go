@@ -1,0 +1,80 @@
+package experiment
+
+import (
+	"context"
+	"math/rand/v2"
+	"reflect"
+	"strings"
+	"testing"
+
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// Without a difference, an experiment that looks again and again finds one in 5% of all cases at most. Intervals for a
+// fixed number of seeds would in far more.
+func TestNoFalseDifference(t *testing.T) {
+	const experiments = 4000
+	false95 := func(mean estimator) float64 {
+		random, found := rand.New(rand.NewPCG(1, 2)), 0
+		for range experiments {
+			var x []float64
+			for n := scenario.AutoLeast; len(x) < scenario.AutoMost; n += max(2, n/4) {
+				for len(x) < min(n, scenario.AutoMost) {
+					x = append(x, random.NormFloat64())
+				}
+				if m := mean(x); m.Low > 0 || m.High < 0 {
+					found++
+					break
+				}
+			}
+		}
+		return float64(found) / experiments
+	}
+	if share := false95(anytimeMean); share > 0.05 || share < 0.005 {
+		t.Errorf("%.1f%% of the experiments find a difference", 100*share)
+	}
+	if share := false95(newMean); share < 0.1 {
+		t.Errorf("intervals for a fixed number find one in %.1f%%", 100*share)
+	}
+}
+
+const shop = `
+seeds    = "auto"
+duration = "20ms"
+[cluster]
+gossip = false
+[workload.w]
+kind  = "keys"
+keys  = "k:%d"
+rate  = "20k/s"
+mix   = { get = 1.0 }
+[strategy.baseline]
+[strategy.again]
+[strategy.more.workload.w]
+rate = "30k/s"
+[thresholds]
+baseline = "throughput > LIMIT"
+`
+
+// The number of seeds depends on the results alone.
+func TestSeedsByResults(t *testing.T) {
+	run := func(limit string, jobs int) *result.Result {
+		r, err := Run(context.Background(), parse(t, strings.Replace(shop, "LIMIT", limit, 1)), Options{Jobs: jobs})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+	easy, hard := run("10k/s", 1), run("19k/s", 1)
+	if len(easy.Seeds) >= len(hard.Seeds) || len(hard.Auto.Open) > 0 ||
+		!reflect.DeepEqual(hard.Auto.Last, []string{"throughput > 19k/s of baseline"}) {
+		t.Errorf("a clear threshold takes %d seeds, a close one %d: %+v", len(easy.Seeds), len(hard.Seeds), hard.Auto)
+	}
+	if again := run("19k/s", 5); !reflect.DeepEqual(result.Rounded(again), result.Rounded(hard)) {
+		t.Errorf("with five jobs the result is another one: %+v, %d seeds", again.Auto, len(again.Seeds))
+	}
+	if none := run("20k/s", 3); len(none.Seeds) != scenario.AutoMost || len(none.Auto.Open) != 1 || none.Thresholds[0].Verdict != result.Inconclusive {
+		t.Errorf("no number of seeds decides about the limit itself, got %d: %+v", len(none.Seeds), none.Auto)
+	}
+}

@@ -1,0 +1,187 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"math"
+	"strings"
+	"testing"
+
+	"hotslot/internal/scenario"
+)
+
+// One thread that takes 10 µs for each command, and random arrivals: an M/D/1 queue, which carries 100,000 a second. A
+// P99 of the wait below 10 services ends sooner.
+const oneNode = `
+duration = "4s"
+seeds    = 2
+[cluster]
+primaries = 1
+[node]
+costs = "round-100k"
+[workload.w]
+kind  = "keys"
+keys  = "k:%d"
+count = 10_000
+rate  = "25k/s"
+mix   = { get = 1.0 }
+`
+
+func TestCapacityOfOneThread(t *testing.T) {
+	c, err := Capacity(context.Background(), parse(t, oneNode), Question{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := c.Strategies[0]
+	if !(s.Factor[0] > 3.96 && s.Factor[1] < 4.04) || math.Abs(float64(s.Rate[0])/100_000-1) > 0.01 {
+		t.Errorf("carries %v times the load, %v a second, want 4 and 100,000 within 1%%", s.Factor, s.Rate)
+	}
+	if s.Limit.Node != "primary 0" || s.Limit.Metric != keepsUp.Expr || len(s.Curve) < 2 || c.Runs > 20 {
+		t.Errorf("got %+v after %d runs: %+v", s.Limit, c.Runs, s.Curve)
+	}
+}
+
+func TestCapacityKeepsLimits(t *testing.T) {
+	s, err := scenario.Parse("f.toml", []byte(oneNode+`
+[strategy.a]
+[strategy.b.client]
+processes = 7
+[capacity]
+keep = "p99 < 450us"
+`), scenario.Options{Keep: []string{"node.utilization.max < 80%"}, Strategies: []string{"b"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := Capacity(context.Background(), s, Question{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := strings.Join(c.Keep, "; "); got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0" {
+		t.Errorf("keeps %s", got)
+	}
+	one := c.Strategies[0]
+	if one.Name != "b" || one.Limit.Metric != "node.utilization.max < 80%" || one.Factor[0] < 3.15 ||
+		one.Factor[1] > 3.25 || one.Limit.Node != "primary 0" {
+		t.Errorf("got %+v, want the load at which the thread is in use 80%% of the time", one)
+	}
+}
+
+func TestCapacityWithoutAnswer(t *testing.T) {
+	s := parse(t, strings.Replace(oneNode, `rate  = "25k/s"`, "workers = 3", 1))
+	if _, err := Capacity(context.Background(), s, Question{}); !errors.Is(err, ErrUnlimited) {
+		t.Errorf("closed load without a limit: %v", err)
+	}
+	s = parse(t, strings.Replace(oneNode, "4s", "100ms", 1)+"[thresholds]\n\"*\" = \"p50 < 50us\"")
+	c, err := Capacity(context.Background(), s, Question{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := c.Strategies[0]; got.Factor[0] != 0 || got.Limit.Metric != "p50 < 50us" {
+		t.Errorf("the network alone takes longer than the limit, but got %+v", got)
+	}
+}
+
+func TestCapacityInterrupted(t *testing.T) {
+	ctx, cancel := context.WithCancel(context.Background())
+	runs := 0
+	c, err := Capacity(ctx, parse(t, oneNode), Question{Options: Options{Progress: func(int, int) {
+		if runs++; runs == 3 {
+			cancel()
+		}
+	}}})
+	if !errors.Is(err, context.Canceled) || c == nil || !c.Partial {
+		t.Errorf("got %+v, %v", c, err)
+	}
+}
+
+// An interrupted search does not say what is carried after a loss that it has not tried.
+func TestCapacityInterruptedBeforeLoss(t *testing.T) {
+	text := strings.Replace(oneNode, "4s", "100ms", 1)
+	ctx, cancel := context.WithCancel(context.Background())
+	runs := 0
+	q := Question{Lose: "busiest primary", Options: Options{Jobs: 1, Progress: func(int, int) {
+		if runs++; runs == 18 { // some loads were carried, and others not
+			cancel()
+		}
+	}}}
+	q.Read = func(_ string, set ...string) (*scenario.Scenario, error) {
+		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set})
+	}
+	c, err := Capacity(ctx, parse(t, text), q)
+	if !errors.Is(err, context.Canceled) || c == nil {
+		t.Fatalf("got %+v, %v", c, err)
+	}
+	if load := c.Strategies[0].Factor; load[0] != 0 || !(load[1] > 1) {
+		t.Errorf("carries %v times the load", load)
+	}
+}
+
+func TestSmallestCluster(t *testing.T) {
+	read := func(_ string, set ...string) (*scenario.Scenario, error) {
+		return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{Set: append(set, "duration=1s")})
+	}
+	s, err := read("baseline", "cluster.primaries=2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct {
+		load float64
+		want int
+	}{{10, 3}, {40, 0}} {
+		c, err := Capacity(context.Background(), s, Question{Load: test.load, Vary: "cluster.primaries", From: 1, To: 6,
+			Read: read})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Strategies[0]; got.Needs != test.want || got.Limit.Node == "" {
+			t.Errorf("%v times the load needs %d primaries, want %d: %+v", test.load, got.Needs, test.want, got)
+		}
+	}
+}
+
+// Clients read from both nodes of the shard, and write little. Without the primary its replica does all that alone.
+func TestCapacityAfterLoss(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates failovers under load")
+	}
+	text := strings.NewReplacer("primaries = 1", "primaries = 3\nreplicas = [1, 1, 1]\nnode_timeout = \"1s\"", "4s", "1s",
+		"get = 1.0", "get = 0.9, set = 0.1", `"k:%d"`, `"{hot}:%d"`).Replace(oneNode) + "[client]\nread_from = \"any\""
+	s := parse(t, text)
+	q := Question{Read: func(name string, set ...string) (*scenario.Scenario, error) {
+		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set, Strategies: []string{name}})
+	}}
+	before, err := Capacity(context.Background(), s, q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	q.Lose = "busiest primary"
+	after, err := Capacity(context.Background(), s, q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	a, b := after.Strategies[0], before.Strategies[0]
+	if !(b.Factor[0] > 5 && a.Factor[0] > 3.9 && a.Factor[1] < 4.1) || !(a.Outage > 0.2) || !strings.HasPrefix(a.Limit.Node, "replica") {
+		t.Errorf("carries %v times the load, and %v after a loss with an outage of %v s: %+v", b.Factor, a.Factor, a.Outage, a.Limit)
+	}
+}
+
+// A key with a value of 1,000 bytes takes a little more than 1.1 KB. Nothing is written, so no operation fails.
+func TestClusterIsSizedForItsData(t *testing.T) {
+	for _, test := range [][2]string{{"20000", "2MB"}, {"2000000000", "200GB"}} {
+		read := func(_ string, set ...string) (*scenario.Scenario, error) {
+			return scenario.Parse("f.toml", []byte(oneNode), scenario.Options{Set: append(set, "duration=50ms", "warmup=0s",
+				"seeds=1", "workload.w.value_size=1000", "workload.w.count="+test[0], "node.maxmemory="+test[1])})
+		}
+		s, err := read("")
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := Capacity(t.Context(), s, Question{Load: 1, Vary: "cluster.primaries", From: 11, To: 13, Read: read})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := c.Strategies[0]; got.Needs != 12 || got.Limit.Metric != fits.Expr {
+			t.Errorf("%s keys: got %+v, want 12 primaries", test[0], got)
+		}
+	}
+}

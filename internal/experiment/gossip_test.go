@@ -1,0 +1,58 @@
+package experiment
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/scenario"
+)
+
+// What an event would do to nodes that do not talk to each other is refused, or works.
+func TestEventsWithoutGossip(t *testing.T) {
+	ran := map[string]int{}
+	for _, act := range scenario.Actions() {
+		for _, at := range []struct {
+			node     string
+			replicas int
+		}{{"primary 0", 0}, {"primary 0", 1}, {"replica 0.0", 1}, {"all", 1}} {
+			text := fmt.Sprintf("duration = \"100ms\"\nwarmup = \"0s\"\n[cluster]\ngossip = false\nreplicas = %d\n"+
+				"[workload.w]\nkind = \"keys\"\nkeys = \"k:%%d\"\ncount = 9\nrate = \"1k/s\"\n%s",
+				at.replicas, eventOf(act, at.node))
+			s, err := scenario.Parse("f", []byte(text), scenario.Options{})
+			if err != nil {
+				if !strings.Contains(err.Error(), "Set cluster.gossip = true") {
+					t.Errorf("%s\n%v", text, err)
+				}
+				continue
+			}
+			ran[act.Name]++
+			if _, err := Run(t.Context(), s, Options{Jobs: 1}); err != nil {
+				t.Errorf("%s\n%v", text, err)
+			}
+		}
+	}
+	if ran["kill"] != 1 || ran["freeze"] != 4 || ran["failover"] != 0 {
+		t.Errorf("so many events of each kind were run: %v", ran)
+	}
+}
+
+// eventOf returns an event that does something to a node, with a value for each key that it cannot do without.
+func eventOf(act scenario.Action, node string) string {
+	values := map[string]string{"node": fmt.Sprintf("%q", node), "for": `"20ms"`, "length": `"20ms"`,
+		"policy": `"allkeys-lru"`, "part": `"cache"`, "ends": `"cut"`, "to": `"primary 1"`, "slots": `"0"`, "count": "9"}
+	if act.Name == "scale-out" {
+		values["node"] = `"added 0"`
+	}
+	text := fmt.Sprintf("[event.k]\nat = \"50ms\"\ndo = %q\n", act.Name)
+	for _, key := range act.Keys {
+		if values[key] != "" {
+			text += key + " = " + values[key] + "\n"
+		}
+	}
+	if slices.Contains(act.Keys, "ends") {
+		text += fmt.Sprintf("[event.cut]\nat = \"20ms\"\ndo = \"partition\"\nnode = %q\n", node)
+	}
+	return text
+}

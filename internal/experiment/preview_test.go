@@ -1,0 +1,78 @@
+package experiment
+
+import (
+	"context"
+	"math"
+	"testing"
+
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// The page answers first with a run in slow motion: a tenth of the load, on cores a tenth as fast. Queues and failovers
+// take the same time, and the same share is served.
+func TestSlowMotion(t *testing.T) {
+	const text = `
+duration = "6s"
+warmup   = "500ms"
+[cluster]
+replicas     = 1
+node_timeout = "1s"
+[node]
+costs = "round-100k"
+[workload.hot]
+kind = "counter"
+key  = "hot"
+rate = "40k/s"
+[workload.others]
+kind  = "keys"
+keys  = "other:%d"
+count = 1000
+rate  = "10k/s"
+[event.dies]
+do   = "kill"
+node = "primary 0"
+at   = "1s"
+[strategy.now]
+`
+	run := func(slower float64) *result.Strategy {
+		s, err := scenario.Parse("slow.toml", []byte(text), scenario.Options{Set: []string{"node.costs.speed=0.3"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := Preview(s, slower); got != slower {
+			t.Fatalf("%v times slower, want %v", got, slower)
+		}
+		r, err := Run(context.Background(), s, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return &r.Strategies[0]
+	}
+	fast, slow := run(1), run(10)
+	for _, of := range []struct {
+		name       string
+		fast, slow float64
+	}{
+		{"throughput", fast.Throughput.Mean, 10 * slow.Throughput.Mean}, {"P99", fast.Latency.P99.Mean, slow.Latency.P99.Mean},
+		{"errors", fast.Errors.Rate, slow.Errors.Rate}, {"outage", fast.Control.Longest.Mean, slow.Control.Longest.Mean},
+	} {
+		if of.fast == 0 || math.Abs(of.slow/of.fast-1) > 0.15 {
+			t.Errorf("%s: %g, and in slow motion %g", of.name, of.fast, of.slow)
+		}
+	}
+}
+
+// Memory would not fill in slow motion, so the preview is the beginning of the true run.
+func TestPreviewEndsEarly(t *testing.T) {
+	s := parse(t, `
+duration   = "10s"
+node       = { maxmemory = "10MB" }
+workload.a = { kind = "keys", keys = "a:%d", rate = "1k/s" }
+event.late = { do = "kill", node = "primary 0", at = "5s" }`)
+	slower := Preview(s, 10)
+	r := run(t, s, Options{Record: new(Focus)})
+	if slower != 1 || r.Duration != 1 || r.Strategies[0].Throughput.Mean < 900 {
+		t.Errorf("%v times slower, %v s at %v/s", slower, r.Duration, r.Strategies[0].Throughput.Mean)
+	}
+}

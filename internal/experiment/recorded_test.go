@@ -1,0 +1,71 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hotslot/internal/scenario"
+	"hotslot/sim/cluster"
+)
+
+// playing returns a scenario that plays a recording of the flash sale's kind, and the recording's path.
+func playing(t *testing.T) (*scenario.Scenario, string) {
+	t.Helper()
+	data, err := os.ReadFile("../../scenarios/flash-sale.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	folder := t.TempDir()
+	path := filepath.Join(folder, "sale.csv")
+	if err := os.WriteFile(path, data, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	s, err := scenario.Parse(filepath.Join(folder, "a.toml"), []byte(`
+seeds    = 4
+duration = "250ms"
+warmup   = "10ms"
+[workload.sale]
+kind = "recorded"
+file = "sale.csv"
+loop = true
+[strategy.baseline]
+[strategy.cached.client.cache]
+entries = 100
+[strategy.six.cluster]
+primaries = 6
+`), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, path
+}
+
+// Runs read the file at the same time, each from its beginning, and all are asked the same.
+func TestRecordingIsTheSameForAll(t *testing.T) {
+	s, _ := playing(t)
+	one := run(t, s, Options{Jobs: 1})
+	for i, all := range run(t, s, Options{Jobs: 8}).Strategies {
+		if all.Fingerprint != one.Strategies[i].Fingerprint {
+			t.Errorf("%s: eight runs at a time take another course than one", all.Name)
+		}
+		if all.Offered != one.Strategies[0].Offered {
+			t.Errorf("%s is offered %v/s, baseline %v/s", all.Name, all.Offered, one.Strategies[0].Offered)
+		}
+	}
+}
+
+// A recording that changes after it was checked ends the experiment, and says so.
+func TestRecordingChanges(t *testing.T) {
+	s, path := playing(t)
+	if err := os.WriteFile(path, []byte("time,command,key\n1,get,a\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	_, err := Run(context.Background(), s, Options{})
+	if !errors.Is(err, cluster.ErrDemand) || !strings.Contains(err.Error(), "sale.csv: the file has changed") {
+		t.Errorf("got %v", err)
+	}
+}

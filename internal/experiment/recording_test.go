@@ -1,0 +1,229 @@
+package experiment
+
+import (
+	"context"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// record runs a scenario with and without a recording, and returns its first strategy with one.
+func record(t *testing.T, text string) *result.Strategy {
+	t.Helper()
+	s, err := scenario.Parse("recorded.toml", []byte(text), scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	with, err := Run(context.Background(), s, Options{Record: new(Focus)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	without, err := Run(context.Background(), s, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, want := with.Strategies[0].Fingerprint, without.Strategies[0].Fingerprint; got != want {
+		t.Errorf("the recorded run took another course: %s, not %s", got, want)
+	}
+	if without.Strategies[0].Recording != nil || with.Scenario.Text != text {
+		t.Error("a recording that nobody asked for, or without the scenario")
+	}
+	return &with.Strategies[0]
+}
+
+// A thread that gets a tenth too much has a queue that grows all the time. So does the latency, though the answers come
+// in bursts: one for each cycle of the event loop.
+func TestRecordedQueues(t *testing.T) {
+	s := record(t, `
+duration = "2s"
+warmup   = "0s"
+[cluster]
+primaries = 1
+[node]
+costs = "round-100k"
+[workload.hot]
+kind = "counter"
+key  = "hot"
+rate = "110k/s"`)
+	queue := s.Recording.Queues[0]
+	grown := (s.Offered - s.Nodes[0].Commands) * 2
+	if first, last := queue[1], queue[len(queue)-1]; last < 0.9*grown || last > 1.1*grown || first > last/10 {
+		t.Errorf("the queue grows from %v to %v, not to %v", first, last, grown)
+	}
+	slowest := s.Recording.Operations[0]
+	hop := slowest.Hops[0]
+	if took := hop.Back - slowest.Due; math.Abs(took-s.Latency.Max) > 1 {
+		t.Errorf("the slowest operation took %v µs, not %v", took, s.Latency.Max)
+	}
+	perMicro := s.Nodes[0].Commands / 1e6
+	if b := hop.Before; b == nil || b.Key != "hot" || b.KeyShare != 1 ||
+		math.Abs(float64(b.Commands)/perMicro/(hop.Left-hop.Arrived)-1) > 0.001 {
+		t.Errorf("the slowest operation waited %v µs behind %+v", hop.Left-hop.Arrived, b)
+	}
+	p99, most := s.Recording.P99, result.Number(0)
+	for _, now := range p99[10:60] {
+		if now < 0.5*most {
+			t.Errorf("P99 falls from %v to %v while the queue grows", most, now)
+		}
+		most = max(most, now)
+	}
+	if !math.IsNaN(float64(p99[len(p99)-1])) {
+		t.Errorf("a P99 of %v for operations without an answer", p99[len(p99)-1])
+	}
+}
+
+// Requests that die with a node have waited since they came, and those that are served meanwhile do not make it fast.
+func TestRecordedKill(t *testing.T) {
+	s := record(t, `
+duration = "2s"
+warmup   = "0s"
+[cluster]
+primaries = 2
+[node]
+costs = "round-100k"
+[workload.hot]
+kind = "counter"
+key  = "hot"
+rate = "110k/s"
+[workload.users]
+kind = "keys"
+keys = "user:%d"
+rate = "10k/s"
+[event.kill]
+at   = "1s"
+do   = "kill"
+node = "primary 0"`)
+	busy := slices.IndexFunc(s.Nodes, func(n result.Node) bool { return n.HottestKey == "hot" })
+	if busy != 0 {
+		t.Fatalf("node %d has the counter, not the one that is killed", busy)
+	}
+	second := int(1 / s.Series.Bucket)
+	queue, p99 := s.Recording.Queues[0], s.Recording.P99
+	if first, last := queue[1], queue[second-1]; first > last/10 || last < 8000 {
+		t.Errorf("the queue grows from %v to %v until the node dies", first, last)
+	}
+	for i, now := range p99 {
+		if i > 10 && i < second/2 && now < 10_000 || i >= second-1 && !math.IsNaN(float64(now)) {
+			t.Errorf("P99 is %v µs at %v s", now, float64(i)*s.Series.Bucket)
+		}
+	}
+}
+
+// A recording knows what the slowest operation waited behind, if that was one thing.
+func TestRecordedBlocks(t *testing.T) {
+	for _, test := range []struct {
+		name, more, by string
+		took           float64 // µs
+	}{
+		{"a fork", "node = { dataset = \"20GiB\", save = \"1 1\" }", "forking for a snapshot", 200_000},
+		{"a disk", "node = { appendonly = true, appendfsync = \"always\", fsync = \"20ms\" }",
+			"fsync of its append-only file", 40_000}, // the one under way, and its own
+		{"a command", "event.keys = { do = \"slow\", node = \"primary 0\", at = \"1s\", length = \"50ms\" }",
+			"an event of the scenario", 50_000},
+		{"a large hash", "workload.big = { kind = \"keys\", keys = \"big\", type = \"hash\", elements = 500_000, " +
+			"mix = { hgetall = 1 }, rate = \"2/s\" }", "HGETALL of big", 184_000},
+	} {
+		s := record(t, `
+duration = "2s"
+warmup   = "0s"
+cluster  = { primaries = 1 }
+`+test.more+`
+[workload.users]
+kind = "keys"
+keys = "user:%d"
+rate = "1k/s"
+mix  = { set = 1 }`)
+		if longest := slices.Max(s.Recording.Waits[0]); float64(longest) < 0.9*test.took/1000 {
+			t.Errorf("%s: the longest wait is %d ms", test.name, longest)
+		}
+		ops := s.Recording.Operations
+		i := slices.IndexFunc(ops, func(o result.Operation) bool { return o.Command == "SET" })
+		if b := ops[i].Hops[0].Before; b == nil || b.By != test.by || math.Abs(b.ByTook/test.took-1) > 0.1 {
+			t.Errorf("%s: the slowest SET waited behind %+v, want %v µs of %s", test.name, b, test.took, test.by)
+		}
+	}
+}
+
+// The recording has what the story of a failover and of a migration needs.
+func TestRecordedEvents(t *testing.T) {
+	s := record(t, `
+duration = "8s"
+warmup   = "0s"
+[cluster]
+node_timeout = "1s"
+replicas     = 1
+[client]
+timeout          = "500ms"
+refresh_on_error = true
+[workload.shop]
+kind  = "keys"
+keys  = "{cart}:%d"
+count = 400
+rate  = "1k/s"
+[event.move]
+at    = "500ms"
+do    = "move-slots"
+node  = "primary 0"
+slots = "15997"
+batch = 10
+pause = "10ms"
+[event.kill]
+at   = "3s"
+do   = "kill"
+node = "primary 0"`)
+	r := s.Recording
+	var replies, packets []string
+	for _, o := range r.Operations {
+		for _, h := range o.Hops {
+			replies = append(replies, h.Reply)
+		}
+	}
+	for _, p := range r.Packets {
+		packets = append(packets, p.Type+p.Flag)
+	}
+	for _, want := range []string{"MOVED", "ASK"} {
+		if !strings.Contains(strings.Join(replies, " "), want) {
+			t.Errorf("no operation got %s: %v", want, replies)
+		}
+	}
+	for _, want := range []string{"PFAIL", " FAIL", "FAILOVER_AUTH_REQUEST", "FAILOVER_AUTH_ACK"} {
+		if !strings.Contains(strings.Join(packets, " "), want) {
+			t.Errorf("no packet %s: %v", want, packets)
+		}
+	}
+	last := r.Owners[len(r.Owners)-1]
+	if last.Node != "replica 0.0" || last.Seconds < (3*time.Second).Seconds() {
+		t.Errorf("the last change of an owner is %+v", last)
+	}
+}
+
+// A cycle of the event loop may be many buckets long, and other nodes answer the same workload meanwhile.
+func TestNoHealthBetweenCycles(t *testing.T) {
+	s := record(t, `
+duration   = "1.5s"
+warmup     = "0s"
+node       = { costs = "round-100k" }
+workload.a = { kind = "keys", keys = ["{a}1", "{a}2", "{a}3", "b"], rate = "180k/s" }`)
+	for b := len(s.Series.P99) / 3; b < len(s.Series.P99); b++ {
+		if served := s.Series.Throughput[b]; math.Abs(served/145e3-1) > 0.2 || s.Series.P99[b] < 100e3 {
+			t.Errorf("bucket %d: %.0f/s, P99 %.0f µs", b, served, s.Series.P99[b])
+		}
+	}
+}
+
+// A slot is hot only while it has the load.
+func TestRecordedHotSlots(t *testing.T) {
+	hot := record(t, `
+duration   = "1s"
+warmup     = "0s"
+node       = { costs = "round-100k" }
+workload.a = { kind = "counter", key = "a", rate = "100/s", steps = [{ at = "500ms", rate = "50k/s" }] }`).Recording.HotSlots
+	if late := hot[15]; len(hot[5]) > 0 || len(late) != 1 || late[0].Slot != 15495 || late[0].Share != 1 {
+		t.Errorf("hot slots: %v", hot)
+	}
+}

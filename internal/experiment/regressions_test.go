@@ -1,0 +1,131 @@
+package experiment
+
+import (
+	"math"
+	"path/filepath"
+	"testing"
+
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// Each scenario in testdata/regressions once came out wrong. Its thresholds say what is true.
+func TestRegressions(t *testing.T) {
+	files, err := filepath.Glob("testdata/regressions/*.toml")
+	if err != nil || len(files) == 0 {
+		t.Fatal("no scenarios", err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			s, err := scenario.Read(file, scenario.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, threshold := range run(t, s, Options{}).Thresholds {
+				if threshold.Verdict != result.Pass {
+					t.Errorf("%s: %s: %v %s", threshold.Strategy, threshold.Expr, threshold.Value, threshold.Why)
+				}
+			}
+		})
+	}
+}
+
+// A workload has the same operations wherever it stands in the file.
+func TestOrderOfWorkloads(t *testing.T) {
+	const a, b = "[workload.a]\nkind = \"keys\"\nkeys = \"a:%d\"\ncount = 100\nrate = \"1k/s\"\n",
+		"[workload.b]\nkind = \"keys\"\nkeys = \"b:%d\"\ncount = 100\nrate = \"1k/s\"\n"
+	first := run(t, parse(t, "title = \"x\"\nduration = \"100ms\"\n"+a+b), Options{}).Strategies[0]
+	second := run(t, parse(t, "title = \"x\"\nduration = \"100ms\"\n"+b+a), Options{}).Strategies[0]
+	if first.Fingerprint != second.Fingerprint || first.Workloads[0].Name != "a" || second.Workloads[0].Name != "b" ||
+		first.Workloads[0].Throughput != second.Workloads[1].Throughput {
+		t.Errorf("%+v\n%+v", first.Workloads, second.Workloads)
+	}
+}
+
+// A node with 10,000 clients answers at the end of each cycle of 101 ms. No tenth of a second looks as if nobody was
+// served.
+func TestSeriesOfLongCycles(t *testing.T) {
+	s := run(t, parse(t, `
+title    = "x"
+duration = "6s"
+warmup   = "0s"
+[cluster]
+primaries = 2
+[node]
+costs = "round-100k"
+[workload.hot]
+kind = "counter"
+key  = "c"
+rate = "120k/s"
+[workload.cold]
+kind = "keys"
+keys = ["{3}a"]
+rate = "5k/s"
+`), Options{}).Strategies[0]
+	for b, served := range s.Series.Throughput {
+		if served < 0.9*s.Throughput.Mean || b > 20 && s.Series.P99[b] < 0.1*s.Latency.P50 {
+			t.Errorf("from %.1f s on: %.0f/s, P99 %.0f µs", float64(b)*s.Series.Bucket, served, s.Series.P99[b])
+		}
+	}
+}
+
+// Eight threads on two cores are idle most of the time, and yet nothing more can be served.
+func TestSharedCoresAreTheBottleneck(t *testing.T) {
+	s := run(t, parse(t, `
+title    = "x"
+duration = "100ms"
+warmup   = "0s"
+cluster  = { kind = "ignite", cores = 2 }
+node     = { costs = "round-100k" }
+[workload.reads]
+kind  = "keys"
+keys  = "k:%d"
+count = 10_000
+rate  = "900k/s"
+`), Options{}).Strategies[0]
+	if b := s.Diagnosis.Bottleneck; b.Kind != result.ByCores || b.Use < 0.95 {
+		t.Errorf("got %+v", b)
+	}
+}
+
+// Without a process there is no fullest primary, and without a message no mean size.
+func TestFiguresOfADeadCluster(t *testing.T) {
+	r := run(t, parse(t, `
+title    = "x"
+duration = "1s"
+node     = { maxmemory = "1GB" }
+event.k  = { at = "0s", do = "kill", node = "all" }
+[workload.w]
+kind = "counter"
+key  = "c"
+rate = "10/s"
+[thresholds]
+"*" = ["bus.message_bytes < 1MB", "memory.max < 1MB"]
+`), Options{})
+	for _, threshold := range r.Thresholds {
+		if threshold.Verdict != result.Inconclusive {
+			t.Errorf("%s: %v", threshold.Expr, threshold.Verdict)
+		}
+	}
+}
+
+// The bytes of operations that time out are not those of the few that succeed.
+func TestBytesOfOperationsThatFail(t *testing.T) {
+	r := run(t, parse(t, `
+title    = "x"
+duration = "1s"
+warmup   = "0s"
+cluster  = { primaries = 1 }
+node     = { costs.command = "1ms" }
+client   = { timeout = "50ms" }
+[workload.w]
+kind = "counter"
+key  = "c"
+rate = "1200/s"
+[thresholds]
+"*" = ["bytes_per_op > 100B"]
+`), Options{})
+	if bytes := r.Strategies[0].Cost.BytesPerOp; !math.IsNaN(float64(bytes)) || r.Thresholds[0].Verdict == result.Pass {
+		t.Errorf("got %v, %v", bytes, r.Thresholds[0].Verdict)
+	}
+}

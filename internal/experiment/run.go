@@ -1,0 +1,414 @@
+package experiment
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/measurement"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim"
+	"hotslot/sim/cache"
+	"hotslot/sim/checker"
+	"hotslot/sim/client"
+	"hotslot/sim/cluster"
+	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/network"
+	"hotslot/sim/node"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// A sample is the outcome of one run: a Strategy of one seed, and the values that thresholds ask for.
+type sample struct {
+	result.Strategy
+	values      []float64 // by plan.wanted
+	fingerprint uint64
+	operations  uint64
+	events      uint64
+	lines       []result.Line // if they are wanted
+	dumps       []result.Dump
+}
+
+// A plan is a strategy that is ready to run with any seed. Runs share it and do not change it.
+type plan struct {
+	strategy  scenario.Strategy
+	costs     node.Costs
+	workloads []measurement.Workload
+	keys      keyspace.Dataset // of all workloads
+	wanted    []measurement.Quantity
+	stopAt    sim.Time              // before the end of the run; 0: it is whole
+	build     func() (*plan, error) // returns the same with its tables
+}
+
+// newPlan builds the tables of a strategy, or takes them from the cache.
+func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workloads.Cache) (*plan, error) {
+	// The order of the file decides nothing.
+	byName := func(x, y scenario.Workload) int { return strings.Compare(x.Name, y.Name) }
+	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
+	slices.SortStableFunc(s.Settings.Workloads, byName)
+	p := &plan{strategy: s, wanted: wanted,
+		keys: keyspace.Dataset{SlotKeys: make([]int, slots.Count), SlotBytes: make([]int64, slots.Count)}}
+	p.keys.Names = p.keyName
+	var err error
+	if p.costs, err = s.Settings.Node.Costs.Resolve(); err != nil {
+		return nil, err
+	}
+	known := map[*workloads.Keys]wire.Key{}
+	collections := slices.ContainsFunc(s.Settings.Workloads,
+		func(w scenario.Workload) bool { return w.Elements > 0 || w.Type == keyspace.List.String() })
+	var elements []uint32
+	var types []keyspace.Type
+	for i := range s.Settings.Workloads {
+		spec := s.Settings.Workloads[i].Spec
+		spec.By = s.Settings.Cluster.By()
+		w, err := workloads.Build(spec, s.Settings.Cluster.Primaries, cache)
+		if err != nil {
+			return nil, err
+		}
+		base, shared := known[w.Keys()]
+		if !shared {
+			base = wire.Key(p.keys.Count)
+			known[w.Keys()] = base
+			p.keys.Lengths = append(p.keys.Lengths, keyspace.NameLength{First: base, Bytes: w.Keys().NameBytes})
+			p.keys.Count += w.Keys().Len()
+			if spec.Sample > 0 {
+				p.keys.Samples = append(p.keys.Samples, keyspace.Sample{First: base, End: wire.Key(p.keys.Count),
+					Each: float64(spec.Count) / float64(spec.Sample)})
+			}
+			p.addKeys(w)
+			if collections {
+				elements = append(elements, slices.Repeat([]uint32{uint32(spec.Elements)}, w.Keys().Len())...)
+				kind := keyspace.Type(max(0, slices.Index(keyspace.Types(), spec.Type)))
+				types = append(types, slices.Repeat([]keyspace.Type{kind}, w.Keys().Len())...)
+			}
+		}
+		p.workloads = append(p.workloads, measurement.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
+			First: base})
+	}
+	if slices.ContainsFunc(elements, func(n uint32) bool { return n > 0 }) || slices.Contains(types, keyspace.List) {
+		p.keys.Elements, p.keys.Types = elements, types
+	}
+	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counters()
+	return p, nil
+}
+
+// addKeys adds the slots and sizes of a workload's keys to the tables.
+func (p *plan) addKeys(w *workloads.Workload) {
+	keys, d := w.Keys(), &p.keys
+	name := wire.NameBytes(keys.NameBytes)
+	d.Slots = append(d.Slots, keys.Slots...)
+	for slot, in := range keys.InSlot {
+		d.SlotKeys[slot] += int(in.Count)
+	}
+	if w.Alike() {
+		stored := w.Stored(0)
+		d.Values = append(d.Values, make([]uint32, keys.Len())...)
+		for key := d.Count - keys.Len(); key < d.Count; key++ {
+			d.Values[key] = uint32(stored)
+		}
+		for slot, in := range keys.InSlot {
+			d.SlotBytes[slot] += int64(in.Count) * (stored + name)
+		}
+		return
+	}
+	d.Values = slices.Grow(d.Values, keys.Len())
+	for key, slot := range keys.Slots {
+		stored := w.Stored(key)
+		d.SlotBytes[slot] += stored + name
+		d.Values = append(d.Values, uint32(stored))
+	}
+}
+
+// planOfSeed is newPlan for one run, with the lengths that its seed draws.
+func planOfSeed(s scenario.Strategy, seed uint64, wanted []measurement.Quantity, cache *workloads.Cache) (
+	p *plan, err error) {
+
+	if s.Settings, err = s.Settings.Draw(seed); err != nil {
+		return nil, err
+	}
+	return newPlan(s, wanted, cache)
+}
+
+// inOrder puts the outcomes of workloads in the order of the file.
+func inOrder(all []result.Workload, s *scenario.Settings) {
+	place := func(w result.Workload) int {
+		return slices.IndexFunc(s.Workloads, func(o scenario.Workload) bool { return o.Name == w.Name })
+	}
+	slices.SortStableFunc(all, func(a, b result.Workload) int { return cmp.Compare(place(a), place(b)) })
+}
+
+// smallIntegers returns for each key 1 more than its value if that is a small integer; nil if no value is.
+func (p *plan) smallIntegers() (all []wire.Key) {
+	for _, w := range p.workloads {
+		n := w.Spec.Integers
+		if n > 0 && all == nil {
+			all = make([]wire.Key, p.keys.Count)
+		}
+		for k := 0; n > 0 && k < w.Keys().Len(); k++ {
+			all[int(w.First)+k] = 1 + wire.Key(sim.Below(sim.Mix(uint64(k)), n))
+		}
+	}
+	return all
+}
+
+// missing returns the keys that do not exist when a run begins.
+func (p *plan) missing(seed uint64) (keys []wire.Key) {
+	for i, w := range p.workloads {
+		spec := &p.strategy.Settings.Workloads[i]
+		if !spec.LacksKeys() || slices.IndexFunc(p.workloads, func(o measurement.Workload) bool {
+			return o.First == w.First
+		}) < i {
+			continue // they are there, or keys of a workload before it
+		}
+		there := int(math.Round(spec.There() * 1_000_000))
+		draws := sim.NewStream(seed, "workload/exists/"+spec.Name)
+		for k := range w.Keys().Len() {
+			if sim.Below(draws.At(uint64(k)), 1_000_000) >= there {
+				keys = append(keys, w.First+wire.Key(k))
+			}
+		}
+	}
+	return keys
+}
+
+// expireAt returns when each key expires that exists when a run begins; nil if no command sets a TTL.
+func (p *plan) expireAt(seed uint64) (ends []sim.Time) {
+	for i, w := range p.workloads {
+		if !w.Ends() {
+			continue
+		}
+		if ends == nil {
+			ends = slices.Repeat([]sim.Time{sim.Never}, p.keys.Count)
+		}
+		w.Left(seed, i*workloads.LoadsMax, ends[w.First:])
+	}
+	return ends
+}
+
+// keyName returns a key's name.
+func (p *plan) keyName(k wire.Key) string {
+	for _, w := range p.workloads {
+		if k >= w.First && int(k-w.First) < w.Keys().Len() {
+			return w.Keys().Name(int(k - w.First))
+		}
+	}
+	return ""
+}
+
+// counters returns the keys of counters.
+func (p *plan) counters() (keys []wire.Key) {
+	for _, w := range p.workloads {
+		for k := 0; w.Spec.Kind == "counter" && k < w.Keys().Len(); k++ {
+			keys = append(keys, w.First+wire.Key(k))
+		}
+	}
+	return keys
+}
+
+// run runs the plan with a seed. The first run also has the timeline, the dumps and the recording.
+func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sample, error) {
+	if !first {
+		o.Dumps, o.Record = nil, nil
+	}
+	m, err := p.measure(ctx, seed, o.Dumps, o.Record)
+	if err != nil {
+		if m != nil && o.Lines {
+			return &sample{lines: m.Lines()}, err
+		}
+		return nil, err
+	}
+	out := &sample{Strategy: *m.Strategy(), fingerprint: m.Fingerprint(), operations: m.Operations(),
+		events: m.Events(), dumps: m.Dumps()}
+	if out.values, err = p.values(ctx, seed, m); err != nil {
+		return nil, err
+	}
+	if o.Lines {
+		out.lines = m.Lines()
+	}
+	if first {
+		out.Timeline = m.Timeline()
+	}
+	if r := m.Recording(); r != nil {
+		r.Throughput, r.Errors = slices.Clone(out.Series.Throughput), slices.Clone(out.Series.Errors)
+		for i := range out.Nodes {
+			r.CPU = append(r.CPU, slices.Clone(out.Nodes[i].CPU))
+		}
+		r.Levers, out.Recording = levers(&p.strategy.Settings), r
+	}
+	return out, nil
+}
+
+// values returns the quantities that thresholds name. Most are known of the run. If a window has none of its own, the
+// run is simulated again and only the window is measured.
+func (p *plan) values(ctx context.Context, seed uint64, m *measurement.Run) ([]float64, error) {
+	values := make([]float64, len(p.wanted))
+	type window struct{ from, to sim.Time }
+	apart := map[window][]int{} // quantities by their window
+	var windows []window
+	for i, q := range p.wanted {
+		from, to, is := m.Apart(q)
+		if !is {
+			values[i] = m.Value(q)
+			continue
+		}
+		w := window{from, to}
+		if apart[w] == nil {
+			windows = append(windows, w)
+		}
+		apart[w] = append(apart[w], i)
+	}
+	for _, w := range windows {
+		if err := p.addPart(ctx, seed, w.from, w.to, apart[w], values); err != nil {
+			return nil, err
+		}
+	}
+	return values, nil
+}
+
+// addPart adds the values of some quantities between two instants. Of totals it is what they have grown by.
+func (p *plan) addPart(ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64) error {
+	part, err := p.measurePart(ctx, seed, from, to)
+	if err != nil {
+		return err
+	}
+	var before *measurement.Run
+	for _, i := range wanted {
+		q := p.wanted[i]
+		q.Window = measurement.Window{}
+		values[i] = part.Value(q)
+		if metric, _ := measurement.FindMetric(q.Metric); !metric.Total() || from == 0 {
+			continue
+		}
+		if before == nil {
+			if before, err = p.measurePart(ctx, seed, 0, from); err != nil {
+				return err
+			}
+		}
+		values[i] -= before.Value(q)
+	}
+	return nil
+}
+
+// measurePart simulates a run up to an instant, and measures it from another one on.
+func (p *plan) measurePart(ctx context.Context, seed uint64, from, to sim.Time) (*measurement.Run, error) {
+	part := *p
+	s := &part.strategy.Settings
+	s.Warmup, s.Duration = time.Duration(from), s.Warmup+s.Duration-time.Duration(from)
+	part.wanted, part.stopAt = nil, to
+	return part.measure(ctx, seed, nil, nil)
+}
+
+// measure simulates a run. If a window of a threshold begins or ends with an event that nobody can foresee, such as an
+// election, the run is simulated again and cut there.
+func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus) (
+	*measurement.Run, error) {
+
+	var cuts []sim.Time
+	for {
+		cl, of := p.assemble(seed, dumps, cuts)
+		var recorder *measurement.Recorder
+		if record != nil {
+			recorder = measurement.Record(cl, *record)
+		}
+		err := cl.Run(ctx)
+		if err != nil && !errors.As(err, new(*checker.Violation)) {
+			return nil, err
+		}
+		m := measurement.New(p.strategy.Name, cl, p.workloads, of)
+		if err != nil { // what happened up to then tells why
+			return m, err
+		}
+		if cuts = m.Missed(p.wanted); len(cuts) == 0 {
+			m.Recorder = recorder
+			return m, nil
+		}
+	}
+}
+
+// assemble makes a run that is cut at some instants. It also returns the workload of each of its demands.
+func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, of []int) {
+	s := &p.strategy.Settings
+	c := cluster.Config{
+		Seed: seed, Shape: s.Cluster.Shape(), Node: s.Node, Costs: p.costs, Network: s.Network, Client: s.Client,
+		Proxy: s.Proxy, Origin: s.Origin,
+		Events: fault.Occurrences(s.Events, seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup, Duration: s.Duration, StopAt: p.stopAt,
+		Dumps:  dumps,
+		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
+		Sentinel: s.Cluster.SentinelConfig,
+		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
+			Elsewhere: s.Cluster.Placement},
+		Keys: p.keys,
+	}
+	c.Keys.Missing, c.Keys.ExpireAt = p.missing(seed), p.expireAt(seed)
+	c.Cuts = append(measurement.Cuts(&c, p.wanted), cuts...)
+	splits := &s.Client // who splits operations on several keys
+	if s.Proxy.Pods > 0 {
+		splits = &s.Proxy.Config
+	}
+	for i, w := range p.workloads {
+		for _, l := range w.Loads(seed, i*workloads.LoadsMax, w.First) {
+			d := demand(l, s.Workloads[i], splits)
+			d.Longer, d.Pooled = longer(w.Keys()), l.Workers > 0 && p.poolsWorkers()
+			c.Demands = append(c.Demands, d)
+			of = append(of, i)
+		}
+	}
+	return cluster.New(c), of
+}
+
+// poolsWorkers reports whether nodes must tell the connections of workers apart, which takes a third more time. They
+// must if maxclients can be reached, or if epoll's order can differ from that of arrival: a worker's next request comes
+// while the node still writes to the others.
+func (p *plan) poolsWorkers() bool {
+	s := &p.strategy.Settings
+	const pairsMax = 250_000 // of a node and a pool, each of which takes memory
+	if s.Cluster.Primaries*s.Cluster.Primaries > pairsMax/max(1, s.Client.Processes) {
+		return false
+	}
+	workers, writing := 0, 0.0
+	for _, w := range p.workloads {
+		if w.Spec.Workers > 0 {
+			bytes := int64(slices.Max(p.keys.Values[w.First:][:w.Keys().Len()])) * int64(max(1, w.Spec.Size))
+			workers += w.Spec.Workers
+			reply := p.costs.Write + time.Duration(bytes*p.costs.WriteByte/1000)
+			writing += float64(float64(w.Spec.Workers) * float64(reply))
+		}
+	}
+	return workers > network.DefaultMaxclients || workers > 1 && writing > float64(2*s.Network.Least())
+}
+
+// longer returns how many bytes more the names of keys take on the wire than where nobody says how long they are.
+func longer(keys *workloads.Keys) int16 {
+	return int16(min(wire.NameBytes(keys.NameBytes)-wire.KeyBytes, math.MaxInt16))
+}
+
+// demand returns a load for the client, with the batch settings of its workload.
+func demand(l workloads.Load, w scenario.Workload, c *client.Config) client.Demand {
+	d := client.Demand{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Err: l.Err,
+		Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline,
+		Batch: client.Batching{Split: c.Split, Chunk: c.Chunk, ChunkFirst: c.ChunkFirst,
+			ThenExpire: w.ThenExpire}}
+	if w.Split != "" {
+		d.Batch.Split = w.Split
+	}
+	if w.Chunk != nil {
+		d.Batch.Chunk = *w.Chunk
+	}
+	if w.ChunkFirst != nil {
+		d.Batch.ChunkFirst = *w.ChunkFirst
+	}
+	d.Acks = uint8(w.WaitReplicas)
+	d.Buffer = cache.Buffer{Every: w.BufferEvery, Count: w.BufferCount, Rate: w.QueueRate}
+	if w.Zone != nil {
+		d.Zoned, d.Zone = true, *w.Zone
+	}
+	return d
+}

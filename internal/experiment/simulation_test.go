@@ -1,0 +1,63 @@
+package experiment
+
+import (
+	"context"
+	"reflect"
+	"testing"
+	"time"
+
+	"hotslot/internal/scenario"
+)
+
+// A run that is stepped and watched has the outcome of one that is not, and tells each event once.
+func TestSimulation(t *testing.T) {
+	seeds := 1
+	s, err := scenario.Read("../../scenarios/failover.toml",
+		scenario.Options{Seeds: &seeds, Strategies: []string{"gives-up-2s"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	whole, err := Run(t.Context(), s, Options{Lines: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	run, err := Start(s, "", s.Seed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	events := 0
+	for more := true; more; {
+		if more, err = run.Step(run.Now() + 17*time.Second); err != nil {
+			t.Fatal(err)
+		}
+		o := run.Observe()
+		events += len(o.Events)
+		if len(o.Nodes) != 6 || len(o.Nodes[0].CPU) != len(o.Series.Throughput) {
+			t.Errorf("at %v: %d nodes, %d buckets of CPU, %d of throughput",
+				o.Now, len(o.Nodes), len(o.Nodes[0].CPU), len(o.Series.Throughput))
+		}
+	}
+	got, err := run.Result(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := whole.Strategies[0]
+	if got.Fingerprint != want.Fingerprint || !reflect.DeepEqual(got.Latency, want.Latency) ||
+		!reflect.DeepEqual(got.Timeline, want.Timeline) {
+		t.Errorf("stepped: fingerprint %s, latency %+v; at one go: %s, %+v",
+			got.Fingerprint, got.Latency, want.Fingerprint, want.Latency)
+	}
+	if events != len(whole.Lines) {
+		t.Errorf("%d events were observed, %d happened", events, len(whole.Lines))
+	}
+	if _, err := Start(s, "nobody", 1); err == nil {
+		t.Error("an unknown strategy is started")
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if again, _ := Start(s, "", 1); again != nil {
+		if _, err := again.Result(ctx); err != context.Canceled {
+			t.Errorf("cancelled: %v", err)
+		}
+	}
+}

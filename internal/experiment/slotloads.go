@@ -1,0 +1,59 @@
+package experiment
+
+import (
+	"context"
+	"fmt"
+
+	"hotslot/internal/scenario"
+	"hotslot/sim/migration"
+	"hotslot/sim/operator"
+	"hotslot/workloads"
+)
+
+// SlotLoads returns the usage of each slot under one strategy: its keys or their bytes, or the commands or nanoseconds
+// of CPU of a run with the first seed. Its errors are those of Run.
+func SlotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.Quantity) (
+	*migration.SlotUsage, error) {
+
+	return until(ctx, func() (*migration.SlotUsage, error) { return slotLoads(ctx, s, strategy, by) })
+}
+
+func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.Quantity) (
+	*migration.SlotUsage, error) {
+
+	st := s.Strategies[strategy]
+	if c := &st.Settings.Cluster; !c.HasSlots() {
+		return nil, fmt.Errorf("there are no slots under strategy %s, whose kind is %q", st.Name, c.Kind)
+	}
+	p, err := planOfSeed(st, s.Seed, nil, workloads.NewCache())
+	if err != nil {
+		return nil, err
+	}
+	load := new(migration.SlotUsage)
+	switch by {
+	case operator.ByKeys:
+		for slot, n := range p.keys.SlotKeys {
+			load[slot] = int64(n)
+		}
+		for _, key := range p.missing(s.Seed) {
+			load[p.keys.Slots[key]]--
+		}
+	case operator.ByBytes:
+		copy(load[:], p.keys.SlotBytes)
+		for _, key := range p.missing(s.Seed) {
+			load[p.keys.Slots[key]] -= int64(p.keys.Values[key]) + p.keys.NameBytes(key)
+		}
+	default:
+		cl, _ := p.assemble(s.Seed, nil, nil)
+		if err := cl.Run(ctx); err != nil {
+			return nil, &RunError{Strategy: p.strategy.Name, Seed: s.Seed, Err: err}
+		}
+		for slot := range load {
+			load[slot] = int64(cl.Meter.Slots.All()[slot].Work)
+			if by == operator.ByCommands {
+				load[slot] = int64(cl.Meter.Slots.All()[slot].Commands)
+			}
+		}
+	}
+	return load, nil
+}

@@ -1,0 +1,217 @@
+package experiment
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"hotslot/internal/measurement"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// The values of what never happened, and of the time around it.
+var never, unknowable = math.Inf(1), math.Inf(-1)
+
+// judge evaluates a threshold, given its value and that of its reference for each seed.
+//
+// It passes if the whole 95% confidence interval is on the right side of the limit, fails if it is on the wrong side,
+// and is inconclusive if the limit lies within. "==" passes if every seed has the limit as its value. If the limit is
+// the value of another strategy, the interval is that of the difference, seed by seed. If something never happened with
+// some seed there is no mean, so each seed must pass, and the reported value is the mean of the others.
+func judge(mean estimator, t scenario.Threshold, values, reference []float64) result.Threshold {
+	metric, _ := measurement.FindMetric(t.Quantity.Metric)
+	value, verdict, why := evaluate(mean, t, values, reference)
+	return result.Threshold{Strategy: t.Strategy, Expr: t.Expr, Line: t.Line, Unit: string(metric.Unit), Verdict: verdict, Why: why,
+		Value: result.Number(value.Mean), CI95: [2]result.Number{result.Number(value.Low), result.Number(value.High)},
+		N: value.N, Never: value.Mean == never, Limit: result.Number(limit(t, value.Mean, reference)), IsLimit: t.IsLimit()}
+}
+
+// worstCases returns a threshold with either side at its upper bound, where more on that side could make it fail.
+func worstCases(t scenario.Threshold) (all []scenario.Threshold) {
+	if left := t; t.EachSeed || t.Op[0] != '>' {
+		left.Quantity = t.Quantity.AtMost()
+		all = append(all, left)
+	}
+	if right, r := t, t.Reference; r != nil && (t.EachSeed || t.Op[0] != '<') {
+		right.Reference = &scenario.Reference{Strategy: r.Strategy, Quantity: r.Quantity.AtMost()}
+		all = append(all, right)
+	}
+	return all
+}
+
+// limit returns the value that a threshold compares with; of a range, the nearer end.
+func limit(t scenario.Threshold, value float64, reference []float64) float64 {
+	switch {
+	case t.Reference != nil:
+		return t.Factor * newMean(reference).Mean
+	case t.Op == "in" && value > (t.Low+t.High)/2:
+		return t.High
+	}
+	return t.Low
+}
+
+// evaluate returns the measured value, the verdict, and the reason if the threshold did not pass.
+func evaluate(mean estimator, t scenario.Threshold, values, reference []float64) (result.Mean, result.Verdict,
+	string) {
+
+	value, why := mean(values), ""
+	n := len(values)
+	if t.Reference != nil {
+		n = min(n, len(reference))
+	}
+	if n == 0 {
+		return value, result.Inconclusive, "no run was finished"
+	}
+	values = values[:n]
+	if slices.ContainsFunc(values, math.IsNaN) || slices.ContainsFunc(reference, math.IsNaN) {
+		return value, result.Inconclusive, "unknown: there is nothing that it could be measured of"
+	}
+	low, high := t.Low, t.High
+	nevers := count(values, isNever)
+	if nevers > 0 {
+		value, why = known(mean, values), neverIn(t, nevers, n)
+	}
+	if t.Reference != nil {
+		nevers += count(reference, isNever)
+		values = differences(t, values, reference[:n])
+		low, high = 0, 0
+	}
+	verdict := compareWith(mean, t, values, low, high)
+	if t.EachSeed || nevers > 0 {
+		verdict = compareEach(t, values, low, high)
+	}
+	if verdict == result.Inconclusive && why == "" {
+		why = "too close to call: add seeds, or run longer"
+	}
+	return value, verdict, why
+}
+
+// isNever reports whether a value stands for something that never happened, or for a window around it.
+func isNever(v float64) bool { return math.IsInf(v, 0) }
+
+func count(values []float64, is func(float64) bool) (n int) {
+	for _, v := range values {
+		if is(v) {
+			n++
+		}
+	}
+	return n
+}
+
+// known returns the mean of the finite values; never if there are none.
+func known(mean estimator, values []float64) result.Mean {
+	values = slices.DeleteFunc(slices.Clone(values), isNever)
+	if len(values) == 0 {
+		return result.Mean{Mean: never, Low: never, High: never, N: 0}
+	}
+	return mean(values)
+}
+
+// neverIn says with how many seeds something never happened.
+func neverIn(t scenario.Threshold, nevers, seeds int) string {
+	what := ""
+	for _, event := range []string{t.Quantity.Window.FromEvent, t.Quantity.Window.ToEvent} {
+		if event != "" {
+			what = ": there is no time around " + event
+		}
+	}
+	switch {
+	case nevers == seeds && what == "":
+		return "" // the value says so
+	case nevers == seeds:
+		return "never" + what
+	}
+	return fmt.Sprintf("never in %d of %d seeds%s", nevers, seeds, what)
+}
+
+// differences returns the differences to a reference, which thresholds compare with 0.
+func differences(t scenario.Threshold, values, reference []float64) []float64 {
+	d := make([]float64, len(values))
+	for i := range d {
+		limit := float64(t.Factor * reference[i])
+		d[i] = difference(values[i], limit)
+		if t.Op == "within" { // relative, so that the tolerance is the limit
+			d[i] /= max(math.Abs(limit), math.SmallestNonzeroFloat64)
+		}
+	}
+	return d
+}
+
+// difference returns a-b. Something that never happened comes after all that did.
+func difference(a, b float64) float64 {
+	switch {
+	case a == unknowable || b == unknowable:
+		return unknowable
+	case a == never && b == never:
+		return 0
+	case b == never:
+		return -math.MaxFloat64
+	}
+	return a - b
+}
+
+// compareWith compares the confidence interval of the mean with the limit.
+func compareWith(mean estimator, t scenario.Threshold, values []float64, low, high float64) result.Verdict {
+	m := mean(values)
+	switch t.Op {
+	case "<":
+		return side(m.High < low, m.Low >= low)
+	case "<=":
+		return side(m.High <= low, m.Low > low)
+	case ">":
+		return side(m.Low > low, m.High <= low)
+	case ">=":
+		return side(m.Low >= low, m.High < low)
+	case "in":
+		return side(m.Low >= low && m.High <= high, m.High < low || m.Low > high)
+	case "within":
+		tolerance := t.Tolerance
+		if t.Reference == nil {
+			tolerance *= math.Abs(low)
+		}
+		return side(m.Low >= low-tolerance && m.High <= low+tolerance, m.High < low-tolerance || m.Low > low+tolerance)
+	}
+	equal := count(values, func(v float64) bool {
+		return v == low || !isNever(low) && math.Abs(v-low) <= 1e-9*max(1, math.Abs(low))
+	}) == len(values)
+	// No metric is below 0, so one value above it is enough for a mean above it.
+	different := !equal && (low < m.Low || low > m.High || low == 0 && t.Reference == nil)
+	if t.Op == "!=" {
+		return side(different, equal)
+	}
+	return side(equal, different)
+}
+
+// compareEach compares the value of each seed with the limit. The share of seeds that pass must be what the threshold
+// says, or all.
+func compareEach(t scenario.Threshold, values []float64, low, high float64) result.Verdict {
+	holds := 0
+	for i, v := range values {
+		if v == unknowable { // which is never, and nothing else can be said of it
+			if math.IsInf(low, 1) && (t.Op == "==" || t.Op == ">=") {
+				holds++
+			}
+			continue
+		}
+		if compareWith(newMean, t, values[i:i+1], low, high) == result.Pass {
+			holds++
+		}
+	}
+	from, to := 1.0, 1.0
+	if t.EachSeed {
+		from, to = t.SeedsLow, t.SeedsHigh
+	}
+	share := float64(holds) / float64(len(values))
+	return side(share >= from-1e-9 && share <= to+1e-9, share < from-1e-9 || share > to+1e-9)
+}
+
+func side(right, wrong bool) result.Verdict {
+	switch {
+	case right:
+		return result.Pass
+	case wrong:
+		return result.Fail
+	}
+	return result.Inconclusive
+}

@@ -1,0 +1,114 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"hotslot/internal/scenario"
+	"hotslot/result"
+	"hotslot/sim/cluster"
+	"hotslot/workloads"
+)
+
+// Trials are short experiments that a question is answered with. They have the random numbers of the scenario, and
+// share what is large.
+type trials struct {
+	scenario *scenario.Scenario
+	options  Options
+	cache    *workloads.Cache
+	runs     int // so far
+}
+
+// A trial is a changed strategy, with the limits that it should keep.
+type trial struct {
+	strategy scenario.Strategy
+	limits   []scenario.Threshold
+}
+
+// An outcome is what came of a trial.
+type outcome struct {
+	verdict  result.Verdict
+	broken   string            // the first limit that does not hold; "" if all do
+	measured *result.Threshold // that limit; nil if the load is not served
+	strategy *result.Strategy  // nil if the trial was too large to be run, which counts as failed
+}
+
+// run runs trials side by side, each with so many seeds.
+func (t *trials) run(ctx context.Context, all []trial, seeds int) ([]outcome, error) {
+	s := *t.scenario
+	s.Seeds, s.Strategies, s.Thresholds = seeds, nil, nil
+	for i, one := range all {
+		one.strategy.Name = fmt.Sprintf("%d %s", i, one.strategy.Name) // unique
+		s.Strategies = append(s.Strategies, one.strategy)
+		for _, limit := range one.limits {
+			limit.Strategy = one.strategy.Name
+			s.Thresholds = append(s.Thresholds, limit)
+		}
+	}
+	t.runs += len(all) * seeds
+	r, err := runWith(ctx, &s, t.options, t.cache)
+	if err != nil && !errors.Is(err, cluster.ErrOverrun) {
+		return nil, err
+	}
+	outcomes := make([]outcome, len(all))
+	for i := range all {
+		outcomes[i] = outcomeOf(r, s.Strategies[i].Name)
+	}
+	return outcomes, nil
+}
+
+// outcomeOf sums up the thresholds of a strategy.
+func outcomeOf(r *result.Result, name string) outcome {
+	o := outcome{verdict: result.Fail}
+	if r == nil {
+		return o
+	}
+	i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == name })
+	if i < 0 {
+		return o
+	}
+	o.strategy, o.verdict = &r.Strategies[i], result.Pass
+	for _, t := range r.Thresholds {
+		if t.Strategy == name && t.Verdict != result.Pass && o.verdict != result.Fail {
+			o.verdict, o.broken, o.measured = t.Verdict, t.Expr, &t
+		}
+	}
+	if o.strategy.Diagnosis.Has(result.Overloaded) && !o.atAnyLoad() { // whatever the limits are
+		o.verdict, o.broken, o.measured = result.Fail, keepsUp.Expr, nil
+	}
+	return o
+}
+
+// atAnyLoad reports whether a trial fails for a reason that less load is unlikely to remove: the keys do not fit, or
+// slots are left without a primary.
+func (o *outcome) atAnyLoad() bool {
+	return o.verdict == result.Fail && (o.broken == fits.Expr || len(o.strategy.Uncovered) > 0)
+}
+
+// hopeless reports whether a trial fails by so much, and for such a reason, that neither a longer run nor a smaller
+// cluster can pass.
+func (o *outcome) hopeless() bool {
+	const far = 0.8 // of the offered load
+	return o.strategy != nil && o.verdict == result.Fail && o.spread() == indivisible &&
+		(o.atAnyLoad() || o.strategy.Throughput.Mean < far*o.strategy.Offered)
+}
+
+// spread returns how the load of a trial lies on the nodes.
+func (o *outcome) spread() spread {
+	const alone, ahead = 0.9, 1.1
+	if b := &o.strategy.Diagnosis.Bottleneck; o.atAnyLoad() || b.Slot >= 0 && b.CommandShare >= alone {
+		return indivisible
+	}
+	hot, sum, peers := busiest(o.strategy), 0.0, 0.0
+	for _, n := range o.strategy.Nodes {
+		if n.Role == hot.Role {
+			sum, peers = sum+n.Utilization, peers+1
+		}
+	}
+	if hot.Utilization > ahead*sum/peers {
+		return uneven
+	}
+	return even
+}

@@ -1,0 +1,232 @@
+package scenario
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim"
+	"hotslot/sim/fault"
+	"hotslot/sim/gossip"
+)
+
+const needsGossip = "needs the cluster bus. Set cluster.gossip = true"
+
+// What can be done to nodes without a control plane, to a cluster alone (beside the migration of slots), and to
+// Sentinels.
+var (
+	withoutGossip = []fault.Do{fault.DoSlow, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoThaw,
+		fault.DoPartition, fault.DoHeal, fault.DoLink, fault.DoKill, fault.DoLose,
+		fault.DoCrash, fault.DoTurnOff, fault.DoTurnOn, fault.DoMonitor, fault.DoPolicy}
+	clusterOnly = []fault.Do{fault.DoAdd, fault.DoReplicate, fault.DoForget, fault.DoFailover,
+		fault.DoTakeover, fault.DoClaim, fault.DoAddSlots, fault.DoDelSlots, fault.DoInterrupt}
+	atSentinels = []fault.Do{fault.DoKill, fault.DoLose, fault.DoRestart, fault.DoFreeze, fault.DoThaw,
+		fault.DoPartition, fault.DoLink, fault.DoFailover}
+	takesAway = []fault.Do{fault.DoKill, fault.DoLose, fault.DoRestart, fault.DoPartition}
+)
+
+// isSentinel reports whether a place has Sentinels alone.
+func isSentinel(p fault.Place) bool {
+	return p.Kind == fault.AtSentinel || p.Kind == fault.AtSentinels
+}
+
+// checkEvents notes events that refer to what does not exist, or would do nothing.
+func (b *binder) checkEvents(tree *value, s *Settings) {
+	all := tree.at("event")
+	b.checkWaits(all, s.Events)
+	names := slices.Sorted(maps.Keys(tree.find("event").table().values)) // with those that are wrong themselves
+	known := append(slices.Clone(names), EventKinds()...)
+	for i := range s.Events {
+		e := &s.Events[i]
+		t := all.at(e.Name)
+		if e.When.After != "" {
+			b.note(t.at("after"), schema.Choose("event", e.When.After, known))
+		}
+		for _, other := range []struct{ key, name string }{{"of", e.When.AfterEvent}, {"ends", e.Ends}} {
+			if other.name != "" {
+				b.note(t.at(other.key), schema.Choose("event", other.name, names))
+			}
+		}
+		if !e.When.Never() { // else nothing need exist for it
+			b.checkPlaces(t, s, e)
+			b.checkAction(t, s, e)
+			b.checkTime(tree, t, s, e)
+			b.checkEnds(t, s.Events, e)
+		}
+	}
+}
+
+// checkAction notes an action that the cluster, or the place, does not have.
+func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
+	c, do := &s.Cluster, t.at("do")
+	rules, _, _ := gossip.Version(c.Version)
+	sentinels := slices.ContainsFunc(e.Nodes, isSentinel)
+	failover := e.Do == fault.DoFailover && c.Kind == KindSentinel // SENTINEL FAILOVER
+	cuts := e.Do == fault.DoPartition || e.Do == fault.DoLink
+	kills := e.Do == fault.DoKill || e.Do == fault.DoLose
+	var proxies, clients, nodes, itself bool
+	for _, p := range slices.Concat(e.Nodes, e.Others) {
+		switch p.Kind {
+		case fault.AtProxy:
+			proxies = true
+		case fault.AtClient:
+			clients = true
+		case fault.AtClients:
+		default:
+			nodes = true
+		}
+	}
+	for _, p := range e.Others {
+		itself = itself || slices.Contains(e.Nodes, p)
+	}
+
+	b.refuse(e.Tool.Atomic && rules.Atomic == gossip.NotAtomic, t.at("tool"),
+		`%s has no atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
+	b.refuse(!c.Gossip && !slices.Contains(withoutGossip, e.Do), do, needsGossip)
+	b.refuse(!c.Gossip && kills && c.Replicas.Most() > 0, do,
+		"with replicas it needs the cluster bus. Set cluster.gossip = true, or cluster.replicas = 0")
+	b.refuse(!c.HasSlots() && !failover && (slices.Contains(clusterOnly, e.Do) || migrates(e.Do)), do,
+		`%q needs a cluster. With cluster.kind = %q write at = "never"`, string(e.Do), c.Kind)
+	b.refuse(c.threads > 0 && slices.Contains(takesAway, e.Do), do,
+		`how the backups of cluster.kind = %q take over is not simulated. Write at = "never"`, c.Kind)
+	b.refuse(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Write false", c.Kind)
+	b.refuse(sentinels && !slices.Contains(atSentinels, e.Do), do,
+		`a Sentinel does not have this action. Write one such as "kill"`)
+	b.refuse(failover && (!sentinels || !isSentinel(e.Nodes[0])), t.at("node"),
+		`SENTINEL FAILOVER needs a Sentinel. Write node = "sentinel 0"`)
+	b.refuse(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER has no modes. Remove it")
+	b.refuse(proxies && !cuts && e.Do != fault.DoCrash, do,
+		`a proxy does not have this action. Write "crash", "partition" or "link"`)
+	b.refuse(clients && cuts && s.Proxy.Pods > 0, do,
+		`with proxies, applications do not talk to nodes. Write one such as node = "proxy 0"`)
+	b.refuse(cuts && len(e.Others) > 0 && !nodes, do, `these places have connections to nodes only. Write from = "all"`)
+	b.refuse(e.Moves() && itself, do, "source and target are the same node. Write two")
+}
+
+// checkTime notes an event after the end of the run. A run that a flag has made shorter may leave events out.
+func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
+	flag := strings.HasPrefix(tree.at("duration").file, "--") || strings.HasPrefix(tree.at("warmup").file, "--")
+	end := s.Warmup + s.Duration
+	known := e.When.After == "" && e.When.Rule == nil && e.When.At != sim.Never
+	c := &e.Random
+	b.refuse(c.Times > 0 && !t.has("every"), t.at("times"), `needs every. Set every = "10s", for example`)
+	b.refuse(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "0 is no interval. Write a longer one")
+	b.refuse(c.Times == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.OccurrencesMax, t.at("every"),
+		"the action would be repeated more than %d times. Write a longer interval, or times", fault.OccurrencesMax)
+	b.refuse(known && !flag && e.When.At >= sim.Time(end), t.at("at"),
+		`%v is not before the end of the run (%v, warm-up included). Write an earlier time, or "never"`,
+		time.Duration(e.When.At), end)
+}
+
+// checkPlaces notes places that the cluster does not have.
+func (b *binder) checkPlaces(t *value, s *Settings, e *fault.Event) {
+	check := func(places []fault.Place, keys ...string) {
+		for _, p := range places {
+			if lacks := s.Lacks(p); lacks != "" {
+				at := t
+				for _, key := range keys {
+					if t.has(key) {
+						at = t.get(key)
+					}
+				}
+				b.fail(at, "%s", lacks)
+			}
+		}
+	}
+	check(e.Nodes, "nodes", "node")
+	check(e.Others, "with", "to", "from")
+	for _, w := range e.Weights {
+		check([]fault.Place{w.Place}, "weights")
+	}
+}
+
+// checkWaits notes events that wait for each other, so that none ever happens.
+func (b *binder) checkWaits(t *value, events []fault.Event) {
+	told := map[string]bool{}
+	for i := range events {
+		circle := waitsFor(events, events[i].Name)
+		if circle == nil || told[events[i].Name] {
+			continue
+		}
+		for _, name := range circle {
+			told[name] = true
+		}
+		b.fail(t.at(events[i].Name).at("after"), `events wait for each other: %s. Give one of them a time: at = "5s"`,
+			strings.Join(append(circle, circle[0]), " -> "))
+	}
+}
+
+// waitsFor returns the circle of events that begins with one and in which each waits for the next; nil if there is
+// none.
+func waitsFor(events []fault.Event, name string) []string {
+	var way []string
+	for !slices.Contains(way, name) {
+		i := eventIndex(events, name)
+		if i < 0 {
+			return nil // a kind of the timeline, or unknown
+		}
+		way = append(way, name)
+		// An event that waits for a kind of the timeline may wait for another event before.
+		if name = events[i].When.After; eventIndex(events, name) < 0 {
+			name = events[i].When.AfterEvent
+		}
+	}
+	if name != way[0] {
+		return nil // the circle is further on
+	}
+	return way
+}
+
+// eventIndex returns which event has a name; -1 if none has.
+func eventIndex(events []fault.Event, name string) int {
+	return slices.IndexFunc(events, func(e fault.Event) bool { return e.Name == name })
+}
+
+// checkEnds notes an event that would end nothing: the other event does not last, or comes later.
+func (b *binder) checkEnds(t *value, events []fault.Event, e *fault.Event) {
+	i := eventIndex(events, e.Ends)
+	if i < 0 {
+		return
+	}
+	ended := &events[i]
+	lasts, what := ended.Do == fault.DoPartition || ended.Do == fault.DoLink, "a partition or a link"
+	if e.Do == fault.DoInterrupt {
+		lasts, what = migrates(ended.Do), "an event that migrates slots"
+	}
+	b.refuse(!lasts, t.at("ends"),
+		"%s does %q, which %q does not end. Write the name of %s", ended.Name, string(ended.Do), string(e.Do), what)
+	late := t.at("at")
+	if late == t {
+		late = t.at("after")
+	}
+	b.refuse(lasts && comesBefore(events, e, ended), late,
+		"event %s has not started by then. Write a later time, or after = %q with a delay",
+		ended.Name, ended.Name)
+}
+
+// comesBefore reports whether an event certainly happens no later than another one.
+func comesBefore(events []fault.Event, e, other *fault.Event) bool {
+	first, delay := origin(events, e)
+	second, wait := origin(events, other)
+	if first == second {
+		return delay <= wait
+	}
+	a, b := first.When, second.When
+	return a.At != sim.Never && b.At != sim.Never && a.After == b.After && a.AfterEvent == b.AfterEvent &&
+		a.Rule == b.Rule && max(a.At, a.Until)+delay <= b.At+wait
+}
+
+// origin returns the first of the events that wait for one another up to e, and how long after it e happens.
+func origin(events []fault.Event, e *fault.Event) (first *fault.Event, delay sim.Time) {
+	for range events {
+		i := eventIndex(events, e.When.After)
+		if i < 0 {
+			break
+		}
+		delay += e.When.At
+		e = &events[i]
+	}
+	return e, delay
+}

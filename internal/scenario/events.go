@@ -1,0 +1,286 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim"
+	"hotslot/sim/client"
+	"hotslot/sim/fault"
+	"hotslot/sim/gossip"
+	"hotslot/sim/migration"
+	"hotslot/sim/operator"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// An eventTable is what a file can say of an event.
+type eventTable struct {
+	At    string           `toml:"at" bare:"s" about:"time of the action, warm-up included: \"5s\", \"random(5s, 10s)\" or \"never\""`
+	When  string           `toml:"when" about:"or a rule, such as \"node.utilization.max > 80% for 2s\""`
+	After string           `toml:"after" about:"or the name of another event, or a kind of the timeline; see simulate list timeline"`
+	Of    string           `toml:"of" about:"with after = a kind: the event after which such a timeline entry counts"`
+	Delay sim.Distribution `toml:"delay" about:"with after or when: delay of the action, or a distribution"`
+	Every sim.Distribution `toml:"every" about:"interval at which the action is repeated, or a distribution; without at, the first time is after one interval"`
+	Times int              `toml:"times" range:"1 to 10000" about:"with every: how often it happens; else until the run ends"`
+	Do    string           `toml:"do" about:"the action; see simulate list actions"`
+
+	Node  []fault.Place `toml:"node" about:"its target: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\"; or a list"`
+	Nodes []fault.Place `toml:"nodes" about:"the same as node"`
+	From  []fault.Place `toml:"from" about:"partition, link: the other side, else all nodes, but no clients; reshard: the sources, else all primaries"`
+	To    []fault.Place `toml:"to" about:"add, replicate: the primary to follow; forget: the node that is forgotten; drain: the target, else all other primaries"`
+
+	For       sim.Distribution `toml:"for" range:"above 0" about:"duration, or a distribution; kill, lose: time until the process is restarted; else it lasts until the end"`
+	Length    sim.Distribution `toml:"length" about:"how long the node is blocked, or a distribution; slow-disk: what each fsync takes longer"`
+	Latency   sim.Distribution `toml:"latency" about:"additional latency of one direction, or a distribution from which each time has one"`
+	Loss      float64          `toml:"loss" unit:"share" range:"0 to below 1" about:"share of the messages that are lost"`
+	Direction string           `toml:"direction" default:"both" choices:"both, one-way" about:"directions that are affected; one-way: from node to from"`
+	BusOnly   bool             `toml:"bus_only" about:"only the cluster bus is affected, neither clients nor replication"`
+	KeepData  bool             `toml:"keep_data" about:"the process restarts with its data; else it does with node.appendonly, and after restart with node.save"`
+	Mode      string           `toml:"mode" default:"default" choices:"default, force, takeover" about:"mode of CLUSTER FAILOVER"`
+	Slots     []slots.Range    `toml:"slots" about:"slots, such as \"0-5460\" or \"7, 12-20\""`
+	Epoch     uint64           `toml:"epoch" about:"configEpoch of the node, unless it has a larger one"`
+	Ends      string           `toml:"ends" about:"name of the event that is ended"`
+	Policy    string           `toml:"policy" list:"policies" about:"new value of maxmemory-policy"`
+	Part      string           `toml:"part" choices:"cache, coalescing, buffer" about:"what is turned on or off in all processes"`
+
+	Key       string             `toml:"key" about:"the slot of this key, in place of slots"`
+	Count     int                `toml:"count" range:"1 to 16384" about:"reshard: slots to migrate; scale-out: slots for each new node; hottest: most slots to migrate"`
+	With      []fault.Place      `toml:"with" about:"nodes that join as replicas of the new ones, such as \"added 1\""`
+	Weights   map[string]float64 `toml:"weights" about:"weights of nodes, such as { \"primary 0\" = 2 }; else 1 (--cluster-weight)"`
+	Threshold float64            `toml:"threshold" default:"2" range:"0 to 100" about:"per cent by which a node may miss its share (--cluster-threshold)"`
+	UseEmpty  bool               `toml:"use_empty" about:"nodes without slots get some (--cluster-use-empty-masters)"`
+	Planner   string             `toml:"planner" default:"redis-cli" list:"planners" about:"rules by which slots are distributed"`
+	By        string             `toml:"by" default:"cpu" list:"loads" about:"what counts as load of a node"`
+	Within    float64            `toml:"within" range:"0 to 100" about:"per cent by which a node's load may exceed the mean"`
+
+	Tool       string              `toml:"tool" default:"redis-cli" choices:"redis-cli, thrifty, atomic" about:"migration tool: redis-cli, the same with fewer commands, or atomic slot migration (Valkey 9, Redis 8.4)"`
+	Batch      int                 `toml:"batch" default:"10" range:"1 to 100000" about:"keys of one MIGRATE (--cluster-pipeline)"`
+	Timeout    time.Duration       `toml:"timeout" default:"1m" range:"1ms to 24h" bare:"ms" about:"timeout of MIGRATE (--cluster-timeout)"`
+	Answer     time.Duration       `toml:"answer_timeout" range:"1ms to 24h" about:"longest wait of the tool for an answer; else no limit"`
+	Replace    bool                `toml:"replace" about:"keys that the target has are overwritten (--cluster-replace)"`
+	Parallel   int                 `toml:"parallel" default:"1" range:"1 to 1000" about:"slots that migrate at the same time"`
+	Pause      sim.Distribution    `toml:"pause" range:"0s to 24h" about:"pause after each batch of keys, or a distribution"`
+	LowTraffic []operator.Interval `toml:"low_traffic" about:"times in which slots may migrate, such as [\"5s-10s\"]; else always"`
+	Below      float64             `toml:"below" unit:"/s" about:"migration pauses while clients do more operations than this, such as \"50k/s\""`
+	SlowAt     time.Duration       `toml:"slow_at" range:"0s to 24h" about:"migration pauses while the P99 latency of clients is above this"`
+	StopAt     time.Duration       `toml:"stop_at" range:"0s to 24h" about:"no further slot migrates once the P99 latency of clients is above this"`
+	OnError    string              `toml:"on_error" default:"stop" choices:"stop, skip" about:"what happens if a slot cannot migrate"`
+}
+
+// eventsMax is how many events a scenario may have.
+const eventsMax = 1000
+
+// events reads the events, in the order of the file.
+func (b *binder) events(v *value, all *[]fault.Event) {
+	b.refuse(!isTable(v), v, "%s is not a table. Write tables such as [event.NAME]", schema.Kind(v.data))
+	if !haveNames[eventTable](b, v) {
+		return
+	}
+	b.refuse(len(v.table().keys) > eventsMax, v, "%d events exceed the limit of %d", len(v.table().keys), eventsMax)
+	for _, name := range v.table().keys {
+		before := len(b.errs)
+		if e := b.event(name, v.get(name)); len(b.errs) == before {
+			*all = append(*all, e)
+		}
+	}
+}
+
+// event reads one event.
+func (b *binder) event(name string, v *value) fault.Event {
+	before := len(b.errs)
+	b.checkName(v, name)
+	t := schema.Default[eventTable]()
+	b.table(v, &t, "")
+	a := actionOf(fault.Do(t.Do))
+	switch {
+	case !isTable(v):
+	case t.Do == "":
+		b.fail(v, `do is missing. Write one such as do = "kill"`)
+	case t.Do == "pause" || t.Do == "resume": // as the timeline calls them
+		b.fail(v.at("do"), `unknown action %q. Write "freeze" to pause a process, and "thaw" to resume it`, t.Do)
+	case a.Name == "":
+		b.note(v.at("do"), schema.Choose("action", t.Do, actionNames()))
+	default:
+		for _, key := range v.table().keys {
+			b.refuse(!a.has(key), v.get(key), "not a setting of action %q. Remove it", t.Do)
+		}
+		needed, _, _ := strings.Cut(a.Example, " ")
+		b.refuse(needed != "" && !v.has(needed), v, "%s is missing. Write one such as %s", needed, a.Example)
+		b.refuse(a.has("node") && t.Node == nil && t.Nodes == nil && len(b.errs) == before, v,
+			`node is missing. Write one such as node = "primary 0"`)
+	}
+	e := fault.Event{Name: name, Do: fault.Do(t.Do), When: b.when(v, &t),
+		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.With),
+		For: t.For.Mean(), Length: t.Length.Mean() + t.Latency.Mean(), Random: t.random(),
+		Loss: t.Loss, OneWay: t.Direction == "one-way", BusOnly: t.BusOnly,
+		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, Ends: t.Ends, Policy: t.Policy}
+	switch t.Mode {
+	case "force":
+		e.Mode = gossip.FailoverForce
+	case "takeover":
+		e.Mode = gossip.FailoverTakeover
+	}
+	switch t.Part {
+	case "coalescing":
+		e.Part = client.CoalescePart
+	case "buffer":
+		e.Part = client.BufferPart
+	}
+	if migrates(e.Do) {
+		b.migration(v, &t, &e)
+	}
+	return e
+}
+
+// random returns what is drawn each time that the event happens.
+func (t *eventTable) random() fault.Random {
+	drawn := func(d sim.Distribution) sim.Distribution {
+		if d.Shape == sim.ShapeConstant {
+			return sim.Distribution{}
+		}
+		return d
+	}
+	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Length: drawn(t.Length), Every: t.Every, Times: t.Times}
+	if t.Latency != (sim.Distribution{}) {
+		c.Length = drawn(t.Latency)
+	}
+	return c
+}
+
+// when reads the time of an event.
+func (b *binder) when(v *value, t *eventTable) fault.When {
+	given := 0
+	for _, text := range []string{t.At, t.After, t.When} {
+		if text != "" {
+			given++
+		}
+	}
+	switch {
+	case t.At == "never": // a strategy may say so of an event that has an after
+		return fault.When{At: sim.Never}
+	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"): // as bursts do
+		return fault.When{At: sim.Time(t.Every.Mean())}
+	case given == 0:
+		b.refuse(isTable(v) && !v.has("at") && !v.has("after") && !v.has("when"), v,
+			`at is missing. Write one such as at = "5s"`)
+	case given > 1:
+		b.fail(v.at("after"), "at, after and when exclude each other. Remove all but one")
+	case t.After != "":
+		return fault.When{At: sim.Time(t.Delay.Mean()), After: t.After, AfterEvent: t.Of}
+	case t.When != "":
+		rule, err := parseRule(t.When)
+		b.note(v.at("when"), err)
+		return fault.When{At: sim.Time(t.Delay.Mean()), Rule: rule}
+	}
+	b.refuse(v.has("delay"), v.at("delay"), "has no effect without after. Remove it")
+	b.refuse(v.has("of"), v.at("of"), "has no effect without after. Remove it")
+	if t.At == "" {
+		return fault.When{At: sim.Never}
+	}
+	name, args, ok := schema.ParseCall(t.At)
+	if ok && (name == "random" || name == "uniform") && len(args) == 2 {
+		from, err1 := schema.ParseDuration(args[0])
+		until, err2 := schema.ParseDuration(args[1])
+		if err1 == nil && err2 == nil && until >= from {
+			return fault.When{At: sim.Time(from), Until: sim.Time(until)}
+		}
+	}
+	if _, err := schema.ParseDistribution(t.At); err == nil {
+		t.At = b.length(v.get("at")).(string)
+	}
+	at, err := schema.ParseDuration(t.At)
+	b.refuse(err != nil, v.at("at"), `%q is not a time. Write one such as "5s", "random(5s, 10s)" or "never"`, t.At)
+	return fault.When{At: sim.Time(at)}
+}
+
+// migration reads which slots migrate, by which tool and how fast.
+func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
+	a := actionOf(e.Do)
+	b.refuse(t.Key != "" && t.Slots != nil, v.at("key"), "slots is also given. Remove one of them")
+	b.refuse(a.has("key") && t.Key == "" && !v.has("slots"), v,
+		`slots is missing. Write one such as slots = "0-5460" or key = "user:1"`)
+	if t.Key != "" {
+		e.Ranges = []slots.Range{{First: slots.Of(t.Key), Last: slots.Of(t.Key)}}
+	}
+	b.refuse(e.Do == fault.DoIsolate && len(e.Ranges) > 0 && len(e.Ranges)+e.Ranges[0].Len() > 2, v.at("slots"),
+		"several slots cannot be isolated. Write one")
+	joins := func(p fault.Place) bool { return p.Kind == fault.AtAdded || p.Kind == fault.AtAllAdded }
+	for _, p := range e.Nodes {
+		b.refuse(e.Do == fault.DoScaleOut && !joins(p), v.at("node"),
+			`nodes that join are "added 0" or "added 0 to 2"`)
+	}
+
+	rules, _, _ := migration.RulesOf(t.Planner)
+	e.Selection = operator.Selection{Count: t.Count, By: operator.Quantity(t.By), Within: migration.DecimalOf(t.Within),
+		Balancing: migration.Rebalancing{Rules: rules, Threshold: migration.DecimalOf(t.Threshold),
+			UseEmpty: t.UseEmpty || e.Do == fault.DoScaleOut}}
+	most := float64(migration.DecimalMax / migration.One)
+	for _, name := range v.find("weights").table().keys {
+		p, err := ParsePlace(name)
+		at, weight := v.find("weights").get(name), t.Weights[name]
+		b.note(at, err)
+		b.refuse(weight < 0 || weight > most, at, "%v is out of range (0 to %v)", weight, most)
+		e.Weights = append(e.Weights, fault.Weight{Place: p, Weight: migration.DecimalOf(min(weight, most))})
+	}
+
+	e.Tool = migration.RedisCLI()
+	e.Tool.Thrifty, e.Tool.Atomic = t.Tool == "thrifty", t.Tool == "atomic"
+	e.Tool.Batch, e.Tool.Timeout, e.Tool.Answer, e.Tool.Replace = t.Batch, t.Timeout, t.Answer, t.Replace
+	e.Pace = operator.Pace{Parallel: t.Parallel, Pause: t.Pause, Skip: t.OnError == "skip", Low: t.LowTraffic,
+		Below: t.Below, SlowAt: t.SlowAt, StopAt: t.StopAt}
+}
+
+// parseRanges reads slots such as "0-5460, 7", or "none".
+func parseRanges(text string) (all []slots.Range, err error) {
+	if text == "none" {
+		return nil, nil
+	}
+	for part := range strings.SplitSeq(text, ",") {
+		first, last, two := strings.Cut(strings.TrimSpace(part), "-")
+		if !two {
+			last = first
+		}
+		a, err1 := strconv.Atoi(first)
+		z, err2 := strconv.Atoi(last)
+		if err1 != nil || err2 != nil || a < 0 || z < a || z >= slots.Count {
+			return nil, fmt.Errorf(`%q is not a range of slots. Write one such as "5461-10922"`,
+				strings.TrimSpace(part))
+		}
+		all = append(all, slots.Range{First: slots.Slot(a), Last: slots.Slot(z)})
+	}
+	return all, nil
+}
+
+// parseInterval reads a time such as "5s-10s".
+func parseInterval(text string) (operator.Interval, error) {
+	from, to, _ := strings.Cut(text, "-")
+	a, err1 := schema.ParseDuration(from)
+	z, err2 := schema.ParseDuration(to)
+	if err1 != nil || err2 != nil || z <= a {
+		return operator.Interval{}, fmt.Errorf(`%q is not an interval. Write one such as "5s-10s"`, text)
+	}
+	return operator.Interval{From: sim.Time(a), To: sim.Time(z)}, nil
+}
+
+// EventKinds returns the kinds of the timeline.
+func EventKinds() []string {
+	var kinds []string
+	for k := range wire.EventKinds {
+		kinds = append(kinds, k.String())
+	}
+	return kinds
+}
+
+// Reasons returns the reasons that the timeline gives.
+func Reasons() []string {
+	var reasons []string
+	for r := wire.NoReason + 1; r < wire.Reasons; r++ {
+		reasons = append(reasons, r.String())
+	}
+	return reasons
+}

@@ -1,0 +1,128 @@
+package scenario
+
+import (
+	"encoding/json"
+	"maps"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim"
+	"hotslot/sim/fault"
+	"hotslot/sim/operator"
+	"hotslot/sim/slots"
+	"hotslot/workloads"
+)
+
+// An object is one of JSON.
+type object = map[string]any
+
+// JSONSchema returns the schema of scenario files for editors, which complete and check settings with it (draft 7).
+func JSONSchema() string {
+	text := object{"type": "string"}
+	conditions := object{"anyOf": []any{text, object{"type": "array", "items": text}}}
+	settings := properties(reflect.TypeFor[Settings](), "")
+	references := object{}
+	for key := range settings {
+		references[key] = object{"$ref": "#/definitions/" + key}
+	}
+	top := maps.Clone(references)
+	maps.Copy(top, properties(reflect.TypeFor[Scenario](), ""))
+	top["strategy"] = named(tableOf(references))
+	top["thresholds"] = named(conditions)
+	top["vary"] = object{"type": "object"}
+	whole := tableOf(top)
+	whole["$schema"], whole["title"], whole["definitions"] = "http://json-schema.org/draft-07/schema#",
+		"hotslot scenario", settings
+	data, err := json.MarshalIndent(whole, "", " ")
+	if err != nil {
+		panic(err) // there are only maps, lists and texts
+	}
+	return string(data) + "\n"
+}
+
+// tableOf returns the schema of a table with these settings, and named that of tables whose names the file chooses.
+func tableOf(properties object) object {
+	return object{"type": "object", "properties": properties, "additionalProperties": false}
+}
+
+func named(each object) object { return object{"type": "object", "additionalProperties": each} }
+
+// properties returns the schemas of a table's settings.
+func properties(t reflect.Type, name string) object {
+	all := object{}
+	for _, s := range schema.Of(t, name) {
+		p := property(&s, s.Field.Type)
+		if about := s.Tag("about"); about != "" {
+			p["description"] = about
+		}
+		if text := writeDefault(&s, "NAME"); text != "" {
+			p["default"] = json.RawMessage(text)
+		}
+		all[s.Key] = p
+	}
+	return all
+}
+
+// property returns the schema of a setting, or of an element of it.
+func property(s *schema.Setting, t reflect.Type) object {
+	text := object{"type": "string"}
+	short := func(types ...string) object { return object{"type": types} }
+	switch t {
+	case reflect.TypeFor[time.Duration](), reflect.TypeFor[sim.Distribution](), reflect.TypeFor[workloads.Popularity](),
+		reflect.TypeFor[fault.Place](), reflect.TypeFor[operator.Interval]():
+		if s.Key == "one_way" {
+			return short("string", "object")
+		}
+		return object{"type": []string{"string", "integer"}, "maximum": 0} // 0 needs no unit
+	case reflect.TypeFor[[]slots.Range]():
+		return text
+	case reflect.TypeFor[[]workloads.Share](), reflect.TypeFor[[]fault.Elsewhere]():
+		return short("object")
+	case reflect.TypeFor[[]Workload]():
+		return named(tableOf(properties(reflect.TypeFor[workloadTable](), "")))
+	case reflect.TypeFor[[]fault.Event]():
+		return named(tableOf(properties(reflect.TypeFor[eventTable](), "")))
+	}
+	choices, unit := choicesOf(s), s.Tag("unit")
+	switch {
+	case choices != nil && t.Kind() == reflect.String:
+		return object{"enum": choices}
+	case s.Key == "keys":
+		return short("string", "array")
+	case t.Kind() == reflect.Pointer:
+		return property(s, t.Elem())
+	case schema.IsTable(t) && (s.Key == "costs" || s.Key == "tags"):
+		return object{"anyOf": []any{short("string", "integer"), tableOf(properties(t, s.Key))}}
+	case schema.IsTable(t):
+		return tableOf(properties(t, s.Key))
+	case t.Kind() == reflect.Slice:
+		element := property(s, t.Elem())
+		return object{"anyOf": []any{element, object{"type": "array", "items": element}}}
+	case t.Kind() == reflect.Map:
+		return named(property(s, t.Elem()))
+	case unit != "":
+		return short("string", "number")
+	case t.Kind() == reflect.String:
+		return text
+	case t.Kind() == reflect.Bool:
+		return short("boolean")
+	}
+	p := short("number")
+	if t.Kind() != reflect.Float64 {
+		p = short("integer")
+	}
+	low, high, _ := strings.Cut(s.Tag("range"), " to ")
+	if x, err := strconv.ParseFloat(low, 64); err == nil {
+		p["minimum"] = x
+	}
+	if x, err := strconv.ParseFloat(high, 64); err == nil {
+		p["maximum"] = x
+	}
+	if word := s.Tag("or"); word != "" {
+		return object{"anyOf": []any{p, object{"enum": []string{word}}}}
+	}
+	return p
+}

@@ -1,0 +1,149 @@
+package scenario
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// A strategy that says no more than the kind works, whatever the cluster is like.
+func TestKinds(t *testing.T) {
+	for _, replicas := range []string{"2", "[2, 2, 2]", "[2, 0, 1]"} {
+		testKinds(t, replicas)
+	}
+}
+
+func testKinds(t *testing.T, replicas string) {
+	s := parse(t, `
+[cluster]
+primaries = 3
+replicas  = `+replicas+`
+[workload.a]
+kind = "counter"
+key  = "a"
+rate = "1k/s"
+[strategy.cluster]
+[strategy.standalone.cluster]
+kind = "standalone"
+[strategy.sentinel.cluster]
+kind = "sentinel"
+[strategy.sharded.cluster]
+kind = "sharded"
+[strategy.modula.cluster]
+kind         = "sharded"
+distribution = "modula"
+[strategy.hazelcast.cluster]
+kind  = "hazelcast"
+cores = 2
+[strategy.ignite.cluster]
+kind  = "ignite"
+cores = 2
+`)
+	for i, want := range []struct {
+		primaries, replicas int
+		by                  slots.Distribution
+	}{{3, 2, slots.HashSlots}, {1, 0, slots.Modula}, {1, 2, slots.Modula}, {3, 0, slots.Ketama}, {3, 0, slots.Modula},
+		{6, 2, slots.Hazelcast}, {24, 2, slots.Ignite}} {
+		st := &s.Strategies[i]
+		c := &st.Settings.Cluster
+		if c.Primaries != want.primaries || c.Replicas.Of(0) != want.replicas || c.By() != want.by {
+			t.Errorf("%s: %d primaries with %d replicas, keys by %v", st.Name, c.Primaries, c.Replicas, c.By())
+		}
+		if n := c.Watching(); n != 0 && c.Kind != KindSentinel || n != 3 && c.Kind == KindSentinel {
+			t.Errorf("%s: %d Sentinels", st.Name, n)
+		}
+	}
+}
+
+func TestKindsRefuse(t *testing.T) {
+	const kind = "[cluster]\nkind = \"standalone\"\n[workload.a]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
+	for text, want := range map[string]string{
+		"cluster.kind = \"shard\"": `cluster.kind: unknown value "shard". Did you mean "sharded"?`,
+		kind + "[strategy.a]\ncluster.version = \"redis-5\"\nnode.lazyfree_lazy_user_del = true": `redis-5.0 does not have it`,
+		"cluster.distribution = \"jump\"":                                                                                 `unknown value "jump"`,
+		kind + "[client]\nslot_map = \"shifted\"":                                                                         `client.slot_map: cluster.kind = "standalone" has no slots`,
+		kind + "[event.e]\nat = \"1s\"\ndo = \"takeover\"\nnode = \"primary 0\"":                                          `event.e.do: "takeover" needs a cluster`,
+		kind + "[event.e]\nat = \"1s\"\ndo = \"rebalance\"":                                                               `event.e.do: "rebalance" needs a cluster`,
+		kind + "[event.e]\nat = \"1s\"\ndo = \"partition\"\nnode = \"primary 0\"\nbus_only = true":                        `has no cluster bus`,
+		kind + "[thresholds]\n\"*\" = [\"slots.used == 1\"]":                                                              `strategy baseline has no slots`,
+		"[cluster]\nkind = \"sentinel\"\nquorum = 4":                                                                      `cluster.quorum: 4 is out of range`,
+		kind + "[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"sentinel 0\"":                                             `sentinel 0 does not exist`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nnode = \"primary 0\"":                    `Write node = "sentinel 0"`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nmode = \"force\"\nnode = \"sentinel 0\"": `has no modes`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\nlength = \"1s\"\ndo = \"slow\"\nnode = \"sentinels\"":       `a Sentinel does not have this action`,
+		"[cluster]\nkind = \"sentinel\"\n[client]\nconnections = 1\npool.locked = true":                                   `client.pool.locked: Sentinels have connections`,
+		"[cluster]\nkind = \"sharded\"\n[client]\nsplit = \"none\"":                                                       `no command takes keys of several servers`,
+		"cluster.kind = \"ignite\"\n[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"primary 0\"":                          `how the backups of cluster.kind = "ignite" take over is not simulated`,
+		kind + "[event.e]\nat = \"never\"\ndo = \"rebalance\"\n[thresholds]\n\"*\" = [\"p99 < 1ms\"]":                     "",
+	} {
+		_, err := Parse("x", []byte(text+"\n"), Options{})
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+}
+
+// A mix takes any command that a recording may have, and a node its cost.
+func TestCommandsOfRedis(t *testing.T) {
+	for _, f := range wire.Families {
+		for name := range strings.FieldsSeq(f.Names) {
+			_, err := Parse("x.toml", []byte(fmt.Sprintf("[workload.w]\nkind = \"keys\"\nkeys = \"k:%%d\"\ncount = 9\n"+
+				"rate = \"1/s\"\nmix = { %s = 1 }\n[node.costs.commands]\n%s = \"1us\"\n", name, name)),
+				Options{Set: []string{"cluster.version=redis-8"}})
+			if err != nil {
+				t.Error(err)
+			}
+		}
+	}
+}
+
+func TestCommandsOfAVersion(t *testing.T) {
+	for _, x := range []struct{ version, workload, want string }{
+		{"redis-3.0", `kind = "keys", mix = { XADD = 1 }`, `mix.XADD: redis-3.0 does not have it. Set cluster.version = "redis-5.0"`},
+		{"redis-3.0", `kind = "batch", size = 2, command = "unlink"`, `w.command: redis-3.0 does not have it`},
+		{"redis-7.4", `kind = "keys", mix = { hexpire = 1 }`, ""},
+		{"valkey-8.1", `kind = "keys", mix = { hexpire = 1 }`, `"valkey-9" or later`},
+	} {
+		_, err := Parse("x", fmt.Appendf(nil, `cluster.version = %q
+workload.w = { keys = ["a", "b"], rate = "1/s", %s }`, x.version, x.workload), Options{})
+		if (err == nil) != (x.want == "") || err != nil && !strings.Contains(err.Error(), x.want) {
+			t.Errorf("%s, %s: %v", x.version, x.workload, err)
+		}
+	}
+}
+
+// What a version lacks is refused wherever it is written.
+func TestVersionOfEventsAndProxies(t *testing.T) {
+	for _, settings := range []string{
+		`event.e = { at = "1s", do = "maxmemory-policy", node = "all", policy = "allkeys-lfu" }`,
+		`proxy = { pods = 1, cache = { entries = 10, invalidate = "tracking" } }`,
+	} {
+		_, err := Parse("x", []byte(`cluster.version = "redis-3.0"
+workload.w = { kind = "counter", key = "a", rate = "1/s" }
+`+settings), Options{})
+		if err == nil || !strings.Contains(err.Error(), "redis-3.0 does not have it") {
+			t.Errorf("%s: %v", settings, err)
+		}
+	}
+}
+
+// A time that a version has built in cannot be set to another value.
+func TestTimesThatAreFixed(t *testing.T) {
+	for settings, want := range map[string]string{
+		`version = "redis-8.6", manual_failover_timeout = "1s"`:  "redis-8.6 always takes 5s",
+		`version = "valkey-8.0", manual_failover_timeout = "1s"`: "valkey-8.0 always takes 5s",
+		`version = "valkey-8.1", manual_failover_timeout = "1s"`: "",
+		`version = "redis-7.0", manual_failover_timeout = "5s"`:  "",
+		`version = "redis-7.0", ping_interval = "1s"`:            "redis-7.0 does not have it",
+		`version = "redis-7.2", ping_interval = "1s"`:            "",
+	} {
+		_, err := Parse("x", []byte(`workload.w = { kind = "counter", key = "a", rate = "1/s" }
+cluster = { `+settings+" }"), Options{})
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", settings, err)
+		}
+	}
+}

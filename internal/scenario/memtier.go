@@ -1,0 +1,143 @@
+package scenario
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"hotslot/sim"
+	"hotslot/workloads"
+)
+
+// A memtier is what else a workload has in the words of memtier_benchmark: its options, with "_" for "-", and its
+// defaults (memtier_benchmark --help, version 2).
+type memtier struct {
+	Ratio       string  `toml:"ratio" default:"1:10" only:"memtier" about:"SET to GET (--ratio)"`
+	Pattern     string  `toml:"key_pattern" default:"R:R" only:"memtier" about:"patterns of SET and of GET: R, G, Z, S or P (--key-pattern)"`
+	KeyStddev   float64 `toml:"key_stddev" only:"memtier" about:"standard deviation of pattern G, in keys; 0: a sixth of them (--key-stddev)"`
+	KeyMedian   float64 `toml:"key_median" only:"memtier" about:"median of pattern G; 0: the middle (--key-median)"`
+	ZipfExp     float64 `toml:"key_zipf_exp" default:"1" only:"memtier" about:"exponent of pattern Z (--key-zipf-exp)"`
+	KeyMinimum  int     `toml:"key_minimum" range:"from 0" only:"memtier" about:"lowest number of a key; keys are named from 0 on (--key-minimum)"`
+	KeyMaximum  int     `toml:"key_maximum" default:"10000000" only:"memtier" about:"highest number of a key (--key-maximum)"`
+	KeyPrefix   string  `toml:"key_prefix" default:"memtier-" only:"memtier" about:"prefix of the keys (--key-prefix)"`
+	DataSize    int64   `toml:"data_size" default:"32B" unit:"bytes" range:"0 to 512MiB" only:"memtier" about:"size of a value (--data-size)"`
+	SizeRange   string  `toml:"data_size_range" only:"memtier" about:"or sizes from a range of bytes, such as \"10-1000\" (--data-size-range)"`
+	SizeList    string  `toml:"data_size_list" only:"memtier" about:"or sizes with weights, such as \"32:9,1000:1\" (--data-size-list)"`
+	SizePattern string  `toml:"data_size_pattern" default:"R" choices:"R, S" only:"memtier" about:"sizes at random (R) or growing from key to key (S) (--data-size-pattern)"`
+	Expiry      string  `toml:"expiry_range" only:"memtier" about:"SET with a TTL from a range of seconds, such as \"10-60\" (--expiry-range)"`
+	Clients     int     `toml:"clients" default:"50" range:"1 to 1000000" only:"memtier" about:"connections of each thread (--clients)"`
+	Threads     int     `toml:"threads" default:"4" range:"1 to 1024" only:"memtier" about:"number of threads (--threads)"`
+	RateLimit   float64 `toml:"rate_limiting" only:"memtier" about:"commands a second of each connection; 0: no limit (--rate-limiting)"`
+}
+
+// memtier makes a workload of kind "memtier" one of kind "keys".
+func (b *binder) memtier(t *value, w *workloadTable) {
+	m := &w.memtier
+	keys, connections := max(0, m.KeyMaximum-m.KeyMinimum)+1, max(1, m.Clients*m.Threads)
+	b.refuse(m.KeyMinimum > m.KeyMaximum, t.at("key_minimum"),
+		"%d is above key_maximum, which is %d", m.KeyMinimum, m.KeyMaximum)
+	b.refuse(keys > keysMax, t.at("key_maximum"), "%d keys exceed the limit of %d", keys, keysMax)
+	w.Kind, w.KeyPattern, w.Count = "keys", strings.ReplaceAll(m.KeyPrefix, "%", "%%")+"%d", keys
+	b.memtierCommands(t, w)
+	b.memtierPatterns(t, w, keys)
+	b.memtierSizes(t, w)
+	if w.Rate = m.RateLimit * float64(connections); w.Rate == 0 {
+		w.Workers = connections
+	} else {
+		w.Pipeline = 1
+	}
+}
+
+// memtierCommands reads how many SETs there are for each GET, and their TTL.
+func (b *binder) memtierCommands(t *value, w *workloadTable) {
+	m, write := &w.memtier, "set"
+	if m.Expiry != "" {
+		from, to := b.numbers(t.at("expiry_range"), m.Expiry, "-", `range of seconds. Write one such as "10-60"`)
+		write = "setex"
+		w.TTL = sim.Distribution{Shape: sim.ShapeUniform, A: time.Duration(from) * time.Second,
+			B: time.Duration(to) * time.Second}
+	}
+	sets, gets := b.numbers(t.at("ratio"), m.Ratio, ":", `ratio of SET to GET. Write one such as "1:10"`)
+	share := float64(sets) / float64(max(1, sets+gets))
+	w.Mix = []workloads.Share{{Command: write, Share: share}, {Command: "get", Share: 1 - share}}
+}
+
+// memtierPatterns reads how often each key is set, and got.
+func (b *binder) memtierPatterns(t *value, w *workloadTable, keys int) {
+	m := &w.memtier
+	patterns := strings.Split(m.Pattern, ":")
+	if len(patterns) != 2 || m.popularity(patterns[0], keys) == "" || m.popularity(patterns[1], keys) == "" {
+		b.fail(t.at("key_pattern"),
+			`%q is not a pattern of SET and GET. Write two of R, G, Z, S and P, such as "R:R"`, m.Pattern)
+	} else {
+		written, err1 := parsePopularity(m.popularity(patterns[0], keys))
+		read, err2 := parsePopularity(m.popularity(patterns[1], keys))
+		b.note(t.at("key_pattern"), err1)
+		b.note(t.at("key_pattern"), err2)
+		if w.Popularity = read; written != read {
+			w.WritePopularity = &written
+		}
+	}
+}
+
+// memtierSizes reads the sizes of values.
+func (b *binder) memtierSizes(t *value, w *workloadTable) {
+	m, sizes := &w.memtier, 0
+	for _, key := range []string{"data_size", "data_size_range", "data_size_list"} {
+		if t.has(key) {
+			sizes++
+		}
+	}
+	b.refuse(sizes > 1, t.at("data_size"), "values have one size, a range or a list. Remove the others")
+	w.SortSizes = m.SizePattern == "S" && m.SizeRange+m.SizeList != ""
+	switch {
+	case m.SizeRange != "":
+		from, to := b.numbers(t.at("data_size_range"), m.SizeRange, "-", `range of bytes. Write one such as "10-1000"`)
+		w.ValueSizes = []workloads.SizeShare{{Bytes: from, BytesMax: to, Weight: 1}}
+	case m.SizeList != "":
+		for entry := range strings.SplitSeq(m.SizeList, ",") {
+			size, weight := b.numbers(t.at("data_size_list"), entry, ":",
+				`size with its weight. Write a list such as "32:9,1000:1"`)
+			w.ValueSizes = append(w.ValueSizes, workloads.SizeShare{Bytes: size, BytesMax: size,
+				Weight: float64(weight)})
+		}
+	default:
+		w.ValueSize = m.DataSize
+	}
+}
+
+// numbers reads two whole numbers with something between them, of which a range has the smaller one first.
+func (b *binder) numbers(v *value, text, between, what string) (first, second int64) {
+	x, y, _ := strings.Cut(text, between)
+	a, err1 := strconv.ParseUint(x, 10, 31)
+	z, err2 := strconv.ParseUint(y, 10, 31)
+	b.refuse(err1 != nil || err2 != nil || between == "-" && a > z || between == ":" && a+z == 0, v,
+		"%q is not a %s", text, what)
+	return int64(a), int64(z)
+}
+
+// popularity returns what a pattern such as "R" means; "" if it means nothing. With S, each client goes through all
+// keys, so a key has its turn with all of them at the same time; with P, each goes through a part.
+func (m *memtier) popularity(pattern string, keys int) string {
+	switch pattern {
+	case "R":
+		return "uniform"
+	case "Z":
+		return fmt.Sprintf("zipf(%g)", m.ZipfExp)
+	case "S":
+		return fmt.Sprintf("sequential(%d)", m.Clients*m.Threads)
+	case "P":
+		return "sequential"
+	case "G":
+		median, stddev := 0.5, 1.0/6
+		if m.KeyMedian > 0 {
+			median = (m.KeyMedian - float64(m.KeyMinimum)) / float64(keys)
+		}
+		if m.KeyStddev > 0 {
+			stddev = m.KeyStddev / float64(keys)
+		}
+		return fmt.Sprintf("gaussian(%g, %g)", median, stddev)
+	}
+	return ""
+}

@@ -1,0 +1,148 @@
+package scenario
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+)
+
+// What is valid and cannot show what it is about is noted, under the strategies where it is so.
+func TestNotes(t *testing.T) {
+	folder := t.TempDir()
+	commands := "time,command,key\n0,get,a\n1,get,b\n4,get,a\n"
+	if err := os.WriteFile(filepath.Join(folder, "four.csv"), []byte(commands), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	const load = "workload.w = { kind = \"counter\", key = \"k\", rate = \"1k/s\" }\n"
+	const head = load + "warmup = \"1s\"\nduration = \"9s\"\n[cluster]\nreplicas = 1\nnode_timeout = \"2s\"\n"
+	const played = "[workload.rec]\nkind = \"recorded\"\nfile = \"four.csv\"\n"
+	const cached = "[client.cache]\nentries = 10\n"
+	const keys = "[workload.k]\nkind = \"keys\"\nkeys = \"k:%d\"\nrate = \"1/s\"\n"
+	const kill = "[event.kill]\ndo = \"kill\"\nnode = \"primary 0\"\n"
+	const whole = ". The run takes 10s, warm-up included"
+	const over = "workload.rec: the recording ends after 4s, and no commands follow. Set loop = true, or a shorter duration" + whole
+	const unseen = "event.kill: the node is PFAIL only after cluster.node_timeout = 2s, which is after the run" + whole
+	for text, want := range map[string][]string{
+		played: {over},
+		kill + "at = \"1s\"\nfor = \"1s\"\n[node]\nsave = \"60 1\"\n": {"event.kill: the process restarts empty, or with all its data if keep_data = true. A real one has its last snapshot"},
+		played + "loop = true\n":                                            nil,
+		played + "speed = 0.4\n":                                            nil,
+		played + "rate = \"0.3/s\"\n":                                       nil,
+		played + "[strategy.a]\n[strategy.b]\nduration = \"3s\"\n":          {over + " (under a)"},
+		cached + "ttl = \"10s\"\n":                                          {"client.cache.ttl: the TTL of 10s is longer than the run, so no entry expires" + whole},
+		cached + "ttl = \"10s\"\ninvalidate = \"tracking\"\n":               nil,
+		cached + "ttl = \"9s\"\n":                                           nil,
+		"[network]\none_way = \"5s\"\n":                                     {"network.one_way: a mean round trip takes 10s, so no reply arrives" + whole},
+		keys + "mix = { setex = 1 }\nttl = \"10s\"\nexists = 0\n":           {"workload.k.ttl: the TTL of 10s is longer than the run, so no key expires" + whole},
+		keys + "mix = { setex = 1 }\nttl = \"10s\"\n":                       nil,
+		keys + "mix = { lpush = 1 }\nelements = 3\n":                        {"workload.k: only lists grow and shrink. Set type = \"list\", or values keep their size"},
+		keys + "mix = { lpush = 1 }\ntype = \"list\"\n":                     nil,
+		keys + "mix = { hget = 1 }\nelements = 3\n":                         nil,
+		kill + "at = \"8s\"\n":                                              {unseen},
+		kill + "at = \"7900ms\"\n":                                          nil,
+		kill + "at = \"8s\"\nfor = \"1s\"\n":                                nil,
+		kill + "at = \"never\"\n":                                           nil,
+		kill + "at = \"8s\"\n[strategy.a]\ncluster.kind = \"standalone\"\n": nil,
+	} {
+		s, err := Parse(filepath.Join(folder, "notes.toml"), []byte(head+text), Options{})
+		if err != nil {
+			t.Errorf("%s%v", text, err)
+			continue
+		}
+		if got := s.Notes(); !reflect.DeepEqual(got, want) {
+			t.Errorf("%sgot  %q\nwant %q", text, got, want)
+		}
+	}
+}
+
+// Latencies say nothing of operations that fail, so a limit on them wants another on those.
+func TestUnguarded(t *testing.T) {
+	const head = "workload.w = { kind = \"counter\", key = \"k\", rate = \"1k/s\" }\n" +
+		"duration = \"1s\"\n[strategy.a]\n[strategy.b]\n[thresholds]\n"
+	for text, want := range map[string][]string{
+		`"*" = ["p99 < 2ms"]`:                                   {"a", "b"},
+		`a = ["p99 < 2ms", "errors.rate == 0"]`:                 nil,
+		"\"*\" = [\"max <= 2ms\"]\nb = [\"throughput > 10/s\"]": {"a"},
+		`a = ["p99 > 2ms", "p99 < b", "time.ok < 2s"]`:          nil,
+	} {
+		s, err := Parse("guards.toml", []byte(head+text), Options{})
+		if err != nil {
+			t.Errorf("%s: %v", text, err)
+			continue
+		}
+		if got := s.Unguarded(); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %q, want %q", text, got, want)
+		}
+	}
+}
+
+// What no strategy has a use for is noted; what one of them switches on is not.
+func TestSettingsWithoutEffect(t *testing.T) {
+	for _, test := range []struct{ setting, on string }{
+		{"client.read_from = \"any\"", "cluster.replicas = 1"},
+		{"proxy.workers = 2", "proxy.pods = 1"},
+		{"client.pool.backoff = \"1s\"", "client = { connections = 1, pool = { keep = true, connect_timeout = \"1s\" } }"},
+		{"cluster = { version = \"redis-7.0\", link_sendbuf_limit = \"1MB\" }", "cluster.version = \"redis-7.2\""},
+		{"cluster.sentinels = 5", "cluster.kind = \"sentinel\""},
+		{"node.prefetch_batch_max_size = 0", "node.costs.memory = \"470ns\""},
+		{"node.maxmemory_policy = \"allkeys-lru\"", "node.maxmemory = \"1GB\""},
+		{"cluster = { version = \"redis-6.2\", allow_pubsubshard_when_down = false }", "cluster.version = \"redis-7.0\""},
+		{"cluster = { kind = \"ignite\", version = \"valkey-9\" }", "cluster.kind = \"cluster\""},
+		{"node.io_threads_do_reads = true", "node.io_threads = 4"},
+		{"node.lfu_log_factor = 3", "node.maxmemory_policy = \"allkeys-lfu\""},
+		{"node.lfu_decay_time = 3", "node.maxmemory_policy = \"allkeys-lfu\""},
+		{"node.cluster_slot_migration_write_pause_timeout = \"1s\"",
+			"cluster.version = \"redis-8.4\"\nevent.e = { at = \"1s\", do = \"drain\", node = \"primary 0\", tool = \"atomic\" }"},
+	} {
+		const workload = "\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n[strategy.as-it-is]\n"
+		if notes := parse(t, test.setting+workload).Notes(); len(notes) != 1 {
+			t.Errorf("%s: %q", test.setting, notes)
+		}
+		if notes := parse(t, test.setting+workload+"[strategy.on]\n"+test.on).Notes(); len(notes) != 0 {
+			t.Errorf("%s with %s: %q", test.setting, test.on, notes)
+		}
+	}
+}
+
+// Keys are lists where somebody pushes to them and nobody does what lists refuse, or says otherwise.
+func TestInferredLists(t *testing.T) {
+	const push = "[workload.push]\nkind = \"keys\"\nkeys = \"q:%d\"\nrate = \"1/s\"\nmix = { lpush = 1 }\n"
+	const other = "[workload.other]\nkind = \"keys\"\nkeys = \"q:%d\"\nrate = \"1/s\"\n"
+	for text, want := range map[string]string{
+		push:                                "list",
+		push + other + "mix = { lpop = 1 }": "list",
+		push + other + "mix = { get = 1 }":  "",
+		push + other + "mix = { hgetall = 1 }\ntype = \"hash\"": "",
+		push + "stored_size = \"1KB\"":                          "",
+	} {
+		if got := parse(t, text).Strategies[0].Settings.Workloads[0].Type; got != want {
+			t.Errorf("%s\nis of type %q, want %q", text, got, want)
+		}
+	}
+}
+
+// Only GET is cached. A strategy with a cache for other reads would look as if caches were no help.
+func TestCacheWithoutGet(t *testing.T) {
+	const head = "client.cache.entries = 10\n[workload.k]\nkeys = \"k:%d\"\ncount = 9\nrate = \"1/s\"\n"
+	for text, notes := range map[string]int{
+		`kind = "keys"`: 0,
+		"kind = \"keys\"\nmix = { get = 0.5, hget = 0.5 }": 0,
+		"kind = \"keys\"\nmix = { hgetall = 1 }":           1,
+		"kind = \"batch\"\ncommand = \"mget\"\nsize = 3":   1,
+	} {
+		s, err := Parse("cache.toml", []byte(head+text), Options{})
+		if err != nil || len(s.Notes()) != notes {
+			t.Errorf("%s: want %d notes: %v", text, notes, err)
+		}
+	}
+}
+
+func TestSettingsOfRedisInAGrid(t *testing.T) {
+	const file = "node.appendonly = true\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n" +
+		"[strategy.redis]\n[strategy.grid]\ncluster.kind = \"hazelcast\""
+	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "would (under grid)") {
+		t.Errorf("%q", notes)
+	}
+}

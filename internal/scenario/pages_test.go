@@ -1,0 +1,144 @@
+package scenario
+
+import (
+	"errors"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// pages returns the text of each page that people read.
+func pages(t *testing.T) map[string]string {
+	t.Helper()
+	files, err := filepath.Glob("../../docs/*/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts := map[string]string{}
+	for _, file := range append(files, "../../README.md") {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		texts[file] = string(data)
+	}
+	return texts
+}
+
+// fragments returns what a page tells to write into a scenario.
+func fragments(text string) (all []string) {
+	block, fenced := "", false
+	flush := func() {
+		if block = strings.TrimLeft(block, "\n"); regexp.MustCompile(`^(\[|\w+ += )`).MatchString(block) {
+			all = append(all, block)
+		}
+		block = ""
+	}
+	for line := range strings.Lines(text) {
+		code, indented := strings.CutPrefix(line, "    ")
+		switch {
+		case strings.HasPrefix(line, "```"):
+			flush()
+			fenced = line == "```toml\n"
+		case fenced:
+			block += line
+		case indented, line == "\n":
+			block += code
+		default:
+			flush()
+		}
+	}
+	flush()
+	return all
+}
+
+// What pages tell to write is accepted as it is printed, though it may lack a workload.
+func TestPagesAreRight(t *testing.T) {
+	for page, text := range pages(t) {
+		found := fragments(text)
+		if len(found) == 0 && strings.Contains(text, "```toml") {
+			t.Errorf("%s: nothing is found", page)
+		}
+		for _, block := range found {
+			_, err := Parse("page", []byte(block), Options{})
+			var all Errors
+			if err != nil && !errors.As(err, &all) {
+				t.Errorf("%s: %v in\n%s", page, err, block)
+			}
+			for _, e := range all {
+				if !strings.HasPrefix(e.Msg, "no workload") {
+					t.Errorf("%s: %v in\n%s", page, e, block)
+				}
+			}
+		}
+	}
+}
+
+// What pages refer to is there.
+func TestPagesReferToWhatIsThere(t *testing.T) {
+	for page, text := range pages(t) {
+		for _, link := range regexp.MustCompile(`\]\(([^)]+)\)`).FindAllStringSubmatch(text, -1) {
+			file, heading, _ := strings.Cut(link[1], "#")
+			if strings.Contains(file, "://") {
+				continue
+			}
+			target := page
+			if file != "" {
+				target = filepath.Join(filepath.Dir(page), file)
+			}
+			if _, err := os.Stat(target); err != nil {
+				t.Errorf("%s: %v", page, err)
+			} else if heading != "" && !slices.Contains(headings(t, target), heading) {
+				t.Errorf("%s: %s has no heading %q", page, target, heading)
+			}
+		}
+		folder := ""
+		for _, name := range regexp.MustCompile("`[a-z/0-9-]+\\.toml`").FindAllString(text, -1) {
+			name = strings.Trim(name, "`")
+			if dir := path.Dir(name); dir != "." {
+				folder = strings.TrimPrefix(dir, "scenarios")
+			}
+			if _, err := os.Stat(path.Join(".", folder, path.Base(name))); err != nil {
+				t.Errorf("%s names %s: %v", page, name, err)
+			}
+		}
+	}
+}
+
+// headings returns the headings of a page, as links to them are written.
+func headings(t *testing.T, page string) (all []string) {
+	t.Helper()
+	data, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, h := range regexp.MustCompile(`(?m)^#+ (.+)$`).FindAllStringSubmatch(string(data), -1) {
+		plain := regexp.MustCompile(`[^a-z0-9 -]`).ReplaceAllString(strings.ToLower(h[1]), "")
+		all = append(all, strings.ReplaceAll(plain, " ", "-"))
+	}
+	return all
+}
+
+// Whatever a strategy of the comparison of strategies sets is explained in a guide.
+func TestGuidesAreComplete(t *testing.T) {
+	var blocks []string
+	for _, page := range pages(t) {
+		blocks = append(blocks, fragments(page)...)
+	}
+	s, err := Read("strategies.toml", Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, strategy := range s.Strategies {
+		for _, change := range strategy.Changes {
+			key := change.Path[strings.LastIndex(change.Path, ".")+1:]
+			if !regexp.MustCompile(`(?m)^` + key + ` +=`).MatchString(strings.Join(blocks, "\n")) {
+				t.Errorf("%s sets %s, which no guide explains", strategy.Name, change.Path)
+			}
+		}
+	}
+}

@@ -1,0 +1,168 @@
+package scenario
+
+import (
+	"slices"
+	"strings"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim/fault"
+)
+
+// merge returns a table with a patch applied: tables are merged key by key, other values are replaced. Neither argument
+// changes.
+func merge(base, patch *value) *value {
+	below, isTable := base.data.(*table)
+	above, patchIsTable := patch.data.(*table)
+	if !isTable || !patchIsTable {
+		return patch
+	}
+	merged, named := newTable(), slices.Contains([]string{"workload", "event", "strategy"}, base.path)
+	for _, key := range below.keys {
+		if named || !superseded(key, above) {
+			merged.set(key, below.values[key])
+		}
+	}
+	for _, key := range above.keys {
+		v := above.values[key]
+		if old := merged.values[key]; old != nil && key != "mix" { // a mix is one value: its shares add up to 1
+			v = merge(old, v)
+		}
+		merged.set(key, v)
+	}
+	return base.with(merged)
+}
+
+// given returns a table without the settings whose value is "": that takes a setting back, as if the file did not have
+// it. Only an event without a time keeps it, since that says that the event does not happen.
+func given(v *value) *value {
+	kept := v.keep(func(key string) bool {
+		return v.get(key).data != "" || key == "at" && strings.HasPrefix(v.path, "event.")
+	})
+	for _, key := range kept.table().keys {
+		if inner := kept.get(key); isTable(inner) {
+			kept.table().set(key, given(inner))
+		}
+	}
+	return kept
+}
+
+// rivals are settings that exclude each other, each with those that belong to it alone.
+var rivals = [][][]string{
+	{{"rate", "arrivals", "steps", "ramp", "on_off"}, {"workers", "think", "pipeline"}, {"speed"}},
+	{{"value_size"}, {"value_sizes", "sort_sizes"}},
+	{{"data_size"}, {"data_size_range", "data_size_pattern"}, {"data_size_list", "data_size_pattern"}},
+	{{"count"}, {"template", "per_primary"}},
+	{{"at"}, {"after", "of", "delay"}, {"when", "delay"}},
+	{{"slots"}, {"key"}},
+	{{"node"}, {"nodes"}},
+	{{"zones"}, {"one_way"}},
+}
+
+// superseded reports whether a patch replaces a key by another one, since no patch can remove a key: a rate replaces
+// workers, a list of keys the count of a pattern, and another kind or action the settings that only the old one has.
+func superseded(key string, patch *table) bool {
+	for _, all := range rivals {
+		if !slices.ContainsFunc(all, func(r []string) bool { return slices.Contains(r, key) }) {
+			continue
+		}
+		for _, rival := range all {
+			if patch.values[rival[0]] != nil && !slices.Contains(rival, key) {
+				return true
+			}
+		}
+	}
+	kind, action := patch.text("kind"), actionOf(fault.Do(patch.text("do")))
+	return replacesNames(key, patch.values["keys"]) ||
+		slices.Contains(workloadKinds(), kind) && !slices.Contains(workloadSettings(kind), key) ||
+		action.Name != "" && !action.has(key)
+}
+
+// replacesNames reports whether new names of keys make a setting beside them useless: a list all of them, a pattern the
+// fields or tags that it does not have.
+func replacesNames(key string, keys *value) bool {
+	if keys == nil || !slices.Contains([]string{"count", "fields", "tags"}, key) {
+		return false
+	}
+	switch names := keys.data.(type) {
+	case []*value:
+		return true
+	case string:
+		verbs := verbsOf(names)
+		return key == "tags" && !strings.Contains(verbs, "t") || key == "fields" && !strings.Contains(verbs, "f")
+	}
+	return false
+}
+
+// checkPatch notes what a strategy cannot change, and returns what is left. Unknown settings in its tables
+// are noted when the patched tables are read.
+func (b *binder) checkPatch(patch, base *value) *value {
+	b.refuse(!isTable(patch), patch, "%s is not a table of settings", schema.Kind(patch.data))
+	left := newTable()
+	for _, key := range patch.table().keys {
+		v := patch.get(key)
+		switch {
+		case key == "workload":
+			left.set(key, b.checkNames(v, base.get(key), key))
+		case isSetting(key):
+			left.set(key, v)
+		case slices.Contains([]string{"title", "about", "seed", "seeds", "strategy", "thresholds", "capacity", "prices", "vary"}, key):
+			b.fail(v, "all strategies share it. Remove it here")
+		default:
+			b.fail(v, "unknown setting%s", nearestSetting("", key, nil))
+		}
+	}
+	return patch.with(left)
+}
+
+// checkNames notes workloads, or strategies, that a patch changes and the base does not have. It returns what is left.
+func (b *binder) checkNames(patch, base *value, what string) *value {
+	return patch.keep(func(name string) bool {
+		known := base.get(name) != nil
+		b.refuse(!known, patch.get(name), "unknown %s%s", what, schema.Suggest(name, base.table().keys))
+		return known
+	})
+}
+
+// changesOf returns the values of a patch that the final settings have.
+func changesOf(patch, settings *value, path string) []Change {
+	var changes []Change
+	switch data := patch.data.(type) {
+	case *table:
+		for _, key := range data.keys {
+			value, final := data.values[key], settings.get(key)
+			switch {
+			case final != nil:
+				changes = append(changes, changesOf(value, final, joinPath(path, key))...)
+			case value.data == "": // it is taken back
+				changes = append(changes, Change{Path: joinPath(path, key), Value: ""})
+			}
+		}
+	case []*value:
+		if patch == settings {
+			changes = append(changes, changesOfList(patch, path)...)
+		}
+	default:
+		if patch == settings {
+			changes = append(changes, Change{Path: path, Value: data})
+		}
+	}
+	return changes
+}
+
+// changesOfList returns a list as one change, or the values of the tables in it.
+func changesOfList(list *value, path string) []Change {
+	var changes []Change
+	var plain []any
+	for i, element := range list.data.([]*value) {
+		switch element.data.(type) {
+		case *table, []*value:
+			changes = append(changes, changesOf(element, element, elementPath(path, i))...)
+		default:
+			plain = append(plain, element.data)
+		}
+	}
+	if changes == nil {
+		changes = []Change{{Path: path, Value: plain}}
+	}
+	return changes
+}

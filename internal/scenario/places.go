@@ -1,0 +1,141 @@
+package scenario
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim/fault"
+	"hotslot/sim/slots"
+)
+
+// placeForms are the forms of places, with N for a number.
+var placeForms = map[string]fault.PlaceKind{
+	"all": fault.AtAll, "sentinels": fault.AtSentinels, "sentinel N": fault.AtSentinel,
+	"primary N": fault.AtPrimary, "primaries N to N": fault.AtPrimaries,
+	"replica N.N": fault.AtReplica, "replicas of primaries N to N": fault.AtReplicas,
+	"primary of slot N": fault.AtPrimaryOfSlot, "replica of slot N": fault.AtReplicaOfSlot,
+	"replica N of slot N": fault.AtReplicaOfSlot,
+	"busiest primary":     fault.AtBusiest,
+	"added N":             fault.AtAdded, "added N to N": fault.AtAllAdded,
+	"machine N": fault.AtMachine, "zone N": fault.AtZone, "proxy N": fault.AtProxy,
+	"client N": fault.AtClient, "clients in zone N": fault.AtClients, "clients": fault.AtClients,
+}
+
+var digits = regexp.MustCompile(`\b(0|[1-9]\d{0,8})\b`)
+
+// ParsePlace reads where something happens, such as "primary 0".
+func ParsePlace(text string) (fault.Place, error) {
+	for _, role := range []string{"primary", "replica"} {
+		if key, is := strings.CutPrefix(text, role+" of key "); is {
+			return fault.Place{Kind: placeForms[role+" of slot N"], I: int(slots.Of(key)), Key: key}, nil
+		}
+	}
+	var numbers [2]int
+	for i, number := range digits.FindAllString(text, 2) {
+		numbers[i], _ = strconv.Atoi(number) // it has nine digits at most
+	}
+	p := fault.Place{I: numbers[0], J: numbers[1]}
+	form := digits.ReplaceAllString(text, "N")
+	kind, known := placeForms[form]
+	switch p.Kind = kind; {
+	case !known || strings.Contains(text, "N"):
+		return fault.Place{}, fmt.Errorf(`unknown place %q. Examples: "primary 0", "primaries 0 to 9", `+
+			`"replica 0.1", "primary of key foo", "zone 1", "all"`, text)
+	case form == "clients":
+		p.I = -1 // in any zone
+	case form == "replica N of slot N":
+		p.I, p.J = p.J, p.I
+	}
+	return p, nil
+}
+
+// placement reads the machines or zones of single nodes.
+func (b *binder) placement(v *value, all *[]fault.Elsewhere) {
+	b.refuse(!isTable(v), v,
+		`%s is not a table. Write one such as { "primaries 0 to 2" = "zone 1" }`, schema.Kind(v.data))
+	*all = nil
+	for _, nodes := range v.table().keys {
+		text, where, before := "", v.get(nodes), len(b.errs)
+		if b.bind(where, &text); len(b.errs) > before {
+			continue
+		}
+		who, err1 := ParsePlace(nodes)
+		at, err2 := ParsePlace(text)
+		switch {
+		case err1 != nil || !isFixed(who):
+			b.fail(where,
+				`%q has no fixed place. Examples: "primary 0", "primaries 0 to 2", "replica 0.1", "added 0"`, nodes)
+		case err2 != nil || at.Kind != fault.AtMachine && at.Kind != fault.AtZone:
+			b.fail(where, `%q is not a machine or a zone. Examples: "zone 1", "machine 3"`, text)
+		default:
+			*all = append(*all, fault.Elsewhere{Nodes: who, At: at})
+		}
+	}
+}
+
+// isFixed reports whether a place always has the same nodes.
+func isFixed(p fault.Place) bool {
+	switch p.Kind {
+	case fault.AtPrimary, fault.AtPrimaries, fault.AtReplica, fault.AtReplicas, fault.AtAdded,
+		fault.AtAllAdded:
+		return true
+	}
+	return false
+}
+
+// Lacks returns why a place does not exist at the start of a run; "" if it does, or if its node may join later.
+func (s *Settings) Lacks(p fault.Place) string {
+	c := &s.Cluster
+	if c.Primaries < 1 {
+		return "" // the mistake is there, and has been noted
+	}
+	what, most, i, who := "", 0, p.I, "the cluster"
+	switch p.Kind {
+	case fault.AtPrimary:
+		what, most = "primary", c.Primaries
+	case fault.AtPrimaries, fault.AtReplicas:
+		what, most, i = "primary", c.Primaries, p.J
+	case fault.AtReplica:
+		if what, most = "primary", c.Primaries; p.I < c.Primaries {
+			what, most, i, who = "replica", c.Replicas.Of(p.I), p.J, fmt.Sprintf("primary %d", p.I)
+		}
+	case fault.AtMachine:
+		what, most = "machine", c.machines()
+	case fault.AtSentinel, fault.AtSentinels:
+		what, most = "sentinel", c.Watching()
+	case fault.AtClient:
+		what, most = "client", s.Client.Processes
+	case fault.AtProxy:
+		what, most = "proxy", s.Proxy.Pods
+	case fault.AtZone:
+		what, most = "zone", max(1, c.Zones)
+	case fault.AtPrimaryOfSlot, fault.AtReplicaOfSlot:
+		what, most = "slot", slots.Count
+	}
+	switch {
+	case what == "" || i < most:
+		return ""
+	case most == 0:
+		return fmt.Sprintf("%s %d does not exist: %s has none", what, i, who)
+	}
+	return fmt.Sprintf("%s %d does not exist: %s has %d, counted from 0", what, i, who, most)
+}
+
+// machines returns the number of machines, without those of nodes that join later.
+func (c *Cluster) machines() int {
+	if c.Machines > 0 {
+		return c.Machines
+	}
+	return c.nodes()
+}
+
+// nodes returns the number of nodes, without those that join later.
+func (c *Cluster) nodes() (n int) {
+	for i := range min(c.Primaries, primariesMax) {
+		n += 1 + c.Replicas.Of(i)
+	}
+	return n
+}

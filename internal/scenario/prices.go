@@ -1,0 +1,63 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+)
+
+// Prices are what the user pays. Without them no report speaks of money.
+type Prices struct {
+	Machine      string `toml:"machine" about:"of a machine, such as \"$0.206/h\" or \"150 EUR/month\"; reports then have a column in money"`
+	ZoneTransfer string `toml:"zone_transfer" about:"of data that leaves a zone, such as \"$0.01/GB\""`
+}
+
+// hoursInMonth is the mean, as cloud providers reckon.
+const hoursInMonth = 730
+
+// PerMonth returns what machines and a rate of bytes between zones cost; 0 and "" without prices.
+func (p *Prices) PerMonth(machines int, bytesPerSecond float64) (amount float64, currency string) {
+	machine, _ := parsePrice(p.Machine)
+	transfer, _ := parsePrice(p.ZoneTransfer)
+	gigabytes := float64(bytesPerSecond*hoursInMonth*3600) / 1e9
+	return float64(machine.amount*float64(machines)) + float64(transfer.amount*gigabytes),
+		cmp.Or(machine.currency, transfer.currency)
+}
+
+// A price is an amount of a currency: of a machine for a month, or of a gigabyte.
+type price struct {
+	amount   float64
+	currency string
+	per      string
+}
+
+var priceText = regexp.MustCompile(`^([^\d\s.]*) ?(\d+(?:\.\d+)?) ?([A-Za-z]*)/(h|month|GB)$`)
+
+// prices checks that each price is of its thing, and both are of one currency.
+func (l *loader) prices() {
+	p := &l.scenario.Prices
+	machine, err := parsePrice(p.Machine)
+	l.note(l.root.at("prices.machine"), err)
+	transfer, err := parsePrice(p.ZoneTransfer)
+	l.note(l.root.at("prices.zone_transfer"), err)
+	l.refuse(machine.per == "GB", l.root.at("prices.machine"), "a machine is paid by the hour (/h) or by the month (/month)")
+	l.refuse(transfer.per == "month", l.root.at("prices.zone_transfer"), "data is paid by the gigabyte (/GB)")
+	l.refuse(machine.currency != transfer.currency && machine.per != "" && transfer.per != "",
+		l.root.at("prices.zone_transfer"), "prices have two currencies, %s and %s. Write one", machine.currency, transfer.currency)
+}
+
+func parsePrice(text string) (p price, err error) {
+	if text == "" {
+		return p, nil
+	}
+	parts := priceText.FindStringSubmatch(text)
+	if parts == nil || (parts[1] == "") == (parts[3] == "") {
+		return p, fmt.Errorf(`%q is not a price. Write one such as "$0.206/h", "150 EUR/month" or, of data, "$0.01/GB"`, text)
+	}
+	p.amount, err = strconv.ParseFloat(parts[2], 64)
+	if p.currency, p.per = parts[1]+parts[3], parts[4]; p.per == "h" {
+		p.amount, p.per = p.amount*hoursInMonth, "month"
+	}
+	return p, err
+}

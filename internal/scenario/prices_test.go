@@ -1,0 +1,30 @@
+package scenario
+
+import (
+	"math"
+	"strings"
+	"testing"
+)
+
+func TestPrices(t *testing.T) {
+	p := Prices{Machine: "$0.2/h", ZoneTransfer: "$0.01/GB"}
+	// 6 machines at $146 a month, and 1 MB/s, which is 2,628 GB a month.
+	if amount, currency := p.PerMonth(6, 1e6); currency != "$" || math.Abs(amount-6*146-26.28) > 1e-6 {
+		t.Errorf("got %v %s", amount, currency)
+	}
+	if amount, currency := (&Prices{Machine: "150 EUR/month"}).PerMonth(2, 1e6); currency != "EUR" || amount != 300 {
+		t.Errorf("got %v %s", amount, currency)
+	}
+	for wrong, want := range map[string]string{
+		`machine = "0.2/h"`:      "is not a price",
+		`machine = "$0.2"`:       "is not a price",
+		`machine = "$0.2/GB"`:    "by the hour",
+		`zone_transfer = "$1/h"`: "by the gigabyte",
+		"machine = \"$0.2/h\"\nzone_transfer = \"1 EUR/GB\"": "two currencies",
+	} {
+		_, err := Parse("f.toml", []byte("[prices]\n"+wrong), Options{})
+		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "f.toml:") {
+			t.Errorf("%s: %v, want %q", wrong, err, want)
+		}
+	}
+}

@@ -1,0 +1,287 @@
+package scenario
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim/fault"
+)
+
+// Options are what the command line sets over the file.
+type Options struct {
+	Set        []string       // path=value: of the file, and of every strategy
+	Strategies []string       // that run; empty: all
+	Seed       *uint64        // nil: as in the file, and so are the next two
+	Seeds      *int           //
+	Duration   *time.Duration //
+	Auto       bool           // as many seeds as it takes
+	Load       float64        // times the offered load of the file; 0: as it is
+	Keep       []string       // further limits for capacity.keep
+	More       string         // further strategies as TOML, whose settings neither [vary] nor Set change
+	// AnyFile lets recordings lie anywhere. Else only those below the scenario's folder are read: a scenario from
+	// somebody else cannot make others public.
+	AnyFile bool
+}
+
+// Read reads and checks a scenario file. An error in its content is of type Errors and has all mistakes.
+func Read(path string, opts Options) (*Scenario, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err // which names the file
+	}
+	defer file.Close()
+	data, err := io.ReadAll(io.LimitReader(file, fileBytesMax+1)) // one more, which Parse refuses
+	if err != nil {
+		return nil, err
+	}
+	return Parse(path, data, opts)
+}
+
+// Parse is Read for a file's content. Errors have the name, and the scenario its last part.
+func Parse(name string, data []byte, opts Options) (*Scenario, error) {
+	root, err := parseValue(name, string(data))
+	if err != nil {
+		return nil, err
+	}
+	s := schema.Default[Scenario]()
+	s.File, s.Text = filepath.Base(name), string(data)
+	more, err := parseValue("added strategies", opts.More)
+	if err != nil {
+		return nil, err
+	}
+	l := loader{binder: binder{recordings: newRecordings(name, opts.AnyFile)}, scenario: &s, root: root,
+		more: more.at("strategy"), chosen: opts.Strategies}
+	l.override(opts)
+	l.header(opts)
+	l.strategies()
+	for i := range s.Strategies {
+		if opts.Load > 0 {
+			s.Strategies[i].Settings = s.Strategies[i].Settings.Times(opts.Load)
+		}
+	}
+	l.thresholds()
+	l.limits(opts.Keep)
+	l.choose(l.chosen)
+	if err := l.errs.orNil(); err != nil {
+		return nil, err
+	}
+	s.Hash = l.recordings.hash(data)
+	return &s, nil
+}
+
+// A loader makes a scenario of a file and the command line.
+type loader struct {
+	binder
+	scenario *Scenario
+	root     *value
+	more     *value // strategies beside those of the file
+	sets     *value // settings of the command line; nil: none
+	chosen   []string
+	variants map[string][]string // by strategy: what [vary] makes of it
+	swept    map[string][]*value // by variant: its value in each sweep; nil if it has its own
+}
+
+// spared reports whether mistakes of a strategy do not matter: it does not run, and may not fit what the command line
+// sets for others.
+func (l *loader) spared(strategy string) bool {
+	return l.sets != nil && len(l.chosen) > 0 && !slices.Contains(l.chosen, strategy)
+}
+
+// isSetting reports whether a key at the top of a file is a setting, which strategies can change.
+func isSetting(key string) bool {
+	return slices.ContainsFunc(schema.Of(reflect.TypeFor[Settings](), ""),
+		func(s schema.Setting) bool { return s.Key == key })
+}
+
+// override puts the values of the command line over those of the file.
+func (l *loader) override(opts Options) {
+	for _, set := range opts.Set {
+		l.set("--set", set)
+	}
+	if opts.Seeds != nil {
+		l.set("--seeds", "seeds="+strconv.Itoa(*opts.Seeds))
+	}
+	if opts.Auto {
+		l.set("--seeds", "seeds=auto")
+	}
+	if opts.Duration != nil {
+		l.set("--duration", "duration="+opts.Duration.String())
+	}
+}
+
+// set puts one path=value over the file's. A value that is not TOML is text, so that no shell needs two kinds of
+// quotes. No value at all is a mistake, such as a variable of the shell that is not set.
+func (l *loader) set(flag, text string) {
+	path, setting, ok := strings.Cut(text, "=")
+	if !ok || strings.Trim(setting, " \t'\"") == "" || strings.ContainsAny(text, "\r\n") {
+		l.reject(flag, "%q has no value. Write one such as cluster.primaries=6", text)
+		return
+	}
+	patch, err := parseValue(flag, path+" = "+setting)
+	if err != nil {
+		patch, err = parseValue(flag, path+" = "+strconv.Quote(setting))
+	}
+	if err != nil {
+		l.reject(flag, "%q is not a setting. Write one such as cluster.primaries", path)
+		return
+	}
+	for _, key := range []string{"workload", "strategy"} {
+		if patch.has(key) {
+			patch.table().set(key, l.checkNames(patch.get(key), l.root.get(key), key))
+		}
+	}
+	l.root = merge(l.root, patch)
+	settings := patch.keep(isSetting)
+	if l.sets != nil {
+		settings = merge(l.sets, settings)
+	}
+	l.sets = settings
+}
+
+// reject notes a mistake in a flag.
+func (l *loader) reject(flag, format string, args ...any) {
+	l.fail(&value{file: flag}, format, args...)
+}
+
+// besides are the tables at the top of a file that are no settings.
+var besides = []string{"strategy", "thresholds", "vary"}
+
+// header reads what all strategies share.
+func (l *loader) header(opts Options) {
+	for _, key := range []string{"strategy", "thresholds"} {
+		v := l.root.at(key)
+		l.refuse(!isTable(v), v, "%s is not a table", schema.Kind(v.data))
+	}
+	l.table(l.root.keep(func(key string) bool { return !isSetting(key) && !slices.Contains(besides, key) }),
+		l.scenario, "")
+	l.prices()
+	if s := l.scenario; s.Seeds == 0 {
+		s.Auto, s.Seeds = true, AutoMost
+	}
+	if opts.Seed != nil {
+		l.scenario.Seed = *opts.Seed
+	}
+}
+
+// Limits of a scenario.
+const (
+	strategiesMax = 100
+	errorsMax     = 1000 // after which no further strategy is read
+)
+
+// baselineName is the strategy of a file that has none.
+const baselineName = "baseline"
+
+// strategies reads the settings as each strategy has them.
+func (l *loader) strategies() {
+	base, patches := l.root.keep(isSetting), l.root.get("strategy")
+	if len(patches.table().keys) == 0 {
+		patches = l.root.with(newTable())
+		patches.table().set(baselineName, l.root.with(newTable()))
+	}
+	patches = merge(l.vary(patches), l.more)
+	if n := len(patches.table().keys); n > strategiesMax {
+		l.fail(patches, "%d strategies exceed the limit of %d", n, strategiesMax)
+		return
+	}
+	under := map[Error][]string{} // strategies that have a mistake outside of their own lines
+	var shared Errors             // these mistakes, in their order
+	running := 0
+	for _, name := range patches.table().keys {
+		patch := patches.get(name)
+		l.checkName(patch, name)
+		l.refuse(name == ownName, patch, "thresholds use this name for the strategy itself. Rename it")
+		for _, e := range l.strategy(name, base, l.checkPatch(patch, base)) {
+			if strings.HasPrefix(e.Path, "strategy.") {
+				l.errs = append(l.errs, e)
+				continue
+			}
+			if under[e] == nil {
+				shared = append(shared, e)
+			}
+			if !slices.Contains(under[e], name) {
+				under[e] = append(under[e], name)
+			}
+		}
+		if !l.spared(name) {
+			running++
+		}
+		if len(l.errs)+len(shared) > errorsMax {
+			break
+		}
+	}
+	for _, e := range shared {
+		if names := under[e]; len(names) < running {
+			e.Msg += " (strategy " + strings.Join(names, ", ") + ")"
+		}
+		l.errs = append(l.errs, e)
+	}
+}
+
+// strategy adds a strategy: the base with its patch, and with what the command line sets. It returns the mistakes.
+func (l *loader) strategy(name string, base, patch *value) Errors {
+	tree := merge(base, patch)
+	if l.sets != nil {
+		tree = merge(tree, l.sets)
+		if added := l.more.get(name); added != nil {
+			tree = merge(tree, added)
+		}
+	}
+	tree = given(tree)
+	own := binder{recordings: l.recordings}
+	l.scenario.Strategies = append(l.scenario.Strategies,
+		Strategy{Name: name, Changes: changesOf(patch, tree, ""), Settings: own.settings(tree)})
+	if l.spared(name) {
+		return nil
+	}
+	return own.errs
+}
+
+// settings reads and checks the settings of a strategy.
+func (b *binder) settings(tree *value) Settings {
+	s := schema.Default[Settings]()
+	b.table(tree, &s, "")
+	spread(tree.at("network"), &s)
+	s.Cluster.become()
+	for i := range s.Workloads {
+		if w := &s.Workloads[i]; grids[s.Cluster.Kind].syncs && !tree.has("workload."+w.Name+".wait_replicas") {
+			w.WaitReplicas = s.Cluster.Replicas.Most()
+		}
+	}
+	for i := range s.Events { // a shutdown writes a snapshot if there are save points; a crash does not
+		if e := &s.Events[i]; e.Restarts() && !tree.at("event").at(e.Name).has("keep_data") {
+			e.KeepData = s.Node.AppendOnly || s.Node.Save != "" && e.Do == fault.DoRestart
+		}
+	}
+	b.check(tree, &s)
+	s.random = b.randomLengths(tree)
+	return s
+}
+
+// choose keeps the named strategies, in the order of the file, and the thresholds that need no others.
+func (l *loader) choose(names []string) {
+	if len(names) == 0 {
+		return
+	}
+	s := l.scenario
+	var known []string
+	for i := range s.Strategies {
+		known = append(known, s.Strategies[i].Name)
+	}
+	for _, name := range names {
+		l.note(&value{file: "--strategy"}, schema.Choose("strategy", name, known))
+	}
+	s.Strategies = slices.DeleteFunc(s.Strategies, func(st Strategy) bool { return !slices.Contains(names, st.Name) })
+	dropped := func(t Threshold) bool {
+		return !slices.Contains(names, t.Strategy) ||
+			t.Reference != nil && !slices.Contains(names, t.Reference.Strategy)
+	}
+	s.Thresholds, s.Limits = slices.DeleteFunc(s.Thresholds, dropped), slices.DeleteFunc(s.Limits, dropped)
+}

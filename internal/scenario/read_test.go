@@ -1,0 +1,291 @@
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/internal/testutil/golden"
+	"hotslot/sim"
+	"hotslot/sim/gossip"
+	"hotslot/sim/node"
+	"hotslot/workloads"
+)
+
+// Each file in testdata/bad has beside it what is to be said of it.
+func TestBadFiles(t *testing.T) {
+	files, err := filepath.Glob("testdata/bad/*.toml")
+	if err != nil || len(files) == 0 {
+		t.Fatal("no bad files", err)
+	}
+	for _, file := range files {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			data, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s, err := Parse(filepath.Base(file), data, Options{})
+			var all Errors
+			if s != nil || !errors.As(err, &all) {
+				t.Fatalf("got scenario %v and error %v, want Errors", s, err)
+			}
+			golden.File(t, strings.TrimSuffix(file, ".toml")+".errors", err.Error()+"\n")
+		})
+	}
+}
+
+func TestUnreadable(t *testing.T) {
+	if s, err := Read(t.TempDir(), Options{}); s != nil || err == nil {
+		t.Errorf("of a directory: got %v, %v", s, err)
+	}
+	if s, err := Read("testdata/none.toml", Options{}); s != nil || !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("of a file that is not there: got %v, %v", s, err)
+	}
+	secret := filepath.Join(t.TempDir(), "secret.toml")
+	if err := os.WriteFile(secret, nil, 0); err != nil {
+		t.Fatal(err)
+	}
+	if s, err := Read(secret, Options{}); s != nil || err == nil {
+		t.Errorf("of a file that must not be read: got %v, %v", s, err)
+	}
+	if s, err := Parse("long.toml", make([]byte, fileBytesMax+1), Options{}); s != nil || err == nil {
+		t.Errorf("of a file that is too long: got %v, %v", s, err)
+	}
+}
+
+// A file may be long and still not ask for the impossible.
+func TestTooMany(t *testing.T) {
+	const workload = "[workload.w%d]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
+	repeat := func(n int, format string) string {
+		var b strings.Builder
+		for i := range n {
+			fmt.Fprintf(&b, format, i)
+		}
+		return b.String()
+	}
+	one := fmt.Sprintf(workload, 0)
+	tests := []struct{ text, want string }{
+		{repeat(workloadsMax+1, workload), "x:1: workload: 33 workloads exceed the limit of 32"},
+		{one + repeat(strategiesMax+1, "[strategy.s%d]\n"), "x:5: strategy: 101 strategies exceed the limit of 100"},
+		{one + "thresholds.'*' = [" + repeat(thresholdsMax+1, "'p99 < %d', ") + "]",
+			`x:5: workload.w0.thresholds: unknown setting. Did you mean workload.w0.threads?`},
+		{one + "[thresholds]\n'*' = [" + repeat(thresholdsMax+1, "'p99 < %d', ") + "]",
+			`x:6: thresholds."*": 201 thresholds exceed the limit of 200`},
+	}
+	for _, test := range tests {
+		if _, err := Parse("x", []byte(test.text), Options{}); err == nil || err.Error() != test.want {
+			t.Errorf("got %v, want %s", err, test.want)
+		}
+	}
+	// With enough errors in one strategy, no other is read.
+	text := repeat(errorsMax, "node.a%d = 1\n") + "node.b = 1\n" + one + repeat(2, "[strategy.s%d]\nx = 1\n")
+	var all Errors
+	if _, err := Parse("x", []byte(text), Options{}); !errors.As(err, &all) || len(all) != errorsMax+2 {
+		t.Errorf("got %d errors, want %d", len(all), errorsMax+2)
+	}
+}
+
+func load(t *testing.T, opts Options) *Scenario {
+	t.Helper()
+	s, err := Read("testdata/good/hot-counter.toml", opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestRead(t *testing.T) {
+	s := load(t, Options{})
+	if s.File != "hot-counter.toml" || len(s.Hash) != 16 || s.Seed != 1 || s.Seeds != 10 {
+		t.Errorf("header: got %q, %q, seed %d, %d seeds", s.File, s.Hash, s.Seed, s.Seeds)
+	}
+	var names []string
+	for _, st := range s.Strategies {
+		names = append(names, st.Name)
+	}
+	if want := []string{"baseline", "suffix-x16", "six-primaries", "closed"}; !reflect.DeepEqual(names, want) {
+		t.Errorf("strategies: got %v, want %v", names, want)
+	}
+
+	base := s.Strategies[0].Settings
+	if base.Warmup != 2*time.Second || base.Network.NodeBandwidth != 1_250_000_000 ||
+		base.Node.WriteBytesMax != 65536 || base.Client.Connections != 10 || base.Client.Timeout != 5*time.Second {
+		t.Errorf("base: got %+v", base)
+	}
+	want := sim.Distribution{Shape: sim.ShapeLognormal, A: 100 * time.Microsecond, B: 400 * time.Microsecond}
+	if base.Network.OneWay != want {
+		t.Errorf("one_way: got %v, want %v", base.Network.OneWay, want)
+	}
+	catalogue := base.Workloads[1]
+	if catalogue.Rate != 60_000 || catalogue.ValueSize != 200 || catalogue.Steps[0].Rate != 90_000 ||
+		len(catalogue.Mix) != 2 || catalogue.Mix[1] != (workloads.Share{Command: "set", Share: 0.1}) {
+		t.Errorf("catalogue: got %+v", catalogue)
+	}
+	if feeds := base.Workloads[2]; feeds.Count != 3 || len(feeds.KeyList) != 3 || feeds.Command != "mget" {
+		t.Errorf("feeds: got %+v", feeds)
+	}
+}
+
+// Without strategies a scenario runs once, as it stands, on the defaults.
+func TestDefaults(t *testing.T) {
+	const text = `workload.w = { kind = "keys", keys = "k", rate = "1/s" }`
+	s, err := Parse("dir/w.toml", []byte(text), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := schema.Default[Settings]()
+	w := schema.DefaultOf[Workload]("keys")
+	w.Name, w.Kind, w.KeyPattern, w.Rate, w.Mix = "w", "keys", "k", 1, []workloads.Share{{Command: "get", Share: 1}}
+	want.Workloads = []Workload{w}
+	if got := s.Strategies; len(got) != 1 || got[0].Name != "baseline" || got[0].Changes != nil ||
+		!reflect.DeepEqual(got[0].Settings, want) {
+		t.Errorf("got %+v, want settings %+v", got, want)
+	}
+	if s.Seed != 1 || s.Seeds != 1 || s.File != "w.toml" {
+		t.Errorf("got seed %d, %d seeds, file %q", s.Seed, s.Seeds, s.File)
+	}
+}
+
+// Each kind of a curve, each library and each profile that can be listed can be written.
+func TestListedNamesRead(t *testing.T) {
+	const text = `workload.w = { kind = "keys", keys = "k:%d", count = 10, rate = "1/s" }`
+	var sets []string
+	for _, name := range workloads.Curves() {
+		sets = append(sets, "workload.w.popularity="+name)
+	}
+	for _, name := range append(Libraries(), "go-redis@9.23.0", "lettuce@7") {
+		sets = append(sets, "client.library="+name)
+	}
+	for _, name := range node.Profiles() {
+		sets = append(sets, "node.costs="+name)
+	}
+	for _, name := range gossip.Versions() {
+		sets = append(sets, "cluster.version="+name)
+	}
+	for _, set := range sets {
+		if _, err := Parse("w.toml", []byte(text), Options{Set: []string{set}}); err != nil {
+			t.Errorf("%s: %v", set, err)
+		}
+	}
+}
+
+func TestOptions(t *testing.T) {
+	seed, seeds, duration := uint64(1)<<63, 3, 1500*time.Millisecond
+	s := load(t, Options{
+		Set: []string{
+			"cluster.primaries=4",
+			"workload.page-views.rate=10k/s",
+			"workload.page-views.shards=8",
+			"strategy.closed.client.library=lettuce",
+			`thresholds."*"=["p50 < 1ms"]`,
+			"thresholds.suffix-x16=[]",
+		},
+		Seed: &seed, Seeds: &seeds, Duration: &duration,
+	})
+	if s.Seed != seed || s.Seeds != seeds {
+		t.Errorf("got seed %d, %d seeds", s.Seed, s.Seeds)
+	}
+	for _, st := range s.Strategies {
+		w := st.Settings.Workloads[0]
+		if st.Settings.Duration != duration || st.Settings.Cluster.Primaries != 4 ||
+			w.Rate != 10_000 || w.Workers != 0 || w.Shards != 8 {
+			t.Errorf("%s: got %v, %d primaries, rate %v, %d workers, %d shards", st.Name,
+				st.Settings.Duration, st.Settings.Cluster.Primaries, w.Rate, w.Workers, w.Shards)
+		}
+	}
+	if got := s.Strategies[1].Changes; got != nil {
+		t.Errorf("a change that the command line overrides is one: %v", got)
+	}
+	if got := s.Strategies[3].Settings.Client.Library; got != "lettuce" {
+		t.Errorf("library of a strategy: got %q", got)
+	}
+	if len(s.Thresholds) != 5 { // p50 of four strategies, and one of the baseline
+		t.Errorf("got thresholds %v", s.Thresholds)
+	}
+}
+
+func TestBadOptions(t *testing.T) {
+	zero, negative := 0, -time.Second
+	tests := []struct {
+		opts Options
+		want string
+	}{
+		{Options{Set: []string{"primaries"}}, `--set: "primaries" has no value. Write one such as cluster.primaries=6`},
+		{Options{Set: []string{"cluster.replicas="}},
+			`--set: "cluster.replicas=" has no value. Write one such as cluster.primaries=6`},
+		{Options{Set: []string{`cluster.replicas=""`}},
+			`--set: "cluster.replicas=\"\"" has no value. Write one such as cluster.primaries=6`},
+		{Options{Set: []string{"a b=1"}}, `--set: "a b" is not a setting. Write one such as cluster.primaries`},
+		{Options{Set: []string{"cluster.primary=6"}}, `--set: cluster.primary: unknown setting. Did you mean cluster.primaries?`},
+		{Options{Set: []string{"workload.page-view.rate=1/s"}},
+			`--set: workload.page-view: unknown workload. Did you mean "page-views"?`},
+		{Options{Set: []string{"strategy.sufix-x16.seed=1"}},
+			`--set: strategy.sufix-x16: unknown strategy. Did you mean "suffix-x16"?`},
+		{Options{Set: []string{`workload.catalogue.steps=[{at = "1s", rate = 5}]`}},
+			`--set: workload.catalogue.steps[0].rate: 5 has no unit. Write "5/s"`},
+		{Options{Set: []string{"cluster.node_timeout=15000"}}, `--set: cluster.node_timeout: 15000 has no unit. Write "15000ms"`},
+		{Options{Set: []string{"client.timeout='3000'"}}, `--set: client.timeout: 3000 has no unit. Write "3000ms"`},
+		{Options{Set: []string{"workload.catalogue.ttl=1800"}}, `--set: workload.catalogue.ttl: 1800 has no unit. Write "1800s"`},
+		{Options{Set: []string{"network.one_way=15"}}, `--set: network.one_way: 15 has no unit. Write "15s", "15ms" or "15us"`},
+		{Options{Set: []string{"node.maxmemory=-1"}}, "--set: node.maxmemory: -1 is out of range (0 or 1KiB to 1024TiB)"},
+		{Options{Set: []string{"node.maxmemory=12gb"}}, `--set: node.maxmemory: "12gb" has a unit of redis.conf. Write "12GiB"`},
+		{Options{Set: []string{"node.maxmemory=500m"}}, `--set: node.maxmemory: "500m" has a unit of redis.conf. Write "500MB"`},
+		{Options{Set: []string{"cluster.maxmemory-policy=noeviction"}},
+			"--set: cluster.maxmemory-policy: unknown setting. Did you mean node.maxmemory_policy?"},
+		{Options{Set: []string{"cluster.cluster-node-timeout=15s"}},
+			"--set: cluster.cluster-node-timeout: unknown setting. Did you mean cluster.node_timeout?"},
+		{Options{Set: []string{"cluster.replicas-per-shard=2"}},
+			"--set: cluster.replicas-per-shard: unknown setting. Did you mean cluster.replicas?"},
+		{Options{Set: []string{"client.socket_timeout=3s"}},
+			"--set: client.socket_timeout: unknown setting. Did you mean client.timeout?"},
+		{Options{Set: []string{"node.appendonly=yes"}}, `--set: node.appendonly: "yes" is not true or false. Write true`},
+		{Options{Set: []string{"event.x={at=5, do='kill', node='primary 0'}"}}, `--set: event.x.at: 5 has no unit. Write "5s"`},
+		{Options{Seeds: &zero}, "--seeds: seeds: 0 is out of range (1 to 10000)"},
+		{Options{Duration: &negative}, `--duration: duration: "-1s" is not a duration. Write one such as "10s" or "1.5ms"`},
+		{Options{Strategies: []string{"baselin"}}, `--strategy: unknown strategy "baselin". Did you mean "baseline"?`},
+	}
+	for _, test := range tests {
+		s, err := Read("testdata/good/hot-counter.toml", test.opts)
+		if s != nil || err == nil || err.Error() != test.want {
+			t.Errorf("got  %v\nwant %s", err, test.want)
+		}
+	}
+}
+
+// What the command line sets has to suit the strategies that run, and no others.
+func TestSetSuitsWhoRuns(t *testing.T) {
+	const file = "[event.kill]\nat = \"1s\"\ndo = \"kill\"\nnode = \"primary 0\"\n[strategy.a]\n[strategy.b]\n" +
+		"[strategy.cut.event.kill]\ndo = \"partition\"\n[thresholds]\na = [\"node.commands{node: primary 2} > 0\"]"
+	set := []string{"event.kill.bus_only=true", "cluster.primaries=2"}
+	if _, err := Parse("f", []byte(file), Options{Set: set, Strategies: []string{"cut"}}); err != nil {
+		t.Error(err)
+	}
+	_, err := Parse("f", []byte(file), Options{Set: set[:1]})
+	const want = `--set: event.kill.bus_only: not a setting of action "kill". Remove it (strategy a, b)`
+	if err == nil || err.Error() != want {
+		t.Errorf("got  %v\nwant %s", err, want)
+	}
+}
+
+// Of the thresholds remain those that the chosen strategies can be judged by.
+func TestChooseStrategies(t *testing.T) {
+	s := load(t, Options{Strategies: []string{"closed", "suffix-x16"}})
+	if len(s.Strategies) != 2 || s.Strategies[0].Name != "suffix-x16" || s.Baseline() != 0 {
+		t.Errorf("got %d strategies, first %q", len(s.Strategies), s.Strategies[0].Name)
+	}
+	for _, th := range s.Thresholds {
+		if th.Strategy == "baseline" || th.Reference != nil && th.Reference.Strategy == "baseline" {
+			t.Errorf("%s: %s remains", th.Strategy, th.Expr)
+		}
+	}
+	if len(s.Thresholds) != 5 {
+		t.Errorf("%d thresholds remain, want 5", len(s.Thresholds))
+	}
+}

@@ -1,0 +1,118 @@
+package scenario
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"hotslot/workloads/recording"
+)
+
+// recordings are the files that a scenario replays. Each is read once for all strategies.
+type recordings struct {
+	folder string // of the scenario, from which paths start
+	any    bool   // they may lie outside of it
+	known  map[recordingName]*recordingFile
+	files  []*recordingFile // in the order in which they were read
+}
+
+type recordingName struct {
+	path     string
+	format   recording.Format
+	commands string // by which unknown ones are replaced
+}
+
+type recordingFile struct {
+	*recording.Recording
+	err error
+}
+
+func newRecordings(scenario string, anywhere bool) *recordings {
+	return &recordings{folder: filepath.Dir(scenario), any: anywhere, known: map[recordingName]*recordingFile{}}
+}
+
+// errOutside is about a recording that is not below the scenario's folder.
+var errOutside = errors.New("outside of the scenario's folder. Move it there, or allow it with --any-file")
+
+// allows returns errOutside if a file may not be read, wherever links lead.
+func (r *recordings) allows(path string) error {
+	if r.any {
+		return nil
+	}
+	folder, err1 := filepath.EvalSymlinks(r.folder)
+	file, err2 := filepath.EvalSymlinks(path)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	folder, err1 = filepath.Abs(folder)
+	file, err2 = filepath.Abs(file)
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	if below, err := filepath.Rel(folder, file); err != nil || !filepath.IsLocal(below) {
+		return errOutside
+	}
+	return nil
+}
+
+// read returns the recording of a workload, checked as a whole.
+func (r *recordings) read(w *Workload) (*recording.Recording, error) {
+	path := filepath.FromSlash(w.File)
+	if !filepath.IsAbs(path) {
+		path = filepath.Join(r.folder, path)
+	}
+	name := recordingName{path, w.Format, fmt.Sprint(w.Commands)}
+	f, known := r.known[name]
+	if !known {
+		f = new(recordingFile)
+		if f.err = r.allows(path); f.err == nil {
+			f.Recording, f.err = recording.Read(path, w.Format, w.Commands)
+		}
+		r.known[name] = f
+		r.files = append(r.files, f)
+	}
+	return f.Recording, f.err
+}
+
+// hash returns the hash of a scenario and its recordings.
+func (r *recordings) hash(scenario []byte) string {
+	sum := sha256.New()
+	sum.Write(scenario)
+	for _, f := range r.files {
+		if f.err == nil {
+			sum.Write(f.Hash[:])
+		}
+	}
+	return hex.EncodeToString(sum.Sum(nil)[:8])
+}
+
+// readRecording reads the recording of a workload.
+func (b *binder) readRecording(t *value, w *Workload) {
+	b.require(t, "file", `"monitor.txt"`)
+	for _, name := range t.find("commands").table().keys {
+		b.refuse(!recording.Plays(w.Commands[name]), t.find("commands").get(name),
+			`unknown command %q. Write "skip", or a command of: simulate list commands`, w.Commands[name])
+	}
+	if b.blamed(t) {
+		return
+	}
+	var err error
+	var inFile *recording.Error
+	var inLines recording.Errors
+	switch w.Recording, err = b.recordings.read(w); {
+	case errors.As(err, &inLines):
+		for _, e := range inLines {
+			b.errs = append(b.errs, Error{File: e.File, Line: e.Line, Msg: e.Msg})
+		}
+	case errors.As(err, &inFile):
+		b.errs = append(b.errs, Error{File: inFile.File, Line: inFile.Line, Msg: inFile.Msg})
+	case errors.Is(err, fs.ErrNotExist):
+		b.fail(t.at("file"), "%q does not exist in %s, the folder of the scenario", w.File, b.recordings.folder)
+	case err != nil:
+		b.fail(t.at("file"), "%v", err)
+	}
+}

@@ -1,0 +1,175 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"hotslot/sim/cache"
+	"hotslot/sim/client"
+	"hotslot/sim/fault"
+	"hotslot/sim/gossip"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/network"
+	"hotslot/sim/node"
+	"hotslot/sim/proxy"
+	"hotslot/sim/sentinel"
+	"hotslot/sim/slots"
+	"hotslot/workloads"
+)
+
+// Settings are all settings of a run but its seed: the tables of a scenario file with a strategy's patch and all
+// defaults.
+type Settings struct {
+	Duration  time.Duration  `toml:"duration" default:"10s" range:"above 0" about:"simulated time that is measured; with the warm-up at most 240h"`
+	Warmup    time.Duration  `toml:"warmup" default:"1s" about:"simulated time before, which is not measured"`
+	Cluster   Cluster        `toml:"cluster"`
+	Node      node.Config    `toml:"node"`
+	Network   network.Config `toml:"network"`
+	Client    client.Config  `toml:"client"`
+	Proxy     proxy.Config   `toml:"proxy"`
+	Origin    cache.Origin   `toml:"origin"`
+	Workloads []Workload     `toml:"workload"` // a table by name; here in the order of the file
+
+	Events []fault.Event `toml:"event"` // likewise
+
+	random *randomLengths // nil: all seeds have the same settings
+}
+
+// Cluster describes the servers, whether they are a cluster or not.
+type Cluster struct {
+	Kind         Kind   `toml:"kind" default:"cluster" list:"clusters" about:"what clients talk to"`
+	Distribution string `toml:"distribution" default:"ketama" choices:"ketama, modula" about:"sharded: how clients distribute keys over the servers"`
+
+	Version   string   `toml:"version" default:"redis-7.2" list:"versions" about:"the Redis or Valkey version whose rules the nodes follow"`
+	Primaries int      `toml:"primaries" default:"3" range:"1 to 1000" also:"nodes, shards, masters" about:"number of primaries"`
+	Replicas  Replicas `toml:"replicas" range:"0 to 10" also:"replicas_per_shard" about:"number of replicas of each primary, or a list with one number for each: [1, 1, 2]"`
+	Slots     Slots    `toml:"slots" about:"slots of each primary: [\"0-99, 5461-16383\", \"100-5460\", \"none\"]; else the same number for each"`
+	Gossip    bool     `toml:"gossip" default:"true" also:"bus, failover" about:"nodes run the cluster bus and fail over; false: replicas are always in sync and never promoted"`
+	Machines  int      `toml:"machines" range:"0 to 10000" also:"hosts" about:"number of machines that the nodes share; 0: one for each node"`
+	Zones     int      `toml:"zones" range:"0 to 250" about:"number of zones that the machines are in; 0: one"`
+	Cores     int      `toml:"cores" range:"0 to 1024" also:"cpu, cpus" about:"cores of each machine, which its nodes share; 0: one for each node"`
+
+	Placement []fault.Elsewhere `toml:"placement" about:"machines or zones of single nodes, such as { \"primaries 0 to 2\" = \"zone 1\" }"`
+	gossip.Config
+	SentinelConfig
+
+	threads int // of each member of a data grid; see become
+}
+
+// SentinelConfig configures the Sentinels of kind sentinel.
+type SentinelConfig = sentinel.Config
+
+// A Workload is one offered load, with the client settings that it changes.
+type Workload struct {
+	workloads.Spec
+	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" only:"counter, batch, recorded" about:"client.split for this workload"`
+	Chunk      *int         `toml:"chunk" range:"0 to 4096" only:"counter, batch, recorded" about:"client.chunk for this workload"`
+	ChunkFirst *bool        `toml:"chunk_first" only:"counter, batch, recorded" about:"client.chunk_first for this workload"`
+	ThenExpire bool         `toml:"then_expire" only:"batch" about:"with MSET: EXPIRE of each key after it"`
+
+	Exists *float64 `toml:"exists" unit:"share" range:"0 to 1" about:"share of its keys that exist at the start; else all"`
+
+	WaitReplicas int           `toml:"wait_replicas" range:"0 to 10" about:"replicas that must acknowledge a write (WAIT)"`
+	BufferEvery  time.Duration `toml:"buffer_every" about:"write buffer: interval at which a process sends the sum of its increments of a key"`
+	BufferCount  int           `toml:"buffer_count" range:"0 to 50000000" about:"write buffer: number of increments after which their sum is sent sooner; 0: no limit"`
+	QueueRate    float64       `toml:"queue_rate" unit:"/s" about:"writes wait in a queue, which all processes together empty at this rate, such as \"5k/s\""`
+
+	Zone *int `toml:"zone" about:"only client processes in this zone take part; else all"`
+}
+
+// There returns the share of the keys that exist at the start. A list without elements does not exist.
+func (w *Workload) There() float64 {
+	switch {
+	case w.Exists != nil:
+		return *w.Exists
+	case w.isList() && w.Elements == 0:
+		return 0
+	}
+	return 1
+}
+
+// lacking returns the setting because of which some keys do not exist.
+func (w *Workload) lacking() string {
+	if w.Exists != nil {
+		return "exists"
+	}
+	return "type"
+}
+
+// isList reports whether values are lists, which grow and shrink.
+func (w *Workload) isList() bool { return w.Type == keyspace.List.String() }
+
+// LacksKeys reports whether some keys do not exist at the start.
+func (w *Workload) LacksKeys() bool { return w.There() < 1 }
+
+// Replicas are the numbers of replicas, 0 to 10: one for all primaries, or one for each; empty: none.
+type Replicas []int
+
+// Of returns the number of replicas of primary i.
+func (r Replicas) Of(i int) int {
+	switch {
+	case len(r) == 1:
+		return r[0]
+	case i < len(r):
+		return r[i]
+	}
+	return 0
+}
+
+// Most returns the largest number of replicas of a primary.
+func (r Replicas) Most() (n int) {
+	for _, of := range r {
+		n = max(n, of)
+	}
+	return n
+}
+
+// Slots are the slots of each primary; empty: redis-cli --cluster create assigns them.
+type Slots [][]slots.Range
+
+// Table returns the owner of each slot. It returns an error if a slot has none, or two.
+func (s Slots) Table() (*slots.Table, error) {
+	table := slots.Whole(slots.None)
+	for primary, ranges := range s {
+		for slot := range slots.In(ranges...) {
+			if table[slot] != slots.None {
+				return nil, fmt.Errorf("slot %d belongs to primary %d and to primary %d", slot, table[slot], primary)
+			}
+			table[slot] = slots.Owner(primary)
+		}
+	}
+	if slot := slices.Index(table[:], slots.None); slot >= 0 {
+		return nil, fmt.Errorf("slot %d belongs to no primary", slot)
+	}
+	return table, nil
+}
+
+// Shape returns the nodes of the cluster. Its settings must be valid.
+func (c *Cluster) Shape() client.Shape {
+	s := client.Shape{Primaries: c.Primaries, Replicas: c.Replicas.Of(0), By: c.By(), Sentinels: c.Watching()}
+	if len(c.Slots) == c.Primaries && s.By == slots.HashSlots {
+		s.Owners, _ = c.Slots.Table() // which was checked
+	}
+	if c.threads > 0 {
+		s.Owners = slots.Division{Primaries: c.Primaries, By: s.By, Threads: c.threads}.Table()
+	}
+	for i := range c.Primaries {
+		s.Replicas = min(s.Replicas, c.Replicas.Of(i))
+	}
+	for i := range c.Primaries {
+		for range c.Replicas.Of(i) - s.Replicas {
+			s.More = append(s.More, i)
+		}
+	}
+	return s
+}
+
+// Times returns the settings with a multiple of the offered load of each workload.
+func (s Settings) Times(factor float64) Settings {
+	s.Workloads = slices.Clone(s.Workloads)
+	for i := range s.Workloads {
+		s.Workloads[i].Spec = s.Workloads[i].Spec.Times(factor)
+	}
+	return s
+}

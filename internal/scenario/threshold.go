@@ -1,0 +1,470 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"hotslot/internal/measurement"
+	"hotslot/internal/scenario/schema"
+)
+
+// ownName refers to the strategy that a threshold is about.
+const ownName = "self"
+
+// A thresholdParser reads a threshold word by word:
+//
+//	threshold = quantity ( op value | "in" "[" number "," number "]"
+//	                     | "within" percent "of" value ) [ seeds ] .
+//	seeds     = "in" ( "every" "seed" | percent [ "to" percent ] "of" "seeds" ) .
+//	quantity  = metric [ "{" key ":" text { "," key ":" text } "}" ] [ window ] .
+//	window    = "from" edge "to" edge | ( "after" | "before" ) event "for" duration
+//	          | "during" event .
+//	edge      = duration | event .
+//	op        = "<" | "<=" | ">" | ">=" | "==" | "!=" .
+//	value     = number | { factor "*" } reference .
+//	reference = ( strategy | "self" ) [ "." quantity ] .
+//	number    = digits [ unit ] | "never" .
+//	unit      = "ns" | "us" | "ms" | "s" | "%" | ( "k" | "M" ) [ "/s" ] | "/s"
+//	          | ( "B" | "KB" | "kB" | "KiB" | "MB" | "MiB" | "GB" | "GiB" ) [ "/s" ] .
+//
+// A reference without a quantity is to the threshold's own quantity. A window counts from the beginning of the run, or
+// from an event of the scenario or a kind of the timeline; one during an event reaches until what that began is over.
+type thresholdParser struct {
+	words      []string
+	strategies []string // that there are
+}
+
+// parseThreshold parses a threshold of one strategy.
+func parseThreshold(expr, strategy string, strategies []string) (Threshold, error) {
+	p := thresholdParser{words: splitWords(expr), strategies: strategies}
+	t := Threshold{Strategy: strategy, Expr: expr}
+	var err error
+	if t.Quantity, err = p.quantity(p.next()); err != nil {
+		return t, err
+	}
+	if err = p.comparison(&t); err != nil {
+		return t, err
+	}
+	if err = p.seeds(&t); err != nil {
+		return t, err
+	}
+	if rest := p.peek(); rest != "" {
+		return t, fmt.Errorf("%q follows the threshold. Remove it", rest)
+	}
+	return t, t.sense()
+}
+
+// A report writes a blank between a number and its unit, and commas in long numbers.
+var (
+	spacedUnit = regexp.MustCompile(`(\d) ((?:[nuµm]?s|%|[kM]?/s|(?:[kKMG]i?)?B(?:/s)?)(?:[\s,\]]|$))`)
+	thousands  = regexp.MustCompile(`,(\d{3})\b`)
+)
+
+// splitWords splits an expression into words, operators and {selectors}.
+func splitWords(expr string) []string {
+	var words []string
+	expr = spacedUnit.ReplaceAllString(expr, "$1$2")
+	if !strings.Contains(expr, "[") { // of an interval, the comma parts its ends
+		expr = thousands.ReplaceAllString(expr, "$1")
+	}
+	for expr = strings.TrimSpace(expr); expr != ""; expr = strings.TrimSpace(expr) {
+		n := wordLength(expr)
+		words = append(words, expr[:n])
+		expr = expr[n:]
+	}
+	return words
+}
+
+func wordLength(expr string) int {
+	switch first := expr[0]; {
+	case first == '{':
+		return braced(expr)
+	case strings.IndexByte("<>=!", first) >= 0:
+		if len(expr) > 1 && expr[1] == '=' {
+			return 2
+		}
+		return 1
+	case strings.IndexByte("[],*", first) >= 0:
+		return 1
+	}
+	if n := strings.IndexAny(expr, " \t\r\n{<>=![],*"); n > 0 {
+		return n
+	}
+	return len(expr)
+}
+
+// braced returns the length of the selector at the beginning of an expression. It may contain the braces of a hash tag.
+func braced(expr string) int {
+	depth := 0
+	for i := range len(expr) {
+		switch expr[i] {
+		case '{':
+			depth++
+		case '}':
+			depth--
+		}
+		if depth == 0 {
+			return i + 1
+		}
+	}
+	return len(expr)
+}
+
+// peek returns the next word, "" at the end.
+func (p *thresholdParser) peek() string {
+	if len(p.words) == 0 {
+		return ""
+	}
+	return p.words[0]
+}
+
+// next returns the next word and moves on.
+func (p *thresholdParser) next() string {
+	word := p.peek()
+	if word != "" {
+		p.words = p.words[1:]
+	}
+	return word
+}
+
+// expect skips a word that must come now.
+func (p *thresholdParser) expect(word, example string) error {
+	if got := p.next(); got != word {
+		return fmt.Errorf("%q is missing. Write one such as %q", word, example)
+	}
+	return nil
+}
+
+// quantity parses the selector and window of a metric.
+func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
+	metric, known := measurement.FindMetric(name)
+	switch {
+	case name == "":
+		return measurement.Quantity{}, fmt.Errorf(`a threshold is missing. Write one such as "p99 < 10ms"`)
+	case !known:
+		hint := cmp.Or(schema.Suggest(name, measurement.Names()), ". See all with: simulate list metrics")
+		return measurement.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
+	}
+	q := measurement.Quantity{Metric: name}
+	if strings.HasPrefix(p.peek(), "{") {
+		var err error
+		if q.Selector, err = parseSelector(p.next(), metric); err != nil {
+			return q, err
+		}
+	}
+	if metric.Needs != "" && q.Selector[metric.Needs] == "" {
+		example := map[string]string{"node": "primary 0", "kind": "pfail"}[metric.Needs]
+		return q, fmt.Errorf("%s needs a %s. Write one such as \"%s{%s:%s}\"",
+			name, metric.Needs, name, metric.Needs, example)
+	}
+	return q, p.window(&q, metric)
+}
+
+// parseSelector parses "{key:text, key:text}".
+func parseSelector(text string, metric measurement.Metric) (map[string]string, error) {
+	if len(metric.Selectors) == 0 {
+		return nil, fmt.Errorf("%s has no selectors. Remove %s", metric.Name, text)
+	}
+	inside, closed := strings.CutSuffix(text[1:], "}")
+	if !closed {
+		return nil, fmt.Errorf(`%q has no "}". Add it`, text)
+	}
+	selector := map[string]string{}
+	for pair := range strings.SplitSeq(inside, ",") {
+		key, value, is := strings.Cut(pair, ":")
+		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
+		switch {
+		case !is || value == "":
+			return nil, fmt.Errorf(`%q is not a selector. Write one such as "{%s:NAME}"`, text, metric.Selectors[0])
+		case !slices.Contains(metric.Selectors, key):
+			return nil, fmt.Errorf("%s has no selector %q%s", metric.Name, key, schema.Suggest(key, metric.Selectors))
+		case selector[key] != "":
+			return nil, fmt.Errorf("%q is given twice in %q. Remove one", key, text)
+		}
+		selector[key] = value
+	}
+	return selector, nil
+}
+
+// comparison parses the operator and its right side.
+func (p *thresholdParser) comparison(t *Threshold) (err error) {
+	metric, _ := measurement.FindMetric(t.Quantity.Metric)
+	switch t.Op = p.next(); t.Op {
+	case "<", "<=", ">", ">=", "==", "!=":
+		if more := p.peek(); more != "" && strings.IndexByte("<>=!", more[0]) >= 0 {
+			t.Op += more
+			break
+		}
+		return p.value(t, valueUnit(metric.Unit))
+	case "in":
+		return p.interval(t, valueUnit(metric.Unit))
+	case "within":
+		percent := p.next()
+		share, unit, ok := schema.SplitNumber(percent)
+		if !ok || unit != "%" || share < 0 || share > 100 {
+			return fmt.Errorf(`%q is not a tolerance. Write one such as "within 5%% of"`, percent)
+		}
+		t.Tolerance = share / 100
+		if err := p.expect("of", "within 5% of"); err != nil {
+			return err
+		}
+		return p.value(t, valueUnit(metric.Unit))
+	}
+	return fmt.Errorf(`%q is not a comparison. Available: "<", "<=", ">", ">=", "==", "!=", `+
+		`"in [low, high]" or "within 5%% of"`, t.Op)
+}
+
+// interval parses "[low, high]".
+func (p *thresholdParser) interval(t *Threshold, in valueUnit) (err error) {
+	const example = "in [1ms, 2ms]"
+	if err = p.expect("[", example); err != nil {
+		return err
+	}
+	if t.Low, err = in.parse(p.next()); err != nil {
+		return err
+	}
+	if err = p.expect(",", example); err != nil {
+		return err
+	}
+	if t.High, err = in.parse(p.next()); err != nil {
+		return err
+	}
+	if t.High < t.Low {
+		return fmt.Errorf("the interval ends below its beginning. Swap the two")
+	}
+	return p.expect("]", example)
+}
+
+// value parses a number, or a reference with its factor.
+func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
+	word := p.next()
+	t.Factor = 1
+	factors := p.peek() == "*"
+	for p.peek() == "*" {
+		p.next()
+		factor, err := strconv.ParseFloat(word, 64)
+		if t.Factor *= factor; err != nil || !(factor > 0 && t.Factor > 0 && t.Factor < 1e12) {
+			return fmt.Errorf(`%q is not a factor. Write one such as "1.2 * baseline"`, word)
+		}
+		word = p.next()
+	}
+	if !factors && !p.isReference(word) {
+		if word == "never" && t.Quantity.Window != (measurement.Window{}) {
+			t.Low = math.Inf(1) // what the window is about does not happen
+			return nil
+		}
+		t.Low, err = in.parse(word)
+		return err
+	}
+	return p.reference(t, word, in)
+}
+
+// isReference reports whether a word refers to a strategy. A word that begins with a digit is a number unless a
+// strategy has that name.
+func (p *thresholdParser) isReference(word string) bool {
+	name, _, _ := strings.Cut(word, ".")
+	if word == "never" && !slices.Contains(p.strategies, word) {
+		return false
+	}
+	return slices.Contains(p.strategies, name) || word != "" && strings.IndexByte("+-.0123456789", word[0]) < 0
+}
+
+// reference parses a reference to a quantity of a strategy.
+func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (err error) {
+	name, metric, named := strings.Cut(word, ".")
+	ref := Reference{Strategy: name, Quantity: t.Quantity}
+	if name == ownName {
+		ref.Strategy = t.Strategy
+	}
+	if !slices.Contains(p.strategies, ref.Strategy) {
+		if _, is := measurement.FindMetric(word); is {
+			return fmt.Errorf("%s needs a strategy. Write \"self.%s\" for the same one", word, word)
+		}
+		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{ownName},
+			p.strategies...)))
+	}
+	if named {
+		if ref.Quantity, err = p.quantity(metric); err != nil {
+			return err
+		}
+	}
+	if other, _ := measurement.FindMetric(ref.Quantity.Metric); valueUnit(other.Unit) != in {
+		return fmt.Errorf("%s and %s have different units. Compare metrics of the same unit", t.Quantity.Metric,
+			ref.Quantity.Metric)
+	}
+	t.Reference = &ref
+	return nil
+}
+
+// seeds parses for which seeds a threshold must hold.
+func (p *thresholdParser) seeds(t *Threshold) error {
+	const example = `"in every seed" or "in 95% of seeds"`
+	if p.peek() != "in" {
+		return nil
+	}
+	p.next()
+	t.EachSeed, t.SeedsLow, t.SeedsHigh = true, 1, 1
+	word := p.next()
+	if word == "every" {
+		return p.expect("seed", "in every seed")
+	}
+	var err error
+	if t.SeedsLow, err = parseShare(word, example); err != nil {
+		return err
+	}
+	if p.peek() == "to" {
+		p.next()
+		if t.SeedsHigh, err = parseShare(p.next(), example); err != nil {
+			return err
+		}
+	}
+	if err := p.expect("of", "in 95% of seeds"); err != nil {
+		return err
+	}
+	return p.expect("seeds", "in 95% of seeds")
+}
+
+// parseShare parses a percentage.
+func parseShare(word, example string) (float64, error) {
+	share, unit, ok := schema.SplitNumber(word)
+	if !ok || unit != "%" || share < 0 || share > 100 {
+		return 0, fmt.Errorf("%q is not a share. Write one such as %s", word, example)
+	}
+	return share / 100, nil
+}
+
+// window parses the part of the run that a quantity is about.
+func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Metric) (err error) {
+	word := p.peek()
+	if word != "after" && word != "before" && word != "from" && word != "during" {
+		return nil
+	}
+	if !metric.Window() {
+		return fmt.Errorf("%s is about an event, or the whole run. Remove the window", metric.Name)
+	}
+	p.next()
+	w := &q.Window
+	if word == "during" {
+		w.FromEvent = p.next()
+		w.ToEvent, w.ToEnd = w.FromEvent, true
+		return nil
+	}
+	if word != "from" {
+		w.FromEvent = p.next()
+		w.ToEvent = w.FromEvent
+		if err = p.expect("for", word+" kill-a for 5s"); err != nil {
+			return err
+		}
+		length, err := schema.ParseDuration(p.next())
+		if err == nil && length == 0 {
+			return fmt.Errorf("the window has no length. Write one such as %q", word+" "+w.FromEvent+" for 5s")
+		}
+		if w.To = length; word == "before" {
+			w.From, w.To = -length, 0
+		}
+		return err
+	}
+	const example = "from 5s to 10s"
+	if w.FromEvent, w.From, err = parseEdge(p.next()); err != nil {
+		return err
+	}
+	if err = p.expect("to", example); err != nil {
+		return err
+	}
+	if w.ToEvent, w.To, err = parseEdge(p.next()); err != nil {
+		return err
+	}
+	if w.FromEvent == "" && w.ToEvent == "" && w.To <= w.From {
+		return fmt.Errorf("the window ends before it begins. Write one such as %q", example)
+	}
+	return nil
+}
+
+// parseEdge parses one end of a window: a duration or an event.
+func parseEdge(word string) (event string, d time.Duration, err error) {
+	if word != "" && strings.IndexByte("+-.0123456789", word[0]) < 0 {
+		return word, 0, nil
+	}
+	d, err = schema.ParseDuration(word)
+	return "", d, err
+}
+
+// A valueUnit parses values of a metric.
+type valueUnit measurement.Unit
+
+// units returns the suffixes of a number, with the factor to the unit of the metric.
+func (u valueUnit) units() map[string]float64 {
+	switch measurement.Unit(u) {
+	case measurement.Micros:
+		return map[string]float64{"ns": 1e-3, "us": 1, "µs": 1, "μs": 1, "ms": 1e3, "s": 1e6, "m": 60e6, "h": 3600e6}
+	case measurement.PerSecond:
+		return map[string]float64{"": 1, "/s": 1, "k": 1e3, "k/s": 1e3, "M": 1e6, "M/s": 1e6}
+	case measurement.Share:
+		return map[string]float64{"%": 0.01}
+	case measurement.Bytes:
+		return withPlain(schema.SizeUnits)
+	case measurement.BytesPerSecond:
+		return withPlain(schema.BandwidthUnits)
+	}
+	return map[string]float64{"": 1, "k": 1e3, "M": 1e6}
+}
+
+// withPlain adds that a number may have no suffix.
+func withPlain(units map[string]float64) map[string]float64 {
+	units = maps.Clone(units)
+	units[""] = 1
+	return units
+}
+
+// parse parses a number with its suffix.
+func (u valueUnit) parse(text string) (float64, error) {
+	number, unit, ok := schema.SplitNumber(text)
+	factor, known := u.units()[unit]
+	switch {
+	case text == "never" && u == valueUnit(measurement.Micros):
+		return math.Inf(1), nil
+	case text == "":
+		return 0, fmt.Errorf("a value is missing. Write one such as %q", u.example(10))
+	case ok && number == 0 && unit == "":
+		return 0, nil
+	case ok && unit == "" && u == valueUnit(measurement.Share):
+		return 0, fmt.Errorf("%s has no unit. Write %s", text, percent(number))
+	case ok && unit == "" && !known:
+		return 0, fmt.Errorf("%s has no unit. Write %q", text, u.example(number))
+	case !ok || !known:
+		return 0, fmt.Errorf("%q does not fit the metric. Write one such as %q", text, u.example(10))
+	}
+	return number * factor, nil
+}
+
+// percent suggests how to write a share without a suffix: 0.2 may mean 20%, or 0.2%.
+func percent(number float64) string {
+	if number > 1 {
+		return strconv.Quote(valueUnit(measurement.Share).example(number))
+	}
+	return fmt.Sprintf("%q, or %q", valueUnit(measurement.Share).example(number),
+		valueUnit(measurement.Share).example(math.Round(number*1e8)/1e6))
+}
+
+// example formats a number in this unit.
+func (u valueUnit) example(number float64) string {
+	digits := strconv.FormatFloat(number, 'g', -1, 64)
+	switch measurement.Unit(u) {
+	case measurement.Micros:
+		return digits + "ms"
+	case measurement.PerSecond:
+		return digits + "k/s"
+	case measurement.Bytes:
+		return digits + "KiB"
+	case measurement.BytesPerSecond:
+		return digits + "MB/s"
+	}
+	return digits + string(u)
+}

@@ -1,0 +1,317 @@
+package scenario
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"hotslot/internal/measurement"
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/wire"
+)
+
+// thresholdsMax limits the thresholds of one key.
+const thresholdsMax = 200
+
+// thresholds reads the table [thresholds].
+func (l *loader) thresholds() {
+	all, c := l.root.get("thresholds"), l.checker()
+	for _, key := range all.table().keys {
+		c.list(key, all.get(key))
+	}
+	l.scenario.Thresholds = c.read
+}
+
+// checker returns a checker for the strategies that were read.
+func (l *loader) checker() *thresholdChecker {
+	c := &thresholdChecker{loader: l, refers: map[string][]string{}}
+	for _, st := range l.scenario.Strategies {
+		c.names = append(c.names, st.Name)
+	}
+	return c
+}
+
+// A thresholdChecker parses thresholds and checks the names in them.
+type thresholdChecker struct {
+	*loader
+	names  []string // of the strategies
+	read   []Threshold
+	refers map[string][]string // of a quantity of a strategy: the strategies that it is compared with
+}
+
+// list reads the thresholds of one strategy, or of all.
+func (c *thresholdChecker) list(key string, v *value) {
+	meant := func(name string) bool { return key == "*" || key == name || slices.Contains(c.variants[key], name) }
+	if !slices.ContainsFunc(c.names, meant) {
+		c.fail(v, `unknown strategy; "*" is each%s`, schema.Suggest(key, c.names))
+		return
+	}
+	var exprs []string
+	before := len(c.errs)
+	c.bind(v, &exprs)
+	switch {
+	case len(c.errs) > before:
+		return
+	case len(exprs) > thresholdsMax:
+		c.fail(v, "%d thresholds exceed the limit of %d", len(exprs), thresholdsMax)
+		return
+	}
+	for i, expr := range exprs {
+		at := v
+		if list, is := v.data.([]*value); is {
+			at = list[i]
+		}
+		for s := range c.names {
+			if meant(c.names[s]) {
+				c.threshold(at, expr, s, key == "*")
+			}
+		}
+	}
+}
+
+// threshold parses a threshold of strategy number s. If it is meant for all strategies, the one that it refers to is
+// left out.
+func (c *thresholdChecker) threshold(at *value, expr string, s int, forAll bool) {
+	t, err := parseThreshold(expr, c.names[s], slices.Concat(c.names, slices.Sorted(maps.Keys(c.variants))))
+	if err != nil {
+		c.fail(at, "%v", err)
+		return
+	}
+	if !strings.HasPrefix(at.file, "--") {
+		t.Line = at.line
+	}
+	if t.Reference == nil {
+		c.quantity(at, t.Quantity, &c.scenario.Strategies[s])
+		c.read = append(c.read, t)
+		return
+	}
+	for _, name := range c.counterparts(t.Reference.Strategy, t.Strategy) {
+		ref, other := &Reference{name, t.Reference.Quantity}, slices.Index(c.names, name)
+		itself := other == s && ref.Quantity.String() == t.Quantity.String()
+		if other < 0 || itself && forAll && !strings.Contains(expr, ownName) {
+			continue
+		}
+		t.Reference = ref
+		c.quantity(at, ref.Quantity, &c.scenario.Strategies[other])
+		c.acyclic(at, t)
+		c.quantity(at, t.Quantity, &c.scenario.Strategies[s])
+		c.read = append(c.read, t)
+	}
+}
+
+// quantity reports names that the strategy does not have, and metrics that it does not measure.
+func (c *thresholdChecker) quantity(at *value, q measurement.Quantity, st *Strategy) {
+	if c.spared(st.Name) {
+		return
+	}
+	if cl := &st.Settings.Cluster; measurement.OfSlots(q.Metric) && !cl.HasSlots() {
+		c.fail(at, "strategy %s has no slots (cluster.kind = %q). Move the threshold to other strategies",
+			st.Name, cl.Kind)
+	}
+	if lack := lacksFor(q.Metric, &st.Settings); lack != "" {
+		c.fail(at, "%s is not measured under strategy %s. Set %s, or move the threshold to other strategies",
+			q.Metric, st.Name, lack)
+	}
+	for _, selector := range []struct {
+		key   string
+		known func(*Settings) []string
+	}{
+		{"workload", workloadNames},
+		{"node", func(s *Settings) []string { return nodesOf(q.Metric, s) }},
+		{"kind", func(*Settings) []string { return kindsOf(q.Metric) }},
+		{"reason", func(*Settings) []string { return reasonsOf(q.Metric) }},
+		{"rule", func(*Settings) []string { return measurement.RuleNames() }},
+	} {
+		name, used := q.Selector[selector.key]
+		if !used {
+			continue
+		}
+		if known := selector.known(&st.Settings); !slices.Contains(known, name) {
+			c.fail(at, "unknown %s %q under strategy %s%s", selector.key, name, st.Name, schema.Suggest(name, known))
+		}
+	}
+	for _, event := range []string{q.Selector["event"], q.Window.FromEvent, q.Window.ToEvent} {
+		if known := append(eventNames(&st.Settings), EventKinds()...); event != "" && !slices.Contains(known, event) {
+			c.fail(at, "unknown event %q under strategy %s%s", event, st.Name,
+				schema.Suggest(event, known))
+		}
+	}
+	if known := eventNames(&st.Settings); q.Window.ToEnd && !slices.Contains(known, q.Window.ToEvent) {
+		c.fail(at, "%q is not an event of the scenario, and others have no end%s", q.Window.ToEvent,
+			schema.Suggest(q.Window.ToEvent, known))
+	}
+	if command := q.Selector["command"]; command != "" && !slices.Contains(toolCommands(), command) {
+		c.fail(at, "unknown command of a tool %q%s", command, schema.Suggest(command, toolCommands()))
+	}
+	if end := st.Settings.Warmup + st.Settings.Duration; earliest(&q.Window, st.Settings.Events) > end {
+		c.fail(at, "the window ends after the run of %v under strategy %s. Write an earlier end", end, st.Name)
+	}
+}
+
+// earliest returns the earliest end of a window; 0 if the end depends on the run.
+func earliest(w *measurement.Window, events []fault.Event) time.Duration {
+	if w.ToEvent == "" {
+		return w.To
+	}
+	i := eventIndex(events, w.ToEvent)
+	if i < 0 || w.ToEnd || events[i].When.After != "" || events[i].When.Rule != nil || events[i].When.Never() {
+		return 0
+	}
+	return time.Duration(events[i].When.At) + w.To
+}
+
+// toolCommands returns the commands of redis-cli that thresholds can select.
+func toolCommands() (names []string) {
+	for c := range wire.Commands {
+		if c.Tool() {
+			names = append(names, measurement.ToolCommand(c))
+		}
+	}
+	return names
+}
+
+// reasonsOf returns the reasons that a metric can select: of timeline events, or of lost keys.
+func reasonsOf(metric string) []string {
+	if metric != "keys.missing" {
+		return Reasons()
+	}
+	var reasons []string
+	for f := keyspace.Dropped; f < keyspace.Losses; f++ {
+		reasons = append(reasons, f.String())
+	}
+	return reasons
+}
+
+// kindsOf returns the kinds that a metric can select: of errors, or of timeline events.
+func kindsOf(metric string) []string {
+	if metric == "errors.count" || metric == "errors.rate" {
+		return errorKinds()
+	}
+	return EventKinds()
+}
+
+func eventNames(s *Settings) []string {
+	var names []string
+	for i := range s.Events {
+		names = append(names, s.Events[i].Name)
+	}
+	return names
+}
+
+func workloadNames(s *Settings) []string {
+	var names []string
+	for i := range s.Workloads {
+		names = append(names, s.Workloads[i].Name)
+	}
+	return names
+}
+
+// nodesOf returns the nodes that a metric can select.
+func nodesOf(metric string, s *Settings) []string {
+	names := nodeNames(s)
+	if m, _ := measurement.FindMetric(metric); slices.Contains(m.Selectors, "kind") {
+		names = append(names, measurement.AllPrimaries, measurement.AllReplicas)
+	}
+	return names
+}
+
+// nodeNames returns the names of all nodes, such as "primary 0" and "replica 0.0".
+func nodeNames(s *Settings) []string {
+	var names []string
+	for p := range min(s.Cluster.Primaries, primariesMax) {
+		names = append(names, fmt.Sprintf("primary %d", p))
+		for r := range min(s.Cluster.Replicas.Of(p), replicasMax) {
+			names = append(names, fmt.Sprintf("replica %d.%d", p, r))
+		}
+	}
+	for i := range fault.Added(s.Events) {
+		names = append(names, fmt.Sprintf("added %d", i))
+	}
+	return names
+}
+
+// acyclic reports thresholds that compare strategies with each other in a circle, and so say nothing about any of them.
+func (c *thresholdChecker) acyclic(at *value, t Threshold) {
+	quantity := t.Quantity.String()
+	if quantity != t.Reference.Quantity.String() {
+		return
+	}
+	from := t.Strategy + " " + quantity
+	if slices.Contains(c.refers[from], t.Reference.Strategy) {
+		return
+	}
+	if way := c.way(t.Reference.Strategy, t.Strategy, quantity, map[string]bool{}); way != nil {
+		c.fail(at,
+			"strategies are compared in a circle: %s -> %s. Remove one of the thresholds", t.Strategy, strings.Join(way,
+				" -> "))
+		return
+	}
+	c.refers[from] = append(c.refers[from], t.Reference.Strategy)
+}
+
+// way returns the strategies on the way from one to another along references to a quantity; nil if there is none.
+func (c *thresholdChecker) way(from, to, quantity string, been map[string]bool) []string {
+	if from == to {
+		return []string{to}
+	}
+	been[from] = true
+	for _, next := range c.refers[from+" "+quantity] {
+		if been[next] {
+			continue
+		}
+		if way := c.way(next, to, quantity, been); way != nil {
+			return append([]string{from}, way...)
+		}
+	}
+	return nil
+}
+
+// sense reports a threshold that always passes, or always fails: no value is below 0, and no share above 100%.
+func (t *Threshold) sense() error {
+	if t.Reference != nil || math.IsInf(t.Low, 1) || t.EachSeed && t.SeedsHigh < 1 {
+		return nil // of another strategy, never, or that something is so in few seeds
+	}
+	metric, _ := measurement.FindMetric(t.Quantity.Metric)
+	least, most := 0.0, math.Inf(1)
+	if metric.Unit == measurement.Share {
+		most = 1
+	}
+	always, never := false, false
+	switch t.Op {
+	case "<":
+		always, never = t.Low > most, t.Low <= least
+	case "<=":
+		always, never = t.Low >= most, t.Low < least
+	case ">":
+		always, never = t.Low < least, t.Low >= most
+	case ">=":
+		always, never = t.Low <= least, t.Low > most
+	case "in":
+		always, never = t.Low <= least && t.High >= most, t.High < least || t.Low > most
+	default: // ==, != and within
+		never = t.Low < least || t.Low > most
+	}
+	switch {
+	case always:
+		return fmt.Errorf("always true, whatever %s is. Write another limit", metric.Name)
+	case never:
+		return fmt.Errorf("never true, whatever %s is. Write another limit", metric.Name)
+	}
+	return nil
+}
+
+// errorKinds returns the words that an operation can fail with.
+func errorKinds() []string {
+	var kinds []string
+	for v := wire.OK + 1; v < wire.Verdicts; v++ {
+		if code := v.String(); !slices.Contains(kinds, code) {
+			kinds = append(kinds, code)
+		}
+	}
+	return kinds
+}

@@ -1,0 +1,40 @@
+package scenario
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+// A run that no memory has room for is refused, and what takes the most is blamed.
+func TestRunThatDoesNotFit(t *testing.T) {
+	for _, test := range []struct{ set, want string }{
+		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: 12 GB of memory"},
+		{"cluster.primaries=1000 cluster.replicas=1", ""},
+		{"client.processes=10000 client.connections=10000 client.pool.connect_timeout=1s client.pool.keep=true",
+			"client.connections: 91 GB of memory"},
+		{"client.processes=10000 client.connections=10000", ""},
+		{"workload.w.count=50000000", ""},
+		{"workload.w.count=50000000 workload.w.copies=8", "workload: 17 GB of memory"},
+	} {
+		const text = "[workload.w]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 10\nrate = \"1k/s\"\n"
+		_, err := Parse("f", []byte(text), Options{Set: strings.Fields(test.set)})
+		if got := fmt.Sprint(err); test.want == "" && err != nil || !strings.Contains(got, test.want) {
+			t.Errorf("%s: %v; want %q", test.set, err, test.want)
+		}
+	}
+}
+
+// Writes that wait count as well, and workers that are acknowledged at once would fill any memory.
+func TestQueuesThatDoNotFit(t *testing.T) {
+	const text = "duration = \"100h\"\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nqueue_rate = \"10/s\"\n"
+	for load, want := range map[string]string{
+		"rate = \"1k/s\"": "", "rate = \"5k/s\"": "duration: 36 GB of memory", "workers = 10": "write without limit",
+		"workers = 10\nthink = \"10ms\"": "",
+	} {
+		_, err := Parse("f", []byte(text+load), Options{})
+		if got := fmt.Sprint(err); want == "" && err != nil || !strings.Contains(got, want) {
+			t.Errorf("%s: %v; want %q", load, err, want)
+		}
+	}
+}

@@ -1,0 +1,241 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/BurntSushi/toml"
+)
+
+// A value is one value of a scenario file and its place. It keeps both through all patches, so that an error names the
+// line that is wrong.
+type value struct {
+	file string
+	line int    // from 1; 0: none
+	path string // as written: that of a strategy's value begins with "strategy."
+	data any    // *table, []*value, string, int64, float64, bool or time.Time
+}
+
+// A table is the values of a TOML table in the order of the file.
+type table struct {
+	keys   []string
+	values map[string]*value
+}
+
+func newTable() *table { return &table{values: map[string]*value{}} }
+
+// set puts a value at a key, behind all others if the key is new.
+func (t *table) set(key string, v *value) {
+	if _, is := t.values[key]; !is {
+		t.keys = append(t.keys, key)
+	}
+	t.values[key] = v
+}
+
+// text returns the text at a key; "" if there is none.
+func (t *table) text(key string) string {
+	if v := t.values[key]; v != nil {
+		text, _ := v.data.(string)
+		return text
+	}
+	return ""
+}
+
+// isTable reports whether v is a table.
+func isTable(v *value) bool {
+	_, is := v.data.(*table)
+	return is
+}
+
+// table returns the table that v is, or an empty one.
+func (v *value) table() *table {
+	if v != nil {
+		if t, is := v.data.(*table); is {
+			return t
+		}
+	}
+	return newTable()
+}
+
+// get returns the value at a key; nil if there is none.
+func (v *value) get(key string) *value { return v.table().values[key] }
+
+// find returns the value at a path such as "client.cache.ttl" or "retry_on[1]"; nil if there is none.
+func (v *value) find(path string) *value {
+	for key := range strings.SplitSeq(path, ".") {
+		key, index, _ := strings.Cut(key, "[")
+		if v = v.get(key); v == nil {
+			return nil
+		}
+		if i, err := strconv.Atoi(strings.TrimSuffix(index, "]")); err == nil {
+			list, _ := v.data.([]*value)
+			if i >= len(list) {
+				return nil
+			}
+			v = list[i]
+		}
+	}
+	return v
+}
+
+// has reports whether there is a value at a path.
+func (v *value) has(path string) bool { return v.find(path) != nil }
+
+// at returns the place to blame for a path: the value there or, if there is none, the innermost table that lacks it.
+func (v *value) at(path string) *value {
+	for ; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
+		if found := v.find(path); found != nil {
+			return found
+		}
+	}
+	return v
+}
+
+// with returns a value at the same place that holds something else.
+func (v *value) with(data any) *value {
+	other := *v
+	other.data = data
+	return &other
+}
+
+// keep returns a table with the keys for which a function is true.
+func (v *value) keep(wanted func(key string) bool) *value {
+	if !isTable(v) {
+		return v
+	}
+	kept := newTable()
+	for _, key := range v.table().keys {
+		if wanted(key) {
+			kept.set(key, v.get(key))
+		}
+	}
+	return v.with(kept)
+}
+
+// fileBytesMax is the most that a file may have: far more than a scenario needs.
+const fileBytesMax = 256 << 10
+
+// parseValue reads a TOML text.
+func parseValue(file, text string) (*value, error) {
+	if len(text) > fileBytesMax {
+		return nil, Errors{{File: file, Msg: "longer than 256 KiB. A scenario is shorter"}}
+	}
+	if !utf8.ValidString(text) {
+		return nil, Errors{{File: file, Msg: "not a text file. A scenario is TOML in UTF-8"}}
+	}
+	text = strings.TrimPrefix(text, "\ufeff")
+	r := tomlReader{file, indexLines(text)}
+	if r.index.tooDeep {
+		return nil, Errors{{File: file, Msg: "nested too deeply"}}
+	}
+	var raw map[string]any
+	if _, err := toml.Decode(text, &raw); err != nil {
+		wrong := Error{File: file, Msg: err.Error()}
+		if at := new(toml.ParseError); errors.As(err, at) {
+			wrong.Line, wrong.Msg = at.Position.Line, at.Message
+		}
+		if isForeign(text, wrong.Line) {
+			wrong.Msg = "this is YAML or JSON. A scenario is TOML, with lines such as: cluster.primaries = 6"
+		}
+		return nil, Errors{wrong}
+	}
+	root := r.value("", 0, raw)
+	root.line = 0
+	return root, nil
+}
+
+// isForeign reports whether a text is JSON, or one of its lines YAML.
+func isForeign(text string, line int) bool {
+	lines := strings.Split(text, "\n")
+	key, _, colon := strings.Cut(strings.TrimSpace(lines[min(max(line, 1), len(lines))-1]), ":")
+	return strings.HasPrefix(strings.TrimSpace(text), "{") || colon && isName(key)
+}
+
+// A tomlReader turns what the TOML library returns into values with their lines.
+type tomlReader struct {
+	file  string
+	index *lineIndex
+}
+
+// value returns the value of a path. If its own place is unknown, it has that of the table or list around it.
+func (r *tomlReader) value(path string, offset int, raw any) *value {
+	if own, ok := r.index.offsets[path]; ok {
+		offset = own
+	}
+	v := &value{file: r.file, line: r.index.line(offset), path: path, data: raw}
+	switch raw := raw.(type) {
+	case map[string]any:
+		v.data = r.table(path, offset, raw)
+	case []any:
+		v.data = listOf(r, path, offset, raw)
+	case []map[string]any:
+		v.data = listOf(r, path, offset, raw)
+	}
+	return v
+}
+
+// table returns a table with its keys in the order of the file.
+func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
+	keys := slices.Sorted(maps.Keys(raw))
+	slices.SortStableFunc(keys, func(a, b string) int {
+		return cmp.Compare(r.index.offsets[joinPath(path, a)], r.index.offsets[joinPath(path, b)])
+	})
+	t := newTable()
+	for _, key := range keys {
+		v := r.value(joinPath(path, key), offset, raw[key])
+		if long := longForm(key, v); long != "" {
+			inner := newTable()
+			inner.set(long, v)
+			v = v.with(inner)
+		}
+		t.set(key, v)
+	}
+	return t
+}
+
+func listOf[T any](r *tomlReader, path string, offset int, raw []T) []*value {
+	list := make([]*value, len(raw))
+	for i, element := range raw {
+		list[i] = r.value(elementPath(path, i), offset, element)
+	}
+	return list
+}
+
+// longForm returns the setting that a value means which stands in place of a table: node.costs = "round-100k" is short
+// for node.costs.profile, and tags = 16 for tags.count.
+func longForm(key string, v *value) string {
+	_, text := v.data.(string)
+	_, number := v.data.(int64)
+	switch {
+	case key == "costs" && text:
+		return "profile"
+	case key == "tags" && number:
+		return "count"
+	}
+	return ""
+}
+
+// joinPath appends a key to a path.
+func joinPath(path, key string) string {
+	if !isName(key) {
+		key = strconv.Quote(key)
+	}
+	if path == "" {
+		return key
+	}
+	return path + "." + key
+}
+
+// elementPath returns the path of a list's element.
+func elementPath(path string, i int) string { return fmt.Sprintf("%s[%d]", path, i) }
+
+// isName reports whether s is what TOML takes as a bare key.
+func isName(s string) bool {
+	return s != "" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") == ""
+}

@@ -1,0 +1,129 @@
+package scenario
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"hotslot/internal/scenario/schema"
+)
+
+// A sweep is a setting with the values that it takes in turn.
+type sweep struct {
+	path   []string // its keys
+	values []*value
+}
+
+// vary returns the strategies with each combination of the values in [vary]: baseline becomes baseline-primaries-3 and
+// baseline-primaries-6. Their old names stand for all of them, in thresholds and on the command line.
+func (l *loader) vary(patches *value) *value {
+	v := l.root.get("vary")
+	if v == nil {
+		return patches
+	}
+	l.variants, l.swept = map[string][]string{}, map[string][]*value{}
+	varied := newTable()
+	sweeps := l.sweeps(v, nil)
+	for _, name := range patches.table().keys {
+		patch := patches.get(name)
+		if !isTable(patch) {
+			varied.set(name, patch) // which is told later
+			continue
+		}
+		variants := newTable()
+		variants.set(name, patch)
+		for _, s := range sweeps {
+			variants = l.combine(variants, s)
+		}
+		for _, variant := range variants.keys {
+			l.refuse(varied.values[variant] != nil, v, "two strategies would be called %s. Rename one", variant)
+			varied.set(variant, variants.values[variant])
+			l.variants[name] = append(l.variants[name], variant)
+		}
+	}
+	var chosen []string
+	for _, name := range l.chosen {
+		if l.variants[name] == nil {
+			chosen = append(chosen, name)
+		}
+		chosen = append(chosen, l.variants[name]...)
+	}
+	l.chosen = chosen
+	return patches.with(varied)
+}
+
+// sweeps returns the lists in a table and in those within it.
+func (l *loader) sweeps(v *value, path []string) (all []sweep) {
+	if !isTable(v) {
+		l.fail(v, "%s is not a table of settings with lists of values", schema.Kind(v.data))
+		return nil
+	}
+	for _, key := range v.table().keys {
+		at := append(slices.Clone(path), key)
+		inner := v.get(key)
+		list, is := inner.data.([]*value)
+		switch {
+		case isTable(inner):
+			all = append(all, l.sweeps(inner, at)...)
+		case !is || len(list) == 0:
+			l.fail(inner, "not a list of values. Write one such as [3, 6, 12]")
+		default:
+			all = append(all, sweep{at, list})
+		}
+	}
+	return all
+}
+
+// combine returns each strategy with each value of a sweep, up to one strategy more than there may be. A strategy that
+// sets the value itself keeps it.
+func (l *loader) combine(strategies *table, s sweep) *table {
+	combined := newTable()
+	for _, name := range strategies.keys {
+		if own := strategies.values[name]; own.has(strings.Join(s.path, ".")) {
+			combined.set(name, own)
+			l.swept[name] = append(l.swept[name], nil)
+			continue
+		}
+		for _, v := range s.values {
+			if len(combined.keys) > strategiesMax {
+				return combined
+			}
+			change := v
+			for _, key := range slices.Backward(s.path) {
+				inner := newTable()
+				inner.set(key, change)
+				change = v.with(inner)
+			}
+			variant := fmt.Sprintf("%s-%s-%s", name, s.path[len(s.path)-1], nameOf(v))
+			combined.set(variant, merge(strategies.values[name], change))
+			l.swept[variant] = append(slices.Clone(l.swept[name]), v)
+		}
+	}
+	return combined
+}
+
+// counterparts returns what a name stands for in a threshold of a strategy: its variants with the same values.
+func (l *loader) counterparts(name, strategy string) []string {
+	if l.variants[name] == nil {
+		return []string{name}
+	}
+	agree := func(a, b *value) bool { return a == b || a == nil || b == nil }
+	return slices.DeleteFunc(slices.Clone(l.variants[name]), func(variant string) bool {
+		return !slices.EqualFunc(l.swept[variant], l.swept[strategy], agree)
+	})
+}
+
+var unnamed = regexp.MustCompile(`[^A-Za-z0-9_]+`)
+
+// nameOf returns a value as a part of a name.
+func nameOf(v *value) string {
+	if list, is := v.data.([]*value); is {
+		var parts []string
+		for _, one := range list {
+			parts = append(parts, nameOf(one))
+		}
+		return strings.Join(parts, "-")
+	}
+	return strings.Trim(unnamed.ReplaceAllString(fmt.Sprint(v.data), "-"), "-")
+}

@@ -1,0 +1,415 @@
+package scenario
+
+import (
+	"cmp"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim"
+	"hotslot/sim/client"
+	"hotslot/sim/fault"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// Limits of workloads.
+const (
+	workloadsMax = 32
+	keysMax      = 200_000_000
+	keysPerOpMax = 4096 // that one operation may touch
+	// storedMax is the most bytes of a collection: a message counts 32 bits of them, with what a key adds.
+	storedMax = 4<<30 - 1<<10
+)
+
+// A workloadTable is what a file can say of a workload.
+type workloadTable struct {
+	Workload
+	Preset string `toml:"preset" list:"presets" about:"a well-known workload, in place of kind"`
+	memtier
+}
+
+// workloadSettings returns the settings that workloads of a kind have, or with "" those of all kinds.
+func workloadSettings(kind string) (keys []string) {
+	for _, s := range schema.Of(reflect.TypeFor[workloadTable](), kind) {
+		if only := s.Words("only"); kind == "" || only == nil || slices.Contains(only, kind) ||
+			kind == "memtier" && slices.Contains(only, "keys") {
+			keys = append(keys, s.Key)
+		}
+	}
+	return keys
+}
+
+// workloadKinds returns the kinds of workloads.
+func workloadKinds() []string {
+	kind, _ := reflect.TypeFor[workloads.Spec]().FieldByName("Kind")
+	return strings.Split(kind.Tag.Get("choices"), ", ")
+}
+
+// collections returns the types of collections.
+func collections() []string {
+	t, _ := reflect.TypeFor[workloads.Spec]().FieldByName("Type")
+	return strings.Split(t.Tag.Get("choices"), ", ")
+}
+
+// workloads reads the workloads, each upon the defaults of its kind.
+func (b *binder) workloads(v *value, all *[]Workload) {
+	b.refuse(!isTable(v), v, "%s is not a table. Write tables such as [workload.NAME]", schema.Kind(v.data))
+	if !haveNames[workloadTable](b, v) {
+		return
+	}
+	for _, name := range v.table().keys {
+		*all = append(*all, b.workload(name, v.get(name)))
+	}
+}
+
+func (b *binder) workload(name string, v *value) Workload {
+	t := v.table()
+	preset, _ := workloads.PresetOf(t.text("preset"))
+	kind := cmp.Or(t.text("kind"), preset.Spec.Kind)
+	w := schema.DefaultOf[workloadTable](kind)
+	w.Name = name
+	if t.values["value_size"] != nil {
+		preset.Spec.ValueSizes = nil
+	}
+	if preset.Name != "" {
+		w.apply(&preset.Spec)
+	}
+	if list, is := v.at("keys").data.([]*value); is && t.values["keys"] != nil {
+		b.bind(t.values["keys"], &w.KeyList)
+		w.Count = len(list)
+	}
+	b.refuse(slices.Contains(collections(), kind), v.at("kind"),
+		`a %s is a type of value. Write kind = "keys", type = %q and elements = 1000, for example`, kind, kind)
+	if fields := v.get("fields"); fields != nil {
+		n, is := fields.data.(int64)
+		b.refuse(is, fields, "%d is not a list of names. For keys with this many fields write elements = %d", n, n)
+	}
+	known, allowed := workloadSettings(""), workloadSettings(kind)
+	b.table(v.keep(func(key string) bool {
+		other := slices.Contains(workloadKinds(), kind) && slices.Contains(known, key) && !slices.Contains(allowed, key)
+		b.refuse(other, v.get(key), "not a setting of kind %q. Remove it", kind)
+		return !other && (key != "keys" || w.KeyList == nil)
+	}), &w, kind)
+	if kind == "memtier" {
+		b.memtier(v, &w)
+	}
+	if kind == "keys" && w.Mix == nil {
+		w.Mix = []workloads.Share{{Command: "get", Share: 1}}
+	}
+	return w.Workload
+}
+
+// apply takes a preset's keys, values and commands.
+func (w *Workload) apply(preset *workloads.Spec) {
+	w.Kind, w.KeyPattern, w.Count, w.Popularity = preset.Kind, preset.KeyPattern, preset.Count, preset.Popularity
+	if w.ValueSizes = preset.ValueSizes; w.ValueSizes == nil {
+		w.ValueSize = preset.ValueSize
+	}
+	w.Command, w.Size, w.Order, w.Mix = preset.Command, preset.Size, preset.Order, preset.Mix
+}
+
+// checkWorkloads notes workloads that contradict themselves, each other or the cluster.
+func (b *binder) checkWorkloads(tree *value, s *Settings) {
+	all, n := tree.at("workload"), len(s.Workloads)
+	b.refuse(n == 0 && isTable(all) && !b.blamed(all) && !tree.has("event") && !tree.has("cluster.gossip"), all,
+		"no workload. Add a table [workload.NAME], or set cluster.gossip = true to simulate an idle cluster")
+	b.refuse(n > workloadsMax, all, "%d workloads exceed the limit of %d", n, workloadsMax)
+	if s.Cluster.Gossip {
+		inferLists(s.Workloads)
+	}
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		t := all.get(w.Name)
+		b.checkName(t, w.Name)
+		if !isTable(t) || !slices.Contains(workloadKinds(), w.Kind) {
+			b.refuse(isTable(t) && w.Kind == "", t,
+				"kind is missing. Available: %s", strings.Join(workloadKinds(), ", "))
+			continue
+		}
+		b.checkValues(t, w)
+		b.checkLoad(t, w)
+		switch w.Kind {
+		case "counter":
+			b.refuse(w.Key == "", t.at("key"), `key is missing. Write one such as key = "page:view:count"`)
+		case "recorded":
+			b.readRecording(t, w)
+		default:
+			b.checkKeys(t, w)
+			b.checkOperation(t, w)
+		}
+		b.checkWrites(t, w, s)
+		if !b.blamed(t) && (w.Kind != "recorded" || w.Recording != nil) { // what only the workload itself knows
+			if err := w.Validate(); err != nil {
+				b.fail(t, "%s", strings.ReplaceAll(err.Error(), "\n", "; "))
+			}
+		}
+		for j := range s.Workloads[:i] {
+			other := &s.Workloads[j]
+			b.refuse((w.isList() || other.isList()) && w.sameKeys(other) &&
+				(w.Type != other.Type || w.Elements != other.Elements), t,
+				"%s has the same keys, but another type or number of elements. Give both the same", other.Name)
+		}
+	}
+}
+
+// checkName notes a name that a threshold could not refer to.
+func (b *binder) checkName(t *value, name string) {
+	b.refuse(!isName(name), t, `%q has other characters than letters, digits, "-" and "_". Rename it`, name)
+}
+
+// checkValues notes values that do not fit together.
+func (b *binder) checkValues(t *value, w *Workload) {
+	b.refuse(t.has("value_size") && t.has("value_sizes"), t.at("value_sizes"),
+		"value_size is also given. Remove one of them")
+	b.refuse(float64(w.Elements)*float64(w.ValueSize) > storedMax, t.at("elements"),
+		"%d elements of %d bytes exceed the limit of 4 GiB. value_size is that of each element",
+		w.Elements, w.ValueSize)
+	b.refuse(w.There() > 0 && w.isList() && w.Elements == 0, t.at("exists"),
+		"a list without elements does not exist. Set elements = 1000, for example")
+}
+
+// Settings that belong to an open load, which has a rate, and to a closed one, which has workers.
+var (
+	ofOpen   = []string{"arrivals", "steps", "ramp", "on_off"}
+	ofClosed = []string{"think", "pipeline"}
+)
+
+// checkLoad notes contradictions in when operations arrive.
+func (b *binder) checkLoad(t *value, w *Workload) {
+	closed, open := w.Workers > 0, t.has("rate") || w.Rate > 0
+	switch {
+	case w.Kind == "burst":
+		b.require(t, "every", `"1s"`)
+		b.refuse(w.Over.Mean() > w.Every.Mean() && !w.Every.IsZero(), t.at("over"),
+			"%v is longer than every. Write at most %v", w.Over, w.Every)
+		return
+	case w.Kind == "recorded":
+		b.refuse(open && t.has("speed"), t.at("speed"),
+			"rate replaces the times of the recording. Remove speed or rate")
+	case open && (closed || t.has("workers")):
+		b.fail(t.at("workers"), "rate is also given. Remove one of them")
+	case !open && !closed && !t.has("workers"):
+		b.fail(t, `no load. Set rate = "1k/s" or workers = 10`)
+	}
+	for _, key := range ofOpen {
+		b.refuse(!open && t.has(key), t.at(key), "has no effect without rate. Remove it")
+	}
+	for _, key := range ofClosed {
+		b.refuse(open && t.has(key) && t.table().text("kind") != "memtier", t.at(key),
+			"has no effect without workers. Remove it")
+	}
+	for i, step := range w.Steps {
+		at := t.at(elementPath("steps", i))
+		b.require(at, "at", `"5s"`)
+		b.require(at, "rate", `"10k/s"`)
+		b.refuse(i > 0 && at.has("at") && step.At <= w.Steps[i-1].At, at.at("at"),
+			"not after the step before. Sort them by time")
+	}
+	if w.Ramp != nil {
+		b.require(t.at("ramp"), "to", `"10k/s"`)
+		b.require(t.at("ramp"), "over", `"10s"`)
+	}
+	if w.OnOff != nil {
+		b.require(t.at("on_off"), "on", `"1s"`)
+		b.require(t.at("on_off"), "off", `"1s"`)
+	}
+}
+
+// checkKeys notes names of keys that do not go with their number, tags and fields.
+func (b *binder) checkKeys(t *value, w *Workload) {
+	if w.KeyPattern == "" {
+		b.refuse(len(w.KeyList) == 0, t.at("keys"), `keys are missing. Write keys = "product:%%d" or a list of names`)
+		for _, key := range []string{"count", "fields", "tags"} {
+			b.refuse(w.KeyList != nil && t.has(key), t.at(key),
+				`needs a pattern such as keys = "product:%%d". Remove it`)
+		}
+		return
+	}
+	keys, tags, verbs := t.at("keys"), t.at("tags"), verbsOf(w.KeyPattern)
+	for _, verb := range []byte(verbs) {
+		b.refuse(strings.IndexByte("dtf", verb) < 0, keys,
+			"%%%c is unknown. Available: %%d (number), %%t (tag), %%f (field), %%%%", verb)
+	}
+	numbered, tagged, fielded := strings.Contains(verbs, "d"), strings.Contains(verbs, "t"), strings.Contains(verbs, "f")
+	distinct := numbered || tagged && w.Tags.PerPrimary == 0 && w.Tags.Count >= w.Count
+	b.refuse(w.Count > 1 && !distinct, keys,
+		"%d keys have the same name. Add %%d for their number", w.Count)
+	b.refuse(tagged && !t.has("tags"), keys, "%%t needs tags. Set tags = 16, for example")
+	b.refuse(!tagged && t.has("tags"), tags, "keys have no %%t. Add it or remove tags")
+	b.refuse(fielded && !t.has("fields"), keys,
+		`%%f needs fields. Set fields = ["a", "b"], for example`)
+	b.refuse(!fielded && t.has("fields"), t.at("fields"),
+		"keys have no %%f. Add it or remove fields")
+	if t.has("tags.template") || t.has("tags.per_primary") {
+		b.refuse(t.has("tags.count"), tags.at("count"), "template and per_primary are also given. Remove them or count")
+		b.require(tags, "template", `"t%d"`)
+		b.require(tags, "per_primary", "4")
+		b.refuse(tags.has("template") && verbsOf(w.Tags.Template) != "d", tags.at("template"),
+			"%q needs %%d once, and no other verb", w.Tags.Template)
+	}
+}
+
+// verbsOf returns the letter of each verb of a pattern; a space stands for one that the end of the text cuts off. %016d
+// has the letter d, and %% is no verb.
+func verbsOf(pattern string) string {
+	var verbs strings.Builder
+	for {
+		_, rest, found := strings.Cut(pattern, "%")
+		if !found {
+			return verbs.String()
+		}
+		if padded := strings.TrimLeft(rest, "0123456789"); strings.HasPrefix(padded, "d") {
+			rest = padded
+		}
+		rest = cmp.Or(rest, " ")
+		if rest[0] != '%' {
+			verbs.WriteByte(rest[0])
+		}
+		pattern = rest[1:]
+	}
+}
+
+// checkOperation notes commands that do not exist, or do not fit what else is said of them.
+func (b *binder) checkOperation(t *value, w *Workload) {
+	before := len(b.errs)
+	switch w.Kind {
+	case "keys":
+		sum := 0.0
+		for _, share := range w.Mix {
+			v := t.at(joinPath("mix", share.Command))
+			b.command(v, share.Command, wire.Command.Aimed)
+			b.refuse(!(share.Share >= 0 && share.Share <= 1), v, "%v is out of range (0 to 1)", share.Share)
+			sum += share.Share
+		}
+		b.refuse(len(b.errs) == before && math.Abs(sum-1) > 1e-9, t.at("mix"),
+			"the shares add up to %.6g, not to 1", sum)
+	case "batch":
+		b.refuse(w.Size == 0 && !t.has("size"), t, "size is missing. Write one such as size = 50")
+		there := w.Count * max(1, len(w.Fields))
+		b.refuse(w.Size > there && w.KeyList == nil, t.at("size"),
+			"%d keys in an operation, but the workload has %d. Set count = 100_000, for example", w.Size, there)
+		b.refuse(w.Size > there && w.KeyList != nil, t.at("size"),
+			"%d keys in an operation, but the workload has %d. Lower size, or add keys", w.Size, there)
+		b.command(t.at("command"), w.Command, wire.Command.Keyed)
+		b.refuse(w.ThenExpire && w.Command != "mset", t.at("then_expire"),
+			`%s sets no keys. Set command = "mset"`, w.Command)
+	case "burst":
+		b.require(t, "size", "1000")
+		b.command(t.at("command"), w.Command, wire.Command.Aimed)
+	}
+	if b.blamed(t) {
+		return
+	}
+	expires := w.ThenExpire
+	for _, name := range w.commands() {
+		c, _ := wire.ParseCommand(name)
+		expires = expires || c.Ends()
+		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
+		b.refuse(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
+	}
+	b.refuse(w.CopyKeys > 0 && w.Copies <= 1, t.at("copy_keys"), "needs copies. Set copies = 4, for example")
+	scattered := slices.Contains([]string{"latest", "scrambled-zipf", "gaussian"}, w.Popularity.Kind)
+	b.refuse(w.CopyKeys > 0 && w.Copies > 1 && scattered, t.at("copy_keys"),
+		"the first keys are not the hottest under %s. Remove copy_keys, or use zipf", w.Popularity.Kind)
+	b.refuse(w.TTL != (sim.Distribution{}) && !expires, t.at("ttl"),
+		`no command sets a TTL. Write "setex" for "set", or then_expire = true with "mset"`)
+	b.refuse(w.Kind == "batch" && w.Size*w.Copies > keysPerOpMax, t.at("copies"),
+		"%d keys in an operation exceed the limit of %d. Lower size or copies", w.Size*w.Copies, keysPerOpMax)
+}
+
+// commands returns the names of the commands of a workload's operations.
+func (w *Workload) commands() (names []string) {
+	if w.Kind != "keys" {
+		return []string{w.Command}
+	}
+	for _, share := range w.Mix {
+		names = append(names, share.Command)
+	}
+	return names
+}
+
+// command notes a command that is unknown, or cannot be used at a place.
+func (b *binder) command(v *value, name string, fits func(wire.Command) bool) {
+	if c, known := wire.ParseCommand(name); known && fits(c) {
+		return
+	}
+	var fitting []string
+	for c := range wire.Commands {
+		if fits(c) && (!c.Tool() || c.Surveys()) {
+			fitting = append(fitting, strings.ToLower(c.String()))
+		}
+	}
+	b.note(v, schema.Choose("command", strings.ToLower(name), fitting))
+}
+
+// checkWrites notes writes that wait for what never happens, and what the cluster or its clients lack for a workload.
+func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
+	c, buffered := &s.Cluster, w.BufferEvery > 0 || w.QueueRate > 0
+	b.refuse(w.BufferCount > 0 && !t.has("buffer_every"), t.at("buffer_count"),
+		`needs buffer_every. Set buffer_every = "1s", for example`)
+	b.refuse(w.BufferEvery > 0 && w.QueueRate > 0, t.at("queue_rate"), "buffer_every is also given. Remove one of them")
+	b.refuse(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
+		"a buffered write is acknowledged before it is sent. Remove it")
+	more := func(e fault.Event) bool { return e.Do == fault.DoAdd || e.Do == fault.DoReplicate }
+	b.refuse(w.WaitReplicas > c.Replicas.Most() && s.Client.WaitTimeout == 0 &&
+		(c.Kind == KindStandalone || c.Kind == KindSharded || !slices.ContainsFunc(s.Events, more)),
+		t.at("wait_replicas"),
+		"%d is more than the replicas of a primary, so WAIT never succeeds. Lower it or raise cluster.replicas",
+		w.WaitReplicas)
+	b.refuse(w.LacksKeys() && !c.Gossip, t.at(w.lacking()), needsGossip)
+	b.refuse(w.Zone != nil && !slices.ContainsFunc(processZones(&s.Client),
+		func(zone int) bool { return zone == *w.Zone }),
+		t.at("zone"), "no client process is in this zone. Add it to client.zones")
+	b.refuse(c.Kind == KindSharded && w.Split == client.SplitNone, t.at("split"),
+		"no command takes keys of several servers. Write %q", client.SplitSlot)
+}
+
+// processZones returns the zones that client processes are in.
+func processZones(c *client.Config) (zones []int) {
+	for process := range min(c.Processes, max(1, len(c.Zones))) {
+		zones = append(zones, c.Zone(process))
+	}
+	return zones
+}
+
+// inferLists makes values lists if nothing else is said of them, all commands are for lists, and some workload pushes.
+func inferLists(workloads []Workload) {
+	for i := range workloads {
+		w := &workloads[i]
+		plain := w.Type == "" && w.Elements == 0 && w.Exists == nil && w.StoredSize == 0 && w.Kind == "keys"
+		otherwise := func(o Workload) bool {
+			return o.sameKeys(w) && (o.Type != "" && !o.isList() || slices.ContainsFunc(o.commands(), isNotOfLists))
+		}
+		if !plain || !slices.ContainsFunc(w.commands(), isPush) || slices.ContainsFunc(workloads, otherwise) {
+			continue
+		}
+		for j := range workloads {
+			if other := &workloads[j]; other.sameKeys(w) {
+				other.Type = keyspace.List.String()
+			}
+		}
+	}
+}
+
+func isPush(name string) bool {
+	c, _ := wire.ParseCommand(name)
+	return c == wire.LPUSH
+}
+
+// isNotOfLists reports whether a list refuses a command (WRONGTYPE).
+func isNotOfLists(name string) bool {
+	c, _ := wire.ParseCommand(name)
+	return !c.Suits(keyspace.List.String())
+}
+
+// sameKeys reports whether two workloads have the same keys.
+func (w *Workload) sameKeys(other *Workload) bool {
+	named := func(w *Workload) bool { return w.Kind != "counter" && w.Kind != "recorded" }
+	return named(w) && named(other) && w.KeyPattern == other.KeyPattern &&
+		slices.Equal(w.KeyList, other.KeyList) && w.Count == other.Count &&
+		slices.Equal(w.Fields, other.Fields) && w.Tags == other.Tags
+}

@@ -1,2 +1,0 @@
-// Simulate runs scenarios.
-package main

@@ -1,2 +1,0 @@
-// This package is about slots.
-package slots

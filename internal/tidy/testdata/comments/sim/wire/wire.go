@@ -1,2 +1,0 @@
-// Package wire has its comment in the second file.
-package wire

@@ -1,2 +1,0 @@
-// Package proxy is new.
-package proxy

@@ -1,4 +1,0 @@
-// Package plots draws.
-package plots
-
-import _ "gonum.org/v1/plot/vg"

@@ -1,8 +1,0 @@
-package sim
-
-var sink int
-
-func bench() {
-	sink++
-	count++
-}

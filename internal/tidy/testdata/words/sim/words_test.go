@@ -1,4 +1,0 @@
-package sim
-
-// HACK
-func isMaster() {}

@@ -1,0 +1,360 @@
+package swarm
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hotslot/internal/measurement"
+	"hotslot/internal/scenario"
+	"hotslot/sim"
+)
+
+// dice are the draws of one seed, one after another.
+type dice struct {
+	sim.Stream
+	thrown uint64
+	length int // virtual time of the scenario, in ms
+}
+
+// instant returns a time at which most of the run is still to come.
+func (d *dice) instant() int { return d.length/20 + d.below(d.length*2/3) }
+
+// rate returns one that adds up to so many operations at most. A run of thousands shows what one of millions does.
+func (d *dice) rate(most int) string {
+	return strconv.Quote(fmt.Sprintf("%d/s", max(1, most*1000/d.length)))
+}
+
+// below returns a number from 0 to n-1.
+func (d *dice) below(n int) int {
+	d.thrown++
+	return sim.Below(d.At(d.thrown), n)
+}
+
+// coin returns true once in so many times.
+func (d *dice) coin(in int) bool { return d.below(in) == 0 }
+
+func pick[T any](d *dice, from ...T) T { return from[d.below(len(from))] }
+
+// draw returns the scenario of a seed. Any setting of the schema may be in it.
+func draw(seed uint64) draft {
+	d := &dice{Stream: sim.NewStream(seed, "swarm")}
+	d.length = pick(d, 500, 2000, 4000, 6000)
+	stormy := d.coin(2)
+	if stormy {
+		d.length = 5000
+	}
+	all := draft{{"", "title", strconv.Quote(fmt.Sprintf("Seed %d of the swarm", seed))},
+		{"", "duration", fmt.Sprintf(`"%dms"`, d.length)}, {"", "warmup", pick(d, `"0s"`, `"0s"`, `"300ms"`)},
+		{"cluster", "primaries", fmt.Sprint(pick(d, 1, 2, 3, 3, 3, 4, 6))},
+		{"cluster", "replicas", fmt.Sprint(pick(d, 0, 1, 1, 2, 3))},
+		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`, `"1s"`)}}
+	if d.coin(5) {
+		all = append(all, setting{"cluster", "kind", strconv.Quote(pick(d, "standalone", "sentinel", "sharded", "hazelcast",
+			"ignite"))}, setting{"cluster", "down_after", `"1s"`})
+	}
+	all = all.set(general(d)...)
+	workloads := pick(d, 0, 1, 1, 2, 3)
+	for i := range workloads {
+		all = append(all, workload(d, fmt.Sprintf("workload.w%d", i))...)
+	}
+	for i := range d.below(7) {
+		all = append(all, event(d, fmt.Sprintf("event.e%d", i))...)
+	}
+	switch {
+	case stormy && d.coin(5):
+		all = all.set(massFailure(d)...)
+	case stormy:
+		all = all.set(storm(d)...)
+	case workloads == 0: // is cheap enough to go on until all nodes must agree
+		all = all.set(setting{"", "duration", `"40s"`})
+	}
+	if d.coin(5) { // strategies change some settings
+		all = append(all, setting{"strategy.as-it-is", "", ""})
+		for _, s := range all {
+			if table := s.table; table != "" && d.coin(12) && s.key != "" && !strings.HasPrefix(table, "strategy") {
+				all = append(all, setting{"strategy.changed." + table, s.key, pick(d, s.value, `""`)})
+			}
+		}
+	}
+	all = append(all, thresholds(d)...)
+	if workloads > 0 && d.coin(6) {
+		all = append(all, givenWorkload(d, "workload.given")...)
+	}
+	return all
+}
+
+// general returns some settings of the tables that a scenario has only one of.
+func general(d *dice) (all draft) {
+	for _, part := range parts {
+		if d.coin(14) {
+			all = all.set(part...)
+		}
+	}
+	own := []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} // drawn elsewhere
+	for _, s := range settingsOf("") {
+		table, key, _ := strings.Cut(s.Path, ".")
+		single := slices.Contains([]string{"cluster", "node", "client", "network", "proxy", "origin", "prices"}, table)
+		likely := map[string]int{"cluster.version": 1, "client.library": 5}[s.Path]
+		if single && !slices.Contains(own, s.Path) && d.coin(cmp.Or(likely, 25)) {
+			all = all.with(d, table, key, &s)
+		}
+	}
+	return all
+}
+
+// with adds a setting with any value that its type has.
+func (all draft) with(d *dice, table, key string, s *scenario.Setting) draft {
+	if value := valueOf(d, s); value != "" {
+		all = all.set(setting{table, key, value})
+	}
+	return all
+}
+
+// valueOf returns a value for a setting, as a file has it; "" if its notation is not known.
+func valueOf(d *dice, s *scenario.Setting) string {
+	if some := examples[s.Path]; some != nil {
+		return pick(d, some...)
+	}
+	if s.Choices != nil {
+		return strconv.Quote(pick(d, s.Choices...))
+	}
+	switch s.Type {
+	case "duration":
+		return strconv.Quote(pick(d, "0s", "1us", "1ms", "10ms", "100ms", "1s", "3s", "uniform(100ms, 2s)",
+			"lognormal(1ms, 30ms)"))
+	case "distribution":
+		return strconv.Quote(pick(d, "1us", "1ms", "50ms", "1s", "exponential(2ms)", "uniform(1ms, 200ms)",
+			"lognormal(1ms, 30ms)", "shifted(100us, 1ms)"))
+	case "bytes":
+		return strconv.Quote(pick(d, "0B", "10B", "1KB", "20KB", "1MB", "64MB"))
+	case "bytes/s":
+		return strconv.Quote(pick(d, "100KB/s", "10MB/s", "1GB/s"))
+	case "/s":
+		return strconv.Quote(pick(d, "0/s", "1/s", "100/s", "2k/s"))
+	case "share":
+		return pick(d, "0.0", "0.01", "0.5", "1.0")
+	case "bool":
+		return pick(d, "true", "false")
+	case "int":
+		return pick(d, "0", "1", "2", "3", "10", "100")
+	case "float":
+		return pick(d, "0.0", "0.5", "1.0", "3.0")
+	}
+	return ""
+}
+
+// workload returns a workload of any kind.
+func workload(d *dice, table string) draft {
+	kind := pick(d, "keys", "keys", "keys", "keys", "counter", "batch", "burst", "memtier")
+	count := fmt.Sprint(pick(d, 1, 10, 1000, 20_000))
+	all := draft{{table, "kind", strconv.Quote(kind)}}
+	switch kind {
+	case "counter":
+		all = append(all, setting{table, "key", strconv.Quote(pick(d, "views", "{a}views"))})
+	case "burst":
+		all = append(all, setting{table, "every", pick(d, `"200ms"`, `"1s"`)}, setting{table, "size", pick(d, "10", "500")})
+	case "batch":
+		all = append(all, setting{table, "size", pick(d, "2", "5", "20")})
+	case "memtier":
+		all = append(all, draft{{table, "key_maximum", count}, {table, "clients", pick(d, "1", "5")}, {table, "threads", "2"},
+			{table, "rate_limiting", "50"}}...)
+	}
+	if kind == "keys" && d.coin(2) {
+		one, two := pick(d, "get", "hgetall", "lpop", "mget"), pick(d, "set", "setex", "incr", "del", "lpush", "expire", "eval")
+		all = append(all, setting{table, "mix", fmt.Sprintf("{ %s = 0.7, %s = 0.3 }", one, two)})
+	}
+	switch {
+	case kind == "burst", kind == "memtier":
+	case d.coin(3):
+		all = append(all, setting{table, "workers", pick(d, "1", "10", "40")},
+			setting{table, "think", pick(d, `"20ms"`, `"exponential(50ms)"`)})
+	default:
+		all = append(all, setting{table, "rate", d.rate(pick(d, 20, 1000, 10_000))})
+	}
+	for _, s := range settingsOf("workload.NAME.") {
+		key := strings.TrimPrefix(s.Path, "workload.NAME.")
+		own := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think", "preset",
+			"clients", "threads", "rate_limiting", "tags.count", "tags.template", "tags.per_primary"}
+		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(own, key) && d.coin(12) {
+			all = all.with(d, table, key, &s)
+		}
+	}
+	if kind == "counter" || kind == "memtier" {
+		return all
+	}
+	keys := pick(d, "k:%d", "{a}%d", "{q%d}x")
+	for _, s := range all {
+		keys += map[string]string{"fields": ":%f", "tags": "{%t}"}[s.key]
+	}
+	return append(all, setting{table, "keys", strconv.Quote(keys)}, setting{table, "count", count})
+}
+
+// givenWorkload returns a workload whose commands are those of a preset, or of a recording.
+func givenWorkload(d *dice, table string) draft {
+	if d.coin(2) {
+		return draft{{table, "preset", valueOf(d, &settingsOf("workload.NAME.preset")[0])}, {table, "count", "1000"},
+			{table, "rate", d.rate(1000)}}
+	}
+	all := draft{{table, "kind", `"recorded"`}, {table, "file", strconv.Quote(recordingName)}, {table, "loop", "true"}}
+	for _, s := range settingsOf("workload.NAME.") {
+		if slices.Contains(s.Only, "recorded") && d.coin(6) {
+			all = all.with(d, table, strings.TrimPrefix(s.Path, "workload.NAME."), &s)
+		}
+	}
+	return all
+}
+
+// storm returns faults of a cluster that come soon after one another while clients write and slots migrate: elections
+// meet other elections, migrations and full synchronizations.
+func storm(d *dice) draft {
+	all := draft{{"cluster", "primaries", pick(d, "3", "3", "5")}, {"cluster", "replicas", pick(d, "1", "2", "3")},
+		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`)},
+		{"node", "appendonly", pick(d, "true", "false")}, {"node", "save", pick(d, `"1 1"`, `"3 100 1 5000"`, `""`)},
+		{"workload.storm", "kind", `"batch"`}, {"workload.storm", "keys", `"{s}%d"`}, {"workload.storm", "count", "500"},
+		{"workload.storm", "size", "3"}, {"workload.storm", "command", strconv.Quote(pick(d, "mget", "mset"))},
+		{"workload.storm", "rate", `"200/s"`},
+		{"workload.writes", "kind", `"keys"`}, {"workload.writes", "keys", `"w%d"`}, {"workload.writes", "count", "3000"},
+		{"workload.writes", "mix", "{ set = 1.0 }"}, {"workload.writes", "rate", `"300/s"`}}
+	if d.coin(3) { // packets cross each other
+		all = append(all, setting{"network", "one_way", pick(d, `"20ms"`, `"exponential(20ms)"`)})
+	}
+	begin, spread := 500+d.below(1000), pick(d, 1, 500, 2500) // ms
+	for i := range 2 + d.below(5) {
+		table := fmt.Sprintf("event.storm%d", i)
+		primary := fmt.Sprintf("primary %d", d.below(3))
+		all = append(all, setting{table, "at", fmt.Sprintf(`"%dms"`, begin+d.below(spread))})
+		switch do := pick(d, "kill", "kill", "freeze", "partition", "failover", "takeover", "move-slots", "move-slots",
+			"cut-replication", "restart"); do {
+		case "move-slots":
+			all = append(all, setting{table, "do", strconv.Quote(do)}, setting{table, "node", strconv.Quote(primary)},
+				setting{table, "key", `"{s}1"`}, setting{table, "batch", "1"}, setting{table, "pause", pick(d, `"1ms"`, `"20ms"`, `"20ms"`)})
+		case "failover", "takeover", "cut-replication":
+			all = append(all, setting{table, "do", strconv.Quote(do)},
+				setting{table, "node", strconv.Quote(strings.Replace(primary, "primary", "replica", 1) + ".0")})
+		case "restart":
+			all = append(all, setting{table, "do", strconv.Quote(do)}, setting{table, "node", strconv.Quote(primary)})
+		case "partition": // with clients, who write to the minority
+			all = append(all, setting{table, "do", strconv.Quote(do)}, setting{table, "for", `"2s"`},
+				setting{table, "node", fmt.Sprintf(`["%s", "client 0"]`, primary)})
+		default:
+			all = append(all, setting{table, "do", strconv.Quote(do)}, setting{table, "node", strconv.Quote(primary)},
+				setting{table, "for", pick(d, `"1s"`, `"2s"`, `"9s"`)})
+		}
+	}
+	return all
+}
+
+// massFailure returns the death of as many primaries as a cluster survives, in zones that are far apart: replicas
+// compete for epochs, and votes arrive after their election is over.
+func massFailure(d *dice) draft {
+	primaries := pick(d, 5, 7, 9)
+	return draft{{"cluster", "kind", `"cluster"`}, {"cluster", "primaries", fmt.Sprint(primaries)},
+		{"cluster", "replicas", pick(d, "1", "2")}, {"cluster", "zones", "3"}, {"cluster", "node_timeout", `"1s"`},
+		{"network", "one_way", fmt.Sprintf(`{ within = "1ms", between = "%dms" }`, 20+d.below(130))},
+		{"event.mass", "at", `"100ms"`}, {"event.mass", "do", `"kill"`},
+		{"event.mass", "nodes", fmt.Sprintf(`"primaries 0 to %d"`, primaries/2-1)}}
+}
+
+// settingsOf returns the settings whose path begins so.
+func settingsOf(begin string) (all []scenario.Setting) {
+	for _, table := range scenario.AllSettings() {
+		for _, s := range table {
+			if strings.HasPrefix(s.Path, begin) {
+				all = append(all, s)
+			}
+		}
+	}
+	return all
+}
+
+// event returns an event with any action.
+func event(d *dice, table string) draft {
+	a := pick(d, scenario.Actions()...)
+	if d.coin(3) { // what breaks most
+		for _, b := range scenario.Actions() {
+			if b.Name == pick(d, "kill", "freeze", "partition", "failover", "move-slots") {
+				a = b
+			}
+		}
+	}
+	all := append(trigger(d, table), setting{table, "do", strconv.Quote(a.Name)})
+	needed, example, _ := strings.Cut(a.Example, " = ")
+	if needed != "" {
+		all = append(all, setting{table, needed, example})
+	}
+	place := pick(d, "primary 0", "primary 1", "replica 0.0", "replica 1.0", "primary of slot 7", "replica of slot 9000",
+		"primary of key k:0", "machine 1", "all", "clients", "proxy 0", "sentinel 0")
+	switch {
+	case a.Name == "add" || a.Name == "scale-out":
+		place = "added 0"
+	case slices.Contains(a.Keys, "slots") && slices.Contains(a.Keys, "batch"):
+		all = append(all, setting{table, "slots", pick(d, `"0-20"`, `"5000-5600"`, `"7"`)})
+	}
+	if slices.Contains(a.Keys, "node") {
+		all = append(all, setting{table, "node", strconv.Quote(place)})
+	}
+	for _, s := range settingsOf("event.NAME.") {
+		key := strings.TrimPrefix(s.Path, "event.NAME.")
+		likely := 8
+		if key == "for" { // else everything stays broken
+			likely = 2
+		}
+		if slices.Contains(a.Keys, key) && key != needed && !slices.Contains([]string{"node", "nodes", "slots", "key"}, key) &&
+			d.coin(likely) {
+			all = all.with(d, table, key, &s)
+		}
+	}
+	if a.Name == "forget" {
+		all = all.set(setting{table, "to", pick(d, examples["event.NAME.to"]...)})
+	}
+	if end := pick(d, "heal", "interrupt", "", ""); end == "heal" && slices.Contains(a.Keys, "direction") ||
+		end == "interrupt" && slices.Contains(a.Keys, "tool") {
+		name, next := strconv.Quote(strings.TrimPrefix(table, "event.")), table+"-ends"
+		all = append(all, draft{{next, "do", strconv.Quote(end)}, {next, "ends", name}, {next, "after", name},
+			{next, "delay", `"exponential(300ms)"`}}...)
+	}
+	return all
+}
+
+// trigger returns when an event happens: at an instant, again and again, after something else, or by a rule.
+func trigger(d *dice, table string) draft {
+	example := func(key string) setting { return setting{table, key, pick(d, examples["event.NAME."+key]...)} }
+	first := d.instant()
+	at := setting{table, "at",
+		pick(d, fmt.Sprintf(`"%dms"`, first), fmt.Sprintf(`"random(%dms, %dms)"`, first, first+1+d.below(d.length)))}
+	switch d.below(15) {
+	case 0:
+		return draft{at, {table, "every", pick(d, `"1s"`, `"exponential(2s)"`)}, {table, "times", pick(d, "2", "6")}}
+	case 1:
+		return draft{example("when")}
+	case 2:
+		return draft{example("after")}
+	case 3:
+		return draft{example("after"), example("of")}
+	}
+	return draft{at}
+}
+
+// thresholds returns conditions of many metrics, for their values: no share may be above 100%, and none below 0.
+func thresholds(d *dice) draft {
+	var all draft
+	for _, m := range measurement.Metrics() {
+		if m.Needs != "" || !d.coin(10) {
+			continue
+		}
+		limit := map[measurement.Unit]string{measurement.Micros: "12.345ms", measurement.Share: "12.345%",
+			measurement.PerSecond: "12.345/s", measurement.Bytes: "12345B", measurement.BytesPerSecond: "12345B/s"}[m.Unit]
+		if limit == "" {
+			limit = "12.345"
+		}
+		window := ""
+		if m.Window() && d.coin(20) {
+			window = " from 200ms to 900ms"
+		}
+		all = append(all, setting{conditions, m.Name, strconv.Quote(m.Name + window + " != " + limit)})
+	}
+	return all
+}
