@@ -64,7 +64,7 @@ func TestPagesAreRight(t *testing.T) {
 			t.Errorf("%s: nothing is found", page)
 		}
 		for _, block := range found {
-			_, err := Parse("page", []byte(block), Options{})
+			_, err := Parse("../../scenarios/page", []byte(block), Options{})
 			var all Errors
 			if err != nil && !errors.As(err, &all) {
 				t.Errorf("%s: %v in\n%s", page, err, block)
@@ -102,7 +102,7 @@ func TestPagesReferToWhatIsThere(t *testing.T) {
 			if dir := path.Dir(name); dir != "." {
 				folder = strings.TrimPrefix(dir, "scenarios")
 			}
-			if _, err := os.Stat(path.Join(".", folder, path.Base(name))); err != nil {
+			if _, err := os.Stat(path.Join("../../scenarios", folder, path.Base(name))); err != nil {
 				t.Errorf("%s names %s: %v", page, name, err)
 			}
 		}
@@ -129,7 +129,7 @@ func TestGuidesAreComplete(t *testing.T) {
 	for _, page := range pages(t) {
 		blocks = append(blocks, fragments(page)...)
 	}
-	s, err := Read("strategies.toml", Options{})
+	s, err := Read("../../scenarios/strategies.toml", Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

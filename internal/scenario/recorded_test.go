@@ -47,7 +47,7 @@ func flashSale() string {
 }
 
 // The recording of flash-sale.toml is what flashSale makes up; -rewrite writes it anew.
-func TestFlashSale(t *testing.T) { golden.File(t, "flash-sale.csv", flashSale()) }
+func TestFlashSale(t *testing.T) { golden.File(t, "../../scenarios/flash-sale.csv", flashSale()) }
 
 const replaying = `[workload.sale]
 kind = "recorded"
