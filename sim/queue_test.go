@@ -109,23 +109,18 @@ func TestWakeupsAgainstScan(t *testing.T) {
 				keys[id] = never
 			}
 			w.set(ActorID(id), keys[id])
-			if got, want := w.first(), scan(keys, -1); got != want {
+			if got, want := w.first(), scan(keys); got != want {
 				t.Fatalf("first of %v is %v", keys, got)
-			}
-			for i := range keys {
-				if got, want := w.firstBut(ActorID(i)), scan(keys, i).Due; got != want {
-					t.Fatalf("first of %v but %d is at %d, want %d", keys, i, got, want)
-				}
 			}
 		}
 	})
 }
 
-// scan returns the least key but that of one actor.
-func scan(keys []key, but int) key {
+// scan returns the least key.
+func scan(keys []key) key {
 	least := never
-	for i, k := range keys {
-		if i != but && (k.Due < least.Due || k.Due == least.Due && k.order < least.order) {
+	for _, k := range keys {
+		if k.Due < least.Due || k.Due == least.Due && k.order < least.order {
 			least = k
 		}
 	}

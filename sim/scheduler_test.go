@@ -151,30 +151,6 @@ func TestHoldKeepsMessages(t *testing.T) {
 	a.check(t, "10: 10 due 10", "50: 20 due 20 30 due 30", "60: 60 due 60")
 }
 
-// A reserved place wakes its actor when the delay is over or the clock stops, and keeps its order among messages.
-func TestDeferredMessages(t *testing.T) {
-	a := newScript(0)
-	early := a.s.Reserve(20)
-	a.post(20)
-	late, last := a.s.Reserve(30), a.s.Reserve(45)
-	post := func(place, next *Delivery) func(Time) {
-		return func(now Time) {
-			ref, m := a.s.New()
-			*m = -int(place.Due)
-			a.s.PostReserved(*place, a.id, ref)
-			a.s.Defer(a.id, next, 50)
-			for _, d := range a.s.TakeAll(a.id, now, nil) {
-				a.log[len(a.log)-1] += fmt.Sprint(" ", *a.s.At(d.Ref()))
-				a.s.Free(d.Ref())
-			}
-		}
-	}
-	a.s.Defer(a.id, &early, 50)
-	a.acts[1], a.acts[2], a.acts[3] = post(&early, &late), post(&late, &last), post(&last, nil)
-	a.s.Run(40)
-	a.check(t, "20: -20 20", "40: -30", "50: -45")
-}
-
 func TestHoldByAnother(t *testing.T) {
 	a := newScript(9)
 	a.post(10)
@@ -286,9 +262,6 @@ func TestPastPanics(t *testing.T) {
 	ref, _ := a.s.New()
 	mustPanic(t, "a message due in the past", func() { a.s.Post(49, a.id, ref) })
 	mustPanic(t, "an alarm in the past", func() { a.s.SetAlarm(a.id, 49) })
-	a.acts[1] = func(now Time) {
-		mustPanic(t, "ahead into the past", func() { a.s.Ahead(now - 1) })
-	}
 	a.s.Post(50, a.id, ref)
 	a.s.SetAlarm(a.id, 50)
 	a.check(t, "50: 0 due 50")

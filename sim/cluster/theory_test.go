@@ -58,12 +58,6 @@ func (d *diary) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offset uint64
 	d.Observer.Wrote(at, node, key, offset)
 }
 
-func (d *diary) WroteAll(id sim.ActorID, writes []node.Write) {
-	for _, w := range writes {
-		d.Wrote(w.At, id, w.Key, w.Offset)
-	}
-}
-
 // served is the oracle: what becomes of arrivals, in order, at one thread.
 //
 // The order of execution is Lindley's recursion: a command starts when it has come and the one before it is done ("The

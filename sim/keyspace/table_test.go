@@ -15,18 +15,18 @@ func TestTableGrowsWithoutALimit(t *testing.T) {
 	k, first, second, replica := even(2 * smallTable)
 	k.OneTable, k.Costs.Rehash = true, time.Microsecond
 	first.Write(0, wire.DEL, 0, 0)
-	if first.Restore(0, 1); !first.Timeless() {
+	if first.Restore(0, 1); first.table.old != 0 {
 		t.Fatal("the table has doubled though each key has a bucket")
 	}
 	first.Restore(0, 3)
 	second.GiveAway(3, true)
-	if first.Timeless() || first.RehashStep() == 0 || !second.Timeless() || !replica.Timeless() {
+	if first.table.old == 0 || first.RehashStep() == 0 || second.table.old != 0 || replica.table.old != 0 {
 		t.Fatal("the target does not rehash, or another node does")
 	}
 	replica.Put(3, true)
 	for first.Rehash() > 0 {
 	}
-	if !first.Timeless() || first.RehashStep() != 0 || replica.RehashStep() == 0 {
+	if first.table.old != 0 || first.RehashStep() != 0 || replica.RehashStep() == 0 {
 		t.Error("the target still rehashes, or has moved the buckets of its replica")
 	}
 }

@@ -122,8 +122,6 @@ type unseen struct{}
 
 func (unseen) Wrote(sim.Time, sim.ActorID, wire.Key, uint64)                 {}
 func (unseen) Applied(sim.ActorID, uint64)                                   {}
-func (unseen) WroteAll(sim.ActorID, []Write)                                 {}
-func (unseen) UpToDate(sim.ActorID) bool                                     { return false }
 func (unseen) Read(sim.Time, sim.Time, sim.ActorID, wire.Key)                {}
 func (unseen) Unacknowledged(sim.ActorID, wire.Key, uint64)                  {}
 func (unseen) Copied(sim.Time, sim.ActorID, wire.Key) uint32                 { return 0 }
