@@ -11,8 +11,8 @@ import (
 	"hotslot/internal/measurement"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
-	"hotslot/sim/node"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 	"hotslot/workloads/recording"
@@ -33,8 +33,8 @@ func topics() []topic {
 	return []topic{
 		{"settings", "Settings of a scenario file", pointToSettings, ""},
 		{"scenarios", "Scenarios in " + scenarioFolder + string(filepath.Separator), listScenarios, ""},
-		{"profiles", "Cost profiles of nodes", rowsOf(node.Profiles, func(name string) []string {
-			_, about, _ := node.Profile(name)
+		{"profiles", "Cost profiles of nodes", rowsOf(cost.Profiles, func(name string) []string {
+			_, about, _ := cost.Profile(name)
 			return []string{name, about}
 		}), ""},
 		{"versions", "Versions, and the releases whose rules they have", rowsOf(gossip.Versions, func(name string) []string {

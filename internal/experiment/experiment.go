@@ -18,7 +18,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/cluster"
-	"hotslot/sim/node"
+	"hotslot/sim/cost"
 	"hotslot/workloads"
 )
 
@@ -305,7 +305,7 @@ func Version() string {
 
 // modelOf sums up the simulated cluster.
 func modelOf(s *scenario.Settings) result.Model {
-	profile := node.CostSpec{Profile: s.Node.Costs.Profile}
+	profile := cost.Spec{Profile: s.Node.Costs.Profile}
 	costs, _ := s.Node.Costs.Resolve() // an error would have ended the experiment
 	changed := !reflect.DeepEqual(s.Node.Costs, profile)
 	gets := costs.GetsPerSecond()
@@ -318,7 +318,7 @@ func modelOf(s *scenario.Settings) result.Model {
 	}
 	return result.Model{Gets: gets, Kind: kind, Version: s.Cluster.Rules(), Primaries: s.Cluster.Primaries,
 		Replicas: s.Cluster.Replicas.Most(), Costs: profile.Profile, CostsChanged: changed,
-		Members: s.Cluster.Members(), Loopback: !changed && node.Local(profile.Profile)}
+		Members: s.Cluster.Members(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
 }
 
 // finished returns the indices of the seeds that were run under every strategy.

@@ -17,10 +17,10 @@ import (
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/network"
-	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -40,7 +40,7 @@ type sample struct {
 // A plan is a strategy that is ready to run with any seed. Runs share it and do not change it.
 type plan struct {
 	strategy  scenario.Strategy
-	costs     node.Costs
+	costs     cost.Model
 	workloads []measurement.Workload
 	keys      keyspace.Dataset // of all workloads
 	wanted    []measurement.Quantity

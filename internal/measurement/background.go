@@ -7,7 +7,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/checker"
-	"hotslot/sim/node"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
@@ -33,7 +33,7 @@ func (m *Run) background() [][]result.Work {
 		for _, w := range []struct {
 			name string
 			kind result.BottleneckKind
-			*node.BackgroundWork
+			*meter.BackgroundWork
 		}{{byLoading, result.ByBackground, &l.Loading}, {byForking, result.ByFork, &l.Forking},
 			{bySyncing, result.ByDisk, &l.Syncing}} {
 			if w.Series != nil {

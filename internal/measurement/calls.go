@@ -2,13 +2,13 @@ package measurement
 
 import (
 	"hotslot/result"
-	"hotslot/sim/node"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
 // calls sums up the commands that a node executed, and its evictions.
 func (m *Run) calls(i int) (all []result.Call) {
-	add := func(name string, l *node.CallUsage, keyed, unasked bool) {
+	add := func(name string, l *meter.CallUsage, keyed, unasked bool) {
 		if l.Count == 0 {
 			return
 		}
@@ -30,7 +30,7 @@ func (m *Run) calls(i int) (all []result.Call) {
 
 // longestFor returns the key of a node's slowest call of a command if it stands out: the call took far longer than the
 // mean call, or most calls were for the key. If all calls take equally long it may be the node's hottest key.
-func (m *Run) longestFor(i int, l *node.CallUsage) string {
+func (m *Run) longestFor(i int, l *meter.CallUsage) string {
 	const far = 1.5
 	calls, hot := float64(l.Count), &m.hot.onNode[i]
 	switch {

@@ -54,7 +54,7 @@ func (m *Run) hotSlotOf(node int) (result.Finding, bool) {
 
 // hottestSlot returns the slot with the most commands while it was a node's, and how many that were.
 func (m *Run) hottestSlot(node int) (hottest slots.Slot, commands float64) {
-	for slot, usage := range m.cl.Meter.Slots.All() {
+	for slot, usage := range m.cl.Meter.Slots {
 		if owner, is := m.owners.of(slot); is && owner == node && float64(usage.Commands) > commands {
 			hottest, commands = slots.Slot(slot), float64(usage.Commands)
 		}

@@ -6,8 +6,8 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/meter"
 	"hotslot/sim/metrics"
-	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -21,7 +21,7 @@ const (
 
 // missingKeys finds reads that are misses.
 func (m *Run) missingKeys() []result.Finding {
-	share := ratio(m.total(func(l *node.Usage) float64 { return float64(l.Misses) }), sum(m.nodes(m.lookups)))
+	share := ratio(m.total(func(l *meter.Usage) float64 { return float64(l.Misses) }), sum(m.nodes(m.lookups)))
 	if share < manyMisses {
 		return nil
 	}

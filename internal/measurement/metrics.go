@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/meter"
 	"hotslot/sim/metrics"
-	"hotslot/sim/node"
 	"hotslot/sim/operator"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -146,12 +146,12 @@ var table = []Metric{
 		of: func(q *query) float64 { return float64(q.usedSlots()) }},
 	{Name: "slot.share.max", over: allCommands, Unit: Share, Meaning: "share of all commands for the hottest slot",
 		of: func(q *query) float64 {
-			return q.slotShare(func(l *node.SlotUsage) float64 { return float64(l.Commands) })
+			return q.slotShare(func(l *meter.SlotUsage) float64 { return float64(l.Commands) })
 		}},
 	{Name: "slot.cpu_share.max", over: allCommands, Unit: Share,
 		Meaning: "share of all execution time for the most expensive slot",
 		of: func(q *query) float64 {
-			return q.slotShare(func(l *node.SlotUsage) float64 { return float64(l.Work) })
+			return q.slotShare(func(l *meter.SlotUsage) float64 { return float64(l.Work) })
 		}},
 	{Name: "slot.keys.max", Meaning: "keys in the fullest slot at the end of the run",
 		of: func(q *query) float64 { return float64(slices.Max(q.keysIn)) }},
@@ -385,7 +385,7 @@ var table = []Metric{
 		})},
 	{Name: "restore.mean", over: restores, whole: true, Unit: Micros, Meaning: "mean duration of a RESTORE",
 		of: func(q *query) float64 {
-			return ratio(q.total(func(l *node.Usage) float64 { return float64(l.Restored.Work) })/1e3, restores(q))
+			return ratio(q.total(func(l *meter.Usage) float64 { return float64(l.Restored.Work) })/1e3, restores(q))
 		}},
 	{Name: "slots.open", Meaning: "open slots (migrating or importing) at the end of the run",
 		of: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
@@ -414,7 +414,7 @@ var table = []Metric{
 			}))
 		}},
 	{Name: "misses", Meaning: "reads of keys that do not exist (keyspace_misses)",
-		of: used(func(l *node.Usage) float64 { return float64(l.Misses) })},
+		of: used(func(l *meter.Usage) float64 { return float64(l.Misses) })},
 
 	{Name: "cache.hit_rate", over: ended(wire.ReadOp), Unit: Share, Selectors: ofWorkload,
 		Meaning: "hit rate of the local caches",
@@ -469,11 +469,11 @@ var table = []Metric{
 		Meaning: "share of maxmemory that the fullest primary needs for the keys that exist at the start; above 100% they do not fit",
 		of:      func(q *query) float64 { return ratio(float64(q.cl.Needed), float64(q.cl.Config.Node.Maxmemory)) }},
 	{Name: "evicted_keys", Meaning: "evicted keys",
-		of: used(func(l *node.Usage) float64 { return float64(l.Evictions.Count) })},
+		of: used(func(l *meter.Usage) float64 { return float64(l.Evictions.Count) })},
 	{Name: "list.length.max", whole: true, Meaning: "most elements in one list",
 		of: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().Lists(); return float64(longest) }},
 	{Name: "list.evicted", Meaning: "list elements lost by eviction, not counted in lost_writes",
-		of: used(func(l *node.Usage) float64 { return float64(l.EvictedElements) })},
+		of: used(func(l *meter.Usage) float64 { return float64(l.EvictedElements) })},
 	{Name: "memory.copied.max", whole: true, Unit: Bytes,
 		Meaning: "most memory that one primary needed beside its own, because a forked process kept the old pages (copy-on-write)",
 		of: func(q *query) float64 {
@@ -485,7 +485,7 @@ var table = []Metric{
 			return largest(q.nodes(func(i int) float64 { return float64(q.usage(i).UnsentMax) }))
 		}},
 	{Name: "output_buffers.disconnected", Meaning: "clients disconnected by client-output-buffer-limit",
-		of: used(func(l *node.Usage) float64 { return float64(l.Disconnected) })},
+		of: used(func(l *meter.Usage) float64 { return float64(l.Disconnected) })},
 	{Name: "sampler.share", whole: true, Unit: Share,
 		Meaning: "share of operations that the client samplers report for the hottest key",
 		of:      func(q *query) float64 { return q.sampled().share }},
@@ -502,7 +502,7 @@ func migrated(merge func([]float64) float64, of func(*operator.Migration) float6
 }
 
 // used returns the computation of the sum of what all nodes have measured of themselves.
-func used(of func(*node.Usage) float64) func(*query) float64 {
+func used(of func(*meter.Usage) float64) func(*query) float64 {
 	return func(q *query) float64 { return q.total(of) }
 }
 
@@ -581,7 +581,7 @@ func originReads(q *query) float64 { return float64(q.origin().Latency.Count()) 
 func migrates(g *operator.Migration) float64 { return float64(g.Commands[wire.MIGRATE]) }
 
 func restores(q *query) float64 {
-	return q.total(func(l *node.Usage) float64 { return float64(l.Restored.Keys) })
+	return q.total(func(l *meter.Usage) float64 { return float64(l.Restored.Keys) })
 }
 
 func successes(q *query) float64 { return float64(q.ops.latency.Count()) }

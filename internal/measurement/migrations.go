@@ -8,7 +8,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
-	"hotslot/sim/node"
+	"hotslot/sim/meter"
 	"hotslot/sim/operator"
 	"hotslot/sim/wire"
 )
@@ -25,7 +25,7 @@ func (m *Run) uncovered() (all []result.Uncovered) {
 }
 
 // total adds up a quantity over all nodes.
-func (m *Run) total(of func(*node.Usage) float64) float64 {
+func (m *Run) total(of func(*meter.Usage) float64) float64 {
 	return sum(m.nodes(func(i int) float64 { return of(m.usage(i)) }))
 }
 

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"hotslot/sim/node"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
 // usedSlots returns how many slots received commands.
 func (m *Run) usedSlots() (n int) {
-	for _, slot := range m.cl.Meter.Slots.All() {
+	for _, slot := range m.cl.Meter.Slots {
 		if slot.Commands > 0 {
 			n++
 		}
@@ -19,8 +19,8 @@ func (m *Run) usedSlots() (n int) {
 }
 
 // totals returns the commands and the execution time of all slots.
-func (m *Run) totals() (t node.SlotUsage) {
-	for _, slot := range m.cl.Meter.Slots.All() {
+func (m *Run) totals() (t meter.SlotUsage) {
+	for _, slot := range m.cl.Meter.Slots {
 		t.Commands += slot.Commands
 		t.Work += slot.Work
 	}
@@ -28,7 +28,7 @@ func (m *Run) totals() (t node.SlotUsage) {
 }
 
 // usage returns the counters of a node.
-func (m *Run) usage(i int) *node.Usage { return m.cl.Nodes[i].Usage() }
+func (m *Run) usage(i int) *meter.Usage { return m.cl.Nodes[i].Usage() }
 
 // utilization returns the CPU of a node's main thread.
 func (m *Run) utilization(i int) float64 { return m.usage(i).Busy.Seconds() / m.duration() }
@@ -151,8 +151,8 @@ func (m *Run) ownerShare(i int) float64 {
 }
 
 // slotShare returns the largest share of a slot in the commands, or in their execution time.
-func (m *Run) slotShare(of func(*node.SlotUsage) float64) float64 {
-	most, all, table := 0.0, m.totals(), m.cl.Meter.Slots.All()
+func (m *Run) slotShare(of func(*meter.SlotUsage) float64) float64 {
+	most, all, table := 0.0, m.totals(), m.cl.Meter.Slots
 	for i := range table {
 		most = max(most, of(&table[i]))
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/node"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -124,7 +124,7 @@ func (m *Run) bytesPerOp() float64 {
 	executed := sum(m.nodes(func(i int) float64 { return float64(m.keyed(i, false) + m.keyed(i, true)) }))
 	commands := float64(m.all.Commands[wire.ReadOp] + m.all.Commands[wire.WriteOp])
 	read := max(good, min(float64(m.all.Begun), ratio(good*executed, commands)))
-	in := m.total(func(l *node.Usage) float64 { return float64(l.BytesIn) })
+	in := m.total(func(l *meter.Usage) float64 { return float64(l.BytesIn) })
 	return ratio(in, read) + ratio(sum(m.nodes(m.bytesOut)), good)
 }
 

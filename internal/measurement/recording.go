@@ -8,8 +8,8 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
+	"hotslot/sim/meter"
 	"hotslot/sim/metrics"
-	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -49,7 +49,7 @@ func Record(cl *cluster.Cluster, focus Focus) *Recorder {
 }
 
 // did notes what the thread of a node has finished.
-func (r *Recorder) did(id sim.ActorID, d node.Activity) {
+func (r *Recorder) did(id sim.ActorID, d meter.Activity) {
 	command, is := wire.BlockedBy(int64(d.By))
 	if !is {
 		r.calls.threads[id].blocks.add(d)

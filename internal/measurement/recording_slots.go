@@ -6,7 +6,7 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
-	"hotslot/sim/node"
+	"hotslot/sim/meter"
 	"hotslot/sim/slots"
 )
 
@@ -39,7 +39,7 @@ func newSlotWatch(end sim.Time, nodes int) slotWatch {
 }
 
 // executed counts a command for its slot.
-func (w *slotWatch) executed(by sim.ActorID, slot slots.Slot, d *node.Activity) {
+func (w *slotWatch) executed(by sim.ActorID, slot slots.Slot, d *meter.Activity) {
 	for d.Until >= w.until && len(w.hot) < partsMost {
 		w.endPart()
 	}
@@ -78,7 +78,7 @@ func (w *slotWatch) parts() [][]result.HotSlot {
 func (m *Run) slotLevels() []byte {
 	levels := make([]byte, slotCount)
 	for slot := range levels {
-		if work := m.cl.Meter.Slots.All()[slot].Work.Seconds() / m.duration(); work > 0 {
+		if work := m.cl.Meter.Slots[slot].Work.Seconds() / m.duration(); work > 0 {
 			_, exponent := math.Frexp(work)
 			levels[slot] = byte(max(1, result.SlotLevels+exponent))
 		}

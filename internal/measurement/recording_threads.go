@@ -6,7 +6,7 @@ import (
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
-	"hotslot/sim/node"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
@@ -14,15 +14,15 @@ import (
 // and of earlier ones a sample of each 16, 256 and 4096. So it reaches back some millions.
 type threadLog struct {
 	levels  [4]ring[sample]
-	longest [4]node.Activity    // by level: since the last sample for the next one
-	blocks  ring[node.Activity] // what was no command
+	longest [4]meter.Activity    // by level: since the last sample for the next one
+	blocks  ring[meter.Activity] // what was no command
 }
 
 // A sample stands for commands that followed each other: it has the last one, and the one that took longest.
 type sample struct {
 	until   sim.Time
 	key     wire.Key
-	longest node.Activity
+	longest meter.Activity
 }
 
 const (
@@ -63,7 +63,7 @@ func (l *threadLog) forgot(level int, since sim.Time) bool {
 // executed returns how many commands the thread has executed.
 func (l *threadLog) executed() int { return l.levels[0].next }
 
-func (l *threadLog) add(d node.Activity) {
+func (l *threadLog) add(d meter.Activity) {
 	s := sample{d.Until, d.Key, d}
 	for i := range l.levels {
 		r, longest := &l.levels[i], &l.longest[i]
@@ -73,7 +73,7 @@ func (l *threadLog) add(d node.Activity) {
 		if r.add(s); r.next%perSample != 0 {
 			return
 		}
-		s.longest, *longest = *longest, node.Activity{}
+		s.longest, *longest = *longest, meter.Activity{}
 	}
 }
 
@@ -92,7 +92,7 @@ func (l *threadLog) behind(cl *cluster.Cluster, c *call) *result.Before {
 	}
 	var order []doing
 	took, keys := map[doing]time.Duration{}, map[wire.Key]int{}
-	spent := func(d *node.Activity) {
+	spent := func(d *meter.Activity) {
 		what := doing{d.By, d.Key}
 		if d.Took < longWork {
 			return
@@ -106,7 +106,7 @@ func (l *threadLog) behind(cl *cluster.Cluster, c *call) *result.Before {
 	for ; level < len(l.levels)-1 && l.forgot(level, c.came); level++ {
 		each *= perSample
 	}
-	own := node.Activity{Took: c.m.Work, Key: c.m.Key, By: int32(wire.BlockedByCommand(c.m.Command))}
+	own := meter.Activity{Took: c.m.Work, Key: c.m.Key, By: int32(wire.BlockedByCommand(c.m.Command))}
 	met := c.m.Verdict != wire.OK // it was not executed
 	n, top := 0, wire.Key(0)
 	for s := range l.levels[level].latest {

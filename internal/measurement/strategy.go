@@ -12,8 +12,8 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/meter"
 	"hotslot/sim/metrics"
-	"hotslot/sim/node"
 	"hotslot/sim/wire"
 )
 
@@ -110,7 +110,7 @@ func (m *Run) Fingerprint() uint64 {
 		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.AsReplica, u.BytesIn, u.BytesOut, u.Stay,
 			u.Bus)
 		for command, calls := range u.Calls {
-			if calls != (node.CallUsage{}) {
+			if calls != (meter.CallUsage{}) {
 				fmt.Fprintln(h, command, calls)
 			}
 		}
@@ -197,7 +197,7 @@ func (m *Run) slots() []result.Slot {
 		return hot
 	}
 	total := m.totals()
-	for slot, l := range m.cl.Meter.Slots.All() {
+	for slot, l := range m.cl.Meter.Slots {
 		if l.Commands == 0 {
 			continue
 		}
@@ -217,7 +217,7 @@ func (m *Run) slots() []result.Slot {
 		// Commands on keys are counted on primaries. A key that is alone in its slot is known without that.
 		if key := m.hot.inSlot[s.Slot]; m.commands(key) > 0 || s.Keys == 1 && m.exists(key) {
 			s.Key = m.cl.Config.Keys.Name(key)
-			s.KeyShare = ratio(float64(m.commands(key)), float64(m.cl.Meter.Slots.All()[s.Slot].Commands))
+			s.KeyShare = ratio(float64(m.commands(key)), float64(m.cl.Meter.Slots[s.Slot].Commands))
 		}
 	}
 	return hot
@@ -245,7 +245,7 @@ func (m *Run) cost() result.Cost {
 		Durability: m.cl.Config.Node.Durability(),
 		LostWrites: m.lostWrites(),
 		OriginRate: m.originRate(m.cl.Span.From, m.cl.Span.To),
-		Evicted:    m.total(func(l *node.Usage) float64 { return float64(l.Evictions.Count) }) / m.duration(),
+		Evicted:    m.total(func(l *meter.Usage) float64 { return float64(l.Evictions.Count) }) / m.duration(),
 	}
 }
 

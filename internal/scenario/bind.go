@@ -11,12 +11,12 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/client"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
-	"hotslot/sim/node"
 	"hotslot/sim/operator"
 	"hotslot/sim/slots"
 	"hotslot/workloads"
@@ -69,7 +69,7 @@ func lists(topic string) (names []string) {
 	case "versions":
 		return gossip.Versions()
 	case "profiles":
-		return node.Profiles()
+		return cost.Profiles()
 	case "policies":
 		return keyspace.Policies()
 	case "libraries":

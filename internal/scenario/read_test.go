@@ -14,8 +14,8 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
-	"hotslot/sim/node"
 	"hotslot/workloads"
 )
 
@@ -163,7 +163,7 @@ func TestListedNamesRead(t *testing.T) {
 	for _, name := range append(Libraries(), "go-redis@9.23.0", "lettuce@7") {
 		sets = append(sets, "client.library="+name)
 	}
-	for _, name := range node.Profiles() {
+	for _, name := range cost.Profiles() {
 		sets = append(sets, "node.costs="+name)
 	}
 	for _, name := range gossip.Versions() {

@@ -7,6 +7,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/network"
@@ -16,7 +17,7 @@ import (
 // loopback returns a cluster as those that were measured: Redis 7.0.15 on one machine of two cores, with Redis's own
 // settings but for the node timeout and no delay before a diskless resync, and nobody who asks for anything.
 func loopback(seed uint64, shape client.Shape, timeout, duration time.Duration) cluster.Config {
-	costs, _, _ := node.Profile("redis-7.0.15")
+	costs, _, _ := cost.Profile("redis-7.0.15")
 	control := schema.Default[gossip.Config]()
 	control.NodeTimeout = timeout
 	replication := schema.Default[node.Replication]()

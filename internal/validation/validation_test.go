@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/sim/node"
+	"hotslot/sim/cost"
 )
 
 // TestAgainstRealServers is the short form of simulate validate: fewer trials, the same test.
@@ -166,7 +166,7 @@ func TestBusCosts(t *testing.T) {
 		}
 		least[what], most[what] = min(least[what], us), max(most[what], us)
 	}
-	costs, _, _ := node.Profile("redis-7.0.15")
+	costs, _, _ := cost.Profile("redis-7.0.15")
 	for what, cost := range map[string]time.Duration{"cron": costs.Cron, "cron per other node": costs.CronNode,
 		"message": costs.BusMessage, "entry read": costs.BusEntry, "connect and be refused": costs.Connect} {
 		if us := float64(cost) / 1e3; us < least[what] || us > most[what] {

@@ -6,6 +6,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
 	"hotslot/sim/metrics"
 	"hotslot/sim/network"
 	"hotslot/sim/node"
@@ -27,7 +28,7 @@ type System struct {
 	Caller    *client.Client      // that talks to the nodes: the applications' or, if there is a proxy, the proxy's
 	Proxy     *proxy.Proxy        // nil if there is none
 	Recorders []*metrics.Recorder // by workload
-	Meter     *node.Meter
+	Meter     *meter.Meter
 	Index     *keyspace.Index // nil if the slots of keys are not known
 	Keys      keyspace.Dataset
 }

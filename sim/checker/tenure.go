@@ -90,7 +90,7 @@ func (c *Checker) newTenures(first, last int, node slots.Owner) {
 		if one.Commands > 0 {
 			t.over = append(t.over, one)
 		}
-		t.ofSlot[slot] = c.Meter.Slots.All()[slot].Commands
+		t.ofSlot[slot] = c.Meter.Slots[slot].Commands
 		t.owner[slot], t.ofNode[slot] = node, c.Nodes[node].Usage().Commands
 		t.ofReplicas[slot] = t.served[node]
 	}
@@ -121,7 +121,7 @@ func (c *Checker) addReads(replaced slots.Owner) {
 // tenure returns that of a slot's present owner, without its hottest key.
 func (c *Checker) tenure(slot slots.Slot) Tenure {
 	t := &c.tenures
-	one := Tenure{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots.All()[slot].Commands - t.ofSlot[slot]}
+	one := Tenure{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots[slot].Commands - t.ofSlot[slot]}
 	if one.Node != slots.None {
 		one.OfNode = c.Nodes[one.Node].Usage().Commands - t.ofNode[slot]
 		one.Replicas.All = t.served[one.Node] - t.ofReplicas[slot]

@@ -8,6 +8,7 @@ import (
 	"hotslot/sim/cache"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
@@ -24,7 +25,7 @@ type Config struct {
 	Seed     uint64
 	Shape    client.Shape
 	Node     node.Config
-	Costs    node.Costs
+	Costs    cost.Model
 	Network  network.Config
 	Client   client.Config // of the applications
 	Proxy    proxy.Config  // what stands between them and the nodes

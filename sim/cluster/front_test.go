@@ -12,6 +12,7 @@ import (
 	"hotslot/sim/cache"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
@@ -24,7 +25,7 @@ func fronted(t testing.TB, spec workloads.Spec, seed uint64, length time.Duratio
 	t.Helper()
 	spec.KeyPattern, spec.Kind = cmp.Or(spec.KeyPattern, "k:%d"), cmp.Or(spec.Kind, "keys")
 	c := setup(t, 3, spec)
-	c.Costs, _, _ = node.Profile("redis-7.0.15")
+	c.Costs, _, _ = cost.Profile("redis-7.0.15")
 	c.Seed, c.Duration, c.Network.OneWay, c.Node = seed, length, sim.Constant(500*time.Microsecond), node.Config{}
 	c.Client.Processes, c.Client.Cache = 4, schema.Default[cache.Config]()
 	c.Client.Split = client.SplitSlot

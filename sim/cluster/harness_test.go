@@ -10,6 +10,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/checker"
 	"hotslot/sim/client"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
@@ -26,7 +27,7 @@ const oneWay = 100 * time.Microsecond
 // setup returns a run of some workloads on a cluster of round-100k nodes, without a control plane.
 func setup(tb testing.TB, primaries int, specs ...workloads.Spec) Config {
 	tb.Helper()
-	costs, _, _ := node.Profile("round-100k")
+	costs, _, _ := cost.Profile("round-100k")
 	c := Config{
 		Seed: 1, Shape: client.Shape{Primaries: primaries}, Costs: costs,
 		Node: node.Config{WriteBytesMax: 64 << 10}, Network: network.Config{OneWay: sim.Constant(oneWay)},
@@ -53,7 +54,7 @@ func setup(tb testing.TB, primaries int, specs ...workloads.Spec) Config {
 
 // redis returns a run of redis-server 7 with all its timers, and of keys of 100 bytes that nobody asks for.
 func redis(shape client.Shape, keys int, duration time.Duration) Config {
-	costs, _, _ := node.Profile("redis-7.0.15")
+	costs, _, _ := cost.Profile("redis-7.0.15")
 	c := Config{
 		Seed: 1, Shape: shape, Costs: costs, Duration: duration,
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](),

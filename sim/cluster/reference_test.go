@@ -12,8 +12,8 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/client"
+	"hotslot/sim/cost"
 	"hotslot/sim/network"
-	"hotslot/sim/node"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -37,7 +37,7 @@ type measured struct {
 
 func measurements(t *testing.T) []measured {
 	t.Helper()
-	f, err := os.Open("../node/testdata/redis-7.0.15/bench_single.csv")
+	f, err := os.Open("../cost/testdata/redis-7.0.15/bench_single.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +80,7 @@ func (m measured) cpuPerCommand(t *testing.T) float64 {
 		spec.Kind, spec.Mix, spec.Command, spec.Size, spec.KeyPattern = "batch", nil, m.command, 10, "{k}:%d"
 	}
 	c := setup(t, 1, spec)
-	c.Costs, _, _ = node.Profile("redis-7.0.15")
+	c.Costs, _, _ = cost.Profile("redis-7.0.15")
 	c.Network.OneWay = sim.Constant(20 * time.Microsecond)
 	c.Warmup, c.Duration = 10*time.Millisecond, 60*time.Millisecond
 	cl := New(c)

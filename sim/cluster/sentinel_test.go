@@ -8,6 +8,7 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/client"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/node"
 	"hotslot/sim/sentinel"
@@ -31,7 +32,7 @@ func watched(t *testing.T, seed uint64, length time.Duration, s sentinel.Config,
 	t.Helper()
 	c := setup(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "k:%d", Count: 100, Rate: 50, ValueSize: 100,
 		By: slots.Modula, Mix: []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}}})
-	c.Costs, _, _ = node.Profile("redis-7.0.15")
+	c.Costs, _, _ = cost.Profile("redis-7.0.15")
 	c.Shape = client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}
 	c.Node.Replication = schema.Default[node.Replication]()
 	c.Client.Processes, c.Client.Timeout, c.Client.Retries = 4, time.Second, int(seed%3)

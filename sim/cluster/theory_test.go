@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -85,7 +86,7 @@ func served(arrivals []sim.Time, work func(n int) time.Duration) []visit {
 // openLoad is Poisson arrivals at one thread, and how long its commands take.
 type openLoad struct {
 	name    string
-	costs   node.CostSpec
+	costs   cost.Spec
 	mix     []workloads.Share
 	squared float64 // mean square of a command's time over the square of its mean, 10 µs
 }
@@ -95,10 +96,10 @@ func us(n int) time.Duration { return time.Duration(n) * time.Microsecond }
 func openLoads() []openLoad {
 	set := []workloads.Share{{Command: "set", Share: 1}}
 	return []openLoad{
-		{"M/D/1", node.CostSpec{Profile: "round-100k"}, set, 1},
-		{"M/M/1", node.CostSpec{Profile: "round-100k", Distribution: "exponential"}, set, 2},
+		{"M/D/1", cost.Spec{Profile: "round-100k"}, set, 1},
+		{"M/M/1", cost.Spec{Profile: "round-100k", Distribution: "exponential"}, set, 2},
 		{"M/G/1", // 0.9 × 5 µs and 0.1 × 55 µs
-			node.CostSpec{Profile: "round-100k", CommandTime: map[string]sim.Distribution{"set": {A: us(5)}, "incr": {A: us(55)}}},
+			cost.Spec{Profile: "round-100k", CommandTime: map[string]sim.Distribution{"set": {A: us(5)}, "incr": {A: us(55)}}},
 			[]workloads.Share{{Command: "set", Share: 0.9}, {Command: "incr", Share: 0.1}}, 0.9*0.25 + 0.1*30.25},
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hotslot/sim/client"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/node"
@@ -27,7 +28,7 @@ func busy(t *testing.T, version string, command wire.Command, set func(*Config))
 
 // What I/O threads take off the main thread, and what they cannot: the throughput follows from the costs of each stage.
 func TestIOThreads(t *testing.T) {
-	c, _, _ := node.Profile("redis-7.0.15")
+	c, _, _ := cost.Profile("redis-7.0.15")
 	const ns = 1e9
 	execute := func(command wire.Command) float64 {
 		cost := c.Commands[command]

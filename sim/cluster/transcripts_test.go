@@ -8,8 +8,8 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/client"
+	"hotslot/sim/cost"
 	"hotslot/sim/network"
-	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -130,7 +130,7 @@ func TestDoubledTime(t *testing.T) {
 		c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, ValueSize: 100,
 			Mix:  []workloads.Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}},
 			Rate: 400_000 / float64(factor), Arrivals: "constant"})
-		costs, _, _ := node.Profile("redis-7.0.15")
+		costs, _, _ := cost.Profile("redis-7.0.15")
 		for _, d := range []*time.Duration{&costs.Cycle, &costs.Read, &costs.Write, &costs.Refuse} {
 			*d *= factor
 		}
@@ -161,7 +161,7 @@ func TestDoubledTime(t *testing.T) {
 // TestReplicasCost: where writing the replication stream costs something, and no two commands meet, each write takes
 // longer by one write to each replica, and a read is as it was.
 func TestReplicasCost(t *testing.T) {
-	costs, _, _ := node.Profile("redis-7.0.15")
+	costs, _, _ := cost.Profile("redis-7.0.15")
 	with := func(replicas int) []answer {
 		c := setup(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000,
 			Mix:  []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}},

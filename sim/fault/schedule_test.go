@@ -9,6 +9,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/network"
@@ -26,7 +27,7 @@ func run(t *testing.T, events ...fault.Event) *cluster.Cluster {
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](), Events: events,
 		Node: schema.Default[node.Config](), Network: schema.Default[network.Config](),
 		Client: schema.Default[client.Config]()}
-	c.Costs, _, _ = node.Profile("redis-7.0.15")
+	c.Costs, _, _ = cost.Profile("redis-7.0.15")
 	c.Control.NodeTimeout = time.Second
 	cl := cluster.New(c)
 	if err := cl.Run(t.Context()); err != nil {

@@ -20,7 +20,7 @@ func (s *Shared) atomicEnv() *migration.AtomicEnv {
 		ConnectTime: func(from, to sim.ActorID) time.Duration {
 			return s.Costs.Connect + s.Net.RoundTrip(from, to, s.common.nodes[from].identity())
 		},
-		WriteTime: s.Costs.writing, AtomicConfig: s.AtomicConfig, Replication: s.Replication.Config}
+		WriteTime: s.Costs.SocketWrite, AtomicConfig: s.AtomicConfig, Replication: s.Replication.Config}
 	if s.Env != nil {
 		e.PauseMax = 2 * s.Env.ManualFailoverTimeout
 	}
@@ -48,7 +48,7 @@ func (mb *member) carryOutMigration(at sim.Time) sim.Time {
 			}
 		case migration.Replicate:
 			mb.repl.Feed(int64(a.Message.Value), time.Duration(a.Message.Offset))
-			mb.usage.Restored.inCycle = true
+			mb.usage.MarkImport()
 		case migration.TakeSlots:
 			mb.repl.Feed(a.Message.RequestBytes(), 0) // so that the replicas have them, too
 			at = mb.takeSlots(at, a.Task)
@@ -65,7 +65,7 @@ func (mb *member) sendSyncSlots(a *migration.Action) {
 	*m = a.Message
 	m.ID, m.Part, m.Process, m.Next, m.Owner = mb.identity(), busPart|linkPart, mb.Net.Peer(mb.id), ref, 0
 	if migration.Sync(m.Key) != migration.Want {
-		mb.usage.sent(a.At, m.RequestBytes(), 0)
+		mb.usage.RecordWrite(a.At, m.RequestBytes(), 0)
 	}
 	mb.Net.ToNode(a.At, sim.ActorID(a.Message.Owner), ref, m)
 }
@@ -117,7 +117,7 @@ func (mb *member) forkForSlots(at sim.Time, x *migration.Export) sim.Time {
 			snapshot.Bytes += mb.db.SnapshotBytesOf(key)
 			snapshot.Work += set.Of(&wire.Message{Keys: 1, Value: mb.db.Index.Value(key)})
 			if mb.db.Elements != nil {
-				snapshot.Work += moving(mb.db.Elements[key], mb.Costs.RestoreElement)
+				snapshot.Work += mb.Costs.Restore(mb.db.Elements[key])
 			}
 			memory += mb.db.SizeOf(key)
 			keys++

@@ -69,7 +69,7 @@ func (mb *member) forkForReplicas(at sim.Time) sim.Time {
 func (mb *member) fork(at sim.Time, bytes int64) sim.Time {
 	until := at.Add(mb.forkTime(bytes))
 	mb.child.began = until
-	mb.usage.spent(&mb.usage.Forking, at, until)
+	mb.usage.AddBackground(&mb.usage.Forking, at, until)
 	mb.noteBlock(at, until, wire.BlockedByFork)
 	if mb.repl.Primary {
 		mb.child.copied = mb.db.Fork(mb.view, mb.shard)

@@ -93,10 +93,10 @@ func (mb *member) carryOutGossip(at sim.Time) sim.Time {
 	if o.Saved {
 		at = at.Add(mb.saving(at) + mb.disk.slower)
 	}
-	mb.usage.busWork(began, at)
+	mb.usage.AddBusWork(began, at)
 	if o.Uneventful > 0 { // a cycle reads each, and another one sends it
 		at = at.Add(time.Duration(2*o.Uneventful) * c.Cycle)
-		mb.usage.sentPackets(at, o.Uneventful, o.UneventfulBytes)
+		mb.usage.RecordPackets(at, o.Uneventful, o.UneventfulBytes)
 	}
 	for i := range o.Actions {
 		at = mb.carryOutAction(at, &o.Actions[i])
@@ -128,10 +128,10 @@ func (mb *member) updateRefusals() {
 func (mb *member) carryOutAction(at sim.Time, a *gossip.Action) sim.Time {
 	switch a.Kind {
 	case gossip.Connect:
-		mb.usage.connects(at)
+		mb.usage.RecordConnect(at)
 		began := at
 		at = at.Add(mb.Costs.Connect)
-		mb.usage.busWork(began, at)
+		mb.usage.AddBusWork(began, at)
 		mb.Net.Open(at, mb.id, sim.ActorID(a.Node), a.Link, mb.identity())
 	case gossip.Disconnect:
 		mb.Net.Close(mb.id, sim.ActorID(a.Node))

@@ -2,9 +2,11 @@ package node
 
 import (
 	"cmp"
+	"math"
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/migration"
@@ -14,7 +16,7 @@ import (
 
 // Config is one Redis process, as a scenario sets it.
 type Config struct {
-	Costs              CostSpec         `toml:"costs" about:"CPU times: the name of a profile, or a table with the settings below"`
+	Costs              cost.Spec        `toml:"costs" about:"CPU times: the name of a profile, or a table with the settings below"`
 	ReplicationLag     sim.Distribution `toml:"replication_lag" about:"delay of writes to a replica beyond that of the network, or a distribution"`
 	WriteBytesMax      int64            `toml:"max_write_per_turn" default:"64KiB" unit:"bytes" about:"most bytes written to a connection in an event loop cycle; 0: no limit (NET_MAX_WRITES_PER_EVENT)"`
 	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" about:"clients beyond this are refused; 0: 10000, but a rate without client.connections waits (maxclients)"`
@@ -75,4 +77,10 @@ func transferTime(bytes, rate int64) time.Duration {
 		return 0
 	}
 	return time.Duration(bytes/rate)*time.Second + time.Duration(bytes%rate*int64(time.Second)/rate)
+}
+
+// SlowDown adapts c to a run with 1/n of the real load.
+func (c *Config) SlowDown(n float64) {
+	c.ReadyMax = int(math.Ceil(float64(c.readyMost()) / n))
+	c.Costs.SlowDown(n)
 }

@@ -3,7 +3,6 @@ package node
 import (
 	"time"
 
-	"hotslot/sim"
 	"hotslot/sim/wire"
 )
 
@@ -35,13 +34,7 @@ func (s *server) cost(m *wire.Message) time.Duration {
 		mean += s.db.RehashStep()
 	}
 	mean += s.costOfAsking(m)
-	if drawn := s.Costs.Drawn[m.Command]; drawn != nil {
-		return max(0, mean-s.Costs.Commands[m.Command].Base+drawn.Draw(s.draws.cost, m.Draw()))
-	}
-	if s.Costs.Shape == sim.ShapeConstant {
-		return mean
-	}
-	return scale(mean, s.draws.cost.At(m.Draw()))
+	return s.Costs.Sample(m.Command, mean, s.draws.cost, m.Draw())
 }
 
 // costOfAsking returns what the ASKING before a command costs: as much as PING.
@@ -72,11 +65,11 @@ func (s *server) costOfElements(m *wire.Message) (sum time.Duration) {
 			return s.db.FreeCost(keys[1].Key, s.db.LazyFree)
 		}
 	case wire.RESTORE:
-		return moving(s.db.Elements[m.Key], s.Costs.RestoreElement)
+		return s.Costs.Restore(s.db.Elements[m.Key])
 	case wire.MIGRATE:
 		for _, key := range s.Orders.Order(m).Keys {
 			if s.db.Has(m.Slot, key) {
-				sum += moving(s.db.Elements[key], s.Costs.DumpElement)
+				sum += s.Costs.Dump(s.db.Elements[key])
 			}
 		}
 	}

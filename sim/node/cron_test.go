@@ -7,6 +7,7 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/wire"
 )
 
@@ -14,8 +15,9 @@ import (
 // little late. On servers that were asked for something now and then, ten ticks took 1005.8 ms.
 func TestTicksDrift(t *testing.T) {
 	const seconds = 60
+	costs, _, _ := cost.Profile("redis-7.0.15")
 	p := newPlayer(cast{Replication: schema.Default[Replication](), until: seconds * time.Second, version: "redis-7.0",
-		costs: redis7015(), quiet: true})
+		costs: costs, quiet: true})
 	began, asked := p.nodes[0].timers.loops, sim.NewStream(1, "requests")
 	for i := range uint64(seconds * 50) {
 		at := sim.Time(i)*sim.Time(20*time.Millisecond) + sim.Time(sim.Below(asked.At(i), 2e7))

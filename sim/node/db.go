@@ -160,7 +160,7 @@ func (mb *member) performEvictions(at sim.Time, argument int64) (until sim.Time,
 	evicted, until, full := mb.db.PerformEvictions(at, room)
 	for _, d := range evicted {
 		mb.propagateDeletion(d)
-		mb.usage.evicted(d.At, d.Key, d.Elements, d.Took)
+		mb.usage.RecordEviction(d.At, d.Key, d.Elements, d.Took)
 	}
 	return until, full
 }

@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/replication"
@@ -17,7 +18,7 @@ import (
 // expired keys all the same.
 func TestExpiryWhilePaused(t *testing.T) {
 	for version, want := range map[string]bool{"redis-3.0": true, "redis-6.0": false, "valkey-9": false} {
-		s := Shared{Config: new(Config), Costs: new(Costs), common: new(common)}
+		s := Shared{Config: new(Config), Costs: new(cost.Model), common: new(common)}
 		s.Rules, _, _ = gossip.Version(version)
 		for _, refusals := range []refusal{paused, 0} {
 			k := &keyspace.Keys{Dataset: keyspace.Dataset{Count: 1, ExpireAt: []sim.Time{1000}},

@@ -11,6 +11,8 @@ import (
 
 	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
+	"hotslot/sim/cost"
+	"hotslot/sim/meter"
 	"hotslot/sim/network"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -38,7 +40,7 @@ func tell(c *golden.Case) string {
 		c.Errorf("unknown command")
 		return ""
 	}
-	costs := Costs{Cycle: c.Duration("turn", 0), Read: c.Duration("read", 0), Write: c.Duration("write", 0)}
+	costs := cost.Model{Cycle: c.Duration("turn", 0), Read: c.Duration("read", 0), Write: c.Duration("write", 0)}
 	for _, command := range []wire.Command{wire.GET, wire.SET, wire.EVAL} {
 		costs.Commands[command].Base = c.Duration(strings.ToLower(command.String()), 0)
 	}
@@ -66,12 +68,12 @@ type line struct {
 	text string
 }
 
-func newRig(costs Costs, writeBytesMax int64, replicas int) *rig {
+func newRig(costs cost.Model, writeBytesMax int64, replicas int) *rig {
 	sched := sim.NewScheduler[wire.Message]()
 	r := &rig{Shared: &Shared{
 		Sched: sched, Net: network.New(sched, network.Config{}, 1, 1+replicas, 1),
 		Costs: &costs, Config: &Config{WriteBytesMax: writeBytesMax},
-		Meter: NewMeter(0, sim.Time(time.Second), time.Second, 1),
+		Meter: meter.New(0, sim.Time(time.Second), time.Second, 1),
 	}}
 	r.Observer = r
 	r.primary = New(r.Shared, 0, slots.Even(1))

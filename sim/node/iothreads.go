@@ -128,7 +128,7 @@ func (t *ioThreads) write(now sim.Time, ref sim.Ref, m *wire.Message) {
 	t.work(l, conn, now, cost, true)
 	arrived := sim.Time(m.Wait)
 	m.Wait = l.free.Sub(arrived) - m.Work
-	n.usage.sent(l.free, bytes, l.free.Sub(arrived))
+	n.usage.RecordWrite(l.free, bytes, l.free.Sub(arrived))
 	n.Net.ToClient(l.free, n.id, ref, m, bytes)
 }
 
@@ -136,7 +136,7 @@ func (t *ioThreads) write(now sim.Time, ref sim.Ref, m *wire.Message) {
 func (t *ioThreads) work(l *ioThread, conn uint64, from sim.Time, cost time.Duration, writing bool) {
 	begin := max(from, l.free)
 	l.free, l.conn, l.writing = begin.Add(cost), conn, writing
-	t.node.usage.helped(begin, l.free)
+	t.node.usage.AddIOThreadBusy(begin, l.free)
 }
 
 // hold keeps the threads from working until an instant.

@@ -4,12 +4,13 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/sim/cost"
 	"hotslot/sim/wire"
 )
 
 // Reading together takes as long as the longest list does, after all connections are on one.
 func TestReadShared(t *testing.T) {
-	costs := Costs{Read: 1000, Parse: 100, ShareOut: 1}
+	costs := cost.Model{Read: 1000, Parse: 100, ShareOut: 1}
 	for _, x := range []struct {
 		clients, others int
 		want            time.Duration
@@ -41,7 +42,7 @@ func TestReadShared(t *testing.T) {
 // Of what a connection has sent, the threads parse the first command; the main thread parses the others.
 func TestParseShared(t *testing.T) {
 	n := new(Node)
-	n.Costs, n.Input = &Costs{Parse: 100}, Input{Design: FanOut, Threads: 4, DoReads: true}
+	n.Costs, n.Input = &cost.Model{Parse: 100}, Input{Design: FanOut, Threads: 4, DoReads: true}
 	n.cycle.parsed = true
 	n.budget.first = 5
 	for _, x := range []struct {

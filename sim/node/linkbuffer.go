@@ -67,7 +67,7 @@ func (nw *networking) clusterWriteHandler(at sim.Time) sim.Time {
 
 func (nw *networking) sendPacket(at sim.Time, ref sim.Ref) {
 	m := nw.Sched.At(ref)
-	nw.usage.sentPackets(at, 1, int64(m.Value))
+	nw.usage.RecordPackets(at, 1, int64(m.Value))
 	nw.Net.Bus(at, ref, m)
 }
 
@@ -112,8 +112,8 @@ func (nw *networking) sendSome(at sim.Time) sim.Time {
 		}
 	}
 	c.packets = left
-	nw.usage.busWork(began, at)
-	nw.usage.queued(at, c.longest)
+	nw.usage.AddBusWork(began, at)
+	nw.usage.RecordLinkQueue(at, c.longest)
 	return at
 }
 

@@ -41,7 +41,8 @@ func (s *server) rdbLoadProgressCallback(now sim.Time) {
 	at = s.processEventsWhileBlocked(at)
 	if l.left == 0 {
 		s.loaded(at)
-		s.usage.loaded(now, at)
+		s.usage.AddBusy(now, at)
+		s.usage.AddBackground(&s.usage.Loading, now, at)
 		s.pollFrom(at)
 		return
 	}
@@ -52,7 +53,8 @@ func (s *server) rdbLoadProgressCallback(now sim.Time) {
 
 // loadUntil keeps the thread busy until an instant, at which it serves others again.
 func (h *host) loadUntil(from, at sim.Time) {
-	h.usage.loaded(from, at)
+	h.usage.AddBusy(from, at)
+	h.usage.AddBackground(&h.usage.Loading, from, at)
 	h.process.busyUntil = at
 	h.wakeAt(at)
 }

@@ -4,11 +4,12 @@ import (
 	"testing"
 	"time"
 
+	"hotslot/sim/cost"
 	"hotslot/sim/wire"
 )
 
 func TestHeld(t *testing.T) {
-	costs := Costs{Cycle: time.Microsecond}
+	costs := cost.Model{Cycle: time.Microsecond}
 	r := newRig(costs, 65536, 0)
 	r.request(0, wire.Message{Call: 0, Command: wire.GET, Value: 200_000})
 	r.request(0, wire.Message{Call: 1, Command: wire.SET, Conn: 1, Value: 10_000})

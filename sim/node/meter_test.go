@@ -1,21 +1,22 @@
 package node
 
 import (
-	"math"
 	"testing"
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/cost"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
 func TestLoad(t *testing.T) {
-	costs := Costs{Cycle: time.Microsecond, Refuse: 2 * time.Microsecond}
+	costs := cost.Model{Cycle: time.Microsecond, Refuse: 2 * time.Microsecond}
 	costs.Commands[wire.GET] = wire.Cost{Base: 10 * time.Microsecond}
 	r := newRig(costs, 0, 0)
 	const us = sim.Time(time.Microsecond)
-	*r.Meter = *NewMeter(5*us, 40*us, 10*time.Microsecond, 1)
-	r.primary.usage = r.Meter.node()
+	*r.Meter = *meter.New(5*us, 40*us, 10*time.Microsecond, 1)
+	r.primary.usage = r.Meter.NewUsage()
 	r.request(0, wire.Message{Command: wire.GET, Slot: 7})              // 0 to 11 µs
 	r.request(20*us, wire.Message{Flags: wire.Mixed})                   // 20 to 23 µs
 	r.request(35*us, wire.Message{Command: wire.GET, Slot: 7, Call: 3}) // 35 to 46 µs
@@ -32,10 +33,10 @@ func TestLoad(t *testing.T) {
 			t.Errorf("busy for %v in bucket %d, want %d µs", got, i, want)
 		}
 	}
-	if got, want := r.Meter.Slots.All()[7], (SlotUsage{1, 6 * time.Microsecond}); got != want {
+	if got, want := r.Meter.Slots[7], (meter.SlotUsage{1, 6 * time.Microsecond}); got != want {
 		t.Errorf("slot 7 has %+v, want %+v", got, want)
 	}
-	want := CallUsage{Count: 1, AllKeys: 1, Written: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}
+	want := meter.CallUsage{Count: 1, AllKeys: 1, Written: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}
 	if got := l.Calls[wire.GET]; got != want {
 		t.Errorf("GET has %+v, want %+v", got, want)
 	}
@@ -46,11 +47,11 @@ func TestLoad(t *testing.T) {
 
 // What takes no key is nobody's load but the node's.
 func TestKeylessCommandsBelongToNoSlot(t *testing.T) {
-	r := newRig(Costs{}, 0, 0)
+	r := newRig(cost.Model{}, 0, 0)
 	r.request(0, wire.Message{Command: wire.PING})
 	r.request(0, wire.Message{Command: wire.ClusterSlots})
 	r.run()
-	if got := r.Meter.Slots.All()[0]; got != (SlotUsage{}) {
+	if got := r.Meter.Slots[0]; got != (meter.SlotUsage{}) {
 		t.Errorf("slot 0 has %+v", got)
 	}
 	if got := r.primary.Usage().Commands; got != 2 {
@@ -60,10 +61,10 @@ func TestKeylessCommandsBelongToNoSlot(t *testing.T) {
 
 // The longest call is remembered with its key.
 func TestLongestCall(t *testing.T) {
-	costs := Costs{}
+	costs := cost.Model{}
 	costs.Commands[wire.GET] = wire.Cost{Base: time.Microsecond, Byte: 1000}
 	r := newRig(costs, 0, 0)
-	r.Meter.KeyCommands = NewCounts(3)
+	r.Meter.KeyCommands = meter.NewCounts(3)
 	for key, bytes := range []uint32{10, 3000, 20} {
 		r.request(0, wire.Message{Command: wire.GET, Key: wire.Key(key), Keys: 1, Value: bytes, Call: uint32(key)})
 	}
@@ -71,16 +72,5 @@ func TestLongestCall(t *testing.T) {
 	got := r.primary.Usage().Calls[wire.GET]
 	if got.Count != 3 || got.Longest != 4*time.Microsecond || got.Key != 1 || got.Keys != 1 {
 		t.Errorf("GET has %+v, want 3 calls, the longest of 4 µs for key 1", got)
-	}
-}
-
-func TestScale(t *testing.T) {
-	for _, mean := range []time.Duration{0, 1, 999, time.Microsecond, time.Second, time.Hour} {
-		for _, draw := range []uint64{0, 1 << 63, 3 << 62, math.MaxUint64} {
-			got, want := scale(mean, draw), float64(mean)*float64(unit.At(draw))/unitMean
-			if math.Abs(float64(got)-want) > 2+1e-9*want {
-				t.Errorf("%v at %#x is %v, want %.0f ns", mean, draw, got, want)
-			}
-		}
 	}
 }

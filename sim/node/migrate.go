@@ -43,8 +43,8 @@ func (mb *member) migrateCommand(at sim.Time, ref sim.Ref, m *wire.Message) sim.
 		bytes += sent.RequestBytes()
 		mb.Net.ToNode(at, sim.ActorID(o.Node), ref, sent)
 	}
-	at = at.Add(mb.Costs.writing(bytes))
-	mb.usage.sent(at, bytes, 0)
+	at = at.Add(mb.Costs.SocketWrite(bytes))
+	mb.usage.RecordWrite(at, bytes, 0)
 	t.Begin(at, o)
 	mb.cycle.halted, mb.cycle.pending, mb.cycle.ref = true, m, ref
 	return at
@@ -73,7 +73,7 @@ func (mb *member) restoreAnswered(now sim.Time, m *wire.Message) {
 	}
 	last, left := t.Answered(m), t.Timeout()
 	if last {
-		left = mb.Costs.Moved * time.Duration(len(t.Keys))
+		left = mb.Costs.MigrateKey * time.Duration(len(t.Keys))
 	}
 	if mb.process.paused {
 		mb.process.left = left
@@ -88,10 +88,10 @@ func (mb *member) restoreAnswered(now sim.Time, m *wire.Message) {
 // finishMigrate deletes the keys that the other node has now, and answers the tool.
 func (mb *member) finishMigrate(at sim.Time, m *wire.Message) sim.Time {
 	since, o := mb.transfer.Since, mb.transfer.End()
-	mb.usage.busy(since, at)
+	mb.usage.AddBusy(since, at)
 	mb.cycle.worked += at.Sub(since)
 	m.Work += at.Sub(since)
-	mb.usage.wentOn(at, m, at.Sub(since))
+	mb.usage.ExtendCommand(at, m, at.Sub(since))
 	mb.stats.wentOn(at, m, at.Sub(since))
 	if o.Answer.Verdict == wire.IOError {
 		mb.sockets.Close(o.Node)
@@ -112,7 +112,7 @@ func (mb *member) restoreCommand(at sim.Time, m *wire.Message) {
 		m.Verdict = wire.BusyKey
 		return
 	}
-	mb.usage.restored(m.Work)
+	mb.usage.RecordRestore(m.Work)
 	m.Offset = mb.repl.Feed(m.RequestBytes(), m.Work)
 	mb.db.Index.Move(m.Slot)
 	mb.noteKey(m.Key, mb.db.Restore(at, m.Key))

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/wire"
 )
 
@@ -20,7 +21,7 @@ const monitorBytes = 45
 func (n *Node) Monitor(more int) { n.monitors.clients = max(0, n.monitors.clients+more) }
 
 // feed writes a command down for them (replicationFeedMonitors). It returns when that is done.
-func (x *monitors) feed(at sim.Time, m *wire.Message, c *Costs) sim.Time {
+func (x *monitors) feed(at sim.Time, m *wire.Message, c *cost.Model) sim.Time {
 	if x.clients == 0 || m.Command.Tool() {
 		return at
 	}
@@ -34,8 +35,8 @@ func (x *monitors) send(h *host, at sim.Time) sim.Time {
 		return at
 	}
 	for range x.clients {
-		at = at.Add(h.Costs.writing(x.bytes))
-		h.usage.sent(at, x.bytes, 0)
+		at = at.Add(h.Costs.SocketWrite(x.bytes))
+		h.usage.RecordWrite(at, x.bytes, 0)
 		h.Net.Occupy(at, h.id, x.bytes)
 	}
 	x.bytes = 0

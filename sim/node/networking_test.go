@@ -5,12 +5,13 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/wire"
 )
 
 // One poll returns no more connections than the event loop's table holds.
 func TestPollIsBounded(t *testing.T) {
-	costs := Costs{Cycle: time.Microsecond}
+	costs := cost.Model{Cycle: time.Microsecond}
 	r := newRig(costs, 0, 0)
 	const readyMax = 10000 + 128
 	for n := range readyMax + 1 {

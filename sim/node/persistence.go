@@ -164,7 +164,7 @@ func (mb *member) flushAppendOnlyFile(at sim.Time) sim.Time {
 // awaitDisk blocks the thread until the disk is done with a file.
 func (mb *member) awaitDisk(at, until sim.Time) sim.Time {
 	mb.cycle.offCore += until.Sub(at)
-	mb.usage.spent(&mb.usage.Syncing, at, until)
+	mb.usage.AddBackground(&mb.usage.Syncing, at, until)
 	mb.noteBlock(at, until, wire.BlockedByFsync)
 	return until
 }

@@ -11,7 +11,9 @@ import (
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/testutil/golden"
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
+	"hotslot/sim/meter"
 	"hotslot/sim/network"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -63,7 +65,7 @@ type cast struct {
 	Persistence
 	replicas    int
 	seed        uint64
-	costs       Costs
+	costs       cost.Model
 	oneWay      time.Duration
 	bandwidth   int64
 	until       time.Duration
@@ -84,7 +86,7 @@ func castOf(c *golden.Case) cast {
 	r.ForkStall, r.Dataset = sim.Constant(c.Duration("fork", 0)), int64(c.Int("dataset", 0))
 	r.SnapshotRate, r.LoadRate = int64(c.Int("snapshot_rate", 0)), int64(c.Int("load_rate", 0))
 	r.FlushRate, r.ReplicaServeStale = int64(c.Int("flush_rate", 0)), c.Int("stale", 1) == 1
-	costs := Costs{Cycle: c.Duration("turn", 0), Write: c.Duration("write", 0), Cron: c.Duration("cron", 0)}
+	costs := cost.Model{Cycle: c.Duration("turn", 0), Write: c.Duration("write", 0), Cron: c.Duration("cron", 0)}
 	for _, command := range []wire.Command{wire.GET, wire.SET, wire.EVAL} {
 		costs.Commands[command].Base = c.Duration(strings.ToLower(command.String()), 0)
 	}
@@ -122,7 +124,7 @@ func newPlayer(c cast) *player {
 	p := &player{until: sim.Time(c.until), quiet: c.quiet, Shared: &Shared{
 		Sched: sched, Costs: &c.costs, Seed: c.seed,
 		Net:   network.New(sched, network.Config{OneWay: sim.Constant(c.oneWay), NodeBandwidth: c.bandwidth}, 1, nodes, 1),
-		Meter: NewMeter(0, sim.Time(c.until), time.Second, 1), Timers: true, WaitTimeout: c.waitTimeout,
+		Meter: meter.New(0, sim.Time(c.until), time.Second, 1), Timers: true, WaitTimeout: c.waitTimeout,
 		Config: &Config{Replication: c.Replication, Persistence: c.Persistence, BusyReplyThreshold: c.busy},
 	}}
 	p.Rules, _, _ = gossip.Version(c.version)

@@ -10,15 +10,8 @@ import (
 
 // countKeys adds a command to the counts of its keys.
 func (s *server) countKeys(at sim.Time, m *wire.Message) {
-	if m.Command.Tool() || !s.Meter.measuring(at) || m.Keys != 1 && !m.Command.Keyed() {
-		return
-	}
-	if !s.repl.Primary {
-		s.usage.AsReplica++
-	}
-	counts := s.Meter.keys(s.repl.Primary)
-	for _, k := range s.keysOf(m) {
-		counts.Add(k.Key)
+	if !m.Command.Tool() && (m.Keys == 1 || m.Command.Keyed()) {
+		s.usage.RecordKeys(at, s.keysOf(m), s.repl.Primary)
 	}
 }
 
@@ -26,7 +19,7 @@ func (s *server) countKeys(at sim.Time, m *wire.Message) {
 func (s *server) propagate(at sim.Time, m *wire.Message) {
 	if s.db.PopsNothing(at, m) {
 		m.Flags |= wire.Nil
-		s.usage.missed(at)
+		s.usage.RecordMiss(at)
 		return
 	}
 	if m.Command == wire.RESTORE {
@@ -92,7 +85,7 @@ func (s *server) lookupKeyRead(at sim.Time, slot slots.Slot, key wire.Key, count
 	found, expired := s.db.LookupKey(at, slot, key)
 	switch {
 	case !found:
-		s.usage.missed(at)
+		s.usage.RecordMiss(at)
 		if expired {
 			s.expireIfNeeded(at, key)
 		}

@@ -179,7 +179,7 @@ func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
 		ref, sent := mb.Sched.New()
 		*sent = m
 		sent.ID = streamID(m.Offset)
-		mb.usage.sent(at, bytes, 0)
+		mb.usage.RecordWrite(at, bytes, 0)
 		mb.Net.Stream(at, mb.lag.Draw(mb.draws.lag, m.Offset), mb.id, id, ref, sent)
 		if mb.repl.OnePiecePerCycle {
 			_, more := mb.repl.Next(i)
@@ -196,12 +196,12 @@ func (h *host) streaming(bytes int64) time.Duration {
 
 // sendPiece writes a piece of a snapshot to a replica, behind FULLRESYNC.
 func (mb *member) sendPiece(at sim.Time, i int, piece *wire.Message) sim.Time {
-	at = mb.sendToNodes(at).Add(mb.Costs.writing(int64(piece.Value)))
+	at = mb.sendToNodes(at).Add(mb.Costs.SocketWrite(int64(piece.Value)))
 	mb.repl.Wrote(at, i, piece)
 	ref, m := mb.Sched.New()
 	*m = *piece
 	m.From, m.ID = mb.id, mb.identity()
-	mb.usage.sent(at, int64(m.Value), 0)
+	mb.usage.RecordWrite(at, int64(m.Value), 0)
 	mb.Net.Send(at, ref, m)
 	return at
 }
@@ -275,8 +275,8 @@ func (mb *member) replicationLink(at sim.Time, m *wire.Message) sim.Time {
 func (mb *member) primarySent(at sim.Time, m *wire.Message) sim.Time {
 	if m.Kind == wire.Snapshot && mb.repl.Hears(m.From, m.Conn) {
 		mb.Net.Read(at, mb.id, int64(m.Value))
-		mb.usage.received(at, int64(m.Value))
-		at = at.Add(mb.Costs.writing(int64(m.Value))) // to a file
+		mb.usage.RecordRead(at, int64(m.Value))
+		at = at.Add(mb.Costs.SocketWrite(int64(m.Value))) // to a file
 	}
 	mb.repl.Step(at, m)
 	return mb.carryOutReplication(at)
@@ -302,7 +302,7 @@ func (mb *member) readStream(at sim.Time, e *entry) sim.Time {
 
 // apply executes a part of the replication stream.
 func (mb *member) apply(at sim.Time, m *wire.Message) sim.Time {
-	mb.usage.received(at, int64(m.Value))
+	mb.usage.RecordRead(at, int64(m.Value))
 	at = at.Add(m.Work)
 	if !mb.repl.Hears(m.From, m.Conn) {
 		return at

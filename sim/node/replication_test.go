@@ -3,12 +3,13 @@ package node
 import (
 	"testing"
 
+	"hotslot/sim/cost"
 	"hotslot/sim/wire"
 )
 
 // A cycle can write more than one message can count: all of it gets to the replicas.
 func TestLargeTurnIsReplicated(t *testing.T) {
-	r := newRig(Costs{}, 0, 1)
+	r := newRig(cost.Model{}, 0, 1)
 	for n := range uint32(10) {
 		r.request(0, wire.Message{Call: n, Command: wire.SET, Value: 512 << 20})
 	}

@@ -67,7 +67,7 @@ func (s *server) scriptInterrupt(now sim.Time) {
 		return
 	}
 	at := s.processEventsWhileBlocked(now)
-	s.usage.busy(through, through.Add(at.Sub(now)))
+	s.usage.AddBusy(through, through.Add(at.Sub(now)))
 	x.left = through.Sub(now)
 	s.compute(at)
 }

@@ -17,7 +17,7 @@ const infoWork = 70 * time.Microsecond
 // answerSentinel executes a command of a Sentinel, on the thread that serves all clients.
 func (mb *member) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
 	l := mb.Sentinels.At(m.Call)
-	mb.usage.received(at, int64(l.Bytes()))
+	mb.usage.RecordRead(at, int64(l.Bytes()))
 	answer := sentinel.Message{Kind: sentinel.Pong}
 	at = at.Add(mb.Costs.Read)
 	if mb.refusals&busy != 0 {

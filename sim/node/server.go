@@ -2,6 +2,7 @@ package node
 
 import (
 	"hotslot/sim"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
@@ -32,12 +33,12 @@ func (s *server) processCommand(at sim.Time, e *entry, ref sim.Ref, m *wire.Mess
 
 // watched tells of a command that has been executed.
 func (s *server) watched(at sim.Time, m *wire.Message) {
-	s.Meter.Watch(s.id, Activity{Until: at, Took: m.Work, Key: m.Key, By: int32(wire.BlockedByCommand(m.Command))})
+	s.Meter.Watch(s.id, meter.Activity{Until: at, Took: m.Work, Key: m.Key, By: int32(wire.BlockedByCommand(m.Command))})
 }
 
 // call applies the effects of a command, at the end of its execution.
 func (s *server) call(at sim.Time, e *entry, ref sim.Ref, m *wire.Message) sim.Time {
-	s.usage.executed(at, m)
+	s.usage.RecordCommand(at, m)
 	if s.Meter.Watch != nil {
 		s.watched(at, m)
 	}
@@ -73,7 +74,7 @@ func (s *server) rejectCommand(at sim.Time, m *wire.Message) sim.Time {
 	m.Work = s.Costs.Refuse + s.costOfAsking(m)
 	m.Kind = wire.Reply
 	s.stats.reject(m)
-	s.usage.refused(at, m.Verdict)
+	s.usage.RecordRejection(at, m.Verdict)
 	return at.Add(m.Work)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/wire"
 )
 
@@ -55,7 +56,7 @@ func newSwarm(t *testing.T, seed uint64) *swarm {
 	pick := func(from ...int) int { return from[below(len(from))] }
 	c := cast{Replication: schema.Default[Replication](), replicas: 1 + below(2), seed: seed, until: 240 * time.Second,
 		oneWay: time.Duration(20+below(500)) * time.Microsecond, waitTimeout: 50 * time.Millisecond,
-		version: []string{"redis-6.2", "redis-7.0", "valkey-8.0"}[below(3)], costs: Costs{Cycle: 5 * time.Microsecond}}
+		version: []string{"redis-6.2", "redis-7.0", "valkey-8.0"}[below(3)], costs: cost.Model{Cycle: 5 * time.Microsecond}}
 	c.costs.Commands[wire.SET].Base = 20 * time.Microsecond
 	c.costs.Commands[wire.EVAL].Base = time.Duration(below(1e9))
 	c.busy = 200 * time.Millisecond

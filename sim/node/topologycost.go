@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -11,43 +12,8 @@ import (
 
 // What answers take on the wire, in bytes (testdata/surveys.csv).
 const (
-	slotsRange, slotsNode   = 20, 77   // CLUSTER SLOTS: a range, and each node that is listed for it
-	shardsRange, shardsNode = 15, 230  // CLUSTER SHARDS
-	nodesRange, nodesNode   = 11, 117  // CLUSTER NODES
 	infoBytes, replicaBytes = 360, 700 // CLUSTER INFO, INFO replication
 )
-
-// keptCost returns what Valkey 8 needs to see that the answer to CLUSTER SLOTS which it has kept is still valid
-// (detectAndUpdateCachedNodeHealth), and to copy it.
-func keptCost(nodes, bytes int) time.Duration {
-	return time.Duration(nodes)*30 + time.Duration(bytes/16)
-}
-
-// topologyReply returns how long the answer to CLUSTER SLOTS, SHARDS or NODES is, and what it costs. Until Redis 6.2,
-// or 7.0, that took a pass over all slots for each node.
-func (c *Costs) topologyReply(question wire.Command, r *gossip.Rules, size gossip.TopologySize) (
-	bytes int, d time.Duration) {
-	passes := 1
-	switch question {
-	case wire.ClusterSlots:
-		bytes = size.Ranges*slotsRange + size.Listed*slotsNode
-		if !r.SlotsInOnePass {
-			passes = size.Primaries
-		}
-	case wire.ClusterShards:
-		bytes = size.Ranges*shardsRange + size.Nodes*shardsNode
-	case wire.ClusterNodes:
-		bytes = size.Ranges*nodesRange + size.Nodes*nodesNode
-		if !r.NodesInOnePass {
-			passes = size.Nodes
-		}
-		if r.NodesTakeLong { // measured: 125 µs with Valkey 9.0.3, 29 with Redis 7.0.15, for six nodes
-			passes *= 5
-		}
-	}
-	cost := &c.Commands[question]
-	return bytes, cost.Base + time.Duration(passes)*cost.Scan + time.Duration(cost.Byte*int64(bytes)/1000)
-}
 
 // An answer is what a kept answer to CLUSTER SLOTS depends on.
 type answer struct{ saves, listed int }
@@ -63,19 +29,19 @@ func (mb *member) costOfSurvey(m *wire.Message) time.Duration {
 		return mb.Costs.Commands[m.Command].Base
 	}
 	size := mb.topologySize()
-	bytes, cost := mb.Costs.topologyReply(m.Command, &mb.Rules, size)
+	bytes, d := mb.Costs.TopologyReply(m.Command, &mb.Rules, size)
 	m.Value = uint32(bytes)
 	if m.Command != wire.ClusterSlots || !mb.Rules.CachesClusterSlots {
-		return cost
+		return d
 	}
 	last, now := mb.control.answer, answer{listed: size.Listed}
 	if state := mb.control.state; state != nil {
 		now.saves = state.Saves()
 	}
 	if mb.control.answer = now; now == last {
-		return keptCost(size.Nodes, bytes)
+		return cost.CachedTopologyReply(size.Nodes, bytes)
 	}
-	return cost
+	return d
 }
 
 // ListsNode reports whether the answer to CLUSTER SLOTS, SHARDS or NODES lists another node as one that clients can

@@ -158,10 +158,10 @@ func (t *tracker) send(h *host, at sim.Time) sim.Time {
 		for last < len(t.push) && t.push[last].process == t.push[first].process {
 			last++
 		}
-		at = at.Add(h.Costs.writing(int64(last-first)*wire.InvalidationBytes) + time.Duration(last-first)*pushCost)
+		at = at.Add(h.Costs.SocketWrite(int64(last-first)*wire.InvalidationBytes) + time.Duration(last-first)*pushCost)
 		for ; first < last && at <= h.process.killAt; first++ {
 			t.sent++
-			h.usage.sent(at, wire.InvalidationBytes, 0)
+			h.usage.RecordWrite(at, wire.InvalidationBytes, 0)
 			t.post(h, at, t.push[first], wire.InvalidationBytes)
 		}
 		first = last

@@ -10,6 +10,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
@@ -24,7 +25,7 @@ import (
 // run does events to three idle primaries. Slots 0 to 3 have 50 keys each.
 func run(t *testing.T, events ...fault.Event) (*cluster.Cluster, []*operator.Migration) {
 	t.Helper()
-	costs, _, _ := node.Profile("redis-7.0.15")
+	costs, _, _ := cost.Profile("redis-7.0.15")
 	cl := cluster.New(cluster.Config{Shape: client.Shape{Primaries: 3}, Duration: 3 * time.Second, Events: events,
 		Keys: keyspace.Dataset{Count: 200, Slots: slices.Repeat([]slots.Slot{0, 1, 2, 3}, 50),
 			Values: slices.Repeat([]uint32{100}, 200)},

@@ -109,7 +109,7 @@ func (w *Monitor) sampleSlots(now sim.Time) {
 	w.since = second
 	sum, most := uint64(0), uint64(0)
 	for slot := range w.shown {
-		n := w.Meter.Slots.All()[slot].Commands + w.Meter.Early.All()[slot].Commands
+		n := w.Meter.Slots[slot].Commands + w.Meter.Early[slot].Commands
 		sum += n - w.shown[slot]
 		most = max(most, n-w.shown[slot])
 		w.shown[slot] = n

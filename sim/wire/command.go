@@ -122,11 +122,11 @@ var (
 // commands of recorded traffic run as it.
 //
 // Costs are those of Redis 7.0.15 on one core of 2.6 GHz, fitted to the server CPU per command of redis-benchmark
-// (sim/node/testdata/redis-7.0.15/bench_single.csv). MGET and MSET were measured with ten keys only: what they
+// (sim/cost/testdata/redis-7.0.15/bench_single.csv). MGET and MSET were measured with ten keys only: what they
 // take beyond a GET and a SET is shared by the other nine. MIGRATE and RESTORE are fitted to moves of a slot by
 // redis-cli (sim/cluster/testdata/redis-7.0.15/migration_speed.csv), PUBLISH to clusters of 1 to 16 nodes
-// (sim/node/testdata/publish.csv), CLUSTER SLOTS, SHARDS and NODES to maps of 1 to 200 primaries and up to 16,384
-// ranges (sim/node/testdata/surveys.csv). Those that were not measured are set beside similar ones: DECR as INCR,
+// (sim/cost/testdata/publish.csv), CLUSTER SLOTS, SHARDS and NODES to maps of 1 to 200 primaries and up to 16,384
+// ranges (sim/cost/testdata/topology.csv). Those that were not measured are set beside similar ones: DECR as INCR,
 // DEL and PING as GET, LPOP as LPUSH and HDEL as HSET without the value that comes in, RENAME and SMOVE as an MSET
 // without values, HGET, HSET, EXPIRE and SETEX by what one call takes beside one of GET and SET, ZINCRBY by what it
 // takes beside INCR, in a set of 1,000 members, EVAL as an MSET and MGET of its keys and 4 µs for the interpreter.

@@ -20,8 +20,8 @@ import (
 	"hotslot/internal/validation"
 	"hotslot/scenarios"
 	"hotslot/sim"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
-	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -32,7 +32,7 @@ import (
 type setup struct {
 	name string
 	*scenario.Settings
-	costs node.Costs
+	costs cost.Model
 	seed  uint64
 
 	sync.Mutex

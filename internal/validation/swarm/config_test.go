@@ -8,6 +8,7 @@ import (
 	"hotslot/sim/cache"
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
+	"hotslot/sim/cost"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
@@ -32,7 +33,7 @@ func configOf(seed uint64, duration time.Duration) cluster.Config {
 		Gossip: true, Version: versions[seed%uint64(len(versions))], Control: gossipConfig(d),
 		Warmup: pick(d, 0, time.Second),
 	}
-	c.Costs, _, _ = node.Profile(pick(d, node.Profiles()...))
+	c.Costs, _, _ = cost.Profile(pick(d, cost.Profiles()...))
 	c.Placement = fault.Placement{Machines: pick(d, 0, 0, 1, 3, 5), Zones: pick(d, 1, 1, 2, 3),
 		Cores: pick(d, 0, 0, 2)}
 	if zones := c.Placement.Zones; zones > 1 {

@@ -1,4 +1,4 @@
-package node
+package cost
 
 import (
 	"testing"
@@ -11,7 +11,7 @@ import (
 func TestResolve(t *testing.T) {
 	us := func(n int) *time.Duration { d := time.Duration(n) * time.Microsecond; return &d }
 	bytes := 0.5
-	spec := CostSpec{Profile: "round-100k", Cycle: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, Key: us(4), Byte: &bytes, Save: &sim.Distribution{A: *us(600)},
+	spec := Spec{Profile: "round-100k", Cycle: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, Key: us(4), Byte: &bytes, Save: &sim.Distribution{A: *us(600)},
 		CommandTime: map[string]sim.Distribution{"eval": {A: time.Millisecond}}, Distribution: "exponential"}
 	c, err := spec.Resolve()
 	if err != nil {
@@ -34,17 +34,27 @@ func TestResolve(t *testing.T) {
 
 		t.Errorf("on a core twice as fast, costs are %+v", fast)
 	}
-	for _, spec := range []CostSpec{
+	for _, spec := range []Spec{
 		{}, {Profile: "redis"}, {Profile: "round-100k", CommandTime: map[string]sim.Distribution{"zjoin": {}}},
 	} {
 		if _, err := spec.Resolve(); err == nil {
-			t.Errorf("%+v is taken", spec)
+			t.Errorf("%+v resolved without an error", spec)
 		}
 	}
 	for _, name := range Profiles() {
-		plain, err := CostSpec{Profile: name}.Resolve()
-		if want, about, ok := Profile(name); err != nil || !ok || about == "" || plain != want {
+		resolved, err := Spec{Profile: name}.Resolve()
+		if want, about, ok := Profile(name); err != nil || !ok || about == "" || resolved != want {
 			t.Errorf("%s: %q, %v", name, about, err)
 		}
+	}
+}
+
+func TestSlowDown(t *testing.T) {
+	spec := Spec{Profile: "redis-7.0.15"}
+	spec.SlowDown(10)
+	got, err := spec.Resolve()
+	if want := redis7015(); err != nil || got.Read != 10*want.Read || got.Cron != want.Cron || got.BusEntry != want.BusEntry {
+		t.Errorf("Read = %v, Cron = %v, BusEntry = %v, err = %v; want only Read to be 10 times slower",
+			got.Read, got.Cron, got.BusEntry, err)
 	}
 }

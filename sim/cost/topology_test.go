@@ -1,4 +1,4 @@
-package node
+package cost
 
 import (
 	"encoding/csv"
@@ -11,10 +11,10 @@ import (
 	"hotslot/sim/wire"
 )
 
-// What nodes tell of the cluster is as long as it was measured, and takes as long, within a factor,
-// under the rules of three versions.
-func TestSurveyCosts(t *testing.T) {
-	file, err := os.Open("testdata/surveys.csv")
+// Reply sizes are within 15% of measurements on three server versions, and costs
+// are within a factor of about two.
+func TestTopologyReply(t *testing.T) {
+	file, err := os.Open("testdata/topology.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,16 +35,16 @@ func TestSurveyCosts(t *testing.T) {
 			return x
 		}
 		rules, _, _ := gossip.Version(row[0])
-		question, _ := wire.ParseCommand(row[4])
-		size := measuredMap(int(number(1)), int(number(2)), int(number(3)), rules.ClusterSlotsOmitsEmpty)
-		bytes, cost := c.topologyReply(question, &rules, size)
-		if rules.CachesClusterSlots && question == wire.ClusterSlots {
-			cost = keptCost(size.Nodes, bytes)
+		query, _ := wire.ParseCommand(row[4])
+		size := topologySize(int(number(1)), int(number(2)), int(number(3)), rules.ClusterSlotsOmitsEmpty)
+		bytes, cost := c.TopologyReply(query, &rules, size)
+		if rules.CachesClusterSlots && query == wire.ClusterSlots {
+			cost = CachedTopologyReply(size.Nodes, bytes)
 		}
 		if got := float64(bytes) / number(5); got < 0.85 || got > 1.15 {
 			t.Errorf("%v: %d bytes", row, bytes)
 		}
-		factor := 1.8 // of a map as redis-cli makes it
+		factor := 1.8 // for one slot range per primary
 		if number(3) > 0 {
 			factor = 2.4
 		}
@@ -54,14 +54,15 @@ func TestSurveyCosts(t *testing.T) {
 	}
 }
 
-// measuredMap returns what there is to tell of a map that was measured.
-func measuredMap(primaries, replicas, run int, hidden bool) gossip.TopologySize {
+// topologySize describes a measured cluster. If rangeLen is 0, each primary owns
+// one contiguous slot range.
+func topologySize(primaries, replicas, rangeLen int, omitReplicas bool) gossip.TopologySize {
 	c := gossip.TopologySize{Nodes: primaries * (1 + replicas), Primaries: primaries, Ranges: primaries}
-	if run > 0 {
-		c.Ranges = slots.Count / run
+	if rangeLen > 0 {
+		c.Ranges = slots.Count / rangeLen
 	}
 	c.Listed = c.Ranges
-	if !hidden {
+	if !omitReplicas {
 		c.Listed += c.Ranges * replicas
 	}
 	return c

@@ -1,0 +1,187 @@
+// Package cost models the CPU time that a Redis server's main thread spends on
+// each kind of work: event loop iterations, socket reads and writes, commands,
+// replication, the cluster bus and persistence.
+//
+// A [Model] holds the times. [Profile] returns a built-in model, and a [Spec]
+// is a profile with a scenario's overrides. The default profile is fitted to
+// measurements of redis-server 7.0.15, which are in testdata.
+//
+// The model leaves out TLS and contention with other processes for CPU caches
+// and memory bandwidth.
+package cost
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/wire"
+)
+
+// A Model holds the CPU time of each kind of work that a node does.
+// Per-byte costs are in picoseconds. In the zero Model, all work is free.
+type Model struct {
+	// Cycle is the fixed cost of one event loop iteration: the poll and the
+	// hooks that run before and after it.
+	Cycle time.Duration
+
+	// Read and Write are the costs of one read or write system call on a
+	// connection. WriteByte is the additional cost per byte written.
+	Read, Write time.Duration
+	WriteByte   int64
+
+	// Move is the cost per byte of shifting the rest of the query buffer to
+	// the front after each command (sdsrange in processInputBuffer). Only
+	// versions before Redis 5.0 do this.
+	Move int64
+
+	// Commands holds the execution cost of each command.
+	Commands [wire.Commands]wire.Cost
+
+	// Shape is the distribution of a command's cost around its mean: constant
+	// or exponential.
+	Shape sim.Shape
+
+	// BaseDistribution overrides Shape for individual commands. A non-nil
+	// entry is the distribution of that command's base cost.
+	BaseDistribution [wire.Commands]*sim.Quantiles
+
+	// Refuse is the cost of a command that is parsed and then rejected or
+	// redirected.
+	Refuse time.Duration
+
+	// Costs covers eviction, expiration, rehashing and collection elements.
+	keyspace.Costs
+
+	// Parse is the part of a command's cost spent parsing it, which I/O
+	// threads can take over. Memory is the part spent on cache misses for each
+	// key, which prefetching can hide.
+	Parse, Memory time.Duration
+
+	// HandOver is the cost of passing a connection to or from an I/O thread in
+	// Redis 8 and Valkey 8.
+	HandOver time.Duration
+
+	// ShareOut is the main thread's overhead for each connection that an I/O
+	// thread reads or writes in Redis 6 and 7: list handling and cache misses.
+	ShareOut time.Duration
+
+	// Monitor is the cost per command of feeding one MONITOR client, and
+	// MonitorCopy is the cost of each additional client.
+	Monitor, MonitorCopy time.Duration
+
+	// Feed is the cost of appending a write to the replication stream of a
+	// node that has replicas. StreamByte is the cost per byte written to each
+	// replica.
+	Feed       time.Duration
+	StreamByte int64
+
+	// Cron is the cost of one serverCron call. CronNode is the cost per known
+	// node of one clusterCron call.
+	Cron, CronNode time.Duration
+
+	// BusMessage is the cost of sending or receiving one cluster bus packet,
+	// and BusEntry is the cost of each gossip entry in it.
+	BusMessage, BusEntry time.Duration
+
+	// BusCopy is the cost of sending a broadcast message to one more node, and
+	// BusPublish is the cost of receiving such a message.
+	BusCopy, BusPublish time.Duration
+
+	// Connect is the cost of a connection attempt to another node, and Accept
+	// is the cost of accepting a connection.
+	Connect, Accept time.Duration
+
+	// MigrateKey is the cost per key that MIGRATE pays to read the target's
+	// reply and delete the local copy.
+	MigrateKey time.Duration
+
+	// DumpElement and RestoreElement are the costs per element of a large
+	// collection in MIGRATE and RESTORE. See [Model.Dump] and [Model.Restore].
+	DumpElement, RestoreElement time.Duration
+
+	// Save is the time to write and fsync nodes.conf (clusterSaveConfig).
+	Save sim.Distribution
+
+	// Append is the cost of adding one write to the append-only file, on top
+	// of the cost of its bytes.
+	Append time.Duration
+
+	// CopyPage is the cost of one copy-on-write page fault after a fork.
+	CopyPage time.Duration
+
+	// TimerSlack is how late a poll returns after its timeout: the kernel's
+	// timerslack_ns plus the time to wake the process.
+	TimerSlack time.Duration
+}
+
+// SocketWrite returns the cost of one write of the given size to a connection.
+func (c *Model) SocketWrite(bytes int64) time.Duration {
+	return c.Write + time.Duration(bytes*c.WriteByte/1000)
+}
+
+// StreamWrite returns the cost of writing the given number of bytes of the
+// replication stream to a replica or to the append-only file.
+func (c *Model) StreamWrite(bytes int64) time.Duration {
+	return c.Write + time.Duration(uint64(bytes*c.StreamByte)/1000)
+}
+
+// BufferShift returns the cost of shifting the given number of unprocessed
+// bytes to the front of a query buffer.
+func (c *Model) BufferShift(bytes int64) time.Duration {
+	return time.Duration(max(0, bytes) * c.Move / 1000)
+}
+
+// Dump returns the cost of serializing and deleting a collection's elements
+// in MIGRATE.
+func (c *Model) Dump(elements uint32) time.Duration { return serialize(elements, c.DumpElement) }
+
+// Restore returns the cost of rebuilding a collection's elements in RESTORE.
+func (c *Model) Restore(elements uint32) time.Duration { return serialize(elements, c.RestoreElement) }
+
+// serialize returns the cost of encoding or decoding n elements. A collection
+// of up to 512 elements is a single allocation (hash-max-listpack-entries) and
+// costs no more than a string. In larger ones, the first 32,768 elements fit
+// in the CPU cache and cost a sixth of each
+// (sim/cluster/testdata/redis-7.0.15/migrate.csv).
+func serialize(n uint32, each time.Duration) time.Duration {
+	const listpackMax, cacheCapacity = 512, 1 << 15
+	if n <= listpackMax {
+		return 0
+	}
+	cached := min(n, cacheCapacity)
+	return time.Duration(cached)*each/6 + time.Duration(n-cached)*each
+}
+
+// Sample returns the cost of one execution of a command with the given mean
+// cost. The result depends only on the arguments: index selects the random
+// number from the stream.
+func (c *Model) Sample(command wire.Command, mean time.Duration, random sim.Stream, index uint64) time.Duration {
+	if base := c.BaseDistribution[command]; base != nil {
+		return max(0, mean-c.Commands[command].Base+base.Draw(random, index))
+	}
+	if c.Shape == sim.ShapeConstant {
+		return mean
+	}
+	return exponential(mean, random.At(index))
+}
+
+// unitMean represents 1 in the fixed-point samples of unitExponential.
+const unitMean = 1 << 20
+
+var unitExponential = sim.Exponential(unitMean).Quantiles()
+
+// exponential maps a uniform random number to an exponentially distributed
+// duration. It multiplies in two halves so that large means do not overflow.
+func exponential(mean time.Duration, uniform uint64) time.Duration {
+	x := unitExponential.At(uniform)
+	return mean*(x>>10)>>10 + mean*(x&(1<<10-1))>>20
+}
+
+// GetsPerSecond returns the maximum throughput of the main thread for small,
+// unpipelined GETs.
+func (c *Model) GetsPerSecond() float64 {
+	get := wire.Message{Command: wire.GET, Keys: 1, Value: 3}
+	each := c.Read + c.Commands[wire.GET].Of(&get) + c.SocketWrite(get.ReplyBytes())
+	return 1 / each.Seconds()
+}

@@ -1,0 +1,119 @@
+package cost
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/wire"
+)
+
+type profile struct {
+	description string
+	model       func() Model
+	loopback    bool
+}
+
+var profiles = map[string]profile{
+	"redis-7.0.15": {"Redis 7.0.15 on one 2.6 GHz core, loopback; fitted to redis-benchmark", redis7015, true},
+	"round-100k":   {"a node that serves 100,000 simple operations a second; the round figure of textbooks", round100k, false},
+}
+
+// Profiles returns the sorted names of the built-in profiles.
+func Profiles() []string { return slices.Sorted(maps.Keys(profiles)) }
+
+// Profile returns the named built-in model and a one-line description of it.
+// It returns ok == false if there is no such profile.
+func Profile(name string) (c Model, description string, ok bool) {
+	p, ok := profiles[name]
+	if !ok {
+		return Model{}, "", false
+	}
+	return p.model(), p.description, true
+}
+
+// IsLoopback reports whether the named profile was measured over the loopback
+// interface, where a node reaches about twice the throughput that it does over
+// a real network.
+func IsLoopback(name string) bool { return profiles[name].loopback }
+
+// redis7015 returns the model fitted to redis-server 7.0.15. The files named
+// below are in testdata/redis-7.0.15, and the per-command costs are in package
+// wire.
+//
+// Connections and commands are fitted to the server CPU time per command under
+// redis-benchmark with 50 connections (bench_single.csv). Pipeline depths of 1
+// and 16 separate the cost of a connection from the cost of a command, values
+// of 3 to 1,000 bytes give the cost per byte, and a single connection gives
+// the cost of an event loop iteration. Every fitted row is within 12% of the
+// range of its two measurements. Two cases were not fitted: 10,000-byte
+// values, which cost less per byte, and 200 connections, where a command costs
+// up to 40% more than the model, perhaps because of cache misses.
+//
+// Eviction was measured with 16-byte keys and values of 100 to 100,000 bytes
+// by halving maxmemory: 1.4 µs per key with allkeys-random, and 2.3 and 2.9 µs
+// with allkeys-lru and 5 or 10 samples. Expiring 300,000 such keys at once
+// took 2.0 µs per key.
+//
+// Replication was measured with SETs in pipelines of 50 and zero to two
+// replicas (replicas.csv).
+//
+// Hash elements were measured with HGETALL, DEL and UNLINK on up to a million
+// fields (collections.csv). The model is within 35% of these, except that DEL
+// is only within a factor of 1.5. Other types are scaled from
+// hashes (collection_types.csv). Deleting a million 200-byte fields took
+// 966 ms, and deleting 350,000 900-byte fields took 260 to 400 ms.
+//
+// Opening a connection for each PING (redis-benchmark -k 0) multiplies its
+// cost by five, which Accept and HELLO together reproduce.
+//
+// With appendonly, an iteration took 3.4 µs longer and each pipelined SET
+// 0.9 µs longer. Copy-on-write added 4 to 9 µs per page, on a machine that was
+// running at half its usual speed.
+//
+// ShareOut was not measured. It is chosen to reproduce the published result
+// for Redis 6 and 7 that four I/O threads double the throughput.
+func redis7015() Model {
+	c := Model{
+		Cycle: 2400, Read: 1775, Write: 1775, WriteByte: 210, Refuse: 300,
+		Parse: 280, HandOver: 150, ShareOut: 400,
+		Feed: 50, StreamByte: 380,
+		Monitor: 2300, MonitorCopy: 400,
+		Cron: 60 * time.Microsecond, CronNode: 500, TimerSlack: 270 * time.Microsecond,
+		BusMessage: 18 * time.Microsecond, BusEntry: 350, BusCopy: 1300, BusPublish: 1900,
+		Save: sim.Constant(600 * time.Microsecond), Append: 900, CopyPage: 2 * time.Microsecond,
+		MigrateKey: 3400, DumpElement: 1200, RestoreElement: 740,
+		Connect: 50 * time.Microsecond, Accept: 20 * time.Microsecond,
+	}
+	c.Costs = keyspace.Costs{Evict: 1400, EvictSample: 150, Expire: 1900, FreeLong: 500,
+		Rehash: 2500, LazyFree: 35 * time.Microsecond}
+	// Nanoseconds per element: cached read, uncached read, cached free, uncached free.
+	for t, ns := range [...][4]time.Duration{
+		keyspace.Hash: {130, 370, 130, 440}, keyspace.List: {40, 50, 1, 1},
+		keyspace.Set: {60, 280, 55, 190}, keyspace.ZSet: {50, 280, 100, 260},
+	} {
+		c.Elements[t].Read = keyspace.ElementCost{Near: ns[0], Far: ns[1]}
+		c.Elements[t].Free = keyspace.ElementCost{Near: ns[2], Far: ns[3]}
+	}
+	for command := range wire.Commands {
+		c.Commands[command] = command.Cost()
+	}
+	return c
+}
+
+// round100k returns a model suited to mental arithmetic: a simple command
+// takes 10 µs regardless of its size. Collection elements keep their measured
+// costs, so that big keys are still slow.
+func round100k() Model {
+	c := Model{Refuse: 10 * time.Microsecond, Costs: redis7015().Costs}
+	c.Evict, c.EvictSample, c.Expire, c.Rehash = 0, 0, 0, 0
+	for i := range c.Commands {
+		c.Commands[i].Base = 10 * time.Microsecond
+		if command := wire.Command(i); command.Multi() || command == wire.MIGRATE {
+			c.Commands[i].Key = time.Microsecond
+		}
+	}
+	return c
+}

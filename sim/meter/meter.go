@@ -1,0 +1,71 @@
+// Package meter records what the nodes of a run do: CPU time, traffic, and
+// commands per node, slot and key. It is the server-side counterpart of package
+// metrics, which records what clients observe.
+//
+// Most counters correspond to fields of the Redis INFO command, but they cover
+// only the measurement window. The meter keeps no record of individual
+// commands; use [Meter.Watch] for that. Nodes never read the meter, so
+// recording cannot change their behavior.
+package meter
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// A Meter holds the counters that all nodes of a run share.
+type Meter struct {
+	From, To sim.Time // measurement window; To is exclusive
+
+	Slots []SlotUsage // indexed by slot
+	Early []SlotUsage // like Slots, for the warm-up before From
+
+	KeyCommands  Counts  // commands executed by primaries, per key
+	ReplicaReads *Counts // commands executed by replicas, per key; nil if there were none
+
+	// Watch, if not nil, is called for every command that a node executes and
+	// for everything else that blocks its main thread, such as a fork.
+	Watch func(node sim.ActorID, a Activity)
+
+	marks []sim.Time // bucket boundaries of the per-node time series
+}
+
+// A SlotUsage sums the commands for one hash slot over all nodes.
+type SlotUsage struct {
+	Commands uint64
+	Work     time.Duration // execution time
+}
+
+// An Activity is one uninterrupted piece of work on a node's main thread.
+type Activity struct {
+	Until sim.Time      // end time
+	Took  time.Duration // duration
+	Key   wire.Key      // the key, if the activity is a command
+	By    int32         // the cause, encoded like field B of a [wire.EventBlock]
+}
+
+// New returns a meter for the window [from, to) and the given number of keys.
+// Its time series start at time 0 and have buckets of the given width.
+func New(from, to sim.Time, bucket time.Duration, keys int) *Meter {
+	return &Meter{
+		From: from, To: to, marks: sim.Marks(bucket, to),
+		Slots: make([]SlotUsage, slots.Count), Early: make([]SlotUsage, slots.Count),
+		KeyCommands: NewCounts(keys),
+	}
+}
+
+// Measuring reports whether at is within the measurement window.
+func (m *Meter) Measuring(at sim.Time) bool { return uint64(at-m.From) < uint64(m.To-m.From) }
+
+// overlap returns how much of [from, to) is within the measurement window.
+func (m *Meter) overlap(from, to sim.Time) time.Duration {
+	return max(0, min(to, m.To).Sub(max(from, m.From)))
+}
+
+func (s *SlotUsage) add(work time.Duration) {
+	s.Commands++
+	s.Work += work
+}

@@ -1,0 +1,278 @@
+package meter
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// A Usage holds the counters of one node. They cover the measurement window
+// unless noted otherwise.
+type Usage struct {
+	meter *Meter
+	ruler sim.Ruler
+
+	Commands uint64          // commands executed
+	BytesIn  int64           // requests and replication data read
+	BytesOut int64           // bytes written, excluding the cluster bus
+	Busy     time.Duration   // time the main thread was not waiting in the poll
+	OffCore  time.Duration   // part of Busy in which other processes could use a shared core
+	Helped   time.Duration   // total busy time of the I/O threads
+	Stay     time.Duration   // total time from the arrival of a request to the departure of its reply
+	Series   []time.Duration // Busy per bucket, from the start of the run
+
+	// The parts of Series spent loading data, forking, and waiting for fsync.
+	Loading, Forking, Syncing BackgroundWork
+
+	Calls     [wire.Commands]CallUsage // executed commands, by type
+	AsReplica uint64                   // commands with keys that the node executed as a replica
+	Misses    uint64                   // lookups of missing keys (keyspace_misses)
+
+	Evictions       CallUsage // one call per evicted key
+	EvictedElements uint64    // elements of evicted lists
+	OutOfMemory     uint64    // commands rejected with an OOM error
+	Disconnected    uint64    // clients closed for exceeding client-output-buffer-limit
+
+	Bus Bus
+
+	// The remaining fields cover the whole run, including the warm-up.
+
+	CopiedMax int64  // peak copy-on-write memory in bytes
+	UnsentMax int64  // peak total size of the client output buffers in bytes
+	Rejected  uint64 // connections rejected because of maxclients (rejected_connections)
+
+	// Restored describes the keys imported by slot migrations.
+	Restored struct {
+		Keys    uint64        // keys imported with RESTORE
+		Work    time.Duration // their total execution time
+		Longest time.Duration // longest event loop iteration that imported data
+	}
+	importing bool // the current iteration has imported data
+}
+
+// A CallUsage sums the executions of one command on one node.
+type CallUsage struct {
+	Count   uint64
+	AllKeys uint64        // total number of key arguments
+	Written int64         // reply bytes, except those written by Redis 8 or Valkey 8 I/O threads
+	Work    time.Duration // total execution time
+	Longest time.Duration // execution time of the slowest call
+	Key     wire.Key      // key of the slowest call, if it had exactly one
+	Keys    uint16        // number of keys in the slowest call
+}
+
+// A BackgroundWork sums main-thread time that no client request caused.
+type BackgroundWork struct {
+	Series  []time.Duration // per bucket, from the start of the run; nil if there was no such work
+	Longest time.Duration   // longest single stretch
+}
+
+// Bus holds the cluster bus counters of one node.
+type Bus struct {
+	Sent     uint64        // packets sent
+	BytesOut int64         // total size of those packets
+	Work     time.Duration // main-thread time spent on packets and connections
+	Connects uint64        // connection attempts to other nodes
+	QueueMax int64         // peak bytes left in one link's send queue after an iteration
+}
+
+// NewUsage returns zeroed counters for one node.
+func (m *Meter) NewUsage() *Usage {
+	return &Usage{meter: m, ruler: sim.NewRuler(m.marks), Series: make([]time.Duration, len(m.marks)-1)}
+}
+
+// AddBusy records that the main thread is busy during [from, to).
+func (u *Usage) AddBusy(from, to sim.Time) {
+	if u.importing {
+		u.importing = false
+		u.Restored.Longest = max(u.Restored.Longest, to.Sub(from))
+	}
+	u.Busy += u.meter.overlap(from, to)
+	u.spread(u.Series, from, to, 1)
+}
+
+// CancelBusy undoes AddBusy for [from, to). Busy time is recorded in advance, so
+// it must be canceled if the process is killed or paused.
+func (u *Usage) CancelBusy(from, to sim.Time) {
+	u.Busy -= u.meter.overlap(from, to)
+	u.spread(u.Series, from, to, -1)
+}
+
+// AddBackground attributes the busy time [from, to) to w, which is one of
+// u.Loading, u.Forking and u.Syncing.
+func (u *Usage) AddBackground(w *BackgroundWork, from, to sim.Time) {
+	if w.Series == nil {
+		w.Series = make([]time.Duration, len(u.Series))
+	}
+	u.spread(w.Series, from, to, 1)
+	w.Longest = max(w.Longest, u.meter.overlap(from, to))
+}
+
+// spread adds [from, to), multiplied by sign, to the buckets that it overlaps.
+func (u *Usage) spread(series []time.Duration, from, to sim.Time, sign time.Duration) {
+	to = min(to, u.meter.To) // The last bucket may extend past the end of the run.
+	for i := u.ruler.Mark(from); from < to && i < len(series); i++ {
+		end := min(to, u.meter.marks[i+1])
+		series[i] += sign * end.Sub(from)
+		from = end
+	}
+}
+
+// AddOffCore records that the main thread needed no core for d of the busy
+// period that ends at end.
+func (u *Usage) AddOffCore(end sim.Time, d time.Duration) {
+	u.OffCore += u.meter.overlap(end.Add(-d), end)
+}
+
+// AddIOThreadBusy records that an I/O thread is busy during [from, to).
+func (u *Usage) AddIOThreadBusy(from, to sim.Time) { u.Helped += u.meter.overlap(from, to) }
+
+// AddBusWork attributes the busy time [from, to) to the cluster bus.
+func (u *Usage) AddBusWork(from, to sim.Time) { u.Bus.Work += u.meter.overlap(from, to) }
+
+// RecordCommand counts command m, which finished executing at time at.
+func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
+	if !u.meter.Measuring(at) {
+		if at < u.meter.From && m.Command.Keyed() {
+			u.meter.Early[m.Slot].add(m.Work)
+		}
+		return
+	}
+	work := min(m.Work, at.Sub(u.meter.From)) // The command may have started before the window.
+	u.Commands++
+	u.Calls[m.Command].add(m.Work, m.Key, m.Keys)
+	u.Calls[m.Command].Work -= m.Work - work
+	if m.Command.Keyed() {
+		u.meter.Slots[m.Slot].add(work)
+	}
+}
+
+// ExtendCommand adds extra execution time to a command that is already counted.
+// m.Work must include the extra time.
+func (u *Usage) ExtendCommand(at sim.Time, m *wire.Message, extra time.Duration) {
+	if u.meter.Measuring(at) {
+		u.Calls[m.Command].Work += min(extra, at.Sub(u.meter.From))
+		u.Calls[m.Command].updateLongest(m.Work, m.Key, m.Keys)
+	}
+}
+
+// RecordKeys counts one command against each of its keys.
+func (u *Usage) RecordKeys(at sim.Time, keys []wire.KeyRef, primary bool) {
+	if !u.meter.Measuring(at) {
+		return
+	}
+	counts := &u.meter.KeyCommands
+	if !primary {
+		u.AsReplica++
+		if u.meter.ReplicaReads == nil {
+			u.meter.ReplicaReads = new(NewCounts(len(counts.low)))
+		}
+		counts = u.meter.ReplicaReads
+	}
+	for _, k := range keys {
+		counts.Add(k.Key)
+	}
+}
+
+// RecordRejection counts a command that was rejected with the given status.
+// Only OOM errors have a counter.
+func (u *Usage) RecordRejection(at sim.Time, status wire.Verdict) {
+	if status == wire.OutOfMemory && u.meter.Measuring(at) {
+		u.OutOfMemory++
+	}
+}
+
+// RecordMiss counts a lookup of a missing key.
+func (u *Usage) RecordMiss(at sim.Time) {
+	if u.meter.Measuring(at) {
+		u.Misses++
+	}
+}
+
+// RecordEviction counts an evicted key and, for a list, its elements.
+func (u *Usage) RecordEviction(at sim.Time, key wire.Key, elements uint32, work time.Duration) {
+	if u.meter.Measuring(at) {
+		u.EvictedElements += uint64(elements)
+		u.Evictions.add(work, key, 1)
+	}
+}
+
+// RecordRestore counts a key imported with RESTORE.
+func (u *Usage) RecordRestore(work time.Duration) {
+	u.Restored.Keys++
+	u.Restored.Work += work
+	// A slow RESTORE is reported after AddBusy has already recorded its time.
+	u.Restored.Longest = max(u.Restored.Longest, work)
+	u.MarkImport()
+}
+
+// MarkImport notes that the current event loop iteration imports migrated data.
+func (u *Usage) MarkImport() { u.importing = true }
+
+// RecordDisconnect counts a client closed for exceeding its output buffer limit.
+func (u *Usage) RecordDisconnect(at sim.Time) {
+	if u.meter.Measuring(at) {
+		u.Disconnected++
+	}
+}
+
+// RecordRead counts bytes read from a connection.
+func (u *Usage) RecordRead(at sim.Time, bytes int64) {
+	if u.meter.Measuring(at) {
+		u.BytesIn += bytes
+	}
+}
+
+// RecordWrite counts bytes written to a connection. If they complete a reply,
+// stay is the time since its request arrived; otherwise stay is 0.
+func (u *Usage) RecordWrite(at sim.Time, bytes int64, stay time.Duration) {
+	if u.meter.Measuring(at) {
+		u.BytesOut += bytes
+		u.Stay += stay
+	}
+}
+
+// RecordReply is like RecordWrite, but also attributes the bytes to a command.
+func (u *Usage) RecordReply(at sim.Time, command wire.Command, bytes int64, stay time.Duration) {
+	if u.meter.Measuring(at) {
+		u.BytesOut += bytes
+		u.Stay += stay
+		u.Calls[command].Written += bytes
+	}
+}
+
+// RecordPackets counts sent cluster bus packets with the given total size.
+func (u *Usage) RecordPackets(at sim.Time, packets int, bytes int64) {
+	if u.meter.Measuring(at) {
+		u.Bus.Sent += uint64(packets)
+		u.Bus.BytesOut += bytes
+	}
+}
+
+// RecordLinkQueue records the size of the longest cluster bus send queue.
+func (u *Usage) RecordLinkQueue(at sim.Time, bytes int64) {
+	if u.meter.Measuring(at) {
+		u.Bus.QueueMax = max(u.Bus.QueueMax, bytes)
+	}
+}
+
+// RecordConnect counts an attempt to open a cluster bus link.
+func (u *Usage) RecordConnect(at sim.Time) {
+	if u.meter.Measuring(at) {
+		u.Bus.Connects++
+	}
+}
+
+func (c *CallUsage) add(work time.Duration, key wire.Key, keys uint16) {
+	c.Count++
+	c.AllKeys += uint64(keys)
+	c.Work += work
+	c.updateLongest(work, key, keys)
+}
+
+func (c *CallUsage) updateLongest(work time.Duration, key wire.Key, keys uint16) {
+	if work > c.Longest {
+		c.Longest, c.Key, c.Keys = work, key, keys
+	}
+}
