@@ -59,7 +59,7 @@ func (c *Client) dropEnded(ref sim.Ref) bool {
 // discardCopy gives up the copy that a reply would have brought.
 func (c *Client) discardCopy(m *wire.Message) {
 	if m.Flags&wire.Copied != 0 && m.Command == wire.GET && m.Kind == wire.Reply && m.Verdict == wire.OK {
-		c.LocalCache.forget(uint32(m.Offset))
+		c.LocalCache.forget(m.Copy)
 	}
 }
 

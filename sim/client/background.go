@@ -98,7 +98,7 @@ func (lc *LocalCache) writeAwaited(now sim.Time, number uint32, command wire.Com
 	m.Flags |= wire.Copied
 	if command == wire.SET {
 		m.Flags |= wire.NX | wire.Refill
-		m.Offset = uint64(lc.origin.Lock)
+		m.TTL = lc.origin.Lock
 	}
 	x.awaits = m.ID
 	return ref, m
@@ -114,7 +114,7 @@ func (lc *LocalCache) fillAnswered(now sim.Time, m *wire.Message) {
 	number, known := lc.cacheFills.asking.take(m.ID)
 	copy := uint32(0)
 	if m.Command == wire.GET && m.Verdict == wire.OK {
-		copy = uint32(m.Offset)
+		copy = m.Copy
 	}
 	if !known {
 		lc.forget(copy)

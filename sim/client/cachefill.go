@@ -39,11 +39,11 @@ func (o *origin) book(from, to sim.Time) {
 }
 
 // lifetime returns the TTL, in nanoseconds, of a value that is written to the cluster; 0: none.
-func (o *origin) lifetime(id wire.OpID) uint64 {
+func (o *origin) lifetime(id wire.OpID) time.Duration {
 	if o.TTL.IsZero() {
 		return 0
 	}
-	return uint64(cache.Lifetime(o.TTL, o.Jitter, o.draws.life.At(uint64(id))))
+	return cache.Lifetime(o.TTL, o.Jitter, o.draws.life.At(uint64(id)))
 }
 
 // A cacheFill is a read that goes on after the cluster has answered that there is nothing.
@@ -58,14 +58,14 @@ type cacheFill struct {
 	locked    bool // it holds the key's lock
 	polls     bool // it waits for somebody else who does
 	used      bool
-	serial    uint64    // of all that there have been, to tell it from another with its number
+	serial    uint32    // of all that there have been, to tell it from another with its number
 	awaits    wire.OpID // the command whose answer it waits for; 0: none
 }
 
 // cacheFills is a slab of them.
 type cacheFills struct {
 	sim.Slab[cacheFill]
-	sum    uint64          // that there have been
+	sum    uint32          // that there have been
 	asking awaited[uint32] // their numbers
 }
 
@@ -103,12 +103,12 @@ func (lc *LocalCache) fetch(now sim.Time, number uint32) {
 // post wakes a cache fill at an instant.
 func (lc *LocalCache) post(at sim.Time, number uint32) {
 	ref, m := lc.sched.New()
-	*m = wire.Message{Kind: wire.CacheFill, Call: number, Offset: lc.cacheFills.All[number].serial}
+	*m = wire.Message{Kind: wire.CacheFill, Call: number, Serial: lc.cacheFills.All[number].serial}
 	lc.sched.Post(at, lc.id, ref)
 }
 
 // resumeFill is for a cache fill that has waited: the value is loaded, or it is time to ask for it again.
-func (lc *LocalCache) resumeFill(now sim.Time, number uint32, serial uint64) {
+func (lc *LocalCache) resumeFill(now sim.Time, number uint32, serial uint32) {
 	switch x := &lc.cacheFills.All[number]; {
 	case !x.used || x.serial != serial:
 	case x.polls:
@@ -122,7 +122,7 @@ func (lc *LocalCache) resumeFill(now sim.Time, number uint32, serial uint64) {
 func (lc *LocalCache) loaded(now sim.Time, number uint32) {
 	x := lc.cacheFills.remove(number)
 	ref, m := lc.background.write(now, &x, wire.SET)
-	m.Value, m.Offset = x.op.ValueBytes, lc.origin.lifetime(x.op.ID)
+	m.Value, m.TTL = int64(x.op.ValueBytes), lc.origin.lifetime(x.op.ID)
 	m.Flags |= wire.Refill
 	lc.background.send(now, ref, m)
 	x.end.Commands++

@@ -312,7 +312,7 @@ func (c *Client) answer(at sim.Time, m *wire.Message) {
 	k.waiting--
 	k.parts[m.Part].sent = false
 	if m.Flags&wire.Copied != 0 {
-		k.copy, k.absent, k.asked = uint32(m.Offset), m.Flags&wire.Nil != 0, m.Sent
+		k.copy, k.absent, k.asked = m.Copy, m.Flags&wire.Nil != 0, m.Sent
 	}
 	k.generator.countAcks(at, m)
 	k.keepFirstError(at, m.Verdict)

@@ -15,7 +15,7 @@ import (
 type dial struct {
 	process uint16
 	node    sim.ActorID
-	serial  uint64    // of the attempt, or of the pause before the next; 0: nothing is being opened
+	serial  uint32    // of the attempt, or of the pause before the next; 0: nothing is being opened
 	id      wire.OpID // of the attempt
 	failed  uint8     // attempts before it
 	needed  bool      // commands are to be sent on the connection, …
@@ -25,7 +25,7 @@ type dial struct {
 // dials is a slab of them, with what is recorded of all.
 type dials struct {
 	sim.Slab[dial]
-	serials  uint64            // of attempts, and of pauses between them
+	serials  uint32            // of attempts, and of pauses between them
 	attempts map[uint64]uint64 // by process and node; looked up, never walked
 	record   *metrics.Recorder // nil if there is no load
 	open     int               // connections of pools, with those that are being opened
@@ -100,7 +100,7 @@ func (c *connections) attempt(at sim.Time, number uint32) {
 	late := at.Add(c.connectTimeout())
 	ref, m := c.sched.New()
 	*m = wire.Message{ID: d.id, Command: wire.HELLO, First: at, Start: late,
-		Process: d.process, Next: ref, Call: number, Offset: d.serial}
+		Process: d.process, Next: ref, Call: number, Serial: d.serial}
 	c.net.Dial(at, d.node, ref, m)
 	c.remind(late, number, dialLate)
 }
@@ -120,12 +120,12 @@ func (s *dials) identify(process uint16, node sim.ActorID) wire.OpID {
 // remind posts a message about the present attempt of a dial, or its pause.
 func (c *connections) remind(at sim.Time, number uint32, what uint16) {
 	ref, m := c.sched.New()
-	*m = wire.Message{Kind: wire.Dialing, Call: number, Offset: c.dials.All[number].serial, Part: what}
+	*m = wire.Message{Kind: wire.Dialing, Call: number, Serial: c.dials.All[number].serial, Part: what}
 	c.sched.Post(at, c.id, ref)
 }
 
 // dialing reports whether a message is about an attempt that has not ended.
-func (c *connections) dialing(m *wire.Message) bool { return c.dials.All[m.Call].serial == m.Offset }
+func (c *connections) dialing(m *wire.Message) bool { return c.dials.All[m.Call].serial == m.Serial }
 
 // dialed deals with the answer to HELLO, with none, and with what it is time for.
 func (c *connections) dialed(now sim.Time, ref sim.Ref, m *wire.Message) {

@@ -100,7 +100,7 @@ func (lc *LocalCache) mark(m *wire.Message) {
 	case m.Command == wire.GET && m.Keys == 1:
 		m.Flags |= wire.Copied
 	case m.Command == wire.SET && lc.origin != nil:
-		m.Offset = lc.origin.lifetime(m.ID)
+		m.TTL = lc.origin.lifetime(m.ID)
 	}
 }
 
@@ -171,9 +171,9 @@ func (lc *LocalCache) replied(at sim.Time, g *generator, m *wire.Message) (goesO
 		lc.fillAnswered(at, m)
 		return false
 	}
-	x := cacheFill{generator: g, end: lc.Client.end, process: int(m.Process), copy: uint32(m.Offset),
+	x := cacheFill{generator: g, end: lc.Client.end, process: int(m.Process), copy: m.Copy,
 		absent: m.Flags&wire.Nil != 0, sent: m.Sent}
-	x.op = wire.Op{ID: m.ID, Command: m.Command, Keys: 1, Key: m.Key, Slot: m.Slot, ValueBytes: m.Value}
+	x.op = wire.Op{ID: m.ID, Command: m.Command, Keys: 1, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Value)}
 	if m.Verdict != wire.OK {
 		x.copy = 0
 	}

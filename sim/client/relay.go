@@ -49,7 +49,7 @@ func (c *Client) Serve(now sim.Time, request sim.Ref, process int) {
 	m := c.sched.At(request)
 	g := c.generators[m.ID.Load()]
 	c.op = wire.Op{ID: wire.OpID(m.Draw() >> 2), Command: m.Command, Keys: m.Keys, Key: m.Key, Slot: m.Slot,
-		ValueBytes: m.Value}
+		ValueBytes: uint32(m.Value)}
 	if m.Command.Writes() {
 		c.op.Kind = wire.WriteOp
 	}
@@ -70,6 +70,6 @@ func (c *Client) keysOf(g *generator, op *wire.Op, n uint64, buf []wire.KeyRef) 
 // passOn says on a command what the request for it says beside keys and values.
 func (c *Client) passOn(request sim.Ref, m *wire.Message) {
 	r := c.sched.At(request)
-	m.Acks, m.Offset = r.Acks, r.Offset
+	m.Acks, m.TTL = r.Acks, r.TTL
 	m.Flags |= r.Flags & (wire.NX | wire.Refill | wire.Copied)
 }

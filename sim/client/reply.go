@@ -162,7 +162,7 @@ func (c *Client) Wake(now sim.Time) {
 			c.sched.Free(ref)
 			c.LocalCache.flush(now, number, process)
 		case m.Kind == wire.CacheFill:
-			number, serial := m.Call, m.Offset
+			number, serial := m.Call, m.Serial
 			c.sched.Free(ref)
 			c.LocalCache.resumeFill(now, number, serial)
 		case m.Command == wire.INVALIDATE:

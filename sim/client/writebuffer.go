@@ -122,7 +122,7 @@ func (lc *LocalCache) flush(now sim.Time, number, process int) {
 	q := *b.queue.First()
 	b.queue.Drop()
 	ref, m := lc.consign(now, process, q.key, q.slot, q.command, 1, q.since)
-	m.Value, m.Offset = q.value, uint64(q.life)
+	m.Value, m.TTL = int64(q.value), q.life
 	lc.background.send(now, ref, m)
 	b.next = now.Add(lc.pause(lc.generators[number]))
 	if b.queue.Len() > 0 {

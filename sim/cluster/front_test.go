@@ -86,7 +86,7 @@ func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 		}
 		if m.Kind == wire.Reply && m.Flags&wire.Copied != 0 {
 			sent := at.Add(-500 * time.Microsecond)
-			spy.read[uint32(m.Offset)] = bound{m.Key, sent}
+			spy.read[m.Copy] = bound{m.Key, sent}
 		}
 	}
 	cl.Client.Trust(spy, 20, cl.Span, cache.Origin{})

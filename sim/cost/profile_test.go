@@ -95,7 +95,7 @@ func TestReplicationCosts(t *testing.T) {
 			withoutReplicas[size] = measured
 			continue
 		}
-		set := wire.Message{Command: wire.SET, Keys: 1, Value: uint32(size)}
+		set := wire.Message{Command: wire.SET, Keys: 1, Value: int64(size)}
 		got := withoutReplicas[size] + float64(c.Feed) + replicas*float64(set.RequestBytes()*c.StreamByte)/1000
 		if got < 0.85*measured || got > 1.15*measured {
 			t.Errorf("SET of %v bytes with %v replicas takes %.0f ns, measured %v", size, replicas, got, measured)

@@ -47,9 +47,9 @@ func (x *Expires) SetExpire(at sim.Time, m *wire.Message, key wire.Key) {
 	switch {
 	case m.Command.Deletes():
 		x.At[key] = 0
-	case m.Offset > 0 && (m.Command == wire.SET || m.Command.Ends()):
+	case m.TTL > 0 && (m.Command == wire.SET || m.Command.Ends()):
 		if there || m.Command.Grows() {
-			x.At[key] = at + min(sim.Time(m.Offset), sim.Never-at)
+			x.At[key] = at + min(sim.Time(m.TTL), sim.Never-at)
 		}
 	case m.Command == wire.SET || m.Command == wire.SETEX || m.Command == wire.MSET || !there && m.Command.Grows():
 		x.At[key] = sim.Never
@@ -66,7 +66,7 @@ func (x *Expires) Lock(at sim.Time, m *wire.Message) (until sim.Time, changed bo
 		m.Flags |= wire.Nil
 		return x.locks[m.Key], false
 	default:
-		until = at.Add(time.Duration(m.Offset))
+		until = at.Add(m.TTL)
 	}
 	x.locks[m.Key] = until
 	return until, true

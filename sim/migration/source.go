@@ -108,7 +108,7 @@ func (a *Atomic) tell(now sim.Time, x *Export, what Sync, part replication.Part)
 
 func (a *Atomic) send(now sim.Time, to slots.Owner, t *Task, conn uint32, what Sync, part replication.Part) {
 	a.Out = append(a.Out, Action{Do: Send, At: now, Message: wire.Message{Command: wire.SYNCSLOTS, Owner: to,
-		Key: wire.Key(what), Keys: 1, Value: uint32(part.Bytes), Offset: uint64(part.Work), Call: uint32(t.Number),
+		Key: wire.Key(what), Keys: 1, Value: part.Bytes, Work: part.Work, Call: uint32(t.Number),
 		Conn: conn}})
 }
 
@@ -325,7 +325,7 @@ func (a *Atomic) Answered(now sim.Time, m *wire.Message) bool {
 	if x == nil {
 		return false
 	}
-	x.inFlight -= int64(m.Value)
+	x.inFlight -= m.Value
 	if m.Verdict != wire.OK {
 		return true
 	}

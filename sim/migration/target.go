@@ -77,9 +77,9 @@ func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 	switch {
 	case what.HasData():
 		if what == Piece {
-			i.memory += replication.Share(t.Held, int64(m.Value), t.Snapshot)
+			i.memory += replication.Share(t.Held, m.Value, t.Snapshot)
 		}
-		i.bytes += int64(m.Value)
+		i.bytes += m.Value
 		a.Out = append(a.Out, Action{Do: Replicate, At: now, Message: *m})
 	case what == Paused && t.Pull, what == Granted:
 		a.imports = slices.Delete(a.imports, k, k+1)

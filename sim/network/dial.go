@@ -110,8 +110,8 @@ func (n *Network) RefusesShared(depart sim.Time, node sim.ActorID, ref sim.Ref, 
 func (n *Network) Accepted(at sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
 	n.Clients.Add(node)
 	from, to := n.process(m), int(node)
-	sent := sim.Time(m.Wait).Add(n.oneWay(m, 1, to, from))
-	m.Kind, m.Sent, m.Wait, m.Next = wire.Request, sent, 0, ref
+	sent := m.Arrived.Add(n.oneWay(m, 1, to, from))
+	m.Kind, m.Sent, m.Next = wire.Request, sent, ref
 	n.sched.Post(max(at, sent.Add(n.oneWay(m, 0, from, to))), n.door(node), ref)
 }
 

@@ -69,7 +69,7 @@ func (r *rig) message(n int, value int) (sim.Ref, *wire.Message) {
 	ref, m := r.sched.New()
 	*m = wire.Message{ID: wire.NewOpID(0, uint64(n)), Call: uint32(n), Keys: 1, Command: wire.GET}
 	if value > 0 {
-		m.Value = uint32(value - 7)
+		m.Value = int64(value - 7)
 	}
 	return ref, m
 }

@@ -201,7 +201,7 @@ func (n *Network) deliver(now sim.Time, ref sim.Ref, m *wire.Message) {
 	switch m.Kind {
 	case wire.Request:
 		m.Next = ref
-		m.Flags &^= wire.Taken
+		m.Flags &^= wire.Taken | wire.Unreplicated
 		n.toNode(now, sim.ActorID(m.Owner), ref, m)
 	case wire.Reply:
 		m.Next = ref

@@ -47,7 +47,7 @@ func (mb *member) carryOutMigration(at sim.Time) sim.Time {
 				mb.child.kill()
 			}
 		case migration.Replicate:
-			mb.repl.Feed(int64(a.Message.Value), time.Duration(a.Message.Offset))
+			mb.repl.Feed(a.Message.Value, a.Message.Work-mb.Costs.Commands[wire.PING].Base)
 			mb.usage.MarkImport()
 		case migration.TakeSlots:
 			mb.repl.Feed(a.Message.RequestBytes(), 0) // so that the replicas have them, too
@@ -115,7 +115,7 @@ func (mb *member) forkForSlots(at sim.Time, x *migration.Export) sim.Time {
 	for slot := range slots.In(x.Task.Ranges...) {
 		mb.db.EachKeyIn(slot, func(key wire.Key) {
 			snapshot.Bytes += mb.db.SnapshotBytesOf(key)
-			snapshot.Work += set.Of(&wire.Message{Keys: 1, Value: mb.db.Index.Value(key)})
+			snapshot.Work += set.Of(&wire.Message{Keys: 1, Value: int64(mb.db.Index.Value(key))})
 			if mb.db.Elements != nil {
 				snapshot.Work += mb.Costs.Restore(mb.db.Elements[key])
 			}

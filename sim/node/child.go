@@ -96,7 +96,7 @@ func (mb *member) copyPages(at sim.Time, m *wire.Message) sim.Time {
 		givenBack = mb.child.progress(at, mb.repl)
 	}
 	for _, k := range mb.keysOf(m) {
-		bytes += mb.child.copied.Write(k.Key, m.Value, givenBack)
+		bytes += mb.child.copied.Write(k.Key, uint32(m.Value), givenBack)
 	}
 	mb.usage.CopiedMax = max(mb.usage.CopiedMax, mb.child.copied.Bytes())
 	return at.Add(time.Duration(bytes * int64(mb.Costs.CopyPage) / keyspace.PageBytes))

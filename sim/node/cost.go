@@ -9,14 +9,14 @@ import (
 // cost returns what a command costs, with the random numbers of its operation.
 func (s *server) cost(m *wire.Message) time.Duration {
 	if m.Command.Whole() && s.db.IsList(m.Key) {
-		m.Value = s.db.Values[m.Key]
+		m.Value = int64(s.db.Values[m.Key])
 	}
 	var mean time.Duration
 	switch {
 	case m.Command.Surveys():
 		mean = s.costOfSurvey(m)
 	case m.Command == wire.SYNCSLOTS:
-		return s.Costs.Commands[wire.PING].Base + time.Duration(m.Offset)
+		return s.Costs.Commands[wire.PING].Base + m.Work
 	default:
 		c := &s.Costs.Commands[m.Command]
 		mean = c.Of(m)

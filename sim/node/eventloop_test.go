@@ -97,7 +97,7 @@ func (r *rig) schedule(n int, op string) error {
 	if !ok || err1 != nil || err2 != nil {
 		return fmt.Errorf("not TIME:COMMAND[:CONNECTION[:BYTES]]")
 	}
-	r.request(sim.Time(at), wire.Message{Call: uint32(n), Command: command, Conn: uint32(conn), Value: uint32(value)})
+	r.request(sim.Time(at), wire.Message{Call: uint32(n), Command: command, Conn: uint32(conn), Value: int64(value)})
 	return nil
 }
 

@@ -104,7 +104,7 @@ func (t *ioThreads) read(now, due sim.Time, ref sim.Ref, m *wire.Message) {
 		l.began = max(now, l.free)
 	}
 	t.work(l, conn, now, cost, false)
-	m.Wait = time.Duration(due)
+	m.Arrived = due
 	t.node.Sched.Post(l.free, t.node.id, ref)
 }
 
@@ -126,7 +126,7 @@ func (t *ioThreads) write(now sim.Time, ref sim.Ref, m *wire.Message) {
 		l.began = max(now, l.free)
 	}
 	t.work(l, conn, now, cost, true)
-	arrived := sim.Time(m.Wait)
+	arrived := m.Arrived
 	m.Wait = l.free.Sub(arrived) - m.Work
 	n.usage.RecordWrite(l.free, bytes, l.free.Sub(arrived))
 	n.Net.ToClient(l.free, n.id, ref, m, bytes)

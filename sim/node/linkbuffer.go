@@ -42,7 +42,7 @@ func (nw *networking) clusterSendMessage(o *gossip.Outgoing) {
 	ref, m := nw.Sched.New()
 	*m = wire.Message{}
 	m.Kind, m.ID, m.Part, m.From, m.Owner = wire.Bus, nw.identity(), busPart, nw.id, o.To
-	m.Conn, m.Call, m.Value = uint32(o.Link), o.Packet.Number, uint32(nw.Env.Bytes(o.Packet))
+	m.Conn, m.Call, m.Value = uint32(o.Link), o.Packet.Number, int64(nw.Env.Bytes(o.Packet))
 	if o.Back {
 		m.Flags = wire.Back
 	}
@@ -67,7 +67,7 @@ func (nw *networking) clusterWriteHandler(at sim.Time) sim.Time {
 
 func (nw *networking) sendPacket(at sim.Time, ref sim.Ref) {
 	m := nw.Sched.At(ref)
-	nw.usage.RecordPackets(at, 1, int64(m.Value))
+	nw.usage.RecordPackets(at, 1, m.Value)
 	nw.Net.Bus(at, ref, m)
 }
 
@@ -100,11 +100,11 @@ func (nw *networking) sendSome(at sim.Time) sim.Time {
 			if nw.published(m) != gossip.Ping {
 				at = at.Add(price)
 			}
-			q.written += int64(m.Value)
+			q.written += m.Value
 			nw.sendPacket(at, p.ref)
 			continue
 		}
-		q.bytes += int64(m.Value) + p.bytes
+		q.bytes += m.Value + p.bytes
 		c.longest = max(c.longest, q.bytes)
 		if q.last == 0 || !nw.merge(&left[q.last-1], &p) {
 			left = append(left, p)
@@ -137,7 +137,7 @@ func (nw *networking) sendOneOf(at sim.Time, p *piece) int64 {
 	*m = *nw.Sched.At(p.ref)
 	m.ID = nw.identity()
 	bytes := p.bytes / int64(p.more)
-	m.Value = uint32(bytes)
+	m.Value = int64(bytes)
 	p.more--
 	p.bytes -= bytes
 	nw.Env.Share(nw.Env.At(m.Call))

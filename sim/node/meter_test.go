@@ -66,7 +66,7 @@ func TestLongestCall(t *testing.T) {
 	r := newRig(costs, 0, 0)
 	r.Meter.KeyCommands = meter.NewCounts(3)
 	for key, bytes := range []uint32{10, 3000, 20} {
-		r.request(0, wire.Message{Command: wire.GET, Key: wire.Key(key), Keys: 1, Value: bytes, Call: uint32(key)})
+		r.request(0, wire.Message{Command: wire.GET, Key: wire.Key(key), Keys: 1, Value: int64(bytes), Call: uint32(key)})
 	}
 	r.run()
 	got := r.primary.Usage().Calls[wire.GET]

@@ -35,7 +35,7 @@ func (mb *member) migrateCommand(at sim.Time, ref sim.Ref, m *wire.Message) sim.
 	for i, key := range t.Keys {
 		ref, sent := mb.Sched.New()
 		*sent = wire.Message{ID: mb.identity(), Part: busPart | linkPart, Command: wire.RESTORE, Key: key, Slot: o.Slot,
-			Keys: 1, Value: mb.db.Index.Value(key), Process: mb.Net.Peer(mb.id), Call: uint32(i) + 1, Conn: t.Conn,
+			Keys: 1, Value: int64(mb.db.Index.Value(key)), Process: mb.Net.Peer(mb.id), Call: uint32(i) + 1, Conn: t.Conn,
 			Next: ref, Longer: int16(mb.db.NameBytes(key) - wire.KeyBytes)}
 		if o.Replace {
 			sent.Flags = wire.Replace

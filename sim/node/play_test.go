@@ -47,7 +47,7 @@ func play(c *golden.Case) string {
 	}
 	if rate := c.Int("flood", 0); rate > 0 {
 		for at := sim.Time(0); at < p.until; at += sim.Time(10 * time.Millisecond) {
-			p.request(at, 0, wire.Message{Call: 1 << 20, Command: wire.SET, Value: uint32(rate/100 - 47)})
+			p.request(at, 0, wire.Message{Call: 1 << 20, Command: wire.SET, Value: int64(rate/100 - 47)})
 		}
 	}
 	if c.String("do") != "" {
@@ -155,7 +155,7 @@ func (p *player) op(n int, words []string) {
 		p.fail("%v: not TIME:COMMAND:NODE", words)
 	}
 	p.request(sim.Time(at), numbers[0], wire.Message{Call: uint32(n), Command: command, Flags: wire.Readonly,
-		Conn: uint32(numbers[1]), Value: uint32(numbers[2]), Acks: uint8(numbers[3])})
+		Conn: uint32(numbers[1]), Value: int64(numbers[2]), Acks: uint8(numbers[3])})
 }
 
 func (p *player) request(at sim.Time, node int, request wire.Message) {

@@ -30,10 +30,10 @@ func (s *server) propagate(at sim.Time, m *wire.Message) {
 	s.repl.Feed(bytes, work)
 	s.disk.changes += int64(m.Keys)
 	if m.Command == wire.LPUSH {
-		s.db.Push(at, m.Slot, m.Key, m.Value)
+		s.db.Push(at, m.Slot, m.Key, uint32(m.Value))
 	}
 	lock := s.setExpire(at, m)
-	m.Offset = s.repl.Offset // instead of how long the keys live
+	m.Offset = s.repl.Offset
 	if !lock {
 		s.writeKeys(at, m)
 	}
@@ -67,7 +67,7 @@ func (s *server) lookupKeysRead(at sim.Time, m *wire.Message) {
 			m.Flags |= wire.Nil
 		}
 		if m.Flags&wire.Copied != 0 {
-			m.Offset = uint64(s.Observer.Copied(at, s.id, m.Key))
+			m.Copy = s.Observer.Copied(at, s.id, m.Key)
 		}
 		return
 	}
@@ -77,7 +77,7 @@ func (s *server) lookupKeysRead(at sim.Time, m *wire.Message) {
 			there++
 		}
 	}
-	m.Value = uint32(int64(m.Value) * there / int64(m.Keys))
+	m.Value = m.Value * there / int64(m.Keys)
 }
 
 // lookupKeyRead reports whether a key that a client reads is found. If the read counts, the observer learns of it.

@@ -160,7 +160,7 @@ func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
 		if !ok {
 			return at
 		}
-		bytes := int64(m.Value)
+		bytes := m.Value
 		if m.Kind == wire.Replicate {
 			written += bytes
 		}
@@ -201,7 +201,7 @@ func (mb *member) sendPiece(at sim.Time, i int, piece *wire.Message) sim.Time {
 	ref, m := mb.Sched.New()
 	*m = *piece
 	m.From, m.ID = mb.id, mb.identity()
-	mb.usage.RecordWrite(at, int64(m.Value), 0)
+	mb.usage.RecordWrite(at, m.Value, 0)
 	mb.Net.Send(at, ref, m)
 	return at
 }
@@ -274,9 +274,9 @@ func (mb *member) replicationLink(at sim.Time, m *wire.Message) sim.Time {
 // primarySent deals with what the primary has sent, but for the stream.
 func (mb *member) primarySent(at sim.Time, m *wire.Message) sim.Time {
 	if m.Kind == wire.Snapshot && mb.repl.Hears(m.From, m.Conn) {
-		mb.Net.Read(at, mb.id, int64(m.Value))
-		mb.usage.RecordRead(at, int64(m.Value))
-		at = at.Add(mb.Costs.SocketWrite(int64(m.Value))) // to a file
+		mb.Net.Read(at, mb.id, m.Value)
+		mb.usage.RecordRead(at, m.Value)
+		at = at.Add(mb.Costs.SocketWrite(m.Value)) // to a file
 	}
 	mb.repl.Step(at, m)
 	return mb.carryOutReplication(at)
@@ -289,7 +289,7 @@ func (mb *member) readStream(at sim.Time, e *entry) sim.Time {
 		return at // the connection is closed, and what was unread is gone with it
 	}
 	at = at.Add(mb.Costs.Read)
-	room, bytes := mb.Rules.StreamRead-mb.cycle.streamed, int64(m.Value)
+	room, bytes := mb.Rules.StreamRead-mb.cycle.streamed, m.Value
 	mb.cycle.streamed += bytes
 	if !mb.Timers || bytes <= room {
 		return mb.apply(at, m)
@@ -302,13 +302,13 @@ func (mb *member) readStream(at sim.Time, e *entry) sim.Time {
 
 // apply executes a part of the replication stream.
 func (mb *member) apply(at sim.Time, m *wire.Message) sim.Time {
-	mb.usage.RecordRead(at, int64(m.Value))
+	mb.usage.RecordRead(at, m.Value)
 	at = at.Add(m.Work)
 	if !mb.repl.Hears(m.From, m.Conn) {
 		return at
 	}
 	if mb.Timers {
-		mb.Net.Read(at, mb.id, int64(m.Value))
+		mb.Net.Read(at, mb.id, m.Value)
 	}
 	mb.effects = mb.repl.Effects(m.Offset, mb.effects[:0])
 	for _, e := range mb.effects {

@@ -134,7 +134,7 @@ func (w *Sentinel) carryOut() sim.Time {
 	for _, s := range o.Send {
 		ref, m := w.Sched.New()
 		*m = wire.Message{Kind: wire.Bus, ID: w.identity(), Part: busPart, From: w.id, Owner: s.To,
-			Conn: uint32(s.Link), Call: s.Message.Number, Value: s.Message.Bytes()}
+			Conn: uint32(s.Link), Call: s.Message.Number, Value: int64(s.Message.Bytes())}
 		if s.Back {
 			m.Flags = wire.Back
 		}

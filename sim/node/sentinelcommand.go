@@ -45,7 +45,7 @@ func (mb *member) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
 func (nw *networking) writeTo(to sim.ActorID, link uint8, l sentinel.Message) {
 	sent := nw.Sentinels.New(l)
 	nw.queueForNode(wire.Message{Kind: wire.Bus, Part: busPart, Owner: slots.Owner(to), Conn: uint32(link),
-		Call: sent.Number, Value: sent.Bytes(), Flags: wire.Back})
+		Call: sent.Number, Value: int64(sent.Bytes()), Flags: wire.Back})
 }
 
 // passOn publishes a hello to the other Sentinels that are connected.

@@ -75,7 +75,7 @@ func newSwarm(t *testing.T, seed uint64) *swarm {
 			command = wire.EVAL
 		}
 		s.request(at, below(len(s.nodes)), wire.Message{Call: uint32(s.asked), Command: command, Flags: wire.Readonly,
-			Conn: uint32(below(3)), Value: uint32(below(2000)), Acks: uint8(below(8) / 7)})
+			Conn: uint32(below(3)), Value: int64(below(2000)), Acks: uint8(below(8) / 7)})
 		s.asked++
 	}
 	verbs := []string{"kill", "die", "lose", "freeze", "block", "fork", "cut", "pause", "isolate", "restart", "thaw",

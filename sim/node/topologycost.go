@@ -30,7 +30,7 @@ func (mb *member) costOfSurvey(m *wire.Message) time.Duration {
 	}
 	size := mb.topologySize()
 	bytes, d := mb.Costs.TopologyReply(m.Command, &mb.Rules, size)
-	m.Value = uint32(bytes)
+	m.Value = int64(bytes)
 	if m.Command != wire.ClusterSlots || !mb.Rules.CachesClusterSlots {
 		return d
 	}

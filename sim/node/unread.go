@@ -44,7 +44,7 @@ func (mb *member) readPrimary() {
 		e := mb.unread.all()[0]
 		mb.ready = append(mb.ready, e)
 		if e.m.Kind == wire.Replicate && mb.repl.Hears(e.m.From, e.m.Conn) {
-			room -= int64(e.m.Value)
+			room -= e.m.Value
 		}
 	}
 }

@@ -224,7 +224,7 @@ func (o *Operator) send(now sim.Time, number int) {
 		Slot: s.order.Slot, Keys: uint16(len(s.order.Keys)), Process: o.Net.Tool(), Call: uint32(number) + 1,
 		Conn: s.conns[s.order.To], Next: ref}
 	if s.order.Command == wire.MIGRATE {
-		m.Value = o.Index.Mean(s.order.Keys)
+		m.Value = int64(o.Index.Mean(s.order.Keys))
 	}
 	s.sent = o.sent
 	if timeout := s.job.tool.Answer; timeout > 0 {

@@ -168,7 +168,7 @@ func (d *pod) back(place int) {
 // refuse tells an application that its connection is closed.
 func (d *pod) refuse(now sim.Time, ref sim.Ref, m *wire.Message) {
 	if m.Kind == wire.Reply && m.Verdict == wire.OK && m.Command == wire.GET && m.Flags&wire.Copied != 0 {
-		d.truth.Forget(uint32(m.Offset))
+		d.truth.Forget(m.Copy)
 	}
 	m.Kind, m.Verdict, m.Wait, m.Work = wire.Reply, wire.Connection, 0, 0
 	*d.stay(ref) = stay{from: now}

@@ -60,9 +60,9 @@ func (p *Proxy) Answered(request sim.Ref, e *metrics.End, copy uint32, absent bo
 			m.Flags |= wire.Nil
 		}
 		if m.Command == wire.GET {
-			m.Offset = 0
+			m.Copy = 0
 			if copy != 0 && e.Verdict == wire.OK {
-				m.Offset = uint64(p.truth.Again(copy))
+				m.Copy = p.truth.Again(copy)
 			}
 		}
 	}

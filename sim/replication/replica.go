@@ -173,7 +173,7 @@ func (s *State) fromPrimary(now sim.Time, m *wire.Message) {
 	case wire.Continue:
 		s.resume(now, m)
 	case wire.FullResync:
-		l.state, l.received, l.expected, l.snapshot = transfer, 0, int64(m.Work), *m
+		l.state, l.received, l.expected, l.snapshot = transfer, 0, m.Value, *m
 	case wire.Snapshot:
 		if l.state == transfer {
 			s.receiveSnapshot(m)
@@ -206,7 +206,7 @@ func (s *State) synced(now sim.Time) {
 // receiveSnapshot takes a piece of a snapshot. When all is there it is loaded (readSyncBulkPayload), and the
 // node's own replicas have to start again.
 func (s *State) receiveSnapshot(m *wire.Message) {
-	s.Link.received += int64(m.Value)
+	s.Link.received += m.Value
 	if m.Flags&wire.Last != 0 {
 		s.dropReplicas(wire.RoleChange)
 		s.snapshot.running, s.Out.Load = false, true
@@ -249,7 +249,7 @@ func (s *State) Loaded(now sim.Time) {
 func (s *State) Apply(now sim.Time, m *wire.Message) {
 	s.Link.LastIO = now
 	if s.Offset = m.Offset; len(s.Replicas) > 0 {
-		s.written.Bytes += int64(m.Value)
+		s.written.Bytes += m.Value
 		s.written.Work += m.Work
 	}
 	if m.Flags&wire.GetAck != 0 {

@@ -72,11 +72,11 @@ func (s *State) Forked(now sim.Time, bytes int64) {
 // known.
 func (s *State) promise(now sim.Time, r *Replica) {
 	r.state, r.base, r.left = waitEnd, s.snapshot.base, s.snapshot.bytes
-	size := time.Duration(s.snapshot.bytes)
+	size := s.snapshot.bytes
 	if s.Diskless() {
 		size = 0
 	}
-	s.send(r.ID, r.conn, wire.Message{Kind: wire.FullResync, Call: s.history.id, Offset: r.base, Work: size})
+	s.send(r.ID, r.conn, wire.Message{Kind: wire.FullResync, Call: s.history.id, Offset: r.base, Value: size})
 	s.happened(now, wire.EventFullResync, r.ID, s.id, r.reason, s.snapshot.bytes)
 }
 
@@ -86,8 +86,8 @@ func (r *Replica) GetsFile() bool { return r.state == sendBulk }
 // piece returns the next piece of a snapshot, of which a replica lacks so many bytes.
 func (s *State) piece(r *Replica, left int64) wire.Message {
 	m := wire.Message{Kind: wire.Snapshot, Owner: slots.Owner(r.ID), Conn: r.conn,
-		Value: uint32(min(left, snapshotPiece))}
-	if int64(m.Value) == left {
+		Value: min(left, snapshotPiece)}
+	if m.Value == left {
 		m.Flags = wire.Last
 	}
 	return m

@@ -180,11 +180,11 @@ func (w *world) write(s *State, i int) {
 	for {
 		m, ok := s.Next(i)
 		room := &w.room[s.Replicas[i].ID]
-		if !ok || *room >= 0 && *room < int64(m.Value) {
+		if !ok || *room >= 0 && *room < m.Value {
 			return
 		}
 		if *room >= 0 {
-			*room -= int64(m.Value)
+			*room -= m.Value
 		}
 		s.Wrote(w.now, i, &m)
 		w.post(s, m)

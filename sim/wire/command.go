@@ -192,7 +192,7 @@ func (c *Cost) Of(m *Message) time.Duration {
 		d += time.Duration(m.Keys-1) * c.Key
 	}
 	if c.Byte > 0 {
-		d += time.Duration(c.Byte * int64(m.Keys) * int64(m.Value) / 1000)
+		d += time.Duration(c.Byte * int64(m.Keys) * m.Value / 1000)
 	}
 	return d
 }

@@ -91,7 +91,7 @@ const (
 	Opened  // the connection that the node was opening is open
 	Refused // nobody listens where the node was connecting to
 	Closed  // the other end of a connection is gone; Part: the Reason, if it is known
-	Stall   // to oneself: the thread is busy for Work, and does nothing else; for Offset ns of it, it needs no core
+	Stall   // to oneself: the thread is blocked, on its core for Work and off it for Wait
 	Order   // to oneself: an operator's command, number Call
 
 	Handshake  // replica to primary: step Part of what comes before PSYNC
@@ -99,7 +99,7 @@ const (
 	Welcome    // primary to replica: go on after step Part
 	NotNow     // primary to replica: -LOADING or -NOMASTERLINK
 	Continue   // primary to replica: that comes; from here on the history is Call
-	FullResync // primary to replica: a snapshot comes instead, of history Call up to Offset; Work: its bytes, if known
+	FullResync // primary to replica: a snapshot comes instead, of history Call up to Offset; Value: its bytes, if known
 	Snapshot   // primary to replica: Value bytes of it; with the flag Last, all of it has come
 	Newline    // primary to replica: nothing, but a sign of life
 	Acked      // replica to primary: REPLCONF ACK Offset
@@ -109,44 +109,52 @@ const (
 	Synced     // the answer to SYNCSLOTS, for the thread that has sent it
 )
 
-// A Message is one flat value for all kinds, as in etcd's raft. A request is written once and travels: the node writes
-// its verdict on it and sends it back, the client that follows a redirect sends it on.
+// A Message is anything one actor sends to another. As in etcd's raft package, a single
+// flat struct serves every Kind, and each kind leaves the fields it does not need at zero.
+//
+// A request and its reply are the same Message: the node fills in the result and sends
+// it back, and a client that follows a redirect sends it on to the next node.
+//
+// A Message is 128 bytes, exactly two cache lines, and holds no pointers.
 type Message struct {
-	// Wait is the time at the node, from arrival until the reply left, less
-	// Work. While the message is at the node, it holds the instant of arrival.
-	Wait time.Duration
-	Work time.Duration // execution by the node's thread
+	ID OpID // operation that the message belongs to; also indexes its random draws
 
-	ID    OpID
-	Start sim.Time // when the operation was due to start
-	First sim.Time // when the command first left the client
-	Sent  sim.Time // when it left for the node that has it now
+	Start   sim.Time // when the operation was due to start
+	First   sim.Time // when the first attempt was sent, before any redirect or retransmission
+	Sent    sim.Time // when the current attempt was sent
+	Arrived sim.Time // when the current attempt reached the node's socket
 
-	// Offset is, of Replicate, up to where the stream is in this message; of a
-	// write that is executed, the replication offset that it left; of a read with the
-	// flag Copied, the number of the copy; of a write that is not executed yet, for how
-	// long the key lives by its word (PX), in nanoseconds, 0 where it does not say.
-	Offset uint64
+	Wait time.Duration // time spent at the node without using its CPU
+	Work time.Duration // CPU time that the node's main thread spends executing the message
 
-	Key     Key
-	From    sim.ActorID // who sent it
-	Conn    uint32      // connection at the node; 0 is one that nobody else uses
-	Value   uint32      // bytes of one value; of the stream, for Replicate; of the answer, where Command Surveys
-	Call    uint32      // the client's record of the operation; 0 where it keeps none
-	Next    sim.Ref     // the next message in whatever queue this one is in
-	Process uint16      // of the client
+	TTL    time.Duration // time to live that a write gives its keys; 0 if it sets none
+	Offset uint64        // replication offset; in the reply to a write, the offset after that write
 
-	Slot    slots.Slot
-	Owner   slots.Owner // redirects: the node to try next
-	Keys    uint16
-	Part    uint16 // which command of its operation
+	// Value is the payload size in bytes: the size of each value for a command on keys, and
+	// of the whole payload for anything else.
+	Value int64
+
+	Key    Key         // the command's first key
+	From   sim.ActorID // sender
+	Conn   uint32      // connection that carries the message; for a request, 0 is a private one
+	Call   uint32      // handle of the state that the message refers to (see Kind); 0 for none
+	Serial uint32      // generation of the Call handle, to detect that it has been reused
+	Copy   uint32      // handle of the cached copy created by a read with the Copied flag
+	Next   sim.Ref     // next message in the same Queue or pipeline
+
+	Process uint16      // client process that sent the request
+	Slot    slots.Slot  // hash slot of Key
+	Owner   slots.Owner // destination node; in a redirect, the node to try next
+	Keys    uint16      // number of keys
+	Part    uint16      // position within a larger exchange, such as a multi-command operation
+	Hops    uint16      // number of earlier attempts, such as redirects followed
+	Longer  int16       // mean length of the key names in bytes, minus TypicalName
+	Flags   Flags
+
+	Kind    Kind
 	Command Command
 	Verdict Verdict
-	Hops    uint16 // redirections followed so far
-	Longer  int16  // bytes that the names of its keys have on average, less TypicalName
-	Acks    uint8  // replicas that must have acknowledged a write before it is answered (WAIT); 0 for none
-	Flags   Flags
-	Kind    Kind // last, as Wait is first: nodes read these two of many messages at once, which fetches the rest
+	Acks    uint8 // replica acknowledgments to wait for before replying (WAIT); 0 for none
 }
 
 // Draw returns the index of draws about this command on this hop: it is different for each command of an operation and
@@ -189,7 +197,7 @@ func (m *Message) Bytes() int64 {
 	case Reply:
 		return m.ReplyBytes()
 	case Replicate, Bus, Snapshot:
-		return int64(m.Value)
+		return m.Value
 	}
 	return controlBytes
 }
@@ -200,9 +208,9 @@ func (m *Message) ReplyBytes() int64 {
 	case m.Verdict != OK:
 		return errorBytes
 	case m.Command.Surveys():
-		return int64(m.Value)
+		return m.Value
 	}
-	value := int64(m.Value)
+	value := m.Value
 	if m.Flags&Nil != 0 {
 		value = 0 // it tells what there would have been
 	}
@@ -217,7 +225,7 @@ func (c Command) replyBytes(keys, value int64) int64 {
 
 // RequestBytes returns the size of the command, whatever has become of it.
 func (m *Message) RequestBytes() int64 {
-	payload := commands[m.Command].sizes.payload * (int64(m.Value) + valueBytes)
+	payload := commands[m.Command].sizes.payload * (m.Value + valueBytes)
 	bytes := commandBytes[m.Command] + int64(m.Keys)*(keyBytes+int64(m.Longer)+payload)
 	if m.Flags&Asking != 0 {
 		bytes += askingBytes
@@ -236,29 +244,31 @@ var commandBytes = func() (sizes [Commands]int64) {
 	return sizes
 }()
 
-// Flags qualify a message.
-type Flags uint8
+// Flags is a set of options and results attached to a Message.
+type Flags uint16
 
-// The flags.
+// Flags on requests.
 const (
-	Mixed        Flags = 1 << iota // its keys do not share a slot
-	Readonly                       // the connection has sent READONLY
-	Asking                         // ASKING was sent just before
-	Unreplicated                   // a reply: fewer replicas than Acks had acknowledged the write in time
-	Back                           // Bus: on the receiver's own link, as an answer
-	OnStream                       // Syn to Closed: a connection for replication, not of the bus
-	GetAck                         // Replicate: with a REPLCONF GETACK at its end
-	Last                           // Snapshot: its end
+	Mixed    Flags = 1 << iota // the keys are in more than one slot
+	Readonly                   // the connection has sent READONLY
+	Asking                     // the command is preceded by ASKING
+	Unasked                    // the client has stopped sending ASKING for this command
+	Replace                    // RESTORE with the REPLACE option
+	NX                         // SET NX or DEL of the lock that guards Key, rather than of Key itself
+	Refill                     // the write repopulates a cache or its lock, so losing it loses no data
+	Copied                     // the client's local cache needs to see the reply
+	Taken                      // a host acknowledged the request and then crashed, so TCP never times out
 
-	Replace = Back     // RESTORE: what is there of the key is overwritten
-	Nil     = Back     // a reply: the key was not there, or its lock was held
-	NX      = Back     // a request: SET or DEL of the lock that stands beside the key, with NX
-	Refill  = OnStream // SET of what the origin has had all along, or a command for its lock; NX is gone in a reply
-	Pushed  = Back     // a reply to CLUSTER SLOTS that nobody has asked for: there is another primary
-	Copied  = Last     // a request: the process keeps what it reads, as copy number Offset; 0 while that is not known
-	Unasked = GetAck   // a request: the client sends no ASKING for it any more
+	// Flags on replies.
 
-	// Taken is of a request that a host had received when it vanished. Nobody sends it again, so
-	// the client's kernel never finds out.
-	Taken = Unreplicated
+	Nil          // the key did not exist, or its lock was already held
+	Unreplicated // fewer than Acks replicas acknowledged the write in time
+	Pushed       // an unsolicited notice from a Sentinel, such as +switch-master
+
+	// Flags on messages between nodes.
+
+	Back     // a bus packet sent on the link that its receiver opened, such as a PONG
+	OnStream // a connection event for a replication link rather than a bus link
+	GetAck   // this part of the replication stream ends with REPLCONF GETACK
+	Last     // the final part of a snapshot
 )

@@ -92,7 +92,7 @@ func TestCost(t *testing.T) {
 		value uint32
 		want  time.Duration
 	}{{0, 0, 1000}, {1, 0, 1000}, {1, 7, 1003}, {3, 0, 1200}, {3, 100, 1350}, {2, 1 << 31, 1100 + 1<<31}} {
-		if got := c.Of(&Message{Keys: tt.keys, Value: tt.value}); got != tt.want {
+		if got := c.Of(&Message{Keys: tt.keys, Value: int64(tt.value)}); got != tt.want {
 			t.Errorf("%d keys with %d bytes each cost %v, want %v", tt.keys, tt.value, got, tt.want)
 		}
 	}
