@@ -156,7 +156,7 @@ const tests = {
   async 'names the command that answers if it lacks recorded traffic'() {
     const page = await open('monitor.html');
     await page.locator('.lever input[type=range]').first().press('PageUp');
-    assert.match(await page.locator('#whatif').innerText(), /does not have the recorded traffic of \S*monitor[^]*simulate run \S+ --any-file .*--load=/);
+    assert.match(await page.locator('#whatif').innerText(), /does not have the recorded traffic of \S*monitor[^]*simulate run \S+ --allow-external-files .*--load=/);
   },
 
   async 'shows an experiment of the address, and a changed scenario'() {

@@ -23,7 +23,7 @@ func TestAdviseSaysWhatItCannotTry(t *testing.T) {
 duration   = "1s"
 warmup     = "0s"
 event.kill = { at = "500ms", do = "kill", node = "primary 0" }`)
-	contains(t, "an outage at the end", call("advise", late, "--keep", "outage.longest < 10s").err, "Set a longer duration")
+	contains(t, "an outage at the end", call("advise", late, "--slo", "outage.longest < 10s").err, "Set a longer duration")
 
 	counted := write(t, t.TempDir(), "counted.toml", `
 duration       = "1s"

@@ -182,7 +182,7 @@ func (b *batch) run(ctx context.Context) error {
 	if (b.flags.format == htmlFormat || b.folders != nil) && !b.flags.static && b.Engine != nil {
 		var err error
 		if out.engine, err = b.Engine(b.notes()); err != nil && b.flags.format == htmlFormat {
-			b.complain("the page has no simulator in it: %v", err)
+			b.warn("the page has no simulator in it: %v", err)
 		}
 	}
 	status := exitPassed
@@ -225,7 +225,7 @@ func (b *batch) simulate(ctx context.Context, i int, engine *reports.Engine) (*r
 	}
 	jobs, err := b.flags.jobsFor(s, runtime.GOMAXPROCS(0))
 	if err != nil {
-		b.complain("%s: %v", file, err)
+		b.warn("%s: %v", file, err)
 		return nil, exitInternal
 	}
 	progress := b.newBar(s)
@@ -251,7 +251,7 @@ func (b *batch) simulate(ctx context.Context, i int, engine *reports.Engine) (*r
 	ended := b.stopped(ctx, file)
 	switch {
 	case r != nil && r.Partial && len(r.Seeds) == 0:
-		b.complain("%s: interrupted before any seed was finished under every strategy", file)
+		b.warn("%s: interrupted before any seed was finished under every strategy", file)
 		if b.flags.format != junitFormat { // by which build servers see an error
 			r = nil
 		}
@@ -267,7 +267,7 @@ func (b *batch) simulate(ctx context.Context, i int, engine *reports.Engine) (*r
 	}
 	if r.Scenario.Text != "" {
 		r.Scenario.Arguments = append([]string{file},
-			b.flags.given("strategy", "seed", "seeds", "duration", "load", "set", "any-file")...)
+			b.flags.given("strategy", "seed", "seeds", "duration", "load", "set", "allow-external-files")...)
 		r.Scenario.Files, r.Scenario.Absent = recorded(s)
 	}
 	end := exitOfResult(r)

@@ -251,7 +251,7 @@ func TestInterruptedAnswers(t *testing.T) {
 	file := write(t, t.TempDir(), "a.toml", tiny)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	for _, args := range [][]string{{"advise", file}, {"compare", file, file}, {"trace", file}, {"capacity", file, "--keep", "p99 < 5ms"},
+	for _, args := range [][]string{{"advise", file}, {"compare", file, file}, {"trace", file}, {"capacity", file, "--slo", "p99 < 5ms"},
 		{"import", "../importer/testdata"}} {
 		got := newMain().call(ctx, args...)
 		if got.status != int(exitInterrupted) || strings.Contains(got.err, "context") {

@@ -14,10 +14,8 @@ import (
 // cacheVariable is the environment variable with the folder of the cache, if no flag names it.
 const cacheVariable = "HOTSLOT_CACHE"
 
-// cacheOption is the flag that names the folder of the cache.
-func cacheOption(folder *string) *option {
-	return &option{name: "cache", value: "DIR", help: "keep the outcome of each run in this folder, and run only what has\n" +
-		"changed (default: " + cacheVariable + ")", set: word(folder)}
+func (f flagSet) addCache(dir *string) {
+	f.add("cache", "cache results in `DIR` and rerun only what changed (default: $"+cacheVariable+")", storeIn(dir))
 }
 
 // cacheIn returns the cache in a folder, or in the one that the environment names; nil without either.

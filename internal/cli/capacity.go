@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
@@ -18,7 +20,7 @@ import (
 
 // capacityFlags are the flags of the verb capacity.
 type capacityFlags struct {
-	*verb
+	flagSet
 	scenario.Options
 	question experiment.Question
 	format   string
@@ -27,60 +29,44 @@ type capacityFlags struct {
 	out      string
 }
 
-func (m *Main) capacityVerb() *verb {
-	f := &capacityFlags{format: textFormat, question: experiment.Question{Load: 1}}
-	f.verb = &verb{
-		name: "capacity", args: "FILE", least: 1, most: 1, short: "Find the highest load that each strategy carries",
-		long: `Find the highest multiple of the offered load at which each strategy keeps its
-limits, and what gives way first. Limits are capacity.keep of the scenario with
-those of --keep or, without either, the thresholds that are limits (<, <=, == 0).
+func (m *Main) capacityCommand() *cobra.Command {
+	f := &capacityFlags{question: experiment.Question{Load: 1}}
+	f.cmd = &cobra.Command{
+		Use:   "capacity SCENARIO",
+		Short: "Find the maximum throughput of each strategy",
+		Long: `Find the highest load at which each strategy still meets its service level
+objectives (SLOs), and report the first bottleneck. The SLOs come from --slo and
+from the scenario's [capacity] table. If neither has any, the scenario's
+upper-bound thresholds (<, <= and == 0) are used.
 
-With --load and --vary: find the smallest value of a setting that carries a load.
+With --vary, find instead the smallest value of a setting, such as the number of
+primaries, that can handle the load.
 
-With --lose primary: the busiest primary dies, and the limits must hold again after
-the failover. That takes longer, since each run has one.`,
-		example: `  simulate capacity scenarios/hot-counter.toml
-  simulate capacity scenarios/hot-counter.toml --strategy baseline --keep 'p99 < 5ms'
-  simulate capacity scenarios/hot-counter.toml --load 3 --vary cluster.primaries=3..64
-  simulate capacity scenarios/hot-counter.toml --strategy baseline --lose primary`,
-		options: []*option{
-			{name: "strategy", value: "NAMES", help: "only these strategies, such as a,b", set: list(&f.Strategies)},
-			keepOption(&f.Keep),
-			{name: "load", value: "FACTOR", help: "with --vary: times the scenario's offered load (default 1)",
-				set: parsed(&f.question.Load, parseFactor)},
-			{name: "vary", value: "PATH=RANGE", help: "find the smallest value of a setting, such as cluster.primaries=3..64",
-				set: f.vary},
-			{name: "lose", value: "PLACE", help: "what dies: primary (the busiest one), or a place such as 'zone 1'",
-				set: f.lose},
-			{name: "seeds", value: "N", help: "number of seeds, instead of the scenario's",
-				set: optional(&f.Seeds, number(1, unlimited))},
-			{name: "set", value: "PATH=VALUE", help: "change a setting under every strategy (repeatable)", set: each(&f.Set)},
-			{name: "format", value: "FORMAT", help: "format of standard output",
-				words: answerFormats, set: word(&f.format)},
-			{name: "jobs", value: "N", help: "runs at a time (default: one for each core)",
-				set: parsed(&f.question.Jobs, number(1, unlimited))},
-			cacheOption(&f.cache),
-			m.shardOption(&f.question.Shard, "search for only part K of N of the strategies, for simulate merge"),
-			{name: "out", value: "DIR", help: "with --shard: write the part into this folder", set: word(&f.out)},
-			{name: "quiet", help: "no notes on standard error", set: turnOn(&f.quiet)},
-		},
-		run: func(ctx context.Context, files []string) error { return m.capacity(ctx, files[0], f) },
+With --kill, nodes fail during each run and the SLOs must be met again after the
+failover. This takes longer, because every run includes a failover.`,
+		Example: `  simulate capacity hot-counter
+  simulate capacity hot-counter --strategy baseline --slo 'p99 < 5ms'
+  simulate capacity hot-counter --load 3 --vary cluster.primaries=3..64
+  simulate capacity hot-counter --strategy baseline --kill primary`,
+		Args:              argsBetween(1, 1),
+		ValidArgsFunction: completeScenarios,
+		RunE:              func(cmd *cobra.Command, args []string) error { return m.capacity(cmd.Context(), args[0], f) },
 	}
-	return f.verb
-}
-
-// keepOption is the flag that adds a limit.
-func keepOption(limits *[]string) *option {
-	return &option{name: "keep", value: "LIMIT", help: "a limit that must hold, such as 'p99 < 5ms' (repeatable)", set: each(limits)}
-}
-
-// parseFactor parses a multiple of a load.
-func parseFactor(value string) (float64, error) {
-	x, err := strconv.ParseFloat(strings.TrimSuffix(value, "x"), 64)
-	if err != nil || !(x >= 0.001 && x <= 1000) {
-		return 0, fmt.Errorf("%s is not a factor from 0.001 to 1000", value)
-	}
-	return x, nil
+	f.addStrategy("test only the strategies with these comma-separated `NAMES`", appendList(&f.Strategies))
+	f.addSLO(&f.Keep)
+	f.addCompleted("vary", "find the smallest sufficient value of a setting, as `PATH=MIN..MAX`, such as cluster.primaries=3..64",
+		f.vary, completeSettings)
+	f.add("load", "with --vary, multiply the offered load by `FACTOR` (default 1)", parseInto(&f.question.Load, parseFactor))
+	f.add("kill", "kill these `NODES` in each run: 'primary' for the busiest primary, or a selector such as 'zone 1'", f.lose)
+	f.add("seeds", "run `N` seeds instead of the scenario's number", parseOptional(&f.Seeds, intBetween(1, noLimit)))
+	f.addSet(&f.Set)
+	f.addFormat(&f.format, answerFormats)
+	f.add("out", "with --shard, write the partial result to `DIR`", storeIn(&f.out))
+	f.addShard(&f.question.Shard, m.Env)
+	f.addJobs(&f.question.Jobs)
+	f.addCache(&f.cache)
+	f.addQuiet(&f.quiet)
+	return m.withBudget(f.cmd)
 }
 
 // vary parses a setting with a range of values.
@@ -170,7 +156,7 @@ func (f *capacityFlags) read(file, strategy string, set []string) (*scenario.Sce
 	if errors.As(err, &all) {
 		for i := range all {
 			if all[i].File == "--set" {
-				all[i].File = strings.Join(f.given("vary", "lose"), " ")
+				all[i].File = strings.Join(f.given("vary", "kill"), " ")
 			}
 		}
 	}
@@ -179,7 +165,7 @@ func (f *capacityFlags) read(file, strategy string, set []string) (*scenario.Sce
 
 // printCapacity prints what a search has found.
 func (m *Main) printCapacity(file string, o scenario.Options, c *result.Capacity, format string) error {
-	if c.Lost == "" { // no other verb kills what --lose does
+	if c.Lost == "" { // no other verb kills what --kill does
 		addNextSteps(c, file, o)
 	}
 	if err := answer(m, format, c, reports.Capacity, reports.CapacityMarkdown, reports.CapacityHTML); err != nil {
@@ -212,7 +198,7 @@ func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
 			c.Shown = reproduce([]string{file}, flags...)
 		case c.Vary != "" && !c.Partial:
 			for _, limit := range o.Keep {
-				flags = append(flags, "--keep", limit)
+				flags = append(flags, "--slo", limit)
 			}
 			c.Advised = commandLine(append([]string{"advise", file}, flags...)...)
 		}

@@ -8,9 +8,9 @@ import (
 
 func TestCapacity(t *testing.T) {
 	file := write(t, t.TempDir(), "tiny.toml", tiny)
-	got := call("capacity", file, "--strategy", "baseline", "--keep", "p99 < 2ms", "--quiet")
+	got := call("capacity", file, "--strategy", "baseline", "--slo", "p99 < 2ms", "--quiet")
 	contains(t, "capacity", got.out, "CARRIES", "LIMITS       p99 < 2ms, errors.rate < 0.1%, overloaded == 0", "baseline", "page:view:count")
-	if again := call("capacity", file, "--strategy", "baseline", "--keep", "p99 < 2ms", "--quiet", "--jobs", "1"); again != got {
+	if again := call("capacity", file, "--strategy", "baseline", "--slo", "p99 < 2ms", "--quiet", "--jobs", "1"); again != got {
 		t.Errorf("got %+v, and with one core %+v", got, again)
 	}
 	got = call("capacity", file, "--strategy", "baseline", "--quiet", "--set", "cluster.primaries=4", "--format", "json")
@@ -39,12 +39,12 @@ func TestCapacity(t *testing.T) {
 		{"--vary cluster.primaries=5..2", "no range"},
 		{"--vary cluster.primarys=1..2", "Did you mean cluster.primaries"},
 		{"--vary cluster.primaries=1..2000", "--vary cluster.primaries=1..2000: cluster.primaries: 2000 is out of range"},
-		{"--keep 'p99 < 2 * self.p50'", "no fixed limit"},
+		{"--slo 'p99 < 2 * self.p50'", "no fixed limit"},
 		{"--shard 1/2", "--out DIR"},
-		{"--lose everybody", `unknown place "everybody"`},
-		{"--keep p99", "not a comparison"},
-		{"--keep never.heard<3", "unknown metric"},
-		{"--keep 'p99 > 1ms'", `Write one with <, <= or == 0, such as "p99 < 5ms"`},
+		{"--kill everybody", `unknown place "everybody"`},
+		{"--slo p99", "not a comparison"},
+		{"--slo never.heard<3", "unknown metric"},
+		{"--slo 'p99 > 1ms'", `Write one with <, <= or == 0, such as "p99 < 5ms"`},
 		{"--load 0 --vary cluster.primaries=1..2", "not a factor"},
 	} {
 		got := call(append([]string{"capacity", file}, shellWords(wrong.args)...)...)

@@ -1,23 +1,27 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"strings"
+
+	"github.com/spf13/cobra"
 
 	"hotslot/internal/scenario"
 	"hotslot/workloads/recording"
 )
 
-func (m *Main) checkVerb() *verb {
-	return &verb{
-		name: "check", args: "FILE...", least: 1, most: unlimited, short: "Check scenario files without running them",
-		long: `Check scenario files without running them. All mistakes in a file are reported at
-once, with the line, the setting, and what to write instead. For recorded traffic
-it prints what the recording contains.`,
-		example: `  simulate check scenarios/hot-counter.toml
-  simulate check scenarios/*.toml`,
-		run: func(_ context.Context, files []string) error { return m.check(files) },
+func (m *Main) checkCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "check SCENARIO...",
+		Short: "Check scenarios for errors without running them",
+		Long: `Check scenarios for errors without running them. Every error is reported with its
+line number, the setting involved and a suggested fix. If a scenario replays
+recorded traffic, the recording is summarized too.`,
+		Example: `  simulate check hot-counter flash-sale
+  simulate check my-scenarios/*.toml`,
+		Args:              argsBetween(1, noLimit),
+		ValidArgsFunction: completeScenarios,
+		RunE:              func(_ *cobra.Command, files []string) error { return m.check(files) },
 	}
 }
 

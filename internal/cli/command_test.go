@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,46 +13,6 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
-
-func TestEveryVerbHasHelpWithAnExample(t *testing.T) {
-	for _, v := range verbs(newMain().root()) {
-		if v.short == "" || v.long == "" || v.example == "" {
-			t.Errorf("%s: short help %q, long help %q, example %q", v.line, v.short, v.long, v.example)
-		}
-		args := append(strings.Fields(v.line)[1:], "--help")
-		got := call(args...)
-		contains(t, v.line, got.out, "Examples:", "Usage:\n  "+v.line)
-		if got.status != 0 || got.err != "" {
-			t.Errorf("%v: exit status %d, errors %q", args, got.status, got.err)
-		}
-	}
-}
-
-// verbs returns a verb and all below it that people use.
-func verbs(v *verb) []*verb {
-	all := []*verb{v}
-	for _, w := range v.verbs {
-		if w.short != "" && w.instead == "" {
-			found, _ := v.find([]string{w.name})
-			all = append(all, verbs(found)...)
-		}
-	}
-	return all
-}
-
-// TestExamples parses the examples of the help texts: what a user copies from there must at least be understood.
-func TestExamples(t *testing.T) {
-	for _, v := range verbs(newMain().root()) {
-		for line := range strings.Lines(v.example) {
-			line = line[strings.Index(line, "simulate"):] // behind a pipe
-			line, _, _ = strings.Cut(line, " >")
-			found, rest := newMain().root().find(shellWords(strings.TrimSpace(line))[1:])
-			if _, err := found.parse(rest); err != nil && v.name != "simulate" {
-				t.Errorf("%q: %v", line, err)
-			}
-		}
-	}
-}
 
 // shellWords splits a line as a shell does: not within single quotes.
 func shellWords(line string) (words []string) {
@@ -207,42 +166,6 @@ func TestPanicOutsideScenarios(t *testing.T) {
 		t.Errorf("exit status %d", got)
 	}
 	contains(t, "standard error", stderr.String(), "internal error: boom", "simulate slot 'a b'")
-}
-
-func TestCompletion(t *testing.T) {
-	// Bash appends the name, the word to complete and the one before.
-	start := shellWords(strings.TrimSpace(call("completion", "bash").out))
-	asked := strings.Fields(start[slices.Index(start, "-C")+1])[1:]
-	for line, want := range map[string]string{
-		"":                             "",
-		"simulate sl":                  "slot\n",
-		"simulate run --fo":            "--format\n",
-		"simulate run --format j":      "json\njunit\n",
-		"simulate plan re":             "rebalance\nreshard\n",
-		"simulate run x.toml --se":     "--seed\n--seeds\n--set\n",
-		"simulate run --format ":       strings.Join(formats, "\n") + "\n",
-		"simulate run --format text ":  "", // the shell completes files
-		"simulate run x.toml --out di": "",
-	} {
-		m := newMain()
-		m.Env = func(name string) string { return map[string]string{"COMP_LINE": line}[name] }
-		word := line[strings.LastIndexByte(line, ' ')+1:]
-		if got := m.call(t.Context(), append(asked, "simulate", word, "--format")...); got.out != want || got.err != "" {
-			t.Errorf("%q is completed by %q, want %q; errors %q", line, got.out, want, got.err)
-		}
-	}
-}
-
-func TestOtherCommands(t *testing.T) {
-	if got := call("--version"); got.status != 0 || !strings.HasPrefix(got.out, "hotslot ") {
-		t.Errorf("--version: %+v", got)
-	}
-	swarm := call("swarm", "--seeds", "9")
-	contains(t, "swarm", swarm.err, "run: go run ./internal/cmd/swarm --seeds 9\n")
-	contains(t, "validate", call("validate", "--config", "x").err, "unknown configuration")
-	if swarm.status != int(exitUsage) {
-		t.Errorf("swarm: exit status %d", swarm.status)
-	}
 }
 
 func TestCheck(t *testing.T) {

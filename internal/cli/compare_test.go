@@ -25,7 +25,7 @@ func TestCompareAndReport(t *testing.T) {
 	if got.status != int(exitFailed) {
 		t.Errorf("a slower network: exit status %d", got.status)
 	}
-	if got := call("compare", saved, slower, "--worse", "40%"); got.status != 0 {
+	if got := call("compare", saved, slower, "--max-regression", "40%"); got.status != 0 {
 		t.Errorf("a slower network is allowed: exit status %d, %s", got.status, got.out)
 	}
 	if again, want := call("report", saved), call("run", file, "--seeds", "3", "--seed", "5"); again.out != want.out {

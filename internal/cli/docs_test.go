@@ -1,11 +1,15 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/cobra/doc"
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/testutil/golden"
@@ -17,6 +21,9 @@ func guides(t *testing.T) map[string]string {
 	paths, _ := filepath.Glob("../../docs/*/*.md")
 	texts := map[string]string{}
 	for _, path := range append(paths, "../../README.md") {
+		if filepath.Base(path) == "cli.md" {
+			continue // generated
+		}
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -34,13 +41,8 @@ func TestCommandsInGuides(t *testing.T) {
 		for line := range strings.Lines(text) {
 			for _, command := range commands.FindAllStringSubmatch(line, -1) {
 				found++
-				v, rest := newMain().root().find(shellWords(strings.TrimSpace(command[1])))
-				if len(rest) == 0 && v.run != nil || v.instead != "" {
-					continue // the sentence is about the verb, or that reads its flags itself
-				}
-				args, err := v.parse(rest)
-				if err != nil || v.run == nil && len(args) > 0 {
-					t.Errorf("%s: simulate %s: %v %v", path, command[1], args, err)
+				if err := parseCommandLine(shellWords(strings.TrimSpace(command[1]))); err != nil {
+					t.Errorf("%s: simulate %s: %v", path, command[1], err)
 				}
 			}
 		}
@@ -63,19 +65,55 @@ func TestScenariosInGuides(t *testing.T) {
 	}
 }
 
-// The page of the command has the help of each verb.
-func TestCommandPage(t *testing.T) {
-	page := "# The command\n\nEach section is what `--help` prints.\n"
-	var add func(line string, v *verb)
-	add = func(line string, v *verb) {
-		v.line = line
-		page += "\n## " + line + "\n\n```text\n" + v.help() + "```\n"
-		for _, below := range v.verbs {
-			if below.short != "" && below.instead == "" {
-				add(line+" "+below.name, below)
-			}
+// TestCommandReference checks that docs/reference/cli.md matches the help.
+// Run it with -rewrite to regenerate the page.
+func TestCommandReference(t *testing.T) {
+	var page strings.Builder
+	page.WriteString("# Command reference\n\nThis page is generated from the output of `simulate help`. To update it, run\n" +
+		"`go test ./internal/cli -run TestCommandReference -rewrite`.\n\n")
+	anchor := func(file string) string { return "#" + strings.ReplaceAll(strings.TrimSuffix(file, ".md"), "_", "-") }
+	for _, cmd := range allCommands(newMain().rootCommand()) {
+		cmd.Long = "```text\n" + strings.TrimSpace(cmd.Long) + "\n```" // keep the layout
+		if err := doc.GenMarkdownCustom(cmd, &page, anchor); err != nil {
+			t.Fatal(err)
 		}
 	}
-	add("simulate", new(Main).root())
-	golden.File(t, "../../docs/reference/cli.md", page)
+	golden.File(t, "../../docs/reference/cli.md", strings.TrimSpace(page.String())+"\n")
+}
+
+// allCommands returns cmd and its visible descendants.
+func allCommands(cmd *cobra.Command) []*cobra.Command {
+	all := []*cobra.Command{cmd}
+	for _, sub := range cmd.Commands() {
+		if sub.IsAvailableCommand() {
+			all = append(all, allCommands(sub)...)
+		}
+	}
+	return all
+}
+
+// parseCommandLine checks a command line without running it. It rejects
+// deprecated flags, and accepts the bare name of a command.
+func parseCommandLine(args []string) error {
+	var notices strings.Builder
+	m := newMain()
+	m.Stderr = &notices
+	cmd, rest, err := m.rootCommand().Find(args)
+	if err != nil || len(rest) == 0 {
+		return err
+	}
+	cmd.InitDefaultHelpFlag()
+	if err := cmd.ParseFlags(rest); err != nil {
+		return err
+	}
+	args = cmd.Flags().Args()
+	switch {
+	case notices.Len() > 0:
+		return errors.New(notices.String())
+	case cmd.Flags().Changed("help"):
+		return nil
+	case cmd.HasSubCommands() && len(args) > 0:
+		return unknownCommand(cmd, args[0])
+	}
+	return errors.Join(cmd.ValidateArgs(args), cmd.ValidateRequiredFlags())
 }

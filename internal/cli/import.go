@@ -10,6 +10,8 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/spf13/cobra"
+
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
@@ -20,7 +22,7 @@ import (
 
 // importFlags are the flags of the verb import.
 type importFlags struct {
-	*verb
+	flagSet
 	importer.Options
 	importer.Watch
 	out string
@@ -31,54 +33,53 @@ func isScenario(text string) bool {
 	return err == nil
 }
 
-func (m *Main) importVerb() *verb {
+func (m *Main) importCommand() *cobra.Command {
 	f := &importFlags{Options: importer.Options{Versions: gossip.Versions(), Libraries: scenario.Libraries(), Valid: isScenario},
 		Watch: importer.Watch{For: 30 * time.Second}}
-	f.verb = &verb{
-		name: "import", args: "SOURCE...", least: 1, most: unlimited, short: "Make a scenario of a real cluster's dumps",
-		long: `Make a scenario of what you have of a real cluster, and show how well it fits
-what was measured. A source is a file or a folder; what is in it is recognized by
-its content. Best are, as redis-cli prints them:
+	f.cmd = &cobra.Command{
+		Use:   "import SOURCE...",
+		Short: "Create a scenario from a real cluster or its diagnostic output",
+		Long: `Create a scenario that models a real cluster, and report how closely it matches
+the measurements. A source is a file, a directory, "-" for standard input, or the
+URL of a live cluster. File formats are detected from their content. For the best
+match, provide this redis-cli output:
 
-  cluster nodes     of each primary
-  info all          of each node, twice, 30 seconds apart
-  monitor           of each primary, for 10 seconds, not at the peak
+  CLUSTER NODES   from each primary
+  INFO ALL        from each node, twice, 30 seconds apart
+  MONITOR         from each primary, for 10 seconds, outside peak hours
 
-Also understood: CLUSTER SHARDS and SLOTS, nodes.conf, CLUSTER SLOT-STATS, HOTKEYS,
---hotkeys, --bigkeys, --latency, CONFIG GET, CLIENT LIST, SLOWLOG, LATENCY HISTOGRAM,
-MEMORY STATS, CSV of commands, redis_exporter, Prometheus range queries, CloudWatch
-get-metric-data, redis-benchmark, memtier_benchmark.
-Values and passwords are never kept.
+Also supported: CLUSTER SHARDS, CLUSTER SLOTS, CLUSTER SLOT-STATS, nodes.conf,
+HOTKEYS, CONFIG GET, CLIENT LIST, SLOWLOG, LATENCY HISTOGRAM, MEMORY STATS,
+redis-cli --hotkeys, --bigkeys and --latency, commands in CSV, redis_exporter,
+Prometheus range queries, CloudWatch get-metric-data, redis-benchmark and
+memtier_benchmark. Stored values and passwords are never copied to the scenario.
 
-Or redis://HOST:PORT, one node of a running cluster: redis-cli asks all nodes for
-INFO twice, newer ones for hot slots and keys (CLUSTER SLOT-STATS, HOTKEYS), and
-one for its settings and clients. No data is changed, and each command is printed
-before it is sent. Put the password into REDISCLI_AUTH. With TLS write
-rediss://HOST:PORT?cacert=FILE, and &cert=FILE&key=FILE if clients need one.`,
-		example: `  simulate import dumps/ --out cluster.toml
-  simulate import nodes.txt info-1.txt info-2.txt --out cluster.toml
-  simulate import redis://10.0.0.7:6379 --monitor 10s --out cluster.toml
-  simulate import dumps/ --anonymous`,
-		options: []*option{
-			{name: "out", value: "FILE", help: "write the scenario into this new file, and the comparison to standard output;\n" +
-				"else the scenario goes there", set: word(&f.out)},
-			{name: "for", value: "TIME", help: "time between the two INFOs of a running cluster (default 30s)",
-				set: parsed(&f.For, schema.ParseDuration)},
-			{name: "monitor", value: "TIME", help: "also run MONITOR at each primary of a running cluster for so long;\n" +
-				"it finds hot keys, and slows the node down", set: parsed(&f.Monitor, schema.ParseDuration)},
-			{name: "anonymous", help: "hide the names of nodes and keys; hot keys keep their slots", set: turnOn(&f.Anonymous)},
-		},
-		run: func(ctx context.Context, sources []string) error { return m.importCluster(ctx, sources, f) },
+To import a live cluster, give any one node as redis://HOST:PORT. The import reads
+INFO twice from every node, hot slots and hot keys from nodes that report them,
+and the configuration and client list from one node. It changes no data and prints
+each command before sending it. Put the password in REDISCLI_AUTH. For TLS, use
+rediss://HOST:PORT?cacert=FILE, and add &cert=FILE&key=FILE for mutual TLS.`,
+		Example: `  simulate import dumps/ --out cluster.toml
+  simulate import nodes.txt info-1.txt info-2.txt --anonymize
+  simulate import redis://10.0.0.7:6379 --monitor 10s --out cluster.toml`,
+		Args: argsBetween(1, noLimit),
+		RunE: func(cmd *cobra.Command, sources []string) error { return m.importCluster(cmd.Context(), sources, f) },
 	}
-	return f.verb
+	f.add("out", "write the scenario to this new `FILE` instead of standard output", storeIn(&f.out))
+	f.add("interval", "wait this much `TIME` between the two INFO samples of a live cluster (default 30s)",
+		parseInto(&f.For, schema.ParseDuration))
+	f.add("monitor", "also run MONITOR on each primary of a live cluster for this much `TIME`; this finds hot keys but slows the node down",
+		parseInto(&f.Monitor, schema.ParseDuration))
+	f.addBool("anonymize", "replace node and key names; hot keys stay in the same slots", &f.Anonymous)
+	return f.cmd
 }
 
 func (m *Main) importCluster(ctx context.Context, sources []string, f *importFlags) error {
 	if _, err := os.Lstat(f.out); err == nil { // before a running cluster is asked for minutes
 		return errExists(f.out)
 	}
-	if (f.has("for") || f.has("monitor")) && !slices.ContainsFunc(sources, importer.IsLive) {
-		return errors.New("--for and --monitor need a running cluster, such as redis://10.0.0.7:6379")
+	if (f.has("interval") || f.has("monitor")) && !slices.ContainsFunc(sources, importer.IsLive) {
+		return errors.New("--interval and --monitor need a running cluster, such as redis://10.0.0.7:6379")
 	}
 	evidence, err := m.gather(ctx, f.Watch, sources...)
 	if err != nil {
@@ -86,7 +87,7 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 	}
 	d := evidence.Draft(f.Options)
 	for _, note := range evidence.Notes {
-		m.complain("%s", harmless(note))
+		m.warn("%s", harmless(note))
 	}
 	now, err := m.calibrate(ctx, d)
 	if err != nil {
@@ -129,7 +130,7 @@ func (m *Main) gather(ctx context.Context, w importer.Watch, sources ...string) 
 	case ctx.Err() != nil:
 		return nil, exitInterrupted
 	case err != nil:
-		m.complain("%s", harmless(err.Error()))
+		m.warn("%s", harmless(err.Error()))
 		return nil, exitUsage
 	}
 	return e, nil

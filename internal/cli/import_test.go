@@ -56,7 +56,7 @@ func TestImport(t *testing.T) {
 func nodeOf(r *result.Result, primary int) *result.Node { return &r.Strategies[0].Nodes[primary] }
 
 func TestImportToStandardOutput(t *testing.T) {
-	got := newMain().call(t.Context(), "import", "../importer/testdata/odd/cluster-nodes.txt", "--anonymous")
+	got := newMain().call(t.Context(), "import", "../importer/testdata/odd/cluster-nodes.txt", "--anonymize")
 	contains(t, "the report", got.err, "HEADROOM   unknown: no INFO", "FIT", "node-1")
 	if strings.Contains(got.out, "cache-0") {
 		t.Errorf("a host has its name:\n%s", got.out)

@@ -1,12 +1,13 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/spf13/cobra"
 
 	"hotslot/scenarios"
 )
@@ -14,16 +15,12 @@ import (
 // templateNames are the scenarios that init writes.
 var templateNames = []string{"capacity", "hot-key", "failover"}
 
-func (m *Main) initVerb() *verb {
+func (m *Main) initCommand() *cobra.Command {
 	name := templateNames[0]
-	return &verb{
-		name: "init", args: "FILE", least: 1, most: 1, short: "Write a scenario to begin with",
-		long: `Write a scenario to begin with: a load that grows (capacity), a hot key and what
-helps it (hot-key), or a primary that dies (failover). It does not overwrite a file.`,
-		example: `  simulate init sessions.toml
-  simulate init crash.toml --template failover`,
-		options: []*option{{name: "template", value: "NAME", help: "what it is about", words: templateNames, set: word(&name)}},
-		run: func(_ context.Context, args []string) error {
+	cmd := &cobra.Command{
+		Use: "init FILE", Short: "Create a scenario from a template", Long: "Create a scenario from a template.",
+		Example: "  simulate init sessions.toml", Args: argsBetween(1, 1),
+		RunE: func(_ *cobra.Command, args []string) error {
 			file := args[0]
 			if filepath.Ext(file) != extension {
 				return fmt.Errorf("%s is no scenario. Write %s%s", file, file, extension)
@@ -38,6 +35,8 @@ helps it (hot-key), or a primary that dies (failover). It does not overwrite a f
 			return m.print("To run it: " + commandLine("run", file) + "\n")
 		},
 	}
+	flagSet{cmd}.add("from", "copy the template with this `NAME`", storeIn(&name))
+	return cmd
 }
 
 // create writes a new file. It does not overwrite one.

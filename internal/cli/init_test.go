@@ -10,7 +10,7 @@ func TestInit(t *testing.T) {
 	folder := t.TempDir()
 	for _, name := range templateNames {
 		file := filepath.Join(folder, name+".toml")
-		if got := call("init", file, "--template", name); got.status != 0 || got.err != "" {
+		if got := call("init", file, "--from", name); got.status != 0 || got.err != "" {
 			t.Fatalf("%s: %+v", name, got)
 		}
 		contains(t, name, call("check", file).out, "valid: ")

@@ -1,5 +1,3 @@
-//go:build !js
-
 package cli
 
 import (
@@ -11,42 +9,50 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"github.com/spf13/cobra"
+
 	"hotslot/internal/experiment"
 	"hotslot/internal/lessons"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 )
 
-func (m *Main) learnVerb() *verb {
-	folder := ""
-	return &verb{
-		name: "learn", short: "Open ten short lessons in the browser",
-		long: `Open ten short lessons about clusters in the browser: a question to guess, what the
-simulator says, and the arithmetic behind it. The page has the simulator in it and
-needs no network.
+func (m *Main) learnCommand() *cobra.Command {
+	var out string
+	cmd := &cobra.Command{
+		Use:   "learn",
+		Short: "Open interactive lessons in the browser",
+		Long: `Open short interactive lessons about Redis Cluster in the browser. Each lesson
+asks you to predict an outcome, simulates it, and explains the result. The page
+includes the simulator and works offline.
 
-With --out it is written into a folder that any web server can host.`,
-		example: `  simulate learn
+With --out, the page is written to a directory that any web server can host.`,
+		Example: `  simulate learn
   simulate learn --out site`,
-		options: []*option{{name: "out", value: "DIR", help: "write the page into this folder and do not open it", set: word(&folder)}},
-		run: func(ctx context.Context, _ []string) (err error) {
-			open := folder == ""
-			if open {
-				if folder, err = os.MkdirTemp("", "hotslot-"); err != nil {
-					return m.fail(err)
-				}
-			}
-			path := filepath.Join(folder, "index.html")
-			if err := m.writeLessons(ctx, path); err != nil {
-				return m.fail(err)
-			}
-			fmt.Fprintln(m.Stderr, "the lessons are in", path)
-			if open {
-				return m.open(path)
-			}
-			return nil
-		},
+		Args:              argsBetween(0, 0),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE:              func(cmd *cobra.Command, _ []string) error { return m.learn(cmd.Context(), out) },
 	}
+	flagSet{cmd}.add("out", "write the page to `DIR` instead of opening it", storeIn(&out))
+	return cmd
+}
+
+func (m *Main) learn(ctx context.Context, folder string) (err error) {
+	open := folder == ""
+	if open {
+		if folder, err = os.MkdirTemp("", "hotslot-"); err != nil {
+			return m.fail(err)
+		}
+	}
+	path := filepath.Join(folder, "index.html")
+	if err := m.writeLessons(ctx, path); err != nil {
+		return m.fail(err)
+	}
+	fmt.Fprintln(m.Stderr, "the lessons are in", path)
+	if open {
+		return m.open(path)
+	}
+	return nil
 }
 
 // writeLessons writes the page with the lessons, of which the first is simulated here.

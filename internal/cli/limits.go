@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 )
@@ -34,20 +36,21 @@ type budget struct {
 	maxMemory int64 // bytes
 }
 
-// withBudget gives a verb the flags --max-time and --max-memory.
-func (m *Main) withBudget(v *verb) *verb {
-	b, run := &budget{maxMemory: memoryOfMachine()}, v.run
-	v.options = append(v.options, b.limitOptions()...)
-	v.run = func(ctx context.Context, args []string) error {
-		ctx, stop := b.limited(ctx)
+// withBudget adds --max-time and --max-memory to cmd and enforces them.
+func (m *Main) withBudget(cmd *cobra.Command) *cobra.Command {
+	b, run := new(budget), cmd.RunE
+	flagSet{cmd}.addBudget(b)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, stop := b.limited(cmd.Context())
 		defer stop()
-		err := run(ctx, args)
+		cmd.SetContext(ctx)
+		err := run(cmd, args)
 		if errors.Is(err, exitInterrupted) {
-			return m.stopped(ctx, v.name)
+			return m.stopped(ctx, cmd.Name())
 		}
 		return err
 	}
-	return v
+	return cmd
 }
 
 // limited returns a context that ends when the command has run for too long, or takes too much memory.
@@ -76,7 +79,7 @@ func (f *budget) limited(ctx context.Context) (context.Context, context.CancelFu
 // stopped tells which limit has ended the runs of a file, if any has, and returns the exit status for their early end.
 func (m *Main) stopped(ctx context.Context, file string) exit {
 	if limit := new(overstepped); errors.As(context.Cause(ctx), limit) {
-		m.complain("%s: %s", file, limit.why)
+		m.warn("%s: %s", file, limit.why)
 		return limit.status
 	}
 	return exitInterrupted
@@ -170,16 +173,10 @@ func roomUnder(limits, status string) (least int64) {
 	return least
 }
 
-// limitOptions are the flags that limit what a scenario may take.
-func (f *budget) limitOptions() []*option {
-	return []*option{
-		{name: "max-time", value: "TIME", help: "end the runs after this much real time, such as 10m",
-			set: parsed(&f.maxTime, schema.ParseDuration)},
-		{name: "max-memory", value: "SIZE", help: "end the runs if they take more memory, such as 4GB (default: 80% of what\nthe machine has)",
-			set: parsed(&f.maxMemory, schema.ParseSize)},
-	}
-}
-
-func anyFileOption(to *bool) *option {
-	return &option{name: "any-file", help: "let recordings lie outside of the scenario's folder", set: turnOn(to)}
+// addBudget defines the flags that limit time and memory.
+func (f flagSet) addBudget(b *budget) {
+	b.maxMemory = memoryOfMachine()
+	f.add("max-time", "stop after this much wall-clock `TIME`, such as 10m", parseInto(&b.maxTime, schema.ParseDuration))
+	f.add("max-memory", "stop if memory use exceeds `SIZE`, such as 4GB (default: 80% of available memory)",
+		parseInto(&b.maxMemory, schema.ParseSize))
 }

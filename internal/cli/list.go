@@ -1,12 +1,13 @@
 package cli
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
 	"strings"
+
+	"github.com/spf13/cobra"
 
 	"hotslot/internal/measurement"
 	"hotslot/internal/scenario"
@@ -75,30 +76,43 @@ func topicNames() (names []string) {
 	return names
 }
 
-func (m *Main) listVerb() *verb {
-	return &verb{
-		name: "list", args: "[TOPIC]", most: 2, short: "List scenarios, settings, metrics, actions and more",
-		long: `List the scenarios in the folder scenarios of the working directory, and all names
-that a scenario can use. Topics: ` + strings.Join(topicNames()[:6], ", ") + `,
-` + strings.Join(topicNames()[6:], ", ") + `.
+func (m *Main) listCommand() *cobra.Command {
+	var rows [][]string
+	for _, t := range topics() {
+		rows = append(rows, []string{"  " + t.name, t.title})
+	}
+	rows = append(rows, []string{"  schema", "JSON Schema of scenario files, for editors"})
+	return &cobra.Command{
+		Use:   "list [TOPIC]",
+		Short: "List built-in scenarios, settings, metrics, actions and more",
+		Long: `List the built-in scenarios and the names that you can use in a scenario file.
 
-Settings are listed with their defaults and meanings; a name behind the topic
-selects a table, or the settings of that name, here or in redis.conf, or about it.
-Settings that redis.conf has too have the same names there, with '-' for '_';
-otherwise Redis's name follows in parentheses. The topic schema is a JSON Schema of scenario files, for editors.`,
-		example: `  simulate list
+Topics:
+` + table(rows) + `
+"list settings" prints each setting with its default and description. Add a table
+name, a setting name or a keyword to narrow the list. Settings that also exist in
+redis.conf use the same name with "_" in place of "-"; where the name differs,
+the Redis name follows in parentheses. You can search by either name.`,
+		Example: `  simulate list scenarios
   simulate list metrics
   simulate list settings client.cache`,
-		run: func(_ context.Context, args []string) error {
+		Args: argsBetween(0, 2),
+		ValidArgsFunction: func(_ *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
+			if len(args) > 0 {
+				return nil, cobra.ShellCompDirectiveNoFileComp
+			}
+			return withPrefix(append(topicNames(), "schema"), prefix), cobra.ShellCompDirectiveNoFileComp
+		},
+		RunE: func(_ *cobra.Command, args []string) error {
 			switch {
 			case len(args) == 0:
 				return m.listAll()
 			case args[0] == "settings":
 				return m.listSettings(strings.Join(args[1:], ""))
-			case args[0] == "schema":
-				return m.print(scenario.JSONSchema())
 			case len(args) > 1:
 				return fmt.Errorf("unexpected argument %q", args[1])
+			case args[0] == "schema":
+				return m.print(scenario.JSONSchema())
 			}
 			return m.list(args[0])
 		},
@@ -114,7 +128,7 @@ func (m *Main) list(name string) error {
 				return m.fail(err)
 			}
 			if len(rows) == 0 { // only the scenarios can be none
-				m.complain("no scenarios: the working directory has no folder %s", scenarioFolder)
+				m.warn("no scenarios: the working directory has no folder %s", scenarioFolder)
 			}
 			return m.print(table(rows))
 		}

@@ -11,15 +11,17 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
-// shardOption is the flag that chooses a part.
-func (m *Main) shardOption(to *experiment.Shard, help string) *option {
-	return &option{name: "shard", value: "K/N", help: help + ";\nauto: as the job array says (Slurm, Kubernetes, AWS Batch, CI), or auto/N",
-		set: func(value string) (err error) { *to, err = experiment.ParseShard(value, m.Env); return err }}
+func (f flagSet) addShard(p *experiment.Shard, env func(string) string) {
+	f.add("shard", "run only part `K/N` of the work and save it in --out for 'simulate merge'; "+
+		"'auto' or 'auto/N' reads the job index from Slurm, Kubernetes, AWS Batch or CI",
+		func(s string) (err error) { *p, err = experiment.ParseShard(s, env); return err })
 }
 
 // A savedPart is a part with what it takes to read its scenario again.
@@ -61,19 +63,23 @@ func (b *batch) runPart(ctx context.Context) error {
 	return nil
 }
 
-func (m *Main) mergeVerb() *verb {
-	format := textFormat
-	return &verb{
-		name: "merge", args: "DIR...", least: 1, most: unlimited, short: "Make one result of the parts that several machines ran",
-		long: `Make one result of the parts that run or capacity wrote with --shard K/N --out DIR,
-on as many machines as you like: byte for byte what a single call prints. The parts may
-be in one folder or in several. A part that is missing or doubled is named.`,
-		example: `  simulate run scenarios/hot-counter.toml --seeds 40 --shard 3/20 --out parts
-  simulate merge parts
-  simulate merge parts-*/ --format json`,
-		options: []*option{{name: "format", value: "FORMAT", help: "format of standard output", words: formats, set: word(&format)}},
-		run:     func(_ context.Context, folders []string) error { return m.merge(folders, format) },
+func (m *Main) mergeCommand() *cobra.Command {
+	var format string
+	cmd := &cobra.Command{
+		Use:   "merge DIR...",
+		Short: "Combine partial results from several machines",
+		Long: `Combine the partial results that "run" or "capacity" wrote with --shard K/N.
+The output is byte for byte the same as that of an unsharded run. The parts may
+be in one directory or in several. Missing or duplicate parts are an error.`,
+		Example: `  simulate run hot-counter --seeds 40 --shard 1/2 --out parts
+  simulate run hot-counter --seeds 40 --shard 2/2 --out parts
+  simulate merge parts`,
+		Args:              argsBetween(1, noLimit),
+		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs),
+		RunE:              func(_ *cobra.Command, dirs []string) error { return m.merge(dirs, format) },
 	}
+	flagSet{cmd}.addFormat(&format, formats)
+	return cmd
 }
 
 // readParts reads the parts in some folders and in their folders, which must all be of one call. It returns one of them,

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
@@ -17,7 +19,7 @@ import (
 
 // planFlags are the flags of the verbs below plan.
 type planFlags struct {
-	*verb // knows which of them were given
+	flagSet
 	// where the cluster comes from
 	primaries, empty int
 	slotsOf          []string
@@ -44,68 +46,62 @@ type planFlags struct {
 // commandsFormat prints a plan as the commands that carry it out.
 const commandsFormat = "commands"
 
-func (m *Main) planVerb() *verb {
-	v := &verb{
-		name: "plan", most: unlimited, short: "Plan slot migrations",
-		long: `Plan which slots of a cluster move where and in which order: exactly as redis-cli
---cluster does, or by what slots cost. Nothing is moved: the plan is printed as a
-table, as JSON, or as the commands that carry it out.
+func (m *Main) planCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "plan",
+		Short: "Plan slot migrations",
+		Long: `Plan which slots to move, where, and in what order, either exactly as
+"redis-cli --cluster" would or based on the load on each slot. Nothing is moved.
+The plan is printed as a table, as JSON, or as a script of commands.
 
-The cluster is a real one (--nodes: the output of CLUSTER NODES), that of a
-scenario at its start, or that of --primaries or --slots-of. The usage of slots is
-measured in a run of the scenario, or read from a file (--load), such as the output
-of CLUSTER SLOT-STATS.`,
-		example: `  redis-cli -p 7000 cluster nodes | simulate plan rebalance --nodes - --use-empty
+The starting layout comes from a real cluster (--nodes), from a scenario, or from
+--primaries or --slot-ranges. The load on each slot is measured by running the
+scenario, or read with --slot-stats from output such as CLUSTER SLOT-STATS.`,
+		Example: `  simulate plan rebalance --primaries 4 --weight 3=0
+  simulate plan hottest hot-counter
   simulate plan balance dumps/
-  simulate plan rebalance --primaries 4 --weight 3=0
-  simulate plan hottest scenarios/hot-counter.toml`,
+  redis-cli -p 7000 cluster nodes | simulate plan rebalance --nodes - --use-empty`,
 	}
 	for _, p := range planners {
-		v.verbs = append(v.verbs, m.plannerVerb(&p))
+		cmd.AddCommand(m.plannerCommand(&p))
 	}
-	return v
+	return cmd
 }
 
-// plannerVerb returns the verb of a planner.
-func (m *Main) plannerVerb(p *planner) *verb {
-	f := &planFlags{count: p.count, format: textFormat, via: viaAny, by: string(operator.ByWork),
-		planner: migration.RulesNames()[0]}
+// plannerCommand returns the subcommand of plan that runs p.
+func (m *Main) plannerCommand(p *planner) *cobra.Command {
+	f := &planFlags{count: p.count, via: viaAny, by: string(operator.ByWork), planner: migration.RulesNames()[0]}
 	var quantities []string
 	for _, q := range operator.Quantities() {
 		quantities = append(quantities, string(q))
 	}
-	f.verb = &verb{name: p.name, args: "[FILE]", most: 1, short: p.short, long: p.long, example: p.example,
-		run: func(ctx context.Context, args []string) error { return m.plan(ctx, p, f, args) }}
-	if p.options != nil {
-		f.options = p.options(f)
+	f.cmd = &cobra.Command{
+		Use: p.name + " [SCENARIO]", Short: p.short, Long: p.long, Example: p.example,
+		Args:              argsBetween(0, 1),
+		ValidArgsFunction: completeScenarios,
+		RunE:              func(cmd *cobra.Command, args []string) error { return m.plan(cmd.Context(), p, f, args) },
 	}
-	f.options = append(f.options,
-		&option{name: "nodes", value: "SOURCE", help: "the cluster: CLUSTER NODES or any other source of import,\n" +
-			"such as a folder or redis://HOST:PORT (-: standard input)",
-			set: word(&f.nodes)},
-		&option{name: "primaries", value: "N", help: "or a number of primaries with the slots that\n" +
-			"redis-cli --cluster create assigns", set: parsed(&f.primaries, number(1, primariesMax))},
-		&option{name: "slots-of", value: "SLOTS", help: "or the slots of each primary, such as 0-5460,7000 or none\n" +
-			"(repeatable)", set: each(&f.slotsOf)},
-		&option{name: "empty", value: "N", help: "additional primaries without slots",
-			set: parsed(&f.empty, number(0, primariesMax))},
-		&option{name: "strategy", value: "NAME", help: "strategy of the scenario (default: the baseline)",
-			set: each(&f.Strategies)},
-		&option{name: "seed", value: "N", help: "seed of the run, instead of the scenario's first",
-			set: optional(&f.Seed, parseSeed)},
-		&option{name: "load", value: "SOURCE", help: "usage of each slot: lines of slot and number, or output of\n" +
-			"CLUSTER SLOT-STATS or MONITOR of all primaries\n(-: standard input)", set: word(&f.usage)},
-		&option{name: "by", value: "QUANTITY", help: "what counts as usage", words: quantities, set: word(&f.by)},
-		&option{name: "format", value: "FORMAT", help: "format of the plan",
-			words: []string{textFormat, jsonFormat, commandsFormat}, set: word(&f.format)},
-		&option{name: "via", value: "TOOL", help: "what the commands use", words: tools, set: word(&f.via)})
-	return f.verb
+	p.addFlags(f)
+	f.add("nodes", "read the layout from `SOURCE`: CLUSTER NODES output, a directory, redis://HOST:PORT, or - for standard input",
+		storeIn(&f.nodes))
+	f.add("primaries", "start from `N` primaries, with slots assigned as by 'redis-cli --cluster create'",
+		parseInto(&f.primaries, intBetween(1, primariesMax)))
+	f.add("slot-ranges", "add a primary that owns these `SLOTS`, such as 0-5460,7000 or none (repeatable)", appendTo(&f.slotsOf))
+	f.add("empty-primaries", "add `N` primaries that own no slots", parseInto(&f.empty, intBetween(0, primariesMax)))
+	f.addStrategy("use the scenario's strategy with this `NAME` instead of the baseline", appendTo(&f.Strategies))
+	f.add("seed", "use seed `N` instead of the scenario's first seed", parseOptional(&f.Seed, parseSeed))
+	f.add("slot-stats", "read the load on each slot from `SOURCE`: CLUSTER SLOT-STATS or MONITOR output from all primaries, "+
+		"or lines of 'SLOT NUMBER'; - is standard input", storeIn(&f.usage))
+	f.addChoice("by", "`METRIC` that measures the load on a slot", &f.by, quantities)
+	f.addFormat(&f.format, []string{textFormat, jsonFormat, commandsFormat})
+	f.addChoice("tool", "`TOOL` that --format commands targets", &f.via, tools)
+	return f.cmd
 }
 
 // plan makes a plan and prints it.
 func (m *Main) plan(ctx context.Context, p *planner, f *planFlags, args []string) error {
-	if f.has("via") && f.format != commandsFormat {
-		return fmt.Errorf("--via needs --format commands")
+	if f.has("tool") && f.format != commandsFormat {
+		return fmt.Errorf("--tool needs --format commands")
 	}
 	if p.name == "isolate" && f.has("key") == f.has("slot") {
 		return fmt.Errorf("either --slot or --key is required")
@@ -115,7 +111,7 @@ func (m *Main) plan(ctx context.Context, p *planner, f *planFlags, args []string
 		return err
 	}
 	if p.needsUsage && t.usage == nil {
-		return fmt.Errorf("the usage of slots is missing. Give a scenario FILE, or --load")
+		return fmt.Errorf("the usage of slots is missing. Give a scenario FILE, or --slot-stats")
 	}
 	made, err := p.plan(t, f)
 	if err != nil {
@@ -152,7 +148,7 @@ func (t *topology) name(n slots.Owner) string { return t.Primaries[n].Name }
 // topology reads or simulates what a plan is made from.
 func (m *Main) topology(ctx context.Context, f *planFlags, args []string) (*topology, error) {
 	if f.usage == "-" && f.nodes == "-" {
-		return nil, fmt.Errorf("--load and --nodes cannot both read standard input")
+		return nil, fmt.Errorf("--slot-stats and --nodes cannot both read standard input")
 	}
 	var s *scenario.Scenario
 	if len(args) == 1 && f.nodes == "" && isRealCluster(args[0]) {
@@ -176,7 +172,7 @@ func (m *Main) topology(ctx context.Context, f *planFlags, args []string) (*topo
 		return nil, err
 	}
 	if len(c.Primaries)+f.empty > primariesMax {
-		return nil, fmt.Errorf("--empty %d: a cluster has at most %d primaries", f.empty, primariesMax)
+		return nil, fmt.Errorf("--empty-primaries %d: a cluster has at most %d primaries", f.empty, primariesMax)
 	}
 	c.Grow(f.empty)
 	if slot := slices.Index(c.Owners[:], slots.None); slot >= 0 {
@@ -199,23 +195,23 @@ func isRealCluster(source string) bool {
 // clusterOf returns the primaries and their slots.
 func clusterOf(f *planFlags, s *scenario.Scenario, e *importer.Evidence) (*importer.Cluster, error) {
 	given := 0
-	for _, has := range []bool{f.has("primaries"), f.has("slots-of"), f.nodes != ""} {
+	for _, has := range []bool{f.has("primaries"), f.has("slot-ranges"), f.nodes != ""} {
 		if has {
 			given++
 		}
 	}
 	switch {
 	case given > 1:
-		return nil, fmt.Errorf("--primaries, --slots-of and --nodes exclude each other")
-	case f.has("slots-of"):
+		return nil, fmt.Errorf("--primaries, --slot-ranges and --nodes exclude each other")
+	case f.has("slot-ranges"):
 		c, err := importer.ParseSlots(f.slotsOf)
 		if err != nil {
-			return nil, fmt.Errorf("--slots-of: %w", err)
+			return nil, fmt.Errorf("--slot-ranges: %w", err)
 		}
 		return c, nil
 	case f.nodes != "":
 		if f.empty > 0 {
-			return nil, fmt.Errorf("--empty does not go with --nodes. Add the nodes to the cluster first")
+			return nil, fmt.Errorf("--empty-primaries does not go with --nodes. Add the nodes to the cluster first")
 		}
 		return e.Cluster()
 	case s != nil && given == 0:
@@ -224,7 +220,7 @@ func clusterOf(f *planFlags, s *scenario.Scenario, e *importer.Evidence) (*impor
 		c.Owners = shape.Table()
 		return c, nil
 	case given == 0:
-		return nil, fmt.Errorf("the cluster is missing. Give --nodes, a scenario FILE, --primaries or --slots-of")
+		return nil, fmt.Errorf("the cluster is missing. Give --nodes, a scenario FILE, --primaries or --slot-ranges")
 	}
 	c := importer.New(f.primaries)
 	c.Owners = slots.Even(f.primaries)
@@ -243,10 +239,10 @@ func (m *Main) usageOf(ctx context.Context, f *planFlags, s *scenario.Scenario,
 
 	by := operator.Quantity(f.by)
 	switch {
-	case f.has("load"), s == nil && e != nil && (f.has("by") || e.CountsSlots() && e.Watched()):
+	case f.has("slot-stats"), s == nil && e != nil && (f.has("by") || e.CountsSlots() && e.Watched()):
 		return e.SlotUsage(statsFields[by])
 	case s == nil && f.has("by"):
-		return nil, fmt.Errorf("--by needs a scenario FILE, or --load")
+		return nil, fmt.Errorf("--by needs a scenario FILE, or --slot-stats")
 	case s == nil:
 		return nil, nil
 	}
@@ -261,7 +257,7 @@ func (m *Main) usageOf(ctx context.Context, f *planFlags, s *scenario.Scenario,
 	return usage, nil
 }
 
-// evidenceOf reads --nodes and --load as import reads its sources; nil if there are none.
+// evidenceOf reads --nodes and --slot-stats as import reads its sources; nil if there are none.
 func (m *Main) evidenceOf(ctx context.Context, f *planFlags) (*importer.Evidence, error) {
 	sources := slices.DeleteFunc(slices.Compact([]string{f.nodes, f.usage}), func(s string) bool { return s == "" })
 	if len(sources) == 0 {

@@ -7,7 +7,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Tools that carry out a plan, as --via names them.
+// Tools that carry out a plan, as --tool names them.
 const (
 	viaAny     = "any"       // viaCLI if that can, else viaSetslot
 	viaCLI     = "redis-cli" // redis-cli --cluster
@@ -33,7 +33,7 @@ func (o *outline) commands(via string) (string, error) {
 	whole := o.whole()
 	switch {
 	case via == viaCLI && whole == nil && lowest != nil:
-		return "", fmt.Errorf("--via redis-cli: %w; --via setslot can", lowest)
+		return "", fmt.Errorf("--tool redis-cli: %w; --tool setslot can", lowest)
 	case via == viaAny && (whole != nil || lowest == nil):
 		via = viaCLI
 	case via == viaAny:

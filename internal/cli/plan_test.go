@@ -41,7 +41,7 @@ primary 0  5461   4096
 primary 1  5462   4096
 primary 2  5461   4096
 primary 3  0      4096
-`, "plan", "rebalance", "--primaries", "3", "--empty", "1", "--use-empty")
+`, "plan", "rebalance", "--primaries", "3", "--empty-primaries", "1", "--use-empty")
 	expect(t, `Nothing moves: all primaries are within 2% of their share (--threshold).
 
 PRIMARY          SLOTS  AFTER
@@ -54,7 +54,7 @@ PRIMARY          SLOTS  AFTER
 func TestPlanIsEndless(t *testing.T) {
 	args := []string{"plan", "rebalance", "--planner", "redis-trib-4", "--weight", "3=0",
 
-		"--slots-of", "0-5460", "--slots-of", "5461-10921", "--slots-of", "10922-16382", "--slots-of", "16383"}
+		"--slot-ranges", "0-5460", "--slot-ranges", "5461-10921", "--slot-ranges", "10922-16382", "--slot-ranges", "16383"}
 	contains(t, "endless", call(args...).out, "redis-trib.rb of Redis 4 never ends here")
 	got := call(append(args, "--format", "commands")...).out
 	if strings.Contains(got, "redis-cli ") || !strings.HasPrefix(got, "# redis-trib.rb") {
@@ -71,7 +71,7 @@ func TestPlanReshardAndDrain(t *testing.T) {
 		"127.0.0.1:17201  5461   8192\n", "127.0.0.1:17203  5461   0\n")
 	contains(t, "drain to one", call("plan", "drain", "--primaries", "3", "--node", "primary 2", "--to", "0").out,
 		"1     primary 2  primary 0  5461   10923-16383\n")
-	contains(t, "drain of nothing", call("plan", "drain", "--primaries", "3", "--empty", "1", "--node", "3").out,
+	contains(t, "drain of nothing", call("plan", "drain", "--primaries", "3", "--empty-primaries", "1", "--node", "3").out,
 		"Nothing moves: 3 has no slots.\n")
 }
 
@@ -123,7 +123,7 @@ STEP  FROM       TO         SLOTS  LOAD   WHICH
 PRIMARY    SLOTS  AFTER  LOAD   AFTER
 primary 0  8192   8191   80.0%  45.0%
 primary 1  8192   8193   20.0%  55.0%
-`, "plan", "balance", "--primaries", "2", "--load", load, "--within", "20")
+`, "plan", "balance", "--primaries", "2", "--slot-stats", load, "--tolerance", "20")
 }
 
 // Slots that alternate between two targets make one step for each.
@@ -133,13 +133,13 @@ func TestPlanStepsByPair(t *testing.T) {
 		fmt.Fprintf(&load, "%d,10\n", slot)
 	}
 	file := write(t, t.TempDir(), "load.csv", load.String())
-	contains(t, "balance", call("plan", "balance", "--primaries", "4", "--load", file).out, "6 of 16384 slots move, in 3 steps.",
+	contains(t, "balance", call("plan", "balance", "--primaries", "4", "--slot-stats", file).out, "6 of 16384 slots move, in 3 steps.",
 		"1     primary 0  primary 1  2      25.0%  0 3\n")
 }
 
 func TestPlanJSON(t *testing.T) {
 	load := write(t, t.TempDir(), "load.csv", "0,60\n1,1\n2,1\n4,1\n")
-	got := call("plan", "isolate", "--nodes", realNodes, "--load", load, "--slot", "0", "--format", "json")
+	got := call("plan", "isolate", "--nodes", realNodes, "--slot-stats", load, "--slot", "0", "--format", "json")
 	var plan jsonPlan
 	if err := json.Unmarshal([]byte(got.out), &plan); err != nil {
 		t.Fatal(err)
@@ -195,15 +195,15 @@ func TestPlanCommands(t *testing.T) {
 	contains(t, "fair", with("drain", "--node", id3, "--planner", "fair"), "--cluster reshard 127.0.0.1:17201 "+
 		"--cluster-from "+id3+" --cluster-to "+id1+" --cluster-slots 2731 --cluster-yes\n", "--cluster-slots 2730 ")
 
-	hottest := []string{"hottest", "--load", load, "--count", "2"}
+	hottest := []string{"hottest", "--slot-stats", load, "--max-moves", "2"}
 	setslot := with(hottest...)
 	contains(t, "hottest", setslot, "HOST=(127.0.0.1 127.0.0.1 127.0.0.1)\nPORT=(17201 17203 17202)\n"+
 		"ID=("+id1+" "+id3+" "+id2+")\n", "\nmove 1 0 1\nmove 2 0 2\n")
-	contains(t, "isolate", with("isolate", "--slot", "9", "--via", "setslot"),
+	contains(t, "isolate", with("isolate", "--slot", "9", "--tool", "setslot"),
 		"\nfor slot in {0..8}; do move $slot 0 1; done\n")
-	contains(t, "Valkey", with(append(hottest, "--via", "valkey-9")...),
+	contains(t, "Valkey", with(append(hottest, "--tool", "valkey-9")...),
 		"\nredis-cli -h 127.0.0.1 -p 17201 CLUSTER MIGRATESLOTS SLOTSRANGE 1 1 NODE "+id3+"\n")
-	contains(t, "Redis", with(append(hottest, "--via", "redis-8.4")...),
+	contains(t, "Redis", with(append(hottest, "--tool", "redis-8.4")...),
 		"\nredis-cli -h 127.0.0.1 -p 17203 CLUSTER MIGRATION IMPORT 1 1\n")
 	if bash, err := exec.LookPath("bash"); err == nil {
 		script := write(t, t.TempDir(), "move.sh", setslot)
@@ -241,17 +241,17 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan rebalanse", nil, `unknown command "rebalanse". Did you mean "rebalance"?`},
 		{"plan rebalance", nil, "the cluster is missing. Give --nodes, a scenario FILE"},
 		{"plan rebalance --primaries 0", nil, "from 1 to 1000"},
-		{"plan rebalance --empty -1", three, "--empty: -1 is not"},
-		{"plan rebalance --empty 998", three, "at most 1000 primaries"},
+		{"plan rebalance --empty-primaries -1", three, "--empty-primaries: -1 is not"},
+		{"plan rebalance --empty-primaries 998", three, "at most 1000 primaries"},
 		{"plan rebalance a.toml b.toml", nil, `unexpected argument "b.toml"`},
 		{"plan rebalance none.toml", nil, "none.toml does not exist"},
 		{"plan rebalance --nodes none", nil, "none: no such file or folder"},
-		{"plan rebalance --slots-of 0-16383", three, "exclude each other"},
-		{"plan rebalance --slots-of 0-16384", nil, `"16384" is not a slot`},
-		{"plan rebalance --slots-of 5-0", nil, "ends before it begins"},
-		{"plan rebalance --slots-of 0-99 --slots-of 99", nil, "slot 99 already belongs to primary 0"},
-		{"plan rebalance --slots-of 0-99", nil, "slot 100 has no owner"},
-		{"plan rebalance --nodes " + realNodes + " --empty 1", nil, "does not go with --nodes"},
+		{"plan rebalance --slot-ranges 0-16383", three, "exclude each other"},
+		{"plan rebalance --slot-ranges 0-16384", nil, `"16384" is not a slot`},
+		{"plan rebalance --slot-ranges 5-0", nil, "ends before it begins"},
+		{"plan rebalance --slot-ranges 0-99 --slot-ranges 99", nil, "slot 99 already belongs to primary 0"},
+		{"plan rebalance --slot-ranges 0-99", nil, "slot 100 has no owner"},
+		{"plan rebalance --nodes " + realNodes + " --empty-primaries 1", nil, "does not go with --nodes"},
 		{"plan rebalance --weight 3=1", three, `unknown primary "3". Available: primary 0, primary 1, primary 2`},
 		{"plan rebalance --weight 1", three, "Write one such as primary 0=2"},
 		{"plan rebalance --weight 1=-1", three, "-1 is not a weight from 0 to 1000000"},
@@ -260,12 +260,12 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan rebalance --weight 0=0 --weight 1=0 --weight 2=0", three, "every node that takes part has weight 0"},
 		{"plan rebalance --threshold 101", three, "--threshold: 101 is not a percentage from 0 to 100"},
 		{"plan rebalance --planner fare", three, `Did you mean "fair"?`},
-		{"plan rebalance --via setslot", three, "--via needs --format commands"},
+		{"plan rebalance --tool setslot", three, "--tool needs --format commands"},
 		{"plan rebalance --format jsn", three, `Did you mean "json"?`},
-		{"plan rebalance --by keys", three, "--by needs a scenario FILE, or --load"},
+		{"plan rebalance --by keys", three, "--by needs a scenario FILE, or --slot-stats"},
 		{"plan rebalance --seed 3", three, "need a scenario FILE"},
 		{"plan rebalance --strategy x", []string{file}, `x`},
-		{"plan rebalance --nodes - --load -", nil, "cannot both read standard input"},
+		{"plan rebalance --nodes - --slot-stats -", nil, "cannot both read standard input"},
 		{"plan reshard --slots 3", three, "--to NODE is missing"},
 		{"plan reshard --to 1", three, "simulate: --slots N is missing"},
 		{"plan reshard --to 9 --slots 3", three, "--to: unknown primary"},
@@ -280,10 +280,10 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan drain --node 1 --to 1", three, "--to: 1 is the primary to drain"},
 		{"plan drain --node 0 --primaries 1", nil, "there is nowhere to put the slots"},
 		{"plan hottest", three, "the usage of slots is missing"},
-		{"plan hottest --count 0", []string{file}, "--count: 0 is not"},
-		{"plan hottest --load " + load, three, load + ":3: slot 0 occurs twice"},
-		{"plan hottest --format commands --via redis-cli --load " + few, three, "step 1 moves chosen slots"},
-		{"plan balance --within -1 --load " + few, three, "--within: -1 is not"},
+		{"plan hottest --max-moves 0", []string{file}, "--max-moves: 0 is not"},
+		{"plan hottest --slot-stats " + load, three, load + ":3: slot 0 occurs twice"},
+		{"plan hottest --format commands --tool redis-cli --slot-stats " + few, three, "step 1 moves chosen slots"},
+		{"plan balance --tolerance -1 --slot-stats " + few, three, "--tolerance: -1 is not"},
 		{"plan isolate", three, "either --slot or --key is required"},
 		{"plan isolate --slot 1 --key a", three, "either --slot or --key is required"},
 		{"plan isolate --slot 16384", three, "from 0 to 16383"},

@@ -15,8 +15,8 @@ type planner struct {
 	name, short, long, example string
 
 	needsUsage bool
-	count      int // default of --count
-	options    func(*planFlags) []*option
+	count      int // default of --max-moves
+	addFlags   func(*planFlags)
 	plan       func(*topology, *planFlags) (*migration.Plan, error)
 	// redisCLI returns the arguments of the one call of redis-cli --cluster that does
 	// the same; nil: there is none.
@@ -30,10 +30,10 @@ var planners = []planner{
 		long: `Plan what redis-cli --cluster rebalance does: primaries with more slots than their
 share give their lowest ones to those with fewer. With --planner fair all shares are
 exact to one slot, with as few moves as possible.`,
-		example: `  simulate plan rebalance --primaries 3 --empty 1 --use-empty
+		example: `  simulate plan rebalance --primaries 3 --empty-primaries 1 --use-empty
   simulate plan rebalance --nodes nodes.txt --weight 10.0.0.7:6379=0 --format commands
-  simulate plan rebalance --slots-of 0-9999 --slots-of 10000-16383 --planner fair`,
-		options: rebalanceOptions,
+  simulate plan rebalance --slot-ranges 0-9999 --slot-ranges 10000-16383 --planner fair`,
+		addFlags: addRebalanceFlags,
 		plan: func(t *topology, f *planFlags) (*migration.Plan, error) {
 			r, err := f.rebalancing(t)
 			if err != nil {
@@ -55,15 +55,13 @@ exact to one slot, with as few moves as possible.`,
 		name: "reshard", short: "Move a number of slots to a primary",
 		long: `Plan what redis-cli --cluster reshard does: sources give their lowest slots to the
 target, each in proportion to what it has.`,
-		example: `  simulate plan reshard --primaries 3 --empty 1 --to 3 --slots 4096
+		example: `  simulate plan reshard --primaries 3 --empty-primaries 1 --to 3 --slots 4096
   simulate plan reshard --nodes nodes.txt --from 07c37df,6ec23923 --to 10.0.0.7:6379 --slots 100`,
-		options: func(f *planFlags) []*option {
-			return []*option{
-				{name: "from", value: "NODES", help: "sources, such as 0,2 (default: all)", set: list(&f.from)},
-				{name: "to", value: "NODE", must: true, help: "target", set: word(&f.to)},
-				{name: "slots", value: "N", must: true, help: "number of slots",
-					set: parsed(&f.count, number(1, slots.Count))},
-			}
+		addFlags: func(f *planFlags) {
+			f.add("from", "take slots from these comma-separated `NODES`, such as 0,2 (default: all)", appendList(&f.from))
+			f.add("to", "move the slots to this `NODE`", storeIn(&f.to))
+			f.add("slots", "move `N` slots", parseInto(&f.count, intBetween(1, slots.Count)))
+			f.require("to", "slots")
 		},
 		plan: func(t *topology, f *planFlags) (*migration.Plan, error) {
 			to, err := t.Find(f.to)
@@ -100,11 +98,11 @@ target, each in proportion to what it has.`,
 weight of 0 in redis-cli --cluster rebalance, or one of them takes all.`,
 		example: `  simulate plan drain --primaries 4 --node 3
   simulate plan drain --nodes nodes.txt --node 10.0.0.7:6379 --format commands`,
-		options: func(f *planFlags) []*option {
-			return append([]*option{
-				{name: "node", value: "NODE", must: true, help: "primary to drain", set: word(&f.node)},
-				{name: "to", value: "NODE", help: "the one target (default: all others)", set: word(&f.to)},
-			}, rebalanceOptions(f)...)
+		addFlags: func(f *planFlags) {
+			f.add("node", "drain this `NODE`", storeIn(&f.node))
+			f.add("to", "move all slots to this `NODE` (default: spread them over the other primaries)", storeIn(&f.to))
+			f.require("node")
+			addRebalanceFlags(f)
 		},
 		plan: func(t *topology, f *planFlags) (*migration.Plan, error) {
 			node, err := t.Find(f.node)
@@ -142,12 +140,11 @@ weight of 0 in redis-cli --cluster rebalance, or one of them takes all.`,
 		long: `Plan a few moves of single slots, each from the primary that is busiest by then to
 the idlest: the hottest slot whose move lowers the higher of the two loads. Nothing
 moves if that lowers the load of the busiest primary by less than 1%.`,
-		example: `  simulate plan hottest scenarios/hot-counter.toml --count 3
-  simulate plan hottest --nodes nodes.txt --load stats.txt --format commands --via valkey-9`,
+		example: `  simulate plan hottest hot-counter --max-moves 3
+  simulate plan hottest --nodes nodes.txt --slot-stats stats.txt --format commands --tool valkey-9`,
 		needsUsage: true, count: 10,
-		options: func(f *planFlags) []*option {
-			return []*option{{name: "count", value: "N", help: "most moves (default 10)",
-				set: parsed(&f.count, number(1, slots.Count))}}
+		addFlags: func(f *planFlags) {
+			f.add("max-moves", "move at most `N` slots (default 10)", parseInto(&f.count, intBetween(1, slots.Count)))
 		},
 		plan: func(t *topology, f *planFlags) (*migration.Plan, error) {
 			return migration.Hottest(t.layout, t.usage, f.count)
@@ -158,13 +155,11 @@ moves if that lowers the load of the busiest primary by less than 1%.`,
 		name: "isolate", short: "Give one slot a primary of its own",
 		long: `Plan to leave a hot slot alone on a primary: it moves to one without slots. If there
 is none, all other slots leave its primary, each for the one that is idlest by then.`,
-		example: `  simulate plan isolate scenarios/hot-counter.toml --key page:view:count
-  simulate plan isolate --primaries 3 --empty 1 --slot 12699`,
-		options: func(f *planFlags) []*option {
-			return []*option{
-				{name: "slot", value: "N", help: "the slot", set: parsed(&f.slot, number(0, slots.Count-1))},
-				{name: "key", value: "KEY", help: "or a key in it", set: word(&f.key)},
-			}
+		example: `  simulate plan isolate hot-counter --key page:view:count
+  simulate plan isolate --primaries 3 --empty-primaries 1 --slot 12699`,
+		addFlags: func(f *planFlags) {
+			f.add("slot", "isolate slot `N`", parseInto(&f.slot, intBetween(0, slots.Count-1)))
+			f.add("key", "isolate the slot that holds this `KEY`", storeIn(&f.key))
 		},
 		plan: func(t *topology, f *planFlags) (*migration.Plan, error) {
 			slot := slots.Slot(f.slot)
@@ -186,12 +181,11 @@ primary above the limit gives as few slots as suffice, the heaviest first, to th
 that is idlest by then. If one slot alone exceeds the limit, no plan helps its primary
 much, and slots with less than 0.1% of the load stay. Load is CPU time, commands,
 bytes or keys.`,
-		example: `  simulate plan balance scenarios/hot-counter.toml --by commands
-  simulate plan balance --nodes nodes.txt --load stats.txt --by bytes --within 5`,
+		example: `  simulate plan balance hot-counter --by commands
+  simulate plan balance --nodes nodes.txt --slot-stats stats.txt --by bytes --tolerance 5`,
 		needsUsage: true,
-		options: func(f *planFlags) []*option {
-			return []*option{{name: "within", value: "PERCENT", help: "limit above the mean load (default 0)",
-				set: parsed(&f.within, parsePercent)}}
+		addFlags: func(f *planFlags) {
+			f.add("tolerance", "allow a primary to exceed the mean load by `PERCENT` (default 0)", parseInto(&f.within, parsePercent))
 		},
 		plan: func(t *topology, f *planFlags) (*migration.Plan, error) {
 			return migration.Balance(t.layout, t.usage, migration.DecimalOf(f.within))
@@ -200,14 +194,12 @@ bytes or keys.`,
 	},
 }
 
-func rebalanceOptions(f *planFlags) []*option {
-	return []*option{
-		{name: "weight", value: "NODE=W", help: "weight of a primary (default 1; repeatable)", set: each(&f.weights)},
-		{name: "threshold", value: "PERCENT", help: "deviation from its share that a primary may have\n" +
-			"(default 2, with --planner fair 0)", set: parsed(&f.threshold, parsePercent)},
-		{name: "use-empty", help: "include primaries without slots", set: turnOn(&f.useEmpty)},
-		{name: "planner", value: "RULES", help: "program to imitate", words: migration.RulesNames(), set: word(&f.planner)},
-	}
+func addRebalanceFlags(f *planFlags) {
+	f.add("weight", "set a primary's weight, as `NODE=WEIGHT` (default 1; repeatable)", appendTo(&f.weights))
+	f.add("threshold", "allow a primary to deviate from its share by `PERCENT` (default 2, or 0 with --planner fair)",
+		parseInto(&f.threshold, parsePercent))
+	f.addBool("use-empty", "also give slots to primaries that have none", &f.useEmpty)
+	f.addChoice("planner", "rebalancing `ALGORITHM`", &f.planner, migration.RulesNames())
 }
 
 // rules returns the rules of a rebalancing.

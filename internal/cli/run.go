@@ -5,6 +5,8 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
@@ -14,7 +16,7 @@ import (
 
 // runFlags are the flags of the verb run.
 type runFlags struct {
-	*verb // knows which of them were given
+	flagSet
 	scenario.Options
 	budget
 	format      string
@@ -32,53 +34,46 @@ type runFlags struct {
 // decisive are the flags that decide what standard output gets, in the order in which they are told.
 var decisive = []string{"strategy", "seed", "seeds", "duration", "load", "set", "format", "details", "static", "dump"}
 
-func (m *Main) runVerb() *verb {
-	f := &runFlags{format: textFormat, budget: budget{maxMemory: memoryOfMachine()}}
-	f.verb = &verb{
-		name: "run", args: "FILE...", least: 1, most: unlimited, short: "Run scenarios and compare their strategies",
-		long: `Run every strategy of the scenarios with every seed, compare them, and check the
-thresholds. Several files are run one after another, and the worst result decides
-the exit status.
+func (m *Main) runCommand() *cobra.Command {
+	f := new(runFlags)
+	f.cmd = &cobra.Command{
+		Use:   "run SCENARIO...",
+		Short: "Run scenarios and compare their strategies",
+		Long: `Run every strategy of a scenario with every seed, compare the strategies, and
+check the thresholds. If you name several scenarios, they run one after another
+and the worst result determines the exit status.
 
-The first interrupt (Ctrl-C) ends the run and reports what is finished, marked
-as partial; the second one kills.`,
-		example: `  simulate run scenarios/hot-counter.toml
-  simulate run scenarios/hot-counter.toml --strategy baseline,suffix-x16 --seeds 20
-  simulate run scenarios/hot-counter.toml --set cluster.primaries=6 --format json
-  simulate run scenarios/*.toml --quiet --out out
-  simulate run scenarios/failover.toml --seeds 1 --events events.jsonl
-  simulate run scenarios/failover.toml --dump 't=12s,node=primary 1,what=cluster nodes'`,
-		options: []*option{
-			{name: "strategy", value: "NAMES", help: "run only these strategies, such as a,b", set: list(&f.Strategies)},
-			{name: "seed", value: "N", help: "first seed, instead of the scenario's", set: optional(&f.Seed, parseSeed)},
-			{name: "seeds", value: "N", help: "number of seeds, instead of the scenario's; auto: as many as it takes to decide",
-				set: f.setSeeds},
-			{name: "duration", value: "TIME", help: "virtual time to measure, such as 10s, instead of the scenario's",
-				set: optional(&f.Duration, schema.ParseDuration)},
-			{name: "load", value: "FACTOR", help: "times the offered load, such as 1.5", set: parsed(&f.Load, parseFactor)},
-			{name: "set", value: "PATH=VALUE", help: "change a setting under every strategy, such as cluster.primaries=6\n" +
-				"(repeatable)", set: each(&f.Set)},
-			{name: "format", value: "FORMAT", help: "format of standard output", words: formats, set: word(&f.format)},
-			{name: "details", help: "print every threshold and every table, however long the text gets",
-				set: turnOn(&f.details)},
-			{name: "static", help: "with --format html or --out: leave the simulator out, for a small page",
-				set: turnOn(&f.static)},
-			{name: "out", value: "DIR", help: "also write every report into this folder", set: word(&f.out)},
-			m.shardOption(&f.part, "run only part K of N and write it into --out, for simulate merge"),
-			{name: "events", value: "FILE", help: "write the timelines of all runs into this file: JSON, one event a line",
-				set: word(&f.events)},
-			{name: "dump", value: "WHAT", help: "print what a node answers at an instant, in the run of the first seed,\n" +
-				"such as 't=12s,node=primary 1,what=cluster nodes' (repeatable);\nwith --quiet print nothing else",
-				set: f.addDump},
-			{name: "jobs", value: "N", help: "runs at a time (default: one for each core)",
-				set: parsed(&f.jobs, number(1, unlimited))},
-			cacheOption(&f.cacheFolder),
-			{name: "quiet", help: "no progress and no notes on standard error", set: turnOn(&f.quiet)},
-		},
-		run: func(ctx context.Context, files []string) error { return m.run(ctx, files, f) },
+Press Ctrl-C once to stop and get a partial report of the finished seeds. Press
+it again to quit immediately.`,
+		Example: `  simulate run hot-counter --out out
+  simulate run hot-counter --strategy baseline,suffix-x16 --seeds 20
+  simulate run hot-counter --set cluster.primaries=6 --format json
+  simulate run failover --seeds 1 --events events.jsonl
+  simulate run failover --dump 't=12s,node=primary 1,what=cluster nodes'`,
+		Args:              argsBetween(1, noLimit),
+		ValidArgsFunction: completeScenarios,
+		RunE:              func(cmd *cobra.Command, files []string) error { return m.run(cmd.Context(), files, f) },
 	}
-	f.options = append(append(f.options, f.limitOptions()...), anyFileOption(&f.AnyFile))
-	return f.verb
+	f.addStrategy("run only the strategies with these comma-separated `NAMES`", appendList(&f.Strategies))
+	f.add("seed", "start with seed `N` instead of the scenario's first seed", parseOptional(&f.Seed, parseSeed))
+	f.add("seeds", "run `N` seeds; 'auto' adds seeds until every threshold is decided", f.setSeeds)
+	f.add("duration", "measure for this much simulated `TIME`, such as 10s", parseOptional(&f.Duration, schema.ParseDuration))
+	f.addLoad(&f.Load)
+	f.addSet(&f.Set)
+	f.addFormat(&f.format, formats)
+	f.addBool("details", "print every threshold and table instead of a summary", &f.details)
+	f.add("out", "also write plots and reports in every format to `DIR`", storeIn(&f.out))
+	f.addBool("static", "leave the interactive simulator out of the HTML report to keep it small", &f.static)
+	f.add("events", "write the timeline of every run to `FILE`, one JSON object per line", storeIn(&f.events))
+	f.add("dump", "print a node's reply to a command during the first seed's run; `SPEC` looks like "+
+		"'t=12s,node=primary 1,what=cluster nodes' (repeatable; with --quiet, only the replies are printed)", f.addDump)
+	f.addShard(&f.part, m.Env)
+	f.addJobs(&f.jobs)
+	f.addCache(&f.cacheFolder)
+	f.addBudget(&f.budget)
+	f.addAllowExternalFiles(&f.AnyFile)
+	f.addQuiet(&f.quiet)
+	return f.cmd
 }
 
 // setSeeds parses a number of seeds, or auto.
@@ -86,7 +81,7 @@ func (f *runFlags) setSeeds(value string) error {
 	if f.Auto = value == "auto"; f.Auto {
 		return nil
 	}
-	return optional(&f.Seeds, number(1, unlimited))(value)
+	return parseOptional(&f.Seeds, intBetween(1, noLimit))(value)
 }
 
 // annotate prints the mistakes in files for GitHub, which shows them at their lines.

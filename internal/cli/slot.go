@@ -1,11 +1,9 @@
 package cli
 
 import (
-	"cmp"
-	"context"
-	"fmt"
-	"slices"
 	"strconv"
+
+	"github.com/spf13/cobra"
 
 	"hotslot/sim/slots"
 )
@@ -13,22 +11,26 @@ import (
 // primariesMax is how many primaries a scenario's cluster may have too.
 const primariesMax = 1000
 
-func (m *Main) slotVerb() *verb {
-	primaries := 3
-	return &verb{
-		name: "slot", args: "KEY...", least: 1, most: unlimited, short: "Show the hash slot of a key",
-		long: `Show the hash slot of each key, its hash tag if it has one, and the primary that
-owns the slot in a cluster made by redis-cli --cluster create.`,
-		example: `  simulate slot page:view:count '{user:7}:cart' '{user:7}:orders'
-  simulate slot --primaries 5 -- -key-that-begins-with-a-dash`,
-		options: []*option{primariesOption(&primaries)},
-		run:     func(_ context.Context, keys []string) error { return m.slot(keys, primaries) },
+func (m *Main) slotCommand() *cobra.Command {
+	var primaries int
+	cmd := &cobra.Command{
+		Use:   "slot KEY...",
+		Short: "Show the hash slot of a key",
+		Long: `Show each key's hash slot, its hash tag if it has one, and the primary that owns
+the slot in a cluster created by "redis-cli --cluster create".`,
+		Example: `  simulate slot page:view:count '{user:7}:cart' '{user:7}:orders'
+  simulate slot --primaries 5 -- -key-that-starts-with-a-dash`,
+		Args:              argsBetween(1, noLimit),
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE:              func(_ *cobra.Command, keys []string) error { return m.slot(keys, primaries) },
 	}
+	flagSet{cmd}.addPrimaries(&primaries)
+	return cmd
 }
 
-func primariesOption(to *int) *option {
-	return &option{name: "primaries", value: "N", help: "primaries in the cluster (default 3)",
-		set: parsed(to, number(1, primariesMax))}
+func (f flagSet) addPrimaries(p *int) {
+	*p = 3
+	f.add("primaries", "assume a cluster with `N` primaries (default 3)", parseInto(p, intBetween(1, primariesMax)))
 }
 
 func (m *Main) slot(keys []string, primaries int) error {
@@ -42,38 +44,6 @@ func (m *Main) slot(keys []string, primaries int) error {
 		rows = append(rows, []string{printable(key), decimalOf(slot), shown, decimalOf(owners[slot])})
 	}
 	return m.print(table(rows))
-}
-
-func (m *Main) tagsVerb() *verb {
-	template, primaries, perPrimary := "", 3, 1
-	return &verb{
-		name: "tags", short: "Find hash tags for each primary",
-		long: `Find hash tags for each primary, to place copies or shards of a hot key: numbers
-from 0 up are put into the template until every primary has enough tags. The same
-arguments find the same tags everywhere.`,
-		example: `  simulate tags --template 'routing:v1:%d' --primaries 5 --per-primary 4`,
-		options: []*option{
-			{name: "template", value: "TEXT", must: true, help: "text of the tags, with %d for the number", set: word(&template)},
-			primariesOption(&primaries),
-			{name: "per-primary", value: "N", help: "tags for each primary (default 1)",
-				set: parsed(&perPrimary, number(1, slots.Count))},
-		},
-		run: func(context.Context, []string) error { return m.tags(template, primaries, perPrimary) },
-	}
-}
-
-func (m *Main) tags(template string, primaries, perPrimary int) error {
-	tags, tried, err := slots.Tags(template, slots.Even(primaries), primaries, perPrimary)
-	if err != nil {
-		return err
-	}
-	slices.SortStableFunc(tags, func(a, b slots.Found) int { return cmp.Compare(a.Owner, b.Owner) })
-	rows := [][]string{{"PRIMARY", "SLOT", "TAG"}}
-	for _, t := range tags {
-		rows = append(rows, []string{decimalOf(t.Owner), decimalOf(t.Slot), printable(t.Tag)})
-	}
-	return m.print(fmt.Sprintf("%s\n%s tried, %d thrown away\n", table(rows),
-		plural(tried, "number", "numbers"), tried-len(tags)))
 }
 
 func decimalOf[N ~uint16](n N) string { return strconv.Itoa(int(n)) }

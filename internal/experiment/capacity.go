@@ -42,7 +42,7 @@ const (
 
 // ErrUnlimited is returned if a scenario has no limit that more load breaks.
 var ErrUnlimited = errors.New("nothing limits the load: its workers wait for replies, so there is no overload. " +
-	"Set a limit, such as --keep 'p99 < 5ms'")
+	"Set a limit, such as --slo 'p99 < 5ms'")
 
 // Capacity finds the highest load that each strategy carries. All loads are the same operations with the same random
 // numbers, closer together. Short trials find out where to look; the answer comes from whole runs with all seeds. If

@@ -23,7 +23,7 @@ func (l *loader) limits(more []string) {
 		}
 	}
 	for _, expr := range more {
-		keep = append(keep, &value{file: "--keep", data: expr})
+		keep = append(keep, &value{file: "--slo", data: expr})
 	}
 	if len(keep) == 0 {
 		s.Limits = slices.DeleteFunc(slices.Clone(s.Thresholds), func(t Threshold) bool { return !t.IsLimit() })

@@ -36,7 +36,7 @@ func newRecordings(scenario string, anywhere bool) *recordings {
 }
 
 // errOutside is about a recording that is not below the scenario's folder.
-var errOutside = errors.New("outside of the scenario's folder. Move it there, or allow it with --any-file")
+var errOutside = errors.New("outside of the scenario's folder. Move it there, or allow it with --allow-external-files")
 
 // allows returns errOutside if a file may not be read, wherever links lead.
 func (r *recordings) allows(path string) error {

@@ -2,7 +2,7 @@
 
 // Measure kills or pauses primaries of a real Redis Cluster on this machine, many
 // times, and writes down when each phase of the failover happened, from the logs of
-// the servers. cmd/validate -data compares the simulator with these files.
+// the servers. simulate validate --data compares the simulator with these files.
 //
 //	go run ./internal/cmd/measure -config 4x2_3000 -trials 60 -out measured
 //

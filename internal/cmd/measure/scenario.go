@@ -55,7 +55,7 @@ func newSetup(name string, seed uint64) (*setup, error) {
 	return &setup{name: name, Settings: settings, costs: costs, seed: seed}, err
 }
 
-// measureSetup plays a scenario once, and adds its throughput and P99 to the file that cmd/validate reads.
+// measureSetup plays a scenario once, and adds its throughput and P99 to the file that simulate validate reads.
 func measureSetup(ctx context.Context, o options, name string) error {
 	path := filepath.Join(o.out, "mitigations.csv")
 	s, err := newSetup(name, uint64(time.Now().UnixNano()))

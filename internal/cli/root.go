@@ -1,0 +1,121 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"hotslot/internal/scenario/schema"
+)
+
+// helpWidth is the column at which flag descriptions wrap.
+const helpWidth = 100
+
+func init() {
+	cobra.EnableCommandSorting = false // list the most useful commands first
+}
+
+// rootCommand returns the simulate command with all its subcommands.
+func (m *Main) rootCommand() *cobra.Command {
+	root := &cobra.Command{
+		Use:   "simulate",
+		Short: "Simulate a Redis or Valkey Cluster and compare mitigations",
+		Long: `Simulate a Redis or Valkey Cluster, with its clients and network, to study hot
+keys, hot slots and failovers and to compare mitigations. A scenario is a TOML
+file, or the name of a built-in scenario. The same scenario and seed give the
+same result on every machine.
+
+Results go to standard output. Progress, notes and errors go to standard error.
+
+Exit status:
+    0  all thresholds passed
+    1  internal error, out of memory, or a file could not be read or written
+    2  usage error, or an invalid or missing scenario
+    3  a threshold failed
+    4  a simulator invariant was violated
+    6  no threshold failed, but at least one was inconclusive
+  130  interrupted or stopped by --max-time; any result is marked as partial`,
+		Example: `  simulate list scenarios
+  simulate run hot-counter --out out
+  simulate init my-cluster.toml`,
+		Version:           version(),
+		SilenceErrors:     true,
+		SilenceUsage:      true,
+		DisableAutoGenTag: true,
+	}
+	root.SetIn(m.Stdin)
+	root.SetOut(m.Stdout)
+	root.SetErr(m.Stderr)
+	root.SetVersionTemplate("{{.Version}}\n")
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprint(".FlagUsagesWrapped ", helpWidth)))
+	root.SetFlagErrorFunc(explainFlagError)
+	root.Flags().Bool("version", false, "print the version")
+
+	addGroup := func(title string, commands ...*cobra.Command) {
+		root.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+		for _, cmd := range commands {
+			cmd.GroupID = title
+			root.AddCommand(cmd)
+		}
+	}
+	addGroup("Run simulations", m.runCommand(), m.capacityCommand(), m.adviseCommand(), m.traceCommand())
+	addGroup("Write scenarios", m.initCommand(), m.importCommand(), m.checkCommand(), m.listCommand())
+	addGroup("Work with results", m.compareCommand(), m.reportCommand(), m.mergeCommand())
+	addGroup("Work with hash slots", m.slotCommand(), m.tagsCommand(), m.planCommand())
+	root.AddCommand(m.learnCommand(), m.validateCommand(), m.versionCommand(), m.engineCommand())
+	root.InitDefaultCompletionCmd()
+	root.InitDefaultHelpCmd()
+	help, _, _ := root.Find([]string{"help"})
+	help.Args = func(_ *cobra.Command, args []string) error {
+		if cmd, rest, _ := root.Find(args); len(rest) > 0 && cmd.HasSubCommands() {
+			return unknownCommand(cmd, rest[0])
+		}
+		return nil
+	}
+	m.configure(root, "")
+	return root
+}
+
+// configure applies the conventions that all commands share to cmd and its
+// descendants. The scope is the name of the top-level subcommand.
+func (m *Main) configure(cmd *cobra.Command, scope string) {
+	cmd.Flags().SortFlags = false
+	m.acceptOldFlags(cmd, scope)
+	if cmd.HasSubCommands() {
+		// By default cobra prints the help and exits with status 0, which would
+		// let a misspelled command pass in CI.
+		cmd.Args = cobra.ArbitraryArgs
+		cmd.RunE = func(cmd *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return unknownCommand(cmd, args[0])
+			}
+			cmd.SetOut(m.Stderr)
+			cmd.Help()
+			return exitUsage
+		}
+	}
+	for _, sub := range cmd.Commands() {
+		m.configure(sub, cmp.Or(scope, sub.Name()))
+	}
+}
+
+// unknownCommand returns the error for a name that is not a subcommand of parent.
+func unknownCommand(parent *cobra.Command, name string) error {
+	var names []string
+	for _, cmd := range parent.Commands() {
+		if !cmd.Hidden {
+			names = append(names, cmd.Name())
+		}
+	}
+	return schema.Choose("command", name, names)
+}
+
+// engineCommand builds the browser engine for a release.
+func (m *Main) engineCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "engine DIR", Hidden: true, Args: argsBetween(1, 1),
+		RunE: func(_ *cobra.Command, args []string) error { return buildEngine(args[0]) },
+	}
+}
