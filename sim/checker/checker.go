@@ -13,12 +13,13 @@ import (
 	"hotslot/sim/node"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
+	"hotslot/sim/system"
 	"hotslot/sim/wire"
 )
 
 // A Checker watches a run.
 type Checker struct {
-	*System
+	*system.System
 	Settings
 	History  *WriteHistory
 	Timeline Timeline
@@ -47,7 +48,7 @@ type Settings struct {
 }
 
 // New returns a checker of a run that has not begun.
-func New(s *System, settings Settings, keys int) *Checker {
+func New(s *system.System, settings Settings, keys int) *Checker {
 	c := &Checker{System: s, Settings: settings, outages: newOutageMeter(s.Shape.Nodes()),
 		History: NewWriteHistory(s.Shape.PrimaryOf(), keys, s.Span.From, s.Span.To)}
 	c.History.Still, c.History.Unread = settings.Still, settings.Unread

@@ -24,7 +24,7 @@ func (c *Checker) checkSentinels() string {
 			return ""
 		}
 	}
-	primary := c.sentinelPrimary()
+	primary := c.SentinelPrimary()
 	for i, s := range c.Sentinels {
 		if p := s.State().Primary(); p != primary {
 			return fmt.Sprintf("sentinel %d takes %s for the primary, others %s", i, c.NodeName(int(p)),

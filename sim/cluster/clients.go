@@ -3,10 +3,10 @@ package cluster
 import (
 	"hotslot/sim"
 	"hotslot/sim/cache"
-	"hotslot/sim/checker"
 	"hotslot/sim/client"
 	"hotslot/sim/proxy"
 	"hotslot/sim/slots"
+	"hotslot/sim/system"
 	"hotslot/sim/wire"
 )
 
@@ -62,7 +62,7 @@ func (cl *Cluster) addProxyTimes() {
 }
 
 // A topology is what nodes tell clients of the cluster.
-type topology struct{ *checker.System }
+type topology struct{ *system.System }
 
 // View returns what a node believes of the slots, or a Sentinel of the primary.
 func (t topology) View(node sim.ActorID) *slots.Table {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"hotslot/sim/checker"
 	"hotslot/sim/slots"
+	"hotslot/sim/system"
 )
 
 // A Place is one node, or several that belong together.
@@ -55,7 +55,7 @@ type Elsewhere struct{ Nodes, At Place }
 
 // A Map knows where the nodes of a system are.
 type Map struct {
-	*checker.System
+	*system.System
 	Placement Placement
 }
 

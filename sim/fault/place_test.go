@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"hotslot/sim/checker"
 	"hotslot/sim/client"
+	"hotslot/sim/system"
 )
 
 // Nodes are where they are put: on a machine or, where that is a zone, on the next machine in
@@ -26,7 +26,7 @@ func TestPlacement(t *testing.T) {
 			[]int{1, 1, 1, 1, 0, 1}},
 		{Placement{Zones: 3}, []int{0, 1, 2, 3, 4, 5}, []int{0, 1, 2, 1, 2, 0}},
 	} {
-		m := Map{System: &checker.System{Shape: client.Shape{Primaries: 3, Replicas: 1}}, Placement: tt.place}
+		m := Map{System: &system.System{Shape: client.Shape{Primaries: 3, Replicas: 1}}, Placement: tt.place}
 		var machines, zones []int
 		for id := range 6 {
 			machines, zones = append(machines, m.Machine(id)), append(zones, m.Zone(id))

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/checker"
 	"hotslot/sim/metrics"
 	"hotslot/sim/slots"
+	"hotslot/sim/system"
 )
 
 // What an operator's monitoring does: it looks every LookEvery, at the last lookBack.
@@ -30,7 +30,7 @@ type Sample struct {
 
 // A Monitor is an operator's monitoring.
 type Monitor struct {
-	*checker.System
+	*system.System
 	seen  Sample
 	tick  sim.Time // when it was seen, in LookEvery
 	sum   metrics.Window

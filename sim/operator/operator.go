@@ -12,18 +12,18 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/checker"
 	"hotslot/sim/gossip"
 	"hotslot/sim/migration"
 	"hotslot/sim/node"
 	"hotslot/sim/slots"
+	"hotslot/sim/system"
 	"hotslot/sim/wire"
 )
 
 // An Operator runs redis-cli against the cluster: it is an actor that moves slots, one command after another in each of
 // its sessions, over the network like any client.
 type Operator struct {
-	*checker.System
+	*system.System
 	Rules    gossip.Rules
 	Version  string // that has these rules
 	Monitor  *Monitor

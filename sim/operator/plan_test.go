@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"hotslot/sim"
-	"hotslot/sim/checker"
 	"hotslot/sim/migration"
 	"hotslot/sim/slots"
+	"hotslot/sim/system"
 )
 
 // Slots that the target has already do not move.
@@ -36,7 +36,7 @@ func TestFillEach(t *testing.T) {
 // A migration that is to run at night pauses by day.
 func TestPaceKeepsToLowTraffic(t *testing.T) {
 	p := Pace{Low: []Interval{{From: 10, To: 20}, {From: 30, To: 40}}}
-	monitor := &Monitor{System: new(checker.System)}
+	monitor := &Monitor{System: new(system.System)}
 	for now, want := range map[sim.Time]bool{9: false, 10: true, 19: true, 20: false, 35: true} {
 		if got := p.allows(now, monitor); got != want {
 			t.Errorf("at %d it goes on: %v", now, got)

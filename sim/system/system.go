@@ -1,4 +1,10 @@
-package checker
+// Package system holds the parts of one simulated deployment: its nodes,
+// Sentinels, clients, proxy and network.
+//
+// It gives the global view that no real process has. Packages fault and
+// operator use it to change the cluster, and package checker uses it to
+// observe the cluster, so none of them depends on another for access.
+package system
 
 import (
 	"fmt"
@@ -62,7 +68,7 @@ func (s *System) Primaries() (primaries []slots.Owner) {
 // latest configuration.
 func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	if len(s.Sentinels) > 0 {
-		return s.sentinelPrimary()
+		return s.SentinelPrimary()
 	}
 	votes := append(make([]int, 0, 32), make([]int, len(s.Nodes)+1)...) // on the stack, in most clusters
 	for id, n := range s.Nodes {
@@ -85,8 +91,8 @@ func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	return slots.Owner(best)
 }
 
-// sentinelPrimary returns the primary of the latest configuration that a Sentinel has.
-func (s *System) sentinelPrimary() slots.Owner {
+// SentinelPrimary returns the primary of the latest configuration that a Sentinel has.
+func (s *System) SentinelPrimary() slots.Owner {
 	latest := s.Sentinels[0].State()
 	for _, other := range s.Sentinels[1:] {
 		if other.State().ConfigEpoch() > latest.ConfigEpoch() {
