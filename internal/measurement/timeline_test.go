@@ -15,12 +15,13 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/metrics"
 	"hotslot/sim/slots"
+	"hotslot/sim/system"
 	"hotslot/sim/wire"
 )
 
 // played returns a run of three primaries with a replica each, in which some events happened.
 func played(events ...wire.Event) *Run {
-	m := &Run{cl: &cluster.Cluster{Checker: &checker.Checker{System: new(checker.System)}}}
+	m := &Run{cl: &cluster.Cluster{Checker: &checker.Checker{System: new(system.System)}}}
 	m.cl.Config.Control.NodeTimeout = 2 * time.Second
 	m.cl.Shape = client.Shape{Primaries: 3, Replicas: 1}
 	m.cl.Config.Events = []fault.Event{{Name: "kill-a"}, {Name: "late"}}

@@ -1,0 +1,100 @@
+version: "2"
+
+run:
+  build-tags: [e2e]
+
+formatters:
+  enable: [gofmt]
+
+linters:
+  default: none
+  enable:
+    - depguard
+    - forbidigo
+    - funlen
+    - gochecknoinits
+    - govet
+    - ineffassign
+    - misspell
+    - revive
+    - staticcheck
+    - unused
+  settings:
+    # Imports run one way; see docs/design/architecture.md.
+    depguard:
+      rules:
+        simulator:
+          files: ["**/sim/**", "!$test"]
+          list-mode: strict
+          allow: [$gostd, hotslot/sim]
+          deny: &nondeterministic
+            - { pkg: math/rand, desc: draw from a named sim.Stream }
+            - { pkg: crypto/rand, desc: draw from a named sim.Stream }
+            - { pkg: hash/maphash, desc: its seed differs between processes }
+            - { pkg: log, desc: the simulation reports through its result }
+        single-goroutine:
+          files: ["**/sim/**", "!$test"]
+          deny:
+            - { pkg: sync, desc: a run is a single goroutine }
+        state-machines:
+          files:
+            - "**/sim/{gossip,migration,replication,keyspace,sentinel}/*.go"
+            - "!$test"
+          list-mode: strict
+          allow: [$gostd, hotslot/sim$, hotslot/sim/slots, hotslot/sim/wire, hotslot/sim/replication]
+        clients:
+          files: ["**/sim/{client,cache,proxy}/*.go", "!$test"]
+          deny:
+            - { pkg: hotslot/sim/node, desc: clients learn about nodes only from replies }
+            - { pkg: hotslot/sim/gossip, desc: clients learn about nodes only from replies }
+        checker:
+          files: ["**/sim/**", "!**/sim/cluster/*.go", "!$test"]
+          deny:
+            - { pkg: hotslot/sim/checker, desc: code that changes the cluster must not depend on its observer }
+        workloads:
+          files: ["**/workloads/**", "!$test"]
+          list-mode: strict
+          allow: [$gostd, hotslot/sim$, hotslot/sim/slots, hotslot/sim/wire, hotslot/workloads]
+          deny: *nondeterministic
+        leaves:
+          files: ["**/result/*.go", "**/scenarios/*.go", "!$test"]
+          deny:
+            - { pkg: hotslot, desc: results and scenario files depend on no other package }
+        reports:
+          files: ["**/reports/**", "!$test"]
+          deny:
+            - { pkg: hotslot/internal, desc: reports are rendered from a result alone }
+            - { pkg: hotslot/sim, desc: reports are rendered from a result alone }
+            - { pkg: hotslot/workloads, desc: reports are rendered from a result alone }
+        cli:
+          files: ["**/internal/**", "!**/internal/cli/**", "!$test"]
+          deny:
+            - { pkg: hotslot/internal/cli, desc: only cmd/simulate imports the CLI }
+            - { pkg: hotslot$, desc: the public API wraps the internal packages }
+    forbidigo:
+      forbid:
+        - pattern: ^time\.(Now|Since|Until|Sleep|After|AfterFunc|Tick|NewTicker|NewTimer)$
+          msg: use the scheduler's virtual time
+        - pattern: ^math\.(A?(?i:sin|cos|tan)h?|Atan2|Sincos|Cbrt|Erf\w*|Exp\w*|Log(10|1p|2)?|Pow|Hypot|Gamma|Lgamma)$
+          msg: the last bit differs between architectures; use the equivalent in package sim
+    funlen:
+      lines: 80
+      statements: -1
+    misspell:
+      locale: US
+    revive:
+      rules:
+        - name: exported
+          arguments: [disableStutteringCheck]
+        - name: package-comments
+        - name: receiver-naming
+  exclusions:
+    rules:
+      - path-except: ^(sim|workloads)/
+        linters: [forbidigo]
+      - path: _test\.go$
+        linters: [forbidigo, funlen]
+
+issues:
+  max-issues-per-linter: 0
+  max-same-issues: 0
