@@ -382,7 +382,7 @@ func (p *plan) poolsWorkers() bool {
 			writing += float64(float64(w.Spec.Workers) * float64(reply))
 		}
 	}
-	return workers > network.DefaultMaxclients || workers > 1 && writing > float64(2*s.Network.Least())
+	return workers > network.DefaultMaxclients || workers > 1 && writing > float64(2*s.Network.MinLatency())
 }
 
 // longer returns how many bytes more the names of keys take on the wire than where nobody says how long they are.

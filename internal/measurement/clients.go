@@ -38,7 +38,7 @@ func (m *Run) proxyConnections(i int) float64 {
 	if m.cl.Proxy == nil {
 		return 0
 	}
-	return float64(m.cl.Net.Connections(m.cl.Nodes[i].ID()))
+	return float64(m.cl.Net.Clients.Used(m.cl.Nodes[i].ID()))
 }
 
 func (m *Run) proxyWorkers() (all []float64) {

@@ -74,7 +74,7 @@ func (m *Run) refusedClients() []result.Finding {
 	who := m.cl.NodeName(slices.Index(rejected, most))
 	return []result.Finding{finding("maxclients", who, most,
 		"%s refused %.0f connections: max number of clients reached (node.maxclients = %d)", who, most,
-		m.cl.Net.Clients.Most())}
+		m.cl.Net.Clients.Limit())}
 }
 
 // rejected returns how many connections a node has refused.

@@ -140,7 +140,7 @@ var table = []Metric{
 
 	{Name: "bytes.between_zones", whole: true, Unit: BytesPerSecond,
 		Meaning: "bytes per second that leave a zone, warm-up included",
-		of:      func(q *query) float64 { return float64(q.cl.Net.BetweenZones) / q.cl.Span.To.Sub(0).Seconds() }},
+		of:      func(q *query) float64 { return float64(q.cl.Net.Hosts.CrossZoneBytes) / q.cl.Span.To.Sub(0).Seconds() }},
 
 	{Name: "slots.used", Meaning: "slots that received at least one command",
 		of: func(q *query) float64 { return float64(q.usedSlots()) }},

@@ -51,7 +51,7 @@ func (m *Run) cores() []float64 {
 
 // nic returns the utilization of a node's network card, in the busier direction.
 func (m *Run) nic(i int) float64 {
-	out, in := m.cl.Net.Busy(m.cl.Nodes[i].ID())
+	out, in := m.cl.Net.Hosts.BusyTime(m.cl.Nodes[i].ID())
 	return max(out, in).Seconds() / m.duration()
 }
 
@@ -61,14 +61,14 @@ func (m *Run) bytesOut(i int) float64 {
 	if bandwidth == 0 {
 		return written
 	}
-	out, _ := m.cl.Net.Busy(id)
+	out, _ := m.cl.Net.Hosts.BusyTime(id)
 	sent := out.Seconds() * float64(bandwidth)
 	if !m.cl.Shape.By.IsGrid() {
 		return sent
 	}
 	together := 0.0 // threads of a member have their part of what its card has sent
 	for _, n := range m.cl.Nodes {
-		if m.cl.Net.SameCard(id, n.ID()) {
+		if m.cl.Net.Hosts.SameNIC(id, n.ID()) {
 			together += float64(n.Usage().BytesOut)
 		}
 	}

@@ -34,7 +34,7 @@ const (
 func newPoller(cl *cluster.Cluster) *poller {
 	p := &poller{cl: cl, draws: sim.NewStream(cl.Seed, "validation/poller")}
 	p.id = cl.Sched.Register(p)
-	cl.Net.Connect(p.id, p)
+	cl.Net.SetClient(p.id, p)
 	cl.Sched.SetAlarm(p.id, 0)
 	return p
 }

@@ -127,7 +127,7 @@ func (c *Checker) checkExports() string {
 
 // Settled reports whether the last fault is so long ago, and the last slot was moved, that all nodes must agree.
 func (c *Checker) Settled() bool {
-	return c.control != nil && c.Net.Whole() && c.Sched.Now().Sub(c.lastDone()) >= c.settling()
+	return c.control != nil && c.Net.Healthy() && c.Sched.Now().Sub(c.lastDone()) >= c.settling()
 }
 
 // lastDone returns when something was done to the cluster last: by a scenario, or by a tool that moves slots; sim.Never

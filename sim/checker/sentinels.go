@@ -11,7 +11,7 @@ import (
 // checkSentinels checks, long after the last fault, that one server is the primary, the others follow it, and all
 // Sentinels know it.
 func (c *Checker) checkSentinels() string {
-	if len(c.Sentinels) == 0 || !c.Net.Whole() || c.Sched.Now().Sub(c.lastFault()) < c.sentinelSettling() {
+	if len(c.Sentinels) == 0 || !c.Net.Healthy() || c.Sched.Now().Sub(c.lastFault()) < c.sentinelSettling() {
 		return ""
 	}
 	for _, s := range c.Sentinels {

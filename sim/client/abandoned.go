@@ -20,7 +20,7 @@ func (c *Client) drop(m *wire.Message) {
 // ignore takes note of an answer that has come too late. The application does not know of
 // it: a write is done, and is not acknowledged.
 func (c *Client) ignore(m *wire.Message) {
-	c.net.Unread(m)
+	c.net.ReportDrop(m)
 	c.drop(m)
 }
 

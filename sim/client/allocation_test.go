@@ -43,9 +43,9 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 		cl := cluster.New(cluster.Config{Shape: client.Shape{Primaries: 2, Replicas: 1}, Client: c, Keys: keyspace.Dataset{Count: 1},
 			Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)}, Duration: length,
 			Demands: []client.Demand{{Source: load, Arrivals: load}}})
-		cl.Net.Connect(sim.ActorID(len(cl.Nodes)), &rain{cl.Client})
+		cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), &rain{cl.Client})
 		if c.Timeout > 0 {
-			cl.Net.Impose(network.Fault{A: network.Side{Nodes: []bool{true, true}},
+			cl.Net.AddFault(network.Fault{A: network.Side{Nodes: []bool{true, true}},
 				B: network.Side{Processes: []bool{true, true, true, true}}, OneWay: true, Loss: 1. / 16})
 		}
 		cl.Sched.Run(sim.Time(length / 2))

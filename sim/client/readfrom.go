@@ -102,7 +102,7 @@ func (r *router) rank(process int, owner slots.Owner, node sim.ActorID) int {
 		}
 		return 1
 	}
-	near := r.net.Near(node, process)
+	near := r.net.Hosts.SameZone(node, process)
 	switch {
 	case near && !primary:
 		return 0

@@ -223,7 +223,7 @@ type line struct {
 // listen has a journal kept of a run.
 func listen(cl *cluster.Cluster, t *troubles, processes bool) *journal {
 	j := &journal{Client: cl.Client, troubles: t, processes: processes}
-	cl.Net.Connect(sim.ActorID(len(cl.Nodes)), j)
+	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), j)
 	cl.Sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
 		if int(to) < len(cl.Nodes) && m.Kind == wire.Request {
 			text := fmt.Sprintf("%-11s  %s", cl.NodeName(int(to)), about(m))

@@ -171,9 +171,9 @@ func silence(c *golden.Case, cl *cluster.Cluster) {
 	}
 	to := network.Side{Processes: slices.Repeat([]bool{true}, cl.Config.Client.Processes)}
 	cl.Sched.Run(sim.Time(c.Duration("silent_from", 0)))
-	cut := cl.Net.Impose(network.Fault{A: from, B: to, OneWay: true, Cut: true})
+	cut := cl.Net.AddFault(network.Fault{A: from, B: to, OneWay: true, Cut: true})
 	cl.Sched.Run(sim.Time(c.Duration("silent_until", cl.Config.Duration)))
-	cl.Net.Lift(cut)
+	cl.Net.RemoveFault(cut)
 }
 
 // tally says what became of attempts.

@@ -80,13 +80,13 @@ func TestPrimaryAloneStopsTakingWrites(t *testing.T) {
 		}
 		return s
 	}
-	cut := cl.Net.Impose(network.Fault{Cut: true,
+	cut := cl.Net.AddFault(network.Fault{Cut: true,
 		A: side(func(i int) bool { return i == 0 }), B: side(func(i int) bool { return i != 0 })})
 	for i := range 100 {
 		cl.Sched.Run(sim.Time(5*time.Second) + sim.Time(i)*sim.Time(100*time.Millisecond))
 		conn.send(cl.Sched.Now(), 0, wire.SET)
 	}
-	cl.Net.Lift(cut)
+	cl.Net.RemoveFault(cut)
 	cl.Sched.Run(sim.Time(30 * time.Second))
 	accepted, stopped := 0, sim.Never
 	for i, v := range conn.verdicts {

@@ -162,7 +162,7 @@ type connection struct {
 // connect puts a connection in the place of a cluster's clients.
 func connect(cl *Cluster) *connection {
 	c := &connection{Cluster: cl}
-	cl.Net.Connect(sim.ActorID(len(cl.Nodes)), c)
+	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), c)
 	return c
 }
 

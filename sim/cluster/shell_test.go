@@ -80,7 +80,7 @@ func newShell(t *testing.T) *shell {
 		c.Keys.Missing = append(c.Keys.Missing, wire.Key(i))
 	}
 	s := &shell{Cluster: New(c), port: 7300, readonly: map[string]bool{}}
-	s.Net.Connect(sim.ActorID(len(s.Nodes)), s)
+	s.Net.SetClient(sim.ActorID(len(s.Nodes)), s)
 	for _, n := range s.Nodes {
 		n.Lists, n.Orders = s, s
 	}

@@ -33,7 +33,7 @@ type diary struct {
 
 func keepDiary(cl *Cluster) *diary {
 	d := &diary{Observer: cl.Nodes[0].Observer, early: cl.Client.Early}
-	cl.Net.Connect(sim.ActorID(len(cl.Nodes)), d)
+	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), d)
 	cl.Nodes[0].Observer = d
 	return d
 }

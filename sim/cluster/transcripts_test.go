@@ -88,7 +88,7 @@ func mean(cl *Cluster) time.Duration {
 
 // A stopwatch notes, by number of operation, what load 0 was answered.
 type stopwatch struct {
-	client  network.Early
+	client  network.Completer
 	answers []answer
 }
 
@@ -115,7 +115,7 @@ func timed(t *testing.T, c Config) []answer {
 	t.Helper()
 	cl := New(c)
 	s := &stopwatch{client: cl.Client}
-	cl.Net.Connect(sim.ActorID(len(cl.Nodes)), s)
+	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), s)
 	run(t, cl)
 	if len(s.answers) < 1000 {
 		t.Fatalf("%d answers are too few to say anything", len(s.answers))

@@ -50,7 +50,7 @@ func TestFaultsEnd(t *testing.T) {
 		cl := run(t, fault.Event{Do: do, Nodes: primary(1), When: fault.When{At: second}, For: 2 * time.Second})
 		began, _ := cl.Timeline.First(kinds[0], 0)
 		ended, _ := cl.Timeline.First(kinds[1], 0)
-		if began.At != second || ended.At != 3*second || !cl.Nodes[1].Awake() || !cl.Net.Whole() {
+		if began.At != second || ended.At != 3*second || !cl.Nodes[1].Awake() || !cl.Net.Healthy() {
 			t.Errorf("%s lasts from %v to %v", do, began.At, ended.At)
 		}
 	}

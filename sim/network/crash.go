@@ -8,59 +8,101 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A queued reply has not left its host.
-type queued struct {
-	depart, arrive sim.Time
-	gone           bool // its host has crashed since
+// MarkNotStarted records that a node's process is not running at the start of the run.
+func (n *Network) MarkNotStarted(node sim.ActorID) { n.dead[node] = true }
+
+// ProcessStarted records that a node's process is running. If its host had crashed, the
+// host is back and resets the client connections from before the crash.
+func (n *Network) ProcessStarted(node sim.ActorID) {
+	n.dead[node] = false
+	if n.faults.crashed[node] {
+		n.faults.crashed[node] = false
+		n.closeClients(n.sched.Now(), node)
+	}
 }
 
-// ExpectCrashes tells that hosts may vanish. A reply then reaches its client only after it has left the card, which
-// takes an event more.
-func (n *Network) ExpectCrashes() { n.queued = map[sim.Ref]queued{} }
-
-// queues reports whether it keeps a reply that has been given to a card until that has sent it.
-func (n *Network) queues(depart, arrive sim.Time, ref sim.Ref, m *wire.Message) bool {
-	card := n.nics[m.From]
-	if n.queued == nil || card.picos == 0 || m.Command >= wire.ClusterSlots || m.Verdict == wire.Connection {
-		return false
-	}
-	n.become()
-	n.queued[ref] = queued{depart: depart, arrive: arrive}
-	n.sched.Post(max(card.out, n.sched.Now()), n.id, ref)
-	return true
-}
-
-// leaves reports whether a message is a queued reply whose turn has come. If its host has crashed meanwhile, the client
-// fares as with a request that lay in a socket.
-func (n *Network) leaves(now sim.Time, ref sim.Ref, m *wire.Message) bool {
-	q, is := n.queued[ref]
-	if !is {
-		return false
-	}
-	delete(n.queued, ref)
-	if !q.gone {
-		n.reach(q.depart, q.arrive, ref, m)
-		return true
-	}
-	node := m.From
-	m.Kind, m.From, m.Wait, m.Work = wire.Request, n.client, 0, 0
-	m.Flags |= wire.Taken
-	n.Bounce(now, node, ref, m)
-	return true
-}
-
-// crash empties the card of a host that has vanished.
-func (n *Network) crash(node sim.ActorID) {
-	if n.queued == nil {
-		return
-	}
-	for _, ref := range slices.Sorted(maps.Keys(n.queued)) {
-		if m := n.sched.At(ref); m.From == node && !n.queued[ref].gone {
-			n.queued[ref] = queued{gone: true}
-			n.Unread(m) // now, while it is known which writes the node had
+// ProcessDied records that a node's process has exited. Its kernel closes all of its
+// connections and refuses new ones.
+func (n *Network) ProcessDied(at sim.Time, node sim.ActorID) {
+	n.dead[node] = true
+	n.closeClients(at, node)
+	for peer := range sim.ActorID(n.Hosts.nodes) {
+		if l := n.Bus.link(peer, node); l.state == accepted || l.state == open {
+			n.sendReset(at, node, peer, uint32(l.generation), 0, wire.Reset)
+		}
+		n.CloseBusLink(node, peer)
+		if l := &n.Replicas.links[peer]; peer == node || l.primary == node {
+			n.CloseReplicaLink(at, node, peer, l.generation, wire.Reset)
 		}
 	}
-	card, now := n.nics[node], n.sched.Now()
-	card.busyOut -= card.measured.overlap(max(now, card.since), card.out)
-	card.out = min(card.out, now)
+}
+
+// HostCrashed records that a node's host is down. Unlike after ProcessDied, its peers
+// get no reset: their packets simply go unanswered.
+func (n *Network) HostCrashed(node sim.ActorID) {
+	n.enableFaults()
+	n.faults.crashed[node], n.dead[node] = true, true
+	n.loseUnsentReplies(node)
+	for peer := range sim.ActorID(n.Hosts.nodes) {
+		n.CloseBusLink(node, peer)
+	}
+	n.Replicas.links[node].state = closed
+}
+
+// Refuses reports whether a connection attempt from one node to another would be
+// refused: the host is reachable, but the process is not running.
+func (n *Network) Refuses(from, to sim.ActorID) bool {
+	return n.dead[to] && !n.faults.blocks(host(from), host(to), false)
+}
+
+// An unsentReply is a reply that is still queued at its node's NIC.
+type unsentReply struct {
+	depart, arrive sim.Time
+	lost           bool // the host crashed before the reply left
+}
+
+// ExpectCrashes must be called before a run in which hosts may crash. The network then
+// holds each reply until it has left the node's NIC, so that a crash can lose it. This
+// costs one more event per reply if the NIC has a bandwidth limit.
+func (n *Network) ExpectCrashes() { n.unsent = map[sim.Ref]unsentReply{} }
+
+// crashCanLose reports whether reply m to an application could be lost in a NIC's queue.
+func (n *Network) crashCanLose(m *wire.Message) bool {
+	return n.unsent != nil && n.Hosts.nics[m.From].picosPerByte != 0 &&
+		m.Command < wire.ClusterSlots && m.Verdict != wire.Connection
+}
+
+// holdReply keeps a reply until its node's NIC has sent it.
+func (n *Network) holdReply(depart, arrive sim.Time, ref sim.Ref, m *wire.Message) {
+	n.register()
+	n.unsent[ref] = unsentReply{depart: depart, arrive: arrive}
+	n.sched.Post(max(n.Hosts.nics[m.From].sending.to, n.sched.Now()), n.id, ref)
+}
+
+// releaseReply delivers a held reply. If the host has crashed in the meantime, the client
+// sees the same as for a request that was received but never read.
+func (n *Network) releaseReply(now sim.Time, ref sim.Ref, m *wire.Message, reply unsentReply) {
+	delete(n.unsent, ref)
+	if !reply.lost {
+		n.deliverReply(reply.depart, reply.arrive, ref, m)
+		return
+	}
+	node := m.From
+	m.Kind, m.From, m.Wait, m.Work = wire.Request, n.endpoints.client, 0, 0
+	m.Flags |= wire.Taken
+	n.Bounce(now, node, ref, m)
+}
+
+// loseUnsentReplies empties the NIC of a crashed host.
+func (n *Network) loseUnsentReplies(node sim.ActorID) {
+	if n.unsent == nil {
+		return
+	}
+	for _, ref := range slices.Sorted(maps.Keys(n.unsent)) {
+		if m := n.sched.At(ref); m.From == node && !n.unsent[ref].lost {
+			n.unsent[ref] = unsentReply{lost: true}
+			n.ReportDrop(m) // report it now, while the node's writes are still known
+		}
+	}
+	n.Hosts.nics[node].abortSending(n.sched.Now())
 }

@@ -1,174 +1,150 @@
 package network
 
 import (
+	"math"
+	"slices"
 	"time"
 
+	"hotslot/sim"
 	"hotslot/sim/wire"
 )
 
-// A Side is some nodes and client processes, by their numbers. A list that is too short has none of the others.
+// A Side is a set of nodes and client processes, each indexed by its number. Numbers
+// beyond the end of a slice are not in the set.
 type Side struct{ Nodes, Processes []bool }
 
-// A Fault is something that is wrong between two sides.
+// A Fault disrupts the traffic between two sets of hosts.
 type Fault struct {
 	A, B    Side
-	OneWay  bool          // only what goes from A to B
-	BusOnly bool          // only what nodes send each other on the cluster bus
-	Cut     bool          // nothing gets through
-	Latency time.Duration // added to each way
-	Loss    float64       // share of the messages that have to be sent again, 0 to 1
+	OneWay  bool          // affect only traffic from A to B
+	BusOnly bool          // affect only the cluster bus
+	Cut     bool          // block all traffic
+	Latency time.Duration // extra one-way latency
+	Loss    float64       // fraction of transmissions that are lost, from 0 to 1
 }
 
-// faultState are what is wrong with the network.
-type faultState struct {
-	disturbed       bool // something is wrong, or has been
-	faults          []fault
-	gone            []bool // by node: its host has vanished
-	retransmissions map[uint64]retransmission
-	drops           Undelivered
+// AddFault puts a fault into effect and returns a handle for RemoveFault.
+func (n *Network) AddFault(f Fault) int {
+	n.enableFaults()
+	return n.faults.add(f, len(n.Hosts.nics))
 }
 
-// A fault as it is looked up.
-type fault struct {
-	on      bool
-	sides   []uint8 // by host: 1 for A, 2 for B, or both
-	loss    uint64  // of 2^64
-	latency time.Duration
-	oneWay  bool
-	busOnly bool
-	cut     bool
+// RemoveFault ends a fault. Messages that it blocked are delivered at their next
+// retransmission.
+func (n *Network) RemoveFault(handle int) {
+	n.faults.active = slices.DeleteFunc(n.faults.active, func(f activeFault) bool { return f.handle == handle })
 }
 
-// An Undelivered is told of messages that never arrive, or that nobody reads: their
-// connection is closed. It is told before their messages are freed.
-type Undelivered interface {
-	Undelivered(m *wire.Message)
+// Healthy reports whether no fault is in effect, no host is down and no shared connection
+// is waiting to retransmit.
+func (n *Network) Healthy() bool {
+	return len(n.faults.active) == 0 && !slices.Contains(n.faults.crashed, true) && len(n.backoffs) == 0
 }
 
-func (t *faultState) init(nodes int) {
-	t.gone = make([]bool, nodes)
-	t.retransmissions = make(map[uint64]retransmission)
+// enableFaults makes the network check each message for faults from now on.
+func (n *Network) enableFaults() {
+	n.faults.used = true
+	n.Bus.enforceOrder()
+	n.register()
 }
 
-// Tell says who is told of messages that never arrive.
-func (n *Network) Tell(drops Undelivered) { n.drops = drops }
+// A faultSet holds the faults in effect and the hosts that are down.
+type faultSet struct {
+	used    bool // a fault or host crash has occurred during this run
+	active  []activeFault
+	added   int    // number of faults added so far, which is the next handle
+	crashed []bool // by node: the host is down
+	draws   sim.Stream
+}
 
-// Unread tells that a message which has arrived comes too late: nobody waits for it any more.
-func (n *Network) Unread(m *wire.Message) {
-	if n.drops != nil {
-		n.drops.Undelivered(m)
+// An activeFault is a Fault prepared for fast lookups.
+type activeFault struct {
+	Fault
+	handle    int
+	sides     []uint8 // by host: a combination of sideA and sideB
+	lossBelow uint64  // a transmission is lost if its random draw is below this
+}
+
+const (
+	sideA = 1 << iota
+	sideB
+)
+
+func newFaultSet(seed uint64, nodes int) faultSet {
+	return faultSet{crashed: make([]bool, nodes), draws: sim.NewStream(seed, "network/loss")}
+}
+
+// add puts f into effect on a network with the given number of hosts.
+func (s *faultSet) add(f Fault, hosts int) (handle int) {
+	a := activeFault{Fault: f, handle: s.added, sides: make([]uint8, hosts), lossBelow: math.MaxUint64}
+	if f.Loss < 1 {
+		a.lossBelow = uint64(f.Loss*(1<<63)) * 2
 	}
-}
-
-// Impose makes something wrong, from now on, and returns its number.
-func (n *Network) Impose(f Fault) int {
-	n.disturb()
-	x := fault{on: true, sides: make([]uint8, len(n.nics)), latency: f.Latency, oneWay: f.OneWay,
-		busOnly: f.BusOnly, cut: f.Cut, loss: uint64(f.Loss*(1<<63)) * 2}
-	if f.Loss >= 1 {
-		x.loss = ^uint64(0)
-	}
-	for bit, side := range []Side{f.A, f.B} {
-		for i, in := range side.Nodes {
-			if in {
-				x.sides[i] |= 1 << bit
+	mark := func(sides []uint8, members []bool, side uint8) {
+		for i, member := range members {
+			if member {
+				sides[i] |= side
 			}
 		}
-		for i, in := range side.Processes {
-			if in {
-				x.sides[n.nodes+i] |= 1 << bit
-			}
-		}
 	}
-	n.faults = append(n.faults, x)
-	return len(n.faults) - 1
+	nodes := len(s.crashed)
+	mark(a.sides, f.A.Nodes, sideA)
+	mark(a.sides, f.B.Nodes, sideB)
+	mark(a.sides[nodes:], f.A.Processes, sideA)
+	mark(a.sides[nodes:], f.B.Processes, sideB)
+	s.active = append(s.active, a)
+	s.added++
+	return a.handle
 }
 
-// Lift ends what Impose began. What could not get through is sent again when its sender's timer says so.
-func (n *Network) Lift(number int) { n.faults[number].on = false }
-
-// Whole reports whether nothing is wrong any more: no fault is in force, and nothing waits to be sent again.
-func (n *Network) Whole() bool {
-	for i := range n.faults {
-		if n.faults[i].on {
-			return false
-		}
-	}
-	for _, gone := range n.gone {
-		if gone {
-			return false
-		}
-	}
-	return len(n.retransmissions) == 0
-}
-
-// disturb checks every message for faults from now on.
-func (n *Network) disturb() {
-	n.disturbed, n.plain = true, false
-	n.remember()
-	n.become()
-}
-
-// become makes the network an actor: it sends messages to itself.
-func (n *Network) become() {
-	if !n.actor {
-		n.actor, n.id = true, n.sched.Register(n)
-	}
-}
-
-// concerns reports whether a fault is in force on the way from host to host.
-func (f *fault) concerns(from, to int, bus bool) bool {
-	if !f.on || f.busOnly && !bus {
+// affects reports whether f applies to a packet between two hosts. The bus argument says
+// whether the packet is on the cluster bus.
+func (f *activeFault) affects(from, to host, bus bool) bool {
+	if f.BusOnly && !bus {
 		return false
 	}
-	a, b := f.sides[from], f.sides[to]
-	return a&1 != 0 && b&2 != 0 || !f.oneWay && a&2 != 0 && b&1 != 0
+	src, dst := f.sides[from], f.sides[to]
+	return src&sideA != 0 && dst&sideB != 0 || !f.OneWay && src&sideB != 0 && dst&sideA != 0
 }
 
-// cut reports whether nothing gets through from host to host.
-func (n *Network) cut(from, to int, bus bool) bool {
-	if !n.disturbed {
-		return false
-	}
-	if from < n.nodes && n.gone[from] || to < n.nodes && n.gone[to] {
+// isDown reports whether h is the host of a node and has crashed.
+func (s *faultSet) isDown(h host) bool { return int(h) < len(s.crashed) && s.crashed[h] }
+
+// blocks reports whether a partition or a crashed host stops all packets between two hosts.
+func (s *faultSet) blocks(from, to host, bus bool) bool {
+	if s.isDown(from) || s.isDown(to) {
 		return true
 	}
-	for i := range n.faults {
-		if f := &n.faults[i]; f.cut && f.concerns(from, to, bus) {
+	for i := range s.active {
+		if f := &s.active[i]; f.Cut && f.affects(from, to, bus) {
 			return true
 		}
 	}
 	return false
 }
 
-// delay returns the latency that faults add. That of the bus alone is added where its packets are sent.
-func (n *Network) delay(from, to int) time.Duration {
-	d := time.Duration(0)
-	for i := range n.faults {
-		if f := &n.faults[i]; f.latency > 0 && !f.busOnly && f.concerns(from, to, false) {
-			d += f.latency
+// delay returns the latency added between two hosts by either the faults that affect
+// only the cluster bus, or the faults that affect all traffic.
+func (s *faultSet) delay(from, to host, busOnly bool) time.Duration {
+	var d time.Duration
+	for i := range s.active {
+		if f := &s.active[i]; f.BusOnly == busOnly && f.affects(from, to, busOnly) {
+			d += f.Latency
 		}
 	}
 	return d
 }
 
-// busDelay returns the latency that faults of the bus alone add.
-func (n *Network) busDelay(from, to int) time.Duration {
-	d := time.Duration(0)
-	for i := range n.faults {
-		if f := &n.faults[i]; f.latency > 0 && f.busOnly && f.concerns(from, to, true) {
-			d += f.latency
-		}
+// drops reports whether a transmission of m is blocked or randomly lost. Attempts are
+// counted from 0.
+func (s *faultSet) drops(r route, m *wire.Message, attempt int) bool {
+	if s.blocks(r.from, r.to, r.bus) {
+		return true
 	}
-	return d
-}
-
-// lost draws whether a message that is sent for the attempt-th time is lost, by the message's identity.
-func (n *Network) lost(w *route, m *wire.Message, attempt int) bool {
-	for i := range n.faults {
-		f := &n.faults[i]
-		if f.loss > 0 && f.concerns(w.from, w.to, w.bus) &&
-			n.draws.loss.Sub(i<<8|attempt).At(m.Draw()^w.leg) < f.loss {
+	for i := range s.active {
+		f := &s.active[i]
+		if f.lossBelow > 0 && f.affects(r.from, r.to, r.bus) &&
+			s.draws.Sub(f.handle<<8|attempt).At(m.Draw()^uint64(r.dir)) < f.lossBelow {
 			return true
 		}
 	}

@@ -39,7 +39,7 @@ func (r *rig) packet(depart sim.Time, from, to sim.ActorID, generation uint8, fl
 	ref, m := r.sched.New()
 	*m = wire.Message{ID: wire.NewOpID(63, uint64(n)), From: from, Owner: ownerOf(to), Conn: uint32(generation),
 		Flags: flags, Call: uint32(n), Value: 2256}
-	r.Bus(depart, ref, m)
+	r.SendBus(depart, ref, m)
 }
 
 // kinds replaces the notes of a rig by what kinds of messages came when.
@@ -68,7 +68,7 @@ func (r *rig) told(t *testing.T, until sim.Time, want ...string) {
 func TestLinkOpens(t *testing.T) {
 	r := lookahead()
 	r.kinds()
-	r.Open(1*ms, 0, 1, 7, 1)
+	r.OpenBusLink(1*ms, 0, 1, 7, 1)
 	r.packet(1*ms, 0, 1, 7, 0, 1)
 	r.told(t, 5*ms, "accept at node 1 at 1.1ms", "opened at node 0 at 1.2ms")
 	if !r.Established(5*ms, &wire.Message{From: 0, Owner: 1, Conn: 7}) {
@@ -78,7 +78,7 @@ func TestLinkOpens(t *testing.T) {
 	r.packet(10*ms, 1, 0, 7, wire.Back, 2)
 	r.packet(10*ms, 0, 1, 6, 0, 3) // of a link that is gone
 	r.told(t, 20*ms, "packet at node 0 at 10.1ms")
-	r.Close(0, 1)
+	r.CloseBusLink(0, 1)
 	r.packet(20*ms, 1, 0, 7, wire.Back, 4)
 	r.told(t, 30*ms)
 }
@@ -88,27 +88,27 @@ func TestLinkOpens(t *testing.T) {
 func TestLinkDoesNotOpen(t *testing.T) {
 	r := lookahead()
 	r.kinds()
-	r.Died(0, 1)
-	r.Open(0, 0, 1, 1, 1)
+	r.ProcessDied(0, 1)
+	r.OpenBusLink(0, 0, 1, 1, 1)
 	r.told(t, 10*ms, "refused at node 0 at 200µs")
-	r.Started(1)
+	r.ProcessStarted(1)
 	for _, tt := range []struct{ lift, accept sim.Time }{
 		{500 * ms, 1000 * ms}, {1500 * ms, 3000 * ms}, {3001 * ms, 7000 * ms}, {14999 * ms, 15000 * ms},
 	} {
 		began := r.sched.Now()
-		cut := r.Impose(apart())
-		r.Open(began, 0, 1, 2, 2)
+		cut := r.AddFault(apart())
+		r.OpenBusLink(began, 0, 1, 2, 2)
 		r.packet(began, 0, 1, 2, 0, 1)
-		r.at(began+tt.lift, func() { r.Lift(cut) })
+		r.at(began+tt.lift, func() { r.RemoveFault(cut) })
 		r.told(t, began+20000*ms, fmt.Sprintf("accept at node 1 at %v", began+tt.accept+100*us),
 			fmt.Sprintf("opened at node 0 at %v", began+tt.accept+200*us))
-		r.Close(0, 1)
+		r.CloseBusLink(0, 1)
 	}
-	cut := r.Impose(apart())
+	cut := r.AddFault(apart())
 	began := r.sched.Now()
-	r.Open(began, 0, 1, 3, 3)
+	r.OpenBusLink(began, 0, 1, 3, 3)
 	r.told(t, began+200_000*ms, fmt.Sprintf("refused at node 0 at %v", began+127_000*ms))
-	r.Lift(cut)
+	r.RemoveFault(cut)
 }
 
 // A process that dies takes its connections with it: those who had links to it
@@ -116,12 +116,12 @@ func TestLinkDoesNotOpen(t *testing.T) {
 func TestDeathClosesLinks(t *testing.T) {
 	r := lookahead()
 	r.kinds()
-	r.Linked(0, 1, 5)
-	r.at(1*ms, func() { r.Died(1*ms, 1) })
+	r.PreconnectBusLink(0, 1, 5)
+	r.at(1*ms, func() { r.ProcessDied(1*ms, 1) })
 	r.told(t, 2*ms, "closed at node 0 at 1.1ms")
-	r.Started(1)
-	r.Open(2*ms, 0, 1, 6, 1)
-	r.at(2*ms+150*us, func() { r.Died(r.sched.Now(), 1) })
+	r.ProcessStarted(1)
+	r.OpenBusLink(2*ms, 0, 1, 6, 1)
+	r.at(2*ms+150*us, func() { r.ProcessDied(r.sched.Now(), 1) })
 	r.told(t, 3*ms, "accept at node 1 at 2.1ms", "opened at node 0 at 2.2ms", "closed at node 0 at 2.25ms")
 }
 
@@ -133,20 +133,20 @@ func TestRetransmission(t *testing.T) {
 	} {
 		r := lookahead()
 		r.kinds()
-		r.Linked(0, 1, 5)
-		r.Linked(1, 0, 9)
-		cut := r.Impose(apart())
+		r.PreconnectBusLink(0, 1, 5)
+		r.PreconnectBusLink(1, 0, 9)
+		cut := r.AddFault(apart())
 		r.packet(0, 0, 1, 5, 0, 1)
 		r.at(20*ms, func() { r.packet(20*ms, 0, 1, 5, 0, 2) })
 		r.at(tt.lift, func() {
-			r.Lift(cut)
+			r.RemoveFault(cut)
 			r.packet(tt.lift, 0, 1, 5, 0, 3)
 			r.packet(tt.lift, 0, 1, 9, wire.Back, 4) // on another connection
 		})
 		want := fmt.Sprintf("packet at node 1 at %v", tt.again+100*us)
 		r.told(t, 10_000*ms, fmt.Sprintf("packet at node 1 at %v", tt.lift+100*us), want, want, want)
-		if !r.Whole() || r.sched.InUse() != 0 {
-			t.Errorf("whole: %v, %d messages are in use", r.Whole(), r.sched.InUse())
+		if !r.Healthy() || r.sched.InUse() != 0 {
+			t.Errorf("whole: %v, %d messages are in use", r.Healthy(), r.sched.InUse())
 		}
 	}
 }
@@ -155,12 +155,12 @@ func TestRetransmission(t *testing.T) {
 func TestClosedLinkForgets(t *testing.T) {
 	r := lookahead()
 	r.kinds()
-	r.Linked(0, 1, 5)
-	cut := r.Impose(apart())
+	r.PreconnectBusLink(0, 1, 5)
+	cut := r.AddFault(apart())
 	dropped := new(drops)
-	r.Tell(dropped)
+	r.OnDrop(dropped.Undelivered)
 	r.packet(0, 0, 1, 5, 0, 1)
-	r.at(100*ms, func() { r.Close(0, 1); r.Lift(cut) })
+	r.at(100*ms, func() { r.CloseBusLink(0, 1); r.RemoveFault(cut) })
 	r.told(t, 1000*ms)
 	if *dropped != 1 || r.sched.InUse() != 0 {
 		t.Errorf("%d are dropped, %d messages in use", *dropped, r.sched.InUse())
@@ -187,9 +187,9 @@ func TestFaultsConcernSomeOnly(t *testing.T) {
 		{"a process", Fault{A: nodes(1), B: client, Cut: true}, []string{"0 to 1", "1 to 0"}},
 	} {
 		r := lookahead()
-		r.Linked(0, 1, 5)
-		r.Linked(1, 0, 6)
-		r.Impose(tt.fault)
+		r.PreconnectBusLink(0, 1, 5)
+		r.PreconnectBusLink(1, 0, 6)
+		r.AddFault(tt.fault)
 		r.packet(0, 0, 1, 5, 0, 1)
 		r.packet(0, 1, 0, 6, 0, 2)
 		r.request(0, 1, 0, 3)
@@ -209,9 +209,9 @@ func TestFaultsConcernSomeOnly(t *testing.T) {
 // A slow link adds to each way, whatever it is that travels.
 func TestSlowLink(t *testing.T) {
 	r := lookahead()
-	r.Linked(0, 1, 5)
+	r.PreconnectBusLink(0, 1, 5)
 	others := Side{Nodes: []bool{false, true}, Processes: []bool{true, true}}
-	r.Impose(Fault{A: nodes(0), B: others, Latency: time.Millisecond})
+	r.AddFault(Fault{A: nodes(0), B: others, Latency: time.Millisecond})
 	r.packet(0, 0, 1, 5, 0, 1)
 	r.request(0, 0, 0, 2)
 	r.request(0, 1, 0, 3)
@@ -223,8 +223,8 @@ func TestSlowLink(t *testing.T) {
 func TestLoss(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := lookahead()
-		r.Linked(0, 1, 5)
-		r.Impose(Fault{A: nodes(0), B: nodes(1), Loss: 0.3})
+		r.PreconnectBusLink(0, 1, 5)
+		r.AddFault(Fault{A: nodes(0), B: nodes(1), Loss: 0.3})
 		for n := range 200 {
 			r.at(sim.Time(n)*1000*ms, func() { r.packet(r.sched.Now(), 0, 1, 5, 0, n) })
 		}
@@ -243,7 +243,7 @@ func TestLoss(t *testing.T) {
 func TestZones(t *testing.T) {
 	near, far := sim.Constant(10*time.Microsecond), sim.Constant(time.Millisecond)
 	r := newRig(Config{Zones: [][]sim.Distribution{{near, far}, {sim.Constant(2 * time.Millisecond), near}}})
-	r.Place([]uint8{0, 1}, []uint8{0, 1})
+	r.Hosts.SetZones([]uint8{0, 1}, []uint8{0, 1})
 	r.request(0, 0, 0, 1)
 	r.request(0, 1, 0, 2)
 	r.request(0, 0, 1, 3)
@@ -254,12 +254,12 @@ func TestZones(t *testing.T) {
 func TestBytesAfterTheRun(t *testing.T) {
 	far := sim.Constant(time.Millisecond)
 	r := newRig(Config{Zones: [][]sim.Distribution{{far, far}, {far, far}}})
-	r.Place([]uint8{0, 1}, []uint8{0, 1})
-	r.Measure(0, ms)
+	r.Hosts.SetZones([]uint8{0, 1}, []uint8{0, 1})
+	r.Hosts.SetWindow(0, ms)
 	r.request(0, 1, 0, 1)
-	within := r.BetweenZones
-	if r.request(ms, 1, 0, 2); within == 0 || r.BetweenZones != within {
-		t.Errorf("%d bytes have left the zone in the run, and %d count", within, r.BetweenZones)
+	within := r.Hosts.CrossZoneBytes
+	if r.request(ms, 1, 0, 2); within == 0 || r.Hosts.CrossZoneBytes != within {
+		t.Errorf("%d bytes have left the zone in the run, and %d count", within, r.Hosts.CrossZoneBytes)
 	}
 }
 
@@ -267,28 +267,28 @@ func TestBytesAfterTheRun(t *testing.T) {
 func TestSocketTakesSoMuch(t *testing.T) {
 	r := lookahead()
 	r.kinds()
-	r.Join(1, 0, 1)
+	r.Replicas.Preconnect(1, 0, 1)
 	taken := int64(0)
-	for r.Fits(1, 1<<20) {
+	for r.Replicas.TryWrite(1, 1<<20) {
 		taken += 1 << 20
 	}
 	if taken != SocketBytes {
 		t.Errorf("it takes %d", taken)
 	}
-	r.Read(5*ms, 1, 4<<20)
+	r.ReplicaRead(5*ms, 1, 4<<20)
 	r.told(t, 10*ms)
-	r.Read(10*ms, 1, 1<<20)
+	r.ReplicaRead(10*ms, 1, 1<<20)
 	r.told(t, 20*ms, "room at node 0 at 10.1ms")
 }
 
 // A request that reaches a host which has vanished is sent again, and answered by whoever is there then.
 func TestBounce(t *testing.T) {
 	r := lookahead()
-	r.at(1*ms, func() { r.Vanished(1) })
+	r.at(1*ms, func() { r.HostCrashed(1) })
 	ref, m := r.message(4, 0)
 	m.Kind = wire.Request
 	r.Bounce(1*ms, 1, ref, m)
-	r.at(300*ms, func() { r.Started(1) })
+	r.at(300*ms, func() { r.ProcessStarted(1) })
 	r.check(t, "node 1: 4 at 601.1ms")
 }
 
@@ -296,13 +296,13 @@ func TestBounce(t *testing.T) {
 func TestGivesUp(t *testing.T) {
 	for _, conn := range []uint32{0, 3} {
 		r := lookahead()
-		r.Vanished(1)
+		r.HostCrashed(1)
 		ref, m := r.message(4, 0)
 		m.Kind, m.Conn = wire.Request, conn
 		r.Bounce(1*ms, 1, ref, m)
 		r.sched.Run(925_000 * ms)
 		r.check(t, "client: 4 at 15m24.6011s")
-		if len(r.retransmissions) > 0 {
+		if len(r.backoffs) > 0 {
 			t.Errorf("connection %d: something waits still", conn)
 		}
 	}

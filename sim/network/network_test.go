@@ -32,7 +32,7 @@ func newRig(c Config) *rig {
 		r.sched.Register(end{r, id})
 	}
 	r.Network = New(r.sched, c, 1, 2, 2)
-	r.Connect(2, r)
+	r.SetClient(2, r)
 	return r
 }
 
@@ -102,7 +102,7 @@ func TestLatency(t *testing.T) {
 	r.request(5*us, 0, 0, 1)
 	r.reply(7*us, 1, 0, 2, 1<<30)
 	ref, m := r.message(3, 0)
-	r.Stream(9*us, 0, 0, 1, ref, m)
+	r.SendStream(9*us, 0, 0, 1, ref, m)
 	r.check(t, "node 0: 1 at 105µs", "client: 2 at 107µs", "node 1: 3 at 109µs")
 }
 
@@ -111,7 +111,7 @@ func TestLag(t *testing.T) {
 	r := newRig(Config{OneWay: sim.Constant(100 * time.Microsecond), NodeBandwidth: 1e9})
 	ref, m := r.message(1, 0)
 	m.Value = 1000
-	r.Stream(0, time.Millisecond, 0, 1, ref, m)
+	r.SendStream(0, time.Millisecond, 0, 1, ref, m)
 	r.reply(7*us, 0, 0, 2, 1000)
 	r.check(t, "client: 2 at 108µs", "node 1: 1 at 1.101ms")
 }
@@ -126,7 +126,7 @@ func TestMessagesSayWhereTheyAreFrom(t *testing.T) {
 	}{
 		{func(ref sim.Ref, m *wire.Message) { r.ToNode(5, 0, ref, m) }, 2, wire.Request, 5},
 		{func(ref sim.Ref, m *wire.Message) { m.Kind = wire.Reply; r.ToClient(6, 1, ref, m, 5) }, 1, wire.Reply, 0},
-		{func(ref sim.Ref, m *wire.Message) { r.Stream(7, 0, 0, 1, ref, m) }, 0, wire.Replicate, 0},
+		{func(ref sim.Ref, m *wire.Message) { r.SendStream(7, 0, 0, 1, ref, m) }, 0, wire.Replicate, 0},
 	} {
 		ref, m := r.message(0, 0)
 		tt.send(ref, m)
@@ -177,7 +177,7 @@ func TestLargeReplyBlocksSmallOne(t *testing.T) {
 	r.reply(0, 0, 1, 2, 100)
 	r.reply(0, 1, 1, 3, 100)
 	r.check(t, "client: 3 at 101µs", "client: 1 at 10.1ms", "client: 2 at 10.101ms")
-	if out, in := r.Busy(0); out != 10_001*time.Microsecond || in != 0 {
+	if out, in := r.Hosts.BusyTime(0); out != 10_001*time.Microsecond || in != 0 {
 		t.Errorf("the card was sending for %v and receiving for %v", out, in)
 	}
 }
@@ -185,11 +185,11 @@ func TestLargeReplyBlocksSmallOne(t *testing.T) {
 // Part of a reply that is still incomplete takes its time, too; what has left before does not delay what leaves later.
 func TestPart(t *testing.T) {
 	r := newRig(Config{NodeBandwidth: 1e8})
-	r.Part(10*us, 0, &wire.Message{Kind: wire.Reply}, 1000)
+	r.SendPartialReply(10*us, 0, &wire.Message{Kind: wire.Reply}, 1000)
 	r.reply(0, 0, 0, 1, 100)
 	r.reply(50*us, 0, 0, 2, 100)
 	r.check(t, "client: 1 at 21µs", "client: 2 at 51µs")
-	if out, _ := r.Busy(0); out != 12*time.Microsecond {
+	if out, _ := r.Hosts.BusyTime(0); out != 12*time.Microsecond {
 		t.Errorf("the card was sending for %v", out)
 	}
 }
@@ -198,7 +198,7 @@ func TestPart(t *testing.T) {
 // that of the bytes, where none of them comes late.
 func TestReceptionIsNeverIdle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		c := nic{picos: 1000, measured: span{0, sim.Never}} // a nanosecond a byte
+		c := nic{picosPerByte: 1000, window: interval{0, sim.Never}} // a nanosecond a byte
 		busy := map[sim.Time]bool{}
 		for _, first := range rapid.SliceOfN(rapid.IntRange(0, 100), 1, 20).Draw(t, "arrivals") {
 			bytes := rapid.Int64Range(1, 20).Draw(t, "bytes")
@@ -217,8 +217,8 @@ func TestReceptionIsNeverIdle(t *testing.T) {
 			t.Errorf("busy for %v, want %d ns", c.busyIn, len(busy))
 		}
 		c.receive(1000, 1000, 1)
-		if len(c.in) != 1 {
-			t.Errorf("what is over is still remembered: %v", c.in)
+		if len(c.receiving) != 1 {
+			t.Errorf("what is over is still remembered: %v", c.receiving)
 		}
 	})
 }
@@ -248,7 +248,7 @@ func TestConnectionsNeverReorder(t *testing.T) {
 			case 1:
 				r.ToClient(depart, 0, ref, m, 0)
 			default:
-				r.Stream(depart, 0, 0, 1, ref, m)
+				r.SendStream(depart, 0, 0, 1, ref, m)
 			}
 			name := []string{"node 0", "client", "node 1"}[route]
 			if route < 2 {

@@ -7,74 +7,94 @@ import (
 	"hotslot/sim"
 )
 
-// A nic is a host's network card.
+// A nic is a host's full-duplex network interface.
 type nic struct {
-	picos   int64    // per byte; 0 is no limit
-	out     sim.Time // when it has sent all
-	since   sim.Time // from when on it is sending until then without a pause
-	in      []span   // when it is receiving, from now on, in order and apart
-	busyOut time.Duration
-	busyIn  time.Duration
+	picosPerByte int64      // 0 means unlimited bandwidth
+	sending      interval   // the latest uninterrupted period of sending
+	receiving    []interval // periods reserved for receiving, sorted and disjoint
 
-	measured span // what busyOut and busyIn are about
+	window          interval // measurement window for busyOut and busyIn
+	busyOut, busyIn time.Duration
 }
 
-// A span of time.
-type span struct{ from, to sim.Time }
+// An interval is the half-open period [from, to).
+type interval struct{ from, to sim.Time }
 
-// overlap returns how much of a span lies between two instants.
-func (s span) overlap(from, to sim.Time) time.Duration {
+// overlap returns the length of the intersection of s and [from, to).
+func (s interval) overlap(from, to sim.Time) time.Duration {
 	return max(0, min(to, s.to).Sub(max(from, s.from)))
 }
 
-// takes returns how long the card is busy with bytes.
-func (c *nic) takes(bytes int64) time.Duration { return time.Duration(bytes * c.picos / 1000) }
-
-// send returns when the last byte has left.
-func (c *nic) send(depart sim.Time, bytes int64) sim.Time {
-	took := c.takes(bytes)
-	start := c.out
-	if depart > start {
-		start, c.since = depart, depart
-	}
-	c.out = start.Add(took)
-	c.busyOut += c.measured.overlap(start, c.out)
-	return c.out
-}
-
-// receive returns when the card has taken in bytes of which the first reaches it at an instant. Receptions are booked
-// in the order of sending, and each has the time that those before it have left, so that none waits for what is still
-// on its way.
-func (c *nic) receive(now, first sim.Time, bytes int64) sim.Time {
-	if c.picos == 0 {
-		return first
-	}
-	took := c.takes(bytes)
-	i := 0
-	for i < len(c.in) && c.in[i].to <= now {
-		i++
-	}
-	c.in = slices.Delete(c.in, 0, i)
-	i = 0
-	for i < len(c.in) && c.in[i].to < first {
-		i++
-	}
-	booked, end := span{first, first}, i
-	for ; end < len(c.in) && booked.to.Add(took) > c.in[end].from; end++ {
-		took -= max(0, c.in[end].from.Sub(booked.to))
-		c.busyIn += c.measured.overlap(booked.to, c.in[end].from)
-		booked = span{min(booked.from, c.in[end].from), c.in[end].to}
-	}
-	c.busyIn += c.measured.overlap(booked.to, booked.to.Add(took))
-	booked.to = booked.to.Add(took)
-	c.in = slices.Replace(c.in, i, end, booked)
-	return booked.to
-}
-
-// picosPerByte returns how long a byte takes at a bandwidth in bytes per second.
+// picosPerByte converts a bandwidth in bytes per second to picoseconds per byte.
 func picosPerByte(bandwidth int64) int64 {
 	if bandwidth == 0 {
 		return 0
 	}
 	return max(1, 1_000_000_000_000/bandwidth)
+}
+
+// transmitTime returns the time needed to send or receive the given number of bytes.
+func (c *nic) transmitTime(bytes int64) time.Duration {
+	return time.Duration(bytes * c.picosPerByte / 1000)
+}
+
+// send queues bytes for sending and returns the time at which the last one leaves.
+func (c *nic) send(depart sim.Time, bytes int64) sim.Time {
+	if depart > c.sending.to {
+		c.sending = interval{depart, depart}
+	}
+	start := c.sending.to
+	c.sending.to = start.Add(c.transmitTime(bytes))
+	c.busyOut += c.window.overlap(start, c.sending.to)
+	return c.sending.to
+}
+
+// sendableBy returns how many of the bytes queued at depart would leave by the deadline,
+// and whether that is all of them.
+func (c *nic) sendableBy(deadline, depart sim.Time, bytes int64) (sendable int64, all bool) {
+	start := max(c.sending.to, depart)
+	if c.picosPerByte == 0 || start.Add(c.transmitTime(bytes)) <= deadline {
+		return bytes, true
+	}
+	return max(0, int64(deadline-start)) * 1000 / c.picosPerByte, false
+}
+
+// abortSending discards the bytes that have not left by now.
+func (c *nic) abortSending(now sim.Time) {
+	c.busyOut -= c.window.overlap(max(now, c.sending.from), c.sending.to)
+	c.sending.to = min(c.sending.to, now)
+}
+
+// receive reserves time for bytes that start to arrive at first, and returns the time at
+// which the last one has been received.
+//
+// Reservations are made in the order of sending, not of arrival. Each one fills the gaps
+// that earlier ones have left, so a message never waits for another that is still in
+// transit.
+func (c *nic) receive(now, first sim.Time, bytes int64) sim.Time {
+	if c.picosPerByte == 0 {
+		return first
+	}
+	expired := 0
+	for expired < len(c.receiving) && c.receiving[expired].to <= now {
+		expired++
+	}
+	c.receiving = slices.Delete(c.receiving, 0, expired)
+
+	start := 0
+	for start < len(c.receiving) && c.receiving[start].to < first {
+		start++
+	}
+	needed := c.transmitTime(bytes)
+	merged, end := interval{first, first}, start
+	for ; end < len(c.receiving) && merged.to.Add(needed) > c.receiving[end].from; end++ {
+		next := c.receiving[end]
+		needed -= max(0, next.from.Sub(merged.to))
+		c.busyIn += c.window.overlap(merged.to, next.from)
+		merged = interval{min(merged.from, next.from), next.to}
+	}
+	c.busyIn += c.window.overlap(merged.to, merged.to.Add(needed))
+	merged.to = merged.to.Add(needed)
+	c.receiving = slices.Replace(c.receiving, start, end, merged)
+	return merged.to
 }

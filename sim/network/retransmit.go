@@ -7,223 +7,178 @@ import (
 	"hotslot/sim/wire"
 )
 
-// The timer after which a kernel sends again what was not acknowledged: at first, and at most (TCP_RTO_MIN and
-// TCP_RTO_MAX of Linux). It is doubled each time.
+// TCP's retransmission timeout (RTO) starts at minRTO and doubles after each failure.
 const (
-	rtoFirst = 200 * time.Millisecond
-	rtoMax   = 120 * time.Second
+	minRTO = 200 * time.Millisecond // TCP_RTO_MIN in Linux
+	maxRTO = 120 * time.Second      // TCP_RTO_MAX in Linux
+
+	// maxRetransmits is tcp_retries2. With these timeouts a connection fails after 924.6 s.
+	maxRetransmits = 15
 )
 
-// rtoTries is how often a kernel sends again (tcp_retries2): after the 925 s that this takes
-// at least, the connection is closed.
-const rtoTries = 15
-
-// A route is what a message takes, from host to host.
+// A route is the path of a message.
 type route struct {
-	from, to int
-	bus      bool
-	leg      uint64 // which of a message's journeys; see wire.Message.Draw
-	// connection identifies the connection and its direction; 0 for one that no
-	// other message uses.
-	connection uint64
+	from, to host
+	dir      direction
+	bus      bool    // the message is a cluster bus packet
+	conn     connKey // 0 if the message has a connection to itself
 }
 
-// The kinds of connections, in the upper bits of way.connection.
-const (
-	ofClient = iota + 1
-	ofBus
-	ofStream
-)
-
-// A retransmission is a connection on which a message is sent again. All that follow wait behind it.
-type retransmission struct {
-	next     sim.Time      // when the timer rings
-	rto      time.Duration // for how long it was set
-	attempt  int           // how often it has been set
-	messages int           // how many wait
-}
-
-// ofRequest returns the way of a request. It notes the node on the message.
-func (n *Network) ofRequest(node sim.ActorID, m *wire.Message) *route {
-	m.Owner = ownerOf(node)
-	return n.routeOf(m)
-}
-
-// ofReply returns the way of a reply.
-func (n *Network) ofReply(m *wire.Message) *route { return n.routeOf(m) }
-
-// routeOf returns the way that a message takes.
-func (n *Network) routeOf(m *wire.Message) *route {
-	w := &n.scratch
-	*w = route{from: int(m.From), to: int(m.Owner)}
+// routeOf returns the route of m. For a request, m.Owner must be the destination.
+func (n *Network) routeOf(m *wire.Message) route {
+	r := route{from: host(m.From), to: host(m.Owner)}
 	switch m.Kind {
 	case wire.Request:
-		w.from = n.process(m)
+		r.from = n.Hosts.requester(m)
 		if m.Conn != 0 {
-			w.connection = ofClient<<56 | uint64(w.to)<<33 | uint64(m.Conn)<<1
+			r.conn = newConnKey(clientConn, r.to, m.Conn, forward)
 		}
 	case wire.Reply:
-		w.to, w.leg = n.process(m), 1
+		r.to, r.dir = n.Hosts.requester(m), backward
 		if m.Conn != 0 {
-			w.connection = ofClient<<56 | uint64(w.from)<<33 | uint64(m.Conn)<<1 | 1
+			r.conn = newConnKey(clientConn, r.from, m.Conn, backward)
 		}
 	case wire.Bus:
-		w.bus = true
-		w.connection = ofBus<<56 | uint64(w.from*n.nodes+w.to)<<1
-		if m.Flags&wire.Back != 0 {
-			w.connection |= 1
-		}
+		r.bus = true
+		r.conn = newConnKey(busConn, r.from, uint32(r.to), busDirection(m))
 	default:
-		w.connection = ofStream<<56 | uint64(w.from*n.nodes+w.to)
+		r.conn = newConnKey(replicaConn, r.from, uint32(r.to), forward)
 	}
-	return w
+	return r
 }
 
-// hinders reports whether something keeps a message from going. It is then sent again later.
-func (n *Network) hinders(depart sim.Time, ref sim.Ref, m *wire.Message, w *route) bool {
-	j, begun := n.retransmissions[w.connection]
-	if !begun {
-		if !n.cut(w.from, w.to, w.bus) && !n.lost(w, m, 0) {
+// A backoff is the retransmission timer of a connection. All messages on the connection
+// wait for it, in order.
+type backoff struct {
+	expires  sim.Time
+	rto      time.Duration // the timer's current length
+	attempt  int           // number of consecutive failed transmissions
+	messages int           // number of messages waiting
+}
+
+// intercept schedules m for retransmission and returns true if a fault stops it or if its
+// connection is already retransmitting.
+func (n *Network) intercept(depart sim.Time, ref sim.Ref, m *wire.Message) bool {
+	r := n.routeOf(m)
+	b, retransmitting := n.backoffs[r.conn]
+	if !retransmitting {
+		if !n.faults.drops(r, m, 0) {
 			return false
 		}
-		if w.connection == 0 {
-			n.again(depart, ref, m, 1)
+		if r.conn == 0 {
+			n.attempts[ref] = 1
+			n.sched.Post(depart.Add(minRTO), n.id, ref)
 			return true
 		}
-		j = retransmission{next: depart.Add(rtoFirst), rto: rtoFirst, attempt: 1}
+		b = backoff{expires: depart.Add(minRTO), rto: minRTO, attempt: 1}
 	}
-	j.messages++
-	n.retransmissions[w.connection] = j
-	n.sched.Post(max(j.next, depart), n.id, ref)
+	b.messages++
+	n.backoffs[r.conn] = b
+	n.sched.Post(max(b.expires, depart), n.id, ref)
 	return true
 }
 
-// again sets the timer of a message that is alone on its connection, for the attempt-th time.
-func (n *Network) again(now sim.Time, ref sim.Ref, m *wire.Message, attempt uint32) {
-	m.Next = sim.Ref(attempt)
-	rto := rtoMax
-	if attempt <= 10 {
-		rto = min(rtoFirst<<(attempt-1), rtoMax)
-	}
-	n.sched.Post(now.Add(rto), n.id, ref)
-}
-
-// Wake sends again what could not get through, and opens connections.
-func (n *Network) Wake(now sim.Time) {
-	for {
-		ref, m, _ := n.sched.Take(n.id)
-		if m == nil {
-			return
-		}
-		if m.Kind == wire.Syn {
-			n.handshake(now, ref, m)
-			continue
-		}
-		if !n.leaves(now, ref, m) {
-			n.retry(now, ref, m)
-		}
+// Bounce returns to the network a message that reached a crashed host. The sender got no
+// acknowledgment, so it retransmits the message.
+func (n *Network) Bounce(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
+	m.Owner = ownerOf(node)
+	if !n.intercept(now, ref, m) {
+		n.resend(now, ref, m)
 	}
 }
 
-// retry sends a message again, if its connection is still open.
-func (n *Network) retry(now sim.Time, ref sim.Ref, m *wire.Message) {
-	w := n.routeOf(m)
-	j := n.retransmissions[w.connection]
-	useless, hopeless := n.useless(m), false
-	switch {
-	case useless:
-	case w.connection != 0 && j.next > now: // one before it has been sent in vain just now
-		n.sched.Post(j.next, n.id, ref)
-		return
-	case w.connection == 0:
-		if n.cut(w.from, w.to, w.bus) || n.lost(w, m, int(m.Next)) {
-			if hopeless = endsAfter(m, int(m.Next)); hopeless {
-				break
-			}
-			n.again(now, ref, m, uint32(m.Next)+1)
-			return
-		}
-	case n.cut(w.from, w.to, w.bus) || n.lost(w, m, j.attempt):
-		if hopeless = endsAfter(m, j.attempt); hopeless {
-			break
-		}
-		j.rto = min(2*j.rto, rtoMax)
-		j.next = now.Add(j.rto)
-		j.attempt++
-		n.retransmissions[w.connection] = j
-		n.sched.Post(j.next, n.id, ref)
+// retransmit handles a message whose retransmission timer has expired.
+func (n *Network) retransmit(now sim.Time, ref sim.Ref, m *wire.Message) {
+	r := n.routeOf(m)
+	if r.conn == 0 {
+		n.retransmitAlone(now, r, ref, m)
 		return
 	}
-	if w.connection != 0 {
-		if !useless && !hopeless { // what gets through sets the timer back
-			j.rto, j.attempt = rtoFirst/2, 0
-		}
-		if j.messages--; j.messages == 0 {
-			delete(n.retransmissions, w.connection)
-		} else {
-			n.retransmissions[w.connection] = j
-		}
-	}
+	b := n.backoffs[r.conn]
 	switch {
-	case useless:
+	case n.connClosed(m):
+		n.leaveBackoff(r.conn, b)
 		n.drop(ref, m)
-	case hopeless:
-		n.timedOut(now, ref, m)
+	case b.expires > now: // an earlier message has just failed and restarted the timer
+		n.sched.Post(b.expires, n.id, ref)
+	case !n.faults.drops(r, m, b.attempt):
+		b.rto, b.attempt = minRTO/2, 0 // a success resets the RTO; the next failure doubles it
+		n.leaveBackoff(r.conn, b)
+		n.resend(now, ref, m)
+	case exhausted(m, b.attempt):
+		n.leaveBackoff(r.conn, b)
+		n.timeOut(now, ref, m)
 	default:
-		n.deliver(now, ref, m)
+		b.rto = min(2*b.rto, maxRTO)
+		b.expires = now.Add(b.rto)
+		b.attempt++
+		n.backoffs[r.conn] = b
+		n.sched.Post(b.expires, n.id, ref)
 	}
 }
 
-// endsAfter reports whether a connection is given up on which a message was sent in vain so often.
-func endsAfter(m *wire.Message, attempts int) bool {
-	return m.Kind == wire.Request && m.Flags&wire.Taken == 0 && attempts > rtoTries
+// leaveBackoff stores b as the timer of conn, with one message fewer waiting for it.
+func (n *Network) leaveBackoff(conn connKey, b backoff) {
+	if b.messages--; b.messages == 0 {
+		delete(n.backoffs, conn)
+	} else {
+		n.backoffs[conn] = b
+	}
 }
 
-// timedOut tells a client, as its own kernel does, that a connection is gone (ETIMEDOUT).
-func (n *Network) timedOut(now sim.Time, ref sim.Ref, m *wire.Message) {
-	m.Kind, m.Verdict, m.From, m.Wait, m.Work = wire.Reply, wire.Connection, sim.ActorID(m.Owner), 0, 0
-	n.toClient(now, ref, m, 0)
+// retransmitAlone is retransmit for a message that has a connection to itself.
+func (n *Network) retransmitAlone(now sim.Time, r route, ref sim.Ref, m *wire.Message) {
+	attempt := n.attempts[ref]
+	delete(n.attempts, ref)
+	switch {
+	case n.connClosed(m):
+		n.drop(ref, m)
+	case !n.faults.drops(r, m, attempt):
+		n.resend(now, ref, m)
+	case exhausted(m, attempt):
+		n.timeOut(now, ref, m)
+	default:
+		n.attempts[ref] = attempt + 1
+		rto := min(minRTO<<min(attempt, maxRetransmits), maxRTO)
+		n.sched.Post(now.Add(rto), n.id, ref)
+	}
 }
 
-// useless reports whether nobody waits for a message any more: its connection is closed.
-func (n *Network) useless(m *wire.Message) bool {
+// exhausted reports whether the sender of m gives up after the given number of failures.
+func exhausted(m *wire.Message, attempts int) bool {
+	return m.Kind == wire.Request && m.Flags&wire.Taken == 0 && attempts > maxRetransmits
+}
+
+// timeOut fails a request with ETIMEDOUT, as the client's kernel would.
+func (n *Network) timeOut(now sim.Time, ref sim.Ref, m *wire.Message) {
+	failRequest(m, sim.ActorID(m.Owner))
+	n.transmitReply(now, ref, m, 0)
+}
+
+// connClosed reports whether the connection that carries m has been closed.
+func (n *Network) connClosed(m *wire.Message) bool {
 	switch m.Kind {
 	case wire.Request, wire.Reply:
-		return n.timeouts != nil && int(m.Process) < n.processes && n.timeouts.GaveUp(m)
+		return n.canTimeOut(m) && n.endpoints.timeouts.GaveUp(m)
 	case wire.Bus:
-		return !n.Takes(m)
+		return !n.Bus.Carries(m)
 	}
-	return !n.StreamTakes(m)
+	return !n.Replicas.Carries(m)
 }
 
-// deliver sends a message that nothing keeps from going any more.
-func (n *Network) deliver(now sim.Time, ref sim.Ref, m *wire.Message) {
+// resend transmits a message that can now get through.
+func (n *Network) resend(now sim.Time, ref sim.Ref, m *wire.Message) {
 	switch m.Kind {
 	case wire.Request:
 		m.Next = ref
 		m.Flags &^= wire.Taken | wire.Unreplicated
-		n.toNode(now, sim.ActorID(m.Owner), ref, m)
+		n.transmitRequest(now, sim.ActorID(m.Owner), ref, m)
 	case wire.Reply:
 		m.Next = ref
-		n.toClient(now, ref, m, m.Bytes())
+		n.transmitReply(now, ref, m, m.Bytes())
 	case wire.Bus:
-		n.bus(now, ref, m)
+		n.transmitBus(now, ref, m)
 	default:
-		n.stream(now, ref, m)
-	}
-}
-
-// drop frees a message that never arrives.
-func (n *Network) drop(ref sim.Ref, m *wire.Message) {
-	n.Unread(m)
-	n.sched.Free(ref)
-}
-
-// Bounce takes a message back that has reached a node whose host is not there any
-// more: the sender's kernel will send it again.
-func (n *Network) Bounce(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
-	m.Owner = ownerOf(node)
-	if !n.hinders(now, ref, m, n.routeOf(m)) {
-		n.deliver(now, ref, m)
+		n.transmitReplication(now, ref, m)
 	}
 }

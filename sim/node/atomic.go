@@ -63,7 +63,7 @@ func (mb *member) carryOutMigration(at sim.Time) sim.Time {
 func (mb *member) sendSyncSlots(a *migration.Action) {
 	ref, m := mb.Sched.New()
 	*m = a.Message
-	m.ID, m.Part, m.Process, m.Next, m.Owner = mb.identity(), busPart|linkPart, mb.Net.Peer(mb.id), ref, 0
+	m.ID, m.Part, m.Process, m.Next, m.Owner = mb.identity(), busPart|linkPart, mb.Net.Hosts.NodeProcess(mb.id), ref, 0
 	if migration.Sync(m.Key) != migration.Want {
 		mb.usage.RecordWrite(a.At, m.RequestBytes(), 0)
 	}

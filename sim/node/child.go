@@ -133,7 +133,7 @@ func (mb *member) pipe(at sim.Time) sim.Time {
 		if !ok {
 			continue
 		}
-		if !mb.Net.Fits(mb.repl.Replicas[i].ID, int64(piece.Value)) {
+		if !mb.Net.Replicas.TryWrite(mb.repl.Replicas[i].ID, int64(piece.Value)) {
 			c.waiting = true
 			return at
 		}

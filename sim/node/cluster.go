@@ -33,7 +33,7 @@ func (n *Node) join() {
 	n.shard = n.control.state.PrimaryOf(self)
 	for peer := range n.Env.Names {
 		if generation, there := n.control.state.Link(slots.Owner(peer)); there {
-			n.Net.Linked(n.id, sim.ActorID(peer), generation)
+			n.Net.PreconnectBusLink(n.id, sim.ActorID(peer), generation)
 		}
 	}
 	n.updateRefusals()
@@ -63,7 +63,7 @@ func (mb *member) clusterReadHandler(at sim.Time, e *entry) sim.Time {
 		mb.Net.Reset(at, m)
 	case mb.Sentinels != nil:
 		at = mb.answerSentinel(at, m)
-	case back && !mb.Net.Takes(m):
+	case back && !mb.Net.Bus.Carries(m):
 	default:
 		mb.control.state.Receive(at, mb.Env.At(m.Call), uint8(m.Conn), back, mb.facts(at), &mb.Env.Out)
 		at = mb.carryOutGossip(at)
@@ -132,9 +132,9 @@ func (mb *member) carryOutAction(at sim.Time, a *gossip.Action) sim.Time {
 		began := at
 		at = at.Add(mb.Costs.Connect)
 		mb.usage.AddBusWork(began, at)
-		mb.Net.Open(at, mb.id, sim.ActorID(a.Node), a.Link, mb.identity())
+		mb.Net.OpenBusLink(at, mb.id, sim.ActorID(a.Node), a.Link, mb.identity())
 	case gossip.Disconnect:
-		mb.Net.Close(mb.id, sim.ActorID(a.Node))
+		mb.Net.CloseBusLink(mb.id, sim.ActorID(a.Node))
 	case gossip.CloseInbound:
 		mb.Net.CloseInbound(at, mb.id, sim.ActorID(a.Node))
 	case gossip.Promote:
@@ -153,7 +153,7 @@ func (mb *member) carryOutAction(at sim.Time, a *gossip.Action) sim.Time {
 	return at
 }
 
-// Undelivered implements network.Undelivered: a packet that never arrives is freed, and a write whose reply never
+// Undelivered is the OnDrop function of the network: a packet that never arrives is freed, and a write whose reply never
 // arrives is not acknowledged.
 func (nw *networking) Undelivered(m *wire.Message) {
 	switch {
@@ -174,7 +174,7 @@ func (mb *member) clusterLinkHandler(at sim.Time, m *wire.Message) sim.Time {
 		}
 		mb.control.state.Connected(at, peer, uint8(m.Conn), mb.facts(at), &mb.Env.Out)
 	case wire.Refused:
-		if !mb.Net.Failed(m) {
+		if !mb.Net.ConnectFailed(m) {
 			return at
 		}
 		mb.control.state.Refused(at, peer, uint8(m.Conn), &mb.Env.Out)
@@ -183,7 +183,7 @@ func (mb *member) clusterLinkHandler(at sim.Time, m *wire.Message) sim.Time {
 		if generation, there := mb.control.state.Link(peer); !there || uint32(generation) != m.Conn {
 			return at
 		}
-		mb.Net.Close(mb.id, m.From)
+		mb.Net.CloseBusLink(mb.id, m.From)
 		mb.control.state.Closed(at, peer, &mb.Env.Out)
 	}
 	return mb.carryOutGossip(at)

@@ -80,7 +80,7 @@ func newRig(costs cost.Model, writeBytesMax int64, replicas int) *rig {
 	for range replicas {
 		r.replicas = append(r.replicas, NewReplica(r.Shared, r.primary))
 	}
-	r.Net.Connect(sim.ActorID(1+replicas), r)
+	r.Net.SetClient(sim.ActorID(1+replicas), r)
 	return r
 }
 

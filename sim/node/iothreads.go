@@ -63,7 +63,7 @@ func (n *Node) StartIOThreads() {
 	if n.Input.Design == HandOver {
 		n.io = &ioThreads{node: n, threads: make([]ioThread, n.Input.Threads-1)}
 		n.io.id = n.Sched.Register(n.io)
-		n.Net.Through(n.id, n.io.id)
+		n.Net.RouteVia(n.id, n.io.id)
 	}
 }
 

@@ -68,7 +68,7 @@ func (nw *networking) clusterWriteHandler(at sim.Time) sim.Time {
 func (nw *networking) sendPacket(at sim.Time, ref sim.Ref) {
 	m := nw.Sched.At(ref)
 	nw.usage.RecordPackets(at, 1, m.Value)
-	nw.Net.Bus(at, ref, m)
+	nw.Net.SendBus(at, ref, m)
 }
 
 // crowded reports whether what is published now waits for a later cycle than the next.
@@ -88,7 +88,7 @@ func (nw *networking) sendSome(at sim.Time) sim.Time {
 	c.longest, c.published = 0, 0
 	for _, p := range c.packets {
 		m := nw.Sched.At(p.ref)
-		if m.Flags&wire.Back != 0 || !nw.Net.Takes(m) { // on the other's link, or on one that is closed
+		if m.Flags&wire.Back != 0 || !nw.Net.Bus.Carries(m) { // on the other's link, or on one that is closed
 			nw.sendPacket(at, p.ref)
 			continue
 		}

@@ -35,7 +35,7 @@ func (mb *member) migrateCommand(at sim.Time, ref sim.Ref, m *wire.Message) sim.
 	for i, key := range t.Keys {
 		ref, sent := mb.Sched.New()
 		*sent = wire.Message{ID: mb.identity(), Part: busPart | linkPart, Command: wire.RESTORE, Key: key, Slot: o.Slot,
-			Keys: 1, Value: int64(mb.db.Index.Value(key)), Process: mb.Net.Peer(mb.id), Call: uint32(i) + 1, Conn: t.Conn,
+			Keys: 1, Value: int64(mb.db.Index.Value(key)), Process: mb.Net.Hosts.NodeProcess(mb.id), Call: uint32(i) + 1, Conn: t.Conn,
 			Next: ref, Longer: int16(mb.db.NameBytes(key) - wire.KeyBytes)}
 		if o.Replace {
 			sent.Flags = wire.Replace
@@ -116,8 +116,8 @@ func (mb *member) restoreCommand(at sim.Time, m *wire.Message) {
 	m.Offset = mb.repl.Feed(m.RequestBytes(), m.Work)
 	mb.db.Index.Move(m.Slot)
 	mb.noteKey(m.Key, mb.db.Restore(at, m.Key))
-	mb.restoreExpire(at, m.Key, mb.Net.PeerOf(m))
-	mb.Observer.Restored(at, mb.id, m.Key, m.Offset, mb.Net.PeerOf(m))
+	mb.restoreExpire(at, m.Key, mb.Net.Hosts.NodeOf(m))
+	mb.Observer.Restored(at, mb.id, m.Key, m.Offset, mb.Net.Hosts.NodeOf(m))
 }
 
 // restoreExpire takes over when a key expires from the node that has sent it.
@@ -152,7 +152,7 @@ func (s *Sockets) Wake(now sim.Time) {
 		if m == nil {
 			return
 		}
-		n := s.nodes[s.nodes[0].Net.PeerOf(m)]
+		n := s.nodes[s.nodes[0].Net.Hosts.NodeOf(m)]
 		if m.Command == wire.SYNCSLOTS {
 			n.syncSlotsAnswered(now, ref, m)
 			continue

@@ -37,7 +37,7 @@ func (x *monitors) send(h *host, at sim.Time) sim.Time {
 	for range x.clients {
 		at = at.Add(h.Costs.SocketWrite(x.bytes))
 		h.usage.RecordWrite(at, x.bytes, 0)
-		h.Net.Occupy(at, h.id, x.bytes)
+		h.Net.Hosts.UseBandwidth(at, h.id, x.bytes)
 	}
 	x.bytes = 0
 	return at

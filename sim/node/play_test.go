@@ -133,7 +133,7 @@ func newPlayer(c cast) *player {
 	for len(p.nodes) < nodes {
 		p.nodes = append(p.nodes, NewReplica(p.Shared, p.nodes[0]))
 	}
-	p.Net.Connect(sim.ActorID(nodes), p)
+	p.Net.SetClient(sim.ActorID(nodes), p)
 	sched.Register(p)
 	return p
 }
@@ -198,11 +198,11 @@ func (p *player) plan(words []string) {
 			for i := range p.nodes {
 				a.Nodes[i], b.Nodes[i] = i == node, i != node
 			}
-			p.faults = append(p.faults, p.Net.Impose(network.Fault{A: a, B: b, Cut: true}))
+			p.faults = append(p.faults, p.Net.AddFault(network.Fault{A: a, B: b, Cut: true}))
 		},
 		"join": func(sim.Time) {
 			for _, fault := range p.faults {
-				p.Net.Lift(fault)
+				p.Net.RemoveFault(fault)
 			}
 		},
 		"info": func(now sim.Time) {

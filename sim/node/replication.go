@@ -63,7 +63,7 @@ func (mb *member) carryOutReplication(at sim.Time) sim.Time {
 			continue
 		}
 		at = at.Add(mb.Costs.Connect)
-		mb.Net.OpenStream(at, mb.id, sim.ActorID(m.Owner), m.Conn, mb.identity())
+		mb.Net.OpenReplicaLink(at, mb.id, sim.ActorID(m.Owner), m.Conn, mb.identity())
 	}
 	for _, e := range o.Events {
 		mb.replicationEvent(e)
@@ -87,7 +87,7 @@ func (mb *member) carryOutReplication(at sim.Time) sim.Time {
 // sent, it gets nothing more of the stream.
 func (nw *networking) disconnected(at sim.Time, c *replication.Closed) {
 	if c.HangUp {
-		nw.Net.Hang(at, nw.id, c.Replica, c.Conn, c.Reason)
+		nw.Net.CloseReplicaLink(at, nw.id, c.Replica, c.Conn, c.Reason)
 	}
 	replica := nw.common.nodes[c.Replica]
 	if replica.id == nw.id || !replica.Awake() || !replica.repl.Hears(nw.id, c.Conn) {
@@ -123,7 +123,7 @@ func (nw *networking) queueForNode(message wire.Message) {
 // replicaSent deals with what a replica has sent. While a data set is loaded, commands are refused.
 func (mb *member) replicaSent(at sim.Time, m *wire.Message) sim.Time {
 	switch {
-	case m.Sent < mb.process.born || !mb.Net.StreamTakes(m):
+	case m.Sent < mb.process.born || !mb.Net.Replicas.Carries(m):
 		mb.Net.Reset(at, m)
 		return at
 	case mb.loading.active && (m.Kind == wire.Handshake || m.Kind == wire.Psync):
@@ -165,9 +165,9 @@ func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
 			written += bytes
 		}
 		if mb.Timers && written > network.SendBytes {
-			mb.Net.Fill(id)
+			mb.Net.Replicas.MarkFull(id)
 		}
-		if mb.Timers && !mb.Net.Fits(id, bytes) {
+		if mb.Timers && !mb.Net.Replicas.TryWrite(id, bytes) {
 			return at
 		}
 		if m.Kind == wire.Snapshot {
@@ -180,7 +180,7 @@ func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
 		*sent = m
 		sent.ID = streamID(m.Offset)
 		mb.usage.RecordWrite(at, bytes, 0)
-		mb.Net.Stream(at, mb.lag.Draw(mb.draws.lag, m.Offset), mb.id, id, ref, sent)
+		mb.Net.SendStream(at, mb.lag.Draw(mb.draws.lag, m.Offset), mb.id, id, ref, sent)
 		if mb.repl.OnePiecePerCycle {
 			_, more := mb.repl.Next(i)
 			mb.repl.CatchUp = mb.repl.CatchUp || more // in the next cycle
@@ -202,7 +202,7 @@ func (mb *member) sendPiece(at sim.Time, i int, piece *wire.Message) sim.Time {
 	*m = *piece
 	m.From, m.ID = mb.id, mb.identity()
 	mb.usage.RecordWrite(at, m.Value, 0)
-	mb.Net.Send(at, ref, m)
+	mb.Net.SendReplication(at, ref, m)
 	return at
 }
 
@@ -264,7 +264,7 @@ func (n *Node) CutReplication(now sim.Time, d time.Duration) {
 
 // replicationLink deals with what has become of the connection between a replica and its primary.
 func (mb *member) replicationLink(at sim.Time, m *wire.Message) sim.Time {
-	if m.Kind == wire.Opened && !mb.Net.Established(at, m) || m.Kind == wire.Refused && !mb.Net.Failed(m) {
+	if m.Kind == wire.Opened && !mb.Net.Established(at, m) || m.Kind == wire.Refused && !mb.Net.ConnectFailed(m) {
 		return at
 	}
 	mb.repl.Step(at, m)
@@ -274,7 +274,7 @@ func (mb *member) replicationLink(at sim.Time, m *wire.Message) sim.Time {
 // primarySent deals with what the primary has sent, but for the stream.
 func (mb *member) primarySent(at sim.Time, m *wire.Message) sim.Time {
 	if m.Kind == wire.Snapshot && mb.repl.Hears(m.From, m.Conn) {
-		mb.Net.Read(at, mb.id, m.Value)
+		mb.Net.ReplicaRead(at, mb.id, m.Value)
 		mb.usage.RecordRead(at, m.Value)
 		at = at.Add(mb.Costs.SocketWrite(m.Value)) // to a file
 	}
@@ -308,7 +308,7 @@ func (mb *member) apply(at sim.Time, m *wire.Message) sim.Time {
 		return at
 	}
 	if mb.Timers {
-		mb.Net.Read(at, mb.id, m.Value)
+		mb.Net.ReplicaRead(at, mb.id, m.Value)
 	}
 	mb.effects = mb.repl.Effects(m.Offset, mb.effects[:0])
 	for _, e := range mb.effects {

@@ -27,7 +27,7 @@ func NewSentinel(s *Shared) *Sentinel {
 	w.view = slots.Whole(w.state.Primary())
 	for peer := range slots.Owner(s.Sentinels.Servers + s.Sentinels.Sentinels) {
 		if generation, open := w.state.Link(peer); open {
-			w.Net.Linked(w.id, sim.ActorID(peer), generation)
+			w.Net.PreconnectBusLink(w.id, sim.ActorID(peer), generation)
 		}
 	}
 	w.timers.due = sim.Time(sim.Below(sim.NewStream(s.Seed, "node/phase").Sub(int(w.id)).At(0), int(cronPeriod)))
@@ -79,11 +79,11 @@ func (w *Sentinel) receive(now sim.Time, ref sim.Ref, m *wire.Message) {
 	case !w.Up():
 	case m.Kind == wire.Opened:
 		w.Net.Established(now, m)
-	case m.Kind == wire.Refused && w.Net.Failed(m):
+	case m.Kind == wire.Refused && w.Net.ConnectFailed(m):
 		w.state.Closed(slots.Owner(m.Owner), uint8(m.Conn))
 	case m.Kind == wire.Closed:
 		if generation, open := w.state.Link(peer); open && uint32(generation) == m.Conn {
-			w.Net.Close(w.id, m.From)
+			w.Net.CloseBusLink(w.id, m.From)
 			w.state.Closed(peer, generation)
 		}
 	}
@@ -126,9 +126,9 @@ func (w *Sentinel) carryOut() sim.Time {
 	w.process.busyUntil = max(w.process.busyUntil, at)
 	for _, l := range o.Links {
 		if l.Open {
-			w.Net.Open(at, w.id, sim.ActorID(l.To), l.Generation, w.identity())
+			w.Net.OpenBusLink(at, w.id, sim.ActorID(l.To), l.Generation, w.identity())
 		} else {
-			w.Net.Close(w.id, sim.ActorID(l.To))
+			w.Net.CloseBusLink(w.id, sim.ActorID(l.To))
 		}
 	}
 	for _, s := range o.Send {
@@ -138,7 +138,7 @@ func (w *Sentinel) carryOut() sim.Time {
 		if s.Back {
 			m.Flags = wire.Back
 		}
-		w.Net.Bus(at, ref, m)
+		w.Net.SendBus(at, ref, m)
 	}
 	if p := w.state.Primary(); w.view[0] != p {
 		w.view = slots.Whole(p)
@@ -171,7 +171,7 @@ func (w *Sentinel) Kill(now sim.Time) {
 	}
 	w.happened(now, wire.EventKill, 0)
 	w.stop(now, dead)
-	w.Net.Died(now, w.id)
+	w.Net.ProcessDied(now, w.id)
 }
 
 // Lose ends the process with its host: nobody learns of it.
@@ -181,7 +181,7 @@ func (w *Sentinel) Lose(now sim.Time) {
 	}
 	w.happened(now, wire.EventLose, 0)
 	w.stop(now, lost)
-	w.Net.Vanished(w.id)
+	w.Net.HostCrashed(w.id)
 }
 
 func (w *Sentinel) stop(now sim.Time, m mode) {
@@ -194,7 +194,7 @@ func (w *Sentinel) stop(now sim.Time, m mode) {
 func (w *Sentinel) Restart(now sim.Time, _ bool) {
 	w.Kill(now)
 	w.happened(now, wire.EventRestart, 0)
-	w.Net.Started(w.id)
+	w.Net.ProcessStarted(w.id)
 	w.process = process{mode: running, born: now, busyUntil: now}
 	w.state.Restart(now)
 	w.timers.due = now

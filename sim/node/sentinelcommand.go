@@ -54,7 +54,7 @@ func (nw *networking) passOn(from sim.ActorID, l *sentinel.Message) {
 	heard.Kind, heard.From = sentinel.Heard, slots.Owner(from)
 	for i := range nw.Sentinels.Sentinels {
 		to := sim.ActorID(nw.Sentinels.Servers + i)
-		if link, open := nw.Net.Reaches(to, nw.id); open && to != from {
+		if link, open := nw.Net.Bus.Outbound(to, nw.id); open && to != from {
 			nw.writeTo(to, link, heard)
 		}
 	}

@@ -65,7 +65,7 @@ func newSwarm(t *testing.T, seed uint64) *swarm {
 	c.SnapshotRate, c.LoadRate = 10_000_000, 20_000_000
 	s := &swarm{player: newPlayer(c)}
 	s.fail = t.Errorf
-	s.Net.Connect(sim.ActorID(len(s.nodes)), s)
+	s.Net.SetClient(sim.ActorID(len(s.nodes)), s)
 	for i := range s.nodes {
 		s.nodes[i].Observer = s
 	}
@@ -120,7 +120,7 @@ func (s *swarm) replies() (answers int, by [wire.Verdicts]int) {
 // checkMessages holds the messages that are in use against those that can be found.
 func checkMessages(t *testing.T, p *swarm) {
 	t.Helper()
-	found := p.Net.Held()
+	found := p.Net.Bus.Queued()
 	p.Sched.Pending(func(sim.ActorID, sim.Time, *wire.Message) { found++ })
 	for _, n := range p.nodes {
 		n.Held(func(*wire.Message) { found++ })

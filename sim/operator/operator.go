@@ -39,7 +39,7 @@ type Operator struct {
 // Register makes the operator an actor. It comes after the clients, whose numbers of connections it shares.
 func (o *Operator) Register() {
 	o.id = o.Sched.Register(o)
-	o.Net.Attend(o.id, node.NewSockets(o.Sched, o.Nodes).ID())
+	o.Net.SetReplyTargets(o.id, node.NewSockets(o.Sched, o.Nodes).ID())
 }
 
 // A session is one redis-cli at work: it has one command under way at most.
@@ -221,7 +221,7 @@ func (o *Operator) send(now sim.Time, number int) {
 	o.sent++
 	ref, m := o.Sched.New()
 	*m = wire.Message{ID: wire.NewOpID(toolLoad, o.sent), Part: toolPart, Start: now, Command: s.order.Command,
-		Slot: s.order.Slot, Keys: uint16(len(s.order.Keys)), Process: o.Net.Tool(), Call: uint32(number) + 1,
+		Slot: s.order.Slot, Keys: uint16(len(s.order.Keys)), Process: o.Net.Hosts.ToolProcess(), Call: uint32(number) + 1,
 		Conn: s.conns[s.order.To], Next: ref}
 	if s.order.Command == wire.MIGRATE {
 		m.Value = int64(o.Index.Mean(s.order.Keys))

@@ -69,7 +69,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 	p.net.Clients.Maxclients = math.MaxInt32 // pods refuse nobody
 	for i := range c.Pods {
 		p.pods = append(p.pods, newPod(p, i))
-		p.net.Through(sim.ActorID(i), p.pods[i].id)
+		p.net.RouteVia(sim.ActorID(i), p.pods[i].id)
 	}
 	p.Applications = client.New(sched, p.net, applications(apps), client.Shape{Primaries: 1}, seed, nil)
 	p.Applications.Balance(p)

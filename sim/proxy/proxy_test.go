@@ -37,7 +37,7 @@ func newRig(workers, cpus int) *rig {
 	r.Proxy = New(sched, c, apps, links, behind, nil, 1, span)
 	r.Applications.Add(client.Demand{}, span)
 	r.Serve(func(int) client.Batching { return client.Batching{} })
-	r.net.Connect(0, r)
+	r.net.SetClient(0, r)
 	return r
 }
 

@@ -129,7 +129,7 @@ type traffic struct {
 
 func tap(cl *cluster.Cluster) *traffic {
 	w := &traffic{cl.Client, map[road][]trip{}}
-	cl.Net.Connect(sim.ActorID(len(cl.Nodes)), w)
+	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), w)
 	return w
 }
 

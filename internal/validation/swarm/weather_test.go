@@ -66,10 +66,10 @@ func inBadWeather(t *testing.T, seed uint64) (*cluster.Cluster, *weather) {
 	}
 	w := &weather{Client: cl.Client, cl: cl, draws: d.Sub(1), bad: pick(d, 5, 50, 300)}
 	if loss := pick(d, 0, 0.02); loss > 0 {
-		cl.Net.Impose(network.Fault{A: network.Side{Nodes: slices.Repeat([]bool{true}, len(cl.Nodes))},
+		cl.Net.AddFault(network.Fault{A: network.Side{Nodes: slices.Repeat([]bool{true}, len(cl.Nodes))},
 			B: network.Side{Processes: slices.Repeat([]bool{true}, c.Processes)}, OneWay: true, Loss: loss})
 	}
-	cl.Net.Connect(sim.ActorID(len(cl.Nodes)), w)
+	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), w)
 	if err := cl.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}

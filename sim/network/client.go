@@ -1,0 +1,159 @@
+package network
+
+import (
+	"cmp"
+	"math/bits"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// DefaultMaxclients is the default value of the maxclients setting in redis.conf.
+const DefaultMaxclients = 10_000
+
+// Clients counts the client connections at each node and enforces maxclients.
+type Clients struct {
+	// Maxclients is the number of connections that each node accepts. If it is 0,
+	// DefaultMaxclients applies.
+	Maxclients int
+
+	nodes []nodeClients
+}
+
+// nodeClients describes the client connections of one node.
+type nodeClients struct {
+	open    int                // connections that the node believes to be open
+	shared  map[uint32]bool    // the open connections that do not belong to a pool
+	refused uint64             // shared connections refused because of maxclients
+	used    sim.Bitset[uint32] // connections that have carried a request
+}
+
+func newClients(nodes int) Clients { return Clients{nodes: make([]nodeClients, nodes)} }
+
+// Limit returns the number of connections that each node accepts.
+func (c *Clients) Limit() int { return cmp.Or(c.Maxclients, DefaultMaxclients) }
+
+// Full reports whether a node has reached maxclients.
+func (c *Clients) Full(node sim.ActorID) bool { return c.nodes[node].open >= c.Limit() }
+
+// Add counts a new connection to a node.
+func (c *Clients) Add(node sim.ActorID) { c.nodes[node].open++ }
+
+// Remove records that a client has closed a connection to a node. The count never drops
+// below zero, because the node may have closed the connection first.
+func (c *Clients) Remove(node sim.ActorID) { c.nodes[node].open = max(0, c.nodes[node].open-1) }
+
+// Refused returns the number of connections that RejectIfFull has refused for a node.
+func (c *Clients) Refused(node sim.ActorID) uint64 { return c.nodes[node].refused }
+
+// Used returns the number of distinct connections that have carried a request to a node.
+// It does not count requests whose Conn is 0.
+func (c *Clients) Used(node sim.ActorID) int {
+	count := 0
+	for _, word := range c.nodes[node].used {
+		count += bits.OnesCount64(word)
+	}
+	return count
+}
+
+// A Dialer is a client that opens connections explicitly.
+type Dialer interface {
+	// HungUp is called when a node's host has closed all connections from a process. The
+	// process finds out at the given time.
+	HungUp(at sim.Time, process int, node sim.ActorID)
+}
+
+// SetDialer sets the Dialer to notify when a node's connections are closed.
+func (n *Network) SetDialer(d Dialer) { n.endpoints.dialer = d }
+
+// Dial opens a connection from the process named by m.Process to a node. The message
+// waits at the node, like a connection in the listen backlog, until the node accepts it.
+//
+// The caller sets m.First to the start of the attempt and m.Start to its deadline. Dial
+// sets m.Sent to -1, earlier than any real request, so that the node's kernel inspects
+// the message before the event loop does.
+func (n *Network) Dial(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
+	m.Kind, m.From, m.Owner, m.Sent = wire.Dial, n.endpoints.client, ownerOf(node), -1
+	from, to := n.Hosts.requester(m), host(node)
+	if n.faults.blocks(from, to, false) || n.faults.blocks(to, from, false) {
+		n.RetryDial(depart, ref, m)
+		return
+	}
+	n.sched.Post(depart.Add(n.oneWay(m, forward, from, to)), node, ref)
+}
+
+// RetryDial handles a Dial message that the node's host did not answer. It returns the
+// message to the client when the next SYN is due, or frees it if that would be past the
+// attempt's deadline.
+func (n *Network) RetryDial(now sim.Time, ref sim.Ref, m *wire.Message) {
+	for synTime(m) <= now {
+		m.Hops++
+	}
+	if synTime(m) >= m.Start {
+		n.sched.Free(ref)
+		return
+	}
+	n.sched.Post(synTime(m), n.endpoints.client, ref)
+}
+
+// AcceptClient records that a node has accepted the connection of Dial message m, and
+// turns the message into the HELLO request that the client sent when the TCP handshake
+// completed. The node receives the request no earlier than at.
+func (n *Network) AcceptClient(at sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
+	n.Clients.Add(node)
+	from, to := n.Hosts.requester(m), host(node)
+	sent := m.Arrived.Add(n.oneWay(m, backward, to, from))
+	m.Kind, m.Sent, m.Next = wire.Request, sent, ref
+	n.sched.Post(max(at, sent.Add(n.oneWay(m, forward, from, to))), n.endpoints.ingress[node], ref)
+}
+
+// RejectIfFull applies maxclients to a request on a shared connection, that is, one that
+// does not belong to a pool. Such a connection is opened by its first request and then
+// stays open. If the connection is new and the node is full, RejectIfFull answers the
+// request with a connection error and returns true.
+func (n *Network) RejectIfFull(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) bool {
+	c := &n.Clients.nodes[node]
+	from, to := n.Hosts.requester(m), host(node)
+	if c.shared[m.Conn] || n.dead[node] || n.faults.blocks(from, to, false) {
+		return false
+	}
+	if !n.Clients.Full(node) {
+		if c.shared == nil {
+			c.shared = map[uint32]bool{}
+		}
+		c.shared[m.Conn] = true
+		c.open++
+		return false
+	}
+	if m.Next == ref { // count a pipeline once, at its last command
+		c.refused++
+	}
+	failRequest(m, node)
+	m.Sent = depart
+	roundTrip := n.oneWay(m, forward, from, to) + n.oneWay(m, backward, to, from)
+	n.sched.Post(depart.Add(roundTrip), n.endpoints.client, ref)
+	return true
+}
+
+// failRequest turns a request for node into a connection error.
+func failRequest(m *wire.Message, node sim.ActorID) {
+	m.Kind, m.Verdict, m.From, m.Wait, m.Work = wire.Reply, wire.Connection, node, 0, 0
+}
+
+// closeClients closes the client connections of a node and notifies the Dialer.
+func (n *Network) closeClients(at sim.Time, node sim.ActorID) {
+	c := &n.Clients.nodes[node]
+	c.open -= len(c.shared)
+	c.shared = nil
+	if n.endpoints.dialer == nil {
+		return
+	}
+	c.open = 0
+	const clientBit = 1 << (wire.LoadBits - 1) // keeps these IDs apart from those in sendReset
+	for process := range n.Hosts.processes {
+		id := wire.NewOpID(resetLoad, clientBit|uint64(process)<<16|uint64(node))
+		m := wire.Message{ID: id, Process: uint16(process)}
+		latency := n.oneWay(&m, backward, host(node), n.Hosts.requester(&m))
+		n.endpoints.dialer.HungUp(at.Add(latency), process, node)
+	}
+}

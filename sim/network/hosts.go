@@ -1,0 +1,170 @@
+package network
+
+import (
+	"slices"
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// A host is the index of a machine. The nodes come first, then the client processes, and
+// last the machine that runs the operator's tools.
+type host int
+
+// A direction tells the two halves of a round trip apart, so that each has its own
+// random draws.
+type direction uint64
+
+const (
+	forward  direction = iota // a request, a SYN or any one-way message
+	backward                  // a reply or a SYN-ACK
+)
+
+// Hosts models the machines on the network: their availability zones, the latency
+// between them and their NICs.
+type Hosts struct {
+	// CrossZoneBytes counts the bytes sent between zones before the end of the
+	// measurement window.
+	CrossZoneBytes int64
+
+	nodes, processes int
+
+	zones       []uint8            // by host
+	multiZone   bool               // some host is outside zone 0
+	baseLatency *sim.Quantiles     // latency within zone 0, or between any two hosts
+	zoneLatency [][]*sim.Quantiles // by zone of sender and receiver; nil if all pairs are alike
+	draws       sim.Stream
+
+	nics      []*nic // by host; nodes on one machine share a NIC
+	unlimited bool   // no NIC has a bandwidth limit
+	windowEnd sim.Time
+}
+
+func newHosts(c Config, seed uint64, nodes, processes int) Hosts {
+	count := nodes + processes + 1
+	h := Hosts{
+		nodes:       nodes,
+		processes:   processes,
+		zones:       make([]uint8, count),
+		baseLatency: c.OneWay.Quantiles(),
+		draws:       sim.NewStream(seed, "network/latency"),
+		nics:        make([]*nic, count),
+		unlimited:   c.NodeBandwidth == 0 && c.ClientBandwidth == 0,
+	}
+	for i := range h.nics {
+		bandwidth := c.ClientBandwidth
+		if i < nodes {
+			bandwidth = c.NodeBandwidth
+		}
+		h.nics[i] = &nic{picosPerByte: picosPerByte(bandwidth)}
+	}
+	for _, row := range c.Zones {
+		var tables []*sim.Quantiles
+		for _, d := range row {
+			tables = append(tables, d.Quantiles())
+		}
+		h.zoneLatency = append(h.zoneLatency, tables)
+	}
+	if h.zoneLatency != nil {
+		h.baseLatency = h.zoneLatency[0][0]
+	}
+	h.SetWindow(0, sim.Never)
+	return h
+}
+
+// SetZones sets the availability zone of each node and each client process. By default
+// all of them are in zone 0.
+func (h *Hosts) SetZones(nodes, processes []uint8) {
+	copy(h.zones, nodes)
+	copy(h.zones[h.nodes:], processes)
+	h.multiZone = slices.Max(h.zones) > 0
+}
+
+// SameZone reports whether a node and a client process are in the same zone.
+func (h *Hosts) SameZone(node sim.ActorID, process int) bool {
+	return h.zones[node] == h.zones[h.nodes+process]
+}
+
+// ShareNIC makes node send and receive through the NIC of other.
+func (h *Hosts) ShareNIC(node, other sim.ActorID) { h.nics[node] = h.nics[other] }
+
+// SameNIC reports whether two nodes share a NIC.
+func (h *Hosts) SameNIC(node, other sim.ActorID) bool { return h.nics[node] == h.nics[other] }
+
+// SetWindow sets the measurement window for BusyTime. CrossZoneBytes also stops counting
+// at its end. The default is the whole run.
+func (h *Hosts) SetWindow(from, to sim.Time) {
+	h.windowEnd = to
+	for _, c := range h.nics[:h.nodes] {
+		c.window = interval{from, to}
+	}
+}
+
+// BusyTime returns how long a node's NIC spent sending and receiving during the
+// measurement window.
+func (h *Hosts) BusyTime(node sim.ActorID) (out, in time.Duration) {
+	return h.nics[node].busyOut, h.nics[node].busyIn
+}
+
+// UseBandwidth occupies a node's NIC with bytes for a receiver that is not simulated.
+func (h *Hosts) UseBandwidth(depart sim.Time, node sim.ActorID, bytes int64) {
+	if !h.unlimited {
+		h.nics[node].send(depart, bytes)
+	}
+}
+
+// ToolProcess returns the Message.Process value for requests from the operator's tools.
+func (h *Hosts) ToolProcess() uint16 { return uint16(h.processes) }
+
+// NodeProcess returns the Message.Process value for requests that node sends to another
+// node, as MIGRATE does.
+func (h *Hosts) NodeProcess(node sim.ActorID) uint16 { return uint16(h.processes + 1 + int(node)) }
+
+// NodeOf returns the node that sent request m. It is the inverse of NodeProcess.
+func (h *Hosts) NodeOf(m *wire.Message) sim.ActorID {
+	return sim.ActorID(int(m.Process) - h.processes - 1)
+}
+
+// fromClient reports whether request m came from a client process rather than from a
+// tool or a node.
+func (h *Hosts) fromClient(m *wire.Message) bool { return int(m.Process) < h.processes }
+
+// requester returns the host that sent request m and receives its reply.
+func (h *Hosts) requester(m *wire.Message) host {
+	if int(m.Process) > h.processes {
+		return host(h.NodeOf(m))
+	}
+	return host(h.nodes + int(m.Process))
+}
+
+// latency draws the one-way latency of m, excluding any delay added by faults.
+func (h *Hosts) latency(m *wire.Message, dir direction, from, to host) time.Duration {
+	table := h.baseLatency
+	if h.multiZone && h.zoneLatency != nil {
+		table = h.zoneLatency[h.zones[from]][h.zones[to]]
+	}
+	return table.Draw(h.draws, m.Draw()^uint64(dir))
+}
+
+// canReorder reports whether jitter or queuing at a NIC could let one packet overtake
+// another.
+func (h *Hosts) canReorder() bool {
+	_, constant := h.baseLatency.Constant()
+	return !constant || h.zoneLatency != nil || !h.unlimited
+}
+
+// transmit passes bytes through the NICs of both hosts and returns the arrival time of
+// the last byte.
+func (h *Hosts) transmit(now, depart sim.Time, from, to host, latency time.Duration, bytes int64) sim.Time {
+	if h.multiZone && h.zones[from] != h.zones[to] && depart < h.windowEnd {
+		h.CrossZoneBytes += bytes
+	}
+	if h.unlimited {
+		return depart.Add(latency)
+	}
+	sender, receiver := h.nics[from], h.nics[to]
+	lastByte := sender.send(depart, bytes).Add(latency)
+	firstByte := lastByte.Add(-sender.transmitTime(bytes))
+	return max(lastByte, receiver.receive(now, firstByte, bytes))
+}

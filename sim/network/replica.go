@@ -1,0 +1,165 @@
+package network
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// Socket buffer sizes of a replication link, in bytes.
+const (
+	// SendBytes is the largest send buffer in Linux (tcp_wmem), and so the most that a
+	// single write accepts.
+	SendBytes = 4 << 20
+
+	// SocketBytes is how much unread data a link can hold: the largest send buffer plus
+	// the largest receive buffer (tcp_rmem).
+	SocketBytes = SendBytes + 6<<20
+)
+
+// ReplicaLinks holds each replica's TCP connection to its primary, and models flow
+// control on it. A link's generation changes each time the replica reconnects.
+type ReplicaLinks struct {
+	links []replicaLink // by replica
+}
+
+type replicaLink struct {
+	primary    sim.ActorID
+	generation uint32
+	state      linkState
+	unread     int64 // bytes written by the primary but not yet read by the replica
+	full       bool  // the primary is waiting for the socket to become writable
+}
+
+// Preconnect opens a replica's link without a handshake, for the start of a run.
+func (r *ReplicaLinks) Preconnect(replica, primary sim.ActorID, generation uint32) {
+	r.links[replica] = replicaLink{primary: primary, generation: generation, state: open}
+}
+
+// Carries reports whether the link that m was sent on has been neither closed nor replaced.
+func (r *ReplicaLinks) Carries(m *wire.Message) bool {
+	from, to := m.From, sim.ActorID(m.Owner)
+	return r.connected(from, to, m.Conn) || r.connected(to, from, m.Conn)
+}
+
+// connected reports whether replica has a link of the given generation to primary.
+func (r *ReplicaLinks) connected(replica, primary sim.ActorID, generation uint32) bool {
+	l := &r.links[replica]
+	return l.primary == primary && l.generation == generation && l.state != closed
+}
+
+// connOf returns the key of the link and direction that m travels on.
+func (r *ReplicaLinks) connOf(m *wire.Message) connKey {
+	from, to := m.From, sim.ActorID(m.Owner)
+	// After two nodes swap roles, the old, closed link can have the same generation as the
+	// new one. In that case the live link decides which end is the replica.
+	if l := &r.links[from]; l.primary == to && l.generation == m.Conn &&
+		(l.state != closed || !r.connected(to, from, m.Conn)) {
+		return toPrimary(from)
+	}
+	return toReplica(to)
+}
+
+// toReplica and toPrimary return the keys for the two directions of a replica's link.
+func toReplica(replica sim.ActorID) connKey {
+	return newConnKey(replicaConn, host(replica), 0, forward)
+}
+func toPrimary(replica sim.ActorID) connKey {
+	return newConnKey(replicaConn, host(replica), 0, backward)
+}
+
+// SendWindow returns how many bytes the primary can write to a replica in one call. It
+// is SendBytes as long as the replica keeps up.
+func (r *ReplicaLinks) SendWindow(replica sim.ActorID) int64 {
+	if l := &r.links[replica]; !l.full {
+		return min(SocketBytes-l.unread, SendBytes)
+	}
+	return 0
+}
+
+// TryWrite reserves space for bytes in the socket to a replica and reports whether they
+// fit. If they do not, it marks the socket as full.
+func (r *ReplicaLinks) TryWrite(replica sim.ActorID, bytes int64) bool {
+	l := &r.links[replica]
+	if l.full || l.unread+bytes > SocketBytes {
+		l.full = true
+		return false
+	}
+	l.unread += bytes
+	return true
+}
+
+// MarkFull makes the socket to a replica refuse writes until a read leaves it at most
+// half full. The primary then receives a Room message.
+func (r *ReplicaLinks) MarkFull(replica sim.ActorID) { r.links[replica].full = true }
+
+// ReplicaRead records that a replica has read bytes from its link, and wakes the primary
+// if the socket has become writable again.
+func (n *Network) ReplicaRead(at sim.Time, replica sim.ActorID, bytes int64) {
+	l := &n.Replicas.links[replica]
+	l.unread -= bytes
+	if l.full && l.unread <= SocketBytes/2 {
+		l.full = false
+		ref, m := n.sched.New()
+		*m = wire.Message{Kind: wire.Room, From: replica, Owner: ownerOf(l.primary), Conn: l.generation}
+		n.sched.Post(n.controlArrival(at, m, forward), l.primary, ref)
+	}
+}
+
+// OpenReplicaLink starts to open a link from a replica to its primary. The outcome is
+// reported as for OpenBusLink, in messages with the OnStream flag.
+func (n *Network) OpenReplicaLink(depart sim.Time, replica, primary sim.ActorID, generation uint32, id wire.OpID) {
+	n.Replicas.links[replica] = replicaLink{primary: primary, generation: generation, state: synSent}
+	n.connect(depart, wire.Message{From: replica, Owner: ownerOf(primary), Conn: generation, ID: id, Flags: wire.OnStream})
+}
+
+// CloseReplicaLink closes a replica's link, if it still has the given generation. The
+// closer is either the replica or its primary. The other end receives a Closed message
+// with the reason, unless it is unreachable or the link was never accepted.
+func (n *Network) CloseReplicaLink(at sim.Time, closer, replica sim.ActorID, generation uint32, reason wire.Reason) {
+	l := &n.Replicas.links[replica]
+	if l.generation != generation || l.state == closed {
+		return
+	}
+	peer := l.primary
+	if closer == l.primary {
+		peer = replica
+	}
+	wasAccepted := l.state != synSent
+	l.state = closed
+	if wasAccepted {
+		n.sendReset(at, closer, peer, generation, wire.OnStream, reason)
+	}
+}
+
+// SendReplication sends a replication protocol message, such as PSYNC or part of a
+// snapshot, from m.From to m.Owner on the link of generation m.Conn.
+func (n *Network) SendReplication(depart sim.Time, ref sim.Ref, m *wire.Message) {
+	m.Sent = depart
+	if !n.faults.used || !n.intercept(depart, ref, m) {
+		n.transmitReplication(depart, ref, m)
+	}
+}
+
+// transmitReplication sends a message on a replication link, bypassing fault checks.
+func (n *Network) transmitReplication(depart sim.Time, ref sim.Ref, m *wire.Message) {
+	from, to := host(m.From), host(m.Owner)
+	latency := n.Hosts.latency(m, forward, from, to)
+	n.sched.Post(n.transmitInOrder(n.Replicas.connOf(m), depart, from, to, latency, m.Bytes()), sim.ActorID(to), ref)
+}
+
+// SendStream sends m.Value bytes of the replication stream from a primary to a replica.
+// The lag is added to the network latency.
+func (n *Network) SendStream(depart sim.Time, lag time.Duration, primary, replica sim.ActorID, ref sim.Ref, m *wire.Message) {
+	m.Kind, m.From = wire.Replicate, primary
+	if n.faults.used {
+		m.Owner = ownerOf(replica)
+		if n.intercept(depart, ref, m) {
+			return
+		}
+	}
+	from, to := host(primary), host(replica)
+	latency := lag + n.Hosts.latency(m, forward, from, to)
+	n.sched.Post(n.transmitInOrder(toReplica(replica), depart, from, to, latency, m.Value), replica, ref)
+}
