@@ -1,0 +1,42 @@
+# GitLab CI template for hotslot. See docs/guides/ci.md.
+#
+# Set these variables in your .gitlab-ci.yml:
+#
+#   HOTSLOT_REPOSITORY  Git URL of your copy of hotslot
+#   HOTSLOT_SCENARIOS   scenario files or glob patterns, such as capacity/*.toml
+#   HOTSLOT_VERSION     tag or branch of hotslot (default: main)
+#
+# To get the summary as a merge request comment, also define the masked variable
+# HOTSLOT_COMMENT_TOKEN, a project access token with the "api" scope.
+hotslot:
+  image: golang:1
+  rules:
+    - if: $CI_MERGE_REQUEST_IID
+  variables:
+    HOTSLOT_BASE: $CI_MERGE_REQUEST_DIFF_BASE_SHA
+    HOTSLOT_CACHE: $CI_PROJECT_DIR/.hotslot/results
+    GOCACHE: $CI_PROJECT_DIR/.hotslot/go-build
+  cache:
+    key: hotslot
+    paths: [.hotslot]
+    when: always
+  script:
+    - source_dir=$(mktemp -d)
+    - git clone --quiet --depth 1 --branch "${HOTSLOT_VERSION:-main}" "${HOTSLOT_REPOSITORY:?}" "$source_dir"
+    - go build -C "$source_dir" -o simulate ./cmd/simulate
+    - HOTSLOT_BINARY=$source_dir/simulate bash "$source_dir/.ci/check-scenarios"
+  after_script:
+    - |
+      if [ -n "$HOTSLOT_COMMENT_TOKEN" ] && [ -f hotslot-summary.md ]; then
+        command -v jq >/dev/null || { apt-get update -qq && apt-get install -qq jq; }
+        api() { curl -fsS -H "PRIVATE-TOKEN: $HOTSLOT_COMMENT_TOKEN" "$@"; }
+        notes=$CI_API_V4_URL/projects/$CI_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes
+        id=$(api "$notes?sort=asc&per_page=100" | jq 'first(.[] | select(.body | startswith("<!-- hotslot -->")).id)')
+        { printf '<!-- hotslot -->\n\n'; cat hotslot-summary.md; } |
+          api ${id:+-X PUT} "$notes${id:+/$id}" --data-urlencode body@- >/dev/null
+      fi
+  artifacts:
+    when: always
+    paths: [hotslot-reports, hotslot-summary.md]
+    reports:
+      junit: [hotslot-reports/junit.xml, hotslot-reports/*/junit.xml]

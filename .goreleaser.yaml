@@ -1,0 +1,34 @@
+# Release builds. "make snapshot" builds for this machine without publishing.
+version: 2
+project_name: hotslot
+
+before:
+  hooks:
+    # Embed the browser engine, so that HTML reports are interactive without Go.
+    - go generate ./internal/cli
+    - .ci/completions
+
+builds:
+  - main: ./cmd/simulate
+    binary: simulate
+    env: [CGO_ENABLED=0]
+    goos: [linux, darwin, windows]
+    goarch: [amd64, arm64]
+    flags: [-trimpath]
+    ldflags:
+      - -s -w -X {{ .ModulePath }}/internal/experiment.release=v{{ .Version }}
+    mod_timestamp: "{{ .CommitTimestamp }}"
+
+archives:
+  - formats: [tar.gz]
+    format_overrides:
+      - goos: windows
+        formats: [zip]
+    files: [LICENSE, README.md, CHANGELOG.md, completions/*]
+
+snapshot:
+  version_template: 0.0.0-snapshot-{{ .ShortCommit }}
+
+# Release notes are written by hand in CHANGELOG.md.
+changelog:
+  disable: true

@@ -1,0 +1,60 @@
+name: hotslot
+description: Simulate Redis and Valkey Cluster scenarios, check their thresholds, and compare them with the base branch.
+branding:
+  icon: activity
+  color: red
+
+inputs:
+  scenarios:
+    description: Scenario files or glob patterns, separated by spaces or one per line.
+    required: true
+  base:
+    description: Branch or commit to compare with. An empty string disables the comparison.
+    default: ${{ github.event.pull_request.base.sha }}
+  max-regression:
+    description: How much worse than in the base a metric may get.
+    default: 5%
+  out:
+    description: Directory for the reports and charts.
+    default: hotslot-reports
+  artifact:
+    description: Name of the artifact that holds the reports. An empty string disables the upload.
+    default: hotslot-reports
+  binary:
+    description: Path to an installed simulate command. By default, the action builds its own version.
+    default: ""
+
+runs:
+  using: composite
+  steps:
+    - if: inputs.binary == ''
+      uses: actions/setup-go@v6
+      with:
+        go-version-file: ${{ github.action_path }}/go.mod
+        cache: false
+
+    - name: Build simulate
+      if: inputs.binary == ''
+      shell: bash
+      run: go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -o "$RUNNER_TEMP/simulate" ./cmd/simulate
+
+    - name: Run scenarios
+      shell: bash
+      env:
+        HOTSLOT_SCENARIOS: ${{ inputs.scenarios }}
+        HOTSLOT_BASE: ${{ inputs.base }}
+        HOTSLOT_MAX_REGRESSION: ${{ inputs.max-regression }}
+        HOTSLOT_OUT: ${{ inputs.out }}
+        HOTSLOT_BINARY: ${{ inputs.binary }}
+        HOTSLOT_FORMAT: github
+      run: |
+        export HOTSLOT_BINARY=${HOTSLOT_BINARY:-$RUNNER_TEMP/simulate}
+        export HOTSLOT_SUMMARY=$GITHUB_STEP_SUMMARY
+        bash "$GITHUB_ACTION_PATH/.ci/check-scenarios"
+
+    - if: ${{ !cancelled() && inputs.artifact != '' }}
+      uses: actions/upload-artifact@v4
+      with:
+        name: ${{ inputs.artifact }}
+        path: ${{ inputs.out }}
+        if-no-files-found: ignore

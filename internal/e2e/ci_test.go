@@ -1,0 +1,213 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+)
+
+const sessions = `title = "Sessions"
+duration = "200ms"
+seeds = 2
+[workload.sessions]
+kind = "keys"
+keys = "session:%d"
+count = 50_000
+rate = "20k/s"
+[thresholds]
+"*" = ["p99 < 2ms"]
+`
+
+// changes are the pull requests that each CI integration is tested with.
+var changes = []struct {
+	name, old, new string
+	status         int
+	summary        string // regular expression
+}{
+	{"good", `"20k/s"`, `"20.1k/s"`, 0, `Sessions`},
+	{"hot slot", `session:%d`, `{session}:%d`, 3, `slot 14721`},
+	{"failed threshold", `2ms`, `2us`, 3, `p99 .*2us`},
+	{"invalid", `count`, `cuont`, 2, `sessions.toml:7`},
+}
+
+// The subset of action.yml that the tests interpret.
+type action struct {
+	Inputs map[string]struct{ Default string }
+	Runs   struct {
+		Steps []struct {
+			If, Run string
+			Env     map[string]string
+		}
+	}
+}
+
+// TestAction runs the action's shell steps the way the GitHub runner does.
+func TestAction(t *testing.T) {
+	var a action
+	readYAML(t, "action.yml", &a)
+	runnerTemp := t.TempDir()
+	for i, change := range changes {
+		t.Run(change.name, func(t *testing.T) {
+			dir, base := pullRequest(t, strings.Replace(sessions, change.old, change.new, 1))
+			inputs := map[string]string{"scenarios": "capacity plans/*.toml\n", "base": base}
+			if i > 0 { // the first case has built it
+				inputs["binary"] = filepath.Join(runnerTemp, "simulate")
+			}
+			var expansions []string
+			for name, input := range a.Inputs {
+				if _, ok := inputs[name]; !ok {
+					inputs[name] = input.Default
+				}
+				expansions = append(expansions, "${{ inputs."+name+" }}", inputs[name])
+			}
+			summary := filepath.Join(t.TempDir(), "summary.md")
+			status, log := 0, ""
+			for _, step := range a.Runs.Steps {
+				if step.Run == "" || step.If == "inputs.binary == ''" && inputs["binary"] != "" || status != 0 {
+					continue
+				}
+				env := []string{"GITHUB_ACTION_PATH=" + root(t), "RUNNER_TEMP=" + runnerTemp, "GITHUB_STEP_SUMMARY=" + summary}
+				for name, value := range step.Env {
+					env = append(env, name+"="+strings.NewReplacer(expansions...).Replace(value))
+				}
+				status, log = shell(t, dir, step.Run, env...)
+			}
+			if status != change.status {
+				t.Errorf("exit status %d, want %d:\n%s", status, change.status, log)
+			}
+			wantMatch(t, summary, change.summary)
+			if change.name == "failed threshold" && !strings.Contains(log, "::error file=capacity plans/sessions.toml,line=10") {
+				t.Errorf("the threshold has no annotation:\n%s", log)
+			}
+		})
+	}
+}
+
+// TestActionLint checks the action with actionlint, which reads only
+// workflows: once through the documented workflow, which covers the action's
+// metadata, and once with its steps inlined, which covers the steps.
+func TestActionLint(t *testing.T) {
+	guide, err := os.ReadFile(filepath.Join(root(t), "docs/guides/ci.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	documented := regexp.MustCompile("(?s)```yaml\n(on: .*?)```").FindStringSubmatch(string(guide))[1]
+	if lines := strings.Count(documented, "\n"); lines >= 10 {
+		t.Errorf("the documented workflow has %d lines, want fewer than 10", lines)
+	}
+	var a map[string]any
+	readYAML(t, "action.yml", &a)
+	inputs := map[string]any{}
+	for name := range a["inputs"].(map[string]any) {
+		inputs[name] = map[string]string{"type": "string"}
+	}
+	inlined, err := yaml.Marshal(map[string]any{
+		"on":   map[string]any{"workflow_call": map[string]any{"inputs": inputs}},
+		"jobs": map[string]any{"job": map[string]any{"runs-on": "ubuntu-latest", "steps": a["runs"].(map[string]any)["steps"]}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	writeFile(t, dir, ".github/workflows/documented.yml", regexp.MustCompile(`OWNER/hotslot@\S+`).ReplaceAllString(documented, "./"))
+	writeFile(t, dir, ".github/workflows/inlined.yml", string(inlined))
+	mustShell(t, dir, `git init -q; cp "$ROOT/action.yml" .; ${ACTIONLINT:-actionlint}`, "ROOT="+root(t))
+}
+
+// TestGitLabTemplate runs the template's script on the committed source.
+func TestGitLabTemplate(t *testing.T) {
+	var jobs map[string]struct{ Script []string }
+	readYAML(t, ".ci/hotslot.gitlab-ci.yml", &jobs)
+	mirror := t.TempDir()
+	mustShell(t, mirror, `git init -q --bare; git fetch -q --depth 1 "$ROOT" HEAD:refs/heads/main`, "ROOT="+root(t))
+	change := changes[1]
+	dir, base := pullRequest(t, strings.Replace(sessions, change.old, change.new, 1))
+	status, log := shell(t, dir, strings.Join(jobs["hotslot"].Script, "\n"), "TMPDIR="+t.TempDir(),
+		"HOTSLOT_REPOSITORY=file://"+mirror, "HOTSLOT_SCENARIOS=*/*.toml", "HOTSLOT_BASE="+base)
+	if status != change.status {
+		t.Errorf("exit status %d, want %d:\n%s", status, change.status, log)
+	}
+	wantMatch(t, filepath.Join(dir, "hotslot-summary.md"), change.summary)
+	wantMatch(t, filepath.Join(dir, "hotslot-reports/junit.xml"), "<testcase")
+}
+
+// pullRequest returns a shallow clone of a repository whose last commit
+// changes the sessions scenario, and the hash of the commit before that.
+func pullRequest(t *testing.T, changed string) (dir, base string) {
+	const commit = `git add -A; git -c user.name=test -c user.email=test@example.com commit -qm test; git rev-parse HEAD`
+	origin, dir := t.TempDir(), t.TempDir()
+	writeFile(t, origin, "capacity plans/sessions.toml", sessions)
+	base = strings.TrimSpace(mustShell(t, origin, "git init -q -b main; "+commit))
+	writeFile(t, origin, "capacity plans/sessions.toml", changed)
+	mustShell(t, origin, "git checkout -qb change; "+commit)
+	mustShell(t, dir, `git clone -q --depth 1 "file://$ORIGIN" .`, "ORIGIN="+origin)
+	return dir, base
+}
+
+// root returns the root directory of the repository.
+func root(t *testing.T) string {
+	dir, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// shell runs a bash script in dir and returns its exit status and output.
+func shell(t *testing.T, dir, script string, env ...string) (status int, output string) {
+	t.Helper()
+	cmd := exec.Command("bash", "-eo", "pipefail", "-c", script)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), env...)
+	out, err := cmd.CombinedOutput()
+	if exit := new(exec.ExitError); err != nil && !errors.As(err, &exit) {
+		t.Fatal(err)
+	}
+	return cmd.ProcessState.ExitCode(), string(out)
+}
+
+func mustShell(t *testing.T, dir, script string, env ...string) string {
+	t.Helper()
+	status, output := shell(t, dir, script, env...)
+	if status != 0 {
+		t.Fatalf("%s: exit status %d:\n%s", script, status, output)
+	}
+	return output
+}
+
+func readYAML(t *testing.T, name string, v any) {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join(root(t), name))
+	if err == nil {
+		err = yaml.Unmarshal(data, v)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func writeFile(t *testing.T, dir, name, content string) {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(content), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// wantMatch fails the test unless the file at path matches pattern.
+func wantMatch(t *testing.T, path, pattern string) {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Error(err)
+	} else if !regexp.MustCompile(pattern).Match(data) {
+		t.Errorf("%s does not match %q:\n%.2000s", filepath.Base(path), pattern, data)
+	}
+}
