@@ -1,0 +1,90 @@
+// Package quote makes untrusted text safe to embed in generated TOML files and
+// shell commands. Host names, keys and file names come from other people's
+// dumps and scenarios, so every generator goes through this package.
+package quote
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/BurntSushi/toml"
+)
+
+// TOML returns the TOML literal for v, which must be a string, bool, number or
+// time, or a slice of those. Invalid UTF-8, which TOML cannot represent, is
+// replaced with U+FFFD.
+func TOML(v any) string {
+	line, _ := toml.Marshal(map[string]any{"v": []any{v}}) // fails only for other types
+	literal := strings.TrimSuffix(strings.TrimPrefix(string(line), "v = ["), "]\n")
+	return strings.ToValidUTF8(literal, "\uFFFD")
+}
+
+// TOMLKey returns the dotted TOML key with the given parts, quoting each part
+// that is not a valid bare key.
+func TOMLKey(parts ...string) string {
+	return strings.ToValidUTF8(toml.Key(parts).String(), "\uFFFD")
+}
+
+// TOMLf is like [fmt.Sprintf], except that %q writes a TOML string instead of a
+// Go string. The two differ: Go has escapes such as \a and \v that TOML lacks.
+func TOMLf(format string, args ...any) string {
+	wrapped := make([]any, len(args))
+	for i, arg := range args {
+		wrapped[i] = tomlArg{arg}
+	}
+	return fmt.Sprintf(format, wrapped...)
+}
+
+type tomlArg struct{ value any }
+
+func (a tomlArg) Format(f fmt.State, verb rune) {
+	if verb == 'q' {
+		fmt.Fprint(f, TOML(fmt.Sprint(a.value)))
+		return
+	}
+	fmt.Fprintf(f, fmt.FormatString(f, verb), a.value)
+}
+
+// Comment returns text with line breaks, other control characters and invalid
+// UTF-8 replaced by "?", so that it cannot escape a TOML or shell comment.
+func Comment(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) || r == utf8.RuneError {
+			return '?'
+		}
+		return r
+	}, text)
+}
+
+// Shell returns word quoted for a POSIX shell, or unchanged if it needs no quoting.
+func Shell(word string) string {
+	special := func(r rune) bool {
+		alnum := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
+		return !alnum && !strings.ContainsRune("_./:=@%+,-", r)
+	}
+	// zsh expands a leading "=" to the path of a command.
+	if word != "" && word[0] != '=' && !strings.ContainsFunc(word, special) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// Command returns a shell command line with every word quoted as needed. Pass
+// positional file names through [FileArg] first.
+func Command(words ...string) string {
+	quoted := make([]string, len(words))
+	for i, word := range words {
+		quoted[i] = Shell(word)
+	}
+	return strings.Join(quoted, " ")
+}
+
+// FileArg returns a path to the same file that cannot be mistaken for an option.
+func FileArg(path string) string {
+	if strings.HasPrefix(path, "-") {
+		return "./" + path
+	}
+	return path
+}

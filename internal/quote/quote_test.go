@@ -1,0 +1,52 @@
+package quote
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/BurntSushi/toml"
+)
+
+var hostile = []string{"", "plain", "a b", "it's", `"\`, "$(touch x)", "`x`", "a\nb = 1", "\a\v\x7f\u0085", "\xff", "=ls", "~", "a.b", "]\n"}
+
+// Any text survives as a key and as a value, and stays inside a comment.
+func FuzzTOML(f *testing.F) {
+	for _, text := range hostile {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		doc := TOMLf("%s = %q # %s\n", TOMLKey(text), text, Comment(text))
+		var got map[string]string
+		_, err := toml.Decode(doc, &got)
+		if want := strings.ToValidUTF8(text, "\uFFFD"); err != nil || len(got) != 1 || got[want] != want {
+			t.Errorf("decoding %q: got %q, %v", doc, got, err)
+		}
+	})
+}
+
+func TestTOMLLiterals(t *testing.T) {
+	got := TOMLf("%s %s %s %q %.1f", TOML([]string{"a", "\a"}), TOML([]int(nil)), TOML(true), time.Second, 0.25)
+	if want := `["a", "\u0007"] [] true "1s" 0.2`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestCommandSurvivesShell(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil {
+		t.Skip("needs sh")
+	}
+	cmd := exec.Command("sh", "-c", Command(append([]string{"printf", "%s|"}, hostile...)...))
+	cmd.Dir = t.TempDir()
+	out, err := cmd.Output()
+	if want := strings.Join(hostile, "|") + "|"; err != nil || string(out) != want {
+		t.Errorf("got %q, %v, want %q", out, err, want)
+	}
+}
+
+func TestFileArg(t *testing.T) {
+	if got := Command(FileArg("--out=x"), FileArg("a-b")); got != "./--out=x a-b" {
+		t.Errorf("got %s", got)
+	}
+}
