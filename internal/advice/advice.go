@@ -12,9 +12,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/BurntSushi/toml"
 
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/scenario"
@@ -82,7 +85,11 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 	p, base := first, candidate{lines: ownLines(s.Strategies[0].Changes)}
 	var all []candidate
 	for range rounds {
-		tried := valid(read, name, candidates(p, base, file.Strategies))
+		tried, rejected, err := valid(read, name, candidates(p, base, file.Strategies))
+		if err != nil {
+			return nil, err
+		}
+		advice.RuledOut = append(advice.RuledOut, rejected...)
 		if len(tried) == 0 {
 			break
 		}
@@ -105,7 +112,7 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 		p = newPatient(&changed.Strategies[i].Settings, best)
 	}
 	rank(advice, all)
-	advice.RuledOut = first.ruledOut(all)
+	advice.RuledOut = append(first.ruledOut(all), advice.RuledOut...)
 	return advice, nil
 }
 
@@ -188,15 +195,30 @@ func candidates(p *patient, base candidate, taken []scenario.Strategy) (all []ca
 	return all
 }
 
-// valid returns the candidates that the scenario can have.
-func valid(read reader, reference string, all []candidate) []candidate {
+// valid returns the candidates that the scenario accepts, and the reason for
+// each one that it rejects. It returns an error if a candidate is not even valid
+// TOML, which is a bug in this package.
+func valid(read reader, reference string, all []candidate) (ok []candidate, rejected []result.RuledOut, err error) {
 	if _, err := read(with(reference, all...)); err == nil {
-		return all
+		return all, nil, nil
 	}
-	return slices.DeleteFunc(all, func(c candidate) bool {
+	for _, c := range all {
+		if _, err := toml.Decode(table(c.name, c.lines), new(map[string]any)); err != nil {
+			return nil, nil, fmt.Errorf("internal error: mitigation %s is not valid TOML: %w", c.name, err)
+		}
 		_, err := read(with(reference, c))
-		return err != nil
-	})
+		var invalid scenario.Errors
+		switch {
+		case err == nil:
+			ok = append(ok, c)
+		case errors.As(err, &invalid):
+			problem, _, _ := strings.Cut(invalid[0].Msg, ". ") // the rest tells the user what to write instead
+			rejected = append(rejected, result.RuledOut{Cures: []string{c.name}, Why: "not valid in this scenario: " + problem})
+		default:
+			return nil, nil, err
+		}
+	}
+	return ok, rejected, nil
 }
 
 // with returns the options of a reference with some candidates.

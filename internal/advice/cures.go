@@ -2,12 +2,12 @@ package advice
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"hotslot/internal/diagnosis"
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
@@ -58,7 +58,7 @@ var cures = []cure{
 		var all []string
 		for _, w := range p.settings.Workloads { // keys that shared a slot still do, number by number
 			if narrow := wideTag.ReplaceAllString(w.KeyPattern, "{$1:%d}$2"); narrow != w.KeyPattern {
-				all = append(all, fmt.Sprintf("workload.%s.keys = %q", w.Name, narrow))
+				all = append(all, quote.TOMLf("workload.%s.keys = %q", w.Name, narrow))
 			}
 		}
 		return lines(wideTag.MatchString(p.hot.KeyPattern), all...)
@@ -74,21 +74,21 @@ var cures = []cure{
 		idle, key, b := p.idlest(), p.hotKey(), &p.outcome.Diagnosis.Bottleneck
 		before := max(0, b.FromS-1)
 		return lines(p.settings.Cluster.Gossip && idle != "" && key != "" && !p.fillsNode(),
-			fmt.Sprintf(`event.move-hot-slot.at = "%gs"`, before), `event.move-hot-slot.do = "move-slots"`,
-			fmt.Sprintf("event.move-hot-slot.key = %q", key), fmt.Sprintf("event.move-hot-slot.node = %q", idle))
+			quote.TOMLf(`event.move-hot-slot.at = "%gs"`, before), `event.move-hot-slot.do = "move-slots"`,
+			quote.TOMLf("event.move-hot-slot.key = %q", key), quote.TOMLf("event.move-hot-slot.node = %q", idle))
 	}},
 	{"local-cache", append(slices.Clone(busyCPU), result.ByNetwork), "keep values in each process", func(p *patient) []string {
 		if !p.reads() || p.settings.Client.Cache.Entries > 0 {
 			return nil
 		}
-		return []string{"client.cache.entries = 10000", fmt.Sprintf("client.cache.ttl = %q", p.lasting())}
+		return []string{"client.cache.entries = 10000", quote.TOMLf("client.cache.ttl = %q", p.lasting())}
 	}},
 	{"replica-reads", append(slices.Clone(busyCPU), result.ByNetwork), "", func(p *patient) []string {
 		if !p.reads() || p.settings.Client.ReadFrom != "primary" {
 			return nil
 		}
 		return []string{`client.read_from = "any"`,
-			fmt.Sprintf("cluster.replicas = %d", max(1, p.settings.Cluster.Replicas.Most()))}
+			quote.TOMLf("cluster.replicas = %d", max(1, p.settings.Cluster.Replicas.Most()))}
 	}},
 	{"balance-slots", append(slices.Clone(oneKey), result.ByNode, result.ByBurst), "", func(p *patient) []string {
 		c := &p.settings.Cluster
@@ -99,20 +99,20 @@ var cures = []cure{
 		if p.settings.Cluster.Kind != scenario.KindCluster || p.settings.Cluster.Primaries > 500 {
 			return nil
 		}
-		more := []string{fmt.Sprintf("cluster.primaries = %d", p.primaries())}
+		more := []string{quote.TOMLf("cluster.primaries = %d", p.primaries())}
 		if r := p.settings.Cluster.Replicas; len(r) > 1 { // one number for each of the primaries that there are
-			more = append(more, fmt.Sprintf("cluster.replicas = %d", r.Most()))
+			more = append(more, quote.TOMLf("cluster.replicas = %d", r.Most()))
 		}
 		return more
 	}},
 	{"cluster", slices.Concat(anyNode, outages), "use a cluster client; keys of one command need a common hash tag", func(p *patient) []string {
 		c := &p.settings.Cluster
 		return lines(c.Kind != scenario.KindCluster && c.Primaries == 1, `cluster.kind = "cluster"`,
-			fmt.Sprintf("cluster.primaries = %d", max(3, p.primaries())))
+			quote.TOMLf("cluster.primaries = %d", max(3, p.primaries())))
 	}},
 	{"more-memory", memory, "", func(p *patient) []string {
 		limit := float64(p.settings.Node.Maxmemory)
-		return lines(limit > 0, fmt.Sprintf(`node.maxmemory = "%dMB"`, 1+int64(p.growth()*limit/1e6)))
+		return lines(limit > 0, quote.TOMLf(`node.maxmemory = "%dMB"`, 1+int64(p.growth()*limit/1e6)))
 	}},
 	{"eviction", memory, "be ready to lose any key", func(p *patient) []string {
 		cached := p.settings.Origin.On() || p.hot.TTL.Mean() > 0 // other keys may be the only copy
@@ -125,14 +125,14 @@ var cures = []cure{
 				return nil
 			}
 			return append(p.set(true, "value_size = %d", p.hot.ValueSize/2),
-				lines(decoding > 0, fmt.Sprintf("client.cpu_per_value = %q", decoding/2))...)
+				lines(decoding > 0, quote.TOMLf("client.cpu_per_value = %q", decoding/2))...)
 		}},
 	{"all-replicas", busyCPU, "", func(p *patient) []string {
 		return lines(p.settings.Client.ReadFrom == "nearest-replica", `client.read_from = "replica"`)
 	}},
 	{"reads-in-own-zone", busyCPU, "", func(p *patient) []string {
 		const own = "az-affinity-replicas-and-primary"
-		return lines(p.reads() && p.settings.Cluster.Zones > 1 && p.settings.Client.ReadFrom != own, fmt.Sprintf("client.read_from = %q", own))
+		return lines(p.reads() && p.settings.Cluster.Zones > 1 && p.settings.Client.ReadFrom != own, quote.TOMLf("client.read_from = %q", own))
 	}},
 	{"no-monitor", anything, "", func(p *patient) []string {
 		return p.events(func(e *fault.Event) []string {
@@ -153,7 +153,7 @@ var cures = []cure{
 	{"no-retries-after-timeouts", anyNode, "", func(p *patient) []string {
 		c := &p.settings.Client
 		others := slices.DeleteFunc(slices.Clone(c.RetryOn), func(kind string) bool { return kind == "TIMEOUT" })
-		line := `client.retry_on = ["` + strings.Join(others, `", "`) + `"]`
+		line := "client.retry_on = " + quote.TOML(others)
 		if len(others) == 0 {
 			line = "client.retries = 0"
 		}
@@ -214,7 +214,7 @@ var cures = []cure{
 	}},
 	{"staggered-slot-maps", anything, "", func(p *patient) []string {
 		c := &p.settings.Client
-		return lines(c.RefreshTogether, "client.refresh_together = false", fmt.Sprintf("client.refresh_sources = %d", min(5, c.RefreshSources)))
+		return lines(c.RefreshTogether, "client.refresh_together = false", quote.TOMLf("client.refresh_sources = %d", min(5, c.RefreshSources)))
 	}},
 	{"throttled-slot-maps", anything, "", func(p *patient) []string {
 		return lines(p.settings.Client.RefreshConcurrently, "client.refresh_concurrently = false", `client.refresh_min_interval = "1s"`)
@@ -227,8 +227,8 @@ var cures = []cure{
 			for _, w := range p.settings.Workloads {
 				if w.Elements >= 1000 {
 					parts := max(16, w.Elements/10_000) // so that no part is a big key itself
-					all = append(all, fmt.Sprintf("workload.%s.elements = %d", w.Name, w.Elements/parts),
-						fmt.Sprintf("workload.%s.stored_size = %d", w.Name, int64(w.StoredSize)/int64(parts)))
+					all = append(all, quote.TOMLf("workload.%s.elements = %d", w.Name, w.Elements/parts),
+						quote.TOMLf("workload.%s.stored_size = %d", w.Name, int64(w.StoredSize)/int64(parts)))
 				}
 			}
 			return all
@@ -239,7 +239,7 @@ var cures = []cure{
 	{"smaller-nodes", forks, "", func(p *patient) []string {
 		c, n := &p.settings.Cluster, &p.settings.Node
 		return lines(c.Kind == scenario.KindCluster && len(c.Replicas) <= 1 && n.Dataset > 1,
-			fmt.Sprintf("cluster.primaries = %d", 4*c.Primaries), fmt.Sprintf("node.dataset = %d", n.Dataset/4))
+			quote.TOMLf("cluster.primaries = %d", 4*c.Primaries), quote.TOMLf("node.dataset = %d", n.Dataset/4))
 	}},
 	{"fsync-each-second", disks, "a crash of a host loses the writes of a second", func(p *patient) []string {
 		return lines(p.settings.Node.AppendFsync == "always", `node.appendfsync = "everysec"`)
@@ -248,17 +248,17 @@ var cures = []cure{
 		return lines(p.settings.Node.AppendFsync != "no", `node.appendfsync = "no"`)
 	}},
 	{"more-processes", []result.BottleneckKind{result.ByClient, result.ByConnections}, "", func(p *patient) []string {
-		return []string{fmt.Sprintf("client.processes = %d", 2*p.settings.Client.Processes)}
+		return []string{quote.TOMLf("client.processes = %d", 2*p.settings.Client.Processes)}
 	}},
 	{"more-connections", []result.BottleneckKind{result.ByConnections}, "", func(p *patient) []string {
 		n := p.settings.Client.Connections
-		return lines(n > 0 && n <= 1000, fmt.Sprintf("client.connections = %d", 4*n))
+		return lines(n > 0 && n <= 1000, quote.TOMLf("client.connections = %d", 4*n))
 	}},
 	{"pipelined-connections", []result.BottleneckKind{result.ByConnections}, "", func(p *patient) []string {
 		return lines(!p.settings.Client.Pipelined, "client.pipelined = true")
 	}},
 	{"more-proxies", []result.BottleneckKind{result.ByProxy}, "", func(p *patient) []string {
-		return []string{fmt.Sprintf("proxy.pods = %d", 2*p.settings.Proxy.Pods)}
+		return []string{quote.TOMLf("proxy.pods = %d", 2*p.settings.Proxy.Pods)}
 	}},
 	{"request-coalescing", append(database, oneKey...), "let reads of one key share a request", func(p *patient) []string {
 		return lines(p.reads() && p.settings.Client.Cache.Coalesce == "off", `client.cache.coalesce = "wait"`)
@@ -271,7 +271,7 @@ var cures = []cure{
 			`client.cache.coalesce = "stale"`, `client.cache.stale_for = "5s"`)
 	}},
 	{"stampede-lock", database, "take a lock with SET NX before reading the database", func(p *patient) []string {
-		return lines(p.settings.Origin.Lock == 0, fmt.Sprintf("origin.lock = %q", 5*p.settings.Origin.Load.Mean()))
+		return lines(p.settings.Origin.Lock == 0, quote.TOMLf("origin.lock = %q", 5*p.settings.Origin.Load.Mean()))
 	}},
 	{"split-by-slot", outages, "", func(p *patient) []string {
 		return p.crossing(false, func(*scenario.Workload) string { return `split = "per-slot"` })
@@ -280,9 +280,9 @@ var cures = []cure{
 		return p.crossing(true, func(w *scenario.Workload) string {
 			names := make([]string, len(w.KeyList))
 			for i, key := range w.KeyList {
-				names[i] = fmt.Sprintf("%q", "{"+w.Name+"}"+strings.NewReplacer("{", "", "}", "").Replace(key))
+				names[i] = "{" + w.Name + "}" + strings.NewReplacer("{", "", "}", "").Replace(key)
 			}
-			return fmt.Sprintf("keys = [%s]", strings.Join(names, ", "))
+			return "keys = " + quote.TOML(names)
 		})
 	}},
 	{"atomic-migration", outages, "it needs Valkey 9 or Redis 8.4", func(p *patient) []string {
@@ -297,8 +297,8 @@ var cures = []cure{
 	{"shorter-commands", outages, "do it in steps with pauses, such as SCAN for KEYS", func(p *patient) []string {
 		return p.events(func(e *fault.Event) []string {
 			const step = 10 * time.Millisecond
-			return lines(e.Do == fault.DoSlow && e.Length > 10*step, fmt.Sprintf("length = %q", step),
-				fmt.Sprintf("every = %q", 2*step), fmt.Sprintf("times = %d", e.Length/step))
+			return lines(e.Do == fault.DoSlow && e.Length > 10*step, quote.TOMLf("length = %q", step),
+				quote.TOMLf("every = %q", 2*step), quote.TOMLf("times = %d", e.Length/step))
 		})
 	}},
 	{"replica-migration", outages, "", func(p *patient) []string {
@@ -317,7 +317,7 @@ var cures = []cure{
 		if i < 0 || p.settings.Cluster.RequireFullCoverage {
 			return nil
 		}
-		return []string{fmt.Sprintf("event.fix-slots.after = %q", p.settings.Events[i].Name), `event.fix-slots.delay = "1s"`,
+		return []string{quote.TOMLf("event.fix-slots.after = %q", p.settings.Events[i].Name), `event.fix-slots.delay = "1s"`,
 			`event.fix-slots.do = "fix"`}
 	}},
 	{"fresh-slot-map", outages, "", func(p *patient) []string {
@@ -339,7 +339,7 @@ var cures = []cure{
 		limit := p.settings.Node.ReplicaBufferHard
 		return lines(limit > 0 && p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 0 &&
 			(p.found("resync-loop") || len(p.settings.Events) == 0),
-			fmt.Sprintf("node.client_output_buffer_limit_replica = %d", 8*limit), "node.client_output_buffer_limit_replica_soft = 0")
+			quote.TOMLf("node.client_output_buffer_limit_replica = %d", 8*limit), "node.client_output_buffer_limit_replica_soft = 0")
 	}},
 	{"replicas-in-sync", outages, "", func(p *patient) []string {
 		c := &p.settings.Client
@@ -360,27 +360,27 @@ var cures = []cure{
 		failover := smoothFailover(timeout)
 		can := p.found("empty-restart") && timeout > 0 && p.settings.Cluster.Replicas.Most() > 0
 		return p.events(func(e *fault.Event) []string {
-			return lines(can && restartsEmpty(e) && 0 < e.For && e.For < failover, fmt.Sprintf("for = %q", failover))
+			return lines(can && restartsEmpty(e) && 0 < e.For && e.For < failover, quote.TOMLf("for = %q", failover))
 		})
 	}},
 	{"three-primaries", outages, "", func(p *patient) []string { // of fewer, no majority is left when one fails
 		c := &p.settings.Cluster
 		return lines(c.Kind == scenario.KindCluster && c.Primaries < 3 && p.found("cluster-down"),
-			"cluster.primaries = 3", fmt.Sprintf("cluster.replicas = %d", max(1, c.Replicas.Most())))
+			"cluster.primaries = 3", quote.TOMLf("cluster.replicas = %d", max(1, c.Replicas.Most())))
 	}},
 	{"takeover", outages, "run CLUSTER FAILOVER TAKEOVER, since no majority is left to vote", func(p *patient) []string {
 		c := &p.settings.Cluster
 		replicas, last := p.orphans()
 		return lines(c.Kind == scenario.KindCluster && 2*len(replicas) >= c.Primaries, `event.takeover-by-hand.do = "takeover"`,
-			fmt.Sprintf("event.takeover-by-hand.at = %q", last+2*c.NodeTimeout),
-			fmt.Sprintf("event.takeover-by-hand.nodes = [%s]", strings.Join(replicas, ", ")))
+			quote.TOMLf("event.takeover-by-hand.at = %q", last+2*c.NodeTimeout),
+			"event.takeover-by-hand.nodes = "+quote.TOML(replicas))
 	}},
 	{"longer-node-timeout", outages, "", func(p *patient) []string {
 		return lines(p.found("false-failover") && p.settings.Cluster.NodeTimeout.Seconds() < 15, `cluster.node_timeout = "15s"`)
 	}},
 	{"rarer-pings", anything, "be ready for slower failovers", func(p *patient) []string {
 		longer := min(3*p.settings.Cluster.NodeTimeout, time.Minute)
-		return lines(p.misses("bus.") && longer > p.settings.Cluster.NodeTimeout, fmt.Sprintf("cluster.node_timeout = %q", longer))
+		return lines(p.misses("bus.") && longer > p.settings.Cluster.NodeTimeout, quote.TOMLf("cluster.node_timeout = %q", longer))
 	}},
 	{"min-replicas", outages, "", func(p *patient) []string {
 		return lines(p.outcome.Cost.LostWrites > 0 && p.settings.Node.MinReplicasToWrite == 0,
@@ -398,7 +398,7 @@ var cures = []cure{
 		})
 		lacking := p.outcome.Diagnosis.Bottleneck.Kind == result.ByFault && (n == 1 || p.found("cluster-down"))
 		noSpare := p.outcome.Errors.Kinds["NOREPLICAS"] > 0 && n == p.settings.Node.MinReplicasToWrite+1
-		return lines((lacking && n <= 2 || noSpare) && !shared, fmt.Sprintf("cluster.replicas = %d", n))
+		return lines((lacking && n <= 2 || noSpare) && !shared, quote.TOMLf("cluster.replicas = %d", n))
 	}},
 	{"retries", outages, "make writes safe to repeat", func(p *patient) []string {
 		return lines(!p.outcome.Idle && p.settings.Client.Retries < 100, "client.retries = 100", `client.retry_backoff_max = "500ms"`)
@@ -412,7 +412,7 @@ var cures = []cure{
 	{"longer-client-timeout", anything, "", func(p *patient) []string {
 		healthy := len(p.settings.Events) == 0 && p.outcome.Diagnosis.Bottleneck.Kind == ""
 		return lines(healthy && p.outcome.Errors.Kinds["TIMEOUT"] > 0 && p.settings.Client.Timeout > 0,
-			fmt.Sprintf("client.timeout = %q", 10*p.settings.Client.Timeout))
+			quote.TOMLf("client.timeout = %q", 10*p.settings.Client.Timeout))
 	}},
 	{"shorter-node-timeout", outages, "", func(p *patient) []string {
 		c := &p.settings.Cluster
@@ -433,6 +433,6 @@ var cures = []cure{
 		// Versions differ in failovers, replication and eviction, not in what a hot key does.
 		matters := p.suffers(result.ByFault, result.ByBackground, result.ByBlocking) ||
 			p.outcome.Diagnosis.Has(result.MissesLimits) && !p.suffers(oneKey...)
-		return lines(matters && p.settings.Cluster.Rules() != newest, fmt.Sprintf("cluster.version = %q", newest))
+		return lines(matters && p.settings.Cluster.Rules() != newest, quote.TOMLf("cluster.version = %q", newest))
 	}},
 }

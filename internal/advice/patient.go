@@ -1,13 +1,13 @@
 package advice
 
 import (
-	"fmt"
 	"math"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/fault"
@@ -107,7 +107,7 @@ func (p *patient) shorter(setting string, timeout time.Duration) []string {
 	if timeout <= to && !delayed && p.outcome.Diagnosis.Has(result.MissesLimits) && p.found("failover") {
 		to = max(time.Second, timeout/2)
 	}
-	return lines(to < timeout, fmt.Sprintf("%s = %q", setting, to))
+	return lines(to < timeout, quote.TOMLf("%s = %q", setting, to))
 }
 
 // smoothFailover returns how long a failover takes at most if its first election is won.
@@ -141,7 +141,7 @@ func (p *patient) orphans() (replicas []string, last time.Duration) {
 	for _, step := range p.outcome.Timeline {
 		for node := range strings.SplitSeq(step.Node, ", ") {
 			if shard, is := strings.CutPrefix(node, "primary "); is && (step.Kind == "kill" || step.Kind == "lose") {
-				replicas = append(replicas, `"replica `+shard+`.0"`)
+				replicas = append(replicas, "replica "+shard+".0")
 				last = time.Duration(math.Ceil(step.Seconds)) * time.Second
 			}
 		}
@@ -197,7 +197,7 @@ func (p *patient) crossing(scripts bool, line func(*scenario.Workload) string) (
 		command, _ := wire.ParseCommand(w.Command)
 		if p.outcome.Errors.Kinds["CROSSSLOT"] > 0 && w.Kind == "batch" && (command == wire.EVAL) == scripts &&
 			(!scripts || w.KeyList != nil) {
-			all = append(all, fmt.Sprintf("workload.%s.%s", w.Name, line(w)))
+			all = append(all, quote.TOMLf("workload.%s.%s", w.Name, line(w)))
 		}
 	}
 	return all
@@ -262,7 +262,7 @@ func lines(can bool, all ...string) []string {
 
 // set returns a setting of the hot workload if a condition is true.
 func (p *patient) set(can bool, format string, value ...any) []string {
-	return lines(can, "workload."+p.hot.Name+"."+fmt.Sprintf(format, value...))
+	return lines(can, "workload."+p.hot.Name+"."+quote.TOMLf(format, value...))
 }
 
 // setForKeys returns a setting for each workload with keys of the hot one: writers must know of the readers' copies.
@@ -270,7 +270,7 @@ func (p *patient) setForKeys(can bool, format string, value ...any) []string {
 	all := p.set(can, format, value...)
 	for i := range p.settings.Workloads {
 		if w := &p.settings.Workloads[i]; can && w != p.hot && (namesKeyOf(w, p.hot) || namesKeyOf(p.hot, w)) {
-			all = append(all, "workload."+w.Name+"."+fmt.Sprintf(format, value...))
+			all = append(all, "workload."+w.Name+"."+quote.TOMLf(format, value...))
 		}
 	}
 	return all
@@ -297,7 +297,7 @@ func (p *patient) counted() bool {
 func (p *patient) events(lines func(*fault.Event) []string) (all []string) {
 	for i := range p.settings.Events {
 		for _, line := range lines(&p.settings.Events[i]) {
-			all = append(all, fmt.Sprintf("event.%s.%s", p.settings.Events[i].Name, line))
+			all = append(all, quote.TOMLf("event.%s.%s", p.settings.Events[i].Name, line))
 		}
 	}
 	return all

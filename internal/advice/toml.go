@@ -2,11 +2,10 @@ package advice
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 )
 
@@ -27,7 +26,7 @@ func ownLines(changes []scenario.Change) (lines []string) {
 // whole writes the value at a path as TOML. A list of tables is one value, of which each change is a part.
 func whole(path string, changes []scenario.Change) string {
 	if changes[0].Path == path {
-		return literal(reflect.ValueOf(changes[0].Value))
+		return quote.TOML(changes[0].Value)
 	}
 	var parts []string
 	if strings.HasPrefix(changes[0].Path, path+".") {
@@ -49,24 +48,7 @@ func whole(path string, changes []scenario.Change) string {
 	return "[" + strings.Join(parts, ", ") + "]"
 }
 
-// literal writes a value as TOML.
-func literal(v reflect.Value) string {
-	switch v.Kind() {
-	case reflect.Interface:
-		return literal(v.Elem())
-	case reflect.String:
-		return strconv.Quote(v.String())
-	case reflect.Slice:
-		parts := make([]string, v.Len())
-		for i := range parts {
-			parts[i] = literal(v.Index(i))
-		}
-		return "[" + strings.Join(parts, ", ") + "]"
-	}
-	return fmt.Sprint(v.Interface())
-}
-
 // table returns a strategy as TOML.
 func table(name string, lines []string) string {
-	return fmt.Sprintf("[strategy.%s]\n%s\n", name, strings.Join(append(lines, ""), "\n"))
+	return fmt.Sprintf("[%s]\n%s\n", quote.TOMLKey("strategy", name), strings.Join(append(lines, ""), "\n"))
 }

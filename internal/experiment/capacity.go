@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/diagnosis"
 	"hotslot/internal/measurement"
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/workloads"
@@ -230,7 +231,7 @@ func (s *search) loss() []string {
 		setLength(&settings, 1, true)
 	}
 	at := settings.Warmup + time.Second
-	return []string{fmt.Sprintf("event.worst-minute={ at = %q, do = \"kill\", node = %q }", at, s.question.Lose),
+	return []string{quote.TOMLf("event.worst-minute={ at = %q, do = \"kill\", node = %q }", at, s.question.Lose),
 		fmt.Sprint("warmup=", at+2*settings.Cluster.NodeTimeout+electionMost), fmt.Sprint("duration=", settings.Duration)}
 }
 

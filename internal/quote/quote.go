@@ -16,8 +16,11 @@ import (
 // time, or a slice of those. Invalid UTF-8, which TOML cannot represent, is
 // replaced with U+FFFD.
 func TOML(v any) string {
-	line, _ := toml.Marshal(map[string]any{"v": []any{v}}) // fails only for other types
-	literal := strings.TrimSuffix(strings.TrimPrefix(string(line), "v = ["), "]\n")
+	line, _ := toml.Marshal(map[string]any{"v": v}) // fails only for other types
+	if len(line) == 0 {
+		return "[]" // the encoder omits a nil slice
+	}
+	literal := strings.TrimSuffix(strings.TrimPrefix(string(line), "v = "), "\n")
 	return strings.ToValidUTF8(literal, "\uFFFD")
 }
 

@@ -16,10 +16,13 @@ import (
 	"hotslot/workloads"
 )
 
-// An object is one of JSON.
+// An object is a JSON object.
 type object = map[string]any
 
-// JSONSchema returns the schema of scenario files for editors, which complete and check settings with it (draft 7).
+// JSONSchema returns a JSON Schema (draft 7) for scenario files, which editors
+// use to complete and check settings. It accepts every valid scenario, but not
+// every file that it accepts is valid: it does not check units or how settings
+// relate to each other.
 func JSONSchema() string {
 	text := object{"type": "string"}
 	conditions := object{"anyOf": []any{text, object{"type": "array", "items": text}}}
@@ -38,23 +41,33 @@ func JSONSchema() string {
 		"hotslot scenario", settings
 	data, err := json.MarshalIndent(whole, "", " ")
 	if err != nil {
-		panic(err) // there are only maps, lists and texts
+		panic(err) // unreachable: the schema holds only JSON types
 	}
 	return string(data) + "\n"
 }
 
-// tableOf returns the schema of a table with these settings, and named that of tables whose names the file chooses.
+// tableOf returns the schema of a table that has only the given properties.
 func tableOf(properties object) object {
 	return object{"type": "object", "properties": properties, "additionalProperties": false}
 }
 
+// named returns the schema of a table whose keys the user chooses.
 func named(each object) object { return object{"type": "object", "additionalProperties": each} }
+
+// orReset extends the schema p to accept "", which resets a setting to its default.
+func orReset(p object) object {
+	choices, ok := p["anyOf"].([]any)
+	if !ok {
+		choices = []any{p}
+	}
+	return object{"anyOf": append([]any{object{"const": ""}}, choices...)}
+}
 
 // properties returns the schemas of a table's settings.
 func properties(t reflect.Type, name string) object {
 	all := object{}
 	for _, s := range schema.Of(t, name) {
-		p := property(&s, s.Field.Type)
+		p := orReset(property(&s, s.Field.Type))
 		if about := s.Tag("about"); about != "" {
 			p["description"] = about
 		}
@@ -66,7 +79,7 @@ func properties(t reflect.Type, name string) object {
 	return all
 }
 
-// property returns the schema of a setting, or of an element of it.
+// property returns the schema of a setting, or of one element of a list or map setting.
 func property(s *schema.Setting, t reflect.Type) object {
 	text := object{"type": "string"}
 	short := func(types ...string) object { return object{"type": types} }
@@ -82,9 +95,9 @@ func property(s *schema.Setting, t reflect.Type) object {
 	case reflect.TypeFor[[]workloads.Share](), reflect.TypeFor[[]fault.Elsewhere]():
 		return short("object")
 	case reflect.TypeFor[[]Workload]():
-		return named(tableOf(properties(reflect.TypeFor[workloadTable](), "")))
+		return named(orReset(tableOf(properties(reflect.TypeFor[workloadTable](), ""))))
 	case reflect.TypeFor[[]fault.Event]():
-		return named(tableOf(properties(reflect.TypeFor[eventTable](), "")))
+		return named(orReset(tableOf(properties(reflect.TypeFor[eventTable](), ""))))
 	}
 	choices, unit := choicesOf(s), s.Tag("unit")
 	switch {
@@ -102,7 +115,7 @@ func property(s *schema.Setting, t reflect.Type) object {
 		element := property(s, t.Elem())
 		return object{"anyOf": []any{element, object{"type": "array", "items": element}}}
 	case t.Kind() == reflect.Map:
-		return named(property(s, t.Elem()))
+		return named(orReset(property(s, t.Elem())))
 	case unit != "":
 		return short("string", "number")
 	case t.Kind() == reflect.String:

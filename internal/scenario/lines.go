@@ -2,8 +2,9 @@ package scenario
 
 import (
 	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/BurntSushi/toml"
 )
 
 // A lineIndex has the place of each key and each list element in a TOML text, which the TOML library does not tell.
@@ -199,11 +200,12 @@ func (s *scanner) shortString() string {
 	}
 	s.pos = min(s.pos, len(s.text))
 	raw := s.text[start:s.pos]
-	if quote == '\'' {
-		return strings.Trim(raw, "'")
+	if quote == '\'' || !strings.Contains(raw, `\`) {
+		return strings.Trim(raw, string(quote))
 	}
-	if content, err := strconv.Unquote(raw); err == nil {
-		return content
+	var decoded struct{ V string } // TOML's escapes differ from Go's
+	if _, err := toml.Decode("v = "+raw, &decoded); err == nil {
+		return decoded.V
 	}
 	return raw
 }

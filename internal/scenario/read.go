@@ -9,7 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim/fault"
 )
@@ -125,8 +127,8 @@ func (l *loader) set(flag, text string) {
 		return
 	}
 	patch, err := parseValue(flag, path+" = "+setting)
-	if err != nil {
-		patch, err = parseValue(flag, path+" = "+strconv.Quote(setting))
+	if err != nil && utf8.ValidString(setting) {
+		patch, err = parseValue(flag, path+" = "+quote.TOML(setting))
 	}
 	if err != nil {
 		l.reject(flag, "%q is not a setting. Write one such as cluster.primaries", path)

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
 	"hotslot/sim/fault"
@@ -173,5 +174,5 @@ func writeDefault(s *schema.Setting, path string) string {
 	if _, err := strconv.ParseFloat(text, 64); err == nil && t.Kind() != reflect.String || t.Kind() == reflect.Bool {
 		return text
 	}
-	return strconv.Quote(text)
+	return quote.TOML(text)
 }

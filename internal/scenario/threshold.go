@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
 )
 
@@ -447,7 +448,7 @@ func (u valueUnit) parse(text string) (float64, error) {
 // percent suggests how to write a share without a suffix: 0.2 may mean 20%, or 0.2%.
 func percent(number float64) string {
 	if number > 1 {
-		return strconv.Quote(valueUnit(measurement.Share).example(number))
+		return quote.TOML(valueUnit(measurement.Share).example(number))
 	}
 	return fmt.Sprintf("%q, or %q", valueUnit(measurement.Share).example(number),
 		valueUnit(measurement.Share).example(math.Round(number*1e8)/1e6))

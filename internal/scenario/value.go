@@ -11,6 +11,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/BurntSushi/toml"
+
+	"hotslot/internal/quote"
 )
 
 // A value is one value of a scenario file and its place. It keeps both through all patches, so that an error names the
@@ -224,7 +226,7 @@ func longForm(key string, v *value) string {
 // joinPath appends a key to a path.
 func joinPath(path, key string) string {
 	if !isName(key) {
-		key = strconv.Quote(key)
+		key = quote.TOMLKey(key)
 	}
 	if path == "" {
 		return key

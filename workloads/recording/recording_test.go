@@ -12,9 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"pgregory.net/rapid"
-
-	"hotslot/internal/testutil/mutate"
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
@@ -337,16 +334,19 @@ func TestTwins(t *testing.T) {
 	}
 }
 
-// Any file can be read, or there is an error; and what could be read can be played.
-func TestSpoiledRecordings(t *testing.T) {
+// FuzzRead checks that any file is either rejected with a position or can be replayed in full.
+func FuzzRead(f *testing.F) {
 	monitor, err := os.ReadFile("testdata/monitor-7.0.15.txt")
 	if err != nil {
-		t.Fatal(err)
+		f.Fatal(err)
 	}
-	texts := []string{string(monitor), "time,command,key,size\n1,set,\"a\"\"b\",10\n2,mget,a b,\n"}
-	path := write(t, "")
-	rapid.Check(t, func(t *rapid.T) {
-		text := mutate.Text(t, rapid.SampledFrom(texts).Draw(t, "text"))
+	for lines := range slices.Chunk(strings.SplitAfter(string(monitor), "\n"), 8) {
+		f.Add(strings.Join(lines, ""))
+	}
+	f.Add("time,command,key,size\n1,set,\"a\"\"b\",10\n2,mget,a b,\n")
+	f.Add("time,command,key,size,ttl\r\n0.5,setex,a,10,60\r\n0.25,del,a,,\r\n")
+	path := write(f, "")
+	f.Fuzz(func(t *testing.T, text string) {
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}

@@ -27,6 +27,7 @@ import (
 	"sync"
 	"time"
 
+	"hotslot/internal/quote"
 	"hotslot/sim"
 )
 
@@ -283,7 +284,7 @@ func readPlain(field reflect.Value, data any) error {
 func Kind(data any) string {
 	switch data := data.(type) {
 	case string:
-		return strconv.Quote(data)
+		return quote.TOML(data)
 	case bool, int64, float64:
 		return fmt.Sprint(data)
 	case time.Time:

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"hotslot/internal/measurement"
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/sim"
 )
@@ -24,7 +24,7 @@ func (d *dice) instant() int { return d.length/20 + d.below(d.length*2/3) }
 
 // rate returns one that adds up to so many operations at most. A run of thousands shows what one of millions does.
 func (d *dice) rate(most int) string {
-	return strconv.Quote(fmt.Sprintf("%d/s", max(1, most*1000/d.length)))
+	return quote.TOML(fmt.Sprintf("%d/s", max(1, most*1000/d.length)))
 }
 
 // below returns a number from 0 to n-1.
@@ -46,13 +46,13 @@ func draw(seed uint64) draft {
 	if stormy {
 		d.length = 5000
 	}
-	all := draft{{"", "title", strconv.Quote(fmt.Sprintf("Seed %d of the swarm", seed))},
+	all := draft{{"", "title", quote.TOML(fmt.Sprintf("Seed %d of the swarm", seed))},
 		{"", "duration", fmt.Sprintf(`"%dms"`, d.length)}, {"", "warmup", pick(d, `"0s"`, `"0s"`, `"300ms"`)},
 		{"cluster", "primaries", fmt.Sprint(pick(d, 1, 2, 3, 3, 3, 4, 6))},
 		{"cluster", "replicas", fmt.Sprint(pick(d, 0, 1, 1, 2, 3))},
 		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`, `"1s"`)}}
 	if d.coin(5) {
-		all = append(all, setting{"cluster", "kind", strconv.Quote(pick(d, "standalone", "sentinel", "sharded", "hazelcast",
+		all = append(all, setting{"cluster", "kind", quote.TOML(pick(d, "standalone", "sentinel", "sharded", "hazelcast",
 			"ignite"))}, setting{"cluster", "down_after", `"1s"`})
 	}
 	all = all.set(general(d)...)
@@ -119,21 +119,21 @@ func valueOf(d *dice, s *scenario.Setting) string {
 		return pick(d, some...)
 	}
 	if s.Choices != nil {
-		return strconv.Quote(pick(d, s.Choices...))
+		return quote.TOML(pick(d, s.Choices...))
 	}
 	switch s.Type {
 	case "duration":
-		return strconv.Quote(pick(d, "0s", "1us", "1ms", "10ms", "100ms", "1s", "3s", "uniform(100ms, 2s)",
+		return quote.TOML(pick(d, "0s", "1us", "1ms", "10ms", "100ms", "1s", "3s", "uniform(100ms, 2s)",
 			"lognormal(1ms, 30ms)"))
 	case "distribution":
-		return strconv.Quote(pick(d, "1us", "1ms", "50ms", "1s", "exponential(2ms)", "uniform(1ms, 200ms)",
+		return quote.TOML(pick(d, "1us", "1ms", "50ms", "1s", "exponential(2ms)", "uniform(1ms, 200ms)",
 			"lognormal(1ms, 30ms)", "shifted(100us, 1ms)"))
 	case "bytes":
-		return strconv.Quote(pick(d, "0B", "10B", "1KB", "20KB", "1MB", "64MB"))
+		return quote.TOML(pick(d, "0B", "10B", "1KB", "20KB", "1MB", "64MB"))
 	case "bytes/s":
-		return strconv.Quote(pick(d, "100KB/s", "10MB/s", "1GB/s"))
+		return quote.TOML(pick(d, "100KB/s", "10MB/s", "1GB/s"))
 	case "/s":
-		return strconv.Quote(pick(d, "0/s", "1/s", "100/s", "2k/s"))
+		return quote.TOML(pick(d, "0/s", "1/s", "100/s", "2k/s"))
 	case "share":
 		return pick(d, "0.0", "0.01", "0.5", "1.0")
 	case "bool":
@@ -150,10 +150,10 @@ func valueOf(d *dice, s *scenario.Setting) string {
 func workload(d *dice, table string) draft {
 	kind := pick(d, "keys", "keys", "keys", "keys", "counter", "batch", "burst", "memtier")
 	count := fmt.Sprint(pick(d, 1, 10, 1000, 20_000))
-	all := draft{{table, "kind", strconv.Quote(kind)}}
+	all := draft{{table, "kind", quote.TOML(kind)}}
 	switch kind {
 	case "counter":
-		all = append(all, setting{table, "key", strconv.Quote(pick(d, "views", "{a}views"))})
+		all = append(all, setting{table, "key", quote.TOML(pick(d, "views", "{a}views"))})
 	case "burst":
 		all = append(all, setting{table, "every", pick(d, `"200ms"`, `"1s"`)}, setting{table, "size", pick(d, "10", "500")})
 	case "batch":
@@ -189,7 +189,7 @@ func workload(d *dice, table string) draft {
 	for _, s := range all {
 		keys += map[string]string{"fields": ":%f", "tags": "{%t}"}[s.key]
 	}
-	return append(all, setting{table, "keys", strconv.Quote(keys)}, setting{table, "count", count})
+	return append(all, setting{table, "keys", quote.TOML(keys)}, setting{table, "count", count})
 }
 
 // givenWorkload returns a workload whose commands are those of a preset, or of a recording.
@@ -198,7 +198,7 @@ func givenWorkload(d *dice, table string) draft {
 		return draft{{table, "preset", valueOf(d, &settingsOf("workload.NAME.preset")[0])}, {table, "count", "1000"},
 			{table, "rate", d.rate(1000)}}
 	}
-	all := draft{{table, "kind", `"recorded"`}, {table, "file", strconv.Quote(recordingName)}, {table, "loop", "true"}}
+	all := draft{{table, "kind", `"recorded"`}, {table, "file", quote.TOML(recordingName)}, {table, "loop", "true"}}
 	for _, s := range settingsOf("workload.NAME.") {
 		if slices.Contains(s.Only, "recorded") && d.coin(6) {
 			all = all.with(d, table, strings.TrimPrefix(s.Path, "workload.NAME."), &s)
@@ -214,7 +214,7 @@ func storm(d *dice) draft {
 		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`)},
 		{"node", "appendonly", pick(d, "true", "false")}, {"node", "save", pick(d, `"1 1"`, `"3 100 1 5000"`, `""`)},
 		{"workload.storm", "kind", `"batch"`}, {"workload.storm", "keys", `"{s}%d"`}, {"workload.storm", "count", "500"},
-		{"workload.storm", "size", "3"}, {"workload.storm", "command", strconv.Quote(pick(d, "mget", "mset"))},
+		{"workload.storm", "size", "3"}, {"workload.storm", "command", quote.TOML(pick(d, "mget", "mset"))},
 		{"workload.storm", "rate", `"200/s"`},
 		{"workload.writes", "kind", `"keys"`}, {"workload.writes", "keys", `"w%d"`}, {"workload.writes", "count", "3000"},
 		{"workload.writes", "mix", "{ set = 1.0 }"}, {"workload.writes", "rate", `"300/s"`}}
@@ -229,18 +229,18 @@ func storm(d *dice) draft {
 		switch do := pick(d, "kill", "kill", "freeze", "partition", "failover", "takeover", "move-slots", "move-slots",
 			"cut-replication", "restart"); do {
 		case "move-slots":
-			all = append(all, setting{table, "do", strconv.Quote(do)}, setting{table, "node", strconv.Quote(primary)},
+			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "node", quote.TOML(primary)},
 				setting{table, "key", `"{s}1"`}, setting{table, "batch", "1"}, setting{table, "pause", pick(d, `"1ms"`, `"20ms"`, `"20ms"`)})
 		case "failover", "takeover", "cut-replication":
-			all = append(all, setting{table, "do", strconv.Quote(do)},
-				setting{table, "node", strconv.Quote(strings.Replace(primary, "primary", "replica", 1) + ".0")})
+			all = append(all, setting{table, "do", quote.TOML(do)},
+				setting{table, "node", quote.TOML(strings.Replace(primary, "primary", "replica", 1) + ".0")})
 		case "restart":
-			all = append(all, setting{table, "do", strconv.Quote(do)}, setting{table, "node", strconv.Quote(primary)})
+			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "node", quote.TOML(primary)})
 		case "partition": // with clients, who write to the minority
-			all = append(all, setting{table, "do", strconv.Quote(do)}, setting{table, "for", `"2s"`},
+			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "for", `"2s"`},
 				setting{table, "node", fmt.Sprintf(`["%s", "client 0"]`, primary)})
 		default:
-			all = append(all, setting{table, "do", strconv.Quote(do)}, setting{table, "node", strconv.Quote(primary)},
+			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "node", quote.TOML(primary)},
 				setting{table, "for", pick(d, `"1s"`, `"2s"`, `"9s"`)})
 		}
 	}
@@ -280,7 +280,7 @@ func event(d *dice, table string) draft {
 			}
 		}
 	}
-	all := append(trigger(d, table), setting{table, "do", strconv.Quote(a.Name)})
+	all := append(trigger(d, table), setting{table, "do", quote.TOML(a.Name)})
 	needed, example, _ := strings.Cut(a.Example, " = ")
 	if needed != "" {
 		all = append(all, setting{table, needed, example})
@@ -294,7 +294,7 @@ func event(d *dice, table string) draft {
 		all = append(all, setting{table, "slots", pick(d, `"0-20"`, `"5000-5600"`, `"7"`)})
 	}
 	if slices.Contains(a.Keys, "node") {
-		all = append(all, setting{table, "node", strconv.Quote(place)})
+		all = append(all, setting{table, "node", quote.TOML(place)})
 	}
 	for _, s := range settingsOf("event.NAME.") {
 		key := strings.TrimPrefix(s.Path, "event.NAME.")
@@ -312,8 +312,8 @@ func event(d *dice, table string) draft {
 	}
 	if end := pick(d, "heal", "interrupt", "", ""); end == "heal" && slices.Contains(a.Keys, "direction") ||
 		end == "interrupt" && slices.Contains(a.Keys, "tool") {
-		name, next := strconv.Quote(strings.TrimPrefix(table, "event.")), table+"-ends"
-		all = append(all, draft{{next, "do", strconv.Quote(end)}, {next, "ends", name}, {next, "after", name},
+		name, next := quote.TOML(strings.TrimPrefix(table, "event.")), table+"-ends"
+		all = append(all, draft{{next, "do", quote.TOML(end)}, {next, "ends", name}, {next, "after", name},
 			{next, "delay", `"exponential(300ms)"`}}...)
 	}
 	return all
@@ -354,7 +354,7 @@ func thresholds(d *dice) draft {
 		if m.Window() && d.coin(20) {
 			window = " from 200ms to 900ms"
 		}
-		all = append(all, setting{conditions, m.Name, strconv.Quote(m.Name + window + " != " + limit)})
+		all = append(all, setting{conditions, m.Name, quote.TOML(m.Name + window + " != " + limit)})
 	}
 	return all
 }

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/cluster"
@@ -110,7 +111,7 @@ func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Fai
 func (o *Options) draft(seed uint64) (draft, *scenario.Scenario) {
 	d := draw(seed)
 	if o.Duration > 0 {
-		d = d.set(setting{"", "duration", fmt.Sprintf("%q", o.Duration)})
+		d = d.set(setting{"", "duration", quote.TOML(o.Duration.String())})
 	}
 	d, s, ok := d.repaired(o.folder)
 	if !ok {

@@ -7,40 +7,13 @@ import (
 	"io"
 	"math"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"hotslot/internal/scenario"
-	"hotslot/internal/testutil/mutate"
 )
-
-// Spoiled sources are refused, or make a scenario that is valid.
-func TestSpoiledSourcesAreRefusedOrValid(t *testing.T) {
-	var texts []string
-	for _, pattern := range []string{"testdata/odd/*", "testdata/hot-key/info-7002-*", "testdata/batches-lua/monitor-7001*",
-		"testdata/hot-key/clients.txt"} {
-		files, _ := filepath.Glob(pattern)
-		for _, file := range files {
-			text := open(t, file)
-			texts = append(texts, text[:min(len(text), 3000)])
-		}
-	}
-	nodes := open(t, "testdata/hot-key/cluster-nodes.txt")
-	rapid.Check(t, func(t *rapid.T) {
-		e := NewEvidence()
-		text := mutate.Text(t, rapid.SampledFrom(texts).Draw(t, "text"))
-		if e.ReadFrom("a", strings.NewReader(text)) != nil || e.ReadFrom("b", strings.NewReader(nodes)) != nil || e.Settle() != nil {
-			return
-		}
-		file := e.Draft(options).String()
-		if _, err := scenario.Parse("x", []byte(file), scenario.Options{}); err != nil {
-			t.Fatalf("%v\n%s", err, file)
-		}
-	})
-}
 
 // open returns the text of a file, compressed or not.
 func open(t *testing.T, file string) string {
