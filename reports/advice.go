@@ -33,7 +33,7 @@ func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 	untried(a).markdown(&b)
 	for _, c := range effective(a) {
 		section{lines: cureLines(c)}.markdown(&b)
-		fmt.Fprintf(&b, "\n```toml\n%s```\n", c.Settings)
+		fmt.Fprintf(&b, "\n```toml\n%s```\n", text.Defuse(c.Settings))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

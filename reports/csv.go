@@ -20,15 +20,15 @@ import (
 // first row, gets_per_s, has the cost profile as its subject and how many GETs a node can serve by it.
 func CSV(w io.Writer, results ...*result.Result) error {
 	c := &seriesWriter{csv: csv.NewWriter(w)}
-	c.csv.Write([]string{"scenario", "strategy", "metric", "subject", "time_s", "value"})
+	c.row("scenario", "strategy", "metric", "subject", "time_s", "value")
 	for _, r := range results {
 		r = result.Rounded(r)
 		c.scenario = r.Scenario.File
 		if r.Model.Gets > 0 {
-			c.csv.Write([]string{c.scenario, "", "gets_per_s", r.Model.Costs, "", tell(r.Model.Gets)})
+			c.row(c.scenario, "", "gets_per_s", r.Model.Costs, "", tell(r.Model.Gets))
 		}
 		if r.Partial {
-			c.csv.Write([]string{c.scenario, "", "partial", "", "", "1"})
+			c.row(c.scenario, "", "partial", "", "", "1")
 		}
 		for i := range r.Strategies {
 			c.strategy(&r.Strategies[i])
@@ -42,6 +42,14 @@ func CSV(w io.Writer, results ...*result.Result) error {
 type seriesWriter struct {
 	csv      *csv.Writer
 	scenario string
+}
+
+// row writes a record whose first four fields are text and whose others are numbers.
+func (c *seriesWriter) row(fields ...string) {
+	for i := range fields[:4] {
+		fields[i] = text.CSVCell(fields[i])
+	}
+	c.csv.Write(fields)
 }
 
 func (c *seriesWriter) strategy(s *result.Strategy) {
@@ -62,7 +70,7 @@ func (c *seriesWriter) series(strategy, metric, subject string, width float64, v
 		if !text.Finite(v) || v == 0 && !zeros {
 			continue
 		}
-		c.csv.Write([]string{c.scenario, strategy, metric, subject, tell(float64(i) * width), tell(v)})
+		c.row(c.scenario, strategy, metric, subject, tell(float64(i)*width), tell(v))
 	}
 }
 

@@ -37,7 +37,7 @@ func writeLine(b *bufio.Writer, file string, l *result.Line) {
 	}
 	text := func(key, value string) {
 		quoted, _ := json.Marshal(value) // of a string, which cannot fail
-		field(key, quoted)
+		field(key, result.EscapeJSON(quoted))
 	}
 	if file != "" {
 		text("file", file)

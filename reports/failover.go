@@ -48,6 +48,9 @@ func FailoverStory(r *result.Recording) Story {
 	if won := f.first("election-won"); won != nil {
 		f.Name, f.until = "Failover of "+f.failed, won.Micros+settling
 	}
+	if f.first("pfail") == nil { // the node was replaced before anyone suspected it
+		return Story{}
+	}
 	f.chooseActors()
 	f.tellFault()
 	f.tellSuspicions()

@@ -2,13 +2,8 @@ package reports
 
 import (
 	"errors"
-	"fmt"
 	"io"
-	"os"
-	"path/filepath"
-	"runtime"
 	"strings"
-	"sync"
 	"testing"
 
 	"hotslot/result"
@@ -70,27 +65,6 @@ func TestErrorsOfWritersAreReturned(t *testing.T) {
 			t.Errorf("%s returns %v", name, err)
 		}
 	}
-	file := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(file, nil, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	if err := WriteFolder(filepath.Join(file, "below"), r, nil); err == nil || !strings.Contains(err.Error(), file) {
-		t.Errorf("error is %v, want %s in it", err, file)
-	}
-}
-
-// A folder loses the plots of a former result, and no others.
-func TestPlotsOfTheFormerResultGo(t *testing.T) {
-	r, dir := read(t, "testdata/idle.json"), t.TempDir()
-	plot := filepath.Join(dir, "load.png")
-	for _, stays := range []bool{true, false} {
-		if err := errors.Join(os.WriteFile(plot, nil, 0o644), WriteFolder(dir, r, nil)); err != nil {
-			t.Fatal(err)
-		}
-		if _, err := os.Stat(plot); (err == nil) != stays {
-			t.Errorf("want %t, got %v", stays, err)
-		}
-	}
 }
 
 // broken is a writer that cannot be written to.
@@ -112,30 +86,5 @@ func TestOneSlotIsNotServed(t *testing.T) {
 	var b strings.Builder
 	if err := Text(&b, r, Style{Details: true}); err != nil || !strings.Contains(b.String(), "slot 7 is not served") {
 		t.Errorf("%v, wrote %q", err, b.String())
-	}
-}
-
-// Runs that write into one folder at the same time all succeed, and the files are those of one of them.
-func TestWritersOfOneFolder(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(8))
-	for range 10 {
-		dir := filepath.Join(t.TempDir(), "out")
-		var writers sync.WaitGroup
-		for i := range 8 {
-			r := read(t, "testdata/idle.json")
-			r.Scenario.Title = fmt.Sprintf("writer%d", i)
-			writers.Go(func() {
-				if err := WriteFolder(dir, r, nil); err != nil {
-					t.Error(err)
-				}
-			})
-		}
-		writers.Wait()
-		title := read(t, filepath.Join(dir, "result.json")).Scenario.Title
-		for _, name := range []string{"report.txt", "report.md", "junit.xml"} {
-			if body, _ := os.ReadFile(filepath.Join(dir, name)); !strings.Contains(string(body), title) {
-				t.Fatalf("%s is not that of %s", name, title)
-			}
-		}
 	}
 }

@@ -25,7 +25,7 @@ func GitHub(w io.Writer, path string, r *result.Result) error {
 		fmt.Fprintf(&b, "::%s file=%s,line=%d,title=%s::%s\n", command, githubProperty(path), max(1, t.Line),
 			githubProperty(t.Strategy+": "+t.Expr+" "+said), githubText(observed(r, t)))
 	}
-	fmt.Fprintf(&b, "%s: thresholds: %s\n", text.Clean(path), tally(r))
+	b.WriteString(text.Defuse(fmt.Sprintf("%s: thresholds: %s\n", text.Clean(path), tally(r))))
 	_, err := io.WriteString(w, b.String())
 	return err
 }

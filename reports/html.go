@@ -178,7 +178,7 @@ func escapeHTML(s string) string {
 }
 
 func contentOf(r *result.Result) *pageContent {
-	c := &pageContent{Result: drawable(r), Title: title(r), Provenance: provenance(r), Model: model(r), Partial: partial(r),
+	c := &pageContent{Result: drawable(r), Title: text.Clean(title(r)), Provenance: provenance(r), Model: model(r), Partial: partial(r),
 		Headline: headline(r), Mechanism: mechanism(&r.Strategies[r.Baseline])}
 	for _, l := range verdict(r) {
 		c.Verdict = append(c.Verdict, pageLine{l.label, l.text})

@@ -27,7 +27,7 @@ func JUnit(w io.Writer, results ...*result.Result) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, body)
+	_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text.Defuse(string(body)))
 	return err
 }
 

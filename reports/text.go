@@ -42,6 +42,15 @@ type page struct {
 	style Style
 }
 
+// String returns the finished text. Every text report passes through here, which
+// makes it safe to print even where wrapping moved a name to the start of a line.
+func (p *page) String() string {
+	if p.style.Color {
+		return text.DefuseColored(p.Builder.String())
+	}
+	return text.Defuse(p.Builder.String())
+}
+
 func newPage(style Style) *page {
 	if style.Width == 0 {
 		style.Width = defaultWidth

@@ -124,8 +124,17 @@ func Perfetto(w io.Writer, stories []Story) error {
 			}
 		}
 	}
-	return json.NewEncoder(w).Encode(map[string]any{"traceEvents": events})
+	return writeJSON(w, map[string]any{"traceEvents": events})
 }
 
 // TraceJSON writes stories as they are.
-func TraceJSON(w io.Writer, stories []Story) error { return json.NewEncoder(w).Encode(stories) }
+func TraceJSON(w io.Writer, stories []Story) error { return writeJSON(w, stories) }
+
+// writeJSON writes v as one line of JSON that is safe to print.
+func writeJSON(w io.Writer, v any) error {
+	data, err := json.Marshal(v)
+	if err == nil {
+		_, err = w.Write(append(result.EscapeJSON(data), '\n'))
+	}
+	return err
+}

@@ -335,7 +335,7 @@ func progress(s, ref *result.Strategy) string {
 		if s.Throughput.Mean >= 1.2*ref.Throughput.Mean && s.Client.Queued == 0 {
 			return times
 		}
-		if p := ref.Diagnosis.Problems[0]; p == result.NearLimit || p == result.MissesLimits {
+		if p := ref.Diagnosis.Problems; len(p) > 0 && (p[0] == result.NearLimit || p[0] == result.MissesLimits) {
 			return "P99 " + latency(s.Latency.P99.Mean)
 		}
 	case result.OtherFault:

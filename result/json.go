@@ -1,15 +1,18 @@
 package result
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
-	"math"
-	"reflect"
-	"strconv"
+	"regexp"
+	"strings"
+	"unicode/utf8"
 )
 
-// Write writes a result as JSON, and several as an array. Numbers have nine digits at most, unknown ones are null.
+// Write writes one result as a JSON object, or several as an array. Numbers are
+// rounded as by [Rounded], and unknown values are written as null.
 func Write(w io.Writer, results ...*Result) error {
 	rounded := make([]*Result, len(results))
 	for i, r := range results {
@@ -22,145 +25,110 @@ func Write(w io.Writer, results ...*Result) error {
 	return Encode(w, rounded)
 }
 
-// Encode writes any of the package's types as JSON. It is for those whose numbers are rounded.
+// Encode writes v as indented JSON, escaped as by [EscapeJSON]. It does not round
+// numbers; pass v through [Rounded] first.
 func Encode(w io.Writer, v any) error {
-	e := json.NewEncoder(w)
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	e.SetIndent("", "  ")
-	return e.Encode(v)
+	if err := e.Encode(v); err != nil {
+		return err
+	}
+	_, err := w.Write(EscapeJSON(b.Bytes()))
+	return err
 }
 
-// Read reads one result.
+// unsafeInJSON matches what encoding/json leaves unescaped but is not safe to
+// print: DEL, C1 controls, bidirectional controls, and the bracket that opens a
+// CI logging command such as "##[error]".
+var unsafeInJSON = regexp.MustCompile(
+	`[\x{7f}-\x{9f}\x{61c}\x{200e}\x{200f}\x{202a}-\x{202e}\x{2066}-\x{2069}]|(?i:##(vso|teamcity)?)\[`)
+
+// EscapeJSON makes the output of encoding/json safe to print to a terminal or a
+// CI log. It only adds \u escapes inside strings, so the value is unchanged.
+func EscapeJSON(data []byte) []byte {
+	return unsafeInJSON.ReplaceAllFunc(data, func(match []byte) []byte {
+		r, size := utf8.DecodeLastRune(match)
+		return fmt.Appendf(nil, `%s\u%04x`, match[:len(match)-size], r)
+	})
+}
+
+// Read is like [ReadAll], but returns an error unless there is exactly one result.
 func Read(r io.Reader) (*Result, error) {
+	results, err := ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	if len(results) != 1 {
+		return nil, fmt.Errorf("found %d results, expected one", len(results))
+	}
+	return results[0], nil
+}
+
+// ReadAll reads the output of [Write]: one result, or an array of at least one.
+//
+// It returns an error if the input has another schema, has unknown keys, is
+// followed by more data, or fails [Result.Validate]. It cannot detect an edit that
+// leaves the result consistent.
+func ReadAll(r io.Reader) ([]*Result, error) {
 	d := json.NewDecoder(r)
-	d.UseNumber() // keeps the digits of Changes
-	var out Result
-	if err := d.Decode(&out); err != nil {
-		return nil, fmt.Errorf("no result: %w", err)
+	var value json.RawMessage
+	if err := d.Decode(&value); err == io.EOF {
+		return nil, errors.New("not a result: the input is empty")
+	} else if err != nil {
+		return nil, fmt.Errorf("not a result: %w", err)
 	}
-	if out.Schema != Schema {
-		return nil, fmt.Errorf("the schema is %q, not %s", out.Schema, Schema)
+	if _, err := d.Token(); err != io.EOF {
+		return nil, errors.New("damaged result: more data follows the first JSON value")
 	}
-	return &out, nil
-}
-
-// A Mean is a mean over N seeds with its 95% confidence interval. With one seed, Low and High equal Mean. An unknown
-// mean is not a number.
-type Mean struct {
-	Mean, Low, High float64
-	N               int
-}
-
-// One returns the mean of a single value, which is unknown if the value is not finite.
-func One(v float64) Mean {
-	if !finite(v) {
-		return Mean{Mean: math.NaN(), Low: math.NaN(), High: math.NaN()}
-	}
-	return Mean{Mean: v, Low: v, High: v, N: 1}
-}
-
-type jsonMean struct {
-	Mean Number    `json:"mean"`
-	CI95 [2]Number `json:"ci95"`
-	N    int       `json:"n"`
-}
-
-// MarshalJSON writes {"mean", "ci95", "n"}.
-func (m Mean) MarshalJSON() ([]byte, error) {
-	return json.Marshal(jsonMean{Number(m.Mean), [2]Number{Number(m.Low), Number(m.High)}, m.N})
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (m *Mean) UnmarshalJSON(text []byte) error {
-	var j jsonMean
-	err := json.Unmarshal(text, &j)
-	*m = Mean{float64(j.Mean), float64(j.CI95[0]), float64(j.CI95[1]), j.N}
-	return err
-}
-
-// A Number may be unknown: null in JSON, and not finite in Go.
-type Number float64
-
-// MarshalJSON writes null for an unknown number.
-func (n Number) MarshalJSON() ([]byte, error) {
-	if !finite(float64(n)) {
-		return []byte("null"), nil
-	}
-	return json.Marshal(float64(n))
-}
-
-// UnmarshalJSON reads what MarshalJSON writes.
-func (n *Number) UnmarshalJSON(text []byte) error {
-	v := math.NaN()
-	if string(text) == "null" {
-		*n = Number(v)
-		return nil
-	}
-	err := json.Unmarshal(text, &v)
-	*n = Number(v)
-	return err
-}
-
-func finite(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }
-
-// digits is how many significant digits of a number are kept. The last bits of a computed number may differ between
-// architectures, some of which multiply and add in one step. Nine digits are equal on all, and more than are known.
-const digits = 9
-
-// Rounded returns a copy with each number rounded to nine significant digits and no slice nil. Reports are made of it,
-// so that they are equal on every architecture.
-func Rounded[T any](r *T) *T {
-	copied := *r
-	round(reflect.ValueOf(&copied).Elem())
-	return &copied
-}
-
-// round rounds the numbers of a value in place. What it refers to is copied first.
-func round(v reflect.Value) {
-	switch v.Kind() {
-	case reflect.Float64:
-		if f := v.Float(); finite(f) && (f != math.Trunc(f) || math.Abs(f) >= 1e9) {
-			short, _ := strconv.ParseFloat(strconv.FormatFloat(f, 'g', digits, 64), 64)
-			v.SetFloat(short)
+	values := []json.RawMessage{value}
+	if value[0] == '[' {
+		values = nil
+		if err := json.Unmarshal(value, &values); err != nil || len(values) == 0 {
+			return nil, errors.New("not a result: the array is empty")
 		}
-	case reflect.Interface: // the value of a setting
-		if !v.IsNil() {
-			v.Set(roundedCopy(v.Elem()))
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			if v.Type().Field(i).Tag.Get("json") != "-" {
-				round(v.Field(i))
+	}
+	results := make([]*Result, len(values))
+	for i, v := range values {
+		var err error
+		if results[i], err = decode(v); err != nil {
+			if len(values) > 1 {
+				err = fmt.Errorf("result %d of %d: %w", i+1, len(values), err)
 			}
+			return nil, err
 		}
-	case reflect.Pointer:
-		if !v.IsNil() {
-			v.Set(roundedCopy(v.Elem()).Addr())
-		}
-	case reflect.Slice:
-		all := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
-		reflect.Copy(all, v)
-		v.Set(all)
-		fallthrough
-	case reflect.Array:
-		if kind := v.Type().Elem().Kind(); kind < reflect.Float32 || kind == reflect.String { // nothing to round
-			return
-		}
-		for i := range v.Len() {
-			round(v.Index(i))
-		}
-	case reflect.Map:
-		all := reflect.MakeMapWithSize(v.Type(), v.Len())
-		for entries := v.MapRange(); entries.Next(); {
-			all.SetMapIndex(entries.Key(), roundedCopy(entries.Value()))
-		}
-		v.Set(all)
 	}
+	return results, nil
 }
 
-func roundedCopy(v reflect.Value) reflect.Value {
-	to := reflect.New(v.Type()).Elem()
-	to.Set(v)
-	round(to)
-	return to
+func decode(data []byte) (*Result, error) {
+	var header struct{ Schema string }
+	if json.Unmarshal(data, &header) != nil || header.Schema != Schema {
+		return nil, fmt.Errorf("not a result: the schema is %q, not %s", header.Schema, Schema)
+	}
+	r := new(Result)
+	err := unmarshalStrict(data, r)
+	if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		return nil, fmt.Errorf("damaged result: %s: unexpected %s", typeErr.Field, typeErr.Value)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("damaged result, or one from another version of hotslot: %s",
+			strings.TrimPrefix(err.Error(), "json: "))
+	}
+	// Write never omits this list, and a result without it would pass.
+	if r.Thresholds == nil {
+		return nil, errors.New("damaged result: thresholds is missing")
+	}
+	if err := r.Validate(); err != nil {
+		return nil, fmt.Errorf("damaged result: %w", err)
+	}
+	return r, nil
+}
+
+func unmarshalStrict(data []byte, v any) error {
+	d := json.NewDecoder(bytes.NewReader(data))
+	d.UseNumber() // keep large integers in Strategy.Changes exact
+	d.DisallowUnknownFields()
+	return d.Decode(v)
 }

@@ -91,7 +91,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		m.warn("%s: the run ends before %s is decided. Set a longer duration", file, a.Result.Thresholds[open].Expr)
 	default:
 		m.warn("%s: %v. If you see one, name a limit, such as --slo 'p99 < 1ms'. How much more it carries: %s",
-			file, err, commandLine(append([]string{"capacity", file}, f.given("strategy", "slo", "set")...)...))
+			file, err, commandLine(append([]string{"capacity", fileArg(file)}, f.given("strategy", "slo", "set")...)...))
 	}
 	if err := answer(m, f.format, a, reports.Advice, reports.AdviceMarkdown, reports.AdviceHTML); err != nil {
 		return m.fail(err)

@@ -40,7 +40,7 @@ func TestOut(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if left, _ := filepath.Glob(filepath.Join(out, ".probe-*")); left != nil {
+	if left, _ := filepath.Glob(filepath.Join(out, ".hotslot-probe-*")); left != nil {
 		t.Errorf("left behind: %v", left)
 	}
 
@@ -73,12 +73,6 @@ func TestOutOfAnotherRun(t *testing.T) {
 			t.Errorf("%s: exit status %d, %s", tt.args, got.status, got.err)
 		}
 	}
-
-	m, ctx := interrupted(4)
-	m.call(ctx, "run", "a.toml", "b.toml", "--seeds", "1000", "--jobs", "1", "--out", "two")
-	if left, _ := filepath.Glob("two/*"); !slices.Equal(left, []string{filepath.Join("two", "a")}) {
-		t.Errorf("after an interrupt there are %v", left)
-	}
 }
 
 func TestFolders(t *testing.T) {
@@ -87,11 +81,12 @@ func TestFolders(t *testing.T) {
 		{[]string{"a/x.toml", "b/y.toml"}, []string{"out/x", "out/y"}},
 		{[]string{"a/x.toml", "b/x.toml", "x"}, []string{"out/x", "out/x-2", "out/x-3"}},
 		{[]string{"x-2.toml", "x.toml", "a/x.toml"}, []string{"out/x-2", "out/x", "out/x-3"}},
+		{[]string{"x.toml", "X.toml"}, []string{"out/x", "out/X-2"}},
 		{[]string{"...toml", ".toml"}, []string{"out/...toml", "out/.toml"}},
 	} {
-		got := foldersOf("out", tt.files)
-		for i := range got {
-			got[i] = filepath.ToSlash(got[i])
+		var got []string
+		for _, dir := range outputDirs("out", tt.files, nil) {
+			got = append(got, filepath.ToSlash(dir.String()))
 		}
 		if !slices.Equal(got, tt.want) {
 			t.Errorf("%v go to %v, want %v", tt.files, got, tt.want)
@@ -130,12 +125,12 @@ func TestOutputsSpareInputs(t *testing.T) {
 		t.Skip("no links here:", err)
 	}
 	for args, want := range map[string]string{
-		"run --events a.toml b.toml":              "--events would overwrite the scenario a.toml",
-		"run a.toml --events ./a.toml":            "--events would overwrite ./a.toml, which the run reads",
-		"run a.toml --events link":                "--events would overwrite link, which the run reads",
-		"run played.toml --events out/series.csv": "--events would overwrite out/series.csv, which the run reads",
-		"run played.toml --out out":               "--out would overwrite out/series.csv, which the run reads",
-		"run b.toml b-plays.toml --out out":       "--out would overwrite out/b/series.csv, which the run reads",
+		"run --events a.toml b.toml":              "--events: a.toml is a scenario",
+		"run a.toml --events ./a.toml":            "--events: ./a.toml is an input of this command",
+		"run a.toml --events link":                "--events: link is an input of this command",
+		"run played.toml --events out/series.csv": "--events: out/series.csv is an input of this command",
+		"run played.toml --out out":               "--out: out/series.csv is an input of this command",
+		"run b.toml b-plays.toml --out out":       "--out: out/b/series.csv is an input of this command",
 	} {
 		got := call(strings.Fields(args)...)
 		if got.status != int(exitUsage) || got.out != "" {

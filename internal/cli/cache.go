@@ -9,6 +9,7 @@ import (
 	"os"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/outdir"
 )
 
 // cacheVariable is the environment variable with the folder of the cache, if no flag names it.
@@ -27,7 +28,7 @@ func (m *Main) cacheIn(folder string) (*experiment.Cache, error) {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return nil, fmt.Errorf("the cache: %w", err)
 	}
-	if err := tryFolder(folder); err != nil {
+	if err := outdir.CheckWritable(folder); err != nil {
 		return nil, fmt.Errorf("the cache: %w", err)
 	}
 	program, err := os.Executable()

@@ -41,7 +41,7 @@ func TestCache(t *testing.T) {
 	}
 	for i, path := range all {
 		text, _ := os.ReadFile(path)
-		spoiled := []string{"", string(text[:len(text)/2]), strings.Replace(string(text), "1", "2", 1)}[i%3]
+		spoiled := []string{"", string(text[:len(text)/2]), strings.Replace(string(text), `"mean":`, `"mean":1`, 1)}[i%3]
 		if err := os.WriteFile(path, []byte(spoiled), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/result"
@@ -108,7 +109,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		return m.fail(err)
 	}
 	if f.has("shard") {
-		if err := tryFolder(f.out); err != nil {
+		if err := f.question.Shard.CheckOutput(outdir.Dir{Path: f.out}); err != nil {
 			return m.fail(fmt.Errorf("--out: %w", err))
 		}
 	}
@@ -116,7 +117,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	began := time.Now()
 	if m.Live && !f.quiet {
 		runs := 0
-		f.question.Progress = func(int, int) { runs++; fmt.Fprintf(m.Stderr, "\r%s: %d runs", printable(file), runs) }
+		f.question.Progress = func(int, int) { runs++; fmt.Fprintf(m.terminal, "\r%s: %d runs", printable(file), runs) }
 	}
 	found, err := experiment.Capacity(m.interruptible(ctx), loaded[0], f.question)
 	if errors.Is(err, experiment.ErrUnlimited) {
@@ -130,7 +131,10 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		if c := f.question.Cache; c != nil {
 			cached = fmt.Sprintf(", %d of them from the cache", c.Found.Load())
 		}
-		fmt.Fprintf(m.Stderr, "\r%s: %d runs in %.1f s%s\n", printable(file), found.Runs, time.Since(began).Seconds(), cached)
+		if m.Live {
+			fmt.Fprint(m.terminal, "\r")
+		}
+		fmt.Fprintf(m.Stderr, "%s: %d runs in %.1f s%s\n", printable(file), found.Runs, time.Since(began).Seconds(), cached)
 	}
 	reports.Explain(found)
 	switch {
@@ -141,7 +145,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	}
 	saved := savedPart{source(), []string{file}, 0, f.Options,
 		&experiment.Part{Hash: loaded[0].Hash, Shard: f.question.Shard, Capacity: found}}
-	if _, err := saved.Save(f.out, saved); err != nil {
+	if _, err := saved.Save(outdir.Dir{Path: f.out}, saved); err != nil {
 		return m.fail(err)
 	}
 	return nil
@@ -200,7 +204,7 @@ func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
 			for _, limit := range o.Keep {
 				flags = append(flags, "--slo", limit)
 			}
-			c.Advised = commandLine(append([]string{"advise", file}, flags...)...)
+			c.Advised = commandLine(append([]string{"advise", fileArg(file)}, flags...)...)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -32,6 +33,11 @@ type Main struct {
 	Engine func(notes io.Writer) (*reports.Engine, error)
 	// Content writes what a web page shows, for a page that runs the command. Nil: pages are written whole.
 	Content func(io.Writer, *result.Result) error
+
+	// Run filters Stderr, because messages quote file names and other outside
+	// text. Progress bars need control characters, so they write to terminal,
+	// which is the unfiltered Stderr.
+	terminal io.Writer
 }
 
 // interruptible returns the context of a simulation.
@@ -51,6 +57,10 @@ type simulator func(context.Context, *scenario.Scenario, experiment.Options) (*r
 // A subcommand that returns an exit has already reported the outcome. Any other
 // error is printed as a usage error.
 func (m *Main) Run(ctx context.Context, args []string) int {
+	filtered := *m
+	filtered.Stderr, filtered.terminal = text.DefusingWriter(m.Stderr), m.Stderr
+	m = &filtered
+
 	cmd := m.rootCommand()
 	cmd.SetArgs(append([]string{}, args...)) // given nil, cobra would read os.Args
 	err := m.guard(commandLine(withoutPasswords(args)...), func() (err error) {
@@ -134,9 +144,12 @@ func (m *Main) style() reports.Style {
 	return reports.Style{Color: m.Width > 0 && m.Env("NO_COLOR") == "" && m.Env("TERM") != "dumb", Width: m.Width}
 }
 
-// print writes a result to standard output.
-func (m *Main) print(text string) error {
-	if _, err := io.WriteString(m.Stdout, text); err != nil {
+// print writes text for people to standard output, after making it safe to print.
+func (m *Main) print(s string) error { return m.printData(text.Defuse(s)) }
+
+// printData writes the content of a file to standard output, unchanged.
+func (m *Main) printData(data string) error {
+	if _, err := io.WriteString(m.Stdout, data); err != nil {
 		return m.fail(err)
 	}
 	return nil

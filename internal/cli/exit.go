@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/checker"
@@ -59,7 +60,7 @@ func exitOf(err error) exit {
 	switch {
 	case errors.As(err, &violation):
 		return exitViolation
-	case errors.As(err, &invalid), errors.As(err, new(misuse)):
+	case errors.As(err, &invalid), errors.As(err, new(misuse)), errors.As(err, new(*outdir.ConflictError)):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted

@@ -96,7 +96,7 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 	report := harmless(imported{d, now, f.out}.String())
 	if f.out == "" {
 		fmt.Fprint(m.Stderr, report)
-		return m.print(d.String())
+		return m.printData(d.String())
 	}
 	if err := m.create(f.out, []byte(d.String())); err != nil {
 		return err

@@ -32,7 +32,7 @@ func (m *Main) initCommand() *cobra.Command {
 			if err := m.create(file, text); err != nil {
 				return err
 			}
-			return m.print("To run it: " + commandLine("run", file) + "\n")
+			return m.print("To run it: " + commandLine("run", fileArg(file)) + "\n")
 		},
 	}
 	flagSet{cmd}.add("from", "copy the template with this `NAME`", storeIn(&name))

@@ -13,6 +13,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/lessons"
+	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 )
@@ -44,8 +45,8 @@ func (m *Main) learn(ctx context.Context, folder string) (err error) {
 			return m.fail(err)
 		}
 	}
-	path := filepath.Join(folder, "index.html")
-	if err := m.writeLessons(ctx, path); err != nil {
+	path := filepath.Join(folder, lessonsFile)
+	if err := m.writeLessons(ctx, outdir.Dir{Path: folder}); err != nil {
 		return m.fail(err)
 	}
 	fmt.Fprintln(m.Stderr, "the lessons are in", path)
@@ -55,8 +56,13 @@ func (m *Main) learn(ctx context.Context, folder string) (err error) {
 	return nil
 }
 
+const lessonsFile = "index.html"
+
 // writeLessons writes the page with the lessons, of which the first is simulated here.
-func (m *Main) writeLessons(ctx context.Context, path string) error {
+func (m *Main) writeLessons(ctx context.Context, dir outdir.Dir) error {
+	if err := dir.Check(lessonsFile); err != nil {
+		return fmt.Errorf("--out: %w", err)
+	}
 	engine, err := m.Engine(m.Stderr)
 	if err != nil {
 		return fmt.Errorf("lessons need the simulator as WebAssembly: %w", err)
@@ -75,10 +81,8 @@ func (m *Main) writeLessons(ctx context.Context, path string) error {
 	if err := reports.HTML(&page, r, engine, all...); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(path, page.Bytes(), 0o644)
+	_, err = dir.Add([]outdir.File{{Name: lessonsFile, Data: page.Bytes()}})
+	return err
 }
 
 // open opens a file in the browser. If that fails, the user has been told where it is.

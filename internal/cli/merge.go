@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -54,7 +52,7 @@ func (b *batch) runPart(ctx context.Context) error {
 			return b.fail(fmt.Errorf("%s: %w", b.files[i], err))
 		}
 		saved := savedPart{source(), b.files, i, b.flags.Options, p}
-		path, err := saved.Save(b.folders[i], saved)
+		path, err := saved.Save(b.dirs[i], saved)
 		if err != nil {
 			return b.fail(err)
 		}
@@ -87,25 +85,24 @@ be in one directory or in several. Missing or duplicate parts are an error.`,
 func readParts(folders []string) (first *savedPart, parts [][]*experiment.Part, err error) {
 	var paths []string
 	for _, folder := range folders {
-		for _, within := range []string{"", "*"} {
-			found, _ := filepath.Glob(filepath.Join(folder, within, experiment.PartFiles))
-			paths = append(paths, found...)
+		found, err := experiment.FindParts(folder)
+		if err != nil {
+			return nil, nil, err
 		}
+		paths = append(paths, found...)
 	}
 	if paths == nil {
 		return nil, nil, fmt.Errorf("no parts in %s. Make them with: simulate run FILE --shard 1/2 --out DIR", strings.Join(folders, ", "))
 	}
 	for _, path := range paths {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			return nil, nil, err
-		}
 		p := new(savedPart)
-		err = json.Unmarshal(text, p)
+		err := experiment.LoadPart(path, p)
 		switch {
 		case p.Version != "" && p.Version != source():
 			return nil, nil, fmt.Errorf("%s was made by %s; this is %s. Use one version for all", path, p.Version, source())
-		case err != nil || p.Part == nil || p.File < 0 || p.File >= len(p.Files):
+		case err != nil:
+			return nil, nil, err
+		case p.Part == nil || p.File < 0 || p.File >= len(p.Files):
 			return nil, nil, fmt.Errorf("%s is damaged. Run this part again", path)
 		case first == nil:
 			first, parts = p, make([][]*experiment.Part, len(p.Files))

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"hotslot/reports"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -91,7 +92,7 @@ func (p *printer) finish() error {
 	switch {
 	case p.format == textFormat && len(p.files) > 1 && !p.dumps:
 		return p.print(p.rule(), func(w io.Writer) error {
-			_, err := io.WriteString(w, table(p.summary()))
+			_, err := io.WriteString(w, text.Defuse(table(p.summary())))
 			return err
 		})
 	case p.format == markdownFormat && len(p.files) > 1:

@@ -1,12 +1,15 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/outdir"
 	"hotslot/result"
 )
 
@@ -31,22 +34,33 @@ status is the same as that of the original run.`,
 	return cmd
 }
 
-func (m *Main) report(files []string, format string, details bool) error {
-	out := &printer{w: m.Stdout, format: format, files: savedIn(files), style: m.style()}
+func (m *Main) report(args []string, format string, details bool) error {
+	out := &printer{w: m.Stdout, format: format, style: m.style()}
 	out.style.Details = details
-	status := exitPassed
-	for _, file := range out.files {
-		r, err := readResult(file)
-		end := exitPassed
+	var results []*result.Result // nil for a file that cannot be read
+	var ends []exit
+	for _, path := range expandResultDirs(args) {
+		saved, err := readResults(path)
 		if err != nil {
-			end = m.fail(err)
-		} else {
-			end = exitOfResult(r)
+			out.files, results, ends = append(out.files, path), append(results, nil), append(ends, m.fail(err))
 		}
-		if err := out.add(r, end); err != nil {
-			end = worse(end, m.fail(err))
+		for _, r := range saved {
+			name := path
+			if len(saved) > 1 {
+				name = r.Scenario.File
+			}
+			out.files, results, ends = append(out.files, name), append(results, r), append(ends, exitOfResult(r))
 		}
-		status = worse(status, end)
+	}
+	if format == htmlFormat && len(results) > 1 {
+		return fmt.Errorf("--format html makes a page of one result, but there are %d. Name just one", len(results))
+	}
+	status := exitPassed
+	for i, r := range results {
+		status = worse(status, ends[i])
+		if err := out.add(r, ends[i]); err != nil {
+			status = worse(status, m.fail(err))
+		}
 	}
 	if err := out.finish(); err != nil {
 		status = worse(status, m.fail(err))
@@ -54,35 +68,67 @@ func (m *Main) report(files []string, format string, details bool) error {
 	return status
 }
 
-// readResult reads a saved result, or that in a folder of run --out. One without a finished seed says nothing.
-func readResult(file string) (*result.Result, error) {
-	if info, err := os.Stat(file); err == nil && info.IsDir() {
-		file = filepath.Join(file, "result.json")
+// readResults reads the results in a JSON file, or in a directory from run --out.
+// It rejects a result in which no seed finished.
+func readResults(path string) ([]*result.Result, error) {
+	modified := false
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		modified = outdir.Dir{Path: path}.Modified(resultFile)
+		path = filepath.Join(path, resultFile)
 	}
-	f, err := os.Open(file)
+	f, err := os.Open(path)
 	if err != nil {
-		return nil, explainFile(file, err)
+		return nil, explainFile(path, err)
 	}
 	defer f.Close()
-	r, err := result.Read(f)
-	if err == nil && len(r.Seeds) == 0 {
-		err = fmt.Errorf("no seed was finished")
+	results, err := result.ReadAll(f)
+	switch {
+	case err != nil:
+	case modified:
+		err = errors.New("damaged result: the file has been changed since hotslot wrote it")
+	case slices.ContainsFunc(results, func(r *result.Result) bool { return len(r.Seeds) == 0 }):
+		err = errors.New("no seed was finished")
 	}
 	if err != nil {
-		return nil, misuse(fmt.Sprintf("%s: %v. Save one with: simulate run FILE --format json", file, err))
+		return nil, misuse(fmt.Sprintf("%s: %v. Save one with: simulate run FILE --format json", path, err))
 	}
-	return r, nil
+	return results, nil
 }
 
-// savedIn returns the files, and for a folder without a result of its own those in its folders: run --out makes one for
-// each of several scenarios.
-func savedIn(files []string) (all []string) {
-	for _, file := range files {
-		within, _ := filepath.Glob(filepath.Join(file, "*", "result.json"))
-		if _, err := os.Stat(filepath.Join(file, "result.json")); err == nil || within == nil {
-			within = []string{file}
-		}
-		all = append(all, within...)
+// readResult is like readResults but requires exactly one result.
+func readResult(path string) (*result.Result, error) {
+	results, err := readResults(path)
+	if err != nil {
+		return nil, err
 	}
-	return all
+	if len(results) > 1 {
+		return nil, misuse(fmt.Sprintf("%s holds %d results. Save one scenario per file", path, len(results)))
+	}
+	return results[0], nil
+}
+
+// expandResultDirs replaces each directory from a run of several scenarios with its
+// subdirectories, one per scenario. Other paths are returned unchanged.
+func expandResultDirs(paths []string) (expanded []string) {
+	for _, path := range paths {
+		// A subdirectory that has a manifest but has lost its result must be
+		// reported, not skipped.
+		results, _ := outdir.Find(path, resultFile)
+		manifests, _ := outdir.Find(path, outdir.ManifestName)
+		var dirs []string
+		for _, file := range results {
+			dirs = append(dirs, filepath.Dir(file))
+		}
+		for _, file := range manifests {
+			if dir := filepath.Dir(file); (outdir.Dir{Path: dir}).Modified(resultFile) {
+				dirs = append(dirs, dir)
+			}
+		}
+		if dirs == nil || slices.Contains(dirs, filepath.Clean(path)) {
+			dirs = []string{path}
+		}
+		slices.Sort(dirs)
+		expanded = append(expanded, slices.Compact(dirs)...)
+	}
+	return expanded
 }

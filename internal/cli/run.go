@@ -32,7 +32,8 @@ type runFlags struct {
 }
 
 // decisive are the flags that decide what standard output gets, in the order in which they are told.
-var decisive = []string{"strategy", "seed", "seeds", "duration", "load", "set", "format", "details", "static", "dump"}
+var decisive = []string{"strategy", "seed", "seeds", "duration", "load", "set", "allow-external-files", "format", "details",
+	"static", "dump"}
 
 func (m *Main) runCommand() *cobra.Command {
 	f := new(runFlags)
@@ -107,10 +108,7 @@ func (m *Main) annotate(files []string, opts scenario.Options) {
 func reproduce(files []string, flags ...string) string {
 	words := []string{"run"}
 	for _, file := range files {
-		if strings.HasPrefix(file, "-") {
-			file = "./" + file // or it would be taken for a flag
-		}
-		words = append(words, file)
+		words = append(words, fileArg(file))
 	}
 	return commandLine(append(words, flags...)...)
 }
@@ -145,12 +143,9 @@ func (m *Main) run(ctx context.Context, files []string, f *runFlags) error {
 	defer stop()
 	b := &batch{Main: m, flags: f, files: files, scenarios: loaded}
 	if f.out != "" {
-		b.folders = foldersOf(f.out, files)
+		b.dirs = outputDirs(f.out, files, inputFiles(files, loaded))
 	}
 	if err := b.checkOutputs(); err != nil {
-		return err
-	}
-	if err := errors.Join(b.tryFolders(), b.makeEvents()); err != nil {
 		return m.fail(err)
 	}
 	if f.has("shard") {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/outdir"
 	"hotslot/internal/scenario/schema"
 	"hotslot/internal/validation"
 	"hotslot/internal/validation/plots"
@@ -66,8 +67,11 @@ func (m *Main) validate(ctx context.Context, f *validateFlags) error {
 		}
 	}
 	if f.out != "" {
-		if err := os.MkdirAll(f.out, 0o755); err != nil {
-			return m.fail(err)
+		if f.Only != "" {
+			experiments = []string{f.Only}
+		}
+		if err := (outdir.Dir{Path: f.out}).Check(plots.FileNames(experiments)...); err != nil {
+			return m.fail(fmt.Errorf("--out: %w", err))
 		}
 	}
 	ctx = m.interruptible(ctx)

@@ -7,6 +7,8 @@ import (
 	"text/tabwriter"
 	"unicode"
 	"unicode/utf8"
+
+	"hotslot/reports/text"
 )
 
 // plural tells a number of things: "1 seed", "3 seeds".
@@ -37,16 +39,15 @@ func printable(s string) string {
 	return s
 }
 
-// shellQuote returns a word as it is to be typed into a POSIX shell.
-func shellQuote(word string) string {
-	special := func(r rune) bool {
-		plain := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
-		return !plain && !strings.ContainsRune("_./:=@%+,-", r)
+// shellQuote quotes a word for a POSIX shell.
+func shellQuote(word string) string { return text.ShellQuote(word) }
+
+// fileArg returns a path in a form that cannot be mistaken for a flag.
+func fileArg(path string) string {
+	if strings.HasPrefix(path, "-") {
+		return "./" + path
 	}
-	if word != "" && !strings.ContainsFunc(word, special) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return path
 }
 
 // commandLine returns the line that calls this command with some arguments.

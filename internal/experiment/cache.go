@@ -4,47 +4,50 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 	"sync/atomic"
 
+	"hotslot/internal/outdir"
 	"hotslot/workloads"
 )
 
-// A Cache keeps the outcomes of runs in a folder, each in a file of its own. A run is taken from there if all that it
-// depends on is the same: the program, every setting with its default, the content of recordings, and the seed. Another
-// title, comment or limit of a threshold needs no new run, and of changed strategies only they are run.
+// A Cache stores finished runs in a directory, one file per run. An entry is reused
+// only if everything that the run depends on is unchanged: the program, every
+// setting including defaults, the content of recorded traffic, the seed, and the
+// metrics that thresholds need. Editing a title, a comment or a threshold's limit
+// therefore reruns nothing, and editing one strategy reruns only that strategy.
 //
-// Several processes may use a folder at the same time: files appear as a whole. One that is broken counts as missing.
+// Several processes may share the directory. A damaged entry counts as a miss.
 type Cache struct {
-	Folder  string
-	Program string       // a hash of its content, since a build need not have a version
-	Found   atomic.Int64 // runs that the cache had
+	Folder  string       // directory of the entries; it must exist
+	Program string       // hash of the executable, because a build may have no version
+	Found   atomic.Int64 // number of cache hits
 }
 
-// path returns the file of a run.
-func (c *Cache) path(p *plan, seed uint64, first bool, record *Focus) string {
-	sum := sha256.New()
-	fmt.Fprintln(sum, c.Program, seed, first)
-	write(sum, reflect.ValueOf(record))
-	write(sum, reflect.ValueOf(p.strategy.Settings))
-	write(sum, reflect.ValueOf(p.wanted))
-	return filepath.Join(c.Folder, hex.EncodeToString(sum.Sum(nil)[:16])+".json")
+// key returns the cache key of a run.
+func (c *Cache) key(p *plan, seed uint64, first bool, record *Focus) string {
+	h := sha256.New()
+	fmt.Fprintln(h, c.Program, seed, first)
+	hashValue(h, reflect.ValueOf(record))
+	hashValue(h, reflect.ValueOf(p.strategy.Settings))
+	hashValue(h, reflect.ValueOf(p.wanted))
+	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 
-// write writes a value with all that it refers to. Of a recording it is the hash of the file.
-func write(w io.Writer, v reflect.Value) {
+// hashValue writes an unambiguous encoding of v and everything that it refers to.
+// Recorded traffic is represented by the hash of its file. String methods are
+// bypassed because they may round.
+func hashValue(w io.Writer, v reflect.Value) {
 	fmt.Fprint(w, v.Kind(), " ")
 	switch v.Kind() {
 	case reflect.Pointer, reflect.Interface:
 		if v.IsNil() {
+			fmt.Fprint(w, "nil ")
 			return
 		}
 		if v.Type() == reflect.TypeOf(workloads.Spec{}.Recording) {
@@ -52,60 +55,62 @@ func write(w io.Writer, v reflect.Value) {
 		} else {
 			v = v.Elem()
 		}
-		write(w, v)
-	case reflect.Func: // its address differs from process to process
+		fmt.Fprint(w, v.Type(), " ")
+		hashValue(w, v)
+	case reflect.Func:
+		// A function's address differs between processes.
 	case reflect.Struct:
 		for i := range v.NumField() {
-			write(w, v.Field(i))
+			hashValue(w, v.Field(i))
 		}
 	case reflect.Slice, reflect.Array:
 		fmt.Fprint(w, v.Len(), " ")
 		for i := range v.Len() {
-			write(w, v.Index(i))
+			hashValue(w, v.Index(i))
 		}
 	case reflect.Map:
+		fmt.Fprint(w, v.Len(), " ")
 		keys := v.MapKeys()
 		slices.SortStableFunc(keys, func(a, b reflect.Value) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 		for _, key := range keys {
-			write(w, key)
-			write(w, v.MapIndex(key))
+			hashValue(w, key)
+			hashValue(w, v.MapIndex(key))
 		}
 	default:
-		fmt.Fprintf(w, "%q ", fmt.Sprint(v))
+		fmt.Fprintf(w, "%#v ", v)
 	}
 }
 
-// load returns the outcome in a file; nil if there is none, or if its content is not what its first line says.
-func (c *Cache) load(path string) *sample {
-	text, err := os.ReadFile(path)
-	sum, body, _ := strings.Cut(string(text), "\n")
+// entryKind returns the envelope kind of a cache entry. It includes the key, so an
+// entry that was copied to another name is rejected.
+func entryKind(key string) string { return "hotslot.cache/1 " + key }
+
+func (c *Cache) path(key string) string { return filepath.Join(c.Folder, key+".json") }
+
+// load returns the cached run of p with the given key, or nil if the entry is
+// missing or damaged.
+func (c *Cache) load(key string, p *plan) *sample {
 	var r PartRun
-	if err != nil || sum != hashOf(body) || json.Unmarshal([]byte(body), &r) != nil {
+	data, err := readRegularFile(c.path(key))
+	if err != nil || unseal(entryKind(key), data, &r) != nil || len(r.Values) != len(p.wanted) {
 		return nil
 	}
 	c.Found.Add(1)
 	return r.sample()
 }
 
-// save keeps an outcome. If it cannot, the run is made again the next time.
-func (c *Cache) save(path string, s *sample) {
-	body, err := json.Marshal(s.plain())
-	if err != nil {
-		return
-	}
-	file, err := os.CreateTemp(c.Folder, ".new-*")
-	if err != nil {
-		return
-	}
-	defer os.Remove(file.Name()) // unless it has got its name
-	_, err = file.WriteString(hashOf(string(body)) + "\n" + string(body))
-	err = errors.Join(err, file.Chmod(0o644)) // others share the folder
-	if closed := file.Close(); err == nil && closed == nil {
-		_ = os.Rename(file.Name(), path)
+// save stores a run. Errors are ignored because they only cause a later miss.
+func (c *Cache) save(key string, s *sample) {
+	if data, err := seal(entryKind(key), s.plain()); err == nil {
+		_ = outdir.Replace(c.path(key), data)
 	}
 }
 
-func hashOf(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return hex.EncodeToString(sum[:])
+// readRegularFile is like os.ReadFile but rejects pipes and devices, which could
+// block forever.
+func readRegularFile(path string) ([]byte, error) {
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a regular file", path)
+	}
+	return os.ReadFile(path)
 }

@@ -205,13 +205,13 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 // runOne runs a plan with a seed. Panics become errors.
 func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample, error) {
 	options, first := e.options, seed == e.seed(0)
-	cache, path := options.Cache, ""
+	cache, key := options.Cache, ""
 	if options.Lines || first && options.Dumps != nil { // which it does not keep
 		cache = nil
 	}
 	if cache != nil {
-		path = cache.path(p, seed, first, options.Record)
-		if s := cache.load(path); s != nil {
+		key = cache.key(p, seed, first, options.Record)
+		if s := cache.load(key, p); s != nil {
 			return s, nil
 		}
 	}
@@ -226,7 +226,7 @@ func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample,
 		return whole.run(ctx, seed, options, first)
 	})
 	if cache != nil && err == nil {
-		cache.save(path, s)
+		cache.save(key, s)
 	}
 	if err != nil && ctx.Err() == nil {
 		run := &RunError{Strategy: p.strategy.Name, Seed: seed, Err: err}

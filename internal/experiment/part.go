@@ -11,27 +11,28 @@ import (
 	"hotslot/workloads"
 )
 
-// A Part is what a shard has found: some runs of an experiment, or the capacity of some strategies. It is plain data,
-// from which Merge and MergeCapacity make the whole to the last bit.
+// A Part is the output of one shard: either some runs of an experiment or the
+// capacity of some strategies. [Merge] and [MergeCapacity] combine parts into
+// exactly the result that a single machine would have produced.
 type Part struct {
-	Hash string `json:"hash"` // of the scenario
+	Hash string `json:"hash"` // hash of the scenario
 	Shard
 	Runs     []PartRun        `json:"runs"`
 	Capacity *result.Capacity `json:"capacity,omitzero"`
 }
 
-// A PartRun is the outcome of one run.
+// A PartRun is one finished run, as stored in a part or a cache entry.
 type PartRun struct {
 	Strategy    string          `json:"strategy"`
-	Seed        int             `json:"seed"` // its index
+	Seed        int             `json:"seed"` // index among the scenario's seeds
 	Outcome     result.Strategy `json:"outcome"`
-	Values      []uint64        `json:"values"` // that thresholds ask for, as bits: some never happened
+	Values      []uint64        `json:"values"` // threshold metrics as float64 bits, because JSON has no Inf or NaN
 	Fingerprint uint64          `json:"fingerprint"`
 	Operations  uint64          `json:"operations"`
 	Events      uint64          `json:"events"`
 }
 
-// plain returns an outcome as plain data, which says nothing of the strategy and the seed.
+// plain converts s for storage. It leaves Strategy and Seed unset.
 func (s *sample) plain() PartRun {
 	r := PartRun{Outcome: s.Strategy, Fingerprint: s.fingerprint, Operations: s.operations, Events: s.events}
 	for _, v := range s.values {
@@ -40,7 +41,7 @@ func (s *sample) plain() PartRun {
 	return r
 }
 
-// sample returns the outcome that plain made the data of.
+// sample converts a stored run back to a sample.
 func (r *PartRun) sample() *sample {
 	s := &sample{Strategy: r.Outcome, fingerprint: r.Fingerprint, operations: r.Operations, events: r.Events}
 	for _, bits := range r.Values {
@@ -49,7 +50,8 @@ func (r *PartRun) sample() *sample {
 	return s
 }
 
-// RunPart makes the runs of a shard. If results decide how many seeds there are, it runs all that may be needed.
+// RunPart simulates the runs that belong to a shard. If the number of seeds is
+// automatic, it covers the maximum number, because no shard can tell when to stop.
 func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) (*Part, error) {
 	e := &experiment{scenario: s, options: o, cache: workloads.NewCache(), overruns: overruns{of: map[int]*RunError{}},
 		shard: shard}
@@ -60,7 +62,7 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 		return nil, err
 	}
 	if err := e.overruns.first(); err != nil {
-		return nil, err // of one strategy, which no part could run
+		return nil, err // a strategy exceeded the simulator's limits, so no shard can run it
 	}
 	p := &Part{Hash: s.Hash, Shard: shard}
 	for i, samples := range e.samples {
@@ -68,29 +70,31 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 			if r == nil {
 				continue
 			}
-			one := r.plain()
-			one.Strategy, one.Seed = e.plans[i].strategy.Name, seed
-			p.Runs = append(p.Runs, one)
+			run := r.plain()
+			run.Strategy, run.Seed = e.plans[i].strategy.Name, seed
+			p.Runs = append(p.Runs, run)
 		}
 	}
 	return p, nil
 }
 
-// Merge returns the result that one machine would have made of the scenario. An error names the parts that are missing,
-// doubled, or of another scenario.
+// Merge combines the output of [RunPart] into the result that [Run] would have
+// returned. It returns an error if parts are missing, duplicated or inconsistent,
+// or belong to a different scenario.
 func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
 	e := &experiment{scenario: s}
 	for _, st := range s.Strategies {
 		e.plans = append(e.plans, &plan{strategy: st, wanted: e.wantedOf(st.Name)})
 		e.samples = append(e.samples, make([]*sample, s.Seeds))
 	}
-	if err := complete(s, parts); err != nil {
+	if err := checkParts(s, parts); err != nil {
 		return nil, err
 	}
 	for _, p := range parts {
 		for _, r := range p.Runs {
 			i := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == r.Strategy })
-			if i < 0 || r.Seed < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.plans[i].wanted) {
+			if i < 0 || r.Seed < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.plans[i].wanted) ||
+				!p.Has(r.Seed*len(e.plans)+i) || e.samples[i][r.Seed] != nil {
 				return nil, fmt.Errorf("part %d was run with other settings", p.Index)
 			}
 			e.samples[i][r.Seed] = r.sample()
@@ -99,35 +103,40 @@ func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
 	if len(e.finished()) < s.Seeds {
 		return nil, fmt.Errorf("the parts lack some of %d seeds: they were run with other settings", s.Seeds)
 	}
-	_, err := e.runSeeds(context.Background()) // runs nothing, but stops at the seed at which one machine would
+	// Every run is finished, so this only finds the seed at which Run would have stopped.
+	_, err := e.runSeeds(context.Background())
 	return e.result(false), err
 }
 
-// MergeCapacity is Merge for the parts of a search.
+// MergeCapacity is like [Merge] for the parts of a capacity search.
 func MergeCapacity(s *scenario.Scenario, parts []*Part) (*result.Capacity, error) {
-	if err := complete(s, parts); err != nil {
+	if err := checkParts(s, parts); err != nil {
 		return nil, err
 	}
-	whole, found := *parts[0].Capacity, map[string]result.Carried{}
-	whole.Runs, whole.Strategies = 0, nil
+	runs, byName := 0, map[string]result.Carried{}
 	for _, p := range parts {
-		whole.Runs += p.Capacity.Runs
-		for _, one := range p.Capacity.Strategies {
-			found[one.Name] = one
+		if p.Capacity == nil || p.Capacity.Partial {
+			return nil, fmt.Errorf("part %d is not a finished capacity search. Run it again", p.Index)
+		}
+		runs += p.Capacity.Runs
+		for _, c := range p.Capacity.Strategies {
+			byName[c.Name] = c
 		}
 	}
+	merged := *parts[0].Capacity
+	merged.Runs, merged.Strategies = runs, nil
 	for _, strategy := range s.Strategies {
-		one, is := found[strategy.Name]
-		if !is {
+		c, ok := byName[strategy.Name]
+		if !ok {
 			return nil, fmt.Errorf("the parts lack strategy %s: they were run with other settings", strategy.Name)
 		}
-		whole.Strategies = append(whole.Strategies, one)
+		merged.Strategies = append(merged.Strategies, c)
 	}
-	return &whole, nil
+	return &merged, nil
 }
 
-// complete reports parts that are missing, doubled, or of something else.
-func complete(s *scenario.Scenario, parts []*Part) error {
+// checkParts returns an error unless parts is a complete set for the scenario.
+func checkParts(s *scenario.Scenario, parts []*Part) error {
 	var shards []Shard
 	for _, p := range parts {
 		if p.Hash != s.Hash {

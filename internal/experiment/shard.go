@@ -2,111 +2,155 @@ package experiment
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+
+	"hotslot/internal/outdir"
 )
 
-// A Shard says which part of some work one of several machines does. The zero value is all of it.
+// A Shard selects the share of the work that one of several machines does. The zero
+// value selects all of it.
 type Shard struct {
 	Index int `json:"index"` // from 1 to Of
-	Of    int `json:"of"`
+	Of    int `json:"of"`    // number of shards
 }
 
-// Has reports whether a shard has the i-th piece of work. It takes each n-th, so that all take about as long.
-func (p Shard) Has(i int) bool { return p.Of == 0 || i%p.Of == p.Index-1 }
+// Has reports whether work item i, counting from 0, belongs to the shard. Items are
+// dealt round-robin so that all shards take about the same time.
+func (s Shard) Has(i int) bool { return s.Of == 0 || i%s.Of == s.Index-1 }
 
-// PartFiles matches the names of the files that Save writes.
-const PartFiles = "part-*-of-*.json"
+const partKind = "hotslot.part/1"
 
-// Save writes the outcome of a shard into a folder and returns its path. A job that is killed leaves no half of it.
-func (p Shard) Save(folder string, outcome any) (string, error) {
-	text, err := json.Marshal(outcome)
+func (s Shard) fileName() string { return fmt.Sprintf("part-%d-of-%d.json", s.Index, s.Of) }
+
+// CheckOutput verifies that [Shard.Save] can write to dir, and changes nothing.
+func (s Shard) CheckOutput(dir outdir.Dir) error {
+	return dir.CheckTagged(s.fileName(), envelopeTag(partKind))
+}
+
+// Save atomically writes content to the shard's part file in dir, as JSON with a
+// checksum, and returns the path. It replaces an existing file only if that is a
+// part file.
+func (s Shard) Save(dir outdir.Dir, content any) (string, error) {
+	data, err := seal(partKind, content)
 	if err != nil {
 		return "", err
 	}
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return "", err
-	}
-	path := filepath.Join(folder, fmt.Sprintf("part-%d-of-%d.json", p.Index, p.Of))
-	if err := os.WriteFile(path+".tmp", text, 0o644); err != nil {
-		return "", err
-	}
-	return path, os.Rename(path+".tmp", path)
+	return dir.WriteTagged(outdir.File{Name: s.fileName(), Data: data}, envelopeTag(partKind))
 }
 
-// An array names the variables in which an engine tells a job its number, that of the first one, and how many there
-// are.
-type array struct {
-	index, first, count string
-	from                int // number of the first one, if no variable tells
+// LoadPart decodes a file written by [Shard.Save] into content. It returns an error
+// if the file has been changed in any way that affects the content.
+func LoadPart(path string, content any) error {
+	data, err := readRegularFile(path)
+	if err != nil {
+		return err
+	}
+	if unseal(partKind, data, content) != nil {
+		return fmt.Errorf("%s is damaged. Run this part again", path)
+	}
+	return nil
 }
 
-// arrays are the engines that are known.
-var arrays = []array{
+// FindParts returns the paths of the part files in dir and its direct subdirectories.
+func FindParts(dir string) ([]string, error) { return outdir.Find(dir, "part-*-of-*.json") }
+
+// A jobArray names the environment variables through which a batch system tells a
+// job its position in a job array.
+type jobArray struct {
+	indexVar, firstVar, countVar string
+	first                        int // index of the first job, if firstVar does not apply
+}
+
+var jobArrays = []jobArray{
 	{"SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_MIN", "SLURM_ARRAY_TASK_COUNT", 1},
-	{"JOB_COMPLETION_INDEX", "", "", 0}, // Kubernetes, whose jobs do not know how many they are
+	{"JOB_COMPLETION_INDEX", "", "", 0}, // Kubernetes does not provide the count
 	{"AWS_BATCH_JOB_ARRAY_INDEX", "", "AWS_BATCH_JOB_ARRAY_SIZE", 0},
 	{"CI_NODE_INDEX", "", "CI_NODE_TOTAL", 1}, // GitLab
 	{"CIRCLE_NODE_INDEX", "", "CIRCLE_NODE_TOTAL", 0},
 	{"BUILDKITE_PARALLEL_JOB", "", "BUILDKITE_PARALLEL_JOB_COUNT", 0},
 }
 
-// ParseShard parses 3/20, auto, or auto/20.
-func ParseShard(value string, env func(string) string) (p Shard, err error) {
-	index, of, _ := strings.Cut(value, "/")
+// ParseShard parses a shard such as "3/20". With "auto" or "auto/20", it takes the
+// index, and the count if none is given, from a batch system's environment variables.
+func ParseShard(value string, env func(string) string) (Shard, error) {
+	index, count, _ := strings.Cut(value, "/")
 	if index == "auto" {
-		i := slices.IndexFunc(arrays, func(a array) bool { return env(a.index) != "" })
+		i := slices.IndexFunc(jobArrays, func(a jobArray) bool { return env(a.indexVar) != "" })
 		if i < 0 {
-			return p, fmt.Errorf("this is no job of an array that is known. Write its number, such as 3/20")
+			return Shard{}, errors.New("this is no job of an array that is known. Write its number, such as 3/20")
 		}
-		a := arrays[i]
-		number, _ := strconv.Atoi(env(a.index))
-		first, err := strconv.Atoi(env(a.first))
-		if rerun := of != "" && of != env(a.count); err != nil || rerun { // of single parts
-			first = a.from
+		a := jobArrays[i]
+		number, err := strconv.Atoi(env(a.indexVar))
+		if err != nil {
+			return Shard{}, fmt.Errorf("%s is %q, which is not a number. Write the part, such as 3/20", a.indexVar, env(a.indexVar))
 		}
-		index, of = strconv.Itoa(number-first+1), cmp.Or(of, env(a.count))
-		if of == "" {
-			return p, errors.New("the job does not know how many parts there are. Write their number, such as auto/20")
+		// If the array is not as large as the count, only some parts are being
+		// rerun, and the array's first index is not that of part 1.
+		first, err := strconv.Atoi(env(a.firstVar))
+		if rerun := count != "" && count != env(a.countVar); err != nil || rerun {
+			first = a.first
+		}
+		index, count = strconv.Itoa(number-first+1), cmp.Or(count, env(a.countVar))
+		if count == "" {
+			return Shard{}, errors.New("the job does not know how many parts there are. Write their number, such as auto/20")
 		}
 	}
-	p.Index, _ = strconv.Atoi(index)
-	p.Of, _ = strconv.Atoi(of)
-	if p.Index < 1 || p.Index > p.Of {
-		return p, fmt.Errorf("%q is not a part. Write one such as 3/20, or auto/20", value)
+	k, indexErr := strconv.Atoi(index)
+	n, countErr := strconv.Atoi(count)
+	if indexErr != nil || countErr != nil || k < 1 || k > n {
+		return Shard{}, fmt.Errorf("%q is not a part. Write one such as 3/20, or auto/20", value)
 	}
-	return p, nil
+	return Shard{k, n}, nil
 }
 
-// CheckShards names the parts that are missing or doubled. There must be one at least.
-func CheckShards(parts []Shard) error {
-	times := make([]int, max(0, parts[0].Of))
-	for _, p := range parts {
-		if p.Of != len(times) || p.Index < 1 || p.Index > p.Of {
-			return fmt.Errorf("part %d is one of %d, and others are of %d. Delete the older ones", p.Index, p.Of, len(times))
-		}
-		times[p.Index-1]++
+// CheckShards returns an error unless shards holds each shard of one split exactly
+// once. The error lists the first few that are missing or duplicated.
+func CheckShards(shards []Shard) error {
+	if len(shards) == 0 {
+		return errors.New("there are no parts")
 	}
-	var missing, doubled []string
-	for i, n := range times {
-		if name := strconv.Itoa(i + 1); n == 0 {
-			missing = append(missing, name)
-		} else if n > 1 {
-			doubled = append(doubled, name)
+	total := shards[0].Of
+	counts := map[int]int{}
+	var duplicated []int
+	for _, s := range shards {
+		if s.Of != total || s.Index < 1 || s.Index > s.Of {
+			return fmt.Errorf("part %d is one of %d, and others are of %d. Delete the older ones", s.Index, s.Of, total)
+		}
+		if counts[s.Index]++; counts[s.Index] == 2 {
+			duplicated = append(duplicated, s.Index)
+		}
+	}
+	var missing []int
+	for i := 1; i <= total && len(missing) < maxListedShards; i++ {
+		if counts[i] == 0 {
+			missing = append(missing, i)
 		}
 	}
 	switch {
 	case missing != nil:
-		return fmt.Errorf("of %d parts, these are missing: %s. Run them, such as with --shard %s/%[1]d", len(times),
-			strings.Join(missing, ", "), missing[0])
-	case doubled != nil:
-		return fmt.Errorf("these parts are there twice: %s. Delete one of each", strings.Join(doubled, ", "))
+		return fmt.Errorf("of %d parts, these are missing: %s. Run them, such as with --shard %d/%[1]d", total,
+			listShards(missing, total-len(counts)), missing[0])
+	case duplicated != nil:
+		slices.Sort(duplicated)
+		return fmt.Errorf("these parts are there twice: %s. Delete one of each", listShards(duplicated, len(duplicated)))
 	}
 	return nil
+}
+
+const maxListedShards = 20
+
+// listShards formats the first few of total shard indexes.
+func listShards(indexes []int, total int) string {
+	var listed []string
+	for _, i := range indexes[:min(len(indexes), maxListedShards)] {
+		listed = append(listed, strconv.Itoa(i))
+	}
+	if more := total - len(listed); more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(listed, ", "), more)
+	}
+	return strings.Join(listed, ", ")
 }

@@ -120,3 +120,23 @@ func replaceAll(root *os.Root, files []File) error {
 	}
 	return nil
 }
+
+// Find returns the paths of the files in dir and its direct subdirectories whose
+// names match pattern, which has the syntax of [path.Match]. Unlike with
+// [filepath.Glob], dir is taken literally.
+func Find(dir, pattern string) ([]string, error) {
+	if _, err := os.ReadDir(dir); err != nil { // fs.Glob ignores I/O errors
+		return nil, err
+	}
+	var paths []string
+	for _, pattern := range []string{pattern, "*/" + pattern} {
+		names, err := fs.Glob(os.DirFS(dir), pattern)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			paths = append(paths, filepath.Join(dir, filepath.FromSlash(name)))
+		}
+	}
+	return paths, nil
+}

@@ -76,3 +76,17 @@ func checksum(data []byte) string {
 	sum := sha256.Sum256(data)
 	return hex.EncodeToString(sum[:])
 }
+
+// Modified reports whether hotslot wrote the named file in the directory and its
+// content has changed since.
+func (d Dir) Modified(name string) bool {
+	root, err := d.open(false)
+	if err != nil {
+		return false
+	}
+	defer root.Close()
+	defer lock(root)()
+	m, _ := readManifest(root) // without a manifest, nothing is known
+	entries := slices.DeleteFunc(m.Files, func(e entry) bool { return e.Name != name })
+	return len(entries) > 0 && !slices.ContainsFunc(entries, func(e entry) bool { return e.matches(root) })
+}

@@ -183,7 +183,7 @@ func (d Dir) check(root *os.Root, names []string) (manifest, error) {
 		case info.Mode()&fs.ModeSymlink != 0:
 			return m, conflict(root, name, reasonLink)
 		case !slices.ContainsFunc(m.Files, listed):
-			return m, conflict(root, name, "already exists and was not written by hotslot")
+			return m, conflict(root, name, reasonForeign)
 		case !slices.ContainsFunc(m.Files, unchanged):
 			return m, conflict(root, name, "has been changed since hotslot wrote it")
 		}
@@ -192,8 +192,9 @@ func (d Dir) check(root *os.Root, names []string) (manifest, error) {
 }
 
 const (
-	reasonInput = "is an input of this command and would be overwritten"
-	reasonLink  = "is a symbolic link, which hotslot does not write through"
+	reasonForeign = "already exists and was not written by hotslot"
+	reasonInput   = "is an input of this command and would be overwritten"
+	reasonLink    = "is a symbolic link, which hotslot does not write through"
 )
 
 func conflict(root *os.Root, name, reason string) error {

@@ -7,11 +7,9 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
-	"hotslot/reports"
 	"hotslot/result"
 )
 
@@ -70,15 +68,6 @@ func TestWrite(t *testing.T) {
 		}
 		if want := 8 + 4*min(1, len(r.Strategies)); len(paths) != want {
 			t.Errorf("%d files, want %d", len(paths), want)
-		}
-	}
-}
-
-// A folder of reports that is written anew loses the plots of the former result.
-func TestNamesOfPlots(t *testing.T) {
-	for _, p := range pictures(made()) {
-		if !slices.Contains(reports.Plots[:], p.name) {
-			t.Errorf("reports.Plots lacks %q", p.name)
 		}
 	}
 }

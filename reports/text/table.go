@@ -101,7 +101,7 @@ func (t *Table) fit(all int) []int {
 func writeRow(b *strings.Builder, indent string, widths []int, row []string, paint func(string) string) {
 	cells, height := make([][]string, len(row)), 1
 	for i, cell := range row {
-		cells[i] = Wrap(cell, widths[i])
+		cells[i] = Wrap(Clean(cell), widths[i])
 		height = max(height, len(cells[i]))
 	}
 	for y := range height {
@@ -141,8 +141,10 @@ func markdownRow(b *strings.Builder, cells []string) {
 	b.WriteString("|\n")
 }
 
-// Escape protects what Markdown would take for markup, and joins blanks.
-func Escape(s string) string { return markup.Replace(strings.Join(strings.Fields(Clean(s)), " ")) }
+// Escape makes s safe to use as inline Markdown text. It also collapses white space.
+func Escape(s string) string {
+	return Defuse(markup.Replace(strings.Join(strings.Fields(Clean(s)), " ")))
+}
 
 // markup protects the characters that mean something to Markdown or HTML; an at sign would notify somebody.
 var markup = strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`,

@@ -28,18 +28,9 @@ func List(names []string) string {
 
 // Capital returns s with a capital first letter.
 func Capital(s string) string {
+	if s == "" {
+		return ""
+	}
 	first, size := utf8.DecodeRuneInString(s)
 	return string(unicode.ToUpper(first)) + s[size:]
-}
-
-// Clean replaces control characters by blanks: what comes from outside, such as a name, could move the cursor.
-func Clean(s string) string {
-	return strings.Map(func(r rune) rune {
-		if r < ' ' || r >= 0x7f && r < 0xa0 || r == '\u2028' || r == '\u2029' ||
-			unicode.Is(unicode.Bidi_Control, r) { // which turns the rest of a line around
-
-			return ' '
-		}
-		return r
-	}, s)
 }

@@ -57,7 +57,10 @@ func newSetup(name string, seed uint64) (*setup, error) {
 
 // measureSetup plays a scenario once, and adds its throughput and P99 to the file that simulate validate reads.
 func measureSetup(ctx context.Context, o options, name string) error {
-	path := filepath.Join(o.out, "mitigations.csv")
+	path, header := filepath.Join(o.out, "mitigations.csv"), []string{"setup", "throughput", "p99_ms"}
+	if _, err := readRows(path, header); err != nil {
+		return err
+	}
 	s, err := newSetup(name, uint64(time.Now().UnixNano()))
 	if err != nil {
 		return err
@@ -91,7 +94,7 @@ func measureSetup(ctx context.Context, o options, name string) error {
 		row[2] = format(float64(s.latencies[n*99/100].Microseconds()) / 1000)
 	}
 	fmt.Fprintf(os.Stderr, "%s: %s operations per second, P99 %s ms, %d failed\n", name, row[1], row[2], s.failed)
-	return add(path, []string{"setup", "throughput", "p99_ms"}, row)
+	return add(path, header, row)
 }
 
 // fill writes all keys.

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/csv"
 	"errors"
@@ -17,6 +18,7 @@ import (
 	"syscall"
 	"time"
 
+	"hotslot/internal/outdir"
 	"hotslot/internal/validation"
 )
 
@@ -67,39 +69,49 @@ func measure(ctx context.Context, o options) error {
 var columns = []string{"session", "t_first_pfail_ms", "pfail_primaries_ms", "t_fail_ms", "t_election_sched_ms",
 	"election_delay_ms", "t_election_start_ms", "t_won_ms", "t_state_ok_last_ms"}
 
-// nextSession returns the number of the session that comes after those of a file, if it is there.
+// nextSession returns the number for a new session in the file at path.
 func nextSession(path string) (int, error) {
-	file, err := os.Open(path)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return 1, nil
-	case err != nil:
+	rows, err := readRows(path, columns)
+	if err != nil {
 		return 0, err
 	}
-	defer file.Close()
-	rows, err := csv.NewReader(file).ReadAll()
-	if err != nil || len(rows) == 0 || !slices.Equal(rows[0], columns) {
-		return 0, fmt.Errorf("%s is of another kind; choose another folder with -out", path)
-	}
-	last, _ := strconv.Atoi(rows[len(rows)-1][0]) // there is none in the line of names
+	last, _ := strconv.Atoi(rows[len(rows)-1][0]) // 0 for the header
 	return last + 1, nil
 }
 
-// add adds a row to a file, which it makes if it is not there.
-func add(path string, columns, row []string) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return err
+// readRows returns the rows of a measurement file, including the header. A missing
+// file has only the header. A file with another header is an error, so that measure
+// never changes a file that is not its own.
+func readRows(path string, header []string) ([][]string, error) {
+	info, err := os.Lstat(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return [][]string{header}, nil
 	}
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	var data []byte
+	if err == nil && info.Mode().IsRegular() {
+		data, err = os.ReadFile(path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	rows, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
+	if err != nil || len(rows) == 0 || !slices.Equal(rows[0], header) {
+		return nil, fmt.Errorf("%s was not written by measure; choose another directory with -out", path)
+	}
+	return rows, nil
+}
+
+// add appends a row to a measurement file, creating the file if necessary.
+func add(path string, header, row []string) error {
+	rows, err := readRows(path, header)
 	if err != nil {
 		return err
 	}
-	defer file.Close()
-	var rows [][]string
-	if info, err := file.Stat(); err == nil && info.Size() == 0 {
-		rows = append(rows, columns)
+	var b bytes.Buffer
+	if err := errors.Join(csv.NewWriter(&b).WriteAll(append(rows, row)), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
+		return err
 	}
-	return csv.NewWriter(file).WriteAll(append(rows, row))
+	return outdir.Replace(path, b.Bytes())
 }
 
 // trial kills or freezes a primary, any of them, watches, and has it come back. It returns what the logs say.

@@ -10,20 +10,19 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"syscall"
 	"time"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/outdir"
 	"hotslot/internal/validation/swarm"
 )
 
@@ -70,7 +69,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		}
 		return report(stdout, all)
 	case *out != "":
-		if err := os.MkdirAll(*out, 0o755); err != nil {
+		if err := shard.CheckOutput(outdir.Dir{Path: *out}); err != nil {
 			return fail(1, err)
 		}
 	}
@@ -86,7 +85,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return 130
 	}
 	if *out != "" {
-		if _, err := shard.Save(*out, part{shard, o, version(), all}); err != nil {
+		if _, err := shard.Save(outdir.Dir{Path: *out}, part{shard, o, version(), all}); err != nil {
 			return fail(1, err)
 		}
 	}
@@ -123,18 +122,20 @@ func version() string {
 
 // merge returns the outcome of all parts in a folder.
 func merge(folder string) (all swarm.Outcome, err error) {
-	paths, _ := filepath.Glob(filepath.Join(folder, experiment.PartFiles))
+	paths, err := experiment.FindParts(folder)
+	if err != nil {
+		return all, err
+	}
 	if paths == nil {
 		return all, fmt.Errorf("no parts in %s. Make them with: -shard 1/2 -out %[1]s", folder)
 	}
 	parts, shards, outcomes := make([]part, len(paths)), []experiment.Shard{}, []swarm.Outcome{}
 	for i, path := range paths {
 		p := &parts[i]
-		text, err := os.ReadFile(path)
-		if err != nil {
+		if err := experiment.LoadPart(path, p); err != nil {
 			return all, err
 		}
-		if json.Unmarshal(text, p) != nil || p.Outcome.Tally == nil {
+		if p.Outcome.Tally == nil {
 			return all, fmt.Errorf("%s is not a part of a swarm", path)
 		}
 		if p.Options != parts[0].Options || p.Version != parts[0].Version {

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"image/color"
 	"io"
-	"os"
-	"path/filepath"
 	"slices"
 
 	"gonum.org/v1/plot"
@@ -18,6 +16,7 @@ import (
 	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgsvg"
 
+	"hotslot/internal/outdir"
 	"hotslot/internal/validation"
 )
 
@@ -29,11 +28,19 @@ const (
 	dotsPerInch  = 144
 )
 
-// Write draws a page for each set of comparisons into an existing folder, as SVG and as PNG, and returns the paths of
+// FileNames returns the names of the files that Write creates for the given sets.
+func FileNames(sets []string) (names []string) {
+	for _, set := range sets {
+		names = append(names, set+".svg", set+".png")
+	}
+	return names
+}
+
+// Write draws a page for each set of comparisons into a directory, as SVG and as PNG, and returns the paths of
 // the files. A panel shows both empirical distributions of one quantity: what was measured black, what was simulated
 // vermilion.
 func Write(r *validation.Report, dir string) ([]string, error) {
-	var paths []string
+	var files []outdir.File
 	for _, page := range pages(r) {
 		for _, f := range []struct {
 			extension string
@@ -41,16 +48,12 @@ func Write(r *validation.Report, dir string) ([]string, error) {
 		}{{".svg", svg}, {".png", png}} {
 			var b bytes.Buffer
 			if err := f.render(&b, page); err != nil {
-				return paths, err
+				return nil, err
 			}
-			path := filepath.Join(dir, page[0].Set+f.extension)
-			if err := os.WriteFile(path, b.Bytes(), 0o644); err != nil {
-				return paths, err
-			}
-			paths = append(paths, path)
+			files = append(files, outdir.File{Name: page[0].Set + f.extension, Data: b.Bytes()})
 		}
 	}
-	return paths, nil
+	return outdir.Dir{Path: dir}.Add(files)
 }
 
 // pages returns the comparisons of each set.

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// A result that was written and read is the same: all that reports are made of stands in the JSON.
-func TestReadReturnsWhatWasWritten(t *testing.T) {
+// Every field that reports use must survive a round trip through JSON.
+func TestJSONRoundTrip(t *testing.T) {
 	var r Result
 	fill(reflect.ValueOf(&r).Elem())
 	r.Schema, r.Lines = Schema, nil
@@ -18,8 +18,8 @@ func TestReadReturnsWhatWasWritten(t *testing.T) {
 	if err := Write(&first, &r); err != nil {
 		t.Fatal(err)
 	}
-	again, err := Read(strings.NewReader(first.String()))
-	if err != nil {
+	again := new(Result) // not a valid result, so Read would reject it
+	if err := unmarshalStrict(first.Bytes(), again); err != nil {
 		t.Fatal(err)
 	}
 	if err := Write(&second, again); err != nil {
@@ -30,13 +30,13 @@ func TestReadReturnsWhatWasWritten(t *testing.T) {
 	}
 	want := Rounded(&r)
 	again.Strategies[0].Latency.P99, want.Strategies[0].Latency.P99 = Mean{}, Mean{}
-	again.Strategies[0].Changes, want.Strategies[0].Changes = nil, nil // numbers keep digits, not types
+	again.Strategies[0].Changes, want.Strategies[0].Changes = nil, nil // integers come back as json.Number
 	if want.Lines = nil; !reflect.DeepEqual(again, want) {
 		t.Errorf("read %+v\nwant %+v", again, want)
 	}
 }
 
-// fill sets each field to something that is not 0.
+// fill recursively sets every field of v to a nonzero value.
 func fill(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
@@ -74,11 +74,42 @@ func fill(v reflect.Value) {
 	}
 }
 
-func TestReadRefusesOtherFiles(t *testing.T) {
-	for _, text := range []string{"", "[]", "{}", `{"schema": "hotslot.compare/1"}`} {
-		if _, err := Read(strings.NewReader(text)); err == nil {
-			t.Errorf("%q is read as a result", text)
+func TestReadAllRejectsMalformedInput(t *testing.T) {
+	valid := encode(t, validResult())
+	for name, input := range map[string]string{
+		"empty":           "",
+		"empty array":     "[]",
+		"empty object":    "{}",
+		"null":            "null",
+		"null element":    "[" + valid + ", null]",
+		"other schema":    `{"schema": "hotslot.compare/1"}`,
+		"truncated":       valid[:len(valid)/2],
+		"concatenated":    valid + valid,
+		"trailing text":   valid + "]",
+		"misspelled key":  strings.Replace(valid, `"partial"`, `"partiel"`, 1),
+		"wrong type":      strings.Replace(valid, `"baseline": 0`, `"baseline": "a"`, 1),
+		"long interval":   strings.Replace(valid, `"ci95": [`, `"ci95": [1,`, 1),
+		"null thresholds": strings.Replace(valid, `"simulated":`, `"thresholds": null, "simulated":`, 1),
+	} {
+		if _, err := ReadAll(strings.NewReader(input)); err == nil {
+			t.Errorf("%s: no error", name)
 		}
+	}
+}
+
+func TestArrayRoundTrip(t *testing.T) {
+	second := validResult()
+	second.Scenario.Title = "\u009b\u202e\x7f \\##[error] ##vso[task]"
+	written := encode(t, validResult(), second)
+	if strings.ContainsAny(written, "\u009b\u202e\x7f") || strings.Contains(written, "#[") || strings.Contains(written, "vso[") {
+		t.Errorf("the title is not escaped in %s", written)
+	}
+	results, err := ReadAll(strings.NewReader(written))
+	if err != nil || len(results) != 2 || results[1].Scenario.Title != second.Scenario.Title {
+		t.Fatalf("ReadAll returned %v, %v", results, err)
+	}
+	if _, err := Read(strings.NewReader(written)); err == nil {
+		t.Error("Read accepted two results")
 	}
 }
 

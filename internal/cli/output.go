@@ -1,0 +1,214 @@
+package cli
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hotslot/internal/outdir"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
+	"hotslot/result"
+)
+
+// resultFile is the name of the saved result in an output directory.
+const resultFile = "result.json"
+
+// An output is a file in an output directory, with the function that renders it.
+type output struct {
+	name   string
+	render func(io.Writer) error
+}
+
+// runOutputs returns the files that run writes for one scenario. The engine may be
+// nil, and so may r if only the names are needed.
+func runOutputs(r *result.Result, engine *reports.Engine) []output {
+	return []output{
+		{"report.txt", func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) }},
+		{resultFile, func(w io.Writer) error { return result.Write(w, r) }},
+		{"report.md", func(w io.Writer) error { return reports.Markdown(w, r) }},
+		{"series.csv", func(w io.Writer) error { return reports.CSV(w, r) }},
+		{"report.html", func(w io.Writer) error { return reports.HTML(w, r, engine) }},
+		{"junit.xml", func(w io.Writer) error { return reports.JUnit(w, r) }},
+	}
+}
+
+func outputNames(outputs []output) (names []string) {
+	for _, o := range outputs {
+		names = append(names, o.name)
+	}
+	return names
+}
+
+// writeOutputs renders outputs and writes them to dir in place of the previous
+// ones. It returns their paths.
+func writeOutputs(dir outdir.Dir, outputs []output) ([]string, error) {
+	var files []outdir.File
+	for _, o := range outputs {
+		var b bytes.Buffer
+		if err := o.render(&b); err != nil {
+			return nil, fmt.Errorf("%s: %w", o.name, err)
+		}
+		files = append(files, outdir.File{Name: o.name, Data: b.Bytes()})
+	}
+	return dir.Write(files)
+}
+
+// inputFiles returns the scenario files and the recorded traffic that they replay.
+func inputFiles(files []string, loaded []*scenario.Scenario) []string {
+	inputs := slices.Clone(files)
+	for _, s := range loaded {
+		for _, strategy := range s.Strategies {
+			for _, w := range strategy.Settings.Workloads {
+				if w.Recording != nil {
+					inputs = append(inputs, w.Recording.Path())
+				}
+			}
+		}
+	}
+	return inputs
+}
+
+// outputDirs returns the output directory of each scenario file. A single scenario
+// uses out itself. Several get subdirectories named after them, numbered if the
+// names are the same.
+func outputDirs(out string, files, inputs []string) []outdir.Dir {
+	if len(files) == 1 {
+		return []outdir.Dir{{Path: out, Inputs: inputs}}
+	}
+	taken := map[string]bool{} // in lower case, because some file systems ignore case
+	var dirs []outdir.Dir
+	for _, file := range files {
+		name := stem(file)
+		if strings.Trim(name, ".") == "" {
+			name = filepath.Base(file) // the stem of "...toml" would be the parent directory
+		}
+		sub := name
+		for n := 2; taken[strings.ToLower(sub)]; n++ {
+			sub = name + "-" + strconv.Itoa(n)
+		}
+		taken[strings.ToLower(sub)] = true
+		dirs = append(dirs, outdir.Dir{Path: out, Sub: sub, Inputs: inputs})
+	}
+	return dirs
+}
+
+// checkOutputs verifies, before anything is simulated, that every output can be
+// written without destroying another file.
+func (b *batch) checkOutputs() error {
+	if err := b.checkEventsFile(); err != nil {
+		return fmt.Errorf("--events: %w", err)
+	}
+	if err := b.checkOutputDirs(); err != nil {
+		return fmt.Errorf("--out: %w", err)
+	}
+	return nil
+}
+
+func (b *batch) checkEventsFile() error {
+	events := b.flags.events
+	if events == "" {
+		return nil
+	}
+	if err := outdir.CheckFile(events, inputFiles(b.files, b.scenarios)...); err != nil {
+		return err
+	}
+	// In "--events a.toml b.toml", the user most likely forgot the flag's value.
+	if _, err := os.Stat(events); err == nil && filepath.Ext(events) == extension {
+		return &outdir.ConflictError{Path: events, Reason: "is a scenario and would be overwritten"}
+	}
+	reserved := append(outputNames(runOutputs(nil, nil)), outdir.ManifestName)
+	for _, dir := range b.dirs {
+		if slices.Contains(reserved, filepath.Base(events)) && sameFile(filepath.Dir(events), dir.String()) {
+			return misuse(events + " is also written by --out. Choose another name")
+		}
+	}
+	return nil
+}
+
+func (b *batch) checkOutputDirs() error {
+	for _, dir := range b.dirs {
+		var err error
+		if b.flags.has("shard") {
+			err = b.flags.part.CheckOutput(dir)
+		} else {
+			err = dir.Check(outputNames(runOutputs(nil, nil))...)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if b.dirs == nil || b.flags.has("shard") {
+		return nil
+	}
+	// A report of the directory would mix this run with any results that it does not replace.
+	saved, _ := outdir.Find(b.flags.out, resultFile) // the directory may not exist yet
+	for _, path := range saved {
+		replaced := func(dir outdir.Dir) bool { return sameFile(dir.String(), filepath.Dir(path)) }
+		if _, err := readResults(path); err == nil && !slices.ContainsFunc(b.dirs, replaced) {
+			return misuse(filepath.Dir(path) + " has results of another run. Delete them, or choose another folder")
+		}
+	}
+	return nil
+}
+
+func sameFile(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
+
+// saveResult writes the reports of the i-th scenario to its output directory, if it
+// has one. The result may be nil. A partial result never replaces a complete one.
+func (b *batch) saveResult(i int, r *result.Result, engine *reports.Engine) error {
+	if b.dirs == nil {
+		return nil
+	}
+	if r == nil || len(r.Seeds) == 0 || r.Partial && hasCompleteResult(b.dirs[i]) {
+		b.warnIfOutdated(i)
+		return nil
+	}
+	_, err := writeOutputs(b.dirs[i], runOutputs(r, engine))
+	return err
+}
+
+// hasCompleteResult reports whether dir holds the result of an uninterrupted run.
+func hasCompleteResult(dir outdir.Dir) bool {
+	r, err := readResult(dir.String())
+	return err == nil && !r.Partial
+}
+
+// warnIfOutdated warns that the i-th scenario did not finish if its output directory
+// holds an earlier result, which could be mistaken for a new one.
+func (b *batch) warnIfOutdated(i int) {
+	if _, err := os.Stat(filepath.Join(b.dirs[i].String(), resultFile)); err == nil {
+		b.warn("%s did not finish, so %s still holds the result of an earlier run", b.files[i], b.dirs[i])
+	}
+}
+
+// saveEvents writes the file of --events. If the runs did not all finish, it keeps
+// an existing file, unless the events are needed to explain an invariant violation.
+func (b *batch) saveEvents(results []*result.Result) error {
+	path := b.flags.events
+	if path == "" {
+		return nil
+	}
+	finished := len(results) == len(b.files) &&
+		!slices.ContainsFunc(results, func(r *result.Result) bool { return r == nil || r.Partial })
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() > 0 && !finished && b.violated == nil {
+		b.warn("the run did not finish, so %s was left unchanged", path)
+		return nil
+	}
+	results = slices.DeleteFunc(slices.Concat(results, b.violated), func(r *result.Result) bool { return r == nil })
+	var events bytes.Buffer
+	if err := errors.Join(reports.Events(&events, results...), outdir.WriteFile(path, events.Bytes())); err != nil {
+		return fmt.Errorf("--events: %w", err)
+	}
+	return nil
+}

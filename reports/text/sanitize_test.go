@@ -1,0 +1,44 @@
+package text
+
+import (
+	"os/exec"
+	"testing"
+)
+
+func TestSanitizers(t *testing.T) {
+	for _, test := range []struct {
+		name     string
+		sanitize func(string) string
+		in, want string
+	}{
+		{"Clean", Clean, "a\x1b[2J\n\u009b\u202eb\xff", "a [2J   b\ufffd"},
+		{"Clean", Clean, "x ##[error] ###vso[task] ##teamcity[y] ## z", "x # #[error] ## #vso[task] # #teamcity[y] ## z"},
+		{"Defuse", Defuse, "::a\n \u00a0::b\r\n\tc::d\r::e\n:::f", ": :a\n \u00a0: :b\r\n\tc::d ::e\n: ::f"},
+		{"Defuse", Defuse, "\x1b[1ma", " [1ma"},
+		{"DefuseColored", DefuseColored, "\x1b[1ma\x1b[0m\x1b[2J\n::b", "\x1b[1ma\x1b[0m [2J\n: :b"},
+		{"Escape", Escape, " ::error::[a](b)", `: :error::\[a\](b)`},
+		{"CSVCell", CSVCell, "=cmd()\x1b[31m", "'=cmd() [31m"},
+		{"CSVCell", CSVCell, "\t@a;+b", "' @a;'+b"},
+		{"CSVCell", CSVCell, "suffix-x16", "suffix-x16"},
+	} {
+		if got := test.sanitize(test.in); got != test.want {
+			t.Errorf("%s(%q) = %q, want %q", test.name, test.in, got, test.want)
+		}
+	}
+}
+
+func TestShellQuote(t *testing.T) {
+	bash, err := exec.LookPath("bash")
+	if err != nil {
+		t.Skip(err)
+	}
+	for _, word := range []string{"", "a.toml", "a b", "it's", "$(id)`id`*~", "=ls", "a\n::error::'; id; '\\", "\x1b[2J7\xff", "##[é"} {
+		quoted := ShellQuote(word)
+		if Clean(quoted) != quoted {
+			t.Errorf("ShellQuote(%q) = %q, which is not safe to print", word, quoted)
+		}
+		if got, err := exec.Command(bash, "-c", "printf %s "+quoted).Output(); err != nil || string(got) != word {
+			t.Errorf("bash reads %s as %q (%v), want %q", quoted, got, err, word)
+		}
+	}
+}
