@@ -9,7 +9,7 @@ import (
 
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
-	"hotslot/sim/client"
+	"hotslot/sim/cache"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
 	"hotslot/sim/migration"
@@ -127,9 +127,9 @@ func (b *binder) event(name string, v *value) fault.Event {
 	}
 	switch t.Part {
 	case "coalescing":
-		e.Part = client.CoalescePart
+		e.Part = cache.CoalescePart
 	case "buffer":
-		e.Part = client.BufferPart
+		e.Part = cache.BufferPart
 	}
 	if migrates(e.Do) {
 		b.migration(v, &t, &e)

@@ -1,25 +1,31 @@
-// Package cache models what an application process keeps in front of the cluster: a local cache, request
-// coalescing (single-flight), a write buffer, and the database behind the cache.
+// Package cache models the caching that an application does around a Redis
+// cluster: a local cache in each process, request coalescing, write buffering,
+// and the database that values are loaded from after a miss (cache-aside).
 //
-// A cache holds a bounded number of entries, each for a time to live with optional random jitter. When it is
-// full it evicts the least recently used entry (LRU), and with TinyLFU it does so only for a key that is asked
-// for more often (Einziger, Friedman and Manes, "TinyLFU: A Highly Efficient Cache Admission Policy", ACM Transactions
-// on Storage, 2017): frequencies are counted in a count-min sketch of small counters, all of which are halved every so
-// often.
+// A [Layer] sits between the workloads and the client library. It sees every
+// operation before it is sent and after it completes, and reaches the client
+// only through the [Backend] interface.
 //
-// All of it is pure: it knows neither time, beside what it is told, nor actors.
+// The local cache is an LRU cache with TTLs and an optional TinyLFU admission
+// policy (Einziger, Friedman and Manes, "TinyLFU: A Highly Efficient Cache
+// Admission Policy", ACM Transactions on Storage, 2017). Invalidation follows
+// the client side of Redis's CLIENT TRACKING (tracking.c). Coalescing works
+// like golang.org/x/sync/singleflight, and the stampede lock is the SET NX PX
+// pattern from the Redis documentation.
 //
-// What it leaves out: bounds in bytes; the doorkeeper and the window of W-TinyLFU;
-// the cost of the memory that values take in the process, beyond a count of bytes.
+// Only single-key GETs are cached. The package does not model size limits in
+// bytes, the window and doorkeeper of W-TinyLFU, or garbage collection in the
+// application.
 package cache
 
 import (
+	"math/bits"
 	"time"
 
 	"hotslot/sim"
 )
 
-// Config is what a process has in front of the cluster.
+// Config describes the local cache and request coalescing in each process.
 type Config struct {
 	Entries int              `toml:"entries" range:"0 to 10000000" about:"values in the local cache of each process; 0: no cache"`
 	TTL     sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long a process keeps a value, or a distribution; 0: until it is evicted or invalidated"`
@@ -35,46 +41,59 @@ type Config struct {
 	TrackingKeysMax int        `toml:"tracking_table_max_keys" default:"1000000" range:"0 to 50000000" about:"keys that a node remembers for invalidate = \"tracking\"; 0: no limit (tracking-table-max-keys)"`
 }
 
-// Policy says which entry a full cache evicts.
+// A Policy decides which entries a full cache keeps.
 type Policy string
 
-// Coalesce says what a read of a process does if the same key is being read already.
-type Coalesce string
-
-// Invalidate says who tells a process that an entry of its cache is old.
-type Invalidate string
-
-// The policies.
+// Eviction policies.
 const (
-	LRU     Policy = "lru"     // the one that was used longest ago
-	TinyLFU Policy = "tinylfu" // the same, but only for a key that is asked for more often
-
-	InvalidateNone      Invalidate = "none"      // nobody: it lives until its TTL
-	InvalidateTracking  Invalidate = "tracking"  // nodes tell those who have read the key (CLIENT TRACKING)
-	InvalidateBroadcast Invalidate = "broadcast" // nodes tell everybody of every write (CLIENT TRACKING BCAST)
-
-	CoalesceOff   Coalesce = "off"   // it is sent as well
-	CoalesceWait  Coalesce = "wait"  // it waits for the answer
-	CoalesceStale Coalesce = "stale" // it takes the old entry, if that has just ended; else it waits
+	LRU     Policy = "lru"     // evict the least recently used entry
+	TinyLFU Policy = "tinylfu" // like LRU, but admit a key only if it is more popular than the victim
 )
 
-// On reports whether there is anything in front of the cluster.
+// Coalesce selects what a read does when its process is already reading the same key.
+type Coalesce string
+
+// Coalescing modes.
+const (
+	CoalesceOff   Coalesce = "off"   // send a second command
+	CoalesceWait  Coalesce = "wait"  // wait for the first read's reply
+	CoalesceStale Coalesce = "stale" // use an entry that expired less than StaleFor ago, or else wait
+)
+
+// Invalidate selects how a process learns that a cached value has been overwritten.
+type Invalidate string
+
+// Invalidation modes.
+const (
+	InvalidateNone      Invalidate = "none"      // entries stay until they expire or are evicted
+	InvalidateTracking  Invalidate = "tracking"  // nodes notify the processes that read the key (CLIENT TRACKING)
+	InvalidateBroadcast Invalidate = "broadcast" // nodes notify every process of every write (BCAST)
+)
+
+// On reports whether the local cache or coalescing is enabled.
 func (c *Config) On() bool { return c.Entries > 0 || c.Coalesces() }
 
-// Coalesces reports whether a read looks for one that is under way.
+// Coalesces reports whether concurrent reads of one key share a command.
 func (c *Config) Coalesces() bool { return c.Coalesce == CoalesceWait || c.Coalesce == CoalesceStale }
 
-// Tracks reports whether nodes say that entries are old.
+// Tracks reports whether nodes send invalidation messages to the processes.
 func (c *Config) Tracks() bool {
 	return c.Entries > 0 && (c.Invalidate == InvalidateTracking || c.Invalidate == InvalidateBroadcast)
 }
 
-// Lifetime draws how long an entry lives: the TTL, plus or minus up to a share of it. The TTL must not be 0.
-func Lifetime(d sim.Distribution, jitter float64, draw uint64) time.Duration {
+// jitteredTTL samples a TTL from d and varies it uniformly by up to the
+// fraction jitter in either direction. The result is at least 1 ns.
+func jitteredTTL(d sim.Distribution, jitter float64, draw uint64) time.Duration {
 	ttl := max(1, d.At(sim.Mix(draw)))
 	if jitter == 0 {
 		return ttl
 	}
-	half := time.Duration(float64(jitter * float64(ttl)))
-	return max(1, ttl-half+below(draw, 2*half+1))
+	spread := time.Duration(float64(jitter * float64(ttl)))
+	return max(1, ttl-spread+uniformDuration(draw, 2*spread+1))
+}
+
+// uniformDuration maps a random number to a duration in [0, n).
+func uniformDuration(draw uint64, n time.Duration) time.Duration {
+	hi, _ := bits.Mul64(draw, uint64(n))
+	return time.Duration(hi)
 }

@@ -5,74 +5,54 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A SingleFlight holds the reads of one process that are under way and, for each, the list of
-// those that wait for its answer (request coalescing).
-type SingleFlight struct {
-	places table // 1 more than the number of the read
-	reads  sim.Slab[flight]
+// A singleFlight tracks which keys one process is reading and which other reads
+// are waiting for those replies.
+type singleFlight struct {
+	index   table // position of each key in flights, plus 1
+	flights sim.Slab[[]waiter]
+	spare   []waiter // the slice that finish returned last, kept for reuse
 }
 
-type flight struct{ first, last uint32 }
+// A waiter is a read that shares another read's reply.
+type waiter struct {
+	req   Request
+	start sim.Time
+}
 
-// Open notes that a key is being read. It reports false if it is already.
-func (f *SingleFlight) Open(key wire.Key) bool {
-	if f.places.get(key) != 0 {
+// begin marks key as being read. It returns false if a read is already in flight.
+func (f *singleFlight) begin(key wire.Key) bool {
+	if f.index.get(key) != 0 {
 		return false
 	}
-	f.places.set(key, f.reads.Add(flight{})+1)
+	f.index.set(key, f.flights.New()+1)
 	return true
 }
 
-// Join adds a waiter, whose number is not 0, to the read of a key. It returns the waiter before it; 0 if there is
-// none.
-func (f *SingleFlight) Join(key wire.Key, who uint32) (before uint32) {
-	x := &f.reads.All[f.places.get(key)-1]
-	if before = x.last; before == 0 {
-		x.first = who
-	}
-	x.last = who
-	return before
+// join makes w wait for the read of its key, which must be in flight.
+func (f *singleFlight) join(w waiter) {
+	waiters := &f.flights.All[f.index.get(w.req.Key)-1]
+	*waiters = append(*waiters, w)
 }
 
-// Close ends the read of a key and returns the first of those who wait, 0 if there are none or if nobody reads the key.
-func (f *SingleFlight) Close(key wire.Key) (first uint32) {
-	i := f.places.get(key)
+// finish ends the read of key, if there is one, and returns its waiters in
+// arrival order. The slice is valid until the next call to finish.
+func (f *singleFlight) finish(key wire.Key) []waiter {
+	i := f.index.get(key)
 	if i == 0 {
-		return 0
+		return nil
 	}
-	f.places.remove(key)
-	f.reads.Free(i - 1)
-	return f.reads.All[i-1].first
+	f.index.remove(key)
+	f.flights.Free(i - 1)
+	f.spare, f.flights.All[i-1] = f.flights.All[i-1], f.spare[:0]
+	return f.spare
 }
 
-// Any returns one of the keys that are being read, if there is one.
-func (f *SingleFlight) Any() (key wire.Key, any bool) {
-	if f.places.used == 0 {
-		return 0, false
-	}
-	for _, c := range f.places.cells {
+// anyKey returns one of the keys being read, or false if there are none.
+func (f *singleFlight) anyKey() (wire.Key, bool) {
+	for _, c := range f.index.cells {
 		if c.key != 0 {
 			return wire.Key(c.key - 1), true
 		}
 	}
 	return 0, false
-}
-
-// Len returns how many keys are being read.
-func (f *SingleFlight) Len() int { return f.places.used }
-
-// Invalidations remember when a process last got an invalidation for each key. The reply to an earlier read may be
-// stale, and must not be cached.
-type Invalidations struct{ places table }
-
-// tick is the resolution of these times, 262 µs, so that 32 bits last thirteen days. A read in the same tick
-// counts as earlier.
-const tick = 18
-
-// Add notes an invalidation.
-func (w *Invalidations) Add(now sim.Time, key wire.Key) { w.places.set(key, uint32(now>>tick)+1) }
-
-// Since reports whether a key may have been invalidated since an instant.
-func (w *Invalidations) Since(at sim.Time, key wire.Key) bool {
-	return w.places.get(key) >= uint32(at>>tick)+1
 }

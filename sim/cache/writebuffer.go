@@ -4,66 +4,213 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// Buffer is how writes wait in the process that makes them. They are acknowledged at
-// once, and what waits is lost if the process dies.
+// Buffer configures write buffering for one workload. A buffered write is
+// acknowledged immediately and is lost if its process crashes before sending it.
+// Only single-key writes are buffered.
 type Buffer struct {
-	// Every is the interval at which a process sends the sum of its increments of a key (INCR, DECR). It sends a
-	// sum sooner after Count increments, unless that is 0.
+	// Every is the interval at which a process merges its INCR and DECR commands
+	// for each key into one command and sends it. Zero disables merging.
 	Every time.Duration
+	// Count is the number of merged increments at which a key is sent early, or 0 for no limit.
 	Count int
-	// Rate is how many queued writes all processes together send in a second; 0: writes are not queued.
+	// Rate queues the remaining writes and limits all processes together to
+	// this many per second. Zero disables the queue.
 	Rate float64
 }
 
-// On reports whether writes wait.
+// On reports whether any writes are buffered.
 func (b *Buffer) On() bool { return b.Every > 0 || b.Rate > 0 }
 
-// A WriteBuffer holds increments that wait in a process, added up by key.
-type WriteBuffer struct {
-	places table
-	all    []Sum
+// interval returns the time between two flushes of one process.
+func (b *Buffer) interval(processes int) time.Duration {
+	if b.Every > 0 {
+		return b.Every
+	}
+	return max(1, time.Duration(float64(processes)/b.Rate*float64(time.Second)))
 }
 
-// A Sum is the increments of one key that wait.
-type Sum struct {
-	Key    wire.Key
-	Slot   slots.Slot
-	Amount uint32   // how many they are
-	Since  sim.Time // when the first of them was made
+// A bufferedWrite is a command that has not been sent yet.
+type bufferedWrite struct {
+	op     wire.Op
+	writes uint32   // number of application writes merged into op
+	since  sim.Time // time of the first of them
 }
 
-// Add adds an increment, and returns the sum: it is good until the next change.
-func (s *WriteBuffer) Add(now sim.Time, key wire.Key, slot slots.Slot) *Sum {
-	i := s.places.get(key)
+// A writeBuffer holds one workload's unsent writes in one process.
+type writeBuffer struct {
+	increments []bufferedWrite // one for each key
+	index      table           // position of each key in increments, plus 1
+	queue      sim.Ring[bufferedWrite]
+	nextFlush  sim.Time
+	timerSet   bool
+}
+
+// addIncrement merges op with the earlier increments of its key and returns their number.
+func (b *writeBuffer) addIncrement(now sim.Time, op *wire.Op) uint32 {
+	i := b.index.get(op.Key)
 	if i == 0 {
-		s.all = append(s.all, Sum{Key: key, Slot: slot, Since: now})
-		i = uint32(len(s.all))
-		s.places.set(key, i)
+		b.increments = append(b.increments,
+			bufferedWrite{op: wire.Op{Command: wire.INCR, Key: op.Key, Slot: op.Slot}, since: now})
+		i = uint32(len(b.increments))
+		b.index.set(op.Key, i)
 	}
-	x := &s.all[i-1]
-	x.Amount++
-	return x
+	b.increments[i-1].writes++
+	return b.increments[i-1].writes
 }
 
-// Remove takes the sum of a key that has one.
-func (s *WriteBuffer) Remove(key wire.Key) Sum {
-	i := s.places.get(key)
-	sum, last := s.all[i-1], s.all[len(s.all)-1]
-	s.all[i-1] = last
-	s.places.set(last.Key, i)
-	s.all = s.all[:len(s.all)-1]
-	s.places.remove(key)
-	return sum
+// takeIncrements removes and returns the merged increments of key, which must exist.
+func (b *writeBuffer) takeIncrements(key wire.Key) bufferedWrite {
+	i, last := b.index.get(key), len(b.increments)-1
+	w := b.increments[i-1]
+	b.increments[i-1] = b.increments[last]
+	b.index.set(b.increments[last].op.Key, i)
+	b.increments = b.increments[:last]
+	b.index.remove(key)
+	return w
 }
 
-// Last returns one of the sums, nil if there is none.
-func (s *WriteBuffer) Last() *Sum {
-	if len(s.all) == 0 {
-		return nil
+// drainIncrements removes the merged increments of every key and passes them to f.
+func (b *writeBuffer) drainIncrements(f func(bufferedWrite)) {
+	for len(b.increments) > 0 {
+		f(b.takeIncrements(b.increments[len(b.increments)-1].op.Key))
 	}
-	return &s.all[len(s.all)-1]
+}
+
+// workloadBuffers holds one workload's buffers in all processes.
+type workloadBuffers struct {
+	byProcess []writeBuffer // nil until the workload's first write
+	interval  time.Duration
+	accepted  uint64 // writes buffered so far
+}
+
+// A bufferSet holds all write buffers and counts delivered and lost writes.
+type bufferSet struct {
+	workloads [1 << (wire.IDBits - wire.LoadBits)]workloadBuffers
+	inFlight  pendingCommands[bufferedWrite]
+
+	flushesByKey []uint32 // successful commands
+	lostByKey    []uint32 // application writes that were lost
+	lost         uint64   // sum of lostByKey
+	maxDelay     time.Duration
+}
+
+func newBufferSet(keys int) bufferSet {
+	return bufferSet{inFlight: pendingCommands[bufferedWrite]{},
+		flushesByKey: make([]uint32, keys), lostByKey: make([]uint32, keys)}
+}
+
+// each calls f for every buffer.
+func (s *bufferSet) each(f func(*writeBuffer)) {
+	for i := range s.workloads {
+		for process := range s.workloads[i].byProcess {
+			f(&s.workloads[i].byProcess[process])
+		}
+	}
+}
+
+// flushDone records the outcome of a command that carried buffered writes.
+func (s *bufferSet) flushDone(id wire.OpID, succeeded bool) {
+	w, ok := s.inFlight.take(id)
+	switch {
+	case ok && succeeded:
+		s.flushesByKey[w.op.Key]++
+	case ok:
+		s.recordLoss(w)
+	}
+}
+
+func (s *bufferSet) recordLoss(w bufferedWrite) {
+	s.lostByKey[w.op.Key] += w.writes
+	s.lost += uint64(w.writes)
+}
+
+// discard empties the buffers of a process and counts their writes as lost.
+func (s *bufferSet) discard(process uint16) {
+	for i := range s.workloads {
+		if s.workloads[i].byProcess == nil {
+			continue
+		}
+		b := &s.workloads[i].byProcess[process]
+		b.drainIncrements(s.recordLoss)
+		for ; b.queue.Len() > 0; b.queue.Drop() {
+			s.recordLoss(*b.queue.First())
+		}
+	}
+}
+
+// buffersFor returns a workload's buffers, creating them on first use.
+func (l *Layer) buffersFor(workload int, cfg *Buffer) *workloadBuffers {
+	w := &l.buffers.workloads[workload]
+	if w.byProcess == nil {
+		w.byProcess, w.interval = make([]writeBuffer, l.env.Processes), cfg.interval(l.env.Processes)
+		// Processes started at different times, so their flush timers are out of phase.
+		phases := sim.NewStream(l.env.Seed, "buffer/phase").Sub(workload)
+		for process := range w.byProcess {
+			w.byProcess[process].nextFlush = sim.Time(uniformDuration(phases.At(uint64(process)), w.interval))
+		}
+	}
+	return w
+}
+
+// bufferWrite buffers and acknowledges req if cfg applies to it, and reports whether it did.
+func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
+	if !cfg.On() || req.Keys != 1 || l.disabled[BufferPart] {
+		return false
+	}
+	workload := req.ID.Load()
+	buffers := l.buffersFor(workload, cfg)
+	b := &buffers.byProcess[req.Process]
+	switch {
+	case cfg.Every > 0 && (req.Command == wire.INCR || req.Command == wire.DECR):
+		if n := b.addIncrement(now, &req.Op); cfg.Count > 0 && int(n) >= cfg.Count {
+			l.sendBuffered(now, req.Process, b.takeIncrements(req.Key))
+		}
+		if idle := now.Sub(b.nextFlush); !b.timerSet && idle >= 0 {
+			b.nextFlush = b.nextFlush.Add((idle/cfg.Every + 1) * cfg.Every)
+		}
+	case cfg.Rate > 0:
+		b.queue.Push(bufferedWrite{op: req.Op, writes: 1, since: now})
+	default:
+		return false
+	}
+	l.scheduleFlush(now, workload, req.Process)
+	buffers.accepted++
+	l.finishLocally(req, now, l.env.Backend.UseCPU(now, req.Process, l.cfg.Cost), wire.OK, Value{})
+	return true
+}
+
+// scheduleFlush sets a buffer's flush timer unless it is already set.
+func (l *Layer) scheduleFlush(now sim.Time, workload int, process uint16) {
+	if b := &l.buffers.workloads[workload].byProcess[process]; !b.timerSet {
+		b.timerSet = true
+		l.setTimer(max(now, b.nextFlush), wire.Message{Kind: wire.Flush, Call: uint32(workload), Process: process})
+	}
+}
+
+// flush sends all of a buffer's merged increments and its oldest queued write.
+func (l *Layer) flush(now sim.Time, workload int, process uint16) {
+	buffers := &l.buffers.workloads[workload]
+	b := &buffers.byProcess[process]
+	b.timerSet = false
+	b.drainIncrements(func(w bufferedWrite) { l.sendBuffered(now, process, w) })
+	if b.queue.Len() == 0 {
+		return
+	}
+	l.sendBuffered(now, process, *b.queue.First())
+	b.queue.Drop()
+	b.nextFlush = now.Add(buffers.interval)
+	if b.queue.Len() > 0 {
+		l.scheduleFlush(now, workload, process)
+	}
+}
+
+// sendBuffered sends w to the cluster.
+func (l *Layer) sendBuffered(now sim.Time, process uint16, w bufferedWrite) {
+	l.buffers.maxDelay = max(l.buffers.maxDelay, now.Sub(w.since))
+	id := backgroundID(sim.Mix(uint64(w.since)) ^ uint64(process)<<32 ^ uint64(w.op.Key))
+	w.op.ID = l.buffers.inFlight.add(id|flushBit, w)
+	l.sendBackground(now, process, w.op, wire.Copied)
 }

@@ -26,7 +26,7 @@ type Checker struct {
 	Outage   Outages // complete when the run is over
 
 	observers []func(wire.Event)
-	left      struct{ messages, operations int } // when the run is over
+	left      struct{ messages int } // when the run is over
 	outages   *outageMeter
 	control   *control // nil if there is no control plane
 	tools     tools

@@ -36,12 +36,11 @@ func (c *Checker) Check(undisturbed bool) error {
 	return nil
 }
 
-// checkOperations checks that every operation that has begun has ended or is under way. The
-// latter are counted one by one, in mailboxes, nodes and pools.
+// checkOperations checks that every operation that has begun has ended or is under way.
 func (c *Checker) checkOperations() string {
 	begun, over := uint64(0), uint64(0)
 	recorders := append(c.Client.LocalCache.Background(), c.Recorders...)
-	messages, underWay := c.left.messages+c.Net.Bus.Queued(), c.left.operations+c.Client.Open()
+	messages, underWay := c.left.messages+c.Net.Bus.Queued(), c.Client.Open()
 	if c.Proxy != nil { // what the applications ask for is asked for once more by the proxy
 		recorders = append(recorders, c.Proxy.Recorders...)
 		underWay += c.Caller.Open()

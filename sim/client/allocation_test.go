@@ -15,19 +15,20 @@ import (
 	"hotslot/sim/wire"
 )
 
-// steady is an operation on key 0 every 10 µs.
-type steady struct{ last sim.Time }
+// steadyLoad issues a GET of key 0 every 10 µs.
+type steadyLoad struct{ last sim.Time }
 
-func (s *steady) Op(n uint64, op *wire.Op) { *op = wire.Op{ID: wire.NewOpID(0, n), Keys: 1} }
+func (s *steadyLoad) Op(n uint64, op *wire.Op) { *op = wire.Op{ID: wire.NewOpID(0, n), Keys: 1} }
 
-func (s *steady) Keys(wire.Op, []wire.KeyRef) []wire.KeyRef { return nil }
+func (s *steadyLoad) Keys(wire.Op, []wire.KeyRef) []wire.KeyRef { return nil }
 
-func (s *steady) Next() sim.Time {
+func (s *steadyLoad) Next() sim.Time {
 	s.last += sim.Time(10 * time.Microsecond)
 	return s.last
 }
 
-// An operation costs no memory however often it fails, once a run is warm. One in 500 may still make a record grow.
+// After warm-up, operations do not allocate, however often they fail. The test
+// allows one allocation per 500 operations for growing buffers.
 func TestAttemptsAllocateNothing(t *testing.T) {
 	for name, c := range map[string]client.Config{
 		"retries":   {Retries: 3, RetryBackoff: 50 * time.Microsecond, RefreshOnError: true},
@@ -37,13 +38,13 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 		"cached":    {Cache: cache.Config{Entries: 10, TTL: sim.Constant(50 * time.Microsecond), Cost: time.Microsecond}},
 		"coalesced": {Cache: cache.Config{Coalesce: cache.CoalesceWait, Cost: time.Microsecond}},
 	} {
-		load := new(steady)
+		load := new(steadyLoad)
 		c.Processes, c.MaxRedirects, c.SlotMap, c.OnMoved = 4, 5, client.SlotMapCurrent, client.MovedPatch
-		const length = time.Second // replies that are lost are sent again after 0.2 s and more
+		const length = time.Second // long enough for retransmissions, which take at least 200 ms
 		cl := cluster.New(cluster.Config{Shape: client.Shape{Primaries: 2, Replicas: 1}, Client: c, Keys: keyspace.Dataset{Count: 1},
 			Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)}, Duration: length,
 			Demands: []client.Demand{{Source: load, Arrivals: load}}})
-		cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), &rain{cl.Client})
+		cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), &errorInjector{cl.Client})
 		if c.Timeout > 0 {
 			cl.Net.AddFault(network.Fault{A: network.Side{Nodes: []bool{true, true}},
 				B: network.Side{Processes: []bool{true, true, true, true}}, OneWay: true, Loss: 1. / 16})
@@ -62,14 +63,14 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 	}
 }
 
-// Rain makes an error of every other reply.
-type rain struct{ *client.Client }
+// An errorInjector turns half of all replies into errors.
+type errorInjector struct{ *client.Client }
 
-func (r *rain) Early(at sim.Time, m *wire.Message) bool {
-	switch draws := sim.Mix(m.Draw()) % 16; {
-	case draws < 4:
+func (r *errorInjector) Early(at sim.Time, m *wire.Message) bool {
+	switch draw := sim.Mix(m.Draw()) % 16; {
+	case draw < 4:
 		m.Verdict = wire.Connection
-	case draws < 8:
+	case draw < 8:
 		m.Verdict = wire.ClusterDown
 	}
 	return r.Client.Early(at, m)

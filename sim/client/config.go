@@ -1,13 +1,15 @@
 package client
 
 import (
+	"cmp"
 	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/cache"
 )
 
-// Config is the client library in each application process.
+// Config describes the application processes and their client library.
+// The about tag of each field documents it.
 type Config struct {
 	Library       string           `toml:"library" list:"libraries" toml-proxy:"-" about:"client library whose behavior applies where no setting is given"`
 	Processes     int              `toml:"processes" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes"`
@@ -70,7 +72,22 @@ type Config struct {
 	Sampler cache.Sampler `toml:"sampler"`
 }
 
-// Zone returns the zone that a process is in.
+// Pool configures pools of connections that carry one request or pipeline at a time.
+//
+// Forgets follows GenericObjectPool.invalidateObject in Apache Commons Pool, which
+// Jedis uses: the pool makes a single attempt to replace a lost connection.
+// Without Forgets, each waiting command makes its own attempt in turn.
+type Pool struct {
+	ConnectTimeout time.Duration `toml:"connect_timeout" bare:"ms" about:"longest attempt to open a connection; 0: connections are open at once and cost nodes nothing"`
+	Keep           bool          `toml:"keep" about:"all connections are opened at the start, and lost ones are reopened"`
+	Backoff        time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"keep: pause before the second attempt to connect; it doubles for each further one, less up to a half at random"`
+	BackoffMax     time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"keep: longest pause between attempts to connect; 0: no limit"`
+	Wait           time.Duration `toml:"wait" bare:"ms" about:"longest wait of a command for a free connection before it fails; 0: no limit"`
+	Forgets        bool          `toml:"forgets" about:"commands that wait are not told if a lost connection cannot be replaced, as in Apache Commons Pool"`
+	Locked         bool          `toml:"locked" about:"a process starts no command while it loads the slot map over a connection of the pool"`
+}
+
+// Zone returns the availability zone of a process.
 func (c *Config) Zone(process int) int {
 	if len(c.Zones) == 0 {
 		return 0
@@ -78,82 +95,141 @@ func (c *Config) Zone(process int) int {
 	return c.Zones[process%len(c.Zones)]
 }
 
-// OnMoved says what a client does with a MOVED reply beside following it.
+// replyTimeout returns how long a process waits for a reply. Topology queries
+// time out after a second even if commands have no timeout.
+func (c *Config) replyTimeout() time.Duration { return cmp.Or(c.Timeout, time.Second) }
+
+// dialTimeout returns how long a connection attempt may take. The last resort
+// is Linux's limit with the default tcp_syn_retries.
+func (c *Config) dialTimeout() time.Duration {
+	return cmp.Or(c.Pool.ConnectTimeout, c.Timeout, 127*time.Second)
+}
+
+// ReadFrom selects which node of a shard serves reads.
+type ReadFrom string
+
+// Read policies. With the two nearest policies, a process probes the candidate
+// nodes whenever it loads a slot map and uses the first in each shard to reply,
+// like Lettuce's LOWEST_LATENCY.
+const (
+	FromPrimary        ReadFrom = "primary"
+	FromReplica        ReadFrom = "replica"         // a random replica, or the primary if there is none
+	FromAny            ReadFrom = "any"             // a random node, including the primary
+	FromNearest        ReadFrom = "nearest"         // the fastest node, including the primary
+	FromNearestReplica ReadFrom = "nearest-replica" // the fastest replica
+
+	// FromZone prefers replicas in the process's zone, then other replicas, then
+	// the primary, like AZ_AFFINITY in Valkey GLIDE.
+	FromZone ReadFrom = "az-affinity"
+	// FromWholeZone is like FromZone, but prefers a primary in the process's zone
+	// to replicas elsewhere (AZ_AFFINITY_REPLICAS_AND_PRIMARY).
+	FromWholeZone ReadFrom = "az-affinity-replicas-and-primary"
+)
+
+// probesLatency reports whether r prefers the node that replies fastest.
+func (r ReadFrom) probesLatency() bool { return r == FromNearest || r == FromNearestReplica }
+
+// Zonal reports whether r prefers nodes in the process's own zone.
+func (r ReadFrom) Zonal() bool { return r == FromZone || r == FromWholeZone }
+
+// OnMoved selects how a MOVED reply updates the slot map.
 type OnMoved string
 
-// RefreshWith is a command that clients learn the cluster from, as Redis writes it; "" is CLUSTER SLOTS.
+// Reactions to MOVED. The command follows the redirect in every case.
+const (
+	MovedPatch   OnMoved = "patch"   // update the one slot
+	MovedShard   OnMoved = "shard"   // update the one slot or, after a failover, all of the shard's slots
+	MovedRefresh OnMoved = "refresh" // reload the whole map
+	MovedIgnore  OnMoved = "ignore"  // leave the map unchanged
+)
+
+// RefreshWith is the command that loads the slot map. The zero value means WithSlots.
 type RefreshWith string
 
-// RefreshFrom says whom a process asks for the slot map.
-type RefreshFrom string
-
-// RefreshAnswer says which of several answers a process takes; "" is AnswerLargest.
-type RefreshAnswer string
-
-// WhenDisconnected says where a command goes whose node has refused or broken the connection; "" is Connect.
-type WhenDisconnected string
-
-// Jitter says how much of the pause before a retry is random; "" is JitterEqual.
-type Jitter string
-
-// Asking says for which of several commands that are sent together, and are redirected
-// by ASK to one node, a client sends ASKING.
-type Asking string
-
-// Split says how an operation on keys of several slots becomes commands.
-type Split string
-
-// The policies.
+// Commands that load the slot map.
 const (
-	MovedPatch   OnMoved = "patch"   // the one slot is corrected
-	MovedShard   OnMoved = "shard"   // the one slot; after a failover all slots of the old owner
-	MovedRefresh OnMoved = "refresh" // the whole map is fetched again, by one request at a time
-	MovedIgnore  OnMoved = "ignore"  // nothing is learnt
-
 	WithSlots  RefreshWith = "cluster slots"
 	WithShards RefreshWith = "cluster shards"
-	WithNodes  RefreshWith = "cluster nodes" // which has replicas without data, too
-
-	RefreshFromAny        RefreshFrom = "random"      // any node
-	RefreshFromFirst      RefreshFrom = "first"       // the one that all ask first
-	RefreshFromOwn        RefreshFrom = "own"         // for each process always the same one, chosen at random
-	RefreshFromStartNodes RefreshFrom = "start-nodes" // the one that has sent a redirection, else the first, even if that has failed
-
-	AnswerLargest RefreshAnswer = "largest" // the one with the most known nodes, when all have answered
-	AnswerFirst   RefreshAnswer = "first"   // the first answer
-
-	Connect WhenDisconnected = "connect" // to that node, on a new connection
-	Detour  WhenDisconnected = "detour"  // to any primary, whose MOVED may name a new owner
-	Wait    WhenDisconnected = "wait"    // nowhere, until the process has connected again
-
-	JitterEqual Jitter = "equal" // half
-	JitterFull  Jitter = "full"  // all, so that clients which failed together spread the most
-	JitterNone  Jitter = "none"  // nothing: they return together
-
-	AskingEach Asking = "each" // for each of them
-	// AskingOnce: for the first alone, which uses it up. The others come back with MOVED,
-	// then with ASK, until there have been too many redirections.
-	AskingOnce Asking = "once"
-
-	SplitNone           Split = "none"                // one command, whatever its slots: CROSSSLOT
-	SplitSlot           Split = "per-slot"            // one command for each slot, all at once
-	SplitSlotSequential Split = "per-slot-sequential" // one after another
-	SplitNode           Split = "per-node"            // one pipeline for each node, of one command for each slot
+	WithNodes  RefreshWith = "cluster nodes" // also lists replicas that have no data yet
 )
 
-// The slot maps that a client may start with, beside SlotMapPrimaries and a
-// number: the map as if there were that many primaries.
+// RefreshFrom selects the node that a process asks first for the slot map.
+type RefreshFrom string
+
+// Sources of the slot map.
 const (
-	SlotMapCurrent   = "current"
-	SlotMapShifted   = "shifted" // each slot at the next primary: all of it wrong
-	SlotMapPrimaries = "primaries:"
+	RefreshFromAny        RefreshFrom = "random"      // a random node each time
+	RefreshFromFirst      RefreshFrom = "first"       // the same node for all processes
+	RefreshFromOwn        RefreshFrom = "own"         // a fixed, randomly chosen node for each process
+	RefreshFromStartNodes RefreshFrom = "start-nodes" // the node that redirected, or else the first, even if it is down
 )
 
-// Batching is how operations on several keys become commands.
+// RefreshAnswer selects which slot map a process uses if it asks several nodes.
+// The zero value means AnswerLargest.
+type RefreshAnswer string
+
+// Ways to choose among slot maps.
+const (
+	AnswerLargest RefreshAnswer = "largest" // wait for all, and use the one with the most previously known nodes
+	AnswerFirst   RefreshAnswer = "first"   // use the first to arrive
+)
+
+// WhenDisconnected selects what happens to commands for a node that has refused
+// or reset the connection. The zero value means Connect.
+type WhenDisconnected string
+
+// Policies for a disconnected node.
+const (
+	Connect WhenDisconnected = "connect" // try the node again on a new connection
+	Detour  WhenDisconnected = "detour"  // send to a random primary, whose MOVED may name a new owner
+	Wait    WhenDisconnected = "wait"    // queue until the process has reconnected
+)
+
+// Jitter selects how much of a retry delay is random. The zero value means JitterEqual.
+type Jitter string
+
+// Kinds of jitter for a backoff of d.
+const (
+	JitterEqual Jitter = "equal" // uniform between d/2 and d
+	JitterFull  Jitter = "full"  // uniform between 0 and d
+	JitterNone  Jitter = "none"  // exactly d
+)
+
+// Asking selects how a client sends ASKING when several commands of a pipeline
+// get an ASK redirect to the same node.
+type Asking string
+
+// Ways to send ASKING.
+const (
+	// AskingEach sends ASKING before every command, as the protocol requires.
+	AskingEach Asking = "each"
+	// AskingOnce sends ASKING before the first command only. The others bounce
+	// between MOVED and ASK until they reach the redirect limit.
+	AskingOnce Asking = "once"
+)
+
+// Split selects how an operation with keys in several slots is divided into commands.
+type Split string
+
+// Ways to split an operation.
+const (
+	SplitNone           Split = "none"                // one command, which fails with CROSSSLOT
+	SplitSlot           Split = "per-slot"            // one command per slot, sent in parallel
+	SplitSlotSequential Split = "per-slot-sequential" // one command per slot, sent one at a time
+	SplitNode           Split = "per-node"            // one command per slot, in one pipeline per node
+)
+
+// Values of Config.SlotMap, the slot map that processes start with.
+const (
+	SlotMapCurrent   = "current"    // the correct map
+	SlotMapShifted   = "shifted"    // every slot is assigned to the primary after its owner
+	SlotMapPrimaries = "primaries:" // followed by N, the map of a cluster with N primaries
+)
+
+// Batching describes how a workload's multi-key operations become commands.
 type Batching struct {
 	Split      Split
-	Chunk      int // most keys of one command; 0: no limit
-	ChunkFirst bool
-	// ThenExpire sends EXPIRE for each key when all have been written.
-	ThenExpire bool
+	Chunk      int  // maximum number of keys per command, or 0 for no limit
+	ChunkFirst bool // divide the keys into chunks before grouping them by slot
+	ThenExpire bool // after all of an operation's writes succeed, send EXPIRE for each key
 }

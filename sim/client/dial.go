@@ -1,7 +1,6 @@
 package client
 
 import (
-	"cmp"
 	"time"
 
 	"hotslot/sim"
@@ -9,268 +8,185 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A dial is the opening of a connection of a pool: the kernels shake hands, the process sends
-// HELLO, and the connection is there when that is answered. If Pool.ConnectTimeout is 0 there
-// are none: connections are there when they are needed.
+// A dial is a pooled connection that is being opened, by a TCP handshake followed
+// by HELLO. If Pool.ConnectTimeout is 0, connections open instantly and a dial
+// is used only for a node that has reached maxclients.
 type dial struct {
-	process uint16
-	node    sim.ActorID
-	serial  uint32    // of the attempt, or of the pause before the next; 0: nothing is being opened
-	id      wire.OpID // of the attempt
-	failed  uint8     // attempts before it
-	needed  bool      // commands are to be sent on the connection, …
-	chain   sim.Ref
+	process  uint16
+	node     sim.ActorID
+	serial   uint32    // identifies the current attempt or backoff; 0 if the slab entry is free
+	id       wire.OpID // indexes the current attempt's random draws
+	failures uint8
+	claimed  bool    // commands is valid
+	commands sim.Ref // chain that will be sent on the new connection
 }
 
-// dials is a slab of them, with what is recorded of all.
-type dials struct {
-	sim.Slab[dial]
-	serials  uint32            // of attempts, and of pauses between them
-	attempts map[uint64]uint64 // by process and node; looked up, never walked
-	record   *metrics.Recorder // nil if there is no load
-	open     int               // connections of pools, with those that are being opened
-	openMost int
-	draws    sim.Stream
+// A dialer holds the dials in progress.
+type dialer struct {
+	dials        sim.Slab[dial]
+	lastSerial   uint32
+	attempts     map[uint64]uint64 // attempts so far by process and node; never iterated over
+	backoffDraws sim.Stream
+	recorder     *metrics.Recorder // nil until Client.Measure is called
 }
 
-// What it is time for, in the Part of a message Dialing.
+// Values of Message.Part in a Dialing timer.
 const (
-	dialLate  = iota // the attempt has lasted for too long
-	dialPause        // a pause is over
+	dialTimedOut = iota
+	dialBackoffOver
 )
 
-// pauseMin is the shortest time between an attempt that has failed and the next.
-const pauseMin = time.Millisecond
+// minRedialDelay is the shortest time between a failed connection attempt and the next one.
+const minRedialDelay = time.Millisecond
 
-// Connects returns what is recorded of attempts to open connections, and how many connections
-// of pools there were at most.
-func (c *Client) Connects() (r *metrics.Recorder, open int) {
-	return c.conns.dials.record, c.conns.dials.openMost
-}
-
-// grow notes that a pool has, or will have, one connection more.
-func (c *connections) grow(p *pool) {
-	p.open++
-	c.dials.open++
-	c.dials.openMost = max(c.dials.openMost, c.dials.open)
-}
-
-// shrink notes that a pool has a connection less.
-func (c *connections) shrink(p *pool) {
-	p.open--
-	c.dials.open--
-}
-
-// keep opens all connections of all pools at the start.
-func (c *connections) keep() {
-	for i := range c.pools {
-		node := sim.ActorID(i % c.Nodes())
-		for range c.Connections {
-			c.grow(&c.pools[i])
-			if c.net.Clients.Full(node) {
-				c.connect(0, uint16(i/c.Nodes()), node, 0, false)
-				continue
-			}
-			c.net.Clients.Add(node)
-			c.pools[i].push(spare{0, c.newConn()})
-		}
-	}
-}
-
-// connectTimeout returns how long an attempt to connect may last: by default as long as Linux tries (tcp_syn_retries).
-// Where connections are open at once, there are attempts only at nodes that refuse them.
-func (c *connections) connectTimeout() time.Duration {
-	return cmp.Or(c.Pool.ConnectTimeout, c.Timeout, 127*time.Second)
-}
-
-// connect opens a connection that a pool has counted: for a chain of commands or, if none
-// needs it, to lie in the pool.
-func (c *connections) connect(at sim.Time, process uint16, node sim.ActorID, chain sim.Ref, needed bool) {
-	c.attempt(at, c.dials.Add(dial{process: process, node: node, chain: chain, needed: needed}))
-}
-
-// attempt sends what opens a connection, and limits the time for it.
-func (c *connections) attempt(at sim.Time, number uint32) {
-	if c.dials.record != nil {
-		c.dials.record.Begin(at)
-	}
-	c.dials.serials++
-	d := &c.dials.All[number]
-	d.serial, d.id = c.dials.serials, c.dials.identify(d.process, d.node)
-	late := at.Add(c.connectTimeout())
-	ref, m := c.sched.New()
-	*m = wire.Message{ID: d.id, Command: wire.HELLO, First: at, Start: late,
-		Process: d.process, Next: ref, Call: number, Serial: d.serial}
-	c.net.Dial(at, d.node, ref, m)
-	c.remind(late, number, dialLate)
-}
-
-// identify returns the identity of the next attempt of a process at a node, which no question about the cluster has.
-// What other pools do moves none of its draws.
-func (s *dials) identify(process uint16, node sim.ActorID) wire.OpID {
-	const own = 1 << (wire.LoadBits - 1)
-	if s.attempts == nil {
-		s.attempts = map[uint64]uint64{}
+// nextAttemptID returns the ID of the next attempt from process to node. It does
+// not depend on other pools, so the attempt gets the same random draws in every
+// strategy. Its highest bit distinguishes it from topology queries.
+func (dl *dialer) nextAttemptID(process uint16, node sim.ActorID) wire.OpID {
+	const dialBit = 1 << (wire.LoadBits - 1)
+	if dl.attempts == nil {
+		dl.attempts = map[uint64]uint64{}
 	}
 	pair := uint64(process)<<48 | uint64(node)<<32
-	s.attempts[pair]++
-	return wire.NewOpID(refreshLoad, own|sim.Mix(pair|s.attempts[pair])&(own-1))
+	dl.attempts[pair]++
+	return wire.NewOpID(controlWorkload, dialBit|sim.Mix(pair|dl.attempts[pair])&(dialBit-1))
 }
 
-// remind posts a message about the present attempt of a dial, or its pause.
-func (c *connections) remind(at sim.Time, number uint32, what uint16) {
-	ref, m := c.sched.New()
-	*m = wire.Message{Kind: wire.Dialing, Call: number, Serial: c.dials.All[number].serial, Part: what}
-	c.sched.Post(at, c.id, ref)
+func (dl *dialer) nextSerial() uint32 {
+	dl.lastSerial++
+	return dl.lastSerial
 }
 
-// dialing reports whether a message is about an attempt that has not ended.
-func (c *connections) dialing(m *wire.Message) bool { return c.dials.All[m.Call].serial == m.Serial }
+// isCurrent reports whether m belongs to its dial's current attempt or backoff.
+func (dl *dialer) isCurrent(m *wire.Message) bool { return dl.dials.All[m.Call].serial == m.Serial }
 
-// dialed deals with the answer to HELLO, with none, and with what it is time for.
-func (c *connections) dialed(now sim.Time, ref sim.Ref, m *wire.Message) {
-	number, live := m.Call, c.dialing(m)
-	if live && m.Kind == wire.Dial { // the node's host has not answered
-		c.net.Dial(now, c.dials.All[number].node, ref, m)
-		return
+// claim assigns a chain to an unclaimed dial from process to node, and reports
+// whether there was one. The chain fails if the dial does. This models the
+// thread in Apache Commons Pool that loses a connection and tries to replace it.
+func (dl *dialer) claim(process uint16, node sim.ActorID, head sim.Ref) bool {
+	if dl.dials.Len() == 0 {
+		return false
 	}
-	kind, what, verdict := m.Kind, m.Part, m.Verdict
-	if kind == wire.Reply && verdict != wire.Connection && (!live || verdict != wire.OK) { // the process closes it
-		c.net.Clients.Remove(m.From)
-	}
-	c.sched.Free(ref)
-	switch {
-	case !live:
-	case kind == wire.Dialing && what == dialPause:
-		c.attempt(now, number)
-	case kind == wire.Dialing:
-		c.notConnected(now, number, wire.Timeout)
-	case verdict != wire.OK:
-		c.notConnected(now, number, verdict)
-	default:
-		d := c.endDial(number)
-		if conn := c.newConn(); !d.needed || c.dropEnded(d.chain) {
-			c.release(now, d.process, d.node, conn)
-		} else {
-			c.lend(now, d.node, d.chain, conn)
-		}
-	}
-}
-
-// adopt assigns a chain of commands to a spare connection that is being opened, and reports whether there is one.
-// The chain fails if the attempt does. It stands for the thread that lost the connection, which first tries to
-// replace it.
-func (c *connections) adopt(process uint16, node sim.ActorID, ref sim.Ref) bool {
-	for i := range c.dials.All {
-		if d := &c.dials.All[i]; d.serial != 0 && !d.needed && d.process == process && d.node == node {
-			d.needed, d.chain = true, ref
+	for i := range dl.dials.All {
+		if d := &dl.dials.All[i]; d.serial != 0 && !d.claimed && d.process == process && d.node == node {
+			d.claimed, d.commands = true, head
 			return true
 		}
 	}
 	return false
 }
 
-// endDial forgets a dial, and returns what it was.
-func (c *connections) endDial(number uint32) dial {
-	d := c.dials.All[number]
-	c.dials.All[number] = dial{}
-	c.dials.Free(number)
+// remove deletes and returns dial i.
+func (dl *dialer) remove(i uint32) dial {
+	d := dl.dials.All[i]
+	dl.dials.All[i] = dial{}
+	dl.dials.Free(i)
 	return d
 }
 
-// notConnected deals with an attempt that has failed. The commands that needed the connection
-// have failed with it. A pool that keeps its connections tries again after a pause.
-func (c *connections) notConnected(now sim.Time, number uint32, v wire.Verdict) {
-	d := c.dials.All[number]
-	p := c.pool(d.process, d.node)
-	if c.Pool.Keep {
-		c.dials.serials++
-		again := dial{process: d.process, node: d.node, failed: min(d.failed, 254) + 1, serial: c.dials.serials}
-		c.dials.All[number] = again
-		rest := max(pauseMin,
-			pause(c.Pool.Backoff, c.Pool.BackoffMax, uint16(again.failed), c.dials.draws, uint64(d.id)))
-		c.remind(now.Add(rest), number, dialPause)
-	} else {
-		c.endDial(number)
-		c.shrink(&c.pools[p])
-	}
-	if d.needed {
-		c.unserved(now, d.node, d.chain, v)
-	} else {
-		c.refresher.want(now, d.process, v, d.node, 0)
-	}
-	if !c.Pool.Keep && !c.Pool.Forgets {
-		c.connectForNext(now, p)
-	}
-}
-
-// hangUp closes a connection of a pool.
-func (c *connections) hangUp(at sim.Time, process uint16, node sim.ActorID) {
-	if c.Pool.ConnectTimeout > 0 {
-		c.net.Clients.Remove(node)
-	}
-	c.replace(at, process, node)
-}
-
-// replace removes a closed connection from its pool, and opens another if the pool needs it.
-func (c *connections) replace(at sim.Time, process uint16, node sim.ActorID) {
-	number := c.pool(process, node)
-	p := &c.pools[number]
-	switch {
-	case c.Pool.ConnectTimeout == 0:
-		c.release(at, process, node, c.newConn())
-	case c.Pool.Keep || c.Pool.Forgets && !p.idle():
-		c.connect(at, process, node, 0, false)
-	default:
-		c.shrink(p)
-		c.connectForNext(at, number)
-	}
-}
-
-// connectForNext opens connections for the first waiters of a pool, as far as it has room.
-func (c *connections) connectForNext(at sim.Time, number int) {
-	p := &c.pools[number]
-	for !p.idle() && p.open < c.Connections {
-		if ref := c.next(p); !c.dropEnded(ref) {
-			c.grow(p)
-			c.connect(at, c.sched.At(ref).Process, sim.ActorID(number%c.Nodes()), ref, true)
+// openAll fills every pool at the start of the run, for Pool.Keep.
+func (ps *connPools) openAll() {
+	for process := range uint16(ps.cfg.Processes) {
+		for node := range sim.ActorID(len(ps.byNode)) {
+			for range ps.cfg.Connections {
+				p := ps.get(process, node)
+				ps.addOpen(p, 1)
+				if ps.net.Clients.Full(node) {
+					ps.startDial(0, dial{process: process, node: node})
+				} else {
+					ps.net.Clients.Add(node)
+					p.push(idleConn{0, ps.ids.next()})
+				}
+			}
 		}
 	}
 }
 
-// HungUp closes the idle connections of a process to a node whose host has reset them. Busy ones fail with their
-// command.
-func (c *Client) HungUp(at sim.Time, process int, node sim.ActorID) {
-	if int(node) >= c.Nodes() {
-		return // a Sentinel, to which there is no pool
-	}
-	p := &c.conns.pools[c.conns.pool(uint16(process), node)]
-	lost := p.free
-	p.free = nil
-	for _, s := range lost {
-		c.conns.retired = append(c.conns.retired, s.conn)
-		c.conns.hangUp(max(at, s.at), uint16(process), node)
+// dialForWaiters opens connections for a pool's oldest waiters, up to the pool's size limit.
+func (ps *connPools) dialForWaiters(at sim.Time, process uint16, node sim.ActorID) {
+	for p := ps.get(process, node); p.hasWaiters() && int(p.open) < ps.cfg.Connections; {
+		if head := p.popWaiter(); !ps.user.dropIfAbandoned(head) {
+			ps.addOpen(p, 1)
+			ps.startDial(at, dial{process: process, node: node, claimed: true, commands: head})
+		}
 	}
 }
 
-// unserved fails a chain of commands that could not be sent.
-func (c *connections) unserved(now sim.Time, node sim.ActorID, ref sim.Ref, v wire.Verdict) {
-	if c.dropEnded(ref) {
+// startDial opens a connection that its pool already counts as open.
+func (ps *connPools) startDial(at sim.Time, d dial) { ps.attemptDial(at, ps.dialer.dials.Add(d)) }
+
+// attemptDial starts a connection attempt for dial i and sets its timeout.
+func (ps *connPools) attemptDial(at sim.Time, i uint32) {
+	if r := ps.dialer.recorder; r != nil {
+		r.Begin(at)
+	}
+	d := &ps.dialer.dials.All[i]
+	d.serial, d.id = ps.dialer.nextSerial(), ps.dialer.nextAttemptID(d.process, d.node)
+	timeoutAt := at.Add(ps.cfg.dialTimeout())
+	ref, m := ps.sched.New()
+	*m = wire.Message{ID: d.id, Command: wire.HELLO, First: at, Start: timeoutAt,
+		Process: d.process, Next: ref, Call: i, Serial: d.serial}
+	ps.net.Dial(at, d.node, ref, m)
+	ps.setDialTimer(timeoutAt, i, dialTimedOut)
+}
+
+func (ps *connPools) setDialTimer(at sim.Time, i uint32, event uint16) {
+	ref, m := ps.sched.New()
+	*m = wire.Message{Kind: wire.Dialing, Call: i, Serial: ps.dialer.dials.All[i].serial, Part: event}
+	ps.sched.Post(at, ps.actor, ref)
+}
+
+// handleDial handles a reply to HELLO, an unanswered SYN or a Dialing timer.
+func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
+	i, current := m.Call, ps.dialer.isCurrent(m)
+	if current && m.Kind == wire.Dial {
+		ps.net.Dial(now, ps.dialer.dials.All[i].node, ref, m) // retransmit the SYN
 		return
 	}
-	for ref, m := range chain(c.sched, ref) {
-		m.From, m.Conn, m.Verdict, m.Sent, m.Wait, m.Work = node, 0, v, now, 0, 0
-		if m.Command.Surveys() {
-			c.refresher.answered(now, m)
-			c.sched.Free(ref)
-			return
+	kind, event, status := m.Kind, m.Part, m.Verdict
+	if kind == wire.Reply && status != wire.Connection && (!current || status != wire.OK) {
+		ps.net.Clients.Remove(m.From) // the node accepted the connection, but the process closes it
+	}
+	ps.sched.Free(ref)
+	switch {
+	case !current:
+	case kind == wire.Dialing && event == dialBackoffOver:
+		ps.attemptDial(now, i)
+	case kind == wire.Dialing:
+		ps.failDial(now, i, wire.Timeout)
+	case status != wire.OK:
+		ps.failDial(now, i, status)
+	default:
+		d, conn := ps.dialer.remove(i), ps.ids.next()
+		if d.claimed && !ps.user.dropIfAbandoned(d.commands) {
+			ps.user.transmit(now, d.node, d.commands, conn)
+		} else {
+			ps.giveBack(now, d.process, d.node, conn, false)
 		}
-		if m.First == 0 {
-			m.First = now
-		}
-		if m.Call != 0 {
-			c.calls.All[m.Call].parts[m.Part].sentFirst = m.First
-		}
-		c.failed(now, ref, m)
+	}
+}
+
+// failDial fails the current attempt of dial i and any commands that claimed it.
+// With Pool.Keep, the pool tries again after a backoff.
+func (ps *connPools) failDial(now sim.Time, i uint32, err wire.Verdict) {
+	d, cfg := ps.dialer.dials.All[i], &ps.cfg.Pool
+	if cfg.Keep {
+		failures := min(d.failures, 254) + 1
+		ps.dialer.dials.All[i] = dial{process: d.process, node: d.node, failures: failures,
+			serial: ps.dialer.nextSerial()}
+		delay := backoff{cfg.Backoff, cfg.BackoffMax, JitterEqual}.
+			delay(uint16(failures), ps.dialer.backoffDraws, uint64(d.id))
+		ps.setDialTimer(now.Add(max(minRedialDelay, delay)), i, dialBackoffOver)
+	} else {
+		ps.dialer.remove(i)
+		ps.addOpen(ps.get(d.process, d.node), -1)
+	}
+	if d.claimed {
+		ps.user.failUnsent(now, d.node, d.commands, err)
+	} else {
+		ps.user.dialFailed(now, d.process, d.node, err)
+	}
+	if !cfg.Keep && !cfg.Forgets {
+		ps.dialForWaiters(now, d.process, d.node)
 	}
 }

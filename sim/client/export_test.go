@@ -1,4 +1,4 @@
 package client
 
-// SetTopology has nodes tell clients something else.
-func (c *Client) SetTopology(t Topology) { c.refresher.topology = t }
+// SetViews replaces the source of replies to topology queries.
+func (c *Client) SetViews(views ClusterViews) { c.refresher.views = views }

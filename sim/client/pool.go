@@ -1,302 +1,307 @@
 package client
 
 import (
-	"iter"
-	"time"
-
 	"hotslot/sim"
+	"hotslot/sim/network"
 	"hotslot/sim/wire"
 )
 
-// Pool is how a client deals with connections that carry one request at a time. Forgets follows
-// GenericObjectPool.invalidateObject of Apache Commons, which Jedis uses: the pool tries once to replace a lost
-// connection. Without it the commands that wait open one in turn.
-type Pool struct {
-	ConnectTimeout time.Duration `toml:"connect_timeout" bare:"ms" about:"longest attempt to open a connection; 0: connections are open at once and cost nodes nothing"`
-	Keep           bool          `toml:"keep" about:"all connections are opened at the start, and lost ones are reopened"`
-	Backoff        time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"keep: pause before the second attempt to connect; it doubles for each further one, less up to a half at random"`
-	BackoffMax     time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"keep: longest pause between attempts to connect; 0: no limit"`
-	Wait           time.Duration `toml:"wait" bare:"ms" about:"longest wait of a command for a free connection before it fails; 0: no limit"`
-	Forgets        bool          `toml:"forgets" about:"commands that wait are not told if a lost connection cannot be replaced, as in Apache Commons Pool"`
-	Locked         bool          `toml:"locked" about:"a process starts no command while it loads the slot map over a connection of the pool"`
+// A poolUser sends commands on the connections that connPools hands out.
+// Commands are passed as the head of a chain.
+type poolUser interface {
+	// transmit sends commands on conn.
+	transmit(now sim.Time, node sim.ActorID, head sim.Ref, conn uint32)
+	// failUnsent fails commands that could not get a connection.
+	failUnsent(now sim.Time, node sim.ActorID, head sim.Ref, err wire.Verdict)
+	// dropIfAbandoned frees commands that are no longer needed, and reports whether it did.
+	dropIfAbandoned(head sim.Ref) bool
+	// dialFailed reports a failed connection attempt that no command was waiting for.
+	dialFailed(now sim.Time, process uint16, node sim.ActorID, err wire.Verdict)
 }
 
-// connections are those of all processes: of pools, which carry one request at a time, and their numbers.
-type connections struct {
-	*Client
-	pools   []pool // by process and node
-	dials   dials
-	waiters int      // chains of commands, in all pools
-	last    uint32   // numbers given out
-	retired []uint32 // of those, that may be given out again
-	draws   sim.Stream
+// connPools manages the connection pools of all processes.
+type connPools struct {
+	cfg   *Config
+	sched *sim.Scheduler[wire.Message]
+	net   *network.Network
+	actor sim.ActorID // receives the Freed and Dialing timers
+	user  poolUser
+
+	// byNode holds the pools by node and process. A node's row is allocated on
+	// first use, so replicas that serve no reads cost nothing.
+	byNode     [][]pool
+	oneAddress bool // all connections go to a load balancer and share the pools of node 0
+
+	ids            connIDs
+	dialer         dialer
+	open, peakOpen int // connections in all pools, including those being opened
 }
 
-// newConn returns a number for a connection.
-func (c *connections) newConn() uint32 {
-	if n := len(c.retired); n > 0 {
-		number := c.retired[n-1]
-		c.retired = c.retired[:n-1]
-		return number
-	}
-	c.last++
-	return c.last
-}
-
-// reopen replaces the connections of a process to a balancer: the next may end elsewhere. Their numbers are new, since
-// answers to the old ones are still to come.
-func (c *connections) reopen(process int) {
-	free := c.pools[process].free
-	for i := range free {
-		c.last++
-		free[i].conn = c.last
-	}
-	if n := max(1, c.Connections); len(c.shared) > 0 {
-		for i := range n {
-			c.last++
-			c.shared[process*n+i] = c.last
-		}
-	}
-}
-
-// A pool is the connections of one process to one node. A connection carries one request, or one pipeline, at a time.
+// A pool holds the connections from one process to one node. Each connection
+// carries one request or pipeline at a time.
 //
-// Whether a connection is free is known before it is: a reply is told of when it leaves the node. So a free connection
-// is an instant, and no event is spent on giving it back unless somebody waits for it.
+// Most replies are processed when they leave the node, so a connection is
+// returned early, along with the time at which it becomes idle. No event is
+// needed unless a command is waiting for it.
+//
+// A large cluster has tens of thousands of pools and visits them at random, so a
+// pool fits in one 64-byte cache line and keeps rarely used state out of line.
 type pool struct {
-	free    []spare   // a heap, the one that is free first at the top
-	open    int       // connections there are, or will be
-	waiting []sim.Ref // chains of commands, with the instant since when in Message.Sent
-	head    int       // of waiting
-	call    sim.Time  // when a message comes that says that one is free, or enough waited for; 0 for never
+	inline   [3]idleConn // first entries of a min-heap of the returned connections
+	idle     int32       // size of that heap
+	open     int32       // all connections, including those being opened
+	overflow *poolOverflow
 }
 
-// A spare is a connection and when it is free.
-type spare struct {
-	at   sim.Time
-	conn uint32
+// A poolOverflow holds the state that only a busy pool needs.
+type poolOverflow struct {
+	idle    []idleConn        // remaining entries of the heap
+	waiters sim.Ring[sim.Ref] // chains waiting for a connection since their Message.Sent
+	timerAt sim.Time          // time of the pending Freed timer, or 0
 }
 
-// pool returns the number of the pool of a process's connections to a node.
-func (c *connections) pool(process uint16, node sim.ActorID) int {
-	if c.balancer != nil {
-		return int(process) // all are behind one address
-	}
-	return int(process)*c.Nodes() + int(node)
+// An idleConn is a connection that has been returned to its pool.
+type idleConn struct {
+	from sim.Time // when it can be used again
+	id   uint32
 }
 
-// before reports whether a connection is lent before another. Those of one instant go by their numbers, since the order
-// in which they were given back depends on which node was computed first.
-func (s spare) before(other spare) bool {
-	return s.at < other.at || s.at == other.at && s.conn < other.conn
+// before reports whether c is handed out before other. Ties go by ID, because the
+// order of return depends on which node happened to be simulated first.
+func (c idleConn) before(other idleConn) bool {
+	return c.from < other.from || c.from == other.from && c.id < other.id
 }
 
-// borrow sends a chain on a connection of the pool, now or when one is free.
-func (c *connections) borrow(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
-	if c.Pool.Locked && c.refresher.locked(node, ref, m) {
-		return
+// entry returns entry i of the heap.
+func (p *pool) entry(i int) *idleConn {
+	if i < len(p.inline) {
+		return &p.inline[i]
 	}
-	number := c.pool(m.Process, node)
-	p := &c.pools[number]
-	g := c.generators[m.ID.Load()]
-	measuring := g.Measuring(now)
-	if measuring {
-		g.Measured.Borrows++
-	}
-	switch {
-	case p.idle() && p.hasSpare(now):
-		c.lend(now, node, ref, p.pop().conn)
-	case c.Connections == 0 || p.open < c.Connections:
-		c.grow(p)
-		if c.Pool.ConnectTimeout > 0 || c.pooled(g) && c.net.Clients.Full(node) {
-			c.connect(now, m.Process, node, ref, true)
-			return
-		}
-		c.net.Clients.Add(node)
-		c.lend(now, node, ref, c.newConn())
-	case c.Pool.Forgets && !m.Command.Surveys() && c.adopt(m.Process, node, ref):
-	default:
-		if measuring {
-			g.Measured.PoolWaits++
-		}
-		m.Sent = now
-		p.waiting = append(p.waiting, ref)
-		c.waiters++
-		c.callWhenFree(now, number)
-	}
+	return &p.overflow.idle[i-len(p.inline)]
 }
 
-// lend sends a chain on a connection of a pool.
-func (c *connections) lend(now sim.Time, node sim.ActorID, ref sim.Ref, conn uint32) {
-	if m := c.sched.At(ref); m.Command.Surveys() {
-		c.refresher.lentToFetch(now, m.Process, node)
+// ensureOverflow returns p.overflow, allocating it if necessary.
+func (p *pool) ensureOverflow() *poolOverflow {
+	if p.overflow == nil {
+		p.overflow = new(poolOverflow)
 	}
-	c.transmit(now, node, ref, conn)
+	return p.overflow
 }
 
-// idle reports whether nobody waits for a connection of the pool.
-func (p *pool) idle() bool { return p.head == len(p.waiting) }
-
-// hasSpare reports whether a connection of the pool is free at an instant.
-func (p *pool) hasSpare(at sim.Time) bool { return len(p.free) > 0 && p.free[0].at <= at }
-
-// release gives a connection back to its pool at an instant, now or later.
-func (c *connections) release(at sim.Time, process uint16, node sim.ActorID, conn uint32) {
-	number := c.pool(process, node)
-	p := &c.pools[number]
-	p.push(spare{at, conn})
-	if !p.idle() {
-		c.callWhenFree(c.sched.Now(), number)
+// push adds c to the idle connections.
+func (p *pool) push(c idleConn) {
+	i := int(p.idle)
+	p.idle++
+	if i >= len(p.inline) {
+		o := p.ensureOverflow()
+		o.idle = append(o.idle[:i-len(p.inline)], c)
 	}
+	for ; i > 0 && c.before(*p.entry((i - 1) / 2)); i = (i - 1) / 2 {
+		*p.entry(i) = *p.entry((i - 1) / 2)
+	}
+	*p.entry(i) = c
 }
 
-// giveBack returns the connection of an answered command to its pool, if it is
-// from one. If it is broken, another takes its place.
-func (c *connections) giveBack(at sim.Time, m *wire.Message, broken bool) {
-	if m.Conn == 0 || c.Shares(m) {
-		return
-	}
-	if broken {
-		c.replace(at, m.Process, m.From)
-		c.retired = append(c.retired, m.Conn)
-		return
-	}
-	c.release(at, m.Process, m.From, m.Conn)
-}
-
-// closeAll closes the connections that a call waits on, and replaces them.
-func (c *connections) closeAll(now sim.Time, k *call) {
-	for i := range k.pipelines {
-		f := &k.pipelines[i]
-		if f.waiting > 0 && f.conn != 0 && !f.replaced && !c.Pipelined && k.generator.conns == 0 {
-			f.replaced = true
-			c.hangUp(now, uint16(k.process), f.node)
-			c.retire(f)
-		}
-	}
-}
-
-// retire lets the number of a connection that was closed be used again, when nothing is under way on it any more.
-func (c *connections) retire(f *pipeline) {
-	if f.replaced && f.late == f.waiting {
-		c.retired = append(c.retired, f.conn)
-	}
-}
-
-// callWhenFree wakes the client when the next connection is free or the first waiter times out, unless it wakes
-// earlier.
-func (c *connections) callWhenFree(now sim.Time, number int) {
-	p := &c.pools[number]
-	at := sim.Never
-	if len(p.free) > 0 {
-		at = max(now, p.free[0].at)
-	}
-	if c.Pool.Wait > 0 {
-		at = min(at, c.sched.At(p.waiting[p.head]).Sent.Add(c.Pool.Wait))
-	}
-	if at == sim.Never {
-		return
-	}
-	if p.call >= now && p.call != 0 && p.call <= at {
-		return
-	}
-	p.call = at
-	ref, m := c.sched.New()
-	*m = wire.Message{Kind: wire.Freed, Call: uint32(number)}
-	c.sched.Post(at, c.id, ref)
-}
-
-// freed gives free connections to the first waiters, and fails those that have timed out.
-func (c *connections) freed(now sim.Time, number int) {
-	p := &c.pools[number]
-	p.call = 0
-	node := sim.ActorID(number % c.Nodes())
-	for !p.idle() && p.hasSpare(now) {
-		if ref := c.next(p); !c.dropEnded(ref) {
-			c.lend(now, node, ref, p.pop().conn)
-		}
-	}
-	for c.Pool.Wait > 0 && !p.idle() && c.sched.At(p.waiting[p.head]).Sent.Add(c.Pool.Wait) <= now {
-		c.unserved(now, node, c.next(p), wire.Exhausted)
-	}
-	if !p.idle() {
-		c.callWhenFree(now, number)
-	}
-}
-
-// next removes and returns the chain that has waited longest for a pool.
-func (c *connections) next(p *pool) sim.Ref {
-	c.waiters--
-	ref := p.waiting[p.head]
-	p.head++
-	if p.idle() || p.head > 1024 && p.head > len(p.waiting)/2 {
-		p.waiting = p.waiting[:copy(p.waiting, p.waiting[p.head:])]
-		p.head = 0
-	}
-	return ref
-}
-
-func (p *pool) push(s spare) {
-	p.free = append(p.free, s)
-	i := len(p.free) - 1
-	for ; i > 0 && s.before(p.free[(i-1)/2]); i = (i - 1) / 2 {
-		p.free[i] = p.free[(i-1)/2]
-	}
-	p.free[i] = s
-}
-
-func (p *pool) pop() spare {
-	first, last := p.free[0], p.free[len(p.free)-1]
-	p.free = p.free[:len(p.free)-1]
-	i, n := 0, len(p.free)
-	if n == 0 {
-		return first
-	}
+// pop removes and returns the connection that becomes idle first.
+func (p *pool) pop() idleConn {
+	p.idle--
+	i, n := 0, int(p.idle)
+	first, last := p.inline[0], *p.entry(n)
 	for child := 1; child < n; child = 2*i + 1 {
-		if child+1 < n && p.free[child+1].before(p.free[child]) {
+		if child+1 < n && p.entry(child+1).before(*p.entry(child)) {
 			child++
 		}
-		if last.before(p.free[child]) {
+		if last.before(*p.entry(child)) {
 			break
 		}
-		p.free[i] = p.free[child]
+		*p.entry(i) = *p.entry(child)
 		i = child
 	}
-	p.free[i] = last
+	*p.entry(i) = last
 	return first
 }
 
-// Waiting calls f with every command that waits for a connection.
-func (c *Client) Waiting(f func(*wire.Message)) {
-	var waiting []sim.Ref
-	for _, p := range c.conns.pools {
-		waiting = append(waiting, p.waiting[p.head:]...)
+// hasIdle reports whether a connection can be used at the given time.
+func (p *pool) hasIdle(at sim.Time) bool { return p.idle > 0 && p.inline[0].from <= at }
+
+func (p *pool) hasWaiters() bool { return p.overflow != nil && p.overflow.waiters.Len() > 0 }
+
+// popWaiter removes and returns the chain that has waited longest.
+func (p *pool) popWaiter() sim.Ref {
+	head := *p.overflow.waiters.First()
+	p.overflow.waiters.Drop()
+	return head
+}
+
+// get returns the pool of connections from process to node.
+func (ps *connPools) get(process uint16, node sim.ActorID) *pool {
+	if ps.oneAddress {
+		node = 0
 	}
-	for _, d := range c.conns.dials.All {
-		if d.needed {
-			waiting = append(waiting, d.chain)
+	if ps.byNode[node] == nil {
+		ps.byNode[node] = make([]pool, ps.cfg.Processes)
+	}
+	return &ps.byNode[node][process]
+}
+
+// addOpen changes the number of connections in p by delta.
+func (ps *connPools) addOpen(p *pool, delta int) {
+	p.open += int32(delta)
+	ps.open += delta
+	ps.peakOpen = max(ps.peakOpen, ps.open)
+}
+
+// borrow transmits the chain that starts with m on an idle connection or a new
+// one. If the pool is exhausted, it queues the chain and returns true.
+// checkMaxclients says whether a full node refuses connections that open instantly.
+func (ps *connPools) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.Message,
+	checkMaxclients bool) (queued bool) {
+
+	switch p := ps.get(m.Process, node); {
+	case p.hasIdle(now) && !p.hasWaiters():
+		ps.user.transmit(now, node, head, p.pop().id)
+	case ps.cfg.Connections == 0 || int(p.open) < ps.cfg.Connections:
+		ps.addOpen(p, 1)
+		if ps.cfg.Pool.ConnectTimeout > 0 || checkMaxclients && ps.net.Clients.Full(node) {
+			ps.startDial(now, dial{process: m.Process, node: node, claimed: true, commands: head})
+		} else {
+			ps.net.Clients.Add(node)
+			ps.user.transmit(now, node, head, ps.ids.next())
 		}
+	case ps.cfg.Pool.Forgets && !m.Command.Surveys() && ps.dialer.claim(m.Process, node, head):
+	default:
+		m.Sent = now
+		p.ensureOverflow().waiters.Push(head)
+		ps.setWaiterTimer(m.Process, node)
+		return true
 	}
-	for i := range c.processes {
-		waiting = append(waiting, c.processes[i].fetch.held...)
+	return false
+}
+
+// giveBack returns a borrowed connection as of the given time, which may be in
+// the future. A broken connection is replaced instead.
+func (ps *connPools) giveBack(at sim.Time, process uint16, node sim.ActorID, conn uint32, broken bool) {
+	if broken {
+		ps.replace(at, process, node)
+		ps.ids.free(conn)
+		return
 	}
-	for _, first := range waiting {
-		for _, m := range chain(c.sched, first) {
-			f(m)
-		}
+	p := ps.get(process, node)
+	p.push(idleConn{at, conn})
+	if p.hasWaiters() {
+		ps.setWaiterTimer(process, node)
 	}
 }
 
-// chain yields the commands that travel together, from the first one. The caller may change or free each.
-func chain(sched *sim.Scheduler[wire.Message], first sim.Ref) iter.Seq2[sim.Ref, *wire.Message] {
-	return func(yield func(sim.Ref, *wire.Message) bool) {
-		for ref := first; ; {
-			m := sched.At(ref)
-			next := m.Next
-			if !yield(ref, m) || next == ref {
-				return
+// waitDeadline returns the time at which p's oldest waiter gives up, or sim.Never.
+func (ps *connPools) waitDeadline(p *pool) sim.Time {
+	if ps.cfg.Pool.Wait == 0 {
+		return sim.Never
+	}
+	return ps.sched.At(*p.overflow.waiters.First()).Sent.Add(ps.cfg.Pool.Wait)
+}
+
+// setWaiterTimer makes sure that serveWaiters runs by the time a connection
+// becomes idle or the oldest waiter gives up. The pool must have waiters.
+func (ps *connPools) setWaiterTimer(process uint16, node sim.ActorID) {
+	p, now := ps.get(process, node), ps.sched.Now()
+	at := ps.waitDeadline(p)
+	if p.idle > 0 {
+		at = min(at, max(now, p.inline[0].from))
+	}
+	if pending := p.overflow.timerAt; at == sim.Never || pending != 0 && now <= pending && pending <= at {
+		return
+	}
+	p.overflow.timerAt = at
+	if ps.oneAddress {
+		node = 0
+	}
+	ref, m := ps.sched.New()
+	*m = wire.Message{Kind: wire.Freed, Process: process, From: node}
+	ps.sched.Post(at, ps.actor, ref)
+}
+
+// serveWaiters handles and frees a Freed timer. It gives idle connections to the
+// oldest waiters and fails those that have waited too long.
+func (ps *connPools) serveWaiters(now sim.Time, timer sim.Ref) {
+	process, node := ps.sched.At(timer).Process, ps.sched.At(timer).From
+	ps.sched.Free(timer)
+	p := ps.get(process, node)
+	p.overflow.timerAt = 0
+	for p.hasWaiters() && p.hasIdle(now) {
+		if head := p.popWaiter(); !ps.user.dropIfAbandoned(head) {
+			ps.user.transmit(now, node, head, p.pop().id)
+		}
+	}
+	for p.hasWaiters() && ps.waitDeadline(p) <= now {
+		ps.user.failUnsent(now, node, p.popWaiter(), wire.Exhausted)
+	}
+	if p.hasWaiters() {
+		ps.setWaiterTimer(process, node)
+	}
+}
+
+// closeConn closes one borrowed connection. The caller must free its ID.
+func (ps *connPools) closeConn(at sim.Time, process uint16, node sim.ActorID) {
+	if ps.cfg.Pool.ConnectTimeout > 0 {
+		ps.net.Clients.Remove(node)
+	}
+	ps.replace(at, process, node)
+}
+
+// closeIdle closes all connections from process to node that have been returned.
+func (ps *connPools) closeIdle(at sim.Time, process uint16, node sim.ActorID) {
+	if ps.byNode[node] == nil {
+		return
+	}
+	p := ps.get(process, node)
+	closed := make([]idleConn, p.idle)
+	for i := range closed {
+		closed[i] = *p.entry(i)
+	}
+	p.idle = 0
+	for _, conn := range closed {
+		ps.ids.free(conn.id)
+		ps.closeConn(max(at, conn.from), process, node)
+	}
+}
+
+// replace accounts for a closed connection and opens another if the pool needs one.
+func (ps *connPools) replace(at sim.Time, process uint16, node sim.ActorID) {
+	switch p := ps.get(process, node); {
+	case ps.cfg.Pool.ConnectTimeout == 0:
+		ps.giveBack(at, process, node, ps.ids.next(), false)
+	case ps.cfg.Pool.Keep || ps.cfg.Pool.Forgets && p.hasWaiters():
+		ps.startDial(at, dial{process: process, node: node})
+	default:
+		ps.addOpen(p, -1)
+		ps.dialForWaiters(at, process, node)
+	}
+}
+
+// renumber gives new IDs to a process's idle connections to a load balancer.
+// The old IDs are not reused, because replies may still be in flight on them.
+func (ps *connPools) renumber(process uint16) {
+	p := ps.get(process, 0)
+	for i := range int(p.idle) {
+		p.entry(i).id = ps.ids.reserve(1)
+	}
+}
+
+// eachWaiting calls f for every chain that is waiting for an idle or new connection.
+func (ps *connPools) eachWaiting(f func(head sim.Ref)) {
+	for _, row := range ps.byNode {
+		for i := range row {
+			if o := row[i].overflow; o != nil {
+				for n := o.waiters.Head(); n != o.waiters.Tail(); n++ {
+					f(*o.waiters.At(n))
+				}
 			}
-			ref = next
+		}
+	}
+	for _, d := range ps.dialer.dials.All {
+		if d.claimed {
+			f(d.commands)
 		}
 	}
 }

@@ -1,66 +1,50 @@
 package client
 
 import (
+	"cmp"
 	"slices"
 	"testing"
+	"unsafe"
 
 	"pgregory.net/rapid"
 
 	"hotslot/sim"
-	"hotslot/sim/slots"
 )
 
-func TestFreeConnectionsAgainstSort(t *testing.T) {
+// A pool hands out connections by idle time and then by ID, however they were returned.
+func TestIdleConnOrder(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var p pool
-		var sorted []sim.Time
-		for n, at := range rapid.SliceOfN(rapid.IntRange(-10, 20), 20, 100).Draw(t, "pushes, and pops below 0") {
+		var want []idleConn
+		for i, at := range rapid.SliceOfN(rapid.IntRange(-10, 20), 20, 100).Draw(t, "idle times, negative for a pop") {
 			if at >= 0 {
-				p.push(spare{sim.Time(at), uint32(n)})
-				sorted = append(sorted, sim.Time(at))
-				slices.Sort(sorted)
-			} else if len(sorted) > 0 {
-				if got := p.pop(); got.at != sorted[0] {
-					t.Fatalf("the connection that is free at %d comes before that at %d", got.at, sorted[0])
+				c := idleConn{sim.Time(at), uint32(i * 37 % 101)}
+				p.push(c)
+				want = append(want, c)
+				slices.SortFunc(want, func(a, b idleConn) int {
+					return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.id, b.id))
+				})
+			} else if len(want) > 0 {
+				if got := p.pop(); got != want[0] {
+					t.Fatalf("pop() = %v, want %v", got, want[0])
 				}
-				sorted = sorted[1:]
+				want = want[1:]
 			}
-			if len(p.free) != len(sorted) || len(sorted) > 0 && p.free[0].at != sorted[0] {
-				t.Fatalf("free are %v, want %v", p.free, sorted)
+			if int(p.idle) != len(want) {
+				t.Fatalf("%d idle connections, want %d", p.idle, len(want))
 			}
 		}
 	})
 }
 
-func TestFirstMap(t *testing.T) {
-	shifted := slots.Even(4)
-	for s, owner := range shifted {
-		shifted[s] = (owner + 1) % 4
+func TestPoolsAreCompact(t *testing.T) {
+	if size := unsafe.Sizeof(pool{}); size > 64 {
+		t.Errorf("a pool takes %d bytes, more than a cache line", size)
 	}
-	for name, want := range map[string]*slots.Table{
-		SlotMapCurrent:         slots.Even(4),
-		SlotMapShifted:         shifted,
-		SlotMapPrimaries + "3": slots.Even(3),
-		SlotMapPrimaries + "9": slots.Even(4), // there are four
-	} {
-		if *firstMap(name, Shape{Primaries: 4}) != *want {
-			t.Errorf("%s: another map", name)
-		}
+	ps := connPools{cfg: &Config{Processes: 10}, byNode: make([][]pool, 3)}
+	ps.get(4, 1)
+	ps.closeIdle(0, 4, 2)
+	if ps.byNode[0] != nil || ps.byNode[2] != nil {
+		t.Error("pools were allocated for a node that was never used")
 	}
-}
-
-// Connections that are free at the same instant are lent in one order, in whichever they were given back.
-func TestSparesOfOneInstant(t *testing.T) {
-	want := []spare{{at: 1, conn: 9}, {at: 2, conn: 1}, {at: 2, conn: 2}, {at: 2, conn: 3}, {at: 3, conn: 0}}
-	rapid.Check(t, func(t *rapid.T) {
-		var p pool
-		for _, s := range rapid.Permutation(want).Draw(t, "given back") {
-			p.push(s)
-		}
-		for _, s := range want {
-			if got := p.pop(); got != s {
-				t.Fatalf("%v is lent, want %v", got, s)
-			}
-		}
-	})
 }

@@ -5,403 +5,451 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/slots"
+	"hotslot/sim/network"
 	"hotslot/sim/wire"
 )
 
-// refreshLoad takes the place of a load in the identity of what a process asks about the
-// cluster, and of attempts to connect.
-const refreshLoad = 62
+// controlWorkload is the workload number in the IDs of topology queries and connection attempts.
+const controlWorkload = 62
 
-// A fetch is how a process gets a new slot map: it asks some nodes together, then others if none of them answers, until
-// it has asked all that it knows. Of several answers it takes the one with the most nodes that it has known before.
-type fetch struct {
-	lock
-	busy   bool
-	avoid  sim.ActorID   // who has given cause for it
-	among  []sim.ActorID // nodes that were known when it began
-	place  int           // in it, of the one to be avoided; -1: that is none of them
-	choice int           // how many there are without that one
-	first  uint64        // draw of the first to be asked
-	tries  int           // nodes that have not answered
-	last   sim.Time      // when the process asked last
-	due    bool          // it is going to, after a pause
-	count  uint64        // questions that the process has sent
-	errors [wire.Verdicts]int
+// noNode is an ActorID that matches no node.
+const noNode = ^sim.ActorID(0)
 
-	// Of the questions that it waits for together:
-	since    uint64 // the first, by count
-	asked    int
-	waiting  int // that have no answer yet
-	deadline sim.Time
+// Values of Message.Part in a Refresh timer. Latency probes also carry probeTag.
+const (
+	periodicTag = iota // Config.RefreshEvery has elapsed
+	probeTag           // it is time to find the nearest nodes
+	delayedTag         // the delay after an error has elapsed
+)
 
-	found    slotMap // the answer to be taken; without a table where there is none yet
-	familiar int     // nodes in it that the process has known
-	checking bool    // it is there, and its replicas are asked whether they are in sync
-	unsynced []sim.ActorID
+// A refreshUser is the part of the client that a refresher depends on.
+type refreshUser interface {
+	// borrow sends a chain of commands on a pooled connection.
+	borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.Message)
+	// dropIfAbandoned frees commands that are no longer needed, and reports whether it did.
+	dropIfAbandoned(head sim.Ref) bool
+	// slotMapLoaded reports that a process has a new slot map.
+	slotMapLoaded(now sim.Time, process uint16)
 }
 
-// A refresher gets new slot maps for processes.
+// A refresher reloads the slot maps of all processes.
+//
+// A refresh proceeds in rounds. Each round queries up to Config.RefreshSources
+// nodes in parallel, and rounds continue until one node has answered or all have
+// been tried. With Config.CheckReplicas, a final round asks every replica in the
+// new map whether it is in sync.
 type refresher struct {
-	*Client
-	topology Topology
-	slotMaps slotMaps
-	guides   []sim.ActorID // who is asked for the slot map; empty if it is any node that is known
-	asksWith wire.Command
-	causes   Causes
-	pauses   [wire.Verdicts]*sim.Quantiles // after a cause, by it
-	draws    struct{ fetch, own, pause sim.Stream }
+	cfg    *Config
+	sched  *sim.Scheduler[wire.Message]
+	net    *network.Network
+	actor  sim.ActorID // receives the Refresh timers
+	user   refreshUser
+	views  ClusterViews
+	router *router
+	pools  *connPools
+	timers *timers
+
+	states    []refreshState // by process
+	sentinels []sim.ActorID  // if not empty, they are queried instead of the nodes
+	command   wire.Command
+	triggers  Causes
+	delays    [wire.Verdicts]*sim.Quantiles // tabulated Cause.After of each trigger
+	draws     struct{ source, ownSource, lookup, delay sim.Stream }
 }
 
-func newRefresher(c *Client, t Topology) refresher {
-	r := refresher{Client: c, topology: t, guides: c.sentinels(), asksWith: wire.ClusterSlots,
-		causes: c.Config.causes(c.Shape)}
-	if command, ok := wire.ParseCommand(string(c.RefreshWith)); ok && len(r.guides) == 0 {
-		r.asksWith = command
+// A refreshState is one process's share of a refresher.
+type refreshState struct {
+	running   bool
+	scheduled bool     // a delayedTag timer is pending
+	lastQuery sim.Time // when the latest query was sent, not counting probes
+	queries   uint64   // number of queries sent so far
+	errors    [wire.Verdicts]int
+
+	sources sourceList
+	round   queryRound
+	lock    refreshLock
+
+	best             slotMap // best reply so far; its table is nil if there is none
+	bestOverlap      int     // number of previously known nodes in best
+	checkingReplicas bool
+	unsynced         []sim.ActorID // replicas in best that are not in sync
+}
+
+// A queryRound is a set of queries that were sent together.
+type queryRound struct {
+	first     uint64 // sequence number of the first query
+	size      int
+	pending   int // queries without a reply
+	timeoutAt sim.Time
+}
+
+// A sourceList is the order in which a refresh tries nodes: by ascending ID from
+// a random start, wrapping around and skipping the node that triggered the refresh.
+type sourceList struct {
+	nodes     []sim.ActorID
+	skip      sim.ActorID
+	skipIndex int    // index of skip in nodes, or -1
+	size      int    // number of nodes other than skip
+	startDraw uint64 // selects the first node
+	tried     int    // nodes tried in earlier rounds
+}
+
+func newSourceList(nodes []sim.ActorID, skip sim.ActorID, startDraw uint64) sourceList {
+	l := sourceList{nodes: nodes, skip: skip, skipIndex: -1, size: len(nodes), startDraw: startDraw}
+	if i, found := slices.BinarySearch(nodes, skip); found {
+		l.skipIndex, l.size = i, l.size-1
 	}
-	for v := range r.pauses {
-		if r.causes[v].Nth > 0 {
-			r.pauses[v] = r.causes[v].After.Quantiles()
+	return l
+}
+
+// untried returns the ith untried node after the start that startDraw selects.
+// It falls back to the skipped node if that is the only one.
+func (l *sourceList) untried(startDraw uint64, i int) sim.ActorID {
+	if l.size == 0 {
+		return l.skip
+	}
+	i = (sim.Below(startDraw, l.size) + max(0, l.tried) + i) % l.size
+	if l.skipIndex >= 0 && i >= l.skipIndex {
+		i++
+	}
+	return l.nodes[i]
+}
+
+// init sets up the refresher's own state and starts its timers.
+func (r *refresher) init(shape *Shape, seed uint64) {
+	r.states, r.sentinels = make([]refreshState, r.cfg.Processes), shape.sentinels()
+	r.command, r.triggers = wire.ClusterSlots, r.cfg.refreshTriggers(shape.Sentinels > 0)
+	if command, ok := wire.ParseCommand(string(r.cfg.RefreshWith)); ok && shape.Sentinels == 0 {
+		r.command = command
+	}
+	for err := range wire.Verdicts {
+		if r.triggers.enabled(err) {
+			r.delays[err] = r.triggers[err].After.Quantiles()
 		}
 	}
-	r.draws.fetch = sim.NewStream(c.seed, "client/fetch")
-	r.draws.own = sim.NewStream(c.seed, "client/own-node")
-	r.draws.pause = sim.NewStream(c.seed, "client/refresh")
-	return r
-}
+	r.draws.source = sim.NewStream(seed, "client/fetch")
+	r.draws.ownSource = sim.NewStream(seed, "client/own-node")
+	r.draws.lookup = sim.NewStream(seed, "client/seed")
+	r.draws.delay = sim.NewStream(seed, "client/refresh")
 
-// answerTimeout returns how long a process waits for an answer.
-func (c *refresher) answerTimeout() time.Duration {
-	if c.Timeout > 0 {
-		return c.Timeout
+	for i := 0; r.cfg.ReadFrom.probesLatency() && i < len(r.states); i++ {
+		r.setTimer(0, wire.Message{Process: uint16(i), Part: probeTag})
 	}
-	return time.Second
-}
-
-// want loads the slot map of a process if an error of a node is a cause for it. It may be of a command that has been
-// tried before.
-func (c *refresher) want(now sim.Time, number uint16, v wire.Verdict, node sim.ActorID, tries uint16) {
-	if pause, is := c.caused(number, v, tries); is {
-		c.loadAt(now, now.Add(pause), number, v, node)
+	every := r.cfg.RefreshEvery
+	for i := range r.states {
+		if every == 0 {
+			r.states[i].lastQuery = sim.Time(-r.cfg.RefreshMinInterval)
+			continue
+		}
+		// Stagger the ages of the initial maps, so that periodic refreshes are evenly spread.
+		age := every / time.Duration(len(r.states)) * time.Duration(i)
+		if r.cfg.RefreshTogether {
+			age = 0
+		}
+		r.states[i].lastQuery = sim.Time(-age)
+		r.setTimer(sim.Time(every-age), wire.Message{Process: uint16(i), Part: periodicTag})
 	}
 }
 
-// caused counts an error. It reports whether it is a cause to load the slot map, and after which pause.
-func (c *refresher) caused(number uint16, v wire.Verdict, tries uint16) (pause time.Duration, is bool) {
-	f, cause := &c.processes[number].fetch, &c.causes[v]
-	if cause.Nth == 0 || c.Stateless {
+// setTimer schedules the delivery of timer to handle, as a Refresh message.
+func (r *refresher) setTimer(at sim.Time, timer wire.Message) {
+	ref, m := r.sched.New()
+	*m = timer
+	m.Kind = wire.Refresh
+	r.sched.Post(at, r.actor, ref)
+}
+
+// handle processes and frees a Refresh timer, a reply to a query, or a pushed notification.
+func (r *refresher) handle(now sim.Time, ref sim.Ref) {
+	m := *r.sched.At(ref)
+	r.sched.Free(ref)
+	switch {
+	case m.Kind == wire.Refresh:
+		r.handleTimer(now, &m)
+	case m.Flags&wire.Pushed != 0:
+		r.handlePush(now, &m)
+	case m.Part == probeTag:
+		if m.Verdict == wire.OK {
+			r.router.probeAnswered(m.Process, m.From, m.Hops)
+		}
+	case r.awaits(&m):
+		r.handleReply(now, &m)
+	case r.cfg.RefreshConcurrently && m.Verdict == wire.OK && m.Command != wire.InfoReplica:
+		r.install(now, m.Process, r.slotMapFrom(m.From))
+	}
+}
+
+func (r *refresher) handleTimer(now sim.Time, m *wire.Message) {
+	switch s := &r.states[m.Process]; m.Part {
+	case probeTag:
+		r.probe(now, m.Process)
+	case delayedTag:
+		if s.scheduled = false; !s.running && now >= s.lastQuery.Add(r.cfg.RefreshMinInterval) {
+			r.startAfterError(now, m.Process, m.Verdict, m.From)
+		}
+	case periodicTag:
+		// An error may have caused a refresh since the timer was set.
+		if now >= s.lastQuery.Add(r.cfg.RefreshEvery) {
+			r.startIfIdle(now, m.Process)
+		}
+		next := s.lastQuery.Add(r.cfg.RefreshEvery)
+		if next <= now {
+			next = now.Add(r.cfg.RefreshEvery)
+		}
+		r.setTimer(next, *m)
+	}
+}
+
+// handlePush handles a Sentinel's +switch-master, or a node closing its
+// connections. A process that does not subscribe to the Sentinels notices only
+// when its own primary disconnects.
+func (r *refresher) handlePush(now sim.Time, m *wire.Message) {
+	primary := sim.ActorID(r.router.maps[m.Process].table[0])
+	switch {
+	case !r.cfg.ListensToSentinels && m.From != primary:
+	case m.Verdict != wire.OK:
+		r.noteError(now, m.Process, wire.Connection, m.From, 0)
+	default:
+		r.install(now, m.Process, r.slotMapFrom(m.From))
+	}
+}
+
+// noteError requests a refresh if err from node triggers one. retries is the
+// number of times that the failed command has already been retried.
+func (r *refresher) noteError(now sim.Time, process uint16, err wire.Verdict, node sim.ActorID, retries uint16) {
+	if delay, fired := r.countError(process, err, retries); fired {
+		r.request(now, now.Add(delay), process, err, node)
+	}
+}
+
+// countError counts an occurrence of err. It reports whether that triggers a refresh, and after what delay.
+func (r *refresher) countError(process uint16, err wire.Verdict, retries uint16) (delay time.Duration, fired bool) {
+	if !r.triggers.enabled(err) || r.cfg.Stateless {
 		return 0, false
 	}
-	f.errors[v]++
-	errors := f.errors[v]
-	if cause.Tries {
-		errors = int(tries) + 1
+	s, trigger := &r.states[process], &r.triggers[err]
+	s.errors[err]++
+	count := s.errors[err]
+	if trigger.Tries {
+		count = int(retries) + 1
 	}
-	draw := c.draws.pause.Sub(int(number)).At(f.count)
-	return c.pauses[v].At(draw), errors%cause.Nth == 0
+	return r.delays[err].At(r.draws.delay.Sub(int(process)).At(s.queries)), count%trigger.Nth == 0
 }
 
-// paused loads the slot map after the pause that an error was followed by.
-func (c *refresher) paused(now sim.Time, ref sim.Ref, m *wire.Message) {
-	number, v, node := m.Process, m.Verdict, m.From
-	c.sched.Free(ref)
-	f := &c.processes[number].fetch
-	if f.due = false; !f.busy && now >= f.last.Add(c.RefreshMinInterval) {
-		c.load(now, number, v, node)
-	}
-}
-
-// loadAt loads a process's slot map at an instant, because of an error of a node, but not too soon after the last
-// time. It does so once, however many errors there are meanwhile.
-func (c *refresher) loadAt(now, at sim.Time, number uint16, v wire.Verdict, node sim.ActorID) {
-	f := &c.processes[number].fetch
-	at = max(at, f.last.Add(c.RefreshMinInterval))
+// request asks for a refresh at the given time, or as soon after it as
+// RefreshMinInterval allows. Unless RefreshConcurrently is set, the request is
+// dropped if it would duplicate a refresh that is running or scheduled.
+func (r *refresher) request(now, at sim.Time, process uint16, err wire.Verdict, node sim.ActorID) {
+	s := &r.states[process]
+	at = max(at, s.lastQuery.Add(r.cfg.RefreshMinInterval))
 	switch {
-	case f.busy && c.RefreshConcurrently && at == now:
-		c.ask(now, number, c.asksWith, c.pick(number, c.whom(number), 0))
-	case f.busy:
+	case s.running && r.cfg.RefreshConcurrently && at == now:
+		r.sendQuery(now, process, r.command, s.sources.untried(r.sourceDraw(process), 0))
+	case s.running:
 	case at == now:
-		c.load(now, number, v, node)
-	case f.due && !c.RefreshConcurrently:
-	default:
-		f.due = true
-		ref, m := c.sched.New()
-		*m = wire.Message{Kind: wire.Refresh, Process: number, Part: wanted, Verdict: v, From: node}
-		c.sched.Post(at, c.id, ref)
+		r.startAfterError(now, process, err, node)
+	case !s.scheduled || r.cfg.RefreshConcurrently:
+		s.scheduled = true
+		r.setTimer(at, wire.Message{Process: process, Part: delayedTag, Verdict: err, From: node})
 	}
 }
 
-// load asks for the slot map because of an error: the node that has redirected a command, since it knows better, and
-// anybody but the node that has failed.
-func (c *refresher) load(now sim.Time, number uint16, v wire.Verdict, node sim.ActorID) {
-	informed := v == wire.Moved || v == wire.Ask
-	if informed && c.RefreshSources <= 1 && c.RefreshFrom != RefreshFromFirst && c.RefreshFrom != RefreshFromOwn {
-		c.beginFetch(number, node)
-		c.processes[number].fetch.tries = -1 // the node is none of those that are picked
-		c.expect(now, number, 1)
-		c.ask(now, number, c.asksWith, node)
+// startAfterError starts a refresh because of err from node. Where the library
+// allows it, a node that redirected is asked first, since it knows of the change,
+// and a node that failed is skipped.
+func (r *refresher) startAfterError(now sim.Time, process uint16, err wire.Verdict, node sim.ActorID) {
+	redirected, from := err == wire.Moved || err == wire.Ask, r.cfg.RefreshFrom
+	if redirected && r.cfg.RefreshSources <= 1 && from != RefreshFromFirst && from != RefreshFromOwn {
+		r.resetSources(process, node)
+		r.states[process].sources.tried = -1 // this round does not use up a node from the list
+		r.startRound(now, process, 1)
+		r.sendQuery(now, process, r.command, node)
 		return
 	}
-	if informed || c.Pool.Locked || c.RefreshFrom == RefreshFromStartNodes {
-		node = nobody // it asks anybody
+	if redirected || r.cfg.Pool.Locked || from == RefreshFromStartNodes {
+		node = noNode
 	}
-	c.beginFetch(number, node)
-	c.askSome(now, number)
+	r.resetSources(process, node)
+	r.queryNextSources(now, process)
 }
 
-// beginFetch begins a fetch in which one node is not to be asked.
-func (c *refresher) beginFetch(number uint16, avoid sim.ActorID) {
-	p := &c.processes[number]
-	f := &p.fetch
-	f.tries, f.avoid, f.among, f.place = 0, avoid, c.askable(p), -1
-	f.choice = len(f.among)
-	if i, is := slices.BinarySearch(f.among, avoid); is {
-		f.choice, f.place = f.choice-1, i
+// startIfIdle starts a refresh, unless one is running or the process knows no nodes.
+func (r *refresher) startIfIdle(now sim.Time, process uint16) {
+	if !r.states[process].running && len(r.router.maps[process].known) > 0 {
+		r.resetSources(process, noNode)
+		r.queryNextSources(now, process)
 	}
-	f.first = c.whom(number)
 }
 
-// whom returns the draw that decides whom a process asks next for the slot map.
-func (c *refresher) whom(number uint16) uint64 {
-	return c.favourite(int(number), c.draws.fetch.Sub(int(number)).At(c.processes[number].fetch.count))
+// resetSources lists the nodes for a new refresh.
+func (r *refresher) resetSources(process uint16, skip sim.ActorID) {
+	nodes := r.sentinels
+	if len(nodes) == 0 {
+		nodes = r.router.maps[process].known
+	}
+	r.states[process].sources = newSourceList(nodes, skip, r.sourceDraw(process))
 }
 
-// favourite returns the draw that decides whom a process asks first: the given one, where that may be anybody.
-func (c *refresher) favourite(process int, draws uint64) uint64 {
-	switch c.RefreshFrom {
+// sourceDraw returns the random number that selects the first node for a process's next refresh.
+func (r *refresher) sourceDraw(process uint16) uint64 {
+	return r.applyRefreshFrom(process, r.draws.source.Sub(int(process)).At(r.states[process].queries))
+}
+
+// lookupDraw is like sourceDraw, but for the stateless lookup that drawIndex identifies.
+func (r *refresher) lookupDraw(process uint16, drawIndex uint64) uint64 {
+	return r.applyRefreshFrom(process, r.draws.lookup.At(drawIndex))
+}
+
+// applyRefreshFrom returns draw, or a fixed number if Config.RefreshFrom selects a fixed node.
+func (r *refresher) applyRefreshFrom(process uint16, draw uint64) uint64 {
+	switch r.cfg.RefreshFrom {
 	case RefreshFromFirst, RefreshFromStartNodes:
 		return 0
 	case RefreshFromOwn:
-		return c.draws.own.At(uint64(process))
+		return r.draws.ownSource.At(uint64(process))
 	}
-	return draws
+	return draw
 }
 
-// pick returns node i of those to be asked next: they follow the one that was drawn first, and those that have not
-// answered, in the order of their numbers. If there is none, it is the one that was to be avoided.
-func (c *refresher) pick(number uint16, first uint64, i int) sim.ActorID {
-	f := &c.processes[number].fetch
-	if f.choice == 0 {
-		return f.avoid
-	}
-	i = (sim.Below(first, f.choice) + max(0, f.tries) + i) % f.choice
-	if f.place >= 0 && i >= f.place {
-		i++
-	}
-	return f.among[i]
-}
-
-// askable returns who can be asked for the slot map: Sentinels, or else any node that the process knows.
-func (c *refresher) askable(p *process) []sim.ActorID {
-	if len(c.guides) > 0 {
-		return c.guides
-	}
-	return p.known
-}
-
-// askSome asks the next nodes for the slot map.
-func (c *refresher) askSome(now sim.Time, number uint16) {
-	f := &c.processes[number].fetch
-	n := max(1, min(c.RefreshSources, f.choice-f.tries))
-	c.expect(now, number, n)
+// queryNextSources starts a round with the next untried nodes.
+func (r *refresher) queryNextSources(now sim.Time, process uint16) {
+	sources := &r.states[process].sources
+	n := max(1, min(r.cfg.RefreshSources, sources.size-sources.tried))
+	r.startRound(now, process, n)
 	for i := range n {
-		c.ask(now, number, c.asksWith, c.pick(number, f.first, i))
+		r.sendQuery(now, process, r.command, sources.untried(sources.startDraw, i))
 	}
 }
 
-// expect makes a process wait for the answers to the next so many questions.
-func (c *refresher) expect(now sim.Time, number uint16, n int) {
-	f := &c.processes[number].fetch
-	f.busy, f.since, f.asked, f.waiting, f.deadline = true, f.count, n, n, sim.Never
-	if !c.Pool.Locked {
-		c.limitFetch(now, number)
+// startRound makes the process wait for the replies to its next n queries.
+func (r *refresher) startRound(now sim.Time, process uint16, n int) {
+	s := &r.states[process]
+	s.running, s.round = true, queryRound{first: s.queries, size: n, pending: n, timeoutAt: sim.Never}
+	if !r.cfg.Pool.Locked {
+		r.startTimeout(now, process)
 	}
 }
 
-// limitFetch gives the answers that a process waits for as long as one may take.
-func (c *refresher) limitFetch(now sim.Time, number uint16) {
-	f := &c.processes[number].fetch
-	f.deadline = now.Add(c.answerTimeout())
-	c.await(&c.deadlines, deadline{at: f.deadline, process: uint32(number) + 1})
+// startTimeout restarts the timeout of the current round.
+func (r *refresher) startTimeout(now sim.Time, process uint16) {
+	at := now.Add(r.cfg.replyTimeout())
+	r.states[process].round.timeoutAt = at
+	r.timers.addTimeout(timer{at: at, process: process})
 }
 
-// ask sends a node a question: on a connection of its own, or on one of the pool if that locks.
-func (c *refresher) ask(now sim.Time, number uint16, question wire.Command, node sim.ActorID) {
-	c.processes[number].fetch.last = now
-	ref, m := c.question(number, question)
-	if c.Pool.Locked {
-		c.conns.borrow(now, node, ref, m)
-		return
+// timesOutAt reports whether the process has a round in progress that times out at t.
+func (r *refresher) timesOutAt(process uint16, t sim.Time) bool {
+	s := &r.states[process]
+	return s.running && s.round.timeoutAt == t
+}
+
+// sendQuery sends command to node on a private connection, or on a pooled one if Pool.Locked is set.
+func (r *refresher) sendQuery(now sim.Time, process uint16, command wire.Command, node sim.ActorID) {
+	r.states[process].lastQuery = now
+	ref, m := r.newQuery(process, command)
+	if r.cfg.Pool.Locked {
+		r.user.borrow(now, node, ref, m)
+	} else {
+		r.net.ToNode(now, node, ref, m)
 	}
-	c.net.ToNode(now, node, ref, m)
 }
 
-// question writes what a process asks about the cluster.
-func (c *refresher) question(number uint16, command wire.Command) (sim.Ref, *wire.Message) {
-	f := &c.processes[number].fetch
-	ref, m := c.sched.New()
-	*m = wire.Message{ID: fetchID(number, f.count), Command: command, Process: number, Next: ref}
-	f.count++
+// The low bits of a query's ID hold its sequence number within its process.
+const (
+	querySeqBits = 20
+	querySeqMask = 1<<querySeqBits - 1
+)
+
+func (r *refresher) newQuery(process uint16, command wire.Command) (sim.Ref, *wire.Message) {
+	s := &r.states[process]
+	id := wire.NewOpID(controlWorkload, uint64(process)<<querySeqBits|s.queries&querySeqMask)
+	s.queries++
+	ref, m := r.sched.New()
+	*m = wire.Message{ID: id, Command: command, Process: process, Next: ref}
 	return ref, m
 }
 
-// countBits is how many bits of a question's identity count those of its process.
-const countBits = 20
-
-// fetchID returns the identity of a question of a process.
-func fetchID(number uint16, count uint64) wire.OpID {
-	return wire.NewOpID(refreshLoad, uint64(number)<<countBits|count&(1<<countBits-1))
+// awaits reports whether query m belongs to a round in progress.
+func (r *refresher) awaits(m *wire.Message) bool {
+	s := &r.states[m.Process]
+	return s.running && (uint64(m.ID)-s.round.first)&querySeqMask < uint64(s.round.size)
 }
 
-// expects reports whether a process waits for the answer to a question, and has not given it up.
-func (c *refresher) expects(m *wire.Message) bool {
-	f := &c.processes[m.Process].fetch
-	return f.busy && (uint64(m.ID)-f.since)&(1<<countBits-1) < uint64(f.asked)
+// abandoned reports whether the process has closed the connection of query m.
+func (r *refresher) abandoned(m *wire.Message) bool {
+	return m.Flags&wire.Pushed == 0 && !r.awaits(m) && !r.cfg.RefreshConcurrently
 }
 
-// fetched takes what a node tells of the cluster: the answer to a question, or news.
-func (c *refresher) fetched(now sim.Time, m *wire.Message) {
-	switch {
-	case m.Flags&wire.Pushed != 0:
-		c.heard(now, m)
-	case m.Part == measuring:
-		c.measured(m)
-	case c.expects(m):
-		c.answered(now, m)
-	case c.RefreshConcurrently && m.Verdict == wire.OK && m.Command != wire.InfoReplica:
-		c.learn(now, m.Process, c.viewOf(m.From))
-	}
-}
-
-// heard takes news that a process has not asked for: a node has closed its connections, or a Sentinel watches another
-// primary. Who does not listen to Sentinels notices only that the primary hangs up, and then asks one.
-func (c *refresher) heard(now sim.Time, m *wire.Message) {
-	primary := sim.ActorID(c.processes[m.Process].table[0])
-	switch {
-	case !c.ListensToSentinels && m.From != primary:
-	case m.Verdict != wire.OK:
-		c.want(now, m.Process, wire.Connection, m.From, 0)
-	default:
-		c.learn(now, m.Process, c.viewOf(m.From))
-	}
-}
-
-// answered takes an answer that a fetch waits for, or an error in its place.
-func (c *refresher) answered(now sim.Time, m *wire.Message) {
-	p := &c.processes[m.Process]
-	f := &p.fetch
+// handleReply processes the reply to a query in the current round, which may be an error.
+func (r *refresher) handleReply(now sim.Time, m *wire.Message) {
+	s := &r.states[m.Process]
 	switch {
 	case m.Verdict != wire.OK:
 	case m.Command != wire.InfoReplica:
-		f.take(c.viewOf(m.From), p.roles)
-	case !c.topology.InSync(m.From):
-		f.unsynced = append(f.unsynced, m.From)
+		reply := r.slotMapFrom(m.From)
+		if overlap := reply.overlap(r.router.maps[m.Process].roles); s.best.table == nil || overlap > s.bestOverlap {
+			s.best, s.bestOverlap = reply, overlap
+		}
+	case !r.views.InSync(m.From):
+		s.unsynced = append(s.unsynced, m.From)
 	}
-	if m.Conn != 0 {
-		c.takeBack(now, m)
+	if m.Conn != privateConn {
+		r.returnConn(now, m)
 	}
-	f.waiting--
-	if f.waiting == 0 || c.RefreshAnswer == AnswerFirst && f.found.table != nil && !f.checking {
-		c.conclude(now, m.Process)
-	}
-}
-
-// viewOf returns what a node tells of the cluster.
-func (c *refresher) viewOf(node sim.ActorID) slotMap {
-	return c.slotMaps.of(c.topology, node, c.Nodes(), c.asksWith)
-}
-
-// learn replaces what a process knows. Commands that follow wait until it has read that.
-func (c *refresher) learn(now sim.Time, number uint16, b slotMap) {
-	c.Processors.work(now, int(number), c.CPUPerSlotMap)
-	p := &c.processes[number]
-	p.slotMap = b
-	if c.CloseRemoved {
-		c.links.closeRemoved(now, number)
-	}
-	if c.WhenDisconnected == Detour { // it connects again to all nodes of the map
-		clear(c.links.all[int(number)*c.Nodes():][:c.Nodes()])
-	}
-	if c.ReadFrom.nearest() {
-		c.measure(now, number)
+	s.round.pending--
+	if s.round.pending == 0 || r.cfg.RefreshAnswer == AnswerFirst && s.best.table != nil && !s.checkingReplicas {
+		r.endRound(now, m.Process)
 	}
 }
 
-// take keeps an answer if it has more of the nodes that are known than any before it.
-func (f *fetch) take(b slotMap, known *roles) {
-	familiar := 0
-	for _, node := range known.known {
-		if b.primaryOf[node] != slots.None {
-			familiar++
+// slotMapFrom returns the slot map that node currently reports.
+func (r *refresher) slotMapFrom(node sim.ActorID) slotMap {
+	return r.router.interner.load(r.views, node, r.router.nodes, r.command)
+}
+
+// endRound is called when a round has enough replies or has timed out. It starts
+// the next round or ends the refresh.
+func (r *refresher) endRound(now sim.Time, process uint16) {
+	s := &r.states[process]
+	r.closeBorrowed(now, process)
+	switch {
+	case s.best.table == nil:
+		if s.sources.tried += s.round.size; s.sources.tried < max(1, s.sources.size) {
+			r.queryNextSources(now, process)
+		} else {
+			r.stop(now, process)
+		}
+	case r.cfg.CheckReplicas && !s.checkingReplicas && len(s.best.replicaList) > 0:
+		s.checkingReplicas = true
+		r.startRound(now, process, len(s.best.replicaList))
+		for _, node := range s.best.replicaList {
+			r.sendQuery(now, process, wire.InfoReplica, node)
+		}
+	default:
+		loaded := s.best.without(s.unsynced)
+		s.checkingReplicas, s.best, s.unsynced = false, slotMap{}, s.unsynced[:0]
+		r.stop(now, process)
+		r.install(now, process, loaded)
+	}
+}
+
+// install replaces a process's slot map.
+func (r *refresher) install(now sim.Time, process uint16, m slotMap) {
+	r.router.maps[process] = m
+	r.user.slotMapLoaded(now, process)
+	if r.cfg.ReadFrom.probesLatency() {
+		r.probe(now, process)
+	}
+}
+
+// probe queries every node that the process might read from, to see which ones reply first.
+func (r *refresher) probe(now sim.Time, process uint16) {
+	roles, round := r.router.maps[process].roles, r.router.nextProbeRound(process)
+	for _, node := range roles.known {
+		if r.cfg.ReadFrom == FromNearest || !roles.isPrimary(node) {
+			ref, m := r.newQuery(process, r.command)
+			m.Part, m.Hops = probeTag, round
+			r.net.ToNode(now, node, ref, m)
 		}
 	}
-	if f.found.table == nil || familiar > f.familiar {
-		f.found, f.familiar = b, familiar
-	}
 }
-
-// conclude goes on when all have answered that were asked, or have had their time: with other
-// nodes if nobody has told a map, with the replicas in it if they are to be checked, or with the map.
-func (c *refresher) conclude(now sim.Time, number uint16) {
-	f := &c.processes[number].fetch
-	c.hangUp(now, number)
-	if f.found.table == nil {
-		if f.tries += f.asked; f.tries >= max(1, f.choice) {
-			c.unlock(now, number)
-			return
-		}
-		c.askSome(now, number)
-		return
-	}
-	if replicas := f.found.list; c.CheckReplicas && !f.checking && len(replicas) > 0 {
-		f.checking = true
-		c.expect(now, number, len(replicas))
-		for _, node := range replicas {
-			c.ask(now, number, wire.InfoReplica, node)
-		}
-		return
-	}
-	found := f.found.without(f.unsynced)
-	f.checking, f.found, f.unsynced = false, slotMap{}, f.unsynced[:0]
-	c.unlock(now, number)
-	c.learn(now, number, found)
-}
-
-// wanted, as the part of a message Refresh, says that an error has made a process want the slot map.
-const wanted = 2
-
-// startPeriodic reloads each process's slot map when it is too old. The first has just got it when the run begins,
-// the others one after another before that, unless all have got it together.
-func (c *refresher) startPeriodic() {
-	for i := range c.processes {
-		if c.RefreshEvery == 0 {
-			c.processes[i].fetch.last = sim.Time(-c.RefreshMinInterval)
-			continue
-		}
-		age := time.Duration(0)
-		if !c.RefreshTogether {
-			age = c.RefreshEvery / time.Duration(len(c.processes)) * time.Duration(i)
-		}
-		c.processes[i].fetch.last = sim.Time(-age)
-		ref, m := c.sched.New()
-		*m = wire.Message{Kind: wire.Refresh, Process: uint16(i)}
-		c.sched.Post(sim.Time(c.RefreshEvery-age), c.id, ref)
-	}
-}
-
-// periodic loads the slot map if it is time to: it may have been loaded for another reason meanwhile.
-func (c *refresher) periodic(now sim.Time, ref sim.Ref, m *wire.Message) {
-	f := &c.processes[m.Process].fetch
-	if now >= f.last.Add(c.RefreshEvery) && !f.busy && len(c.processes[m.Process].known) > 0 {
-		c.beginFetch(m.Process, nobody)
-		c.askSome(now, m.Process)
-	}
-	next := f.last.Add(c.RefreshEvery)
-	if next <= now {
-		next = now.Add(c.RefreshEvery)
-	}
-	c.sched.Post(next, c.id, ref)
-}
-
-// nobody is no node.
-const nobody = ^sim.ActorID(0)

@@ -2,74 +2,57 @@ package client
 
 import (
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/metrics"
 	"hotslot/sim/wire"
 )
 
-// A Balancer stands between processes and proxies: these have one address, and each connection ends at one of them.
+// A Balancer is a load balancer that makes a group of proxies look like one node.
 type Balancer interface {
-	// Node returns the proxy that a connection ends at.
+	// Node returns the proxy that serves a connection.
 	Node(conn uint32) sim.ActorID
-	// Passed puts right what a reply says of its command, as if the proxy were a node: the
-	// time in there and behind it, and the commands that it became.
-	Passed(m *wire.Message, e *metrics.End)
+	// AddProxyTime corrects end, which was computed from reply m as if the proxy
+	// were a node, for the time spent and the commands sent by the proxy.
+	AddProxyTime(m *wire.Message, end *metrics.End)
 }
 
-// Balance makes the processes send everything to one address. They must know of one node.
-func (c *Client) Balance(b Balancer) { c.balancer, c.bare = b, false }
+// Balance routes all connections through b. The client's Shape must have exactly one node.
+func (c *Client) Balance(b Balancer) { c.balancer, c.pools.oneAddress = b, true }
 
-// A Relay is a proxy that passes the requests of applications to a client of its own. A request is known by its
-// message.
+// A Relay is a proxy that uses a Client to forward requests to the cluster.
+// A request is identified by the handle of its message.
 type Relay interface {
-	// Keys appends the keys of a request that has several to buf and returns it.
+	// Keys appends the keys of a multi-key request to buf and returns the result.
 	Keys(request sim.Ref, buf []wire.KeyRef) []wire.KeyRef
-	// Answered tells how a request ends, at an instant now or later: with a copy of what
-	// was read, which is kept no longer than this call, or with nothing there to read.
-	Answered(request sim.Ref, e *metrics.End, copy uint32, absent bool)
+	// Complete delivers the result of a request. The time end.At may be in the
+	// future, and v.Copy is valid only during the call.
+	Complete(request sim.Ref, end *metrics.End, v cache.Value)
 }
 
-// RelayFor makes the client serve the applications behind a relay, and returns what is recorded of it, by the
-// load of theirs. Split says how each load's requests become commands.
-func (c *Client) RelayFor(r Relay, others *Client, split func(generator int) Batching) []*metrics.Recorder {
+// RelayFor makes c the cluster client of r, which serves the workloads of apps.
+// The batching function says how to split each workload's requests. RelayFor
+// returns c's recorders by workload number, with nil for unused numbers.
+func (c *Client) RelayFor(r Relay, apps *Client, batching func(workload int) Batching) []*metrics.Recorder {
 	c.relay = r
-	c.conns.draws = sim.NewStream(c.seed, "relay/connection") // not that by which the others chose theirs
-	recorders := make([]*metrics.Recorder, len(others.generators))
-	for number, g := range others.generators {
+	c.shared.draws = sim.NewStream(c.seed, "relay/connection") // independent of the applications' choice
+	recorders := make([]*metrics.Recorder, len(apps.generators))
+	for number, g := range apps.generators {
 		if g != nil {
-			recorders[number] = c.Add(Demand{Name: g.Demand.Name, Number: number, Longer: g.Longer,
-				Batch: split(number)}, g.Span)
+			recorders[number] = c.Add(Demand{Name: g.Name, Number: number, Longer: g.Longer,
+				Batch: batching(number)}, g.recorder.Span)
 		}
 	}
 	return recorders
 }
 
-// Serve carries out a request for a relay, by one of its processes. The commands have the
-// draws that they would have had without the relay.
+// Serve forwards a relay's request to the cluster from the given process.
 func (c *Client) Serve(now sim.Time, request sim.Ref, process int) {
 	m := c.sched.At(request)
-	g := c.generators[m.ID.Load()]
-	c.op = wire.Op{ID: wire.OpID(m.Draw() >> 2), Command: m.Command, Keys: m.Keys, Key: m.Key, Slot: m.Slot,
-		ValueBytes: uint32(m.Value)}
-	if m.Command.Writes() {
-		c.op.Kind = wire.WriteOp
-	}
-	g.Begin(now)
-	if c.LocalCache == nil || !c.LocalCache.serves(now, g, &c.op, uint64(request), process) {
-		c.beginCall(now, g, &c.op, uint64(request), process)
-	}
-}
-
-// keysOf appends the keys of an operation to buf and returns it.
-func (c *Client) keysOf(g *generator, op *wire.Op, n uint64, buf []wire.KeyRef) []wire.KeyRef {
-	if c.relay != nil {
-		return c.relay.Keys(sim.Ref(n), buf)
-	}
-	return g.Source.Keys(*op, buf)
-}
-
-// passOn says on a command what the request for it says beside keys and values.
-func (c *Client) passOn(request sim.Ref, m *wire.Message) {
-	r := c.sched.At(request)
-	m.Acks, m.TTL = r.Acks, r.TTL
-	m.Flags |= r.Flags & (wire.NX | wire.Refill | wire.Copied)
+	c.start(now, &operation{
+		// This ID gives the forwarded command the random draws it would have had without a proxy.
+		Op: wire.Op{ID: wire.OpID(m.Draw() >> 2), Command: m.Command, Kind: m.Command.Kind(),
+			Keys: m.Keys, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Value), Life: m.TTL},
+		gen: c.generators[m.ID.Load()], process: uint16(process), relayed: request,
+		flags: m.Flags & (wire.NX | wire.Refill | wire.Copied),
+	})
 }

@@ -2,230 +2,144 @@ package client
 
 import (
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/metrics"
 	"hotslot/sim/wire"
 )
 
-// Early is told of a reply when it leaves the node. The outcome of most replies is known then: the operation ends when
-// they arrive. It returns false for those that make the client do something else.
+// Early implements [network.Completer]. The network calls it when a reply leaves its
+// node, with the time at which the reply will arrive. Most replies only end
+// their command, so Early records them right away and saves an event. It returns
+// false if the reply must be delivered to Wake instead.
 func (c *Client) Early(at sim.Time, m *wire.Message) bool {
-	if m.Command >= wire.ClusterSlots { // no application waits for it
+	if !isOperation(m) {
 		return false
 	}
-	if m.Call == 0 && m.Verdict == wire.OK && m.Flags&wire.Copied == 0 {
-		c.endCommand(at, m)
-		return true
-	}
-	if m.Call != 0 && c.calls.late(at, m) {
-		c.ignore(m)
-		return true
-	}
-	if c.decides(m) {
+	switch k := c.calls.get(m.Call); {
+	case k.isLate(at, m):
+		c.dropLateReply(k, m)
+	case c.needsAction(k, m):
 		return false
+	default:
+		c.completeCommand(at, k, m)
 	}
-	c.settle(at, m)
 	return true
 }
 
-// decides reports whether the client has to do something when the reply arrives.
-func (c *Client) decides(m *wire.Message) bool {
+// isOperation reports whether m is an application's command, as opposed to a
+// topology query, handshake or invalidation.
+func isOperation(m *wire.Message) bool { return m.Command < wire.ClusterSlots }
+
+// needsAction reports whether reply m may cause the process to do something
+// when it arrives, such as send a command or update its cache.
+func (c *Client) needsAction(k *call, m *wire.Message) bool {
 	if m.Flags&wire.Copied != 0 {
-		return true // the copy is there from then on
+		return true
 	}
 	switch m.Verdict {
+	case wire.OK:
+		return k.mayContinue()
 	case wire.Moved, wire.Ask, wire.TryAgain:
 		return true
-	case wire.OK:
-		if m.Call != 0 {
-			k := &c.calls.All[m.Call]
-			return k.sequential() && k.sent < len(k.parts) || k.twice()
-		}
-		return false
 	}
-	return c.retries.on[m.Verdict] || c.refresher.causes[m.Verdict].Nth > 0 ||
-		c.links.all != nil && m.Verdict == wire.Connection
+	return c.retries.retryable[m.Verdict] || c.refresher.triggers.enabled(m.Verdict) ||
+		c.links.enabled() && m.Verdict == wire.Connection
 }
 
-// settle takes a reply for what it is: the end of its command.
-func (c *Client) settle(at sim.Time, m *wire.Message) {
-	c.count(at, m)
-	if m.Call == 0 {
-		c.endCommand(at, m)
-		return
+// handleReply processes a reply at its arrival time.
+func (c *Client) handleReply(now sim.Time, ref sim.Ref, m *wire.Message) {
+	switch k := c.calls.get(m.Call); {
+	case k.isLate(now, m):
+		c.dropLateReply(k, m)
+		c.sched.Free(ref)
+	case m.Verdict == wire.OK:
+		c.completeCommand(now, k, m)
+		c.sched.Free(ref)
+	case (m.Verdict == wire.Moved || m.Verdict == wire.Ask) && c.retries.mayRedirect(&k.parts[m.Part]):
+		c.followRedirect(now, k, ref, m)
+	default:
+		c.handleError(now, k, ref, m)
 	}
-	c.land(at, m)
-	c.answer(at, m)
 }
 
-// count adds a reply that is not OK to the counts of its load.
-func (c *Client) count(at sim.Time, m *wire.Message) {
-	if m.Verdict == wire.OK {
-		return
+// completeCommand records the final reply to a command, and ends the call if
+// that was its last command. The caller must free m.
+func (c *Client) completeCommand(at sim.Time, k *call, m *wire.Message) {
+	recorder := k.op.gen.recorder
+	if m.Verdict != wire.OK {
+		recorder.Refused(at, m.Verdict)
+	} else if m.Flags&wire.Unreplicated != 0 && recorder.Measuring(at) {
+		recorder.Measured.Unreplicated++
 	}
-	g := c.generators[m.ID.Load()]
-	g.Refused(at, m.Verdict)
-}
+	c.leavePipeline(at, k, m)
+	k.messages--
+	k.parts[m.Part].inFlight = false
 
-// endCommand ends an operation of one command.
-func (c *Client) endCommand(at sim.Time, m *wire.Message) {
-	if m.Conn != 0 {
-		c.conns.giveBack(at, m, m.Verdict == wire.Connection)
-	}
-	g := c.generators[m.ID.Load()]
-	if g.Acks > 0 {
-		g.countAcks(at, m)
-	}
-	e := &c.end
-	e.Start, e.At, e.Verdict = m.Start, at, m.Verdict
-	cost(at, m, e)
+	end := &c.end
+	measureCommand(at, m, end)
 	if c.balancer != nil {
-		c.balancer.Passed(m, e)
+		c.balancer.AddProxyTime(m, end)
 	}
-	e.Kind = m.Command.Kind()
-	if m.Flags&wire.Copied != 0 && c.LocalCache.replied(at, g, m) {
-		return
+	if k.batched {
+		if !c.advanceBatch(k, m, end) {
+			return
+		}
+		*end = k.batch.result
 	}
-	g.End(e)
-	if g.Closed {
-		g.ended(at, uint64(m.ID)&(1<<wire.LoadBits-1))
-	}
+	c.endCall(k, end, m)
 }
 
-// countAcks counts a write that too few replicas have acknowledged in time. It has succeeded all the same.
-func (g *generator) countAcks(at sim.Time, m *wire.Message) {
-	if m.Verdict == wire.OK && m.Flags&wire.Unreplicated != 0 && g.Measuring(at) {
-		g.Measured.Unreplicated++
-	}
-}
-
-// cost says what a command has cost that is answered: how its time splits up, and how often it was sent.
-func cost(at sim.Time, m *wire.Message, e *metrics.End) {
-	b := &e.Blame
+// measureCommand stores the outcome and latency breakdown of reply m in end.
+func measureCommand(at sim.Time, m *wire.Message, end *metrics.End) {
+	end.At, end.Verdict = at, m.Verdict
+	end.Commands = uint32(m.Hops) + 1
+	end.RoundTrips = end.Commands
+	b := &end.Blame
 	b.Client = m.First.Sub(m.Start)
 	b.Redirect = m.Sent.Sub(m.First)
 	b.Network = at.Sub(m.Sent) - m.Wait - m.Work
-	b.ServerWait = m.Wait
-	b.Execution = m.Work
-	b.Proxy = 0
-	e.Commands = uint32(m.Hops) + 1
-	e.RoundTrips = e.Commands
+	b.ServerWait, b.Execution, b.Proxy = m.Wait, m.Work, 0
 }
 
-// land takes a command that is answered out of its pipeline, and gives the connection back with the last answer. That
-// may be known before another is, a redirection, which is dealt with when it arrives.
-func (c *Client) land(at sim.Time, m *wire.Message) {
-	if c.links.all != nil && m.Verdict < wire.Connection {
-		c.links.of(m.Process, m.From).down = false
+// leavePipeline removes an answered command from its pipeline. Once every
+// command is answered, the connection returns to its pool as of the latest reply.
+func (c *Client) leavePipeline(at sim.Time, k *call, m *wire.Message) {
+	if c.links.enabled() && m.Verdict < wire.Connection && !k.op.background {
+		c.links.markUp(m.Process, m.From)
 	}
-	k := &c.calls.All[m.Call]
-	f := &k.pipelines[k.parts[m.Part].pipeline]
-	f.waiting--
-	f.last = max(f.last, at)
-	f.broken = f.broken || m.Verdict == wire.Connection
-	if f.waiting == 0 {
-		c.conns.giveBack(f.last, m, f.broken)
+	pl := &k.pipelines[k.parts[m.Part].pipeline]
+	pl.pending--
+	pl.lastReply = max(pl.lastReply, at)
+	pl.broken = pl.broken || m.Verdict == wire.Connection
+	if pl.pending == 0 && m.Conn != privateConn && !c.sharesConns(k.op.gen) {
+		c.pools.giveBack(pl.lastReply, m.Process, m.From, m.Conn, pl.broken)
 	}
 }
 
-// Shares reports whether a command travels on a connection that others use at the same time.
-func (c *Client) Shares(m *wire.Message) bool {
-	return c.Pipelined || c.generators[m.ID.Load()].conns != 0
-}
-
-// Wake deals with the replies that make the client do something, with connections that are free, and with timeouts.
-func (c *Client) Wake(now sim.Time) {
-	c.expire(now)
-	for {
-		ref, m, _ := c.sched.Take(c.id)
-		if m == nil {
-			return
-		}
-		switch {
-		case m.Kind == wire.Freed:
-			number := int(m.Call)
-			c.sched.Free(ref)
-			c.conns.freed(now, number)
-		case m.Kind == wire.Dialing || m.Command == wire.HELLO:
-			c.conns.dialed(now, ref, m)
-		case m.Kind == wire.Retry:
-			c.again(now, ref, m)
-		case m.Kind == wire.Refresh && m.Part == measuring:
-			number := m.Process
-			c.sched.Free(ref)
-			c.refresher.measure(now, number)
-		case m.Kind == wire.Refresh && m.Part == wanted:
-			c.refresher.paused(now, ref, m)
-		case m.Kind == wire.Refresh:
-			c.refresher.periodic(now, ref, m)
-		case m.Kind == wire.Flush:
-			number, process := int(m.Call), int(m.Process)
-			c.sched.Free(ref)
-			c.LocalCache.flush(now, number, process)
-		case m.Kind == wire.CacheFill:
-			number, serial := m.Call, m.Serial
-			c.sched.Free(ref)
-			c.LocalCache.resumeFill(now, number, serial)
-		case m.Command == wire.INVALIDATE:
-			c.LocalCache.invalidated(now, int(m.Process), m.Key)
-			c.sched.Free(ref)
-		case m.Command.Surveys() && m.Call != 0:
-			c.inquirer.inquired(now, ref, m)
-		case m.Command.Surveys():
-			c.refresher.fetched(now, m)
-			c.sched.Free(ref)
-		case m.Call != 0 && c.calls.late(now, m):
-			c.ignore(m)
-			c.sched.Free(ref)
-		case (m.Verdict == wire.Moved || m.Verdict == wire.Ask) && c.mayRedirect(m):
-			c.followRedirection(now, ref, m)
-		case m.Verdict != wire.OK:
-			c.failed(now, ref, m)
-		default:
-			c.settle(now, m)
-			c.sched.Free(ref)
-		}
+// endCall ends k with the given result. reply is the reply that completed it, or
+// nil if the process gave up.
+func (c *Client) endCall(k *call, end *metrics.End, reply *wire.Message) {
+	end.Start, end.Kind = k.start, k.op.Kind
+	if k.batched {
+		end.Commands += uint32(k.batch.lookups)
+		end.RoundTrips += uint32(k.batch.lookups)
 	}
-}
-
-// followRedirection follows a redirection. MOVED teaches whose the slot is; ASK is about this
-// command alone, and the next one for the slot goes to the old owner first.
-func (c *Client) followRedirection(now sim.Time, ref sim.Ref, m *wire.Message) {
-	c.count(now, m)
-	m.Flags &^= wire.Readonly | wire.Asking
-	switch {
-	case m.Verdict == wire.Ask:
-		c.sendAsking(now, m)
-	case c.OnMoved == MovedPatch || c.OnMoved == MovedShard:
-		c.refresher.slotMaps.correct(&c.processes[m.Process].slotMap, m.Slot, m.Owner, c.OnMoved == MovedShard)
-	}
-	c.refresher.want(now, m.Process, m.Verdict, m.From, 0)
-	if m.Call != 0 {
-		c.land(now, m)
+	k.live = false
+	if c.LocalCache != nil {
+		c.LocalCache.Complete(k.op.cacheRequest(), end, reply)
 	} else {
-		c.conns.giveBack(now, m, false)
+		c.finish(&k.op, end, cache.Value{})
 	}
-	m.Hops++
-	m.Verdict, m.Next = wire.OK, ref
-	to := sim.ActorID(m.Owner)
-	if m.Call != 0 {
-		k := &c.calls.All[m.Call]
-		k.pipelines = append(k.pipelines, pipeline{node: to, waiting: 1})
-		p := &k.parts[m.Part]
-		p.pipeline, p.hops, p.sent = uint16(len(k.pipelines)-1), m.Hops, false
-	}
-	c.send(now, to, ref, m)
+	c.calls.recycle(k)
 }
 
-// mayRedirect reports whether a command may follow a redirection.
-func (c *Client) mayRedirect(m *wire.Message) bool {
-	return c.redirects(m) < c.MaxRedirects && c.retries.attempt(m.Hops)
-}
-
-// redirects returns how many redirections a command has followed.
-func (c *Client) redirects(m *wire.Message) int {
-	if m.Call == 0 {
-		return int(m.Hops)
+// finish returns the result of op to the application and records it.
+func (c *Client) finish(op *operation, end *metrics.End, v cache.Value) {
+	if c.relay != nil {
+		c.relay.Complete(op.relayed, end, v)
 	}
-	p := &c.calls.All[m.Call].parts[m.Part]
-	return int(p.hops) - int(p.tries)
+	op.gen.recorder.End(end)
+	if len(op.gen.workers) > 0 {
+		c.closedLoop.opFinished(end.At, op.gen, op.ID)
+	}
 }

@@ -8,217 +8,235 @@ import (
 	"hotslot/sim/wire"
 )
 
-// kinds are what retry_on may name, and the verdicts that each stands for.
-var kinds = []wire.Verdict{wire.ClusterDown, wire.TryAgain, wire.Loading, wire.BusyScript, wire.PrimaryDown,
-	wire.NoReplicas, wire.ReadOnly, wire.Connection, wire.Timeout, wire.Exhausted}
+// retryableErrors lists the errors that Config.RetryOn may name.
+var retryableErrors = []wire.Verdict{wire.ClusterDown, wire.TryAgain, wire.Loading, wire.BusyScript,
+	wire.PrimaryDown, wire.NoReplicas, wire.ReadOnly, wire.Connection, wire.Timeout, wire.Exhausted}
 
-// RetryKinds returns what Config.RetryOn may name.
+// RetryKinds returns the error names that are valid in Config.RetryOn.
 func RetryKinds() []string {
-	names := make([]string, len(kinds))
-	for i, v := range kinds {
+	names := make([]string, len(retryableErrors))
+	for i, v := range retryableErrors {
 		names[i] = v.String()
 	}
 	return names
 }
 
-// Pauses are those before a retry, by Verdict; 0: that of Config.RetryBackoff. Nil: all are.
+// Pauses holds the delay before a retry, indexed by [wire.Verdict]. A zero entry
+// or a nil slice selects exponential backoff.
 type Pauses []sim.Distribution
 
-// With returns the pauses with another one for the errors of a name. The receiver does not change.
-func (p Pauses) With(name string, pause sim.Distribution) Pauses {
-	return with(p, name, pause)
+// With returns a copy of p with the given delay for the named error.
+func (p Pauses) With(name string, delay sim.Distribution) Pauses { return withError(p, name, delay) }
+
+// A retryPolicy decides whether and when a failed command is sent again.
+type retryPolicy struct {
+	cfg        *Config
+	retryable  [wire.Verdicts]bool
+	draws      sim.Stream
+	groupRetry []sim.Time // with RetryTogether, the end of each process's current backoff
 }
 
-// retries say which commands that have failed are sent once more, and after which pause.
-type retries struct {
-	*Config
-	on    [wire.Verdicts]bool
-	draws sim.Stream
-}
-
-func newRetries(c *Config, seed uint64) retries {
-	r := retries{Config: c, draws: sim.NewStream(seed, "client/backoff")}
-	names := c.RetryOn
+func newRetryPolicy(cfg *Config, seed uint64) retryPolicy {
+	r := retryPolicy{cfg: cfg, draws: sim.NewStream(seed, "client/backoff"), groupRetry: make([]sim.Time, cfg.Processes)}
+	names := cfg.RetryOn
 	if len(names) == 0 {
 		names = slices.DeleteFunc(RetryKinds(), func(name string) bool {
 			return name == wire.Timeout.String() || name == wire.Exhausted.String()
 		})
 	}
-	for v := range r.on { // several may have one name
-		r.on[v] = c.Retries > 0 && slices.Contains(names, wire.Verdict(v).String())
+	for v := range r.retryable { // several errors share the name CLUSTERDOWN
+		r.retryable[v] = cfg.Retries > 0 && slices.Contains(names, wire.Verdict(v).String())
 	}
 	return r
 }
 
-// may reports whether a command that has failed may be sent once more.
-func (r *retries) may(v wire.Verdict, k *call, part uint16) bool {
-	p := &k.parts[part]
-	return r.on[v] && int(p.tries) < r.Retries && r.attempt(p.hops) && !(r.RetryReadsOnly && k.op.Command.Writes())
+// mayRetry reports whether part p of op may be retried after failing with err.
+func (r *retryPolicy) mayRetry(op *operation, p *part, err wire.Verdict) bool {
+	return r.retryable[err] && int(p.retries) < r.cfg.Retries && r.hasAttemptsLeft(p) && !op.background &&
+		!(r.cfg.RetryReadsOnly && op.Command.Writes())
 }
 
-// attempt reports whether a command may be sent once more after so many redirections and retries.
-func (r *retries) attempt(hops uint16) bool { return r.MaxAttempts == 0 || int(hops)+1 < r.MaxAttempts }
+// mayRedirect reports whether p may follow another redirect.
+func (r *retryPolicy) mayRedirect(p *part) bool {
+	return int(p.hops)-int(p.retries) < r.cfg.MaxRedirects && r.hasAttemptsLeft(p)
+}
 
-// pause returns the pause before a command is tried again for the n-th time, after an error.
-func (r *retries) pause(v wire.Verdict, n uint16, index uint64) time.Duration {
-	if r.RetryPauses != nil && !r.RetryPauses[v].IsZero() {
-		return r.RetryPauses[v].At(r.draws.Sub(int(n)).At(index))
+func (r *retryPolicy) hasAttemptsLeft(p *part) bool {
+	return r.cfg.MaxAttempts == 0 || int(p.hops)+1 < r.cfg.MaxAttempts
+}
+
+// retryTime returns the time of the nth retry of a command that has just failed
+// with err. drawIndex selects the random jitter.
+func (r *retryPolicy) retryTime(now sim.Time, process uint16, err wire.Verdict, n uint16, drawIndex uint64) sim.Time {
+	if r.groupRetry[process] > now {
+		return r.groupRetry[process]
 	}
-	return r.backoff(n, index)
+	var at sim.Time
+	if pauses := r.cfg.RetryPauses; pauses != nil && !pauses[err].IsZero() {
+		at = now.Add(pauses[err].At(r.draws.Sub(int(n)).At(drawIndex)))
+	} else {
+		at = now.Add(r.backoff(n, drawIndex))
+	}
+	if r.cfg.RetryTogether {
+		r.groupRetry[process] = at
+	}
+	return at
 }
 
-// backoff returns the pause before something is tried again for the n-th time.
-func (r *retries) backoff(n uint16, index uint64) time.Duration {
-	d, left := exponential(r.RetryBackoff, r.RetryBackoffMax, n)
-	draw := r.draws.Sub(left).At(index)
-	switch r.RetryJitter {
+// backoff returns the configured delay before the nth retry.
+func (r *retryPolicy) backoff(n uint16, drawIndex uint64) time.Duration {
+	return backoff{r.cfg.RetryBackoff, r.cfg.RetryBackoffMax, r.cfg.RetryJitter}.delay(n, r.draws, drawIndex)
+}
+
+// A backoff is a delay that doubles with each retry.
+type backoff struct {
+	initial time.Duration
+	limit   time.Duration // 0 for no limit
+	jitter  Jitter
+}
+
+// delay returns the delay before the nth retry, counting from 1.
+func (b backoff) delay(n uint16, draws sim.Stream, drawIndex uint64) time.Duration {
+	d := b.initial
+	for ; n > 1 && (b.limit == 0 || d < b.limit) && d < time.Hour; n-- {
+		d *= 2
+	}
+	if b.limit > 0 {
+		d = min(d, b.limit)
+	}
+	random := d / 2
+	switch b.jitter {
 	case JitterNone:
 		return d
 	case JitterFull:
-		return jittered(d, d, draw)
+		random = d
 	}
-	return jittered(d, d/2, draw)
+	// What remains of n gives each retry beyond the limit its own jitter.
+	return d - time.Duration(sim.Below(draws.Sub(int(n)).At(drawIndex), int(random)+1))
 }
 
-// pause returns the wait before the n-th attempt to connect, of which half is random.
-func pause(first, most time.Duration, n uint16, draws sim.Stream, index uint64) time.Duration {
-	d, left := exponential(first, most, n)
-	return jittered(d, d/2, draws.Sub(left).At(index))
-}
-
-// jittered returns a pause less a random part of it, up to a limit.
-func jittered(d, most time.Duration, draw uint64) time.Duration {
-	return d - time.Duration(sim.Below(draw, int(most)+1))
-}
-
-// exponential returns the pause before the n-th retry: it doubles each time up to a limit (0: none). Retries that are
-// left when it is reached tell draws for equal pauses apart.
-func exponential(first, most time.Duration, n uint16) (d time.Duration, left int) {
-	d = first
-	for ; n > 1 && (most == 0 || d < most) && d < time.Hour; n-- {
-		d *= 2
-	}
-	if most > 0 {
-		d = min(d, most)
-	}
-	return d, int(n)
-}
-
-// failed deals with an answer that is not OK and is no redirection: the process
-// may load the slot map, and the command may be tried again, or wait until its node is there again.
-func (c *Client) failed(now sim.Time, ref sim.Ref, m *wire.Message) {
-	waits := m.Verdict == wire.Connection && c.links.disconnected(now, m.Process, m.From)
-	if !waits {
-		tries := uint16(0)
-		if m.Call != 0 {
-			tries = c.calls.All[m.Call].parts[m.Part].tries
-		}
-		c.refresher.want(now, m.Process, m.Verdict, m.From, tries)
+// handleError handles a command that failed, or got a redirect that it may not
+// follow. The command waits for a reconnect, is retried, or fails for good.
+func (c *Client) handleError(now sim.Time, k *call, ref sim.Ref, m *wire.Message) {
+	p := &k.parts[m.Part]
+	reconnects := m.Verdict == wire.Connection && c.noteDisconnect(now, m.Process, m.From)
+	if !reconnects {
+		c.refresher.noteError(now, m.Process, m.Verdict, m.From, p.retries)
 	}
 	switch {
-	case m.Call != 0 && waits:
-		c.land(now, m)
-		c.links.queue(now, m.From, ref, m)
-	case m.Call != 0 && c.retries.may(m.Verdict, &c.calls.All[m.Call], m.Part):
-		c.count(now, m)
-		c.land(now, m)
-		c.putOff(now, m.Call, m.Part, m.Verdict, ref, m)
+	case reconnects && !k.op.background:
+		c.leavePipeline(now, k, m)
+		c.awaitReconnect(now, k, m.From, ref, m)
+	case c.retries.mayRetry(&k.op, p, m.Verdict):
+		k.op.gen.recorder.Refused(now, m.Verdict)
+		c.leavePipeline(now, k, m)
+		c.scheduleRetry(now, k, m.Part, m.Verdict, ref, m)
 	default:
-		c.settle(now, m)
+		c.completeCommand(now, k, m)
 		c.sched.Free(ref)
 	}
 }
 
-// putOff puts a command aside for a while, after which it is tried again. Its message waits meanwhile.
-func (c *Client) putOff(now sim.Time, number uint32, part uint16, v wire.Verdict, ref sim.Ref, m *wire.Message) {
-	p := c.setAside(number, part, ref, m)
-	p.tries++
-	if k := &c.calls.All[number]; k.generator.Measuring(now) {
-		k.generator.Measured.Retries++
-		if k.op.Command.Writes() && (v == wire.Connection || v == wire.Timeout) {
-			k.generator.Measured.Repeated++
+// failUnsent fails a chain of commands that could not get a connection to node.
+func (c *Client) failUnsent(now sim.Time, node sim.ActorID, head sim.Ref, err wire.Verdict) {
+	if c.dropIfAbandoned(head) {
+		return
+	}
+	for ref, m := range chain(c.sched, head) {
+		m.From, m.Conn, m.Verdict, m.Sent, m.Wait, m.Work = node, privateConn, err, now, 0, 0
+		if m.Call == noCall {
+			c.refresher.handleReply(now, m)
+			c.sched.Free(ref)
+			return
 		}
-	}
-	at := now.Add(c.retries.pause(v, p.tries, m.Draw()))
-	if c.RetryTogether {
-		if queue := &c.processes[m.Process].retry; *queue > now {
-			at = *queue
-		} else {
-			*queue = at
+		if m.First == 0 {
+			m.First = now
 		}
-	}
-	c.sched.Post(at, c.id, ref)
-}
-
-// setAside keeps the message of a command until it is sent once more. An answer to the last attempt is void.
-func (c *Client) setAside(number uint32, index uint16, ref sim.Ref, m *wire.Message) *part {
-	k := &c.calls.All[number]
-	p := &k.parts[index]
-	p.hops++
-	p.sent, p.waits = false, false
-	*m = wire.Message{ID: k.op.ID, Kind: wire.Retry, Process: uint16(k.process), Next: ref, Call: number, Part: index,
-		Hops: p.hops}
-	return p
-}
-
-// again tries a command once more, after its pause.
-func (c *Client) again(now sim.Time, ref sim.Ref, m *wire.Message) {
-	number, part := m.Call, m.Part
-	switch k := &c.calls.All[number]; {
-	case !k.live:
-		c.discard(ref, m)
-	case c.links.overdue(now, &k.parts[part]):
-		c.exhaust(now, ref, m)
-	case c.Stateless:
-		c.inquirer.inquire(now, number, forPart|part, ref, m)
-	default:
-		c.resend(now, number, part, ref, m)
+		k := c.calls.get(m.Call)
+		k.parts[m.Part].firstSent = m.First
+		c.handleError(now, k, ref, m)
 	}
 }
 
-// resend sends a command once more, to its node in the current slot map. One that has waited for a connection is
-// in the queue of that.
-func (c *Client) resend(now sim.Time, number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.All[number]
-	if !k.parts[part].waits {
-		c.address(k, &k.parts[part])
-	}
-	c.refill(number, part, ref, m)
-	c.send(now, k.parts[part].node, ref, m)
+// dialFailed is called when a connection attempt that no command was waiting for fails.
+func (c *Client) dialFailed(now sim.Time, process uint16, node sim.ActorID, err wire.Verdict) {
+	c.refresher.noteError(now, process, err, node, 0)
 }
 
-// exhaust fails a command that has waited for its node for too long.
-func (c *Client) exhaust(now sim.Time, ref sim.Ref, m *wire.Message) {
-	node := c.calls.All[m.Call].parts[m.Part].node
-	c.refill(m.Call, m.Part, ref, m)
-	c.conns.unserved(now, node, ref, wire.Exhausted)
-}
-
-// refill writes a command on its message again, which was put aside.
-func (c *Client) refill(number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.All[number]
-	p := &k.parts[part]
-	c.fill(number, part, ref, m)
-	k.pipelines = append(k.pipelines, pipeline{node: p.node, waiting: 1})
-	p.pipeline, p.waits = uint16(len(k.pipelines)-1), false
-}
-
-// retryLost tries the commands of a call again that have not been answered in
-// time, if all may be. It reports whether they are.
-func (c *Client) retryLost(now sim.Time, number uint32) bool {
-	k := &c.calls.All[number]
+// retryInFlight retries all of k's unanswered commands after a timeout. If any of
+// them may not be retried, it does nothing and returns false.
+func (c *Client) retryInFlight(now sim.Time, k *call) bool {
 	for i := range k.parts {
-		if k.parts[i].sent && !c.retries.may(wire.Timeout, k, uint16(i)) {
+		if p := &k.parts[i]; p.inFlight && !c.retries.mayRetry(&k.op, p, wire.Timeout) {
 			return false
 		}
 	}
-	c.conns.closeAll(now, k)
+	c.closeConns(now, k)
 	for i := range k.parts {
-		if k.parts[i].sent {
-			ref, m := c.sched.New()
-			k.waiting++
-			c.putOff(now, number, uint16(i), wire.Timeout, ref, m)
+		if k.parts[i].inFlight {
+			ref, m := c.newMessage(k)
+			c.scheduleRetry(now, k, uint16(i), wire.Timeout, ref, m)
 		}
 	}
 	return true
+}
+
+// scheduleRetry retries the given part of k after a backoff, using m as the timer.
+func (c *Client) scheduleRetry(now sim.Time, k *call, index uint16, err wire.Verdict, ref sim.Ref, m *wire.Message) {
+	p := k.suspend(index, ref, m)
+	p.retries++
+	if r := k.op.gen.recorder; r.Measuring(now) {
+		r.Measured.Retries++
+		if k.op.Command.Writes() && (err == wire.Connection || err == wire.Timeout) {
+			r.Measured.Repeated++
+		}
+	}
+	c.sched.Post(c.retries.retryTime(now, k.op.process, err, p.retries, m.Draw()), c.id, ref)
+}
+
+// suspend abandons a part's current attempt and turns m into a timer for the next one.
+func (k *call) suspend(index uint16, ref sim.Ref, m *wire.Message) *part {
+	p := &k.parts[index]
+	p.hops++
+	p.inFlight, p.reconnecting = false, false
+	*m = wire.Message{Kind: wire.Retry, ID: k.op.ID, Process: k.op.process, Call: k.id, Part: index,
+		Hops: p.hops, Next: ref}
+	return p
+}
+
+// retry handles a timer created by suspend.
+func (c *Client) retry(now sim.Time, ref sim.Ref, m *wire.Message) {
+	k := c.calls.get(m.Call)
+	switch p := &k.parts[m.Part]; {
+	case !k.live:
+		c.sched.Free(ref)
+		c.calls.unref(k)
+	case p.reconnecting && now >= c.reconnectDeadline(p):
+		c.newAttempt(k, m.Part, ref, m)
+		c.failUnsent(now, p.node, ref, wire.Exhausted)
+	case c.isStateless(k):
+		c.sendLookup(now, k, lookupForPart|m.Part, ref, m)
+	default:
+		c.resend(now, k, m.Part, ref, m)
+	}
+}
+
+// resend sends a suspended part again. It is routed by the current slot map,
+// unless it was queued for a particular node's connection.
+func (c *Client) resend(now sim.Time, k *call, index uint16, ref sim.Ref, m *wire.Message) {
+	p := &k.parts[index]
+	if !p.reconnecting {
+		c.route(k, p)
+	}
+	c.newAttempt(k, index, ref, m)
+	c.send(now, k, p.node, ref, m)
+}
+
+// newAttempt turns m back into the command for a suspended part, in a pipeline of its own.
+func (c *Client) newAttempt(k *call, index uint16, ref sim.Ref, m *wire.Message) {
+	p := &k.parts[index]
+	p.reconnecting = false
+	c.encode(k, index, ref, m)
+	k.addPipeline(p.node)
+	k.joinPipeline(p)
 }

@@ -10,75 +10,74 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Samplers are what processes count of the keys that they ask for, and how often those were
-// asked for in truth. The latter is part of the measuring.
+// Samplers models client-side hot-key detection, in which each process counts a
+// sample of its operations. It also keeps exact counts, to measure the error.
 type Samplers struct {
-	tops  []*cache.Top // by process
-	draws sim.Stream
-	share uint64 // draws up to this are counted
-	truth []uint32
-	keys  []wire.KeyRef // scratch
+	tops      []*cache.TopK // by process
+	draws     sim.Stream
+	threshold uint64        // an operation is sampled if its draw is at most this
+	exact     []uint32      // accesses by key
+	keys      []wire.KeyRef // scratch space
 }
 
-// A Sampled is a key as all processes together have counted it, and as it is: its share of all that were asked for.
+// Sampled compares a key's estimated and actual share of all accesses, from 0 to 1.
 type Sampled struct {
-	Key         wire.Key
-	Seen, Truth float64
+	Key   wire.Key
+	Seen  float64 // share according to the samplers of all processes
+	Truth float64 // actual share
 }
 
-// CountKeys starts the samplers of the processes, if they are configured, for so many keys.
+// CountKeys enables the samplers, if Config.Sampler has counters. Keys are numbered from 0 to keys-1.
 func (c *Client) CountKeys(keys int) {
-	if c.Sampler.Counters == 0 || keys == 0 {
+	cfg := &c.cfg.Sampler
+	if cfg.Counters == 0 || keys == 0 {
 		return
 	}
-	s := &Samplers{draws: sim.NewStream(c.seed, "client/sample"), truth: make([]uint32, keys), share: math.MaxUint64}
-	if c.Sampler.Share < 1 {
-		s.share = uint64(c.Sampler.Share*(1<<53)) << 11
+	s := &Samplers{draws: sim.NewStream(c.seed, "client/sample"), exact: make([]uint32, keys), threshold: math.MaxUint64}
+	if cfg.Share < 1 {
+		s.threshold = uint64(cfg.Share*(1<<53)) << 11
 	}
-	for range c.Processes {
-		s.tops = append(s.tops, cache.NewTop(c.Sampler.Counters))
+	for range c.cfg.Processes {
+		s.tops = append(s.tops, cache.NewTopK(cfg.Counters))
 	}
 	c.Samplers = s
 }
 
-// see counts the keys of an operation.
-func (s *Samplers) see(g *generator, op *wire.Op, process int) {
-	s.keys = append(s.keys[:0], wire.KeyRef{Key: op.Key})
-	if op.Keys != 1 {
-		s.keys = g.Source.Keys(*op, s.keys[:0])
-	}
-	counted := s.draws.At(uint64(op.ID)) <= s.share
-	for _, k := range s.keys {
-		s.truth[k.Key]++
-		if counted {
+// observe counts the keys of one operation.
+func (s *Samplers) observe(id wire.OpID, process uint16, keys []wire.KeyRef) {
+	sampled := s.draws.At(uint64(id)) <= s.threshold
+	for _, k := range keys {
+		s.exact[k.Key]++
+		if sampled {
 			s.tops[process].Add(k.Key)
 		}
 	}
 }
 
-// Sampled returns the keys that processes have counted most since the run began, up to so many,
-// and the share that the last of as many has which are the hottest in truth.
-func (s *Samplers) Sampled(most int) (called []Sampled, last float64) {
+// Sampled returns up to n keys that the samplers consider hottest, in descending
+// order, and the actual share of the key that really is the nth hottest. Counts
+// cover the whole run. A nil Samplers returns no keys.
+func (s *Samplers) Sampled(n int) (hottest []Sampled, nthShare float64) {
 	if s == nil {
 		return nil, 0
 	}
-	counts, seen, asked := make([]uint64, len(s.truth)), uint64(0), uint64(0)
+	estimates, sampled, total := make([]uint64, len(s.exact)), uint64(0), uint64(0)
 	for _, top := range s.tops {
 		for _, counter := range top.Counters() {
-			counts[counter.Key] += counter.Count
-			seen += counter.Count
+			estimates[counter.Key] += counter.Count
+			sampled += counter.Count
 		}
 	}
-	for _, n := range s.truth {
-		asked += uint64(n)
+	for _, count := range s.exact {
+		total += uint64(count)
 	}
-	for key, n := range counts {
-		if n > 0 {
-			called = append(called, Sampled{wire.Key(key), float64(n) / float64(seen),
-				float64(s.truth[key]) / float64(asked)})
+	for key, count := range estimates {
+		if count > 0 {
+			hottest = append(hottest, Sampled{wire.Key(key), float64(count) / float64(sampled),
+				float64(s.exact[key]) / float64(total)})
 		}
 	}
-	slices.SortStableFunc(called, func(a, b Sampled) int { return cmp.Compare(b.Seen, a.Seen) })
-	hottest := slices.Sorted(slices.Values(s.truth))
-	return called[:min(most, len(called))], float64(hottest[max(0, len(hottest)-most)]) / float64(max(1, asked))
+	slices.SortStableFunc(hottest, func(a, b Sampled) int { return cmp.Compare(b.Seen, a.Seen) })
+	sorted := slices.Sorted(slices.Values(s.exact))
+	return hottest[:min(n, len(hottest))], float64(sorted[max(0, len(sorted)-n)]) / float64(max(1, total))
 }

@@ -2,173 +2,193 @@ package client
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// A Topology knows what nodes answer to questions about the cluster. A node answers from its own
-// view, whether it takes the cluster to be up or not.
-type Topology interface {
-	// View returns the owner of each slot, as a node believes now.
+// ClusterViews supplies the contents of replies to topology queries. Each node
+// answers from its own current view, even if it considers the cluster down.
+type ClusterViews interface {
+	// View returns the owner of each slot according to node.
 	View(node sim.ActorID) *slots.Table
-	// PrimaryOf returns, as a node answers now to a command, the primary of another node: that
-	// one itself if it is a primary, slots.None if it is of no use: it is not known, has failed,
-	// or is left out of such answers.
-	PrimaryOf(node, other sim.ActorID, question wire.Command) slots.Owner
-	// Shard returns the primary whose slots a node serves; slots.None if its process does not run.
-	Shard(node sim.ActorID) slots.Owner
-	// InSync reports whether a replica has a link to its primary, by its INFO replication.
+	// PrimaryOf returns the primary of other according to node's reply to query.
+	// It returns other itself for a primary, and slots.None if other is unknown,
+	// has failed or is omitted from such replies.
+	PrimaryOf(node, other sim.ActorID, query wire.Command) slots.Owner
+	// InSync reports whether a replica's link to its primary is up, as in INFO replication.
 	InSync(node sim.ActorID) bool
 }
 
-// A slotMap is what a process knows of the cluster. Processes share what they learn alike.
+// A slotMap is a process's view of the cluster. Processes with the same view
+// share its table and roles, and copy the table before changing it.
 type slotMap struct {
 	table *slots.Table
-	own   bool // nobody else has this table
 	*roles
+	ownsTable bool // table is not shared and may be modified
 }
 
-// A roles says who is whose replica.
-type roles struct {
-	primaryOf []slots.Owner // by node; slots.None for those that are not known
-	first     []uint32      // by node: where its replicas begin, up to those of the next
-	list      []sim.ActorID
-	known     []sim.ActorID // in ascending order
-}
-
-// replicas returns the replicas of a node.
-func (c *roles) replicas(node slots.Owner) []sim.ActorID {
-	if int(node)+1 >= len(c.first) {
-		return nil
+// initialTable returns the slot table that name, a value of Config.SlotMap, describes.
+func initialTable(name string, shape *Shape) *slots.Table {
+	if count, ok := strings.CutPrefix(name, SlotMapPrimaries); ok {
+		if n, err := strconv.Atoi(count); err == nil {
+			return slots.Even(min(n, shape.Primaries))
+		}
 	}
-	return c.list[c.first[node]:c.first[node+1]]
+	table := shape.Table()
+	if name == SlotMapShifted {
+		table = new(*table)
+		for slot, owner := range table {
+			table[slot] = (owner + 1) % slots.Owner(shape.Primaries)
+		}
+	}
+	return table
 }
 
-// isPrimary reports whether a node is known as a primary.
-func (c *roles) isPrimary(node sim.ActorID) bool { return c.primaryOf[node] == slots.Owner(node) }
+// contains reports whether m lists node, either with a role or as the owner of a slot.
+func (m *slotMap) contains(node sim.ActorID) bool {
+	return m.primaryOf[node] != slots.None || slices.Contains(m.table[:], slots.Owner(node))
+}
 
-// newRoles returns the roles of nodes by their primaries. Replicas are in the order of their numbers.
+// without returns a slot map like m that omits the given replicas.
+func (m slotMap) without(replicas []sim.ActorID) slotMap {
+	if len(replicas) == 0 {
+		return m
+	}
+	primaryOf := slices.Clone(m.primaryOf)
+	for _, node := range replicas {
+		primaryOf[node] = slots.None
+	}
+	return slotMap{table: m.table, roles: newRoles(primaryOf)}
+}
+
+// roles is an immutable record of which nodes replicate which.
+type roles struct {
+	primaryOf    []slots.Owner // by node; slots.None for an unknown node
+	known        []sim.ActorID // in ascending order
+	replicaList  []sim.ActorID // all replicas, grouped by primary
+	replicaStart []uint32      // the replicas of node n are replicaList[replicaStart[n]:replicaStart[n+1]]
+}
+
+// newRoles indexes primaryOf. Each primary's replicas are listed in ascending order.
 func newRoles(primaryOf []slots.Owner) *roles {
-	c := &roles{primaryOf: primaryOf, first: make([]uint32, len(primaryOf)+1)}
+	r := &roles{primaryOf: primaryOf, replicaStart: make([]uint32, len(primaryOf)+1)}
 	for node, primary := range primaryOf {
 		if primary == slots.None {
 			continue
 		}
-		c.known = append(c.known, sim.ActorID(node))
+		r.known = append(r.known, sim.ActorID(node))
 		if int(primary) != node {
-			c.first[primary+1]++
+			r.replicaStart[primary+1]++
 		}
 	}
 	for i := range primaryOf {
-		c.first[i+1] += c.first[i]
+		r.replicaStart[i+1] += r.replicaStart[i]
 	}
-	c.list = make([]sim.ActorID, c.first[len(primaryOf)])
-	next := slices.Clone(c.first)
+	r.replicaList = make([]sim.ActorID, r.replicaStart[len(primaryOf)])
+	next := slices.Clone(r.replicaStart)
 	for node, primary := range primaryOf {
 		if primary != slots.None && int(primary) != node {
-			c.list[next[primary]] = sim.ActorID(node)
+			r.replicaList[next[primary]] = sim.ActorID(node)
 			next[primary]++
 		}
 	}
-	return c
+	return r
 }
 
-// without returns a slot map in which some replicas are not known.
-func (b slotMap) without(replicas []sim.ActorID) slotMap {
-	if len(replicas) == 0 {
-		return b
+// replicas returns the replicas of node, which may be slots.None.
+func (r *roles) replicas(node slots.Owner) []sim.ActorID {
+	if int(node)+1 >= len(r.replicaStart) {
+		return nil
 	}
-	primaryOf := slices.Clone(b.primaryOf)
-	for _, node := range replicas {
-		primaryOf[node] = slots.None
-	}
-	return slotMap{table: b.table, roles: newRoles(primaryOf)}
+	return r.replicaList[r.replicaStart[node]:r.replicaStart[node+1]]
 }
 
-// firstRoles returns what processes know when they start: the cluster as it is, without the nodes that join later.
-func (s *Shape) firstRoles() *roles { return newRoles(s.PrimaryOf()) }
+func (r *roles) isPrimary(node sim.ActorID) bool { return r.primaryOf[node] == slots.Owner(node) }
 
-// replaced returns the roles after a failover: a replica stands where its primary did, which is one of its replicas
-// now. Others may still be taken to be replicas of the old primary: its other slots have not been heard of.
-func (c *roles) replaced(old, owner slots.Owner) *roles {
-	siblings := slices.Clone(c.replicas(old))
-	siblings[slices.Index(siblings, sim.ActorID(owner))] = sim.ActorID(old)
-	n := *c
-	n.first = slices.Clone(c.first)
-	for i := int(owner) + 1; i < len(n.first); i++ {
-		n.first[i] += uint32(len(siblings))
-	}
-	n.list = slices.Insert(slices.Clone(c.list), int(c.first[owner]), siblings...)
-	return &n
+// isReplicaOf reports whether node is listed as a replica of primary.
+func (r *roles) isReplicaOf(node, primary slots.Owner) bool {
+	return primary != slots.None && slices.Contains(r.replicas(primary), sim.ActorID(node))
 }
 
-// slotMaps are what processes have learnt of late, for others to share.
-type slotMaps struct {
-	all  [8]slotMap
-	next int
-
-	// The last change of roles by a MOVED, which is the same for all who knew the
-	// same.
-	before, after *roles
-	old, owner    slots.Owner
-}
-
-// of returns what a node answers to a question about the cluster.
-func (b *slotMaps) of(t Topology, node sim.ActorID, nodes int, question wire.Command) slotMap {
-	view := t.View(node)
-	for i := range b.all {
-		x := &b.all[(b.next+len(b.all)-1-i)%len(b.all)] // the newest first: tables are long, and differ in little
-		if x.table != nil && x.sameRoles(t, node, question) && *x.table == *view {
-			return *x
+// overlap returns the number of nodes that both r and other know.
+func (r *roles) overlap(other *roles) (n int) {
+	for _, node := range other.known {
+		if r.primaryOf[node] != slots.None {
+			n++
 		}
 	}
-	table := *view
-	primaryOf := make([]slots.Owner, nodes)
-	for i := range primaryOf {
-		primaryOf[i] = t.PrimaryOf(node, sim.ActorID(i), question)
-	}
-	x := slotMap{table: &table, roles: newRoles(primaryOf)}
-	b.all[b.next] = x
-	b.next = (b.next + 1) % len(b.all)
-	return x
+	return n
 }
 
-func (c *roles) sameRoles(t Topology, node sim.ActorID, question wire.Command) bool {
-	for i, primary := range c.primaryOf {
-		if t.PrimaryOf(node, sim.ActorID(i), question) != primary {
+// withFailover returns roles in which promoted, a replica of old, has old and its
+// own former siblings as replicas. The replicas of old stay as they are, because
+// the process may still map other slots to old.
+func (r *roles) withFailover(old, promoted slots.Owner) *roles {
+	added := slices.Clone(r.replicas(old))
+	added[slices.Index(added, sim.ActorID(promoted))] = sim.ActorID(old)
+	changed := *r
+	changed.replicaStart = slices.Clone(r.replicaStart)
+	for i := int(promoted) + 1; i < len(changed.replicaStart); i++ {
+		changed.replicaStart[i] += uint32(len(added))
+	}
+	changed.replicaList = slices.Insert(slices.Clone(r.replicaList), int(r.replicaStart[promoted]), added...)
+	return &changed
+}
+
+// matches reports whether r equals the roles in node's reply to query.
+func (r *roles) matches(views ClusterViews, node sim.ActorID, query wire.Command) bool {
+	for i, primary := range r.primaryOf {
+		if views.PrimaryOf(node, sim.ActorID(i), query) != primary {
 			return false
 		}
 	}
 	return true
 }
 
-// promoted returns roles in which a node owns what another has owned: changed if it was known as one of its replicas.
-func (b *slotMaps) promoted(c *roles, old, owner slots.Owner) *roles {
-	if old == slots.None || len(c.replicas(owner)) > 0 || !slices.Contains(c.replicas(old), sim.ActorID(owner)) {
-		return c
+// A mapInterner remembers recently created slot maps so that processes can share them.
+type mapInterner struct {
+	recent [8]slotMap // ring buffer
+	next   int
+
+	lastFailover struct { // arguments and result of the latest call to withFailover
+		before, after *roles
+		old, promoted slots.Owner
 	}
-	if b.before != c || b.old != old || b.owner != owner {
-		b.before, b.old, b.owner, b.after = c, old, owner, c.replaced(old, owner)
-	}
-	return b.after
 }
 
-// correct learns from MOVED who owns a slot and, if it is one of a shard whose replica has taken over, all its slots.
-func (b *slotMaps) correct(m *slotMap, slot slots.Slot, owner slots.Owner, shard bool) {
-	if !m.own {
-		table := *m.table
-		m.table, m.own = &table, true
-	}
-	old := m.table[slot]
-	if shard && old != slots.None && slices.Contains(m.replicas(old), sim.ActorID(owner)) {
-		for s := range m.table {
-			if m.table[s] == old {
-				m.table[s] = owner
-			}
+// load returns the slot map in node's reply to query, for a cluster with the given number of nodes.
+func (in *mapInterner) load(views ClusterViews, node sim.ActorID, nodes int, query wire.Command) slotMap {
+	table := views.View(node)
+	for i := range in.recent {
+		// Try the newest first, because comparing tables that differ only slightly is slow.
+		m := &in.recent[(in.next+len(in.recent)-1-i)%len(in.recent)]
+		if m.table != nil && m.matches(views, node, query) && *m.table == *table {
+			return *m
 		}
 	}
-	m.roles = b.promoted(m.roles, old, owner)
-	m.table[slot] = owner
+	primaryOf := make([]slots.Owner, nodes)
+	for i := range primaryOf {
+		primaryOf[i] = views.PrimaryOf(node, sim.ActorID(i), query)
+	}
+	m := slotMap{table: new(*table), roles: newRoles(primaryOf)}
+	in.recent[in.next] = m
+	in.next = (in.next + 1) % len(in.recent)
+	return m
+}
+
+// afterMoved returns the roles after a slot has moved from old to owner. They
+// differ from r only if the move reveals a failover.
+func (in *mapInterner) afterMoved(r *roles, old, owner slots.Owner) *roles {
+	if !r.isReplicaOf(owner, old) || len(r.replicas(owner)) > 0 {
+		return r
+	}
+	last := &in.lastFailover
+	if last.before != r || last.old != old || last.promoted != owner {
+		last.before, last.old, last.promoted, last.after = r, old, owner, r.withFailover(old, owner)
+	}
+	return last.after
 }

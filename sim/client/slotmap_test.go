@@ -11,19 +11,19 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A stage is a topology in which every node believes the same.
-type stage struct {
+// uniformViews is a ClusterViews in which all nodes agree.
+type uniformViews struct {
 	table     slots.Table
 	primaryOf []slots.Owner
 }
 
-func (s *stage) View(sim.ActorID) *slots.Table { return &s.table }
+func (s *uniformViews) View(sim.ActorID) *slots.Table { return &s.table }
 
-func (s *stage) PrimaryOf(_, other sim.ActorID, _ wire.Command) slots.Owner {
+func (s *uniformViews) PrimaryOf(_, other sim.ActorID, _ wire.Command) slots.Owner {
 	return s.primaryOf[other]
 }
 
-func (s *stage) InSync(sim.ActorID) bool { return true }
+func (s *uniformViews) InSync(sim.ActorID) bool { return true }
 
 func TestRoles(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -37,7 +37,7 @@ func TestRoles(t *testing.T) {
 				primaryOf[i] = slots.Owner(d)
 			}
 		}
-		c := newRoles(primaryOf)
+		r := newRoles(primaryOf)
 		for node := range slots.Owner(nodes) {
 			var want []sim.ActorID
 			for i, primary := range primaryOf {
@@ -45,60 +45,75 @@ func TestRoles(t *testing.T) {
 					want = append(want, sim.ActorID(i))
 				}
 			}
-			if got := c.replicas(node); !slices.Equal(got, want) {
-				t.Fatalf("node %d has the replicas %v, want %v", node, got, want)
+			if got := r.replicas(node); !slices.Equal(got, want) {
+				t.Fatalf("replicas(%d) = %v, want %v", node, got, want)
 			}
-			_, known := slices.BinarySearch(c.known, sim.ActorID(node))
+			_, known := slices.BinarySearch(r.known, sim.ActorID(node))
 			if known != (primaryOf[node] != slots.None) {
-				t.Fatalf("node %d, primary %d, is known: %v", node, primaryOf[node], known)
+				t.Fatalf("node %d with primary %d: known = %v", node, primaryOf[node], known)
 			}
 		}
 		for old := range slots.Owner(3) {
-			for _, owner := range c.replicas(old) {
-				checkReplaced(t, c, old, slots.Owner(owner))
+			for _, owner := range r.replicas(old) {
+				checkFailover(t, r, old, slots.Owner(owner))
 			}
 		}
 	})
 }
 
-// checkReplaced holds the roles after a failover against those before.
-func checkReplaced(t *rapid.T, c *roles, old, owner slots.Owner) {
-	after := c.replaced(old, owner)
-	want := slices.Clone(c.replicas(old))
+// checkFailover compares the roles before and after owner replaces old.
+func checkFailover(t *rapid.T, r *roles, old, owner slots.Owner) {
+	after := r.withFailover(old, owner)
+	want := slices.Clone(r.replicas(old))
 	want[slices.Index(want, sim.ActorID(owner))] = sim.ActorID(old)
-	want = append(want, c.replicas(owner)...)
+	want = append(want, r.replicas(owner)...)
 	if got := after.replicas(owner); !slices.Equal(got, want) {
-		t.Fatalf("node %d takes the place of %d and has the replicas %v, want %v", owner, old, got, want)
+		t.Fatalf("after node %d replaces %d, its replicas are %v, want %v", owner, old, got, want)
 	}
-	for node := range slots.Owner(len(c.primaryOf)) {
-		if node != owner && !slices.Equal(after.replicas(node), c.replicas(node)) {
-			t.Fatalf("node %d has the replicas %v and had %v", node, after.replicas(node), c.replicas(node))
+	for node := range slots.Owner(len(r.primaryOf)) {
+		if node != owner && !slices.Equal(after.replicas(node), r.replicas(node)) {
+			t.Fatalf("replicas of node %d changed to %v from %v", node, after.replicas(node), r.replicas(node))
 		}
 	}
 }
 
-// Processes that learn the same share one slot map, and learning it again allocates nothing.
+// Processes that load the same view share one slot map, and reloading it does not allocate.
 func TestSlotMapsAreShared(t *testing.T) {
-	s := &stage{table: *slots.Even(2), primaryOf: []slots.Owner{0, 1, 0, 1}}
-	var b slotMaps
-	first := b.of(s, 0, 4, wire.ClusterSlots)
-	if again := b.of(s, 3, 4, wire.ClusterSlots); again != first {
-		t.Error("two slot maps that are the same are not one")
+	s := &uniformViews{table: *slots.Even(2), primaryOf: []slots.Owner{0, 1, 0, 1}}
+	var in mapInterner
+	first := in.load(s, 0, 4, wire.ClusterSlots)
+	if again := in.load(s, 3, 4, wire.ClusterSlots); again != first {
+		t.Error("equal slot maps are not shared")
 	}
-	if allocs := testing.AllocsPerRun(10, func() { b.of(s, 1, 4, wire.ClusterSlots) }); allocs != 0 {
-		t.Errorf("%g allocations for what is known", allocs)
+	if allocs := testing.AllocsPerRun(10, func() { in.load(s, 1, 4, wire.ClusterSlots) }); allocs != 0 {
+		t.Errorf("loading a known map took %g allocations", allocs)
 	}
 	s.primaryOf[0], s.primaryOf[2] = 2, 2
-	if changed := b.of(s, 0, 4, wire.ClusterSlots); changed.roles == first.roles || len(changed.replicas(2)) != 1 {
-		t.Error("a failover is not seen")
+	if changed := in.load(s, 0, 4, wire.ClusterSlots); changed.roles == first.roles || len(changed.replicas(2)) != 1 {
+		t.Error("the loaded map does not reflect the failover")
 	}
-	c := b.promoted(first.roles, 0, 2)
-	if c == first.roles || c != b.promoted(first.roles, 0, 2) || b.promoted(c, 0, 2) != c {
-		t.Error("a failover of which all have learnt by MOVED is not shared")
+	r := in.afterMoved(first.roles, 0, 2)
+	if r == first.roles || r != in.afterMoved(first.roles, 0, 2) || in.afterMoved(r, 0, 2) != r {
+		t.Error("roles derived from the same MOVED are not shared")
 	}
-	if b.promoted(first.roles, 0, 3) != first.roles || b.promoted(first.roles, slots.None, 2) != first.roles {
-		t.Error("a slot that moves to another shard changes who is whose replica")
+	if in.afterMoved(first.roles, 0, 3) != first.roles || in.afterMoved(first.roles, slots.None, 2) != first.roles {
+		t.Error("moving a slot to another shard changed the roles")
 	}
 }
 
-func (s *stage) Shard(sim.ActorID) slots.Owner { return slots.None }
+func TestInitialTable(t *testing.T) {
+	shifted := slots.Even(4)
+	for s, owner := range shifted {
+		shifted[s] = (owner + 1) % 4
+	}
+	for name, want := range map[string]*slots.Table{
+		SlotMapCurrent:         slots.Even(4),
+		SlotMapShifted:         shifted,
+		SlotMapPrimaries + "3": slots.Even(3),
+		SlotMapPrimaries + "9": slots.Even(4), // limited to the four that exist
+	} {
+		if *initialTable(name, &Shape{Primaries: 4}) != *want {
+			t.Errorf("wrong table for %q", name)
+		}
+	}
+}

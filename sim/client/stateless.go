@@ -2,127 +2,101 @@ package client
 
 import (
 	"hotslot/sim"
-	"hotslot/sim/metrics"
 	"hotslot/sim/wire"
 )
 
-// An inquiry is a question for the slot map that an operation of a stateless client waits for
-// before it sends a command.
-type inquiry struct {
-	waits  bool
-	number uint16 // of its operation's inquiries
-	tries  uint8  // seeds that have not answered
+// A lookup is a slot map query that a stateless client sends before an
+// operation's first command and before each retry. It tries the original
+// primaries in turn, as its seed nodes.
+type lookup struct {
+	serial   uint16 // matches Message.Hops of the query in flight; 0 if there is none
+	failures uint8  // seed nodes that have failed to answer
 }
 
-// beforeParts stands for all commands of an operation in Message.Part, and
-// forPart, added to its number, for one of them.
+// Values of Message.Part in a lookup query.
 const (
-	forPart     = 1 << 15
-	beforeParts = forPart | (1<<15 - 1)
+	lookupForPart = 1 << 15   // combined with the index of the part being retried
+	lookupForCall = 1<<16 - 1 // the call has not sent any command yet
 )
 
-// inquiry returns the inquiry that a question belongs to.
-func (k *call) inquiry(part uint16) *inquiry {
-	if part == beforeParts {
-		return &k.inquiry1
+// isStateless reports whether k needs to load its own slot map.
+func (c *Client) isStateless(k *call) bool { return c.cfg.Stateless && !k.op.background }
+
+// lookup returns the lookup identified by tag, the Message.Part of its query.
+func (k *call) lookup(tag uint16) *lookup {
+	if tag == lookupForCall {
+		return &k.batch.lookup
 	}
-	return &k.parts[part&^forPart].inquiry
+	return &k.parts[tag&^lookupForPart].lookup
 }
 
-// An inquirer asks for the slot map on behalf of the operations of stateless clients.
-type inquirer struct {
-	*Client
-	draws sim.Stream
+// awaitsLookup reports whether k is still waiting for the reply to query m.
+func (k *call) awaitsLookup(m *wire.Message) bool { return k.live && k.lookup(m.Part).serial == m.Hops }
+
+// sendLookup turns m into a slot map query and sends it to the next seed node.
+func (c *Client) sendLookup(now sim.Time, k *call, tag uint16, ref sim.Ref, m *wire.Message) {
+	l := k.lookup(tag)
+	k.batch.lookups++
+	l.serial = k.batch.lookups
+	*m = wire.Message{ID: k.op.ID, Command: c.refresher.command, Process: k.op.process, Next: ref,
+		Call: k.id, Part: tag, Hops: l.serial}
+	draw := c.refresher.lookupDraw(k.op.process, uint64(k.op.ID)<<8^uint64(l.serial-uint16(l.failures)))
+	seeds := c.shape.Primaries
+	c.startTimeout(now, k)
+	c.net.ToNode(now, sim.ActorID((sim.Below(draw, seeds)+int(l.failures))%seeds), ref, m)
 }
 
-// inquire asks a seed for the slot map, for all commands of a call or for one.
-func (c *inquirer) inquire(now sim.Time, number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.All[number]
-	q := k.inquiry(part)
-	k.inquiries++
-	q.waits, q.number = true, k.inquiries
-	*m = wire.Message{ID: k.op.ID, Command: c.refresher.asksWith, Process: uint16(k.process), Next: ref,
-		Call: number, Part: part, Hops: q.number}
-	draws := c.draws.At(uint64(k.op.ID)<<8 ^ uint64(q.number-uint16(q.tries)))
-	first := sim.Below(c.refresher.favourite(k.process, draws), c.Primaries)
-	c.limit(now, number)
-	c.net.ToNode(now, sim.ActorID((first+int(q.tries))%c.Primaries), ref, m)
-}
-
-// inquired takes the answer of a seed.
-func (c *inquirer) inquired(now sim.Time, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.All[m.Call]
-	number, part := m.Call, m.Part
-	if q := k.inquiry(part); !k.live || !q.waits || q.number != m.Hops {
-		c.discard(ref, m)
+// handleLookupReply sends the commands that were waiting for a slot map.
+func (c *Client) handleLookupReply(now sim.Time, ref sim.Ref, m *wire.Message) {
+	k, tag := c.calls.get(m.Call), m.Part
+	if !k.awaitsLookup(m) {
+		c.sched.Free(ref)
+		c.calls.unref(k)
 		return
 	}
 	if m.Verdict != wire.OK {
-		c.inquireElsewhere(now, number, part, ref, m)
+		c.tryNextSeed(now, k, tag, m.Verdict, ref, m)
 		return
 	}
-	k.slotMap = c.refresher.viewOf(m.From)
-	*k.inquiry(part) = inquiry{}
-	if c.Timeout == 0 {
-		k.deadline = sim.Never
+	k.batch.slotMap = c.refresher.slotMapFrom(m.From)
+	*k.lookup(tag) = lookup{}
+	if c.cfg.Timeout == 0 {
+		k.timeoutAt = sim.Never
 	}
-	if part == beforeParts {
-		k.waiting--
-		c.sched.Free(ref)
-		c.sendCall(now, number)
+	if tag != lookupForCall {
+		c.resend(now, k, tag&^lookupForPart, ref, m)
 		return
 	}
-	c.resend(now, number, part&^forPart, ref, m)
-}
-
-// inquireElsewhere asks the next seed, and gives the call up after the last.
-func (c *inquirer) inquireElsewhere(now sim.Time, number uint32, part uint16, ref sim.Ref, m *wire.Message) {
-	k := &c.calls.All[number]
-	q := k.inquiry(part)
-	if q.tries++; int(q.tries) < min(c.Primaries, 255) {
-		c.inquire(now, number, part, ref, m)
-		return
-	}
-	verdict := m.Verdict
-	c.discard(ref, m)
-	c.giveUp(now, number, verdict)
-}
-
-// inquiriesTimeOut asks the next seed for each inquiry of a call that waits, and reports whether there is one. The
-// answer of the last is not waited for any more.
-func (c *inquirer) inquiriesTimeOut(now sim.Time, number uint32) bool {
-	k := &c.calls.All[number]
-	waits := false
-	for i := -1; i < len(k.parts); i++ {
-		part := uint16(beforeParts)
-		if i >= 0 {
-			part = forPart | uint16(i)
-		}
-		if !k.live || !k.inquiry(part).waits {
-			continue
-		}
-		waits = true
-		ref, m := c.sched.New()
-		m.Verdict, m.Call = wire.Timeout, number
-		k.waiting++
-		c.inquireElsewhere(now, number, part, ref, m)
-	}
-	return waits
-}
-
-// discard frees a message of a call that nobody waits for any more, and that is not on a connection.
-func (c *Client) discard(ref sim.Ref, m *wire.Message) {
-	c.calls.All[m.Call].waiting--
-	number := m.Call
 	c.sched.Free(ref)
-	c.calls.forget(number)
+	c.calls.unref(k)
+	c.sendCall(now, k)
 }
 
-// giveUp ends a call without an answer. The connections that it waits on are closed.
-func (c *Client) giveUp(now sim.Time, number uint32, verdict wire.Verdict) {
-	k := &c.calls.All[number]
-	c.conns.closeAll(now, k)
-	k.last, k.verdict = now, verdict
-	k.blame = metrics.Blame{}
-	c.endCall(number)
+// tryNextSeed repeats a failed lookup on the next seed node. If none is left, k fails with err.
+func (c *Client) tryNextSeed(now sim.Time, k *call, tag uint16, err wire.Verdict, ref sim.Ref, m *wire.Message) {
+	l := k.lookup(tag)
+	if l.failures++; int(l.failures) < min(c.shape.Primaries, 255) {
+		c.sendLookup(now, k, tag, ref, m)
+		return
+	}
+	c.sched.Free(ref)
+	c.calls.unref(k)
+	c.abort(now, k, err)
+}
+
+// retryLookups moves k's lookups in flight to their next seed nodes after a
+// timeout, and reports whether there were any.
+func (c *Client) retryLookups(now sim.Time, k *call) (found bool) {
+	retry := func(tag uint16) {
+		if k.live && k.lookup(tag).serial != 0 {
+			found = true
+			ref, m := c.newMessage(k)
+			c.tryNextSeed(now, k, tag, wire.Timeout, ref, m)
+		}
+	}
+	retry(lookupForCall)
+	for i := range k.parts {
+		retry(lookupForPart | uint16(i))
+	}
+	return found
 }

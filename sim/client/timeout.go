@@ -1,121 +1,144 @@
 package client
 
 import (
+	"slices"
+
 	"hotslot/sim"
 	"hotslot/sim/wire"
 )
 
-// A deadline of a call, or of a process's fetch of the slot map. It does not count if what it is for has ended since,
-// or begun anew. All of a kind are equally far ahead, so those set first are due first, and one alarm is enough.
-type deadline struct {
+// A timer limits the duration of a call or of a slot map refresh. Timers are
+// never canceled. Instead, their owner says whether they still apply.
+type timer struct {
 	at      sim.Time
-	call    uint32
-	process uint32 // 1 more than its number, for a fetch
+	call    uint32 // noCall for a refresh
+	process uint16 // for a refresh
 }
 
-// limit sets the deadline of a call that is sending a command now.
-func (c *Client) limit(now sim.Time, number uint32) {
-	k := &c.calls.All[number]
-	k.deadline = now.Add(c.refresher.answerTimeout())
-	c.await(&c.deadlines, deadline{at: k.deadline, call: number})
+// A timerOwner acts on timers.
+type timerOwner interface {
+	// timerActive reports whether t still applies.
+	timerActive(t timer) bool
+	// timerExpired is called when an active timer is due.
+	timerExpired(now sim.Time, t timer)
 }
 
-// await adds a deadline to those of its kind.
-func (c *Client) await(all *sim.Ring[deadline], d deadline) {
-	if all.Len() == 0 {
-		at := d.at
-		for _, others := range []*sim.Ring[deadline]{&c.deadlines, &c.ends} {
-			if others.Len() > 0 {
-				at = min(at, others.First().at)
-			}
-		}
-		c.sched.SetAlarm(c.id, at)
+// timers multiplexes all timers onto one scheduler alarm.
+type timers struct {
+	sched *sim.Scheduler[wire.Message]
+	actor sim.ActorID // receives the alarm and must then call fire
+	owner timerOwner
+
+	timeouts  timerQueue // for Config.Timeout
+	deadlines timerQueue // for Config.Deadline
+}
+
+// A timerQueue holds timers of equal duration, which expire in FIFO order.
+type timerQueue struct {
+	ring      sim.Ring[timer]
+	compactAt int // length at which inactive timers are removed
+}
+
+// minCompactLen is the shortest timerQueue that is worth compacting.
+const minCompactLen = 1024
+
+func (ts *timers) addTimeout(t timer)  { ts.add(&ts.timeouts, t) }
+func (ts *timers) addDeadline(t timer) { ts.add(&ts.deadlines, t) }
+
+func (ts *timers) add(q *timerQueue, t timer) {
+	switch n := q.ring.Len(); {
+	case n == 0:
+		ts.sched.SetAlarm(ts.actor, min(t.at, ts.timeouts.next(), ts.deadlines.next()))
+	case n >= max(q.compactAt, minCompactLen):
+		q.compact(ts.owner)
 	}
-	all.Push(d)
+	q.ring.Push(t)
 }
 
-// counts reports whether what a deadline is for is still waited for.
-func (c *Client) counts(d deadline) bool {
-	if d.process > 0 {
-		f := &c.processes[d.process-1].fetch
-		return f.busy && f.deadline == d.at
-	}
-	k := &c.calls.All[d.call]
-	return k.live && (k.deadline == d.at || k.end == d.at)
-}
-
-// Until returns when the client closes the connection that a reply is to come on, if it has not
-// come by then; 0 if it has closed it. One that requests share stays open.
-func (c *Client) Until(m *wire.Message) sim.Time {
-	if m.Call == 0 || m.Command >= wire.ClusterSlots {
+// next returns the time of the first timer, or sim.Never if there is none.
+func (q *timerQueue) next() sim.Time {
+	if q.ring.Len() == 0 {
 		return sim.Never
 	}
-	k := &c.calls.All[m.Call]
-	switch {
-	case m.Conn != 0 && (c.Pipelined || k.generator.conns != 0):
-		return sim.Never
-	case !k.live || m.Hops != k.parts[m.Part].hops:
-		return 0
-	}
-	return k.until()
+	return q.ring.First().at
 }
 
-// until returns when the process stops waiting for the commands that are under way.
-func (k *call) until() sim.Time { return min(k.deadline, k.end) }
-
-// Awaits reports whether an operation has not ended at an instant, nor been tried again, that a request is of.
-func (c *Client) Awaits(at sim.Time, m *wire.Message) bool {
-	return m.Call == 0 || !c.calls.late(at, m)
-}
-
-// expire gives up on what has been waited for too long.
-func (c *Client) expire(now sim.Time) {
-	if next := min(c.expireOf(&c.deadlines, now), c.expireOf(&c.ends, now)); next != sim.Never {
-		c.sched.SetAlarm(c.id, next)
-	}
-}
-
-// expireOf does so for deadlines of a kind, and returns when the next is due.
-func (c *Client) expireOf(all *sim.Ring[deadline], now sim.Time) sim.Time {
-	for all.Len() > 0 {
-		d := *all.First()
-		counts := c.counts(d)
-		if counts && d.at > now {
-			return d.at
+// compact removes inactive timers, except the first, for which the alarm may be
+// set. Without it, the queue would grow with throughput times the timeout rather
+// than with the number of operations in flight.
+func (q *timerQueue) compact(owner timerOwner) {
+	for i := range q.ring.Len() {
+		t := *q.ring.First()
+		q.ring.Drop()
+		if i == 0 || owner.timerActive(t) {
+			q.ring.Push(t)
 		}
-		all.Drop()
-		switch {
-		case !counts:
-		case d.process > 0:
-			c.refresher.conclude(now, uint16(d.process-1))
-		default:
-			c.timeOut(now, d.call)
+	}
+	q.compactAt = 4 * q.ring.Len()
+}
+
+// fire runs the timers that are due and sets the alarm for the next one.
+func (ts *timers) fire(now sim.Time) {
+	if next := min(ts.timeouts.fire(now, ts.owner), ts.deadlines.fire(now, ts.owner)); next != sim.Never {
+		ts.sched.SetAlarm(ts.actor, next)
+	}
+}
+
+// fire runs the timers that are due and returns the time of the next active one, or sim.Never.
+func (q *timerQueue) fire(now sim.Time, owner timerOwner) sim.Time {
+	for q.ring.Len() > 0 {
+		t := *q.ring.First()
+		active := owner.timerActive(t)
+		if active && t.at > now {
+			return t.at
+		}
+		q.ring.Drop()
+		if active {
+			owner.timerExpired(now, t)
 		}
 	}
 	return sim.Never
 }
 
-// timeOut is for a call that has not been answered in time: what it waits for is tried again, or it ends.
-func (c *Client) timeOut(now sim.Time, number uint32) {
-	k := &c.calls.All[number]
-	if now < k.end && c.Stateless && c.inquirer.inquiriesTimeOut(now, number) {
+// startTimeout restarts the timeout for k's commands in flight.
+func (c *Client) startTimeout(now sim.Time, k *call) {
+	k.timeoutAt = now.Add(c.cfg.replyTimeout())
+	c.timers.addTimeout(timer{at: k.timeoutAt, call: k.id})
+}
+
+func (c *Client) timerActive(t timer) bool {
+	if t.call == noCall {
+		return c.refresher.timesOutAt(t.process, t.at)
+	}
+	k := c.calls.get(t.call)
+	return k.live && (k.timeoutAt == t.at || k.deadline == t.at)
+}
+
+func (c *Client) timerExpired(now sim.Time, t timer) {
+	if t.call == noCall {
+		c.refresher.endRound(now, t.process)
+	} else {
+		c.handleTimeout(now, c.calls.get(t.call))
+	}
+}
+
+// handleTimeout retries k's unanswered commands if it can, and otherwise fails k.
+func (c *Client) handleTimeout(now sim.Time, k *call) {
+	beforeDeadline := now < k.deadline
+	if beforeDeadline && c.isStateless(k) && c.retryLookups(now, k) {
 		return
 	}
-	// An attempt that the operation's deadline cuts short says nothing of its node, if others get their whole timeout.
-	short := now < k.deadline && 0 < c.Timeout && c.Timeout < c.Deadline
+	// If the deadline cuts an attempt short, the node did not get a full timeout and is not to blame.
+	cutShort := now < k.timeoutAt && 0 < c.cfg.Timeout && c.cfg.Timeout < c.cfg.Deadline
 	for i := range k.parts {
-		if p := &k.parts[i]; p.sent && !short {
-			c.refresher.want(now, uint16(k.process), wire.Timeout, k.pipelines[p.pipeline].node, p.tries)
+		if p := &k.parts[i]; p.inFlight && !cutShort {
+			c.refresher.noteError(now, k.op.process, wire.Timeout, k.pipelines[p.pipeline].node, p.retries)
 		}
 	}
-	if c.Retries > 0 && now < k.end {
-		sent := false
-		for i := range k.parts {
-			sent = sent || k.parts[i].sent
-		}
-		if !sent || c.retryLost(now, number) {
+	if c.cfg.Retries > 0 && beforeDeadline {
+		if !slices.ContainsFunc(k.parts, func(p part) bool { return p.inFlight }) || c.retryInFlight(now, k) {
 			return
 		}
 	}
-	c.giveUp(now, number, wire.Timeout)
+	c.abort(now, k, wire.Timeout)
 }

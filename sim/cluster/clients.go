@@ -95,10 +95,3 @@ func (t topology) PrimaryOf(node, other sim.ActorID, question wire.Command) slot
 
 // InSync reports whether a replica has a link to its primary.
 func (t topology) InSync(node sim.ActorID) bool { return t.Nodes[node].InSync() }
-
-func (t topology) Shard(node sim.ActorID) slots.Owner {
-	if n := t.Nodes[node]; n.Up() {
-		return n.PrimaryOf()
-	}
-	return slots.None
-}

@@ -193,7 +193,7 @@ func swarm(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 		if pick(3) == 0 {
 			c.Client.Timeout, c.Client.Retries, c.Client.RetryOn = 2*time.Millisecond, 2, []string{"TIMEOUT"}
 		}
-		for part := range client.Parts {
+		for part := range cache.Parts {
 			c.Events = append(c.Events,
 				fault.Event{Name: fmt.Sprint("off", part), Do: fault.DoTurnOff, Part: part,
 					When: fault.When{At: sim.Time(time.Duration(pick(300)) * time.Millisecond)}},

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/client"
+	"hotslot/sim/cache"
 	"hotslot/sim/gossip"
 	"hotslot/sim/migration"
 	"hotslot/sim/operator"
@@ -40,8 +40,8 @@ type Event struct {
 	Epoch    uint64        // claim
 	Ends     string        // heal: the partition's or link's event; interrupt: that which moves slots
 
-	Policy string      // maxmemory-policy
-	Part   client.Part // of what is in front of the cluster: turn-on, turn-off
+	Policy string     // maxmemory-policy
+	Part   cache.Part // of what is in front of the cluster: turn-on, turn-off
 
 	Selection operator.Selection // of slots: which of them go where, …
 	Weights   []Weight           // … of nodes, …

@@ -7,14 +7,15 @@ import (
 	"hotslot/sim/client"
 )
 
-// Config is proxies between applications and a cluster. Their own client has its settings
-// among it: Connections are those of each worker to each node, which its requests share.
+// Config describes the proxies between the applications and the cluster. The
+// embedded client.Config configures their cluster client, in which Connections is
+// the number of pipelined connections from each worker to each node.
 type Config struct {
 	Pods    int `toml:"pods" range:"0 to 10000" about:"number of proxies between applications and cluster; 0: none"`
 	Workers int `toml:"workers" default:"1" range:"1 to 1024" about:"number of threads of each pod"`
 	CPUs    int `toml:"cpus" range:"0 to 1024" about:"cores of each pod, which its workers share; 0: one for each worker"`
-	// Time is what a worker needs for a request that becomes one command: half for
-	// receiving and answering it, half for each command to a node and its reply.
+	// A worker spends half of Time on receiving a request, and half of Time for
+	// each resulting command on handling the reply.
 	Time      sim.Distribution `toml:"time" default:"45us" about:"CPU time of a worker for a request that becomes one command, or a distribution"`
 	Hop       sim.Distribution `toml:"hop" default:"100us" about:"latency of one direction between applications and pods, or a distribution"`
 	Assign    Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"which worker gets a connection: the next in turn (even), or any (uneven)"`
@@ -22,36 +23,45 @@ type Config struct {
 	client.Config
 }
 
-// Assign says which worker of a pod gets a connection.
+// Assign selects how a pod distributes new connections among its workers.
 type Assign string
 
-// The ways to assign connections.
+// Ways to assign connections.
 const (
-	Even   Assign = "even"   // each in turn, so all get as many
-	Uneven Assign = "uneven" // any of them: whose accept the kernel wakes
+	Even   Assign = "even"   // round-robin
+	Uneven Assign = "uneven" // at random, as when the kernel wakes any worker that is blocked in accept
 )
 
-// Client returns the client that stands between the pods and the cluster: each worker is
-// a process of it. Pods are spread over the zones as the applications' processes are.
-func (c *Config) Client(applications *client.Config) client.Config {
-	own := c.Config
-	own.Processes, own.Cores, own.Pipelined = c.Pods*c.Workers, 1, true
-	own.Zones = nil
-	for process := range own.Processes {
-		own.Zones = append(own.Zones, applications.Zone(process/c.Workers*applications.Processes/c.Pods))
+// Client returns the configuration of the proxies' cluster client, which has one
+// process for each worker. Pods are spread over zones in the same way as the
+// application processes in apps.
+func (c *Config) Client(apps *client.Config) client.Config {
+	cfg := c.Config
+	cfg.Processes, cfg.Cores, cfg.Pipelined = c.Pods*c.Workers, 1, true
+	cfg.Zones = nil
+	for process := range cfg.Processes {
+		cfg.Zones = append(cfg.Zones, apps.Zone(process/c.Workers*apps.Processes/c.Pods))
 	}
-	return own
+	return cfg
 }
 
-// applications returns the client of the applications behind which there are pods. It knows of no slots, and pods
-// accept its connections at once.
-func applications(c client.Config) client.Config {
+// appClientConfig adapts the applications' client configuration to a proxy. The
+// applications no longer deal with slots, and their connections open instantly.
+func appClientConfig(c client.Config) client.Config {
 	c.ReadFrom, c.SlotMap, c.OnMoved = client.FromPrimary, client.SlotMapCurrent, client.MovedIgnore
 	c.MaxRedirects, c.RefreshOnError, c.RefreshEvery, c.Stateless = 0, false, 0, false
 	c.RefreshOn, c.WhenDisconnected, c.CloseRemoved = nil, client.Connect, false
 	c.Pool.ConnectTimeout, c.Pool.Keep, c.Pool.Forgets = 0, false, false
-	if c.Connections == 0 && !c.Pipelined { // as many as there are requests: each of them ends at a worker
+	if c.Connections == 0 && !c.Pipelined { // an unlimited pool, since each connection needs an ID to belong to a worker
 		c.Connections = math.MaxInt32
 	}
 	return c
+}
+
+// cores returns the number of cores that a pod's workers can use.
+func (c *Config) cores() int {
+	if c.CPUs == 0 {
+		return c.Workers
+	}
+	return min(c.CPUs, c.Workers)
 }

@@ -7,225 +7,219 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A pod is one process of the proxy, with several threads. It is an actor.
+// A pod is one multithreaded proxy process.
 //
-// A worker does one thing after another, and sleeps if there is nothing to do. What nodes have answered goes before new
-// requests: it comes on few connections, each of which is read to its end when its turn has come. If there are more
-// workers than cores, those that have something to do take turns.
+// Each worker handles one message at a time. It prefers replies from nodes to new
+// requests, because replies arrive on a few connections that it drains
+// completely. If there are more runnable workers than cores, they take turns.
 type pod struct {
-	*Proxy
-	id      sim.ActorID
-	number  int
-	born    sim.Time // when its process was started
-	workers []worker
-	idle    int              // cores that no worker has
-	ready   sim.Ring[uint16] // workers that wait for one
-	sent    []sim.Ref        // requests that nodes are asked about
+	proxy     *Proxy
+	id        sim.ActorID
+	index     int
+	startedAt sim.Time
+
+	workers   []worker
+	idleCores int
+	runQueue  sim.Ring[uint16] // workers waiting for a core
+	forwarded []sim.Ref        // requests waiting for the cluster, in no particular order
 }
 
-// timeSlice is for how long a thread keeps its core while others wait for one: base_slice_ns of
-// Linux's scheduler, on eight cores and more.
+// timeSlice is how long a worker keeps its core while others are waiting. It is
+// the Linux scheduler's base_slice_ns on machines with eight or more cores.
 const timeSlice = 3 * time.Millisecond
 
-// A worker is a thread.
+// A worker is one thread of a pod.
 type worker struct {
-	requests, answers wire.Queue
+	requests, replies wire.Queue
 
-	awake   bool // it has something to do
-	running bool // it has a core, …
-	current sim.Ref
-	since   sim.Time // … since then
-	woken   sim.Time
-	busy    time.Duration // for how long it was awake, in the measured time
+	runnable      bool // the worker has work, whether or not it has a core
+	runnableSince sim.Time
+	busy          time.Duration // time spent runnable within the measured span
+
+	running    bool     // the worker has a core and is handling current
+	sliceStart sim.Time // when it got the core
+	current    sim.Ref
 }
 
-func newPod(p *Proxy, number int) *pod {
-	d := &pod{Proxy: p, number: number, workers: make([]worker, p.Workers), idle: p.cores()}
-	d.id = p.sched.Register(d)
-	return d
-}
-
-// cores returns how many cores a pod has that its workers can use.
-func (c *Config) cores() int {
-	if c.CPUs == 0 {
-		return c.Workers
-	}
-	return min(c.CPUs, c.Workers)
-}
-
-// Wake takes requests, the answers of nodes, and what a worker is done with.
-func (d *pod) Wake(now sim.Time) {
-	for {
-		ref, m, _ := d.sched.Take(d.id)
-		if m == nil {
-			return
-		}
-		number := d.ends[m.Conn].worker
-		w := &d.workers[number]
-		switch {
-		case m.Sent < d.born: // its connection was to the process before
-			d.refuse(now, ref, m)
-		case m.Kind == wire.Reply && d.stay(ref).own:
-			d.answer(now, ref, m)
-		case w.running && ref == w.current:
-			d.worked(now, number, ref, m)
-		default:
-			d.take(now, number, ref, m)
-		}
-	}
-}
-
-// take queues a request or an answer for a worker, and wakes it.
-func (d *pod) take(now sim.Time, number uint16, ref sim.Ref, m *wire.Message) {
-	w := &d.workers[number]
-	if m.Kind == wire.Request {
-		*d.stay(ref) = stay{from: now}
-		d.enqueue(ref, m)
-		w.requests.Push(d.sched, ref)
-	} else {
-		w.answers.Push(d.sched, ref)
-	}
-	if !w.awake {
-		w.awake, w.woken = true, now
-		d.ready.Push(number)
-		d.schedule(now)
-	}
-}
-
-// next returns what a worker does next.
-func (w *worker) next() *wire.Queue {
-	if w.answers.Empty() {
+// nextQueue returns the queue from which w takes its next message.
+func (w *worker) nextQueue() *wire.Queue {
+	if w.replies.Empty() {
 		return &w.requests
 	}
-	return &w.answers
+	return &w.replies
 }
 
-// schedule gives cores that are idle to the workers that have waited longest.
-func (d *pod) schedule(now sim.Time) {
-	for ; d.idle > 0 && d.ready.Len() > 0; d.ready.Drop() {
-		d.idle--
-		w := &d.workers[*d.ready.First()]
-		w.running, w.since = true, now
-		d.work(now, w)
+func newPod(p *Proxy, index int) *pod {
+	pd := &pod{proxy: p, index: index, workers: make([]worker, p.Workers), idleCores: p.cores()}
+	pd.id = p.sched.Register(pd)
+	return pd
+}
+
+// Wake handles new requests, results from the cluster, and messages that a worker has finished processing.
+func (pd *pod) Wake(now sim.Time) {
+	p := pd.proxy
+	for ref, m, _ := p.sched.Take(pd.id); m != nil; ref, m, _ = p.sched.Take(pd.id) {
+		i := p.conns[m.Conn].worker
+		switch w := &pd.workers[i]; {
+		case m.Sent < pd.startedAt: // sent on a connection from before the crash
+			pd.resetConn(now, ref, m)
+		case m.Kind == wire.Reply && p.request(ref).cacheHit:
+			pd.replyInOrder(now, ref, m)
+		case w.running && ref == w.current:
+			pd.finishMessage(now, i, ref, m)
+		default:
+			pd.enqueue(now, i, ref, m)
+		}
 	}
 }
 
-// work starts a worker on its next message.
-func (d *pod) work(now sim.Time, w *worker) {
-	w.current = w.next().Pop(d.sched)
-	half := d.time.At(d.times.At(uint64(d.sched.At(w.current).ID))) / 2
-	if d.sched.At(w.current).Kind == wire.Reply {
-		half *= time.Duration(d.stay(w.current).commands)
+// enqueue gives a request or reply to worker i and wakes the worker.
+func (pd *pod) enqueue(now sim.Time, i uint16, ref sim.Ref, m *wire.Message) {
+	p, w := pd.proxy, &pd.workers[i]
+	if m.Kind == wire.Request {
+		*p.request(ref) = requestState{arrived: now}
+		p.pushUnanswered(ref, m)
+		w.requests.Push(p.sched, ref)
+	} else {
+		w.replies.Push(p.sched, ref)
 	}
-	d.sched.Post(now.Add(half), d.id, w.current)
+	if !w.runnable {
+		w.runnable, w.runnableSince = true, now
+		pd.runQueue.Push(i)
+		pd.schedule(now)
+	}
 }
 
-// worked does what a worker has worked for: it sends a request on, or an answer back.
-func (d *pod) worked(now sim.Time, number uint16, ref sim.Ref, m *wire.Message) {
-	w := &d.workers[number]
+// schedule gives idle cores to the workers that have waited longest.
+func (pd *pod) schedule(now sim.Time) {
+	for ; pd.idleCores > 0 && pd.runQueue.Len() > 0; pd.runQueue.Drop() {
+		pd.idleCores--
+		w := &pd.workers[*pd.runQueue.First()]
+		w.sliceStart = now
+		pd.startMessage(now, w)
+	}
+}
+
+// startMessage starts w on its next message, which is delivered to the pod again when the work is done.
+func (pd *pod) startMessage(now sim.Time, w *worker) {
+	p := pd.proxy
+	w.running, w.current = true, w.nextQueue().Pop(p.sched)
+	m := p.sched.At(w.current)
+	cost := p.serviceTime.At(p.serviceDraws.At(uint64(m.ID))) / 2
+	if m.Kind == wire.Reply {
+		cost *= time.Duration(p.request(w.current).commands)
+	}
+	p.sched.Post(now.Add(cost), pd.id, w.current)
+}
+
+// finishMessage forwards the request or reply that worker i has processed. The
+// worker then continues, yields its core or goes to sleep.
+func (pd *pod) finishMessage(now sim.Time, i uint16, ref sim.Ref, m *wire.Message) {
+	p, w := pd.proxy, &pd.workers[i]
 	w.running = false
 	if m.Kind == wire.Request {
-		d.stay(ref).place = len(d.sent)
-		d.sent = append(d.sent, ref)
-		d.nodes.Serve(now, ref, d.process(number))
-		d.stay(ref).own = m.Kind == wire.Reply
+		p.request(ref).forwardedIndex = len(pd.forwarded)
+		pd.forwarded = append(pd.forwarded, ref)
+		p.backend.Serve(now, ref, pd.process(int(i)))
+		p.request(ref).cacheHit = m.Kind == wire.Reply // only a hit completes during Serve
 	} else {
-		d.answer(now, ref, m)
+		pd.replyInOrder(now, ref, m)
 	}
 	switch {
-	case w.next().Empty():
-		w.sleep(d, now)
-	case d.ready.Len() > 0 && now >= w.since.Add(timeSlice):
-		d.ready.Push(number)
+	case w.nextQueue().Empty():
+		pd.sleep(now, w)
+	case pd.runQueue.Len() > 0 && now >= w.sliceStart.Add(timeSlice):
+		pd.runQueue.Push(i)
 	default:
-		w.running = true
-		d.work(now, w)
+		pd.startMessage(now, w)
 		return
 	}
-	d.idle++
-	d.schedule(now)
+	pd.idleCores++
+	pd.schedule(now)
 }
 
-// sleep ends the time in which a worker has had something to do.
-func (w *worker) sleep(d *pod, now sim.Time) {
-	if w.awake {
-		w.busy += d.span.Overlap(w.woken, now)
+// sleep marks w as having no work and updates its busy time.
+func (pd *pod) sleep(now sim.Time, w *worker) {
+	if w.runnable {
+		w.busy += pd.proxy.span.Overlap(w.runnableSince, now)
 	}
-	w.awake = false
+	w.runnable = false
 }
 
-// process returns which process of the pods' client a worker is.
-func (d *pod) process(worker uint16) int { return d.number*d.Workers + int(worker) }
+// process returns a worker's process number in the cluster client.
+func (pd *pod) process(worker int) int { return pd.index*len(pd.workers) + worker }
 
-// back takes a request off the list of those that nodes are asked about.
-func (d *pod) back(place int) {
-	last := len(d.sent) - 1
-	d.sent[place] = d.sent[last]
-	d.stay(d.sent[place]).place = place
-	d.sent = d.sent[:last]
+// removeForwarded deletes entry i of pd.forwarded.
+func (pd *pod) removeForwarded(i int) {
+	last := len(pd.forwarded) - 1
+	pd.forwarded[i] = pd.forwarded[last]
+	pd.proxy.request(pd.forwarded[i]).forwardedIndex = i
+	pd.forwarded = pd.forwarded[:last]
 }
 
-// refuse tells an application that its connection is closed.
-func (d *pod) refuse(now sim.Time, ref sim.Ref, m *wire.Message) {
+// resetConn fails m with a connection error.
+func (pd *pod) resetConn(now sim.Time, ref sim.Ref, m *wire.Message) {
 	if m.Kind == wire.Reply && m.Verdict == wire.OK && m.Command == wire.GET && m.Flags&wire.Copied != 0 {
-		d.truth.Forget(m.Copy)
+		pd.proxy.copies.Forget(m.Copy)
 	}
 	m.Kind, m.Verdict, m.Wait, m.Work = wire.Reply, wire.Connection, 0, 0
-	*d.stay(ref) = stay{from: now}
-	d.reply(now, ref, m)
+	*pd.proxy.request(ref) = requestState{arrived: now}
+	pd.sendReply(now, ref, m)
 }
 
-// Crash ends a pod's process, which is started again at once. Its applications' connections
-// break; nodes carry out what they have been sent.
-func (p *Proxy) Crash(now sim.Time, number int) {
-	d := p.pods[number]
-	d.born = now
-	d.dropReplies(now)
-	for i := range d.workers {
-		w := &d.workers[i]
-		for !w.next().Empty() {
-			ref := w.next().Pop(p.sched)
-			d.refuse(now, ref, p.sched.At(ref))
+// Crash kills the pod with the given index and restarts it immediately. Its
+// application connections are reset, but the nodes still execute the commands
+// that it had forwarded.
+func (p *Proxy) Crash(now sim.Time, index int) {
+	pd := p.pods[index]
+	pd.startedAt = now
+	pd.dropQueuedReplies(now)
+	for i := range pd.workers {
+		w := &pd.workers[i]
+		for !w.nextQueue().Empty() {
+			ref := w.nextQueue().Pop(p.sched)
+			pd.resetConn(now, ref, p.sched.At(ref))
 		}
-		w.sleep(d, now)
+		pd.sleep(now, w)
 		w.running = false
-		p.nodes.Crash(now, d.process(uint16(i)))
+		p.backend.Crash(now, pd.process(i))
 	}
-	d.idle, d.ready = p.cores(), sim.Ring[uint16]{}
-	for _, ref := range d.sent {
+	pd.idleCores, pd.runQueue = p.cores(), sim.Ring[uint16]{}
+	for _, ref := range pd.forwarded {
 		if m := p.sched.At(ref); m.Kind != wire.Closed {
-			news, n := p.sched.New()
-			*n = *m
-			m.Kind = wire.Closed // the message stays until the nodes have answered
-			d.refuse(now, news, n)
+			// The cluster client still refers to m, so the error goes out in a copy.
+			errRef, errMsg := p.sched.New()
+			*errMsg = *m
+			m.Kind = wire.Closed
+			pd.resetConn(now, errRef, errMsg)
 		}
 	}
-	p.reaccept(now, number)
+	p.reassignWorkers(now, index)
 }
 
-// Busy returns for how long each worker has had something to do, in the measured time.
-func (p *Proxy) Busy() (all []time.Duration) {
-	for _, d := range p.pods {
-		for i := range d.workers {
-			w := d.workers[i]
-			w.sleep(d, p.sched.Now())
-			all = append(all, w.busy)
+// Busy returns the time for which each worker of each pod has been running or
+// waiting for a core within the measured span.
+func (p *Proxy) Busy() (busy []time.Duration) {
+	for _, pd := range p.pods {
+		for _, w := range pd.workers {
+			pd.sleep(p.sched.Now(), &w) // on a copy, to include the current busy period
+			busy = append(busy, w.busy)
 		}
 	}
-	return all
+	return busy
 }
 
-// Held calls f with every request that is in a pod and not on its way.
+// Held calls f for every message that a pod holds outside the scheduler's mailboxes.
 func (p *Proxy) Held(f func(*wire.Message)) {
-	held := func(ref sim.Ref) { f(p.sched.At(ref)) }
-	for _, d := range p.pods {
-		for i := range d.workers {
-			d.workers[i].requests.Each(p.sched, held)
-			d.workers[i].answers.Each(p.sched, held)
+	visit := func(ref sim.Ref) { f(p.sched.At(ref)) }
+	for _, pd := range p.pods {
+		for i := range pd.workers {
+			pd.workers[i].requests.Each(p.sched, visit)
+			pd.workers[i].replies.Each(p.sched, visit)
 		}
-		for _, ref := range d.sent {
-			held(ref)
+		for _, ref := range pd.forwarded {
+			visit(ref)
 		}
 	}
-	p.eachQueued(f)
+	p.eachQueuedReply(visit)
 }

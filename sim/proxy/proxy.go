@@ -1,13 +1,16 @@
-// Package proxy models proxies between applications and a cluster, as Envoy and predixy are: pods with several threads,
-// each of which receives requests, sends them on to the nodes that have their keys, and answers when the nodes have.
+// Package proxy models a tier of cluster-aware proxies, such as Envoy, Twemproxy
+// or predixy, between the applications and the cluster.
 //
-// A load balancer deals the applications' connections out to pods, and the pod to one of its workers, where a
-// connection stays. Each worker is a process of a cluster client of its own, with a slot map and connections to all
-// nodes. So what that client does, a proxy does: it follows redirections, splits requests with keys of several slots,
-// tries again. Replies leave in the order in which their requests have come on a connection.
+// A load balancer assigns each application connection to a pod, and the pod
+// assigns it permanently to one of its worker threads. Each worker acts as one
+// process of a [client.Client], with its own slot map and connections, so it
+// follows redirects, splits multi-key requests and retries just as a client
+// library does. Replies on a connection are returned in request order, as in
+// Envoy's ProxyFilter::onResponse and Twemproxy's rsp_send_next.
 //
-// What it leaves out: that a worker reads many requests at once; what switching between
-// threads costs; limits to what waits in a pod. A pod has a card for each side.
+// The package does not model batched reads, the cost of context switches, or
+// limits on a pod's queues. A pod has separate network interfaces for the
+// application side and the cluster side.
 package proxy
 
 import (
@@ -20,89 +23,95 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Proxy is all pods, with the clients on both sides of them.
+// A Proxy simulates all pods and their load balancer.
 type Proxy struct {
 	Config
+	// Applications is the client through which the applications reach the pods.
 	Applications *client.Client
-	// Recorders are of what the pods' own client does, by the number of the load that it
-	// does it for; nil if there is no such load.
+	// Recorders holds the recorders of the pods' cluster client, by workload
+	// number. Entries for unused numbers are nil.
 	Recorders []*metrics.Recorder
 
-	sched    *sim.Scheduler[wire.Message]
-	nodes    *client.Client // stands between the pods and the nodes
-	net      *network.Network
-	truth    Truth
-	span     metrics.Span
+	sched   *sim.Scheduler[wire.Message]
+	backend *client.Client   // the pods' cluster client
+	net     *network.Network // between the applications and the pods
+	copies  CopyTracker
+	span    metrics.Span
+
 	pods     []*pod
-	ends     []end // by connection; pod and worker of those that have been accepted
-	accepted int
-	stays    []stay // by message
-	draws    sim.Stream
-	time     *sim.Quantiles // of Config.Time
-	times    sim.Stream
+	conns    []conn         // by connection ID
+	accepted int            // number of connections accepted so far
+	requests []requestState // by message handle
+
+	serviceTime  *sim.Quantiles // tabulated Config.Time
+	serviceDraws sim.Stream
+	workerDraws  sim.Stream
 }
 
-// A Truth knows of the copies that processes keep of what they have read. It is part of the measuring.
-type Truth interface {
-	// Again returns the number of another copy of the same value.
+// A CopyTracker tracks cached copies of values, in order to measure stale reads.
+type CopyTracker interface {
+	// Again returns the handle of a new copy of the same value as copy.
 	Again(copy uint32) uint32
-	// Forget tells that a copy is kept no more.
+	// Forget releases copy.
 	Forget(copy uint32)
 }
 
-// An end is where a connection ends.
-type end struct {
+// A conn is the proxy's end of an application's connection.
+type conn struct {
 	accepted    bool
 	pod, worker uint16
-	replyQueue
+	replies     replyQueue
 }
 
-// New returns pods that stand before a client of the cluster, and the applications' client before them.
-func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links network.Config, nodes *client.Client,
-	truth Truth, seed uint64, span metrics.Span) *Proxy {
+// New returns a Proxy that forwards requests through backend. It also creates the
+// applications' client from apps, with the client bandwidth limit in links.
+func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links network.Config, backend *client.Client,
+	copies CopyTracker, seed uint64, span metrics.Span) *Proxy {
 
-	p := &Proxy{Config: c, sched: sched, nodes: nodes, truth: truth, span: span,
-		draws: sim.NewStream(seed, "proxy/worker"),
-		time:  c.Time.Quantiles(), times: sim.NewStream(seed, "proxy/time")}
+	p := &Proxy{Config: c, sched: sched, backend: backend, copies: copies, span: span,
+		serviceTime: c.Time.Quantiles(), serviceDraws: sim.NewStream(seed, "proxy/time"),
+		workerDraws: sim.NewStream(seed, "proxy/worker")}
 	hop := network.Config{OneWay: c.Hop, NodeBandwidth: c.Bandwidth, ClientBandwidth: links.ClientBandwidth}
 	p.net = network.New(sched, hop, sim.NewStream(seed, "proxy/hop").At(0), c.Pods, apps.Processes)
-	p.net.Clients.Maxclients = math.MaxInt32 // pods refuse nobody
+	p.net.Clients.Maxclients = math.MaxInt32 // pods never refuse a connection
 	for i := range c.Pods {
 		p.pods = append(p.pods, newPod(p, i))
 		p.net.RouteVia(sim.ActorID(i), p.pods[i].id)
 	}
-	p.Applications = client.New(sched, p.net, applications(apps), client.Shape{Primaries: 1}, seed, nil)
+	p.Applications = client.New(sched, p.net, appClientConfig(apps), client.Shape{Primaries: 1}, seed, nil)
 	p.Applications.Balance(p)
 	return p
 }
 
-// Serve prepares the pods for all loads of the applications. Split says how requests of a load become commands.
-func (p *Proxy) Serve(split func(load int) client.Batching) {
-	p.Recorders = p.nodes.RelayFor(p, p.Applications, split)
+// Serve prepares the pods for the workloads that have been added to Applications.
+// The batching function says how to split each workload's multi-key requests.
+func (p *Proxy) Serve(batching func(workload int) client.Batching) {
+	p.Recorders = p.backend.RelayFor(p, p.Applications, batching)
 }
 
-// Node returns the pod at which a connection ends. The load balancer deals new ones out in turn.
-func (p *Proxy) Node(conn uint32) sim.ActorID {
-	for int(conn) >= len(p.ends) {
-		p.ends = append(p.ends, end{})
+// Node implements [client.Balancer]. It returns the pod that serves a connection.
+// New connections are assigned to pods round-robin.
+func (p *Proxy) Node(id uint32) sim.ActorID {
+	for int(id) >= len(p.conns) {
+		p.conns = append(p.conns, conn{})
 	}
-	e := &p.ends[conn]
-	if !e.accepted {
+	c := &p.conns[id]
+	if !c.accepted {
 		worker := p.accepted / p.Pods % p.Workers
 		if p.Assign == Uneven {
-			worker = sim.Below(p.draws.At(uint64(p.accepted)), p.Workers)
+			worker = sim.Below(p.workerDraws.At(uint64(p.accepted)), p.Workers)
 		}
-		*e = end{accepted: true, pod: uint16(p.accepted % p.Pods), worker: uint16(worker)}
+		*c = conn{accepted: true, pod: uint16(p.accepted % p.Pods), worker: uint16(worker)}
 		p.accepted++
 	}
-	return sim.ActorID(e.pod)
+	return sim.ActorID(c.pod)
 }
 
-// reaccept gives each connection of a pod that has restarted to any of its workers, if the kernel assigns them.
-func (p *Proxy) reaccept(now sim.Time, pod int) {
-	for conn := range p.ends {
-		if e := &p.ends[conn]; p.Assign == Uneven && e.accepted && int(e.pod) == pod {
-			e.worker = uint16(sim.Below(p.draws.Sub(conn).At(uint64(now)), p.Workers))
+// reassignWorkers picks new random workers for a restarted pod's connections, if Assign is Uneven.
+func (p *Proxy) reassignWorkers(now sim.Time, pod int) {
+	for id := range p.conns {
+		if c := &p.conns[id]; p.Assign == Uneven && c.accepted && int(c.pod) == pod {
+			c.worker = uint16(sim.Below(p.workerDraws.Sub(id).At(uint64(now)), p.Workers))
 		}
 	}
 }

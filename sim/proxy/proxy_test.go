@@ -16,82 +16,83 @@ import (
 
 const ms = sim.Time(time.Millisecond)
 
-// A rig is one pod between an application and two nodes. A worker needs 1 ms for a request and 1 ms for its answer,
-// the network takes no time. Node 0 answers after 0.1 ms, node 1 after 10 ms. The log holds each request that
-// reaches a node and each reply that reaches the application.
-type rig struct {
+// A harness runs one pod between an application and two nodes. A worker delay 1 ms
+// for a request and 1 ms for its reply, and the network has no latency. Node 0
+// replies after 0.1 ms and node 1 after 10 ms. The log lists the requests that
+// reach a node and the replies that reach the application.
+type harness struct {
 	*Proxy
 	inner *network.Network // between the pod and the nodes
 	log   []string
 }
 
-func newRig(workers, cpus int) *rig {
+func newHarness(workers, cpus int) *harness {
 	sched, links, apps := sim.NewScheduler[wire.Message](), network.Config{}, client.Config{Processes: 1, Pipelined: true}
 	c := Config{Pods: 1, Workers: workers, CPUs: cpus, Time: sim.Constant(2 * time.Millisecond), Assign: Even,
 		Config: client.Config{ReadFrom: client.FromPrimary, SlotMap: client.SlotMapCurrent}}
-	own, span := c.Client(&apps), metrics.NewSpan(0, 100*ms)
-	r := &rig{inner: network.New(sched, links, 1, 2, own.Processes)}
-	sched.Register(&node{r, 0, ms / 10})
-	sched.Register(&node{r, 1, 10 * ms})
-	behind := client.New(sched, r.inner, own, client.Shape{Primaries: 2}, 1, nil)
-	r.Proxy = New(sched, c, apps, links, behind, nil, 1, span)
-	r.Applications.Add(client.Demand{}, span)
-	r.Serve(func(int) client.Batching { return client.Batching{} })
-	r.net.SetClient(0, r)
-	return r
+	backendConfig, span := c.Client(&apps), metrics.NewSpan(0, 100*ms)
+	h := &harness{inner: network.New(sched, links, 1, 2, backendConfig.Processes)}
+	sched.Register(&node{h, 0, ms / 10})
+	sched.Register(&node{h, 1, 10 * ms})
+	backend := client.New(sched, h.inner, backendConfig, client.Shape{Primaries: 2}, 1, nil)
+	h.Proxy = New(sched, c, apps, links, backend, nil, 1, span)
+	h.Applications.Add(client.Demand{}, span)
+	h.Serve(func(int) client.Batching { return client.Batching{} })
+	h.net.SetClient(0, h)
+	return h
 }
 
-// request sends GET number n on a connection, for a key of a node.
-func (r *rig) request(n int, conn uint32, node sim.ActorID) {
-	ref, m := r.sched.New()
+// request sends GET number n on conn, for a key that node owns.
+func (h *harness) request(n int, conn uint32, node sim.ActorID) {
+	ref, m := h.sched.New()
 	*m = wire.Message{ID: wire.NewOpID(0, uint64(n)), Command: wire.GET, Keys: 1, Conn: conn,
 		Slot: slots.Slot(node) * (slots.Count - 1)}
-	r.net.ToNode(0, r.Node(conn), ref, m)
+	h.net.ToNode(0, h.Node(conn), ref, m)
 }
 
-// Early notes a reply to the application.
-func (r *rig) Early(at sim.Time, m *wire.Message) bool {
-	r.note(at, "reply", m)
+// Early logs a reply to the application.
+func (h *harness) Early(at sim.Time, m *wire.Message) bool {
+	h.record(at, "reply", m)
 	return true
 }
 
-func (r *rig) note(at sim.Time, what string, m *wire.Message) {
-	r.log = append(r.log, fmt.Sprintf("%v %s %d", at, what, m.ID))
+func (h *harness) record(at sim.Time, event string, m *wire.Message) {
+	h.log = append(h.log, fmt.Sprintf("%v %s %d", at, event, m.ID))
 }
 
-// check runs the rig and compares its log.
-func (r *rig) check(t *testing.T, want ...string) {
+// check runs the simulation and compares the log with want.
+func (h *harness) check(t *testing.T, want ...string) {
 	t.Helper()
-	r.sched.Run(100 * ms)
-	if !slices.Equal(r.log, want) {
-		t.Errorf("got  %q\nwant %q", r.log, want)
+	h.sched.Run(100 * ms)
+	if !slices.Equal(h.log, want) {
+		t.Errorf("got  %q\nwant %q", h.log, want)
 	}
 }
 
-// A node answers every request after the same time.
+// A node replies to every request after a fixed delay.
 type node struct {
-	*rig
+	*harness
 	id    sim.ActorID
-	takes sim.Time
+	delay sim.Time
 }
 
 func (n *node) Wake(now sim.Time) {
 	for ref, m, _ := n.sched.Take(n.id); m != nil; ref, m, _ = n.sched.Take(n.id) {
-		n.note(now, "request", m)
+		n.record(now, "request", m)
 		m.Kind = wire.Reply
-		n.inner.ToClient(now+n.takes, n.id, ref, m, m.Bytes())
+		n.inner.ToClient(now+n.delay, n.id, ref, m, m.Bytes())
 	}
 }
 
-// Connections go to the pods in turn, and within a pod to its workers in turn. They stay there.
-func TestConnectionsInTurn(t *testing.T) {
+// Connections are assigned round-robin to pods, then to workers, and stay with their worker.
+func TestRoundRobinAssignment(t *testing.T) {
 	p := &Proxy{Config: Config{Pods: 2, Workers: 2, Assign: Even}}
 	want := [][2]int{{0, 0}, {1, 0}, {0, 1}, {1, 1}, {0, 0}} // pod and worker
 	for range 2 {
 		for conn, want := range want {
 			pod := p.Node(uint32(conn))
-			if got := [2]int{int(pod), int(p.ends[conn].worker)}; got != want {
-				t.Errorf("connection %d ends at pod and worker %d, not %d", conn, got, want)
+			if got := [2]int{int(pod), int(p.conns[conn].worker)}; got != want {
+				t.Errorf("connection %d: pod and worker = %d, want %d", conn, got, want)
 			}
 		}
 	}
@@ -99,11 +100,11 @@ func TestConnectionsInTurn(t *testing.T) {
 
 // A reply waits for the replies to earlier requests on its connection, and for no others.
 func TestRepliesInOrder(t *testing.T) {
-	r := newRig(2, 0)
-	r.request(0, 1, 1) // to the slow node
-	r.request(1, 1, 0)
-	r.request(2, 2, 0)
-	r.check(t, "1ms request 0", "1ms request 2", "2ms request 1", "2.1ms reply 2", "12ms reply 0", "12ms reply 1")
+	h := newHarness(2, 0)
+	h.request(0, 1, 1) // to the slow node
+	h.request(1, 1, 0)
+	h.request(2, 2, 0)
+	h.check(t, "1ms request 0", "1ms request 2", "2ms request 1", "2.1ms reply 2", "12ms reply 0", "12ms reply 1")
 }
 
 // Two workers with one core take turns. With two cores they work at the same time.
@@ -112,18 +113,18 @@ func TestWorkersShareCores(t *testing.T) {
 		1: {"1ms request 0", "2ms request 1", "3ms reply 0", "4ms reply 1"},
 		2: {"1ms request 0", "1ms request 1", "2.1ms reply 0", "2.1ms reply 1"},
 	} {
-		r := newRig(2, cpus)
-		r.request(0, 1, 0)
-		r.request(1, 2, 0)
-		r.check(t, want...)
+		h := newHarness(2, cpus)
+		h.request(0, 1, 0)
+		h.request(1, 2, 0)
+		h.check(t, want...)
 	}
 }
 
-// A worker handles the answers of nodes before new requests: request 2, which came at 0 ms, waits for both.
-func TestAnswersBeforeRequests(t *testing.T) {
-	r := newRig(1, 0)
+// A worker handles replies before new requests, so request 2 waits for replies 0 and 1.
+func TestRepliesBeforeRequests(t *testing.T) {
+	h := newHarness(1, 0)
 	for n := range 3 {
-		r.request(n, uint32(n+1), 0)
+		h.request(n, uint32(n+1), 0)
 	}
-	r.check(t, "1ms request 0", "2ms request 1", "3ms reply 0", "4ms reply 1", "5ms request 2", "6.1ms reply 2")
+	h.check(t, "1ms request 0", "2ms request 1", "3ms reply 0", "4ms reply 1", "5ms request 2", "6.1ms reply 2")
 }

@@ -5,71 +5,73 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A replyQueue is the unanswered requests of a shared connection, linked through their stays. RESP does not number
-// requests, so replies leave in this order. One slow reply delays all later ones, whatever their node (Envoy's
-// ProxyFilter::onResponse, Twemproxy's rsp_send_next).
+// A replyQueue lists the unanswered requests of a pipelined connection, linked by
+// requestState.next. RESP has no request IDs, so replies must leave in this order,
+// and one slow node delays the replies from all others (head-of-line blocking).
 type replyQueue struct {
 	first, last sim.Ref
 	length      int
 }
 
-// enqueue appends a request to the queue of its connection.
-func (p *Proxy) enqueue(request sim.Ref, m *wire.Message) {
+// pushUnanswered adds a request to its connection's queue, if the connection is pipelined.
+func (p *Proxy) pushUnanswered(ref sim.Ref, m *wire.Message) {
 	if !p.Applications.Shares(m) {
 		return
 	}
-	l := &p.ends[m.Conn].replyQueue
-	if l.length == 0 {
-		l.first = request
+	q := &p.conns[m.Conn].replies
+	if q.length == 0 {
+		q.first = ref
 	} else {
-		p.stay(l.last).next = request
+		p.request(q.last).next = ref
 	}
-	l.last = request
-	l.length++
+	q.last = ref
+	q.length++
 }
 
-// dequeue takes the first request out of the queue of a connection.
-func (p *Proxy) dequeue(conn uint32) sim.Ref {
-	l := &p.ends[conn].replyQueue
-	first := l.first
-	l.first = p.stay(first).next
-	l.length--
+// popUnanswered removes and returns the oldest request in q.
+func (p *Proxy) popUnanswered(q *replyQueue) sim.Ref {
+	first := q.first
+	q.first = p.request(first).next
+	q.length--
 	return first
 }
 
-// answer sends a reply to its application, after all earlier ones of the connection.
-func (d *pod) answer(now sim.Time, request sim.Ref, m *wire.Message) {
-	if !d.Applications.Shares(m) {
-		d.reply(now, request, m)
+// replyInOrder sends reply m as soon as all earlier replies on its connection have been sent.
+func (pd *pod) replyInOrder(now sim.Time, ref sim.Ref, m *wire.Message) {
+	p := pd.proxy
+	if !p.Applications.Shares(m) {
+		pd.sendReply(now, ref, m)
 		return
 	}
-	d.stay(request).answered = true
-	for conn := m.Conn; d.ends[conn].length > 0 && d.stay(d.ends[conn].first).answered; {
-		first := d.dequeue(conn)
-		d.reply(now, first, d.sched.At(first))
+	p.request(ref).replyReady = true
+	for id := m.Conn; p.conns[id].replies.length > 0 && p.request(p.conns[id].replies.first).replyReady; {
+		first := p.popUnanswered(&p.conns[id].replies)
+		pd.sendReply(now, first, p.sched.At(first))
 	}
 }
 
-// dropReplies empties the queues of a pod's connections, which break. Replies that waited there are lost.
-func (d *pod) dropReplies(now sim.Time) {
-	for conn := range d.ends {
-		for int(d.ends[conn].pod) == d.number && d.ends[conn].length > 0 {
-			if ref := d.dequeue(uint32(conn)); d.stay(ref).answered {
-				d.refuse(now, ref, d.sched.At(ref))
+// dropQueuedReplies empties the reply queues of a crashed pod. Replies that were
+// waiting in them become connection errors.
+func (pd *pod) dropQueuedReplies(now sim.Time) {
+	p := pd.proxy
+	for i := range p.conns {
+		for int(p.conns[i].pod) == pd.index && p.conns[i].replies.length > 0 {
+			if ref := p.popUnanswered(&p.conns[i].replies); p.request(ref).replyReady {
+				pd.resetConn(now, ref, p.sched.At(ref))
 			}
 		}
 	}
 }
 
-// eachQueued calls f with every reply that waits for one before it.
-func (p *Proxy) eachQueued(f func(*wire.Message)) {
-	for _, e := range p.ends {
-		ref := e.first
-		for range e.length {
-			if p.stay(ref).answered {
-				f(p.sched.At(ref))
+// eachQueuedReply calls f for every reply that is waiting behind an earlier request.
+func (p *Proxy) eachQueuedReply(f func(sim.Ref)) {
+	for _, c := range p.conns {
+		ref := c.replies.first
+		for range c.replies.length {
+			if p.request(ref).replyReady {
+				f(ref)
 			}
-			ref = p.stay(ref).next
+			ref = p.request(ref).next
 		}
 	}
 }

@@ -4,86 +4,84 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/cache"
 	"hotslot/sim/metrics"
 	"hotslot/sim/wire"
 )
 
-// A stay is the time that a request spends between its arrival at a pod and its answer.
-type stay struct {
-	from     sim.Time
-	place    int           // among those that its pod has sent on
-	own      bool          // the worker's own cache has the answer, so it gives it there and then
-	commands uint32        // that it became
-	trips    uint32        // that it waited for, one after another
-	behind   time.Duration // the pod: on the network to nodes, and there
-	redirect time.Duration
-	inside   time.Duration // the rest
+// A requestState tracks a request from its arrival at a pod until its reply is sent.
+type requestState struct {
+	arrived        sim.Time
+	forwardedIndex int  // position in pod.forwarded
+	cacheHit       bool // the worker's local cache answered it
 
-	answered bool    // the reply waits for those before it, where requests share the connection; …
-	next     sim.Ref // … the next request of that connection
+	commands     uint32 // commands sent to nodes
+	roundTrips   uint32
+	clusterTime  time.Duration // spent at the nodes and on the network to them, excluding redirects
+	redirectTime time.Duration
+	proxyTime    time.Duration // the rest of the time between arrival and reply
+
+	replyReady bool    // the reply is waiting in a replyQueue
+	next       sim.Ref // next request in that queue
 }
 
-// stay returns what is known of a request's stay.
-func (p *Proxy) stay(request sim.Ref) *stay {
-	for int(request) >= len(p.stays) {
-		p.stays = append(p.stays, stay{})
+// request returns the state of the request with the given message handle.
+func (p *Proxy) request(ref sim.Ref) *requestState {
+	for int(ref) >= len(p.requests) {
+		p.requests = append(p.requests, requestState{})
 	}
-	return &p.stays[request]
+	return &p.requests[ref]
 }
 
-// Keys appends the keys of a request to buf.
+// Keys implements [client.Relay]. It appends the keys of a multi-key request to buf.
 func (p *Proxy) Keys(request sim.Ref, buf []wire.KeyRef) []wire.KeyRef {
-	m := p.sched.At(request)
-	if m.Keys == 1 {
-		return append(buf, wire.KeyRef{Key: m.Key, Slot: m.Slot})
-	}
-	return append(buf, p.Applications.Keys(m)...)
+	return append(buf, p.Applications.Keys(p.sched.At(request))...)
 }
 
-// Answered takes the answer that the nodes have given to a request. It reaches the request's worker at its instant.
-func (p *Proxy) Answered(request sim.Ref, e *metrics.End, copy uint32, absent bool) {
-	m, s := p.sched.At(request), p.stay(request)
-	d := p.pods[p.ends[m.Conn].pod]
-	d.back(s.place)
-	if m.Kind == wire.Closed { // nobody waits for it any more
+// Complete implements [client.Relay]. It turns a request into its reply and
+// delivers that to the request's pod at time end.At.
+func (p *Proxy) Complete(request sim.Ref, end *metrics.End, v cache.Value) {
+	m, state := p.sched.At(request), p.request(request)
+	pd := p.pods[p.conns[m.Conn].pod]
+	pd.removeForwarded(state.forwardedIndex)
+	if m.Kind == wire.Closed { // the pod has crashed since
 		p.sched.Free(request)
 		return
 	}
-	m.Kind, m.Verdict = wire.Reply, e.Verdict
-	m.Wait, m.Work = e.Blame.ServerWait, e.Blame.Execution
-	s.commands, s.trips = e.Commands, e.RoundTrips
-	s.redirect = e.Blame.Redirect
-	s.behind = e.Blame.Network + e.Blame.ServerWait + e.Blame.Execution
+	m.Kind, m.Verdict = wire.Reply, end.Verdict
+	m.Wait, m.Work = end.Blame.ServerWait, end.Blame.Execution
+	state.commands, state.roundTrips = end.Commands, end.RoundTrips
+	state.redirectTime = end.Blame.Redirect
+	state.clusterTime = end.Blame.Network + end.Blame.ServerWait + end.Blame.Execution
 	if m.Flags&wire.Copied != 0 {
 		m.Flags &^= wire.Nil
-		if absent {
+		if v.Missing {
 			m.Flags |= wire.Nil
 		}
-		if m.Command == wire.GET {
-			m.Copy = 0
-			if copy != 0 && e.Verdict == wire.OK {
-				m.Copy = p.truth.Again(copy)
-			}
+		m.Copy = 0
+		if m.Command == wire.GET && v.Copy != 0 && end.Verdict == wire.OK {
+			m.Copy = p.copies.Again(v.Copy)
 		}
 	}
-	p.sched.Post(e.At, d.id, request)
+	p.sched.Post(end.At, pd.id, request)
 }
 
-// reply sends the reply to a request back to its application.
-func (d *pod) reply(now sim.Time, request sim.Ref, m *wire.Message) {
-	s := d.stay(request)
-	s.inside = now.Sub(s.from) - s.behind - s.redirect
-	m.Next = request
-	d.net.ToClient(now, sim.ActorID(d.number), request, m, m.Bytes())
+// sendReply sends reply m to its application.
+func (pd *pod) sendReply(now sim.Time, ref sim.Ref, m *wire.Message) {
+	state := pd.proxy.request(ref)
+	state.proxyTime = now.Sub(state.arrived) - state.clusterTime - state.redirectTime
+	m.Next = ref // lets AddProxyTime find the state
+	pd.proxy.net.ToClient(now, sim.ActorID(pd.index), ref, m, m.Bytes())
 }
 
-// Passed takes a command's time in its pod, and in redirections behind it, out of what it
-// has spent on the network, and counts what it became instead of it.
-func (p *Proxy) Passed(m *wire.Message, e *metrics.End) {
-	s := p.stay(m.Next)
-	e.Blame.Network -= s.inside + s.redirect
-	e.Blame.Redirect += s.redirect
-	e.Blame.Proxy = s.inside
-	e.Commands += s.commands - 1
-	e.RoundTrips += s.trips - 1
+// AddProxyTime implements [client.Balancer]. It moves the time spent in the pod
+// and on redirects out of end's network time, and counts the commands that the
+// pod sent in place of the application's one.
+func (p *Proxy) AddProxyTime(m *wire.Message, end *metrics.End) {
+	state := p.request(m.Next)
+	end.Blame.Network -= state.proxyTime + state.redirectTime
+	end.Blame.Redirect += state.redirectTime
+	end.Blame.Proxy = state.proxyTime
+	end.Commands += state.commands - 1
+	end.RoundTrips += state.roundTrips - 1
 }

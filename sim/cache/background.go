@@ -1,0 +1,60 @@
+package cache
+
+import (
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// BackgroundWorkload is the workload number in the IDs of the Layer's own commands.
+const BackgroundWorkload = 61
+
+// flushBit is set in the ID of a background command that flushes buffered writes.
+const flushBit = 1 << (wire.LoadBits - 1)
+
+// backgroundID derives a command's ID from a number that identifies its cause.
+// IDs index random draws, so a counter would make the draws depend on unrelated
+// commands and differ between strategies.
+func backgroundID(cause uint64) wire.OpID {
+	return wire.NewOpID(BackgroundWorkload, sim.Mix(cause)&(flushBit-1))
+}
+
+// pendingCommands holds state for background commands that await a reply. It is
+// never iterated over, so map order cannot affect results.
+type pendingCommands[T any] map[wire.OpID]T
+
+// add stores state under id, or under the next free ID if id is taken, and returns the ID used.
+func (p pendingCommands[T]) add(id wire.OpID, state T) wire.OpID {
+	for {
+		if _, taken := p[id]; !taken {
+			p[id] = state
+			return id
+		}
+		id = id&^(flushBit-1) | (id+1)&(flushBit-1)
+	}
+}
+
+// take removes and returns the state stored under id.
+func (p pendingCommands[T]) take(id wire.OpID) (state T, ok bool) {
+	state, ok = p[id]
+	delete(p, id)
+	return state, ok
+}
+
+// sendBackground sends a single-key command on behalf of a process. If flags
+// includes wire.Copied, handleBackgroundReply acts on the reply.
+func (l *Layer) sendBackground(now sim.Time, process uint16, op wire.Op, flags wire.Flags) {
+	op.Keys, op.Kind = 1, op.Command.Kind()
+	l.env.Backend.SendBackground(now,
+		Request{Op: op, Process: process, Recorder: l.background, Background: true, Flags: flags})
+}
+
+// handleBackgroundReply passes a reply to the buffer flush or cache fill that is waiting for it.
+func (l *Layer) handleBackgroundReply(now sim.Time, req *Request, status wire.Verdict, v Value, sent sim.Time) {
+	switch {
+	case req.Flags&wire.Copied == 0:
+	case req.ID&flushBit != 0:
+		l.buffers.flushDone(req.ID, status == wire.OK)
+	default:
+		l.handleFillReply(now, req, status, v, sent)
+	}
+}

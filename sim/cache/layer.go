@@ -1,0 +1,348 @@
+package cache
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/metrics"
+	"hotslot/sim/wire"
+)
+
+// A Request is an operation issued by one application process.
+type Request struct {
+	wire.Op
+	Process  uint16
+	Recorder *metrics.Recorder // of the operation's workload
+	Token    sim.Ref           // reserved for the Backend
+
+	// Background marks a command that the Layer issued itself, and Flags holds
+	// the flags to send it with.
+	Background bool
+	Flags      wire.Flags
+}
+
+// A Value is the result of a read.
+type Value struct {
+	Copy    uint32 // handle in the CopyTracker, or 0 for none
+	Missing bool   // the key did not exist
+}
+
+// A Backend is the client library behind a Layer.
+type Backend interface {
+	// SendBackground sends a single-key command once, without timeouts or
+	// retries, and later passes its result to [Layer.Complete].
+	SendBackground(now sim.Time, req Request)
+	// Finish returns an operation's result to the application. The handle
+	// v.Copy is valid only during the call.
+	Finish(req Request, end *metrics.End, v Value)
+	// AppendKeys appends the keys of an operation to buf and returns the result.
+	AppendKeys(buf []wire.KeyRef, req Request) []wire.KeyRef
+	// UseCPU runs d of work on one of a process's cores and returns the time at which it ends.
+	UseCPU(now sim.Time, process uint16, d time.Duration) sim.Time
+}
+
+// A CopyTracker knows which cached copies are stale. It serves only to measure
+// stale reads; the simulated processes never act on what it says.
+type CopyTracker interface {
+	// Copy returns the handle of a new copy of the current value of key.
+	Copy(key wire.Key) uint32
+	// Missed returns the time of the first write that copy does not reflect, or sim.Never.
+	Missed(copy uint32) sim.Time
+	// Forget releases copy. It does nothing if copy is 0.
+	Forget(copy uint32)
+}
+
+// Env is the environment in which a Layer runs.
+type Env struct {
+	Backend Backend
+	Copies  CopyTracker
+	Sched   *sim.Scheduler[wire.Message]
+	// Actor receives the Layer's timer messages and must pass them to [Layer.Handle].
+	Actor sim.ActorID
+
+	Processes int
+	Keys      int // keys are numbered from 0 to Keys-1
+	Seed      uint64
+	Span      metrics.Span
+}
+
+// A Layer holds the local caches, coalesced reads and write buffers of all
+// application processes.
+//
+// A value enters a process's cache when the reply arrives. A process drops its
+// own copy of a key when it starts to write that key.
+//
+// Switch and the methods that report statistics may be called on a nil Layer.
+type Layer struct {
+	cfg      *Config
+	env      Env
+	disabled [Parts]bool
+
+	stores        []*store          // by process; nil without a local cache
+	invalidations []invalidationLog // by process; nil without tracking
+	flights       []singleFlight    // by process
+	ttlDraws      sim.Stream
+
+	db         *database // nil without an Origin
+	fills      fillTable
+	buffers    bufferSet
+	background *metrics.Recorder
+
+	end  metrics.End   // scratch space
+	keys []wire.KeyRef // scratch space
+}
+
+// NewLayer returns a Layer. If cfg.Warm is set, every local cache starts out
+// holding the lowest-numbered keys.
+func NewLayer(cfg *Config, origin Origin, env Env) *Layer {
+	l := &Layer{cfg: cfg, env: env, flights: make([]singleFlight, env.Processes),
+		ttlDraws: sim.NewStream(env.Seed, "cache/lifetime"), fills: fillTable{pending: pendingCommands[uint32]{}},
+		buffers: newBufferSet(env.Keys), background: metrics.NewRecorder(env.Span)}
+	if origin.On() {
+		l.db = newDatabase(origin, env.Seed, env.Span)
+	}
+	if cfg.Tracks() {
+		l.invalidations = make([]invalidationLog, env.Processes)
+	}
+	for process := 0; cfg.Entries > 0 && process < env.Processes; process++ {
+		s := newStore(cfg)
+		l.stores = append(l.stores, s)
+		for key := wire.Key(0); cfg.Warm && int(key) < min(env.Keys, cfg.Entries); key++ {
+			s.put(0, key, l.warmExpiry(process, key), env.Copies.Copy(key))
+		}
+	}
+	return l
+}
+
+// warmExpiry returns the expiry time of a preloaded entry, which has a random
+// fraction of its TTL left.
+func (l *Layer) warmExpiry(process int, key wire.Key) sim.Time {
+	if l.cfg.TTL.IsZero() {
+		return sim.Never
+	}
+	draw := l.ttlDraws.Sub(process).At(uint64(key))
+	return sim.Time(uniformDuration(draw, jitteredTTL(l.cfg.TTL, 0, draw)))
+}
+
+func cacheable(command wire.Command, keys uint16) bool { return command == wire.GET && keys == 1 }
+
+// Intercept is called when an operation starts, with its workload's buffer
+// settings. It returns true if the Layer takes over the operation, as a cache
+// hit, a coalesced read or a buffered write. Otherwise the caller must send the
+// operation to the cluster and pass the result to Complete.
+func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
+	if req.Command.Writes() {
+		l.dropWrittenKeys(&req)
+		return l.bufferWrite(now, &req, buffer)
+	}
+	if !cacheable(req.Command, req.Keys) {
+		return false
+	}
+	var e *entry
+	if l.caching() {
+		if e = l.stores[req.Process].get(req.Key); e != nil && e.expires > now {
+			l.hit(now, &req, e.copy)
+			return true
+		}
+	}
+	flights := &l.flights[req.Process]
+	if !l.cfg.Coalesces() || l.disabled[CoalescePart] || flights.begin(req.Key) {
+		return false
+	}
+	if e != nil && l.cfg.Coalesce == CoalesceStale && e.expires.Add(l.cfg.StaleFor) > now {
+		l.hit(now, &req, e.copy)
+	} else {
+		flights.join(waiter{req, now})
+	}
+	return true
+}
+
+// caching reports whether the local caches exist and are switched on.
+func (l *Layer) caching() bool { return l.stores != nil && !l.disabled[CachePart] }
+
+// dropWrittenKeys removes the keys that req writes from its process's cache.
+func (l *Layer) dropWrittenKeys(req *Request) {
+	if l.stores == nil {
+		return
+	}
+	l.keys = l.env.Backend.AppendKeys(l.keys[:0], *req)
+	for _, k := range l.keys {
+		l.env.Copies.Forget(l.stores[req.Process].remove(k.Key))
+	}
+}
+
+// hit answers a read from the local cache.
+func (l *Layer) hit(now sim.Time, req *Request, copy uint32) {
+	done := l.env.Backend.UseCPU(now, req.Process, l.cfg.Cost)
+	if req.Recorder.Measuring(done) {
+		req.Recorder.Measured.Hits++
+	}
+	l.recordStaleness(req.Recorder, now, done, copy)
+	l.finishLocally(req, now, done, wire.OK, Value{Copy: copy})
+}
+
+// recordStaleness counts a read as stale if copy was overwritten before the read started.
+func (l *Layer) recordStaleness(r *metrics.Recorder, start, done sim.Time, copy uint32) {
+	if overwritten := l.env.Copies.Missed(copy); overwritten <= start && r.Measuring(done) {
+		age := start.Sub(overwritten)
+		r.Measured.Stale++
+		r.Measured.StaleAge += age
+		r.Measured.StaleMax = max(r.Measured.StaleMax, age)
+	}
+}
+
+// finishLocally finishes an operation that sent no command of its own.
+func (l *Layer) finishLocally(req *Request, start, done sim.Time, status wire.Verdict, v Value) {
+	l.end = metrics.End{Start: start, At: done, Blame: metrics.Blame{Client: done.Sub(start)},
+		Kind: req.Command.Kind(), Verdict: status}
+	l.env.Backend.Finish(*req, &l.end, v)
+}
+
+// Annotate prepares an application's command for sending. It flags a GET whose
+// reply the Layer needs to see, and gives a SET the Origin's TTL.
+func (l *Layer) Annotate(m *wire.Message) {
+	switch {
+	case cacheable(m.Command, m.Keys):
+		m.Flags |= wire.Copied
+	case m.Command == wire.SET && l.db != nil:
+		m.TTL = l.db.ttl(m.ID)
+	}
+}
+
+// Complete handles the result of an operation that was sent to the cluster.
+// The reply is the operation's last one, or nil if the client gave up waiting.
+//
+// Complete finishes the operation, unless it is a read that missed and must now
+// load its value from the Origin.
+func (l *Layer) Complete(req Request, end *metrics.End, reply *wire.Message) {
+	var v Value
+	var sent sim.Time
+	if reply != nil && reply.Flags&wire.Copied != 0 && reply.Verdict == wire.OK {
+		v, sent = Value{Copy: reply.Copy, Missing: reply.Flags&wire.Nil != 0}, reply.Sent
+	}
+	switch {
+	case req.Background:
+		l.env.Backend.Finish(req, end, v)
+		l.handleBackgroundReply(end.At, &req, end.Verdict, v, sent)
+	case !cacheable(req.Command, req.Keys):
+		l.env.Backend.Finish(req, end, v)
+	case v.Missing && l.db != nil:
+		l.env.Copies.Forget(v.Copy)
+		l.startFill(&req, end)
+	default:
+		l.finishRead(&req, end, v, sent)
+	}
+}
+
+// finishRead finishes a read and the reads coalesced with it, and caches the
+// value. sent is the time at which the process asked for the value.
+func (l *Layer) finishRead(req *Request, end *metrics.End, v Value, sent sim.Time) {
+	now, status := end.At, end.Verdict
+	l.env.Backend.Finish(*req, end, v)
+	l.finishWaiters(now, req.Process, req.Key, status, v)
+	if status != wire.OK {
+		return
+	}
+	invalidated := l.invalidations != nil && l.invalidations[req.Process].invalidatedSince(sent, req.Key)
+	if !l.caching() || v.Missing || invalidated {
+		l.env.Copies.Forget(v.Copy)
+		return
+	}
+	expires := sim.Never
+	if !l.cfg.TTL.IsZero() {
+		expires = now.Add(jitteredTTL(l.cfg.TTL, l.cfg.Jitter, l.ttlDraws.At(uint64(req.ID))))
+	}
+	l.env.Copies.Forget(l.stores[req.Process].put(now, req.Key, expires, v.Copy))
+}
+
+// finishWaiters finishes the reads that were coalesced with a process's read of key.
+func (l *Layer) finishWaiters(now sim.Time, process uint16, key wire.Key, status wire.Verdict, v Value) {
+	for _, w := range l.flights[process].finish(key) {
+		r := w.req.Recorder
+		if r.Measuring(now) {
+			r.Measured.Coalesced++
+		}
+		if status == wire.OK {
+			l.recordStaleness(r, w.start, now, v.Copy)
+		}
+		l.finishLocally(&w.req, w.start, now, status, v)
+	}
+}
+
+// Discard releases the copy, if any, in a reply that arrived too late to be used.
+func (l *Layer) Discard(m *wire.Message) {
+	if m.Flags&wire.Copied != 0 && m.Command == wire.GET && m.Kind == wire.Reply && m.Verdict == wire.OK {
+		l.env.Copies.Forget(m.Copy)
+	}
+}
+
+// Handle processes and frees a Flush or CacheFill timer, or an invalidation from a node.
+func (l *Layer) Handle(now sim.Time, ref sim.Ref) {
+	m := *l.env.Sched.At(ref)
+	l.env.Sched.Free(ref)
+	switch m.Kind {
+	case wire.Flush:
+		l.flush(now, int(m.Call), m.Process)
+	case wire.CacheFill:
+		l.resumeFill(now, m.Call, m.Serial)
+	default:
+		l.invalidations[m.Process].add(now, m.Key)
+		l.env.Copies.Forget(l.stores[m.Process].remove(m.Key))
+	}
+}
+
+// setTimer schedules the delivery of timer to Handle.
+func (l *Layer) setTimer(at sim.Time, timer wire.Message) {
+	ref, m := l.env.Sched.New()
+	*m = timer
+	l.env.Sched.Post(at, l.env.Actor, ref)
+}
+
+// Crash discards the state of a process. Its cache is emptied, its buffered
+// writes are lost, and its cache fills and coalesced reads fail with a
+// connection error.
+func (l *Layer) Crash(now sim.Time, process uint16) {
+	if l.stores != nil {
+		l.clearStore(l.stores[process])
+	}
+	l.buffers.discard(process)
+	for i := range l.fills.slab.All {
+		if f := &l.fills.slab.All[i]; f.active() && f.req.Process == process {
+			l.finishFill(now, l.fills.remove(uint32(i)), wire.Connection, Value{}, 0)
+		}
+	}
+	flights := &l.flights[process]
+	for key, ok := flights.anyKey(); ok; key, ok = flights.anyKey() {
+		l.finishWaiters(now, process, key, wire.Connection, Value{})
+	}
+}
+
+func (l *Layer) clearStore(s *store) {
+	for s.len() > 0 {
+		l.env.Copies.Forget(s.remove(s.oldest().key))
+	}
+}
+
+// A Part is a feature of the Layer that can be switched off during a run.
+type Part uint8
+
+// Features that can be switched off.
+const (
+	CachePart    Part = iota // local caches, which are emptied when switched off
+	CoalescePart             // request coalescing
+	BufferPart               // write buffering; writes already buffered are still sent on schedule
+	Parts                    // number of features
+)
+
+// Switch turns a feature on or off in all processes.
+func (l *Layer) Switch(p Part, on bool) {
+	if l == nil {
+		return
+	}
+	l.disabled[p] = !on
+	if p == CachePart && !on {
+		for _, s := range l.stores {
+			l.clearStore(s)
+		}
+	}
+}

@@ -1,0 +1,132 @@
+package cache
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/metrics"
+	"hotslot/sim/wire"
+)
+
+// Origin describes the database behind the cluster. When a GET misses in the
+// cluster, the process loads the value from the database, returns it to the
+// application and writes it back to the cluster with a TTL.
+type Origin struct {
+	Servers int              `toml:"servers" range:"0 to 10000" about:"values that the database behind the cluster loads at the same time; 0: no database"`
+	Load    sim.Distribution `toml:"load" default:"5ms" about:"time of the database for a value, or a distribution"`
+	OneWay  sim.Distribution `toml:"one_way" default:"100us" about:"latency of one direction between client processes and the database, or a distribution"`
+
+	TTL    sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long the cluster keeps a value that was loaded, or a distribution; 0: no limit"`
+	Jitter float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
+
+	Warm       bool          `toml:"warm" default:"true" about:"the cluster has all values at the start, with any part of their TTL left"`
+	FilledOver time.Duration `toml:"filled_over" about:"time over which they were written, from the start of the run; 0: long before it"`
+
+	Lock    time.Duration `toml:"lock" bare:"ms" about:"TTL of the stampede lock that a process takes before it loads a value (SET NX PX); 0: no lock"`
+	Poll    time.Duration `toml:"poll" default:"50ms" about:"interval at which the other processes look for the value"`
+	Recheck bool          `toml:"recheck" about:"the process with the lock looks for the value again before it loads it"`
+}
+
+// On reports whether a database is configured.
+func (o *Origin) On() bool { return o.Servers > 0 }
+
+// ExpireAt returns the time at which each of the keys 0 to keys-1 first expires
+// in the cluster. All times are zero if the cluster starts cold.
+func (o *Origin) ExpireAt(seed uint64, keys int) []sim.Time {
+	expiry := make([]sim.Time, keys)
+	if !o.Warm {
+		return expiry
+	}
+	writeDraws, ttlDraws := sim.NewStream(seed, "origin/written"), sim.NewStream(seed, "origin/lifetime")
+	lengthBiased := o.TTL.Underway()
+	for key := range expiry {
+		writeDraw, ttlDraw := writeDraws.At(uint64(key)), ttlDraws.At(uint64(key))
+		switch {
+		case o.TTL.IsZero():
+			expiry[key] = sim.Never
+		case o.FilledOver == 0:
+			// In a steady state, a key is more likely to be partway through a long TTL.
+			ttl := jitteredTTL(sim.Constant(lengthBiased(sim.Mix(ttlDraw))), o.Jitter, ttlDraw)
+			expiry[key] = sim.Time(uniformDuration(writeDraw, ttl))
+		default:
+			expiry[key] = sim.Time(uniformDuration(writeDraw, o.FilledOver) + jitteredTTL(o.TTL, o.Jitter, ttlDraw))
+		}
+	}
+	return expiry
+}
+
+// A database simulates the Origin and records its load.
+type database struct {
+	cfg         Origin
+	servers     serverPool
+	serviceTime *sim.Quantiles
+	recorder    *metrics.Recorder
+	busy        []time.Duration // total busy time of all servers in each measured bucket
+	draws       struct{ service, ttl, latency sim.Stream }
+}
+
+func newDatabase(cfg Origin, seed uint64, span metrics.Span) *database {
+	db := &database{cfg: cfg, servers: make(serverPool, cfg.Servers), serviceTime: cfg.Load.Quantiles(),
+		recorder: metrics.NewRecorder(span), busy: make([]time.Duration, span.Buckets())}
+	db.draws.service = sim.NewStream(seed, "origin/work")
+	db.draws.ttl = sim.NewStream(seed, "origin/lifetime")
+	db.draws.latency = sim.NewStream(seed, "origin/way")
+	return db
+}
+
+// query loads a value for operation id and returns the time at which it reaches the process.
+func (db *database) query(now sim.Time, id wire.OpID) sim.Time {
+	db.recorder.Begin(now)
+	outbound := db.cfg.OneWay.At(db.draws.latency.At(uint64(id)))
+	inbound := db.cfg.OneWay.At(db.draws.latency.Sub(1).At(uint64(id)))
+	arrived := now.Add(outbound)
+	from, to := db.servers.serve(arrived, db.serviceTime.At(db.draws.service.At(uint64(id))))
+	db.recordBusy(from, to)
+	done := to.Add(inbound)
+	db.recorder.End(&metrics.End{Start: now, At: done, Kind: wire.ReadOp, Commands: 1, RoundTrips: 1,
+		Blame: metrics.Blame{Network: outbound + inbound, ServerWait: from.Sub(arrived), Execution: to.Sub(from)}})
+	return done
+}
+
+// recordBusy adds the measured part of the interval [from, to) to the busy time.
+func (db *database) recordBusy(from, to sim.Time) {
+	span := &db.recorder.Span
+	for from, to = max(from, span.From), min(to, span.To); from < to; {
+		bucket := from / sim.Time(span.Bucket)
+		end := min(to, (bucket+1)*sim.Time(span.Bucket))
+		db.busy[bucket] += end.Sub(from)
+		from = end
+	}
+}
+
+// ttl returns the TTL of the value that operation id writes to the cluster, or 0 for none.
+func (db *database) ttl(id wire.OpID) time.Duration {
+	if db.cfg.TTL.IsZero() {
+		return 0
+	}
+	return jitteredTTL(db.cfg.TTL, db.cfg.Jitter, db.draws.ttl.At(uint64(id)))
+}
+
+// A serverPool is a set of servers with one FIFO queue (G/G/c), stored as a
+// min-heap of the times at which they become idle.
+type serverPool []sim.Time
+
+// serve assigns a request to the server that becomes idle first and returns
+// the times at which service starts and ends.
+func (p serverPool) serve(now sim.Time, work time.Duration) (from, to sim.Time) {
+	from = max(now, p[0])
+	to = from.Add(work)
+	i := 0
+	for child := 1; child < len(p); child = 2*i + 1 {
+		if child+1 < len(p) && p[child+1] < p[child] {
+			child++
+		}
+		if p[child] >= to {
+			break
+		}
+		p[i] = p[child]
+		i = child
+	}
+	p[i] = to
+	return from, to
+}

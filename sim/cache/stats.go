@@ -1,0 +1,112 @@
+package cache
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/metrics"
+	"hotslot/sim/wire"
+)
+
+// Cached returns the total number of entries in all local caches.
+func (l *Layer) Cached() (n int) {
+	l.EachCached(func(int, wire.Key) { n++ })
+	return n
+}
+
+// EachCached calls f for every entry in every local cache.
+func (l *Layer) EachCached(f func(process int, key wire.Key)) {
+	if l == nil {
+		return
+	}
+	for process, s := range l.stores {
+		s.eachKey(func(key wire.Key) { f(process, key) })
+	}
+}
+
+// EachPending calls f with the recorder and start time of every unfinished read
+// that the Layer has taken over, that is, every coalesced read and cache fill.
+func (l *Layer) EachPending(f func(r *metrics.Recorder, start sim.Time)) {
+	if l == nil {
+		return
+	}
+	for process := range l.flights {
+		for _, waiters := range l.flights[process].flights.All {
+			for _, w := range waiters {
+				f(w.req.Recorder, w.start)
+			}
+		}
+	}
+	for i := range l.fills.slab.All {
+		if fill := &l.fills.slab.All[i]; fill.active() {
+			f(fill.req.Recorder, fill.end.Start)
+		}
+	}
+}
+
+// Background returns a slice holding the recorder for the Layer's own commands,
+// such as write-backs, locks and flushes. It returns nil for a nil Layer.
+func (l *Layer) Background() []*metrics.Recorder {
+	if l == nil {
+		return nil
+	}
+	return []*metrics.Recorder{l.background}
+}
+
+// Origin returns the recorder for database queries, or nil if there is no database.
+func (l *Layer) Origin() *metrics.Recorder {
+	if l == nil || l.db == nil {
+		return nil
+	}
+	return l.db.recorder
+}
+
+// OriginBusy returns the total busy time of the database servers in each time
+// bucket, or nil if there is no database.
+func (l *Layer) OriginBusy() []time.Duration {
+	if l.Origin() == nil {
+		return nil
+	}
+	return l.db.busy
+}
+
+// Buffered returns the number of a workload's writes that were acknowledged
+// from a buffer rather than by the cluster.
+func (l *Layer) Buffered(workload int) uint64 {
+	if l == nil || workload >= len(l.buffers.workloads) {
+		return 0
+	}
+	return l.buffers.workloads[workload].accepted
+}
+
+// Delivered returns the number of commands that delivered buffered writes of
+// key to the cluster, and the number of buffered writes of key that were lost.
+func (l *Layer) Delivered(key wire.Key) (commands, lost uint32) {
+	if l == nil {
+		return 0, 0
+	}
+	return l.buffers.flushesByKey[key], l.buffers.lostByKey[key]
+}
+
+// Waited returns the longest time that a flushed or still queued write has spent
+// in its process, and the total number of buffered writes that were lost.
+func (l *Layer) Waited() (longest time.Duration, lost uint64) {
+	if l == nil {
+		return 0, 0
+	}
+	longest = l.buffers.maxDelay
+	l.buffers.each(func(b *writeBuffer) {
+		if b.queue.Len() > 0 {
+			longest = max(longest, l.env.Sched.Now().Sub(b.queue.First().since))
+		}
+	})
+	return longest, l.buffers.lost
+}
+
+// Queued returns the number of writes in the rate-limited queues of all processes.
+func (l *Layer) Queued() (n int) {
+	if l != nil {
+		l.buffers.each(func(b *writeBuffer) { n += b.queue.Len() })
+	}
+	return n
+}

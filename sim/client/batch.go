@@ -1,0 +1,178 @@
+package client
+
+import (
+	"slices"
+
+	"hotslot/sim"
+	"hotslot/sim/metrics"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// A batch is the additional state of a call that may need several commands:
+// one with several keys, a follow-up EXPIRE, or a slot map lookup.
+type batch struct {
+	keys     []wire.KeyRef // grouped by part
+	sortKeys []uint64      // scratch space for sortBySlot
+
+	answered int32       // number of parts with a final reply
+	result   metrics.End // their combined result
+	failedAt sim.Time    // arrival time of the error in result
+
+	// With Batching.ThenExpire, the call first writes its keys and then expires them.
+	needsExpire bool        // the writes are in progress
+	expiring    bool        // the EXPIRE commands are in progress
+	written     int         // keys written successfully
+	writeResult metrics.End // result of the writes, once expiring is set
+
+	// A stateless client loads a slot map for each call.
+	slotMap slotMap
+	lookup  lookup // query before the first command
+	lookups uint16 // number of queries sent
+}
+
+// startBatch gives k an empty batch and returns it.
+func (k *call) startBatch() *batch {
+	if k.batch == nil {
+		k.batch = new(batch)
+	}
+	b := k.batch
+	*b = batch{keys: b.keys[:0], sortKeys: b.sortKeys, needsExpire: k.op.needsExpire()}
+	b.result.At, k.batched = k.start, true
+	return b
+}
+
+// needsExpire reports whether op is a write that must be followed by EXPIRE.
+func (op *operation) needsExpire() bool { return op.gen.Batch.ThenExpire && op.Command.Writes() }
+
+// sequential reports whether each part waits for the reply to the previous one.
+func (k *call) sequential() bool {
+	return k.batched && k.op.gen.Batch.Split == SplitSlotSequential && k.op.Command.Multi()
+}
+
+// mayContinue reports whether a successful reply can make k send another command.
+func (k *call) mayContinue() bool {
+	return k.batched && (k.batch.needsExpire || k.sequential() && int(k.sent) < len(k.parts))
+}
+
+// split divides k's keys into commands and appends them to k.parts.
+func (k *call) split() {
+	if !k.batched {
+		k.parts = append(k.parts, part{endKey: 1})
+		return
+	}
+	policy, keys := &k.op.gen.Batch, len(k.batch.keys)
+	chunk := policy.Chunk
+	if !k.op.Command.Multi() {
+		chunk = 1
+	}
+	switch {
+	case keys == 1 || policy.Split == SplitNone && k.op.Command.Multi():
+		k.addPart(0, keys)
+	case policy.ChunkFirst && chunk > 0:
+		for first := 0; first < keys; first += chunk {
+			k.splitBySlot(first, min(first+chunk, keys), 0)
+		}
+	default:
+		k.splitBySlot(0, keys, chunk)
+	}
+}
+
+// splitBySlot adds one part for each slot among the keys in [first, end). If
+// chunk is not 0, it adds as many as needed to keep each within chunk keys.
+func (k *call) splitBySlot(first, end, chunk int) {
+	keys := k.batch.keys
+	k.batch.sortBySlot(keys[first:end])
+	for first < end {
+		next := first + 1
+		for next < end && keys[next].Slot == keys[first].Slot && next-first != chunk {
+			next++
+		}
+		k.addPart(first, next)
+		first = next
+	}
+}
+
+// addPart adds a part for the keys in [first, end).
+func (k *call) addPart(first, end int) {
+	p, keys := part{firstKey: uint16(first), endKey: uint16(end)}, k.batch.keys
+	for _, key := range keys[first:end] {
+		p.crossSlot = p.crossSlot || key.Slot != keys[first].Slot
+	}
+	k.parts = append(k.parts, p)
+}
+
+// sortBySlot stably sorts up to 65,536 keys by slot. It packs slot, position and
+// key into one integer, which sorts several times faster than a comparison function.
+func (b *batch) sortBySlot(keys []wire.KeyRef) {
+	b.sortKeys = b.sortKeys[:0]
+	for i, k := range keys {
+		b.sortKeys = append(b.sortKeys, uint64(k.Slot)<<48|uint64(i)<<32|uint64(k.Key))
+	}
+	slices.Sort(b.sortKeys)
+	for i, packed := range b.sortKeys {
+		keys[i] = wire.KeyRef{Key: wire.Key(packed), Slot: slots.Slot(packed >> 48)}
+	}
+}
+
+// merge adds the result of one command to the batch. Latency accumulates over
+// sequential commands; for parallel ones, the slowest determines it.
+//
+// Results are not merged in order of arrival, because a reply is usually
+// processed as soon as it leaves its node.
+func (b *batch) merge(command *metrics.End, sequential bool) {
+	r := &b.result
+	b.answered++
+	r.Commands += command.Commands
+	if command.Verdict != wire.OK && (r.Verdict == wire.OK || command.At < b.failedAt) {
+		r.Verdict, b.failedAt = command.Verdict, command.At // the first error to arrive wins
+	}
+	if !sequential {
+		if command.At < r.At {
+			return
+		}
+		r.Blame, r.RoundTrips = b.writeResult.Blame, b.writeResult.RoundTrips
+	}
+	r.At = command.At
+	r.Blame.Add(&command.Blame)
+	r.RoundTrips += command.RoundTrips
+}
+
+// advanceBatch merges the result of command m into k's batch and sends any
+// commands that were waiting for it. It reports whether the batch is complete.
+func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.End) (done bool) {
+	b, now := k.batch, command.At
+	b.merge(command, k.sequential())
+	if b.needsExpire && m.Verdict == wire.OK {
+		b.written += int(m.Keys)
+	} else if b.expiring && m.Verdict != wire.OK {
+		c.unexpired++
+	}
+	switch {
+	case k.sequential() && int(k.sent) < len(k.parts) && b.result.Verdict == wire.OK:
+		c.sendPipeline(now, k)
+		return false
+	case b.answered < k.sent:
+		return false
+	case !b.needsExpire:
+		return true
+	}
+	if b.result.Verdict == wire.OK && k.start < c.crashedAt[k.op.process] {
+		b.result.Verdict = wire.Connection
+	}
+	if b.result.Verdict != wire.OK {
+		c.unexpired += b.written
+		return true
+	}
+	b.needsExpire, b.expiring, b.writeResult = false, true, b.result
+	k.op.Command, k.op.ValueBytes = wire.EXPIRE, 0
+	c.sendCall(now, k)
+	return false
+}
+
+// Keys returns the keys of a command whose Keys field is not 1. The caller must not modify them.
+func (c *Client) Keys(m *wire.Message) []wire.KeyRef {
+	k := c.calls.get(m.Call)
+	p := &k.parts[m.Part]
+	return k.batch.keys[p.firstKey:p.endKey]
+}

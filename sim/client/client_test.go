@@ -1,0 +1,305 @@
+package client_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"hotslot/internal/testutil/golden"
+	"hotslot/sim"
+	"hotslot/sim/cache"
+	"hotslot/sim/client"
+	"hotslot/sim/cluster"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/network"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// TestTranscripts runs the cases in testdata against a real cluster. The command
+//
+//	run ops=OP,…
+//
+// prints each request as it reaches its node, each reply as it reaches the client,
+// and a summary. An OP has the form TIME:COMMAND:SLOT[+SLOT…][:BYTES], giving its
+// start time, the slot of each key, and the value size.
+//
+// Optional arguments set the cluster (primaries, replicas), the network (one_way,
+// default 100 µs; bandwidth in bytes per second), the cost of every command (cost,
+// default 10 µs), the duration (default 1 s), and the workload (acks, zone). The
+// configure functions and parseFaults read the rest.
+func TestTranscripts(t *testing.T) {
+	golden.Run(t, func(*testing.T) func(*golden.Case) string { return runCase })
+}
+
+func runCase(c *golden.Case) string {
+	if c.Cmd != "run" {
+		c.Errorf("unknown command")
+		return ""
+	}
+	script := new(script)
+	for _, op := range strings.Split(c.String("ops"), ",") {
+		if err := script.add(op); err != nil {
+			c.Errorf("%s: %v", op, err)
+			return ""
+		}
+	}
+	config := configure(c)
+	zone := c.Int("zone", -1)
+	config.Demands = []client.Demand{{Source: script, Arrivals: script, Batch: client.Batching{
+		Split: config.Client.Split, Chunk: config.Client.Chunk, ChunkFirst: config.Client.ChunkFirst,
+	}, Buffer: bufferConfig(c), Acks: uint8(c.Int("acks", 0)), Zoned: zone >= 0, Zone: zone}}
+	faults := parseFaults(c, config.Shape)
+	cl := cluster.New(config)
+	faults.now = cl.Sched.Now
+	cl.Client.SetViews(faults)
+	tr := newTranscript(cl, faults, config.Client.Processes > 1)
+	if c.String("silent") != "" {
+		runWithSilentNodes(c, cl)
+	}
+	if err := cl.Run(context.Background()); err != nil {
+		c.Errorf("%v", err)
+	}
+	return tr.String() + summary(cl)
+}
+
+func configure(c *golden.Case) cluster.Config {
+	config := cluster.Config{
+		Seed:  1,
+		Shape: client.Shape{Primaries: c.Int("primaries", 1), Replicas: c.Int("replicas", 0)},
+		Network: network.Config{OneWay: sim.Constant(c.Duration("one_way", 100*time.Microsecond)),
+			NodeBandwidth: int64(c.Int("bandwidth", 0))},
+		Client: client.Config{
+			Processes: c.Int("processes", 1), Cores: 1, Connections: c.Int("connections", 0), Pipelined: c.Int("pipelined", 0) == 1,
+			ReadFrom: client.ReadFrom(cmp.Or(c.String("read_from"), "primary")), Timeout: c.Duration("timeout", 0),
+			MaxRedirects: c.Int("max_redirects", 5), OnMoved: client.OnMoved(cmp.Or(c.String("on_moved"), "patch")),
+			SlotMap: cmp.Or(c.String("slot_map"), client.SlotMapCurrent),
+			Split:   client.Split(cmp.Or(c.String("split"), "per-slot")),
+			Chunk:   c.Int("chunk", 0), ChunkFirst: c.Int("chunk_first", 0) == 1, CPUPerCommand: sim.Constant(c.Duration("cpu", 0)),
+			CPUPerSlotMap: c.Duration("cpu_slot_map", 0),
+		},
+		Keys: keyspace.Dataset{Count: slots.Count}, Duration: c.Duration("duration", time.Second),
+	}
+	if c.Int("cpu_varies", 0) == 1 {
+		config.Client.CPUPerCommand = sim.Exponential(c.Duration("cpu", 0))
+	}
+	configureRecovery(c, &config.Client)
+	configurePool(c, &config)
+	configureCache(c, &config)
+	config.Costs.Refuse = c.Duration("cost", 10*time.Microsecond)
+	for i := range config.Costs.Commands {
+		config.Costs.Commands[i].Base = config.Costs.Refuse
+	}
+	return config
+}
+
+// configurePool reads the arguments for connection pools and connection limits.
+func configurePool(c *golden.Case, config *cluster.Config) {
+	config.Client.Pool = client.Pool{ConnectTimeout: c.Duration("connect_timeout", 0), Keep: c.Int("keep", 0) == 1,
+		Backoff: c.Duration("backoff", 0), BackoffMax: c.Duration("backoff_max", 0), Wait: c.Duration("wait", 0),
+		Forgets: c.Int("forgets", 0) == 1, Locked: c.Int("locked", 0) == 1}
+	config.Node.TCPBacklog, config.Node.Maxclients = c.Int("tcp_backlog", 511), c.Int("maxclients", 0)
+	config.Version = c.String("version")
+}
+
+// configureRecovery reads the arguments for retries and slot map refreshes.
+func configureRecovery(c *golden.Case, config *client.Config) {
+	config.Retries, config.RetryOn = c.Int("retries", 0), splitList(c.String("retry_on"))
+	config.Asking = client.Asking(cmp.Or(c.String("asking"), "each"))
+	config.RefreshOnAsk = c.Int("refresh_on_ask", 0) == 1
+	config.RetryBackoff = c.Duration("retry_backoff", 0)
+	config.RetryBackoffMax = c.Duration("retry_backoff_max", 0)
+	config.RefreshOnError = c.Int("refresh_on_error", 0) == 1
+	for _, cause := range splitList(c.String("refresh_on")) { // such as CONNECTION:5ms, MOVED:3 or TIMEOUT:2:tries
+		name, when, _ := strings.Cut(cause, ":")
+		when, tries := strings.CutSuffix(when, ":tries")
+		nth, err := strconv.Atoi(when)
+		if err != nil {
+			nth = 1
+		}
+		config.RefreshOn = config.RefreshOn.With(name,
+			client.Cause{Nth: nth, Tries: tries, After: sim.Constant(durationOrZero(when))})
+	}
+	for _, pause := range splitList(c.String("retry_pauses")) { // such as TRYAGAIN:5ms
+		name, length, _ := strings.Cut(pause, ":")
+		d, err := time.ParseDuration(length)
+		if err != nil {
+			c.Errorf("retry_pauses: %v", err)
+		}
+		config.RetryPauses = config.RetryPauses.With(name, sim.Constant(d))
+	}
+	config.Deadline, config.MaxAttempts = c.Duration("deadline", 0), c.Int("max_attempts", 0)
+	config.RetryTogether, config.RetryReadsOnly = c.Int("retry_together", 0) == 1, c.Int("retry_reads_only", 0) == 1
+	config.WhenDisconnected = client.WhenDisconnected(c.String("when_disconnected"))
+	config.CloseRemoved = c.Int("close_removed", 0) == 1
+	config.RefreshAnswer = client.RefreshAnswer(c.String("refresh_answer"))
+	config.RefreshMinInterval = c.Duration("refresh_min_interval", 100*time.Millisecond)
+	config.RefreshEvery = c.Duration("refresh_every", 0)
+	config.RefreshWith = client.RefreshWith(strings.ReplaceAll(c.String("refresh_with"), "_", " "))
+	config.RefreshSources = c.Int("refresh_sources", 1)
+	config.RefreshFrom = client.RefreshFrom(c.String("refresh_from"))
+	config.RefreshConcurrently = c.Int("refresh_concurrently", 0) == 1
+	config.RefreshTogether = c.Int("refresh_together", 0) == 1
+	config.CheckReplicas = c.Int("check_replicas", 0) == 1
+	config.Stateless = c.Int("stateless", 0) == 1
+	config.WaitTimeout = c.Duration("wait_timeout", 0)
+	for _, zone := range splitList(c.String("zones")) {
+		config.Zones = append(config.Zones, parseInt(c, zone))
+	}
+}
+
+// durationOrZero parses a duration, and returns 0 if text is not one.
+func durationOrZero(text string) time.Duration {
+	d, _ := time.ParseDuration(text)
+	return d
+}
+
+// A script is a fixed list of operations. It implements client.Source and client.Arrivals.
+type script struct {
+	at   []sim.Time
+	ops  []wire.Op
+	keys [][]wire.KeyRef
+	next int
+}
+
+func (s *script) add(op string) error {
+	words := append(strings.Split(op, ":"), "0")
+	if len(words) < 4 {
+		return fmt.Errorf("not TIME:COMMAND:SLOT[+SLOT…][:BYTES]")
+	}
+	at, err := time.ParseDuration(words[0])
+	if err != nil {
+		return err
+	}
+	command, ok := wire.ParseCommand(words[1])
+	if !ok {
+		return fmt.Errorf("unknown command %q", words[1])
+	}
+	var keys []wire.KeyRef
+	for _, word := range strings.Split(words[2], "+") {
+		slot, err := strconv.ParseUint(word, 10, 14)
+		if err != nil {
+			return err
+		}
+		keys = append(keys, wire.KeyRef{Key: wire.Key(slot), Slot: slots.Slot(slot)})
+	}
+	value, err := strconv.Atoi(words[3])
+	s.at = append(s.at, sim.Time(at))
+	s.keys = append(s.keys, keys)
+	s.ops = append(s.ops, wire.Op{ID: wire.NewOpID(0, uint64(len(s.ops))), Command: command,
+		Keys: uint16(len(keys)), Key: keys[0].Key, Slot: keys[0].Slot, ValueBytes: uint32(value)})
+	return err
+}
+
+func (s *script) Op(n uint64, op *wire.Op) { *op = s.ops[n] }
+
+func (s *script) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
+	return append(buf, s.keys[op.ID]...)
+}
+
+func (s *script) Next() sim.Time {
+	if s.next == len(s.at) {
+		return sim.Never
+	}
+	s.next++
+	return s.at[s.next-1]
+}
+
+// A transcript logs the requests and replies of a run.
+type transcript struct {
+	*client.Client
+	*faults
+	processes bool // log the process that sent each request
+	lines     []line
+}
+
+type line struct {
+	at   sim.Time
+	text string
+}
+
+// newTranscript starts logging the traffic of cl.
+func newTranscript(cl *cluster.Cluster, t *faults, processes bool) *transcript {
+	tr := &transcript{Client: cl.Client, faults: t, processes: processes}
+	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), tr)
+	cl.Sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
+		if int(to) < len(cl.Nodes) && m.Kind == wire.Request {
+			text := fmt.Sprintf("%-11s  %s", cl.NodeName(int(to)), describe(m))
+			if m.Flags&wire.Asking != 0 {
+				text += ", after ASKING"
+			}
+			if m.Keys > 1 && m.Command.Keyed() {
+				text += fmt.Sprintf(", %d keys", m.Keys)
+			}
+			if m.Conn > 0 {
+				text += fmt.Sprintf(", connection %d", m.Conn)
+			}
+			if tr.processes {
+				text += fmt.Sprintf(", process %d", m.Process)
+			}
+			tr.lines = append(tr.lines, line{at, text})
+		}
+	}
+	return tr
+}
+
+// Early applies the overrides to a reply, logs it and passes it to the client.
+func (tr *transcript) Early(at sim.Time, m *wire.Message) bool {
+	tr.override(at, m)
+	text := fmt.Sprintf("%-11s  %s  %v", "client", describe(m), m.Verdict)
+	if m.Flags&wire.Nil != 0 {
+		text += " (nil)"
+	}
+	if m.Verdict == wire.Moved || m.Verdict == wire.Ask {
+		text += fmt.Sprint(" to ", m.Owner)
+	}
+	tr.lines = append(tr.lines, line{at, text})
+	return tr.Client.Early(at, m)
+}
+
+func describe(m *wire.Message) string {
+	if m.Command.Surveys() || m.Command == wire.HELLO {
+		return m.Command.String()
+	}
+	who := fmt.Sprintf("op %d.%d", m.ID, m.Part)
+	if m.ID.Load() == cache.BackgroundWorkload {
+		who = "background"
+	}
+	if m.Command.Writes() && m.Flags&(wire.NX|wire.Copied) == wire.NX|wire.Copied && m.Kind == wire.Request {
+		who += " lock"
+	}
+	return fmt.Sprintf("%s  %v %d", who, m.Command, m.Slot)
+}
+
+func (tr *transcript) String() string {
+	slices.SortStableFunc(tr.lines, func(a, b line) int { return cmp.Compare(a.at, b.at) })
+	var out strings.Builder
+	for _, l := range tr.lines {
+		fmt.Fprintf(&out, "%-7v %s\n", l.at, l.text)
+	}
+	return out.String()
+}
+
+// summary formats the results of a run.
+func summary(cl *cluster.Cluster) string {
+	r := cl.Recorders[0]
+	text := fmt.Sprintf("%d done, %d commands, %d round trips", r.Done,
+		r.Measured.Commands[wire.ReadOp]+r.Measured.Commands[wire.WriteOp], r.Measured.RoundTrips)
+	if r.Done > 0 {
+		text += fmt.Sprintf(", max %v", r.Latency.Max())
+	}
+	for v, n := range r.Failed {
+		if n > 0 {
+			text += fmt.Sprintf(", %v: %d", wire.Verdict(v), n)
+		}
+	}
+	if r.Measured.PoolWaits > 0 {
+		text += fmt.Sprintf(", %d waits", r.Measured.PoolWaits)
+	}
+	return text + extraCounts(cl)
+}

@@ -1,0 +1,67 @@
+package client
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/metrics"
+	"hotslot/sim/wire"
+)
+
+// Processors models the CPU cores of all application processes.
+type Processors struct {
+	// Elements holds the number of elements in each key's collection, each of
+	// which HGETALL must decode. It is nil if there are no collections.
+	Elements []uint32
+
+	idleAt     [][]sim.Time // when each core becomes idle, by process and core
+	perCommand *sim.Quantiles
+	perValue   time.Duration
+	draws      sim.Stream
+	enabled    bool // at least one CPU cost is configured
+
+	span metrics.Span
+	busy time.Duration // total for all cores, within span
+}
+
+func newProcessors(cfg *Config, seed uint64) Processors {
+	p := Processors{idleAt: make([][]sim.Time, cfg.Processes), perCommand: cfg.CPUPerCommand.Quantiles(),
+		perValue: cfg.CPUPerValue, draws: sim.NewStream(seed, "client/cpu"),
+		enabled: cfg.CPUPerCommand != (sim.Distribution{}) || cfg.CPUPerValue+cfg.CPUPerSlotMap > 0}
+	for i := range p.idleAt {
+		p.idleAt[i] = make([]sim.Time, max(1, cfg.Cores))
+	}
+	return p
+}
+
+// run queues d of work on the process's first available core and returns the time at which it ends.
+func (p *Processors) run(now sim.Time, process uint16, d time.Duration) sim.Time {
+	cores, first := p.idleAt[process], 0
+	for i, idleAt := range cores {
+		if idleAt < cores[first] {
+			first = i
+		}
+	}
+	start := max(now, cores[first])
+	cores[first] = start.Add(d)
+	p.busy += p.span.Overlap(start, cores[first])
+	return cores[first]
+}
+
+// commandCost returns the CPU time to send m and read its reply, including
+// the time to encode or decode its values.
+func (p *Processors) commandCost(m *wire.Message) time.Duration {
+	cost := p.perCommand.At(p.draws.At(m.Draw()))
+	if m.Command == wire.HGETALL && p.Elements != nil {
+		cost += time.Duration(max(1, p.Elements[m.Key])) * p.perValue
+	} else if m.Command.CarriesValues() {
+		cost += time.Duration(m.Keys) * p.perValue
+	}
+	return cost
+}
+
+// Utilization returns the mean utilization of all cores during the measured span, from 0 to 1.
+func (p *Processors) Utilization() float64 {
+	cores := len(p.idleAt) * len(p.idleAt[0])
+	return p.busy.Seconds() / p.span.To.Sub(p.span.From).Seconds() / float64(cores)
+}

@@ -1,0 +1,137 @@
+package client
+
+import (
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// A downLink is the state of a process that has lost its connection to a node.
+type downLink struct {
+	attempts    uint16   // consecutive failures, with WhenDisconnected set to Wait
+	since       sim.Time // when the connection was lost, or when that last triggered a refresh
+	nextAttempt sim.Time
+}
+
+// A linkTable tracks which nodes each process is disconnected from. Only the
+// Detour and Wait policies need it.
+type linkTable struct {
+	detours, waits bool                        // Config.WhenDisconnected
+	byProcess      []map[sim.ActorID]*downLink // never iterated over
+}
+
+func newLinkTable(cfg *Config) linkTable {
+	return linkTable{detours: cfg.WhenDisconnected == Detour, waits: cfg.WhenDisconnected == Wait,
+		byProcess: make([]map[sim.ActorID]*downLink, cfg.Processes)}
+}
+
+func (t *linkTable) enabled() bool { return t.detours || t.waits }
+
+// down returns the state of a lost connection, or nil if the process is connected to node.
+func (t *linkTable) down(process uint16, node sim.ActorID) *downLink {
+	return t.byProcess[process][node]
+}
+
+// inBackoff reports whether a process is waiting to reconnect to node.
+func (t *linkTable) inBackoff(now sim.Time, process uint16, node sim.ActorID) bool {
+	l := t.down(process, node)
+	return l != nil && now < l.nextAttempt
+}
+
+// markDown records that a connection is lost, if that is not known yet, and returns its state.
+func (t *linkTable) markDown(now sim.Time, process uint16, node sim.ActorID) *downLink {
+	if t.down(process, node) == nil {
+		if t.byProcess[process] == nil {
+			t.byProcess[process] = map[sim.ActorID]*downLink{}
+		}
+		t.byProcess[process][node] = &downLink{since: now, nextAttempt: now}
+	}
+	return t.down(process, node)
+}
+
+func (t *linkTable) markUp(process uint16, node sim.ActorID) { delete(t.byProcess[process], node) }
+
+func (t *linkTable) markAllUp(process uint16) { clear(t.byProcess[process]) }
+
+// noteDisconnect records that node refused or reset a process's connection, and
+// reports whether commands should wait for a reconnect. If so, the process
+// reloads its slot map once the outage has outlasted the delay of the
+// CONNECTION trigger.
+func (c *Client) noteDisconnect(now sim.Time, process uint16, node sim.ActorID) (wait bool) {
+	if !c.links.enabled() {
+		return false
+	}
+	l := c.links.markDown(now, process, node)
+	if !c.links.waits || now < l.nextAttempt {
+		return c.links.waits
+	}
+	l.attempts++
+	l.nextAttempt = now.Add(max(minRedialDelay, c.retries.backoff(l.attempts, uint64(process)<<32|uint64(node))))
+	if delay, fired := c.refresher.countError(process, wire.Connection, 0); fired && now >= l.since.Add(delay) {
+		l.since = now
+		c.refresher.request(now, now, process, wire.Connection, node)
+	}
+	return true
+}
+
+// awaitReconnect suspends command m until its process next tries to connect to
+// node, or until Pool.Wait runs out.
+func (c *Client) awaitReconnect(now sim.Time, k *call, node sim.ActorID, ref sim.Ref, m *wire.Message) {
+	p := k.suspend(m.Part, ref, m)
+	p.node, p.reconnecting = node, true
+	if p.firstSent == 0 {
+		p.firstSent = now
+	}
+	at := min(c.links.down(k.op.process, node).nextAttempt, c.reconnectDeadline(p))
+	c.sched.Post(max(at, now), c.id, ref)
+}
+
+// reconnectDeadline returns the time at which p stops waiting for a reconnect, or sim.Never.
+func (c *Client) reconnectDeadline(p *part) sim.Time {
+	if c.cfg.Pool.Wait == 0 {
+		return sim.Never
+	}
+	return p.start.Add(c.cfg.Pool.Wait)
+}
+
+// slotMapLoaded is called after a process has received a new slot map.
+func (c *Client) slotMapLoaded(now sim.Time, process uint16) {
+	c.Processors.run(now, process, c.cfg.CPUPerSlotMap)
+	if c.cfg.CloseRemoved {
+		for k := range c.calls.live() {
+			if k.op.process == process && !k.op.background {
+				c.failRemovedParts(now, k)
+			}
+		}
+	}
+	if c.links.detours {
+		c.links.markAllUp(process) // the library reconnects to every node in the new map
+	}
+}
+
+// failRemovedParts implements Config.CloseRemoved for one call. It fails the
+// commands for nodes that are disconnected or missing from the slot map. Those
+// that were in flight may be retried.
+func (c *Client) failRemovedParts(now sim.Time, k *call) {
+	process := k.op.process
+	for i := range k.parts {
+		p := &k.parts[i]
+		node := p.node
+		if p.inFlight {
+			node = k.pipelines[p.pipeline].node
+		} else if !p.reconnecting {
+			continue
+		}
+		if c.links.down(process, node) == nil && c.router.maps[process].contains(node) {
+			continue
+		}
+		if p.inFlight {
+			c.refresher.noteError(now, process, wire.Connection, node, p.retries)
+		}
+		if !p.inFlight || !c.retries.mayRetry(&k.op, p, wire.Connection) {
+			c.abort(now, k, wire.Connection)
+			return
+		}
+		ref, m := c.newMessage(k)
+		c.scheduleRetry(now, k, uint16(i), wire.Connection, ref, m)
+	}
+}

@@ -1,0 +1,227 @@
+package client
+
+import (
+	"slices"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// start begins an operation. Unless the cache layer takes it over, it becomes a call.
+func (c *Client) start(now sim.Time, op *operation) {
+	op.gen.recorder.Begin(now)
+	if s := c.Samplers; s != nil && !op.background {
+		s.keys = c.appendKeys(s.keys[:0], op)
+		s.observe(op.ID, op.process, s.keys)
+	}
+	if c.LocalCache != nil && !op.background && c.LocalCache.Intercept(now, op.cacheRequest(), &op.gen.Buffer) {
+		return
+	}
+	k := c.calls.add(now, op)
+	if c.cfg.Deadline > 0 && !op.background {
+		k.deadline = now.Add(c.cfg.Deadline)
+		c.timers.addDeadline(timer{at: k.deadline, call: k.id})
+	}
+	if op.Keys != 1 || op.needsExpire() || c.isStateless(k) {
+		b := k.startBatch()
+		b.keys = c.appendKeys(b.keys, op)
+	}
+	if c.isStateless(k) {
+		ref, m := c.newMessage(k)
+		c.sendLookup(now, k, lookupForCall, ref, m)
+		return
+	}
+	c.sendCall(now, k)
+}
+
+// appendKeys appends the keys of op to buf and returns the result.
+func (c *Client) appendKeys(buf []wire.KeyRef, op *operation) []wire.KeyRef {
+	switch {
+	case op.Keys == 1:
+		return append(buf, wire.KeyRef{Key: op.Key, Slot: op.Slot})
+	case c.relay != nil:
+		return c.relay.Keys(op.relayed, buf)
+	}
+	return op.gen.Source.Keys(op.Op, buf)
+}
+
+// sendCall splits k into commands, routes them, and sends those that need not wait for a reply.
+func (c *Client) sendCall(now sim.Time, k *call) {
+	k.split()
+	parts := k.parts[k.sent:] // follow-up EXPIREs get new part numbers, and thus their own random draws
+	for i := range parts {
+		c.route(k, &parts[i])
+	}
+	if k.sequential() {
+		c.sendPipeline(now, k)
+		return
+	}
+	if len(parts) > 1 && k.op.gen.Batch.Split == SplitNode {
+		slices.SortStableFunc(parts, func(a, b part) int { return int(a.node) - int(b.node) })
+	}
+	for int(k.sent) < len(k.parts) {
+		c.sendPipeline(now, k)
+	}
+}
+
+// route chooses the node for p's next attempt.
+func (c *Client) route(k *call, p *part) {
+	op := &k.op
+	slotMap := &c.router.maps[op.process]
+	if c.isStateless(k) {
+		slotMap = &k.batch.slotMap
+	}
+	p.node, p.toReplica = c.router.target(slotMap, op, k.firstKey(p).Slot, p.retries)
+	if c.links.detours && !op.background && (p.retries > 0 || c.links.down(op.process, p.node) != nil) {
+		p.node, p.toReplica = c.router.randomPrimary(op, p.hops, p.node), false
+	}
+}
+
+// sendPipeline sends k's next unsent part. With SplitNode, the following parts
+// for the same node go with it.
+func (c *Client) sendPipeline(now sim.Time, k *call) {
+	node := k.parts[k.sent].node
+	k.addPipeline(node)
+	head, first := c.nextCommand(now, k)
+	last := first
+	for int(k.sent) < len(k.parts) && k.parts[k.sent].node == node && k.op.gen.Batch.Split == SplitNode {
+		ref, m := c.nextCommand(now, k)
+		last.Next, last = ref, m
+	}
+	c.send(now, k, node, head, first)
+}
+
+// nextCommand returns a message for k's next unsent part and adds the part to the newest pipeline.
+func (c *Client) nextCommand(now sim.Time, k *call) (sim.Ref, *wire.Message) {
+	p := &k.parts[k.sent]
+	p.start = k.start
+	if k.batched && (k.batch.expiring || k.sequential() && k.sent > 0) {
+		p.start = now
+	}
+	k.joinPipeline(p)
+	ref, m := c.newMessage(k)
+	c.encode(k, uint16(k.sent), ref, m)
+	k.sent++
+	return ref, m
+}
+
+// newMessage allocates an uninitialized message that counts as a reference to k.
+func (c *Client) newMessage(k *call) (sim.Ref, *wire.Message) {
+	k.messages++
+	return c.sched.New()
+}
+
+// encode overwrites m with the command for the given part of k.
+func (c *Client) encode(k *call, index uint16, ref sim.Ref, m *wire.Message) {
+	op, p := &k.op, &k.parts[index]
+	key := k.firstKey(p)
+	*m = wire.Message{} // a composite literal would be built on the stack and then copied
+	m.ID, m.Start, m.First = op.ID, p.start, p.firstSent
+	m.Command, m.Value, m.TTL, m.Flags = op.Command, int64(op.ValueBytes), op.Life, op.flags
+	m.Key, m.Slot, m.Keys, m.Longer = key.Key, key.Slot, p.endKey-p.firstKey, op.gen.Longer
+	m.Process, m.Call, m.Part, m.Hops, m.Next = op.process, k.id, index, p.hops, ref
+	if p.crossSlot {
+		m.Flags |= wire.Mixed
+	}
+	if p.toReplica {
+		m.Flags |= wire.Readonly
+	}
+	if c.relay != nil {
+		m.Acks = c.sched.At(op.relayed).Acks
+	} else if op.gen.Acks > 0 && op.Command.Writes() {
+		m.Acks = op.gen.Acks
+	}
+	if c.LocalCache != nil && !op.background {
+		c.LocalCache.Annotate(m)
+	}
+}
+
+// send finds a connection to node for the chain of k's commands that starts with m.
+func (c *Client) send(now sim.Time, k *call, node sim.ActorID, head sim.Ref, m *wire.Message) {
+	switch gen := k.op.gen; {
+	case c.links.waits && !k.op.background && c.links.inBackoff(now, m.Process, node):
+		for ref, m := range chain(c.sched, head) {
+			k.pipelines[k.parts[m.Part].pipeline].pending--
+			c.awaitReconnect(now, k, node, ref, m)
+		}
+	case gen.firstConn != 0:
+		c.transmit(now, node, head, gen.firstConn+uint32(gen.workerOf(m.ID)))
+	case c.cfg.Pipelined:
+		c.transmit(now, node, head, c.shared.pick(m.Process, node, m.ID))
+	case c.usesPool(gen) || m.Next != head:
+		c.borrow(now, node, head, m)
+	default:
+		c.transmit(now, node, head, privateConn)
+	}
+}
+
+// usesPool reports whether gen's connections need an identity, so that they can
+// be limited, counted toward maxclients, and polled by the node in a stable order.
+// gen is nil for topology queries.
+func (c *Client) usesPool(gen *generator) bool {
+	return c.cfg.Connections > 0 || c.net.Clients.Maxclients > 0 || gen != nil && gen.Pooled
+}
+
+// borrow sends the chain that starts with m on a pooled connection, as soon as one is available.
+func (c *Client) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.Message) {
+	if c.cfg.Pool.Locked && c.refresher.block(node, head, m) {
+		return
+	}
+	gen := c.generators[m.ID.Load()]
+	queued := c.pools.borrow(now, node, head, m, c.usesPool(gen))
+	if gen != nil && gen.recorder.Measuring(now) {
+		gen.recorder.Measured.Borrows++
+		if queued {
+			gen.recorder.Measured.PoolWaits++
+		}
+	}
+}
+
+// transmit writes a chain of commands to a connection. They leave together, once
+// the process has encoded all of them.
+func (c *Client) transmit(now sim.Time, node sim.ActorID, head sim.Ref, conn uint32) {
+	depart := now
+	if c.Processors.enabled {
+		for _, m := range chain(c.sched, head) {
+			depart = max(depart, c.Processors.run(now, m.Process, c.Processors.commandCost(m)))
+		}
+	}
+	if c.balancer != nil {
+		node = c.balancer.Node(conn)
+	}
+	// Nodes track shared connections only if there are enough of them to exceed maxclients.
+	mayRefuse := c.shared.perNode > c.net.Clients.Limit()
+	for ref, m := range chain(c.sched, head) {
+		m.Conn = conn
+		if m.Hops == 0 {
+			m.First = depart
+		}
+		if m.Call == noCall {
+			c.refresher.gotConn(now, m.Process, node)
+		} else {
+			c.markInFlight(now, m)
+		}
+		if !mayRefuse || !c.Shares(m) || !c.net.RejectIfFull(depart, node, ref, m) {
+			c.net.ToNode(depart, node, ref, m)
+		}
+	}
+}
+
+// markInFlight records that command m is being transmitted and restarts its call's timeout.
+func (c *Client) markInFlight(now sim.Time, m *wire.Message) {
+	k := c.calls.get(m.Call)
+	p := &k.parts[m.Part]
+	p.inFlight, p.firstSent = true, m.First
+	k.pipelines[p.pipeline].conn = m.Conn
+	if c.cfg.Timeout > 0 && !k.op.background {
+		c.startTimeout(now, k)
+	}
+}
+
+// Shares reports whether m travels on a long-lived connection that carries
+// several requests at once, rather than on a pooled or private one.
+func (c *Client) Shares(m *wire.Message) bool { return c.sharesConns(c.generators[m.ID.Load()]) }
+
+func (c *Client) sharesConns(gen *generator) bool {
+	return c.cfg.Pipelined || gen != nil && gen.firstConn != 0
+}
