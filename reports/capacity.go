@@ -64,7 +64,7 @@ func capacitySections(c *result.Capacity) []section {
 	if c.Partial {
 		s.lines = append(s.lines, line{"PARTIAL", "interrupted: the limits may be nearer, or farther, than shown."})
 	}
-	s.lines = append(s.lines, line{"LIMITS", strings.Join(c.Keep, ", ")})
+	s.lines = append(s.lines, line{"LIMITS", limitList(c)})
 	if c.Vary != "" {
 		s.lines = append(s.lines, line{"LOAD", fmt.Sprintf("%gx the scenario's", c.Load)}, line{"ANSWER", smallest(c)})
 	}
@@ -105,6 +105,23 @@ func capacitySections(c *result.Capacity) []section {
 		more.lines = append(more.lines, line{"MORE", "the whole report at this load: " + c.Shown})
 	}
 	return []section{s, {table: t}, more}
+}
+
+// limitList lists the limits. A limit that applies to only some strategies names them.
+func limitList(c *result.Capacity) string {
+	limits := slices.Clone(c.Keep)
+	for i, limit := range limits {
+		var names []string
+		for _, s := range c.Strategies {
+			if slices.Contains(s.Keep, limit) {
+				names = append(names, s.Name)
+			}
+		}
+		if len(names) > 0 && len(names) < len(c.Strategies) {
+			limits[i] += " (only " + text.List(names) + ")"
+		}
+	}
+	return strings.Join(limits, ", ")
 }
 
 // carryNothing returns the strategies that are known to keep their limits at no load.

@@ -27,3 +27,11 @@ func TestInterruptedCapacity(t *testing.T) {
 		t.Errorf("one seed of an interrupted run: %v", s.lines)
 	}
 }
+
+func TestLimitListNamesStrategies(t *testing.T) {
+	c := &result.Capacity{Keep: []string{"overloaded == 0", "p99 < 2ms"}}
+	c.Strategies = []result.Carried{{Name: "a", Keep: c.Keep[:1]}, {Name: "b", Keep: c.Keep}}
+	if got, want := limitList(c), "overloaded == 0, p99 < 2ms (only b)"; got != want {
+		t.Errorf("limitList = %q, want %q", got, want)
+	}
+}

@@ -37,6 +37,9 @@ type Carried struct {
 	Outage float64     `json:"outage_s,omitzero"`      // with Lost: the longest time that a slot had no primary, at the highest load
 	Memory float64     `json:"memory_needed,omitzero"` // share of maxmemory that the keys of the fullest primary need
 	Cost   CarriedCost `json:"cost"`
+
+	Keep     []string `json:"keep,omitempty"`        // the limits that apply to this strategy, as written
+	P99Limit float64  `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
 }
 
 // Nothing reports whether the limits held at no load, or with no value.
@@ -58,8 +61,9 @@ type GivesWay struct {
 // A LoadPoint is the outcome of all runs at one load.
 type LoadPoint struct {
 	Factor         float64 `json:"factor"`
-	Value          int     `json:"value,omitzero"` // with Vary: of the setting
-	Rate           float64 `json:"rate"`           // successful operations per second
+	Value          int     `json:"value,omitzero"`   // with Vary: of the setting
+	Offered        float64 `json:"offered,omitzero"` // operations per second that open-loop workloads send
+	Rate           float64 `json:"rate"`             // successful operations per second
 	P99            Number  `json:"p99_us"`
 	UtilizationMax float64 `json:"utilization_max"` // of the busiest main thread
 	Verdict        Verdict `json:"verdict"`

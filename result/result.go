@@ -56,12 +56,29 @@ type Scenario struct {
 	About string `json:"about"`
 	By    string `json:"simulated_by"` // version of hotslot
 
+	// Strategies lists every strategy of the scenario in order, including those
+	// that were not selected to run.
+	Strategies []Declaration `json:"strategies,omitempty"`
+
 	// With a recording, the text of the file, and the arguments of the command that runs it.
 	Text      string   `json:"text,omitempty"`
 	Arguments []string `json:"arguments,omitempty"`
 
 	Files  map[string]string `json:"files,omitempty"`  // recorded traffic that it replays, by path
 	Absent []string          `json:"absent,omitempty"` // recorded traffic that is too large for that, or has values of users
+}
+
+// A Declaration identifies a strategy within its scenario.
+type Declaration struct {
+	Name      string    `json:"name"`
+	VariantOf string    `json:"variant_of,omitempty"` // the strategy that [vary] derived it from
+	Varied    []Setting `json:"varied,omitempty"`     // the values that [vary] gave it
+}
+
+// A Setting is the path of a setting, such as "cluster.primaries", and its value as text.
+type Setting struct {
+	Path  string `json:"path"`
+	Value string `json:"value"`
 }
 
 // A Model says what the baseline simulates.

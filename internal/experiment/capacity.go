@@ -373,30 +373,49 @@ func (s *search) draw(at float64, o outcome) {
 	if o.strategy == nil {
 		return
 	}
-	p := result.LoadPoint{Factor: at, Rate: o.strategy.Throughput.Mean, P99: result.Number(o.strategy.Latency.P99.Mean),
-		UtilizationMax: busiestUse(o.strategy), Verdict: o.verdict}
+	p := result.LoadPoint{Factor: at, Offered: o.strategy.Offered, Rate: o.strategy.Throughput.Mean,
+		P99: result.Number(o.strategy.Latency.P99.Mean), UtilizationMax: busiestUse(o.strategy), Verdict: o.verdict}
 	if s.question.Vary != "" {
 		p.Factor, p.Value = s.question.Load, int(-at)
 	}
 	s.curve = append(s.curve, p)
 }
 
-// drawCurves adds what latency is at lower loads than the searches have looked at, from one short run each.
+// curveLoads returns the extra loads that give the latency curve its shape. They
+// are densest just below the capacity, where the knee usually is. If a limit
+// breaks well before saturation, they also extend to the knee beyond it.
+func (s *search) curveLoads() []float64 {
+	low, _ := edge(s.whole, holding[0])
+	if low == nil {
+		return nil
+	}
+	var loads []float64
+	for _, share := range []float64{0.25, 0.5, 0.75, 0.85, 0.92, 0.97} {
+		loads = append(loads, short(low.at*share))
+	}
+	if saturation := low.guess; saturation > 1.1*low.at && saturation <= min(4*low.at, s.most) {
+		for _, share := range []float64{0.5, 0.8, 1} {
+			loads = append(loads, short(low.at+float64(share*(saturation-low.at))))
+		}
+	}
+	return slices.DeleteFunc(loads, func(load float64) bool {
+		return slices.ContainsFunc(s.curve, func(p result.LoadPoint) bool { return p.Factor == load })
+	})
+}
+
+// drawCurves completes each latency curve with one short run per extra load.
+// These runs do not affect the capacity that the search found.
 func drawCurves(ctx context.Context, t *trials, all []*search) error {
 	var lower []trial
 	var of []*search
 	var at []float64
 	for _, s := range all {
-		low, _ := edge(s.whole, holding[0])
-		for _, share := range []float64{0.25, 0.5, 0.75, 0.9} {
-			if low == nil {
-				break
-			}
-			one, err := s.trial(short(low.at*share), false)
+		for _, load := range s.curveLoads() {
+			one, err := s.trial(load, false)
 			if err != nil {
 				return err
 			}
-			lower, of, at = append(lower, one), append(of, s), append(at, short(low.at*share))
+			lower, of, at = append(lower, one), append(of, s), append(at, load)
 		}
 	}
 	if lower == nil {
@@ -431,6 +450,14 @@ func (s *search) answer() result.Carried {
 		}
 	}
 	c := result.Carried{Name: s.strategy.Name, Limit: result.GivesWay{Slot: -1}}
+	for _, l := range s.limits {
+		c.Keep = append(c.Keep, l.Expr)
+		q := l.Quantity
+		overallP99 := q.Metric == "p99" && len(q.Selector) == 0 && q.Window == measurement.Window{}
+		if overallP99 && (c.P99Limit == 0 || l.Low < c.P99Limit) {
+			c.P99Limit = l.Low
+		}
+	}
 	unknown := result.Number(math.NaN())
 	low, open := edge(s.telling(s.whole), holding[0])
 	_, high := edge(s.telling(s.whole), holding[1])

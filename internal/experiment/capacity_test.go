@@ -59,6 +59,10 @@ keep = "p99 < 450us"
 	if got := strings.Join(c.Keep, "; "); got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0" {
 		t.Errorf("keeps %s", got)
 	}
+	// The limits break well before saturation, but the curve must still reach the knee.
+	if b := c.Strategies[0]; b.P99Limit != 450 || len(b.Keep) != 4 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
+		t.Errorf("got a P99 limit of %v among %q, and the curve %+v", b.P99Limit, b.Keep, b.Curve)
+	}
 	one := c.Strategies[0]
 	if one.Name != "b" || one.Limit.Metric != "node.utilization.max < 80%" || one.Factor[0] < 3.15 ||
 		one.Factor[1] > 3.25 || one.Limit.Node != "primary 0" {

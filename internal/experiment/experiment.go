@@ -289,7 +289,7 @@ func (e *experiment) result(partial bool) *result.Result {
 
 // scenarioOf says which scenario was run, and by what.
 func scenarioOf(s *scenario.Scenario) result.Scenario {
-	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.About, By: Version()}
+	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.About, By: Version(), Strategies: s.Declared}
 }
 
 // release is set by the linker, see .ci/release.

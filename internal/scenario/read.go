@@ -70,6 +70,7 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	}
 	l.thresholds()
 	l.limits(opts.Keep)
+	l.declare()
 	l.choose(l.chosen)
 	if err := l.errs.orNil(); err != nil {
 		return nil, err
@@ -81,13 +82,14 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 // A loader makes a scenario of a file and the command line.
 type loader struct {
 	binder
-	scenario *Scenario
-	root     *value
-	more     *value // strategies beside those of the file
-	sets     *value // settings of the command line; nil: none
-	chosen   []string
-	variants map[string][]string // by strategy: what [vary] makes of it
-	swept    map[string][]*value // by variant: its value in each sweep; nil if it has its own
+	scenario   *Scenario
+	root       *value
+	more       *value // strategies beside those of the file
+	sets       *value // settings of the command line; nil: none
+	chosen     []string
+	variants   map[string][]string // by strategy: what [vary] makes of it
+	sweepPaths []string            // path of the setting that each sweep varies
+	swept      map[string][]*value // by variant: its value in each sweep; nil if it has its own
 }
 
 // spared reports whether mistakes of a strategy do not matter: it does not run, and may not fit what the command line

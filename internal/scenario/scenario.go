@@ -13,6 +13,7 @@ import (
 	"slices"
 
 	"hotslot/internal/measurement"
+	"hotslot/result"
 )
 
 // A Scenario is one file: a question, the strategies that answer it, and their thresholds.
@@ -30,6 +31,9 @@ type Scenario struct {
 	Prices     Prices      `toml:"prices"`
 	Thresholds []Threshold // in the order of the file, those of "*" for each strategy
 	Limits     []Threshold // what capacity.keep asks of each strategy; else thresholds that too much load breaks
+
+	// Declared lists every strategy, including those that were not selected to run.
+	Declared []result.Declaration
 }
 
 // Of seeds = "auto": how many there are at least, and at most.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hotslot/internal/scenario/schema"
+	"hotslot/result"
 )
 
 // A sweep is a setting with the values that it takes in turn.
@@ -25,6 +26,9 @@ func (l *loader) vary(patches *value) *value {
 	l.variants, l.swept = map[string][]string{}, map[string][]*value{}
 	varied := newTable()
 	sweeps := l.sweeps(v, nil)
+	for _, s := range sweeps {
+		l.sweepPaths = append(l.sweepPaths, strings.Join(s.path, "."))
+	}
 	for _, name := range patches.table().keys {
 		patch := patches.get(name)
 		if !isTable(patch) {
@@ -51,6 +55,30 @@ func (l *loader) vary(patches *value) *value {
 	}
 	l.chosen = chosen
 	return patches.with(varied)
+}
+
+// declare records each strategy's name and the values that [vary] gave it.
+func (l *loader) declare() {
+	origins := map[string]string{}
+	for name, variants := range l.variants {
+		for _, variant := range variants {
+			origins[variant] = name
+		}
+	}
+	for _, s := range l.scenario.Strategies {
+		d := result.Declaration{Name: s.Name, VariantOf: origins[s.Name]}
+		for i, v := range l.swept[s.Name] {
+			if v == nil || i >= len(l.sweepPaths) { // the strategy sets this value itself, or its name is a duplicate
+				continue
+			}
+			text := fmt.Sprint(v.data)
+			if _, isList := v.data.([]*value); isList || isTable(v) {
+				text = nameOf(v)
+			}
+			d.Varied = append(d.Varied, result.Setting{Path: l.sweepPaths[i], Value: text})
+		}
+		l.scenario.Declared = append(l.scenario.Declared, d)
+	}
 }
 
 // sweeps returns the lists in a table and in those within it.

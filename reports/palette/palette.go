@@ -10,6 +10,7 @@ package palette
 import (
 	"fmt"
 	"image/color"
+	"slices"
 
 	"hotslot/result"
 )
@@ -51,18 +52,32 @@ func blend(rgb, target, percent uint32) color.RGBA {
 
 // ForResult returns the color of each strategy in r.Strategies.
 func ForResult(r *result.Result) []Color {
-	return assign(r.Strategies)
+	return assign(&r.Scenario, r.Strategies, func(s result.Strategy) string { return s.Name })
 }
 
 // ForCapacity returns the color of each strategy in c.Strategies.
 func ForCapacity(c *result.Capacity) []Color {
-	return assign(c.Strategies)
+	return assign(&c.Scenario, c.Strategies, func(s result.Carried) string { return s.Name })
 }
 
-func assign[S any](strategies []S) []Color {
+// ForChanges returns the color of each strategy in c.Strategies.
+func ForChanges(c *result.Changes) []Color {
+	return assign(&c.After, c.Strategies, func(s result.StrategyChanges) string { return s.Name })
+}
+
+// assign colors strategies by their position in the scenario, so that running
+// only some of them does not change their colors. Strategies that the scenario
+// does not list take the colors that follow.
+func assign[S any](scenario *result.Scenario, strategies []S, name func(S) string) []Color {
 	colors := make([]Color, len(strategies))
-	for i := range colors {
-		colors[i] = At(i)
+	next := len(scenario.Strategies)
+	for i, s := range strategies {
+		position := slices.IndexFunc(scenario.Strategies, func(d result.Declaration) bool { return d.Name == name(s) })
+		if position < 0 {
+			position = next
+			next++
+		}
+		colors[i] = At(position)
 	}
 	return colors
 }

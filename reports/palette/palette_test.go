@@ -3,7 +3,10 @@ package palette
 import (
 	"image/color"
 	"math"
+	"slices"
 	"testing"
+
+	"hotslot/result"
 )
 
 // contrast returns the WCAG 2 contrast ratio of two colors.
@@ -33,5 +36,19 @@ func TestColorsAreDistinctAndReadable(t *testing.T) {
 func TestHex(t *testing.T) {
 	if got, want := Hex(At(1).Light), "#0072b2"; got != want {
 		t.Errorf("Hex(At(1).Light) = %s, want %s", got, want)
+	}
+}
+
+func TestColorFollowsPositionInScenario(t *testing.T) {
+	scenario := result.Scenario{Strategies: []result.Declaration{{Name: "a"}, {Name: "b"}, {Name: "c"}}}
+	want := []Color{At(2), At(3)}
+	for kind, got := range map[string][]Color{
+		"run":      ForResult(&result.Result{Scenario: scenario, Strategies: []result.Strategy{{Name: "c"}, {Name: "new"}}}),
+		"capacity": ForCapacity(&result.Capacity{Scenario: scenario, Strategies: []result.Carried{{Name: "c"}, {Name: "new"}}}),
+		"compare":  ForChanges(&result.Changes{After: scenario, Strategies: []result.StrategyChanges{{Name: "c"}, {Name: "new"}}}),
+	} {
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got colors %v, want %v", kind, got, want)
+		}
 	}
 }

@@ -1,167 +1,100 @@
-// Package plots draws a result: throughput and latency over time, latency by percentile, and the CPU of each node. It
-// stands apart because its fonts take long to compile, which only those need who want pictures.
+// Package plots draws the charts that compare strategies, as SVG and PNG.
+//
+// [ForResult], [ForCapacity], [ForAdvice] and [ForChanges] choose and lay out the
+// charts for a report, and [Render] encodes them. Each chart's title states its
+// finding. Strategies are labeled directly and colored by package palette.
+//
+// Package reports must not import this package, because gonum/plot and its
+// fonts would nearly double the size of the browser engine.
 package plots
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
-	"image/color"
-	"io"
-	"os"
-	"path/filepath"
-	"slices"
+	"html"
+	"image/png"
+	"sync"
 
-	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
-	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgsvg"
-
-	"hotslot/reports/text"
-	"hotslot/result"
 )
 
-// A picture is a plot that can be drawn on any canvas of its size.
-type picture struct {
-	name          string // of the file, without extension
-	width, height vg.Length
-	draw          func(draw.Canvas)
+// A Chart is a chart that has been laid out and is ready to be rendered.
+type Chart struct {
+	Name  string // file name without an extension, such as "throughput"
+	Title string // the finding, as one sentence without a period
+	About string // what the chart plots, in full sentences
+
+	figure *figure
 }
 
-// dotsPerInch of PNG files: twice what a screen needs, for paper.
-const dotsPerInch = 144
+// Alt returns a description for readers who cannot see the chart.
+func (c *Chart) Alt() string { return c.Title + ". " + c.About }
 
-// Write draws a result into an existing folder, each picture as SVG and as PNG, and returns the paths of the files. All
-// strategies are in each picture.
-func Write(r *result.Result, dir string) ([]string, error) {
-	var paths []string
-	for _, p := range pictures(r) {
-		for _, f := range []struct {
-			extension string
-			render    func(picture, io.Writer) error
-		}{{".svg", picture.svg}, {".png", picture.png}} {
-			var b bytes.Buffer
-			if err := f.render(p, &b); err != nil {
-				return paths, fmt.Errorf("plots: draw %s: %w", p.name, err)
+// The names that the charts for each kind of report can have. They let callers
+// check an output directory for conflicts before they simulate anything.
+var (
+	ResultNames   = []string{"sweep-throughput", "sweep-p99", "throughput", "p99", "timeline", "cpu"}
+	AdviceNames   = append([]string{"mitigations"}, ResultNames...)
+	CapacityNames = []string{"max-throughput", "p99-vs-load", "required", "p99-vs-setting"}
+	ChangesNames  = []string{"throughput", "p99", "p50", "errors", "cpu", "outage", "lost-writes", "stale-reads"}
+)
+
+// A File is an encoded chart.
+type File struct {
+	Name string // the chart's name followed by ".svg" or ".png"
+	Data []byte
+}
+
+// Render encodes the charts concurrently. It returns an SVG and a PNG file for
+// each chart, in the order of the charts.
+func Render(charts []*Chart) ([]File, error) {
+	files := make([]File, 2*len(charts))
+	errs := make([]error, len(files))
+	var wg sync.WaitGroup
+	encode := func(i int, name string, encoder func() ([]byte, error)) {
+		wg.Go(func() {
+			data, err := encoder()
+			if err != nil {
+				errs[i] = fmt.Errorf("drawing %s: %w", name, err)
 			}
-			path := filepath.Join(dir, p.name+f.extension)
-			if err := os.WriteFile(path, b.Bytes(), 0o644); err != nil {
-				return paths, err
-			}
-			paths = append(paths, path)
-		}
+			files[i] = File{name, data}
+		})
 	}
-	return paths, nil
+	for i, c := range charts {
+		encode(2*i, c.Name+".svg", c.SVG)
+		encode(2*i+1, c.Name+".png", c.PNG)
+	}
+	wg.Wait()
+	return files, errors.Join(errs...)
 }
 
-func (p picture) png(w io.Writer) error {
-	c := vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(p.width, p.height), vgimg.UseDPI(dotsPerInch))}
-	p.draw(draw.NewCanvas(c, p.width, p.height))
-	_, err := c.WriteTo(w)
-	return err
-}
-
-// svg names fonts of the same measures, for machines without that of the plots.
-func (p picture) svg(w io.Writer) error {
-	c := vgsvg.New(p.width, p.height)
-	p.draw(draw.NewCanvas(c, p.width, p.height))
+// PNG encodes the chart at twice its nominal resolution, for print and for
+// high-density screens.
+func (c *Chart) PNG() ([]byte, error) {
+	canvas := vgimg.NewWith(vgimg.UseWH(figureWidth, vg.Length(c.figure.height)), vgimg.UseDPI(2*72))
+	c.figure.draw(canvas)
 	var b bytes.Buffer
-	if _, err := c.WriteTo(&b); err != nil {
-		return err
-	}
-	const font = "font-family:Liberation Sans"
-	_, err := w.Write(bytes.ReplaceAll(b.Bytes(), []byte(font+";"), []byte(font+",Arial,Helvetica,sans-serif;")))
-	return err
+	encoder := png.Encoder{CompressionLevel: png.BestSpeed}
+	err := encoder.Encode(&b, canvas.Image())
+	return b.Bytes(), err
 }
 
-// pictures returns every picture of a result.
-func pictures(r *result.Result) []picture {
-	all := []picture{
-		throughputPicture(r),
-		p99Picture(r),
-		percentilePicture(r),
-		loadPicture(r),
+// SVG encodes the chart with selectable text and an opaque background, which
+// keeps it readable on dark pages.
+func (c *Chart) SVG() ([]byte, error) {
+	canvas := vgsvg.New(figureWidth, vg.Length(c.figure.height))
+	c.figure.draw(canvas)
+	var b bytes.Buffer
+	if _, err := canvas.WriteTo(&b); err != nil {
+		return nil, err
 	}
-	if marksOf(r) != nil {
-		all = append(all, errorsPicture(r))
-	}
-	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return len(s.Migrations) > 0 }) {
-		all = append(all, redirectsPicture(r))
-	}
-	return all
-}
-
-// titleMost is how much of a scenario's title fits above a plot, in columns.
-const titleMost = 64
-
-// caption titles a picture.
-func caption(r *result.Result, what string) string {
-	title := what
-	if r.Scenario.Title != "" {
-		title = fmt.Sprintf("%s — %s", shorten(text.Clean(r.Scenario.Title), titleMost), what)
-	}
-	if r.Partial {
-		title += " (partial result)"
-	}
-	return title
-}
-
-// newPlot returns an empty plot in the style of the house.
-func newPlot(title string) *plot.Plot {
-	p := plot.New()
-	p.Title.Text = title
-	p.Title.Padding = vg.Points(8)
-	p.Title.TextStyle = sans(p.Title.TextStyle, 12)
-	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
-		axis.Label.TextStyle = sans(axis.Label.TextStyle, 10)
-		axis.Label.Padding = vg.Points(4)
-		axis.Tick.Label = sans(axis.Tick.Label, 9)
-		axis.LineStyle.Width = vg.Points(0.7)
-		axis.Tick.LineStyle.Width = vg.Points(0.7)
-		axis.Tick.Length = vg.Points(4)
-		axis.Padding = 0
-	}
-	return p
-}
-
-// sans returns a style in a font without serifs of that size.
-func sans(s draw.TextStyle, points float64) draw.TextStyle {
-	s.Font.Variant = "Sans"
-	s.Font.Size = vg.Points(points)
-	return s
-}
-
-// A look tells the lines of strategies apart, in print without colours too.
-type look struct {
-	line   draw.LineStyle
-	marker draw.GlyphStyle
-}
-
-// lookOf returns the look of strategy i. Dashes repeat after five and markers after six, so that 30 strategies differ
-// without their colours. Only the first line is solid, and later ones are thinner: what is beneath shows through.
-func lookOf(i int) look {
-	// The colours of Okabe and Ito, which the colour-blind tell apart, from dark
-	// to light.
-	colors := []color.Color{
-		color.RGBA{0x00, 0x00, 0x00, 0xff}, // black
-		color.RGBA{0x00, 0x72, 0xb2, 0xff}, // blue
-		color.RGBA{0xd5, 0x5e, 0x00, 0xff}, // vermilion
-		color.RGBA{0x00, 0x9e, 0x73, 0xff}, // green
-		color.RGBA{0xcc, 0x79, 0xa7, 0xff}, // purple
-		color.RGBA{0xe6, 0x9f, 0x00, 0xff}, // orange
-		color.RGBA{0x56, 0xb4, 0xe9, 0xff}, // sky
-	}
-	dashes := [][]vg.Length{{6, 2}, {2, 2}, {8, 2, 2, 2}, {4, 4}, {10, 3}}
-	markers := []draw.GlyphDrawer{draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{},
-		draw.RingGlyph{}, draw.SquareGlyph{}, draw.TriangleGlyph{}}
-	c := colors[i%len(colors)]
-	width := vg.Points(max(1.2, 2.2-0.2*float64(i)))
-	line := draw.LineStyle{Color: c, Width: width}
-	if i > 0 {
-		line.Dashes = dashes[(i-1)%len(dashes)]
-	}
-	return look{
-		line:   line,
-		marker: draw.GlyphStyle{Color: c, Radius: vg.Points(2.8), Shape: markers[i%len(markers)]},
-	}
+	// Arial and Helvetica have the same metrics as Liberation Sans, so the
+	// layout also holds on machines without that font.
+	const family = "font-family:Liberation Sans"
+	svg := bytes.ReplaceAll(b.Bytes(), []byte(family+";"), []byte(family+",Arial,Helvetica,sans-serif;"))
+	title := "<title>" + html.EscapeString(c.Alt()) + "</title>\n"
+	return bytes.Replace(svg, []byte("<g "), []byte(title+"<g "), 1), nil
 }

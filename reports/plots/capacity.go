@@ -1,0 +1,222 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"hotslot/reports/palette"
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// ForCapacity returns the charts for a capacity search: "max-throughput" and
+// "p99-vs-load". A search for the smallest sufficient value of a setting gets
+// "required" and "p99-vs-setting" instead.
+func ForCapacity(c *result.Capacity) []*Chart {
+	if len(c.Strategies) == 0 {
+		return nil
+	}
+	s := search{Capacity: result.Rounded(c), colors: palette.ForCapacity(c)}
+	details := []string{c.Model.Version, text.Plural(float64(c.Runs), "run")}
+	if c.Lost != "" {
+		details = append(details, "after losing: "+c.Lost)
+	}
+	s.source = source(&c.Scenario, c.Partial, details...)
+	charts := []*Chart{s.maxThroughputChart()}
+	if c.Vary != "" {
+		charts[0] = s.requiredChart()
+	}
+	if curves := s.curves(); len(curves) > 0 {
+		charts = append(charts, s.curvesChart(curves))
+	}
+	return charts
+}
+
+// A search is the result of a capacity search, prepared for plotting.
+type search struct {
+	*result.Capacity
+	colors []palette.Color
+	source string
+}
+
+// noAnswer describes a strategy for which the search found no passing point.
+func (s search) noAnswer() string {
+	switch {
+	case s.Partial:
+		return "not known yet"
+	case s.Vary != "":
+		return fmt.Sprintf("none up to %d", s.To)
+	}
+	return "fails at any load"
+}
+
+// limitsNote lists the limits that every strategy had to meet.
+func (s search) limitsNote() string {
+	shared := slices.DeleteFunc(slices.Clone(s.Keep), func(limit string) bool {
+		return slices.ContainsFunc(s.Strategies, func(c result.Carried) bool { return !slices.Contains(c.Keep, limit) })
+	})
+	switch len(shared) {
+	case 0:
+		return ""
+	case len(s.Keep):
+		return " Limits: " + strings.Join(shared, ", ") + "."
+	}
+	return " Limits: " + strings.Join(shared, ", ") + ", and more for some strategies."
+}
+
+// maxThroughput formats the highest load that meets a strategy's limits.
+func maxThroughput(c *result.Carried) string {
+	if !text.Finite(float64(c.Factor[1])) { // the search found no load that fails
+		return "over " + rate(float64(c.Rate[0]))
+	}
+	return rate(float64(c.Rate[0]))
+}
+
+func (s search) maxThroughputChart() *Chart {
+	rows := make([]row, len(s.Strategies))
+	for i := range rows {
+		c := &s.Strategies[i]
+		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswer(), alert: !s.Partial}
+		if c.Nothing() {
+			continue
+		}
+		factor := float64(c.Factor[0])
+		rows[i].value, rows[i].valueText = result.One(float64(c.Rate[0])), maxThroughput(c)
+		rows[i].note, rows[i].alert = times(factor)+" the load", factor < 1
+		if at := slices.IndexFunc(c.Curve, func(p result.LoadPoint) bool { return p.Factor == factor }); at >= 0 {
+			if p := c.Curve[at]; p.Offered >= 0.95*p.Rate { // open loop
+				rows[i].reference = p.Offered / factor
+			}
+		}
+		// Arrivals are random, so estimates of the same load differ slightly.
+		if i > 0 && within(rows[i].reference, rows[i-1].reference, 0.02) {
+			rows[i].reference = rows[i-1].reference
+		}
+	}
+	title := "No strategy meets its limits at any load"
+	if winners, best := markWinners(rows, false, nil); winners != nil {
+		title = bestTitle(winners, len(rows), "highest", "capacity", rate(best))
+		if base := rows[0]; !base.winner && positive(base.value.Mean) {
+			title += ", " + times(best/base.value.Mean) + " " + base.name
+		}
+	} else if s.Partial {
+		title = "The search was interrupted before it found a capacity"
+	}
+	c := newChart("max-throughput", title, "Maximum throughput at which each strategy still meets its limits, with no headroom. Higher is better."+s.limitsNote())
+	bars := newBarChart(rows)
+	bars.referenceName = "scenario's load"
+	bars.draw(c.figure)
+	return c.finish(s.source)
+}
+
+func (s search) requiredChart() *Chart {
+	rows := make([]row, len(s.Strategies))
+	for i, c := range s.Strategies {
+		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswer(), alert: !s.Partial}
+		if c.Needs > 0 {
+			rows[i].value, rows[i].valueText = result.One(float64(c.Needs)), fmt.Sprint(c.Needs)
+			rows[i].note, rows[i].alert = text.Plural(float64(c.Cost.Machines), "node"), false
+			if c.Cost.PricePerMonth > 0 {
+				rows[i].note += ", " + text.Money(s.Currency, c.Cost.PricePerMonth) + " per month"
+			}
+		}
+	}
+	load := times(s.Load) + " the load"
+	title := fmt.Sprintf("No value of %s up to %d handles %s", s.Vary, s.To, load)
+	if winners, best := markWinners(rows, true, nil); winners != nil {
+		title = fmt.Sprintf("%s %s with %s = %.0f", subject(winners, len(rows), "handles", "handle"), load, s.Vary, best)
+	} else if s.Partial {
+		title = "The search was interrupted before it found a sufficient value"
+	}
+	c := newChart("required", title, "Smallest value of "+s.Vary+" at which each strategy meets its limits, with no headroom. Lower is better."+s.limitsNote())
+	bars := newBarChart(rows)
+	bars.axis = wholeNumberAxis(plotted(rows))
+	bars.draw(c.figure)
+	return c.finish(s.source)
+}
+
+// wholeNumberAxis returns a linear axis without fractional ticks.
+func wholeNumberAxis(values []float64) axis {
+	a := linearAxis(values, 5, compact)
+	whole := a.ticks[:0]
+	for _, t := range a.ticks {
+		if t.Value == math.Trunc(t.Value) {
+			whole = append(whole, t)
+		}
+	}
+	a.ticks = whole
+	return a
+}
+
+// curves returns P99 by load or by setting for each strategy that has measurements.
+func (s search) curves() []curve {
+	var curves []curve
+	for i := range s.Strategies {
+		c := &s.Strategies[i]
+		out := curve{name: c.Name, note: s.noAnswer(), color: s.colors[i].Light, limit: c.P99Limit}
+		switch {
+		case c.Needs > 0:
+			out.note, out.answer = fmt.Sprintf("needs %d", c.Needs), float64(c.Needs)
+		case !c.Nothing():
+			out.note, out.answer = "max "+maxThroughput(c), float64(c.Rate[0])
+		}
+		for _, p := range c.Curve {
+			if !positive(float64(p.P99)) {
+				continue
+			}
+			// Only the search's answer is authoritative. Points away from it come
+			// from a single short run, whose verdict may disagree.
+			next := curvePoint{max(p.Offered, p.Rate), result.One(float64(p.P99)), p.Factor > float64(c.Factor[0])}
+			if s.Vary != "" {
+				next.x, next.failing = float64(p.Value), p.Verdict != result.Pass
+			}
+			out.points = append(out.points, next)
+		}
+		if s.Vary != "" {
+			slices.SortStableFunc(out.points, func(a, b curvePoint) int { return cmp.Compare(a.x, b.x) })
+		}
+		if len(out.points) > 0 {
+			curves = append(curves, out)
+		}
+	}
+	return curves
+}
+
+func (s search) curvesChart(curves []curve) *Chart {
+	xs, ys := curveValues(curves)
+	var answers []float64
+	for _, c := range curves {
+		answers = append(answers, c.answer)
+	}
+	name, xTitle, x := "p99-vs-load", "Offered load (ops/s)", linearAxis(xs, 4, compact)
+	about := "P99 latency on a log scale as load increases. The vertical line marks the maximum throughput; hollow points are beyond it."
+	answer, format := "Capacity", rate
+	if s.Vary != "" {
+		name, xTitle, x = "p99-vs-setting", s.Vary, wholeNumberAxis(xs)
+		about = fmt.Sprintf("P99 latency on a log scale at %s the scenario's load. The vertical line marks the "+
+			"smallest sufficient value; hollow points miss a limit.", times(s.Load))
+		answer, format = "The smallest sufficient value", compact
+	}
+	lowest, highest := extent(answers)
+	nameOf := func(answer float64) string { return curves[slices.Index(answers, answer)].name }
+	var title string
+	switch {
+	case highest == 0:
+		title = "No point that was measured meets the limits"
+	case format(lowest) != format(highest):
+		title = fmt.Sprintf("%s ranges from %s (%s) to %s (%s)", answer, format(lowest), nameOf(lowest), format(highest), nameOf(highest))
+	case slices.Contains(answers, 0):
+		title = fmt.Sprintf("%s is %s (%s)", answer, format(highest), nameOf(highest))
+	default:
+		title = answer + " is " + format(highest)
+	}
+	if len(curves) > 1 {
+		about += " Gray lines are the other strategies."
+	}
+	c := newChart(name, title, about)
+	drawCurves(c.figure, curves, x, latencyAxis(ys, 6), xTitle)
+	return c.finish(s.source)
+}

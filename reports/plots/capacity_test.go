@@ -1,0 +1,56 @@
+package plots
+
+import (
+	"math"
+	"testing"
+
+	"hotslot/result"
+)
+
+// newCapacity returns a search in which only the first strategy has a P99 limit,
+// and the last fails at any load.
+func newCapacity() *result.Capacity {
+	curve := func(factor float64) []result.LoadPoint {
+		var points []result.LoadPoint
+		for i, share := range []float64{0.5, 1, 1.01} {
+			load := 100e3 * factor * share
+			points = append(points, result.LoadPoint{Factor: factor * share, Offered: load, Rate: load, P99: result.Number(300 * math.Pow10(i))})
+		}
+		return points
+	}
+	return &result.Capacity{Strategies: []result.Carried{
+		{Name: "a", Factor: [2]result.Number{0.5, 0.505}, Rate: [2]result.Number{50e3}, Curve: curve(0.5), P99Limit: 5e3},
+		{Name: "b", Factor: [2]result.Number{2, 2.02}, Rate: [2]result.Number{200e3}, Curve: curve(2)},
+		{Name: "c"},
+	}}
+}
+
+func TestMaxThroughput(t *testing.T) {
+	c := findChart(t, ForCapacity(newCapacity()), "max-throughput")
+	checkTitle(t, c, "b has the highest capacity: 200k ops/s, 4× a")
+	checkNear(t, "scenario's load", findShapes(c, pen{ink, 1.25, true})[0].left, findShapes(c, fill(1))[0].center().x)
+	findLabel(t, c, "fails at any load")
+}
+
+func TestP99VersusLoad(t *testing.T) {
+	c := findChart(t, ForCapacity(newCapacity()), "p99-vs-load")
+	checkTitle(t, c, "Capacity ranges from 50k ops/s (a) to 200k ops/s (b)")
+	if lines := findShapes(c, pen{red, 1.25, true}); len(lines) != 1 || lines[0].right > findLabel(t, c, "b").bounds.left {
+		t.Errorf("got threshold lines at %v, want one in the panel of a", lines)
+	}
+	if hollow := findShapes(c, pen{color: white}); len(hollow) != 2 {
+		t.Errorf("got %d hollow points, want one beyond each capacity", len(hollow))
+	}
+}
+
+func TestRequiredValue(t *testing.T) {
+	search := &result.Capacity{Vary: "cluster.primaries", Load: 3, To: 64, Strategies: []result.Carried{
+		{Name: "a", Curve: []result.LoadPoint{{Value: 64, P99: 9e3, Verdict: result.Fail}}},
+		{Name: "b", Needs: 12, Factor: [2]result.Number{3}, Curve: []result.LoadPoint{{Value: 12, P99: 900, Verdict: result.Pass}}},
+	}}
+	charts := ForCapacity(search)
+	c := findChart(t, charts, "required")
+	checkTitle(t, c, "b handles 3× the load with cluster.primaries = 12")
+	findLabel(t, c, "none up to 64")
+	checkTitle(t, findChart(t, charts, "p99-vs-setting"), "The smallest sufficient value is 12 (b)")
+}

@@ -1,0 +1,35 @@
+package plots
+
+import (
+	"slices"
+	"testing"
+
+	"hotslot/result"
+)
+
+func TestChanges(t *testing.T) {
+	change := func(metric string, before, after float64, verdict result.Difference) result.MetricChange {
+		return result.MetricChange{Metric: metric, Before: result.One(before), After: result.One(after),
+			Change: result.Number(after/before - 1), Verdict: verdict, Allowed: verdict != result.IsWorse}
+	}
+	charts := ForChanges(&result.Changes{Strategies: []result.StrategyChanges{{Name: "a", Metrics: []result.MetricChange{
+		change("throughput", 200e3, 100e3, result.IsWorse),
+		change("p99", 500, 500, result.IsSame),
+		change("p50", 200, 200, result.IsSame),
+		change("errors.rate", 0.02, 0, result.IsBetter),
+	}}}})
+	if got, want := chartNames(charts), []string{"throughput", "p99", "errors"}; !slices.Equal(got, want) {
+		t.Errorf("got charts %q, want %q", got, want)
+	}
+	checkTitle(t, findChart(t, charts, "p99"), "P99 latency is unchanged")
+	checkTitle(t, findChart(t, charts, "errors"), "The error rate improved for a")
+
+	c := findChart(t, charts, "throughput")
+	checkTitle(t, c, "Throughput got worse for a")
+	findLabel(t, c, "200k → 100k ops/s")
+	if l := findLabel(t, c, "−50%, worse"); l.style.color != red {
+		t.Errorf("a regression has color %v, want red", l.style.color)
+	}
+	before := findShapes(c, pen{color: tint(fill(0).color, 0.35)})[0]
+	checkNear(t, "end of the second bar", findShapes(c, fill(0))[0].right, before.center().x)
+}

@@ -1,0 +1,162 @@
+package plots
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// Utilizations at which a node is worth plotting, may be a hot spot, and is saturated.
+const (
+	visibleCPU   = 0.05
+	busyCPU      = 0.5
+	saturatedCPU = 0.9
+)
+
+// A nodeSet is the nodes of one strategy, primaries first.
+type nodeSet struct {
+	nodes   []result.Node
+	busiest result.Node
+	peers   float64 // mean utilization of the other nodes with the busiest node's role
+	skewed  bool    // the busiest node is busy, and far busier than its peers
+}
+
+func newNodeSet(nodes []result.Node) nodeSet {
+	set := nodeSet{nodes: slices.Clone(nodes)}
+	if len(nodes) == 0 {
+		return set
+	}
+	slices.SortStableFunc(set.nodes, func(a, b result.Node) int { return cmp.Compare(a.Role, b.Role) })
+	set.busiest = slices.MaxFunc(set.nodes, func(a, b result.Node) int { return cmp.Compare(a.Utilization, b.Utilization) })
+	var sum, count float64
+	for _, n := range nodes {
+		if n.Role == set.busiest.Role && n.ID != set.busiest.ID {
+			sum, count = sum+n.Utilization, count+1
+		}
+	}
+	if count > 0 {
+		set.peers = sum / count
+		set.skewed = set.busiest.Utilization >= max(busyCPU, 3*set.peers)
+	}
+	return set
+}
+
+func (s nodeSet) isHot(n result.Node) bool {
+	return n.Utilization >= saturatedCPU || s.skewed && n.ID == s.busiest.ID
+}
+
+// cpuChart draws a row of columns for each strategy, one column per node. It
+// returns nil if every node is nearly idle.
+func (r *run) cpuChart() *Chart {
+	rows, sets := make([]row, len(r.strategies)), make([]nodeSet, len(r.strategies))
+	maxNodes, peak := 0, 0.0
+	for i, s := range r.strategies {
+		set := newNodeSet(s.Nodes)
+		sets[i], maxNodes, peak = set, max(maxNodes, len(s.Nodes)), max(peak, set.busiest.Utilization)
+		rows[i] = row{name: s.Name, valueText: percent(set.busiest.Utilization), note: set.busiest.ID, alert: set.isHot(set.busiest)}
+		if s.Members > 0 {
+			rows[i].note = "busiest thread" // a data grid's "primaries" are the threads of its members
+		}
+	}
+	if !(peak >= visibleCPU) {
+		return nil
+	}
+	c := newChart("cpu", cpuTitle(rows, sets, peak),
+		"Each column is one node's average main-thread CPU, from 0 to 100%. Replicas are paler. "+
+			"Red marks a hot node: above 90%, or above 50% and three times as busy as its peers.")
+	f := c.figure
+	f.text("busiest node", tickStyle, point{marginRight, f.height}, alignRight)
+	f.height += 8
+	count := float64(len(rows))
+	areas := drawRowText(f, rows, max(30, min(600/count, max(58, 150/count))))
+	for i, area := range areas {
+		f.line(gridPen, point{marginLeft, area.top}, point{marginRight, area.top})
+		drawNodes(f, sets[i], r.strategies[i], area, min(40, (area.right-area.left)/float64(maxNodes)))
+	}
+	return c.finish(r.source)
+}
+
+// cpuTitle marks the rows without a hot node, if others have one, and states the finding.
+func cpuTitle(rows []row, sets []nodeSet, peak float64) string {
+	var hot []string
+	for _, w := range rows {
+		if w.alert {
+			hot = append(hot, w.name)
+		}
+	}
+	if hot == nil {
+		return "No node is hot: the busiest averages " + percent(peak) + " CPU"
+	}
+	if set := sets[0]; len(rows) == 1 && set.skewed {
+		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capital(rows[0].note), percent(peak), percent(set.peers))
+	}
+	for i := range rows {
+		rows[i].winner = !rows[i].alert
+	}
+	return subject(hot, len(rows), "has", "have") + " a hot node, at up to " + percent(peak) + " CPU"
+}
+
+// drawNodes draws a column for each node, slot points apart.
+func drawNodes(f *figure, set nodeSet, s strategy, area box, slot float64) {
+	top, bottom := area.top+5, area.bottom-5
+	labeled := slot >= 15 && bottom-top >= 40 && s.Members == 0
+	if labeled {
+		bottom -= 10
+	}
+
+	width := slot
+	if slot >= 3 {
+		width = 0.84 * slot
+	} else { // too narrow to tell apart, so draw one background for all
+		f.rect(shadeGray, box{area.left, top, area.left + slot*float64(len(set.nodes)), bottom})
+	}
+	var hot []box
+	for i, n := range set.nodes {
+		left := area.left + float64(i)*slot
+		column := box{left, top, left + width, bottom}
+		if slot >= 3 {
+			f.rect(shadeGray, column)
+		}
+		if positive(n.Utilization) {
+			column.top = bottom - min(1, n.Utilization)*(bottom-top)
+			switch {
+			case set.isHot(n):
+				column.right = max(column.right, left+2.5)
+				hot = append(hot, column)
+			case n.Role == "replica":
+				f.rect(tint(s.color, 0.45), column)
+			default:
+				f.rect(s.color, column)
+			}
+		}
+		if labeled {
+			style := textStyle{8, false, gray}
+			if set.isHot(n) {
+				style = style.withColor(red).withBold(true)
+			}
+			name := shortNodeName(n.ID)
+			if style.width(name) > slot-2 {
+				style.size = 6.5
+			}
+			if style.width(name) <= slot-1 {
+				f.text(name, style, point{left + width/2, bottom + 7}, alignCenter)
+			}
+		}
+	}
+	for _, column := range hot { // last, because they may be wider than their slot
+		f.rect(red, column)
+	}
+}
+
+// shortNodeName abbreviates "primary 0" to "p0" and "replica 0.1" to "r0.1".
+func shortNodeName(id string) string {
+	id = printable(id)
+	if kind, number, ok := strings.Cut(id, " "); ok && kind != "" {
+		return string([]rune(kind)[:1]) + number
+	}
+	return id
+}

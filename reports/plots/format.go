@@ -1,0 +1,82 @@
+package plots
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// compact formats a number with three significant digits, as in "145k".
+func compact(v float64) string {
+	switch {
+	case !text.Finite(v):
+		return text.Unknown
+	case v >= 999.5e3:
+		return text.Count.Short(v/1e6) + "M"
+	case v >= 999.5:
+		return text.Count.Short(v/1e3) + "k"
+	}
+	return text.Count.Short(v)
+}
+
+// rate formats a throughput, as in "145k ops/s".
+func rate(v float64) string { return compact(v) + " ops/s" }
+
+// latency formats microseconds, as in "2.5 ms".
+func latency(micros float64) string { return text.Micros.Short(micros) }
+
+// seconds formats a duration given in seconds.
+func seconds(s float64) string { return latency(s * 1e6) }
+
+// percent formats a fraction, as in "88%". It never rounds up to 100% from
+// below 99.95%, which would hide a shortfall.
+func percent(fraction float64) string {
+	switch {
+	case fraction == 0:
+		return "0%"
+	case fraction >= 0.995 && fraction < 0.9995:
+		return fmt.Sprintf("%.1f%%", 100*fraction)
+	}
+	return text.Percent(fraction)
+}
+
+// times formats a ratio, as in "1.5×".
+func times(ratio float64) string {
+	if ratio >= 0.1 && ratio < 0.99 {
+		ratio = math.Round(100*ratio) / 100
+	}
+	return text.Count.Short(ratio) + "×"
+}
+
+// subject returns the start of a sentence about some strategies, with the verb
+// in agreement: "a serves", "a and b serve" or "3 of 7 strategies serve".
+func subject(names []string, total int, singular, plural string) string {
+	switch {
+	case len(names) == 1:
+		return names[0] + " " + singular
+	case len(names) == total && total == 2:
+		return "Both strategies " + plural
+	case len(names) == total:
+		return fmt.Sprintf("All %d strategies %s", total, plural)
+	case len(names) == 2:
+		return text.List(names) + " " + plural
+	}
+	return fmt.Sprintf("%d of %d strategies %s", len(names), total, plural)
+}
+
+// source joins the scenario's file name and further details into a footer.
+func source(s *result.Scenario, partial bool, details ...string) string {
+	var parts []string
+	if partial {
+		parts = append(parts, "PARTIAL RESULT (interrupted)")
+	}
+	for _, part := range append([]string{"Simulated by hotslot", s.File}, details...) {
+		if part != "" {
+			parts = append(parts, part)
+		}
+	}
+	return strings.Join(parts, " · ")
+}

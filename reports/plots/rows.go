@@ -1,0 +1,215 @@
+package plots
+
+import (
+	"image/color"
+	"math"
+	"slices"
+
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// A row is one strategy in a chart that is laid out like a table: the name, a
+// graphic, the value and a note. Text has its own columns, so it never collides
+// with the graphic.
+type row struct {
+	name   string
+	color  color.RGBA
+	winner bool // printed in bold
+
+	value     result.Mean
+	reference float64 // position of a dashed line, or 0 for none
+
+	valueText string
+	note      string
+	alert     bool // the note is printed in red
+}
+
+// drawRowText draws the text columns below the content so far. It returns the
+// area left for each row's graphic.
+func drawRowText(f *figure, rows []row, rowHeight float64) []box {
+	const gap, maxName, maxValue, maxNote = 12, 190, 150, 170
+	var nameWidth, valueWidth, noteWidth float64
+	for _, r := range rows {
+		style := nameStyle.withBold(r.winner)
+		nameWidth = max(nameWidth, min(maxName, style.width(printable(r.name))))
+		valueWidth = max(valueWidth, min(maxValue, style.width(r.valueText)))
+		noteWidth = max(noteWidth, min(maxNote, noteStyle.width(printable(r.note))))
+	}
+	valueRight := float64(marginRight)
+	if noteWidth > 0 {
+		valueRight -= noteWidth + gap
+	}
+	areas := make([]box, len(rows))
+	for i, r := range rows {
+		style, note, y := nameStyle.withBold(r.winner), noteStyle, f.height+rowHeight/2
+		if r.alert {
+			note.color = red
+		}
+		f.text(style.fit(r.name, maxName), style, point{marginLeft, y}, alignLeft)
+		f.text(style.fit(r.valueText, maxValue), style, point{valueRight, y}, alignRight)
+		f.text(note.fit(r.note, maxNote), note, point{valueRight + gap, y}, alignLeft)
+		areas[i] = box{marginLeft + nameWidth + gap, f.height, valueRight - valueWidth - gap, f.height + rowHeight}
+		f.height += rowHeight
+	}
+	return areas
+}
+
+// A rowChart plots one value per row on a shared horizontal axis.
+type rowChart struct {
+	rows []row
+	axis axis
+
+	// mark draws the value of row i into its area.
+	mark func(f *figure, i int, area box)
+
+	referenceName   string // such as "offered load"
+	referenceColor  color.RGBA
+	referenceFormat func(float64) string
+}
+
+// plotted returns every number that the axis of a row chart must cover.
+func plotted(rows []row) []float64 {
+	var values []float64
+	for _, r := range rows {
+		values = append(values, r.value.Mean, r.value.High, r.reference)
+	}
+	return values
+}
+
+// newBarChart returns a row chart of throughputs.
+func newBarChart(rows []row) *rowChart {
+	c := &rowChart{rows: rows, axis: linearAxis(plotted(rows), 4, rate), referenceColor: ink, referenceFormat: rate}
+	c.mark = func(f *figure, i int, area box) {
+		area.top, area.bottom = area.top+0.17*(area.bottom-area.top), area.bottom-0.17*(area.bottom-area.top)
+		c.drawBar(f, rows[i].color, rows[i].value, area)
+	}
+	return c
+}
+
+// newDotChart returns a row chart of latencies. It uses dots because the length
+// of a bar means nothing on a logarithmic axis.
+func newDotChart(rows []row) *rowChart {
+	c := &rowChart{rows: rows, axis: latencyAxis(plotted(rows), 7), referenceColor: red, referenceFormat: latency}
+	c.mark = func(f *figure, i int, area box) {
+		if r := rows[i]; positive(r.value.Mean) {
+			at := c.at(r.value.Mean, area)
+			f.line(pen{color: tint(r.color, 0.35), width: 2}, point{area.left, at.y}, at)
+			c.drawInterval(f, r.value, area)
+			f.dot(r.color, at, 6)
+		}
+	}
+	return c
+}
+
+// at returns the position of v on the center line of area.
+func (c *rowChart) at(v float64, area box) point {
+	return point{c.axis.position(v, area.left, area.right), (area.top + area.bottom) / 2}
+}
+
+func (c *rowChart) drawBar(f *figure, fill color.RGBA, m result.Mean, area box) {
+	if positive(m.Mean) {
+		f.rect(fill, box{area.left, area.top, c.at(m.Mean, area).x, area.bottom})
+	}
+	c.drawInterval(f, m, area)
+}
+
+func (c *rowChart) drawInterval(f *figure, m result.Mean, area box) {
+	if hasInterval(m) {
+		f.errorBar(c.at(m.Low, area), c.at(m.High, area))
+	}
+}
+
+func hasInterval(m result.Mean) bool { return m.N > 1 && text.Finite(m.Low) && text.Finite(m.High) }
+
+// draw adds the chart below the content so far. It needs at least one row.
+func (c *rowChart) draw(f *figure) {
+	rowHeight := 28.0
+	if len(c.rows) > 12 {
+		rowHeight = 22
+	}
+	if slices.ContainsFunc(c.rows, func(r row) bool { return positive(r.reference) }) {
+		f.height += 14 // for the label of the reference line
+	}
+	areas := drawRowText(f, c.rows, rowHeight)
+	for _, t := range c.axis.ticks {
+		x := c.at(t.Value, areas[0]).x
+		f.line(gridPen, point{x, areas[0].top}, point{x, f.height + 3})
+		f.tryText(t.Label, tickStyle, point{x, f.height + 12}, alignCenter)
+	}
+	for i, area := range areas {
+		c.mark(f, i, area)
+	}
+	c.drawReferences(f, areas)
+	f.height += 20
+}
+
+// drawReferences draws a dashed line across each run of rows that share a
+// reference value. Rows without one are not crossed.
+func (c *rowChart) drawReferences(f *figure, areas []box) {
+	style := tickStyle.withColor(c.referenceColor)
+	for first, end := 0, 1; first < len(c.rows); first, end = end, end+1 {
+		r := c.rows[first]
+		for end < len(c.rows) && within(c.rows[end].reference, r.reference, 0.005) {
+			end++
+		}
+		if !positive(r.reference) {
+			continue
+		}
+		at := c.at(r.reference, areas[first])
+		f.line(pen{c.referenceColor, 1.25, true}, point{at.x, areas[first].top}, point{at.x, areas[end-1].bottom})
+
+		// A line that starts further down is labeled in its own row if there is room.
+		name := c.referenceName + " " + c.referenceFormat(r.reference)
+		rowIsClear := max(r.value.Mean, r.value.High) < r.reference && at.x+8+style.width(name) < areas[first].right
+		if first > 0 && rowIsClear {
+			f.tryText(name, style, point{at.x + 8, at.y}, alignLeft)
+		} else {
+			f.tryText(name, style, point{at.x, areas[0].top - 9}, alignCenter)
+		}
+	}
+}
+
+// within reports whether a and b differ by at most the given fraction of the larger.
+func within(a, b, fraction float64) bool { return math.Abs(a-b) <= fraction*max(a, b) }
+
+// tie reports whether two means are within 2% of each other or have overlapping
+// confidence intervals.
+func tie(a, b result.Mean) bool {
+	return within(a.Mean, b.Mean, 0.02) || hasInterval(a) && hasInterval(b) && a.Low <= b.High && b.Low <= a.High
+}
+
+// markWinners marks the eligible rows that tie for the best positive value and
+// returns their names with that value. A nil eligible accepts every row.
+func markWinners(rows []row, lowerIsBetter bool, eligible func(i int) bool) (names []string, best float64) {
+	var candidates []*row
+	var leader result.Mean
+	for i := range rows {
+		v := rows[i].value
+		if !positive(v.Mean) || eligible != nil && !eligible(i) {
+			continue
+		}
+		if candidates == nil || v.Mean < leader.Mean == lowerIsBetter {
+			leader = v
+		}
+		candidates = append(candidates, &rows[i])
+	}
+	for _, r := range candidates {
+		if tie(r.value, leader) {
+			r.winner = true
+			names = append(names, r.name)
+		}
+	}
+	return names, leader.Mean
+}
+
+// bestTitle states which strategies are best, as in "a has the lowest P99: 2 ms".
+func bestTitle(winners []string, total int, superlative, metric, value string) string {
+	switch {
+	case total == 1:
+		return winners[0] + " has a " + metric + " of " + value
+	case len(winners) == total:
+		return subject(winners, total, "has", "have") + " a similar " + metric + ", about " + value
+	}
+	return subject(winners, total, "has", "tie for") + " the " + superlative + " " + metric + ": " + value
+}

@@ -1,0 +1,326 @@
+package plots
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/result"
+)
+
+const (
+	maxTimelines = 24  // strategies in the timeline chart
+	maxSteps     = 150 // points per line; more would only show noise
+)
+
+// A timeline is a strategy's time series, merged into steps.
+type timeline struct {
+	strategy
+	length    float64   // of the run, in seconds
+	times     []float64 // midpoint of each step, in seconds
+	served    []float64 // successful operations per second
+	attempted []float64 // successful and failed operations per second
+	p99       []float64 // highest P99 of the step's buckets, or 0 for none
+}
+
+// newTimeline merges the buckets from first on into at most steps steps.
+func newTimeline(s strategy, first, steps int) timeline {
+	series := &s.Series
+	n := len(series.Throughput)
+	if !positive(series.Bucket) {
+		n = 0
+	}
+	t := timeline{strategy: s, length: float64(n) * series.Bucket}
+	value := func(values []float64, i int) float64 {
+		if i < len(values) && positive(values[i]) {
+			return values[i]
+		}
+		return 0
+	}
+	perStep := max(1, (n-first+steps-1)/steps)
+	for start, end := max(0, first), 0; start < n; start = end {
+		end = start + perStep
+		if end+perStep/2 >= n { // a short last step would be noisy
+			end = n
+		}
+		var served, failed, p99 float64
+		for i := start; i < end; i++ {
+			served += value(series.Throughput, i)
+			failed += value(series.Errors, i)
+			p99 = max(p99, value(series.P99, i))
+		}
+		t.times = append(t.times, float64(start+end)/2*series.Bucket)
+		t.served = append(t.served, served/float64(end-start))
+		t.attempted = append(t.attempted, (served+failed)/float64(end-start))
+		t.p99 = append(t.p99, p99)
+
+		// An overloaded node replies in bursts, one per event loop iteration. An
+		// iteration is shorter than the latency, so steps that long average them out.
+		if s.Diagnosis.Has(result.Overloaded) && s.outage() == 0 {
+			perStep = max(perStep, int(min(p99/1e6/series.Bucket, float64(n)/10)))
+		}
+	}
+	return t
+}
+
+// quantile returns the q-quantile of values, or 0 if there are none.
+func quantile(values []float64, q float64) float64 {
+	if len(values) == 0 {
+		return 0
+	}
+	return slices.Sorted(slices.Values(values))[int(q*float64(len(values)-1))]
+}
+
+func (s strategy) events() []result.Mark {
+	if s.Control == nil {
+		return nil
+	}
+	return s.Control.Marks
+}
+
+// fluctuates reports whether throughput shifts or latency spikes after the
+// warm-up. The steady rise in latency under a constant overload does not count.
+func (s strategy) fluctuates() bool {
+	if s.Diagnosis.Has(result.Overloaded) {
+		t := newTimeline(s, s.Series.Measured, 5)
+		return quantile(t.p99, 1) > 20*quantile(t.p99, 0)
+	}
+	t := newTimeline(s, s.Series.Measured, 10)
+	return quantile(t.served, 0) < 0.7*quantile(t.served, 1) || quantile(t.p99, 1) > 5*quantile(t.p99, 0.25)
+}
+
+// changesOverTime reports whether a time series would show more than the
+// averages do. An event in the warm-up of a few strategies only sets them up.
+func (r *run) changesOverTime() bool {
+	withEvents := 0
+	for _, s := range r.strategies {
+		measured := func(e result.Mark) bool { return e.Seconds >= s.warmup() }
+		if s.fluctuates() || slices.ContainsFunc(s.events(), measured) {
+			return true
+		}
+		if len(s.events()) > 0 {
+			withEvents++
+		}
+	}
+	return 2*withEvents > len(r.strategies)
+}
+
+// warmup returns the length of the warm-up in seconds, rounded up to a bucket.
+func (s strategy) warmup() float64 { return float64(s.Series.Measured) * s.Series.Bucket }
+
+// outage returns the longest outage in microseconds, or 0 if there was none.
+func (s strategy) outage() float64 {
+	if s.Control == nil || !positive(s.Control.Longest.Mean) {
+		return 0
+	}
+	return s.Control.Longest.Mean
+}
+
+// outageText formats the longest outage, which is a lower bound if the run ends first.
+func (s strategy) outageText() string {
+	if s.Control.Uncovered > 0 {
+		return "over " + latency(s.outage())
+	}
+	return latency(s.outage())
+}
+
+// timelineChart draws throughput and P99 over time. Each strategy has its own
+// pair of panels on shared scales, because their lines mostly coincide. It
+// returns nil if nothing changes over time.
+func (r *run) timelineChart() *Chart {
+	if !r.changesOverTime() {
+		return nil
+	}
+	var timelines []timeline
+	var latencies []float64
+	var typical, peak float64
+	for _, s := range r.strategies[:min(len(r.strategies), maxTimelines)] {
+		t := newTimeline(s, 0, maxSteps)
+		timelines, latencies = append(timelines, t), append(latencies, t.p99...)
+		typical, peak = max(typical, quantile(t.attempted, 0.95)), max(peak, quantile(t.attempted, 1))
+	}
+	about := "Throughput and P99 latency over time, on the same vertical scales for every strategy."
+	if typical > 0 && peak > 2*typical { // a backlog that drains at once would flatten everything else
+		about += " Throughput spikes of up to " + rate(peak) + " are cut off."
+		peak = 1.5 * typical
+	}
+	if r.Warmup > 0 {
+		about += " The warm-up is shaded."
+	}
+	if slices.ContainsFunc(timelines, func(t timeline) bool { return len(t.Migrations) > 0 }) {
+		about += " A black bar marks a slot migration."
+	}
+	if len(r.Seeds) > 1 && slices.ContainsFunc(r.strategies, func(s strategy) bool { return len(s.events()) > 0 }) {
+		about += " Lines average all seeds; events are from the first."
+	}
+	if len(timelines) < len(r.strategies) {
+		about += fmt.Sprintf(" Only the first %d of %d strategies are shown.", len(timelines), len(r.strategies))
+	}
+	c := newChart("timeline", timelineTitle(timelines), about)
+	f := c.figure
+
+	const nameWidth, tickWidth = 132, 48
+	const panelWidth = (marginRight-marginLeft-nameWidth)/2 - tickWidth
+	const rateLeft, p99Left = marginLeft + nameWidth + tickWidth, marginRight - panelWidth
+	heading := noteStyle.withColor(ink).withBold(true)
+	f.text("Throughput (ops/s)", heading, point{rateLeft, f.height + 6}, alignLeft)
+	f.text("P99 latency (log scale)", heading, point{p99Left, f.height + 6}, alignLeft)
+	if slices.ContainsFunc(timelines, timeline.hasFailures) {
+		f.rect(tint(red, 0.75), box{rateLeft + 114, f.height + 1, rateLeft + 124, f.height + 11})
+		f.text("failed operations", noteStyle.withColor(red), point{rateLeft + 128, f.height + 6}, alignLeft)
+	}
+	f.height += 16
+	height := max(50, min(150, 300/float64(len(timelines))))
+	rateAxis, p99Axis := linearAxis([]float64{peak}, int(height/20), compact), latencyAxis(latencies, int(height/16))
+	for _, t := range timelines {
+		top := f.height + 16
+		timeAxis := linearAxis([]float64{t.length}, 6, seconds)
+		if t.length > 0 {
+			timeAxis.max = t.length
+		}
+		rates := panel{box{rateLeft, top, rateLeft + panelWidth, top + height}, timeAxis, rateAxis}
+		p99s := panel{box{p99Left, top, marginRight, top + height}, timeAxis, p99Axis}
+		t.drawName(f, top, nameWidth)
+		for _, p := range []panel{rates, p99s} {
+			f.rect(shadeGray, box{p.left, p.top, p.at(t.warmup(), 0).x, p.bottom})
+			p.drawAxes(f, smallStyle)
+		}
+		t.drawRates(f, rates)
+		t.drawLine(f, p99s, t.p99, true)
+		for _, p := range []panel{rates, p99s} {
+			drawEvents(f, p, t.events())
+			t.drawMigrations(f, p)
+		}
+		f.height = top + height + 20
+	}
+	return c.finish(r.source)
+}
+
+func timelineTitle(timelines []timeline) string {
+	outages := slices.DeleteFunc(slices.Clone(timelines), func(t timeline) bool { return t.outage() == 0 })
+	if len(outages) > 0 {
+		shortest, longest := outages[0], outages[0]
+		for _, t := range outages {
+			if t.outage() < shortest.outage() {
+				shortest = t
+			} else if t.outage() > longest.outage() {
+				longest = t
+			}
+		}
+		if !within(shortest.outage(), longest.outage(), 0.05) {
+			return fmt.Sprintf("The outage lasts between %s and %s, depending on the strategy", shortest.outageText(), longest.outageText())
+		}
+		if len(outages) < len(timelines) {
+			return fmt.Sprintf("The outage lasts %s with %d of %d strategies", longest.outageText(), len(outages), len(timelines))
+		}
+		return "The outage lasts " + longest.outageText()
+	}
+	var peaks []float64
+	for _, t := range timelines {
+		peaks = append(peaks, quantile(newTimeline(t.strategy, t.Series.Measured, 1).p99, 1))
+	}
+	lowest, highest := extent(peaks)
+	switch {
+	case highest == 0:
+		return "No operation succeeds after the warm-up"
+	case within(lowest, highest, 0.05):
+		return "P99 peaks at " + latency(highest)
+	}
+	return fmt.Sprintf("Peak P99 ranges from %s (%s) to %s (%s)", latency(lowest),
+		timelines[slices.Index(peaks, lowest)].Name, latency(highest), timelines[slices.Index(peaks, highest)].Name)
+}
+
+// drawName draws the strategy's name with its key numbers below it.
+func (t timeline) drawName(f *figure, y, width float64) {
+	add := func(s string, style textStyle) {
+		f.text(style.fit(s, width), style, point{marginLeft, y + 4}, alignLeft)
+		y += 14
+	}
+	add(t.Name, textStyle{11, true, ink})
+	if t.outage() > 0 {
+		add("outage: "+t.outageText(), tickStyle)
+	}
+	if len(t.Migrations) == 1 {
+		if m := t.Migrations[0]; m.Done < m.Seeds {
+			add("migration unfinished", tickStyle)
+		} else if positive(m.Duration.Mean) {
+			add("migration: "+latency(m.Duration.Mean), tickStyle)
+		}
+	}
+	add(t.failure(), tickStyle.withColor(red))
+}
+
+// points returns the position of each step, at the step's midpoint.
+func (t timeline) points(p panel, values []float64) []point {
+	points := make([]point, len(values))
+	for i, v := range values {
+		points[i] = p.at(t.times[i], v)
+	}
+	return points
+}
+
+func (t timeline) hasFailures() bool { return !slices.Equal(t.served, t.attempted) }
+
+// drawRates draws successful operations as an area, with failed ones stacked on top in red.
+func (t timeline) drawRates(f *figure, p panel) {
+	if len(t.served) == 0 {
+		return
+	}
+	served, attempted := t.points(p, t.served), t.points(p, t.attempted)
+	floor := []point{{served[len(served)-1].x, p.bottom}, {served[0].x, p.bottom}}
+	f.line(pen{color: tint(t.color, 0.18)}, slices.Concat(served, floor)...)
+	if t.hasFailures() {
+		slices.Reverse(served)
+		f.line(pen{color: tint(red, 0.75)}, slices.Concat(attempted, served)...)
+	}
+	t.drawLine(f, p, t.served, false)
+}
+
+// drawLine draws values as a line, which is interrupted at zeros if gaps is set.
+func (t timeline) drawLine(f *figure, p panel, values []float64, gaps bool) {
+	points := t.points(p, values)
+	for start, end := 0, 0; end <= len(values); end++ {
+		if end < len(values) && (!gaps || values[end] > 0) {
+			continue
+		}
+		if end-start == 1 {
+			f.dot(t.color, points[start], 1.25)
+		}
+		f.line(pen{color: t.color, width: 1.25}, points[start:end]...)
+		start = end + 1
+	}
+}
+
+// drawMigrations marks the time that each slot migration takes with a bar along the time axis.
+func (t timeline) drawMigrations(f *figure, p panel) {
+	for _, m := range t.Migrations {
+		end := m.Began.Mean + m.Duration.Mean/1e6
+		if m.Done == 0 {
+			end = t.length
+		}
+		f.rect(ink, box{p.at(m.Began.Mean, 0).x, p.bottom - 1.5, p.at(end, 0).x, p.bottom + 1.5})
+	}
+}
+
+// drawEvents marks each event with a vertical line, and names it above the
+// panel where there is room.
+func drawEvents(f *figure, p panel, events []result.Mark) {
+	const maxEvents = 20
+	for i, e := range events[:min(len(events), maxEvents)] {
+		if !(e.Seconds >= 0 && e.Seconds <= p.x.max) {
+			continue
+		}
+		x := p.at(e.Seconds, 0).x
+		f.line(pen{gray, 0.6, true}, point{x, p.top - 2}, point{x, p.bottom})
+		name := smallStyle.fit(strings.ReplaceAll(e.Name, "election-won", "election won"), 90)
+		alignments := []alignment{alignCenter, alignLeft}
+		if i+1 < len(events) && p.at(events[i+1].Seconds, 0).x-x < smallStyle.width(name) {
+			alignments = []alignment{alignRight, alignLeft} // leave room for the next name
+		}
+		for _, align := range alignments {
+			if f.tryText(name, smallStyle, point{x + 4*float64(0.5-align), p.top - 8}, align) {
+				break
+			}
+		}
+	}
+}
