@@ -1,4 +1,4 @@
-package reports
+package reports_test
 
 import (
 	"bytes"
@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/result"
 )
 
@@ -28,25 +30,25 @@ var injected = regexp.MustCompile(`(?m)[\x00-\x08\x0b-\x1f\x7f-\x9f\x{202e}]|^\s
 // and safe to print.
 func renderEveryFormat(t *testing.T, r *result.Result) {
 	t.Helper()
-	var stories []Story
+	var stories []reports.Story
 	for _, s := range r.Strategies {
 		if s.Recording != nil {
-			stories = append(stories, Stories(s.Recording, 3)...)
+			stories = append(stories, reports.Stories(s.Recording, 3)...)
 		}
 	}
 	for format, render := range map[string]func(io.Writer) error{
-		"text":     func(w io.Writer) error { return Text(w, r, Style{Width: 60}) },
-		"details":  func(w io.Writer) error { return Text(w, r, Style{Details: true}) },
-		"dumps":    func(w io.Writer) error { return Dumps(w, r) },
-		"markdown": func(w io.Writer) error { return MarkdownOfAll(w, [][]string{{"A"}}, []*result.Result{r}) },
-		"csv":      func(w io.Writer) error { return CSV(w, r) },
-		"junit":    func(w io.Writer) error { return JUnit(w, r) },
-		"github":   func(w io.Writer) error { return GitHub(w, "::error::"+r.Scenario.File, r) },
+		"text":     func(w io.Writer) error { return reports.Text(w, r, reports.Style{Width: 60}) },
+		"details":  func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) },
+		"dumps":    func(w io.Writer) error { return reports.Dumps(w, r) },
+		"markdown": func(w io.Writer) error { return reports.MarkdownOfAll(w, [][]string{{"A"}}, []*result.Result{r}) },
+		"csv":      func(w io.Writer) error { return reports.CSV(w, r) },
+		"junit":    func(w io.Writer) error { return reports.JUnit(w, r) },
+		"github":   func(w io.Writer) error { return reports.GitHub(w, "::error::"+r.Scenario.File, r) },
 		"json":     func(w io.Writer) error { return result.Write(w, r) },
-		"html":     func(w io.Writer) error { return HTML(w, r, nil) },
-		"trace":    func(w io.Writer) error { return Trace(w, stories, Style{}) },
-		"svg":      func(w io.Writer) error { return SVG(w, stories) },
-		"perfetto": func(w io.Writer) error { return Perfetto(w, stories) },
+		"html":     func(w io.Writer) error { return page.Report(w, r, nil) },
+		"trace":    func(w io.Writer) error { return reports.Trace(w, stories, reports.Style{}) },
+		"svg":      func(w io.Writer) error { return reports.SVG(w, stories) },
+		"perfetto": func(w io.Writer) error { return reports.Perfetto(w, stories) },
 	} {
 		var b bytes.Buffer
 		if err := render(&b); err != nil {

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"html"
 	"io"
 	"strings"
 
@@ -46,7 +47,7 @@ func MarkdownOfAll(w io.Writer, summary [][]string, results []*result.Result) er
 		if r.Partial || verdicts(r)[result.Pass] < len(r.Thresholds) {
 			open = " open"
 		}
-		fmt.Fprintf(&b, "\n<details%s><summary>%s</summary>\n\n", open, escapeHTML(text.Clean(r.Scenario.File)))
+		fmt.Fprintf(&b, "\n<details%s><summary>%s</summary>\n\n", open, html.EscapeString(text.Clean(r.Scenario.File)))
 		if err := Markdown(&b, r); err != nil {
 			return err
 		}

@@ -2,6 +2,7 @@ package reports
 
 import (
 	"fmt"
+	"html"
 	"io"
 	"strings"
 
@@ -38,7 +39,7 @@ func SVG(w io.Writer, stories []Story) error {
 func (s *Story) draw(b *strings.Builder, top int) {
 	x := func(actor int) int { return svgLeft + actor*svgColumn + svgColumn/2 }
 	write := func(x, y int, style, said string) {
-		fmt.Fprintf(b, "<text x=\"%d\" y=\"%d\" fill=\"#1b1b19\" %s>%s</text>\n", x, y, style, escapeHTML(text.Clean(said)))
+		fmt.Fprintf(b, "<text x=\"%d\" y=\"%d\" fill=\"#1b1b19\" %s>%s</text>\n", x, y, style, html.EscapeString(text.Clean(said)))
 	}
 	write(10, top+22, `font-weight="650" font-size="15"`, s.Name)
 	end := top + svgTop + len(s.Steps)*svgRow

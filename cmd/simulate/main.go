@@ -12,9 +12,12 @@ package main
 import (
 	"os"
 
+	"hotslot"
 	"hotslot/internal/cli"
 )
 
+//go:generate go run generate_engine.go
+
 func main() {
-	os.Exit(cli.Execute())
+	os.Exit(cli.Execute(hotslot.EngineSource))
 }

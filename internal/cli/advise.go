@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/result"
 )
 
@@ -93,7 +94,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		m.warn("%s: %v. If you see one, name a limit, such as --slo 'p99 < 1ms'. How much more it carries: %s",
 			file, err, commandLine(append([]string{"capacity", fileArg(file)}, f.given("strategy", "slo", "set")...)...))
 	}
-	if err := answer(m, f.format, a, reports.Advice, reports.AdviceMarkdown, reports.AdviceHTML); err != nil {
+	if err := answer(m, f.format, a, reports.Advice, reports.AdviceMarkdown, page.Advice); err != nil {
 		return m.fail(err)
 	}
 	if a.Partial {

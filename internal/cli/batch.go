@@ -5,18 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"runtime"
-	"slices"
 	"strconv"
 	"time"
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
+	"hotslot/internal/request"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/cluster"
-	"hotslot/workloads/recording"
 )
 
 // A batch is the scenarios of one call of the verb run.
@@ -32,12 +30,12 @@ type batch struct {
 // run runs the scenarios one after another and prints the results. After an interrupt it starts no further one.
 func (b *batch) run(ctx context.Context) error {
 	out := &printer{w: b.Stdout, format: b.flags.format, files: b.files,
-		dumps: b.flags.quiet && b.flags.dumps != nil, style: b.style(), content: b.Content}
+		dumps: b.flags.quiet && b.flags.dumps != nil, style: b.style()}
 	out.style.Details = b.flags.details
-	if (b.flags.format == htmlFormat || b.dirs != nil) && !b.flags.static && b.Engine != nil {
+	if b.writesHTML() && !b.flags.static && b.Engine != nil {
 		var err error
-		if out.engine, err = b.Engine(b.notes()); err != nil && b.flags.format == htmlFormat {
-			b.warn("the page has no simulator in it: %v", err)
+		if out.engine, err = b.Engine(b.notes()); err != nil {
+			b.warn("the HTML report will not include the interactive simulator: %v (--static silences this warning)", err)
 		}
 	}
 	status := exitPassed
@@ -65,6 +63,9 @@ func (b *batch) run(ctx context.Context) error {
 	return status
 }
 
+// writesHTML reports whether the command's output includes an HTML report.
+func (b *batch) writesHTML() bool { return b.flags.format == htmlFormat || b.dirs != nil }
+
 // notes returns the writer for progress and notes.
 func (b *batch) notes() io.Writer {
 	if b.flags.quiet {
@@ -79,10 +80,7 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 	for _, note := range s.Notes() {
 		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, printable(note))
 	}
-	var record *experiment.Focus
-	if b.dirs != nil || b.flags.format == htmlFormat {
-		record = new(experiment.Focus)
-	}
+	req := &request.Request{File: file, Options: b.flags.Options, Record: b.writesHTML()}
 	jobs, err := b.flags.jobsFor(s, runtime.GOMAXPROCS(0))
 	if err != nil {
 		b.warn("%s: %v", file, err)
@@ -92,11 +90,10 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 	began := time.Now()
 	var r *result.Result
 	err = b.guard(b.reproduceFrom(file, s.Seed, s.Seeds, b.flags.given("strategy")...), func() (err error) {
-		r, err = b.Simulate(ctx, s, experiment.Options{
+		r, err = req.Run(ctx, s, b.Simulate, experiment.Options{
 			Jobs:     jobs,
 			Lines:    b.flags.events != "",
 			Dumps:    b.flags.dumps,
-			Record:   record,
 			Cache:    b.flags.cache,
 			Progress: func(done, _ int) { progress.set(done) },
 		})
@@ -124,11 +121,6 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 		fmt.Fprintf(b.notes(), "%s: %d of %d runs were in the cache\n", file, cached, len(r.Strategies)*len(r.Seeds))
 	} else {
 		fmt.Fprintf(b.notes(), "%s: %s\n", file, speed(r, elapsed))
-	}
-	if r.Scenario.Text != "" {
-		r.Scenario.Arguments = append([]string{file},
-			b.flags.given("strategy", "seed", "seeds", "duration", "load", "set", "allow-external-files")...)
-		r.Scenario.Files, r.Scenario.Absent = recorded(s)
 	}
 	end := exitOfResult(r)
 	if r.Partial {
@@ -184,26 +176,4 @@ func speed(r *result.Result, elapsed time.Duration) string {
 	return fmt.Sprintf("%d operations in %.2f s: %.2f million simulated operations per second, "+
 		"%.2f virtual seconds per real second", r.Simulated.Operations, seconds,
 		float64(r.Simulated.Operations)/1e6/seconds, r.Simulated.Seconds/seconds)
-}
-
-// recorded returns the recordings of a scenario that a page can carry, by path: small ones without values. Of the
-// others it returns the names.
-func recorded(s *scenario.Scenario) (files map[string]string, absent []string) {
-	const most = 1 << 20
-	files = map[string]string{}
-	for i := range s.Strategies {
-		for _, w := range s.Strategies[i].Settings.Workloads {
-			if w.Recording == nil || files[w.Recording.Path()] != "" || slices.Contains(absent, w.File) {
-				continue
-			}
-			info, err := os.Stat(w.Recording.Path())
-			if err != nil || info.Size() > most || w.Recording.Format != recording.CSV {
-				absent = append(absent, w.File)
-				continue
-			}
-			text, _ := os.ReadFile(w.Recording.Path()) // which has been read once
-			files[w.Recording.Path()] = string(text)
-		}
-	}
-	return files, absent
 }

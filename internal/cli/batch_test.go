@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/request"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/checker"
@@ -256,7 +257,7 @@ func TestInterruptedAnswers(t *testing.T) {
 }
 
 // failOn returns an experiment that ends with an error for one of the files.
-func failOn(file string, err error) simulator {
+func failOn(file string, err error) request.Simulator {
 	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
 		if s.File == file {
 			return nil, err

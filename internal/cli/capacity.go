@@ -16,6 +16,7 @@ import (
 	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/result"
 )
 
@@ -172,7 +173,7 @@ func (m *Main) printCapacity(file string, o scenario.Options, c *result.Capacity
 	if c.Lost == "" { // no other verb kills what --kill does
 		addNextSteps(c, file, o)
 	}
-	if err := answer(m, format, c, reports.Capacity, reports.CapacityMarkdown, reports.CapacityHTML); err != nil {
+	if err := answer(m, format, c, reports.Capacity, reports.CapacityMarkdown, page.Capacity); err != nil {
 		return m.fail(err)
 	}
 	if c.Partial {

@@ -10,12 +10,11 @@ import (
 	"slices"
 	"strings"
 
-	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
-	"hotslot/internal/scenario"
+	"hotslot/internal/request"
 	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/reports/text"
-	"hotslot/result"
 )
 
 // Main is the command with all that it takes from its surroundings.
@@ -25,14 +24,13 @@ type Main struct {
 	Env            func(name string) string // the environment
 	Width          int                      // columns of the terminal that Stdout is; 0: it is none
 	Live           bool                     // Stderr is a terminal, on which a bar may move
-	Simulate       simulator
+	Simulate       request.Simulator
 	// Catch returns a context that the first interrupt cancels, so that a simulation
 	// can report what is finished. Nil: interrupts end the command.
 	Catch func(context.Context) context.Context
-	// Engine returns the simulator for a web page, and tells if that takes time. Nil: pages have none.
-	Engine func(notes io.Writer) (*reports.Engine, error)
-	// Content writes what a web page shows, for a page that runs the command. Nil: pages are written whole.
-	Content func(io.Writer, *result.Result) error
+	// Engine returns the simulator to include in HTML reports, writing a note if
+	// that takes a while. If Engine is nil, reports are static.
+	Engine func(notes io.Writer) (*page.Engine, error)
 
 	// Run filters Stderr, because messages quote file names and other outside
 	// text. Progress bars need control characters, so they write to terminal,
@@ -47,9 +45,6 @@ func (m *Main) interruptible(ctx context.Context) context.Context {
 	}
 	return m.Catch(ctx)
 }
-
-// A simulator runs a scenario. It is experiment.Run, except in tests of what should never happen.
-type simulator func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error)
 
 // Run runs the command line args, which exclude the program name, and returns
 // the exit status.

@@ -11,6 +11,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/result"
 )
 
@@ -86,7 +87,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 			files[0], strings.Join(c.Removed, ", "), files[1], strings.Join(c.Added, ", "))))
 	}
 	reports.ExplainChanges(c)
-	if err := answer(m, f.format, c, reports.Changes, reports.ChangesMarkdown, reports.ChangesHTML); err != nil {
+	if err := answer(m, f.format, c, reports.Changes, reports.ChangesMarkdown, page.Changes); err != nil {
 		return m.fail(err)
 	}
 	if c.Verdict == result.Fail {

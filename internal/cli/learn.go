@@ -14,8 +14,9 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/lessons"
 	"hotslot/internal/outdir"
+	"hotslot/internal/request"
 	"hotslot/internal/scenario"
-	"hotslot/reports"
+	"hotslot/reports/page"
 )
 
 func (m *Main) learnCommand() *cobra.Command {
@@ -65,23 +66,23 @@ func (m *Main) writeLessons(ctx context.Context, dir outdir.Dir) error {
 	}
 	engine, err := m.Engine(m.Stderr)
 	if err != nil {
-		return fmt.Errorf("lessons need the simulator as WebAssembly: %w", err)
+		return fmt.Errorf("the lessons need the interactive simulator: %w", err)
 	}
 	all := lessons.All()
 	s, err := scenario.Parse(all[0].File, []byte(all[0].Text), scenario.Options{})
 	if err != nil {
 		return err
 	}
-	r, err := m.Simulate(ctx, s, experiment.Options{Record: new(experiment.Focus)})
+	req := &request.Request{File: all[0].File, Record: true}
+	r, err := req.Run(ctx, s, m.Simulate, experiment.Options{})
 	if err != nil {
 		return err
 	}
-	r.Scenario.Arguments = []string{s.File}
-	var page bytes.Buffer
-	if err := reports.HTML(&page, r, engine, all...); err != nil {
+	var html bytes.Buffer
+	if err := page.Report(&html, r, engine, all...); err != nil {
 		return err
 	}
-	_, err = dir.Add([]outdir.File{{Name: lessonsFile, Data: page.Bytes()}})
+	_, err = dir.Add([]outdir.File{{Name: lessonsFile, Data: html.Bytes()}})
 	return err
 }
 

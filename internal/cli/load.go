@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 
 	"hotslot/internal/importer"
@@ -84,9 +83,6 @@ func explainFile(file string, err error) error {
 }
 
 func isClusterNodes(text string) bool {
-	if runtime.GOOS == "js" {
-		return false // or each web page would carry the importer
-	}
 	e := importer.NewEvidence()
 	return e.ReadFrom("", strings.NewReader(text)) == nil && len(e.Nodes) > 0
 }

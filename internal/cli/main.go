@@ -3,16 +3,21 @@ package cli
 
 import (
 	"context"
+	"io"
+	"io/fs"
 	"os"
 	"os/signal"
 	"syscall"
 
+	"hotslot/internal/enginebuild"
 	"hotslot/internal/experiment"
+	"hotslot/reports/page"
 )
 
 // Execute runs the command with the arguments and standard streams of the
-// process and returns its exit status.
-func Execute() int {
+// process and returns its exit status. The simulator in HTML reports is built
+// from engineSource; see package enginebuild.
+func Execute(engineSource fs.FS) int {
 	TuneRuntime()
 	m := Main{
 		Stdin:    os.Stdin,
@@ -23,10 +28,7 @@ func Execute() int {
 		Live:     columns(os.Stderr) > 0,
 		Simulate: experiment.Run,
 		Catch:    catch,
-		Engine:   findEngine,
-	}
-	if serve(&m) {
-		return 0
+		Engine:   func(notes io.Writer) (*page.Engine, error) { return enginebuild.Load(engineSource, notes) },
 	}
 	return m.Run(context.Background(), os.Args[1:])
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"hotslot"
 	"hotslot/internal/experiment"
 )
 
@@ -90,7 +91,7 @@ const asProcess = "SIMULATE_PROCESS"
 func TestMain(m *testing.M) {
 	switch os.Getenv(asProcess) {
 	case "main":
-		os.Exit(Execute())
+		os.Exit(Execute(hotslot.EngineSource))
 	case "deaf": // to all but the second signal
 		ctx := catch(context.Background())
 		fmt.Println("ready")

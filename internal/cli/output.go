@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/result"
 )
 
@@ -28,13 +29,13 @@ type output struct {
 
 // runOutputs returns the files that run writes for one scenario. The engine may be
 // nil, and so may r if only the names are needed.
-func runOutputs(r *result.Result, engine *reports.Engine) []output {
+func runOutputs(r *result.Result, engine *page.Engine) []output {
 	return []output{
 		{"report.txt", func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) }},
 		{resultFile, func(w io.Writer) error { return result.Write(w, r) }},
 		{"report.md", func(w io.Writer) error { return reports.Markdown(w, r) }},
 		{"series.csv", func(w io.Writer) error { return reports.CSV(w, r) }},
-		{"report.html", func(w io.Writer) error { return reports.HTML(w, r, engine) }},
+		{"report.html", func(w io.Writer) error { return page.Report(w, r, engine) }},
 		{"junit.xml", func(w io.Writer) error { return reports.JUnit(w, r) }},
 	}
 }
@@ -166,7 +167,7 @@ func sameFile(a, b string) bool {
 
 // saveResult writes the reports of the i-th scenario to its output directory, if it
 // has one. The result may be nil. A partial result never replaces a complete one.
-func (b *batch) saveResult(i int, r *result.Result, engine *reports.Engine) error {
+func (b *batch) saveResult(i int, r *result.Result, engine *page.Engine) error {
 	if b.dirs == nil {
 		return nil
 	}

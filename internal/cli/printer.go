@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/reports/text"
 	"hotslot/result"
 )
@@ -53,10 +54,8 @@ type printer struct {
 	format string
 	style  reports.Style
 	files  []string
-	dumps  bool            // print dumps only, and no report
-	engine *reports.Engine // for a web page; nil: none
-
-	content func(io.Writer, *result.Result) error // writes a page's content only; nil: pages are whole
+	dumps  bool         // print dumps only, and no report
+	engine *page.Engine // for a web page; nil: none
 
 	ends    []exit           // of the files so far
 	results []*result.Result // of those; nil where there is none
@@ -78,10 +77,7 @@ func (p *printer) add(r *result.Result, end exit) error {
 	case p.format == githubFormat:
 		return reports.GitHub(p.w, p.files[len(p.results)-1], r)
 	case p.format == htmlFormat:
-		if p.content != nil {
-			return p.content(p.w, r)
-		}
-		return reports.HTML(p.w, r, p.engine)
+		return page.Report(p.w, r, p.engine)
 	}
 	return nil
 }

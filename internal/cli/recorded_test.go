@@ -2,11 +2,7 @@ package cli
 
 import (
 	"context"
-	"path/filepath"
-	"slices"
 	"testing"
-
-	"hotslot/internal/scenario"
 )
 
 // What is in a recording, and which of its commands run as others, is told where a scenario is checked.
@@ -36,25 +32,5 @@ func TestCheckTellsOfRecordings(t *testing.T) {
 	contains(t, "notes of a run", newMain().call(context.Background(), "run", "sale.toml").err, note)
 	if got := newMain().call(context.Background(), "run", "sale.toml", "--quiet"); got.err != "" {
 		t.Errorf("quietly it says %q", got.err)
-	}
-}
-
-// A page is sent to others, and what MONITOR prints holds the values of users.
-func TestPageCarriesNoValues(t *testing.T) {
-	folder := t.TempDir()
-	write(t, folder, "monitor.txt", `OK
-1797487860.5 [0 127.0.0.1:39724] "set" "user:1" "secret"
-1797487861.0 [0 127.0.0.1:39724] "get" "user:1"
-`)
-	write(t, folder, "sale.csv", "time,command,key,size\n0,SET,user:1,6\n1,GET,user:1,6\n")
-	file := write(t, folder, "sale.toml", "[workload.monitor]\nkind = \"recorded\"\nfile = \"monitor.txt\"\n"+
-		"[workload.csv]\nkind = \"recorded\"\nfile = \"sale.csv\"\n")
-	s, err := scenario.Read(file, scenario.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	files, absent := recorded(s)
-	if len(files) != 1 || files[filepath.Join(folder, "sale.csv")] == "" || !slices.Equal(absent, []string{"monitor.txt"}) {
-		t.Errorf("a page carries %q and not %q, want sale.csv alone", files, absent)
 	}
 }

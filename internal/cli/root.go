@@ -64,7 +64,7 @@ Exit status:
 	addGroup("Write scenarios", m.initCommand(), m.importCommand(), m.checkCommand(), m.listCommand())
 	addGroup("Work with results", m.compareCommand(), m.reportCommand(), m.mergeCommand())
 	addGroup("Work with hash slots", m.slotCommand(), m.tagsCommand(), m.planCommand())
-	root.AddCommand(m.learnCommand(), m.validateCommand(), m.versionCommand(), m.engineCommand())
+	root.AddCommand(m.learnCommand(), m.validateCommand(), m.versionCommand())
 	root.InitDefaultCompletionCmd()
 	root.InitDefaultHelpCmd()
 	help, _, _ := root.Find([]string{"help"})
@@ -110,12 +110,4 @@ func unknownCommand(parent *cobra.Command, name string) error {
 		}
 	}
 	return schema.Choose("command", name, names)
-}
-
-// engineCommand builds the browser engine for a release.
-func (m *Main) engineCommand() *cobra.Command {
-	return &cobra.Command{
-		Use: "engine DIR", Hidden: true, Args: argsBetween(1, 1),
-		RunE: func(_ *cobra.Command, args []string) error { return buildEngine(args[0]) },
-	}
 }

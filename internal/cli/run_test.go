@@ -17,7 +17,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
-	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/cluster"
@@ -378,16 +378,21 @@ func TestHTML(t *testing.T) {
 		t.Errorf("two scenarios: %+v", got)
 	}
 	m := newMain()
-	m.Engine = func(io.Writer) (*reports.Engine, error) {
-		return &reports.Engine{Module: []byte("module"), Loader: "loader"}, nil
+	m.Engine = func(io.Writer) (*page.Engine, error) {
+		return &page.Engine{Module: []byte("module"), Loader: "loader"}, nil
 	}
 	const module = `id="engine">D/Ws-Ch3<`
 	contains(t, "the page", m.call(t.Context(), "run", one, "--format", "html").out, "<title>A tiny counter", module, "loader</script>")
 	if out := m.call(t.Context(), "run", one, "--format", "html", "--static").out; strings.Contains(out, module) {
 		t.Error("a static page has a simulator")
 	}
-	m.Engine = func(io.Writer) (*reports.Engine, error) { return nil, errors.New("no Go") }
+	m.Engine = func(io.Writer) (*page.Engine, error) { return nil, errors.New("no Go") }
+	const warning = "will not include the interactive simulator: no Go"
 	without := m.call(t.Context(), "run", one, "--format", "html")
 	contains(t, "the page", without.out, `id="engine"><`)
-	contains(t, "the notes", without.err, "the page has no simulator in it: no Go\n")
+	contains(t, "--format html", without.err, warning)
+	contains(t, "--out", m.call(t.Context(), "run", one, "--quiet", "--out", t.TempDir()).err, warning)
+	if got := m.call(t.Context(), "run", one, "--static", "--out", t.TempDir()); strings.Contains(got.err, warning) {
+		t.Errorf("--static printed a warning: %s", got.err)
+	}
 }

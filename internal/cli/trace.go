@@ -3,12 +3,11 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
-	"hotslot/internal/experiment"
+	"hotslot/internal/request"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports"
@@ -23,13 +22,12 @@ const (
 type traceFlags struct {
 	flagSet
 	scenario.Options
-	focus   experiment.Focus
-	slowest int
-	format  string
+	trace  request.Trace
+	format string
 }
 
 func (m *Main) traceCommand() *cobra.Command {
-	f := &traceFlags{Options: scenario.Options{Seeds: new(1)}, slowest: 3}
+	f := &traceFlags{Options: scenario.Options{Seeds: new(1)}, trace: request.Trace{Slowest: 3}}
 	f.cmd = &cobra.Command{
 		Use:   "trace SCENARIO",
 		Short: "Trace individual operations and a failover step by step",
@@ -46,10 +44,10 @@ failover. You can open the perfetto format at ui.perfetto.dev.`,
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(cmd *cobra.Command, args []string) error { return m.trace(cmd.Context(), args[0], f) },
 	}
-	f.add("key", "trace only operations on this `KEY`", storeIn(&f.focus.Key))
-	f.add("slowest", "show the `N` slowest operations (default 3)", parseInto(&f.slowest, intBetween(0, 20)))
+	f.add("key", "trace only operations on this `KEY`", storeIn(&f.trace.Key))
+	f.add("slowest", "show the `N` slowest operations (default 3)", parseInto(&f.trace.Slowest, intBetween(0, 20)))
 	f.add("at", "trace operations that are in flight at this `TIME` or start just after it, such as 2s; the warm-up counts",
-		parseInto(&f.focus.At, schema.ParseDuration))
+		parseInto(&f.trace.At, schema.ParseDuration))
 	f.addStrategy("run the strategy with this `NAME` instead of the baseline", appendTo(&f.Strategies))
 	f.add("seed", "use seed `N` instead of the scenario's first seed", parseOptional(&f.Seed, parseSeed))
 	f.add("duration", "measure for this much simulated `TIME`, such as 10s", parseOptional(&f.Duration, schema.ParseDuration))
@@ -65,22 +63,12 @@ func (m *Main) trace(ctx context.Context, file string, f *traceFlags) error {
 	if status != exitPassed {
 		return status
 	}
-	s := loaded[0]
-	s.Strategies, s.Thresholds = s.Strategies[s.Baseline():][:1], nil
-	if end := s.Strategies[0].Settings.Warmup + s.Strategies[0].Settings.Duration; f.focus.At > end {
-		return fmt.Errorf("--at: the run ends at %v, warm-up included. Write an earlier time than %v", end, f.focus.At)
-	}
-	r, err := m.Simulate(m.interruptible(ctx), s, experiment.Options{Record: &f.focus})
-	if err != nil {
-		return m.fail(fmt.Errorf("%s: %w", file, err))
-	}
-	recording := r.Strategies[0].Recording
-	if recording.NoKey {
-		return fmt.Errorf("--key: no workload of %s has the key %s", file, printable(f.focus.Key))
-	}
-	stories := reports.Stories(recording, f.slowest)
-	if len(stories) == 0 {
-		return m.fail(errors.New("no such operation was answered"))
+	req := &request.Request{File: file, Options: f.Options, Trace: &f.trace}
+	stories, err := req.Stories(m.interruptible(ctx), loaded[0], m.Simulate)
+	if errors.As(err, new(request.UsageError)) {
+		return err
+	} else if err != nil {
+		return m.fail(err)
 	}
 	return m.write(func(w io.Writer) error { return writeStories(w, stories, f.format, m.style()) })
 }

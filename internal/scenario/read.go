@@ -16,20 +16,22 @@ import (
 	"hotslot/sim/fault"
 )
 
-// Options are what the command line sets over the file.
+// Options override the contents of a scenario file. They correspond to command-line flags.
+// The zero value of each field leaves the file's setting unchanged.
 type Options struct {
-	Set        []string       // path=value: of the file, and of every strategy
-	Strategies []string       // that run; empty: all
-	Seed       *uint64        // nil: as in the file, and so are the next two
-	Seeds      *int           //
-	Duration   *time.Duration //
-	Auto       bool           // as many seeds as it takes
-	Load       float64        // times the offered load of the file; 0: as it is
-	Keep       []string       // further limits for capacity.keep
-	More       string         // further strategies as TOML, whose settings neither [vary] nor Set change
-	// AnyFile lets recordings lie anywhere. Else only those below the scenario's folder are read: a scenario from
-	// somebody else cannot make others public.
-	AnyFile bool
+	Set        []string       `json:"set"`         // path=value pairs, applied to the file and to every strategy
+	Strategies []string       `json:"strategies"`  // names of the strategies to run
+	Seed       *uint64        `json:"seed,string"` // first seed
+	Seeds      *int           `json:"seeds"`       // number of seeds
+	Duration   *time.Duration `json:"duration_ns"` // simulated time to measure
+	Auto       bool           `json:"auto_seeds"`  // add seeds until every threshold is decided
+	Load       float64        `json:"load"`        // factor by which to multiply the offered load
+	Keep       []string       `json:"-"`           // limits to add to capacity.keep
+	More       string         `json:"-"`           // TOML with additional strategies, to which [vary] and Set do not apply
+
+	// AnyFile allows traffic recordings outside the scenario's directory. They are rejected by
+	// default so that an untrusted scenario cannot copy private files into a report.
+	AnyFile bool `json:"allow_external_files"`
 }
 
 // Read reads and checks a scenario file. An error in its content is of type Errors and has all mistakes.

@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/measurement"
 	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/result"
 )
 
@@ -157,7 +158,7 @@ func checkReports(r *result.Result) string {
 	for name, err := range map[string]error{
 		"text": reports.Text(&text, &bare, reports.Style{}), "details": reports.Text(&details, r, reports.Style{Details: true}),
 		"markdown": reports.Markdown(io.Discard, r), "csv": reports.CSV(io.Discard, r), "junit": reports.JUnit(io.Discard, r),
-		"html": reports.HTML(io.Discard, r, nil),
+		"html": page.Report(io.Discard, r, nil),
 	} {
 		if err != nil {
 			return fmt.Sprintf("%s: %v", name, err)

@@ -1,0 +1,103 @@
+// Engine is the simulator that runs inside an HTML report. It is a separate
+// program from simulate so that the command's dependencies do not add to the
+// size of every report. Package enginebuild compiles it to WebAssembly.
+//
+// Outside a browser, it reads one JSON [request.Request] from standard input and
+// writes the same output as "simulate run --format json". This makes it possible
+// to check that WebAssembly and native builds produce identical results:
+//
+//	echo '{"file": "scenarios/hot-counter.toml", "seeds": 1}' | go run ./internal/cmd/engine
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/request"
+	"hotslot/internal/scenario"
+	"hotslot/reports"
+	"hotslot/result"
+)
+
+func main() {
+	serveBrowser()
+	if err := writeResult(os.Stdout, os.Stdin); err != nil {
+		fmt.Fprintln(os.Stderr, "engine:", err)
+		os.Exit(1)
+	}
+}
+
+// writeResult runs the request read from in and writes its result to out.
+func writeResult(out io.Writer, in io.Reader) error {
+	req, err := decodeRequest(in)
+	if err != nil {
+		return err
+	}
+	s, err := scenario.Read(req.File, req.Options)
+	if err != nil {
+		return err
+	}
+	res, err := req.Run(context.Background(), s, experiment.Run, experiment.Options{})
+	if err != nil {
+		return err
+	}
+	return result.Write(out, res)
+}
+
+func decodeRequest(in io.Reader) (*request.Request, error) {
+	dec := json.NewDecoder(in)
+	dec.DisallowUnknownFields()
+	req := new(request.Request)
+	if err := dec.Decode(req); err != nil {
+		return nil, fmt.Errorf("invalid request: %w", err)
+	}
+	return req, nil
+}
+
+// A response is the engine's reply to the page. Exactly one of Content, Stories
+// and Error is set.
+type response struct {
+	Args    []string         `json:"args,omitempty"` // equivalent simulate command
+	Content *reports.Content `json:"content,omitempty"`
+	Stories []reports.Story  `json:"stories,omitempty"`
+	Error   string           `json:"error,omitempty"`
+}
+
+// respond runs the request read from in and returns a response as JSON.
+func respond(in io.Reader, simulate request.Simulator) []byte {
+	var resp response
+	if err := resp.fill(in, simulate); err != nil {
+		resp.Error = err.Error()
+	}
+	data, err := json.Marshal(resp)
+	if err != nil {
+		data, _ = json.Marshal(response{Error: err.Error()}) // a string always encodes
+	}
+	return data
+}
+
+func (resp *response) fill(in io.Reader, simulate request.Simulator) error {
+	req, err := decodeRequest(in)
+	if err != nil {
+		return err
+	}
+	resp.Args = req.Command()
+	s, err := scenario.Read(req.File, req.Options)
+	if err != nil {
+		return err
+	}
+	if req.Trace != nil {
+		resp.Stories, err = req.Stories(context.Background(), s, simulate)
+		return err
+	}
+	res, err := req.Run(context.Background(), s, simulate, experiment.Options{})
+	if err != nil {
+		return err
+	}
+	resp.Content = reports.NewContent(res)
+	return nil
+}

@@ -1,0 +1,9 @@
+(()=>{var d="chmod chown fchmod fchown ftruncate lchown link mkdir readdir readlink rename rmdir symlink truncate unlink utimes",r=s=>Object.assign(new Error(s),{code:s});function f(s,t){let e="dev ino uid \
+gid rdev blocks atimeMs mtimeMs ctimeMs".split(" ").map(n=>[n,0]);return{...Object.fromEntries(e),size:s,mode:t,nlink:1,blksize:4096,isDirectory:()=>t===16749}}var l=class{constants={O_WRONLY:1,O_RDWR:2,
+O_CREAT:64,O_EXCL:128,O_TRUNC:512,O_APPEND:1024,O_DIRECTORY:65536};#e=new Map;#t=new Map;constructor(){for(let t of d.split(" "))this[t]=(...e)=>e.at(-1)(r("ENOSYS"))}load(t){this.#e=new Map(Object.entries(
+t).map(([e,n])=>[e,new TextEncoder().encode(n)])),this.#t.clear()}open(t,e,n,o){if(!this.#e.has(t))return o(r("ENOENT"));let i=3+this.#t.size;this.#t.set(i,{bytes:this.#e.get(t),position:0}),o(null,i)}read(t,e,n,o,i,c){
+let a=this.#t.get(t),E=i??a.position,h=a.bytes.subarray(E,E+o);e.set(h,n),i==null&&(a.position+=h.length),c(null,h.length)}close(t,e){e(null)}stat(t,e){if(this.#e.has(t))return e(null,f(this.#e.get(t).
+length,33060));if([...this.#e.keys()].some(o=>o.startsWith(`${t}/`)))return e(null,f(0,16749));e(r("ENOENT"))}lstat(t,e){this.stat(t,e)}fstat(t,e){if(!this.#t.has(t))return e(r("EBADF"));e(null,f(this.#t.
+get(t).bytes.length,33060))}writeSync(t,e){return console.error(new TextDecoder().decode(e)),e.length}write(t,e,n,o,i,c){c(null,this.writeSync(t,e))}fsync(t,e){e(null)}};var u=new l;globalThis.fs=u;var O=new Promise(s=>{globalThis.onEngineReady=s});self.onunhandledrejection=({reason:s})=>reportError(s);self.onmessage=async({data:s})=>{if(s.module){let n=new globalThis.
+Go;throw globalThis.process.cwd=()=>"/",await n.run(await WebAssembly.instantiate(s.module,n.importObject)),new Error("the engine exited")}let t=await O;u.load(s.files);let e=performance.now();t(JSON.
+stringify(s.request),n=>postMessage({json:n,elapsedMs:performance.now()-e}))};})();

@@ -1,0 +1,155 @@
+// Package page writes HTML reports. Each report is a single file that works
+// offline: its styles, script and data are inline, and its Content Security
+// Policy blocks everything else.
+//
+// The script and styles are in the src directory. After changing them, run
+// "go generate" to update the bundle directory, which is what this package
+// embeds. See README.md for the JavaScript linter and tests.
+package page
+
+import (
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"embed"
+	"encoding/ascii85"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"html/template"
+	"io"
+	"strings"
+
+	"hotslot/reports"
+	"hotslot/result"
+)
+
+//go:generate go tool esbuild src/report.js src/summary.js src/worker.js src/page.css --bundle --minify --line-limit=200 --log-level=warning --outdir=bundle
+
+var (
+	//go:embed bundle/report.js
+	reportScript template.JS
+	//go:embed bundle/summary.js
+	summaryScript template.JS
+	//go:embed bundle/worker.js
+	workerScript string
+	//go:embed bundle/page.css
+	stylesheet template.CSS
+	//go:embed *.html
+	templateFiles embed.FS
+
+	templates = template.Must(template.ParseFS(templateFiles, "*.html"))
+)
+
+// An Engine is the simulator compiled for the browser. A report that includes
+// one can rerun its scenario with different settings. Both fields are copied
+// into the page as executable code, so they must come from a trusted build.
+type Engine struct {
+	Module []byte // gzip-compressed WebAssembly
+	Loader string // wasm_exec.js from the Go release that built Module
+}
+
+// Report writes the report for r. If engine is nil, the report has no what-if
+// controls. Lessons require an engine, and r must be the first lesson's result.
+func Report(w io.Writer, r *result.Result, engine *Engine, lessons ...reports.Lesson) error {
+	var plain strings.Builder
+	if err := reports.Text(&plain, r, reports.Style{Details: true}); err != nil {
+		return err
+	}
+	content := reports.NewContent(r)
+	content.Lessons = lessons
+	return writeReport(w, content, plain.String(), engine)
+}
+
+// Advice writes the report of the advise command.
+func Advice(w io.Writer, a *result.Advice) error {
+	var plain strings.Builder
+	if err := reports.Advice(&plain, a, reports.Style{Details: true}); err != nil {
+		return err
+	}
+	return writeReport(w, reports.NewAdviceContent(a), plain.String(), nil)
+}
+
+// Capacity writes the report of a capacity search.
+func Capacity(w io.Writer, c *result.Capacity) error {
+	return writeSummary(w, reports.NewCapacitySummary(c))
+}
+
+// Changes writes the report of a comparison between two results.
+func Changes(w io.Writer, c *result.Changes) error {
+	return writeSummary(w, reports.NewChangesSummary(c))
+}
+
+// A document holds the values that the templates refer to. The fields of type
+// template.HTML go into <script type="text/plain"> elements, where browsers do
+// not decode entities, so they must not be escaped.
+type document struct {
+	Title   string
+	Policy  string
+	Style   template.CSS
+	Script  template.JS
+	Content template.HTML // base64 of gzip-compressed JSON
+
+	// Fields used by report.html.
+	PlainText string // shown if JavaScript is disabled
+	Worker    template.HTML
+	Engine    template.HTML
+
+	// Fields used by summary.html.
+	Summary *reports.Summary
+}
+
+func writeReport(w io.Writer, content *reports.Content, plainText string, engine *Engine) error {
+	d := &document{Title: content.Title, Script: reportScript, PlainText: plainText}
+	if engine != nil {
+		d.Worker = template.HTML(workerScript + engine.Loader)
+		d.Engine = template.HTML(encodeASCII85(engine.Module))
+	}
+	return d.write(w, "report.html", content)
+}
+
+func writeSummary(w io.Writer, s *reports.Summary) error {
+	d := &document{Title: s.Title, Script: summaryScript, Summary: s}
+	return d.write(w, "summary.html", s)
+}
+
+// write executes the named template, embedding content for the page's script.
+func (d *document) write(w io.Writer, name string, content any) error {
+	encoded, err := compressJSON(content)
+	if err != nil {
+		return err
+	}
+	d.Content = template.HTML(encoded)
+	d.Style = stylesheet
+	d.Policy = "default-src 'none'; base-uri 'none'; form-action 'none'; style-src " + hashSource(string(d.Style)) +
+		"; script-src " + hashSource(string(d.Script))
+	if d.Engine != "" {
+		d.Policy += " 'wasm-unsafe-eval'; worker-src blob:"
+	}
+	return templates.ExecuteTemplate(w, name, d)
+}
+
+// compressJSON returns v as gzip-compressed JSON in base64. Besides saving
+// space, this ensures that no string in v can close the enclosing element.
+func compressJSON(v any) (string, error) {
+	var compressed bytes.Buffer
+	zw, _ := gzip.NewWriterLevel(&compressed, gzip.BestCompression) // fails only for an invalid level
+	err := errors.Join(json.NewEncoder(zw).Encode(v), zw.Close())
+	return base64.StdEncoding.EncodeToString(compressed.Bytes()), err
+}
+
+// encodeASCII85 encodes data as Ascii85, which is 6% smaller than base64. It
+// replaces "<" with the otherwise unused "v", so that the result cannot close
+// the enclosing element.
+func encodeASCII85(data []byte) string {
+	encoded := make([]byte, ascii85.MaxEncodedLen(len(data)))
+	encoded = encoded[:ascii85.Encode(encoded, data)]
+	return strings.ReplaceAll(string(encoded), "<", "v")
+}
+
+// hashSource returns the Content Security Policy expression that allows the
+// given inline script or stylesheet.
+func hashSource(inline string) string {
+	sum := sha256.Sum256([]byte(inline))
+	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+}

@@ -1,0 +1,86 @@
+// The engine is the simulator compiled to WebAssembly (internal/cmd/engine). It runs in web workers
+// so that the page stays responsive.
+
+import { byId } from "./dom.js";
+import { decodeAscii85, gunzip } from "./encoding.js";
+
+// The engine is the last element in the file, so the report can render before it has been parsed.
+const documentParsed = new Promise((resolve) => addEventListener("DOMContentLoaded", resolve));
+let compiled;
+
+/** Reports whether this page includes the engine. */
+export const hasEngine = () => byId("worker").textContent !== "";
+
+/** Compiles the engine and returns a function that starts a worker running it. */
+async function compile() {
+  await documentParsed;
+  const wasm = gunzip(decodeAscii85(byId("engine").textContent), "application/wasm");
+  const module = await WebAssembly.compileStreaming(wasm);
+  const scriptURL = URL.createObjectURL(new Blob([byId("worker").textContent]));
+  return () => {
+    const worker = new Worker(scriptURL);
+    worker.postMessage({ module });
+    return worker;
+  };
+}
+
+/** Runs requests one at a time in a dedicated worker. A new request supersedes all earlier ones. */
+export class Engine {
+  #interruptible;
+  #worker;
+  #latestCall;
+  #pendingResponse;
+  #resolvePending;
+
+  /**
+   * If interruptible is true, a new request terminates the worker that is running the previous
+   * one. Otherwise it waits, which preserves the key tables that the worker has cached.
+   */
+  constructor({ interruptible }) {
+    this.#interruptible = interruptible;
+  }
+
+  /**
+   * Runs a request. files maps the path of each file that the request reads to its contents.
+   *
+   * Resolves to {args, elapsedMs} plus one of content, stories or error, or to undefined if the
+   * request was canceled or superseded.
+   */
+  async run(request, files) {
+    const call = Symbol();
+    this.#latestCall = call;
+    compiled ??= compile();
+    const startWorker = await compiled;
+    while (this.#pendingResponse && this.#latestCall === call) {
+      if (this.#interruptible) this.cancel();
+      await this.#pendingResponse;
+    }
+    if (this.#latestCall !== call) return undefined;
+
+    this.#worker ??= startWorker();
+    const worker = this.#worker;
+    this.#pendingResponse = new Promise((resolve) => {
+      this.#resolvePending = resolve;
+      worker.onmessage = ({ data }) => resolve({ ...JSON.parse(data.json), elapsedMs: data.elapsedMs });
+      worker.onerror = ({ message }) => {
+        resolve({
+          error: `The simulator stopped (${message}). The run may need more memory than the browser allows. Try it on the command line.`,
+        });
+        this.cancel();
+      };
+      worker.postMessage({ request, files });
+    });
+    const response = await this.#pendingResponse;
+    if (this.#worker === worker) this.#pendingResponse = null;
+    return this.#latestCall === call ? response : undefined;
+  }
+
+  /** Cancels the request in progress, if any, by terminating the worker. */
+  cancel() {
+    if (!this.#pendingResponse) return;
+    this.#worker.terminate();
+    this.#worker = null;
+    this.#pendingResponse = null;
+    this.#resolvePending();
+  }
+}

@@ -1,0 +1,71 @@
+import { el } from "./dom.js";
+import { commonMicrosFormatter, formatCount, formatPercent, formatRate, formatSeconds } from "./format.js";
+import { SATURATED } from "./run.js";
+
+const MIN_PENDING = 0.005; // A smaller backlog at the end of a run is just requests in flight.
+
+/** Formats the busiest node's mean CPU, or the length of the saturation if the mean would hide it. */
+function formatBusiestCPU(run) {
+  const { utilization } = run.busiestNode();
+  const saturatedSeconds = run.longestSaturation();
+  if (utilization < SATURATED && saturatedSeconds > 0.1 * run.totalSeconds) {
+    return `100% for ${formatSeconds(Number(saturatedSeconds.toPrecision(2)))}`;
+  }
+  return formatPercent(utilization);
+}
+
+/**
+ * Returns the main metrics of the runs as rows of {name, values}, with one formatted value per run.
+ * Rows marked isHeadline are the ones to show when space is limited.
+ */
+export function keyMetrics(runs) {
+  const p99 = (run) => run.strategy.latency.p99_us.mean;
+  const formatLatency = commonMicrosFormatter(runs.map(p99));
+  const estimate = (run, value) => (run.isPreview ? `≈ ${value}` : value);
+  const pending = (run) => (run.outcomes().pending > MIN_PENDING ? run.outcomes().pending : 0);
+  const hasErrors = runs.some((run) => run.outcomes().failed > 0);
+  const isOpenLoop = runs.every((run) => run.strategy.offered > 0);
+  const row = (name, format, isHeadline = false) => ({ name, values: runs.map(format), isHeadline });
+
+  const formatP99 = (run) => {
+    if (!run.hasReliableP99()) return "…";
+    return p99(run) ? estimate(run, formatLatency(p99(run))) : "-";
+  };
+  return [
+    isOpenLoop
+      ? row("Load served", (run) => estimate(run, formatPercent(run.outcomes().succeeded)), true)
+      : row(
+          "Throughput",
+          (run) => estimate(run, formatRate(run.slowdown * run.strategy.throughput.mean)),
+          true,
+        ),
+    hasErrors && row("Failed", (run) => estimate(run, formatPercent(run.outcomes().failed))),
+    runs.some(pending) && row("Still queued", (run) => estimate(run, formatPercent(pending(run)))),
+    row(hasErrors ? "P99 of successes" : "P99 latency", formatP99, true),
+    row("Busiest node's CPU", (run) => estimate(run, formatBusiestCPU(run))),
+    row("Machines", (run) => formatCount(run.strategy.bill.machines)),
+  ].filter(Boolean);
+}
+
+/** Returns a table that compares the key metrics of two runs. */
+export function beforeAfterTable(before, after) {
+  const runs = [before, after];
+  const durationsDiffer = before.measuredSeconds !== after.measuredSeconds;
+  const headings = runs.map((run) =>
+    el("th", { scope: "col" }, run.name, durationsDiffer && [el("br"), formatSeconds(run.measuredSeconds)]),
+  );
+  const rows = keyMetrics(runs).map(({ name, values }) =>
+    el(
+      "tr",
+      {},
+      el("th", { scope: "row" }, name),
+      values.map((value) => el("td", {}, value)),
+    ),
+  );
+  return el(
+    "table",
+    { class: "before-after" },
+    el("thead", {}, el("tr", {}, el("td"), headings)),
+    el("tbody", {}, rows),
+  );
+}

@@ -1,0 +1,120 @@
+// Charts of the latency distribution and of where the time is spent.
+
+import { el, setChildren, swatch } from "./dom.js";
+import { commonMicrosFormatter, formatMicros, formatPercent } from "./format.js";
+import { linearScale, linePath, logAxis, logScale } from "./scales.js";
+import { chartWidth, em, gridLines, svg, text, thresholdLine } from "./svg.js";
+import { sum } from "./util.js";
+
+const PERCENTILE_TICKS = [
+  [0.5, "P50"],
+  [0.9, "P90"],
+  [0.99, "P99"],
+  [0.999, "P99.9"],
+  [0.9999, "P99.99"],
+];
+
+// The components of an operation's latency, in the order in which they occur.
+const COMPONENTS = [
+  { field: "client_us", name: "client queue", color: "var(--muted)" },
+  { field: "network_us", name: "network", color: "var(--fill)" },
+  { field: "server_wait_us", name: "server queue", color: "var(--hot)" },
+  { field: "execution_us", name: "execution", color: "var(--text)" },
+  { field: "redirect_us", name: "redirects and retries", color: "var(--fill-strong)" },
+  { field: "proxy_us", name: "proxy", color: "var(--border)" },
+];
+
+const POPULATIONS = [
+  ["all", "Average operation"],
+  ["slowest_1pct", "Slowest 1%"],
+];
+
+/** Converts a quantile to its number of nines (0.99 is 2), which stretches out the tail. */
+const nines = (quantile) => -Math.log10(1 - quantile);
+
+const legendItem = (color, content) => [el("span", { class: "legend-item" }, swatch(color), content), " "];
+
+/** Plots latency by percentile for all runs, emphasizing the selected run and its reference. */
+export function drawPercentileChart(container, runs, selected, reference) {
+  const width = chartWidth(container);
+  const height = Math.round(20 * em());
+  const [left, right, top, bottom] = [4.6 * em(), width - 6, em(), height - 3 * em()];
+  const latencies = runs.flatMap((run) => run.strategy.latency.curve.map((point) => point.us));
+  const { low, high, ticks } = logAxis([...latencies, selected.p99Threshold]);
+  const x = linearScale(0, 4, left, right);
+  const y = logScale(low, high, bottom, top);
+  const curve = (run, emphasis) => {
+    const points = run.strategy.latency.curve.map(({ quantile, us }) => [
+      x(nines(quantile)),
+      us > 0 ? y(us) : null,
+    ]);
+    return el("path", { d: linePath(points), color: run.color, class: `series ${emphasis}` });
+  };
+
+  const { p50_us: p50, p99_us: p99, p999_us: p999 } = selected.strategy.latency;
+  const description = `Latency of ${selected.name}: P50 ${formatMicros(p50)}, P99 ${formatMicros(p99.mean)}, P99.9 ${formatMicros(p999)}`;
+  const chart = svg(
+    width,
+    height,
+    description,
+    gridLines(ticks, y, left, right, formatMicros),
+    PERCENTILE_TICKS.map(([quantile, name]) =>
+      text(x(nines(quantile)), bottom + 1.4 * em(), name, "muted", quantile === 0.9999 ? "end" : "middle"),
+    ),
+    text((left + right) / 2, bottom + 2.8 * em(), "Percentile", "muted", "middle"),
+    selected.p99Threshold &&
+      thresholdLine(left, right, y(selected.p99Threshold), `P99 < ${formatMicros(selected.p99Threshold)}`),
+    runs
+      .filter((run) => run !== selected)
+      .map((run) => curve(run, run === reference ? "reference" : "background")),
+    curve(selected, "selected"),
+  );
+  const legend = runs.map((run) =>
+    legendItem(run.color, run === selected ? el("b", {}, run.name) : run.name),
+  );
+  setChildren(container, chart, el("p", { class: "small" }, legend));
+}
+
+/** Draws stacked bars that split each run's latency into its components. */
+export function drawLatencyBreakdown(container, runs) {
+  const width = chartWidth(container);
+  const durations = (run, population) =>
+    COMPONENTS.map(({ field }) => run.strategy.blame[population][field] || 0);
+  const formatTotal = commonMicrosFormatter(
+    runs.flatMap((run) => POPULATIONS.map(([population]) => sum(durations(run, population)))),
+  );
+
+  const stackedBar = (name, parts) => {
+    const total = sum(parts);
+    if (total === 0) return null;
+    const segments = COMPONENTS.map((component, i) => ({
+      ...component,
+      start: sum(parts.slice(0, i)) / total,
+      share: parts[i] / total,
+    }));
+    const rects = segments
+      .filter(({ share }) => share * width > 0.5)
+      .map(({ start, share, color }) =>
+        el("rect", { x: start * width, width: Math.max(1, share * width - 1.5), height: 18, fill: color }),
+      );
+    const legend = segments
+      .filter(({ share }) => share >= 0.005)
+      .map((segment) => legendItem(segment.color, `${segment.name} ${formatPercent(segment.share)}`));
+    return el(
+      "div",
+      { class: "stacked-bar" },
+      el("p", {}, `${name}: `, el("b", {}, formatTotal(total))),
+      svg(width, 18, null, rects),
+      el("p", { class: "small" }, legend),
+    );
+  };
+
+  setChildren(
+    container,
+    el("p", { class: "small" }, "Share of total latency"),
+    runs.map((run) => [
+      el("h3", {}, run.name),
+      POPULATIONS.map(([population, name]) => stackedBar(name, durations(run, population))),
+    ]),
+  );
+}

@@ -1,0 +1,185 @@
+import { ClusterView, describeCluster } from "./cluster-view.js";
+import { drawStrategyTable, drawSweepChart, drawThroughputChart } from "./comparison.js";
+import { byId, el, setChildren } from "./dom.js";
+import { hasEngine } from "./engine.js";
+import { formatSeconds } from "./format.js";
+import { keyMetrics } from "./key-metrics.js";
+import { drawLatencyBreakdown, drawPercentileChart } from "./latency.js";
+import { Lessons } from "./lessons.js";
+import { Player } from "./player.js";
+import { renderDetails, renderVerdict } from "./report-text.js";
+import { Run } from "./run.js";
+import { SequenceDiagram } from "./sequence-diagram.js";
+import { isDark, prefersReducedMotion, systemDarkMode } from "./theme.js";
+import { Timeline } from "./timeline.js";
+import { truncate } from "./util.js";
+import { WhatIf } from "./what-if.js";
+
+/** Coordinates the components of the report, so that they all show the same run at the same point in time. */
+export class ReportPage {
+  /** The report's data, a reports.Content. */
+  content;
+  /** One Run for each strategy that has results. */
+  runs;
+  /** The run on display: either the selected strategy or a what-if variation of it. */
+  run;
+  requestDiagram = new SequenceDiagram(byId("request"), "Request trace");
+  /** The interactive controls, or null if the page has no engine. */
+  whatIf = hasEngine() ? new WhatIf(this) : null;
+
+  #selected;
+  #baseline;
+  #bestFix;
+  #peakQueueLength;
+  #player = new Player((bucket) => this.#drawBucket(bucket));
+  #cluster = new ClusterView(byId("nodes"), this.whatIf && ((nodeId) => this.whatIf.toggleKill(nodeId)));
+  #timeline = new Timeline(byId("timeline"), (bucket) => this.#player.seek(bucket));
+  #failoverDiagram = new SequenceDiagram(byId("failover"), "Failover trace");
+
+  constructor(content) {
+    this.#addListeners();
+    this.load(content);
+    this.lessons = content.lessons ? new Lessons(this, content.lessons) : null;
+  }
+
+  /** Replaces the whole report with new content and selects its baseline. */
+  load(content) {
+    const { strategies, baseline } = content.result;
+    this.content = content;
+    this.runs = strategies.flatMap((strategy, i) => (strategy.seeds_finished ? new Run(content, i) : []));
+    this.#baseline = this.runs.find((run) => run.strategy === strategies[baseline]) ?? this.runs[0];
+    this.#bestFix = this.runs.find(
+      ({ strategy: { diagnosis } }) => diagnosis.rank === 1 && diagnosis.reference === this.#baseline.name,
+    );
+    this.#peakQueueLength = Math.max(1, ...this.runs.map((run) => run.peakQueueLength()));
+    setChildren(
+      byId("strategy-menu"),
+      this.runs.map(({ name }) => el("option", {}, name)),
+    );
+    byId("strategy-menu").hidden = this.runs.length < 2;
+    renderVerdict(content, this.#baseline, this.#bestFix);
+    renderDetails(content);
+    this.#setSelected(this.#baseline);
+  }
+
+  /** Selects a strategy, discards any what-if changes, and records the selection in the URL. */
+  select(run) {
+    this.#setSelected(run);
+    this.whatIf?.saveToURL();
+  }
+
+  /** Displays a run. With keepTime, the cursor stays in place if the previous run had the same duration. */
+  show(run, { keepTime = false } = {}) {
+    const keepCursor = keepTime && this.run.hasSameDuration(run);
+    const bucket = keepCursor
+      ? run.bucketAt(this.run.secondsAt(this.#player.bucket))
+      : run.mostInterestingBucket();
+    this.run = run;
+    this.#player.load(run.bucketCount, bucket, !keepCursor);
+    this.redraw();
+    // Request timings from a scaled-down preview would be misleading.
+    if (run.slowdown === 1) this.requestDiagram.show(run.requests ?? []);
+    this.#failoverDiagram.show([run.failover]);
+  }
+
+  /** Moves to the given time and starts playback, unless the user prefers reduced motion. */
+  playFrom(seconds) {
+    this.#player.seek(this.run.bucketAt(seconds));
+    if (!prefersReducedMotion()) this.#player.play();
+  }
+
+  /** Redraws all charts for the current run, size and theme. */
+  redraw() {
+    const { run, runs } = this;
+    const reference = this.#reference();
+    byId("theme").textContent = isDark() ? "Light theme" : "Dark theme";
+    this.#drawHeading();
+    this.#cluster.show(run, Math.max(this.#peakQueueLength, run.peakQueueLength()));
+    this.#timeline.show(run, runs, reference);
+    this.#drawBucket(this.#player.bucket);
+    if (run.slowdown > 1) return; // A scaled-down preview is too inaccurate for the remaining charts.
+
+    const selectAndScroll = (selected) => {
+      this.select(selected);
+      byId("cluster").scrollIntoView({ behavior: prefersReducedMotion() ? "auto" : "smooth" });
+    };
+    drawSweepChart(runs, (selected) => this.select(selected));
+    byId("throughput").hidden = runs.every(({ strategy }) => strategy.idle);
+    drawThroughputChart(byId("throughput-chart"), runs, selectAndScroll);
+    drawStrategyTable(byId("strategies"), this.content.comparison, runs, this.#selected, selectAndScroll);
+    byId("latency").hidden = Boolean(run.strategy.idle);
+    drawPercentileChart(byId("percentiles"), runs.includes(run) ? runs : [...runs, run], run, reference);
+    drawLatencyBreakdown(byId("breakdown"), reference ? [run, reference] : [run]);
+    this.requestDiagram.draw();
+    this.#failoverDiagram.draw();
+  }
+
+  #setSelected(run) {
+    this.#selected = run;
+    this.#player.pause();
+    this.whatIf?.reset(run);
+    this.show(run);
+  }
+
+  /** Returns the run to compare the displayed run with, or undefined if there is none. */
+  #reference() {
+    if (this.run !== this.#selected) return this.#selected;
+    return this.run === this.#baseline ? this.#bestFix : this.#baseline;
+  }
+
+  #drawHeading() {
+    const { run } = this;
+    const selected = this.#selected;
+    byId("strategy-menu").selectedIndex = this.runs.indexOf(selected);
+    if (run === selected) {
+      byId("run-name").textContent = run.name;
+      byId("run-changes").textContent = truncate(run.changes, 70);
+      return;
+    }
+    const scope = run.isPreview && run.slowdown === 1 ? ` (first ${formatSeconds(run.totalSeconds)})` : "";
+    const effects = keyMetrics([selected, run])
+      .filter(({ isHeadline }) => isHeadline)
+      .map(({ name, values }) => `${name} ${values.join(" → ")}`);
+    byId("run-name").textContent = `${selected.name} (modified)`;
+    setChildren(byId("run-changes"), el("b", {}, `Modified${scope}: `), effects.join(" · "));
+  }
+
+  #drawBucket(bucket) {
+    const { run } = this;
+    const now = run.secondsAt(bucket).toFixed(run.totalSeconds < 20 ? 2 : 1);
+    const clock = `${now} s of ${Number(run.totalSeconds.toPrecision(4))} s`;
+    byId("clock").textContent = clock;
+    setChildren(byId("cluster-status"), describeCluster(run, bucket));
+    this.#cluster.seek(bucket);
+    this.#timeline.seek(bucket, `${clock}. ${byId("cluster-status").textContent}`);
+  }
+
+  #addListeners() {
+    const { dataset } = document.documentElement;
+    const setTheme = (theme) => {
+      dataset.theme = theme;
+      this.redraw();
+    };
+    byId("theme").onclick = () => setTheme(isDark() ? "light" : "dark");
+    systemDarkMode.addEventListener("change", () => this.redraw());
+    addEventListener("beforeprint", () => {
+      const screenTheme = dataset.theme ?? "";
+      setTheme("print");
+      addEventListener("afterprint", () => setTheme(screenTheme), { once: true });
+    });
+
+    // Phones fire resize events while scrolling, so redraw only if the width has changed.
+    let width = innerWidth;
+    addEventListener("resize", () => {
+      if (innerWidth === width) return;
+      width = innerWidth;
+      this.redraw();
+    });
+
+    byId("strategy-menu").onchange = ({ target }) => this.select(this.runs[target.selectedIndex]);
+    byId("skip-link").onclick = (event) => {
+      event.preventDefault(); // Following the link would overwrite the experiment in the URL.
+      byId("cluster").focus();
+    };
+  }
+}

@@ -1,0 +1,13 @@
+// Entry point of the report page, which is written by the run, report, advise and learn commands.
+
+import { byId } from "./dom.js";
+import { decompressText } from "./encoding.js";
+import { ReportPage } from "./report-page.js";
+
+decompressText(byId("content").textContent).then((json) => {
+  byId("page").hidden = false;
+  const page = new ReportPage(JSON.parse(json));
+  document.documentElement.dataset.ready = "true";
+  // Starting the engine is slow, so wait until the report has been painted.
+  requestAnimationFrame(() => setTimeout(() => page.whatIf?.restoreFromURL()));
+});

@@ -1,0 +1,256 @@
+import { clamp, sum } from "./util.js";
+
+/** A main thread is considered saturated above this utilization. */
+export const SATURATED = 0.97;
+
+const SLOT_COUNT = 16384;
+const SLOT_LEVELS = 24; // Must match result.SlotLevels.
+const HOT_SLOT_CPU = 0.02;
+const STATE_AFTER_EVENT = { kill: "down", lose: "down", pause: "paused" };
+
+/** Returns the values from index - radius to index + radius. */
+const around = (values, index, radius) => values.slice(Math.max(0, index - radius), index + radius + 1);
+const mean = (values) => sum(values) / values.length;
+
+/**
+ * The results of one strategy, with the queries that the charts need.
+ *
+ * Time series are divided into buckets of series.bucket_s seconds, starting with the warm-up.
+ * Unless noted otherwise, a node is identified by its index in the nodes array.
+ */
+export class Run {
+  #shards;
+  #slotCPU;
+  #slotOwners;
+
+  /** Wraps the strategy at the given index of a reports.Content. */
+  constructor(content, index) {
+    const { result } = content;
+    const strategy = result.strategies[index];
+    const { color, changes, requests, failover } = content.strategies[index];
+    Object.assign(this, { strategy, color, changes, requests, failover });
+    this.name = strategy.name;
+    this.nodes = strategy.nodes;
+    this.series = strategy.series;
+    this.recording = strategy.recording;
+    this.markers = strategy.control?.marks ?? [];
+
+    // A preview either stops early (slowdown is 1) or scales down the load and the speed of the
+    // nodes by the same factor (slowdown is above 1). See experiment.Preview.
+    this.isPreview = result.slow_motion > 0;
+    this.slowdown = result.slow_motion || 1;
+
+    this.bucketCount = this.series.throughput.length;
+    this.measuredSeconds = result.duration_s;
+    this.midpointSeconds = result.warmup_s + result.duration_s / 2;
+    this.totalSeconds = Math.min(
+      result.warmup_s + result.duration_s,
+      this.bucketCount * this.series.bucket_s,
+    );
+
+    const thresholds = result.thresholds.filter((threshold) => threshold.strategy === this.name);
+    this.p99Threshold =
+      thresholds.find(({ expr }) => /^p99 *<=? *[\d.]+ *[a-zµ]+$/.test(expr))?.limit ?? null;
+    this.hasInconclusiveThreshold = thresholds.some(({ verdict }) => verdict === "inconclusive");
+  }
+
+  /** Returns the bucket that contains the given time. */
+  bucketAt(seconds) {
+    return clamp(Math.floor(seconds / this.series.bucket_s), 0, this.bucketCount - 1);
+  }
+
+  /** Returns the time at the middle of a bucket. */
+  secondsAt(bucket) {
+    return Math.min(this.totalSeconds, (bucket + 0.5) * this.series.bucket_s);
+  }
+
+  /** Reports whether both runs cover the same simulated time. */
+  hasSameDuration(other) {
+    return Math.abs(this.totalSeconds - other.totalSeconds) < 1e-6;
+  }
+
+  /**
+   * Returns each bucket's P99 latency in microseconds, or null where it is unknown. A scaled-down
+   * preview inflates service times, so its short latencies count as unknown.
+   */
+  p99Series() {
+    const values = (this.recording ?? this.series).p99_us;
+    return values.map((p99) => (this.slowdown > 1 && p99 < 200 * this.slowdown ? null : p99));
+  }
+
+  /**
+   * Reports whether the overall P99 is meaningful. A scaled-down preview estimates it well only
+   * under overload, and a preview that stops early only without overload.
+   */
+  hasReliableP99() {
+    if (!this.isPreview) return true;
+    return this.slowdown > 1 ? this.strategy.overloaded : !this.strategy.overloaded;
+  }
+
+  /**
+   * Returns the number of requests queued at a node. The raw value oscillates with the event loop,
+   * so it is averaged with nearby buckets that are within a factor of two.
+   */
+  queueLength(node, bucket) {
+    if (!this.recording) return 0;
+    const lengths = this.recording.queues[node];
+    const current = lengths[bucket];
+    return (
+      this.slowdown * mean(around(lengths, bucket, 4).filter((n) => n >= current / 2 && n <= 2 * current))
+    );
+  }
+
+  /** Returns the largest number of requests that were ever queued at one shard. */
+  peakQueueLength() {
+    if (!this.recording) return 0;
+    const { queues } = this.recording;
+    const peaks = this.shards().map(({ primary, replicas }) =>
+      Math.max(...queues[primary].map((n, bucket) => n + sum(replicas.map((node) => queues[node][bucket])))),
+    );
+    return this.slowdown * Math.max(0, ...peaks);
+  }
+
+  /**
+   * Returns how many microseconds a request that arrives during a bucket waits at a node. If the
+   * run ended before the reply, the wait is estimated from the queue length and the service time.
+   */
+  queueWait(node, bucket) {
+    const measuredMs = this.recording.waits_ms[node][bucket];
+    if (measuredMs >= 0) return 1000 * measuredMs;
+    const { commands_per_s: commandRate, load } = this.nodes[node];
+    if (!commandRate) return 0;
+    // Count only buckets with queued requests, since a replica also spends CPU on replication.
+    const serving = load.filter(
+      (_, i) => i >= this.series.measured_from && this.recording.queues[node][i] > 0,
+    );
+    const commands = this.slowdown * commandRate * this.measuredSeconds;
+    const microsPerCommand = (1e6 * this.series.bucket_s * sum(serving)) / commands;
+    return Number((this.queueLength(node, bucket) * microsPerCommand).toPrecision(2));
+  }
+
+  /**
+   * Returns a node's CPU utilization averaged over 100 ms. A saturated primary sends writes to its
+   * replicas in large batches, so their raw utilization alternates between 100% and idle.
+   */
+  smoothedCPU(node, bucket) {
+    return mean(around(this.nodes[node].load, bucket, Math.floor(0.05 / this.series.bucket_s)));
+  }
+
+  /** Returns the fraction of operations that failed during a bucket. */
+  errorRate(bucket) {
+    const errors = this.series.errors[bucket];
+    return errors ? errors / (errors + this.series.throughput[bucket]) : 0;
+  }
+
+  /**
+   * Splits the offered load into the fractions that succeeded, failed, and were still pending when
+   * the run ended. A closed-loop workload has no offered load, so succeeded is null.
+   */
+  outcomes() {
+    const { offered, throughput, errors } = this.strategy;
+    const succeeded = offered ? Math.min(1, throughput.mean / offered) : null;
+    const pending = offered && errors.rate < 1 ? Math.max(0, 1 - succeeded / (1 - errors.rate)) : 0;
+    return { succeeded, failed: errors.rate * (1 - pending), pending };
+  }
+
+  /** Returns the longest time, in seconds, that any node was continuously saturated. */
+  longestSaturation() {
+    let longest = 0;
+    for (const { load } of this.nodes) {
+      let streak = 0;
+      for (const cpu of load) {
+        streak = cpu > SATURATED ? streak + 1 : 0;
+        longest = Math.max(longest, streak);
+      }
+    }
+    return longest * this.series.bucket_s;
+  }
+
+  /** Returns the node object with the highest CPU utilization in a bucket, or overall if bucket is omitted. */
+  busiestNode(bucket) {
+    const cpu = (node) => (bucket === undefined ? node.utilization : node.load[bucket]);
+    return this.nodes.reduce((a, b) => (cpu(b) > cpu(a) ? b : a), this.nodes[0]);
+  }
+
+  /** Returns "down" or "paused" if a node is in that state at the given time, and "" otherwise. */
+  faultState(node, seconds) {
+    const { id } = this.nodes[node];
+    const lastEvent = this.recording?.events?.findLast(
+      (event) => event.node === id && event.t_us <= seconds * 1e6,
+    );
+    return STATE_AFTER_EVENT[lastEvent?.kind] ?? "";
+  }
+
+  /** Returns {slot, cpu} for each slot that uses more than 2% of a main thread during a bucket. */
+  hotSlots(bucket) {
+    const intervals = this.recording?.hot_slots ?? [[]];
+    const seconds = this.secondsAt(bucket);
+    const { owners } = this.slotOwners(seconds);
+    const interval = Math.min(
+      intervals.length - 1,
+      Math.floor((seconds / this.totalSeconds) * intervals.length),
+    );
+    return intervals[interval]
+      .map(({ slot, share }) => ({ slot, cpu: share * this.nodes[owners[slot]]?.load[bucket] }))
+      .filter(({ cpu }) => cpu > HOT_SLOT_CPU);
+  }
+
+  /** Groups the nodes into {primary, replicas} according to their roles at the start of the run. */
+  shards() {
+    if (!this.#shards) {
+      const byPrimaryId = new Map();
+      for (const [node, { id }] of this.nodes.entries()) {
+        const replica = /^replica (\d+)\./.exec(id);
+        const shard = replica && byPrimaryId.get(`primary ${replica[1]}`);
+        if (shard) shard.replicas.push(node);
+        else byPrimaryId.set(id, { primary: node, replicas: [] });
+      }
+      this.#shards = [...byPrimaryId.values()];
+    }
+    return this.#shards;
+  }
+
+  /** Returns the fraction of a main thread that each slot uses. It is empty if slots were not recorded. */
+  slotCPU() {
+    this.#slotCPU ??= Float32Array.from(atob(this.recording?.slot_cpu ?? ""), (char) => {
+      const level = char.charCodeAt(0);
+      return level === 0 ? 0 : 2 ** (level - SLOT_LEVELS);
+    });
+    return this.#slotCPU;
+  }
+
+  /**
+   * Returns {owners, version} for the given time. owners maps each slot to a node, or to -1 if it
+   * is unassigned, and version counts the ownership changes so far.
+   */
+  slotOwners(seconds) {
+    const changes = this.recording?.owners ?? [];
+    let version = 0;
+    while (version < changes.length && changes[version].s <= seconds) version++;
+    if (this.#slotOwners?.version !== version) {
+      const indexById = new Map(this.nodes.map(({ id }, node) => [id, node]));
+      const owners = new Int16Array(SLOT_COUNT).fill(-1);
+      for (const { node, first, last } of changes.slice(0, version))
+        owners.fill(indexById.get(node), first, last + 1);
+      this.#slotOwners = { owners, version };
+    }
+    return this.#slotOwners;
+  }
+
+  /**
+   * Returns the best bucket to show first: the middle of the errors if there are any, otherwise a
+   * latency spike if there is one, otherwise the middle of the measured period.
+   */
+  mostInterestingBucket() {
+    const { errors, measured_from: firstMeasured } = this.series;
+    let remaining = sum(errors) / 2;
+    for (let bucket = 0; remaining > 0; bucket++) {
+      remaining -= errors[bucket];
+      if (remaining <= 0) return bucket;
+    }
+    const middle = this.bucketAt(this.midpointSeconds);
+    const p99 = this.p99Series().map((value, bucket) => (bucket < firstMeasured ? 0 : value));
+    const peak = Math.max(...p99);
+    return p99[middle] && peak > 10 * p99[middle] ? p99.indexOf(peak) : middle;
+  }
+}

@@ -1,0 +1,15 @@
+package hotslot
+
+import "embed"
+
+// EngineSource holds the source code of the simulator that runs inside HTML
+// reports. The simulate command compiles it to WebAssembly on first use, which
+// guarantees that a report's what-if controls run the same code as the command
+// that wrote the report. Programs that do not refer to it do not include it.
+//
+// It is exported only for cmd/simulate, and its contents may change at any time.
+//
+//go:embed go.mod go.sum scenarios
+//go:embed sim/*.go sim/*/*.go workloads/*.go workloads/*/*.go result/*.go reports/*.go reports/*/*.go
+//go:embed internal/*/*.go internal/scenario/*.txt internal/scenario/*/*.go internal/cmd/engine/*.go
+var EngineSource embed.FS
