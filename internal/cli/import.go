@@ -2,13 +2,10 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"time"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -16,26 +13,20 @@ import (
 	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/reports/text"
 	"hotslot/result"
-	"hotslot/sim/gossip"
 )
 
-// importFlags are the flags of the verb import.
+// importFlags are the flags of the import command.
 type importFlags struct {
 	flagSet
-	importer.Options
-	importer.Watch
-	out string
-}
-
-func isScenario(text string) bool {
-	_, err := scenario.Parse("imported.toml", []byte(text), scenario.Options{})
-	return err == nil
+	draft importer.Options
+	live  importer.LiveOptions
+	out   string
 }
 
 func (m *Main) importCommand() *cobra.Command {
-	f := &importFlags{Options: importer.Options{Versions: gossip.Versions(), Libraries: scenario.Libraries(), Valid: isScenario},
-		Watch: importer.Watch{For: 30 * time.Second}}
+	f := &importFlags{live: importer.LiveOptions{Interval: 30 * time.Second}}
 	f.cmd = &cobra.Command{
 		Use:   "import SOURCE...",
 		Short: "Create a scenario from a real cluster or its diagnostic output",
@@ -57,116 +48,85 @@ memtier_benchmark. Stored values and passwords are never copied to the scenario.
 To import a live cluster, give any one node as redis://HOST:PORT. The import reads
 INFO twice from every node, hot slots and hot keys from nodes that report them,
 and the configuration and client list from one node. It changes no data and prints
-each command before sending it. Put the password in REDISCLI_AUTH. For TLS, use
-rediss://HOST:PORT?cacert=FILE, and add &cert=FILE&key=FILE for mutual TLS.`,
+each command before sending it. Put the password in REDISCLI_AUTH, and an ACL user
+in the URL as redis://USER@HOST:PORT. The user needs at least +info +cluster|nodes.
+For TLS, use rediss://HOST:PORT with --cacert, and --cert and --key for mutual TLS.`,
 		Example: `  simulate import dumps/ --out cluster.toml
   simulate import nodes.txt info-1.txt info-2.txt --anonymize
-  simulate import redis://10.0.0.7:6379 --monitor 10s --out cluster.toml`,
+  simulate import redis://10.0.0.7:6379 --monitor 10s --out cluster.toml
+  simulate import rediss://importer@cache.example.com:6379 --cacert ca.pem`,
 		Args: argsBetween(1, noLimit),
 		RunE: func(cmd *cobra.Command, sources []string) error { return m.importCluster(cmd.Context(), sources, f) },
 	}
 	f.add("out", "write the scenario to this new `FILE` instead of standard output", storeIn(&f.out))
 	f.add("interval", "wait this much `TIME` between the two INFO samples of a live cluster (default 30s)",
-		parseInto(&f.For, schema.ParseDuration))
+		parseInto(&f.live.Interval, schema.ParseDuration))
 	f.add("monitor", "also run MONITOR on each primary of a live cluster for this much `TIME`; this finds hot keys but slows the node down",
-		parseInto(&f.Monitor, schema.ParseDuration))
-	f.addBool("anonymize", "replace node and key names; hot keys stay in the same slots", &f.Anonymous)
+		parseInto(&f.live.Monitor, schema.ParseDuration))
+	f.addBool("anonymize", "replace node and key names; hot keys stay in the same slots", &f.draft.Anonymous)
+	f.addConnectionFlags()
 	return f.cmd
 }
 
+// addConnectionFlags defines the flags for connecting to a live cluster.
+func (f *importFlags) addConnectionFlags() {
+	opts := &f.live
+	f.add("timeout", "give up on a live node that does not respond within this `TIME` (default 5s)",
+		parseInto(&opts.Timeout, schema.ParseDuration))
+	f.add("cacert", "with rediss://, trust the CA certificates in this `FILE` instead of the system's", storeIn(&opts.TLS.CACert))
+	f.add("cert", "with rediss://, present the client certificate in this `FILE`", storeIn(&opts.TLS.Cert))
+	f.add("key", "with rediss://, read the client's private key from this `FILE`", storeIn(&opts.TLS.Key))
+	f.add("sni", "with rediss://, send this server `NAME` and expect it in certificates", storeIn(&opts.TLS.SNI))
+	f.addBool("insecure", "with rediss://, do not verify the servers' certificates", &opts.TLS.Insecure)
+}
+
 func (m *Main) importCluster(ctx context.Context, sources []string, f *importFlags) error {
-	if _, err := os.Lstat(f.out); err == nil { // before a running cluster is asked for minutes
+	if _, err := os.Lstat(f.out); err == nil { // fail before spending minutes on a live cluster
 		return errExists(f.out)
 	}
-	if (f.has("interval") || f.has("monitor")) && !slices.ContainsFunc(sources, importer.IsLive) {
-		return errors.New("--interval and --monitor need a running cluster, such as redis://10.0.0.7:6379")
+	for _, name := range []string{"interval", "monitor", "timeout", "cacert", "cert", "key", "sni", "insecure"} {
+		if f.has(name) && !slices.ContainsFunc(sources, importer.IsLive) {
+			return fmt.Errorf("--%s requires a live cluster, such as redis://10.0.0.7:6379", name)
+		}
 	}
-	evidence, err := m.gather(ctx, f.Watch, sources...)
+	evidence, err := m.readSources(ctx, sources, f.live)
 	if err != nil {
 		return err
 	}
-	d := evidence.Draft(f.Options)
+	draft := evidence.Draft(f.draft)
 	for _, note := range evidence.Notes {
-		m.warn("%s", harmless(note))
+		m.warn("%s", text.Clean(note))
 	}
-	now, err := m.calibrate(ctx, d)
+	report, err := draft.Calibrate(ctx, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
+		return m.Simulate(ctx, s, experiment.Options{})
+	})
 	if err != nil {
 		return m.fail(err)
 	}
-	report := harmless(imported{d, now, f.out}.String())
 	if f.out == "" {
-		fmt.Fprint(m.Stderr, report)
-		return m.printData(d.String())
+		fmt.Fprint(m.Stderr, report.Text(""))
+		return m.printData(draft.String())
 	}
-	if err := m.create(f.out, []byte(d.String())); err != nil {
+	if err := m.create(f.out, []byte(draft.String())); err != nil {
 		return err
 	}
-	return m.print(report)
+	return m.print(report.Text(f.out))
 }
 
-// gather reads the sources of a real cluster, and tells what is wrong with them.
-func (m *Main) gather(ctx context.Context, w importer.Watch, sources ...string) (e *importer.Evidence, err error) {
-	e = importer.NewEvidence()
-	w.Say = func(command string) { fmt.Fprintln(m.Stderr, harmless(command)) }
-	// A signal ends the reading of files at once, but MONITOR must not outlive the command.
+// readSources reads dumps and live clusters, and prints any error.
+func (m *Main) readSources(ctx context.Context, sources []string, live importer.LiveOptions) (*importer.Evidence, error) {
+	live.OnCommand = func(line string) { fmt.Fprintln(m.Stderr, line) }
 	if slices.ContainsFunc(sources, importer.IsLive) {
+		// Reading files does not check ctx, so only a live import traps Ctrl-C.
 		ctx = m.interruptible(ctx)
 	}
-	for _, source := range sources {
-		switch {
-		case err != nil:
-		case source == "-":
-			err = e.ReadFrom("standard input", m.Stdin)
-		case importer.IsLive(source):
-			err = e.ReadLive(ctx, source, w)
-		default:
-			err = e.ReadPath(source)
-		}
-	}
-	if err == nil {
-		err = e.Settle()
-	}
+	evidence, err := importer.ReadSources(ctx, sources, m.Stdin, live)
 	switch {
 	case ctx.Err() != nil:
 		return nil, exitInterrupted
 	case err != nil:
-		m.warn("%s", harmless(err.Error()))
+		m.warn("%s", text.Clean(err.Error()))
 		return nil, exitUsage
 	}
-	return e, nil
-}
-
-// harmless replaces what a terminal would obey in a text that quotes sources.
-func harmless(text string) string {
-	return strings.Map(func(r rune) rune {
-		if r != '\n' && unicode.IsControl(r) {
-			return '?'
-		}
-		return r
-	}, text)
-}
-
-// corrections is how often the costs of an imported cluster are corrected by a simulation.
-const corrections = 2
-
-// calibrate simulates the draft and corrects its costs, until they explain the CPU of the measured nodes. It returns
-// the last result.
-func (m *Main) calibrate(ctx context.Context, d *importer.Draft) (*result.Strategy, error) {
-	for round := 0; ; round++ {
-		s, err := scenario.Parse("imported.toml", []byte(d.String()), scenario.Options{Strategies: []string{"now"}})
-		if err != nil {
-			return nil, fmt.Errorf("internal error: the scenario is not valid: %w", err)
-		}
-		if s.Seeds = 1; len(d.Blocks()) > 0 { // one run has too few of them
-			s.Seeds = 6
-		}
-		r, err := m.Simulate(ctx, s, experiment.Options{})
-		if err != nil {
-			return nil, err
-		}
-		now := &r.Strategies[0]
-		if round == corrections || !d.Correct(now) {
-			return now, nil
-		}
-	}
+	return evidence, nil
 }

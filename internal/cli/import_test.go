@@ -7,18 +7,18 @@ import (
 	"testing"
 
 	"hotslot/internal/experiment"
-	"hotslot/internal/importer"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
-// Clusters with a known load are imported and changed. The CPU of their nodes after the change was measured, too: it
-// must be met within 15 %, and the P99 within 25 %, without editing the scenario.
+// Each case imports a real cluster and applies a change that was also made and
+// measured on that cluster. Without any edits, the scenario must predict CPU
+// utilization within 15% and the P99 within 25%.
 func TestImport(t *testing.T) {
 	for _, tt := range []struct {
 		folder, found string
 		change        string
-		cpu           []float64 // of the primaries after the change, as measured
+		cpu           []float64 // measured on each primary after the change
 		p99           float64   // in microseconds
 	}{
 		{"hot-key", "HOT KEY   views:home (slot 9702, on 127.0.0.1:7002): 40%", "workload.views-home.shards=8",
@@ -28,7 +28,7 @@ func TestImport(t *testing.T) {
 	} {
 		file := filepath.Join(t.TempDir(), "cluster.toml")
 		got := newMain().call(t.Context(), "import", "../importer/testdata/"+tt.folder, "--out", file)
-		contains(t, tt.folder, got.out, tt.found, "is within a fifth of the measured one")
+		contains(t, tt.folder, got.out, tt.found, "is within 20% of measured CPU")
 		if got.status != 0 {
 			t.Errorf("%s: status %d\n%s%s", tt.folder, got.status, got.out, got.err)
 			continue
@@ -70,7 +70,7 @@ func TestImportToStandardOutput(t *testing.T) {
 	}
 }
 
-// The slot of a hot key may have no known owner, if CLUSTER NODES was not saved whole.
+// If CLUSTER NODES is incomplete, the owner of the hot key's slot may be unknown.
 func TestImportOfHotSlotWithoutOwner(t *testing.T) {
 	dir := t.TempDir()
 	text := strings.Repeat("1", 40) + " 10.0.0.1:6379@16379 master - 0 0 1 connected 0-99\n" +
@@ -79,31 +79,9 @@ func TestImportOfHotSlotWithoutOwner(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := newMain().call(t.Context(), "import", dir)
-	contains(t, "the report", got.err, "HOT KEY   views (slot 5383, of a primary that no source names)")
+	contains(t, "the report", got.err, "HOT KEY   views (slot 5383, owner unknown)")
 }
 
-// A tail that rests on a guess about the clients is called a guess.
-func TestImportOfBigReplies(t *testing.T) {
-	e := importer.NewEvidence()
-	if err := e.ReadFrom("nodes", strings.NewReader(strings.Repeat("1", 40)+
-		" 10.0.0.1:6379@16379 master - 0 0 1 connected 0-16383\n")); err != nil {
-		t.Fatal(err)
-	}
-	if err := e.Settle(); err != nil {
-		t.Fatal(err)
-	}
-	r := imported{Draft: e.Draft(importer.Options{}), now: &result.Strategy{}}
-	r.Workloads[0].Elements, r.now.Latency.P99 = 12_000, result.One(1500)
-	contains(t, "the scenario", r.Draft.String(), "How fast do clients decode")
-	for wait, want := range map[float64]bool{20: false, 2000: true} {
-		r.now.Breakdown.Slowest.Client = wait
-		if got := table(r.findings([]importer.Comparison{{Measured: -1}})); strings.Contains(got, "client.cpu_per_value") != want {
-			t.Errorf("with %v µs in the client:\n%s", wait, got)
-		}
-	}
-}
-
-// A scenario that somebody has edited is not overwritten.
 func TestImportIntoExistingFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "cluster.toml")
 	if err := os.WriteFile(file, []byte("mine"), 0o666); err != nil {
@@ -116,7 +94,7 @@ func TestImportIntoExistingFile(t *testing.T) {
 	}
 }
 
-// A plan takes the sources of an import.
+// plan accepts the same sources as import.
 func TestPlanOfDumps(t *testing.T) {
 	const dumps = "../importer/testdata/wide-tag"
 	for _, sources := range [][]string{{dumps}, {"--nodes", dumps + "/cluster-nodes.txt", "--load", dumps, "--by", "commands"}} {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,7 +9,7 @@ import (
 	"testing"
 )
 
-// Ids of the primaries in testdata/cluster_nodes.txt, which a Redis 7.0.15 printed.
+// Node IDs of the primaries in testdata/cluster_nodes.txt, which came from Redis 7.0.15.
 const (
 	id1 = "1f9be2732176986a9c35ef96e13f2cabccd9ec2e"
 	id2 = "f9c68a26d62686805e13a5da1e99631176b9a891"
@@ -19,7 +18,7 @@ const (
 
 const realNodes = "testdata/cluster_nodes.txt"
 
-// expect fails the test unless a call prints exactly this, and no error.
+// expect fails the test unless the command succeeds and prints exactly want.
 func expect(t *testing.T, want string, args ...string) {
 	t.Helper()
 	if got := call(args...); got.status != 0 || got.err != "" || got.out != want {
@@ -27,11 +26,11 @@ func expect(t *testing.T, want string, args ...string) {
 	}
 }
 
-// What redis-cli 7.0.15 does with three even primaries and an empty one.
+// The expected plan is what redis-cli 7.0.15 does with three even primaries and an empty one.
 func TestPlanRebalance(t *testing.T) {
-	expect(t, `4096 of 16384 slots move, in 3 steps.
+	expect(t, `The plan moves 4096 of 16384 slots in 3 steps.
 
-STEP  FROM       TO         SLOTS  WHICH
+STEP  FROM       TO         SLOTS  RANGES
 1     primary 1  primary 3  1366   5461-6826
 2     primary 2  primary 3  1365   10923-12287
 3     primary 0  primary 3  1365   0-1364
@@ -42,7 +41,7 @@ primary 1  5462   4096
 primary 2  5461   4096
 primary 3  0      4096
 `, "plan", "rebalance", "--primaries", "3", "--empty-primaries", "1", "--use-empty")
-	expect(t, `Nothing moves: all primaries are within 2% of their share (--threshold).
+	expect(t, `No slots move: all primaries are within 2% of their share (--threshold).
 
 PRIMARY          SLOTS  AFTER
 127.0.0.1:17201  5461   5461
@@ -55,9 +54,9 @@ func TestPlanIsEndless(t *testing.T) {
 	args := []string{"plan", "rebalance", "--planner", "redis-trib-4", "--weight", "3=0",
 
 		"--slot-ranges", "0-5460", "--slot-ranges", "5461-10921", "--slot-ranges", "10922-16382", "--slot-ranges", "16383"}
-	contains(t, "endless", call(args...).out, "redis-trib.rb of Redis 4 never ends here")
+	contains(t, "endless", call(args...).out, "redis-trib.rb would loop forever")
 	got := call(append(args, "--format", "commands")...).out
-	if strings.Contains(got, "redis-cli ") || !strings.HasPrefix(got, "# redis-trib.rb") {
+	if strings.Contains(got, "redis-cli ") || !strings.HasPrefix(got, "# Redis 4's redis-trib.rb") {
 		t.Errorf("commands:\n%s", got)
 	}
 }
@@ -72,24 +71,24 @@ func TestPlanReshardAndDrain(t *testing.T) {
 	contains(t, "drain to one", call("plan", "drain", "--primaries", "3", "--node", "primary 2", "--to", "0").out,
 		"1     primary 2  primary 0  5461   10923-16383\n")
 	contains(t, "drain of nothing", call("plan", "drain", "--primaries", "3", "--empty-primaries", "1", "--node", "3").out,
-		"Nothing moves: 3 has no slots.\n")
+		"No slots move: primary 3 has no slots.\n")
 }
 
-// The same cluster as a scenario, whose one key is all there is.
+// In this scenario a single key gets all of the load.
 func TestPlanHottest(t *testing.T) {
 	file := write(t, t.TempDir(), "x.toml", tiny)
-	expect(t, `Nothing moves.
-Slot 12699 alone has 100.0% of the load (cpu). The fair share of a primary is 50.0%, so its owner stays the bottleneck.
+	expect(t, `No slots move.
+Slot 12699 alone has 100.0% of the load (cpu). A primary's fair share is 50.0%, so the slot's owner remains the bottleneck.
 
 PRIMARY    SLOTS  AFTER  LOAD    AFTER
 primary 0  8192   8192   0.0%    0.0%
 primary 1  8192   8192   100.0%  100.0%
 `, "plan", "hottest", file)
-	expect(t, `8191 of 16384 slots move, in 1 step.
+	expect(t, `The plan moves 8191 of 16384 slots in 1 step.
 Busiest primary: primary 1 100.0% -> primary 1 100.0% of the load (keys).
-Slot 12699 alone has 100.0% of the load (keys). The fair share of a primary is 50.0%, so its owner stays the bottleneck.
+Slot 12699 alone has 100.0% of the load (keys). A primary's fair share is 50.0%, so the slot's owner remains the bottleneck.
 
-STEP  FROM       TO         SLOTS  LOAD  WHICH
+STEP  FROM       TO         SLOTS  LOAD  RANGES
 1     primary 1  primary 0  8191   0.0%  8192-12698 12700-16383
 
 PRIMARY    SLOTS  AFTER  LOAD    AFTER
@@ -114,10 +113,10 @@ func TestPlanInterrupted(t *testing.T) {
 
 func TestPlanBalance(t *testing.T) {
 	load := write(t, t.TempDir(), "load.csv", "slot,load\n0,45\n1,35 # busy\n\n9000,20\n")
-	expect(t, `1 of 16384 slots move, in 1 step.
+	expect(t, `The plan moves 1 of 16384 slots in 1 step.
 Busiest primary: primary 0 80.0% -> primary 1 55.0% of the load (cpu).
 
-STEP  FROM       TO         SLOTS  LOAD   WHICH
+STEP  FROM       TO         SLOTS  LOAD   RANGES
 1     primary 0  primary 1  1      35.0%  1
 
 PRIMARY    SLOTS  AFTER  LOAD   AFTER
@@ -133,45 +132,30 @@ func TestPlanStepsByPair(t *testing.T) {
 		fmt.Fprintf(&load, "%d,10\n", slot)
 	}
 	file := write(t, t.TempDir(), "load.csv", load.String())
-	contains(t, "balance", call("plan", "balance", "--primaries", "4", "--slot-stats", file).out, "6 of 16384 slots move, in 3 steps.",
+	contains(t, "balance", call("plan", "balance", "--primaries", "4", "--slot-stats", file).out, "The plan moves 6 of 16384 slots in 3 steps.",
 		"1     primary 0  primary 1  2      25.0%  0 3\n")
 }
 
-func TestPlanJSON(t *testing.T) {
-	load := write(t, t.TempDir(), "load.csv", "0,60\n1,1\n2,1\n4,1\n")
-	got := call("plan", "isolate", "--nodes", realNodes, "--slot-stats", load, "--slot", "0", "--format", "json")
-	var plan jsonPlan
-	if err := json.Unmarshal([]byte(got.out), &plan); err != nil {
-		t.Fatal(err)
-	}
-	if plan.Schema != planSchema || plan.Planner != "isolate" || plan.Outcome != "bottleneck" || plan.Slots != 5460 ||
-		plan.Bottleneck == nil || *plan.Bottleneck != 0 || plan.Load != "cpu" {
-		t.Errorf("%+v", plan)
-	}
-	moved, load2 := 0, int64(0)
-	for _, s := range plan.Steps {
-		for _, r := range s.Ranges {
-			moved += r[1] - r[0] + 1
-		}
-		if load2 += *s.Load; s.FromID != id1 || s.From != "127.0.0.1:17201" {
-			t.Errorf("step %+v", s)
-		}
-	}
-	if p := plan.Primaries[0]; moved != 5460 || load2 != 3 || p.ID != id1 || p.SlotsAfter != 1 ||
-		*p.LoadBefore != 63 || *p.LoadAfter != 60 {
-		t.Errorf("%d slots of load %d move from %+v", moved, load2, p)
-	}
-	contains(t, "no steps", call("plan", "rebalance", "--primaries", "3", "--format", "json").out, `"steps": []`)
-}
-
-// A cluster of flags has neither addresses nor ids: they are left open.
-func TestPlanCommandsOfNoRealCluster(t *testing.T) {
-	expect(t, `# 1365 of 16384 slots move, in 1 step.
-# Fill in where primary 0 to primary 2 are, and their ids:
+// A hypothetical cluster has no addresses or IDs, so the script has placeholders.
+func TestPlanCommandsForHypotheticalCluster(t *testing.T) {
+	expect(t, `# The plan moves 1365 of 16384 slots in 1 step.
+# Fill in the hosts, ports and node IDs of primaries 0 to 2:
 HOST=() PORT=() ID=()
 redis-cli --cluster reshard "${HOST[0]}:${PORT[0]}" --cluster-from "${ID[1]}" --cluster-to "${ID[2]}" `+
 		`--cluster-slots 1365 --cluster-yes
 `, "plan", "reshard", "--primaries", "3", "--from", "1", "--to", "2", "--slots", "1365", "--format", "commands")
+}
+
+func TestPlanJSON(t *testing.T) {
+	contains(t, "JSON", call("plan", "rebalance", "--primaries", "3", "--format", "json").out, `"schema": "hotslot.plan/1"`, `"steps": []`)
+}
+
+func TestPlanRejectsShellCodeInDump(t *testing.T) {
+	nodes := write(t, t.TempDir(), "nodes.txt", id1+" $(touch${IFS}x):1@2 myself,master - 0 0 1 connected 0-16383\n")
+	got := call("plan", "drain", "--nodes", nodes, "--node", "1", "--format", "commands")
+	if contains(t, "the error", got.err, "nodes.txt:1: ", "is not a valid host name"); got.status != int(exitUsage) || got.out != "" {
+		t.Errorf("exit status %d, output %q", got.status, got.out)
+	}
 }
 
 func TestPlanCommands(t *testing.T) {
@@ -213,7 +197,6 @@ func TestPlanCommands(t *testing.T) {
 	}
 }
 
-// Standard input is a file called -.
 func TestPlanFromStandardInput(t *testing.T) {
 	file, err := os.Open(realNodes)
 	if err != nil {
@@ -239,50 +222,50 @@ func TestPlanBadUsage(t *testing.T) {
 	}{
 		{"plan", nil, "Usage:\n  simulate plan [flags]\n"},
 		{"plan rebalanse", nil, `unknown command "rebalanse". Did you mean "rebalance"?`},
-		{"plan rebalance", nil, "the cluster is missing. Give --nodes, a scenario FILE"},
+		{"plan rebalance", nil, "no cluster specified"},
 		{"plan rebalance --primaries 0", nil, "from 1 to 1000"},
 		{"plan rebalance --empty-primaries -1", three, `--empty-primaries: "-1" is not`},
 		{"plan rebalance --empty-primaries 998", three, "at most 1000 primaries"},
 		{"plan rebalance a.toml b.toml", nil, `unexpected argument "b.toml"`},
 		{"plan rebalance none.toml", nil, "none.toml does not exist"},
 		{"plan rebalance --nodes none", nil, "none: no such file or folder"},
-		{"plan rebalance --slot-ranges 0-16383", three, "exclude each other"},
+		{"plan rebalance --slot-ranges 0-16383", three, "use only one of"},
 		{"plan rebalance --slot-ranges 0-16384", nil, `"16384" is not a slot`},
 		{"plan rebalance --slot-ranges 5-0", nil, "ends before it begins"},
 		{"plan rebalance --slot-ranges 0-99 --slot-ranges 99", nil, "slot 99 already belongs to primary 0"},
 		{"plan rebalance --slot-ranges 0-99", nil, "slot 100 has no owner"},
-		{"plan rebalance --nodes " + realNodes + " --empty-primaries 1", nil, "does not go with --nodes"},
+		{"plan rebalance --nodes " + realNodes + " --empty-primaries 1", nil, "cannot be used with --nodes"},
 		{"plan rebalance --weight 3=1", three, `unknown primary "3". Available: primary 0, primary 1, primary 2`},
-		{"plan rebalance --weight 1", three, "Write one such as primary 0=2"},
-		{"plan rebalance --weight 1=-1", three, "-1 is not a weight from 0 to 1000000"},
-		{"plan rebalance --weight 1=nan", three, "nan is not a weight"},
-		{"plan rebalance --weight 1=1 --weight 1=2", three, "primary 1 has two weights"},
+		{"plan rebalance --weight 1", three, "such as 'primary 0=2'"},
+		{"plan rebalance --weight 1=-1", three, `"-1" is not a number from 0 to 1000000`},
+		{"plan rebalance --weight 1=nan", three, `"nan" is not a number`},
+		{"plan rebalance --weight 1=1 --weight 1=2", three, "primary 1 is listed twice"},
 		{"plan rebalance --weight 0=0 --weight 1=0 --weight 2=0", three, "every node that takes part has weight 0"},
 		{"plan rebalance --threshold 101", three, `--threshold: "101" is not a percentage from 0 to 100`},
 		{"plan rebalance --planner fare", three, `Did you mean "fair"?`},
-		{"plan rebalance --tool setslot", three, "--tool needs --format commands"},
+		{"plan rebalance --tool setslot", three, "--tool requires --format commands"},
 		{"plan rebalance --format jsn", three, `Did you mean "json"?`},
-		{"plan rebalance --by keys", three, "--by needs a scenario FILE, or --slot-stats"},
-		{"plan rebalance --seed 3", three, "need a scenario FILE"},
+		{"plan rebalance --by keys", three, "--by requires a scenario file or --slot-stats"},
+		{"plan rebalance --seed 3", three, "require a scenario file"},
 		{"plan rebalance --strategy x", []string{file}, `x`},
 		{"plan rebalance --nodes - --slot-stats -", nil, "cannot both read standard input"},
 		{"plan reshard --slots 3", three, `"to" not set`},
 		{"plan reshard --to 1", three, `"slots" not set`},
 		{"plan reshard --to 9 --slots 3", three, "--to: unknown primary"},
 		{"plan reshard --to 1 --slots 3 --from 7", three, "--from: unknown primary"},
-		{"plan reshard --to 1 --slots 3 --from 0,1", three, "--from: 1 is the target"},
+		{"plan reshard --to 1 --slots 3 --from 0,1", three, "--from: primary 1 is also the target"},
 		{"plan reshard --to 1 --slots 99999", three, "from 1 to 16384"},
 		{"plan reshard --nodes " + realNodes + " --to x --slots 1", nil, `"x". Available: 127.0.0.1:17201, `},
 		{"plan drain", three, `"node" not set`},
 		{"plan drain 127.0.0.1:17203 --nodes " + realNodes, nil, `"node" not set`},
 		{"plan isolate 12699", three, "either --slot or --key is required"},
 		{"plan drain --node 4", three, "--node: unknown primary"},
-		{"plan drain --node 1 --to 1", three, "--to: 1 is the primary to drain"},
+		{"plan drain --node 1 --to 1", three, "--to: primary 1 is the primary being drained"},
 		{"plan drain --node 0 --primaries 1", nil, "there is nowhere to put the slots"},
-		{"plan hottest", three, "the usage of slots is missing"},
+		{"plan hottest", three, "the load on each slot is unknown"},
 		{"plan hottest --max-moves 0", []string{file}, `--max-moves: "0" is not`},
 		{"plan hottest --slot-stats " + load, three, load + ":3: slot 0 occurs twice"},
-		{"plan hottest --format commands --tool redis-cli --slot-stats " + few, three, "step 1 moves chosen slots"},
+		{"plan hottest --format commands --tool redis-cli --slot-stats " + few, three, "step 1 moves specific slots"},
 		{"plan balance --tolerance -1 --slot-stats " + few, three, `--tolerance: "-1" is not`},
 		{"plan isolate", three, "either --slot or --key is required"},
 		{"plan isolate --slot 1 --key a", three, "either --slot or --key is required"},

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"hotslot/internal/scenario"
 )
 
 func (d *Draft) client(p *page) {
@@ -82,7 +84,7 @@ func (d *Draft) library() (known, real string) {
 	if strings.HasPrefix(name, "glide") {                // GlideJava, GlidePy
 		name = "valkey-glide"
 	}
-	for _, profile := range d.Options.Libraries {
+	for _, profile := range scenario.Libraries() {
 		if of, release, is := strings.Cut(profile, "@"); is && of == name {
 			if known = profile; !newer(release, version) {
 				break
@@ -152,10 +154,13 @@ func (r *reader) clientLine(line []byte) error {
 	}
 	host := fields["addr"][:max(0, strings.LastIndexByte(fields["addr"], ':'))]
 	process := host + " " + fields["name"]
-	if r.state == nil { // the first one of this node
-		r.state = true
+	ids, _ := r.state.(map[string]bool)
+	if ids == nil || ids[fields["id"]] { // a repeated ID means that another list was appended
+		ids = map[string]bool{}
+		r.state = ids
 		r.ClientsOf++
 	}
+	ids[fields["id"]] = true
 	r.Clients[process]++
 	if library := fields["lib-name"]; library != "" {
 		r.Libraries[library+" "+fields["lib-ver"]]++

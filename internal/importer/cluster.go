@@ -1,19 +1,15 @@
-// Package importer makes a scenario of what operators have of a real cluster: the answers of its nodes, recordings and
-// metrics, or the running cluster itself.
-//
-// Sources are known by their content (kinds). Together they are Evidence, from which come the offered load
-// (Workloads), the costs of commands (Costs) and the scenario (Draft). Errors name file and line. Left out are what
-// scripts do inside, and how load changes from node to node over a day.
 package importer
 
 import (
 	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"hotslot/internal/quote"
 	"hotslot/sim/slots"
 )
 
@@ -77,8 +73,8 @@ func (e *Evidence) Cluster() (*Cluster, error) {
 		return nil, fmt.Errorf("%s: no primary found. Save the output of: redis-cli cluster nodes", nodes[0].place.file)
 	}
 	if len(e.Open) > 0 {
-		return nil, fmt.Errorf("%v: slot %d is open, so redis-cli moves nothing. Run: redis-cli --cluster fix %s",
-			nodes[0].place, e.Open[0].Slot, nodes[0].Address())
+		return nil, fmt.Errorf("%v: slot %d has an unfinished migration, so redis-cli would refuse to move slots. Run: %s",
+			nodes[0].place, e.Open[0].Slot, quote.Command("redis-cli", "--cluster", "fix", nodes[0].Address()))
 	}
 	return c, nil
 }
@@ -148,7 +144,30 @@ func parseAddress(text string) (host string, port int, err error) {
 	if host = address[:colon]; host == "" {
 		host = "127.0.0.1"
 	}
-	return host, port, nil
+	return host, port, checkHost(host)
+}
+
+// hostPattern matches host names and IPv4 and IPv6 addresses. It matches nothing
+// that starts with a dash, which redis-cli would take for an option.
+var hostPattern = regexp.MustCompile(`^(\[[\w:.%]+\]|[\w:][\w:.%-]*)$`)
+
+func isValidHost(host string) bool { return len(host) <= 255 && hostPattern.MatchString(host) }
+
+// checkHost returns an error if host is neither a valid host nor one of the
+// placeholders "" and "?" that servers report for an unknown endpoint.
+func checkHost(host string) error {
+	if host != "" && host != "?" && !isValidHost(host) {
+		return fmt.Errorf("%q is not a valid host name or IP address", shorten(host))
+	}
+	return nil
+}
+
+// checkID returns an error if id is not a cluster node ID.
+func checkID(id string) error {
+	if !isID(id) {
+		return fmt.Errorf("%q is not a node ID (40 hexadecimal digits)", shorten(id))
+	}
+	return nil
 }
 
 func parseSlot(text string) (int, error) {

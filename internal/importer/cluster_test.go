@@ -53,7 +53,7 @@ func TestClusterRefuses(t *testing.T) {
 	}
 	good := nodesLine("a", "h:1@2", "myself,master", "connected 0-16383")
 	for want, text := range map[string]string{
-		"f:6: slot 100 is open, so redis-cli moves nothing. Run: redis-cli --cluster fix 127.0.0.1:17202": string(text),
+		"f:6: slot 100 has an unfinished migration, so redis-cli would refuse to move slots. Run: redis-cli --cluster fix 127.0.0.1:17202": string(text),
 		"f: no primary found":                    nodesLine("a", "h:1@2", "myself,slave", "connected"),
 		"no cluster found":                       "ERR This instance has cluster support disabled\n",
 		"f:2: h:2 owns slots and is unreachable": good + nodesLine("b", "h:2@2", "master", "disconnected 5"),
@@ -84,6 +84,36 @@ func TestFind(t *testing.T) {
 	} {
 		if _, err := c.Find(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: an error of %v", text, err)
+		}
+	}
+}
+
+func TestMalformedHostsAndIDsAreRejected(t *testing.T) {
+	id := strings.Repeat("a", 40)
+	hostFormats := []string{
+		id + " BAD:1@2 master - 0 0 1 connected 0-16383\n",
+		id + " h:1@2,BAD master - 0 0 1 connected 0-16383\n",
+		"0\n16383\nBAD\n7000\n" + id + "\n",
+		"0\n16383\nh\n7000\n" + id + "\nhostname\nBAD\n",
+		"slots\n0\n16383\nnodes\nid\n" + id + "\nport\n1\nip\nBAD\nrole\nmaster\n",
+		"slots\n0\n16383\nnodes\nid\n" + id + "\nport\n1\nip\nh\nhostname\nBAD\n",
+		"M: " + id + " BAD:7000\n   slots:[0-16383] (16384 slots) master\n",
+	}
+	idFormats := []string{
+		id + " h:1@2 slave BAD 0 0 1 connected\n",
+		id + " h:1@2 master - 0 0 1 connected 0-16383 [5->-BAD]\n",
+		"slots\n0\n16383\nnodes\nid\nBAD\nport\n1\nip\nh\n",
+		"S: " + id + " h:7000\n   replicates BAD\n",
+	}
+	for want, formats := range map[string][]string{"is not a valid host name": hostFormats, "is not a node ID": idFormats} {
+		for _, format := range formats {
+			for _, bad := range []string{"$(touch${IFS}x)", "--eval", "a;b", "a`b`", "a'b", "a\x1b]0;b"} {
+				text := strings.Replace(format, "BAD", bad, 1)
+				err := NewEvidence().ReadFrom("f", strings.NewReader(text))
+				if err == nil || !strings.HasPrefix(err.Error(), "f:") || !strings.Contains(err.Error(), want) {
+					t.Errorf("%q: got %v, want %q with a position", text, err, want)
+				}
+			}
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"hotslot/internal/quote"
 )
 
 // A setting is one of a server that a scenario has, too.
@@ -77,7 +79,7 @@ func (d *Draft) chooseSettings() {
 		p.text("key", "any", "")
 		p.text("rate", "1/s", "")
 		d.cluster(p)
-		if p.table(""); d.Options.Valid != nil && !d.Options.Valid(p.String()) {
+		if p.table(""); !isValidScenario(p.String()) {
 			d.settings[table] = before
 			e.note("%s %s is not simulated. The scenario has the default", s.name, values[0])
 		}
@@ -88,11 +90,11 @@ func (d *Draft) chooseSettings() {
 func (s setting) line(value string) (table string, l line) {
 	switch d, err := time.ParseDuration(value + s.unit); {
 	case s.unit != "" && err == nil:
-		value = quote(d.String())
+		value = quote.TOML(d.String())
 	case (value == "yes" || value == "no") && s.name != "appendfsync":
 		value = strconv.FormatBool(value == "yes")
 	case !isNumber(value):
-		value = quote(value)
+		value = quote.TOML(value)
 	}
 	name, ofCluster := strings.CutPrefix(strings.ReplaceAll(s.name, "-", "_"), "cluster_")
 	if table = "node"; ofCluster {

@@ -8,7 +8,6 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/result"
-	"hotslot/sim/gossip"
 )
 
 // member returns a line of CLUSTER NODES. of is the digit of a replica's primary, or "".
@@ -51,11 +50,6 @@ func says(t *testing.T, text string, wants ...string) {
 	}
 }
 
-var options = Options{Versions: gossip.Versions(), Valid: func(text string) bool {
-	_, err := scenario.Parse("x", []byte(text), scenario.Options{})
-	return err == nil
-}}
-
 // valid returns the scenario that the sources make, of which all strategies are valid.
 func valid(t *testing.T, texts ...string) string {
 	t.Helper()
@@ -63,7 +57,7 @@ func valid(t *testing.T, texts ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := e.Draft(options).String()
+	text := e.Draft(Options{}).String()
 	if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -163,7 +157,7 @@ func TestLibrary(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text := e.Draft(Options{Libraries: scenario.Libraries()}).String()
+		text := e.Draft(Options{}).String()
 		if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil || !strings.Contains(text, want) ||
 			strings.Contains(text, "Which client library?") != strings.HasPrefix(want, "Which") {
 			t.Errorf("%s: %v, no %s in\n%s", library, err, want, text)
@@ -273,7 +267,7 @@ func drafted(t *testing.T, texts ...string) *Draft {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return e.Draft(options)
+	return e.Draft(Options{})
 }
 
 // Settings that the simulator lacks are named, and do not spoil the scenario.
@@ -282,7 +276,7 @@ func TestSettings(t *testing.T) {
 		"cluster-node-timeout\n5000\nio-threads\nhunter2\n")
 	text := d.String() + strings.Join(d.Evidence.Notes, "\n")
 	says(t, text, "appendonly = true", `appendfsync = "no"`, `node_timeout = "5s"`, "maxmemory-policy allkeys-new is not simulated")
-	if !options.Valid(d.String()) || strings.Contains(text, "hunter2") {
+	if !isValidScenario(d.String()) || strings.Contains(text, "hunter2") {
 		t.Error(text)
 	}
 }

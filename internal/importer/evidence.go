@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/dustin/go-humanize/english"
 
 	"hotslot/sim/migration"
 	"hotslot/sim/slots"
@@ -31,26 +34,25 @@ type Evidence struct {
 	Histogram  map[string]Calls         // by LATENCY HISTOGRAM of all nodes, since they started
 	Notes      []string                 // what is odd about the sources
 
-	calls     map[string]Calls // a second at all nodes, by command
-	infos     []*info
-	scrapes   map[scrape]*info
-	watched   map[string]*Server // by instance, of monitoring systems
-	stored    dataset            // by MEMORY STATS
-	gauges    map[string]map[string]gauge
-	myself    map[string]string    // by file or prompt: id of the node that answered
-	table     *migration.SlotUsage // that somebody has written for a plan, …
-	tableErr  error                // … and what is wrong with it, which matters to no import
-	halfOpen  []Open
-	ignored   []string // files in which nothing is known
-	refused   []string // what servers said instead of an answer
-	lastError string   // the first word of the last error of a server, such as "NOAUTH"
+	calls    map[string]Calls // a second at all nodes, by command
+	infos    []*info
+	scrapes  map[scrapeKey]*info
+	watched  map[string]*Server // by instance, of monitoring systems
+	stored   dataset            // by MEMORY STATS
+	gauges   map[string]map[string]gauge
+	myself   map[string]string    // by file or prompt: id of the node that answered
+	table    *migration.SlotUsage // that somebody has written for a plan, …
+	tableErr error                // … and what is wrong with it, which matters to no import
+	halfOpen []Open
+	ignored  []string // files in which nothing is known
+	refused  []string // what servers said instead of an answer
 }
 
 // NewEvidence returns evidence of nothing.
 func NewEvidence() *Evidence {
 	return &Evidence{SlotStats: map[int]map[string]float64{}, BigKeys: map[string]BigKey{}, SlowKeys: map[string]string{},
 		Config: map[string][]string{}, Benchmarks: map[wire.Command]float64{}, Histogram: map[string]Calls{},
-		Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrape]*info{}, watched: map[string]*Server{},
+		Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*info{}, watched: map[string]*Server{},
 		myself: map[string]string{}, gauges: map[string]map[string]gauge{}}
 }
 
@@ -241,7 +243,7 @@ func (s *Server) same(o *Server) bool {
 			}
 		}
 	}
-	return !named && folder(s.file) != "" && folder(s.file) == folder(o.file)
+	return !named && (s.file == o.file || folder(s.file) != "" && folder(s.file) == folder(o.file))
 }
 
 func folder(file string) string { return file[:max(0, strings.LastIndexByte(file, '/'))] }
@@ -339,7 +341,7 @@ func (e *Evidence) invent(servers []*Server) {
 		n := &Node{ID: fmt.Sprint(i), Host: "unknown", Port: int(number(s.port)), Replica: s.Words["role"] == "slave", Server: s,
 			place: place{file: s.file}}
 		for _, hint := range s.hints {
-			if host, port, err := parseAddress(strings.TrimPrefix(hint, "redis://")); err == nil && host != "" {
+			if host, port, err := parseAddress(filepath.Base(hint)); err == nil {
 				n.Host, n.Port = host, port
 			}
 		}
@@ -369,5 +371,5 @@ func (e *Evidence) invent(servers []*Server) {
 		n.Slots = slots.Ranges(table, slots.Owner(i))
 	}
 	e.note("no source says how the cluster is made up, so its slots are spread evenly over %s here. Add the output of "+
-		"redis-cli cluster nodes", several(len(primaries), "primary", "primaries"))
+		"redis-cli cluster nodes", english.Plural(len(primaries), "primary", "primaries"))
 }

@@ -2,7 +2,6 @@ package importer
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -33,8 +32,7 @@ var kinds = []kind{
 		`Commandstats|Errorstats|Latencystats|Cluster|Keyspace)$|redis_version:|cmdstat_|latency_percentiles_usec_|` +
 		`used_cpu_|db\d+:keys=)`), goes: goesInfo, read: (*reader).infoLine},
 	{name: "CLUSTER INFO", begins: matches(`^cluster_state:`), goes: matches(`^(cluster|total_cluster)_|^$`), read: (*reader).nothing},
-	{name: "redis_exporter", begins: matches(`^(# (HELP|TYPE) |redis_\w+[ {])`), goes: matches(`^(#|\w+(\{.*\})? [-+\d.NI]|$)`),
-		read: (*reader).metricLine},
+	{name: "redis_exporter", begins: matches(prometheusStart), goes: matches(prometheusLine), read: (*reader).parseMetricLine},
 	{name: "CLIENT LIST", begins: matches(`^id=\d+ addr=`), goes: matches(`^(id=\d+ addr=|$)`), read: (*reader).clientLine},
 	{name: "redis-cli --hotkeys, --bigkeys or --memkeys", begins: matches(`^# Scanning the entire keyspace`),
 		goes: matches(`^(#|-|\[\d|$|Sampled |Total |Biggest |hot key found|[\d.]+ (string|list|hash|set|zset|stream)s? )`),
@@ -81,7 +79,14 @@ func isNumber(s string) bool { return s != "" && strings.Trim(s, "0123456789") =
 
 // number returns a count or a time; 0 if a text is none.
 func number(s string) float64 {
-	if x, _ := strconv.ParseFloat(s, 64); x > 0 && x <= math.MaxUint64 {
+	x, _ := strconv.ParseFloat(s, 64)
+	return sanitizeCount(x)
+}
+
+// sanitizeCount returns x if it is a plausible counter value, and 0 if it is
+// negative, NaN or too large.
+func sanitizeCount(x float64) float64 {
+	if x > 0 && x <= math.MaxUint64 {
 		return x
 	}
 	return 0
@@ -94,7 +99,7 @@ func (r *reader) nothing([]byte) error { return nil }
 func (r *reader) errorLine(line []byte) error {
 	text := strings.TrimPrefix(string(line), "(error) ")
 	code, _, _ := strings.Cut(text, " ")
-	switch r.lastError = cmp.Or(code, r.lastError); { // an empty line follows
+	switch {
 	case code == "NOAUTH":
 		r.refuse(r.place, "the server wants a password, and answered nothing else. Run redis-cli again with REDISCLI_AUTH set")
 	case code == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // aws, kubectl
@@ -182,7 +187,7 @@ func (r *reader) json(text string) error {
 			}
 			return fmt.Errorf("%s:%d: JSON that is not complete: %w. Save it again", r.file, r.began.line+strings.Count(text, "\n"), err)
 		}
-		if r.memtier(document) || r.metrics(document) {
+		if r.memtier(document) || r.parseMonitoringJSON(document) {
 			r.known = true
 			continue
 		}

@@ -1,272 +1,307 @@
 package importer
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
-	"os"
-	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/gomodule/redigo/redis"
 )
 
-// A Watch is how a live cluster is looked at. It only reads, by redis-cli or valkey-cli, which also know TLS.
-type Watch struct {
-	For     time.Duration        // between two INFOs
-	Monitor time.Duration        // how long MONITOR runs at each primary; 0: it does not
-	Say     func(command string) // is told each command before it is sent
-	tool    string               // redis-cli or valkey-cli
-	secret  []string             // environment with the password
-	options []string             // --tls, --user
-	given   map[string]string    // by address in CLUSTER NODES: the one to reach it by
+// LiveOptions configure how [Evidence.ReadLive] samples a running cluster.
+type LiveOptions struct {
+	Interval time.Duration // time between the two INFO samples
+	Monitor  time.Duration // how long to run MONITOR on each primary; 0 skips MONITOR
+	Timeout  time.Duration // limit for connecting and for each reply; 0 means DefaultTimeout
+	TLS      TLSOptions    // requires a rediss:// URL
+
+	// OnCommand, if not nil, is called before each command is sent, with a line
+	// such as "10.0.0.7:6379> INFO ALL". The line never contains credentials.
+	// The PINGs that measure latency are announced once.
+	OnCommand func(line string)
 }
 
-// IsLive reports whether a source is a running server and no file.
+// DefaultTimeout is the default value of [LiveOptions.Timeout].
+const DefaultTimeout = 5 * time.Second
+
+// IsLive reports whether source is a redis:// or rediss:// URL rather than a file name.
 func IsLive(source string) bool {
 	return strings.HasPrefix(source, "redis://") || strings.HasPrefix(source, "rediss://")
 }
 
-// WithoutPassword returns a source as it may be shown.
+// WithoutPassword returns source with the user name and password removed, if it is a URL.
 func WithoutPassword(source string) string {
-	scheme, rest, is := strings.Cut(source, "://")
-	if at := strings.LastIndexByte(rest, '@'); is && IsLive(source) && at >= 0 {
+	scheme, rest, _ := strings.Cut(source, "://")
+	if at := strings.LastIndexByte(rest, '@'); IsLive(source) && at >= 0 {
 		return scheme + "://" + rest[at+1:]
 	}
 	return source
 }
 
-// ReadLive asks a running cluster: one node for the others, and each of them for what it does.
-func (e *Evidence) ReadLive(ctx context.Context, source string, w Watch) error {
-	address, err := w.open(source)
+// ReadLive samples a running cluster or standalone server. It gets the topology
+// from the node at rawURL, then queries every node. It changes no data and no
+// configuration.
+//
+// The URL has the form redis[s]://[user[:password]@]host[:port]. If it has no
+// password, ReadLive uses $REDISCLI_AUTH or $VALKEYCLI_AUTH.
+//
+// If the first node cannot be reached or denies CLUSTER NODES, ReadLive returns
+// a [*NodeError]. Later failures are recorded in e.Notes, and the import
+// continues without the missing data.
+func (e *Evidence) ReadLive(ctx context.Context, rawURL string, opts LiveOptions) error {
+	p, err := newPool(rawURL, opts)
 	if err != nil {
 		return err
 	}
-	if w.secret != nil || os.Getenv("REDISCLI_AUTH")+os.Getenv("VALKEYCLI_AUTH") != "" {
-		w.Say("each node> AUTH, before each command")
-	}
-	if err := w.ask(ctx, e, address, "CLUSTER", "NODES"); err != nil {
+	defer p.close()
+	s := &session{ctx: ctx, evidence: e, pool: p, opts: opts}
+	nodes, err := s.discover()
+	if err != nil {
 		return err
 	}
-	w.given = map[string]string{}
-	if n := e.byID(e.myself[address]); n != nil { // which may call itself by an address that only other nodes can reach
-		w.given[n.Address()] = address
-	}
-	var all []string
-	for _, n := range e.Nodes {
-		if !n.Failed {
-			all = append(all, n.Address())
-		}
-	}
-	if len(all) == 0 { // no cluster, but one server
-		all = []string{address}
-	}
-	// Servers before Redis 7.0 take one pattern, and none of these fits a password.
+	// CONFIG GET takes a single pattern before Redis 7.0. None of these patterns
+	// matches a password setting.
+	seed := []string{p.seed}
 	for _, pattern := range []string{"cluster-*", "max*", "io-threads*", "repl-*", "min-replicas-*", "append*", "busy-*"} {
-		if _, err := w.each(ctx, e, []string{address}, "CONFIG", "GET", pattern); err != nil {
-			return err
-		} else if e.lastError != "" { // managed services have no CONFIG
-			break
+		if len(s.queryAll(seed, "CONFIG", "GET", pattern)) == 0 {
+			break // managed services disable CONFIG
 		}
 	}
-	if err := w.ask(ctx, e, address, "CLIENT", "LIST"); err != nil {
-		return err
+	s.queryAll(seed, "CLIENT", "LIST")
+	s.sample(nodes)
+	s.noteFailure(s.measureLatency(p.seed))
+	return ctx.Err()
+}
+
+// A session is one live import.
+type session struct {
+	ctx      context.Context
+	evidence *Evidence
+	pool     *pool
+	opts     LiveOptions
+}
+
+// discover returns the addresses of all nodes that are not marked as failed.
+func (s *session) discover() (addrs []string, err error) {
+	e, seed := s.evidence, s.pool.seed
+	err = s.query(seed, "CLUSTER", "NODES")
+	if errorCode(err) == "ERR" { // cluster mode is disabled
+		return []string{seed}, nil
 	}
-	told := len(all)
-	if all, err = w.each(ctx, e, all, "INFO", "ALL"); err != nil {
-		return err
+	if err != nil {
+		return nil, err
 	}
-	if len(all) < told && e.lastError == "" {
-		e.note("%d of %d nodes cannot be reached from here by the addresses in CLUSTER NODES. Run this where the application runs", told-len(all), told)
+	for _, n := range e.Nodes {
+		if n.ID == e.myself[seed] {
+			// The seed may announce an address that only other nodes can reach.
+			s.pool.seedAlias = n.Address()
+		}
+		if !n.Failed {
+			addrs = append(addrs, n.Address())
+			s.pool.hostnames[n.Address()] = n.Name
+		}
 	}
-	primaries := slices.DeleteFunc(slices.Clone(all), func(node string) bool {
-		return slices.ContainsFunc(e.Nodes, func(n *Node) bool { return n.Replica && n.Address() == node })
+	if len(addrs) == 0 {
+		return []string{seed}, nil
+	}
+	return addrs, nil
+}
+
+// sample takes two INFO samples of each node, and looks for hot keys and slots
+// with the commands that each primary's version supports.
+func (s *session) sample(nodes []string) {
+	e := s.evidence
+	nodes = s.queryAll(nodes, "INFO", "ALL")
+	if len(nodes) == 0 {
+		return
+	}
+	primaries := slices.DeleteFunc(slices.Clone(nodes), func(addr string) bool {
+		return slices.ContainsFunc(e.Nodes, func(n *Node) bool { return n.Replica && n.Address() == addr })
 	})
-	if err := w.watch(ctx, e, all, primaries); err != nil {
-		return err
+	if s.opts.Monitor > 0 {
+		for _, addr := range primaries {
+			s.noteFailure(s.monitor(addr))
+		}
+		// MONITOR costs CPU time, so start the measured interval after it.
+		nodes = s.queryAll(nodes, "INFO", "ALL")
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	if err := w.run(ctx, e, address, "PING, for a second", "--latency"); err != nil {
-		e.note("%v", err)
+	supporting := func(redisVersion, valkeyVersion string) []string {
+		return slices.DeleteFunc(slices.Clone(primaries), func(addr string) bool {
+			return !e.runsAtLeast(addr, redisVersion, valkeyVersion)
+		})
 	}
-	return nil
+	// HOTKEYS START fails if someone else is already tracking. Such a node drops
+	// out of the list, so that we do not stop or reset their session.
+	seconds := strconv.Itoa(int(s.opts.Interval.Seconds()) + 1)
+	tracking := s.queryAll(supporting("8.6", ""), "HOTKEYS", "START", "METRICS", "1", "CPU", "DURATION", seconds)
+	s.sleep(s.opts.Interval)
+	s.queryAll(nodes, "INFO", "ALL")
+	s.queryAll(supporting("8.2", "8.0"), "CLUSTER", "SLOT-STATS", "ORDERBY", "CPU-USEC", "LIMIT", "100")
+	s.queryAll(append(supporting("", "9.2"), tracking...), "HOTKEYS", "GET")
+	s.queryAll(tracking, "HOTKEYS", "STOP")
+	s.queryAll(tracking, "HOTKEYS", "RESET")
 }
 
-// watch finds out what happens at the nodes for a while, with what their version has for it.
-func (w *Watch) watch(ctx context.Context, e *Evidence, all, primaries []string) (err error) {
-	for _, node := range primaries {
-		if w.Monitor > 0 {
-			if err := w.monitor(ctx, e, node); err != nil {
-				if e.note("%v", err); ctx.Err() != nil {
-					return ctx.Err()
-				}
-			}
-		}
-	}
-	if w.Monitor > 0 { // which takes time of the nodes: the two INFOs must not have it between them
-		if all, err = w.each(ctx, e, all, "INFO", "ALL"); err != nil {
-			return err
-		}
-	}
-	var tracking, sampling, counting []string
-	seconds := strconv.Itoa(int(w.For.Seconds()) + 1)
-	for _, node := range primaries {
-		if e.since(node, "8.2", "8.0") {
-			counting = append(counting, node)
-		}
-		if e.since(node, "", "9.2") {
-			sampling = append(sampling, node)
-		}
-		if e.since(node, "8.6", "") {
-			tracking = append(tracking, node)
-		}
-	}
-	// A node refuses this while somebody else tracks its keys, whose results must stay.
-	if tracking, err = w.each(ctx, e, tracking, "HOTKEYS", "START", "METRICS", "1", "CPU", "DURATION", seconds); err != nil {
-		return err
-	}
-	select {
-	case <-time.After(w.For):
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-	for _, last := range []struct {
-		nodes   []string
-		command []string
-	}{{all, []string{"INFO", "ALL"}}, {counting, []string{"CLUSTER", "SLOT-STATS", "ORDERBY", "CPU-USEC", "LIMIT", "100"}},
-		{append(sampling, tracking...), []string{"HOTKEYS", "GET"}},
-		{tracking, []string{"HOTKEYS", "STOP"}}, {tracking, []string{"HOTKEYS", "RESET"}}} {
-		if _, err := w.each(ctx, e, last.nodes, last.command...); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// since reports whether a node has a version of Redis or Valkey, or a newer one; "": no version has it.
-func (e *Evidence) since(node, redis, valkey string) bool {
+// runsAtLeast reports whether the node at addr runs at least the given version
+// of Redis or of Valkey. An empty version excludes that product.
+func (e *Evidence) runsAtLeast(addr, redisVersion, valkeyVersion string) bool {
 	for _, i := range e.infos {
-		if i.server.file != node {
+		if i.server.file != addr {
 			continue
 		}
-		if is := i.server.Words["valkey_version"]; is != "" {
-			return valkey != "" && !newer(valkey, is)
+		if version := i.server.Words["valkey_version"]; version != "" {
+			return valkeyVersion != "" && !newer(valkeyVersion, version)
 		}
-		is := i.server.Words["redis_version"]
-		return is != "" && redis != "" && !newer(redis, is)
+		version := i.server.Words["redis_version"]
+		return version != "" && redisVersion != "" && !newer(redisVersion, version)
 	}
 	return false
 }
 
-// open finds redis-cli and reads a URL such as redis://user:password@host:port.
-func (w *Watch) open(source string) (address string, err error) {
-	u, err := url.Parse(source)
-	if err != nil || u.Hostname() == "" {
-		return "", fmt.Errorf("%s is not a server. Write one such as redis://10.0.0.7:6379", WithoutPassword(source))
+// sleep waits for d, or until the session is canceled.
+func (s *session) sleep(d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-s.ctx.Done():
 	}
-	for _, tool := range []string{"redis-cli", "valkey-cli"} {
-		if path, err := exec.LookPath(tool); err == nil && w.tool == "" {
-			w.tool = path
+}
+
+// noteFailure records err, if any, as a note.
+func (s *session) noteFailure(err error) {
+	if err != nil && s.ctx.Err() == nil {
+		s.evidence.note("%v; continuing without this data", err)
+	}
+}
+
+// queryAll sends a command to each node and returns the nodes on which it
+// succeeded. It records failures as notes.
+func (s *session) queryAll(addrs []string, command ...string) (succeeded []string) {
+	for _, addr := range addrs {
+		err := s.query(addr, command...)
+		if s.noteFailure(err); err == nil {
+			succeeded = append(succeeded, addr)
 		}
 	}
-	if w.tool == "" {
-		return "", errors.New("neither redis-cli nor valkey-cli is installed here. Install one, or save their output where they are")
-	}
-	if u.Scheme == "rediss" {
-		w.options = append(w.options, "--tls")
-	}
-	for _, option := range []string{"cacert", "cert", "key", "sni"} { // files of certificates, as redis-cli calls them
-		if value := u.Query().Get(option); value != "" {
-			w.options = append(w.options, "--"+option, value)
-		}
-	}
-	if password, is := u.User.Password(); is {
-		w.secret = []string{"REDISCLI_AUTH=" + password, "VALKEYCLI_AUTH=" + password}
-	}
-	if name := u.User.Username(); name != "" {
-		w.options = append(w.options, "--user", name)
-	}
-	return u.Hostname() + ":" + cmp.Or(u.Port(), "6379"), nil
+	return succeeded
 }
 
-// patience is how long a node may take to answer.
-const patience = 5 * time.Second
-
-// ask sends a command to a node and reads the answer.
-func (w *Watch) ask(ctx context.Context, e *Evidence, node string, command ...string) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	return w.run(ctx, e, node, strings.Join(command, " "), command...)
-}
-
-// each asks nodes, and returns those that answer without an error. Others are noted.
-func (w *Watch) each(ctx context.Context, e *Evidence, nodes []string, command ...string) (live []string, err error) {
-	for _, node := range nodes {
-		switch err := w.ask(ctx, e, node, command...); {
-		case ctx.Err() != nil:
-			return nil, ctx.Err()
-		case err != nil:
-			e.note("%v", err)
-		case e.lastError == "":
-			live = append(live, node)
-		case e.lastError != "NOPERM": // which has its note
-			e.note("%s refuses %s. The import goes on without it", node, strings.Join(command[:2], " "))
-		}
-	}
-	return live, nil
-}
-
-// monitor runs MONITOR at a node for a while.
-func (w *Watch) monitor(ctx context.Context, e *Evidence, node string) error {
-	watching, cancel := context.WithTimeout(ctx, w.Monitor)
-	defer cancel()
-	if err := w.run(watching, e, node, fmt.Sprintf("MONITOR for %v", w.Monitor), "MONITOR"); watching.Err() == nil {
-		return err
-	}
-	return ctx.Err()
-}
-
-// run tells a command, runs redis-cli against a node, and reads what it prints as if that had been saved below a
-// prompt.
-func (w *Watch) run(ctx context.Context, e *Evidence, node, told string, args ...string) error {
-	w.Say(node + "> " + told)
-	at := cmp.Or(w.given[node], node)
-	colon := strings.LastIndexByte(at, ':')
-	args = slices.Concat([]string{"-h", strings.Trim(at[:colon], "[]"), "-p", at[colon+1:], "--no-auth-warning"}, w.options, args)
-	c := exec.CommandContext(ctx, w.tool, args...)
-	c.Env = append(os.Environ(), w.secret...)
-	var errs bytes.Buffer
-	c.Stderr = &errs
-	out, err := c.StdoutPipe()
+// query sends a command to one node and adds the reply to the evidence.
+func (s *session) query(addr string, command ...string) error {
+	reply, err := s.pool.do(s.ctx, addr, command...)
 	if err != nil {
 		return err
 	}
-	if err := c.Start(); err != nil {
+	if text, ok := reply.([]byte); ok {
+		return s.readText(addr, strings.NewReader(string(text)))
+	}
+	words := flatten(nil, reply)
+	if len(words) == 0 {
+		return nil
+	}
+	r := &reader{Evidence: s.evidence, began: place{file: addr, line: 1}}
+	return r.replyOf(words)
+}
+
+// readText parses text as if it had been saved below a redis-cli prompt for addr.
+func (s *session) readText(addr string, text io.Reader) error {
+	return s.evidence.ReadFrom(addr, io.MultiReader(strings.NewReader(addr+"> \n"), text))
+}
+
+// flatten appends the leaves of a possibly nested reply to words, in order.
+func flatten(words []string, reply any) []string {
+	switch reply := reply.(type) {
+	case nil:
+		return append(words, "")
+	case []byte:
+		return append(words, string(reply))
+	case []any:
+		for _, element := range reply {
+			words = flatten(words, element)
+		}
+		return words
+	}
+	return append(words, fmt.Sprint(reply))
+}
+
+// monitor records the commands that one node receives. A connection in MONITOR
+// mode cannot be reused, so monitor closes it afterward.
+func (s *session) monitor(addr string) error {
+	if _, err := s.pool.do(s.ctx, addr, "MONITOR"); err != nil {
 		return err
 	}
-	e.lastError = ""
-	reading := e.ReadFrom(node, io.MultiReader(strings.NewReader(node+"> \n"), out))
-	if reading != nil {
-		io.Copy(io.Discard, out) // so that redis-cli can end
+	conn := s.pool.conn(addr)
+	defer s.pool.drop(addr)
+	defer context.AfterFunc(s.ctx, func() { conn.Close() })()
+	stream := &monitorStream{conn: conn, end: time.Now().Add(s.opts.Monitor)}
+	err := s.readText(addr, stream)
+	if stream.err != nil {
+		s.evidence.note("%s: MONITOR ended early: %v", addr, stream.err)
 	}
-	err = c.Wait()
-	switch text, _, _ := strings.Cut(strings.TrimSpace(errs.String()), "\n"); {
-	case e.lastError == "NOAUTH":
-		return fmt.Errorf("%s: the server wants another password. Set REDISCLI_AUTH, or write it into the URL", node)
-	case err != nil && strings.Contains(text, "reset by peer") && !slices.Contains(w.options, "--tls"):
-		return fmt.Errorf("%s: %s. If the server wants TLS, write rediss://", node, text)
-	case err != nil && strings.Contains(text, "certificate"):
-		return fmt.Errorf("%s: %s. Name the authority's certificate: rediss://%[1]s?cacert=FILE", node, text)
-	case err != nil && ctx.Err() == context.DeadlineExceeded:
-		return fmt.Errorf("%s: no answer within %v", node, patience)
-	case err != nil && text != "":
-		return fmt.Errorf("%s: %s", node, text)
+	return err
+}
+
+// A monitorStream presents MONITOR replies as lines of text.
+type monitorStream struct {
+	conn    redis.Conn
+	end     time.Time // when to stop reading
+	pending []byte    // unread part of the current line
+	err     error     // why the stream ended early, if it did
+}
+
+func (m *monitorStream) Read(p []byte) (int, error) {
+	if len(m.pending) == 0 {
+		remaining := time.Until(m.end)
+		if remaining <= 0 {
+			return 0, io.EOF
+		}
+		line, err := redis.Bytes(redis.ReceiveWithTimeout(m.conn, remaining))
+		if err != nil {
+			if !isTimeout(err) {
+				m.err = cmp.Or(m.err, err)
+			}
+			return 0, io.EOF
+		}
+		m.pending = append(line, '\n')
 	}
-	return errors.Join(reading, err)
+	n := copy(p, m.pending)
+	m.pending = m.pending[n:]
+	return n, nil
+}
+
+// measureLatency measures the mean round-trip time to a node. Like
+// redis-cli --latency, it sends a PING every 10 ms for one second.
+func (s *session) measureLatency(addr string) error {
+	if _, err := s.pool.do(s.ctx, addr, "PING"); err != nil { // also connects, which must not be timed
+		return err
+	}
+	s.pool.announce(addr, "PING (repeated for 1s)")
+	var total time.Duration
+	count := 0.0
+	for end := time.Now().Add(time.Second); count == 0 || time.Now().Before(end) && s.ctx.Err() == nil; count++ {
+		s.sleep(10 * time.Millisecond)
+		start := time.Now()
+		if _, err := s.pool.conn(addr).Do("PING"); err != nil {
+			return &NodeError{Addr: addr, Command: "PING", Err: err}
+		}
+		total += time.Since(start)
+	}
+	s.evidence.Pings = append(s.evidence.Pings, Ping{MeanUsec: total.Seconds() * 1e6 / count, Count: count})
+	return nil
+}
+
+// errorCode returns the first word of a server's error reply, such as "NOPERM".
+// It returns "" if err is not an error reply.
+func errorCode(err error) string {
+	var reply redis.Error
+	if !errors.As(err, &reply) {
+		return ""
+	}
+	code, _, _ := strings.Cut(string(reply), " ")
+	return code
 }

@@ -1,9 +1,17 @@
 package importer
 
 import (
-	"cmp"
+	"context"
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	cryptorand "crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
 	"errors"
 	"fmt"
+	"math/big"
 	"math/rand/v2"
 	"net"
 	"os"
@@ -15,35 +23,39 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/gomodule/redigo/redis"
 )
 
 const password = "not-a-real-password"
 
-// call sends a command to the server at a port.
-func call(port string, command ...string) string {
-	out, _ := exec.Command("redis-cli", append([]string{"-p", port, "-a", password}, command...)...).Output()
-	return string(out)
-}
-
-// await waits until the answer to a command has a text in it.
-func await(t *testing.T, text, port string, command ...string) {
-	t.Helper()
-	for end := time.Now().Add(time.Minute); !strings.Contains(call(port, command...), text); {
-		time.Sleep(50 * time.Millisecond)
-		if time.Now().After(end) {
-			t.Fatalf("no %s in the answer to %s: %s", text, command, call(port, command...))
+// forEachServer runs test with each program in $REDIS_SERVERS. If that is unset,
+// it uses redis-server if installed, and skips the test otherwise.
+func forEachServer(t *testing.T, test func(t *testing.T, program string)) {
+	programs := strings.Fields(os.Getenv("REDIS_SERVERS"))
+	if len(programs) == 0 {
+		if _, err := exec.LookPath("redis-server"); err != nil || testing.Short() {
+			t.Skip("needs redis-server or $REDIS_SERVERS, and is skipped with -short")
 		}
+		programs = []string{"redis-server"}
+	}
+	t.Parallel()
+	for _, program := range programs {
+		t.Run(filepath.Base(program), func(t *testing.T) {
+			t.Parallel()
+			test(t, program)
+		})
 	}
 }
 
-// givenPorts are those that freePort has returned. Their servers may not listen yet.
-var givenPorts sync.Map
+// usedPorts holds the ports that freePort has returned. Their servers may not be listening yet.
+var usedPorts sync.Map
 
-// freePort returns a port that nobody listens on. It is below those that the kernel gives to outgoing connections.
+// freePort returns an unused port below the kernel's ephemeral range.
 func freePort() string {
 	for {
 		port := strconv.Itoa(20000 + rand.IntN(10000))
-		if _, given := givenPorts.LoadOrStore(port, true); given {
+		if _, used := usedPorts.LoadOrStore(port, true); used {
 			continue
 		}
 		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil {
@@ -53,146 +65,349 @@ func freePort() string {
 	}
 }
 
-// cluster starts two primaries on loopback, and returns their ports.
-func cluster(t *testing.T, server string) (ports []string) {
-	var buses []string
+// writeCertificate writes a self-signed certificate and its key to one PEM file.
+func writeCertificate(t *testing.T, dnsNames ...string) string {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), cryptorand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "test"}, DNSNames: dnsNames,
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true}
+	cert, certErr := x509.CreateCertificate(cryptorand.Reader, template, template, key.Public(), key)
+	der, keyErr := x509.MarshalPKCS8PrivateKey(key)
+	file := filepath.Join(t.TempDir(), "cert.pem")
+	text := append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert}),
+		pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})...)
+	if err := errors.Join(certErr, keyErr, os.WriteFile(file, text, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
+// A testNode is a real server with an administrator's connection to it.
+type testNode struct {
+	port, busPort string
+	admin         redis.Conn
+}
+
+// call runs a command and returns the reply or error as text.
+func (n *testNode) call(command string, args ...any) string {
+	reply, err := n.admin.Do(command, args...)
+	if err != nil {
+		return err.Error()
+	}
+	return strings.Join(flatten(nil, reply), "\n")
+}
+
+func eventually(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for end := time.Now().Add(time.Minute); !done(); time.Sleep(50 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("timed out waiting for %s", what)
+		}
+	}
+}
+
+// startCluster starts two primaries. If cert is not empty, they require mutual TLS.
+func startCluster(t *testing.T, program, cert string) (nodes []*testNode) {
 	for i := range 2 {
-		ports, buses = append(ports, freePort()), append(buses, freePort())
-		c := exec.Command(server, "--bind", "127.0.0.1", "--port", ports[i], "--cluster-port", buses[i], "--cluster-enabled", "yes",
-			"--cluster-node-timeout", "20000", "--save", "", "--dir", t.TempDir(), "--requirepass", password)
-		if err := c.Start(); err != nil {
+		n := &testNode{port: freePort(), busPort: freePort()}
+		args := []string{"--bind", "127.0.0.1", "--cluster-port", n.busPort, "--cluster-enabled", "yes",
+			"--cluster-node-timeout", "20000", "--save", "", "--dir", t.TempDir(), "--requirepass", password}
+		options := []redis.DialOption{redis.DialPassword(password)}
+		if cert == "" {
+			args = append(args, "--port", n.port)
+		} else {
+			args = append(args, "--port", "0", "--tls-port", n.port, "--tls-cluster", "yes",
+				"--tls-cert-file", cert, "--tls-key-file", cert, "--tls-ca-cert-file", cert)
+			config, err := TLSOptions{Cert: cert, Insecure: true}.config()
+			if err != nil {
+				t.Fatal(err)
+			}
+			options = append(options, redis.DialUseTLS(true), redis.DialTLSConfig(config))
+		}
+		cmd := exec.Command(program, args...)
+		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() { c.Process.Kill(); c.Wait() })
-		await(t, "PONG", ports[i], "ping")
-		call(ports[i], "config", "set", "cluster-slot-stats-enabled", "yes")
-		call(ports[i], "cluster", "addslotsrange", fmt.Sprint(8192*i), fmt.Sprint(8192*i+8191))
-	}
-	call(ports[1], "cluster", "meet", "127.0.0.1", ports[0], buses[0])
-	for _, port := range ports {
-		await(t, "cluster_state:ok", port, "cluster", "info")
-		call(port, "config", "resetstat")
-	}
-	return ports
-}
-
-// A running cluster gets only the commands that were named before: its own statistics tell. REDIS_SERVERS lists the
-// programs to try, which must be there; else it is redis-server, if that is installed.
-func TestReadLive(t *testing.T) {
-	servers := os.Getenv("REDIS_SERVERS")
-	if _, err := exec.LookPath("redis-server"); servers == "" && (err != nil || testing.Short()) {
-		t.Skip("needs redis-server, and some seconds")
-	}
-	for _, server := range strings.Fields(cmp.Or(servers, "redis-server")) {
-		t.Run(filepath.Base(server), func(t *testing.T) {
-			t.Parallel()
-			importLive(t, cluster(t, server))
+		t.Cleanup(func() { cmd.Process.Kill(); cmd.Wait() })
+		eventually(t, "the server to start", func() bool {
+			var err error
+			n.admin, err = redis.Dial("tcp", "127.0.0.1:"+n.port, options...)
+			return err == nil
 		})
+		t.Cleanup(func() { n.admin.Close() })
+		n.call("CONFIG", "SET", "cluster-slot-stats-enabled", "yes")
+		n.call("CLUSTER", "ADDSLOTSRANGE", 8192*i, 8192*i+8191)
+		nodes = append(nodes, n)
 	}
+	nodes[1].call("CLUSTER", "MEET", "127.0.0.1", nodes[0].port, nodes[0].busPort)
+	for _, n := range nodes {
+		eventually(t, "the cluster to form", func() bool { return strings.Contains(n.call("CLUSTER", "INFO"), "cluster_state:ok") })
+	}
+	return nodes
 }
 
-func importLive(t *testing.T, ports []string) {
-	load := exec.Command("redis-cli", "-p", ports[0], "-a", password, "-r", "-1", "-i", "0.002", "incr", "views")
-	if err := load.Start(); err != nil {
-		t.Fatal(err)
-	}
-	defer func() { load.Process.Kill(); load.Wait() }()
-	await(t, "cmdstat_incr", ports[0], "info", "commandstats")
-	call(ports[0], "config", "resetstat")
-	said := ""
-	e, w := NewEvidence(), Watch{For: 600 * time.Millisecond, Say: func(command string) { said += strings.ToLower(command) + "\n" }}
-	if !strings.Contains(call(ports[0], "config", "get", "cluster-slot-stats-enabled"), "enabled") {
-		w.Monitor = time.Second // nothing else finds the hot slot
-	}
-	if err := errors.Join(e.ReadLive(t.Context(), "redis://:"+password+"@127.0.0.1:"+ports[1], w), e.Settle()); err != nil {
-		t.Fatal(err)
-	}
-	d := e.Draft(options)
-	text := said + d.String()
-	says(t, text, "primaries = 2", `node_timeout = "20s"`, "slot 5383", "counters of the nodes", "each node> auth")
-	if len(e.Pings) != 1 || !options.Valid(d.String()) || strings.Contains(text, password) || w.Monitor == 0 && strings.Contains(said, "monitor") {
-		t.Errorf("pings %v, notes %q, in\n%s", e.Pings, e.Notes, text)
-	}
-	for _, port := range ports {
-		stats := regexp.MustCompile(`cmdstat_(.+):calls=(\d+)`).FindAllStringSubmatch(call(port, "info", "commandstats"), -1)
-		if len(stats) == 0 {
-			t.Errorf("%s has no statistics", port)
+// startLoad increments one key on n until the returned function is called.
+func startLoad(n *testNode) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var wg sync.WaitGroup
+	n.call("INCR", "views")
+	wg.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(2 * time.Millisecond) {
+			n.call("INCR", "views")
 		}
-		for _, m := range stats {
-			name, sent := strings.ReplaceAll(m[1], "|", " "), int(number(m[2]))
-			named := strings.Count(said, port+"> "+name)
-			ours := name == "incr" || name == "config resetstat" || name == "config get" && port == ports[0] && sent == 1
-			if sent != named && !ours && name != "auth" && (name != "ping" || named == 0) {
-				t.Errorf("%s got %s %d times, after\n%s", port, name, sent, said)
+	})
+	return func() { cancel(); wg.Wait() }
+}
+
+// importLive runs ReadLive and also returns the commands that it announced.
+func importLive(t *testing.T, url string, opts LiveOptions) (e *Evidence, announced string, err error) {
+	t.Helper()
+	e = NewEvidence()
+	opts.OnCommand = func(line string) { announced += line + "\n" }
+	err = e.ReadLive(t.Context(), url, opts)
+	if shown := fmt.Sprint(announced, e.Notes, err); strings.Contains(shown, password) {
+		t.Errorf("the password appears in:\n%s", shown)
+	}
+	return e, announced, err
+}
+
+// The servers' own statistics must show exactly the commands that were announced.
+func TestReadLive(t *testing.T) {
+	forEachServer(t, func(t *testing.T, program string) {
+		nodes := startCluster(t, program, "")
+		opts := LiveOptions{Interval: 600 * time.Millisecond}
+		if nodes[0].call("CONFIG", "GET", "cluster-slot-stats-enabled") == "" {
+			opts.Monitor = time.Second // the only way to find the hot slot on this version
+		}
+		for _, n := range nodes {
+			n.call("CONFIG", "RESETSTAT")
+		}
+		stop := startLoad(nodes[0])
+		e, announced, err := importLive(t, "redis://:"+password+"@127.0.0.1:"+nodes[1].port, opts)
+		stop()
+		if err := errors.Join(err, e.Settle()); err != nil {
+			t.Fatal(err)
+		}
+		text := e.Draft(Options{}).String()
+		says(t, text, "primaries = 2", `node_timeout = "20s"`, "slot 5383", "counters")
+		if len(e.Pings) != 1 || len(e.Notes) > 0 || !isValidScenario(text) || strings.Contains(text, password) {
+			t.Errorf("pings %v, notes %q, scenario:\n%s", e.Pings, e.Notes, text)
+		}
+		if opts.Monitor == 0 && (strings.Contains(announced, "MONITOR") || strings.Count(announced, "AUTH") != len(nodes)) {
+			t.Errorf("want one connection per node and no MONITOR, got:\n%s", announced)
+		}
+		for _, n := range nodes {
+			stats := regexp.MustCompile(`cmdstat_(.+):calls=(\d+)`).FindAllStringSubmatch(n.call("INFO", "commandstats"), -1)
+			if len(stats) == 0 {
+				t.Errorf("%s has no statistics", n.port)
+			}
+			for _, m := range stats {
+				name, received := strings.ToUpper(strings.ReplaceAll(m[1], "|", " ")), int(number(m[2]))
+				want := strings.Count(announced, n.port+"> "+name)
+				if received != want && name != "INCR" && name != "CONFIG RESETSTAT" && (name != "PING" || want == 0) {
+					t.Errorf("%s received %s %d times, but the import announced:\n%s", n.port, name, received, announced)
+				}
+			}
+		}
+	})
+}
+
+// The ACL rules here are those in docs/guides/import.md.
+func TestReadLiveWithTLSAndACL(t *testing.T) {
+	forEachServer(t, func(t *testing.T, program string) {
+		cert := writeCertificate(t, "localhost") // the nodes announce 127.0.0.1
+		nodes := startCluster(t, program, cert)
+		for _, n := range nodes {
+			n.call("ACL", "SETUSER", "minimal", "on", ">"+password, "+info", "+cluster|nodes")
+			n.call("ACL", "SETUSER", "full", "on", ">"+password, "+info", "+cluster|nodes", "+ping", "+config|get", "+client|list", "+monitor")
+			n.call("ACL", "SETUSER", "full", "+cluster|slot-stats") // fails on versions without the command
+			n.call("ACL", "SETUSER", "denied", "on", ">"+password, "+info")
+		}
+		defer startLoad(nodes[0])()
+		url := func(user string) string { return "rediss://" + user + ":" + password + "@localhost:" + nodes[0].port }
+		mutual := TLSOptions{CACert: cert, Cert: cert, Key: cert}
+
+		for user, wantNotes := range map[string]bool{"minimal": true, "full": false} {
+			e, _, err := importLive(t, url(user), LiveOptions{TLS: mutual, Interval: 600 * time.Millisecond, Monitor: 200 * time.Millisecond})
+			if err := errors.Join(err, e.Settle()); err != nil {
+				t.Fatalf("%s: %v", user, err)
+			}
+			says(t, e.Draft(Options{}).String(), "primaries = 2", "counters")
+			if wantNotes {
+				says(t, strings.Join(e.Notes, "\n"), "needs +config|get", "needs +client|list", "needs +monitor", "needs +ping")
+			} else if len(e.Notes) > 0 || len(e.Recordings) != 1 {
+				t.Errorf("%s: %d recordings, notes %q", user, len(e.Recordings), e.Notes)
+			}
+		}
+		for _, tt := range []struct {
+			url  string
+			tls  TLSOptions
+			is   error
+			want string // "" if the import succeeds
+		}{
+			{url("minimal") + "?cacert=" + cert + "&cert=" + cert, TLSOptions{}, nil, ""},
+			{url("minimal"), TLSOptions{Cert: cert, Insecure: true}, nil, ""},
+			{url("denied"), mutual, ErrPermission, "needs +cluster|nodes"},
+			{url("nobody"), mutual, ErrAuth, "REDISCLI_AUTH"},
+			{url("minimal"), TLSOptions{Cert: cert}, nil, "--cacert"},
+			{url("minimal"), TLSOptions{CACert: cert}, nil, "--cert and --key"},
+			{url("minimal"), TLSOptions{CACert: cert, Cert: cert, SNI: "other"}, nil, "--sni"},
+			{"redis://localhost:" + nodes[0].port, TLSOptions{}, nil, "use rediss://"},
+		} {
+			e, _, err := importLive(t, tt.url, LiveOptions{TLS: tt.tls})
+			if tt.want == "" && (err != nil || len(e.infos) != 4) || tt.is != nil && !errors.Is(err, tt.is) ||
+				tt.want != "" && (!errors.As(err, new(*NodeError)) || !strings.Contains(err.Error(), tt.want)) {
+				t.Errorf("%s with %+v: got %v and %d INFO samples, want %q", tt.url, tt.tls, err, len(e.infos), tt.want)
+			}
+		}
+	})
+}
+
+// fakeServer serves RESP on loopback, with TLS if config is not nil, and returns
+// its address. reply maps a command to its raw reply; "" closes the connection.
+func fakeServer(t *testing.T, config *tls.Config, reply func(command string) string) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if config != nil {
+		l = tls.NewListener(l, config)
+	}
+	t.Cleanup(func() { l.Close() })
+	var mu sync.Mutex
+	serve := func(conn net.Conn) {
+		defer conn.Close()
+		for in := redis.NewConn(conn, 0, 0); ; {
+			words, err := redis.Strings(in.Receive())
+			if err != nil {
+				return
+			}
+			mu.Lock()
+			text := reply(strings.Join(words, " "))
+			mu.Unlock()
+			if _, err := conn.Write([]byte(text)); err != nil || text == "" {
+				return
 			}
 		}
 	}
-	err := NewEvidence().ReadLive(t.Context(), "redis://:wrong@127.0.0.1:"+ports[0], w)
-	if err == nil || !strings.Contains(err.Error(), "the server wants another password") {
-		t.Errorf("with a wrong password: %v", err)
+	go func() {
+		for conn, err := l.Accept(); err == nil; conn, err = l.Accept() {
+			go serve(conn)
+		}
+	}()
+	return l.Addr().String()
+}
+
+// cannedReplies answers a command that starts with a key of replies, and any
+// other with an empty array. PING fails, so that tests do not spend a second on it.
+func cannedReplies(replies map[string]string) func(string) string {
+	return func(command string) string {
+		for prefix, reply := range replies {
+			if strings.HasPrefix(command, prefix) {
+				return reply
+			}
+		}
+		if command == "PING" {
+			return "-ERR no PING\r\n"
+		}
+		return "*0\r\n"
 	}
 }
 
-func TestNoServer(t *testing.T) {
-	if _, err := exec.LookPath("redis-cli"); err != nil {
-		t.Skip("redis-cli is not installed")
+func bulk(s string) string { return fmt.Sprintf("$%d\r\n%s\r\n", len(s), s) }
+
+// The seed announces an unreachable address, so the import must keep using the
+// one in the URL. The other primary is down, which is only worth a note.
+func TestReadLiveHotKeysAndUnreachableNodes(t *testing.T) {
+	dead := "127.0.0.1:" + freePort()
+	addr := fakeServer(t, nil, cannedReplies(map[string]string{
+		"CLUSTER NODES": bulk(nodesLine("1", "192.0.2.1:6379", "myself,master", "connected 0-8191") + nodesLine("2", dead, "master", "connected 8192-16383")),
+		"INFO":          bulk("redis_version:8.8.0\r\nrun_id:1\r\ntcp_port:6379\r\n"),
+		"HOTKEYS GET":   "*1\r\n*6\r\n+tracking-active\r\n:0\r\n+all-commands-all-slots-us\r\n:10\r\n+by-cpu-time-us\r\n*2\r\n+views\r\n:8\r\n",
+		"MONITOR":       "+OK\r\n+1797982993.000000 [0 10.0.0.9:58776] \"GET\" \"a\"\r\n",
+	}))
+	e, announced, err := importLive(t, "redis://"+addr, LiveOptions{Monitor: 300 * time.Millisecond})
+	if err != nil || len(e.HotKeys) != 1 || len(e.Recordings) != 1 {
+		t.Errorf("got %v, hot keys %v, %d recordings", err, e.HotKeys, len(e.Recordings))
 	}
-	err := NewEvidence().ReadLive(t.Context(), "redis://127.0.0.1:1", Watch{Say: func(string) {}})
-	if err == nil || !strings.Contains(err.Error(), "127.0.0.1:1: Could not connect") {
+	says(t, announced, "192.0.2.1:6379> CLUSTER SLOT-STATS", "HOTKEYS RESET")
+	says(t, strings.Join(e.Notes, "\n"), dead+": cannot connect", "a machine that can reach")
+}
+
+func TestReadLiveLeavesOtherHotKeySessionsAlone(t *testing.T) {
+	addr := fakeServer(t, nil, cannedReplies(map[string]string{
+		"CLUSTER NODES": "-ERR This instance has cluster support disabled\r\n",
+		"INFO":          bulk("redis_version:8.8.0\r\n"),
+		"HOTKEYS START": "-ERR hotkey tracking session already in progress\r\n",
+	}))
+	if _, announced, err := importLive(t, "redis://"+addr, LiveOptions{}); err != nil || strings.Count(announced, "HOTKEYS") != 1 {
+		t.Errorf("got %v after:\n%s", err, announced)
+	}
+}
+
+func TestReadLiveReconnectsAfterIdleTimeout(t *testing.T) {
+	infos := 0
+	addr := fakeServer(t, nil, func(command string) string {
+		if command == "INFO ALL" {
+			if infos++; infos == 2 {
+				return ""
+			}
+		}
+		return cannedReplies(map[string]string{"INFO": bulk("redis_version:7.0.15\r\n")})(command)
+	})
+	if e, _, err := importLive(t, "redis://"+addr, LiveOptions{}); err != nil || len(e.infos) != 2 {
+		t.Errorf("got %v and %d INFO samples", err, len(e.infos))
+	}
+}
+
+func TestReadLivePasswordFromEnvironment(t *testing.T) {
+	t.Setenv("REDISCLI_AUTH", password)
+	received := make(chan string, 1)
+	addr := fakeServer(t, nil, func(command string) string {
+		if strings.HasPrefix(command, "AUTH") {
+			received <- command
+			return "-ERR unknown command " + command + "\r\n" // must not be shown
+		}
+		return "-NOAUTH Authentication required.\r\n"
+	})
+	if _, _, err := importLive(t, "redis://alice@"+addr, LiveOptions{}); !errors.Is(err, ErrAuth) || <-received != "AUTH alice "+password {
 		t.Errorf("got %v", err)
 	}
 }
 
-// redisCLI puts a redis-cli first in PATH whose answers depend on its arguments: the cases of a shell.
-func redisCLI(t *testing.T, cases string) {
-	t.Helper()
-	dir := t.TempDir()
-	if err := os.WriteFile(dir+"/redis-cli", []byte("#!/bin/sh\ncase \"$*\" in"+cases+"\nesac\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
-}
-
-// A node that calls itself by an address of another network is asked where it answered. Newer versions are asked for
-// hot slots and keys, and tracking ends with it.
-func TestNewerServerElsewhere(t *testing.T) {
-	redisCLI(t, `
-*"localhost "*"CLUSTER NODES") printf '%s' '`+strings.Replace(member("1", "", "0-16383"), "master", "myself,master", 1)+`' ;;
-*"localhost "*"INFO ALL") printf 'redis_version:8.8.0\nrun_id:1\ntcp_port:6379\n' ;;
-*"localhost "*"HOTKEYS GET") printf 'tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nviews\n8\n\n' ;;
-*"localhost "*) ;;
-*) echo "Could not connect to $*" >&2; exit 1 ;;`)
-	var said []string
-	e := NewEvidence()
-	err := e.ReadLive(t.Context(), "redis://localhost", Watch{For: time.Millisecond, Say: func(command string) { said = append(said, command) }})
-	text := strings.Join(said, "\n")
-	if err != nil || len(e.Notes) > 0 || len(e.HotKeys) != 1 || !strings.Contains(text, "CLUSTER SLOT-STATS") ||
-		!strings.Contains(text, "HOTKEYS RESET") {
-		t.Errorf("%v; notes %q, hot keys %v; sent\n%s", err, e.Notes, e.HotKeys, text)
+func TestReadLiveVerifiesCertificateNames(t *testing.T) {
+	for want, names := range map[string][]string{"<nil>": nil, "--sni": {"other.example"}} {
+		cert := writeCertificate(t, names...)
+		config, err := TLSOptions{Cert: cert}.config()
+		if err != nil {
+			t.Fatal(err)
+		}
+		url := "rediss://" + fakeServer(t, config, cannedReplies(nil))
+		_, _, err = importLive(t, url, LiveOptions{TLS: TLSOptions{CACert: cert}})
+		says(t, fmt.Sprint(err), want)
+		if _, _, err = importLive(t, url, LiveOptions{TLS: TLSOptions{CACert: writeCertificate(t)}}); err == nil {
+			t.Errorf("accepted a certificate for %v from another CA", names)
+		}
 	}
 }
 
-// A primary that is dead does not end the import, and a user is named whoever tells the password.
-func TestMonitorOfDeadPrimary(t *testing.T) {
-	redisCLI(t, `
-*"--user alice"*NODES) printf '%s' '`+member("1", "", "0-8191")+member("2", "", "8192-16383")+`' ;;
-*"10.0.0.2 "*) echo "Could not connect to Redis at 10.0.0.2:6379" >&2; exit 1 ;;
-*"--user alice"*MONITOR) echo '1797982993.000000 [0 10.0.0.9:58776] "GET" "a"' ;;`)
-	e := NewEvidence()
-	err := e.ReadLive(t.Context(), "redis://alice@10.0.0.1", Watch{Monitor: 5 * time.Second, Say: func(string) {}})
-	if err != nil || len(e.Nodes) != 2 || len(e.Recordings) != 1 || !strings.Contains(strings.Join(e.Notes, "\n"), "10.0.0.2:6379: Could not") {
-		t.Errorf("%v; %d nodes, %d recordings, notes %q", err, len(e.Nodes), len(e.Recordings), e.Notes)
+func TestReadLiveErrors(t *testing.T) {
+	silent := fakeServer(t, nil, func(string) string { return "+" }) // never finishes its reply
+	if _, _, err := importLive(t, "redis://"+silent, LiveOptions{Timeout: 50 * time.Millisecond}); !errors.Is(err, ErrTimeout) {
+		t.Errorf("got %v, want a timeout", err)
 	}
-}
-
-// If somebody else tracks hot keys, that is neither stopped nor reset.
-func TestTrackingOfOthers(t *testing.T) {
-	redisCLI(t, `
-*"INFO ALL") echo redis_version:8.8.0 ;;
-*"HOTKEYS START"*) echo ERR hotkey tracking session already in progress; echo ;;`)
-	said := ""
-	err := NewEvidence().ReadLive(t.Context(), "redis://localhost", Watch{Say: func(command string) { said += command + "\n" }})
-	if err != nil || strings.Count(said, "HOTKEYS") != 1 {
-		t.Errorf("%v; sent\n%s", err, said)
+	for url, want := range map[string]string{
+		"redis://127.0.0.1:" + freePort():        "cannot connect",
+		"redis://:" + password + "@":             "not a valid server URL",
+		"redis://" + password + ":1/x@localhost": "not a valid server URL",
+		"redis://:%zz" + password + "@localhost": "not a valid server URL",
+		"redis://localhost?cacert=ca.pem":        "need a TLS URL",
+		"rediss://localhost?cacert=missing.pem":  "--cacert: open missing.pem",
+	} {
+		_, _, err := importLive(t, url, LiveOptions{})
+		says(t, fmt.Sprint(err), want)
 	}
 }

@@ -80,15 +80,16 @@ type reader struct {
 	*Evidence
 	place
 	current *kind
-	began   place    // of the current output
-	state   any      // what the current kind keeps between lines
-	traffic *Traffic // of MONITOR, which spoiled lines do not end
-	block   []string // lines that are of no kind by themselves
-	bytes   int      // of these
-	depth   int      // open brackets of JSON
-	known   bool     // there was something of a known kind
-	member  string   // id of the first node in the current output
-	empty   bool     // there was nothing but blank lines
+	began   place      // of the current output
+	state   any        // what the current kind keeps between lines
+	traffic *Traffic   // of MONITOR, which spoiled lines do not end
+	scrape  textScrape // current scrape of Prometheus text
+	block   []string   // lines that are of no kind by themselves
+	bytes   int        // of these
+	depth   int        // open brackets of JSON
+	known   bool       // there was something of a known kind
+	member  string     // id of the first node in the current output
+	empty   bool       // there was nothing but blank lines
 }
 
 // Limits of what is read as a whole, in bytes.
@@ -154,7 +155,9 @@ var (
 	prompt  = regexp.MustCompile(`^(\S+:\d+)(?:\[\d+\])?(?:\(TX\))?> ?(.*)$`)
 	heading = regexp.MustCompile(`^(?:[=#*>+-]+ *(\S+?) *[=#*<:+-]+|(\S+:\d+):)$`)
 	command = regexp.MustCompile(`(?:redis|valkey)-cli(?: .*)?$`)
-	option  = regexp.MustCompile(` -([hp]) *(\S+)`)
+	// mentionsCLI matches data that may contain "redis-cli" but is not a shell command.
+	mentionsCLI = regexp.MustCompile(`^(executable:|# HELP |redis_\w+\{)`)
+	option      = regexp.MustCompile(` -([hp]) *(\S+)`)
 )
 
 // take reads a line.
@@ -173,7 +176,7 @@ func (r *reader) take(line []byte) error {
 	}
 	if node, ok := r.marks(plain); ok {
 		err := r.end()
-		r.address, r.traffic = node, nil
+		r.address, r.traffic, r.scrape = node, nil, textScrape{}
 		return err
 	}
 	r.empty = r.empty && len(plain) == 0
@@ -261,7 +264,7 @@ func (r *reader) marks(line []byte) (node string, is bool) {
 	if m := heading.FindSubmatch(line); m != nil && bytes.ContainsAny(line, ":/.0123456789") {
 		return string(m[1]) + string(m[2]), true
 	}
-	if m := command.Find(line); m != nil && !bytes.HasPrefix(line, []byte("executable:")) {
+	if m := command.Find(line); m != nil && !mentionsCLI.Match(line) {
 		host, port := "", ""
 		for _, o := range option.FindAllSubmatch(m, -1) {
 			if o[1][0] == 'h' {

@@ -191,9 +191,9 @@ func TestSpoiledSources(t *testing.T) {
 		"0:1: CLUSTER SLOT-STATS: \"16384\" is not a slot":                  "16384\nkey-count\n3\n",
 		"0:1: the server wants a password, and answered nothing else. Run":  "NOAUTH Authentication required.\n",
 		"0:1: An error occurred (ExpiredToken) when calling":                "An error occurred (ExpiredToken) when calling x\n",
-		"0:1: Prometheus answers: 1:3: parse error":                         `{"status":"error","error":"1:3: parse error"}`,
-		"0:2: the query has no result. Look at its labels":                  "\n" + `{"status":"success","data":{"result":[]}}`,
-		"0:1: series without the names of their metrics, as rate()":         `{"data":{"result":[{"metric":{"cmd":"get"},"values":[[1797897600,"1"]]}]}}`,
+		"0:1: Prometheus returned an error: 1:3: parse error":               `{"status":"error","error":"1:3: parse error"}`,
+		"0:2: the query returned no series":                                 "\n" + `{"status":"success","data":{"result":[]}}`,
+		"0:1: the series have no metric names":                              `{"data":{"result":[{"metric":{"cmd":"get"},"values":[[1797897600,"1"]]}]}}`,
 		"0:1: CloudWatch has no IsMaster for this time":                     `{"MetricDataResults":[{"Id":"m","Label":"IsMaster"}]}`,
 	} {
 		if _, err := read(t, "0\x00"+text); err == nil || !strings.HasPrefix(err.Error(), want) {

@@ -10,16 +10,17 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
+	"hotslot/internal/quote"
+	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
 // Options say how a scenario is written.
 type Options struct {
-	Anonymous bool                       // nodes and keys have pseudonyms
-	Versions  []string                   // that the simulator knows, oldest first
-	Libraries []string                   // client libraries that it knows, such as "jedis@8.0", newest release first
-	Valid     func(scenario string) bool // reports whether it accepts a scenario; nil: all
+	Anonymous bool // nodes and keys have pseudonyms
 }
 
 // A Draft is a scenario that is not yet finished: its costs may still be corrected.
@@ -99,7 +100,7 @@ func (d *Draft) questions(p *page) {
 	n := 0
 	ask := func(format string, args ...any) {
 		n++
-		fmt.Fprintf(p, "#  %d. %s\n", n, fmt.Sprintf(format, args...))
+		fmt.Fprintf(p, "#  %d. %s\n", n, quote.Comment(fmt.Sprintf(format, args...)))
 	}
 	if e.Local() {
 		ask("Clients run on the machines of the nodes. Will they? If not, change network.one_way")
@@ -136,7 +137,7 @@ func (d *Draft) questions(p *page) {
 	if d.Hot.Slot >= 0 {
 		busy = ", " + d.Hot.String()
 	}
-	p.text("title", fmt.Sprintf("%s, %s commands a second%s", several(len(e.Primaries()), "primary", "primaries"),
+	p.text("title", fmt.Sprintf("%s, %s commands a second%s", english.Plural(len(e.Primaries()), "primary", "primaries"),
 		figure(rate, 4), busy), "")
 	p.text("duration", duration(rate).String(), "")
 	p.text("warmup", "1s", "")
@@ -176,7 +177,7 @@ func (d *Draft) cluster(p *page) {
 	p.set("slots", "[", "")
 	for i, ranges := range d.slots() {
 		label := d.Label(slices.Index(e.Nodes, primaries[i]))
-		p.set("", fmt.Sprintf("  %q,", ranges), fmt.Sprintf("primary %d: %s", i, label))
+		p.set("", "  "+quote.TOML(ranges)+",", fmt.Sprintf("primary %d: %s", i, label))
 	}
 	p.set("", "]", "")
 	p.lines = append(p.lines, d.settings["cluster"]...)
@@ -226,7 +227,7 @@ func (d *Draft) version() (known, real string) {
 		if version == "" {
 			continue
 		}
-		for _, v := range d.Options.Versions {
+		for _, v := range gossip.Versions() {
 			if of, is := strings.CutPrefix(v, product+"-"); is && (known == "" || !newer(of, version)) {
 				known = v
 			}
@@ -257,7 +258,7 @@ func (d *Draft) costs(p *page) {
 	if !d.Measured {
 		var times []string
 		for _, command := range slices.Sorted(maps.Keys(e.Benchmarks)) {
-			times = append(times, fmt.Sprintf("%s = %q", strings.ToLower(command.String()), micros(1e6/e.Benchmarks[command])))
+			times = append(times, quote.TOMLf("%s = %q", strings.ToLower(command.String()), micros(1e6/e.Benchmarks[command])))
 		}
 		p.table("node.costs")
 		p.text("profile", "round-100k", "what no benchmark tells is a round figure")
@@ -265,7 +266,7 @@ func (d *Draft) costs(p *page) {
 		return
 	}
 	p.table("node.costs")
-	p.text("turn", micros(c.Request*0.4), fmt.Sprintf("the CPU of %s: a command takes %s µs beside its execution, …", several(c.Fitted, "node", "nodes"), figure(c.Request, 3)))
+	p.text("turn", micros(c.Request*0.4), fmt.Sprintf("the CPU of %s: a command takes %s µs beside its execution, …", english.Plural(c.Fitted, "node", "nodes"), figure(c.Request, 3)))
 	p.text("connection", micros(c.Request*0.6), "… divided between event loop and connection as on Redis 7.0.15")
 	p.text("cron", micros(c.Idle*1e5), fmt.Sprintf("an idle node takes %s%% of a core", figure(100*c.Idle, 2)))
 	if c.Key > 0 {
@@ -280,7 +281,7 @@ func (d *Draft) costs(p *page) {
 		if c.Commands[as] == 0 {
 			continue // nobody knows how long it runs
 		}
-		times = append(times, fmt.Sprintf("%s = %q", strings.ToLower(as.String()), micros(c.Commands[as])))
+		times = append(times, quote.TOMLf("%s = %q", strings.ToLower(as.String()), micros(c.Commands[as])))
 	}
 	if len(times) > 0 {
 		p.set("commands", "{ "+strings.Join(times, ", ")+" }", "usec_per_call of commandstats")
@@ -300,7 +301,7 @@ func (e *Evidence) shareMachines() bool {
 }
 
 func (d *Draft) workload(p *page, w *Workload) {
-	p.table("workload." + w.Name)
+	p.table(quote.TOMLKey("workload", w.Name))
 	rate := perSecond(w.operations(), 4)
 	if w.isCounter() {
 		p.text("kind", "counter", "")
@@ -321,11 +322,7 @@ func (d *Draft) workload(p *page, w *Workload) {
 		p.text("kind", "keys", "")
 	}
 	if len(w.Keys) > 1 || w.isNamed() && strings.Contains(w.Keys[0], "%") { // which begins a verb in a pattern
-		names := make([]string, len(w.Keys))
-		for i, key := range w.Keys {
-			names[i] = quote(key)
-		}
-		p.set("keys", "["+strings.Join(names, ", ")+"]", w.Source)
+		p.set("keys", quote.TOML(w.Keys), w.Source)
 	} else {
 		p.text("keys", w.Keys[0], w.Source)
 	}

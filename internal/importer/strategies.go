@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"hotslot/internal/quote"
 )
 
 // strategies writes the questions that most people ask first.
@@ -28,8 +30,8 @@ func (d *Draft) strategies(p *page) {
 	}
 	for _, w := range d.Workloads {
 		if w.isCounter() && w.Keys[0] == d.Hot.Key {
-			p.table("strategy." + w.Name + "-in-8-keys")
-			p.set("workload."+w.Name+".shards", "8", "each increment goes to one of them")
+			p.table(quote.TOMLKey("strategy", w.Name+"-in-8-keys"))
+			p.set(quote.TOMLKey("workload", w.Name, "shards"), "8", "each increment goes to one of them")
 		}
 	}
 	p.table("")
@@ -42,14 +44,14 @@ func (d *Draft) day(p *page) {
 		return
 	}
 	now := d.rate()
-	p.table("strategy.the-day")
+	p.table("strategy.daily-load")
 	p.text("warmup", "1s", "")
 	p.text("duration", (time.Duration(len(day.Rates)) * time.Second).String(),
 		fmt.Sprintf("each second stands for %s minutes, from %s on", figure(day.Step.Minutes(), 3), day.From.Format("2006-01-02 15:04 UTC")))
 	for _, w := range d.Workloads {
-		p.set("workload."+w.Name+".steps", "[", "")
+		p.set(quote.TOMLKey("workload", w.Name, "steps"), "[", "")
 		for i, rate := range day.Rates {
-			p.set("", fmt.Sprintf(`  { at = "%ds", rate = %q },`, i+1, perSecond(rate/now*w.operations(), 3)),
+			p.set("", quote.TOMLf(`  { at = "%ds", rate = %q },`, i+1, perSecond(rate/now*w.operations(), 3)),
 				day.From.Add(time.Duration(i)*day.Step).Format("Mon 15:04"))
 		}
 		p.set("", "]", "")

@@ -6,8 +6,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf8"
+
+	"github.com/dustin/go-humanize"
+
+	"hotslot/internal/quote"
 )
 
 // A page is a TOML file whose tables are aligned, with comments in a column.
@@ -22,36 +25,11 @@ type line struct{ name, value, comment string }
 
 // set adds a setting. The value is TOML.
 func (p *page) set(name, value, comment string) {
-	p.lines = append(p.lines, line{name, value, strings.Map(printable, comment)})
-}
-
-// printable replaces what may not stand in a comment.
-func printable(r rune) rune {
-	if unicode.IsControl(r) || r == utf8.RuneError {
-		return '?'
-	}
-	return r
-}
-
-// quote writes text as TOML does, which knows fewer escapes than Go, and has no way to write bytes that are not UTF-8.
-func quote(text string) string {
-	var b strings.Builder
-	for _, r := range text {
-		switch {
-		case r == '"' || r == '\\':
-			b.WriteByte('\\')
-			b.WriteRune(r)
-		case unicode.IsControl(r):
-			fmt.Fprintf(&b, "\\u%04X", r)
-		default:
-			b.WriteRune(r)
-		}
-	}
-	return `"` + b.String() + `"`
+	p.lines = append(p.lines, line{name, value, quote.Comment(comment)})
 }
 
 // text adds a setting whose value is text.
-func (p *page) text(name, value, comment string) { p.set(name, quote(value), comment) }
+func (p *page) text(name, value, comment string) { p.set(name, quote.TOML(value), comment) }
 
 // table ends the current table and begins another. Tables without settings are left out.
 func (p *page) table(name string) {
@@ -93,16 +71,16 @@ func list(numbers []int) string {
 	if slices.Max(numbers) == slices.Min(numbers) {
 		return strconv.Itoa(numbers[0])
 	}
-	return strings.ReplaceAll(fmt.Sprint(numbers), " ", ", ")
+	return quote.TOML(numbers)
 }
 
 // numbers lists the numbers below n as texts.
 func numbers(n int) string {
 	all := make([]string, n)
 	for i := range all {
-		all[i] = strconv.Quote(strconv.Itoa(i))
+		all[i] = strconv.Itoa(i)
 	}
-	return "[" + strings.Join(all, ", ") + "]"
+	return quote.TOML(all)
 }
 
 // micros writes microseconds with three digits.
@@ -122,22 +100,9 @@ func rounded(x float64, digits int) float64 {
 	return math.Round(x/unit) * unit
 }
 
-// several writes how many there are of something.
-func several(n int, one, more string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return strconv.Itoa(n) + " " + more
-}
-
 // figure writes a number with so many digits, as people do: 29,800 or 0.73.
 func figure(x float64, digits int) string {
-	text := strconv.FormatFloat(rounded(x, digits), 'f', -1, 64)
-	whole, _, _ := strings.Cut(text, ".")
-	for i := len(whole) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
+	return humanize.Commaf(rounded(x, digits))
 }
 
 // some lists the first few names.

@@ -36,6 +36,19 @@ type Node struct {
 // Address returns the address as users write it.
 func (n *Node) Address() string { return fmt.Sprintf("%s:%d", n.Host, n.Port) }
 
+// check returns an error if any identifier of n is malformed. Every parser of
+// topology must call it, because these values end up in shell scripts.
+func (n *Node) check() error {
+	err := cmp.Or(checkID(n.ID), checkHost(n.Host), checkHost(n.Name))
+	if n.Of != "" {
+		err = cmp.Or(err, checkID(n.Of))
+	}
+	if n.Port < 0 || n.Port > 65535 {
+		err = cmp.Or(err, fmt.Errorf("%d is not a valid port", n.Port))
+	}
+	return err
+}
+
 // An Open slot is one whose migration has begun and not ended.
 type Open struct {
 	Slot     int
@@ -136,6 +149,9 @@ func (r *reader) nodesLine(line []byte) error {
 		n.answered = 1
 	}
 	n.Replica, n.Of = is("slave"), strings.Trim(m[4], "-")
+	if err := n.check(); err != nil {
+		return fmt.Errorf("%v: %w", r.place, err)
+	}
 	var owned []slots.Range
 	for _, text := range strings.Fields(m[6]) {
 		if open, is := strings.CutPrefix(text, "["); is {
@@ -161,7 +177,8 @@ func (r *reader) openSlot(node, text string) (err error) {
 		slot, other, _ = strings.Cut(text, "-<-")
 		o = Open{From: other, To: node}
 	}
-	if o.Slot, err = parseSlot(slot); err == nil {
+	o.Slot, err = parseSlot(slot)
+	if err = cmp.Or(err, checkID(other)); err == nil {
 		r.open(o)
 	}
 	return err
@@ -224,6 +241,9 @@ func (r *reader) shards(words []string) error {
 				n.Host, n.Name = fields["ip"], fields["hostname"]
 				n.Port = int(cmp.Or(number(fields["port"]), number(fields["tls-port"])))
 			}
+			if err := n.check(); err != nil {
+				return err
+			}
 			n.Replica = fields["role"] == "replica" || fields["role"] == "slave"
 			n.Failed = fields["health"] == "failed" || fields["health"] == "fail"
 			if n.Replica {
@@ -279,6 +299,9 @@ func (r *reader) slotsReply(words []string) error {
 					n.Name, n.Host = n.Host, words[1]
 				}
 			}
+			if err := n.check(); err != nil {
+				return err
+			}
 		}
 	}
 	if len(words) > 0 {
@@ -297,10 +320,14 @@ var (
 func (r *reader) checkLine(line []byte) error {
 	text := string(line)
 	if m := checkNode.FindStringSubmatch(text); m != nil {
+		host, port, err := parseAddress(m[3])
+		if err != nil {
+			return fmt.Errorf("%v: %w", r.place, err)
+		}
 		n := r.node(m[2])
 		r.state = n
 		if n.Host == "" {
-			n.Host, n.Port, _ = parseAddress(m[3])
+			n.Host, n.Port = host, port
 		}
 		n.Replica = m[1] == "S"
 		return nil
@@ -329,6 +356,9 @@ func (r *reader) checkLine(line []byte) error {
 	}
 	if of, is := strings.CutPrefix(text, "replicates "); is {
 		n.Of = of
+	}
+	if err := n.check(); err != nil {
+		return fmt.Errorf("%v: %w", r.place, err)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/quote"
 	"hotslot/sim/slots"
 	"hotslot/workloads/recording"
 )
@@ -238,7 +239,7 @@ func (t *Traffic) patternOf(key string) *pattern {
 	shape, values := shapeOf(key)
 	for i, prefix := range []string{key[:cmp.Or(strings.IndexByte(key, '}')+1, strings.IndexByte(key, ':')+1)], "key:"} {
 		if len(t.patterns) >= (i+1)*patternsMax && t.patterns[shape] == nil {
-			shape, values = strings.Map(printable, prefix)+hole, []string{"x" + strconv.Itoa(t.commands)}
+			shape, values = quote.Comment(prefix)+hole, []string{"x" + strconv.Itoa(t.commands)}
 		}
 	}
 	p := t.patterns[shape]

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/sim/slots"
 )
 
@@ -17,7 +19,7 @@ func (e *Evidence) weigh() error {
 	e.Recordings = slices.DeleteFunc(e.Recordings, func(t *Traffic) bool {
 		if t.spoiled > 0 {
 			e.note("%s:%d: not a command that was recorded. %s left out", t.where.file, t.line,
-				several(t.spoiled, "line is", "such lines are"))
+				english.Plural(t.spoiled, "line is", "such lines are"))
 		}
 		t.node = e.recordedAt(t)
 		if t.node != nil && t.node.Replica {

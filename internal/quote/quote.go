@@ -10,6 +10,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/BurntSushi/toml"
+
+	"hotslot/reports/text"
 )
 
 // TOML returns the TOML literal for v, which must be a string, bool, number or
@@ -50,28 +52,15 @@ func (a tomlArg) Format(f fmt.State, verb rune) {
 	fmt.Fprintf(f, fmt.FormatString(f, verb), a.value)
 }
 
-// Comment returns text with line breaks, other control characters and invalid
+// Comment returns s with line breaks, other control characters and invalid
 // UTF-8 replaced by "?", so that it cannot escape a TOML or shell comment.
-func Comment(text string) string {
+func Comment(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || r == utf8.RuneError {
 			return '?'
 		}
 		return r
-	}, text)
-}
-
-// Shell returns word quoted for a POSIX shell, or unchanged if it needs no quoting.
-func Shell(word string) string {
-	special := func(r rune) bool {
-		alnum := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9'
-		return !alnum && !strings.ContainsRune("_./:=@%+,-", r)
-	}
-	// zsh expands a leading "=" to the path of a command.
-	if word != "" && word[0] != '=' && !strings.ContainsFunc(word, special) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	}, s)
 }
 
 // Command returns a shell command line with every word quoted as needed. Pass
@@ -79,7 +68,7 @@ func Shell(word string) string {
 func Command(words ...string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
-		quoted[i] = Shell(word)
+		quoted[i] = text.ShellQuote(word)
 	}
 	return strings.Join(quoted, " ")
 }

@@ -34,10 +34,10 @@ func TestTOMLLiterals(t *testing.T) {
 }
 
 func TestCommandSurvivesShell(t *testing.T) {
-	if _, err := exec.LookPath("sh"); err != nil {
-		t.Skip("needs sh")
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("needs bash")
 	}
-	cmd := exec.Command("sh", "-c", Command(append([]string{"printf", "%s|"}, hostile...)...))
+	cmd := exec.Command("bash", "-c", Command(append([]string{"printf", "%s|"}, hostile...)...))
 	cmd.Dir = t.TempDir()
 	out, err := cmd.Output()
 	if want := strings.Join(hostile, "|") + "|"; err != nil || string(out) != want {

@@ -1,0 +1,46 @@
+// Package importer builds a scenario from the diagnostic output of a real Redis
+// or Valkey cluster, such as CLUSTER NODES, INFO, MONITOR, and Prometheus or
+// CloudWatch metrics. It can also query a running cluster.
+//
+// An import has three steps:
+//
+//  1. [ReadSources] recognizes each input by its content and merges all of them
+//     into [Evidence]. Parse errors name the file and line.
+//  2. [Evidence.Draft] estimates the offered load and the CPU cost of commands,
+//     and returns a [Draft] that formats itself as a TOML scenario.
+//  3. [Draft.Calibrate] simulates the draft, adjusts its costs to match the
+//     measured CPU utilization, and returns a [Report] on the fit.
+//
+// The importer never stores values or passwords. It does not model what Lua
+// scripts do internally, or how load shifts between nodes over a day.
+package importer
+
+import (
+	"context"
+	"io"
+)
+
+// ReadSources reads every source and returns the resolved evidence. A source is
+// a file, a directory, "-" for stdin, or a redis:// or rediss:// URL, which is
+// sampled as live specifies.
+func ReadSources(ctx context.Context, sources []string, stdin io.Reader, live LiveOptions) (*Evidence, error) {
+	e := NewEvidence()
+	for _, source := range sources {
+		var err error
+		switch {
+		case source == "-":
+			err = e.ReadFrom("standard input", stdin)
+		case IsLive(source):
+			err = e.ReadLive(ctx, source, live)
+		default:
+			err = e.ReadPath(source)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if err := e.Settle(); err != nil {
+		return nil, err
+	}
+	return e, nil
+}

@@ -1,0 +1,170 @@
+package importer
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
+)
+
+// infoFieldByMetric maps redis_exporter metrics to the INFO fields they come from.
+var infoFieldByMetric = map[string]string{
+	"redis_cpu_sys_main_thread_seconds_total":  "used_cpu_sys_main_thread",
+	"redis_cpu_user_main_thread_seconds_total": "used_cpu_user_main_thread",
+	"redis_cpu_sys_seconds_total":              "used_cpu_sys",
+	"redis_cpu_user_seconds_total":             "used_cpu_user",
+	"redis_net_input_bytes_total":              "total_net_input_bytes",
+	"redis_net_output_bytes_total":             "total_net_output_bytes",
+	"redis_uptime_in_seconds":                  "uptime_in_seconds",
+	"redis_total_reads_processed":              "total_reads_processed",
+	"redis_memory_used_dataset_bytes":          "used_memory_dataset",
+	"redis_db_keys":                            "keys",
+}
+
+// These patterns only recognize lines as Prometheus text. expfmt parses them.
+const (
+	prometheusStart = `^(#[ \t]*(HELP|TYPE)[ \t]|redis_\w+[ \t{])`
+	prometheusLine  = `^(#|$|redis_\w*($|[ \t{])|[a-zA-Z_:][\w:]*([ \t]*\{|[ \t]+[-+\d.NnIi])|\{"[^"]*"[ \t]*[,}])`
+)
+
+// A textScrape tracks the current scrape in a file of Prometheus text.
+type textScrape struct {
+	line int                // where the scrape starts
+	seen map[seriesKey]bool // series read so far
+}
+
+// A seriesKey identifies a Prometheus time series.
+type seriesKey struct {
+	name   string
+	labels uint64 // hash of the labels
+}
+
+// A scrapeKey identifies the metrics of one server at one instant: by position
+// for the text format, and by time for query results.
+type scrapeKey struct {
+	file     string
+	line     int
+	instance string
+	at       float64
+}
+
+// parseMetricLine parses one line of the Prometheus text format. A series that
+// occurs a second time starts a new scrape, so scrapes may be concatenated.
+func (r *reader) parseMetricLine(line []byte) error {
+	if !bytes.HasPrefix(bytes.TrimPrefix(line, []byte(`{"`)), []byte("redis_")) {
+		return nil // a comment, or a metric of the exporter's own process
+	}
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(io.MultiReader(bytes.NewReader(line), strings.NewReader("\n")))
+	if err != nil {
+		if parseErr := (expfmt.ParseError{}); errors.As(err, &parseErr) {
+			err = errors.New(parseErr.Msg) // its line number is always 1
+		}
+		return fmt.Errorf("%v: invalid Prometheus text: %w. Save the exporter's /metrics page again", r.place, err)
+	}
+	for name, family := range families { // one line holds one sample
+		sample, labels := family.GetMetric()[0], map[string]string{}
+		for _, label := range sample.GetLabel() {
+			labels[label.GetName()] = label.GetValue()
+		}
+		series := seriesKey{name, model.LabelsToSignature(labels)}
+		if r.scrape.seen == nil || r.scrape.seen[series] {
+			r.scrape = textScrape{r.line, map[seriesKey]bool{}}
+		}
+		r.scrape.seen[series] = true
+		r.addMetric(name, labels, 0, sanitizeCount(sample.GetUntyped().GetValue()))
+	}
+	return nil
+}
+
+// addMetric records one value of a redis_exporter metric. at is its Unix time,
+// or 0 for the text format, where the server's uptime serves as the clock.
+func (r *reader) addMetric(name string, labels map[string]string, at, value float64) {
+	instance := labels["instance"]
+	key := scrapeKey{file: r.file, line: r.scrape.line, instance: instance}
+	if at > 0 {
+		key = scrapeKey{instance: instance, at: at}
+	}
+	i := r.scrapes[key]
+	if i == nil {
+		server := r.watched[instance]
+		if server == nil || at == 0 {
+			server = &Server{Words: map[string]string{}, file: r.file, labels: labels,
+				hints: []string{r.address, instance, r.file}}
+		}
+		if at > 0 { // treat an instance as one server even across restarts
+			r.watched[instance] = server
+		}
+		i = &info{server: server, sample: newSample()}
+		i.sample.At, i.sample.History, i.sample.source = at, at > 0, r.place.String()
+		r.scrapes[key] = i
+		r.infos = append(r.infos, i)
+	}
+	switch field := infoFieldByMetric[name]; {
+	case name == "redis_commands_total":
+		c := i.sample.Commands[labels["cmd"]]
+		c.Calls = value
+		i.sample.Commands[labels["cmd"]] = c
+	case name == "redis_commands_duration_seconds_total":
+		c := i.sample.Commands[labels["cmd"]]
+		c.Usec = value * 1e6
+		i.sample.Commands[labels["cmd"]] = c
+	case name == "redis_instance_info":
+		for _, field := range keptWords {
+			if labels[field] != "" {
+				i.server.Words[field] = labels[field]
+			}
+		}
+		i.server.port, i.server.run = labels["tcp_port"], labels["run_id"]
+	case field == "keys":
+		i.sample.setKeys(labels["db"], value)
+	case field != "":
+		i.sample.Numbers[field] = value
+	}
+}
+
+// parseMonitoringJSON parses the response to a Prometheus query or to
+// CloudWatch's get-metric-data. It returns false for any other JSON.
+func (r *reader) parseMonitoringJSON(document []byte) bool {
+	var response struct {
+		Status, Error string
+		Data          struct {
+			Result []struct {
+				Metric map[string]string
+				Value  [2]any
+				Values [][2]any
+			}
+		}
+		MetricDataResults []gaugeSeries
+	}
+	if json.Unmarshal(document, &response) != nil {
+		return false
+	}
+	for _, series := range response.Data.Result {
+		if len(series.Metric) > 0 && series.Metric["__name__"] == "" {
+			r.refuse(r.began, `the series have no metric names, as happens with rate(). Query the raw counters: {__name__=~"redis_.+"}`)
+			return true
+		}
+		for _, v := range append(series.Values, series.Value) {
+			at, _ := v[0].(float64)
+			text, _ := v[1].(string)
+			if at > 0 && text != "NaN" {
+				r.addMetric(series.Metric["__name__"], series.Metric, at, number(text))
+			}
+		}
+	}
+	r.gaugesOf(response.MetricDataResults)
+	found := len(response.Data.Result) + len(response.MetricDataResults)
+	switch {
+	case response.Status == "error":
+		r.refuse(r.began, "Prometheus returned an error: "+response.Error)
+	case response.Status == "success" && found == 0:
+		r.refuse(r.began, "the query returned no series. Check its labels and time range")
+	}
+	return found > 0 || response.Status != ""
+}

@@ -1,0 +1,100 @@
+package plan
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"hotslot/internal/importer"
+	"hotslot/sim/migration"
+)
+
+// threeNodes returns a real cluster whose load is concentrated in slot 0.
+func threeNodes(t *testing.T) *Topology {
+	t.Helper()
+	dump := strings.Repeat("a", 40) + " 10.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-5460\n" +
+		strings.Repeat("b", 40) + " 10.0.0.2:6379@16379 master - 0 0 2 connected 5461-10922\n" +
+		strings.Repeat("c", 40) + " 10.0.0.3:6379@16379 master - 0 0 3 connected 10923-16383\n"
+	e, err := importer.ReadSources(t.Context(), []string{"-"}, strings.NewReader(dump), importer.LiveOptions{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	topology, err := NewTopology(t.Context(), Input{Nodes: e})
+	if err != nil {
+		t.Fatal(err)
+	}
+	topology.usage = &migration.SlotUsage{0: 60, 1: 1, 2: 1, 4: 1}
+	return topology
+}
+
+func TestJSON(t *testing.T) {
+	p, err := threeNodes(t).Isolate(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got jsonPlan
+	if err := json.Unmarshal([]byte(p.JSON()), &got); err != nil {
+		t.Fatal(err)
+	}
+	if got.Schema != Schema || got.Planner != "isolate" || got.Outcome != "bottleneck" || got.Slots != 5460 ||
+		got.Bottleneck == nil || *got.Bottleneck != 0 || got.Load != "cpu" {
+		t.Errorf("got %+v", got)
+	}
+	id, moved, load := strings.Repeat("a", 40), 0, int64(0)
+	for _, s := range got.Steps {
+		for _, r := range s.Ranges {
+			moved += r[1] - r[0] + 1
+		}
+		if load += *s.Load; s.FromID != id || s.From != "10.0.0.1:6379" {
+			t.Errorf("got step %+v", s)
+		}
+	}
+	if p := got.Primaries[0]; moved != 5460 || load != 3 || p.ID != id || p.SlotsAfter != 1 || *p.LoadBefore != 63 || *p.LoadAfter != 60 {
+		t.Errorf("%d slots with load %d move from %+v", moved, load, p)
+	}
+}
+
+// The importer rejects such names. This test bypasses it, and runs every kind
+// of script against a stub of redis-cli to check the quoting on its own.
+func TestScriptsQuoteHostileNames(t *testing.T) {
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("needs bash")
+	}
+	const hostile = "$(touch pwned)';touch pwned;'\ntouch pwned #"
+	topology := threeNodes(t)
+	for i := range topology.cluster.Primaries {
+		p := &topology.cluster.Primaries[i]
+		p.Name, p.Host, p.ID = p.Name+hostile, p.Host+hostile, p.ID+hostile
+	}
+	plans := map[string]func() (*Plan, error){
+		"rebalance": func() (*Plan, error) { return topology.Rebalance(RebalanceOptions{Weights: []string{"a=2"}}) },
+		"reshard":   func() (*Plan, error) { return topology.Reshard([]string{"a", "b"}, "c", 2) },
+		"drain":     func() (*Plan, error) { return topology.Drain("a", "", RebalanceOptions{Planner: "fair"}) },
+		"drain to":  func() (*Plan, error) { return topology.Drain("a", "b", RebalanceOptions{}) },
+	}
+	for name, compute := range plans {
+		p, err := compute()
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		for _, tool := range Tools() {
+			if tool == ToolSetSlot && p.moves.Len() > 10 {
+				continue // too slow to run
+			}
+			script, err := p.Script(tool)
+			if err != nil {
+				t.Fatalf("%s with %s: %v", name, tool, err)
+			}
+			cmd := exec.Command("bash", "-c", `redis-cli() { printf '%s\n' "$@" >&2; }`+"\n"+script)
+			cmd.Dir = t.TempDir()
+			out, err := cmd.CombinedOutput()
+			_, statErr := os.Stat(filepath.Join(cmd.Dir, "pwned"))
+			if statErr == nil || !strings.Contains(string(out), hostile) {
+				t.Errorf("%s with %s: names did not reach redis-cli verbatim (%v):\n%s", name, tool, err, script)
+			}
+		}
+	}
+}

@@ -1,0 +1,222 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hotslot/internal/quote"
+	"hotslot/internal/scenario/schema"
+	"hotslot/reports/text"
+	"hotslot/sim/migration"
+	"hotslot/sim/slots"
+)
+
+// The tools that a script can use to carry out a plan.
+const (
+	ToolAny      = "any"       // ToolRedisCLI if possible, otherwise ToolSetSlot
+	ToolRedisCLI = "redis-cli" // redis-cli --cluster
+	ToolSetSlot  = "setslot"   // CLUSTER SETSLOT and MIGRATE, one slot at a time
+	ToolValkey9  = "valkey-9"  // CLUSTER MIGRATESLOTS on the source
+	ToolRedis84  = "redis-8.4" // CLUSTER MIGRATION IMPORT on the target
+)
+
+// Tools returns the values that [Plan.Script] accepts.
+func Tools() []string { return []string{ToolAny, ToolRedisCLI, ToolSetSlot, ToolValkey9, ToolRedis84} }
+
+// Script returns a bash script that carries out the plan with the given tool.
+// For a hypothetical cluster, the script starts with empty arrays of hosts,
+// ports and node IDs for the user to fill in.
+//
+// Script returns an error if tool is unknown, or if it is ToolRedisCLI and the
+// plan moves slots that redis-cli cannot select.
+func (p *Plan) Script(tool string) (string, error) {
+	if err := schema.Choose("tool", tool, Tools()); err != nil {
+		return "", fmt.Errorf("--tool: %w", err)
+	}
+	var b strings.Builder
+	for _, line := range p.summary() {
+		b.WriteString("# " + quote.Comment(line) + "\n")
+	}
+	if len(p.steps) == 0 {
+		return b.String(), nil
+	}
+	unsupported := p.checkRedisCLI()
+	switch {
+	case tool == ToolRedisCLI && unsupported != nil:
+		return "", fmt.Errorf("--tool redis-cli: %w. Use --tool setslot", unsupported)
+	case tool == ToolAny && unsupported == nil:
+		tool = ToolRedisCLI
+	case tool == ToolAny:
+		tool = ToolSetSlot
+	}
+	if tool == ToolSetSlot || !p.topology.cluster.Real() {
+		p.topology.writeNodeArrays(&b)
+	}
+	switch tool {
+	case ToolRedisCLI:
+		p.writeRedisCLI(&b)
+	case ToolSetSlot:
+		p.writeSetSlot(&b)
+	case ToolValkey9:
+		b.WriteString("# Each command starts a migration. Run CLUSTER GETSLOTMIGRATIONS on the same node to check its progress.\n")
+		for _, s := range p.steps {
+			fmt.Fprintf(&b, "%s CLUSTER MIGRATESLOTS SLOTSRANGE %s NODE %s\n",
+				p.topology.shellCLI(s.source), s.rangeArgs(), p.topology.shellID(s.target))
+		}
+	case ToolRedis84:
+		b.WriteString("# Each command starts a migration. Run CLUSTER MIGRATION STATUS ALL on the same node to check its progress.\n")
+		for _, s := range p.steps {
+			fmt.Fprintf(&b, "%s CLUSTER MIGRATION IMPORT %s\n", p.topology.shellCLI(s.target), s.rangeArgs())
+		}
+	}
+	return b.String(), nil
+}
+
+// checkRedisCLI returns an error if redis-cli --cluster cannot carry out the
+// plan. Its reshard command always moves the source's lowest-numbered slots.
+func (p *Plan) checkRedisCLI() error {
+	if p.clusterArgs != nil {
+		return nil
+	}
+	owners := *p.topology.layout.Owners
+	for i, s := range p.steps {
+		next := slots.Slot(0)
+		for slot := range slots.In(s.ranges...) {
+			for ; next < slot; next++ {
+				if owners[next] == s.source {
+					return fmt.Errorf("step %d moves specific slots, but redis-cli --cluster always moves the lowest-numbered ones", i+1)
+				}
+			}
+			owners[slot] = s.target
+		}
+	}
+	return nil
+}
+
+func (p *Plan) writeRedisCLI(b *strings.Builder) {
+	write := func(args []string) { b.WriteString("redis-cli --cluster " + strings.Join(args, " ") + "\n") }
+	if p.clusterArgs != nil {
+		write(p.clusterArgs)
+		return
+	}
+	for _, s := range p.steps {
+		write(p.topology.reshardArgs(p.topology.shellID(s.source), s.target, s.slots))
+	}
+}
+
+// moveFunction defines a bash function that moves one slot the way
+// clusterManagerMoveSlot in redis-cli.c does.
+//
+// For an empty slot, redis-cli prints one empty line. Errors from the final
+// SETSLOT calls are ignored: the other nodes learn the new owner through gossip
+// anyway, and a source that lost its last slot has become a replica and rejects
+// the command.
+const moveFunction = `
+set -e
+node() { redis-cli -e -h "${HOST[$1]}" -p "${PORT[$1]}" "${@:2}"; }
+move() { # SLOT FROM TO
+  node "$3" CLUSTER SETSLOT "$1" IMPORTING "${ID[$2]}"
+  node "$2" CLUSTER SETSLOT "$1" MIGRATING "${ID[$3]}"
+  while mapfile -t keys < <(node "$2" CLUSTER GETKEYSINSLOT "$1" 10); [ -n "${keys[*]}" ]; do
+    node "$2" MIGRATE "${HOST[$3]}" "${PORT[$3]}" "" 0 60000 KEYS "${keys[@]}"
+  done
+  node "$3" CLUSTER SETSLOT "$1" NODE "${ID[$3]}"
+  node "$2" CLUSTER SETSLOT "$1" NODE "${ID[$3]}" || true
+  for other in "${!ID[@]}"; do
+    if [ "$other" != "$2" ] && [ "$other" != "$3" ]; then node "$other" CLUSTER SETSLOT "$1" NODE "${ID[$3]}" || true; fi
+  done
+}
+`
+
+func (p *Plan) writeSetSlot(b *strings.Builder) {
+	b.WriteString("# Run this with bash. It cannot move keys that contain newlines." + moveFunction)
+	for _, s := range p.steps {
+		for _, r := range s.ranges {
+			if r.First == r.Last {
+				fmt.Fprintf(b, "move %d %d %d\n", r.First, s.source, s.target)
+			} else {
+				fmt.Fprintf(b, "for slot in {%d..%d}; do move $slot %d %d; done\n", r.First, r.Last, s.source, s.target)
+			}
+		}
+	}
+}
+
+// rangeArgs returns the first and last slot of each range, separated by spaces.
+func (s step) rangeArgs() string {
+	var args []string
+	for _, r := range s.ranges {
+		args = append(args, fmt.Sprintf("%d %d", r.First, r.Last))
+	}
+	return strings.Join(args, " ")
+}
+
+// rebalanceArgs returns the shell-quoted arguments of redis-cli --cluster for r.
+func (t *Topology) rebalanceArgs(r migration.Rebalancing) []string {
+	args := []string{"rebalance", t.shellAddress(0)}
+	if slices.ContainsFunc(r.Weights, func(w migration.Decimal) bool { return w != migration.One }) {
+		args = append(args, "--cluster-weight")
+	}
+	for i, w := range r.Weights {
+		if w != migration.One {
+			args = append(args, t.shellID(slots.Owner(i))+"="+formatDecimal(w))
+		}
+	}
+	if r.UseEmpty {
+		args = append(args, "--cluster-use-empty-masters")
+	}
+	if r.Threshold != migration.DefaultThreshold {
+		args = append(args, "--cluster-threshold", formatDecimal(r.Threshold))
+	}
+	return args
+}
+
+// reshardArgs returns the shell-quoted arguments of redis-cli --cluster that
+// move count slots to target. sourceIDs must already be quoted.
+func (t *Topology) reshardArgs(sourceIDs string, target slots.Owner, count int) []string {
+	return []string{"reshard", t.shellAddress(0), "--cluster-from", sourceIDs, "--cluster-to", t.shellID(target),
+		"--cluster-slots", strconv.Itoa(count), "--cluster-yes"}
+}
+
+// Hosts and node IDs come from dumps, and the script runs next to production.
+// The importer already rejects malformed ones, including any that look like an
+// option. As a second line of defense, the methods below quote them.
+
+// writeNodeArrays defines the bash arrays HOST, PORT and ID, indexed by primary.
+func (t *Topology) writeNodeArrays(b *strings.Builder) {
+	if !t.cluster.Real() {
+		fmt.Fprintf(b, "# Fill in the hosts, ports and node IDs of primaries 0 to %d:\nHOST=() PORT=() ID=()\n",
+			len(t.cluster.Primaries)-1)
+		return
+	}
+	var hosts, ports, ids []string
+	for _, p := range t.cluster.Primaries {
+		hosts, ports, ids = append(hosts, p.Host), append(ports, strconv.Itoa(p.Port)), append(ids, p.ID)
+	}
+	fmt.Fprintf(b, "HOST=(%s)\nPORT=(%s)\nID=(%s)\n", quote.Command(hosts...), quote.Command(ports...), quote.Command(ids...))
+}
+
+// shellAddress returns a shell word that expands to the host:port of a primary.
+func (t *Topology) shellAddress(n slots.Owner) string {
+	if p := t.cluster.Primaries[n]; t.cluster.Real() {
+		return text.ShellQuote(fmt.Sprintf("%s:%d", p.Host, p.Port))
+	}
+	return fmt.Sprintf(`"${HOST[%d]}:${PORT[%d]}"`, n, n)
+}
+
+// shellID returns a shell word that expands to the node ID of a primary.
+func (t *Topology) shellID(n slots.Owner) string {
+	if t.cluster.Real() {
+		return text.ShellQuote(t.cluster.Primaries[n].ID)
+	}
+	return fmt.Sprintf(`"${ID[%d]}"`, n)
+}
+
+// shellCLI returns a redis-cli invocation that connects to a primary.
+func (t *Topology) shellCLI(n slots.Owner) string {
+	if p := t.cluster.Primaries[n]; t.cluster.Real() {
+		return quote.Command("redis-cli", "-h", p.Host, "-p", strconv.Itoa(p.Port))
+	}
+	return fmt.Sprintf(`redis-cli -h "${HOST[%d]}" -p "${PORT[%d]}"`, n, n)
+}

@@ -1,0 +1,144 @@
+package plan
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/importer"
+	"hotslot/internal/scenario"
+	"hotslot/sim/migration"
+	"hotslot/sim/operator"
+	"hotslot/sim/slots"
+)
+
+// MaxPrimaries is the size of the largest cluster that can be planned for.
+const MaxPrimaries = 1000
+
+// Input describes the cluster to plan for and the load on its slots. At most
+// one of Primaries, SlotRanges and Nodes may be set. If none is, the cluster is
+// that of Scenario.
+type Input struct {
+	Primaries  int                // number of primaries, with slots assigned as by redis-cli --cluster create
+	SlotRanges []string           // slots of each primary, such as "0-5460,7000" or "none"
+	Nodes      *importer.Evidence // a real cluster
+	Empty      int                // additional primaries without slots; not allowed with Nodes
+
+	// The per-slot load comes from Load if it is set, otherwise from a run of
+	// Scenario's baseline strategy, otherwise from Nodes if that includes it.
+	Load     *importer.Evidence
+	Scenario *scenario.Scenario
+	By       operator.Quantity // what to count as load; "" means CPU time
+}
+
+// A Topology is a cluster in which every slot has an owner, with the load on
+// each slot if that is known.
+type Topology struct {
+	cluster  *importer.Cluster
+	layout   *migration.Layout
+	usage    *migration.SlotUsage // nil if unknown
+	quantity operator.Quantity    // what usage counts
+}
+
+// A SimulationError reports that the scenario failed to run. All other errors
+// from this package mean that the input is invalid.
+type SimulationError struct{ Err error }
+
+// Error returns the message of the underlying error.
+func (e *SimulationError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the underlying error.
+func (e *SimulationError) Unwrap() error { return e.Err }
+
+// NewTopology returns the topology that in describes, simulating in.Scenario if
+// the load comes from there.
+func NewTopology(ctx context.Context, in Input) (*Topology, error) {
+	c, err := in.cluster()
+	if err != nil {
+		return nil, err
+	}
+	if len(c.Primaries)+in.Empty > MaxPrimaries {
+		return nil, fmt.Errorf("--empty-primaries %d: a cluster can have at most %d primaries", in.Empty, MaxPrimaries)
+	}
+	c.Grow(in.Empty)
+	if slot := slices.Index(c.Owners[:], slots.None); slot >= 0 {
+		return nil, fmt.Errorf("slot %d has no owner. Assign all %d slots first", slot, slots.Count)
+	}
+	t := &Topology{cluster: c, layout: &migration.Layout{Owners: c.Owners}, quantity: cmp.Or(in.By, operator.ByWork)}
+	for i := range c.Primaries {
+		t.layout.Nodes = append(t.layout.Nodes, slots.Owner(i))
+	}
+	if t.usage, err = in.usage(ctx, t.quantity); err != nil {
+		return nil, err
+	}
+	return t, nil
+}
+
+// cluster returns the primaries and their slots.
+func (in *Input) cluster() (*importer.Cluster, error) {
+	hasCount, hasSlots, hasNodes := in.Primaries > 0, len(in.SlotRanges) > 0, in.Nodes != nil
+	switch {
+	case hasCount && hasSlots, hasCount && hasNodes, hasSlots && hasNodes:
+		return nil, errors.New("use only one of --primaries, --slot-ranges and --nodes")
+	case hasCount:
+		c := importer.New(in.Primaries)
+		c.Owners = slots.Even(in.Primaries)
+		return c, nil
+	case hasSlots:
+		c, err := importer.ParseSlots(in.SlotRanges)
+		if err != nil {
+			return nil, fmt.Errorf("--slot-ranges: %w", err)
+		}
+		return c, nil
+	case hasNodes && in.Empty > 0:
+		return nil, errors.New("--empty-primaries cannot be used with --nodes. Add the new nodes to the cluster first")
+	case hasNodes:
+		return in.Nodes.Cluster()
+	case in.Scenario != nil:
+		shape := in.Scenario.Strategies[in.Scenario.Baseline()].Settings.Cluster.Shape()
+		c := importer.New(shape.Primaries)
+		c.Owners = shape.Table()
+		return c, nil
+	}
+	return nil, errors.New("no cluster specified. Pass a scenario file, --nodes, --primaries or --slot-ranges")
+}
+
+// slotStatsFields maps each quantity to its field for [importer.Evidence.SlotUsage].
+var slotStatsFields = map[operator.Quantity]string{
+	operator.ByWork: "cpu-usec", operator.ByBytes: "memory-bytes", operator.ByKeys: "key-count",
+	operator.ByCommands: "commands",
+}
+
+// usage returns the load on each slot, or nil if it is unknown.
+func (in *Input) usage(ctx context.Context, by operator.Quantity) (*migration.SlotUsage, error) {
+	switch {
+	case in.Load != nil:
+		return in.Load.SlotUsage(slotStatsFields[by])
+	case in.Scenario != nil:
+		usage, err := experiment.SlotLoads(ctx, in.Scenario, in.Scenario.Baseline(), by)
+		if err := cmp.Or(ctx.Err(), err); err != nil {
+			return nil, &SimulationError{err}
+		}
+		return usage, nil
+	case in.Nodes != nil && (in.By != "" || in.Nodes.CountsSlots() && in.Nodes.Watched()):
+		return in.Nodes.SlotUsage(slotStatsFields[by])
+	case in.By != "":
+		return nil, errors.New("--by requires a scenario file or --slot-stats")
+	}
+	return nil, nil
+}
+
+// name returns the display name of a primary.
+func (t *Topology) name(n slots.Owner) string { return t.cluster.Primaries[n].Name }
+
+// find returns the primary that the value of a flag refers to.
+func (t *Topology) find(flag, value string) (slots.Owner, error) {
+	n, err := t.cluster.Find(value)
+	if err != nil {
+		return 0, fmt.Errorf("%s: %w", flag, err)
+	}
+	return n, nil
+}
