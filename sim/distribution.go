@@ -3,56 +3,60 @@ package sim
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
-// Shape names a family of distributions of durations.
+// A Shape is a family of probability distributions.
 type Shape uint8
 
-// The shapes, each with the meaning of a Distribution's A and B.
+// The shapes. Each comment gives the meaning of the parameters A and B of a Distribution.
 const (
 	ShapeConstant    Shape = iota // always A
 	ShapeExponential              // mean A
-	ShapeUniform                  // from A to B
+	ShapeUniform                  // uniform between A and B
 	ShapeLognormal                // median A, 99th percentile B (B >= A > 0)
-	ShapeShifted                  // A plus an exponential of mean B
+	ShapeShifted                  // A plus an exponential delay with mean B
 )
 
-// A Distribution of durations, as plain data that can be compared and printed. The zero value is the constant 0.
+// A Distribution is a probability distribution of durations. Distributions can be
+// compared with ==. The zero value always yields 0.
 type Distribution struct {
 	Shape Shape
 	A, B  time.Duration
 }
 
-// Constant returns the distribution that is always d.
+// Constant returns the distribution that always yields d.
 func Constant(d time.Duration) Distribution { return Distribution{A: d} }
 
-// Exponential returns the exponential distribution of the given mean.
+// Exponential returns the exponential distribution with the given mean.
 func Exponential(mean time.Duration) Distribution {
 	return Distribution{Shape: ShapeExponential, A: mean}
 }
 
-// Quantiles tabulates d.
+// Quantiles returns a table for sampling d quickly.
 func (d Distribution) Quantiles() *Quantiles {
 	if d == (Distribution{}) {
-		return zero
+		return zeroQuantiles
 	}
 	return Tabulate(d.quantile)
 }
 
-// zero is the table of all durations that are not set. Tables never change, so runs share it.
-var zero = &Quantiles{constant: true}
+// zeroQuantiles is the table for the zero Distribution. Tables are immutable, so all runs
+// can share it.
+var zeroQuantiles = &Quantiles{constant: true}
 
-// At returns the duration of a draw without a table, for what is seldom drawn.
+// At converts a uniform random number to a sample of d. It is slower than [Quantiles.At]
+// but needs no table, so it suits distributions that are rarely sampled.
 func (d Distribution) At(draw uint64) time.Duration {
 	return d.quantile(float64(float64(draw>>11) / (1 << 53)))
 }
 
 func (d Distribution) quantile(p float64) time.Duration {
-	return time.Duration(int64(min(d.at(p)+0.5, longest)))
+	return time.Duration(int64(min(d.nanoseconds(p)+0.5, maxDuration)))
 }
 
-// IsZero reports whether d is always 0, which many settings take for "none".
+// IsZero reports whether d always yields 0. Many settings use that to mean "disabled".
 func (d Distribution) IsZero() bool { return d.A == 0 && d.B == 0 }
 
 // Mean returns the mean of d.
@@ -69,7 +73,7 @@ func (d Distribution) Mean() time.Duration {
 	return d.A
 }
 
-// String writes d as a scenario file does, such as "exponential(100µs)".
+// String formats d in the syntax of scenario files, such as "exponential(100µs)".
 func (d Distribution) String() string {
 	switch d.Shape {
 	case ShapeExponential:
@@ -84,8 +88,8 @@ func (d Distribution) String() string {
 	return d.A.String()
 }
 
-// at returns the quantile of p, in nanoseconds.
-func (d Distribution) at(p float64) float64 {
+// nanoseconds returns the p-quantile of d, unrounded.
+func (d Distribution) nanoseconds(p float64) float64 {
 	a, b := float64(d.A), float64(d.B)
 	switch d.Shape {
 	case ShapeExponential:
@@ -100,7 +104,7 @@ func (d Distribution) at(p float64) float64 {
 	return a
 }
 
-// sigma returns the standard deviation of the logarithm of a lognormal.
+// sigma returns the σ parameter of a lognormal distribution.
 func (d Distribution) sigma() float64 {
 	if d.A <= 0 || d.B <= d.A {
 		return 0
@@ -108,8 +112,9 @@ func (d Distribution) sigma() float64 {
 	return Ln(float64(d.B)/float64(d.A)) / normal(0.99)
 }
 
-// normal returns the quantile of p of the standard normal distribution by P. J. Acklam's rational approximation
-// (relative error below 1.2e-9). A p of 0 counts as the smallest probability that a table can tell from it.
+// normal returns the p-quantile of the standard normal distribution, using P. J. Acklam's
+// rational approximation (relative error below 1.2e-9). Values of p below 2^-31, the
+// resolution of a Quantiles table, are rounded up to that.
 func normal(p float64) float64 {
 	const low = 0.02425
 	p = max(p, 1.0/(1<<31))
@@ -136,11 +141,31 @@ func normalTail(q float64) float64 {
 	return horner(c[:], q) / horner(d[:], q)
 }
 
-// horner evaluates a polynomial, the highest power's coefficient first.
+// horner evaluates at x the polynomial with coefficients c, highest power first.
 func horner(c []float64, x float64) float64 {
 	sum := c[0]
 	for _, k := range c[1:] {
 		sum = float64(sum*x) + k
 	}
 	return sum
+}
+
+// LengthBiased returns a sampler for the length of an interval that is in progress at a
+// random moment, such as the TTL of a key that currently exists. Each length is weighted
+// by itself, because long intervals are more likely to be in progress (the inspection
+// paradox).
+func (d Distribution) LengthBiased() func(draw uint64) time.Duration {
+	if d.Shape == ShapeConstant {
+		return func(uint64) time.Duration { return d.A }
+	}
+	const bits = 12
+	lengths, cumulative, total := d.Quantiles(), make([]float64, 1<<bits), 0.0
+	for cell := range cumulative {
+		total += float64(lengths.At(uint64(2*cell+1) << (63 - bits)))
+		cumulative[cell] = total
+	}
+	return func(draw uint64) time.Duration {
+		cell, _ := slices.BinarySearch(cumulative, float64(draw>>11)/(1<<53)*total)
+		return lengths.At(uint64(cell)<<(64-bits) | Mix(draw)>>bits)
+	}
 }

@@ -11,8 +11,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// some distributions of each shape.
-func some() []Distribution {
+// sampleDistributions returns at least one distribution of each shape.
+func sampleDistributions() []Distribution {
 	const us, ms = time.Microsecond, time.Millisecond
 	return []Distribution{
 		{}, Constant(3), Constant(100 * us), Exponential(100 * us), Exponential(7 * time.Second),
@@ -21,8 +21,8 @@ func some() []Distribution {
 	}
 }
 
-// quantile is the closed form, by the functions of package math.
-func quantile(d Distribution, p float64) float64 {
+// exactQuantile computes the p-quantile of d in closed form, using package math.
+func exactQuantile(d Distribution, p float64) float64 {
 	a, b := float64(d.A), float64(d.B)
 	z := func(p float64) float64 { return math.Sqrt2 * math.Erfinv(2*p-1) }
 	switch d.Shape {
@@ -38,33 +38,33 @@ func quantile(d Distribution, p float64) float64 {
 	return a
 }
 
-// P99.9 lies in the last cell before a tail, where the density
-// falls to half of itself: there the straight line is furthest from the curve.
+// P99.9 needs a wider tolerance. It lies in the last cell before the table is subdivided,
+// where linear interpolation is least accurate.
 func TestQuantilesAgainstClosedForm(t *testing.T) {
-	for _, d := range some() {
+	for _, d := range sampleDistributions() {
 		q := d.Quantiles()
 		for _, p := range []float64{0.01, 0.1, 0.5, 0.9, 0.99, 0.999, 0.9999, 0.99999} {
-			got, want := float64(q.At(uint64(p*(1<<64)))), quantile(d, p)
+			got, want := float64(q.At(uint64(p*(1<<64)))), exactQuantile(d, p)
 			bound := 0.001
 			if p == 0.999 {
 				bound = 0.004
 			}
 			if math.Abs(got-want) > 1+bound*want {
-				t.Errorf("%v: P%v is %v, want %v, off by %.3f %%", d, 100*p, got, want, 100*off(got, want))
+				t.Errorf("%v: P%v is %v, want %v, off by %.3f %%", d, 100*p, got, want, 100*relativeError(got, want))
 			}
 		}
 	}
 }
 
-func TestQuantilesNeverFall(t *testing.T) {
-	for _, d := range some() {
+func TestQuantilesAreMonotonic(t *testing.T) {
+	for _, d := range sampleDistributions() {
 		q := d.Quantiles()
-		before := time.Duration(0)
-		for _, u := range borders() {
-			if got := q.At(u); got < before {
-				t.Fatalf("%v: %v at %#x, %v before", d, got, u, before)
+		previous := time.Duration(0)
+		for _, u := range cellBoundaries() {
+			if got := q.At(u); got < previous {
+				t.Fatalf("%v: sample %v at %#x is below the previous sample %v", d, got, u, previous)
 			}
-			before = q.At(u)
+			previous = q.At(u)
 		}
 		rapid.Check(t, func(t *rapid.T) {
 			a, b := rapid.Uint64().Draw(t, "a"), rapid.Uint64().Draw(t, "b")
@@ -75,14 +75,14 @@ func TestQuantilesNeverFall(t *testing.T) {
 	}
 }
 
-// borders returns, in order, the first and the last draw of each cell.
-func borders() []uint64 {
+// cellBoundaries returns the first and last draw of every cell, sorted.
+func cellBoundaries() []uint64 {
 	var borders []uint64
 	for level := range 3 {
 		top := ^(^uint64(0) >> (level * cellBits))
 		for i := range uint64(cells) {
 			first := top | i<<(64-cellBits)>>(level*cellBits)
-			borders = append(borders, first, first-1) // the draw before 0 is the last
+			borders = append(borders, first, first-1) // for the first cell, first-1 wraps around to the largest draw
 		}
 	}
 	slices.Sort(borders)
@@ -90,7 +90,7 @@ func borders() []uint64 {
 }
 
 func TestQuantilesConstant(t *testing.T) {
-	for _, d := range some() {
+	for _, d := range sampleDistributions() {
 		q := d.Quantiles()
 		want := d.Shape == ShapeConstant || d.A == d.B
 		if got, ok := q.Constant(); ok != want || ok && (got != d.A || q.At(0) != d.A || q.At(math.MaxUint64) != d.A) {
@@ -99,28 +99,28 @@ func TestQuantilesConstant(t *testing.T) {
 	}
 }
 
-func TestTabulateKeepsToTime(t *testing.T) {
+func TestTabulateClampsDurations(t *testing.T) {
 	q := Tabulate(func(p float64) time.Duration {
 		if p < 0 || p >= 1 {
-			t.Errorf("asked for the quantile of %v", p)
+			t.Errorf("quantile called with p = %v, want 0 <= p < 1", p)
 		}
 		return time.Duration((p - 0.5) * 1000)
 	})
 	if got := q.At(0); got != 0 {
-		t.Errorf("a duration below 0 counts as %v", got)
+		t.Errorf("negative duration clamped to %v, want 0", got)
 	}
 	if got, want := q.At(3<<62), 250*time.Nanosecond; got != want {
 		t.Errorf("P75 is %v, want %v", got, want)
 	}
-	if got := Constant(longest + 1).Quantiles().At(0); got != longest {
-		t.Errorf("a duration above the longest counts as %v", got)
+	if got := Constant(maxDuration + 1).Quantiles().At(0); got != maxDuration {
+		t.Errorf("overlong duration clamped to %v, want maxDuration", got)
 	}
 }
 
-// The mean of draws at equal distances.
+// The mean over evenly spaced draws must match the analytic mean.
 func TestQuantilesMean(t *testing.T) {
 	const n = 1 << 20
-	for _, d := range some() {
+	for _, d := range sampleDistributions() {
 		q := d.Quantiles()
 		sum := 0.0
 		for i := range uint64(n) {
@@ -132,10 +132,10 @@ func TestQuantilesMean(t *testing.T) {
 	}
 }
 
-// The same tables on every architecture.
+// The tables must be identical on every architecture.
 func TestQuantilesGolden(t *testing.T) {
 	h := fnv.New64a()
-	for _, d := range some() {
+	for _, d := range sampleDistributions() {
 		for _, v := range d.Quantiles().points[:lastCell+2] {
 			h.Write(binary.LittleEndian.AppendUint64(nil, uint64(v)))
 		}
@@ -157,7 +157,7 @@ func TestDistributionMeanAndString(t *testing.T) {
 		{Exponential(100 * us), 100 * us, "exponential(100µs)"},
 		{Distribution{ShapeUniform, us, 3 * us}, 2 * us, "uniform(1µs, 3µs)"},
 		{Distribution{ShapeShifted, us, 3 * us}, 4 * us, "shifted(1µs, 3µs)"},
-		// 100 µs times e to half the square of ln(3)/2.326348.
+		// The mean is 100 µs · exp(σ²/2), with σ = ln(3)/2.326348.
 		{Distribution{ShapeLognormal, 100 * us, 300 * us}, 111796, "lognormal(100µs, 300µs)"},
 	} {
 		if got := tt.d.Mean(); got != tt.mean {

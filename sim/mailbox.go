@@ -1,85 +1,81 @@
 package sim
 
-// A mailbox holds the messages that are on their way to one actor, in the order in which they are due. Most senders
-// write in time order, so a message that is due no earlier than the last one goes to the end of a fifo, which costs
-// next to nothing. One that overtakes a few others is put between them. The rest goes to a heap.
+// A mailbox is a priority queue of the messages posted to one actor.
+//
+// Most messages are posted nearly in time order, so they are kept in a sorted ring buffer,
+// where insertion near the end is cheap. A message that would have to move past too many
+// others goes to a heap instead.
 type mailbox struct {
-	fifo Ring[key]
-	late heap // messages that overtake too many of the fifo
+	fifo     Ring[event]
+	overflow eventHeap
 }
 
-// overtakenMax is how many messages one overtakes at most without going to the heap.
-const overtakenMax = 16
+// maxShift is the most messages that push moves to make room for a new one.
+const maxShift = 16
 
-// push adds the newest message.
-func (b *mailbox) push(k key) {
+// push adds e, which must have a higher sequence number than all other events.
+func (b *mailbox) push(e event) {
 	f := &b.fifo
 	if f.full() {
 		f.grow()
 	}
 	switch {
-	case b.behindOthers(k):
-		b.insert(k)
-	case f.Len() > overtakenMax:
-		b.late.push(k)
-	default: // it is the first
-		f.head-- // which may wrap around: only differences and remainders count
-		*f.First() = k
+	case f.Len() > 0 && e.Due >= f.At(f.tail-min(f.tail-f.head, maxShift+1)).Due:
+		b.insertNearEnd(e)
+	case f.Len() > maxShift:
+		b.overflow.push(e)
+	default: // e is the earliest
+		f.head-- // may wrap around, which is harmless in modular arithmetic
+		*f.First() = e
 	}
 }
 
-// behindOthers reports whether the newest message has a place in the fifo that is neither the first, nor far from the
-// last.
-func (b *mailbox) behindOthers(k key) bool {
-	f := &b.fifo
-	return f.tail != f.head && k.Due >= f.At(f.tail-min(f.tail-f.head, overtakenMax+1)).Due
-}
-
-// insert adds such a message to a fifo that is not full.
-func (b *mailbox) insert(k key) {
-	keys, place := b.fifo.buf, int(b.fifo.tail)
+// insertNearEnd inserts e into the ring, which must have space and must contain an event
+// that is due no later than e.
+func (b *mailbox) insertNearEnd(e event) {
+	events, i := b.fifo.buf, int(b.fifo.tail)
 	b.fifo.tail++
-	for mask := len(keys) - 1; ; place-- {
-		other := keys[(place-1)&mask]
-		if k.Due >= other.Due {
-			keys[place&mask] = k
+	for mask := len(events) - 1; ; i-- {
+		previous := events[(i-1)&mask]
+		if e.Due >= previous.Due {
+			events[i&mask] = e
 			return
 		}
-		keys[place&mask] = other
+		events[i&mask] = previous
 	}
 }
 
-// first returns the key of the message that is due first, or never.
-func (b *mailbox) first() key {
-	k := never
+// first returns the earliest event, or never if the mailbox is empty.
+func (b *mailbox) first() event {
+	e := never
 	if b.fifo.Len() > 0 {
-		k = *b.fifo.First()
+		e = *b.fifo.First()
 	}
-	if len(b.late) > 0 && before(b.late[0], k) == 1 {
-		k = b.late[0]
+	if len(b.overflow) > 0 && b.overflow[0].Before(e) {
+		e = b.overflow[0]
 	}
-	return k
+	return e
 }
 
-// take removes and returns the message that is due first, if it is due at or before now.
-func (b *mailbox) take(now Time) (k key, ok bool) {
-	switch k = b.first(); {
-	case k.Due > now || k == never:
-		return key{}, false
-	case k == b.late.first():
-		b.late.pop()
+// take removes and returns the earliest event if it is due at or before now.
+func (b *mailbox) take(now Time) (e event, ok bool) {
+	switch e = b.first(); {
+	case e.Due > now || e == never:
+		return event{}, false
+	case e == b.overflow.first():
+		b.overflow.pop()
 	default:
 		b.fifo.Drop()
 	}
-	return k, true
+	return e, true
 }
 
-// each calls f with the key of every message, in no particular order.
-func (b *mailbox) each(f func(key)) {
+// each calls f for every event, in no particular order.
+func (b *mailbox) each(f func(event)) {
 	for n := b.fifo.Head(); n != b.fifo.Tail(); n++ {
 		f(*b.fifo.At(n))
 	}
-	for _, k := range b.late {
-		f(k)
+	for _, e := range b.overflow {
+		f(e)
 	}
 }

@@ -1,34 +1,35 @@
 package sim
 
-// A Ring is a first-in, first-out queue whose members keep the number that they came in with, counted from 0. It grows
-// by doubling and never shrinks. The zero value is empty and ready to use.
+// A Ring is a FIFO queue backed by a ring buffer. Elements are numbered from 0 in the
+// order they are pushed, and keep their numbers when older ones are removed. The buffer
+// doubles when full and never shrinks. The zero value is an empty queue.
 type Ring[T any] struct {
-	buf        []T    // length is a power of two
-	head, tail uint64 // numbers of the oldest member and of the next to come
+	buf        []T // the length is a power of two
+	head, tail uint64
 }
 
-// Len returns how many members there are.
+// Len returns the number of elements.
 func (r *Ring[T]) Len() int { return int(r.tail - r.head) }
 
-// Head returns the number of the oldest member, and Tail that of the next to come.
+// Head returns the number of the oldest element.
 func (r *Ring[T]) Head() uint64 { return r.head }
 
-// Tail returns the number that the next member gets.
+// Tail returns the number that the next element pushed will have.
 func (r *Ring[T]) Tail() uint64 { return r.tail }
 
-// At returns the member of a number from Head to Tail-1.
+// At returns element n, which must be from Head to Tail-1.
 func (r *Ring[T]) At(n uint64) *T { return &r.buf[n&uint64(len(r.buf)-1)] }
 
-// First returns the oldest member. The ring must not be empty.
+// First returns the oldest element. The ring must not be empty.
 func (r *Ring[T]) First() *T { return r.At(r.head) }
 
-// Front returns the oldest members, as far as they lie in one piece of memory.
-func (r *Ring[T]) Front() []T {
+// contiguous returns the oldest elements, up to the point where the buffer wraps around.
+func (r *Ring[T]) contiguous() []T {
 	first := r.buf[r.head&uint64(len(r.buf)-1):]
 	return first[:min(len(first), r.Len())]
 }
 
-// Push adds a member.
+// Push appends x.
 func (r *Ring[T]) Push(x T) {
 	if r.full() {
 		r.grow()
@@ -36,23 +37,24 @@ func (r *Ring[T]) Push(x T) {
 	*r.Next() = x
 }
 
-// Grow makes room for n members more.
+// Grow ensures that there is space for n more elements.
 func (r *Ring[T]) Grow(n int) {
 	for r.Len()+n > len(r.buf) {
 		r.grow()
 	}
 }
 
-// Next adds a member for which Grow has made room, to be filled in: it still holds what was there before.
+// Next appends an element without zeroing it and returns it for the caller to fill in.
+// The caller must have reserved space with Grow.
 func (r *Ring[T]) Next() *T {
 	r.tail++
 	return &r.buf[(r.tail-1)&uint64(len(r.buf)-1)]
 }
 
-// Drop removes the oldest member. The ring must not be empty.
+// Drop removes the oldest element. The ring must not be empty.
 func (r *Ring[T]) Drop() { r.head++ }
 
-// Skip removes the n oldest members, from 0 to Len.
+// Skip removes the n oldest elements. The ring must have at least that many.
 func (r *Ring[T]) Skip(n int) { r.head += uint64(n) }
 
 func (r *Ring[T]) full() bool { return r.tail-r.head == uint64(len(r.buf)) }

@@ -9,32 +9,34 @@ import (
 	"pgregory.net/rapid"
 )
 
-// wakeFunc is an actor that is one function.
+// wakeFunc adapts a function to the Actor interface.
 type wakeFunc func(now Time)
 
 func (f wakeFunc) Wake(now Time) { f(now) }
 
-// A delivery is a message that was taken: when it was due, by whom, which.
+// A delivery records that actor "to" took message n.
 type delivery struct {
 	due Time
 	to  ActorID
 	n   int
 }
 
-// A plan says when, after the one that causes it, a message is due, and to whom.
-type plan struct{ delay, to int }
+// A plannedMessage gives the receiver of a message and its delay after the delivery that
+// triggers it.
+type plannedMessage struct{ delay, to int }
 
-func plans(t *rapid.T) []plan {
-	return rapid.SliceOfN(rapid.Custom(func(t *rapid.T) plan {
-		return plan{rapid.IntRange(0, 5).Draw(t, "delay"), rapid.IntRange(0, 2).Draw(t, "to")}
+func drawPlan(t *rapid.T) []plannedMessage {
+	return rapid.SliceOfN(rapid.Custom(func(t *rapid.T) plannedMessage {
+		return plannedMessage{rapid.IntRange(0, 5).Draw(t, "delay"), rapid.IntRange(0, 2).Draw(t, "to")}
 	}), 20, 200).Draw(t, "messages")
 }
 
-// The oracle is a list that is searched for what is due first. Each delivery
-// causes two more messages, some to the receiver itself, some due at once.
+// The scheduler must deliver in the same order as a linear search of a list. Each
+// delivery posts two more messages, including some to the receiver itself and some with
+// no delay.
 func TestSchedulerAgainstList(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		messages := plans(t)
+		messages := drawPlan(t)
 		var want []delivery
 		pending := []delivery{{0, 0, 0}}
 		for posted := 1; len(pending) > 0; {
@@ -52,16 +54,17 @@ func TestSchedulerAgainstList(t *testing.T) {
 				}
 			}
 		}
-		if got := deliver(messages); !slices.Equal(got, want) {
+		if got := runPlan(messages); !slices.Equal(got, want) {
 			t.Fatalf("delivered\n%v, want\n%v", got, want)
 		}
 	})
 }
 
-// deliver has three actors, which take one message each time they wake, play out the plans.
-func deliver(messages []plan) []delivery {
+// runPlan posts the planned messages among three actors, each of which takes one message
+// per wake-up, and returns the deliveries.
+func runPlan(messages []plannedMessage) []delivery {
 	s := NewScheduler[int]()
-	var course []delivery
+	var deliveries []delivery
 	posted := 0
 	post := func(now Time, to ActorID) {
 		ref, m := s.New()
@@ -75,7 +78,7 @@ func deliver(messages []plan) []delivery {
 			if m == nil {
 				return
 			}
-			course = append(course, delivery{due, id, *m})
+			deliveries = append(deliveries, delivery{due, id, *m})
 			s.Free(ref)
 			for range 2 {
 				if posted < len(messages) {
@@ -86,40 +89,41 @@ func deliver(messages []plan) []delivery {
 	}
 	post(0, 0)
 	s.Run(1000)
-	return course
+	return deliveries
 }
 
-// A script is an actor that notes when it wakes and what it takes, and does what it is told the n-th time.
-type script struct {
-	s     *Scheduler[int]
-	id    ActorID
-	takes int // messages at a time
-	acts  map[int]func(now Time)
-	log   []string
+// A scriptedActor logs its wake-ups and the messages that it takes.
+type scriptedActor struct {
+	s         *Scheduler[int]
+	id        ActorID
+	batchSize int                    // messages to take per wake-up
+	actions   map[int]func(now Time) // by wake-up, counting from 1: an extra action to run
+	log       []string
 }
 
-func newScript(takes int) *script {
-	a := &script{s: NewScheduler[int](), takes: takes, acts: map[int]func(Time){}}
+func newScriptedActor(batchSize int) *scriptedActor {
+	a := &scriptedActor{s: NewScheduler[int](), batchSize: batchSize, actions: map[int]func(Time){}}
 	a.id = a.s.Register(a)
 	return a
 }
 
-func (a *script) Wake(now Time) {
+func (a *scriptedActor) Wake(now Time) {
 	line := fmt.Sprint(int64(now), ":")
-	for range a.takes {
+	for range a.batchSize {
 		if ref, m, due := a.s.Take(a.id); m != nil {
 			line += fmt.Sprintf(" %d due %d", *m, int64(due))
 			a.s.Free(ref)
 		}
 	}
 	a.log = append(a.log, line)
-	if act := a.acts[len(a.log)]; act != nil {
+	if act := a.actions[len(a.log)]; act != nil {
 		act(now)
 	}
 }
 
-// post sends messages that say when they are due.
-func (a *script) post(at ...Time) {
+// post sends the actor one message for each time. The content of each message is its due
+// time.
+func (a *scriptedActor) post(at ...Time) {
 	for _, at := range at {
 		ref, m := a.s.New()
 		*m = int(at)
@@ -127,7 +131,7 @@ func (a *script) post(at ...Time) {
 	}
 }
 
-func (a *script) check(t *testing.T, want ...string) {
+func (a *scriptedActor) check(t *testing.T, want ...string) {
 	t.Helper()
 	a.s.Run(100)
 	if !slices.Equal(a.log, want) {
@@ -138,60 +142,60 @@ func (a *script) check(t *testing.T, want ...string) {
 	}
 }
 
-func TestMessagesLeftWakeAgain(t *testing.T) {
-	a := newScript(1)
+func TestUntakenMessagesWakeAgain(t *testing.T) {
+	a := newScriptedActor(1)
 	a.post(10, 10, 20)
 	a.check(t, "10: 10 due 10", "10: 10 due 10", "20: 20 due 20")
 }
 
-func TestHoldKeepsMessages(t *testing.T) {
-	a := newScript(9)
+func TestHoldDelaysMessages(t *testing.T) {
+	a := newScriptedActor(9)
 	a.post(10, 20, 30, 60)
-	a.acts[1] = func(Time) { a.s.Hold(a.id, 50) }
+	a.actions[1] = func(Time) { a.s.Hold(a.id, 50) }
 	a.check(t, "10: 10 due 10", "50: 20 due 20 30 due 30", "60: 60 due 60")
 }
 
-func TestHoldByAnother(t *testing.T) {
-	a := newScript(9)
+func TestHoldOutsideWake(t *testing.T) {
+	a := newScriptedActor(9)
 	a.post(10)
 	a.s.Hold(a.id, 40)
 	a.check(t, "40: 10 due 10")
 }
 
-func TestAlarmRingsDuringHold(t *testing.T) {
-	a := newScript(0)
+func TestAlarmFiresDuringHold(t *testing.T) {
+	a := newScriptedActor(0)
 	a.post(10, 20)
-	a.acts[1] = func(Time) { a.s.Hold(a.id, 50); a.s.SetAlarm(a.id, 30) }
-	a.acts[2] = func(Time) { a.takes = 9 }
+	a.actions[1] = func(Time) { a.s.Hold(a.id, 50); a.s.SetAlarm(a.id, 30) }
+	a.actions[2] = func(Time) { a.batchSize = 9 }
 	a.check(t, "10:", "30:", "50: 10 due 10 20 due 20")
 }
 
 func TestAlarm(t *testing.T) {
-	a := newScript(9)
+	a := newScriptedActor(9)
 	a.s.SetAlarm(a.id, 10)
-	a.s.SetAlarm(a.id, 20) // replaces it
-	a.acts[1] = func(Time) { a.s.SetAlarm(a.id, 20) }
-	a.acts[2] = func(Time) { a.s.SetAlarm(a.id, 30); a.s.SetAlarm(a.id, Never); a.post(40) }
+	a.s.SetAlarm(a.id, 20) // replaces the first alarm
+	a.actions[1] = func(Time) { a.s.SetAlarm(a.id, 20) }
+	a.actions[2] = func(Time) { a.s.SetAlarm(a.id, 30); a.s.SetAlarm(a.id, Never); a.post(40) }
 	a.check(t, "20:", "20:", "40: 40 due 40")
 }
 
-// One wake-up is enough for an alarm and a message at the same instant.
+// An alarm and a message that are due at the same time cause only one wake-up.
 func TestAlarmWithMessage(t *testing.T) {
-	a := newScript(9)
+	a := newScriptedActor(9)
 	a.post(10)
 	a.s.SetAlarm(a.id, 10)
 	a.check(t, "10: 10 due 10")
 }
 
-func TestMessagesToOneself(t *testing.T) {
-	a := newScript(1)
+func TestMessagesToSelf(t *testing.T) {
+	a := newScriptedActor(1)
 	a.post(10)
-	a.acts[1] = func(now Time) { a.post(now+5, now, now+2) }
+	a.actions[1] = func(now Time) { a.post(now+5, now, now+2) }
 	a.check(t, "10: 10 due 10", "10: 10 due 10", "12: 12 due 12", "15: 15 due 15")
 }
 
 func TestRunStopsAtEnd(t *testing.T) {
-	a := newScript(9)
+	a := newScriptedActor(9)
 	a.post(100, 101)
 	a.s.Run(50)
 	if a.s.Now() != 50 || len(a.log) != 0 {
@@ -206,30 +210,30 @@ func TestRunStopsAtEnd(t *testing.T) {
 		left = append(left, due)
 	})
 	if want := []string{"100: 100 due 100"}; !slices.Equal(a.log, want) || !slices.Equal(left, []Time{101}) {
-		t.Errorf("woken at %q, left is what is due at %v", a.log, left)
+		t.Errorf("woken at %q, with messages still due at %v", a.log, left)
 	}
 	if a.s.InUse() != 1 || a.s.Events() != 2 {
 		t.Errorf("%d messages in use, %d events", a.s.InUse(), a.s.Events())
 	}
-	NewScheduler[int]().Run(10) // nobody there
+	NewScheduler[int]().Run(10) // must not panic without actors
 }
 
-func TestMessagesAreUsedAgain(t *testing.T) {
+func TestMessagesAreReused(t *testing.T) {
 	s := NewScheduler[int]()
 	ref, m := s.New()
 	if s.At(ref) != m {
-		t.Error("the message was overwritten")
+		t.Error("At and New return different addresses")
 	}
 	s.Free(ref)
 	if again, _ := s.New(); again != ref {
-		t.Errorf("message %d was free, and the next is %d", ref, again)
+		t.Errorf("freed handle %d, but New returned %d", ref, again)
 	}
 }
 
-func TestMessagesStayWhereTheyAre(t *testing.T) {
+func TestMessagesDoNotMove(t *testing.T) {
 	s := NewScheduler[int]()
 	var messages []*int
-	for i := range 3*chunk + 1 {
+	for i := range 3*chunkSize + 1 {
 		ref, m := s.New()
 		*m = i
 		if ref != Ref(i) {
@@ -245,7 +249,7 @@ func TestMessagesStayWhereTheyAre(t *testing.T) {
 }
 
 func TestTrace(t *testing.T) {
-	a := newScript(9)
+	a := newScriptedActor(9)
 	var traced []delivery
 	a.s.Trace = func(at Time, to ActorID, m *int) { traced = append(traced, delivery{at, to, *m}) }
 	a.post(10, 20)
@@ -256,8 +260,8 @@ func TestTrace(t *testing.T) {
 	}
 }
 
-func TestPastPanics(t *testing.T) {
-	a := newScript(9)
+func TestSchedulingInThePastPanics(t *testing.T) {
+	a := newScriptedActor(9)
 	a.s.Run(50)
 	ref, _ := a.s.New()
 	mustPanic(t, "a message due in the past", func() { a.s.Post(49, a.id, ref) })
@@ -269,7 +273,7 @@ func TestPastPanics(t *testing.T) {
 
 func TestTooManyMessages(t *testing.T) {
 	s := NewScheduler[int]()
-	s.messages.chunks = make([][]int, (refMask+1)/chunk)
+	s.messages.chunks = make([][]int, (refMask+1)/chunkSize)
 	defer func() {
 		if r := recover(); r != ErrTooManyMessages {
 			t.Errorf("panic with %v", r)
@@ -280,17 +284,17 @@ func TestTooManyMessages(t *testing.T) {
 
 func TestFingerprint(t *testing.T) {
 	run := func(messages ...Time) uint64 {
-		a := newScript(9)
+		a := newScriptedActor(9)
 		a.post(messages...)
 		a.s.Run(100)
 		return a.s.Fingerprint()
 	}
 	if first, again := run(10, 20), run(10, 20); first != again {
-		t.Error("two equal runs differ")
+		t.Error("identical runs have different fingerprints")
 	}
 	for _, other := range [][]Time{{}, {10}, {10, 21}, {10, 20, 20}, {10, 10}} {
 		if run(10, 20) == run(other...) {
-			t.Errorf("messages due at %v cannot be told from those at 10 and 20", other)
+			t.Errorf("messages due at %v have the same fingerprint as messages due at 10 and 20", other)
 		}
 	}
 }
@@ -323,4 +327,34 @@ func TestWarmSchedulerDoesNotAllocate(t *testing.T) {
 	if s.Events() < before+10_000 {
 		t.Errorf("only %d events", s.Events()-before)
 	}
+}
+
+func TestTakeAllMergesRingAndOverflow(t *testing.T) {
+	a := newScriptedActor(0)
+	for i := range uint64(200) {
+		a.post(Time(Mix(i) % 100))
+	}
+	if len(a.s.actors[a.id].mailbox.overflow) == 0 {
+		t.Fatal("no message went to the overflow heap")
+	}
+	early := a.s.TakeAll(a.id, 49, nil)
+	all := a.s.TakeAll(a.id, 99, early)
+	if len(all) != 200 || !slices.IsSortedFunc(all, Delivery.Compare) {
+		t.Fatalf("took %d of 200 messages: %v", len(all), all)
+	}
+	if n := len(early); all[n-1].Due > 49 || all[n].Due <= 49 {
+		t.Errorf("TakeAll(49) stopped between times %d and %d", all[n-1].Due, all[n].Due)
+	}
+}
+
+func TestKeepWakesAgain(t *testing.T) {
+	a := newScriptedActor(0)
+	a.post(10)
+	a.actions[1] = func(now Time) {
+		d := a.s.TakeAll(a.id, now, nil)[0]
+		a.s.Free(d.Ref())
+		a.s.Keep(a.id, d)
+		a.s.Hold(a.id, 30)
+	}
+	a.check(t, "10:", "30:")
 }

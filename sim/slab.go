@@ -1,33 +1,36 @@
 package sim
 
-// A Slab holds values by number. It uses freed numbers again, so it stops allocating when it is large enough.
-// The zero value is empty. If 0 is to mean "none", add a value first and never free it.
+// A Slab stores values under small integer handles. It reuses freed handles, so it stops
+// allocating once it has reached its peak size. The zero value is an empty slab.
+//
+// Handles start at 0. To use 0 for "none", add a dummy value first and never free it.
 type Slab[T any] struct {
-	All  []T // by number; a freed value stays until its number is used again
+	All  []T // indexed by handle; includes freed values
 	free []uint32
 }
 
-// New returns an unused number. Its value is zero or the one that was freed, whose memory the caller may keep.
+// New returns an unused handle. If the handle was used before, it still holds the old
+// value, which lets the caller reuse any memory that the value owns.
 func (s *Slab[T]) New() uint32 {
 	if last := len(s.free) - 1; last >= 0 {
-		number := s.free[last]
+		handle := s.free[last]
 		s.free = s.free[:last]
-		return number
+		return handle
 	}
 	var zero T
 	s.All = append(s.All, zero)
 	return uint32(len(s.All) - 1)
 }
 
-// Add stores a value and returns its number.
+// Add stores a value and returns its handle.
 func (s *Slab[T]) Add(value T) uint32 {
-	number := s.New()
-	s.All[number] = value
-	return number
+	handle := s.New()
+	s.All[handle] = value
+	return handle
 }
 
-// Free makes a number available again.
-func (s *Slab[T]) Free(number uint32) { s.free = append(s.free, number) }
+// Free releases a handle for reuse.
+func (s *Slab[T]) Free(handle uint32) { s.free = append(s.free, handle) }
 
-// Len returns how many numbers are in use.
+// Len returns the number of handles in use.
 func (s *Slab[T]) Len() int { return len(s.All) - len(s.free) }

@@ -2,10 +2,10 @@ package sim
 
 import "testing"
 
-// A slab holds what a map holds, and is no larger than the most values at a time.
+// A slab must hold the same values as a map and grow no larger than its peak occupancy.
 func TestSlabAgainstMap(t *testing.T) {
 	var s Slab[uint64]
-	want, most := map[uint32]uint64{}, 0
+	want, peak := map[uint32]uint64{}, 0
 	for i := range uint64(2000) {
 		if n := uint32(Mix(i) % 50); want[n] != 0 {
 			s.Free(n)
@@ -13,13 +13,13 @@ func TestSlabAgainstMap(t *testing.T) {
 		} else {
 			want[s.Add(i+1)] = i + 1
 		}
-		if most = max(most, len(want)); s.Len() != len(want) || len(s.All) != most {
-			t.Fatalf("step %d: %d of %d in use, want %d of %d", i, s.Len(), len(s.All), len(want), most)
+		if peak = max(peak, len(want)); s.Len() != len(want) || len(s.All) != peak {
+			t.Fatalf("step %d: %d of %d in use, want %d of %d", i, s.Len(), len(s.All), len(want), peak)
 		}
 	}
 	for n, value := range want {
 		if s.All[n] != value {
-			t.Errorf("number %d has %d, want %d", n, s.All[n], value)
+			t.Errorf("handle %d holds %d, want %d", n, s.All[n], value)
 		}
 	}
 }

@@ -2,31 +2,34 @@ package sim
 
 import "math/bits"
 
-// A Stream is randomness with a name. It is a function, not a state: draw i
-// depends on the seed, the stream's name and i, and on nothing else.
+// A Stream is a named sequence of random numbers, called draws. It has no mutable state:
+// draw i depends only on the seed, the stream's name and i.
 //
-// Whoever draws says what the draw is for: the latency of operation 712's reply is the same number in every run with
-// that seed, whatever else that run adds, drops or reorders. That makes runs of two strategies comparable pair by pair
-// (common random numbers).
+// Callers derive the index from what the draw is for. For example, the reply to operation
+// 712 has the same latency in every run with the same seed, whatever else happens in the
+// run. This technique, common random numbers, allows paired comparisons between
+// strategies.
 type Stream struct{ key uint64 }
 
-// NewStream returns the stream called name, such as "network/latency".
+// NewStream returns the stream with the given seed and name, such as "network/latency".
 func NewStream(seed uint64, name string) Stream {
 	h := uint64(14695981039346656037) // FNV-1a, 64 bits
 	for i := range len(name) {
-		h = (h ^ uint64(name[i])) * 1099511628211
+		h = (h ^ uint64(name[i])) * fnvPrime
 	}
 	return Stream{Mix(Mix(seed) ^ h)}
 }
 
-// Sub returns the stream of the i-th member of a family, such as one client.
+// Sub returns substream i of s, for example one for each client process. Substreams are
+// independent of s and of each other.
 func (s Stream) Sub(i int) Stream { return Stream{Mix(s.key + 1 + uint64(i))} }
 
-// At returns draw i, uniform over all uint64 values: output i of a SplitMix64
-// generator whose seed is the stream's key, which can be reckoned out of order.
-func (s Stream) At(i uint64) uint64 { return finish(s.key + (i+1)*gamma) }
+// At returns draw i, which is uniform over all uint64 values. It is output i of a
+// SplitMix64 generator, which can be computed without the earlier outputs.
+func (s Stream) At(i uint64) uint64 { return finalize(s.key + (i+1)*gamma) }
 
-// Below maps a draw onto 0 to n-1. A larger draw never gives a smaller number. It panics if n is 0.
+// Below maps a draw to an integer in [0, n). A larger draw never gives a smaller result.
+// Below panics if n is not positive.
 func Below(draw uint64, n int) int {
 	if n <= 0 {
 		panic("sim: nothing to draw from")
@@ -35,14 +38,14 @@ func Below(draw uint64, n int) int {
 	return int(hi)
 }
 
-// Mix maps numbers onto numbers, one to one, so that each bit of the result depends on all bits of z.
-func Mix(z uint64) uint64 { return finish(z + gamma) }
+// Mix is a one-to-one hash function: each bit of the result depends on every bit of z.
+func Mix(z uint64) uint64 { return finalize(z + gamma) }
 
-// gamma and finish are the increment and the output function of SplitMix64 (Steele, Lea and Flood, "Fast splittable
-// pseudorandom number generators", OOPSLA 2014).
+// gamma is the increment of SplitMix64 and finalize is its output function. See Steele,
+// Lea and Flood, "Fast splittable pseudorandom number generators", OOPSLA 2014.
 const gamma = 0x9e3779b97f4a7c15
 
-func finish(z uint64) uint64 {
+func finalize(z uint64) uint64 {
 	z = (z ^ z>>30) * 0xbf58476d1ce4e5b9
 	z = (z ^ z>>27) * 0x94d049bb133111eb
 	return z ^ z>>31

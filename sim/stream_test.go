@@ -8,7 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The first outputs of SplitMix64 with seed 1234567, as published with its implementations in many languages.
+// The expected values are the widely published first outputs of SplitMix64 for seed
+// 1234567.
 func TestStreamIsSplitMix64(t *testing.T) {
 	for i, want := range []uint64{6457827717110365317, 3203168211198807973, 9817491932198370423,
 		4593380528125082431, 16408922859458223821} {
@@ -18,21 +19,21 @@ func TestStreamIsSplitMix64(t *testing.T) {
 	}
 }
 
-// What a seed means must not change from one version to the next.
+// A seed must produce the same numbers in every release.
 func TestStreamGolden(t *testing.T) {
 	for _, tt := range []struct {
-		about string
-		got   uint64
-		want  uint64
+		name string
+		got  uint64
+		want uint64
 	}{
 		{"a stream", NewStream(1, "workload/keys").At(0), 0xbb628943ab6eafdf},
-		{"a draw far out", NewStream(1, "workload/keys").At(1 << 63), 0xc8731474fb00af70},
+		{"a large index", NewStream(1, "workload/keys").At(1 << 63), 0xc8731474fb00af70},
 		{"the empty name", NewStream(0, "").At(0), 0xa6bbc8dcbe30928c},
-		{"a member of a family", NewStream(1, "gossip/peers").Sub(3).At(7), 0x9cca3ef59aeb0faf},
-		{"numbers mixed", Mix(42), 0xbdd732262feb6e95},
+		{"a substream", NewStream(1, "gossip/peers").Sub(3).At(7), 0x9cca3ef59aeb0faf},
+		{"Mix", Mix(42), 0xbdd732262feb6e95},
 	} {
 		if tt.got != tt.want {
-			t.Errorf("%s: %#x, want %#x", tt.about, tt.got, tt.want)
+			t.Errorf("%s: %#x, want %#x", tt.name, tt.got, tt.want)
 		}
 	}
 }
@@ -49,34 +50,34 @@ func TestStreamIsUniform(t *testing.T) {
 		for _, count := range seen {
 			chi2 += (count - n/cells) * (count - n/cells) / (n / cells)
 		}
-		// Of 99 degrees of freedom: left of and right of 0.999 of the distribution.
+		// These bounds cut off name 0.1% of each tail for 99 degrees of freedom.
 		if chi2 < 59 || chi2 > 148.2 {
 			t.Errorf("seed %d: chi-square %.1f", seed, chi2)
 		}
 	}
 }
 
-// Streams whose names, seeds or places in a family are close have nothing to do
-// with each other, and neither have neighbours in one stream.
+// Streams with similar names, seeds or substream numbers must be uncorrelated, and so
+// must consecutive draws from one stream.
 func TestStreamsAreIndependent(t *testing.T) {
 	const n = 100_000
 	s := NewStream(1, "network/latency")
 	for _, tt := range []struct {
-		about string
+		name  string
 		other func(i uint64) uint64
 	}{
 		{"another name", NewStream(1, "network/latencz").At},
 		{"the next seed", NewStream(2, "network/latency").At},
-		{"a member", s.Sub(0).At},
-		{"another member", s.Sub(1).At},
+		{"substream 0", s.Sub(0).At},
+		{"substream 1", s.Sub(1).At},
 		{"the next draw", func(i uint64) uint64 { return s.At(i + 1) }},
 	} {
 		sum := 0.0
 		for i := range uint64(n) {
 			sum += (float64(s.At(i))/(1<<64) - 0.5) * (float64(tt.other(i))/(1<<64) - 0.5)
 		}
-		if r := 12 * sum / math.Sqrt(n); math.Abs(r) > 3.3 { // of a standard normal, once in a thousand
-			t.Errorf("%s: correlated by %.2f standard deviations", tt.about, r)
+		if r := 12 * sum / math.Sqrt(n); math.Abs(r) > 3.3 { // a standard normal exceeds this with probability 0.001
+			t.Errorf("%s: correlated by %.2f standard deviations", tt.name, r)
 		}
 	}
 }
@@ -101,7 +102,7 @@ func TestBelow(t *testing.T) {
 	}
 }
 
-func TestBelowNeverFalls(t *testing.T) {
+func TestBelowIsMonotonic(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, math.MaxInt).Draw(t, "n")
 		a, b := rapid.Uint64().Draw(t, "a"), rapid.Uint64().Draw(t, "b")

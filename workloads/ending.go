@@ -41,7 +41,7 @@ func (w *Workload) Left(seed uint64, load int, ends []sim.Time) {
 	}
 	life := sim.NewStream(seed, "workload/lifetime-before").Sub(load)
 	left := sim.NewStream(seed, "workload/left").Sub(load)
-	underway := w.spec.TTL.Underway()
+	underway := w.spec.TTL.LengthBiased()
 	for key := range w.keys.Len() {
 		whole := int(max(1, underway(life.At(uint64(key)))))
 		ends[key] = sim.Time(1 + sim.Below(left.At(uint64(key)), whole))

@@ -38,7 +38,7 @@ func (o *Origin) ExpireAt(seed uint64, keys int) []sim.Time {
 		return expiry
 	}
 	writeDraws, ttlDraws := sim.NewStream(seed, "origin/written"), sim.NewStream(seed, "origin/lifetime")
-	lengthBiased := o.TTL.Underway()
+	lengthBiased := o.TTL.LengthBiased()
 	for key := range expiry {
 		writeDraw, ttlDraw := writeDraws.At(uint64(key)), ttlDraws.At(uint64(key))
 		switch {

@@ -51,7 +51,7 @@ type Activity struct {
 // Its time series start at time 0 and have buckets of the given width.
 func New(from, to sim.Time, bucket time.Duration, keys int) *Meter {
 	return &Meter{
-		From: from, To: to, marks: sim.Marks(bucket, to),
+		From: from, To: to, marks: sim.EvenBounds(bucket, to),
 		Slots: make([]SlotUsage, slots.Count), Early: make([]SlotUsage, slots.Count),
 		KeyCommands: NewCounts(keys),
 	}

@@ -11,7 +11,7 @@ import (
 // unless noted otherwise.
 type Usage struct {
 	meter *Meter
-	ruler sim.Ruler
+	ruler sim.Buckets
 
 	Commands uint64          // commands executed
 	BytesIn  int64           // requests and replication data read
@@ -79,7 +79,7 @@ type Bus struct {
 
 // NewUsage returns zeroed counters for one node.
 func (m *Meter) NewUsage() *Usage {
-	return &Usage{meter: m, ruler: sim.NewRuler(m.marks), Series: make([]time.Duration, len(m.marks)-1)}
+	return &Usage{meter: m, ruler: sim.NewBuckets(m.marks), Series: make([]time.Duration, len(m.marks)-1)}
 }
 
 // AddBusy records that the main thread is busy during [from, to).
@@ -112,7 +112,7 @@ func (u *Usage) AddBackground(w *BackgroundWork, from, to sim.Time) {
 // spread adds [from, to), multiplied by sign, to the buckets that it overlaps.
 func (u *Usage) spread(series []time.Duration, from, to sim.Time, sign time.Duration) {
 	to = min(to, u.meter.To) // The last bucket may extend past the end of the run.
-	for i := u.ruler.Mark(from); from < to && i < len(series); i++ {
+	for i := u.ruler.Index(from); from < to && i < len(series); i++ {
 		end := min(to, u.meter.marks[i+1])
 		series[i] += sign * end.Sub(from)
 		from = end

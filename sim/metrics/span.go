@@ -35,7 +35,7 @@ func newSpan(from, to sim.Time, most time.Duration) Span {
 			width /= 2
 		}
 	}
-	return Span{from, to, width, sim.Marks(width, to)}
+	return Span{from, to, width, sim.EvenBounds(width, to)}
 }
 
 // Buckets returns how many buckets the run has.
@@ -43,7 +43,7 @@ func (s *Span) Buckets() int { return int((time.Duration(s.To)-1)/s.Bucket) + 1 
 
 // StopAt returns the span up to an earlier end, with the same buckets.
 func (s Span) StopAt(end sim.Time) Span {
-	s.To, s.marks = end, sim.Marks(s.Bucket, end)
+	s.To, s.marks = end, sim.EvenBounds(s.Bucket, end)
 	return s
 }
 

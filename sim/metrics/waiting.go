@@ -17,7 +17,7 @@ func (r *Recorder) Waits(since sim.Time) { r.waiting[r.partOf(since)]++ }
 // Pending returns how many operations that began in a part had not ended when the run was over.
 func (r *Recorder) Pending(part int) uint64 { return uint64(r.waiting[part]) }
 
-func (r *Recorder) partOf(at sim.Time) int { return min(r.starts.Mark(at), len(r.waiting)-1) }
+func (r *Recorder) partOf(at sim.Time) int { return min(r.starts.Index(at), len(r.waiting)-1) }
 
 // Longest returns the longest time that an operation took that has ended, well or not.
 func Longest(all []*Recorder) (longest time.Duration) {

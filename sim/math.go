@@ -2,12 +2,15 @@ package sim
 
 import "math"
 
-// The functions of this file give the same bits on every machine. Those of package math do not: some are written in
-// assembly for some architectures, and a compiler may fuse a product and a sum into one rounding. Here every product is
-// rounded by an explicit conversion, which forbids fusing.
+// The functions in this file return identical bits on every architecture. Those in package
+// math do not, because some are written in assembly and because the compiler may use fused
+// multiply-add instructions. Here an explicit float64 conversion rounds every product,
+// which prevents fusing.
 
-// Ln returns the natural logarithm of x, for x > 0, with a relative error below 1e-15. It reduces x to m·2^k with m
-// near 1 and sums the series of 2·artanh((m-1)/(m+1)).
+// Ln returns the natural logarithm of x, with a relative error below 1e-15. It panics
+// unless x is positive and finite.
+//
+// It writes x as m·2^k with m near 1 and sums the series for 2·artanh((m-1)/(m+1)).
 func Ln(x float64) float64 {
 	if !(x > 0) || math.IsInf(x, 1) {
 		panic("sim: logarithm of a number that is not positive and finite")
@@ -25,8 +28,8 @@ func Ln(x float64) float64 {
 	return float64(float64(k)*ln2Hi) + (float64(float64(2*s)*sum) + float64(float64(k)*ln2Lo))
 }
 
-// Exp returns e to the power of x with a relative error below 1e-14, 0 where
-// that is smaller than the smallest number and +Inf where it is too large.
+// Exp returns e**x, with a relative error below 1e-14. It returns 0 on underflow and +Inf
+// on overflow.
 func Exp(x float64) float64 {
 	switch {
 	case x < -745:
@@ -43,7 +46,7 @@ func Exp(x float64) float64 {
 	return math.Ldexp(sum, int(k))
 }
 
-// Pow returns x to the power of y, for x > 0.
+// Pow returns x**y. Unless y is 0 or 1, it panics if x is not positive and finite.
 func Pow(x, y float64) float64 {
 	switch y {
 	case 0:
@@ -54,7 +57,8 @@ func Pow(x, y float64) float64 {
 	return Exp(float64(y * Ln(x)))
 }
 
-// ln 2 in two parts: the first has its low bits clear, so that a small integer times it is exact.
+// ln 2 is ln2Hi + ln2Lo. The low bits of ln2Hi are zero, so multiplying it by a small
+// integer is exact.
 const (
 	ln2Hi = 6.93147180369123816490e-01
 	ln2Lo = 1.90821492927058770002e-10

@@ -7,8 +7,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// off returns by what share of want got is off.
-func off(got, want float64) float64 {
+func relativeError(got, want float64) float64 {
 	if got == want {
 		return 0
 	}
@@ -21,26 +20,26 @@ func TestLn(t *testing.T) {
 			rapid.Float64Range(0.5, 2).Draw(t, "near 1"),
 			math.Ldexp(rapid.Float64Range(1, 1.999).Draw(t, "fraction"), rapid.IntRange(-1022, 1023).Draw(t, "exponent")),
 		} {
-			if got, want := Ln(x), math.Log(x); off(got, want) > 1e-15 {
+			if got, want := Ln(x), math.Log(x); relativeError(got, want) > 1e-15 {
 				t.Errorf("Ln(%v) = %v, want %v", x, got, want)
 			}
 		}
 	})
-	if got, want := Ln(math.SmallestNonzeroFloat64), -1074*math.Ln2; off(got, want) > 1e-15 {
-		t.Errorf("the smallest number's logarithm is %v, want %v", got, want)
+	if got, want := Ln(math.SmallestNonzeroFloat64), -1074*math.Ln2; relativeError(got, want) > 1e-15 {
+		t.Errorf("Ln(SmallestNonzeroFloat64) = %v, want %v", got, want)
 	}
 	for _, x := range []float64{0, -1, math.Inf(1), math.Inf(-1), math.NaN()} {
-		mustPanic(t, "a logarithm that there is not", func() { Ln(x) })
+		mustPanic(t, "Ln outside its domain", func() { Ln(x) })
 	}
 }
 
 func TestExp(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		for _, x := range []float64{
-			rapid.Float64Range(-708, 709.78).Draw(t, "anything"),
+			rapid.Float64Range(-708, 709.78).Draw(t, "full range"),
 			rapid.Float64Range(-1, 1).Draw(t, "near 0"),
 		} {
-			if got, want := Exp(x), math.Exp(x); off(got, want) > 1e-14 {
+			if got, want := Exp(x), math.Exp(x); relativeError(got, want) > 1e-14 {
 				t.Errorf("Exp(%v) = %v, want %v", x, got, want)
 			}
 		}
@@ -55,13 +54,13 @@ func TestExp(t *testing.T) {
 	}
 }
 
-// The product in the exponent is rounded once, and that is an error of as many
-// times its last bit as the exponent is large.
+// Pow rounds y·ln(x) before exponentiating, so its error grows with the size of that
+// product.
 func TestPow(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		x := rapid.Float64Range(1e-6, 1e6).Draw(t, "x")
 		y := rapid.Float64Range(-50, 50).Draw(t, "y")
-		if got, want := Pow(x, y), math.Pow(x, y); off(got, want) > 2e-13 {
+		if got, want := Pow(x, y), math.Pow(x, y); relativeError(got, want) > 2e-13 {
 			t.Errorf("Pow(%v, %v) = %v, want %v", x, y, got, want)
 		}
 	})
@@ -72,12 +71,12 @@ func TestPow(t *testing.T) {
 	}
 }
 
-// The same bits on every architecture.
-func TestExactGolden(t *testing.T) {
+// The results must be identical on every architecture.
+func TestMathGolden(t *testing.T) {
 	for _, tt := range []struct {
-		about string
-		got   float64
-		bits  uint64
+		name string
+		got  float64
+		bits uint64
 	}{
 		{"ln 3", Ln(3), 0x3ff193ea7aad030b},
 		{"ln 1e-9", Ln(1e-9), 0xc034b927f32bffb8},
@@ -92,7 +91,7 @@ func TestExactGolden(t *testing.T) {
 		{"normal 0.3", normal(0.3), 0xbfe0c7e395d14936},
 	} {
 		if got := math.Float64bits(tt.got); got != tt.bits {
-			t.Errorf("%s is %v, %#x; want %#x", tt.about, tt.got, got, tt.bits)
+			t.Errorf("%s is %v, %#x; want %#x", tt.name, tt.got, got, tt.bits)
 		}
 	}
 }

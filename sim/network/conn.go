@@ -1,0 +1,29 @@
+package network
+
+import (
+	"time"
+
+	"hotslot/sim"
+)
+
+// A connKey identifies one direction of one connection. It is never 0.
+type connKey uint64
+
+// The kinds of connections, stored in the top byte of a connKey.
+const (
+	clientConn connKey = (iota + 1) << 56
+	busConn
+	replicaConn
+)
+
+// newConnKey returns the key for one direction of the connection with the given number
+// at a node.
+func newConnKey(kind connKey, node host, number uint32, dir direction) connKey {
+	return kind | connKey(node)<<33 | connKey(number)<<1 | connKey(dir)
+}
+
+// A flight describes the latest message sent in one direction of a connection.
+type flight struct {
+	depart, arrive sim.Time
+	latency        time.Duration
+}
