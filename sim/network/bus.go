@@ -85,8 +85,8 @@ func (b *BusLinks) enforceOrder() {
 // OpenBusLink starts to open a link from one node to another, replacing any earlier one.
 // The id selects the random latencies.
 //
-// If the handshake succeeds, the initiator receives an Opened message and the peer an
-// Accept message. If it fails, the initiator receives a Refused message.
+// If the handshake succeeds, the initiator receives a MsgOpened and the peer an
+// MsgAccept. If it fails, the initiator receives a MsgRefused.
 func (n *Network) OpenBusLink(depart sim.Time, from, to sim.ActorID, generation uint8, id wire.OpID) {
 	n.CloseBusLink(from, to)
 	n.setBusLink(from, to, busLink{generation, synSent})
@@ -120,7 +120,7 @@ func (n *Network) CloseInbound(at sim.Time, node, peer sim.ActorID) {
 	}
 }
 
-// SendBus sends a cluster bus packet of m.Value bytes from m.From to m.Owner, on the link
+// SendBus sends a cluster bus packet of m.Size bytes from m.From to m.To, on the link
 // of generation m.Conn. The packet is dropped if the link is closed, and queued if the
 // link is still being opened.
 func (n *Network) SendBus(depart sim.Time, ref sim.Ref, m *wire.Message) {

@@ -69,7 +69,7 @@ func (n *Network) SetDialer(d Dialer) { n.endpoints.dialer = d }
 // Dial opens a connection from the process named by m.Process to a node. The message
 // waits at the node, like a connection in the listen backlog, until the node accepts it.
 //
-// The caller sets m.First to the start of the attempt and m.Start to its deadline. Dial
+// The caller sets m.FirstSent to the start of the attempt and m.Start to its deadline. Dial
 // sets m.Sent to -1, earlier than any real request, so that the node's kernel inspects
 // the message before the event loop does.
 func (n *Network) Dial(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
@@ -82,7 +82,7 @@ func (n *Network) Dial(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.M
 	n.sched.Post(depart.Add(n.oneWay(m, forward, from, to)), node, ref)
 }
 
-// RetryDial handles a Dial message that the node's host did not answer. It returns the
+// RetryDial handles a MsgDial that the node's host did not answer. It returns the
 // message to the client when the next SYN is due, or frees it if that would be past the
 // attempt's deadline.
 func (n *Network) RetryDial(now sim.Time, ref sim.Ref, m *wire.Message) {
@@ -96,7 +96,7 @@ func (n *Network) RetryDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 	n.sched.Post(synTime(m), n.endpoints.client, ref)
 }
 
-// AcceptClient records that a node has accepted the connection of Dial message m, and
+// AcceptClient records that a node has accepted the connection of MsgDial m, and
 // turns the message into the HELLO request that the client sent when the TCP handshake
 // completed. The node receives the request no earlier than at.
 func (n *Network) AcceptClient(at sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {

@@ -14,10 +14,10 @@ import (
 
 const ms = sim.Time(time.Millisecond)
 
-// lookahead is a network in which everything takes 100 µs.
-func lookahead() *rig { return newRig(Config{OneWay: sim.Constant(100 * time.Microsecond)}) }
+// newConstantRig returns a rig with a constant one-way latency of 100 µs.
+func newConstantRig() *rig { return newRig(Config{OneWay: sim.Constant(100 * time.Microsecond)}) }
 
-// nodes is a side of nodes, and apart the cut between nodes 0 and 1.
+// nodes returns a Side with the given nodes.
 func nodes(numbers ...int) Side {
 	s := Side{Nodes: make([]bool, 2)}
 	for _, i := range numbers {
@@ -26,15 +26,16 @@ func nodes(numbers ...int) Side {
 	return s
 }
 
-func apart() Fault { return Fault{A: nodes(0), B: nodes(1), Cut: true} }
+// partition returns a partition between nodes 0 and 1.
+func partition() Fault { return Fault{A: nodes(0), B: nodes(1), Cut: true} }
 
-// at does something at an instant.
+// at advances the clock and then calls do.
 func (r *rig) at(at sim.Time, do func()) {
 	r.sched.Run(at)
 	do()
 }
 
-// packet sends packet number n on a link, or back on it.
+// packet sends bus packet number n.
 func (r *rig) packet(depart sim.Time, from, to sim.ActorID, generation uint8, flags wire.Flags, n int) {
 	ref, m := r.sched.New()
 	*m = wire.Message{ID: wire.NewOpID(63, uint64(n)), From: from, Owner: ownerOf(to), Conn: uint32(generation),
@@ -42,10 +43,10 @@ func (r *rig) packet(depart sim.Time, from, to sim.ActorID, generation uint8, fl
 	r.SendBus(depart, ref, m)
 }
 
-// kinds replaces the notes of a rig by what kinds of messages came when.
-func (r *rig) kinds() {
+// logKinds makes the rig also log the kind of each message delivered to a node.
+func (r *rig) logKinds() {
 	names := map[wire.Kind]string{wire.Accept: "accept", wire.Opened: "opened", wire.Refused: "refused",
-		wire.Closed: "closed", wire.Bus: "packet", wire.Room: "room"}
+		wire.Closed: "closed", wire.Bus: "packet", wire.Room: "writable"}
 	r.sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
 		if name, ok := names[m.Kind]; ok && int(to) < 2 {
 			r.log = append(r.log, fmt.Sprintf("%s at node %d at %v", name, to, at))
@@ -53,7 +54,8 @@ func (r *rig) kinds() {
 	}
 }
 
-func (r *rig) told(t *testing.T, until sim.Time, want ...string) {
+// checkKinds runs until the given time, checks the logged message kinds and clears the log.
+func (r *rig) checkKinds(t *testing.T, until sim.Time, want ...string) {
 	t.Helper()
 	r.sched.Run(until)
 	got := slices.DeleteFunc(r.log, func(s string) bool { return s[:4] == "node" })
@@ -63,79 +65,78 @@ func (r *rig) told(t *testing.T, until sim.Time, want ...string) {
 	r.log = nil
 }
 
-// A link is there when the other end's kernel has answered; who accepts it need
-// not do anything. What is sent on it before waits.
+// A link opens as soon as the peer's kernel answers, without any action by the peer's
+// process. Packets sent earlier wait for it.
 func TestLinkOpens(t *testing.T) {
-	r := lookahead()
-	r.kinds()
+	r := newConstantRig()
+	r.logKinds()
 	r.OpenBusLink(1*ms, 0, 1, 7, 1)
 	r.packet(1*ms, 0, 1, 7, 0, 1)
-	r.told(t, 5*ms, "accept at node 1 at 1.1ms", "opened at node 0 at 1.2ms")
+	r.checkKinds(t, 5*ms, "accept at node 1 at 1.1ms", "opened at node 0 at 1.2ms")
 	if !r.Established(5*ms, &wire.Message{From: 0, Owner: 1, Conn: 7}) {
-		t.Error("the link is not wanted any more")
+		t.Error("Established returned false for a current link")
 	}
-	r.told(t, 10*ms, "packet at node 1 at 5.1ms")
+	r.checkKinds(t, 10*ms, "packet at node 1 at 5.1ms")
 	r.packet(10*ms, 1, 0, 7, wire.Back, 2)
-	r.packet(10*ms, 0, 1, 6, 0, 3) // of a link that is gone
-	r.told(t, 20*ms, "packet at node 0 at 10.1ms")
+	r.packet(10*ms, 0, 1, 6, 0, 3) // an earlier generation of the link
+	r.checkKinds(t, 20*ms, "packet at node 0 at 10.1ms")
 	r.CloseBusLink(0, 1)
 	r.packet(20*ms, 1, 0, 7, wire.Back, 4)
-	r.told(t, 30*ms)
+	r.checkKinds(t, 30*ms)
 }
 
-// Nobody listens where a process is dead; from a host that is gone or cut off
-// nothing comes, and the SYN is sent again after 1, 3, 7 and 15 s.
+// A host whose process is dead refuses the connection. An unreachable host does not
+// answer, so the SYN is retransmitted after 1, 3, 7 and 15 s.
 func TestLinkDoesNotOpen(t *testing.T) {
-	r := lookahead()
-	r.kinds()
+	r := newConstantRig()
+	r.logKinds()
 	r.ProcessDied(0, 1)
 	r.OpenBusLink(0, 0, 1, 1, 1)
-	r.told(t, 10*ms, "refused at node 0 at 200µs")
+	r.checkKinds(t, 10*ms, "refused at node 0 at 200µs")
 	r.ProcessStarted(1)
 	for _, tt := range []struct{ lift, accept sim.Time }{
 		{500 * ms, 1000 * ms}, {1500 * ms, 3000 * ms}, {3001 * ms, 7000 * ms}, {14999 * ms, 15000 * ms},
 	} {
 		began := r.sched.Now()
-		cut := r.AddFault(apart())
+		cut := r.AddFault(partition())
 		r.OpenBusLink(began, 0, 1, 2, 2)
 		r.packet(began, 0, 1, 2, 0, 1)
 		r.at(began+tt.lift, func() { r.RemoveFault(cut) })
-		r.told(t, began+20000*ms, fmt.Sprintf("accept at node 1 at %v", began+tt.accept+100*us),
+		r.checkKinds(t, began+20000*ms, fmt.Sprintf("accept at node 1 at %v", began+tt.accept+100*us),
 			fmt.Sprintf("opened at node 0 at %v", began+tt.accept+200*us))
 		r.CloseBusLink(0, 1)
 	}
-	cut := r.AddFault(apart())
+	cut := r.AddFault(partition())
 	began := r.sched.Now()
 	r.OpenBusLink(began, 0, 1, 3, 3)
-	r.told(t, began+200_000*ms, fmt.Sprintf("refused at node 0 at %v", began+127_000*ms))
+	r.checkKinds(t, began+200_000*ms, fmt.Sprintf("refused at node 0 at %v", began+127_000*ms))
 	r.RemoveFault(cut)
 }
 
-// A process that dies takes its connections with it: those who had links to it
-// learn of it, who were just connecting too.
-func TestDeathClosesLinks(t *testing.T) {
-	r := lookahead()
-	r.kinds()
+// When a process dies, its peers are notified, including one that is still connecting.
+func TestProcessDeathClosesLinks(t *testing.T) {
+	r := newConstantRig()
+	r.logKinds()
 	r.PreconnectBusLink(0, 1, 5)
 	r.at(1*ms, func() { r.ProcessDied(1*ms, 1) })
-	r.told(t, 2*ms, "closed at node 0 at 1.1ms")
+	r.checkKinds(t, 2*ms, "closed at node 0 at 1.1ms")
 	r.ProcessStarted(1)
 	r.OpenBusLink(2*ms, 0, 1, 6, 1)
 	r.at(2*ms+150*us, func() { r.ProcessDied(r.sched.Now(), 1) })
-	r.told(t, 3*ms, "accept at node 1 at 2.1ms", "opened at node 0 at 2.2ms", "closed at node 0 at 2.25ms")
+	r.checkKinds(t, 3*ms, "accept at node 1 at 2.1ms", "opened at node 0 at 2.2ms", "closed at node 0 at 2.25ms")
 }
 
-// What cannot get through is sent again after 200, 600, 1400, 3000 ms, and all
-// that follows on the same connection waits behind it.
+// A blocked packet is retransmitted after 200, 600, 1400 and 3000 ms, and later packets
+// on the same connection wait behind it.
 func TestRetransmission(t *testing.T) {
 	for _, tt := range []struct{ lift, again sim.Time }{
 		{50 * ms, 200 * ms}, {300 * ms, 600 * ms}, {601 * ms, 1400 * ms}, {2 * 1000 * ms, 3000 * ms},
 	} {
-		r := lookahead()
-		r.kinds()
+		r := newConstantRig()
+		r.logKinds()
 		r.PreconnectBusLink(0, 1, 5)
 		r.PreconnectBusLink(1, 0, 9)
-		cut := r.AddFault(apart())
+		cut := r.AddFault(partition())
 		r.packet(0, 0, 1, 5, 0, 1)
 		r.at(20*ms, func() { r.packet(20*ms, 0, 1, 5, 0, 2) })
 		r.at(tt.lift, func() {
@@ -144,49 +145,49 @@ func TestRetransmission(t *testing.T) {
 			r.packet(tt.lift, 0, 1, 9, wire.Back, 4) // on another connection
 		})
 		want := fmt.Sprintf("packet at node 1 at %v", tt.again+100*us)
-		r.told(t, 10_000*ms, fmt.Sprintf("packet at node 1 at %v", tt.lift+100*us), want, want, want)
+		r.checkKinds(t, 10_000*ms, fmt.Sprintf("packet at node 1 at %v", tt.lift+100*us), want, want, want)
 		if !r.Healthy() || r.sched.InUse() != 0 {
-			t.Errorf("whole: %v, %d messages are in use", r.Healthy(), r.sched.InUse())
+			t.Errorf("Healthy() = %v, %d messages are in use", r.Healthy(), r.sched.InUse())
 		}
 	}
 }
 
-// A packet whose link is closed meanwhile is not sent again.
-func TestClosedLinkForgets(t *testing.T) {
-	r := lookahead()
-	r.kinds()
+// A packet is not retransmitted once its link is closed.
+func TestClosedLinkDropsPackets(t *testing.T) {
+	r := newConstantRig()
+	r.logKinds()
 	r.PreconnectBusLink(0, 1, 5)
-	cut := r.AddFault(apart())
-	dropped := new(drops)
-	r.OnDrop(dropped.Undelivered)
+	cut := r.AddFault(partition())
+	dropped := new(dropCounter)
+	r.OnDrop(dropped.count)
 	r.packet(0, 0, 1, 5, 0, 1)
 	r.at(100*ms, func() { r.CloseBusLink(0, 1); r.RemoveFault(cut) })
-	r.told(t, 1000*ms)
+	r.checkKinds(t, 1000*ms)
 	if *dropped != 1 || r.sched.InUse() != 0 {
 		t.Errorf("%d are dropped, %d messages in use", *dropped, r.sched.InUse())
 	}
 }
 
-type drops int
+type dropCounter int
 
-func (d *drops) Undelivered(*wire.Message) { *d++ }
+func (d *dropCounter) count(*wire.Message) { *d++ }
 
-// A fault concerns what it says: one way or both, the bus or everything, these hosts and no others.
-func TestFaultsConcernSomeOnly(t *testing.T) {
+// A fault affects only the hosts, directions and traffic that it names.
+func TestFaultScope(t *testing.T) {
 	client := Side{Processes: []bool{true}}
 	for _, tt := range []struct {
-		about string
+		name  string
 		fault Fault
 		want  []string
 	}{
-		{"both ways", apart(), []string{"request"}},
+		{"both ways", partition(), []string{"request"}},
 		{"one way", Fault{A: nodes(0), B: nodes(1), Cut: true, OneWay: true}, []string{"request", "1 to 0"}},
 		{"the other way", Fault{A: nodes(1), B: nodes(0), Cut: true, OneWay: true}, []string{"request", "0 to 1"}},
 		{"the bus", Fault{A: nodes(1), B: Side{Nodes: []bool{true}, Processes: []bool{true, true}}, Cut: true,
 			BusOnly: true}, []string{"request"}},
 		{"a process", Fault{A: nodes(1), B: client, Cut: true}, []string{"0 to 1", "1 to 0"}},
 	} {
-		r := lookahead()
+		r := newConstantRig()
 		r.PreconnectBusLink(0, 1, 5)
 		r.PreconnectBusLink(1, 0, 6)
 		r.AddFault(tt.fault)
@@ -201,14 +202,15 @@ func TestFaultsConcernSomeOnly(t *testing.T) {
 		slices.Sort(got)
 		slices.Sort(tt.want)
 		if !slices.Equal(got, tt.want) {
-			t.Errorf("%s: %q gets through, want %q", tt.about, got, tt.want)
+			t.Errorf("%s: %q gets through, want %q", tt.name, got, tt.want)
 		}
 	}
 }
 
-// A slow link adds to each way, whatever it is that travels.
+// Added latency applies to both requests and bus packets, but only between the named
+// hosts.
 func TestSlowLink(t *testing.T) {
-	r := lookahead()
+	r := newConstantRig()
 	r.PreconnectBusLink(0, 1, 5)
 	others := Side{Nodes: []bool{false, true}, Processes: []bool{true, true}}
 	r.AddFault(Fault{A: nodes(0), B: others, Latency: time.Millisecond})
@@ -218,28 +220,27 @@ func TestSlowLink(t *testing.T) {
 	r.check(t, "node 1: 3 at 100µs", "node 1: 1 at 1.1ms", "node 0: 2 at 1.1ms")
 }
 
-// Of what is lost, a share as large as was asked for is late, by 200 ms the first
-// time; and nothing overtakes on its connection.
+// Despite packet loss, every packet eventually arrives, in order.
 func TestLoss(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		r := lookahead()
+		r := newConstantRig()
 		r.PreconnectBusLink(0, 1, 5)
 		r.AddFault(Fault{A: nodes(0), B: nodes(1), Loss: 0.3})
 		for n := range 200 {
 			r.at(sim.Time(n)*1000*ms, func() { r.packet(r.sched.Now(), 0, 1, 5, 0, n) })
 		}
 		first := rapid.IntRange(0, 1000).Draw(t, "first")
-		for n := range 20 { // closer than the timer
+		for n := range 20 { // sent faster than the retransmission timeout
 			r.at(200_000*ms+sim.Time(n*10)*ms, func() { r.packet(r.sched.Now(), 0, 1, 5, 0, 1000+first*100+n) })
 		}
 		r.sched.Run(1_000_000 * ms)
 		if !slices.IsSorted(r.calls) || len(r.calls) != 220 {
-			t.Fatalf("%d arrive, in another order: %v", len(r.calls), r.calls)
+			t.Fatalf("got %d packets, want 220 in order: %v", len(r.calls), r.calls)
 		}
 	})
 }
 
-// Zones have latencies of their own.
+// Each ordered pair of zones has its own latency.
 func TestZones(t *testing.T) {
 	near, far := sim.Constant(10*time.Microsecond), sim.Constant(time.Millisecond)
 	r := newRig(Config{Zones: [][]sim.Distribution{{near, far}, {sim.Constant(2 * time.Millisecond), near}}})
@@ -251,7 +252,7 @@ func TestZones(t *testing.T) {
 	r.check(t, "node 0: 1 at 10µs", "node 1: 4 at 10µs", "node 1: 2 at 1ms", "node 0: 3 at 2ms")
 }
 
-func TestBytesAfterTheRun(t *testing.T) {
+func TestCrossZoneBytesStopAtWindowEnd(t *testing.T) {
 	far := sim.Constant(time.Millisecond)
 	r := newRig(Config{Zones: [][]sim.Distribution{{far, far}, {far, far}}})
 	r.Hosts.SetZones([]uint8{0, 1}, []uint8{0, 1})
@@ -259,31 +260,31 @@ func TestBytesAfterTheRun(t *testing.T) {
 	r.request(0, 1, 0, 1)
 	within := r.Hosts.CrossZoneBytes
 	if r.request(ms, 1, 0, 2); within == 0 || r.Hosts.CrossZoneBytes != within {
-		t.Errorf("%d bytes have left the zone in the run, and %d count", within, r.Hosts.CrossZoneBytes)
+		t.Errorf("CrossZoneBytes = %d within the window and %d after it", within, r.Hosts.CrossZoneBytes)
 	}
 }
 
-// The two ends' kernels take ten megabytes that are not read; the writer is told when half of them are.
-func TestSocketTakesSoMuch(t *testing.T) {
-	r := lookahead()
-	r.kinds()
+// A socket buffers 10 MiB of unread data. The writer is woken when half has been read.
+func TestReplicaFlowControl(t *testing.T) {
+	r := newConstantRig()
+	r.logKinds()
 	r.Replicas.Preconnect(1, 0, 1)
 	taken := int64(0)
 	for r.Replicas.TryWrite(1, 1<<20) {
 		taken += 1 << 20
 	}
 	if taken != SocketBytes {
-		t.Errorf("it takes %d", taken)
+		t.Errorf("socket accepted %d bytes, want %d", taken, SocketBytes)
 	}
 	r.ReplicaRead(5*ms, 1, 4<<20)
-	r.told(t, 10*ms)
+	r.checkKinds(t, 10*ms)
 	r.ReplicaRead(10*ms, 1, 1<<20)
-	r.told(t, 20*ms, "room at node 0 at 10.1ms")
+	r.checkKinds(t, 20*ms, "writable at node 0 at 10.1ms")
 }
 
-// A request that reaches a host which has vanished is sent again, and answered by whoever is there then.
+// A request that reaches a crashed host is retransmitted until the host is back.
 func TestBounce(t *testing.T) {
-	r := lookahead()
+	r := newConstantRig()
 	r.at(1*ms, func() { r.HostCrashed(1) })
 	ref, m := r.message(4, 0)
 	m.Kind = wire.Request
@@ -292,10 +293,10 @@ func TestBounce(t *testing.T) {
 	r.check(t, "node 1: 4 at 601.1ms")
 }
 
-// After 924.6 s the sender's kernel gives up, on a connection that others use and on one that nobody else does.
-func TestGivesUp(t *testing.T) {
+// The sender's kernel gives up after 924.6 s, on both private and shared connections.
+func TestRetransmissionTimesOut(t *testing.T) {
 	for _, conn := range []uint32{0, 3} {
-		r := lookahead()
+		r := newConstantRig()
 		r.HostCrashed(1)
 		ref, m := r.message(4, 0)
 		m.Kind, m.Conn = wire.Request, conn
@@ -303,7 +304,7 @@ func TestGivesUp(t *testing.T) {
 		r.sched.Run(925_000 * ms)
 		r.check(t, "client: 4 at 15m24.6011s")
 		if len(r.backoffs) > 0 {
-			t.Errorf("connection %d: something waits still", conn)
+			t.Errorf("connection %d: the retransmission timer is still running", conn)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // This file opens and resets connections between nodes, both bus links and replication
-// links. The OnStream flag of a message marks a replication link.
+// links. FlagReplicaLink marks a message about a replication link.
 
 // A linkState is the TCP state of a connection between two nodes.
 type linkState uint8
@@ -29,7 +29,7 @@ const (
 	maxSyns = 7
 )
 
-// The steps of a Syn message, stored in its Part field.
+// The steps of a MsgSyn, stored in its Part field.
 const (
 	synWaiting   = iota // waiting for the retransmission timer
 	synInTransit        // traveling to the peer
@@ -73,7 +73,7 @@ func (n *Network) retrySyn(now sim.Time, ref sim.Ref, m *wire.Message) {
 }
 
 // controlArrival returns the arrival time of a TCP control segment, such as a SYN or RST.
-// The forward direction is from m.From to m.Owner.
+// The forward direction is from m.From to m.To.
 func (n *Network) controlArrival(depart sim.Time, m *wire.Message, dir direction) sim.Time {
 	from, to := host(m.From), host(m.Owner)
 	if dir == backward {
@@ -137,7 +137,7 @@ func (n *Network) setLinkState(m *wire.Message, state linkState) {
 	}
 }
 
-// Established must be called when a node reads an Opened message. It marks the link as
+// Established must be called when a node reads a MsgOpened. It marks the link as
 // open and sends the packets that were waiting for it. It returns false if the link has
 // since been closed or replaced.
 func (n *Network) Established(at sim.Time, m *wire.Message) bool {
@@ -152,7 +152,7 @@ func (n *Network) Established(at sim.Time, m *wire.Message) bool {
 	return true
 }
 
-// ConnectFailed must be called when a node reads a Refused message. It closes the link,
+// ConnectFailed must be called when a node reads a MsgRefused. It closes the link,
 // and returns false if the link had already been closed or replaced.
 func (n *Network) ConnectFailed(m *wire.Message) bool {
 	if !n.linkInState(m, synSent) {
@@ -166,7 +166,7 @@ func (n *Network) ConnectFailed(m *wire.Message) bool {
 	return true
 }
 
-// Reset rejects a bus packet, replication message or Accept message that a node has
+// Reset rejects a bus packet, replication message or MsgAccept that a node has
 // received, by sending a TCP reset to its sender. It does nothing if the link is already
 // closed, or if m is a packet on a bus link that the rejecting node itself opened.
 func (n *Network) Reset(at sim.Time, m *wire.Message) {
@@ -180,8 +180,8 @@ func (n *Network) Reset(at sim.Time, m *wire.Message) {
 	}
 }
 
-// sendReset sends a Closed message to the other end of a link, if that end is running and
-// reachable. The flags are OnStream for a replication link and 0 for a bus link.
+// sendReset sends a MsgClosed to the other end of a link, if that end is running and
+// reachable. The flags are FlagReplicaLink for a replication link and 0 for a bus link.
 func (n *Network) sendReset(at sim.Time, from, to sim.ActorID, generation uint32, flags wire.Flags, reason wire.Reason) {
 	if n.dead[to] || n.faults.blocks(host(from), host(to), flags&wire.OnStream == 0) {
 		return

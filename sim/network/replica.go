@@ -91,7 +91,7 @@ func (r *ReplicaLinks) TryWrite(replica sim.ActorID, bytes int64) bool {
 }
 
 // MarkFull makes the socket to a replica refuse writes until a read leaves it at most
-// half full. The primary then receives a Room message.
+// half full. The primary then receives a MsgWritable.
 func (r *ReplicaLinks) MarkFull(replica sim.ActorID) { r.links[replica].full = true }
 
 // ReplicaRead records that a replica has read bytes from its link, and wakes the primary
@@ -108,14 +108,14 @@ func (n *Network) ReplicaRead(at sim.Time, replica sim.ActorID, bytes int64) {
 }
 
 // OpenReplicaLink starts to open a link from a replica to its primary. The outcome is
-// reported as for OpenBusLink, in messages with the OnStream flag.
+// reported as for OpenBusLink, in messages with FlagReplicaLink.
 func (n *Network) OpenReplicaLink(depart sim.Time, replica, primary sim.ActorID, generation uint32, id wire.OpID) {
 	n.Replicas.links[replica] = replicaLink{primary: primary, generation: generation, state: synSent}
 	n.connect(depart, wire.Message{From: replica, Owner: ownerOf(primary), Conn: generation, ID: id, Flags: wire.OnStream})
 }
 
 // CloseReplicaLink closes a replica's link, if it still has the given generation. The
-// closer is either the replica or its primary. The other end receives a Closed message
+// closer is either the replica or its primary. The other end receives a MsgClosed
 // with the reason, unless it is unreachable or the link was never accepted.
 func (n *Network) CloseReplicaLink(at sim.Time, closer, replica sim.ActorID, generation uint32, reason wire.Reason) {
 	l := &n.Replicas.links[replica]
@@ -134,7 +134,7 @@ func (n *Network) CloseReplicaLink(at sim.Time, closer, replica sim.ActorID, gen
 }
 
 // SendReplication sends a replication protocol message, such as PSYNC or part of a
-// snapshot, from m.From to m.Owner on the link of generation m.Conn.
+// snapshot, from m.From to m.To on the link of generation m.Conn.
 func (n *Network) SendReplication(depart sim.Time, ref sim.Ref, m *wire.Message) {
 	m.Sent = depart
 	if !n.faults.used || !n.intercept(depart, ref, m) {
@@ -149,7 +149,7 @@ func (n *Network) transmitReplication(depart sim.Time, ref sim.Ref, m *wire.Mess
 	n.sched.Post(n.transmitInOrder(n.Replicas.connOf(m), depart, from, to, latency, m.Bytes()), sim.ActorID(to), ref)
 }
 
-// SendStream sends m.Value bytes of the replication stream from a primary to a replica.
+// SendStream sends m.Size bytes of the replication stream from a primary to a replica.
 // The lag is added to the network latency.
 func (n *Network) SendStream(depart sim.Time, lag time.Duration, primary, replica sim.ActorID, ref sim.Ref, m *wire.Message) {
 	m.Kind, m.From = wire.Replicate, primary

@@ -24,7 +24,7 @@ type route struct {
 	conn     connKey // 0 if the message has a connection to itself
 }
 
-// routeOf returns the route of m. For a request, m.Owner must be the destination.
+// routeOf returns the route of m. For a request, m.To must be the destination.
 func (n *Network) routeOf(m *wire.Message) route {
 	r := route{from: host(m.From), to: host(m.Owner)}
 	switch m.Kind {

@@ -5,135 +5,139 @@ import (
 	"hotslot/sim/slots"
 )
 
-// An Event is something that happened to a node, or that a node did or came to believe: a line of the timeline.
+// An Event is an entry in the timeline of a run: a fault injected by the scenario, or an
+// action or change of state at a node.
 type Event struct {
 	At    sim.Time
 	Kind  EventKind
-	Node  slots.Owner // where it happened: the node that sees or does it
-	About slots.Owner // which node it is about; slots.None where there is none
-	// Reason says why, for the kinds that have one.
+	Node  slots.Owner // the node that acts or observes
+	About slots.Owner // the other node involved, or slots.None
+	// Reason is the cause, for the kinds that have one.
 	Reason Reason
-	// A, B and C are numbers whose meaning depends on the kind.
+	// A, B and C are arguments whose meaning depends on Kind.
 	A, B, C int64
 }
 
-// What blocked a node in an EventBlock, as its number B, beside commands.
+// Causes of an EventBlock, stored in field B. See BlockedByCommand for the other values.
 const (
-	BlockedByScenario = 0
-	BlockedByCycle    = 1  // of the event loop, with many commands
-	BlockedByFork     = -1 // for a snapshot
-	BlockedByFsync    = -2 // of the append-only file
+	BlockedByScenario = 0  // a stall injected by the scenario
+	BlockedByCycle    = 1  // an event loop iteration with many commands
+	BlockedByFork     = -1 // a fork for a snapshot
+	BlockedByFsync    = -2 // an fsync of the append-only file
 )
 
-// BlockedByCommand returns this number for a command, whose key is C.
+// BlockedByCommand returns the B value of an EventBlock caused by command c.
 func BlockedByCommand(c Command) int64 { return int64(c) + 2 }
 
-// BlockedBy returns the command that such a number stands for. It is false if that is something else.
-func BlockedBy(b int64) (c Command, is bool) { return Command(b - 2), b >= 2 }
+// BlockedBy is the inverse of BlockedByCommand. It returns false if b stands for a cause
+// other than a command.
+func BlockedBy(b int64) (c Command, ok bool) { return Command(b - 2), b >= 2 }
 
 // EventKind is the kind of an Event.
 type EventKind uint8
 
-// The kinds of events, with what About, A, B and C mean where they mean something.
+// The kinds of events. Each comment gives the meaning of the Event fields that the kind
+// uses. Durations and times are in nanoseconds unless another unit is given.
 const (
-	// Done to the cluster by a scenario.
-	EventKill           EventKind = iota // the process is gone; A: 1 if it was shut down
-	EventLose                            // the host is gone
-	EventRestart                         // A: 1 if it kept its data; B: 1 if it had never run before
+	// Faults and actions injected by the scenario.
+	EventKill           EventKind = iota // the process exits; A: 1 for a clean shutdown
+	EventLose                            // the host crashes
+	EventRestart                         // the process starts; A: 1 if it kept its data; B: 1 for its first start
 	EventPause                           // the process is paused
-	EventResume                          // and resumed
-	EventBlock                           // the thread does one thing for A ns; B, C: see BlockedBy
-	EventPartition                       // A: number of the scenario's event; B: 1 if it parts nodes, not clients alone
-	EventHeal                            // A: number of the scenario's event
-	EventLinkChange                      // as EventPartition
+	EventResume                          // the paused process continues
+	EventBlock                           // the main thread is blocked; A: duration; B: cause (see BlockedBy); C: key of the command
+	EventPartition                       // A: index of the scenario event; B: 1 if it separates nodes and not only clients
+	EventHeal                            // A: index of the scenario event
+	EventLinkChange                      // latency or loss is added; A and B as for EventPartition
 	EventReplicationCut                  // About: the primary
-	EventDisk                            // each fsync takes longer by A ns from now on; 0: as before
-	EventFork                            // A: how long the thread is blocked, ns
+	EventDisk                            // A: time added to each fsync from now on, or 0 to restore the disk
+	EventFork                            // A: how long the fork blocks the main thread
 
-	// Failure detection and state.
-	EventPFAIL        // About is suspected
-	EventPFAILCleared // About answers again
-	EventFAIL         // About has failed; A: failure reports that decided it, 0 if it was told
-	EventFAILCleared  // About is back; Reason says why it counts as such
-	EventStateFail    // the node takes the cluster to be down; Reason: coverage or minority
-	EventStateOK      // and up again
+	// Failure detection and cluster state.
+	EventPFAIL        // About is suspected to have failed
+	EventPFAILCleared // About is responding again
+	EventFAIL         // About has failed; A: number of failure reports, or 0 if learned from a FAIL message
+	EventFAILCleared  // About is no longer marked as failed; Reason
+	EventStateFail    // the node considers the cluster down; Reason
+	EventStateOK      // the node considers the cluster up again
 
 	// Elections and roles.
 	EventElectionScheduled // A: delay in ms; B: rank; C: replication offset
 	EventElectionDelayed   // A: ms added; B: new rank
 	EventElectionStarted   // A: epoch
 	EventElectionExpired   // A: epoch
-	EventNoElection        // Reason says what keeps a replica of a failed primary from it
-	EventVoteGranted       // About: who asked; A: epoch
-	EventVoteRefused       // About: who asked; A: epoch; Reason; StaleSlots: B: its configEpoch; C: that of a slot
-	EventElectionWon       // A: epoch; B: votes that it has counted
+	EventNoElection        // a replica of a failed primary cannot start an election; Reason
+	EventVoteGranted       // About: the candidate; A: epoch
+	EventVoteRefused       // About: the candidate; A: epoch; Reason; for StaleSlots, B and C: the candidate's and the slot's configEpoch
+	EventElectionWon       // A: epoch; B: votes received
 	EventEpochCollision    // About: the other primary; A: the new epoch
-	EventBecamePrimary     // About: whose place it takes, if any; A: configuration epoch
+	EventBecamePrimary     // About: the primary it replaces, if any; A: configEpoch
 	EventBecameReplica     // About: its primary
 	EventReplicaMigrated   // About: the orphaned primary that it joins
-	EventSlotOwner         // About: the new owner in the node's view; A, B: first and last slot; C: configuration epoch
-	EventManualFailover    // About: the primary; A: 0 default, 1 FORCE, 2 TAKEOVER
-	EventManualFailoverEnd // About: the primary; Reason: won, timed out
-	EventWritesPaused      // A: until, ns
-	EventWritesResumed     //
-	EventMeet              // About: the node that is met
-	EventRefused           // a command of an operator; About: the node that it names, if any; A: a Refusal; B: slot
+	EventSlotOwner         // About: the new owner in the node's view; A, B: first and last slot; C: configEpoch
+	EventManualFailover    // About: the primary; A: 0 for the default mode, 1 for FORCE, 2 for TAKEOVER
+	EventManualFailoverEnd // About: the primary; Reason
+	EventWritesPaused      // A: time at which the pause ends
+	EventWritesResumed
+	EventMeet    // About: the node named in CLUSTER MEET
+	EventRefused // an administrative command is rejected; About: the node it names, if any; A: a Refusal; B: slot
 
 	// Replication and data.
 	EventReplicationLost // About: the primary; Reason; A: 1 during a full resync
 	EventPartialResync   // About: the primary; A: bytes
 	EventFullResync      // About: the primary; A: bytes of the snapshot
-	EventSynced          // About: the primary; A: offset
-	EventWriteLost       // A: acknowledged writes that are gone; B: keys that they were to
-	EventLoaded          // the data set has been read from disk; A: its bytes
-	EventSaving          // a child writes a snapshot of A bytes; B: 1 if that replaces the append-only file
-	EventSaved           // it is complete; A: bytes of memory copied meanwhile, -1: not known; B: likewise
-	EventBusy            // a script has run for A ns, and still does: clients are refused
-	EventNotBusy         // it is over
-	EventKeysDropped     // A: keys of slots that the node does not own any more
+	EventSynced          // a full resync is complete; About: the primary; A: replication offset
+	EventWriteLost       // A: acknowledged writes lost; B: keys affected
+	EventLoaded          // the dataset has been loaded from disk; A: bytes
+	EventSaving          // a background save starts; A: bytes; B: 1 for an AOF rewrite
+	EventSaved           // the save is complete; A: bytes copied on write, or -1 if unknown; B: 1 for an AOF rewrite
+	EventBusy            // a script exceeds busy-reply-threshold; A: its running time so far
+	EventNotBusy         // the script has ended
+	EventKeysDropped     // A: keys deleted because the node no longer owns their slots
 
 	// Slot migration.
 	EventSlotMigrating // About: the target; A, B: first and last slot
 	EventSlotImporting // About: the source; A, B: first and last slot
-	EventSlotStable    // A, B: first and last slot that is not open any more
+	EventSlotStable    // A, B: first and last slot whose migration state was cleared
 	EventKeysMoved     // About: the target; A: keys; B: bytes; C: slot
 
-	// Atomic migration, at the node that has the slots; About: the target.
-	EventAtomicStarted   // A: slots; B: number of the task
-	EventAtomicSnapshot  // the child begins; A: bytes; B: number of the task
-	EventAtomicStreaming // the snapshot has been sent; A: bytes of writes that wait; B: number of the task
-	EventAtomicPaused    // writes wait from here on; B: number of the task
-	EventAtomicDone      // the slots have changed owner; A: keys; B: number of the task; C: ns that writes waited
-	EventAtomicFailed    // Reason; A: 1 if the target asks again; B: number of the task
+	// Atomic slot migration, recorded at the source. About is the target and B is the
+	// task number.
+	EventAtomicStarted   // A: number of slots
+	EventAtomicSnapshot  // the snapshot starts; A: bytes
+	EventAtomicStreaming // the snapshot has been sent; A: bytes of buffered writes
+	EventAtomicPaused    // writes are paused for the handover
+	EventAtomicDone      // the target owns the slots; A: keys; C: how long writes were paused
+	EventAtomicFailed    // Reason; A: 1 if the target will retry
 
-	// What an operator does with slots.
-	EventMigrationStarted // A: slots that are to be moved; B: number of the scenario's event
-	EventMigrationDone    // A: slots that have been moved; B: keys; C: number of the scenario's event
-	EventMigrationFailed  // the same, and it stops there
+	// Resharding by the operator's tool.
+	EventMigrationStarted // A: slots to move; B: index of the scenario event
+	EventMigrationDone    // A: slots moved; B: keys moved; C: index of the scenario event
+	EventMigrationFailed  // the tool has stopped early; A, B and C as for EventMigrationDone
 
-	// Of Sentinels, which tell them by these names.
-	EventSDown            // About finds the Sentinel down: +sdown
+	// Sentinel events, named after those in Sentinel's log.
+	EventSDown            // +sdown: the Sentinel considers About down
 	EventSUp              // -sdown
-	EventODown            // enough Sentinels find the primary down; A: how many, B: of those that are needed
+	EventODown            // +odown: A Sentinels consider the primary down, and the quorum is B
 	EventOUp              // -odown
 	EventNewEpoch         // A: epoch
 	EventTryFailover      // About: the primary
-	EventVoteForLeader    // About: the Sentinel; A: epoch
+	EventVoteForLeader    // About: the Sentinel voted for; A: epoch
 	EventElectedLeader    // About: the primary; A: epoch
-	EventSelectedReplica  // About: the replica that is to be promoted
-	EventPromotedReplica  // About: the replica that says it is a primary; A: configuration epoch
-	EventReconfSent       // About is told to follow the new primary, …
-	EventReconfUnderWay   // … says that it does, …
-	EventReconfDone       // … and is in sync
+	EventSelectedReplica  // About: the replica chosen for promotion
+	EventPromotedReplica  // About: the replica that now reports itself as a primary; A: configEpoch
+	EventReconfSent       // About has been sent REPLICAOF for the new primary
+	EventReconfUnderWay   // About reports that it replicates the new primary
+	EventReconfDone       // About is in sync with the new primary
 	EventFailoverEnd      // About: the old primary
 	EventFailoverAborted  // About: the primary; Reason
-	EventSwitchPrimary    // About: the new primary; A: the old one; B: configuration epoch
-	EventConvertToReplica // About says that it is a primary, and is told to follow
-	EventFixReplicaConfig // About follows another one, and is told whom to follow
-	EventTilt             // the Sentinel's timer was delayed: for a while it only looks on
-	EventTiltOver         //
+	EventSwitchPrimary    // About: the new primary; A: the old primary; B: configEpoch
+	EventConvertToReplica // About wrongly reports itself as a primary and is sent REPLICAOF
+	EventFixReplicaConfig // About replicates the wrong primary and is sent REPLICAOF
+	EventTilt             // the Sentinel's timer was delayed, so it enters TILT mode and only monitors
+	EventTiltOver         // the Sentinel leaves TILT mode
 
-	EventKinds // how many there are
+	EventKinds // the number of kinds
 )
 
 var eventNames = [EventKinds]string{
@@ -170,10 +174,10 @@ var eventNames = [EventKinds]string{
 	EventTiltOver: "tilt-over",
 }
 
-// String returns the kind's name, as the timeline and thresholds write it.
+// String returns the name of the kind as it appears in timelines and thresholds.
 func (k EventKind) String() string { return eventNames[k] }
 
-// ParseEventKind returns the kind of a name.
+// ParseEventKind returns the kind with the given name.
 func ParseEventKind(name string) (EventKind, bool) {
 	for k, n := range eventNames {
 		if n == name {
@@ -183,50 +187,50 @@ func ParseEventKind(name string) (EventKind, bool) {
 	return 0, false
 }
 
-// Reason says why something happened or did not.
+// A Reason is the cause of an Event.
 type Reason uint8
 
 // The reasons.
 const (
 	NoReason Reason = iota
-	// Of a cluster state.
-	Coverage // a slot has no owner, or one that has failed
-	Minority // fewer than half of the primaries are within reach
-	// Of a FAIL that is lifted.
+	// Why the cluster is down.
+	Coverage // a slot has no owner, or its owner has failed
+	Minority // the node cannot reach a majority of the primaries
+	// Why a FAIL flag is cleared.
 	IsReplica  // a replica, or a primary without slots, is reachable again
-	NobodyTook // a primary is reachable again, and nobody took its slots for twice the node timeout
-	// Of a replica that does not stand for election.
-	DataAge    // its data is older than the validity factor allows
-	NoFailover // it is told not to (cluster-replica-no-failover)
-	// Of a vote that is refused.
-	NotVoting    // the voter is a replica, or has no slots
-	OldEpoch     // the voter's current epoch is larger
-	AlreadyVoted // in this epoch
-	NotReplica   // who asks is not known as a replica
-	PrimaryUp    // its primary has not failed, as the voter sees it
-	VotedShard   // for a replica of the same primary, less than twice the node timeout ago
-	StaleSlots   // a slot it claims has an owner with a larger configuration epoch
-	// Of a manual failover that ends, or is refused.
+	NobodyTook // a primary is reachable and still owns its slots after twice the node timeout
+	// Why a replica does not start an election.
+	DataAge    // its data is older than cluster-replica-validity-factor allows
+	NoFailover // cluster-replica-no-failover is set
+	// Why a vote is refused.
+	NotVoting    // the voter is a replica or has no slots
+	OldEpoch     // the request's epoch is older than the voter's
+	AlreadyVoted // the voter has already voted in this epoch
+	NotReplica   // the voter does not know the candidate as a replica
+	PrimaryUp    // the voter does not consider the candidate's primary failed
+	VotedShard   // the voter voted for a replica of the same primary within twice the node timeout
+	StaleSlots   // a claimed slot has an owner with a higher configEpoch
+	// How a manual failover ends.
 	Won
 	TimedOut
-	// Of a replication link that is lost.
-	Reset        // the other end closed it, or its process is gone
+	// Why a replication link is lost, or a full resync is needed.
+	Reset        // the peer closed the connection or exited
 	RoleChange   // the primary has changed
-	BufferLimit  // the primary dropped the replica: its output buffer was too long
-	Silence      // nothing was heard for repl-timeout
-	BacklogShort // what the replica lacks is not in the backlog any more
-	OtherHistory // the replica has something that the primary does not
-	Empty        // the replica has nothing yet
-	// Of an atomic migration that fails.
-	PauseTimeout // the pause of writes was over before the slots had changed owner
-	SlotsLost    // the source does not own them any more
-	NotThere     // the other node is no primary, or has no such task
-	NoMemory     // the target's memory is full
-	// Of a Sentinel's failover that is given up.
-	NotElected     // by a majority, in time
-	NoGoodReplica  // none can be reached and has data that is young enough
-	ReplicaTimeout // it has not become a primary in time
-	Reasons        // how many there are
+	BufferLimit  // the replica's output buffer exceeded its limit
+	Silence      // nothing was received for repl-timeout
+	BacklogShort // the replica's offset is no longer in the backlog
+	OtherHistory // the replica's replication history has diverged from the primary's
+	Empty        // the replica has never synced
+	// Why an atomic migration fails.
+	PauseTimeout // the write pause ended before the slots changed owner
+	SlotsLost    // the source no longer owns the slots
+	NotThere     // the peer is not a primary or does not know the task
+	NoMemory     // the target is out of memory
+	// Why a Sentinel aborts a failover.
+	NotElected     // it did not win a majority in time
+	NoGoodReplica  // no replica is both reachable and recent enough
+	ReplicaTimeout // the chosen replica was not promoted in time
+	Reasons        // the number of reasons
 )
 
 var reasonNames = [Reasons]string{
@@ -242,5 +246,5 @@ var reasonNames = [Reasons]string{
 	NotElected: "not-elected", NoGoodReplica: "no-good-slave", ReplicaTimeout: "slave-timeout",
 }
 
-// String returns the reason in one word.
+// String returns the name of the reason as it appears in timelines.
 func (r Reason) String() string { return reasonNames[r] }

@@ -1,47 +1,48 @@
 package wire
 
-// A Family is commands of Redis that do the same kind of work: for all of them stands one that the model knows, with
-// the same keys and as many bytes.
+// A Family is a group of Redis commands that do similar work. The simulator runs each of
+// them as one modeled command with the same keys and value sizes.
 type Family struct {
-	As    Command
+	As    Command // the modeled command
 	Keys  KeyPlace
 	Value ValuePlace
-	Names string // in lower case, between spaces
+	Names string // lowercase command names, separated by white space
 }
 
-// A KeyPlace says which arguments of a command are its keys.
+// A KeyPlace describes which arguments of a command are keys.
 type KeyPlace uint8
 
-// The places.
+// The key positions.
 const (
-	KeysFirst    KeyPlace = iota // the first one
-	KeysSecond                   // the one after a subcommand or another word
-	KeysFirstTwo                 //
-	KeysAll                      //
-	KeysAfterOne                 // all but the first argument
-	KeysPairs                    // every other one, beginning with the first
-	KeysCount1                   // as many as the first argument says, which they follow
-	KeysCount2                   // as many as the second one says
-	KeysStored                   // the first one, and as many as the second one says
-	KeysStreams                  // the first one after the word STREAMS
+	KeysFirst    KeyPlace = iota // the first argument
+	KeysSecond                   // the second argument, after a subcommand
+	KeysFirstTwo                 // the first two arguments
+	KeysAll                      // all arguments
+	KeysAfterOne                 // all arguments except the first
+	KeysPairs                    // the first argument of each key-value pair
+	KeysCount1                   // the first argument is numkeys, and the keys follow it
+	KeysCount2                   // the second argument is numkeys, and the keys follow it
+	KeysStored                   // a destination key, then numkeys and the source keys
+	KeysStreams                  // the argument after STREAMS
 )
 
-// A ValuePlace says which values travel with a command, in either direction.
+// A ValuePlace describes the values that a command sends or receives.
 type ValuePlace uint8
 
-// The places.
+// The value positions.
 const (
-	ValueNothing  ValuePlace = iota
-	ValueKept                // what the keys hold
-	ValueArgument            // the argument after the last key
-	ValueLater               // the one after that
-	ValueRest                // all arguments after the last key
-	ValueBetween             // of pairs, those that are no keys
-	ValueScript              // like ValueRest, but the keys will hold something else
+	ValueNothing  ValuePlace = iota // no value is transferred
+	ValueKept                       // the reply holds the stored values
+	ValueArgument                   // the first argument after the last key
+	ValueLater                      // the second argument after the last key
+	ValueRest                       // all arguments after the last key
+	ValueBetween                    // the second argument of each key-value pair
+	ValueScript                     // all arguments after the last key, but they are not stored under the keys
 )
 
-// Families are what stands for what. Commands without keys, and those of operators, are no demand on a slot. Beside
-// Redis's names there are those of memcached that traces of caches have.
+// Families lists the commands that can be imported from recorded traffic. It omits
+// administrative commands and those without keys, which put no load on any slot. It also
+// includes the memcached commands found in published cache traces.
 var Families = []Family{
 	{GET, KeysFirst, ValueKept, "get getex gets"},
 	{HGET, KeysFirst, ValueKept, `hget hmget hgetex hrandfield getrange substr lindex srandmember zrandmember

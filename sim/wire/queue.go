@@ -2,16 +2,17 @@ package wire
 
 import "hotslot/sim"
 
-// A Queue is a first-in, first-out list of messages, threaded through their messages by Next. The zero Queue is empty.
+// A Queue is a FIFO list of messages, linked through their Next fields. A message can be
+// in only one queue at a time. The zero value is an empty queue.
 type Queue struct {
 	First, last sim.Ref
 	Length      int
 }
 
-// Empty reports whether there is no message in the queue.
+// Empty reports whether the queue has no messages.
 func (q *Queue) Empty() bool { return q.Length == 0 }
 
-// Push adds a message.
+// Push appends a message.
 func (q *Queue) Push(s *sim.Scheduler[Message], ref sim.Ref) {
 	if q.Length == 0 {
 		q.First = ref
@@ -22,7 +23,7 @@ func (q *Queue) Push(s *sim.Scheduler[Message], ref sim.Ref) {
 	q.Length++
 }
 
-// Pop removes the first message. The queue must not be empty.
+// Pop removes and returns the first message. The queue must not be empty.
 func (q *Queue) Pop(s *sim.Scheduler[Message]) sim.Ref {
 	ref := q.First
 	q.First = s.At(ref).Next
@@ -30,7 +31,8 @@ func (q *Queue) Pop(s *sim.Scheduler[Message]) sim.Ref {
 	return ref
 }
 
-// Each calls f with every message, which f may free.
+// Each calls f for each message in order. It is safe for f to free or requeue the
+// message.
 func (q *Queue) Each(s *sim.Scheduler[Message], f func(sim.Ref)) {
 	ref := q.First
 	for range q.Length {

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"unsafe"
 )
 
 func TestCommands(t *testing.T) {
@@ -14,11 +15,11 @@ func TestCommands(t *testing.T) {
 			}
 		}
 		if !c.Keyed() && (c.Writes() || c.Multi()) {
-			t.Errorf("%v takes no key and cannot write one", c)
+			t.Errorf("%v has no keys but is marked as a write or multi-key command", c)
 		}
 	}
 	if _, ok := ParseCommand("FLUSHALL"); ok {
-		t.Error("FLUSHALL is known")
+		t.Error("ParseCommand accepted FLUSHALL, which is not modeled")
 	}
 }
 
@@ -30,7 +31,7 @@ func TestBytes(t *testing.T) {
 		{Message{Command: GET, Keys: 1, Value: 100}, 13 + 27},
 		{Message{Command: SET, Keys: 1, Value: 100}, 13 + 27 + 107},
 		{Message{Command: MSET, Keys: 3, Value: 100}, 14 + 3*(27+107)},
-		{Message{Command: GET, Keys: 1, Longer: 2 - TypicalName}, 21 + 1}, // k1, but for a digit
+		{Message{Command: GET, Keys: 1, Longer: 2 - TypicalName}, 21 + 1}, // a 2-byte key; the length prefix is still counted as two digits
 		{Message{Command: PING}, 14},
 		{Message{Kind: Reply, Command: GET, Keys: 1, Value: 100}, 107},
 		{Message{Kind: Reply, Command: MGET, Keys: 3, Value: 100}, 3 * 107},
@@ -46,7 +47,7 @@ func TestBytes(t *testing.T) {
 	}
 }
 
-// Every command and hop of an operation has luck of its own, in both directions.
+// Every command and attempt of an operation must have its own random draws.
 func TestDraw(t *testing.T) {
 	seen := map[uint64]Message{}
 	for load := range 3 {
@@ -54,11 +55,11 @@ func TestDraw(t *testing.T) {
 			for part := range uint16(10) {
 				for hops := range uint16(6) {
 					m := Message{ID: NewOpID(load, n), Part: part, Hops: hops}
-					for leg := range uint64(4) {
-						if other, ok := seen[m.Draw()^leg]; ok {
-							t.Fatalf("%+v and %+v have the same luck", m, other)
+					for salt := range uint64(4) {
+						if other, ok := seen[m.Draw()^salt]; ok {
+							t.Fatalf("%+v and %+v have the same draw index", m, other)
 						}
-						seen[m.Draw()^leg] = m
+						seen[m.Draw()^salt] = m
 					}
 				}
 			}
@@ -72,11 +73,11 @@ func TestOpID(t *testing.T) {
 	}
 }
 
-// Each verdict's text begins with the code that it is counted by.
-func TestVerdictTexts(t *testing.T) {
-	for v := range Verdicts {
-		if text := v.Text(3999, "127.0.0.1:6381"); !strings.HasPrefix(text, v.String()) {
-			t.Errorf("%v: %q", v, text)
+// The full message of each status must begin with its error code.
+func TestStatusText(t *testing.T) {
+	for s := range Verdicts {
+		if text := s.Text(3999, "127.0.0.1:6381"); !strings.HasPrefix(text, s.String()) {
+			t.Errorf("%v: %q", s, text)
 		}
 	}
 	if got := Moved.Text(3999, "127.0.0.1:6381"); got != "MOVED 3999 127.0.0.1:6381" {
@@ -84,7 +85,7 @@ func TestVerdictTexts(t *testing.T) {
 	}
 }
 
-// Each further key and each byte of a value adds to the cost of a command.
+// Each additional key and each byte of a value adds to the cost of a command.
 func TestCost(t *testing.T) {
 	c := Cost{Base: 1000, Key: 100, Byte: 500}
 	for _, tt := range []struct {
@@ -95,5 +96,12 @@ func TestCost(t *testing.T) {
 		if got := c.Of(&Message{Keys: tt.keys, Value: int64(tt.value)}); got != tt.want {
 			t.Errorf("%d keys with %d bytes each cost %v, want %v", tt.keys, tt.value, got, tt.want)
 		}
+	}
+}
+
+// Messages dominate the memory traffic of a run, so a third cache line would be costly.
+func TestMessageFitsTwoCacheLines(t *testing.T) {
+	if size := unsafe.Sizeof(Message{}); size > 128 {
+		t.Errorf("Message is %d bytes, want at most 128", size)
 	}
 }

@@ -1,0 +1,63 @@
+package wire
+
+import (
+	"time"
+
+	"hotslot/sim/slots"
+)
+
+// An OpID identifies an application operation. It combines the number of the workload
+// with the position of the operation in that workload, so it is the same under every
+// strategy of a scenario.
+type OpID uint64
+
+// IDBits is the number of bits that an OpID uses.
+const IDBits = 46
+
+// LoadBits is the position of the workload number in an OpID.
+const LoadBits = 40
+
+// NewOpID returns the ID of operation n of a workload. The workload number must be from 0
+// to 63, and n must be below 2^40.
+func NewOpID(workload int, n uint64) OpID { return OpID(uint64(workload)<<LoadBits | n) }
+
+// Load returns the number of the workload that the operation belongs to.
+func (id OpID) Load() int { return int(id>>LoadBits) & (1<<(IDBits-LoadBits) - 1) }
+
+// A Key is the number of a key. The keys of a run are numbered consecutively; their names
+// matter only for hash slots and sizes.
+type Key uint32
+
+// An Op is an operation requested by the application, before the client library routes
+// it. The library may split an operation on several keys into several commands.
+type Op struct {
+	ID      OpID
+	Command Command
+	// Kind separates reads from writes in the statistics.
+	Kind OpKind
+	// Keys is the number of keys. If it is 1, Key and Slot identify the key. Otherwise
+	// the workload supplies the list on request.
+	Keys uint16
+	Slot slots.Slot
+	Key  Key
+	// ValueBytes is the size of each value read or written.
+	ValueBytes uint32
+	// Life is the time to live that the command sets on its keys, or 0 for none.
+	Life time.Duration
+}
+
+// OpKind classifies an operation as a read or a write.
+type OpKind uint8
+
+// The kinds of operations.
+const (
+	ReadOp OpKind = iota
+	WriteOp
+	OpKinds // the number of kinds
+)
+
+// A KeyRef is a key together with its hash slot.
+type KeyRef struct {
+	Key  Key
+	Slot slots.Slot
+}
