@@ -135,15 +135,18 @@ func TestProcess(t *testing.T) {
 
 func TestFirstSignalEndsTheRun(t *testing.T) {
 	t.Parallel()
-	file := write(t, t.TempDir(), "long.toml", tiny)
-	events := filepath.Join(t.TempDir(), "events")
-	command := process(t, "main", "run", file, "--seeds", "10000", "--duration", "1h", "--events", events)
+	dir := t.TempDir()
+	short, long := write(t, dir, "short.toml", tiny), write(t, dir, "long.toml", strings.Replace(tiny, "200ms", "1h", 1))
+	command := process(t, "main", "run", short, long, "--static", "--out", dir)
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	for { // until signals are awaited, after which comes the file
-		if _, err := os.Stat(events); err == nil {
+	// Once the first result exists, the signal handler is installed.
+	for deadline := time.Now().Add(time.Minute); ; {
+		if _, err := os.Stat(filepath.Join(dir, "short", resultFile)); err == nil {
 			break
+		} else if time.Now().After(deadline) {
+			t.Fatal(err)
 		}
 		time.Sleep(time.Millisecond)
 	}
