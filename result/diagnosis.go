@@ -150,3 +150,9 @@ const (
 	LostAtomicity   CostKind = "lost-atomicity"   // one command or transaction becomes several
 	EngineeringWork CostKind = "engineering-work" // beside changing a setting
 )
+
+// NoOperations reports whether no operation fell within the measured time, so that the
+// strategy's throughput and latency say nothing about the cluster.
+func (s *Strategy) NoOperations() bool {
+	return s.Offered == 0 && s.Throughput.Mean == 0 && s.Errors.Rate == 0 && len(s.Diagnosis.Problems) == 0
+}

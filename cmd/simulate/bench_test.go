@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/cli"
 	"hotslot/internal/experiment"
+	"hotslot/internal/limits"
 	"hotslot/internal/scenario"
 )
 
@@ -52,7 +52,7 @@ func BenchmarkLibrary(b *testing.B) {
 // measured in turns with it. Both are the least processor time of some runs, which depends little on what else the
 // machine does.
 func BenchmarkKinds(b *testing.B) {
-	cli.TuneRuntime()
+	limits.TuneRuntime()
 	for _, name := range []string{"bench/three-primaries", "hot-counter", "bench/kinds"} {
 		file := "../../scenarios/" + name + ".toml"
 		s, err := scenario.Read(file, scenario.Options{})

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/internal/advice"
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
@@ -58,12 +60,21 @@ comes with settings that you can paste into the scenario as a new strategy.`,
 
 func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if strings.Contains(f.strategy, ",") {
-		return fmt.Errorf("--strategy: %s are several. Name one; the others need a call each", f.strategy)
+		return fmt.Errorf("--strategy %s: advise works on one strategy at a time", f.strategy)
 	}
+	simulate := m.simulateWithProgress(file, f.quiet)
 	began, options := time.Now(), experiment.Options{Jobs: f.jobs}
 	reader := func(o scenario.Options) (*scenario.Scenario, error) {
 		o.Set, o.Keep, o.Load = f.set, f.slos, f.load
 		return read(file, o)
+	}
+	asked := scenario.Options{Set: f.set, Keep: f.slos, Load: f.load}
+	if f.strategy != "" {
+		asked.Strategies = []string{f.strategy}
+	}
+	loaded, status := m.load([]string{file}, asked)
+	if status != exitPassed {
+		return status
 	}
 	var err error
 	if options.Cache, err = m.cacheIn(f.cache); err != nil {
@@ -74,24 +85,27 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	}
 	a, err := advice.Find(m.interruptible(ctx), reader, f.strategy,
 		func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-			return m.Simulate(ctx, s, options)
+			return simulate(ctx, s, options)
 		})
 	if a == nil {
 		m.tellOf(err, file, false)
 		return exitOf(err)
 	}
+	if errors.Is(err, advice.ErrNoProblem) && idleStrategies(loaded[0], a.Result) != nil {
+		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, experiment.ErrNoOperations))
+	}
 	if !f.quiet {
-		fmt.Fprintf(m.Stderr, "%s: %s tried in %.1f s\n", printable(file),
-			plural(len(a.Cures), "cure", "cures"), time.Since(began).Seconds())
+		fmt.Fprintf(m.Stderr, "%s: tried %s in %.1f s\n", printable(file),
+			english.Plural(len(a.Cures), "mitigation", ""), time.Since(began).Seconds())
 	}
 	open := slices.IndexFunc(a.Result.Thresholds,
 		func(t result.Threshold) bool { return t.Why == result.CutShort })
 	switch {
 	case !errors.Is(err, advice.ErrNoProblem):
 	case open >= 0:
-		m.warn("%s: the run ends before %s is decided. Set a longer duration", file, a.Result.Thresholds[open].Expr)
+		m.warn("%s: the run ends before %s can be evaluated. Increase the duration", file, a.Result.Thresholds[open].Expr)
 	default:
-		m.warn("%s: %v. If you see one, name a limit, such as --slo 'p99 < 1ms'. How much more it carries: %s",
+		m.warn("%s: %v. To set a stricter target, add one such as --slo 'p99 < 1ms'. To find the headroom, run: %s",
 			file, err, commandLine(append([]string{"capacity", fileArg(file)}, f.given("strategy", "slo", "set")...)...))
 	}
 	if err := answer(m, f.format, a, reports.Advice, reports.AdviceMarkdown, page.Advice); err != nil {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,21 +82,19 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, printable(note))
 	}
 	req := &request.Request{File: file, Options: b.flags.Options, Record: b.writesHTML()}
-	jobs, err := b.flags.jobsFor(s, runtime.GOMAXPROCS(0))
+	jobs, err := b.flags.budget.Jobs(cmp.Or(b.flags.jobs, runtime.GOMAXPROCS(0)), s.MemoryOfRun())
 	if err != nil {
 		b.warn("%s: %v", file, err)
 		return nil, exitInternal
 	}
-	progress := b.newBar(s)
 	began := time.Now()
 	var r *result.Result
 	err = b.guard(b.reproduceFrom(file, s.Seed, s.Seeds, b.flags.given("strategy")...), func() (err error) {
-		r, err = req.Run(ctx, s, b.Simulate, experiment.Options{
-			Jobs:     jobs,
-			Lines:    b.flags.events != "",
-			Dumps:    b.flags.dumps,
-			Cache:    b.flags.cache,
-			Progress: func(done, _ int) { progress.set(done) },
+		r, err = req.Run(ctx, s, b.simulateWithProgress(file, b.flags.quiet), experiment.Options{
+			Jobs:  jobs,
+			Lines: b.flags.events != "",
+			Dumps: b.flags.dumps,
+			Cache: b.flags.cache,
 		})
 		return err
 	})
@@ -104,7 +103,6 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 	if c := b.flags.cache; c != nil {
 		cached = c.Found.Swap(0)
 	}
-	progress.clear()
 	ended := b.stopped(ctx, file)
 	switch {
 	case r != nil && r.Partial && len(r.Seeds) == 0:
@@ -122,6 +120,7 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 	} else {
 		fmt.Fprintf(b.notes(), "%s: %s\n", file, speed(r, elapsed))
 	}
+	b.warnIfIdle(file, s, r)
 	end := exitOfResult(r)
 	if r.Partial {
 		end = ended
@@ -138,16 +137,6 @@ func (b *batch) keepLines(s *scenario.Scenario, err error) {
 	if errors.As(err, &run) && run.Lines != nil {
 		b.violated = append(b.violated, &result.Result{Scenario: result.Scenario{File: s.File}, Lines: run.Lines})
 	}
-}
-
-// newBar returns a bar of the runs of a scenario.
-func (b *batch) newBar(s *scenario.Scenario) *bar {
-	progress := &bar{io.Discard, printable(s.File), len(s.Strategies) * s.Seeds}
-	if b.Live && !b.flags.quiet {
-		progress.terminal = b.terminal
-		progress.set(0)
-	}
-	return progress
 }
 
 // reproduceFrom returns the command that runs one file with some seeds.

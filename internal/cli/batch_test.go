@@ -323,7 +323,7 @@ func TestLimits(t *testing.T) {
 	if got.status != int(exitInterrupted) {
 		t.Errorf("--max-time: exit status %d", got.status)
 	}
-	contains(t, "--max-time", got.err, "ended after 50ms (--max-time)")
+	contains(t, "--max-time", got.err, "stopped after 50ms (--max-time)")
 	got = newMain().call(context.Background(), "run", file, "--max-memory", "1KB")
 	if got.status != int(exitInternal) {
 		t.Errorf("--max-memory: exit status %d", got.status)

@@ -78,7 +78,7 @@ func (f *capacityFlags) vary(value string) error {
 	least, err1 := strconv.Atoi(from)
 	most, err2 := strconv.Atoi(to)
 	if !is || err1 != nil || err2 != nil || least < 1 || least > most {
-		return fmt.Errorf("%q is no range of a setting, in whole numbers from 1 up. Write one such as cluster.primaries=3..64", value)
+		return fmt.Errorf("invalid range %q: expected PATH=MIN..MAX with positive integers, such as cluster.primaries=3..64", value)
 	}
 	f.question.Vary, f.question.From, f.question.To = path, least, most
 	return nil
@@ -96,7 +96,7 @@ func (f *capacityFlags) lose(value string) error {
 
 func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) error {
 	if f.has("load") && !f.has("vary") {
-		return errors.New("--load needs a setting to vary, such as --vary cluster.primaries=3..64")
+		return errors.New("--load requires --vary, such as --vary cluster.primaries=3..64")
 	}
 	if f.has("shard") != (f.out != "") {
 		return errors.New("--shard and --out DIR need each other. To save a whole answer: --format json >FILE")
@@ -104,6 +104,12 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	loaded, status := m.load([]string{file}, f.Options)
 	if status != exitPassed {
 		return status
+	}
+	if q := &f.question; q.Vary != "" {
+		// An error here recurs in the search, which reports it.
+		if s, err := read(file, scenario.Options{Strategies: f.Strategies, Set: []string{fmt.Sprintf("%s=%d", q.Vary, q.To)}}); err == nil {
+			m.warnOfOverrides(file, s)
+		}
 	}
 	var err error
 	if f.question.Cache, err = m.cacheIn(f.cache); err != nil {
@@ -116,11 +122,10 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	}
 	f.question.Read = func(strategy string, set ...string) (*scenario.Scenario, error) { return f.read(file, strategy, set) }
 	began := time.Now()
-	if m.Live && !f.quiet {
-		runs := 0
-		f.question.Progress = func(int, int) { runs++; fmt.Fprintf(m.terminal, "\r%s: %d runs", printable(file), runs) }
-	}
+	progress := m.newProgress(file, f.quiet)
+	f.question.Progress = progress.update
 	found, err := experiment.Capacity(m.interruptible(ctx), loaded[0], f.question)
+	progress.clear()
 	if errors.Is(err, experiment.ErrUnlimited) {
 		err = misuse(err.Error())
 	}
@@ -131,9 +136,6 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		cached := ""
 		if c := f.question.Cache; c != nil {
 			cached = fmt.Sprintf(", %d of them from the cache", c.Found.Load())
-		}
-		if m.Live {
-			fmt.Fprint(m.terminal, "\r")
 		}
 		fmt.Fprintf(m.Stderr, "%s: %d runs in %.1f s%s\n", printable(file), found.Runs, time.Since(began).Seconds(), cached)
 	}
@@ -156,7 +158,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 func (f *capacityFlags) read(file, strategy string, set []string) (*scenario.Scenario, error) {
 	changed := f.Options
 	changed.Set, changed.Strategies = slices.Concat(f.Set, set), []string{strategy}
-	s, err := scenario.Read(file, changed)
+	s, err := read(file, changed)
 	var all scenario.Errors
 	if errors.As(err, &all) {
 		for i := range all {

@@ -6,8 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/internal/scenario"
-	"hotslot/workloads/recording"
 )
 
 func (m *Main) checkCommand() *cobra.Command {
@@ -18,7 +19,8 @@ func (m *Main) checkCommand() *cobra.Command {
 line number, the setting involved and a suggested fix. If a scenario replays
 recorded traffic, the recording is summarized too.`,
 		Example: `  simulate check hot-counter flash-sale
-  simulate check my-scenarios/*.toml`,
+  simulate init mine.toml
+  simulate check mine.toml`,
 		Args:              argsBetween(1, noLimit),
 		ValidArgsFunction: completeScenarios,
 		RunE:              func(_ *cobra.Command, files []string) error { return m.check(files) },
@@ -30,14 +32,14 @@ func (m *Main) check(files []string) error {
 	var valid strings.Builder
 	for i, s := range loaded {
 		if s != nil {
-			seeds := plural(s.Seeds, "seed", "seeds")
+			seeds := english.Plural(s.Seeds, "seed", "seeds")
 			if s.Auto {
 				seeds = fmt.Sprintf("%d to %s", scenario.AutoLeast, seeds)
 			}
 			fmt.Fprintf(&valid, "%s: valid: %s, %s, %s\n", files[i],
-				plural(len(s.Strategies), "strategy", "strategies"), seeds, plural(len(s.Thresholds), "threshold", "thresholds"))
-			tellRecordings(&valid, s)
-			tellNotes(&valid, s)
+				english.Plural(len(s.Strategies), "strategy", "strategies"), seeds, english.Plural(len(s.Thresholds), "threshold", "thresholds"))
+			writeRecordings(&valid, s)
+			writeNotes(&valid, s)
 		}
 	}
 	if err := m.print(valid.String()); err != nil {
@@ -46,39 +48,32 @@ func (m *Main) check(files []string) error {
 	return status
 }
 
-// tellNotes prints what is valid, but probably a mistake.
-func tellNotes(to *strings.Builder, s *scenario.Scenario) {
+// writeNotes lists the parts of s that are valid but probably unintended.
+func writeNotes(b *strings.Builder, s *scenario.Scenario) {
 	for _, note := range s.Notes() {
-		fmt.Fprintf(to, "  note: %s\n", printable(note))
+		fmt.Fprintf(b, "  note: %s\n", printable(note))
 	}
 	if names := s.Unguarded(); len(names) > 0 {
-		fmt.Fprintf(to, "  note: latencies count successful operations only; add a threshold for errors.rate to %s\n",
+		fmt.Fprintf(b, "  note: latencies count successful operations only; add a threshold for errors.rate to %s\n",
 			printable(strings.Join(names, ", ")))
 	}
 }
 
-// tellRecordings prints what the recordings of a scenario contain.
-func tellRecordings(to *strings.Builder, s *scenario.Scenario) {
-	told := map[*recording.Recording]bool{nil: true}
-	for _, strategy := range s.Strategies {
-		for _, w := range strategy.Settings.Workloads {
-			r := w.Recording
-			if told[r] {
-				continue
-			}
-			told[r] = true
-			fmt.Fprintf(to, "  plays %s: %s on %s in %v", printable(w.File), plural(r.Commands, "command", "commands"),
-				plural(len(r.Names()), "key", "keys"), r.Length)
-			if r.Omitted > 0 {
-				fmt.Fprintf(to, "; %s left out", plural(r.Omitted, "line is", "lines are"))
-			}
-			if r.Cut {
-				to.WriteString("; its last line is cut off")
-			}
-			for _, c := range r.Stands {
-				fmt.Fprintf(to, "; %s runs as %v (%d)", c.Name, c.As, c.Commands)
-			}
-			to.WriteString("\n")
+// writeRecordings summarizes each recording that s replays.
+func writeRecordings(b *strings.Builder, s *scenario.Scenario) {
+	for _, w := range recordingsOf(s) {
+		r := w.Recording
+		fmt.Fprintf(b, "  replays %s: %s on %s in %v", printable(w.File), english.Plural(r.Commands, "command", ""),
+			english.Plural(len(r.Names()), "key", ""), r.Length)
+		if r.Omitted > 0 {
+			fmt.Fprintf(b, "; %s skipped", english.Plural(r.Omitted, "line", ""))
 		}
+		if r.Cut {
+			b.WriteString("; the last line is truncated")
+		}
+		for _, c := range r.Stands {
+			fmt.Fprintf(b, "; %s is simulated as %v (%s)", c.Name, c.As, english.Plural(c.Commands, "command", ""))
+		}
+		b.WriteString("\n")
 	}
 }

@@ -3,7 +3,9 @@ package cli
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -57,7 +59,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 	both := make([]*result.Result, 2)
 	var seeds scenario.Options // of a saved result, for a scenario
 	for i, file := range files {
-		if filepath.Ext(file) != extension {
+		if !isScenarioArg(file) {
 			r, err := readResult(file)
 			if err != nil {
 				return m.fail(err)
@@ -75,7 +77,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		if status != exitPassed {
 			return status
 		}
-		r, err := m.Simulate(ctx, loaded[0], experiment.Options{Cache: cache})
+		r, err := m.simulateWithProgress(file, f.quiet)(ctx, loaded[0], experiment.Options{Cache: cache})
 		if err != nil {
 			return m.fail(fmt.Errorf("%s: %w", file, err))
 		}
@@ -86,6 +88,14 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		return m.fail(misuse(fmt.Sprintf("%s (%s) and %s (%s) have no strategy in common. Give those that belong together the same name",
 			files[0], strings.Join(c.Removed, ", "), files[1], strings.Join(c.Added, ", "))))
 	}
+	for _, s := range c.Strategies {
+		switch idle := slices.Index([]bool{s.Before.NoOperations(), s.After.NoOperations()}, true); {
+		case s.Before.NoOperations() && s.After.NoOperations():
+			m.warn("warning: strategy %s has no operations in either result, so throughput and latency are not compared", printable(s.Name))
+		case idle >= 0:
+			return m.fail(fmt.Errorf("%s: strategy %s: %w", files[idle], printable(s.Name), experiment.ErrNoOperations))
+		}
+	}
 	reports.ExplainChanges(c)
 	if err := answer(m, f.format, c, reports.Changes, reports.ChangesMarkdown, page.Changes); err != nil {
 		return m.fail(err)
@@ -94,4 +104,15 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		return exitFailed
 	}
 	return nil
+}
+
+// isScenarioArg reports whether arg names a scenario rather than a saved result.
+// A directory is a saved result even if it is named after a built-in scenario.
+func isScenarioArg(arg string) bool {
+	if _, err := os.Stat(arg); err != nil {
+		if _, ok := findBuiltin(arg); ok {
+			return true
+		}
+	}
+	return filepath.Ext(arg) == extension
 }

@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"cmp"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -9,8 +12,18 @@ import (
 	"hotslot/internal/scenario"
 )
 
-// completeScenarios completes a scenario argument with TOML files.
+// completeScenarios completes a scenario argument. It offers built-in scenarios
+// only if no local file or directory matches, because a shell cannot mix its own
+// file completion with a list of words.
 func completeScenarios(_ *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+	dir, base := filepath.Split(prefix)
+	entries, _ := os.ReadDir(cmp.Or(dir, ".")) // a missing directory has no matches
+	local := slices.ContainsFunc(entries, func(e os.DirEntry) bool {
+		return strings.HasPrefix(e.Name(), base) && (e.IsDir() || filepath.Ext(e.Name()) == extension)
+	})
+	if names := withPrefix(builtinNames(), prefix); !local && len(names) > 0 {
+		return names, cobra.ShellCompDirectiveNoFileComp
+	}
 	return []string{"toml"}, cobra.ShellCompDirectiveFilterFileExt
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/sim"
@@ -40,7 +42,7 @@ func unanswered(d cluster.Dump, s *scenario.Settings) string {
 	}
 	joins := d.Node.Kind == fault.AtAdded || d.Node.Kind == fault.AtAllAdded
 	if n := fault.Added(s.Events); joins && d.Node.I >= n {
-		return fmt.Sprintf("unknown node \"added %d\": the events add %s", d.Node.I, plural(n, "node", "nodes"))
+		return fmt.Sprintf("unknown node \"added %d\": the events add %s", d.Node.I, english.Plural(n, "node", "nodes"))
 	}
 	if strings.HasPrefix(d.What, "cluster ") && !s.Cluster.HasSlots() {
 		return fmt.Sprintf(`without a cluster no node answers %q. Use "info replication"`, d.What)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -60,7 +61,8 @@ func exitOf(err error) exit {
 	switch {
 	case errors.As(err, &violation):
 		return exitViolation
-	case errors.As(err, &invalid), errors.As(err, new(misuse)), errors.As(err, new(*outdir.ConflictError)):
+	case errors.As(err, &invalid), errors.As(err, new(misuse)), errors.As(err, new(*outdir.ConflictError)),
+		errors.Is(err, experiment.ErrNoOperations):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted

@@ -97,8 +97,9 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 	for _, note := range evidence.Notes {
 		m.warn("%s", text.Clean(note))
 	}
+	simulate := m.simulateWithProgress("calibrating", false)
 	report, err := draft.Calibrate(ctx, func(ctx context.Context, s *scenario.Scenario) (*result.Result, error) {
-		return m.Simulate(ctx, s, experiment.Options{})
+		return simulate(ctx, s, experiment.Options{})
 	})
 	if err != nil {
 		return m.fail(err)

@@ -88,7 +88,7 @@ func TestImportIntoExistingFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := newMain().call(t.Context(), "import", "../importer/testdata/odd/cluster-nodes.txt", "--out", file)
-	contains(t, "the error", got.err, file+" exists. Choose another name")
+	contains(t, "the error", got.err, file+" already exists. Choose another name")
 	if text, _ := os.ReadFile(file); string(text) != "mine" || got.status == 0 {
 		t.Errorf("status %d, and the file has %q", got.status, text)
 	}

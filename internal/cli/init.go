@@ -1,52 +1,124 @@
 package cli
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/scenario"
+	"hotslot/internal/scenario/schema"
 	"hotslot/scenarios"
 )
 
-// templateNames are the scenarios that init writes.
-var templateNames = []string{"capacity", "hot-key", "failover"}
+// defaultTemplate is the built-in scenario that init copies without --from.
+const defaultTemplate = "templates/capacity"
 
 func (m *Main) initCommand() *cobra.Command {
-	name := templateNames[0]
+	from := defaultTemplate
 	cmd := &cobra.Command{
-		Use: "init FILE", Short: "Create a scenario from a template", Long: "Create a scenario from a template.",
-		Example: "  simulate init sessions.toml", Args: argsBetween(1, 1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			file := args[0]
-			if filepath.Ext(file) != extension {
-				return fmt.Errorf("%s is no scenario. Write %s%s", file, file, extension)
-			}
-			text, err := scenarios.FS.ReadFile("templates/" + name + extension)
-			if err != nil {
-				return m.fail(err)
-			}
-			if err := m.create(file, text); err != nil {
-				return err
-			}
-			return m.print("To run it: " + commandLine("run", fileArg(file)) + "\n")
-		},
+		Use:   "init [FILE]",
+		Short: "Create a scenario file from a template or a built-in scenario",
+		Long: `Copy a built-in scenario to FILE so that you can edit it, along with any recorded
+traffic that it replays. FILE defaults to the scenario's name with ".toml" added.
+Existing files are never overwritten.
+
+These templates are short starting points:
+
+  templates/capacity   a cluster under growing load (the default)
+  templates/hot-key    a hot key and its mitigations
+  templates/failover   a primary that fails
+
+Run "simulate list scenarios" to see all the other built-in scenarios.`,
+		Example: `  simulate init sessions.toml
+  simulate init crash.toml --from templates/failover
+  simulate init --from flash-sale`,
+		Args: argsBetween(0, 1),
+		RunE: func(_ *cobra.Command, args []string) error { return m.initScenario(strings.Join(args, ""), from) },
 	}
-	flagSet{cmd}.add("from", "copy the template with this `NAME`", storeIn(&name))
+	flagSet{cmd}.addCompleted("from", "copy the built-in scenario with this `NAME`", storeIn(&from),
+		func(_ *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+			return withPrefix(builtinNames(), prefix), cobra.ShellCompDirectiveNoFileComp
+		})
 	return cmd
 }
 
-// create writes a new file. It does not overwrite one.
-func (m *Main) create(file string, text []byte) error {
+// initScenario copies the built-in scenario named from to file, or to a file in
+// the current directory if file is empty.
+func (m *Main) initScenario(file, from string) error {
+	from = strings.TrimSuffix(from, extension)
+	source, ok := findBuiltin(from)
+	if !ok {
+		return fmt.Errorf("--from: unknown scenario %q. %s", from, suggestBuiltin(from))
+	}
+	if file == "" {
+		file = path.Base(source)
+	}
+	if filepath.Ext(file) != extension {
+		return fmt.Errorf("a scenario file must end in %s. Try: %s", extension, commandLine("init", file+extension))
+	}
+	s, err := readBuiltin(source, scenario.Options{})
+	if err != nil {
+		return m.fail(err)
+	}
+
+	// Check every file before writing any, so that an error leaves nothing behind.
+	type newFile struct {
+		name string
+		data []byte
+	}
+	files := []newFile{{file, []byte(s.Text)}}
+	for _, r := range recordingsOf(s) {
+		data, err := scenarios.FS.ReadFile(r.Recording.Path())
+		if err != nil {
+			return m.fail(err)
+		}
+		name := filepath.Join(filepath.Dir(file), r.File)
+		if existing, err := os.ReadFile(name); err != nil || !bytes.Equal(existing, data) {
+			files = append(files, newFile{name, data})
+		}
+	}
+	for _, f := range files {
+		if _, err := os.Lstat(f.name); err == nil {
+			return errExists(f.name)
+		}
+	}
+	var created strings.Builder
+	for _, f := range files {
+		if err := os.MkdirAll(filepath.Dir(f.name), 0o755); err != nil {
+			return m.fail(err)
+		}
+		if err := m.create(f.name, f.data); err != nil {
+			return err
+		}
+		fmt.Fprintf(&created, "Created %s\n", printable(f.name))
+	}
+	return m.print(created.String() + "To run it: " + reproduce([]string{file}) + "\n")
+}
+
+// suggestBuiltin returns a sentence that helps to find the built-in scenario that
+// name was meant to be.
+func suggestBuiltin(name string) string {
+	if near := schema.Near(name, builtinNames()); near != "" {
+		return fmt.Sprintf("Did you mean %q?", near)
+	}
+	return "Run 'simulate list scenarios' to see the built-in scenarios"
+}
+
+// create writes a new file. It fails if the file already exists.
+func (m *Main) create(file string, data []byte) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if errors.Is(err, fs.ErrExist) {
 		return errExists(file)
 	}
 	if err == nil {
-		_, err = f.Write(text)
+		_, err = f.Write(data)
 		err = errors.Join(err, f.Close())
 	}
 	if err != nil {
@@ -55,4 +127,6 @@ func (m *Main) create(file string, text []byte) error {
 	return nil
 }
 
-func errExists(file string) error { return fmt.Errorf("%s exists. Choose another name", file) }
+func errExists(file string) error {
+	return fmt.Errorf("%s already exists. Choose another name or directory", file)
+}

@@ -74,7 +74,7 @@ func (m *Main) writeLessons(ctx context.Context, dir outdir.Dir) error {
 		return err
 	}
 	req := &request.Request{File: all[0].File, Record: true}
-	r, err := req.Run(ctx, s, m.Simulate, experiment.Options{})
+	r, err := req.Run(ctx, s, m.simulateWithProgress("first lesson", false), experiment.Options{})
 	if err != nil {
 		return err
 	}

@@ -1,26 +1,22 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"strings"
 
+	"github.com/BurntSushi/toml"
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/measurement"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/scenarios"
 	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 	"hotslot/workloads/recording"
 )
-
-// scenarioFolder is where the shipped scenarios are, from the working directory.
-const scenarioFolder = "scenarios"
 
 // A topic is a kind of thing that can be listed, with rows of a name and its meaning.
 type topic struct {
@@ -33,7 +29,7 @@ func topics() []topic {
 	nameAlone := func(name string) []string { return []string{name} }
 	return []topic{
 		{"settings", "Settings of a scenario file", pointToSettings, ""},
-		{"scenarios", "Scenarios in " + scenarioFolder + string(filepath.Separator), listScenarios, ""},
+		{"scenarios", "Built-in scenarios", listScenarios, ""},
 		{"profiles", "Cost profiles of nodes", rowsOf(cost.Profiles, func(name string) []string {
 			_, about, _ := cost.Profile(name)
 			return []string{name, about}
@@ -127,9 +123,6 @@ func (m *Main) list(name string) error {
 			if err != nil {
 				return m.fail(err)
 			}
-			if len(rows) == 0 { // only the scenarios can be none
-				m.warn("no scenarios: the working directory has no folder %s", scenarioFolder)
-			}
 			return m.print(table(rows))
 		}
 	}
@@ -144,9 +137,6 @@ func (m *Main) listAll() error {
 		if err != nil {
 			return m.fail(err)
 		}
-		if len(rows) == 0 {
-			rows = [][]string{{"none"}}
-		}
 		for _, row := range rows {
 			row[0] = "  " + row[0]
 		}
@@ -155,28 +145,16 @@ func (m *Main) listAll() error {
 	return m.print(strings.Join(sections, "\n"))
 }
 
-// listScenarios finds the scenarios below the folder, except in testdata.
-func listScenarios() ([][]string, error) {
-	var rows [][]string
-	err := filepath.WalkDir(scenarioFolder, func(path string, d fs.DirEntry, err error) error {
-		switch {
-		case errors.Is(err, fs.ErrNotExist) && path == scenarioFolder:
-			return nil
-		case err != nil:
-			return err
-		case d.IsDir() && d.Name() == "testdata":
-			return fs.SkipDir
-		case d.IsDir() || filepath.Ext(path) != extension:
-			return nil
+// listScenarios lists the built-in scenarios with their titles.
+func listScenarios() (rows [][]string, err error) {
+	for _, name := range builtinNames() {
+		var header struct{ Title string }
+		if _, err := toml.DecodeFS(scenarios.FS, name+extension, &header); err != nil {
+			return nil, err
 		}
-		about := "(invalid: see simulate check)"
-		if s, err := scenario.Read(path, scenario.Options{}); err == nil {
-			about = printable(s.Title)
-		}
-		rows = append(rows, []string{printable(path), about})
-		return nil
-	})
-	return rows, err
+		rows = append(rows, []string{name, header.Title})
+	}
+	return rows, nil
 }
 
 // listMetrics lists the metrics of thresholds, with units and selectors.
@@ -190,15 +168,15 @@ func listMetrics() ([][]string, error) {
 		var restrictions []string
 		for _, s := range m.Selectors {
 			if s == m.Needs {
-				s += " (always)"
+				s += " (required)"
 			}
 			restrictions = append(restrictions, s)
 		}
 		if len(restrictions) > 0 {
-			about += "; by " + strings.Join(restrictions, ", ")
+			about += "; select by " + strings.Join(restrictions, ", ")
 		}
 		if !m.Window() {
-			about += "; of the whole run only"
+			about += "; whole run only"
 		}
 		rows = append(rows, []string{m.Name, about})
 	}

@@ -9,8 +9,11 @@ import (
 	"os/signal"
 	"syscall"
 
+	"golang.org/x/term"
+
 	"hotslot/internal/enginebuild"
 	"hotslot/internal/experiment"
+	"hotslot/internal/limits"
 	"hotslot/reports/page"
 )
 
@@ -18,14 +21,14 @@ import (
 // process and returns its exit status. The simulator in HTML reports is built
 // from engineSource; see package enginebuild.
 func Execute(engineSource fs.FS) int {
-	TuneRuntime()
+	limits.TuneRuntime()
 	m := Main{
 		Stdin:    os.Stdin,
 		Stdout:   os.Stdout,
 		Stderr:   os.Stderr,
 		Env:      os.Getenv,
-		Width:    columns(os.Stdout),
-		Live:     columns(os.Stderr) > 0,
+		Width:    terminalWidth(os.Stdout),
+		Live:     term.IsTerminal(int(os.Stderr.Fd())),
 		Simulate: experiment.Run,
 		Catch:    catch,
 		Engine:   func(notes io.Writer) (*page.Engine, error) { return enginebuild.Load(engineSource, notes) },
@@ -48,10 +51,11 @@ func catch(parent context.Context) context.Context {
 	return ctx
 }
 
-// TuneRuntime configures huge pages and garbage collection for simulation.
-func TuneRuntime() {
-	useHugePages()
-	if os.Getenv("GOGC") == "" {
-		paceCollector(nil)
+// terminalWidth returns the number of columns of f, or 0 if it is not a terminal.
+func terminalWidth(f *os.File) int {
+	width, _, err := term.GetSize(int(f.Fd()))
+	if err != nil {
+		return 0
 	}
+	return width
 }

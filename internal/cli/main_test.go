@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/rogpeppe/go-internal/testscript"
+
 	"hotslot"
 	"hotslot/internal/experiment"
 )
@@ -99,7 +101,7 @@ func TestMain(m *testing.M) {
 		fmt.Println("told")
 		select {}
 	}
-	os.Exit(m.Run())
+	testscript.Main(m, map[string]func(){"simulate": func() { os.Exit(Execute(hotslot.EngineSource)) }})
 }
 
 // process returns a process of the test's own binary, to be started.

@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
@@ -44,7 +46,10 @@ func (p *savedPart) question() string {
 // runPart runs a part of each scenario and writes it into its folder.
 func (b *batch) runPart(ctx context.Context) error {
 	for i, s := range b.scenarios {
-		p, err := experiment.RunPart(ctx, s, b.flags.part, experiment.Options{Jobs: b.flags.jobs, Cache: b.flags.cache})
+		progress := b.newProgress(b.files[i], b.flags.quiet)
+		p, err := experiment.RunPart(ctx, s, b.flags.part,
+			experiment.Options{Jobs: b.flags.jobs, Cache: b.flags.cache, Progress: progress.update})
+		progress.clear()
 		if ctx.Err() != nil {
 			return b.stopped(ctx, b.files[i])
 		}
@@ -56,7 +61,7 @@ func (b *batch) runPart(ctx context.Context) error {
 		if err != nil {
 			return b.fail(err)
 		}
-		fmt.Fprintf(b.notes(), "%s: %s in %s\n", b.files[i], plural(len(p.Runs), "run", "runs"), path)
+		fmt.Fprintf(b.notes(), "%s: %s in %s\n", b.files[i], english.Plural(len(p.Runs), "run", "runs"), path)
 	}
 	return nil
 }

@@ -43,7 +43,7 @@ The starting layout comes from a real cluster (--nodes), from a scenario, or fro
 scenario, or read with --slot-stats from output such as CLUSTER SLOT-STATS.`,
 		Example: `  simulate plan rebalance --primaries 4 --weight 3=0
   simulate plan hottest hot-counter
-  simulate plan balance dumps/
+  simulate plan balance --nodes dumps/
   redis-cli -p 7000 cluster nodes | simulate plan rebalance --nodes - --use-empty`,
 	}
 	cmd.AddCommand(m.rebalanceCommand(), m.reshardCommand(), m.drainCommand(),
@@ -131,6 +131,9 @@ func (m *Main) readPlanInput(ctx context.Context, f *planFlags, args []string) e
 			return status
 		}
 		f.input.Scenario = loaded[0]
+		if err := checkOneStrategy(loaded[0], f.scenario.Strategies); err != nil {
+			return err
+		}
 	} else if f.has("strategy") || f.has("seed") {
 		return errors.New("--strategy and --seed require a scenario file")
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"hotslot/internal/experiment"
+	"hotslot/internal/limits"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports"
@@ -18,7 +19,7 @@ import (
 type runFlags struct {
 	flagSet
 	scenario.Options
-	budget
+	budget      limits.Budget
 	format      string
 	out, events string
 	dumps       []cluster.Dump
@@ -139,7 +140,7 @@ func (m *Main) run(ctx context.Context, files []string, f *runFlags) error {
 	if f.cache, err = m.cacheIn(f.cacheFolder); err != nil {
 		return m.fail(err)
 	}
-	ctx, stop := f.limited(m.interruptible(ctx))
+	ctx, stop := f.budget.Enforce(m.interruptible(ctx))
 	defer stop()
 	b := &batch{Main: m, flags: f, files: files, scenarios: loaded}
 	if f.out != "" {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/sim/slots"
 )
 
@@ -42,6 +44,6 @@ func (m *Main) tags(template string, primaries, perPrimary int) error {
 	for _, t := range tags {
 		rows = append(rows, []string{decimalOf(t.Owner), decimalOf(t.Slot), printable(t.Tag)})
 	}
-	return m.print(fmt.Sprintf("%s\n%s tried, %d thrown away\n", table(rows),
-		plural(tried, "number", "numbers"), tried-len(tags)))
+	return m.print(fmt.Sprintf("%s\n%s tried, %d discarded\n", table(rows),
+		english.Plural(tried, "number", "numbers"), tried-len(tags)))
 }

@@ -7,10 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/request"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports"
+	"hotslot/result"
 )
 
 // Formats of traces, beside text and JSON.
@@ -63,8 +65,18 @@ func (m *Main) trace(ctx context.Context, file string, f *traceFlags) error {
 	if status != exitPassed {
 		return status
 	}
+	if err := checkOneStrategy(loaded[0], f.Strategies); err != nil {
+		return err
+	}
+	simulate := func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
+		r, err := m.simulateWithProgress(file, false)(ctx, s, opts)
+		if err == nil {
+			m.warnIfIdle(file, s, r)
+		}
+		return r, err
+	}
 	req := &request.Request{File: file, Options: f.Options, Trace: &f.trace}
-	stories, err := req.Stories(m.interruptible(ctx), loaded[0], m.Simulate)
+	stories, err := req.Stories(m.interruptible(ctx), loaded[0], simulate)
 	if errors.As(err, new(request.UsageError)) {
 		return err
 	} else if err != nil {

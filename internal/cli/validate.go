@@ -75,7 +75,10 @@ func (m *Main) validate(ctx context.Context, f *validateFlags) error {
 		}
 	}
 	ctx = m.interruptible(ctx)
+	progress := m.newProgress("experiments", f.quiet)
+	f.Progress = progress.update
 	report, err := validation.Run(ctx, f.Options)
+	progress.clear()
 	if err != nil || ctx.Err() != nil {
 		return m.fail(cmp.Or(ctx.Err(), err))
 	}

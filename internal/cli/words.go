@@ -1,32 +1,23 @@
 package cli
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"unicode"
 	"unicode/utf8"
 
 	"hotslot/reports/text"
 )
 
-// plural tells a number of things: "1 seed", "3 seeds".
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
-}
-
-// table lays out rows in aligned columns.
+// table formats rows as aligned columns, without wrapping. All rows must have the
+// same number of cells.
 func table(rows [][]string) string {
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	for _, row := range rows {
-		fmt.Fprintln(w, strings.Join(row, "\t"))
+	if len(rows) == 0 {
+		return ""
 	}
-	w.Flush() // to a strings.Builder, which takes all
+	t := text.Table{Heads: make([]string, len(rows[0])), Rows: rows}
+	var b strings.Builder
+	t.Text(&b, "", t.Width(), nil)
 	return b.String()
 }
 

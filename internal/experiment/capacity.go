@@ -45,6 +45,9 @@ const (
 var ErrUnlimited = errors.New("nothing limits the load: its workers wait for replies, so there is no overload. " +
 	"Set a limit, such as --slo 'p99 < 5ms'")
 
+// ErrNoOperations reports that a run had nothing to measure.
+var ErrNoOperations = errors.New("no operations fall within the measured time. Increase the duration or the rate")
+
 // Capacity finds the highest load that each strategy carries. All loads are the same operations with the same random
 // numbers, closer together. Short trials find out where to look; the answer comes from whole runs with all seeds. If
 // the context is done before the end, it returns what is known by then, marked as partial, and the context's error.
@@ -84,6 +87,11 @@ func Capacity(ctx context.Context, s *scenario.Scenario, q Question) (*result.Ca
 		}
 	}
 	err := searchAll(ctx, t, all)
+	for _, one := range all {
+		if err == nil && one.idle() {
+			return nil, fmt.Errorf("strategy %s: %w", one.strategy.Name, ErrNoOperations)
+		}
+	}
 	if q.Lose != "" {
 		var losing []*search
 		for i, one := range all {
@@ -338,8 +346,19 @@ func setLength(s *scenario.Settings, factor float64, whole bool) {
 	s.Warmup = time.Duration(float64(s.Warmup) * share)
 }
 
+// idle reports whether the answer would rest on runs without operations.
+func (s *search) idle() bool {
+	if low, _ := edge(s.telling(s.whole), holding[0]); low != nil {
+		return s.outcomes[slices.Index(s.whole, *low)].idle() && len(s.strategy.Settings.Workloads) > 0
+	}
+	return len(s.outcomes) > 0 && !slices.ContainsFunc(s.outcomes, func(o outcome) bool { return !o.idle() })
+}
+
 // learn notes what came of a trial.
 func (s *search) learn(at float64, o outcome, whole bool) {
+	if o.idle() && at >= 1 { // too little load to judge, so look higher
+		o.verdict = result.Pass
+	}
 	p := point{at: at, verdict: o.verdict}
 	if o.strategy != nil {
 		use := busiestUse(o.strategy)

@@ -25,7 +25,8 @@ import (
 // Options say how a scenario is run. They do not change its result.
 type Options struct {
 	Jobs int // runs at a time; 0 is one for each core
-	// Progress, where set, is told after each run how many of how many are over.
+	// Progress, if not nil, is called with the number of finished runs and their
+	// total after each run.
 	// It is called by one goroutine at a time.
 	Progress func(done, of int)
 	Lines    bool           // keep the timeline of every run
@@ -265,6 +266,9 @@ func (e *experiment) result(partial bool) *result.Result {
 		st := average(e.estimator(), paired[i])
 		inOrder(st.Workloads, &s.Strategies[i].Settings)
 		st.Name, st.Changes = p.strategy.Name, map[string]any{}
+		if rec := st.Recording; rec != nil { // overriding a swept setting is an error
+			rec.Levers = slices.DeleteFunc(rec.Levers, func(l result.Lever) bool { return s.Sweeps(l.Path) })
+		}
 		st.Cost.PricePerMonth, r.Currency = s.Prices.PerMonth(st.Cost.Machines, st.Cost.ZoneBytes)
 		for k, j := range finished {
 			st.Runs = append(st.Runs, figureOf(e.seed(j), &paired[i][k].Strategy))

@@ -81,6 +81,13 @@ func outcomeOf(r *result.Result, name string) outcome {
 	return o
 }
 
+// idle reports whether the trial broke no limit and at least one of its seeds had
+// no operations in the measured time.
+func (o *outcome) idle() bool {
+	empty := func(run result.SeedFigure) bool { return run.Throughput == 0 && run.Errors == 0 }
+	return o.verdict != result.Fail && (o.strategy.NoOperations() || slices.ContainsFunc(o.strategy.Runs, empty))
+}
+
 // atAnyLoad reports whether a trial fails for a reason that less load is unlikely to remove: the keys do not fit, or
 // slots are left without a primary.
 func (o *outcome) atAnyLoad() bool {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/meter"
@@ -58,7 +60,7 @@ func (m *Run) tooFewReplicas() []result.Finding {
 		if has := replicas[slots.Owner(i)]; has < wanted && n.Serving() && m.usage(i).Commands > 0 && m.slotsOf(i) > 0 {
 			who := m.cl.NodeName(i)
 			return []result.Finding{finding("too-few-replicas", who, float64(has),
-				"writes wait for %s (WAIT), and %s has %d when the run ends", plural(wanted, "replica"), who, has)}
+				"writes wait for %s (WAIT), and %s has %d when the run ends", english.Plural(wanted, "replica", ""), who, has)}
 		}
 	}
 	return nil

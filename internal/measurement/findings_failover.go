@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/result"
 	"hotslot/sim"
 	"hotslot/sim/slots"
@@ -62,7 +64,7 @@ func (m *Run) failoverFindings() []result.Finding {
 	found = append(found, m.unavailableSlots(nodes)...)
 	if lost := m.cl.History.LostWrites; lost > 0 {
 		found = append(found, finding(ruleLost, "cluster", float64(lost),
-			"the cluster lost %s to %s", plural(int(lost), "acknowledged write"), plural(m.cl.History.LostKeys, "key")))
+			"the cluster lost %s to %s", english.Plural(int(lost), "acknowledged write", ""), english.Plural(m.cl.History.LostKeys, "key", "")))
 	}
 	const loop = 3
 	for i, n := range snapshots {
@@ -214,14 +216,14 @@ func (m *Run) unavailableSlots(nodes []health) []result.Finding {
 	switch {
 	case nobody > 0 && states == 0:
 		return []result.Finding{finding(ruleDown, "cluster", float64(nobody), "no node owns %s when the run ends",
-			plural(nobody, "slot"))}
+			english.Plural(nobody, "slot", ""))}
 	case states == 0:
 		return []result.Finding{finding(ruleDown, "cluster", float64(m.cl.Outage.Uncovered),
 			"%s not served when the run ends, though the owner is up", pluralIs(m.cl.Outage.Uncovered, "slot"))}
 	}
 	return []result.Finding{finding(ruleDown, "cluster", float64(states),
 		"slots are unavailable when the run ends although no owner is down: cluster_state is fail on %s",
-		plural(states, "node"))}
+		english.Plural(states, "node", ""))}
 }
 
 // downServers finds servers that are down at the end of the run. Without a cluster no other server takes over their

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/result"
 	"hotslot/sim/wire"
 )
@@ -70,14 +72,14 @@ func (m *Run) fullMemory() []result.Finding {
 	var found []result.Finding
 	add := func(rule string, i int, n uint64, format, what string) {
 		if name := m.cl.NodeName(i); n > 0 {
-			found = append(found, finding(rule, name, float64(n), format, name, plural(int(n), what)))
+			found = append(found, finding(rule, name, float64(n), format, name, english.Plural(int(n), what, "")))
 		}
 	}
 	for i := range m.cl.Nodes {
 		l := m.usage(i)
 		gaveUp := "the memory of %s is full: it evicted %s"
 		if n := l.EvictedElements; n > 0 {
-			gaveUp += fmt.Sprintf(", with %s of lists", plural(int(n), "element"))
+			gaveUp += fmt.Sprintf(", with %s of lists", english.Plural(int(n), "element", ""))
 		}
 		add("evicts-keys", i, l.Evictions.Count, gaveUp, "key")
 		add("out-of-memory", i, l.OutOfMemory, "the memory of %s is full: it refused %s", "write")

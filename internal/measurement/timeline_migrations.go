@@ -3,6 +3,8 @@ package measurement
 import (
 	"fmt"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/sim"
 	"hotslot/sim/operator"
 	"hotslot/sim/wire"
@@ -68,7 +70,7 @@ func (m *Run) slotsText(s *step) string {
 	case wire.EventSlotStable:
 		return fmt.Sprintf("slot %s is not open any more", rangesOf(s.owned))
 	}
-	return fmt.Sprintf("has sent %s of %s to %s", plural(int(s.keys), "key"), plural(s.times, "slot"), about)
+	return fmt.Sprintf("has sent %s of %s to %s", english.Plural(int(s.keys), "key", ""), english.Plural(s.times, "slot", ""), about)
 }
 
 // failureOf returns why the migration of an event failed.
@@ -84,15 +86,7 @@ func (m *Run) failureOf(event string) string {
 // pluralIs returns a count with its noun and verb.
 func pluralIs(n int, what string) string {
 	if n == 1 {
-		return plural(n, what) + " is"
+		return english.Plural(n, what, "") + " is"
 	}
-	return plural(n, what) + " are"
-}
-
-// plural returns a count with its noun.
-func plural(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	return english.Plural(n, what, "") + " are"
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/sim/cluster"
 	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
@@ -200,7 +202,7 @@ func (m *Run) field(name string, e wire.Event) string {
 	case "node":
 		return m.nameOf(slots.Owner(n))
 	default:
-		return plural(int(n), unit)
+		return english.Plural(int(n), unit, "")
 	}
 }
 

@@ -122,6 +122,10 @@ func (in *Input) usage(ctx context.Context, by operator.Quantity) (*migration.Sl
 		if err := cmp.Or(ctx.Err(), err); err != nil {
 			return nil, &SimulationError{err}
 		}
+		hasTraffic := len(in.Scenario.Strategies[in.Scenario.Baseline()].Settings.Workloads) > 0
+		if hasTraffic && (by == operator.ByWork || by == operator.ByCommands) && *usage == (migration.SlotUsage{}) {
+			return nil, fmt.Errorf("%s: %w", in.Scenario.File, experiment.ErrNoOperations)
+		}
 		return usage, nil
 	case in.Nodes != nil && (in.By != "" || in.Nodes.CountsSlots() && in.Nodes.Watched()):
 		return in.Nodes.SlotUsage(slotStatsFields[by])

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"time"
@@ -158,7 +157,7 @@ func embeddableRecordings(s *scenario.Scenario) (files map[string]string, omitte
 			if w.Recording == nil || files[w.Recording.Path()] != "" || slices.Contains(omitted, w.File) {
 				continue
 			}
-			if data, ok := readEmbeddable(w.Recording); ok {
+			if data, err := w.Recording.ReadAll(maxEmbeddedSize); err == nil && w.Recording.Format == recording.CSV {
 				files[w.Recording.Path()] = string(data)
 			} else {
 				omitted = append(omitted, w.File)
@@ -166,13 +165,4 @@ func embeddableRecordings(s *scenario.Scenario) (files map[string]string, omitte
 		}
 	}
 	return files, omitted
-}
-
-func readEmbeddable(r *recording.Recording) (data []byte, ok bool) {
-	info, err := os.Stat(r.Path())
-	if err != nil || info.Size() > maxEmbeddedSize || r.Format != recording.CSV {
-		return nil, false
-	}
-	data, err = os.ReadFile(r.Path())
-	return data, err == nil
 }

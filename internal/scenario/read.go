@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -32,6 +33,9 @@ type Options struct {
 	// AnyFile allows traffic recordings outside the scenario's directory. They are rejected by
 	// default so that an untrusted scenario cannot copy private files into a report.
 	AnyFile bool `json:"allow_external_files"`
+
+	// FS, if not nil, holds the recordings in place of the local file system.
+	FS fs.FS `json:"-"`
 }
 
 // Read reads and checks a scenario file. An error in its content is of type Errors and has all mistakes.
@@ -60,8 +64,9 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := loader{binder: binder{recordings: newRecordings(name, opts.AnyFile)}, scenario: &s, root: root,
+	l := loader{binder: binder{recordings: newRecordings(name, opts)}, scenario: &s, root: root,
 		more: more.at("strategy"), chosen: opts.Strategies}
+	s.scaled = opts.Load > 0 && opts.Load != 1
 	l.override(opts)
 	l.header(opts)
 	l.strategies()
@@ -84,14 +89,15 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 // A loader makes a scenario of a file and the command line.
 type loader struct {
 	binder
-	scenario   *Scenario
-	root       *value
-	more       *value // strategies beside those of the file
-	sets       *value // settings of the command line; nil: none
-	chosen     []string
-	variants   map[string][]string // by strategy: what [vary] makes of it
-	sweepPaths []string            // path of the setting that each sweep varies
-	swept      map[string][]*value // by variant: its value in each sweep; nil if it has its own
+	scenario *Scenario
+	root     *value
+	more     *value // strategies beside those of the file
+	sets     *value // settings of the command line; nil: none
+	chosen   []string
+	variants map[string][]string // by strategy: what [vary] makes of it
+	swept    map[string][]*value // by variant: its value in each sweep; nil if it has its own
+
+	refusedSweeps []string // swept settings already reported as overridden
 }
 
 // spared reports whether mistakes of a strategy do not matter: it does not run, and may not fit what the command line
@@ -238,6 +244,8 @@ func (l *loader) strategy(name string, base, patch *value) Errors {
 		tree = merge(tree, l.sets)
 		if added := l.more.get(name); added != nil {
 			tree = merge(tree, added)
+		} else if !l.spared(name) {
+			l.checkOverrides(name, patch, tree, "")
 		}
 	}
 	tree = given(tree)

@@ -16,6 +16,7 @@ import (
 type recordings struct {
 	folder string // of the scenario, from which paths start
 	any    bool   // they may lie outside of it
+	fsys   fs.FS  // nil for the local file system
 	known  map[recordingName]*recordingFile
 	files  []*recordingFile // in the order in which they were read
 }
@@ -31,8 +32,8 @@ type recordingFile struct {
 	err error
 }
 
-func newRecordings(scenario string, anywhere bool) *recordings {
-	return &recordings{folder: filepath.Dir(scenario), any: anywhere, known: map[recordingName]*recordingFile{}}
+func newRecordings(scenario string, opts Options) *recordings {
+	return &recordings{folder: filepath.Dir(scenario), any: opts.AnyFile, fsys: opts.FS, known: map[recordingName]*recordingFile{}}
 }
 
 // errOutside is about a recording that is not below the scenario's folder.
@@ -69,7 +70,9 @@ func (r *recordings) read(w *Workload) (*recording.Recording, error) {
 	f, known := r.known[name]
 	if !known {
 		f = new(recordingFile)
-		if f.err = r.allows(path); f.err == nil {
+		if r.fsys != nil {
+			f.Recording, f.err = recording.ReadFS(r.fsys, filepath.ToSlash(path), w.Format, w.Commands)
+		} else if f.err = r.allows(path); f.err == nil {
 			f.Recording, f.err = recording.Read(path, w.Format, w.Commands)
 		}
 		r.known[name] = f

@@ -33,7 +33,10 @@ type Scenario struct {
 	Limits     []Threshold // what capacity.keep asks of each strategy; else thresholds that too much load breaks
 
 	// Declared lists every strategy, including those that were not selected to run.
-	Declared []result.Declaration
+	Declared   []result.Declaration
+	sweeps     []string   // paths of the settings in [vary]
+	overridden []override // see Overrides
+	scaled     bool       // Options.Load changed the offered load
 }
 
 // Of seeds = "auto": how many there are at least, and at most.

@@ -27,7 +27,7 @@ func (l *loader) vary(patches *value) *value {
 	varied := newTable()
 	sweeps := l.sweeps(v, nil)
 	for _, s := range sweeps {
-		l.sweepPaths = append(l.sweepPaths, strings.Join(s.path, "."))
+		l.scenario.sweeps = append(l.scenario.sweeps, strings.Join(s.path, "."))
 	}
 	for _, name := range patches.table().keys {
 		patch := patches.get(name)
@@ -68,14 +68,14 @@ func (l *loader) declare() {
 	for _, s := range l.scenario.Strategies {
 		d := result.Declaration{Name: s.Name, VariantOf: origins[s.Name]}
 		for i, v := range l.swept[s.Name] {
-			if v == nil || i >= len(l.sweepPaths) { // the strategy sets this value itself, or its name is a duplicate
+			if v == nil || i >= len(l.scenario.sweeps) { // the strategy sets this value itself, or its name is a duplicate
 				continue
 			}
 			text := fmt.Sprint(v.data)
 			if _, isList := v.data.([]*value); isList || isTable(v) {
 				text = nameOf(v)
 			}
-			d.Varied = append(d.Varied, result.Setting{Path: l.sweepPaths[i], Value: text})
+			d.Varied = append(d.Varied, result.Setting{Path: l.scenario.sweeps[i], Value: text})
 		}
 		l.scenario.Declared = append(l.scenario.Declared, d)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"runtime"
+	"slices"
 	"sync"
 
 	"gonum.org/v1/gonum/mathext"
@@ -82,8 +83,9 @@ type Options struct {
 	Trials int  // of each experiment, at least
 	// Only, where it is not empty, is the set that is compared.
 	Only string
-	// Progress, where set, is told what is being simulated.
-	Progress func(what string)
+	// Progress, if not nil, is called before each experiment with the number
+	// that have finished.
+	Progress func(done, total int)
 }
 
 // An experiment is something that was done to real servers and is done again.
@@ -122,12 +124,10 @@ func (d Data) Sets() []string {
 // Run simulates what was measured, and compares. Results depend on the options alone.
 func Run(ctx context.Context, o Options) (*Report, error) {
 	r := new(Report)
-	for _, e := range o.Data.experiments() {
-		if o.Only != "" && o.Only != e.name {
-			continue
-		}
+	all := slices.DeleteFunc(o.Data.experiments(), func(e experiment) bool { return o.Only != "" && o.Only != e.name })
+	for i, e := range all {
 		if o.Progress != nil {
-			o.Progress(e.name)
+			o.Progress(i, len(all))
 		}
 		if err := e.run(ctx, o.Data, o.Trials, r); err != nil {
 			return nil, err

@@ -4,9 +4,12 @@ package text
 
 import (
 	"math"
+	"math/big"
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/dustin/go-humanize"
 
 	"hotslot/result"
 )
@@ -140,20 +143,15 @@ func decimal(v float64, last, unit int) string {
 	return thousands(strconv.FormatFloat(v/math.Pow10(unit), 'f', max(0, unit-last), 64), 5)
 }
 
-// thousands sets commas in numbers that have at least so many digits.
-func thousands(s string, least int) string {
-	end := strings.IndexByte(s, '.')
-	if end < 0 {
-		end = len(s)
-	}
-	digits := strings.TrimPrefix(s[:end], "-")
-	if len(digits) < least {
+// thousands adds separators to the decimal number s if its integer part has at
+// least minDigits digits. The fraction keeps its trailing zeros.
+func thousands(s string, minDigits int) string {
+	whole, _, _ := strings.Cut(s, ".")
+	n, ok := new(big.Int).SetString(whole, 10)
+	if !ok || len(strings.TrimPrefix(whole, "-")) < minDigits {
 		return s
 	}
-	for at := end - 3; at > end-len(digits); at -= 3 {
-		s = s[:at] + "," + s[at:]
-	}
-	return s
+	return humanize.BigComma(n) + s[len(whole):]
 }
 
 // Money writes an amount: "$1,776", "150 EUR"; "" without a currency.

@@ -1,30 +1,23 @@
 package text
 
 import (
-	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/dustin/go-humanize/english"
 )
 
-// Plural counts things: "1 primary", "3 primaries".
-func Plural(n float64, thing string) string {
+// Plural returns a count with its noun, such as "1 primary" or "3 primaries".
+// Large counts are abbreviated as by Count.Short.
+func Plural(n float64, noun string) string {
 	if n == 1 {
-		return "1 " + thing
+		return "1 " + noun
 	}
-	if stem, ok := strings.CutSuffix(thing, "ry"); ok {
-		thing = stem + "rie"
-	}
-	return Count.Short(n) + " " + thing + "s"
+	return Count.Short(n) + " " + english.PluralWord(2, noun, "")
 }
 
-// List joins names as a sentence does: "a, b and c".
-func List(names []string) string {
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	last := len(names) - 1
-	return strings.Join(names[:last], ", ") + " and " + names[last]
-}
+// List joins names as in a sentence: "a, b and c".
+func List(names []string) string { return english.WordSeries(names, "and") }
 
 // Capital returns s with a capital first letter.
 func Capital(s string) string {

@@ -7,7 +7,6 @@ import (
 	"hash"
 	"io"
 	"io/fs"
-	"os"
 )
 
 const (
@@ -18,6 +17,7 @@ const (
 // lines reads a file line by line, in blocks. Between blocks no file is open, so a run that
 // ends early leaves nothing behind; at each it is looked whether the file is still the same.
 type lines struct {
+	fsys   fs.FS
 	path   string
 	info   fs.FileInfo // of the file when it was checked
 	sum    hash.Hash   // of all that was read; nil: nobody wants to know
@@ -86,7 +86,7 @@ var errChanged = errors.New("the file has changed since it was checked; start ag
 
 // read reads what comes at the offset.
 func (l *lines) read(into []byte) (int, error) {
-	f, err := os.Open(l.path)
+	f, err := l.fsys.Open(l.path)
 	if err != nil {
 		return 0, err
 	}
@@ -99,7 +99,11 @@ func (l *lines) read(into []byte) (int, error) {
 		return 0, errChanged
 	}
 	into = into[:min(int64(len(into)), info.Size()-l.offset)]
-	if _, err := f.ReadAt(into, l.offset); err != nil {
+	at, ok := f.(io.ReaderAt)
+	if !ok {
+		return 0, errors.ErrUnsupported
+	}
+	if _, err := at.ReadAt(into, l.offset); err != nil {
 		return 0, err
 	}
 	return len(into), nil

@@ -18,6 +18,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"math"
 	"os"
@@ -80,14 +81,36 @@ func (r *Recording) Value(key int) (bytes uint32, known bool) {
 // Read reads a file and checks every line. The format may be "": the first line tells. as says what does the same work
 // as commands that are not known, or that they are left out: Skip. What is wrong with the file is an *Error or Errors.
 func Read(path string, format Format, as map[string]string) (*Recording, error) {
-	info, err := os.Stat(path)
+	return ReadFS(localFS{}, path, format, as)
+}
+
+// localFS opens operating system paths, which unlike those of an [os.DirFS] may
+// be absolute or contain "..".
+type localFS struct{}
+
+func (localFS) Open(name string) (fs.File, error)     { return os.Open(name) }
+func (localFS) Stat(name string) (fs.FileInfo, error) { return os.Stat(name) }
+
+// ReadAll returns the contents of the recording's file. It returns an error if
+// the file is larger than limit bytes.
+func (r *Recording) ReadAll(limit int64) ([]byte, error) {
+	if r.file.info.Size() > limit {
+		return nil, &Error{File: r.file.path, Msg: "the file is too large"}
+	}
+	return fs.ReadFile(r.file.fsys, r.file.path)
+}
+
+// ReadFS is like [Read] but reads from fsys, whose files must implement
+// [io.ReaderAt].
+func ReadFS(fsys fs.FS, path string, format Format, as map[string]string) (*Recording, error) {
+	info, err := fs.Stat(fsys, path)
 	if err != nil {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() {
 		return nil, &Error{File: path, Msg: "this is no file that can be read more than once, as each run does"}
 	}
-	r := &Recording{Format: format, file: lines{path: path, info: info}, known: newCommands()}
+	r := &Recording{Format: format, file: lines{fsys: fsys, path: path, info: info}, known: newCommands()}
 	r.known.add(as)
 	if err := r.open(); err != nil {
 		return nil, err

@@ -1,9 +1,9 @@
-package cli
+package limits
 
 import "testing"
 
-// What the process has mapped counts for ulimit -v, though it is not in use.
-func TestRoomUnderLimits(t *testing.T) {
+// Mapped memory counts against ulimit -v even if it is not in use.
+func TestUlimitHeadroom(t *testing.T) {
 	const status = "VmSize:\t 1000 kB\nVmData:\t 500 kB\n"
 	for limits, want := range map[string]int64{
 		"": 0,
@@ -11,7 +11,7 @@ func TestRoomUnderLimits(t *testing.T) {
 		"Max data size unlimited unlimited bytes\nMax address space 9024000 unlimited bytes\n":   4_000_000,
 		"Max data size 6512000 unlimited bytes\nMax address space 9024000 unlimited bytes\n":     3_000_000,
 	} {
-		if got := roomUnder(limits, status); got != want {
+		if got := ulimitHeadroom(limits, status); got != want {
 			t.Errorf("%q: got %d, want %d", limits, got, want)
 		}
 	}

@@ -1,0 +1,48 @@
+package cli
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"hotslot/internal/limits"
+	"hotslot/internal/scenario/schema"
+)
+
+// addBudget defines the flags that limit time and memory.
+func (f flagSet) addBudget(b *limits.Budget) {
+	b.Memory = limits.DefaultMemory()
+	f.add("max-time", "stop after this much wall-clock `TIME`, such as 10m", parseInto(&b.Time, schema.ParseDuration))
+	f.add("max-memory", "stop if memory use exceeds `SIZE`, such as 4GB (default: 80% of available memory)",
+		parseInto(&b.Memory, schema.ParseSize))
+}
+
+// withBudget adds --max-time and --max-memory to cmd and enforces them.
+func (m *Main) withBudget(cmd *cobra.Command) *cobra.Command {
+	budget, run := new(limits.Budget), cmd.RunE
+	flagSet{cmd}.addBudget(budget)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		ctx, stop := budget.Enforce(cmd.Context())
+		defer stop()
+		cmd.SetContext(ctx)
+		err := run(cmd, args)
+		if errors.Is(err, exitInterrupted) {
+			return m.stopped(ctx, cmd.Name())
+		}
+		return err
+	}
+	return cmd
+}
+
+// stopped returns the exit status for work that ctx cut short. If the cause was
+// --max-time or --max-memory, it says so, prefixed with subject.
+func (m *Main) stopped(ctx context.Context, subject string) exit {
+	if exceeded, ok := errors.AsType[*limits.ExceededError](context.Cause(ctx)); ok {
+		m.warn("%s: %v", subject, exceeded)
+		if exceeded.OutOfMemory {
+			return exitInternal
+		}
+	}
+	return exitInterrupted
+}

@@ -1,0 +1,58 @@
+package cli
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"hotslot/internal/scenario"
+	"hotslot/scenarios"
+)
+
+// builtinNames returns the names of the built-in scenarios, such as "hot-counter"
+// and "lessons/counter". Those at the top level come first.
+func builtinNames() []string {
+	top, _ := fs.Glob(scenarios.FS, "*"+extension) // the patterns are valid
+	nested, _ := fs.Glob(scenarios.FS, "*/*"+extension)
+	names := slices.Concat(top, nested)
+	for i := range names {
+		names[i] = strings.TrimSuffix(names[i], extension)
+	}
+	return names
+}
+
+// findBuiltin returns the path in scenarios.FS of the named built-in scenario.
+// The directory may be omitted if the rest of the name is unique.
+func findBuiltin(name string) (file string, ok bool) {
+	names := builtinNames()
+	if slices.Contains(names, name) {
+		return name + extension, true
+	}
+	names = slices.DeleteFunc(names, func(n string) bool { return path.Base(n) != name })
+	if len(names) != 1 {
+		return "", false
+	}
+	return names[0] + extension, true
+}
+
+// builtinFor returns the built-in scenario that a command-line argument refers
+// to. A local file of the same name takes precedence. An argument that ends in
+// .toml never matches, so a deleted file cannot be mistaken for a built-in.
+func builtinFor(arg string) (file string, ok bool) {
+	if info, err := os.Stat(arg); err == nil && !info.IsDir() {
+		return "", false
+	}
+	return findBuiltin(arg)
+}
+
+// readBuiltin reads the scenario at file in scenarios.FS.
+func readBuiltin(file string, opts scenario.Options) (*scenario.Scenario, error) {
+	text, err := scenarios.FS.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	opts.FS = scenarios.FS
+	return scenario.Parse(file, text, opts)
+}

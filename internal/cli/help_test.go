@@ -1,0 +1,141 @@
+package cli
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"hotslot/internal/alias"
+	"hotslot/internal/scenario"
+)
+
+func TestEveryCommandHasHelp(t *testing.T) {
+	for _, cmd := range allCommands(newMain().rootCommand()) {
+		path := cmd.CommandPath()
+		if strings.HasPrefix(path, "simulate completion") {
+			continue // provided by cobra
+		}
+		args := strings.Fields(path)[1:]
+		got := call(append(args, "--help")...)
+		contains(t, path, got.out, cmd.Long, "Examples:", "Usage:\n  "+path)
+		if cmd.Short == "" || cmd.Long == "" || got.status != 0 || got.err != "" {
+			t.Errorf("%s: short %q, long %q, exit status %d, stderr %q", path, cmd.Short, cmd.Long, got.status, got.err)
+		}
+	}
+}
+
+// TestExamples checks every example in the help in an empty directory. Examples
+// of init are run. For the others, which can take minutes, it checks the flags
+// and loads the scenarios with the strategies and settings that they name.
+func TestExamples(t *testing.T) {
+	for _, cmd := range allCommands(newMain().rootCommand()) {
+		t.Chdir(t.TempDir())
+		var written []string // the outputs of this command's earlier examples
+		for line := range strings.Lines(cmd.Example) {
+			line, output, _ := strings.Cut(strings.TrimSpace(line[strings.Index(line, "simulate "):]), " >")
+			args := shellWords(line)[1:]
+			if err := errors.Join(parseCommandLine(args), resolveExample(args, written)); err != nil {
+				t.Errorf("%s: %v", line, err)
+			}
+			if i := slices.Index(args, "--out"); i >= 0 {
+				output = args[i+1]
+			}
+			written = append(written, output)
+		}
+	}
+}
+
+// resolveExample checks that every argument of an example is a valid scenario or
+// is among the written outputs.
+func resolveExample(args, written []string) error {
+	cmd, rest, _ := newMain().rootCommand().Find(args)
+	if cmd.Name() == "init" {
+		if got := call(args...); got.status != 0 {
+			return errors.New(got.err)
+		}
+		return nil
+	}
+	if !slices.ContainsFunc([]string{"SCENARIO", "RESULT", "BEFORE", "DIR"},
+		func(arg string) bool { return strings.Contains(cmd.Use, arg) }) {
+
+		return nil
+	}
+	if err := cmd.ParseFlags(rest); err != nil {
+		return err
+	}
+	values := func(name string) []string {
+		if f := cmd.Flag(name); f != nil {
+			return f.Value.(*flagValue).typed
+		}
+		return nil
+	}
+	opts := scenario.Options{Set: values("set"), Keep: values("slo")}
+	for _, names := range values("strategy") {
+		opts.Strategies = append(opts.Strategies, strings.Split(names, ",")...)
+	}
+	for _, arg := range cmd.Flags().Args() {
+		if dir, _, _ := strings.Cut(arg, "/"); slices.Contains(written, dir) {
+			continue
+		}
+		if _, err := read(arg, opts); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// TestInitEveryBuiltin checks that a copy of each built-in scenario is valid and
+// has the same content, recordings included.
+func TestInitEveryBuiltin(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range builtinNames() {
+		if strings.Contains(name, "/") && !strings.HasPrefix(name, "templates/") {
+			continue // slow to load, and checked by package scenario
+		}
+		file := "copies/" + name + extension
+		if got := call("init", file, "--from", name); got.status != 0 {
+			t.Fatalf("%s: %+v", name, got)
+		}
+		builtin, err1 := read(name, scenario.Options{})
+		copied, err2 := read(file, scenario.Options{})
+		if err := errors.Join(err1, err2); err != nil {
+			t.Fatal(err)
+		}
+		if builtin.Hash != copied.Hash {
+			t.Errorf("%s differs from its copy", name)
+		}
+	}
+	if entries, _ := os.ReadDir("."); len(entries) != 1 {
+		t.Errorf("init wrote outside the scenario's directory: %v", entries)
+	}
+}
+
+// TestDeprecatedFlags checks that each old flag sets its replacement, with a
+// notice, in every command that has the replacement.
+func TestDeprecatedFlags(t *testing.T) {
+	for _, rename := range alias.All() {
+		if rename.Kind != alias.Flag {
+			continue
+		}
+		var stderr strings.Builder
+		m := newMain()
+		m.Stderr = &stderr
+		commands := 0
+		for _, cmd := range allCommands(m.rootCommand()) {
+			want := cmd.Flag(rename.New)
+			if want == nil || !strings.HasPrefix(cmd.CommandPath(), "simulate "+rename.Scope) {
+				continue
+			}
+			commands++
+			cmd.Flag(rename.Old) // a second use must not repeat the notice
+			if cmd.Flag(rename.Old) != want {
+				t.Errorf("%s: --%s is not an alias of --%s", cmd.CommandPath(), rename.Old, rename.New)
+			}
+		}
+		if want := strings.Repeat("simulate: "+rename.Notice()+"\n", commands); commands == 0 || stderr.String() != want {
+			t.Errorf("--%s in %d commands: stderr is %q", rename.Old, commands, &stderr)
+		}
+	}
+}

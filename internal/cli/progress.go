@@ -1,0 +1,85 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/schollz/progressbar/v3"
+
+	"hotslot/internal/experiment"
+	"hotslot/internal/request"
+	"hotslot/internal/scenario"
+	"hotslot/result"
+)
+
+// A progress draws a progress bar with the elapsed and remaining time.
+//
+// Searches such as capacity and advise cannot know in advance how many runs they
+// need. They work in rounds, and each round gets a new bar.
+type progress struct {
+	terminal io.Writer // nil if the bar is disabled
+	title    string
+	bar      *progressbar.ProgressBar // nil until the first update
+	round    int
+	done     int
+}
+
+// newProgress returns a progress bar on standard error. It draws nothing if quiet
+// is set or standard error is not a terminal.
+func (m *Main) newProgress(title string, quiet bool) *progress {
+	p := &progress{title: printable(title)}
+	if m.Live && !quiet {
+		p.terminal = m.terminal
+	}
+	return p
+}
+
+// simulateWithProgress returns m.Simulate with a progress bar during each call.
+// Repeated calls are numbered as rounds.
+func (m *Main) simulateWithProgress(title string, quiet bool) request.Simulator {
+	p := m.newProgress(title, quiet)
+	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
+		defer p.clear()
+		p.update(0, len(s.Strategies)*s.Seeds)
+		opts.Progress = p.update
+		return m.Simulate(ctx, s, opts)
+	}
+}
+
+// update shows that done of total steps have finished. If done is not greater
+// than in the previous call, a new round has started.
+func (p *progress) update(done, total int) {
+	if p.terminal == nil || total == 0 {
+		return
+	}
+	if p.bar == nil || done <= p.done {
+		p.clear()
+		title := p.title
+		if p.round++; p.round > 1 {
+			title = fmt.Sprintf("%s, round %d", title, p.round)
+		}
+		p.bar = progressbar.NewOptions(total,
+			progressbar.OptionSetWriter(p.terminal),
+			progressbar.OptionSetDescription(title),
+			progressbar.OptionSetWidth(20),
+			progressbar.OptionShowCount(),
+			progressbar.OptionSetPredictTime(true),
+			progressbar.OptionSetRenderBlankState(true))
+	}
+	p.done = done
+	if total != p.bar.GetMax() { // --seeds auto added seeds
+		p.bar.ChangeMax(total)
+	}
+	if done < total { // a finished bar could not be extended
+		p.bar.Set(done)
+	}
+}
+
+// clear erases the bar so that a message can take its line.
+func (p *progress) clear() {
+	if p.bar != nil {
+		p.bar.Clear()
+		p.bar = nil
+	}
+}

@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+func TestProgressOnlyOnTerminal(t *testing.T) {
+	file := write(t, t.TempDir(), "tiny.toml", tiny)
+	for _, args := range [][]string{
+		{"run", file}, {"run", file, "--shard", "1/1", "--out", t.TempDir()},
+		{"capacity", file, "--strategy", "baseline", "--vary", "cluster.primaries=1..2"},
+		{"advise", file}, {"compare", file, file}, {"trace", file},
+		{"validate", "--experiment", "partition_A", "--trials", "1"},
+	} {
+		for _, live := range []bool{false, true} {
+			m := newMain()
+			m.Live = live
+			got := m.call(t.Context(), args...)
+			if strings.Contains(got.err, "% |") != live || strings.Contains(got.err, "\r") != live {
+				t.Errorf("%v with Live = %v: stderr is %q", args, live, got.err)
+			}
+		}
+	}
+}
+
+func TestProgressRounds(t *testing.T) {
+	var stderr strings.Builder
+	p := (&Main{Live: true, Stderr: &stderr}).newProgress("search", false)
+	p.update(0, 2)
+	p.update(2, 2)
+	p.update(3, 4) // more seeds in the same round
+	p.update(1, 5)
+	p.clear()
+	for _, want := range []string{`search +75% .* \(3/4\) \[\w+:\w+\]`, `search, round 2 .*/5\)`, `\r *\r$`} {
+		if !regexp.MustCompile(want).MatchString(stderr.String()) {
+			t.Errorf("no match for %#q in %q", want, &stderr)
+		}
+	}
+}
