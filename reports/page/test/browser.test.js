@@ -1,0 +1,346 @@
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { after, afterEach, before, test } from "node:test";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { gunzipSync } from "node:zlib";
+import axeCore from "axe-core";
+import { chromium } from "playwright-core";
+
+// These tests generate pages with the simulate command and use them in Chromium. See ../README.md.
+
+const repository = fileURLToPath(new URL("../../..", import.meta.url));
+const directory = mkdtempSync(path.join(tmpdir(), "hotslot-page-"));
+const simulate = process.env.SIMULATE ? path.resolve(process.env.SIMULATE) : path.join(directory, "simulate");
+
+const COUNTER = "scenarios/lessons/counter.toml";
+const PAGES = {
+  counter: ["run", COUNTER],
+  busy: ["run", "scenarios/hot-counter.toml", "--seeds=2"],
+  recorded: ["run", "scenarios/flash-sale.toml", "--seeds=1"],
+  monitor: ["run", "reports/testdata/monitor.toml", "--allow-external-files"],
+  hostile: ["run", "reports/testdata/hostile.toml", "--static"],
+  sweep: ["run", COUNTER, "--set=vary.cluster.primaries=[3, 4, 5]", "--static"],
+  capacity: ["capacity", COUNTER],
+};
+
+let browser;
+const browserErrors = [];
+
+function findChromium() {
+  const names = ["chromium", "chromium-browser", "google-chrome", "chrome.exe"];
+  const candidates = process.env.PATH.split(path.delimiter).flatMap((dir) =>
+    names.map((name) => path.join(dir, name)),
+  );
+  const executable = process.env.CHROMIUM ?? candidates.find(existsSync);
+  assert.ok(executable, "Chromium is not in PATH. Install it, or set CHROMIUM to its executable.");
+  return executable;
+}
+
+/** Runs a command in the repository and returns its output. Failed or inconclusive thresholds are not errors. */
+function run(command, args) {
+  const { status, stdout, stderr, error } = spawnSync(command, args, {
+    cwd: repository,
+    encoding: "utf8",
+    maxBuffer: 1e9,
+  });
+  assert.ok([0, 3, 6].includes(status), `${args.join(" ")}: ${error ?? stderr}`);
+  return stdout;
+}
+
+/** Returns the path of a page, generating it on first use. */
+function pageFile(name) {
+  const file = path.join(directory, name === "lessons" ? "lessons/index.html" : `${name}.html`);
+  if (existsSync(file)) return file;
+  if (name === "lessons") run(simulate, ["learn", "--out", path.dirname(file)]);
+  else writeFileSync(file, run(simulate, [...PAGES[name], "--format=html"]));
+  return file;
+}
+
+const contentOf = (html) =>
+  JSON.parse(gunzipSync(Buffer.from(/id="content">([^<]*)</.exec(html)[1], "base64")));
+const waitUntilReady = (page) => page.locator("html[data-ready]").waitFor();
+const waitForText = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
+const control = (page, hasText) => page.locator(".control", { hasText });
+
+/** Opens a page offline. Any script error, dialog or network request fails the test. */
+async function open(name, { fragment = "", ...options } = {}) {
+  const url = pathToFileURL(pageFile(name)) + fragment;
+  const context = await browser.newContext({
+    viewport: { width: 1360, height: 950 },
+    offline: true,
+    ...options,
+  });
+  const page = await context.newPage();
+  page.setDefaultTimeout(120_000);
+  page.on("pageerror", (error) => browserErrors.push(error.stack));
+  page.on("console", (message) => message.type() === "error" && browserErrors.push(message.text()));
+  page.on(
+    "request",
+    (request) =>
+      /^(file|blob|data):/.test(request.url()) || browserErrors.push(`network request: ${request.url()}`),
+  );
+  page.on("dialog", (dialog) => {
+    browserErrors.push(`dialog: ${dialog.message()}`);
+    dialog.dismiss();
+  });
+  await page.goto(url);
+  await waitUntilReady(page);
+  return page;
+}
+
+before(async () => {
+  if (!process.env.SIMULATE)
+    execFileSync("go", ["build", "-o", simulate, "./cmd/simulate"], { cwd: repository });
+  browser = await chromium.launch({
+    executablePath: findChromium(),
+    args: ["--disable-gpu"],
+    timeout: 120_000,
+  });
+});
+
+afterEach(async () => {
+  for (const context of browser.contexts()) await context.close(); // This stops any running simulation.
+  assert.deepEqual(browserErrors.splice(0), []);
+});
+
+after(async () => {
+  await browser?.close();
+  rmSync(directory, { recursive: true });
+});
+
+test("renders within one second of CPU time", async () => {
+  const page = await open("counter");
+  const session = await page.context().newCDPSession(page);
+  await session.send("Performance.enable", { timeDomain: "threadTicks" });
+  await page.reload();
+  await waitUntilReady(page);
+  const { metrics } = await session.send("Performance.getMetrics");
+  const seconds = metrics.find(({ name }) => name === "TaskDuration").value;
+  assert.ok(seconds > 0 && seconds < 1, `rendering took ${seconds} s`);
+});
+
+test("stays within its size limits", () => {
+  assert.ok(statSync(pageFile("busy")).size < 5e6);
+  assert.ok(statSync(pageFile("hostile")).size < 1e6);
+});
+
+test("passes accessibility checks in both themes", async () => {
+  for (const [name, colorScheme] of [
+    ["counter", "light"],
+    ["counter", "dark"],
+    ["capacity", "light"],
+    ["sweep", "dark"],
+  ]) {
+    const page = await open(name, { colorScheme, bypassCSP: true });
+    await page.addScriptTag({ content: axeCore.source });
+    const { violations } = await page.evaluate(() => window.axe.run({ resultTypes: ["violations"] }));
+    assert.deepEqual(
+      violations.map(
+        ({ id, nodes: [node] }) => `${name}, ${colorScheme}: ${id} at ${node.target}: ${node.failureSummary}`,
+      ),
+      [],
+    );
+    await page.context().close();
+  }
+});
+
+test("fits narrow and wide windows", async () => {
+  for (const [name, width] of [
+    ["counter", 390],
+    ["counter", 820],
+    ["counter", 2560],
+    ["capacity", 390],
+  ]) {
+    const page = await open(name, { viewport: { width, height: 900 } });
+    assert.ok(
+      await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth),
+      `${name} overflows at ${width} px`,
+    );
+    await page.context().close();
+  }
+});
+
+test("prints in the light theme and then restores the dark one", async () => {
+  const page = await open("sweep", { colorScheme: "dark" });
+  await page.evaluate(() => {
+    window.textColor = () => getComputedStyle(document.body).color;
+    addEventListener("beforeprint", () => {
+      window.printedColor = window.textColor();
+    });
+  });
+  await page.pdf();
+  assert.deepEqual(await page.evaluate(() => [window.printedColor, window.textColor()]), [
+    "rgb(27, 27, 25)",
+    "rgb(233, 231, 225)",
+  ]);
+});
+
+test("draws a throughput bar for each strategy, in its color for the theme", async () => {
+  const { result, strategies } = contentOf(readFileSync(pageFile("busy"), "utf8"));
+  const page = await open("busy", { colorScheme: "light" });
+  for (const theme of [0, 1]) {
+    const bars = await page
+      .locator("#throughput .bar")
+      .evaluateAll((rects) =>
+        rects.map((rect) => ({ fill: getComputedStyle(rect).fill, width: rect.width.baseVal.value })),
+      );
+    assert.equal(bars.length, strategies.length);
+    for (const [i, { fill, width }] of bars.entries()) {
+      const channels = strategies[i].color.match(/#\w{6}/g)[theme].match(/\w\w/g);
+      assert.equal(fill, `rgb(${channels.map((hex) => Number.parseInt(hex, 16)).join(", ")})`);
+      const ratio = result.strategies[i].throughput.mean / result.strategies[0].throughput.mean;
+      assert.ok(Math.abs(width / bars[0].width - ratio) < 0.001, `bar ${i} is out of proportion`);
+    }
+    await page.click("#theme");
+  }
+  assert.equal(await page.locator("#throughput .target").count(), strategies.length);
+  assert.ok((await page.locator("#throughput .error-bar").count()) > 0);
+});
+
+test("works with only a keyboard", async () => {
+  const page = await open("counter");
+  const clock = await page.innerText("#clock");
+  await page.press("#time-slider", "ArrowRight");
+  assert.notEqual(await page.innerText("#clock"), clock);
+
+  await page.locator(".strategy-name").nth(1).press("Enter");
+  assert.equal(await page.textContent("#run-name"), "six-primaries");
+  assert.equal(await page.evaluate(() => document.activeElement.textContent), "six-primaries");
+  await page.selectOption("#strategy-menu", "baseline");
+  assert.equal(await page.textContent("#run-name"), "baseline");
+
+  await page.press("#time-slider", "End");
+  const startBucket = await page.evaluate(() => {
+    document.querySelector("#play").click();
+    document.querySelector("#play").click();
+    return document.querySelector("#time-slider").value;
+  });
+  assert.equal(startBucket, "0");
+
+  await page.press("#request .diagram", "ArrowDown");
+  assert.match(await page.innerText("#request .caption"), /main thread/);
+});
+
+test("a what-if run matches the command that the page prints", async () => {
+  const page = await open("counter");
+  await page.evaluate(() => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message) {
+      this.addEventListener("message", ({ data }) => {
+        window.lastResponse = data.json;
+      });
+      postMessage.call(this, message);
+    };
+  });
+  await control(page, "Keys for").locator("input").press("PageUp");
+  const command = await page.innerText("#what-if-result pre");
+  assert.match(page.url(), /#strategy=baseline&workload\.views\.shards=\d+/);
+
+  const inBrowser = JSON.parse(await page.evaluate(() => window.lastResponse)).content;
+  const native = contentOf(
+    run("sh", ["-c", `"$0" ${command.replace("simulate ", "")} --format=html --static`, simulate]),
+  );
+  inBrowser.result.scenario.simulated_by = native.result.scenario.simulated_by; // The engine has no version stamp.
+  assert.deepEqual(inBrowser, native);
+
+  await page.fill("#trace-key", "page:view:count:1");
+  await page.press("#trace-key", "Enter");
+  await page.waitForFunction(() =>
+    [...document.querySelectorAll("#request option")].every((option) => option.text.includes("count:1: ")),
+  );
+});
+
+test("a slider can be dragged across its original value", async () => {
+  const page = await open("counter");
+  const slider = control(page, "Keys for").locator("input");
+  const value = async () => Number(await control(page, "Keys for").locator("output").innerText());
+  await slider.scrollIntoViewIfNeeded();
+  const { x, y, width, height } = await slider.boundingBox();
+  const values = [];
+  await page.mouse.move(x + 8, y + height / 2);
+  await page.mouse.down();
+  for (const offset of [9, 11, 0.3 * width, 8, 0.5 * width]) {
+    await page.mouse.move(x + offset, y + height / 2, { steps: 3 });
+    values.push(await value());
+  }
+  await page.mouse.up();
+  assert.ok(values[2] > 1 && values[3] === 1 && values[4] > values[2], `values while dragging: ${values}`);
+  await slider.press("Home");
+  await slider.press("ArrowRight");
+  assert.equal(await value(), 2);
+});
+
+test("previews the failure of a node in a busy cluster", async () => {
+  const page = await open("busy");
+  await page.locator("html[data-engine=ready]").waitFor();
+  // Record every status, because the full run may replace the preview's between two polls.
+  await page.evaluate(() => {
+    const status = document.querySelector("#what-if-status");
+    window.statuses = [];
+    new MutationObserver(() => window.statuses.push(status.textContent)).observe(status, { childList: true });
+  });
+  await page.selectOption("#control-kill", "primary 0");
+  await page.waitForFunction(() => window.statuses.some((status) => status.includes("scaled-down run")));
+  await waitForText(page, "#nodes text", /^down$/);
+});
+
+test("replays recorded traffic", async () => {
+  const page = await open("recorded");
+  await page.press("#control-load", "PageUp");
+  await waitForText(page, "#what-if-status", /Simulated \S+ operations/);
+});
+
+test("prints a command when recorded traffic is not included", async () => {
+  const page = await open("monitor");
+  await page.press("#control-load", "PageUp");
+  assert.match(
+    await page.innerText("#what-if-result pre"),
+    /^simulate run \S+ .*--load .*--allow-external-files/,
+  );
+  assert.match(
+    await page.innerText("#what-if-status"),
+    /does not include the recorded traffic in \S*monitor/,
+  );
+});
+
+test("restores an experiment and an edited scenario from the URL", async () => {
+  const page = await open("counter", {
+    fragment: "#strategy=sixteen-keys&cluster.primaries=1&kill=nobody&load=x",
+  });
+  await waitForText(page, "#run-name", "sixteen-keys (modified)");
+
+  const scenario =
+    'title = "Mine"\nduration = "100ms"\n[workload.a]\nkind = "keys"\nrate = "1k/s"\nkeys = "a:%d"\n';
+  await page.click("#scenario summary");
+  await page.fill("#editor", scenario.replace("keys =", "kyes ="));
+  await page.click("#run-editor");
+  await waitForText(page, "#editor-status", ":6: ");
+  await page.fill("#editor", scenario);
+  await page.click("#run-editor");
+  await waitForText(page, "#title", "Mine");
+
+  await page.press("#control-load", "End");
+  await page.reload();
+  await waitForText(page, "#what-if-result", /serves [34]\.\d+ ?k/);
+});
+
+test("shows markup in names as text", async () => {
+  const page = await open("hostile");
+  assert.match(await page.innerText("#title"), /<img src=x onerror=alert\(1\)>/);
+  assert.equal(await page.locator("img").count(), 0);
+});
+
+test("a lesson hides its result until the question is answered", async () => {
+  const page = await open("lessons");
+  assert.equal(await page.isVisible("#strategies"), false);
+  await page.click("#next-lesson");
+  await page.click("#choices button:nth-child(3)");
+  assert.match(await page.innerText("#explanation"), /^Not quite\. The answer is “100,000”\./);
+  await page.locator("#strategies").waitFor();
+  assert.match(await page.innerText("#title"), /16 cores/);
+  await page.reload();
+  await waitForText(page, "#question", "16 cores");
+});

@@ -1,0 +1,26 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { compressText, decodeAscii85, decompressText } from "../../src/encoding.js";
+
+test("decodes Ascii85, including short groups, zero groups and the escape for <", () => {
+  const cases = {
+    "": "",
+    "9`": "M",
+    "9jn": "Ma",
+    "9jqo": "Man",
+    "9jqo^": "Man ",
+    "z9`": "\0\0\0\0M",
+    "v+ohc": "The ",
+    "s8W-!": "\xff\xff\xff\xff",
+  };
+  for (const [encoded, want] of Object.entries(cases)) {
+    assert.equal(String.fromCharCode(...decodeAscii85(encoded)), want, encoded);
+  }
+});
+
+test("compressed text survives a round trip, and truncation is detected", async () => {
+  const text = 'title = "商品 µs"\n'.repeat(100);
+  const compressed = await compressText(text);
+  assert.equal(await decompressText(compressed), text);
+  await assert.rejects(decompressText(compressed.slice(0, 20)));
+});

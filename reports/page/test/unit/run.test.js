@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Run } from "../../src/run.js";
+import { sampleContent } from "./fixture.js";
+
+const run = new Run(sampleContent(), 0);
+
+test("groups replicas with their primary", () => {
+  assert.deepEqual(run.shards(), [
+    { primary: 0, replicas: [2] },
+    { primary: 1, replicas: [] },
+  ]);
+});
+
+test("follows faults and slot ownership through a failover", () => {
+  assert.deepEqual(
+    [1.5, 2.5].map((seconds) => run.faultState(0, seconds)),
+    ["", "down"],
+  );
+  assert.deepEqual(
+    [2.5, 3.5, 0].map((seconds) => run.slotOwners(seconds).owners[8191]),
+    [0, 2, 0],
+  );
+});
+
+test("splits the offered load into succeeded, failed and pending", () => {
+  assert.deepEqual(
+    Object.values(run.outcomes()).map((fraction) => fraction.toFixed(2)),
+    ["0.72", "0.18", "0.10"],
+  );
+});
+
+test("finds the outage, the longest saturation and the P99 threshold", () => {
+  assert.equal(run.mostInterestingBucket(), 2);
+  assert.equal(run.errorRate(2), 0.6);
+  assert.equal(run.longestSaturation(), 2);
+  assert.equal(run.p99Threshold, 2000);
+});
