@@ -5,7 +5,7 @@ project_name: hotslot
 before:
   hooks:
     # Embed the browser engine, so that HTML reports are interactive without Go.
-    - go generate ./internal/cli
+    - go generate ./cmd/simulate
     - .ci/completions
 
 builds:
