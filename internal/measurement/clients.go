@@ -52,7 +52,7 @@ func (m *Run) proxyWorkers() (all []float64) {
 
 // invalidations returns the invalidation messages per second of all nodes (CLIENT TRACKING).
 func (m *Run) invalidations() float64 {
-	pushed := sum(m.nodes(func(i int) float64 { return float64(m.cl.Nodes[i].Pushed()) }))
+	pushed := sum(m.nodes(func(i int) float64 { return float64(m.cl.Nodes[i].Tracker().Invalidations()) }))
 	return pushed / time.Duration(m.cl.Span.To).Seconds()
 }
 

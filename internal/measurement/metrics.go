@@ -435,11 +435,11 @@ var table = []Metric{
 		of: func(q *query) float64 { _, lost := q.cl.Client.LocalCache.Waited(); return float64(lost) }},
 	{Name: "tracking.keys", Meaning: "keys in the tracking tables of all nodes at the end of the run",
 		of: func(q *query) float64 {
-			return sum(q.running(func(i int) float64 { keys, _ := q.cl.Nodes[i].Tracked(); return float64(keys) }))
+			return sum(q.running(func(i int) float64 { keys, _ := q.cl.Nodes[i].Tracker().Size(); return float64(keys) }))
 		}},
 	{Name: "tracking.items", Meaning: "key and client pairs in the tracking tables (tracking_total_items)",
 		of: func(q *query) float64 {
-			return sum(q.running(func(i int) float64 { _, items := q.cl.Nodes[i].Tracked(); return float64(items) }))
+			return sum(q.running(func(i int) float64 { _, items := q.cl.Nodes[i].Tracker().Size(); return float64(items) }))
 		}},
 	{Name: "invalidations", whole: true, Unit: PerSecond,
 		Meaning: "invalidation messages per second, warm-up included",

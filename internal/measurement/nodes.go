@@ -35,7 +35,7 @@ func (m *Run) utilization(i int) float64 { return m.usage(i).Busy.Seconds() / m.
 
 // cores returns for each node the utilization of its machine's cores; 0 if every process has a core of its own.
 func (m *Run) cores() []float64 {
-	shared := m.cl.Nodes[0].Shared
+	shared := m.cl.Nodes[0].Shared()
 	if shared.Cores == nil {
 		return make([]float64, len(m.cl.Nodes))
 	}

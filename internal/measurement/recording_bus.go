@@ -32,7 +32,7 @@ const (
 func newBusWatch(cl *cluster.Cluster) busWatch {
 	w := busWatch{cl: cl, said: map[suspicion]bool{}}
 	if len(cl.Sentinels) == 0 {
-		w.env = cl.Nodes[0].Env
+		w.env = cl.Nodes[0].Shared().Gossip
 	}
 	return w
 }

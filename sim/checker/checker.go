@@ -11,6 +11,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/node"
+	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
 	"hotslot/sim/system"
@@ -76,6 +77,14 @@ func (c *Checker) Observer() node.Observer { return observer{c.History, c} }
 type observer struct {
 	*WriteHistory
 	*Checker
+}
+
+// LinkClosed ends the replica's stream, unless the replica can still read what its
+// primary had sent before closing the link.
+func (o observer) LinkClosed(by sim.ActorID, link replication.Closed) {
+	if by == link.Replica || !o.Nodes[link.Replica].ReadsStream(by, link.Conn) {
+		o.Parted(link.Replica, link.Primary, link.Sent)
+	}
 }
 
 // tools is what the checker knows of tools that move slots.

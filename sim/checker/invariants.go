@@ -6,6 +6,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -131,7 +132,10 @@ func (c *Checker) checkKeys(undisturbed bool) string {
 // checkReplicas checks that a replica with the offset of its primary has the same keys.
 func (c *Checker) checkReplicas() string {
 	for i, n := range c.Nodes {
-		if slot := n.Differs(); slot < slots.Count {
+		if n.PrimaryOf() == slots.None {
+			continue
+		}
+		if slot := node.DivergentSlot(n, c.Nodes[n.PrimaryOf()]); slot < slots.Count {
 			return fmt.Sprintf("%s is in step with its primary, and has other keys of slot %d", c.NodeName(i), slot)
 		}
 	}

@@ -48,7 +48,7 @@ func (cl *Cluster) addClients() {
 func (cl *Cluster) trackCachedKeys() {
 	owners := cl.Shape.Table()
 	cl.Caller.LocalCache.EachCached(func(process int, key wire.Key) {
-		cl.Nodes[owners[cl.Keys.Slots[key]]].Track(process, key)
+		cl.Nodes[owners[cl.Keys.Slots[key]]].Tracker().Track(process, key)
 	})
 }
 

@@ -124,7 +124,7 @@ func TestControlIsDeterministic(t *testing.T) {
 		cl.Nodes[2].Restart(cl.Sched.Now(), true)
 		cl.Nodes[1].Lose(cl.Sched.Now())
 		run(t, cl)
-		return cl.Sched.Fingerprint(), cl.Nodes[0].Env.InUse()
+		return cl.Sched.Fingerprint(), cl.Nodes[0].Shared().Gossip.InUse()
 	}
 	one, packets := course()
 	other, _ := course()
@@ -143,7 +143,7 @@ func TestManualFailover(t *testing.T) {
 	for i := range 400 {
 		cl.Sched.Run(sim.Time(3*time.Second) + sim.Time(i)*sim.Time(time.Millisecond))
 		if i == 200 {
-			cl.Nodes[3].Failover(cl.Sched.Now(), gossip.FailoverDefault)
+			cl.Nodes[3].Admin().Failover(cl.Sched.Now(), gossip.FailoverDefault)
 		}
 		conn.send(cl.Sched.Now(), 0, wire.SET)
 	}

@@ -253,7 +253,7 @@ func TestTrackingTableIsBounded(t *testing.T) {
 	run(t, cl)
 	sum := 0
 	for _, n := range cl.Nodes {
-		keys, pairs := n.Tracked()
+		keys, pairs := n.Tracker().Size()
 		if keys != 20 || pairs < keys || pairs > 4*keys {
 			t.Errorf("%d keys in the table, %d pairs; want 20 keys", keys, pairs)
 		}

@@ -11,7 +11,6 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/migration"
-	"hotslot/sim/node"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -80,38 +79,6 @@ func TestEvictionTenacity(t *testing.T) {
 		wait := cl.Recorders[0].Latency.Max()
 		if x.whole && wait < 40*time.Millisecond || !x.whole && wait > 5*time.Millisecond {
 			t.Errorf("%s with a tenacity of %d: others wait for %v", x.version, x.tenacity, wait)
-		}
-	}
-}
-
-// A client whose card takes 10 MB a second, of which kernels hold 10 MB on the way, is disconnected when it has too
-// much to get: at once above the hard limit, and after its time above the soft one.
-func TestSlowReader(t *testing.T) {
-	const bulk = 32 << 20
-	for _, x := range []struct {
-		name     string
-		limit    node.OutputLimit
-		from, to uint64 // disconnected
-	}{
-		{"none", node.OutputLimit{}, 0, 0},
-		{"below the hard limit", node.OutputLimit{Hard: bulk + 100}, 0, 0},
-		{"above it", node.OutputLimit{Hard: bulk}, 100, 10_000},
-		{"briefly above the soft limit", node.OutputLimit{Soft: 4 << 20, SoftTime: 3 * time.Second}, 0, 0},
-		{"above it for too long", node.OutputLimit{Soft: 4 << 20, SoftTime: 300 * time.Millisecond}, 2, 10},
-	} {
-		c := redis(client.Shape{Primaries: 2}, 1, 4*time.Second)
-		clear(c.Keys.Slots)
-		c.Node.OutputLimit, c.Network.ClientBandwidth = x.limit, 10_000_000
-		ask(&c, 1, 0, func(_ uint64, op *wire.Op) { op.Command, op.ValueBytes = wire.GET, bulk })
-		cl := New(c)
-		run(t, cl)
-		gone, unsent := uint64(0), int64(0)
-		for _, n := range cl.Nodes {
-			gone += n.Usage().Disconnected
-			unsent = max(unsent, n.Usage().UnsentMax)
-		}
-		if gone < x.from || gone > x.to || unsent < bulk || unsent > bulk+100 {
-			t.Errorf("%s: %d disconnected, %d bytes waited", x.name, gone, unsent)
 		}
 	}
 }

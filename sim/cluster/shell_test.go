@@ -81,9 +81,8 @@ func newShell(t *testing.T) *shell {
 	}
 	s := &shell{Cluster: New(c), port: 7300, readonly: map[string]bool{}}
 	s.Net.SetClient(sim.ActorID(len(s.Nodes)), s)
-	for _, n := range s.Nodes {
-		n.Lists, n.Orders = s, s
-	}
+	env := s.Nodes[0].Shared()
+	env.Lists, env.Orders = s, s
 	s.Sched.Run(sim.Time(10 * time.Second))
 	return s
 }
@@ -185,9 +184,9 @@ func (s *shell) number(c *golden.Case, name string) int {
 // config sets what is given.
 func (s *shell) config(c *golden.Case) string {
 	for name, setting := range map[string]*bool{
-		"require-full-coverage":       &s.Nodes[0].Env.RequireFullCoverage,
-		"allow-reads-when-down":       &s.Nodes[0].Env.AllowReadsWhenDown,
-		"allow-pubsubshard-when-down": &s.Nodes[0].Env.AllowPubsubshardWhenDown,
+		"require-full-coverage":       &s.Nodes[0].Shared().Gossip.RequireFullCoverage,
+		"allow-reads-when-down":       &s.Nodes[0].Shared().Gossip.AllowReadsWhenDown,
+		"allow-pubsubshard-when-down": &s.Nodes[0].Shared().Gossip.AllowPubsubshardWhenDown,
 	} {
 		if word := c.String(name); word != "" {
 			*setting = word == "yes"
@@ -208,9 +207,9 @@ func (s *shell) reassign(c *golden.Case, number int) string {
 	case c.Cmd == "delslots" && free:
 		return fmt.Sprintf("-ERR Slot %d is already unassigned", slot)
 	case c.Cmd == "addslots":
-		n.AddSlots(s.Sched.Now(), list)
+		n.Admin().AddSlots(s.Sched.Now(), list)
 	default:
-		n.DelSlots(s.Sched.Now(), list)
+		n.Admin().DelSlots(s.Sched.Now(), list)
 	}
 	s.Sched.Run(s.Sched.Now().Add(5 * time.Millisecond))
 	return "OK"
@@ -264,7 +263,7 @@ func (s *shell) nodes(text string) string {
 
 // name returns the name of a node of an id.
 func (s *shell) name(id string) string {
-	for i, name := range s.Nodes[0].Env.Names {
+	for i, name := range s.Nodes[0].Shared().Gossip.Names {
 		if fmt.Sprintf("%x", name.ID) == id {
 			return shellNodes[i]
 		}

@@ -32,9 +32,9 @@ type diary struct {
 }
 
 func keepDiary(cl *Cluster) *diary {
-	d := &diary{Observer: cl.Nodes[0].Observer, early: cl.Client.Early}
+	d := &diary{Observer: cl.Nodes[0].Shared().Observer, early: cl.Client.Early}
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), d)
-	cl.Nodes[0].Observer = d
+	cl.Nodes[0].Shared().Observer = d
 	return d
 }
 

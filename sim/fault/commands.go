@@ -29,27 +29,27 @@ func (s *Schedule) command(now sim.Time, id int, e *Event) {
 	}
 	switch e.Do {
 	case DoFailover:
-		n.Failover(now, e.Mode)
+		n.Admin().Failover(now, e.Mode)
 	case DoTakeover:
-		n.Failover(now, gossip.FailoverTakeover)
+		n.Admin().Failover(now, gossip.FailoverTakeover)
 	case DoAdd:
 		n.Restart(now, false)
 		if peer := s.anyPrimary(id); peer != slots.None {
-			n.Meet(now, peer)
+			n.Admin().Meet(now, peer)
 		}
 		if other != slots.None {
-			n.Replicate(now, other)
+			n.Admin().Replicate(now, other)
 		}
 	case DoReplicate:
-		n.Replicate(now, other)
+		n.Admin().Replicate(now, other)
 	case DoForget:
-		n.Forget(now, other)
+		n.Admin().Forget(now, other)
 	case DoClaim:
-		n.Claim(now, e.Ranges, e.Epoch)
+		n.Admin().Claim(now, e.Ranges, e.Epoch)
 	case DoAddSlots:
-		n.AddSlots(now, e.Ranges)
+		n.Admin().AddSlots(now, e.Ranges)
 	case DoDelSlots:
-		n.DelSlots(now, e.Ranges)
+		n.Admin().DelSlots(now, e.Ranges)
 	}
 }
 

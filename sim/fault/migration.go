@@ -56,7 +56,7 @@ func (s *Schedule) fill(now sim.Time, event int) {
 	follow := false
 	for i, replica := range replicas {
 		if of := added[i%len(added)]; s.Nodes[replica].PrimaryOf() != of {
-			s.Nodes[replica].Replicate(now, of)
+			s.Nodes[replica].Admin().Replicate(now, of)
 			follow = true
 		}
 	}

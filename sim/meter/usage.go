@@ -22,6 +22,10 @@ type Usage struct {
 	Stay     time.Duration   // total time from the arrival of a request to the departure of its reply
 	Series   []time.Duration // Busy per bucket, from the start of the run
 
+	// Work breaks Busy down by category. Work is counted in full when it starts,
+	// so the sum can exceed Busy, for example if the process is killed.
+	Work [Categories]time.Duration
+
 	// The parts of Series spent loading data, forking, and waiting for fsync.
 	Loading, Forking, Syncing BackgroundWork
 
@@ -50,6 +54,30 @@ type Usage struct {
 	}
 	importing bool // the current iteration has imported data
 }
+
+// A Category is a kind of work on the main thread.
+type Category uint8
+
+// The categories of work.
+const (
+	EventLoop      Category = iota // fixed cost of each iteration
+	Accepts                        // accepting connections
+	Reads                          // reading from clients
+	Commands                       // executing or rejecting commands
+	Writes                         // writing to clients
+	Cron                           // fixed cost of serverCron and clusterCron, and active rehashing
+	Expiration                     // deleting expired keys
+	Eviction                       // enforcing maxmemory
+	Replication                    // on both the primary and the replica
+	ClusterBus                     // packets, links and nodes.conf
+	Migration                      // moving slots, on top of the cost of the commands
+	AppendOnlyFile                 // writing the file and waiting for fsync
+	Forks                          // forking and copy-on-write
+	Loading                        // loading a snapshot and freeing the old data
+	InjectedStalls                 // faults from the scenario
+
+	Categories // number of categories
+)
 
 // A CallUsage sums the executions of one command on one node.
 type CallUsage struct {
@@ -99,6 +127,15 @@ func (u *Usage) CancelBusy(from, to sim.Time) {
 	u.spread(u.Series, from, to, -1)
 }
 
+// AddWork attributes the busy time [from, to) to category c.
+func (u *Usage) AddWork(c Category, from, to sim.Time) {
+	d := u.meter.overlap(from, to)
+	u.Work[c] += d
+	if c == ClusterBus {
+		u.Bus.Work += d
+	}
+}
+
 // AddBackground attributes the busy time [from, to) to w, which is one of
 // u.Loading, u.Forking and u.Syncing.
 func (u *Usage) AddBackground(w *BackgroundWork, from, to sim.Time) {
@@ -127,9 +164,6 @@ func (u *Usage) AddOffCore(end sim.Time, d time.Duration) {
 
 // AddIOThreadBusy records that an I/O thread is busy during [from, to).
 func (u *Usage) AddIOThreadBusy(from, to sim.Time) { u.Helped += u.meter.overlap(from, to) }
-
-// AddBusWork attributes the busy time [from, to) to the cluster bus.
-func (u *Usage) AddBusWork(from, to sim.Time) { u.Bus.Work += u.meter.overlap(from, to) }
 
 // RecordCommand counts command m, which finished executing at time at.
 func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
@@ -233,11 +267,9 @@ func (u *Usage) RecordWrite(at sim.Time, bytes int64, stay time.Duration) {
 	}
 }
 
-// RecordReply is like RecordWrite, but also attributes the bytes to a command.
-func (u *Usage) RecordReply(at sim.Time, command wire.Command, bytes int64, stay time.Duration) {
+// RecordReplyBytes attributes bytes that RecordWrite also counts to a command's replies.
+func (u *Usage) RecordReplyBytes(at sim.Time, command wire.Command, bytes int64) {
 	if u.meter.Measuring(at) {
-		u.BytesOut += bytes
-		u.Stay += stay
 		u.Calls[command].Written += bytes
 	}
 }

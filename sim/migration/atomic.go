@@ -25,10 +25,9 @@ type AtomicEnv struct {
 	DialTime    time.Duration      // of the thread, to open a connection
 	ReadTime    time.Duration      // of the thread, to read from one
 
-	WriteTime   func(bytes int64) time.Duration          // of the thread, for a write to a connection
-	ConnectTime func(from, to sim.ActorID) time.Duration // until a connection is open, which the thread waits for
-	Refuses     func(from, to sim.ActorID) bool          // the connection between two nodes is broken
-	NewConn     func() uint32
+	WriteTime func(bytes int64) time.Duration // of the thread, for a write to a connection
+	Refuses   func(from, to sim.ActorID) bool // the connection between two nodes is broken
+	NewConn   func() uint32
 
 	Tasks []*Task // by number less 1
 }
@@ -40,6 +39,9 @@ type Atomic struct {
 	*AtomicEnv
 	ID   sim.ActorID
 	View *slots.Table // what the node believes of the slots
+
+	// ConnectTime returns the duration of a blocking connect to another node.
+	ConnectTime func(to sim.ActorID) time.Duration
 
 	exports []*Export
 	imports []*Import

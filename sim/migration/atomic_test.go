@@ -24,13 +24,13 @@ type pair struct {
 func newPair(t *testing.T) *pair {
 	env := &AtomicEnv{AtomicConfig: AtomicConfig{SlotHandoffMaxLag: 1 << 20, SlotPauseTimeout: time.Second},
 		Replication: replication.Config{ReplTimeout: time.Minute}, PauseMax: time.Second,
-		WriteTime:   func(int64) time.Duration { return time.Microsecond },
-		ConnectTime: func(_, _ sim.ActorID) time.Duration { return time.Millisecond },
-		Refuses:     func(_, _ sim.ActorID) bool { return false }}
+		WriteTime: func(int64) time.Duration { return time.Microsecond },
+		Refuses:   func(_, _ sim.ActorID) bool { return false }}
 	conn := uint32(0)
 	env.NewConn = func() uint32 { conn++; return conn }
-	return &pair{t: t, source: Atomic{AtomicEnv: env, View: new(slots.Table)},
-		target: Atomic{AtomicEnv: env, ID: 1, View: new(slots.Table)}}
+	connect := func(sim.ActorID) time.Duration { return time.Millisecond }
+	return &pair{t: t, source: Atomic{AtomicEnv: env, View: new(slots.Table), ConnectTime: connect},
+		target: Atomic{AtomicEnv: env, ID: 1, View: new(slots.Table), ConnectTime: connect}}
 }
 
 // carryOut does what a node would do, for as long as there is something to do.

@@ -87,7 +87,7 @@ func (a *Atomic) export(now sim.Time, t *Task) sim.Time {
 	t.State = Connecting
 	a.exports = append(a.exports, x)
 	a.happened(now, x, wire.EventAtomicStarted, int64(t.Len()))
-	now = now.Add(a.ConnectTime(a.ID, sim.ActorID(t.Target)))
+	now = now.Add(a.ConnectTime(sim.ActorID(t.Target)))
 	return a.tell(now, x, Establish, replication.Part{})
 }
 

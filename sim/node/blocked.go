@@ -4,223 +4,204 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/replication"
 	"hotslot/sim/wire"
 )
 
-// blocked are the clients that wait: for replicas to acknowledge a write (WAIT), or for the end of a pause
-// (BLOCKED_POSTPONE). Nothing more is read from their connections meanwhile.
-type blocked struct {
-	waits       sim.Ring[waiter] // in the order of their writes
-	fewest      int              // replicas that any of them waits for
-	earliest    sim.Time         // deadline of any of them
-	askNext     bool             // replicas are asked for acknowledgements in the next cycle
-	postponed   []waiter
-	pausedUntil sim.Time
-	resumed     bool // what was postponed is to be executed
+// blockedClients holds the commands of clients that are blocked in WAIT or by a
+// client pause (BLOCKED_WAIT and BLOCKED_POSTPONE in blocked.c).
+type blockedClients struct {
+	waiters            sim.Ring[waiter] // in order of replication offset
+	minAcks            int              // lower bound on the acknowledgments that any waiter needs
+	minDeadline        sim.Time         // lower bound on the deadlines of the waiters
+	ackRequestDeferred bool             // send REPLCONF GETACK at the start of the next cycle
+
+	pause     writePause
+	postponed []sim.Ref // commands that arrived during the pause
+	retry     bool      // the pause has ended, so the postponed commands can run
 }
 
-// A waiter is a client that is blocked.
+// A waiter is a client blocked in WAIT.
 type waiter struct {
-	ref      sim.Ref
+	ref      sim.Ref // the write to be acknowledged
 	deadline sim.Time
 	done     bool
 }
 
-// waitCommand blocks a client until as many replicas as it wants have acknowledged its write, or for some time; 0:
-// without limit.
-func (mb *member) waitCommand(at sim.Time, e *entry, ref sim.Ref, most time.Duration) {
-	w := waiter{ref: ref, deadline: sim.Never}
-	if most > 0 {
-		w.deadline = at.Add(most)
-	}
-	mb.blocked.push(w, int(mb.Sched.At(ref).Acks))
-	if mb.Timers && mb.Rules.GetAckBeforeUnblocking && e.m == nil && mb.conns[e.conn].resumed {
-		mb.blocked.askNext = true
-	} else {
-		mb.repl.AskForAcks()
-	}
-	mb.block(e)
+// A writePause is the state of CLIENT PAUSE WRITE, which manual failovers and atomic
+// slot migrations use. Older versions pause reads too.
+type writePause struct {
+	active bool
+	until  sim.Time
 }
 
-// push adds a client that waits for so many replicas.
-func (b *blocked) push(w waiter, replicas int) {
-	if b.waits.Len() == 0 {
-		b.fewest, b.earliest = replicas, w.deadline
-	}
-	b.fewest, b.earliest = min(b.fewest, replicas), min(b.earliest, w.deadline)
-	b.waits.Push(w)
+// pauseWrites postpones writes until the given time or until resumeWrites is called.
+func (b *blockedClients) pauseWrites(until sim.Time) {
+	b.pause = writePause{active: true, until: max(b.pause.until, until)}
 }
 
-// askReplicas asks the replicas for acknowledgements, if that was put off until this cycle.
-func (mb *member) askReplicas() {
-	if mb.blocked.askNext {
-		mb.blocked.askNext = false
-		mb.repl.AskForAcks()
+// resumeWrites ends the pause, if there is one.
+func (b *blockedClients) resumeWrites() {
+	if b.pause.active {
+		b.pause, b.retry = writePause{}, len(b.postponed) > 0
 	}
 }
 
-// block reads nothing more from a connection.
-func (nw *networking) block(e *entry) {
-	if e.m != nil {
-		e.m = nil
-		return
+// postpone holds a command until the pause ends (blockPostponeClient).
+func (b *blockedClients) postpone(ref sim.Ref) { b.postponed = append(b.postponed, ref) }
+
+// takePostponed removes and returns the postponed commands, unless a new pause has begun.
+func (b *blockedClients) takePostponed() []sim.Ref {
+	b.retry = false
+	if b.pause.active {
+		return nil
 	}
-	nw.cycle.halted, nw.cycle.blocked = true, true
+	refs := b.postponed
+	b.postponed = nil
+	return refs
 }
 
-// due returns when the first client has waited for long enough.
-func (b *blocked) due() sim.Time {
-	due := sim.Never
-	for i := b.waits.Head(); i != b.waits.Tail(); i++ {
-		if w := b.waits.At(i); !w.done {
-			due = min(due, w.deadline)
+func (b *blockedClients) hasWaiters() bool { return b.waiters.Len() > 0 }
+
+// addWaiter blocks a write until acks replicas have acknowledged it or the deadline passes.
+func (b *blockedClients) addWaiter(ref sim.Ref, acks int, deadline sim.Time) {
+	if !b.hasWaiters() {
+		b.minAcks, b.minDeadline = acks, deadline
+	}
+	b.minAcks, b.minDeadline = min(b.minAcks, acks), min(b.minDeadline, deadline)
+	b.waiters.Push(waiter{ref: ref, deadline: deadline})
+}
+
+// nextDeadline returns the earliest deadline of any waiter, or sim.Never.
+func (b *blockedClients) nextDeadline() sim.Time {
+	first := sim.Never
+	for i := b.waiters.Head(); i != b.waiters.Tail(); i++ {
+		if w := b.waiters.At(i); !w.done {
+			first = min(first, w.deadline)
 		}
 	}
-	return due
+	return first
 }
 
-// processClientsWaitingReplicas answers the clients whose writes enough replicas have, and those that have waited
-// for long enough. Replicas that lack a write lack all later ones.
-func (mb *member) processClientsWaitingReplicas(at sim.Time) sim.Time {
-	b := &mb.blocked
-	late := at >= b.earliest
-	if late {
-		b.earliest = sim.Never
+// expireWaiters makes every WAIT time out at the end of the cycle. It is called when a
+// primary becomes a replica (disconnectOrRedirectAllBlockedClients).
+func (b *blockedClients) expireWaiters() {
+	b.minDeadline = 0
+	for i := b.waiters.Head(); i != b.waiters.Tail(); i++ {
+		b.waiters.At(i).deadline = 0
 	}
-	for i := b.waits.Head(); i != b.waits.Tail(); i++ {
-		w := b.waits.At(i)
+}
+
+// releaseWaiters removes each waiter that has enough acknowledgments or has timed out,
+// and calls release for it. release returns the thread's clock after its work.
+func (b *blockedClients) releaseWaiters(at sim.Time, sched *sim.Scheduler[wire.Message], repl *replication.State,
+	release func(at sim.Time, ref sim.Ref, m *wire.Message) sim.Time,
+) sim.Time {
+	checkDeadlines := at >= b.minDeadline
+	if checkDeadlines {
+		b.minDeadline = sim.Never
+	}
+	for i := b.waiters.Head(); i != b.waiters.Tail(); i++ {
+		w := b.waiters.At(i)
 		if w.done {
 			continue
 		}
-		m := mb.Sched.At(w.ref)
-		acked := mb.repl.Acked(m.Offset)
-		if acked < b.fewest && !late {
-			break
+		m := sched.At(w.ref)
+		acks := repl.Acked(m.Offset)
+		if acks < b.minAcks && !checkDeadlines {
+			break // Later writes cannot have more acknowledgments.
 		}
-		if acked < int(m.Acks) {
+		if acks < int(m.Acks) {
 			if w.deadline > at {
-				b.earliest = min(b.earliest, w.deadline)
+				b.minDeadline = min(b.minDeadline, w.deadline)
 				continue
 			}
 			m.Flags |= wire.Unreplicated
 		}
 		w.done = true
+		at = release(at, w.ref, m)
+	}
+	for b.hasWaiters() && b.waiters.First().done {
+		b.waiters.Drop()
+	}
+	return at
+}
+
+func (b *blockedClients) each(f func(sim.Ref)) {
+	for i := b.waiters.Head(); i != b.waiters.Tail(); i++ {
+		if w := b.waiters.At(i); !w.done {
+			f(w.ref)
+		}
+	}
+	eachRef(b.postponed, f)
+}
+
+// waitCommand blocks client c until enough replicas have acknowledged its write.
+// A timeout of 0 means no timeout.
+func (n *Node) waitCommand(at sim.Time, c *readyConn, ref sim.Ref, timeout time.Duration) {
+	deadline := sim.Never
+	if timeout > 0 {
+		deadline = at.Add(timeout)
+	}
+	n.blocked.addWaiter(ref, int(n.env.Sched.At(ref).Acks), deadline)
+	if n.env.Timers && n.env.Rules.GetAckBeforeUnblocking && n.conns.wasUnblocked(c) {
+		n.blocked.ackRequestDeferred = true
+	} else {
+		n.repl.state.AskForAcks()
+	}
+	n.conns.block(c)
+}
+
+// processClientsWaitingReplicas queues the replies to clients whose WAIT is over.
+func (n *Node) processClientsWaitingReplicas(at sim.Time) sim.Time {
+	return n.blocked.releaseWaiters(at, n.env.Sched, n.repl.state, func(at sim.Time, ref sim.Ref, m *wire.Message) sim.Time {
 		if m.Command == wire.SETSLOT {
-			at = mb.finishSetSlot(at, m)
+			if o := n.env.Orders.Order(m); m.Flags&wire.Unreplicated != 0 {
+				m.Verdict, o.Answer.Verdict = wire.NoReplicas, wire.NoReplicas
+			} else {
+				n.bus.setSlot(at, o, &n.db.keys)
+				at = n.applyGossip(at)
+			}
 		}
-		mb.answer(w.ref, m)
-	}
-	for b.waits.Len() > 0 && b.waits.First().done {
-		b.waits.Drop()
-	}
-	return at
+		n.conns.ready = append(n.conns.ready, n.conns.reattach(ref, m))
+		n.conns.unblock(m)
+		return at
+	})
 }
 
-// answer queues the reply to a client that was blocked, and reads its connection again.
-func (nw *networking) answer(ref sim.Ref, m *wire.Message) {
-	if m.Conn == 0 {
-		nw.ready = append(nw.ready, entry{m: m, ref: ref})
-		return
+// processUnblockedClients processes the commands that were postponed by a pause. They
+// are checked again, because the node may have become a replica. Only MIGRATE can halt
+// the cycle here.
+func (n *Node) processUnblockedClients(at sim.Time) sim.Time {
+	l, b := &n.loop, &n.blocked
+	if m := l.pending; m != nil {
+		l.pending = nil
+		n.migrator.finish(at, m, &n.db, n.stats)
+		n.conns.unblock(m)
 	}
-	first := uint32(len(nw.replies))
-	nw.replies = append(nw.replies, ref)
-	nw.ready = append(nw.ready, entry{conn: m.Conn, first: first, last: first + 1})
-	nw.readAgain(m.Conn)
-}
-
-// readAgain reads a connection that was blocked in the next cycle.
-func (nw *networking) readAgain(conn uint32) {
-	c := &nw.conns[conn]
-	c.ready = !c.in.Empty()
-	c.resumed = c.ready
-	if c.ready {
-		nw.left = append(nw.left, entry{conn: conn})
-	}
-}
-
-// blockPostponeClient blocks a client until the pause is over.
-func (nw *networking) blockPostponeClient(e *entry, ref sim.Ref) {
-	nw.blocked.postponed = append(nw.blocked.postponed, waiter{ref: ref})
-	nw.block(e)
-}
-
-// pauseActions postpones writes, until an instant at most. Some versions postpone reads, too.
-func (mb *member) pauseActions(until sim.Time) {
-	mb.refusals.set(paused, true)
-	mb.blocked.pausedUntil = max(mb.blocked.pausedUntil, until)
-}
-
-// unpauseActions ends the pause.
-func (mb *member) unpauseActions(at sim.Time) {
-	if mb.refusals&paused == 0 {
-		return
-	}
-	mb.refusals.set(paused, false)
-	mb.blocked.pausedUntil = 0
-	mb.blocked.resumed = len(mb.blocked.postponed) > 0
-}
-
-// processUnblockedClients executes the commands that were postponed, or refuses them: the node may be a replica by
-// now. MIGRATE among them halts the cycle, which then continues here.
-func (s *server) processUnblockedClients(at sim.Time) sim.Time {
-	if m := s.cycle.pending; m != nil {
-		s.cycle.pending = nil
-		at = s.finishMigrate(at, m)
-		s.readOnAfter(m)
-	}
-	if !s.blocked.resumed || s.refusals&busy != 0 {
+	if !b.retry || n.router.has(scriptBusy) {
 		return at
 	}
-	s.blocked.resumed = false
-	if s.refusals&paused != 0 {
-		return at
-	}
-	list := s.blocked.postponed
-	s.blocked.postponed = nil
-	limit := s.cycle.limit
-	s.cycle.limit = sim.Never
-	for i, w := range list {
-		m := s.Sched.At(w.ref)
-		if at.Add(s.cost(m)) > s.process.killAt {
-			s.blocked.postponed = append(s.blocked.postponed, list[i:]...)
+	refs, limit := b.takePostponed(), l.limit
+	l.limit = sim.Never
+	for i, ref := range refs {
+		m := n.env.Sched.At(ref)
+		if at.Add(n.commandCost(m)) > n.proc.killAt {
+			b.postponed = append(b.postponed, refs[i:]...)
 			break
 		}
-		e := entry{m: m, ref: w.ref}
-		if m.Conn != 0 {
-			e = entry{conn: m.Conn, first: uint32(len(s.replies)), last: uint32(len(s.replies)) + 1}
-			s.replies = append(s.replies, w.ref)
-		}
-		at = s.processCommand(at, &e, w.ref, m)
-		waits := s.cycle.halted && !s.cycle.blocked // MIGRATE, for the other node
-		switch {
-		case s.cycle.blocked: // by WAIT
-			s.holdConnection(&e)
-		case !waits:
-			s.readOnAfter(m)
-		}
-		s.ready = append(s.ready, e)
-		if waits {
-			s.blocked.postponed = append(s.blocked.postponed, list[i+1:]...)
-			s.blocked.resumed = len(s.blocked.postponed) > 0
+		c := n.conns.reattach(ref, m)
+		at = n.processCommand(at, &c, ref, m)
+		n.conns.ready = append(n.conns.ready, c)
+		if l.halted {
+			b.postponed = append(b.postponed, refs[i+1:]...)
+			b.retry = len(b.postponed) > 0
 			break
 		}
+		if !n.conns.takeBlocked() {
+			n.conns.unblock(m)
+		}
 	}
-	s.cycle.limit = limit
+	l.limit = limit
 	return at
-}
-
-// readOnAfter reads the connection of a postponed command again.
-func (nw *networking) readOnAfter(m *wire.Message) {
-	if m.Conn != 0 {
-		nw.readAgain(m.Conn)
-	}
-}
-
-// unblockAll ends all waits for replicas, since the node becomes one itself (disconnectOrRedirectAllBlockedClients).
-// The clients are answered before the thread sleeps: the cycle may still read from their connections.
-func (nw *networking) unblockAll() {
-	nw.blocked.earliest = 0
-	for i := nw.blocked.waits.Head(); i != nw.blocked.waits.Tail(); i++ {
-		nw.blocked.waits.At(i).deadline = 0
-	}
 }

@@ -1,173 +1,188 @@
 package node
 
 import (
-	"maps"
-	"slices"
 	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/replication"
 	"hotslot/sim/wire"
 )
 
-// A child is the process that a node forks to write a snapshot.
-type child struct {
-	active  bool
-	waiting bool // a socket takes no more, and so the parent takes nothing
-	began   sim.Time
-	done    sim.Time          // when it has written all; sim.Never as long as that is not known
-	next    sim.Time          // when the next piece is written
-	keys    keyspace.KeySet   // in the snapshot
-	expires *keyspace.Expires // and when they expire
-	lists   keyspace.ListSizes
-	export  *migration.Export // that it is for; nil where it is for replicas
-	moving  []wire.OpenSlot
-	serial  uint32 // how many children there have been
+// A childProcess is the forked process that writes a snapshot. A node has at most one.
+type childProcess struct {
+	proc   *process
+	serial uint32 // distinguishes this child from earlier ones
+	active bool
+	job    childJob
 
-	saves         bool // it is for the process itself: what a replica or another node gets does not matter to it
-	rewrites      bool // and writes the append-only file anew
-	bytes         int64
-	changes, size int64 // of disk, when it was forked
-	copied        keyspace.CopyOnWrite
+	started sim.Time // when the fork returned
+	done    sim.Time // when the child finishes, or sim.Never if that is not known yet
+	copied  keyspace.CopyOnWrite
+
+	snapshot snapshot          // data for the replicas; only for syncReplicas
+	export   *migration.Export // only for exportSlots
+
+	// In diskless replication, the child sends chunks to the parent through a pipe.
+	nextChunk   sim.Time // when the next chunk is ready
+	pipeBlocked bool     // a replica's socket is full, so the parent has stopped reading
 }
 
-// kill ends the child.
-func (c *child) kill() {
-	c.active, c.waiting, c.copied = false, false, keyspace.CopyOnWrite{}
+// A childJob is the reason for a fork.
+type childJob uint8
+
+const (
+	syncReplicas childJob = iota // full resynchronization
+	exportSlots                  // atomic slot migration
+	saveRDB                      // BGSAVE
+	rewriteAOF                   // BGREWRITEAOF
+)
+
+// reset discards the current child, if any, and invalidates its pipe messages.
+func (c *childProcess) reset() { *c = childProcess{proc: c.proc, serial: c.serial + 1} }
+
+// start replaces the previous child with a new one. The caller must then call fork.
+func (c *childProcess) start(job childJob) {
+	c.reset()
+	c.active, c.job, c.done = true, job, sim.Never
+}
+
+func (c *childProcess) kill() {
+	c.active, c.pipeBlocked, c.copied = false, false, keyspace.CopyOnWrite{}
 	if c.export != nil {
 		c.export.Blocked = false
 	}
 }
 
-// forkForReplicas starts a child that writes a snapshot of what the node has now.
-func (mb *member) forkForReplicas(at sim.Time) sim.Time {
-	c, bytes := &mb.child, mb.snapshotBytes()
-	*c = child{active: true, done: sim.Never, serial: c.serial + 1, expires: mb.db.Expires.Clone(),
-		lists: maps.Clone(mb.db.ListSizes)}
-	if mb.db.Index != nil {
-		c.keys = mb.db.Snapshot()
-		if mb.control.state != nil {
-			c.moving = slices.Clone(mb.control.state.Open())
-		}
+// fork blocks the main thread while the kernel copies the page tables of a data set of
+// the given size.
+func (c *childProcess) fork(at sim.Time, bytes int64) sim.Time {
+	p, env := c.proc, c.proc.env
+	draw := p.random("node/fsync").Sub(2).At(uint64(c.serial))
+	var d time.Duration
+	if env.ForkStall != (sim.Distribution{}) {
+		d = env.forkStall.At(draw)
+	} else {
+		d = time.Duration(bytes>>20) * env.forkPerGiB.At(draw) >> 10
 	}
-	mb.repl.Forked(at, bytes)
-	at = mb.fork(mb.carryOutReplication(at), bytes)
-	mb.cycle.halted = at > mb.cycle.limit
-	if mb.repl.Diskless() {
-		c.next = at
-		mb.awaitPiece(at)
+	c.started = p.spend(at, meter.Forks, d)
+	p.usage.AddBackground(&p.usage.Forking, at, c.started)
+	p.reportBlock(at, c.started, wire.BlockedByFork)
+	return c.started
+}
+
+// writeFile makes the child write a file of the given size, starting at time at.
+func (c *childProcess) writeFile(at sim.Time, bytes int64) {
+	c.done = at.Add(transferTime(bytes, c.proc.env.SnapshotRate))
+}
+
+// writeChunk makes the child write a chunk of the given size to the pipe.
+func (c *childProcess) writeChunk(at sim.Time, bytes int64) {
+	c.nextChunk = max(at, c.nextChunk.Add(transferTime(bytes, c.proc.env.SnapshotRate)))
+	c.notifyParent(c.nextChunk)
+}
+
+// notifyParent makes the pipe from the child readable at the given time.
+func (c *childProcess) notifyParent(at sim.Time) {
+	c.proc.post(at, wire.Message{Kind: wire.Pipe, Call: c.serial})
+}
+
+// usesDisk reports whether a child is writing a file.
+func (c *childProcess) usesDisk(repl *replication.State) bool {
+	return c.active && c.job != exportSlots && (c.job != syncReplicas || !repl.Diskless())
+}
+
+// copyOnWrite charges for the pages that write m is the first to modify since the fork.
+func (c *childProcess) copyOnWrite(at sim.Time, m *wire.Message, repl *replication.State) sim.Time {
+	if !c.copied.Counts() {
 		return at
 	}
-	c.done = at.Add(transferTime(bytes, mb.Replication.SnapshotRate))
-	return at
+	p := c.proc
+	bytes, released := int64(0), 0.0
+	if p.env.Rules.ChildFreesMemory { // The child releases the pages that it has written (dismissMemory).
+		released = c.progress(at, repl)
+	}
+	for _, k := range p.keysOf(m) {
+		bytes += c.copied.Write(k.Key, uint32(m.Value), released)
+	}
+	p.usage.CopiedMax = max(p.usage.CopiedMax, c.copied.Bytes())
+	return p.spend(at, meter.Forks, time.Duration(bytes*int64(p.env.Costs.CopyPage)/keyspace.PageBytes))
 }
 
-// fork copies the page table for a child. That takes as long as the data set is large. From then on the first write to
-// each page copies it.
-func (mb *member) fork(at sim.Time, bytes int64) sim.Time {
-	until := at.Add(mb.forkTime(bytes))
-	mb.child.began = until
-	mb.usage.AddBackground(&mb.usage.Forking, at, until)
-	mb.noteBlock(at, until, wire.BlockedByFork)
-	if mb.repl.Primary {
-		mb.child.copied = mb.db.Fork(mb.view, mb.shard)
-	}
-	return until
-}
-
-// forkTime returns for how long the thread is blocked when the node forks and holds so many bytes.
-func (mb *member) forkTime(dataset int64) time.Duration {
-	draw := mb.draws.fsync.Sub(2).At(uint64(mb.child.serial))
-	if mb.ForkStall != (sim.Distribution{}) {
-		return mb.common.forkStall.At(draw)
-	}
-	return time.Duration(dataset>>20) * mb.common.forkPerGiB.At(draw) >> 10
-}
-
-// copyPages copies the pages that a command has written to first since the child was forked.
-func (mb *member) copyPages(at sim.Time, m *wire.Message) sim.Time {
-	if !mb.child.active || !mb.child.copied.Counts() {
-		return at
-	}
-	bytes, givenBack := int64(0), 0.0
-	if mb.Rules.ChildFreesMemory {
-		givenBack = mb.child.progress(at, mb.repl)
-	}
-	for _, k := range mb.keysOf(m) {
-		bytes += mb.child.copied.Write(k.Key, uint32(m.Value), givenBack)
-	}
-	mb.usage.CopiedMax = max(mb.usage.CopiedMax, mb.child.copied.Bytes())
-	return at.Add(time.Duration(bytes * int64(mb.Costs.CopyPage) / keyspace.PageBytes))
-}
-
-// progress returns which share of the snapshot the child has written.
-func (c *child) progress(at sim.Time, repl *replication.State) float64 {
+// progress returns the fraction of the snapshot that the child has written.
+func (c *childProcess) progress(at sim.Time, repl *replication.State) float64 {
 	switch {
 	case c.done != sim.Never:
-		return min(1, float64(at.Sub(c.began))/float64(max(1, c.done.Sub(c.began))))
-	case c.export == nil:
+		return min(1, float64(at.Sub(c.started))/float64(max(1, c.done.Sub(c.started))))
+	case c.job == syncReplicas:
 		return repl.SnapshotSent()
 	}
 	return 0
 }
 
-// awaitPiece waits for the next piece of a diskless child.
-func (mb *member) awaitPiece(at sim.Time) {
-	c := &mb.child
-	c.next = max(at, c.next.Add(transferTime(mb.repl.PieceSize(), mb.Replication.SnapshotRate)))
-	ref, m := mb.Sched.New()
-	*m = wire.Message{Kind: wire.Pipe, From: mb.id, Call: c.serial}
-	mb.Sched.Post(c.next, mb.id, ref)
+// fork forks the child that has just been started, for a data set of the given size.
+// Copy-on-write is modeled only on primaries.
+func (n *Node) fork(at sim.Time, bytes int64) sim.Time {
+	at = n.child.fork(at, bytes)
+	if n.repl.state.Primary {
+		n.child.copied = n.db.keys.Fork(n.router.view, n.router.shard)
+	}
+	return at
 }
 
-// pipe passes a piece of the snapshot on to the replicas. If one of them takes no more, all wait (rdbPipeReadHandler).
-func (mb *member) pipe(at sim.Time) sim.Time {
-	c := &mb.child
-	if c.export != nil {
-		return mb.pipeSlots(at, c.export)
-	}
-	for i := range mb.repl.Replicas {
-		piece, ok := mb.repl.NextPiece(i)
-		if !ok {
-			continue
-		}
-		if !mb.Net.Replicas.TryWrite(mb.repl.Replicas[i].ID, int64(piece.Value)) {
-			c.waiting = true
-			return at
-		}
-		at = mb.sendPiece(at, i, &piece)
-	}
-	if mb.repl.PieceSent() {
-		mb.awaitPiece(at)
+// startBgsaveForReplication forks a child that writes a snapshot for the replicas.
+func (n *Node) startBgsaveForReplication(at sim.Time) sim.Time {
+	c, repl, bytes := &n.child, n.repl.state, n.db.snapshotBytes()
+	c.start(syncReplicas)
+	c.snapshot = n.db.takeSnapshot(n.bus.state)
+	repl.Forked(at, bytes)
+	at = n.fork(n.applyReplication(at), bytes)
+	n.loop.haltIfPastLimit(at)
+	if repl.Diskless() {
+		c.nextChunk = at
+		c.writeChunk(at, repl.PieceSize())
 	} else {
+		c.writeFile(at, bytes)
+	}
+	return at
+}
+
+// rdbPipeReadHandler forwards a chunk from the child to its recipients. In diskless
+// replication, one replica with a full socket holds up all the others.
+func (n *Node) rdbPipeReadHandler(at sim.Time) sim.Time {
+	c, repl := &n.child, n.repl.state
+	if c.job == exportSlots {
+		return n.sendSlotSnapshot(at, c.export)
+	}
+	at, sentToAll := n.repl.sendDisklessChunk(at)
+	switch {
+	case !sentToAll:
+		c.pipeBlocked = true
+	case repl.PieceSent():
+		c.writeChunk(at, repl.PieceSize())
+	default:
 		c.done = at
 	}
 	return at
 }
 
-// reapChild notices, in serverCron, that the child has ended (checkChildrenDone).
-func (mb *member) reapChild(at sim.Time) sim.Time {
-	c := &mb.child
+// checkChildrenDone reaps the child if it has finished.
+func (n *Node) checkChildrenDone(at sim.Time) sim.Time {
+	c := &n.child
 	if !c.active || at < c.done {
 		return at
 	}
-	if c.saves {
-		mb.savingDone(at, c)
+	switch c.job {
+	case exportSlots:
+		c.kill()
+		return n.applyMigration(at, n.migrator.atomic.SnapshotDone(at, c.export))
+	case syncReplicas:
+		c.kill()
+		return n.applyReplication(n.repl.snapshotDone(at))
 	}
+	n.disk.finishSave(at, c.job, &c.copied)
 	c.kill()
-	switch {
-	case c.export != nil:
-		return mb.carryOutMigration(mb.atomic.SnapshotDone(at, c.export))
-	case c.saves:
-		return at
-	}
-	mb.repl.SnapshotDone(at)
-	for i := range mb.repl.Replicas {
-		if mb.repl.Replicas[i].GetsFile() {
-			at = mb.writeToReplica(at, i)
-		}
-	}
-	return mb.carryOutReplication(at)
+	return at
 }

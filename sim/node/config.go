@@ -3,18 +3,19 @@ package node
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/cost"
-	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
 	"hotslot/sim/replication"
 )
 
-// Config is one Redis process, as a scenario sets it.
+// Config holds the settings of a server process. The about tag of each field describes
+// it and, where there is one, names the corresponding redis.conf directive.
 type Config struct {
 	Costs              cost.Spec        `toml:"costs" about:"CPU times: the name of a profile, or a table with the settings below"`
 	ReplicationLag     sim.Distribution `toml:"replication_lag" about:"delay of writes to a replica beyond that of the network, or a distribution"`
@@ -32,31 +33,8 @@ type Config struct {
 	Persistence
 }
 
-// readyMost returns how many connections one poll returns at most: if no setting says so, the size of the event loop's
-// table, maxclients and CONFIG_FDSET_INCR.
-func (c *Config) readyMost() int {
-	if c.ReadyMax > 0 {
-		return c.ReadyMax
-	}
-	return cmp.Or(c.Maxclients, network.DefaultMaxclients) + 128
-}
-
-// input returns the threads of a process, by the rules of its version.
-func (c *Config) input(r gossip.Rules) Input {
-	i := Input{Threads: max(1, c.IOThreads), DoReads: c.IOThreadsDoReads}
-	switch {
-	case i.Threads == 1:
-		return Input{Threads: 1}
-	case r.IOThreadsOwnConnections:
-		i.Design, i.DoReads, i.Prefetch = HandOver, false, c.PrefetchBatchMax
-	default:
-		i.Design = FanOut
-	}
-	return i
-}
-
-// Replication is how a process replicates, most of it by the names of redis.conf. It matters where the control plane
-// runs; without it, replicas are in sync forever.
+// Replication holds the settings for replication and snapshots. Most of them matter only
+// if Shared.Timers is set.
 type Replication struct {
 	replication.Config
 	ReplicaLazyFlush *bool `toml:"replica_lazy_flush" about:"replicas free old data in another thread; else as in the version (replica-lazy-flush)"`
@@ -71,16 +49,59 @@ type Replication struct {
 	migration.AtomicConfig
 }
 
-// transferTime returns how long so many bytes take at a rate.
+// OutputLimit is client-output-buffer-limit for normal clients. A client is disconnected
+// as soon as it exceeds Hard, or once it has exceeded Soft for SoftTime.
+type OutputLimit struct {
+	Hard     int64         `toml:"client_output_buffer_limit_normal" unit:"bytes" about:"bytes of unsent replies at which a client is disconnected; 0: no limit (client-output-buffer-limit)"`
+	Soft     int64         `toml:"client_output_buffer_limit_normal_soft" unit:"bytes" about:"the same, if it lasts for the soft time; 0: no limit"`
+	SoftTime time.Duration `toml:"client_output_buffer_limit_normal_soft_time" bare:"s" about:"how long a client may exceed the soft limit"`
+}
+
+// Persistence holds the settings for RDB snapshots and the append-only file.
+type Persistence struct {
+	Save            string           `toml:"save" also:"rdb, bgsave" about:"seconds and changes after which a snapshot is written, such as \"60 10000\" (save); the last was at a random time before the run"`
+	AppendOnly      bool             `toml:"appendonly" also:"aof" about:"writes are appended to a file before they are answered (appendonly)"`
+	AppendFsync     string           `toml:"appendfsync" default:"everysec" choices:"always, everysec, no" about:"when that file is synced to disk: before each reply, once per second by another thread, or by the kernel (appendfsync)"`
+	NoFsyncMeantime bool             `toml:"no_appendfsync_on_rewrite" about:"the file is not synced while a snapshot is written (no-appendfsync-on-rewrite)"`
+	RewriteGrowth   int              `toml:"auto_aof_rewrite_percentage" default:"100" range:"0 to 1000000" about:"per cent by which the file grows until it is written anew; 0: never (auto-aof-rewrite-percentage)"`
+	RewriteMin      int64            `toml:"auto_aof_rewrite_min_size" default:"64MiB" unit:"bytes" about:"size below which it is not (auto-aof-rewrite-min-size)"`
+	Fsync           sim.Distribution `toml:"fsync" default:"1ms" also:"disk" about:"how long the disk takes to sync a file, or a distribution"`
+}
+
+// Durability ranks the settings by how few writes a power failure loses: 0 for no
+// persistence, 1 for snapshots only, and 2, 3 or 4 for an append-only file with
+// appendfsync no, everysec or always.
+func (p *Persistence) Durability() int {
+	switch {
+	case p.AppendOnly:
+		return 2 + slices.Index([]string{"no", "everysec", "always"}, p.AppendFsync)
+	case p.Save != "":
+		return 1
+	}
+	return 0
+}
+
+// SlowDown adapts c to a run with 1/n of the real load. The core becomes n times slower,
+// and a cycle serves 1/n as many connections.
+func (c *Config) SlowDown(n float64) {
+	c.ReadyMax = int(math.Ceil(float64(c.pollSize()) / n))
+	c.Costs.SlowDown(n)
+}
+
+// pollSize returns the maximum number of connections that one poll returns. The default
+// is the size of the event loop's table, which is maxclients plus CONFIG_FDSET_INCR.
+func (c *Config) pollSize() int {
+	if c.ReadyMax > 0 {
+		return c.ReadyMax
+	}
+	return cmp.Or(c.Maxclients, network.DefaultMaxclients) + 128
+}
+
+// transferTime returns the time to process bytes at the given rate in bytes per second.
+// A rate of 0 is unlimited.
 func transferTime(bytes, rate int64) time.Duration {
 	if rate == 0 {
 		return 0
 	}
 	return time.Duration(bytes/rate)*time.Second + time.Duration(bytes%rate*int64(time.Second)/rate)
-}
-
-// SlowDown adapts c to a run with 1/n of the real load.
-func (c *Config) SlowDown(n float64) {
-	c.ReadyMax = int(math.Ceil(float64(c.readyMost()) / n))
-	c.Costs.SlowDown(n)
 }

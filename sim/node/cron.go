@@ -5,66 +5,86 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
 )
 
-// cronPeriod is the time between two runs of serverCron (hz 10).
+// cronPeriod is the interval between calls to serverCron (hz 10).
 const cronPeriod = 100 * time.Millisecond
 
-// timers are when serverCron is due.
-type timers struct {
+// A cronTimer schedules the periodic work of a process.
+type cronTimer struct {
 	due   sim.Time
-	loops uint64 // how often it has run
+	loops uint64 // number of serverCron calls (server.cronloops)
 }
 
-// startTimers draws at which moment of its 100 ms, and of its second, the node is when the run begins.
-func (s *server) startTimers() {
-	s.timers.due = sim.Time(sim.Below(s.draws.phase.At(0), int(cronPeriod)))
-	s.timers.loops = uint64(sim.Below(s.draws.phase.At(1), 10))
-	s.setAlarm(s.timers.due)
+// newCronTimer returns a timer at a random point of its 100 ms and 1 s periods.
+func newCronTimer(random sim.Stream) cronTimer {
+	return cronTimer{
+		due:   sim.Time(sim.Below(random.At(0), int(cronPeriod))),
+		loops: uint64(sim.Below(random.At(1), 10)),
+	}
 }
 
-// wake returns when a poll that begins at an instant returns for the timer. Its timeout is a whole number of
-// milliseconds, rounded up, and the kernel is a little late.
-func (t *timers) wake(at sim.Time, slack time.Duration) sim.Time {
-	if at >= t.due {
-		return at
+func (t *cronTimer) isDue(at sim.Time) bool { return at >= t.due }
+
+// pollTimeout returns when a poll that starts at the given time returns for the
+// timer. The timeout is rounded up to whole milliseconds, and the kernel adds slack.
+func (t *cronTimer) pollTimeout(start sim.Time, slack time.Duration) sim.Time {
+	if t.isDue(start) {
+		return start
 	}
-	wait := (t.due.Sub(at) + time.Millisecond - 1) / time.Millisecond * time.Millisecond
-	return at.Add(wait + slack)
+	timeout := (t.due.Sub(start) + time.Millisecond - 1) / time.Millisecond * time.Millisecond
+	return start.Add(timeout + slack)
 }
 
-// timerIsDue reports whether serverCron runs now.
-func (s *server) timerIsDue(at sim.Time) bool { return at >= s.timers.due && !s.loading.active }
-
-// serverCron is what the timer does before clusterCron. If it forks, it returns when the thread runs again.
-func (s *server) serverCron(at sim.Time) sim.Time {
-	at = at.Add(s.Costs.Cron)
-	if s.refusals&paused != 0 && at >= s.blocked.pausedUntil {
-		s.unpauseActions(at)
+// serverCron runs the periodic work of a server, except for clusterCron.
+func (n *Node) serverCron(at sim.Time) sim.Time {
+	at = n.proc.spend(at, meter.Cron, n.env.Costs.Cron)
+	if at >= n.blocked.pause.until {
+		n.blocked.resumeWrites()
 	}
-	at = s.activeExpireCycle(at, keyspace.SlowCycle).Add(s.db.Rehash())
-	if len(s.outputs) > 0 {
-		s.clientsCron(at)
+	at = n.db.activeExpireCycle(at, keyspace.SlowCycle, n.router.view, n.router.shard)
+	at = n.proc.spend(at, meter.Cron, n.db.keys.Rehash())
+	n.out.enforceLimits(at)
+	at = n.checkChildrenDone(at)
+	if !n.child.active {
+		if job, due := n.disk.nextJob(at, &n.db); due {
+			bytes := n.db.snapshotBytes()
+			n.child.start(job)
+			n.disk.beginSave(at, job, bytes, n.db.dirty)
+			at = n.fork(at, bytes)
+			n.child.writeFile(at, bytes)
+		}
 	}
-	at = s.saveCron(s.reapChild(at))
-	s.timers.loops++
-	if s.timers.loops%10 == 0 {
-		s.repl.Cron(at, s.refusals&paused != 0)
-		at = s.carryOutReplication(at)
+	n.cron.loops++
+	if n.cron.loops%10 == 0 {
+		n.repl.state.Cron(at, n.blocked.pause.active)
+		at = n.applyReplication(at)
 	}
 	return at
 }
 
-// clusterCron runs the node's part in the control plane.
-func (mb *member) clusterCron(at sim.Time) sim.Time {
-	if mb.control.state == nil {
+// clusterCron runs gossip, failure detection, elections and the timeouts of atomic
+// slot migrations.
+func (n *Node) clusterCron(at sim.Time) sim.Time {
+	b := &n.bus
+	if b.state == nil {
 		return at
 	}
-	at = at.Add(time.Duration(len(mb.Env.Names)) * mb.Costs.CronNode)
-	if limit := mb.Env.LinkSendbufLimit; limit > 0 && mb.links.longest > limit {
-		at = mb.closeFullLinks(at)
+	at = n.proc.spend(at, meter.Cron, time.Duration(len(n.env.Gossip.Names))*n.env.Costs.CronNode)
+	for _, peer := range b.links.takeOverLimit() {
+		b.state.Overrun(at, peer, b.facts(), b.out())
+		at = n.applyGossip(at)
 	}
-	mb.control.state.Tick(at, mb.facts(at), &mb.Env.Out)
-	at = mb.carryOutGossip(at)
-	return mb.atomicCron(at)
+	b.state.Tick(at, b.facts(), b.out())
+	at = n.applyGossip(at)
+
+	atomic := &n.migrator.atomic
+	if atomic.Idle() {
+		return at
+	}
+	for _, export := range atomic.Exports() {
+		at = n.applyMigration(at, atomic.ExportCron(at, export))
+	}
+	return n.applyMigration(at, atomic.ImportCron(at))
 }

@@ -1,260 +1,425 @@
 package node
 
 import (
-	"math"
+	"maps"
+	"slices"
 	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/replication"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// What keyspace.DB does is carried out here: the thread spends the time, and replicas hear of it.
+// A database applies commands to a node's keyspace. It propagates each change to the
+// replication stream, to atomic slot migrations and to clients that track the key.
+type database struct {
+	proc    *process
+	repl    *replication.State
+	atomic  *migration.Atomic
+	pause   *writePause
+	tracker *Tracker // nil unless clients use CLIENT TRACKING
 
-// DB returns the node's keys.
-func (n *Node) DB() *keyspace.DB { return &n.db }
+	keys keyspace.DB
 
-// touchKeys notes that a command uses its keys.
-func (s *server) touchKeys(at sim.Time, m *wire.Message) {
-	if !s.db.TracksUse() || !m.Command.Keyed() || m.Command.Tool() || s.child.active {
-		return
-	}
-	if m.Keys == 1 {
-		s.db.Touch(at, m.Key, m.Draw(), s.repl.Primary)
-		return
-	}
-	for _, k := range s.Lists.Keys(m) {
-		s.db.Touch(at, k.Key, m.Draw()^uint64(k.Key)<<32, s.repl.Primary)
+	// dirty counts key changes since the process started (server.dirty, but never
+	// reset by a save). A replica copies the count from its primary.
+	dirty int64
+
+	// otherBytes is the snapshot size of the data that is not simulated key by key.
+	otherBytes int64
+}
+
+// A snapshot is the contents of an RDB file sent in a full resynchronization.
+type snapshot struct {
+	keys       keyspace.KeySet
+	expires    *keyspace.Expires
+	lists      keyspace.ListSizes
+	openSlots  []wire.OpenSlot
+	otherBytes int64 // see database.otherBytes
+}
+
+// initOtherBytes sets otherBytes for the start of the run.
+func (db *database) initOtherBytes(view *slots.Table, shard slots.Owner) {
+	db.otherBytes = db.proc.env.Replication.Dataset
+	if db.keys.Index == nil && db.keys.SlotBytes != nil {
+		for slot := range slots.In(slots.Ranges(view, shard)...) {
+			db.otherBytes += db.keys.SlotBytes[slot]
+		}
 	}
 }
 
-// setExpire changes when the keys of a write expire. It reports whether the write is about a lock instead.
-func (mb *member) setExpire(at sim.Time, m *wire.Message) (lock bool) {
-	x := mb.db.Expires
-	if x == nil {
+// reset clears the state that is lost when the process exits, other than the keys.
+func (db *database) reset() {
+	db.keys.ForgetFrequencies()
+	db.dirty = 0
+}
+
+// erase deletes all data, for a restart without persistence.
+func (db *database) erase(now sim.Time) {
+	db.otherBytes = 0
+	db.keys.Erase()
+	db.proc.env.primariesMayBeStale = true
+	db.proc.env.Observer.Erased(now, db.proc.id)
+}
+
+// baseCost returns the mean cost of command m, excluding work on collection elements.
+// If m reads a whole list, baseCost stores the list's current size in m.Value.
+func (db *database) baseCost(m *wire.Message) time.Duration {
+	if m.Command.Whole() && db.keys.IsList(m.Key) {
+		m.Value = int64(db.keys.Values[m.Key])
+	}
+	c := &db.proc.env.Costs.Commands[m.Command]
+	mean := c.Of(m)
+	if mean > c.Base && m.Keys == 1 && m.Command.Keyed() && !m.Command.Writes() && db.keys.Lacks(m.Slot, m.Key) {
+		return c.Base // There is no value to copy.
+	}
+	return mean
+}
+
+// elementCost returns the cost of the collection elements that m reads, frees or migrates.
+func (db *database) elementCost(m *wire.Message) time.Duration {
+	env, keys := db.proc.env, &db.keys
+	var sum time.Duration
+	switch m.Command {
+	case wire.HGETALL:
+		return keys.ReadCost(m.Key)
+	case wire.DEL, wire.UNLINK:
+		lazy := m.Command == wire.UNLINK || keys.Lazy(keys.Memory.LazyDel)
+		for _, k := range db.proc.keysOf(m) {
+			sum += keys.FreeCost(k.Key, lazy)
+		}
+	case wire.SET, wire.SETEX: // The old value is freed (dbOverwrite).
+		if m.Flags&wire.NX == 0 {
+			return keys.FreeCost(m.Key, keys.LazyFree)
+		}
+	case wire.RENAME:
+		if args := db.proc.keysOf(m); len(args) > 1 {
+			return keys.FreeCost(args[1].Key, keys.LazyFree)
+		}
+	case wire.RESTORE:
+		return env.Costs.Restore(keys.Elements[m.Key])
+	case wire.MIGRATE:
+		for _, key := range env.Orders.Order(m).Keys {
+			if keys.Has(m.Slot, key) {
+				sum += env.Costs.Dump(keys.Elements[key])
+			}
+		}
+	}
+	return sum
+}
+
+// accessKeys does the per-key work that reads and writes have in common (lookupKey).
+// It updates the LRU or LFU state and the hot-key counters. If the data set has
+// collections, which can take long to free, it also deletes expired keys.
+//
+// Like Redis, it leaves the LRU and LFU state alone while a child process exists, to
+// avoid copy-on-write.
+func (db *database) accessKeys(at sim.Time, m *wire.Message, hasChild bool) sim.Time {
+	keyed := m.Command.Keyed()
+	if !keyed && m.Keys != 1 {
+		return at
+	}
+	keys := db.proc.keysOf(m)
+	db.proc.usage.RecordKeys(at, keys, db.repl.Primary)
+	if keyed && !hasChild && db.keys.TracksUse() {
+		for _, k := range keys {
+			draw := m.Draw()
+			if m.Keys != 1 {
+				draw ^= uint64(k.Key) << 32
+			}
+			db.keys.Touch(at, k.Key, draw, db.repl.Primary)
+		}
+	}
+	if keyed && db.keys.Elements != nil {
+		for _, k := range keys {
+			at = db.proc.spendUntil(at, meter.Expiration, db.expireIfNeeded(at, k.Key))
+		}
+	}
+	return at
+}
+
+// read looks up the keys of read command m and adjusts the reply for missing keys.
+func (db *database) read(at sim.Time, m *wire.Message) {
+	env := db.proc.env
+	mayBeStale := !db.repl.Primary || env.primariesMayBeStale
+	if !mayBeStale && !db.keys.Index.Sparse() && db.keys.Expires == nil && m.Flags&wire.Copied == 0 {
+		return // Every key exists and is current.
+	}
+	observe := mayBeStale && env.Net.Awaited(at, m)
+	found := int64(0)
+	for _, k := range db.proc.keysOf(m) {
+		if db.lookupKeyRead(at, k, observe) {
+			found++
+		}
+	}
+	if m.Keys != 1 {
+		m.Value = m.Value * found / int64(m.Keys)
+		return
+	}
+	if found == 0 {
+		m.Flags |= wire.Nil
+	}
+	if m.Flags&wire.Copied != 0 {
+		m.Copy = env.Observer.Copied(at, db.proc.id, m.Key)
+	}
+}
+
+// lookupKeyRead reports whether k exists. If it does and observe is true, the read is
+// reported to the observer.
+func (db *database) lookupKeyRead(at sim.Time, k wire.KeyRef, observe bool) bool {
+	p := db.proc
+	found, expired := db.keys.LookupKey(at, k.Slot, k.Key)
+	switch {
+	case !found:
+		p.usage.RecordMiss(at)
+		if expired {
+			db.expireIfNeeded(at, k.Key) // The deletion is not charged.
+		}
+	case observe:
+		p.env.Observer.Read(p.env.Sched.Now(), at, p.id, k.Key)
+	}
+	return found
+}
+
+// write executes write command m and propagates it. It reports whether the caller
+// should charge for feeding the replicas, which is not the case for RESTORE or for a
+// pop from an empty list.
+func (db *database) write(at sim.Time, m *wire.Message) bool {
+	if db.keys.PopsNothing(at, m) {
+		m.Flags |= wire.Nil
+		db.proc.usage.RecordMiss(at)
 		return false
 	}
-	if m.Flags&wire.NX != 0 {
-		if until, changed := x.Lock(at, m); changed {
-			mb.propagateExpire(at, replication.LockExpires, m.Key, until)
-		}
-		return true
+	if m.Command == wire.RESTORE {
+		db.restoreCommand(at, m)
+		return false
 	}
-	for _, k := range mb.keysOf(m) {
-		before := x.At[k.Key]
-		if x.SetExpire(at, m, k.Key); x.At[k.Key] != before {
-			mb.propagateExpire(at, replication.KeyExpires, k.Key, x.At[k.Key])
-		}
+	bytes, work := db.replicationCost(m)
+	db.repl.Feed(bytes, work)
+	db.dirty += int64(m.Keys)
+	if m.Command == wire.LPUSH {
+		db.keys.Push(at, m.Slot, m.Key, uint32(m.Value))
 	}
-	return false
+	isLock := db.setExpire(at, m)
+	m.Offset = db.repl.Offset
+	if !isLock {
+		db.writeKeys(at, m)
+	}
+	db.atomic.Write(m.Slot, bytes, work)
+	return true
 }
 
-// propagateExpire tells the replicas when a key or a lock expires. Before 7.0 they get a TTL (SETEX, not SET with
-// PXAT), which counts from when they read it.
-func (mb *member) propagateExpire(at sim.Time, kind replication.EffectKind, key wire.Key, end sim.Time) {
-	if mb.Rules.ReplicatesRelativeTTL && end > at && end < sim.Never {
-		end -= at
+// replicationCost returns the size of write m in the replication stream, and the time
+// that a replica needs to apply it. Newer versions replicate the effects of a script,
+// modeled as an MSET, instead of the script itself.
+func (db *database) replicationCost(m *wire.Message) (bytes int64, work time.Duration) {
+	env := db.proc.env
+	if m.Command != wire.EVAL || env.Rules.ReplicatesScripts {
+		return m.RequestBytes(), m.Work
 	}
-	mb.repl.Note(replication.Effect{Kind: kind, Key: key, End: end})
+	effects := wire.Message{Command: wire.MSET, Keys: m.Keys, Value: m.Value, Longer: m.Longer}
+	return effects.RequestBytes(), min(m.Work, env.Costs.Commands[wire.MSET].Of(m))
 }
 
-// applyExpire sets when a key or a lock expires, as the replication stream says.
-func (mb *member) applyExpire(at sim.Time, e replication.Effect) {
-	end := e.End
-	if mb.Rules.ReplicatesRelativeTTL && end > 0 && end < sim.Never {
-		end += at
-	}
-	if e.Kind == replication.LockExpires {
-		mb.db.Expires.SetLock(e.Key, end)
-	} else {
-		mb.db.Expires.At[e.Key] = end
-	}
-}
-
-// writeKeys makes the keys that a command writes, or deletes them, and tells clients that their copies are old.
-func (mb *member) writeKeys(at sim.Time, m *wire.Message) {
+// writeKeys creates, updates or deletes the keys of write m.
+func (db *database) writeKeys(at sim.Time, m *wire.Message) {
+	p := db.proc
+	keys := p.keysOf(m)
 	if m.Command == wire.RENAME && m.Keys > 1 {
-		mb.rename(at, m)
+		db.rename(at, keys[0], keys[1])
 	}
-	for _, k := range mb.keysOf(m) {
-		if m.Flags&wire.Refill == 0 { // else the database behind the cache has it, so it cannot be lost
-			mb.Observer.Wrote(at, mb.id, k.Key, m.Offset)
+	for _, k := range keys {
+		if m.Flags&wire.Refill == 0 { // A cache refill cannot be lost, because the origin has the value.
+			p.env.Observer.Wrote(at, p.id, k.Key, m.Offset)
 		}
-		mb.tracker.wrote(k.Key)
-		mb.noteKey(k.Key, mb.db.Write(at, m.Command, k.Slot, k.Key))
+		db.tracker.invalidate(k.Key)
+		db.propagateChange(k.Key, db.keys.Write(at, m.Command, k.Slot, k.Key))
 	}
 }
 
-// rename gives what the first key of a RENAME has to the second.
-func (mb *member) rename(at sim.Time, m *wire.Message) {
-	keys := mb.Lists.Keys(m)
-	old, renamed := mb.db.Rename(at, keys[0], keys[1])
-	if x := mb.db.Expires; x != nil {
-		for _, k := range keys[:2] {
-			mb.propagateExpire(at, replication.KeyExpires, k.Key, x.At[k.Key])
-		}
+func (db *database) rename(at sim.Time, from, to wire.KeyRef) {
+	fromChange, toChange := db.keys.Rename(at, from, to)
+	if x := db.keys.Expires; x != nil {
+		db.propagateExpire(at, replication.KeyExpires, from.Key, x.At[from.Key])
+		db.propagateExpire(at, replication.KeyExpires, to.Key, x.At[to.Key])
 	}
-	mb.noteKey(keys[0].Key, old)
-	mb.noteKey(keys[1].Key, renamed)
+	db.propagateChange(from.Key, fromChange)
+	db.propagateChange(to.Key, toChange)
 }
 
-// noteKey tells the replicas that a key is there now, or not any more, and how long it is if it is a list.
-func (mb *member) noteKey(key wire.Key, c keyspace.Change) {
-	if mb.db.IsList(key) {
-		size := [2]uint32{mb.db.Elements[key], mb.db.Values[key]}
-		mb.db.SetListSize(key, keyspace.ListSize{Elements: size[0], Bytes: size[1]})
-		mb.repl.Note(replication.Effect{Kind: replication.ListResized, Key: key, Size: size})
+// propagateChange records in the replication stream that key was added or removed and,
+// if it is a list, its new size.
+func (db *database) propagateChange(key wire.Key, change keyspace.Change) {
+	if db.keys.IsList(key) {
+		elements, bytes := db.keys.Elements[key], db.keys.Values[key]
+		db.keys.SetListSize(key, keyspace.ListSize{Elements: elements, Bytes: bytes})
+		db.repl.Note(replication.Effect{Kind: replication.ListResized, Key: key, Size: [2]uint32{elements, bytes}})
 	}
-	switch c {
+	switch change {
 	case keyspace.Added:
-		mb.repl.Note(replication.Effect{Kind: replication.KeyAdded, Key: key})
+		db.repl.Note(replication.Effect{Kind: replication.KeyAdded, Key: key})
 	case keyspace.Removed:
-		mb.repl.Note(replication.Effect{Kind: replication.KeyRemoved, Key: key})
+		db.repl.Note(replication.Effect{Kind: replication.KeyRemoved, Key: key})
 	}
 }
 
-// remove deletes a key and tells the replicas (dbDelete).
-func (mb *member) remove(at sim.Time, key wire.Key) {
-	del := wire.Message{Command: wire.DEL, Keys: 1}
-	mb.repl.Feed(del.RequestBytes(), mb.Costs.Commands[wire.DEL].Base)
-	mb.noteKey(key, mb.db.GiveAway(key, mb.repl.Primary))
-	mb.tracker.wrote(key)
-	mb.Observer.Removed(at, mb.id, key, mb.repl.Offset)
+// applyEffect applies a change to a key that a replica has read from the stream.
+func (db *database) applyEffect(at sim.Time, e replication.Effect) {
+	switch e.Kind {
+	case replication.KeyAdded, replication.KeyRemoved:
+		db.keys.Put(e.Key, e.Kind == replication.KeyAdded)
+	case replication.KeyExpires, replication.LockExpires:
+		db.applyExpire(at, e)
+	case replication.ListResized:
+		db.keys.SetListSize(e.Key, keyspace.ListSize{Elements: e.Size[0], Bytes: e.Size[1]})
+	}
 }
 
-// makeRoom evicts keys before a command, if the node uses too much memory. If there is nothing to evict, a command
-// that might need more memory is refused (processCommand). An import of slots that the target has asked for is let
-// through (isSafeToPerformEvictions of Redis 8.4).
-func (mb *member) makeRoom(at sim.Time, m *wire.Message) sim.Time {
-	if mb.db.Memory.Maxmemory == 0 || m.Command == wire.SYNCSLOTS && mb.Rules.Atomic == gossip.AtomicPull {
+// restoreCommand stores a key that another node has sent with MIGRATE.
+func (db *database) restoreCommand(at sim.Time, m *wire.Message) {
+	if db.keys.Has(m.Slot, m.Key) && m.Flags&wire.Replace == 0 {
+		m.Verdict = wire.BusyKey
+		return
+	}
+	db.proc.usage.RecordRestore(m.Work)
+	m.Offset = db.repl.Feed(m.RequestBytes(), m.Work)
+	db.keys.Index.Move(m.Slot)
+	db.importKey(at, m.Key, db.proc.env.Net.Hosts.NodeOf(m))
+}
+
+// importKey stores a key that has migrated from source, together with its TTL.
+func (db *database) importKey(at sim.Time, key wire.Key, source sim.ActorID) {
+	env := db.proc.env
+	db.propagateChange(key, db.keys.Restore(at, key))
+	if x := db.keys.Expires; x != nil {
+		x.At[key] = env.payloads[source].keys.Expires.At[key]
+		db.propagateExpire(at, replication.KeyExpires, key, x.At[key])
+	}
+	env.Observer.Restored(at, db.proc.id, key, db.repl.Offset, source)
+}
+
+// importSlots stores all keys of a completed atomic slot migration and counts them in t.
+func (db *database) importSlots(at sim.Time, t *migration.Task) {
+	source := sim.ActorID(t.Source)
+	for slot := range slots.In(t.Ranges...) {
+		db.keys.Index.Move(slot)
+		db.proc.env.payloads[source].keys.EachKeyIn(slot, func(key wire.Key) {
+			t.Keys++
+			t.Bytes += int64(db.keys.Index.Value(key))
+			db.importKey(at, key, source)
+		})
+	}
+}
+
+// deleteMigrated deletes a key that no longer belongs on this node and replicates the DEL.
+func (db *database) deleteMigrated(at sim.Time, key wire.Key) {
+	db.feedDel()
+	db.propagateChange(key, db.keys.GiveAway(key, db.repl.Primary))
+	db.tracker.invalidate(key)
+	db.proc.env.Observer.Removed(at, db.proc.id, key, db.repl.Offset)
+}
+
+// feedDel adds a single-key DEL to the replication stream and returns its size and cost.
+func (db *database) feedDel() (bytes int64, work time.Duration) {
+	del := wire.Message{Command: wire.DEL, Keys: 1}
+	bytes, work = del.RequestBytes(), db.proc.env.Costs.Commands[wire.DEL].Base
+	db.repl.Feed(bytes, work)
+	return bytes, work
+}
+
+// dropSlots deletes the keys in slots that the node no longer owns (delKeysInSlot).
+func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
+	if db.keys.Index == nil {
 		return at
 	}
-	argument := m.RequestBytes() // has been read
-	if argument < bigArgument {
-		argument = 0
+	p, dropped := db.proc, int64(0)
+	for slot := range lost.All {
+		db.keys.Index.Move(slot)
+		db.keys.EachKeyIn(slot, func(key wire.Key) {
+			dropped++
+			db.keys.Index.Lose(key, keyspace.Dropped)
+			db.deleteMigrated(at, key)
+		})
 	}
-	at, full := mb.performEvictions(at, argument)
-	if full && (m.Command.Grows() || m.Command == wire.SYNCSLOTS && migration.Sync(m.Key).HasData()) {
-		m.Verdict = wire.OutOfMemory
+	if dropped > 0 {
+		p.emit(at, wire.EventKeysDropped, dropped, 0)
 	}
-	return at
+	if p.env.Rules.Atomic == gossip.AtomicPull { // Another thread frees them (asmTriggerBackgroundTrim).
+		return at
+	}
+	return p.spend(at, meter.Migration, time.Duration(dropped)*p.env.Costs.Commands[wire.DEL].Key)
 }
 
-// performEvictions evicts keys for as long as a command may be kept waiting, whose argument takes memory already. It
-// reports whether there is nothing to evict though too much memory is used. Replicas leave it to their primary, and
-// nothing is evicted while writes are paused.
-func (mb *member) performEvictions(at sim.Time, argument int64) (until sim.Time, full bool) {
-	if !mb.repl.Primary { // replica-ignore-maxmemory; the account of memory is its primary's
-		return at, false
-	}
-	_, arriving := mb.atomic.Arriving()
-	buffers := mb.unsent + mb.cycle.replied + argument + mb.links.longest // links share what all get
-	room := mb.db.Memory.Maxmemory - arriving - buffers
-	if mb.refusals&paused != 0 {
-		room = math.MaxInt64
-	}
-	evicted, until, full := mb.db.PerformEvictions(at, room)
-	for _, d := range evicted {
-		mb.propagateDeletion(d)
-		mb.usage.RecordEviction(d.At, d.Key, d.Elements, d.Took)
-	}
-	return until, full
+// snapshotBytes returns the size of an RDB file of the node's current data, including
+// slots that it is still importing.
+func (db *database) snapshotBytes() int64 {
+	imported, _ := db.atomic.Arriving()
+	return db.otherBytes + db.keys.SnapshotBytes() + imported
 }
 
-// evictionTimeProc goes on with evictions that had to stop because a command waited for them.
-func (s *server) evictionTimeProc(at sim.Time) sim.Time {
-	if s.evicting() && at < s.cycle.limit {
-		at, _ = s.performEvictions(at, 0)
-	}
-	return at
-}
-
-// evicting reports whether evictions go on in the next event loop cycle. Where no timers run, the next command does
-// that.
-func (mb *member) evicting() bool { return mb.Timers && mb.repl.Primary && mb.db.Evicting() }
-
-// expireIfNeeded deletes a key that a client has found expired. Replicas leave that to their primary.
-func (mb *member) expireIfNeeded(at sim.Time, key wire.Key) sim.Time {
-	if mb.mayExpire() {
-		if d, is := mb.db.DeleteExpired(at, key); is {
-			mb.propagateDeletion(d)
-			return d.At
+// takeSnapshot returns a copy of the node's data. cluster may be nil.
+func (db *database) takeSnapshot(cluster *gossip.State) snapshot {
+	s := snapshot{expires: db.keys.Expires.Clone(), lists: maps.Clone(db.keys.ListSizes)}
+	if db.keys.Index != nil {
+		s.keys = db.keys.Snapshot()
+		if cluster != nil {
+			s.openSlots = slices.Clone(cluster.Open())
 		}
 	}
-	return at
+	return s
 }
 
-// expireCollections deletes the expired keys of a command before it uses them. Large collections take long to free.
-func (mb *member) expireCollections(at sim.Time, m *wire.Message) sim.Time {
-	if mb.db.Elements == nil || !m.Command.Keyed() || m.Command.Tool() {
-		return at
+// measureSlots returns the size of a snapshot of the given slots and the time to load
+// it, along with the number of keys in those slots and the memory that they use.
+func (db *database) measureSlots(ranges []slots.Range) (data replication.Part, keys, memory int64) {
+	costs := db.proc.env.Costs
+	for slot := range slots.In(ranges...) {
+		db.keys.EachKeyIn(slot, func(key wire.Key) {
+			data.Bytes += db.keys.SnapshotBytesOf(key)
+			data.Work += costs.Commands[wire.SET].Of(&wire.Message{Keys: 1, Value: int64(db.keys.Index.Value(key))})
+			if db.keys.Elements != nil {
+				data.Work += costs.Restore(db.keys.Elements[key])
+			}
+			memory += db.keys.SizeOf(key)
+			keys++
+		})
 	}
-	for _, k := range mb.keysOf(m) {
-		at = mb.expireIfNeeded(at, k.Key)
-	}
-	return at
+	return data, keys, memory
 }
 
-// activeExpireCycle deletes keys that have expired, for so long at most.
-func (mb *member) activeExpireCycle(at sim.Time, limit time.Duration) sim.Time {
-	if !mb.mayExpire() {
-		return at
+// handleSyncEvent transfers the data that goes with replication event e. forked is the
+// snapshot that the node's child process is writing.
+func (db *database) handleSyncEvent(e wire.Event, forked *snapshot) {
+	env := db.proc.env
+	switch e.Kind {
+	case wire.EventFullResync: // on the primary
+		env.payloads[e.Node].snapshot = snapshot{
+			keys: forked.keys.Clone(), expires: forked.expires.Clone(), lists: maps.Clone(forked.lists),
+			openSlots: forked.openSlots, otherBytes: db.otherBytes,
+		}
+		env.Observer.Snapshot(sim.ActorID(e.Node), db.proc.id)
+	case wire.EventPartialResync: // on the replica
+		env.Observer.Resynced(e.At, db.proc.id, sim.ActorID(e.About))
+		db.keys.ShareMemory(env.payloads[e.About].keys)
+	case wire.EventSynced: // on the replica
+		db.keys.ShareMemory(env.payloads[e.About].keys)
+		db.keys.ResetTable()
 	}
-	expired, until := mb.db.ActiveExpireCycle(at, limit, mb.view, mb.shard)
-	for _, d := range expired {
-		mb.propagateDeletion(d)
-	}
-	return until
 }
 
-// mayExpire reports whether the node deletes keys that have expired. While writes are paused few versions do.
-func (mb *member) mayExpire() bool {
-	return mb.repl.Primary && (mb.refusals&paused == 0 || mb.Rules.ExpiresPaused)
-}
-
-// propagateDeletion tells replicas, the target of a migration and clients that keep copies of a key that has expired
-// or was evicted (propagateDeletion).
-func (mb *member) propagateDeletion(d keyspace.Deletion) {
-	m := wire.Message{Command: wire.DEL, Keys: 1, Work: mb.Costs.Commands[wire.DEL].Base}
-	mb.repl.Feed(m.RequestBytes(), m.Work)
-	mb.disk.changes++
-	mb.noteKey(d.Key, d.Change)
-	if mb.atomic.Exporting() {
-		mb.atomic.Write(mb.db.SlotOf(d.Key), m.RequestBytes(), m.Work)
+// loadSnapshot replaces the node's data with the snapshot of the given size that its
+// primary has sent. It returns the slots that were open on the primary.
+func (db *database) loadSnapshot(bytes int64) []wire.OpenSlot {
+	s := &db.proc.env.payloads[db.proc.id].snapshot
+	db.keys.Expires, db.keys.ListSizes, db.otherBytes = s.expires, s.lists, bytes
+	if db.keys.Index != nil {
+		db.otherBytes = s.otherBytes
+		db.keys.Replace(s.keys, keyspace.Replaced)
 	}
-	mb.tracker.wrote(d.Key)
-}
-
-// snapshotBytes returns the size of a snapshot that the node would write now: its keys, what has come of slots
-// that it does not own yet, and its data beside the keys that clients ask for.
-func (mb *member) snapshotBytes() int64 {
-	arrived, _ := mb.atomic.Arriving()
-	return mb.otherBytes + mb.db.SnapshotBytes() + arrived
-}
-
-// Differs returns a slot of which a replica has more or fewer keys than its primary, though it has applied all of the
-// stream; slots.Count where there is none.
-func (n *Node) Differs() int {
-	if n.db.Index == nil || n.repl.Primary || !n.Up() || !n.repl.InSync() {
-		return slots.Count
-	}
-	of := n.common.nodes[n.repl.Link.Primary]
-	if !n.repl.SameAs(of.repl) {
-		return slots.Count
-	}
-	return n.db.Differs(&of.db)
-}
-
-// MemoryErrors returns by how many bytes the node is wrong about what its keys take, and about what its clients have
-// still to get. Both are always 0, or the simulator has a fault.
-func (n *Node) MemoryErrors() (keys, outputs int64) {
-	outputs = n.unsent
-	for i := range n.outputs {
-		outputs -= n.outputs[i].unsent
-	}
-	return n.db.MemoryError(n.repl.Primary), outputs
+	return s.openSlots
 }

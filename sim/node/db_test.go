@@ -4,52 +4,65 @@ import (
 	"testing"
 	"time"
 
-	"hotslot/internal/scenario/schema"
-	"hotslot/sim"
-	"hotslot/sim/cost"
-	"hotslot/sim/gossip"
 	"hotslot/sim/keyspace"
-	"hotslot/sim/replication"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// While writes are paused for a manual failover, the stream of the old primary must not go on. Old versions delete
-// expired keys all the same.
-func TestExpiryWhilePaused(t *testing.T) {
-	for version, want := range map[string]bool{"redis-3.0": true, "redis-6.0": false, "valkey-9": false} {
-		s := Shared{Config: new(Config), Costs: new(cost.Model), common: new(common)}
-		s.Rules, _, _ = gossip.Version(version)
-		for _, refusals := range []refusal{paused, 0} {
-			k := &keyspace.Keys{Dataset: keyspace.Dataset{Count: 1, ExpireAt: []sim.Time{1000}},
-				Costs: new(keyspace.Costs)}
-			n := new(Node)
-			n.Shared, n.refusals, n.view = s, refusals, new(slots.Table)
-			n.repl, n.db = replication.New(new(replication.Env), 0, 0), keyspace.New(k, 0, 0)
-			n.expireIfNeeded(2000, 0)
-			if deleted := n.repl.Offset > 0; deleted != (want || refusals == 0) {
-				t.Errorf("%s, refusals %d: the key is deleted: %v", version, refusals, deleted)
-			}
-			n.repl.Primary = false
-			if n.activeExpireCycle(2000, keyspace.SlowCycle) != 2000 {
-				t.Error("a replica deletes keys")
-			}
+// withCollection returns s with a data set in which key 0 is a collection.
+func (s setup) withCollection(typ keyspace.Type, elements uint32) setup {
+	return s.withKeys(func(k *keyspace.Keys) {
+		k.Elements, k.Types = make([]uint32, keyCount), make([]keyspace.Type, keyCount)
+		k.Elements[0], k.Types[0] = elements, typ
+	})
+}
+
+func TestMissingKeys(t *testing.T) {
+	h := newHarness(t, clustered("redis-7.0", 1))
+	h.do(0, wire.Message{Command: wire.DEL}, 1)
+	for _, node := range []int{0, 3} { // the primary and its replica
+		if r := h.do(node, withFlags(get, wire.Readonly), 1); r.Flags&wire.Nil == 0 {
+			t.Errorf("node %d: GET finds a deleted key", node)
+		}
+		r := h.do(node, wire.Message{Command: wire.MGET, Value: valueBytes, Flags: wire.Readonly}, 1, 2)
+		if misses := h.nodes[node].Usage().Misses; r.Value != valueBytes/2 || misses != 2 {
+			t.Errorf("node %d: MGET returns %d bytes per key, misses = %d; want %d, 2", node, r.Value, misses, valueBytes/2)
 		}
 	}
 }
 
-// What is taken from a list that is not there is nothing, and no replica hears of it.
-func TestPopsNothing(t *testing.T) {
-	p := newPlayer(cast{Replication: schema.Default[Replication](), until: time.Second, version: "redis-7.0",
-		quiet: true})
-	n := p.nodes[0]
-	k := &keyspace.Keys{Dataset: keyspace.Dataset{Count: 1, Values: []uint32{0}, Elements: []uint32{0},
-		Types: []keyspace.Type{keyspace.List}}, Index: keyspace.NewIndex([]slots.Slot{0}, nil, slots.Even(1))}
-	n.db = keyspace.New(k, 0, 0)
-	n.db.Delete(0)
-	p.request(0, 0, wire.Message{Command: wire.LPOP, Value: 1000})
-	p.run()
-	if n.Offset() != 0 {
-		t.Errorf("the stream has grown by %d bytes", n.Offset())
+func TestPopFromMissingListIsNotReplicated(t *testing.T) {
+	h := newHarness(t, standalone("redis-7.0").withCollection(keyspace.List, 0))
+	h.nodes[0].DB().Delete(0)
+	if r := h.do(0, wire.Message{Command: wire.LPOP, Value: 1000}); r.Flags&wire.Nil == 0 || h.nodes[0].Offset() != 0 {
+		t.Errorf("flags = %b, offset = %d; want a nil reply and offset 0", r.Flags, h.nodes[0].Offset())
+	}
+}
+
+func TestListSizeIsReplicated(t *testing.T) {
+	h := newHarness(t, clustered("redis-7.0", 1).withCollection(keyspace.List, 5))
+	h.do(0, wire.Message{Command: wire.LPUSH, Value: 10})
+	if got := h.nodes[3].DB().ListSizes[0].Elements; got != 6 {
+		t.Errorf("the replica's list has %d elements, want 6", got)
+	}
+}
+
+func TestBigKeyCosts(t *testing.T) {
+	for _, tt := range []struct {
+		command wire.Command
+		keys    []wire.Key
+		slow    bool
+	}{
+		{wire.HGETALL, nil, true},
+		{wire.DEL, nil, true},
+		{wire.SET, nil, true},
+		{wire.RENAME, []wire.Key{1, 0}, true},
+		{wire.RENAME, []wire.Key{0, 1}, false},
+		{wire.UNLINK, nil, false},
+		{wire.HSET, nil, false},
+	} {
+		h := newHarness(t, clustered("redis-7.0", 0).withCollection(keyspace.Hash, 100_000))
+		if r := h.expect(wire.OK, 0, wire.Message{Command: tt.command}, tt.keys...); (r.Work > 10*time.Millisecond) != tt.slow {
+			t.Errorf("%v %v takes %v, want slow = %v", tt.command, tt.keys, r.Work, tt.slow)
+		}
 	}
 }

@@ -1,61 +1,70 @@
 package node
 
 import (
+	"slices"
+
 	"hotslot/sim"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// Info returns what the node answers to CLUSTER INFO, NODES, SLOTS, SHARDS or SLOT-STATS, to INFO replication or
-// commandstats, to SLOWLOG GET, or what redis-cli --hotkeys or --bigkeys prints of it, named in lower case.
-// Without a control plane, CLUSTER commands get the error of Redis.
-func (n *Node) Info(now sim.Time, what string) string {
-	s := n.State()
+// Info returns the output of an introspection command, which is one of:
+//
+//	cluster info
+//	cluster nodes
+//	cluster slots
+//	cluster shards
+//	cluster slot-stats slotsrange 0 16383
+//	cluster slot-stats orderby cpu-usec limit 10
+//	info replication
+//	info commandstats
+//	slowlog get
+//	hotkeys (redis-cli --hotkeys)
+//	bigkeys (redis-cli --bigkeys)
+//
+// SLOT-STATS, commandstats and SLOWLOG require an earlier call to [Node.CountCommands].
+// If the cluster bus is not simulated, CLUSTER commands return the same error as a
+// standalone server.
+func (n *Node) Info(now sim.Time, command string) string {
+	keys, view, self := &n.db.keys, n.router.view, slots.Owner(n.ID())
+	switch command {
+	case "hotkeys":
+		return keys.HotKeys(now, view, self)
+	case "bigkeys":
+		return keys.BigKeys(view, self)
+	case "info commandstats":
+		return n.stats.formatCommandStats()
+	case "slowlog get":
+		return n.stats.formatSlowlog(keys.Name)
+	case "info replication":
+		return n.repl.state.Info(now)
+	}
+	state := n.bus.state
 	switch {
-	case what == "hotkeys":
-		return n.db.HotKeys(now, n.view, slots.Owner(n.id))
-	case what == "bigkeys":
-		return n.db.BigKeys(n.view, slots.Owner(n.id))
-	case what == "info commandstats":
-		return n.stats.commandStats()
-	case what == "slowlog get":
-		return n.stats.slowLog(n.db.Name)
-	case what == "info replication":
-		return n.repl.Info(now)
-	case n.loading.active:
+	case n.loader.active:
 		return "LOADING Redis is loading the dataset in memory\r\n"
-	case s == nil:
+	case state == nil:
 		return "ERR This instance has cluster support disabled\r\n"
 	}
-	switch what {
+	const slotsByNumber = "cluster slot-stats slotsrange 0 16383"
+	const slotsByCPU = "cluster slot-stats orderby cpu-usec limit 10"
+	switch command {
 	case "cluster info":
-		return s.ClusterInfo()
+		return state.ClusterInfo()
 	case "cluster nodes":
-		return s.ClusterNodes()
+		return state.ClusterNodes()
 	case "cluster slots":
-		return s.ClusterSlots(n.facts(now))
+		return state.ClusterSlots(n.bus.facts())
 	case "cluster shards":
-		return s.ClusterShards(n.facts(now))
-	case "cluster slot-stats slotsrange 0 16383":
-		return n.slotStats(false)
-	case "cluster slot-stats orderby cpu-usec limit 10":
-		return n.slotStats(true)
+		return state.ClusterShards(n.bus.facts())
+	case slotsByNumber, slotsByCPU:
+		if !n.env.Rules.SlotStats {
+			return "(error) ERR unknown subcommand 'slot-stats'. Try CLUSTER HELP.\n"
+		}
+		keyCounts := make([]int, slots.Count)
+		keys.EachOwned(view, self, func(key wire.Key) { keyCounts[keys.SlotOf(key)]++ })
+		owned := slices.Collect(slots.In(slots.Ranges(view, n.router.shard)...))
+		return n.stats.formatSlotStats(owned, keyCounts, command == slotsByCPU)
 	}
 	return "ERR unknown subcommand\r\n"
-}
-
-// slotStats returns what the node answers to CLUSTER SLOT-STATS.
-func (n *Node) slotStats(ordered bool) string {
-	if !n.Rules.SlotStats {
-		return "(error) ERR unknown subcommand 'slot-stats'. Try CLUSTER HELP.\n"
-	}
-	keys := make([]int, slots.Count)
-	n.db.EachOwned(n.view, slots.Owner(n.id), func(key wire.Key) { keys[n.db.SlotOf(key)]++ })
-	var own []int
-	for slot, owner := range n.view {
-		if owner == n.shard {
-			own = append(own, slot)
-		}
-	}
-	return n.stats.slotInfo(own, keys, ordered)
 }

@@ -1,244 +1,238 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/gossip"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
-// IOThreads is a way to share input and output among threads. In each of them one thread executes all commands.
-type IOThreads uint8
+// A threadingMode is a way of dividing socket I/O among threads. In every mode, the main
+// thread executes all commands.
+type threadingMode uint8
 
-// The designs.
 const (
-	// OneThread does everything.
-	OneThread IOThreads = iota
-	// FanOut is that of Redis 6 and 7 (networking.c: handleClientsWithPendingReadsUsingThreads,
-	// handleClientsWithPendingWritesUsingThreads): the main thread puts the connections of a
-	// cycle on as many lists as there are threads, does the first itself and waits until the
-	// others are done. So it does for writing, and for reading before that, if there is enough
-	// to do.
-	FanOut
-	// HandOver is that of Redis 8 and Valkey 8 (iothread.c, io_threads.c): each connection
-	// belongs to a thread, which reads and parses while the main thread executes what
-	// others have read, and writes what it gets back.
-	HandOver
+	singleThreaded threadingMode = iota
+
+	// fanOut is the design of Redis 6 and 7 (handleClientsWithPendingWritesUsingThreads).
+	// If a cycle has enough connections, the main thread divides them among all
+	// threads, handles its own share, and waits for the others.
+	fanOut
+
+	// ownedConnections is the design of Redis 8 and Valkey 8 (iothread.c, io_threads.c).
+	// Each connection belongs to an I/O thread, which reads, parses and writes
+	// concurrently with the main thread.
+	ownedConnections
 )
 
-// Input is how many threads a process has for input and output, the main one included, and what they do.
-type Input struct {
-	Design  IOThreads
-	Threads int // 1: the main thread alone
-	DoReads bool
-	// Prefetch is how many commands' keys are fetched to the caches of the processor
-	// together (prefetch-batch-max-size); 0: none is fetched before it is needed.
-	Prefetch int
+// threading is the effective I/O thread configuration for a server version.
+type threading struct {
+	mode          threadingMode
+	threads       int  // including the main thread
+	parallelReads bool // io-threads-do-reads; only for fanOut
+	prefetchBatch int  // prefetch-batch-max-size; only for ownedConnections
 }
 
-// shares reports whether the main thread shares the work for so many connections (stopThreadedIOIfNeeded).
-func (i *Input) shares(connections int) bool {
-	return i.Design == FanOut && i.Threads > 1 && connections >= 2*i.Threads
+func newThreading(c *Config, rules *gossip.Rules) threading {
+	switch {
+	case c.IOThreads <= 1:
+		return threading{mode: singleThreaded, threads: 1}
+	case rules.IOThreadsOwnConnections:
+		return threading{mode: ownedConnections, threads: c.IOThreads, prefetchBatch: c.PrefetchBatchMax}
+	}
+	return threading{mode: fanOut, threads: c.IOThreads, parallelReads: c.IOThreadsDoReads}
 }
 
-// ioThreads are the threads of the design HandOver: an actor that requests reach before the main thread does, and
-// replies after it.
+// fansOut reports whether the main thread divides the given number of connections among
+// the threads (stopThreadedIOIfNeeded).
+func (t *threading) fansOut(connections int) bool {
+	return t.mode == fanOut && connections >= 2*t.threads
+}
+
+// ioThreads models a node's I/O threads. In ownedConnections mode, it is an actor that
+// sits between the network and the main thread.
 type ioThreads struct {
-	node    *Node
+	proc    *process
 	id      sim.ActorID
-	threads []ioThread
+	workers []ioWorker // nil unless the mode is ownedConnections
+
+	preparsed bool       // this cycle's connections were read and parsed in parallel
+	cpuCache  []wire.Key // direct-mapped cache of recently used keys, each stored as key+1
 }
 
-// An ioThread is one of them.
-type ioThread struct {
-	free    sim.Time // when it has done what it has to
-	began   sim.Time // when it began with the last job
-	conn    uint64   // whose it was
-	writing bool
+// An ioWorker is one I/O thread. Its fields describe its latest system call.
+type ioWorker struct {
+	start, end sim.Time
+	conn       uint64 // hash of the connection
+	writing    bool
 }
 
-// StartIOThreads starts the node's I/O threads and sends requests through them. All nodes and the client are
-// registered before.
+// StartIOThreads registers the node's I/O threads with the scheduler, if its version runs
+// them concurrently with the main thread. Call it once before the run, after all nodes
+// and the client have been registered.
 func (n *Node) StartIOThreads() {
-	if n.Input.Design == HandOver {
-		n.io = &ioThreads{node: n, threads: make([]ioThread, n.Input.Threads-1)}
-		n.io.id = n.Sched.Register(n.io)
-		n.Net.RouteVia(n.id, n.io.id)
+	if t := &n.env.threading; t.mode == ownedConnections {
+		n.io.workers = make([]ioWorker, t.threads-1)
+		n.io.id = n.env.Sched.Register(&n.io)
+		n.env.Net.RouteVia(n.ID(), n.io.id)
 	}
 }
 
-// Wake reads requests and writes replies.
+func (t *ioThreads) reset(now sim.Time) {
+	t.preparsed = false
+	t.holdUntil(now)
+}
+
+// holdUntil keeps the I/O threads from running before the given time.
+func (t *ioThreads) holdUntil(until sim.Time) {
+	if t.workers != nil {
+		t.proc.env.Sched.Hold(t.id, until)
+	}
+}
+
+// queueReplies passes replies from the main thread to the I/O threads.
+func (t *ioThreads) queueReplies(at sim.Time, replies []sim.Ref) {
+	for _, ref := range replies {
+		t.proc.env.Sched.Post(at, t.id, ref)
+	}
+}
+
+// Wake reads requests from the network and writes replies from the main thread.
 func (t *ioThreads) Wake(now sim.Time) {
+	p, sched, costs := t.proc, t.proc.env.Sched, t.proc.env.Costs
 	for {
-		ref, m, due := t.node.Sched.Take(t.id)
+		ref, m, due := sched.Take(t.id)
 		switch {
 		case m == nil:
 			return
+		case m.Kind == wire.Reply && (!p.up() || m.Sent < p.startedAt):
+			p.resetConnection(now, ref, m)
 		case m.Kind == wire.Reply:
-			t.write(now, ref, m)
-		case !t.node.Up():
-			t.node.Sched.Post(now, t.node.id, ref)
+			bytes := m.ReplyBytes()
+			p.sendReply(t.run(now, now, m, costs.Write, costs.SocketWrite(bytes)-costs.Write), ref, m, bytes)
+		case !p.up():
+			sched.Post(now, p.id, ref)
 		default:
-			t.read(now, due, ref, m)
+			m.Arrived = due
+			sched.Post(t.run(now, due, m, costs.Read, costs.Parse), p.id, ref)
 		}
 	}
 }
 
-// threadOf returns the thread that a connection belongs to (assignClientToIOThread; the client's number modulo the
-// threads).
-func (t *ioThreads) threadOf(m *wire.Message) (*ioThread, uint64) {
+// run has the thread that owns m's connection (assignClientToIOThread) read or write m,
+// and returns when it finishes. m shares the thread's latest system call, and saves its
+// cost, if that call is of the same kind, is on the same connection, and had not started
+// before readyAt.
+func (t *ioThreads) run(now, readyAt sim.Time, m *wire.Message, syscall, work time.Duration) sim.Time {
 	conn := uint64(m.Conn)
 	if conn == 0 {
 		conn = uint64(m.ID)
 	}
 	conn = sim.Mix(conn<<16 | uint64(m.Process))
-	return &t.threads[conn%uint64(len(t.threads))], conn
+	w, writing := &t.workers[conn%uint64(len(t.workers))], m.Kind == wire.Reply
+	start := max(now, w.end)
+	if w.writing != writing || w.conn != conn || readyAt > w.start {
+		work += syscall
+		w.start = start
+	}
+	w.end, w.conn, w.writing = start.Add(work), conn, writing
+	t.proc.usage.AddIOThreadBusy(start, w.end)
+	return w.end
 }
 
-// read reads and parses a request, together with the one before if that had not begun when this one arrived.
-func (t *ioThreads) read(now, due sim.Time, ref sim.Ref, m *wire.Message) {
-	l, conn := t.threadOf(m)
-	cost := t.node.Costs.Parse
-	if l.writing || l.conn != conn || due > l.began {
-		cost += t.node.Costs.Read
-		l.began = max(now, l.free)
-	}
-	t.work(l, conn, now, cost, false)
-	m.Arrived = due
-	t.node.Sched.Post(l.free, t.node.id, ref)
-}
-
-// write writes a reply, together with those of the same cycle on its connection.
-func (t *ioThreads) write(now sim.Time, ref sim.Ref, m *wire.Message) {
-	n := t.node
-	if !n.Up() || m.Sent < n.process.born {
-		n.reset(now, ref, m)
-		return
-	}
-	bytes := m.ReplyBytes()
-	if m.Conn != 0 {
-		bytes = m.Bytes()
-	}
-	l, conn := t.threadOf(m)
-	cost := time.Duration(bytes * n.Costs.WriteByte / 1000)
-	if !l.writing || l.conn != conn || now > l.began {
-		cost += n.Costs.Write
-		l.began = max(now, l.free)
-	}
-	t.work(l, conn, now, cost, true)
-	arrived := m.Arrived
-	m.Wait = l.free.Sub(arrived) - m.Work
-	n.usage.RecordWrite(l.free, bytes, l.free.Sub(arrived))
-	n.Net.ToClient(l.free, n.id, ref, m, bytes)
-}
-
-// work keeps a thread busy for a connection.
-func (t *ioThreads) work(l *ioThread, conn uint64, from sim.Time, cost time.Duration, writing bool) {
-	begin := max(from, l.free)
-	l.free, l.conn, l.writing = begin.Add(cost), conn, writing
-	t.node.usage.AddIOThreadBusy(begin, l.free)
-}
-
-// hold keeps the threads from working until an instant.
-func (t *ioThreads) hold(until sim.Time) {
-	if t != nil {
-		t.node.Sched.Hold(t.id, until)
-	}
-}
-
-// readUsingThreads reads from the cycle's connections with all threads, if there are enough connections
-// (handleClientsWithPendingReadsUsingThreads). Each thread parses the first command of each; none is executed
-// before all are done. So it takes as long as the longest list.
-func (nw *networking) readUsingThreads(at sim.Time) sim.Time {
-	if !nw.Input.DoReads {
+// readInParallel has all threads read the ready connections and parse the first command
+// of each (handleClientsWithPendingReadsUsingThreads). No command runs until the thread
+// with the most connections has finished.
+func (t *ioThreads) readInParallel(at sim.Time, ready []readyConn) sim.Time {
+	env := t.proc.env
+	if !env.threading.parallelReads {
 		return at
 	}
 	clients := 0
-	for i := range nw.ready {
-		if m := nw.ready[i].m; m == nil || m.Kind == wire.Request {
+	for i := range ready {
+		if ready[i].isClient() {
 			clients++
 		}
 	}
-	nw.cycle.parsed = nw.Input.shares(clients)
-	if !nw.cycle.parsed {
+	if t.preparsed = env.threading.fansOut(clients); !t.preparsed {
 		return at
 	}
-	longest := (clients + nw.Input.Threads - 1) / nw.Input.Threads
-	return at.Add(time.Duration(clients)*nw.Costs.ShareOut + time.Duration(longest)*(nw.Costs.Read+nw.Costs.Parse))
+	perThread := (clients + env.threading.threads - 1) / env.threading.threads
+	return t.proc.spend(at, meter.Reads,
+		time.Duration(clients)*env.Costs.ShareOut+time.Duration(perThread)*(env.Costs.Read+env.Costs.Parse))
 }
 
-// reading returns what a read costs the main thread when the connection's turn has come.
-func (nw *networking) reading() time.Duration {
+// readCost returns what the main thread pays to get the input of one client.
+func (t *ioThreads) readCost() time.Duration {
 	switch {
-	case nw.io != nil:
-		return nw.Costs.HandOver
-	case nw.cycle.parsed:
+	case t.workers != nil:
+		return t.proc.env.Costs.HandOver
+	case t.preparsed:
 		return 0
 	}
-	return nw.Costs.Read
+	return t.proc.env.Costs.Read
 }
 
-// saved returns what of a command's cost is not the main thread's: parsing, and the wait for memory that
-// prefetching has ended before.
-func (nw *networking) saved(m *wire.Message) (d time.Duration) {
-	switch {
-	case nw.io != nil:
-		d = nw.Costs.Parse
-	case nw.cycle.parsed && (m.Conn == 0 || len(nw.replies) == nw.budget.first+1):
-		d = nw.Costs.Parse
+// savings returns the part of the cost of command m that the main thread avoids because
+// an I/O thread has parsed the command, or because its keys were prefetched.
+func (t *ioThreads) savings(m *wire.Message, conns *connections) time.Duration {
+	env := t.proc.env
+	var d time.Duration
+	firstOfRead := m.Conn == 0 || len(conns.replies) == conns.budget.firstReply+1
+	if t.workers != nil || t.preparsed && firstOfRead {
+		d = env.Costs.Parse
 	}
-	if batch := min(nw.Input.Prefetch, len(nw.ready)); batch > 1 && m.Command.Keyed() && nw.Costs.Memory > 0 {
-		wait := nw.Costs.Memory * time.Duration(nw.distant(m))
-		d += wait - wait/time.Duration(batch)
+	if batch := min(env.threading.prefetchBatch, len(conns.ready)); batch > 1 && m.Command.Keyed() && env.Costs.Memory > 0 {
+		stall := env.Costs.Memory * time.Duration(t.cacheMisses(m))
+		d += stall - stall/time.Duration(batch)
 	}
 	return d
 }
 
-// cachedKeys is how many keys with their values the processor's caches hold.
-const cachedKeys = 1 << 12
+// cpuCacheKeys is the number of keys, with their values, that fit in the CPU cache.
+const cpuCacheKeys = 1 << 12
 
-// distant returns how many keys of a command are not in the processor's caches, and brings them there. For others there
-// is no wait for memory that could be saved: a key that everybody asks for is always near.
-func (nw *networking) distant(m *wire.Message) (n int) {
-	if nw.cached == nil {
-		nw.cached = make([]wire.Key, cachedKeys)
+// cacheMisses loads the keys of m into the CPU cache and returns how many were not there
+// already. Prefetching does not help hot keys, because they stay in the cache.
+func (t *ioThreads) cacheMisses(m *wire.Message) (misses int) {
+	if t.cpuCache == nil {
+		t.cpuCache = make([]wire.Key, cpuCacheKeys)
 	}
-	for _, k := range nw.keysOf(m) {
-		if place := &nw.cached[sim.Mix(uint64(k.Key))%cachedKeys]; *place != k.Key+1 {
-			*place = k.Key + 1
-			n++
+	for _, k := range t.proc.keysOf(m) {
+		if line := &t.cpuCache[sim.Mix(uint64(k.Key))%cpuCacheKeys]; *line != k.Key+1 {
+			*line = k.Key + 1
+			misses++
 		}
 	}
-	return n
+	return misses
 }
 
-// writeUsingThreads writes the replies of the cycle with all threads (handleClientsWithPendingWritesUsingThreads),
-// each of which has every n-th connection. None begins before all lists are complete. The main thread writes the
-// replication stream.
-func (s *server) writeUsingThreads(at sim.Time, streamAfter int) sim.Time {
-	for i := range s.ready {
-		if s.ready[i].answered() {
-			at = at.Add(s.Costs.ShareOut)
+// writeInParallel assigns the cycle's connections to the threads in round-robin order and
+// waits until all have written their replies (handleClientsWithPendingWritesUsingThreads).
+// The main thread also writes to the replicas, just before connection firstWriter.
+func (n *Node) writeInParallel(at sim.Time, firstWriter int) sim.Time {
+	p, ready := &n.proc, n.conns.ready
+	for i := range ready {
+		if ready[i].hasReplies() {
+			at = p.spend(at, meter.Writes, n.env.Costs.ShareOut)
 		}
 	}
-	free := make([]sim.Time, s.Input.Threads)
-	for k := range free {
-		free[k] = at
-	}
-	k := 0
-	for i := len(s.ready) - 1; i >= 0; i-- {
-		if i == streamAfter {
-			free[0] = s.feedReplicas(free[0])
+	clocks := slices.Repeat([]sim.Time{at}, n.env.threading.threads) // clocks[0] is the main thread
+	thread := 0
+	for i := len(ready) - 1; i >= 0; i-- {
+		if i == firstWriter {
+			clocks[0] = n.feedReplicas(clocks[0])
 		}
-		e := &s.ready[i]
-		answered := e.answered()
-		free[k] = s.writeToClient(free[k], e)
-		if answered {
-			k = (k + 1) % len(free)
+		hasReplies := ready[i].hasReplies()
+		p.offloaded = thread != 0
+		clocks[thread] = n.out.writeToClient(clocks[thread], &ready[i])
+		p.offloaded = false
+		if hasReplies {
+			thread = (thread + 1) % len(clocks)
 		}
 	}
-	for _, f := range free {
-		at = max(at, f)
-	}
-	return at
+	return p.spendUntil(clocks[0], meter.Writes, slices.Max(clocks))
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -8,54 +9,74 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Reading together takes as long as the longest list does, after all connections are on one.
-func TestReadShared(t *testing.T) {
-	costs := cost.Model{Read: 1000, Parse: 100, ShareOut: 1}
-	for _, x := range []struct {
-		clients, others int
-		want            time.Duration
+// Redis 6 and 7 use their threads only if a cycle has at least two connections per thread.
+// Each phase then takes as long as the thread with the most connections.
+func TestFanOut(t *testing.T) {
+	const read, write, parse, exec = 1000, 20_000, 100, 300
+	costs := cost.Model{Read: read, Write: write, Parse: parse, ShareOut: 1}
+	costs.Commands[wire.GET].Base = exec
+	for _, tt := range []struct {
+		clients, pipeline int
+		doReads           bool
+		want              time.Duration
 	}{
-		{7, 0, 0}, // too few: each is read from when its turn has come
-		{7, 5, 0}, // messages from other nodes are no clients
-		{8, 0, 2*1100 + 8},
-		{9, 0, 3*1100 + 9},
-		{12, 3, 3*1100 + 12},
-		{13, 0, 4*1100 + 13},
+		{7, 1, true, 7 * (read + exec + write)},
+		{8, 1, false, 8*(read+exec+1) + 2*write},
+		{8, 1, true, 8*(1+exec-parse+1) + 2*(read+parse+write)},
+		{9, 1, true, 9*(1+exec-parse+1) + 3*(read+parse+write)},
+		{8, 2, true, 8*(1+2*exec-parse+1) + 2*(read+parse+write)}, // Threads parse only the first command.
 	} {
-		n := new(Node)
-		n.Costs, n.Input = &costs, Input{Design: FanOut, Threads: 4, DoReads: true}
-		for range x.clients {
-			n.ready = append(n.ready, entry{m: &wire.Message{Kind: wire.Request}})
+		s := bare(costs)
+		s.IOThreads, s.IOThreadsDoReads = 4, tt.doReads
+		h := newHarness(t, s)
+		for i := range tt.clients * tt.pipeline {
+			h.send(0, 0, wire.Message{Command: wire.GET, Conn: uint32(1 + i%tt.clients)})
 		}
-		for range x.others {
-			n.ready = append(n.ready, entry{m: &wire.Message{Kind: wire.Bus}})
-		}
-		if got := n.readUsingThreads(0); time.Duration(got) != x.want {
-			t.Errorf("%d clients, %d others: %v, want %v", x.clients, x.others, time.Duration(got), x.want)
-		}
-		if want := map[bool]time.Duration{true: 0, false: costs.Read}[x.want > 0]; n.reading() != want {
-			t.Errorf("%d clients: then a read takes %v, want %v", x.clients, n.reading(), want)
+		if h.run(); h.nodes[0].Usage().Busy != tt.want {
+			t.Errorf("%+v: Busy = %v", tt, h.nodes[0].Usage().Busy)
 		}
 	}
 }
 
-// Of what a connection has sent, the threads parse the first command; the main thread parses the others.
-func TestParseShared(t *testing.T) {
-	n := new(Node)
-	n.Costs, n.Input = &cost.Model{Parse: 100}, Input{Design: FanOut, Threads: 4, DoReads: true}
-	n.cycle.parsed = true
-	n.budget.first = 5
-	for _, x := range []struct {
-		conn    uint32
-		replies int
-		want    time.Duration
-	}{{0, 9, 100}, {1, 6, 100}, {1, 7, 0}} {
-		n.replies = n.replies[:0]
-		for range x.replies {
-			n.replies = append(n.replies, 0)
+func TestFanOutIgnoresMessagesFromNodes(t *testing.T) {
+	s := bare(cost.Model{Read: 1000})
+	s.IOThreads, s.IOThreadsDoReads = 4, true
+	ready := slices.Repeat([]readyConn{{msg: &wire.Message{Kind: wire.Request}}}, 7)
+	ready = append(ready, readyConn{msg: &wire.Message{Kind: wire.Bus}})
+	if got := newHarness(t, s).nodes[0].io.readInParallel(0, ready); got != 0 {
+		t.Errorf("7 clients and a bus packet are read in parallel, in %v", got)
+	}
+}
+
+// In Valkey 8, the main thread pays only for the handoffs and for execution.
+func TestOwnedConnections(t *testing.T) {
+	costs := cost.Model{Read: 1000, Write: 20_000, Parse: 100, HandOver: 5}
+	costs.Commands[wire.GET].Base = 300
+	s := bare(costs)
+	s.version, s.IOThreads = "valkey-8.0", 3
+	h := newHarness(t, s)
+	r, u := h.do(0, get), h.nodes[0].Usage()
+	if u.Busy != 5+200+5 || u.Helped != 1000+100+20_000 || r.at != 1100+5+200+20_000 {
+		t.Errorf("Busy = %v, Helped = %v, reply at %v; want 210ns, 21.1µs, 21.305µs", u.Busy, u.Helped, r.at)
+	}
+	h.nodes[0].Kill(h.Sched.Now())
+	h.expect(wire.Connection, 0, get)
+}
+
+// Prefetching speeds up a batch of cold keys, but not repeated reads of one hot key.
+func TestPrefetch(t *testing.T) {
+	const batch, exec, stall = 4, 1000, 400
+	costs := cost.Model{Memory: stall}
+	costs.Commands[wire.GET].Base = exec
+	for distinctKeys, want := range map[int]time.Duration{batch: batch*exec - batch*300, 1: batch*exec - 300} {
+		s := bare(costs)
+		s.version, s.IOThreads, s.PrefetchBatchMax = "valkey-8.0", 2, 16
+		h := newHarness(t, s)
+		for i := range batch {
+			h.send(0, 0, get, wire.Key(i%distinctKeys))
 		}
-		if got := n.saved(&wire.Message{Conn: x.conn}); got != x.want {
-			t.Errorf("connection %d, reply %d: %v saved, want %v", x.conn, x.replies, got, x.want)
+		if h.run(); h.nodes[0].Usage().Busy != want {
+			t.Errorf("%d distinct keys: Busy = %v, want %v", distinctKeys, h.nodes[0].Usage().Busy, want)
 		}
 	}
 }

@@ -2,90 +2,96 @@ package node
 
 import (
 	"hotslot/sim"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
-// rdbLoading is a data set that the thread loads: the process's own, after a start, or a snapshot of the primary.
-type rdbLoading struct {
-	active      bool
-	ofPrimary   bool
-	flush       bool  // what the node had is freed first
-	left, total int64 // bytes
+// A loader tracks the loading of a snapshot, either from the node's own disk after a
+// restart or from its primary.
+type loader struct {
+	active           bool
+	fromPrimary      bool
+	needsFlush       bool  // the old data must be freed first
+	remaining, total int64 // bytes
 }
 
-// loadPiece is how much is loaded between two calls of processEventsWhileBlocked
+// loadChunkBytes is how much is loaded between calls to processEventsWhileBlocked
 // (loading-process-events-interval-bytes).
-const loadPiece = 2 << 20
+const loadChunkBytes = 2 << 20
 
-// beginLoad begins to load so many bytes when this cycle is over.
-func (mb *member) beginLoad(bytes int64, ofPrimary bool) {
-	mb.loading = rdbLoading{active: true, ofPrimary: ofPrimary, flush: ofPrimary, left: bytes, total: bytes}
-	mb.refusals.set(loading, true)
-}
-
-// rdbLoadProgressCallback serves others while a data set is loaded, and loads the next piece.
-func (s *server) rdbLoadProgressCallback(now sim.Time) {
-	l, at := &s.loading, now
-	if l.flush {
-		l.flush = false
-		if !s.db.Lazy(s.Replication.ReplicaLazyFlush) {
-			at = at.Add(transferTime(s.snapshotBytes(), s.Replication.FlushRate))
-		}
-		s.loadUntil(now, at)
-		return
-	}
-	if l.ofPrimary {
-		s.repl.KeepAlive(at)
-		s.carryOutReplication(at)
-	}
-	at = s.processEventsWhileBlocked(at)
-	if l.left == 0 {
-		s.loaded(at)
-		s.usage.AddBusy(now, at)
-		s.usage.AddBackground(&s.usage.Loading, now, at)
-		s.pollFrom(at)
-		return
-	}
-	piece := min(l.left, loadPiece)
-	l.left -= piece
-	s.loadUntil(now, at.Add(transferTime(piece, s.Replication.LoadRate)))
-}
-
-// loadUntil keeps the thread busy until an instant, at which it serves others again.
-func (h *host) loadUntil(from, at sim.Time) {
-	h.usage.AddBusy(from, at)
-	h.usage.AddBackground(&h.usage.Loading, from, at)
-	h.process.busyUntil = at
-	h.wakeAt(at)
-}
-
-// unaccepted reports whether a message is about a connection of the cluster bus that is left to the kernel: a process
-// that loads its own data accepts none (clusterAcceptHandler). Other nodes find it connected, and silent.
-func (mb *member) unaccepted(m *wire.Message) bool {
-	if mb.control.state == nil || !mb.loading.active || mb.loading.ofPrimary {
+// ignores reports whether m must wait until loading has finished because it belongs to
+// the cluster bus. A process that is loading from its own disk accepts no bus
+// connections (clusterAcceptHandler), so other nodes can connect but get no answer.
+func (l *loader) ignores(m *wire.Message) bool {
+	if !l.active || l.fromPrimary {
 		return false
 	}
 	return m.Kind == wire.Bus || (m.Kind == wire.Accept || m.Kind == wire.Closed) && m.Flags&wire.OnStream == 0
 }
 
-// loaded goes on with what the data set was loaded for: to follow the primary that the snapshot is from, or to be
-// what the node was before its restart.
-func (mb *member) loaded(at sim.Time) {
-	mb.loading.active = false
-	mb.refusals.set(loading, false)
-	if !mb.loading.ofPrimary {
-		mb.happened(at, wire.EventLoaded, mb.loading.total)
-	} else {
-		from := mb.repl.Adopt()
-		mb.db.Expires, mb.db.ListSizes = mb.fullSync.expires, mb.fullSync.lists
-		if mb.otherBytes = mb.loading.total; mb.db.Index != nil {
-			mb.otherBytes = mb.fullSync.otherBytes
-			mb.adoptSnapshot(at, mb.fullSync)
+// nextChunk consumes the next chunk of the snapshot and returns its size.
+func (l *loader) nextChunk() int64 {
+	bytes := min(l.remaining, loadChunkBytes)
+	l.remaining -= bytes
+	return bytes
+}
+
+// startLoading starts to load a snapshot of the given size after the current cycle.
+func (n *Node) startLoading(bytes int64, fromPrimary bool) {
+	n.loader = loader{active: true, fromPrimary: fromPrimary, needsFlush: fromPrimary, remaining: bytes, total: bytes}
+	n.router.set(loadingData, true)
+}
+
+// rdbLoadProgressCallback runs one step of loading. The first step of a full sync frees
+// the old data. Every other step serves the ready connections and then loads a chunk.
+func (n *Node) rdbLoadProgressCallback(now sim.Time) {
+	p, l, at := &n.proc, &n.loader, now
+	finished := false
+	if l.needsFlush {
+		l.needsFlush = false
+		if !n.db.keys.Lazy(n.env.ReplicaLazyFlush) {
+			at = p.spend(at, meter.Loading, transferTime(n.db.snapshotBytes(), n.env.FlushRate))
 		}
-		mb.Observer.Resynced(at, mb.id, from)
-		mb.Observer.Applied(mb.id, mb.repl.Offset)
+	} else {
+		if l.fromPrimary {
+			n.repl.state.KeepAlive(at)
+			n.applyReplication(at)
+		}
+		at = n.processEventsWhileBlocked(at)
+		if finished = l.remaining == 0; finished {
+			n.finishLoading(at)
+		} else {
+			at = p.spend(at, meter.Loading, transferTime(l.nextChunk(), n.env.LoadRate))
+		}
 	}
-	mb.repl.Loaded(at)
-	mb.disk.loaded(mb.repl.Offset, mb.loading.ofPrimary)
-	mb.carryOutReplication(at)
+	p.usage.AddBusy(now, at)
+	p.usage.AddBackground(&p.usage.Loading, now, at)
+	if finished {
+		n.sleep(at)
+		return
+	}
+	p.busyUntil = at
+	p.wakeAt(at)
+}
+
+// finishLoading installs the loaded data and resumes replication.
+func (n *Node) finishLoading(at sim.Time) {
+	l, repl := &n.loader, n.repl.state
+	l.active = false
+	n.router.set(loadingData, false)
+	if l.fromPrimary {
+		primary := repl.Adopt()
+		openSlots := n.db.loadSnapshot(l.total)
+		if n.env.Rules.OpenSlotsReplicate && n.bus.state != nil && n.db.keys.Index != nil {
+			n.bus.state.AdoptOpen(at, openSlots)
+			n.router.clusterChanged()
+		}
+		n.env.Observer.Resynced(at, n.ID(), primary)
+		n.env.Observer.Applied(n.ID(), repl.Offset)
+	} else {
+		n.proc.emit(at, wire.EventLoaded, l.total, 0)
+	}
+	repl.Loaded(at)
+	n.disk.restartAOF(repl.Offset, l.fromPrimary)
+	n.applyReplication(at)
 }

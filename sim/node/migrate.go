@@ -5,22 +5,63 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
 	"hotslot/sim/migration"
-	"hotslot/sim/replication"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// migrateCommand sends keys to another node. Their serialisation is paid for by then. The cycle is halted until they
-// are answered.
-func (mb *member) migrateCommand(at sim.Time, ref sim.Ref, m *wire.Message) sim.Time {
-	o, t := mb.Orders.Order(m), &mb.transfer
+// A migrator moves keys to other nodes, either with MIGRATE or by atomic slot migration.
+type migrator struct {
+	proc     *process
+	transfer migration.Transfer    // the MIGRATE in progress
+	sockets  migration.Connections // cached connections to MIGRATE targets
+	atomic   migration.Atomic
+}
+
+func newMigrator(p *process) migrator {
+	return migrator{proc: p, atomic: migration.Atomic{
+		AtomicEnv: p.env.atomicEnv, ID: p.id,
+		ConnectTime: func(to sim.ActorID) time.Duration { return connectTime(p, to) },
+	}}
+}
+
+// connectTime returns the duration of a blocking connect from p to another node.
+func connectTime(p *process, to sim.ActorID) time.Duration {
+	return p.env.Costs.Connect + p.env.Net.RoundTrip(p.id, to, p.nextMessageID())
+}
+
+func (g *migrator) reset() {
+	g.transfer, g.sockets = migration.Transfer{}, nil
+	g.atomic.Stop()
+}
+
+// waiting reports whether MIGRATE is blocking the main thread until the target replies.
+func (g *migrator) waiting() bool { return g.transfer.Waiting() }
+
+// deadline returns when the waiting MIGRATE times out if no reply arrives.
+func (g *migrator) deadline() sim.Time { return g.transfer.Since.Add(g.transfer.Timeout()) }
+
+// recordedBusyUntil returns the time up to which the thread has been recorded as busy.
+// The wait in MIGRATE is recorded only once it is over.
+func (g *migrator) recordedBusyUntil() sim.Time {
+	if g.waiting() {
+		return g.transfer.Since
+	}
+	return g.proc.busyUntil
+}
+
+// migrateCommand sends a RESTORE for each key of MIGRATE command m that exists, and
+// starts to wait for the replies. The cost of serializing the keys is part of m.Work.
+func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) sim.Time {
+	p, env, t := g.proc, g.proc.env, &g.transfer
+	o := env.Orders.Order(m)
 	t.Keys = t.Keys[:0]
 	for _, key := range o.Keys {
 		switch {
-		case !mb.db.Has(o.Slot, key):
-		case mb.db.KeyIsExpired(at, key):
-			at = mb.expireIfNeeded(at, key)
+		case !db.keys.Has(o.Slot, key):
+		case db.keys.KeyIsExpired(at, key):
+			at = p.spendUntil(at, meter.Expiration, db.expireIfNeeded(at, key))
 		default:
 			t.Keys = append(t.Keys, key)
 		}
@@ -30,134 +71,118 @@ func (mb *member) migrateCommand(at sim.Time, ref sim.Ref, m *wire.Message) sim.
 		o.Answer.Verdict = wire.NoKey
 		return at
 	}
-	at = mb.migrateGetSocket(at, o.Node)
+
+	at = g.migrateGetSocket(at, o.Node)
 	bytes := int64(0)
 	for i, key := range t.Keys {
-		ref, sent := mb.Sched.New()
-		*sent = wire.Message{ID: mb.identity(), Part: busPart | linkPart, Command: wire.RESTORE, Key: key, Slot: o.Slot,
-			Keys: 1, Value: int64(mb.db.Index.Value(key)), Process: mb.Net.Hosts.NodeProcess(mb.id), Call: uint32(i) + 1, Conn: t.Conn,
-			Next: ref, Longer: int16(mb.db.NameBytes(key) - wire.KeyBytes)}
-		if o.Replace {
-			sent.Flags = wire.Replace
+		ref, restore := env.Sched.New()
+		*restore = wire.Message{
+			ID: p.nextMessageID(), Part: migrationPart, Command: wire.RESTORE,
+			Key: key, Slot: o.Slot, Keys: 1, Value: int64(db.keys.Index.Value(key)),
+			Longer:  int16(db.keys.NameBytes(key) - wire.KeyBytes),
+			Process: env.Net.Hosts.NodeProcess(p.id), Call: uint32(i) + 1, Conn: t.Conn, Next: ref,
 		}
-		bytes += sent.RequestBytes()
-		mb.Net.ToNode(at, sim.ActorID(o.Node), ref, sent)
+		if o.Replace {
+			restore.Flags = wire.Replace
+		}
+		bytes += restore.RequestBytes()
+		env.Net.ToNode(at, sim.ActorID(o.Node), ref, restore)
 	}
-	at = at.Add(mb.Costs.SocketWrite(bytes))
-	mb.usage.RecordWrite(at, bytes, 0)
+	at = p.spend(at, meter.Migration, env.Costs.SocketWrite(bytes))
+	p.usage.RecordWrite(at, bytes, 0)
 	t.Begin(at, o)
-	mb.cycle.halted, mb.cycle.pending, mb.cycle.ref = true, m, ref
 	return at
 }
 
-// migrateGetSocket connects to another node, unless there is a connection. It returns when that is open.
-func (mb *member) migrateGetSocket(at sim.Time, peer slots.Owner) sim.Time {
-	conn, open := mb.sockets.Open(at, peer)
+// migrateGetSocket connects to target unless a cached connection exists.
+func (g *migrator) migrateGetSocket(at sim.Time, target slots.Owner) sim.Time {
+	conn, open := g.sockets.Open(at, target)
 	if !open {
-		conn = mb.Orders.NewConn()
-		at = at.Add(mb.Costs.Connect + mb.Net.RoundTrip(mb.id, sim.ActorID(peer), mb.identity()))
+		conn = g.proc.env.Orders.NewConn()
+		at = g.proc.spend(at, meter.Migration, connectTime(g.proc, sim.ActorID(target)))
 	}
-	mb.sockets.Use(at, peer, conn)
-	mb.transfer.Conn = conn
+	g.sockets.Use(at, target, conn)
+	g.transfer.Conn = conn
 	return at
 }
 
-// awaitAnswers blocks the thread until all answers have come, or one has taken too long.
-func (mb *member) awaitAnswers() { mb.halt(mb.transfer.Since.Add(mb.transfer.Timeout())) }
-
-// restoreAnswered takes the answer to a RESTORE from a socket. The last one wakes the thread.
-func (mb *member) restoreAnswered(now sim.Time, m *wire.Message) {
-	t := &mb.transfer
-	if !mb.Up() || !t.Waiting() || m.Conn != t.Conn {
+// handleRestoreReply handles the target's reply to a RESTORE. The last reply wakes the
+// main thread, and every other reply restarts the timeout.
+func (g *migrator) handleRestoreReply(now sim.Time, m *wire.Message) {
+	p, t := g.proc, &g.transfer
+	if !p.up() || !t.Waiting() || m.Conn != t.Conn {
 		return
 	}
-	last, left := t.Answered(m), t.Timeout()
+	last, remaining := t.Answered(m), t.Timeout()
 	if last {
-		left = mb.Costs.MigrateKey * time.Duration(len(t.Keys))
+		remaining = p.env.Costs.MigrateKey * time.Duration(len(t.Keys))
 	}
-	if mb.process.paused {
-		mb.process.left = left
+	if p.paused {
+		p.pausedWork = remaining
 		return
 	}
-	mb.process.busyUntil = max(now, t.Since).Add(left) // the first may come while it still writes
+	p.busyUntil = max(now, t.Since).Add(remaining) // A reply can arrive before the write has finished.
 	if last {
-		mb.halt(mb.process.busyUntil)
+		p.haltUntil(p.busyUntil)
 	}
 }
 
-// finishMigrate deletes the keys that the other node has now, and answers the tool.
-func (mb *member) finishMigrate(at sim.Time, m *wire.Message) sim.Time {
-	since, o := mb.transfer.Since, mb.transfer.End()
-	mb.usage.AddBusy(since, at)
-	mb.cycle.worked += at.Sub(since)
-	m.Work += at.Sub(since)
-	mb.usage.ExtendCommand(at, m, at.Sub(since))
-	mb.stats.wentOn(at, m, at.Sub(since))
+// finish completes MIGRATE command m. It accounts for the wait and deletes the keys that
+// the target has stored.
+func (g *migrator) finish(at sim.Time, m *wire.Message, db *database, stats *commandStats) {
+	p := g.proc
+	since, o := g.transfer.Since, g.transfer.End()
+	waited := at.Sub(since)
+	p.spend(since, meter.Migration, waited)
+	p.usage.AddBusy(since, at)
+	p.cycleWork += waited
+	m.Work += waited
+	p.usage.ExtendCommand(at, m, waited)
+	stats.extendCall(at, m, waited)
 	if o.Answer.Verdict == wire.IOError {
-		mb.sockets.Close(o.Node)
+		g.sockets.Close(o.Node)
 	}
 	for _, key := range o.Answer.Keys {
-		o.Answer.Bytes += int64(mb.db.Index.Value(key))
+		o.Answer.Bytes += int64(db.keys.Index.Value(key))
 		if !o.Copy {
-			mb.db.Index.Lose(key, keyspace.GivenAway)
-			mb.remove(at, key)
+			db.keys.Index.Lose(key, keyspace.GivenAway)
+			db.deleteMigrated(at, key)
 		}
 	}
-	return at
 }
 
-// restoreCommand stores a key that another node has sent.
-func (mb *member) restoreCommand(at sim.Time, m *wire.Message) {
-	if mb.db.Has(m.Slot, m.Key) && m.Flags&wire.Replace == 0 {
-		m.Verdict = wire.BusyKey
-		return
-	}
-	mb.usage.RecordRestore(m.Work)
-	m.Offset = mb.repl.Feed(m.RequestBytes(), m.Work)
-	mb.db.Index.Move(m.Slot)
-	mb.noteKey(m.Key, mb.db.Restore(at, m.Key))
-	mb.restoreExpire(at, m.Key, mb.Net.Hosts.NodeOf(m))
-	mb.Observer.Restored(at, mb.id, m.Key, m.Offset, mb.Net.Hosts.NodeOf(m))
-}
-
-// restoreExpire takes over when a key expires from the node that has sent it.
-func (mb *member) restoreExpire(at sim.Time, key wire.Key, from sim.ActorID) {
-	if x := mb.db.Expires; x != nil {
-		x.At[key] = mb.common.nodes[from].db.Expires.At[key]
-		mb.propagateExpire(at, replication.KeyExpires, key, x.At[key])
-	}
-}
-
-// Sockets is an actor for the sockets of all nodes on which their threads wait in the kernel: it wakes them.
+// Sockets is the actor that receives the replies to commands that nodes send to each
+// other during slot migrations. It is separate from the nodes because a node that is
+// blocked in MIGRATE receives no messages.
 type Sockets struct {
 	sched *sim.Scheduler[wire.Message]
 	nodes []*Node
 	id    sim.ActorID
 }
 
-// NewSockets returns the sockets of nodes, and registers them.
+// NewSockets returns the Sockets actor for nodes and registers it with the scheduler.
 func NewSockets(sched *sim.Scheduler[wire.Message], nodes []*Node) *Sockets {
 	s := &Sockets{sched: sched, nodes: nodes}
 	s.id = sched.Register(s)
 	return s
 }
 
-// ID returns the address of the sockets.
+// ID returns the actor ID of s.
 func (s *Sockets) ID() sim.ActorID { return s.id }
 
-// Wake hands answers to the nodes.
+// Wake delivers each reply to the node that sent the command.
 func (s *Sockets) Wake(now sim.Time) {
 	for {
 		ref, m, _ := s.sched.Take(s.id)
 		if m == nil {
 			return
 		}
-		n := s.nodes[s.nodes[0].Net.Hosts.NodeOf(m)]
+		g := &s.nodes[s.nodes[0].env.Net.Hosts.NodeOf(m)].migrator
 		if m.Command == wire.SYNCSLOTS {
-			n.syncSlotsAnswered(now, ref, m)
+			g.handleSyncSlotsReply(now, ref, m)
 			continue
 		}
-		n.restoreAnswered(now, m)
+		g.handleRestoreReply(now, m)
 		s.sched.Free(ref)
 	}
 }

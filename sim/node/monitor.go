@@ -4,41 +4,39 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/cost"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
-// monitors are the clients that have sent MONITOR, and what they get in this cycle.
+// monitors tracks the clients that are running MONITOR.
 type monitors struct {
 	clients int
-	bytes   int64 // for each of them
+	pending int64 // bytes to write to each client at the end of the cycle
 }
 
-// monitorBytes is what MONITOR prints of a command beside its arguments: when, and by whom it was sent.
-const monitorBytes = 45
+// monitorPrefixBytes is the size of the timestamp and client address on a MONITOR line.
+const monitorPrefixBytes = 45
 
-// Monitor adds clients that see every command, or removes some if more is negative.
-func (n *Node) Monitor(more int) { n.monitors.clients = max(0, n.monitors.clients+more) }
+// Monitor changes the number of clients running MONITOR by delta, down to a minimum of 0.
+func (n *Node) Monitor(delta int) { n.monitors.clients = max(0, n.monitors.clients+delta) }
 
-// feed writes a command down for them (replicationFeedMonitors). It returns when that is done.
-func (x *monitors) feed(at sim.Time, m *wire.Message, c *cost.Model) sim.Time {
-	if x.clients == 0 || m.Command.Tool() {
-		return at
-	}
-	x.bytes += monitorBytes + m.RequestBytes()
-	return at.Add(c.Monitor + time.Duration(x.clients-1)*c.MonitorCopy)
+// feed formats command m for the monitors (replicationFeedMonitors). There must be at
+// least one monitor.
+func (ms *monitors) feed(p *process, at sim.Time, m *wire.Message) sim.Time {
+	ms.pending += monitorPrefixBytes + m.RequestBytes()
+	return p.spend(at, meter.Commands, p.env.Costs.Monitor+time.Duration(ms.clients-1)*p.env.Costs.MonitorCopy)
 }
 
-// send writes to them what they have to get.
-func (x *monitors) send(h *host, at sim.Time) sim.Time {
-	if x.bytes == 0 {
+// flush writes the pending output to each monitor.
+func (ms *monitors) flush(p *process, at sim.Time) sim.Time {
+	if ms.pending == 0 {
 		return at
 	}
-	for range x.clients {
-		at = at.Add(h.Costs.SocketWrite(x.bytes))
-		h.usage.RecordWrite(at, x.bytes, 0)
-		h.Net.Hosts.UseBandwidth(at, h.id, x.bytes)
+	for range ms.clients {
+		at = p.spend(at, meter.Writes, p.env.Costs.SocketWrite(ms.pending))
+		p.usage.RecordWrite(at, ms.pending, 0)
+		p.env.Net.Hosts.UseBandwidth(at, p.id, ms.pending)
 	}
-	x.bytes = 0
+	ms.pending = 0
 	return at
 }

@@ -1,162 +1,137 @@
 package node
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
-	"math"
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
 	"hotslot/sim/network"
 	"hotslot/sim/replication"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// Package replication decides what to send to replicas and to the primary. This file sends it, and charges the thread
-// for it. First what all nodes need, then the side of the primary, then that of the replica.
+// A replicator does the socket I/O for a replication.State, on both the primary's and
+// the replica's side. Its handlers leave further effects in state.Out, for
+// Node.applyReplication to apply.
+type replicator struct {
+	proc   *process
+	state  *replication.State
+	outbox *outbox
 
-// replicationEnv returns what replication has in common for all nodes.
-func (s *Shared) replicationEnv() *replication.Env {
-	e := &replication.Env{Timers: s.Timers, Seed: s.Seed, Address: s.address, PieceBytes: math.MaxUint32,
-		PingPeriod: cmp.Or(s.PingPeriod, 10*time.Second), Rules: replication.Rules{Backlog: s.Rules.Backlog, Disk: s.Rules.Disk,
-			ForgetsHistory: s.Rules.ForgetsHistory, LoadsHistory: s.Rules.LoadsHistory,
-			ForgetsReplDownSince:      s.Rules.ForgetsReplDownSince,
-			ConnectsInReplicationCron: s.Rules.ConnectsInReplicationCron}}
-	if s.Timers {
-		e.Config, e.PieceBytes = s.Replication.Config, 1<<20
-		if e.OnePiecePerCycle = s.Rules.LimitsReplicaWrites && s.WriteBytesMax > 0; e.OnePiecePerCycle {
-			e.PieceBytes = s.WriteBytesMax
+	lagRandom sim.Stream
+	feedCost  time.Duration        // cost of adding this cycle's writes to the stream
+	effects   []replication.Effect // backs the result of beginApply
+}
+
+func (r *replicator) reset() {
+	r.feedCost = 0
+	r.state.Stop()
+}
+
+// countWrite adds the cost of replicating one write. It is charged in the write phase.
+func (r *replicator) countWrite() {
+	if len(r.state.Replicas) > 0 {
+		r.feedCost += r.proc.env.Costs.Feed
+	}
+}
+
+// sendControl closes and opens the links and queues the messages listed in state.Out.
+func (r *replicator) sendControl(at sim.Time) sim.Time {
+	p, out := r.proc, &r.state.Out
+	for _, link := range out.Closed {
+		if link.HangUp {
+			p.env.Net.CloseReplicaLink(at, p.id, link.Replica, link.Conn, link.Reason)
 		}
+		p.env.Observer.LinkClosed(p.id, link)
 	}
-	return e
-}
-
-// address returns the host and port of a node.
-func (s *Shared) address(id sim.ActorID) (host string, port int) {
-	if s.Env == nil {
-		return fmt.Sprintf("10.0.%d.%d", id/250, id%250+1), 6379
-	}
-	return s.Env.Names[id].Host, s.Env.Names[id].Port
-}
-
-// streamLoad takes the place of a load in the identity of what nodes send each other.
-const streamLoad = 63
-
-// streamID returns the identity of the part of the stream that ends at an offset.
-func streamID(offset uint64) wire.OpID { return wire.NewOpID(streamLoad, offset&(1<<wire.LoadBits-1)) }
-
-// carryOutReplication does what replication wants done, in the time that this takes.
-func (mb *member) carryOutReplication(at sim.Time) sim.Time {
-	o := &mb.repl.Out
-	if o.KillChild {
-		mb.child.kill()
-	}
-	for i := range o.Closed {
-		mb.disconnected(at, &o.Closed[i])
-	}
-	for _, m := range o.Send {
+	for _, m := range out.Send {
 		if m.Kind != wire.Syn {
-			mb.queueForNode(m)
+			r.outbox.add(m)
 			continue
 		}
-		at = at.Add(mb.Costs.Connect)
-		mb.Net.OpenReplicaLink(at, mb.id, sim.ActorID(m.Owner), m.Conn, mb.identity())
-	}
-	for _, e := range o.Events {
-		mb.replicationEvent(e)
-	}
-	fork, load := o.Fork, o.Load
-	o.Reset()
-	mb.refusals.set(few, mb.repl.TooFew)
-	mb.refusals.set(stale, mb.repl.IsStale())
-	switch {
-	case load:
-		mb.Observer.Erased(at, mb.id)
-		mb.child.kill()
-		mb.beginLoad(mb.repl.Received(), true)
-	case fork && !mb.child.active:
-		return mb.forkForReplicas(at)
+		at = p.spend(at, meter.Replication, p.env.Costs.Connect)
+		p.env.Net.OpenReplicaLink(at, p.id, sim.ActorID(m.Owner), m.Conn, p.nextMessageID())
 	}
 	return at
 }
 
-// disconnected closes the connection between a replica and its primary. Unless the replica still reads what was
-// sent, it gets nothing more of the stream.
-func (nw *networking) disconnected(at sim.Time, c *replication.Closed) {
-	if c.HangUp {
-		nw.Net.CloseReplicaLink(at, nw.id, c.Replica, c.Conn, c.Reason)
+// handleLinkEvent handles the opening, refusal or closing of a replication link. It
+// returns false if the event is about an obsolete link.
+func (r *replicator) handleLinkEvent(at sim.Time, m *wire.Message) bool {
+	net := r.proc.env.Net
+	if m.Kind == wire.Opened && !net.Established(at, m) || m.Kind == wire.Refused && !net.ConnectFailed(m) {
+		return false
 	}
-	replica := nw.common.nodes[c.Replica]
-	if replica.id == nw.id || !replica.Awake() || !replica.repl.Hears(nw.id, c.Conn) {
-		nw.Observer.Parted(c.Replica, c.Primary, c.Sent)
-	}
+	r.state.Step(at, m)
+	return true
 }
 
-// replicationEvent reports an event. When a full sync begins, it keeps the data that the replica will have.
-func (mb *member) replicationEvent(e wire.Event) {
-	switch e.Kind {
-	case wire.EventFullResync:
-		mb.common.nodes[e.Node].fullSync = snapshot{mb.child.keys.Clone(), mb.child.expires.Clone(),
-			maps.Clone(mb.child.lists), mb.child.moving, mb.otherBytes}
-		mb.Observer.Snapshot(sim.ActorID(e.Node), mb.id)
-	case wire.EventPartialResync:
-		mb.Observer.Resynced(e.At, mb.id, sim.ActorID(e.About))
-		mb.db.ShareMemory(&mb.common.nodes[e.About].db)
-	case wire.EventSynced:
-		mb.db.ShareMemory(&mb.common.nodes[e.About].db)
-		mb.db.ResetTable()
-	}
-	mb.Observer.Happened(e)
-}
-
-// queueForNode sends a message to another node, just before the replies to clients.
-func (nw *networking) queueForNode(message wire.Message) {
-	ref, m := nw.Sched.New()
-	*m = message
-	m.From, m.ID = nw.id, nw.identity()
-	nw.toNodes = append(nw.toNodes, ref)
-}
-
-// replicaSent deals with what a replica has sent. While a data set is loaded, commands are refused.
-func (mb *member) replicaSent(at sim.Time, m *wire.Message) sim.Time {
+// readFromReplica handles a message from a replica. It returns false if it rejected the
+// message because the link is closed or the node is loading.
+func (r *replicator) readFromReplica(at sim.Time, m *wire.Message, loading bool) bool {
+	net := r.proc.env.Net
 	switch {
-	case m.Sent < mb.process.born || !mb.Net.Replicas.Carries(m):
-		mb.Net.Reset(at, m)
-		return at
-	case mb.loading.active && (m.Kind == wire.Handshake || m.Kind == wire.Psync):
-		mb.queueForNode(wire.Message{Kind: wire.NotNow, Part: m.Part, Owner: slots.Owner(m.From), Conn: m.Conn})
-		return at
+	case m.Sent < r.proc.startedAt || !net.Replicas.Carries(m):
+		net.Reset(at, m)
+		return false
+	case loading && (m.Kind == wire.Handshake || m.Kind == wire.Psync):
+		r.outbox.add(wire.Message{Kind: wire.NotNow, Part: m.Part, Owner: slots.Owner(m.From), Conn: m.Conn})
+		return false
 	}
-	mb.repl.Step(at, m)
-	return mb.carryOutReplication(at)
+	r.state.Step(at, m)
+	return true
 }
 
-// feedReplicas sends to the replicas what this event loop cycle has written.
-func (mb *member) feedReplicas(at sim.Time) sim.Time {
-	if at > mb.process.killAt {
-		return at
+// readFromPrimary handles a handshake reply or a chunk of a snapshot.
+func (r *replicator) readFromPrimary(at sim.Time, m *wire.Message) sim.Time {
+	p := r.proc
+	at = p.spend(at, meter.Replication, p.env.Costs.Read)
+	if m.Kind == wire.Snapshot && r.state.Hears(m.From, m.Conn) {
+		p.env.Net.ReplicaRead(at, p.id, m.Value)
+		p.usage.RecordRead(at, m.Value)
+		at = p.spend(at, meter.Replication, p.env.Costs.SocketWrite(m.Value)) // Write it to a temporary file.
 	}
-	at = at.Add(mb.cycle.feeding)
-	mb.cycle.feeding = 0
-	part := mb.repl.TakeWritten()
-	for i := range mb.repl.Replicas {
-		mb.repl.FeedReplica(at, i, part)
-		if !mb.repl.Replicas[i].GetsFile() {
-			at = mb.writeToReplica(at, i)
+	r.state.Step(at, m)
+	return at
+}
+
+// beginApply charges for reading and executing part m of the replication stream, and
+// returns its effects. They are valid until the next call.
+func (r *replicator) beginApply(at sim.Time, m *wire.Message) (sim.Time, []replication.Effect) {
+	p := r.proc
+	at = p.spend(at, meter.Replication, p.env.Costs.Read)
+	p.usage.RecordRead(at, m.Value)
+	at = p.spend(at, meter.Replication, m.Work)
+	if p.env.Timers {
+		p.env.Net.ReplicaRead(at, p.id, m.Value)
+	}
+	r.effects = r.state.Effects(m.Offset, r.effects[:0])
+	return at, r.effects
+}
+
+// feed appends this cycle's writes to each replica's output buffer and writes what the
+// sockets accept.
+func (r *replicator) feed(at sim.Time) sim.Time {
+	at = r.proc.spend(at, meter.Replication, r.feedCost)
+	r.feedCost = 0
+	written := r.state.TakeWritten()
+	for i := range r.state.Replicas {
+		r.state.FeedReplica(at, i, written)
+		if !r.state.Replicas[i].GetsFile() {
+			at = r.writeToReplica(at, i)
 		}
 	}
-	mb.repl.Fed(at)
-	return mb.carryOutReplication(at)
+	r.state.Fed(at)
+	return at
 }
 
-// writeToReplica writes what there is for a replica, as long as its socket takes it (writeToClient, sendBulkToSlave).
-func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
-	id := mb.repl.Replicas[i].ID
+// writeToReplica writes the snapshot file or the stream to replica i until there is
+// nothing left or its socket is full (sendBulkToSlave, writeToClient).
+func (r *replicator) writeToReplica(at sim.Time, i int) sim.Time {
+	p, env, replica := r.proc, r.proc.env, r.state.Replicas[i].ID
 	for written := int64(0); ; {
-		m, ok := mb.repl.Next(i)
+		m, ok := r.state.Next(i)
 		if !ok {
 			return at
 		}
@@ -164,186 +139,197 @@ func (mb *member) writeToReplica(at sim.Time, i int) sim.Time {
 		if m.Kind == wire.Replicate {
 			written += bytes
 		}
-		if mb.Timers && written > network.SendBytes {
-			mb.Net.Replicas.MarkFull(id)
+		if env.Timers && written > network.SendBytes {
+			env.Net.Replicas.MarkFull(replica)
 		}
-		if mb.Timers && !mb.Net.Replicas.TryWrite(id, bytes) {
+		if env.Timers && !env.Net.Replicas.TryWrite(replica, bytes) {
 			return at
 		}
 		if m.Kind == wire.Snapshot {
-			at = mb.sendPiece(at, i, &m)
+			at = r.sendSnapshotChunk(at, i, &m)
 			continue
 		}
-		at = at.Add(mb.streaming(bytes))
-		mb.repl.Wrote(at, i, &m)
-		ref, sent := mb.Sched.New()
+		at = p.spend(at, meter.Replication, env.Costs.StreamWrite(bytes))
+		r.state.Wrote(at, i, &m)
+		ref, sent := env.Sched.New()
 		*sent = m
-		sent.ID = streamID(m.Offset)
-		mb.usage.RecordWrite(at, bytes, 0)
-		mb.Net.SendStream(at, mb.lag.Draw(mb.draws.lag, m.Offset), mb.id, id, ref, sent)
-		if mb.repl.OnePiecePerCycle {
-			_, more := mb.repl.Next(i)
-			mb.repl.CatchUp = mb.repl.CatchUp || more // in the next cycle
+		sent.ID = wire.NewOpID(nodeWorkload, m.Offset&(1<<wire.LoadBits-1))
+		p.usage.RecordWrite(at, bytes, 0)
+		env.Net.SendStream(at, env.lag.Draw(r.lagRandom, m.Offset), p.id, replica, ref, sent)
+		if r.state.OnePiecePerCycle {
+			_, more := r.state.Next(i)
+			r.state.CatchUp = r.state.CatchUp || more
 			return at
 		}
 	}
 }
 
-// streaming returns how long it takes to write a part of the stream to a replica.
-func (h *host) streaming(bytes int64) time.Duration {
-	return h.Costs.Write + time.Duration(uint64(bytes*h.Costs.StreamByte)/1000)
-}
-
-// sendPiece writes a piece of a snapshot to a replica, behind FULLRESYNC.
-func (mb *member) sendPiece(at sim.Time, i int, piece *wire.Message) sim.Time {
-	at = mb.sendToNodes(at).Add(mb.Costs.SocketWrite(int64(piece.Value)))
-	mb.repl.Wrote(at, i, piece)
-	ref, m := mb.Sched.New()
-	*m = *piece
-	m.From, m.ID = mb.id, mb.identity()
-	mb.usage.RecordWrite(at, m.Value, 0)
-	mb.Net.SendReplication(at, ref, m)
+// sendSnapshotChunk writes a chunk of a snapshot to replica i.
+func (r *replicator) sendSnapshotChunk(at sim.Time, i int, chunk *wire.Message) sim.Time {
+	p := r.proc
+	at = r.outbox.flush(at) // +FULLRESYNC must go first.
+	at = p.spend(at, meter.Replication, p.env.Costs.SocketWrite(chunk.Value))
+	r.state.Wrote(at, i, chunk)
+	ref, m := p.env.Sched.New()
+	*m = *chunk
+	m.From, m.ID = p.id, p.nextMessageID()
+	p.usage.RecordWrite(at, m.Value, 0)
+	p.env.Net.SendReplication(at, ref, m)
 	return at
 }
 
-// replicaHasRoom goes on writing to a replica whose socket takes more.
-func (mb *member) replicaHasRoom(at sim.Time, m *wire.Message) sim.Time {
-	i := mb.repl.Find(m.From, m.Conn)
+// sendDisklessChunk writes the child's current chunk to every replica that needs it.
+// It stops and returns false at the first replica whose socket is full.
+func (r *replicator) sendDisklessChunk(at sim.Time) (end sim.Time, sentToAll bool) {
+	for i := range r.state.Replicas {
+		chunk, ok := r.state.NextPiece(i)
+		if !ok {
+			continue
+		}
+		if !r.proc.env.Net.Replicas.TryWrite(r.state.Replicas[i].ID, chunk.Value) {
+			return at, false
+		}
+		at = r.sendSnapshotChunk(at, i, &chunk)
+	}
+	return at, true
+}
+
+// snapshotDone starts sending the child's file to the replicas that are waiting for it
+// (updateSlavesWaitingBgsave).
+func (r *replicator) snapshotDone(at sim.Time) sim.Time {
+	r.state.SnapshotDone(at)
+	for i := range r.state.Replicas {
+		if r.state.Replicas[i].GetsFile() {
+			at = r.writeToReplica(at, i)
+		}
+	}
+	return at
+}
+
+// applyReplication applies the pending effects of the replication state machine.
+func (n *Node) applyReplication(at sim.Time) sim.Time {
+	out := &n.repl.state.Out
+	if out.KillChild {
+		n.child.kill()
+	}
+	at = n.repl.sendControl(at)
+	for _, e := range out.Events {
+		n.db.handleSyncEvent(e, &n.child.snapshot)
+		n.env.Observer.Happened(e)
+	}
+	fork, load := out.Fork, out.Load
+	out.Reset()
+	n.router.replicationChanged()
+	switch {
+	case load:
+		n.env.Observer.Erased(at, n.ID())
+		n.child.kill()
+		n.startLoading(n.repl.state.Received(), true)
+	case fork && !n.child.active:
+		return n.startBgsaveForReplication(at)
+	}
+	return at
+}
+
+// feedReplicas sends this cycle's writes to the replicas.
+func (n *Node) feedReplicas(at sim.Time) sim.Time {
+	if at > n.proc.killAt {
+		return at
+	}
+	return n.applyReplication(n.repl.feed(at))
+}
+
+// replicaWritable resumes writing to a replica whose socket has drained.
+func (n *Node) replicaWritable(at sim.Time, m *wire.Message) sim.Time {
+	state := n.repl.state
+	i := state.Find(m.From, m.Conn)
 	if i < 0 {
 		return at
 	}
-	if _, ok := mb.repl.NextPiece(i); ok && mb.child.waiting {
-		mb.child.waiting = false
-		return mb.pipe(at)
+	if _, ok := state.NextPiece(i); ok && n.child.pipeBlocked {
+		n.child.pipeBlocked = false
+		return n.rdbPipeReadHandler(at)
 	}
-	at = mb.writeToReplica(at, i)
-	mb.repl.CheckOutput(at, i)
-	return mb.carryOutReplication(at)
+	at = n.repl.writeToReplica(at, i)
+	state.CheckOutput(at, i)
+	return n.applyReplication(at)
 }
 
-// follow makes the node a replica of another one. While it loads a data set it does not connect.
-func (mb *member) follow(at sim.Time, primary slots.Owner) sim.Time {
-	wasPrimary := mb.repl.Primary
-	mb.repl.Follow(at, sim.ActorID(primary))
-	mb.shard = primary
-	at = mb.carryOutReplication(at)
-	if wasPrimary {
-		at = mb.carryOutMigration(mb.atomic.Cancel(at, wire.RoleChange))
-		mb.unblockAll()
-		mb.tracker.invalidateAll()
+// applyStream reads from the replication stream and executes the commands in it.
+func (n *Node) applyStream(at sim.Time, c *readyConn) sim.Time {
+	if !n.ReadsStream(c.msg.From, c.msg.Conn) {
+		return at // The link is closed, and its unread data is lost.
 	}
-	if mb.loading.active {
-		return at
+	var scratch wire.Message
+	m := n.conns.readStream(c, &scratch)
+	at, effects := n.repl.beginApply(at, m)
+	for _, e := range effects {
+		if e.Kind != replication.SlotSet {
+			n.db.applyEffect(at, e)
+			continue
+		}
+		now := n.env.Sched.Now()
+		n.bus.applyReplicatedSetSlot(now, e, &n.db.keys)
+		n.applyGossip(now)
 	}
-	mb.repl.Reconnect(at)
-	return mb.carryOutReplication(at)
-}
-
-// promote makes the node a primary.
-func (mb *member) promote(at sim.Time) {
-	if mb.repl.Primary {
-		return
-	}
-	mb.repl.Promote(at)
-	mb.shard = slots.Owner(mb.id)
-	mb.carryOutReplication(at)
-	mb.common.superseded = true
-	mb.db.RevertLists()
-	mb.db.RebuildMemory()
-	mb.Observer.Promoted(at, mb.id)
-}
-
-// CutReplication breaks the replica's connection to its primary, which cannot be opened again for a time.
-func (n *Node) CutReplication(now sim.Time, d time.Duration) {
-	at := max(now, n.process.busyUntil)
-	n.Observer.Happened(wire.Event{At: now, Kind: wire.EventReplicationCut, Node: slots.Owner(n.id),
-		About: slots.Owner(n.repl.Link.Primary)})
-	n.repl.Break(at, at.Add(d))
-	n.carryOutReplication(at)
-}
-
-// replicationLink deals with what has become of the connection between a replica and its primary.
-func (mb *member) replicationLink(at sim.Time, m *wire.Message) sim.Time {
-	if m.Kind == wire.Opened && !mb.Net.Established(at, m) || m.Kind == wire.Refused && !mb.Net.ConnectFailed(m) {
-		return at
-	}
-	mb.repl.Step(at, m)
-	return mb.carryOutReplication(at)
-}
-
-// primarySent deals with what the primary has sent, but for the stream.
-func (mb *member) primarySent(at sim.Time, m *wire.Message) sim.Time {
-	if m.Kind == wire.Snapshot && mb.repl.Hears(m.From, m.Conn) {
-		mb.Net.ReplicaRead(at, mb.id, m.Value)
-		mb.usage.RecordRead(at, m.Value)
-		at = at.Add(mb.Costs.SocketWrite(m.Value)) // to a file
-	}
-	mb.repl.Step(at, m)
-	return mb.carryOutReplication(at)
-}
-
-// readStream applies what one read takes of a part of the replication stream. The rest stays unread.
-func (mb *member) readStream(at sim.Time, e *entry) sim.Time {
-	m := e.m
-	if !mb.repl.Hears(m.From, m.Conn) {
-		return at // the connection is closed, and what was unread is gone with it
-	}
-	at = at.Add(mb.Costs.Read)
-	room, bytes := mb.Rules.StreamRead-mb.cycle.streamed, m.Value
-	mb.cycle.streamed += bytes
-	if !mb.Timers || bytes <= room {
-		return mb.apply(at, m)
-	}
-	first := replication.Cut(m, room)
-	mb.unread.putBack(*e)
-	e.m = nil
-	return mb.apply(at, &first)
-}
-
-// apply executes a part of the replication stream.
-func (mb *member) apply(at sim.Time, m *wire.Message) sim.Time {
-	mb.usage.RecordRead(at, m.Value)
-	at = at.Add(m.Work)
-	if !mb.repl.Hears(m.From, m.Conn) {
-		return at
-	}
-	if mb.Timers {
-		mb.Net.ReplicaRead(at, mb.id, m.Value)
-	}
-	mb.effects = mb.repl.Effects(m.Offset, mb.effects[:0])
-	for _, e := range mb.effects {
-		mb.takeEffect(at, e)
-	}
-	mb.repl.Apply(at, m)
-	mb.disk.follow(mb.common.nodes[m.From].disk.changes)
-	mb.Observer.Applied(mb.id, m.Offset)
+	n.repl.state.Apply(at, m)
+	n.db.dirty = *n.env.payloads[m.From].dirty
+	n.disk.clampDirty(n.db.dirty)
+	n.env.Observer.Applied(n.ID(), m.Offset)
 	if m.Flags&wire.GetAck != 0 {
-		mb.carryOutReplication(at)
+		n.applyReplication(at)
 	}
 	return at
 }
 
-// takeEffect changes keys or open slots as a command on the stream does.
-func (mb *member) takeEffect(at sim.Time, e replication.Effect) {
-	switch e.Kind {
-	case replication.KeyAdded, replication.KeyRemoved:
-		mb.db.Put(e.Key, e.Kind == replication.KeyAdded)
-	case replication.KeyExpires, replication.LockExpires:
-		mb.applyExpire(at, e)
-	case replication.ListResized:
-		mb.db.SetListSize(e.Key, keyspace.ListSize{Elements: e.Size[0], Bytes: e.Size[1]})
-	case replication.SlotSet:
-		now := mb.Sched.Now()
-		mb.control.state.SetSlot(now, mb.setSlotOf(e), mb.facts(now), &mb.Env.Out)
-		mb.carryOutGossip(now)
+// follow makes the node a replica of primary (replicationSetMaster). If the node is
+// loading, it connects only after it has finished.
+func (n *Node) follow(at sim.Time, primary slots.Owner) sim.Time {
+	state := n.repl.state
+	wasPrimary := state.Primary
+	state.Follow(at, sim.ActorID(primary))
+	n.router.shard = primary
+	at = n.applyReplication(at)
+	if wasPrimary {
+		at = n.applyMigration(at, n.migrator.atomic.Cancel(at, wire.RoleChange))
+		n.blocked.expireWaiters()
+		n.db.tracker.invalidateAll()
 	}
+	if n.loader.active {
+		return at
+	}
+	state.Reconnect(at)
+	return n.applyReplication(at)
 }
 
-// adoptSnapshot replaces the node's data by a snapshot: its keys and, in versions that replicate them, its open slots.
-func (mb *member) adoptSnapshot(at sim.Time, p snapshot) {
-	mb.db.Replace(p.keys, keyspace.Replaced)
-	if mb.Rules.OpenSlotsReplicate && mb.control.state != nil {
-		mb.control.state.AdoptOpen(at, p.moving)
-		mb.updateRefusals()
+// promote makes the node a primary (replicationUnsetMaster).
+func (n *Node) promote(at sim.Time) {
+	if n.repl.state.Primary {
+		return
 	}
+	n.repl.state.Promote(at)
+	n.router.shard = slots.Owner(n.ID())
+	n.applyReplication(at)
+	n.env.primariesMayBeStale = true
+	n.db.keys.RevertLists()
+	n.db.keys.RebuildMemory()
+	n.env.Observer.Promoted(at, n.ID())
+}
+
+// CutReplication closes a replica's link to its primary and keeps it from reconnecting for d.
+func (n *Node) CutReplication(now sim.Time, d time.Duration) {
+	at := max(now, n.proc.busyUntil)
+	n.env.Observer.Happened(wire.Event{At: now, Kind: wire.EventReplicationCut, Node: slots.Owner(n.ID()),
+		About: slots.Owner(n.repl.state.Link.Primary)})
+	n.repl.state.Break(at, at.Add(d))
+	n.applyReplication(at)
+}
+
+// InSync reports whether the node is a primary, or a replica with master_link_status:up.
+func (n *Node) InSync() bool { return n.repl.state.Primary || n.repl.state.InSync() }
+
+// ReadsStream reports whether the node is awake and still reads from the given
+// generation of its link to primary.
+func (n *Node) ReadsStream(primary sim.ActorID, conn uint32) bool {
+	return n.Awake() && n.repl.state.Hears(primary, conn)
 }

@@ -7,86 +7,64 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A script is one that has run for longer than busy-reply-threshold and still runs. The thread interrupts it again
-// and again: packets of the bus are read and answered, so that nobody takes the node for dead, and clients get the
-// error BUSY. Timers do not run.
-type script struct {
-	m      *wire.Message // nil: there is none
-	ref    sim.Ref       // its message
-	left   time.Duration // what it has still to compute, when the thread goes on with it
-	look   sim.Time      // when the thread looks up next
-	budget readBudget    // of its connection
+// A busyScript is a script that is still running after busy-reply-threshold. The
+// thread interrupts it regularly to serve the cluster bus and to answer clients with
+// a BUSY error. Timers do not run until it ends.
+type busyScript struct {
+	msg           *wire.Message // the EVAL command; nil if no script is busy
+	ref           sim.Ref       // handle of msg
+	remaining     time.Duration // CPU time that the script still needed at the last interrupt
+	nextInterrupt sim.Time
+	budget        readBudget // state of the read that msg belongs to
 }
 
-// lookPeriod is how long a script computes between two interruptions. The interpreter counts instructions: 100,000
-// of them took 0.2 ms without calls of commands, and 3 to 6 ms with them (redis-server 7.0.15).
-const lookPeriod = time.Millisecond
+// interruptPeriod is how long a busy script runs between interrupts. Redis interrupts
+// it every 100,000 Lua instructions. On redis-server 7.0.15, those took 0.2 ms without
+// calls to Redis commands and 3 to 6 ms with them.
+const interruptPeriod = time.Millisecond
 
-// overtime returns for how much longer than the threshold a command runs. Only scripts are interrupted.
-func (h *host) overtime(m *wire.Message) time.Duration {
-	if m.Command != wire.EVAL || h.BusyReplyThreshold == 0 {
+func (s *busyScript) running() bool { return s.msg != nil }
+
+// interruptAfter returns the time of the first interrupt at or after now.
+func (s *busyScript) interruptAfter(now sim.Time) sim.Time {
+	if now <= s.nextInterrupt {
+		return s.nextInterrupt
+	}
+	return now.Add((interruptPeriod - now.Sub(s.nextInterrupt)%interruptPeriod) % interruptPeriod)
+}
+
+// scriptOvertime returns the time by which m exceeds busy-reply-threshold, or 0 if m
+// is not a script.
+func (c *Config) scriptOvertime(m *wire.Message) time.Duration {
+	if m.Command != wire.EVAL || c.BusyReplyThreshold == 0 {
 		return 0
 	}
-	return max(0, m.Work-h.BusyReplyThreshold)
+	return max(0, m.Work-c.BusyReplyThreshold)
 }
 
-// becomeBusy continues a script that has reached the threshold. Nothing more is read from its connection meanwhile.
-func (s *server) becomeBusy(at sim.Time, e *entry, ref sim.Ref, m *wire.Message) {
-	s.script = script{m: m, ref: ref, left: s.overtime(m), budget: s.budget}
-	s.refusals.set(busy, true)
-	s.happened(at, wire.EventBusy, int64(s.BusyReplyThreshold))
-	s.block(e)
+// continueScript runs the busy script until it ends or an interrupt has work to do.
+func (n *Node) continueScript(at sim.Time) {
+	p, s := &n.proc, &n.script
+	n.conns.endCycle()
+	s.nextInterrupt, p.busyUntil = at.Add(interruptPeriod), at.Add(s.remaining)
+	wake := min(p.busyUntil, max(s.nextInterrupt, n.out.nextWritable(at)))
+	if len(n.conns.deferred) > 0 || n.bus.links.hasPackets() {
+		wake = min(wake, s.nextInterrupt)
+	}
+	n.conns.wakeForNext()
+	n.env.Sched.Hold(p.id, min(s.nextInterrupt, p.busyUntil))
+	p.setAlarm(wake)
 }
 
-// compute continues the script from an instant on, until the next interruption or its end.
-func (nw *networking) compute(at sim.Time) {
-	s := &nw.script
-	s.look = at.Add(lookPeriod)
-	nw.process.busyUntil = at.Add(s.left)
-	wake := nw.process.busyUntil
-	if len(nw.outputs) > 0 {
-		wake = min(wake, max(s.look, nw.writableAt(at)))
-	}
-	if len(nw.left)+len(nw.links.packets) > 0 {
-		wake = min(wake, s.look)
-	}
-	nw.keepTaken()
-	nw.Sched.Hold(nw.id, min(s.look, nw.process.busyUntil))
-	nw.setAlarm(wake)
-}
-
-// scriptInterrupt serves others for a moment while a script runs.
-func (s *server) scriptInterrupt(now sim.Time) {
-	x, through := &s.script, s.process.busyUntil
-	next := x.look
-	if now > next {
-		next = now.Add((lookPeriod - now.Sub(next)%lookPeriod) % lookPeriod)
-	}
-	if next > now {
-		s.wakeAt(min(next, through))
+// scriptInterrupt serves the ready connections at the busy script's next interrupt.
+func (n *Node) scriptInterrupt(now sim.Time) {
+	end := n.proc.busyUntil
+	if next := n.script.interruptAfter(now); next > now {
+		n.proc.wakeAt(min(next, end))
 		return
 	}
-	at := s.processEventsWhileBlocked(now)
-	s.usage.AddBusy(through, through.Add(at.Sub(now)))
-	x.left = through.Sub(now)
-	s.compute(at)
-}
-
-// concludeScript begins the next cycle with the end of the script.
-func (nw *networking) concludeScript() {
-	x := &nw.script
-	e := entry{m: x.m, ref: x.ref}
-	if x.m.Conn != 0 {
-		e = entry{conn: x.m.Conn, last: 1}
-		nw.replies = append(nw.replies, x.ref)
-	}
-	nw.ready = append(nw.ready, e)
-	nw.cycle.pending, nw.cycle.ref, nw.budget = x.m, x.ref, x.budget
-}
-
-// endScript ends the BUSY state: the node executes commands again.
-func (s *server) endScript(at sim.Time) {
-	s.script = script{}
-	s.refusals.set(busy, false)
-	s.happened(at, wire.EventNotBusy, 0)
+	at := n.processEventsWhileBlocked(now)
+	n.proc.usage.AddBusy(end, end.Add(at.Sub(now))) // The interrupt delays the end of the script.
+	n.script.remaining = end.Sub(now)
+	n.continueScript(at)
 }

@@ -7,216 +7,202 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Sentinel is a Redis process that watches others. What it does takes it no time, but for
-// writing its configuration to disk.
+// A Sentinel is a Redis Sentinel process. It connects a sentinel.State to the network.
+// Its work takes no time, except for writing its configuration file.
 type Sentinel struct {
-	host
-	state  *sentinel.State
-	out    sentinel.Out // scratch
-	view   *slots.Table // what clients are told
-	timers timers
+	env   *Shared
+	proc  process
+	timer cronTimer
+	state *sentinel.State
+	out   sentinel.Out // effects of the latest call to state
+	view  *slots.Table // assigns all slots to the current primary
 }
 
-// NewSentinel returns a Sentinel that has watched for long, and registers it. Its number
-// comes after those of the servers.
-func NewSentinel(s *Shared) *Sentinel {
-	w := &Sentinel{host: host{Shared: *s}}
-	w.id = s.Sched.Register(w)
-	w.process.killAt = sim.Never
-	w.state = sentinel.New(s.Sentinels, slots.Owner(w.id))
-	w.view = slots.Whole(w.state.Primary())
-	for peer := range slots.Owner(s.Sentinels.Servers + s.Sentinels.Sentinels) {
-		if generation, open := w.state.Link(peer); open {
-			w.Net.PreconnectBusLink(w.id, sim.ActorID(peer), generation)
+// NewSentinel returns a Sentinel that already knows all servers and other Sentinels, and
+// registers it with the scheduler. Sentinels must be registered right after the servers.
+func NewSentinel(env *Shared) *Sentinel {
+	s := &Sentinel{env: env}
+	s.proc = process{env: env, id: env.Sched.Register(s), killAt: sim.Never}
+	s.state = sentinel.New(env.Sentinels, slots.Owner(s.ID()))
+	s.view = slots.Whole(s.state.Primary())
+	for peer := range slots.Owner(env.Sentinels.Servers + env.Sentinels.Sentinels) {
+		if generation, open := s.state.Link(peer); open {
+			env.Net.PreconnectBusLink(s.ID(), sim.ActorID(peer), generation)
 		}
 	}
-	w.timers.due = sim.Time(sim.Below(sim.NewStream(s.Seed, "node/phase").Sub(int(w.id)).At(0), int(cronPeriod)))
-	w.Sched.SetAlarm(w.id, w.timers.due)
-	return w
+	s.timer = newCronTimer(s.proc.random("node/phase"))
+	s.proc.setAlarm(s.timer.due)
+	return s
 }
 
-// State returns what the Sentinel knows.
-func (w *Sentinel) State() *sentinel.State { return w.state }
+// ID returns the Sentinel's actor ID.
+func (s *Sentinel) ID() sim.ActorID { return s.proc.id }
 
-// View returns the primary that clients are told, as the owner of all slots.
-func (w *Sentinel) View() *slots.Table { return w.view }
+// Up reports whether the process exists. It may be paused.
+func (s *Sentinel) Up() bool { return s.proc.up() }
 
-// Wake takes what has arrived, and runs the timer when it is due.
-func (w *Sentinel) Wake(now sim.Time) {
+// Awake reports whether the process exists and is not paused.
+func (s *Sentinel) Awake() bool { return s.proc.awake() }
+
+// State returns the Sentinel's protocol state.
+func (s *Sentinel) State() *sentinel.State { return s.state }
+
+// View returns a slot map that assigns all slots to the primary that the Sentinel reports
+// to clients.
+func (s *Sentinel) View() *slots.Table { return s.view }
+
+// Wake handles the messages that have arrived, and runs the timer if it is due.
+func (s *Sentinel) Wake(now sim.Time) {
 	for {
-		ref, m, _ := w.Sched.Take(w.id)
+		ref, m, _ := s.env.Sched.Take(s.ID())
 		if m == nil {
 			break
 		}
-		w.receive(now, ref, m)
+		s.receive(now, ref, m)
 	}
-	if !w.Up() {
+	if !s.Up() {
 		return
 	}
-	if now >= w.timers.due && now >= w.process.busyUntil {
-		period := w.state.Tick(now, &w.out)
-		w.timers.due = w.carryOut().Add(period)
+	if s.timer.isDue(now) && now >= s.proc.busyUntil {
+		period := s.state.Tick(now, &s.out)
+		s.timer.due = s.applyEffects().Add(period)
 	}
-	w.sleep(max(now, w.process.busyUntil))
+	s.sleep(max(now, s.proc.busyUntil))
 }
 
-// sleep polls from an instant on.
-func (w *Sentinel) sleep(at sim.Time) {
-	w.Sched.Hold(w.id, at)
-	w.Sched.SetAlarm(w.id, w.timers.wake(at, w.Costs.TimerSlack))
+// sleep polls from the given time until a message arrives or the timer is due.
+func (s *Sentinel) sleep(at sim.Time) {
+	s.env.Sched.Hold(s.ID(), at)
+	s.proc.setAlarm(s.timer.pollTimeout(at, s.env.Costs.TimerSlack))
 }
 
-// receive handles one message.
-func (w *Sentinel) receive(now sim.Time, ref sim.Ref, m *wire.Message) {
-	peer := slots.Owner(m.From)
+func (s *Sentinel) receive(now sim.Time, ref sim.Ref, m *wire.Message) {
+	net, peer := s.env.Net, slots.Owner(m.From)
+	connClosed := !s.Up() || m.Sent < s.proc.startedAt
 	switch {
-	case m.Kind == wire.Request:
-		w.answerClient(now, ref, m)
+	case s.proc.state == hostDown && (m.Kind == wire.Request || m.Kind == wire.Bus):
+		net.Bounce(now, s.ID(), ref, m)
+		return
+	case m.Kind == wire.Request: // SENTINEL GET-MASTER-ADDR-BY-NAME
+		m.Kind, m.Wait, m.Work, m.Value = wire.Reply, 0, 0, wire.AddressBytes
+		if connClosed {
+			m.Verdict = wire.Connection
+		}
+		net.ToClient(now, s.ID(), ref, m, m.Bytes())
 		return
 	case m.Kind == wire.Bus:
-		w.read(now, ref, m)
-		return
-	case !w.Up():
-	case m.Kind == wire.Opened:
-		w.Net.Established(now, m)
-	case m.Kind == wire.Refused && w.Net.ConnectFailed(m):
-		w.state.Closed(slots.Owner(m.Owner), uint8(m.Conn))
-	case m.Kind == wire.Closed:
-		if generation, open := w.state.Link(peer); open && uint32(generation) == m.Conn {
-			w.Net.CloseBusLink(w.id, m.From)
-			w.state.Closed(peer, generation)
-		}
-	}
-	w.Sched.Free(ref)
-}
-
-// read takes a message of a server or of another Sentinel.
-func (w *Sentinel) read(now sim.Time, ref sim.Ref, m *wire.Message) {
-	switch {
-	case w.process.mode == lost:
-		w.Net.Bounce(now, w.id, ref, m)
-		return
-	case !w.Up() || m.Sent < w.process.born:
-		w.Net.Reset(now, m)
-	default:
-		w.state.Receive(now, slots.Owner(m.From), uint8(m.Conn), w.Sentinels.At(m.Call), &w.out)
-		w.carryOut()
-	}
-	w.Sentinels.Release(m.Call)
-	w.Sched.Free(ref)
-}
-
-// answerClient tells a client who the primary is ("get-master-addr-by-name").
-func (w *Sentinel) answerClient(now sim.Time, ref sim.Ref, m *wire.Message) {
-	if w.process.mode == lost {
-		w.Net.Bounce(now, w.id, ref, m)
-		return
-	}
-	m.Kind, m.Wait, m.Work, m.Value = wire.Reply, 0, 0, wire.AddressBytes
-	if !w.Up() || m.Sent < w.process.born {
-		m.Verdict = wire.Connection
-	}
-	w.Net.ToClient(now, w.id, ref, m, m.Bytes())
-}
-
-// carryOut does what the State has decided. It returns when the process is done with it.
-func (w *Sentinel) carryOut() sim.Time {
-	o := &w.out
-	at := o.At
-	w.process.busyUntil = max(w.process.busyUntil, at)
-	for _, l := range o.Links {
-		if l.Open {
-			w.Net.OpenBusLink(at, w.id, sim.ActorID(l.To), l.Generation, w.identity())
+		if connClosed {
+			net.Reset(now, m)
 		} else {
-			w.Net.CloseBusLink(w.id, sim.ActorID(l.To))
+			s.state.Receive(now, peer, uint8(m.Conn), s.env.Sentinels.At(m.Call), &s.out)
+			s.applyEffects()
+		}
+		s.env.releasePacket(m)
+	case !s.Up():
+	case m.Kind == wire.Opened:
+		net.Established(now, m)
+	case m.Kind == wire.Refused && net.ConnectFailed(m):
+		s.state.Closed(m.Owner, uint8(m.Conn))
+	case m.Kind == wire.Closed:
+		if generation, open := s.state.Link(peer); open && uint32(generation) == m.Conn {
+			net.CloseBusLink(s.ID(), m.From)
+			s.state.Closed(peer, generation)
 		}
 	}
-	for _, s := range o.Send {
-		ref, m := w.Sched.New()
-		*m = wire.Message{Kind: wire.Bus, ID: w.identity(), Part: busPart, From: w.id, Owner: s.To,
-			Conn: uint32(s.Link), Call: s.Message.Number, Value: int64(s.Message.Bytes())}
-		if s.Back {
+	s.env.Sched.Free(ref)
+}
+
+// applyEffects applies the effects in s.out and returns the time at which they take place.
+func (s *Sentinel) applyEffects() sim.Time {
+	p, net, out := &s.proc, s.env.Net, &s.out
+	at := out.At
+	p.busyUntil = max(p.busyUntil, at)
+	for _, link := range out.Links {
+		if link.Open {
+			net.OpenBusLink(at, p.id, sim.ActorID(link.To), link.Generation, p.nextMessageID())
+		} else {
+			net.CloseBusLink(p.id, sim.ActorID(link.To))
+		}
+	}
+	for _, send := range out.Send {
+		ref, m := s.env.Sched.New()
+		*m = wire.Message{Kind: wire.Bus, ID: p.nextMessageID(), Part: busPart, From: p.id, Owner: send.To,
+			Conn: uint32(send.Link), Call: send.Message.Number, Value: int64(send.Message.Bytes())}
+		if send.Back {
 			m.Flags = wire.Back
 		}
-		w.Net.SendBus(at, ref, m)
+		net.SendBus(at, ref, m)
 	}
-	if p := w.state.Primary(); w.view[0] != p {
-		w.view = slots.Whole(p)
+	if primary := s.state.Primary(); s.view[0] != primary {
+		s.view = slots.Whole(primary)
 	}
-	for _, e := range o.Events {
-		w.Observer.Happened(e)
+	for _, e := range out.Events {
+		s.env.Observer.Happened(e)
 	}
-	if o.Switched {
-		w.tellClients(at, w.id, w.identity(), wire.OK)
+	if out.Switched {
+		p.notifyClients(at, wire.OK)
 	}
-	o.Reset()
+	out.Reset()
 	return at
 }
 
-// Failover is SENTINEL FAILOVER, sent to the process.
-func (w *Sentinel) Failover(now sim.Time) {
-	if w.Awake() {
-		w.state.Failover(now, &w.out)
-		w.carryOut()
+// Failover executes SENTINEL FAILOVER. It does nothing unless the Sentinel is awake.
+func (s *Sentinel) Failover(now sim.Time) {
+	if s.Awake() {
+		s.state.Failover(now, &s.out)
+		s.applyEffects()
 	}
 }
 
-// KillAt does nothing: what a Sentinel does takes no time that its end could cut off.
-func (w *Sentinel) KillAt(sim.Time) {}
+// KillAt does nothing. Unlike a Node, a Sentinel needs no advance notice of a kill.
+func (s *Sentinel) KillAt(sim.Time) {}
 
-// Kill ends the process; its kernel closes the connections.
-func (w *Sentinel) Kill(now sim.Time) {
-	if !w.Up() {
-		return
-	}
-	w.happened(now, wire.EventKill, 0)
-	w.stop(now, dead)
-	w.Net.ProcessDied(now, w.id)
-}
-
-// Lose ends the process with its host: nobody learns of it.
-func (w *Sentinel) Lose(now sim.Time) {
-	if w.process.mode == lost {
-		return
-	}
-	w.happened(now, wire.EventLose, 0)
-	w.stop(now, lost)
-	w.Net.HostCrashed(w.id)
-}
-
-func (w *Sentinel) stop(now sim.Time, m mode) {
-	w.process = process{mode: m}
-	w.Sched.Hold(w.id, now)
-	w.Sched.SetAlarm(w.id, sim.Never)
-}
-
-// Restart starts the process again, with its configuration file.
-func (w *Sentinel) Restart(now sim.Time, _ bool) {
-	w.Kill(now)
-	w.happened(now, wire.EventRestart, 0)
-	w.Net.ProcessStarted(w.id)
-	w.process = process{mode: running, born: now, busyUntil: now}
-	w.state.Restart(now)
-	w.timers.due = now
-	w.sleep(now)
-}
-
-// Pause pauses the process (SIGSTOP). Its kernel goes on: it accepts connections and keeps what arrives.
-func (w *Sentinel) Pause(now sim.Time) {
-	if w.Up() && !w.process.paused {
-		w.happened(now, wire.EventPause, 0)
-		w.process.paused = true
-		w.Sched.Hold(w.id, sim.Never)
-		w.Sched.SetAlarm(w.id, sim.Never)
+// Kill ends the process with SIGKILL. The kernel closes its connections.
+func (s *Sentinel) Kill(now sim.Time) {
+	if s.Up() {
+		s.proc.emit(now, wire.EventKill, 0, 0)
+		s.proc.state = exited
+		s.proc.stop(now)
+		s.env.Net.ProcessDied(now, s.ID())
 	}
 }
 
-// Resume resumes a process that was paused (SIGCONT).
-func (w *Sentinel) Resume(now sim.Time) {
-	if w.Up() && w.process.paused {
-		w.happened(now, wire.EventResume, 0)
-		w.process.paused = false
-		w.process.busyUntil = now
-		w.sleep(now)
+// Lose crashes the Sentinel's host without closing any connection.
+func (s *Sentinel) Lose(now sim.Time) {
+	if s.proc.state != hostDown {
+		s.proc.emit(now, wire.EventLose, 0, 0)
+		s.proc.state = hostDown
+		s.proc.stop(now)
+		s.env.Net.HostCrashed(s.ID())
+	}
+}
+
+// Restart starts the process from its configuration file, killing it first if it is
+// running. The second argument is ignored, because a Sentinel has no keys.
+func (s *Sentinel) Restart(now sim.Time, _ bool) {
+	s.Kill(now)
+	s.proc.emit(now, wire.EventRestart, 0, 0)
+	s.env.Net.ProcessStarted(s.ID())
+	s.proc.start(now)
+	s.state.Restart(now)
+	s.timer.due = now
+	s.sleep(now)
+}
+
+// Pause stops the process with SIGSTOP. The kernel still accepts connections and buffers
+// incoming data.
+func (s *Sentinel) Pause(now sim.Time) {
+	if s.Awake() {
+		s.proc.emit(now, wire.EventPause, 0, 0)
+		s.proc.pause(now)
+	}
+}
+
+// Resume continues a paused process with SIGCONT.
+func (s *Sentinel) Resume(now sim.Time) {
+	if s.Up() && s.proc.paused {
+		s.proc.emit(now, wire.EventResume, 0, 0)
+		s.proc.paused, s.proc.busyUntil = false, now
+		s.sleep(now)
 	}
 }

@@ -5,107 +5,109 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/gossip"
+	"hotslot/sim/meter"
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// infoWork is what INFO took: usec_per_call of Redis 7.0.15 on an idle machine.
-const infoWork = 70 * time.Microsecond
+// infoCost is the usec_per_call of INFO, measured on an idle Redis 7.0.15.
+const infoCost = 70 * time.Microsecond
 
-// answerSentinel executes a command of a Sentinel, on the thread that serves all clients.
-func (mb *member) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
-	l := mb.Sentinels.At(m.Call)
-	mb.usage.RecordRead(at, int64(l.Bytes()))
-	answer := sentinel.Message{Kind: sentinel.Pong}
-	at = at.Add(mb.Costs.Read)
-	if mb.refusals&busy != 0 {
-		mb.writeTo(m.From, uint8(m.Conn), sentinel.Message{Kind: sentinel.Busy})
-		return at.Add(mb.Costs.Refuse)
+// answerSentinel executes a command from a Sentinel.
+func (n *Node) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
+	p, costs := &n.proc, n.env.Costs
+	command := n.env.Sentinels.At(m.Call)
+	p.usage.RecordRead(at, int64(command.Bytes()))
+	at = p.spend(at, meter.Reads, costs.Read)
+	reply := sentinel.Message{Kind: sentinel.Pong}
+	switch {
+	case n.router.has(scriptBusy):
+		at = p.spend(at, meter.Commands, costs.Refuse)
+		reply.Kind = sentinel.Busy
+	case command.Kind == sentinel.Ping:
+		at = p.spend(at, meter.Commands, costs.Commands[wire.PING].Base)
+	case command.Kind == sentinel.AskInfo:
+		at = p.spend(at, meter.Commands, infoCost)
+		reply = sentinel.Message{Kind: sentinel.Report, Info: n.repl.sentinelInfo(at, n.router.shard)}
+	case command.Kind == sentinel.Hello:
+		at = p.spend(at, meter.Commands, costs.Commands[wire.PUBLISH].Base)
+		n.outbox.publishHello(m.From, *command)
+		reply.Kind = sentinel.Published
+	case command.Kind == sentinel.ReplicaOf:
+		configRewrite := p.configSaveTime(at)
+		return p.spend(n.replicaOf(at, command.Primary), meter.Commands, configRewrite)
 	}
-	switch l.Kind {
-	case sentinel.Ping:
-		at = at.Add(mb.Costs.Commands[wire.PING].Base)
-	case sentinel.AskInfo:
-		at = at.Add(infoWork)
-		answer = sentinel.Message{Kind: sentinel.Report, Info: mb.info(at)}
-	case sentinel.Hello:
-		at = at.Add(mb.Costs.Commands[wire.PUBLISH].Base)
-		mb.passOn(m.From, l)
-		answer.Kind = sentinel.Published
-	case sentinel.ReplicaOf:
-		return mb.replicaOf(at, l.Primary).Add(mb.saving(at)) // CONFIG REWRITE
-	}
-	mb.writeTo(m.From, uint8(m.Conn), answer)
+	n.outbox.addForSentinel(m.From, uint8(m.Conn), reply)
 	return at
 }
 
-// writeTo sends a Sentinel something on its own link, before clients get their replies.
-func (nw *networking) writeTo(to sim.ActorID, link uint8, l sentinel.Message) {
-	sent := nw.Sentinels.New(l)
-	nw.queueForNode(wire.Message{Kind: wire.Bus, Part: busPart, Owner: slots.Owner(to), Conn: uint32(link),
-		Call: sent.Number, Value: int64(sent.Bytes()), Flags: wire.Back})
+// addForSentinel queues m on the given generation of a Sentinel's link to this node.
+func (o *outbox) addForSentinel(to sim.ActorID, link uint8, m sentinel.Message) {
+	packet := o.proc.env.Sentinels.New(m)
+	o.add(wire.Message{Kind: wire.Bus, Part: busPart, Owner: slots.Owner(to), Conn: uint32(link),
+		Call: packet.Number, Value: int64(packet.Bytes()), Flags: wire.Back})
 }
 
-// passOn publishes a hello to the other Sentinels that are connected.
-func (nw *networking) passOn(from sim.ActorID, l *sentinel.Message) {
-	heard := *l
-	heard.Kind, heard.From = sentinel.Heard, slots.Owner(from)
-	for i := range nw.Sentinels.Sentinels {
-		to := sim.ActorID(nw.Sentinels.Servers + i)
-		if link, open := nw.Net.Bus.Outbound(to, nw.id); open && to != from {
-			nw.writeTo(to, link, heard)
+// publishHello forwards a Sentinel's hello message to the other connected Sentinels.
+func (o *outbox) publishHello(from sim.ActorID, hello sentinel.Message) {
+	env := o.proc.env
+	hello.Kind, hello.From = sentinel.Heard, slots.Owner(from)
+	for i := range env.Sentinels.Sentinels {
+		to := sim.ActorID(env.Sentinels.Servers + i)
+		if link, open := env.Net.Bus.Outbound(to, o.proc.id); open && to != from {
+			o.addForSentinel(to, link, hello)
 		}
 	}
 }
 
-// info returns INFO as a Sentinel reads it (genRedisInfoString).
-func (mb *member) info(at sim.Time) sentinel.Info {
-	i := sentinel.Info{RunID: sim.NewStream(mb.Seed, "node/run-id").Sub(int(mb.id)).At(uint64(mb.process.born)),
-		IsPrimary: mb.repl.Primary, Follows: mb.shard, Offset: mb.repl.Offset, LinkUp: mb.repl.InSync()}
-	switch {
-	case mb.repl.Primary || i.LinkUp:
-	case mb.repl.Link.DownSince == 0:
-		i.LinkDownFor = gossip.Epoch * time.Millisecond // since 1970
-	default:
-		i.LinkDownFor = time.Duration(replication.SecondsSince(at, mb.repl.Link.DownSince)) * time.Second
+// sentinelInfo returns the fields of INFO that Sentinels use (genRedisInfoString).
+func (r *replicator) sentinelInfo(at sim.Time, primary slots.Owner) sentinel.Info {
+	s := r.state
+	info := sentinel.Info{
+		RunID:     r.proc.random("node/run-id").At(uint64(r.proc.startedAt)),
+		IsPrimary: s.Primary, Follows: primary, Offset: s.Offset, LinkUp: s.InSync(),
 	}
-	return i
+	switch {
+	case s.Primary || info.LinkUp:
+	case s.Link.DownSince == 0: // The link was never up, so Redis reports the time since 1970.
+		info.LinkDownFor = gossip.Epoch * time.Millisecond
+	default:
+		info.LinkDownFor = time.Duration(replication.SecondsSince(at, s.Link.DownSince)) * time.Second
+	}
+	return info
 }
 
-// replicaOf executes REPLICAOF, or REPLICAOF NO ONE, and closes all clients' connections: a client that connects
-// again asks a Sentinel for the primary.
-func (mb *member) replicaOf(at sim.Time, primary slots.Owner) sim.Time {
-	old := mb.shard
-	kind := wire.EventBecameReplica
+// replicaOf executes REPLICAOF, or REPLICAOF NO ONE if primary is slots.None. It then
+// closes all client connections, which makes clients ask a Sentinel for the new primary.
+func (n *Node) replicaOf(at sim.Time, primary slots.Owner) sim.Time {
+	r, oldPrimary := &n.router, n.router.shard
+	kind, about := wire.EventBecameReplica, primary
 	switch {
 	case primary == slots.None:
-		mb.promote(at)
-		kind = wire.EventBecamePrimary
-	case primary != mb.shard || mb.repl.Primary:
-		at = mb.follow(at, primary)
+		n.promote(at)
+		kind, about = wire.EventBecamePrimary, oldPrimary
+	case primary != oldPrimary || n.repl.state.Primary:
+		at = n.follow(at, primary)
 	}
-	if mb.shard != old {
-		mb.view = slots.Whole(mb.shard)
-		about := mb.shard
-		if mb.repl.Primary {
-			about = old
-		}
-		mb.Observer.Happened(wire.Event{At: at, Kind: kind, Node: slots.Owner(mb.id), About: about})
+	if r.shard != oldPrimary {
+		n.SetView(slots.Whole(r.shard))
+		n.env.Observer.Happened(wire.Event{At: at, Kind: kind, Node: slots.Owner(n.ID()), About: about})
 	}
-	mb.process.severed = at
-	mb.tellClients(at, mb.id, mb.identity(), wire.Connection)
+	n.proc.connsClosedAt = at
+	n.proc.notifyClients(at, wire.Connection)
 	return at
 }
 
-// tellClients sends each client process something about the primary that it has not asked for: its connections are
-// closed or, with the verdict OK, there is another one ("+switch-master").
-func (s *Shared) tellClients(at sim.Time, from sim.ActorID, id wire.OpID, v wire.Verdict) {
-	for process := range s.Processes {
-		ref, m := s.Sched.New()
-		*m = wire.Message{ID: id, Part: uint16(process), Kind: wire.Reply, Command: wire.ClusterSlots, Verdict: v,
-			Flags: wire.Pushed, Process: uint16(process), Value: wire.AddressBytes, Next: ref, Sent: at}
-		s.Net.ToClient(at, from, ref, m, m.Bytes())
+// notifyClients sends an unsolicited message to every client process. The status is
+// wire.OK for a Sentinel's +switch-master, or wire.Connection for closed connections.
+func (p *process) notifyClients(at sim.Time, status wire.Verdict) {
+	id := p.nextMessageID()
+	for client := range uint16(p.env.Processes) {
+		ref, m := p.env.Sched.New()
+		*m = wire.Message{ID: id, Part: client, Kind: wire.Reply, Command: wire.ClusterSlots, Verdict: status,
+			Flags: wire.Pushed, Process: client, Value: wire.AddressBytes, Next: ref, Sent: at}
+		p.env.Net.ToClient(at, p.id, ref, m, m.Bytes())
 	}
 }

@@ -1,7 +1,9 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,82 +12,87 @@ import (
 	"hotslot/sim/wire"
 )
 
-// stats are what a node counts of commands for those who ask (INFO commandstats, SLOWLOG, CLUSTER SLOT-STATS). A nil
-// *stats counts nothing.
-type stats struct {
+// commandStats holds the data for INFO commandstats, SLOWLOG and CLUSTER SLOT-STATS.
+type commandStats struct {
 	calls, rejected [wire.Commands]uint64
 	work            [wire.Commands]time.Duration
-	slow            []slowCommand // the last ones, oldest first
-	slowest         int           // how many there were
+	slowlog         []slowlogEntry // oldest first
+	nextSlowlogID   int
 	slots           [slots.Count]slotStats
 }
 
-// A slowCommand is an entry of SLOWLOG.
-type slowCommand struct {
-	number int
-	at     sim.Time
-	work   time.Duration
-	m      wire.Message
+type slowlogEntry struct {
+	id int
+	at sim.Time
+	m  wire.Message
 }
 
-// How many slow commands are kept, from when on one is slow (slowlog-max-len,
-// slowlog-log-slower-than), and how many are told of.
+type slotStats struct {
+	work              time.Duration
+	bytesIn, bytesOut int64 // bytesOut includes replication
+}
+
 const (
-	slowMost  = 128
-	slowFrom  = 10 * time.Millisecond
-	slowShown = 10
+	slowlogMaxLen    = 128                   // slowlog-max-len
+	slowlogThreshold = 10 * time.Millisecond // slowlog-log-slower-than
+	slowlogGetCount  = 10                    // default count of SLOWLOG GET
+	slotStatsLimit   = 10                    // LIMIT of CLUSTER SLOT-STATS ORDERBY
 )
 
-// CountCommands starts the node's statistics.
-func (n *Node) CountCommands() { n.stats = new(stats) }
+// CountCommands starts collecting the statistics that [Node.Info] reports.
+func (n *Node) CountCommands() { n.stats = new(commandStats) }
 
-// called counts a command that was executed. How long it has waited does not count.
-func (s *stats) called(at sim.Time, m *wire.Message, replicas int) {
-	if s == nil {
-		return
-	}
-	if m.Command.Keyed() {
-		s.countSlot(m, replicas)
-	}
+// recordCall counts an executed command on a node with the given number of replicas.
+func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
 	s.calls[m.Command]++
 	s.work[m.Command] += m.Work
-	s.log(at, m)
+	s.logIfSlow(at, m)
+	if !m.Command.Keyed() {
+		return
+	}
+	slot := &s.slots[m.Slot]
+	slot.work += m.Work
+	slot.bytesIn += m.RequestBytes()
+	slot.bytesOut += m.ReplyBytes()
+	if m.Command.Writes() {
+		slot.bytesOut += m.RequestBytes() * int64(replicas)
+	}
 }
 
-// reject counts a command that was refused.
-func (s *stats) reject(m *wire.Message) {
+// recordRejection counts a rejected command. It does nothing if s is nil.
+func (s *commandStats) recordRejection(m *wire.Message) {
 	if s != nil {
 		s.rejected[m.Command]++
 	}
 }
 
-// wentOn adds the time that the last command counted has taken since: MIGRATE waits for the other node.
-func (s *stats) wentOn(at sim.Time, m *wire.Message, more time.Duration) {
+// extendCall adds extra time to m, the most recently recorded command. m.Work must already
+// include the extra time. extendCall does nothing if s is nil.
+func (s *commandStats) extendCall(at sim.Time, m *wire.Message, extra time.Duration) {
 	if s == nil {
 		return
 	}
-	s.work[m.Command] += more
-	s.slots[m.Slot].work += more
-	if m.Work-more >= slowFrom {
-		s.slow = s.slow[:len(s.slow)-1]
-		s.slowest--
+	s.work[m.Command] += extra
+	s.slots[m.Slot].work += extra
+	if m.Work-extra >= slowlogThreshold { // Replace the entry that recordCall added.
+		s.slowlog = s.slowlog[:len(s.slowlog)-1]
+		s.nextSlowlogID--
 	}
-	s.log(at, m)
+	s.logIfSlow(at, m)
 }
 
-// log adds a command to SLOWLOG, if it was slow.
-func (s *stats) log(at sim.Time, m *wire.Message) {
-	if m.Work < slowFrom {
+func (s *commandStats) logIfSlow(at sim.Time, m *wire.Message) {
+	if m.Work < slowlogThreshold {
 		return
 	}
-	if s.slow = append(s.slow, slowCommand{s.slowest, at, m.Work, *m}); len(s.slow) > slowMost {
-		s.slow = s.slow[1:]
+	if s.slowlog = append(s.slowlog, slowlogEntry{s.nextSlowlogID, at, *m}); len(s.slowlog) > slowlogMaxLen {
+		s.slowlog = s.slowlog[1:]
 	}
-	s.slowest++
+	s.nextSlowlogID++
 }
 
-// commandStats is INFO commandstats.
-func (s *stats) commandStats() string {
+// formatCommandStats returns the output of INFO commandstats.
+func (s *commandStats) formatCommandStats() string {
 	var b strings.Builder
 	b.WriteString("# Commandstats\r\n")
 	for c, calls := range s.calls {
@@ -100,20 +107,50 @@ func (s *stats) commandStats() string {
 	return b.String()
 }
 
-// slowLog is SLOWLOG GET: the newest first, with its number, its second, its microseconds,
-// its name and key, and the address and name of the client.
-func (s *stats) slowLog(keyName func(wire.Key) string) string {
-	if len(s.slow) == 0 {
+// formatSlowlog returns the output of SLOWLOG GET as redis-cli prints it.
+func (s *commandStats) formatSlowlog(keyName func(wire.Key) string) string {
+	if len(s.slowlog) == 0 {
 		return "(empty array)\n"
 	}
 	var b strings.Builder
-	for i := range min(len(s.slow), slowShown) {
-		c := s.slow[len(s.slow)-1-i]
-		fmt.Fprintf(&b, "%d) 1) (integer) %d\n   2) (integer) %d\n   3) (integer) %d\n", i+1, c.number,
-			int64(c.at/sim.Time(time.Second)), c.work.Microseconds())
+	for i := range min(len(s.slowlog), slowlogGetCount) {
+		c := s.slowlog[len(s.slowlog)-1-i]
+		fmt.Fprintf(&b, "%d) 1) (integer) %d\n   2) (integer) %d\n   3) (integer) %d\n", i+1, c.id,
+			int64(c.at/sim.Time(time.Second)), c.m.Work.Microseconds())
 		fmt.Fprintf(&b, "   4) 1) %q\n      2) %q\n", strings.ToLower(c.m.Command.String()), keyName(c.m.Key))
 		fmt.Fprintf(&b, "   5) \"10.255.%d.%d:%d\"\n   6) \"\"\n", c.m.Process/250, c.m.Process%250+1,
 			32_768+c.m.Conn%28_000)
+	}
+	return b.String()
+}
+
+// formatSlotStats returns the output of CLUSTER SLOT-STATS as redis-cli prints it, either
+// for all owned slots or for those that used the most CPU. It may reorder owned.
+func (s *commandStats) formatSlotStats(owned []slots.Slot, keyCounts []int, byCPU bool) string {
+	if byCPU {
+		slices.SortStableFunc(owned, func(a, b slots.Slot) int {
+			return cmp.Compare(s.slots[b].work/time.Microsecond, s.slots[a].work/time.Microsecond)
+		})
+		owned = owned[:min(len(owned), slotStatsLimit)]
+	}
+	var b strings.Builder
+	width := len(fmt.Sprint(len(owned)))
+	for i, slot := range owned {
+		c := &s.slots[slot]
+		fmt.Fprintf(&b, "%*d) 1) (integer) %d\n", width, i+1, slot)
+		indent := strings.Repeat(" ", width+2)
+		for j, field := range []struct {
+			name  string
+			value int64
+		}{{"key-count", int64(keyCounts[slot])}, {"cpu-usec", c.work.Microseconds()}, {"network-bytes-in", c.bytesIn},
+			{"network-bytes-out", c.bytesOut}} {
+			if j == 0 {
+				fmt.Fprintf(&b, "%s2) 1) %q\n", indent, field.name)
+			} else {
+				fmt.Fprintf(&b, "%s   %d) %q\n", indent, 2*j+1, field.name)
+			}
+			fmt.Fprintf(&b, "%s   %d) (integer) %d\n", indent, 2*j+2, field.value)
+		}
 	}
 	return b.String()
 }

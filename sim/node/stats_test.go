@@ -7,16 +7,16 @@ import (
 	"hotslot/sim/wire"
 )
 
-// SLOWLOG has MIGRATE once, with its wait for the other node, whether it was slow without that or not.
-func TestSlowMigrate(t *testing.T) {
+// SLOWLOG lists a MIGRATE once, including its wait, even if it was slow before the wait.
+func TestSlowlogExtendCall(t *testing.T) {
 	const wait = 30 * time.Millisecond
-	for _, own := range []time.Duration{time.Millisecond, 20 * time.Millisecond} {
-		s, m := new(stats), &wire.Message{Command: wire.MIGRATE, Keys: 1, Work: own}
-		s.called(0, m, 0)
+	for _, work := range []time.Duration{time.Millisecond, 20 * time.Millisecond} {
+		s, m := new(commandStats), &wire.Message{Command: wire.MIGRATE, Keys: 1, Work: work}
+		s.recordCall(0, m, 0)
 		m.Work += wait
-		s.wentOn(0, m, wait)
-		if len(s.slow) != 1 || s.slow[0].work != own+wait || s.work[wire.MIGRATE] != own+wait || s.slowest != 1 {
-			t.Errorf("a MIGRATE of %v with its wait of %v: %+v", own, wait, s.slow)
+		s.extendCall(0, m, wait)
+		if len(s.slowlog) != 1 || s.slowlog[0].m.Work != work+wait || s.work[wire.MIGRATE] != work+wait || s.nextSlowlogID != 1 {
+			t.Errorf("work = %v, wait = %v: slowlog = %+v", work, wait, s.slowlog)
 		}
 	}
 }

@@ -1,197 +1,204 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"hotslot/sim"
 	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
 	"hotslot/sim/wire"
 )
 
-// Tracking is server-assisted client-side caching (tracking.c). Every client process has a connection with CLIENT
-// TRACKING to each node. By default a node remembers which client has read which key; the next write to it sends
-// those clients an invalidation, each once, and forgets them. With BCAST it remembers nothing and sends every write
-// to all of them.
+// Tracking configures server-assisted client-side caching (CLIENT TRACKING, tracking.c).
+// Every client process has one tracking connection to each node.
 //
-// It leaves out reads from replicas (scenarios do not allow them), and connections that break while the process lives.
+// By default, a node remembers which clients have read each key. The next write to the
+// key sends those clients one invalidation message and forgets them. In broadcast mode,
+// the node remembers nothing and notifies every client of every write.
+//
+// The model leaves out reads from replicas, and tracking connections that break while the
+// server keeps running.
 type Tracking struct {
-	Broadcast bool
-	KeysMax   int // tracking-table-max-keys: above it a random key is forgotten, and its clients told
-	Processes int
-	Keys      int // of the run
+	Broadcast bool // the BCAST option
+	KeysMax   int  // tracking-table-max-keys; 0 means no limit
+	Processes int  // number of client processes
+	Keys      int  // number of keys in the run
 }
 
-// What tracking costs a thread, measured on redis-server 7.0.15 with redis-benchmark
-// --enable-tracking: a read of a key that nobody, or that the same client, has read since
-// the last write; and a message on top of the write to its connection.
+// CPU costs, measured on redis-server 7.0.15 with redis-benchmark --enable-tracking.
 const (
-	trackCost      = 1600 * time.Nanosecond
-	trackAgainCost = 150 * time.Nanosecond
-	pushCost       = 300 * time.Nanosecond
+	trackNewCost     = 1600 * time.Nanosecond // a read that adds an entry to the table
+	trackRepeatCost  = 150 * time.Nanosecond  // a read whose entry already exists
+	invalidationCost = 300 * time.Nanosecond  // one message, excluding the socket write
 )
 
-// A tracker is a node's tracking table, and what it has still to tell. A nil *tracker tracks nothing.
-type tracker struct {
-	*Tracking
-	head   []uint32           // by key: the first of its pairs
-	keys   keyspace.RandomSet // that have pairs
-	pairs  sim.Slab[pair]     // pair 0 is none
-	push   []push
-	sent   uint64
-	closed uint64     // copies that clients have dropped with their connection
-	random sim.Stream // of the keys that are forgotten
-	drawn  uint64
+// A Tracker is a node's tracking table. A nil *Tracker tracks nothing.
+type Tracker struct {
+	proc   *process
+	config *Tracking
+
+	keys    keyspace.RandomSet // keys that have readers
+	heads   []uint32           // by key: index of its first reader, or 0
+	readers sim.Slab[reader]   // entry 0 is unused
+
+	pending []invalidation // to be written at the end of the cycle
+	sent    uint64         // invalidations written
+	dropped uint64         // invalidations implied by closed connections
+
+	random sim.Stream // picks the keys to evict from a full table
+	draws  uint64
 }
 
-// A pair is a client that has read a key.
-type pair struct {
+// A reader is an element of the linked list of clients that have read a key.
+type reader struct {
 	process uint16
 	next    uint32
 }
 
-// A push is an invalidation: a client's copy of a key is old.
-type push struct {
+// An invalidation tells a client process to drop its cached copy of a key.
+type invalidation struct {
 	process uint16
 	key     wire.Key
 }
 
-func newTracker(t *Tracking, random sim.Stream) *tracker {
-	x := &tracker{Tracking: t, random: random}
-	x.pairs.New()
-	if !t.Broadcast {
-		x.head, x.keys = make([]uint32, t.Keys), keyspace.NewRandomSet(t.Keys)
+// newTracker returns the tracking table for p, or nil if tracking is off.
+func newTracker(p *process) *Tracker {
+	config := p.env.Tracking
+	if config == nil {
+		return nil
 	}
-	return x
+	t := &Tracker{proc: p, config: config, random: p.random("node/tracking")}
+	t.readers.New()
+	if !config.Broadcast {
+		t.heads, t.keys = make([]uint32, config.Keys), keyspace.NewRandomSet(config.Keys)
+	}
+	return t
 }
 
-// read remembers who keeps what a command reads. It returns when that is done.
-func (t *tracker) read(at sim.Time, m *wire.Message) sim.Time {
-	if t == nil || m.Flags&wire.Copied == 0 {
-		return at
+// Tracker returns the node's tracking table, or nil if clients do not use tracking.
+func (n *Node) Tracker() *Tracker { return n.db.tracker }
+
+// Track records, at no CPU cost, that a client process has cached key.
+func (t *Tracker) Track(process int, key wire.Key) { t.remember(uint16(process), key) }
+
+// Size returns the number of keys in the table and the number of (key, client) entries.
+func (t *Tracker) Size() (keys, entries int) {
+	if t == nil {
+		return 0, 0
 	}
-	return at.Add(t.remember(m.Process, m.Key))
+	return t.keys.Len(), t.readers.Len() - 1
 }
 
-// remember notes that a client reads a key (trackingRememberKeys). It returns what that costs.
-func (t *tracker) remember(process uint16, key wire.Key) time.Duration {
-	if t.Broadcast {
+// Invalidations returns the number of invalidation messages sent since the run began.
+func (t *Tracker) Invalidations() uint64 {
+	if t == nil {
 		return 0
 	}
-	for i := t.head[key]; i != 0; i = t.pairs.All[i].next {
-		if t.pairs.All[i].process == process {
-			return trackAgainCost
+	return t.sent
+}
+
+// trackRead records that the client will cache the reply to read m.
+func (t *Tracker) trackRead(at sim.Time, m *wire.Message) sim.Time {
+	if t == nil {
+		return at
+	}
+	return t.proc.spend(at, meter.Commands, t.remember(m.Process, m.Key))
+}
+
+// remember adds an entry to the table (trackingRememberKeys) and returns the CPU cost.
+func (t *Tracker) remember(process uint16, key wire.Key) time.Duration {
+	if t == nil || t.config.Broadcast {
+		return 0
+	}
+	for i := t.heads[key]; i != 0; i = t.readers.All[i].next {
+		if t.readers.All[i].process == process {
+			return trackRepeatCost
 		}
 	}
 	t.keys.Add(key)
-	t.head[key] = t.pairs.Add(pair{process, t.head[key]})
-	for t.KeysMax > 0 && t.keys.Len() > t.KeysMax { // trackingLimitUsedSlots
-		t.drawn++
-		t.wrote(t.keys.Draw(t.random.At(t.drawn)))
+	t.heads[key] = t.readers.Add(reader{process, t.heads[key]})
+	for t.config.KeysMax > 0 && t.keys.Len() > t.config.KeysMax { // trackingLimitUsedSlots
+		t.draws++
+		t.invalidate(t.keys.Draw(t.random.At(t.draws)))
 	}
-	return trackCost
+	return trackNewCost
 }
 
-// wrote queues an invalidation for the clients that have read a key, or for all of them (trackingInvalidateKey,
-// trackingRememberKeyToBroadcast).
-func (t *tracker) wrote(key wire.Key) {
-	if t == nil {
-		return
-	}
-	if t.Broadcast {
-		for p := range t.Processes {
-			t.push = append(t.push, push{uint16(p), key})
+// invalidate queues an invalidation for each client that has read key, or for all clients
+// in broadcast mode (trackingInvalidateKey).
+func (t *Tracker) invalidate(key wire.Key) {
+	switch {
+	case t == nil:
+	case t.config.Broadcast:
+		for process := range t.config.Processes {
+			t.pending = append(t.pending, invalidation{uint16(process), key})
 		}
-		return
+	case t.heads[key] != 0:
+		for i := t.heads[key]; i != 0; i = t.readers.All[i].next {
+			t.pending = append(t.pending, invalidation{t.readers.All[i].process, key})
+			t.readers.Free(i)
+		}
+		t.heads[key] = 0
+		t.keys.Remove(key)
 	}
-	i := t.head[key]
-	if i == 0 {
-		return
-	}
-	for i != 0 {
-		t.push = append(t.push, push{t.pairs.All[i].process, key})
-		t.pairs.Free(i)
-		i = t.pairs.All[i].next
-	}
-	t.head[key] = 0
-	t.keys.Remove(key)
 }
 
-// invalidateAll queues an invalidation of each key in the table. A primary that becomes a replica does so with the next
-// write on the stream, or when a full resync flushes its keys (trackingInvalidateKeysOnFlush).
-func (t *tracker) invalidateAll() {
+// invalidateAll invalidates every key in the table. The model does this as soon as a
+// primary becomes a replica. Redis does it as the new primary's writes arrive, or when a
+// full sync flushes the keys (trackingInvalidateKeysOnFlush).
+func (t *Tracker) invalidateAll() {
 	for t != nil && t.keys.Len() > 0 {
-		t.wrote(t.keys.Draw(0))
+		t.invalidate(t.keys.Draw(0))
 	}
 }
 
-// hangUp empties the table: the process has no clients any more. They drop what they have read on a closed connection,
-// since nobody would invalidate it.
-func (t *tracker) hangUp(h *host, at sim.Time) {
+// disconnectAll empties the table because all tracking connections have closed. Clients
+// drop the keys that they read over a closed connection, which the model represents as
+// invalidations of zero bytes.
+func (t *Tracker) disconnectAll(at sim.Time) {
 	if t == nil {
 		return
 	}
 	t.invalidateAll()
-	for _, p := range t.push {
-		t.closed++
-		t.post(h, at, p, 0)
+	for _, inv := range t.pending {
+		t.dropped++
+		t.send(at, inv, 0)
 	}
-	t.push = t.push[:0]
+	t.pending = t.pending[:0]
 }
 
-// post sends an invalidation.
-func (t *tracker) post(h *host, at sim.Time, p push, bytes int64) {
-	ref, m := h.Sched.New()
-	*m = wire.Message{ID: wire.NewOpID(pushLoad, uint64(h.id)<<28|(t.sent+t.closed)&(1<<28-1)), Kind: wire.Reply,
-		Command: wire.INVALIDATE, Process: p.process, Key: p.key, Next: ref, Sent: at}
-	h.Net.ToClient(at, h.id, ref, m, bytes)
-}
-
-// send writes the invalidations, in one write for each client, when the replies have been written.
-func (t *tracker) send(h *host, at sim.Time) sim.Time {
+// flush writes the pending invalidations, using one write per client.
+func (t *Tracker) flush(at sim.Time) sim.Time {
 	if t == nil {
 		return at
 	}
-	slices.SortStableFunc(t.push, func(a, b push) int { return int(a.process) - int(b.process) })
-	for first := 0; first < len(t.push); {
-		last := first + 1
-		for last < len(t.push) && t.push[last].process == t.push[first].process {
-			last++
+	p := t.proc
+	slices.SortStableFunc(t.pending, func(a, b invalidation) int { return cmp.Compare(a.process, b.process) })
+	for rest := t.pending; len(rest) > 0; {
+		n := 1
+		for n < len(rest) && rest[n].process == rest[0].process {
+			n++
 		}
-		at = at.Add(h.Costs.SocketWrite(int64(last-first)*wire.InvalidationBytes) + time.Duration(last-first)*pushCost)
-		for ; first < last && at <= h.process.killAt; first++ {
+		at = p.spend(at, meter.Writes, p.env.Costs.SocketWrite(int64(n)*wire.InvalidationBytes)+time.Duration(n)*invalidationCost)
+		for i := 0; i < n && at <= p.killAt; i++ {
 			t.sent++
-			h.usage.RecordWrite(at, wire.InvalidationBytes, 0)
-			t.post(h, at, t.push[first], wire.InvalidationBytes)
+			p.usage.RecordWrite(at, wire.InvalidationBytes, 0)
+			t.send(at, rest[i], wire.InvalidationBytes)
 		}
-		first = last
+		rest = rest[n:]
 	}
-	t.push = t.push[:0]
+	t.pending = t.pending[:0]
 	return at
 }
 
-// pushLoad takes the place of a load in the identity of what a node says unasked.
-const pushLoad = 60
-
-// Track tells the node that a client has a copy of a key.
-func (n *Node) Track(process int, key wire.Key) {
-	if n.tracker != nil {
-		n.tracker.remember(uint16(process), key)
+func (t *Tracker) send(at sim.Time, inv invalidation, bytes int64) {
+	p := t.proc
+	ref, m := p.env.Sched.New()
+	*m = wire.Message{
+		ID:   wire.NewOpID(invalidationWorkload, uint64(p.id)<<28|(t.sent+t.dropped)&(1<<28-1)),
+		Kind: wire.Reply, Command: wire.INVALIDATE, Process: inv.process, Key: inv.key, Next: ref, Sent: at,
 	}
-}
-
-// Tracked returns how many keys the tracking table has, and how many pairs of a key and a client.
-func (n *Node) Tracked() (keys, pairs int) {
-	if n.tracker == nil {
-		return 0, 0
-	}
-	return n.tracker.keys.Len(), n.tracker.pairs.Len() - 1
-}
-
-// Pushed returns how many invalidations the node has sent.
-func (n *Node) Pushed() uint64 {
-	if n.tracker == nil {
-		return 0
-	}
-	return n.tracker.sent
+	p.env.Net.ToClient(at, p.id, ref, m, bytes)
 }

@@ -1,0 +1,219 @@
+package node
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/gossip"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
+	"hotslot/sim/replication"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// A clusterBus connects a gossip.State to the network. Its handlers leave the state
+// machine's effects in out(), for Node.applyGossip to apply.
+type clusterBus struct {
+	proc  *process
+	repl  *replication.State
+	state *gossip.State // nil if the cluster bus is not simulated
+	links linkQueues
+
+	factsBuf    gossip.Facts    // backs the result of facts
+	cachedSlots topologyVersion // version of the cached CLUSTER SLOTS reply
+}
+
+// A topologyVersion changes when a cached CLUSTER SLOTS reply becomes invalid.
+type topologyVersion struct{ configSaves, listedNodes int }
+
+// Values of Message.Part that keep the random draws of messages between nodes apart
+// from those of other messages.
+const (
+	busPart       = 1 << 11
+	migrationPart = busPart | 1<<12
+)
+
+// join creates the gossip state from the initial layout and opens its links.
+func (b *clusterBus) join() *gossip.State {
+	p, env := b.proc, b.proc.env
+	b.state = gossip.New(env.Gossip, slots.Owner(p.id), env.Layout)
+	for peer := range env.Gossip.Names {
+		if generation, open := b.state.Link(slots.Owner(peer)); open {
+			env.Net.PreconnectBusLink(p.id, sim.ActorID(peer), generation)
+		}
+	}
+	return b.state
+}
+
+// restart reloads nodes.conf and checks it against the keys (verifyClusterConfigWithData).
+func (b *clusterBus) restart(now sim.Time, keys *keyspace.DB) {
+	b.state.Restart(now, b.out())
+	if keys.Index != nil {
+		b.state.VerifyKeys(now, keys.HasKeysIn, b.facts(), b.out())
+	}
+}
+
+// out returns the buffer in which the state machine leaves its effects.
+func (b *clusterBus) out() *gossip.Out { return &b.proc.env.Gossip.Out }
+
+// facts returns the replication status that the state machine needs as input. The
+// result is valid until the next call.
+func (b *clusterBus) facts() *gossip.Facts {
+	f := &b.factsBuf
+	*f = gossip.Facts{Offset: b.repl.Offset, LinkUp: b.repl.InSync(), LastIO: b.repl.Link.DownSince}
+	if f.LinkUp {
+		f.LastIO = b.repl.Link.LastIO
+	}
+	return f
+}
+
+// beforeSleep runs clusterBeforeSleep if it has work to do, and reports whether it did.
+func (b *clusterBus) beforeSleep(at sim.Time) bool {
+	if b.state == nil || !b.state.Pending() {
+		return false
+	}
+	b.state.BeforeSleep(at, b.facts(), b.out())
+	return true
+}
+
+// processPacket handles a packet (clusterProcessPacket). It returns false if the packet
+// arrived on a link that this node has since closed.
+func (b *clusterBus) processPacket(at sim.Time, m *wire.Message) bool {
+	env, onOutboundLink := b.proc.env, m.Flags&wire.Back != 0
+	if onOutboundLink && !env.Net.Bus.Carries(m) {
+		return false
+	}
+	b.state.Receive(at, env.Gossip.At(m.Call), uint8(m.Conn), onOutboundLink, b.facts(), b.out())
+	return true
+}
+
+// handleLinkEvent handles the opening, refusal or closing of an outbound link. It
+// returns false if the event is about an obsolete link.
+func (b *clusterBus) handleLinkEvent(at sim.Time, m *wire.Message) bool {
+	net := b.proc.env.Net
+	switch m.Kind {
+	case wire.Opened:
+		if !net.Established(at, m) {
+			return false
+		}
+		b.state.Connected(at, m.Owner, uint8(m.Conn), b.facts(), b.out())
+	case wire.Refused:
+		if !net.ConnectFailed(m) {
+			return false
+		}
+		b.state.Refused(at, m.Owner, uint8(m.Conn), b.out())
+	case wire.Closed:
+		peer := slots.Owner(m.From)
+		if generation, open := b.state.Link(peer); !open || uint32(generation) != m.Conn {
+			return false
+		}
+		net.CloseBusLink(b.proc.id, m.From)
+		b.state.Closed(at, peer, b.out())
+	}
+	return true
+}
+
+// publish broadcasts PUBLISH or SPUBLISH command m. It returns false if the bus is not
+// simulated.
+func (b *clusterBus) publish(at sim.Time, m *wire.Message) bool {
+	if b.state == nil {
+		return false
+	}
+	const channelNameBytes = 20
+	env, out := b.proc.env, b.out()
+	b.state.Publish(at, channelNameBytes+int(m.Value), m.Command == wire.SPUBLISH, b.facts(), out)
+	if env.Rules.LimitsLinkWrites && len(out.Send) > 0 {
+		if b.links.congested() {
+			out.Copies = 0 // The copies are charged when they are written.
+		}
+		b.links.published += env.Gossip.Bytes(out.Send[0].Packet)
+	}
+	return true
+}
+
+// charge spends the CPU time for the work that is tallied in out().
+func (b *clusterBus) charge(at sim.Time, extraDiskLatency time.Duration) sim.Time {
+	p, costs, out := b.proc, b.proc.env.Costs, b.out()
+	at = p.spend(at, meter.ClusterBus, time.Duration(out.Built+out.Taken)*costs.BusMessage+
+		time.Duration(out.Entries+out.TakenEntries)*costs.BusEntry+
+		time.Duration(out.Copies)*costs.BusCopy+
+		time.Duration(out.TakenCopies)*costs.BusPublish)
+	if out.Saved {
+		at = p.spend(at, meter.ClusterBus, p.configSaveTime(at)+extraDiskLatency)
+	}
+	if out.Uneventful > 0 {
+		// These heartbeats are counted rather than simulated. Each stands for one
+		// cycle that reads a packet and one that sends a packet.
+		at = p.spend(at, meter.EventLoop, time.Duration(2*out.Uneventful)*costs.Cycle)
+		p.usage.RecordPackets(at, out.Uneventful, out.UneventfulBytes)
+	}
+	return at
+}
+
+// applyLinkAction opens or closes a link.
+func (b *clusterBus) applyLinkAction(at sim.Time, a *gossip.Action) sim.Time {
+	p, net, peer := b.proc, b.proc.env.Net, sim.ActorID(a.Node)
+	switch a.Kind {
+	case gossip.Connect:
+		p.usage.RecordConnect(at)
+		at = p.spend(at, meter.ClusterBus, p.env.Costs.Connect)
+		net.OpenBusLink(at, p.id, peer, a.Link, p.nextMessageID())
+	case gossip.Disconnect:
+		net.CloseBusLink(p.id, peer)
+	case gossip.CloseInbound:
+		net.CloseInbound(at, p.id, peer)
+	}
+	return at
+}
+
+// clusterReadHandler reads a packet from another node or from a Sentinel.
+func (n *Node) clusterReadHandler(at sim.Time, c *readyConn) sim.Time {
+	if n.conns.deferIfJustAccepted(c) {
+		return at
+	}
+	switch m := c.msg; {
+	case m.Sent < n.proc.startedAt:
+		n.env.Net.Reset(at, m)
+	case n.env.Sentinels != nil:
+		at = n.answerSentinel(at, m)
+	case n.bus.processPacket(at, m):
+		at = n.applyGossip(at)
+	}
+	n.proc.discard(at, c.ref)
+	c.msg = nil
+	return at
+}
+
+// applyGossip applies the pending effects of the gossip state machine.
+func (n *Node) applyGossip(at sim.Time) sim.Time {
+	out, repl := n.bus.out(), n.repl.state
+	at = n.bus.charge(at, n.disk.extraLatency)
+	for i := range out.Actions {
+		switch a := &out.Actions[i]; a.Kind {
+		case gossip.Connect, gossip.Disconnect, gossip.CloseInbound:
+			at = n.bus.applyLinkAction(at, a)
+		case gossip.Promote:
+			n.promote(at)
+		case gossip.Follow:
+			if a.Node != n.router.shard || repl.Primary || repl.Idle() {
+				at = n.follow(at, a.Node)
+			}
+		case gossip.PauseWrites:
+			n.blocked.pauseWrites(a.Until)
+		case gossip.ResumeWrites:
+			n.blocked.resumeWrites()
+		case gossip.DropSlots:
+			at = n.db.dropSlots(at, a.Slots)
+		}
+	}
+	for i := range out.Send {
+		n.bus.links.clusterSendMessage(&out.Send[i])
+	}
+	n.router.clusterChanged()
+	for i := range out.Events {
+		n.env.Observer.Happened(out.Events[i])
+	}
+	out.Reset()
+	return at
+}

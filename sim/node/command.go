@@ -1,0 +1,121 @@
+package node
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/cost"
+	"hotslot/sim/meter"
+	"hotslot/sim/wire"
+)
+
+// processCommand rejects, postpones or executes command m from connection c. If the
+// execution ends beyond the lookahead limit, the cycle halts, and resumeCommand
+// applies the command's effects later.
+func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim.Time {
+	paused := n.blocked.pause.active
+	if paused && n.env.Rules.PausesReads {
+		n.blocked.postpone(ref)
+		n.conns.block(c)
+		return at
+	}
+	m.Verdict = n.router.check(m)
+	if m.Verdict == wire.OK && n.db.keys.Memory.Maxmemory != 0 {
+		at, m.Verdict = n.db.makeRoom(at, m, n.bufferBytes())
+	}
+	if m.Verdict != wire.OK { // rejectCommand
+		m.Work = n.env.Costs.Refuse + askingCost(n.env.Costs, m)
+		m.Kind = wire.Reply
+		n.stats.recordRejection(m)
+		n.proc.usage.RecordRejection(at, m.Verdict)
+		return n.proc.spend(at, meter.Commands, m.Work)
+	}
+	if paused && m.Command.Writes() {
+		n.blocked.postpone(ref)
+		n.conns.block(c)
+		return at
+	}
+	m.Work = n.commandCost(m)
+	if at = n.proc.spend(at, meter.Commands, m.Work); at > n.loop.limit {
+		n.loop.haltOn(ref, m)
+		return at.Add(-n.env.scriptOvertime(m)) // A script resumes at busy-reply-threshold.
+	}
+	return n.call(at, c, ref, m)
+}
+
+// call applies the effects of command m at the end of its execution, and turns m into
+// its reply. Every command from a client connection takes effect here.
+func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim.Time {
+	p := &n.proc
+	p.usage.RecordCommand(at, m)
+	p.reportActivity(at, m.Work, wire.BlockedByCommand(m.Command), m.Key)
+	if n.stats != nil {
+		n.stats.recordCall(at, m, len(n.repl.state.Replicas))
+	}
+	if !m.Command.Tool() {
+		if n.monitors.clients > 0 {
+			at = n.monitors.feed(p, at, m)
+		}
+		at = n.db.accessKeys(at, m, n.child.active)
+	}
+
+	m.Kind = wire.Reply
+	switch {
+	case m.Command.Tool() && m.Command != wire.RESTORE || m.Command == wire.SYNCSLOTS:
+		return n.clusterCommand(at, c, ref, m)
+	case m.Command.Writes():
+		if n.db.write(at, m) {
+			n.repl.countWrite()
+		}
+		if n.child.active {
+			at = n.child.copyOnWrite(at, m, n.repl.state)
+		}
+		if m.Acks > 0 {
+			n.waitCommand(at, c, ref, n.env.WaitTimeout)
+		}
+	case m.Command.Publishes():
+		if n.bus.publish(at, m) {
+			at = n.applyGossip(at)
+		}
+	case m.Command.Keyed():
+		n.db.read(at, m)
+		n.out.cycleBytes += max(0, m.ReplyBytes()-replyBufferBytes)
+		if m.Flags&wire.Copied != 0 {
+			at = n.db.tracker.trackRead(at, m)
+		}
+	}
+	return at
+}
+
+// commandCost returns the execution time of command m. Where the size of the reply
+// depends on the node's state, it also stores that size in m.Value.
+func (n *Node) commandCost(m *wire.Message) time.Duration {
+	costs := n.env.Costs
+	var mean time.Duration
+	switch {
+	case m.Command.Surveys():
+		mean = n.bus.topologyQueryCost(m, n.router.view)
+	case m.Command == wire.SYNCSLOTS:
+		return costs.Commands[wire.PING].Base + m.Work
+	default:
+		mean = n.db.baseCost(m)
+	}
+	if n.env.threading.mode != singleThreaded {
+		mean = max(0, mean-n.io.savings(m, &n.conns))
+	}
+	if m.Command.Keyed() {
+		if n.db.keys.Elements != nil {
+			mean += n.db.elementCost(m)
+		}
+		mean += n.db.keys.RehashStep()
+	}
+	return costs.Sample(m.Command, mean+askingCost(costs, m), n.costRandom, m.Draw())
+}
+
+// askingCost returns the cost of the ASKING command that precedes m, if there is one.
+func askingCost(costs *cost.Model, m *wire.Message) time.Duration {
+	if m.Flags&wire.Asking == 0 {
+		return 0
+	}
+	return costs.Commands[wire.PING].Base
+}

@@ -1,0 +1,484 @@
+package node
+
+import (
+	"slices"
+
+	"hotslot/sim"
+	"hotslot/sim/meter"
+	"hotslot/sim/replication"
+	"hotslot/sim/wire"
+)
+
+const (
+	// readBufferBytes is the most that one read takes from a connection (PROTO_IOBUF_LEN).
+	readBufferBytes = 16 << 10
+
+	// bigArgBytes is the size from which a request is read in one piece (PROTO_MBULK_BIG_ARG).
+	bigArgBytes = 32 << 10
+)
+
+// connections is the receiving side of a node's sockets: what has arrived, which
+// connections are ready, and how much of each has been read.
+//
+// There are two kinds of client connection. A private connection (Message.Conn is 0)
+// carries one request at a time and needs no state. A shared connection has a number
+// and a query buffer, and carries pipelined or multiplexed requests.
+type connections struct {
+	proc  *process
+	inbox inbox
+
+	ready       []readyConn // connections of the current cycle, in epoll order
+	replies     []sim.Ref   // replies to the shared connections in ready
+	deferred    []readyConn // connections to read in the next cycle
+	fromPrimary unreadQueue
+
+	shared    []sharedConn // indexed by connection number
+	lastOrder []uint32     // shared connections returned by the previous poll
+	scratch   []readyConn  // used by restoreOrder
+
+	budget      readBudget // of the shared connection being read
+	justBlocked bool       // the latest command blocked the shared connection being read
+
+	streamBytes    int64         // replication stream bytes read in this cycle
+	acceptedPeers  []sim.ActorID // nodes whose connections were accepted in this cycle
+	accepts        int           // client connections accepted in this cycle
+	pendingAccepts int           // client connections waiting in the listen backlog
+}
+
+// A readyConn is a connection that the poll has returned. It is either a single
+// message or a shared connection. The zero readyConn has nothing to read or write.
+type readyConn struct {
+	msg *wire.Message // the request on a private connection, or a message that is not a request
+	ref sim.Ref       // handle of msg
+
+	conn        uint32 // number of the shared connection, if msg is nil
+	first, last uint32 // its replies are connections.replies[first:last]
+}
+
+// hasReplies reports whether the cycle has anything to write to c.
+func (c *readyConn) hasReplies() bool {
+	if c.msg != nil {
+		return c.msg.Kind == wire.Reply
+	}
+	return c.first < c.last
+}
+
+// isClient reports whether c, which has not been read yet, carries client requests.
+func (c *readyConn) isClient() bool { return c.msg == nil || c.msg.Kind == wire.Request }
+
+// A sharedConn is the state of a connection that carries several requests at a time.
+type sharedConn struct {
+	queue     wire.Queue // requests that have arrived and are not executed yet
+	partial   int64      // bytes of the first request that have been read
+	scheduled bool       // the connection is ready, deferred or blocked
+	unblocked bool       // the connection was blocked and has not been read since
+	position  uint32     // 1-based index in the ready list; used by restoreOrder
+}
+
+// A readBudget tracks one read from a shared connection.
+type readBudget struct {
+	remaining  int64 // bytes that the read can still take
+	buffered   int64 // unprocessed bytes in the query buffer; tracked only if shifting them has a cost
+	firstReply int   // index in connections.replies of the read's first command
+}
+
+func (cs *connections) reset() { *cs = connections{proc: cs.proc} }
+
+// takeMessages moves the messages that arrive by the given time into the inbox.
+func (cs *connections) takeMessages(until sim.Time) {
+	cs.inbox.take(cs.proc.env.Sched, cs.proc.id, until)
+}
+
+// wakeForNext makes the first message left in the inbox wake the node.
+func (cs *connections) wakeForNext() {
+	if len(cs.inbox.queue) > 0 {
+		cs.proc.env.Sched.Keep(cs.proc.id, cs.inbox.queue[0])
+	}
+}
+
+// prioritizeNodes lets messages from other nodes skip the queue if more messages are
+// waiting than one poll returns. The excess clients are waiting to connect
+// (maxclients), so they cannot delay links that are already open.
+func (cs *connections) prioritizeNodes(now sim.Time) {
+	in := &cs.inbox
+	if !in.hasAtLeast(cs.proc.env.pollSize(), now) {
+		in.clients = 0
+		return
+	}
+	clients, rest := in.queue[:in.clients], in.queue[in.clients:]
+	for ; len(rest) > 0 && rest[0].Due <= now; rest = rest[1:] {
+		d := rest[0]
+		m := cs.proc.env.Sched.At(d.Ref())
+		if m.Kind == wire.Request || m.Kind == wire.Dial {
+			clients = append(clients, d)
+			continue
+		}
+		m.Arrived = d.Due
+		if cs.behindUnread(m) {
+			cs.fromPrimary.pushBack(readyConn{msg: m, ref: d.Ref()})
+		} else {
+			cs.deferred = append(cs.deferred, readyConn{msg: m, ref: d.Ref()})
+		}
+	}
+	in.queue, in.clients = append(clients, rest...), len(clients)
+}
+
+// pollPrimary marks as ready as many unread messages from the primary as one read takes.
+func (cs *connections) pollPrimary(repl *replication.State) {
+	for room := cs.proc.env.Rules.StreamRead; room > 0 && !cs.fromPrimary.empty(); {
+		c := cs.fromPrimary.popFront()
+		cs.ready = append(cs.ready, c)
+		if c.msg.Kind == wire.Replicate && repl.Hears(c.msg.From, c.msg.Conn) {
+			room -= c.msg.Value
+		}
+	}
+}
+
+// listReady appends the connections that have data by now to the ready list.
+func (cs *connections) listReady(now sim.Time) {
+	cs.acceptedPeers, cs.accepts, cs.streamBytes = cs.acceptedPeers[:0], 0, 0
+	first := len(cs.ready)
+	if len(cs.deferred) > 0 {
+		cs.ready, cs.deferred = append(cs.ready, cs.deferred...), cs.deferred[:0]
+	}
+	i, queue, limit := 0, cs.inbox.queue, cs.proc.env.pollSize()
+	for ; len(cs.ready) < limit && i < len(queue) && queue[i].Due <= now; i++ {
+		cs.receive(queue[i])
+	}
+	cs.inbox.drop(i)
+	if len(cs.shared) > 0 {
+		cs.restoreOrder(cs.ready[first:], now == cs.proc.busyUntil)
+	}
+}
+
+// receive assigns a message to its connection and marks the connection as ready.
+func (cs *connections) receive(d sim.Delivery) {
+	env := cs.proc.env
+	m := env.Sched.At(d.Ref())
+	isRequest := m.Kind == wire.Request
+	if m.Sent < cs.proc.connsClosedAt && cs.handleInKernel(d.Ref(), m) {
+		return
+	}
+	if !isRequest || env.threading.mode != ownedConnections { // Otherwise an I/O thread has set it.
+		m.Arrived = d.Due
+	}
+	switch {
+	case cs.behindUnread(m):
+		cs.fromPrimary.pushBack(readyConn{msg: m, ref: d.Ref()})
+	case m.Conn == 0 || !isRequest:
+		// Filling in the element in place is measurably faster than appending a literal.
+		cs.ready = append(cs.ready, readyConn{})
+		c := &cs.ready[len(cs.ready)-1]
+		c.msg, c.ref = m, d.Ref()
+	default:
+		for int(m.Conn) >= len(cs.shared) {
+			cs.shared = append(cs.shared, sharedConn{})
+		}
+		c := &cs.shared[m.Conn]
+		c.queue.Push(env.Sched, d.Ref())
+		if !c.scheduled {
+			c.scheduled = true
+			cs.ready = append(cs.ready, readyConn{conn: m.Conn})
+		}
+	}
+}
+
+// handleInKernel handles a message whose Sent time precedes connsClosedAt, and reports
+// whether it consumed the message. A request with such a time is on a closed
+// connection. The network also gives every connection attempt such a time, so this is
+// where the listen backlog is enforced.
+func (cs *connections) handleInKernel(ref sim.Ref, m *wire.Message) bool {
+	env := cs.proc.env
+	switch {
+	case m.Kind == wire.Request:
+		cs.proc.refuse(env.Sched.Now(), ref, m)
+		return true
+	case m.Kind == wire.Dial && cs.pendingAccepts > env.TCPBacklog:
+		env.Net.RetryDial(env.Sched.Now(), ref, m)
+		return true
+	case m.Kind == wire.Dial:
+		cs.pendingAccepts++
+	}
+	return false
+}
+
+// restoreOrder models level-triggered epoll, which keeps a connection on its ready
+// list until a poll finds it empty. If this poll directly follows the previous cycle,
+// shared connections that were ready last time move to the front in their old order.
+func (cs *connections) restoreOrder(ready []readyConn, backToBack bool) {
+	if backToBack && len(cs.lastOrder) > 0 {
+		for i := range ready {
+			if ready[i].conn != 0 {
+				cs.shared[ready[i].conn].position = uint32(i) + 1
+			}
+		}
+		ordered := cs.scratch[:0]
+		for _, conn := range cs.lastOrder {
+			if c := &cs.shared[conn]; c.position > 0 {
+				ordered = append(ordered, ready[c.position-1])
+				c.position = 0
+			}
+		}
+		for _, c := range ready {
+			if c.conn == 0 || cs.shared[c.conn].position > 0 {
+				ordered = append(ordered, c)
+			}
+		}
+		cs.scratch = ordered
+		copy(ready, ordered)
+	}
+	cs.lastOrder = cs.lastOrder[:0]
+	for i := range ready {
+		if conn := ready[i].conn; conn != 0 {
+			cs.shared[conn].position = 0
+			cs.lastOrder = append(cs.lastOrder, conn)
+		}
+	}
+}
+
+// endCycle clears the ready list.
+func (cs *connections) endCycle() { cs.ready, cs.replies = cs.ready[:0], cs.replies[:0] }
+
+// hasUnread reports whether the cycle has left data for the next one to read.
+func (cs *connections) hasUnread() bool { return len(cs.deferred) > 0 || !cs.fromPrimary.empty() }
+
+// beginRead starts a read from shared connection c.
+func (cs *connections) beginRead(c *readyConn) {
+	c.first = uint32(len(cs.replies))
+	cs.budget = readBudget{remaining: readBufferBytes, firstReply: len(cs.replies)}
+	if env := cs.proc.env; env.Costs.Move != 0 {
+		bytes := int64(0)
+		cs.shared[c.conn].queue.Each(env.Sched, func(ref sim.Ref) { bytes += env.Sched.At(ref).Bytes() })
+		cs.budget.buffered = min(bytes, readBufferBytes)
+	}
+}
+
+// nextCommand returns the next complete command of the current read, and reserves
+// its place among the replies to c. It returns a nil message if there is none.
+func (cs *connections) nextCommand(at sim.Time, c *readyConn) (sim.Ref, *wire.Message) {
+	conn, budget := &cs.shared[c.conn], &cs.budget
+	if conn.queue.Empty() || budget.remaining <= 0 {
+		return 0, nil
+	}
+	sched := cs.proc.env.Sched
+	m := sched.At(conn.queue.First)
+	bytes := m.RequestBytes()
+	if bytes < bigArgBytes && bytes-conn.partial > budget.remaining {
+		conn.partial += budget.remaining
+		return 0, nil
+	}
+	budget.remaining -= bytes - conn.partial
+	budget.buffered -= bytes
+	conn.partial = 0
+	ref := conn.queue.Pop(sched)
+	cs.replies = append(cs.replies, ref)
+	c.last = uint32(len(cs.replies))
+	cs.proc.usage.RecordRead(at, bytes)
+	return ref, m
+}
+
+// endRead finishes the read from shared connection c. Any requests that remain are
+// read in the next cycle.
+func (cs *connections) endRead(c *readyConn) {
+	c.last = uint32(len(cs.replies))
+	conn := &cs.shared[c.conn]
+	conn.scheduled, conn.unblocked = !conn.queue.Empty(), false
+	if conn.scheduled {
+		cs.deferred = append(cs.deferred, readyConn{conn: c.conn})
+	}
+}
+
+// block withholds the reply to the latest command on c. Nothing more is read from c
+// until unblock is called.
+func (cs *connections) block(c *readyConn) {
+	if c.msg != nil {
+		c.msg = nil
+		return
+	}
+	cs.replies = cs.replies[:len(cs.replies)-1]
+	c.last = uint32(len(cs.replies))
+	cs.justBlocked = true
+}
+
+// takeBlocked reports whether the latest command blocked a shared connection, and
+// clears that condition.
+func (cs *connections) takeBlocked() bool {
+	blocked := cs.justBlocked
+	cs.justBlocked = false
+	return blocked
+}
+
+// unblock resumes reading from the connection of command m in the next cycle.
+func (cs *connections) unblock(m *wire.Message) {
+	if m.Conn == 0 {
+		return
+	}
+	conn := &cs.shared[m.Conn]
+	conn.scheduled = !conn.queue.Empty()
+	conn.unblocked = conn.scheduled
+	if conn.scheduled {
+		cs.deferred = append(cs.deferred, readyConn{conn: m.Conn})
+	}
+}
+
+// wasUnblocked reports whether c is being read for the first time since it was unblocked.
+func (cs *connections) wasUnblocked(c *readyConn) bool {
+	return c.msg == nil && cs.shared[c.conn].unblocked
+}
+
+// reattach brings blocked command m back into the cycle. It returns a readyConn whose
+// only reply is m, which the caller must append to the ready list.
+func (cs *connections) reattach(ref sim.Ref, m *wire.Message) readyConn {
+	if m.Conn == 0 {
+		return readyConn{msg: m, ref: ref}
+	}
+	cs.replies = append(cs.replies, ref)
+	return readyConn{conn: m.Conn, first: uint32(len(cs.replies) - 1), last: uint32(len(cs.replies))}
+}
+
+// resumeAfterScript continues the read that was interrupted by busy script m.
+func (cs *connections) resumeAfterScript(ref sim.Ref, m *wire.Message, budget readBudget) {
+	cs.ready, cs.budget = append(cs.ready, cs.reattach(ref, m)), budget
+}
+
+// deferFrom postpones the ready connections from index i on to the next cycle.
+func (cs *connections) deferFrom(i int) {
+	cs.deferred, cs.ready = append(cs.deferred, cs.ready[i:]...), cs.ready[:i]
+}
+
+// deferIfJustAccepted postpones c to the next cycle if its connection was accepted in
+// this one, and reports whether it did.
+func (cs *connections) deferIfJustAccepted(c *readyConn) bool {
+	if c.msg.Flags&wire.Back != 0 || !slices.Contains(cs.acceptedPeers, c.msg.From) {
+		return false
+	}
+	cs.deferred = append(cs.deferred, *c)
+	c.msg = nil
+	return true
+}
+
+// leaveUnread moves c to the back of the unread queue.
+func (cs *connections) leaveUnread(c *readyConn) {
+	cs.fromPrimary.pushBack(*c)
+	c.msg = nil
+}
+
+// behindUnread reports whether m must wait behind unread data from the primary.
+func (cs *connections) behindUnread(m *wire.Message) bool {
+	return !cs.fromPrimary.empty() && isFromPrimary(m)
+}
+
+// isFromPrimary reports whether m travels from a primary to its replica, or closes a
+// replication link.
+func isFromPrimary(m *wire.Message) bool {
+	switch m.Kind {
+	case wire.Replicate, wire.Welcome, wire.NotNow, wire.Continue, wire.FullResync, wire.Snapshot, wire.Newline:
+		return true
+	case wire.Closed:
+		return m.Flags&wire.OnStream != 0
+	}
+	return false
+}
+
+// readStream returns the part of replication stream message c.msg that fits in this
+// cycle's read. If the message must be split, the result is stored in head and the
+// remainder goes back to the front of the unread queue.
+func (cs *connections) readStream(c *readyConn, head *wire.Message) *wire.Message {
+	m, env := c.msg, cs.proc.env
+	room := env.Rules.StreamRead - cs.streamBytes
+	cs.streamBytes += m.Value
+	if !env.Timers || m.Value <= room {
+		return m
+	}
+	*head = replication.Cut(m, room)
+	cs.fromPrimary.pushFront(*c)
+	c.msg = nil
+	return head
+}
+
+// acceptTCPHandler accepts a client connection, rejects it because of maxclients, or
+// leaves it for the next cycle.
+func (cs *connections) acceptTCPHandler(at sim.Time, c *readyConn) sim.Time {
+	p, env := cs.proc, cs.proc.env
+	dial := *c
+	c.msg = nil
+	if cs.accepts == env.Rules.AcceptsPerCycle {
+		cs.deferred = append(cs.deferred, dial)
+		return at
+	}
+	cs.accepts++
+	cs.pendingAccepts--
+	at = p.spend(at, meter.Accepts, env.Costs.Accept)
+	if env.Net.Clients.Full(p.id) {
+		p.usage.Rejected++
+		p.refuse(at, dial.ref, dial.msg)
+	} else {
+		env.Net.AcceptClient(at, p.id, dial.ref, dial.msg)
+	}
+	return at
+}
+
+// clusterAcceptHandler accepts a connection from another node.
+func (cs *connections) clusterAcceptHandler(at sim.Time, m *wire.Message) sim.Time {
+	p, env := cs.proc, cs.proc.env
+	at = p.spend(at, meter.Accepts, env.Costs.Accept)
+	switch {
+	case m.Arrived < p.startedAt: // It was meant for an earlier process.
+	case m.Flags&wire.OnStream != 0 && env.Net.Clients.Full(p.id): // Replicas count toward maxclients.
+		p.usage.Rejected++
+		env.Net.Reset(at, m)
+	default:
+		cs.acceptedPeers = append(cs.acceptedPeers, m.From)
+	}
+	return at
+}
+
+// resetQueued fails the requests queued on a shared connection that the server has
+// closed, unless the connection is already scheduled to be read.
+func (cs *connections) resetQueued(at sim.Time, conn uint32) {
+	sched := cs.proc.env.Sched
+	for c := &cs.shared[conn]; !c.scheduled && !c.queue.Empty(); {
+		ref := c.queue.Pop(sched)
+		cs.proc.resetConnection(at, ref, sched.At(ref))
+	}
+}
+
+// firstWriter returns the index of the first ready connection that executed a write,
+// or -1 if there is none.
+func (cs *connections) firstWriter() int {
+	wrote := func(m *wire.Message) bool {
+		return m.Kind == wire.Reply && m.Verdict == wire.OK && m.Command.Writes()
+	}
+	for i := range cs.ready {
+		c := &cs.ready[i]
+		if c.msg != nil && wrote(c.msg) {
+			return i
+		}
+		for _, ref := range cs.replies[c.first:c.last] {
+			if wrote(cs.proc.env.Sched.At(ref)) {
+				return i
+			}
+		}
+	}
+	return -1
+}
+
+// eachPolled calls f for the messages in the ready, deferred and unread lists.
+func (cs *connections) eachPolled(f func(sim.Ref)) {
+	for _, list := range [...][]readyConn{cs.ready, cs.deferred, cs.fromPrimary.all()} {
+		for _, c := range list {
+			if c.msg != nil {
+				f(c.ref)
+			} else {
+				eachRef(cs.replies[c.first:c.last], f)
+			}
+		}
+	}
+}
+
+// eachQueued calls f for the requests queued on shared connections.
+func (cs *connections) eachQueued(f func(sim.Ref)) {
+	for i := range cs.shared {
+		cs.shared[i].queue.Each(cs.proc.env.Sched, f)
+	}
+}

@@ -1,0 +1,155 @@
+package node
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// Up reports whether the process exists. It may be paused.
+func (n *Node) Up() bool { return n.proc.up() }
+
+// Awake reports whether the process exists and is not paused.
+func (n *Node) Awake() bool { return n.proc.awake() }
+
+// Begun reports whether the process has ever been started.
+func (n *Node) Begun() bool { return n.proc.state != notStarted }
+
+// Serving reports whether the node executes commands for its slots: it is an awake
+// primary that considers the cluster up, is not loading data, and is not blocked
+// by a long task.
+func (n *Node) Serving() bool { return n.router.acceptsCommands() && !n.proc.occupied }
+
+// ServesAgain returns the time at which the node's current long task ends, if that
+// task is the only reason why the node is not serving. Otherwise it returns sim.Never.
+func (n *Node) ServesAgain() sim.Time {
+	if !n.proc.occupied || !n.router.acceptsCommands() {
+		return sim.Never
+	}
+	return n.proc.busyUntil
+}
+
+// KillAt announces that Kill or Lose will be called at the given time, so that the
+// node does not compute or send anything beyond it. See [Announced].
+func (n *Node) KillAt(at sim.Time) { n.proc.killAt = at }
+
+// Kill ends the process with SIGKILL. The kernel closes its connections, so clients
+// and other nodes notice at once.
+func (n *Node) Kill(now sim.Time) { n.exit(now, false) }
+
+// exit ends the process, if it is running.
+func (n *Node) exit(now sim.Time, cleanShutdown bool) {
+	if !n.Up() {
+		return
+	}
+	n.proc.emit(now, wire.EventKill, flag(cleanShutdown), 0)
+	n.proc.cancelWork(now, n.migrator.recordedBusyUntil())
+	n.db.tracker.disconnectAll(now)
+	n.proc.state = exited
+	n.clearMemory(now)
+	n.env.Net.ProcessDied(now, n.ID())
+}
+
+// Lose crashes the node's host. No connection is closed, so clients and other nodes
+// notice only through timeouts.
+func (n *Node) Lose(now sim.Time) {
+	if n.proc.state == hostDown {
+		return
+	}
+	n.proc.emit(now, wire.EventLose, 0, 0)
+	n.proc.cancelWork(now, n.migrator.recordedBusyUntil())
+	n.proc.state = hostDown
+	n.env.Net.HostCrashed(n.ID())
+	n.clearMemory(now)
+}
+
+// Absent marks a newly created node as not started yet. Restart starts it.
+func (n *Node) Absent() {
+	n.proc.state = notStarted
+	n.env.Net.MarkNotStarted(n.ID())
+	n.clearMemory(0)
+	n.repl.state.Offset, n.db.otherBytes = 0, 0
+}
+
+// Restart starts the process, shutting it down first if it is running. The new
+// process reads its old nodes.conf. If keepData is true, it also loads its old keys.
+func (n *Node) Restart(now sim.Time, keepData bool) {
+	crashed := !n.Up()
+	n.exit(now, true)
+	n.env.Net.ProcessStarted(n.ID())
+	firstStart := !n.Begun()
+	n.proc.start(now)
+	n.proc.emit(now, wire.EventRestart, flag(keepData), flag(firstStart))
+	n.cron = cronTimer{due: now.Add(time.Millisecond)}
+	n.disk.lastSave = now
+	n.db.tracker.disconnectAll(now) // After a host crash, clients see the resets only now.
+
+	repl := n.repl.state
+	repl.Restart(now, keepData, crashed)
+	if !keepData {
+		n.db.erase(now)
+	} else if bytes := n.db.snapshotBytes(); bytes > 0 {
+		n.startLoading(bytes, false)
+	}
+	if state := n.bus.state; state != nil {
+		n.bus.restart(now, &n.db.keys)
+		repl.Primary, n.router.shard = state.IsPrimary(), state.PrimaryOf(slots.Owner(n.ID()))
+		n.applyGossip(now)
+	} else if !repl.Primary {
+		n.follow(now, n.router.shard) // the replicaof line in redis.conf
+	}
+	n.proc.wakeAt(now)
+}
+
+// Pause stops the process with SIGSTOP. The kernel still accepts connections and
+// buffers incoming data.
+func (n *Node) Pause(now sim.Time) {
+	if !n.Awake() {
+		return
+	}
+	n.proc.emit(now, wire.EventPause, 0, 0)
+	n.proc.cancelWork(now, n.migrator.recordedBusyUntil())
+	n.io.holdUntil(sim.Never)
+	n.proc.pause(now)
+}
+
+// Resume continues a paused process with SIGCONT.
+func (n *Node) Resume(now sim.Time) {
+	p := &n.proc
+	if !p.up() || !p.paused {
+		return
+	}
+	p.emit(now, wire.EventResume, 0, 0)
+	p.paused, p.busyUntil = false, now.Add(p.pausedWork)
+	n.io.holdUntil(now)
+	if !n.migrator.waiting() {
+		p.usage.AddBusy(now, p.busyUntil)
+	}
+	p.wakeAt(p.busyUntil)
+	if n.script.running() && !n.loop.halted { // Messages can interrupt a busy script.
+		n.env.Sched.Hold(p.id, now)
+	}
+}
+
+// clearMemory discards the in-memory state of a process that has ended. The keys
+// remain until Restart decides whether they survive.
+func (n *Node) clearMemory(now sim.Time) {
+	n.eachMessage(func(ref sim.Ref) { n.proc.discard(now, ref) })
+	n.loop, n.script, n.blocked = newEventLoop(), busyScript{}, blockedClients{}
+	n.monitors, n.loader = monitors{}, loader{}
+	n.conns.reset()
+	n.out.reset()
+	n.outbox.reset()
+	n.bus.links.reset()
+	n.io.reset(now)
+	n.db.reset()
+	n.migrator.reset()
+	n.child.reset()
+	n.disk.reset()
+	n.repl.reset()
+	n.applyReplication(now)
+	n.router.reset()
+	n.proc.stop(now)
+}

@@ -1,0 +1,158 @@
+package node
+
+import (
+	"hotslot/sim"
+	"hotslot/sim/meter"
+	"hotslot/sim/wire"
+)
+
+// readQueries reads each ready connection once and handles what it finds. If a
+// command halted the cycle, readQueries completes that command first.
+func (n *Node) readQueries(at sim.Time) sim.Time {
+	l, cs := &n.loop, &n.conns
+	if m := l.pending; m != nil {
+		l.pending = nil
+		if at = n.resumeCommand(at, &cs.ready[l.next], l.pendingRef, m); l.halted {
+			return at
+		}
+		l.next++
+	}
+	for l.next < len(cs.ready) {
+		if l.haltIfPastLimit(at) {
+			return at
+		}
+		switch c := &cs.ready[l.next]; {
+		case c.isClient():
+			at = n.readQueryFromClient(at, c)
+		case l.whileBlocked && (isFromPrimary(c.msg) || n.bus.state != nil && n.loader.ignores(c.msg)):
+			cs.leaveUnread(c)
+		default:
+			at = n.readMessage(at, c)
+		}
+		if l.pending != nil {
+			return at // The cycle resumes with the same connection.
+		}
+		l.next++
+		if l.halted {
+			return at
+		}
+		if n.loader.active && !l.whileBlocked { // A full sync has just arrived.
+			cs.deferFrom(l.next)
+		}
+	}
+	return at
+}
+
+// readQueryFromClient reads once from a client and processes the complete commands.
+func (n *Node) readQueryFromClient(at sim.Time, c *readyConn) sim.Time {
+	at = n.proc.spend(at, meter.Reads, n.io.readCost())
+	if c.msg == nil {
+		n.conns.beginRead(c)
+		return n.processInputBuffer(at, c)
+	}
+	n.proc.usage.RecordRead(at, c.msg.RequestBytes())
+	return n.processCommand(at, c, c.ref, c.msg)
+}
+
+// processInputBuffer processes the commands of the current read from a shared
+// connection, until one of them blocks the client or halts the cycle.
+func (n *Node) processInputBuffer(at sim.Time, c *readyConn) sim.Time {
+	for {
+		ref, m := n.conns.nextCommand(at, c)
+		if m == nil {
+			n.conns.endRead(c)
+			return at
+		}
+		at = n.processCommand(at, c, ref, m)
+		if n.conns.takeBlocked() || n.loop.halted {
+			return at
+		}
+		if buffered := n.conns.budget.buffered; buffered > 0 {
+			at = n.proc.spend(at, meter.Reads, n.env.Costs.BufferShift(buffered))
+		}
+	}
+}
+
+// resumeCommand continues command m, which halted the cycle, and then processes the
+// rest of the read from its connection.
+func (n *Node) resumeCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim.Time {
+	isShared := c.msg == nil
+	switch overtime := n.env.scriptOvertime(m); {
+	case n.migrator.waiting():
+		n.migrator.finish(at, m, &n.db, n.stats)
+	case n.script.running():
+		n.script = busyScript{}
+		n.router.set(scriptBusy, false)
+		n.proc.emit(at, wire.EventNotBusy, 0, 0)
+		at = n.call(at, c, ref, m)
+	case overtime > 0:
+		n.script = busyScript{msg: m, ref: ref, remaining: overtime, budget: n.conns.budget}
+		n.router.set(scriptBusy, true)
+		n.proc.emit(at, wire.EventBusy, int64(n.env.BusyReplyThreshold), 0)
+		n.conns.block(c)
+	default:
+		at = n.call(at, c, ref, m)
+	}
+	if n.conns.takeBlocked() || n.loop.halted || !isShared {
+		return at
+	}
+	at = n.proc.spend(at, meter.Reads, n.env.Costs.BufferShift(n.conns.budget.buffered))
+	return n.processInputBuffer(at, c)
+}
+
+// readMessage dispatches a message that is not a client request.
+func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
+	m := c.msg
+	if n.conns.behindUnread(m) && n.conns.streamBytes >= n.env.Rules.StreamRead {
+		n.conns.leaveUnread(c)
+		return at
+	}
+	switch m.Kind {
+	case wire.Replicate:
+		return n.applyStream(at, c)
+	case wire.Bus:
+		return n.clusterReadHandler(at, c)
+	case wire.Accept:
+		return n.conns.clusterAcceptHandler(at, m)
+	case wire.Dial:
+		return n.conns.acceptTCPHandler(at, c)
+	case wire.Opened, wire.Refused, wire.Closed:
+		if m.Flags&wire.OnStream != 0 {
+			if n.repl.handleLinkEvent(at, m) {
+				at = n.applyReplication(at)
+			}
+		} else if n.bus.handleLinkEvent(at, m) {
+			at = n.applyGossip(at)
+		}
+	case wire.Order:
+		if n.loader.active {
+			return n.admin.retryLater(at, m)
+		}
+		return n.applyGossip(n.admin.execute(at, m))
+	case wire.Stall:
+		at = n.proc.runStall(at, m)
+		n.loop.haltIfPastLimit(at)
+	case wire.Handshake, wire.Psync, wire.Acked, wire.Alive:
+		if n.conns.deferIfJustAccepted(c) {
+			break
+		}
+		at = n.proc.spend(at, meter.Replication, n.env.Costs.Read+n.env.Costs.Refuse)
+		if n.repl.readFromReplica(at, m, n.loader.active) {
+			at = n.applyReplication(at)
+		}
+	case wire.Room:
+		return n.replicaWritable(at, m)
+	case wire.Synced:
+		end, export := n.migrator.atomic.Answer(at, m)
+		if at = n.applyMigration(at, end); export != nil {
+			at = n.sendSlotSnapshot(at, export)
+		}
+	case wire.Pipe:
+		if n.child.active && m.Call == n.child.serial {
+			at = n.rdbPipeReadHandler(at)
+		}
+	default:
+		return n.applyReplication(n.repl.readFromPrimary(at, m))
+	}
+	return at
+}

@@ -1,0 +1,181 @@
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/cost"
+	"hotslot/sim/gossip"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/meter"
+	"hotslot/sim/migration"
+	"hotslot/sim/network"
+	"hotslot/sim/replication"
+	"hotslot/sim/sentinel"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// Shared is the environment that all nodes of a run have in common. Set its
+// fields before creating the first node.
+type Shared struct {
+	*Config
+	Costs *cost.Model  // resolved from Config.Costs
+	Rules gossip.Rules // behavior that depends on the server version
+	Seed  uint64
+
+	Sched    *sim.Scheduler[wire.Message]
+	Net      *network.Network
+	Meter    *meter.Meter
+	Observer Observer
+	Lists    KeyLister      // needed if there are multi-key commands
+	Orders   OrderSource    // needed if there are slot migrations
+	Keys     *keyspace.Keys // all keys that clients use
+
+	Processes   int           // number of client processes
+	WaitTimeout time.Duration // timeout of the WAIT that follows a write; 0 means no timeout
+	Tracking    *Tracking     // nil unless clients use CLIENT TRACKING
+
+	// Timers enables serverCron and the full replication protocol. It must be
+	// set if nodes can fail. Without it, replicas stay connected forever.
+	Timers bool
+
+	// Standalone corresponds to "cluster-enabled no": replicas serve reads
+	// without READONLY, and reject writes instead of redirecting them.
+	Standalone bool
+
+	Gossip     *gossip.Env    // nil if the cluster bus is not simulated
+	Layout     *gossip.Layout // initial cluster topology; set together with Gossip
+	Sentinels  *sentinel.Env  // nil if there are no Sentinels
+	PingPeriod time.Duration  // repl-ping-replica-period; 0 means 10 seconds
+
+	// Cores holds, for each machine, the time at which each core becomes free.
+	// It is nil if every process has a dedicated core.
+	Cores     [][]sim.Time
+	MachineOf []int // index into Cores for each node
+
+	// Derived from the configuration by init.
+	replicationEnv                    *replication.Env
+	atomicEnv                         *migration.AtomicEnv
+	threading                         threading
+	savePoints                        []SavePoint
+	lag, fsync, forkStall, forkPerGiB *sim.Quantiles
+
+	payloads      []payload // by node
+	replicaCounts []int     // initial number of replicas, by node
+	topology      gossip.TopologySize
+
+	// primariesMayBeStale is set once any node is promoted or restarts without
+	// its data. Until then, reads on primaries need no staleness check.
+	primariesMayBeStale bool
+}
+
+// A KeyLister returns the keys of a multi-key command.
+type KeyLister interface {
+	Keys(m *wire.Message) []wire.KeyRef
+}
+
+// An OrderSource provides the arguments of the commands that admin tools send.
+type OrderSource interface {
+	// Order returns the arguments of command m. The node stores its result in the Order.
+	Order(m *wire.Message) *migration.Order
+
+	// NewConn returns an unused connection number.
+	NewConn() uint32
+}
+
+// A payload stands in for the contents of the messages that nodes exchange.
+// Simulated messages carry only a size, so the receiver of a RESTORE, a snapshot
+// or the replication stream looks up the data here. This is the only way in which
+// a running node can reach data that belongs to another.
+type payload struct {
+	keys     *keyspace.DB // the node's keys and TTLs
+	dirty    *int64       // the node's count of changes
+	snapshot snapshot     // the latest snapshot addressed to the node
+}
+
+// init derives the unexported fields. Only the first call has any effect.
+func (s *Shared) init() {
+	if s.replicationEnv != nil {
+		return
+	}
+	s.replicationEnv, s.atomicEnv = s.newReplicationEnv(), s.newAtomicEnv()
+	s.threading = newThreading(s.Config, &s.Rules)
+	s.savePoints, _ = ParseSave(s.Save) // The scenario loader has validated it.
+	s.lag, s.fsync = s.ReplicationLag.Quantiles(), s.Fsync.Quantiles()
+	s.forkStall, s.forkPerGiB = s.ForkStall.Quantiles(), s.ForkPerGiB.Quantiles()
+	if s.Keys == nil {
+		s.Keys = new(keyspace.Keys)
+	}
+}
+
+func (s *Shared) newReplicationEnv() *replication.Env {
+	e := &replication.Env{
+		Timers: s.Timers, Seed: s.Seed, Address: s.address, PieceBytes: math.MaxUint32,
+		PingPeriod: cmp.Or(s.PingPeriod, 10*time.Second),
+		Rules: replication.Rules{
+			Backlog: s.Rules.Backlog, Disk: s.Rules.Disk,
+			ForgetsHistory: s.Rules.ForgetsHistory, LoadsHistory: s.Rules.LoadsHistory,
+			ForgetsReplDownSince:      s.Rules.ForgetsReplDownSince,
+			ConnectsInReplicationCron: s.Rules.ConnectsInReplicationCron,
+		},
+	}
+	if s.Timers {
+		e.Config, e.PieceBytes = s.Replication.Config, 1<<20
+		if s.Rules.LimitsReplicaWrites && s.WriteBytesMax > 0 {
+			e.OnePiecePerCycle, e.PieceBytes = true, s.WriteBytesMax
+		}
+	}
+	return e
+}
+
+func (s *Shared) newAtomicEnv() *migration.AtomicEnv {
+	e := &migration.AtomicEnv{
+		AtomicConfig: s.AtomicConfig, Replication: s.Replication.Config,
+		DialTime: s.Costs.Connect, ReadTime: s.Costs.Read, WriteTime: s.Costs.SocketWrite,
+		Refuses: s.Net.Refuses,
+		NewConn: func() uint32 { return s.Orders.NewConn() },
+	}
+	if s.Gossip != nil {
+		e.PauseMax = 2 * s.Gossip.ManualFailoverTimeout
+	}
+	return e
+}
+
+// address returns the host and port that INFO reports for a node.
+func (s *Shared) address(id sim.ActorID) (host string, port int) {
+	if s.Gossip == nil {
+		return fmt.Sprintf("10.0.%d.%d", id/250, id%250+1), 6379
+	}
+	return s.Gossip.Names[id].Host, s.Gossip.Names[id].Port
+}
+
+// staticTopology returns the size of a cluster whose bus is not simulated. The
+// result is computed on the first call and then cached.
+func (s *Shared) staticTopology(view *slots.Table) gossip.TopologySize {
+	if t := &s.topology; t.Nodes == 0 {
+		t.Nodes = len(s.replicaCounts)
+		ranges := make([]int, t.Nodes)
+		slots.Runs(view, ranges)
+		for id, n := range ranges {
+			if n > 0 {
+				t.Primaries++
+				t.Ranges += n
+				t.Listed += n * (1 + s.replicaCounts[id])
+			}
+		}
+	}
+	return s.topology
+}
+
+// releasePacket releases the cluster bus or Sentinel packet that m carries.
+func (s *Shared) releasePacket(m *wire.Message) {
+	if s.Sentinels != nil {
+		s.Sentinels.Release(m.Call)
+		return
+	}
+	s.Gossip.Release(s.Gossip.At(m.Call))
+}
