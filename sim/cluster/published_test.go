@@ -195,7 +195,9 @@ func TestPublishedEqualEpochs(t *testing.T) {
 }
 
 // id returns a node's id, as CLUSTER NODES writes it.
-func id(cl *Cluster, node int) string { return fmt.Sprintf("%x", cl.Nodes[0].Shared().Gossip.Names[node].ID) }
+func id(cl *Cluster, node int) string {
+	return fmt.Sprintf("%x", cl.Nodes[0].Shared().Gossip.Names[node].ID)
+}
 
 // A program writes all the time while a primary dies: what fails is its rate times the outage, and of what was
 // acknowledged next to nothing is lost (consistency-test.rb of the cluster tutorial).
