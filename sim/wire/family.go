@@ -4,40 +4,40 @@ package wire
 // them as one modeled command with the same keys and value sizes.
 type Family struct {
 	As    Command // the modeled command
-	Keys  KeyPlace
-	Value ValuePlace
+	Keys  KeyPosition
+	Value ValuePosition
 	Names string // lowercase command names, separated by white space
 }
 
-// A KeyPlace describes which arguments of a command are keys.
-type KeyPlace uint8
+// A KeyPosition describes which arguments of a command are keys.
+type KeyPosition uint8
 
 // The key positions.
 const (
-	KeysFirst    KeyPlace = iota // the first argument
-	KeysSecond                   // the second argument, after a subcommand
-	KeysFirstTwo                 // the first two arguments
-	KeysAll                      // all arguments
-	KeysAfterOne                 // all arguments except the first
-	KeysPairs                    // the first argument of each key-value pair
-	KeysCount1                   // the first argument is numkeys, and the keys follow it
-	KeysCount2                   // the second argument is numkeys, and the keys follow it
-	KeysStored                   // a destination key, then numkeys and the source keys
-	KeysStreams                  // the argument after STREAMS
+	KeysFirst    KeyPosition = iota // the first argument
+	KeysSecond                      // the second argument, after a subcommand
+	KeysFirstTwo                    // the first two arguments
+	KeysAll                         // all arguments
+	KeysAfterOne                    // all arguments except the first
+	KeysPairs                       // the first argument of each key-value pair
+	KeysCount1                      // the first argument is numkeys, and the keys follow it
+	KeysCount2                      // the second argument is numkeys, and the keys follow it
+	KeysStored                      // a destination key, then numkeys and the source keys
+	KeysStreams                     // the argument after STREAMS
 )
 
-// A ValuePlace describes the values that a command sends or receives.
-type ValuePlace uint8
+// A ValuePosition describes the values that a command sends or receives.
+type ValuePosition uint8
 
 // The value positions.
 const (
-	ValueNothing  ValuePlace = iota // no value is transferred
-	ValueKept                       // the reply holds the stored values
-	ValueArgument                   // the first argument after the last key
-	ValueLater                      // the second argument after the last key
-	ValueRest                       // all arguments after the last key
-	ValueBetween                    // the second argument of each key-value pair
-	ValueScript                     // all arguments after the last key, but they are not stored under the keys
+	ValueNothing  ValuePosition = iota // no value is transferred
+	ValueKept                          // the reply holds the stored values
+	ValueArgument                      // the first argument after the last key
+	ValueLater                         // the second argument after the last key
+	ValueRest                          // all arguments after the last key
+	ValueBetween                       // the second argument of each key-value pair
+	ValueScript                        // all arguments after the last key, but they are not stored under the keys
 )
 
 // Families lists the commands that can be imported from recorded traffic. It omits
