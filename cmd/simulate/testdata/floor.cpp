@@ -1,10 +1,11 @@
-// The speed to hold the simulator against: a bare event loop with a binary heap and one histogram, which knows nothing of
-// Redis. 240,000 operations a second, with random gaps, each on one of 100,000 keys, go to three servers that take 10 µs
-// for each, 100 µs away.
+// The baseline for the speed benchmarks: a minimal discrete-event loop with a binary heap
+// and one histogram, which models nothing specific to Redis. It sends 240,000 operations
+// per second, at random intervals and on 100,000 keys, to three servers that are 100 µs
+// away and take 10 µs per operation.
 //
 //     g++ -O3 -march=native -std=c++20 floor.cpp -o /tmp/floor && /tmp/floor 10
 //
-// It prints how many operations there were in so many simulated seconds.
+// The argument is the number of seconds to simulate. The output includes the operation count.
 
 #include <bit>
 #include <cmath>
@@ -28,7 +29,7 @@ struct Event {
 struct Operation {
 	int64_t start;
 	int server;
-	int next; // in the queue of its server, or among those that are free
+	int next; // link in its server's queue or in the free list
 };
 
 int main(int count, char **arguments) {
@@ -37,7 +38,7 @@ int main(int count, char **arguments) {
 	std::exponential_distribution<double> gap(240e3 / 1e9);
 	std::vector<uint8_t> serverOf(100'000);
 	for (size_t key = 0; key < serverOf.size(); key++) serverOf[key] = random() % 3;
-	std::vector<uint64_t> latency(64 * 128); // by magnitude, in 128 steps each
+	std::vector<uint64_t> latency(64 * 128); // histogram with 128 buckets per power of two
 	std::vector<Operation> operations;
 	std::priority_queue<Event> events;
 	uint64_t order = 0, ended = 0;
