@@ -12,7 +12,8 @@ import (
 	"hotslot/result"
 )
 
-// headline says in plain words what solves the problem of the baseline, or that it has none; "" if nothing else was tried.
+// headline returns the first line of the HTML report: how to fix the baseline's
+// problem, or that it has none. It returns "" if no other strategy was tried.
 func headline(r *result.Result) string {
 	ref := &r.Strategies[r.Baseline]
 	tried := 0
@@ -33,46 +34,49 @@ func headline(r *result.Result) string {
 				return "A threshold failed: " + t.Expr + "."
 			}
 		}
-		return "No problem at this load."
+		return "No problems found at this load."
 	case ref.Diagnosis.Outcome != result.HasProblem || tried == 0:
 		return ""
 	}
-	return "Nothing that was tried solves this."
+	return "None of the strategies fixes the problem."
 }
 
-// remedy says what it takes to get from one strategy to another. It names the strategy if words are lacking.
+// remedy describes how to get from one strategy to another. It names the target
+// strategy if some of the changes have no plain-language description.
 func remedy(to, from *result.Strategy) string {
-	words, settings := actions(to, from)
+	phrases, settings := actions(to, from)
 	switch {
-	case words != nil && settings == nil:
-		return text.Capital(text.List(words)) + "."
-	case words != nil:
-		return text.Capital(text.List(words)) + ", as in " + to.Name + "."
+	case phrases != nil && settings == nil:
+		return text.Capital(text.List(phrases)) + "."
+	case phrases != nil:
+		return text.Capital(text.List(phrases)) + ", plus the other changes in " + to.Name + "."
 	case len(settings) == 1:
 		return "Set " + settings[0] + "."
 	}
-	return "The strategy " + to.Name + " solves this."
+	return "The " + to.Name + " strategy fixes the problem."
 }
 
-// actions returns the changes from one strategy to another: in words if a lever has some, else as settings.
-func actions(to, from *result.Strategy) (words, settings []string) {
+// actions lists the changes from one strategy to another. Those that a lever can
+// describe are returned as phrases, and the rest as "path = value" settings.
+func actions(to, from *result.Strategy) (phrases, settings []string) {
 	for _, path := range slices.Sorted(maps.Keys(to.Changes)) {
 		value := to.Changes[path]
 		if reflect.DeepEqual(value, from.Changes[path]) {
 			continue
 		}
 		if l := leverOf(to, path); l.Do == "" || l.Value == 0 || l.Value == leverOf(from, path).Value {
-			written, _ := json.Marshal(value) // which came from TOML
-			settings = append(settings, path+" = "+string(written))
+			encoded, _ := json.Marshal(value) // a TOML value always encodes
+			settings = append(settings, path+" = "+string(encoded))
 		} else {
-			said := strings.ReplaceAll(l.Do, "%s", text.Count.Short(l.Value))
-			words = append(words, strings.Replace(said, " 1 replicas", " a replica", 1))
+			phrase := strings.ReplaceAll(l.Do, "%s", text.Count.Short(l.Value))
+			phrases = append(phrases, strings.Replace(phrase, " 1 replicas", " a replica", 1))
 		}
 	}
-	return words, settings
+	return phrases, settings
 }
 
-// leverOf returns the lever for a setting; the zero value if there is none. The size of a cache is its switch.
+// leverOf returns the lever for a setting, or the zero Lever if there is none.
+// A cache's "entries" setting maps to the lever that enables the cache.
 func leverOf(s *result.Strategy, path string) result.Lever {
 	if s.Recording != nil {
 		for _, l := range s.Recording.Levers {
@@ -84,34 +88,35 @@ func leverOf(s *result.Strategy, path string) result.Lever {
 	return result.Lever{}
 }
 
-const oneByOne = "A primary executes commands one after another"
+const singleThreaded = "A primary executes one command at a time"
 
-// mechanisms explain bottlenecks to somebody who has not heard of hash slots.
+// mechanisms explains each kind of bottleneck to readers who are new to Redis Cluster.
 var mechanisms = map[result.BottleneckKind]string{
-	result.ByKey: "A key belongs to one hash slot, and a slot to one server, its primary. A primary executes commands one after " +
-		"another, so more servers do not help a single key.",
-	result.BySlot: "All keys of a hash slot are on one server, its primary. A primary executes commands one after another, " +
-		"so more servers do not help a single slot.",
-	result.ByCommand:  oneByOne + ": while a long one runs, all others wait.",
-	result.ByBlocking: oneByOne + ": while a long one runs, all others wait.",
-	result.ByFork: "To write a snapshot, a server forks. That copies its page table, and blocks it for about 10 ms for each GiB " +
-		"of data.",
-	result.ByDisk:     oneByOne + ": while it waits for its disk, all of them wait.",
-	result.ByBurst:    oneByOne + ": what comes at once has to queue.",
-	result.ByAllNodes: oneByOne + ", and none has time to spare.",
+	result.ByKey: "Each key belongs to one hash slot, and each slot is served by one primary. " +
+		singleThreaded + ", so adding servers does not help a single hot key.",
+	result.BySlot: "All keys in a hash slot are served by the same primary. " +
+		singleThreaded + ", so adding servers does not help a single hot slot.",
+	result.ByCommand:  singleThreaded + ", so a slow command delays all the others.",
+	result.ByBlocking: singleThreaded + ", so a slow command delays all the others.",
+	result.ByFork: "A server forks to write a snapshot. Forking copies the page table, " +
+		"which blocks the server for about 10 ms per GiB of data.",
+	result.ByDisk:     singleThreaded + ", so every command is delayed while it waits for the disk.",
+	result.ByBurst:    singleThreaded + ", so requests that arrive in a burst have to queue.",
+	result.ByAllNodes: singleThreaded + ", and none of the primaries has spare CPU.",
 }
 
-// mechanism explains what limits a strategy; "" if its cause says it all.
+// mechanism explains the principle behind a strategy's bottleneck. It returns ""
+// if the verdict needs no further explanation.
 func mechanism(s *result.Strategy) string {
 	if s.Diagnosis.Bottleneck.Kind == result.ByFault && s.Diagnosis.Has(result.Unavailable) && !s.Slotless {
-		return "Each key is on one primary. When that is gone, nobody serves its keys until the other primaries agree on it " +
-			"and a replica takes over."
+		return "Each key is served by one primary. If that primary fails, its keys are unavailable " +
+			"until the other primaries agree that it is down and a replica is promoted."
 	}
 	if n := busiestNode(s); s.Diagnosis.Outcome == result.NoProblem && !s.Idle && n.ID != "" {
 		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", spoken(s, n.ID), text.Percent(n.Utilization))
 	}
 	if kind := s.Diagnosis.Bottleneck.Kind; s.Members > 0 && mechanisms[kind] != "" {
-		return "A key belongs to one partition, and a partition to one thread of a member, which executes commands one after another."
+		return "Each key belongs to one partition, and each partition is served by one thread that executes one command at a time."
 	}
 	return mechanisms[s.Diagnosis.Bottleneck.Kind]
 }

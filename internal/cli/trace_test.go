@@ -102,7 +102,7 @@ func TestTraceFocus(t *testing.T) {
 		t.Errorf("%d of %d operations are for the key:\n%s", about, told, got)
 	}
 	for _, test := range []struct{ flag, value, want string }{
-		{"--key", "nothing", "has the key nothing"},
+		{"--key", "nothing", `uses the key "nothing"`},
 		{"--at", "9s", "the run ends at 400ms"},
 	} {
 		none := call("trace", file, test.flag, test.value, "--set", "duration=400ms")

@@ -17,36 +17,36 @@ func levers(s *scenario.Settings) (all []result.Lever) {
 			all = append(all, result.Lever{Path: path + key, Name: name, Do: do, Value: value, Low: low, High: high})
 		}
 		if w.Rate > 0 && len(s.Workloads) > 1 { // a page has a lever of its own for all traffic
-			number("rate", "Traffic of "+w.Name, "", w.Rate, w.Rate/10, 4*w.Rate)
+			number("rate", "Rate of "+w.Name, "", w.Rate, w.Rate/10, 4*w.Rate)
 			all[len(all)-1].Unit = "/s"
 		}
 		if w.Workers > 0 && len(s.Workloads) > 1 {
-			number("workers", "Workers of "+w.Name, "", float64(w.Workers), 1, 4*float64(w.Workers))
+			number("workers", "Workers in "+w.Name, "", float64(w.Workers), 1, 4*float64(w.Workers))
 		}
 		switch w.Kind {
 		case "counter":
-			number("shards", "Keys for "+w.Key, "split "+w.Key+" over %s keys", float64(w.Shards), 1, 64)
+			number("shards", "Keys to split "+w.Key+" across", "split "+w.Key+" across %s keys", float64(w.Shards), 1, 64)
 		case "batch", "burst":
-			number("size", "Keys at once in "+w.Name, "ask for %s keys at once in "+w.Name, float64(w.Size), 1, 4*float64(w.Size))
+			number("size", "Batch size of "+w.Name, "request %s keys per batch in "+w.Name, float64(w.Size), 1, 4*float64(w.Size))
 		case "keys":
 			if w.Count <= fewKeys || w.Copies > 1 {
-				number("copies", "Copies of keys of "+w.Name, "keep %s copies of keys of "+w.Name, float64(w.Copies), 1, 16)
+				number("copies", "Copies of each key in "+w.Name, "keep %s copies of each key in "+w.Name, float64(w.Copies), 1, 16)
 			}
 		}
 	}
 	if c := &s.Cluster; c.HasSlots() {
 		all = append(all, result.Lever{Path: "cluster.primaries", Name: "Primaries", Do: "use %s primaries", Value: float64(c.Primaries),
 			Low: 1, High: max(16, 2*float64(c.Primaries))},
-			result.Lever{Path: "cluster.replicas", Name: "Replicas of each primary", Do: "give each primary %s replicas",
+			result.Lever{Path: "cluster.replicas", Name: "Replicas per primary", Do: "give each primary %s replicas",
 				Value: float64(c.Replicas.Most()), High: 3},
 			result.Lever{Path: "cluster.node_timeout", Name: "Node timeout", Do: "set the node timeout to %s s",
 				Value: c.NodeTimeout.Seconds(), Low: 1, High: 60, Unit: "s"})
 	}
 	return append(all,
-		toggle("client.retries", "Clients retry failed commands", "let clients retry failed commands", s.Client.Retries > 0, "60", "0"),
-		toggle("client.read_from", "Replicas serve reads, too", "let replicas serve reads, too", s.Client.ReadFrom != client.FromPrimary,
+		toggle("client.retries", "Retry failed commands", "retry failed commands", s.Client.Retries > 0, "60", "0"),
+		toggle("client.read_from", "Read from replicas", "read from replicas", s.Client.ReadFrom != client.FromPrimary,
 			"any", "primary"),
-		toggle("client.cache", "Clients cache 10,000 values for 1 s", "cache values in the clients", s.Client.Cache.Entries > 0,
+		toggle("client.cache", "Client-side cache (10,000 keys, 1 s TTL)", "add a client-side cache", s.Client.Cache.Entries > 0,
 			`{entries = 10_000, ttl = "1s"}`, "{entries = 0}"))
 }
 

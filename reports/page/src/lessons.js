@@ -6,13 +6,13 @@ export class Lessons {
   #page;
   #lessons;
   #index;
-  #content; // A promise of the current lesson's report content.
+  #simulation; // A promise of the engine's response for the current lesson.
 
   /** The page must already have loaded the first lesson's result. */
   constructor(page, lessons) {
     this.#page = page;
     this.#lessons = lessons;
-    this.#content = Promise.resolve(page.content);
+    this.#simulation = Promise.resolve({ content: page.content });
     const menu = byId("lesson-menu");
     setChildren(
       menu,
@@ -46,7 +46,7 @@ export class Lessons {
     const { file, text } = this.#lessons[index];
     this.#showQuestion(index);
     setURLParams(whatIf.scenarioParams);
-    this.#content = whatIf.runScenario(file, text).then((response) => response?.content);
+    this.#simulation = whatIf.runScenario(file, text);
   }
 
   async #openEditor() {
@@ -90,12 +90,13 @@ export class Lessons {
 
   /** Shows the lesson's report when it is ready, unless the user has moved to another lesson. */
   async #reveal() {
-    const pending = this.#content;
-    const content = await pending;
+    const simulation = this.#simulation;
+    const response = await simulation;
     const { classList } = byId("page");
-    if (!content || pending !== this.#content || !classList.contains("awaiting-answer")) return;
+    if (!response || simulation !== this.#simulation || !classList.contains("awaiting-answer")) return;
+    if (response.error) return byId("explanation").append(el("p", { class: "warning" }, response.error));
     classList.remove("awaiting-answer"); // Charts can be measured only while they are visible.
-    this.#page.load(content);
+    this.#page.load(response.content);
     this.#page.whatIf.warmUp();
   }
 }

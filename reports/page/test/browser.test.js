@@ -235,7 +235,7 @@ test("a what-if run matches the command that the page prints", async () => {
       postMessage.call(this, message);
     };
   });
-  await control(page, "Keys for").locator("input").press("PageUp");
+  await control(page, "Keys to split").locator("input").press("PageUp");
   const command = await page.innerText("#what-if-result pre");
   assert.match(page.url(), /#strategy=baseline&workload\.views\.shards=\d+/);
 
@@ -255,8 +255,8 @@ test("a what-if run matches the command that the page prints", async () => {
 
 test("a slider can be dragged across its original value", async () => {
   const page = await open("counter");
-  const slider = control(page, "Keys for").locator("input");
-  const value = async () => Number(await control(page, "Keys for").locator("output").innerText());
+  const slider = control(page, "Keys to split").locator("input");
+  const value = async () => Number(await control(page, "Keys to split").locator("output").innerText());
   await slider.scrollIntoViewIfNeeded();
   const { x, y, width, height } = await slider.boundingBox();
   const values = [];
