@@ -58,7 +58,8 @@ func (k *call) mayContinue() bool {
 // split divides k's keys into commands and appends them to k.parts.
 func (k *call) split() {
 	if !k.batched {
-		k.parts = append(k.parts, part{endKey: 1})
+		k.parts = append(k.parts, part{})
+		k.parts[0].endKey = 1
 		return
 	}
 	policy, keys := &k.op.gen.Batch, len(k.batch.keys)

@@ -94,7 +94,8 @@ func (k *call) firstKey(p *part) wire.KeyRef {
 
 // addPipeline starts an empty pipeline to node.
 func (k *call) addPipeline(node sim.ActorID) {
-	k.pipelines = append(k.pipelines, pipeline{node: node})
+	k.pipelines = append(k.pipelines, pipeline{}) // see encode for why this is not one literal
+	k.pipelines[len(k.pipelines)-1].node = node
 }
 
 // joinPipeline adds p to the newest pipeline.

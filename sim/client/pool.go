@@ -30,7 +30,8 @@ type connPools struct {
 	// byNode holds the pools by node and process. A node's row is allocated on
 	// first use, so replicas that serve no reads cost nothing.
 	byNode     [][]pool
-	oneAddress bool // all connections go to a load balancer and share the pools of node 0
+	unused     []pool // remainder of the latest block; see newRow
+	oneAddress bool   // all connections go to a load balancer and share the pools of node 0
 
 	ids            connIDs
 	dialer         dialer
@@ -139,9 +140,21 @@ func (ps *connPools) get(process uint16, node sim.ActorID) *pool {
 		node = 0
 	}
 	if ps.byNode[node] == nil {
-		ps.byNode[node] = make([]pool, ps.cfg.Processes)
+		ps.byNode[node] = ps.newRow()
 	}
 	return &ps.byNode[node][process]
+}
+
+// newRow returns an empty pool for each process. Rows are cut from blocks of at
+// least 64 KiB, which the Go allocator aligns, so no pool straddles two cache lines.
+func (ps *connPools) newRow() []pool {
+	n := ps.cfg.Processes
+	if len(ps.unused) < n {
+		ps.unused = make([]pool, max(1, 2048/n)*n)
+	}
+	row := ps.unused[:n]
+	ps.unused = ps.unused[n:]
+	return row
 }
 
 // addOpen changes the number of connections in p by delta.

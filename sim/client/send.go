@@ -115,7 +115,7 @@ func (c *Client) newMessage(k *call) (sim.Ref, *wire.Message) {
 func (c *Client) encode(k *call, index uint16, ref sim.Ref, m *wire.Message) {
 	op, p := &k.op, &k.parts[index]
 	key := k.firstKey(p)
-	*m = wire.Message{} // a composite literal would be built on the stack and then copied
+	*m = wire.Message{} // a literal with values would be built on the stack and copied, which is slower
 	m.ID, m.Start, m.First = op.ID, p.start, p.firstSent
 	m.Command, m.Value, m.TTL, m.Flags = op.Command, int64(op.ValueBytes), op.Life, op.flags
 	m.Key, m.Slot, m.Keys, m.Longer = key.Key, key.Slot, p.endKey-p.firstKey, op.gen.Longer
@@ -190,7 +190,7 @@ func (c *Client) transmit(now sim.Time, node sim.ActorID, head sim.Ref, conn uin
 		node = c.balancer.Node(conn)
 	}
 	// Nodes track shared connections only if there are enough of them to exceed maxclients.
-	mayRefuse := c.shared.perNode > c.net.Clients.Limit()
+	mayRefuse := c.shared.perNode > 0 && c.shared.perNode > c.net.Clients.Limit()
 	for ref, m := range chain(c.sched, head) {
 		m.Conn = conn
 		if m.Hops == 0 {
