@@ -27,7 +27,7 @@ func TestProgressOnlyOnTerminal(t *testing.T) {
 
 func TestProgressRounds(t *testing.T) {
 	var stderr strings.Builder
-	p := (&Main{Live: true, Stderr: &stderr}).newProgress("search", false)
+	p := (&Main{Live: true, terminal: &stderr}).newProgress("search", false)
 	p.update(0, 2)
 	p.update(2, 2)
 	p.update(3, 4) // more seeds in the same round
