@@ -1,26 +1,26 @@
 package result
 
-// AdviceSchema names the format of an Advice.
+// AdviceSchema identifies the JSON format of an [Advice].
 const AdviceSchema = "hotslot.advice/1"
 
-// An Advice says what solves the problem of a strategy, the cheapest first.
+// An Advice lists the mitigations that were tried for a strategy's problem.
 type Advice struct {
 	Schema   string     `json:"schema"`
-	Partial  bool       `json:"partial"` // interrupted: further cures were to be tried
-	Cures    []Cure     `json:"cures"`   // that were tried: those that work by cost, then the others
+	Partial  bool       `json:"partial"` // interrupted before all mitigations were tried
+	Cures    []Cure     `json:"cures"`   // those that work, cheapest first, followed by the others
 	RuledOut []RuledOut `json:"ruled_out"`
-	Result   *Result    `json:"result"` // of the strategy and all cures
+	Result   *Result    `json:"result"` // outcome of the original strategy and of every mitigation
 }
 
-// A Cure is a change that was tried.
+// A Cure is a mitigation that was simulated.
 type Cure struct {
-	Name     string  `json:"name"`     // of the strategy
-	Outcome  Outcome `json:"outcome"`  //
-	Settings string  `json:"settings"` // the strategy as TOML, to be pasted into the scenario
-	Work     string  `json:"work"`     // what people have to do, beside changing a setting
+	Name     string  `json:"name"` // name of its strategy in Advice.Result
+	Outcome  Outcome `json:"outcome"`
+	Settings string  `json:"settings"` // the strategy as TOML, ready to paste into the scenario
+	Work     string  `json:"work"`     // engineering work needed beyond changing a setting
 }
 
-// RuledOut names common cures that were not tried, because they cannot help.
+// RuledOut names common mitigations that were not tried because they cannot help.
 type RuledOut struct {
 	Cures []string `json:"cures"`
 	Why   string   `json:"why"`

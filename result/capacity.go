@@ -1,76 +1,79 @@
 package result
 
-// CapacitySchema names the format of a Capacity.
+// CapacitySchema identifies the JSON format of a [Capacity].
 const CapacitySchema = "hotslot.capacity/1"
 
-// A Capacity says how much load each strategy of a scenario carries within its limits; or, where Vary is set, which is
-// the smallest value of that setting with which it carries Load times the scenario's.
+// A Capacity is the result of a capacity search: the highest load at which each
+// strategy meets its limits. If Vary is set, it instead holds the smallest value of
+// that setting with which each strategy meets its limits at the given Load.
 type Capacity struct {
 	Schema     string    `json:"schema"`
 	Scenario   Scenario  `json:"scenario"`
 	Model      Model     `json:"model"`
-	Keep       []string  `json:"keep"` // the limits, as written
+	Keep       []string  `json:"keep"` // the limits, as threshold expressions
 	Strategies []Carried `json:"strategies"`
-	Load       float64   `json:"load,omitzero"`     // times the scenario's offered load
-	Vary       string    `json:"vary,omitzero"`     // path of a setting
-	From       int       `json:"from,omitzero"`     // least value that was allowed
-	To         int       `json:"to,omitzero"`       // and the greatest
-	Lost       string    `json:"lost,omitzero"`     // what dies before the limits are measured, such as "busiest primary"
-	Currency   string    `json:"currency,omitzero"` // of prices; "" without any
-	Sampled    bool      `json:"sampled,omitzero"`  // a sample stood for the keys of some workload
-	Runs       int       `json:"runs"`              // that it took
-	Partial    bool      `json:"partial"`           // interrupted: intervals are wider than they had to be
-	Shown      string    `json:"shown,omitzero"`    // command that shows the highest load of a strategy; "" if there is none
-	Advised    string    `json:"advised,omitzero"`  // command that finds a cure for a strategy that keeps its limits nowhere
+	Load       float64   `json:"load,omitzero"`     // multiple of the scenario's offered load
+	Vary       string    `json:"vary,omitzero"`     // path of the setting that was varied
+	From       int       `json:"from,omitzero"`     // smallest allowed value of Vary
+	To         int       `json:"to,omitzero"`       // largest allowed value of Vary
+	Lost       string    `json:"lost,omitzero"`     // nodes killed before measuring, such as "busiest primary"
+	Currency   string    `json:"currency,omitzero"` // empty if the scenario has no prices
+	Sampled    bool      `json:"sampled,omitzero"`  // some workload simulated only a sample of its keys
+	Runs       int       `json:"runs"`              // number of runs that the search used
+	Partial    bool      `json:"partial"`           // interrupted, so the intervals are wider than usual
+	Shown      string    `json:"shown,omitzero"`    // command that runs a strategy at its highest load; may be empty
+	Advised    string    `json:"advised,omitzero"`  // command that looks for mitigations if no value of Vary is enough; may be empty
 }
 
-// A Carried is what one strategy carries.
+// A Carried is the capacity of one strategy.
 type Carried struct {
 	Name string `json:"name"`
-	// Factor is the interval of the highest load, times the scenario's: the first still holds all limits, the second no
-	// longer. The first is 0 if no load holds them, the second unknown if every load does.
+	// Factor brackets the capacity, as multiples of the scenario's load. All limits hold
+	// at Factor[0], and one fails at Factor[1]. Factor[0] is 0 if no load passed, and
+	// Factor[1] is unknown if no load failed.
 	Factor [2]Number   `json:"factor"`
-	Rate   [2]Number   `json:"rate"` // operations per second at these loads
+	Rate   [2]Number   `json:"rate"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
 	Limit  GivesWay    `json:"limit"`
-	Curve  []LoadPoint `json:"curve"`                  // by load or by value; far below the limit of one short run
-	Needs  int         `json:"needs,omitzero"`         // with Vary: the smallest value that carries the load; 0: none does
-	Outage float64     `json:"outage_s,omitzero"`      // with Lost: the longest time that a slot had no primary, at the highest load
-	Memory float64     `json:"memory_needed,omitzero"` // share of maxmemory that the keys of the fullest primary need
+	Curve  []LoadPoint `json:"curve"`                  // sorted by load or value; points added only for plotting come from one short run
+	Needs  int         `json:"needs,omitzero"`         // with Vary, the smallest sufficient value; 0 if there is none
+	Outage float64     `json:"outage_s,omitzero"`      // with Lost, the longest time that a slot had no primary, at the highest load
+	Memory float64     `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
 	Cost   CarriedCost `json:"cost"`
 
 	Keep     []string `json:"keep,omitempty"`        // the limits that apply to this strategy, as written
 	P99Limit float64  `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
 }
 
-// Nothing reports whether the limits held at no load, or with no value.
+// Nothing reports whether no load or value that was tried met the limits.
 func (c *Carried) Nothing() bool { return c.Factor[0] == 0 }
 
-// GivesWay says what breaks first just above the highest load, or with the greatest value if none is enough.
+// A GivesWay describes the first bottleneck: what fails just above the highest load, or
+// at the largest value if none is enough.
 type GivesWay struct {
-	Metric string `json:"metric"`        // the limit that fails, as written
-	Node   string `json:"node,omitzero"` //
-	Slot   int    `json:"slot"`          // -1 if none stands out
+	Metric string `json:"metric"` // the limit that fails, as a threshold expression
+	Node   string `json:"node,omitzero"`
+	Slot   int    `json:"slot"` // -1 if no slot stands out
 	Key    string `json:"key,omitzero"`
-	Keys   int    `json:"keys,omitzero"` // in the slot, if no single one is to blame
-	Text   string `json:"text"`          // why, in a sentence
+	Keys   int    `json:"keys,omitzero"` // number of keys in the slot, if no single key is the cause
+	Text   string `json:"text"`          // one-sentence explanation
 
-	Strategy *Strategy  `json:"-"` // the outcome at that load; nil if it was read from JSON, or nothing broke
-	Measured *Threshold `json:"-"` // the limit at that load; nil likewise
+	Strategy *Strategy  `json:"-"` // outcome at that load; nil if no limit failed or after decoding from JSON
+	Measured *Threshold `json:"-"` // the failing limit with its measured value; may be nil
 }
 
-// A LoadPoint is the outcome of all runs at one load.
+// A LoadPoint is the outcome at one load that the search tried.
 type LoadPoint struct {
 	Factor         float64 `json:"factor"`
-	Value          int     `json:"value,omitzero"`   // with Vary: of the setting
+	Value          int     `json:"value,omitzero"`   // with Vary, the value of the setting
 	Offered        float64 `json:"offered,omitzero"` // operations per second that open-loop workloads send
 	Rate           float64 `json:"rate"`             // successful operations per second
 	P99            Number  `json:"p99_us"`
-	UtilizationMax float64 `json:"utilization_max"` // of the busiest main thread
+	UtilizationMax float64 `json:"utilization_max"` // utilization of the busiest resource
 	Verdict        Verdict `json:"verdict"`
 }
 
-// A CarriedCost is what a strategy costs at its highest load.
+// A CarriedCost is the cost of a strategy at its highest load.
 type CarriedCost struct {
 	Machines      int     `json:"machines"`
-	PricePerMonth float64 `json:"price_per_month,omitzero"` // 0 without prices
+	PricePerMonth float64 `json:"price_per_month,omitzero"` // 0 if the scenario has no prices
 }

@@ -2,43 +2,46 @@ package result
 
 import "slices"
 
-// ChangesSchema names the format of Changes.
+// ChangesSchema identifies the JSON format of [Changes].
 const ChangesSchema = "hotslot.compare/1"
 
-// Changes are the differences between two results. Equal inputs have equal results, so each difference has a reason.
+// Changes holds the differences between two results. The simulation is deterministic,
+// so every difference comes from a change in the scenario, the seeds or the simulator.
 type Changes struct {
 	Schema     string            `json:"schema"`
 	Before     Scenario          `json:"before"`
 	After      Scenario          `json:"after"`
-	Worse      float64           `json:"worse_allowed"` // share by which a metric may be worse
-	Duration   [2]float64        `json:"duration_s"`    // of each run, before and after
+	Worse      float64           `json:"worse_allowed"` // tolerated regression, such as 0.05 for 5%
+	Duration   [2]float64        `json:"duration_s"`    // measured time of each run, before and after
 	Warmup     [2]float64        `json:"warmup_s"`
-	Strategies []StrategyChanges `json:"strategies"` // that both have
-	Added      []string          `json:"added"`      // strategies that only the second result has
-	Removed    []string          `json:"removed"`
-	Verdict    Verdict           `json:"verdict"` // fail if anything is worse than allowed, or a new finding does harm
+	Strategies []StrategyChanges `json:"strategies"` // strategies in both results
+	Added      []string          `json:"added"`      // strategies only in the second result
+	Removed    []string          `json:"removed"`    // strategies only in the first result
+	Verdict    Verdict           `json:"verdict"`    // Fail if StrategyChanges.Fails is true for any strategy
 }
 
-// StrategyChanges are the differences of one strategy.
+// StrategyChanges holds the differences for one strategy.
 type StrategyChanges struct {
 	Name        string         `json:"name"`
-	Offered     [2]float64     `json:"offered"`      // operations per second that open workloads send, before and after
-	Metrics     []MetricChange `json:"metrics"`      // all that are compared
-	NewFindings []Finding      `json:"new_findings"` //
-	Gone        []Finding      `json:"gone_findings"`
-	Why         string         `json:"why"` // what limits it now; "" if that is the same or nothing, or no metric is worse
+	Offered     [2]float64     `json:"offered"`       // ops/s sent by open-loop workloads, before and after
+	Metrics     []MetricChange `json:"metrics"`       // every compared metric, changed or not
+	NewFindings []Finding      `json:"new_findings"`  // findings only in the second result
+	Gone        []Finding      `json:"gone_findings"` // findings only in the first result
+	Why         string         `json:"why"`           // the new bottleneck; empty if it is unchanged or no metric got worse
 
-	Before *Strategy `json:"-"` // nil if it was read from JSON
+	Before *Strategy `json:"-"` // Before and After are nil after decoding from JSON
 	After  *Strategy `json:"-"`
 }
 
-// Fails reports whether a metric is worse than allowed, or a new finding does harm.
+// Fails reports whether a metric regressed by more than the tolerance, or a new finding
+// is harmful.
 func (s *StrategyChanges) Fails() bool {
 	return slices.ContainsFunc(s.NewFindings, s.harms) ||
 		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return !m.Allowed })
 }
 
-// harms reports whether a new finding is bad whatever the metrics say. A failover is as good or bad as its outage.
+// harms reports whether a new finding is a regression regardless of the metrics. A
+// failover is not: the outage metric already judges it.
 func (s *StrategyChanges) harms(f Finding) bool {
 	switch f.Rule {
 	case "failover", "manual-failover", "client-sampler", "long-cycle":
@@ -49,37 +52,38 @@ func (s *StrategyChanges) harms(f Finding) bool {
 	return true
 }
 
-// A MetricChange is the difference of one metric.
+// A MetricChange is the change in one metric.
 type MetricChange struct {
 	Metric  string     `json:"metric"`
-	Unit    string     `json:"unit"` // as that of a Threshold
+	Unit    string     `json:"unit"` // see Threshold.Unit
 	Before  Mean       `json:"before"`
 	After   Mean       `json:"after"`
-	Change  Number     `json:"change"` // relative; unknown if it was 0
+	Change  Number     `json:"change"` // After/Before - 1; unknown if Before is 0
 	Verdict Difference `json:"verdict"`
-	Allowed bool       `json:"allowed"` // not worse than allowed
+	Allowed bool       `json:"allowed"` // false if the metric regressed by more than the tolerance
 }
 
-// A Difference says which of two values is better.
+// A Difference says whether a metric got better or worse.
 type Difference string
 
-// The differences.
+// Values of Difference.
 const (
 	IsBetter  Difference = "better"
 	IsWorse   Difference = "worse"
 	IsSame    Difference = "same"
-	IsUnclear Difference = "unclear" // the seeds disagree
-	IsOffered Difference = "offered" // throughput only: it follows the offered load, all of which is served
+	IsUnclear Difference = "unclear" // within the variation between seeds
+	IsOffered Difference = "offered" // throughput changed only because the offered load did
 )
 
-// A SeedFigure is what one seed came to, so that two results can be compared seed by seed.
+// A SeedFigure holds the main metrics of one run, so that two results can be compared
+// seed by seed.
 type SeedFigure struct {
 	Seed       uint64  `json:"seed"`
 	Throughput float64 `json:"throughput"`
 	P50        float64 `json:"p50_us"`
 	P99        float64 `json:"p99_us"`
 	Errors     float64 `json:"errors_rate"`
-	CPU        float64 `json:"utilization_max"` // of the busiest primary
+	CPU        float64 `json:"utilization_max"` // utilization of the busiest primary
 	LostWrites float64 `json:"lost_writes"`
 	StaleRate  float64 `json:"stale_rate"`
 	Outage     float64 `json:"outage_longest_us,omitzero"`

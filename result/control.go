@@ -1,21 +1,21 @@
 package result
 
-// Control is what the control plane did: failovers, outages, elections. Times count from the fault, as those of the
-// metrics time.* do. A time that did not come with every seed is a mean over the N seeds with which it did, and unknown
-// if N is 0.
+// Control holds control plane metrics: failovers, outages and elections. The times from
+// PFAIL to OK are measured from the fault. If a step happened in only some runs, its
+// time is the mean over those N runs, and is unknown if N is 0.
 type Control struct {
-	PFAIL          Mean    `json:"pfail_us" metric:"time.pfail"`
-	Quorum         Mean    `json:"quorum_us" metric:"time.quorum"`
-	FAIL           Mean    `json:"fail_us" metric:"time.fail"`
-	Scheduled      Mean    `json:"scheduled_us" metric:"time.scheduled"`
-	Election       Mean    `json:"election_us" metric:"time.election"`
-	Won            Mean    `json:"won_us" metric:"time.won"`
-	Owner          Mean    `json:"owner_us" metric:"time.owner"`
-	OK             Mean    `json:"ok_us" metric:"time.ok"`
-	SlotSeconds    Mean    `json:"outage_slot_seconds" metric:"outage.slot_seconds"`
-	Slots          Mean    `json:"outage_slots" metric:"outage.slots"`
-	Longest        Mean    `json:"outage_longest_us" metric:"outage.longest"`
-	Uncovered      float64 `json:"outage_slots_at_end,omitzero" metric:"slots.uncovered"` // above 0, Longest is a lower bound
+	PFAIL          Mean    `json:"pfail_us" metric:"time.pfail"`                          // the first node flags PFAIL
+	Quorum         Mean    `json:"quorum_us" metric:"time.quorum"`                        // a majority of primaries flags PFAIL
+	FAIL           Mean    `json:"fail_us" metric:"time.fail"`                            // the first node flags FAIL
+	Scheduled      Mean    `json:"scheduled_us" metric:"time.scheduled"`                  // a replica schedules an election
+	Election       Mean    `json:"election_us" metric:"time.election"`                    // a replica starts an election
+	Won            Mean    `json:"won_us" metric:"time.won"`                              // a replica wins the election
+	Owner          Mean    `json:"owner_us" metric:"time.owner"`                          // every node knows the new owner
+	OK             Mean    `json:"ok_us" metric:"time.ok"`                                // all slots are served and every node reports ok
+	SlotSeconds    Mean    `json:"outage_slot_seconds" metric:"outage.slot_seconds"`      // unavailable time, summed over slots
+	Slots          Mean    `json:"outage_slots" metric:"outage.slots"`                    // slots that were unavailable at some time
+	Longest        Mean    `json:"outage_longest_us" metric:"outage.longest"`             // longest outage of one slot
+	Uncovered      float64 `json:"outage_slots_at_end,omitzero" metric:"slots.uncovered"` // slots still unavailable at the end; if any, Longest is a lower bound
 	Recovery       Mean    `json:"recovery_us" metric:"recovery_time"`
 	Elections      Mean    `json:"elections" metric:"elections"`
 	ElectionsWon   Mean    `json:"elections_won" metric:"elections.won"`
@@ -25,90 +25,93 @@ type Control struct {
 	LostWrites     Mean    `json:"lost_writes" metric:"lost_writes"`
 	LostKeys       Mean    `json:"lost_keys" metric:"lost_keys"`
 	PrimariesDown  Mean    `json:"primaries_down" metric:"primaries.down"`
-	Marks          []Mark  `json:"marks" seeds:"first"` // of the first seed
+	Marks          []Mark  `json:"marks" seeds:"first"` // from the first seed's run
 }
 
-// A Mark is an event of the scenario, or the first election that was won.
+// A Mark labels a time on a chart: a scenario event, or the first election won.
 type Mark struct {
 	Name    string  `json:"name"`
-	Seconds float64 `json:"s"`               // from the beginning of the run
-	Varies  bool    `json:"varies,omitzero"` // at another time in other runs
+	Seconds float64 `json:"s"`               // time since the start of the run
+	Varies  bool    `json:"varies,omitzero"` // the time differs between seeds
 }
 
-// A Step is what one or several nodes did or found out, in the words of Redis's log.
+// A Step is one entry in a timeline: an event at one node, or the same event at
+// several.
 type Step struct {
-	Seconds float64 `json:"s"`       // from the beginning of the run, of the first node
-	Until   float64 `json:"until_s"` // of the last
-	Since   Number  `json:"since_s"` // seconds after the latest fault; unknown before the first
+	Seconds float64 `json:"s"`       // time of the first occurrence, since the start of the run
+	Until   float64 `json:"until_s"` // time of the last occurrence
+	Since   Number  `json:"since_s"` // time since the latest fault; unknown before the first fault
 	Kind    string  `json:"kind"`
-	Node    string  `json:"node"`  // the name of one; of up to three struck by a fault; "" of more, or none
-	Nodes   int     `json:"nodes"` // how many different ones
-	Times   int     `json:"times"` // how often, at all nodes together
-	Alike   int     `json:"alike"` // further steps of the kind at the same time, which are left out
+	Node    string  `json:"node"`  // one node's name, or up to three for a fault; otherwise empty
+	Nodes   int     `json:"nodes"` // number of distinct nodes
+	Times   int     `json:"times"` // number of occurrences across all nodes
+	Alike   int     `json:"alike"` // number of similar simultaneous steps that were omitted
 	Text    string  `json:"text"`
 }
 
-// A Migration is the outcome of one slot migration, as means over the seeds with which it began.
+// A Migration is the outcome of one slot migration, averaged over the seeds in which it
+// started.
 type Migration struct {
-	Event       string `json:"event"`
-	Seeds       int    `json:"seeds" seeds:"sum"` // with which it began
-	Done        int    `json:"done" seeds:"sum"`  // with which all slots arrived
-	Began       Mean   `json:"began_s"`           // from the beginning of the run
-	Duration    Mean   `json:"duration_us"`       // with the seeds with which it was done
+	Event       string `json:"event"`             // name of the scenario event
+	Seeds       int    `json:"seeds" seeds:"sum"` // seeds in which it started
+	Done        int    `json:"done" seeds:"sum"`  // seeds in which all slots arrived
+	Began       Mean   `json:"began_s"`           // time since the start of the run
+	Duration    Mean   `json:"duration_us"`       // mean over the seeds in which it finished
 	Slots       Mean   `json:"slots"`
 	SlotsWanted Mean   `json:"slots_wanted"`
 	Keys        Mean   `json:"keys"`
 	Bytes       Mean   `json:"bytes"`
 	RoundTrips  Mean   `json:"round_trips"`
-	BlockSource Mean   `json:"block_source_us"` // longest time that a MIGRATE, or a fork, blocked a source
-	BlockTarget Mean   `json:"block_target_us"` // longest time that incoming keys blocked a target
+	BlockSource Mean   `json:"block_source_us"` // longest time that MIGRATE or a fork blocked a source node
+	BlockTarget Mean   `json:"block_target_us"` // longest time that incoming keys blocked a target node
 	Pause       Mean   `json:"pause_us"`        // longest write pause of an atomic migration
-	P99Before   Mean   `json:"p99_before_us"`   // of as much time before, if there was so much
+	P99Before   Mean   `json:"p99_before_us"`   // P99 before the migration, over a period up to the same length
 	P99During   Mean   `json:"p99_during_us"`
-	Why         string `json:"why" seeds:"some"` // it failed with the first seed with which it did
+	Why         string `json:"why" seeds:"some"` // reason for the failure in the first seed that failed
 }
 
-// Uncovered are slots that no node serves.
+// Uncovered is a set of slots that no node serves.
 type Uncovered struct {
 	Slots string  `json:"slots"` // such as "182-224"
 	Since float64 `json:"since_s"`
 	Count int     `json:"count"`
 }
 
-// MisplacedKeys are keys that are not, or not only, where their slot is.
+// MisplacedKeys counts keys that are not stored exactly once, on the owner of their
+// slot.
 type MisplacedKeys struct {
 	Where Whereabouts `json:"where"`
 	Keys  int         `json:"keys" seeds:"sum"`
 	Why   string      `json:"why"`
 }
 
-// Whereabouts says where a misplaced key is.
+// Whereabouts says in what way a key is misplaced.
 type Whereabouts string
 
-// The whereabouts.
+// Values of Whereabouts.
 const (
 	Doubled  Whereabouts = "doubled"  // on more than one primary
 	Stranded Whereabouts = "stranded" // on a primary that does not own the slot
-	Missing  Whereabouts = "missing"  // on no node, though no client deleted it
+	Missing  Whereabouts = "missing"  // on no node, although no client deleted it
 )
 
-// A Threshold is a condition of the scenario with the value that was measured.
+// A Threshold is a condition from the scenario, with its measured value and verdict.
 type Threshold struct {
 	Strategy string    `json:"strategy"`
 	Expr     string    `json:"expr"`
 	Value    Number    `json:"value"` // mean over seeds
 	Verdict  Verdict   `json:"verdict"`
 	CI95     [2]Number `json:"ci95"`
-	Unit     string    `json:"unit"`              // of Value: "us", "/s", "%", "B", "B/s", "" for a plain number
-	Why      string    `json:"why"`               // "" if it passed
-	N        int       `json:"n"`                 // seeds of Value
-	Never    bool      `json:"never,omitzero"`    // it never happened, so there is no Value
-	Line     int       `json:"line,omitzero"`     // of the scenario
-	Limit    Number    `json:"limit"`             // that Value is compared with, in the same unit; unknown if it is "never"
-	IsLimit  bool      `json:"is_limit,omitzero"` // a good service keeps it, such as "p99 < 5ms"
+	Unit     string    `json:"unit"`              // "us", "/s", "%", "B", "B/s", or empty for a plain number
+	Why      string    `json:"why"`               // optional explanation, such as why the verdict is inconclusive
+	N        int       `json:"n"`                 // number of seeds in Value
+	Never    bool      `json:"never,omitzero"`    // the event never happened, so Value is unknown
+	Line     int       `json:"line,omitzero"`     // line in the scenario file
+	Limit    Number    `json:"limit"`             // what Value is compared with, in the same unit; unknown for "never"
+	IsLimit  bool      `json:"is_limit,omitzero"` // it is a service-level objective, such as "p99 < 5ms"
 }
 
-// Mean returns the measured value with its interval.
+// Mean returns the measured value with its confidence interval.
 func (t *Threshold) Mean() Mean {
 	return Mean{float64(t.Value), float64(t.CI95[0]), float64(t.CI95[1]), t.N}
 }
@@ -116,30 +119,31 @@ func (t *Threshold) Mean() Mean {
 // A Verdict says whether a threshold passed.
 type Verdict string
 
-// The verdicts.
+// Values of Verdict.
 const (
 	Pass         Verdict = "pass"
 	Fail         Verdict = "fail"
 	Inconclusive Verdict = "inconclusive"
 )
 
-// CutShort is why a threshold is inconclusive that rests on a lower bound.
+// CutShort is the [Threshold.Why] of a threshold that is inconclusive because the run
+// ended first, so that the measured value is only a lower bound.
 const CutShort = "only a lower bound: the run ends before it is over"
 
-// A Line is one event of the timeline of a run.
+// A Line is one event in the timeline of a run.
 type Line struct {
 	Seed     uint64
 	Strategy string
-	Micros   int64  // from the beginning of the run
-	Node     string // where it happened; "" if on no node
+	Micros   int64  // time since the start of the run
+	Node     string // where it happened; empty if not on a node
 	Kind     string
-	About    string  // another node, or ""
-	Event    string  // of the scenario that caused it, if that is known
-	Reason   string  // in one word, or in Redis's own
-	Numbers  []Count // such as the epoch
+	About    string  // the other node involved, if any
+	Event    string  // the scenario event that caused it, if known
+	Reason   string  // a keyword, or the message that Redis gives
+	Numbers  []Count // details such as the epoch
 }
 
-// A Count is a number that belongs to an event.
+// A Count is a named number attached to an event.
 type Count struct {
 	Name  string
 	Value int64

@@ -2,29 +2,32 @@ package result
 
 import "slices"
 
-// A Diagnosis says what is wrong with a strategy, what limits it, and whether it solves the problem of its reference:
-// the first strategy with the same offered load.
+// A Diagnosis describes a strategy's problems and bottleneck, and how it compares with
+// its reference, which is the first strategy that has the same offered load.
 type Diagnosis struct {
-	Reference  string     `json:"reference"` // its own name if it is the reference
+	Reference  string     `json:"reference"` // name of the reference, which may be this strategy
 	Outcome    Outcome    `json:"outcome"`
-	Rank       int        `json:"rank,omitzero"` // of those that work under the load: the cheapest is 1
-	Problems   []Problem  `json:"problems"`      // the most severe first
+	Rank       int        `json:"rank,omitzero"` // rank by cost among the strategies that work; 1 is the cheapest
+	Problems   []Problem  `json:"problems"`      // most severe first
 	Bottleneck Bottleneck `json:"bottleneck,omitzero"`
-	Costs      []Extra    `json:"costs"`
-	Failing    []string   `json:"failing,omitempty"` // workloads of which most operations fail
-	Missed     []string   `json:"missed,omitempty"`  // limits of the scenario
+	Costs      []Extra    `json:"costs"`             // trade-offs compared with the reference
+	Failing    []string   `json:"failing,omitempty"` // workloads in which most operations fail
+	Missed     []string   `json:"missed,omitempty"`  // scenario limits that the strategy misses
 }
 
-// Has reports whether a strategy has a problem.
+// Has reports whether the strategy has problem p.
 func (d *Diagnosis) Has(p Problem) bool { return slices.Contains(d.Problems, p) }
 
-// Severe reports whether a strategy has a problem beside being near its limit.
+// Severe reports whether the strategy has a problem other than [NearLimit].
 func (d *Diagnosis) Severe() bool { return len(d.Problems) > 0 && d.Problems[0] != NearLimit }
 
-// Closed reports whether most of the load waits for its replies, so that a faster cluster gets more of it.
+// Closed reports whether a significant part of the load is closed loop, so that a
+// faster cluster receives more of it. It tests whether throughput exceeds the open-loop
+// offered load by more than 20%.
 func (s *Strategy) Closed() bool { return s.Throughput.Mean > 1.2*s.Offered }
 
-// Unanswered returns the share of the operations that fail, or pile up without an answer.
+// Unanswered returns the share of operations that failed or, under overload, were still
+// queued when the run ended.
 func (s *Strategy) Unanswered() float64 {
 	if s.Offered == 0 || !s.Diagnosis.Has(Overloaded) {
 		return s.Errors.Rate
@@ -35,120 +38,123 @@ func (s *Strategy) Unanswered() float64 {
 // An Outcome is how a strategy compares with its reference.
 type Outcome string
 
-// The outcomes. A strategy that was not run has none.
+// Values of Outcome. A strategy that was not run has the empty outcome.
 const (
-	HasProblem Outcome = "problem"     // the reference, with a problem
-	NoProblem  Outcome = "result"      // the reference, without one
-	Works      Outcome = "works"       // solves the problem without a new one
-	LosesData  Outcome = "loses-data"  // solves or reduces it, but loses acknowledged writes
-	Helps      Outcome = "helps"       // reduces it by a fifth at least
-	NoHelp     Outcome = "no-help"     // changes little
-	Worse      Outcome = "worse"       // adds to it, or has a new one
-	Better     Outcome = "better"      // there is no problem, and P99 (closed loads: throughput) is better by a fifth
-	Similar    Outcome = "similar"     // there is no problem, and little changes
-	OtherFault Outcome = "other-fault" // another fault strikes the cluster, so the two are not compared
+	HasProblem Outcome = "problem"     // it is the reference and has a problem
+	NoProblem  Outcome = "result"      // it is the reference and has no problem
+	Works      Outcome = "works"       // solves the problem without adding another
+	LosesData  Outcome = "loses-data"  // solves or reduces the problem, but loses acknowledged writes
+	Helps      Outcome = "helps"       // reduces the problem noticeably
+	NoHelp     Outcome = "no-help"     // makes little difference
+	Worse      Outcome = "worse"       // worsens the problem or adds another
+	Better     Outcome = "better"      // there is no problem, and P99 (or closed-loop throughput) is 1.2 times better
+	Similar    Outcome = "similar"     // there is no problem and little difference
+	OtherFault Outcome = "other-fault" // injects a different fault, so the two are not comparable
 )
 
-// A Problem is what is wrong with a strategy.
+// A Problem is something that is wrong with a strategy.
 type Problem string
 
-// The problems, the most severe first.
+// Values of Problem, most severe first.
 const (
 	NothingSucceeds Problem = "nothing-succeeds"
-	LostWrites      Problem = "lost-writes" // that were acknowledged
-	Overloaded      Problem = "overloaded"  // serves less than is offered, or latency keeps growing
-	OperationsFail  Problem = "errors"      // more than 0.1% of the operations
-	Unavailable     Problem = "outage"      // slots are not served for a second or longer
-	MissesLimits    Problem = "limits"      // of the scenario, such as "p99 < 5ms"
-	NearLimit       Problem = "near-limit"  // the bottleneck is above 90%
+	LostWrites      Problem = "lost-writes" // acknowledged writes are lost
+	Overloaded      Problem = "overloaded"  // throughput is below the offered load, or latency keeps growing
+	OperationsFail  Problem = "errors"      // more than 0.1% of operations fail
+	Unavailable     Problem = "outage"      // some slots are unavailable for a second or more
+	MissesLimits    Problem = "limits"      // misses a scenario limit, such as "p99 < 5ms"
+	NearLimit       Problem = "near-limit"  // the bottleneck is more than 90% utilized
 )
 
-// A Bottleneck is what keeps a strategy from serving more, or faster, or at all.
+// A Bottleneck is the resource or fault that limits a strategy's throughput, latency or
+// availability.
 type Bottleneck struct {
 	Kind BottleneckKind `json:"kind"`
 	Node string         `json:"node,omitempty"`
-	Use  float64        `json:"use"` // share of the resource in use, 0 to 1
+	Use  float64        `json:"use"` // utilization of the resource
 
-	// In a burst, Use is above 90% from FromS to ToS only, in seconds since the start of the run. A fault happens at
-	// FromS.
+	// For a burst, FromS and ToS bound the period in which Use is above 90%, in seconds
+	// since the start of the run. For a fault, FromS is its time.
 	FromS float64 `json:"from_s,omitempty"`
 	ToS   float64 `json:"to_s,omitempty"`
-	// Varies: that is at another time in each run. A burst lasts longer then than FromS to ToS, which all have in
-	// common.
+	// Varies reports that the timing differs between seeds. FromS to ToS is then the
+	// period that all runs have in common, and each burst is longer.
 	Varies bool `json:"varies,omitempty"`
 
 	Key          string  `json:"key,omitempty"`
-	Others       int     `json:"others,omitempty"`        // primaries in the same state, beside Node
-	Workload     string  `json:"workload,omitempty"`      // that sends the burst
-	Slot         int     `json:"slot"`                    // -1 if none stands out
-	Keys         int     `json:"keys,omitempty"`          // in the slot
-	Command      string  `json:"command,omitempty"`       // or what else keeps the CPU busy; of a fault: such as "kill"
-	CommandShare float64 `json:"command_share,omitempty"` // of the node's commands that are for the key, the slot or of the kind, in the whole run
-	CPUShare     float64 `json:"cpu_share,omitempty"`     // of the time of the node's thread that they take in the whole run; other work: from FromS to ToS
-	LongestUs    float64 `json:"longest_us,omitempty"`    // of such a command, a fork, or a wait for the disk
-	Text         string  `json:"text,omitempty"`          // of a fault: the finding that tells what came of it
+	Others       int     `json:"others,omitempty"`        // number of other primaries in the same state as Node
+	Workload     string  `json:"workload,omitempty"`      // the workload that sends the burst
+	Slot         int     `json:"slot"`                    // -1 if no slot stands out
+	Keys         int     `json:"keys,omitempty"`          // number of keys in Slot
+	Command      string  `json:"command,omitempty"`       // the command or background work; for a fault, its action, such as "kill"
+	CommandShare float64 `json:"command_share,omitempty"` // share of the node's commands that use Key, Slot or Command, over the whole run
+	CPUShare     float64 `json:"cpu_share,omitempty"`     // main thread utilization from those commands, or from background work between FromS and ToS
+	LongestUs    float64 `json:"longest_us,omitempty"`    // duration of the longest such command, fork or disk wait
+	Text         string  `json:"text,omitempty"`          // text of the finding that explains the bottleneck, if any
 }
 
-// A BottleneckKind names the resource that is short, or the reason.
+// A BottleneckKind names the saturated resource or the cause of a bottleneck.
 type BottleneckKind string
 
-// The kinds. The first ten are about the main thread of a node.
+// Values of BottleneckKind. The first group concerns a node's main thread.
 const (
 	ByNode       BottleneckKind = "node"       // no single cause
-	ByAllNodes   BottleneckKind = "nodes"      // all primaries alike
-	ByKey        BottleneckKind = "key"        // commands for one key
-	BySlot       BottleneckKind = "slot"       // commands for one slot
-	ByCommand    BottleneckKind = "command"    // few but long calls
-	ByBurst      BottleneckKind = "burst"      // many operations of a workload at once
-	ByBackground BottleneckKind = "background" // work that no client asked for, such as loading data
-	ByBlocking   BottleneckKind = "blocking"   // the CPU has time to spare, but single commands block all others
-	ByFork       BottleneckKind = "fork"       // of a snapshot, which blocks all commands
-	ByDisk       BottleneckKind = "disk"       // the thread waits until a file is synced, and takes no CPU
+	ByAllNodes   BottleneckKind = "nodes"      // all primaries are equally busy
+	ByKey        BottleneckKind = "key"        // a hot key
+	BySlot       BottleneckKind = "slot"       // a hot slot
+	ByCommand    BottleneckKind = "command"    // a few slow calls of one command
+	ByBurst      BottleneckKind = "burst"      // a burst of operations from one workload
+	ByBackground BottleneckKind = "background" // work that no client requested, such as loading data
+	ByBlocking   BottleneckKind = "blocking"   // the CPU is not saturated, but slow commands block all others
+	ByFork       BottleneckKind = "fork"       // the fork for a snapshot blocks all commands
+	ByDisk       BottleneckKind = "disk"       // the thread waits for fsync
 
-	ByCores       BottleneckKind = "cores"       // the cores of a machine that several nodes share
-	ByNetwork     BottleneckKind = "network"     // the network card of a node
-	ByClient      BottleneckKind = "client"      // the CPU of the clients
-	ByConnections BottleneckKind = "connections" // operations wait for a connection of a pool
-	ByProxy       BottleneckKind = "proxy"       // its workers
-	ByDatabase    BottleneckKind = "database"    // behind the cache
-	ByMemory      BottleneckKind = "memory"      // of a node
-	ByFault       BottleneckKind = "fault"       // such as a dead primary
+	ByCores       BottleneckKind = "cores"       // the cores of a machine shared by several nodes
+	ByNetwork     BottleneckKind = "network"     // a node's network interface
+	ByClient      BottleneckKind = "client"      // the clients' CPU
+	ByConnections BottleneckKind = "connections" // the connection pool
+	ByProxy       BottleneckKind = "proxy"       // the proxy's workers
+	ByDatabase    BottleneckKind = "database"    // the database behind the cache
+	ByMemory      BottleneckKind = "memory"      // a node's memory
+	ByFault       BottleneckKind = "fault"       // a fault, such as a dead primary
 )
 
-// An Extra is one thing that a strategy needs more of than its reference, or that it gives up.
+// An Extra is one trade-off of a strategy: a resource that it needs more of than its
+// reference, or a guarantee that it gives up.
 type Extra struct {
 	Kind  CostKind `json:"kind"`
 	Value float64  `json:"value"`
-	AgeUs float64  `json:"age_us,omitempty"` // of stale reads
+	AgeUs float64  `json:"age_us,omitempty"` // for StaleReads, the mean age of the stale data
 }
 
-// A CostKind names a cost, with the unit of its value.
+// A CostKind identifies a trade-off and the unit of its value.
 type CostKind string
 
-// The kinds of costs. Those up to Memory are told by their difference to the reference.
+// Values of CostKind. Each comment describes [Extra.Value].
 const (
-	Machines             CostKind = "machines"               // more, or fewer if negative
-	Proxies              CostKind = "proxies"                // more
-	IOThreads            CostKind = "io-threads"             // more on each node
-	ClientProcesses      CostKind = "client-processes"       // more
-	CommandsPerOperation CostKind = "commands-per-operation" // if that has risen
+	Machines             CostKind = "machines"               // additional machines; negative for fewer
+	Proxies              CostKind = "proxies"                // additional proxies
+	IOThreads            CostKind = "io-threads"             // additional I/O threads per node
+	ClientProcesses      CostKind = "client-processes"       // additional client processes
+	CommandsPerOperation CostKind = "commands-per-operation" // the new ratio, if it has risen; likewise the next two
 	CommandsPerRead      CostKind = "commands-per-read"
 	CommandsPerWrite     CostKind = "commands-per-write"
-	StoredKeys           CostKind = "stored-keys"     // times as many
-	Memory               CostKind = "memory"          // times as much in use on the primaries, under a limit
-	LocalCache           CostKind = "local-cache"     // bytes in all processes
+	StoredKeys           CostKind = "stored-keys"     // multiple of the reference's key count
+	Memory               CostKind = "memory"          // multiple of the reference's memory use on primaries, if maxmemory is set
+	LocalCache           CostKind = "local-cache"     // bytes, summed over client processes
 	Invalidations        CostKind = "invalidations"   // messages per second
-	DatabaseReads        CostKind = "database-reads"  // per second
-	EvictedKeys          CostKind = "evicted-keys"    // per second
-	StaleReads           CostKind = "stale-reads"     // share of the reads
-	LostDurability       CostKind = "lost-durability" // steps of Cost.Durability
-	BufferedWrites       CostKind = "buffered-writes" // µs that a process keeps an acknowledged write, at most
+	DatabaseReads        CostKind = "database-reads"  // reads per second
+	EvictedKeys          CostKind = "evicted-keys"    // keys per second
+	StaleReads           CostKind = "stale-reads"     // share of reads
+	LostDurability       CostKind = "lost-durability" // decrease in Cost.Durability
+	BufferedWrites       CostKind = "buffered-writes" // longest time that a client holds an acknowledged write, in µs
 	CrossSlotErrors      CostKind = "crossslot-errors"
 	WritesLost           CostKind = "lost-writes"
 
-	// No run shows these, so only advice has them. Their value is the number of cures that cause them.
+	// A simulation cannot measure these, so they appear only in an [Advice]. The value is
+	// the number of mitigations that cause them.
 	LostAtomicity   CostKind = "lost-atomicity"   // one command or transaction becomes several
-	EngineeringWork CostKind = "engineering-work" // beside changing a setting
+	EngineeringWork CostKind = "engineering-work" // work beyond changing a setting
 )
 
 // NoOperations reports whether no operation fell within the measured time, so that the

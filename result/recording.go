@@ -1,41 +1,43 @@
 package result
 
-// A Recording is the run of the first seed from inside, for pictures: what waits where, who serves which slots, and
-// single operations and packets on their way. A result has one only if that was asked for.
+// A Recording holds details of the first seed's run for visualization: queues, slot
+// ownership, and the paths of individual operations and packets. A result has one only
+// if it was requested.
 //
-// Lists "by bucket" go by the buckets of Series, and those "by node" by the strategy's Nodes.
+// Lists indexed by bucket use the buckets of [Series], and lists indexed by node follow
+// [Strategy.Nodes].
 type Recording struct {
-	P99        []Number    `json:"p99_us"`     // by bucket: of the operations that began in it; unknown if too many have no answer
-	Throughput []float64   `json:"throughput"` // by bucket, as in Series, which has the mean of all seeds
-	Errors     []float64   `json:"errors"`     // likewise
-	CPU        [][]float64 `json:"cpu"`        // by node and bucket
-	Queues     [][]float64 `json:"queues"`     // by node and bucket: requests that wait or are executed
-	Waits      [][]int64   `json:"waits_ms"`   // likewise: the longest of the requests that came; -1: unknown
-	SlotCPU    []byte      `json:"slot_cpu"`   // by slot: see SlotLevels
-	HotSlots   [][]HotSlot `json:"hot_slots"`  // by equal parts of the run
-	Owners     []Ownership `json:"owners"`     // who serves which slots, from when on
-	Events     []Event     `json:"events"`     // the first of the timeline
+	P99        []Number    `json:"p99_us"`     // by bucket of the operations' start time; unknown if too many got no reply
+	Throughput []float64   `json:"throughput"` // by bucket; unlike Series, not averaged over seeds
+	Errors     []float64   `json:"errors"`     // failed operations per second, by bucket
+	CPU        [][]float64 `json:"cpu"`        // main thread utilization, by node and bucket
+	Queues     [][]float64 `json:"queues"`     // requests waiting or executing, by node and bucket
+	Waits      [][]int64   `json:"waits_ms"`   // longest wait of an arriving request, by node and bucket; -1 if unknown
+	SlotCPU    []byte      `json:"slot_cpu"`   // CPU level of each slot; see SlotLevels
+	HotSlots   [][]HotSlot `json:"hot_slots"`  // one list for each of several equal periods of the run
+	Owners     []Ownership `json:"owners"`     // slot ownership and its changes
+	Events     []Event     `json:"events"`     // the timeline, truncated if it is long
 	Operations []Operation `json:"operations"`
-	Packets    []Packet    `json:"packets"` // of the cluster bus that tell something new, not plain heartbeats
+	Packets    []Packet    `json:"packets"` // cluster bus packets that carry news; routine heartbeats are omitted
 	Levers     []Lever     `json:"levers"`
-	NoKey      bool        `json:"no_key,omitempty"` // no workload has the key that Operations were to be about
+	NoKey      bool        `json:"no_key,omitempty"` // no workload uses the key that Operations was filtered by
 }
 
-// A Lever is a setting that somebody may want to try another value of.
+// A Lever is a setting that the HTML report offers as a slider or switch.
 type Lever struct {
 	Path  string  `json:"path"`         // such as "cluster.primaries"
-	Name  string  `json:"name"`         // for people
-	Do    string  `json:"do,omitempty"` // what it takes to change the value, which stands for %s
-	Value float64 `json:"value"`
-	Low   float64 `json:"low"` // worth trying
+	Name  string  `json:"name"`         // display label
+	Do    string  `json:"do,omitempty"` // the change as an instruction, with %s for the new value
+	Value float64 `json:"value"`        // current value
+	Low   float64 `json:"low"`          // Low and High bound the range worth trying
 	High  float64 `json:"high"`
-	Unit  string  `json:"unit,omitempty"` // "/s" or "s", or "" for a number
-	On    string  `json:"on,omitempty"`   // of a switch, which is 0 or 1: the value of the setting for 1
-	Off   string  `json:"off,omitempty"`  // and for 0
+	Unit  string  `json:"unit,omitempty"` // "/s", "s", or empty for a plain number
+	On    string  `json:"on,omitempty"`   // for a switch, the setting's value when Value is 1
+	Off   string  `json:"off,omitempty"`  // for a switch, the setting's value when Value is 0
 }
 
-// SlotLevels are the levels of SlotCPU: level n stands for up to 2^(n-SlotLevels) of a main thread, and 0 for
-// none.
+// SlotLevels is the highest level in [Recording.SlotCPU]. Level n means that the slot
+// uses up to 2^(n-SlotLevels) of a main thread, and level 0 that it uses none.
 const SlotLevels = 24
 
 // A HotSlot is a slot whose commands take more than 2% of its node's execution time.
@@ -44,7 +46,7 @@ type HotSlot struct {
 	Share float64 `json:"share"`
 }
 
-// An Ownership says who serves a range of slots from an instant on.
+// An Ownership records that a node serves slots First to Last from a given time on.
 type Ownership struct {
 	Seconds float64 `json:"s"`
 	First   int     `json:"first"`
@@ -52,7 +54,7 @@ type Ownership struct {
 	Node    string  `json:"node"`
 }
 
-// An Event is one event of the timeline.
+// An Event is one entry in the timeline of a [Recording]. Its fields are as in [Line].
 type Event struct {
 	Micros  int64            `json:"t_us"`
 	Node    string           `json:"node,omitempty"`
@@ -62,49 +64,50 @@ type Event struct {
 	Numbers map[string]int64 `json:"numbers,omitempty"`
 }
 
-// An Operation is a single command of a client on its way through the cluster. Times are microseconds since the run
-// began.
+// An Operation traces one client command through the cluster. Instants in it and in its
+// hops are microseconds since the start of the run.
 type Operation struct {
 	Command string  `json:"command"`
 	Key     string  `json:"key"`
 	Slot    int     `json:"slot"`
-	Process int     `json:"process"`  // of the client
-	Due     float64 `json:"due_us"`   // when the application wanted it
+	Process int     `json:"process"`  // index of the client process
+	Due     float64 `json:"due_us"`   // when the application issued it
 	First   float64 `json:"first_us"` // when it first left the client
 	Hops    []Hop   `json:"hops"`
-	Example bool    `json:"example,omitempty"` // of a kind of reply; else the slowest of a part of the run
+	Example bool    `json:"example,omitempty"` // chosen to illustrate a kind of reply, not for being slow
 }
 
-// A Hop is a command at one node.
+// A Hop is one attempt to execute a command at a node.
 type Hop struct {
 	Node      string  `json:"node"`
 	Sent      float64 `json:"sent_us"`
 	Arrived   float64 `json:"arrived_us"`
-	Execution float64 `json:"execution_us"`     // how long it took, at some time before the reply left
-	Left      float64 `json:"left_us"`          // the reply, with those of the same event loop cycle
-	Back      float64 `json:"back_us"`          // at the client
+	Execution float64 `json:"execution_us"`     // duration of the execution, which falls between Arrived and Left
+	Left      float64 `json:"left_us"`          // when the reply left the node, at the end of the event loop iteration
+	Back      float64 `json:"back_us"`          // when the reply reached the client
 	Reply     string  `json:"reply"`            // "OK", or an error such as "MOVED"
-	Owner     string  `json:"owner,omitempty"`  // where MOVED or ASK sends the client
-	Asking    bool    `json:"asking,omitempty"` // ASKING went before it
-	Before    *Before `json:"before,omitempty"` // nil if there was nothing
+	Owner     string  `json:"owner,omitempty"`  // the node that MOVED or ASK points to
+	Asking    bool    `json:"asking,omitempty"` // the command was preceded by ASKING
+	Before    *Before `json:"before,omitempty"` // nil if the thread did nothing else meanwhile
 }
 
-// Before is what the main thread of a node did between the arrival of a command and its reply, beside executing it.
+// Before summarizes what else a main thread did between the arrival of a command and
+// its reply.
 type Before struct {
-	Commands int     `json:"commands"`            // that it completed; above 4096 in steps of 16, above 65,536 of 256, …
-	Key      string  `json:"key"`                 // of most of them
-	KeyShare float64 `json:"key_share"`           // of the commands
-	By       string  `json:"by,omitempty"`        // what took most of the time, such as "HGETALL of catalog"; "" if nothing stands out
-	ByTook   float64 `json:"by_took_us,omitzero"` // of that time
+	Commands int     `json:"commands"`            // commands completed; approximate above 4096
+	Key      string  `json:"key"`                 // their most frequent key
+	KeyShare float64 `json:"key_share"`           // share of those commands that use Key
+	By       string  `json:"by,omitempty"`        // the activity that took most of the time, such as "HGETALL of catalog"; may be empty
+	ByTook   float64 `json:"by_took_us,omitzero"` // time taken by By
 }
 
-// A Packet is a packet of the cluster bus.
+// A Packet is a message on the cluster bus.
 type Packet struct {
 	Sent    float64 `json:"sent_us"`
 	Arrived float64 `json:"arrived_us"`
 	From    string  `json:"from"`
 	To      string  `json:"to"`
 	Type    string  `json:"type"`            // such as "FAILOVER_AUTH_REQUEST"
-	About   string  `json:"about,omitempty"` // the node that it says something of
-	Flag    string  `json:"flag,omitempty"`  // what it says: "PFAIL" or "FAIL"
+	About   string  `json:"about,omitempty"` // the node that it reports on
+	Flag    string  `json:"flag,omitempty"`  // the reported state: "PFAIL" or "FAIL"
 }

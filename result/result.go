@@ -1,71 +1,83 @@
-// Package result is the outcome of a scenario as plain data: the JSON schema hotslot.result/1, which Write writes and
-// Read reads back. All reports are made of it, so a result that was saved needs no new run.
+// Package result defines the outcome of a scenario as plain data, and its JSON
+// encoding, hotslot.result/1. Every report is rendered from a [Result], so a saved
+// result can be reported again without a new run. The package also defines the outputs
+// of the capacity search, the advisor and the comparison of two results.
 //
-// Keys may be added to the schema. None is renamed, removed or changed in meaning without a new name of the schema.
+// Keys may be added to a schema. Renaming or removing a key, or changing its meaning,
+// requires a new schema name.
 //
-// Numbers are means over seeds. Shares and utilizations are 0 to 1, times microseconds unless the field says seconds.
-// A plain number is always finite. What may be unknown, or may never have happened, is a Mean or a Number.
+// A run is one strategy simulated with one seed. Unless stated otherwise, values are
+// means over seeds, shares and utilizations range from 0 to 1, and times are in
+// microseconds; a time whose JSON key is "s" or ends in "_s" is in seconds. A float64
+// field is always finite. A value that may be unknown, such as the time of an event
+// that never happened, is a [Mean] or a [Number].
 //
-// The tags "seeds" say how results of one seed are combined. Without one, a float64 is averaged, and all else is taken
-// from the first seed. "first" takes any value from there, "some" takes the first that is set, and "by F" joins entries
-// of lists that are equal in the field F.
+// The struct tag "seeds" says how a field is combined across seeds:
 //
-// The tag "metric" names the metric whose value a field is, so that each figure is computed in one place.
+//   - no tag: floating-point values are averaged; integers, strings and booleans come
+//     from the first seed
+//   - "first": the first seed's value
+//   - "some": the first nonzero value
+//   - "sum" and "max": the sum and the maximum
+//   - "by F": list entries with the same value in field F are combined with each other
 //
-// It leaves out the events of the timeline of every run (Lines), which have a file of their own.
+// The struct tag "metric" names the threshold metric that supplies a field's value, so
+// that each metric is computed in only one place.
 package result
 
-// Schema names the format.
+// Schema identifies the JSON format of a [Result].
 const Schema = "hotslot.result/1"
 
-// A Result is the outcome of one scenario. It depends on the scenario and the seeds alone.
+// A Result is the outcome of running every strategy of a scenario with every seed.
 type Result struct {
 	Schema     string      `json:"schema"`
 	Scenario   Scenario    `json:"scenario"`
-	Seeds      []uint64    `json:"seeds"` // that finished under every strategy
+	Seeds      []uint64    `json:"seeds"` // seeds that finished under every strategy
 	Strategies []Strategy  `json:"strategies"`
 	Thresholds []Threshold `json:"thresholds"`
 	Simulated  Simulated   `json:"simulated"`
-	Partial    bool        `json:"partial"`    // interrupted: not all seeds finished
-	Duration   float64     `json:"duration_s"` // measured seconds of each run, after the warm-up
+	Partial    bool        `json:"partial"`    // interrupted before all seeds finished
+	Duration   float64     `json:"duration_s"` // measured time of each run, excluding the warm-up
 	Warmup     float64     `json:"warmup_s"`
 	Dumps      []Dump      `json:"dumped,omitempty"`
-	Wanted     int         `json:"seeds_wanted"`
-	Auto       *Auto       `json:"seeds_auto,omitempty"` // nil: their number was given
-	Baseline   int         `json:"baseline"`             // index of the strategy that the others are compared with
+	Wanted     int         `json:"seeds_wanted"`         // number of seeds requested
+	Auto       *Auto       `json:"seeds_auto,omitempty"` // nil if the number of seeds was fixed
+	Baseline   int         `json:"baseline"`             // index of the baseline in Strategies
 	Model      Model       `json:"model"`
-	Currency   string      `json:"currency,omitzero"` // of prices; "" without any
+	Currency   string      `json:"currency,omitzero"` // empty if the scenario has no prices
 
-	Lines []Line `json:"-"` // the timeline of every run, if it was asked for
+	Lines []Line `json:"-"` // events of every run, if requested; saved in a separate file
 
-	SlowMotion float64 `json:"slow_motion,omitzero"` // of a preview: rates and queues are so many times too small
+	SlowMotion float64 `json:"slow_motion,omitzero"` // in a preview, the factor by which rates and queue lengths are scaled down
 }
 
-// Auto says why an experiment that decides itself how many seeds it needs has no fewer, and no more. Its intervals hold
-// however often one looks at them.
+// Auto explains the number of seeds when it was chosen automatically. Seeds are added
+// until every threshold and comparison is decided or the maximum is reached. The
+// confidence intervals account for this repeated testing.
 type Auto struct {
-	Last []string `json:"last"` // thresholds and comparisons that fewer seeds left open
-	Open []string `json:"open"` // those that the most seeds leave open
+	Last []string `json:"last"` // thresholds and comparisons that were undecided before the last seeds were added
+	Open []string `json:"open"` // those still undecided at the maximum number of seeds
 }
 
-// A Scenario says which file was run.
+// A Scenario identifies the scenario file that was run.
 type Scenario struct {
 	Title string `json:"title"`
-	File  string `json:"file"` // base name
-	Hash  string `json:"hash"`
+	File  string `json:"file"` // base name of the file
+	Hash  string `json:"hash"` // hash of the file and any traffic that it replays
 	About string `json:"about"`
-	By    string `json:"simulated_by"` // version of hotslot
+	By    string `json:"simulated_by"` // hotslot version
 
 	// Strategies lists every strategy of the scenario in order, including those
 	// that were not selected to run.
 	Strategies []Declaration `json:"strategies,omitempty"`
 
-	// With a recording, the text of the file, and the arguments of the command that runs it.
-	Text      string   `json:"text,omitempty"`
-	Arguments []string `json:"arguments,omitempty"`
+	// The remaining fields let the HTML report rerun the scenario. They are set only if
+	// the result has a [Recording].
+	Text      string   `json:"text,omitempty"`      // content of the scenario file
+	Arguments []string `json:"arguments,omitempty"` // arguments to "simulate run"
 
-	Files  map[string]string `json:"files,omitempty"`  // recorded traffic that it replays, by path
-	Absent []string          `json:"absent,omitempty"` // recorded traffic that is too large for that, or has values of users
+	Files  map[string]string `json:"files,omitempty"`  // content of the replayed traffic files, by path
+	Absent []string          `json:"absent,omitempty"` // traffic files left out because they are too large or may contain user data
 }
 
 // A Declaration identifies a strategy within its scenario.
@@ -81,39 +93,40 @@ type Setting struct {
 	Value string `json:"value"`
 }
 
-// A Model says what the baseline simulates.
+// A Model summarizes the cluster that the baseline strategy simulates.
 type Model struct {
 	Version      string  `json:"version"`
-	Kind         string  `json:"kind,omitempty"` // cluster.kind, if that is neither a cluster nor a data grid
+	Kind         string  `json:"kind,omitempty"` // the cluster.kind setting; empty for Redis Cluster and data grids
 	Primaries    int     `json:"primaries"`
-	Members      int     `json:"members,omitzero"` // of a data grid, whose threads are the primaries
-	Replicas     int     `json:"replicas"`         // of each primary
-	Costs        string  `json:"costs"`            // name of the cost profile
-	CostsChanged bool    `json:"costs_changed"`
-	Loopback     bool    `json:"costs_over_loopback,omitempty"` // where a node does about twice what it does over a network
-	Gets         float64 `json:"gets_per_s"`                    // that a node's main thread serves by these costs; 0 if they take no time
+	Members      int     `json:"members,omitzero"`              // data grid members; each of their threads counts as a primary
+	Replicas     int     `json:"replicas"`                      // replicas per primary
+	Costs        string  `json:"costs"`                         // name of the CPU cost profile
+	CostsChanged bool    `json:"costs_changed"`                 // the scenario overrides part of the profile
+	Loopback     bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which about doubles throughput
+	Gets         float64 `json:"gets_per_s"`                    // maximum GET rate of one main thread; 0 if GET costs nothing
 }
 
-// Simulated sums up all runs.
+// Simulated holds totals over all runs.
 type Simulated struct {
 	Operations uint64  `json:"operations"`
 	Events     uint64  `json:"events"`
 	Seconds    float64 `json:"virtual_s"`
 }
 
-// A Dump is the output of an introspection command of a node, in the run of the first seed.
+// A Dump is a node's reply to an introspection command, taken from the first seed's
+// run.
 type Dump struct {
 	Strategy string  `json:"strategy"`
-	Seconds  float64 `json:"s"` // from the beginning of the run
+	Seconds  float64 `json:"s"` // time since the start of the run
 	Node     string  `json:"node"`
-	What     string  `json:"what"` // such as "cluster nodes"
+	What     string  `json:"what"` // the command, such as "cluster nodes"
 	Text     string  `json:"text"`
 }
 
-// A Strategy is the outcome of one strategy.
+// A Strategy is the outcome of one strategy, combined over all seeds.
 type Strategy struct {
 	Name            string          `json:"name"`
-	Changes         map[string]any  `json:"changes"`                        // value by path of the setting
+	Changes         map[string]any  `json:"changes"`                        // settings that the strategy overrides, by path
 	Throughput      Mean            `json:"throughput" metric:"throughput"` // successful operations per second
 	Latency         Latency         `json:"latency"`
 	Breakdown       Breakdowns      `json:"blame"`
@@ -125,28 +138,29 @@ type Strategy struct {
 	Cost            Cost            `json:"bill"`
 	Findings        []Finding       `json:"findings" seeds:"first"`
 	Series          Series          `json:"series"`
-	Fingerprint     string          `json:"fingerprint"` // of all its runs, 16 hexadecimal digits
+	Fingerprint     string          `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
 	Seeds           int             `json:"seeds_finished" seeds:"sum"`
-	Runs            []SeedFigure    `json:"runs" seeds:"first"`           // by seed
-	Offered         float64         `json:"offered" metric:"offered"`     // operations per second that open workloads send; 0 without one
-	Overloaded      bool            `json:"overloaded"`                   // with most seeds
-	OverloadedSeeds int             `json:"overloaded_seeds" seeds:"sum"` // with which latency or a queue keeps growing until the run ends
-	Comparison      *Comparison     `json:"against"`                      // with the baseline; nil for the baseline
+	Runs            []SeedFigure    `json:"runs" seeds:"first"`           // main metrics of each seed
+	Offered         float64         `json:"offered" metric:"offered"`     // ops/s sent by open-loop workloads; 0 if there are none
+	Overloaded      bool            `json:"overloaded"`                   // more than half of the seeds were overloaded
+	OverloadedSeeds int             `json:"overloaded_seeds" seeds:"sum"` // seeds in which latency or a queue grew until the run ended
+	Comparison      *Comparison     `json:"against"`                      // ratios to the baseline; nil for the baseline itself
 	Client          Client          `json:"client"`
-	Proxy           Proxy           `json:"proxy,omitzero"`              // all 0 without one
-	Control         *Control        `json:"control"`                     // nil if the timeline is empty
-	Timeline        []Step          `json:"timeline" seeds:"first"`      // of the first seed
-	Migrations      []Migration     `json:"migrations" seeds:"by Event"` // in the order in which they began
-	Uncovered       []Uncovered     `json:"uncovered" seeds:"first"`     // at the end of the run of the first seed
-	MisplacedKeys   []MisplacedKeys `json:"keys_astray"`                 // at the end, summed over all seeds
-	Idle            bool            `json:"idle,omitzero"`               // no workload
-	Slotless        bool            `json:"slotless,omitzero"`
-	Members         int             `json:"members,omitzero"` // of a data grid, whose threads are the primaries
+	Proxy           Proxy           `json:"proxy,omitzero"`              // zero if there is no proxy
+	Control         *Control        `json:"control"`                     // nil if there were no cluster events
+	Timeline        []Step          `json:"timeline" seeds:"first"`      // from the first seed's run
+	Migrations      []Migration     `json:"migrations" seeds:"by Event"` // in order of start time
+	Uncovered       []Uncovered     `json:"uncovered" seeds:"first"`     // at the end of the first seed's run
+	MisplacedKeys   []MisplacedKeys `json:"keys_astray"`                 // at the end of the run, summed over seeds
+	Idle            bool            `json:"idle,omitzero"`               // the strategy has no workload
+	Slotless        bool            `json:"slotless,omitzero"`           // keys are not distributed by hash slot
+	Members         int             `json:"members,omitzero"`            // data grid members; each of their threads counts as a primary
 	Diagnosis       Diagnosis       `json:"diagnosis" seeds:"first"`
 	Recording       *Recording      `json:"recording,omitempty" seeds:"some"`
 }
 
-// Latency is the latency of operations, counted from when each was due to start.
+// Latency summarizes a latency distribution. Latency is measured from the time an
+// operation was due to start, so it includes any wait in the client.
 type Latency struct {
 	Mean  float64      `json:"mean_us"`
 	P50   float64      `json:"p50_us"`
@@ -156,41 +170,42 @@ type Latency struct {
 	P999  float64      `json:"p999_us"`
 	Max   float64      `json:"max_us"`
 	P9999 float64      `json:"p9999_us"`
-	Curve []CurvePoint `json:"curve"` // for plots
+	Curve []CurvePoint `json:"curve"` // more quantiles, for plots
 }
 
-// A CurvePoint is one point of a latency distribution.
+// A CurvePoint is one quantile of a latency distribution.
 type CurvePoint struct {
-	Quantile float64 `json:"quantile" seeds:"first"` // from 0 up to, but below 1
+	Quantile float64 `json:"quantile" seeds:"first"` // in [0, 1)
 	Micros   float64 `json:"us"`
 }
 
-// Breakdowns split up the latency of all operations and of the slowest.
+// Breakdowns holds the latency breakdown of all successful operations and of their
+// slowest 1%.
 type Breakdowns struct {
 	All     Breakdown `json:"all"`
 	Slowest Breakdown `json:"slowest_1pct"`
 }
 
-// A Breakdown splits up the latency of a mean operation.
+// A Breakdown divides mean latency into parts that add up to it.
 type Breakdown struct {
-	Client     float64 `json:"client_us" metric:"blame.client"`           // waiting for a connection or the CPU of the process
-	Network    float64 `json:"network_us" metric:"blame.network"`         //
-	ServerWait float64 `json:"server_wait_us" metric:"blame.server_wait"` // waiting for the node's main thread, and for its cycle to end
-	Execution  float64 `json:"execution_us" metric:"blame.execution"`     //
-	Redirect   float64 `json:"redirect_us" metric:"blame.redirect"`       // earlier hops
-	Proxy      float64 `json:"proxy_us,omitzero" metric:"blame.proxy"`    // waiting for a worker or a connection, and the worker's CPU
+	Client     float64 `json:"client_us" metric:"blame.client"`           // waiting for a connection or for the client's CPU
+	Network    float64 `json:"network_us" metric:"blame.network"`         // in transit
+	ServerWait float64 `json:"server_wait_us" metric:"blame.server_wait"` // waiting for the main thread and for the end of its event loop iteration
+	Execution  float64 `json:"execution_us" metric:"blame.execution"`     // executing the command
+	Redirect   float64 `json:"redirect_us" metric:"blame.redirect"`       // lost to redirections and retries
+	Proxy      float64 `json:"proxy_us,omitzero" metric:"blame.proxy"`    // waiting for or being handled by the proxy
 }
 
-// Errors counts the operations that failed or were never answered.
+// Errors counts operations that failed or were never answered.
 type Errors struct {
 	Rate  float64            `json:"rate" metric:"errors.rate"` // share of all operations
-	Kinds map[string]float64 `json:"kinds"`                     // how many, by kind such as CLUSTERDOWN
+	Kinds map[string]float64 `json:"kinds"`                     // count by kind, such as "CLUSTERDOWN"
 }
 
-// Unanswered is the kind of operations without a reply when the run ends.
+// Unanswered is the error kind for operations that have no reply when the run ends.
 const Unanswered = "UNANSWERED"
 
-// Redirects counts redirections by reply.
+// Redirects counts MOVED, ASK and TRYAGAIN replies.
 type Redirects struct {
 	Moved    float64 `json:"moved" metric:"moved.count"`
 	Ask      float64 `json:"ask" metric:"ask.count"`
@@ -204,66 +219,66 @@ type Workload struct {
 	Latency          Latency `json:"latency"`
 	Errors           Errors  `json:"errors"`
 	Offered          float64 `json:"offered" metric:"offered"`
-	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if it does not read
+	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if the workload has no reads
 	CommandsPerWrite float64 `json:"commands_per_write" metric:"commands_per_write"`
 }
 
-// A Node is what one node did.
+// A Node holds the resource usage of one node.
 type Node struct {
 	ID          string    `json:"id"`          // such as "primary 0" or "replica 0.1"
 	Role        string    `json:"role"`        // "primary" or "replica", at the end of the run
-	Utilization float64   `json:"utilization"` // of the main thread
+	Utilization float64   `json:"utilization"` // main thread utilization
 	Commands    float64   `json:"commands_per_s"`
-	QueueMean   float64   `json:"queue_mean"` // requests waiting or in service
+	QueueMean   float64   `json:"queue_mean"` // mean number of requests waiting or executing
 	BytesIn     float64   `json:"bytes_in_per_s"`
 	BytesOut    float64   `json:"bytes_out_per_s"`
-	NIC         float64   `json:"nic_utilization"`            // of the busier direction; 0 without a limit
-	Cores       float64   `json:"cores_utilization,omitzero"` // of its machine, if it has a limited number
+	NIC         float64   `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited
+	Cores       float64   `json:"cores_utilization,omitzero"` // utilization of the machine's cores; 0 if they are unlimited
 	HottestKey  string    `json:"hottest_key"`
-	KeyShare    float64   `json:"hottest_key_share"`                    // of the node's commands
-	CPU         []float64 `json:"load"`                                 // utilization by bucket of Series
-	Memory      float64   `json:"memory_bytes,omitzero"`                // of its keys at the end; 0 without maxmemory
-	Calls       []Call    `json:"calls" seeds:"by Command"`             // by CPU
-	Background  []Work    `json:"background,omitempty" seeds:"by Name"` // part of CPU that no command caused
-	Unnoticed   []float64 `json:"unnoticed_cpu,omitempty"`              // part of CPU that delayed no client
+	KeyShare    float64   `json:"hottest_key_share"`                    // share of the node's commands that use HottestKey
+	CPU         []float64 `json:"load"`                                 // main thread utilization in each bucket of the Series
+	Memory      float64   `json:"memory_bytes,omitzero"`                // memory used by keys at the end of the run; 0 if maxmemory is not set
+	Calls       []Call    `json:"calls" seeds:"by Command"`             // sorted by CPU, highest first
+	Background  []Work    `json:"background,omitempty" seeds:"by Name"` // main thread time not caused by commands
+	Unnoticed   []float64 `json:"unnoticed_cpu,omitempty"`              // the part of CPU, per bucket, that delayed no client
 }
 
-// A Call sums up the calls of one command on a node.
+// A Call summarizes the calls of one command on a node.
 type Call struct {
 	Command    string  `json:"command"` // such as "HGETALL", or "eviction"
 	Rate       float64 `json:"per_s"`
-	CPU        float64 `json:"busy"` // utilization of the main thread by execution and by writing the replies
-	Longest    float64 `json:"longest_us" seeds:"max"`
-	LongestKey string  `json:"longest_key"`       // "" without a key, or with several
-	Internal   bool    `json:"internal,omitzero"` // no client sent it
+	CPU        float64 `json:"busy"`                   // main thread utilization from executing the command and writing its replies
+	Longest    float64 `json:"longest_us" seeds:"max"` // duration of the slowest call
+	LongestKey string  `json:"longest_key"`            // key of the slowest call; empty unless it had exactly one
+	Internal   bool    `json:"internal,omitzero"`      // not sent by a client
 }
 
-// Work is something other than commands that kept a main thread busy, or blocked it.
+// Work is an activity other than a command that occupied or blocked a main thread.
 type Work struct {
 	Name    string         `json:"name"`                   // such as "the event backup"
 	Kind    BottleneckKind `json:"kind"`                   // ByBackground, ByFork or ByDisk
-	CPU     []float64      `json:"cpu"`                    // share of the time, by the buckets of Series
-	Longest float64        `json:"longest_us" seeds:"max"` // at a stretch
+	CPU     []float64      `json:"cpu"`                    // share of time in each bucket of the Series
+	Longest float64        `json:"longest_us" seeds:"max"` // longest uninterrupted period
 }
 
-// Slots are the hash slots that matter.
+// Slots holds per-slot statistics.
 type Slots struct {
-	Hottest []Slot `json:"hottest" seeds:"by Slot"` // hottest first, by the larger of the two shares
+	Hottest []Slot `json:"hottest" seeds:"by Slot"` // sorted by the larger of Share and CPUShare, highest first
 }
 
-// A Slot is the usage of one hash slot.
+// A Slot holds the usage of one hash slot.
 type Slot struct {
 	Slot     int     `json:"slot"`
-	Share    float64 `json:"share"` // of all commands
-	Node     string  `json:"node"`  // its owner at the end of the run
-	CPUShare float64 `json:"cpu_share"`
+	Share    float64 `json:"share"`     // share of all commands
+	Node     string  `json:"node"`      // owner at the end of the run
+	CPUShare float64 `json:"cpu_share"` // share of all command CPU time
 	Keys     int     `json:"keys"`
-	Key      string  `json:"key"`                // with the most commands
-	CPU      float64 `json:"busy"`               // utilization of a main thread by its commands
-	KeyShare float64 `json:"key_share,omitzero"` // of the slot's commands that are for Key
+	Key      string  `json:"key"`                // the key with the most commands
+	CPU      float64 `json:"busy"`               // main thread utilization caused by the slot's commands
+	KeyShare float64 `json:"key_share,omitzero"` // share of the slot's commands that use Key
 }
 
-// Cost is the price of a strategy.
+// Cost holds the resources that a strategy uses and the guarantees that it gives up.
 type Cost struct {
 	CommandsPerOp   float64 `json:"commands_per_op" metric:"commands_per_op"`
 	RoundTripsPerOp float64 `json:"round_trips_per_op" metric:"round_trips_per_op"`
@@ -273,66 +288,69 @@ type Cost struct {
 	StaleAge        float64 `json:"stale_age_us" metric:"stale.age"`    // mean age of stale reads
 	Primaries       int     `json:"primaries"`
 	Machines        int     `json:"machines"`
-	StoredKeys      float64 `json:"stored_keys" metric:"stored_keys"`   // with copies and counter keys, without replicas
-	CrossSlot       float64 `json:"crossslot" metric:"crossslot.count"` // operations refused with CROSSSLOT
+	StoredKeys      float64 `json:"stored_keys" metric:"stored_keys"`   // includes key copies and split counters, but not replicas
+	CrossSlot       float64 `json:"crossslot" metric:"crossslot.count"` // operations rejected with CROSSSLOT
 	CachedKeys      float64 `json:"cached_keys,omitzero" metric:"cache.keys"`
 	CachedBytes     float64 `json:"cached_bytes,omitzero" metric:"cache.bytes"`
 	Invalidations   float64 `json:"invalidations_per_second,omitzero" metric:"invalidations"`
-	OriginRate      float64 `json:"origin_per_second,omitzero"` // reads of the database behind the cache
+	OriginRate      float64 `json:"origin_per_second,omitzero"` // reads that reach the database behind the cache
 	Evicted         float64 `json:"evicted_keys_per_second,omitzero"`
-	MemoryNeeded    float64 `json:"memory_needed,omitzero" metric:"memory.needed"` // share of maxmemory; above 1 the keys do not fit
-	IOThreads       int     `json:"io_threads,omitzero"`                           // of each node, beside its main thread
-	Durability      int     `json:"durability,omitzero"`                           // 0: nothing is on disk; 1: snapshots; 2 to 4: AOF with appendfsync no, everysec, always
+	MemoryNeeded    float64 `json:"memory_needed,omitzero" metric:"memory.needed"` // share of maxmemory that the fullest primary needs; above 1, the keys do not fit
+	IOThreads       int     `json:"io_threads,omitzero"`                           // per node, not counting the main thread
+	Durability      int     `json:"durability,omitzero"`                           // 0: no persistence; 1: snapshots; 2, 3, 4: AOF with appendfsync no, everysec, always
 	Buffered        float64 `json:"withheld_us,omitzero" metric:"buffer.age.max"`  // longest time that a client buffered an acknowledged write
 	Proxies         int     `json:"proxies,omitzero"`
-	ZoneBytes       float64 `json:"zone_bytes_per_s,omitzero" metric:"bytes.between_zones"` // that leave a zone
-	PricePerMonth   float64 `json:"price_per_month,omitzero"`                               // 0 without prices
+	ZoneBytes       float64 `json:"zone_bytes_per_s,omitzero" metric:"bytes.between_zones"` // traffic between availability zones
+	PricePerMonth   float64 `json:"price_per_month,omitzero"`                               // 0 if the scenario has no prices
 }
 
-// A Finding is a rule of thumb of operators that applies.
+// A Finding reports that a run matches one of the rules of thumb that operators use to
+// spot problems.
 type Finding struct {
 	Rule    string  `json:"rule"`    // such as "node-above-3x-mean"
 	Subject string  `json:"subject"` // such as "primary 1", "slot 3219", "key page:view:count"
 	Value   float64 `json:"value"`
-	Text    string  `json:"text"` // one sentence
+	Text    string  `json:"text"` // one-sentence description
 }
 
-// A Series is what happened over time, in buckets from the beginning of the run, warm-up included.
+// A Series holds metrics over time, in equal buckets that start at the beginning of the
+// run and include the warm-up.
 type Series struct {
-	Bucket     float64   `json:"bucket_s" seeds:"first"`
+	Bucket     float64   `json:"bucket_s" seeds:"first"` // bucket width
 	Throughput []float64 `json:"throughput"`
-	P99        []float64 `json:"p99_us"` // 0 in an empty bucket
+	P99        []float64 `json:"p99_us"` // 0 for a bucket without operations
 	Errors     []float64 `json:"errors"` // failed operations per second
-	Moved      []float64 `json:"moved"`  // redirections per second
+	Moved      []float64 `json:"moved"`  // MOVED replies per second; likewise for Ask and TryAgain
 	Ask        []float64 `json:"ask"`
 	TryAgain   []float64 `json:"tryagain"`
-	Measured   int       `json:"measured_from"` // index of the first bucket that is wholly after the warm-up
+	Measured   int       `json:"measured_from"` // index of the first bucket that is entirely after the warm-up
 }
 
-// A Comparison is a strategy's value divided by the baseline's, seed by seed: the geometric mean of the ratios. A ratio
-// that no seed has is unknown.
+// A Comparison holds the ratios of a strategy's metrics to the baseline's. Each is the
+// geometric mean of the per-seed ratios, and is unknown if no seed has two positive
+// values.
 type Comparison struct {
-	With       string `json:"with"`
+	With       string `json:"with"` // name of the baseline
 	Throughput Mean   `json:"throughput_ratio"`
 	P99        Mean   `json:"p99_ratio"`
 	P50        Mean   `json:"p50_ratio"`
 }
 
-// A Client is what the application processes spent.
+// A Client holds the resource usage of the application processes.
 type Client struct {
 	Processes   int     `json:"processes"`
-	Utilization float64 `json:"utilization" metric:"client.utilization"`         // of their cores; 0 if commands cost them nothing
+	Utilization float64 `json:"utilization" metric:"client.utilization"`         // CPU utilization; 0 if commands cost the client no CPU
 	PoolWaits   float64 `json:"pool_waits" metric:"client.pool_waits"`           // share of commands that waited for a free connection
-	OriginPeak  float64 `json:"origin_peak,omitzero"`                            // utilization of the database behind the cache in its busiest bucket
-	Queued      float64 `json:"queued,omitzero"`                                 // acknowledged writes in growing queues at the end of the run
-	HitRate     float64 `json:"cache_hit_rate,omitzero" metric:"cache.hit_rate"` // share of reads that a local cache serves
+	OriginPeak  float64 `json:"origin_peak,omitzero"`                            // peak utilization of the database behind the cache
+	Queued      float64 `json:"queued,omitzero"`                                 // acknowledged writes left in growing queues at the end of the run
+	HitRate     float64 `json:"cache_hit_rate,omitzero" metric:"cache.hit_rate"` // share of reads served by a local cache
 }
 
-// A Proxy stands between the applications and the cluster.
+// A Proxy holds the resource usage of the proxy between the clients and the cluster.
 type Proxy struct {
 	Pods            int     `json:"pods"`
-	Workers         int     `json:"workers"`                                         // of each pod
-	Connections     float64 `json:"connections_per_node" metric:"proxy.connections"` // most to one node
-	UtilizationMax  float64 `json:"utilization_max" metric:"proxy.utilization.max"`  // of the busiest worker
+	Workers         int     `json:"workers"`                                         // worker threads per pod
+	Connections     float64 `json:"connections_per_node" metric:"proxy.connections"` // most connections to any one node
+	UtilizationMax  float64 `json:"utilization_max" metric:"proxy.utilization.max"`  // utilization of the busiest worker
 	UtilizationMean float64 `json:"utilization_mean" metric:"proxy.utilization.mean"`
 }

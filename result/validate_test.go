@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	"path/filepath"
+	"reflect"
 	"strconv"
 	"strings"
 	"testing"
@@ -81,9 +82,10 @@ func TestEveryEnumeratedConstantIsValid(t *testing.T) {
 				continue
 			}
 			s, _ := strconv.Unquote(literal.Value)
-			byType := map[string]validator{"Verdict": Verdict(s), "Outcome": Outcome(s), "Problem": Problem(s),
-				"BottleneckKind": BottleneckKind(s), "CostKind": CostKind(s)}
-			if v, ok := byType[typ.Name]; ok {
+			for _, v := range []validator{Verdict(s), Outcome(s), Problem(s), BottleneckKind(s), CostKind(s), Whereabouts(s)} {
+				if reflect.TypeOf(v).Name() != typ.Name {
+					continue
+				}
 				checked++
 				if err := v.validate(); err != nil {
 					t.Errorf("%s: %v", spec.Names[0], err)

@@ -10,9 +10,12 @@ import (
 	"hotslot/result"
 )
 
-// runSeeds runs all seeds or, if the results decide how many there are, ever more of them until nothing is left open.
-// After how many it looks is fixed, so the result depends neither on time nor on the number of cores. It drops the
-// strategies that are too large to be run, and returns their errors first.
+// runSeeds simulates all seeds. If the number of seeds is automatic, it adds seeds in
+// batches until every threshold and comparison is decided. The batch sizes are fixed,
+// so the result depends neither on timing nor on the number of cores.
+//
+// Strategies that exceed the simulator's limits are dropped, and their errors are
+// returned in overrun.
 func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 	if !e.scenario.Auto {
 		err = e.runAll(ctx, 0)
@@ -37,7 +40,8 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 	}
 }
 
-// estimator returns the one whose intervals are true of this experiment.
+// estimator returns the estimator that is valid for the way the number of seeds is
+// chosen.
 func (e *experiment) estimator() estimator {
 	if e.scenario.Auto {
 		return anytimeMean
@@ -45,11 +49,12 @@ func (e *experiment) estimator() estimator {
 	return newMean
 }
 
-// same is a difference to the baseline that does not matter.
+// same is the relative difference from the baseline that is too small to matter.
 const same = 0.05
 
-// open returns the thresholds and comparisons that further seeds may decide. A comparison with the baseline is decided
-// if its interval excludes that there is no difference, or one of 5%.
+// open describes the thresholds and comparisons that more seeds could decide. A
+// comparison with the baseline is decided once its interval either excludes 1 or lies
+// within 5% of it.
 func (e *experiment) open() (open []string) {
 	paired := e.paired(e.finished())
 	for _, t := range e.scenario.Thresholds {

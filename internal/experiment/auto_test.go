@@ -11,8 +11,8 @@ import (
 	"hotslot/result"
 )
 
-// Without a difference, an experiment that looks again and again finds one in 5% of all cases at most. Intervals for a
-// fixed number of seeds would in far more.
+// When there is no true difference, repeated testing must find one in at most 5% of
+// experiments. Fixed-sample intervals would find one far more often.
 func TestNoFalseDifference(t *testing.T) {
 	const experiments = 4000
 	false95 := func(mean estimator) float64 {
@@ -57,7 +57,7 @@ rate = "30k/s"
 baseline = "throughput > LIMIT"
 `
 
-// The number of seeds depends on the results alone.
+// An automatic number of seeds depends only on the results, not on parallelism.
 func TestSeedsByResults(t *testing.T) {
 	run := func(limit string, jobs int) *result.Result {
 		r, err := Run(context.Background(), parse(t, strings.Replace(shop, "LIMIT", limit, 1)), Options{Jobs: jobs})
@@ -72,9 +72,9 @@ func TestSeedsByResults(t *testing.T) {
 		t.Errorf("a clear threshold takes %d seeds, a close one %d: %+v", len(easy.Seeds), len(hard.Seeds), hard.Auto)
 	}
 	if again := run("19k/s", 5); !reflect.DeepEqual(result.Rounded(again), result.Rounded(hard)) {
-		t.Errorf("with five jobs the result is another one: %+v, %d seeds", again.Auto, len(again.Seeds))
+		t.Errorf("the result differs with five jobs: %+v, %d seeds", again.Auto, len(again.Seeds))
 	}
 	if none := run("20k/s", 3); len(none.Seeds) != scenario.AutoMost || len(none.Auto.Open) != 1 || none.Thresholds[0].Verdict != result.Inconclusive {
-		t.Errorf("no number of seeds decides about the limit itself, got %d: %+v", len(none.Seeds), none.Auto)
+		t.Errorf("a value equal to the limit must stay undecided; got %d seeds: %+v", len(none.Seeds), none.Auto)
 	}
 }

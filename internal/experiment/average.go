@@ -12,8 +12,8 @@ import (
 	"hotslot/result"
 )
 
-// average combines the outcomes of one strategy with several seeds. The tag "seeds" of a field in package result says
-// how the field is combined; without a tag it is a mean.
+// average combines one strategy's runs into a single outcome. The "seeds" struct tags
+// in package result say how each field is combined.
 func average(mean estimator, samples []*sample) (s result.Strategy) {
 	if len(samples) == 0 {
 		return s
@@ -37,7 +37,8 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 	return s
 }
 
-// marksOf returns the marks of the first seed, with whether others have them at the same time.
+// marksOf returns the first seed's marks, with Varies set on those that differ in
+// another seed.
 func marksOf(samples []*sample, first []result.Mark) []result.Mark {
 	marks := slices.Clone(first)
 	for i := range marks {
@@ -48,8 +49,9 @@ func marksOf(samples []*sample, first []result.Mark) []result.Mark {
 	return marks
 }
 
-// combine combines the values of a field. There may be fewer values than seeds, since a command may be called with
-// some seeds only: the others count as 0.
+// combine combines one field across seeds according to rule, its "seeds" tag. There may
+// be fewer values than seeds, for example if a command was called in only some runs.
+// Missing values count as 0.
 func combine(mean estimator, values []reflect.Value, seeds int, rule string) reflect.Value {
 	first := values[0]
 	out := reflect.New(first.Type()).Elem()
@@ -89,7 +91,8 @@ func combine(mean estimator, values []reflect.Value, seeds int, rule string) ref
 	return out
 }
 
-// combineKind averages numbers, and takes text, flags and counts from the first seed.
+// combineKind is the default rule of combine. It averages floating-point numbers and
+// recurses into composite values. For other kinds, out keeps the first seed's value.
 func combineKind(mean estimator, out reflect.Value, values []reflect.Value, seeds int) {
 	parts := func(of func(reflect.Value) reflect.Value) (all []reflect.Value) {
 		for _, v := range values {
@@ -145,7 +148,8 @@ func combineKind(mean estimator, out reflect.Value, values []reflect.Value, seed
 	}
 }
 
-// averageSeries sets a series of zeros to the mean of others. They are most of a result, and too long for reflection.
+// averageSeries stores the element-wise mean of values in series, which must be zeroed.
+// Series make up most of a result, so this avoids per-element reflection.
 func averageSeries(series []float64, values []reflect.Value, seeds int) {
 	for _, v := range values {
 		for i, x := range v.Interface().([]float64) {
@@ -157,7 +161,8 @@ func averageSeries(series []float64, values []reflect.Value, seeds int) {
 	}
 }
 
-// combineBy joins the entries of lists that are equal in one field.
+// combineBy merges lists, combining the entries that have the same value in the field
+// named key.
 func combineBy(mean estimator, values []reflect.Value, seeds int, key string) reflect.Value {
 	var names []any
 	entries := map[any][]reflect.Value{}
@@ -177,7 +182,8 @@ func combineBy(mean estimator, values []reflect.Value, seeds int, key string) re
 	return out
 }
 
-// averageNode corrects the figures that belong to one key, since the key may differ between seeds.
+// averageNode recomputes the fields of node i that refer to a particular key, because
+// that key may differ between seeds. It also sorts the node's calls.
 func averageNode(n *result.Node, i int, samples []*sample) {
 	shares, longest := make([]float64, len(samples)), map[string]float64{}
 	for j, r := range samples {
@@ -197,8 +203,9 @@ func averageNode(n *result.Node, i int, samples []*sample) {
 	})
 }
 
-// commonFindings keeps the findings of most seeds, with the mean of their values and the text of the first. A
-// text whose figure is not about the mean says which run it is of.
+// commonFindings returns the findings that occur in more than half of the runs, with
+// their mean value and the text of their first occurrence. If that occurrence is more
+// than 10% from the mean, the text says which run it describes.
 func commonFindings(samples []*sample) (kept []result.Finding) {
 	const near = 0.1
 	for run, r := range samples {
@@ -226,7 +233,7 @@ func commonFindings(samples []*sample) (kept []result.Finding) {
 	return kept
 }
 
-// fingerprintOf combines the fingerprints of all runs.
+// fingerprintOf combines the runs' fingerprints in the manner of FNV-1a.
 func fingerprintOf(samples []*sample) string {
 	h := uint64(14695981039346656037)
 	for _, s := range samples {

@@ -8,8 +8,8 @@ import (
 	"hotslot/result"
 )
 
-// Numbers are averaged over all seeds, and what only some seeds have counts as 0 with the others. A time that something
-// took is the mean of the seeds with which it happened.
+// Numbers are averaged over all seeds, and a value that a seed lacks counts as 0. The
+// time of an event is averaged over only the seeds in which it happened.
 func TestAverage(t *testing.T) {
 	one := func(rate float64, won float64, calls ...result.Call) *sample {
 		return &sample{Strategy: result.Strategy{Seeds: 1, OverloadedSeeds: 1, Throughput: result.One(rate),

@@ -17,43 +17,53 @@ import (
 	"hotslot/workloads"
 )
 
-// A Question asks how much load the strategies of a scenario carry, or what it takes to carry a load.
+// A Question configures a capacity search. By default the search varies the load. If
+// Vary is set, it keeps the load fixed and looks for the smallest sufficient value of
+// that setting.
 type Question struct {
 	Options
-	Load  float64 // with Vary: times the scenario's offered load
-	Vary  string  // path of a setting; "": the load is varied
-	From  int     // least value of that setting
-	To    int     // greatest value
-	Lose  string  // place whose nodes die, such as "busiest primary"; "": none do
-	Shard Shard   // answers for its share of the strategies; the zero value: for all
-	// Read returns the scenario with one strategy and further settings, such as cluster.primaries=3.
+	Load  float64 // with Vary, the load as a multiple of the scenario's
+	Vary  string  // path of an integer setting, such as "cluster.primaries"
+	From  int     // smallest value to try
+	To    int     // largest value to try
+	Lose  string  // optional nodes to kill before measuring, such as "busiest primary"
+	Shard Shard   // selects the strategies to search
+	// Read reloads the scenario with a single strategy and additional overrides, such as
+	// "cluster.primaries=3". It is required if Vary or Lose is set.
 	Read func(strategy string, set ...string) (*scenario.Scenario, error)
 }
 
 const (
-	precision  = 0.01      // of the highest load
-	shorter    = 4         // times shorter are the first trials
-	enough     = 5e5       // operations tell a load that is carried from one that is 1% above
-	fewest     = 1000      // operations that a run keeps, however low its load is
-	trialsMost = 40        // loads of a strategy at one length
-	keysMost   = 5_000_000 // of a workload; of more, a sample is simulated, since each run stores them anew
-	// electionMost is how long an election takes that is won at the first try, with the delay before it.
+	precision  = 0.01      // relative precision of the search
+	shorter    = 4         // short trials are this many times shorter than full ones
+	enough     = 5e5       // operations that suffice to tell a sustainable load from one 1% higher
+	fewest     = 1000      // runs at low load are lengthened toward this many operations
+	trialsMost = 40        // per strategy, for short and full trials each
+	keysMost   = 5_000_000 // larger key sets are sampled, because every run has to store them
+	// electionMost bounds the duration of an election that succeeds on the first attempt,
+	// including the delay before it.
 	electionMost = 2 * time.Second
 )
 
-// ErrUnlimited is returned if a scenario has no limit that more load breaks.
+// ErrUnlimited is returned for a closed-loop scenario without limits, which no load can
+// fail.
 var ErrUnlimited = errors.New("nothing limits the load: its workers wait for replies, so there is no overload. " +
 	"Set a limit, such as --slo 'p99 < 5ms'")
 
 // ErrNoOperations reports that a run had nothing to measure.
 var ErrNoOperations = errors.New("no operations fall within the measured time. Increase the duration or the rate")
 
-// Capacity finds the highest load that each strategy carries. All loads are the same operations with the same random
-// numbers, closer together. Short trials find out where to look; the answer comes from whole runs with all seeds. If
-// the context is done before the end, it returns what is known by then, marked as partial, and the context's error.
+// Capacity finds the highest load at which each strategy meets its limits.
 //
-// With Lose, a second search begins where the first ended: nodes die, and the limits must hold again after a failover,
-// which takes up to two node timeouts and an election. No strategy carries more then than without a loss.
+// Every load uses the same operations and random numbers, with arrivals closer together
+// or further apart. Short trials locate the limit, and full runs with all seeds confirm
+// it. If ctx is canceled, Capacity returns what it has found so far, marked as partial,
+// along with the context's error.
+//
+// If q.Lose is set, a second search starts from the result of the first. It kills those
+// nodes and requires the limits to hold after the failover, for which it allows two
+// node timeouts and an election. Capacity after a loss is never reported as higher than
+// capacity without it.
 func Capacity(ctx context.Context, s *scenario.Scenario, q Question) (*result.Capacity, error) {
 	s.Settle()
 	t := &trials{scenario: s, options: q.Options, cache: workloads.NewCache()}
@@ -117,18 +127,20 @@ func Capacity(ctx context.Context, s *scenario.Scenario, q Question) (*result.Ca
 	return out, err
 }
 
-// The limits of an open load, which must be served: queues do not grow, and operations do not fail.
+// The implicit limits for an open-loop load: queues must not grow, and operations must
+// not fail.
 var (
 	keepsUp = scenario.Threshold{Expr: "overloaded == 0", Quantity: measurement.Quantity{Metric: "overloaded"}, Op: "=="}
 	succeed = scenario.Threshold{Expr: "errors.rate < 0.1%", Quantity: measurement.Quantity{Metric: "errors.rate"},
 		Op: "<", Low: 0.001}
 )
 
-// fits is the limit of nodes that may not evict keys.
+// fits is the implicit limit for nodes that cannot evict keys.
 var fits = scenario.Threshold{Expr: "memory.needed <= 100%", Quantity: measurement.Quantity{Metric: "memory.needed"},
 	Op: "<=", Low: 1}
 
-// limitsOf returns the limits of a strategy: that its keys fit, those of the scenario, and that an open load is served.
+// limitsOf returns a strategy's limits: those in the scenario, and the implicit ones
+// that apply.
 func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []scenario.Threshold) {
 	if n := &strategy.Settings.Node; n.Maxmemory > 0 && n.MaxmemoryPolicy == "noeviction" {
 		limits = append(limits, fits)
@@ -151,7 +163,8 @@ func limitsOf(s *scenario.Scenario, strategy *scenario.Strategy) (limits []scena
 	return limits
 }
 
-// searchAll searches for all strategies side by side: first in short trials, then in whole runs.
+// searchAll advances all searches together so that their trials run in parallel. It
+// runs the short trials first and then the full ones.
 func searchAll(ctx context.Context, t *trials, all []*search) error {
 	for _, whole := range []bool{false, true} {
 		for {
@@ -186,21 +199,22 @@ func searchAll(ctx context.Context, t *trials, all []*search) error {
 	return nil
 }
 
-// A search finds the highest load, or the least value of a setting, for one strategy.
+// A search finds one strategy's highest load or smallest sufficient setting.
 type search struct {
 	axis
 	question *Question
 	strategy scenario.Strategy
 	limits   []scenario.Threshold
-	begin    []float64
-	short    []point // known from short trials
-	whole    []point // known from whole runs
-	outcomes []outcome
+	begin    []float64          // positions to try first
+	short    []point            // results of short trials
+	whole    []point            // results of full trials
+	outcomes []outcome          // parallel to whole
 	curve    []result.LoadPoint // latency by load
-	before   *search            // the same without a loss; nil: this is it
+	before   *search            // for a search after a node loss, the search without the loss
 }
 
-// check returns the first trial, or why the scenario cannot have the range or the loss. So no search ends halfway.
+// check builds the trials at the start and at the end of the axis, and returns the
+// first. An invalid range or loss is thus reported before any time is spent.
 func (s *search) check() (trial, error) {
 	last := *s
 	if s.question.Lose != "" {
@@ -212,7 +226,8 @@ func (s *search) check() (trial, error) {
 	return last.trial(s.begin[0], true)
 }
 
-// telling returns the points that tell where the limit is. A value may fail although a smaller one holds.
+// telling returns the points that bound the answer. When a setting is varied, a large
+// value may fail although a smaller one passes; such points are dropped.
 func (s *search) telling(known []point) []point {
 	if s.question.Vary == "" {
 		return known
@@ -220,7 +235,8 @@ func (s *search) telling(known []point) []point {
 	return fromSmallest(known)
 }
 
-// afterLoss returns the search with nodes that die, from the highest load without that down; nil if there is none.
+// afterLoss returns the search with a node loss, which starts at the highest load that
+// passed without the loss. It returns nil if no load passed.
 func (s *search) afterLoss() *search {
 	low, _ := edge(s.telling(s.whole), holding[0])
 	if low == nil {
@@ -232,7 +248,8 @@ func (s *search) afterLoss() *search {
 	return after
 }
 
-// loss returns the settings by which nodes die a second after the warm-up. What is measured begins after the failover.
+// loss returns the overrides that kill the nodes one second after the warm-up, and that
+// extend the warm-up until the failover is complete.
 func (s *search) loss() []string {
 	settings := s.strategy.Settings.Longest()
 	if !s.before.timed() {
@@ -243,7 +260,7 @@ func (s *search) loss() []string {
 		fmt.Sprint("warmup=", at+2*settings.Cluster.NodeTimeout+electionMost), fmt.Sprint("duration=", settings.Duration)}
 }
 
-// next returns the positions of the next trials; nothing if there is no more to find out.
+// next returns the positions to try next, or nil if this phase of the search is done.
 func (s *search) next(whole bool) []float64 {
 	known, stride := s.short, 2
 	if whole {
@@ -271,8 +288,9 @@ func (s *search) next(whole bool) []float64 {
 	return ends
 }
 
-// nextValues returns the positions of the next values: by bisection, then those that it has overlooked. Of these, a
-// value that has failed in a short trial gets no whole run.
+// nextValues is next for a varied setting. It bisects, and then checks values that
+// bisection may have wrongly skipped. A value that failed a short trial is not checked
+// again.
 func (s *search) nextValues(known []point, stride int) []float64 {
 	left := fromSmallest(known)
 	if next := s.axis.next(left, stride+len(known)-len(left)); next != nil {
@@ -289,7 +307,8 @@ func (s *search) nextValues(known []point, stride int) []float64 {
 	return nil
 }
 
-// timed reports whether a shorter run would be another one: something happens at an instant.
+// timed reports whether the scenario depends on absolute times, in which case changing
+// the length of a run would change its meaning.
 func (s *search) timed() bool {
 	settings := &s.strategy.Settings
 	return s.before != nil || len(settings.Events) > 0 ||
@@ -301,7 +320,7 @@ func (s *search) timed() bool {
 		})
 }
 
-// trial returns the strategy at a position.
+// trial returns the trial for a position on the axis.
 func (s *search) trial(at float64, whole bool) (trial, error) {
 	strategy, factor := s.strategy, at
 	var set []string
@@ -326,8 +345,9 @@ func (s *search) trial(at float64, whole bool) (trial, error) {
 	return trial{strategy, s.limits}, nil
 }
 
-// setLength ends a run when it has told enough. At a small factor of the load it lasts longer: a handful of operations
-// would keep or break any limit at random.
+// setLength shortens a run that has more operations than the search needs. At low load
+// it lengthens the run instead, because with only a handful of operations, any limit
+// would pass or fail at random.
 func setLength(s *scenario.Settings, factor float64, whole bool) {
 	rate := 0.0
 	for _, w := range s.Workloads {
@@ -354,7 +374,7 @@ func (s *search) idle() bool {
 	return len(s.outcomes) > 0 && !slices.ContainsFunc(s.outcomes, func(o outcome) bool { return !o.idle() })
 }
 
-// learn notes what came of a trial.
+// learn records the outcome of a trial.
 func (s *search) learn(at float64, o outcome, whole bool) {
 	if o.idle() && at >= 1 { // too little load to judge, so look higher
 		o.verdict = result.Pass
@@ -362,7 +382,7 @@ func (s *search) learn(at float64, o outcome, whole bool) {
 	p := point{at: at, verdict: o.verdict}
 	if o.strategy != nil {
 		use := busiestUse(o.strategy)
-		if o.verdict == result.Fail && use >= 1 { // the hot node serves what it can, the others all that comes
+		if o.verdict == result.Fail && use >= 1 { // utilization is capped at 100%, so estimate the overload from throughput
 			use = o.strategy.Offered / max(1, o.strategy.Throughput.Mean)
 		}
 		switch {
@@ -387,7 +407,7 @@ func (s *search) learn(at float64, o outcome, whole bool) {
 	s.draw(at, o)
 }
 
-// draw adds a point to the curve of latency by load.
+// draw adds a point to the latency curve.
 func (s *search) draw(at float64, o outcome) {
 	if o.strategy == nil {
 		return
@@ -447,12 +467,12 @@ func drawCurves(ctx context.Context, t *trials, all []*search) error {
 	return err
 }
 
-// busiest returns the node whose main thread is in use most.
+// busiest returns the node with the highest main thread utilization.
 func busiest(s *result.Strategy) result.Node {
 	return slices.MaxFunc(s.Nodes, func(a, b result.Node) int { return cmp.Compare(a.Utilization, b.Utilization) })
 }
 
-// busiestUse returns how much of the time the busiest resource is in use.
+// busiestUse returns the utilization of the busiest resource.
 func busiestUse(s *result.Strategy) float64 {
 	use := max(s.Client.Utilization, s.Proxy.UtilizationMax)
 	for _, n := range s.Nodes {
@@ -461,9 +481,9 @@ func busiestUse(s *result.Strategy) float64 {
 	return use
 }
 
-// answer sums up what the whole runs have shown.
+// answer summarizes the full trials.
 func (s *search) answer() result.Carried {
-	if b := s.before; b != nil { // more than without a loss is not carried
+	if b := s.before; b != nil { // a load that fails without the loss also fails with it
 		if _, high := edge(b.telling(b.whole), holding[1]); high != nil {
 			s.whole, s.outcomes = append(s.whole, *high), append(s.outcomes, b.outcomes[slices.Index(b.whole, *high)])
 		}
@@ -480,7 +500,7 @@ func (s *search) answer() result.Carried {
 	unknown := result.Number(math.NaN())
 	low, open := edge(s.telling(s.whole), holding[0])
 	_, high := edge(s.telling(s.whole), holding[1])
-	if s.question.Vary != "" { // the next value tells why no smaller one is enough, even if seeds disagree about it
+	if s.question.Vary != "" { // the next smaller value explains the limit, even if its verdict is inconclusive
 		high = open
 	}
 	c.Factor, c.Rate = [2]result.Number{0, unknown}, [2]result.Number{0, unknown}
@@ -506,7 +526,7 @@ func (s *search) answer() result.Carried {
 		o := s.outcomes[slices.Index(s.whole, *high)]
 		c.Factor[1], c.Limit.Metric = factor(high), o.broken
 		if o.strategy != nil {
-			if s.before != nil && !o.atAnyLoad() { // the failover was over by then
+			if s.before != nil && !o.atAnyLoad() { // the fault is not the bottleneck, because the failover is over
 				diagnosis.WithoutFault(o.strategy)
 			}
 			b := &o.strategy.Diagnosis.Bottleneck

@@ -10,8 +10,8 @@ import (
 	"hotslot/internal/scenario"
 )
 
-// One thread that takes 10 µs for each command, and random arrivals: an M/D/1 queue, which carries 100,000 a second. A
-// P99 of the wait below 10 services ends sooner.
+// oneNode is an M/D/1 queue: random arrivals at one thread that takes 10 µs per
+// command. Its capacity is 100,000 ops/s.
 const oneNode = `
 duration = "4s"
 seeds    = 2
@@ -98,13 +98,14 @@ func TestCapacityInterrupted(t *testing.T) {
 	}
 }
 
-// An interrupted search does not say what is carried after a loss that it has not tried.
+// An interrupted search must not claim a capacity for a node loss that it has not
+// simulated.
 func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 	text := strings.Replace(oneNode, "4s", "100ms", 1)
 	ctx, cancel := context.WithCancel(context.Background())
 	runs := 0
 	q := Question{Lose: "busiest primary", Options: Options{Jobs: 1, Progress: func(int, int) {
-		if runs++; runs == 18 { // some loads were carried, and others not
+		if runs++; runs == 18 { // by now some loads have passed and some have failed
 			cancel()
 		}
 	}}}
@@ -143,7 +144,8 @@ func TestSmallestCluster(t *testing.T) {
 	}
 }
 
-// Clients read from both nodes of the shard, and write little. Without the primary its replica does all that alone.
+// Clients mostly read, from both nodes of one shard. After the primary dies, the
+// replica has to serve the whole load alone.
 func TestCapacityAfterLoss(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates failovers under load")
@@ -169,7 +171,8 @@ func TestCapacityAfterLoss(t *testing.T) {
 	}
 }
 
-// A key with a value of 1,000 bytes takes a little more than 1.1 KB. Nothing is written, so no operation fails.
+// A key with a 1,000-byte value takes a little over 1.1 kB. The workload only reads, so
+// no operation fails and only the memory limit can decide the size.
 func TestClusterIsSizedForItsData(t *testing.T) {
 	for _, test := range [][2]string{{"20000", "2MB"}, {"2000000000", "200GB"}} {
 		read := func(_ string, set ...string) (*scenario.Scenario, error) {

@@ -2,32 +2,197 @@ package experiment
 
 import (
 	"math"
+	"slices"
 
 	"hotslot/result"
 )
 
-// compare divides the figures of a strategy by those of another, seed by seed.
-func compare(mean estimator, with string, a, b []*sample) *result.Comparison {
-	return &result.Comparison{
-		With:       with,
-		Throughput: newRatio(mean, a, b, func(s *sample) float64 { return s.Throughput.Mean }),
-		P50:        newRatio(mean, a, b, func(s *sample) float64 { return s.Latency.P50 }),
-		P99:        newRatio(mean, a, b, func(s *sample) float64 { return s.Latency.P99.Mean }),
-	}
+// A comparison describes one metric by which two results are compared.
+type comparison struct {
+	metric string // name as used in thresholds
+	unit   string
+	rises  bool // higher is better
+	points bool // the tolerance is in percentage points, so doubling an idle CPU's use is allowed
+	of     func(*result.SeedFigure) float64
 }
 
-// newRatio returns the geometric mean of a/b with its 95% confidence interval, over the seeds in which both are
-// positive. So half as much is as far from 1 as twice as much.
-func newRatio(mean estimator, a, b []*sample, of func(*sample) float64) result.Mean {
-	var logs []float64
-	for i := range a {
-		if x, y := of(a[i]), of(b[i]); x > 0 && y > 0 {
-			logs = append(logs, math.Log(x/y))
+var comparisons = []comparison{
+	{"throughput", "/s", true, false, func(f *result.SeedFigure) float64 { return f.Throughput }},
+	{"p50", "us", false, false, func(f *result.SeedFigure) float64 { return f.P50 }},
+	{"p99", "us", false, false, func(f *result.SeedFigure) float64 { return f.P99 }},
+	{"errors.rate", "%", false, false, func(f *result.SeedFigure) float64 { return f.Errors }},
+	{"node.utilization.max", "%", false, true, func(f *result.SeedFigure) float64 { return f.CPU }},
+	{"lost_writes", "", false, false, func(f *result.SeedFigure) float64 { return f.LostWrites }},
+	{"stale.rate", "%", false, false, func(f *result.SeedFigure) float64 { return f.StaleRate }},
+	{"outage.longest", "us", false, false, func(f *result.SeedFigure) float64 { return f.Outage }},
+}
+
+// figureOf extracts the main metrics from one seed's run.
+func figureOf(seed uint64, s *result.Strategy) result.SeedFigure {
+	f := result.SeedFigure{Seed: seed, Throughput: s.Throughput.Mean, P50: s.Latency.P50, P99: s.Latency.P99.Mean,
+		Errors: s.Errors.Rate, LostWrites: s.Cost.LostWrites, StaleRate: s.Cost.StaleRate, Outage: outageOf(s)}
+	for _, n := range s.Nodes {
+		if n.Role == "primary" {
+			f.CPU = max(f.CPU, n.Utilization)
 		}
 	}
-	if len(logs) == 0 {
-		return result.One(math.NaN())
+	return f
+}
+
+// outageOf returns the longest time that a slot was unavailable, in microseconds.
+func outageOf(s *result.Strategy) float64 {
+	if s.Control == nil || s.Control.Longest.N == 0 {
+		return 0
 	}
-	m := mean(logs)
-	return result.Mean{Mean: math.Exp(m.Mean), Low: math.Exp(m.Low), High: math.Exp(m.High), N: m.N}
+	return s.Control.Longest.Mean
+}
+
+// runsOf returns the metrics of each seed. If a saved result has no per-seed outages,
+// the mean outage is used for every seed.
+func runsOf(s *result.Strategy) []result.SeedFigure {
+	runs := slices.Clone(s.Runs)
+	if !slices.ContainsFunc(runs, func(f result.SeedFigure) bool { return f.Outage > 0 }) {
+		for i := range runs {
+			runs[i].Outage = outageOf(s)
+		}
+	}
+	return runs
+}
+
+// Compare returns the changes between two results, matching strategies by name.
+//
+// If both results have the same seeds, runs are compared in pairs, so that a few seeds
+// are enough to show a difference. If either chose its number of seeds automatically,
+// the intervals account for that. The argument worse is the tolerated regression, such
+// as 0.05 for 5%.
+func Compare(before, after *result.Result, worse float64) *result.Changes {
+	c := &result.Changes{Schema: result.ChangesSchema, Before: before.Scenario, After: after.Scenario, Worse: worse,
+		Duration: [2]float64{before.Duration, after.Duration}, Warmup: [2]float64{before.Warmup, after.Warmup},
+		Verdict: result.Pass}
+	mean := newMean
+	if before.Auto != nil || after.Auto != nil {
+		mean = anytimeMean
+	}
+	named := func(r *result.Result, name string) *result.Strategy {
+		i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == name })
+		if i < 0 {
+			return nil
+		}
+		return &r.Strategies[i]
+	}
+	for i := range before.Strategies {
+		if was := &before.Strategies[i]; named(after, was.Name) == nil {
+			c.Removed = append(c.Removed, was.Name)
+		}
+	}
+	for i := range after.Strategies {
+		is := &after.Strategies[i]
+		was := named(before, is.Name)
+		if was == nil {
+			c.Added = append(c.Added, is.Name)
+			continue
+		}
+		one := changesOf(mean, was, is, worse)
+		if one.Fails() {
+			c.Verdict = result.Fail
+		}
+		c.Strategies = append(c.Strategies, one)
+	}
+	return c
+}
+
+func changesOf(mean estimator, was, is *result.Strategy, worse float64) result.StrategyChanges {
+	c := result.StrategyChanges{Name: is.Name, Before: was, After: is, Offered: [2]float64{was.Offered, is.Offered},
+		NewFindings: findingsWithout(is, was), Gone: findingsWithout(was, is)}
+	for _, m := range comparisons {
+		c.Metrics = append(c.Metrics, m.compare(mean, runsOf(was), runsOf(is), worse))
+	}
+	if t := &c.Metrics[0]; (t.Verdict == result.IsWorse || t.Verdict == result.IsBetter) && followsLoad(was, is) {
+		t.Verdict, t.Allowed = result.IsOffered, true
+	}
+	return c
+}
+
+// followsLoad reports whether throughput changed only because the offered load did, and
+// the new load is fully served. An increase counts only if the old load was fully
+// served too; otherwise it is a real gain in capacity.
+func followsLoad(was, is *result.Strategy) bool {
+	less := is.Offered < was.Offered && is.Throughput.Mean < was.Throughput.Mean
+	more := is.Offered > was.Offered && is.Throughput.Mean > was.Throughput.Mean
+	return servesAll(is) && (less || more && servesAll(was))
+}
+
+// servesAll reports whether throughput matches the open-loop offered load.
+func servesAll(s *result.Strategy) bool {
+	const unserved = 0.01 // allows for operations in flight when the run ends
+	return !s.Overloaded && math.Abs(s.Throughput.Mean-s.Offered) <= unserved*s.Offered
+}
+
+// findingsWithout returns the findings of s that other lacks. It omits a finding that a
+// node is busier than its peers if that node is at least as busy in other, because then
+// only the peers have changed.
+func findingsWithout(s, other *result.Strategy) (left []result.Finding) {
+	for _, f := range s.Findings {
+		same := func(o result.Finding) bool { return o.Rule == f.Rule && o.Subject == f.Subject }
+		asBusy := func(n result.Node) bool {
+			return f.Rule == "cpu-above-80-idle-peers" && n.ID == f.Subject && n.Utilization >= f.Value
+		}
+		if !slices.ContainsFunc(other.Findings, same) && !slices.ContainsFunc(other.Nodes, asBusy) {
+			left = append(left, f)
+		}
+	}
+	return left
+}
+
+// compare compares one metric. With the same seeds, it uses the interval of the paired
+// differences. Otherwise the two intervals must not overlap for a change to count.
+func (m *comparison) compare(mean estimator, was, is []result.SeedFigure, worse float64) result.MetricChange {
+	before, after, differences := m.values(was), m.values(is), []float64(nil)
+	paired := len(was) == len(is)
+	for i := range min(len(was), len(is)) {
+		paired = paired && was[i].Seed == is[i].Seed
+		differences = append(differences, after[i]-before[i])
+	}
+	if !slices.Contains(before, 0) { // use relative differences, so that every seed has the same weight
+		for i := range differences {
+			differences[i] /= before[i]
+		}
+	}
+	c := result.MetricChange{Metric: m.metric, Unit: m.unit, Before: mean(before), After: mean(after)}
+	d := mean(differences)
+	if !paired {
+		d.Low, d.High = c.After.Low-c.Before.High, c.After.High-c.Before.Low
+	}
+	// With few seeds the interval is wide. Still treat the change as real if every seed
+	// moves in the same direction by more than the tolerance.
+	if paired && len(differences) > 0 && (slices.Min(differences) > worse || slices.Max(differences) < -worse) {
+		d.Low, d.High = slices.Min(differences), slices.Max(differences)
+	}
+	c.Change = result.Number(math.NaN())
+	if c.Before.Mean != 0 {
+		c.Change = result.Number(c.After.Mean/c.Before.Mean - 1)
+	}
+	switch {
+	case d.Low == 0 && d.High == 0:
+		c.Verdict = result.IsSame
+	case !(d.Low > 0 || d.High < 0):
+		c.Verdict = result.IsUnclear
+	case (d.Low > 0) == m.rises:
+		c.Verdict = result.IsBetter
+	default:
+		c.Verdict = result.IsWorse
+	}
+	change := float64(c.Change)
+	if m.points {
+		change = c.After.Mean - c.Before.Mean
+	}
+	c.Allowed = c.Verdict != result.IsWorse || math.Abs(change) <= worse
+	return c
+}
+
+func (m *comparison) values(runs []result.SeedFigure) (values []float64) {
+	for i := range runs {
+		values = append(values, m.of(&runs[i]))
+	}
+	return values
 }

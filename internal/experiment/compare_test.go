@@ -2,29 +2,128 @@ package experiment
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"hotslot/result"
 )
 
-// Of two seeds of which one serves as much and one twice as much, the ratio is as far from
-// one as from two, and no end of its interval is below 0.
-func TestRatios(t *testing.T) {
-	of := func(throughputs ...float64) (all []*sample) {
-		for _, x := range throughputs {
-			all = append(all, &sample{Strategy: result.Strategy{Throughput: result.One(x),
-				Latency: result.Latency{P99: result.One(x)}}})
+const sessions = `
+seeds    = 3
+duration = "300ms"
+[workload.sessions]
+kind  = "keys"
+keys  = "session:%d"
+count = 20_000
+rate  = "9k/s"
+mix   = { get = 0.8, set = 0.2 }
+`
+
+func TestCompareFindsWhatIsNew(t *testing.T) {
+	before := run(t, parse(t, sessions), Options{})
+	if c := Compare(before, run(t, parse(t, sessions), Options{}), 0); c.Verdict != result.Pass ||
+		c.Strategies[0].Metrics[2].Verdict != result.IsSame {
+		t.Errorf("equal inputs differ: %+v", c)
+	}
+	wide := run(t, parse(t, strings.Replace(sessions, "session:%d", "{session}:%d", 1)), Options{})
+	c := Compare(before, wide, 0.05)
+	got := c.Strategies[0]
+	if n := got.NewFindings; c.Verdict != result.Fail || len(n) != 1 || n[0].Subject != "slot 14721" {
+		t.Errorf("all keys in one slot: %s, new %+v", c.Verdict, n)
+	}
+	before.Auto = new(result.Auto) // widens the intervals
+	if c := Compare(before, wide, 0.05); !(c.Strategies[0].Metrics[2].After.High > got.Metrics[2].After.High) {
+		t.Errorf("automatic seeds did not widen the interval: %+v", c.Strategies[0].Metrics[2])
+	}
+	if c := Compare(wide, before, 0.05); c.Verdict != result.Pass || len(c.Strategies[0].Gone) != 1 {
+		t.Errorf("and back: %s, %+v", c.Verdict, c.Strategies[0].Gone)
+	}
+}
+
+func TestCompareSeedBySeed(t *testing.T) {
+	of := func(first uint64, values ...float64) (runs []result.SeedFigure) {
+		for i, v := range values {
+			runs = append(runs, result.SeedFigure{Seed: first + uint64(i), P99: v, Throughput: 1000 / v, CPU: v / 1000})
 		}
-		return all
+		return runs
 	}
-	got := compare(newMean, "b", of(100, 200), of(100, 100)).Throughput
-	if math.Abs(got.Mean-math.Sqrt2) > 1e-9 || !(got.Low > 0) || math.Abs(got.Low*got.High-2) > 1e-6 {
-		t.Errorf("got %+v, want a mean of 1.414 in the middle of its interval", got)
+	p99, throughput, cpu := comparisons[2], comparisons[0], comparisons[4]
+	for _, test := range []struct {
+		name    string
+		of      comparison
+		was, is []result.SeedFigure
+		want    result.Difference
+		allowed bool
+	}{
+		{"each seed is 2% slower", p99, of(1, 10, 20, 30), of(1, 10.2, 20.4, 30.6), result.IsWorse, true},
+		{"each seed is a tenth slower", p99, of(1, 10, 11, 12), of(1, 11, 12.1, 13.2), result.IsWorse, false},
+		{"seeds disagree", p99, of(1, 10, 20, 30), of(1, 12, 18, 31), result.IsUnclear, true},
+		{"other seeds", p99, of(1, 10, 20, 30), of(7, 10.2, 20.4, 30.6), result.IsUnclear, true},
+		{"one seed", p99, of(1, 10), of(1, 9), result.IsBetter, true},
+		{"less is served", throughput, of(1, 10), of(1, 20), result.IsWorse, false},
+		{"an idle CPU works twice as much", cpu, of(1, 10), of(1, 20), result.IsWorse, true},
+		{"from nothing", p99, of(1, 0), of(1, 1), result.IsWorse, false},
+	} {
+		got := test.of.compare(newMean, test.was, test.is, 0.05)
+		if got.Verdict != test.want || got.Allowed != test.allowed {
+			t.Errorf("%s: got %+v", test.name, got)
+		}
+		if math.IsNaN(float64(got.Change)) != (test.was[0].P99 == 0) {
+			t.Errorf("%s: a change of %v", test.name, got.Change)
+		}
 	}
-	if got := compare(newMean, "b", of(0, 300), of(100, 100)).P99; got.N != 1 || math.Abs(got.Mean-3) > 1e-9 {
-		t.Errorf("got %+v, want 3 of the one seed in which something was finished", got)
+}
+
+// A lower offered load is not a regression, and a node that is less busy than before is
+// not a new finding.
+func TestCompareOtherLoads(t *testing.T) {
+	of := func(offered, served, cpu float64, findings ...result.Finding) *result.Result {
+		return &result.Result{Strategies: []result.Strategy{{Name: "now", Offered: offered, Throughput: result.Mean{Mean: served},
+			Runs:  []result.SeedFigure{{Seed: 1, Throughput: served}, {Seed: 2, Throughput: served}},
+			Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Findings: findings}}}
 	}
-	if got := compare(newMean, "b", of(0, 0), of(100, 100)).P99; !math.IsNaN(got.Mean) || !math.IsNaN(got.High) {
-		t.Errorf("got %+v of a strategy that has finished nothing", got)
+	busy := result.Finding{Rule: "cpu-above-80-idle-peers", Subject: "primary 0", Value: 0.92}
+	for _, test := range []struct {
+		name       string
+		was, is    *result.Result
+		throughput result.Difference
+		verdict    result.Verdict
+	}{
+		{"less is offered", of(400, 390, 1), of(300, 300, 0.92, busy), result.IsOffered, result.Pass},
+		{"less is offered, and not served", of(400, 390, 1), of(300, 250, 1), result.IsWorse, result.Fail},
+		{"more is offered", of(300, 300, 0.5), of(400, 400, 0.7), result.IsOffered, result.Pass},
+		{"more is offered, and less served", of(300, 300, 0.5), of(400, 200, 0.7), result.IsWorse, result.Fail},
+		{"more is carried", of(400, 300, 1), of(500, 500, 0.7), result.IsBetter, result.Pass},
+		{"a node is busier than before", of(300, 300, 0.5), of(300, 300, 0.92, busy), result.IsSame, result.Fail},
+	} {
+		c := Compare(test.was, test.is, 0.05)
+		if got := c.Strategies[0].Metrics[0].Verdict; got != test.throughput || c.Verdict != test.verdict {
+			t.Errorf("%s: throughput is %s, and all %s; new: %v", test.name, got, c.Verdict, c.Strategies[0].NewFindings)
+		}
+	}
+}
+
+// If both seeds are much worse, that is a regression, however wide the interval is.
+func TestFewSeedsThatAgree(t *testing.T) {
+	runs := func(a, b float64) *result.Strategy {
+		return &result.Strategy{Runs: []result.SeedFigure{{Seed: 1, P99: a}, {Seed: 2, P99: b}}}
+	}
+	if c := changesOf(newMean, runs(200, 200), runs(900, 1400), 0.05); !c.Fails() {
+		t.Errorf("got %+v", c.Metrics)
+	}
+}
+
+// A failover is better than a shard that stays down, but worse than no fault.
+func TestCompareOutages(t *testing.T) {
+	of := func(outage float64, findings ...result.Finding) *result.Strategy {
+		return &result.Strategy{Runs: []result.SeedFigure{{Seed: 1}}, Findings: findings,
+			Control: &result.Control{Longest: result.One(outage)}}
+	}
+	down, replaced := of(28e6, result.Finding{Rule: "cluster-down"}), of(5e6, result.Finding{Rule: "failover"})
+	if c := changesOf(newMean, down, replaced, 0.05); c.Fails() {
+		t.Errorf("after a shard that stays down: %+v", c)
+	}
+	if c := changesOf(newMean, of(0), replaced, 0.05); !c.Fails() {
+		t.Errorf("after no fault: %+v", c)
 	}
 }

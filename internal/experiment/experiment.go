@@ -1,5 +1,14 @@
-// Package experiment runs a scenario: every strategy with every seed, on as many workers as there are cores. It says
-// what differs and how surely, and evaluates the thresholds.
+// Package experiment runs scenarios and draws statistical conclusions from them.
+//
+// [Run] simulates every strategy with every seed, in parallel, combines the runs into
+// means with confidence intervals, and evaluates the thresholds. [Capacity] searches
+// for the highest load that meets a scenario's limits, and [Compare] finds the
+// differences between two results. A [Cache] avoids repeating runs, and [RunPart] and
+// [Merge] split the work across machines.
+//
+// All strategies use the same seeds, so comparisons are paired by seed. Results do not
+// depend on the number of cores. The cluster model itself is in package sim and its
+// subpackages.
 package experiment
 
 import (
@@ -22,31 +31,36 @@ import (
 	"hotslot/workloads"
 )
 
-// Options say how a scenario is run. They do not change its result.
+// Options control how a scenario is run and what is recorded. They do not change the
+// simulated behavior.
 type Options struct {
-	Jobs int // runs at a time; 0 is one for each core
+	Jobs int // number of concurrent runs; 0 means one per core
 	// Progress, if not nil, is called with the number of finished runs and their
 	// total after each run.
 	// It is called by one goroutine at a time.
 	Progress func(done, of int)
-	Lines    bool           // keep the timeline of every run
-	Dumps    []cluster.Dump // what nodes are asked in the run of the first seed
-	Record   *Focus         // record the run of the first seed, for pictures; nil: do not
-	Cache    *Cache         // of runs; nil: none
+	Lines    bool           // keep every run's events in Result.Lines
+	Dumps    []cluster.Dump // introspection commands to send in the first seed's run
+	Record   *Focus         // if not nil, record the first seed's run for visualization
+	Cache    *Cache         // if not nil, reuse and store finished runs
 }
 
-// A Focus says of which commands a recording has the slowest; the zero value means all.
+// A Focus selects the commands whose slowest operations are recorded. The zero value
+// selects all commands.
 type Focus = measurement.Focus
 
-// Run runs every strategy with every seed. If the context is done before the end, it returns the finished part, marked
-// as partial, and the context's error. If some strategies are too large to be run, it returns the result of the
-// others, and a cluster.ErrOverrun for each. Other errors are those of cluster.Run, without a result.
+// Run simulates every strategy of a scenario with every seed.
+//
+// If ctx is canceled, Run returns the finished seeds as a partial result, along with
+// the context's error. If some strategies exceed the simulator's limits, it returns the
+// result of the others, along with an error that wraps [cluster.ErrOverrun]. For any
+// other error, the result is nil.
 func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
 	return runWith(ctx, s, opts, workloads.NewCache())
 }
 
-// Repeatedly returns a Run that keeps the tables of keys for the next time. To build them takes longer than a short
-// run.
+// Repeatedly returns a function like [Run] that reuses key tables between calls.
+// Building those tables can take longer than a short run.
 func Repeatedly() func(context.Context, *scenario.Scenario, Options) (*result.Result, error) {
 	cache := workloads.NewCache()
 	return func(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
@@ -54,7 +68,7 @@ func Repeatedly() func(context.Context, *scenario.Scenario, Options) (*result.Re
 	}
 }
 
-// runWith is Run with a cache that several experiments share.
+// runWith is like [Run] but takes key tables from a shared cache.
 func runWith(ctx context.Context, s *scenario.Scenario, opts Options, cache *workloads.Cache) (*result.Result, error) {
 	e := &experiment{scenario: s, options: opts, cache: cache, overruns: overruns{of: map[int]*RunError{}}}
 	if err := e.prepare(ctx); err != nil {
@@ -70,43 +84,44 @@ func runWith(ctx context.Context, s *scenario.Scenario, opts Options, cache *wor
 	return e.result(err != nil), errors.Join(err, overrun)
 }
 
-// A RunError says which run failed. It wraps a *checker.Violation, cluster.ErrOverrun or a *Panic.
+// A RunError identifies the run that failed. Err is typically a [*checker.Violation], a
+// [*Panic] or [cluster.ErrOverrun].
 type RunError struct {
 	Strategy string
 	Seed     uint64
 	Err      error
-	Lines    []result.Line // the timeline up to then, if it was asked for and an invariant did not hold
+	Lines    []result.Line // events up to an invariant violation, if Options.Lines is set
 }
 
-// Error returns the strategy, the seed and the error.
 func (e *RunError) Error() string {
 	return fmt.Sprintf("strategy %s, seed %d: %v", e.Strategy, e.Seed, e.Err)
 }
 
-// Unwrap returns the error of the run.
+// Unwrap returns e.Err.
 func (e *RunError) Unwrap() error { return e.Err }
 
-// A Panic is a bug of the simulator that ended a run.
+// A Panic is a recovered panic from a run. It indicates a bug in the simulator.
 type Panic struct {
 	Value any
-	Stack []byte // of the run's goroutine
+	Stack []byte // stack trace of the goroutine that panicked
 }
 
-// Error returns the value of the panic.
 func (p *Panic) Error() string { return fmt.Sprintf("internal error: %v", p.Value) }
 
+// An experiment holds the state of one call to [Run], [RunPart] or [Merge].
 type experiment struct {
 	scenario *scenario.Scenario
 	options  Options
 	cache    *workloads.Cache
-	plans    []*plan
-	samples  [][]*sample // by strategy and seed; nil where not finished
-	shard    Shard       // whose runs are made
+	plans    []*plan     // one per strategy
+	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
+	shard    Shard       // the runs to simulate
 	overruns overruns
-	auto     *result.Auto // how the number of seeds came about; nil: it was given
+	auto     *result.Auto // nil if the number of seeds is fixed
 }
 
-// prepare builds the tables that runs share. With a cache of runs it leaves that to the first run that needs them.
+// prepare creates a plan for each strategy and builds its key tables. With a run cache,
+// the tables are built lazily because they may not be needed.
 func (e *experiment) prepare(ctx context.Context) error {
 	for _, s := range e.scenario.Strategies {
 		p := &plan{strategy: s, wanted: e.wantedOf(s.Name)}
@@ -118,7 +133,7 @@ func (e *experiment) prepare(ctx context.Context) error {
 		}
 		_, err := until(ctx, p.build)
 		switch fault := (*Panic)(nil); {
-		case ctx.Err() != nil: // so no run will begin
+		case ctx.Err() != nil: // no run will start, so the tables are not needed
 		case errors.As(err, &fault):
 			return &RunError{Strategy: s.Name, Seed: e.seed(0), Err: err}
 		case err != nil:
@@ -128,7 +143,8 @@ func (e *experiment) prepare(ctx context.Context) error {
 	return nil
 }
 
-// wantedOf returns the quantities of a strategy that thresholds name.
+// wantedOf returns the quantities that thresholds need from a strategy, including their
+// upper bounds.
 func (e *experiment) wantedOf(strategy string) []measurement.Quantity {
 	var wanted []measurement.Quantity
 	add := func(name string, q measurement.Quantity) {
@@ -154,8 +170,9 @@ func indexOf(all []measurement.Quantity, q measurement.Quantity) int {
 // seed returns the i-th seed.
 func (e *experiment) seed(i int) uint64 { return e.scenario.Seed + uint64(i) }
 
-// runAll distributes the runs of all seeds but some first ones by index over the workers. All strategies of a seed come
-// before the next seed, so that an interrupted experiment can be compared.
+// runAll simulates every strategy with the seeds from index from onward, on a pool of
+// workers. Runs are ordered by seed, so that an interrupted experiment still has
+// complete seeds to compare.
 func (e *experiment) runAll(ctx context.Context, from int) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -203,11 +220,11 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 	return context.Cause(ctx)
 }
 
-// runOne runs a plan with a seed. Panics become errors.
+// runOne simulates one run or loads it from the cache. A panic is returned as an error.
 func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample, error) {
 	options, first := e.options, seed == e.seed(0)
 	cache, key := options.Cache, ""
-	if options.Lines || first && options.Dumps != nil { // which it does not keep
+	if options.Lines || first && options.Dumps != nil { // the cache stores neither events nor dumps
 		cache = nil
 	}
 	if cache != nil {
@@ -239,7 +256,8 @@ func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample,
 	return s, err
 }
 
-// result combines the finished runs. A seed counts only if it finished under every strategy.
+// result combines the finished runs. A seed counts only if it finished under every
+// strategy.
 func (e *experiment) result(partial bool) *result.Result {
 	s := e.scenario
 	settings := &s.Strategies[0].Settings
@@ -291,15 +309,16 @@ func (e *experiment) result(partial bool) *result.Result {
 	return r
 }
 
-// scenarioOf says which scenario was run, and by what.
+// scenarioOf identifies the scenario and the simulator version for a result.
 func scenarioOf(s *scenario.Scenario) result.Scenario {
 	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.About, By: Version(), Strategies: s.Declared}
 }
 
-// release is set by the linker, see .ci/release.
+// release is the version of a release build. It is set with the linker's -X flag.
 var release string
 
-// Version returns the version of the simulator: that of its release, or else what Go knows of the build.
+// Version returns the release version, or else the module version that Go recorded in
+// the binary.
 func Version() string {
 	if build, ok := debug.ReadBuildInfo(); ok && release == "" {
 		return build.Main.Version
@@ -307,10 +326,10 @@ func Version() string {
 	return release
 }
 
-// modelOf sums up the simulated cluster.
+// modelOf summarizes the simulated cluster.
 func modelOf(s *scenario.Settings) result.Model {
 	profile := cost.Spec{Profile: s.Node.Costs.Profile}
-	costs, _ := s.Node.Costs.Resolve() // an error would have ended the experiment
+	costs, _ := s.Node.Costs.Resolve() // already checked when the scenario was loaded
 	changed := !reflect.DeepEqual(s.Node.Costs, profile)
 	gets := costs.GetsPerSecond()
 	if math.IsInf(gets, 0) {
@@ -325,7 +344,7 @@ func modelOf(s *scenario.Settings) result.Model {
 		Members: s.Cluster.Members(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
 }
 
-// finished returns the indices of the seeds that were run under every strategy.
+// finished returns the indexes of the seeds that finished under every strategy.
 func (e *experiment) finished() []int {
 	var finished []int
 	for i := range e.scenario.Seeds {
@@ -336,7 +355,7 @@ func (e *experiment) finished() []int {
 	return finished
 }
 
-// paired returns the samples of some seeds, by strategy.
+// paired returns each strategy's samples for the given seed indexes.
 func (e *experiment) paired(seeds []int) [][]*sample {
 	paired := make([][]*sample, len(e.plans))
 	for i := range e.plans {
@@ -347,8 +366,10 @@ func (e *experiment) paired(seeds []int) [][]*sample {
 	return paired
 }
 
-// judge evaluates a threshold on the seeds that are finished. Where a value is only a lower bound, the threshold
-// passes only if it would with any larger one, and does not fail for being too low.
+// judge evaluates a threshold over the finished seeds.
+//
+// A value is only a lower bound if the run ended first, as with an outage that is still
+// in progress. The verdict is then inconclusive if a larger value could change it.
 func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Threshold {
 	is := e.judgeAsMeasured(t, paired)
 	open := !t.EachSeed && is.Value < is.Limit && !is.Never &&
@@ -362,6 +383,7 @@ func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Thre
 	return is
 }
 
+// judgeAsMeasured evaluates a threshold without regard to lower bounds.
 func (e *experiment) judgeAsMeasured(t scenario.Threshold, paired [][]*sample) result.Threshold {
 	values := e.values(t.Strategy, t.Quantity, paired)
 	if t.Reference == nil {
@@ -370,11 +392,11 @@ func (e *experiment) judgeAsMeasured(t scenario.Threshold, paired [][]*sample) r
 	return judge(e.estimator(), t, values, e.values(t.Reference.Strategy, t.Reference.Quantity, paired))
 }
 
-// values returns a quantity of a strategy, seed by seed.
+// values returns a strategy's value of q for each seed.
 func (e *experiment) values(strategy string, q measurement.Quantity, paired [][]*sample) []float64 {
 	i := slices.IndexFunc(e.plans, func(p *plan) bool { return p.strategy.Name == strategy })
 	if i < 0 {
-		return nil // it was too large to be run
+		return nil // the strategy exceeded the simulator's limits
 	}
 	j := indexOf(e.plans[i].wanted, q)
 	var values []float64

@@ -18,7 +18,8 @@ import (
 	"hotslot/workloads"
 )
 
-// small is a counter that one node cannot carry, with strategies that change the cluster, the client and the workload.
+// small has a counter that overloads one node, and strategies that change the workload
+// and the client.
 const small = `
 title    = "small"
 seeds    = 3
@@ -72,7 +73,7 @@ func run(t *testing.T, s *scenario.Scenario, opts Options) *result.Result {
 	for _, st := range r.Strategies {
 		for _, f := range st.Findings {
 			if !slices.ContainsFunc(measurement.Rules(), func(r measurement.Rule) bool { return r.Name == f.Rule }) {
-				t.Errorf("no threshold can be about the rule %q", f.Rule)
+				t.Errorf("rule %q is missing from measurement.Rules", f.Rule)
 			}
 		}
 	}
@@ -92,7 +93,7 @@ func TestRun(t *testing.T) {
 	}
 	baseline, same, split := &r.Strategies[0], &r.Strategies[1], &r.Strategies[2]
 	if baseline.Fingerprint != same.Fingerprint {
-		t.Error("a strategy that changes nothing took another course")
+		t.Error("a strategy without changes has a different fingerprint")
 	}
 	if !reflect.DeepEqual(baseline.Latency, same.Latency) || same.Comparison.Throughput.Mean != 1 {
 		t.Error("a strategy that changes nothing came out differently")
@@ -108,7 +109,7 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// TestBlame: the parts of the blame add up to the mean latency.
+// The parts of the latency breakdown add up to the mean latency.
 func TestBlame(t *testing.T) {
 	for _, s := range run(t, parse(t, small), Options{}).Strategies {
 		b := s.Breakdown.All
@@ -119,7 +120,7 @@ func TestBlame(t *testing.T) {
 	}
 }
 
-// TestDeterminism: the result does not depend on how many runs go on at a time, nor on how many cores there are.
+// The result depends neither on the number of jobs nor on the number of cores.
 func TestDeterminism(t *testing.T) {
 	bytes := func(jobs, cores int) string {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
@@ -132,12 +133,12 @@ func TestDeterminism(t *testing.T) {
 	want := bytes(1, 1)
 	for _, n := range []int{2, 8} {
 		if bytes(n, n) != want {
-			t.Errorf("%d runs at a time on %d cores give another result", n, n)
+			t.Errorf("the result differs with %d jobs on %d cores", n, n)
 		}
 	}
 }
 
-// TestInterrupted: what is finished is kept, marked, and only whole seeds count.
+// An interrupted experiment returns a partial result with only the complete seeds.
 func TestInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -160,7 +161,7 @@ func TestInterrupted(t *testing.T) {
 	}
 }
 
-// TestInterruptedAtOnce: a result without any run can still be reported.
+// An experiment that is interrupted before any run finishes still returns a result.
 func TestInterruptedAtOnce(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -176,7 +177,8 @@ func TestInterruptedAtOnce(t *testing.T) {
 }
 
 func TestNewMean(t *testing.T) {
-	// Student's t for 4 degrees of freedom is 2.776; the deviation of 1…5 is 1.5811.
+	// The critical t value for 4 degrees of freedom is 2.776, and the standard deviation
+	// of 1 to 5 is 1.5811.
 	m := newMean([]float64{1, 2, 3, 4, 5})
 	half := 2.776445 * 1.5811388 / math.Sqrt(5)
 	if m.Mean != 3 || m.N != 5 || math.Abs(m.High-3-half) > 1e-5 || math.Abs(3-m.Low-half) > 1e-5 {
@@ -214,7 +216,7 @@ func TestJudge(t *testing.T) {
 		{"out", scenario.Threshold{Op: "in", Low: 1, High: 2}, []float64{3, 3.1}, nil, result.Fail},
 		{"within", scenario.Threshold{Op: "within", Low: 100, Tolerance: 0.05}, []float64{104, 104.1}, nil, result.Pass},
 		{"not within", scenario.Threshold{Op: "within", Low: 100, Tolerance: 0.05}, []float64{106, 106.1}, nil, result.Fail},
-		// The differences are small and sure, however far the seeds lie apart.
+		// The paired differences are consistent, although the seeds vary widely.
 		{"paired", scenario.Threshold{Op: ">", Factor: 1, Reference: reference},
 			[]float64{11, 101, 1001}, []float64{10, 100, 1000}, result.Pass},
 		{"within of another", scenario.Threshold{Op: "within", Factor: 2, Tolerance: 0.01, Reference: reference},
@@ -229,7 +231,8 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// TestNever: what never happened fails a threshold and says so, unless that is what the threshold is about.
+// An event that never happened counts as infinitely late, and the verdict explains
+// that.
 func TestNever(t *testing.T) {
 	window := measurement.Window{FromEvent: "kill-a", ToEvent: "kill-a", To: time.Second}
 	at := measurement.Quantity{Metric: "time.fail"}
@@ -275,7 +278,7 @@ func TestNever(t *testing.T) {
 	}
 }
 
-// TestValues: every metric that a threshold may name can be had, of a run with nothing in it too.
+// Every metric has a valid value, even in a run without operations.
 func TestValues(t *testing.T) {
 	for _, text := range []string{small, `
 duration = "1ms"
@@ -322,13 +325,14 @@ rate = "1/s"
 	}
 }
 
-// unlimited reports whether a metric is a time that what never happens takes.
+// unlimited reports whether a metric is a time that is infinite if its event never
+// happens.
 func unlimited(metric string) bool {
 	return strings.HasPrefix(metric, "time.") || metric == "migration.duration" ||
 		slices.Contains([]string{"first", "last", "gap.max", "recovery_time"}, metric)
 }
 
-// TestPanic: a fault of the simulator in one run ends the experiment with an error that says which run it was.
+// A panic ends the experiment with an error that identifies the run.
 func TestPanic(t *testing.T) {
 	e := &experiment{scenario: parse(t, small), cache: workloads.NewCache()}
 	if err := e.prepare(t.Context()); err != nil {
@@ -347,8 +351,8 @@ func TestPanic(t *testing.T) {
 	}
 }
 
-// TestSharedKeys: two workloads on keys of the same names are on the same keys,
-// so that one reads from replicas what the other has just written.
+// Workloads with the same key names share keys, so one can read stale copies of what
+// the other has just written.
 func TestSharedKeys(t *testing.T) {
 	r := run(t, parse(t, `
 duration = "100ms"
@@ -379,7 +383,7 @@ baseline = ["stored_keys == 10", "stale.rate > 90%", "findings{rule:key-above-20
 	}
 }
 
-// TestCardIsNeverBusierThanBusy: what a thread has written and a card has not sent does not count as bandwidth in use.
+// Bytes that are queued but not yet sent do not count toward NIC utilization.
 func TestCardIsNeverBusierThanBusy(t *testing.T) {
 	r := run(t, parse(t, `
 duration = "200ms"

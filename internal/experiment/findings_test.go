@@ -7,8 +7,8 @@ import (
 	"hotslot/result"
 )
 
-// Each rule of thumb speaks up where what it is about is the case, of the true culprit, and not where it only looks
-// like it.
+// Each rule fires when its condition is true and names the right subject. It does not
+// fire in similar but harmless situations.
 func TestFindings(t *testing.T) {
 	const (
 		even   = "keys = \"product:%d\"\ncount = 20000\n"
@@ -26,7 +26,7 @@ event.kill = { at = "2s", do = "kill", node = "primary 0" }
 kind = "keys"
 `
 	for _, x := range []struct {
-		rule, subject string // no subject: it keeps silent
+		rule, subject string // an empty subject means that the rule must not fire
 		scenario      string
 	}{
 		{"node-above-3x-mean", "primary 1", quiet + even + "rate = \"20k/s\"\npopularity = \"hot-key(0.6)\""},
@@ -38,15 +38,15 @@ kind = "keys"
 		{"too-few-replicas", "replica 0.0", dies + even + "rate = \"200/s\"\nmix = { set = 1 }\nwait_replicas = 1"},
 		{"too-few-replicas", "", dies + even + "rate = \"200/s\"\nmix = { set = 1 }"},
 		{"cpu-above-80-idle-peers", "primary 3", quiet + "keys = [\"item:8\"]\nworkers = 100"},
-		{"cpu-above-80-idle-peers", "", quiet + even + "workers = 2000"}, // all are busy
+		{"cpu-above-80-idle-peers", "", quiet + even + "workers = 2000"}, // all nodes are busy
 		{"hot-slot", "slot 8914", quiet + "keys = [\"item:8\"]\nworkers = 100"},
 		{"key-above-20-percent", "key item:8", quiet + "keys = [\"item:8\"]\nrate = \"5k/s\""},
-		{"key-above-20-percent", "", quiet + "keys = \"{item}:%d\"\ncount = 10\nrate = \"20k/s\""}, // a hot slot of many keys
+		{"key-above-20-percent", "", quiet + "keys = \"{item}:%d\"\ncount = 10\nrate = \"20k/s\""}, // a hot slot, but no hot key
 		{"slot-hundreds-of-times-the-keys", "slot 4129", quiet + even + "rate = \"1k/s\"\n[workload.v]\nkind = \"keys\"\nrate = \"1k/s\"\ncount = 5000\nkeys = \"{product:0}:%d\""},
 		{"slot-hundreds-of-times-the-keys", "", quiet + even + "rate = \"1k/s\"\npopularity = \"hot-key(0.9)\""},
 		{"big-key", "key report", quiet + "keys = [\"report\"]\nrate = \"20/s\"\nvalue_size = \"2MB\""},
 		{"big-key", "key tags", quiet + "keys = [\"tags\"]\nrate = \"20/s\"\nvalue_size = \"8B\"\nelements = 20000\nmix = { hgetall = 1 }"},
-		{"big-key", "", quiet + "keys = [\"report\"]\nrate = \"20k/s\"\nvalue_size = \"2KB\""}, // a hot one
+		{"big-key", "", quiet + "keys = [\"report\"]\nrate = \"20k/s\"\nvalue_size = \"2KB\""}, // hot, but not big
 		{"batch-fan-out", "workload w", batch + even + "size = 50"},
 		{"batch-fan-out", "", batch + "keys = \"{product}:%d\"\ncount = 1000\nsize = 50"}, // one slot, one command
 		{"missing-keys", "cluster", quiet + even + "rate = \"20k/s\"\nmix = { get = 0.9, setex = 0.1 }\nttl = \"100ms\""},
@@ -73,12 +73,12 @@ kind = "keys"
 			want = []string{x.subject}
 		}
 		if !slices.Equal(subjects, want) {
-			t.Errorf("%s is said of %q, want %q, in\n%s\nof all %q", x.rule, subjects, want, x.scenario, all)
+			t.Errorf("%s fired for %q, want %q, in\n%s\nall findings: %q", x.rule, subjects, want, x.scenario, all)
 		}
 	}
 }
 
-// The commands of a slot are counted on all nodes that serve it, and compared with those of the same nodes.
+// A slot's share of commands is computed over its primary and replicas together.
 func TestHotSlotOfReplicas(t *testing.T) {
 	r := run(t, parse(t, `
 title = "x"

@@ -9,7 +9,8 @@ import (
 	"hotslot/internal/scenario"
 )
 
-// What an event would do to nodes that do not talk to each other is refused, or works.
+// With gossip off, every action either works or is rejected with advice to turn gossip
+// on.
 func TestEventsWithoutGossip(t *testing.T) {
 	ran := map[string]int{}
 	for _, act := range scenario.Actions() {
@@ -34,11 +35,12 @@ func TestEventsWithoutGossip(t *testing.T) {
 		}
 	}
 	if ran["kill"] != 1 || ran["freeze"] != 4 || ran["failover"] != 0 {
-		t.Errorf("so many events of each kind were run: %v", ran)
+		t.Errorf("unexpected counts of accepted actions: %v", ran)
 	}
 }
 
-// eventOf returns an event that does something to a node, with a value for each key that it cannot do without.
+// eventOf returns the TOML for an event that applies an action to a node, with all
+// required keys.
 func eventOf(act scenario.Action, node string) string {
 	values := map[string]string{"node": fmt.Sprintf("%q", node), "for": `"20ms"`, "length": `"20ms"`,
 		"policy": `"allkeys-lru"`, "part": `"cache"`, "ends": `"cut"`, "to": `"primary 1"`, "slots": `"0"`, "count": "9"}

@@ -6,17 +6,17 @@ import (
 	"hotslot/sim/client"
 )
 
-// fewKeys is how many keys a workload has at most if copies of them all are worth trying.
+// fewKeys is the largest key count for which copying every key is worth offering.
 const fewKeys = 100
 
-// levers returns the settings that matter in a run.
+// levers returns the settings that the HTML report offers as sliders and switches.
 func levers(s *scenario.Settings) (all []result.Lever) {
 	for _, w := range s.Workloads {
 		path := "workload." + w.Name + "."
 		number := func(key, name, do string, value, low, high float64) {
 			all = append(all, result.Lever{Path: path + key, Name: name, Do: do, Value: value, Low: low, High: high})
 		}
-		if w.Rate > 0 && len(s.Workloads) > 1 { // a page has a lever of its own for all traffic
+		if w.Rate > 0 && len(s.Workloads) > 1 { // the report already has a slider for total traffic
 			number("rate", "Rate of "+w.Name, "", w.Rate, w.Rate/10, 4*w.Rate)
 			all[len(all)-1].Unit = "/s"
 		}
@@ -50,7 +50,7 @@ func levers(s *scenario.Settings) (all []result.Lever) {
 			`{entries = 10_000, ttl = "1s"}`, "{entries = 0}"))
 }
 
-// toggle returns a lever with two positions. do is what it takes to turn it on.
+// toggle returns an on/off lever. The argument do describes turning it on.
 func toggle(path, name, do string, is bool, on, off string) result.Lever {
 	l := result.Lever{Path: path, Name: name, Do: do, High: 1, On: on, Off: off}
 	if is {

@@ -9,38 +9,43 @@ import (
 	"hotslot/result"
 )
 
-// An estimator returns the mean of one value per seed, with its 95% confidence interval. Equal values have no interval.
-// Without a value, or with an unknown one, the mean is unknown.
+// An estimator returns the mean of one value per seed, with its 95% confidence
+// interval. If all values are equal, the interval has zero width. If there are no
+// values, or any is NaN, the mean is unknown.
 type estimator func(x []float64) result.Mean
 
-// newMean is the estimator for a number of seeds that is fixed beforehand, by Student's t distribution.
+// newMean is the estimator for a fixed number of seeds. It uses Student's t
+// distribution.
 func newMean(x []float64) result.Mean {
 	return estimate(x, func(n float64) float64 {
-		t := mathext.InvRegIncBeta((n-1)/2, 0.5, 0.05) // of which Student's t is sqrt((n-1)(1-t)/t)
+		t := mathext.InvRegIncBeta((n-1)/2, 0.5, 0.05) // the critical value is sqrt((n-1)(1-t)/t)
 		return (1 - t) / t
 	})
 }
 
-// anytimeMean is the estimator for results that decide themselves how many seeds there are: the probability that any of
-// the intervals lacks the true mean, however many there are, is 5%. It is the confidence sequence of a Gaussian mixture
-// of t statistics (Wang and Ramdas, Anytime-valid t-tests and confidence sequences for Gaussian means with unknown
-// variance, arXiv:2310.03722). As in all t tests, the values are taken to be normally distributed.
+// anytimeMean is the estimator for an automatic number of seeds. Its intervals are
+// valid however often they are checked: the probability that any of them misses the
+// true mean is at most 5%.
+//
+// It is the Gaussian-mixture confidence sequence from Wang and Ramdas, "Anytime-valid
+// t-tests and confidence sequences for Gaussian means with unknown variance",
+// arXiv:2310.03722. Like every t-test, it assumes normally distributed values.
 func anytimeMean(x []float64) result.Mean {
 	const (
 		error = 0.05
-		prior = 0.1 // 1/variance of the mixture: differences of three standard deviations are found soonest
+		prior = 0.1 // precision of the mixture, tuned for effects of about three standard deviations
 	)
 	return estimate(x, func(n float64) float64 {
 		bound := math.Pow((n+prior)/(error*error*prior), 1/n)
 		if rest := 1 - bound*prior/(n+prior); rest > 0 {
 			return (bound - 1) / rest
 		}
-		return math.Inf(1) // of two values
+		return math.Inf(1) // too few values to bound the mean
 	})
 }
 
-// estimate returns the mean of x. The square of half its interval is the sum of squared deviations over n, times a
-// factor that depends on n.
+// estimate returns the mean of x with an interval whose half-width is sqrt(factor(n) *
+// S / n), where S is the sum of squared deviations from the mean.
 func estimate(x []float64, factor func(n float64) float64) result.Mean {
 	if len(x) == 0 || slices.ContainsFunc(x, math.IsNaN) {
 		return result.One(math.NaN())

@@ -9,20 +9,21 @@ import (
 	"hotslot/sim/cluster"
 )
 
-// Overruns are the strategies that are too large to be run. The others go on.
+// overruns tracks the strategies that exceed the simulator's limits, so that the others
+// can continue.
 type overruns struct {
 	mu sync.Mutex
-	of map[int]*RunError // by strategy: with the first seed that told
+	of map[int]*RunError // by strategy index; the error with the lowest seed
 }
 
-// known reports whether a strategy is too large.
+// known reports whether a strategy has exceeded the limits.
 func (o *overruns) known(strategy int) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.of[strategy] != nil
 }
 
-// took reports whether an error means that a strategy is too large, and remembers it.
+// took records err and returns true if it says that the strategy exceeded the limits.
 func (o *overruns) took(strategy int, err error) bool {
 	var run *RunError
 	if !errors.Is(err, cluster.ErrOverrun) || !errors.As(err, &run) {
@@ -36,7 +37,7 @@ func (o *overruns) took(strategy int, err error) bool {
 	return true
 }
 
-// first returns the error of the first strategy that is too large; nil if none is.
+// first returns the error of the first strategy that exceeded the limits, or nil.
 func (o *overruns) first() error {
 	for _, strategy := range slices.Sorted(maps.Keys(o.of)) {
 		return o.of[strategy]
@@ -44,7 +45,8 @@ func (o *overruns) first() error {
 	return nil
 }
 
-// dropOverruns removes the strategies that are too large, and returns their errors.
+// dropOverruns removes the strategies that exceeded the limits and returns their
+// errors.
 func (e *experiment) dropOverruns() error {
 	s := *e.scenario
 	s.Strategies = nil

@@ -11,29 +11,29 @@ import (
 	"hotslot/workloads"
 )
 
-// A strategy that is too large to be run leaves the results of the others as they are.
+// A strategy that exceeds the simulator's limits does not affect the others' results.
 func TestOverrunOfOneStrategy(t *testing.T) {
 	if testing.Short() {
-		t.Skip("one run at a time")
+		t.Skip("slow")
 	}
 	e := &experiment{scenario: parse(t, small), cache: workloads.NewCache(), overruns: overruns{of: map[int]*RunError{}}}
 	if err := e.prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	const split = 2 // the number of the strategy
+	const split = 2 // index of the strategy
 	for _, seed := range []uint64{3, 2, 3} {
 		if !e.overruns.took(split, &RunError{Strategy: "split", Seed: seed, Err: cluster.ErrOverrun}) {
-			t.Error("it is not known as too large")
+			t.Error("the overrun was not recorded")
 		}
 	}
 	if e.overruns.took(0, &RunError{Strategy: "baseline", Seed: 1, Err: &Panic{}}) || e.overruns.known(0) {
-		t.Error("another error is taken for an overrun")
+		t.Error("a panic was recorded as an overrun")
 	}
 	if err := e.runAll(context.Background(), 0); err != nil {
 		t.Fatal(err)
 	}
 	if e.samples[split][0] != nil {
-		t.Error("a strategy is run that is known to be too large")
+		t.Error("a strategy was run after its overrun")
 	}
 	err := e.dropOverruns()
 	if !errors.Is(err, cluster.ErrOverrun) || !strings.HasPrefix(err.Error(), "strategy split, seed 2: ") {
@@ -55,11 +55,11 @@ func TestOverrunOfOneStrategy(t *testing.T) {
 	}
 }
 
-// A part tells the same error each time.
+// The reported overrun does not depend on the order in which runs fail.
 func TestFirstOverrun(t *testing.T) {
 	o := overruns{of: map[int]*RunError{}}
 	if err := o.first(); err != nil {
-		t.Errorf("got %v without any", err)
+		t.Errorf("got %v, want nil", err)
 	}
 	for i := range 20 {
 		o.took(20-i, &RunError{Seed: uint64(20 - i), Err: cluster.ErrOverrun})

@@ -8,11 +8,13 @@ import (
 	"hotslot/internal/scenario"
 )
 
-// Preview changes a scenario so that it has an n-th of the operations, for a first answer while somebody waits. If
-// the nodes' CPU is all that can run out, the whole run goes in slow motion, and Preview returns n. Else the run ends
-// early, and it returns 1.
+// Preview modifies s to have about 1/n of its operations, for a quick first answer in
+// interactive use, and removes its thresholds.
+//
+// If node CPU is the only resource that can saturate, Preview divides both the load and
+// the CPU speed by n and returns n. Otherwise it shortens the run and returns 1.
 func Preview(s *scenario.Scenario, n float64) (slower float64) {
-	s.Thresholds = nil // which are about the whole run
+	s.Thresholds = nil // they apply only to the full run
 	if slices.ContainsFunc(s.Strategies, func(s scenario.Strategy) bool { return !scales(&s.Settings) }) {
 		for i := range s.Strategies {
 			to := &s.Strategies[i].Settings
@@ -29,8 +31,9 @@ func Preview(s *scenario.Scenario, n float64) (slower float64) {
 	return n
 }
 
-// scales reports whether fewer commands that each take longer give the same picture. They do not fill memory or links
-// as fast, they miss caches more often, and a long command would block for longer.
+// scales reports whether fewer but slower commands give the same result. They do not if
+// memory, bandwidth or caches matter, because those would fill more slowly, or if slow
+// commands would block for longer.
 func scales(s *scenario.Settings) bool {
 	return s.Node.Maxmemory == 0 && s.Network.NodeBandwidth == 0 && s.Network.ClientBandwidth == 0 &&
 		s.Proxy.Pods == 0 && s.Origin.Servers == 0 && s.Client.Cache.Entries == 0 &&

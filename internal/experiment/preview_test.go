@@ -9,8 +9,8 @@ import (
 	"hotslot/result"
 )
 
-// The page answers first with a run in slow motion: a tenth of the load, on cores a tenth as fast. Queues and failovers
-// take the same time, and the same share is served.
+// A preview with 10% of the load and 10% of the CPU speed has about the same latency,
+// error rate and outage as the full run.
 func TestSlowMotion(t *testing.T) {
 	const text = `
 duration = "6s"
@@ -63,7 +63,7 @@ at   = "1s"
 	}
 }
 
-// Memory would not fill in slow motion, so the preview is the beginning of the true run.
+// Memory would not fill up in slow motion, so this preview is a shortened run instead.
 func TestPreviewEndsEarly(t *testing.T) {
 	s := parse(t, `
 duration   = "10s"

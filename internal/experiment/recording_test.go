@@ -12,7 +12,8 @@ import (
 	"hotslot/result"
 )
 
-// record runs a scenario with and without a recording, and returns its first strategy with one.
+// record runs a scenario with and without a recording, checks that the runs are
+// identical, and returns the first strategy of the recorded one.
 func record(t *testing.T, text string) *result.Strategy {
 	t.Helper()
 	s, err := scenario.Parse("recorded.toml", []byte(text), scenario.Options{})
@@ -28,16 +29,16 @@ func record(t *testing.T, text string) *result.Strategy {
 		t.Fatal(err)
 	}
 	if got, want := with.Strategies[0].Fingerprint, without.Strategies[0].Fingerprint; got != want {
-		t.Errorf("the recorded run took another course: %s, not %s", got, want)
+		t.Errorf("recording changed the fingerprint to %s, want %s", got, want)
 	}
 	if without.Strategies[0].Recording != nil || with.Scenario.Text != text {
-		t.Error("a recording that nobody asked for, or without the scenario")
+		t.Error("got an unrequested recording, or a recording without the scenario text")
 	}
 	return &with.Strategies[0]
 }
 
-// A thread that gets a tenth too much has a queue that grows all the time. So does the latency, though the answers come
-// in bursts: one for each cycle of the event loop.
+// At 10% overload, the queue and the latency grow steadily, even though replies leave
+// in bursts, one per event loop iteration.
 func TestRecordedQueues(t *testing.T) {
 	s := record(t, `
 duration = "2s"
@@ -77,7 +78,8 @@ rate = "110k/s"`)
 	}
 }
 
-// Requests that die with a node have waited since they came, and those that are served meanwhile do not make it fast.
+// Requests that are lost with a node count as queued from their arrival. The recorded
+// P99 must not look healthy just because other requests are served.
 func TestRecordedKill(t *testing.T) {
 	s := record(t, `
 duration = "2s"
@@ -114,7 +116,8 @@ node = "primary 0"`)
 	}
 }
 
-// A recording knows what the slowest operation waited behind, if that was one thing.
+// The recording names what the slowest operation waited for, if there was a single
+// cause.
 func TestRecordedBlocks(t *testing.T) {
 	for _, test := range []struct {
 		name, more, by string
@@ -122,7 +125,7 @@ func TestRecordedBlocks(t *testing.T) {
 	}{
 		{"a fork", "node = { dataset = \"20GiB\", save = \"1 1\" }", "forking for a snapshot", 200_000},
 		{"a disk", "node = { appendonly = true, appendfsync = \"always\", fsync = \"20ms\" }",
-			"fsync of its append-only file", 40_000}, // the one under way, and its own
+			"fsync of its append-only file", 40_000}, // the fsync in progress, plus the command's own
 		{"a command", "event.keys = { do = \"slow\", node = \"primary 0\", at = \"1s\", length = \"50ms\" }",
 			"an event of the scenario", 50_000},
 		{"a large hash", "workload.big = { kind = \"keys\", keys = \"big\", type = \"hash\", elements = 500_000, " +
@@ -149,7 +152,8 @@ mix  = { set = 1 }`)
 	}
 }
 
-// The recording has what the story of a failover and of a migration needs.
+// The recording has the replies, packets and ownership changes needed to explain a
+// failover and a migration.
 func TestRecordedEvents(t *testing.T) {
 	s := record(t, `
 duration = "8s"
@@ -202,7 +206,8 @@ node = "primary 0"`)
 	}
 }
 
-// A cycle of the event loop may be many buckets long, and other nodes answer the same workload meanwhile.
+// An overloaded node's event loop iteration can span many buckets. Those buckets must
+// not look healthy just because other nodes keep answering.
 func TestNoHealthBetweenCycles(t *testing.T) {
 	s := record(t, `
 duration   = "1.5s"
@@ -216,7 +221,7 @@ workload.a = { kind = "keys", keys = ["{a}1", "{a}2", "{a}3", "b"], rate = "180k
 	}
 }
 
-// A slot is hot only while it has the load.
+// A slot is recorded as hot only while it is under load.
 func TestRecordedHotSlots(t *testing.T) {
 	hot := record(t, `
 duration   = "1s"

@@ -9,7 +9,8 @@ import (
 	"hotslot/result"
 )
 
-// Each scenario in testdata/regressions once came out wrong. Its thresholds say what is true.
+// Each scenario in testdata/regressions reproduces a past bug. Its thresholds describe
+// the correct behavior.
 func TestRegressions(t *testing.T) {
 	files, err := filepath.Glob("testdata/regressions/*.toml")
 	if err != nil || len(files) == 0 {
@@ -30,7 +31,7 @@ func TestRegressions(t *testing.T) {
 	}
 }
 
-// A workload has the same operations wherever it stands in the file.
+// The order of workloads in the file does not affect their operations.
 func TestOrderOfWorkloads(t *testing.T) {
 	const a, b = "[workload.a]\nkind = \"keys\"\nkeys = \"a:%d\"\ncount = 100\nrate = \"1k/s\"\n",
 		"[workload.b]\nkind = \"keys\"\nkeys = \"b:%d\"\ncount = 100\nrate = \"1k/s\"\n"
@@ -42,8 +43,8 @@ func TestOrderOfWorkloads(t *testing.T) {
 	}
 }
 
-// A node with 10,000 clients answers at the end of each cycle of 101 ms. No tenth of a second looks as if nobody was
-// served.
+// A node with 10,000 clients replies only at the end of each 101 ms event loop
+// iteration. No bucket of the series may look as if service had stopped.
 func TestSeriesOfLongCycles(t *testing.T) {
 	s := run(t, parse(t, `
 title    = "x"
@@ -69,7 +70,8 @@ rate = "5k/s"
 	}
 }
 
-// Eight threads on two cores are idle most of the time, and yet nothing more can be served.
+// Eight threads on two cores are each idle most of the time, but the cores are
+// saturated.
 func TestSharedCoresAreTheBottleneck(t *testing.T) {
 	s := run(t, parse(t, `
 title    = "x"
@@ -88,7 +90,7 @@ rate  = "900k/s"
 	}
 }
 
-// Without a process there is no fullest primary, and without a message no mean size.
+// If every node is dead, maximum memory and mean message size are unknown, not 0.
 func TestFiguresOfADeadCluster(t *testing.T) {
 	r := run(t, parse(t, `
 title    = "x"
@@ -109,7 +111,7 @@ rate = "10/s"
 	}
 }
 
-// The bytes of operations that time out are not those of the few that succeed.
+// If most operations time out, their bytes must not be charged to the few that succeed.
 func TestBytesOfOperationsThatFail(t *testing.T) {
 	r := run(t, parse(t, `
 title    = "x"

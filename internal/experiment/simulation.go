@@ -13,17 +13,18 @@ import (
 	"hotslot/workloads"
 )
 
-// A Simulation is one run, with one strategy and one seed, that a program steps and watches. It takes the same course
-// in whatever steps it is done. It is for one goroutine at a time.
+// A Simulation is a single run that the caller advances and observes step by step. The
+// outcome does not depend on the step sizes. A Simulation is not safe for concurrent
+// use.
 type Simulation struct {
 	plan    *plan
-	file    scenario.Strategy
+	file    scenario.Strategy // the strategy as written, with its workloads in file order
 	cluster *cluster.Cluster
-	demands []int // of each demand: its workload
-	seen    int   // events that Observe has returned
+	demands []int // workload index of each client demand
+	seen    int   // number of events that Observe has returned
 }
 
-// Start assembles a run of a strategy of the scenario, by name; "" is the first one.
+// Start prepares a run of the named strategy. An empty name selects the first strategy.
 func Start(s *scenario.Scenario, strategy string, seed uint64) (*Simulation, error) {
 	for _, candidate := range s.Strategies {
 		if strategy == "" || candidate.Name == strategy {
@@ -39,30 +40,31 @@ func Start(s *scenario.Scenario, strategy string, seed uint64) (*Simulation, err
 	return nil, fmt.Errorf("unknown strategy %q", strategy)
 }
 
-// Now returns the simulated time since the run began, warm-up included.
+// Now returns the simulated time since the start of the run, including the warm-up.
 func (s *Simulation) Now() time.Duration { return time.Duration(s.cluster.Sched.Now()) }
 
-// Step simulates until an instant, or to the end of the run. It returns false when the run is over.
+// Step advances the run to the given time since its start, or to its end if that is
+// sooner. It reports whether the run can continue.
 func (s *Simulation) Step(until time.Duration) (more bool, err error) {
 	err = s.cluster.RunUntil(sim.Time(until))
 	return err == nil && s.cluster.Sched.Now() < s.cluster.Span.To, err
 }
 
-// An Observation is what monitoring shows of a run at an instant.
+// An Observation is what monitoring would show at one point in a run.
 type Observation struct {
 	Now    time.Duration
-	Series result.Series // of the buckets that are over
+	Series result.Series // completed buckets only
 	Nodes  []NodeCPU
-	Events []result.Line // that the last observation did not have
+	Events []result.Line // events since the previous observation
 }
 
-// A NodeCPU is how busy the main thread of a node has been.
+// A NodeCPU is the main thread utilization of one node over time.
 type NodeCPU struct {
 	ID  string    // such as "primary 0" or "replica 0.1"
-	CPU []float64 // 0 to 1, in each bucket of the series
+	CPU []float64 // from 0 to 1, for each bucket of the series
 }
 
-// Observe returns what has happened so far. It does not change the run.
+// Observe returns the metrics so far and any new events. It does not affect the run.
 func (s *Simulation) Observe() Observation {
 	run, now := s.measure(), s.cluster.Sched.Now()
 	series, nodes := run.Series(now)
@@ -74,8 +76,8 @@ func (s *Simulation) Observe() Observation {
 	return o
 }
 
-// Result simulates to the end and returns the outcome. It returns the context's error if that is done before, or an
-// invariant that did not hold.
+// Result finishes the run and returns its outcome. It returns an error if ctx is
+// canceled or the run fails, for example because an invariant is violated.
 func (s *Simulation) Result(ctx context.Context) (*result.Strategy, error) {
 	if err := s.cluster.Run(ctx); err != nil {
 		return nil, err
@@ -88,7 +90,8 @@ func (s *Simulation) Result(ctx context.Context) (*result.Strategy, error) {
 	return outcome, nil
 }
 
-// Slower returns how many operations of a workload have succeeded so far, and taken longer than a limit.
+// Slower returns the number of a workload's successful operations so far that took
+// longer than limit.
 func (s *Simulation) Slower(workload string, limit time.Duration) (n uint64) {
 	for _, r := range s.cluster.Recorders {
 		if r.Name == workload {

@@ -9,7 +9,8 @@ import (
 	"hotslot/internal/scenario"
 )
 
-// A run that is stepped and watched has the outcome of one that is not, and tells each event once.
+// Stepping and observing a run does not change its outcome, and each event is observed
+// once.
 func TestSimulation(t *testing.T) {
 	seeds := 1
 	s, err := scenario.Read("../../scenarios/failover.toml",

@@ -10,8 +10,10 @@ import (
 	"hotslot/workloads"
 )
 
-// SlotLoads returns the usage of each slot under one strategy: its keys or their bytes, or the commands or nanoseconds
-// of CPU of a run with the first seed. Its errors are those of Run.
+// SlotLoads returns the usage of each slot under the strategy with the given index.
+// Keys and bytes describe the initial dataset. Commands and nanoseconds of CPU time
+// come from a run with the first seed. It returns an error if the cluster has no hash
+// slots or the run fails.
 func SlotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.Quantity) (
 	*migration.SlotUsage, error) {
 

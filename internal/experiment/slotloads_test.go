@@ -11,10 +11,10 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Loads by slot are what a run reports of its hottest slots, and keys are as many as the workload has.
+// SlotLoads agrees with a run's hottest slot and its key count.
 func TestSlotLoadsAreThoseOfARun(t *testing.T) {
 	if testing.Short() {
-		t.Skip("one run at a time")
+		t.Skip("slow")
 	}
 	s, err := scenario.Read("../../scenarios/hot-counter.toml", scenario.Options{Strategies: []string{"baseline"},
 		Set: []string{"duration=200ms", "seeds=1", "node.costs=redis-7.0.15"}})
@@ -64,7 +64,6 @@ func TestSlotLoadsAreThoseOfARun(t *testing.T) {
 	}
 }
 
-// A run that is interrupted has no loads.
 func TestSlotLoadsInterrupted(t *testing.T) {
 	s, err := scenario.Read("../../scenarios/hot-counter.toml", scenario.Options{})
 	if err != nil {
@@ -73,6 +72,6 @@ func TestSlotLoadsInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	if load, err := SlotLoads(ctx, s, 0, operator.ByWork); load != nil || err == nil {
-		t.Errorf("an error of %v", err)
+		t.Errorf("got error %v, want an error and no loads", err)
 	}
 }

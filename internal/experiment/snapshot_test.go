@@ -6,8 +6,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A snapshot has the keys that are there when it is made, whatever became of them before: here up to 1000 of 10 KB, and
-// 11 bytes for the name of each.
+// A snapshot contains the keys that exist when it is taken. Here there are up to 1,000
+// keys, each with a 10 kB value and an 11-byte name.
 func TestSnapshots(t *testing.T) {
 	for _, tt := range []struct {
 		name, more  string
@@ -43,7 +43,7 @@ rate = "300/s"
 	}
 }
 
-// lastSnapshot returns how large the snapshot is that a replica gets which has been started again.
+// lastSnapshot returns the size of the snapshot that a restarted replica receives.
 func lastSnapshot(t *testing.T, more string) (bytes int64) {
 	t.Helper()
 	s := parse(t, `
@@ -72,7 +72,7 @@ value_size = "10KB"
 	return bytes
 }
 
-// The keys of slots that have moved at once are at the replicas of their new owner, too.
+// An atomic slot migration also copies the keys to the new owner's replicas.
 func TestReplicasOfMovedSlots(t *testing.T) {
 	pass(t, `
 title = "x"

@@ -2,8 +2,8 @@ package experiment
 
 import "testing"
 
-// What a primary that was frozen and replaced answers when it thaws is stale, and nobody reads it whose client has
-// given up.
+// A primary that was frozen and replaced returns stale data when it resumes. That
+// counts as a stale read only if the client is still waiting for the reply.
 func TestStaleReadsHaveReaders(t *testing.T) {
 	pass(t, `
 title = "x"

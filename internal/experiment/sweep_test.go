@@ -12,10 +12,10 @@ import (
 	"hotslot/workloads"
 )
 
-var sweeps = flag.Int("sweeps", 1, "scenarios of which capacity is compared with a run at every load")
+var sweeps = flag.Int("sweeps", 1, "number of random scenarios in which to compare the capacity search with a full sweep")
 
-// The limit that capacity finds is that of a full sweep, a run at every load in steps of 1%, at a fifth of the runs or
-// less. One scenario in twenty may miss.
+// The capacity search finds the same limit as a sweep in steps of 1%, using at most 20%
+// as many runs. It may miss in one scenario out of twenty.
 func TestCapacityAgainstSweeps(t *testing.T) {
 	if testing.Short() {
 		t.Skip("hundreds of runs")
@@ -57,11 +57,12 @@ func TestCapacityAgainstSweeps(t *testing.T) {
 		t.Logf("%d of %d limits found in %d runs; the sweeps take %d", i+1-missed, i+1, searched, swept)
 	}
 	if missed > *sweeps/20 {
-		t.Errorf("%d of %d limits are elsewhere", missed, *sweeps)
+		t.Errorf("the search missed %d of %d limits", missed, *sweeps)
 	}
 }
 
-// randomScenario returns a small scenario whose limit is a hot key, a hot primary or a latency.
+// randomScenario returns a small scenario that is limited by a hot key, a hot primary
+// or latency.
 func randomScenario(r *rand.Rand) string {
 	popularity := []string{"uniform", "zipf(0.8)", "zipf(1.1)", "zipf(1.4)"}[r.IntN(4)]
 	keep := []string{"p99 < 400us", "p99 < 1ms", "mean < 300us", "node.utilization.max < 80%"}[r.IntN(4)]

@@ -10,15 +10,19 @@ import (
 	"hotslot/result"
 )
 
-// The values of what never happened, and of the time around it.
+// Sentinel metric values. The time of an event that never happened is never, and a
+// metric over a window that is relative to such an event is unknowable.
 var never, unknowable = math.Inf(1), math.Inf(-1)
 
-// judge evaluates a threshold, given its value and that of its reference for each seed.
+// judge evaluates a threshold from its per-seed values and those of its reference, if
+// it has one.
 //
-// It passes if the whole 95% confidence interval is on the right side of the limit, fails if it is on the wrong side,
-// and is inconclusive if the limit lies within. "==" passes if every seed has the limit as its value. If the limit is
-// the value of another strategy, the interval is that of the difference, seed by seed. If something never happened with
-// some seed there is no mean, so each seed must pass, and the reported value is the mean of the others.
+// The threshold passes if the whole 95% confidence interval satisfies it, fails if none
+// of the interval does, and is inconclusive otherwise. "==" passes only if every seed
+// equals the limit. If the limit is another metric, the interval is that of the
+// per-seed differences. If an event never happened in some seed, there is no mean:
+// every seed must then pass on its own, and the reported value is the mean of the other
+// seeds.
 func judge(mean estimator, t scenario.Threshold, values, reference []float64) result.Threshold {
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
 	value, verdict, why := evaluate(mean, t, values, reference)
@@ -27,7 +31,8 @@ func judge(mean estimator, t scenario.Threshold, values, reference []float64) re
 		N: value.N, Never: value.Mean == never, Limit: result.Number(limit(t, value.Mean, reference)), IsLimit: t.IsLimit()}
 }
 
-// worstCases returns a threshold with either side at its upper bound, where more on that side could make it fail.
+// worstCases returns variants of t in which one side is replaced by its upper bound. It
+// covers each side on which a larger value could make t fail.
 func worstCases(t scenario.Threshold) (all []scenario.Threshold) {
 	if left := t; t.EachSeed || t.Op[0] != '>' {
 		left.Quantity = t.Quantity.AtMost()
@@ -40,7 +45,8 @@ func worstCases(t scenario.Threshold) (all []scenario.Threshold) {
 	return all
 }
 
-// limit returns the value that a threshold compares with; of a range, the nearer end.
+// limit returns the value that a threshold is compared with. For a range, it is the end
+// nearer to value.
 func limit(t scenario.Threshold, value float64, reference []float64) float64 {
 	switch {
 	case t.Reference != nil:
@@ -51,7 +57,7 @@ func limit(t scenario.Threshold, value float64, reference []float64) float64 {
 	return t.Low
 }
 
-// evaluate returns the measured value, the verdict, and the reason if the threshold did not pass.
+// evaluate returns the measured value, the verdict and an optional explanation.
 func evaluate(mean estimator, t scenario.Threshold, values, reference []float64) (result.Mean, result.Verdict,
 	string) {
 
@@ -87,7 +93,7 @@ func evaluate(mean estimator, t scenario.Threshold, values, reference []float64)
 	return value, verdict, why
 }
 
-// isNever reports whether a value stands for something that never happened, or for a window around it.
+// isNever reports whether v is never or unknowable.
 func isNever(v float64) bool { return math.IsInf(v, 0) }
 
 func count(values []float64, is func(float64) bool) (n int) {
@@ -99,7 +105,7 @@ func count(values []float64, is func(float64) bool) (n int) {
 	return n
 }
 
-// known returns the mean of the finite values; never if there are none.
+// known returns the mean of the finite values, or never if there are none.
 func known(mean estimator, values []float64) result.Mean {
 	values = slices.DeleteFunc(slices.Clone(values), isNever)
 	if len(values) == 0 {
@@ -108,7 +114,7 @@ func known(mean estimator, values []float64) result.Mean {
 	return mean(values)
 }
 
-// neverIn says with how many seeds something never happened.
+// neverIn explains in how many seeds an event never happened.
 func neverIn(t scenario.Threshold, nevers, seeds int) string {
 	what := ""
 	for _, event := range []string{t.Quantity.Window.FromEvent, t.Quantity.Window.ToEvent} {
@@ -118,27 +124,28 @@ func neverIn(t scenario.Threshold, nevers, seeds int) string {
 	}
 	switch {
 	case nevers == seeds && what == "":
-		return "" // the value says so
+		return "" // the value is already shown as "never"
 	case nevers == seeds:
 		return "never" + what
 	}
 	return fmt.Sprintf("never in %d of %d seeds%s", nevers, seeds, what)
 }
 
-// differences returns the differences to a reference, which thresholds compare with 0.
+// differences returns each seed's value minus its limit, which is the scaled reference.
+// The caller compares the differences with 0.
 func differences(t scenario.Threshold, values, reference []float64) []float64 {
 	d := make([]float64, len(values))
 	for i := range d {
 		limit := float64(t.Factor * reference[i])
 		d[i] = difference(values[i], limit)
-		if t.Op == "within" { // relative, so that the tolerance is the limit
+		if t.Op == "within" { // the tolerance is relative
 			d[i] /= max(math.Abs(limit), math.SmallestNonzeroFloat64)
 		}
 	}
 	return d
 }
 
-// difference returns a-b. Something that never happened comes after all that did.
+// difference returns a-b, treating never as later than any finite time.
 func difference(a, b float64) float64 {
 	switch {
 	case a == unknowable || b == unknowable:
@@ -151,7 +158,8 @@ func difference(a, b float64) float64 {
 	return a - b
 }
 
-// compareWith compares the confidence interval of the mean with the limit.
+// compareWith compares the confidence interval of the mean with the limit low, or with
+// the range from low to high.
 func compareWith(mean estimator, t scenario.Threshold, values []float64, low, high float64) result.Verdict {
 	m := mean(values)
 	switch t.Op {
@@ -175,7 +183,7 @@ func compareWith(mean estimator, t scenario.Threshold, values []float64, low, hi
 	equal := count(values, func(v float64) bool {
 		return v == low || !isNever(low) && math.Abs(v-low) <= 1e-9*max(1, math.Abs(low))
 	}) == len(values)
-	// No metric is below 0, so one value above it is enough for a mean above it.
+	// Metrics are never negative, so one nonzero value proves that the mean is not 0.
 	different := !equal && (low < m.Low || low > m.High || low == 0 && t.Reference == nil)
 	if t.Op == "!=" {
 		return side(different, equal)
@@ -183,12 +191,12 @@ func compareWith(mean estimator, t scenario.Threshold, values []float64, low, hi
 	return side(equal, different)
 }
 
-// compareEach compares the value of each seed with the limit. The share of seeds that pass must be what the threshold
-// says, or all.
+// compareEach compares each seed's value with the limit. All seeds must pass, unless
+// the threshold specifies the share that must.
 func compareEach(t scenario.Threshold, values []float64, low, high float64) result.Verdict {
 	holds := 0
 	for i, v := range values {
-		if v == unknowable { // which is never, and nothing else can be said of it
+		if v == unknowable { // satisfies only "== never" and ">= never"
 			if math.IsInf(low, 1) && (t.Op == "==" || t.Op == ">=") {
 				holds++
 			}

@@ -12,35 +12,35 @@ import (
 	"hotslot/workloads"
 )
 
-// Trials are short experiments that a question is answered with. They have the random numbers of the scenario, and
-// share what is large.
+// trials runs the experiments of a capacity search. They all use the scenario's seeds
+// and share key tables.
 type trials struct {
 	scenario *scenario.Scenario
 	options  Options
 	cache    *workloads.Cache
-	runs     int // so far
+	runs     int // total so far
 }
 
-// A trial is a changed strategy, with the limits that it should keep.
+// A trial is a strategy at one load or value, with the limits that it must meet.
 type trial struct {
 	strategy scenario.Strategy
 	limits   []scenario.Threshold
 }
 
-// An outcome is what came of a trial.
+// An outcome is the result of a trial.
 type outcome struct {
 	verdict  result.Verdict
-	broken   string            // the first limit that does not hold; "" if all do
-	measured *result.Threshold // that limit; nil if the load is not served
-	strategy *result.Strategy  // nil if the trial was too large to be run, which counts as failed
+	broken   string            // expression of the limit that decided the verdict; empty on a pass
+	measured *result.Threshold // that limit's measured value; nil on a pass or under overload
+	strategy *result.Strategy  // nil if the trial exceeded the simulator's limits, which counts as a failure
 }
 
-// run runs trials side by side, each with so many seeds.
+// run simulates trials in parallel, each with the given number of seeds.
 func (t *trials) run(ctx context.Context, all []trial, seeds int) ([]outcome, error) {
 	s := *t.scenario
 	s.Seeds, s.Strategies, s.Thresholds = seeds, nil, nil
 	for i, one := range all {
-		one.strategy.Name = fmt.Sprintf("%d %s", i, one.strategy.Name) // unique
+		one.strategy.Name = fmt.Sprintf("%d %s", i, one.strategy.Name) // names must be unique
 		s.Strategies = append(s.Strategies, one.strategy)
 		for _, limit := range one.limits {
 			limit.Strategy = one.strategy.Name
@@ -59,7 +59,7 @@ func (t *trials) run(ctx context.Context, all []trial, seeds int) ([]outcome, er
 	return outcomes, nil
 }
 
-// outcomeOf sums up the thresholds of a strategy.
+// outcomeOf derives a trial's outcome from the thresholds of the named strategy.
 func outcomeOf(r *result.Result, name string) outcome {
 	o := outcome{verdict: result.Fail}
 	if r == nil {
@@ -75,7 +75,7 @@ func outcomeOf(r *result.Result, name string) outcome {
 			o.verdict, o.broken, o.measured = t.Verdict, t.Expr, &t
 		}
 	}
-	if o.strategy.Diagnosis.Has(result.Overloaded) && !o.atAnyLoad() { // whatever the limits are
+	if o.strategy.Diagnosis.Has(result.Overloaded) && !o.atAnyLoad() { // overload fails even if every limit holds
 		o.verdict, o.broken, o.measured = result.Fail, keepsUp.Expr, nil
 	}
 	return o
@@ -88,21 +88,21 @@ func (o *outcome) idle() bool {
 	return o.verdict != result.Fail && (o.strategy.NoOperations() || slices.ContainsFunc(o.strategy.Runs, empty))
 }
 
-// atAnyLoad reports whether a trial fails for a reason that less load is unlikely to remove: the keys do not fit, or
-// slots are left without a primary.
+// atAnyLoad reports whether the trial failed for a reason that a lower load is unlikely
+// to fix: the keys do not fit in memory, or some slots have no primary.
 func (o *outcome) atAnyLoad() bool {
 	return o.verdict == result.Fail && (o.broken == fits.Expr || len(o.strategy.Uncovered) > 0)
 }
 
-// hopeless reports whether a trial fails by so much, and for such a reason, that neither a longer run nor a smaller
-// cluster can pass.
+// hopeless reports whether the trial failed so clearly, and for such a reason, that
+// neither a longer run nor a smaller cluster can pass.
 func (o *outcome) hopeless() bool {
-	const far = 0.8 // of the offered load
+	const far = 0.8 // share of the offered load that is served
 	return o.strategy != nil && o.verdict == result.Fail && o.spread() == indivisible &&
 		(o.atAnyLoad() || o.strategy.Throughput.Mean < far*o.strategy.Offered)
 }
 
-// spread returns how the load of a trial lies on the nodes.
+// spread classifies how the trial's load is distributed over the nodes.
 func (o *outcome) spread() spread {
 	const alone, ahead = 0.9, 1.1
 	if b := &o.strategy.Diagnosis.Bottleneck; o.atAnyLoad() || b.Slot >= 0 && b.CommandShare >= alone {

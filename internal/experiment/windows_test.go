@@ -6,12 +6,11 @@ import (
 	"testing"
 
 	"hotslot/internal/measurement"
-	"hotslot/result"
 	"hotslot/workloads"
 )
 
-// What comes of an event is after it and not before, to the operation, however long the run is and
-// whoever knew when the event would happen.
+// Windows split operations exactly at an event, even in a long run with wide buckets,
+// and whether or not the event's time is known in advance.
 func TestWindowsEndAtEvents(t *testing.T) {
 	for name, when := range map[string]string{
 		"fixed":                   `at = "111.109s"`,
@@ -21,7 +20,7 @@ func TestWindowsEndAtEvents(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			holdAll(t, fmt.Sprintf(`
+			pass(t, fmt.Sprintf(`
 seeds    = 2
 duration = "600s"
 cluster  = { replicas = 1 }
@@ -51,7 +50,8 @@ baseline = [
 	}
 }
 
-// A run is simulated twice only if a window begins or ends with what nobody can foresee.
+// A run is repeated only if a window depends on an event whose time is not known in
+// advance.
 func TestSimulatedOnce(t *testing.T) {
 	for _, test := range []struct {
 		window string
@@ -99,13 +99,13 @@ baseline = ["throughput %s > 0"]
 			t.Fatal(err)
 		}
 		if cuts := measurement.New("", cl, p.workloads, of).Missed(p.wanted); len(cuts) == 0 != test.once {
-			t.Errorf("%s: misses the cuts %v", test.window, cuts)
+			t.Errorf("%s: missing bucket boundaries: %v", test.window, cuts)
 		}
 	}
 }
 
-// What is asked of a part of the run changes nothing that is told of all of it, though the run is
-// cut elsewhere then, and simulated twice.
+// Windowed thresholds move bucket boundaries and can repeat the run, but do not change
+// the whole-run results.
 func TestWindowsChangeNothing(t *testing.T) {
 	const scenario = `
 duration = "12s"
@@ -136,15 +136,5 @@ baseline = [%s]
 	without := told("")
 	if with := told(`"p99 from 1234567us to lose > 0", "errors.count from fail to election-won > 0"`); with != without {
 		t.Errorf("%s\n\nwithout thresholds:\n%s", with, without)
-	}
-}
-
-// holdAll fails unless all thresholds of a scenario hold.
-func holdAll(t *testing.T, scenario string) {
-	t.Helper()
-	for _, th := range run(t, parse(t, scenario), Options{}).Thresholds {
-		if th.Verdict != result.Pass {
-			t.Errorf("%s: %+v %s", th.Expr, th.Value, th.Why)
-		}
 	}
 }

@@ -2,7 +2,7 @@ package experiment
 
 import "testing"
 
-// If clients and their node are in two zones, all bytes of all operations leave one.
+// If the clients and their node are in different zones, all traffic crosses zones.
 func TestBytesBetweenZones(t *testing.T) {
 	pass(t, `
 duration = "1s"

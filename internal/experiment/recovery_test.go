@@ -6,8 +6,8 @@ import (
 	"hotslot/result"
 )
 
-// The cluster is not well while slots are not served, whoever is left to say so, and
-// whatever the nodes that are left believe.
+// The cluster has not recovered while any slot is unserved, whatever state the
+// surviving nodes report, and even if there are none.
 func TestNeverWellAgain(t *testing.T) {
 	r := run(t, parse(t, `
 duration = "20s"

@@ -8,7 +8,7 @@ import (
 	"hotslot/result"
 )
 
-// What held a thread is told by the name of the event, at whom it was, and for as long as it lasted.
+// Background work is reported on the right node, with its cause and duration.
 func TestHolds(t *testing.T) {
 	s := run(t, parse(t, `
 title = "x"
@@ -61,12 +61,12 @@ node = "replica 0.0"
 		"primary 2: loading its data for 2.0 s", "replica 0.0: loading its data for 2.0 s",
 	}
 	if !slices.Equal(got, want) {
-		t.Errorf("threads were held by %q", got)
+		t.Errorf("background work is %q", got)
 	}
 }
 
-// What keeps a node busy is noticed where its slots are not served meanwhile, or where somebody reads from it or waits
-// for it.
+// A busy node affects clients only if its slots are unavailable meanwhile, or if
+// clients read from it or wait for it.
 func TestNoticed(t *testing.T) {
 	const loads, stalls = `do = "restart"
 keep_data = true
@@ -104,7 +104,7 @@ mix = { set = 1 }
 `, tt.node, tt.event, tt.workload)), Options{}).Strategies[0].Nodes
 		i := slices.IndexFunc(n, func(n result.Node) bool { return n.ID == tt.node })
 		if unnoticed := slices.Max(n[i].Unnoticed) > 0.9; unnoticed == tt.noticed || slices.Max(n[i].CPU) < 0.9 {
-			t.Errorf("%s: unnoticed are %.1f of %.1f", tt.name, n[i].Unnoticed, n[i].CPU)
+			t.Errorf("%s: unnoticed CPU is %.1f out of %.1f", tt.name, n[i].Unnoticed, n[i].CPU)
 		}
 	}
 }

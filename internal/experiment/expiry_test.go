@@ -11,9 +11,9 @@ import (
 	"hotslot/workloads"
 )
 
-// Of keys that are written at random, once in a life on average, a share of 1/e has ended at
-// any time. Who reads those gets nothing, and few of them are still kept. Where no timers run,
-// nodes delete keys only when they are asked for them.
+// If keys are rewritten at random, once per TTL on average, 1/e of them are expired at
+// any time. Reads of those keys miss, and few of them are still stored, with or without
+// gossip.
 func TestKeysEnd(t *testing.T) {
 	const keys = 2000
 	for _, gossip := range []bool{true, false} {

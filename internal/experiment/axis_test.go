@@ -8,8 +8,9 @@ import (
 	"hotslot/result"
 )
 
-// answer searches on an axis where trials up to an edge hold, those above a second one fail, and those between are
-// inconclusive. It returns the interval that was found, and how many trials it took.
+// answer searches an axis on which positions up to holds pass, those above fails fail,
+// and those in between are inconclusive. It returns the bounds that it found and the
+// number of trials.
 func answer(a axis, begin, holds, fails float64, guess func(at float64) float64) (low, high *point, trials int) {
 	var known []point
 	for next := []float64{begin}; next != nil && len(known) < 100; next = a.next(known, 2) {
@@ -79,7 +80,8 @@ func TestSearchFindsTheSmallestValue(t *testing.T) {
 	}
 }
 
-// More is not always better: hot slots may meet on one node of a larger cluster, and too many shards add work.
+// A larger value is not always better: hot slots can share a node in a larger cluster,
+// and too many shards add work.
 func TestSearchFindsValuesThatBisectionOverlooks(t *testing.T) {
 	for _, test := range []struct {
 		holds  []int
@@ -94,7 +96,7 @@ func TestSearchFindsValuesThatBisectionOverlooks(t *testing.T) {
 			s.whole = append(s.whole, p)
 		}
 		if low, _ := edge(s.telling(s.whole), holding[0]); low == nil || int(-low.at) != test.holds[0] {
-			t.Errorf("of %v it found %+v", test.holds, low)
+			t.Errorf("with passing values %v, the search found %+v", test.holds, low)
 		}
 	}
 }

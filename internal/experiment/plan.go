@@ -26,31 +26,32 @@ import (
 	"hotslot/workloads"
 )
 
-// A sample is the outcome of one run: a Strategy of one seed, and the values that thresholds ask for.
+// A sample is the outcome of one run: one strategy with one seed.
 type sample struct {
 	result.Strategy
-	values      []float64 // by plan.wanted
+	values      []float64 // threshold metrics, in the order of plan.wanted
 	fingerprint uint64
 	operations  uint64
 	events      uint64
-	lines       []result.Line // if they are wanted
+	lines       []result.Line // set only if Options.Lines is
 	dumps       []result.Dump
 }
 
-// A plan is a strategy that is ready to run with any seed. Runs share it and do not change it.
+// A plan is a strategy that is ready to run with any seed. Concurrent runs share it and
+// must not modify it.
 type plan struct {
 	strategy  scenario.Strategy
 	costs     cost.Model
 	workloads []measurement.Workload
-	keys      keyspace.Dataset // of all workloads
-	wanted    []measurement.Quantity
-	stopAt    sim.Time              // before the end of the run; 0: it is whole
-	build     func() (*plan, error) // returns the same with its tables
+	keys      keyspace.Dataset       // the keys of all workloads
+	wanted    []measurement.Quantity // quantities that thresholds need
+	stopAt    sim.Time               // if nonzero, stop the run early at this time
+	build     func() (*plan, error)  // returns this plan with its key tables, building them on first use
 }
 
-// newPlan builds the tables of a strategy, or takes them from the cache.
+// newPlan builds a strategy's key tables, reusing those in the cache.
 func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workloads.Cache) (*plan, error) {
-	// The order of the file decides nothing.
+	// Sort by name, so that the order of workloads in the file does not affect the result.
 	byName := func(x, y scenario.Workload) int { return strings.Compare(x.Name, y.Name) }
 	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
 	slices.SortStableFunc(s.Settings.Workloads, byName)
@@ -127,7 +128,8 @@ func (p *plan) addKeys(w *workloads.Workload) {
 	}
 }
 
-// planOfSeed is newPlan for one run, with the lengths that its seed draws.
+// planOfSeed is like newPlan, but first draws the strategy's random settings from the
+// seed.
 func planOfSeed(s scenario.Strategy, seed uint64, wanted []measurement.Quantity, cache *workloads.Cache) (
 	p *plan, err error) {
 
@@ -137,7 +139,7 @@ func planOfSeed(s scenario.Strategy, seed uint64, wanted []measurement.Quantity,
 	return newPlan(s, wanted, cache)
 }
 
-// inOrder puts the outcomes of workloads in the order of the file.
+// inOrder sorts workload results into the order of the scenario file.
 func inOrder(all []result.Workload, s *scenario.Settings) {
 	place := func(w result.Workload) int {
 		return slices.IndexFunc(s.Workloads, func(o scenario.Workload) bool { return o.Name == w.Name })
@@ -145,7 +147,8 @@ func inOrder(all []result.Workload, s *scenario.Settings) {
 	slices.SortStableFunc(all, func(a, b result.Workload) int { return cmp.Compare(place(a), place(b)) })
 }
 
-// smallIntegers returns for each key 1 more than its value if that is a small integer; nil if no value is.
+// smallIntegers returns, for each key, its value plus 1 if the value is a small
+// integer, and 0 otherwise. It returns nil if no workload has such values.
 func (p *plan) smallIntegers() (all []wire.Key) {
 	for _, w := range p.workloads {
 		n := w.Spec.Integers
@@ -159,14 +162,14 @@ func (p *plan) smallIntegers() (all []wire.Key) {
 	return all
 }
 
-// missing returns the keys that do not exist when a run begins.
+// missing returns the keys that do not exist at the start of a run.
 func (p *plan) missing(seed uint64) (keys []wire.Key) {
 	for i, w := range p.workloads {
 		spec := &p.strategy.Settings.Workloads[i]
 		if !spec.LacksKeys() || slices.IndexFunc(p.workloads, func(o measurement.Workload) bool {
 			return o.First == w.First
 		}) < i {
-			continue // they are there, or keys of a workload before it
+			continue // all keys exist, or an earlier workload owns them
 		}
 		there := int(math.Round(spec.There() * 1_000_000))
 		draws := sim.NewStream(seed, "workload/exists/"+spec.Name)
@@ -179,7 +182,8 @@ func (p *plan) missing(seed uint64) (keys []wire.Key) {
 	return keys
 }
 
-// expireAt returns when each key expires that exists when a run begins; nil if no command sets a TTL.
+// expireAt returns the initial expiration time of each key, or nil if no workload sets
+// a TTL.
 func (p *plan) expireAt(seed uint64) (ends []sim.Time) {
 	for i, w := range p.workloads {
 		if !w.Ends() {
@@ -203,7 +207,7 @@ func (p *plan) keyName(k wire.Key) string {
 	return ""
 }
 
-// counters returns the keys of counters.
+// counters returns the keys of all counter workloads.
 func (p *plan) counters() (keys []wire.Key) {
 	for _, w := range p.workloads {
 		for k := 0; w.Spec.Kind == "counter" && k < w.Keys().Len(); k++ {
@@ -213,7 +217,9 @@ func (p *plan) counters() (keys []wire.Key) {
 	return keys
 }
 
-// run runs the plan with a seed. The first run also has the timeline, the dumps and the recording.
+// run simulates the plan with a seed. Only the first seed's run gets a timeline, dumps
+// and a recording. After an invariant violation, the returned sample holds only the
+// events, if they were requested.
 func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sample, error) {
 	if !first {
 		o.Dumps, o.Record = nil, nil
@@ -246,12 +252,13 @@ func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sa
 	return out, nil
 }
 
-// values returns the quantities that thresholds name. Most are known of the run. If a window has none of its own, the
-// run is simulated again and only the window is measured.
+// values returns the quantities that thresholds need. Most come directly from m. Some
+// metrics are not tracked per time window; for those, the run is repeated with
+// measurement limited to the window.
 func (p *plan) values(ctx context.Context, seed uint64, m *measurement.Run) ([]float64, error) {
 	values := make([]float64, len(p.wanted))
 	type window struct{ from, to sim.Time }
-	apart := map[window][]int{} // quantities by their window
+	apart := map[window][]int{} // indexes into p.wanted
 	var windows []window
 	for i, q := range p.wanted {
 		from, to, is := m.Apart(q)
@@ -273,7 +280,8 @@ func (p *plan) values(ctx context.Context, seed uint64, m *measurement.Run) ([]f
 	return values, nil
 }
 
-// addPart adds the values of some quantities between two instants. Of totals it is what they have grown by.
+// addPart measures the quantities with the given indexes over one window and stores
+// them in values. For a cumulative metric, it stores the increase during the window.
 func (p *plan) addPart(ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64) error {
 	part, err := p.measurePart(ctx, seed, from, to)
 	if err != nil {
@@ -297,7 +305,7 @@ func (p *plan) addPart(ctx context.Context, seed uint64, from, to sim.Time, want
 	return nil
 }
 
-// measurePart simulates a run up to an instant, and measures it from another one on.
+// measurePart simulates a run until to, and measures only the part after from.
 func (p *plan) measurePart(ctx context.Context, seed uint64, from, to sim.Time) (*measurement.Run, error) {
 	part := *p
 	s := &part.strategy.Settings
@@ -306,8 +314,9 @@ func (p *plan) measurePart(ctx context.Context, seed uint64, from, to sim.Time) 
 	return part.measure(ctx, seed, nil, nil)
 }
 
-// measure simulates a run. If a window of a threshold begins or ends with an event that nobody can foresee, such as an
-// election, the run is simulated again and cut there.
+// measure simulates a run. Threshold windows must fall on bucket boundaries. If a
+// window depends on an event whose time is not known in advance, such as an election,
+// measure repeats the run with boundaries added at that time.
 func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, record *Focus) (
 	*measurement.Run, error) {
 
@@ -323,7 +332,7 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 			return nil, err
 		}
 		m := measurement.New(p.strategy.Name, cl, p.workloads, of)
-		if err != nil { // what happened up to then tells why
+		if err != nil { // the events so far help to explain the violation
 			return m, err
 		}
 		if cuts = m.Missed(p.wanted); len(cuts) == 0 {
@@ -333,7 +342,8 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 	}
 }
 
-// assemble makes a run that is cut at some instants. It also returns the workload of each of its demands.
+// assemble builds the cluster for a run, with extra bucket boundaries at cuts. It also
+// returns the workload index of each client demand.
 func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, of []int) {
 	s := &p.strategy.Settings
 	c := cluster.Config{
@@ -349,7 +359,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 	}
 	c.Keys.Missing, c.Keys.ExpireAt = p.missing(seed), p.expireAt(seed)
 	c.Cuts = append(measurement.Cuts(&c, p.wanted), cuts...)
-	splits := &s.Client // who splits operations on several keys
+	splits := &s.Client // the client or proxy that splits multi-key operations
 	if s.Proxy.Pods > 0 {
 		splits = &s.Proxy.Config
 	}
@@ -364,12 +374,14 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 	return cluster.New(c), of
 }
 
-// poolsWorkers reports whether nodes must tell the connections of workers apart, which takes a third more time. They
-// must if maxclients can be reached, or if epoll's order can differ from that of arrival: a worker's next request comes
-// while the node still writes to the others.
+// poolsWorkers reports whether nodes must model the connections of closed-loop workers
+// individually, which makes a run about a third slower. That is necessary if maxclients
+// can be reached, or if epoll can return requests out of arrival order. The latter
+// happens when a worker's next request arrives while the node is still writing replies
+// to the others.
 func (p *plan) poolsWorkers() bool {
 	s := &p.strategy.Settings
-	const pairsMax = 250_000 // of a node and a pool, each of which takes memory
+	const pairsMax = 250_000 // limits the memory used by node-pool pairs
 	if s.Cluster.Primaries*s.Cluster.Primaries > pairsMax/max(1, s.Client.Processes) {
 		return false
 	}
@@ -385,12 +397,14 @@ func (p *plan) poolsWorkers() bool {
 	return workers > network.DefaultMaxclients || workers > 1 && writing > float64(2*s.Network.MinLatency())
 }
 
-// longer returns how many bytes more the names of keys take on the wire than where nobody says how long they are.
+// longer returns the number of bytes by which these key names exceed the default length
+// on the wire.
 func longer(keys *workloads.Keys) int16 {
 	return int16(min(wire.NameBytes(keys.NameBytes)-wire.KeyBytes, math.MaxInt16))
 }
 
-// demand returns a load for the client, with the batch settings of its workload.
+// demand converts a workload's load to a client demand. The workload's batch settings
+// override those in c.
 func demand(l workloads.Load, w scenario.Workload, c *client.Config) client.Demand {
 	d := client.Demand{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Err: l.Err,
 		Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline,

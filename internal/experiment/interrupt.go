@@ -5,8 +5,9 @@ import (
 	"runtime/debug"
 )
 
-// until runs a step that looks at the context seldom, such as building large tables. It returns as soon as the context
-// is done; the step then ends by itself, so it must not share anything that changes. A panic becomes a *Panic.
+// until runs a step that rarely checks its context, such as building large tables, and
+// returns as soon as ctx is canceled. The step then continues in the background, so it
+// must not modify shared state. A panic is returned as a [*Panic].
 func until[T any](ctx context.Context, step func() (T, error)) (value T, err error) {
 	type end struct {
 		value T

@@ -7,8 +7,8 @@ import (
 	"hotslot/result"
 )
 
-// An event that was meant to happen and did not is told, with the reason; one that was
-// not meant to, or waits for such a one, is not.
+// An event that was expected but never happened is reported with the reason. Events
+// that are disabled, or that follow an event that never happened, are not.
 func TestMissedEvents(t *testing.T) {
 	r := run(t, parse(t, `
 duration = "3s"
@@ -65,7 +65,7 @@ grows = ["machines == 7", "findings{rule: missed-event} == 2"]
 		`event repair never happened: it waited for "migration-failed", which never came`,
 	} {
 		if !slices.ContainsFunc(r.Strategies[0].Findings, func(f result.Finding) bool { return f.Text == text }) {
-			t.Errorf("nobody says %q: %+v", text, r.Strategies[0].Findings)
+			t.Errorf("no finding has the text %q: %+v", text, r.Strategies[0].Findings)
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"hotslot/sim/fault"
 )
 
-// shard is three primaries with a replica each under a light load.
+// shard is a lightly loaded cluster of three primaries with one replica each.
 const shard = `
 duration = "19s"
 warmup   = "1s"
@@ -34,7 +34,7 @@ mix   = { get = 0.5, set = 0.5 }
 
 var numeral = regexp.MustCompile(`\b\d+(\.\d+)? m?s\b|\d+ acknowledged|\d+ keys|\d+ms`)
 
-// What became of a cluster in trouble is told in these words and no others.
+// Each kind of fault produces exactly the expected findings.
 func TestTroubles(t *testing.T) {
 	tests := []struct {
 		name, events string
@@ -152,8 +152,8 @@ node = "primary 0"
 	}
 }
 
-// What nodes tell of themselves is what they believe then, in the run of the first
-// seed; to ask does not change its course.
+// A dump shows a node's view at the given time in the first seed's run, and taking it
+// does not change the results.
 func TestDumps(t *testing.T) {
 	s := parse(t, shard+`
 [event.kill]
@@ -181,10 +181,10 @@ do = "freeze"
 	asked, plain := run(t, s, Options{Dumps: dumps}), run(t, s, Options{})
 	for i := range plain.Strategies {
 		got, want := asked.Strategies[i], plain.Strategies[i]
-		got.Fingerprint = want.Fingerprint               // nodes that count do nothing ahead of its time
-		got.Cost.BytesPerOp, want.Cost.BytesPerOp = 0, 0 // unknown where many fail, and so equal to nothing
+		got.Fingerprint = want.Fingerprint               // collecting statistics disables lookahead, which changes the fingerprint
+		got.Cost.BytesPerOp, want.Cost.BytesPerOp = 0, 0 // may be NaN, which is not equal to itself
 		if !reflect.DeepEqual(got, want) {
-			t.Errorf("%s takes another course when it is looked at", want.Name)
+			t.Errorf("taking dumps changed the result of %s", want.Name)
 		}
 	}
 	want := []string{

@@ -8,35 +8,38 @@ import (
 	"hotslot/result"
 )
 
-// A point is what trials at one position of an axis came to.
+// A point is the outcome of a trial at one position on an axis.
 type point struct {
 	at      float64
 	verdict result.Verdict
-	// guess is where the verdict changes, as far as this trial can tell: the load at which its busiest resource is in
-	// use all the time. 0: unknown.
+	// guess estimates the position at which the verdict changes: the one where this
+	// trial's busiest resource would be saturated. It is 0 if unknown.
 	guess  float64
 	spread spread
 }
 
-// A spread is how the load lies on the nodes. It tells what a value that fails says of other values.
+// A spread describes how load is distributed over the nodes. When a value of the varied
+// setting fails, the spread tells whether smaller values can still pass.
 type spread int
 
 const (
-	even        spread = iota // all nodes are alike: smaller values fail too, unless the value itself adds work
-	uneven                    // hot slots meet on a node: with a smaller value they may lie apart
-	indivisible               // one slot is too much, or the load is not the cause: smaller values fail too
+	even        spread = iota // all nodes are alike; smaller values fail too, unless the value itself adds work
+	uneven                    // several hot slots share a node; a smaller value may separate them
+	indivisible               // one slot is overloaded, or load is not the cause; smaller values fail too
 )
 
-// An axis is what a search varies: the limits hold at low positions and fail at high ones.
+// An axis is the range that a search covers. Limits hold at low positions and fail at
+// high ones.
 type axis struct {
 	least, most float64
-	// between returns a position between two; false if they are close enough to each other.
+	// between returns a position between low and high, and false if they are already close
+	// enough.
 	between func(low, high float64) (float64, bool)
-	// step returns the n-th step from a position, upwards or downwards; steps grow.
+	// step returns the position one step up or down. The step grows with n.
 	step func(from float64, n int, up bool) float64
 }
 
-// factors is the axis of multiples of a load. Neighbours differ by a precision.
+// factors returns the axis of load multiples, with the given relative precision.
 func factors(precision float64) axis {
 	const most = 1 << 10
 	return axis{least: 1.0 / most, most: most,
@@ -52,14 +55,14 @@ func factors(precision float64) axis {
 		}}
 }
 
-// short rounds a factor to four digits, so that it can be typed.
+// short rounds a load factor to four significant digits, so that it is easy to type.
 func short(x float64) float64 {
 	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', 4, 64), 64)
 	return x
 }
 
-// values is the axis of whole numbers from the greatest, with which limits hold most easily, to the least. A position
-// is minus the value.
+// values returns the axis for an integer setting. Positions are negated values, so that
+// the largest value, which passes most easily, has the lowest position.
 func values(from, to int) axis {
 	return axis{least: -float64(to), most: -float64(from),
 		between: func(low, high float64) (float64, bool) { return math.Floor((low + high) / 2), high-low > 1 },
@@ -71,8 +74,9 @@ func values(from, to int) axis {
 		}}
 }
 
-// next returns where to try next, given what is known; nothing if both edges are known: between what holds and what may
-// not, and between what may hold and what fails. They are one unless trials were inconclusive.
+// next returns the positions to try next, or nil if the search is done. It narrows two
+// boundaries: where trials stop passing, and where they start failing. The two are the
+// same unless some trials were inconclusive.
 func (a *axis) next(known []point, stride int) (wanted []float64) {
 	for _, holds := range holding {
 		low, high := edge(known, holds)
@@ -83,9 +87,12 @@ func (a *axis) next(known []point, stride int) (wanted []float64) {
 	return wanted
 }
 
-// overlooked returns the position of a value that bisection has passed over, and that may be enough; false if there is
-// none. It walks down from the smallest value that holds, until one fails that rules out all smaller ones. If no value
-// holds, the greatest may be too great, so it also doubles its way up from the least.
+// overlooked returns the position of an untried value that may pass although bisection
+// skipped it, and false if there is none.
+//
+// It walks down from the smallest passing value until a failure rules out all smaller
+// ones. If no value has passed, the largest may be too large, so it also doubles upward
+// from the smallest.
 func (a *axis) overlooked(known []point) (at float64, is bool) {
 	tried := func(at float64) int { return slices.IndexFunc(known, func(p point) bool { return p.at == at }) }
 	low, high := edge(fromSmallest(known), holding[0])
@@ -111,20 +118,22 @@ func (a *axis) overlooked(known []point) (at float64, is bool) {
 	return 0, false
 }
 
-// fromSmallest returns the points of the smallest value that holds, and of all smaller ones.
+// fromSmallest drops the points whose value is larger than the smallest passing value.
 func fromSmallest(known []point) []point {
 	return slices.DeleteFunc(slices.Clone(known), func(p point) bool {
 		return slices.ContainsFunc(known, func(q point) bool { return q.verdict == result.Pass && q.at > p.at })
 	})
 }
 
-// holding are the two readings of an inconclusive verdict.
+// holding has the two ways to decide whether limits hold: the first counts an
+// inconclusive verdict as a failure, and the second as a pass.
 var holding = [2]func(result.Verdict) bool{
 	func(v result.Verdict) bool { return v == result.Pass },
 	func(v result.Verdict) bool { return v != result.Fail },
 }
 
-// edge returns the lowest point that does not hold, and the highest below it that does; nil if there is none.
+// edge returns as high the lowest point that does not hold, and as low the highest
+// point below it that does. Either is nil if there is no such point.
 func edge(known []point, holds func(result.Verdict) bool) (low, high *point) {
 	for i := range known {
 		if p := &known[i]; !holds(p.verdict) && (high == nil || p.at < high.at) {
@@ -139,7 +148,8 @@ func edge(known []point, holds func(result.Verdict) bool) (low, high *point) {
 	return low, high
 }
 
-// closer returns a position that tells more about an edge; false if it is known.
+// closer returns a position that narrows the boundary between low and high, and false
+// if it cannot be narrowed further. One of the points may be nil.
 func (a *axis) closer(low, high *point, steps int) (at float64, more bool) {
 	switch {
 	case high == nil:

@@ -8,7 +8,8 @@ import (
 	"hotslot/result"
 )
 
-// Whatever an operator orders and a node refuses is told, in the words of redis-server 7.0.15.
+// Commands that a node rejects appear in the timeline with the error text of Redis
+// 7.0.15.
 func TestRefusedOrders(t *testing.T) {
 	s := run(t, parse(t, `
 title = "x"
@@ -80,7 +81,7 @@ node = "primary 0"
 		"primary 0: Could not connect to Redis",
 	}
 	if !slices.Equal(got, want) {
-		t.Errorf("refused are %q", got)
+		t.Errorf("rejected commands are %q", got)
 	}
 	finding := strings.Replace(want[0], ":", " refused a command:", 1)
 	if !slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Text == finding }) {

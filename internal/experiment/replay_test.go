@@ -12,7 +12,8 @@ import (
 	"hotslot/sim/cluster"
 )
 
-// playing returns a scenario that plays a recording of the flash sale's kind, and the recording's path.
+// playing returns a scenario that replays a copy of the flash sale's traffic, and the
+// path of that copy.
 func playing(t *testing.T) (*scenario.Scenario, string) {
 	t.Helper()
 	data, err := os.ReadFile("../../scenarios/flash-sale.csv")
@@ -44,13 +45,14 @@ primaries = 6
 	return s, path
 }
 
-// Runs read the file at the same time, each from its beginning, and all are asked the same.
+// Concurrent runs read the traffic file independently, and every strategy gets the same
+// offered load.
 func TestRecordingIsTheSameForAll(t *testing.T) {
 	s, _ := playing(t)
 	one := run(t, s, Options{Jobs: 1})
 	for i, all := range run(t, s, Options{Jobs: 8}).Strategies {
 		if all.Fingerprint != one.Strategies[i].Fingerprint {
-			t.Errorf("%s: eight runs at a time take another course than one", all.Name)
+			t.Errorf("%s: the fingerprint differs between 8 jobs and 1", all.Name)
 		}
 		if all.Offered != one.Strategies[0].Offered {
 			t.Errorf("%s is offered %v/s, baseline %v/s", all.Name, all.Offered, one.Strategies[0].Offered)
@@ -58,7 +60,8 @@ func TestRecordingIsTheSameForAll(t *testing.T) {
 	}
 }
 
-// A recording that changes after it was checked ends the experiment, and says so.
+// If the traffic file changes after the scenario was loaded, the experiment fails with
+// a clear error.
 func TestRecordingChanges(t *testing.T) {
 	s, path := playing(t)
 	if err := os.WriteFile(path, []byte("time,command,key\n1,get,a\n"), 0o666); err != nil {

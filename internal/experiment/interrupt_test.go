@@ -6,7 +6,6 @@ import (
 	"testing"
 )
 
-// Nobody waits for what cannot be interrupted, and its panics are errors.
 func TestUntil(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	begun, never := make(chan bool), make(chan bool)

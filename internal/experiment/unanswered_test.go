@@ -7,7 +7,7 @@ import (
 	"hotslot/result"
 )
 
-// pass expects all thresholds to hold.
+// pass runs a scenario and checks that all of its thresholds pass.
 func pass(t *testing.T, text string) *result.Result {
 	t.Helper()
 	r := run(t, parse(t, text), Options{})
@@ -19,8 +19,9 @@ func pass(t *testing.T, text string) *result.Result {
 	return r
 }
 
-// Unanswered operations fail, and belong to the tail of the latencies: without a client timeout they wait until the run
-// ends for a reply, for a connection, or for the answer to another operation. With a timeout they fail with TIMEOUT.
+// Without a client timeout, operations wait until the run ends for a reply, a
+// connection or a coalesced read. They count as errors and toward tail latency. With a
+// timeout, they fail with TIMEOUT instead.
 func TestUnanswered(t *testing.T) {
 	pass(t, `
 duration = "2s"
@@ -53,7 +54,8 @@ times-out = ["unanswered == 0", "p50 == never", "p99 from 0s to 400ms < 1ms", "f
 `)
 }
 
-// A third of the slots is down for the last half of a second, and their operations wait.
+// A third of the slots are still down when the run ends, so the outage and the latency
+// of the waiting operations are only lower bounds.
 func TestLowerBounds(t *testing.T) {
 	for expr, want := range map[string]result.Verdict{
 		"outage.longest < 10s":                        result.Inconclusive,
@@ -84,7 +86,7 @@ thresholds."*" = ["`+expr+`"]`), Options{}).Thresholds[0]
 	}
 }
 
-// A node that is overloaded answers all in the end: those that wait are no errors.
+// An overloaded node would answer eventually, so queued operations are not errors.
 func TestOverloadAnswers(t *testing.T) {
 	pass(t, `
 duration = "1s"
@@ -99,7 +101,7 @@ rate = "200k/s"
 `)
 }
 
-// A queue of writes that grows for as long as the run lasts is an overload, one that takes up what comes in is none.
+// A write queue that grows throughout the run is an overload. One that keeps up is not.
 func TestGrowingQueue(t *testing.T) {
 	r := pass(t, `
 duration = "2s"
@@ -116,11 +118,12 @@ grows    = ["overloaded == 1", "findings{rule: growing-queue} == 1"]
 keeps-up = ["overloaded == 0", "findings{rule: growing-queue} == 0"]
 `)
 	if n := r.Strategies[0].Client.Queued; n < 14000 || n > 16000 {
-		t.Errorf("%g writes wait, want those of 3 s, 5,000 a second", n)
+		t.Errorf("%g writes are queued, want about 15,000 (5,000/s for 3 s)", n)
 	}
 }
 
-// Operations that wait for the end of a long cycle are no errors, wherever in it the run ends.
+// Operations that are waiting for a long event loop iteration are not errors, wherever
+// in the iteration the run ends.
 func TestLongCycles(t *testing.T) {
 	pass(t, `
 node.costs = { profile = "round-100k", speed = 0.05 }

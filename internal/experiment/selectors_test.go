@@ -6,8 +6,8 @@ import (
 	"hotslot/result"
 )
 
-// What is on the timeline can be counted at all primaries or all replicas, and a
-// time can count from the first line of a kind.
+// Timeline metrics can select all primaries or all replicas, and can measure time from
+// the first event of a given kind.
 func TestTimelineSelectors(t *testing.T) {
 	r := run(t, parse(t, `
 duration = "14s"

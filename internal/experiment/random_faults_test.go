@@ -10,7 +10,7 @@ import (
 	"hotslot/sim"
 )
 
-// A dice decides what happens in a swarm.
+// dice makes the random choices for a generated scenario.
 type dice struct {
 	sim.Stream
 	n uint64
@@ -23,7 +23,7 @@ func (d *dice) below(n int) int {
 
 func pick[T any](d *dice, all ...T) T { return all[d.below(len(all))] }
 
-// anything returns a scenario in which anything happens.
+// anything returns a scenario with random faults.
 func (d *dice) anything() string {
 	var b strings.Builder
 	more := fmt.Sprintf("zones = %d\nrequire_full_coverage = %v\n", 1+d.below(2), pick(d, true, false))
@@ -55,8 +55,8 @@ func (d *dice) anything() string {
 	return b.String()
 }
 
-// Whatever happens, a run is measured: each line of the timeline is in one step,
-// each metric has a value, and the same seed tells the same story.
+// For any sequence of faults, every event belongs to exactly one timeline step, the
+// control plane metrics are valid, and the run is reproducible.
 func TestSwarm(t *testing.T) {
 	runs := 60
 	if testing.Short() {
@@ -89,7 +89,7 @@ func TestSwarm(t *testing.T) {
 		}
 		if again := run(t, s, Options{Lines: true}); fmt.Sprint(again.Lines, *again.Strategies[0].Control) !=
 			fmt.Sprint(r.Lines, *c) {
-			t.Errorf("run %d: another story the second time\n%s", n, text)
+			t.Errorf("run %d is not reproducible\n%s", n, text)
 		}
 		if lost := c.LostWrites.Mean; lost < 0 || math.IsNaN(lost) || c.Longest.Mean < 0 {
 			t.Errorf("run %d: %+v", n, c)
