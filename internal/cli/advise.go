@@ -14,6 +14,7 @@ import (
 
 	"hotslot/internal/advice"
 	"hotslot/internal/experiment"
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/reports/page"
@@ -106,7 +107,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		m.warn("%s: the run ends before %s can be evaluated. Increase the duration", file, a.Result.Thresholds[open].Expr)
 	default:
 		m.warn("%s: %v. To set a stricter target, add one such as --slo 'p99 < 1ms'. To find the headroom, run: %s",
-			file, err, commandLine(append([]string{"capacity", fileArg(file)}, f.given("strategy", "slo", "set")...)...))
+			file, err, commandLine(append([]string{"capacity", quote.FileArg(file)}, f.given("strategy", "slo", "set")...)...))
 	}
 	if err := answer(m, f.format, a, reports.Advice, reports.AdviceMarkdown, page.Advice); err != nil {
 		return m.fail(err)

@@ -14,6 +14,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/reports/page"
@@ -207,7 +208,7 @@ func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
 			for _, limit := range o.Keep {
 				flags = append(flags, "--slo", limit)
 			}
-			c.Advised = commandLine(append([]string{"advise", fileArg(file)}, flags...)...)
+			c.Advised = commandLine(append([]string{"advise", quote.FileArg(file)}, flags...)...)
 		}
 	}
 }

@@ -112,7 +112,7 @@ func TestShellQuote(t *testing.T) {
 		`workload.a.mix={a=1}`: "'workload.a.mix={a=1}'",
 		"ümlaut":               "'ümlaut'",
 	} {
-		if got := shellQuote(word); got != want {
+		if got := commandLine(word); got != "simulate "+want {
 			t.Errorf("%q is quoted as %s, want %s", word, got, want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/limits"
+	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports"
@@ -109,7 +110,7 @@ func (m *Main) annotate(files []string, opts scenario.Options) {
 func reproduce(files []string, flags ...string) string {
 	words := []string{"run"}
 	for _, file := range files {
-		words = append(words, fileArg(file))
+		words = append(words, quote.FileArg(file))
 	}
 	return commandLine(append(words, flags...)...)
 }

@@ -6,6 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"hotslot/internal/quote"
 	"hotslot/reports/text"
 )
 
@@ -30,22 +31,7 @@ func printable(s string) string {
 	return s
 }
 
-// shellQuote quotes a word for a POSIX shell.
-func shellQuote(word string) string { return text.ShellQuote(word) }
-
-// fileArg returns a path in a form that cannot be mistaken for a flag.
-func fileArg(path string) string {
-	if strings.HasPrefix(path, "-") {
-		return "./" + path
-	}
-	return path
-}
-
 // commandLine returns the line that calls this command with some arguments.
 func commandLine(args ...string) string {
-	line := "simulate"
-	for _, arg := range args {
-		line += " " + shellQuote(arg)
-	}
-	return line
+	return quote.Command(append([]string{"simulate"}, args...)...)
 }
