@@ -1,7 +1,10 @@
-// Package metrics records what the operations of a run come to: how many, how long they took, and where the time went.
+// Package metrics records what clients observe during a run: how many operations
+// succeed or fail, how long they take, and where the time goes. Package meter is its
+// server-side counterpart.
 //
-// What it leaves out: single operations. All is kept in cells of bounded relative width, as an HDR histogram does, so
-// memory does not grow with the length of a run.
+// A [Recorder] holds the results of one workload. It keeps no record of individual
+// operations. Latencies are counted in cells of bounded relative width, as in
+// HdrHistogram, so memory use does not grow with the length of a run.
 package metrics
 
 import (
@@ -12,22 +15,23 @@ import (
 	"time"
 )
 
-// A Blame is how the time of an operation splits up. The parts add up to its latency.
+// A Blame breaks down the latency of an operation. The components add up to the
+// latency.
 type Blame struct {
-	Client     time.Duration // waiting in the client, for a connection or for its CPU
-	Network    time.Duration
-	ServerWait time.Duration // for the server's thread, and for the batch to end
-	Execution  time.Duration // by the server's thread
-	Redirect   time.Duration // earlier hops
-	Proxy      time.Duration // in a proxy: waiting for a worker, its work, and its wait for a connection
+	Client     time.Duration // waiting in the client for a connection or for the CPU
+	Network    time.Duration // in transit
+	ServerWait time.Duration // at the server, waiting to execute and then for the reply to be written
+	Execution  time.Duration // executing on the server's main thread
+	Redirect   time.Duration // earlier attempts, such as those that were redirected
+	Proxy      time.Duration // queueing and processing in a proxy
 }
 
-// Total returns the sum of the parts.
+// Total returns the sum of the components.
 func (b Blame) Total() time.Duration {
 	return b.Client + b.Network + b.ServerWait + b.Execution + b.Redirect + b.Proxy
 }
 
-// Add adds another blame.
+// Add adds the components of o to b.
 func (b *Blame) Add(o *Blame) {
 	b.Client += o.Client
 	b.Network += o.Network
@@ -38,34 +42,37 @@ func (b *Blame) Add(o *Blame) {
 }
 
 const (
-	// subBits of 7 make 128 cells per power of two: a cell is less than 1/128 of
-	// its values wide. Values below 128 ns have a cell each.
+	// subBits gives 128 cells per power of two, so the width of a cell is at most 1/128 of
+	// its lower bound. Latencies below 256 ns have a cell each.
 	subBits = 7
-	// maxBits bounds what is told apart: 2^44 ns is almost five hours.
-	maxBits    = 44
-	blameCells = (maxBits - subBits + 1) << subBits
+	// maxBits limits the range. Latencies from 2^44 ns, which is almost five hours, go in
+	// the last cell.
+	maxBits        = 44
+	histogramCells = (maxBits - subBits + 1) << subBits
 )
 
 // cellOf returns the index of the cell that holds a latency.
 func cellOf(latency time.Duration) int {
-	v := uint64(latency) | 1<<subBits // below that, shift is 0 and so is what this adds
+	v := uint64(latency) | 1<<subBits // Setting this bit makes shift 0 for small values.
 	shift := bits.Len64(v) - subBits - 1
-	return min(shift<<subBits+int(uint64(latency)>>shift), blameCells-1)
+	return min(shift<<subBits+int(uint64(latency)>>shift), histogramCells-1)
 }
 
-// lower returns the smallest value of a cell.
-func lower(cell int) uint64 {
+// lowerBound returns the smallest latency in a cell, in nanoseconds.
+func lowerBound(cell int) uint64 {
 	shift := max(0, cell>>subBits-1)
 	return uint64(cell-shift<<subBits) << shift
 }
 
-// A Histogram counts latencies and sums up, cell by cell, where the time went. A cell is one cache line.
+// A Histogram counts latencies with a relative error below 1%. Each cell also sums the
+// latency breakdowns of its operations.
 type Histogram struct {
 	cells []cell
 	count uint64
 	max   time.Duration
 }
 
+// A cell is padded to the size of a cache line.
 type cell struct {
 	count uint64
 	sum   Blame
@@ -73,26 +80,21 @@ type cell struct {
 }
 
 // NewHistogram returns an empty histogram.
-func NewHistogram() *Histogram { return &Histogram{cells: make([]cell, blameCells)} }
+func NewHistogram() *Histogram { return &Histogram{cells: make([]cell, histogramCells)} }
 
-// used returns the cells up to the last one that is not empty.
+// used returns the cells up to and including the last nonempty one.
 func (h *Histogram) used() []cell { return h.cells[:cellOf(h.max)+1] }
 
-// Record adds an operation.
+// Record adds an operation with the given latency and breakdown.
 func (h *Histogram) Record(latency time.Duration, b *Blame) {
-	h.tally(cellOf(latency), latency).Add(b)
-}
-
-// tally counts an operation in its cell, and returns the sums that its time is to be added to.
-func (h *Histogram) tally(at int, latency time.Duration) *Blame {
-	c := &h.cells[at]
+	c := &h.cells[cellOf(latency)]
 	c.count++
+	c.sum.Add(b)
 	h.count++
 	h.max = max(h.max, latency)
-	return &c.sum
 }
 
-// Add adds all that another histogram holds.
+// Add merges o into h.
 func (h *Histogram) Add(o *Histogram) {
 	for i := range o.used() {
 		h.cells[i].count += o.cells[i].count
@@ -102,8 +104,8 @@ func (h *Histogram) Add(o *Histogram) {
 	h.max = max(h.max, o.max)
 }
 
-// Hash writes all that the histogram holds to a hash.
-func (h *Histogram) Hash(to io.Writer) {
+// Hash writes the contents of h to w, which is normally a hash function.
+func (h *Histogram) Hash(w io.Writer) {
 	var line []byte
 	for i := range h.used() {
 		if c := &h.cells[i]; c.count > 0 {
@@ -113,19 +115,20 @@ func (h *Histogram) Hash(to io.Writer) {
 
 				line = binary.LittleEndian.AppendUint64(line, uint64(part))
 			}
-			to.Write(line)
+			w.Write(line)
 		}
 	}
 }
 
-// Count returns how many operations were recorded.
+// Count returns the number of operations recorded.
 func (h *Histogram) Count() uint64 { return h.count }
 
-// Max returns the longest latency.
+// Max returns the highest latency.
 func (h *Histogram) Max() time.Duration { return h.max }
 
-// Quantile returns the latency that a share p of the operations do not exceed, to within the width of a cell: the mean
-// of the cell in which it lies. It returns 0 for an empty histogram.
+// Quantile returns the p-quantile of the latencies, for p between 0 and 1. The result
+// is the mean of the cell that contains the quantile, except that the highest latency
+// is exact. It is 0 for an empty histogram.
 func (h *Histogram) Quantile(p float64) time.Duration {
 	if h.count == 0 {
 		return 0
@@ -144,7 +147,8 @@ func (h *Histogram) Quantile(p float64) time.Duration {
 	return h.max
 }
 
-// Above returns how many latencies exceed a limit, to within the width of a cell.
+// Above returns the number of latencies above limit, excluding those in the same cell
+// as limit.
 func (h *Histogram) Above(limit time.Duration) (n uint64) {
 	for i := cellOf(limit) + 1; i < len(h.cells); i++ {
 		n += h.cells[i].count
@@ -152,8 +156,8 @@ func (h *Histogram) Above(limit time.Duration) (n uint64) {
 	return n
 }
 
-// Min returns the smallest part of the blame of any cell: it is negative only if
-// somebody was blamed for a time that runs backwards.
+// Min returns the smallest sum of any latency component in any cell. A negative result
+// indicates a bug in the simulator.
 func (h *Histogram) Min() time.Duration {
 	least := time.Duration(math.MaxInt64)
 	for i := range h.cells {
@@ -163,12 +167,13 @@ func (h *Histogram) Min() time.Duration {
 	return least
 }
 
-// Rank returns which of n values in order, counted from 1, a share p of them do not exceed.
+// Rank returns the 1-based index of the p-quantile among n sorted values, using the
+// nearest-rank method.
 func Rank(p float64, n uint64) uint64 {
 	return min(n, max(1, uint64(math.Ceil(float64(p*float64(n))-1e-9))))
 }
 
-// Sum returns where the time of all operations went.
+// Sum returns the total latency breakdown of all operations.
 func (h *Histogram) Sum() Blame {
 	var sum Blame
 	for i := range h.cells {
@@ -177,8 +182,9 @@ func (h *Histogram) Sum() Blame {
 	return sum
 }
 
-// Slowest returns where the time of the slowest operations went, those above quantile p, and how many they are. Of the
-// cell on the border, a proportional part counts.
+// Slowest returns the total latency breakdown of the operations above the p-quantile,
+// and their number. Unless h is empty, that number is at least 1. The cell that
+// contains the quantile contributes proportionally.
 func (h *Histogram) Slowest(p float64) (Blame, uint64) {
 	var sum Blame
 	if h.count == 0 {
@@ -193,15 +199,15 @@ func (h *Histogram) Slowest(p float64) (Blame, uint64) {
 			left -= c.count
 			continue
 		}
-		part := c.sum.share(left, c.count)
+		part := c.sum.scale(left, c.count)
 		sum.Add(&part)
 		left = 0
 	}
 	return sum, wanted
 }
 
-// share returns n of d parts of b.
-func (b *Blame) share(n, d uint64) Blame {
+// scale returns b multiplied by n/d.
+func (b *Blame) scale(n, d uint64) Blame {
 	part := func(t time.Duration) time.Duration {
 		hi, lo := bits.Mul64(uint64(t), n)
 		q, _ := bits.Div64(hi, lo, d)

@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// latencies draws durations of all sizes, from nanoseconds to hours.
+// latencies generates durations from nanoseconds to hours.
 func latencies(t *rapid.T) []time.Duration {
 	return rapid.SliceOfN(rapid.Custom(func(t *rapid.T) time.Duration {
 		shift := rapid.IntRange(0, maxBits).Draw(t, "shift")
@@ -16,8 +16,8 @@ func latencies(t *rapid.T) []time.Duration {
 	}), 1, 200).Draw(t, "latencies")
 }
 
-// spread blames every part, unevenly, and for all of a latency.
-func spread(d time.Duration) *Blame {
+// breakdown splits latency d unevenly among five components.
+func breakdown(d time.Duration) *Blame {
 	return &Blame{Client: d / 7, Network: d / 3, ServerWait: d / 5, Execution: d / 11,
 		Redirect: d - d/7 - d/3 - d/5 - d/11}
 }
@@ -25,15 +25,15 @@ func spread(d time.Duration) *Blame {
 func histogramOf(latencies []time.Duration) *Histogram {
 	h := NewHistogram()
 	for _, d := range latencies {
-		h.Record(d, spread(d))
+		h.Record(d, breakdown(d))
 	}
 	return h
 }
 
-// exactly returns the latency that so many thousandths do not exceed.
-func exactly(latencies []time.Duration, thousandths int) time.Duration {
+// exactQuantile computes a quantile by sorting.
+func exactQuantile(latencies []time.Duration, permille int) time.Duration {
 	sorted := slices.Sorted(slices.Values(latencies))
-	return sorted[max(1, (thousandths*len(sorted)+999)/1000)-1]
+	return sorted[max(1, (permille*len(sorted)+999)/1000)-1]
 }
 
 func TestHistogramAgainstSortedSlice(t *testing.T) {
@@ -41,7 +41,7 @@ func TestHistogramAgainstSortedSlice(t *testing.T) {
 		all := latencies(t)
 		h := histogramOf(all)
 		for _, p := range []int{0, 1, 250, 500, 900, 990, 999, 1000, rapid.IntRange(0, 1000).Draw(t, "p")} {
-			got, want := h.Quantile(float64(p)/1000), exactly(all, p)
+			got, want := h.Quantile(float64(p)/1000), exactQuantile(all, p)
 			if off := max(got-want, want-got); off > want/128 {
 				t.Errorf("P%v is %v, want %v", float64(p)/10, got, want)
 			}
@@ -51,28 +51,28 @@ func TestHistogramAgainstSortedSlice(t *testing.T) {
 			sum += d
 		}
 		if h.Count() != uint64(len(all)) || h.Max() != slices.Max(all) || h.Sum().Total() != sum {
-			t.Errorf("%d latencies, the longest %v, in all %v; want %d, %v, %v",
+			t.Errorf("Count, Max, Sum = %d, %v, %v; want %d, %v, %v",
 				h.Count(), h.Max(), h.Sum().Total(), len(all), slices.Max(all), sum)
 		}
 	})
 }
 
-// Above counts the latencies beyond a limit, save those in its cell.
+// Above may miss only the latencies that share a cell with the limit.
 func TestHistogramAbove(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		all := latencies(t)
 		limit := rapid.SampledFrom(all).Draw(t, "limit")
-		surely, perhaps := uint64(0), uint64(0)
+		atLeast, atMost := uint64(0), uint64(0)
 		for _, d := range all {
 			if d > limit {
-				perhaps++
+				atMost++
 			}
 			if d > limit+limit/64+1 {
-				surely++
+				atLeast++
 			}
 		}
-		if got := histogramOf(all).Above(limit); got < surely || got > perhaps {
-			t.Errorf("%d above %v, want %d to %d", got, limit, surely, perhaps)
+		if got := histogramOf(all).Above(limit); got < atLeast || got > atMost {
+			t.Errorf("%d above %v, want %d to %d", got, limit, atLeast, atMost)
 		}
 	})
 }
@@ -95,7 +95,7 @@ func TestHistogramEmpty(t *testing.T) {
 	h := NewHistogram()
 	sum, n := h.Slowest(0.5)
 	if h.Quantile(0.5) != 0 || h.Max() != 0 || h.Count() != 0 || h.Sum() != (Blame{}) || sum != (Blame{}) || n != 0 {
-		t.Errorf("an empty histogram says %v, %v, %v, %v of %d", h.Quantile(0.5), h.Max(), h.Sum(), sum, n)
+		t.Errorf("empty histogram: P50 = %v, Max = %v, Sum = %v, Slowest = %v, %d", h.Quantile(0.5), h.Max(), h.Sum(), sum, n)
 	}
 }
 
@@ -106,12 +106,13 @@ func TestHistogramAdd(t *testing.T) {
 		h.Add(histogramOf(b))
 		all := histogramOf(slices.Concat(a, b))
 		if h.count != all.count || h.max != all.max || !slices.Equal(h.cells, all.cells) {
-			t.Errorf("%v and %v", a, b)
+			t.Errorf("merging %v and %v differs from recording them together", a, b)
 		}
 	})
 }
 
-// Ninety operations of 1 µs, nine of 1 ms and one of 1 s, each blamed for something else.
+// The histogram has 90 operations of 1 µs, 9 of 1 ms and 1 of 1 s. Each group has a
+// different breakdown.
 func TestSlowest(t *testing.T) {
 	h := NewHistogram()
 	for i := range 100 {
@@ -140,15 +141,15 @@ func TestSlowest(t *testing.T) {
 		{0, 99, Blame{Execution: time.Second, ServerWait: 8100 * us, Redirect: 900 * us, Network: 89 * us}},
 	} {
 		if got, n := h.Slowest(tt.p); got != tt.want || n != tt.n {
-			t.Errorf("above P%v: %+v of %d, want %+v of %d", 100*tt.p, got, n, tt.want, tt.n)
+			t.Errorf("Slowest above P%v = %+v, %d; want %+v, %d", 100*tt.p, got, n, tt.want, tt.n)
 		}
 	}
 	if h.Min() != 0 {
-		t.Errorf("the smallest blame is %v", h.Min())
+		t.Errorf("Min = %v", h.Min())
 	}
 	h.Record(ms, &Blame{Network: -1, ServerWait: ms + 1})
 	if h.Min() != -1 {
-		t.Errorf("the smallest blame is %v", h.Min())
+		t.Errorf("Min = %v", h.Min())
 	}
 }
 
@@ -163,12 +164,13 @@ func TestRank(t *testing.T) {
 		{0.99999, 100_000_000, 99_999_000},
 	} {
 		if got := Rank(tt.p, tt.n); got != tt.want {
-			t.Errorf("P%v of %d is number %d, want %d", 100*tt.p, tt.n, got, tt.want)
+			t.Errorf("the rank of P%v among %d values is %d, want %d", 100*tt.p, tt.n, got, tt.want)
 		}
 	}
 }
 
-// A window shows the middle of a cell, which is a thirty-second of it wide, or 4 ns.
+// A window reports the midpoint of a cell, whose width is at most 1/32 of its lower
+// bound or 4 ns.
 func TestWindowAgainstSortedSlice(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := latencies(t), latencies(t)
@@ -185,13 +187,13 @@ func TestWindowAgainstSortedSlice(t *testing.T) {
 		w.Add(&other)
 		all := slices.Concat(a, b)
 		for _, p := range []int{0, 1, 500, 990, 1000, rapid.IntRange(0, 1000).Draw(t, "p")} {
-			got, want := w.Quantile(float64(p)/1000), exactly(all, p)
+			got, want := w.Quantile(float64(p)/1000), exactQuantile(all, p)
 			if off := max(got-want, want-got); off > max(want/64, 2) {
 				t.Errorf("P%v is %v, want %v", float64(p)/10, got, want)
 			}
 		}
 		if n := len(all); w.Count() != uint64(n) || w.Max() != slices.Max(all) || w.Mean() != sum/time.Duration(n) {
-			t.Errorf("%d latencies, the longest %v, on average %v; want %d, %v, %v",
+			t.Errorf("Count, Max, Mean = %d, %v, %v; want %d, %v, %v",
 				w.Count(), w.Max(), w.Mean(), n, slices.Max(all), sum/time.Duration(n))
 		}
 	})
@@ -200,11 +202,11 @@ func TestWindowAgainstSortedSlice(t *testing.T) {
 func TestWindowEdges(t *testing.T) {
 	var w Window
 	if w.Quantile(0.5) != 0 || w.Mean() != 0 || w.Max() != 0 {
-		t.Errorf("an empty window says %v, %v, %v", w.Quantile(0.5), w.Mean(), w.Max())
+		t.Errorf("empty window: P50 = %v, Mean = %v, Max = %v", w.Quantile(0.5), w.Mean(), w.Max())
 	}
 	w.Record(1 << 60)
 	w.Record(1 << 61)
 	if got := w.Quantile(0.5); got < 1<<(maxBits-1) || w.Max() != 1<<61 {
-		t.Errorf("of years, P50 is %v and the longest %v", got, w.Max())
+		t.Errorf("out-of-range latencies: P50 = %v, Max = %v", got, w.Max())
 	}
 }

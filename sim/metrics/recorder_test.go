@@ -10,7 +10,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A second is a hundred buckets of 10 ms; what is a little longer has to do with fewer of the next round width.
+// A one-second run has 100 buckets of 10 ms. A slightly longer run uses the next round
+// width.
 func TestNewSpan(t *testing.T) {
 	for _, tt := range []struct{ run, width time.Duration }{
 		{1, 1}, {100, 1}, {101, 2}, {200, 2}, {201, 5}, {500, 5}, {501, 10},
@@ -33,20 +34,20 @@ func TestNewSpanIsRound(t *testing.T) {
 			digit /= 10
 		}
 		if digit != 1 && digit != 2 && digit != 5 {
-			t.Errorf("buckets of %v", s.Bucket)
+			t.Errorf("bucket width %v is not round", s.Bucket)
 		}
 		n := s.Buckets()
-		if n < buckets*2/5 || n > buckets || time.Duration(n)*s.Bucket < time.Duration(run) ||
+		if n < maxBuckets*2/5 || n > maxBuckets || time.Duration(n)*s.Bucket < time.Duration(run) ||
 			time.Duration(n-1)*s.Bucket >= time.Duration(run) {
 			t.Errorf("%d buckets of %v for %v", n, s.Bucket, time.Duration(run))
 		}
 	})
 }
 
-// An operation of a run, as its recorder is told of it. It may never end.
+// An operation is the input to a recorder. Its end may be sim.Never.
 type operation struct {
 	start, end sim.Time
-	verdict    wire.Verdict
+	status     wire.Verdict
 	kind       wire.OpKind
 }
 
@@ -59,7 +60,7 @@ func operations(t *rapid.T) []operation {
 		if rapid.IntRange(0, 9).Draw(t, "one in ten never ends") == 0 {
 			o.end = sim.Never
 		}
-		o.verdict = rapid.SampledFrom([]wire.Verdict{wire.OK, wire.OK, wire.Moved, wire.Timeout}).Draw(t, "verdict")
+		o.status = rapid.SampledFrom([]wire.Verdict{wire.OK, wire.OK, wire.Moved, wire.Timeout}).Draw(t, "status")
 		o.kind = rapid.SampledFrom([]wire.OpKind{wire.ReadOp, wire.WriteOp}).Draw(t, "kind")
 		return o
 	}), 10, 50).Draw(t, "operations")
@@ -72,14 +73,14 @@ func record(span Span, all []operation) *Recorder {
 		if o.end != sim.Never {
 			latency := o.end.Sub(o.start)
 			r.End(&End{Start: o.start, At: o.end, Blame: Blame{Network: latency}, Kind: o.kind,
-				Commands: 3, RoundTrips: 2, Verdict: o.verdict})
+				Commands: 3, RoundTrips: 2, Verdict: o.status})
 		}
 	}
 	return r
 }
 
-// The operations that are present, counted instant by instant.
-func TestPresentAgainstCount(t *testing.T) {
+// The mean must match a count taken at every nanosecond.
+func TestMeanInFlight(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		from := sim.Time(rapid.IntRange(0, runEnd-1).Draw(t, "from"))
 		all := operations(t)
@@ -93,7 +94,7 @@ func TestPresentAgainstCount(t *testing.T) {
 		}
 		r := record(NewSpan(from, runEnd), all)
 		if got, want := r.Present(), float64(present)/float64(runEnd-from); got != want {
-			t.Errorf("%v are present, want %v", got, want)
+			t.Errorf("mean operations in flight = %v, want %v", got, want)
 		}
 	})
 }
@@ -120,10 +121,10 @@ func TestRecorderCounts(t *testing.T) {
 				if o.end != sim.Never {
 					want.Late++
 				}
-			case o.verdict != wire.OK:
-				want.Failed[o.verdict]++
+			case o.status != wire.OK:
+				want.Failed[o.status]++
 				if measured {
-					want.Measured.Failed[o.verdict]++
+					want.Measured.Failed[o.status]++
 				}
 			default:
 				want.Done++
@@ -138,38 +139,38 @@ func TestRecorderCounts(t *testing.T) {
 				}
 			}
 		}
-		same(t, "begun", r.Begun, want.Begun)
-		same(t, "done", r.Done, want.Done)
-		same(t, "failed", r.Failed, want.Failed)
-		same(t, "late", r.Late, want.Late)
-		same(t, "in flight", r.InFlight(), inFlight)
-		same(t, "measured", r.Measured, want.Measured)
-		same(t, "latencies", r.Latency.Sum(), want.Latency.Sum())
-		same(t, "ended well", r.Latency.Count(), want.Latency.Count())
+		checkEqual(t, "begun", r.Begun, want.Begun)
+		checkEqual(t, "done", r.Done, want.Done)
+		checkEqual(t, "failed", r.Failed, want.Failed)
+		checkEqual(t, "late", r.Late, want.Late)
+		checkEqual(t, "in flight", r.InFlight(), inFlight)
+		checkEqual(t, "measured", r.Measured, want.Measured)
+		checkEqual(t, "latencies", r.Latency.Sum(), want.Latency.Sum())
+		checkEqual(t, "succeeded", r.Latency.Count(), want.Latency.Count())
 		for i := range r.Due {
-			same(t, "due in a bucket", r.Due[i], want.Due[i])
+			checkEqual(t, "due in a bucket", r.Due[i], want.Due[i])
 			if r.Series[i] != want.Series[i] {
-				t.Errorf("another window from %d on", i*10)
+				t.Errorf("the window starting at %d differs", i*10)
 			}
 		}
 	})
 }
 
-// Where a run is cut, no operation is counted on the wrong side, and none is lost.
+// After a split, every operation is counted exactly once and on the correct side.
 func TestCutAt(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		instants := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) sim.Time {
-			return sim.Time(rapid.IntRange(-5, runEnd+5).Draw(t, "instant"))
-		}), 2, 9).Draw(t, "instants")
+		times := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) sim.Time {
+			return sim.Time(rapid.IntRange(-5, runEnd+5).Draw(t, "time"))
+		}), 2, 9).Draw(t, "times")
 		all := operations(t)
-		r := record(NewSpan(0, runEnd).CutAt(instants), all)
-		from, to := instants[0], instants[1]
+		r := record(NewSpan(0, runEnd).CutAt(times), all)
+		from, to := times[0], times[1]
 		between := func(at sim.Time) bool { return at >= from && at < min(to, runEnd) }
-		var due, well, failed [2]uint64 // got, want
+		var due, succeeded, failed [2]uint64 // got, want
 		first, end := r.Between(from, to)
 		for i := first; i < end; i++ {
 			due[0] += r.Due[i]
-			well[0] += r.Series[i].Count()
+			succeeded[0] += r.Series[i].Count()
 			for _, n := range r.Failures[i] {
 				failed[0] += uint64(n)
 			}
@@ -178,22 +179,22 @@ func TestCutAt(t *testing.T) {
 			if between(o.start) {
 				due[1]++
 			}
-			if between(o.end) && o.verdict == wire.OK {
-				well[1]++
+			if between(o.end) && o.status == wire.OK {
+				succeeded[1]++
 			} else if between(o.end) {
 				failed[1]++
 			}
 		}
-		same(t, "begun", due[0], due[1])
-		same(t, "ended well", well[0], well[1])
-		same(t, "failed", failed[0], failed[1])
-		for _, at := range instants {
-			same(t, "resolved", r.Resolves(at), true)
+		checkEqual(t, "begun", due[0], due[1])
+		checkEqual(t, "succeeded", succeeded[0], succeeded[1])
+		checkEqual(t, "failed", failed[0], failed[1])
+		for _, at := range times {
+			checkEqual(t, "resolved", r.Resolves(at), true)
 		}
 	})
 }
 
-func same[T comparable](t *rapid.T, what string, got, want T) {
+func checkEqual[T comparable](t *rapid.T, what string, got, want T) {
 	t.Helper()
 	if got != want {
 		t.Errorf("%s: %v, want %v", what, got, want)
@@ -214,6 +215,6 @@ func TestMeasuredAdd(t *testing.T) {
 		Ops: [wire.OpKinds]uint64{44, 55}, Commands: [wire.OpKinds]uint64{66, 77}, RoundTrips: 88, PoolWaits: 99,
 	}
 	if a.Add(&b); a != want {
-		t.Errorf("%+v, want %+v", a, want)
+		t.Errorf("sum = %+v, want %+v", a, want)
 	}
 }

@@ -7,75 +7,79 @@ import (
 	"hotslot/sim"
 )
 
-// A Span is the part of a run that is measured, and how finely. The run has equal
-// buckets, and a bucket has several parts where it is cut: see CutAt.
+// A Span defines the measurement window of a run and the resolution of its time series.
+// The whole run, including the warm-up, is divided into buckets of equal width. Each
+// bucket is one interval, unless CutAt has split it into several.
 type Span struct {
-	From, To sim.Time
-	Bucket   time.Duration // of the series, from the start of the run
-	marks    []sim.Time    // where the parts begin, and where the last one ends
+	From, To sim.Time      // measurement window; To is also the end of the run
+	Bucket   time.Duration // bucket width
+	bounds   []sim.Time    // start of each interval, followed by the end of the last one
 }
 
-// buckets bounds the number of buckets of a series, so that memory does not grow with the length of a run.
-const buckets = 100
+// maxBuckets limits the length of a time series, so that memory use does not grow with
+// the length of a run.
+const maxBuckets = 100
 
-// Fine is as many buckets as a series has where a run is looked at closely.
+// Fine is the maximum number of buckets in a high-resolution time series.
 const Fine = 800
 
-// NewSpan returns the span between two instants, in buckets of a round width.
-func NewSpan(from, to sim.Time) Span { return newSpan(from, to, buckets) }
+// NewSpan returns a span with the measurement window [from, to) and at most 100
+// buckets. Their width is 1, 2 or 5 times a power of ten.
+func NewSpan(from, to sim.Time) Span { return newSpan(from, to, maxBuckets) }
 
-// NewFineSpan returns the span in more and shorter buckets, to find out what happens around an event.
+// NewFineSpan is like NewSpan, but uses up to [Fine] buckets.
 func NewFineSpan(from, to sim.Time) Span { return newSpan(from, to, Fine) }
 
-func newSpan(from, to sim.Time, most time.Duration) Span {
+func newSpan(from, to sim.Time, limit time.Duration) Span {
 	width := time.Duration(1)
-	for steps := 0; time.Duration(to) > most*width; steps++ {
+	for steps := 0; time.Duration(to) > limit*width; steps++ {
 		width *= [...]time.Duration{2, 5, 2}[steps%3]
-		if steps%3 == 1 { // 1, 2, 5, 10: the step from 2 to 5 is one of 2.5
+		if steps%3 == 1 { // The sequence is 1, 2, 5, 10, so this step multiplies by 2.5.
 			width /= 2
 		}
 	}
 	return Span{from, to, width, sim.EvenBounds(width, to)}
 }
 
-// Buckets returns how many buckets the run has.
+// Buckets returns the number of buckets.
 func (s *Span) Buckets() int { return int((time.Duration(s.To)-1)/s.Bucket) + 1 }
 
-// StopAt returns the span up to an earlier end, with the same buckets.
+// StopAt returns a span with the same bucket width that ends earlier. It discards any
+// splits made by CutAt.
 func (s Span) StopAt(end sim.Time) Span {
-	s.To, s.marks = end, sim.EvenBounds(s.Bucket, end)
+	s.To, s.bounds = end, sim.EvenBounds(s.Bucket, end)
 	return s
 }
 
-// CutAt returns the span with buckets cut in two at some instants, so that what is
-// before one can be told from what is after it.
-func (s Span) CutAt(instants []sim.Time) Span {
-	s.marks = slices.Clone(s.marks)
-	for _, at := range instants {
-		if i, _ := slices.BinarySearch(s.marks, at); !s.Resolves(at) {
-			s.marks = slices.Insert(s.marks, i, at)
+// CutAt returns a span whose intervals are split at the given times, so that results
+// before and after each time can be separated exactly.
+func (s Span) CutAt(times []sim.Time) Span {
+	s.bounds = slices.Clone(s.bounds)
+	for _, at := range times {
+		if i, _ := slices.BinarySearch(s.bounds, at); !s.Resolves(at) {
+			s.bounds = slices.Insert(s.bounds, i, at)
 		}
 	}
 	return s
 }
 
-// Resolves reports whether no part of the run is on both sides of an instant.
+// Resolves reports whether at is an interval boundary or lies outside the run.
 func (s *Span) Resolves(at sim.Time) bool {
-	_, found := slices.BinarySearch(s.marks, at)
+	_, found := slices.BinarySearch(s.bounds, at)
 	return found || at <= 0 || at >= s.To
 }
 
-// Parts returns how many parts the run has.
-func (s *Span) Parts() int { return len(s.marks) - 1 }
+// Parts returns the number of intervals.
+func (s *Span) Parts() int { return len(s.bounds) - 1 }
 
-// Between returns the numbers of the parts that begin between two instants: the first, and the first behind them.
+// Between returns the half-open index range of the intervals that start in [from, to).
 func (s *Span) Between(from, to sim.Time) (first, end int) {
-	first, _ = slices.BinarySearch(s.marks, min(from, s.To))
-	end, _ = slices.BinarySearch(s.marks, min(to, s.To))
+	first, _ = slices.BinarySearch(s.bounds, min(from, s.To))
+	end, _ = slices.BinarySearch(s.bounds, min(to, s.To))
 	return first, max(first, end)
 }
 
-// Overlap returns how much of the measured span lies between two instants.
+// Overlap returns how much of [from, to) is within the measurement window.
 func (s *Span) Overlap(from, to sim.Time) time.Duration {
 	return max(0, min(to, s.To).Sub(max(from, s.From)))
 }

@@ -6,39 +6,36 @@ import (
 	"hotslot/sim"
 )
 
-// wide is how many of a Histogram's cells are one of a Window's.
+// Each cell of a Window covers several cells of a Histogram.
 const (
-	wide        = 4
-	windowCells = blameCells / wide
+	cellsPerWindowCell = 4
+	windowCells        = histogramCells / cellsPerWindowCell
 )
 
-// A Window counts the latencies of a part of the run, in coarser cells than a
-// Histogram: a quantile is right to about 1.5 %.
+// A Window counts the latencies of one interval of a run. It is coarser than a
+// [Histogram]: quantiles are accurate to about 1.5%. The zero value is an empty window.
 type Window struct {
 	cells [windowCells]uint32
 	sum   time.Duration
 	count uint64
 	max   time.Duration
-	last  sim.Time // when the last one ended; 0 of operations that did not
+	last  sim.Time // latest end time; set only in Recorder.Series
 }
 
 // Record adds a latency.
-func (w *Window) Record(latency time.Duration) { w.add(cellOf(latency), latency) }
-
-// add adds a latency to its cell, that of a Histogram.
-func (w *Window) add(cell int, latency time.Duration) {
-	w.cells[uint(cell)/wide]++
+func (w *Window) Record(latency time.Duration) {
+	w.cells[uint(cellOf(latency))/cellsPerWindowCell]++
 	w.count++
 	w.sum += latency
 	w.max = max(w.max, latency)
 }
 
-// Add adds all that another window holds.
+// Add merges o into w.
 func (w *Window) Add(o *Window) {
 	if o.count == 0 {
 		return
 	}
-	for i, n := range o.cells[:cellOf(o.max)/wide+1] {
+	for i, n := range o.cells[:cellOf(o.max)/cellsPerWindowCell+1] {
 		w.cells[i] += n
 	}
 	w.count += o.count
@@ -47,16 +44,17 @@ func (w *Window) Add(o *Window) {
 	w.max = max(w.max, o.max)
 }
 
-// Last returns when the last operation in the window ended.
+// Last returns the end time of the latest operation in a window of [Recorder.Series],
+// or 0 if there is none.
 func (w *Window) Last() sim.Time { return w.last }
 
-// Count returns how many operations ended in the window.
+// Count returns the number of latencies recorded.
 func (w *Window) Count() uint64 { return w.count }
 
-// Max returns the longest latency.
+// Max returns the highest latency.
 func (w *Window) Max() time.Duration { return w.max }
 
-// Mean returns the mean latency, or 0 where there is none.
+// Mean returns the mean latency, or 0 for an empty window.
 func (w *Window) Mean() time.Duration {
 	if w.count == 0 {
 		return 0
@@ -64,8 +62,9 @@ func (w *Window) Mean() time.Duration {
 	return w.sum / time.Duration(w.count)
 }
 
-// Quantile returns the latency that a share p of the operations do not exceed:
-// the middle of the cell in which it lies, or 0 for an empty window.
+// Quantile returns the p-quantile of the latencies, for p between 0 and 1. The result
+// is the midpoint of the cell that contains the quantile, capped at the highest
+// latency. It is 0 for an empty window.
 func (w *Window) Quantile(p float64) time.Duration {
 	if w.count == 0 {
 		return 0
@@ -76,7 +75,7 @@ func (w *Window) Quantile(p float64) time.Duration {
 	}
 	for i, n := range w.cells {
 		if rank <= uint64(n) {
-			middle := (lower(i*wide) + lower((i+1)*wide) - 1) / 2
+			middle := (lowerBound(i*cellsPerWindowCell) + lowerBound((i+1)*cellsPerWindowCell) - 1) / 2
 			return min(time.Duration(middle), w.max)
 		}
 		rank -= uint64(n)
