@@ -30,7 +30,7 @@ type Meter struct {
 	// for everything else that blocks its main thread, such as a fork.
 	Watch func(node sim.ActorID, a Activity)
 
-	marks []sim.Time // bucket boundaries of the per-node time series
+	bounds []sim.Time // bucket boundaries of the per-node time series
 }
 
 // A SlotUsage sums the commands for one hash slot over all nodes.
@@ -51,7 +51,7 @@ type Activity struct {
 // Its time series start at time 0 and have buckets of the given width.
 func New(from, to sim.Time, bucket time.Duration, keys int) *Meter {
 	return &Meter{
-		From: from, To: to, marks: sim.EvenBounds(bucket, to),
+		From: from, To: to, bounds: sim.EvenBounds(bucket, to),
 		Slots: make([]SlotUsage, slots.Count), Early: make([]SlotUsage, slots.Count),
 		KeyCommands: NewCounts(keys),
 	}

@@ -10,8 +10,8 @@ import (
 // A Usage holds the counters of one node. They cover the measurement window
 // unless noted otherwise.
 type Usage struct {
-	meter *Meter
-	ruler sim.Buckets
+	meter   *Meter
+	buckets sim.Buckets
 
 	Commands uint64          // commands executed
 	BytesIn  int64           // requests and replication data read
@@ -107,7 +107,7 @@ type Bus struct {
 
 // NewUsage returns zeroed counters for one node.
 func (m *Meter) NewUsage() *Usage {
-	return &Usage{meter: m, ruler: sim.NewBuckets(m.marks), Series: make([]time.Duration, len(m.marks)-1)}
+	return &Usage{meter: m, buckets: sim.NewBuckets(m.bounds), Series: make([]time.Duration, len(m.bounds)-1)}
 }
 
 // AddBusy records that the main thread is busy during [from, to).
@@ -149,8 +149,8 @@ func (u *Usage) AddBackground(w *BackgroundWork, from, to sim.Time) {
 // spread adds [from, to), multiplied by sign, to the buckets that it overlaps.
 func (u *Usage) spread(series []time.Duration, from, to sim.Time, sign time.Duration) {
 	to = min(to, u.meter.To) // The last bucket may extend past the end of the run.
-	for i := u.ruler.Index(from); from < to && i < len(series); i++ {
-		end := min(to, u.meter.marks[i+1])
+	for i := u.buckets.Index(from); from < to && i < len(series); i++ {
+		end := min(to, u.meter.bounds[i+1])
 		series[i] += sign * end.Sub(from)
 		from = end
 	}

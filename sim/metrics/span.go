@@ -20,15 +20,15 @@ type Span struct {
 // the length of a run.
 const maxBuckets = 100
 
-// Fine is the maximum number of buckets in a high-resolution time series.
-const Fine = 800
+// FineBuckets is the maximum number of buckets in a high-resolution time series.
+const FineBuckets = 800
 
 // NewSpan returns a span with the measurement window [from, to) and at most 100
 // buckets. Their width is 1, 2 or 5 times a power of ten.
 func NewSpan(from, to sim.Time) Span { return newSpan(from, to, maxBuckets) }
 
-// NewFineSpan is like NewSpan, but uses up to [Fine] buckets.
-func NewFineSpan(from, to sim.Time) Span { return newSpan(from, to, Fine) }
+// NewFineSpan is like NewSpan, but uses up to [FineBuckets] buckets.
+func NewFineSpan(from, to sim.Time) Span { return newSpan(from, to, FineBuckets) }
 
 func newSpan(from, to sim.Time, limit time.Duration) Span {
 	width := time.Duration(1)

@@ -21,7 +21,7 @@ type Config struct {
 	ReplicationLag     sim.Distribution `toml:"replication_lag" about:"delay of writes to a replica beyond that of the network, or a distribution"`
 	WriteBytesMax      int64            `toml:"max_write_per_turn" default:"64KiB" unit:"bytes" about:"most bytes written to a connection in an event loop cycle; 0: no limit (NET_MAX_WRITES_PER_EVENT)"`
 	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" about:"clients beyond this are refused; 0: 10000, but a rate without client.connections waits (maxclients)"`
-	ReadyMax           int              `toml:"max_connections_per_turn" range:"0 to 1000000" about:"most connections served in an event loop cycle; 0: the size of its table, which is maxclients and 128"`
+	MaxConnsPerCycle   int              `toml:"max_connections_per_turn" range:"0 to 1000000" about:"most connections served in an event loop cycle; 0: the size of its table, which is maxclients and 128"`
 	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, the main thread included; from Redis 6.0 (io-threads)"`
 	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" about:"Redis 6 and 7: I/O threads also read (io-threads-do-reads)"`
 	PrefetchBatchMax   int              `toml:"prefetch_batch_max_size" default:"16" range:"0 to 128" about:"keys prefetched together with I/O threads; from Redis 8 and Valkey 8 (prefetch-batch-max-size)"`
@@ -59,13 +59,13 @@ type OutputLimit struct {
 
 // Persistence holds the settings for RDB snapshots and the append-only file.
 type Persistence struct {
-	Save            string           `toml:"save" also:"rdb, bgsave" about:"seconds and changes after which a snapshot is written, such as \"60 10000\" (save); the last was at a random time before the run"`
-	AppendOnly      bool             `toml:"appendonly" also:"aof" about:"writes are appended to a file before they are answered (appendonly)"`
-	AppendFsync     string           `toml:"appendfsync" default:"everysec" choices:"always, everysec, no" about:"when that file is synced to disk: before each reply, once per second by another thread, or by the kernel (appendfsync)"`
-	NoFsyncMeantime bool             `toml:"no_appendfsync_on_rewrite" about:"the file is not synced while a snapshot is written (no-appendfsync-on-rewrite)"`
-	RewriteGrowth   int              `toml:"auto_aof_rewrite_percentage" default:"100" range:"0 to 1000000" about:"per cent by which the file grows until it is written anew; 0: never (auto-aof-rewrite-percentage)"`
-	RewriteMin      int64            `toml:"auto_aof_rewrite_min_size" default:"64MiB" unit:"bytes" about:"size below which it is not (auto-aof-rewrite-min-size)"`
-	Fsync           sim.Distribution `toml:"fsync" default:"1ms" also:"disk" about:"how long the disk takes to sync a file, or a distribution"`
+	Save              string           `toml:"save" also:"rdb, bgsave" about:"seconds and changes after which a snapshot is written, such as \"60 10000\" (save); the last was at a random time before the run"`
+	AppendOnly        bool             `toml:"appendonly" also:"aof" about:"writes are appended to a file before they are answered (appendonly)"`
+	AppendFsync       string           `toml:"appendfsync" default:"everysec" choices:"always, everysec, no" about:"when that file is synced to disk: before each reply, once per second by another thread, or by the kernel (appendfsync)"`
+	NoFsyncOnRewrite  bool             `toml:"no_appendfsync_on_rewrite" about:"the file is not synced while a snapshot is written (no-appendfsync-on-rewrite)"`
+	RewritePercentage int              `toml:"auto_aof_rewrite_percentage" default:"100" range:"0 to 1000000" about:"per cent by which the file grows until it is written anew; 0: never (auto-aof-rewrite-percentage)"`
+	RewriteMinSize    int64            `toml:"auto_aof_rewrite_min_size" default:"64MiB" unit:"bytes" about:"size below which it is not (auto-aof-rewrite-min-size)"`
+	Fsync             sim.Distribution `toml:"fsync" default:"1ms" also:"disk" about:"how long the disk takes to sync a file, or a distribution"`
 }
 
 // Durability ranks the settings by how few writes a power failure loses: 0 for no
@@ -84,15 +84,15 @@ func (p *Persistence) Durability() int {
 // SlowDown adapts c to a run with 1/n of the real load. The core becomes n times slower,
 // and a cycle serves 1/n as many connections.
 func (c *Config) SlowDown(n float64) {
-	c.ReadyMax = int(math.Ceil(float64(c.pollSize()) / n))
+	c.MaxConnsPerCycle = int(math.Ceil(float64(c.pollSize()) / n))
 	c.Costs.SlowDown(n)
 }
 
 // pollSize returns the maximum number of connections that one poll returns. The default
 // is the size of the event loop's table, which is maxclients plus CONFIG_FDSET_INCR.
 func (c *Config) pollSize() int {
-	if c.ReadyMax > 0 {
-		return c.ReadyMax
+	if c.MaxConnsPerCycle > 0 {
+		return c.MaxConnsPerCycle
 	}
 	return cmp.Or(c.Maxclients, network.DefaultMaxclients) + 128
 }

@@ -13,7 +13,7 @@ import (
 func TestPollSizeIsLimited(t *testing.T) {
 	for readyMax, want := range map[int]int{0: 10_000 + 128, 5: 5} {
 		s := bare(cost.Model{Cycle: time.Microsecond})
-		s.ReadyMax = readyMax
+		s.MaxConnsPerCycle = readyMax
 		h := newHarness(t, s)
 		for range want + 1 {
 			h.send(0, 0, get)
@@ -28,7 +28,7 @@ func TestPollSizeIsLimited(t *testing.T) {
 // A replica's PSYNC does not queue behind clients that exceed the poll size.
 func TestNodesBypassQueuedClients(t *testing.T) {
 	s := standalone("redis-7.0")
-	s.replicas, s.ReadyMax, s.duration = 1, 5, 5*time.Second
+	s.replicas, s.MaxConnsPerCycle, s.duration = 1, 5, 5*time.Second
 	s.costs.Commands[wire.GET].Base = time.Millisecond
 	h := newHarness(t, s)
 	for range 4000 {

@@ -131,7 +131,7 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 		d.unsynced += bytes
 	}
 	switch {
-	case d.unsynced == 0 || env.NoFsyncMeantime && child.active:
+	case d.unsynced == 0 || env.NoFsyncOnRewrite && child.active:
 		return at
 	case env.AppendFsync == "always":
 		at = d.wait(at, d.fsyncTime(child.usesDisk(db.repl)))
@@ -185,7 +185,7 @@ func (d *disk) nextJob(at sim.Time, db *database) (job childJob, due bool) {
 		d.aofSize += d.aofBaseSize
 	}
 	growth := d.aofSize*100/d.aofBaseSize - 100
-	return rewriteAOF, env.RewriteGrowth > 0 && d.aofSize > env.RewriteMin && growth >= int64(env.RewriteGrowth)
+	return rewriteAOF, env.RewritePercentage > 0 && d.aofSize > env.RewriteMinSize && growth >= int64(env.RewritePercentage)
 }
 
 // beginSave records the start of a job that writes a file of the given size
