@@ -1,11 +1,11 @@
-// Package plots draws what was measured on real servers beside what was simulated.
+// Package plots draws the distributions measured on real servers next to the
+// simulated ones.
 package plots
 
 import (
 	"bytes"
 	"fmt"
 	"image/color"
-	"io"
 	"slices"
 
 	"gonum.org/v1/plot"
@@ -18,14 +18,14 @@ import (
 
 	"hotslot/internal/outdir"
 	"hotslot/internal/validation"
+	"hotslot/reports/palette"
 )
 
-// The size of one panel, how many stand beside each other, and the dots per inch of PNG files.
 const (
-	panelWidth   = 7.5 * vg.Centimeter
-	panelHeight  = 6 * vg.Centimeter
-	panelsAcross = 3
-	dotsPerInch  = 144
+	panelWidth  = 240 // points
+	panelHeight = 190
+	columns     = 3
+	pngDPI      = 144
 )
 
 // FileNames returns the names of the files that Write creates for the given sets.
@@ -36,123 +36,103 @@ func FileNames(sets []string) (names []string) {
 	return names
 }
 
-// Write draws a page for each set of comparisons into a directory, as SVG and as PNG, and returns the paths of
-// the files. A panel shows both empirical distributions of one quantity: what was measured black, what was simulated
-// vermilion.
+// Write draws one page for each set of comparisons, writes it to dir as SVG and
+// PNG, and returns the paths of the files. Each panel of a page shows the
+// measured and the simulated cumulative distribution of one quantity.
 func Write(r *validation.Report, dir string) ([]string, error) {
 	var files []outdir.File
-	for _, page := range pages(r) {
-		for _, f := range []struct {
-			extension string
-			render    func(io.Writer, []*validation.Comparison) error
-		}{{".svg", svg}, {".png", png}} {
-			var b bytes.Buffer
-			if err := f.render(&b, page); err != nil {
-				return nil, err
+	for _, page := range groupBySet(r.Comparisons) {
+		rows := (len(page) + columns - 1) / columns
+		width, height := vg.Length(columns*panelWidth), vg.Length(rows*panelHeight)
+		canvases := []vg.CanvasWriterTo{
+			vgsvg.New(width, height),
+			vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(width, height), vgimg.UseDPI(pngDPI))},
+		}
+		for i, name := range FileNames([]string{page[0].Set}) {
+			data, err := render(canvases[i], page, rows)
+			if err != nil {
+				return nil, fmt.Errorf("drawing %s: %w", name, err)
 			}
-			files = append(files, outdir.File{Name: page[0].Set + f.extension, Data: b.Bytes()})
+			files = append(files, outdir.File{Name: name, Data: data})
 		}
 	}
 	return outdir.Dir{Path: dir}.Add(files)
 }
 
-// pages returns the comparisons of each set.
-func pages(r *validation.Report) (pages [][]*validation.Comparison) {
-	for i := range r.Comparisons {
-		c := &r.Comparisons[i]
-		if n := len(pages); n > 0 && pages[n-1][0].Set == c.Set {
-			pages[n-1] = append(pages[n-1], c)
-		} else {
-			pages = append(pages, []*validation.Comparison{c})
+// groupBySet splits comparisons into consecutive runs with the same set.
+func groupBySet(comparisons []validation.Comparison) (pages [][]validation.Comparison) {
+	for i, c := range comparisons {
+		if i == 0 || c.Set != comparisons[i-1].Set {
+			pages = append(pages, nil)
 		}
+		pages[len(pages)-1] = append(pages[len(pages)-1], c)
 	}
 	return pages
 }
 
-// size returns the size of a page.
-func size(page []*validation.Comparison) (w, h vg.Length) {
-	rows := (len(page) + panelsAcross - 1) / panelsAcross
-	return panelsAcross * panelWidth, vg.Length(rows) * panelHeight
-}
-
-func svg(w io.Writer, page []*validation.Comparison) error {
-	width, height := size(page)
-	c := vgsvg.New(width, height)
-	if err := drawPage(draw.NewCanvas(c, width, height), page); err != nil {
-		return err
-	}
-	_, err := c.WriteTo(w)
-	return err
-}
-
-func png(w io.Writer, page []*validation.Comparison) error {
-	width, height := size(page)
-	c := vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(width, height), vgimg.UseDPI(dotsPerInch))}
-	if err := drawPage(draw.NewCanvas(c, width, height), page); err != nil {
-		return err
-	}
-	_, err := c.WriteTo(w)
-	return err
-}
-
-// drawPage draws the panels of a page, row by row.
-func drawPage(c draw.Canvas, page []*validation.Comparison) error {
-	top := c.Max.Y
-	for i, comparison := range page {
-		p, err := panel(comparison)
-		if err != nil {
-			return err
-		}
-		x, y := vg.Length(i%panelsAcross)*panelWidth, top-vg.Length(i/panelsAcross+1)*panelHeight
-		p.Draw(draw.Crop(c, x+vg.Points(6), x+panelWidth-vg.Points(8)-c.Max.X, y+vg.Points(4),
-			y+panelHeight-vg.Points(6)-c.Max.Y))
-	}
-	return nil
-}
-
-// panel draws both distributions of a comparison.
-func panel(c *validation.Comparison) (*plot.Plot, error) {
-	p := plot.New()
-	p.Title.Text = fmt.Sprintf("%s\nD = %.3f, p = %.3f", c.What, c.D, c.P)
-	p.Title.TextStyle = sans(p.Title.TextStyle, 9)
-	p.X.Label.Text = c.Unit
-	p.Y.Min, p.Y.Max = 0, 1
-	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
-		axis.Label.TextStyle = sans(axis.Label.TextStyle, 8)
-		axis.Tick.Label = sans(axis.Tick.Label, 7)
-	}
-	for _, s := range []struct {
-		xs    []float64
-		color color.Color
-		width vg.Length
-	}{{c.Simulated, color.RGBA{0xd5, 0x5e, 0x00, 0xff}, vg.Points(1.6)}, {c.Measured, color.Black, vg.Points(0.9)}} {
-		if len(s.xs) == 0 {
-			continue
-		}
-		line, err := plotter.NewLine(steps(s.xs))
+// render draws the panels of a page row by row and encodes the canvas.
+func render(canvas vg.CanvasWriterTo, page []validation.Comparison, rows int) ([]byte, error) {
+	c := draw.New(canvas)
+	c.SetColor(color.White) // SVG is transparent otherwise, and unreadable on a dark page
+	c.Fill(c.Path())
+	tiles := draw.Tiles{Rows: rows, Cols: columns, PadX: 18, PadY: 18, PadLeft: 12, PadRight: 12, PadTop: 12, PadBottom: 12}
+	for i := range page {
+		p, err := newPanel(&page[i])
 		if err != nil {
 			return nil, err
 		}
-		line.Color, line.Width = s.color, s.width
+		p.Draw(tiles.At(c, i%columns, i/columns))
+	}
+	var b bytes.Buffer
+	_, err := canvas.WriteTo(&b)
+	return b.Bytes(), err
+}
+
+// newPanel plots both distributions of a comparison. Either sample may be empty.
+func newPanel(c *validation.Comparison) (*plot.Plot, error) {
+	p := plot.New()
+	p.Title.Text = fmt.Sprintf("%s\nKolmogorov-Smirnov D = %.3f, p = %.3f", c.What, c.D, c.P)
+	p.Title.TextStyle = sansSerif(p.Title.TextStyle, 9)
+	p.Legend.TextStyle = sansSerif(p.Legend.TextStyle, 8)
+	p.X.Label.Text, p.Y.Label.Text = c.Unit, "cumulative fraction"
+	p.Y.Min, p.Y.Max = 0, 1
+	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
+		axis.Label.TextStyle = sansSerif(axis.Label.TextStyle, 8)
+		axis.Tick.Label = sansSerif(axis.Tick.Label, 7)
+	}
+	for _, series := range []struct {
+		name   string
+		sample []float64
+		style  draw.LineStyle
+	}{
+		{"simulated", c.Simulated, draw.LineStyle{Color: palette.At(2).Light, Width: 2}},
+		{"measured", c.Measured, draw.LineStyle{Color: color.Black, Width: 0.9}},
+	} {
+		if len(series.sample) == 0 {
+			continue
+		}
+		line, err := plotter.NewLine(cumulativeDistribution(series.sample))
+		if err != nil {
+			return nil, err
+		}
+		line.LineStyle = series.style
 		p.Add(line)
+		p.Legend.Add(series.name, line)
 	}
 	return p, nil
 }
 
-// steps returns the empirical distribution function of a sample.
-func steps(xs []float64) plotter.XYs {
-	xs = slices.Sorted(slices.Values(xs))
+// cumulativeDistribution returns the corners of a sample's empirical CDF.
+func cumulativeDistribution(sample []float64) plotter.XYs {
 	var points plotter.XYs
-	for i, x := range xs {
-		points = append(points, plotter.XY{X: x, Y: float64(i) / float64(len(xs))},
-			plotter.XY{X: x, Y: float64(i+1) / float64(len(xs))})
+	n := float64(len(sample))
+	for i, x := range slices.Sorted(slices.Values(sample)) {
+		points = append(points, plotter.XY{X: x, Y: float64(i) / n}, plotter.XY{X: x, Y: float64(i+1) / n})
 	}
 	return points
 }
 
-// sans returns a style in a font without serifs of that size.
-func sans(s text.Style, points float64) text.Style {
-	s.Font.Variant = "Sans"
-	s.Font.Size = vg.Points(points)
+func sansSerif(s text.Style, size vg.Length) text.Style {
+	s.Font.Variant, s.Font.Size = "Sans", size
 	return s
 }

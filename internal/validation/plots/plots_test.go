@@ -3,27 +3,44 @@ package plots
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"gonum.org/v1/plot/plotter"
 
 	"hotslot/internal/validation"
 )
 
-// There is a page for each set, twice, and a panel may lack one of the samples.
 func TestWrite(t *testing.T) {
 	r := &validation.Report{Comparisons: []validation.Comparison{
-		{Set: "made-up", What: "same", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{1, 2, 3}},
-		{Set: "made-up", What: "missing", Measured: []float64{1, 2, 3}},
-		{Set: "more", What: "far", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{11, 12}},
+		{Set: "first", What: "detection", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{1, 2, 3}, D: 0.25},
+		{Set: "first", What: "election", Measured: []float64{1, 2, 3}},
+		{Set: "second", What: "recovery", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{11, 12}},
 	}}
 	dir := t.TempDir()
-	paths, err := Write(r, dir)
-	if err != nil || len(paths) != 4 {
-		t.Fatalf("%v, %v", paths, err)
+	if paths, err := Write(r, dir); err != nil || len(paths) != 4 {
+		t.Fatalf("Write = %q, %v, want an SVG and a PNG for each of two sets", paths, err)
 	}
-	for path, start := range map[string]string{"made-up.svg": "<?xml", "made-up.png": "\x89PNG"} {
-		if text, err := os.ReadFile(filepath.Join(dir, path)); err != nil || !strings.HasPrefix(string(text), start) {
-			t.Errorf("%s begins with %.10q, %v", path, text, err)
+	for name, counts := range map[string]map[string]int{
+		"first.svg":  {">detection<": 1, ">election<": 1, ">recovery<": 0, "D = 0.250": 1, ">measured<": 2, ">simulated<": 1},
+		"second.png": {"\x89PNG": 1},
+	} {
+		data, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			t.Fatal(err)
 		}
+		for text, want := range counts {
+			if got := strings.Count(string(data), text); got != want {
+				t.Errorf("%s contains %q %d times, want %d", name, text, got, want)
+			}
+		}
+	}
+}
+
+func TestCumulativeDistribution(t *testing.T) {
+	want := plotter.XYs{{X: 3, Y: 0}, {X: 3, Y: 0.5}, {X: 7, Y: 0.5}, {X: 7, Y: 1}}
+	if got := cumulativeDistribution([]float64{7, 3}); !slices.Equal(got, want) {
+		t.Errorf("cumulativeDistribution = %v, want %v", got, want)
 	}
 }

@@ -1,0 +1,126 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"hotslot/internal/outdir"
+	"hotslot/reports"
+	"hotslot/reports/plots"
+	"hotslot/result"
+)
+
+// An answerKind describes how to print and save the result of capacity, advise
+// or compare.
+type answerKind[T any] struct {
+	jsonFile       string
+	text           func(io.Writer, *T, reports.Style) error
+	markdown, html func(io.Writer, *T) error
+	charts         func(*T) []*plots.Chart
+	chartNames     []string
+}
+
+var (
+	capacityAnswer = answerKind[result.Capacity]{"capacity.json",
+		reports.Capacity, reports.CapacityMarkdown, reports.CapacityHTML, plots.ForCapacity, plots.CapacityNames}
+	adviceAnswer = answerKind[result.Advice]{"advice.json",
+		reports.Advice, reports.AdviceMarkdown, reports.AdviceHTML, plots.ForAdvice, plots.AdviceNames}
+	changesAnswer = answerKind[result.Changes]{"comparison.json",
+		reports.Changes, reports.ChangesMarkdown, reports.ChangesHTML, plots.ForChanges, plots.ChangesNames}
+)
+
+func (k answerKind[T]) render(w io.Writer, found *T, format string, style reports.Style) error {
+	switch format {
+	case jsonFormat:
+		return result.Encode(w, result.Rounded(found))
+	case markdownFormat:
+		return k.markdown(w, found)
+	case htmlFormat:
+		return k.html(w, found)
+	}
+	return k.text(w, found, style)
+}
+
+// outputs returns the reports that --out writes. If only their names are
+// needed, found may be nil.
+func (k answerKind[T]) outputs(found *T) []output {
+	as := func(format string) func(io.Writer) error {
+		return func(w io.Writer) error { return k.render(w, found, format, reports.Style{}) }
+	}
+	return []output{{"report.txt", as(textFormat)}, {k.jsonFile, as(jsonFormat)},
+		{markdownFile, as(markdownFormat)}, {"report.html", as(htmlFormat)}}
+}
+
+// A destination says where a command's result goes.
+type destination struct {
+	format string   // of standard output
+	out    string   // directory from --out, or "" for none
+	inputs []string // files and directories that the command reads
+	quiet  bool     // do not list the files written
+}
+
+// check verifies that the answer can be saved. Call it before simulating anything.
+func (k answerKind[T]) check(to destination) error {
+	if to.out == "" {
+		return nil
+	}
+	dir := outdir.Dir{Path: to.out, Inputs: to.inputs}
+	if err := cmp.Or(to.checkDistinct(), dir.Check(outputNames(k.outputs(nil), k.chartNames)...)); err != nil {
+		return fmt.Errorf("--out: %w", err)
+	}
+	return nil
+}
+
+// checkDistinct refuses to write to a directory that the command reads results from.
+func (to destination) checkDistinct() error {
+	for _, input := range to.inputs {
+		if sameFile(input, to.out) || filepath.Base(input) == resultFile && sameFile(filepath.Dir(input), to.out) {
+			return misuse(to.out + " holds a result that this command reads. Choose another directory")
+		}
+	}
+	return nil
+}
+
+// deliver prints an answer and saves it if --out was given. A partial answer
+// never replaces an earlier one.
+func (k answerKind[T]) deliver(m *Main, to destination, found *T, partial bool) error {
+	err := m.write(func(w io.Writer) error { return k.render(w, found, to.format, m.style()) })
+	if to.out == "" {
+		return err
+	}
+	if _, statErr := os.Stat(filepath.Join(to.out, k.jsonFile)); partial && statErr == nil {
+		m.warn("the run did not finish, so %s still holds the result of an earlier run", to.out)
+		return err
+	}
+	paths, saveErr := writeOutputs(outdir.Dir{Path: to.out, Inputs: to.inputs}, k.outputs(found), k.charts(found))
+	if !to.quiet {
+		listFiles(m.Stderr, paths)
+	}
+	return cmp.Or(err, saveErr)
+}
+
+// saveResults saves existing results of run as run itself would have. The
+// result for files[i] is results[i], which is nil if it could not be read.
+func (m *Main) saveResults(to destination, files []string, results []*result.Result) error {
+	if to.out == "" {
+		return nil
+	}
+	if err := to.checkDistinct(); err != nil {
+		return fmt.Errorf("--out: %w", err)
+	}
+	var written []string
+	defer func() { listFiles(m.Stderr, written) }()
+	for i, dir := range outputDirs(to.out, files, to.inputs) {
+		if r := results[i]; r != nil {
+			paths, err := writeOutputs(dir, runOutputs(r, nil), plots.ForResult(r))
+			if err != nil {
+				return fmt.Errorf("--out: %w", err)
+			}
+			written = append(written, paths...)
+		}
+	}
+	return nil
+}
