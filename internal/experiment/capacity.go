@@ -113,7 +113,7 @@ func Capacity(ctx context.Context, s *scenario.Scenario, q Question) (*result.Ca
 			err = searchAll(ctx, t, losing)
 		}
 	}
-	if err == nil && q.Vary == "" {
+	if err == nil {
 		err = drawCurves(ctx, t, all)
 	}
 	if err != nil && ctx.Err() == nil {
@@ -442,19 +442,41 @@ func (s *search) curveLoads() []float64 {
 	})
 }
 
-// drawCurves completes each latency curve with one short run per extra load.
+// curveValues is like curveLoads for a search that varies a setting. It returns
+// positions around the smallest sufficient value, or below the largest value
+// allowed if none is sufficient.
+func (s *search) curveValues() []float64 {
+	center := float64(s.question.To)
+	if low, _ := edge(s.telling(s.whole), holding[0]); low != nil {
+		center = -low.at
+	}
+	var positions []float64
+	for _, share := range []float64{0.5, 0.75, 1.25, 1.5, 2} {
+		value := min(max(int(math.Round(center*share)), s.question.From), s.question.To)
+		known := slices.ContainsFunc(s.curve, func(p result.LoadPoint) bool { return p.Value == value })
+		if !known && !slices.Contains(positions, -float64(value)) {
+			positions = append(positions, -float64(value))
+		}
+	}
+	return positions
+}
+
+// drawCurves completes each latency curve with one short run per extra point.
 // These runs do not affect the capacity that the search found.
 func drawCurves(ctx context.Context, t *trials, all []*search) error {
 	var lower []trial
 	var of []*search
 	var at []float64
 	for _, s := range all {
-		for _, load := range s.curveLoads() {
-			one, err := s.trial(load, false)
-			if err != nil {
-				return err
+		positions := s.curveLoads
+		if s.question.Vary != "" {
+			positions = s.curveValues
+		}
+		for _, position := range positions() {
+			// A value that the scenario rejects only leaves a gap in the curve.
+			if one, err := s.trial(position, false); err == nil {
+				lower, of, at = append(lower, one), append(of, s), append(at, position)
 			}
-			lower, of, at = append(lower, one), append(of, s), append(at, load)
 		}
 	}
 	if lower == nil {

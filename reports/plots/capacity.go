@@ -1,7 +1,6 @@
 package plots
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -171,12 +170,9 @@ func (s search) curves() []curve {
 			// from a single short run, whose verdict may disagree.
 			next := curvePoint{max(p.Offered, p.Rate), result.One(float64(p.P99)), p.Factor > float64(c.Factor[0])}
 			if s.Vary != "" {
-				next.x, next.failing = float64(p.Value), p.Verdict != result.Pass
+				next.x, next.failing = float64(p.Value), p.Verdict != result.Pass || c.Needs == 0 || p.Value < c.Needs
 			}
 			out.points = append(out.points, next)
-		}
-		if s.Vary != "" {
-			slices.SortStableFunc(out.points, func(a, b curvePoint) int { return cmp.Compare(a.x, b.x) })
 		}
 		if len(out.points) > 0 {
 			curves = append(curves, out)
@@ -197,7 +193,7 @@ func (s search) curvesChart(curves []curve) *Chart {
 	if s.Vary != "" {
 		name, xTitle, x = "p99-vs-setting", s.Vary, wholeNumberAxis(xs)
 		about = fmt.Sprintf("P99 latency on a log scale at %s the scenario's load. The vertical line marks the "+
-			"smallest sufficient value; hollow points miss a limit.", times(s.Load))
+			"smallest sufficient value; hollow points are not sufficient.", times(s.Load))
 		answer, format = "The smallest sufficient value", compact
 	}
 	lowest, highest := extent(answers)

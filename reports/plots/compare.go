@@ -2,6 +2,7 @@ package plots
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"hotslot/reports/palette"
@@ -112,6 +113,8 @@ func changeNote(mc result.MetricChange) string {
 	switch {
 	case mc.Verdict == result.IsSame:
 		return "unchanged"
+	case mc.Verdict == result.IsUnclear && math.Abs(change) < 0.001:
+		return "about the same"
 	case !text.Finite(change):
 		amount = "new"
 	case change >= 1:

@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"html"
 	"image/png"
+	"strings"
 	"sync"
 
 	"gonum.org/v1/plot/vg"
@@ -91,10 +92,14 @@ func (c *Chart) SVG() ([]byte, error) {
 	if _, err := canvas.WriteTo(&b); err != nil {
 		return nil, err
 	}
-	// Arial and Helvetica have the same metrics as Liberation Sans, so the
-	// layout also holds on machines without that font.
+	// Arial and Helvetica have the same metrics as Liberation Sans. Where all
+	// three are missing, textLength keeps a wider font within the layout.
 	const family = "font-family:Liberation Sans"
-	svg := bytes.ReplaceAll(b.Bytes(), []byte(family+";"), []byte(family+",Arial,Helvetica,sans-serif;"))
+	svg := strings.ReplaceAll(b.String(), family+";", family+",Arial,Helvetica,sans-serif;")
+	parts := strings.Split(svg, "<text ") // one per label; "<" within a label is escaped
+	for i, l := range c.figure.labels {
+		parts[i+1] = fmt.Sprintf(`textLength="%.1f" lengthAdjust="spacingAndGlyphs" %s`, l.style.width(l.text), parts[i+1])
+	}
 	title := "<title>" + html.EscapeString(c.Alt()) + "</title>\n"
-	return bytes.Replace(svg, []byte("<g "), []byte(title+"<g "), 1), nil
+	return []byte(strings.Replace(strings.Join(parts, "<text "), "<g ", title+"<g ", 1)), nil
 }

@@ -178,6 +178,9 @@ func TestRender(t *testing.T) {
 			t.Errorf("SVG lacks the text %q", want)
 		}
 	}
+	if got, want := bytes.Count(files[0].Data, []byte("<text textLength=")), len(c.figure.labels); got != want {
+		t.Errorf("SVG fixes the width of %d labels, want all %d", got, want)
+	}
 	img, err := png.Decode(bytes.NewReader(files[1].Data))
 	if err != nil {
 		t.Fatal(err)

@@ -82,8 +82,8 @@ func (s strategy) events() []result.Mark {
 // warm-up. The steady rise in latency under a constant overload does not count.
 func (s strategy) fluctuates() bool {
 	if s.Diagnosis.Has(result.Overloaded) {
-		t := newTimeline(s, s.Series.Measured, 5)
-		return quantile(t.p99, 1) > 20*quantile(t.p99, 0)
+		t := newTimeline(s, 0, 4)
+		return len(t.p99) > 0 && slices.Max(t.p99) > 20*t.p99[0] // the overload starts later
 	}
 	t := newTimeline(s, s.Series.Measured, 10)
 	return quantile(t.served, 0) < 0.7*quantile(t.served, 1) || quantile(t.p99, 1) > 5*quantile(t.p99, 0.25)
