@@ -16,18 +16,16 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
-	"hotslot/reports"
-	"hotslot/reports/page"
 	"hotslot/result"
 )
 
 type adviseFlags struct {
 	flagSet
-	strategy, format, cache string
-	set, slos               []string
-	load                    float64
-	jobs                    int
-	quiet                   bool
+	strategy, format, out, cache string
+	set, slos                    []string
+	load                         float64
+	jobs                         int
+	quiet                        bool
 }
 
 func (m *Main) adviseCommand() *cobra.Command {
@@ -53,6 +51,7 @@ comes with settings that you can paste into the scenario as a new strategy.`,
 	f.addLoad(&f.load)
 	f.addSet(&f.set)
 	f.addFormat(&f.format, answerFormats)
+	f.addOut(&f.out)
 	f.addJobs(&f.jobs)
 	f.addCache(&f.cache)
 	f.addQuiet(&f.quiet)
@@ -77,11 +76,15 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if status != exitPassed {
 		return status
 	}
+	to := destination{format: f.format, out: f.out, inputs: []string{file}, quiet: f.quiet}
+	if err := adviceAnswer.check(to); err != nil {
+		return m.fail(err)
+	}
 	var err error
 	if options.Cache, err = m.cacheIn(f.cache); err != nil {
 		return m.fail(err)
 	}
-	if f.format == htmlFormat {
+	if f.format == htmlFormat || f.out != "" {
 		options.Record = new(experiment.Focus)
 	}
 	a, err := advice.Find(m.interruptible(ctx), reader, f.strategy,
@@ -95,10 +98,8 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if errors.Is(err, advice.ErrNoProblem) && idleStrategies(loaded[0], a.Result) != nil {
 		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, experiment.ErrNoOperations))
 	}
-	if !f.quiet {
-		fmt.Fprintf(m.Stderr, "%s: tried %s in %.1f s\n", printable(file),
-			english.Plural(len(a.Cures), "mitigation", ""), time.Since(began).Seconds())
-	}
+	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", printable(file),
+		english.Plural(len(a.Cures), "mitigation", ""), time.Since(began).Seconds())
 	open := slices.IndexFunc(a.Result.Thresholds,
 		func(t result.Threshold) bool { return t.Why == result.CutShort })
 	switch {
@@ -109,7 +110,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		m.warn("%s: %v. To set a stricter target, add one such as --slo 'p99 < 1ms'. To find the headroom, run: %s",
 			file, err, commandLine(append([]string{"capacity", quote.FileArg(file)}, f.given("strategy", "slo", "set")...)...))
 	}
-	if err := answer(m, f.format, a, reports.Advice, reports.AdviceMarkdown, page.Advice); err != nil {
+	if err := adviceAnswer.deliver(m, to, a, a.Partial); err != nil {
 		return m.fail(err)
 	}
 	if a.Partial {

@@ -6,9 +6,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"hotslot/internal/outdir"
 	"hotslot/reports"
+	"hotslot/reports/page"
 	"hotslot/reports/plots"
 	"hotslot/result"
 )
@@ -25,11 +27,11 @@ type answerKind[T any] struct {
 
 var (
 	capacityAnswer = answerKind[result.Capacity]{"capacity.json",
-		reports.Capacity, reports.CapacityMarkdown, reports.CapacityHTML, plots.ForCapacity, plots.CapacityNames}
+		reports.Capacity, reports.CapacityMarkdown, page.Capacity, plots.ForCapacity, plots.CapacityNames}
 	adviceAnswer = answerKind[result.Advice]{"advice.json",
-		reports.Advice, reports.AdviceMarkdown, reports.AdviceHTML, plots.ForAdvice, plots.AdviceNames}
+		reports.Advice, reports.AdviceMarkdown, page.Advice, plots.ForAdvice, plots.AdviceNames}
 	changesAnswer = answerKind[result.Changes]{"comparison.json",
-		reports.Changes, reports.ChangesMarkdown, reports.ChangesHTML, plots.ForChanges, plots.ChangesNames}
+		reports.Changes, reports.ChangesMarkdown, page.Changes, plots.ForChanges, plots.ChangesNames}
 )
 
 func (k answerKind[T]) render(w io.Writer, found *T, format string, style reports.Style) error {
@@ -51,7 +53,7 @@ func (k answerKind[T]) outputs(found *T) []output {
 		return func(w io.Writer) error { return k.render(w, found, format, reports.Style{}) }
 	}
 	return []output{{"report.txt", as(textFormat)}, {k.jsonFile, as(jsonFormat)},
-		{markdownFile, as(markdownFormat)}, {"report.html", as(htmlFormat)}}
+		{markdownFile, as(markdownFormat)}, {htmlFile, as(htmlFormat)}}
 }
 
 // A destination says where a command's result goes.
@@ -59,7 +61,8 @@ type destination struct {
 	format string   // of standard output
 	out    string   // directory from --out, or "" for none
 	inputs []string // files and directories that the command reads
-	quiet  bool     // do not list the files written
+	quiet  bool     // print neither the timing nor the files written
+	timing string   // how long the command took, printed after the answer
 }
 
 // check verifies that the answer can be saved. Call it before simulating anything.
@@ -88,6 +91,9 @@ func (to destination) checkDistinct() error {
 // never replaces an earlier one.
 func (k answerKind[T]) deliver(m *Main, to destination, found *T, partial bool) error {
 	err := m.write(func(w io.Writer) error { return k.render(w, found, to.format, m.style()) })
+	if !to.quiet {
+		fmt.Fprint(m.Stderr, to.timing)
+	}
 	if to.out == "" {
 		return err
 	}
@@ -102,20 +108,22 @@ func (k answerKind[T]) deliver(m *Main, to destination, found *T, partial bool) 
 	return cmp.Or(err, saveErr)
 }
 
-// saveResults saves existing results of run as run itself would have. The
+// saveResults writes the files of run --out for results that already exist. The
 // result for files[i] is results[i], which is nil if it could not be read.
 func (m *Main) saveResults(to destination, files []string, results []*result.Result) error {
 	if to.out == "" {
 		return nil
 	}
-	if err := to.checkDistinct(); err != nil {
-		return fmt.Errorf("--out: %w", err)
-	}
 	var written []string
 	defer func() { listFiles(m.Stderr, written) }()
 	for i, dir := range outputDirs(to.out, files, to.inputs) {
 		if r := results[i]; r != nil {
-			paths, err := writeOutputs(dir, runOutputs(r, nil), plots.ForResult(r))
+			outputs := runOutputs(r, nil)
+			if !slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return s.Recording != nil }) {
+				// The HTML report shows a recording, which only run --out makes.
+				outputs = slices.DeleteFunc(outputs, func(o output) bool { return o.name == htmlFile })
+			}
+			paths, err := writeOutputs(dir, outputs, plots.ForResult(r))
 			if err != nil {
 				return fmt.Errorf("--out: %w", err)
 			}

@@ -26,6 +26,8 @@ type batch struct {
 	scenarios []*scenario.Scenario
 	violated  []*result.Result // the timelines of runs in which an invariant did not hold
 	dirs      []outdir.Dir     // output directory of each scenario; nil without --out
+	written   []string         // paths of the files saved in dirs
+	timing    string           // how long the latest scenario took, printed after its result
 }
 
 // run runs the scenarios one after another and prints the results. After an interrupt it starts no further one.
@@ -52,6 +54,8 @@ func (b *batch) run(ctx context.Context) error {
 		if err := out.add(r, end); err != nil {
 			end = worse(end, b.fail(err))
 		}
+		fmt.Fprint(b.notes(), b.timing)
+		b.timing = ""
 		status = worse(status, end)
 	}
 	for i := len(out.results); i < len(b.dirs); i++ {
@@ -61,6 +65,7 @@ func (b *batch) run(ctx context.Context) error {
 		status = worse(status, b.fail(err))
 	}
 	fmt.Fprintln(b.notes(), "reproduce:", reproduce(b.files, b.flags.given(decisive...)...))
+	listFiles(b.notes(), b.written)
 	return status
 }
 
@@ -116,9 +121,9 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 		return nil, b.fail(fmt.Errorf("%s: %w%s", file, err, b.hint(file, err)))
 	}
 	if cached > 0 {
-		fmt.Fprintf(b.notes(), "%s: %d of %d runs were in the cache\n", file, cached, len(r.Strategies)*len(r.Seeds))
+		b.timing = fmt.Sprintf("%s: %d of %d runs were in the cache\n", file, cached, len(r.Strategies)*len(r.Seeds))
 	} else {
-		fmt.Fprintf(b.notes(), "%s: %s\n", file, speed(r, elapsed))
+		b.timing = fmt.Sprintf("%s: %s\n", file, speed(r, elapsed))
 	}
 	b.warnIfIdle(file, s, r)
 	end := exitOfResult(r)

@@ -17,7 +17,6 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
-	"hotslot/reports/page"
 	"hotslot/result"
 )
 
@@ -47,7 +46,7 @@ primaries, that can handle the load.
 
 With --kill, nodes fail during each run and the SLOs must be met again after the
 failover. This takes longer, because every run includes a failover.`,
-		Example: `  simulate capacity hot-counter
+		Example: `  simulate capacity hot-counter --out out
   simulate capacity hot-counter --strategy baseline --slo 'p99 < 5ms'
   simulate capacity hot-counter --load 3 --vary cluster.primaries=3..64
   simulate capacity hot-counter --strategy baseline --kill primary`,
@@ -64,7 +63,7 @@ failover. This takes longer, because every run includes a failover.`,
 	f.add("seeds", "run `N` seeds instead of the scenario's number", parseOptional(&f.Seeds, intBetween(1, noLimit)))
 	f.addSet(&f.Set)
 	f.addFormat(&f.format, answerFormats)
-	f.add("out", "with --shard, write the partial result to `DIR`", storeIn(&f.out))
+	f.addOut(&f.out)
 	f.addShard(&f.question.Shard, m.Env)
 	f.addJobs(&f.question.Jobs)
 	f.addCache(&f.cache)
@@ -99,8 +98,8 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if f.has("load") && !f.has("vary") {
 		return errors.New("--load requires --vary, such as --vary cluster.primaries=3..64")
 	}
-	if f.has("shard") != (f.out != "") {
-		return errors.New("--shard and --out DIR need each other. To save a whole answer: --format json >FILE")
+	if f.has("shard") && f.out == "" {
+		return errors.New("--shard requires --out DIR")
 	}
 	loaded, status := m.load([]string{file}, f.Options)
 	if status != exitPassed {
@@ -116,10 +115,13 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if f.question.Cache, err = m.cacheIn(f.cache); err != nil {
 		return m.fail(err)
 	}
+	to := destination{format: f.format, out: f.out, inputs: inputFiles([]string{file}, loaded), quiet: f.quiet}
 	if f.has("shard") {
 		if err := f.question.Shard.CheckOutput(outdir.Dir{Path: f.out}); err != nil {
 			return m.fail(fmt.Errorf("--out: %w", err))
 		}
+	} else if err := capacityAnswer.check(to); err != nil {
+		return m.fail(err)
 	}
 	f.question.Read = func(strategy string, set ...string) (*scenario.Scenario, error) { return f.read(file, strategy, set) }
 	began := time.Now()
@@ -138,15 +140,16 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		if c := f.question.Cache; c != nil {
 			cached = fmt.Sprintf(", %d of them from the cache", c.Found.Load())
 		}
-		fmt.Fprintf(m.Stderr, "%s: %d runs in %.1f s%s\n", printable(file), found.Runs, time.Since(began).Seconds(), cached)
+		to.timing = fmt.Sprintf("%s: %d runs in %.1f s%s\n", printable(file), found.Runs, time.Since(began).Seconds(), cached)
 	}
 	reports.Explain(found)
 	switch {
 	case !f.has("shard"):
-		return m.printCapacity(file, f.Options, found, f.format)
+		return m.printCapacity(file, f.Options, found, to)
 	case found.Partial:
 		return exitInterrupted
 	}
+	fmt.Fprint(m.Stderr, to.timing)
 	saved := savedPart{source(), []string{file}, 0, f.Options,
 		&experiment.Part{Hash: loaded[0].Hash, Shard: f.question.Shard, Capacity: found}}
 	if _, err := saved.Save(outdir.Dir{Path: f.out}, saved); err != nil {
@@ -172,11 +175,11 @@ func (f *capacityFlags) read(file, strategy string, set []string) (*scenario.Sce
 }
 
 // printCapacity prints what a search has found.
-func (m *Main) printCapacity(file string, o scenario.Options, c *result.Capacity, format string) error {
+func (m *Main) printCapacity(file string, o scenario.Options, c *result.Capacity, to destination) error {
 	if c.Lost == "" { // no other verb kills what --kill does
 		addNextSteps(c, file, o)
 	}
-	if err := answer(m, format, c, reports.Capacity, reports.CapacityMarkdown, page.Capacity); err != nil {
+	if err := capacityAnswer.deliver(m, to, c, c.Partial); err != nil {
 		return m.fail(err)
 	}
 	if c.Partial {

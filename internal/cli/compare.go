@@ -13,15 +13,14 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
-	"hotslot/reports/page"
 	"hotslot/result"
 )
 
 type compareFlags struct {
 	flagSet
-	format, cache string
-	maxRegression float64 // percent
-	quiet         bool
+	format, out, cache string
+	maxRegression      float64 // percent
+	quiet              bool
 }
 
 func (m *Main) compareCommand() *cobra.Command {
@@ -46,12 +45,17 @@ results have no strategy in common.`,
 	}
 	f.add("max-regression", "fail if a metric gets worse by more than `PERCENT` (default 5%)", parseInto(&f.maxRegression, parsePercent))
 	f.addFormat(&f.format, answerFormats)
+	f.addOut(&f.out)
 	f.addCache(&f.cache)
 	f.addQuiet(&f.quiet)
 	return m.withBudget(f.cmd)
 }
 
 func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) error {
+	to := destination{format: f.format, out: f.out, inputs: files, quiet: f.quiet}
+	if err := changesAnswer.check(to); err != nil {
+		return m.fail(err)
+	}
 	cache, err := m.cacheIn(f.cache)
 	if err != nil {
 		return m.fail(err)
@@ -97,7 +101,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 		}
 	}
 	reports.ExplainChanges(c)
-	if err := answer(m, f.format, c, reports.Changes, reports.ChangesMarkdown, page.Changes); err != nil {
+	if err := changesAnswer.deliver(m, to, c, false); err != nil {
 		return m.fail(err)
 	}
 	if c.Verdict == result.Fail {

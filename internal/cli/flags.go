@@ -117,6 +117,16 @@ func (f flagSet) addFormat(p *string, choices []string) {
 	f.addChoice("format", "output `FORMAT`", p, choices)
 }
 
+func (f flagSet) addOut(p *string) {
+	f.add("out", "also write charts and reports in every format to `DIR`", func(s string) error {
+		if s == "" {
+			return errors.New("the directory name is empty")
+		}
+		*p = s
+		return nil
+	})
+}
+
 func (f flagSet) addStrategy(usage string, set func(string) error) {
 	f.addCompleted("strategy", usage, set, completeStrategies)
 }

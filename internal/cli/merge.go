@@ -67,7 +67,7 @@ func (b *batch) runPart(ctx context.Context) error {
 }
 
 func (m *Main) mergeCommand() *cobra.Command {
-	var format string
+	var to destination
 	cmd := &cobra.Command{
 		Use:   "merge DIR...",
 		Short: "Combine partial results from several machines",
@@ -79,9 +79,11 @@ be in one directory or in several. Missing or duplicate parts are an error.`,
   simulate merge parts`,
 		Args:              argsBetween(1, noLimit),
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs),
-		RunE:              func(_ *cobra.Command, dirs []string) error { return m.merge(dirs, format) },
+		RunE:              func(_ *cobra.Command, dirs []string) error { return m.merge(dirs, to) },
 	}
-	flagSet{cmd}.addFormat(&format, formats)
+	flags := flagSet{cmd}
+	flags.addFormat(&to.format, formats)
+	flags.addOut(&to.out)
 	return cmd
 }
 
@@ -122,7 +124,7 @@ func readParts(folders []string) (first *savedPart, parts [][]*experiment.Part, 
 	return first, parts, nil
 }
 
-func (m *Main) merge(folders []string, format string) error {
+func (m *Main) merge(folders []string, to destination) error {
 	first, parts, err := readParts(folders)
 	if err != nil {
 		return m.fail(misuse(err.Error()))
@@ -132,22 +134,22 @@ func (m *Main) merge(folders []string, format string) error {
 	case status != exitPassed:
 		return status
 	case first.Capacity == nil:
-		return m.mergeRuns(first.Files, loaded, parts, format)
-	case !slices.Contains(answerFormats, format):
-		return fmt.Errorf("--format: capacity has no %s. Available: %s", format, strings.Join(answerFormats, ", "))
+		return m.mergeRuns(first.Files, loaded, parts, to)
+	case !slices.Contains(answerFormats, to.format):
+		return fmt.Errorf("--format: capacity has no %s. Available: %s", to.format, strings.Join(answerFormats, ", "))
 	}
 	found, err := experiment.MergeCapacity(loaded[0], parts[0])
 	if err != nil {
 		return m.fail(misuse(err.Error()))
 	}
-	return m.printCapacity(first.Files[0], first.Options, found, format)
+	return m.printCapacity(first.Files[0], first.Options, found, to)
 }
 
 // mergeRuns prints the result of each file, or nothing if one is incomplete.
 func (m *Main) mergeRuns(files []string, loaded []*scenario.Scenario, parts [][]*experiment.Part,
-	format string) (err error) {
+	to destination) (err error) {
 
-	if format == htmlFormat {
+	if to.format == htmlFormat {
 		return errors.New("--format html: a page shows a recording, which parts of runs lack. Choose another format")
 	}
 	results := make([]*result.Result, len(files))
@@ -156,12 +158,12 @@ func (m *Main) mergeRuns(files []string, loaded []*scenario.Scenario, parts [][]
 			return m.fail(misuse(files[i] + ": " + err.Error()))
 		}
 	}
-	out, status := &printer{w: m.Stdout, format: format, files: files, style: m.style()}, exitPassed
+	out, status := &printer{w: m.Stdout, format: to.format, files: files, style: m.style()}, exitPassed
 	for _, r := range results {
 		status = worse(status, exitOfResult(r))
 		err = cmp.Or(err, out.add(r, exitOfResult(r)))
 	}
-	if err := cmp.Or(err, out.finish()); err != nil {
+	if err := cmp.Or(err, out.finish(), m.saveResults(to, files, results)); err != nil {
 		return m.fail(err)
 	}
 	return status

@@ -15,11 +15,16 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/reports"
 	"hotslot/reports/page"
+	"hotslot/reports/plots"
 	"hotslot/result"
 )
 
-// resultFile is the name of the saved result in an output directory.
-const resultFile = "result.json"
+// Names of files in an output directory.
+const (
+	resultFile   = "result.json"
+	markdownFile = "report.md" // embeds the charts
+	htmlFile     = "report.html"
+)
 
 // An output is a file in an output directory, with the function that renders it.
 type output struct {
@@ -33,32 +38,67 @@ func runOutputs(r *result.Result, engine *page.Engine) []output {
 	return []output{
 		{"report.txt", func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) }},
 		{resultFile, func(w io.Writer) error { return result.Write(w, r) }},
-		{"report.md", func(w io.Writer) error { return reports.Markdown(w, r) }},
+		{markdownFile, func(w io.Writer) error { return reports.Markdown(w, r) }},
 		{"series.csv", func(w io.Writer) error { return reports.CSV(w, r) }},
-		{"report.html", func(w io.Writer) error { return page.Report(w, r, engine) }},
+		{htmlFile, func(w io.Writer) error { return page.Report(w, r, engine) }},
 		{"junit.xml", func(w io.Writer) error { return reports.JUnit(w, r) }},
 	}
 }
 
-func outputNames(outputs []output) (names []string) {
+// outputNames returns the file names of the outputs and of the named charts.
+func outputNames(outputs []output, charts []string) (names []string) {
 	for _, o := range outputs {
 		names = append(names, o.name)
+	}
+	for _, chart := range charts {
+		names = append(names, chart+".svg", chart+".png")
 	}
 	return names
 }
 
-// writeOutputs renders outputs and writes them to dir in place of the previous
-// ones. It returns their paths.
-func writeOutputs(dir outdir.Dir, outputs []output) ([]string, error) {
+// writeOutputs renders outputs and charts and writes them to dir in place of the
+// previous ones. It returns their paths.
+func writeOutputs(dir outdir.Dir, outputs []output, charts []*plots.Chart) ([]string, error) {
+	var figures []reports.Figure
+	for _, c := range charts {
+		figures = append(figures, reports.Figure{File: c.Name + ".png", Alt: c.Alt()})
+	}
 	var files []outdir.File
 	for _, o := range outputs {
 		var b bytes.Buffer
 		if err := o.render(&b); err != nil {
 			return nil, fmt.Errorf("%s: %w", o.name, err)
 		}
-		files = append(files, outdir.File{Name: o.name, Data: b.Bytes()})
+		data := b.Bytes()
+		if o.name == markdownFile {
+			data = []byte(reports.InsertFigures(b.String(), figures))
+		}
+		files = append(files, outdir.File{Name: o.name, Data: data})
+	}
+	images, err := plots.Render(charts)
+	if err != nil {
+		return nil, err
+	}
+	for _, image := range images {
+		files = append(files, outdir.File{Name: image.Name, Data: image.Data})
 	}
 	return dir.Write(files)
+}
+
+// listFiles prints the paths of the files written. Both formats of a chart share a line.
+func listFiles(w io.Writer, paths []string) {
+	if len(paths) == 0 {
+		return
+	}
+	fmt.Fprintf(w, "\nWrote %d files:", len(paths))
+	for _, path := range paths {
+		separator := "\n  "
+		if filepath.Ext(path) == ".png" {
+			separator = "  "
+		}
+		fmt.Fprint(w, separator, printable(path))
+	}
+	fmt.Fprintln(w)
 }
 
 // inputFiles returns the scenario files and the recorded traffic that they replay.
@@ -124,7 +164,7 @@ func (b *batch) checkEventsFile() error {
 	if _, err := os.Stat(events); err == nil && filepath.Ext(events) == extension {
 		return &outdir.ConflictError{Path: events, Reason: "is a scenario and would be overwritten"}
 	}
-	reserved := append(outputNames(runOutputs(nil, nil)), outdir.ManifestName)
+	reserved := append(outputNames(runOutputs(nil, nil), plots.ResultNames), outdir.ManifestName)
 	for _, dir := range b.dirs {
 		if slices.Contains(reserved, filepath.Base(events)) && sameFile(filepath.Dir(events), dir.String()) {
 			return misuse(events + " is also written by --out. Choose another name")
@@ -139,7 +179,7 @@ func (b *batch) checkOutputDirs() error {
 		if b.flags.has("shard") {
 			err = b.flags.part.CheckOutput(dir)
 		} else {
-			err = dir.Check(outputNames(runOutputs(nil, nil))...)
+			err = dir.Check(outputNames(runOutputs(nil, nil), plots.ResultNames)...)
 		}
 		if err != nil {
 			return err
@@ -175,7 +215,8 @@ func (b *batch) saveResult(i int, r *result.Result, engine *page.Engine) error {
 		b.warnIfOutdated(i)
 		return nil
 	}
-	_, err := writeOutputs(b.dirs[i], runOutputs(r, engine))
+	paths, err := writeOutputs(b.dirs[i], runOutputs(r, engine), plots.ForResult(r))
+	b.written = append(b.written, paths...)
 	return err
 }
 

@@ -31,23 +31,6 @@ var formats = []string{textFormat, jsonFormat, markdownFormat, csvFormat, junitF
 // answerFormats are those of verbs that answer a question beyond a run.
 var answerFormats = []string{textFormat, jsonFormat, markdownFormat, htmlFormat}
 
-// answer writes what such a verb has found to standard output.
-func answer[T any](m *Main, format string, found *T, text func(io.Writer, *T, reports.Style) error,
-	markdown, html func(io.Writer, *T) error) error {
-
-	return m.write(func(w io.Writer) error {
-		switch format {
-		case jsonFormat:
-			return result.Encode(w, result.Rounded(found))
-		case markdownFormat:
-			return markdown(w, found)
-		case htmlFormat:
-			return html(w, found)
-		}
-		return text(w, found, m.style())
-	})
-}
-
 // A printer prints results in one format: text one by one, the others together at the end.
 type printer struct {
 	w      io.Writer

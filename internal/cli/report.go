@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -14,7 +15,7 @@ import (
 )
 
 func (m *Main) reportCommand() *cobra.Command {
-	var format string
+	var to destination
 	var details bool
 	cmd := &cobra.Command{
 		Use:   "report RESULT...",
@@ -26,19 +27,24 @@ status is the same as that of the original run.`,
   simulate report out --format markdown
   simulate report out/result.json --details`,
 		Args: argsBetween(1, noLimit),
-		RunE: func(_ *cobra.Command, files []string) error { return m.report(files, format, details) },
+		RunE: func(_ *cobra.Command, files []string) error { return m.report(files, to, details) },
 	}
 	flags := flagSet{cmd}
-	flags.addFormat(&format, formats)
+	flags.addFormat(&to.format, formats)
+	flags.addOut(&to.out)
 	flags.addBool("details", "print every threshold and table instead of a summary", &details)
 	return cmd
 }
 
-func (m *Main) report(args []string, format string, details bool) error {
-	out := &printer{w: m.Stdout, format: format, style: m.style()}
+func (m *Main) report(args []string, to destination, details bool) error {
+	out := &printer{w: m.Stdout, format: to.format, style: m.style()}
 	out.style.Details = details
 	var results []*result.Result // nil for a file that cannot be read
 	var ends []exit
+	to.inputs = slices.Concat(args, expandResultDirs(args))
+	if err := to.checkDistinct(); err != nil {
+		return m.fail(fmt.Errorf("--out: %w", err))
+	}
 	for _, path := range expandResultDirs(args) {
 		saved, err := readResults(path)
 		if err != nil {
@@ -52,7 +58,7 @@ func (m *Main) report(args []string, format string, details bool) error {
 			out.files, results, ends = append(out.files, name), append(results, r), append(ends, exitOfResult(r))
 		}
 	}
-	if format == htmlFormat && len(results) > 1 {
+	if to.format == htmlFormat && len(results) > 1 {
 		return fmt.Errorf("--format html makes a page of one result, but there are %d. Name just one", len(results))
 	}
 	status := exitPassed
@@ -62,7 +68,13 @@ func (m *Main) report(args []string, format string, details bool) error {
 			status = worse(status, m.fail(err))
 		}
 	}
-	if err := out.finish(); err != nil {
+	names := slices.Clone(out.files)
+	for i, r := range results {
+		if r != nil {
+			names[i] = cmp.Or(r.Scenario.File, names[i])
+		}
+	}
+	if err := errors.Join(out.finish(), m.saveResults(to, names, results)); err != nil {
 		status = worse(status, m.fail(err))
 	}
 	return status

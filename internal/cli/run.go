@@ -65,7 +65,7 @@ it again to quit immediately.`,
 	f.addSet(&f.Set)
 	f.addFormat(&f.format, formats)
 	f.addBool("details", "print every threshold and table instead of a summary", &f.details)
-	f.add("out", "also write plots and reports in every format to `DIR`", storeIn(&f.out))
+	f.addOut(&f.out)
 	f.addBool("static", "leave the interactive simulator out of the HTML report to keep it small", &f.static)
 	f.add("events", "write the timeline of every run to `FILE`, one JSON object per line", storeIn(&f.events))
 	f.add("dump", "print a node's reply to a command during the first seed's run; `SPEC` looks like "+
@@ -116,9 +116,6 @@ func reproduce(files []string, flags ...string) string {
 }
 
 func (m *Main) run(ctx context.Context, files []string, f *runFlags) error {
-	if f.has("out") && f.out == "" {
-		return errors.New("--out: the name of the folder is empty")
-	}
 	if f.format == htmlFormat && len(files) > 1 {
 		return errors.New("--format html makes a page of one scenario. For several use --out DIR")
 	}
