@@ -116,6 +116,7 @@ func (m *Main) importCluster(ctx context.Context, sources []string, f *importFla
 
 // readSources reads dumps and live clusters, and prints any error.
 func (m *Main) readSources(ctx context.Context, sources []string, live importer.LiveOptions) (*importer.Evidence, error) {
+	live.OnWait = m.showWait
 	live.OnCommand = func(line string) { fmt.Fprintln(m.Stderr, line) }
 	if slices.ContainsFunc(sources, importer.IsLive) {
 		// Reading files does not check ctx, so only a live import traps Ctrl-C.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"sync"
+	"time"
 
 	"github.com/schollz/progressbar/v3"
 
@@ -44,6 +46,31 @@ func (m *Main) simulateWithProgress(title string, quiet bool) request.Simulator 
 		p.update(0, len(s.Strategies)*s.Seeds)
 		opts.Progress = p.update
 		return m.Simulate(ctx, s, opts)
+	}
+}
+
+// showWait shows a progress bar that counts the seconds of a wait of length d.
+// The returned function erases it.
+func (m *Main) showWait(title string, d time.Duration) (done func()) {
+	p, seconds := m.newProgress(title, false), int(d/time.Second)
+	p.update(0, seconds)
+	stop := make(chan struct{})
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		defer p.clear()
+		tick := time.Tick(time.Second)
+		for elapsed := 1; ; elapsed++ {
+			select {
+			case <-tick:
+				p.update(elapsed, seconds)
+			case <-stop:
+				return
+			}
+		}
+	})
+	return func() {
+		close(stop)
+		wg.Wait()
 	}
 }
 

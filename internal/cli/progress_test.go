@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestProgressOnlyOnTerminal(t *testing.T) {
@@ -38,4 +40,16 @@ func TestProgressRounds(t *testing.T) {
 			t.Errorf("no match for %#q in %q", want, &stderr)
 		}
 	}
+}
+
+func TestShowWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var stderr strings.Builder
+		done := (&Main{Live: true, terminal: &stderr}).showWait("sampling", 30*time.Second)
+		time.Sleep(10500 * time.Millisecond)
+		done()
+		if want := `sampling +33% .* \(10/30\) \[10s:20s\] *\r *\r$`; !regexp.MustCompile(want).MatchString(stderr.String()) {
+			t.Errorf("no match for %#q in %q", want, &stderr)
+		}
+	})
 }

@@ -25,6 +25,10 @@ type LiveOptions struct {
 	// such as "10.0.0.7:6379> INFO ALL". The line never contains credentials.
 	// The PINGs that measure latency are announced once.
 	OnCommand func(line string)
+
+	// OnWait, if not nil, is called at the start of a long wait, with a description
+	// and the expected duration. The function it returns is called when the wait ends.
+	OnWait func(what string, d time.Duration) (done func())
 }
 
 // DefaultTimeout is the default value of [LiveOptions.Timeout].
@@ -140,7 +144,9 @@ func (s *session) sample(nodes []string) {
 	// out of the list, so that we do not stop or reset their session.
 	seconds := strconv.Itoa(int(s.opts.Interval.Seconds()) + 1)
 	tracking := s.queryAll(supporting("8.6", ""), "HOTKEYS", "START", "METRICS", "1", "CPU", "DURATION", seconds)
+	done := s.startWait("sampling", s.opts.Interval)
 	s.sleep(s.opts.Interval)
+	done()
 	s.queryAll(nodes, "INFO", "ALL")
 	s.queryAll(supporting("8.2", "8.0"), "CLUSTER", "SLOT-STATS", "ORDERBY", "CPU-USEC", "LIMIT", "100")
 	s.queryAll(append(supporting("", "9.2"), tracking...), "HOTKEYS", "GET")
@@ -162,6 +168,14 @@ func (e *Evidence) runsAtLeast(addr, redisVersion, valkeyVersion string) bool {
 		return version != "" && redisVersion != "" && !newer(redisVersion, version)
 	}
 	return false
+}
+
+// startWait calls OnWait, if it is set.
+func (s *session) startWait(what string, d time.Duration) (done func()) {
+	if s.opts.OnWait == nil {
+		return func() {}
+	}
+	return s.opts.OnWait(what, d)
 }
 
 // sleep waits for d, or until the session is canceled.
@@ -238,6 +252,7 @@ func (s *session) monitor(addr string) error {
 	conn := s.pool.conn(addr)
 	defer s.pool.drop(addr)
 	defer context.AfterFunc(s.ctx, func() { conn.Close() })()
+	defer s.startWait("monitoring "+addr, s.opts.Monitor)()
 	stream := &monitorStream{conn: conn, end: time.Now().Add(s.opts.Monitor)}
 	err := s.readText(addr, stream)
 	if stream.err != nil {
