@@ -72,7 +72,7 @@ type Env struct {
 // A value enters a process's cache when the reply arrives. A process drops its
 // own copy of a key when it starts to write that key.
 //
-// Switch and the methods that report statistics may be called on a nil Layer.
+// [Layer.Switch] and the methods that report statistics may be called on a nil Layer.
 type Layer struct {
 	cfg      *Config
 	env      Env
@@ -158,7 +158,7 @@ func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 }
 
 // caching reports whether the local caches exist and are switched on.
-func (l *Layer) caching() bool { return l.stores != nil && !l.disabled[CachePart] }
+func (l *Layer) caching() bool { return l.stores != nil && !l.disabled[FeatureCache] }
 
 // dropWrittenKeys removes the keys that req writes from its process's cache.
 func (l *Layer) dropWrittenKeys(req *Request) {
@@ -328,7 +328,7 @@ type Part uint8
 
 // Features that can be switched off.
 const (
-	CachePart    Part = iota // local caches, which are emptied when switched off
+	FeatureCache Part = iota // local caches, which are emptied when switched off
 	CoalescePart             // request coalescing
 	BufferPart               // write buffering; writes already buffered are still sent on schedule
 	Parts                    // number of features
@@ -340,7 +340,7 @@ func (l *Layer) Switch(p Part, on bool) {
 		return
 	}
 	l.disabled[p] = !on
-	if p == CachePart && !on {
+	if p == FeatureCache && !on {
 		for _, s := range l.stores {
 			l.clearStore(s)
 		}

@@ -163,7 +163,7 @@ func TestHitExpiryAndOwnWrite(t *testing.T) {
 func TestWarmCacheAndSwitch(t *testing.T) {
 	h := newHarness(Config{Entries: 2, Warm: true, TTL: sim.Constant(time.Hour)}, Origin{})
 	h.do(1*ms, wire.GET, 1)
-	h.Switch(CachePart, false)
+	h.Switch(FeatureCache, false)
 	h.do(2*ms, wire.GET, 1)
 	h.check(t, "1ms op0 OK", "2ms GET 1", "3ms op1 OK")
 	if h.Cached() != 0 {

@@ -16,8 +16,8 @@ type Balancer interface {
 	AddProxyTime(m *wire.Message, end *metrics.End)
 }
 
-// Balance routes all connections through b. The client's Shape must have exactly one node.
-func (c *Client) Balance(b Balancer) { c.balancer, c.pools.oneAddress = b, true }
+// SetBalancer routes all connections through b. The client must have been created with exactly one node.
+func (c *Client) SetBalancer(b Balancer) { c.balancer, c.pools.oneAddress = b, true }
 
 // A Relay is a proxy that uses a Client to forward requests to the cluster.
 // A request is identified by the handle of its message.

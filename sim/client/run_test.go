@@ -92,7 +92,7 @@ func TestSamplers(t *testing.T) {
 	cl := run(t, newCluster(client.Config{Processes: 2, Sampler: cache.Sampler{Counters: 4, Share: 1}},
 		scripted(t, "1ms:get:7", "2ms:get:7", "3ms:get:9")))
 	hottest, share := cl.Client.Samplers.Sampled(1)
-	if want := (client.Sampled{Key: 7, Seen: 2.0 / 3, Truth: 2.0 / 3}); len(hottest) != 1 || hottest[0] != want || share != want.Truth {
+	if want := (client.SampledKey{Key: 7, Seen: 2.0 / 3, Truth: 2.0 / 3}); len(hottest) != 1 || hottest[0] != want || share != want.Truth {
 		t.Errorf("Sampled(1) = %v, %v, want %v", hottest, share, want)
 	}
 }

@@ -20,8 +20,8 @@ type Samplers struct {
 	keys      []wire.KeyRef // scratch space
 }
 
-// Sampled compares a key's estimated and actual share of all accesses, from 0 to 1.
-type Sampled struct {
+// SampledKey compares a key's estimated and actual share of all accesses, from 0 to 1.
+type SampledKey struct {
 	Key   wire.Key
 	Seen  float64 // share according to the samplers of all processes
 	Truth float64 // actual share
@@ -57,7 +57,7 @@ func (s *Samplers) observe(id wire.OpID, process uint16, keys []wire.KeyRef) {
 // Sampled returns up to n keys that the samplers consider hottest, in descending
 // order, and the actual share of the key that really is the nth hottest. Counts
 // cover the whole run. A nil Samplers returns no keys.
-func (s *Samplers) Sampled(n int) (hottest []Sampled, nthShare float64) {
+func (s *Samplers) Sampled(n int) (hottest []SampledKey, nthShare float64) {
 	if s == nil {
 		return nil, 0
 	}
@@ -73,11 +73,11 @@ func (s *Samplers) Sampled(n int) (hottest []Sampled, nthShare float64) {
 	}
 	for key, count := range estimates {
 		if count > 0 {
-			hottest = append(hottest, Sampled{wire.Key(key), float64(count) / float64(sampled),
+			hottest = append(hottest, SampledKey{wire.Key(key), float64(count) / float64(sampled),
 				float64(s.exact[key]) / float64(total)})
 		}
 	}
-	slices.SortStableFunc(hottest, func(a, b Sampled) int { return cmp.Compare(b.Seen, a.Seen) })
+	slices.SortStableFunc(hottest, func(a, b SampledKey) int { return cmp.Compare(b.Seen, a.Seen) })
 	sorted := slices.Sorted(slices.Values(s.exact))
 	return hottest[:min(n, len(hottest))], float64(sorted[max(0, len(sorted)-n)]) / float64(max(1, total))
 }

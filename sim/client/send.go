@@ -201,7 +201,7 @@ func (c *Client) transmit(now sim.Time, node sim.ActorID, head sim.Ref, conn uin
 		} else {
 			c.markInFlight(now, m)
 		}
-		if !mayRefuse || !c.Shares(m) || !c.net.RejectIfFull(depart, node, ref, m) {
+		if !mayRefuse || !c.UsesSharedConn(m) || !c.net.RejectIfFull(depart, node, ref, m) {
 			c.net.ToNode(depart, node, ref, m)
 		}
 	}
@@ -218,9 +218,11 @@ func (c *Client) markInFlight(now sim.Time, m *wire.Message) {
 	}
 }
 
-// Shares reports whether m travels on a long-lived connection that carries
+// UsesSharedConn reports whether m travels on a long-lived connection that carries
 // several requests at once, rather than on a pooled or private one.
-func (c *Client) Shares(m *wire.Message) bool { return c.sharesConns(c.generators[m.ID.Load()]) }
+func (c *Client) UsesSharedConn(m *wire.Message) bool {
+	return c.sharesConns(c.generators[m.ID.Load()])
+}
 
 func (c *Client) sharesConns(gen *generator) bool {
 	return c.cfg.Pipelined || gen != nil && gen.firstConn != 0

@@ -7,7 +7,7 @@ import (
 
 // A Shape describes the nodes of a deployment and how they are numbered. The
 // primaries come first, starting at 0. They are followed by the regular replicas
-// grouped by primary, the extra replicas in More, the nodes that are added during
+// grouped by primary, the extra replicas, the nodes that are added during
 // the run, and finally the Sentinels.
 type Shape struct {
 	Primaries int
@@ -16,7 +16,7 @@ type Shape struct {
 	Added     int   // nodes that join during the run
 	Sentinels int
 	By        slots.Distribution // how keys are assigned to primaries
-	Owners    *slots.Table       // initial slot owners; if nil, By determines them
+	Owners    *slots.Table       // initial slot owners; if nil, the default assignment
 }
 
 // Hosts returns the number of nodes and Sentinels, including nodes added during the run.

@@ -14,7 +14,7 @@ type Cause struct {
 	After sim.Distribution // delay between the error and the refresh
 }
 
-// Causes holds a Cause for each error, indexed by [wire.Verdict]. If
+// Causes holds a [Cause] for each error, indexed by [wire.Verdict]. If
 // Config.RefreshOn is nil, it is derived from OnMoved, RefreshOnAsk and RefreshOnError.
 type Causes []Cause
 

@@ -79,7 +79,7 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 		p.net.RouteVia(sim.ActorID(i), p.pods[i].id)
 	}
 	p.Applications = client.New(sched, p.net, appClientConfig(apps), client.Shape{Primaries: 1}, seed, nil)
-	p.Applications.Balance(p)
+	p.Applications.SetBalancer(p)
 	return p
 }
 

@@ -15,7 +15,7 @@ type replyQueue struct {
 
 // pushUnanswered adds a request to its connection's queue, if the connection is pipelined.
 func (p *Proxy) pushUnanswered(ref sim.Ref, m *wire.Message) {
-	if !p.Applications.Shares(m) {
+	if !p.Applications.UsesSharedConn(m) {
 		return
 	}
 	q := &p.conns[m.Conn].replies
@@ -39,7 +39,7 @@ func (p *Proxy) popUnanswered(q *replyQueue) sim.Ref {
 // replyInOrder sends reply m as soon as all earlier replies on its connection have been sent.
 func (pd *pod) replyInOrder(now sim.Time, ref sim.Ref, m *wire.Message) {
 	p := pd.proxy
-	if !p.Applications.Shares(m) {
+	if !p.Applications.UsesSharedConn(m) {
 		pd.sendReply(now, ref, m)
 		return
 	}
