@@ -16,6 +16,7 @@ import (
 
 	"hotslot/reports"
 	"hotslot/reports/page"
+	"hotslot/reports/plots"
 	"hotslot/result"
 )
 
@@ -34,6 +35,15 @@ func renderEveryFormat(t *testing.T, r *result.Result) {
 	for _, s := range r.Strategies {
 		if s.Recording != nil {
 			stories = append(stories, reports.Stories(s.Recording, 3)...)
+		}
+	}
+	for _, chart := range plots.ForResult(r) {
+		svg, err := chart.SVG()
+		if err == nil {
+			err = xml.Unmarshal(svg, new(struct{}))
+		}
+		if err != nil || injected.Match(svg) || bytes.Contains(svg, []byte("<img")) {
+			t.Errorf("chart %s is malformed or unsafe: %v %q", chart.Name, err, injected.Find(svg))
 		}
 	}
 	for format, render := range map[string]func(io.Writer) error{
