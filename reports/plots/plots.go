@@ -20,6 +20,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/vgimg"
 	"gonum.org/v1/plot/vg/vgsvg"
+
+	"hotslot/reports/text"
 )
 
 // A Chart is a chart that has been laid out and is ready to be rendered.
@@ -101,5 +103,6 @@ func (c *Chart) SVG() ([]byte, error) {
 		parts[i+1] = fmt.Sprintf(`textLength="%.1f" lengthAdjust="spacingAndGlyphs" %s`, l.style.width(l.text), parts[i+1])
 	}
 	title := "<title>" + html.EscapeString(c.Alt()) + "</title>\n"
-	return []byte(strings.Replace(strings.Join(parts, "<text "), "<g ", title+"<g ", 1)), nil
+	svg = strings.Replace(strings.Join(parts, "<text "), "<g ", title+"<g ", 1)
+	return []byte(text.Defuse(svg)), nil
 }
