@@ -31,14 +31,14 @@ type Carried struct {
 	// Factor brackets the capacity, as multiples of the scenario's load. All limits hold
 	// at Factor[0], and one fails at Factor[1]. Factor[0] is 0 if no load passed, and
 	// Factor[1] is unknown if no load failed.
-	Factor [2]Number   `json:"factor"`
-	Rate   [2]Number   `json:"rate"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
-	Limit  GivesWay    `json:"limit"`
-	Curve  []LoadPoint `json:"curve"`                  // sorted by load or value; points added only for plotting come from one short run
-	Needs  int         `json:"needs,omitzero"`         // with Vary, the smallest sufficient value; 0 if there is none
-	Outage float64     `json:"outage_s,omitzero"`      // with Lost, the longest time that a slot had no primary, at the highest load
-	Memory float64     `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
-	Cost   CarriedCost `json:"cost"`
+	Factor [2]Number    `json:"factor"`
+	Rate   [2]Number    `json:"rate"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
+	Limit  GivesWay     `json:"limit"`
+	Curve  []LoadPoint  `json:"curve"`                  // sorted by load or value; points added only for plotting come from one short run
+	Needs  int          `json:"needs,omitzero"`         // with Vary, the smallest sufficient value; 0 if there is none
+	Outage float64      `json:"outage_s,omitzero"`      // with Lost, the longest time that a slot had no primary, at the highest load
+	Memory float64      `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
+	Cost   CapacityCost `json:"cost"`
 
 	Keep     []string `json:"keep,omitempty"`        // the limits that apply to this strategy, as written
 	P99Limit float64  `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
@@ -72,8 +72,8 @@ type LoadPoint struct {
 	Verdict        Verdict `json:"verdict"`
 }
 
-// A CarriedCost is the cost of a strategy at its highest load.
-type CarriedCost struct {
+// A CapacityCost is the cost of a strategy at its highest load.
+type CapacityCost struct {
 	Machines      int     `json:"machines"`
 	PricePerMonth float64 `json:"price_per_month,omitzero"` // 0 if the scenario has no prices
 }

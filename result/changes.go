@@ -36,13 +36,13 @@ type StrategyChanges struct {
 // Fails reports whether a metric regressed by more than the tolerance, or a new finding
 // is harmful.
 func (s *StrategyChanges) Fails() bool {
-	return slices.ContainsFunc(s.NewFindings, s.harms) ||
+	return slices.ContainsFunc(s.NewFindings, s.isHarmful) ||
 		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return !m.Allowed })
 }
 
-// harms reports whether a new finding is a regression regardless of the metrics. A
+// isHarmful reports whether a new finding is a regression regardless of the metrics. A
 // failover is not: the outage metric already judges it.
-func (s *StrategyChanges) harms(f Finding) bool {
+func (s *StrategyChanges) isHarmful(f Finding) bool {
 	switch f.Rule {
 	case "failover", "manual-failover", "client-sampler", "long-cycle":
 		return false

@@ -80,19 +80,19 @@ type Uncovered struct {
 // MisplacedKeys counts keys that are not stored exactly once, on the owner of their
 // slot.
 type MisplacedKeys struct {
-	Where Whereabouts `json:"where"`
-	Keys  int         `json:"keys" seeds:"sum"`
-	Why   string      `json:"why"`
+	Where Misplacement `json:"where"`
+	Keys  int          `json:"keys" seeds:"sum"`
+	Why   string       `json:"why"`
 }
 
-// Whereabouts says in what way a key is misplaced.
-type Whereabouts string
+// Misplacement says in what way a key is misplaced.
+type Misplacement string
 
 // Values of Whereabouts.
 const (
-	Doubled  Whereabouts = "doubled"  // on more than one primary
-	Stranded Whereabouts = "stranded" // on a primary that does not own the slot
-	Missing  Whereabouts = "missing"  // on no node, although no client deleted it
+	Doubled  Misplacement = "doubled"  // on more than one primary
+	Stranded Misplacement = "stranded" // on a primary that does not own the slot
+	Missing  Misplacement = "missing"  // on no node, although no client deleted it
 )
 
 // A Threshold is a condition from the scenario, with its measured value and verdict.

@@ -330,7 +330,7 @@ type Series struct {
 // geometric mean of the per-seed ratios, and is unknown if no seed has two positive
 // values.
 type Comparison struct {
-	With       string `json:"with"` // name of the baseline
+	Baseline   string `json:"with"` // name of the baseline
 	Throughput Mean   `json:"throughput_ratio"`
 	P99        Mean   `json:"p99_ratio"`
 	P50        Mean   `json:"p50_ratio"`

@@ -180,7 +180,7 @@ func (e *Event) validate() error { return inRange("t_us", e.Micros) }
 
 func (v Verdict) validate() error { return oneOf(v, Pass, Fail, Inconclusive) }
 
-func (w Whereabouts) validate() error { return oneOf(w, Doubled, Stranded, Missing) }
+func (w Misplacement) validate() error { return oneOf(w, Doubled, Stranded, Missing) }
 
 func (o Outcome) validate() error {
 	return oneOf(o, "", HasProblem, NoProblem, Works, LosesData, Helps, NoHelp, Worse, Better, Similar, OtherFault)

@@ -31,7 +31,7 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 		if err != nil || len(e.plans) == 0 {
 			return overrun, err
 		}
-		if open := e.open(); len(open) == 0 || n == scenario.AutoMost {
+		if open := e.undecided(); len(open) == 0 || n == scenario.AutoMost {
 			e.auto.Open = open
 			return overrun, nil
 		} else {
@@ -46,21 +46,21 @@ func (e *experiment) estimator() estimator {
 	if e.scenario.Auto {
 		return anytimeMean
 	}
-	return newMean
+	return studentMean
 }
 
-// same is the relative difference from the baseline that is too small to matter.
-const same = 0.05
+// negligibleDifference is the relative difference from the baseline that is too small to matter.
+const negligibleDifference = 0.05
 
-// open describes the thresholds and comparisons that more seeds could decide. A
+// undecided describes the thresholds and comparisons that more seeds could decide. A
 // comparison with the baseline is decided once its interval either excludes 1 or lies
 // within 5% of it.
-func (e *experiment) open() (open []string) {
-	paired := e.paired(e.finished())
+func (e *experiment) undecided() (open []string) {
+	paired := e.samplesFor(e.finishedSeeds())
 	for _, t := range e.scenario.Thresholds {
-		is := e.judge(t, paired)
-		unknown := math.IsNaN(float64(is.Value)) || math.IsNaN(float64(is.Limit)) || is.Why == result.CutShort
-		if is.Verdict == result.Inconclusive && !unknown {
+		measured := e.judge(t, paired)
+		unknown := math.IsNaN(float64(measured.Value)) || math.IsNaN(float64(measured.Limit)) || measured.Why == result.CutShort
+		if measured.Verdict == result.Inconclusive && !unknown {
 			open = append(open, fmt.Sprintf("%s of %s", t.Expr, t.Strategy))
 		}
 	}
@@ -70,13 +70,13 @@ func (e *experiment) open() (open []string) {
 			continue
 		}
 		with := e.plans[baseline].strategy.Name
-		c := compare(e.estimator(), with, paired[i], paired[baseline])
+		c := baselineRatios(e.estimator(), with, paired[i], paired[baseline])
 		for _, of := range []struct {
 			name  string
 			ratio result.Mean
 		}{{"throughput", c.Throughput}, {"p99", c.P99}} {
 			differs := of.ratio.Low > 1 || of.ratio.High < 1
-			if alike := of.ratio.Low > 1/(1+same) && of.ratio.High < 1+same; !differs && !alike && of.ratio.N > 0 {
+			if alike := of.ratio.Low > 1/(1+negligibleDifference) && of.ratio.High < 1+negligibleDifference; !differs && !alike && of.ratio.N > 0 {
 				open = append(open, fmt.Sprintf("%s of %s against %s", of.name, p.strategy.Name, with))
 			}
 		}

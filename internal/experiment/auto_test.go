@@ -13,7 +13,7 @@ import (
 
 // When there is no true difference, repeated testing must find one in at most 5% of
 // experiments. Fixed-sample intervals would find one far more often.
-func TestNoFalseDifference(t *testing.T) {
+func TestAnytimeMeanFalsePositiveRate(t *testing.T) {
 	const experiments = 4000
 	false95 := func(mean estimator) float64 {
 		random, found := rand.New(rand.NewPCG(1, 2)), 0
@@ -34,7 +34,7 @@ func TestNoFalseDifference(t *testing.T) {
 	if share := false95(anytimeMean); share > 0.05 || share < 0.005 {
 		t.Errorf("%.1f%% of the experiments find a difference", 100*share)
 	}
-	if share := false95(newMean); share < 0.1 {
+	if share := false95(studentMean); share < 0.1 {
 		t.Errorf("intervals for a fixed number find one in %.1f%%", 100*share)
 	}
 }
@@ -58,7 +58,7 @@ baseline = "throughput > LIMIT"
 `
 
 // An automatic number of seeds depends only on the results, not on parallelism.
-func TestSeedsByResults(t *testing.T) {
+func TestAutoSeeds(t *testing.T) {
 	run := func(limit string, jobs int) *result.Result {
 		r, err := Run(context.Background(), parse(t, strings.Replace(shop, "LIMIT", limit, 1)), Options{Jobs: jobs})
 		if err != nil {

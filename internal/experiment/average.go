@@ -26,9 +26,9 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 	s.Overloaded = 2*s.OverloadedSeeds > s.Seeds
 	s.Findings = commonFindings(samples)
 	if s.Control != nil {
-		s.Control.Marks = marksOf(samples, s.Control.Marks)
+		s.Control.Marks = combineMarks(samples, s.Control.Marks)
 	}
-	s.Fingerprint = fingerprintOf(samples)
+	s.Fingerprint = combineFingerprints(samples)
 	s.MisplacedKeys = slices.DeleteFunc(s.MisplacedKeys, func(k result.MisplacedKeys) bool { return k.Keys == 0 })
 	for i := range s.Nodes {
 		averageNode(&s.Nodes[i], i, samples)
@@ -37,9 +37,9 @@ func average(mean estimator, samples []*sample) (s result.Strategy) {
 	return s
 }
 
-// marksOf returns the first seed's marks, with Varies set on those that differ in
+// combineMarks returns the first seed's marks, with Varies set on those that differ in
 // another seed.
-func marksOf(samples []*sample, first []result.Mark) []result.Mark {
+func combineMarks(samples []*sample, first []result.Mark) []result.Mark {
 	marks := slices.Clone(first)
 	for i := range marks {
 		marks[i].Varies = slices.ContainsFunc(samples, func(s *sample) bool {
@@ -115,9 +115,9 @@ func combineKind(mean estimator, out reflect.Value, values []reflect.Value, seed
 			out.Field(i).Set(combine(mean, fields, seeds, out.Type().Field(i).Tag.Get("seeds")))
 		}
 	case reflect.Pointer:
-		if there := parts(reflect.Value.Elem); len(there) > 0 {
+		if nonNil := parts(reflect.Value.Elem); len(nonNil) > 0 {
 			out.Set(reflect.New(out.Type().Elem()))
-			out.Elem().Set(combine(mean, there, seeds, ""))
+			out.Elem().Set(combine(mean, nonNil, seeds, ""))
 		}
 	case reflect.Slice:
 		length := 0
@@ -125,7 +125,7 @@ func combineKind(mean estimator, out reflect.Value, values []reflect.Value, seed
 			length = max(length, v.Len())
 		}
 		out.Set(reflect.MakeSlice(out.Type(), length, length))
-		if series, is := out.Interface().([]float64); is {
+		if series, ok := out.Interface().([]float64); ok {
 			averageSeries(series, values, seeds)
 			return
 		}
@@ -197,7 +197,7 @@ func averageNode(n *result.Node, i int, samples []*sample) {
 			}
 		}
 	}
-	n.KeyShare = newMean(shares).Mean
+	n.KeyShare = studentMean(shares).Mean
 	slices.SortStableFunc(n.Calls, func(x, y result.Call) int {
 		return cmp.Or(cmp.Compare(y.CPU, x.CPU), cmp.Compare(x.Command, y.Command))
 	})
@@ -221,7 +221,7 @@ func commonFindings(samples []*sample) (kept []result.Finding) {
 				}
 			}
 			if 2*len(values) > len(samples) {
-				mean := newMean(values).Mean
+				mean := studentMean(values).Mean
 				if math.Abs(f.Value-mean) > near*mean {
 					f.Text += fmt.Sprintf(" (run %d of %d)", run+1, len(samples))
 				}
@@ -233,8 +233,8 @@ func commonFindings(samples []*sample) (kept []result.Finding) {
 	return kept
 }
 
-// fingerprintOf combines the runs' fingerprints in the manner of FNV-1a.
-func fingerprintOf(samples []*sample) string {
+// combineFingerprints combines the runs' fingerprints in the manner of FNV-1a.
+func combineFingerprints(samples []*sample) string {
 	h := uint64(14695981039346656037)
 	for _, s := range samples {
 		h = (h ^ s.fingerprint) * 1099511628211

@@ -31,7 +31,7 @@ const (
 // An axis is the range that a search covers. Limits hold at low positions and fail at
 // high ones.
 type axis struct {
-	least, most float64
+	lowest, highest float64
 	// between returns a position between low and high, and false if they are already close
 	// enough.
 	between func(low, high float64) (float64, bool)
@@ -39,32 +39,32 @@ type axis struct {
 	step func(from float64, n int, up bool) float64
 }
 
-// factors returns the axis of load multiples, with the given relative precision.
-func factors(precision float64) axis {
+// loadAxis returns the axis of load multiples, with the given relative precision.
+func loadAxis(precision float64) axis {
 	const most = 1 << 10
-	return axis{least: 1.0 / most, most: most,
+	return axis{lowest: 1.0 / most, highest: most,
 		between: func(low, high float64) (float64, bool) {
-			return short(math.Sqrt(float64(low * high))), high/low-1 > float64(1.1*precision)
+			return roundFactor(math.Sqrt(float64(low * high))), high/low-1 > float64(1.1*precision)
 		},
 		step: func(from float64, n int, up bool) float64 {
 			by := 1 + min(15, math.Ldexp(precision, 2*n))
 			if up {
-				return short(from * by)
+				return roundFactor(from * by)
 			}
-			return short(from / by)
+			return roundFactor(from / by)
 		}}
 }
 
-// short rounds a load factor to four significant digits, so that it is easy to type.
-func short(x float64) float64 {
+// roundFactor rounds a load factor to four significant digits, so that it is easy to type.
+func roundFactor(x float64) float64 {
 	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', 4, 64), 64)
 	return x
 }
 
-// values returns the axis for an integer setting. Positions are negated values, so that
+// settingAxis returns the axis for an integer setting. Positions are negated values, so that
 // the largest value, which passes most easily, has the lowest position.
-func values(from, to int) axis {
-	return axis{least: -float64(to), most: -float64(from),
+func settingAxis(from, to int) axis {
+	return axis{lowest: -float64(to), highest: -float64(from),
 		between: func(low, high float64) (float64, bool) { return math.Floor((low + high) / 2), high-low > 1 },
 		step: func(at float64, n int, up bool) float64 {
 			if up {
@@ -78,9 +78,9 @@ func values(from, to int) axis {
 // boundaries: where trials stop passing, and where they start failing. The two are the
 // same unless some trials were inconclusive.
 func (a *axis) next(known []point, stride int) (wanted []float64) {
-	for _, holds := range holding {
-		low, high := edge(known, holds)
-		if at, ok := a.closer(low, high, max(0, stride+len(known))); ok && !slices.Contains(wanted, at) {
+	for _, holds := range holdTests {
+		low, high := boundary(known, holds)
+		if at, ok := a.narrow(low, high, max(0, stride+len(known))); ok && !slices.Contains(wanted, at) {
 			wanted = append(wanted, at)
 		}
 	}
@@ -93,20 +93,20 @@ func (a *axis) next(known []point, stride int) (wanted []float64) {
 // It walks down from the smallest passing value until a failure rules out all smaller
 // ones. If no value has passed, the largest may be too large, so it also doubles upward
 // from the smallest.
-func (a *axis) overlooked(known []point) (at float64, is bool) {
+func (a *axis) overlooked(known []point) (at float64, ok bool) {
 	tried := func(at float64) int { return slices.IndexFunc(known, func(p point) bool { return p.at == at }) }
-	low, high := edge(fromSmallest(known), holding[0])
+	low, high := boundary(upToSmallestPass(known), holdTests[0])
 	if high == nil {
 		return 0, false
 	}
 	if low == nil && high.spread != indivisible {
-		for at := a.most; at > a.least; at *= 2 {
+		for at := a.highest; at > a.lowest; at *= 2 {
 			if tried(at) < 0 {
 				return at, true
 			}
 		}
 	}
-	for at := high.at; at <= a.most; at++ {
+	for at := high.at; at <= a.highest; at++ {
 		i := tried(at)
 		if i < 0 {
 			return at, true
@@ -118,23 +118,23 @@ func (a *axis) overlooked(known []point) (at float64, is bool) {
 	return 0, false
 }
 
-// fromSmallest drops the points whose value is larger than the smallest passing value.
-func fromSmallest(known []point) []point {
+// upToSmallestPass drops the points whose value is larger than the smallest passing value.
+func upToSmallestPass(known []point) []point {
 	return slices.DeleteFunc(slices.Clone(known), func(p point) bool {
 		return slices.ContainsFunc(known, func(q point) bool { return q.verdict == result.Pass && q.at > p.at })
 	})
 }
 
-// holding has the two ways to decide whether limits hold: the first counts an
+// holdTests has the two ways to decide whether limits hold: the first counts an
 // inconclusive verdict as a failure, and the second as a pass.
-var holding = [2]func(result.Verdict) bool{
+var holdTests = [2]func(result.Verdict) bool{
 	func(v result.Verdict) bool { return v == result.Pass },
 	func(v result.Verdict) bool { return v != result.Fail },
 }
 
-// edge returns as high the lowest point that does not hold, and as low the highest
+// boundary returns as high the lowest point that does not hold, and as low the highest
 // point below it that does. Either is nil if there is no such point.
-func edge(known []point, holds func(result.Verdict) bool) (low, high *point) {
+func boundary(known []point, holds func(result.Verdict) bool) (low, high *point) {
 	for i := range known {
 		if p := &known[i]; !holds(p.verdict) && (high == nil || p.at < high.at) {
 			high = p
@@ -148,22 +148,22 @@ func edge(known []point, holds func(result.Verdict) bool) (low, high *point) {
 	return low, high
 }
 
-// closer returns a position that narrows the boundary between low and high, and false
+// narrow returns a position that narrows the boundary between low and high, and false
 // if it cannot be narrowed further. One of the points may be nil.
-func (a *axis) closer(low, high *point, steps int) (at float64, more bool) {
+func (a *axis) narrow(low, high *point, steps int) (at float64, more bool) {
 	switch {
 	case high == nil:
 		at = a.step(low.at, steps, true)
 		if low.guess != 0 {
 			at = max(a.step(low.at, 0, true), min(a.step(low.guess, 0, true), a.step(low.at, 8, true)))
 		}
-		return min(at, a.most), low.at < a.most
+		return min(at, a.highest), low.at < a.highest
 	case low == nil:
 		at = a.step(high.at, steps, false)
 		if high.guess != 0 && high.guess < a.step(at, 2, false) {
 			at = a.step(high.guess, 2, false)
 		}
-		return max(at, a.least), high.at > a.least
+		return max(at, a.lowest), high.at > a.lowest
 	}
 	if low.guess != 0 {
 		above, below := a.step(low.guess, 0, true), a.step(low.guess, 0, false)

@@ -8,10 +8,10 @@ import (
 	"hotslot/result"
 )
 
-// answer searches an axis on which positions up to holds pass, those above fails fail,
+// searchAxis searches an axis on which positions up to holds pass, those above fails fail,
 // and those in between are inconclusive. It returns the bounds that it found and the
 // number of trials.
-func answer(a axis, begin, holds, fails float64, guess func(at float64) float64) (low, high *point, trials int) {
+func searchAxis(a axis, begin, holds, fails float64, guess func(at float64) float64) (low, high *point, trials int) {
 	var known []point
 	for next := []float64{begin}; next != nil && len(known) < 100; next = a.next(known, 2) {
 		for _, at := range next {
@@ -24,8 +24,8 @@ func answer(a axis, begin, holds, fails float64, guess func(at float64) float64)
 			known = append(known, p)
 		}
 	}
-	low, _ = edge(known, holding[0])
-	_, high = edge(known, holding[1])
+	low, _ = boundary(known, holdTests[0])
+	_, high = boundary(known, holdTests[1])
 	return low, high, len(known)
 }
 
@@ -43,7 +43,7 @@ func TestSearchFindsTheHighestLoad(t *testing.T) {
 			{"misled", edge, func(at float64) float64 { return at * 3 }, 25},
 			{"inconclusive", edge * 1.1, blind, 30},
 		} {
-			low, high, trials := answer(factors(precision), 1, edge, test.fails, test.guess)
+			low, high, trials := searchAxis(loadAxis(precision), 1, edge, test.fails, test.guess)
 			if low == nil || high == nil || low.at > edge || low.at < edge*0.985 || high.at <= test.fails ||
 				high.at > test.fails*1.015 {
 				t.Errorf("%s: got %+v to %+v, want %v to %v", test.name, low, high, edge, test.fails)
@@ -57,17 +57,17 @@ func TestSearchFindsTheHighestLoad(t *testing.T) {
 
 func TestSearchEnds(t *testing.T) {
 	blind := func(float64) float64 { return 0 }
-	if low, high, _ := answer(factors(precision), 1, 0, 0, blind); low != nil || high == nil {
+	if low, high, _ := searchAxis(loadAxis(precision), 1, 0, 0, blind); low != nil || high == nil {
 		t.Errorf("no load holds: got %v to %v", low, high)
 	}
-	if low, high, _ := answer(factors(precision), 1, math.Inf(1), math.Inf(1), blind); low == nil || high != nil {
+	if low, high, _ := searchAxis(loadAxis(precision), 1, math.Inf(1), math.Inf(1), blind); low == nil || high != nil {
 		t.Errorf("all loads hold: got %v to %v", low, high)
 	}
 }
 
 func TestSearchFindsTheSmallestValue(t *testing.T) {
 	for needs := 2; needs <= 65; needs++ {
-		low, high, trials := answer(values(3, 64), -64, -float64(needs), -float64(needs),
+		low, high, trials := searchAxis(settingAxis(3, 64), -64, -float64(needs), -float64(needs),
 			func(at float64) float64 { return math.Min(-1, -float64(needs)*0.9) })
 		switch {
 		case needs == 65 && low != nil, needs <= 64 && (low == nil || low.at != -float64(max(3, needs))):
@@ -87,15 +87,15 @@ func TestSearchFindsValuesThatBisectionOverlooks(t *testing.T) {
 		holds  []int
 		spread spread
 	}{{[]int{9, 16, 17, 40, 64}, uneven}, {[]int{23}, uneven}, {[]int{10, 11, 12, 13}, even}} {
-		s := &search{axis: values(3, 64), question: &Question{Vary: "n"}}
-		for next := []float64{-64}; next != nil; next = s.nextValues(s.whole, 2) {
+		s := &search{axis: settingAxis(3, 64), question: &Question{Vary: "n"}}
+		for next := []float64{-64}; next != nil; next = s.nextValues(s.fullPoints, 2) {
 			p := point{at: next[0], verdict: result.Fail, spread: test.spread}
 			if slices.Contains(test.holds, int(-p.at)) {
 				p.verdict = result.Pass
 			}
-			s.whole = append(s.whole, p)
+			s.fullPoints = append(s.fullPoints, p)
 		}
-		if low, _ := edge(s.telling(s.whole), holding[0]); low == nil || int(-low.at) != test.holds[0] {
+		if low, _ := boundary(s.relevant(s.fullPoints), holdTests[0]); low == nil || int(-low.at) != test.holds[0] {
 			t.Errorf("with passing values %v, the search found %+v", test.holds, low)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // Background work is reported on the right node, with its cause and duration.
-func TestHolds(t *testing.T) {
+func TestBackgroundWork(t *testing.T) {
 	s := run(t, parse(t, `
 title = "x"
 duration = "15s"
@@ -67,7 +67,7 @@ node = "replica 0.0"
 
 // A busy node affects clients only if its slots are unavailable meanwhile, or if
 // clients read from it or wait for it.
-func TestNoticed(t *testing.T) {
+func TestUnnoticedCPU(t *testing.T) {
 	const loads, stalls = `do = "restart"
 keep_data = true
 `, `do = "stall"

@@ -35,7 +35,7 @@ func (c *Cache) key(p *plan, seed uint64, first bool, record *Focus) string {
 	fmt.Fprintln(h, c.Program, seed, first)
 	hashValue(h, reflect.ValueOf(record))
 	hashValue(h, reflect.ValueOf(p.strategy.Settings))
-	hashValue(h, reflect.ValueOf(p.wanted))
+	hashValue(h, reflect.ValueOf(p.quantities))
 	return hex.EncodeToString(h.Sum(nil)[:16])
 }
 
@@ -92,7 +92,7 @@ func (c *Cache) path(key string) string { return filepath.Join(c.Folder, key+".j
 func (c *Cache) load(key string, p *plan) *sample {
 	var r PartRun
 	data, err := readRegularFile(c.path(key))
-	if err != nil || unseal(entryKind(key), data, &r) != nil || len(r.Values) != len(p.wanted) {
+	if err != nil || unseal(entryKind(key), data, &r) != nil || len(r.Values) != len(p.quantities) {
 		return nil
 	}
 	c.Found.Add(1)
@@ -101,7 +101,7 @@ func (c *Cache) load(key string, p *plan) *sample {
 
 // save stores a run. Errors are ignored because they only cause a later miss.
 func (c *Cache) save(key string, s *sample) {
-	if data, err := seal(entryKind(key), s.plain()); err == nil {
+	if data, err := seal(entryKind(key), s.toPartRun()); err == nil {
 		_ = outdir.Replace(c.path(key), data)
 	}
 }

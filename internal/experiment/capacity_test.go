@@ -36,12 +36,12 @@ func TestCapacityOfOneThread(t *testing.T) {
 	if !(s.Factor[0] > 3.96 && s.Factor[1] < 4.04) || math.Abs(float64(s.Rate[0])/100_000-1) > 0.01 {
 		t.Errorf("carries %v times the load, %v a second, want 4 and 100,000 within 1%%", s.Factor, s.Rate)
 	}
-	if s.Limit.Node != "primary 0" || s.Limit.Metric != keepsUp.Expr || len(s.Curve) < 2 || c.Runs > 20 {
+	if s.Limit.Node != "primary 0" || s.Limit.Metric != overloadLimit.Expr || len(s.Curve) < 2 || c.Runs > 20 {
 		t.Errorf("got %+v after %d runs: %+v", s.Limit, c.Runs, s.Curve)
 	}
 }
 
-func TestCapacityKeepsLimits(t *testing.T) {
+func TestCapacityRespectsLimits(t *testing.T) {
 	s, err := scenario.Parse("f.toml", []byte(oneNode+`
 [strategy.a]
 [strategy.b.client]
@@ -187,7 +187,7 @@ func TestClusterIsSizedForItsData(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.Strategies[0]; got.Needs != 12 || got.Limit.Metric != fits.Expr {
+		if got := c.Strategies[0]; got.Needs != 12 || got.Limit.Metric != memoryLimit.Expr {
 			t.Errorf("%s keys: got %+v, want 12 primaries", test[0], got)
 		}
 	}

@@ -7,16 +7,16 @@ import (
 	"hotslot/result"
 )
 
-// A comparison describes one metric by which two results are compared.
-type comparison struct {
-	metric string // name as used in thresholds
-	unit   string
-	rises  bool // higher is better
-	points bool // the tolerance is in percentage points, so doubling an idle CPU's use is allowed
-	of     func(*result.SeedFigure) float64
+// A comparedMetric describes one metric by which two results are compared.
+type comparedMetric struct {
+	metric         string // name as used in thresholds
+	unit           string
+	higherIsBetter bool // higher is better
+	absolute       bool // the tolerance is in percentage points, so doubling an idle CPU's use is allowed
+	get            func(*result.SeedFigure) float64
 }
 
-var comparisons = []comparison{
+var comparedMetrics = []comparedMetric{
 	{"throughput", "/s", true, false, func(f *result.SeedFigure) float64 { return f.Throughput }},
 	{"p50", "us", false, false, func(f *result.SeedFigure) float64 { return f.P50 }},
 	{"p99", "us", false, false, func(f *result.SeedFigure) float64 { return f.P99 }},
@@ -27,10 +27,10 @@ var comparisons = []comparison{
 	{"outage.longest", "us", false, false, func(f *result.SeedFigure) float64 { return f.Outage }},
 }
 
-// figureOf extracts the main metrics from one seed's run.
-func figureOf(seed uint64, s *result.Strategy) result.SeedFigure {
+// seedMetrics extracts the main metrics from one seed's run.
+func seedMetrics(seed uint64, s *result.Strategy) result.SeedFigure {
 	f := result.SeedFigure{Seed: seed, Throughput: s.Throughput.Mean, P50: s.Latency.P50, P99: s.Latency.P99.Mean,
-		Errors: s.Errors.Rate, LostWrites: s.Cost.LostWrites, StaleRate: s.Cost.StaleRate, Outage: outageOf(s)}
+		Errors: s.Errors.Rate, LostWrites: s.Cost.LostWrites, StaleRate: s.Cost.StaleRate, Outage: longestOutage(s)}
 	for _, n := range s.Nodes {
 		if n.Role == "primary" {
 			f.CPU = max(f.CPU, n.Utilization)
@@ -39,21 +39,21 @@ func figureOf(seed uint64, s *result.Strategy) result.SeedFigure {
 	return f
 }
 
-// outageOf returns the longest time that a slot was unavailable, in microseconds.
-func outageOf(s *result.Strategy) float64 {
+// longestOutage returns the longest time that a slot was unavailable, in microseconds.
+func longestOutage(s *result.Strategy) float64 {
 	if s.Control == nil || s.Control.Longest.N == 0 {
 		return 0
 	}
 	return s.Control.Longest.Mean
 }
 
-// runsOf returns the metrics of each seed. If a saved result has no per-seed outages,
+// perSeedMetrics returns the metrics of each seed. If a saved result has no per-seed outages,
 // the mean outage is used for every seed.
-func runsOf(s *result.Strategy) []result.SeedFigure {
+func perSeedMetrics(s *result.Strategy) []result.SeedFigure {
 	runs := slices.Clone(s.Runs)
 	if !slices.ContainsFunc(runs, func(f result.SeedFigure) bool { return f.Outage > 0 }) {
 		for i := range runs {
-			runs[i].Outage = outageOf(s)
+			runs[i].Outage = longestOutage(s)
 		}
 	}
 	return runs
@@ -63,13 +63,13 @@ func runsOf(s *result.Strategy) []result.SeedFigure {
 //
 // If both results have the same seeds, runs are compared in pairs, so that a few seeds
 // are enough to show a difference. If either chose its number of seeds automatically,
-// the intervals account for that. The argument worse is the tolerated regression, such
+// the intervals account for that. The tolerance is the allowed regression, such
 // as 0.05 for 5%.
-func Compare(before, after *result.Result, worse float64) *result.Changes {
-	c := &result.Changes{Schema: result.ChangesSchema, Before: before.Scenario, After: after.Scenario, Worse: worse,
+func Compare(before, after *result.Result, tolerance float64) *result.Changes {
+	c := &result.Changes{Schema: result.ChangesSchema, Before: before.Scenario, After: after.Scenario, Worse: tolerance,
 		Duration: [2]float64{before.Duration, after.Duration}, Warmup: [2]float64{before.Warmup, after.Warmup},
 		Verdict: result.Pass}
-	mean := newMean
+	mean := studentMean
 	if before.Auto != nil || after.Auto != nil {
 		mean = anytimeMean
 	}
@@ -81,18 +81,18 @@ func Compare(before, after *result.Result, worse float64) *result.Changes {
 		return &r.Strategies[i]
 	}
 	for i := range before.Strategies {
-		if was := &before.Strategies[i]; named(after, was.Name) == nil {
-			c.Removed = append(c.Removed, was.Name)
+		if old := &before.Strategies[i]; named(after, old.Name) == nil {
+			c.Removed = append(c.Removed, old.Name)
 		}
 	}
 	for i := range after.Strategies {
-		is := &after.Strategies[i]
-		was := named(before, is.Name)
-		if was == nil {
-			c.Added = append(c.Added, is.Name)
+		cur := &after.Strategies[i]
+		old := named(before, cur.Name)
+		if old == nil {
+			c.Added = append(c.Added, cur.Name)
 			continue
 		}
-		one := changesOf(mean, was, is, worse)
+		one := compareStrategy(mean, old, cur, tolerance)
 		if one.Fails() {
 			c.Verdict = result.Fail
 		}
@@ -101,13 +101,13 @@ func Compare(before, after *result.Result, worse float64) *result.Changes {
 	return c
 }
 
-func changesOf(mean estimator, was, is *result.Strategy, worse float64) result.StrategyChanges {
-	c := result.StrategyChanges{Name: is.Name, Before: was, After: is, Offered: [2]float64{was.Offered, is.Offered},
-		NewFindings: findingsWithout(is, was), Gone: findingsWithout(was, is)}
-	for _, m := range comparisons {
-		c.Metrics = append(c.Metrics, m.compare(mean, runsOf(was), runsOf(is), worse))
+func compareStrategy(mean estimator, old, cur *result.Strategy, tolerance float64) result.StrategyChanges {
+	c := result.StrategyChanges{Name: cur.Name, Before: old, After: cur, Offered: [2]float64{old.Offered, cur.Offered},
+		NewFindings: findingsWithout(cur, old), Gone: findingsWithout(old, cur)}
+	for _, m := range comparedMetrics {
+		c.Metrics = append(c.Metrics, m.compare(mean, perSeedMetrics(old), perSeedMetrics(cur), tolerance))
 	}
-	if t := &c.Metrics[0]; (t.Verdict == result.IsWorse || t.Verdict == result.IsBetter) && followsLoad(was, is) {
+	if t := &c.Metrics[0]; (t.Verdict == result.IsWorse || t.Verdict == result.IsBetter) && followsLoad(old, cur) {
 		t.Verdict, t.Allowed = result.IsOffered, true
 	}
 	return c
@@ -116,10 +116,10 @@ func changesOf(mean estimator, was, is *result.Strategy, worse float64) result.S
 // followsLoad reports whether throughput changed only because the offered load did, and
 // the new load is fully served. An increase counts only if the old load was fully
 // served too; otherwise it is a real gain in capacity.
-func followsLoad(was, is *result.Strategy) bool {
-	less := is.Offered < was.Offered && is.Throughput.Mean < was.Throughput.Mean
-	more := is.Offered > was.Offered && is.Throughput.Mean > was.Throughput.Mean
-	return servesAll(is) && (less || more && servesAll(was))
+func followsLoad(old, cur *result.Strategy) bool {
+	less := cur.Offered < old.Offered && cur.Throughput.Mean < old.Throughput.Mean
+	more := cur.Offered > old.Offered && cur.Throughput.Mean > old.Throughput.Mean
+	return servesAll(cur) && (less || more && servesAll(old))
 }
 
 // servesAll reports whether throughput matches the open-loop offered load.
@@ -146,11 +146,11 @@ func findingsWithout(s, other *result.Strategy) (left []result.Finding) {
 
 // compare compares one metric. With the same seeds, it uses the interval of the paired
 // differences. Otherwise the two intervals must not overlap for a change to count.
-func (m *comparison) compare(mean estimator, was, is []result.SeedFigure, worse float64) result.MetricChange {
-	before, after, differences := m.values(was), m.values(is), []float64(nil)
-	paired := len(was) == len(is)
-	for i := range min(len(was), len(is)) {
-		paired = paired && was[i].Seed == is[i].Seed
+func (m *comparedMetric) compare(mean estimator, old, cur []result.SeedFigure, tolerance float64) result.MetricChange {
+	before, after, differences := m.values(old), m.values(cur), []float64(nil)
+	paired := len(old) == len(cur)
+	for i := range min(len(old), len(cur)) {
+		paired = paired && old[i].Seed == cur[i].Seed
 		differences = append(differences, after[i]-before[i])
 	}
 	if !slices.Contains(before, 0) { // use relative differences, so that every seed has the same weight
@@ -165,7 +165,7 @@ func (m *comparison) compare(mean estimator, was, is []result.SeedFigure, worse 
 	}
 	// With few seeds the interval is wide. Still treat the change as real if every seed
 	// moves in the same direction by more than the tolerance.
-	if paired && len(differences) > 0 && (slices.Min(differences) > worse || slices.Max(differences) < -worse) {
+	if paired && len(differences) > 0 && (slices.Min(differences) > tolerance || slices.Max(differences) < -tolerance) {
 		d.Low, d.High = slices.Min(differences), slices.Max(differences)
 	}
 	c.Change = result.Number(math.NaN())
@@ -177,22 +177,22 @@ func (m *comparison) compare(mean estimator, was, is []result.SeedFigure, worse 
 		c.Verdict = result.IsSame
 	case !(d.Low > 0 || d.High < 0):
 		c.Verdict = result.IsUnclear
-	case (d.Low > 0) == m.rises:
+	case (d.Low > 0) == m.higherIsBetter:
 		c.Verdict = result.IsBetter
 	default:
 		c.Verdict = result.IsWorse
 	}
 	change := float64(c.Change)
-	if m.points {
+	if m.absolute {
 		change = c.After.Mean - c.Before.Mean
 	}
-	c.Allowed = c.Verdict != result.IsWorse || math.Abs(change) <= worse
+	c.Allowed = c.Verdict != result.IsWorse || math.Abs(change) <= tolerance
 	return c
 }
 
-func (m *comparison) values(runs []result.SeedFigure) (values []float64) {
+func (m *comparedMetric) values(runs []result.SeedFigure) (values []float64) {
 	for i := range runs {
-		values = append(values, m.of(&runs[i]))
+		values = append(values, m.get(&runs[i]))
 	}
 	return values
 }

@@ -19,7 +19,7 @@ rate  = "9k/s"
 mix   = { get = 0.8, set = 0.2 }
 `
 
-func TestCompareFindsWhatIsNew(t *testing.T) {
+func TestCompareReportsNewFindings(t *testing.T) {
 	before := run(t, parse(t, sessions), Options{})
 	if c := Compare(before, run(t, parse(t, sessions), Options{}), 0); c.Verdict != result.Pass ||
 		c.Strategies[0].Metrics[2].Verdict != result.IsSame {
@@ -47,10 +47,10 @@ func TestCompareSeedBySeed(t *testing.T) {
 		}
 		return runs
 	}
-	p99, throughput, cpu := comparisons[2], comparisons[0], comparisons[4]
+	p99, throughput, cpu := comparedMetrics[2], comparedMetrics[0], comparedMetrics[4]
 	for _, test := range []struct {
 		name    string
-		of      comparison
+		of      comparedMetric
 		was, is []result.SeedFigure
 		want    result.Difference
 		allowed bool
@@ -64,7 +64,7 @@ func TestCompareSeedBySeed(t *testing.T) {
 		{"an idle CPU works twice as much", cpu, of(1, 10), of(1, 20), result.IsWorse, true},
 		{"from nothing", p99, of(1, 0), of(1, 1), result.IsWorse, false},
 	} {
-		got := test.of.compare(newMean, test.was, test.is, 0.05)
+		got := test.of.compare(studentMean, test.was, test.is, 0.05)
 		if got.Verdict != test.want || got.Allowed != test.allowed {
 			t.Errorf("%s: got %+v", test.name, got)
 		}
@@ -108,7 +108,7 @@ func TestFewSeedsThatAgree(t *testing.T) {
 	runs := func(a, b float64) *result.Strategy {
 		return &result.Strategy{Runs: []result.SeedFigure{{Seed: 1, P99: a}, {Seed: 2, P99: b}}}
 	}
-	if c := changesOf(newMean, runs(200, 200), runs(900, 1400), 0.05); !c.Fails() {
+	if c := compareStrategy(studentMean, runs(200, 200), runs(900, 1400), 0.05); !c.Fails() {
 		t.Errorf("got %+v", c.Metrics)
 	}
 }
@@ -120,10 +120,10 @@ func TestCompareOutages(t *testing.T) {
 			Control: &result.Control{Longest: result.One(outage)}}
 	}
 	down, replaced := of(28e6, result.Finding{Rule: "cluster-down"}), of(5e6, result.Finding{Rule: "failover"})
-	if c := changesOf(newMean, down, replaced, 0.05); c.Fails() {
+	if c := compareStrategy(studentMean, down, replaced, 0.05); c.Fails() {
 		t.Errorf("after a shard that stays down: %+v", c)
 	}
-	if c := changesOf(newMean, of(0), replaced, 0.05); !c.Fails() {
+	if c := compareStrategy(studentMean, of(0), replaced, 0.05); !c.Fails() {
 		t.Errorf("after no fault: %+v", c)
 	}
 }

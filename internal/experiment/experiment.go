@@ -59,9 +59,9 @@ func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Resul
 	return runWith(ctx, s, opts, workloads.NewCache())
 }
 
-// Repeatedly returns a function like [Run] that reuses key tables between calls.
+// NewRunner returns a function like [Run] that reuses key tables between calls.
 // Building those tables can take longer than a short run.
-func Repeatedly() func(context.Context, *scenario.Scenario, Options) (*result.Result, error) {
+func NewRunner() func(context.Context, *scenario.Scenario, Options) (*result.Result, error) {
 	cache := workloads.NewCache()
 	return func(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
 		return runWith(ctx, s, opts, cache)
@@ -70,7 +70,7 @@ func Repeatedly() func(context.Context, *scenario.Scenario, Options) (*result.Re
 
 // runWith is like [Run] but takes key tables from a shared cache.
 func runWith(ctx context.Context, s *scenario.Scenario, opts Options, cache *workloads.Cache) (*result.Result, error) {
-	e := &experiment{scenario: s, options: opts, cache: cache, overruns: overruns{of: map[int]*RunError{}}}
+	e := &experiment{scenario: s, options: opts, keyCache: cache, overruns: overruns{byStrategy: map[int]*RunError{}}}
 	if err := e.prepare(ctx); err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func (p *Panic) Error() string { return fmt.Sprintf("internal error: %v", p.Valu
 type experiment struct {
 	scenario *scenario.Scenario
 	options  Options
-	cache    *workloads.Cache
+	keyCache *workloads.Cache
 	plans    []*plan     // one per strategy
 	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
 	shard    Shard       // the runs to simulate
@@ -124,14 +124,14 @@ type experiment struct {
 // the tables are built lazily because they may not be needed.
 func (e *experiment) prepare(ctx context.Context) error {
 	for _, s := range e.scenario.Strategies {
-		p := &plan{strategy: s, wanted: e.wantedOf(s.Name)}
-		p.build = sync.OnceValues(func() (*plan, error) { return newPlan(s, p.wanted, e.cache) })
+		p := &plan{strategy: s, quantities: e.requiredQuantities(s.Name)}
+		p.build = sync.OnceValues(func() (*plan, error) { return newPlan(s, p.quantities, e.keyCache) })
 		e.plans = append(e.plans, p)
 		e.samples = append(e.samples, make([]*sample, e.scenario.Seeds))
 		if e.options.Cache != nil {
 			continue
 		}
-		_, err := until(ctx, p.build)
+		_, err := interruptibly(ctx, p.build)
 		switch fault := (*Panic)(nil); {
 		case ctx.Err() != nil: // no run will start, so the tables are not needed
 		case errors.As(err, &fault):
@@ -143,9 +143,9 @@ func (e *experiment) prepare(ctx context.Context) error {
 	return nil
 }
 
-// wantedOf returns the quantities that thresholds need from a strategy, including their
+// requiredQuantities returns the quantities that thresholds need from a strategy, including their
 // upper bounds.
-func (e *experiment) wantedOf(strategy string) []measurement.Quantity {
+func (e *experiment) requiredQuantities(strategy string) []measurement.Quantity {
 	var wanted []measurement.Quantity
 	add := func(name string, q measurement.Quantity) {
 		for _, q := range []measurement.Quantity{q, q.AtMost()} {
@@ -201,9 +201,9 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 		wg.Go(func() {
 			for i, ok := take(); ok; i, ok = take() {
 				seed, strategy := i/len(e.plans), i%len(e.plans)
-				if e.shard.Has(i) && e.samples[strategy][seed] == nil && !e.overruns.known(strategy) {
+				if e.shard.Has(i) && e.samples[strategy][seed] == nil && !e.overruns.has(strategy) {
 					s, err := e.runOne(ctx, e.plans[strategy], e.seed(seed))
-					if err != nil && !e.overruns.took(strategy, err) {
+					if err != nil && !e.overruns.record(strategy, err) {
 						cancel(err)
 						return
 					}
@@ -233,15 +233,15 @@ func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample,
 			return s, nil
 		}
 	}
-	s, err := until(ctx, func() (*sample, error) {
-		whole, err := p.build()
+	s, err := interruptibly(ctx, func() (*sample, error) {
+		full, err := p.build()
 		if p.strategy.Settings.Random() {
-			whole, err = planOfSeed(p.strategy, seed, p.wanted, e.cache)
+			full, err = newPlanForSeed(p.strategy, seed, p.quantities, e.keyCache)
 		}
 		if err != nil {
 			return nil, err
 		}
-		return whole.run(ctx, seed, options, first)
+		return full.run(ctx, seed, options, first)
 	})
 	if cache != nil && err == nil {
 		cache.save(key, s)
@@ -268,11 +268,11 @@ func (e *experiment) result(partial bool) *result.Result {
 	if e.options.Record != nil {
 		r.Scenario.Text = s.Text
 	}
-	finished := e.finished()
+	finished := e.finishedSeeds()
 	for _, i := range finished {
 		r.Seeds = append(r.Seeds, e.seed(i))
 	}
-	paired := e.paired(finished)
+	paired := e.samplesFor(finished)
 	for i, p := range e.plans {
 		for _, sample := range paired[i] {
 			r.Simulated.Operations += sample.operations
@@ -282,14 +282,14 @@ func (e *experiment) result(partial bool) *result.Result {
 			r.Dumps = append(r.Dumps, sample.dumps...)
 		}
 		st := average(e.estimator(), paired[i])
-		inOrder(st.Workloads, &s.Strategies[i].Settings)
+		sortInFileOrder(st.Workloads, &s.Strategies[i].Settings)
 		st.Name, st.Changes = p.strategy.Name, map[string]any{}
 		if rec := st.Recording; rec != nil { // overriding a swept setting is an error
 			rec.Levers = slices.DeleteFunc(rec.Levers, func(l result.Lever) bool { return s.Sweeps(l.Path) })
 		}
 		st.Cost.PricePerMonth, r.Currency = s.Prices.PerMonth(st.Cost.Machines, st.Cost.ZoneBytes)
 		for k, j := range finished {
-			st.Runs = append(st.Runs, figureOf(e.seed(j), &paired[i][k].Strategy))
+			st.Runs = append(st.Runs, seedMetrics(e.seed(j), &paired[i][k].Strategy))
 		}
 		for _, c := range p.strategy.Changes {
 			st.Changes[c.Path] = c.Value
@@ -298,7 +298,7 @@ func (e *experiment) result(partial bool) *result.Result {
 	}
 	for i := range r.Strategies {
 		if i != r.Baseline && len(finished) > 0 {
-			r.Strategies[i].Comparison = compare(e.estimator(), r.Strategies[r.Baseline].Name, paired[i],
+			r.Strategies[i].Comparison = baselineRatios(e.estimator(), r.Strategies[r.Baseline].Name, paired[i],
 				paired[r.Baseline])
 		}
 	}
@@ -344,8 +344,8 @@ func modelOf(s *scenario.Settings) result.Model {
 		Members: s.Cluster.Members(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
 }
 
-// finished returns the indexes of the seeds that finished under every strategy.
-func (e *experiment) finished() []int {
+// finishedSeeds returns the indexes of the seeds that finished under every strategy.
+func (e *experiment) finishedSeeds() []int {
 	var finished []int
 	for i := range e.scenario.Seeds {
 		if !slices.ContainsFunc(e.samples, func(of []*sample) bool { return of[i] == nil }) {
@@ -355,8 +355,8 @@ func (e *experiment) finished() []int {
 	return finished
 }
 
-// paired returns each strategy's samples for the given seed indexes.
-func (e *experiment) paired(seeds []int) [][]*sample {
+// samplesFor returns each strategy's samples for the given seed indexes.
+func (e *experiment) samplesFor(seeds []int) [][]*sample {
 	paired := make([][]*sample, len(e.plans))
 	for i := range e.plans {
 		for _, j := range seeds {
@@ -371,16 +371,16 @@ func (e *experiment) paired(seeds []int) [][]*sample {
 // A value is only a lower bound if the run ended first, as with an outage that is still
 // in progress. The verdict is then inconclusive if a larger value could change it.
 func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Threshold {
-	is := e.judgeAsMeasured(t, paired)
-	open := !t.EachSeed && is.Value < is.Limit && !is.Never &&
+	measured := e.judgeAsMeasured(t, paired)
+	undecided := !t.EachSeed && measured.Value < measured.Limit && !measured.Never &&
 		slices.Contains(e.values(t.Strategy, t.Quantity.AtMost(), paired), never)
 	for _, worst := range worstCases(t) {
-		open = open || is.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
+		undecided = undecided || measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}
-	if open {
-		is.Verdict, is.Why = result.Inconclusive, result.CutShort
+	if undecided {
+		measured.Verdict, measured.Why = result.Inconclusive, result.CutShort
 	}
-	return is
+	return measured
 }
 
 // judgeAsMeasured evaluates a threshold without regard to lower bounds.
@@ -398,7 +398,7 @@ func (e *experiment) values(strategy string, q measurement.Quantity, paired [][]
 	if i < 0 {
 		return nil // the strategy exceeded the simulator's limits
 	}
-	j := indexOf(e.plans[i].wanted, q)
+	j := indexOf(e.plans[i].quantities, q)
 	var values []float64
 	for _, s := range paired[i] {
 		values = append(values, s.values[j])

@@ -110,7 +110,7 @@ func TestRun(t *testing.T) {
 }
 
 // The parts of the latency breakdown add up to the mean latency.
-func TestBlame(t *testing.T) {
+func TestLatencyBreakdown(t *testing.T) {
 	for _, s := range run(t, parse(t, small), Options{}).Strategies {
 		b := s.Breakdown.All
 		sum := b.Client + b.Network + b.ServerWait + b.Execution + b.Redirect
@@ -176,15 +176,15 @@ func TestInterruptedAtOnce(t *testing.T) {
 	}
 }
 
-func TestNewMean(t *testing.T) {
+func TestStudentMean(t *testing.T) {
 	// The critical t value for 4 degrees of freedom is 2.776, and the standard deviation
 	// of 1 to 5 is 1.5811.
-	m := newMean([]float64{1, 2, 3, 4, 5})
+	m := studentMean([]float64{1, 2, 3, 4, 5})
 	half := 2.776445 * 1.5811388 / math.Sqrt(5)
 	if m.Mean != 3 || m.N != 5 || math.Abs(m.High-3-half) > 1e-5 || math.Abs(3-m.Low-half) > 1e-5 {
 		t.Errorf("%+v", m)
 	}
-	if m := newMean([]float64{7}); m != (result.Mean{Mean: 7, Low: 7, High: 7, N: 1}) {
+	if m := studentMean([]float64{7}); m != (result.Mean{Mean: 7, Low: 7, High: 7, N: 1}) {
 		t.Errorf("one value: %+v", m)
 	}
 }
@@ -225,7 +225,7 @@ func TestJudge(t *testing.T) {
 		{"nothing finished", scenario.Threshold{Op: "<", Low: 1}, nil, nil, result.Inconclusive},
 	} {
 		tt.threshold.Quantity = quantity
-		if got := judge(newMean, tt.threshold, tt.values, tt.reference); got.Verdict != tt.want {
+		if got := judge(studentMean, tt.threshold, tt.values, tt.reference); got.Verdict != tt.want {
 			t.Errorf("%s: %s (%s)", tt.name, got.Verdict, got.Why)
 		}
 	}
@@ -270,7 +270,7 @@ func TestNever(t *testing.T) {
 		{scenario.Threshold{Quantity: at, Op: "==", Factor: 1, Reference: reference}, []float64{never, never},
 			[]float64{never, never}, result.Pass, "", never},
 	} {
-		got := judge(newMean, tt.threshold, tt.values, tt.reference)
+		got := judge(studentMean, tt.threshold, tt.values, tt.reference)
 		if got.Verdict != tt.want || got.Why != tt.why || float64(got.Value) != tt.value {
 			t.Errorf("%s %s of %v against %v: %s, %v (%q)", tt.threshold.Quantity, tt.threshold.Op, tt.values,
 				tt.reference, got.Verdict, float64(got.Value), got.Why)
@@ -301,7 +301,7 @@ rate = "1/s"
 				wanted = append(wanted, q)
 			}
 		}
-		e := &experiment{scenario: s, cache: workloads.NewCache()}
+		e := &experiment{scenario: s, keyCache: workloads.NewCache()}
 		if err := e.prepare(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -309,7 +309,7 @@ rate = "1/s"
 		if err != nil {
 			t.Fatal(err)
 		}
-		p.wanted = wanted
+		p.quantities = wanted
 		sample, err := p.run(context.Background(), 1, Options{}, true)
 		if err != nil {
 			t.Fatal(err)
@@ -317,7 +317,7 @@ rate = "1/s"
 		for i, v := range sample.values {
 			m, _ := measurement.FindMetric(wanted[i].Metric)
 			ofOperations := m.Window() && m.Unit == measurement.Micros || m.Name == "errors.rate"
-			if math.IsInf(v, 0) && !unlimited(wanted[i].Metric) || v < 0 ||
+			if math.IsInf(v, 0) && !canBeNever(wanted[i].Metric) || v < 0 ||
 				math.IsNaN(v) && !ofOperations && !m.Relative() {
 				t.Errorf("%v is %g", wanted[i], v)
 			}
@@ -325,16 +325,16 @@ rate = "1/s"
 	}
 }
 
-// unlimited reports whether a metric is a time that is infinite if its event never
+// canBeNever reports whether a metric is a time that is infinite if its event never
 // happens.
-func unlimited(metric string) bool {
+func canBeNever(metric string) bool {
 	return strings.HasPrefix(metric, "time.") || metric == "migration.duration" ||
 		slices.Contains([]string{"first", "last", "gap.max", "recovery_time"}, metric)
 }
 
 // A panic ends the experiment with an error that identifies the run.
 func TestPanic(t *testing.T) {
-	e := &experiment{scenario: parse(t, small), cache: workloads.NewCache()}
+	e := &experiment{scenario: parse(t, small), keyCache: workloads.NewCache()}
 	if err := e.prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -342,7 +342,7 @@ func TestPanic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	broken.wanted = []measurement.Quantity{{Metric: "no such metric"}}
+	broken.quantities = []measurement.Quantity{{Metric: "no such metric"}}
 	var run *RunError
 	var fault *Panic
 	err = e.runAll(context.Background(), 0)
@@ -384,7 +384,7 @@ baseline = ["stored_keys == 10", "stale.rate > 90%", "findings{rule:key-above-20
 }
 
 // Bytes that are queued but not yet sent do not count toward NIC utilization.
-func TestCardIsNeverBusierThanBusy(t *testing.T) {
+func TestNICUtilizationIsAtMostOne(t *testing.T) {
 	r := run(t, parse(t, `
 duration = "200ms"
 [cluster]

@@ -14,7 +14,7 @@ import (
 // If keys are rewritten at random, once per TTL on average, 1/e of them are expired at
 // any time. Reads of those keys miss, and few of them are still stored, with or without
 // gossip.
-func TestKeysEnd(t *testing.T) {
+func TestKeysExpire(t *testing.T) {
 	const keys = 2000
 	for _, gossip := range []bool{true, false} {
 		s := parse(t, fmt.Sprintf(`

@@ -14,8 +14,8 @@ import (
 	"hotslot/sim/fault"
 )
 
-// shard is a lightly loaded cluster of three primaries with one replica each.
-const shard = `
+// threeShards is a lightly loaded cluster of three primaries with one replica each.
+const threeShards = `
 duration = "19s"
 warmup   = "1s"
 [cluster]
@@ -35,7 +35,7 @@ mix   = { get = 0.5, set = 0.5 }
 var numeral = regexp.MustCompile(`\b\d+(\.\d+)? m?s\b|\d+ acknowledged|\d+ keys|\d+ms`)
 
 // Each kind of fault produces exactly the expected findings.
-func TestTroubles(t *testing.T) {
+func TestFaultFindings(t *testing.T) {
 	tests := []struct {
 		name, events string
 		want         []string
@@ -142,7 +142,7 @@ node = "primary 0"
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			var got []string
-			for _, f := range run(t, parse(t, shard+test.events), Options{}).Strategies[0].Findings {
+			for _, f := range run(t, parse(t, threeShards+test.events), Options{}).Strategies[0].Findings {
 				got = append(got, f.Rule+" "+f.Subject+": "+numeral.ReplaceAllString(f.Text, "#"))
 			}
 			if !slices.Equal(got, test.want) {
@@ -155,7 +155,7 @@ node = "primary 0"
 // A dump shows a node's view at the given time in the first seed's run, and taking it
 // does not change the results.
 func TestDumps(t *testing.T) {
-	s := parse(t, shard+`
+	s := parse(t, threeShards+`
 [event.kill]
 at = "5s"
 do = "kill"

@@ -5,10 +5,10 @@ import (
 	"runtime/debug"
 )
 
-// until runs a step that rarely checks its context, such as building large tables, and
+// interruptibly runs a step that rarely checks its context, such as building large tables, and
 // returns as soon as ctx is canceled. The step then continues in the background, so it
 // must not modify shared state. A panic is returned as a [*Panic].
-func until[T any](ctx context.Context, step func() (T, error)) (value T, err error) {
+func interruptibly[T any](ctx context.Context, step func() (T, error)) (value T, err error) {
 	type end struct {
 		value T
 		err   error

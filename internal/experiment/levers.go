@@ -6,8 +6,8 @@ import (
 	"hotslot/sim/client"
 )
 
-// fewKeys is the largest key count for which copying every key is worth offering.
-const fewKeys = 100
+// maxKeysToCopy is the largest key count for which copying every key is worth offering.
+const maxKeysToCopy = 100
 
 // levers returns the settings that the HTML report offers as sliders and switches.
 func levers(s *scenario.Settings) (all []result.Lever) {
@@ -29,7 +29,7 @@ func levers(s *scenario.Settings) (all []result.Lever) {
 		case "batch", "burst":
 			number("size", "Batch size of "+w.Name, "request %s keys per batch in "+w.Name, float64(w.Size), 1, 4*float64(w.Size))
 		case "keys":
-			if w.Count <= fewKeys || w.Copies > 1 {
+			if w.Count <= maxKeysToCopy || w.Copies > 1 {
 				number("copies", "Copies of each key in "+w.Name, "keep %s copies of each key in "+w.Name, float64(w.Copies), 1, 16)
 			}
 		}
@@ -51,9 +51,9 @@ func levers(s *scenario.Settings) (all []result.Lever) {
 }
 
 // toggle returns an on/off lever. The argument do describes turning it on.
-func toggle(path, name, do string, is bool, on, off string) result.Lever {
+func toggle(path, name, do string, enabled bool, on, off string) result.Lever {
 	l := result.Lever{Path: path, Name: name, Do: do, High: 1, On: on, Off: off}
-	if is {
+	if enabled {
 		l.Value = 1
 	}
 	return l

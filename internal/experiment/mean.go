@@ -14,9 +14,9 @@ import (
 // values, or any is NaN, the mean is unknown.
 type estimator func(x []float64) result.Mean
 
-// newMean is the estimator for a fixed number of seeds. It uses Student's t
+// studentMean is the estimator for a fixed number of seeds. It uses Student's t
 // distribution.
-func newMean(x []float64) result.Mean {
+func studentMean(x []float64) result.Mean {
 	return estimate(x, func(n float64) float64 {
 		t := mathext.InvRegIncBeta((n-1)/2, 0.5, 0.05) // the critical value is sqrt((n-1)(1-t)/t)
 		return (1 - t) / t
@@ -32,11 +32,11 @@ func newMean(x []float64) result.Mean {
 // arXiv:2310.03722. Like every t-test, it assumes normally distributed values.
 func anytimeMean(x []float64) result.Mean {
 	const (
-		error = 0.05
+		alpha = 0.05
 		prior = 0.1 // precision of the mixture, tuned for effects of about three standard deviations
 	)
 	return estimate(x, func(n float64) float64 {
-		bound := math.Pow((n+prior)/(error*error*prior), 1/n)
+		bound := math.Pow((n+prior)/(alpha*alpha*prior), 1/n)
 		if rest := 1 - bound*prior/(n+prior); rest > 0 {
 			return (bound - 1) / rest
 		}

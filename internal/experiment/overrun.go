@@ -12,35 +12,35 @@ import (
 // overruns tracks the strategies that exceed the simulator's limits, so that the others
 // can continue.
 type overruns struct {
-	mu sync.Mutex
-	of map[int]*RunError // by strategy index; the error with the lowest seed
+	mu         sync.Mutex
+	byStrategy map[int]*RunError // by strategy index; the error with the lowest seed
 }
 
-// known reports whether a strategy has exceeded the limits.
-func (o *overruns) known(strategy int) bool {
+// has reports whether a strategy has exceeded the limits.
+func (o *overruns) has(strategy int) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return o.of[strategy] != nil
+	return o.byStrategy[strategy] != nil
 }
 
-// took records err and returns true if it says that the strategy exceeded the limits.
-func (o *overruns) took(strategy int, err error) bool {
+// record records err and returns true if it says that the strategy exceeded the limits.
+func (o *overruns) record(strategy int, err error) bool {
 	var run *RunError
 	if !errors.Is(err, cluster.ErrOverrun) || !errors.As(err, &run) {
 		return false
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if first := o.of[strategy]; first == nil || run.Seed < first.Seed {
-		o.of[strategy] = run
+	if first := o.byStrategy[strategy]; first == nil || run.Seed < first.Seed {
+		o.byStrategy[strategy] = run
 	}
 	return true
 }
 
 // first returns the error of the first strategy that exceeded the limits, or nil.
 func (o *overruns) first() error {
-	for _, strategy := range slices.Sorted(maps.Keys(o.of)) {
-		return o.of[strategy]
+	for _, strategy := range slices.Sorted(maps.Keys(o.byStrategy)) {
+		return o.byStrategy[strategy]
 	}
 	return nil
 }
@@ -54,13 +54,13 @@ func (e *experiment) dropOverruns() error {
 	var samples [][]*sample
 	var all []error
 	for i := range e.plans {
-		if err := e.overruns.of[i]; err != nil {
+		if err := e.overruns.byStrategy[i]; err != nil {
 			all = append(all, err)
 			continue
 		}
 		s.Strategies = append(s.Strategies, e.scenario.Strategies[i])
 		plans, samples = append(plans, e.plans[i]), append(samples, e.samples[i])
 	}
-	e.scenario, e.plans, e.samples, e.overruns.of = &s, plans, samples, map[int]*RunError{}
+	e.scenario, e.plans, e.samples, e.overruns.byStrategy = &s, plans, samples, map[int]*RunError{}
 	return errors.Join(all...)
 }

@@ -16,17 +16,17 @@ func TestOverrunOfOneStrategy(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}
-	e := &experiment{scenario: parse(t, small), cache: workloads.NewCache(), overruns: overruns{of: map[int]*RunError{}}}
+	e := &experiment{scenario: parse(t, small), keyCache: workloads.NewCache(), overruns: overruns{byStrategy: map[int]*RunError{}}}
 	if err := e.prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	const split = 2 // index of the strategy
 	for _, seed := range []uint64{3, 2, 3} {
-		if !e.overruns.took(split, &RunError{Strategy: "split", Seed: seed, Err: cluster.ErrOverrun}) {
+		if !e.overruns.record(split, &RunError{Strategy: "split", Seed: seed, Err: cluster.ErrOverrun}) {
 			t.Error("the overrun was not recorded")
 		}
 	}
-	if e.overruns.took(0, &RunError{Strategy: "baseline", Seed: 1, Err: &Panic{}}) || e.overruns.known(0) {
+	if e.overruns.record(0, &RunError{Strategy: "baseline", Seed: 1, Err: &Panic{}}) || e.overruns.has(0) {
 		t.Error("a panic was recorded as an overrun")
 	}
 	if err := e.runAll(context.Background(), 0); err != nil {
@@ -57,14 +57,14 @@ func TestOverrunOfOneStrategy(t *testing.T) {
 
 // The reported overrun does not depend on the order in which runs fail.
 func TestFirstOverrun(t *testing.T) {
-	o := overruns{of: map[int]*RunError{}}
+	o := overruns{byStrategy: map[int]*RunError{}}
 	if err := o.first(); err != nil {
 		t.Errorf("got %v, want nil", err)
 	}
 	for i := range 20 {
-		o.took(20-i, &RunError{Seed: uint64(20 - i), Err: cluster.ErrOverrun})
+		o.record(20-i, &RunError{Seed: uint64(20 - i), Err: cluster.ErrOverrun})
 	}
-	if err := o.first(); err != o.of[1] {
+	if err := o.first(); err != o.byStrategy[1] {
 		t.Errorf("got %v", err)
 	}
 }

@@ -32,8 +32,8 @@ type PartRun struct {
 	Events      uint64          `json:"events"`
 }
 
-// plain converts s for storage. It leaves Strategy and Seed unset.
-func (s *sample) plain() PartRun {
+// toPartRun converts s for storage. It leaves Strategy and Seed unset.
+func (s *sample) toPartRun() PartRun {
 	r := PartRun{Outcome: s.Strategy, Fingerprint: s.fingerprint, Operations: s.operations, Events: s.events}
 	for _, v := range s.values {
 		r.Values = append(r.Values, math.Float64bits(v))
@@ -53,7 +53,7 @@ func (r *PartRun) sample() *sample {
 // RunPart simulates the runs that belong to a shard. If the number of seeds is
 // automatic, it covers the maximum number, because no shard can tell when to stop.
 func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) (*Part, error) {
-	e := &experiment{scenario: s, options: o, cache: workloads.NewCache(), overruns: overruns{of: map[int]*RunError{}},
+	e := &experiment{scenario: s, options: o, keyCache: workloads.NewCache(), overruns: overruns{byStrategy: map[int]*RunError{}},
 		shard: shard}
 	if err := e.prepare(ctx); err != nil {
 		return nil, err
@@ -70,7 +70,7 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 			if r == nil {
 				continue
 			}
-			run := r.plain()
+			run := r.toPartRun()
 			run.Strategy, run.Seed = e.plans[i].strategy.Name, seed
 			p.Runs = append(p.Runs, run)
 		}
@@ -84,7 +84,7 @@ func RunPart(ctx context.Context, s *scenario.Scenario, shard Shard, o Options) 
 func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
 	e := &experiment{scenario: s}
 	for _, st := range s.Strategies {
-		e.plans = append(e.plans, &plan{strategy: st, wanted: e.wantedOf(st.Name)})
+		e.plans = append(e.plans, &plan{strategy: st, quantities: e.requiredQuantities(st.Name)})
 		e.samples = append(e.samples, make([]*sample, s.Seeds))
 	}
 	if err := checkParts(s, parts); err != nil {
@@ -93,14 +93,14 @@ func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
 	for _, p := range parts {
 		for _, r := range p.Runs {
 			i := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == r.Strategy })
-			if i < 0 || r.Seed < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.plans[i].wanted) ||
+			if i < 0 || r.Seed < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.plans[i].quantities) ||
 				!p.Has(r.Seed*len(e.plans)+i) || e.samples[i][r.Seed] != nil {
 				return nil, fmt.Errorf("part %d was run with other settings", p.Index)
 			}
 			e.samples[i][r.Seed] = r.sample()
 		}
 	}
-	if len(e.finished()) < s.Seeds {
+	if len(e.finishedSeeds()) < s.Seeds {
 		return nil, fmt.Errorf("the parts lack some of %d seeds: they were run with other settings", s.Seeds)
 	}
 	// Every run is finished, so this only finds the seed at which Run would have stopped.

@@ -29,7 +29,7 @@ import (
 // A sample is the outcome of one run: one strategy with one seed.
 type sample struct {
 	result.Strategy
-	values      []float64 // threshold metrics, in the order of plan.wanted
+	values      []float64 // threshold metrics, in the order of plan.quantities
 	fingerprint uint64
 	operations  uint64
 	events      uint64
@@ -40,13 +40,13 @@ type sample struct {
 // A plan is a strategy that is ready to run with any seed. Concurrent runs share it and
 // must not modify it.
 type plan struct {
-	strategy  scenario.Strategy
-	costs     cost.Model
-	workloads []measurement.Workload
-	keys      keyspace.Dataset       // the keys of all workloads
-	wanted    []measurement.Quantity // quantities that thresholds need
-	stopAt    sim.Time               // if nonzero, stop the run early at this time
-	build     func() (*plan, error)  // returns this plan with its key tables, building them on first use
+	strategy   scenario.Strategy
+	costs      cost.Model
+	workloads  []measurement.Workload
+	keys       keyspace.Dataset       // the keys of all workloads
+	quantities []measurement.Quantity // quantities that thresholds need
+	stopAt     sim.Time               // if nonzero, stop the run early at this time
+	build      func() (*plan, error)  // returns this plan with its key tables, building them on first use
 }
 
 // newPlan builds a strategy's key tables, reusing those in the cache.
@@ -55,7 +55,7 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 	byName := func(x, y scenario.Workload) int { return strings.Compare(x.Name, y.Name) }
 	s.Settings.Workloads = slices.Clone(s.Settings.Workloads)
 	slices.SortStableFunc(s.Settings.Workloads, byName)
-	p := &plan{strategy: s, wanted: wanted,
+	p := &plan{strategy: s, quantities: wanted,
 		keys: keyspace.Dataset{SlotKeys: make([]int, slots.Count), SlotBytes: make([]int64, slots.Count)}}
 	p.keys.Names = p.keyName
 	var err error
@@ -97,7 +97,7 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 	if slices.ContainsFunc(elements, func(n uint32) bool { return n > 0 }) || slices.Contains(types, keyspace.List) {
 		p.keys.Elements, p.keys.Types = elements, types
 	}
-	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counters()
+	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
 	return p, nil
 }
 
@@ -128,9 +128,9 @@ func (p *plan) addKeys(w *workloads.Workload) {
 	}
 }
 
-// planOfSeed is like newPlan, but first draws the strategy's random settings from the
+// newPlanForSeed is like newPlan, but first draws the strategy's random settings from the
 // seed.
-func planOfSeed(s scenario.Strategy, seed uint64, wanted []measurement.Quantity, cache *workloads.Cache) (
+func newPlanForSeed(s scenario.Strategy, seed uint64, wanted []measurement.Quantity, cache *workloads.Cache) (
 	p *plan, err error) {
 
 	if s.Settings, err = s.Settings.Draw(seed); err != nil {
@@ -139,8 +139,8 @@ func planOfSeed(s scenario.Strategy, seed uint64, wanted []measurement.Quantity,
 	return newPlan(s, wanted, cache)
 }
 
-// inOrder sorts workload results into the order of the scenario file.
-func inOrder(all []result.Workload, s *scenario.Settings) {
+// sortInFileOrder sorts workload results into the order of the scenario file.
+func sortInFileOrder(all []result.Workload, s *scenario.Settings) {
 	place := func(w result.Workload) int {
 		return slices.IndexFunc(s.Workloads, func(o scenario.Workload) bool { return o.Name == w.Name })
 	}
@@ -162,8 +162,8 @@ func (p *plan) smallIntegers() (all []wire.Key) {
 	return all
 }
 
-// missing returns the keys that do not exist at the start of a run.
-func (p *plan) missing(seed uint64) (keys []wire.Key) {
+// missingKeys returns the keys that do not exist at the start of a run.
+func (p *plan) missingKeys(seed uint64) (keys []wire.Key) {
 	for i, w := range p.workloads {
 		spec := &p.strategy.Settings.Workloads[i]
 		if !spec.LacksKeys() || slices.IndexFunc(p.workloads, func(o measurement.Workload) bool {
@@ -171,10 +171,10 @@ func (p *plan) missing(seed uint64) (keys []wire.Key) {
 		}) < i {
 			continue // all keys exist, or an earlier workload owns them
 		}
-		there := int(math.Round(spec.There() * 1_000_000))
+		existsPerMillion := int(math.Round(spec.There() * 1_000_000))
 		draws := sim.NewStream(seed, "workload/exists/"+spec.Name)
 		for k := range w.Keys().Len() {
-			if sim.Below(draws.At(uint64(k)), 1_000_000) >= there {
+			if sim.Below(draws.At(uint64(k)), 1_000_000) >= existsPerMillion {
 				keys = append(keys, w.First+wire.Key(k))
 			}
 		}
@@ -207,8 +207,8 @@ func (p *plan) keyName(k wire.Key) string {
 	return ""
 }
 
-// counters returns the keys of all counter workloads.
-func (p *plan) counters() (keys []wire.Key) {
+// counterKeys returns the keys of all counter workloads.
+func (p *plan) counterKeys() (keys []wire.Key) {
 	for _, w := range p.workloads {
 		for k := 0; w.Spec.Kind == "counter" && k < w.Keys().Len(); k++ {
 			keys = append(keys, w.First+wire.Key(k))
@@ -256,47 +256,47 @@ func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sa
 // metrics are not tracked per time window; for those, the run is repeated with
 // measurement limited to the window.
 func (p *plan) values(ctx context.Context, seed uint64, m *measurement.Run) ([]float64, error) {
-	values := make([]float64, len(p.wanted))
+	values := make([]float64, len(p.quantities))
 	type window struct{ from, to sim.Time }
-	apart := map[window][]int{} // indexes into p.wanted
+	byWindow := map[window][]int{} // indexes into p.quantities
 	var windows []window
-	for i, q := range p.wanted {
-		from, to, is := m.Apart(q)
-		if !is {
+	for i, q := range p.quantities {
+		from, to, ok := m.Apart(q)
+		if !ok {
 			values[i] = m.Value(q)
 			continue
 		}
 		w := window{from, to}
-		if apart[w] == nil {
+		if byWindow[w] == nil {
 			windows = append(windows, w)
 		}
-		apart[w] = append(apart[w], i)
+		byWindow[w] = append(byWindow[w], i)
 	}
 	for _, w := range windows {
-		if err := p.addPart(ctx, seed, w.from, w.to, apart[w], values); err != nil {
+		if err := p.storeWindowValues(ctx, seed, w.from, w.to, byWindow[w], values); err != nil {
 			return nil, err
 		}
 	}
 	return values, nil
 }
 
-// addPart measures the quantities with the given indexes over one window and stores
+// storeWindowValues measures the quantities with the given indexes over one window and stores
 // them in values. For a cumulative metric, it stores the increase during the window.
-func (p *plan) addPart(ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64) error {
-	part, err := p.measurePart(ctx, seed, from, to)
+func (p *plan) storeWindowValues(ctx context.Context, seed uint64, from, to sim.Time, wanted []int, values []float64) error {
+	part, err := p.measureWindow(ctx, seed, from, to)
 	if err != nil {
 		return err
 	}
 	var before *measurement.Run
 	for _, i := range wanted {
-		q := p.wanted[i]
+		q := p.quantities[i]
 		q.Window = measurement.Window{}
 		values[i] = part.Value(q)
 		if metric, _ := measurement.FindMetric(q.Metric); !metric.Total() || from == 0 {
 			continue
 		}
 		if before == nil {
-			if before, err = p.measurePart(ctx, seed, 0, from); err != nil {
+			if before, err = p.measureWindow(ctx, seed, 0, from); err != nil {
 				return err
 			}
 		}
@@ -305,12 +305,12 @@ func (p *plan) addPart(ctx context.Context, seed uint64, from, to sim.Time, want
 	return nil
 }
 
-// measurePart simulates a run until to, and measures only the part after from.
-func (p *plan) measurePart(ctx context.Context, seed uint64, from, to sim.Time) (*measurement.Run, error) {
+// measureWindow simulates a run until to, and measures only the part after from.
+func (p *plan) measureWindow(ctx context.Context, seed uint64, from, to sim.Time) (*measurement.Run, error) {
 	part := *p
 	s := &part.strategy.Settings
 	s.Warmup, s.Duration = time.Duration(from), s.Warmup+s.Duration-time.Duration(from)
-	part.wanted, part.stopAt = nil, to
+	part.quantities, part.stopAt = nil, to
 	return part.measure(ctx, seed, nil, nil)
 }
 
@@ -322,7 +322,7 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 
 	var cuts []sim.Time
 	for {
-		cl, of := p.assemble(seed, dumps, cuts)
+		cl, workloadOf := p.assemble(seed, dumps, cuts)
 		var recorder *measurement.Recorder
 		if record != nil {
 			recorder = measurement.Record(cl, *record)
@@ -331,11 +331,11 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 		if err != nil && !errors.As(err, new(*checker.Violation)) {
 			return nil, err
 		}
-		m := measurement.New(p.strategy.Name, cl, p.workloads, of)
+		m := measurement.New(p.strategy.Name, cl, p.workloads, workloadOf)
 		if err != nil { // the events so far help to explain the violation
 			return m, err
 		}
-		if cuts = m.Missed(p.wanted); len(cuts) == 0 {
+		if cuts = m.Missed(p.quantities); len(cuts) == 0 {
 			m.Recorder = recorder
 			return m, nil
 		}
@@ -344,7 +344,7 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 
 // assemble builds the cluster for a run, with extra bucket boundaries at cuts. It also
 // returns the workload index of each client demand.
-func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, of []int) {
+func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, workloadOf []int) {
 	s := &p.strategy.Settings
 	c := cluster.Config{
 		Seed: seed, Shape: s.Cluster.Shape(), Node: s.Node, Costs: p.costs, Network: s.Network, Client: s.Client,
@@ -357,32 +357,32 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 			Elsewhere: s.Cluster.Placement},
 		Keys: p.keys,
 	}
-	c.Keys.Missing, c.Keys.ExpireAt = p.missing(seed), p.expireAt(seed)
-	c.Cuts = append(measurement.Cuts(&c, p.wanted), cuts...)
-	splits := &s.Client // the client or proxy that splits multi-key operations
+	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
+	c.Cuts = append(measurement.Cuts(&c, p.quantities), cuts...)
+	splitter := &s.Client // the client or proxy that splits multi-key operations
 	if s.Proxy.Pods > 0 {
-		splits = &s.Proxy.Config
+		splitter = &s.Proxy.Config
 	}
 	for i, w := range p.workloads {
 		for _, l := range w.Loads(seed, i*workloads.LoadsMax, w.First) {
-			d := demand(l, s.Workloads[i], splits)
-			d.Longer, d.Pooled = longer(w.Keys()), l.Workers > 0 && p.poolsWorkers()
+			d := newDemand(l, s.Workloads[i], splitter)
+			d.Longer, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
 			c.Demands = append(c.Demands, d)
-			of = append(of, i)
+			workloadOf = append(workloadOf, i)
 		}
 	}
-	return cluster.New(c), of
+	return cluster.New(c), workloadOf
 }
 
-// poolsWorkers reports whether nodes must model the connections of closed-loop workers
+// needsWorkerConnections reports whether nodes must model the connections of closed-loop workers
 // individually, which makes a run about a third slower. That is necessary if maxclients
 // can be reached, or if epoll can return requests out of arrival order. The latter
 // happens when a worker's next request arrives while the node is still writing replies
 // to the others.
-func (p *plan) poolsWorkers() bool {
+func (p *plan) needsWorkerConnections() bool {
 	s := &p.strategy.Settings
-	const pairsMax = 250_000 // limits the memory used by node-pool pairs
-	if s.Cluster.Primaries*s.Cluster.Primaries > pairsMax/max(1, s.Client.Processes) {
+	const maxPairs = 250_000 // limits the memory used by node-pool pairs
+	if s.Cluster.Primaries*s.Cluster.Primaries > maxPairs/max(1, s.Client.Processes) {
 		return false
 	}
 	workers, writing := 0, 0.0
@@ -397,15 +397,15 @@ func (p *plan) poolsWorkers() bool {
 	return workers > network.DefaultMaxclients || workers > 1 && writing > float64(2*s.Network.MinLatency())
 }
 
-// longer returns the number of bytes by which these key names exceed the default length
+// extraKeyBytes returns the number of bytes by which these key names exceed the default length
 // on the wire.
-func longer(keys *workloads.Keys) int16 {
+func extraKeyBytes(keys *workloads.Keys) int16 {
 	return int16(min(wire.NameBytes(keys.NameBytes)-wire.KeyBytes, math.MaxInt16))
 }
 
-// demand converts a workload's load to a client demand. The workload's batch settings
+// newDemand converts a workload's load to a client demand. The workload's batch settings
 // override those in c.
-func demand(l workloads.Load, w scenario.Workload, c *client.Config) client.Demand {
+func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.Demand {
 	d := client.Demand{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Err: l.Err,
 		Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline,
 		Batch: client.Batching{Split: c.Split, Chunk: c.Chunk, ChunkFirst: c.ChunkFirst,

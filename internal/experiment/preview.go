@@ -15,7 +15,7 @@ import (
 // the CPU speed by n and returns n. Otherwise it shortens the run and returns 1.
 func Preview(s *scenario.Scenario, n float64) (slower float64) {
 	s.Thresholds = nil // they apply only to the full run
-	if slices.ContainsFunc(s.Strategies, func(s scenario.Strategy) bool { return !scales(&s.Settings) }) {
+	if slices.ContainsFunc(s.Strategies, func(s scenario.Strategy) bool { return !canRunInSlowMotion(&s.Settings) }) {
 		for i := range s.Strategies {
 			to := &s.Strategies[i].Settings
 			to.Warmup = time.Duration(float64(to.Warmup) / n)
@@ -31,10 +31,10 @@ func Preview(s *scenario.Scenario, n float64) (slower float64) {
 	return n
 }
 
-// scales reports whether fewer but slower commands give the same result. They do not if
+// canRunInSlowMotion reports whether fewer but slower commands give the same result. They do not if
 // memory, bandwidth or caches matter, because those would fill more slowly, or if slow
 // commands would block for longer.
-func scales(s *scenario.Settings) bool {
+func canRunInSlowMotion(s *scenario.Settings) bool {
 	return s.Node.Maxmemory == 0 && s.Network.NodeBandwidth == 0 && s.Network.ClientBandwidth == 0 &&
 		s.Proxy.Pods == 0 && s.Origin.Servers == 0 && s.Client.Cache.Entries == 0 &&
 		s.Client.CPUPerCommand.Mean() == 0 &&

@@ -23,11 +23,11 @@ func (d *dice) below(n int) int {
 
 func pick[T any](d *dice, all ...T) T { return all[d.below(len(all))] }
 
-// anything returns a scenario with random faults.
-func (d *dice) anything() string {
+// scenario returns a scenario with random faults.
+func (d *dice) scenario() string {
 	var b strings.Builder
 	more := fmt.Sprintf("zones = %d\nrequire_full_coverage = %v\n", 1+d.below(2), pick(d, true, false))
-	b.WriteString(strings.Replace(shard, "node_timeout", more+"node_timeout", 1))
+	b.WriteString(strings.Replace(threeShards, "node_timeout", more+"node_timeout", 1))
 	place := func() string {
 		return pick(d, "primary 0", "primary 1", "primary 2", "replica 0.0", "replica 2.0", "primary of slot 7",
 			"replica of slot 7", "primary of key foo", "zone 0", "machine 3", "all", "added 0")
@@ -57,14 +57,14 @@ func (d *dice) anything() string {
 
 // For any sequence of faults, every event belongs to exactly one timeline step, the
 // control plane metrics are valid, and the run is reproducible.
-func TestSwarm(t *testing.T) {
+func TestRandomFaults(t *testing.T) {
 	runs := 60
 	if testing.Short() {
 		runs = 12
 	}
 	for n := range runs {
 		d := &dice{Stream: sim.NewStream(uint64(n), "experiment/swarm")}
-		text := d.anything()
+		text := d.scenario()
 		s, err := scenario.Parse("swarm", []byte(text), scenario.Options{})
 		if err != nil {
 			t.Fatalf("run %d: %v\n%s", n, err, text)

@@ -6,21 +6,21 @@ import (
 	"hotslot/result"
 )
 
-// compare returns the ratios of a's metrics to b's, paired by seed. The argument with
+// baselineRatios returns the ratios of a's metrics to b's, paired by seed. The argument with
 // names strategy b.
-func compare(mean estimator, with string, a, b []*sample) *result.Comparison {
+func baselineRatios(mean estimator, baseline string, a, b []*sample) *result.Comparison {
 	return &result.Comparison{
-		With:       with,
-		Throughput: newRatio(mean, a, b, func(s *sample) float64 { return s.Throughput.Mean }),
-		P50:        newRatio(mean, a, b, func(s *sample) float64 { return s.Latency.P50 }),
-		P99:        newRatio(mean, a, b, func(s *sample) float64 { return s.Latency.P99.Mean }),
+		Baseline:   baseline,
+		Throughput: meanRatio(mean, a, b, func(s *sample) float64 { return s.Throughput.Mean }),
+		P50:        meanRatio(mean, a, b, func(s *sample) float64 { return s.Latency.P50 }),
+		P99:        meanRatio(mean, a, b, func(s *sample) float64 { return s.Latency.P99.Mean }),
 	}
 }
 
-// newRatio returns the geometric mean of a/b with its 95% confidence interval, over the
+// meanRatio returns the geometric mean of a/b with its 95% confidence interval, over the
 // seeds in which both are positive. The geometric mean treats halving and doubling
 // symmetrically.
-func newRatio(mean estimator, a, b []*sample, of func(*sample) float64) result.Mean {
+func meanRatio(mean estimator, a, b []*sample, of func(*sample) float64) result.Mean {
 	var logs []float64
 	for i := range a {
 		if x, y := of(a[i]), of(b[i]); x > 0 && y > 0 {

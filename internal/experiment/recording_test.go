@@ -208,7 +208,7 @@ node = "primary 0"`)
 
 // An overloaded node's event loop iteration can span many buckets. Those buckets must
 // not look healthy just because other nodes keep answering.
-func TestNoHealthBetweenCycles(t *testing.T) {
+func TestSeriesDuringLongCycle(t *testing.T) {
 	s := record(t, `
 duration   = "1.5s"
 warmup     = "0s"

@@ -8,7 +8,7 @@ import (
 
 // The cluster has not recovered while any slot is unserved, whatever state the
 // surviving nodes report, and even if there are none.
-func TestNeverWellAgain(t *testing.T) {
+func TestRecoveryRequiresAllSlots(t *testing.T) {
 	r := run(t, parse(t, `
 duration = "20s"
 warmup   = "1s"

@@ -91,7 +91,7 @@ rate  = "900k/s"
 }
 
 // If every node is dead, maximum memory and mean message size are unknown, not 0.
-func TestFiguresOfADeadCluster(t *testing.T) {
+func TestDeadClusterMetrics(t *testing.T) {
 	r := run(t, parse(t, `
 title    = "x"
 duration = "1s"

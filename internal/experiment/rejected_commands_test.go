@@ -10,7 +10,7 @@ import (
 
 // Commands that a node rejects appear in the timeline with the error text of Redis
 // 7.0.15.
-func TestRefusedOrders(t *testing.T) {
+func TestRejectedCommands(t *testing.T) {
 	s := run(t, parse(t, `
 title = "x"
 duration = "12s"

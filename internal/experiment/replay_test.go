@@ -12,9 +12,9 @@ import (
 	"hotslot/sim/cluster"
 )
 
-// playing returns a scenario that replays a copy of the flash sale's traffic, and the
+// replayScenario returns a scenario that replays a copy of the flash sale's traffic, and the
 // path of that copy.
-func playing(t *testing.T) (*scenario.Scenario, string) {
+func replayScenario(t *testing.T) (*scenario.Scenario, string) {
 	t.Helper()
 	data, err := os.ReadFile("../../scenarios/flash-sale.csv")
 	if err != nil {
@@ -47,8 +47,8 @@ primaries = 6
 
 // Concurrent runs read the traffic file independently, and every strategy gets the same
 // offered load.
-func TestRecordingIsTheSameForAll(t *testing.T) {
-	s, _ := playing(t)
+func TestReplayIsTheSameForAllRuns(t *testing.T) {
+	s, _ := replayScenario(t)
 	one := run(t, s, Options{Jobs: 1})
 	for i, all := range run(t, s, Options{Jobs: 8}).Strategies {
 		if all.Fingerprint != one.Strategies[i].Fingerprint {
@@ -62,8 +62,8 @@ func TestRecordingIsTheSameForAll(t *testing.T) {
 
 // If the traffic file changes after the scenario was loaded, the experiment fails with
 // a clear error.
-func TestRecordingChanges(t *testing.T) {
-	s, path := playing(t)
+func TestReplayFileChanges(t *testing.T) {
+	s, path := replayScenario(t)
 	if err := os.WriteFile(path, []byte("time,command,key\n1,get,a\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}

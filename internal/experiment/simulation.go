@@ -17,23 +17,23 @@ import (
 // outcome does not depend on the step sizes. A Simulation is not safe for concurrent
 // use.
 type Simulation struct {
-	plan    *plan
-	file    scenario.Strategy // the strategy as written, with its workloads in file order
-	cluster *cluster.Cluster
-	demands []int // workload index of each client demand
-	seen    int   // number of events that Observe has returned
+	plan       *plan
+	strategy   scenario.Strategy // the strategy as written, with its workloads in file order
+	cluster    *cluster.Cluster
+	workloadOf []int // workload index of each client demand
+	seen       int   // number of events that Observe has returned
 }
 
 // Start prepares a run of the named strategy. An empty name selects the first strategy.
 func Start(s *scenario.Scenario, strategy string, seed uint64) (*Simulation, error) {
 	for _, candidate := range s.Strategies {
 		if strategy == "" || candidate.Name == strategy {
-			p, err := planOfSeed(candidate, seed, nil, workloads.NewCache())
+			p, err := newPlanForSeed(candidate, seed, nil, workloads.NewCache())
 			if err != nil {
 				return nil, err
 			}
-			run := &Simulation{plan: p, file: candidate}
-			run.cluster, run.demands = p.assemble(seed, nil, nil)
+			run := &Simulation{plan: p, strategy: candidate}
+			run.cluster, run.workloadOf = p.assemble(seed, nil, nil)
 			return run, nil
 		}
 	}
@@ -85,8 +85,8 @@ func (s *Simulation) Result(ctx context.Context) (*result.Strategy, error) {
 	run := s.measure()
 	outcome := run.Strategy()
 	outcome.Timeline = run.Timeline()
-	inOrder(outcome.Workloads, &s.file.Settings)
-	outcome.Fingerprint = fingerprintOf([]*sample{{fingerprint: run.Fingerprint()}})
+	sortInFileOrder(outcome.Workloads, &s.strategy.Settings)
+	outcome.Fingerprint = combineFingerprints([]*sample{{fingerprint: run.Fingerprint()}})
 	return outcome, nil
 }
 
@@ -102,5 +102,5 @@ func (s *Simulation) Slower(workload string, limit time.Duration) (n uint64) {
 }
 
 func (s *Simulation) measure() *measurement.Run {
-	return measurement.New(s.plan.strategy.Name, s.cluster, s.plan.workloads, s.demands)
+	return measurement.New(s.plan.strategy.Name, s.cluster, s.plan.workloads, s.workloadOf)
 }

@@ -18,7 +18,7 @@ func TestSimulation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	whole, err := Run(t.Context(), s, Options{Lines: true})
+	full, err := Run(t.Context(), s, Options{Lines: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,14 +42,14 @@ func TestSimulation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := whole.Strategies[0]
+	want := full.Strategies[0]
 	if got.Fingerprint != want.Fingerprint || !reflect.DeepEqual(got.Latency, want.Latency) ||
 		!reflect.DeepEqual(got.Timeline, want.Timeline) {
 		t.Errorf("stepped: fingerprint %s, latency %+v; at one go: %s, %+v",
 			got.Fingerprint, got.Latency, want.Fingerprint, want.Latency)
 	}
-	if events != len(whole.Lines) {
-		t.Errorf("%d events were observed, %d happened", events, len(whole.Lines))
+	if events != len(full.Lines) {
+		t.Errorf("%d events were observed, %d happened", events, len(full.Lines))
 	}
 	if _, err := Start(s, "nobody", 1); err == nil {
 		t.Error("an unknown strategy is started")

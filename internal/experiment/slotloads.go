@@ -17,7 +17,7 @@ import (
 func SlotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.Quantity) (
 	*migration.SlotUsage, error) {
 
-	return until(ctx, func() (*migration.SlotUsage, error) { return slotLoads(ctx, s, strategy, by) })
+	return interruptibly(ctx, func() (*migration.SlotUsage, error) { return slotLoads(ctx, s, strategy, by) })
 }
 
 func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.Quantity) (
@@ -27,7 +27,7 @@ func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by opera
 	if c := &st.Settings.Cluster; !c.HasSlots() {
 		return nil, fmt.Errorf("there are no slots under strategy %s, whose kind is %q", st.Name, c.Kind)
 	}
-	p, err := planOfSeed(st, s.Seed, nil, workloads.NewCache())
+	p, err := newPlanForSeed(st, s.Seed, nil, workloads.NewCache())
 	if err != nil {
 		return nil, err
 	}
@@ -37,12 +37,12 @@ func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by opera
 		for slot, n := range p.keys.SlotKeys {
 			load[slot] = int64(n)
 		}
-		for _, key := range p.missing(s.Seed) {
+		for _, key := range p.missingKeys(s.Seed) {
 			load[p.keys.Slots[key]]--
 		}
 	case operator.ByBytes:
 		copy(load[:], p.keys.SlotBytes)
-		for _, key := range p.missing(s.Seed) {
+		for _, key := range p.missingKeys(s.Seed) {
 			load[p.keys.Slots[key]] -= int64(p.keys.Values[key]) + p.keys.NameBytes(key)
 		}
 	default:

@@ -12,7 +12,7 @@ import (
 )
 
 // SlotLoads agrees with a run's hottest slot and its key count.
-func TestSlotLoadsAreThoseOfARun(t *testing.T) {
+func TestSlotLoadsMatchRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
 	}

@@ -74,7 +74,7 @@ value_size = "10KB"
 
 // An atomic slot migration also copies the keys to the new owner's replicas.
 func TestReplicasOfMovedSlots(t *testing.T) {
-	pass(t, `
+	checkThresholds(t, `
 title = "x"
 duration = "20s"
 warmup = "1s"

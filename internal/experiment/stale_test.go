@@ -5,7 +5,7 @@ import "testing"
 // A primary that was frozen and replaced returns stale data when it resumes. That
 // counts as a stale read only if the client is still waiting for the reply.
 func TestStaleReadsHaveReaders(t *testing.T) {
-	pass(t, `
+	checkThresholds(t, `
 title = "x"
 duration = "25s"
 [cluster]

@@ -35,7 +35,7 @@ func TestCapacityAgainstSweeps(t *testing.T) {
 			at.Settings = at.Settings.Times(load)
 			all, loads = append(all, trial{at, limitsOf(s, strategy)}), append(loads, load)
 		}
-		sweep := &trials{scenario: s, cache: workloads.NewCache()}
+		sweep := &trialRunner{scenario: s, keyCache: workloads.NewCache()}
 		outcomes, err := sweep.run(context.Background(), all, s.Seeds)
 		if err != nil {
 			t.Fatal(err)

@@ -50,7 +50,7 @@ func worstCases(t scenario.Threshold) (all []scenario.Threshold) {
 func limit(t scenario.Threshold, value float64, reference []float64) float64 {
 	switch {
 	case t.Reference != nil:
-		return t.Factor * newMean(reference).Mean
+		return t.Factor * studentMean(reference).Mean
 	case t.Op == "in" && value > (t.Low+t.High)/2:
 		return t.High
 	}
@@ -76,16 +76,16 @@ func evaluate(mean estimator, t scenario.Threshold, values, reference []float64)
 	low, high := t.Low, t.High
 	nevers := count(values, isNever)
 	if nevers > 0 {
-		value, why = known(mean, values), neverIn(t, nevers, n)
+		value, why = finiteMean(mean, values), explainNever(t, nevers, n)
 	}
 	if t.Reference != nil {
 		nevers += count(reference, isNever)
 		values = differences(t, values, reference[:n])
 		low, high = 0, 0
 	}
-	verdict := compareWith(mean, t, values, low, high)
+	verdict := compareInterval(mean, t, values, low, high)
 	if t.EachSeed || nevers > 0 {
-		verdict = compareEach(t, values, low, high)
+		verdict = compareEachSeed(t, values, low, high)
 	}
 	if verdict == result.Inconclusive && why == "" {
 		why = "too close to call: add seeds, or run longer"
@@ -96,17 +96,17 @@ func evaluate(mean estimator, t scenario.Threshold, values, reference []float64)
 // isNever reports whether v is never or unknowable.
 func isNever(v float64) bool { return math.IsInf(v, 0) }
 
-func count(values []float64, is func(float64) bool) (n int) {
+func count(values []float64, match func(float64) bool) (n int) {
 	for _, v := range values {
-		if is(v) {
+		if match(v) {
 			n++
 		}
 	}
 	return n
 }
 
-// known returns the mean of the finite values, or never if there are none.
-func known(mean estimator, values []float64) result.Mean {
+// finiteMean returns the mean of the finite values, or never if there are none.
+func finiteMean(mean estimator, values []float64) result.Mean {
 	values = slices.DeleteFunc(slices.Clone(values), isNever)
 	if len(values) == 0 {
 		return result.Mean{Mean: never, Low: never, High: never, N: 0}
@@ -114,8 +114,8 @@ func known(mean estimator, values []float64) result.Mean {
 	return mean(values)
 }
 
-// neverIn explains in how many seeds an event never happened.
-func neverIn(t scenario.Threshold, nevers, seeds int) string {
+// explainNever explains in how many seeds an event never happened.
+func explainNever(t scenario.Threshold, nevers, seeds int) string {
 	what := ""
 	for _, event := range []string{t.Quantity.Window.FromEvent, t.Quantity.Window.ToEvent} {
 		if event != "" {
@@ -158,27 +158,27 @@ func difference(a, b float64) float64 {
 	return a - b
 }
 
-// compareWith compares the confidence interval of the mean with the limit low, or with
+// compareInterval compares the confidence interval of the mean with the limit low, or with
 // the range from low to high.
-func compareWith(mean estimator, t scenario.Threshold, values []float64, low, high float64) result.Verdict {
+func compareInterval(mean estimator, t scenario.Threshold, values []float64, low, high float64) result.Verdict {
 	m := mean(values)
 	switch t.Op {
 	case "<":
-		return side(m.High < low, m.Low >= low)
+		return verdictOf(m.High < low, m.Low >= low)
 	case "<=":
-		return side(m.High <= low, m.Low > low)
+		return verdictOf(m.High <= low, m.Low > low)
 	case ">":
-		return side(m.Low > low, m.High <= low)
+		return verdictOf(m.Low > low, m.High <= low)
 	case ">=":
-		return side(m.Low >= low, m.High < low)
+		return verdictOf(m.Low >= low, m.High < low)
 	case "in":
-		return side(m.Low >= low && m.High <= high, m.High < low || m.Low > high)
+		return verdictOf(m.Low >= low && m.High <= high, m.High < low || m.Low > high)
 	case "within":
 		tolerance := t.Tolerance
 		if t.Reference == nil {
 			tolerance *= math.Abs(low)
 		}
-		return side(m.Low >= low-tolerance && m.High <= low+tolerance, m.High < low-tolerance || m.Low > low+tolerance)
+		return verdictOf(m.Low >= low-tolerance && m.High <= low+tolerance, m.High < low-tolerance || m.Low > low+tolerance)
 	}
 	equal := count(values, func(v float64) bool {
 		return v == low || !isNever(low) && math.Abs(v-low) <= 1e-9*max(1, math.Abs(low))
@@ -186,14 +186,14 @@ func compareWith(mean estimator, t scenario.Threshold, values []float64, low, hi
 	// Metrics are never negative, so one nonzero value proves that the mean is not 0.
 	different := !equal && (low < m.Low || low > m.High || low == 0 && t.Reference == nil)
 	if t.Op == "!=" {
-		return side(different, equal)
+		return verdictOf(different, equal)
 	}
-	return side(equal, different)
+	return verdictOf(equal, different)
 }
 
-// compareEach compares each seed's value with the limit. All seeds must pass, unless
+// compareEachSeed compares each seed's value with the limit. All seeds must pass, unless
 // the threshold specifies the share that must.
-func compareEach(t scenario.Threshold, values []float64, low, high float64) result.Verdict {
+func compareEachSeed(t scenario.Threshold, values []float64, low, high float64) result.Verdict {
 	holds := 0
 	for i, v := range values {
 		if v == unknowable { // satisfies only "== never" and ">= never"
@@ -202,7 +202,7 @@ func compareEach(t scenario.Threshold, values []float64, low, high float64) resu
 			}
 			continue
 		}
-		if compareWith(newMean, t, values[i:i+1], low, high) == result.Pass {
+		if compareInterval(studentMean, t, values[i:i+1], low, high) == result.Pass {
 			holds++
 		}
 	}
@@ -211,14 +211,14 @@ func compareEach(t scenario.Threshold, values []float64, low, high float64) resu
 		from, to = t.SeedsLow, t.SeedsHigh
 	}
 	share := float64(holds) / float64(len(values))
-	return side(share >= from-1e-9 && share <= to+1e-9, share < from-1e-9 || share > to+1e-9)
+	return verdictOf(share >= from-1e-9 && share <= to+1e-9, share < from-1e-9 || share > to+1e-9)
 }
 
-func side(right, wrong bool) result.Verdict {
+func verdictOf(passes, fails bool) result.Verdict {
 	switch {
-	case right:
+	case passes:
 		return result.Pass
-	case wrong:
+	case fails:
 		return result.Fail
 	}
 	return result.Inconclusive

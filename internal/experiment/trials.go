@@ -12,12 +12,12 @@ import (
 	"hotslot/workloads"
 )
 
-// trials runs the experiments of a capacity search. They all use the scenario's seeds
+// trialRunner runs the experiments of a capacity search. They all use the scenario's seeds
 // and share key tables.
-type trials struct {
+type trialRunner struct {
 	scenario *scenario.Scenario
 	options  Options
-	cache    *workloads.Cache
+	keyCache *workloads.Cache
 	runs     int // total so far
 }
 
@@ -29,14 +29,14 @@ type trial struct {
 
 // An outcome is the result of a trial.
 type outcome struct {
-	verdict  result.Verdict
-	broken   string            // expression of the limit that decided the verdict; empty on a pass
-	measured *result.Threshold // that limit's measured value; nil on a pass or under overload
-	strategy *result.Strategy  // nil if the trial exceeded the simulator's limits, which counts as a failure
+	verdict     result.Verdict
+	failedLimit string            // expression of the limit that decided the verdict; empty on a pass
+	measured    *result.Threshold // that limit's measured value; nil on a pass or under overload
+	strategy    *result.Strategy  // nil if the trial exceeded the simulator's limits, which counts as a failure
 }
 
 // run simulates trials in parallel, each with the given number of seeds.
-func (t *trials) run(ctx context.Context, all []trial, seeds int) ([]outcome, error) {
+func (t *trialRunner) run(ctx context.Context, all []trial, seeds int) ([]outcome, error) {
 	s := *t.scenario
 	s.Seeds, s.Strategies, s.Thresholds = seeds, nil, nil
 	for i, one := range all {
@@ -48,7 +48,7 @@ func (t *trials) run(ctx context.Context, all []trial, seeds int) ([]outcome, er
 		}
 	}
 	t.runs += len(all) * seeds
-	r, err := runWith(ctx, &s, t.options, t.cache)
+	r, err := runWith(ctx, &s, t.options, t.keyCache)
 	if err != nil && !errors.Is(err, cluster.ErrOverrun) {
 		return nil, err
 	}
@@ -72,11 +72,11 @@ func outcomeOf(r *result.Result, name string) outcome {
 	o.strategy, o.verdict = &r.Strategies[i], result.Pass
 	for _, t := range r.Thresholds {
 		if t.Strategy == name && t.Verdict != result.Pass && o.verdict != result.Fail {
-			o.verdict, o.broken, o.measured = t.Verdict, t.Expr, &t
+			o.verdict, o.failedLimit, o.measured = t.Verdict, t.Expr, &t
 		}
 	}
-	if o.strategy.Diagnosis.Has(result.Overloaded) && !o.atAnyLoad() { // overload fails even if every limit holds
-		o.verdict, o.broken, o.measured = result.Fail, keepsUp.Expr, nil
+	if o.strategy.Diagnosis.Has(result.Overloaded) && !o.failsAtAnyLoad() { // overload fails even if every limit holds
+		o.verdict, o.failedLimit, o.measured = result.Fail, overloadLimit.Expr, nil
 	}
 	return o
 }
@@ -88,33 +88,33 @@ func (o *outcome) idle() bool {
 	return o.verdict != result.Fail && (o.strategy.NoOperations() || slices.ContainsFunc(o.strategy.Runs, empty))
 }
 
-// atAnyLoad reports whether the trial failed for a reason that a lower load is unlikely
+// failsAtAnyLoad reports whether the trial failed for a reason that a lower load is unlikely
 // to fix: the keys do not fit in memory, or some slots have no primary.
-func (o *outcome) atAnyLoad() bool {
-	return o.verdict == result.Fail && (o.broken == fits.Expr || len(o.strategy.Uncovered) > 0)
+func (o *outcome) failsAtAnyLoad() bool {
+	return o.verdict == result.Fail && (o.failedLimit == memoryLimit.Expr || len(o.strategy.Uncovered) > 0)
 }
 
 // hopeless reports whether the trial failed so clearly, and for such a reason, that
 // neither a longer run nor a smaller cluster can pass.
 func (o *outcome) hopeless() bool {
-	const far = 0.8 // share of the offered load that is served
+	const minServed = 0.8 // share of the offered load that is served
 	return o.strategy != nil && o.verdict == result.Fail && o.spread() == indivisible &&
-		(o.atAnyLoad() || o.strategy.Throughput.Mean < far*o.strategy.Offered)
+		(o.failsAtAnyLoad() || o.strategy.Throughput.Mean < minServed*o.strategy.Offered)
 }
 
 // spread classifies how the trial's load is distributed over the nodes.
 func (o *outcome) spread() spread {
-	const alone, ahead = 0.9, 1.1
-	if b := &o.strategy.Diagnosis.Bottleneck; o.atAnyLoad() || b.Slot >= 0 && b.CommandShare >= alone {
+	const singleSlotShare, imbalance = 0.9, 1.1
+	if b := &o.strategy.Diagnosis.Bottleneck; o.failsAtAnyLoad() || b.Slot >= 0 && b.CommandShare >= singleSlotShare {
 		return indivisible
 	}
-	hot, sum, peers := busiest(o.strategy), 0.0, 0.0
+	hot, sum, peers := busiestNode(o.strategy), 0.0, 0.0
 	for _, n := range o.strategy.Nodes {
 		if n.Role == hot.Role {
 			sum, peers = sum+n.Utilization, peers+1
 		}
 	}
-	if hot.Utilization > ahead*sum/peers {
+	if hot.Utilization > imbalance*sum/peers {
 		return uneven
 	}
 	return even

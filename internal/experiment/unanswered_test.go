@@ -7,8 +7,8 @@ import (
 	"hotslot/result"
 )
 
-// pass runs a scenario and checks that all of its thresholds pass.
-func pass(t *testing.T, text string) *result.Result {
+// checkThresholds runs a scenario and checks that all of its thresholds pass.
+func checkThresholds(t *testing.T, text string) *result.Result {
 	t.Helper()
 	r := run(t, parse(t, text), Options{})
 	for _, th := range r.Thresholds {
@@ -23,7 +23,7 @@ func pass(t *testing.T, text string) *result.Result {
 // connection or a coalesced read. They count as errors and toward tail latency. With a
 // timeout, they fail with TIMEOUT instead.
 func TestUnanswered(t *testing.T) {
-	pass(t, `
+	checkThresholds(t, `
 duration = "2s"
 warmup   = "0s"
 [workload.w]
@@ -87,8 +87,8 @@ thresholds."*" = ["`+expr+`"]`), Options{}).Thresholds[0]
 }
 
 // An overloaded node would answer eventually, so queued operations are not errors.
-func TestOverloadAnswers(t *testing.T) {
-	pass(t, `
+func TestOverloadIsNotAnError(t *testing.T) {
+	checkThresholds(t, `
 duration = "1s"
 [node]
 costs = "round-100k"
@@ -103,7 +103,7 @@ rate = "200k/s"
 
 // A write queue that grows throughout the run is an overload. One that keeps up is not.
 func TestGrowingQueue(t *testing.T) {
-	r := pass(t, `
+	r := checkThresholds(t, `
 duration = "2s"
 [workload.w]
 kind = "counter"
@@ -125,7 +125,7 @@ keeps-up = ["overloaded == 0", "findings{rule: growing-queue} == 0"]
 // Operations that are waiting for a long event loop iteration are not errors, wherever
 // in the iteration the run ends.
 func TestLongCycles(t *testing.T) {
-	pass(t, `
+	checkThresholds(t, `
 node.costs = { profile = "round-100k", speed = 0.05 }
 workload.w = { kind = "counter", key = "k", rate = "7k/s" }
 vary.duration = ["2s", "2250ms", "2500ms", "2750ms", "3s"]
@@ -134,7 +134,7 @@ thresholds.baseline-duration-3s = ["findings{rule: long-cycle} == 1"]`)
 }
 
 func TestUnansweredBeforeTheirDeadline(t *testing.T) {
-	found := pass(t, `
+	found := checkThresholds(t, `
 duration   = "1s"
 client.deadline = "1m"
 workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }

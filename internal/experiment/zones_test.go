@@ -4,7 +4,7 @@ import "testing"
 
 // If the clients and their node are in different zones, all traffic crosses zones.
 func TestBytesBetweenZones(t *testing.T) {
-	pass(t, `
+	checkThresholds(t, `
 duration = "1s"
 [cluster]
 primaries = 1
