@@ -32,9 +32,9 @@ type connections struct {
 	deferred    []readyConn // connections to read in the next cycle
 	fromPrimary unreadQueue
 
-	shared    []sharedConn // indexed by connection number
-	lastOrder []uint32     // shared connections returned by the previous poll
-	scratch   []readyConn  // used by restoreOrder
+	shared    sim.SparseMap[sharedConn] // by connection number; see connections.get
+	lastOrder []uint32                  // shared connections returned by the previous poll
+	scratch   []readyConn               // used by restoreOrder
 
 	budget      readBudget // of the shared connection being read
 	justBlocked bool       // the latest command blocked the shared connection being read
@@ -73,6 +73,18 @@ type sharedConn struct {
 	scheduled bool       // the connection is ready, deferred or blocked
 	unblocked bool       // the connection was blocked and has not been read since
 	position  uint32     // 1-based index in the ready list; used by restoreOrder
+}
+
+// idle reports whether c has no state that needs to be kept.
+func (c *sharedConn) idle() bool {
+	return !c.scheduled && !c.unblocked && c.queue.Empty() && c.partial == 0
+}
+
+// get returns the state of a shared connection. The pointer is valid until the next call.
+// Connections are numbered across the whole cluster and most are idle, so the node keeps
+// state only for the active ones.
+func (cs *connections) get(number uint32) *sharedConn {
+	return cs.shared.Insert(uint64(number), (*sharedConn).idle)
 }
 
 // A readBudget tracks one read from a shared connection.
@@ -146,9 +158,7 @@ func (cs *connections) listReady(now sim.Time) {
 		cs.receive(queue[i])
 	}
 	cs.inbox.drop(i)
-	if len(cs.shared) > 0 {
-		cs.restoreOrder(cs.ready[first:], now == cs.proc.busyUntil)
-	}
+	cs.restoreOrder(cs.ready[first:], now == cs.proc.busyUntil)
 }
 
 // receive assigns a message to its connection and marks the connection as ready.
@@ -171,10 +181,7 @@ func (cs *connections) receive(d sim.Delivery) {
 		c := &cs.ready[len(cs.ready)-1]
 		c.msg, c.ref = m, d.Ref()
 	default:
-		for int(m.Conn) >= len(cs.shared) {
-			cs.shared = append(cs.shared, sharedConn{})
-		}
-		c := &cs.shared[m.Conn]
+		c := cs.get(m.Conn)
 		c.queue.Push(env.Sched, d.Ref())
 		if !c.scheduled {
 			c.scheduled = true
@@ -206,22 +213,25 @@ func (cs *connections) handleInKernel(ref sim.Ref, m *wire.Message) bool {
 // list until a poll finds it empty. If this poll directly follows the previous cycle,
 // shared connections that were ready last time move to the front in their old order.
 func (cs *connections) restoreOrder(ready []readyConn, backToBack bool) {
-	if backToBack && len(cs.lastOrder) > 0 {
+	if backToBack && len(cs.lastOrder) > 0 && len(ready) > 1 {
 		for i := range ready {
 			if ready[i].conn != 0 {
-				cs.shared[ready[i].conn].position = uint32(i) + 1
+				cs.get(ready[i].conn).position = uint32(i) + 1
 			}
 		}
 		ordered := cs.scratch[:0]
 		for _, conn := range cs.lastOrder {
-			if c := &cs.shared[conn]; c.position > 0 {
+			if c := cs.shared.Get(uint64(conn)); c != nil && c.position > 0 {
 				ordered = append(ordered, ready[c.position-1])
 				c.position = 0
 			}
 		}
 		for _, c := range ready {
-			if c.conn == 0 || cs.shared[c.conn].position > 0 {
+			if c.conn == 0 {
 				ordered = append(ordered, c)
+			} else if conn := cs.get(c.conn); conn.position > 0 {
+				ordered = append(ordered, c)
+				conn.position = 0
 			}
 		}
 		cs.scratch = ordered
@@ -230,7 +240,6 @@ func (cs *connections) restoreOrder(ready []readyConn, backToBack bool) {
 	cs.lastOrder = cs.lastOrder[:0]
 	for i := range ready {
 		if conn := ready[i].conn; conn != 0 {
-			cs.shared[conn].position = 0
 			cs.lastOrder = append(cs.lastOrder, conn)
 		}
 	}
@@ -248,7 +257,7 @@ func (cs *connections) beginRead(c *readyConn) {
 	cs.budget = readBudget{remaining: readBufferBytes, firstReply: len(cs.replies)}
 	if env := cs.proc.env; env.Costs.Move != 0 {
 		bytes := int64(0)
-		cs.shared[c.conn].queue.Each(env.Sched, func(ref sim.Ref) { bytes += env.Sched.At(ref).Bytes() })
+		cs.get(c.conn).queue.Each(env.Sched, func(ref sim.Ref) { bytes += env.Sched.At(ref).Bytes() })
 		cs.budget.buffered = min(bytes, readBufferBytes)
 	}
 }
@@ -256,7 +265,7 @@ func (cs *connections) beginRead(c *readyConn) {
 // nextCommand returns the next complete command of the current read, and reserves
 // its place among the replies to c. It returns a nil message if there is none.
 func (cs *connections) nextCommand(at sim.Time, c *readyConn) (sim.Ref, *wire.Message) {
-	conn, budget := &cs.shared[c.conn], &cs.budget
+	conn, budget := cs.get(c.conn), &cs.budget
 	if conn.queue.Empty() || budget.remaining <= 0 {
 		return 0, nil
 	}
@@ -281,7 +290,7 @@ func (cs *connections) nextCommand(at sim.Time, c *readyConn) (sim.Ref, *wire.Me
 // read in the next cycle.
 func (cs *connections) endRead(c *readyConn) {
 	c.last = uint32(len(cs.replies))
-	conn := &cs.shared[c.conn]
+	conn := cs.get(c.conn)
 	conn.scheduled, conn.unblocked = !conn.queue.Empty(), false
 	if conn.scheduled {
 		cs.deferred = append(cs.deferred, readyConn{conn: c.conn})
@@ -313,7 +322,7 @@ func (cs *connections) unblock(m *wire.Message) {
 	if m.Conn == 0 {
 		return
 	}
-	conn := &cs.shared[m.Conn]
+	conn := cs.get(m.Conn)
 	conn.scheduled = !conn.queue.Empty()
 	conn.unblocked = conn.scheduled
 	if conn.scheduled {
@@ -323,7 +332,7 @@ func (cs *connections) unblock(m *wire.Message) {
 
 // wasUnblocked reports whether c is being read for the first time since it was unblocked.
 func (cs *connections) wasUnblocked(c *readyConn) bool {
-	return c.msg == nil && cs.shared[c.conn].unblocked
+	return c.msg == nil && cs.get(c.conn).unblocked
 }
 
 // reattach brings blocked command m back into the cycle. It returns a readyConn whose
@@ -437,7 +446,7 @@ func (cs *connections) clusterAcceptHandler(at sim.Time, m *wire.Message) sim.Ti
 // closed, unless the connection is already scheduled to be read.
 func (cs *connections) resetQueued(at sim.Time, conn uint32) {
 	sched := cs.proc.env.Sched
-	for c := &cs.shared[conn]; !c.scheduled && !c.queue.Empty(); {
+	for c := cs.get(conn); !c.scheduled && !c.queue.Empty(); {
 		ref := c.queue.Pop(sched)
 		cs.proc.resetConnection(at, ref, sched.At(ref))
 	}
@@ -476,9 +485,17 @@ func (cs *connections) eachPolled(f func(sim.Ref)) {
 	}
 }
 
-// eachQueued calls f for the requests queued on shared connections.
+// eachQueued calls f for the requests queued on shared connections, in the order of
+// the connection numbers.
 func (cs *connections) eachQueued(f func(sim.Ref)) {
-	for i := range cs.shared {
-		cs.shared[i].queue.Each(cs.proc.env.Sched, f)
+	var numbers []uint32
+	for number, c := range cs.shared.All() {
+		if !c.queue.Empty() {
+			numbers = append(numbers, uint32(number))
+		}
+	}
+	slices.Sort(numbers)
+	for _, number := range numbers {
+		cs.get(number).queue.Each(cs.proc.env.Sched, f)
 	}
 }
