@@ -10,8 +10,6 @@ import { linearAxis, logScale } from "./scales.js";
 import { chartWidth, em, label, line, svg, text, textWidth } from "./svg.js";
 import { truncate } from "./util.js";
 
-const MICROS_PER_UNIT = { us: 1, µs: 1, ms: 1e3, s: 1e6 };
-
 /** Draws the maximum load of each strategy as a multiple of the current load. */
 function drawMaxLoad(container, { strategies }, colors) {
   drawBarChart(container, {
@@ -28,7 +26,7 @@ function drawMaxLoad(container, { strategies }, colors) {
 }
 
 /** Plots P99 latency against the load, or against the setting that the search varied. */
-function drawCapacityCurves(container, { strategies, keep, vary }, colors) {
+function drawCapacityCurves(container, { strategies, vary }, colors) {
   const formatX = (x) => (vary ? String(x) : `${trimZeros(x.toFixed(2))}x`);
   const toPoint = ({ value, factor, p99_us: p99, verdict }) => {
     const x = vary ? value : factor;
@@ -46,14 +44,15 @@ function drawCapacityCurves(container, { strategies, keep, vary }, colors) {
     .filter(({ points }) => points.length > 0);
   if (series.length === 0) return;
   const maxX = Math.max(1.2, ...series.map(({ points }) => points.at(-1).x));
-  const limit = keep.map((expr) => /^p99 *<=? *([\d.]+) *(us|µs|ms|s)$/.exec(expr)).find(Boolean);
+  // A line across the whole chart would be misleading if the strategies had different limits.
+  const limits = new Set(strategies.map((strategy) => strategy.p99_limit_us));
   drawLineChart(container, {
     title: vary ? `P99 vs. ${vary}` : "P99 vs. load (1x = current load)",
     series,
     xTicks: linearAxis(maxX).ticks.map((x) => [x, formatX(x)]),
     formatY: formatMicros,
     logY: true,
-    threshold: limit && limit[1] * MICROS_PER_UNIT[limit[2]],
+    threshold: limits.size === 1 ? [...limits][0] : undefined,
   });
   container.append(el("p", { class: "small" }, "Hollow points violate a limit."));
 }
