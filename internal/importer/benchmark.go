@@ -8,8 +8,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// benchmarked are the lines in which redis-benchmark says how many commands a second there were: of --csv, of -q, and
-// of the summary that follows a heading with the command.
+// Patterns for redis-benchmark output. The rate appears in a --csv row, in a -q
+// line, or in the summary that follows a heading with the command name.
 var (
 	benchmarkRow     = regexp.MustCompile(`^"(\w+)[^"]*","?([\d.]+)`)
 	benchmarkShort   = regexp.MustCompile(`^(\w+)[^:]*: ([\d.]+) requests per second`)
@@ -18,36 +18,37 @@ var (
 	benchmarkNodes   = regexp.MustCompile(`^Cluster has (\d+) master nodes`)
 )
 
-// A benchmark is what redis-benchmark says before a rate.
-type benchmark struct {
+// A benchmarkState holds what redis-benchmark printed before the line with the rate.
+type benchmarkState struct {
 	nodes   float64
 	command string
 }
 
-// benchmarkLine reads a line of redis-benchmark.
-func (r *reader) benchmarkLine(line []byte) error {
-	b, _ := r.state.(*benchmark)
+// parseBenchmarkLine parses a line of redis-benchmark output.
+func (r *reader) parseBenchmarkLine(line []byte) error {
+	b, _ := r.state.(*benchmarkState)
 	if b == nil {
-		b = &benchmark{nodes: 1}
+		b = &benchmarkState{nodes: 1}
 		r.state = b
 	}
 	text := string(line)
 	if m := benchmarkNodes.FindStringSubmatch(text); m != nil {
-		b.nodes = number(m[1])
+		b.nodes = parseCount(m[1])
 	} else if m := benchmarkHeading.FindStringSubmatch(text); m != nil {
 		b.command = m[1]
 	} else if m := benchmarkRow.FindStringSubmatch(text); m != nil {
-		r.served(m[1], number(m[2])/b.nodes)
+		r.addBenchmark(m[1], parseCount(m[2])/b.nodes)
 	} else if m := benchmarkSummary.FindStringSubmatch(text); m != nil {
-		r.served(b.command, number(m[1])/b.nodes)
+		r.addBenchmark(b.command, parseCount(m[1])/b.nodes)
 	} else if m := benchmarkShort.FindStringSubmatch(text); m != nil {
-		r.served(m[1], number(m[2])/b.nodes)
+		r.addBenchmark(m[1], parseCount(m[2])/b.nodes)
 	}
 	return nil
 }
 
-// memtier reads the JSON of memtier_benchmark. It returns false for other JSON.
-func (r *reader) memtier(document []byte) bool {
+// parseMemtierJSON parses the JSON output of memtier_benchmark. It returns false for
+// any other JSON.
+func (r *reader) parseMemtierJSON(document []byte) bool {
 	var answer struct {
 		All map[string]json.RawMessage `json:"ALL STATS"`
 	}
@@ -58,55 +59,58 @@ func (r *reader) memtier(document []byte) bool {
 		Rate float64 `json:"Ops/sec"`
 	}
 	if json.Unmarshal(answer.All["Totals"], &totals) == nil {
-		r.served("GET", totals.Rate)
-		r.served("SET", totals.Rate)
+		r.addBenchmark("GET", totals.Rate)
+		r.addBenchmark("SET", totals.Rate)
 	}
 	return true
 }
 
-// served notes how many commands a second a node served in a benchmark.
-func (e *Evidence) served(name string, rate float64) {
+// addBenchmark records that a single node ran a command at rate ops/s in a
+// benchmark. The highest rate for each command wins.
+func (e *Evidence) addBenchmark(name string, rate float64) {
 	if command, known := wire.ParseCommand(strings.ToUpper(name)); known && rate > 0 {
 		e.Benchmarks[command] = max(e.Benchmarks[command], rate)
 	}
 }
 
-// histogram reads LATENCY HISTOGRAM: for each command its name, the number of calls, and how many took at most 1, 2, 4
-// … microseconds.
-func (r *reader) histogram(words []string) error {
+// parseLatencyHistogram parses a LATENCY HISTOGRAM reply. For each command it holds
+// the name, the number of calls, and cumulative counts for buckets of 1, 2, 4, ...
+// microseconds.
+func (r *reader) parseLatencyHistogram(words []string) error {
 	for i := 0; i+3 < len(words) && words[i+1] == "calls"; {
-		name, calls := strings.ToLower(words[i]), number(words[i+2])
-		usec, before, bound := 0.0, 0.0, 0.0
-		for i += 4; i+1 < len(words) && isNumber(words[i]); i += 2 {
-			until := number(words[i])
-			usec += (number(words[i+1]) - before) * (bound + until) / 2
-			before, bound = number(words[i+1]), until
+		name, calls := strings.ToLower(words[i]), parseCount(words[i+2])
+		usec, previousCount, lowerBound := 0.0, 0.0, 0.0
+		for i += 4; i+1 < len(words) && isDigits(words[i]); i += 2 {
+			upperBound := parseCount(words[i])
+			usec += (parseCount(words[i+1]) - previousCount) * (lowerBound + upperBound) / 2
+			previousCount, lowerBound = parseCount(words[i+1]), upperBound
 		}
 		r.Histogram[name] = r.Histogram[name].plus(Calls{calls, usec})
 	}
 	return nil
 }
 
-// memoryStats reads MEMORY STATS.
-func (r *reader) memoryStats(words []string) error {
+// parseMemoryStats parses a MEMORY STATS reply.
+func (r *reader) parseMemoryStats(words []string) error {
 	for i := 0; i+1 < len(words); i += 2 {
 		switch {
-		case strings.HasPrefix(words[i], "db.") && isNumber(words[i][len("db."):]):
-			i-- // what follows belongs to it
+		case strings.HasPrefix(words[i], "db.") && isDigits(words[i][len("db."):]):
+			i-- // db.N is followed by nested fields, not by a value
 		case words[i] == "keys.count":
-			r.stored.keys += number(words[i+1])
+			r.stored.keys += parseCount(words[i+1])
 		case words[i] == "dataset.bytes":
-			r.stored.bytes += number(words[i+1])
+			r.stored.bytes += parseCount(words[i+1])
 		}
 	}
 	return nil
 }
 
-// A dataset is what nodes hold.
+// A dataset is the size of the stored data.
 type dataset struct{ keys, bytes float64 }
 
-// keys returns how many keys all primaries have by INFO or MEMORY STATS, and what one takes; 0: nobody knows.
-func (e *Evidence) keys() (count, bytes int) {
+// keyspaceSize returns the number of keys on all primaries and the mean bytes per
+// key, from INFO or MEMORY STATS. It returns zeros if neither is available.
+func (e *Evidence) keyspaceSize() (count, bytes int) {
 	var all dataset
 	for _, n := range e.Primaries() {
 		if n.Server != nil && len(n.Samples) > 0 {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Without INFO, a benchmark tells what commands cost at most, LATENCY HISTOGRAM how often each is called, and MEMORY
-// STATS how many keys there are.
+// Without INFO, a benchmark bounds the command costs, LATENCY HISTOGRAM gives the
+// command mix, and MEMORY STATS gives the key count.
 func TestWithoutInfo(t *testing.T) {
 	const histogram = "get\ncalls\n17800\nhistogram_usec\n1\n17245\n2\n17765\n4\n17800\n" +
 		"set\ncalls\n16273\nhistogram_usec\n1\n13949\n2\n15681\n4\n16273\n"
@@ -18,9 +18,9 @@ func TestWithoutInfo(t *testing.T) {
 			"  throughput summary: 25000.00 requests per second\n",
 		"memtier": "{\n \"ALL STATS\": {\n \"Totals\": {\"Count\": 51001, \"Ops/sec\": 25000}}}\n",
 	} {
-		scenario := valid(t, member("1", "", "0-16383"), text, histogram, "peak.allocated\n8706056\ndb.0\n"+
+		scenario := validScenario(t, member("1", "", "0-16383"), text, histogram, "peak.allocated\n8706056\ndb.0\n"+
 			"overhead.hashtable.main\n881512\n"+
 			"db.dict.rehashing.count\n0\nkeys.count\n10000\nkeys.bytes-per-key\n505\ndataset.bytes\n5000000\n")
-		says(t, scenario, `get = "40us"`, "count = 10000", "value_size = 500", "GET 522/s, SET 478/s")
+		wantContains(t, scenario, `get = "40us"`, "count = 10000", "value_size = 500", "GET 522/s, SET 478/s")
 	}
 }

@@ -23,7 +23,7 @@ func (d *Draft) Calibrate(ctx context.Context,
 			return nil, fmt.Errorf("internal error: the generated scenario is invalid: %w", err)
 		}
 		s.Seeds = 1
-		if len(d.Blocks()) > 0 {
+		if len(d.blockingReads()) > 0 {
 			s.Seeds = 6 // big-key reads are rare, so one run sees too few of them
 		}
 		r, err := simulate(ctx, s)
@@ -31,7 +31,7 @@ func (d *Draft) Calibrate(ctx context.Context,
 			return nil, err
 		}
 		simulated := &r.Strategies[0]
-		if round == calibrationRounds || !d.Correct(simulated) {
+		if round == calibrationRounds || !d.correctCosts(simulated) {
 			return &Report{d, simulated}, nil
 		}
 	}

@@ -9,48 +9,50 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hotslot/internal/scenario"
 )
 
-func (d *Draft) client(p *page) {
+func (d *Draft) writeClient(p *tomlWriter) {
 	e := d.Evidence
-	p.table("network")
-	sockets := 0.0 // microseconds of a process for each command
-	if e.Local() && d.Measured {
-		way := d.Costs.Request * otherEnd
-		if d.chargesClients() {
-			sockets, way = 2*way, 0
+	p.startTable("network")
+	socketUsec := 0.0 // client CPU time per command
+	if e.hasLocalClients() && d.CostsFitted {
+		oneWay := d.Costs.Request * clientSocketShare
+		if d.socketsUseClientCPU() {
+			socketUsec, oneWay = 2*oneWay, 0
 		}
-		p.text("one_way", fmt.Sprintf("lognormal(%s, %s)", micros(wakeUp+way), micros(wakeUpTail+way)),
-			"clients use loopback; as measured on other machines")
+		p.setString("one_way", fmt.Sprintf("lognormal(%s, %s)", formatMicros(wakeupUsec+oneWay), formatMicros(wakeupP99Usec+oneWay)),
+			"clients connect over loopback; typical values from other machines")
 	} else if trip := e.roundTrip(); trip > 0 {
-		way := max(1, (trip-d.Costs.Request)/2)
-		p.text("one_way", fmt.Sprintf("lognormal(%s, %s)", micros(way*0.9), micros(way*2.5)),
-			"redis-cli --latency: "+micros(trip)+" there and back; the P99 is a guess")
+		oneWay := max(1, (trip-d.Costs.Request)/2)
+		p.setString("one_way", fmt.Sprintf("lognormal(%s, %s)", formatMicros(oneWay*0.9), formatMicros(oneWay*2.5)),
+			"from a PING round trip of "+formatMicros(trip)+"; the P99 is a guess")
 	} else {
-		p.text("one_way", "100us", "a guess: one data centre")
+		p.setString("one_way", "100us", "a guess, typical of a single data center")
 	}
-	p.table("client")
-	if share := e.ReadsOfReplicas(); share > 0.02 {
+	p.startTable("client")
+	if share := e.replicaReadShare(); share > 0.02 {
 		from := "any"
 		if share > 0.9 {
 			from = "replica"
 		}
-		p.text("read_from", from, fmt.Sprintf("INFO: replicas serve %.0f%% of the reads", 100*share))
+		p.setString("read_from", from, fmt.Sprintf("INFO: replicas serve %.0f%% of the reads", 100*share))
 	}
-	if known, real := d.library(); known != "" {
-		p.text("library", known, "CLIENT LIST: "+real)
+	if profile, reported := d.clientLibrary(); profile != "" {
+		p.setString("library", profile, "CLIENT LIST: "+reported)
 	}
-	if sockets > 0 {
-		p.text("cpu_per_command", micros(sockets), "a guess: to write and read a socket, by what that takes the nodes on the same machine")
+	if socketUsec > 0 {
+		p.setString("cpu_per_command", formatMicros(socketUsec), "a guess: socket I/O time, estimated from the nodes on the same machine")
 	}
-	if d.Decodes() {
-		p.text("cpu_per_value", "0.3us", "a guess: hiredis decodes a field of a hash in that time, ioredis in 2.4us, plain redis-py in 5us")
+	if d.readsCollections() {
+		p.setString("cpu_per_value", "0.3us", "a guess: hiredis needs this long per hash field; ioredis needs 2.4us, pure-Python redis-py 5us")
 	}
-	if n := e.pipelining(); n > pipelined && !pipelines(d.Workloads) {
-		p.set("pipelined", "true", fmt.Sprintf("INFO: nodes read %s commands at a time", figure(n, 2)))
+	if n := e.commandsPerRead(); n > pipeliningThreshold && !hasPipelines(d.Workloads) {
+		p.set("pipelined", "true", fmt.Sprintf("INFO: nodes get %s commands per socket read", formatNumber(n, 2)))
 		if len(e.Clients) == 0 {
-			p.set("connections", "1", "a guess: of each process to each node, as clients have that pipeline")
+			p.set("connections", "1", "a guess: pipelining clients usually open one connection per node")
 		}
 	}
 	if len(e.Clients) == 0 {
@@ -60,65 +62,73 @@ func (d *Draft) client(p *page) {
 	for _, n := range e.Clients {
 		connections += n
 	}
-	p.set("processes", strconv.Itoa(min(len(e.Clients), 10_000)), "CLIENT LIST, by address and name")
-	p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientsOf))))),
-		fmt.Sprintf("CLIENT LIST: %d connections to %d nodes", connections, e.ClientsOf))
+	p.set("processes", strconv.Itoa(min(len(e.Clients), 10_000)), "CLIENT LIST: distinct client addresses and names")
+	p.set("connections", strconv.Itoa(max(1, int(math.Round(float64(connections)/float64(len(e.Clients)*e.ClientLists))))),
+		fmt.Sprintf("CLIENT LIST: %s to %s", english.Plural(connections, "connection", ""), english.Plural(e.ClientLists, "node", "")))
 }
 
-// Decodes reports whether clients read whole collections. No source tells how long they take to decode one.
-func (d *Draft) Decodes() bool {
+// readsCollections reports whether clients read large collections in full. No source
+// shows how long clients take to decode those replies.
+func (d *Draft) readsCollections() bool {
 	return slices.ContainsFunc(d.Workloads, func(w Workload) bool { return w.Elements > 0 })
 }
 
-// library returns the profile of the client library that has most connections, and how it calls itself. Of its releases
-// it is the newest that is not newer than theirs, or else the oldest.
-func (d *Draft) library() (known, real string) {
-	most := 0
+// clientLibrary returns the simulator's profile for the client library with the most
+// connections, and the name and version that the library reports. It picks the
+// newest profile that is not newer than that version, or else the oldest one.
+func (d *Draft) clientLibrary() (match, reported string) {
+	maxConnections := 0
 	for _, library := range slices.Sorted(maps.Keys(d.Evidence.Libraries)) {
-		if n := d.Evidence.Libraries[library]; n > most {
-			real, most = library, n
+		if n := d.Evidence.Libraries[library]; n > maxConnections {
+			reported, maxConnections = library, n
 		}
 	}
-	name, version, _ := strings.Cut(real, " ")
-	name, _, _ = strings.Cut(strings.ToLower(name), "(") // go-redis(,go1.24): what follows is about the application
+	name, version, _ := strings.Cut(reported, " ")
+	name, _, _ = strings.Cut(strings.ToLower(name), "(") // drop a suffix, as in "go-redis(,go1.24)"
 	if strings.HasPrefix(name, "glide") {                // GlideJava, GlidePy
 		name = "valkey-glide"
 	}
 	for _, profile := range scenario.Libraries() {
-		if of, release, is := strings.Cut(profile, "@"); is && of == name {
-			if known = profile; !newer(release, version) {
+		if library, release, ok := strings.Cut(profile, "@"); ok && library == name {
+			if match = profile; !isNewer(release, version) {
 				break
 			}
 		}
 	}
-	return known, real
+	return match, reported
 }
 
-// Over loopback, a packet takes the time to wake a thread, and the kernel's work for a socket at the other end: about a
-// third of what a node spends on a command beside its execution. One thread in a hundred waits for a core, here of two
-// that were a quarter busy. Measured on nine clusters with two different clients.
+// Over loopback, the one-way latency is the time to wake a thread plus the kernel's
+// socket work on the client side. The socket work is about a third of a node's
+// per-command overhead. The P99 includes waiting for a core, on a two-core machine
+// at 25% utilization. These values were measured on nine clusters with two different
+// clients.
 const (
-	wakeUp     = 10.0 // microseconds
-	wakeUpTail = 70.0 // P99
-	otherEnd   = 1.0 / 3
+	wakeupUsec        = 10.0
+	wakeupP99Usec     = 70.0
+	clientSocketShare = 1.0 / 3
 )
 
-// pipelined is the number of commands in a read from which on clients are taken to pipeline.
-const pipelined = 1.3
+// pipeliningThreshold is the mean number of commands per socket read above which
+// clients are assumed to pipeline.
+const pipeliningThreshold = 1.3
 
-// chargesClients reports whether the work for sockets takes the CPU of a process, so that commands which it sends at
-// once leave one after the other. Else it is a mere delay: a pipeline is one write, and few processes would limit the
-// capacity by their cores, which no dump tells.
-func (d *Draft) chargesClients() bool {
+// socketsUseClientCPU reports whether to model socket work as client CPU time, which
+// serializes the commands that one process sends at once. Otherwise it is modeled as
+// plain delay. Delay is the better model for pipelines, which need only one write,
+// and for a small number of processes, whose unknown core count would otherwise
+// limit throughput.
+func (d *Draft) socketsUseClientCPU() bool {
 	e := d.Evidence
-	return len(e.Clients) >= 2*len(e.Primaries()) && e.pipelining() <= pipelined && !pipelines(d.Workloads)
+	return len(e.Clients) >= 2*len(e.Primaries()) && e.commandsPerRead() <= pipeliningThreshold && !hasPipelines(d.Workloads)
 }
 
-// Local reports whether all clients are on the machines of the nodes, by their addresses or else the nodes'.
-func (e *Evidence) Local() bool {
+// hasLocalClients reports whether all clients connect over loopback. If no client
+// address is known, it checks the nodes' addresses instead.
+func (e *Evidence) hasLocalClients() bool {
 	addresses := slices.Collect(maps.Keys(e.Clients))
 	for _, t := range e.Recordings {
-		if _, address, is := strings.Cut(string(t.client), " "); is { // behind the database
+		if _, address, ok := strings.Cut(string(t.lastClient), " "); ok { // the address follows the database number
 			addresses = append(addresses, address)
 		}
 	}
@@ -132,7 +142,8 @@ func (e *Evidence) Local() bool {
 	})
 }
 
-// roundTrip returns the mean round trip of a PING in microseconds; 0: unknown.
+// roundTrip returns the mean PING round-trip time in microseconds, or 0 if it is
+// unknown.
 func (e *Evidence) roundTrip() float64 {
 	sum, n := 0.0, 0.0
 	for _, p := range e.Pings {
@@ -142,8 +153,8 @@ func (e *Evidence) roundTrip() float64 {
 	return sum / max(n, 1)
 }
 
-// clientLine reads a line of CLIENT LIST.
-func (r *reader) clientLine(line []byte) error {
+// parseClientLine parses a line of CLIENT LIST output.
+func (r *reader) parseClientLine(line []byte) error {
 	fields := map[string]string{}
 	for _, word := range strings.Fields(string(line)) {
 		name, value, _ := strings.Cut(word, "=")
@@ -158,7 +169,7 @@ func (r *reader) clientLine(line []byte) error {
 	if ids == nil || ids[fields["id"]] { // a repeated ID means that another list was appended
 		ids = map[string]bool{}
 		r.state = ids
-		r.ClientsOf++
+		r.ClientLists++
 	}
 	ids[fields["id"]] = true
 	r.Clients[process]++
@@ -168,22 +179,22 @@ func (r *reader) clientLine(line []byte) error {
 	return nil
 }
 
-var latencies = regexp.MustCompile(`[\d.]+`)
+var decimalNumber = regexp.MustCompile(`[\d.]+`)
 
-// latencyLine reads what redis-cli --latency prints: the shortest, longest and mean round trip in milliseconds, and how
-// many there were.
-func (r *reader) latencyLine(line []byte) error {
-	if n := latencies.FindAllString(string(line), 4); len(n) == 4 {
-		r.Pings = append(r.Pings, Ping{MeanUsec: number(n[2]) * 1000, Count: number(n[3])})
+// parseLatencyLine parses the output of redis-cli --latency: the minimum, maximum
+// and mean round-trip times in milliseconds, then the number of samples.
+func (r *reader) parseLatencyLine(line []byte) error {
+	if n := decimalNumber.FindAllString(string(line), 4); len(n) == 4 {
+		r.Pings = append(r.Pings, Ping{MeanUsec: parseCount(n[2]) * 1000, Count: parseCount(n[3])})
 	}
 	return nil
 }
 
-// A Ping is what redis-cli --latency measured.
+// A Ping is a round-trip measurement: the mean in microseconds of Count samples.
 type Ping struct{ MeanUsec, Count float64 }
 
-// ReadsOfReplicas returns the share of all reads that replicas serve.
-func (e *Evidence) ReadsOfReplicas() float64 {
+// replicaReadShare returns the fraction of all reads that replicas serve.
+func (e *Evidence) replicaReadShare() float64 {
 	all, replicas := 0.0, 0.0
 	for _, n := range e.Nodes {
 		if n.Load == nil {

@@ -13,13 +13,14 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A Cluster is the primaries of a cluster and their slots.
+// A Cluster is a set of primaries and the slots they own.
 type Cluster struct {
 	Primaries []Primary
-	Owners    *slots.Table // index in Primaries of the owner of each slot; slots.None: it has none
+	Owners    *slots.Table // index into Primaries for each slot, or slots.None
 }
 
-// A Primary is a node that may own slots. Only the name is known of primaries that are no real ones.
+// A Primary is a node that can own slots. In a hypothetical cluster, only Name is
+// set.
 type Primary struct {
 	Name string // such as "primary 0" or "127.0.0.1:7000"
 	Host string
@@ -27,8 +28,9 @@ type Primary struct {
 	ID   string // 40 hexadecimal digits
 }
 
-// New returns a cluster of primaries without slots, which are called "primary 0" and so on.
-func New(primaries int) *Cluster {
+// NewCluster returns a hypothetical cluster whose primaries own no slots and are
+// named "primary 0", "primary 1", and so on.
+func NewCluster(primaries int) *Cluster {
 	c := &Cluster{Owners: new(slots.Table)}
 	for slot := range c.Owners {
 		c.Owners[slot] = slots.None
@@ -37,51 +39,55 @@ func New(primaries int) *Cluster {
 	return c
 }
 
-// Grow adds primaries without slots.
+// Grow adds the given number of primaries, with no slots.
 func (c *Cluster) Grow(primaries int) {
 	for range primaries {
 		c.Primaries = append(c.Primaries, Primary{Name: fmt.Sprintf("primary %d", len(c.Primaries))})
 	}
 }
 
-// Real reports whether the primaries have addresses and ids.
-func (c *Cluster) Real() bool { return c.Primaries[0].ID != "" }
+// IsReal reports whether the primaries have addresses and node IDs.
+func (c *Cluster) IsReal() bool { return c.Primaries[0].ID != "" }
 
-// Cluster returns the primaries in the order of redis-cli: first the node that answered. It refuses what redis-cli
-// refuses to rebalance: open slots, and slots of unreachable nodes (clusterManagerCheckCluster).
+// Cluster returns the primaries in the order that redis-cli uses, starting with the
+// node that was queried. Like clusterManagerCheckCluster in redis-cli, it returns an
+// error if a slot is being migrated or belongs to an unreachable node. It also
+// returns an error if no source describes the topology.
 func (e *Evidence) Cluster() (*Cluster, error) {
 	nodes := slices.Clone(e.Nodes)
 	slices.SortStableFunc(nodes, func(a, b *Node) int {
-		return cmp.Or(cmp.Compare(b.answered, a.answered), cmp.Compare(a.order, b.order))
+		return cmp.Or(cmp.Compare(b.queried, a.queried), cmp.Compare(a.order, b.order))
 	})
-	c := New(0)
+	c := NewCluster(0)
 	for _, n := range nodes {
 		switch {
 		case !isID(n.ID):
-			return nil, errors.New("no source says which slots the primaries have. Add the output of redis-cli cluster nodes")
+			return nil, errors.New("no source lists the primaries and their slots. Add the output of redis-cli cluster nodes")
 		case n.unreachable && len(n.Slots) > 0:
-			return nil, fmt.Errorf("%v: %s owns slots and is unreachable, so redis-cli moves nothing", n.place, n.Address())
+			return nil, fmt.Errorf("%v: %s owns slots and is unreachable, so redis-cli would refuse to move slots", n.pos, n.Address())
 		case n.unreachable || n.Replica:
 			continue
 		}
 		c.Primaries = append(c.Primaries, Primary{Name: n.Address(), Host: n.Host, Port: n.Port, ID: n.ID})
 		if err := c.assign(n.Slots, len(c.Primaries)-1); err != nil {
-			return nil, fmt.Errorf("%v: %w", n.place, err)
+			return nil, fmt.Errorf("%v: %w", n.pos, err)
 		}
 	}
 	if len(c.Primaries) == 0 {
-		return nil, fmt.Errorf("%s: no primary found. Save the output of: redis-cli cluster nodes", nodes[0].place.file)
+		return nil, fmt.Errorf("%s: no primary found. Save the output of redis-cli cluster nodes", nodes[0].pos.file)
 	}
-	if len(e.Open) > 0 {
+	if len(e.OpenSlots) > 0 {
 		return nil, fmt.Errorf("%v: slot %d has an unfinished migration, so redis-cli would refuse to move slots. Run: %s",
-			nodes[0].place, e.Open[0].Slot, quote.Command("redis-cli", "--cluster", "fix", nodes[0].Address()))
+			nodes[0].pos, e.OpenSlots[0].Slot, quote.Command("redis-cli", "--cluster", "fix", nodes[0].Address()))
 	}
 	return c, nil
 }
 
-// ParseSlots reads the slots of each primary, such as "0-5460,7000" or "none".
+// ParseSlots returns a hypothetical cluster with one primary for each list of slots,
+// such as "0-5460,7000" or "none". It returns an error if a list is malformed or a
+// slot is listed twice.
 func ParseSlots(lists []string) (*Cluster, error) {
-	c := New(len(lists))
+	c := NewCluster(len(lists))
 	for i, list := range lists {
 		for _, text := range strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' }) {
 			if text == "none" {
@@ -96,7 +102,8 @@ func ParseSlots(lists []string) (*Cluster, error) {
 	return c, nil
 }
 
-// assign gives slots to a primary.
+// assign gives the slots to the primary with index to. It returns an error if one of
+// them already has an owner.
 func (c *Cluster) assign(owned []slots.Range, to int) error {
 	for _, r := range owned {
 		for slot := int(r.First); slot <= int(r.Last); slot++ {
@@ -109,8 +116,9 @@ func (c *Cluster) assign(owned []slots.Range, to int) error {
 	return nil
 }
 
-// Find returns the primary that a user means: by name or number or, in a real cluster, by address or by the first
-// digits of its id.
+// Find returns the primary that text refers to. That is its name, its number in a
+// hypothetical cluster, or a prefix of its node ID in a real one. Find returns an
+// error if text matches no primary or several.
 func (c *Cluster) Find(text string) (slots.Owner, error) {
 	var found []int
 	var names []string
@@ -118,7 +126,7 @@ func (c *Cluster) Find(text string) (slots.Owner, error) {
 		switch names = append(names, p.Name); {
 		case text == p.Name:
 			return slots.Owner(i), nil
-		case text != "" && strings.HasPrefix(p.ID, text), !c.Real() && text == strconv.Itoa(i):
+		case text != "" && strings.HasPrefix(p.ID, text), !c.IsReal() && text == strconv.Itoa(i):
 			found = append(found, i)
 		}
 	}
@@ -126,14 +134,15 @@ func (c *Cluster) Find(text string) (slots.Owner, error) {
 	case 1:
 		return slots.Owner(found[0]), nil
 	case 0:
-		return 0, fmt.Errorf("unknown primary %q. Available: %s", text, some(names))
+		return 0, fmt.Errorf("unknown primary %q. Available: %s", text, abbreviateList(names))
 	}
-	return 0, fmt.Errorf("%q may be %s or %s. Give more digits of the id", text, c.Primaries[found[0]].Name,
+	return 0, fmt.Errorf("%q matches both %s and %s. Use a longer prefix of the node ID", text, c.Primaries[found[0]].Name,
 		c.Primaries[found[1]].Name)
 }
 
-// parseAddress reads an address such as "127.0.0.1:7000@17000,host.name". A node that does not know its own address
-// leaves the host out.
+// parseAddress parses an address such as "127.0.0.1:7000@17000,host.name". A node
+// that does not know its own address omits the host, which then defaults to
+// 127.0.0.1.
 func parseAddress(text string) (host string, port int, err error) {
 	address, _, _ := strings.Cut(text, "@")
 	address, _, _ = strings.Cut(address, ",")
@@ -157,7 +166,7 @@ func isValidHost(host string) bool { return len(host) <= 255 && hostPattern.Matc
 // placeholders "" and "?" that servers report for an unknown endpoint.
 func checkHost(host string) error {
 	if host != "" && host != "?" && !isValidHost(host) {
-		return fmt.Errorf("%q is not a valid host name or IP address", shorten(host))
+		return fmt.Errorf("%q is not a valid host name or IP address", truncate(host))
 	}
 	return nil
 }
@@ -165,7 +174,7 @@ func checkHost(host string) error {
 // checkID returns an error if id is not a cluster node ID.
 func checkID(id string) error {
 	if !isID(id) {
-		return fmt.Errorf("%q is not a node ID (40 hexadecimal digits)", shorten(id))
+		return fmt.Errorf("%q is not a node ID (40 hexadecimal digits)", truncate(id))
 	}
 	return nil
 }
@@ -178,11 +187,11 @@ func parseSlot(text string) (int, error) {
 	return n, nil
 }
 
-// shorten returns the beginning of a line.
-func shorten(line string) string {
-	const most = 30
-	if letters := []rune(line); len(letters) > most {
-		return string(letters[:most]) + "…"
+// truncate shortens line for use in an error message.
+func truncate(line string) string {
+	const maxRunes = 30
+	if runes := []rune(line); len(runes) > maxRunes {
+		return string(runes[:maxRunes]) + "…"
 	}
 	return line
 }

@@ -9,25 +9,26 @@ import (
 	"hotslot/sim/slots"
 )
 
-// nodesLine makes a line of CLUSTER NODES of a node whose id is one digit repeated.
+// parseNodesLine returns a CLUSTER NODES line for a node whose ID repeats the given
+// digit.
 func nodesLine(digit, address, flags, rest string) string {
 	return fmt.Sprintf("%s %s %s - 0 0 1 %s\n", strings.Repeat(digit, 40), address, flags, rest)
 }
 
-// parse reads the primaries of a text.
-func parse(text string) (*Cluster, error) {
+// parseCluster returns the cluster that text describes.
+func parseCluster(text string) (*Cluster, error) {
 	e := NewEvidence()
 	if err := e.ReadFrom("f", strings.NewReader(text)); err != nil {
 		return nil, err
 	}
-	if err := e.Settle(); err != nil {
+	if err := e.Resolve(); err != nil {
 		return nil, err
 	}
 	return e.Cluster()
 }
 
 func TestCluster(t *testing.T) {
-	c, err := parse(nodesLine("a", "10.0.0.1:7000@17000", "master", "connected 0-99 200") +
+	c, err := parseCluster(nodesLine("a", "10.0.0.1:7000@17000", "master", "connected 0-99 200") +
 		nodesLine("b", "::1:7001@17001,b.example", "slave", "connected") +
 		nodesLine("c", ":7002@17002", "myself,master", "connected 300") +
 		nodesLine("d", "10.0.0.4:7003", "master,fail?", "connected") + "\n" +
@@ -46,7 +47,7 @@ func TestCluster(t *testing.T) {
 	}
 }
 
-func TestClusterRefuses(t *testing.T) {
+func TestClusterErrors(t *testing.T) {
 	text, err := os.ReadFile("testdata/cluster_nodes_open.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -62,14 +63,14 @@ func TestClusterRefuses(t *testing.T) {
 		`f:2: "5x" is not a slot`:                good + nodesLine("b", "h:2@2", "master", "connected 5x"),
 		`f:2: "h:70000" is not HOST:PORT`:        good + nodesLine("b", "h:70000", "master", "connected"),
 	} {
-		if _, err := parse(text); err == nil || !strings.HasPrefix(err.Error(), want) {
-			t.Errorf("an error of %v, want %s", err, want)
+		if _, err := parseCluster(text); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("got error %v, want %s", err, want)
 		}
 	}
 }
 
 func TestFind(t *testing.T) {
-	c, err := parse(nodesLine("a", "h:1@2", "myself,master", "connected") +
+	c, err := parseCluster(nodesLine("a", "h:1@2", "myself,master", "connected") +
 		strings.Replace(nodesLine("a", "h:2@2", "master", "connected"), "aaa", "aab", 1))
 	if err != nil {
 		t.Fatal(err)
@@ -80,10 +81,10 @@ func TestFind(t *testing.T) {
 		}
 	}
 	for text, want := range map[string]string{
-		"aa": "may be h:1 or h:2. Give more digits", "": "unknown primary", "0": "unknown primary",
+		"aa": "matches both h:1 and h:2. Use a longer prefix", "": "unknown primary", "0": "unknown primary",
 	} {
 		if _, err := c.Find(text); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: an error of %v", text, err)
+			t.Errorf("%q: got error %v", text, err)
 		}
 	}
 }

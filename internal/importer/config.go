@@ -10,15 +10,16 @@ import (
 	"hotslot/internal/quote"
 )
 
-// A setting is one of a server that a scenario has, too.
-type setting struct {
-	name  string
-	usual string // its default, which a scenario leaves out; "": it is always written
-	unit  string // of a time
+// A serverSetting is a server configuration parameter that scenarios also have.
+type serverSetting struct {
+	name         string
+	defaultValue string // omitted from the scenario; "" means always write the setting
+	unit         string // "ms" or "s" for a duration, otherwise ""
 }
 
-// settings are all that is kept of CONFIG GET, which also tells passwords.
-var settings = []setting{
+// serverSettings lists the only parameters kept from CONFIG GET, whose reply may
+// also contain passwords.
+var serverSettings = []serverSetting{
 	{"cluster-node-timeout", "", "ms"}, {"cluster-require-full-coverage", "", ""}, {"cluster-allow-reads-when-down", "no", ""},
 	{"cluster-migration-barrier", "1", ""}, {"cluster-replica-validity-factor", "10", ""}, {"cluster-replica-no-failover", "no", ""},
 	{"io-threads", "1", ""}, {"maxclients", "10000", ""}, {"busy-reply-threshold", "5000", "ms"},
@@ -28,10 +29,10 @@ var settings = []setting{
 }
 
 func isSetting(name string) bool {
-	return slices.ContainsFunc(settings, func(s setting) bool { return s.name == name })
+	return slices.ContainsFunc(serverSettings, func(s serverSetting) bool { return s.name == name })
 }
 
-// isConfig reports whether a reply consists of settings and their values.
+// isConfig reports whether w looks like a CONFIG GET reply.
 func isConfig(w []string) bool {
 	for i := 0; i < len(w); i += 2 {
 		if isSetting(w[i]) || w[i] == "requirepass" || w[i] == "masterauth" {
@@ -41,64 +42,67 @@ func isConfig(w []string) bool {
 	return false
 }
 
-// settingValue is what these settings may be. In a spoiled file, a password may stand behind one of them.
+// settingValue matches every legal value of the kept settings. It prevents a
+// password from being taken for a value when a file is damaged.
 var settingValue = regexp.MustCompile(`^(\d{1,15}|yes|no|always|everysec|noeviction|(allkeys|volatile)-[a-z]+)$`)
 
-// config reads CONFIG GET. Pasting may drop empty values, so a name may stand in any line.
-func (r *reader) config(words []string) error {
+// parseConfig parses a CONFIG GET reply. Pasting may drop empty values, so names are
+// not assumed to be at even positions.
+func (r *reader) parseConfig(words []string) error {
 	for i, value := range words[1:] {
-		r.configure(words[i], value)
+		r.addConfig(words[i], value)
 	}
 	return nil
 }
 
-// configure notes the value that a node has for a setting.
-func (e *Evidence) configure(name, value string) {
+// addConfig records a value that some node has for a setting.
+func (e *Evidence) addConfig(name, value string) {
 	if isSetting(name) && settingValue.MatchString(value) && !slices.Contains(e.Config[name], value) {
 		e.Config[name] = append(e.Config[name], value)
 	}
 }
 
-// chooseSettings takes those settings of the nodes that a scenario can have, and notes the others.
+// chooseSettings copies non-default server settings into the draft. It adds a note
+// for each one that the simulator rejects.
 func (d *Draft) chooseSettings() {
 	e := d.Evidence
-	d.settings = map[string][]line{}
-	for _, s := range settings {
+	d.settings = map[string][]entry{}
+	for _, s := range serverSettings {
 		values := e.Config[s.name]
 		if len(values) > 1 {
-			e.note("%s is %s, by node. The scenario has the first for all", s.name, strings.Join(values, " or "))
+			e.note("%s differs between nodes (%s). The scenario uses the first value for all nodes", s.name, strings.Join(values, " or "))
 		}
-		if len(values) == 0 || values[0] == s.usual {
+		if len(values) == 0 || values[0] == s.defaultValue {
 			continue
 		}
-		table, l := s.line(values[0])
-		before, p := d.settings[table], new(page)
+		table, l := s.toTOML(values[0])
+		before, p := d.settings[table], new(tomlWriter)
 		d.settings[table] = append(before, l)
-		p.table("workload.any")
-		p.text("kind", "counter", "")
-		p.text("key", "any", "")
-		p.text("rate", "1/s", "")
-		d.cluster(p)
-		if p.table(""); !isValidScenario(p.String()) {
+		p.startTable("workload.any")
+		p.setString("kind", "counter", "")
+		p.setString("key", "any", "")
+		p.setString("rate", "1/s", "")
+		d.writeCluster(p)
+		if p.startTable(""); !isValidScenario(p.String()) {
 			d.settings[table] = before
-			e.note("%s %s is not simulated. The scenario has the default", s.name, values[0])
+			e.note("%s %s is not simulated. The scenario uses the default instead", s.name, values[0])
 		}
 	}
 }
 
-// line returns a setting as a scenario has it.
-func (s setting) line(value string) (table string, l line) {
+// toTOML returns the scenario table and entry for the given value of s.
+func (s serverSetting) toTOML(value string) (table string, l entry) {
 	switch d, err := time.ParseDuration(value + s.unit); {
 	case s.unit != "" && err == nil:
 		value = quote.TOML(d.String())
 	case (value == "yes" || value == "no") && s.name != "appendfsync":
 		value = strconv.FormatBool(value == "yes")
-	case !isNumber(value):
+	case !isDigits(value):
 		value = quote.TOML(value)
 	}
-	name, ofCluster := strings.CutPrefix(strings.ReplaceAll(s.name, "-", "_"), "cluster_")
-	if table = "node"; ofCluster {
+	name, isClusterSetting := strings.CutPrefix(strings.ReplaceAll(s.name, "-", "_"), "cluster_")
+	if table = "node"; isClusterSetting {
 		table = "cluster"
 	}
-	return table, line{name, value, "as the nodes are configured"}
+	return table, entry{name, value, "from the server configuration"}
 }

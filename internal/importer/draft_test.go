@@ -10,17 +10,19 @@ import (
 	"hotslot/result"
 )
 
-// member returns a line of CLUSTER NODES. of is the digit of a replica's primary, or "".
-func member(digit, of, slots string) string {
+// member returns a CLUSTER NODES line for the node 10.0.0.digit. primary is the
+// digit of its primary if it is a replica, and "" otherwise.
+func member(digit, primary, slots string) string {
 	role := "master -"
-	if of != "" {
-		role = "slave " + strings.Repeat(of, 40)
+	if primary != "" {
+		role = "slave " + strings.Repeat(primary, 40)
 	}
 	return fmt.Sprintf("%s 10.0.0.%s:6379@16379 %s 0 0 1 connected %s\n", strings.Repeat(digit, 40), digit, role, slots)
 }
 
-// served returns two INFOs of a node, ten seconds apart, between which it served so many commands.
-func served(digit string, gets int) string {
+// infoPair returns two INFO replies taken ten seconds apart, between which the node
+// served the given number of GETs.
+func infoPair(digit string, gets int) string {
 	text := ""
 	for i := range 2 {
 		text += fmt.Sprintf("10.0.0.%s:6379> info all\n# Server\nredis_version:7.0.15\nrun_id:%s\ntcp_port:6379\n"+
@@ -30,8 +32,9 @@ func served(digit string, gets int) string {
 	return text
 }
 
-// monitored returns a recording of commands, a millisecond apart.
-func monitored(digit string, commands ...string) string {
+// monitorOutput returns MONITOR output with the given commands one millisecond
+// apart.
+func monitorOutput(digit string, commands ...string) string {
 	text := "10.0.0." + digit + ":6379> monitor\n"
 	for i, command := range commands {
 		text += fmt.Sprintf("%d.%06d [0 10.0.0.9:58776] %s\n", 1797982993+i/1000, i%1000*1000, command)
@@ -39,8 +42,9 @@ func monitored(digit string, commands ...string) string {
 	return text
 }
 
-// says checks that a text has others in it, wherever its columns are.
-func says(t *testing.T, text string, wants ...string) {
+// wantContains checks that text contains each of wants, ignoring differences in
+// white space.
+func wantContains(t *testing.T, text string, wants ...string) {
 	t.Helper()
 	plain := strings.Join(strings.Fields(text), " ")
 	for _, want := range wants {
@@ -50,10 +54,11 @@ func says(t *testing.T, text string, wants ...string) {
 	}
 }
 
-// valid returns the scenario that the sources make, of which all strategies are valid.
-func valid(t *testing.T, texts ...string) string {
+// validScenario imports the texts, checks that the resulting scenario is valid, and
+// returns it.
+func validScenario(t *testing.T, texts ...string) string {
 	t.Helper()
-	e, err := read(t, texts...)
+	e, err := importTexts(t, texts...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,22 +69,25 @@ func valid(t *testing.T, texts ...string) string {
 	return text
 }
 
-// A strategy with more primaries than there are gives each as many replicas as one has now.
+// If primaries have unequal numbers of replicas, the scale-out strategy gives each
+// the highest number.
 func TestUnequalReplicas(t *testing.T) {
-	text := valid(t, member("1", "", "0-8191")+member("2", "", "8192-16383")+member("3", "2", ""))
-	says(t, text, "replicas = [0, 1]", "cluster.replicas = 1")
+	text := validScenario(t, member("1", "", "0-8191")+member("2", "", "8192-16383")+member("3", "2", ""))
+	wantContains(t, text, "replicas = [0, 1]", "cluster.replicas = 1")
 }
 
-// A primary without slots redirects, so that its commands are for no key of its own.
+// A primary without slots only redirects, so its load must not be attributed to keys
+// of its own.
 func TestBusyPrimaryWithoutSlots(t *testing.T) {
-	text := valid(t, member("1", "", "0-8191")+member("2", "", "8192-16383")+member("3", "", ""),
-		served("1", 1000), served("2", 1000), served("3", 5000))
+	text := validScenario(t, member("1", "", "0-8191")+member("2", "", "8192-16383")+member("3", "", ""),
+		infoPair("1", 1000), infoPair("2", 1000), infoPair("3", 5000))
 	if !strings.Contains(text, "GET 700/s") || strings.Contains(text, "busy-") {
-		t.Errorf("not 700 commands a second for all keys:\n%s", text)
+		t.Errorf("want 700 ops/s spread over all keys:\n%s", text)
 	}
 }
 
-// Commands that come together from one client are a pipeline, of which each primary sees its part.
+// Back-to-back commands from one client form a pipeline, of which each primary sees
+// only a part.
 func TestPipelines(t *testing.T) {
 	var texts []string
 	for _, digit := range []string{"1", "2"} {
@@ -89,50 +97,51 @@ func TestPipelines(t *testing.T) {
 		}
 		texts = append(texts, text)
 	}
-	text := valid(t, append(texts, member("1", "", "0-8191")+member("2", "", "8192-16383"))...)
-	says(t, text, "size = 20", `split = "per-node"`, `command = "get"`)
+	text := validScenario(t, append(texts, member("1", "", "0-8191")+member("2", "", "8192-16383"))...)
+	wantContains(t, text, "size = 20", `split = "per-node"`, `command = "get"`)
 }
 
-// Values that nobody wrote are as large as the replies.
+// The size of values that are only read is estimated from the output bytes.
 func TestSizesOfReplies(t *testing.T) {
-	info := strings.Replace(strings.Replace(served("1", 1000), "cmdstat", "total_net_output_bytes:0\ncmdstat", 1),
+	info := strings.Replace(strings.Replace(infoPair("1", 1000), "cmdstat", "total_net_output_bytes:0\ncmdstat", 1),
 		":2\ncmdstat", ":2\ntotal_net_output_bytes:2007000\ncmdstat", 1)
-	text := valid(t, member("1", "", "0-16383"), info, monitored("1", `"GET" "a:1"`, `"GET" "a:2"`, `"GET" "a:3"`))
+	text := validScenario(t, member("1", "", "0-16383"), info, monitorOutput("1", `"GET" "a:1"`, `"GET" "a:2"`, `"GET" "a:3"`))
 	if !strings.Contains(text, "value_size = 2000 ") {
-		t.Errorf("values of another size in\n%s", text)
+		t.Errorf("wrong value_size in\n%s", text)
 	}
 }
 
-// A % in the name of a key is no verb.
+// A % in a key name must not be treated as a pattern verb.
 func TestNamesWithPercent(t *testing.T) {
 	nodes := member("1", "", "0-16383")
 	for _, key := range []string{"page:%2Fhome", "100%done", "%"} {
-		text := valid(t, nodes, monitored("1", `"GET" "`+key+`"`, `"SET" "`+key+`" "x"`, `"GET" "user:1"`, `"GET" "user:2"`))
+		text := validScenario(t, nodes, monitorOutput("1", `"GET" "`+key+`"`, `"SET" "`+key+`" "x"`, `"GET" "user:1"`, `"GET" "user:2"`))
 		if want := `= ["` + key + `"]`; !strings.Contains(text, want) {
 			t.Errorf("no %s in\n%s", want, text)
 		}
-		if text = valid(t, nodes, monitored("1", `"INCR" "`+key+`"`)); !strings.Contains(text, `= "`+key+`"`) {
+		if text = validScenario(t, nodes, monitorOutput("1", `"INCR" "`+key+`"`)); !strings.Contains(text, `= "`+key+`"`) {
 			t.Errorf("no counter %s in\n%s", key, text)
 		}
-		valid(t, nodes, monitored("1", `"GET" "`+key+`:1"`, `"GET" "`+key+`:2"`))
+		validScenario(t, nodes, monitorOutput("1", `"GET" "`+key+`:1"`, `"GET" "`+key+`:2"`))
 	}
 }
 
-// Keys of a batch may differ in words. In the scenario they are in one slot, too.
+// Keys in a batch that differ in words rather than numbers still share a slot in the
+// scenario.
 func TestBatchOfNames(t *testing.T) {
 	for pattern, command := range map[string]string{"{a}:name:%f": `"MGET" "{a}:name" "{a}:city"`, "{name}:%f": `"MGET" "name" "name"`,
 		"user:{%d}:name:%f": `"MGET" "user:{1}:name" "user:{1}:city"`} {
-		says(t, valid(t, member("1", "", "0-16383"), monitored("1", command, strings.ReplaceAll(command, "1", "2"))), `"`+pattern+`"`)
+		wantContains(t, validScenario(t, member("1", "", "0-16383"), monitorOutput("1", command, strings.ReplaceAll(command, "1", "2"))), `"`+pattern+`"`)
 	}
 }
 
-// JSON counts wherever it stands in a file.
-func TestJSONBehindOtherOutput(t *testing.T) {
+// JSON is recognized anywhere in a file.
+func TestJSONAfterOtherOutput(t *testing.T) {
 	series := func(name, cmd string) string {
 		return fmt.Sprintf(`{"status":"success","data":{"result":[{"metric":{"__name__":%q,"cmd":%q,"instance":"10.0.0.1:6379"},`+
 			`"values":[[1797900000,"10"],[1797900100,"20"]]}]}}`+"\n", name, cmd)
 	}
-	e, err := read(t, member("1", "", "0-16383")+"\n"+series("redis_cpu_user_main_thread_seconds_total", "")+
+	e, err := importTexts(t, member("1", "", "0-16383")+"\n"+series("redis_cpu_user_main_thread_seconds_total", "")+
 		series("redis_commands_total", "get")+`["maxmemory", "1024000"]`+"\n")
 	if err != nil {
 		t.Fatal(err)
@@ -142,90 +151,93 @@ func TestJSONBehindOtherOutput(t *testing.T) {
 	}
 }
 
-// The client library of most connections has a profile, or is asked for.
+// The scenario uses the profile of the most common client library, or asks the user
+// if there is no profile.
 func TestLibrary(t *testing.T) {
 	for library, want := range map[string]string{
 		"lib-name=go-redis(,go1.21.3) lib-ver=9.5.1":  `library     = "go-redis@9.7"`,
 		"lib-name=go-redis(,go1.24.0) lib-ver=9.11.0": `library     = "go-redis@9.7"`,
 		"lib-name=go-redis(,go1.26.0) lib-ver=9.30.0": `library     = "go-redis@9.23"`,
 		"lib-name=GlidePy lib-ver=2.1.0":              `library     = "valkey-glide@2.5"`,
-		"lib-name=hiredis-rb lib-ver=1":               "Which client library?",
-		"lib-name= lib-ver=":                          "Which client library?",
+		"lib-name=hiredis-rb lib-ver=1":               "Which client library do you use?",
+		"lib-name= lib-ver=":                          "Which client library do you use?",
 	} {
-		e, err := read(t, member("1", "", "0-16383"), "id=7 addr=10.0.0.9:60780 name=shop flags=r cmd=get "+library+"\n"+
+		e, err := importTexts(t, member("1", "", "0-16383"), "id=7 addr=10.0.0.9:60780 name=shop flags=r cmd=get "+library+"\n"+
 			"id=8 addr=10.0.0.9:60781 name=shop flags=r cmd=get "+library+"\n")
 		if err != nil {
 			t.Fatal(err)
 		}
 		text := e.Draft(Options{}).String()
 		if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil || !strings.Contains(text, want) ||
-			strings.Contains(text, "Which client library?") != strings.HasPrefix(want, "Which") {
+			strings.Contains(text, "Which client library do you use?") != strings.HasPrefix(want, "Which") {
 			t.Errorf("%s: %v, no %s in\n%s", library, err, want, text)
 		}
 	}
 }
 
-// Of two keys in a slot that are used as often, it is always the same that is called hot.
+// Ties between equally hot keys are broken deterministically.
 func TestHottestOfEqualKeys(t *testing.T) {
 	for range 20 {
-		e, err := read(t, member("1", "", "0-16383"), monitored("1", `"GET" "{a}b"`, `"GET" "{a}a"`, `"GET" "{a}c"`))
+		e, err := importTexts(t, member("1", "", "0-16383"), monitorOutput("1", `"GET" "{a}b"`, `"GET" "{a}a"`, `"GET" "{a}c"`))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if hot := e.Draft(Options{}).Hot; hot.Key != "" {
-			t.Fatalf("a third is not half of the slot: %v", hot)
+		if hot := e.Draft(Options{}).HotSpot; hot.Key != "" {
+			t.Fatalf("a key with a third of the slot's load must not be hot: %v", hot)
 		}
-		e, _ = read(t, member("1", "", "0-16383"), monitored("1", `"GET" "{a}b"`, `"GET" "{a}a"`))
-		if hot := e.Draft(Options{}).Hot; hot.Key != "{a}a" {
+		e, _ = importTexts(t, member("1", "", "0-16383"), monitorOutput("1", `"GET" "{a}b"`, `"GET" "{a}a"`))
+		if hot := e.Draft(Options{}).HotSpot; hot.Key != "{a}a" {
 			t.Fatalf("got %v", hot)
 		}
 	}
 }
 
-// A command has the calls of all its subcommands.
-func TestTimeOfSubcommands(t *testing.T) {
+// Subcommands count toward their parent command.
+func TestSubcommandsAreMerged(t *testing.T) {
 	to := newSample()
 	to.Commands["xgroup|create"], to.Commands["xgroup|destroy"] = Calls{30, 300}, Calls{10, 500}
-	if c := change(newSample(), to, 10).Calls["xgroup"]; c != (Calls{4, 80}) {
-		t.Errorf("got %+v, want 4 calls a second that take 80 µs", c)
+	if c := loadFromDelta(newSample(), to, 10).Calls["xgroup"]; c != (Calls{4, 80}) {
+		t.Errorf("got %+v, want 4 calls/s totaling 80 µs", c)
 	}
 }
 
-// Keys with a tag and a number are as many as both together make.
+// The key count of a pattern with a tag and a number is the product of the two
+// counts.
 func TestCountOfTaggedKeys(t *testing.T) {
 	var commands []string
 	for i := range 900 {
 		commands = append(commands, fmt.Sprintf(`"GET" "{user:%d}:item:%d"`, i%10, i/10%30))
 	}
-	text := valid(t, member("1", "", "0-16383"), monitored("1", commands...))
-	says(t, text, `"{user:%t}:item:%d"`, "count = 300 ", "tags = 10")
+	text := validScenario(t, member("1", "", "0-16383"), monitorOutput("1", commands...))
+	wantContains(t, text, `"{user:%t}:item:%d"`, "count = 300 ", "tags = 10")
 	if strings.Contains(text, "popularity") {
 		t.Errorf("all keys are used equally:\n%s", text)
 	}
 }
 
-// Keys that are forgotten to save memory are those that were used least, and still count.
-func TestForget(t *testing.T) {
+// Eviction drops the least used keys without changing the statistics.
+func TestEvictKeys(t *testing.T) {
 	var commands []string
 	for i := range 100 {
 		for range 2 + 10*(i/90) {
 			commands = append(commands, fmt.Sprintf(`"GET" "item:%d"`, i))
 		}
 	}
-	e, err := read(t, member("1", "", "0-16383"), monitored("1", commands...))
+	e, err := importTexts(t, member("1", "", "0-16383"), monitorOutput("1", commands...))
 	if err != nil {
 		t.Fatal(err)
 	}
 	before := e.families()[0]
 	recorded := e.Recordings[0]
-	recorded.forget(50)
+	recorded.evictKeys(50)
 	after := e.families()[0]
-	if len(recorded.keys) != 10 || after.tally != before.tally || after.collision != before.collision {
+	if len(recorded.keys) != 10 || after.tally != before.tally || after.sumSquares != before.sumSquares {
 		t.Errorf("%d keys are left, %+v and not %+v", len(recorded.keys), after.tally, before.tally)
 	}
 }
 
-// A command that reads a large collection blocks its node, however many quick ones have the same name.
+// A read of a large collection is modeled as slow even if most calls of the same
+// command are fast.
 func TestLargeCollectionAmongSmallOnes(t *testing.T) {
 	for command, kind := range map[string]string{"HGETALL": "hash", "LRANGE": "list"} {
 		var commands []string
@@ -235,159 +247,165 @@ func TestLargeCollectionAmongSmallOnes(t *testing.T) {
 				commands = append(commands, fmt.Sprintf(`"%s" "catalog"`, command))
 			}
 		}
-		// In ten seconds there are 10,000 calls of 5 µs, and 100 of 3000, with 8000 elements of 43 bytes.
+		// Over ten seconds, 10,000 calls take 5 µs each and 100 take 3 ms each. The slow
+		// ones return 8,000 elements of 43 bytes.
 		info := func(at int) string {
 			return fmt.Sprintf("10.0.0.1:6379> info all\nredis_version:7.0.15\nserver_time_usec:%d\nused_cpu_user_main_thread:%v\n"+
 				"total_net_output_bytes:%d\ncmdstat_%[4]s:calls=%d,usec=%d\nlatency_percentiles_usec_%[4]s:p50=5.0,p99=3000.0\n",
 				1_797_982_993_000_000+at*10_000_000, 1+0.8*float64(at), 1+41_000_000*at, strings.ToLower(command), 1+10_100*at,
 				1+350_000*at)
 		}
-		text := valid(t, member("1", "", "0-16383"), info(0)+info(1), monitored("1", commands...),
+		text := validScenario(t, member("1", "", "0-16383"), info(0)+info(1), monitorOutput("1", commands...),
 			"# Scanning the entire keyspace to find biggest keys\n\nBiggest   "+kind+" found '\"catalog\"' has 8000 items\n")
 
-		says(t, text, `element = "0.375us"`, `hget = "5us"`, "elements = 8000", "mix = { hgetall = 1 }", "value_size = 42")
+		wantContains(t, text, `element = "0.375us"`, `hget = "5us"`, "elements = 8000", "mix = { hgetall = 1 }", "value_size = 42")
 	}
 }
 
-// Of commands that a node reads ten at a time, each has a tenth of the cost of a read.
+// If a node reads ten commands at a time, each one bears a tenth of the cost of a
+// read.
 func TestPipelining(t *testing.T) {
 	text := ""
 	for i := range 2 {
 		text += fmt.Sprintf("redis_version:7.0.15\nserver_time_usec:%d\nused_cpu_user_main_thread:%d\ntotal_reads_processed:%d\n"+
 			"cmdstat_get:calls=%d,usec=%d\n", 1_797_982_993_000_000+i*10_000_000, 1+i, 1+10_000*i, 1+100_000*i, 1+200_000*i)
 	}
-	text = valid(t, member("1", "", "0-16383"), "10.0.0.1:6379> info all\n"+text)
-	says(t, text, "nodes read 10 commands at a time", "a command takes 7.8", "connections = 1")
+	text = validScenario(t, member("1", "", "0-16383"), "10.0.0.1:6379> info all\n"+text)
+	wantContains(t, text, "10 commands per socket read", "1 node: 7.8", "connections = 1")
 }
 
-// drafted returns the draft of sources.
-func drafted(t *testing.T, texts ...string) *Draft {
+// draftOf imports the texts and returns the draft.
+func draftOf(t *testing.T, texts ...string) *Draft {
 	t.Helper()
-	e, err := read(t, texts...)
+	e, err := importTexts(t, texts...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return e.Draft(Options{})
 }
 
-// Settings that the simulator lacks are named, and do not spoil the scenario.
+// An unsupported server setting produces a note, and the scenario stays valid.
 func TestSettings(t *testing.T) {
-	d := drafted(t, member("1", "", "0-16383"), "maxmemory\n1024000\nmaxmemory-policy\nallkeys-new\nappendonly\nyes\nappendfsync\nno\n"+
+	d := draftOf(t, member("1", "", "0-16383"), "maxmemory\n1024000\nmaxmemory-policy\nallkeys-new\nappendonly\nyes\nappendfsync\nno\n"+
 		"cluster-node-timeout\n5000\nio-threads\nhunter2\n")
 	text := d.String() + strings.Join(d.Evidence.Notes, "\n")
-	says(t, text, "appendonly = true", `appendfsync = "no"`, `node_timeout = "5s"`, "maxmemory-policy allkeys-new is not simulated")
+	wantContains(t, text, "appendonly = true", `appendfsync = "no"`, `node_timeout = "5s"`, "maxmemory-policy allkeys-new is not simulated")
 	if !isValidScenario(d.String()) || strings.Contains(text, "hunter2") {
 		t.Error(text)
 	}
 }
 
-// Keys without numbers take bounded memory. Their load stays, and rare ones are not named.
+// Keys that follow no numeric pattern use bounded memory. Their load is kept, but
+// rare keys are not named.
 func TestManyPatterns(t *testing.T) {
 	var text strings.Builder
 	letters := func(r rune) rune { return r - '0' + 'g' }
-	for i := range 3 * patternsMax {
+	for i := range 3 * maxPatterns {
 		fmt.Fprintf(&text, "%.6f [0 10.0.0.9:1] \"GET\" \"%s:%[2]s:token\"\n", 1e9+float64(i)/1000, strings.Map(letters, fmt.Sprint(i)))
 	}
-	d := drafted(t, text.String())
-	if n := len(d.Evidence.Recordings[0].patterns); n > 2*patternsMax+1 || math.Abs(d.rate()-1000) > 1 || strings.Contains(d.String(), "token") {
-		t.Errorf("%d patterns, %v commands a second in\n%s", n, d.rate(), d)
+	d := draftOf(t, text.String())
+	if n := len(d.Evidence.Recordings[0].patterns); n > 2*maxPatterns+1 || math.Abs(d.rate()-1000) > 1 || strings.Contains(d.String(), "token") {
+		t.Errorf("%d patterns, %v ops/s in\n%s", n, d.rate(), d)
 	}
 }
 
-// Neither a spoiled line nor a value of megabytes ends a recording.
-func TestOddLinesOfRecording(t *testing.T) {
-	d := drafted(t, monitored("1", `"GET" "a"`+"\nnoise", `"SET" "a" "`+strings.Repeat("x", 2<<20)+`"`))
-	says(t, d.String()+strings.Join(d.Evidence.Notes, "\n"), "value_size = 2097152", "0:3: not a command that was recorded")
+// A recording continues past a malformed line and past a multi-megabyte value.
+func TestUnusualLinesInRecording(t *testing.T) {
+	d := draftOf(t, monitorOutput("1", `"GET" "a"`+"\nnoise", `"SET" "a" "`+strings.Repeat("x", 2<<20)+`"`))
+	wantContains(t, d.String()+strings.Join(d.Evidence.Notes, "\n"), "value_size = 2097152", "0:3: not a valid recorded command")
 	if n := len(d.Evidence.Recordings); n != 1 {
 		t.Errorf("%d recordings", n)
 	}
 }
 
-// The logs of two applications add up if they are of the same time.
-func TestRecordingsSideBySide(t *testing.T) {
+// The rates of two logs add up if the logs cover the same time.
+func TestConcurrentRecordings(t *testing.T) {
 	for from, want := range map[int]float64{0: 0.4, 100: 0.2} {
 		const log = "time,command,key\n%d,GET,a\n%d,GET,b\n"
-		d := drafted(t, member("1", "", "0-8191")+member("2", "", "8192-16383"), fmt.Sprintf(log, 0, 10), fmt.Sprintf(log, from, from+10))
+		d := draftOf(t, member("1", "", "0-8191")+member("2", "", "8192-16383"), fmt.Sprintf(log, 0, 10), fmt.Sprintf(log, from, from+10))
 		if math.Abs(d.rate()-want) > 1e-9 {
-			t.Errorf("from %d s on: %v commands a second, want %v", from, d.rate(), want)
+			t.Errorf("from %d s on: %v ops/s, want %v", from, d.rate(), want)
 		}
 	}
 }
 
-// Without MONITOR, tools tell what is hot, but not by listing it first.
-func TestHotByTools(t *testing.T) {
+// Without MONITOR, the hot spot comes from HOTKEYS and similar commands, but only if
+// a key or slot stands out.
+func TestHotSpotWithoutMonitor(t *testing.T) {
 	const scan = "# Scanning the entire keyspace\nhot key found with counter: %d\tkeyname: \"b\"\nhot key found with counter: 20\tkeyname: \"c\"\n"
 	nodes := member("1", "", "0-8191") + member("2", "", "8192-16383")
-	even, uneven := served("1", 10_000)+served("2", 10_000), served("1", 30_000)+served("2", 10_000)
+	even, uneven := infoPair("1", 10_000)+infoPair("2", 10_000), infoPair("1", 30_000)+infoPair("2", 10_000)
 	for _, tt := range []struct{ nodes, info, tool, want string }{
-		{nodes, even, "key\nb\ndb\n0\nqps\n400\n", "20% of them for b (slot 3300)"},
-		{nodes, even, `[{"key":"b","db":0,"qps":400},{"key":"c","db":0,"qps":9}]`, "20% of them for b (slot 3300)"},
-		{nodes, even, "1) 1# \"key\" => \"b\"\n   2# \"db\" => (integer) 0\n   3# \"qps\" => (integer) 400\n", "20% of them for b (slot 3300)"},
-		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", ""}, // one interruption
-		{nodes, served("1", 1e6) + served("2", 1e6), "7\nkey-count\n1\ncpu-usec\n1001000\n", "25% of them in slot 7"},
-		{nodes, uneven, "tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nb\n9\n", "50% of them for b (slot 3300)"},
-		{nodes, uneven, fmt.Sprintf(scan, 160), "50% of them for b (slot 3300)"},
+		{nodes, even, "key\nb\ndb\n0\nqps\n400\n", "20% on key b (slot 3300)"},
+		{nodes, even, `[{"key":"b","db":0,"qps":400},{"key":"c","db":0,"qps":9}]`, "20% on key b (slot 3300)"},
+		{nodes, even, "1) 1# \"key\" => \"b\"\n   2# \"db\" => (integer) 0\n   3# \"qps\" => (integer) 400\n", "20% on key b (slot 3300)"},
+		{nodes, even, "7\nkey-count\n1\ncpu-usec\n11000\n", ""}, // could be a single preemption
+		{nodes, infoPair("1", 1e6) + infoPair("2", 1e6), "7\nkey-count\n1\ncpu-usec\n1001000\n", "25% in slot 7"},
+		{nodes, uneven, "tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nb\n9\n", "50% on key b (slot 3300)"},
+		{nodes, uneven, fmt.Sprintf(scan, 160), "50% on key b (slot 3300)"},
 		{nodes, uneven, fmt.Sprintf(scan, 22), ""},
 		{nodes, "", fmt.Sprintf(scan, 160), "slot 3300 is hot"},
 		{strings.Replace(nodes, "8191", "8191 [7->-"+strings.Repeat("2", 40)+"]", 1), even + "cmdstat_asking:calls=4000,usec=1\n", "",
-			"20% of them in slot 7"},
+			"20% in slot 7"},
 	} {
-		if hot := drafted(t, tt.nodes, tt.info, tt.tool).Hot; hot.Slot >= 0 && hot.String() != tt.want || hot.Slot < 0 && tt.want != "" {
+		if hot := draftOf(t, tt.nodes, tt.info, tt.tool).HotSpot; hot.Slot >= 0 && hot.String() != tt.want || hot.Slot < 0 && tt.want != "" {
 			t.Errorf("%q: got %v, want %s", tt.tool, hot, tt.want)
 		}
 	}
 }
 
-// A long read that is too rare for a recording blocks the node that counts it. SLOWLOG names its key.
+// A slow read that is too rare to be recorded is still modeled from INFO, with its
+// key taken from SLOWLOG.
 func TestRareSlowCommand(t *testing.T) {
-	for _, recorded := range []string{"", monitored("1", `"GET" "a:1"`, `"GET" "a:2"`)} {
-		d := drafted(t, member("1", "", "0-16383"), served("1", 10_000)+"cmdstat_smembers:calls=2,usec=40000\n", recorded,
+	for _, recorded := range []string{"", monitorOutput("1", `"GET" "a:1"`, `"GET" "a:2"`)} {
+		d := draftOf(t, member("1", "", "0-16383"), infoPair("1", 10_000)+"cmdstat_smembers:calls=2,usec=40000\n", recorded,
 			"12\n1797982331\n20000\nSMEMBERS\nall:users\n10.0.0.9:1\n\n")
-		if b := d.Blocks(); len(b) != 1 || !similar(fmt.Sprint(b[0].Key, " ", b[0].Usec, b[0].Waiting), "all:users 20000 0.004") {
+		if b := d.blockingReads(); len(b) != 1 || !similar(fmt.Sprint(b[0].Key, " ", b[0].Usec, b[0].Waiting), "all:users 20000 0.004") {
 			t.Errorf("got %+v", b)
 		}
 		if !strings.Contains(d.String(), "a CPU limit?") {
-			t.Errorf("the owner is not asked what makes it longer:\n%s", d)
+			t.Errorf("the scenario does not ask about CPU limits:\n%s", d)
 		}
 	}
 }
 
-// With MONITOR of the busiest primary alone, the hot key has its true share.
+// Recording only the busiest primary still gives the hot key its true share.
 func TestOneRecording(t *testing.T) {
-	d := drafted(t, open(t, "testdata/hot-key/cluster-nodes.txt"), open(t, "testdata/hot-key/monitor-7002.txt.gz"))
-	if !similar(d.Hot.String(), "40% of them for views:home (slot 9702)") || !d.Evidence.Local() {
-		t.Errorf("got %v; clients are local: %v", d.Hot, d.Evidence.Local())
+	d := draftOf(t, readTestFile(t, "testdata/hot-key/cluster-nodes.txt"), readTestFile(t, "testdata/hot-key/monitor-7002.txt.gz"))
+	if !similar(d.HotSpot.String(), "40% on key views:home (slot 9702)") || !d.Evidence.hasLocalClients() {
+		t.Errorf("got %v; clients are local: %v", d.HotSpot, d.Evidence.hasLocalClients())
 	}
 }
 
-// A burst of five minutes is the peak of its day, though its hour is quiet.
+// A five-minute burst is the daily peak even though its hourly mean is low.
 func TestShortPeak(t *testing.T) {
 	var calls []string
 	for i := range 289 {
 		calls = append(calls, fmt.Sprintf(`[%d,"%d"]`, 1797897600+300*i, 300_000*(i+4*(i/150))))
 	}
-	d := drafted(t, `{"data":{"result":[`+series("redis_commands_total", "get", "redis", "10.0.0.1:6379", calls...)+`]}}`)
-	says(t, d.String(), "5,000 commands a second", `{ at = "12s", rate = "1000/s" }`, `{ at = "13s", rate = "5000/s" }`)
+	d := draftOf(t, `{"data":{"result":[`+series("redis_commands_total", "get", "redis", "10.0.0.1:6379", calls...)+`]}}`)
+	wantContains(t, d.String(), "5,000 ops/s", `{ at = "12s", rate = "1000/s" }`, `{ at = "13s", rate = "5000/s" }`)
 }
 
-// Each command of each node is compared. Those that run as the same one share its rate.
+// Commands that are modeled by the same simulator command share its simulated rate.
 func TestCompare(t *testing.T) {
-	d := drafted(t, member("1", "", "0-16383"), served("1", 10_000)+"cmdstat_zadd:calls=3000,usec=9000\ncmdstat_sadd:calls=1000,usec=3000\n")
+	d := draftOf(t, member("1", "", "0-16383"), infoPair("1", 10_000)+"cmdstat_zadd:calls=3000,usec=9000\ncmdstat_sadd:calls=1000,usec=3000\n")
 	calls := []result.Call{{Command: "GET", Rate: 500}, {Command: "HSET", Rate: 440}}
 	got := ""
-	for _, c := range d.Compare(&result.Strategy{Nodes: []result.Node{{ID: "primary 0", Calls: calls}}})[0].Commands {
-		got += fmt.Sprintf("%s %.0f %.0f %.0f %v; ", c.Name, c.Rate, c.SimulatedRate, c.SimulatedUsec, c.Close())
+	for _, c := range d.compareNodes(&result.Strategy{Nodes: []result.Node{{ID: "primary 0", Calls: calls}}})[0].Commands {
+		got += fmt.Sprintf("%s %.0f %.0f %.0f %v; ", c.Name, c.Rate, c.SimulatedRate, c.SimulatedUsec, c.agrees())
 	}
-	says(t, got, "get 1000 500 2 false; zadd 300 330 3 true; sadd 100 110 3 true")
+	wantContains(t, got, "get 1000 500 2 false; zadd 300 330 3 true; sadd 100 110 3 true")
 }
 
-// Over loopback, the work for sockets counts once: in the processes if they are many, else on the way.
+// Over loopback, socket work is counted once: as client CPU time if there are many
+// processes, and as latency otherwise.
 func TestSocketsOfLocalClients(t *testing.T) {
 	const client = "id=1 addr=127.0.0.1:5000 name=%s flags=N cmd=get\n"
-	node, info := member("1", "", "0-16383"), served("1", 4000)
-	says(t, valid(t, node, info, fmt.Sprintf(client+client, "a", "b")), `one_way = "lognormal(10us, 70us)"`, `cpu_per_command = "163us"`)
-	one := valid(t, node, info, fmt.Sprintf(client+client, "a", "a"))
-	if says(t, one, `one_way = "lognormal(91.4us, 151us)"`); strings.Contains(one, "cpu_per_command") {
-		t.Errorf("one process limits the load of\n%s", one)
+	node, info := member("1", "", "0-16383"), infoPair("1", 4000)
+	wantContains(t, validScenario(t, node, info, fmt.Sprintf(client+client, "a", "b")), `one_way = "lognormal(10us, 70us)"`, `cpu_per_command = "163us"`)
+	one := validScenario(t, node, info, fmt.Sprintf(client+client, "a", "a"))
+	if wantContains(t, one, `one_way = "lognormal(91.4us, 151us)"`); strings.Contains(one, "cpu_per_command") {
+		t.Errorf("a single client process would limit the throughput of\n%s", one)
 	}
 }

@@ -16,48 +16,52 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Evidence is all that sources say about a cluster.
+// Evidence is everything that the sources reveal about a cluster. Create it with
+// [NewEvidence], read the sources into it, and then call [Evidence.Resolve].
 type Evidence struct {
-	Nodes      []*Node // primaries by their first slot, each before its replicas
-	Open       []Open
-	Recordings []*Traffic
-	SlotStats  map[int]map[string]float64 // by slot and field
-	HotKeys    []HotKey
-	BigKeys    map[string]BigKey   // by name
-	SlowKeys   map[string]string   // by name: the command for which SLOWLOG has it
-	Config     map[string][]string // settings, and the different values that nodes have
-	Clients    map[string]int      // connections of each process that was seen, …
-	ClientsOf  int                 // … at so many nodes
-	Libraries  map[string]int      // connections by client library
-	Pings      []Ping
-	Benchmarks map[wire.Command]float64 // how many a second a node served
-	Histogram  map[string]Calls         // by LATENCY HISTOGRAM of all nodes, since they started
-	Notes      []string                 // what is odd about the sources
+	Nodes       []*Node // after Resolve: primaries ordered by first slot, then replicas
+	OpenSlots   []OpenSlot
+	Recordings  []*Recording
+	SlotStats   map[int]map[string]float64 // CLUSTER SLOT-STATS, by slot and field
+	HotKeys     []HotKey
+	BigKeys     map[string]BigKey   // by key name
+	SlowKeys    map[string]string   // command that SLOWLOG shows for each key
+	Config      map[string][]string // distinct values of each setting across nodes
+	Clients     map[string]int      // connection count of each client process
+	ClientLists int                 // number of CLIENT LIST replies that Clients is summed over
+	Libraries   map[string]int      // connection count of each client library
+	Pings       []Ping
+	Benchmarks  map[wire.Command]float64 // benchmarked ops/s of a single node
+	Histogram   map[string]Calls         // LATENCY HISTOGRAM totals of all nodes since startup, by command
+	Notes       []string                 // warnings about the sources, for the user
 
-	calls    map[string]Calls // a second at all nodes, by command
-	infos    []*info
-	scrapes  map[scrapeKey]*info
-	watched  map[string]*Server // by instance, of monitoring systems
-	stored   dataset            // by MEMORY STATS
-	gauges   map[string]map[string]gauge
-	myself   map[string]string    // by file or prompt: id of the node that answered
-	table    *migration.SlotUsage // that somebody has written for a plan, …
-	tableErr error                // … and what is wrong with it, which matters to no import
-	halfOpen []Open
-	ignored  []string // files in which nothing is known
-	refused  []string // what servers said instead of an answer
+	calls        map[string]Calls // per second across all nodes, by command
+	infos        []*infoReply
+	scrapes      map[scrapeKey]*infoReply
+	monitored    map[string]*Server          // servers in Prometheus query results, by instance label
+	stored       dataset                     // from MEMORY STATS
+	cloudWatch   map[string]map[string]gauge // by node and metric
+	myself       map[string]string           // ID of the node flagged "myself", by file name or prompt address
+	slotTable    *migration.SlotUsage        // per-slot load from a table that the user wrote
+	slotTableErr error                       // parse error in that table, reported only if the table is used
+	openSlotEnds []OpenSlot                  // one per end of a migration: From is the node ID, To is "migrating" or "importing"
+	unrecognized []string                    // files with no recognized content
+	rejections   []string                    // reasons why sources could not be used
 }
 
-// NewEvidence returns evidence of nothing.
+// NewEvidence returns empty evidence.
 func NewEvidence() *Evidence {
 	return &Evidence{SlotStats: map[int]map[string]float64{}, BigKeys: map[string]BigKey{}, SlowKeys: map[string]string{},
 		Config: map[string][]string{}, Benchmarks: map[wire.Command]float64{}, Histogram: map[string]Calls{},
-		Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*info{}, watched: map[string]*Server{},
-		myself: map[string]string{}, gauges: map[string]map[string]gauge{}}
+		Clients: map[string]int{}, Libraries: map[string]int{}, scrapes: map[scrapeKey]*infoReply{}, monitored: map[string]*Server{},
+		myself: map[string]string{}, cloudWatch: map[string]map[string]gauge{}}
 }
 
-// refuse notes why a source tells nothing. That is an error if no other one does.
-func (e *Evidence) refuse(at place, why string) { e.refused = append(e.refused, at.String()+": "+why) }
+// reject records why a source is unusable. That becomes an error if no other source
+// describes a cluster, and a note otherwise.
+func (e *Evidence) reject(at position, why string) {
+	e.rejections = append(e.rejections, at.String()+": "+why)
+}
 
 func (e *Evidence) note(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(e.Notes, text) {
@@ -65,7 +69,7 @@ func (e *Evidence) note(format string, args ...any) {
 	}
 }
 
-// Primaries returns the primaries.
+// Primaries returns the nodes that are not replicas.
 func (e *Evidence) Primaries() (all []*Node) {
 	for _, n := range e.Nodes {
 		if !n.Replica {
@@ -75,7 +79,7 @@ func (e *Evidence) Primaries() (all []*Node) {
 	return all
 }
 
-// byID returns the node with an id; nil if there is none.
+// byID returns the node with the given ID, or nil.
 func (e *Evidence) byID(id string) *Node {
 	if i := slices.IndexFunc(e.Nodes, func(n *Node) bool { return n.ID == id }); i >= 0 {
 		return e.Nodes[i]
@@ -83,7 +87,8 @@ func (e *Evidence) byID(id string) *Node {
 	return nil
 }
 
-// Owners returns the number of the primary of each slot; slots.None: nobody knows.
+// Owners returns the index in [Evidence.Primaries] of each slot's owner, or
+// slots.None if the owner is unknown.
 func (e *Evidence) Owners() *slots.Table {
 	table := slots.Whole(slots.None)
 	for i, n := range e.Primaries() {
@@ -96,30 +101,32 @@ func (e *Evidence) Owners() *slots.Table {
 	return table
 }
 
-// Settle puts together what belongs together, when all is read.
-func (e *Evidence) Settle() error {
-	if len(e.ignored) > 0 {
-		e.note("nothing known in %s", some(e.ignored))
+// Resolve matches INFO samples and recordings to nodes, and computes each node's
+// load. Call it once, after reading all sources. It returns an error if the sources
+// describe no cluster or more than one, or if their counters are implausible.
+func (e *Evidence) Resolve() error {
+	if len(e.unrecognized) > 0 {
+		e.note("skipped %s: no recognized content", abbreviateList(e.unrecognized))
 	}
-	if err := e.oneCluster(); err != nil {
+	if err := e.checkSingleCluster(); err != nil {
 		return err
 	}
-	e.settleOpen()
+	e.pairOpenSlots()
 	e.Nodes = slices.DeleteFunc(e.Nodes, func(n *Node) bool { return n.Failed && len(n.Slots) == 0 })
-	e.order()
-	e.fillGauges()
-	servers := e.servers()
+	e.sortNodes()
+	e.convertCloudWatch()
+	servers := e.groupByServer()
 	if len(e.Nodes) == 0 {
-		if err := oneGroup(servers); err != nil {
+		if err := checkClusterLabels(servers); err != nil {
 			return err
 		}
-		e.invent(servers)
+		e.inferNodes(servers)
 	}
-	e.assign(servers)
+	e.matchServers(servers)
 	if len(e.Primaries()) == 0 {
-		return e.nothing()
+		return e.noClusterError()
 	}
-	e.Notes = append(e.Notes, e.refused...)
+	e.Notes = append(e.Notes, e.rejections...)
 	unknown := 0
 	for _, owner := range e.Owners() {
 		if owner == slots.None {
@@ -127,39 +134,42 @@ func (e *Evidence) Settle() error {
 		}
 	}
 	if unknown > 0 {
-		e.note("no source says which primary has %d of the slots. Here the primaries before them have them. Save "+
-			"redis-cli cluster nodes whole", unknown)
+		e.note("%d slots have no known owner, so each was assigned to the owner of the preceding slot. "+
+			"Save the complete output of redis-cli cluster nodes", unknown)
 	}
-	return e.weigh()
+	return e.weighRecordings()
 }
 
-// nothing returns why there is no cluster: what a server said instead, if one did.
-func (e *Evidence) nothing() error {
-	why := "no cluster found: no source names a node"
+// noClusterError explains why no cluster was found, preferring the reason that a
+// source was rejected.
+func (e *Evidence) noClusterError() error {
+	why := "no cluster found: the sources describe no nodes"
 	switch {
-	case len(e.refused) > 0:
-		return errors.New(e.refused[0])
+	case len(e.rejections) > 0:
+		return errors.New(e.rejections[0])
 	case len(e.Nodes) > 0:
-		why = e.Nodes[0].place.file + ": no primary found"
-	case len(e.ignored) > 0:
-		why = "no cluster found in " + some(e.ignored)
+		why = e.Nodes[0].pos.file + ": no primary found"
+	case len(e.unrecognized) > 0:
+		why = "no cluster found in " + abbreviateList(e.unrecognized)
 	}
-	return errors.New(why + ". Save the output of redis-cli cluster nodes and, of each node, twice that of redis-cli info all")
+	return errors.New(why + ". Save the output of redis-cli cluster nodes, and two samples of redis-cli info all from each node")
 }
 
-// settleOpen completes open slots of which redis-cli --cluster check tells one side at a time.
-func (e *Evidence) settleOpen() {
-	for _, o := range e.halfOpen {
-		for _, other := range e.halfOpen {
+// pairOpenSlots pairs the migrating and importing ends of open slots, which
+// redis-cli --cluster check reports separately.
+func (e *Evidence) pairOpenSlots() {
+	for _, o := range e.openSlotEnds {
+		for _, other := range e.openSlotEnds {
 			if o.Slot == other.Slot && o.To == "migrating" && other.To == "importing" {
-				e.open(Open{o.Slot, o.From, other.From})
+				e.addOpenSlot(OpenSlot{o.Slot, o.From, other.From})
 			}
 		}
 	}
 }
 
-// order puts primaries in the order of their slots, and replicas behind their primaries.
-func (e *Evidence) order() {
+// sortNodes puts the primaries first, ordered by their lowest slot, and then the
+// replicas in the order of their primaries.
+func (e *Evidence) sortNodes() {
 	first := func(n *Node) int {
 		if len(n.Slots) == 0 {
 			return slots.Count
@@ -167,29 +177,31 @@ func (e *Evidence) order() {
 		return int(slices.MinFunc(n.Slots, func(a, b slots.Range) int { return cmp.Compare(a.First, b.First) }).First)
 	}
 	slices.SortStableFunc(e.Nodes, func(a, b *Node) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(first(a), first(b)),
+		return cmp.Or(cmp.Compare(roleOrder(a), roleOrder(b)), cmp.Compare(first(a), first(b)),
 			strings.Compare(a.Address(), b.Address()))
 	})
 	primaries := e.Primaries()
-	place := func(n *Node) int { return slices.IndexFunc(primaries, func(p *Node) bool { return p.ID == n.Of }) }
+	place := func(n *Node) int {
+		return slices.IndexFunc(primaries, func(p *Node) bool { return p.ID == n.PrimaryID })
+	}
 	slices.SortStableFunc(e.Nodes[len(primaries):], func(a, b *Node) int { return cmp.Compare(place(a), place(b)) })
 }
 
-func rank(n *Node) int {
+func roleOrder(n *Node) int {
 	if n.Replica {
 		return 1
 	}
 	return 0
 }
 
-// servers puts the answers to INFO together that are of one process.
-func (e *Evidence) servers() (all []*Server) {
+// groupByServer groups the INFO samples by the server process that produced them.
+func (e *Evidence) groupByServer() (all []*Server) {
 	for _, i := range e.infos {
 		s := i.server
-		if s.run == "" && !slices.Contains(all, s) {
-			s.node = e.certain(s)
+		if s.runID == "" && !slices.Contains(all, s) {
+			s.node = e.uniqueNode(s)
 		}
-		same := slices.IndexFunc(all, func(o *Server) bool { return o == s || s.same(o) })
+		same := slices.IndexFunc(all, func(o *Server) bool { return o == s || s.sameProcess(o) })
 		if same < 0 {
 			all = append(all, s)
 			same = len(all) - 1
@@ -199,8 +211,8 @@ func (e *Evidence) servers() (all []*Server) {
 					o.hints = append(o.hints, hint)
 				}
 			}
-			o.run, o.port = cmp.Or(o.run, s.run), cmp.Or(o.port, s.port)
-			maps.Copy(o.Words, s.Words)
+			o.runID, o.port = cmp.Or(o.runID, s.runID), cmp.Or(o.port, s.port)
+			maps.Copy(o.Fields, s.Fields)
 		}
 		if i.sample.At == 0 {
 			i.sample.At = i.sample.Numbers["uptime_in_seconds"]
@@ -210,10 +222,11 @@ func (e *Evidence) servers() (all []*Server) {
 	return all
 }
 
-// certain returns the node that a server is by its address or name; nil if none or several fit.
-func (e *Evidence) certain(s *Server) (found *Node) {
+// uniqueNode returns the only node whose address or name matches s. It returns nil
+// if none or several match.
+func (e *Evidence) uniqueNode(s *Server) (found *Node) {
 	for _, n := range e.Nodes {
-		if e.fits(s, n, true) {
+		if e.matchesNode(s, n, true) {
 			if found != nil {
 				return nil
 			}
@@ -223,11 +236,12 @@ func (e *Evidence) certain(s *Server) (found *Node) {
 	return found
 }
 
-// same reports whether two answers are of one process: they have the same run_id, or one has none and the same node,
-// port, prompt or folder tells it.
-func (s *Server) same(o *Server) bool {
-	if s.run != "" && o.run != "" {
-		return s.run == o.run
+// sameProcess reports whether s and o are the same server process. It compares run
+// IDs if both have one, and otherwise falls back on the node, port, address hints,
+// and file location.
+func (s *Server) sameProcess(o *Server) bool {
+	if s.runID != "" && o.runID != "" {
+		return s.runID == o.runID
 	}
 	if s.node != nil && o.node != nil {
 		return s.node == o.node
@@ -243,18 +257,19 @@ func (s *Server) same(o *Server) bool {
 			}
 		}
 	}
-	return !named && (s.file == o.file || folder(s.file) != "" && folder(s.file) == folder(o.file))
+	return !named && (s.file == o.file || dirOf(s.file) != "" && dirOf(s.file) == dirOf(o.file))
 }
 
-func folder(file string) string { return file[:max(0, strings.LastIndexByte(file, '/'))] }
+func dirOf(file string) string { return file[:max(0, strings.LastIndexByte(file, '/'))] }
 
-// assign finds out which node each server is.
-func (e *Evidence) assign(servers []*Server) {
-	for _, certain := range []bool{true, false} {
+// matchServers attaches each server to its node, and adds a note about servers that
+// match none.
+func (e *Evidence) matchServers(servers []*Server) {
+	for _, strict := range []bool{true, false} {
 		for _, s := range servers {
 			var found []*Node
 			for _, n := range e.Nodes {
-				if n.Server == nil && e.fits(s, n, certain) {
+				if n.Server == nil && e.matchesNode(s, n, strict) {
 					found = append(found, n)
 				}
 			}
@@ -271,43 +286,45 @@ func (e *Evidence) assign(servers []*Server) {
 		}
 	}
 	if len(files) > 0 {
-		e.note("%s: which node is this? Name the file after its address, such as 10.0.0.7:6379.txt",
-			some(slices.Compact(files)))
+		e.note("%s: cannot tell which node this is from. Name the file after the node's address, such as 10.0.0.7:6379.txt",
+			abbreviateList(slices.Compact(files)))
 	}
 }
 
-// fits reports whether a server may be a node: by its address in a prompt, a heading, a label or the file's name, by
-// CLUSTER NODES in the same file, or else by its port.
-func (e *Evidence) fits(s *Server, n *Node, certain bool) bool {
+// matchesNode reports whether s could be n, judging by an address in a prompt,
+// heading, label or file name, or by CLUSTER NODES output in the same file. Unless
+// strict is set, an equal port is enough.
+func (e *Evidence) matchesNode(s *Server, n *Node, strict bool) bool {
 	if s.port != "" && s.port != fmt.Sprint(n.Port) {
 		return false
 	}
-	if s.name != "" { // ElastiCache's host names begin with those of CloudWatch
-		return strings.HasPrefix(n.Name, s.name+".")
+	if s.name != "" { // ElastiCache host names start with the CloudWatch node name
+		return strings.HasPrefix(n.Hostname, s.name+".")
 	}
 	for _, hint := range s.hints {
 		if hint == "" {
 			continue
 		}
-		if e.myself[hint] == n.ID || mentions(hint, n.Address()) ||
-			n.Name != "" && mentions(hint, n.Name) || n.Host != "127.0.0.1" && mentions(hint, n.Host) {
+		if e.myself[hint] == n.ID || containsAddress(hint, n.Address()) ||
+			n.Hostname != "" && containsAddress(hint, n.Hostname) || n.Host != "127.0.0.1" && containsAddress(hint, n.Host) {
 			return true
 		}
 	}
-	return !certain && s.port != ""
+	return !strict && s.port != ""
 }
 
-// mentions reports whether a text has an address in it that no letter or digit continues. Names of files may have "_"
-// or "-" for ":".
-func mentions(text, address string) bool {
+// containsAddress reports whether text contains address, with no digit directly
+// before it and no letter or digit directly after it. It accepts "_" or "-" in place
+// of ":", as in file names.
+func containsAddress(text, address string) bool {
 	for _, form := range []string{address, strings.ReplaceAll(address, ":", "_"), strings.ReplaceAll(address, ":", "-")} {
 		for from := 0; form != ""; {
 			i := strings.Index(text[from:], form)
 			if i < 0 {
 				break
 			}
-			begins := from+i == 0 || !isNumber(text[from+i-1:from+i])
-			if from += i + len(form); begins && (from == len(text) || !isWordByte(text[from])) {
+			begins := from+i == 0 || !isDigits(text[from+i-1:from+i])
+			if from += i + len(form); begins && (from == len(text) || !isAlphanumeric(text[from])) {
 				return true
 			}
 		}
@@ -315,10 +332,11 @@ func mentions(text, address string) bool {
 	return false
 }
 
-func isWordByte(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' }
+func isAlphanumeric(c byte) bool { return '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z' }
 
-// oneGroup returns an error if metrics are of several clusters, by a label that some servers share and others do not.
-func oneGroup(servers []*Server) error {
+// checkClusterLabels returns an error if a common Prometheus label splits the
+// servers into groups of two or more, which suggests several clusters.
+func checkClusterLabels(servers []*Server) error {
 	for _, label := range []string{"cluster", "namespace", "job", "service"} {
 		groups, fewest := map[string]int{}, len(servers)
 		for _, s := range servers {
@@ -328,48 +346,49 @@ func oneGroup(servers []*Server) error {
 			fewest = min(fewest, n)
 		}
 		if names := slices.Sorted(maps.Keys(groups)); len(names) > 1 && fewest > 1 {
-			return fmt.Errorf("%s: metrics of several clusters, by the label %s: %s. Ask for one of them, as in {%[2]s=%[4]q}",
+			return fmt.Errorf("%s: the metrics cover several clusters, according to the label %s: %s. Query just one, as in {%[2]s=%[4]q}",
 				servers[0].file, label, strings.Join(names, ", "), names[len(names)-1])
 		}
 	}
 	return nil
 }
 
-// invent makes nodes of the servers if nobody says how the cluster is made up. Their slots are unknown.
-func (e *Evidence) invent(servers []*Server) {
+// inferNodes creates one node per server and spreads the slots evenly. It is the
+// fallback when no source describes the topology.
+func (e *Evidence) inferNodes(servers []*Server) {
 	for i, s := range servers {
-		n := &Node{ID: fmt.Sprint(i), Host: "unknown", Port: int(number(s.port)), Replica: s.Words["role"] == "slave", Server: s,
-			place: place{file: s.file}}
+		n := &Node{ID: fmt.Sprint(i), Host: "unknown", Port: int(parseCount(s.port)), Replica: s.Fields["role"] == "slave", Server: s,
+			pos: position{file: s.file}}
 		for _, hint := range s.hints {
 			if host, port, err := parseAddress(filepath.Base(hint)); err == nil {
 				n.Host, n.Port = host, port
 			}
 		}
 		if s.name != "" {
-			n.Host, n.Name, n.Port = s.name, s.name, int(number(elastiCachePort))
+			n.Host, n.Hostname, n.Port = s.name, s.name, int(parseCount(elastiCachePort))
 		}
 		if n.Replica {
-			n.Of = s.Words["master_host"] + ":" + s.Words["master_port"]
+			n.PrimaryID = s.Fields["master_host"] + ":" + s.Fields["master_port"]
 		}
 		e.Nodes = append(e.Nodes, n)
 	}
 	for _, n := range e.Nodes {
 		for _, p := range e.Nodes {
-			if n.Replica && p.Address() == n.Of {
-				n.Of = p.ID
+			if n.Replica && p.Address() == n.PrimaryID {
+				n.PrimaryID = p.ID
 			}
 		}
 	}
 	facts := len(e.Recordings) + len(e.HotKeys) + len(e.SlotStats) + len(e.Histogram) + len(e.Benchmarks)
-	if len(servers) == 0 && (facts > 0 || e.table != nil) {
+	if len(servers) == 0 && (facts > 0 || e.slotTable != nil) {
 		e.Nodes = []*Node{{Host: "unknown"}}
 	}
-	e.order()
+	e.sortNodes()
 	primaries := e.Primaries()
 	table := slots.Even(max(1, len(primaries)))
 	for i, n := range primaries {
 		n.Slots = slots.Ranges(table, slots.Owner(i))
 	}
-	e.note("no source says how the cluster is made up, so its slots are spread evenly over %s here. Add the output of "+
+	e.note("no source describes the topology, so the scenario spreads the slots evenly over %s. Add the output of "+
 		"redis-cli cluster nodes", english.Plural(len(primaries), "primary", "primaries"))
 }

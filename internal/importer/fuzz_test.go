@@ -18,8 +18,9 @@ import (
 	"hotslot/result"
 )
 
-// open returns the text of a file, compressed or not.
-func open(t *testing.T, file string) string {
+// readTestFile returns the contents of a file, decompressing it if its name ends in
+// .gz.
+func readTestFile(t *testing.T, file string) string {
 	t.Helper()
 	f, err := os.Open(file)
 	if err != nil {
@@ -39,7 +40,8 @@ func open(t *testing.T, file string) string {
 	return string(text)
 }
 
-// Whatever commands and keys were recorded, the scenario is valid, has their rate, and has no value.
+// For any recorded commands and keys, the scenario is valid, has the recorded rate,
+// and contains no values.
 func TestAnyRecordingIsValid(t *testing.T) {
 	commands := []string{"GET K", "SET K V", "SET K V EX 5", "SET K V PX 1", "INCR K", "MGET K K K", "MSET K V K V", "DEL K K", "HGETALL K",
 		"LPUSH K V", "LTRIM K 0 9", "EVAL V 2 K K V", "EVAL V 0 V", "RENAME K K", "SMOVE K K V", "BLPOP K K 0", "EXPIRE K 9", "PUBLISH K V",
@@ -61,30 +63,30 @@ func TestAnyRecordingIsValid(t *testing.T) {
 			}
 		}
 		e, opts := NewEvidence(), Options{}
-		if err := errors.Join(e.ReadFrom("a", strings.NewReader(text)), e.Settle()); err != nil {
+		if err := errors.Join(e.ReadFrom("a", strings.NewReader(text)), e.Resolve()); err != nil {
 			t.Fatal(err)
 		}
-		opts.Anonymous = rapid.IntRange(0, 19).Draw(t, "anonymous") == 15 // which takes long
+		opts.Anonymous = rapid.IntRange(0, 19).Draw(t, "anonymous") == 15 // rarely, because it is slow
 		d := e.Draft(opts)
 		file := d.String()
 		if _, err := scenario.Parse("x", []byte(file), scenario.Options{}); err != nil || strings.Contains(file, "s3cr3t") {
 			t.Fatalf("%v\n%s", err, file)
 		}
-		if r := e.Recordings; len(r) > 0 && e.Watched() &&
+		if r := e.Recordings; len(r) > 0 && e.CoversAllPrimaries() &&
 			math.Abs(d.rate()*r[0].span()-float64(r[0].commands)) > 0.01 {
 			t.Fatalf("not %d commands in %v s:\n%s", r[0].commands, r[0].span(), file)
 		}
 	})
 }
 
-// formatSeeds has one small sample of each format, keyed by its name in kinds.
+// formatSeeds has one small sample of each format, keyed by its name in formats.
 func formatSeeds() map[string]string {
 	id := strings.Repeat("1", 40)
 	return map[string]string{
-		"MONITOR": monitored("1", `"GET" "user:1"`, `"SET" "user:22" "x" "EX" "9"`, `"MGET" "{a}:1" "{a}:2"`, `"INCR" "views"`,
+		"MONITOR": monitorOutput("1", `"GET" "user:1"`, `"SET" "user:22" "x" "EX" "9"`, `"MGET" "{a}:1" "{a}:2"`, `"INCR" "views"`,
 			`"HGETALL" "big"`, `"EVAL" "return" "1" "k"`),
 		"CLUSTER NODES":  member("1", "", "0-8191 [7->-"+strings.Repeat("2", 40)+"]") + member("2", "", "8192-16383") + member("3", "1", ""),
-		"INFO":           served("1", 1000) + "cmdstat_hgetall:calls=2,usec=40000\nlatency_percentiles_usec_get:p50=1.0\ndb0:keys=5000\nmaxmemory:1000000\n",
+		"INFO":           infoPair("1", 1000) + "cmdstat_hgetall:calls=2,usec=40000\nlatency_percentiles_usec_get:p50=1.0\ndb0:keys=5000\nmaxmemory:1000000\n",
 		"CLUSTER INFO":   "cluster_state:ok\ncluster_size:2\n",
 		"redis_exporter": exporterPage(0) + exporterPage(1),
 		"CLIENT LIST":    "id=7 addr=10.0.0.9:60780 name=shop flags=r cmd=get lib-name=jedis lib-ver=5.1.0\n",
@@ -95,18 +97,18 @@ func formatSeeds() map[string]string {
 		"CSV of commands":     "time,command,key,size\n0,GET,a:1,\n1,SET,a:2,100\n",
 		"redis-benchmark":     "Cluster has 2 master nodes:\nGET: 25000.00 requests per second, p50=0.207 msec\n",
 		"redis-cli --latency": "min: 0, max: 2, avg: 0.21 (97 samples)\n",
-		"an error":            "NOPERM this user has no permissions\n",
-		"a warning":           "Warning: Using a password\n",
+		"error message":       "NOPERM this user has no permissions\n",
+		"warning message":     "Warning: Using a password\n",
 		"CLUSTER SHARDS":      "slots\n0\n8191\nnodes\nid\n" + id + "\nport\n6379\nip\n10.0.0.1\nrole\nmaster\n",
 		"CLUSTER SLOTS":       "0\n8191\n10.0.0.1\n6379\n" + id + "\nhostname\ncache-1\n",
 		"CLUSTER SLOT-STATS":  statsTTY,
 		"HOTKEYS":             "tracking-active\n0\nall-commands-all-slots-us\n10\nby-cpu-time-us\nb\n9\n",
-		"HOTKEYS of Valkey":   `[{"key":"b","db":0,"qps":400}]`,
+		"Valkey HOTKEYS":      `[{"key":"b","db":0,"qps":400}]`,
 		"LATENCY HISTOGRAM":   "get\ncalls\n178\nhistogram_usec\n1\n172\n2\n178\n",
 		"MEMORY STATS":        "peak.allocated\n8706056\nkeys.count\n10000\ndataset.bytes\n5000000\n",
 		"SLOWLOG":             "12\n1797982331\n20000\nHGETALL\nbig\n10.0.0.9:1\n\n",
 		"CONFIG GET":          "maxmemory\n1024000\ncluster-node-timeout\n5000\nappendonly\nyes\n",
-		// These are recognized outside of kinds.
+		// These are recognized outside of the formats table.
 		"slot table": "slot,load\n7,45\n",
 		"memtier":    `{"ALL STATS":{"Totals":{"Ops/sec":25000}}}`,
 		"Prometheus query": `{"status":"success","data":{"result":[` +
@@ -118,13 +120,13 @@ func formatSeeds() map[string]string {
 
 func TestEveryFormatHasAFuzzSeed(t *testing.T) {
 	seeds := formatSeeds()
-	for _, k := range kinds {
+	for _, k := range formats {
 		if seeds[k.name] == "" {
 			t.Errorf("no seed for %s", k.name)
 		}
 	}
 	for name, seed := range seeds {
-		if e := NewEvidence(); e.ReadFrom("a", strings.NewReader(seed)) != nil || len(e.ignored) > 0 {
+		if e := NewEvidence(); e.ReadFrom("a", strings.NewReader(seed)) != nil || len(e.unrecognized) > 0 {
 			t.Errorf("the seed for %s is not recognized", name)
 		}
 	}
@@ -148,7 +150,7 @@ func FuzzImport(f *testing.F) {
 				err = e.ReadFrom(name, strings.NewReader(seeds[name]))
 			}
 		}
-		if err != nil || e.Settle() != nil {
+		if err != nil || e.Resolve() != nil {
 			return
 		}
 		if c, err := e.Cluster(); err == nil {

@@ -39,7 +39,7 @@ func ReadSources(ctx context.Context, sources []string, stdin io.Reader, live Li
 			return nil, err
 		}
 	}
-	if err := e.Settle(); err != nil {
+	if err := e.Resolve(); err != nil {
 		return nil, err
 	}
 	return e, nil

@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -108,7 +107,7 @@ func (s *session) discover() (addrs []string, err error) {
 		}
 		if !n.Failed {
 			addrs = append(addrs, n.Address())
-			s.pool.hostnames[n.Address()] = n.Name
+			s.pool.hostnames[n.Address()] = n.Hostname
 		}
 	}
 	if len(addrs) == 0 {
@@ -161,11 +160,11 @@ func (e *Evidence) runsAtLeast(addr, redisVersion, valkeyVersion string) bool {
 		if i.server.file != addr {
 			continue
 		}
-		if version := i.server.Words["valkey_version"]; version != "" {
-			return valkeyVersion != "" && !newer(valkeyVersion, version)
+		if version := i.server.Fields["valkey_version"]; version != "" {
+			return valkeyVersion != "" && !isNewer(valkeyVersion, version)
 		}
-		version := i.server.Words["redis_version"]
-		return version != "" && redisVersion != "" && !newer(redisVersion, version)
+		version := i.server.Fields["redis_version"]
+		return version != "" && redisVersion != "" && !isNewer(redisVersion, version)
 	}
 	return false
 }
@@ -218,8 +217,8 @@ func (s *session) query(addr string, command ...string) error {
 	if len(words) == 0 {
 		return nil
 	}
-	r := &reader{Evidence: s.evidence, began: place{file: addr, line: 1}}
-	return r.replyOf(words)
+	r := &reader{Evidence: s.evidence, sectionStart: position{file: addr, line: 1}}
+	return r.parseArrayReply(words)
 }
 
 // readText parses text as if it had been saved below a redis-cli prompt for addr.
@@ -278,7 +277,7 @@ func (m *monitorStream) Read(p []byte) (int, error) {
 		line, err := redis.Bytes(redis.ReceiveWithTimeout(m.conn, remaining))
 		if err != nil {
 			if !isTimeout(err) {
-				m.err = cmp.Or(m.err, err)
+				m.err = err
 			}
 			return 0, io.EOF
 		}

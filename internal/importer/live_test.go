@@ -188,11 +188,11 @@ func TestReadLive(t *testing.T) {
 		stop := startLoad(nodes[0])
 		e, announced, err := importLive(t, "redis://:"+password+"@127.0.0.1:"+nodes[1].port, opts)
 		stop()
-		if err := errors.Join(err, e.Settle()); err != nil {
+		if err := errors.Join(err, e.Resolve()); err != nil {
 			t.Fatal(err)
 		}
 		text := e.Draft(Options{}).String()
-		says(t, text, "primaries = 2", `node_timeout = "20s"`, "slot 5383", "counters")
+		wantContains(t, text, "primaries = 2", `node_timeout = "20s"`, "slot 5383", "counters")
 		if len(e.Pings) != 1 || len(e.Notes) > 0 || !isValidScenario(text) || strings.Contains(text, password) {
 			t.Errorf("pings %v, notes %q, scenario:\n%s", e.Pings, e.Notes, text)
 		}
@@ -205,7 +205,7 @@ func TestReadLive(t *testing.T) {
 				t.Errorf("%s has no statistics", n.port)
 			}
 			for _, m := range stats {
-				name, received := strings.ToUpper(strings.ReplaceAll(m[1], "|", " ")), int(number(m[2]))
+				name, received := strings.ToUpper(strings.ReplaceAll(m[1], "|", " ")), int(parseCount(m[2]))
 				want := strings.Count(announced, n.port+"> "+name)
 				if received != want && name != "INCR" && name != "CONFIG RESETSTAT" && (name != "PING" || want == 0) {
 					t.Errorf("%s received %s %d times, but the import announced:\n%s", n.port, name, received, announced)
@@ -232,12 +232,12 @@ func TestReadLiveWithTLSAndACL(t *testing.T) {
 
 		for user, wantNotes := range map[string]bool{"minimal": true, "full": false} {
 			e, _, err := importLive(t, url(user), LiveOptions{TLS: mutual, Interval: 600 * time.Millisecond, Monitor: 200 * time.Millisecond})
-			if err := errors.Join(err, e.Settle()); err != nil {
+			if err := errors.Join(err, e.Resolve()); err != nil {
 				t.Fatalf("%s: %v", user, err)
 			}
-			says(t, e.Draft(Options{}).String(), "primaries = 2", "counters")
+			wantContains(t, e.Draft(Options{}).String(), "primaries = 2", "counters")
 			if wantNotes {
-				says(t, strings.Join(e.Notes, "\n"), "needs +config|get", "needs +client|list", "needs +monitor", "needs +ping")
+				wantContains(t, strings.Join(e.Notes, "\n"), "needs +config|get", "needs +client|list", "needs +monitor", "needs +ping")
 			} else if len(e.Notes) > 0 || len(e.Recordings) != 1 {
 				t.Errorf("%s: %d recordings, notes %q", user, len(e.Recordings), e.Notes)
 			}
@@ -333,8 +333,8 @@ func TestReadLiveHotKeysAndUnreachableNodes(t *testing.T) {
 	if err != nil || len(e.HotKeys) != 1 || len(e.Recordings) != 1 {
 		t.Errorf("got %v, hot keys %v, %d recordings", err, e.HotKeys, len(e.Recordings))
 	}
-	says(t, announced, "192.0.2.1:6379> CLUSTER SLOT-STATS", "HOTKEYS RESET")
-	says(t, strings.Join(e.Notes, "\n"), dead+": cannot connect", "a machine that can reach")
+	wantContains(t, announced, "192.0.2.1:6379> CLUSTER SLOT-STATS", "HOTKEYS RESET")
+	wantContains(t, strings.Join(e.Notes, "\n"), dead+": cannot connect", "a machine that can reach")
 }
 
 func TestReadLiveLeavesOtherHotKeySessionsAlone(t *testing.T) {
@@ -387,7 +387,7 @@ func TestReadLiveVerifiesCertificateNames(t *testing.T) {
 		}
 		url := "rediss://" + fakeServer(t, config, cannedReplies(nil))
 		_, _, err = importLive(t, url, LiveOptions{TLS: TLSOptions{CACert: cert}})
-		says(t, fmt.Sprint(err), want)
+		wantContains(t, fmt.Sprint(err), want)
 		if _, _, err = importLive(t, url, LiveOptions{TLS: TLSOptions{CACert: writeCertificate(t)}}); err == nil {
 			t.Errorf("accepted a certificate for %v from another CA", names)
 		}
@@ -408,6 +408,6 @@ func TestReadLiveErrors(t *testing.T) {
 		"rediss://localhost?cacert=missing.pem":  "--cacert: open missing.pem",
 	} {
 		_, _, err := importLive(t, url, LiveOptions{})
-		says(t, fmt.Sprint(err), want)
+		wantContains(t, fmt.Sprint(err), want)
 	}
 }

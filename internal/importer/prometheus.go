@@ -65,7 +65,7 @@ func (r *reader) parseMetricLine(line []byte) error {
 		if parseErr := (expfmt.ParseError{}); errors.As(err, &parseErr) {
 			err = errors.New(parseErr.Msg) // its line number is always 1
 		}
-		return fmt.Errorf("%v: invalid Prometheus text: %w. Save the exporter's /metrics page again", r.place, err)
+		return fmt.Errorf("%v: invalid Prometheus text: %w. Save the exporter's /metrics page again", r.position, err)
 	}
 	for name, family := range families { // one line holds one sample
 		sample, labels := family.GetMetric()[0], map[string]string{}
@@ -92,16 +92,16 @@ func (r *reader) addMetric(name string, labels map[string]string, at, value floa
 	}
 	i := r.scrapes[key]
 	if i == nil {
-		server := r.watched[instance]
+		server := r.monitored[instance]
 		if server == nil || at == 0 {
-			server = &Server{Words: map[string]string{}, file: r.file, labels: labels,
+			server = &Server{Fields: map[string]string{}, file: r.file, labels: labels,
 				hints: []string{r.address, instance, r.file}}
 		}
 		if at > 0 { // treat an instance as one server even across restarts
-			r.watched[instance] = server
+			r.monitored[instance] = server
 		}
-		i = &info{server: server, sample: newSample()}
-		i.sample.At, i.sample.History, i.sample.source = at, at > 0, r.place.String()
+		i = &infoReply{server: server, sample: newSample()}
+		i.sample.At, i.sample.FromMonitoring, i.sample.source = at, at > 0, r.position.String()
 		r.scrapes[key] = i
 		r.infos = append(r.infos, i)
 	}
@@ -115,12 +115,12 @@ func (r *reader) addMetric(name string, labels map[string]string, at, value floa
 		c.Usec = value * 1e6
 		i.sample.Commands[labels["cmd"]] = c
 	case name == "redis_instance_info":
-		for _, field := range keptWords {
+		for _, field := range textFields {
 			if labels[field] != "" {
-				i.server.Words[field] = labels[field]
+				i.server.Fields[field] = labels[field]
 			}
 		}
-		i.server.port, i.server.run = labels["tcp_port"], labels["run_id"]
+		i.server.port, i.server.runID = labels["tcp_port"], labels["run_id"]
 	case field == "keys":
 		i.sample.setKeys(labels["db"], value)
 	case field != "":
@@ -140,31 +140,31 @@ func (r *reader) parseMonitoringJSON(document []byte) bool {
 				Values [][2]any
 			}
 		}
-		MetricDataResults []gaugeSeries
+		MetricDataResults []metricDataResult
 	}
 	if json.Unmarshal(document, &response) != nil {
 		return false
 	}
 	for _, series := range response.Data.Result {
 		if len(series.Metric) > 0 && series.Metric["__name__"] == "" {
-			r.refuse(r.began, `the series have no metric names, as happens with rate(). Query the raw counters: {__name__=~"redis_.+"}`)
+			r.reject(r.sectionStart, `the series have no metric names, as happens with rate(). Query the raw counters: {__name__=~"redis_.+"}`)
 			return true
 		}
 		for _, v := range append(series.Values, series.Value) {
 			at, _ := v[0].(float64)
 			text, _ := v[1].(string)
 			if at > 0 && text != "NaN" {
-				r.addMetric(series.Metric["__name__"], series.Metric, at, number(text))
+				r.addMetric(series.Metric["__name__"], series.Metric, at, parseCount(text))
 			}
 		}
 	}
-	r.gaugesOf(response.MetricDataResults)
+	r.addCloudWatch(response.MetricDataResults)
 	found := len(response.Data.Result) + len(response.MetricDataResults)
 	switch {
 	case response.Status == "error":
-		r.refuse(r.began, "Prometheus returned an error: "+response.Error)
+		r.reject(r.sectionStart, "Prometheus returned an error: "+response.Error)
 	case response.Status == "success" && found == 0:
-		r.refuse(r.began, "the query returned no series. Check its labels and time range")
+		r.reject(r.sectionStart, "the query returned no series. Check its labels and time range")
 	}
 	return found > 0 || response.Status != ""
 }

@@ -26,7 +26,7 @@ redis_uptime_in_seconds %d
 
 func checkExporterLoad(t *testing.T, e *Evidence) {
 	t.Helper()
-	keys, _ := e.keys()
+	keys, _ := e.keyspaceSize()
 	l := e.Nodes[0].Load
 	got := fmt.Sprintf("%d node, %.0f GET, %.0f SET, %.2f CPU, %d keys", len(e.Nodes), l.Calls["get"].Calls, l.Calls["set"].Calls, l.CPU, keys)
 	if want := "1 node, 10000 GET, 1000 SET, 0.20 CPU, 5000 keys"; got != want {
@@ -60,7 +60,7 @@ func TestPrometheusText(t *testing.T) {
 
 func TestInvalidPrometheusTextNamesTheLine(t *testing.T) {
 	for _, line := range []string{`redis_commands_total{cmd="get} 5`, `redis_commands_total{cmd="get"} five`, "redis_comm"} {
-		_, err := read(t, "# TYPE redis_up gauge\n"+line+"\n")
+		_, err := importTexts(t, "# TYPE redis_up gauge\n"+line+"\n")
 		if err == nil || !strings.HasPrefix(err.Error(), "0:2: invalid Prometheus text") {
 			t.Errorf("%s: got %v", line, err)
 		}
@@ -73,9 +73,9 @@ func TestRepeatedDataIsNotSummed(t *testing.T) {
 		series("redis_cpu_user_main_thread_seconds_total", "", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797897700,"21"]`) + "," +
 		series("redis_commands_total", "get", "redis", "10.0.0.1:6379", `[1797897600,"1"]`, `[1797897700,"101"]`) + "]}}\n"
 	const clients = "id=1 addr=10.0.0.9:1 name=a flags=N cmd=get\nid=2 addr=10.0.0.9:2 name=a flags=N cmd=get\n"
-	d := drafted(t, query, query, clients+clients)
+	d := draftOf(t, query, query, clients+clients)
 	if cpu := d.Evidence.Nodes[0].Load.CPU; cpu != 0.2 {
 		t.Errorf("CPU is %v, want 0.2", cpu)
 	}
-	says(t, d.String(), "connections = 2 ")
+	wantContains(t, d.String(), "connections = 2 ")
 }

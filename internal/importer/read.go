@@ -17,11 +17,11 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// ReadPath reads a file, or all that is in a folder. Sources are known by their content; what is none is noted. An
-// error names file and line. Settle must follow the last one.
+// ReadPath reads a file, or recursively reads every regular file in a directory
+// except hidden ones. See [Evidence.ReadFrom] for the formats.
 func (e *Evidence) ReadPath(path string) error {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
-		path = filepath.Clean(path) + string(filepath.Separator) // so that a link to a folder is followed
+		path = filepath.Clean(path) + string(filepath.Separator) // make WalkDir follow a symlink to a directory
 	}
 	return filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
 		switch {
@@ -29,7 +29,7 @@ func (e *Evidence) ReadPath(path string) error {
 			e.note("%v", err)
 			return nil
 		case errors.Is(err, fs.ErrNotExist):
-			return fmt.Errorf("%s: no such file or folder", path)
+			return fmt.Errorf("%s: no such file or directory", path)
 		case err != nil:
 			return err
 		case entry.IsDir() && strings.HasPrefix(entry.Name(), ".") && file != path:
@@ -38,7 +38,7 @@ func (e *Evidence) ReadPath(path string) error {
 			return nil
 		}
 		if info, err := os.Stat(file); file != path && (err != nil || !info.Mode().IsRegular()) {
-			return nil // a link that leads nowhere, a socket
+			return nil // skip broken symlinks, sockets and the like
 		}
 		return e.readFile(file)
 	})
@@ -53,8 +53,9 @@ func (e *Evidence) readFile(file string) error {
 	return e.ReadFrom(file, f)
 }
 
-// decoded returns a reader of UTF-8, whether a source is compressed or not. Windows PowerShell writes UTF-16.
-func decoded(from io.Reader) (*bufio.Reader, error) {
+// newTextReader returns a reader that undoes gzip compression and converts UTF-16,
+// which Windows PowerShell writes, to UTF-8.
+func newTextReader(from io.Reader) (*bufio.Reader, error) {
 	in := bufio.NewReader(from)
 	if magic, _ := in.Peek(2); string(magic) == "\x1f\x8b" {
 		unpacked, err := gzip.NewReader(in)
@@ -66,63 +67,67 @@ func decoded(from io.Reader) (*bufio.Reader, error) {
 	return bufio.NewReaderSize(transform.NewReader(in, unicode.BOMOverride(transform.Nop)), 1<<16), nil
 }
 
-// A place is where something stands.
-type place struct {
+// A position is a location in an input file.
+type position struct {
 	file    string
 	line    int
-	address string // address of the node in a prompt, a heading or a command before it; "" if there is none
+	address string // node address from the preceding prompt, heading or command line; "" if there is none
 }
 
-func (p place) String() string { return fmt.Sprintf("%s:%d", p.file, p.line) }
+func (p position) String() string { return fmt.Sprintf("%s:%d", p.file, p.line) }
 
-// A reader cuts one file into the outputs that are in it.
+// A reader splits one file into sections, each the output of one command, and parses
+// them.
 type reader struct {
 	*Evidence
-	place
-	current *kind
-	began   place      // of the current output
-	state   any        // what the current kind keeps between lines
-	traffic *Traffic   // of MONITOR, which spoiled lines do not end
-	scrape  textScrape // current scrape of Prometheus text
-	block   []string   // lines that are of no kind by themselves
-	bytes   int        // of these
-	depth   int        // open brackets of JSON
-	known   bool       // there was something of a known kind
-	member  string     // id of the first node in the current output
-	empty   bool       // there was nothing but blank lines
+	position
+	current      *format // format of the current section; nil if not recognized yet
+	sectionStart position
+	state        any        // parser state of the current section
+	recording    *Recording // current MONITOR recording, which continues across malformed lines
+	scrape       textScrape // current scrape of Prometheus text
+	block        []string   // pending lines that match no line-oriented format
+	blockSize    int        // size of block in bytes
+	depth        int        // JSON nesting depth
+	recognized   bool       // whether any section had a known format
+	firstNodeID  string     // first node in the current section
+	empty        bool       // whether all lines so far were blank
 }
 
-// Limits of what is read as a whole, in bytes.
+// Size limits in bytes for input that must be held in memory.
 const (
-	jsonMax  = 512 << 20 // also of a line
-	replyMax = 8 << 20   // CLUSTER SLOT-STATS of all slots takes half of that on a terminal
+	maxJSONSize  = 512 << 20 // also the limit for a single line
+	maxReplySize = 8 << 20   // twice the size of CLUSTER SLOT-STATS for all slots in terminal format
 )
 
-// ReadFrom reads one file, or what a server answers.
+// ReadFrom reads text that holds the output of one or more commands, and recognizes
+// each format by its content. The text may be gzip-compressed or UTF-16.
+// Unrecognized text is skipped. If recognized output is malformed, ReadFrom returns
+// an error with file and the line number.
 func (e *Evidence) ReadFrom(file string, from io.Reader) error {
-	r := &reader{Evidence: e, place: place{file: file}, empty: true}
-	in, err := decoded(from)
+	r := &reader{Evidence: e, position: position{file: file}, empty: true}
+	in, err := newTextReader(from)
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	for {
 		line, err := in.ReadSlice('\n')
-		if r.line++; !r.known && bytes.IndexByte(line, 0) >= 0 {
-			r.refuse(r.place, "this is no text. If it is an archive, unpack it")
+		if r.line++; !r.recognized && bytes.IndexByte(line, 0) >= 0 {
+			r.reject(r.position, "this is not a text file. If it is an archive, extract it first")
 			return nil
 		}
 		if errors.Is(err, bufio.ErrBufferFull) {
-			line, err = readLong(in, line)
+			line, err = readLongLine(in, line)
 		}
 		if errors.Is(err, io.ErrUnexpectedEOF) {
-			r.note("%v: the compressed file is cut off here. What stands before counts", r.place)
+			r.note("%v: the compressed file is truncated. Using the data before this line", r.position)
 			line, err = nil, io.EOF
 		}
 		if err != nil && err != io.EOF {
-			return fmt.Errorf("%v: %w", r.place, err)
+			return fmt.Errorf("%v: %w", r.position, err)
 		}
 		if len(line) > 0 {
-			if err := r.take(line); err != nil {
+			if err := r.handleLine(line); err != nil {
 				return err
 			}
 		}
@@ -130,91 +135,94 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 			break
 		}
 	}
-	if err := r.end(); err != nil {
+	if err := r.endSection(); err != nil {
 		return err
 	}
-	if !r.known && !r.empty {
-		e.ignored = append(e.ignored, file)
+	if !r.recognized && !r.empty {
+		e.unrecognized = append(e.unrecognized, file)
 	}
 	return nil
 }
 
-// readLong reads the rest of a long line: JSON, or a command with a large value.
-func readLong(in *bufio.Reader, first []byte) ([]byte, error) {
-	for line := bytes.Clone(first); len(line) <= jsonMax; {
+// readLongLine reads the rest of a line that did not fit in the buffer, such as JSON
+// or a command with a large value.
+func readLongLine(in *bufio.Reader, first []byte) ([]byte, error) {
+	for line := bytes.Clone(first); len(line) <= maxJSONSize; {
 		more, err := in.ReadSlice('\n')
 		if line = append(line, more...); !errors.Is(err, bufio.ErrBufferFull) {
 			return line, err
 		}
 	}
-	return nil, fmt.Errorf("the line is longer than %d MiB. Leave this file out", jsonMax>>20)
+	return nil, fmt.Errorf("the line is longer than %d MiB. Remove this file from the sources", maxJSONSize>>20)
 }
 
 var (
-	colour  = regexp.MustCompile("\x1b\\[[0-9;]*[A-Za-z]")
-	prompt  = regexp.MustCompile(`^(\S+:\d+)(?:\[\d+\])?(?:\(TX\))?> ?(.*)$`)
-	heading = regexp.MustCompile(`^(?:[=#*>+-]+ *(\S+?) *[=#*<:+-]+|(\S+:\d+):)$`)
-	command = regexp.MustCompile(`(?:redis|valkey)-cli(?: .*)?$`)
+	ansiEscape  = regexp.MustCompile("\x1b\\[[0-9;]*[A-Za-z]")
+	promptLine  = regexp.MustCompile(`^(\S+:\d+)(?:\[\d+\])?(?:\(TX\))?> ?(.*)$`)
+	headingLine = regexp.MustCompile(`^(?:[=#*>+-]+ *(\S+?) *[=#*<:+-]+|(\S+:\d+):)$`)
+	cliCommand  = regexp.MustCompile(`(?:redis|valkey)-cli(?: .*)?$`)
 	// mentionsCLI matches data that may contain "redis-cli" but is not a shell command.
-	mentionsCLI = regexp.MustCompile(`^(executable:|# HELP |redis_\w+\{)`)
-	option      = regexp.MustCompile(` -([hp]) *(\S+)`)
+	mentionsCLI   = regexp.MustCompile(`^(executable:|# HELP |redis_\w+\{)`)
+	cliHostOrPort = regexp.MustCompile(` -([hp]) *(\S+)`)
 )
 
-// take reads a line.
-func (r *reader) take(line []byte) error {
+// handleLine routes one line to the parser for its format.
+func (r *reader) handleLine(line []byte) error {
 	line = bytes.TrimRight(line, "\r\n")
-	if r.current == &kinds[0] && kinds[0].goes(line) { // gigabytes of MONITOR
-		return r.current.read(r, line)
+	if r.current == &formats[0] && formats[0].continues(line) { // fast path: MONITOR output can run to gigabytes
+		return r.current.parseLine(r, line)
 	}
 	if bytes.IndexByte(line, '\x1b') >= 0 {
-		line = colour.ReplaceAll(line, nil)
+		line = ansiEscape.ReplaceAll(line, nil)
 	}
-	plain := bytes.TrimSpace(line)
-	if r.depth > 0 || r.current == nil && len(r.block) == 0 && len(plain) > 0 && isJSON(plain) {
+	trimmed := bytes.TrimSpace(line)
+	if r.depth > 0 || r.current == nil && len(r.block) == 0 && len(trimmed) > 0 && isJSON(trimmed) {
 		r.empty = false
-		return r.jsonLine(line)
+		return r.handleJSONLine(line)
 	}
-	if node, ok := r.marks(plain); ok {
-		err := r.end()
-		r.address, r.traffic, r.scrape = node, nil, textScrape{}
+	if node, ok := r.parseSeparator(trimmed); ok {
+		err := r.endSection()
+		r.address, r.recording, r.scrape = node, nil, textScrape{}
 		return err
 	}
-	r.empty = r.empty && len(plain) == 0
-	if r.current != nil && r.current.goes(plain) {
-		return r.current.read(r, plain)
+	r.empty = r.empty && len(trimmed) == 0
+	if r.current != nil && r.current.continues(trimmed) {
+		return r.current.parseLine(r, trimmed)
 	}
-	for i := range kinds {
-		if k := &kinds[i]; k.begins != nil && k.begins(plain) {
-			if err := r.end(); err != nil {
+	for i := range formats {
+		if k := &formats[i]; k.starts != nil && k.starts(trimmed) {
+			if err := r.endSection(); err != nil {
 				return err
 			}
-			if r.current, r.began, r.known = k, r.place, true; i > 0 {
-				r.traffic = nil
+			if r.current, r.sectionStart, r.recognized = k, r.position, true; i > 0 {
+				r.recording = nil
 			}
-			return k.read(r, plain)
+			return k.parseLine(r, trimmed)
 		}
 	}
 	if r.current != nil {
-		if err := r.end(); err != nil {
+		if err := r.endSection(); err != nil {
 			return err
 		}
 	}
-	if r.keep(line); r.bytes > replyMax { // a log, or something else that is no reply
-		return r.end()
+	if r.appendToBlock(line); r.blockSize > maxReplySize { // too long for a reply; probably a log file
+		return r.endSection()
 	}
 	return nil
 }
 
-// isJSON reports whether a line begins JSON, and not a report such as "[OK] …".
+// isJSON reports whether line starts a JSON document, as opposed to a message such
+// as "[OK] All nodes agree".
 func isJSON(line []byte) bool {
 	return line[0] == '{' || line[0] == '[' && (len(line) == 1 || bytes.IndexByte([]byte(` "{[-0123456789]`), line[1]) >= 0 &&
 		bytes.IndexByte(line, '%') < 0)
 }
 
-// jsonLine reads a line of JSON, up to the bracket that closes the first one.
-func (r *reader) jsonLine(line []byte) error {
+// handleJSONLine buffers a line of JSON, and parses the document once its brackets
+// are balanced.
+func (r *reader) handleJSONLine(line []byte) error {
 	if r.depth == 0 {
-		if err := r.end(); err != nil {
+		if err := r.endSection(); err != nil {
 			return err
 		}
 	}
@@ -231,42 +239,44 @@ func (r *reader) jsonLine(line []byte) error {
 			r.depth--
 		}
 	}
-	switch r.keep(line); {
-	case r.bytes > jsonMax:
-		return fmt.Errorf("%v: the JSON is longer than %d MiB. Ask for fewer metrics, or for longer steps", r.began, jsonMax>>20)
+	switch r.appendToBlock(line); {
+	case r.blockSize > maxJSONSize:
+		return fmt.Errorf("%v: the JSON is longer than %d MiB. Query fewer metrics or use a longer step", r.sectionStart, maxJSONSize>>20)
 	case r.depth > 0:
 		return nil
 	}
-	return r.end()
+	return r.endSection()
 }
 
-// keep adds a line to the block.
-func (r *reader) keep(line []byte) {
+// appendToBlock adds line to the pending block, unless it would be a leading blank
+// line.
+func (r *reader) appendToBlock(line []byte) {
 	if len(r.block) == 0 {
 		if len(bytes.TrimSpace(line)) == 0 {
 			return
 		}
-		r.began = r.place
+		r.sectionStart = r.position
 	}
-	r.bytes += len(line) + 1
+	r.blockSize += len(line) + 1
 	r.block = append(r.block, string(line))
 }
 
-// marks reports whether a line stands between outputs: a prompt with a command, or a heading. It returns the address of
-// the node that they name.
-func (r *reader) marks(line []byte) (node string, is bool) {
+// parseSeparator reports whether line separates sections: a redis-cli prompt, a
+// heading, or a redis-cli command line. It also returns the node address in the
+// line, if any.
+func (r *reader) parseSeparator(line []byte) (node string, ok bool) {
 	if len(line) == 0 || len(line) > 500 || isMonitor(line) || bytes.HasPrefix(line, []byte("id=")) {
 		return "", false
 	}
-	if m := prompt.FindSubmatch(line); m != nil {
+	if m := promptLine.FindSubmatch(line); m != nil {
 		return string(m[1]), true
 	}
-	if m := heading.FindSubmatch(line); m != nil && bytes.ContainsAny(line, ":/.0123456789") {
+	if m := headingLine.FindSubmatch(line); m != nil && bytes.ContainsAny(line, ":/.0123456789") {
 		return string(m[1]) + string(m[2]), true
 	}
-	if m := command.Find(line); m != nil && !mentionsCLI.Match(line) {
+	if m := cliCommand.Find(line); m != nil && !mentionsCLI.Match(line) {
 		host, port := "", ""
-		for _, o := range option.FindAllSubmatch(m, -1) {
+		for _, o := range cliHostOrPort.FindAllSubmatch(m, -1) {
 			if o[1][0] == 'h' {
 				host = string(o[2])
 			} else {
@@ -278,10 +288,11 @@ func (r *reader) marks(line []byte) (node string, is bool) {
 	return "", false
 }
 
-// end completes the current output, or finds out what a block is.
-func (r *reader) end() error {
+// endSection finishes the current section, and parses the pending block if there is
+// one.
+func (r *reader) endSection() error {
 	current, block := r.current, r.block
-	r.current, r.block, r.bytes, r.depth, r.member = nil, nil, 0, 0, ""
+	r.current, r.block, r.blockSize, r.depth, r.firstNodeID = nil, nil, 0, 0, ""
 	if current != nil {
 		r.state = nil
 		return nil
@@ -289,5 +300,5 @@ func (r *reader) end() error {
 	if len(block) == 0 {
 		return nil
 	}
-	return r.reply(block)
+	return r.parseBlock(block)
 }

@@ -16,8 +16,9 @@ import (
 	"hotslot/sim/slots"
 )
 
-// read reads text as if it stood in files; a name before "\x00" is that of the file.
-func read(t *testing.T, texts ...string) (*Evidence, error) {
+// importTexts writes each text to a file and imports them all. A text may start with
+// a file name and "\x00".
+func importTexts(t *testing.T, texts ...string) (*Evidence, error) {
 	t.Helper()
 	dir := t.TempDir()
 	for i, text := range texts {
@@ -29,16 +30,17 @@ func read(t *testing.T, texts ...string) (*Evidence, error) {
 			t.Fatal(err)
 		}
 	}
-	e, err := readPath(dir)
+	e, err := importPath(dir)
 	if err != nil {
 		err = fmt.Errorf("%s", strings.ReplaceAll(err.Error(), dir+"/", ""))
 	}
 	return e, err
 }
 
-// The files in testdata/odd are one cluster as people paste it: with prompts, warnings, colours, Windows line ends, as
-// JSON, with names or IPv6 addresses.
-func TestTopologyHoweverItIsPasted(t *testing.T) {
+// The files in testdata/odd describe one cluster in the many ways that people paste
+// it: with prompts, warnings, colors or Windows line endings, as JSON, and with host
+// names or IPv6 addresses.
+func TestTopologyFormats(t *testing.T) {
 	files, _ := filepath.Glob("testdata/odd/*")
 	want := slots.Whole(2)
 	for slot := range 13523 {
@@ -48,9 +50,9 @@ func TestTopologyHoweverItIsPasted(t *testing.T) {
 		}
 	}
 	for _, file := range files {
-		e, err := readPath(file)
+		e, err := importPath(file)
 		if filepath.Base(file) == "no-password.txt" {
-			if err == nil || !strings.Contains(err.Error(), "no-password.txt:1: the server wants a password") {
+			if err == nil || !strings.Contains(err.Error(), "no-password.txt:1: the server requires a password") {
 				t.Errorf("%s: got %v", file, err)
 			}
 			continue
@@ -60,19 +62,20 @@ func TestTopologyHoweverItIsPasted(t *testing.T) {
 			continue
 		}
 		if len(e.Nodes) != 3 || *e.Owners() != *want {
-			t.Errorf("%s: got %d nodes, and other slots", file, len(e.Nodes))
+			t.Errorf("%s: got %d nodes or the wrong slots", file, len(e.Nodes))
 		}
 		if n := e.Nodes[1]; n.Port != 7002 || n.Host != "127.0.0.1" && n.Host != "::1" {
 			t.Errorf("%s: the second primary is %s", file, n.Address())
 		}
-		if name := filepath.Base(file); strings.HasPrefix(name, "cluster-nodes") && len(e.Open) != 1 {
-			t.Errorf("%s: got open slots %v", file, e.Open)
+		if name := filepath.Base(file); strings.HasPrefix(name, "cluster-nodes") && len(e.OpenSlots) != 1 {
+			t.Errorf("%s: got open slots %v", file, e.OpenSlots)
 		}
 	}
 }
 
-// What clients did is found again in what operators have: the load of testdata/hot-key was 40 % INCR of one key beside
-// GET and SET of 30,000 products by zipf(0.8), that of batches-lua 60 % GET, a script, and MGET and MSET of 50 keys.
+// The import recovers the load that produced each dump. In hot-key, that was 40%
+// INCR on one key, plus GET and SET on 30,000 products with zipf(0.8). In
+// batches-lua, it was 60% GET, plus a script and 50-key MGETs and MSETs.
 func TestWorkloads(t *testing.T) {
 	for _, tt := range []struct {
 		folder string
@@ -80,13 +83,13 @@ func TestWorkloads(t *testing.T) {
 		hot    string
 	}{
 		{"hot-key", []string{"product:%d zipf(0.8) 5108 GET 4602/s, SET 505.9/s", "views:home  3405 INCR 3405/s"},
-			"40% of them for views:home (slot 9702)"},
+			"40% on key views:home (slot 9702)"},
 		{"wide-tag", []string{"doc:%d zipf(0.6) 3622 GET 2898/s, SET 724/s", "{tenant:42}:doc:%d  2586 GET 1814/s, SET 772.5/s"},
-			"42% of them in slot 10956"},
+			"42% in slot 10956"},
 		{"batches-lua", []string{"flag:%d  1989 GET 1989/s", "limit:%d  892.9 EVALSHA 892.9/s", "rec:{%d}:%f  406.4 MGET 406.4/s",
 			"rec:{%d}:%f  100.5 MSET 100.5/s"}, ""},
 	} {
-		e, err := readPath("testdata/" + tt.folder)
+		e, err := importPath("testdata/" + tt.folder)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -96,45 +99,48 @@ func TestWorkloads(t *testing.T) {
 			continue
 		}
 		for i, w := range all {
-			got := fmt.Sprintf("%s %s %.4g %s", w.Keys[0], w.Popularity, w.Rate(), calls(&w))
-			// Rates are those of INFO, divided by a recording of four seconds: they may be some per cent off.
+			got := fmt.Sprintf("%s %s %.4g %s", w.Keys[0], w.Popularity, w.Rate(), formatCalls(&w))
+			// INFO rates are split among workloads using a four-second recording, so they
+			// may be off by a few percent.
 			if pattern, _, _ := strings.Cut(tt.want[i], " "); pattern != w.Keys[0] || !similar(got, tt.want[i]) {
 				t.Errorf("%s: got  %s\nwant %s", tt.folder, got, tt.want[i])
 			}
 		}
-		if hot := e.Draft(Options{}).Hot; hot.Slot >= 0 && !similar(hot.String(), tt.hot) || hot.Slot < 0 && tt.hot != "" {
+		if hot := e.Draft(Options{}).HotSpot; hot.Slot >= 0 && !similar(hot.String(), tt.hot) || hot.Slot < 0 && tt.hot != "" {
 			t.Errorf("%s: the hottest is %v, want %s", tt.folder, hot, tt.hot)
 		}
 	}
 }
 
-// similar reports whether two texts have the same words, and numbers within 6 %.
+// similar reports whether a and b have the same words, and numbers that are within
+// 6% of each other.
 func similar(a, b string) bool {
 	split := func(r rune) bool { return strings.ContainsRune(" /,()%", r) }
 	thousands := regexp.MustCompile(`,(\d)`)
 	x := strings.FieldsFunc(thousands.ReplaceAllString(a, "$1"), split)
 	y := strings.FieldsFunc(thousands.ReplaceAllString(b, "$1"), split)
 	return slices.EqualFunc(x, y, func(x, y string) bool {
-		p, q := number(x), number(y)
+		p, q := parseCount(x), parseCount(y)
 		return x == y || p > 0 && max(p/q, q/p) < 1.06
 	})
 }
 
-// INFO alone shows which primary has more to do than the others; a tool then names the key.
+// INFO shows which primary is busier than the others, and HOTKEYS or CLUSTER
+// SLOT-STATS shows why.
 func TestWithoutMonitor(t *testing.T) {
-	e, err := readPath("testdata/hot-key")
+	e, err := importPath("testdata/hot-key")
 	if err != nil {
 		t.Fatal(err)
 	}
 	e.Recordings = nil
 	e.HotKeys = []HotKey{{Name: "views:home", Share: 0.5, Tool: "HOTKEYS"}}
 	all := e.Workloads()
-	if len(all) != 2 || all[0].Keys[0] != "views:home" || !similar(calls(&all[0]), "INCR 3405/s") {
+	if len(all) != 2 || all[0].Keys[0] != "views:home" || !similar(formatCalls(&all[0]), "INCR 3405/s") {
 		t.Errorf("got %+v", all)
 	}
 	e.HotKeys, e.SlotStats = nil, map[int]map[string]float64{9702: {"cpu-usec": 5000}, 9703: {"cpu-usec": 100}}
-	if hot := e.Draft(Options{}).Hot; hot.Key != "" || hot.Slot != 9702 || !similar(hot.String(), "40% of them in slot 9702") {
-		t.Errorf("by CLUSTER SLOT-STATS the hottest is %+v", hot)
+	if hot := e.Draft(Options{}).HotSpot; hot.Key != "" || hot.Slot != 9702 || !similar(hot.String(), "40% in slot 9702") {
+		t.Errorf("with CLUSTER SLOT-STATS, the hot spot is %+v", hot)
 	}
 	e.SlotStats = nil
 	if all = e.Workloads(); len(all) != 2 || len(all[0].Keys) != 16 || e.Owners()[slots.Of(all[0].Keys[7])] != 1 {
@@ -142,11 +148,11 @@ func TestWithoutMonitor(t *testing.T) {
 	}
 }
 
-// Neither passwords nor values get into a scenario or a message.
+// Passwords and values never appear in a scenario or a note.
 func TestSecretsStayOut(t *testing.T) {
 	const secret = "s3cr3t-of-ours"
 	nodes, _ := os.ReadFile("testdata/hot-key/cluster-nodes.txt")
-	e, err := read(t, "a\x0010.0.0.1:7001> auth "+secret+"\nOK\n10.0.0.1:7001> cluster nodes\n"+string(nodes)+
+	e, err := importTexts(t, "a\x0010.0.0.1:7001> auth "+secret+"\nOK\n10.0.0.1:7001> cluster nodes\n"+string(nodes)+
 		"10.0.0.1:7001> config get *\n 1) \"requirepass\"\n 2) \""+secret+"\"\n 3) \"maxmemory\"\n 4) \"1024000\"\n"+
 		"5) \"masterauth\"\n6) \""+secret+"\"\n",
 		"requirepass\n"+secret+"\nmaxmemory\n1024000\n",
@@ -161,7 +167,7 @@ func TestSecretsStayOut(t *testing.T) {
 	if got := e.Config["maxmemory"]; !slices.Equal(got, []string{"1024000"}) {
 		t.Errorf("maxmemory is %v", got)
 	}
-	if !slices.ContainsFunc(e.Notes, func(note string) bool { return strings.HasSuffix(note, "1 line is left out") }) {
+	if !slices.ContainsFunc(e.Notes, func(note string) bool { return strings.HasSuffix(note, "Skipped 1 line") }) {
 		t.Errorf("no note on the broken line: %q", e.Notes)
 	}
 	if text := e.Draft(Options{}).String() + strings.Join(e.Notes, "\n"); strings.Contains(text, secret) {
@@ -169,47 +175,47 @@ func TestSecretsStayOut(t *testing.T) {
 	}
 }
 
-func TestSpoiledSources(t *testing.T) {
+func TestMalformedSources(t *testing.T) {
 	id := strings.Repeat("a", 40)
 	for want, text := range map[string]string{
 		"no cluster found in 0. Save the output of redis-cli cluster nodes": "hello\n",
 		`0:2: "16384" is not a slot (0 to 16383)`:                           "\n" + id + " h:1@2 master - 0 0 1 connected 0-16384\n",
-		`0:1: "9-3" ends before it begins`:                                  id + " h:1@2 master - 0 0 1 connected 9-3\n",
+		`0:1: slot range "9-3" is backward`:                                 id + " h:1@2 master - 0 0 1 connected 9-3\n",
 		`0:1: "h:70000" is not HOST:PORT`:                                   id + " h:70000@2 master - 0 0 1 connected 9\n",
-		"0:1: this line of CLUSTER NODES is cut off":                        id + " h:1@2 mas",
+		"0:1: this CLUSTER NODES line is truncated":                         id + " h:1@2 mas",
 		`0:1: "99999" is not a slot`:                                        id + " h:1@2 master - 0 0 1 connected 9 [99999->-" + id + "]\n",
 		"0:2: slot 5 already belongs to 10.0.0.1:6379":                      member("1", "", "0-5") + member("2", "", "5-9"),
-		"0:8: this line of INFO lacks the numbers":                          strings.Replace(served("1", 10), "calls=1000", "calls=NaN", 1),
-		"0:11: by these counters 10.0.0.1:6379 served 1e+08":                served("1", 1e9),
+		"0:8: this INFO line has no valid calls":                            strings.Replace(infoPair("1", 10), "calls=1000", "calls=NaN", 1),
+		"0:11: these counters imply that 10.0.0.1:6379 served 1e+08":        infoPair("1", 1e9),
 		"0: no primary found":                                               "redis_version:7.0.15\nrole:slave\n",
-		"0:1: this is no text. If it is an archive":                         "nodes.txt\x00\x00\x00",
-		"no cluster found: no source names a node":                          strings.Repeat(" ", 2<<20),
-		"0:3: JSON that is not complete":                                    "{\n\"a\": 1,\n?\n}",
-		"0:1: JSON that is not complete":                                    `{"status":"success","data":{"result":[`,
-		"0:1: CLUSTER SHARDS: it ends before the nodes of a shard":          "slots\n0\n5\n",
-		"0:1: CLUSTER SLOTS: \"x\" stands where slots should":               "0\n5\nh\n7001\n" + id + "\nx\n",
+		"0:1: this is not a text file. If it is an archive":                 "nodes.txt\x00\x00\x00",
+		"no cluster found: the sources describe no nodes":                   strings.Repeat(" ", 2<<20),
+		"0:3: invalid or incomplete JSON":                                   "{\n\"a\": 1,\n?\n}",
+		"0:1: invalid or incomplete JSON":                                   `{"status":"success","data":{"result":[`,
+		"0:1: CLUSTER SHARDS: a shard has no list of nodes":                 "slots\n0\n5\n",
+		"0:1: CLUSTER SLOTS: expected slots, found \"x\"":                   "0\n5\nh\n7001\n" + id + "\nx\n",
 		"0:1: CLUSTER SLOT-STATS: \"16384\" is not a slot":                  "16384\nkey-count\n3\n",
-		"0:1: the server wants a password, and answered nothing else. Run":  "NOAUTH Authentication required.\n",
+		"0:1: the server requires a password. Run":                          "NOAUTH Authentication required.\n",
 		"0:1: An error occurred (ExpiredToken) when calling":                "An error occurred (ExpiredToken) when calling x\n",
 		"0:1: Prometheus returned an error: 1:3: parse error":               `{"status":"error","error":"1:3: parse error"}`,
 		"0:2: the query returned no series":                                 "\n" + `{"status":"success","data":{"result":[]}}`,
 		"0:1: the series have no metric names":                              `{"data":{"result":[{"metric":{"cmd":"get"},"values":[[1797897600,"1"]]}]}}`,
-		"0:1: CloudWatch has no IsMaster for this time":                     `{"MetricDataResults":[{"Id":"m","Label":"IsMaster"}]}`,
+		"0:1: CloudWatch returned no IsMaster data":                         `{"MetricDataResults":[{"Id":"m","Label":"IsMaster"}]}`,
 	} {
-		if _, err := read(t, "0\x00"+text); err == nil || !strings.HasPrefix(err.Error(), want) {
+		if _, err := importTexts(t, "0\x00"+text); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
 		}
 	}
 }
 
-// Keys that are set with a TTL expire in the scenario, too.
+// Keys that were written with a TTL also expire in the scenario.
 func TestTTL(t *testing.T) {
 	nodes, _ := os.ReadFile("testdata/hot-key/cluster-nodes.txt")
 	lines := ""
 	for i := range 200 {
 		lines += fmt.Sprintf("1797982993.%06d [0 10.0.0.9:58776] \"SET\" \"session:%d\" \"x\" \"EX\" \"%d\"\n", 1000*i, i, 60+120*(i%2))
 	}
-	e, err := read(t, string(nodes), lines)
+	e, err := importTexts(t, string(nodes), lines)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +224,8 @@ func TestTTL(t *testing.T) {
 	}
 }
 
-// Of a slot whose migration has not ended, as many keys are at the target as serve its part of the commands.
+// For an open slot, the share of keys on the target matches the target's share of
+// the commands.
 func TestOpenSlot(t *testing.T) {
 	nodes, _ := os.ReadFile("testdata/odd/cluster-nodes.txt")
 	recorded := func(port, from, until int) string {
@@ -228,16 +235,17 @@ func TestOpenSlot(t *testing.T) {
 		}
 		return text
 	}
-	e, err := read(t, string(nodes), recorded(7001, 0, 50), recorded(7002, 50, 100))
+	e, err := importTexts(t, string(nodes), recorded(7001, 0, 50), recorded(7002, 50, 100))
 	if err != nil {
 		t.Fatal(err)
 	}
 	text := e.Draft(Options{}).String()
-	says(t, text, "[event.open-slot-1974]", `node = "primary 1"`, "batch = 50 ", `event.open-slot-1974.at = "never"`)
+	wantContains(t, text, "[event.open-slot-1974]", `node = "primary 1"`, "batch = 50 ", `event.open-slot-1974.at = "never"`)
 }
 
-// A day of monitoring: the rates are those of the peak, and the day is there to be simulated.
-func TestDay(t *testing.T) {
+// With a day of monitoring data, the baseline has the peak load and another strategy
+// replays the day.
+func TestLoadHistory(t *testing.T) {
 	var cpu, calls []string
 	seconds, sum := 0.0, 0.0
 	for hour := range 25 {
@@ -255,14 +263,14 @@ func TestDay(t *testing.T) {
 		return fmt.Sprintf(`{"metric":{"__name__":%q,"cmd":"get","instance":"redis://10.0.0.1:6379"},"values":[%s]}`, name,
 			strings.Join(values, ","))
 	}
-	e, err := read(t, `{"status":"success","data":{"result":[`+series("redis_cpu_user_main_thread_seconds_total", cpu)+",\n"+
+	e, err := importTexts(t, `{"status":"success","data":{"result":[`+series("redis_cpu_user_main_thread_seconds_total", cpu)+",\n"+
 		series("redis_commands_total", calls)+`]}}`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	day := e.Day()
-	if day == nil || len(day.Rates) != 24 || day.Rates[18] != 5000 || day.Rates[3] != 1000 || day.Step.Hours() != 1 {
-		t.Fatalf("got %+v", day)
+	hist := e.history()
+	if hist == nil || len(hist.Rates) != 24 || hist.Rates[18] != 5000 || hist.Rates[3] != 1000 || hist.Step.Hours() != 1 {
+		t.Fatalf("got %+v", hist)
 	}
 	if all := e.Workloads(); len(all) != 1 || all[0].Rate() != 5000 || e.Nodes[0].Load.CPU != 0.15 {
 		t.Errorf("at the peak: %+v, CPU %v", all, e.Nodes[0].Load.CPU)
@@ -272,13 +280,14 @@ func TestDay(t *testing.T) {
 	}
 }
 
-// Servers with the same port are told apart by a heading, a name of a file, or a prompt.
-func TestWhichNodeIsIt(t *testing.T) {
+// Servers with the same port are distinguished by a heading, a file name or a
+// prompt.
+func TestMatchServersToNodes(t *testing.T) {
 	line := func(digit, address, slots string) string {
 		return strings.Repeat(digit, 40) + " " + address + "@16379 master - 0 0 1 connected " + slots + "\n"
 	}
 	info := func(run string) string { return "# Server\nredis_version:7.0.15\nrun_id:" + run + "\ntcp_port:6379\n" }
-	e, err := read(t, line("a", "10.0.0.1:6379", "0-99")+line("b", "10.0.0.2:6379", "100-200")+line("c", "10.0.0.3:6379", "201-16383")+
+	e, err := importTexts(t, line("a", "10.0.0.1:6379", "0-99")+line("b", "10.0.0.2:6379", "100-200")+line("c", "10.0.0.3:6379", "201-16383")+
 		line("d", "10.0.0.33:6379", ""),
 		"== 10.0.0.2:6379 ==\n"+info("two"), "10.0.0.33.txt\x00"+info("four"), "x\x00redis-cli -h 10.0.0.1 info\n"+info("one"),
 		"y\x0010.0.0.3:6379> info\n"+info("three"))
@@ -288,7 +297,7 @@ func TestWhichNodeIsIt(t *testing.T) {
 	var got []string
 	for _, n := range e.Nodes {
 		if n.Server != nil {
-			got = append(got, n.run)
+			got = append(got, n.runID)
 		}
 	}
 	if strings.Join(got, " ") != "one two three four" {
@@ -296,55 +305,55 @@ func TestWhichNodeIsIt(t *testing.T) {
 	}
 }
 
-// PowerShell writes UTF-16 into files.
+// PowerShell redirects output to files as UTF-16.
 func TestUTF16(t *testing.T) {
 	for _, order := range []binary.AppendByteOrder{binary.LittleEndian, binary.BigEndian} {
 		text := ""
 		for _, unit := range utf16.Encode([]rune("\ufeff🙂\n" + member("1", "", "0-8191") + member("2", "", "8192-16383"))) {
 			text += string(order.AppendUint16(nil, unit))
 		}
-		if e, err := read(t, "a\x00"+text); err != nil || len(e.Nodes) != 2 || e.Nodes[1].Host != "10.0.0.2" {
+		if e, err := importTexts(t, "a\x00"+text); err != nil || len(e.Nodes) != 2 || e.Nodes[1].Host != "10.0.0.2" {
 			t.Errorf("%v: %v", order, err)
 		}
 	}
 }
 
-// Two clusters in one folder are no cluster, but several outputs of one are.
+// Dumps of two clusters are an error, but several dumps of one cluster are not.
 func TestTwoClusters(t *testing.T) {
 	one, two, three := member("1", "", "0-8191"), member("2", "", "8192-16383"), member("3", "", "0-16383")
-	if _, err := read(t, one+two, two+one); err != nil {
+	if _, err := importTexts(t, one+two, two+one); err != nil {
 		t.Error(err)
 	}
-	if _, err := read(t, one, two); err != nil { // redis-cli cluster nodes | grep myself
+	if _, err := importTexts(t, one, two); err != nil { // redis-cli cluster nodes | grep myself
 		t.Error(err)
 	}
-	_, err := read(t, one+two, "b\x00\n"+three)
-	if want := "b:2: 10.0.0.3:6379 is of another cluster than 10.0.0.1:6379 in "; err == nil || !strings.HasPrefix(err.Error(), want) {
+	_, err := importTexts(t, one+two, "b\x00\n"+three)
+	if want := "b:2: 10.0.0.3:6379 is in a different cluster from 10.0.0.1:6379 in "; err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }
 
-// What stands in a compressed file before it is cut off counts.
-func TestCutOff(t *testing.T) {
+// A truncated gzip file is used up to the point where it ends.
+func TestTruncatedGzip(t *testing.T) {
 	var packed bytes.Buffer
 	w := gzip.NewWriter(&packed)
 	w.Write([]byte(member("1", "", "0-16383")))
 	w.Flush()
 	w.Write(make([]byte, 1000))
 	w.Close()
-	e, err := read(t, "a\x00"+packed.String()[:packed.Len()-20])
-	if err != nil || len(e.Nodes) != 1 || !strings.Contains(strings.Join(e.Notes, "\n"), "a:2: the compressed file is cut off here") {
+	e, err := importTexts(t, "a\x00"+packed.String()[:packed.Len()-20])
+	if err != nil || len(e.Nodes) != 1 || !strings.Contains(strings.Join(e.Notes, "\n"), "a:2: the compressed file is truncated") {
 		t.Errorf("%v; notes %q", err, e.Notes)
 	}
 }
 
-// series returns a series as Prometheus answers it.
+// series returns one series in the format of a Prometheus query result.
 func series(name, cmd, job, instance string, values ...string) string {
 	return fmt.Sprintf(`{"metric":{"__name__":%q,"cmd":%q,"job":%q,"instance":%q},"values":[%s]}`, name, cmd, job, instance,
 		strings.Join(values, ","))
 }
 
-// Where monitoring has no values, or a server began to count again, the load is that of the time around.
+// Gaps and counter resets in monitoring data do not distort the load.
 func TestHistoryWithGaps(t *testing.T) {
 	var cpu, calls []string
 	for i := range 289 {
@@ -358,14 +367,14 @@ func TestHistoryWithGaps(t *testing.T) {
 		cpu = append(cpu, fmt.Sprintf(`[%d,"%v"]`, 1797897600+300*i, 30*since))
 		calls = append(calls, fmt.Sprintf(`[%d,"%v"]`, 1797897600+300*i, 300_000*since))
 	}
-	e, err := read(t, `{"data":{"result":[`+series("redis_cpu_user_main_thread_seconds_total", "", "redis", "10.0.0.1:6379", cpu...)+","+
+	e, err := importTexts(t, `{"data":{"result":[`+series("redis_cpu_user_main_thread_seconds_total", "", "redis", "10.0.0.1:6379", cpu...)+","+
 		series("redis_commands_total", "get", "redis", "10.0.0.1:6379", calls...)+`]}}`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for step, rate := range e.Day().Rates {
+	for step, rate := range e.history().Rates {
 		if rate < 999 || rate > 1001 {
-			t.Errorf("step %d: %v commands a second", step, rate)
+			t.Errorf("step %d: %v ops/s", step, rate)
 		}
 	}
 	if l := e.Nodes[0].Load; l == nil || l.CPU < 0.0999 || l.CPU > 0.1001 {
@@ -373,24 +382,24 @@ func TestHistoryWithGaps(t *testing.T) {
 	}
 }
 
-// An answer about several clusters is refused, since nobody asks for them as one.
+// A query result that covers several clusters is an error.
 func TestSeveralJobs(t *testing.T) {
 	var all []string
 	for i := range 4 {
 		all = append(all, series("redis_commands_total", "get", []string{"cart", "shop"}[i/2], fmt.Sprintf("10.0.0.%d:6379", i),
 			`[1797897600,"1"]`, `[1797897900,"2"]`))
 	}
-	_, err := read(t, "a\x00"+`{"data":{"result":[`+strings.Join(all, ",")+`]}}`)
-	if want := `by the label job: cart, shop. Ask for one of them, as in {job="shop"}`; err == nil || !strings.Contains(err.Error(), want) {
+	_, err := importTexts(t, "a\x00"+`{"data":{"result":[`+strings.Join(all, ",")+`]}}`)
+	if want := `the label job: cart, shop. Query just one, as in {job="shop"}`; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }
 
-// readPath reads a file or a folder.
-func readPath(path string) (*Evidence, error) {
+// importPath imports a file or directory.
+func importPath(path string) (*Evidence, error) {
 	e := NewEvidence()
 	if err := e.ReadPath(path); err != nil {
 		return nil, err
 	}
-	return e, e.Settle()
+	return e, e.Resolve()
 }

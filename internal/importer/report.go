@@ -25,12 +25,12 @@ type Report struct {
 // Text formats the report for a terminal. file is the name under which the
 // scenario was saved, or "" if it was not saved.
 func (r *Report) Text(file string) string {
-	nodes := r.draft.Compare(r.simulated)
-	byCPU := slices.SortedStableFunc(slices.Values(nodes), func(a, b Comparison) int {
+	nodes := r.draft.compareNodes(r.simulated)
+	byCPU := slices.SortedStableFunc(slices.Values(nodes), func(a, b nodeComparison) int {
 		return cmp.Compare(b.Measured, a.Measured)
 	})
 	tables := []string{text.Columns(r.findings(byCPU)), text.Columns(nodeRows(nodes))}
-	if !r.draft.Guessed() {
+	if !r.draft.isLoadGuessed() {
 		tables = append(tables, text.Columns(r.commandRows(byCPU)))
 	}
 	return strings.Join(append(tables, text.Columns(nextSteps(file, byCPU[0]))), "\n")
@@ -38,21 +38,21 @@ func (r *Report) Text(file string) string {
 
 // findings returns one labeled row per finding. Here and in the methods below,
 // byCPU lists the nodes in order of decreasing measured CPU utilization.
-func (r *Report) findings(byCPU []Comparison) (rows [][]string) {
+func (r *Report) findings(byCPU []nodeComparison) (rows [][]string) {
 	d := r.draft
 	add := func(label, format string, args ...any) {
 		rows = append(rows, []string{label, fmt.Sprintf(format, args...)})
 	}
 	rows = append(rows, r.hotSpotRow(byCPU))
 	add("HEADROOM", "%s", r.headroom(byCPU))
-	if d.Measured {
+	if d.CostsFitted {
 		add("LATENCY", "%s", r.latency())
 	}
-	if wait := r.simulated.Breakdown.Slowest.Client; d.Decodes() && wait > r.simulated.Latency.P99.Mean/2 {
+	if wait := r.simulated.Breakdown.Slowest.Client; d.readsCollections() && wait > r.simulated.Latency.P99.Mean/2 {
 		add("CLIENTS", "the slowest 1%% of operations spend %s in clients that are decoding large replies. "+
 			"This is a guess; set client.cpu_per_value and client.cores", formatDuration(wait))
 	}
-	for _, b := range d.Blocks() {
+	for _, b := range d.blockingReads() {
 		effect := "so it determines the P99"
 		if b.Waiting < 0.01 {
 			effect = fmt.Sprintf("so it will determine the P99 at %.1fx this load or less", 0.01/b.Waiting)
@@ -64,25 +64,25 @@ func (r *Report) findings(byCPU []Comparison) (rows [][]string) {
 		add("BIG KEY", "%s %s runs at %s and blocks its node for %s. %s of all commands wait for it, %s",
 			strings.ToUpper(b.Command), key, text.Rate.Number(b.Rate), formatDuration(b.Usec), text.Percent(b.Waiting), effect)
 	}
-	for _, o := range d.Evidence.Open {
+	for _, o := range d.Evidence.OpenSlots {
 		add("OPEN SLOT", "%d has an unfinished migration, so clients get ASK redirects. "+
 			"Finish it with redis-cli --cluster fix", o.Slot)
 	}
 	const flat = 1.05 // a daily peak below this multiple of the minimum is not worth reporting
-	if day := d.Evidence.Day(); day != nil && slices.Max(day.Rates) > flat*slices.Min(day.Rates) {
-		add("DAILY LOAD", "%s to %s, with the peak at %s. See the strategy daily-load", text.Rate.Number(slices.Min(day.Rates)),
-			text.Rate.Number(slices.Max(day.Rates)), day.Peak.Format("2006-01-02 15:04 UTC"))
+	if hist := d.Evidence.history(); hist != nil && slices.Max(hist.Rates) > flat*slices.Min(hist.Rates) {
+		add("DAILY LOAD", "%s to %s, with the peak at %s. See the strategy daily-load", text.Rate.Number(slices.Min(hist.Rates)),
+			text.Rate.Number(slices.Max(hist.Rates)), hist.Peak.Format("2006-01-02 15:04 UTC"))
 	}
 	add("FIT", "%s", r.fit(byCPU))
 	return rows
 }
 
 // headroom describes how much more load the busiest node can take.
-func (r *Report) headroom(byCPU []Comparison) string {
+func (r *Report) headroom(byCPU []nodeComparison) string {
 	const saturated = 0.9
 	busiest, scope := byCPU[0], ""
 	switch {
-	case r.draft.Idle():
+	case r.draft.isIdle():
 		return "unknown: no client sent a command between the INFO samples, so the scenario's load is a guess"
 	case busiest.Measured < 0:
 		return "unknown: no INFO output shows how much CPU this load uses"
@@ -92,14 +92,14 @@ func (r *Report) headroom(byCPU []Comparison) string {
 	case byCPU[len(byCPU)-1].Measured < 0:
 		scope = " with INFO output"
 	}
-	return fmt.Sprintf("%s is the busiest node%s, at %s CPU. It saturates at %s times this load, but latency may degrade sooner",
+	return fmt.Sprintf("%s is the busiest node%s, at %s CPU. It reaches 90%% at %s times this load, but latency may degrade sooner",
 		busiest.Node, scope, text.Percent(busiest.Measured), text.Ratio(saturated/busiest.Measured))
 }
 
 // latency describes the simulated client latency and how far to trust it.
 func (r *Report) latency() string {
 	l, caveat := r.simulated.Latency, ""
-	if r.draft.Evidence.Local() {
+	if r.draft.Evidence.hasLocalClients() {
 		caveat = ". Clients share cores with the nodes, so the P99 is unreliable at higher loads"
 	} else if len(r.draft.Evidence.Pings) == 0 {
 		caveat = ". The network latency is a guess; add the output of redis-cli --latency"
@@ -109,22 +109,22 @@ func (r *Report) latency() string {
 }
 
 // fit describes whether the simulation agrees with the measurements.
-func (r *Report) fit(nodes []Comparison) string {
+func (r *Report) fit(nodes []nodeComparison) string {
 	var mismatched []string
 	measured, caveat := 0, ""
 	for _, c := range nodes {
 		if c.Measured >= 0 {
 			measured++
 		}
-		if !c.Close() {
+		if !c.agrees() {
 			mismatched = append(mismatched, c.Node)
 		}
-		if slices.ContainsFunc(c.Commands, func(c CommandComparison) bool { return !c.Close() }) {
+		if slices.ContainsFunc(c.Commands, func(c commandComparison) bool { return !c.agrees() }) {
 			caveat = ", but some commands differ"
 		}
 	}
 	switch {
-	case r.draft.Idle():
+	case r.draft.isIdle():
 		return "unknown: the cluster was idle. Import again while it is under load"
 	case measured == 0:
 		return "unknown: no source shows CPU usage. Add two samples of redis-cli info all from each node"
@@ -137,8 +137,8 @@ func (r *Report) fit(nodes []Comparison) string {
 }
 
 // hotSpotRow returns the finding about the hot key or slot.
-func (r *Report) hotSpotRow(byCPU []Comparison) []string {
-	e, hot := r.draft.Evidence, r.draft.Hot
+func (r *Report) hotSpotRow(byCPU []nodeComparison) []string {
+	e, hot := r.draft.Evidence, r.draft.HotSpot
 	share := "its share of the load is unknown without INFO, so the scenario omits it"
 	if hot.Share > 0 {
 		share = fmt.Sprintf("%.0f%% of all commands", 100*hot.Share)
@@ -162,23 +162,23 @@ func (r *Report) hotSpotRow(byCPU []Comparison) []string {
 		finding = fmt.Sprintf("%d, %s: %s. To find its keys, %sthat node", hot.Slot, owner, share, record)
 	case hot.Slot >= 0:
 		finding = fmt.Sprintf("%d, %s: %s, spread over several keys", hot.Slot, owner, share)
-	case !e.CountsSlots() || r.draft.Guessed():
+	case !e.HasSlotLoad() || r.draft.isLoadGuessed():
 		finding = "unknown. To find out, " + record + busiest
-	case !e.Watched():
+	case !e.CoversAllPrimaries():
 		finding = "none on the recorded primaries. To check the rest, " + record + "each of them"
 	}
 	return []string{"HOT SLOT", finding}
 }
 
 // nodeRows returns a table of each node's measured and simulated load.
-func nodeRows(nodes []Comparison) [][]string {
+func nodeRows(nodes []nodeComparison) [][]string {
 	rows := [][]string{{"NODE", "SCENARIO NAME", "CPU", "SIMULATED", "THROUGHPUT", "SIMULATED"}}
 	for _, c := range nodes {
 		row := []string{c.Node, c.Role, "unknown", text.Percent(c.Simulated), "unknown", text.Rate.Number(c.SimulatedRate)}
 		if c.Measured >= 0 {
 			row[2], row[4] = text.Percent(c.Measured), text.Rate.Number(c.MeasuredRate)
 		}
-		if !c.Close() {
+		if !c.agrees() {
 			row[3] += " (differs)"
 		}
 		if strings.HasPrefix(c.Role, "replica") && c.SimulatedRate == 0 {
@@ -191,23 +191,23 @@ func nodeRows(nodes []Comparison) [][]string {
 
 // commandRows returns a table of measured and simulated commands, for the whole
 // cluster and for each node. Beyond the busiest nodes it lists only mismatches.
-func (r *Report) commandRows(byCPU []Comparison) [][]string {
+func (r *Report) commandRows(byCPU []nodeComparison) [][]string {
 	const maxNodes = 6
 	rows := [][]string{{"NODE", "COMMAND", "SHARE", "SIMULATED", "RATE", "SIMULATED", "TIME", "SIMULATED", "MODELED AS"}}
-	total := Comparison{Node: "all", Commands: r.draft.CompareCommands(r.simulated)}
-	for i, n := range append([]Comparison{total}, byCPU...) {
+	total := nodeComparison{Node: "all", Commands: r.draft.compareClusterCommands(r.simulated)}
+	for i, n := range append([]nodeComparison{total}, byCPU...) {
 		for _, c := range n.Commands {
-			if !c.Close() {
-				c.As += " (differs)"
+			if !c.agrees() {
+				c.ModeledAs += " (differs)"
 			} else if i > maxNodes {
 				continue
 			}
-			if !r.draft.Measured {
+			if !r.draft.CostsFitted {
 				c.SimulatedUsec = 0
 			}
 			rows = append(rows, []string{n.Node, strings.ToUpper(c.Name), text.Percent(c.Share), text.Percent(c.SimulatedShare),
 				text.Rate.Number(c.Rate), text.Rate.Number(c.SimulatedRate),
-				formatDuration(c.Usec), formatDuration(c.SimulatedUsec), c.As})
+				formatDuration(c.Usec), formatDuration(c.SimulatedUsec), c.ModeledAs})
 			n.Node = "" // name the node only in its first row
 		}
 	}
@@ -215,7 +215,7 @@ func (r *Report) commandRows(byCPU []Comparison) [][]string {
 }
 
 // nextSteps suggests three commands that work on the scenario without editing it.
-func nextSteps(file string, busiest Comparison) [][]string {
+func nextSteps(file string, busiest nodeComparison) [][]string {
 	file = quote.FileArg(cmp.Or(file, "FILE.toml"))
 	const busy = 0.8
 	advise, purpose := []string{"simulate", "advise", file}, "find the cheapest mitigation"

@@ -9,9 +9,9 @@ import (
 
 // If a guess about client decoding time dominates the P99, the report says so.
 func TestReportFlagsGuessedDecodingTime(t *testing.T) {
-	r := &Report{drafted(t, member("1", "", "0-16383")), new(result.Strategy)}
+	r := &Report{draftOf(t, member("1", "", "0-16383")), new(result.Strategy)}
 	r.draft.Workloads[0].Elements, r.simulated.Latency.P99 = 12_000, result.One(1500)
-	says(t, r.draft.String(), "How fast do clients decode")
+	wantContains(t, r.draft.String(), "How fast do clients decode")
 	for wait, want := range map[float64]bool{20: false, 2000: true} {
 		r.simulated.Breakdown.Slowest.Client = wait
 		if got := r.Text(""); strings.Contains(got, "client.cpu_per_value") != want {
@@ -21,6 +21,6 @@ func TestReportFlagsGuessedDecodingTime(t *testing.T) {
 }
 
 func TestReportQuotesFileName(t *testing.T) {
-	r := &Report{drafted(t, member("1", "", "0-16383")), new(result.Strategy)}
-	says(t, r.Text("--set=$(x).toml"), "simulate run './--set=$(x).toml'")
+	r := &Report{draftOf(t, member("1", "", "0-16383")), new(result.Strategy)}
+	wantContains(t, r.Text("--set=$(x).toml"), "simulate run './--set=$(x).toml'")
 }

@@ -13,8 +13,10 @@ import (
 	"hotslot/sim/migration"
 )
 
-// SlotUsage returns how much each slot uses of a field of CLUSTER SLOT-STATS, such as "cpu-usec", or of "commands".
-// Recordings come first: they count every slot, and CLUSTER SLOT-STATS leaves out the time for reading and replying.
+// SlotUsage returns the load on each slot. field is a CLUSTER SLOT-STATS field such
+// as "cpu-usec", or "commands". A table written by the user takes precedence.
+// Recordings come next, because they cover every slot and CLUSTER SLOT-STATS omits
+// the time spent on I/O. SlotUsage returns an error if no source provides the field.
 func (e *Evidence) SlotUsage(field string) (*migration.SlotUsage, error) {
 	usage, names := new(migration.SlotUsage), map[string]bool{}
 	for slot, fields := range e.SlotStats {
@@ -25,50 +27,52 @@ func (e *Evidence) SlotUsage(field string) (*migration.SlotUsage, error) {
 	}
 	recorded := len(e.Recordings) > 0 && (field == "commands" || field == "cpu-usec")
 	switch {
-	case e.table != nil:
-		return e.table, e.tableErr
-	case recorded && e.Watched():
+	case e.slotTable != nil:
+		return e.slotTable, e.slotTableErr
+	case recorded && e.CoversAllPrimaries():
 		return e.recordedUsage(field == "cpu-usec"), nil
 	case names[field]:
 		return usage, nil
 	case recorded:
-		return nil, errors.New("some primaries were not recorded. Save 10 seconds of redis-cli monitor at each")
+		return nil, errors.New("some primaries were not recorded. Record 10 seconds of redis-cli monitor on each primary")
 	case len(names) == 0:
-		return nil, fmt.Errorf("no source tells the %s of slots. Add CLUSTER SLOT-STATS or MONITOR of each primary", field)
+		return nil, fmt.Errorf("no source reports %s per slot. Add CLUSTER SLOT-STATS or MONITOR output from each primary", field)
 	case len(names) == 1:
 		return nil, fmt.Errorf("this CLUSTER SLOT-STATS output has no %s. Set cluster-slot-stats-enabled yes", field)
 	}
-	return nil, fmt.Errorf("the CLUSTER SLOT-STATS of this server have %s, but no %s. Choose another quantity",
+	return nil, fmt.Errorf("this server's CLUSTER SLOT-STATS output has %s, but no %s. Choose another metric with --by",
 		strings.Join(slices.Sorted(maps.Keys(names)), ", "), field)
 }
 
-// recordedUsage returns the commands of each slot in a minute, or their microseconds.
+// recordedUsage returns the recorded commands per minute for each slot or, if cpu is
+// set, the microseconds of CPU time per minute.
 func (e *Evidence) recordedUsage(cpu bool) *migration.SlotUsage {
-	usage, rates, each := new(migration.SlotUsage), e.slotRates(), 1.0
+	usage, rates, perCommand := new(migration.SlotUsage), e.slotRates(), 1.0
 	if cpu {
 		d := e.Draft(Options{})
-		each = cmp.Or(d.Costs.Request, 10) // as in the profile round-100k
+		perCommand = cmp.Or(d.Costs.Request, 10) // the default matches the round-100k cost profile
 		for _, w := range d.Workloads {
 			for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-				if usec := w.Calls[name] * d.usec(&w, name); w.slot() >= 0 {
+				if usec := w.Calls[name] * d.modeledUsec(&w, name); w.slot() >= 0 {
 					usage[w.slot()] += int64(60 * usec)
 				} else {
-					each += usec / d.rate()
+					perCommand += usec / d.rate()
 				}
 			}
 		}
 	}
 	for slot, rate := range rates {
-		usage[slot] += int64(60 * rate * each)
+		usage[slot] += int64(60 * rate * perCommand)
 	}
 	return usage
 }
 
-// slotRow is a line of a table of slots: a slot and a number, maybe with a comment.
+// slotRow matches a row of a slot table: a slot, a number and an optional comment.
 var slotRow = regexp.MustCompile(`^(\d{1,5})[ ,;\t]+(-?[\d.]+)\s*(#.*)?$`)
 
-// beginsSlotTable reports whether a file is a table of slots, by its first line beside comments and a head.
-func beginsSlotTable(lines []string) bool {
+// isSlotTable reports whether the first of lines, ignoring comments and an optional
+// header, is a row of a slot table.
+func isSlotTable(lines []string) bool {
 	head := false
 	for _, line := range lines {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
@@ -82,13 +86,14 @@ func beginsSlotTable(lines []string) bool {
 	return false
 }
 
-// slotTable reads lines of a slot and a number, maybe with a head and with comments after #.
-func (r *reader) slotTable(lines []string) error {
-	r.known, r.table = true, new(migration.SlotUsage)
+// parseSlotTable parses rows of a slot and its load, with an optional header and #
+// comments.
+func (r *reader) parseSlotTable(lines []string) error {
+	r.recognized, r.slotTable = true, new(migration.SlotUsage)
 	seen := map[int]bool{}
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
-		at, m := place{file: r.file, line: r.began.line + i}, slotRow.FindStringSubmatch(line)
+		at, m := position{file: r.file, line: r.sectionStart.line + i}, slotRow.FindStringSubmatch(line)
 		if m == nil && (line == "" || line[0] == '#' || len(seen) == 0) {
 			continue
 		} else if m == nil {
@@ -101,11 +106,11 @@ func (r *reader) slotTable(lines []string) error {
 		n, err := strconv.ParseInt(m[2], 10, 64)
 		switch {
 		case err != nil || n < 0:
-			return fmt.Errorf("%v: %q is not a whole number from 0 up", at, m[2])
+			return fmt.Errorf("%v: %q is not a non-negative integer", at, m[2])
 		case seen[slot]:
 			return fmt.Errorf("%v: slot %d occurs twice", at, slot)
 		}
-		r.table[slot], seen[slot] = n, true
+		r.slotTable[slot], seen[slot] = n, true
 	}
 	return nil
 }

@@ -7,7 +7,8 @@ import (
 	"hotslot/sim/migration"
 )
 
-// Answers to CLUSTER SLOT-STATS of two nodes, as redis-cli writes them into a file and onto a terminal.
+// CLUSTER SLOT-STATS replies as redis-cli prints them to a file, to a terminal, and
+// to a terminal with RESP3.
 const (
 	statsRaw = "12182\nkey-count\n1\ncpu-usec\n27\nnetwork-bytes-in\n93\n" +
 		"7\nkey-count\n0\ncpu-usec\n2\nnetwork-bytes-in\n5\n"
@@ -33,26 +34,26 @@ func TestSlotUsage(t *testing.T) {
 	}
 }
 
-func TestSlotUsageRefuses(t *testing.T) {
+func TestSlotUsageErrors(t *testing.T) {
 	for _, tt := range []struct{ text, want string }{
 		{"0,1\n1\n", "f:2: expected a slot and a number"},
 		{"slot,load\n0,1\nslot,load\n", "f:3: expected a slot and a number"},
 		{"0,1\n16384,1\n", `f:2: "16384" is not a slot`},
-		{"0,-1\n", `f:1: "-1" is not a whole number`},
-		{"0,1.5\n", `f:1: "1.5" is not a whole number`},
+		{"0,-1\n", `f:1: "-1" is not a non-negative integer`},
+		{"0,1.5\n", `f:1: "1.5" is not a non-negative integer`},
 		{"0,1\n0,1\n", "f:2: slot 0 occurs twice"},
 		{"7\nkey-count\n0\n", "this CLUSTER SLOT-STATS output has no cpu-usec. Set cluster-slot-stats-enabled yes"},
-		{strings.ReplaceAll(statsRaw, "cpu", "x"), "the CLUSTER SLOT-STATS of this server have key-count, network-bytes-in, " +
+		{strings.ReplaceAll(statsRaw, "cpu", "x"), "this server's CLUSTER SLOT-STATS output has key-count, network-bytes-in, " +
 			"x-usec, but no cpu-usec. Choose another"},
 	} {
 		if _, err := usageOf(t, tt.text, "cpu-usec"); err == nil || !strings.Contains(err.Error(), tt.want) {
-			t.Errorf("%q: an error of %v, want %s", tt.text, err, tt.want)
+			t.Errorf("%q: got error %v, want %s", tt.text, err, tt.want)
 		}
 	}
 }
 
 func usageOf(t *testing.T, text, field string) (*migration.SlotUsage, error) {
-	e, err := read(t, "f\x00"+text)
+	e, err := importTexts(t, "f\x00"+text)
 	if err != nil {
 		return nil, err
 	}

@@ -14,34 +14,34 @@ import (
 
 // A Node is a member of the cluster.
 type Node struct {
-	ID      string
-	Host    string // address, or name where that is all that is known
-	Name    string // host name; "" if there is none
-	Port    int
-	Replica bool
-	Of      string // id of its primary
-	Slots   []slots.Range
-	Failed  bool
+	ID        string
+	Host      string // IP address, or a host name if that is all that is known
+	Hostname  string // announced host name; "" if there is none
+	Port      int
+	Replica   bool
+	PrimaryID string // set for replicas
+	Slots     []slots.Range
+	Failed    bool
 
-	*Server       // what it said of itself; nil: nothing
-	Load    *Load // what it did; nil: nobody knows
+	*Server       // the node's INFO samples; nil if there are none
+	Load    *Load // nil if unknown
 
-	place       place // where its slots stand
-	order       int   // in which nodes were found
-	cluster     int   // is the same for nodes that know each other
-	answered    int   // 1 if it told of the others
-	unreachable bool  // redis-cli ignores it (clusterManagerLoadInfoFromNode)
+	pos         position // where the node was listed
+	order       int      // order in which the node was first seen
+	cluster     int      // equal for nodes that were listed together
+	queried     int      // 1 if CLUSTER NODES was run on this node, otherwise 0
+	unreachable bool     // whether redis-cli would skip it; see clusterManagerLoadInfoFromNode
 }
 
-// Address returns the address as users write it.
+// Address returns the node's host:port.
 func (n *Node) Address() string { return fmt.Sprintf("%s:%d", n.Host, n.Port) }
 
 // check returns an error if any identifier of n is malformed. Every parser of
 // topology must call it, because these values end up in shell scripts.
 func (n *Node) check() error {
-	err := cmp.Or(checkID(n.ID), checkHost(n.Host), checkHost(n.Name))
-	if n.Of != "" {
-		err = cmp.Or(err, checkID(n.Of))
+	err := cmp.Or(checkID(n.ID), checkHost(n.Host), checkHost(n.Hostname))
+	if n.PrimaryID != "" {
+		err = cmp.Or(err, checkID(n.PrimaryID))
 	}
 	if n.Port < 0 || n.Port > 65535 {
 		err = cmp.Or(err, fmt.Errorf("%d is not a valid port", n.Port))
@@ -49,10 +49,10 @@ func (n *Node) check() error {
 	return err
 }
 
-// An Open slot is one whose migration has begun and not ended.
-type Open struct {
+// An OpenSlot is a slot whose migration has started but not finished.
+type OpenSlot struct {
 	Slot     int
-	From, To string // ids
+	From, To string // node IDs
 }
 
 var nodesPattern = regexp.MustCompile(`^([0-9a-f]{40}) (\S*:\d+\S*) (\S*(?:master|slave|handshake|noaddr|noflags)\S*) (\S+) \d+ \d+ \d+ (\w+)(.*)$`)
@@ -61,34 +61,36 @@ func isNodesLine(line []byte) bool {
 	return len(line) > 41 && line[40] == ' ' && isID(string(line[:40])) && bytes.ContainsRune(line, ':')
 }
 
-func goesNodes(line []byte) bool {
+func continuesNodes(line []byte) bool {
 	return len(line) == 0 || isNodesLine(line) || bytes.HasPrefix(line, []byte("vars currentEpoch"))
 }
 
-// node returns the node with an id, which it adds if it is new. Nodes in one output are of one cluster.
+// node returns the node with the given ID, adding it if it is new. It also records
+// that all nodes in the current section belong to one cluster.
 func (r *reader) node(id string) *Node {
 	i := slices.IndexFunc(r.Nodes, func(n *Node) bool { return n.ID == id })
 	if i < 0 {
 		i = len(r.Nodes)
-		r.Nodes = append(r.Nodes, &Node{ID: id, order: i, cluster: i, place: r.place})
+		r.Nodes = append(r.Nodes, &Node{ID: id, order: i, cluster: i, pos: r.position})
 	}
-	if r.member == "" {
-		r.member = id
+	if r.firstNodeID == "" {
+		r.firstNodeID = id
 	}
-	first := slices.IndexFunc(r.Nodes, func(n *Node) bool { return n.ID == r.member })
-	if was, is := r.Nodes[i].cluster, r.Nodes[first].cluster; was != is {
+	first := slices.IndexFunc(r.Nodes, func(n *Node) bool { return n.ID == r.firstNodeID })
+	if oldCluster, newCluster := r.Nodes[i].cluster, r.Nodes[first].cluster; oldCluster != newCluster {
 		for _, n := range r.Nodes {
-			if n.cluster == was {
-				n.cluster = is
+			if n.cluster == oldCluster {
+				n.cluster = newCluster
 			}
 		}
 	}
 	return r.Nodes[i]
 }
 
-// oneCluster returns an error if there are nodes of several clusters, which nobody wants to simulate as one: nodes
-// that do not know each other have the same slot.
-func (e *Evidence) oneCluster() error {
+// checkSingleCluster checks for slots with two owners. It returns an error if the
+// owners are from different clusters or from the same file, and adds a note if files
+// merely disagree.
+func (e *Evidence) checkSingleCluster() error {
 	var owners [slots.Count]*Node
 	for _, n := range e.Nodes {
 		for _, r := range n.Slots {
@@ -96,13 +98,13 @@ func (e *Evidence) oneCluster() error {
 				switch other := owners[slot]; {
 				case other == nil || other == n:
 				case other.cluster != n.cluster:
-					return fmt.Errorf("%v: %s is of another cluster than %s in %v. Import one cluster at a time", n.place,
-						n.Address(), other.Address(), other.place)
-				case n.unreachable || other.unreachable: // which has not learned of its failover
-				case n.place.file == other.place.file:
-					return fmt.Errorf("%v: slot %d already belongs to %s. Save redis-cli cluster nodes again", n.place, slot, other.Address())
+					return fmt.Errorf("%v: %s is in a different cluster from %s in %v. Import one cluster at a time", n.pos,
+						n.Address(), other.Address(), other.pos)
+				case n.unreachable || other.unreachable: // a stale claim from before a failover
+				case n.pos.file == other.pos.file:
+					return fmt.Errorf("%v: slot %d already belongs to %s. Save redis-cli cluster nodes again", n.pos, slot, other.Address())
 				default:
-					e.note("%v: %s has slots that %s has in %v. Save all files at the same time", n.place, n.Address(), other.Address(), other.place)
+					e.note("%v: %s claims slots that belong to %s in %v. Collect all dumps at the same time", n.pos, n.Address(), other.Address(), other.pos)
 				}
 				owners[slot] = n
 			}
@@ -111,30 +113,30 @@ func (e *Evidence) oneCluster() error {
 	return nil
 }
 
-// nodesLine reads a line of CLUSTER NODES, or of nodes.conf.
-func (r *reader) nodesLine(line []byte) error {
+// parseNodesLine parses a line of CLUSTER NODES output or nodes.conf.
+func (r *reader) parseNodesLine(line []byte) error {
 	m := nodesPattern.FindStringSubmatch(string(line))
 	if m == nil && isNodesLine(line) {
-		return fmt.Errorf("%v: this line of CLUSTER NODES is cut off or spoiled. Save redis-cli cluster nodes again", r.place)
+		return fmt.Errorf("%v: this CLUSTER NODES line is truncated or malformed. Save redis-cli cluster nodes again", r.position)
 	} else if m == nil {
 		return nil
 	}
 	host, port, err := parseAddress(m[2])
 	if err != nil {
-		return fmt.Errorf("%v: %w", r.place, err)
+		return fmt.Errorf("%v: %w", r.position, err)
 	}
-	flags := strings.Split(m[3], ",")
-	is := func(flag string) bool { return slices.Contains(flags, flag) }
-	if is("noaddr") || is("handshake") {
-		r.note("%v: %s… has no address yet or any more, and is left out", r.place, m[1][:8])
+	flagList := strings.Split(m[3], ",")
+	hasFlag := func(flag string) bool { return slices.Contains(flagList, flag) }
+	if hasFlag("noaddr") || hasFlag("handshake") {
+		r.note("%v: skipped node %s… because it has no address or is still joining", r.position, m[1][:8])
 		return nil
 	}
 	n := r.node(m[1])
-	myself := is("myself")
+	myself := hasFlag("myself")
 	if n.Host == "" {
 		n.Host, n.Port = host, port
 		if _, names, ok := strings.Cut(m[2], ","); ok {
-			n.Name, _, _ = strings.Cut(names, ",")
+			n.Hostname, _, _ = strings.Cut(names, ",")
 		}
 	}
 	if myself {
@@ -143,24 +145,24 @@ func (r *reader) nodesLine(line []byte) error {
 			r.myself[r.address] = n.ID
 		}
 	}
-	n.place, n.Failed = r.place, is("fail")
-	n.unreachable = is("fail") || m[5] != "connected" && !myself
+	n.pos, n.Failed = r.position, hasFlag("fail")
+	n.unreachable = hasFlag("fail") || m[5] != "connected" && !myself
 	if myself {
-		n.answered = 1
+		n.queried = 1
 	}
-	n.Replica, n.Of = is("slave"), strings.Trim(m[4], "-")
+	n.Replica, n.PrimaryID = hasFlag("slave"), strings.Trim(m[4], "-")
 	if err := n.check(); err != nil {
-		return fmt.Errorf("%v: %w", r.place, err)
+		return fmt.Errorf("%v: %w", r.position, err)
 	}
 	var owned []slots.Range
 	for _, text := range strings.Fields(m[6]) {
-		if open, is := strings.CutPrefix(text, "["); is {
-			err = r.openSlot(n.ID, strings.TrimSuffix(open, "]"))
+		if open, hasFlag := strings.CutPrefix(text, "["); hasFlag {
+			err = r.parseOpenSlot(n.ID, strings.TrimSuffix(open, "]"))
 		} else {
 			owned, err = appendRange(owned, text)
 		}
 		if err != nil {
-			return fmt.Errorf("%v: %w", r.place, err)
+			return fmt.Errorf("%v: %w", r.position, err)
 		}
 	}
 	if owned != nil || myself || n.Replica {
@@ -169,32 +171,34 @@ func (r *reader) nodesLine(line []byte) error {
 	return nil
 }
 
-// openSlot reads a slot that migrates, such as "1974->-ID", or that is imported, such as "1974-<-ID".
-func (r *reader) openSlot(node, text string) (err error) {
+// parseOpenSlot parses a migrating slot such as "1974->-ID", or an importing slot
+// such as "1974-<-ID".
+func (r *reader) parseOpenSlot(node, text string) (err error) {
 	slot, other, out := strings.Cut(text, "->-")
-	o := Open{From: node, To: other}
+	o := OpenSlot{From: node, To: other}
 	if !out {
 		slot, other, _ = strings.Cut(text, "-<-")
-		o = Open{From: other, To: node}
+		o = OpenSlot{From: other, To: node}
 	}
 	o.Slot, err = parseSlot(slot)
 	if err = cmp.Or(err, checkID(other)); err == nil {
-		r.open(o)
+		r.addOpenSlot(o)
 	}
 	return err
 }
 
-// open notes an open slot, of which both nodes tell.
-func (e *Evidence) open(o Open) {
-	if !slices.ContainsFunc(e.Open, func(known Open) bool { return known.Slot == o.Slot }) {
-		e.Open = append(e.Open, o)
+// addOpenSlot records o, unless the other end of the migration has already reported
+// it.
+func (e *Evidence) addOpenSlot(o OpenSlot) {
+	if !slices.ContainsFunc(e.OpenSlots, func(known OpenSlot) bool { return known.Slot == o.Slot }) {
+		e.OpenSlots = append(e.OpenSlots, o)
 	}
 }
 
-// appendRange reads slots such as "5" or "0-5460".
+// appendRange parses a slot or range such as "5" or "0-5460", and appends it to all.
 func appendRange(all []slots.Range, text string) ([]slots.Range, error) {
-	from, until, several := strings.Cut(text, "-")
-	if !several {
+	from, until, isRange := strings.Cut(text, "-")
+	if !isRange {
 		until = from
 	}
 	first, err := parseSlot(from)
@@ -203,19 +207,20 @@ func appendRange(all []slots.Range, text string) ([]slots.Range, error) {
 		return nil, err
 	}
 	if last < first {
-		return nil, fmt.Errorf("%q ends before it begins", text)
+		return nil, fmt.Errorf("slot range %q is backward", text)
 	}
 	return append(all, slots.Range{First: slots.Slot(first), Last: slots.Slot(last)}), nil
 }
 
-// shards reads CLUSTER SHARDS: for each shard its slots, then its nodes as names and values.
-func (r *reader) shards(words []string) error {
+// parseShards parses a CLUSTER SHARDS reply. Each shard has slot ranges, followed by
+// its nodes as field names and values.
+func (r *reader) parseShards(words []string) error {
 	for len(words) > 0 {
 		if words[0] != "slots" {
-			return fmt.Errorf("%q stands where slots should", shorten(words[0]))
+			return fmt.Errorf("expected slots, found %q", truncate(words[0]))
 		}
 		var owned []slots.Range
-		for words = words[1:]; len(words) > 1 && isNumber(words[0]); words = words[2:] {
+		for words = words[1:]; len(words) > 1 && isDigits(words[0]); words = words[2:] {
 			var err error
 			if owned, err = appendRange(owned, words[0]+"-"+words[1]); err != nil {
 				return err
@@ -225,7 +230,7 @@ func (r *reader) shards(words []string) error {
 			words = words[1:]
 		}
 		if len(words) == 0 || words[0] != "nodes" {
-			return errors.New("it ends before the nodes of a shard")
+			return errors.New("a shard has no list of nodes")
 		}
 		primary, replicas := "", []*Node(nil)
 		for words = words[1:]; len(words) > 1 && words[0] == "id"; {
@@ -234,12 +239,12 @@ func (r *reader) shards(words []string) error {
 				fields[words[0]] = words[1]
 			}
 			if len(fields) == 0 {
-				continue // Valkey gives the shard an id, too
+				continue // in Valkey the shard itself also has an id field
 			}
 			n := r.node(id)
 			if n.Host == "" {
-				n.Host, n.Name = fields["ip"], fields["hostname"]
-				n.Port = int(cmp.Or(number(fields["port"]), number(fields["tls-port"])))
+				n.Host, n.Hostname = fields["ip"], fields["hostname"]
+				n.Port = int(cmp.Or(parseCount(fields["port"]), parseCount(fields["tls-port"])))
 			}
 			if err := n.check(); err != nil {
 				return err
@@ -254,7 +259,7 @@ func (r *reader) shards(words []string) error {
 			}
 		}
 		for _, n := range replicas {
-			n.Of = primary
+			n.PrimaryID = primary
 		}
 		if len(words) == 1 {
 			break
@@ -263,26 +268,28 @@ func (r *reader) shards(words []string) error {
 	return nil
 }
 
-// isSlots reports whether a reply begins as CLUSTER SLOTS does: two slots, an address, a port and an id.
-func isSlots(w []string) bool {
-	return len(w) > 4 && isNumber(w[0]) && isNumber(w[1]) && !isNumber(w[2]) && isNumber(w[3]) && isID(w[4])
+// isSlotsReply reports whether w starts like a CLUSTER SLOTS reply: two slots, a
+// host, a port and a node ID.
+func isSlotsReply(w []string) bool {
+	return len(w) > 4 && isDigits(w[0]) && isDigits(w[1]) && !isDigits(w[2]) && isDigits(w[3]) && isID(w[4])
 }
 
 func isID(s string) bool { return len(s) == 40 && strings.Trim(s, "0123456789abcdef") == "" }
 
-// slotsReply reads CLUSTER SLOTS: for each range its slots, then its primary and its replicas.
-func (r *reader) slotsReply(words []string) error {
-	words = slices.DeleteFunc(words, func(w string) bool { return w == "" }) // nodes without host names
-	for isSlots(words) {
+// parseSlotsReply parses a CLUSTER SLOTS reply. Each slot range is followed by its
+// primary and then its replicas.
+func (r *reader) parseSlotsReply(words []string) error {
+	words = slices.DeleteFunc(words, func(w string) bool { return w == "" }) // a node without a host name has an empty element
+	for isSlotsReply(words) {
 		owned, err := appendRange(nil, words[0]+"-"+words[1])
 		if err != nil {
 			return err
 		}
 		primary := ""
-		for words = words[2:]; len(words) > 2 && isNumber(words[1]) && isID(words[2]); {
+		for words = words[2:]; len(words) > 2 && isDigits(words[1]) && isID(words[2]); {
 			n := r.node(words[2])
 			if n.Host == "" {
-				n.Host, n.Port = words[0], int(number(words[1]))
+				n.Host, n.Port = words[0], int(parseCount(words[1]))
 			}
 			if primary == "" {
 				primary = n.ID
@@ -290,13 +297,13 @@ func (r *reader) slotsReply(words []string) error {
 					n.Slots = append(n.Slots, owned[0])
 				}
 			} else {
-				n.Replica, n.Of = true, primary
+				n.Replica, n.PrimaryID = true, primary
 			}
 			for words = words[3:]; len(words) > 1 && (words[0] == "hostname" || words[0] == "ip"); words = words[2:] {
 				if words[0] == "hostname" {
-					n.Name = words[1]
+					n.Hostname = words[1]
 				} else if n.Host != words[1] {
-					n.Name, n.Host = n.Host, words[1]
+					n.Hostname, n.Host = n.Host, words[1]
 				}
 			}
 			if err := n.check(); err != nil {
@@ -305,7 +312,7 @@ func (r *reader) slotsReply(words []string) error {
 		}
 	}
 	if len(words) > 0 {
-		return fmt.Errorf("%q stands where slots should", shorten(words[0]))
+		return fmt.Errorf("expected slots, found %q", truncate(words[0]))
 	}
 	return nil
 }
@@ -316,13 +323,13 @@ var (
 	checkOpen  = regexp.MustCompile(`Node (\S+) has slots in (migrating|importing) state ([\d,]+)`)
 )
 
-// checkLine reads a line of redis-cli --cluster check.
-func (r *reader) checkLine(line []byte) error {
+// parseCheckLine parses a line of output from redis-cli --cluster check.
+func (r *reader) parseCheckLine(line []byte) error {
 	text := string(line)
 	if m := checkNode.FindStringSubmatch(text); m != nil {
 		host, port, err := parseAddress(m[3])
 		if err != nil {
-			return fmt.Errorf("%v: %w", r.place, err)
+			return fmt.Errorf("%v: %w", r.position, err)
 		}
 		n := r.node(m[2])
 		r.state = n
@@ -336,7 +343,7 @@ func (r *reader) checkLine(line []byte) error {
 		i := slices.IndexFunc(r.Nodes, func(n *Node) bool { return n.Address() == m[1] })
 		for slot := range strings.SplitSeq(m[3], ",") {
 			if at, err := parseSlot(slot); err == nil && i >= 0 {
-				r.halfOpen = append(r.halfOpen, Open{Slot: at, From: r.Nodes[i].ID, To: m[2]})
+				r.openSlotEnds = append(r.openSlotEnds, OpenSlot{Slot: at, From: r.Nodes[i].ID, To: m[2]})
 			}
 		}
 		return nil
@@ -345,33 +352,33 @@ func (r *reader) checkLine(line []byte) error {
 	if n == nil {
 		return nil
 	}
-	if list, is := strings.CutPrefix(text, "slots:"); is && n.Slots == nil {
+	if list, ok := strings.CutPrefix(text, "slots:"); ok && n.Slots == nil {
 		list, _, _ = strings.Cut(list, " (")
 		for _, m := range checkSlots.FindAllStringSubmatch(list, -1) {
 			var err error
 			if n.Slots, err = appendRange(n.Slots, m[1]); err != nil {
-				return fmt.Errorf("%v: %w", r.place, err)
+				return fmt.Errorf("%v: %w", r.position, err)
 			}
 		}
 	}
-	if of, is := strings.CutPrefix(text, "replicates "); is {
-		n.Of = of
+	if of, ok := strings.CutPrefix(text, "replicates "); ok {
+		n.PrimaryID = of
 	}
 	if err := n.check(); err != nil {
-		return fmt.Errorf("%v: %w", r.place, err)
+		return fmt.Errorf("%v: %w", r.position, err)
 	}
 	return nil
 }
 
-// owned returns how many slots a node has.
-func (n *Node) owned() (sum int) {
+// slotCount returns the number of slots that n owns.
+func (n *Node) slotCount() (sum int) {
 	for _, r := range n.Slots {
 		sum += r.Len()
 	}
 	return sum
 }
 
-// owns reports whether a node has a slot.
+// owns reports whether n owns slot.
 func (n *Node) owns(slot int) bool {
 	return slices.ContainsFunc(n.Slots, func(r slots.Range) bool { return int(r.First) <= slot && slot <= int(r.Last) })
 }

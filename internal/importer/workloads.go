@@ -13,33 +13,33 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Workload is offered load as a scenario describes it, and where that is from.
+// A Workload is one workload of the imported scenario.
 type Workload struct {
 	Name       string
-	Keys       []string // one pattern, or names if Count is 1 and there are no fields and tags
-	Count      int      // of %d
-	Fields     int      // of %f; 0: there is none
-	Tags       int      // of %t; 0: there is none
-	Popularity string
-	Calls      map[string]float64 // a second, by name of the command
-	Size       int                // keys of each command; above 1 it is a batch
-	Pipeline   int                // commands that a client sends together; 0: one
-	Value      int                // bytes; 0: unknown
-	Whole      []string           // commands that read a large collection as a whole
-	Elements   int                // of a collection that commands read as a whole; 0: it is none, or small
-	Type       string             // of it
+	Keys       []string           // a single pattern, or literal keys if Count is 1 and Fields and Tags are 0
+	Count      int                // number of keys generated with %d
+	Fields     int                // number of values of %f; 0 if the pattern has none
+	Tags       int                // number of values of %t; 0 if the pattern has none
+	Popularity string             // key distribution in scenario syntax; "" means uniform
+	Calls      map[string]float64 // ops/s, by command name
+	Size       int                // keys per command; more than 1 means a batch
+	Pipeline   int                // commands per pipeline; 0 if not pipelined
+	ValueSize  int                // in bytes; 0 if unknown
+	FullReads  []string           // commands that read a large collection in full
+	Elements   int                // size of that collection; 0 if there is none or its size is unknown
+	Type       string             // Redis type of that collection
 	TTL        time.Duration
-	Source     string
+	Source     string // where the keys come from, for a comment in the scenario
 }
 
-// Rate returns how many commands clients send in a second.
+// Rate returns the workload's commands per second.
 func (w *Workload) Rate() float64 { return sum(w.Calls) }
 
-// operations returns how often in a second they send some.
+// operations returns the workload's operations per second, counting a pipeline once.
 func (w *Workload) operations() float64 { return w.Rate() / float64(max(1, w.Pipeline)) }
 
-// part returns a workload with a share of the calls.
-func (w Workload) part(share float64) Workload {
+// scaled returns a copy of w with all rates multiplied by share.
+func (w Workload) scaled(share float64) Workload {
 	calls := map[string]float64{}
 	for name, rate := range w.Calls {
 		calls[name] = share * rate
@@ -48,14 +48,16 @@ func (w Workload) part(share float64) Workload {
 	return w
 }
 
-// long is how many microseconds a command takes at least that reads a large collection.
-const long = 100
+// slowReadUsec is the execution time in microseconds from which a read is assumed to
+// be of a large collection.
+const slowReadUsec = 100
 
-// runsAs returns the command of the simulator that stands for one of Redis, which takes usec to run. Collections do not
-// grow or shrink here, and only long reads count as those of a whole collection.
-func runsAs(c wire.Command, usec float64) wire.Command {
+// modeledAs returns the simulator command to use for c, given its measured execution
+// time. Only slow reads are modeled as reading a whole collection. Pushes, pops and
+// field deletions become HSET, so that collections keep their size.
+func modeledAs(c wire.Command, usec float64) wire.Command {
 	switch {
-	case c == wire.HGETALL && usec < long:
+	case c == wire.HGETALL && usec < slowReadUsec:
 		return wire.HGET
 	case c == wire.LPUSH || c == wire.LPOP || c == wire.HDEL:
 		return wire.HSET
@@ -63,77 +65,81 @@ func runsAs(c wire.Command, usec float64) wire.Command {
 	return c
 }
 
-// add adds a multiple of some calls to those of a workload.
-func (w *Workload) add(calls map[string]float64, times float64) {
+// add adds calls, multiplied by factor, to w. It removes commands whose rate drops
+// to zero or below.
+func (w *Workload) add(calls map[string]float64, factor float64) {
 	for name, rate := range calls {
-		if w.Calls[name] += times * rate; w.Calls[name] < 1e-9 {
+		if w.Calls[name] += factor * rate; w.Calls[name] < 1e-9 {
 			delete(w.Calls, name)
 		}
 	}
 }
 
-// slot returns the slot of all keys; -1 if they have several.
+// slot returns the slot that holds all of w's keys, or -1 if they may be in several.
 func (w *Workload) slot() int {
-	if tag, tagged := slots.Tag(w.Keys[0]); len(w.Keys) == 1 && (w.isNamed() || tagged && !strings.Contains(tag, "%")) {
+	if tag, tagged := slots.Tag(w.Keys[0]); len(w.Keys) == 1 && (w.hasLiteralKeys() || tagged && !strings.Contains(tag, "%")) {
 		return int(slots.Of(w.Keys[0]))
 	}
 	return -1
 }
 
-// Workloads returns the offered load: by the recordings if there are some, else by the commands of each node and what
-// tools say of hot keys.
+// Workloads estimates the offered load from the recordings if there are any, and
+// otherwise from the command counters and hot-key reports. It always returns at
+// least one workload, which is a guess if no source shows any commands.
 func (e *Evidence) Workloads() (all []Workload) {
-	rest := e.anyKeys()
+	rest := e.catchAllWorkload()
 	if len(e.Recordings) > 0 {
-		all = e.recorded(&rest)
+		all = e.recordedWorkloads(&rest)
 	} else {
-		all = e.guess(&rest)
+		all = e.inferWorkloads(&rest)
 	}
 	for _, n := range e.Nodes {
 		if n.Replica {
-			rest.add(e.unrecorded(n).Calls, 1)
+			rest.add(e.unrecordedCalls(n).Calls, 1)
 		}
 	}
-	e.collections(all)
-	if all = largest(all, &rest); rest.Rate() > 0 {
+	e.markFullReads(all)
+	if all = keepLargest(all, &rest); rest.Rate() > 0 {
 		all = append(all, rest)
 	}
 	if len(all) == 0 {
-		rest.Calls, rest.Source = e.shares(1000), unknownLoad
+		rest.Calls, rest.Source = e.commandMix(1000), sourceGuess
 		all = append(all, rest)
 	}
-	e.readSizes(all)
+	e.estimateValueSizes(all)
 	for i := range all {
-		all[i].replaceBinary()
+		all[i].replaceBinaryKey()
 	}
-	name(all)
+	nameWorkloads(all)
 	return all
 }
 
-// recorded returns the workloads of the recordings, and adds to rest what only INFO has counted.
-func (e *Evidence) recorded(rest *Workload) (all []Workload) {
-	families, covered, total := e.families(), e.covered(), 0.0
+// recordedWorkloads returns the workloads found in the recordings. Calls that appear
+// only in INFO get workloads of their own if they stand out, and are otherwise added
+// to rest.
+func (e *Evidence) recordedWorkloads(rest *Workload) (all []Workload) {
+	families, covered, total := e.families(), e.coverage(), 0.0
 	for _, f := range families {
-		if f.covered = 1; covered < 0.999 && f.spread() {
-			f.covered = covered
+		if f.coverage = 1; covered < 0.999 && f.spansManySlots() {
+			f.coverage = covered
 		}
 		for _, name := range slices.Sorted(maps.Keys(f.uses)) {
 			u := f.uses[name]
-			u.rate /= f.covered
+			u.rate /= f.coverage
 			f.uses[name] = u
 			f.rate += u.rate
 		}
 		total += f.rate
 	}
-	slices.SortStableFunc(families, func(a, b *family) int { return cmp.Compare(b.rate, a.rate) })
+	slices.SortStableFunc(families, func(a, b *keyFamily) int { return cmp.Compare(b.rate, a.rate) })
 	for _, f := range families {
 		all = append(all, f.workloads(total, len(e.Primaries()))...)
 	}
 	for _, n := range e.Primaries() {
-		if n.Load != nil && !n.Load.Since {
-			w := e.unrecorded(n)
-			all = append(all, e.takeSlow(n, &w)...)
-			if w.Rate() > excess*n.Load.Rate() && n.owned() > 0 {
+		if n.Load != nil && !n.Load.SinceStartup {
+			w := e.unrecordedCalls(n)
+			all = append(all, e.extractSlowReads(n, &w)...)
+			if w.Rate() > minExcess*n.Load.Rate() && n.slotCount() > 0 {
 				w.Keys, w.Source, _ = e.busyKeys(n)
 				all = append(all, w)
 			} else {
@@ -144,29 +150,30 @@ func (e *Evidence) recorded(rest *Workload) (all []Workload) {
 	return all
 }
 
-// largest returns the workloads that matter, and adds the calls of the others to rest. So the scenario stays short, and
-// has no key that was used once, such as the token of a session.
-func largest(all []Workload, rest *Workload) []Workload {
-	const most = 24 // a scenario has 32 at most
+// keepLargest returns the significant workloads, and adds the calls of the others to
+// rest. This keeps the scenario short, and keeps one-off keys such as session tokens
+// out of it.
+func keepLargest(all []Workload, rest *Workload) []Workload {
+	const maxWorkloads = 24 // a scenario allows 32
 	total, weights := rest.Rate(), make([]float64, len(all))
 	for _, w := range all {
 		total += w.Rate()
 	}
 	weight := func(w Workload) float64 {
-		if len(w.Whole) > 0 {
+		if len(w.FullReads) > 0 {
 			return total + w.Rate()
 		}
-		return w.Rate() * float64(w.Size) * max(1, float64(w.Value)/10_000) // so many bytes cost as much as a command
+		return w.Rate() * float64(w.Size) * max(1, float64(w.ValueSize)/10_000) // 10 KB costs about as much as one command
 	}
 	for i, w := range all {
 		weights[i] = weight(w)
 	}
-	least := total / 1000
-	if slices.Sort(weights); len(all) > most {
-		least = max(least, weights[len(all)-most-1])
+	minWeight := total / 1000
+	if slices.Sort(weights); len(all) > maxWorkloads {
+		minWeight = max(minWeight, weights[len(all)-maxWorkloads-1])
 	}
 	return slices.DeleteFunc(all, func(w Workload) bool {
-		if weight(w) > least {
+		if weight(w) > minWeight {
 			return false
 		}
 		rest.add(w.Calls, 1)
@@ -174,29 +181,30 @@ func largest(all []Workload, rest *Workload) []Workload {
 	})
 }
 
-// replaceBinary replaces keys that TOML cannot hold.
-func (w *Workload) replaceBinary() {
+// replaceBinaryKey replaces a key that is empty or not valid UTF-8, since a scenario
+// cannot hold it.
+func (w *Workload) replaceBinaryKey() {
 	key, slot := w.Keys[0], w.slot()
 	switch {
 	case key != "" && utf8.ValidString(key):
-	case w.isNamed():
-		w.Keys = []string{keyIn("binary-key", func(s int) bool { return s == slot })}
-		w.Source += "; the key is binary, and this one has the same slot"
+	case w.hasLiteralKeys():
+		w.Keys = []string{findKey("binary-key", func(s int) bool { return s == slot })}
+		w.Source += "; replaces a binary key in the same slot"
 	default:
 		w.Keys = []string{strings.ToValidUTF8(key, "?")}
 	}
 }
 
-// unrecorded returns what clients sent to a node by INFO, except commands that recordings stand for. The writes of a
-// replica are those of its primary.
-func (e *Evidence) unrecorded(n *Node) Workload {
+// unrecordedCalls returns the calls in n's INFO counters that no recording accounts
+// for. It omits writes on a replica, which come from the primary.
+func (e *Evidence) unrecordedCalls(n *Node) Workload {
 	w := Workload{Calls: map[string]float64{}, Count: 1, Size: 1}
 	if n.Load == nil {
 		return w
 	}
-	own := n.Replica || slices.ContainsFunc(e.Recordings, func(t *Traffic) bool { return t.node == n })
+	own := n.Replica || slices.ContainsFunc(e.Recordings, func(t *Recording) bool { return t.node == n })
 	for name, c := range n.Load.Calls {
-		recorded := func(t *Traffic) bool { return t.calls[name] > 0 && (t.node == n || t.node == nil || !own) }
+		recorded := func(t *Recording) bool { return t.calls[name] > 0 && (t.node == n || t.node == nil || !own) }
 		if !slices.ContainsFunc(e.Recordings, recorded) && !(n.Replica && commandOf(name).Writes()) {
 			w.Calls[name] = c.Calls
 		}
@@ -204,8 +212,9 @@ func (e *Evidence) unrecorded(n *Node) Workload {
 	return w
 }
 
-// covered returns the share of the slots whose primaries have been recorded, or of which nobody knows the primary.
-func (e *Evidence) covered() float64 {
+// coverage returns the fraction of slots whose primary was recorded, is idle, or is
+// unknown.
+func (e *Evidence) coverage() float64 {
 	owners, missing := e.Owners(), 0
 	var seen [slots.Count + 1]int
 	commands := 0
@@ -217,110 +226,114 @@ func (e *Evidence) covered() float64 {
 	}
 	for i, n := range e.Primaries() {
 		idle := n.Load != nil && n.Load.Rate() < 1
-		if seen[i]*1000 <= commands && !idle { // redirected clients may have asked for some of its keys
-			missing += n.owned()
+		if seen[i]*1000 <= commands && !idle { // a few commands may have been misrouted to a recorded node
+			missing += n.slotCount()
 		}
 	}
 	return max(float64(slots.Count-missing), 1) / slots.Count
 }
 
-// collections finds out which keys are large collections that commands read as a whole. Each such command blocks its
-// node, however quick others of its name are.
-func (e *Evidence) collections(all []Workload) {
+// markFullReads finds the commands of each workload that read a large collection in
+// full. Such a call blocks its node even if most calls of the same command are fast.
+func (e *Evidence) markFullReads(all []Workload) {
 	for i := range all {
 		w := &all[i]
 		big := e.BigKeys[w.Keys[0]]
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-			slow := w.isNamed() && runsAs(commandOf(name), e.usec(name)) == wire.HGETALL ||
-				e.SlowKeys[w.Keys[0]] == name && e.longest(name, w.Calls[name]) > long
-			if (slow || big.isLarge() && e.readsWhole(name, w.Calls[name])) && !slices.Contains(w.Whole, name) {
-				w.Whole = append(w.Whole, name)
+			slow := w.hasLiteralKeys() && modeledAs(commandOf(name), e.meanUsec(name)) == wire.HGETALL ||
+				e.SlowKeys[w.Keys[0]] == name && e.outlierUsec(name, w.Calls[name]) > slowReadUsec
+			if (slow || big.isLarge() && e.readsInFull(name, w.Calls[name])) && !slices.Contains(w.FullReads, name) {
+				w.FullReads = append(w.FullReads, name)
 			}
 		}
-		if len(w.Whole) > 0 && big.isLarge() {
+		if len(w.FullReads) > 0 && big.isLarge() {
 			w.Elements, w.Type = big.Size, big.Type
 		}
 	}
 }
 
-// isLarge reports whether a key is a collection that takes long to read.
+// isLarge reports whether k is a collection big enough to be slow to read.
 func (k BigKey) isLarge() bool { return k.Type != "string" && k.Size >= 1000 }
 
-// readSizes sets how large the values are that nobody wrote while it was recorded. Their replies are what nodes sent
-// beside others. If there are large collections, it is those whose elements matter, and if there are small ones, nobody
-// knows how much of it is for them.
-func (e *Evidence) readSizes(all []Workload) {
-	const header, typical, written = 7, 100, 5 // bytes; the last is the answer to a write
+// estimateValueSizes estimates the size of values that were read but never written
+// in a recording. It attributes to them the output bytes that other replies do not
+// explain. If large collections are read, those bytes go to their elements instead.
+// If small collections are read, the bytes cannot be attributed, and the size stays
+// unknown.
+func (e *Evidence) estimateValueSizes(all []Workload) {
+	const header, assumedValue, writeReply = 7, 100, 5 // bytes of RESP framing, of an assumed value, and of the reply to a write
 	sent, values, elements, small := 0.0, 0.0, 0.0, false
 	var unknown []*Workload
 	for _, n := range e.Primaries() {
 		if n.Load != nil {
-			sent += n.Load.Out
+			sent += n.Load.BytesOut
 		}
 	}
 	for i := range all {
 		w := &all[i]
 		if big := e.BigKeys[w.Keys[0]]; big.Type == "string" {
-			w.Value = big.Size
+			w.ValueSize = big.Size
 		}
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-			as, keys := commandOf(name), w.Calls[name]*float64(w.Size)
+			modeled, keys := commandOf(name), w.Calls[name]*float64(w.Size)
 			switch {
-			case slices.Contains(w.Whole, name) && w.Elements > 0:
+			case slices.Contains(w.FullReads, name) && w.Elements > 0:
 				elements += keys * float64(w.Elements)
-			case as.Writes():
-				sent -= w.Calls[name] * written
-			case w.Value == 0 && (as == wire.GET || as == wire.MGET):
+			case modeled.Writes():
+				sent -= w.Calls[name] * writeReply
+			case w.ValueSize == 0 && (modeled == wire.GET || modeled == wire.MGET):
 				values += keys
 				unknown = append(unknown, w)
 			default:
-				small = small || as == wire.HGETALL
-				sent -= keys * float64(cmp.Or(w.Value, typical)+header)
+				small = small || modeled == wire.HGETALL
+				sent -= keys * float64(cmp.Or(w.ValueSize, assumedValue)+header)
 			}
 		}
 	}
 	if elements > 0 {
-		sent -= values * (typical + header)
+		sent -= values * (assumedValue + header)
 	}
 	for i := range all {
-		if w := &all[i]; w.Elements > 0 && w.Value == 0 {
-			w.Value = int(max(1, sent/elements-header))
+		if w := &all[i]; w.Elements > 0 && w.ValueSize == 0 {
+			w.ValueSize = int(max(1, sent/elements-header))
 		}
 	}
 	if elements == 0 && !small && sent > 0 {
 		for _, w := range unknown {
-			w.Value = int(min(max(1, sent/values-header), valueMax))
+			w.ValueSize = int(min(max(1, sent/values-header), maxValueSize))
 		}
 	}
 }
 
-// readsWhole reports whether a command, called so often in a second for a large collection, reads all its elements.
-// With some it depends on their arguments, so their time tells.
-func (e *Evidence) readsWhole(name string, calls float64) bool {
+// readsInFull reports whether the named command reads all of a large collection on
+// which it is called at the given rate. For range commands that depends on the
+// arguments, so the execution time decides.
+func (e *Evidence) readsInFull(name string, calls float64) bool {
 	switch name {
 	case "hgetall", "hkeys", "hvals", "smembers":
 		return true
 	case "lrange", "zrange", "zrevrange", "zrangebyscore", "zrevrangebyscore":
-		return e.typical(name) > 0 && e.longest(name, calls) > long
+		return e.medianUsec(name) > 0 && e.outlierUsec(name, calls) > slowReadUsec
 	}
 	return false
 }
 
-// sum adds up the values, in the order of their names: a sum of floats depends on it.
-func sum(of map[string]float64) (all float64) {
-	for _, name := range slices.Sorted(maps.Keys(of)) {
-		all += of[name]
+// sum adds up the rates in key order, so that the floating-point result is
+// deterministic.
+func sum(rates map[string]float64) (all float64) {
+	for _, name := range slices.Sorted(maps.Keys(rates)) {
+		all += rates[name]
 	}
 	return all
 }
 
-// name names workloads after the words in their keys.
-func name(all []Workload) {
+// nameWorkloads gives each workload a unique name based on the words in its keys.
+func nameWorkloads(all []Workload) {
 	taken := map[string]bool{}
 	for i := range all {
 		w := &all[i]
 		words := strings.FieldsFunc(strings.NewReplacer("%d", " ", "%t", " ", "%f", " ").Replace(w.Keys[0]), func(r rune) bool {
-			return !(r < 128 && isWordByte(byte(r)))
+			return !(r < 128 && isAlphanumeric(byte(r)))
 		})
 		base := strings.Join(words[:min(3, len(words))], "-")
 		if len(base) > 40 {
@@ -339,8 +352,8 @@ func name(all []Workload) {
 	}
 }
 
-// isNamed reports whether the keys are names, and no pattern.
-func (w *Workload) isNamed() bool { return w.Count == 1 && w.Tags == 0 && w.Fields == 0 }
+// hasLiteralKeys reports whether w.Keys holds literal keys rather than a pattern.
+func (w *Workload) hasLiteralKeys() bool { return w.Count == 1 && w.Tags == 0 && w.Fields == 0 }
 
 // isCounter reports whether a workload only increments one key.
 func (w *Workload) isCounter() bool {
@@ -349,12 +362,12 @@ func (w *Workload) isCounter() bool {
 			return false
 		}
 	}
-	return len(w.Keys) == 1 && w.isNamed() && max(w.Size, w.Pipeline) == 1
+	return len(w.Keys) == 1 && w.hasLiteralKeys() && max(w.Size, w.Pipeline) == 1
 }
 
-// realKey returns the only key; "" if there are several, or if it is made up.
+// realKey returns w's only key, or "" if w has several keys or a synthetic one.
 func (w *Workload) realKey() string {
-	if len(w.Keys) > 1 || !w.isNamed() || w.Source == slotStats || w.Source == unknownKeys {
+	if len(w.Keys) > 1 || !w.hasLiteralKeys() || w.Source == sourceSlotStats || w.Source == sourceInfo {
 		return ""
 	}
 	return w.Keys[0]

@@ -51,7 +51,7 @@ func (p *Plan) Script(tool string) (string, error) {
 	case tool == ToolAny:
 		tool = ToolSetSlot
 	}
-	if tool == ToolSetSlot || !p.topology.cluster.Real() {
+	if tool == ToolSetSlot || !p.topology.cluster.IsReal() {
 		p.topology.writeNodeArrays(&b)
 	}
 	switch tool {
@@ -185,7 +185,7 @@ func (t *Topology) reshardArgs(sourceIDs string, target slots.Owner, count int) 
 
 // writeNodeArrays defines the bash arrays HOST, PORT and ID, indexed by primary.
 func (t *Topology) writeNodeArrays(b *strings.Builder) {
-	if !t.cluster.Real() {
+	if !t.cluster.IsReal() {
 		fmt.Fprintf(b, "# Fill in the hosts, ports and node IDs of primaries 0 to %d:\nHOST=() PORT=() ID=()\n",
 			len(t.cluster.Primaries)-1)
 		return
@@ -199,7 +199,7 @@ func (t *Topology) writeNodeArrays(b *strings.Builder) {
 
 // shellAddress returns a shell word that expands to the host:port of a primary.
 func (t *Topology) shellAddress(n slots.Owner) string {
-	if p := t.cluster.Primaries[n]; t.cluster.Real() {
+	if p := t.cluster.Primaries[n]; t.cluster.IsReal() {
 		return text.ShellQuote(fmt.Sprintf("%s:%d", p.Host, p.Port))
 	}
 	return fmt.Sprintf(`"${HOST[%d]}:${PORT[%d]}"`, n, n)
@@ -207,7 +207,7 @@ func (t *Topology) shellAddress(n slots.Owner) string {
 
 // shellID returns a shell word that expands to the node ID of a primary.
 func (t *Topology) shellID(n slots.Owner) string {
-	if t.cluster.Real() {
+	if t.cluster.IsReal() {
 		return text.ShellQuote(t.cluster.Primaries[n].ID)
 	}
 	return fmt.Sprintf(`"${ID[%d]}"`, n)
@@ -215,7 +215,7 @@ func (t *Topology) shellID(n slots.Owner) string {
 
 // shellCLI returns a redis-cli invocation that connects to a primary.
 func (t *Topology) shellCLI(n slots.Owner) string {
-	if p := t.cluster.Primaries[n]; t.cluster.Real() {
+	if p := t.cluster.Primaries[n]; t.cluster.IsReal() {
 		return quote.Command("redis-cli", "-h", p.Host, "-p", strconv.Itoa(p.Port))
 	}
 	return fmt.Sprintf(`redis-cli -h "${HOST[%d]}" -p "${PORT[%d]}"`, n, n)

@@ -84,7 +84,7 @@ func (in *Input) cluster() (*importer.Cluster, error) {
 	case hasCount && hasSlots, hasCount && hasNodes, hasSlots && hasNodes:
 		return nil, errors.New("use only one of --primaries, --slot-ranges and --nodes")
 	case hasCount:
-		c := importer.New(in.Primaries)
+		c := importer.NewCluster(in.Primaries)
 		c.Owners = slots.Even(in.Primaries)
 		return c, nil
 	case hasSlots:
@@ -99,7 +99,7 @@ func (in *Input) cluster() (*importer.Cluster, error) {
 		return in.Nodes.Cluster()
 	case in.Scenario != nil:
 		shape := in.Scenario.Strategies[in.Scenario.Baseline()].Settings.Cluster.Shape()
-		c := importer.New(shape.Primaries)
+		c := importer.NewCluster(shape.Primaries)
 		c.Owners = shape.Table()
 		return c, nil
 	}
@@ -127,7 +127,7 @@ func (in *Input) usage(ctx context.Context, by operator.Quantity) (*migration.Sl
 			return nil, fmt.Errorf("%s: %w", in.Scenario.File, experiment.ErrNoOperations)
 		}
 		return usage, nil
-	case in.Nodes != nil && (in.By != "" || in.Nodes.CountsSlots() && in.Nodes.Watched()):
+	case in.Nodes != nil && (in.By != "" || in.Nodes.HasSlotLoad() && in.Nodes.CoversAllPrimaries()):
 		return in.Nodes.SlotUsage(slotStatsFields[by])
 	case in.By != "":
 		return nil, errors.New("--by requires a scenario file or --slot-stats")

@@ -9,17 +9,17 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A scenario for strangers has no name of a key, a host or an address, and its hot keys and tags are in the slots that
-// they have.
+// An anonymized scenario contains no key name, host name or address, and its hot
+// keys and hash tags stay in their slots.
 func TestAnonymous(t *testing.T) {
 	var commands []string
 	for i := range 300 {
 		commands = append(commands, `"INCR" "views:home"`, `"INCR" "views:home"`, fmt.Sprintf(`"GET" "shop:{tenant:42}:doc:%d"`, i),
-			fmt.Sprintf(`"GET" "user\n%%:%d:mail"`, i), fmt.Sprintf(`"MGET" "rec:{%d}:a1" "rec:{%[1]d}:a2"`, i),
-			fmt.Sprintf(`"MSET" "rec:{%d}:a1" "x" "rec:{%[1]d}:a2" "x"`, i), `"GET" "100% sure"`)
+			fmt.Sprintf(`"GET" "user\n%%:%d:mail"`, i), fmt.Sprintf(`"MGET" "invoice:{%d}:a1" "invoice:{%[1]d}:a2"`, i),
+			fmt.Sprintf(`"MSET" "invoice:{%d}:a1" "x" "invoice:{%[1]d}:a2" "x"`, i), `"GET" "100% sure"`)
 	}
-	e, err := read(t, strings.ReplaceAll(member("1", "", "0-8191")+member("2", "", "8192-16383"), ":6379@16379", ":6379@16379,cache-1.shop"),
-		monitored("1", commands...))
+	e, err := importTexts(t, strings.ReplaceAll(member("1", "", "0-8191")+member("2", "", "8192-16383"), ":6379@16379", ":6379@16379,cache-1.shop"),
+		monitorOutput("1", commands...))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,12 +28,12 @@ func TestAnonymous(t *testing.T) {
 	if _, err := scenario.Parse("x", []byte(text), scenario.Options{}); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
-	for _, secret := range []string{"views", "home", "tenant", "doc", "user", "mail", "rec", "sure", "10.0.0", "cache", "shop"} {
+	for _, secret := range []string{"views", "home", "tenant", "doc", "user", "mail", "invoice", "sure", "10.0.0", "cache", "shop"} {
 		if strings.Contains(text, secret) {
 			t.Errorf("%q is in\n%s", secret, text)
 		}
 	}
-	hot := d.Hot
+	hot := d.HotSpot
 	if hot.Key == "" || hot.Slot != int(slots.Of("views:home")) || slots.Of(hot.Key) != slots.Of("views:home") {
 		t.Errorf("the hot key is %+v", hot)
 	}
@@ -41,10 +41,10 @@ func TestAnonymous(t *testing.T) {
 	for _, w := range d.Workloads {
 		patterns[w.Keys[0]]++
 		if _, tagged := slots.Tag(w.Keys[0]); tagged && w.Size == 1 && slots.Of(w.Keys[0]) != slots.Of("{tenant:42}") {
-			t.Errorf("%s has another slot than {tenant:42}", w.Keys[0])
+			t.Errorf("%s is not in the slot of {tenant:42}", w.Keys[0])
 		}
 	}
 	if len(patterns) != len(d.Workloads)-1 {
-		t.Errorf("MGET and MSET have not the same keys: %v", patterns)
+		t.Errorf("MGET and MSET use different keys: %v", patterns)
 	}
 }

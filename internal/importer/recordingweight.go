@@ -13,27 +13,29 @@ import (
 	"hotslot/sim/slots"
 )
 
-// weigh finds out which node each recording is of, and what its commands count: several recordings of a node are one
-// longer recording, and INFO knows the rates better than ten seconds do.
-func (e *Evidence) weigh() error {
-	e.Recordings = slices.DeleteFunc(e.Recordings, func(t *Traffic) bool {
-		if t.spoiled > 0 {
-			e.note("%s:%d: not a command that was recorded. %s left out", t.where.file, t.line,
-				english.Plural(t.spoiled, "line is", "such lines are"))
+// weighRecordings matches each recording to a node, computes the node loads, and
+// sets the ops/s that each recorded command represents. Several recordings of one
+// node count as one longer recording. Rates are scaled to INFO where possible,
+// because a short recording is less accurate.
+func (e *Evidence) weighRecordings() error {
+	e.Recordings = slices.DeleteFunc(e.Recordings, func(t *Recording) bool {
+		if t.malformed > 0 {
+			e.note("%s:%d: not a valid recorded command. Skipped %s", t.pos.file, t.firstMalformed,
+				english.Plural(t.malformed, "line", "such lines"))
 		}
-		t.node = e.recordedAt(t)
+		t.node = e.recordedNode(t)
 		if t.node != nil && t.node.Replica {
 			t.dropWrites()
 		}
 		return t.commands == 0
 	})
-	if err := e.measure(); err != nil {
+	if err := e.measureLoads(); err != nil {
 		return err
 	}
 	for _, t := range e.Recordings {
 		seconds, calls := 0.0, map[string]float64{}
-		if float64(t.commands) > rateMax*t.span() {
-			return fmt.Errorf("%v: %d commands were recorded within %v. Look at the unit of their times", t.where, t.commands, t.last-t.first)
+		if float64(t.commands) > maxNodeRate*t.span() {
+			return fmt.Errorf("%v: %d commands were recorded within %v. Check the unit of the timestamps", t.pos, t.commands, t.last-t.first)
 		}
 		for _, other := range e.Recordings {
 			if other.node == t.node {
@@ -47,7 +49,7 @@ func (e *Evidence) weigh() error {
 			seconds = e.recordedTime()
 		}
 		t.weight, t.scales = 1/seconds, map[string]float64{}
-		if t.node != nil && t.node.Load != nil && !t.node.Load.Since {
+		if t.node != nil && t.node.Load != nil && !t.node.Load.SinceStartup {
 			for name, n := range calls {
 				t.scales[name] = t.node.Load.Calls[name].Calls / (n / seconds)
 			}
@@ -56,19 +58,20 @@ func (e *Evidence) weigh() error {
 	return nil
 }
 
-// each returns what a recorded command counts in a second on average, by INFO if that knows.
-func (t *Traffic) each() (weight float64) {
+// meanWeight returns the mean ops/s that one recorded command represents, scaled to
+// INFO if available.
+func (t *Recording) meanWeight() (weight float64) {
 	for _, name := range slices.Sorted(maps.Keys(t.calls)) {
 		weight += float64(t.calls[name]) * cmp.Or(t.scales[name], 1)
 	}
 	return weight * t.weight / float64(t.commands)
 }
 
-// recordedTime returns the seconds that recordings of several nodes cover. Those of the same time add up, as the logs
-// of two applications do.
+// recordedTime returns the seconds covered by recordings that span several nodes.
+// Overlapping time counts once, so the rates of concurrent logs add up.
 func (e *Evidence) recordedTime() (seconds float64) {
 	until := math.Inf(-1)
-	byTime := func(a, b *Traffic) int { return cmp.Compare(a.first, b.first) }
+	byTime := func(a, b *Recording) int { return cmp.Compare(a.first, b.first) }
 	for _, t := range slices.SortedFunc(slices.Values(e.Recordings), byTime) {
 		if from := t.first.Seconds(); t.node == nil {
 			seconds += max(0, t.span()-max(0, until-from))
@@ -78,14 +81,15 @@ func (e *Evidence) recordedTime() (seconds float64) {
 	return seconds
 }
 
-// recordedAt returns the node that a recording is of: by its file's name, prompt or folder, or else by the owner of
-// most of its keys; nil if it is of several.
-func (e *Evidence) recordedAt(t *Traffic) *Node {
+// recordedNode returns the node that t was recorded on, judging by its file name,
+// prompt or directory, or else by which primary gets over 90% of its commands. It
+// returns nil if no single node fits.
+func (e *Evidence) recordedNode(t *Recording) *Node {
 	for _, n := range e.Nodes {
-		if mentions(t.where.file, n.Address()) || mentions(t.where.address, n.Address()) ||
+		if containsAddress(t.pos.file, n.Address()) || containsAddress(t.pos.address, n.Address()) ||
 			n.Server != nil && slices.ContainsFunc(n.hints, func(hint string) bool {
-				return hint == t.where.address && hint != "" ||
-					alone(e, n, filepath.Dir(t.where.file)) && folder(hint) == folder(t.where.file)
+				return hint == t.pos.address && hint != "" ||
+					isOnlyNodeIn(e, n, filepath.Dir(t.pos.file)) && dirOf(hint) == dirOf(t.pos.file)
 			}) {
 			return n
 		}
@@ -98,7 +102,7 @@ func (e *Evidence) recordedAt(t *Traffic) *Node {
 		}
 	}
 	for i, n := range seen {
-		for _, o := range e.Open {
+		for _, o := range e.OpenSlots {
 			if o.To == e.Primaries()[i].ID {
 				n += int(t.slots[o.Slot])
 			}
@@ -110,8 +114,8 @@ func (e *Evidence) recordedAt(t *Traffic) *Node {
 	return nil
 }
 
-// alone reports whether a node is the only one of which there are files in a folder.
-func alone(e *Evidence, n *Node, dir string) bool {
+// isOnlyNodeIn reports whether no node other than n has files in dir.
+func isOnlyNodeIn(e *Evidence, n *Node, dir string) bool {
 	for _, other := range e.Nodes {
 		if other != n && other.Server != nil && slices.ContainsFunc(other.hints, func(hint string) bool {
 			return filepath.Dir(hint) == dir

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// BenchmarkMonitor reads MONITOR output with many different keys.
+// BenchmarkMonitor parses MONITOR output with many distinct keys.
 func BenchmarkMonitor(b *testing.B) {
 	var text strings.Builder
 	random := rand.New(rand.NewPCG(1, 2))

@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// cloudWatch returns what get-metric-data answers: the newest value first, and none for 55 minutes. One node of
-// each shard is a replica. At noon the load is five times as high.
+// cloudWatch returns a day of get-metric-data output, newest value first, with a
+// 55-minute gap. Each shard has one replica, and the load is five times higher at
+// noon.
 func cloudWatch(label func(node, metric string) (id, label string)) string {
 	type result struct {
 		ID         string `json:"Id"`
@@ -55,14 +56,14 @@ func TestCloudWatch(t *testing.T) {
 		"both in the label": func(node, metric string) (string, string) { return "m1", node + " " + metric },
 		"the metric as id":  func(node, metric string) (string, string) { return strings.ToLower(metric) + "_1", node },
 	} {
-		e, err := read(t, cloudWatch(label))
+		e, err := importTexts(t, cloudWatch(label))
 		if err != nil {
 			t.Fatal(err)
 		}
 		var got []string
 		for _, n := range e.Nodes {
 			l := n.Load
-			got = append(got, fmt.Sprintf("%s %v %.0f%% %.0f %.0f %.6g", n.Name, n.Replica, 100*l.CPU, l.Calls["get"].Calls, l.Calls["set"].Calls,
+			got = append(got, fmt.Sprintf("%s %v %.0f%% %.0f %.0f %.6g", n.Hostname, n.Replica, 100*l.CPU, l.Calls["get"].Calls, l.Calls["set"].Calls,
 				l.Calls["get"].Mean()))
 		}
 		want := "shop-0001-001 false 20% 4000 1000 3, shop-0002-001 false 20% 4000 1000 3, " +
@@ -70,18 +71,18 @@ func TestCloudWatch(t *testing.T) {
 		if strings.Join(got, ", ") != want {
 			t.Errorf("%s: got %s\nwant %s", form, strings.Join(got, ", "), want)
 		}
-		if day := e.Day(); day == nil || len(day.Rates) != 24 || day.Rates[12] != 10000 || day.Rates[4] != 2000 {
-			t.Errorf("%s: the day is %+v", form, day)
+		if hist := e.history(); hist == nil || len(hist.Rates) != 24 || hist.Rates[12] != 10000 || hist.Rates[4] != 2000 {
+			t.Errorf("%s: the day is %+v", form, hist)
 		}
 	}
-	e, err := read(t, cloudWatch(func(node, _ string) (string, string) { return "m1", node }))
-	if err == nil || !strings.Contains(strings.Join(e.Notes, "\n"), "no series has the name of a metric") {
+	e, err := importTexts(t, cloudWatch(func(node, _ string) (string, string) { return "m1", node }))
+	if err == nil || !strings.Contains(strings.Join(e.Notes, "\n"), "no series is named after a known metric") {
 		t.Errorf("without metrics: %v; notes %q", err, e.Notes)
 	}
 }
 
-// Each of these answers says that one node is 20% busy with 1,000 reads a second.
-func TestCloudWatchHoweverItWasAsked(t *testing.T) {
+// Every variant describes one node at 20% CPU serving 1,000 reads per second.
+func TestCloudWatchQueryVariants(t *testing.T) {
 	const (
 		both    = `"2026-12-01T00:05:00Z", "2026-12-01T00:00:00Z"`
 		python  = `"2026-12-01 00:05:00+00:00", "2026-12-01 00:00:00+00:00"`
@@ -100,7 +101,7 @@ func TestCloudWatchHoweverItWasAsked(t *testing.T) {
 		"from Python":    {cpu, series("GetTypeCmds Sum", python, 300_000)},
 		"all dimensions": {series("AWS/ElastiCache shop-001 0001 EngineCPUUtilization", both, 20), series("shop-001 GetTypeCmds", both, 300_000)},
 	} {
-		e, err := read(t, `{"MetricDataResults": [`+strings.Join(all, ",")+"]}")
+		e, err := importTexts(t, `{"MetricDataResults": [`+strings.Join(all, ",")+"]}")
 		if err != nil {
 			t.Errorf("%s: %v", form, err)
 			continue
@@ -110,7 +111,7 @@ func TestCloudWatchHoweverItWasAsked(t *testing.T) {
 			t.Errorf("%s: nodes, CPU and rate are %s", form, got)
 		}
 	}
-	_, err := read(t, `{"MetricDataResults": [`+series("GetTypeCmds", `"noon"`, 1)+"]}")
+	_, err := importTexts(t, `{"MetricDataResults": [`+series("GetTypeCmds", `"noon"`, 1)+"]}")
 	if err == nil || !strings.Contains(err.Error(), "0:1: CloudWatch: a time") {
 		t.Errorf("without times: %v", err)
 	}

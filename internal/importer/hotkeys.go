@@ -1,0 +1,119 @@
+package importer
+
+import (
+	"regexp"
+	"strings"
+
+	"hotslot/sim/wire"
+)
+
+// parseSlotStats parses a CLUSTER SLOT-STATS reply, in which each slot number is
+// followed by field names and values.
+func (r *reader) parseSlotStats(words []string) error {
+	slot := -1
+	for i := 0; i < len(words); {
+		if isDigits(words[i]) {
+			at, err := parseSlot(words[i])
+			if err != nil {
+				return err
+			}
+			slot = at
+			i++
+			continue
+		}
+		if i+1 < len(words) && slot >= 0 {
+			s := r.SlotStats[slot]
+			if s == nil {
+				s = map[string]float64{}
+				r.SlotStats[slot] = s
+			}
+			s[words[i]] = parseCount(words[i+1])
+		}
+		i += 2
+	}
+	return nil
+}
+
+// A HotKey is a key reported by HOTKEYS or redis-cli --hotkeys.
+type HotKey struct {
+	Name    string
+	Share   float64 // fraction of its node's execution time; 0 if unknown
+	Rate    float64 // ops/s; 0 if unknown
+	Counter float64 // LFU counter, which grows roughly with the square root of the access count
+	Tool    string  // command that reported the key
+}
+
+// parseHotKeys parses a Redis HOTKEYS GET reply, which lists keys by CPU time.
+func (r *reader) parseHotKeys(words []string) error {
+	all := 0.0
+	for i := 0; i+1 < len(words); i++ {
+		switch words[i] {
+		case "all-commands-all-slots-us":
+			all = parseCount(words[i+1])
+		case "by-cpu-time-us":
+			for i++; i+1 < len(words) && isDigits(words[i+1]); i += 2 {
+				if all > 0 && len(r.HotKeys) < 10_000 {
+					r.HotKeys = append(r.HotKeys, HotKey{Name: words[i], Share: parseCount(words[i+1]) / all, Tool: "HOTKEYS"})
+				}
+			}
+			return nil
+		}
+	}
+	return nil
+}
+
+// parseValkeyHotKeys parses a Valkey HOTKEYS GET reply, which has the fields key, db
+// and qps for each key.
+func (r *reader) parseValkeyHotKeys(words []string) error {
+	for i := 0; i+1 < len(words); i += 2 {
+		switch words[i] {
+		case "key":
+			r.HotKeys = append(r.HotKeys, HotKey{Name: words[i+1], Tool: "HOTKEYS"})
+		case "qps":
+			r.HotKeys[len(r.HotKeys)-1].Rate = parseCount(words[i+1])
+		}
+	}
+	return nil
+}
+
+// A BigKey is a key that redis-cli --bigkeys reported as the largest of its type on
+// a node.
+type BigKey struct {
+	Type string
+	Size int // bytes for a string, elements for any other type
+}
+
+var (
+	scanBiggest = regexp.MustCompile(`^Biggest +(string|hash|list|set|zset) found (?:so far )?['"]+(.*?)['"]+ has (\d{1,9}) (\w+)`)
+	scanHot     = regexp.MustCompile(`^hot key found with counter: (\d+)\s+keyname: "?(.*?)"?$`)
+)
+
+// parseScanLine parses a line of output from redis-cli --hotkeys, --bigkeys or
+// --memkeys.
+func (r *reader) parseScanLine(line []byte) error {
+	text := string(line)
+	if m := scanHot.FindStringSubmatch(text); m != nil {
+		r.HotKeys = append(r.HotKeys, HotKey{Name: unquote(`"` + m[2] + `"`), Counter: parseCount(m[1]), Tool: "redis-cli --hotkeys"})
+	}
+	if m := scanBiggest.FindStringSubmatch(text); m != nil && (m[4] == "bytes") == (m[1] == "string") {
+		r.BigKeys[m[2]] = BigKey{m[1], int(parseCount(m[3]))}
+	}
+	return nil
+}
+
+// isSlowLog reports whether w starts like a SLOWLOG GET reply: an entry ID, a
+// timestamp, a duration and a command.
+func isSlowLog(w []string) bool {
+	return len(w) > 3 && isDigits(w[0]) && isDigits(w[1]) && len(w[1]) == 10 && isDigits(w[2]) && !isDigits(w[3])
+}
+
+// parseSlowLog extracts the keys of collection reads from a SLOWLOG GET reply. It
+// ignores all other arguments, since they may be user data.
+func (r *reader) parseSlowLog(words []string) error {
+	for ; len(words) > 4; words = words[1:] {
+		if name := strings.ToLower(words[3]); isSlowLog(words) && commandOf(name) == wire.HGETALL {
+			r.SlowKeys[words[4]] = name
+		}
+	}
+	return nil
+}

@@ -1,0 +1,330 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// Values of Workload.Source for workloads whose keys are synthetic.
+const (
+	sourceGuess     = "a guess: no source shows any client commands"
+	sourceInfo      = "synthetic keys: INFO shows the load but not the keys"
+	sourceSlotStats = "synthetic key in the slot that CLUSTER SLOT-STATS shows to be hot"
+)
+
+// isLoadGuessed reports whether the load is a guess because no source shows any
+// commands.
+func (d *Draft) isLoadGuessed() bool { return d.Workloads[0].Source == sourceGuess }
+
+// catchAllWorkload returns a workload, with no calls yet, that stands for all keys
+// not modeled individually.
+func (e *Evidence) catchAllWorkload() Workload {
+	w := Workload{Keys: []string{"other:%d"}, Count: 100_000, Calls: map[string]float64{}, Size: 1,
+		Source: "stands for all rare or unknown keys"}
+	const minKeys = 1000 // keys; with fewer, fixed overhead distorts the memory per key
+	switch count, bytes := e.keyspaceSize(); {
+	case len(e.Recordings) > 0: // the recorded workloads already cover most keys
+		w.Count = 10 * minKeys
+	case count >= minKeys:
+		w.Count, w.ValueSize = min(count, maxKeys), min(bytes, maxValueSize)
+	case count > 0:
+		w.Count = minKeys // enough to spread evenly over the primaries
+	}
+	return w
+}
+
+// minExcess is the fraction of a primary's commands that its extra load must exceed
+// to get a workload of its own.
+const minExcess = 0.15
+
+// inferWorkloads derives workloads from the command counters when there are no
+// recordings. If a primary has more calls per slot than the others, the excess is
+// attributed to its hot key or slot, or else to synthetic keys on that primary. All
+// remaining calls are added to rest.
+func (e *Evidence) inferWorkloads(rest *Workload) (all []Workload) {
+	remaining := map[*Node]*Workload{}
+	for _, n := range e.Primaries() {
+		if w := e.unrecordedCalls(n); n.Load != nil {
+			all, remaining[n] = append(all, e.extractSlowReads(n, &w)...), &w
+		}
+	}
+	baseline := map[string]float64{} // lowest ops/s per slot on any primary, by command
+	for n, w := range remaining {
+		for name := range e.calls {
+			if lowest, known := baseline[name]; n.slotCount() > 0 && (!known || w.Calls[name]/float64(n.slotCount()) < lowest) {
+				baseline[name] = w.Calls[name] / float64(n.slotCount())
+			}
+		}
+	}
+	all = append(all, e.extractOpenSlot(remaining, baseline)...)
+	for _, n := range e.Primaries() {
+		w := remaining[n]
+		if w == nil {
+			rest.add(baseline, float64(n.slotCount()))
+			continue
+		}
+		if n.slotCount() > 0 { // a primary without slots has no keys to attribute load to
+			all = append(all, e.extractHotKeys(n, w, baseline)...)
+		}
+		rest.add(w.Calls, 1)
+	}
+	return all
+}
+
+// excessOver returns the calls of w that clearly exceed what n would get from the
+// per-slot baseline.
+func (w *Workload) excessOver(baseline map[string]float64, n *Node) Workload {
+	more, all := w.scaled(1), w.Rate()
+	more.add(baseline, -float64(n.slotCount()))
+	maps.DeleteFunc(more.Calls, func(_ string, rate float64) bool { return rate < 0.03*all })
+	return more
+}
+
+// extractHotKeys moves the calls for n's hot keys out of from and returns them as a
+// workload. baseline is the ops/s of an ordinary slot, by command.
+func (e *Evidence) extractHotKeys(n *Node, from *Workload, baseline map[string]float64) []Workload {
+	keys, source, share := e.busyKeys(n)
+	hot, all := from.excessOver(baseline, n), from.Rate()
+	if hot.Rate() <= minExcess*all { // the baseline may itself include hot keys, or be from this node alone
+		hot = from.scaled(min(share, 1))
+	}
+	if hot.Rate() <= minExcess*all {
+		return nil
+	}
+	hot.Keys, hot.Source = keys, source
+	from.add(hot.Calls, -1)
+	return []Workload{hot}
+}
+
+// extractSlowReads moves rare, slow collection reads out of from, and returns one
+// workload per command, each for a single large key on n.
+func (e *Evidence) extractSlowReads(n *Node, from *Workload) (all []Workload) {
+	for _, name := range slices.Sorted(maps.Keys(from.Calls)) {
+		if !n.Load.isSlowRead(name) || n.slotCount() == 0 {
+			continue
+		}
+		w := Workload{Keys: []string{findKey("large", n.owns)}, Source: sourceInfo, Count: 1, Size: 1,
+			Calls: map[string]float64{name: from.Calls[name]}, FullReads: []string{name}}
+		for _, k := range e.HotKeys {
+			if n.owns(int(slots.Of(k.Name))) && n.Load.isSlowKey(k) {
+				w.Keys[0], w.Source = k.Name, k.Tool
+				break
+			}
+		}
+		for _, key := range slices.Sorted(maps.Keys(e.BigKeys)) { // assume that a command starts with its type's letter, like HGETALL for a hash
+			if big := e.BigKeys[key]; big.isLarge() && big.Type[0] == name[0] && n.owns(int(slots.Of(key))) {
+				w.Keys[0], w.Source = key, "redis-cli --bigkeys"
+			}
+		}
+		for _, key := range slices.Sorted(maps.Keys(e.SlowKeys)) {
+			if e.SlowKeys[key] == name && n.owns(int(slots.Of(key))) && !e.BigKeys[w.Keys[0]].isLarge() {
+				w.Keys[0], w.Source = key, "SLOWLOG"
+			}
+		}
+		all = append(all, w)
+		delete(from.Calls, name)
+	}
+	return all
+}
+
+// isSlowRead reports whether the named command is a rare and slow read of a
+// collection.
+func (l *Load) isSlowRead(name string) bool {
+	c := l.Calls[name]
+	return modeledAs(commandOf(name), c.Mean()) == wire.HGETALL && c.Calls < hotShare*l.Rate()
+}
+
+// slowReadShare returns the largest fraction of the execution time taken by any one
+// slow read command.
+func (l *Load) slowReadShare() (share float64) {
+	for name, c := range l.Calls {
+		if l.isSlowRead(name) {
+			share = max(share, c.Usec/l.usec())
+		}
+	}
+	return share
+}
+
+// isSlowKey reports whether k's share of the execution time matches that of a slow
+// read command. If so, k is a big key rather than a hot one.
+func (l *Load) isSlowKey(k HotKey) bool {
+	slow := l.slowReadShare()
+	return slow >= significantShare && math.Abs(k.Share-slow) < slow/4
+}
+
+// shareOfCalls converts a share of the execution time to a share of the calls. It
+// returns 0 if a few calls could account for the time. Servers measure wall-clock
+// time, so a single preemption can add milliseconds.
+func (l *Load) shareOfCalls(share float64) float64 {
+	const maxPreemption = 100_000 // longest plausible preemption, in microseconds
+	if l.slowReadShare() >= significantShare || share*l.usec()*l.Seconds < maxPreemption {
+		return 0
+	}
+	return share
+}
+
+// extractOpenSlot moves the calls for a migrating slot out of the remaining calls of
+// its source and target. The target counts one ASKING per such call, and the source
+// shows an excess of the same commands.
+func (e *Evidence) extractOpenSlot(remaining map[*Node]*Workload, baseline map[string]float64) []Workload {
+	if len(e.OpenSlots) != 1 { // ASKING does not identify the slot
+		return nil
+	}
+	o := e.OpenSlots[0]
+	source, target := e.byID(o.From), e.byID(o.To)
+	if remaining[target] == nil || remaining[target].Rate() == 0 || target.Load.Asking < remaining[target].Rate()/100 {
+		return nil
+	}
+	w := remaining[target].excessOver(baseline, target)
+	if w.Rate() < 0.8*target.Load.Asking {
+		w = *remaining[target]
+	}
+	w = w.scaled(min(1, target.Load.Asking/w.Rate()))
+	remaining[target].add(w.Calls, -1)
+	if from := remaining[source]; from != nil && e.hotKey(source).Tool == "" {
+		more := from.excessOver(baseline, source).Calls
+		maps.DeleteFunc(more, func(name string, _ float64) bool { return w.Calls[name] == 0 })
+		w.add(more, 1)
+		from.add(more, -1)
+	}
+	w.Keys, w.Count, w.Source = []string{"{" + keyInSlot(o.Slot) + "}:%d"}, 1000, "synthetic keys in the open slot, whose load comes from the ASKING count in INFO"
+	return []Workload{w}
+}
+
+// Limits that keep an estimate from exhausting the simulator's memory. A real
+// cluster may have billions of keys.
+const (
+	maxKeys      = 10_000_000
+	maxValueSize = 1 << 20
+)
+
+// commandMix divides rate among commands in the proportions of INFO commandstats or
+// LATENCY HISTOGRAM. Without either, it assumes 90% GET and 10% SET.
+func (e *Evidence) commandMix(rate float64) map[string]float64 {
+	mix, all := map[string]float64{}, 0.0
+	counted := e.Histogram
+	for _, i := range e.infos {
+		if i.sample.clientCalls() > 0 {
+			counted = i.sample.Commands
+		}
+	}
+	for name, c := range counted {
+		if isApplicationCommand(name) && c.Calls > 0 { // the counts are integers, so map order cannot affect the sums
+			mix[parentCommand(name)] += c.Calls
+			all += c.Calls
+		}
+	}
+	if all == 0 {
+		return map[string]float64{"get": 0.9 * rate, "set": 0.1 * rate}
+	}
+	for name := range mix {
+		mix[name] *= rate / all
+	}
+	return mix
+}
+
+// busyKeys returns keys to attribute n's extra load to, the source of that
+// information, and the keys' share of n's commands, or 0 if that is unknown.
+func (e *Evidence) busyKeys(n *Node) (keys []string, source string, share float64) {
+	if k := e.hotKey(n); k.Rate > 0 {
+		return []string{k.Name}, k.Tool, k.Share
+	} else if k.Tool != "" {
+		return []string{k.Name}, k.Tool, n.Load.shareOfCalls(k.Share)
+	}
+	if slot := e.hotSlot(n, significantShare); slot >= 0 {
+		return []string{keyInSlot(slot)}, sourceSlotStats, n.Load.shareOfCalls(e.slotShare(n, slot))
+	}
+	for i := range 16 {
+		keys = append(keys, findKey(fmt.Sprintf("busy-%d", i), n.owns))
+	}
+	return keys, sourceInfo, 0
+}
+
+// significantShare is the fraction of a primary's load at which a key or slot
+// explains why the primary is busy.
+const significantShare = 0.1
+
+// hotKey returns the reported key that stands out on n, or the zero HotKey if none
+// does. Being listed first is not enough, since the tools always list some keys.
+func (e *Evidence) hotKey(n *Node) HotKey {
+	own := slices.DeleteFunc(slices.Clone(e.HotKeys), func(k HotKey) bool { return !n.owns(int(slots.Of(k.Name))) })
+	rates := 0.0
+	for _, k := range own {
+		rates += k.Rate
+	}
+	if n.Load != nil {
+		rates = n.Load.Rate()
+		own = slices.DeleteFunc(own, n.Load.isSlowKey)
+	}
+	for _, k := range own {
+		if k.Share = cmp.Or(k.Share, k.Rate/max(rates, 1)); k.Share >= significantShare {
+			return k
+		}
+	}
+	for _, k := range own {
+		near := func(o HotKey) bool { return o.Name != k.Name && 1.5*o.Counter > k.Counter }
+		if k.Counter > 0 && !slices.ContainsFunc(own, near) {
+			return k
+		}
+	}
+	return HotKey{}
+}
+
+// hotSlot returns n's busiest slot if its share of the load in CLUSTER SLOT-STATS
+// exceeds minShare, and -1 otherwise.
+func (e *Evidence) hotSlot(n *Node, minShare float64) int {
+	own := slices.DeleteFunc(slices.Sorted(maps.Keys(e.SlotStats)), func(slot int) bool { return !n.owns(slot) })
+	hot, maxShare, usec, bytes := -1, minShare, 0.0, 0.0
+	for _, slot := range own {
+		usec += e.SlotStats[slot]["cpu-usec"]
+		bytes += e.SlotStats[slot]["network-bytes-in"]
+	}
+	for _, slot := range own {
+		if share := e.shareOfTotals(slot, usec, bytes); share > maxShare {
+			hot, maxShare = slot, share
+		}
+	}
+	return hot
+}
+
+// slotShare returns the slot's share of n's commands. It uses INFO totals since
+// startup, because CLUSTER SLOT-STATS is cumulative too.
+func (e *Evidence) slotShare(n *Node, slot int) float64 {
+	all := loadFromDelta(newSample(), n.Load.last, 1)
+	return e.shareOfTotals(slot, all.usec(), n.Load.last.Numbers["total_net_input_bytes"])
+}
+
+// shareOfTotals estimates the slot's share of the commands from its shares of usec,
+// the total execution time, and bytes, the total request size. It returns the lower
+// of the two, since a big key inflates the time and big values inflate the bytes.
+func (e *Evidence) shareOfTotals(slot int, usec, bytes float64) float64 {
+	stats := e.SlotStats[slot]
+	switch {
+	case usec == 0:
+		return 0
+	case bytes == 0:
+		return stats["cpu-usec"] / usec
+	}
+	return min(stats["cpu-usec"]/usec, stats["network-bytes-in"]/bytes)
+}
+
+// keyInSlot returns a synthetic key that hashes to slot.
+func keyInSlot(slot int) string {
+	return findKey(fmt.Sprintf("slot-%d", slot), func(s int) bool { return s == slot })
+}
+
+// findKey returns the first key of the form name-N whose slot satisfies fits.
+func findKey(name string, fits func(slot int) bool) string {
+	for i := 0; ; i++ {
+		if key := name + "-" + strconv.Itoa(i); fits(int(slots.Of(key))) {
+			return key
+		}
+	}
+}

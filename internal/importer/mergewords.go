@@ -1,0 +1,67 @@
+package importer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// wordMark replaces a word in a shape that differs between keys, such as a user
+// name.
+const wordMark = "\x01"
+
+// mergeByWord merges families whose shapes differ in a single word, if there are
+// many of them and each has only a small share of the load.
+func mergeByWord(families []*keyFamily) []*keyFamily {
+	const minFamilies, maxShare = 8, 0.05
+	total := 0.0
+	for _, f := range families {
+		total += f.recordedRate
+	}
+	for {
+		groups := map[string][]*keyFamily{}
+		for _, f := range families {
+			if f.recordedRate < maxShare*total && !strings.Contains(f.shape, wordMark) {
+				for _, skeleton := range skeletons(f.shape) {
+					groups[skeleton] = append(groups[skeleton], f)
+				}
+			}
+		}
+		best := ""
+		for skeleton, group := range groups {
+			if c := cmp.Compare(len(group), len(groups[best])); c > 0 || c == 0 && skeleton < best {
+				best = skeleton
+			}
+		}
+		group := groups[best]
+		if len(group) < minFamilies {
+			return families
+		}
+		merged, absorbed := group[0], map[*keyFamily]bool{}
+		for _, f := range group[1:] {
+			merged.merge(f)
+			absorbed[f] = true
+		}
+		merged.shape, merged.wordCount = best, len(group)
+		families = slices.DeleteFunc(families, func(f *keyFamily) bool { return absorbed[f] })
+	}
+}
+
+// skeletons returns a copy of shape for each of its words, with that word replaced
+// by wordMark.
+func skeletons(shape string) (all []string) {
+	letter := func(c byte) bool { return isAlphanumeric(c) || c >= 0x80 }
+	for i := 0; i < len(shape); {
+		end := i
+		for end < len(shape) && letter(shape[end]) {
+			end++
+		}
+		if end == i {
+			i++
+			continue
+		}
+		all = append(all, shape[:i]+wordMark+shape[end:])
+		i = end
+	}
+	return all
+}

@@ -1,0 +1,343 @@
+package importer
+
+import (
+	"bytes"
+	"cmp"
+	"maps"
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"hotslot/internal/quote"
+	"hotslot/sim/slots"
+	"hotslot/workloads/recording"
+)
+
+// A Recording summarizes MONITOR output or a CSV log of commands: how often each key
+// was used, and by which commands. Only the sizes of values are kept.
+type Recording struct {
+	pos            position
+	parser         *recording.Parser
+	first          time.Duration
+	last           time.Duration
+	commands       int                  // number of client commands that have a key
+	calls          map[string]int       // the same commands, by name
+	scripted       map[string]int       // commands called from scripts, by name
+	keys           map[string]*keyUsage // by key name
+	patterns       map[string]*pattern  // by pattern shape
+	slots          [slots.Count]int32   // commands per slot
+	writes         [slots.Count]int32   // write commands per slot
+	lastClient     []byte               // client of the previous command
+	lastTime       time.Duration        // time of the previous command
+	lastUsage      *commandUsage        // usage entry of the previous command
+	malformed      int                  // number of lines that could not be parsed
+	firstMalformed int                  // line number of the first of them
+
+	node   *Node              // recorded node; nil if the recording spans several
+	weight float64            // ops/s that each recorded command represents
+	scales map[string]float64 // ratio of the INFO rate to the recorded rate, by command
+}
+
+// A keyUsage counts the commands that had a given key as their first key.
+type keyUsage struct {
+	*pattern
+	count  int
+	writes int // how many of those commands were writes
+}
+
+// A pattern is a set of keys that differ only in embedded numbers and IDs. Its
+// slices have one element per placeholder.
+type pattern struct {
+	shape   string                   // a key with each number or ID replaced by placeholder
+	first   []string                 // value in the first key seen
+	varies  []bool                   // whether any key had a different value
+	largest []float64                // largest numeric value
+	width   []int                    // length of the values, or -1 if their lengths differ
+	uses    map[string]*commandUsage // by command name
+	evicted tally                    // keys dropped to save memory
+}
+
+// A commandUsage describes how one command uses the keys of a pattern.
+type commandUsage struct {
+	calls      int
+	pipelined  int     // calls that directly followed another one in the same pipeline
+	keys       int     // total number of keys in all calls
+	bytes      int     // sum over all calls of the bytes written per key
+	ttlCalls   int     // calls that set a TTL
+	ttlSeconds float64 // sum of those TTLs
+	batchField int     // 1 + index of the placeholder that differs within a call; 0 for single-key calls
+	rate       float64 // ops/s, scaled to INFO if available
+}
+
+// A tally summarizes how often keys were used.
+type tally struct {
+	distinct float64
+	once     float64 // keys used exactly once
+	twice    float64 // keys used exactly twice
+	pairs    float64 // pairs of commands that used the same key
+}
+
+// add counts one key that was used the given number of times.
+func (c *tally) add(uses int) {
+	c.distinct++
+	c.pairs += float64(uses) * float64(uses-1) / 2
+	switch uses {
+	case 1:
+		c.once++
+	case 2:
+		c.twice++
+	}
+}
+
+const placeholder = "\x00"
+
+// maxTrackedKeys limits the number of keys counted individually. Beyond it, the
+// least used keys are evicted.
+const maxTrackedKeys = 1 << 19
+
+// maxPatterns limits the number of distinct patterns. Beyond it, new keys are
+// grouped by prefix. Beyond twice the limit, they all share one pattern.
+const maxPatterns = 2000
+
+func isMonitor(line []byte) bool {
+	if len(line) < 20 || line[0] < '0' || line[0] > '9' {
+		return false
+	}
+	space := bytes.IndexByte(line[:min(len(line), 24)], ' ')
+	return space > 0 && len(line) > space+1 && line[space+1] == '[' && bytes.Contains(line[:min(len(line), 300)], []byte(`] "`))
+}
+
+func isCSVHeader(line []byte) bool {
+	if len(line) > 500 || bytes.IndexByte(line, ',') < 0 || !bytes.Contains(bytes.ToLower(line), []byte("command")) {
+		return false
+	}
+	_, err := recording.NewParser(line)
+	return err == nil
+}
+
+// parseRecordedLine parses a line of MONITOR output, or of a CSV log whose first
+// line names the columns.
+func (r *reader) parseRecordedLine(line []byte) error {
+	t, _ := r.state.(*Recording)
+	if t == nil && isMonitor(line) {
+		t = r.recording
+	}
+	if t == nil {
+		t = &Recording{pos: r.position, calls: map[string]int{}, scripted: map[string]int{}, keys: map[string]*keyUsage{},
+			patterns: map[string]*pattern{}}
+		r.state = t
+		r.Recordings = append(r.Recordings, t)
+		if !isMonitor(line) {
+			t.parser, _ = recording.NewParser(bytes.Clone(line)) // isCSVHeader has already accepted the line
+			return nil
+		}
+		t.parser, _ = recording.NewParser(nil)
+		r.recording = t
+	}
+	t.add(line, r.line)
+	return nil
+}
+
+// add counts the command on one line.
+func (t *Recording) add(line []byte, lineNumber int) {
+	l, ok, err := t.parser.Parse(line)
+	switch {
+	case err != nil:
+		t.addMalformed(lineNumber, 1)
+		return
+	case !ok || !l.Script && len(l.Keys) == 0:
+		return
+	case l.Script:
+		t.scripted[l.Name]++
+		return
+	}
+	if t.commands == 0 || l.At < t.first {
+		t.first = l.At
+	}
+	const pipelineGap = 20 * time.Microsecond // too soon for the client to have waited for a reply
+	pipelined := (l.At-t.lastTime).Abs() < pipelineGap && len(l.Client) > 0 && bytes.Equal(l.Client, t.lastClient)
+	if !pipelined {
+		t.lastClient = append(t.lastClient[:0], l.Client...)
+	}
+	t.last, t.lastTime = max(t.last, l.At), l.At
+	t.commands++
+	t.calls[l.Name]++
+	slot := slots.Of(string(l.Keys[0]))
+	t.slots[slot]++
+	k := t.keys[string(l.Keys[0])]
+	if k == nil {
+		name := string(l.Keys[0])
+		k = &keyUsage{pattern: t.patternOf(name)}
+		if len(t.keys) >= maxTrackedKeys {
+			t.evictKeys(maxTrackedKeys / 2)
+		}
+		t.keys[name] = k
+	}
+	k.count++
+	if l.Command.Writes() {
+		t.writes[slot]++
+		k.writes++
+	}
+	u := k.uses[l.Name]
+	if u == nil {
+		u = &commandUsage{}
+		k.uses[strings.Clone(l.Name)] = u
+	}
+	if u.calls++; pipelined && t.lastUsage == u {
+		u.pipelined++
+	}
+	t.lastUsage = u
+	u.keys += len(l.Keys)
+	u.bytes += l.Value
+	if l.Life > 0 && l.Life < math.MaxInt64 { // MaxInt64 means PERSIST
+		u.ttlCalls++
+		u.ttlSeconds += l.Life.Seconds()
+	}
+	if len(l.Keys) > 1 && u.batchField == 0 {
+		u.batchField = 1 + firstDifference(string(l.Keys[0]), string(l.Keys[1]))
+	}
+}
+
+// addMalformed counts lines that could not be parsed, starting at line number first.
+func (t *Recording) addMalformed(first, lines int) {
+	t.firstMalformed, t.malformed = cmp.Or(t.firstMalformed, first), t.malformed+lines
+}
+
+// evictKeys drops the least used keys until at most limit remain.
+func (t *Recording) evictKeys(limit int) {
+	for uses := 1; len(t.keys) > limit; uses *= 2 {
+		for name, k := range t.keys {
+			if k.count <= uses {
+				k.evicted.add(k.count)
+				delete(t.keys, name)
+			}
+		}
+	}
+}
+
+// dropWrites removes all writes. On a replica they come from the primary, not from
+// clients.
+func (t *Recording) dropWrites() {
+	for name := range t.calls {
+		if commandOf(name).Writes() {
+			t.commands -= t.calls[name]
+			delete(t.calls, name)
+		}
+	}
+	for slot := range t.slots {
+		t.slots[slot] -= t.writes[slot]
+	}
+	for name, k := range t.keys {
+		if k.count -= k.writes; k.count == 0 {
+			delete(t.keys, name)
+		}
+	}
+	for _, p := range t.patterns {
+		maps.DeleteFunc(p.uses, func(name string, _ *commandUsage) bool { return commandOf(name).Writes() })
+	}
+}
+
+// span returns the length of the recording in seconds, and at least a millisecond.
+func (t *Recording) span() float64 { return max((t.last - t.first).Seconds(), 1e-3) }
+
+// patternOf returns the pattern for key, and updates it with the key's numbers and
+// IDs.
+func (t *Recording) patternOf(key string) *pattern {
+	shape, values := shapeOf(key)
+	for i, prefix := range []string{key[:cmp.Or(strings.IndexByte(key, '}')+1, strings.IndexByte(key, ':')+1)], "key:"} {
+		if len(t.patterns) >= (i+1)*maxPatterns && t.patterns[shape] == nil {
+			shape, values = quote.Comment(prefix)+placeholder, []string{"x" + strconv.Itoa(t.commands)}
+		}
+	}
+	p := t.patterns[shape]
+	if p == nil {
+		p = &pattern{shape: shape, first: values, varies: make([]bool, len(values)), largest: make([]float64, len(values)),
+			width: make([]int, len(values)), uses: map[string]*commandUsage{}}
+		for i, v := range values {
+			p.width[i] = len(v)
+		}
+		t.patterns[shape] = p
+	}
+	for i, v := range values {
+		p.varies[i] = p.varies[i] || v != p.first[i]
+		n, err := strconv.ParseUint(v, 10, 53)
+		if err != nil {
+			n = 1 << 53
+		}
+		p.largest[i] = max(p.largest[i], float64(n))
+		if p.width[i] != len(v) {
+			p.width[i] = -1
+		}
+	}
+	return p
+}
+
+// shapeOf replaces each number and ID in key with placeholder, and also returns the
+// replaced values.
+func shapeOf(key string) (shape string, values []string) {
+	var b strings.Builder
+	for i := 0; i < len(key); {
+		end, id := tokenEnd(key, i)
+		switch {
+		case end == i:
+			b.WriteByte(key[i])
+			i++
+			continue
+		case id:
+			b.WriteString(placeholder)
+			values = append(values, key[i:end])
+		default: // a word, possibly with a trailing number
+			letters := strings.TrimRight(key[i:end], "0123456789")
+			b.WriteString(letters)
+			if number := key[i+len(letters) : end]; number != "" {
+				b.WriteString(placeholder)
+				values = append(values, number)
+			}
+		}
+		i = end
+	}
+	return b.String(), values
+}
+
+// tokenEnd returns the end of the token that starts at key[i], and whether the token
+// is a number or an ID. An ID is a UUID, or at least six characters in which a
+// letter follows a digit.
+func tokenEnd(key string, i int) (end int, id bool) {
+	if key[i] == placeholder[0] || key[i] == wordMark[0] { // treat our own marker bytes as binary IDs
+		return i + 1, true
+	}
+	const uuid = 36
+	if len(key) >= i+uuid && strings.Count(key[i:i+uuid], "-") == 4 && key[i+8] == '-' && key[i+23] == '-' &&
+		strings.Trim(key[i:i+uuid], "0123456789abcdefABCDEF-") == "" {
+		return i + uuid, true
+	}
+	digits, letters, mixed := 0, 0, false
+	for end = i; end < len(key); end++ {
+		c := key[end]
+		switch {
+		case '0' <= c && c <= '9':
+			digits++
+		case 'a' <= c|0x20 && c|0x20 <= 'z', c >= 0x80:
+			mixed = mixed || digits > 0
+			letters++
+		default:
+			return end, letters == 0 || mixed && end-i >= 6
+		}
+	}
+	return end, letters == 0 || mixed && end-i >= 6
+}
+
+// firstDifference returns the index of the first placeholder in which keys a and b
+// differ. It returns the number of placeholders if they differ elsewhere or not at
+// all.
+func firstDifference(a, b string) int {
+	shape, first := shapeOf(a)
+	other, second := shapeOf(b)
+	for i := range first {
+		if shape == other && first[i] != second[i] {
+			return i
+		}
+	}
+	return len(first)
+}

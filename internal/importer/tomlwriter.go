@@ -1,0 +1,126 @@
+package importer
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/dustin/go-humanize"
+
+	"hotslot/internal/quote"
+)
+
+// A tomlWriter builds a TOML file with aligned values and comments. The TOML encoder
+// cannot write comments, so it is used only for keys and values.
+type tomlWriter struct {
+	strings.Builder
+	tableName string  // current table
+	entries   []entry // buffered entries of the current table
+}
+
+// An entry is one line of a table. The continuation lines of a multi-line value have
+// no name.
+type entry struct{ name, value, comment string }
+
+// set adds an entry. name and value must already be valid TOML.
+func (p *tomlWriter) set(name, value, comment string) {
+	p.entries = append(p.entries, entry{name, value, quote.Comment(comment)})
+}
+
+// setString adds an entry with a string value.
+func (p *tomlWriter) setString(name, value, comment string) { p.set(name, quote.TOML(value), comment) }
+
+// startTable writes out the current table, unless it is empty, and starts the named
+// one.
+func (p *tomlWriter) startTable(name string) {
+	const maxWidth = 60 // for longer entries, the comment goes on the line above
+	nameWidth, width := 0, 0
+	for _, l := range p.entries {
+		nameWidth = max(nameWidth, len(l.name))
+	}
+	write := func(l entry) string {
+		if l.name == "" {
+			return l.value
+		}
+		return fmt.Sprintf("%-*s = %s", nameWidth, l.name, l.value)
+	}
+	for _, l := range p.entries {
+		if n := utf8.RuneCountInString(write(l)); l.comment != "" && n <= maxWidth {
+			width = max(width, n)
+		}
+	}
+	if p.tableName != "" && len(p.entries) > 0 {
+		fmt.Fprintf(p, "\n[%s]\n", p.tableName)
+	}
+	for _, l := range p.entries {
+		text := write(l)
+		switch pad := width - utf8.RuneCountInString(text); {
+		case l.comment == "":
+			fmt.Fprintln(p, text)
+		case pad < 0:
+			fmt.Fprintf(p, "# %s\n%s\n", l.comment, text)
+		default:
+			fmt.Fprintf(p, "%s%s  # %s\n", text, strings.Repeat(" ", pad), l.comment)
+		}
+	}
+	p.tableName, p.entries = name, nil
+}
+
+// formatCounts returns numbers as a TOML array, or as a single number if they are
+// all equal.
+func formatCounts(numbers []int) string {
+	if slices.Max(numbers) == slices.Min(numbers) {
+		return strconv.Itoa(numbers[0])
+	}
+	return quote.TOML(numbers)
+}
+
+// formatFieldNames returns the TOML array ["0", "1", ...] with n elements.
+func formatFieldNames(n int) string {
+	all := make([]string, n)
+	for i := range all {
+		all[i] = strconv.Itoa(i)
+	}
+	return quote.TOML(all)
+}
+
+// formatMicros formats usec as a scenario duration with three significant digits.
+func formatMicros(usec float64) string {
+	return strconv.FormatFloat(roundToDigits(usec, 3), 'f', -1, 64) + "us"
+}
+
+// roundToDigits rounds x to the given number of significant digits.
+func roundToDigits(x float64, digits int) float64 {
+	if x == 0 {
+		return 0
+	}
+	unit := math.Pow(10, math.Floor(math.Log10(math.Abs(x)))+1-float64(digits))
+	if unit < 1 { // dividing by an integer avoids the rounding error in unit
+		return math.Round(x/unit) / math.Round(1/unit)
+	}
+	return math.Round(x/unit) * unit
+}
+
+// formatNumber formats x with the given number of significant digits and thousands
+// separators, such as 29,800 or 0.73.
+func formatNumber(x float64, digits int) string {
+	return humanize.Commaf(roundToDigits(x, digits))
+}
+
+// abbreviateList joins the first few names with commas.
+func abbreviateList(names []string) string {
+	const maxNames = 5
+	if len(names) > maxNames {
+		return strings.Join(names[:maxNames], ", ") + ", …"
+	}
+	return strings.Join(names, ", ")
+}
+
+// formatRate formats rate as a scenario rate with the given number of significant
+// digits.
+func formatRate(rate float64, digits int) string {
+	return strconv.FormatFloat(roundToDigits(max(rate, 0.001), digits), 'f', -1, 64) + "/s"
+}
