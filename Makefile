@@ -1,0 +1,59 @@
+# Development tasks. None of them needs root. Run "make help" for a list.
+
+# Tools on the PATH are used as they are; otherwise Go builds a pinned version.
+tool = $(if $(shell command -v $(1)),$(1),go run $(2))
+GOLANGCI_LINT ?= $(call tool,golangci-lint,github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2)
+GORELEASER ?= $(call tool,goreleaser,github.com/goreleaser/goreleaser/v2@v2.17.0)
+ACTIONLINT ?= $(call tool,actionlint,github.com/rhysd/actionlint/cmd/actionlint@v1.7.12)
+
+FUZZTIME ?= 5m
+
+.PHONY: help build test race lint generate scenarios determinism page-test fuzz bench pgo snapshot e2e module-path
+
+help: ## List the targets
+	@sed -nE 's/^([a-z0-9-]+):.*## /\1\t/p' Makefile | expand -t 14
+
+build: ## Build ./simulate
+	go build -o simulate ./cmd/simulate
+
+test: ## Run the Go tests
+	go test ./...
+
+race: ## Run the tests of concurrent code under the race detector
+	go test -race -vet=off -short -run 'Run|Determinism|Interrupt|Panic|Shared|Capacity' ./internal/experiment
+
+lint: ## Run golangci-lint and check go.mod
+	$(GOLANGCI_LINT) run
+	go mod tidy -diff
+
+generate: ## Update the page bundle, the generated docs and the golden files
+	go generate ./reports/...
+	go test $$(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/testutil\/golden/ {print $$1}') -rewrite
+
+scenarios: build ## Check the thresholds of every shipped scenario
+	.ci/run-scenarios ./simulate
+
+determinism: build ## Compare results on amd64, arm64 and wasm (needs QEMU and Node)
+	.ci/check-determinism ./simulate
+
+page-test: build ## Lint and test the HTML report (needs Node and Chromium)
+	cd reports/page && npm ci --no-audit --no-fund && SIMULATE="$(CURDIR)/simulate" npm test
+
+fuzz: ## Run each fuzz target for FUZZTIME
+	.ci/fuzz $(FUZZTIME)
+
+bench: ## Run the simulator's benchmarks
+	go test -run=- -bench=. -benchtime=3x ./cmd/simulate
+
+pgo: ## Record a new profile for profile-guided optimization
+	.ci/update-pgo
+
+snapshot: ## Build a release binary for this machine as dist/simulate
+	$(GORELEASER) build --snapshot --clean --single-target --output dist/simulate
+
+e2e: snapshot ## Test the release binary and the CI integrations (needs redis-server)
+	HOTSLOT_RELEASE="$(CURDIR)/dist/simulate" ACTIONLINT="$(ACTIONLINT)" go test -tags e2e -count=1 ./internal/e2e
+
+module-path: ## Change the module path, as in: make module-path MODULE=HOST/OWNER/hotslot
+	.ci/set-module-path "$(MODULE)"
+	.ci/update-pgo
