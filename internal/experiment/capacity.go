@@ -461,7 +461,7 @@ func (s *search) curveValues() []float64 {
 	return positions
 }
 
-// completeCurves completes each latency curve with one short run per extra point.
+// completeCurves completes each latency curve with one run per extra point.
 // These runs do not affect the capacity that the search found.
 func completeCurves(ctx context.Context, t *trialRunner, all []*search) error {
 	var extra []trial
@@ -473,8 +473,10 @@ func completeCurves(ctx context.Context, t *trialRunner, all []*search) error {
 			positions = s.curveValues
 		}
 		for _, position := range positions() {
-			// A value that the scenario rejects only leaves a gap in the curve.
-			if one, err := s.trial(position, false); err == nil {
+			// Small values overload the cluster, and then P99 grows with the length of
+			// the run, so those runs must be as long as the search's own. A value that
+			// the scenario rejects only leaves a gap in the curve.
+			if one, err := s.trial(position, s.question.Vary != ""); err == nil {
 				extra, owners, at = append(extra, one), append(owners, s), append(at, position)
 			}
 		}
