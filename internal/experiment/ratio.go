@@ -6,8 +6,8 @@ import (
 	"hotslot/result"
 )
 
-// baselineRatios returns the ratios of a's metrics to b's, paired by seed. The argument with
-// names strategy b.
+// baselineRatios returns the ratios of the metrics in a to those in b, paired by
+// seed. The samples in b belong to the strategy named baseline.
 func baselineRatios(mean estimator, baseline string, a, b []*sample) *result.Comparison {
 	return &result.Comparison{
 		Baseline:   baseline,
