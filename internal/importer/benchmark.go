@@ -65,10 +65,13 @@ func (r *reader) parseMemtierJSON(document []byte) bool {
 	return true
 }
 
+// minBenchmarkRate is the lowest ops/s that is accepted as a benchmark result.
+const minBenchmarkRate = 0.01
+
 // addBenchmark records that a single node ran a command at rate ops/s in a
 // benchmark. The highest rate for each command wins.
 func (e *Evidence) addBenchmark(name string, rate float64) {
-	if command, known := wire.ParseCommand(strings.ToUpper(name)); known && rate > 0 {
+	if command, known := wire.ParseCommand(strings.ToUpper(name)); known && rate >= minBenchmarkRate {
 		e.Benchmarks[command] = max(e.Benchmarks[command], rate)
 	}
 }

@@ -185,6 +185,10 @@ var decimalNumber = regexp.MustCompile(`[\d.]+`)
 // and mean round-trip times in milliseconds, then the number of samples.
 func (r *reader) parseLatencyLine(line []byte) error {
 	if n := decimalNumber.FindAllString(string(line), 4); len(n) == 4 {
+		const maxMillis = 60_000
+		if parseCount(n[2]) > maxMillis {
+			return fmt.Errorf("%v: a mean round trip of %s ms is not plausible. Run redis-cli --latency again", r.position, truncate(n[2]))
+		}
 		r.Pings = append(r.Pings, Ping{MeanUsec: parseCount(n[2]) * 1000, Count: parseCount(n[3])})
 	}
 	return nil

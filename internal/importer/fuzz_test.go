@@ -167,3 +167,16 @@ func FuzzImport(f *testing.F) {
 		(&Report{d, new(result.Strategy)}).Text("")
 	})
 }
+
+// Counters that no real cluster could produce must not yield an invalid scenario.
+func TestImplausibleNumbers(t *testing.T) {
+	const huge = "9999999999999999999"
+	seeds := formatSeeds()
+	for name, number := range map[string]string{"redis-benchmark": "2", "redis-cli --latency": "0.21", "Prometheus query": "90000"} {
+		text := strings.Replace(seeds[name], number, huge, 1)
+		e, err := importTexts(t, text, seeds["CLUSTER NODES"])
+		if err == nil && !isValidScenario(e.Draft(Options{}).String()) {
+			t.Errorf("%s: invalid scenario:\n%s", name, e.Draft(Options{}))
+		}
+	}
+}

@@ -224,6 +224,10 @@ func (l *Load) isPlausible() bool {
 func (e *Evidence) measureLoads() error {
 	var singleSample []string
 	scripted, hist := e.scriptedShares(), e.history()
+	if hist != nil && slices.Max(hist.Rates) > maxNodeRate*float64(len(e.Primaries())) {
+		return fmt.Errorf("the monitoring data implies %.3g ops/s at %s, which is impossible. Check the query",
+			slices.Max(hist.Rates), hist.Peak.Format("2006-01-02 15:04 UTC"))
+	}
 	e.calls = map[string]Calls{}
 	for _, n := range e.Nodes {
 		l := n.Server.load(hist)
