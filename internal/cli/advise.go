@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
 	"github.com/dustin/go-humanize/english"
+	"github.com/spf13/cobra"
 
 	"hotslot/internal/advice"
 	"hotslot/internal/experiment"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -98,7 +98,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	if errors.Is(err, advice.ErrNoProblem) && idleStrategies(loaded[0], a.Result) != nil {
 		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, experiment.ErrNoOperations))
 	}
-	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", printable(file),
+	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
 		english.Plural(len(a.Cures), "mitigation", ""), time.Since(began).Seconds())
 	open := slices.IndexFunc(a.Result.Thresholds,
 		func(t result.Threshold) bool { return t.Why == result.CutShort })

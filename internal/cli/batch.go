@@ -14,6 +14,7 @@ import (
 	"hotslot/internal/outdir"
 	"hotslot/internal/request"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 	"hotslot/result"
 	"hotslot/sim/cluster"
 )
@@ -84,7 +85,7 @@ func (b *batch) notes() io.Writer {
 func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 	s, file := b.scenarios[i], b.files[i]
 	for _, note := range s.Notes() {
-		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, printable(note))
+		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, text.Key(note))
 	}
 	req := &request.Request{File: file, Options: b.flags.Options, Record: b.writesHTML()}
 	jobs, err := b.flags.budget.Jobs(cmp.Or(b.flags.jobs, runtime.GOMAXPROCS(0)), s.MemoryOfRun())

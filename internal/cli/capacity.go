@@ -17,6 +17,7 @@ import (
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -140,7 +141,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		if c := f.question.Cache; c != nil {
 			cached = fmt.Sprintf(", %d of them from the cache", c.Found.Load())
 		}
-		to.timing = fmt.Sprintf("%s: %d runs in %.1f s%s\n", printable(file), found.Runs, time.Since(began).Seconds(), cached)
+		to.timing = fmt.Sprintf("%s: %d runs in %.1f s%s\n", text.Key(file), found.Runs, time.Since(began).Seconds(), cached)
 	}
 	reports.Explain(found)
 	switch {

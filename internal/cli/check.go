@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
-	"github.com/dustin/go-humanize/english"
-
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 )
 
 func (m *Main) checkCommand() *cobra.Command {
@@ -51,11 +51,11 @@ func (m *Main) check(files []string) error {
 // writeNotes lists the parts of s that are valid but probably unintended.
 func writeNotes(b *strings.Builder, s *scenario.Scenario) {
 	for _, note := range s.Notes() {
-		fmt.Fprintf(b, "  note: %s\n", printable(note))
+		fmt.Fprintf(b, "  note: %s\n", text.Key(note))
 	}
 	if names := s.Unguarded(); len(names) > 0 {
 		fmt.Fprintf(b, "  note: latencies count successful operations only; add a threshold for errors.rate to %s\n",
-			printable(strings.Join(names, ", ")))
+			text.Key(strings.Join(names, ", ")))
 	}
 }
 
@@ -63,7 +63,7 @@ func writeNotes(b *strings.Builder, s *scenario.Scenario) {
 func writeRecordings(b *strings.Builder, s *scenario.Scenario) {
 	for _, w := range recordingsOf(s) {
 		r := w.Recording
-		fmt.Fprintf(b, "  replays %s: %s on %s in %v", printable(w.File), english.Plural(r.Commands, "command", ""),
+		fmt.Fprintf(b, "  replays %s: %s on %s in %v", text.Key(w.File), english.Plural(r.Commands, "command", ""),
 			english.Plural(len(r.Names()), "key", ""), r.Length)
 		if r.Omitted > 0 {
 			fmt.Fprintf(b, "; %s skipped", english.Plural(r.Omitted, "line", ""))

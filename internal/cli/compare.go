@@ -13,6 +13,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/reports"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -95,9 +96,9 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 	for _, s := range c.Strategies {
 		switch idle := slices.Index([]bool{s.Before.NoOperations(), s.After.NoOperations()}, true); {
 		case s.Before.NoOperations() && s.After.NoOperations():
-			m.warn("warning: strategy %s has no operations in either result, so throughput and latency are not compared", printable(s.Name))
+			m.warn("warning: strategy %s has no operations in either result, so throughput and latency are not compared", text.Key(s.Name))
 		case idle >= 0:
-			return m.fail(fmt.Errorf("%s: strategy %s: %w", files[idle], printable(s.Name), experiment.ErrNoOperations))
+			return m.fail(fmt.Errorf("%s: strategy %s: %w", files[idle], text.Key(s.Name), experiment.ErrNoOperations))
 		}
 	}
 	reports.ExplainChanges(c)

@@ -14,6 +14,7 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/reports/text"
 	"hotslot/scenarios"
 )
 
@@ -97,7 +98,7 @@ func (m *Main) initScenario(file, from string) error {
 		if err := m.create(f.name, f.data); err != nil {
 			return err
 		}
-		fmt.Fprintf(&created, "Created %s\n", printable(f.name))
+		fmt.Fprintf(&created, "Created %s\n", text.Key(f.name))
 	}
 	return m.print(created.String() + "To run it: " + reproduce([]string{file}) + "\n")
 }

@@ -10,6 +10,7 @@ import (
 	"hotslot/internal/measurement"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/reports/text"
 	"hotslot/scenarios"
 	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
@@ -84,7 +85,7 @@ func (m *Main) listCommand() *cobra.Command {
 		Long: `List the built-in scenarios and the names that you can use in a scenario file.
 
 Topics:
-` + table(rows) + `
+` + text.Columns(rows) + `
 "list settings" prints each setting with its default and description. Add a table
 name, a setting name or a keyword to narrow the list. Settings that also exist in
 redis.conf use the same name with "_" in place of "-"; where the name differs,
@@ -123,7 +124,7 @@ func (m *Main) list(name string) error {
 			if err != nil {
 				return m.fail(err)
 			}
-			return m.print(table(rows))
+			return m.print(text.Columns(rows))
 		}
 	}
 	return schema.Choose("topic", name, topicNames())
@@ -140,7 +141,7 @@ func (m *Main) listAll() error {
 		for _, row := range rows {
 			row[0] = "  " + row[0]
 		}
-		sections = append(sections, t.title+"\n"+table(rows))
+		sections = append(sections, t.title+"\n"+text.Columns(rows))
 	}
 	return m.print(strings.Join(sections, "\n"))
 }

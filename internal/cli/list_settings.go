@@ -6,6 +6,7 @@ import (
 
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
+	"hotslot/reports/text"
 )
 
 // pointToSettings replaces the settings in the list of all topics, which would be twice as long.
@@ -40,7 +41,7 @@ func settingsWith(wanted func(*scenario.Setting) bool) (tables []string) {
 			}
 		}
 		if rows != nil {
-			tables = append(tables, table(rows))
+			tables = append(tables, text.Columns(rows))
 		}
 	}
 	return tables

@@ -16,6 +16,7 @@ import (
 	"hotslot/reports"
 	"hotslot/reports/page"
 	"hotslot/reports/plots"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -96,7 +97,7 @@ func listFiles(w io.Writer, paths []string) {
 		if filepath.Ext(path) == ".png" {
 			separator = "  "
 		}
-		fmt.Fprint(w, separator, printable(path))
+		fmt.Fprint(w, separator, text.Key(path))
 	}
 	fmt.Fprintln(w)
 }

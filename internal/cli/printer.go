@@ -71,7 +71,7 @@ func (p *printer) finish() error {
 	switch {
 	case p.format == textFormat && len(p.files) > 1 && !p.dumps:
 		return p.print(p.rule(), func(w io.Writer) error {
-			_, err := io.WriteString(w, text.Defuse(table(p.summary())))
+			_, err := io.WriteString(w, text.Defuse(text.Columns(p.summary())))
 			return err
 		})
 	case p.format == markdownFormat && len(p.files) > 1:
@@ -122,7 +122,7 @@ func (p *printer) json(w io.Writer, there []*result.Result) error {
 func (p *printer) summary() [][]string {
 	rows := [][]string{{"SCENARIO", "THRESHOLDS", "PASSED", "FAILED", "INCONCLUSIVE"}}
 	for i, file := range p.files {
-		row := []string{printable(file), "not run", "-", "-", "-"}
+		row := []string{text.Key(file), "not run", "-", "-", "-"}
 		if i < len(p.ends) {
 			row[1] = p.ends[i].String()
 		}

@@ -12,6 +12,7 @@ import (
 	"hotslot/internal/experiment"
 	"hotslot/internal/request"
 	"hotslot/internal/scenario"
+	"hotslot/reports/text"
 	"hotslot/result"
 )
 
@@ -30,7 +31,7 @@ type progress struct {
 // newProgress returns a progress bar on standard error. It draws nothing if quiet
 // is set or standard error is not a terminal.
 func (m *Main) newProgress(title string, quiet bool) *progress {
-	p := &progress{title: printable(title)}
+	p := &progress{title: text.Key(title)}
 	if m.Live && !quiet {
 		p.terminal = m.terminal
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/reports/text"
 	"hotslot/sim/slots"
 )
 
@@ -39,11 +40,11 @@ func (m *Main) slot(keys []string, primaries int) error {
 	for _, key := range keys {
 		slot, shown := slots.Of(key), "-"
 		if tag, ok := slots.Tag(key); ok {
-			shown = printable(tag)
+			shown = text.Key(tag)
 		}
-		rows = append(rows, []string{printable(key), decimalOf(slot), shown, decimalOf(owners[slot])})
+		rows = append(rows, []string{text.Key(key), decimalOf(slot), shown, decimalOf(owners[slot])})
 	}
-	return m.print(table(rows))
+	return m.print(text.Columns(rows))
 }
 
 func decimalOf[N ~uint16](n N) string { return strconv.Itoa(int(n)) }

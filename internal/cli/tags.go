@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
 	"github.com/spf13/cobra"
 
-	"github.com/dustin/go-humanize/english"
-
+	"hotslot/reports/text"
 	"hotslot/sim/slots"
 )
 
@@ -42,8 +42,8 @@ func (m *Main) tags(template string, primaries, perPrimary int) error {
 	slices.SortStableFunc(tags, func(a, b slots.Found) int { return cmp.Compare(a.Owner, b.Owner) })
 	rows := [][]string{{"PRIMARY", "SLOT", "TAG"}}
 	for _, t := range tags {
-		rows = append(rows, []string{decimalOf(t.Owner), decimalOf(t.Slot), printable(t.Tag)})
+		rows = append(rows, []string{decimalOf(t.Owner), decimalOf(t.Slot), text.Key(t.Tag)})
 	}
-	return m.print(fmt.Sprintf("%s\n%s tried, %d discarded\n", table(rows),
+	return m.print(fmt.Sprintf("%s\n%s tried, %d discarded\n", text.Columns(rows),
 		english.Plural(tried, "number", "numbers"), tried-len(tags)))
 }
