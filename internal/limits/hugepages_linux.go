@@ -5,7 +5,7 @@ import (
 	"syscall"
 )
 
-// useHugePages requests transparent huge pages for the first 256 MB of the heap.
+// useHugePages requests transparent huge pages for the first 1 GB of the heap.
 // Simulations access large key tables and queues at random, and run about 12%
 // faster with fewer page faults and TLB misses. Go has no setting for this, so
 // the memory is allocated, marked and released without being touched.
@@ -14,6 +14,6 @@ func useHugePages() {
 		return // the allocation could exceed the ulimit
 	}
 	// An error means that the kernel lacks huge pages, which is harmless.
-	syscall.Madvise(make([]byte, 256<<20), syscall.MADV_HUGEPAGE)
+	syscall.Madvise(make([]byte, 1<<30), syscall.MADV_HUGEPAGE)
 	debug.FreeOSMemory()
 }

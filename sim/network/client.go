@@ -18,6 +18,10 @@ type Clients struct {
 	Maxclients int
 
 	nodes []nodeClients
+
+	// lastNode holds, by connection, one more than the node of its latest request. It
+	// saves most lookups in nodeClients.used, which are cache misses in a large cluster.
+	lastNode []uint16
 }
 
 // nodeClients describes the client connections of one node.
@@ -45,6 +49,17 @@ func (c *Clients) Remove(node sim.ActorID) { c.nodes[node].open = max(0, c.nodes
 
 // Refused returns the number of connections that RejectIfFull has refused for a node.
 func (c *Clients) Refused(node sim.ActorID) uint64 { return c.nodes[node].refused }
+
+// markUsed records that a connection has carried a request to a node.
+func (c *Clients) markUsed(node sim.ActorID, conn uint32) {
+	for int(conn) >= len(c.lastNode) {
+		c.lastNode = append(c.lastNode, 0)
+	}
+	if c.lastNode[conn] != uint16(node+1) {
+		c.lastNode[conn] = uint16(node + 1)
+		c.nodes[node].used.Put(conn, true)
+	}
+}
 
 // Used returns the number of distinct connections that have carried a request to a node.
 // It does not count requests whose Conn is 0.

@@ -302,3 +302,18 @@ func TestCompletedReplyNeedsNoEvent(t *testing.T) {
 		t.Errorf("the reply took %d events, want 0", n)
 	}
 }
+
+func TestUsedCountsDistinctConnectionsPerNode(t *testing.T) {
+	r := newRig(Config{})
+	for _, request := range []struct {
+		node sim.ActorID
+		conn uint32
+	}{{0, 0}, {0, 5}, {0, 5}, {1, 5}, {0, 5}, {0, 900}} {
+		ref, m := r.message(0, 0)
+		m.Conn = request.conn
+		r.ToNode(0, request.node, ref, m)
+	}
+	if first, second := r.Clients.Used(0), r.Clients.Used(1); first != 2 || second != 1 {
+		t.Errorf("nodes have used %d and %d connections, want 2 and 1", first, second)
+	}
+}

@@ -88,7 +88,7 @@ func (n *Network) transmitRequest(depart sim.Time, node sim.ActorID, ref sim.Ref
 	if m.Conn == 0 {
 		arrive = n.transmit(depart, from, to, latency, m.RequestBytes())
 	} else {
-		n.Clients.nodes[node].used.Put(m.Conn, true)
+		n.Clients.markUsed(node, m.Conn)
 		arrive = n.transmitInOrder(newConnKey(clientConn, to, m.Conn, forward), depart, from, to, latency, m.RequestBytes())
 	}
 	if n.Watch != nil {
