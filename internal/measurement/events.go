@@ -1,10 +1,15 @@
 package measurement
 
 import (
+	"cmp"
+	"fmt"
 	"math"
+	"slices"
 	"time"
 
+	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/fault"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
@@ -12,29 +17,29 @@ import (
 // The values of what never happened, and of a window around it.
 var never, unknowable = math.Inf(1), math.Inf(-1)
 
-// instant returns when an event of the scenario happened, or the first timeline event of a kind.
-func (m *Run) instant(name string) (sim.Time, bool) {
-	for i := range m.cl.Config.Events {
-		if m.cl.Config.Events[i].Name == name {
-			at := m.cl.Timeline.Began[i]
+// eventTime returns when an event of the scenario happened, or the first timeline event of a kind.
+func (tl *timeline) eventTime(name string) (sim.Time, bool) {
+	for i := range tl.cl.Config.Events {
+		if tl.cl.Config.Events[i].Name == name {
+			at := tl.cl.Timeline.Began[i]
 			return at, at != sim.Never
 		}
 	}
 	if kind, is := wire.ParseEventKind(name); is {
-		if e, ok := m.cl.Timeline.First(kind, 0); ok {
+		if e, ok := tl.cl.Timeline.First(kind, 0); ok {
 			return e.At, true
 		}
 	}
 	return 0, false
 }
 
-// firstEvent returns when an event happened; without a name, the first one of the scenario.
-func (m *Run) firstEvent(name string) (sim.Time, bool) {
+// referenceTime returns when an event happened; without a name, the first one of the scenario.
+func (tl *timeline) referenceTime(name string) (sim.Time, bool) {
 	if name != "" {
-		return m.instant(name)
+		return tl.eventTime(name)
 	}
 	first := sim.Never
-	for _, at := range m.cl.Timeline.Began {
+	for _, at := range tl.cl.Timeline.Began {
 		first = min(first, at)
 	}
 	return first, first != sim.Never
@@ -73,7 +78,7 @@ func (q *query) lines() lines {
 func count(ofNodes, ofSentinels wire.EventKind) func(*query) float64 {
 	return func(q *query) float64 {
 		kind := ofNodes
-		if q.slotless() {
+		if isSlotless(q.cl) {
 			kind = ofSentinels
 		}
 		q.Selector = map[string]string{"kind": kind.String(), "reason": q.Selector["reason"]}
@@ -83,7 +88,7 @@ func count(ofNodes, ofSentinels wire.EventKind) func(*query) float64 {
 
 // after returns the time from the selected event, or the first of the scenario, until an instant.
 func (q *query) after(at sim.Time) float64 {
-	from, ok := q.firstEvent(q.Selector["event"])
+	from, ok := q.timeline.referenceTime(q.Selector["event"])
 	return since(from, at, ok && at != sim.Never)
 }
 
@@ -91,7 +96,7 @@ func (q *query) after(at sim.Time) float64 {
 func (q *query) eachLine(f func(wire.Event)) {
 	from, to := sim.Time(0), sim.Never
 	if event := q.Selector["event"]; event != "" {
-		at, ok := q.firstEvent(event)
+		at, ok := q.timeline.referenceTime(event)
 		if !ok {
 			return
 		}
@@ -101,7 +106,7 @@ func (q *query) eachLine(f func(wire.Event)) {
 		from, to = max(from, q.from), q.to
 	}
 	kind, anyKind := wire.ParseEventKind(q.Selector["kind"])
-	among := q.among(q.Selector["node"])
+	among := q.timeline.nodeFilter(q.Selector["node"])
 	reason := q.Selector["reason"]
 	for _, e := range q.cl.Timeline.Events {
 		if e.At < from || e.At >= to || anyKind && e.Kind != kind || !among(e.Node) ||
@@ -112,9 +117,9 @@ func (q *query) eachLine(f func(wire.Event)) {
 	}
 }
 
-// among returns whether a node is selected: by name, or as one of the original primaries or replicas.
-func (m *Run) among(name string) func(slots.Owner) bool {
-	primaries, original := slots.Owner(m.cl.Shape.Primaries), slots.Owner(m.cl.Shape.Original())
+// nodeFilter returns whether a node is selected: by name, or as one of the original primaries or replicas.
+func (tl *timeline) nodeFilter(name string) func(slots.Owner) bool {
+	primaries, original := slots.Owner(tl.cl.Shape.Primaries), slots.Owner(tl.cl.Shape.Original())
 	switch name {
 	case "":
 		return func(slots.Owner) bool { return true }
@@ -123,45 +128,117 @@ func (m *Run) among(name string) func(slots.Owner) bool {
 	case AllReplicas:
 		return func(node slots.Owner) bool { return node >= primaries && node < original }
 	}
-	one, known := m.node(name)
+	one, known := nodeByName(tl.cl, name)
 	return func(node slots.Owner) bool { return known && int(node) == one }
 }
 
-// recovery returns the longest outage of any slot.
-func (m *Run) recovery() float64 {
+// longestOutage returns the longest outage of any slot.
+func (tl *timeline) longestOutage() float64 {
 	longest := 0.0
-	for _, s := range m.cl.Outage.Each {
+	for _, s := range tl.cl.Outage.Each {
 		longest = max(longest, since(s.From, s.To, s.To != sim.Never))
 	}
 	return longest
 }
 
-// statesDown returns how many running nodes report cluster_state:fail.
-func (m *Run) statesDown() (n int) {
-	for _, node := range m.cl.Nodes {
-		if s := node.State(); s != nil && node.Up() && !s.OK() {
-			n++
-		}
-	}
-	return n
-}
-
-// deadOwners returns how many slot owners are down at the end of the run.
-func (m *Run) deadOwners() (n int) {
-	for i, node := range m.cl.Nodes {
-		if !node.Up() && m.slotsOf(i) > 0 {
-			n++
-		}
-	}
-	return n
-}
-
 // onBus returns for which part of the time each node was busy with the cluster bus. What the last packets take beyond
 // the end does not count.
 func (q *query) onBus() []float64 {
-	return q.nodes(func(i int) float64 { return min(1, q.usage(i).Bus.Work.Seconds()/q.duration()) })
+	return q.nodes.each(func(i int) float64 { return min(1, q.nodes.usage(i).Bus.Work.Seconds()/measuredSeconds(q.cl)) })
 }
 
-// busBytes and busMessages return what a node sent on the cluster bus.
-func (m *Run) busBytes(i int) float64    { return float64(m.usage(i).Bus.BytesOut) }
-func (m *Run) busMessages(i int) float64 { return float64(m.usage(i).Bus.Sent) }
+// whySkipped returns why an event did not happen; "" if it was not meant to.
+func (tl *timeline) whySkipped(w *fault.When) string {
+	const late = "it was due when the run was over"
+	happened := func(name string) (is, did bool) {
+		i := slices.IndexFunc(tl.cl.Config.Events, func(e fault.Event) bool { return e.Name == name })
+		return i >= 0, i >= 0 && tl.cl.Timeline.Began[i] != sim.Never
+	}
+	switch {
+	case w.Rule != nil && w.At == 0:
+		return "its rule never held"
+	case w.Rule != nil:
+		return "its rule never held, or too late for its delay"
+	case w.At == sim.Never:
+		return ""
+	case w.After == "":
+		return late
+	}
+	if is, did := happened(w.After); did {
+		return late
+	} else if is {
+		return ""
+	}
+	from := sim.Time(0)
+	if w.AfterEvent != "" {
+		if _, did := happened(w.AfterEvent); !did {
+			return ""
+		}
+		from, _ = tl.eventTime(w.AfterEvent)
+	}
+	kind, _ := wire.ParseEventKind(w.After)
+	if _, did := tl.cl.Timeline.First(kind, from); did {
+		return late
+	}
+	return fmt.Sprintf("it waited for %q, which never came", w.After)
+}
+
+// servingTime returns when a promoted replica reports cluster_state:ok, and so serves its slots.
+func (tl *timeline) servingTime(i int, promoted wire.Event) sim.Time {
+	up := true
+	for _, e := range tl.cl.Timeline.Events[:i] {
+		if e.Node == promoted.Node && (e.Kind == wire.EventStateFail || e.Kind == wire.EventStateOK) {
+			up = e.Kind == wire.EventStateOK
+		}
+	}
+	if up {
+		return promoted.At
+	}
+	for _, e := range tl.cl.Timeline.Events[i:] {
+		if e.Node == promoted.Node && e.Kind == wire.EventStateOK {
+			return e.At
+		}
+	}
+	return promoted.At
+}
+
+// eventEnd returns when an event of the scenario, or the migration that it began, was over.
+func (tl *timeline) eventEnd(name string) (sim.Time, bool) {
+	for _, g := range tl.cl.Operator.Migrations() {
+		if g.Event == name {
+			return g.Ended, g.Ended != sim.Never
+		}
+	}
+	at, began := tl.eventTime(name)
+	lasts := lasting(&tl.cl.Config, name)
+	return at.Add(lasts), began && lasts > 0
+}
+
+// windowBounds returns the beginning and end of a window in this run. It is false if its event has not happened.
+func (tl *timeline) windowBounds(w Window) (from, to sim.Time, ok bool) {
+	from, to, ok = edges(w, tl.eventTime)
+	if w.ToEnd {
+		at, over := tl.eventEnd(w.ToEvent)
+		if to = tl.cl.Span.To; over {
+			to = at
+		}
+	}
+	return max(0, from), min(to, tl.cl.Span.To), ok
+}
+
+// marks returns when the events of the scenario happened, and when the first election was won.
+func (tl *timeline) marks() []result.Mark {
+	var marks []result.Mark
+	for i, at := range tl.cl.Timeline.Began {
+		if at != sim.Never && !tl.cl.Config.Events[i].Again {
+			marks = append(marks, result.Mark{Name: tl.cl.Config.Events[i].Name, Seconds: seconds(at)})
+		}
+	}
+	for _, kind := range []wire.EventKind{wire.EventElectionWon, wire.EventElectedLeader} {
+		if e, ok := tl.cl.Timeline.First(kind, 0); ok {
+			marks = append(marks, result.Mark{Name: e.Kind.String(), Seconds: seconds(e.At)})
+		}
+	}
+	slices.SortStableFunc(marks, func(a, b result.Mark) int { return cmp.Compare(a.Seconds, b.Seconds) })
+	return marks
+}

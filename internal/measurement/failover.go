@@ -19,7 +19,7 @@ type failover struct {
 // reached returns the time until an instant of a failover.
 func reached(instant func(*failover) sim.Time) func(*query) float64 {
 	return func(q *query) float64 {
-		f, ok := q.failover(q.Selector["event"])
+		f, ok := q.timeline.failover(q.Selector["event"])
 		if !ok {
 			return never
 		}
@@ -39,16 +39,16 @@ func untilFirst(kinds ...wire.EventKind) func(*query) float64 {
 }
 
 // failover returns the failover that an event of the scenario has caused; without a name, the first one.
-func (m *Run) failover(name string) (f failover, ok bool) {
-	f = failover{cl: m.cl, of: slots.None}
+func (tl *timeline) failover(name string) (f failover, ok bool) {
+	f = failover{cl: tl.cl, of: slots.None}
 	if name != "" {
-		if f.from, ok = m.instant(name); !ok {
+		if f.from, ok = tl.eventTime(name); !ok {
 			return f, false
 		}
 	}
 	i := f.decided()
 	if i >= 0 {
-		f.of = m.cl.Timeline.Events[i].About
+		f.of = tl.cl.Timeline.Events[i].About
 	}
 	if name == "" {
 		f.from = f.cause(i)

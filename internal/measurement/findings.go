@@ -8,28 +8,28 @@ import (
 	"hotslot/sim/slots"
 )
 
-// findings applies the rules of thumb of operators to the run.
-func (m *Run) findings() []result.Finding {
-	found := m.busyNodes()
+// allFindings applies the rules of thumb of operators to the run.
+func allFindings(r *Run) []result.Finding {
+	found := findBusyNodes(r)
 	seen := map[string]bool{}
 	for _, f := range found {
-		i, _ := m.node(f.Subject)
-		if hot, ok := m.hotSlotOf(i); ok && !seen[hot.Subject] {
+		i, _ := nodeByName(r.cl, f.Subject)
+		if hot, ok := findHotSlot(r, i); ok && !seen[hot.Subject] {
 			seen[hot.Subject] = true
 			found = append(found, hot)
 		}
 	}
-	for i := range m.cl.Nodes {
-		if share := m.nodeShare(i); share > 0.2 && m.hot.onNode[i].commands >= 1000 {
-			name := m.cl.Config.Keys.Name(m.hot.onNode[i].key)
+	for i := range r.cl.Nodes {
+		if share := r.hot.keyShare(i); share > 0.2 && r.hot.onNode[i].commands >= 1000 {
+			name := r.cl.Config.Keys.Name(r.hot.onNode[i].key)
 			found = append(found, finding("key-above-20-percent", "key "+name, share,
-				"%.0f%% of the commands of %s are for the key %s", 100*share, m.cl.NodeName(i), name))
+				"%.0f%% of the commands of %s are for the key %s", 100*share, r.cl.NodeName(i), name))
 		}
 	}
-	return slices.Concat(m.failoverFindings(), m.emptyRestart(), m.longCycles(),
-		m.unfinished(), m.skippedEvents(), m.refusedCommands(), found,
-		m.connectionStorm(), m.refusedClients(), m.tooFewReplicas(), m.missingKeys(),
-		m.fullSlots(), m.bigKeys(), m.fanOut(), m.fullMemory(), m.samplerFindings())
+	return slices.Concat(findFailures(r), findEmptyRestart(r), findLongCycles(r),
+		findBacklogs(r), findSkippedEvents(r), findRejectedCommands(r), found,
+		findConnectionStorm(r), findRejectedClients(r), findTooFewReplicas(r), findMisses(r),
+		findOversizedSlots(r), findBigKeys(r), findFanOut(r), findMemoryPressure(r), findSampledHotKey(r))
 }
 
 // finding returns a finding with the sentence that a format makes.
@@ -37,13 +37,13 @@ func finding(rule, subject string, value float64, format string, args ...any) re
 	return result.Finding{Rule: rule, Subject: subject, Value: value, Text: fmt.Sprintf(format, args...)}
 }
 
-// hotSlotOf finds a slot that has more than a fifth of the commands of a busy node.
-func (m *Run) hotSlotOf(node int) (result.Finding, bool) {
-	if m.slotless() {
+// findHotSlot finds a slot that has more than a fifth of the commands of a busy node.
+func findHotSlot(r *Run, node int) (result.Finding, bool) {
+	if isSlotless(r.cl) {
 		return result.Finding{}, false
 	}
-	slot, commands := m.hottestSlot(node)
-	all, who := m.serving(node)
+	slot, commands := r.hot.hottestSlot(node)
+	all, who := r.nodes.shardCommands(node)
 	share := ratio(commands, max(commands, all)) // while a slot changes hands, two nodes execute its commands
 	if share <= 0.2 {
 		return result.Finding{}, false
@@ -52,46 +52,15 @@ func (m *Run) hotSlotOf(node int) (result.Finding, bool) {
 		slot, 100*share, who), true
 }
 
-// hottestSlot returns the slot with the most commands while it was a node's, and how many that were.
-func (m *Run) hottestSlot(node int) (hottest slots.Slot, commands float64) {
-	for slot, usage := range m.cl.Meter.Slots {
-		if owner, is := m.owners.of(slot); is && owner == node && float64(usage.Commands) > commands {
-			hottest, commands = slots.Slot(slot), float64(usage.Commands)
-		}
-	}
-	had := map[slots.Slot]float64{} // looked up, never walked
-	for _, t := range m.tenures {
-		if int(t.Node) == node && !m.owners.stayed[t.Slot] {
-			if had[t.Slot] += float64(t.Commands); had[t.Slot] > commands {
-				hottest, commands = t.Slot, had[t.Slot]
-			}
-		}
-	}
-	return hottest, commands
-}
-
-// serving returns how many commands a primary executed, and its replicas if they serve reads: the commands of a slot
-// are counted on all of them.
-func (m *Run) serving(primary int) (commands float64, who string) {
-	commands, who = m.commandsOf(primary), m.cl.NodeName(primary)
-	for i, n := range m.cl.Nodes {
-		if i != primary && int(n.PrimaryOf()) == primary && m.keyed(i, false) > 0 {
-			commands += m.commandsOf(i)
-			who = m.cl.NodeName(primary) + " and its replicas"
-		}
-	}
-	return commands, who
-}
-
-// fullSlots finds slots with a hundred times the keys of the median slot, or all keys in very few slots.
-func (m *Run) fullSlots() []result.Finding {
+// findOversizedSlots finds slots with a hundred times the keys of the median slot, or all keys in very few slots.
+func findOversizedSlots(r *Run) []result.Finding {
 	const times, few, most = 100, 1000, 3
 	var found []result.Finding
-	if m.slotless() || slices.Max(m.keysIn) < few {
+	if isSlotless(r.cl) || slices.Max(r.keys.inSlot) < few {
 		return found
 	}
-	median, used := m.medianKeys(), len(m.keyCounts())
-	for slot, n := range m.keysIn {
+	median, used := r.keys.medianPerSlot(), len(r.keys.nonEmptySlots())
+	for slot, n := range r.keys.inSlot {
 		if n < few || len(found) == most {
 			continue
 		}
@@ -99,10 +68,10 @@ func (m *Run) fullSlots() []result.Finding {
 		switch {
 		case n > times*median:
 			f.Rule, f.Value = "slot-hundreds-of-times-the-keys", ratio(float64(n), float64(median))
-			f.Text = fmt.Sprintf("slot %d holds %d keys, the median slot %d", slot, n, median) + m.sharedTag(slots.Slot(slot))
+			f.Text = fmt.Sprintf("slot %d holds %d keys, the median slot %d", slot, n, median) + hashTagHint(r, slots.Slot(slot))
 		case used <= most:
-			f.Rule, f.Value = "keys-in-few-slots", ratio(float64(n), float64(m.stored))
-			f.Text = fmt.Sprintf("slot %d holds %d of all %d keys", slot, n, m.stored) + m.sharedTag(slots.Slot(slot))
+			f.Rule, f.Value = "keys-in-few-slots", ratio(float64(n), float64(r.keys.stored))
+			f.Text = fmt.Sprintf("slot %d holds %d of all %d keys", slot, n, r.keys.stored) + hashTagHint(r, slots.Slot(slot))
 		default:
 			continue
 		}
@@ -111,9 +80,9 @@ func (m *Run) fullSlots() []result.Finding {
 	return found
 }
 
-// sharedTag says which hash tag put many keys into a slot; "" if none did.
-func (m *Run) sharedTag(slot slots.Slot) string {
-	for _, w := range m.workloads {
+// hashTagHint says which hash tag put many keys into a slot; "" if none did.
+func hashTagHint(r *Run, slot slots.Slot) string {
+	for _, w := range r.clients.workloads {
 		if i := slices.Index(w.Keys().Slots, slot); i >= 0 {
 			if tag, is := slots.Tag(w.Keys().Name(i)); is {
 				return fmt.Sprintf(": their hash tag is {%s}", tag)
@@ -124,9 +93,9 @@ func (m *Run) sharedTag(slot slots.Slot) string {
 }
 
 // countFindings returns how many findings fit a selector.
-func (m *Run) countFindings(selector map[string]string) int {
+func countFindings(r *Run, selector map[string]string) int {
 	n := 0
-	for _, f := range m.findings() {
+	for _, f := range allFindings(r) {
 		if (selector["rule"] == "" || selector["rule"] == f.Rule) &&
 			(selector["subject"] == "" || selector["subject"] == f.Subject) {
 			n++

@@ -35,20 +35,20 @@ type health struct {
 	order bool     // a manual failover is under way
 }
 
-// failoverFindings finds failovers, outages, lost writes and repeated full resyncs, in the order of the timeline.
-func (m *Run) failoverFindings() []result.Finding {
+// findFailures finds failovers, outages, lost writes and repeated full resyncs, in the order of the timeline.
+func findFailures(r *Run) []result.Finding {
 	var found []result.Finding
-	nodes := make([]health, m.cl.Shape.Hosts())
-	snapshots, broken := make([]int, len(m.cl.Nodes)), make([]wire.Reason, len(m.cl.Nodes))
+	nodes := make([]health, r.cl.Shape.Hosts())
+	snapshots, broken := make([]int, len(r.cl.Nodes)), make([]wire.Reason, len(r.cl.Nodes))
 	cuts := 0
-	for i, e := range m.cl.Timeline.Events {
+	for i, e := range r.cl.Timeline.Events {
 		switch e.Kind {
 		case wire.EventPartition:
 			cuts++
 		case wire.EventHeal:
 			cuts--
 		case wire.EventBecamePrimary:
-			if f, ok := m.takeover(i, e, nodes, cuts > 0); ok {
+			if f, ok := describeFailover(r, i, e, nodes, cuts > 0); ok {
 				found = append(found, f)
 			}
 		case wire.EventFullResync:
@@ -61,35 +61,35 @@ func (m *Run) failoverFindings() []result.Finding {
 		}
 	}
 	found = fewOfEach(found)
-	found = append(found, m.unavailableSlots(nodes)...)
-	if lost := m.cl.History.LostWrites; lost > 0 {
+	found = append(found, findUnavailableSlots(r, nodes)...)
+	if lost := r.cl.History.LostWrites; lost > 0 {
 		found = append(found, finding(ruleLost, "cluster", float64(lost),
-			"the cluster lost %s to %s", english.Plural(int(lost), "acknowledged write", ""), english.Plural(m.cl.History.LostKeys, "key", "")))
+			"the cluster lost %s to %s", english.Plural(int(lost), "acknowledged write", ""), english.Plural(r.cl.History.LostKeys, "key", "")))
 	}
 	const loop = 3
 	for i, n := range snapshots {
 		if n >= loop {
-			found = append(found, finding(ruleSnapshots, m.cl.NodeName(i), float64(n),
-				"%s needed %d full resyncs%s", m.cl.NodeName(i), n, because(broken[i])))
+			found = append(found, finding(ruleSnapshots, r.cl.NodeName(i), float64(n),
+				"%s needed %d full resyncs%s", r.cl.NodeName(i), n, because(broken[i])))
 		}
 	}
 	return found
 }
 
-// emptyRestart finds the first primary that came back without its keys while they were still its own. Its replicas
+// findEmptyRestart finds the first primary that came back without its keys while they were still its own. Its replicas
 // then drop theirs.
-func (m *Run) emptyRestart() []result.Finding {
-	primary := make([]bool, m.cl.Shape.Hosts())
-	for i := range m.cl.Shape.Original() {
-		_, replica := m.cl.Shape.Place(i)
+func findEmptyRestart(r *Run) []result.Finding {
+	primary := make([]bool, r.cl.Shape.Hosts())
+	for i := range r.cl.Shape.Original() {
+		_, replica := r.cl.Shape.Place(i)
 		primary[i] = replica < 0
 	}
-	for _, e := range m.cl.Timeline.Events {
+	for _, e := range r.cl.Timeline.Events {
 		switch {
 		case e.Kind == wire.EventBecamePrimary && e.About != slots.None:
 			primary[e.About], primary[e.Node] = false, true
-		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[e.Node] && m.places().Missing > 0:
-			who, lost := m.nameOf(e.Node), m.places().Missing
+		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[e.Node] && r.keys.locations().Missing > 0:
+			who, lost := nodeName(r.cl, e.Node), r.keys.locations().Missing
 			return []result.Finding{finding("empty-restart", who, float64(lost),
 				"%s restarted empty at %s, and no replica had taken over: %s lost. "+
 					"With node.appendonly = true a restart loads data from disk",
@@ -115,12 +115,12 @@ func (h *health) note(e wire.Event) {
 	}
 }
 
-// takeover describes a failover: manual, after a fault, or of a primary that was alive.
-func (m *Run) takeover(i int, e wire.Event, nodes []health, cut bool) (result.Finding, bool) {
+// describeFailover describes a failover: manual, after a fault, or of a primary that was alive.
+func describeFailover(r *Run, i int, e wire.Event, nodes []health, cut bool) (result.Finding, bool) {
 	if e.About == slots.None || e.About == e.Node {
 		return result.Finding{}, false
 	}
-	old, replica, was := m.nameOf(e.About), m.nameOf(e.Node), &nodes[e.About]
+	old, replica, was := nodeName(r.cl, e.About), nodeName(r.cl, e.Node), &nodes[e.About]
 	at := seconds(e.At)
 	if nodes[e.Node].order {
 		return finding(ruleManual, old, at, "manual failover from %s to %s at %s", old, replica, clock(e.At)), true
@@ -128,47 +128,19 @@ func (m *Run) takeover(i int, e wire.Event, nodes []health, cut bool) (result.Fi
 	if was.down {
 		done := map[wire.EventKind]string{wire.EventKill: "was killed", wire.EventLose: "was lost with its host",
 			wire.EventPause: "was paused"}[was.what]
-		took := m.serves(i, e).Sub(was.since)
+		took := r.timeline.servingTime(i, e).Sub(was.since)
 		return finding(ruleFailover, old, took.Seconds(), "%s %s at %s; %s took over %s later", old,
 			done, clock(was.since), replica, length(took)), true
 	}
 	why := ""
 	switch {
-	case was.busy > was.since && was.busy.Add(m.failureTimeout()) > e.At:
+	case was.busy > was.since && was.busy.Add(failureTimeout(r.cl)) > e.At:
 		why = fmt.Sprintf(": it was blocked from %s to %s", clock(was.since), clock(was.busy))
 	case cut:
 		why = ": it was partitioned"
 	}
 	return finding(ruleFalseFailover, old, at, "%s replaced %s at %s although its process was alive%s", replica,
 		old, clock(e.At), why), true
-}
-
-// failureTimeout returns the silence after which a node counts as down (cluster-node-timeout, or down-after-
-// milliseconds).
-func (m *Run) failureTimeout() time.Duration {
-	if len(m.cl.Sentinels) > 0 {
-		return m.cl.Config.Sentinel.DownAfter
-	}
-	return m.cl.Config.Control.NodeTimeout
-}
-
-// serves returns when a promoted replica reports cluster_state:ok, and so serves its slots.
-func (m *Run) serves(i int, promoted wire.Event) sim.Time {
-	up := true
-	for _, e := range m.cl.Timeline.Events[:i] {
-		if e.Node == promoted.Node && (e.Kind == wire.EventStateFail || e.Kind == wire.EventStateOK) {
-			up = e.Kind == wire.EventStateOK
-		}
-	}
-	if up {
-		return promoted.At
-	}
-	for _, e := range m.cl.Timeline.Events[i:] {
-		if e.Node == promoted.Node && e.Kind == wire.EventStateOK {
-			return e.At
-		}
-	}
-	return promoted.At
 }
 
 // fewOfEach keeps the first findings of each rule.
@@ -180,69 +152,69 @@ func fewOfEach(all []result.Finding) []result.Finding {
 	})
 }
 
-// unavailableSlots finds the owners of slots that are unavailable at the end of the run, and why no replica took over.
-func (m *Run) unavailableSlots(nodes []health) []result.Finding {
-	if n := len(m.cl.Outage.Each); n == 0 || m.cl.Outage.Each[n-1].To != sim.Never {
+// findUnavailableSlots finds the owners of slots that are unavailable at the end of the run, and why no replica took over.
+func findUnavailableSlots(r *Run, nodes []health) []result.Finding {
+	if n := len(r.cl.Outage.Each); n == 0 || r.cl.Outage.Each[n-1].To != sim.Never {
 		return nil
 	}
 	var found []result.Finding
-	if m.slotless() {
-		return m.downServers(nodes)
+	if isSlotless(r.cl) {
+		return findDownServers(r, nodes)
 	}
-	owned := make([]int, len(m.cl.Nodes))
-	for _, owner := range m.owners.last {
+	owned := make([]int, len(r.cl.Nodes))
+	for _, owner := range r.owners.last {
 		if owner != slots.None {
 			owned[owner]++
 		}
 	}
 	for i, n := range owned {
 		if n > 0 && nodes[i].down && len(found) < findingsMost {
-			found = append(found, finding(ruleDown, m.cl.NodeName(i), float64(n),
-				"%s is down and its %s unavailable when the run ends: %s", m.cl.NodeName(i), pluralIs(n, "slot"),
-				m.whyNoFailover(i, nodes, owned)))
+			found = append(found, finding(ruleDown, r.cl.NodeName(i), float64(n),
+				"%s is down and its %s unavailable when the run ends: %s", r.cl.NodeName(i), pluralIs(n, "slot"),
+				whyNoFailover(r, i, nodes, owned)))
 		}
 	}
 	if len(found) > 0 {
 		return found
 	}
-	for i, n := range m.cl.Nodes {
+	for i, n := range r.cl.Nodes {
 		if n.ServesAgain() != sim.Never {
-			return []result.Finding{finding(ruleDown, m.cl.NodeName(i), float64(owned[i]),
-				"%s is blocked until %s, after the end of the run", m.cl.NodeName(i),
+			return []result.Finding{finding(ruleDown, r.cl.NodeName(i), float64(owned[i]),
+				"%s is blocked until %s, after the end of the run", r.cl.NodeName(i),
 				clock(n.ServesAgain()))}
 		}
 	}
-	states, nobody := m.statesDown(), m.owners.last.Owned(slots.None).Len()
+	states, nobody := r.nodes.clusterDownCount(), r.owners.last.Owned(slots.None).Len()
 	switch {
 	case nobody > 0 && states == 0:
 		return []result.Finding{finding(ruleDown, "cluster", float64(nobody), "no node owns %s when the run ends",
 			english.Plural(nobody, "slot", ""))}
 	case states == 0:
-		return []result.Finding{finding(ruleDown, "cluster", float64(m.cl.Outage.Uncovered),
-			"%s not served when the run ends, though the owner is up", pluralIs(m.cl.Outage.Uncovered, "slot"))}
+		return []result.Finding{finding(ruleDown, "cluster", float64(r.cl.Outage.Uncovered),
+			"%s not served when the run ends, though the owner is up", pluralIs(r.cl.Outage.Uncovered, "slot"))}
 	}
 	return []result.Finding{finding(ruleDown, "cluster", float64(states),
 		"slots are unavailable when the run ends although no owner is down: cluster_state is fail on %s",
 		english.Plural(states, "node", ""))}
 }
 
-// downServers finds servers that are down at the end of the run. Without a cluster no other server takes over their
+// findDownServers finds servers that are down at the end of the run. Without a cluster no other server takes over their
 // keys.
-func (m *Run) downServers(nodes []health) (found []result.Finding) {
-	for i := range m.cl.Nodes {
-		if nodes[i].down && m.role(i) == "primary" && len(found) < findingsMost {
-			found = append(found, finding(ruleDown, m.cl.NodeName(i), 1,
-				"%s is down and its keys are unavailable when the run ends", m.cl.NodeName(i)))
+func findDownServers(r *Run, nodes []health) (found []result.Finding) {
+	for i := range r.cl.Nodes {
+		if nodes[i].down && role(r.cl, i) == "primary" && len(found) < findingsMost {
+			found = append(found, finding(ruleDown, r.cl.NodeName(i), 1,
+				"%s is down and its keys are unavailable when the run ends", r.cl.NodeName(i)))
 		}
 	}
 	return found
 }
 
 // whyNoFailover returns the first condition of a failover that is not met.
-func (m *Run) whyNoFailover(node int, nodes []health, owned []int) string {
+func whyNoFailover(r *Run, node int, nodes []health, owned []int) string {
 	voters, present, failed := 0, 0, false
 	var refused wire.Reason
-	for i := range m.cl.Nodes {
+	for i := range r.cl.Nodes {
 		if owned[i] > 0 {
 			voters++
 			if !nodes[i].down {
@@ -250,17 +222,17 @@ func (m *Run) whyNoFailover(node int, nodes []health, owned []int) string {
 			}
 		}
 	}
-	for _, e := range m.cl.Timeline.Events {
+	for _, e := range r.cl.Timeline.Events {
 		switch {
 		case e.Kind == wire.EventFAIL && int(e.About) == node:
 			failed = true
-		case e.Kind == wire.EventNoElection && m.isReplicaOf(int(e.Node), node):
+		case e.Kind == wire.EventNoElection && r.nodes.isReplicaOf(int(e.Node), node):
 			refused = e.Reason
 		}
 	}
 	replica := false
-	for i := range m.cl.Nodes {
-		replica = replica || !nodes[i].down && m.isReplicaOf(i, node)
+	for i := range r.cl.Nodes {
+		replica = replica || !nodes[i].down && r.nodes.isReplicaOf(i, node)
 	}
 	switch {
 	case !replica:
@@ -275,11 +247,6 @@ func (m *Run) whyNoFailover(node int, nodes []health, owned []int) string {
 		return "no majority of the primaries reports PFAIL"
 	}
 	return "no replica has won an election yet"
-}
-
-// isReplicaOf reports whether a node is a replica of another, in its own view at the end of the run.
-func (m *Run) isReplicaOf(i, primary int) bool {
-	return i != primary && m.cl.Nodes[i].PrimaryOf() == slots.Owner(primary)
 }
 
 // clock formats an instant in seconds, and length a duration.

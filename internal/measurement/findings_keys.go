@@ -18,14 +18,14 @@ const (
 	manyParts   = 10
 )
 
-// bigKeys finds workloads with big values, and names the first key of each.
-func (m *Run) bigKeys() []result.Finding {
+// findBigKeys finds workloads with big values, and names the first key of each.
+func findBigKeys(r *Run) []result.Finding {
 	var found []result.Finding
-	for i, w := range m.workloads {
-		if slices.IndexFunc(m.workloads, func(o Workload) bool { return o.First == w.First }) < i {
+	for i, w := range r.clients.workloads {
+		if slices.IndexFunc(r.clients.workloads, func(o Workload) bool { return o.First == w.First }) < i {
 			continue // keys of a workload before it
 		}
-		spec := m.workloads[i].Spec
+		spec := r.clients.workloads[i].Spec
 		size, text := float64(spec.Stored()), fmt.Sprintf("%.1f MB", float64(spec.Stored())/1e6)
 		switch {
 		case spec.Elements >= bigElements:
@@ -33,14 +33,14 @@ func (m *Run) bigKeys() []result.Finding {
 		case spec.Stored() < bigBytes:
 			continue
 		}
-		first := m.workloads[i].First
-		for first < m.workloads[i].First+wire.Key(w.Keys().Len()) && !m.exists(first) {
+		first := r.clients.workloads[i].First
+		for first < r.clients.workloads[i].First+wire.Key(w.Keys().Len()) && !r.keys.exists(first) {
 			first++
 		}
-		if first == m.workloads[i].First+wire.Key(w.Keys().Len()) {
+		if first == r.clients.workloads[i].First+wire.Key(w.Keys().Len()) {
 			continue // none of them is there
 		}
-		name := m.cl.Config.Keys.Name(first)
+		name := r.cl.Config.Keys.Name(first)
 		text = fmt.Sprintf("the value of %s has %s", name, text)
 		if n := w.Keys().Len(); n > 1 {
 			text += fmt.Sprintf(", like all %d keys of %s", n, spec.Name)
@@ -50,13 +50,13 @@ func (m *Run) bigKeys() []result.Finding {
 	return found
 }
 
-// fanOut finds workloads whose operations take many commands.
-func (m *Run) fanOut() []result.Finding {
+// findFanOut finds workloads whose operations take many commands.
+func findFanOut(r *Run) []result.Finding {
 	var found []result.Finding
-	for i := range m.groups {
-		name := m.workloads[i].Spec.Name
-		kind, parts := "read", m.groups[i].perOp(wire.ReadOp)
-		if writes := m.groups[i].perOp(wire.WriteOp); !(parts >= writes) {
+	for i := range r.clients.groups {
+		name := r.clients.workloads[i].Spec.Name
+		kind, parts := "read", r.clients.groups[i].perOp(wire.ReadOp)
+		if writes := r.clients.groups[i].perOp(wire.WriteOp); !(parts >= writes) {
 			kind, parts = "write", writes
 		}
 		if parts >= manyParts {
@@ -67,16 +67,16 @@ func (m *Run) fanOut() []result.Finding {
 	return found
 }
 
-// fullMemory finds nodes that evicted keys, refused writes or disconnected slow readers.
-func (m *Run) fullMemory() []result.Finding {
+// findMemoryPressure finds nodes that evicted keys, refused writes or disconnected slow readers.
+func findMemoryPressure(r *Run) []result.Finding {
 	var found []result.Finding
 	add := func(rule string, i int, n uint64, format, what string) {
-		if name := m.cl.NodeName(i); n > 0 {
+		if name := r.cl.NodeName(i); n > 0 {
 			found = append(found, finding(rule, name, float64(n), format, name, english.Plural(int(n), what, "")))
 		}
 	}
-	for i := range m.cl.Nodes {
-		l := m.usage(i)
+	for i := range r.cl.Nodes {
+		l := r.nodes.usage(i)
 		gaveUp := "the memory of %s is full: it evicted %s"
 		if n := l.EvictedElements; n > 0 {
 			gaveUp += fmt.Sprintf(", with %s of lists", english.Plural(int(n), "element", ""))

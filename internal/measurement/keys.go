@@ -5,52 +5,70 @@ import (
 	"slices"
 
 	"hotslot/result"
+	"hotslot/sim/checker"
+	"hotslot/sim/cluster"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// countKeys counts the keys that there are: those that workloads name, if no node has ever lacked one.
-func (m *Run) countKeys() {
-	if !m.cl.Index.Sparse() {
-		copy(m.keysIn, m.cl.Keys.SlotKeys)
-		m.stored = len(m.cl.Keys.Slots)
+// keyStats describes the keys that exist at the end of a run.
+type keyStats struct {
+	cl      *cluster.Cluster
+	owners  *ownership
+	inSlot  []int           // keys per slot, on its owner or its migration target
+	stored  int             // sum of inSlot
+	located *checker.Places // cached result of locations
+}
+
+func newKeyStats(cl *cluster.Cluster, owners *ownership) *keyStats {
+	ks := &keyStats{cl: cl, owners: owners, inSlot: make([]int, slotCount)}
+	ks.count()
+	ks.extrapolateSamples()
+	return ks
+}
+
+// count counts the keys that there are: those that workloads name, if no node has ever lacked one.
+func (ks *keyStats) count() {
+	if !ks.cl.Index.Sparse() {
+		copy(ks.inSlot, ks.cl.Keys.SlotKeys)
+		ks.stored = len(ks.cl.Keys.Slots)
 		return
 	}
-	for slot, owner := range m.owners.last {
+	for slot, owner := range ks.owners.last {
 		if owner == slots.None {
 			continue
 		}
-		m.keysIn[slot] = m.cl.Nodes[owner].DB().KeysIn(slots.Slot(slot))
-		if state := m.cl.Nodes[owner].State(); state != nil {
+		ks.inSlot[slot] = ks.cl.Nodes[owner].DB().KeysIn(slots.Slot(slot))
+		if state := ks.cl.Nodes[owner].State(); state != nil {
 			if target, migrating := state.MigratingTo(slots.Slot(slot)); migrating { // which has the others
-				m.keysIn[slot] += m.cl.Nodes[target].DB().KeysIn(slots.Slot(slot))
+				ks.inSlot[slot] += ks.cl.Nodes[target].DB().KeysIn(slots.Slot(slot))
 			}
 		}
-		m.stored += m.keysIn[slot]
+		ks.stored += ks.inSlot[slot]
 	}
 }
 
-// countUnsampled adds the keys that those of a sample stand for. A key that a client has added stands for itself.
-func (m *Run) countUnsampled() {
-	for _, s := range m.cl.Keys.Samples {
+// extrapolateSamples adds the keys that those of a sample stand for. A key that a client has added stands for itself.
+func (ks *keyStats) extrapolateSamples() {
+	for _, s := range ks.cl.Keys.Samples {
 		in := make([]float64, slotCount)
 		for key := s.First; key < s.End; key++ {
-			in[m.cl.Keys.Slots[key]] += indicator(m.exists(key))
+			in[ks.cl.Keys.Slots[key]] += indicator(ks.exists(key))
 		}
-		for _, key := range m.cl.Keys.Missing {
+		for _, key := range ks.cl.Keys.Missing {
 			if s.First <= key && key < s.End {
-				in[m.cl.Keys.Slots[key]] -= indicator(m.exists(key))
+				in[ks.cl.Keys.Slots[key]] -= indicator(ks.exists(key))
 			}
 		}
 		there, added := 0.0, 0
 		for slot, keys := range withoutNoise(in) {
 			there += float64(keys*s.Each) - in[slot]
 			all := int(math.Round(there))
-			m.keysIn[slot] += all - added
+			ks.inSlot[slot] += all - added
 			added = all
 		}
-		m.stored += added
+		ks.stored += added
 	}
 }
 
@@ -73,15 +91,15 @@ func withoutNoise(counts []float64) []float64 {
 }
 
 // exists reports whether the owner of a key's slot has it.
-func (m *Run) exists(key wire.Key) bool {
-	slot := m.cl.Keys.Slots[key]
-	owner := m.owners.last[slot]
-	return !m.cl.Index.Sparse() || owner != slots.None && m.cl.Nodes[owner].DB().Has(slot, key)
+func (ks *keyStats) exists(key wire.Key) bool {
+	slot := ks.cl.Keys.Slots[key]
+	owner := ks.owners.last[slot]
+	return !ks.cl.Index.Sparse() || owner != slots.None && ks.cl.Nodes[owner].DB().Has(slot, key)
 }
 
-// misplacedKeys counts the keys that are not, or not only, on the owner of their slot.
-func (m *Run) misplacedKeys() []result.MisplacedKeys {
-	p := m.places()
+// misplaced counts the keys that are not, or not only, on the owner of their slot.
+func (ks *keyStats) misplaced() []result.MisplacedKeys {
+	p := ks.locations()
 	all := []result.MisplacedKeys{
 		{Where: result.Doubled, Keys: p.Doubled, Why: "one copy was not deleted when they moved, or was written anew"},
 		{Where: result.Stranded, Keys: p.Stranded, Why: "their slot and they have not moved together"},
@@ -93,11 +111,34 @@ func (m *Run) misplacedKeys() []result.MisplacedKeys {
 }
 
 // missing returns how many keys are lost, for one reason or for any.
-func (m *Run) missing(reason string) float64 {
-	for f, n := range m.places().Losses {
+func (ks *keyStats) missing(reason string) float64 {
+	for f, n := range ks.locations().Losses {
 		if keyspace.Loss(f).String() == reason {
 			return float64(n)
 		}
 	}
-	return float64(m.places().Missing)
+	return float64(ks.locations().Missing)
+}
+
+// locations locates all keys, once.
+func (ks *keyStats) locations() checker.Places {
+	if ks.located == nil {
+		ks.located = new(ks.cl.Places())
+	}
+	return *ks.located
+}
+
+// nonEmptySlots returns the number of keys of each slot that has any.
+func (ks *keyStats) nonEmptySlots() []int {
+	return slices.DeleteFunc(slices.Clone(ks.inSlot), func(n int) bool { return n == 0 })
+}
+
+// medianPerSlot returns the keys of the median slot, without empty slots.
+func (ks *keyStats) medianPerSlot() int {
+	used := ks.nonEmptySlots()
+	if len(used) == 0 {
+		return 0
+	}
+	slices.Sort(used)
+	return used[(len(used)-1)/2]
 }

@@ -60,11 +60,11 @@ var (
 // table lists all metrics, in the order of simulate list metrics.
 var table = []Metric{
 	{Name: "throughput", Unit: PerSecond, Selectors: ofWorkload, Meaning: "successful operations per second",
-		of: func(q *query) float64 { return float64(q.ops.latency.Count()) / q.duration() },
+		of: func(q *query) float64 { return float64(q.ops.latency.Count()) / measuredSeconds(q.cl) },
 		in: func(q *query) float64 { w := q.ops.window(q.from, q.to); return perSecond(w.Count(), q.from, q.to) }},
 	{Name: "offered", Unit: PerSecond, Selectors: ofWorkload,
 		Meaning: "operations per second that open workloads send (offered load)",
-		of:      func(q *query) float64 { return q.offered(q.ops) },
+		of:      func(q *query) float64 { return q.clients.offeredLoad(q.ops) },
 		in:      func(q *query) float64 { return perSecond(q.ops.due(q.from, q.to), q.from, q.to) }},
 	latency("mean", "mean latency", 1, meanLatency, (*metrics.Window).Mean),
 	quantile("p50", 0.5, "50th percentile of latency (median)"),
@@ -105,78 +105,80 @@ var table = []Metric{
 		in: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).TryAgain) }},
 
 	{Name: "node.utilization", Unit: Share, Selectors: ofNode, Needs: "node", Meaning: "share of time in which a node's main thread works, or waits for the disk",
-		of: func(q *query) float64 { return q.utilization(q.one) }},
+		of: func(q *query) float64 { return q.nodes.utilization(q.one) }},
 	{Name: "node.utilization.max", Unit: Share, Meaning: "main-thread CPU of the busiest primary",
-		of: func(q *query) float64 { return largest(q.primaries(q.utilization)) }},
+		of: func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) }},
 	{Name: "node.utilization.mean", Unit: Share, Meaning: "main-thread CPU, mean of all primaries",
-		of: func(q *query) float64 { return mean(q.primaries(q.utilization)) }},
+		of: func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) }},
 	{Name: "node.utilization.min", Unit: Share, Meaning: "main-thread CPU of the least busy primary",
-		of: func(q *query) float64 { return smallest(q.primaries(q.utilization)) }},
+		of: func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) }},
 	{Name: "io_threads.utilization", Unit: Share, Meaning: "I/O-thread CPU of the busiest node",
-		of: func(q *query) float64 { return largest(q.nodes(q.ioThreads)) }},
+		of: func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) }},
 	{Name: "replica.utilization.max", Unit: Share, Meaning: "main-thread CPU of the busiest replica",
-		of: func(q *query) float64 { return largest(q.replicas(q.utilization)) }},
+		of: func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) }},
 	{Name: "replica.utilization.mean", Unit: Share, Meaning: "main-thread CPU, mean of all replicas",
-		of: func(q *query) float64 { return mean(q.replicas(q.utilization)) }},
+		of: func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) }},
 	{Name: "node.commands", Unit: PerSecond, Selectors: ofNode, Needs: "node",
 		Meaning: "commands per second of a node",
-		of:      func(q *query) float64 { return q.commandsOf(q.one) / q.duration() }},
+		of:      func(q *query) float64 { return q.nodes.commands(q.one) / measuredSeconds(q.cl) }},
 	{Name: "node.share.max", over: allCommands, Unit: Share,
 		Meaning: "share of all commands that the busiest node executes",
-		of:      func(q *query) float64 { return ratio(largest(q.nodes(q.commandsOf)), sum(q.nodes(q.commandsOf))) }},
-	{Name: "node.max_over_mean", over: func(q *query) float64 { return sum(q.primaries(q.commandsOf)) },
+		of: func(q *query) float64 {
+			return ratio(largest(q.nodes.each(q.nodes.commands)), sum(q.nodes.each(q.nodes.commands)))
+		}},
+	{Name: "node.max_over_mean", over: func(q *query) float64 { return sum(q.owners.eachPrimary(q.nodes.commands)) },
 		Meaning: "commands of the busiest primary, divided by the mean of all primaries",
 		of: func(q *query) float64 {
-			return ratio(largest(q.primaries(q.commandsOf)), mean(q.primaries(q.commandsOf)))
+			return ratio(largest(q.owners.eachPrimary(q.nodes.commands)), mean(q.owners.eachPrimary(q.nodes.commands)))
 		}},
 	{Name: "nodes.used", Meaning: "primaries that executed at least one command",
 		of: func(q *query) float64 {
-			return sum(q.primaries(func(i int) float64 { return indicator(q.commandsOf(i) > 0) }))
+			return sum(q.owners.eachPrimary(func(i int) float64 { return indicator(q.nodes.commands(i) > 0) }))
 		}},
 	{Name: "nic.utilization.max", Unit: Share, Meaning: "bandwidth used on the busiest network card",
-		of: func(q *query) float64 { return largest(q.nodes(q.nic)) }},
+		of: func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) }},
 	{Name: "bytes.out", Unit: BytesPerSecond, Meaning: "bytes per second that all nodes send",
-		of: func(q *query) float64 { return sum(q.nodes(q.bytesOut)) / q.duration() }},
+		of: func(q *query) float64 { return sum(q.nodes.each(q.nodes.bytesOut)) / measuredSeconds(q.cl) }},
 
 	{Name: "bytes.between_zones", whole: true, Unit: BytesPerSecond,
 		Meaning: "bytes per second that leave a zone, warm-up included",
 		of:      func(q *query) float64 { return float64(q.cl.Net.Hosts.CrossZoneBytes) / q.cl.Span.To.Sub(0).Seconds() }},
 
 	{Name: "slots.used", Meaning: "slots that received at least one command",
-		of: func(q *query) float64 { return float64(q.usedSlots()) }},
+		of: func(q *query) float64 { return float64(q.hot.usedSlots()) }},
 	{Name: "slot.share.max", over: allCommands, Unit: Share, Meaning: "share of all commands for the hottest slot",
 		of: func(q *query) float64 {
-			return q.slotShare(func(l *meter.SlotUsage) float64 { return float64(l.Commands) })
+			return q.hot.maxSlotShare(func(l *meter.SlotUsage) float64 { return float64(l.Commands) })
 		}},
 	{Name: "slot.cpu_share.max", over: allCommands, Unit: Share,
 		Meaning: "share of all execution time for the most expensive slot",
 		of: func(q *query) float64 {
-			return q.slotShare(func(l *meter.SlotUsage) float64 { return float64(l.Work) })
+			return q.hot.maxSlotShare(func(l *meter.SlotUsage) float64 { return float64(l.Work) })
 		}},
 	{Name: "slot.keys.max", Meaning: "keys in the fullest slot at the end of the run",
-		of: func(q *query) float64 { return float64(slices.Max(q.keysIn)) }},
+		of: func(q *query) float64 { return float64(slices.Max(q.keys.inSlot)) }},
 	{Name: "slot.keys.median", Meaning: "keys in the median slot, without empty slots",
-		of: func(q *query) float64 { return float64(q.medianKeys()) }},
+		of: func(q *query) float64 { return float64(q.keys.medianPerSlot()) }},
 	{Name: "key.share.max", over: allCommands, Unit: Share,
 		Meaning: "share of a node's commands for its hottest key while it has the key's slot, the largest of all nodes",
-		of:      func(q *query) float64 { return q.keyShare() }},
+		of:      func(q *query) float64 { return q.hot.maxKeyShare() }},
 
 	{Name: "stale.rate", over: allLookups, Unit: Share,
 		Meaning: "share of the keys read that were returned with stale data",
-		of:      func(q *query) float64 { return q.staleReads() / allLookups(q) }},
-	{Name: "stale.count", Meaning: "keys that were returned with stale data", of: (*query).staleReads},
-	{Name: "stale.age", over: (*query).staleReads, Unit: Micros, Meaning: "mean age of the stale data",
-		of: (*query).staleAge},
+		of:      func(q *query) float64 { return q.clients.staleReads() / allLookups(q) }},
+	{Name: "stale.count", Meaning: "keys that were returned with stale data", of: func(q *query) float64 { return q.clients.staleReads() }},
+	{Name: "stale.age", over: func(q *query) float64 { return q.clients.staleReads() }, Unit: Micros, Meaning: "mean age of the stale data",
+		of: func(q *query) float64 { return q.clients.meanStaleAge() }},
 	{Name: "lost_writes", total: true, Meaning: "acknowledged writes that were lost",
 		of: func(q *query) float64 { return float64(q.cl.History.LostWrites) }},
 	{Name: "lost_keys", total: true, Meaning: "keys with lost writes",
 		of: func(q *query) float64 { return float64(q.cl.History.LostKeys) }},
 	{Name: "counter.lost", total: true, Selectors: ofWorkload,
 		Meaning: "acknowledged increments missing from the counter",
-		of:      func(q *query) float64 { return q.counterLost(q.Selector["workload"]) }},
+		of:      func(q *query) float64 { return q.clients.lostIncrements(q.Selector["workload"]) }},
 
 	{Name: "commands.count", Meaning: "commands that nodes executed",
-		of: func(q *query) float64 { return sum(q.nodes(q.commandsOf)) }},
+		of: func(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) }},
 	{Name: "commands_per_op", over: successes, Selectors: ofWorkload, Meaning: "commands per operation",
 		of: func(q *query) float64 { return q.ops.each(q.ops.Commands[wire.ReadOp] + q.ops.Commands[wire.WriteOp]) }},
 	{Name: "commands_per_read", over: ended(wire.ReadOp), Selectors: ofWorkload, Meaning: "commands per read",
@@ -187,42 +189,42 @@ var table = []Metric{
 		of: func(q *query) float64 { return q.ops.each(q.ops.RoundTrips) }},
 	{Name: "bytes_per_op", over: successes, Unit: Bytes,
 		Meaning: "request and reply bytes per operation; unknown if many fail",
-		of:      (*query).bytesPerOp},
+		of:      func(q *query) float64 { return q.run.bytesPerOp() }},
 	{Name: "stored_keys",
 		Meaning: "stored keys at the end of the run, including copies and counter keys, without replicas",
-		of:      func(q *query) float64 { return float64(q.stored) }},
+		of:      func(q *query) float64 { return float64(q.keys.stored) }},
 	{Name: "machines", whole: true, Meaning: "machines that nodes run on",
-		of: func(q *query) float64 { return float64(q.machines()) }},
+		of: func(q *query) float64 { return float64(q.nodes.machines()) }},
 
 	{Name: "topology.requests", Unit: PerSecond, Selectors: ofNode,
 		Meaning: "topology requests per second, such as CLUSTER SLOTS, to all nodes",
-		of:      func(q *query) float64 { return sum(q.selected(q.topologyRequests)) }},
+		of:      func(q *query) float64 { return sum(q.selected(q.nodes.topologyRequests)) }},
 	{Name: "topology.requests.max", Unit: PerSecond,
 		Meaning: "topology requests per second to the node that gets the most",
-		of:      func(q *query) float64 { return largest(q.nodes(q.topologyRequests)) }},
+		of:      func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyRequests)) }},
 	{Name: "topology.nodes", Meaning: "nodes that received topology requests",
 		of: func(q *query) float64 {
-			return sum(q.nodes(func(i int) float64 { return indicator(q.topologyRequests(i) > 0) }))
+			return sum(q.nodes.each(func(i int) float64 { return indicator(q.nodes.topologyRequests(i) > 0) }))
 		}},
 	{Name: "topology.utilization.max", Unit: Share,
 		Meaning: "CPU spent on topology requests, on the node that spends the most",
-		of:      func(q *query) float64 { return largest(q.nodes(q.topologyCPU)) }},
+		of:      func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyCPU)) }},
 	{Name: "topology.utilization.mean", Unit: Share, Meaning: "CPU spent on topology requests, mean of all nodes",
-		of: func(q *query) float64 { return mean(q.nodes(q.topologyCPU)) }},
+		of: func(q *query) float64 { return mean(q.nodes.each(q.nodes.topologyCPU)) }},
 
-	{Name: "client.utilization", Unit: Share, Meaning: "CPU of the client processes", of: (*query).clientUtilization},
+	{Name: "client.utilization", Unit: Share, Meaning: "CPU of the client processes", of: func(q *query) float64 { return q.clients.utilization() }},
 	{Name: "proxy.connections", Meaning: "most connections from the proxy to one node",
-		of: func(q *query) float64 { return largest(q.nodes(q.proxyConnections)) }},
+		of: func(q *query) float64 { return largest(q.nodes.each(q.nodes.proxyConnections)) }},
 	{Name: "proxy.utilization.max", Unit: Share, Meaning: "busiest proxy worker, share of time in use",
-		of: func(q *query) float64 { return largest(q.proxyWorkers()) }},
+		of: func(q *query) float64 { return largest(q.clients.proxyUtilization()) }},
 	{Name: "proxy.utilization.mean", Unit: Share, Meaning: "all proxy workers, mean share of time in use",
-		of: func(q *query) float64 { return mean(q.proxyWorkers()) }},
-	{Name: "client.pool_waits", over: func(q *query) float64 { return float64(q.all.Borrows) }, Unit: Share,
+		of: func(q *query) float64 { return mean(q.clients.proxyUtilization()) }},
+	{Name: "client.pool_waits", over: func(q *query) float64 { return float64(q.clients.all.Borrows) }, Unit: Share,
 		Meaning: "share of commands that waited for a free connection",
-		of:      (*query).poolWaits},
+		of:      func(q *query) float64 { return q.clients.poolWaitRatio() }},
 	{Name: "client.connects", Unit: PerSecond, Meaning: "connection attempts per second",
-		of: func(q *query) float64 { return q.connects(q.cl.Span.From, q.cl.Span.To) },
-		in: func(q *query) float64 { return q.connects(q.from, q.to) }},
+		of: func(q *query) float64 { return q.clients.connectRate(q.cl.Span.From, q.cl.Span.To) },
+		in: func(q *query) float64 { return q.clients.connectRate(q.from, q.to) }},
 	{Name: "client.connections", over: pooled, whole: true, Meaning: "most connections in the client pools", of: pooled},
 	{Name: "blame.client", over: successes, Unit: Micros,
 		Meaning: "mean time per operation in the client: waiting for a connection, CPU",
@@ -241,13 +243,13 @@ var table = []Metric{
 		of: func(q *query) float64 { return q.ops.spent(q.ops.latency.Sum().Proxy) }},
 	{Name: "overloaded",
 		Meaning: "1 if latency or a write queue keeps growing until the run ends, clients give up waiting, or nothing is served any more; else 0",
-		of:      func(q *query) float64 { return indicator(q.overloaded()) }},
+		of:      func(q *query) float64 { return indicator(q.run.overloaded()) }},
 	{Name: "retries", Meaning: "commands that clients retried",
-		of: func(q *query) float64 { return float64(q.all.Retries) }},
+		of: func(q *query) float64 { return float64(q.clients.all.Retries) }},
 	{Name: "unreplicated", Meaning: "writes that too few replicas acknowledged in time (WAIT)",
-		of: func(q *query) float64 { return float64(q.all.Unreplicated) }},
+		of: func(q *query) float64 { return float64(q.clients.all.Unreplicated) }},
 	{Name: "findings", whole: true, Selectors: []string{"rule", "subject"}, Meaning: "findings, by rule and subject",
-		of: func(q *query) float64 { return float64(q.countFindings(q.Selector)) }},
+		of: func(q *query) float64 { return float64(countFindings(q.run, q.Selector)) }},
 
 	{Name: "time.pfail", whole: true, Unit: Micros, Selectors: ofEvent,
 		Meaning: "from the fault until the first node flags PFAIL",
@@ -279,7 +281,7 @@ var table = []Metric{
 	{Name: "outage.longest", cut: uncovered, whole: true, Unit: Micros, Meaning: "longest time that one slot was unavailable",
 		of: func(q *query) float64 { return micros(q.cl.Outage.Longest) }},
 	{Name: "recovery_time", whole: true, Unit: Micros,
-		Meaning: `longest time with an unavailable slot; "never" if the run ends with one`, of: (*query).recovery},
+		Meaning: `longest time with an unavailable slot; "never" if the run ends with one`, of: func(q *query) float64 { return q.timeline.longestOutage() }},
 
 	counted("elections", "elections started", wire.EventElectionStarted, wire.EventTryFailover),
 	counted("elections.won", "elections won", wire.EventElectionWon, wire.EventElectedLeader),
@@ -304,9 +306,9 @@ var table = []Metric{
 			return never
 		}},
 	{Name: "primaries.down", Meaning: "slot owners that are down at the end of the run",
-		of: func(q *query) float64 { return float64(q.deadOwners()) }},
+		of: func(q *query) float64 { return float64(q.owners.deadOwners()) }},
 	{Name: "states.down", Meaning: "nodes that report cluster_state:fail at the end of the run",
-		of: func(q *query) float64 { return float64(q.statesDown()) }},
+		of: func(q *query) float64 { return float64(q.nodes.clusterDownCount()) }},
 
 	counted("full_resyncs", "full resynchronizations", wire.EventFullResync, wire.EventFullResync),
 	counted("partial_resyncs", "partial resynchronizations", wire.EventPartialResync, wire.EventPartialResync),
@@ -315,23 +317,25 @@ var table = []Metric{
 
 	{Name: "bus.bytes", Unit: BytesPerSecond, Selectors: ofNode,
 		Meaning: "cluster bus bytes per second that a node sends",
-		of:      func(q *query) float64 { return mean(q.selected(q.busBytes)) / q.duration() }},
+		of:      func(q *query) float64 { return mean(q.selected(q.nodes.busBytes)) / measuredSeconds(q.cl) }},
 	{Name: "bus.bytes.mean", Unit: BytesPerSecond, Meaning: "cluster bus bytes per second, mean of all nodes",
-		of: func(q *query) float64 { return mean(q.nodes(q.busBytes)) / q.duration() }},
+		of: func(q *query) float64 { return mean(q.nodes.each(q.nodes.busBytes)) / measuredSeconds(q.cl) }},
 	{Name: "bus.messages", Unit: PerSecond, Selectors: ofNode,
 		Meaning: "cluster bus messages per second that a node sends",
-		of:      func(q *query) float64 { return mean(q.selected(q.busMessages)) / q.duration() }},
-	{Name: "bus.message_bytes", over: func(q *query) float64 { return sum(q.nodes(q.busMessages)) },
+		of:      func(q *query) float64 { return mean(q.selected(q.nodes.busMessages)) / measuredSeconds(q.cl) }},
+	{Name: "bus.message_bytes", over: func(q *query) float64 { return sum(q.nodes.each(q.nodes.busMessages)) },
 		Unit: Bytes, Meaning: "mean size of a cluster bus message",
-		of: func(q *query) float64 { return ratio(sum(q.nodes(q.busBytes)), sum(q.nodes(q.busMessages))) }},
+		of: func(q *query) float64 {
+			return ratio(sum(q.nodes.each(q.nodes.busBytes)), sum(q.nodes.each(q.nodes.busMessages)))
+		}},
 	{Name: "bus.queue.max", Unit: Bytes, Selectors: ofNode, Meaning: "largest send buffer of a cluster bus link",
 		of: func(q *query) float64 {
-			return largest(q.selected(func(i int) float64 { return float64(q.usage(i).Bus.QueueMax) }))
+			return largest(q.selected(func(i int) float64 { return float64(q.nodes.usage(i).Bus.QueueMax) }))
 		}},
 	{Name: "bus.connects", Unit: PerSecond, Selectors: ofNode,
 		Meaning: "cluster bus connection attempts per second, all nodes",
 		of: func(q *query) float64 {
-			return sum(q.selected(func(i int) float64 { return float64(q.usage(i).Bus.Connects) })) / q.duration()
+			return sum(q.selected(func(i int) float64 { return float64(q.nodes.usage(i).Bus.Connects) })) / measuredSeconds(q.cl)
 		}},
 	{Name: "bus.utilization.max", Unit: Share,
 		Meaning: "CPU spent on the cluster bus, on the node that spends the most",
@@ -370,7 +374,7 @@ var table = []Metric{
 		of:      migrated(largest, blockSource)},
 	{Name: "migration.block.target", whole: true, Unit: Micros,
 		Meaning: "longest time that a migration blocked the target",
-		of:      (*query).blockTarget},
+		of:      func(q *query) float64 { return q.nodes.longestRestore() }},
 	{Name: "migration.pause", cut: migrating, whole: true, Unit: Micros, Selectors: ofEvent,
 		Meaning: "longest write pause of an atomic slot migration",
 		of:      migrated(largest, func(g *operator.Migration) float64 { return micros(g.Pause) })},
@@ -385,30 +389,30 @@ var table = []Metric{
 		})},
 	{Name: "restore.mean", over: restores, whole: true, Unit: Micros, Meaning: "mean duration of a RESTORE",
 		of: func(q *query) float64 {
-			return ratio(q.total(func(l *meter.Usage) float64 { return float64(l.Restored.Work) })/1e3, restores(q))
+			return ratio(q.nodes.total(func(l *meter.Usage) float64 { return float64(l.Restored.Work) })/1e3, restores(q))
 		}},
 	{Name: "slots.open", Meaning: "open slots (migrating or importing) at the end of the run",
 		of: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
 	{Name: "node.slots", Selectors: ofNode, Needs: "node", Meaning: "slots that a node owns at the end of the run",
-		of: func(q *query) float64 { return q.slotsOf(q.one) }},
+		of: func(q *query) float64 { return q.owners.slotsOwned(q.one) }},
 	{Name: "node.slots.max", Meaning: "most slots of a primary at the end of the run",
-		of: func(q *query) float64 { return largest(q.lastPrimaries(q.slotsOf)) }},
+		of: func(q *query) float64 { return largest(q.owners.eachFinalPrimary(q.owners.slotsOwned)) }},
 	{Name: "node.slots.min", Meaning: "fewest slots of a primary at the end of the run",
-		of: func(q *query) float64 { return smallest(q.lastPrimaries(q.slotsOf)) }},
+		of: func(q *query) float64 { return smallest(q.owners.eachFinalPrimary(q.owners.slotsOwned)) }},
 	{Name: "slots.uncovered", Meaning: "slots that no node serves at the end of the run",
 		of: func(q *query) float64 { return float64(q.cl.Outage.Uncovered) }},
 	{Name: "keys.doubled", Meaning: "keys of migrated slots that two primaries hold at the end of the run",
-		of: func(q *query) float64 { return float64(q.places().Doubled) }},
+		of: func(q *query) float64 { return float64(q.keys.locations().Doubled) }},
 	{Name: "keys.stranded", Meaning: "keys of migrated slots that only a wrong primary holds at the end of the run",
-		of: func(q *query) float64 { return float64(q.places().Stranded) }},
+		of: func(q *query) float64 { return float64(q.keys.locations().Stranded) }},
 	{Name: "keys.missing", Selectors: []string{"reason"},
 		Meaning: "keys lost: not deleted, evicted or expired, and on no running node at the end",
-		of:      func(q *query) float64 { return q.missing(q.Selector["reason"]) }},
+		of:      func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
 	{Name: "keys.without_expiry", total: true, Meaning: "keys left without the TTL that they should have",
 		of: func(q *query) float64 { return float64(q.cl.Client.Unexpired()) }},
 	{Name: "lfu.counter.max", Meaning: "largest LFU access counter at the end of the run",
 		of: func(q *query) float64 {
-			return largest(q.running(func(i int) float64 {
+			return largest(q.nodes.eachRunning(func(i int) float64 {
 				n := q.cl.Nodes[i]
 				return float64(n.DB().Hottest(q.cl.Span.To, n.View(), slots.Owner(i)))
 			}))
@@ -424,7 +428,7 @@ var table = []Metric{
 	{Name: "cache.keys", Meaning: "entries in all local caches at the end of the run",
 		of: func(q *query) float64 { return float64(q.cl.Client.LocalCache.Cached()) }},
 	{Name: "cache.bytes", Unit: Bytes, Meaning: "size of all local caches at the end of the run",
-		of: (*query).cachedBytes},
+		of: func(q *query) float64 { return q.clients.cachedBytes() }},
 	{Name: "coalesced.count", Selectors: ofWorkload,
 		Meaning: "reads served by another read in progress (request coalescing)",
 		of:      func(q *query) float64 { return float64(q.ops.Coalesced) }},
@@ -435,35 +439,35 @@ var table = []Metric{
 		of: func(q *query) float64 { _, lost := q.cl.Client.LocalCache.Waited(); return float64(lost) }},
 	{Name: "tracking.keys", Meaning: "keys in the tracking tables of all nodes at the end of the run",
 		of: func(q *query) float64 {
-			return sum(q.running(func(i int) float64 { keys, _ := q.cl.Nodes[i].Tracker().Size(); return float64(keys) }))
+			return sum(q.nodes.eachRunning(func(i int) float64 { keys, _ := q.cl.Nodes[i].Tracker().Size(); return float64(keys) }))
 		}},
 	{Name: "tracking.items", Meaning: "key and client pairs in the tracking tables (tracking_total_items)",
 		of: func(q *query) float64 {
-			return sum(q.running(func(i int) float64 { _, items := q.cl.Nodes[i].Tracker().Size(); return float64(items) }))
+			return sum(q.nodes.eachRunning(func(i int) float64 { _, items := q.cl.Nodes[i].Tracker().Size(); return float64(items) }))
 		}},
 	{Name: "invalidations", whole: true, Unit: PerSecond,
 		Meaning: "invalidation messages per second, warm-up included",
-		of:      (*query).invalidations},
+		of:      func(q *query) float64 { return q.nodes.invalidations() }},
 	{Name: "origin.rate", Unit: PerSecond, Meaning: "reads per second of the database behind the cache",
-		of: func(q *query) float64 { return float64(q.origin().Measured.Begun) / q.duration() },
-		in: func(q *query) float64 { return q.originRate(q.from, q.to) }},
+		of: func(q *query) float64 { return float64(q.clients.origin().Measured.Begun) / measuredSeconds(q.cl) },
+		in: func(q *query) float64 { return q.clients.originRate(q.from, q.to) }},
 	{Name: "origin.peak", Unit: PerSecond, Meaning: "the same, in the busiest bucket of the series",
-		of: func(q *query) float64 { return busiest(q.origin(), 0, q.origin().Bucket) }},
+		of: func(q *query) float64 { return busiest(q.clients.origin(), 0, q.clients.origin().Bucket) }},
 	{Name: "origin.utilization", Unit: Share, Meaning: "share of time that the database servers were busy",
-		of: func(q *query) float64 { return sum(q.originSeconds()) / q.duration() }},
+		of: func(q *query) float64 { return sum(q.clients.originBusySeconds()) / measuredSeconds(q.cl) }},
 	{Name: "origin.mean", over: originReads, Unit: Micros, Meaning: "mean latency of the database, queueing included",
-		of: func(q *query) float64 { return meanLatency(q.origin().Latency) }},
+		of: func(q *query) float64 { return meanLatency(q.clients.origin().Latency) }},
 	{Name: "origin.p99", over: originReads, Unit: Micros, Meaning: "99th percentile of database latency",
-		of: func(q *query) float64 { return micros(q.origin().Latency.Quantile(0.99)) }},
+		of: func(q *query) float64 { return micros(q.clients.origin().Latency.Quantile(0.99)) }},
 	{Name: "origin.max", over: originReads, Unit: Micros, Meaning: "longest database latency",
-		of: func(q *query) float64 { return micros(q.origin().Latency.Max()) }},
+		of: func(q *query) float64 { return micros(q.clients.origin().Latency.Max()) }},
 	{Name: "stale.age.max", Unit: Micros, Meaning: "oldest stale data read from a local cache",
-		of: func(q *query) float64 { return micros(q.all.StaleMax) }},
+		of: func(q *query) float64 { return micros(q.clients.all.StaleMax) }},
 
-	{Name: "memory.max", over: func(q *query) float64 { return sum(q.running(q.isPrimary)) }, Unit: Bytes,
+	{Name: "memory.max", over: func(q *query) float64 { return sum(q.nodes.eachRunning(q.nodes.isPrimary)) }, Unit: Bytes,
 		Meaning: "key memory of the fullest primary at the end of the run; needs maxmemory",
 		of: func(q *query) float64 {
-			return largest(q.running(func(i int) float64 { return q.isPrimary(i) * q.memory(i) }))
+			return largest(q.nodes.eachRunning(func(i int) float64 { return q.nodes.isPrimary(i) * q.nodes.memory(i) }))
 		}},
 	{Name: "memory.needed", Unit: Share, whole: true,
 		Meaning: "share of maxmemory that the fullest primary needs for the keys that exist at the start; above 100% they do not fit",
@@ -477,23 +481,23 @@ var table = []Metric{
 	{Name: "memory.copied.max", whole: true, Unit: Bytes,
 		Meaning: "most memory that one primary needed beside its own, because a forked process kept the old pages (copy-on-write)",
 		of: func(q *query) float64 {
-			return largest(q.nodes(func(i int) float64 { return float64(q.usage(i).CopiedMax) }))
+			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopiedMax) }))
 		}},
 	{Name: "output_buffers.max", whole: true, Unit: Bytes,
 		Meaning: "largest total of client output buffers on one node",
 		of: func(q *query) float64 {
-			return largest(q.nodes(func(i int) float64 { return float64(q.usage(i).UnsentMax) }))
+			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).UnsentMax) }))
 		}},
 	{Name: "output_buffers.disconnected", Meaning: "clients disconnected by client-output-buffer-limit",
 		of: used(func(l *meter.Usage) float64 { return float64(l.Disconnected) })},
 	{Name: "sampler.share", whole: true, Unit: Share,
 		Meaning: "share of operations that the client samplers report for the hottest key",
-		of:      func(q *query) float64 { return q.sampled().share }},
+		of:      func(q *query) float64 { return q.clients.samplerAccuracy().share }},
 	{Name: "sampler.error", whole: true, Unit: Share,
 		Meaning: "largest error among the ten hottest keys that the samplers report",
-		of:      func(q *query) float64 { return q.sampled().off }},
+		of:      func(q *query) float64 { return q.clients.samplerAccuracy().off }},
 	{Name: "sampler.found", whole: true, Unit: Share, Meaning: "how many of the ten hottest keys the samplers found",
-		of: func(q *query) float64 { return q.sampled().found }},
+		of: func(q *query) float64 { return q.clients.samplerAccuracy().found }},
 }
 
 // migrated returns the computation of a quantity of all selected migrations together.
@@ -503,7 +507,7 @@ func migrated(merge func([]float64) float64, of func(*operator.Migration) float6
 
 // used returns the computation of the sum of what all nodes have measured of themselves.
 func used(of func(*meter.Usage) float64) func(*query) float64 {
-	return func(q *query) float64 { return q.total(of) }
+	return func(q *query) float64 { return q.nodes.total(of) }
 }
 
 // counted returns the row of a metric that counts the timeline events of a kind.
@@ -561,27 +565,27 @@ func meanLatency(h *metrics.Histogram) float64 {
 // These functions report whether the end of a run cuts something short.
 func uncovered(q *query) bool { return q.cl.Outage.Uncovered > 0 }
 
-func queueGrows(q *query) bool { return q.growingQueue() > 0 }
+func queueGrows(q *query) bool { return q.clients.growingWriteQueue() > 0 }
 
 func migrating(q *query) bool {
 	return sum(q.migrationsBy(func(g *operator.Migration) float64 { return indicator(g.Ended == sim.Never) })) > 0
 }
 
 // What shares and means are over.
-func allCommands(q *query) float64 { return sum(q.nodes(q.commandsOf)) }
+func allCommands(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) }
 
 func allLookups(q *query) float64 {
-	return sum(q.nodes(q.lookups)) + float64(q.all.Hits+q.all.Coalesced)
+	return sum(q.nodes.each(q.nodes.lookups)) + float64(q.clients.all.Hits+q.clients.all.Coalesced)
 }
 
 func pooled(q *query) float64 { _, open := q.cl.Caller.Connects(); return float64(open) }
 
-func originReads(q *query) float64 { return float64(q.origin().Latency.Count()) }
+func originReads(q *query) float64 { return float64(q.clients.origin().Latency.Count()) }
 
 func migrates(g *operator.Migration) float64 { return float64(g.Commands[wire.MIGRATE]) }
 
 func restores(q *query) float64 {
-	return q.total(func(l *meter.Usage) float64 { return float64(l.Restored.Keys) })
+	return q.nodes.total(func(l *meter.Usage) float64 { return float64(l.Restored.Keys) })
 }
 
 func successes(q *query) float64 { return float64(q.ops.latency.Count()) }

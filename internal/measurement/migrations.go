@@ -6,32 +6,20 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
-	"hotslot/sim/checker"
 	"hotslot/sim/cluster"
-	"hotslot/sim/meter"
 	"hotslot/sim/operator"
 	"hotslot/sim/wire"
 )
 
-// uncovered returns the slots that no node serves at the end of the run.
-func (m *Run) uncovered() (all []result.Uncovered) {
-	if m.slotless() {
+// uncoveredSlots returns the slots that no node serves at the end of the run.
+func uncoveredSlots(cl *cluster.Cluster) (all []result.Uncovered) {
+	if isSlotless(cl) {
 		return nil
 	}
-	for _, b := range m.cl.Outage.Unserved {
+	for _, b := range cl.Outage.Unserved {
 		all = append(all, result.Uncovered{Slots: b.String(), Count: b.Len(), Since: seconds(b.Since)})
 	}
 	return all
-}
-
-// total adds up a quantity over all nodes.
-func (m *Run) total(of func(*meter.Usage) float64) float64 {
-	return sum(m.nodes(func(i int) float64 { return of(m.usage(i)) }))
-}
-
-// blockTarget returns the longest time that incoming keys blocked a main thread.
-func (m *Run) blockTarget() float64 {
-	return largest(m.nodes(func(i int) float64 { return micros(m.usage(i).Restored.Longest) }))
 }
 
 // migrationsBy returns a quantity of each selected migration.
@@ -76,18 +64,6 @@ func succeeded(g *operator.Migration) bool {
 	return g.Ended != sim.Never && !g.Stopped && g.Failures == 0 && len(g.Unfixed) == 0
 }
 
-// ended returns when an event of the scenario, or the migration that it began, was over.
-func (m *Run) ended(name string) (sim.Time, bool) {
-	for _, g := range m.cl.Operator.Migrations() {
-		if g.Event == name {
-			return g.Ended, g.Ended != sim.Never
-		}
-	}
-	at, began := m.instant(name)
-	lasts := lasting(&m.cl.Config, name)
-	return at.Add(lasts), began && lasts > 0
-}
-
 // lasting returns the length of an event; 0 if it has none.
 func lasting(c *cluster.Config, name string) time.Duration {
 	for i := range c.Events {
@@ -99,42 +75,25 @@ func lasting(c *cluster.Config, name string) time.Duration {
 }
 
 // migrations sums up each migration.
-func (m *Run) migrations() (all []result.Migration) {
-	for _, g := range m.cl.Operator.Migrations() {
-		end := min(g.Ended, m.cl.Span.To)
+func (r *Run) migrations() (all []result.Migration) {
+	for _, g := range r.cl.Operator.Migrations() {
+		end := min(g.Ended, r.cl.Span.To)
 		before := max(0, g.Began-(end-g.Began))
-		if m.cl.Span.From < g.Began {
-			before = max(before, m.cl.Span.From)
+		if r.cl.Span.From < g.Began {
+			before = max(before, r.cl.Span.From)
 		}
 		out := result.Migration{Event: g.Event, Seeds: 1, Began: result.One(seconds(g.Began)),
 			Duration: result.One(math.NaN()),
 			Slots:    result.One(float64(g.Moved)), SlotsWanted: result.One(float64(g.Slots)),
 			Keys:  result.One(float64(g.Keys)),
 			Bytes: result.One(float64(g.Bytes)), RoundTrips: result.One(float64(g.RoundTrips())),
-			BlockSource: result.One(blockSource(g)), BlockTarget: result.One(m.blockTarget()),
+			BlockSource: result.One(blockSource(g)), BlockTarget: result.One(r.nodes.longestRestore()),
 			Pause:     result.One(micros(g.Pause)),
-			P99Before: m.p99(before, g.Began), P99During: m.p99(g.Began, end), Why: m.failure(g)}
+			P99Before: r.clients.p99(before, g.Began), P99During: r.clients.p99(g.Began, end), Why: r.timeline.migrationFailure(g)}
 		if succeeded(g) {
 			out.Done, out.Duration = 1, result.One(micros(g.Ended.Sub(g.Began)))
 		}
 		all = append(all, out)
 	}
 	return all
-}
-
-// p99 returns the 99th percentile of latency in a window.
-func (m *Run) p99(from, to sim.Time) result.Mean {
-	w := m.all.window(from, to)
-	if w.Count() == 0 {
-		return result.One(math.NaN())
-	}
-	return result.One(micros(w.Quantile(0.99)))
-}
-
-// places locates all keys, once.
-func (m *Run) places() checker.Places {
-	if m.where == nil {
-		m.where = new(m.cl.Places())
-	}
-	return *m.where
 }

@@ -95,18 +95,6 @@ func edges(w Window, instant func(event string) (sim.Time, bool)) (from, to sim.
 	return from, to, ok
 }
 
-// bounds returns the beginning and end of a window in this run. It is false if its event has not happened.
-func (m *Run) bounds(w Window) (from, to sim.Time, ok bool) {
-	from, to, ok = edges(w, m.instant)
-	if w.ToEnd {
-		at, over := m.ended(w.ToEvent)
-		if to = m.cl.Span.To; over {
-			to = at
-		}
-	}
-	return max(0, from), min(to, m.cl.Span.To), ok
-}
-
 // windows returns the windows of quantities that are computed from series. The timeline needs none: it has the instant
 // of each event.
 func windows(wanted []Quantity) (all []Window) {
@@ -141,22 +129,14 @@ func Cuts(c *cluster.Config, wanted []Quantity) (cuts []sim.Time) {
 }
 
 // Missed returns the ends of windows at which the recorders should have begun a new bucket, and did not.
-func (m *Run) Missed(wanted []Quantity) (cuts []sim.Time) {
+func (r *Run) Missed(wanted []Quantity) (cuts []sim.Time) {
 	for _, w := range windows(wanted) {
-		from, to, ok := m.bounds(w)
+		from, to, ok := r.timeline.windowBounds(w)
 		for _, at := range []sim.Time{from, to} {
-			if ok && from < to && !m.cl.Span.Resolves(at) {
+			if ok && from < to && !r.cl.Span.Resolves(at) {
 				cuts = append(cuts, at)
 			}
 		}
 	}
 	return cuts
 }
-
-// perSecond returns the rate of n things between two instants.
-func perSecond(n uint64, from, to sim.Time) float64 {
-	return ratio(float64(n), max(0, to.Sub(from)).Seconds())
-}
-
-// quarter returns when a quarter of the measured time begins, counted from 0.
-func quarter(from sim.Time, length, i time.Duration) sim.Time { return from.Add(length * i / 4) }

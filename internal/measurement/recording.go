@@ -10,7 +10,6 @@ import (
 	"hotslot/sim/cluster"
 	"hotslot/sim/meter"
 	"hotslot/sim/metrics"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -89,17 +88,17 @@ func (r *Recorder) count(node int, at sim.Time, n int64) *presence {
 }
 
 // Recording returns what the run's recorder has seen; nil if it has none.
-func (m *Run) Recording() *result.Recording {
-	r := m.Recorder
-	if r == nil {
+func (r *Run) Recording() *result.Recording {
+	rec := r.Recorder
+	if rec == nil {
 		return nil
 	}
-	r.countPending()
-	out := &result.Recording{P99: m.p99ByStart(), SlotCPU: m.slotLevels(), HotSlots: r.slots.parts(),
-		Owners: m.ownerships(), Events: m.firstEvents(),
-		Operations: r.calls.operations(), Packets: r.bus.packets, NoKey: r.calls.key == noKey}
+	rec.countPending()
+	out := &result.Recording{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: rec.slots.parts(),
+		Owners: ownershipHistory(r.cl), Events: firstEvents(r.Lines()),
+		Operations: rec.calls.operations(), Packets: rec.bus.packets, NoKey: rec.calls.key == noKey}
 	buckets := r.cl.Span.Buckets()
-	for _, node := range r.queues {
+	for _, node := range rec.queues {
 		queue, waits, before := make([]float64, buckets), make([]int64, buckets), int64(0)
 		for i := range queue {
 			mean := float64(before) + float64(node[i].stay)/float64(r.cl.Span.Bucket)
@@ -140,14 +139,14 @@ const unansweredMost = 0.01
 const failedMost = 0.1
 
 // p99ByStart returns the P99 of the operations that began in each bucket.
-func (m *Run) p99ByStart() []result.Number {
-	span := &m.cl.Span
+func p99ByStart(cl *cluster.Cluster) []result.Number {
+	span := &cl.Span
 	all := make([]result.Number, span.Buckets())
 	for i := range all {
 		from := sim.Time(i) * sim.Time(span.Bucket)
 		var ended metrics.Window
 		var pending, began uint64
-		for _, r := range m.cl.Recorders {
+		for _, r := range cl.Recorders {
 			first, end := r.Between(from, from.Add(span.Bucket))
 			for part := first; part < end; part++ {
 				ended.Add(&r.ByStart[part])
@@ -164,22 +163,22 @@ func (m *Run) p99ByStart() []result.Number {
 	return all
 }
 
-// ownerships returns who served which slots. A node says so of itself first.
-func (m *Run) ownerships() (all []result.Ownership) {
-	if m.slotless() {
+// ownershipHistory returns who served which slots. A node says so of itself first.
+func ownershipHistory(cl *cluster.Cluster) (all []result.Ownership) {
+	if isSlotless(cl) {
 		return nil
 	}
-	for r, owner := range m.cl.Shape.Table().All {
-		all = append(all, result.Ownership{First: int(r.First), Last: int(r.Last), Node: m.nameOf(owner)})
+	for r, owner := range cl.Shape.Table().All {
+		all = append(all, result.Ownership{First: int(r.First), Last: int(r.Last), Node: nodeName(cl, owner)})
 	}
-	for _, e := range m.cl.Timeline.Events {
+	for _, e := range cl.Timeline.Events {
 		if e.Kind != wire.EventSlotOwner || e.About != e.Node {
 			continue
 		}
-		next := result.Ownership{Seconds: seconds(e.At), First: int(e.A), Last: int(e.B), Node: m.nameOf(e.Node)}
+		next := result.Ownership{Seconds: seconds(e.At), First: int(e.A), Last: int(e.B), Node: nodeName(cl, e.Node)}
 		last := &all[len(all)-1]
 		if last.Node == next.Node && last.Last+1 == next.First && last.Seconds > 0 &&
-			next.Seconds-last.Seconds < m.cl.Span.Bucket.Seconds() {
+			next.Seconds-last.Seconds < cl.Span.Bucket.Seconds() {
 			last.Last = next.Last // slots migrate one after another, faster than pictures show
 			continue
 		}
@@ -192,9 +191,9 @@ func (m *Run) ownerships() (all []result.Ownership) {
 const eventsMost = 300
 
 // firstEvents returns the first events of the timeline. What happens to single slots is left to ownerships.
-func (m *Run) firstEvents() (all []result.Event) {
+func firstEvents(lines []result.Line) (all []result.Event) {
 	seen := map[string]int{}
-	for _, l := range m.Lines() {
+	for _, l := range lines {
 		if strings.HasPrefix(l.Kind, "slot-") || l.Kind == wire.EventKeysMoved.String() {
 			continue
 		}
@@ -211,12 +210,4 @@ func (m *Run) firstEvents() (all []result.Event) {
 		all = append(all, e)
 	}
 	return all
-}
-
-// nodeName returns the name of a node that a message says something of.
-func nodeName(cl *cluster.Cluster, node slots.Owner) string {
-	if node == slots.None {
-		return ""
-	}
-	return cl.NodeName(int(node))
 }

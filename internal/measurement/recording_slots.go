@@ -6,6 +6,7 @@ import (
 
 	"hotslot/result"
 	"hotslot/sim"
+	"hotslot/sim/cluster"
 	"hotslot/sim/meter"
 	"hotslot/sim/slots"
 )
@@ -75,10 +76,10 @@ func (w *slotWatch) parts() [][]result.HotSlot {
 }
 
 // slotLevels returns how much CPU the commands for each slot took, as levels: see result.SlotLevels.
-func (m *Run) slotLevels() []byte {
+func slotLevels(cl *cluster.Cluster) []byte {
 	levels := make([]byte, slotCount)
 	for slot := range levels {
-		if work := m.cl.Meter.Slots[slot].Work.Seconds() / m.duration(); work > 0 {
+		if work := cl.Meter.Slots[slot].Work.Seconds() / measuredSeconds(cl); work > 0 {
 			_, exponent := math.Frexp(work)
 			levels[slot] = byte(max(1, result.SlotLevels+exponent))
 		}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"hotslot/result"
-	"hotslot/sim/slots"
+	"hotslot/sim/cluster"
 	"hotslot/sim/wire"
 )
 
@@ -29,46 +29,58 @@ func numbersOf(e wire.Event) []result.Count {
 }
 
 // Lines returns the timeline of the run.
-func (m *Run) Lines() []result.Line {
-	lines := make([]result.Line, 0, len(m.cl.Timeline.Events))
-	for _, e := range m.cl.Timeline.Events {
-		l := result.Line{Seed: m.cl.Seed, Strategy: m.strategy, Micros: int64(e.At / 1000), Kind: e.Kind.String(),
-			Node: m.nameOf(e.Node), About: m.nameOf(e.About), Event: m.eventOf(e), Reason: e.Reason.String(),
+func (r *Run) Lines() []result.Line {
+	lines := make([]result.Line, 0, len(r.cl.Timeline.Events))
+	for _, e := range r.cl.Timeline.Events {
+		l := result.Line{Seed: r.cl.Seed, Strategy: r.strategy, Micros: int64(e.At / 1000), Kind: e.Kind.String(),
+			Node: nodeName(r.cl, e.Node), About: nodeName(r.cl, e.About), Event: r.timeline.scenarioEvent(e), Reason: e.Reason.String(),
 			Numbers: numbersOf(e)}
 		switch {
 		case e.Kind == wire.EventRefused:
 			l.Reason = refusalOf(e, l.About)
 		case e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario:
-			l.Reason = blockedBy(m.cl, e.B, wire.Key(e.C))
+			l.Reason = blockedBy(r.cl, e.B, wire.Key(e.C))
 		}
 		lines = append(lines, l)
 	}
 	return lines
 }
 
-// eventOf returns the event of the scenario that caused a partition, a blocked thread or a migration.
-func (m *Run) eventOf(e wire.Event) string {
+// scenarioEvent returns the event of the scenario that caused a partition, a blocked thread or a migration.
+func (tl *timeline) scenarioEvent(e wire.Event) string {
 	switch e.Kind {
 	case wire.EventPartition, wire.EventHeal, wire.EventLinkChange:
-		return m.cl.Config.Events[e.A].Name
+		return tl.cl.Config.Events[e.A].Name
 	case wire.EventBlock, wire.EventFork:
 		if e.B != 0 {
 			return "" // commands did it
 		}
-		for i, nodes := range m.cl.Timeline.Targets {
-			event := &m.cl.Config.Events[i]
-			if m.cl.Timeline.Began[i] == e.At && event.Length == time.Duration(e.A) &&
+		for i, nodes := range tl.cl.Timeline.Targets {
+			event := &tl.cl.Config.Events[i]
+			if tl.cl.Timeline.Began[i] == e.At && event.Length == time.Duration(e.A) &&
 				slices.Contains(nodes, int(e.Node)) {
 				return event.Name
 			}
 		}
 	case wire.EventMigrationStarted:
-		return m.cl.Config.Events[e.B].Name
+		return tl.cl.Config.Events[e.B].Name
 	case wire.EventMigrationDone, wire.EventMigrationFailed:
-		return m.cl.Config.Events[e.C].Name
+		return tl.cl.Config.Events[e.C].Name
 	}
 	return ""
 }
 
-// nameOf returns a node's name; "" for none.
-func (m *Run) nameOf(node slots.Owner) string { return nodeName(m.cl, node) }
+// A timeline answers questions about a run's events: when they happened, which
+// failover they belong to, and how to describe them.
+type timeline struct {
+	cl *cluster.Cluster
+}
+
+// failureTimeout returns the silence after which a node counts as down (cluster-node-timeout, or down-after-
+// milliseconds).
+func failureTimeout(cl *cluster.Cluster) time.Duration {
+	if len(cl.Sentinels) > 0 {
+		return cl.Config.Sentinel.DownAfter
+	}
+	return cl.Config.Control.NodeTimeout
+}

@@ -10,15 +10,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// failure returns why a migration failed; "" if it succeeded.
-func (m *Run) failure(g *operator.Migration) string {
+// migrationFailure returns why a migration failed; "" if it succeeded.
+func (tl *timeline) migrationFailure(g *operator.Migration) string {
 	switch {
 	case succeeded(g):
 		return ""
 	case g.Reason != wire.NoReason:
 		return fmt.Sprintf("the export failed (%s)", g.Reason)
 	case g.Failures > 0:
-		return m.answerText(g)
+		return tl.migrationErrorReply(g)
 	case g.Refused != "":
 		return g.Refused
 	case len(g.Unfixed) > 0:
@@ -31,13 +31,13 @@ func (m *Run) failure(g *operator.Migration) string {
 	return "it was stopped"
 }
 
-// answerText returns the reply that ended a migration.
-func (m *Run) answerText(g *operator.Migration) string {
+// migrationErrorReply returns the reply that ended a migration.
+func (tl *timeline) migrationErrorReply(g *operator.Migration) string {
 	a := &g.Failed
 	text := a.Verdict.String()
 	switch {
 	case a.Refusal != wire.Accepted:
-		text = a.Refusal.Text(g.At.First, m.nameOf(g.At.Target))
+		text = a.Refusal.Text(g.At.First, nodeName(tl.cl, g.At.Target))
 	case a.Verdict == wire.Connection:
 		text = "the connection to a node was closed"
 	case a.Verdict == wire.Timeout:
@@ -47,7 +47,7 @@ func (m *Run) answerText(g *operator.Migration) string {
 	case a.Remote:
 		text = fmt.Sprintf("ERR Target instance replied with error: %s", a.Verdict)
 	}
-	source, which := m.nameOf(g.At.Source), fmt.Sprintf("slot %d", g.At.First)
+	source, which := nodeName(tl.cl, g.At.Source), fmt.Sprintf("slot %d", g.At.First)
 	switch {
 	case g.At.Last < g.At.First:
 		return fmt.Sprintf("%s: %s", source, text)
@@ -56,12 +56,12 @@ func (m *Run) answerText(g *operator.Migration) string {
 	case g.At.Target == g.At.Source:
 		return fmt.Sprintf("%s at %s: %s", which, source, text)
 	}
-	return fmt.Sprintf("%s from %s to %s: %s", which, source, m.nameOf(g.At.Target), text)
+	return fmt.Sprintf("%s from %s to %s: %s", which, source, nodeName(tl.cl, g.At.Target), text)
 }
 
 // slotsText describes slots that are opened, closed or emptied one after another.
-func (m *Run) slotsText(s *step) string {
-	about := m.nameOf(s.first.About)
+func (tl *timeline) slotsText(s *step) string {
+	about := nodeName(tl.cl, s.first.About)
 	switch s.first.Kind {
 	case wire.EventSlotMigrating:
 		return fmt.Sprintf("CLUSTER SETSLOT %s MIGRATING to %s", rangesOf(s.owned), about)
@@ -73,11 +73,11 @@ func (m *Run) slotsText(s *step) string {
 	return fmt.Sprintf("has sent %s of %s to %s", english.Plural(int(s.keys), "key", ""), english.Plural(s.times, "slot", ""), about)
 }
 
-// failureOf returns why the migration of an event failed.
-func (m *Run) failureOf(event string) string {
-	for _, g := range m.cl.Operator.Migrations() {
+// migrationFailureFor returns why the migration of an event failed.
+func (tl *timeline) migrationFailureFor(event string) string {
+	for _, g := range tl.cl.Operator.Migrations() {
 		if g.Event == event {
-			return m.failure(g)
+			return tl.migrationFailure(g)
 		}
 	}
 	return ""

@@ -36,16 +36,16 @@ type folder struct {
 
 // Timeline returns the timeline in steps. Nodes flag a failed node within half the node timeout of each other, so
 // events of one step may be as far apart.
-func (m *Run) Timeline() []result.Step {
+func (r *Run) Timeline() []result.Step {
 	f := folder{open: map[wire.Event]*step{}, fault: -1,
-		soon: m.failureTimeout()/2 + time.Second}
-	for _, e := range m.cl.Timeline.Events {
+		soon: failureTimeout(r.cl)/2 + time.Second}
+	for _, e := range r.cl.Timeline.Events {
 		f.add(e)
 	}
 	f.crowd()
 	told := make([]result.Step, len(f.steps))
 	for i, s := range f.steps {
-		told[i] = m.step(s)
+		told[i] = r.timeline.resultStep(s)
 	}
 	return told
 }
@@ -170,32 +170,29 @@ func toggles(k wire.EventKind) bool {
 	return false
 }
 
-// step returns a finished step as a result has it.
-func (m *Run) step(s *step) result.Step {
+// resultStep returns a finished step as a result has it.
+func (tl *timeline) resultStep(s *step) result.Step {
 	out := result.Step{Seconds: seconds(s.first.At), Until: seconds(s.last), Since: result.Number(math.NaN()),
 		Kind:  s.first.Kind.String(),
-		Nodes: len(s.nodes), Times: s.times, Alike: s.alike, Text: m.text(s.first)}
+		Nodes: len(s.nodes), Times: s.times, Alike: s.alike, Text: tl.text(s.first)}
 	if s.fault >= 0 {
 		out.Since = result.Number(s.first.At.Sub(s.fault).Seconds())
 	}
 	if n := len(s.nodes); n == 1 || isFault(s.first.Kind) && n <= namesMost {
 		var names []string
 		for _, node := range s.nodes {
-			names = append(names, m.nameOf(node))
+			names = append(names, nodeName(tl.cl, node))
 		}
 		out.Node = strings.Join(names, ", ")
 	}
 	switch s.first.Kind {
 	case wire.EventSlotOwner:
-		out.Text = m.ownersText(s)
+		out.Text = tl.ownersText(s)
 	case wire.EventSlotMigrating, wire.EventSlotImporting, wire.EventSlotStable, wire.EventKeysMoved:
-		out.Text, out.Times = m.slotsText(s), 1
+		out.Text, out.Times = tl.slotsText(s), 1
 	}
 	return out
 }
-
-// seconds returns an instant in seconds from the beginning of the run.
-func seconds(at sim.Time) float64 { return at.Sub(0).Seconds() }
 
 // rangesMost limits the slot ranges that a step names, and namesMost the nodes.
 const rangesMost, namesMost = 3, 3
@@ -215,10 +212,10 @@ func rangesOf(list []slots.Range) string {
 }
 
 // ownersText names the owner of slots.
-func (m *Run) ownersText(s *step) string {
+func (tl *timeline) ownersText(s *step) string {
 	text := rangesOf(s.owned)
 	if s.first.About == slots.None {
 		return fmt.Sprintf("slots %s have no owner", text)
 	}
-	return fmt.Sprintf("slots %s belong to %s, configEpoch %d", text, m.nameOf(s.first.About), s.first.C)
+	return fmt.Sprintf("slots %s belong to %s, configEpoch %d", text, nodeName(tl.cl, s.first.About), s.first.C)
 }

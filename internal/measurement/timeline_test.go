@@ -13,7 +13,6 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/cluster"
 	"hotslot/sim/fault"
-	"hotslot/sim/metrics"
 	"hotslot/sim/slots"
 	"hotslot/sim/system"
 	"hotslot/sim/wire"
@@ -27,7 +26,7 @@ func played(events ...wire.Event) *Run {
 	m.cl.Config.Events = []fault.Event{{Name: "kill-a"}, {Name: "late"}}
 	m.cl.Timeline = checker.Timeline{Events: events, Began: []sim.Time{at(5), sim.Never}}
 	m.cl.Span.To = at(100)
-	m.all.latency = metrics.NewHistogram()
+	m.clients, m.timeline = newClientStats(m.cl, nil, nil), &timeline{m.cl}
 	return m
 }
 
@@ -146,7 +145,7 @@ func TestWords(t *testing.T) {
 	seen := map[string]wire.EventKind{}
 	for kind := range wire.EventKinds {
 		m := played()
-		text := m.text(happened(1, kind, 1, 3, 1, 1, 1))
+		text := m.timeline.text(happened(1, kind, 1, 3, 1, 1, 1))
 		if other, is := seen[text]; is || text == "" || strings.Contains(text, "%!") {
 			t.Errorf("%v is told as %q, as is %v", kind, text, other)
 		}
@@ -156,7 +155,7 @@ func TestWords(t *testing.T) {
 	for reason := wire.NotVoting; reason <= wire.StaleSlots; reason++ {
 		e := happened(1, wire.EventVoteRefused, 1, 3, 7)
 		e.Reason = reason
-		if text := m.text(e); !strings.HasPrefix(text, "Failover auth denied to replica 0.0: ") || len(text) < 40 {
+		if text := m.timeline.text(e); !strings.HasPrefix(text, "Failover auth denied to replica 0.0: ") || len(text) < 40 {
 			t.Errorf("a vote that is refused for %v is told as %q", reason, text)
 		}
 	}
@@ -173,7 +172,7 @@ func TestWordsOfBeginnings(t *testing.T) {
 		{wire.Event{Kind: wire.EventRestart}, "is restarted, empty"},
 		{wire.Event{Kind: wire.EventMigrationDone}, "is done: there was nothing to do"},
 	} {
-		if got := m.text(tt.event); !strings.HasSuffix(got, tt.want) {
+		if got := m.timeline.text(tt.event); !strings.HasSuffix(got, tt.want) {
 			t.Errorf("got %q, want %q", got, tt.want)
 		}
 	}

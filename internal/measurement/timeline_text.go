@@ -115,18 +115,18 @@ var reasonTexts = [wire.Reasons]string{
 }
 
 // text describes an event.
-func (m *Run) text(e wire.Event) string {
+func (tl *timeline) text(e wire.Event) string {
 	switch {
 	case e.Kind == wire.EventRefused:
-		return "refuses a command: " + refusalOf(e, m.nameOf(e.About))
+		return "refuses a command: " + refusalOf(e, nodeName(tl.cl, e.About))
 	case e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario:
-		return fmt.Sprintf("is blocked for %s by %s", length(time.Duration(e.A)), blockedBy(m.cl, e.B, wire.Key(e.C)))
+		return fmt.Sprintf("is blocked for %s by %s", length(time.Duration(e.A)), blockedBy(tl.cl, e.B, wire.Key(e.C)))
 	}
-	return strings.TrimSpace(m.expand(m.template(e), e))
+	return strings.TrimSpace(tl.expand(tl.template(e), e))
 }
 
 // template returns the text of an event's kind, or that of a special case.
-func (m *Run) template(e wire.Event) string {
+func (tl *timeline) template(e wire.Event) string {
 	for _, special := range []struct {
 		kind wire.EventKind
 		is   bool
@@ -139,8 +139,8 @@ func (m *Run) template(e wire.Event) string {
 		{wire.EventFAIL, e.A == 0, "FAIL message received about {about}"},
 		{wire.EventFAILCleared, e.Reason == wire.NobodyTook,
 			"Clear FAIL state for node {about}: is reachable again and nobody is serving its slots after some time."},
-		{wire.EventBecamePrimary, m.slotless(), "MASTER MODE enabled, in the place of {about}"},
-		{wire.EventBecameReplica, m.slotless(), "REPLICAOF {about} enabled"},
+		{wire.EventBecamePrimary, isSlotless(tl.cl), "MASTER MODE enabled, in the place of {about}"},
+		{wire.EventBecameReplica, isSlotless(tl.cl), "REPLICAOF {about} enabled"},
 		{wire.EventManualFailover, e.A == int64(gossip.FailoverForce), "Forced failover user request accepted."},
 		{wire.EventManualFailover, e.A == int64(gossip.FailoverTakeover), "Taking over the master user request accepted."},
 		{wire.EventManualFailoverEnd, e.Reason == wire.TimedOut, "Manual failover timed out."},
@@ -161,32 +161,32 @@ func (m *Run) template(e wire.Event) string {
 }
 
 // expand replaces the names in braces by the fields of an event.
-func (m *Run) expand(template string, e wire.Event) string {
+func (tl *timeline) expand(template string, e wire.Event) string {
 	before, rest, found := strings.Cut(template, "{")
 	if !found {
 		return template
 	}
 	name, after, _ := strings.Cut(rest, "}")
-	return before + m.field(name, e) + m.expand(after, e)
+	return before + tl.placeholder(name, e) + tl.expand(after, e)
 }
 
-// field formats a field of an event. A number may be followed by its unit, or by what it counts.
-func (m *Run) field(name string, e wire.Event) string {
+// placeholder formats a field of an event. A number may be followed by its unit, or by what it counts.
+func (tl *timeline) placeholder(name string, e wire.Event) string {
 	switch name {
 	case "about":
-		return m.nameOf(e.About)
+		return nodeName(tl.cl, e.About)
 	case "of":
-		return strings.TrimSuffix(" of "+m.nameOf(e.About), " of ")
+		return strings.TrimSuffix(" of "+nodeName(tl.cl, e.About), " of ")
 	case "event":
-		return m.eventOf(e)
+		return tl.scenarioEvent(e)
 	case "failure":
-		return m.failureOf(m.eventOf(e))
+		return tl.migrationFailureFor(tl.scenarioEvent(e))
 	case "reason":
-		return m.expand(cmp.Or(reasonTexts[e.Reason], e.Reason.String()), e)
+		return tl.expand(cmp.Or(reasonTexts[e.Reason], e.Reason.String()), e)
 	case "because":
 		return because(e.Reason)
 	case "paused":
-		if m.cl.Rules.PausesReads {
+		if tl.cl.Rules.PausesReads {
 			return "reads and writes"
 		}
 		return "writes"
@@ -200,7 +200,7 @@ func (m *Run) field(name string, e wire.Event) string {
 	case "ms":
 		return fmt.Sprint(time.Duration(n).Milliseconds())
 	case "node":
-		return m.nameOf(slots.Owner(n))
+		return nodeName(tl.cl, slots.Owner(n))
 	default:
 		return english.Plural(int(n), unit, "")
 	}
