@@ -118,7 +118,7 @@ const (
 	// Sentinel events, named after those in Sentinel's log.
 	EventSDown            // +sdown: the Sentinel considers About down
 	EventSUp              // -sdown
-	EventODown            // +odown: A Sentinels consider the primary down, and the quorum is B
+	EventODown            // +odown: a quorum considers the primary down; A: number of votes; B: the quorum
 	EventOUp              // -odown
 	EventNewEpoch         // A: epoch
 	EventTryFailover      // About: the primary
