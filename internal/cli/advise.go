@@ -63,10 +63,10 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		return fmt.Errorf("--strategy %s: advise works on one strategy at a time", f.strategy)
 	}
 	simulate := m.simulateWithProgress(file, f.quiet)
-	began, options := time.Now(), experiment.Options{Jobs: f.jobs}
+	start, options := time.Now(), experiment.Options{Jobs: f.jobs}
 	reader := func(o scenario.Options) (*scenario.Scenario, error) {
 		o.Set, o.Keep, o.Load = f.set, f.slos, f.load
-		return read(file, o)
+		return readScenario(file, o)
 	}
 	asked := scenario.Options{Set: f.set, Keep: f.slos, Load: f.load}
 	if f.strategy != "" {
@@ -81,7 +81,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		return m.fail(err)
 	}
 	var err error
-	if options.Cache, err = m.cacheIn(f.cache); err != nil {
+	if options.Cache, err = m.openCache(f.cache); err != nil {
 		return m.fail(err)
 	}
 	if f.format == htmlFormat || f.out != "" {
@@ -92,14 +92,14 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 			return simulate(ctx, s, options)
 		})
 	if a == nil {
-		m.tellOf(err, file, false)
-		return exitOf(err)
+		m.printScenarioErrors(err, file, false)
+		return statusForError(err)
 	}
 	if errors.Is(err, advice.ErrNoProblem) && idleStrategies(loaded[0], a.Result) != nil {
 		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, experiment.ErrNoOperations))
 	}
 	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
-		english.Plural(len(a.Cures), "mitigation", ""), time.Since(began).Seconds())
+		english.Plural(len(a.Cures), "mitigation", ""), time.Since(start).Seconds())
 	open := slices.IndexFunc(a.Result.Thresholds,
 		func(t result.Threshold) bool { return t.Why == result.CutShort })
 	switch {

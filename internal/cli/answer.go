@@ -58,7 +58,7 @@ func (k answerKind[T]) outputs(found *T) []output {
 
 // A destination says where a command's result goes.
 type destination struct {
-	format string   // of standard output
+	format string   // format of standard output
 	out    string   // directory from --out, or "" for none
 	inputs []string // files and directories that the command reads
 	quiet  bool     // print neither the timing nor the files written
@@ -81,7 +81,7 @@ func (k answerKind[T]) check(to destination) error {
 func (to destination) checkDistinct() error {
 	for _, input := range to.inputs {
 		if sameFile(input, to.out) || filepath.Base(input) == resultFile && sameFile(filepath.Dir(input), to.out) {
-			return misuse(to.out + " holds a result that this command reads. Choose another directory")
+			return inputError(to.out + " holds a result that this command reads. Choose another directory")
 		}
 	}
 	return nil
@@ -120,7 +120,7 @@ func (m *Main) saveResults(to destination, files []string, results []*result.Res
 		if r := results[i]; r != nil {
 			outputs := runOutputs(r, nil)
 			if !slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return s.Recording != nil }) {
-				// The HTML report shows a recording, which only run --out makes.
+				// The HTML report needs details that only run --out records.
 				outputs = slices.DeleteFunc(outputs, func(o output) bool { return o.name == htmlFile })
 			}
 			paths, err := writeOutputs(dir, outputs, plots.ForResult(r))

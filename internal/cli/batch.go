@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
 	"hotslot/internal/request"
@@ -19,19 +21,20 @@ import (
 	"hotslot/sim/cluster"
 )
 
-// A batch is the scenarios of one call of the verb run.
+// A batch is one invocation of the run command, which may cover several scenarios.
 type batch struct {
 	*Main
 	flags     *runFlags
 	files     []string
 	scenarios []*scenario.Scenario
-	violated  []*result.Result // the timelines of runs in which an invariant did not hold
+	violated  []*result.Result // timelines of the runs that violated an invariant
 	dirs      []outdir.Dir     // output directory of each scenario; nil without --out
 	written   []string         // paths of the files saved in dirs
 	timing    string           // how long the latest scenario took, printed after its result
 }
 
-// run runs the scenarios one after another and prints the results. After an interrupt it starts no further one.
+// run runs the scenarios in order and prints their results. After an interrupt,
+// the remaining scenarios are skipped.
 func (b *batch) run(ctx context.Context) error {
 	out := &printer{w: b.Stdout, format: b.flags.format, files: b.files,
 		dumps: b.flags.quiet && b.flags.dumps != nil, style: b.style()}
@@ -45,27 +48,27 @@ func (b *batch) run(ctx context.Context) error {
 	status := exitPassed
 	for i := range b.files {
 		if ctx.Err() != nil {
-			status = worse(status, b.stopped(ctx, b.files[i]))
+			status = worseStatus(status, b.reportStop(ctx, b.files[i]))
 			break
 		}
 		r, end := b.simulate(ctx, i)
 		if err := b.saveResult(i, r, out.engine); err != nil {
-			end = worse(end, b.fail(err))
+			end = worseStatus(end, b.fail(err))
 		}
 		if err := out.add(r, end); err != nil {
-			end = worse(end, b.fail(err))
+			end = worseStatus(end, b.fail(err))
 		}
 		fmt.Fprint(b.notes(), b.timing)
 		b.timing = ""
-		status = worse(status, end)
+		status = worseStatus(status, end)
 	}
 	for i := len(out.results); i < len(b.dirs); i++ {
 		b.warnIfOutdated(i)
 	}
 	if err := errors.Join(out.finish(), b.saveEvents(out.results)); err != nil {
-		status = worse(status, b.fail(err))
+		status = worseStatus(status, b.fail(err))
 	}
-	fmt.Fprintln(b.notes(), "reproduce:", reproduce(b.files, b.flags.given(decisive...)...))
+	fmt.Fprintln(b.notes(), "reproduce:", runCommandLine(b.files, b.flags.given(outputFlags...)...))
 	listFiles(b.notes(), b.written)
 	return status
 }
@@ -73,7 +76,7 @@ func (b *batch) run(ctx context.Context) error {
 // writesHTML reports whether the command's output includes an HTML report.
 func (b *batch) writesHTML() bool { return b.flags.format == htmlFormat || b.dirs != nil }
 
-// notes returns the writer for progress and notes.
+// notes returns the writer for messages that --quiet suppresses.
 func (b *batch) notes() io.Writer {
 	if b.flags.quiet {
 		return io.Discard
@@ -81,8 +84,8 @@ func (b *batch) notes() io.Writer {
 	return b.Stderr
 }
 
-// simulate runs the i-th scenario. The result may be nil.
-func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
+// simulate runs the i-th scenario and reports any error. The result may be nil.
+func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus) {
 	s, file := b.scenarios[i], b.files[i]
 	for _, note := range s.Notes() {
 		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, text.Key(note))
@@ -93,9 +96,9 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 		b.warn("%s: %v", file, err)
 		return nil, exitInternal
 	}
-	began := time.Now()
+	start := time.Now()
 	var r *result.Result
-	err = b.guard(b.reproduceFrom(file, s.Seed, s.Seeds, b.flags.given("strategy")...), func() (err error) {
+	err = b.recoverPanic(b.commandForSeeds(file, s.Seed, s.Seeds, b.flags.given("strategy")...), func() (err error) {
 		r, err = req.Run(ctx, s, b.simulateWithProgress(file, b.flags.quiet), experiment.Options{
 			Jobs:  jobs,
 			Lines: b.flags.events != "",
@@ -104,60 +107,61 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exit) {
 		})
 		return err
 	})
-	elapsed := time.Since(began)
+	elapsed := time.Since(start)
 	cached := int64(0)
 	if c := b.flags.cache; c != nil {
 		cached = c.Found.Swap(0)
 	}
-	ended := b.stopped(ctx, file)
+	ended := b.reportStop(ctx, file)
 	switch {
 	case r != nil && r.Partial && len(r.Seeds) == 0:
-		b.warn("%s: interrupted before any seed was finished under every strategy", file)
-		if b.flags.format != junitFormat { // by which build servers see an error
+		b.warn("%s: interrupted before any seed had finished for all strategies", file)
+		if b.flags.format != junitFormat { // JUnit keeps the empty result so that CI shows an error
 			r = nil
 		}
 		return r, ended
 	case r == nil:
-		b.keepLines(s, err)
-		return nil, b.fail(fmt.Errorf("%s: %w%s", file, err, b.hint(file, err)))
+		b.saveViolationTimeline(s, err)
+		return nil, b.fail(fmt.Errorf("%s: %w%s", file, err, b.bugReportHint(file, err)))
 	}
 	if cached > 0 {
-		b.timing = fmt.Sprintf("%s: %d of %d runs were in the cache\n", file, cached, len(r.Strategies)*len(r.Seeds))
+		b.timing = fmt.Sprintf("%s: %d of %d runs came from the cache\n", file, cached, len(r.Strategies)*len(r.Seeds))
 	} else {
-		b.timing = fmt.Sprintf("%s: %s\n", file, speed(r, elapsed))
+		b.timing = fmt.Sprintf("%s: %s\n", file, describeSpeed(r, elapsed))
 	}
 	b.warnIfIdle(file, s, r)
-	end := exitOfResult(r)
+	end := statusForResult(r)
 	if r.Partial {
 		end = ended
 	}
-	if errors.Is(err, cluster.ErrOverrun) { // of some strategies, which the result lacks
-		end = worse(end, b.fail(fmt.Errorf("%s: %w", file, err)))
+	if errors.Is(err, cluster.ErrOverrun) { // some strategies were too large and are missing from r
+		end = worseStatus(end, b.fail(fmt.Errorf("%s: %w", file, err)))
 	}
 	return r, end
 }
 
-// keepLines keeps the timeline of a run in which an invariant did not hold, for --events.
-func (b *batch) keepLines(s *scenario.Scenario, err error) {
+// saveViolationTimeline saves the timeline of a run that violated an invariant, for --events.
+func (b *batch) saveViolationTimeline(s *scenario.Scenario, err error) {
 	var run *experiment.RunError
 	if errors.As(err, &run) && run.Lines != nil {
 		b.violated = append(b.violated, &result.Result{Scenario: result.Scenario{File: s.File}, Lines: run.Lines})
 	}
 }
 
-// reproduceFrom returns the command that runs one file with some seeds.
-func (b *batch) reproduceFrom(file string, seed uint64, seeds int, flags ...string) string {
+// commandForSeeds returns the command line that reruns file with the given seeds.
+func (b *batch) commandForSeeds(file string, seed uint64, seeds int, flags ...string) string {
 	flags = append(flags, "--seed", strconv.FormatUint(seed, 10), "--seeds", strconv.Itoa(seeds))
-	return reproduce([]string{file}, append(flags, b.flags.given("duration", "load", "set", "allow-external-files")...)...)
+	return runCommandLine([]string{file}, append(flags, b.flags.given("duration", "load", "set", "allow-external-files")...)...)
 }
 
-// hint returns the command that repeats a fault of the simulator.
-func (b *batch) hint(file string, err error) string {
+// bugReportHint returns a request to report err, with the command line that reproduces it. It
+// returns "" if err is not a bug in the simulator.
+func (b *batch) bugReportHint(file string, err error) string {
 	var run *experiment.RunError
 	if !errors.As(err, &run) || errors.Is(err, cluster.ErrOverrun) || errors.Is(err, cluster.ErrDemand) {
 		return ""
 	}
-	hint := "; please report this line: " + b.reproduceFrom(file, run.Seed, 1, "--strategy", run.Strategy)
+	hint := ". Please report this bug with the command: " + b.commandForSeeds(file, run.Seed, 1, "--strategy", run.Strategy)
 	var fault *experiment.Panic
 	if errors.As(err, &fault) && b.Env("HOTSLOT_DEBUG") == "1" {
 		hint += "\n" + string(fault.Stack)
@@ -165,10 +169,10 @@ func (b *batch) hint(file string, err error) string {
 	return hint
 }
 
-// speed returns how fast the simulation was.
-func speed(r *result.Result, elapsed time.Duration) string {
+// describeSpeed describes how fast the simulation ran.
+func describeSpeed(r *result.Result, elapsed time.Duration) string {
 	seconds := max(elapsed, time.Microsecond).Seconds()
-	return fmt.Sprintf("%d operations in %.2f s: %.2f million simulated operations per second, "+
-		"%.2f virtual seconds per real second", r.Simulated.Operations, seconds,
+	return fmt.Sprintf("simulated %s operations in %.2f s (%.2f million per second, %.2fx real time)",
+		humanize.Comma(int64(r.Simulated.Operations)), seconds,
 		float64(r.Simulated.Operations)/1e6/seconds, r.Simulated.Seconds/seconds)
 }

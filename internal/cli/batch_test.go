@@ -54,8 +54,8 @@ func TestOut(t *testing.T) {
 	}
 }
 
-// A folder has the results of one run.
-func TestOutOfAnotherRun(t *testing.T) {
+// An output directory never mixes the results of different runs.
+func TestOutHoldsAnotherRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"a.toml", "b.toml", "c.toml"} {
 		write(t, ".", name, tiny)
@@ -63,7 +63,7 @@ func TestOutOfAnotherRun(t *testing.T) {
 	for _, tt := range []struct{ args, refused string }{
 		{"a.toml --out one/", ""},
 		{"a.toml --out one", ""},
-		{"a.toml b.toml --out one", "--out: one has results of another run. Delete them, or choose another folder"},
+		{"a.toml b.toml --out one", "--out: one has results of another run. Delete them, or choose another directory"},
 		{"a.toml b.toml --out two", ""},
 		{"b.toml a.toml --out two", ""},
 		{"a.toml --out two", "--out: two/a has results of another run"},
@@ -95,22 +95,22 @@ func TestFolders(t *testing.T) {
 	}
 }
 
-func TestOutIsTriedFirst(t *testing.T) {
+func TestOutIsCheckedBeforeSimulating(t *testing.T) {
 	file := write(t, t.TempDir(), "tiny.toml", tiny)
 	m := newMain()
 	m.Simulate = func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error) {
-		t.Error("a scenario is run")
+		t.Error("a scenario was simulated")
 		return &result.Result{}, nil
 	}
-	got := m.call(context.Background(), "run", file, "--out", file) // which is no folder
+	got := m.call(context.Background(), "run", file, "--out", file) // not a directory
 	if got.status != int(exitInternal) || got.out != "" {
-		t.Errorf("exit status %d, results %q", got.status, got.out)
+		t.Errorf("exit status %d, stdout %q", got.status, got.out)
 	}
 	contains(t, "errors", got.err, "--out: ", file)
 }
 
-// No output overwrites what the run reads, by whatever name, nor any scenario.
-func TestOutputsSpareInputs(t *testing.T) {
+// No output may overwrite a scenario or any other input, even through a symlink.
+func TestOutputsNeverOverwriteInputs(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.MkdirAll("out/b", 0o755); err != nil {
 		t.Fatal(err)
@@ -135,7 +135,7 @@ func TestOutputsSpareInputs(t *testing.T) {
 	} {
 		got := call(strings.Fields(args)...)
 		if got.status != int(exitUsage) || got.out != "" {
-			t.Errorf("%s: exit status %d, results %q", args, got.status, got.out)
+			t.Errorf("%s: exit status %d, stdout %q", args, got.status, got.out)
 		}
 		contains(t, args, got.err, want)
 	}
@@ -146,7 +146,7 @@ func TestOutputsSpareInputs(t *testing.T) {
 	}
 }
 
-func TestOutThatIsLost(t *testing.T) {
+func TestOutBecomesUnwritable(t *testing.T) {
 	folder := t.TempDir()
 	file := write(t, folder, "tiny.toml", tiny)
 	out := filepath.Join(folder, "out")
@@ -159,11 +159,12 @@ func TestOutThatIsLost(t *testing.T) {
 	if got.status != int(exitInternal) {
 		t.Errorf("exit status %d", got.status)
 	}
-	contains(t, "results", got.out, "A tiny counter") // they are not lost with the folder
+	contains(t, "results", got.out, "A tiny counter") // the result is still printed
 	contains(t, "errors", got.err, out)
 }
 
-// interrupted returns a command whose context is done once so many runs are over.
+// interrupted returns a Main and a context that is canceled after the given number
+// of runs.
 func interrupted(after int) (*Main, context.Context) {
 	ctx, cancel := context.WithCancel(context.Background())
 	m := newMain()
@@ -207,19 +208,19 @@ func TestInterrupted(t *testing.T) {
 	}
 }
 
-func TestInterruptedAtOnce(t *testing.T) {
+func TestInterruptedBeforeFirstSeed(t *testing.T) {
 	file := write(t, t.TempDir(), "tiny.toml", tiny)
 	for _, format := range formats {
 		m, ctx := interrupted(0)
 		got := m.call(ctx, "run", file, "--jobs", "1", "--format", format)
-		if format == junitFormat { // of which a build server sees the error
+		if format == junitFormat { // so that CI shows the error
 			contains(t, format, got.out, `errors="1"`, "interrupted after 0 of")
 			got.out = ""
 		}
 		if got.status != int(exitInterrupted) || got.out != "" {
-			t.Errorf("%s: exit status %d, results %q", format, got.status, got.out)
+			t.Errorf("%s: exit status %d, stdout %q", format, got.status, got.out)
 		}
-		contains(t, format, got.err, "interrupted before any seed was finished")
+		contains(t, format, got.err, "interrupted before any seed had finished")
 	}
 }
 
@@ -231,7 +232,7 @@ func TestInterruptedBetweenFiles(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	m := newMain()
 	m.Simulate = func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
-		defer cancel() // when all runs are over
+		defer cancel() // after the last run
 		return experiment.Run(ctx, s, o)
 	}
 	got := m.call(ctx, "run", "a.toml", "b.toml")
@@ -242,8 +243,8 @@ func TestInterruptedBetweenFiles(t *testing.T) {
 		"b.toml    not run     -       -       -\n")
 }
 
-// Verbs that cannot use a part of a result say that they were interrupted.
-func TestInterruptedAnswers(t *testing.T) {
+// Every long command exits with status 130 when it is interrupted.
+func TestInterruptedCommands(t *testing.T) {
 	file := write(t, t.TempDir(), "a.toml", tiny)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -256,7 +257,7 @@ func TestInterruptedAnswers(t *testing.T) {
 	}
 }
 
-// failOn returns an experiment that ends with an error for one of the files.
+// failOn returns a simulator that fails with err for one file and runs the others.
 func failOn(file string, err error) request.Simulator {
 	return func(ctx context.Context, s *scenario.Scenario, opts experiment.Options) (*result.Result, error) {
 		if s.File == file {
@@ -266,23 +267,23 @@ func failOn(file string, err error) request.Simulator {
 	}
 }
 
-func TestErrorsOfRuns(t *testing.T) {
+func TestSimulationErrors(t *testing.T) {
 	folder := t.TempDir()
 	t.Chdir(folder)
 	write(t, folder, "bad.toml", tiny)
 	write(t, folder, "good.toml", tiny)
 	for _, tt := range []struct {
 		err  error
-		want exit
+		want exitStatus
 		told string
 		row  string
 	}{
 		{&experiment.RunError{Strategy: "split", Seed: 9, Err: &checker.Violation{Seed: 9, What: "a key is lost"}},
-			exitViolation, "with seed 9: a key is lost; please report this line: " +
+			exitViolation, "with seed 9: a key is lost. Please report this bug with the command: " +
 				"simulate run bad.toml --strategy split --seed 9 --seeds 1 --duration 100ms\n",
 			"invariant violated  -       -       -\n"},
 		{&experiment.RunError{Strategy: "split", Seed: 9, Err: &experiment.Panic{Value: "index out of range"}},
-			exitInternal, "internal error: index out of range; please report this line: " +
+			exitInternal, "internal error: index out of range. Please report this bug with the command: " +
 				"simulate run bad.toml --strategy split --seed 9 --seeds 1 --duration 100ms\n",
 			"error       -       -       -\n"},
 		{fmt.Errorf("%w: far too much", cluster.ErrOverrun), exitInternal,
@@ -296,12 +297,12 @@ func TestErrorsOfRuns(t *testing.T) {
 			t.Errorf("%v: exit status %d, want %d", tt.err, got.status, tt.want)
 		}
 		contains(t, "errors", got.err, tt.told)
-		contains(t, "results", got.out, "A tiny counter", tt.row) // the other file is run all the same
+		contains(t, "results", got.out, "A tiny counter", tt.row) // the other file still runs
 	}
 }
 
-// What came of the other strategies is told where some were too large to be run.
-func TestOverrunOfSomeStrategies(t *testing.T) {
+// If some strategies are too large to simulate, the others are still reported.
+func TestSomeStrategiesTooLarge(t *testing.T) {
 	m := newMain()
 	m.Simulate = func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
 		r, err := experiment.Run(ctx, s, o)
@@ -315,8 +316,8 @@ func TestOverrunOfSomeStrategies(t *testing.T) {
 	contains(t, "errors", got.err, "strategy monster, seed 1: the run is too large")
 }
 
-// What takes too long is reported as far as it is finished, and what takes too much memory ends with another status
-// than bad usage.
+// Exceeding --max-time counts as an interrupt, and exceeding --max-memory as an
+// internal error.
 func TestLimits(t *testing.T) {
 	file := write(t, t.TempDir(), "tiny.toml", tiny)
 	got := newMain().call(context.Background(), "run", file, "--seeds", "10000", "--duration", "1h", "--max-time", "50ms")

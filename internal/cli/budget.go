@@ -28,16 +28,16 @@ func (m *Main) withBudget(cmd *cobra.Command) *cobra.Command {
 		cmd.SetContext(ctx)
 		err := run(cmd, args)
 		if errors.Is(err, exitInterrupted) {
-			return m.stopped(ctx, cmd.Name())
+			return m.reportStop(ctx, cmd.Name())
 		}
 		return err
 	}
 	return cmd
 }
 
-// stopped returns the exit status for work that ctx cut short. If the cause was
+// reportStop returns the exit status for work that ctx cut short. If the cause was
 // --max-time or --max-memory, it says so, prefixed with subject.
-func (m *Main) stopped(ctx context.Context, subject string) exit {
+func (m *Main) reportStop(ctx context.Context, subject string) exitStatus {
 	if exceeded, ok := errors.AsType[*limits.ExceededError](context.Cause(ctx)); ok {
 		m.warn("%s: %v", subject, exceeded)
 		if exceeded.OutOfMemory {

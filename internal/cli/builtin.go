@@ -14,11 +14,11 @@ import (
 // builtinNames returns the names of the built-in scenarios, such as "hot-counter"
 // and "lessons/counter". Those at the top level come first.
 func builtinNames() []string {
-	top, _ := fs.Glob(scenarios.FS, "*"+extension) // the patterns are valid
-	nested, _ := fs.Glob(scenarios.FS, "*/*"+extension)
+	top, _ := fs.Glob(scenarios.FS, "*"+scenarioExt) // the patterns are valid
+	nested, _ := fs.Glob(scenarios.FS, "*/*"+scenarioExt)
 	names := slices.Concat(top, nested)
 	for i := range names {
-		names[i] = strings.TrimSuffix(names[i], extension)
+		names[i] = strings.TrimSuffix(names[i], scenarioExt)
 	}
 	return names
 }
@@ -28,13 +28,13 @@ func builtinNames() []string {
 func findBuiltin(name string) (file string, ok bool) {
 	names := builtinNames()
 	if slices.Contains(names, name) {
-		return name + extension, true
+		return name + scenarioExt, true
 	}
 	names = slices.DeleteFunc(names, func(n string) bool { return path.Base(n) != name })
 	if len(names) != 1 {
 		return "", false
 	}
-	return names[0] + extension, true
+	return names[0] + scenarioExt, true
 }
 
 // builtinFor returns the built-in scenario that a command-line argument refers

@@ -12,24 +12,26 @@ import (
 	"hotslot/internal/outdir"
 )
 
-// cacheVariable is the environment variable with the folder of the cache, if no flag names it.
-const cacheVariable = "HOTSLOT_CACHE"
+// cacheEnv is the environment variable that provides the default for --cache.
+const cacheEnv = "HOTSLOT_CACHE"
 
 func (f flagSet) addCache(dir *string) {
-	f.add("cache", "cache results in `DIR` and rerun only what changed (default: $"+cacheVariable+")", storeIn(dir))
+	f.add("cache", "cache results in `DIR` and rerun only what changed (default: $"+cacheEnv+")", storeIn(dir))
 }
 
-// cacheIn returns the cache in a folder, or in the one that the environment names; nil without either.
-func (m *Main) cacheIn(folder string) (*experiment.Cache, error) {
-	folder = cmp.Or(folder, m.Env(cacheVariable))
-	if folder == "" {
+// openCache opens the result cache in dir, or in $HOTSLOT_CACHE if dir is empty. It
+// returns nil if neither is set. Entries are keyed by a hash of the executable, so
+// one build never reuses the results of another.
+func (m *Main) openCache(dir string) (*experiment.Cache, error) {
+	dir = cmp.Or(dir, m.Env(cacheEnv))
+	if dir == "" {
 		return nil, nil
 	}
-	if err := os.MkdirAll(folder, 0o755); err != nil {
-		return nil, fmt.Errorf("the cache: %w", err)
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return nil, fmt.Errorf("cannot use the cache: %w", err)
 	}
-	if err := outdir.CheckWritable(folder); err != nil {
-		return nil, fmt.Errorf("the cache: %w", err)
+	if err := outdir.CheckWritable(dir); err != nil {
+		return nil, fmt.Errorf("cannot use the cache: %w", err)
 	}
 	program, err := os.Executable()
 	if err != nil {
@@ -44,5 +46,5 @@ func (m *Main) cacheIn(folder string) (*experiment.Cache, error) {
 	if _, err := io.Copy(sum, file); err != nil {
 		return nil, err
 	}
-	return &experiment.Cache{Folder: folder, Program: hex.EncodeToString(sum.Sum(nil))}, nil
+	return &experiment.Cache{Folder: dir, Program: hex.EncodeToString(sum.Sum(nil))}, nil
 }

@@ -9,11 +9,12 @@ import (
 	"testing"
 )
 
-// Output with a cache is that without one, byte for byte. Only what has changed is run.
+// The cache never changes the output, and only runs whose inputs changed are
+// repeated.
 func TestCache(t *testing.T) {
-	folder := t.TempDir()
-	cache := filepath.Join(folder, "cache")
-	file := write(t, folder, "tiny.toml", tiny+inconclusive)
+	dir := t.TempDir()
+	cache := filepath.Join(dir, "cache")
+	file := write(t, dir, "tiny.toml", tiny+inconclusive)
 	check := func(what, found string, args ...string) {
 		t.Helper()
 		args = append([]string{"run", file}, args...)
@@ -27,13 +28,13 @@ func TestCache(t *testing.T) {
 		contains(t, what, got.err, found)
 	}
 	check("first", "")
-	check("again", "4 of 4 runs were in the cache")
+	check("again", "4 of 4 runs came from the cache")
 	check("as JSON", "4 of 4", "--format", "json")
 	check("recorded", "", "--format", "html", "--static")
 	check("recorded again", "4 of 4", "--format", "html", "--static")
 	check("more seeds", "4 of 6", "--seeds", "3")
 
-	write(t, folder, "tiny.toml", "# a comment\n"+strings.Replace(tiny+inconclusive, "shards = 4", "shards = 5", 1))
+	write(t, dir, "tiny.toml", "# a comment\n"+strings.Replace(tiny+inconclusive, "shards = 4", "shards = 5", 1))
 	check("one strategy changed", "2 of 4")
 	all, err := filepath.Glob(filepath.Join(cache, "*.json"))
 	if err != nil || len(all) != 4+4+2+2 {
@@ -47,23 +48,23 @@ func TestCache(t *testing.T) {
 		}
 	}
 	check("broken files", "")
-	check("mended", "4 of 4")
+	check("repaired", "4 of 4")
 	if got := call("run", file, "--cache", file); got.status != int(exitInternal) || !strings.Contains(got.err, "the cache: ") {
 		t.Errorf("a file as the cache: %+v", got)
 	}
 }
 
-// Several processes share a cache, which the environment may name.
+// Concurrent invocations can share a cache named by the environment.
 func TestSharedCache(t *testing.T) {
-	folder := t.TempDir()
-	file, want := write(t, folder, "tiny.toml", tiny), ""
+	dir := t.TempDir()
+	file, want := write(t, dir, "tiny.toml", tiny), ""
 	want = call("run", file, "--format", "json").out
 	var all sync.WaitGroup
 	for range 8 {
 		all.Go(func() {
 			m := newMain()
 			m.Env = func(name string) string {
-				return map[string]string{cacheVariable: filepath.Join(folder, "cache")}[name]
+				return map[string]string{cacheEnv: filepath.Join(dir, "cache")}[name]
 			}
 			if got := m.call(context.Background(), "run", file, "--format", "json"); got.out != want {
 				t.Errorf("got %s", got.out)
@@ -71,7 +72,7 @@ func TestSharedCache(t *testing.T) {
 		})
 	}
 	all.Wait()
-	if left, _ := filepath.Glob(filepath.Join(folder, "cache", ".*")); left != nil {
+	if left, _ := filepath.Glob(filepath.Join(dir, "cache", ".*")); left != nil {
 		t.Errorf("left behind: %v", left)
 	}
 }

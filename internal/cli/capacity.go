@@ -21,7 +21,7 @@ import (
 	"hotslot/result"
 )
 
-// capacityFlags are the flags of the verb capacity.
+// capacityFlags holds the flags of the capacity command.
 type capacityFlags struct {
 	flagSet
 	scenario.Options
@@ -58,9 +58,9 @@ failover. This takes longer, because every run includes a failover.`,
 	f.addStrategy("test only the strategies with these comma-separated `NAMES`", appendList(&f.Strategies))
 	f.addSLO(&f.Keep)
 	f.addCompleted("vary", "find the smallest sufficient value of a setting, as `PATH=MIN..MAX`, such as cluster.primaries=3..64",
-		f.vary, completeSettings)
+		f.setVary, completeSettings)
 	f.add("load", "with --vary, multiply the offered load by `FACTOR` (default 1)", parseInto(&f.question.Load, parseFactor))
-	f.add("kill", "kill these `NODES` in each run: 'primary' for the busiest primary, or a selector such as 'zone 1'", f.lose)
+	f.add("kill", "kill these `NODES` in each run: 'primary' for the busiest primary, or a selector such as 'zone 1'", f.setKill)
 	f.add("seeds", "run `N` seeds instead of the scenario's number", parseOptional(&f.Seeds, intBetween(1, noLimit)))
 	f.addSet(&f.Set)
 	f.addFormat(&f.format, answerFormats)
@@ -72,21 +72,21 @@ failover. This takes longer, because every run includes a failover.`,
 	return m.withBudget(f.cmd)
 }
 
-// vary parses a setting with a range of values.
-func (f *capacityFlags) vary(value string) error {
+// setVary parses the value of --vary.
+func (f *capacityFlags) setVary(value string) error {
 	path, values, _ := strings.Cut(value, "=")
-	from, to, is := strings.Cut(values, "..")
-	least, err1 := strconv.Atoi(from)
-	most, err2 := strconv.Atoi(to)
-	if !is || err1 != nil || err2 != nil || least < 1 || least > most {
+	from, to, ok := strings.Cut(values, "..")
+	lo, err1 := strconv.Atoi(from)
+	hi, err2 := strconv.Atoi(to)
+	if !ok || err1 != nil || err2 != nil || lo < 1 || lo > hi {
 		return fmt.Errorf("invalid range %q: expected PATH=MIN..MAX with positive integers, such as cluster.primaries=3..64", value)
 	}
-	f.question.Vary, f.question.From, f.question.To = path, least, most
+	f.question.Vary, f.question.From, f.question.To = path, lo, hi
 	return nil
 }
 
-// lose parses the place whose nodes die.
-func (f *capacityFlags) lose(value string) error {
+// setKill parses the value of --kill.
+func (f *capacityFlags) setKill(value string) error {
 	if value == "primary" {
 		value = "busiest primary"
 	}
@@ -108,12 +108,12 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	}
 	if q := &f.question; q.Vary != "" {
 		// An error here recurs in the search, which reports it.
-		if s, err := read(file, scenario.Options{Strategies: f.Strategies, Set: []string{fmt.Sprintf("%s=%d", q.Vary, q.To)}}); err == nil {
+		if s, err := readScenario(file, scenario.Options{Strategies: f.Strategies, Set: []string{fmt.Sprintf("%s=%d", q.Vary, q.To)}}); err == nil {
 			m.warnOfOverrides(file, s)
 		}
 	}
 	var err error
-	if f.question.Cache, err = m.cacheIn(f.cache); err != nil {
+	if f.question.Cache, err = m.openCache(f.cache); err != nil {
 		return m.fail(err)
 	}
 	to := destination{format: f.format, out: f.out, inputs: inputFiles([]string{file}, loaded), quiet: f.quiet}
@@ -125,13 +125,13 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		return m.fail(err)
 	}
 	f.question.Read = func(strategy string, set ...string) (*scenario.Scenario, error) { return f.read(file, strategy, set) }
-	began := time.Now()
+	start := time.Now()
 	progress := m.newProgress(file, f.quiet)
 	f.question.Progress = progress.update
 	found, err := experiment.Capacity(m.interruptible(ctx), loaded[0], f.question)
 	progress.clear()
 	if errors.Is(err, experiment.ErrUnlimited) {
-		err = misuse(err.Error())
+		err = inputError(err.Error())
 	}
 	if found == nil {
 		return m.fail(fmt.Errorf("%s: %w", file, err))
@@ -141,7 +141,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		if c := f.question.Cache; c != nil {
 			cached = fmt.Sprintf(", %d of them from the cache", c.Found.Load())
 		}
-		to.timing = fmt.Sprintf("%s: %d runs in %.1f s%s\n", text.Key(file), found.Runs, time.Since(began).Seconds(), cached)
+		to.timing = fmt.Sprintf("%s: %d runs in %.1f s%s\n", text.Key(file), found.Runs, time.Since(start).Seconds(), cached)
 	}
 	reports.Explain(found)
 	switch {
@@ -151,7 +151,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 		return exitInterrupted
 	}
 	fmt.Fprint(m.Stderr, to.timing)
-	saved := savedPart{source(), []string{file}, 0, f.Options,
+	saved := savedPart{sourceVersion(), []string{file}, 0, f.Options,
 		&experiment.Part{Hash: loaded[0].Hash, Shard: f.question.Shard, Capacity: found}}
 	if _, err := saved.Save(outdir.Dir{Path: f.out}, saved); err != nil {
 		return m.fail(err)
@@ -159,11 +159,12 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	return nil
 }
 
-// read reads a strategy with the settings of a trial. Mistakes in these are those of the flags that led to them.
+// read loads one strategy with the extra settings of a search step. Errors in those
+// settings are attributed to --vary or --kill, which produced them.
 func (f *capacityFlags) read(file, strategy string, set []string) (*scenario.Scenario, error) {
 	changed := f.Options
 	changed.Set, changed.Strategies = slices.Concat(f.Set, set), []string{strategy}
-	s, err := read(file, changed)
+	s, err := readScenario(file, changed)
 	var all scenario.Errors
 	if errors.As(err, &all) {
 		for i := range all {
@@ -175,9 +176,9 @@ func (f *capacityFlags) read(file, strategy string, set []string) (*scenario.Sce
 	return s, err
 }
 
-// printCapacity prints what a search has found.
+// printCapacity prints the result of a capacity search.
 func (m *Main) printCapacity(file string, o scenario.Options, c *result.Capacity, to destination) error {
-	if c.Lost == "" { // no other verb kills what --kill does
+	if c.Lost == "" { // run and advise have no equivalent of --kill
 		addNextSteps(c, file, o)
 	}
 	if err := capacityAnswer.deliver(m, to, c, c.Partial); err != nil {
@@ -189,8 +190,9 @@ func (m *Main) printCapacity(file string, o scenario.Options, c *result.Capacity
 	return nil
 }
 
-// addNextSteps adds two commands. One runs the first strategy that carries something, at its highest load or with the
-// value that it needs. The other seeks a cure for the first strategy for which no value is enough.
+// addNextSteps suggests two follow-up commands. One runs the first strategy that met
+// its SLOs, at the load or setting that the search found. The other runs advise on
+// the first strategy for which no value of the varied setting was enough.
 func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
 	for _, s := range slices.Backward(c.Strategies) {
 		var flags []string
@@ -207,7 +209,7 @@ func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
 			if o.Seeds != nil {
 				flags = append(flags, "--seeds", strconv.Itoa(*o.Seeds))
 			}
-			c.Shown = reproduce([]string{file}, flags...)
+			c.Shown = runCommandLine([]string{file}, flags...)
 		case c.Vary != "" && !c.Partial:
 			for _, limit := range o.Keep {
 				flags = append(flags, "--slo", limit)

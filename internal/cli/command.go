@@ -17,17 +17,18 @@ import (
 	"hotslot/reports/text"
 )
 
-// Main is the command with all that it takes from its surroundings.
+// Main is the simulate command. Its fields are everything that the command needs
+// from the outside world, so that tests can replace them.
 type Main struct {
-	Stdin          io.Reader
-	Stdout, Stderr io.Writer
-	Env            func(name string) string // the environment
-	Width          int                      // columns of the terminal that Stdout is; 0: it is none
-	Live           bool                     // Stderr is a terminal, on which a bar may move
-	Simulate       request.Simulator
-	// Catch returns a context that the first interrupt cancels, so that a simulation
-	// can report what is finished. Nil: interrupts end the command.
-	Catch func(context.Context) context.Context
+	Stdin            io.Reader
+	Stdout, Stderr   io.Writer
+	Env              func(name string) string // looks up an environment variable
+	Width            int                      // width of Stdout in columns, or 0 if it is not a terminal
+	StderrIsTerminal bool                     // whether Stderr is a terminal
+	Simulate         request.Simulator
+	// CatchInterrupt returns a context that the first interrupt cancels, so that a partial
+	// result can be reported. If CatchInterrupt is nil, an interrupt kills the process.
+	CatchInterrupt func(context.Context) context.Context
 	// Engine returns the simulator to include in HTML reports, writing a note if
 	// that takes a while. If Engine is nil, reports are static.
 	Engine func(notes io.Writer) (*page.Engine, error)
@@ -38,18 +39,18 @@ type Main struct {
 	terminal io.Writer
 }
 
-// interruptible returns the context of a simulation.
+// interruptible returns a context that the first interrupt signal cancels.
 func (m *Main) interruptible(ctx context.Context) context.Context {
-	if m.Catch == nil {
+	if m.CatchInterrupt == nil {
 		return ctx
 	}
-	return m.Catch(ctx)
+	return m.CatchInterrupt(ctx)
 }
 
 // Run runs the command line args, which exclude the program name, and returns
 // the exit status.
 //
-// A subcommand that returns an exit has already reported the outcome. Any other
+// A subcommand that returns an exitStatus has already reported the outcome. Any other
 // error is printed as a usage error.
 func (m *Main) Run(ctx context.Context, args []string) int {
 	filtered := *m
@@ -58,56 +59,55 @@ func (m *Main) Run(ctx context.Context, args []string) int {
 
 	cmd := m.rootCommand()
 	cmd.SetArgs(append([]string{}, args...)) // given nil, cobra would read os.Args
-	err := m.guard(commandLine(withoutPasswords(args)...), func() (err error) {
-		if len(args) > 0 && filepath.Ext(args[0]) == extension {
+	err := m.recoverPanic(commandLine(withoutPasswords(args)...), func() (err error) {
+		if len(args) > 0 && filepath.Ext(args[0]) == scenarioExt {
 			return fmt.Errorf("%s is not a command. To run it: %s", args[0], commandLine(append([]string{"run"}, args...)...))
 		}
 		cmd, err = cmd.ExecuteContextC(ctx)
 		return err
 	})
-	var status exit
+	var status exitStatus
 	switch {
 	case err == nil:
 		return int(exitPassed)
 	case errors.As(err, &status):
 		return int(status)
-	case errors.As(err, new(panicked)):
+	case errors.As(err, new(panicError)):
 		return int(m.fail(err))
 	}
 	m.warn("%v\nRun '%s --help' for usage.", err, cmd.CommandPath())
 	return int(exitUsage)
 }
 
-// withoutPasswords returns arguments as they may be shown.
-func withoutPasswords(words []string) []string {
-	shown := slices.Clone(words)
+// withoutPasswords returns a copy of args with credentials removed from URLs.
+func withoutPasswords(args []string) []string {
+	shown := slices.Clone(args)
 	for i := range shown {
 		shown[i] = importer.WithoutPassword(shown[i])
 	}
 	return shown
 }
 
-// A panicked is the error that guard makes of a panic.
-type panicked struct {
-	during string
-	value  any
+// A panicError is a recovered panic.
+type panicError struct {
+	command string
+	value   any
 }
 
-// Error implements error.
-func (p panicked) Error() string {
-	return fmt.Sprintf("internal error: %v; please report this line: %s (HOTSLOT_DEBUG=1 shows where)",
-		p.value, p.during)
+func (p panicError) Error() string {
+	return fmt.Sprintf("internal error: %v. Please report this bug with the command: %s (set HOTSLOT_DEBUG=1 for a stack trace)",
+		p.value, p.command)
 }
 
-// guard calls do and turns a panic into an error, since a stack trace tells users
-// nothing. HOTSLOT_DEBUG=1 lets it pass.
-func (m *Main) guard(during string, do func() error) (err error) {
+// recoverPanic calls do and converts a panic into an error that quotes command, because a
+// stack trace is of no use to users. With HOTSLOT_DEBUG=1 the panic propagates.
+func (m *Main) recoverPanic(command string, do func() error) (err error) {
 	if m.Env("HOTSLOT_DEBUG") == "1" {
 		return do()
 	}
 	defer func() {
 		if value := recover(); value != nil {
-			err = panicked{during, value}
+			err = panicError{command, value}
 		}
 	}()
 	return do()
@@ -118,13 +118,13 @@ func (m *Main) warn(format string, args ...any) {
 	fmt.Fprintf(m.Stderr, "simulate: "+format+"\n", args...)
 }
 
-// fail tells an error and returns how it ends the command.
-func (m *Main) fail(err error) exit {
+// fail prints err and returns the matching exit status.
+func (m *Main) fail(err error) exitStatus {
 	m.warn("%s", strings.ReplaceAll(err.Error(), context.Canceled.Error(), "interrupted"))
-	return exitOf(err)
+	return statusForError(err)
 }
 
-// write renders a result and writes it to standard output.
+// write renders to standard output. If render fails, nothing is written.
 func (m *Main) write(render func(io.Writer) error) error {
 	var all bytes.Buffer
 	if err := render(&all); err != nil {
@@ -134,7 +134,7 @@ func (m *Main) write(render func(io.Writer) error) error {
 	return err
 }
 
-// style returns how texts are laid out on standard output.
+// style returns the width and color settings for standard output.
 func (m *Main) style() reports.Style {
 	return reports.Style{Color: m.Width > 0 && m.Env("NO_COLOR") == "" && m.Env("TERM") != "dumb", Width: m.Width}
 }

@@ -13,7 +13,7 @@ import (
 	"hotslot/result"
 )
 
-// shellWords splits a line as a shell does: not within single quotes.
+// shellWords splits line at spaces outside single quotes, and removes the quotes.
 func shellWords(line string) (words []string) {
 	quoted := false
 	for _, word := range strings.FieldsFunc(line, func(r rune) bool {
@@ -27,23 +27,23 @@ func shellWords(line string) (words []string) {
 	return words
 }
 
-func TestFileThatCannotBeRead(t *testing.T) {
+func TestUnreadableFile(t *testing.T) {
 	file := write(t, t.TempDir(), "x.toml", tiny)
 	for _, verb := range []string{"run", "check"} {
-		got := call(verb, filepath.Join(file, "y.toml")) // a file is no folder
+		got := call(verb, filepath.Join(file, "y.toml")) // the parent is not a directory
 		if got.status != int(exitInternal) || got.out != "" {
-			t.Errorf("%s: exit status %d, results %q", verb, got.status, got.out)
+			t.Errorf("%s: exit status %d, stdout %q", verb, got.status, got.out)
 		}
 		contains(t, verb, got.err, "y.toml")
 	}
 }
 
-// A broken is a pipe that nobody reads.
-type broken struct{}
+// A failingWriter is a writer that always fails.
+type failingWriter struct{}
 
-func (broken) Write([]byte) (int, error) { return 0, errors.New("no space left") }
+func (failingWriter) Write([]byte) (int, error) { return 0, errors.New("no space left") }
 
-func TestResultsThatCannotBeWritten(t *testing.T) {
+func TestStdoutWriteError(t *testing.T) {
 	file := write(t, t.TempDir(), "x.toml", tiny)
 	for _, args := range [][]string{
 		{"run", file, "--seeds", "1"}, {"run", file, "--seeds", "1", "--format", "csv"},
@@ -52,7 +52,7 @@ func TestResultsThatCannotBeWritten(t *testing.T) {
 	} {
 		var stderr strings.Builder
 		m := newMain()
-		m.Stdout, m.Stderr = broken{}, &stderr
+		m.Stdout, m.Stderr = failingWriter{}, &stderr
 		if got := m.Run(context.Background(), args); got != int(exitInternal) {
 			t.Errorf("%v: exit status %d", args, got)
 		}
@@ -60,7 +60,7 @@ func TestResultsThatCannotBeWritten(t *testing.T) {
 	}
 }
 
-func TestPanicIsNoStackTrace(t *testing.T) {
+func TestPanicIsReportedAsError(t *testing.T) {
 	file := write(t, t.TempDir(), "x.toml", tiny)
 	m := newMain()
 	m.Simulate = func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error) {
@@ -68,32 +68,32 @@ func TestPanicIsNoStackTrace(t *testing.T) {
 	}
 	got := m.call(context.Background(), "run", file, "--seed", "7")
 	if got.status != int(exitInternal) || got.out != "" {
-		t.Errorf("exit status %d, results %q", got.status, got.out)
+		t.Errorf("exit status %d, stdout %q", got.status, got.out)
 	}
 	contains(t, "standard error", got.err, "internal error: index out of range",
 		"simulate run "+file+" --seed 7 --seeds 2", "HOTSLOT_DEBUG=1")
-	if lines := strings.Count(got.err, "\n"); lines != 2 { // with the one about reproduction
+	if lines := strings.Count(got.err, "\n"); lines != 2 { // including the "reproduce" line
 		t.Errorf("%d lines:\n%s", lines, got.err)
 	}
 
 	m.Env = func(name string) string { return map[string]string{"HOTSLOT_DEBUG": "1"}[name] }
 	defer func() {
 		if recover() == nil {
-			t.Error("HOTSLOT_DEBUG=1 holds back the panic")
+			t.Error("HOTSLOT_DEBUG=1 did not propagate the panic")
 		}
 	}()
 	m.call(context.Background(), "run", file)
 }
 
-// A bomb is a terminal that panics: a fault outside any scenario.
-type bomb struct{}
+// A panickingWriter is a writer that panics, to cause a panic outside any simulation.
+type panickingWriter struct{}
 
-func (bomb) Write([]byte) (int, error) { panic("boom") }
+func (panickingWriter) Write([]byte) (int, error) { panic("boom") }
 
 func TestPanicOutsideScenarios(t *testing.T) {
 	var stderr strings.Builder
 	m := newMain()
-	m.Stdout, m.Stderr = bomb{}, &stderr
+	m.Stdout, m.Stderr = panickingWriter{}, &stderr
 	if got := m.Run(context.Background(), []string{"slot", "a b"}); got != int(exitInternal) {
 		t.Errorf("exit status %d", got)
 	}

@@ -57,12 +57,12 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 	if err := changesAnswer.check(to); err != nil {
 		return m.fail(err)
 	}
-	cache, err := m.cacheIn(f.cache)
+	cache, err := m.openCache(f.cache)
 	if err != nil {
 		return m.fail(err)
 	}
 	both := make([]*result.Result, 2)
-	var seeds scenario.Options // of a saved result, for a scenario
+	var seeds scenario.Options // a scenario runs with the seeds of the saved result
 	for i, file := range files {
 		if !isScenarioArg(file) {
 			r, err := readResult(file)
@@ -90,7 +90,7 @@ func (m *Main) compare(ctx context.Context, files []string, f *compareFlags) err
 	}
 	c := experiment.Compare(both[0], both[1], f.maxRegression/100)
 	if len(c.Strategies) == 0 {
-		return m.fail(misuse(fmt.Sprintf("%s (%s) and %s (%s) have no strategy in common. Give those that belong together the same name",
+		return m.fail(inputError(fmt.Sprintf("%s (%s) and %s (%s) have no strategy in common. Strategies are matched by name",
 			files[0], strings.Join(c.Removed, ", "), files[1], strings.Join(c.Added, ", "))))
 	}
 	for _, s := range c.Strategies {
@@ -119,5 +119,5 @@ func isScenarioArg(arg string) bool {
 			return true
 		}
 	}
-	return filepath.Ext(arg) == extension
+	return filepath.Ext(arg) == scenarioExt
 }

@@ -7,15 +7,15 @@ import (
 )
 
 func TestCompareAndReport(t *testing.T) {
-	folder := t.TempDir()
-	file := write(t, folder, "tiny.toml", tiny)
-	slower := write(t, folder, "slower.toml", strings.Replace(tiny, "[node]", "[network]\none_way = \"130us\"\n[node]", 1))
-	if got := call("run", file, "--out", folder, "--seeds", "3", "--seed", "5"); got.status != 0 {
+	dir := t.TempDir()
+	file := write(t, dir, "tiny.toml", tiny)
+	slower := write(t, dir, "slower.toml", strings.Replace(tiny, "[node]", "[network]\none_way = \"130us\"\n[node]", 1))
+	if got := call("run", file, "--out", dir, "--seeds", "3", "--seed", "5"); got.status != 0 {
 		t.Fatal(got)
 	}
-	saved := filepath.Join(folder, "result.json")
+	saved := filepath.Join(dir, "result.json")
 
-	got := call("compare", folder, file) // its result.json
+	got := call("compare", dir, file) // reads result.json in the directory
 	contains(t, "equal", got.out, "no difference", "the same scenario file as before")
 	if got.status != 0 || strings.Contains(got.out, "STRATEGY") {
 		t.Errorf("equal inputs: exit status %d, printed %s", got.status, got.out)
@@ -36,24 +36,24 @@ func TestCompareAndReport(t *testing.T) {
 	}
 }
 
-func TestCompareSaysWhatItDoesNotCompare(t *testing.T) {
-	folder := t.TempDir()
-	file := write(t, folder, "tiny.toml", tiny)
+func TestCompareReportsUnmatchedStrategies(t *testing.T) {
+	dir := t.TempDir()
+	file := write(t, dir, "tiny.toml", tiny)
 	renamed := strings.Replace(tiny, "strategy.sharded", "strategy.split", 1)
-	got := call("compare", file, write(t, folder, "renamed.toml", renamed))
+	got := call("compare", file, write(t, dir, "renamed.toml", renamed))
 	contains(t, "one renamed", got.out, "no difference in the strategies that both have", "split: only in the second result",
 		"sharded: only in the first result")
 	if got.status != 0 {
 		t.Errorf("one renamed: exit status %d", got.status)
 	}
 	renamed = strings.Replace(renamed, "strategy.baseline", "strategy.today", 1)
-	got = call("compare", file, write(t, folder, "others.toml", renamed))
+	got = call("compare", file, write(t, dir, "others.toml", renamed))
 	contains(t, "all renamed", got.err, "(baseline, sharded)", "(today, split) have no strategy in common")
 	if got.status != int(exitUsage) || got.out != "" {
 		t.Errorf("all renamed: exit status %d, printed %q", got.status, got.out)
 	}
 	less := strings.Replace(tiny, `"3k/s"`, `"2k/s"`, 1)
-	got = call("compare", file, write(t, folder, "less.toml", less))
+	got = call("compare", file, write(t, dir, "less.toml", less))
 	contains(t, "a lower load", got.out, "nothing is worse than allowed", "the offered load differs", "as offered")
 	if got.status != 0 || strings.Contains(got.out, "WHY") {
 		t.Errorf("a lower load: exit status %d, printed %s", got.status, got.out)

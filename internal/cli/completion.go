@@ -19,7 +19,7 @@ func completeScenarios(_ *cobra.Command, _ []string, prefix string) ([]string, c
 	dir, base := filepath.Split(prefix)
 	entries, _ := os.ReadDir(cmp.Or(dir, ".")) // a missing directory has no matches
 	local := slices.ContainsFunc(entries, func(e os.DirEntry) bool {
-		return strings.HasPrefix(e.Name(), base) && (e.IsDir() || filepath.Ext(e.Name()) == extension)
+		return strings.HasPrefix(e.Name(), base) && (e.IsDir() || filepath.Ext(e.Name()) == scenarioExt)
 	})
 	if names := withPrefix(builtinNames(), prefix); !local && len(names) > 0 {
 		return names, cobra.ShellCompDirectiveNoFileComp
@@ -33,7 +33,7 @@ func completeStrategies(_ *cobra.Command, files []string, prefix string) ([]stri
 	earlier := prefix[:strings.LastIndexByte(prefix, ',')+1]
 	var names []string
 	for _, file := range files {
-		if s, err := read(file, scenario.Options{}); err == nil {
+		if s, err := readScenario(file, scenario.Options{}); err == nil {
 			for _, strategy := range s.Strategies {
 				names = append(names, earlier+strategy.Name)
 			}

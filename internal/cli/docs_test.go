@@ -15,7 +15,7 @@ import (
 	"hotslot/internal/testutil/golden"
 )
 
-// guides returns the text of README.md and of each page in docs, by path.
+// guides returns the contents of README.md and the pages in docs, keyed by path.
 func guides(t *testing.T) map[string]string {
 	t.Helper()
 	paths, _ := filepath.Glob("../../docs/*/*.md")
@@ -33,7 +33,7 @@ func guides(t *testing.T) map[string]string {
 	return texts
 }
 
-// TestCommandsInGuides parses every command that a reader can copy from the guides.
+// TestCommandsInGuides parses every command line in the documentation.
 func TestCommandsInGuides(t *testing.T) {
 	commands := regexp.MustCompile("(?:^    |`|\\| |/)simulate ([^`#|>\n]+)")
 	found := 0
@@ -52,7 +52,8 @@ func TestCommandsInGuides(t *testing.T) {
 	}
 }
 
-// TestScenariosInGuides checks every piece of a scenario in the guides. What it lacks is a workload at most.
+// TestScenariosInGuides parses every TOML snippet in the documentation. A snippet
+// may omit the workload.
 func TestScenariosInGuides(t *testing.T) {
 	blocks := regexp.MustCompile("(?s)```toml\n(.*?)```")
 	for path, text := range guides(t) {

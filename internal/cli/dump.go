@@ -15,12 +15,13 @@ import (
 	"hotslot/sim/fault"
 )
 
-// checkDumps reports a dump that no node can answer under any strategy of a scenario.
+// checkDumps returns an error if one of the dumps is impossible in every strategy of
+// s.
 func checkDumps(dumps []cluster.Dump, s *scenario.Scenario) error {
 	for _, d := range dumps {
 		why := ""
 		for i := range s.Strategies {
-			if why = unanswered(d, &s.Strategies[i].Settings); why == "" {
+			if why = dumpProblem(d, &s.Strategies[i].Settings); why == "" {
 				break
 			}
 		}
@@ -31,10 +32,11 @@ func checkDumps(dumps []cluster.Dump, s *scenario.Scenario) error {
 	return nil
 }
 
-// unanswered says why there would be no answer to a dump; "" where there may be one.
-func unanswered(d cluster.Dump, s *scenario.Settings) string {
+// dumpProblem returns the reason why d is impossible with settings s, or "" if it may
+// succeed.
+func dumpProblem(d cluster.Dump, s *scenario.Settings) string {
 	if end := s.Warmup + s.Duration; time.Duration(d.At) > end {
-		return fmt.Sprintf("t=%v is after the end of the run (%v, warm-up included). Choose an earlier t",
+		return fmt.Sprintf("t=%v is after the run ends at %v, including the warm-up. Use an earlier time",
 			time.Duration(d.At), end)
 	}
 	if lacks := s.Lacks(d.Node); lacks != "" {
@@ -42,33 +44,34 @@ func unanswered(d cluster.Dump, s *scenario.Settings) string {
 	}
 	joins := d.Node.Kind == fault.AtAdded || d.Node.Kind == fault.AtAllAdded
 	if n := fault.Added(s.Events); joins && d.Node.I >= n {
-		return fmt.Sprintf("unknown node \"added %d\": the events add %s", d.Node.I, english.Plural(n, "node", "nodes"))
+		return fmt.Sprintf("unknown node \"added %d\": the scenario's events add %s", d.Node.I, english.Plural(n, "node", "nodes"))
 	}
 	if strings.HasPrefix(d.What, "cluster ") && !s.Cluster.HasSlots() {
-		return fmt.Sprintf(`without a cluster no node answers %q. Use "info replication"`, d.What)
+		return fmt.Sprintf(`%q requires cluster mode, which this scenario does not use. Try "info replication"`, d.What)
 	}
 	return ""
 }
 
-// addDump adds a dump such as "t=12s,node=primary 1,what=cluster nodes", with or without quotes around the values.
+// addDump parses a value of --dump, such as "t=12s,node=primary 1,what=cluster
+// nodes". The values may be quoted.
 func (f *runFlags) addDump(value string) error {
-	const example = `Write one such as 't=12s,node=primary 1,what=cluster nodes'`
+	const example = `Example: --dump 't=12s,node=primary 1,what=cluster nodes'`
 	given := map[string]string{}
 	for part := range strings.SplitSeq(value, ",") {
-		key, value, is := strings.Cut(strings.TrimSpace(part), "=")
-		if !is || !slices.Contains([]string{"t", "node", "what"}, key) || given[key] != "" {
-			return fmt.Errorf("cannot read %q. %s", part, example)
+		key, value, ok := strings.Cut(strings.TrimSpace(part), "=")
+		if !ok || !slices.Contains([]string{"t", "node", "what"}, key) || given[key] != "" {
+			return fmt.Errorf("unknown or repeated field %q. %s", part, example)
 		}
 		given[key] = strings.Trim(value, `"'`)
 	}
 	for _, key := range []string{"t", "node", "what"} {
 		if given[key] == "" {
-			return fmt.Errorf("%s is missing. %s", key, example)
+			return fmt.Errorf("the field %s= is missing. %s", key, example)
 		}
 	}
 	at, err := time.ParseDuration(given["t"])
 	if err != nil || at < 0 {
-		return fmt.Errorf("t=%s is not a time. %s", given["t"], example)
+		return fmt.Errorf("t=%s is not a duration. %s", given["t"], example)
 	}
 	place, err := scenario.ParsePlace(given["node"])
 	if err != nil {
@@ -79,7 +82,7 @@ func (f *runFlags) addDump(value string) error {
 		return fmt.Errorf("%s is not a node. %s", given["node"], example)
 	}
 	what := given["what"]
-	if what == "cluster slot-stats" { // Redis requires the rest
+	if what == "cluster slot-stats" { // Redis requires these arguments
 		what += " orderby cpu-usec limit 10"
 	}
 	if err := schema.Choose("command", what, cluster.Dumps()); err != nil {

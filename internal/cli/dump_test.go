@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// What a simulated node tells is read by what reads the answers of real ones, and says what the claim s59 says it does.
-func TestToldAsByARealOne(t *testing.T) {
+// The output of --dump matches that of a real node closely enough for the importer
+// to read it.
+func TestDumpIsReadableByImporter(t *testing.T) {
 	for _, tt := range []struct{ at, nodes, info, slots, plan string }{
 		{"5s", "myself,slave", "cluster_state:ok\r\n", "0\n5460\n10.0.0.1\n", "10.0.0.1:6379  5461   5461\n"},
 		{"25s", "master,fail - ", "cluster_state:ok\r\n", "0\n5460\n10.0.0.4\n", "10.0.0.4:6379  5461   5461\n"},

@@ -12,25 +12,24 @@ import (
 	"hotslot/sim/checker"
 )
 
-// An exit is the status that the command ends with. As an error it means that the user has been told all there is, or
-// that nothing is wrong (exitPassed).
-type exit int
+// An exitStatus is a process exit code. Returned as an error, it means that the outcome has
+// already been reported to the user, so nothing more is printed.
+type exitStatus int
 
 const (
-	exitPassed       exit = 0   // all thresholds passed
-	exitInternal     exit = 1   // a fault of the simulator, a run too large, a file that cannot be read or written
-	exitUsage        exit = 2   // bad usage, or an invalid scenario
-	exitFailed       exit = 3   // a threshold failed
-	exitViolation    exit = 4   // an invariant of the simulator did not hold
-	exitInconclusive exit = 6   // no threshold failed, and some are inconclusive
-	exitInterrupted  exit = 130 // by SIGINT, as shells have it
+	exitPassed       exitStatus = 0   // all thresholds passed
+	exitInternal     exitStatus = 1   // a simulator bug, a run that is too large, or an I/O error
+	exitUsage        exitStatus = 2   // a usage error or an invalid scenario
+	exitFailed       exitStatus = 3   // a threshold failed
+	exitViolation    exitStatus = 4   // a simulator invariant was violated
+	exitInconclusive exitStatus = 6   // no threshold failed, but some were inconclusive
+	exitInterrupted  exitStatus = 130 // the shell convention for SIGINT
 )
 
-// Error implements error.
-func (e exit) Error() string { return e.String() }
+func (e exitStatus) Error() string { return e.String() }
 
-// String returns the exit as the summary of several files names it.
-func (e exit) String() string {
+// String returns the label for e in the summary of several scenarios.
+func (e exitStatus) String() string {
 	switch e {
 	case exitPassed:
 		return "passed"
@@ -48,20 +47,20 @@ func (e exit) String() string {
 	return "error"
 }
 
-// worse returns the more serious one of two exits.
-func worse(a, b exit) exit {
-	order := []exit{exitViolation, exitInternal, exitUsage, exitInterrupted, exitFailed, exitInconclusive, exitPassed}
+// worseStatus returns the more severe of two exit statuses.
+func worseStatus(a, b exitStatus) exitStatus {
+	order := []exitStatus{exitViolation, exitInternal, exitUsage, exitInterrupted, exitFailed, exitInconclusive, exitPassed}
 	return order[min(slices.Index(order, a), slices.Index(order, b))]
 }
 
-// exitOf returns how an error ends the command.
-func exitOf(err error) exit {
+// statusForError returns the exit status for err.
+func statusForError(err error) exitStatus {
 	var invalid scenario.Errors
 	var violation *checker.Violation
 	switch {
 	case errors.As(err, &violation):
 		return exitViolation
-	case errors.As(err, &invalid), errors.As(err, new(misuse)), errors.As(err, new(*outdir.ConflictError)),
+	case errors.As(err, &invalid), errors.As(err, new(inputError)), errors.As(err, new(*outdir.ConflictError)),
 		errors.Is(err, experiment.ErrNoOperations):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
@@ -70,9 +69,9 @@ func exitOf(err error) exit {
 	return exitInternal
 }
 
-// exitOfResult returns how a result ends the command.
-func exitOfResult(r *result.Result) exit {
-	n := verdicts(r)
+// statusForResult returns the exit status for r.
+func statusForResult(r *result.Result) exitStatus {
+	n := countVerdicts(r)
 	switch {
 	case r.Partial:
 		return exitInterrupted
@@ -84,8 +83,8 @@ func exitOfResult(r *result.Result) exit {
 	return exitPassed
 }
 
-// verdicts counts the thresholds of a result by verdict.
-func verdicts(r *result.Result) map[result.Verdict]int {
+// countVerdicts counts the thresholds in r by verdict.
+func countVerdicts(r *result.Result) map[result.Verdict]int {
 	n := map[result.Verdict]int{}
 	for _, t := range r.Thresholds {
 		n[t.Verdict]++

@@ -79,7 +79,7 @@ func resolveExample(args, written []string) error {
 		if dir, _, _ := strings.Cut(arg, "/"); slices.Contains(written, dir) {
 			continue
 		}
-		if _, err := read(arg, opts); err != nil {
+		if _, err := readScenario(arg, opts); err != nil {
 			return err
 		}
 	}
@@ -94,12 +94,12 @@ func TestInitEveryBuiltin(t *testing.T) {
 		if strings.Contains(name, "/") && !strings.HasPrefix(name, "templates/") {
 			continue // slow to load, and checked by package scenario
 		}
-		file := "copies/" + name + extension
+		file := "copies/" + name + scenarioExt
 		if got := call("init", file, "--from", name); got.status != 0 {
 			t.Fatalf("%s: %+v", name, got)
 		}
-		builtin, err1 := read(name, scenario.Options{})
-		copied, err2 := read(file, scenario.Options{})
+		builtin, err1 := readScenario(name, scenario.Options{})
+		copied, err2 := readScenario(file, scenario.Options{})
 		if err := errors.Join(err1, err2); err != nil {
 			t.Fatal(err)
 		}

@@ -53,7 +53,7 @@ Run "simulate list scenarios" to see all the other built-in scenarios.`,
 // initScenario copies the built-in scenario named from to file, or to a file in
 // the current directory if file is empty.
 func (m *Main) initScenario(file, from string) error {
-	from = strings.TrimSuffix(from, extension)
+	from = strings.TrimSuffix(from, scenarioExt)
 	source, ok := findBuiltin(from)
 	if !ok {
 		return fmt.Errorf("--from: unknown scenario %q. %s", from, suggestBuiltin(from))
@@ -61,8 +61,8 @@ func (m *Main) initScenario(file, from string) error {
 	if file == "" {
 		file = path.Base(source)
 	}
-	if filepath.Ext(file) != extension {
-		return fmt.Errorf("a scenario file must end in %s. Try: %s", extension, commandLine("init", file+extension))
+	if filepath.Ext(file) != scenarioExt {
+		return fmt.Errorf("a scenario file must end in %s. Try: %s", scenarioExt, commandLine("init", file+scenarioExt))
 	}
 	s, err := readBuiltin(source, scenario.Options{})
 	if err != nil {
@@ -100,7 +100,7 @@ func (m *Main) initScenario(file, from string) error {
 		}
 		fmt.Fprintf(&created, "Created %s\n", text.Key(f.name))
 	}
-	return m.print(created.String() + "To run it: " + reproduce([]string{file}) + "\n")
+	return m.print(created.String() + "To run it: " + runCommandLine([]string{file}) + "\n")
 }
 
 // suggestBuiltin returns a sentence that helps to find the built-in scenario that

@@ -39,27 +39,28 @@ With --out, the page is written to a directory that any web server can host.`,
 	return cmd
 }
 
-func (m *Main) learn(ctx context.Context, folder string) (err error) {
-	open := folder == ""
+func (m *Main) learn(ctx context.Context, dir string) (err error) {
+	open := dir == ""
 	if open {
-		if folder, err = os.MkdirTemp("", "hotslot-"); err != nil {
+		if dir, err = os.MkdirTemp("", "hotslot-"); err != nil {
 			return m.fail(err)
 		}
 	}
-	path := filepath.Join(folder, lessonsFile)
-	if err := m.writeLessons(ctx, outdir.Dir{Path: folder}); err != nil {
+	path := filepath.Join(dir, lessonsFile)
+	if err := m.writeLessons(ctx, outdir.Dir{Path: dir}); err != nil {
 		return m.fail(err)
 	}
-	fmt.Fprintln(m.Stderr, "the lessons are in", path)
+	fmt.Fprintln(m.Stderr, "wrote the lessons to", path)
 	if open {
-		return m.open(path)
+		return m.openBrowser(path)
 	}
 	return nil
 }
 
 const lessonsFile = "index.html"
 
-// writeLessons writes the page with the lessons, of which the first is simulated here.
+// writeLessons writes the lessons page. The first lesson is simulated in advance so
+// that the page has a result to show right away.
 func (m *Main) writeLessons(ctx context.Context, dir outdir.Dir) error {
 	if err := dir.Check(lessonsFile); err != nil {
 		return fmt.Errorf("--out: %w", err)
@@ -86,14 +87,15 @@ func (m *Main) writeLessons(ctx context.Context, dir outdir.Dir) error {
 	return err
 }
 
-// open opens a file in the browser. If that fails, the user has been told where it is.
-func (m *Main) open(path string) error {
+// openBrowser opens path in the default browser. Failure is only a warning, because the
+// path has already been printed.
+func (m *Main) openBrowser(path string) error {
 	opener := map[string]string{"darwin": "open", "windows": "explorer"}[runtime.GOOS]
 	if opener == "" {
 		opener = "xdg-open"
 	}
 	if err := exec.Command(opener, path).Start(); err != nil {
-		fmt.Fprintln(m.Stderr, "no browser opens:", err)
+		fmt.Fprintln(m.Stderr, "could not open a browser:", err)
 	}
 	return nil
 }

@@ -19,44 +19,44 @@ import (
 	"hotslot/workloads/recording"
 )
 
-// A topic is a kind of thing that can be listed, with rows of a name and its meaning.
+// A topic is an argument of the list command.
 type topic struct {
 	name, title string
 	rows        func() ([][]string, error)
-	also        string // an older name
+	alias       string // another accepted name
 }
 
 func topics() []topic {
 	nameAlone := func(name string) []string { return []string{name} }
 	return []topic{
-		{"settings", "Settings of a scenario file", pointToSettings, ""},
+		{"settings", "Scenario settings", settingsHint, ""},
 		{"scenarios", "Built-in scenarios", listScenarios, ""},
-		{"profiles", "Cost profiles of nodes", rowsOf(cost.Profiles, func(name string) []string {
+		{"profiles", "CPU cost profiles for nodes", rowsOf(cost.Profiles, func(name string) []string {
 			_, about, _ := cost.Profile(name)
 			return []string{name, about}
 		}), ""},
-		{"versions", "Versions, and the releases whose rules they have", rowsOf(gossip.Versions, func(name string) []string {
+		{"versions", "Server versions and the releases they model", rowsOf(gossip.Versions, func(name string) []string {
 			_, about, _ := gossip.Version(name)
 			return []string{name, about}
 		}), ""},
-		{"clusters", "Kinds of clusters, and alternatives to a cluster",
+		{"clusters", "Deployment types: Redis Cluster and its alternatives",
 			rowsOf(scenario.Kinds, func(k scenario.KindInfo) []string { return []string{string(k.Name), k.Meaning} }), ""},
 		{"libraries", "Client libraries", rowsOf(scenario.Libraries, nameAlone), ""},
-		{"curves", "Popularity curves", rowsOf(workloads.Curves, nameAlone), ""},
-		{"presets", "Presets of workloads",
+		{"curves", "Key popularity distributions", rowsOf(workloads.Curves, nameAlone), ""},
+		{"presets", "Workload presets",
 			rowsOf(workloads.Presets, func(p workloads.Preset) []string { return []string{p.Name, p.About} }), ""},
-		{"commands", "Commands of Redis, by the one that each runs as", listCommands, "recorded"},
-		{"metrics", "Metrics of thresholds", listMetrics, ""},
-		{"rules", "Rules of findings",
+		{"commands", "Simulated commands and the Redis commands they stand for", listCommands, "recorded"},
+		{"metrics", "Metrics for thresholds", listMetrics, ""},
+		{"rules", "Diagnostic rules that produce findings",
 			rowsOf(measurement.Rules, func(r measurement.Rule) []string { return []string{r.Name, r.Meaning} }), ""},
-		{"actions", "Actions of events", rowsOf(scenario.Actions, func(a scenario.Action) []string {
-			return []string{a.Name, a.Meaning + "; takes " + strings.Join(a.Keys, ", ")}
+		{"actions", "Actions that events can perform", rowsOf(scenario.Actions, func(a scenario.Action) []string {
+			return []string{a.Name, a.Meaning + "; settings: " + strings.Join(a.Keys, ", ")}
 		}), "events"},
-		{"timeline", "Timeline events", rowsOf(scenario.EventKinds, nameAlone), "kinds"},
+		{"timeline", "Event types in the timeline", rowsOf(scenario.EventKinds, nameAlone), "kinds"},
 	}
 }
 
-// rowsOf returns a function that lists things, a row for each.
+// rowsOf returns a function that converts each element of all() to a table row.
 func rowsOf[T any](all func() []T, row func(T) []string) func() ([][]string, error) {
 	return func() (rows [][]string, _ error) {
 		for _, one := range all() {
@@ -119,7 +119,7 @@ the Redis name follows in parentheses. You can search by either name.`,
 // list prints the rows of one topic.
 func (m *Main) list(name string) error {
 	for _, t := range topics() {
-		if t.name == name || t.also == name {
+		if t.name == name || t.alias == name {
 			rows, err := t.rows()
 			if err != nil {
 				return m.fail(err)
@@ -150,7 +150,7 @@ func (m *Main) listAll() error {
 func listScenarios() (rows [][]string, err error) {
 	for _, name := range builtinNames() {
 		var header struct{ Title string }
-		if _, err := toml.DecodeFS(scenarios.FS, name+extension, &header); err != nil {
+		if _, err := toml.DecodeFS(scenarios.FS, name+scenarioExt, &header); err != nil {
 			return nil, err
 		}
 		rows = append(rows, []string{name, header.Title})
@@ -158,7 +158,8 @@ func listScenarios() (rows [][]string, err error) {
 	return rows, nil
 }
 
-// listMetrics lists the metrics of thresholds, with units and selectors.
+// listMetrics lists the metrics that thresholds can use, with their units and
+// selectors.
 func listMetrics() ([][]string, error) {
 	var rows [][]string
 	for _, m := range measurement.Metrics() {
@@ -184,7 +185,8 @@ func listMetrics() ([][]string, error) {
 	return rows, nil
 }
 
-// listCommands lists which commands run as each simulated one, and which recordings leave out.
+// listCommands lists the Redis commands that map to each simulated command, followed
+// by those that are skipped in recordings.
 func listCommands() ([][]string, error) {
 	var rows [][]string
 	like, left := recording.Likes()
@@ -193,5 +195,5 @@ func listCommands() ([][]string, error) {
 			rows = append(rows, []string{c.String(), strings.Join(like[c], ", ")})
 		}
 	}
-	return append(rows, []string{"left out", strings.Join(left, ", ")}), nil
+	return append(rows, []string{"skipped", strings.Join(left, ", ")}), nil
 }

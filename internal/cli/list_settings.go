@@ -9,19 +9,21 @@ import (
 	"hotslot/reports/text"
 )
 
-// pointToSettings replaces the settings in the list of all topics, which would be twice as long.
-func pointToSettings() ([][]string, error) {
-	return [][]string{{"simulate list settings", "all of them, with defaults"},
-		{"simulate list settings client", "those of a table, or of a word such as ttl or cluster-node-timeout"}}, nil
+// settingsHint stands in for the settings in the list of all topics, where they
+// would double the length.
+func settingsHint() ([][]string, error) {
+	return [][]string{{"simulate list settings", "lists all settings with their defaults"},
+		{"simulate list settings client", "lists one table; keywords such as ttl or cluster-node-timeout also work"}}, nil
 }
 
-// listSettings prints the settings: those of a table or of a name or, if there are none, those that speak of it.
+// listSettings prints the settings or tables called name. If there are none, it
+// prints the settings whose description mentions name.
 func (m *Main) listSettings(name string) error {
-	tables := settingsWith(func(s *scenario.Setting) bool {
+	tables := formatSettings(func(s *scenario.Setting) bool {
 		return strings.Contains("."+s.Path+".", "."+name+".") || s.Called(name)
 	})
 	if tables == nil {
-		tables = settingsWith(func(s *scenario.Setting) bool {
+		tables = formatSettings(func(s *scenario.Setting) bool {
 			return strings.Contains(strings.ToLower(s.Path+" "+s.Text()), strings.ToLower(name))
 		})
 	}
@@ -31,8 +33,9 @@ func (m *Main) listSettings(name string) error {
 	return m.print(strings.Join(tables, "\n"))
 }
 
-// settingsWith lays out the settings for which a function is true, table by table.
-func settingsWith(wanted func(*scenario.Setting) bool) (tables []string) {
+// formatSettings formats the settings for which wanted returns true, with one string
+// per TOML table.
+func formatSettings(wanted func(*scenario.Setting) bool) (tables []string) {
 	for _, settings := range scenario.AllSettings() {
 		var rows [][]string
 		for _, s := range settings {
@@ -47,9 +50,9 @@ func settingsWith(wanted func(*scenario.Setting) bool) (tables []string) {
 	return tables
 }
 
-// unknownSetting suggests the nearest setting, or table.
+// unknownSetting returns an error that suggests the closest setting or table.
 func unknownSetting(name string) error {
-	var parts, paths []string // paths: of settings and of the tables that they are in
+	var parts, paths []string // single names, and dotted paths of settings and tables
 	for _, settings := range scenario.AllSettings() {
 		for _, s := range settings {
 			names := strings.Split(s.Path, ".")
@@ -65,8 +68,9 @@ func unknownSetting(name string) error {
 	return fmt.Errorf("unknown setting %q%s", name, schema.Suggest(name, parts))
 }
 
-// nearestPath returns the setting that a path with a mistake means: in the table with the most similar name, the one
-// with the most similar name. The names of workloads and events do not matter.
+// nearestPath returns the known path that a misspelled path most likely means. It
+// matches the first element and then the last, ignoring workload and event names in
+// between.
 func nearestPath(path string, known []string) (near string) {
 	table, _, dotted := strings.Cut(path, ".")
 	if !dotted {

@@ -18,17 +18,17 @@ import (
 	"hotslot/result"
 )
 
-// extension is that of scenario files.
-const extension = ".toml"
+// scenarioExt is the file name extension of scenarios.
+const scenarioExt = ".toml"
 
-// A misuse is an error about an argument that cannot be a scenario.
-type misuse string
+// An inputError is an error in the user's input. It results in exitUsage, but without the
+// pointer to --help.
+type inputError string
 
-// Error implements error.
-func (m misuse) Error() string { return string(m) }
+func (m inputError) Error() string { return string(m) }
 
-// read reads the scenario that arg names: a file, or else a built-in scenario.
-func read(arg string, opts scenario.Options) (*scenario.Scenario, error) {
+// readScenario reads the scenario that arg names: a file, or else a built-in scenario.
+func readScenario(arg string, opts scenario.Options) (*scenario.Scenario, error) {
 	if file, ok := builtinFor(arg); ok {
 		return readBuiltin(file, opts)
 	}
@@ -39,16 +39,17 @@ func read(arg string, opts scenario.Options) (*scenario.Scenario, error) {
 	return s, nil
 }
 
-// load reads all scenario files and prints all mistakes in them. Scenarios with mistakes are nil.
-func (m *Main) load(files []string, opts scenario.Options) (loaded []*scenario.Scenario, status exit) {
+// load reads the named scenarios and prints all their errors. An invalid scenario is
+// nil in the result.
+func (m *Main) load(files []string, opts scenario.Options) (loaded []*scenario.Scenario, status exitStatus) {
 	for _, file := range files {
 		if _, ok := builtinFor(file); ok {
 			m.warn("using the built-in scenario %s", file)
 		}
-		s, err := read(file, opts)
+		s, err := readScenario(file, opts)
 		if err != nil {
-			m.tellOf(err, file, len(files) > 1)
-			status = worse(status, exitOf(err))
+			m.printScenarioErrors(err, file, len(files) > 1)
+			status = worseStatus(status, statusForError(err))
 		} else {
 			m.warnOfOverrides(file, s)
 		}
@@ -57,9 +58,9 @@ func (m *Main) load(files []string, opts scenario.Options) (loaded []*scenario.S
 	return loaded, status
 }
 
-// tellOf prints the mistakes in a file as compilers do. If a flag is wrong for one of
-// several files, it names that file.
-func (m *Main) tellOf(err error, file string, several bool) {
+// printScenarioErrors prints the errors in a scenario in the usual file:line format. If there are
+// several scenarios, an error in a flag also names the one it applies to.
+func (m *Main) printScenarioErrors(err error, file string, several bool) {
 	var all scenario.Errors
 	if !errors.As(err, &all) {
 		m.fail(err)
@@ -73,28 +74,29 @@ func (m *Main) tellOf(err error, file string, several bool) {
 	}
 }
 
-// explainFile replaces the error of a file that cannot be a scenario by a remedy.
+// explainFile replaces err, from reading file, with a more helpful error if the file
+// is missing, empty, a directory or not a scenario at all.
 func explainFile(file string, err error) error {
 	info, statErr := os.Stat(file)
 	switch {
 	case errors.As(err, new(scenario.Errors)):
 		if statErr == nil && info.Mode().IsRegular() && info.Size() == 0 {
-			return misuse(file + " is empty")
+			return inputError(file + " is empty")
 		}
 		if text, _ := os.ReadFile(file); isClusterNodes(string(text)) {
-			return misuse(file + " is CLUSTER NODES output, not a scenario. To plan slot migrations: " +
+			return inputError(file + " is CLUSTER NODES output, not a scenario. To plan slot migrations: " +
 				commandLine("plan", "rebalance", "--nodes", file))
 		}
 	case errors.Is(err, fs.ErrNotExist) && file == "-":
-		return misuse("a scenario cannot be read from standard input. Save it to a file")
+		return inputError("a scenario cannot be read from standard input. Save it to a file")
 	case errors.Is(err, fs.ErrNotExist):
-		hint := siblingOf(file)
-		if near := schema.Near(stem(file), builtinNames()); hint == "" && near != "" {
+		hint := suggestSibling(file)
+		if near := schema.Near(scenarioName(file), builtinNames()); hint == "" && near != "" {
 			hint = fmt.Sprintf(". Did you mean the built-in scenario %q?", near)
 		}
-		return misuse(file + " does not exist" + hint)
+		return inputError(file + " does not exist" + hint)
 	case statErr == nil && info.IsDir():
-		return misuse(file + " is a directory. To use the scenarios in it: " + filepath.Join(file, "*"+extension))
+		return inputError(file + " is a directory. To use the scenarios in it: " + filepath.Join(file, "*"+scenarioExt))
 	}
 	return err
 }
@@ -104,27 +106,28 @@ func isClusterNodes(text string) bool {
 	return e.ReadFrom("", strings.NewReader(text)) == nil && len(e.Nodes) > 0
 }
 
-// siblingOf suggests the scenario in a file's folder with the nearest name; "" if none is near.
-func siblingOf(file string) string {
-	folder := filepath.Dir(file)
-	entries, err := os.ReadDir(folder)
+// suggestSibling returns a "Did you mean" suffix that names a similar scenario in the
+// same directory as file, or "" if there is none.
+func suggestSibling(file string) string {
+	dir := filepath.Dir(file)
+	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return "" // there is no such folder either
+		return "" // the directory does not exist either
 	}
 	var names []string
 	for _, e := range entries {
-		if filepath.Ext(e.Name()) == extension {
-			names = append(names, stem(e.Name()))
+		if filepath.Ext(e.Name()) == scenarioExt {
+			names = append(names, scenarioName(e.Name()))
 		}
 	}
-	if near := schema.Near(stem(file), names); near != "" {
-		return fmt.Sprintf(". Did you mean %q?", filepath.Join(folder, near+extension))
+	if near := schema.Near(scenarioName(file), names); near != "" {
+		return fmt.Sprintf(". Did you mean %q?", filepath.Join(dir, near+scenarioExt))
 	}
 	return ""
 }
 
-// stem returns a scenario's name: that of its file without folder and extension.
-func stem(file string) string { return strings.TrimSuffix(filepath.Base(file), extension) }
+// scenarioName returns the base name of file without the .toml extension.
+func scenarioName(file string) string { return strings.TrimSuffix(filepath.Base(file), scenarioExt) }
 
 // warnOfOverrides warns if flags replaced settings that distinguish the
 // strategies of s.

@@ -1,4 +1,9 @@
 // Package cli implements the simulate command.
+//
+// Each subcommand has a file of the same name that defines its flags and help and
+// calls the package that does the work. [Execute] is the entry point. Tests use
+// [Main] instead, which lets them replace the standard streams, the environment
+// and the simulator.
 package cli
 
 import (
@@ -23,23 +28,24 @@ import (
 func Execute(engineSource fs.FS) int {
 	limits.TuneRuntime()
 	m := Main{
-		Stdin:    os.Stdin,
-		Stdout:   os.Stdout,
-		Stderr:   os.Stderr,
-		Env:      os.Getenv,
-		Width:    terminalWidth(os.Stdout),
-		Live:     term.IsTerminal(int(os.Stderr.Fd())),
-		Simulate: experiment.Run,
-		Catch:    catch,
-		Engine:   func(notes io.Writer) (*page.Engine, error) { return enginebuild.Load(engineSource, notes) },
+		Stdin:            os.Stdin,
+		Stdout:           os.Stdout,
+		Stderr:           os.Stderr,
+		Env:              os.Getenv,
+		Width:            terminalWidth(os.Stdout),
+		StderrIsTerminal: term.IsTerminal(int(os.Stderr.Fd())),
+		Simulate:         experiment.Run,
+		CatchInterrupt:   catchInterrupt,
+		Engine:           func(notes io.Writer) (*page.Engine, error) { return enginebuild.Load(engineSource, notes) },
 	}
 	return m.Run(context.Background(), os.Args[1:])
 }
 
-// catch returns a context that the first SIGINT or SIGTERM cancels, so that what is finished by then is reported. The
-// second signal kills: unlike signal.NotifyContext, this stops catching signals before it cancels, so that the second
-// one cannot come too early.
-func catch(parent context.Context) context.Context {
+// catchInterrupt returns a context that the first SIGINT or SIGTERM cancels, so that finished
+// runs can still be reported. A second signal kills the process. Unlike
+// signal.NotifyContext, it restores the default handler before it cancels the
+// context, so the second signal is never swallowed.
+func catchInterrupt(parent context.Context) context.Context {
 	ctx, cancel := context.WithCancel(parent)
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)

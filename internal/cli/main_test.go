@@ -18,7 +18,7 @@ import (
 	"hotslot/internal/experiment"
 )
 
-// tiny is a scenario of a few thousand operations. Its first threshold holds.
+// tiny is a scenario with a few thousand operations and a threshold that passes.
 const tiny = `
 title    = "A tiny counter"
 seeds    = 2
@@ -39,24 +39,25 @@ shards = 4
 "*" = ["errors.rate == 0"]
 `
 
-// Thresholds for the end of tiny.
+// Thresholds to append to tiny.
 const (
 	failing      = "baseline = [\"throughput > 1M/s\"]\n"
-	inconclusive = "baseline = [\"throughput > 3k/s\"]\n" // which is the rate
+	inconclusive = "baseline = [\"throughput > 3k/s\"]\n" // exactly the offered load
 )
 
-// An outcome is what a call of the command left behind.
+// An outcome is the exit status and output of one invocation.
 type outcome struct {
 	status   int
 	out, err string
 }
 
-// newMain returns a command that runs real experiments, without environment and terminal.
+// newMain returns a Main that runs real simulations, with an empty environment and
+// no terminal.
 func newMain() *Main {
 	return &Main{Env: func(string) string { return "" }, Simulate: experiment.Run}
 }
 
-// call calls a command.
+// call runs m with args and captures its output.
 func (m *Main) call(ctx context.Context, args ...string) outcome {
 	var out, err bytes.Buffer
 	m.Stdout, m.Stderr = &out, &err
@@ -64,10 +65,10 @@ func (m *Main) call(ctx context.Context, args ...string) outcome {
 	return outcome{status, out.String(), err.String()}
 }
 
-// call calls the command as a shell without a terminal would.
+// call runs the command without a terminal.
 func call(args ...string) outcome { return newMain().call(context.Background(), args...) }
 
-// write writes a scenario into the folder and returns its path.
+// write creates a file in dir and returns its path.
 func write(t *testing.T, folder, name string, text ...string) string {
 	t.Helper()
 	path := filepath.Join(folder, name)
@@ -77,46 +78,48 @@ func write(t *testing.T, folder, name string, text ...string) string {
 	return path
 }
 
-// contains fails the test unless text has all of the wanted in it.
+// contains reports an error for each wanted string that text does not contain.
 func contains(t *testing.T, what, text string, wanted ...string) {
 	t.Helper()
 	for _, want := range wanted {
 		if !strings.Contains(text, want) {
-			t.Errorf("%s lacks %q:\n%s", what, want, text)
+			t.Errorf("%s does not contain %q:\n%s", what, want, text)
 		}
 	}
 }
 
-// asProcess is the variable of the environment that makes the test's own binary stand for a process of the command.
+// asProcess is the environment variable that makes the test binary act as the
+// command.
 const asProcess = "SIMULATE_PROCESS"
 
 func TestMain(m *testing.M) {
 	switch os.Getenv(asProcess) {
 	case "main":
 		os.Exit(Execute(hotslot.EngineSource))
-	case "deaf": // to all but the second signal
-		ctx := catch(context.Background())
+	case "stubborn": // keeps running after the first signal
+		ctx := catchInterrupt(context.Background())
 		fmt.Println("ready")
 		<-ctx.Done()
-		fmt.Println("told")
+		fmt.Println("canceled")
 		select {}
 	}
 	testscript.Main(m, map[string]func(){"simulate": func() { os.Exit(Execute(hotslot.EngineSource)) }})
 }
 
-// process returns a process of the test's own binary, to be started.
+// process returns a command that runs the test binary in the given role; see
+// TestMain.
 func process(t *testing.T, as string, args ...string) *exec.Cmd {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
-		t.Skip("no processes here:", err)
+		t.Skip("cannot find the test binary:", err)
 	}
 	command := exec.CommandContext(t.Context(), self, args...)
 	command.Env = append(os.Environ(), asProcess+"="+as)
 	return command
 }
 
-// interrupt sends a process the signal of Ctrl-C.
+// interrupt sends SIGINT to a process.
 func interrupt(t *testing.T, command *exec.Cmd) {
 	t.Helper()
 	if err := command.Process.Signal(os.Interrupt); err != nil {
@@ -153,13 +156,14 @@ func TestFirstSignalEndsTheRun(t *testing.T) {
 		time.Sleep(time.Millisecond)
 	}
 	interrupt(t, command)
-	command.Wait() // its error is the exit status
+	command.Wait() // the exit status is checked below
 	if got := command.ProcessState.ExitCode(); got != int(exitInterrupted) {
 		t.Errorf("exit status %d, want %d", got, exitInterrupted)
 	}
 }
 
-// What reads its input is no simulation, of which something could be told.
+// While the command reads its input there is no partial result to report, so the
+// first signal kills it.
 func TestSignalEndsReading(t *testing.T) {
 	t.Parallel()
 	command := process(t, "main", "plan", "rebalance", "--nodes", "-")
@@ -172,15 +176,15 @@ func TestSignalEndsReading(t *testing.T) {
 		t.Fatal(err)
 	}
 	interrupt(t, command)
-	command.Wait() // its error is the exit status
+	command.Wait() // the exit status is checked below
 	if command.ProcessState.Exited() {
-		t.Errorf("exit status %d, though nobody caught the signal", command.ProcessState.ExitCode())
+		t.Errorf("exit status %d, want the signal to kill the process", command.ProcessState.ExitCode())
 	}
 }
 
 func TestSecondSignalKills(t *testing.T) {
 	t.Parallel()
-	command := process(t, "deaf")
+	command := process(t, "stubborn")
 	pipe, err := command.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -189,14 +193,14 @@ func TestSecondSignalKills(t *testing.T) {
 		t.Fatal(err)
 	}
 	said := bufio.NewScanner(pipe)
-	for _, want := range []string{"ready", "told"} {
+	for _, want := range []string{"ready", "canceled"} {
 		if !said.Scan() || said.Text() != want {
-			t.Fatalf("the process said %q, want %q", said.Text(), want)
+			t.Fatalf("the process printed %q, want %q", said.Text(), want)
 		}
 		interrupt(t, command)
 	}
-	command.Wait() // its error is the signal
+	command.Wait() // the exit status is checked below
 	if got := command.ProcessState.ExitCode(); got != -1 {
-		t.Errorf("exit status %d, want none: it was killed", got)
+		t.Errorf("exit status %d, want -1 (killed by a signal)", got)
 	}
 }

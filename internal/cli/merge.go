@@ -9,9 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/dustin/go-humanize/english"
+	"github.com/spf13/cobra"
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
@@ -24,44 +23,45 @@ func (f flagSet) addShard(p *experiment.Shard, env func(string) string) {
 		func(s string) (err error) { *p, err = experiment.ParseShard(s, env); return err })
 }
 
-// A savedPart is a part with what it takes to read its scenario again.
+// A savedPart is a partial result together with the arguments that merge needs to
+// reload its scenario.
 type savedPart struct {
 	Version string           `json:"version"`
-	Files   []string         `json:"files"` // of the call
-	File    int              `json:"file"`  // which of them it is a part of
+	Files   []string         `json:"files"` // all scenario arguments
+	File    int              `json:"file"`  // index in Files of this part's scenario
 	Options scenario.Options `json:"options"`
 	*experiment.Part
 }
 
-// question returns all that decides a part beside its scenario and its number.
-func (p *savedPart) question() string {
+// invocationKey returns a string that is the same for all parts of one invocation.
+func (p *savedPart) invocationKey() string {
 	asked := []any{p.Files, p.Options}
 	if c := p.Capacity; c != nil {
 		asked = append(asked, c.Load, c.Vary, c.From, c.To, c.Lost)
 	}
-	text, _ := json.Marshal(asked) // of what was JSON before
+	text, _ := json.Marshal(asked) // cannot fail, because the values were decoded from JSON
 	return string(text)
 }
 
-// runPart runs a part of each scenario and writes it into its folder.
+// runPart runs this shard's share of each scenario and saves it for merge.
 func (b *batch) runPart(ctx context.Context) error {
 	for i, s := range b.scenarios {
 		progress := b.newProgress(b.files[i], b.flags.quiet)
-		p, err := experiment.RunPart(ctx, s, b.flags.part,
+		p, err := experiment.RunPart(ctx, s, b.flags.shard,
 			experiment.Options{Jobs: b.flags.jobs, Cache: b.flags.cache, Progress: progress.update})
 		progress.clear()
 		if ctx.Err() != nil {
-			return b.stopped(ctx, b.files[i])
+			return b.reportStop(ctx, b.files[i])
 		}
 		if err != nil {
 			return b.fail(fmt.Errorf("%s: %w", b.files[i], err))
 		}
-		saved := savedPart{source(), b.files, i, b.flags.Options, p}
+		saved := savedPart{sourceVersion(), b.files, i, b.flags.Options, p}
 		path, err := saved.Save(b.dirs[i], saved)
 		if err != nil {
 			return b.fail(err)
 		}
-		fmt.Fprintf(b.notes(), "%s: %s in %s\n", b.files[i], english.Plural(len(p.Runs), "run", "runs"), path)
+		fmt.Fprintf(b.notes(), "%s: saved %s to %s\n", b.files[i], english.Plural(len(p.Runs), "run", "runs"), path)
 	}
 	return nil
 }
@@ -87,47 +87,48 @@ be in one directory or in several. Missing or duplicate parts are an error.`,
 	return cmd
 }
 
-// readParts reads the parts in some folders and in their folders, which must all be of one call. It returns one of them,
-// and all by scenario.
-func readParts(folders []string) (first *savedPart, parts [][]*experiment.Part, err error) {
+// readParts reads the partial results in dirs and their subdirectories, which must
+// all come from the same command line. It returns the first one, and all of them
+// grouped by scenario.
+func readParts(dirs []string) (first *savedPart, parts [][]*experiment.Part, err error) {
 	var paths []string
-	for _, folder := range folders {
-		found, err := experiment.FindParts(folder)
+	for _, dir := range dirs {
+		found, err := experiment.FindParts(dir)
 		if err != nil {
 			return nil, nil, err
 		}
 		paths = append(paths, found...)
 	}
 	if paths == nil {
-		return nil, nil, fmt.Errorf("no parts in %s. Make them with: simulate run FILE --shard 1/2 --out DIR", strings.Join(folders, ", "))
+		return nil, nil, fmt.Errorf("no partial results in %s. Create them with: simulate run FILE --shard 1/2 --out DIR", strings.Join(dirs, ", "))
 	}
 	for _, path := range paths {
 		p := new(savedPart)
 		err := experiment.LoadPart(path, p)
 		switch {
-		case p.Version != "" && p.Version != source():
-			return nil, nil, fmt.Errorf("%s was made by %s; this is %s. Use one version for all", path, p.Version, source())
+		case p.Version != "" && p.Version != sourceVersion():
+			return nil, nil, fmt.Errorf("%s was written by %s, but this is %s. Use the same version for every part and for merge", path, p.Version, sourceVersion())
 		case err != nil:
 			return nil, nil, err
 		case p.Part == nil || p.File < 0 || p.File >= len(p.Files):
 			return nil, nil, fmt.Errorf("%s is damaged. Run this part again", path)
 		case first == nil:
 			first, parts = p, make([][]*experiment.Part, len(p.Files))
-		case p.question() != first.question():
+		case p.invocationKey() != first.invocationKey():
 			return nil, nil, fmt.Errorf("%s and %s were run with different files or flags. Only --shard may differ", paths[0], path)
 		}
 		parts[p.File] = append(parts[p.File], p.Part)
 	}
 	if i := slices.IndexFunc(parts, func(of []*experiment.Part) bool { return of == nil }); i >= 0 {
-		return nil, nil, fmt.Errorf("all parts of %s are missing. Name the folder of --out, or run them again", first.Files[i])
+		return nil, nil, fmt.Errorf("all parts of %s are missing. Pass the directory that was given to --out, or run the parts again", first.Files[i])
 	}
 	return first, parts, nil
 }
 
-func (m *Main) merge(folders []string, to destination) error {
-	first, parts, err := readParts(folders)
+func (m *Main) merge(dirs []string, to destination) error {
+	first, parts, err := readParts(dirs)
 	if err != nil {
-		return m.fail(misuse(err.Error()))
+		return m.fail(inputError(err.Error()))
 	}
 	loaded, status := m.load(first.Files, first.Options)
 	switch {
@@ -136,32 +137,33 @@ func (m *Main) merge(folders []string, to destination) error {
 	case first.Capacity == nil:
 		return m.mergeRuns(first.Files, loaded, parts, to)
 	case !slices.Contains(answerFormats, to.format):
-		return fmt.Errorf("--format: capacity has no %s. Available: %s", to.format, strings.Join(answerFormats, ", "))
+		return fmt.Errorf("--format: capacity results do not support %s. Available: %s", to.format, strings.Join(answerFormats, ", "))
 	}
 	found, err := experiment.MergeCapacity(loaded[0], parts[0])
 	if err != nil {
-		return m.fail(misuse(err.Error()))
+		return m.fail(inputError(err.Error()))
 	}
 	return m.printCapacity(first.Files[0], first.Options, found, to)
 }
 
-// mergeRuns prints the result of each file, or nothing if one is incomplete.
+// mergeRuns prints the merged result of each scenario. It prints nothing if any part
+// is missing.
 func (m *Main) mergeRuns(files []string, loaded []*scenario.Scenario, parts [][]*experiment.Part,
 	to destination) (err error) {
 
 	if to.format == htmlFormat {
-		return errors.New("--format html: a page shows a recording, which parts of runs lack. Choose another format")
+		return errors.New("--format html needs details that sharded runs do not record. Choose another format")
 	}
 	results := make([]*result.Result, len(files))
 	for i, s := range loaded {
 		if results[i], err = experiment.Merge(s, parts[i]); err != nil {
-			return m.fail(misuse(files[i] + ": " + err.Error()))
+			return m.fail(inputError(files[i] + ": " + err.Error()))
 		}
 	}
 	out, status := &printer{w: m.Stdout, format: to.format, files: files, style: m.style()}, exitPassed
 	for _, r := range results {
-		status = worse(status, exitOfResult(r))
-		err = cmp.Or(err, out.add(r, exitOfResult(r)))
+		status = worseStatus(status, statusForResult(r))
+		err = cmp.Or(err, out.add(r, statusForResult(r)))
 	}
 	if err := cmp.Or(err, out.finish(), m.saveResults(to, files, results)); err != nil {
 		return m.fail(err)

@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-func TestPartsMergeToTheSameBytes(t *testing.T) {
-	folder := t.TempDir()
-	file, parts := write(t, folder, "tiny.toml", tiny+inconclusive), filepath.Join(folder, "parts")
+func TestMergeMatchesUnshardedRun(t *testing.T) {
+	dir := t.TempDir()
+	file, parts := write(t, dir, "tiny.toml", tiny+inconclusive), filepath.Join(dir, "parts")
 	args := []string{"run", file, "--seeds", "3", "--seed", "7"}
 	for k := range 4 {
 		if got := call(append(args, "--out", parts, "--shard", fmt.Sprintf("%d/4", k+1))...); got.status != 0 {
@@ -32,13 +32,13 @@ func TestPartsMergeToTheSameBytes(t *testing.T) {
 		t.Fatal(err)
 	}
 	contains(t, "missing", call("merge", parts).err, "of 4 parts, these are missing: 3")
-	write(t, folder, "tiny.toml", tiny)
+	write(t, dir, "tiny.toml", tiny)
 	contains(t, "changed", call("merge", parts).err, "another version of tiny.toml")
 }
 
-func TestPartsOfOtherCalls(t *testing.T) {
-	folder := t.TempDir()
-	file, other := write(t, folder, "tiny.toml", tiny), write(t, folder, "other.toml", tiny)
+func TestMergeShardedCommands(t *testing.T) {
+	dir := t.TempDir()
+	file, other := write(t, dir, "tiny.toml", tiny), write(t, dir, "other.toml", tiny)
 	for _, args := range [][]string{
 		{"run", file, other},
 		{"run", file, "--seeds", "auto", "--duration", "5ms", "--strategy", "baseline"},

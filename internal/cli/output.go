@@ -127,7 +127,7 @@ func outputDirs(out string, files, inputs []string) []outdir.Dir {
 	taken := map[string]bool{} // in lower case, because some file systems ignore case
 	var dirs []outdir.Dir
 	for _, file := range files {
-		name := stem(file)
+		name := scenarioName(file)
 		if strings.Trim(name, ".") == "" {
 			name = filepath.Base(file) // the stem of "...toml" would be the parent directory
 		}
@@ -162,13 +162,13 @@ func (b *batch) checkEventsFile() error {
 		return err
 	}
 	// In "--events a.toml b.toml", the user most likely forgot the flag's value.
-	if _, err := os.Stat(events); err == nil && filepath.Ext(events) == extension {
+	if _, err := os.Stat(events); err == nil && filepath.Ext(events) == scenarioExt {
 		return &outdir.ConflictError{Path: events, Reason: "is a scenario and would be overwritten"}
 	}
 	reserved := append(outputNames(runOutputs(nil, nil), plots.ResultNames), outdir.ManifestName)
 	for _, dir := range b.dirs {
 		if slices.Contains(reserved, filepath.Base(events)) && sameFile(filepath.Dir(events), dir.String()) {
-			return misuse(events + " is also written by --out. Choose another name")
+			return inputError(events + " is also written by --out. Choose another name")
 		}
 	}
 	return nil
@@ -178,7 +178,7 @@ func (b *batch) checkOutputDirs() error {
 	for _, dir := range b.dirs {
 		var err error
 		if b.flags.has("shard") {
-			err = b.flags.part.CheckOutput(dir)
+			err = b.flags.shard.CheckOutput(dir)
 		} else {
 			err = dir.Check(outputNames(runOutputs(nil, nil), plots.ResultNames)...)
 		}
@@ -194,7 +194,7 @@ func (b *batch) checkOutputDirs() error {
 	for _, path := range saved {
 		replaced := func(dir outdir.Dir) bool { return sameFile(dir.String(), filepath.Dir(path)) }
 		if _, err := readResults(path); err == nil && !slices.ContainsFunc(b.dirs, replaced) {
-			return misuse(filepath.Dir(path) + " has results of another run. Delete them, or choose another folder")
+			return inputError(filepath.Dir(path) + " has results of another run. Delete them, or choose another directory")
 		}
 	}
 	return nil

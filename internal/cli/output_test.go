@@ -13,7 +13,7 @@ import (
 )
 
 // wantStatus runs a command line, split at spaces, and checks its exit status.
-func wantStatus(t *testing.T, want exit, line string) outcome {
+func wantStatus(t *testing.T, want exitStatus, line string) outcome {
 	t.Helper()
 	got := call(strings.Fields(line)...)
 	if got.status != int(want) {

@@ -22,7 +22,7 @@ const realNodes = "testdata/cluster_nodes.txt"
 func expect(t *testing.T, want string, args ...string) {
 	t.Helper()
 	if got := call(args...); got.status != 0 || got.err != "" || got.out != want {
-		t.Errorf("%v: exit status %d, errors %q, results:\n%s\nwant:\n%s", args, got.status, got.err, got.out, want)
+		t.Errorf("%v: exit status %d, stderr %q, results:\n%s\nwant:\n%s", args, got.status, got.err, got.out, want)
 	}
 }
 
@@ -107,7 +107,7 @@ func TestPlanInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	if got := newMain().call(ctx, "plan", "hottest", file); got.status != int(exitInterrupted) || got.out != "" {
-		t.Errorf("exit status %d, results %q", got.status, got.out)
+		t.Errorf("exit status %d, stdout %q", got.status, got.out)
 	}
 }
 
@@ -210,10 +210,10 @@ func TestPlanFromStandardInput(t *testing.T) {
 }
 
 func TestPlanBadUsage(t *testing.T) {
-	folder := t.TempDir()
-	file := write(t, folder, "tiny.toml", tiny)
-	load := write(t, folder, "load.csv", "0,1\n5000,4\n0,2\n")
-	few := write(t, folder, "few.csv", "0,1\n5000,9\n7000,1\n")
+	dir := t.TempDir()
+	file := write(t, dir, "tiny.toml", tiny)
+	load := write(t, dir, "load.csv", "0,1\n5000,4\n0,2\n")
+	few := write(t, dir, "few.csv", "0,1\n5000,9\n7000,1\n")
 	three := []string{"--primaries", "3"}
 	for _, tt := range []struct {
 		args string
@@ -274,7 +274,7 @@ func TestPlanBadUsage(t *testing.T) {
 	} {
 		got := call(append(strings.Fields(tt.args), tt.more...)...)
 		if got.status != int(exitUsage) || got.out != "" {
-			t.Errorf("%s: exit status %d, results %q", tt.args, got.status, got.out)
+			t.Errorf("%s: exit status %d, stdout %q", tt.args, got.status, got.out)
 		}
 		contains(t, tt.args, got.err, tt.want)
 	}

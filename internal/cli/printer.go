@@ -15,7 +15,7 @@ import (
 	"hotslot/result"
 )
 
-// Formats of standard output.
+// Output formats.
 const (
 	textFormat     = "text"
 	jsonFormat     = "json"
@@ -28,26 +28,28 @@ const (
 
 var formats = []string{textFormat, jsonFormat, markdownFormat, csvFormat, junitFormat, htmlFormat, githubFormat}
 
-// answerFormats are those of verbs that answer a question beyond a run.
+// answerFormats are the output formats of capacity, advise and compare.
 var answerFormats = []string{textFormat, jsonFormat, markdownFormat, htmlFormat}
 
-// A printer prints results in one format: text one by one, the others together at the end.
+// A printer prints the results of one or more scenarios in one format. Text is
+// printed as each result arrives. Formats that combine all results into one document
+// are printed by finish.
 type printer struct {
 	w      io.Writer
 	format string
 	style  reports.Style
 	files  []string
-	dumps  bool         // print dumps only, and no report
-	engine *page.Engine // for a web page; nil: none
+	dumps  bool         // print only the output of --dump
+	engine *page.Engine // simulator for HTML reports; may be nil
 
-	ends    []exit           // of the files so far
-	results []*result.Result // of those; nil where there is none
-	printed bool             // something was
+	statuses []exitStatus     // exit status of each file added so far
+	results  []*result.Result // result of each of those files, or nil
+	printed  bool             // whether anything has been printed yet
 }
 
-// add takes the result of the next file; nil if there is none.
-func (p *printer) add(r *result.Result, end exit) error {
-	p.ends, p.results = append(p.ends, end), append(p.results, r)
+// add records the outcome of the next file. The result may be nil.
+func (p *printer) add(r *result.Result, end exitStatus) error {
+	p.statuses, p.results = append(p.statuses, end), append(p.results, r)
 	switch {
 	case r == nil:
 		return nil
@@ -65,9 +67,9 @@ func (p *printer) add(r *result.Result, end exit) error {
 	return nil
 }
 
-// finish prints what needs all results.
+// finish prints the output that depends on all results.
 func (p *printer) finish() error {
-	there := slices.DeleteFunc(slices.Clone(p.results), func(r *result.Result) bool { return r == nil })
+	results := slices.DeleteFunc(slices.Clone(p.results), func(r *result.Result) bool { return r == nil })
 	switch {
 	case p.format == textFormat && len(p.files) > 1 && !p.dumps:
 		return p.print(p.rule(), func(w io.Writer) error {
@@ -75,20 +77,20 @@ func (p *printer) finish() error {
 			return err
 		})
 	case p.format == markdownFormat && len(p.files) > 1:
-		return reports.MarkdownOfAll(p.w, p.summary(), there)
-	case len(there) == 0:
+		return reports.MarkdownOfAll(p.w, p.summary(), results)
+	case len(results) == 0:
 		return nil
 	case p.format == jsonFormat:
-		return p.print("", func(w io.Writer) error { return p.json(w, there) })
+		return p.print("", func(w io.Writer) error { return p.json(w, results) })
 	case p.format == csvFormat:
-		return p.print("", func(w io.Writer) error { return reports.CSV(w, there...) })
+		return p.print("", func(w io.Writer) error { return reports.CSV(w, results...) })
 	case p.format == junitFormat:
-		return p.print("", func(w io.Writer) error { return reports.JUnit(w, there...) })
+		return p.print("", func(w io.Writer) error { return reports.JUnit(w, results...) })
 	}
 	return nil
 }
 
-// print prints a part, with a line between it and the part before.
+// print prints one section, with line as a separator from the previous one.
 func (p *printer) print(line string, render func(io.Writer) error) error {
 	var part bytes.Buffer
 	if p.printed {
@@ -102,32 +104,33 @@ func (p *printer) print(line string, render func(io.Writer) error) error {
 	return err
 }
 
-// rule returns a line across the page.
+// rule returns a horizontal line as wide as the terminal.
 func (p *printer) rule() string { return strings.Repeat("─", cmp.Or(p.style.Width, 120)) }
 
-// json renders an array for several files, even if only one of them has a result.
-func (p *printer) json(w io.Writer, there []*result.Result) error {
-	if len(p.files) == 1 || len(there) > 1 {
-		return result.Write(w, there...)
+// json writes results as JSON. If several scenarios were given, the output is an
+// array even if only one of them has a result.
+func (p *printer) json(w io.Writer, results []*result.Result) error {
+	if len(p.files) == 1 || len(results) > 1 {
+		return result.Write(w, results...)
 	}
 	var one strings.Builder
-	if err := result.Write(&one, there...); err != nil {
+	if err := result.Write(&one, results...); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintf(w, "[\n%s]\n", one.String())
 	return err
 }
 
-// summary returns a table with the exit of each file.
+// summary returns a table with the outcome of each scenario.
 func (p *printer) summary() [][]string {
 	rows := [][]string{{"SCENARIO", "THRESHOLDS", "PASSED", "FAILED", "INCONCLUSIVE"}}
 	for i, file := range p.files {
 		row := []string{text.Key(file), "not run", "-", "-", "-"}
-		if i < len(p.ends) {
-			row[1] = p.ends[i].String()
+		if i < len(p.statuses) {
+			row[1] = p.statuses[i].String()
 		}
 		if i < len(p.results) && p.results[i] != nil {
-			n := verdicts(p.results[i])
+			n := countVerdicts(p.results[i])
 			for j, v := range []result.Verdict{result.Pass, result.Fail, result.Inconclusive} {
 				row[2+j] = strconv.Itoa(n[v])
 			}

@@ -32,7 +32,7 @@ type progress struct {
 // is set or standard error is not a terminal.
 func (m *Main) newProgress(title string, quiet bool) *progress {
 	p := &progress{title: text.Key(title)}
-	if m.Live && !quiet {
+	if m.StderrIsTerminal && !quiet {
 		p.terminal = m.terminal
 	}
 	return p

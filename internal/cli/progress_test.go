@@ -18,10 +18,10 @@ func TestProgressOnlyOnTerminal(t *testing.T) {
 	} {
 		for _, live := range []bool{false, true} {
 			m := newMain()
-			m.Live = live
+			m.StderrIsTerminal = live
 			got := m.call(t.Context(), args...)
 			if strings.Contains(got.err, "% |") != live || strings.Contains(got.err, "\r") != live {
-				t.Errorf("%v with Live = %v: stderr is %q", args, live, got.err)
+				t.Errorf("%v on a terminal = %v: stderr is %q", args, live, got.err)
 			}
 		}
 	}
@@ -29,7 +29,7 @@ func TestProgressOnlyOnTerminal(t *testing.T) {
 
 func TestProgressRounds(t *testing.T) {
 	var stderr strings.Builder
-	p := (&Main{Live: true, terminal: &stderr}).newProgress("search", false)
+	p := (&Main{StderrIsTerminal: true, terminal: &stderr}).newProgress("search", false)
 	p.update(0, 2)
 	p.update(2, 2)
 	p.update(3, 4) // more seeds in the same round
@@ -45,7 +45,7 @@ func TestProgressRounds(t *testing.T) {
 func TestShowWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var stderr strings.Builder
-		done := (&Main{Live: true, terminal: &stderr}).showWait("sampling", 30*time.Second)
+		done := (&Main{StderrIsTerminal: true, terminal: &stderr}).showWait("sampling", 30*time.Second)
 		time.Sleep(10500 * time.Millisecond)
 		done()
 		if want := `sampling +33% .* \(10/30\) \[10s:20s\] *\r *\r$`; !regexp.MustCompile(want).MatchString(stderr.String()) {

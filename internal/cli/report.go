@@ -40,7 +40,7 @@ func (m *Main) report(args []string, to destination, details bool) error {
 	out := &printer{w: m.Stdout, format: to.format, style: m.style()}
 	out.style.Details = details
 	var results []*result.Result // nil for a file that cannot be read
-	var ends []exit
+	var ends []exitStatus
 	to.inputs = slices.Concat(args, expandResultDirs(args))
 	if err := to.checkDistinct(); err != nil {
 		return m.fail(fmt.Errorf("--out: %w", err))
@@ -55,17 +55,17 @@ func (m *Main) report(args []string, to destination, details bool) error {
 			if len(saved) > 1 {
 				name = r.Scenario.File
 			}
-			out.files, results, ends = append(out.files, name), append(results, r), append(ends, exitOfResult(r))
+			out.files, results, ends = append(out.files, name), append(results, r), append(ends, statusForResult(r))
 		}
 	}
 	if to.format == htmlFormat && len(results) > 1 {
-		return fmt.Errorf("--format html makes a page of one result, but there are %d. Name just one", len(results))
+		return fmt.Errorf("--format html supports only one result, but there are %d. Pass a single result", len(results))
 	}
 	status := exitPassed
 	for i, r := range results {
-		status = worse(status, ends[i])
+		status = worseStatus(status, ends[i])
 		if err := out.add(r, ends[i]); err != nil {
-			status = worse(status, m.fail(err))
+			status = worseStatus(status, m.fail(err))
 		}
 	}
 	names := slices.Clone(out.files)
@@ -75,7 +75,7 @@ func (m *Main) report(args []string, to destination, details bool) error {
 		}
 	}
 	if err := errors.Join(out.finish(), m.saveResults(to, names, results)); err != nil {
-		status = worse(status, m.fail(err))
+		status = worseStatus(status, m.fail(err))
 	}
 	return status
 }
@@ -99,10 +99,10 @@ func readResults(path string) ([]*result.Result, error) {
 	case modified:
 		err = errors.New("damaged result: the file has been changed since hotslot wrote it")
 	case slices.ContainsFunc(results, func(r *result.Result) bool { return len(r.Seeds) == 0 }):
-		err = errors.New("no seed was finished")
+		err = errors.New("the run was interrupted before any seed finished")
 	}
 	if err != nil {
-		return nil, misuse(fmt.Sprintf("%s: %v. Save one with: simulate run FILE --format json", path, err))
+		return nil, inputError(fmt.Sprintf("%s: %v. To save a result, use: simulate run FILE --format json", path, err))
 	}
 	return results, nil
 }
@@ -114,7 +114,7 @@ func readResult(path string) (*result.Result, error) {
 		return nil, err
 	}
 	if len(results) > 1 {
-		return nil, misuse(fmt.Sprintf("%s holds %d results. Save one scenario per file", path, len(results)))
+		return nil, inputError(fmt.Sprintf("%s holds %d results. Save one scenario per file", path, len(results)))
 	}
 	return results[0], nil
 }

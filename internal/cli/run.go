@@ -16,7 +16,7 @@ import (
 	"hotslot/sim/cluster"
 )
 
-// runFlags are the flags of the verb run.
+// runFlags holds the flags of the run command.
 type runFlags struct {
 	flagSet
 	scenario.Options
@@ -27,14 +27,15 @@ type runFlags struct {
 	jobs        int
 	details     bool
 	static      bool
-	part        experiment.Shard
+	shard       experiment.Shard
 	quiet       bool
-	cacheFolder string
-	cache       *experiment.Cache // nil: none
+	cacheDir    string
+	cache       *experiment.Cache // nil if caching is off
 }
 
-// decisive are the flags that decide what standard output gets, in the order in which they are told.
-var decisive = []string{"strategy", "seed", "seeds", "duration", "load", "set", "allow-external-files", "format", "details",
+// outputFlags lists the flags that affect standard output, in the order in which the
+// "reproduce" line prints them.
+var outputFlags = []string{"strategy", "seed", "seeds", "duration", "load", "set", "allow-external-files", "format", "details",
 	"static", "dump"}
 
 func (m *Main) runCommand() *cobra.Command {
@@ -70,16 +71,16 @@ it again to quit immediately.`,
 	f.add("events", "write the timeline of every run to `FILE`, one JSON object per line", storeIn(&f.events))
 	f.add("dump", "print a node's reply to a command during the first seed's run; `SPEC` looks like "+
 		"'t=12s,node=primary 1,what=cluster nodes' (repeatable; with --quiet, only the replies are printed)", f.addDump)
-	f.addShard(&f.part, m.Env)
+	f.addShard(&f.shard, m.Env)
 	f.addJobs(&f.jobs)
-	f.addCache(&f.cacheFolder)
+	f.addCache(&f.cacheDir)
 	f.addBudget(&f.budget)
 	f.addAllowExternalFiles(&f.AnyFile)
 	f.addQuiet(&f.quiet)
 	return f.cmd
 }
 
-// setSeeds parses a number of seeds, or auto.
+// setSeeds parses the value of --seeds: a number or "auto".
 func (f *runFlags) setSeeds(value string) error {
 	if f.Auto = value == "auto"; f.Auto {
 		return nil
@@ -87,16 +88,16 @@ func (f *runFlags) setSeeds(value string) error {
 	return parseOptional(&f.Seeds, intBetween(1, noLimit))(value)
 }
 
-// annotate prints the mistakes in files for GitHub, which shows them at their lines.
-func (m *Main) annotate(files []string, opts scenario.Options) {
+// annotateErrors prints the errors in files as GitHub Actions annotations.
+func (m *Main) annotateErrors(files []string, opts scenario.Options) {
 	for _, file := range files {
-		_, err := read(file, opts)
+		_, err := readScenario(file, opts)
 		var all scenario.Errors
 		if err != nil && !errors.As(err, &all) {
 			all = scenario.Errors{{File: file, Msg: err.Error()}}
 		}
 		for _, e := range all {
-			if e.File != file { // but a flag
+			if e.File != file { // the error is in a flag or a recording
 				e.Line = 0
 			}
 			if err := reports.GitHubError(m.Stdout, file, e.Line, strings.TrimPrefix(e.Path+": "+e.Msg, ": ")); err != nil {
@@ -106,8 +107,8 @@ func (m *Main) annotate(files []string, opts scenario.Options) {
 	}
 }
 
-// reproduce returns the command that runs files with some flags.
-func reproduce(files []string, flags ...string) string {
+// runCommandLine returns the command line that runs files with flags.
+func runCommandLine(files []string, flags ...string) string {
 	words := []string{"run"}
 	for _, file := range files {
 		words = append(words, quote.FileArg(file))
@@ -117,15 +118,15 @@ func reproduce(files []string, flags ...string) string {
 
 func (m *Main) run(ctx context.Context, files []string, f *runFlags) error {
 	if f.format == htmlFormat && len(files) > 1 {
-		return errors.New("--format html makes a page of one scenario. For several use --out DIR")
+		return errors.New("--format html supports only one scenario. For several, use --out DIR")
 	}
 	if f.has("shard") && (f.out == "" || f.events != "" || f.dumps != nil) {
-		return errors.New("--shard needs --out DIR, and has neither --events nor --dump")
+		return errors.New("--shard requires --out DIR and cannot be combined with --events or --dump")
 	}
 	loaded, status := m.load(files, f.Options)
 	if status != exitPassed {
 		if f.format == githubFormat {
-			m.annotate(files, f.Options)
+			m.annotateErrors(files, f.Options)
 		}
 		return status
 	}
@@ -135,7 +136,7 @@ func (m *Main) run(ctx context.Context, files []string, f *runFlags) error {
 		}
 	}
 	var err error
-	if f.cache, err = m.cacheIn(f.cacheFolder); err != nil {
+	if f.cache, err = m.openCache(f.cacheDir); err != nil {
 		return m.fail(err)
 	}
 	ctx, stop := f.budget.Enforce(m.interruptible(ctx))

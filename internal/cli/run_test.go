@@ -31,9 +31,9 @@ func TestRunPrintsAReport(t *testing.T) {
 		t.Errorf("exit status %d", got.status)
 	}
 	contains(t, "report", got.out, "A tiny counter", "tiny.toml · 2 seeds", "all 2 passed", "sharded")
-	contains(t, "notes", got.err, "million simulated operations per second", "virtual seconds per real second")
+	contains(t, "notes", got.err, "million per second", "x real time")
 	if strings.ContainsAny(got.out+got.err, "\x1b\r") || strings.Contains(got.out, "SCENARIO") {
-		t.Errorf("colours, a bar or a summary:\n%q\n%q", got.out, got.err)
+		t.Errorf("colors, a bar or a summary:\n%q\n%q", got.out, got.err)
 	}
 	lines := strings.Split(strings.TrimSpace(got.err), "\n")
 	if got, want := lines[len(lines)-1], "reproduce: simulate run "+file; got != want {
@@ -42,20 +42,20 @@ func TestRunPrintsAReport(t *testing.T) {
 }
 
 func TestExitStatus(t *testing.T) {
-	folder := t.TempDir()
-	holds := write(t, folder, "holds.toml", tiny)
-	fails := write(t, folder, "fails.toml", tiny, failing)
-	unclear := write(t, folder, "unclear.toml", tiny, inconclusive)
+	dir := t.TempDir()
+	holds := write(t, dir, "holds.toml", tiny)
+	fails := write(t, dir, "fails.toml", tiny, failing)
+	unclear := write(t, dir, "unclear.toml", tiny, inconclusive)
 	for _, tt := range []struct {
 		files []string
-		want  exit
+		want  exitStatus
 	}{
 		{[]string{holds}, exitPassed},
 		{[]string{fails}, exitFailed},
 		{[]string{unclear}, exitInconclusive},
 		{[]string{unclear, holds}, exitInconclusive},
 		{[]string{fails, unclear, holds}, exitFailed},
-		{[]string{holds, filepath.Join(folder, "missing.toml")}, exitUsage},
+		{[]string{holds, filepath.Join(dir, "missing.toml")}, exitUsage},
 	} {
 		if got := call(append([]string{"run"}, tt.files...)...); got.status != int(tt.want) {
 			t.Errorf("%v: exit status %d, want %d\n%s", tt.files, got.status, tt.want, got.out)
@@ -64,27 +64,27 @@ func TestExitStatus(t *testing.T) {
 }
 
 func TestInvalidScenarioAmongSeveral(t *testing.T) {
-	folder := t.TempDir()
+	dir := t.TempDir()
 	m := newMain()
 	m.Simulate = func(context.Context, *scenario.Scenario, experiment.Options) (*result.Result, error) {
-		t.Error("a scenario is run")
+		t.Error("a scenario was simulated")
 		return &result.Result{}, nil
 	}
-	good := write(t, folder, "good.toml", tiny)
-	bad := write(t, folder, "bad.toml", "seeds = 0\n")
-	worse := write(t, folder, "worse.toml", "seed = -1\n")
+	good := write(t, dir, "good.toml", tiny)
+	bad := write(t, dir, "bad.toml", "seeds = 0\n")
+	worse := write(t, dir, "worse.toml", "seed = -1\n")
 	got := m.call(context.Background(), "run", bad, good, worse)
 	if got.status != int(exitUsage) || got.out != "" {
-		t.Errorf("exit status %d, results %q", got.status, got.out)
+		t.Errorf("exit status %d, stdout %q", got.status, got.out)
 	}
 	contains(t, "errors", got.err, bad+":1: seeds", worse+":1: seed")
 
-	got = m.call(context.Background(), "run", bad, good, worse, "--format", "github") // which shows them at their lines
+	got = m.call(context.Background(), "run", bad, good, worse, "--format", "github")
 	contains(t, "annotations", got.out, "::error file="+bad+",line=1,title=invalid scenario::seeds: 0 is out of range",
 		"::error file="+worse+",line=1,title=invalid scenario::seed: -1")
 }
 
-// A tiny cluster whose primary dies.
+// dying is a small cluster in which a primary is killed.
 const dying = `
 title    = "A primary dies"
 seeds    = 2
@@ -106,9 +106,9 @@ calm     = ["time.won == never"]
 `
 
 func TestEvents(t *testing.T) {
-	folder := t.TempDir()
-	file := write(t, folder, "dying.toml", dying)
-	events := filepath.Join(folder, "events.jsonl")
+	dir := t.TempDir()
+	file := write(t, dir, "dying.toml", dying)
+	events := filepath.Join(dir, "events.jsonl")
 	got := call("run", file, "--events", events, "--quiet")
 	if got.status != 0 {
 		t.Fatalf("exit status %d: %s%s", got.status, got.out, got.err)
@@ -136,18 +136,18 @@ func TestEvents(t *testing.T) {
 	if len(wins) != 2 || wins["baseline1"] != 1 || wins["baseline2"] != 1 {
 		t.Errorf("elections that were won: %v in\n%s", wins, data)
 	}
-	again := filepath.Join(folder, "again.jsonl")
+	again := filepath.Join(dir, "again.jsonl")
 	call("run", file, "--events", again, "--jobs", "1")
 	if same, err := os.ReadFile(again); err != nil || string(same) != string(data) {
 		t.Errorf("another run writes other events: %v", err)
 	}
-	got = call("run", file, "--events", filepath.Join(folder, "none", "x"))
+	got = call("run", file, "--events", filepath.Join(dir, "none", "x"))
 	if got.status != int(exitInternal) || !strings.Contains(got.err, "--events: ") {
 		t.Errorf("a file that cannot be written: exit status %d, %s", got.status, got.err)
 	}
 }
 
-// What is dumped is asked of the run of the first seed, and printed.
+// The values of --dump reach the simulation, and the replies are printed.
 func TestDump(t *testing.T) {
 	file := write(t, t.TempDir(), "dying.toml", dying)
 	m := newMain()
@@ -170,15 +170,15 @@ func TestDump(t *testing.T) {
 	got = m.call(context.Background(), "run", file, "--quiet",
 		"--dump", `t=1.5s,node="replica 1.0",what="cluster info"`, "--dump", "t=2s,node=all,what=info replication")
 	if want := "told\r\n"; got.out != want {
-		t.Errorf("quietly it prints %q, want %q", got.out, want)
+		t.Errorf("with --quiet, stdout is %q, want %q", got.out, want)
 	}
 	for word, want := range map[string]string{
-		"t=1s,node=all": "what is missing", "t=1,node=all,what=cluster info": "t=1 is not a time",
+		"t=1s,node=all": "what= is missing", "t=1,node=all,what=cluster info": "t=1 is not a duration",
 		"t=1s,node=prim 0,what=cluster info": `unknown place "prim 0"`, "t=1s,node=all,what=cluster infos": `Did you mean "cluster info"?`,
-		"t=1s,t=2s,node=all,what=cluster info": `cannot read "t=2s"`, "now": `cannot read "now"`,
-		"t=7s,node=all,what=cluster info":       "t=7s is after the end of the run (6s, warm-up included)",
+		"t=1s,t=2s,node=all,what=cluster info": `repeated field "t=2s"`, "now": `repeated field "now"`,
+		"t=7s,node=all,what=cluster info":       "t=7s is after the run ends at 6s, including the warm-up",
 		"t=1s,node=primary 3,what=cluster info": "primary 3 does not exist: the cluster has 3, counted from 0",
-		"t=1s,node=added 0,what=cluster info":   `unknown node "added 0": the events add 0 nodes`,
+		"t=1s,node=added 0,what=cluster info":   `unknown node "added 0": the scenario's events add 0 nodes`,
 		"t=1s,node=clients,what=cluster info":   "clients is not a node",
 	} {
 		if got := call("run", file, "--dump", word); got.status != int(exitUsage) || !strings.Contains(got.err, want) {
@@ -191,10 +191,10 @@ func TestDump(t *testing.T) {
 }
 
 func TestWorseExit(t *testing.T) {
-	order := []exit{exitViolation, exitInternal, exitUsage, exitInterrupted, exitFailed, exitInconclusive, exitPassed}
+	order := []exitStatus{exitViolation, exitInternal, exitUsage, exitInterrupted, exitFailed, exitInconclusive, exitPassed}
 	for i, a := range order {
 		for j, b := range order {
-			if got, want := worse(a, b), order[min(i, j)]; got != want {
+			if got, want := worseStatus(a, b), order[min(i, j)]; got != want {
 				t.Errorf("of %d and %d: %d, want %d", a, b, got, want)
 			}
 		}
@@ -202,9 +202,9 @@ func TestWorseExit(t *testing.T) {
 }
 
 func TestFormats(t *testing.T) {
-	folder := t.TempDir()
-	one := write(t, folder, "one.toml", tiny)
-	two := write(t, folder, "two.toml", tiny)
+	dir := t.TempDir()
+	one := write(t, dir, "one.toml", tiny)
+	two := write(t, dir, "two.toml", tiny)
 	for _, tt := range []struct {
 		format string
 		check  func(out string, scenarios int) error
@@ -232,7 +232,7 @@ func TestFormats(t *testing.T) {
 			for _, row := range rows {
 				files[row[0]] = true
 			}
-			if len(files) != n+1 { // with the head
+			if len(files) != n+1 { // including the header row
 				err = errors.Join(err, fmt.Errorf("scenarios %v", files))
 			}
 			return err
@@ -259,19 +259,19 @@ func TestFormats(t *testing.T) {
 	}
 }
 
-// count returns an error unless a text holds a part so many times.
+// count returns an error unless part occurs exactly want times in text.
 func count(text, part string, want int) error {
 	if got := strings.Count(text, part); got != want {
-		return fmt.Errorf("%q stands there %d times, not %d", part, got, want)
+		return fmt.Errorf("%q occurs %d times, want %d", part, got, want)
 	}
 	return nil
 }
 
 func TestSummaryOfSeveralFiles(t *testing.T) {
-	folder := t.TempDir()
-	t.Chdir(folder)
-	write(t, folder, "a.toml", tiny)
-	write(t, folder, "b.toml", tiny, failing)
+	dir := t.TempDir()
+	t.Chdir(dir)
+	write(t, dir, "a.toml", tiny)
+	write(t, dir, "b.toml", tiny, failing)
 	m := newMain()
 	m.Width = 60
 	got := m.call(context.Background(), "run", "a.toml", "b.toml", "--seeds", "1")
@@ -285,12 +285,12 @@ b.toml    failed      2       1       0
 	}
 }
 
-func TestResultsAreTheSameBytes(t *testing.T) {
-	folder := t.TempDir()
-	file := write(t, folder, "tiny.toml", tiny)
+func TestOutputIsDeterministic(t *testing.T) {
+	dir := t.TempDir()
+	file := write(t, dir, "tiny.toml", tiny)
 	for _, format := range formats {
 		args := []string{"run", file, "--format", format}
-		if format != htmlFormat { // a page is of one result
+		if format != htmlFormat { // HTML supports only one result
 			args = append(args, file)
 		}
 		once := call(args...)
@@ -328,34 +328,34 @@ func TestFlagsReachTheScenario(t *testing.T) {
 	contains(t, "notes", said.err, "reproduce: simulate run "+file+" "+strings.Join(flags, " ")+"\n")
 }
 
-func TestReproduceFileLikeAFlag(t *testing.T) {
-	if got, want := reproduce([]string{"-x.toml", "y.toml"}), "simulate run ./-x.toml y.toml"; got != want {
+func TestReproduceFileWithLeadingDash(t *testing.T) {
+	if got, want := runCommandLine([]string{"-x.toml", "y.toml"}), "simulate run ./-x.toml y.toml"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestQuiet(t *testing.T) {
-	folder := t.TempDir()
-	file := write(t, folder, "tiny.toml", tiny, failing)
+	dir := t.TempDir()
+	file := write(t, dir, "tiny.toml", tiny, failing)
 	m := newMain()
-	m.Live = true
+	m.StderrIsTerminal = true
 	if got := m.call(context.Background(), "run", "--quiet", file); got.err != "" || got.status != int(exitFailed) {
-		t.Errorf("exit status %d, errors %q", got.status, got.err)
+		t.Errorf("exit status %d, stderr %q", got.status, got.err)
 	}
-	if got := call("run", "--quiet", filepath.Join(folder, "missing.toml")); got.err == "" {
-		t.Error("no word about a missing file")
+	if got := call("run", "--quiet", filepath.Join(dir, "missing.toml")); got.err == "" {
+		t.Error("--quiet suppressed the error about a missing file")
 	}
 }
 
 func TestTerminal(t *testing.T) {
 	file := write(t, t.TempDir(), "tiny.toml", tiny)
 	m := newMain()
-	m.Live, m.Width = true, 80
+	m.StderrIsTerminal, m.Width = true, 80
 	got := m.call(context.Background(), "run", file)
 	contains(t, "results", got.out, "\x1b[")
 	contains(t, "notes", got.err, "tiny.toml", "\r")
 	if strings.Contains(got.err, "\x1b[3") {
-		t.Errorf("colours in the bar: %q", got.err)
+		t.Errorf("colors in the bar: %q", got.err)
 	}
 	for _, line := range strings.Split(got.out, "\n") {
 		if strings.HasPrefix(line, "SCENARIO") {
@@ -365,15 +365,16 @@ func TestTerminal(t *testing.T) {
 	for _, environment := range []map[string]string{{"NO_COLOR": "1"}, {"TERM": "dumb"}} {
 		m.Env = func(name string) string { return environment[name] }
 		if got := m.call(context.Background(), "run", file); strings.Contains(got.out, "\x1b") {
-			t.Errorf("%v: colours in %q", environment, got.out)
+			t.Errorf("%v: colors in %q", environment, got.out)
 		}
 	}
 }
 
-// A page is of one scenario, and gets the simulator unless it shall be static or there is none.
+// An HTML report covers one scenario and includes the simulator, unless --static is
+// given or the simulator is unavailable.
 func TestHTML(t *testing.T) {
-	folder := t.TempDir()
-	one := write(t, folder, "one.toml", tiny)
+	dir := t.TempDir()
+	one := write(t, dir, "one.toml", tiny)
 	if got := call("run", one, one, "--format", "html"); got.status != int(exitUsage) || !strings.Contains(got.err, "--out DIR") {
 		t.Errorf("two scenarios: %+v", got)
 	}

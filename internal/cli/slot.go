@@ -9,8 +9,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// primariesMax is how many primaries a scenario's cluster may have too.
-const primariesMax = 1000
+// maxPrimaries is the largest cluster size, the same as for scenarios.
+const maxPrimaries = 1000
 
 func (m *Main) slotCommand() *cobra.Command {
 	var primaries int
@@ -31,7 +31,7 @@ the slot in a cluster created by "redis-cli --cluster create".`,
 
 func (f flagSet) addPrimaries(p *int) {
 	*p = 3
-	f.add("primaries", "assume a cluster with `N` primaries (default 3)", parseInto(p, intBetween(1, primariesMax)))
+	f.add("primaries", "assume a cluster with `N` primaries (default 3)", parseInto(p, intBetween(1, maxPrimaries)))
 }
 
 func (m *Main) slot(keys []string, primaries int) error {
@@ -42,9 +42,9 @@ func (m *Main) slot(keys []string, primaries int) error {
 		if tag, ok := slots.Tag(key); ok {
 			shown = text.Key(tag)
 		}
-		rows = append(rows, []string{text.Key(key), decimalOf(slot), shown, decimalOf(owners[slot])})
+		rows = append(rows, []string{text.Key(key), itoa(slot), shown, itoa(owners[slot])})
 	}
 	return m.print(text.Columns(rows))
 }
 
-func decimalOf[N ~uint16](n N) string { return strconv.Itoa(int(n)) }
+func itoa[N ~uint16](n N) string { return strconv.Itoa(int(n)) }

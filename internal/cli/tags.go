@@ -42,7 +42,7 @@ func (m *Main) tags(template string, primaries, perPrimary int) error {
 	slices.SortStableFunc(tags, func(a, b slots.Found) int { return cmp.Compare(a.Owner, b.Owner) })
 	rows := [][]string{{"PRIMARY", "SLOT", "TAG"}}
 	for _, t := range tags {
-		rows = append(rows, []string{decimalOf(t.Owner), decimalOf(t.Slot), text.Key(t.Tag)})
+		rows = append(rows, []string{itoa(t.Owner), itoa(t.Slot), text.Key(t.Tag)})
 	}
 	return m.print(fmt.Sprintf("%s\n%s tried, %d discarded\n", text.Columns(rows),
 		english.Plural(tried, "number", "numbers"), tried-len(tags)))

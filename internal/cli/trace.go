@@ -15,7 +15,7 @@ import (
 	"hotslot/result"
 )
 
-// Formats of traces, beside text and JSON.
+// Output formats that only trace supports.
 const (
 	svgFormat      = "svg"
 	perfettoFormat = "perfetto"

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// eventful moves a slot that is in use, and then kills its primary.
+// eventful migrates a busy slot and then kills the slot's new owner.
 const eventful = `
 duration = "7s"
 warmup   = "0s"
@@ -38,15 +38,15 @@ node = "primary 0"
 
 func TestTrace(t *testing.T) {
 	file := write(t, t.TempDir(), "eventful.toml", eventful)
-	told := call("trace", file, "--slowest", "1")
-	contains(t, "the trace", told.out, "ASK: the key is no longer here. Slot 15997 migrates to primary 0.", "sends ASKING and",
+	traced := call("trace", file, "--slowest", "1")
+	contains(t, "the trace", traced.out, "ASK: the key is no longer here. Slot 15997 migrates to primary 0.", "sends ASKING and",
 		"MOVED: primary 0 owns slot 15997.", "Failover of primary 0", "marks primary 0 as PFAIL", "and tells all nodes",
 		"Replica 0.0 has a majority and is promoted.", "the cluster serves all slots")
 
 	drawn := xml.NewDecoder(strings.NewReader(call("trace", file, "--format", "svg").out))
 	for _, err := drawn.Token(); err != io.EOF; _, err = drawn.Token() {
 		if err != nil {
-			t.Fatal("the drawing is not XML: ", err)
+			t.Fatal("the SVG is not valid XML: ", err)
 		}
 	}
 	var perfetto struct{ TraceEvents []perfettoFlow }
@@ -59,7 +59,7 @@ func TestTrace(t *testing.T) {
 		case "s":
 			begun[e.ID] = e.TS
 		case "f":
-			if at, is := begun[e.ID]; !is || e.TS <= at {
+			if at, ok := begun[e.ID]; !ok || e.TS <= at {
 				t.Errorf("message %d arrives at %v and leaves at %v", e.ID, e.TS, at)
 			}
 			delete(begun, e.ID)
@@ -70,7 +70,8 @@ func TestTrace(t *testing.T) {
 	}
 }
 
-// A trace has what a failover does to operations, and the election of a cluster with many nodes that suspect.
+// A trace shows how a failover affects operations, and shows the election even in a
+// large cluster.
 func TestTraceOfFailures(t *testing.T) {
 	file := write(t, t.TempDir(), "eventful.toml", eventful)
 	slowest, _, _ := strings.Cut(call("trace", file, "--set", "client.retries=60").out, "\n")
@@ -87,19 +88,19 @@ type perfettoFlow struct {
 	TS float64
 }
 
-// With a focus, only operations that it is about are told.
+// With --key, only operations on that key are traced.
 func TestTraceFocus(t *testing.T) {
 	file := write(t, t.TempDir(), "eventful.toml", eventful)
 	got := call("trace", file, "--key", "{cart}<b>:7", "--set", "duration=400ms", "--slowest", "20").out
-	told, about := 0, 0
+	traced, about := 0, 0
 	for line := range strings.Lines(got) {
 		if strings.HasPrefix(line, "GET ") || strings.HasPrefix(line, "SET ") {
-			told++
+			traced++
 			about += strings.Count(line, " {cart}<b>:7: ")
 		}
 	}
-	if told == 0 || told != about {
-		t.Errorf("%d of %d operations are for the key:\n%s", about, told, got)
+	if traced == 0 || traced != about {
+		t.Errorf("%d of %d operations are for the key:\n%s", about, traced, got)
 	}
 	for _, test := range []struct{ flag, value, want string }{
 		{"--key", "nothing", `uses the key "nothing"`},

@@ -24,12 +24,12 @@ func (m *Main) versionCommand() *cobra.Command {
 
 // version identifies this build, including the toolchain and platform.
 func version() string {
-	return fmt.Sprintf("%s, %s %s/%s", source(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return fmt.Sprintf("%s, %s %s/%s", sourceVersion(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }
 
-// source identifies the source code of this build. Builds from the same source
+// sourceVersion identifies the source code of this build. Builds from the same source
 // give the same results on every platform.
-func source() string {
+func sourceVersion() string {
 	commit := "unknown"
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {

@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// No threshold tells whether a sentence is true.
-func TestSentences(t *testing.T) {
+// Thresholds check numbers, not prose, so this test checks sentences in the report
+// that are easy to get wrong.
+func TestReportWording(t *testing.T) {
 	const common = `duration = "6s"
 		warmup = "0s"
 		workload.shop = { kind = "keys", keys = "k:%d", count = 1000, rate = "100/s", arrivals = "constant" }

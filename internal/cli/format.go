@@ -4,7 +4,7 @@ import (
 	"hotslot/internal/quote"
 )
 
-// commandLine returns the line that calls this command with some arguments.
+// commandLine returns the shell command that runs simulate with args.
 func commandLine(args ...string) string {
 	return quote.Command(append([]string{"simulate"}, args...)...)
 }
