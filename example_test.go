@@ -37,11 +37,11 @@ func ExampleRun() {
 		log.Fatal(err)
 	}
 	for _, s := range outcome.Strategies {
-		fmt.Printf("%s serves %.0f k/s, %s\n", s.Name, s.Throughput.Mean/1000, s.Diagnosis.Outcome)
+		fmt.Printf("%s serves %.0fk ops/s, %s\n", s.Name, s.Throughput.Mean/1000, s.Diagnosis.Outcome)
 	}
 	// Output:
-	// baseline serves 101 k/s, problem
-	// sharded serves 121 k/s, works
+	// baseline serves 101k ops/s, problem
+	// sharded serves 121k ops/s, works
 }
 
 // Step a run, and watch a primary die.

@@ -41,7 +41,7 @@ func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 
 // ruledOut says which common cures cannot help, and why.
 func ruledOut(a *result.Advice) (s section) {
-	label := "CANNOT HELP"
+	label := "RULED OUT"
 	for _, r := range a.RuledOut {
 		s.lines, label = append(s.lines, line{label, text.List(r.Cures) + ": " + r.Why + "."}), ""
 	}
@@ -54,11 +54,11 @@ func untried(a *result.Advice) (s section) {
 	problem := len(r.Strategies) > 0 && r.Strategies[r.Baseline].Diagnosis.Outcome == result.HasProblem
 	switch {
 	case a.Partial:
-		s.lines = []line{{"PARTIAL", "interrupted: there may be further cures, and better ones."}}
+		s.lines = []line{{"PARTIAL", "The search was interrupted before all mitigations were tried."}}
 	case problem && len(a.Cures) == 0:
-		s.lines = []line{{"TRY", "no setting is known to help against this; see the guides in docs/."}}
+		s.lines = []line{{"TRY", "There is no known mitigation for this problem. See the guides in docs/guides."}}
 	case problem && len(effective(a)) == 0:
-		s.lines = []line{{"TRY", "nothing that was tried helps."}}
+		s.lines = []line{{"TRY", "None of the simulated mitigations helps."}}
 	}
 	return s
 }

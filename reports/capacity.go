@@ -21,19 +21,19 @@ func givesWay(c *result.Carried) string {
 	s, t := c.Limit.Strategy, c.Limit.Measured
 	switch {
 	case s == nil && text.Finite(float64(c.Factor[1])):
-		return "The run is too large to be simulated"
+		return "Higher loads are too large to simulate"
 	case s == nil:
 		return ""
 	case t != nil && t.Verdict == result.Inconclusive && t.Why != result.CutShort:
-		return "Seeds disagree: " + value(*t) + " on average"
+		return "The result varies by seed, with a mean of " + value(*t)
 	case t != nil && metricOf(*t) == "memory.needed":
-		return fmt.Sprintf("The keys of the fullest primary need %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
+		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
 	case len(s.Uncovered) > 0:
-		return "Slots stay unavailable: no replica takes over"
+		return "Some slots stay unavailable because no replica is promoted"
 	case cause(s) != "":
 		return strings.TrimSuffix(cause(s), ".")
 	case t != nil && c.Nothing():
-		return "It is " + value(*t) + " although nothing is saturated"
+		return "The measured value is " + value(*t) + ", although nothing is saturated"
 	}
 	if n := busiestNode(s); n.Utilization >= worthTelling {
 		return fmt.Sprintf("The busiest node is %s, at %s CPU", spoken(s, n.ID), text.Percent(n.Utilization))
@@ -62,24 +62,26 @@ func capacityModel(c *result.Capacity) string {
 func capacitySections(c *result.Capacity) []section {
 	var s section
 	if c.Partial {
-		s.lines = append(s.lines, line{"PARTIAL", "interrupted: the limits may be nearer, or farther, than shown."})
+		s.lines = append(s.lines, line{"PARTIAL", "The search was interrupted, so these results are incomplete."})
 	}
-	s.lines = append(s.lines, line{"LIMITS", limitList(c)})
+	s.lines = append(s.lines, line{"SLO", limitList(c)})
 	if c.Vary != "" {
-		s.lines = append(s.lines, line{"LOAD", fmt.Sprintf("%gx the scenario's", c.Load)}, line{"ANSWER", smallest(c)})
+		s.lines = append(s.lines, line{"LOAD", fmt.Sprintf("%gx the current load", c.Load)}, line{"ANSWER", smallest(c)})
 	}
 	if none := carryNothing(c); c.Vary == "" && none != nil {
-		s.lines = append(s.lines, line{"ANSWER", "The limits hold at no load, however low (" + text.List(none) + ")."})
+		s.lines = append(s.lines, line{"ANSWER", "The SLO is violated even at the lowest load by " + text.List(none) + "."})
 	}
 	if c.Sampled {
-		s.lines = append(s.lines, line{"KEYS", "a sample is simulated; memory and the shares of hot keys are reckoned for all"})
+		s.lines = append(s.lines, line{"KEYS", "Keys are sampled. Memory use and hot-key shares are extrapolated to the full keyspace."})
 	}
 	if c.Lost != "" {
-		s.lines = append(s.lines, line{"LOST", c.Lost + ": the limits must hold again after the failover"})
+		s.lines = append(s.lines, line{"FAILURE", c.Lost + " (the SLO must be met again after the failover)"})
 	}
-	t := text.Table{Keep: 3, Heads: []string{"STRATEGY", "CARRIES", "", "UNTIL", "OUTAGE", "MEMORY", "MACHINES", "A MONTH"}}
+	t := text.Table{Keep: 3, Heads: []string{
+		"STRATEGY", "MAX LOAD", "MAX THROUGHPUT", "OUTAGE", "MEMORY", "MACHINES", "MONTHLY COST", "BOTTLENECK",
+	}}
 	if c.Vary != "" {
-		t.Heads[1], t.Heads[3] = strings.ToUpper(c.Vary), "LIMITED BY"
+		t.Heads[1], t.Heads[2] = strings.ToUpper(c.Vary), "THROUGHPUT"
 	}
 	for i := range c.Strategies {
 		one := &c.Strategies[i]
@@ -95,14 +97,14 @@ func capacitySections(c *result.Capacity) []section {
 			memory = text.Percent(one.Memory)
 		}
 		load, rate := carries(c, one)
-		t.Add(one.Name, load, rate, until(one), outage, memory, machines, price)
+		t.Add(one.Name, load, rate, outage, memory, machines, price, until(one))
 	}
 	var more section
 	if c.Advised != "" {
-		more.lines = append(more.lines, line{"TRY", "what would help: " + c.Advised})
+		more.lines = append(more.lines, line{"TRY", "To look for mitigations, run: " + c.Advised})
 	}
 	if c.Shown != "" {
-		more.lines = append(more.lines, line{"MORE", "the whole report at this load: " + c.Shown})
+		more.lines = append(more.lines, line{"MORE", "For the full report at this load, run: " + c.Shown})
 	}
 	return []section{s, {table: t}, more}
 }
@@ -136,18 +138,22 @@ func carryNothing(c *result.Capacity) (names []string) {
 
 // smallest says in a sentence what it takes to carry a load, or why no value is enough.
 func smallest(c *result.Capacity) string {
-	what, load := "value of "+c.Vary, fmt.Sprintf("%gx the load", c.Load)
+	what, load := "value of "+c.Vary, fmt.Sprintf("%gx the current load", c.Load)
+	needs := func(n int) string { return fmt.Sprintf("%s = %d", c.Vary, n) }
 	if table, setting, _ := strings.Cut(c.Vary, "."); table == "cluster" || table == "client" {
 		what = "number of " + strings.ReplaceAll(setting, "_", " ")
+	}
+	if c.Vary == "cluster.primaries" {
+		needs = func(n int) string { return text.Plural(float64(n), "primary") }
 	}
 	var said []string
 	for i, s := range c.Strategies {
 		alike := func(o result.Carried) bool { return o.Needs == 0 && obstacle(&o.Limit) == obstacle(&s.Limit) }
 		switch {
 		case s.Needs > 0:
-			said = append(said, fmt.Sprintf("With %d, %s carries %s.", s.Needs, s.Name, load))
+			said = append(said, fmt.Sprintf("%s needs %s for %s.", s.Name, needs(s.Needs), load))
 		case c.Partial:
-			said = append(said, fmt.Sprintf("What %s needs is not known yet.", s.Name))
+			said = append(said, fmt.Sprintf("The search for %s did not finish.", s.Name))
 		case slices.IndexFunc(c.Strategies, alike) == i:
 			var names []string
 			for _, o := range c.Strategies {
@@ -155,7 +161,8 @@ func smallest(c *result.Capacity) string {
 					names = append(names, o.Name)
 				}
 			}
-			said = append(said, fmt.Sprintf("No %s up to %d carries %s%s (%s).", what, c.To, load, obstacle(&s.Limit), text.List(names)))
+			said = append(said, fmt.Sprintf("With %s, no %s up to %d can handle %s%s.",
+				text.List(names), what, c.To, load, obstacle(&s.Limit)))
 		}
 	}
 	return strings.Join(said, " ")
@@ -165,11 +172,11 @@ func smallest(c *result.Capacity) string {
 func obstacle(l *result.GivesWay) string {
 	switch {
 	case l.Key != "" && l.Keys <= 1:
-		return fmt.Sprintf(" while %s is one key", l.Key)
+		return fmt.Sprintf(", because %s is a single hot key", l.Key)
 	case l.Keys > 1:
-		return fmt.Sprintf(" while %s keys share slot %d", text.Count.Number(float64(l.Keys)), l.Slot)
+		return fmt.Sprintf(", because %s keys share slot %d", text.Count.Number(float64(l.Keys)), l.Slot)
 	case l.Slot >= 0:
-		return fmt.Sprintf(" while slot %d takes so much of it", l.Slot)
+		return fmt.Sprintf(", because slot %d is a hot slot", l.Slot)
 	}
 	return ""
 }
@@ -180,7 +187,7 @@ func carries(c *result.Capacity, s *result.Carried) (load, rate string) {
 	rate = text.Rate.Number(float64(s.Rate[0]))
 	switch {
 	case c.Partial && low == 0 && !text.Finite(high), c.Partial && c.Vary != "" && s.Needs == 0:
-		return "not known yet", ""
+		return "unknown", ""
 	case c.Partial && low == 0:
 		return "below " + text.Ratio(high) + "x", ""
 	case c.Vary != "" && s.Needs == 0:
@@ -188,7 +195,7 @@ func carries(c *result.Capacity, s *result.Carried) (load, rate string) {
 	case c.Vary != "":
 		return text.Count.Short(float64(s.Needs)), rate
 	case low == 0:
-		return "no load", ""
+		return "none", ""
 	case !text.Finite(high):
 		return "over " + text.Ratio(low) + "x", rate
 	}
@@ -197,7 +204,7 @@ func carries(c *result.Capacity, s *result.Carried) (load, rate string) {
 
 // until tells which limit breaks above the highest load, and why.
 func until(s *result.Carried) string {
-	fails := s.Limit.Metric + " fails"
+	fails := "Violates " + s.Limit.Metric
 	switch {
 	case s.Limit.Metric == "":
 		return s.Limit.Text

@@ -13,14 +13,14 @@ func TestInterruptedCapacity(t *testing.T) {
 	for _, test := range []struct {
 		high result.Number
 		want string
-	}{{unknown, "not known yet"}, {0.5, "below 0.50x"}} {
+	}{{unknown, "unknown"}, {0.5, "below 0.50x"}} {
 		c := &result.Capacity{Partial: true, Strategies: []result.Carried{{Name: "a", Factor: [2]result.Number{0, test.high}}}}
 		if got, _ := carries(c, &c.Strategies[0]); got != test.want {
 			t.Errorf("%q, want %q", got, test.want)
 		}
 	}
 	c := &result.Capacity{Partial: true, Vary: "cluster.primaries", To: 64, Strategies: []result.Carried{{Name: "a"}}}
-	if got := smallest(c); got != "What a needs is not known yet." {
+	if got := smallest(c); got != "The search for a did not finish." {
 		t.Errorf("with a setting that varies: %s", got)
 	}
 	if s := seeds(&result.Result{Partial: true, Seeds: []uint64{1}, Auto: new(result.Auto)}); s.lines != nil {

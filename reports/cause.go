@@ -17,20 +17,20 @@ func bottleneck(s *result.Strategy) string {
 	share := text.Percent
 	cpu := fmt.Sprintf("%s is at %s CPU", text.Capital(b.Node), share(b.Use))
 	if b.ToS > 0 && b.Varies {
-		cpu += fmt.Sprintf(" for more than %s, at another time in each run", text.Micros.Short((b.ToS-b.FromS)*1e6))
+		cpu += fmt.Sprintf(" for more than %s (the timing varies by seed)", text.Micros.Short((b.ToS-b.FromS)*1e6))
 	} else if b.ToS > 0 {
 		cpu += fmt.Sprintf(" from %s to %s", text.Micros.Short(b.FromS*1e6), text.Micros.Short(b.ToS*1e6))
 	}
 	if b.Others > 0 && b.Kind != result.ByAllNodes {
-		cpu += ", like " + text.Plural(float64(b.Others), "other primary")
+		cpu += ", along with " + text.Plural(float64(b.Others), "other primary")
 	}
 	of := "" // of a long command: its key
 	if b.Key != "" {
-		of = ", for " + b.Key
+		of = " on " + b.Key
 	}
 	run := "" // what shares are of, if the CPU is busy for a part of it only
 	if b.ToS > 0 {
-		run = " in the whole run"
+		run = " over the whole run"
 	}
 	switch b.Kind {
 	case "":
@@ -43,37 +43,37 @@ func bottleneck(s *result.Strategy) string {
 		return fmt.Sprintf("%s: %s of its commands%s are for one key, %s%s.", cpu, share(b.CommandShare), run, b.Key, in)
 	case result.BySlot:
 		if b.CPUShare > 0 {
-			return fmt.Sprintf("%s: slot %d takes %s%s, with %s of the commands%s.", cpu, b.Slot, share(b.CPUShare), run,
-				share(b.CommandShare), strings.Replace(of, "for", "mostly for", 1))
+			return fmt.Sprintf("%s: slot %d uses %s CPU%s with %s of the commands%s.", cpu, b.Slot, share(b.CPUShare), run,
+				share(b.CommandShare), strings.Replace(of, " on", ", mostly on", 1))
 		}
 		return fmt.Sprintf("%s: %s of its commands%s are for slot %d (%s).", cpu, share(b.CommandShare), run, b.Slot,
 			text.Plural(float64(b.Keys), "key"))
 	case result.ByCommand:
-		return fmt.Sprintf("%s: %s takes %s%s, up to %s each%s.", cpu, b.Command, share(b.CPUShare), run,
+		return fmt.Sprintf("%s: %s uses %s CPU%s and takes up to %s per call%s.", cpu, b.Command, share(b.CPUShare), run,
 			text.Micros.Number(b.LongestUs), of)
 	case result.ByBurst:
-		return fmt.Sprintf("%s, in a burst of %s.", cpu, b.Workload)
+		return fmt.Sprintf("%s, during a burst from workload %s.", cpu, b.Workload)
 	case result.ByBackground:
-		return fmt.Sprintf("%s: %s takes %s of it.", cpu, b.Command, share(b.CPUShare))
+		return fmt.Sprintf("%s: %s of that is spent on %s.", cpu, share(b.CPUShare), b.Command)
 	case result.ByAllNodes:
-		return cpu + ", and so are all other primaries: add primaries, or send fewer commands."
+		return cpu + ", and all other primaries are saturated too: add primaries or send fewer commands."
 	case result.ByNode:
 		return cpu + "."
 	case result.ByBlocking, result.ByFork, result.ByDisk:
-		return text.Capital(blocks(s)) + of + ": all other commands wait."
+		return text.Capital(blocks(s)) + of + ", which delays all other commands."
 	case result.ByProxy:
 		if s.Proxy.UtilizationMean < 0.8*s.Proxy.UtilizationMax {
-			return fmt.Sprintf("The busiest worker of the proxy is at %s, the mean one at %s: spread the connections.",
+			return fmt.Sprintf("The busiest proxy worker is at %s CPU, while the average is %s: spread connections more evenly.",
 				share(b.Use), share(s.Proxy.UtilizationMean))
 		}
-		return fmt.Sprintf("The workers of the proxy are at %s: add pods.", share(b.Use))
+		return fmt.Sprintf("The proxy workers are at %s CPU: add proxy pods.", share(b.Use))
 	case result.ByClient:
 		if b.Text == "" {
-			return fmt.Sprintf("The CPUs of the clients are at %s: add processes.", share(b.Use))
+			return fmt.Sprintf("The clients are at %s CPU: add client processes.", share(b.Use))
 		}
 	}
 	if b.Others > 0 {
-		return fmt.Sprintf("%s. The same is true of %s.", text.Capital(resource(b)),
+		return fmt.Sprintf("%s. This also affects %s.", text.Capital(resource(b)),
 			text.Plural(float64(b.Others), "other node"))
 	}
 	return text.Capital(resource(b)) + "."
@@ -96,7 +96,7 @@ func blocks(s *result.Strategy) string {
 	}
 	switch b.Kind {
 	case result.ByFork:
-		what = "the fork of a snapshot"
+		what = "forking for a snapshot"
 	case result.ByDisk:
 		what = "waiting for the disk"
 	}
@@ -104,20 +104,20 @@ func blocks(s *result.Strategy) string {
 }
 
 // strikes are the words for what is done to nodes.
-var strikes = map[string]string{"kill": "killed", "lose": "lost with its host", "pause": "paused",
+var strikes = map[string]string{"kill": "killed", "lose": "host crashed", "pause": "paused",
 	"partition": "partitioned",
-	"link":      "bad link", "replication-cut": "replication link cut", "block": "blocked", "fork": "blocked by a fork"}
+	"link":      "link degraded", "replication-cut": "replication link cut", "block": "blocked", "fork": "blocked by a fork"}
 
 // struck tells a fault: "killed at 20.00 s: primary 0".
 func struck(b *result.Bottleneck) string {
-	said := fmt.Sprintf("%s at %.2f s", strikes[b.Command], b.FromS)
+	said := fmt.Sprintf("a fault was injected at %.2f s", b.FromS)
 	if b.Varies {
 		said += " in the first run"
 	}
 	if b.Node != "" {
-		said += ": " + b.Node
+		return said + " (" + b.Node + ": " + strikes[b.Command] + ")"
 	}
-	return said
+	return said + " (" + strikes[b.Command] + ")"
 }
 
 // resource says which resource is short, where there is no more to say about it.
@@ -125,19 +125,19 @@ func resource(b *result.Bottleneck) string {
 	use := text.Percent(b.Use)
 	switch b.Kind {
 	case result.ByCores:
-		return fmt.Sprintf("the cores that %s shares with others on its machine are at %s", b.Node, use)
+		return fmt.Sprintf("the cores that %s shares with other nodes on its host are %s utilized", b.Node, use)
 	case result.ByNetwork:
-		return fmt.Sprintf("the network card of %s is at %s", b.Node, use)
+		return fmt.Sprintf("the network interface of %s is %s utilized", b.Node, use)
 	case result.ByClient:
 		if b.Text == "" {
-			return fmt.Sprintf("the CPUs of the clients are at %s", use)
+			return fmt.Sprintf("the clients are at %s CPU", use)
 		}
 	case result.ByConnections:
-		return use + " of the operations wait for a connection"
+		return use + " of operations wait for a pooled connection"
 	case result.ByProxy:
-		return "the busiest worker of the proxy is at " + use
+		return "the busiest proxy worker is at " + use + " CPU"
 	case result.ByDatabase:
-		return fmt.Sprintf("the database behind the cache is at %s at its peak", use)
+		return fmt.Sprintf("the backing database peaks at %s utilization", use)
 	case result.ByAllNodes:
 		return "all primaries are at " + use + " CPU"
 	case result.ByNode:
@@ -163,12 +163,12 @@ func limitedBy(s, ref *result.Strategy) string {
 		still += ", now " + b.Node
 	}
 	if was.Kind == result.ByBurst && b.Workload == was.Workload {
-		return fmt.Sprintf("the burst of %s still keeps a node busy", b.Workload)
+		return fmt.Sprintf("the burst from %s still saturates a node", b.Workload)
 	}
 	slot := fmt.Sprintf("slot %d", b.Slot)
 	switch b.Kind {
 	case "":
-		return "latency keeps growing, though no resource is above 90%"
+		return "latency keeps growing, although no resource is more than 90% utilized"
 	case result.ByKey, result.BySlot:
 		switch {
 		case b.Key != "" && b.Key == was.Key:
@@ -180,9 +180,9 @@ func limitedBy(s, ref *result.Strategy) string {
 		}
 		return fmt.Sprintf("the next bottleneck is %s, on %s", b.Key, b.Node)
 	case result.ByBurst:
-		return fmt.Sprintf("a burst of %s keeps %s busy", b.Workload, b.Node)
+		return fmt.Sprintf("a burst from %s saturates %s", b.Workload, b.Node)
 	case result.ByCommand, result.ByBackground:
-		return fmt.Sprintf("%s takes %s of the CPU of %s", b.Command, text.Percent(b.CPUShare), b.Node)
+		return fmt.Sprintf("%s uses %s of the CPU on %s", b.Command, text.Percent(b.CPUShare), b.Node)
 	case result.ByBlocking, result.ByFork, result.ByDisk:
 		return blocks(s)
 	}
@@ -203,7 +203,7 @@ func cost(c result.Extra) string {
 	switch c.Kind {
 	case result.Machines:
 		if n < 0 {
-			return text.Plural(-n, "machine") + " fewer"
+			return text.Plural(-n, "fewer machine")
 		}
 		return "+" + text.Plural(n, "machine")
 	case result.Proxies:
@@ -228,19 +228,19 @@ func cost(c result.Extra) string {
 	case result.LocalCache:
 		return text.Bytes.Short(n) + " local cache"
 	case result.Invalidations:
-		return text.Rate.Short(n) + " invalidations"
+		return text.PerSecond.Short(n) + " invalidations"
 	case result.DatabaseReads:
-		return text.Rate.Short(n) + " database reads"
+		return text.PerSecond.Short(n) + " database reads"
 	case result.EvictedKeys:
-		return text.Rate.Short(n) + " evicted keys"
+		return text.PerSecond.Short(n) + " evictions"
 	case result.StaleReads:
-		return fmt.Sprintf("%s stale reads (%s)", text.Percent(n), text.Micros.Short(c.AgeUs))
+		return fmt.Sprintf("%s stale reads (%s old)", text.Percent(n), text.Micros.Short(c.AgeUs))
 	case result.BufferedWrites:
-		return "writes buffered " + text.Micros.Short(n)
+		return "writes buffered for " + text.Micros.Short(n)
 	case result.LostDurability:
-		return "less durability"
+		return "weaker durability"
 	case result.LostAtomicity:
-		return "less atomicity"
+		return "weaker atomicity"
 	case result.EngineeringWork:
 		return "engineering work"
 	case result.CrossSlotErrors:

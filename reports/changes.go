@@ -5,6 +5,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"strings"
 
 	"hotslot/reports/text"
 	"hotslot/result"
@@ -38,14 +39,14 @@ func changesDocument(c *result.Changes) document {
 
 // compared says what was compared.
 func compared(c *result.Changes) string {
-	what := "another scenario than before"
+	what := "scenario changed"
 	if c.Before.Hash == c.After.Hash {
-		what = "the same scenario file as before"
+		what = "scenario unchanged"
 	}
 	if c.Before.By != c.After.By {
-		what += fmt.Sprintf(" · simulated by hotslot %s, now %s: differences may be due to that", c.Before.By, c.After.By)
+		what += fmt.Sprintf(" · hotslot version changed from %s to %s, which may affect the results", c.Before.By, c.After.By)
 	}
-	return fmt.Sprintf("%s · %s · allowed: %s worse", c.After.File, what, text.Percent(c.Worse))
+	return fmt.Sprintf("%s · %s · tolerance: %s", c.After.File, what, text.Percent(c.Worse))
 }
 
 // otherLoad is the share by which offered loads differ that are not meant to be the same.
@@ -55,8 +56,8 @@ func changesSections(c *result.Changes) []section {
 	var verdict section
 	t := text.Table{Keep: 5, Heads: []string{"STRATEGY", "METRIC", "BEFORE", "AFTER", "CHANGE", ""}}
 	if c.Duration[0] != c.Duration[1] || c.Warmup[0] != c.Warmup[1] {
-		verdict.lines = []line{{"DURATION", fmt.Sprintf("%g s after %g s of warm-up before, %g s after %g s now. "+
-			"A fault or a growing queue weighs differently in each: run both for the same time.",
+		verdict.lines = []line{{"DURATION", fmt.Sprintf("The run length changed from %g s (%g s warm-up) to %g s (%g s warm-up). "+
+			"This skews the effect of faults and growing queues, so use the same duration for both.",
 			c.Duration[0], c.Warmup[0], c.Duration[1], c.Warmup[1])}}
 	}
 	var different, worse []string
@@ -68,30 +69,30 @@ func changesSections(c *result.Changes) []section {
 		rows := len(t.Rows)
 		for _, m := range s.Metrics {
 			if m.Verdict != result.IsSame {
-				t.Add(s.Name, m.Metric, quantity(m.Unit, m.Before), quantity(m.Unit, m.After), changed(&m), judged(&m))
+				t.Add(s.Name, m.Metric, quantity(m.Metric, m.Unit, m.Before), quantity(m.Metric, m.Unit, m.After), changed(&m), judged(&m))
 			}
 		}
 		if len(t.Rows) > rows || len(s.NewFindings)+len(s.Gone) > 0 {
 			different = append(different, s.Name)
 		}
 		if was, is := s.Offered[0], s.Offered[1]; was > 0 && is > 0 && math.Abs(is-was) > otherLoad*max(is, was) {
-			verdict.lines = append(verdict.lines, line{"LOAD", fmt.Sprintf("%s: the offered load differs: %s before, %s now.",
-				s.Name, text.UnitOf("/s").Short(was), text.UnitOf("/s").Short(is))})
+			verdict.lines = append(verdict.lines, line{"LOAD", fmt.Sprintf("%s: the offered load changed from %s to %s.",
+				s.Name, text.Rate.Short(was), text.Rate.Short(is))})
 		}
 		verdict.lines = append(verdict.lines, found("NEW", s.Name, s.NewFindings)...)
 		if s.Why != "" {
-			verdict.lines = append(verdict.lines, line{"WHY", s.Name + ": " + s.Why})
+			verdict.lines = append(verdict.lines, line{"CAUSE", s.Name + ": " + s.Why})
 		}
-		verdict.lines = append(verdict.lines, found("GONE", s.Name, s.Gone)...)
+		verdict.lines = append(verdict.lines, found("RESOLVED", s.Name, s.Gone)...)
 	}
-	said := "no difference"
+	said := "No differences"
 	if len(c.Added)+len(c.Removed) > 0 {
-		said += " in the strategies that both have"
+		said += " in the strategies common to both results"
 	}
 	if c.Verdict == result.Fail {
-		said = "worse than before: " + text.List(worse)
+		said = "Regression in " + text.List(worse)
 	} else if different != nil {
-		said = "nothing is worse than allowed. Different: " + text.List(different)
+		said = "No regression beyond the tolerance. Results changed for " + text.List(different)
 	}
 	verdict.lines = append([]line{{"RESULT", said + "."}}, verdict.lines...)
 	for _, of := range []struct {
@@ -115,11 +116,20 @@ func found(label, strategy string, findings []result.Finding) (lines []line) {
 }
 
 // quantity tells a mean in a unit of metrics.
-func quantity(unit string, m result.Mean) string {
+func quantity(metric, unit string, m result.Mean) string {
 	if unit == "" {
 		return text.Exactly(m)
 	}
-	return text.UnitOf(unit).Mean(m)
+	return metricUnit(metric, unit).Mean(m)
+}
+
+// metricUnit returns the display unit for a metric. Throughput and offered load are shown
+// in ops/s, and other rates as plain events per second.
+func metricUnit(metric, unit string) text.Unit {
+	if unit == "/s" && (strings.HasPrefix(metric, "throughput") || strings.HasPrefix(metric, "offered")) {
+		return text.Rate
+	}
+	return text.UnitOf(unit)
 }
 
 // changed tells a relative change: "+12%".
@@ -139,11 +149,11 @@ func changed(m *result.MetricChange) string {
 func judged(m *result.MetricChange) string {
 	switch {
 	case m.Verdict == result.IsUnclear:
-		return "seeds disagree"
+		return "within noise"
 	case m.Verdict == result.IsOffered:
-		return "as offered"
+		return "follows offered load"
 	case m.Verdict == result.IsWorse && m.Allowed:
-		return "worse, allowed"
+		return "worse, within tolerance"
 	}
 	return string(m.Verdict)
 }

@@ -37,14 +37,14 @@ func detail(name string, heads ...string) section {
 
 // breakdown splits up the mean latency, and that of the slowest 1%.
 func breakdown(r *result.Result) section {
-	s := detail("latency breakdown", "LATENCY BREAKDOWN", "OPERATIONS", "MEAN", "CLIENT WAIT", "NETWORK", "SERVER WAIT",
+	s := detail("latency breakdown", "LATENCY BREAKDOWN", "OPERATIONS", "MEAN", "CLIENT WAIT", "NETWORK", "SERVER QUEUE",
 		"EXECUTION", "REDIRECT", "PROXY")
 	for _, st := range r.Strategies {
 		name := st.Name
 		for _, x := range []struct {
 			of    string
 			blame result.Breakdown
-		}{{"successful", st.Breakdown.All}, {"their slowest 1%", st.Breakdown.Slowest}} {
+		}{{"successful", st.Breakdown.All}, {"slowest 1%", st.Breakdown.Slowest}} {
 			b := x.blame
 			parts := []float64{b.Client, b.Network, b.ServerWait, b.Execution, b.Redirect, b.Proxy}
 			whole := 0.0
@@ -98,7 +98,7 @@ func misplaced(r *result.Result) section {
 			if u.Count == 1 {
 				which = "slot " + u.Slots + " is"
 			}
-			all.add(s.Name, fmt.Sprintf("%s not served since %s", which, text.Micros.Short(u.Since*1e6)))
+			all.add(s.Name, fmt.Sprintf("%s unavailable from %s until the end of the run", which, text.Micros.Short(u.Since*1e6)))
 		}
 		for _, a := range s.MisplacedKeys {
 			where := map[string]string{"missing": "lost", "doubled": "on two primaries"}[string(a.Where)]
@@ -138,7 +138,7 @@ func (n *noted) section(name string, r *result.Result) section {
 // failovers tells when each step of a failover came after the fault, how long slots were unavailable, and what was
 // lost. A node that was only blocked for a while has none.
 func failovers(r *result.Result) section {
-	s := detail("failover steps", "FAILOVER", "PFAIL", "FAIL", "ELECTION", "PROMOTED", "OWNER KNOWN", "STATE OK",
+	s := detail("failover steps", "FAILOVER", "PFAIL", "FAIL", "ELECTION", "PROMOTED", "CONVERGED", "RECOVERED",
 		"OUTAGE",
 		"SLOT-SECONDS", "LOST WRITES")
 	for _, st := range r.Strategies {
@@ -154,7 +154,7 @@ func failovers(r *result.Result) section {
 			case st.Seeds:
 				row = append(row, text.Micros.Mean(m))
 			default:
-				row = append(row, fmt.Sprintf("%s (%d of %d)", text.Micros.Mean(m), m.N, st.Seeds))
+				row = append(row, fmt.Sprintf("%s (%d of %d seeds)", text.Micros.Mean(m), m.N, st.Seeds))
 			}
 		}
 		s.table.Add(append(row, text.Micros.Mean(c.Longest), text.Count.Mean(c.SlotSeconds),
@@ -165,7 +165,7 @@ func failovers(r *result.Result) section {
 
 // migrations tells what became of the slots that each event moved.
 func migrations(r *result.Result) section {
-	s := detail("migrations", "MIGRATION", "EVENT", "TOOK", "SLOTS", "KEYS", "BYTES", "ROUND TRIPS", "SOURCE BLOCKED",
+	s := detail("migrations", "MIGRATION", "EVENT", "DURATION", "SLOTS", "KEYS", "BYTES", "ROUND TRIPS", "SOURCE BLOCKED",
 		"TARGET BLOCKED", "WRITES PAUSED", "P99 BEFORE", "P99 DURING")
 	known := func(m result.Mean) string {
 		if m.N == 0 {
@@ -193,7 +193,7 @@ const stepsMost = 25
 
 // timeline tells what happened in the first run of the first strategy in which anything did.
 func timeline(r *result.Result) section {
-	s := detail("timeline", "AT", "AFTER", "NODE", "WHAT")
+	s := detail("timeline", "TIME", "ELAPSED", "NODE", "EVENT")
 	i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Control != nil && len(s.Timeline) > 0 })
 	if i < 0 {
 		return s
@@ -206,12 +206,12 @@ func timeline(r *result.Result) section {
 			after = fmt.Sprintf("+%.3f s", step.Since)
 		}
 		if node == "" && step.Nodes > 0 {
-			node = fmt.Sprintf("each of %d nodes", step.Nodes)
+			node = fmt.Sprintf("%d nodes", step.Nodes)
 		}
 		s.table.Add(fmt.Sprintf("%.3f s", step.Seconds), after, node, step.Text+repeated(step))
 	}
 	if left := len(steps) - stepsMost; left > 0 {
-		s.table.Add("", "", "", fmt.Sprintf("and %d more: --events FILE writes every event", left))
+		s.table.Add("", "", "", fmt.Sprintf("%d more; use --events FILE to save them all", left))
 	}
 	return s
 }
@@ -221,7 +221,7 @@ func repeated(s result.Step) string {
 	var more []string
 	switch {
 	case s.Alike > 0:
-		more = append(more, fmt.Sprintf("and %d like it", s.Alike))
+		more = append(more, fmt.Sprintf("and %d similar", s.Alike))
 	case s.Times > max(1, s.Nodes) && s.Kind != "slot-owner":
 		more = append(more, fmt.Sprintf("%d times", s.Times))
 	}
@@ -270,7 +270,7 @@ const (
 
 // commands tells which commands take the CPU time of each strategy's busiest node, in shares of a core.
 func commands(r *result.Result) section {
-	s := detail("commands", "COMMANDS", "BUSIEST NODE", "COMMAND", "CPU", "CALLS", "SLOWEST", "KEY")
+	s := detail("commands", "COMMANDS", "BUSIEST NODE", "COMMAND", "CPU", "RATE", "SLOWEST", "KEY")
 	for i := range r.Strategies {
 		n := busiestNode(&r.Strategies[i])
 		name, node := r.Strategies[i].Name, spoken(&r.Strategies[i], n.ID)
@@ -291,7 +291,7 @@ func commands(r *result.Result) section {
 
 // errorCounts counts the errors of each strategy by kind.
 func errorCounts(r *result.Result) section {
-	s := detail("errors", "ERRORS", "KINDS")
+	s := detail("errors", "ERRORS", "COUNT BY TYPE")
 	for _, st := range r.Strategies {
 		var items []string
 		for _, kind := range errorKinds(st.Errors) {

@@ -140,7 +140,7 @@ func (f *failover) tellFault() {
 			f.began = e.Micros
 			f.Steps = nil
 			step := f.add(e.Micros, fmt.Sprintf("%s: %s.", text.Capital(f.failed), done),
-				"No other node knows yet. Clients get errors or no replies.", f.failed)
+				"The other nodes have not noticed yet. Clients get errors or no reply.", f.failed)
 			step.Ends = e.Kind == "kill" || e.Kind == "lose"
 		}
 	}
@@ -157,7 +157,7 @@ func (f *failover) tellSuspicions() {
 		}
 		meaning := ""
 		if i == 0 {
-			meaning = "The node has not answered for the node timeout. This is the opinion of one node."
+			meaning = "The node has not replied within the node timeout. PFAIL is only one node's view."
 		}
 		f.add(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capital(e.Node), f.failed), meaning, e.Node).Label = "PFAIL"
 	}
@@ -173,15 +173,15 @@ func (f *failover) tellSuspicions() {
 
 			from, to := slices.Index(f.Actors, p.From), slices.Index(f.Actors, p.To)
 			if from >= 0 && to >= 0 {
-				step := f.add(int64(p.Sent), fmt.Sprintf("%s reports its suspicion in a %s.", text.Capital(p.From), p.Type),
-					"Reports travel as gossip in ordinary heartbeats.")
+				step := f.add(int64(p.Sent), fmt.Sprintf("%s reports the PFAIL in a %s.", text.Capital(p.From), p.Type),
+					"Failure reports spread through the gossip section of regular heartbeats.")
 				step.Arrows = []StoryArrow{{from, to, p.Type, p.Arrived - p.Sent}}
 			}
 			break
 		}
 	}
-	step := f.add(e.Micros, fmt.Sprintf("%s marks %s as FAIL and tells all nodes.", text.Capital(e.Node), f.failed),
-		"A majority of the primaries has reported it.", e.Node)
+	step := f.add(e.Micros, fmt.Sprintf("%s marks %s as FAIL and broadcasts this to all nodes.", text.Capital(e.Node), f.failed),
+		"A majority of the primaries have reported it as failing.", e.Node)
 	f.arrows(step, "FAIL", e.Node, "", e.Micros)
 	if down := f.about("state-fail"); len(down) > 0 {
 		step.Text += " Nodes report cluster_state:fail, because some slots have no primary."
@@ -191,9 +191,9 @@ func (f *failover) tellSuspicions() {
 // tellElection tells who asks for votes, and who gets them.
 func (f *failover) tellElection() {
 	if e := f.first("election-scheduled"); e != nil {
-		f.add(e.Micros, fmt.Sprintf("%s waits %s before it asks for votes.", text.Capital(e.Node),
+		f.add(e.Micros, fmt.Sprintf("%s waits %s before requesting votes.", text.Capital(e.Node),
 			text.Micros.Number(float64(e.Numbers["delay_ms"])*1000)),
-			"So FAIL reaches all nodes first, and the replica with the newest data is ahead of others.", e.Node).Label = "waits"
+			"The delay lets FAIL reach all nodes and gives the most up-to-date replica a head start.", e.Node).Label = "waits"
 	}
 	for _, e := range f.about("election-started") {
 		if won := f.first("election-won"); won != nil && e.Micros > won.Micros {
@@ -209,7 +209,7 @@ func (f *failover) tellElection() {
 		return
 	}
 	e := won[0]
-	votes := StoryStep{Title: "Primaries vote for " + e.Node + ".", Text: "Each primary has one vote in an epoch."}
+	votes := StoryStep{Title: "Primaries vote for " + e.Node + ".", Text: "Each primary has one vote per epoch."}
 	if n := f.arrows(&votes, "FAILOVER_AUTH_ACK", "", e.Node, f.last); n > 0 {
 		votes.Micros = float64(e.Micros - f.began)
 		for _, p := range f.Packets {
@@ -220,7 +220,7 @@ func (f *failover) tellElection() {
 		f.Steps = append(f.Steps, votes)
 	}
 	f.add(e.Micros, fmt.Sprintf("%s has a majority and is promoted.", text.Capital(e.Node)),
-		"It takes over the slots with a new configEpoch, the highest, so that all nodes believe it.", e.Node).Label = "promoted"
+		"It claims the slots with a new, higher configEpoch, so all nodes accept it as the owner.", e.Node).Label = "promoted"
 }
 
 // tellEnd tells when the cluster serves all slots again.
@@ -243,7 +243,7 @@ func (f *failover) tellEnd() {
 		}
 	}
 	if last > 0 {
-		f.add(last, "The nodes know the new primary, and the cluster serves all slots.",
+		f.add(last, "The nodes have learned of the new primary, and all slots are available again.",
 			fmt.Sprintf("The failover took %s.", text.Micros.Number(float64(last-f.began))), nodes...)
 	}
 }

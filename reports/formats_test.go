@@ -84,7 +84,7 @@ func TestJUnitIsClean(t *testing.T) {
 func TestOneSlotIsNotServed(t *testing.T) {
 	r := &result.Result{Strategies: []result.Strategy{{Name: "a", Uncovered: []result.Uncovered{{Slots: "7", Count: 1}}}}}
 	var b strings.Builder
-	if err := Text(&b, r, Style{Details: true}); err != nil || !strings.Contains(b.String(), "slot 7 is not served") {
+	if err := Text(&b, r, Style{Details: true}); err != nil || !strings.Contains(b.String(), "slot 7 is unavailable") {
 		t.Errorf("%v, wrote %q", err, b.String())
 	}
 }

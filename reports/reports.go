@@ -65,15 +65,15 @@ func modelOf(m *result.Model) string {
 	if m.Kind != "" {
 		nodes = m.Kind + ": " + nodes
 	}
-	said := fmt.Sprintf("%s · %s · costs %s", m.Version, nodes, m.Costs)
+	said := fmt.Sprintf("%s · %s · cost profile %s", m.Version, nodes, m.Costs)
 	if m.CostsChanged {
-		said += " (changed)"
+		said += " (modified)"
 	}
 	if m.Gets > 0 {
-		said += fmt.Sprintf(": a %s serves %s GET", server, text.Rate.Number(m.Gets))
+		said += fmt.Sprintf(": GET at %s per %s", text.Rate.Number(m.Gets), server)
 	}
 	if m.Loopback {
-		said += " on loopback, half over a network"
+		said += " on loopback (about half that over a network)"
 	}
 	return said
 }

@@ -73,11 +73,11 @@ func OperationStory(o *result.Operation) Story {
 	s := Story{Name: fmt.Sprintf("%s %s: %s", o.Command, text.Clean(o.Key), text.Micros.Number(back-o.Due)), Actors: []string{client}}
 	if wait := o.First - o.Due; wait > shortWait {
 		s.Steps = append(s.Steps, StoryStep{Title: fmt.Sprintf("The command waits %s in the client.", text.Micros.Number(wait)),
-			Text: "It needs a connection, or CPU time of the client process.", At: []int{0}, For: wait})
+			Text: "It is waiting for a connection or for the client's CPU.", At: []int{0}, For: wait})
 	}
 	if first := &o.Hops[0]; first.Sent > o.First {
 		s.Steps = append(s.Steps, StoryStep{Micros: o.First - o.Due, Title: "The client sends the command and gets no reply.",
-			Text: fmt.Sprintf("It tries again after %s.", text.Micros.Number(first.Sent-o.First)), At: []int{0}})
+			Text: fmt.Sprintf("It retries after %s.", text.Micros.Number(first.Sent-o.First)), At: []int{0}})
 	}
 	var refusals []string
 	for i := range o.Hops {
@@ -90,7 +90,7 @@ func OperationStory(o *result.Operation) Story {
 		s.Name += " (" + strings.Join(refusals, ", ") + ")"
 	}
 	if o.Hops[len(o.Hops)-1].Reply != "OK" {
-		s.Steps[len(s.Steps)-1].Text = "The command does not succeed in this run."
+		s.Steps[len(s.Steps)-1].Text = "The command never succeeds in this run."
 	}
 	return s
 }
@@ -106,7 +106,7 @@ func behind(o *result.Operation, b *result.Before) string {
 		said = append(said, fmt.Sprintf("%s took %s of the wait.", by, text.Micros.Number(b.ByTook)))
 	}
 	if b.Commands > 0 {
-		others := "Meanwhile the thread executed " + text.Plural(float64(b.Commands), "other command")
+		others := "Meanwhile, the thread executed " + text.Plural(float64(b.Commands), "other command")
 		if b.KeyShare > worthTelling && b.Commands > 1 {
 			others += fmt.Sprintf(", %s of them for %s", text.Percent(b.KeyShare), text.Clean(b.Key))
 		}
@@ -124,12 +124,12 @@ func (s *Story) hop(o *result.Operation, i int) {
 	case h.Asking:
 		sent.Arrows[0].Label = "ASKING, " + o.Command
 		sent.Title = fmt.Sprintf("The client sends ASKING and %s to %s.", o.Command, h.Node)
-		sent.Text = "Without ASKING the node would refuse: it does not own the slot yet."
+		sent.Text = "The node does not own the slot yet, so it would reject the command without ASKING."
 	case i > 0:
 		sent.Title = fmt.Sprintf("The client sends the command to %s.", h.Node)
 	default:
 		sent.Title = fmt.Sprintf("The client sends %s %s to %s.", o.Command, text.Clean(o.Key), h.Node)
-		sent.Text = fmt.Sprintf("By the client's slot map, this node serves slot %d.", o.Slot)
+		sent.Text = fmt.Sprintf("According to the client's slot map, this node serves slot %d.", o.Slot)
 	}
 	wait := h.Left - h.Arrived - h.Execution
 	waits := StoryStep{Micros: h.Arrived - o.Due, At: []int{node}, For: h.Left - h.Arrived,
@@ -141,36 +141,36 @@ func (s *Story) hop(o *result.Operation, i int) {
 		if h.Before != nil {
 			waits.Text = behind(o, h.Before)
 		} else if wait > longWait && h.Reply == "OK" {
-			waits.Text = "Meanwhile the thread executed no other command: it had work of its own, such as heartbeats."
+			waits.Text = "The thread was busy with background work, such as heartbeats, rather than other commands."
 		}
 	}
 	if h.Reply != "OK" {
-		waits.Title = fmt.Sprintf("It is at the node for %s, and is not executed.", text.Micros.Number(waits.For))
+		waits.Title = fmt.Sprintf("It spends %s at the node but is not executed.", text.Micros.Number(waits.For))
 	}
 	reply := StoryStep{Micros: h.Left - o.Due, Arrows: []StoryArrow{{node, 0, h.Reply, h.Back - h.Left}}}
 	switch h.Reply {
 	case "OK":
 		reply.Arrows[0].Label = "reply" // of GET a value, of INCR a number
-		reply.Title = fmt.Sprintf("The reply is back after %s.", text.Micros.Number(h.Back-o.Due))
+		reply.Title = fmt.Sprintf("The reply arrives after a total of %s.", text.Micros.Number(h.Back-o.Due))
 	case "MOVED":
 		s.actor(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("MOVED %d", o.Slot)
 		reply.Title = fmt.Sprintf("MOVED: %s owns slot %d.", h.Owner, o.Slot)
-		reply.Text = "The client corrects its slot map and sends the command there."
+		reply.Text = "The client updates its slot map and resends the command to that node."
 	case "ASK":
 		s.actor(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("ASK %d", o.Slot)
-		reply.Title = fmt.Sprintf("ASK: the key is no longer here. Slot %d migrates to %s.", o.Slot, h.Owner)
-		reply.Text = "The client asks there once. Its slot map stays as it is, since other keys may still be here."
+		reply.Title = fmt.Sprintf("ASK: the key is no longer here. Slot %d is migrating to %s.", o.Slot, h.Owner)
+		reply.Text = "The client redirects only this command and keeps its slot map, because other keys may not have moved yet."
 	case "TRYAGAIN":
-		reply.Title = "TRYAGAIN: some of the keys have migrated, others have not."
-		reply.Text = "The client waits a little and tries again."
+		reply.Title = "TRYAGAIN: some of the keys have migrated and others have not."
+		reply.Text = "The client waits briefly and retries."
 	case "CONNECTION":
-		reply.Title = "CONNECTION: the connection is refused or broken."
-		reply.Text = "The client tries again."
+		reply.Title = "CONNECTION: the connection was refused or lost."
+		reply.Text = "The client retries."
 	default:
-		reply.Title = h.Reply + ": the node refuses the command."
-		reply.Text = "The client tries again."
+		reply.Title = h.Reply + ": the node rejects the command."
+		reply.Text = "The client retries."
 	}
 	if s.Steps = append(s.Steps, sent); h.Left > h.Arrived {
 		s.Steps = append(s.Steps, waits)

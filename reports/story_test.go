@@ -14,10 +14,10 @@ func TestBehind(t *testing.T) {
 		want   string
 	}{
 		{20, nil, ""},
-		{900, nil, "Meanwhile the thread executed no other command: it had work of its own, such as heartbeats."},
-		{900, &result.Before{Commands: 1, Key: "a", KeyShare: 1}, "Meanwhile the thread executed 1 other command."},
+		{900, nil, "The thread was busy with background work, such as heartbeats, rather than other commands."},
+		{900, &result.Before{Commands: 1, Key: "a", KeyShare: 1}, "Meanwhile, the thread executed 1 other command."},
 		{900, &result.Before{Commands: 40, Key: "a", KeyShare: 0.9},
-			"Meanwhile the thread executed 40 other commands, 90% of them for a."},
+			"Meanwhile, the thread executed 40 other commands, 90% of them for a."},
 		{900, &result.Before{By: "forking for a snapshot", ByTook: 800}, "Forking for a snapshot took 800 µs of the wait."},
 		{900, &result.Before{By: "HGETALL of big", ByTook: 800}, "Other calls of HGETALL of big took 800 µs of the wait."},
 	} {

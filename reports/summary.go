@@ -96,7 +96,7 @@ func columns(r *result.Result, metrics []string) []column {
 			n := busiestNode(s)
 			return fmt.Sprintf("%-*s %4s", width, spoken(s, n.ID), text.Percent(n.Utilization))
 		}},
-		{head: "HIT RATE", cell: func(s *result.Strategy) string { return text.Percent(s.Client.HitRate) }},
+		{head: "HIT RATIO", cell: func(s *result.Strategy) string { return text.Percent(s.Client.HitRate) }},
 		{head: "OUTAGE", cell: func(s *result.Strategy) string {
 			if !unavailable || s.Control == nil {
 				return ""
@@ -110,9 +110,9 @@ func columns(r *result.Result, metrics []string) []column {
 		all = append(all, column{strings.ToUpper(m), true,
 			func(s *result.Strategy) string { return measured(r, s.Name, m) }})
 	}
-	all = append(all, column{"A MONTH", true,
+	all = append(all, column{"MONTHLY COST", true,
 		func(s *result.Strategy) string { return text.Money(r.Currency, s.Cost.PricePerMonth) }})
-	return append(all, column{"COST", true, func(s *result.Strategy) string {
+	return append(all, column{"TRADE-OFFS", true, func(s *result.Strategy) string {
 		if s.Idle {
 			return costs(s)
 		}
@@ -142,7 +142,7 @@ func strategyTable(r *result.Result, all bool, metrics []string) text.Table {
 		t.Add(row...)
 	}
 	if left := len(r.Strategies) - len(shown); left > 0 {
-		t.Add(append([]string{fmt.Sprintf("and %d more: --details", left)}, make([]string, len(t.Heads)-1)...)...)
+		t.Add(append([]string{fmt.Sprintf("%d more in --details", left)}, make([]string, len(t.Heads)-1)...)...)
 	}
 	t.DropEmpty()
 	return t
@@ -178,9 +178,9 @@ func ratio(c *result.Comparison) string {
 	case c.Throughput.Low >= noChangeBelow && c.Throughput.High <= noChangeAbove:
 		return "no change"
 	case c.Throughput.High > 4*c.Throughput.Low:
-		return "runs disagree"
+		return "varies by seed"
 	}
-	return text.Ratio(c.Throughput.Mean)
+	return text.Ratio(c.Throughput.Mean) + "x"
 }
 
 // latency tells microseconds; 0 means that no operation succeeded.
@@ -232,7 +232,7 @@ func duration(m result.Migration) string {
 	case m.Seeds:
 		return text.Micros.Mean(m.Duration)
 	}
-	return fmt.Sprintf("%s (%d of %d)", text.Micros.Mean(m.Duration), m.Done, m.Seeds)
+	return fmt.Sprintf("%s (%d of %d seeds)", text.Micros.Mean(m.Duration), m.Done, m.Seeds)
 }
 
 // told are metrics that the table has columns for, by their beginnings.

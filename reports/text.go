@@ -27,7 +27,7 @@ func Text(w io.Writer, r *result.Result, style Style) error {
 	p := newPage(style)
 	p.report(r)
 	if names := detailNames(r); names != "" && !style.Details {
-		p.section(section{lines: []line{{"MORE", "--details: " + names + ". --out DIR: all reports as files."}}})
+		p.section(section{lines: []line{{"MORE", "Add --out DIR to save all reports, or --details to see: " + names + "."}}})
 	}
 	if told := dumps(r); told != "" {
 		p.WriteString("\n" + told)
@@ -98,15 +98,19 @@ func (p *page) section(s section) {
 		return
 	}
 	p.WriteByte('\n')
+	width := labelWidth
+	for _, l := range s.lines {
+		width = max(width, len(l.label)+2)
+	}
 	for _, l := range s.lines {
 		if l.text == "" {
 			p.WriteByte('\n')
 			continue
 		}
-		label := l.label + strings.Repeat(" ", labelWidth-len(l.label))
-		for _, t := range text.Wrap(text.Clean(l.text), p.style.Width-labelWidth) {
+		label := l.label + strings.Repeat(" ", width-len(l.label))
+		for _, t := range text.Wrap(text.Clean(l.text), p.style.Width-width) {
 			p.WriteString(p.style.bold(label) + t + "\n")
-			label = strings.Repeat(" ", labelWidth)
+			label = strings.Repeat(" ", width)
 		}
 	}
 	indent := ""

@@ -17,7 +17,7 @@ func thresholds(r *result.Result, all bool) section {
 	}
 	s := section{lines: []line{{"THRESHOLDS", tally(r)}}}
 	s.table.Keep = 4
-	s.table.Heads = []string{"", "STRATEGY", "THRESHOLD", "VALUE", "95% INTERVAL", "WHY"}
+	s.table.Heads = []string{"", "STRATEGY", "THRESHOLD", "VALUE", "95% CI", "REASON"}
 	names := map[string][]string{} // by the other cells
 	var rows [][]string
 	for _, t := range byUrgency(r.Thresholds) {
@@ -48,12 +48,12 @@ func seeds(r *result.Result) section {
 		}
 		return text.List(all)
 	}
-	said := n + " decide everything"
+	said := "All results are conclusive with " + n
 	switch {
 	case len(r.Auto.Open) > 0:
-		said = n + " leave open: " + told(r.Auto.Open)
+		said = "Still inconclusive after " + n + ": " + told(r.Auto.Open)
 	case len(r.Auto.Last) > 0:
-		said = n + " decide everything. Fewer left open: " + told(r.Auto.Last)
+		said += ". Last to converge: " + told(r.Auto.Last)
 	}
 	return section{lines: []line{{"SEEDS", said + "."}}}
 }
@@ -111,7 +111,7 @@ func value(t result.Threshold) string {
 	case t.Unit == "":
 		return text.Exactly(t.Mean())
 	}
-	return text.UnitOf(t.Unit).Mean(t.Mean())
+	return metricUnit(t.Expr, t.Unit).Mean(t.Mean())
 }
 
 // why says why a threshold did not pass: what limits the strategy, if that makes the value too bad; else how far off
@@ -137,9 +137,9 @@ func why(r *result.Result, t result.Threshold) string {
 	case !text.Finite(off) || off == 0 || t.Value == 0:
 		return ""
 	case off < 0:
-		return text.Percent(-off) + " too low"
+		return text.Percent(-off) + " below the limit"
 	case off >= 9:
-		return fmt.Sprintf("%.0f times the limit", off+1)
+		return fmt.Sprintf("%.0fx the limit", off+1)
 	}
-	return text.Percent(off) + " too high"
+	return text.Percent(off) + " above the limit"
 }

@@ -42,7 +42,7 @@ func Trace(w io.Writer, stories []Story, style Style) error {
 			p.WriteByte('\n')
 		}
 		p.WriteString(style.bold(text.Clean(s.Name)) + "\n")
-		table := text.Table{Heads: []string{"AFTER", "WHERE", "WHAT"}}
+		table := text.Table{Heads: []string{"ELAPSED", "WHERE", "EVENT"}}
 		for _, step := range s.Steps {
 			table.Add(step.after(), s.where(step), strings.TrimSpace(step.Title+" "+step.Text))
 		}

@@ -19,7 +19,7 @@ var outcomes = []struct {
 	label   string
 }{
 	{result.LosesData, "LOSES DATA"}, {result.Helps, "HELPS"}, {result.Better, "BETTER"}, {result.Similar, "SIMILAR"},
-	{result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.OtherFault, "OTHER FAULT"},
+	{result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.OtherFault, "NOT COMPARABLE"},
 }
 
 // verdict says what is wrong with the first strategy of each offered load, and what the others do about it.
@@ -47,6 +47,9 @@ func verdict(r *result.Result) (lines []line) {
 				}
 				lines = append(lines, line{label, said})
 			}
+		}
+		if slices.ContainsFunc(g, func(s *result.Strategy) bool { return s.Diagnosis.Outcome == result.OtherFault }) {
+			lines = append(lines, line{"", "The injected fault or the measurement window is not the same as in " + ref.Name + "."})
 		}
 	}
 	return append(lines, caveats(r)...)
@@ -94,7 +97,7 @@ func foundBy(r *result.Result, rule, label string) (lines []line) {
 	for _, t := range all.texts {
 		said := text.Capital(t)
 		if names := all.names[t]; len(names) < len(r.Strategies) {
-			said += ", under " + text.List(names)
+			said += " (in " + text.List(names) + ")"
 		}
 		lines = append(lines, line{label, said + "."})
 	}
@@ -123,14 +126,14 @@ func groupsOf(r *result.Result) (groups [][]*result.Strategy) {
 }
 
 func load(s *result.Strategy) string {
-	const workers = "workers that wait for each reply"
+	const workers = "closed-loop workers"
 	switch offered := text.Rate.Number(s.Offered) + " offered"; {
 	case s.Offered == 0 && s.Throughput.Mean == 0 && s.Errors.Rate == 0:
 		return "none"
 	case s.Offered == 0:
 		return workers
 	case s.Closed():
-		return offered + ", and " + workers
+		return offered + ", plus " + workers
 	default:
 		return offered
 	}
@@ -141,19 +144,19 @@ func problem(s *result.Strategy) string {
 	said := ""
 	switch s.Diagnosis.Problems[0] {
 	case result.NothingSucceeds:
-		said = s.Name + ": no operation succeeds" + mostly(s)
+		said = s.Name + ": all operations fail" + mostly(s)
 	case result.LostWrites:
 		said = fmt.Sprintf("%s loses %s", s.Name, text.Plural(s.Cost.LostWrites, "acknowledged write"))
 		if s.Diagnosis.Has(result.OperationsFail) {
 			said += ", and " + failing(s)
 		}
 	case result.Overloaded:
-		said = fmt.Sprintf("%s serves %s of %s", s.Name, text.Rate.Mean(s.Throughput), text.Rate.Number(s.Offered))
+		said = fmt.Sprintf("%s serves only %s of the %s offered", s.Name, text.Rate.Mean(s.Throughput), text.Rate.Number(s.Offered))
 		if s.Throughput.Mean*noChangeAbove > s.Offered {
 			said = fmt.Sprintf("%s serves %s, but its latency keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
 		if s.Client.Queued > 0 {
-			said = fmt.Sprintf("%s accepts %s, but its queue of writes keeps growing", s.Name, text.Rate.Mean(s.Throughput))
+			said = fmt.Sprintf("%s accepts %s, but its write queue keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
 		if s.OverloadedSeeds > 0 && s.OverloadedSeeds < s.Seeds {
 			said += fmt.Sprintf(" in %d of %d runs", s.OverloadedSeeds, s.Seeds)
@@ -163,7 +166,7 @@ func problem(s *result.Strategy) string {
 	case result.Unavailable:
 		said = fmt.Sprintf("%s: %s, P99 %s", s.Name, unavailable(s), latency(s.Latency.P99.Mean))
 	case result.MissesLimits:
-		said = served(s) + ", but misses " + limits(s)
+		said = served(s) + ", but violates " + limits(s)
 	case result.NearLimit:
 		said = served(s)
 	}
@@ -176,7 +179,7 @@ func mostly(s *result.Strategy) string {
 	case 0:
 		return ""
 	case 1:
-		return ", with " + kinds[0]
+		return " with " + kinds[0]
 	default:
 		return ", mostly with " + kinds[0]
 	}
@@ -184,9 +187,9 @@ func mostly(s *result.Strategy) string {
 
 // failing says how many operations fail, and which workloads they leave with next to nothing if that figure hides it.
 func failing(s *result.Strategy) string {
-	said := text.Percent(s.Errors.Rate) + " of the operations fail"
+	said := text.Percent(s.Errors.Rate) + " of operations fail"
 	if names := s.Diagnosis.Failing; len(names) > 0 && s.Errors.Rate < worthTelling {
-		said += ", and most of " + text.List(names)
+		said += " (including most of those in " + text.List(names) + ")"
 	}
 	return said
 }
@@ -196,7 +199,7 @@ func limits(s *result.Strategy) string {
 	const told = 2
 	all := s.Diagnosis.Missed
 	if len(all) > told {
-		return text.Plural(float64(len(all)), "limit")
+		return text.Plural(float64(len(all)), "SLO")
 	}
 	return text.List(all)
 }
@@ -220,7 +223,7 @@ func unavailable(s *result.Strategy) string {
 // served says what a strategy serves, and how fast.
 func served(s *result.Strategy) string {
 	if s.Throughput.Mean == 0 && s.Errors.Rate == 0 {
-		return s.Name + ": no operation was due"
+		return s.Name + ": no operations were scheduled in the measurement window"
 	}
 	said := fmt.Sprintf("%s serves %s, P99 %s", s.Name, text.Rate.Mean(s.Throughput), latency(s.Latency.P99.Mean))
 	if s.Errors.Rate == 0 {
@@ -247,7 +250,7 @@ func works(group []*result.Strategy) (lines []line) {
 	first := all[0]
 	said := served(first)
 	if n := busiestNode(first); n.Utilization >= worthTelling {
-		said = strings.TrimSuffix(said, ", no errors") + fmt.Sprintf(", %s at %s", spoken(first, n.ID), text.Percent(n.Utilization))
+		said = strings.TrimSuffix(said, ", no errors") + fmt.Sprintf(", %s at %s CPU", spoken(first, n.ID), text.Percent(n.Utilization))
 	}
 	if first.Control != nil && first.Control.Longest.Mean > 0 {
 		said += ", outage " + longestOutage(first.Control)
@@ -257,9 +260,9 @@ func works(group []*result.Strategy) (lines []line) {
 		price = strings.TrimPrefix(price+", P99 up from "+latency(was), ", ")
 	}
 	if price != "" {
-		said += "; cost: " + price + "."
+		said += ". Trade-offs: " + price + "."
 	} else {
-		said += "; no extra cost."
+		said += ". No trade-offs."
 	}
 	label := "WORKS"
 	if first.Diagnosis.Has(result.NearLimit) {
@@ -275,10 +278,10 @@ func works(group []*result.Strategy) (lines []line) {
 		}
 	}
 	if len(also) > 0 {
-		lines = append(lines, line{"", "Also: " + text.List(also) + "."})
+		lines = append(lines, line{"", "Other strategies that work: " + text.List(also) + "."})
 	}
 	if len(limited) > 0 {
-		lines = append(lines, line{"", "At the limit: " + text.List(limited) + "."})
+		lines = append(lines, line{"", "Working, but with little headroom: " + text.List(limited) + "."})
 	}
 	return append(lines, remains(all)...)
 }
@@ -294,7 +297,7 @@ func remains(working []*result.Strategy) []line {
 	if names == nil {
 		return nil
 	}
-	return []line{{"", "The outage remains under " + text.List(names) + ": operations that it hits have to wait."}}
+	return []line{{"", "There is still an outage with " + text.List(names) + ", so the affected operations are delayed."}}
 }
 
 // reasons returns a sentence for each reason that strategies with an outcome have in common.
@@ -363,19 +366,19 @@ func reason(s, ref *result.Strategy) string {
 	waiting := s.Unanswered() - s.Errors.Rate
 	switch {
 	case d.Has(result.NothingSucceeds):
-		return "no operation succeeds" + mostly(s)
+		return "all operations fail" + mostly(s)
 	case d.Has(result.LostWrites) && d.Has(result.OperationsFail):
 		return fmt.Sprintf("%s, %s errors", text.Plural(s.Cost.LostWrites, "lost write"), text.Percent(s.Errors.Rate))
 	case d.Has(result.LostWrites):
 		return text.Plural(s.Cost.LostWrites, "acknowledged write") + " lost"
 	case d.Has(result.OperationsFail) && d.Has(result.Unavailable) && waiting >= worthTelling:
-		return failing(s) + ", and " + text.Percent(waiting) + " still wait"
+		return failing(s) + ", and " + text.Percent(waiting) + " are still waiting"
 	case d.Has(result.OperationsFail):
 		return failing(s)
 	case d.Has(result.Overloaded):
 		return limitedBy(s, ref)
 	case d.Has(result.Unavailable) && s.Latency.P90 >= 1e6:
-		return unavailable(s) + ", and a tenth of the operations wait for " + latency(s.Latency.P90) + " or longer"
+		return unavailable(s) + ", and 10% of operations take " + latency(s.Latency.P90) + " or longer"
 	case d.Has(result.Unavailable):
 		return unavailable(s)
 	case d.Has(result.NearLimit) && ref.Diagnosis.Outcome == result.HasProblem,
@@ -384,11 +387,11 @@ func reason(s, ref *result.Strategy) string {
 			d.Bottleneck.Kind != ref.Diagnosis.Bottleneck.Kind:
 		return limitedBy(s, ref)
 	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits) && d.Outcome == result.Worse:
-		return "P99 " + latency(s.Latency.P99.Mean) + ", and still misses " + limits(s)
+		return "P99 " + latency(s.Latency.P99.Mean) + ", and still violates " + limits(s)
 	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits):
-		return "still misses " + limits(s)
+		return "still violates " + limits(s)
 	case d.Has(result.MissesLimits):
-		return "misses " + limits(s)
+		return "violates " + limits(s)
 	}
 	return ""
 }

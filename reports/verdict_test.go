@@ -17,7 +17,7 @@ func TestMissedEvents(t *testing.T) {
 		if err := Text(&b, r, Style{}); err != nil {
 			t.Fatal(err)
 		}
-		if want := "Event kill never happened, under a."; strings.Count(b.String(), want) != 1 {
+		if want := "Event kill never happened (in a)."; strings.Count(b.String(), want) != 1 {
 			t.Errorf("idle %t: %q is not told once:\n%s", idle, want, &b)
 		}
 	}
@@ -26,9 +26,9 @@ func TestMissedEvents(t *testing.T) {
 // A workload with a rate of zero has no workers.
 func TestLoad(t *testing.T) {
 	for want, s := range map[string]result.Strategy{
-		"none":                             {},
-		"workers that wait for each reply": {Throughput: result.One(10)},
-		"10 /s offered":                    {Throughput: result.One(10), Offered: 10},
+		"none":                {},
+		"closed-loop workers": {Throughput: result.One(10)},
+		"10 ops/s offered":    {Throughput: result.One(10), Offered: 10},
 	} {
 		if got := load(&s); !strings.HasPrefix(got, want) {
 			t.Errorf("%q, want %q", got, want)
@@ -43,13 +43,13 @@ func TestCause(t *testing.T) {
 		want string
 	}{
 		{result.Bottleneck{Kind: result.ByNode, Node: "primary 0", Use: 1, Others: 2},
-			"Primary 0 is at 100% CPU, like 2 other primaries."},
+			"Primary 0 is at 100% CPU, along with 2 other primaries."},
 		{result.Bottleneck{Kind: result.ByBurst, Node: "primary 0", Use: 1, FromS: 1, ToS: 2, Workload: "nightly"},
-			"Primary 0 is at 100% CPU from 1 s to 2 s, in a burst of nightly."},
+			"Primary 0 is at 100% CPU from 1 s to 2 s, during a burst from workload nightly."},
 		{result.Bottleneck{Kind: result.ByFork, Node: "primary 0", LongestUs: 482_000, Others: 1},
-			"The fork of a snapshot blocks each primary for up to 482 ms: all other commands wait."},
+			"Forking for a snapshot blocks each primary for up to 482 ms, which delays all other commands."},
 		{result.Bottleneck{Kind: result.ByFault, Text: "primary 0 is down", Others: 1},
-			"Primary 0 is down. The same is true of 1 other node."},
+			"Primary 0 is down. This also affects 1 other node."},
 	} {
 		if got := cause(&result.Strategy{Diagnosis: result.Diagnosis{Bottleneck: tt.of}, Nodes: two}); got != tt.want {
 			t.Errorf("%q, want %q", got, tt.want)
@@ -101,7 +101,7 @@ func TestSameBurst(t *testing.T) {
 	ref, s := &result.Strategy{}, &result.Strategy{}
 	ref.Diagnosis.Bottleneck = result.Bottleneck{Kind: result.ByBurst, Workload: "nightly", Slot: -1}
 	s.Diagnosis.Bottleneck = result.Bottleneck{Kind: result.BySlot, Workload: "nightly", Slot: 7}
-	if got, want := limitedBy(s, ref), "the burst of nightly still keeps a node busy"; got != want {
+	if got, want := limitedBy(s, ref), "the burst from nightly still saturates a node"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -114,7 +114,7 @@ func TestWorseThanBefore(t *testing.T) {
 		{Name: "wider", NewFindings: []result.Finding{{Text: "a slot holds all keys"}}},
 	}}
 	var b strings.Builder
-	if err := Changes(&b, c, Style{}); err != nil || !strings.Contains(b.String(), "worse than before: slower and wider.") {
+	if err := Changes(&b, c, Style{}); err != nil || !strings.Contains(b.String(), "Regression in slower and wider.") {
 		t.Errorf("%v, %s", err, b.String())
 	}
 }
@@ -154,7 +154,7 @@ func TestOtherDuration(t *testing.T) {
 func TestWordsOfAGrid(t *testing.T) {
 	s := &result.Strategy{Members: 3, Diagnosis: result.Diagnosis{Bottleneck: result.Bottleneck{Kind: result.ByKey,
 		Node: "primary 11", Use: 1, Others: 1, CommandShare: 0.5, Key: "db:primary 1", Slot: -1}}}
-	want := "Thread 3 of member 2 is at 100% CPU, like 1 other thread: 50% of its commands are for one key, db:primary 1."
+	want := "Thread 3 of member 2 is at 100% CPU, along with 1 other thread: 50% of its commands are for one key, db:primary 1."
 	if got := cause(s); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
@@ -187,7 +187,7 @@ func TestWorseBesideALimit(t *testing.T) {
 	ref.Diagnosis = result.Diagnosis{Problems: []result.Problem{result.MissesLimits}, Missed: []string{"memory.max < 1MB"}}
 	s := ref
 	s.Diagnosis.Outcome, s.Latency.P99 = result.Worse, result.One(950)
-	if got, want := reason(&s, &ref), "P99 950 µs, and still misses memory.max < 1MB"; got != want {
+	if got, want := reason(&s, &ref), "P99 950 µs, and still violates memory.max < 1MB"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -128,7 +128,7 @@ const (
 
 // CutShort is the [Threshold.Why] of a threshold that is inconclusive because the run
 // ended first, so that the measured value is only a lower bound.
-const CutShort = "only a lower bound: the run ends before it is over"
+const CutShort = "only a lower bound: still in progress when the run ended"
 
 // A Line is one event in the timeline of a run.
 type Line struct {

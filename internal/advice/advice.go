@@ -25,7 +25,7 @@ import (
 )
 
 // ErrNoProblem is returned, with the result, for a strategy that needs no cure.
-var ErrNoProblem = errors.New("there is no problem to solve")
+var ErrNoProblem = errors.New("no problem found")
 
 // A reader returns the scenario with further strategies, and only some of them.
 type reader func(scenario.Options) (*scenario.Scenario, error)

@@ -40,21 +40,21 @@ var (
 )
 
 // lessAtomic are the cures that make several commands of one, or part keys that one transaction could take.
-var lessAtomic = []string{"sharded-counter", "divided-key", "narrow-hash-tag", "copies", "copies-of-the-hottest", "cluster",
+var lessAtomic = []string{"sharded-counter", "split-key", "narrow-hash-tag", "key-copies", "top-key-copies", "cluster",
 	"smaller-batches", "smaller-collections", "split-by-slot", "shorter-commands"}
 
 // cures are tried in this order.
 var cures = []cure{
-	{"sharded-counter", oneKey, "increment one of 16 keys at random; a read sums them up", func(p *patient) []string {
+	{"sharded-counter", oneKey, "increment one of 16 keys at random, and sum them on read", func(p *patient) []string {
 		return p.set(p.hot.Kind == "counter", "shards = %d", 16*max(1, p.hot.Shards))
 	}},
-	{"divided-key", oneKey, "divide the key by its content, such as a leaderboard for each league", func(p *patient) []string {
+	{"split-key", oneKey, "split the key by content, for example into one leaderboard per league", func(p *patient) []string {
 		return p.set(p.hot.Kind == "keys" && p.hot.Count == 1 && verbs.MatchString(p.hot.KeyPattern), "count = 16")
 	}},
-	{"buffered-counter", oneKey, "sum up increments in each process for 10 ms; a crash loses them", func(p *patient) []string {
+	{"buffered-counter", oneKey, "buffer increments in each client process for 10 ms; a crash loses the buffered increments", func(p *patient) []string {
 		return p.set(p.hot.Kind == "counter", `buffer_every = "10ms"`)
 	}},
-	{"narrow-hash-tag", oneKey, "rename the keys; transactions work within one tag", func(p *patient) []string {
+	{"narrow-hash-tag", oneKey, "rename the keys; transactions can then only use keys with the same hash tag", func(p *patient) []string {
 		var all []string
 		for _, w := range p.settings.Workloads { // keys that shared a slot still do, number by number
 			if narrow := wideTag.ReplaceAllString(w.KeyPattern, "{$1:%d}$2"); narrow != w.KeyPattern {
@@ -63,10 +63,10 @@ var cures = []cure{
 		}
 		return lines(wideTag.MatchString(p.hot.KeyPattern), all...)
 	}},
-	{"copies", oneKey, "write each copy of a hot key; read one at random", func(p *patient) []string {
+	{"key-copies", oneKey, "write to every copy of a hot key, and read from a random one", func(p *patient) []string {
 		return p.setForKeys(p.copied(), "copies = %d", 8*max(1, p.hot.Copies))
 	}},
-	{"copies-of-the-hottest", oneKey, "write each copy of the ten hottest keys; read one at random", func(p *patient) []string {
+	{"top-key-copies", oneKey, "write to every copy of the ten hottest keys, and read from a random one", func(p *patient) []string {
 		return append(p.setForKeys(p.copied() && p.hot.Count > 10, "copies = %d", 4*max(1, p.hot.Copies)),
 			p.setForKeys(p.copied() && p.hot.Count > 10, "copy_keys = 10")...)
 	}},
@@ -77,7 +77,7 @@ var cures = []cure{
 			quote.TOMLf(`event.move-hot-slot.at = "%gs"`, before), `event.move-hot-slot.do = "move-slots"`,
 			quote.TOMLf("event.move-hot-slot.key = %q", key), quote.TOMLf("event.move-hot-slot.node = %q", idle))
 	}},
-	{"local-cache", append(slices.Clone(busyCPU), result.ByNetwork), "keep values in each process", func(p *patient) []string {
+	{"local-cache", append(slices.Clone(busyCPU), result.ByNetwork), "cache values in each client process", func(p *patient) []string {
 		if !p.reads() || p.settings.Client.Cache.Entries > 0 {
 			return nil
 		}
@@ -105,7 +105,7 @@ var cures = []cure{
 		}
 		return more
 	}},
-	{"cluster", slices.Concat(anyNode, outages), "use a cluster client; keys of one command need a common hash tag", func(p *patient) []string {
+	{"cluster", slices.Concat(anyNode, outages), "switch to a cluster client; the keys in a multi-key command must share a hash tag", func(p *patient) []string {
 		c := &p.settings.Cluster
 		return lines(c.Kind != scenario.KindCluster && c.Primaries == 1, `cluster.kind = "cluster"`,
 			quote.TOMLf("cluster.primaries = %d", max(3, p.primaries())))
@@ -114,11 +114,11 @@ var cures = []cure{
 		limit := float64(p.settings.Node.Maxmemory)
 		return lines(limit > 0, quote.TOMLf(`node.maxmemory = "%dMB"`, 1+int64(p.growth()*limit/1e6)))
 	}},
-	{"eviction", memory, "be ready to lose any key", func(p *patient) []string {
+	{"eviction", memory, "the application must tolerate the eviction of any key", func(p *patient) []string {
 		cached := p.settings.Origin.On() || p.hot.TTL.Mean() > 0 // other keys may be the only copy
 		return lines(cached && p.outcome.Errors.Kinds["OOM"] > 0, `node.maxmemory_policy = "allkeys-lfu"`)
 	}},
-	{"compact-values", []result.BottleneckKind{result.ByNetwork, result.ByClient}, "encode values in half the bytes, if they allow it",
+	{"compact-values", []result.BottleneckKind{result.ByNetwork, result.ByClient}, "halve the value size with compression or a more compact encoding, if possible",
 		func(p *patient) []string {
 			decoding := p.settings.Client.CPUPerValue
 			if decoding == 0 && (p.hot.ValueSize < 1000 || p.hot.Count == 1) { // a single value is better cached
@@ -127,10 +127,10 @@ var cures = []cure{
 			return append(p.set(true, "value_size = %d", p.hot.ValueSize/2),
 				lines(decoding > 0, quote.TOMLf("client.cpu_per_value = %q", decoding/2))...)
 		}},
-	{"all-replicas", busyCPU, "", func(p *patient) []string {
+	{"read-all-replicas", busyCPU, "", func(p *patient) []string {
 		return lines(p.settings.Client.ReadFrom == "nearest-replica", `client.read_from = "replica"`)
 	}},
-	{"reads-in-own-zone", busyCPU, "", func(p *patient) []string {
+	{"same-zone-reads", busyCPU, "", func(p *patient) []string {
 		const own = "az-affinity-replicas-and-primary"
 		return lines(p.reads() && p.settings.Cluster.Zones > 1 && p.settings.Client.ReadFrom != own, quote.TOMLf("client.read_from = %q", own))
 	}},
@@ -144,13 +144,13 @@ var cures = []cure{
 		written := p.outcome.Cost.StaleRate > 0 || p.outcome.Cost.Invalidations > 0 // else it is harmless
 		return lines(p.settings.Client.Cache.Entries > 0 && written && p.outcome.Client.HitRate < useful, "client.cache.entries = 0")
 	}},
-	{"no-copies", []result.BottleneckKind{result.ByNode, result.ByAllNodes, result.ByMemory}, "", func(p *patient) []string {
+	{"no-key-copies", []result.BottleneckKind{result.ByNode, result.ByAllNodes, result.ByMemory}, "", func(p *patient) []string {
 		return p.setForKeys(p.hot.Copies > 1, "copies = 1")
 	}},
-	{"no-proxy", outages, "use a cluster client, which has a connection to each node", func(p *patient) []string {
+	{"no-proxy", outages, "switch to a cluster client that connects to each node directly", func(p *patient) []string {
 		return lines(p.settings.Proxy.Pods > 0 && p.settings.Cluster.Kind == scenario.KindCluster, "proxy.pods = 0")
 	}},
-	{"no-retries-after-timeouts", anyNode, "", func(p *patient) []string {
+	{"no-retry-on-timeout", anyNode, "", func(p *patient) []string {
 		c := &p.settings.Client
 		others := slices.DeleteFunc(slices.Clone(c.RetryOn), func(kind string) bool { return kind == "TIMEOUT" })
 		line := "client.retry_on = " + quote.TOML(others)
@@ -162,20 +162,20 @@ var cures = []cure{
 	{"follow-moved", anything, "", func(p *patient) []string {
 		return lines(p.settings.Client.OnMoved == "ignore" && p.outcome.Redirects.Moved > 0, `client.on_moved = "refresh"`)
 	}},
-	{"asking-for-each", anything, "", func(p *patient) []string {
+	{"asking-per-command", anything, "", func(p *patient) []string {
 		return lines(p.settings.Client.Asking == "once" && p.outcome.Redirects.Ask > 0, `client.asking = "each"`)
 	}},
-	{"fair-replies", anything, "", func(p *patient) []string {
+	{"limit-reply-writes", anything, "", func(p *patient) []string {
 		return lines(p.settings.Node.WriteBytesMax == 0, `node.max_write_per_turn = "64KiB"`)
 	}},
-	{"invalidation", anything, "", func(p *patient) []string {
+	{"cache-invalidation", anything, "", func(p *patient) []string {
 		c := &p.settings.Client.Cache
 		return lines(p.misses("stale.") && c.Entries > 0 && !c.Tracks(), `client.cache.invalidate = "tracking"`)
 	}},
 	{"broadcast-invalidation", anything, "", func(p *patient) []string {
 		return lines(p.misses("tracking."), `client.cache.invalidate = "broadcast"`)
 	}},
-	{"fair-rebalance", anything, "plan it with simulate plan", func(p *patient) []string {
+	{"fair-rebalance", anything, "generate the slot moves with simulate plan", func(p *patient) []string {
 		return p.events(func(e *fault.Event) []string { return lines(e.Moves() && p.misses("node.slots"), `planner = "fair"`) })
 	}},
 	{"primary-reads", anything, "", func(p *patient) []string {
@@ -187,7 +187,7 @@ var cures = []cure{
 	{"io-threads", append(slices.Clone(busyCPU), result.ByNetwork), "", func(p *patient) []string {
 		return lines(p.settings.Node.IOThreads <= 1, "node.io_threads = 4")
 	}},
-	{"deeper-pipelines", []result.BottleneckKind{result.ByNode, result.ByAllNodes}, "send 16 commands before reading their replies",
+	{"deeper-pipelines", []result.BottleneckKind{result.ByNode, result.ByAllNodes}, "pipeline 16 commands at a time",
 		func(p *patient) []string {
 			quick := 16*p.outcome.Latency.P50 < diagnosis.Patience/10 // each command waits for all of its pipeline
 			return p.set(quick && p.hot.Workers > 0 && p.hot.Think.Mean() == 0 && p.hot.Pipeline < 16, "pipeline = 16")
@@ -204,25 +204,25 @@ var cures = []cure{
 	{"smaller-batches", longWork, "", func(p *patient) []string {
 		return lines(p.settings.Client.Chunk == 0 || p.settings.Client.Chunk > 50, "client.chunk = 50")
 	}},
-	{"keep-slot-map", slices.Concat(longWork, outages), "keep processes, or their connections, from request to request", func(p *patient) []string {
+	{"cache-slot-map", slices.Concat(longWork, outages), "reuse client processes or their connections across requests", func(p *patient) []string {
 		matters := p.suffers(outages...) || strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER")
 		return lines(p.settings.Client.Stateless && matters, "client.stateless = false")
 	}},
-	{"rarer-slot-maps", longWork, "", func(p *patient) []string {
+	{"no-periodic-refresh", longWork, "", func(p *patient) []string {
 		return lines(p.settings.Client.RefreshEvery > 0 && strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER"),
 			`client.refresh_every = "0s"`, "client.refresh_on_error = true")
 	}},
-	{"staggered-slot-maps", anything, "", func(p *patient) []string {
+	{"staggered-refresh", anything, "", func(p *patient) []string {
 		c := &p.settings.Client
 		return lines(c.RefreshTogether, "client.refresh_together = false", quote.TOMLf("client.refresh_sources = %d", min(5, c.RefreshSources)))
 	}},
-	{"throttled-slot-maps", anything, "", func(p *patient) []string {
+	{"throttled-refresh", anything, "", func(p *patient) []string {
 		return lines(p.settings.Client.RefreshConcurrently, "client.refresh_concurrently = false", `client.refresh_min_interval = "1s"`)
 	}},
 	{"lazy-free", longWork, "", func(p *patient) []string {
 		return []string{"node.lazyfree_lazy_eviction = true", "node.lazyfree_lazy_user_del = true"}
 	}},
-	{"smaller-collections", append(slices.Clone(longWork), outages...), "split each collection over 16 keys or more; a read of all takes a command for each",
+	{"smaller-collections", append(slices.Clone(longWork), outages...), "split each collection across at least 16 keys; a full read then takes one command per key",
 		func(p *patient) (all []string) {
 			for _, w := range p.settings.Workloads {
 				if w.Elements >= 1000 {
@@ -233,7 +233,7 @@ var cures = []cure{
 			}
 			return all
 		}},
-	{"no-snapshots", forks, "write snapshots on replicas, not on primaries", func(p *patient) []string {
+	{"no-snapshots", forks, "take snapshots on replicas instead of primaries", func(p *patient) []string {
 		return lines(p.settings.Node.Save != "", `node.save = ""`)
 	}},
 	{"smaller-nodes", forks, "", func(p *patient) []string {
@@ -241,10 +241,10 @@ var cures = []cure{
 		return lines(c.Kind == scenario.KindCluster && len(c.Replicas) <= 1 && n.Dataset > 1,
 			quote.TOMLf("cluster.primaries = %d", 4*c.Primaries), quote.TOMLf("node.dataset = %d", n.Dataset/4))
 	}},
-	{"fsync-each-second", disks, "a crash of a host loses the writes of a second", func(p *patient) []string {
+	{"fsync-everysec", disks, "a host crash can lose about one second of writes", func(p *patient) []string {
 		return lines(p.settings.Node.AppendFsync == "always", `node.appendfsync = "everysec"`)
 	}},
-	{"no-fsync", disks, "a crash of a host loses what its kernel has not written yet", func(p *patient) []string {
+	{"no-fsync", disks, "a host crash loses any writes that the kernel has not flushed", func(p *patient) []string {
 		return lines(p.settings.Node.AppendFsync != "no", `node.appendfsync = "no"`)
 	}},
 	{"more-processes", []result.BottleneckKind{result.ByClient, result.ByConnections}, "", func(p *patient) []string {
@@ -260,23 +260,23 @@ var cures = []cure{
 	{"more-proxies", []result.BottleneckKind{result.ByProxy}, "", func(p *patient) []string {
 		return []string{quote.TOMLf("proxy.pods = %d", 2*p.settings.Proxy.Pods)}
 	}},
-	{"request-coalescing", append(database, oneKey...), "let reads of one key share a request", func(p *patient) []string {
+	{"request-coalescing", append(database, oneKey...), "merge concurrent reads of the same key into one request", func(p *patient) []string {
 		return lines(p.reads() && p.settings.Client.Cache.Coalesce == "off", `client.cache.coalesce = "wait"`)
 	}},
-	{"ttl-jitter", database, "vary each TTL at random", func(p *patient) []string {
+	{"ttl-jitter", database, "add random jitter to each TTL", func(p *patient) []string {
 		return lines(p.settings.Origin.Jitter == 0 && p.hot.Count > 1, "origin.jitter = 0.25")
 	}},
-	{"serve-stale", database, "answer with the old value while one request loads the new one", func(p *patient) []string {
+	{"serve-stale", database, "serve the stale value while a single request refreshes it", func(p *patient) []string {
 		return lines(p.settings.Client.Cache.Entries == 0, "client.cache.entries = 10000", `client.cache.ttl = "1s"`,
 			`client.cache.coalesce = "stale"`, `client.cache.stale_for = "5s"`)
 	}},
-	{"stampede-lock", database, "take a lock with SET NX before reading the database", func(p *patient) []string {
+	{"stampede-lock", database, "acquire a lock with SET NX before querying the database", func(p *patient) []string {
 		return lines(p.settings.Origin.Lock == 0, quote.TOMLf("origin.lock = %q", 5*p.settings.Origin.Load.Mean()))
 	}},
 	{"split-by-slot", outages, "", func(p *patient) []string {
 		return p.crossing(false, func(*scenario.Workload) string { return `split = "per-slot"` })
 	}},
-	{"common-hash-tag", outages, "rename the keys that a script takes", func(p *patient) []string {
+	{"common-hash-tag", outages, "rename each script's keys so that they share a hash tag", func(p *patient) []string {
 		return p.crossing(true, func(w *scenario.Workload) string {
 			names := make([]string, len(w.KeyList))
 			for i, key := range w.KeyList {
@@ -285,7 +285,7 @@ var cures = []cure{
 			return "keys = " + quote.TOML(names)
 		})
 	}},
-	{"atomic-migration", outages, "it needs Valkey 9 or Redis 8.4", func(p *patient) []string {
+	{"atomic-migration", outages, "requires Valkey 9 or Redis 8.4", func(p *patient) []string {
 		all := p.events(func(e *fault.Event) []string {
 			return lines(e.Moves() && !e.Tool.Atomic, `tool = "atomic"`)
 		})
@@ -294,7 +294,7 @@ var cures = []cure{
 		}
 		return all
 	}},
-	{"shorter-commands", outages, "do it in steps with pauses, such as SCAN for KEYS", func(p *patient) []string {
+	{"shorter-commands", outages, "break the command into small steps, for example by using SCAN instead of KEYS", func(p *patient) []string {
 		return p.events(func(e *fault.Event) []string {
 			const step = 10 * time.Millisecond
 			return lines(e.Do == fault.DoSlow && e.Length > 10*step, quote.TOMLf("length = %q", step),
@@ -320,7 +320,7 @@ var cures = []cure{
 		return []string{quote.TOMLf("event.fix-slots.after = %q", p.settings.Events[i].Name), `event.fix-slots.delay = "1s"`,
 			`event.fix-slots.do = "fix"`}
 	}},
-	{"fresh-slot-map", outages, "", func(p *patient) []string {
+	{"topology-refresh", outages, "", func(p *patient) []string {
 		return lines(!p.settings.Client.RefreshOnError, "client.refresh_on_error = true", `client.refresh_every = "15s"`)
 	}},
 	{"reconnect-backoff", anything, "", func(p *patient) []string {
@@ -328,7 +328,7 @@ var cures = []cure{
 		return lines(pool.Keep && pool.BackoffMax < 10*time.Second && (p.suffers(outages...) || p.found("connection-storm")),
 			`client.pool.backoff = "50ms"`, `client.pool.backoff_max = "1m"`)
 	}},
-	{"short-pool-wait", append(slices.Clone(outages), result.ByConnections), "answer without the value if there is no connection", func(p *patient) []string {
+	{"short-pool-wait", append(slices.Clone(outages), result.ByConnections), "respond without the cached value when no connection is available", func(p *patient) []string {
 		c := &p.settings.Client
 		return lines(c.Connections > 0 && !c.Pipelined && (c.Pool.Wait == 0 || c.Pool.Wait > time.Second), `client.pool.wait = "200ms"`)
 	}},
@@ -341,21 +341,21 @@ var cures = []cure{
 			(p.found("resync-loop") || len(p.settings.Events) == 0),
 			quote.TOMLf("node.client_output_buffer_limit_replica = %d", 8*limit), "node.client_output_buffer_limit_replica_soft = 0")
 	}},
-	{"replicas-in-sync", outages, "", func(p *patient) []string {
+	{"skip-syncing-replicas", outages, "", func(p *patient) []string {
 		c := &p.settings.Client
 		return lines(c.ReadFrom != client.FromPrimary && !c.CheckReplicas, "client.check_replicas = true")
 	}},
-	{"listen-to-sentinels", outages, "", func(p *patient) []string {
+	{"subscribe-to-sentinels", outages, "", func(p *patient) []string {
 		return lines(!p.settings.Client.ListensToSentinels, "client.listens_to_sentinels = true")
 	}},
-	{"persistence", outages, "keep the append-only file on a disk that outlives the process", func(p *patient) []string {
+	{"persistence", outages, "store the append-only file on a persistent disk", func(p *patient) []string {
 		kept := p.events(func(e *fault.Event) []string { return lines(restartsEmpty(e), "keep_data = true") })
 		if slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool { return e.Do == fault.DoLose }) {
 			kept = append(kept, `node.appendfsync = "always"`) // the kernel's buffers go with the host
 		}
 		return lines(p.found("empty-restart"), append(kept, "node.appendonly = true")...)
 	}},
-	{"delayed-restart", outages, "restart a primary only when its replica has taken over", func(p *patient) []string {
+	{"delayed-restart", outages, "restart a primary only after its replica has been promoted", func(p *patient) []string {
 		timeout, _ := p.settings.FailureTimeout()
 		failover := smoothFailover(timeout)
 		can := p.found("empty-restart") && timeout > 0 && p.settings.Cluster.Replicas.Most() > 0
@@ -368,17 +368,17 @@ var cures = []cure{
 		return lines(c.Kind == scenario.KindCluster && c.Primaries < 3 && p.found("cluster-down"),
 			"cluster.primaries = 3", quote.TOMLf("cluster.replicas = %d", max(1, c.Replicas.Most())))
 	}},
-	{"takeover", outages, "run CLUSTER FAILOVER TAKEOVER, since no majority is left to vote", func(p *patient) []string {
+	{"takeover", outages, "run CLUSTER FAILOVER TAKEOVER, because too few primaries are left to hold an election", func(p *patient) []string {
 		c := &p.settings.Cluster
 		replicas, last := p.orphans()
-		return lines(c.Kind == scenario.KindCluster && 2*len(replicas) >= c.Primaries, `event.takeover-by-hand.do = "takeover"`,
-			quote.TOMLf("event.takeover-by-hand.at = %q", last+2*c.NodeTimeout),
-			"event.takeover-by-hand.nodes = "+quote.TOML(replicas))
+		return lines(c.Kind == scenario.KindCluster && 2*len(replicas) >= c.Primaries, `event.manual-takeover.do = "takeover"`,
+			quote.TOMLf("event.manual-takeover.at = %q", last+2*c.NodeTimeout),
+			"event.manual-takeover.nodes = "+quote.TOML(replicas))
 	}},
 	{"longer-node-timeout", outages, "", func(p *patient) []string {
 		return lines(p.found("false-failover") && p.settings.Cluster.NodeTimeout.Seconds() < 15, `cluster.node_timeout = "15s"`)
 	}},
-	{"rarer-pings", anything, "be ready for slower failovers", func(p *patient) []string {
+	{"less-gossip", anything, "failovers will take longer", func(p *patient) []string {
 		longer := min(3*p.settings.Cluster.NodeTimeout, time.Minute)
 		return lines(p.misses("bus.") && longer > p.settings.Cluster.NodeTimeout, quote.TOMLf("cluster.node_timeout = %q", longer))
 	}},
@@ -386,11 +386,11 @@ var cures = []cure{
 		return lines(p.outcome.Cost.LostWrites > 0 && p.settings.Node.MinReplicasToWrite == 0,
 			"node.min_replicas_to_write = 1", `node.min_replicas_max_lag = "1s"`)
 	}},
-	{"replicas-of-any-age", outages, "", func(p *patient) []string {
+	{"promote-stale-replicas", outages, "", func(p *patient) []string {
 		return lines(p.settings.Cluster.Replicas.Most() > 0 && p.found("cluster-down"),
 			"cluster.replica_validity_factor = 0")
 	}},
-	{"replicas", outages, "", func(p *patient) []string {
+	{"more-replicas", outages, "", func(p *patient) []string {
 		n := p.settings.Cluster.Replicas.Most() + 1
 		// Some faults would spare a new replica only because they do not name it.
 		shared := slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool {
@@ -400,10 +400,10 @@ var cures = []cure{
 		noSpare := p.outcome.Errors.Kinds["NOREPLICAS"] > 0 && n == p.settings.Node.MinReplicasToWrite+1
 		return lines((lacking && n <= 2 || noSpare) && !shared, quote.TOMLf("cluster.replicas = %d", n))
 	}},
-	{"retries", outages, "make writes safe to repeat", func(p *patient) []string {
+	{"retries", outages, "make writes idempotent", func(p *patient) []string {
 		return lines(!p.outcome.Idle && p.settings.Client.Retries < 100, "client.retries = 100", `client.retry_backoff_max = "500ms"`)
 	}},
-	{"client-timeout", outages, "make writes safe to repeat", func(p *patient) []string {
+	{"client-timeout", outages, "make writes idempotent", func(p *patient) []string {
 		const hangs = 60e6 // µs
 		hang := p.outcome.Errors.Kinds["UNANSWERED"] > 0 || p.outcome.Latency.Max > hangs
 		return lines(hang && p.settings.Client.Timeout == 0, `client.timeout = "1s"`, "client.retries = 100",
@@ -422,7 +422,7 @@ var cures = []cure{
 		c := &p.settings.Cluster
 		return lines(c.Watching() > 0 && p.found("failover"), p.shorter("cluster.down_after", c.DownAfter)...)
 	}},
-	{"retries-and-shorter-node-timeout", outages, "make writes safe to repeat",
+	{"retries-and-shorter-node-timeout", outages, "make writes idempotent",
 		func(p *patient) []string {
 			return lines(!p.outcome.Idle && p.settings.Client.Retries < 100 && p.settings.Cluster.NodeTimeout.Seconds() > 5, "client.retries = 100",
 				`client.retry_backoff_max = "500ms"`, `cluster.node_timeout = "5s"`)

@@ -74,20 +74,20 @@ func (p *patient) ruledOut(tried []candidate) (all []result.RuledOut) {
 			all = append(all, result.RuledOut{Cures: names, Why: why})
 		}
 	}
-	add(p.suffers(busyCPU...) && !p.outcome.Idle && !p.reads(), "they relieve reads, and the load of "+p.hot.Name+" is writes",
-		"local-cache", "replica-reads", "copies", "request-coalescing")
-	add(p.suffers(oneKey...) && p.reads() && p.counted(), "a counter writes the key, and has no copies", "copies")
-	add(p.suffers(oneKey...) && p.fillsNode(), "the slot would bring its load to any other node", "move-hot-slot")
-	add(p.suffers(oneKey...) && p.hot.Recording != nil, "a recording is played as it is. To try them, make workloads of it "+
-		"with simulate import", "sharded-counter", "divided-key")
-	add(p.suffers(result.ByAllNodes), "no key or slot stands out, and no primary has time to spare", "divided-key",
+	add(p.suffers(busyCPU...) && !p.outcome.Idle && !p.reads(), "these only offload reads, and "+p.hot.Name+" is write-heavy",
+		"local-cache", "replica-reads", "key-copies", "request-coalescing")
+	add(p.suffers(oneKey...) && p.reads() && p.counted(), "the key is a counter, which cannot be copied", "key-copies")
+	add(p.suffers(oneKey...) && p.fillsNode(), "the slot would saturate any node that it moved to", "move-hot-slot")
+	add(p.suffers(oneKey...) && p.hot.Recording != nil, "recorded traffic is replayed unchanged. To try these, convert it to workloads "+
+		"with simulate import", "sharded-counter", "split-key")
+	add(p.suffers(result.ByAllNodes), "there is no hot key or hot slot, and no primary has spare CPU", "split-key",
 		"move-hot-slot", "balance-slots")
-	add(p.suffers(result.ByClient, result.ByProxy, result.ByDatabase, result.ByDisk), "the bottleneck is not the CPU of the nodes",
+	add(p.suffers(result.ByClient, result.ByProxy, result.ByDatabase, result.ByDisk), "the bottleneck is not server CPU",
 		"more-primaries", "io-threads")
-	add(p.suffers(longWork...), "the main thread executes a long command alone", "io-threads")
+	add(p.suffers(longWork...), "slow commands always run on the main thread", "io-threads")
 	add(p.misses("outage.") && p.found("failover") && p.settings.Cluster.NodeTimeout <= time.Second,
-		"below 1 s a slow command is enough for a failover", "shorter-node-timeout")
-	add(p.suffers(result.ByMemory), "each replica holds all keys of its primary", "replicas")
+		"with a timeout below 1 s, a single slow command can trigger a failover", "shorter-node-timeout")
+	add(p.suffers(result.ByMemory), "replicas add no memory capacity, because each holds a full copy of its primary's data", "more-replicas")
 	return all
 }
 

@@ -22,10 +22,10 @@ type question struct {
 }
 
 // hotReads are the cures of a key that is mostly read, for files that only show what does not help.
-const hotReads = "local-cache or request-coalescing or copies-of-the-hottest"
+const hotReads = "local-cache or request-coalescing or top-key-copies"
 
 var questions = []question{
-	{file: "copies-of-the-hottest", want: "copies-of-the-hottest"},
+	{file: "copies-of-the-hottest", want: "top-key-copies"},
 	{file: "lock-holder-dies", want: "request-coalescing"}, // ten processes are few for the database, and a lock takes commands
 	{file: "long-script", want: "shorter-commands"},
 	{file: "s02-even-keys-scale", want: "more-primaries"},
@@ -49,21 +49,21 @@ var questions = []question{
 	{file: "s21-ten-nodes-do-not-help", want: "local-cache"},
 	{file: "s24-monitor", want: "no-monitor-and-replica-reads-and-more-primaries", strategy: "for-good", slow: true}, // the node was nearly full before
 	{file: "s25-local-cache", want: "local-cache", keep: "node.utilization.max < 10%", slow: true},
-	{file: "s26-copies-of-a-hot-key", want: "copies"},
-	{file: "s28-local-cache-is-stale", want: "invalidation", strategy: "ttl-1s", keep: "stale.rate < 0.1%", slow: true},
+	{file: "s26-copies-of-a-hot-key", want: "key-copies"},
+	{file: "s28-local-cache-is-stale", want: "cache-invalidation", strategy: "ttl-1s", keep: "stale.rate < 0.1%", slow: true},
 	{file: "s29-keys-that-expire-together", want: "ttl-jitter"},
 	{file: "s30-write-hot-key", want: "sharded-counter"},
 	{file: "s31-big-key", want: "smaller-collections"},
 	{file: "s32-coalescing-flattens-a-spike", want: "request-coalescing"},
 	{file: "s33-after-the-campaign", want: "no-local-cache", strategy: "cached", keep: "stale.count == 0", slow: true},
-	{file: "s33-after-the-campaign", want: "no-copies", strategy: "copies", keep: "commands_per_write < 2", slow: true},
+	{file: "s33-after-the-campaign", want: "no-key-copies", strategy: "copies", keep: "commands_per_write < 2", slow: true},
 	{file: "s40-tags-collapse-a-batch", want: "split-by-slot"},
 	{file: "s42-chunks-before-grouping", want: "pipeline-per-node", strategy: "drawing", keep: "commands_per_op <= 3"},
 	{file: "s43-group-by-node", want: "pipeline-per-node"},
 	{file: "s44-writing-with-expiry", want: "set-with-ttl", strategy: "mset-then-expire", keep: "keys.without_expiry == 0", slow: true},
 	{file: "s45-value-encodings", want: "compact-values"},
 	{file: "s50-node-timeout", want: "shorter-node-timeout"},
-	{file: "s52-validity-factor", want: "replicas-and-retries"},
+	{file: "s52-validity-factor", want: "more-replicas-and-retries"},
 	{file: "s53-replica-is-lent", want: "replica-migration-and-retries", strategy: "not-allowed", slow: true},
 	{file: "s53-replica-is-lent", want: "replica-migration-and-retries", strategy: "barrier-2", slow: true},
 	{file: "s54-minority-primary", want: "longer-node-timeout"},
@@ -71,13 +71,13 @@ var questions = []question{
 	{file: "s56-one-key-or-several", want: "atomic-migration"},
 	{file: "s57-three-become-four", want: hotReads, slow: true},
 	{file: "s58-failure-drills", want: "partial-coverage", strategy: "stop-a-shard", slow: true},
-	{file: "s60-price-of-gossip", want: "rarer-pings", strategy: "primaries-300-timeout-5s", keep: "bus.bytes < 150KB/s", slow: true},
+	{file: "s60-price-of-gossip", want: "less-gossip", strategy: "primaries-300-timeout-5s", keep: "bus.bytes < 150KB/s", slow: true},
 	{file: "c01-one-node-pinned", want: hotReads, slow: true},
-	{file: "c02-one-key-benchmark", want: "divided-key"},
+	{file: "c02-one-key-benchmark", want: "split-key"},
 	{file: "c04-queue-in-braces", want: "narrow-hash-tag-and-more-primaries", slow: true},
 	{file: "c04-script-keys", want: "common-hash-tag"},
 	{file: "c06-rate-limit-counter", want: "sharded-counter"},
-	{file: "c08-big-replies", want: "fair-replies", strategy: "uncapped", keep: "p50{workload: small} < 1ms", slow: true},
+	{file: "c08-big-replies", want: "limit-reply-writes", strategy: "uncapped", keep: "p50{workload: small} < 1ms", slow: true},
 	{file: "c09-cached-list-of-25-megabytes", want: "local-cache"},
 	{file: "c11-ten-thousand-at-once", want: "spread-burst"},
 	{file: "c12-pipeline-depth", want: "deeper-pipelines"},
@@ -85,20 +85,20 @@ var questions = []question{
 	{file: "c13-mget-becomes-95-commands", want: "pipeline-per-node", strategy: "sequential", keep: "p99 < 10ms", slow: true},
 	{file: "c14-slots-or-nodes", want: "pipeline-per-node", strategy: "requests-per-slot", keep: "node.utilization.mean < 1%", slow: true},
 	{file: "c15-crossslot-on-one-shard", want: "split-by-slot"},
-	{file: "c17-cluster-slots-costs-a-core", want: "keep-slot-map"},
-	{file: "c18-a-fetch-for-every-error", want: "throttled-slot-maps", keep: "topology.requests < 2k/s", slow: true},
-	{file: "c19-everybody-asks-everybody", want: "rarer-slot-maps", slow: true},
-	{file: "c22-until-the-old-host-is-back", want: "fresh-slot-map-and-shorter-node-timeout", slow: true},
-	{file: "c24-minority-still-advertises", want: "keep-slot-map", strategy: "stateless", keep: "errors.rate < 1%", slow: true},
+	{file: "c17-cluster-slots-costs-a-core", want: "cache-slot-map"},
+	{file: "c18-a-fetch-for-every-error", want: "throttled-refresh", keep: "topology.requests < 2k/s", slow: true},
+	{file: "c19-everybody-asks-everybody", want: "no-periodic-refresh", slow: true},
+	{file: "c22-until-the-old-host-is-back", want: "topology-refresh-and-shorter-node-timeout", slow: true},
+	{file: "c24-minority-still-advertises", want: "cache-slot-map", strategy: "stateless", keep: "errors.rate < 1%", slow: true},
 	{file: "c24-minority-still-advertises", want: "min-replicas-and-retries", strategy: "stateless", slow: true}, // lost writes weigh most
 	{file: "c25-three-ways-for-two-keys", want: "atomic-migration"},
-	{file: "c26-one-asking-for-a-pipeline", want: "asking-for-each", strategy: "once"},
+	{file: "c26-one-asking-for-a-pipeline", want: "asking-per-command", strategy: "once"},
 	{file: "c28-hash-of-three-million", want: "smaller-collections", slow: true},
 	{file: "c30-new-owner-dies", want: "upgrade"},
 	{file: "c31-key-by-key-or-atomic", want: "atomic-migration", keep: "migration.duration < 3s", slow: true},
 	{file: "c33-rebalance-of-201", want: "fair-rebalance", keep: "node.slots.max < 90", slow: true},
 	{file: "c35-pfail-never-becomes-fail", want: "upgrade", slow: true},
-	{file: "c36-data-too-old", want: "replicas-of-any-age", strategy: "killed-after-70s"},
+	{file: "c36-data-too-old", want: "promote-stale-replicas", strategy: "killed-after-70s"},
 	{file: "c38-replica-asks-too-early", want: "upgrade", set: "seeds=5", slow: true},
 	{file: "c39-delay-before-election", want: "shorter-node-timeout", slow: true},
 	{file: "c39-delay-before-election", want: "upgrade", strategy: "redis-1500ms", keep: "time.election{event: fail} < 400ms", slow: true},
@@ -111,7 +111,7 @@ var questions = []question{
 	{file: "c52-one-shard-gone", want: "partial-coverage", slow: true},
 	{file: "c54-spare-replica-stays", want: "upgrade", strategy: "redis-3_0_5"},
 	{file: "c56-sync-never-finishes", want: "larger-backlog", keep: "full_resyncs <= 1", slow: true},
-	{file: "c58-idle-gossip", want: "rarer-pings", strategy: "nodes-100-15s", keep: "bus.bytes < 30KB/s"},
+	{file: "c58-idle-gossip", want: "less-gossip", strategy: "nodes-100-15s", keep: "bus.bytes < 30KB/s"},
 	{file: "c60-reconnect-storm", want: "upgrade", strategy: "sixty", keep: "bus.connects < 40k", slow: true},
 	{file: "c61-publish-capacity", want: "sharded-pubsub"},
 	{file: "c61-publish-reaches-every-node", want: "sharded-pubsub-and-more-primaries", strategy: "flood", slow: true},
@@ -121,9 +121,9 @@ var questions = []question{
 	{file: "c65-pool-of-ten", want: "short-pool-wait", slow: true},
 	{file: "c66-few-connections", want: "more-proxies"},
 	{file: "c66-third-of-direct", want: "more-proxies", strategy: "one-pod", slow: true},
-	{file: "c68-one-of-two-replicas", want: "all-replicas", strategy: "nearest-flood", slow: true},
-	{file: "c70-replica-still-syncing", want: "replicas-in-sync", keep: "misses == 0", slow: true},
-	{file: "c71-az-affinity", want: "reads-in-own-zone", strategy: "beside-primary", keep: "mean < 400us", slow: true},
+	{file: "c68-one-of-two-replicas", want: "read-all-replicas", strategy: "nearest-flood", slow: true},
+	{file: "c70-replica-still-syncing", want: "skip-syncing-replicas", keep: "misses == 0", slow: true},
+	{file: "c71-az-affinity", want: "same-zone-reads", strategy: "beside-primary", keep: "mean < 400us", slow: true},
 	{file: "c72-jitter-arithmetic", want: "ttl-jitter", keep: "origin.rate from 36s to 37s < 500/s", slow: true},
 	{file: "c72-stays-in-step", want: "ttl-jitter", keep: "origin.rate from 20s to 20500ms < 1k/s", slow: true},
 	{file: "c74-coalescing-proxy", want: "request-coalescing"},
@@ -135,8 +135,8 @@ var questions = []question{
 	{file: "c80-hung-node-behind-a-proxy", want: "no-proxy", strategy: "proxy", keep: "p50{workload: well} < 10ms"},
 	{file: "c81-failover-pauses-readers", want: "upgrade", keep: "max{workload: reads} < 100ms", slow: true},
 	{file: "c82-big-value-into-a-full-node", want: "upgrade", keep: "max{workload: site} < 100ms", slow: true},
-	{file: "c83-scripts-and-min-replicas", want: "replicas"}, // newer versions refuse even more writes
-	{file: "c84-sentinel-failover-rolls-back", want: "listen-to-sentinels", strategy: "asks", slow: true},
+	{file: "c83-scripts-and-min-replicas", want: "more-replicas"}, // newer versions refuse even more writes
+	{file: "c84-sentinel-failover-rolls-back", want: "subscribe-to-sentinels", strategy: "asks", slow: true},
 	{file: "c85-loading-is-alive", want: "cluster-advised-and-retries-and-shorter-node-timeout", slow: true},
 	{file: "c87-fifteen-minutes", want: "client-timeout", slow: true},
 }
@@ -182,10 +182,10 @@ func TestOtherCures(t *testing.T) {
 		outcome result.Outcome // none if the cure is not tried
 	}{
 		// The writer, another workload, must write the copies too.
-		{question{file: "c75-written-all-the-time", strategy: "seldom", keep: "invalidations < 100/s"}, "copies", result.NoHelp},
+		{question{file: "c75-written-all-the-time", strategy: "seldom", keep: "invalidations < 100/s"}, "key-copies", result.NoHelp},
 		{question{file: "s54-minority-primary"}, "longer-node-timeout-and-shorter-node-timeout", ""},
 		{question{file: "c52-one-shard-gone", slow: true}, "retries", result.NoHelp},
-		{question{file: "c63-retrying-timeouts", strategy: "four-times", slow: true}, "no-retries-after-timeouts", result.Helps},
+		{question{file: "c63-retrying-timeouts", strategy: "four-times", slow: true}, "no-retry-on-timeout", result.Helps},
 	} {
 		t.Run(test.file, func(t *testing.T) {
 			var got result.Outcome

@@ -16,12 +16,12 @@ func TestCompareAndReport(t *testing.T) {
 	saved := filepath.Join(dir, "result.json")
 
 	got := call("compare", dir, file) // reads result.json in the directory
-	contains(t, "equal", got.out, "no difference", "the same scenario file as before")
+	contains(t, "equal", got.out, "No differences", "scenario unchanged")
 	if got.status != 0 || strings.Contains(got.out, "STRATEGY") {
 		t.Errorf("equal inputs: exit status %d, printed %s", got.status, got.out)
 	}
 	got = call("compare", saved, slower, "--format", "markdown")
-	contains(t, "a slower network", got.out, "worse than before", "| baseline | p50 |")
+	contains(t, "a slower network", got.out, "Regression in", "| baseline | p50 |")
 	if got.status != int(exitFailed) {
 		t.Errorf("a slower network: exit status %d", got.status)
 	}
@@ -41,7 +41,7 @@ func TestCompareReportsUnmatchedStrategies(t *testing.T) {
 	file := write(t, dir, "tiny.toml", tiny)
 	renamed := strings.Replace(tiny, "strategy.sharded", "strategy.split", 1)
 	got := call("compare", file, write(t, dir, "renamed.toml", renamed))
-	contains(t, "one renamed", got.out, "no difference in the strategies that both have", "split: only in the second result",
+	contains(t, "one renamed", got.out, "No differences in the strategies common to both results", "split: only in the second result",
 		"sharded: only in the first result")
 	if got.status != 0 {
 		t.Errorf("one renamed: exit status %d", got.status)
@@ -54,8 +54,8 @@ func TestCompareReportsUnmatchedStrategies(t *testing.T) {
 	}
 	less := strings.Replace(tiny, `"3k/s"`, `"2k/s"`, 1)
 	got = call("compare", file, write(t, dir, "less.toml", less))
-	contains(t, "a lower load", got.out, "nothing is worse than allowed", "the offered load differs", "as offered")
-	if got.status != 0 || strings.Contains(got.out, "WHY") {
+	contains(t, "a lower load", got.out, "No regression beyond the tolerance", "the offered load changed", "follows offered load")
+	if got.status != 0 || strings.Contains(got.out, "CAUSE") {
 		t.Errorf("a lower load: exit status %d, printed %s", got.status, got.out)
 	}
 }

@@ -27,13 +27,13 @@ func TestMergeMatchesUnshardedRun(t *testing.T) {
 	if got := call("merge", parts, "--format", "html"); got.status != int(exitUsage) {
 		t.Errorf("a page without the recording, which no part has: exit status %d", got.status)
 	}
-	contains(t, "doubled", call("merge", parts, parts).err, "these parts are there twice: 1, 2, 3, 4")
+	contains(t, "doubled", call("merge", parts, parts).err, "duplicate parts: 1, 2, 3, 4")
 	if err := os.Remove(filepath.Join(parts, "part-3-of-4.json")); err != nil {
 		t.Fatal(err)
 	}
-	contains(t, "missing", call("merge", parts).err, "of 4 parts, these are missing: 3")
+	contains(t, "missing", call("merge", parts).err, "some of the 4 parts are missing: 3")
 	write(t, dir, "tiny.toml", tiny)
-	contains(t, "changed", call("merge", parts).err, "another version of tiny.toml")
+	contains(t, "changed", call("merge", parts).err, "a different version of tiny.toml")
 }
 
 func TestMergeShardedCommands(t *testing.T) {
@@ -51,7 +51,7 @@ func TestMergeShardedCommands(t *testing.T) {
 		}
 		shard("1/3")
 		shard("3/3")
-		contains(t, "missing", call("merge", parts).err, "missing: 2. Run them, such as with --shard 2/3")
+		contains(t, "missing", call("merge", parts).err, "missing: 2. Run each of them, for example with --shard 2/3")
 		shard("2/3", "--set", "client.processes=3")
 		contains(t, "other flags", call("merge", parts).err, "different files or flags")
 		shard("2/3")

@@ -39,8 +39,8 @@ node = "primary 0"
 func TestTrace(t *testing.T) {
 	file := write(t, t.TempDir(), "eventful.toml", eventful)
 	traced := call("trace", file, "--slowest", "1")
-	contains(t, "the trace", traced.out, "ASK: the key is no longer here. Slot 15997 migrates to primary 0.", "sends ASKING and",
-		"MOVED: primary 0 owns slot 15997.", "Failover of primary 0", "marks primary 0 as PFAIL", "and tells all nodes",
+	contains(t, "the trace", traced.out, "ASK: the key is no longer here. Slot 15997 is migrating to primary 0.", "sends ASKING and",
+		"MOVED: primary 0 owns slot 15997.", "Failover of primary 0", "marks primary 0 as PFAIL", "as FAIL and broadcasts",
 		"Replica 0.0 has a majority and is promoted.", "the cluster serves all slots")
 
 	drawn := xml.NewDecoder(strings.NewReader(call("trace", file, "--format", "svg").out))

@@ -61,7 +61,7 @@ func (e *experiment) undecided() (open []string) {
 		measured := e.judge(t, paired)
 		unknown := math.IsNaN(float64(measured.Value)) || math.IsNaN(float64(measured.Limit)) || measured.Why == result.CutShort
 		if measured.Verdict == result.Inconclusive && !unknown {
-			open = append(open, fmt.Sprintf("%s of %s", t.Expr, t.Strategy))
+			open = append(open, fmt.Sprintf("%s for %s", t.Expr, t.Strategy))
 		}
 	}
 	baseline := e.scenario.Baseline()
@@ -77,7 +77,7 @@ func (e *experiment) undecided() (open []string) {
 		}{{"throughput", c.Throughput}, {"p99", c.P99}} {
 			differs := of.ratio.Low > 1 || of.ratio.High < 1
 			if alike := of.ratio.Low > 1/(1+negligibleDifference) && of.ratio.High < 1+negligibleDifference; !differs && !alike && of.ratio.N > 0 {
-				open = append(open, fmt.Sprintf("%s of %s against %s", of.name, p.strategy.Name, with))
+				open = append(open, fmt.Sprintf("%s of %s vs. %s", of.name, p.strategy.Name, with))
 			}
 		}
 	}

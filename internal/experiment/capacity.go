@@ -47,11 +47,11 @@ const (
 
 // ErrUnlimited is returned for a closed-loop scenario without limits, which no load can
 // fail.
-var ErrUnlimited = errors.New("nothing limits the load: its workers wait for replies, so there is no overload. " +
-	"Set a limit, such as --slo 'p99 < 5ms'")
+var ErrUnlimited = errors.New("the workload is closed loop, so it never overloads the cluster. " +
+	"Set an SLO, such as --slo 'p99 < 5ms'")
 
 // ErrNoOperations reports that a run had nothing to measure.
-var ErrNoOperations = errors.New("no operations fall within the measured time. Increase the duration or the rate")
+var ErrNoOperations = errors.New("no operations fall within the measurement window. Increase the duration or the rate")
 
 // Capacity finds the highest load at which each strategy meets its limits.
 //

@@ -237,7 +237,7 @@ func TestNever(t *testing.T) {
 	window := measurement.Window{FromEvent: "kill-a", ToEvent: "kill-a", To: time.Second}
 	at := measurement.Quantity{Metric: "time.fail"}
 	around := measurement.Quantity{Metric: "p99", Window: window}
-	const inSome, inAll = "never in 1 of 3 seeds", "never: there is no time around kill-a"
+	const inSome, inAll = "never in 1 of 3 seeds", "never: the window depends on event kill-a"
 	reference := &scenario.Reference{Strategy: "other", Quantity: at}
 	for _, tt := range []struct {
 		threshold scenario.Threshold

@@ -95,13 +95,13 @@ func Merge(s *scenario.Scenario, parts []*Part) (*result.Result, error) {
 			i := slices.IndexFunc(s.Strategies, func(st scenario.Strategy) bool { return st.Name == r.Strategy })
 			if i < 0 || r.Seed < 0 || r.Seed >= s.Seeds || len(r.Values) != len(e.plans[i].quantities) ||
 				!p.Has(r.Seed*len(e.plans)+i) || e.samples[i][r.Seed] != nil {
-				return nil, fmt.Errorf("part %d was run with other settings", p.Index)
+				return nil, fmt.Errorf("part %d was run with different settings", p.Index)
 			}
 			e.samples[i][r.Seed] = r.sample()
 		}
 	}
 	if len(e.finishedSeeds()) < s.Seeds {
-		return nil, fmt.Errorf("the parts lack some of %d seeds: they were run with other settings", s.Seeds)
+		return nil, fmt.Errorf("some of the %d seeds are missing because the parts were run with different settings", s.Seeds)
 	}
 	// Every run is finished, so this only finds the seed at which Run would have stopped.
 	_, err := e.runSeeds(context.Background())
@@ -128,7 +128,7 @@ func MergeCapacity(s *scenario.Scenario, parts []*Part) (*result.Capacity, error
 	for _, strategy := range s.Strategies {
 		c, ok := byName[strategy.Name]
 		if !ok {
-			return nil, fmt.Errorf("the parts lack strategy %s: they were run with other settings", strategy.Name)
+			return nil, fmt.Errorf("strategy %s is missing because the parts were run with different settings", strategy.Name)
 		}
 		merged.Strategies = append(merged.Strategies, c)
 	}
@@ -140,7 +140,7 @@ func checkParts(s *scenario.Scenario, parts []*Part) error {
 	var shards []Shard
 	for _, p := range parts {
 		if p.Hash != s.Hash {
-			return fmt.Errorf("part %d is of another version of %s. Run it again", p.Index, s.File)
+			return fmt.Errorf("part %d was run with a different version of %s. Run it again", p.Index, s.File)
 		}
 		shards = append(shards, p.Shard)
 	}

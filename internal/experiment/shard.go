@@ -81,12 +81,12 @@ func ParseShard(value string, env func(string) string) (Shard, error) {
 	if index == "auto" {
 		i := slices.IndexFunc(jobArrays, func(a jobArray) bool { return env(a.indexVar) != "" })
 		if i < 0 {
-			return Shard{}, errors.New("this is no job of an array that is known. Write its number, such as 3/20")
+			return Shard{}, errors.New("no job array was detected in the environment. Specify the part explicitly, such as 3/20")
 		}
 		a := jobArrays[i]
 		number, err := strconv.Atoi(env(a.indexVar))
 		if err != nil {
-			return Shard{}, fmt.Errorf("%s is %q, which is not a number. Write the part, such as 3/20", a.indexVar, env(a.indexVar))
+			return Shard{}, fmt.Errorf("%s is %q, which is not a number. Specify the part explicitly, such as 3/20", a.indexVar, env(a.indexVar))
 		}
 		// If the array is not as large as the count, only some parts are being
 		// rerun, and the array's first index is not that of part 1.
@@ -96,13 +96,13 @@ func ParseShard(value string, env func(string) string) (Shard, error) {
 		}
 		index, count = strconv.Itoa(number-first+1), cmp.Or(count, env(a.countVar))
 		if count == "" {
-			return Shard{}, errors.New("the job does not know how many parts there are. Write their number, such as auto/20")
+			return Shard{}, errors.New("the environment does not give the number of parts. Specify it, such as auto/20")
 		}
 	}
 	k, indexErr := strconv.Atoi(index)
 	n, countErr := strconv.Atoi(count)
 	if indexErr != nil || countErr != nil || k < 1 || k > n {
-		return Shard{}, fmt.Errorf("%q is not a part. Write one such as 3/20, or auto/20", value)
+		return Shard{}, fmt.Errorf("invalid part %q. Use the form 3/20 or auto/20", value)
 	}
 	return Shard{k, n}, nil
 }
@@ -111,14 +111,14 @@ func ParseShard(value string, env func(string) string) (Shard, error) {
 // once. The error lists the first few that are missing or duplicated.
 func CheckShards(shards []Shard) error {
 	if len(shards) == 0 {
-		return errors.New("there are no parts")
+		return errors.New("no parts found")
 	}
 	total := shards[0].Of
 	counts := map[int]int{}
 	var duplicated []int
 	for _, s := range shards {
 		if s.Of != total || s.Index < 1 || s.Index > s.Of {
-			return fmt.Errorf("part %d is one of %d, and others are of %d. Delete the older ones", s.Index, s.Of, total)
+			return fmt.Errorf("part %d is from a run with %d parts, but others are from a run with %d. Delete the outdated parts", s.Index, s.Of, total)
 		}
 		if counts[s.Index]++; counts[s.Index] == 2 {
 			duplicated = append(duplicated, s.Index)
@@ -132,11 +132,11 @@ func CheckShards(shards []Shard) error {
 	}
 	switch {
 	case missing != nil:
-		return fmt.Errorf("of %d parts, these are missing: %s. Run them, such as with --shard %d/%[1]d", total,
+		return fmt.Errorf("some of the %d parts are missing: %s. Run each of them, for example with --shard %d/%[1]d", total,
 			listShards(missing, total-len(counts)), missing[0])
 	case duplicated != nil:
 		slices.Sort(duplicated)
-		return fmt.Errorf("these parts are there twice: %s. Delete one of each", listShards(duplicated, len(duplicated)))
+		return fmt.Errorf("duplicate parts: %s. Keep only one copy of each", listShards(duplicated, len(duplicated)))
 	}
 	return nil
 }

@@ -43,9 +43,9 @@ func TestCheckShards(t *testing.T) {
 		{nil, "no parts"},
 		{[]Shard{{2, 3}}, "missing: 1, 3."},
 		{[]Shard{{1, math.MaxInt}}, "20, 21 and " + strconv.Itoa(math.MaxInt-21) + " more."},
-		{[]Shard{{1, 2}, {2, 2}, {1, 2}}, "twice: 1."},
-		{[]Shard{{1, 2}, {2, 3}}, "others are of 2"},
-		{[]Shard{{1, -1}}, "is one of -1"},
+		{[]Shard{{1, 2}, {2, 2}, {1, 2}}, "duplicate parts: 1."},
+		{[]Shard{{1, 2}, {2, 3}}, "others are from a run with 2"},
+		{[]Shard{{1, -1}}, "a run with -1 parts"},
 	} {
 		if err := CheckShards(test.shards); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("CheckShards(%v) = %v, want an error containing %q", test.shards, err, test.want)

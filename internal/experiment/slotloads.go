@@ -25,7 +25,7 @@ func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by opera
 
 	st := s.Strategies[strategy]
 	if c := &st.Settings.Cluster; !c.HasSlots() {
-		return nil, fmt.Errorf("there are no slots under strategy %s, whose kind is %q", st.Name, c.Kind)
+		return nil, fmt.Errorf("strategy %s has no hash slots because its cluster kind is %q", st.Name, c.Kind)
 	}
 	p, err := newPlanForSeed(st, s.Seed, nil, workloads.NewCache())
 	if err != nil {

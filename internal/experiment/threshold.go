@@ -67,11 +67,11 @@ func evaluate(mean estimator, t scenario.Threshold, values, reference []float64)
 		n = min(n, len(reference))
 	}
 	if n == 0 {
-		return value, result.Inconclusive, "no run was finished"
+		return value, result.Inconclusive, "no runs completed"
 	}
 	values = values[:n]
 	if slices.ContainsFunc(values, math.IsNaN) || slices.ContainsFunc(reference, math.IsNaN) {
-		return value, result.Inconclusive, "unknown: there is nothing that it could be measured of"
+		return value, result.Inconclusive, "unknown: the run produced no data for this metric"
 	}
 	low, high := t.Low, t.High
 	nevers := count(values, isNever)
@@ -88,7 +88,7 @@ func evaluate(mean estimator, t scenario.Threshold, values, reference []float64)
 		verdict = compareEachSeed(t, values, low, high)
 	}
 	if verdict == result.Inconclusive && why == "" {
-		why = "too close to call: add seeds, or run longer"
+		why = "too close to call: add seeds or run longer"
 	}
 	return value, verdict, why
 }
@@ -119,7 +119,7 @@ func explainNever(t scenario.Threshold, nevers, seeds int) string {
 	what := ""
 	for _, event := range []string{t.Quantity.Window.FromEvent, t.Quantity.Window.ToEvent} {
 		if event != "" {
-			what = ": there is no time around " + event
+			what = ": the window depends on event " + event
 		}
 	}
 	switch {

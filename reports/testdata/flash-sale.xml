@@ -5,7 +5,7 @@
       <property name="file" value="flash-sale.toml"></property>
       <property name="hash" value="543cbc4d7bbe2544"></property>
       <property name="from" value="flash-sale.toml · 1 seed · 1 s after 200 ms of warm-up"></property>
-      <property name="model" value="redis-7.2 · 3 primaries, 0 replicas each · costs round-100k"></property>
+      <property name="model" value="redis-7.2 · 3 primaries, 0 replicas each · cost profile round-100k"></property>
     </properties>
     <testcase classname="baseline" name="errors.rate == 0">
       <system-out>measured 0</system-out>
@@ -34,6 +34,6 @@
     <testcase classname="this-year" name="node.utilization.max &lt; 60%">
       <system-out>measured 41.3%</system-out>
     </testcase>
-    <system-out>LOAD 182 k/s offered&#xA;PROBLEM baseline serves 161 k/s of 182 k/s. Primary 1 is at 100% CPU: 76% of its commands are for one key, article:4711 (slot 10215).&#xA;WORKS coalescing serves 182 k/s, P99 260 µs, primary 1 at 61%; no extra cost.&#xA;Also: local-cache and replica-reads.&#xA;NO HELP six-primaries: article:4711 is still on one primary.&#xA;&#xA;LOAD 60.5 k/s offered&#xA;RESULT this-year serves 60.5 k/s, P99 248 µs, no errors.&#xA;</system-out>
+    <system-out>LOAD 182k ops/s offered&#xA;PROBLEM baseline serves only 161k ops/s of the 182k ops/s offered. Primary 1 is at 100% CPU: 76% of its commands are for one key, article:4711 (slot 10215).&#xA;WORKS coalescing serves 182k ops/s, P99 260 µs, primary 1 at 61% CPU. No trade-offs.&#xA;Other strategies that work: local-cache and replica-reads.&#xA;NO HELP six-primaries: article:4711 is still on one primary.&#xA;&#xA;LOAD 60.5k ops/s offered&#xA;RESULT this-year serves 60.5k ops/s, P99 248 µs, no errors.&#xA;</system-out>
   </testsuite>
 </testsuites>

@@ -1,4 +1,4 @@
-// Package text writes numbers, lists and tables as people read them: "370 µs", "145 k/s", "88%". A table becomes text
+// Package text writes numbers, lists and tables as people read them: "370 µs", "145k ops/s", "88%". A table becomes text
 // for a terminal or Markdown.
 package text
 
@@ -25,7 +25,8 @@ type symbol struct {
 // The units. Values are microseconds, operations per second, shares from 0 to 1, and bytes.
 var (
 	Micros         = Unit{{-3, " ns"}, {0, " µs"}, {3, " ms"}, {6, " s"}}
-	Rate           = Unit{{0, " /s"}, {3, " k/s"}, {6, " M/s"}}
+	Rate           = Unit{{0, " ops/s"}, {3, "k ops/s"}, {6, "M ops/s"}}
+	PerSecond      = Unit{{0, "/s"}, {3, "k/s"}, {6, "M/s"}}
 	Share          = Unit{{-2, "%"}}
 	Bytes          = Unit{{0, " B"}, {3, " kB"}, {6, " MB"}, {9, " GB"}}
 	BytesPerSecond = Unit{{0, " B/s"}, {3, " kB/s"}, {6, " MB/s"}, {9, " GB/s"}}
@@ -38,7 +39,7 @@ func UnitOf(name string) Unit {
 	case "us":
 		return Micros
 	case "/s":
-		return Rate
+		return PerSecond
 	case "%":
 		return Share
 	case "B":
@@ -52,7 +53,7 @@ func UnitOf(name string) Unit {
 // Unknown stands for a number that was not measured.
 const Unknown = "-"
 
-// Mean writes a mean in as many digits as are known: "145 k/s".
+// Mean writes a mean in as many digits as are known: "145k ops/s".
 func (u Unit) Mean(m result.Mean) string {
 	if !Finite(m.Mean) {
 		return Unknown
@@ -77,11 +78,13 @@ func (u Unit) Number(v float64) string { return u.Mean(result.Mean{Mean: v, Low:
 
 // Short writes a number without zeros at its end: "10 s".
 func (u Unit) Short(v float64) string {
-	number, symbol, _ := strings.Cut(u.Number(v), " ")
+	s := u.Number(v)
+	suffix := strings.TrimLeft(s, "-0123456789,.")
+	number := strings.TrimSuffix(s, suffix)
 	if strings.Contains(number, ".") {
 		number = strings.TrimRight(strings.TrimRight(number, "0"), ".")
 	}
-	return strings.TrimSpace(number + " " + symbol)
+	return number + suffix
 }
 
 // symbol returns the largest symbol of which there is at least one. Zero has none.

@@ -27,7 +27,7 @@ func TestMean(t *testing.T) {
 		{"a share", Share, one(0.801), "80.1%", ""},
 		{"a share just below 1", Share, many(0.99988, 0.99984, 0.99992), "99.988%", "[99.984, 99.992]"},
 		{"the interval decides on the digits", Micros, many(3141.59, 1041.59, 5241.59), "3.1 ms", "[1.0, 5.2]"},
-		{"a narrow interval leaves three", Rate, many(140_123, 140_120, 140_126), "140 k/s", "[140, 140]"},
+		{"a narrow interval leaves three", Rate, many(140_123, 140_120, 140_126), "140k ops/s", "[140, 140]"},
 		{"not a number", Micros, one(math.NaN()), Unknown, ""},
 		{"infinite", Rate, many(math.Inf(1), 0, math.Inf(1)), Unknown, ""},
 	} {
@@ -43,6 +43,8 @@ func TestWords(t *testing.T) {
 		Percent(0.645):                   "65%",
 		Percent(0.042):                   "4.2%",
 		Percent(0.00034):                 "0.034%",
+		Rate.Short(1500):                 "1.5k ops/s",
+		PerSecond.Short(2000):            "2k/s",
 		Micros.Short(1e7):                "10 s",
 		Ratio(1.594) + " " + Ratio(23.9): "1.59 24",
 		Plural(1, "primary"):             "1 primary",

@@ -12,7 +12,7 @@ import (
 func Width(s string) int { return uniseg.StringWidth(s) }
 
 // together are two words that a line does not part: a number and its unit, a node and its number.
-var together = regexp.MustCompile(`(\d) (ns|µs|ms|s|B|[kMG]B|[kM]?/s)\b|\b(primary|replica|added|slot) (\d)`)
+var together = regexp.MustCompile(`(\d[kM]?) (ns|µs|ms|s|B|[kMG]B|ops/s)\b|\b(primary|replica|added|slot) (\d)`)
 
 const glue = "\u00a0"
 

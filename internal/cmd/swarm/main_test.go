@@ -16,7 +16,7 @@ func TestSwarm(t *testing.T) {
 	}
 	parts := t.TempDir()
 	for _, step := range []struct{ shard, seeds, want string }{
-		{"3/3", "6", "of 3 parts, these are missing: 1, 2"}, {"2/3", "1", "differ in flags"}, {"2/3", "6", "missing: 1"},
+		{"3/3", "6", "some of the 3 parts are missing: 1, 2"}, {"2/3", "1", "differ in flags"}, {"2/3", "6", "missing: 1"},
 	} {
 		call("-seeds", step.seeds, "-duration", "5s", "-shard", step.shard, "-out", parts)
 		if status, got := call("-merge", parts); status != 2 || !strings.Contains(got, step.want) {

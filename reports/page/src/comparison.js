@@ -185,7 +185,7 @@ function sentenceCase(heading) {
 /** Returns a column's CSS classes. Optional columns are hidden on phones. */
 function columnClass(heading) {
   if (heading === "P99") return "number";
-  return heading === "COST" ? "optional" : "number optional";
+  return heading === "TRADE-OFFS" ? "optional" : "number optional";
 }
 
 function cpuSparkline(run) {
