@@ -41,7 +41,7 @@ func TestTrace(t *testing.T) {
 	traced := call("trace", file, "--slowest", "1")
 	contains(t, "the trace", traced.out, "ASK: the key is no longer here. Slot 15997 is migrating to primary 0.", "sends ASKING and",
 		"MOVED: primary 0 owns slot 15997.", "Failover of primary 0", "marks primary 0 as PFAIL", "as FAIL and broadcasts",
-		"Replica 0.0 has a majority and is promoted.", "the cluster serves all slots")
+		"Replica 0.0 has a majority and is promoted.", "all slots are available again")
 
 	drawn := xml.NewDecoder(strings.NewReader(call("trace", file, "--format", "svg").out))
 	for _, err := drawn.Token(); err != io.EOF; _, err = drawn.Token() {
@@ -76,8 +76,8 @@ func TestTraceOfFailures(t *testing.T) {
 	file := write(t, t.TempDir(), "eventful.toml", eventful)
 	slowest, _, _ := strings.Cut(call("trace", file, "--set", "client.retries=60").out, "\n")
 	contains(t, "the slowest operation", slowest, " s (CONNECTION")
-	contains(t, "an operation that fails", call("trace", file, "--set", "client.retries=0", "--at", "3.5s").out, "does not succeed")
-	contains(t, "a quiet moment", call("trace", file, "--load", "0.01", "--at", "200ms").out, "The reply is back")
+	contains(t, "an operation that fails", call("trace", file, "--set", "client.retries=0", "--at", "3.5s").out, "never succeeds")
+	contains(t, "a quiet moment", call("trace", file, "--load", "0.01", "--at", "200ms").out, "The reply arrives")
 	contains(t, "a large cluster", call("trace", file, "--set", "cluster.primaries=60", "--format", "svg").out,
 		"is promoted.", "FAILOVER_AUTH_ACK")
 }

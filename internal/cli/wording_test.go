@@ -26,7 +26,7 @@ func TestReportWording(t *testing.T) {
 			cluster = { primaries = 1, replicas = 1 }
 			node.costs.command = "9.7ms"
 			client.read_from = "replica"`},
-		{"in the first run: primary 0", "CPU from", `
+		{"in the first run (primary 0", "CPU from", `
 			seeds = 3
 			event.stall = { at = "random(1s, 3s)", do = "stall", node = "primary 0", length = "2s" }`},
 		{"primary 0 80%", "% CPU", `
