@@ -15,13 +15,13 @@ type hotspots struct {
 	cl      *cluster.Cluster
 	nodes   *nodeStats
 	owners  *ownership
-	tenures []checker.Tenure // nil if no slot changed owner
-	inSlot  []wire.Key       // hottest key of each slot
-	onNode  []hotKey         // hottest key of each node
+	tenures []checker.OwnershipPeriod // nil if no slot changed owner
+	inSlot  []wire.Key                // hottest key of each slot
+	onNode  []hotKey                  // hottest key of each node
 }
 
 func newHotspots(cl *cluster.Cluster, nodes *nodeStats, owners *ownership, all []Workload) *hotspots {
-	hs := &hotspots{cl: cl, nodes: nodes, owners: owners, tenures: cl.Tenures(),
+	hs := &hotspots{cl: cl, nodes: nodes, owners: owners, tenures: cl.OwnershipPeriods(),
 		inSlot: make([]wire.Key, slotCount), onNode: make([]hotKey, len(cl.Nodes))}
 	hs.findHotKeys(all)
 	return hs
@@ -156,7 +156,7 @@ func (hs *hotspots) findHotKeys(all []Workload) {
 	}
 	had := make(tenureTotals, len(hs.tenures))
 	for _, t := range hs.tenures {
-		had.add(hs.onNode, t.Node, hotKey{key: t.Key, commands: t.OfKey, among: t.OfNode})
+		had.add(hs.onNode, t.Node, hotKey{key: t.HotKey, commands: t.KeyCommands, among: t.NodeCommands})
 	}
 	hs.addReplicaReads(hs.onNode)
 }
@@ -206,8 +206,8 @@ func (hs *hotspots) hottestReplicaKeys(shards []slots.Owner) []hotKey {
 	}
 	had := tenureTotals{}
 	for _, t := range hs.tenures {
-		if reads := t.Replicas; reads.OfKey > 0 && t.Node != slots.None && shards[t.Node] != slots.None {
-			had.add(hot, shards[t.Node], hotKey{key: reads.Key, commands: reads.OfKey, among: reads.All})
+		if reads := t.Replicas; reads.KeyReads > 0 && t.Node != slots.None && shards[t.Node] != slots.None {
+			had.add(hot, shards[t.Node], hotKey{key: reads.HotKey, commands: reads.KeyReads, among: reads.Total})
 		}
 	}
 	return hot

@@ -1,8 +1,14 @@
-// Package checker knows what no node and no client knows: the truth about a run.
+// Package checker observes a simulation with global knowledge that no real node or client
+// has. It has no counterpart in Redis.
 //
-// It is told what nodes execute, apply, lose and serve, and finds lost writes, stale reads, lost keys and slots that
-// nobody serves. At the end it holds the run against what must always be true. It never sends anything, so a run takes
-// the same course whether it is checked or not.
+// Nodes report their writes, reads, replication progress and cluster events to a
+// [Checker]. From these it derives lost writes and stale reads ([WriteHistory]), slot
+// unavailability ([Outages]), misplaced keys and the event [Timeline]. At the end of a
+// run, [Checker.Check] verifies invariants such as "no node votes twice in one epoch". A
+// violation indicates a bug in the simulator, not a problem with the scenario.
+//
+// The checker counts writes but does not model values, so it is not a linearizability
+// checker. It never sends messages and does not influence the run.
 package checker
 
 import (
@@ -18,49 +24,51 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Checker watches a run.
+// A Checker observes one run. Call [Checker.Begin] before the run starts, and
+// [Checker.Finish] and [Checker.Check] after it ends.
 type Checker struct {
 	*system.System
 	Settings
 	History  *WriteHistory
 	Timeline Timeline
-	Outage   Outages // complete when the run is over
+	Outage   Outages // set by Finish
 
-	observers []func(wire.Event)
-	left      struct{ messages int } // when the run is over
-	outages   *outageMeter
-	control   *control // nil if there is no control plane
-	tools     tools
-	tenures   tenures
+	observers      []func(wire.Event)
+	queuedMessages int // messages still queued at the end of the run
+	outages        *outageMeter
+	control        *controlPlane // nil if gossip is disabled
+	migrations     migrationTracker
+	ownership      ownershipTracker
 }
 
-// Settings are what the checker needs to know of a scenario.
+// Settings holds the parts of a scenario that the checker depends on.
 type Settings struct {
 	Seed        uint64
 	Rules       gossip.Rules
-	Gossip      bool // there is a control plane
+	Gossip      bool // the nodes run the cluster bus protocol
 	NodeTimeout time.Duration
 	ReplTimeout time.Duration
 	Sentinel    sentinel.Config
-	Moves       bool  // tools may move slots
-	Still       bool  // nothing is done to the cluster: every slot stays where it is
-	Unread      bool  // nor can there be a failover, and all that clients know is from primaries
-	Backlog     int64 // bytes of its history that a node may be sent (repl-backlog-size)
+	Moves       bool  // the scenario may migrate slots
+	Still       bool  // the scenario has no events, so no slot changes owner
+	Unread      bool  // no events, failovers, replica reads or caching
+	Backlog     int64 // repl-backlog-size, in bytes
 }
 
-// New returns a checker of a run that has not begun.
+// New returns a checker for s. The keys argument is the number of keys in the data set.
 func New(s *system.System, settings Settings, keys int) *Checker {
 	c := &Checker{System: s, Settings: settings, outages: newOutageMeter(s.Shape.Nodes()),
 		History: NewWriteHistory(s.Shape.PrimaryOf(), keys, s.Span.From, s.Span.To)}
-	c.History.Still, c.History.Unread = settings.Still, settings.Unread
-	c.History.Remember(settings.Backlog)
+	c.History.NoFaults, c.History.CountOnly = settings.Still, settings.Unread
+	c.History.SetBacklog(settings.Backlog)
 	if settings.Gossip {
-		c.control = newControl(s.Shape.Nodes())
+		c.control = newControlPlane(s.Shape.Nodes())
 	}
 	return c
 }
 
-// Begin notes who serves what when the run begins.
+// Begin records the slots that each node initially serves. Call it after the nodes have
+// been created.
 func (c *Checker) Begin() {
 	for id := range c.Nodes {
 		c.outages.set(0, slots.Owner(id), c.servedBy(id))
@@ -68,10 +76,12 @@ func (c *Checker) Begin() {
 	c.outages.reset()
 }
 
-// Observe calls f with every event from now on. An event may lie a little ahead of the clock.
+// Observe registers f to be called with each subsequent timeline event. An event's time
+// may be slightly ahead of the clock, because a node computes a whole cycle when it
+// starts.
 func (c *Checker) Observe(f func(wire.Event)) { c.observers = append(c.observers, f) }
 
-// Observer returns what nodes report everything to.
+// Observer returns the [node.Observer] through which nodes report to c.
 func (c *Checker) Observer() node.Observer { return observer{c.History, c} }
 
 type observer struct {
@@ -83,40 +93,42 @@ type observer struct {
 // primary had sent before closing the link.
 func (o observer) LinkClosed(by sim.ActorID, link replication.Closed) {
 	if by == link.Replica || !o.Nodes[link.Replica].ReadsStream(by, link.Conn) {
-		o.Parted(link.Replica, link.Primary, link.Sent)
+		o.ReplicaDisconnected(link.Replica, link.Primary, link.Sent)
 	}
 }
 
-// tools is what the checker knows of tools that move slots.
-type tools struct {
-	running int
-	rivals  bool     // two have been at work at the same time, and may have contradicted each other
-	ended   sim.Time // when the last one did
+// migrationTracker tracks the slot migration tools that are running.
+type migrationTracker struct {
+	running    int
+	overlapped bool     // two tools ran concurrently, and may have issued conflicting commands
+	lastEnd    sim.Time // when a tool last finished
 }
 
-func (t *tools) happened(e wire.Event) {
+func (t *migrationTracker) observe(e wire.Event) {
 	switch e.Kind {
 	case wire.EventMigrationStarted:
 		t.running++
-		t.rivals = t.rivals || t.running > 1
+		t.overlapped = t.overlapped || t.running > 1
 	case wire.EventMigrationDone, wire.EventMigrationFailed:
 		t.running--
-		t.ended = e.At
+		t.lastEnd = e.At
 	}
 }
 
-// Happened notes an event, and passes it on to all observers. It is told when what has happened can be seen.
+// Happened adds e to the timeline and notifies the observers. It ignores short blocks of a
+// main thread unless the scenario injected them. Callers must update the node's state
+// first, because the checker inspects it.
 func (c *Checker) Happened(e wire.Event) {
-	if e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario && time.Duration(e.A) < c.longBlock() {
+	if e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario && time.Duration(e.A) < c.minReportedBlock() {
 		return
 	}
 	c.Timeline.add(e)
-	c.tools.happened(e)
-	c.ownerChanged(e)
+	c.migrations.observe(e)
+	c.trackOwnership(e)
 	if c.control != nil {
-		c.control.happened(e)
+		c.control.observe(e)
 	}
-	if e.Node != slots.None && c.outages.concerns(e) {
+	if e.Node != slots.None && c.outages.isAffectedBy(e) {
 		c.outages.set(e.At, e.Node, c.servedBy(int(e.Node)))
 	}
 	for _, observe := range c.observers {
@@ -124,9 +136,9 @@ func (c *Checker) Happened(e wire.Event) {
 	}
 }
 
-// longBlock returns from which length on the timeline tells that commands block a node: half the time after which
-// others take it for failed, or a second if nobody does.
-func (c *Checker) longBlock() time.Duration {
+// minReportedBlock returns the shortest main-thread block that appears on the timeline: half the
+// failure detection timeout, or one second without failure detection.
+func (c *Checker) minReportedBlock() time.Duration {
 	switch {
 	case len(c.Sentinels) > 0:
 		return c.Sentinel.DownAfter / 2
@@ -136,13 +148,14 @@ func (c *Checker) longBlock() time.Duration {
 	return time.Second
 }
 
-// Occupied notes that a node may serve other slots than before: its thread is blocked or resumes, or a fault has
-// struck its process.
+// Occupied re-evaluates which slots node serves. It is called when the node's main thread
+// blocks or resumes, and when a fault affects its process.
 func (c *Checker) Occupied(at sim.Time, node sim.ActorID) {
 	c.outages.set(at, slots.Owner(node), c.servedBy(int(node)))
 }
 
-// Finish completes the account when the run is over.
+// Finish finalizes the outages, lost writes and timeline. Call it once, at the end of the
+// run.
 func (c *Checker) Finish() {
 	end := c.Sched.Now()
 	c.countMessages()
@@ -152,10 +165,10 @@ func (c *Checker) Finish() {
 		c.Timeline.sort()
 		return
 	}
-	c.History.Settle(end, c.survivor())
+	c.History.Settle(end, c.finalServer())
 	for _, l := range c.History.Losses {
 		if l.Writes == 0 {
-			continue // it turned out that none had been acknowledged
+			continue // none of the writes had been acknowledged after all
 		}
 		by := slots.None
 		if l.Node != Nobody {
@@ -167,9 +180,10 @@ func (c *Checker) Finish() {
 	c.Timeline.sort()
 }
 
-// survivor returns which node serves each key at the end: the owner of its slot as most nodes see it, or the
-// target of its ASK.
-func (c *Checker) survivor() func(wire.Key) sim.ActorID {
+// finalServer returns a function that maps a key to the node that serves it at the end of the
+// run. This is the owner of the key's slot, or the migration target if the owner would
+// reply with ASK.
+func (c *Checker) finalServer() func(wire.Key) sim.ActorID {
 	var owners [slots.Count]sim.ActorID
 	var found [slots.Count]bool
 	ownerOf := func(slot slots.Slot) sim.ActorID {

@@ -11,96 +11,99 @@ import (
 	"hotslot/sim/wire"
 )
 
-// control is what must hold of the control plane whatever happens, and what it has seen so far.
-type control struct {
-	voted   []int64             // by node: the last epoch it voted in, …
-	votes   []slots.Owner       // … and for whom
-	winners []slots.Owner       // by epoch: who won it
-	granted map[candidacy]int64 // votes
-	quiet   sim.Time            // when the last fault began or healed, and when a slot was opened or closed last
-	broken  string              // the first thing that did not hold
-	at      sim.Time
+// controlPlane checks election invariants as events arrive. It also records when the
+// cluster was last disturbed.
+type controlPlane struct {
+	lastVoteEpoch   []int64             // last epoch in which each node voted
+	votedFor        []slots.Owner       // candidate that each node last voted for
+	winners         []slots.Owner       // winner of each epoch
+	granted         map[candidacy]int64 // votes received
+	lastDisturbance sim.Time            // when the last fault or slot migration step occurred
+	violation       string              // first violation, or ""
+	violatedAt      sim.Time
 }
 
-// A candidacy is that of a replica in an epoch.
+// A candidacy identifies a replica's bid for election in one epoch.
 type candidacy struct {
 	replica slots.Owner
 	epoch   int64
 }
 
-// newControl returns what must hold of so many nodes.
-func newControl(nodes int) *control {
-	return &control{voted: make([]int64, nodes), votes: make([]slots.Owner, nodes), granted: map[candidacy]int64{}}
+func newControlPlane(nodes int) *controlPlane {
+	return &controlPlane{lastVoteEpoch: make([]int64, nodes), votedFor: make([]slots.Owner, nodes), granted: map[candidacy]int64{}}
 }
 
-// happened holds an event against what must be true.
-func (t *control) happened(e wire.Event) {
+// observe updates the election state with e and records any violation.
+func (cp *controlPlane) observe(e wire.Event) {
 	switch e.Kind {
 	case wire.EventVoteGranted:
-		if e.A <= t.voted[e.Node] {
-			t.violated(e, fmt.Sprintf("node %d votes in epoch %d after one in %d", e.Node, e.A, t.voted[e.Node]))
+		if e.A <= cp.lastVoteEpoch[e.Node] {
+			cp.recordViolation(e, fmt.Sprintf("node %d voted in epoch %d after already voting in epoch %d", e.Node, e.A, cp.lastVoteEpoch[e.Node]))
 		}
-		t.voted[e.Node], t.votes[e.Node] = e.A, e.About
-		t.granted[candidacy{e.About, e.A}]++
+		cp.lastVoteEpoch[e.Node], cp.votedFor[e.Node] = e.A, e.About
+		cp.granted[candidacy{e.About, e.A}]++
 	case wire.EventElectionWon:
-		if granted := t.granted[candidacy{e.Node, e.A}]; e.B > granted {
-			t.violated(e, fmt.Sprintf("node %d has won epoch %d with %d votes, but got %d in it", e.Node, e.A, e.B, granted))
+		if granted := cp.granted[candidacy{e.Node, e.A}]; e.B > granted {
+			cp.recordViolation(e, fmt.Sprintf("node %d won epoch %d with %d votes, but only %d were granted", e.Node, e.A, e.B, granted))
 		}
-		for len(t.winners) <= int(e.A) {
-			t.winners = append(t.winners, slots.None)
+		for len(cp.winners) <= int(e.A) {
+			cp.winners = append(cp.winners, slots.None)
 		}
-		// Until won elections were forgotten at once a node could win the same one again, with
-		// the votes that it still had (CLUSTER FAILOVER FORCE soon after it had been demoted).
-		// A replica that has won has not voted in that epoch. As a primary it has a vote now, and may still give it in
-		// the same epoch to a replica that has not heard of the election.
-		if w := t.winners[e.A]; w != slots.None && w != e.Node && (t.voted[w] != e.A || t.votes[w] != e.Node) {
-			t.violated(e, fmt.Sprintf("nodes %d and %d have both won epoch %d", w, e.Node, e.A))
+		// There are two legitimate ways to win an epoch that already has a winner. In
+		// older versions a node keeps its votes after winning, so it can win again if it
+		// gets CLUSTER FAILOVER FORCE soon after being demoted. Also, the winner did not
+		// vote in that epoch, so as a primary it may still vote for a replica that has not
+		// heard of the election.
+		if w := cp.winners[e.A]; w != slots.None && w != e.Node && (cp.lastVoteEpoch[w] != e.A || cp.votedFor[w] != e.Node) {
+			cp.recordViolation(e, fmt.Sprintf("nodes %d and %d both won epoch %d", w, e.Node, e.A))
 		}
-		t.winners[e.A] = e.Node
+		cp.winners[e.A] = e.Node
 	case wire.EventBlock:
-		t.quiet = max(t.quiet, e.At.Add(time.Duration(e.A)))
+		cp.lastDisturbance = max(cp.lastDisturbance, e.At.Add(time.Duration(e.A)))
 	case wire.EventKill, wire.EventLose, wire.EventRestart, wire.EventPause, wire.EventResume,
 		wire.EventPartition, wire.EventHeal, wire.EventLinkChange, wire.EventReplicationCut, wire.EventMeet,
 		wire.EventSlotMigrating, wire.EventSlotImporting, wire.EventSlotStable, wire.EventKeysMoved,
 		wire.EventAtomicStarted, wire.EventAtomicDone, wire.EventAtomicFailed:
-		t.quiet = max(t.quiet, e.At)
+		cp.lastDisturbance = max(cp.lastDisturbance, e.At)
 	}
 }
 
-// violated keeps the first thing that does not hold.
-func (t *control) violated(e wire.Event, what string) {
-	if t.broken == "" {
-		t.broken, t.at = what, e.At
+// recordViolation records a violation, unless one has already been recorded.
+func (cp *controlPlane) recordViolation(e wire.Event, violation string) {
+	if cp.violation == "" {
+		cp.violation, cp.violatedAt = violation, e.At
 	}
 }
 
-// settling returns how long nodes may disagree after the last fault: they detect it, repeat a failed election, and
-// clear FAIL.
-func (c *Checker) settling() time.Duration { return 12*c.NodeTimeout + 15*time.Second }
+// settleTime returns how long nodes may disagree after the last fault. It allows time to
+// detect the fault, retry a failed election and clear FAIL flags.
+func (c *Checker) settleTime() time.Duration { return 12*c.NodeTimeout + 15*time.Second }
 
-// checkControl checks votes and elections and, long after the last fault, that all nodes agree.
+// checkControl reports election violations. If the cluster has had time to settle, it also
+// checks that migrations have finished and that all nodes agree.
 func (c *Checker) checkControl() string {
 	if c.control == nil {
 		return ""
 	}
-	if c.control.broken != "" {
-		return c.control.broken + fmt.Sprintf(" (at %v)", c.control.at)
+	if c.control.violation != "" {
+		return c.control.violation + fmt.Sprintf(" (at %v)", c.control.violatedAt)
 	}
 	if !c.Settled() {
 		return ""
 	}
-	if what := c.checkExports(); what != "" {
-		return what
+	if violation := c.checkExports(); violation != "" {
+		return violation
 	}
-	stuck := func(n *node.Node) bool { return n.Awake() && n.CycleTime() > c.NodeTimeout } // it hears nobody
-	if c.ignored() || slices.ContainsFunc(c.Nodes, stuck) {
+	stuck := func(n *node.Node) bool { return n.Awake() && n.CycleTime() > c.NodeTimeout } // too busy to gossip
+	if c.hasForgottenNode() || slices.ContainsFunc(c.Nodes, stuck) {
 		return ""
 	}
 	return c.checkAgreement()
 }
 
-// ignored reports whether a node has forgotten one that still runs, and so does not hear what that claims.
-func (c *Checker) ignored() bool {
+// hasForgottenNode reports whether an initial node has forgotten another one that is still running,
+// and therefore ignores its slot claims.
+func (c *Checker) hasForgottenNode() bool {
 	original := c.Nodes[:c.Shape.Original()]
 	for _, n := range original {
 		for id, other := range original {
@@ -112,86 +115,93 @@ func (c *Checker) ignored() bool {
 	return false
 }
 
-// checkExports checks that no atomic slot migration goes on long after the last fault.
+// checkExports checks that no atomic slot migration is still running long after the last
+// fault.
 func (c *Checker) checkExports() string {
-	if c.Sched.Now().Sub(c.lastDone()) < c.settling()+c.ReplTimeout {
+	if c.Sched.Now().Sub(c.lastDisturbance()) < c.settleTime()+c.ReplTimeout {
 		return ""
 	}
 	for id, n := range c.Nodes {
 		if n.Awake() && n.Exports() {
-			return fmt.Sprintf("%s is giving slots away and does not come to an end", c.NodeName(id))
+			return fmt.Sprintf("%s is stuck in an atomic slot migration", c.NodeName(id))
 		}
 	}
 	return ""
 }
 
-// Settled reports whether the last fault is so long ago, and the last slot was moved, that all nodes must agree.
+// Settled reports whether the network is healthy and enough time has passed since the last
+// fault or slot migration that all nodes must agree.
 func (c *Checker) Settled() bool {
-	return c.control != nil && c.Net.Healthy() && c.Sched.Now().Sub(c.lastDone()) >= c.settling()
+	return c.control != nil && c.Net.Healthy() && c.Sched.Now().Sub(c.lastDisturbance()) >= c.settleTime()
 }
 
-// lastDone returns when something was done to the cluster last: by a scenario, or by a tool that moves slots; sim.Never
-// while one is at work.
-func (c *Checker) lastDone() sim.Time {
-	if c.tools.running > 0 {
+// lastDisturbance returns the time of the last fault or migration activity, or sim.Never while a
+// migration tool is running.
+func (c *Checker) lastDisturbance() sim.Time {
+	if c.migrations.running > 0 {
 		return sim.Never
 	}
-	return max(c.control.quiet, c.tools.ended)
+	return max(c.control.lastDisturbance, c.migrations.lastEnd)
 }
 
-// checkAgreement checks that all running nodes have the same owner for each slot, and that no two primaries with
-// slots share a configEpoch. See mayDiffer for migrated slots.
+// checkAgreement checks that all running nodes agree on the owner of each slot, and that
+// no two primaries with slots share a configEpoch. See mayDisagree for the exceptions.
 func (c *Checker) checkAgreement() string {
 	first := -1
-	epochs := map[uint64]int{} // looked up, never walked
+	epochs := map[uint64]int{} // node by configEpoch
 	for id, n := range c.Nodes {
-		if !n.Awake() || n.State() == nil || c.Alone(id) {
+		if !n.Awake() || n.State() == nil || c.IsIsolated(id) {
 			continue
 		}
 		if first < 0 {
 			first = id
 		}
 		if !c.Joined(id) && !c.Nodes[first].State().Knows(slots.Owner(id)) {
-			continue // it has met others that nobody has met, and is a cluster with them
+			continue // this added node is part of a separate cluster
 		}
-		if what := c.differ(first, id); what != "" {
-			return what
+		if violation := c.findDisagreement(first, id); violation != "" {
+			return violation
 		}
 		if !n.State().IsPrimary() || n.State().Slots(slots.Owner(id)) == 0 {
 			continue
 		}
 		epoch := n.State().ConfigEpoch()
-		if other, taken := epochs[epoch]; taken {
-			return fmt.Sprintf("%s and %s are both primaries of epoch %d", c.NodeName(other), c.NodeName(id), epoch)
+		if other, retracted := epochs[epoch]; retracted {
+			return fmt.Sprintf("%s and %s are both primaries with configEpoch %d", c.NodeName(other), c.NodeName(id), epoch)
 		}
 		epochs[epoch] = id
 	}
 	return ""
 }
 
-// differ says where two nodes disagree about the owner of a slot.
-func (c *Checker) differ(a, b int) string {
-	one, other := c.Nodes[a].View(), c.Nodes[b].View()
-	for slot := range one {
-		if one[slot] == other[slot] {
+// findDisagreement describes the first slot whose owner nodes a and b should agree on but do not. It
+// returns "" if there is none.
+func (c *Checker) findDisagreement(a, b int) string {
+	viewA, viewB := c.Nodes[a].View(), c.Nodes[b].View()
+	for slot := range viewA {
+		if viewA[slot] == viewB[slot] {
 			continue
 		}
-		// Only the owner tells of a slot. If it is down or has dropped the slot, only some know who had it.
-		untold := (one[slot] == slots.None || other[slot] == slots.None) && !c.claimed(slots.Slot(slot))
-		if !untold && !c.mayDiffer(slots.Slot(slot)) {
-			return fmt.Sprintf("slot %d is of node %d for %s and of node %d for %s", slot,
-				one[slot], c.NodeName(a), other[slot], c.NodeName(b))
+		// Only a slot's owner advertises it. If the owner is down or has dropped the slot,
+		// some nodes may never learn who had it.
+		unadvertised := (viewA[slot] == slots.None || viewB[slot] == slots.None) && !c.claimed(slots.Slot(slot))
+		if !unadvertised && !c.mayDisagree(slots.Slot(slot)) {
+			return fmt.Sprintf("slot %d is owned by node %d according to %s, but by node %d according to %s", slot,
+				viewA[slot], c.NodeName(a), viewB[slot], c.NodeName(b))
 		}
 	}
 	return ""
 }
 
-// mayDiffer reports whether nodes may permanently disagree on the owner of a slot. They may if the slot is open
-// somewhere, since claims do not change the owner of a slot that is being imported, or if two tools contradicted each
-// other. They may as well if the source got a larger configEpoch than the target just when it gave the slot away.
-// Versions that handle that (owner_not_claiming_slot) disagree only if the target believed the last claim of the
-// source: then no node has it.
-func (c *Checker) mayDiffer(slot slots.Slot) bool {
+// mayDisagree reports whether nodes may permanently disagree on the owner of slot. This is
+// possible for a migrated slot in three cases.
+//
+// First, the slot is still open on some node, and a node that is importing a slot ignores
+// claims for it. Second, two tools issued conflicting commands. Third, the source obtained
+// a higher configEpoch than the target just as it gave up the slot. Versions with
+// owner_not_claiming_slot recover from the last case, unless the target accepted the
+// source's final claim, which leaves the slot unclaimed.
+func (c *Checker) mayDisagree(slot slots.Slot) bool {
 	if !c.Moves || !c.Index.Moved(slot) {
 		return false
 	}
@@ -205,10 +215,10 @@ func (c *Checker) mayDiffer(slot slots.Slot) bool {
 			}
 		}
 	}
-	return c.tools.rivals || !c.Rules.Unclaimed || !c.claimed(slot)
+	return c.migrations.overlapped || !c.Rules.Unclaimed || !c.claimed(slot)
 }
 
-// claimed reports whether a node takes itself for the owner of a slot.
+// claimed reports whether any awake node considers itself the owner of slot.
 func (c *Checker) claimed(slot slots.Slot) bool {
 	for id, n := range c.Nodes {
 		if n.Awake() && n.View()[slot] == slots.Owner(id) {

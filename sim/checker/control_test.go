@@ -7,7 +7,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Two nodes may win one epoch only with the vote of the first for the second.
+// Two nodes may win the same epoch only if the first winner voted for the second.
 func TestTwoWinnersOfOneEpoch(t *testing.T) {
 	vote := func(node, about slots.Owner) wire.Event {
 		return wire.Event{Kind: wire.EventVoteGranted, Node: node, About: about, A: 5}
@@ -18,18 +18,18 @@ func TestTwoWinnersOfOneEpoch(t *testing.T) {
 		events []wire.Event
 		broken bool
 	}{
-		{"one", []wire.Event{vote(0, 3), vote(1, 3), won(3)}, false},
-		{"two", []wire.Event{vote(0, 3), vote(1, 3), won(3), vote(2, 4), won(4)}, true},
-		{"the first votes for another", []wire.Event{won(3), vote(3, 5), won(4)}, true},
-		{"the first votes for the second", []wire.Event{vote(0, 3), won(3), vote(2, 4), vote(3, 4), won(4)}, false},
-		{"a voter votes twice", []wire.Event{vote(0, 3), vote(0, 4)}, true},
+		{"one winner", []wire.Event{vote(0, 3), vote(1, 3), won(3)}, false},
+		{"two winners", []wire.Event{vote(0, 3), vote(1, 3), won(3), vote(2, 4), won(4)}, true},
+		{"first winner votes for a third node", []wire.Event{won(3), vote(3, 5), won(4)}, true},
+		{"first winner votes for the second", []wire.Event{vote(0, 3), won(3), vote(2, 4), vote(3, 4), won(4)}, false},
+		{"double vote", []wire.Event{vote(0, 3), vote(0, 4)}, true},
 	} {
-		control := newControl(6)
+		control := newControlPlane(6)
 		for _, e := range tt.events {
-			control.happened(e)
+			control.observe(e)
 		}
-		if broken := control.broken != ""; broken != tt.broken {
-			t.Errorf("%s: broken is %v: %s", tt.name, broken, control.broken)
+		if broken := control.violation != ""; broken != tt.broken {
+			t.Errorf("%s: violation = %q, want a violation: %v", tt.name, control.violation, tt.broken)
 		}
 	}
 }

@@ -11,80 +11,81 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A trial has a write history and an account of the same events.
+// A trial applies the same random events to a WriteHistory and to the reference model.
 type trial struct {
 	*rapid.T
 	*WriteHistory
-	a     *account
+	model *model
 	now   sim.Time
-	short bool // the write history remembers few writes one by one
+	short bool // use a very short log
 }
 
-const trialKeys = 4 // of each shard
+const trialKeys = 4 // keys per shard
 
 func newTrial(t *rapid.T, short bool) *trial {
 	shape := client.Shape{Primaries: 2, Replicas: 2, Added: 1}
 	r := &trial{T: t, WriteHistory: NewWriteHistory(shape.PrimaryOf(), 2*trialKeys, 0, sim.Never), short: short,
-		a: &account{nodes: make([]member, shape.Nodes()), lost: map[wire.Key]uint32{},
+		model: &model{nodes: make([]modelNode, shape.Nodes()), lost: map[wire.Key]uint32{},
 			moved: map[wire.Key]bool{}}}
-	r.recent, r.most = rapid.IntRange(2, 4).Draw(t, "recent"), 1000
+	r.minLog, r.maxLog = rapid.IntRange(2, 4).Draw(t, "recent"), 1000
 	if short {
-		r.most = rapid.IntRange(4, 8).Draw(t, "most")
+		r.maxLog = rapid.IntRange(4, 8).Draw(t, "most")
 	}
 	for i := range shape.Primaries {
-		l := &line{root: -1 - i}
-		r.a.shards = append(r.a.shards, l)
-		r.a.nodes[i] = member{line: l, primary: true, shard: i}
+		l := &modelHistory{root: -1 - i}
+		r.model.shards = append(r.model.shards, l)
+		r.model.nodes[i] = modelNode{history: l, primary: true, shard: i}
 		for j := range shape.Replicas {
-			r.a.nodes[shape.Primaries+i*shape.Replicas+j] = member{line: l, shard: i}
+			r.model.nodes[shape.Primaries+i*shape.Replicas+j] = modelNode{history: l, shard: i}
 		}
 	}
-	r.a.nodes[6].shard = -1
+	r.model.nodes[6].shard = -1
 	return r
 }
 
-// continues reports whether a node could go on with what it has of another's line.
-func (m *member) continues(of *member) bool {
-	return m.line != nil && !m.empty && m.line.root == of.line.root && m.has <= of.has &&
-		slices.Equal(m.line.writes[:m.has], of.line.writes[:m.has])
+// isPrefixOf reports whether m's data is a prefix of source's, so that a partial resync is
+// possible.
+func (m *modelNode) isPrefixOf(source *modelNode) bool {
+	return m.history != nil && !m.empty && m.history.root == source.history.root && m.applied <= source.applied &&
+		slices.Equal(m.history.writes[:m.applied], source.history.writes[:m.applied])
 }
 
-// behind returns how many writes of its line a node lacks.
-func (r *trial) behind(m *member) int { return len(m.line.writes) - m.has }
+// behind returns the number of writes by which m lags its history.
+func (r *trial) behind(m *modelNode) int { return len(m.history.writes) - m.applied }
 
-// catchUp has a node apply all there is.
+// catchUp makes node apply its whole history.
 func (r *trial) catchUp(node int) {
-	offset := r.a.lineOffset(r.a.nodes[node].line)
+	offset := r.model.endOffset(r.model.nodes[node].history)
 	r.Applied(sim.ActorID(node), offset)
-	r.a.apply(node, offset)
-	r.a.nodes[node].detached = false
+	r.model.apply(node, offset)
+	r.model.nodes[node].detached = false
 }
 
 func (r *trial) write(node int) {
-	m := &r.a.nodes[node]
+	m := &r.model.nodes[node]
 	if !m.primary {
 		return
 	}
-	for i := range r.a.nodes {
-		if f := &r.a.nodes[i]; r.short && i != node && f.line == m.line && !f.detached && r.behind(f) > r.most-4 {
+	for i := range r.model.nodes {
+		if f := &r.model.nodes[i]; r.short && i != node && f.history == m.history && !f.detached && r.behind(f) > r.maxLog-4 {
 			r.catchUp(i)
 		}
 	}
-	offset := r.a.lineOffset(m.line) + uint64(rapid.IntRange(1, 3).Draw(r.T, "bytes"))
+	offset := r.model.endOffset(m.history) + uint64(rapid.IntRange(1, 3).Draw(r.T, "bytes"))
 	acked := rapid.IntRange(0, 5).Draw(r.T, "acked") > 0
 	var keys []wire.Key
 	for range rapid.IntRange(1, 2).Draw(r.T, "keys") {
-		key := r.keyOf(m.shard)
-		if rapid.IntRange(0, 30).Draw(r.T, "foreign") == 0 { // its slot has moved without it
+		key := r.drawKey(m.shard)
+		if rapid.IntRange(0, 30).Draw(r.T, "foreign") == 0 { // the slot was reassigned without the key
 			key = wire.Key(rapid.IntRange(0, 2*trialKeys-1).Draw(r.T, "any key"))
 		}
-		r.a.moved[key] = r.a.moved[key] || r.Writes[key] > 0 && int(r.home[key]) != m.shard
+		r.model.moved[key] = r.model.moved[key] || r.Writes[key] > 0 && int(r.shardOf[key]) != m.shard
 		keys = append(keys, key)
 		r.now++
 		r.Wrote(r.now, sim.ActorID(node), key, offset)
-		m.line.writes = append(m.line.writes, len(r.a.writes))
-		r.a.writes = append(r.a.writes, written{at: r.now, key: key, offset: offset, acked: acked, shard: m.shard})
-		m.has++
+		m.history.writes = append(m.history.writes, len(r.model.writes))
+		r.model.writes = append(r.model.writes, modelWrite{at: r.now, key: key, offset: offset, acked: acked, shard: m.shard})
+		m.applied++
 	}
 	for _, key := range keys {
 		if !acked {
@@ -93,135 +94,137 @@ func (r *trial) write(node int) {
 	}
 }
 
-// keyOf draws a key that a shard may write: one of its own, or one that has moved.
-func (r *trial) keyOf(shard int) wire.Key {
+// drawKey draws a key that the shard may write: one of its own or a migrated one.
+func (r *trial) drawKey(shard int) wire.Key {
 	key := wire.Key(rapid.IntRange(0, 2*trialKeys-1).Draw(r.T, "key"))
-	if r.a.moved[key] {
+	if r.model.moved[key] {
 		return key
 	}
 	return wire.Key(shard%2*trialKeys) + key%trialKeys
 }
 
-// move has a primary take in a key as another one has it, and that one may delete it.
+// move migrates a key between two primaries. The source sometimes fails to delete its
+// copy.
 func (r *trial) move(node, from int) {
-	m, of := &r.a.nodes[node], &r.a.nodes[from]
-	if node == from || !m.primary || !of.primary {
+	m, source := &r.model.nodes[node], &r.model.nodes[from]
+	if node == from || !m.primary || !source.primary {
 		return
 	}
-	key := r.keyOf(of.shard)
-	if of.shard > 1 && !r.a.moved[key] {
-		return // it belongs to nobody's beginning
+	key := r.drawKey(source.shard)
+	if source.shard > 1 && !r.model.moved[key] {
+		return // only the initial shards have keys of their own
 	}
-	r.note(node, key, r.a.contents(of, key), func(offset uint64) {
+	r.addMarker(node, key, r.model.contents(source, key), func(offset uint64) {
 		r.Restored(r.now, sim.ActorID(node), key, offset, sim.ActorID(from))
 	})
 	if rapid.IntRange(0, 3).Draw(r.T, "interrupted") > 0 {
-		r.note(from, key, nil, func(offset uint64) { r.Removed(r.now, sim.ActorID(from), key, offset) })
+		r.addMarker(from, key, nil, func(offset uint64) { r.Removed(r.now, sim.ActorID(from), key, offset) })
 	}
 }
 
-// note tells the write history, and the account, of an entry that is no write.
-func (r *trial) note(node int, key wire.Key, copies []int, tell func(offset uint64)) {
-	m := &r.a.nodes[node]
-	for i := range r.a.nodes {
-		if f := &r.a.nodes[i]; r.short && i != node && f.line == m.line && !f.detached && r.behind(f) > r.most-4 {
+// addMarker adds an import or removal marker to the model, and calls report to add it to the
+// WriteHistory.
+func (r *trial) addMarker(node int, key wire.Key, copies []int, report func(offset uint64)) {
+	m := &r.model.nodes[node]
+	for i := range r.model.nodes {
+		if f := &r.model.nodes[i]; r.short && i != node && f.history == m.history && !f.detached && r.behind(f) > r.maxLog-4 {
 			r.catchUp(i)
 		}
 	}
 	r.now++
-	offset := r.a.lineOffset(m.line) + 1
-	r.a.moved[key] = true
-	tell(offset)
-	m.line.writes = append(m.line.writes, len(r.a.writes))
-	r.a.writes = append(r.a.writes, written{at: r.now, key: key, offset: offset, shard: m.shard, copied: true,
+	offset := r.model.endOffset(m.history) + 1
+	r.model.moved[key] = true
+	report(offset)
+	m.history.writes = append(m.history.writes, len(r.model.writes))
+	r.model.writes = append(r.model.writes, modelWrite{at: r.now, key: key, offset: offset, shard: m.shard, copied: true,
 		copies: copies})
-	m.has++
+	m.applied++
 }
 
 func (r *trial) apply(node int) {
-	m := &r.a.nodes[node]
-	if m.primary || m.line == nil || m.detached {
+	m := &r.model.nodes[node]
+	if m.primary || m.history == nil || m.detached {
 		return
 	}
 	i := rapid.IntRange(0, 3).Draw(r.T, "ahead")
-	if i += m.has; i < len(m.line.writes) {
-		offset := r.a.writes[m.line.writes[i]].offset
+	if i += m.applied; i < len(m.history.writes) {
+		offset := r.model.writes[m.history.writes[i]].offset
 		r.Applied(sim.ActorID(node), offset)
-		r.a.apply(node, offset)
+		r.model.apply(node, offset)
 	}
 }
 
 func (r *trial) resync(node, from int) {
-	m, of := &r.a.nodes[node], &r.a.nodes[from]
-	if node == from || of.shard < 0 || of.line == nil {
+	m, source := &r.model.nodes[node], &r.model.nodes[from]
+	if node == from || source.shard < 0 || source.history == nil {
 		return
 	}
-	stale := m.snapshot != nil && (m.source != from || m.snapshot.line != of.line)
-	if stale || r.short && m.line != of.line || !m.continues(of) {
+	stale := m.snapshot != nil && (m.source != from || m.snapshot.history != source.history)
+	if stale || r.short && m.history != source.history || !m.isPrefixOf(source) {
 		r.snapshot(node, from)
 	}
 	r.Resynced(r.now, sim.ActorID(node), sim.ActorID(from))
-	r.a.resync(node, from)
-	r.a.lose()
-	if m := &r.a.nodes[node]; r.short && r.behind(m) > r.most-4 {
+	r.model.resync(node, from)
+	r.model.countLost()
+	if m := &r.model.nodes[node]; r.short && r.behind(m) > r.maxLog-4 {
 		r.read(node)
 		r.catchUp(node)
 	}
 }
 
 func (r *trial) snapshot(node, from int) {
-	m, of := &r.a.nodes[node], &r.a.nodes[from]
-	if node == from || of.shard < 0 || of.line == nil {
+	m, source := &r.model.nodes[node], &r.model.nodes[from]
+	if node == from || source.shard < 0 || source.history == nil {
 		return
 	}
 	r.Snapshot(sim.ActorID(node), sim.ActorID(from))
-	m.snapshot, m.source = &member{line: of.line, has: of.has, empty: of.empty}, from
+	m.snapshot, m.source = &modelNode{history: source.history, applied: source.applied, empty: source.empty}, from
 }
 
 func (r *trial) read(node int) {
-	m := &r.a.nodes[node]
+	m := &r.model.nodes[node]
 	if m.shard < 0 {
 		return
 	}
 	key := wire.Key(m.shard*trialKeys + rapid.IntRange(0, trialKeys-1).Draw(r.T, "key"))
-	if r.a.moved[key] {
+	if r.model.moved[key] {
 		return
 	}
-	r.Read(r.now, r.now, sim.ActorID(node), key)
-	r.a.read(r.now, node, key)
+	r.Read(r.now, sim.ActorID(node), key)
+	r.model.read(r.now, node, key)
 }
 
 func (r *trial) step() {
-	node := rapid.IntRange(0, len(r.a.nodes)-1).Draw(r.T, "node")
-	m := &r.a.nodes[node]
+	node := rapid.IntRange(0, len(r.model.nodes)-1).Draw(r.T, "node")
+	m := &r.model.nodes[node]
 	r.now++
-	switch what := rapid.IntRange(0, 34).Draw(r.T, "what"); {
-	case what > 30:
-		r.move(node, rapid.IntRange(0, len(r.a.nodes)-1).Draw(r.T, "from"))
-	case what < 10:
+	switch action := rapid.IntRange(0, 34).Draw(r.T, "action"); {
+	case action > 30:
+		r.move(node, rapid.IntRange(0, len(r.model.nodes)-1).Draw(r.T, "from"))
+	case action < 10:
 		r.write(node)
-	case what < 17:
+	case action < 17:
 		r.apply(node)
-	case what < 21:
+	case action < 21:
 		r.read(node)
-	case what < 25:
-		r.resync(node, rapid.IntRange(0, len(r.a.nodes)-1).Draw(r.T, "from"))
-	case what == 25:
-		r.snapshot(node, rapid.IntRange(0, len(r.a.nodes)-1).Draw(r.T, "from"))
-	case what == 26:
+	case action < 25:
+		r.resync(node, rapid.IntRange(0, len(r.model.nodes)-1).Draw(r.T, "from"))
+	case action == 25:
+		r.snapshot(node, rapid.IntRange(0, len(r.model.nodes)-1).Draw(r.T, "from"))
+	case action == 26:
 		if m.shard >= 0 {
 			r.Erased(r.now, sim.ActorID(node))
-			r.a.erase(node)
+			r.model.erase(node)
 		}
-	case what < 29:
+	case action < 29:
 		if m.shard >= 0 && !m.primary {
 			r.Promoted(r.now, sim.ActorID(node))
-			r.a.promote(node)
+			r.model.promote(node)
 		}
 	default:
-		m.detached = !m.primary && m.line != nil
+		m.detached = !m.primary && m.history != nil
 	}
-	r.a.lose()
+	r.model.countLost()
 	r.compare()
 }
 
@@ -232,8 +235,8 @@ func (r *trial) compare() {
 		if r.Lost != nil {
 			lost = r.Lost[key]
 		}
-		if lost != r.a.lost[key] {
-			r.Fatalf("at %d, %d writes to key %d are lost, want %d", r.now, lost, key, r.a.lost[key])
+		if lost != r.model.lost[key] {
+			r.Fatalf("at %d: lost %d writes to key %d, want %d", r.now, lost, key, r.model.lost[key])
 		}
 		total += uint64(lost)
 		if lost > 0 {
@@ -245,38 +248,38 @@ func (r *trial) compare() {
 		sum += x.Writes
 	}
 	if r.LostWrites != total || r.LostKeys != keys || sum != total {
-		r.Fatalf("%d lost, %d of %d keys, losses of %d; want %d of %d", r.LostWrites, r.LostKeys, 2*trialKeys, sum,
+		r.Fatalf("LostWrites = %d, LostKeys = %d, sum of Losses = %d; want %d writes to %d keys", r.LostWrites, r.LostKeys, sum,
 			total, keys)
 	}
-	if r.Stale != uint64(r.a.stale) || r.StaleAge != r.a.age {
-		r.Fatalf("at %d, %d stale reads, %d old; want %d, %d", r.now, r.Stale, r.StaleAge, r.a.stale, r.a.age)
+	if r.Stale != uint64(r.model.stale) || r.StaleAge != r.model.age {
+		r.Fatalf("at %d: Stale, StaleAge = %d, %d; want %d, %d", r.now, r.Stale, r.StaleAge, r.model.stale, r.model.age)
 	}
-	if r.Blurred+r.Unresolved > 0 {
-		r.Fatalf("%d blurred, %d unresolved", r.Blurred, r.Unresolved)
+	if r.Imprecise+r.Unresolved > 0 {
+		r.Fatalf("Imprecise, Unresolved = %d, %d; want 0, 0", r.Imprecise, r.Unresolved)
 	}
 }
 
-func TestHistoryAgainstLists(t *testing.T) {
+func TestHistoryMatchesModel(t *testing.T) {
 	for _, short := range []bool{false, true} {
 		rapid.Check(t, func(t *rapid.T) {
 			r := newTrial(t, short)
 			for range rapid.IntRange(60, 250).Draw(t, "steps") {
 				r.step()
 				for key := range wire.Key(2 * trialKeys) {
-					if n := r.leftoversOf(key); n > 2*len(r.holders) {
-						r.Fatalf("%d leftovers of key %d", n, key)
+					if n := r.countSummaries(key); n > 2*len(r.datasets) {
+						r.Fatalf("too many summaries: %d for key %d", n, key)
 					}
 				}
 			}
 			survivors := []sim.ActorID{Nobody, Nobody}
 			for i := range survivors {
-				if n := rapid.IntRange(-1, len(r.a.nodes)-1).Draw(t, "survivor"); n >= 0 {
+				if n := rapid.IntRange(-1, len(r.model.nodes)-1).Draw(t, "survivor"); n >= 0 {
 					survivors[i] = sim.ActorID(n)
 				}
 			}
 			surviving := func(key wire.Key) sim.ActorID { return survivors[(key/trialKeys+key)%2] }
 			r.Settle(r.now, surviving)
-			r.a.settle(surviving)
+			r.model.settle(surviving)
 			r.compare()
 		})
 	}

@@ -8,21 +8,21 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Places is where keys are when a run is over.
+// Places counts the keys that are misplaced or missing at the end of a run.
 type Places struct {
-	Doubled  int                  // keys of slots that have moved that more than one primary has
-	Stranded int                  // likewise: that a primary has, but not the owner of their slot
-	Missing  int                  // keys that no node has, and that were not deleted or evicted and have not expired
-	Losses   [keyspace.Losses]int // of those, by how the last copy was lost
+	Doubled  int                  // keys of migrated slots that are on more than one primary
+	Stranded int                  // keys of migrated slots whose only primary is not the slot's owner
+	Missing  int                  // keys on no running node that were not deleted, evicted or expired
+	Losses   [keyspace.Losses]int // Missing, broken down by how the last copy was lost
 }
 
-// Places counts the keys in the wrong places.
+// Places counts the keys that are duplicated, stranded or missing.
 func (c *Checker) Places() (p Places) {
 	down := slices.ContainsFunc(c.Nodes, func(n *node.Node) bool { return !n.Up() })
 	if c.Index == nil || !c.Index.Sparse() && !down {
-		return p // everybody has all keys
+		return p // keys are not tracked, or none was ever removed
 	}
-	var safe slots.Set // as a rule, nearly all
+	var safe slots.Set // slots that some running node has in full; usually almost all
 	for _, n := range c.Nodes {
 		if !n.Up() {
 			continue
@@ -54,7 +54,8 @@ func (c *Checker) Places() (p Places) {
 	return p
 }
 
-// locate counts the key of a slot that has a rank. It is nowhere but at holders of the slot.
+// locate classifies the key with the given rank in slot, and adds it to p. holders lists
+// the nodes that have any key in the slot.
 func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, rank int, owner slots.Owner) {
 	primaries, anywhere, atOwner, down := 0, false, false, false
 	for _, id := range holders {
@@ -88,7 +89,8 @@ func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, rank int, ow
 	}
 }
 
-// OpenSlots returns how many slots are migrating or importing for a primary that is up.
+// OpenSlots returns the number of slots that are migrating or importing on a running
+// primary.
 func (c *Checker) OpenSlots() int {
 	var open slots.Set
 	for _, node := range c.Nodes {

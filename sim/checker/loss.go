@@ -7,179 +7,187 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Promoted notes that a node becomes a primary: its history goes on by itself.
+// Promoted records that node has become a primary, which forks a new history at its
+// current position.
 func (wh *WriteHistory) Promoted(at sim.Time, node sim.ActorID) {
 	wh.now = at
-	h := &wh.holders[node]
-	if h.writes {
+	d := &wh.datasets[node]
+	if d.isPrimary {
 		return
 	}
-	sh := h.shard
+	sh := d.shard
 	if sh == nil {
 		sh = wh.newShard()
 	}
 	wh.promotions++
-	wh.begin(sh, node, h.point, wh.promotions)
-	wh.lose(at, node)
+	wh.startHistory(sh, node, d.position, wh.promotions)
+	wh.recordLosses(at, node)
 }
 
-// Snapshot notes that a snapshot of a node's data is taken for another: what that one has once it is resynchronised.
-// Without it, a node that resynchronises has what it had in common with the other, until it is told what it has
-// applied.
+// Snapshot records that from has taken a snapshot for node. When node resynchronizes, it
+// gets the snapshot's data. Without a snapshot, it keeps only the prefix it shares with
+// from until [WriteHistory.Applied] advances it.
 func (wh *WriteHistory) Snapshot(node, from sim.ActorID) {
-	of := &wh.holders[from]
-	wh.snapshot(node).follow(of, of.point, from)
-	wh.lose(wh.now, node)
+	source := &wh.datasets[from]
+	wh.snapshot(node).follow(source, source.position, from)
+	wh.recordLosses(wh.now, node)
 }
 
-// snapshot returns the snapshot that was taken for a node.
-func (wh *WriteHistory) snapshot(node sim.ActorID) *holder {
-	return &wh.holders[int(node)+len(wh.holders)/2]
+// snapshot returns the pending snapshot for node.
+func (wh *WriteHistory) snapshot(node sim.ActorID) *dataset {
+	return &wh.datasets[int(node)+len(wh.datasets)/2]
 }
 
-// follow makes a holder follow what another one follows, and have what there is up to a point.
-func (h *holder) follow(of *holder, now point, feeder sim.ActorID) {
-	h.enter(of.shard)
-	*h = holder{point: now, tip: of.tip, shard: h.shard, wrote: h.wrote, fed: true, feeder: feeder}
+// follow makes d follow the same history as source, starting at pos.
+func (d *dataset) follow(source *dataset, pos position, sourceID sim.ActorID) {
+	d.moveTo(source.shard)
+	*d = dataset{position: pos, following: source.following, shard: d.shard, lastWritten: d.lastWritten, streaming: true, source: sourceID}
 }
 
-// forget makes a holder one that has nothing.
-func (h *holder) forget() { h.point, h.tip, h.fed = point{}, nil, false }
+// erase empties the dataset.
+func (d *dataset) erase() { d.position, d.following, d.streaming = position{}, nil, false }
 
-// Resynced notes that a node takes over the history of another, by a partial or a full resynchronisation.
+// Resynced records that node has adopted the history of from, by a partial or full
+// resynchronization.
 func (wh *WriteHistory) Resynced(at sim.Time, node, from sim.ActorID) {
 	wh.now = at
-	h, of, snapshot := &wh.holders[node], &wh.holders[from], wh.snapshot(node)
-	now, before := common(h.point, of.point), h.shard
-	if snapshot.shard != nil && snapshot.shard == of.shard {
-		now = common(snapshot.point, point{of.tip, endless})
+	d, source, snapshot := &wh.datasets[node], &wh.datasets[from], wh.snapshot(node)
+	pos, oldShard := commonPrefix(d.position, source.position), d.shard
+	if snapshot.shard != nil && snapshot.shard == source.shard {
+		pos = commonPrefix(snapshot.position, position{source.following, maxOffset})
 	}
-	if h.writes {
-		h.in.writing = false
+	if d.isPrimary {
+		d.hist.active = false
 	}
-	h.follow(of, now, from)
-	snapshot.forget()
-	snapshot.enter(nil)
-	before.elect()
-	wh.lose(at, node)
+	d.follow(source, pos, from)
+	snapshot.erase()
+	snapshot.moveTo(nil)
+	oldShard.chooseAuthoritative()
+	wh.recordLosses(at, node)
 }
 
-// Parted notes that a primary stops feeding a replica, and the snapshot for it. The replica may still read what
-// was sent, up to an offset.
-func (wh *WriteHistory) Parted(node, from sim.ActorID, sent uint64) {
-	for _, h := range []*holder{&wh.holders[node], wh.snapshot(node)} {
-		if h.feeder == from {
-			h.fed, h.sent = false, sent
+// ReplicaDisconnected records that from has stopped sending its replication stream or snapshot to node.
+// The replica may still apply data up to the offset sent.
+func (wh *WriteHistory) ReplicaDisconnected(node, from sim.ActorID, sent uint64) {
+	for _, d := range []*dataset{&wh.datasets[node], wh.snapshot(node)} {
+		if d.source == from {
+			d.streaming, d.sent = false, sent
 		}
 	}
 }
 
-// Erased notes that a node has lost all of its data. A primary goes on as one, with a history that begins with nothing.
+// Erased records that node has lost all of its data. A primary remains a primary, and
+// starts a new, empty history.
 func (wh *WriteHistory) Erased(at sim.Time, node sim.ActorID) {
 	wh.now = at
-	h := &wh.holders[node]
-	switch old, sh := h.in, h.shard; {
+	d := &wh.datasets[node]
+	switch old, sh := d.hist, d.shard; {
 	case sh == nil:
 		return
-	case h.writes:
-		authority := sh.authority
-		old.writing = false
-		if wh.begin(sh, node, point{}, old.promotion); authority != old {
-			sh.authority = authority
+	case d.isPrimary:
+		authority := sh.authoritative
+		old.active = false
+		if wh.startHistory(sh, node, position{}, old.promotion); authority != old {
+			sh.authoritative = authority
 		}
 	default:
-		h.forget()
+		d.erase()
 	}
-	wh.lose(at, node)
+	wh.recordLosses(at, node)
 }
 
-// elect finds the history that counts when its writer is not a primary any more.
-func (sh *shard) elect() {
-	if sh == nil || sh.authority != nil && sh.authority.writing {
+// chooseAuthoritative makes the history of the most recently promoted primary authoritative, if the
+// current authoritative history no longer has a primary.
+func (sh *shard) chooseAuthoritative() {
+	if sh == nil || sh.authoritative != nil && sh.authoritative.active {
 		return
 	}
 	var newest *history
 	for _, g := range sh.histories {
-		if g.writing && (newest == nil || g.promotion > newest.promotion) {
+		if g.active && (newest == nil || g.promotion > newest.promotion) {
 			newest = g
 		}
 	}
 	if newest != nil {
-		sh.authority = newest
+		sh.authoritative = newest
 	}
 }
 
-// lose counts the writes that have just been lost.
-func (wh *WriteHistory) lose(at sim.Time, node sim.ActorID) {
+// recordLosses counts the writes that the latest change to node has caused to be lost.
+func (wh *WriteHistory) recordLosses(at sim.Time, node sim.ActorID) {
 	event := len(wh.Losses)
 	for _, sh := range wh.shards {
-		if !sh.cut(event) {
+		if !sh.updateRetained(event) {
 			continue
 		}
 		if len(wh.Losses) == event {
 			wh.Losses = append(wh.Losses, Loss{At: at, Node: node})
 		}
 		for n := sh.log.Head(); n != sh.log.Tail(); n++ {
-			wh.loseWrite(sh.log.At(n))
+			wh.countIfLost(sh.log.At(n))
 		}
-		for i := range wh.leftovers.All {
-			if l := &wh.leftovers.All[i]; l.in != nil && l.in.shard == sh {
-				wh.loseWrite(&l.write)
+		for i := range wh.summaries.All {
+			if l := &wh.summaries.All[i]; l.hist != nil && l.hist.shard == sh {
+				wh.countIfLost(&l.write)
 			}
 		}
-		wh.loseOrigin(sh)
+		wh.countLostOrigin(sh)
 	}
 }
 
-// cut finds out up to where nodes still follow the histories of a shard, and reports whether a part of any is lost.
-func (sh *shard) cut(event int) (lost bool) {
+// updateRetained recomputes how much of each history some node still follows. It reports whether any
+// history shrank, and attributes the lost ranges to the Loss at index event.
+func (sh *shard) updateRetained(event int) (lost bool) {
 	for _, g := range sh.histories {
-		g.kept, g.was = 0, g.kept
+		g.retained, g.prevRetained = 0, g.retained
 	}
-	for _, h := range sh.holders {
-		for p := (point{h.tip, endless}); p.in != nil; p = p.in.fork {
-			p.in.kept = max(p.in.kept, p.offset)
+	for _, d := range sh.datasets {
+		for p := (position{d.following, maxOffset}); p.hist != nil; p = p.hist.fork {
+			p.hist.retained = max(p.hist.retained, p.offset)
 		}
 	}
 	for _, g := range sh.histories {
-		if g.kept < g.was {
-			g.lost, lost = append(g.lost, lostPart{g.kept, event}), true
+		if g.retained < g.prevRetained {
+			g.lost, lost = append(g.lost, lostRange{g.retained, event}), true
 		}
 	}
-	if sh.authority != nil && sh.authority.kept != endless {
-		sh.authority = nil
+	if sh.authoritative != nil && sh.authoritative.retained != maxOffset {
+		sh.authoritative = nil
 	}
 	return lost
 }
 
-// loseWrite counts a write if it has just been lost. Those of keys that have moved are counted at the end.
-func (wh *WriteHistory) loseWrite(w *write) {
-	if w.isLost() && w.offset <= w.in.was && !wh.moved.Has(w.key) && !wh.Gone(w.key) {
-		wh.count(w.key, w.acked.count())
+// countIfLost counts w if the current event lost it. Writes to migrated keys are left to
+// Settle.
+func (wh *WriteHistory) countIfLost(w *write) {
+	if w.isLost() && w.offset <= w.hist.prevRetained && !wh.moved.Has(w.key) && !wh.Gone(w.key) {
+		wh.addLoss(w.key, w.acked.count())
 	}
 }
 
-// loseOrigin counts the writes that are not remembered because all nodes had them, if now none has.
-func (wh *WriteHistory) loseOrigin(sh *shard) {
-	began := point{sh.origin, 0}
-	if sh.origin == nil || slices.ContainsFunc(sh.holders, func(h *holder) bool { return h.tip.has(began) }) {
+// countLostOrigin counts the discarded writes as lost if no node follows the shard's initial
+// history any more.
+func (wh *WriteHistory) countLostOrigin(sh *shard) {
+	initial := position{sh.origin, 0}
+	if sh.origin == nil || slices.ContainsFunc(sh.datasets, func(d *dataset) bool { return d.following.contains(initial) }) {
 		return
 	}
 	for k, writes := range wh.Writes {
 		key := wire.Key(k)
-		if writes > 0 && wh.home[k] == sh.number && !wh.moved.Has(key) && !wh.Gone(key) {
-			wh.count(key, wh.left(key)-wh.remembered(sh, key))
+		if writes > 0 && wh.shardOf[k] == sh.number && !wh.moved.Has(key) && !wh.Gone(key) {
+			wh.addLoss(key, wh.survivingWrites(key)-wh.trackedWrites(sh, key))
 		}
 	}
 	sh.origin = nil
 }
 
-// has reports whether a point is part of a history, or of what that goes on from.
-func (g *history) has(p point) bool { return point{g, endless}.has(p) }
+// contains reports whether p is a prefix of g, including the writes that g inherited.
+func (g *history) contains(p position) bool { return position{g, maxOffset}.contains(p) }
 
-// remembered returns how many acknowledged writes to a key are remembered, by themselves or as leftovers.
-func (wh *WriteHistory) remembered(sh *shard, key wire.Key) (n uint32) {
-	wh.each(sh, key, func(w *write) bool {
+// trackedWrites returns the number of acknowledged writes to key that are in the log or
+// summaries of sh and are not lost.
+func (wh *WriteHistory) trackedWrites(sh *shard, key wire.Key) (n uint32) {
+	wh.eachWrite(sh, key, func(w *write) bool {
 		if !w.isLost() {
 			n += w.acked.count()
 		}
@@ -188,8 +196,8 @@ func (wh *WriteHistory) remembered(sh *shard, key wire.Key) (n uint32) {
 	return n
 }
 
-// left returns how many of the acknowledged writes to a key are not lost.
-func (wh *WriteHistory) left(key wire.Key) uint32 {
+// survivingWrites returns the number of acknowledged writes to key that are not lost.
+func (wh *WriteHistory) survivingWrites(key wire.Key) uint32 {
 	left := wh.Writes[key]
 	if wh.unacked != nil {
 		left -= wh.unacked[key]
@@ -200,20 +208,20 @@ func (wh *WriteHistory) left(key wire.Key) uint32 {
 	return left
 }
 
-// count adds writes to a key to the last Loss.
-func (wh *WriteHistory) count(key wire.Key, n uint32) {
+// addLoss adds n lost writes of key to the latest Loss.
+func (wh *WriteHistory) addLoss(key wire.Key, n uint32) {
 	if n == 0 {
 		return
 	}
 	if wh.Lost == nil {
-		wh.Lost, wh.lostIn = make([]uint32, len(wh.Writes)), make([]uint32, len(wh.Writes))
+		wh.Lost, wh.lastLoss = make([]uint32, len(wh.Writes)), make([]uint32, len(wh.Writes))
 	}
 	if wh.Lost[key] == 0 {
 		wh.LostKeys++
 	}
 	l := &wh.Losses[len(wh.Losses)-1]
-	if number := uint32(len(wh.Losses)); wh.lostIn[key] != number {
-		wh.lostIn[key] = number
+	if number := uint32(len(wh.Losses)); wh.lastLoss[key] != number {
+		wh.lastLoss[key] = number
 		l.Keys++
 	}
 	wh.Lost[key] += n
@@ -221,8 +229,9 @@ func (wh *WriteHistory) count(key wire.Key, n uint32) {
 	l.Writes += uint64(n)
 }
 
-// Settle ends the account, once. A write is lost if the node that serves its key lacks it, even if another node
-// has it. surviving returns that node, or Nobody.
+// Settle counts the remaining lost writes. Call it once, at the end of the run. A write is
+// lost if the node that serves its key lacks it, even if another node has it. surviving
+// returns that node, or Nobody.
 func (wh *WriteHistory) Settle(at sim.Time, surviving func(wire.Key) sim.ActorID) {
 	wh.Losses = append(wh.Losses, Loss{At: at, Node: Nobody})
 	for k, writes := range wh.Writes {
@@ -230,36 +239,37 @@ func (wh *WriteHistory) Settle(at sim.Time, surviving func(wire.Key) sim.ActorID
 		if writes == 0 || wh.Gone(key) {
 			continue
 		}
-		if left, has := wh.left(key), wh.copyOf(surviving(key), key); has > left { // of one not acknowledged
+		if left, has := wh.survivingWrites(key), wh.writesInCopy(surviving(key), key); has > left { // the copy includes an unacknowledged write
 			wh.Unresolved++
 		} else {
-			wh.count(key, left-has)
+			wh.addLoss(key, left-has)
 		}
 	}
 }
 
-// copyOf returns how many of the acknowledged writes to a key are in a node's copy of it.
-func (wh *WriteHistory) copyOf(node sim.ActorID, key wire.Key) uint32 {
+// writesInCopy returns the number of acknowledged writes that are included in node's copy of
+// key.
+func (wh *WriteHistory) writesInCopy(node sim.ActorID, key wire.Key) uint32 {
 	if node == Nobody {
 		return 0
 	}
-	h, moved := &wh.holders[node], wh.moved.Has(key)
-	sh := h.shard
+	d, moved := &wh.datasets[node], wh.moved.Has(key)
+	sh := d.shard
 	if !moved {
-		sh = wh.shards[wh.home[key]]
+		sh = wh.shards[wh.shardOf[key]]
 	}
 	if sh == nil {
 		return 0
 	}
-	sum := amount(0)
-	wh.each(sh, key, func(w *write) bool {
-		if h.has(w.point) {
-			sum = w.acked.then(sum)
+	sum := writeCount(0)
+	wh.eachWrite(sh, key, func(w *write) bool {
+		if d.contains(w.position) {
+			sum = w.acked.followedBy(sum)
 		}
 		return sum&absolute == 0
 	})
-	if !moved && sh.origin != nil && h.has(point{sh.origin, 0}) {
-		sum += amount(wh.left(key) - wh.remembered(sh, key)) // which all have
+	if !moved && sh.origin != nil && d.contains(position{sh.origin, 0}) {
+		sum += writeCount(wh.survivingWrites(key) - wh.trackedWrites(sh, key)) // discarded writes, which all nodes have
 	}
 	return sum.count()
 }

@@ -10,50 +10,52 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Outages are the times in which clients could not reach slots. A slot is unavailable while no node serves it: none
-// whose process runs, that takes the cluster to be up, and that is a primary and owns the slot as it believes. A thread
-// that does one thing for node.occupiedMin serves nobody meanwhile, no more than one of a process that is paused; what
-// takes less only makes others wait. How long MIGRATE waits for the other node does not count. What a thread does when
-// the run ends counts until it is through, if that is before other nodes take it for failed.
+// Outages summarizes the periods in which slots were unavailable.
+//
+// A slot is available if it is served by a running primary that considers itself the owner
+// and the cluster up. A node that is blocked by a single task of at least 100 ms serves
+// nothing, just like a paused process, whereas shorter tasks only add latency. Time that
+// MIGRATE spends waiting for the target does not count. If a node is blocked at the end of
+// the run but will resume within the node timeout, its outage ends when it resumes.
 type Outages struct {
-	SlotTime time.Duration // for how long slots were unavailable, summed up over slots
-	Slots    int           // slots that were unavailable at any time
-	// Uncovered is how many slots are unavailable when the run ends, and Unserved which, and
-	// since when.
+	SlotTime time.Duration // unavailable time, summed over all slots
+	Slots    int           // number of slots that were ever unavailable
+	// Uncovered is the number of slots that are unavailable at the end of the run, and
+	// Unserved lists them.
 	Uncovered int
 	Unserved  []Unserved
-	Longest   time.Duration // the longest time that any one slot was, at one go
-	Each      []Outage      // when any slot was, in order
+	Longest   time.Duration // longest continuous outage of any one slot
+	Each      []Outage      // periods in which at least one slot was unavailable, in order
 }
 
-// An Outage is a time in which some slot was not served.
+// An Outage is a period in which at least one slot was unavailable.
 type Outage struct {
-	From, To sim.Time // To is sim.Never if it is not over when the run ends
+	From, To sim.Time // To is sim.Never if the outage lasts until the end of the run
 }
 
-// Unserved are slots that no node serves, and since when.
+// Unserved is a range of slots that has been unavailable since the given time.
 type Unserved struct {
 	slots.Range
 	Since sim.Time
 }
 
-// An outageMeter keeps count of who serves each slot.
+// An outageMeter tracks how many nodes serve each slot.
 type outageMeter struct {
 	Outages
-	servers [slots.Count]uint16   // nodes that serve the slot
-	since   [slots.Count]sim.Time // when it became unavailable
-	hit     slots.Set             // slots that were unavailable at any time
-	served  []slots.Set           // by node: the slots that it serves
-	down    int                   // slots that nobody serves
-	at      sim.Time              // of the last change
+	servers  [slots.Count]uint16   // number of nodes serving each slot
+	since    [slots.Count]sim.Time // when each slot last became unavailable
+	affected slots.Set             // slots that were ever unavailable
+	served   []slots.Set           // slots served by each node
+	down     int                   // number of unavailable slots
+	at       sim.Time              // time of the last change
 }
 
 func newOutageMeter(nodes int) *outageMeter {
 	return &outageMeter{served: make([]slots.Set, nodes), down: slots.Count}
 }
 
-// concerns reports whether an event at a node may change what it serves.
-func (m *outageMeter) concerns(e wire.Event) bool {
+// isAffectedBy reports whether e may change the slots that e.Node serves.
+func (m *outageMeter) isAffectedBy(e wire.Event) bool {
 	switch e.Kind {
 	case wire.EventStateFail, wire.EventStateOK, wire.EventBecamePrimary, wire.EventBecameReplica,
 		wire.EventLoaded, wire.EventBusy, wire.EventNotBusy:
@@ -64,72 +66,73 @@ func (m *outageMeter) concerns(e wire.Event) bool {
 	return false
 }
 
-// set tells which slots a node serves from an instant on.
-func (m *outageMeter) set(at sim.Time, node slots.Owner, now *slots.Set) {
+// set records the slots that node serves from the given time on.
+func (m *outageMeter) set(at sim.Time, node slots.Owner, served *slots.Set) {
 	m.at = max(m.at, at)
-	was := &m.served[node]
-	for slot := range was.Without(now).All {
+	prev := &m.served[node]
+	for slot := range prev.Without(served).All {
 		if m.servers[slot]--; m.servers[slot] == 0 {
-			m.lost(slot)
+			m.markDown(slot)
 		}
 	}
-	for slot := range now.Without(was).All {
+	for slot := range served.Without(prev).All {
 		if m.servers[slot]++; m.servers[slot] == 1 {
-			m.found(slot)
+			m.markUp(slot)
 		}
 	}
-	*was = *now
+	*prev = *served
 }
 
-// lost notes that nobody serves a slot any more.
-func (m *outageMeter) lost(slot slots.Slot) {
+// markDown records that slot has become unavailable.
+func (m *outageMeter) markDown(slot slots.Slot) {
 	m.since[slot] = m.at
 	switch last := len(m.Each) - 1; {
 	case last < 0 || m.Each[last].To < m.at:
 		m.Each = append(m.Each, Outage{m.at, sim.Never})
-	default: // it goes on, or ended at this instant
+	default: // extend an outage that is ongoing or has just ended
 		m.Each[last].To = sim.Never
 	}
-	m.hit.Add(slot)
+	m.affected.Add(slot)
 	m.down++
 }
 
-// found notes that a slot is served again.
-func (m *outageMeter) found(slot slots.Slot) {
+// markUp records that slot is available again.
+func (m *outageMeter) markUp(slot slots.Slot) {
 	m.down--
-	m.took(slot, m.at)
+	m.addDowntime(slot, m.at)
 	last := len(m.Each) - 1
 	switch {
 	case m.down > 0 || last < 0:
-	case m.Each[last].From == m.at: // it has only changed hands
+	case m.Each[last].From == m.at: // an instantaneous handover is not an outage
 		m.Each = m.Each[:last]
 	default:
 		m.Each[last].To = m.at
 	}
 }
 
-// took adds what a slot has missed until an instant. It may have been lost in a cycle that ends after the run.
-func (m *outageMeter) took(slot slots.Slot, until sim.Time) {
-	missed := max(0, until.Sub(m.since[slot]))
-	m.SlotTime += missed
-	m.Longest = max(m.Longest, missed)
+// addDowntime adds the downtime of slot up to the given time. The downtime is 0 if it started
+// later, in a cycle that ran past the end of the run.
+func (m *outageMeter) addDowntime(slot slots.Slot, until sim.Time) {
+	downtime := max(0, until.Sub(m.since[slot]))
+	m.SlotTime += downtime
+	m.Longest = max(m.Longest, downtime)
 }
 
-// settle returns the outage up to the end of the run.
+// settle returns the outages up to end.
 func (m *outageMeter) settle(end sim.Time) Outages {
 	for slot := range slots.Slot(slots.Count) {
 		if m.servers[slot] == 0 {
-			m.unserved(slot)
-			m.took(slot, end)
+			m.addUnserved(slot)
+			m.addDowntime(slot, end)
 			m.since[slot] = end
 		}
 	}
-	m.Slots = m.hit.Len()
+	m.Slots = m.affected.Len()
 	return m.Outages
 }
 
-// unserved lists a slot that nobody serves.
-func (m *outageMeter) unserved(slot slots.Slot) {
+// addUnserved adds slot to the list of slots that are unavailable at the end of the run.
+func (m *outageMeter) addUnserved(slot slots.Slot) {
 	m.Uncovered++
 	if n := len(m.Unserved); n > 0 && m.Unserved[n-1].Last+1 == slot && m.Unserved[n-1].Since == m.since[slot] {
 		m.Unserved[n-1].Last = slot
@@ -138,13 +141,13 @@ func (m *outageMeter) unserved(slot slots.Slot) {
 	m.Unserved = append(m.Unserved, Unserved{slots.Range{First: slot, Last: slot}, m.since[slot]})
 }
 
-// reset forgets what was before the run: that no slot was served.
+// reset discards the outage recorded during setup, before any slot was served.
 func (m *outageMeter) reset() {
 	m.Outages = Outages{}
-	m.hit = slots.Set{}
+	m.affected = slots.Set{}
 }
 
-// servedBy returns the slots that a node serves.
+// servedBy returns the slots that node id currently serves.
 func (c *Checker) servedBy(id int) *slots.Set {
 	if !c.Nodes[id].Serving() {
 		return new(slots.Set)
@@ -152,18 +155,19 @@ func (c *Checker) servedBy(id int) *slots.Set {
 	return c.Nodes[id].View().Owned(slots.Owner(id))
 }
 
-// resumeBlocked ends the outage of nodes that are blocked when the run ends, if they resume within the node timeout.
+// resumeBlocked ends the outages of nodes that are blocked at the end of the run but will
+// resume within the node timeout.
 func (c *Checker) resumeBlocked(end sim.Time) {
-	var late []int
+	var resuming []int
 	for id, n := range c.Nodes {
 		if n.ServesAgain() < end.Add(c.NodeTimeout) {
-			late = append(late, id)
+			resuming = append(resuming, id)
 		}
 	}
-	slices.SortStableFunc(late, func(a, b int) int {
+	slices.SortStableFunc(resuming, func(a, b int) int {
 		return cmp.Compare(c.Nodes[a].ServesAgain(), c.Nodes[b].ServesAgain())
 	})
-	for _, id := range late {
+	for _, id := range resuming {
 		c.outages.set(c.Nodes[id].ServesAgain(), slots.Owner(id), c.Nodes[id].View().Owned(slots.Owner(id)))
 	}
 }

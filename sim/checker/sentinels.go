@@ -8,10 +8,11 @@ import (
 	"hotslot/sim/wire"
 )
 
-// checkSentinels checks, long after the last fault, that one server is the primary, the others follow it, and all
-// Sentinels know it.
+// checkSentinels checks that all Sentinels agree on the primary and that all other servers
+// replicate from it. It applies only if every process is awake and the last fault was long
+// ago.
 func (c *Checker) checkSentinels() string {
-	if len(c.Sentinels) == 0 || !c.Net.Healthy() || c.Sched.Now().Sub(c.lastFault()) < c.sentinelSettling() {
+	if len(c.Sentinels) == 0 || !c.Net.Healthy() || c.Sched.Now().Sub(c.lastFault()) < c.sentinelSettleTime() {
 		return ""
 	}
 	for _, s := range c.Sentinels {
@@ -27,26 +28,27 @@ func (c *Checker) checkSentinels() string {
 	primary := c.SentinelPrimary()
 	for i, s := range c.Sentinels {
 		if p := s.State().Primary(); p != primary {
-			return fmt.Sprintf("sentinel %d takes %s for the primary, others %s", i, c.NodeName(int(p)),
+			return fmt.Sprintf("sentinel %d considers %s the primary, but the latest configuration has %s", i, c.NodeName(int(p)),
 				c.NodeName(int(primary)))
 		}
 	}
 	for id, n := range c.Nodes {
-		if of := n.PrimaryOf(); of != primary {
-			return fmt.Sprintf("%s follows %s, though %s is the primary", c.NodeName(id), c.NodeName(int(of)),
+		if p := n.PrimaryOf(); p != primary {
+			return fmt.Sprintf("%s replicates from %s, but the primary is %s", c.NodeName(id), c.NodeName(int(p)),
 				c.NodeName(int(primary)))
 		}
 	}
 	return ""
 }
 
-// sentinelSettling returns how long it may take until all is well again after the last fault: to
-// find the primary down, to fail twice, to promote, and to correct who follows whom.
-func (c *Checker) sentinelSettling() time.Duration {
+// sentinelSettleTime returns how long Sentinels may need to converge after the last fault.
+// It allows time to detect the failure, retry the failover twice, promote a replica and
+// reconfigure the others.
+func (c *Checker) sentinelSettleTime() time.Duration {
 	return 2*c.Settings.Sentinel.DownAfter + 7*c.Settings.Sentinel.FailoverTimeout + 90*time.Second
 }
 
-// lastFault returns when something was done to a process or to the network last.
+// lastFault returns the time of the last process or network fault.
 func (c *Checker) lastFault() (last sim.Time) {
 	for _, e := range c.Timeline.Events {
 		if e.Kind <= wire.EventFork {

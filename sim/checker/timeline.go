@@ -8,16 +8,17 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Timeline is what happened in a run, in order.
+// A Timeline lists the events of a run. After [Checker.Finish], they are sorted by time.
 type Timeline struct {
 	Events []wire.Event
-	// Began says when each event of the scenario happened, by its place in
-	// Config.Events; sim.Never if it did not.
+	// Began holds the start time of each scenario event, indexed like
+	// cluster.Config.Events. An event that never occurred has sim.Never.
 	Began   []sim.Time
-	Targets [][]int // the nodes that each was done to
+	Targets [][]int // nodes that each scenario event was applied to
 }
 
-// First returns the first event of a kind at or after an instant, at any node.
+// First returns the first event of the given kind that occurred on any node at or after
+// from.
 func (t *Timeline) First(kind wire.EventKind, from sim.Time) (wire.Event, bool) {
 	for _, e := range t.Events {
 		if e.Kind == kind && e.At >= from {
@@ -27,16 +28,16 @@ func (t *Timeline) First(kind wire.EventKind, from sim.Time) (wire.Event, bool) 
 	return wire.Event{}, false
 }
 
-// sort sorts the events by time, and those of one instant by node. A node reports the events of a cycle when it begins,
-// and may work ahead of the clock, so they come out of order.
+// sort orders the events by time and then by node. Events arrive out of order because a
+// node reports all events of a cycle when the cycle starts.
 func (t *Timeline) sort() {
 	slices.SortStableFunc(t.Events, func(a, b wire.Event) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Node, b.Node))
 	})
 }
 
-// add appends an event. A failure of many nodes has millions, and append would leave many copies of them behind. Room
-// that is not written to takes no memory.
+// add appends e. A large failure produces millions of events, so the slice grows by a
+// factor of four to limit copying. Unused capacity costs no physical memory.
 func (t *Timeline) add(e wire.Event) {
 	if len(t.Events) == cap(t.Events) {
 		t.Events = append(make([]wire.Event, 0, max(16, 4*len(t.Events))), t.Events...)

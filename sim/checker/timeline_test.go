@@ -7,7 +7,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// The order of events does not depend on which node was computed first. Each node's keep their order.
+// The order of events must not depend on which node was simulated first, and simultaneous
+// events on one node must keep their order.
 func TestTimelineOrder(t *testing.T) {
 	want := []wire.Event{
 		{At: 1, Kind: wire.EventKill, Node: 5},

@@ -5,84 +5,89 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Unacknowledged notes that the client never got the answer to a write. That may be learnt long after it: the write may
-// be one of the leftovers by then, forgotten or lost, and copies of its key may have been made.
+// Unacknowledged records that the client never received the reply to a write. The report
+// can arrive long after the write, which by then may have been summarized, discarded,
+// counted as lost, or migrated to another shard.
 func (wh *WriteHistory) Unacknowledged(node sim.ActorID, key wire.Key, offset uint64) {
 	known := false
-	for g := wh.holders[node].wrote; g != nil; g = g.earlier {
-		taken, found := wh.takeBackLogged(point{g, offset}, key)
-		if taken || offset > g.fork.offset && offset <= g.end && wh.takeBackRetired(point{g, offset}, key) {
+	for g := wh.datasets[node].lastWritten; g != nil; g = g.prev {
+		retracted, found := wh.retractLogged(position{g, offset}, key)
+		if retracted || offset > g.fork.offset && offset <= g.end && wh.retractCompacted(position{g, offset}, key) {
 			return
 		}
 		known = known || found
 	}
 	if known {
-		return // it has been taken back before
+		return // already retracted
 	}
 	wh.Unresolved++
 }
 
-// takeBackLogged takes back a write that is remembered by itself. A command may have written a key several times.
-func (wh *WriteHistory) takeBackLogged(p point, key wire.Key) (taken, found bool) {
-	sh := p.in.shard
-	for n := wh.lastOf(sh, key); n > sh.log.Head(); {
+// retractLogged retracts a write that is still in the log. One command can write a key
+// several times, so it retracts the newest entry at p that is still acknowledged. found
+// reports whether there is any entry at p.
+func (wh *WriteHistory) retractLogged(p position, key wire.Key) (retracted, found bool) {
+	sh := p.hist.shard
+	for n := wh.lastLogIndex(sh, key); n > sh.log.Head(); {
 		w := sh.log.At(n - 1)
-		n = w.before
-		if w.point != p {
-			if w.in == p.in && w.offset < p.offset {
+		n = w.prev
+		if w.position != p {
+			if w.hist == p.hist && w.offset < p.offset {
 				break
 			}
 			continue
 		}
 		if found = true; w.acked == 1 {
 			if w.isLost() && !wh.moved.Has(key) {
-				wh.takeBackLost(p, key)
+				wh.retractLost(p, key)
 			}
 			w.acked = 0
-			wh.takeBack(key, w.at)
+			wh.retract(key, w.at)
 			return true, true
 		}
 	}
 	return false, found
 }
 
-// takeBackRetired takes back a write that is not remembered by itself any more. It returns false if there was none.
-func (wh *WriteHistory) takeBackRetired(p point, key wire.Key) bool {
-	sh, since := p.in.shard, wh.born[key]
-	l := wh.leftovers.of(key)
-	for l != nil && !(l.in.shard == sh && l.has(p) && p.has(l.from)) {
-		l = wh.leftovers.next(l)
+// retractCompacted retracts a write that has left the log, and reports whether it found
+// one.
+func (wh *WriteHistory) retractCompacted(p position, key wire.Key) bool {
+	sh, since := p.hist.shard, wh.firstWrite[key]
+	l := wh.summaries.newest(key)
+	for l != nil && !(l.hist.shard == sh && l.contains(p) && p.contains(l.from)) {
+		l = wh.summaries.older(l)
 	}
 	switch {
-	case p.offset > p.in.kept:
-		if !wh.moved.Has(key) && !wh.takeBackLost(p, key) {
+	case p.offset > p.hist.retained:
+		if !wh.moved.Has(key) && !wh.retractLost(p, key) {
 			return false
 		}
-	case l == nil: // it was forgotten because all have it
-		if wh.moved.Has(key) || sh.origin == nil || !sh.common.has(p) {
+	case l == nil: // discarded because all nodes have it
+		if wh.moved.Has(key) || sh.origin == nil || !sh.discarded.contains(p) {
 			return false
 		}
-	case l.acked&absolute != 0: // what this node wrote is in copies alone
+	case l.acked&absolute != 0: // the write survives only in migrated copies
 	case l.acked == 0:
 		return false
 	default:
 		l.acked--
 		since = l.at
 	}
-	wh.takeBack(key, since)
+	wh.retract(key, since)
 	return true
 }
 
-// takeBackLost takes a write to a key out of its Loss.
-func (wh *WriteHistory) takeBackLost(p point, key wire.Key) bool {
+// retractLost removes the write at p from its Loss. It returns false if key has no lost
+// writes.
+func (wh *WriteHistory) retractLost(p position, key wire.Key) bool {
 	if wh.Lost == nil || wh.Lost[key] == 0 {
 		return false
 	}
 	i := 0
-	for p.in.lost[i].above >= p.offset {
+	for p.hist.lost[i].above >= p.offset {
 		i++
 	}
-	loss := &wh.Losses[p.in.lost[i].loss]
+	loss := &wh.Losses[p.hist.lost[i].loss]
 	wh.Lost[key]--
 	wh.LostWrites--
 	loss.Writes--
@@ -93,16 +98,16 @@ func (wh *WriteHistory) takeBackLost(p point, key wire.Key) bool {
 	return true
 }
 
-// takeBack counts a write that was not acknowledged, and takes it out of the copies that were made of its key since an
-// instant.
-func (wh *WriteHistory) takeBack(key wire.Key, since sim.Time) {
+// retract counts a write to key as unacknowledged, and subtracts it from the copies that
+// were migrated at or after since.
+func (wh *WriteHistory) retract(key wire.Key, since sim.Time) {
 	if wh.unacked == nil {
 		wh.unacked = make([]uint32, len(wh.Writes))
 	}
 	wh.unacked[key]++
 	for _, sh := range wh.shards {
 		if wh.moved.Has(key) {
-			wh.each(sh, key, func(w *write) bool {
+			wh.eachWrite(sh, key, func(w *write) bool {
 				if w.acked > absolute && w.at >= since {
 					w.acked--
 				}

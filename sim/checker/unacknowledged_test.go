@@ -9,9 +9,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// That a write was not acknowledged may be learnt when its history has been folded, or
-// is over, and the node that wrote it a replica.
-func TestUnacknowledgedLate(t *testing.T) {
+// A write may be reported as unacknowledged after it has left the log, or after its
+// primary has become a replica.
+func TestLateUnacknowledgedWrite(t *testing.T) {
 	const key, writes = wire.Key(0), 100
 	shape := client.Shape{Primaries: 1, Replicas: 1}
 	primary, replica := sim.ActorID(0), sim.ActorID(1)
@@ -23,36 +23,36 @@ func TestUnacknowledgedLate(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		do   func(*WriteHistory)
-		lost uint64 // of the 99 that were acknowledged
+		lost uint64 // out of the 99 acknowledged writes
 	}{
-		{"lost by then, with what a primary has written that was replaced", func(l *WriteHistory) {
+		{"already lost with a superseded primary", func(l *WriteHistory) {
 			l.Promoted(0, replica)
 			write(l)
 			l.Resynced(writes, primary, replica)
 		}, writes - 1},
-		{"lost by then, and the primary writes again", func(l *WriteHistory) {
+		{"already lost, primary has new writes", func(l *WriteHistory) {
 			write(l)
 			l.Erased(writes, primary)
 			l.Erased(writes, replica)
 			l.Wrote(writes, primary, 1, 5)
 		}, writes - 1},
-		{"on the replica alone", func(l *WriteHistory) {
+		{"only on the replica", func(l *WriteHistory) {
 			write(l)
 			l.Applied(replica, 10*writes)
 			l.Erased(writes, primary)
 			l.Promoted(writes, replica)
 		}, 0},
-		{"folded, and on both", func(l *WriteHistory) {
+		{"compacted and on both nodes", func(l *WriteHistory) {
 			write(l)
 			l.Applied(replica, 10*writes)
 		}, 0},
-		{"of a primary that is none any more", func(l *WriteHistory) {
+		{"written by a demoted primary", func(l *WriteHistory) {
 			write(l)
 			l.Applied(replica, 10*writes)
 			l.Promoted(writes, replica)
 			l.Resynced(writes, primary, replica)
 		}, 0},
-		{"and lost with all others", func(l *WriteHistory) {
+		{"lost when all nodes were erased", func(l *WriteHistory) {
 			write(l)
 			l.Applied(replica, 10*writes)
 			l.Promoted(writes, replica)
@@ -61,30 +61,31 @@ func TestUnacknowledgedLate(t *testing.T) {
 		}, writes - 1},
 	} {
 		l := NewWriteHistory(shape.PrimaryOf(), 2, 0, sim.Never)
-		l.recent, l.most = 2, 8
+		l.minLog, l.maxLog = 2, 8
 		c.do(l)
 		l.Unacknowledged(primary, key, 10)
-		if l.Unresolved > 0 || l.LostWrites != c.lost || l.left(key) != uint32(writes-1-c.lost) {
-			t.Errorf("%s: %d unresolved, %d lost, %d left", c.name, l.Unresolved, l.LostWrites, l.left(key))
+		if l.Unresolved > 0 || l.LostWrites != c.lost || l.survivingWrites(key) != uint32(writes-1-c.lost) {
+			t.Errorf("%s: got %d unresolved, %d lost, %d surviving; want 0, %d, %d",
+				c.name, l.Unresolved, l.LostWrites, l.survivingWrites(key), c.lost, writes-1-c.lost)
 		}
 	}
 }
 
-// The same of a write to a key that is at another node by then: it is in the copy that
-// was made of the key, whether that is remembered by itself or folded.
+// A write that is reported as unacknowledged after its key was migrated must be subtracted
+// from the migrated copy, whether or not it is still in the log.
 func TestUnacknowledgedAfterMove(t *testing.T) {
 	const key, writes = wire.Key(0), 100
 	shape := client.Shape{Primaries: 2, Replicas: 1}
 	for _, c := range []struct {
 		name          string
-		remove, later bool // the old owner has deleted its copy; the new one has written many times since
-		busy          bool // the old owner has written many other keys since
+		remove, later bool // the source deleted its copy; the target has since written the key many times
+		busy          bool // the source has since written another key many times
 	}{
 		{name: "copied"}, {name: "moved", remove: true}, {name: "moved long ago", remove: true, later: true},
-		{name: "moved and forgotten", remove: true, busy: true},
+		{name: "moved and compacted", remove: true, busy: true},
 	} {
 		l := NewWriteHistory(shape.PrimaryOf(), 2, 0, sim.Never)
-		l.recent, l.most = 2, 8
+		l.minLog, l.maxLog = 2, 8
 		now, offset := sim.Time(0), uint64(0)
 		write := func(node sim.ActorID) {
 			for range writes {
@@ -96,7 +97,7 @@ func TestUnacknowledgedAfterMove(t *testing.T) {
 		write(0)
 		l.Restored(now+1, 1, key, offset+10, 0)
 		if c.remove {
-			l.Removed(now+2, 0, key, offset+10) // when it has heard that the new one has it
+			l.Removed(now+2, 0, key, offset+10) // after the target has confirmed the import
 		}
 		now, offset = now+2, offset+10
 		for i := range uint64(writes) {
@@ -112,25 +113,25 @@ func TestUnacknowledgedAfterMove(t *testing.T) {
 		}
 		l.Unacknowledged(0, key, 10)
 		l.Settle(now, func(k wire.Key) sim.ActorID { return sim.ActorID(1 - k) })
-		if left := int(l.left(key)); l.Unresolved > 0 || l.LostWrites > 0 || left != want {
-			t.Errorf("%s: %d unresolved, %d lost, %d left, want %d", c.name, l.Unresolved, l.LostWrites, left, want)
+		if left := int(l.survivingWrites(key)); l.Unresolved > 0 || l.LostWrites > 0 || left != want {
+			t.Errorf("%s: got %d unresolved, %d lost, %d surviving; want 0, 0, %d", c.name, l.Unresolved, l.LostWrites, left, want)
 		}
 	}
 }
 
-// The same of a write to a key that has moved away from a node whose history is lost since,
-// and with it nothing that counts, while others lose writes later.
+// A write may be reported as unacknowledged after its key was migrated and the source's
+// history was lost.
 func TestUnacknowledgedAfterMoveAndLoss(t *testing.T) {
 	const key = wire.Key(0)
 	l := NewWriteHistory([]slots.Owner{0, 1, 0, 1}, 2, 0, sim.Never)
 	l.Wrote(1, 0, key, 10)
 	l.Restored(2, 1, key, 10, 0)
 	l.Removed(2, 0, key, 20)
-	l.Promoted(3, 2)    // a replica that has nothing of it …
-	l.Resynced(4, 0, 2) // … and that the old primary follows
+	l.Promoted(3, 2)    // this replica never received the write
+	l.Resynced(4, 0, 2) // the old primary now follows it
 	l.Unacknowledged(0, key, 10)
 	l.Settle(5, func(wire.Key) sim.ActorID { return 1 })
-	if l.Unresolved > 0 || l.LostWrites > 0 || l.left(key) != 0 {
-		t.Errorf("%d unresolved, %d lost, %d left", l.Unresolved, l.LostWrites, l.left(key))
+	if l.Unresolved > 0 || l.LostWrites > 0 || l.survivingWrites(key) != 0 {
+		t.Errorf("got %d unresolved, %d lost, %d surviving; want 0, 0, 0", l.Unresolved, l.LostWrites, l.survivingWrites(key))
 	}
 }

@@ -67,7 +67,7 @@ func TestViolations(t *testing.T) {
 		want   string
 		tamper func(cl *Cluster)
 	}{
-		{"began", func(cl *Cluster) { cl.Recorders[0].Begun++ }},
+		{"operations started", func(cl *Cluster) { cl.Recorders[0].Begun++ }},
 		{"messages are in use", func(cl *Cluster) { cl.Sched.New() }},
 		{"negative time", func(cl *Cluster) { cl.Recorders[0].Latency.Record(0, &metrics.Blame{Network: -1}) }},
 		{"latencies add up", func(cl *Cluster) {

@@ -181,7 +181,7 @@ func (db *database) lookupKeyRead(at sim.Time, k wire.KeyRef, observe bool) bool
 			db.expireIfNeeded(at, k.Key) // The deletion is not charged.
 		}
 	case observe:
-		p.env.Observer.Read(p.env.Sched.Now(), at, p.id, k.Key)
+		p.env.Observer.Read(at, p.id, k.Key)
 	}
 	return found
 }

@@ -21,29 +21,31 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A System is a cluster with its clients, as it is and not as anybody in it believes. Faults strike it, operators
-// change it, and the checker watches it.
+// A System is a cluster and its clients. It exposes the true state of every component,
+// whereas each node and client has only its own, possibly stale, view.
 type System struct {
 	Shape     client.Shape
-	Span      metrics.Span // what is measured
+	Span      metrics.Span // measured interval
 	Sched     *sim.Scheduler[wire.Message]
 	Net       *network.Network
-	Nodes     []*node.Node // primaries, then the replicas of each, then those that join later
+	Nodes     []*node.Node // initial primaries, then their replicas, then nodes added later
 	Sentinels []*node.Sentinel
-	Client    *client.Client      // of the applications
-	Caller    *client.Client      // that talks to the nodes: the applications' or, if there is a proxy, the proxy's
-	Proxy     *proxy.Proxy        // nil if there is none
-	Recorders []*metrics.Recorder // by workload
+	Client    *client.Client      // the application's client
+	Caller    *client.Client      // the client that connects to the nodes: the proxy's if there is one, otherwise Client
+	Proxy     *proxy.Proxy        // nil without a proxy
+	Recorders []*metrics.Recorder // one per client load
 	Meter     *meter.Meter
-	Index     *keyspace.Index // nil if the slots of keys are not known
+	Index     *keyspace.Index // nil if the keys' slots are unknown
 	Keys      keyspace.Dataset
 }
 
-// Joined reports whether a node, or a Sentinel, is there from the beginning.
+// Joined reports whether id is an initial node or a Sentinel, as opposed to a node that is
+// added during the run.
 func (s *System) Joined(id int) bool { return id < s.Shape.Original() || id >= s.Shape.Nodes() }
 
-// Alone reports whether a node knows no other: its MEET has not been answered in time, and it has given up.
-func (s *System) Alone(id int) bool {
+// IsIsolated reports whether node id knows none of the other nodes, for example because its
+// CLUSTER MEET handshake timed out. It returns false in a single-node cluster.
+func (s *System) IsIsolated(id int) bool {
 	for other := range s.Nodes {
 		if other != id && s.Nodes[id].State().Knows(slots.Owner(other)) {
 			return false
@@ -52,25 +54,27 @@ func (s *System) Alone(id int) bool {
 	return len(s.Nodes) > 1
 }
 
-// Primaries returns the primaries of the cluster that are up, in the order of their numbers.
+// Primaries returns the running primaries in ID order. It omits added nodes that have not
+// joined the cluster.
 func (s *System) Primaries() (primaries []slots.Owner) {
 	for id, n := range s.Nodes {
-		if n.Up() && n.PrimaryOf() == slots.Owner(id) && (s.Joined(id) || !s.Alone(id)) {
+		if n.Up() && n.PrimaryOf() == slots.Owner(id) && (s.Joined(id) || !s.IsIsolated(id)) {
 			primaries = append(primaries, slots.Owner(id))
 		}
 	}
 	return primaries
 }
 
-// OwnerOf returns the owner of a slot: the node that says so itself, or of several the one that most of the nodes which
-// are up believe. Others may not have heard yet that a slot has moved, so they decide only where nobody says so. If
-// opinions are divided evenly, it is the one with the smallest number. With Sentinels, it is the primary of their
-// latest configuration.
+// OwnerOf returns the owner of slot, or slots.None if it has none.
+//
+// Running nodes vote with their slot maps. A node that claims the slot for itself beats
+// any node that does not, because the others may not have learned of a move yet. Ties go
+// to the lowest ID. With Sentinels, the owner is [System.SentinelPrimary].
 func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	if len(s.Sentinels) > 0 {
 		return s.SentinelPrimary()
 	}
-	votes := append(make([]int, 0, 32), make([]int, len(s.Nodes)+1)...) // on the stack, in most clusters
+	votes := append(make([]int, 0, 32), make([]int, len(s.Nodes)+1)...) // avoids allocation in small clusters
 	for id, n := range s.Nodes {
 		if n.Up() {
 			owner := min(int(n.View()[slot]), len(s.Nodes))
@@ -91,7 +95,8 @@ func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	return slots.Owner(best)
 }
 
-// SentinelPrimary returns the primary of the latest configuration that a Sentinel has.
+// SentinelPrimary returns the primary according to the Sentinel with the highest config
+// epoch. The system must have at least one Sentinel.
 func (s *System) SentinelPrimary() slots.Owner {
 	latest := s.Sentinels[0].State()
 	for _, other := range s.Sentinels[1:] {
@@ -102,7 +107,8 @@ func (s *System) SentinelPrimary() slots.Owner {
 	return latest.Primary()
 }
 
-// ReplicaOf returns replica number j of the owner of a slot, in the order of their numbers, or -1 if there is none.
+// ReplicaOf returns the ID of the jth running replica of slot's owner, counting from 0 in
+// ID order. It returns -1 if there is no such replica.
 func (s *System) ReplicaOf(slot slots.Slot, j int) int {
 	owner := s.OwnerOf(slot)
 	for id, n := range s.Nodes {
@@ -116,8 +122,9 @@ func (s *System) ReplicaOf(slot slots.Slot, j int) int {
 	return -1
 }
 
-// NodeName returns how reports call a node: "primary 0", "replica 0.1", "added 0". It is what the node was at the
-// beginning, whatever it has become.
+// NodeName returns the name that reports use for a node, such as "primary 0", "replica
+// 0.1", "added 0" or "sentinel 2". The name reflects the node's initial role and does not
+// change after a failover.
 func (s *System) NodeName(id int) string {
 	switch primary, replica := s.Shape.Place(id); {
 	case id >= s.Shape.Nodes():

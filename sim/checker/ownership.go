@@ -1,0 +1,169 @@
+package checker
+
+import (
+	"slices"
+
+	"hotslot/sim/keyspace"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// A OwnershipPeriod describes the traffic to a slot during a period in which one node owned it.
+type OwnershipPeriod struct {
+	Node         slots.Owner
+	Slot         slots.Slot
+	Commands     uint64       // commands for the slot, on any node
+	HotKey       wire.Key     // key with the most commands on primaries
+	KeyCommands  uint64       // commands for Key
+	NodeCommands uint64       // commands that Node executed for any slot
+	Replicas     ReplicaReads // corresponding counts for Node's replicas
+}
+
+// ReplicaReads describes the reads that a node's replicas served while it owned a slot.
+type ReplicaReads struct {
+	HotKey   wire.Key // most frequently read key
+	KeyReads uint64   // reads of Key
+	Total    uint64   // reads for any slot
+}
+
+// ownershipTracker attributes traffic to the successive owners of each slot. It stores no
+// counts until a slot changes owner, because the totals for the run suffice until then.
+type ownershipTracker struct {
+	owner    *slots.Table
+	ended    []OwnershipPeriod
+	keys     *keyspace.Index // nil until a slot changes owner
+	keyBase  []uint32        // each key's command count at its slot's last handover
+	slotBase []uint64        // each slot's command count at its last handover
+	nodeBase []uint64        // the new owner's command count at each slot's last handover
+
+	keyReadBase   []uint32 // like keyBase, for replica reads; nil without replica reads
+	replicaBase   []uint64 // like nodeBase, for the new owner's replicas
+	replicaReads  []uint64 // reads served by each node's replicas, as of the last addReplicaReads
+	creditedReads []uint64 // reads that each node served as a replica, as of the same call
+}
+
+// trackOwnership records a change of owner if e shows a node claiming slots for itself.
+// Commands for keys that had already been migrated (ASK) are attributed to the old owner.
+func (c *Checker) trackOwnership(e wire.Event) {
+	switch hashed := c.Shape.By == slots.HashSlots; {
+	case c.Keys.Count == 0:
+	case !hashed && e.Kind == wire.EventBecamePrimary:
+		c.transferSlots(0, slots.Count-1, e.Node)
+	case hashed && e.Kind == wire.EventSlotOwner && e.About == e.Node:
+		c.transferSlots(int(e.A), int(e.B), e.Node)
+	}
+}
+
+// transferSlots ends the current ownership periods of slots first through last, and assigns
+// the slots to node.
+func (c *Checker) transferSlots(first, last int, node slots.Owner) {
+	t := &c.ownership
+	if t.owner == nil {
+		t.owner = new(*c.Shape.Table())
+	}
+	added := false
+	for slot := first; slot <= last; slot++ {
+		if t.owner[slot] == node {
+			continue
+		}
+		if t.keys == nil {
+			t.keys = keyspace.NewIndex(c.Keys.Slots, c.Keys.Values, nil) // a separate index, because the nodes' index must stay unsorted
+			t.keyBase, t.slotBase = make([]uint32, len(c.Keys.Slots)), make([]uint64, slots.Count)
+			t.nodeBase, t.replicaBase = make([]uint64, slots.Count), make([]uint64, slots.Count)
+			t.replicaReads, t.creditedReads = make([]uint64, len(c.Nodes)), make([]uint64, len(c.Nodes))
+		}
+		if !added {
+			c.addReplicaReads(t.owner[slot])
+			added = true
+		}
+		period := c.currentPeriod(slots.Slot(slot))
+		for _, key := range t.keys.In(period.Slot) {
+			if n := c.Meter.KeyCommands.Of(key); n > 0 {
+				t.updateHotKey(&period, key, n)
+				t.keyBase[key] = uint32(n)
+			}
+			if t.keyReadBase != nil {
+				n := c.Meter.ReplicaReads.Of(key)
+				t.updateHotReplicaKey(&period, key, n)
+				t.keyReadBase[key] = uint32(n)
+			}
+		}
+		if period.Commands > 0 {
+			t.ended = append(t.ended, period)
+		}
+		t.slotBase[slot] = c.Meter.Slots[slot].Commands
+		t.owner[slot], t.nodeBase[slot] = node, c.Nodes[node].Usage().Commands
+		t.replicaBase[slot] = t.replicaReads[node]
+	}
+}
+
+// addReplicaReads credits each primary with the reads that its replicas have served since the
+// last call. If a replica has since been promoted, its reads are credited to replaced.
+func (c *Checker) addReplicaReads(replaced slots.Owner) {
+	t := &c.ownership
+	if c.Meter.ReplicaReads == nil {
+		return
+	}
+	if t.keyReadBase == nil {
+		t.keyReadBase = make([]uint32, len(t.keyBase))
+	}
+	for i, n := range c.Nodes {
+		primary, reads := n.PrimaryOf(), n.Usage().AsReplica
+		if primary == slots.Owner(i) {
+			primary = replaced
+		}
+		if primary != slots.None {
+			t.replicaReads[primary] += reads - t.creditedReads[i]
+		}
+		t.creditedReads[i] = reads
+	}
+}
+
+// currentPeriod returns the current ownership period of slot, without its hottest key.
+func (c *Checker) currentPeriod(slot slots.Slot) OwnershipPeriod {
+	t := &c.ownership
+	period := OwnershipPeriod{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots[slot].Commands - t.slotBase[slot]}
+	if period.Node != slots.None {
+		period.NodeCommands = c.Nodes[period.Node].Usage().Commands - t.nodeBase[slot]
+		period.Replicas.Total = t.replicaReads[period.Node] - t.replicaBase[slot]
+	}
+	return period
+}
+
+// updateHotKey makes key the period's hottest key if it has had the most commands so far.
+// commands is the key's total since the start of the run.
+func (t *ownershipTracker) updateHotKey(period *OwnershipPeriod, key wire.Key, commands uint64) {
+	if n := uint64(uint32(commands) - t.keyBase[key]); n > period.KeyCommands {
+		period.HotKey, period.KeyCommands = key, n
+	}
+}
+
+// updateHotReplicaKey is like updateHotKey, for replica reads.
+func (t *ownershipTracker) updateHotReplicaKey(period *OwnershipPeriod, key wire.Key, reads uint64) {
+	if n := uint64(uint32(reads) - t.keyReadBase[key]); n > period.Replicas.KeyReads {
+		period.Replicas.HotKey, period.Replicas.KeyReads = key, n
+	}
+}
+
+// OwnershipPeriods returns all ownership periods in which the slot received commands. It returns
+// nil if no slot has changed owner.
+func (c *Checker) OwnershipPeriods() []OwnershipPeriod {
+	t := &c.ownership
+	if t.keys == nil {
+		return nil
+	}
+	c.addReplicaReads(slots.None)
+	all := append(make([]OwnershipPeriod, 0, len(t.ended)+slots.Count), t.ended...)
+	for slot := range slots.Slot(slots.Count) {
+		all = append(all, c.currentPeriod(slot))
+	}
+	for key, n := range c.Meter.KeyCommands.Used() {
+		t.updateHotKey(&all[len(t.ended)+int(c.Keys.SlotOf(key))], key, n)
+	}
+	if reads := c.Meter.ReplicaReads; reads != nil {
+		for key, n := range reads.Used() {
+			t.updateHotReplicaKey(&all[len(t.ended)+int(c.Keys.SlotOf(key))], key, n)
+		}
+	}
+	return slices.DeleteFunc(all, func(period OwnershipPeriod) bool { return period.Commands == 0 })
+}

@@ -1,0 +1,161 @@
+package checker
+
+import (
+	"slices"
+	"sort"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// summaries holds writes that have left the log but cannot be discarded, usually because
+// some nodes lack them. Each key has a list of summaries, newest first. Adjacent writes
+// are merged if the same nodes have them.
+type summaries struct {
+	head              []uint32 // newest summary of each key; nil until first use
+	sim.Slab[summary]          // index 0 means no summary
+}
+
+// A summary merges consecutive writes to one key. The embedded write has the position of
+// the last one, and the time of the first one or of the latest absolute entry. Its prev
+// field is the slab index of the next older summary.
+type summary struct {
+	write
+	from position
+}
+
+// newest returns the newest summary of key, or nil.
+func (l *summaries) newest(key wire.Key) *summary {
+	if l.head == nil || l.head[key] == 0 {
+		return nil
+	}
+	return &l.All[l.head[key]]
+}
+
+// older returns the next older summary of the same key, or nil.
+func (l *summaries) older(x *summary) *summary {
+	if x.prev == 0 {
+		return nil
+	}
+	return &l.All[x.prev]
+}
+
+// push adds x as the newest summary of its key. keys is the total number of keys.
+func (l *summaries) push(keys int, x summary) {
+	if l.head == nil {
+		l.head, l.All = make([]uint32, keys), make([]summary, 1)
+	}
+	if len(l.All) == cap(l.All) { // double the capacity; append would grow it by only 25%
+		l.All = slices.Grow(l.All, len(l.All))
+	}
+	x.prev = uint64(l.head[x.key])
+	l.head[x.key] = l.Add(x)
+}
+
+// drop removes the newest summary of key.
+func (l *summaries) drop(key wire.Key) {
+	i := l.head[key]
+	l.head[key] = uint32(l.All[i].prev)
+	l.All[i] = summary{}
+	l.Free(i)
+}
+
+// clear removes all summaries of key.
+func (l *summaries) clear(key wire.Key) {
+	for l.head != nil && l.head[key] != 0 {
+		l.drop(key)
+	}
+}
+
+// merge merges the later write w into x.
+func (x *summary) merge(w *write) {
+	x.position, x.acked = w.position, x.acked.followedBy(w.acked)
+	if w.acked&absolute != 0 {
+		x.at = w.at
+	}
+}
+
+// compact removes old entries from the log of sh, and stops at the first one that a node
+// may still apply. It always keeps the newest entries, because a write is usually reported
+// as unacknowledged soon after it executes.
+func (wh *WriteHistory) compact(sh *shard) {
+	all := sh.datasets[0].position // prefix that all nodes have
+	for _, d := range sh.datasets[1:] {
+		all = commonPrefix(all, d.position)
+	}
+	if old := sh.log.Len() - wh.minLog; old > 1 && len(sh.histories) == 1 && sh.origin != nil && wh.moved == nil &&
+		wh.summaries.head == nil { // simple case: skip to the last write that all nodes have
+
+		allHave := sort.Search(old, func(i int) bool { return !all.contains(sh.log.At(sh.log.Head() + uint64(i)).position) })
+		sh.log.Skip(max(0, allHave-1))
+	}
+	discarded := sh.discarded
+	for sh.log.Len() > wh.minLog {
+		w := sh.log.First()
+		allHave := all.contains(w.position)
+		if !allHave && wh.mayBeApplied(sh, w) {
+			break
+		}
+		if allHave && sh.origin != nil && !wh.moved.Has(w.key) {
+			wh.summaries.clear(w.key)
+			discarded = w.position
+		} else if !w.isLost() {
+			wh.summarize(sh, w)
+		}
+		sh.log.Drop()
+	}
+	if discarded.contains(sh.discarded) {
+		sh.discarded = discarded
+	}
+	sh.compactAt = sh.log.Len() + wh.minLog/2
+}
+
+// mayBeApplied reports whether a node that lacks w may still apply it, either because the write
+// is being sent to it or because it is close enough for a partial resync.
+func (wh *WriteHistory) mayBeApplied(sh *shard, w *write) bool {
+	for _, d := range sh.datasets {
+		if w.isLost() || d.hist == nil && d.following == nil || d.contains(w.position) {
+			continue
+		}
+		follows := d.following.contains(w.position)
+		if sh.log.Len() <= wh.maxLog || follows && (d.streaming || w.offset <= d.sent) {
+			return true
+		}
+		if follows {
+			d.summarized = w.offset
+		}
+	}
+	return false
+}
+
+// summarize moves w into the summaries of its key.
+func (wh *WriteHistory) summarize(sh *shard, w *write) {
+	l := &wh.summaries
+	last := l.newest(w.key)
+	for last != nil && last.hist.shard == sh && last.isLost() {
+		l.drop(w.key)
+		last = l.newest(w.key)
+	}
+	for last != nil { // merge summaries that no node tells apart any more
+		before := l.older(last)
+		if before == nil || !sh.indistinguishable(before.position, last.position) {
+			break
+		}
+		before.merge(&last.write)
+		l.drop(w.key)
+		last = before
+	}
+	if last != nil && sh.indistinguishable(last.position, w.position) {
+		last.merge(w)
+		return
+	}
+	l.push(len(wh.Writes), summary{*w, w.position})
+}
+
+// indistinguishable reports whether p and q both belong to sh, and every dataset of sh has and follows
+// either both or neither.
+func (sh *shard) indistinguishable(p, q position) bool {
+	return p.hist.shard == sh && q.hist.shard == sh && !slices.ContainsFunc(sh.datasets, func(d *dataset) bool {
+		return d.contains(p) != d.contains(q) || d.following.contains(p) != d.following.contains(q)
+	})
+}
