@@ -47,9 +47,11 @@ func (c *Checker) checkOperations() string {
 	started, finished := uint64(0), uint64(0)
 	recorders := append(c.Client.LocalCache.Background(), c.Recorders...)
 	messages, inFlight := c.queuedMessages+c.Net.Bus.Queued(), c.Client.Open()
+	stuck := c.Client.Stuck()
 	if c.Proxy != nil { // the proxy reissues each request as an operation of its own
 		recorders = append(recorders, c.Proxy.Recorders...)
 		inFlight += c.Caller.Open()
+		stuck += c.Caller.Stuck()
 	}
 	for _, r := range recorders {
 		if r != nil {
@@ -60,8 +62,8 @@ func (c *Checker) checkOperations() string {
 	switch {
 	case started != finished+uint64(inFlight):
 		return fmt.Sprintf("%d operations started, but %d finished and %d are in flight", started, finished, inFlight)
-	case c.Client.Stuck()+c.Caller.Stuck() > 0:
-		return fmt.Sprintf("%d operations are stuck without a pending message or timeout", c.Client.Stuck()+c.Caller.Stuck())
+	case stuck > 0:
+		return fmt.Sprintf("%d operations are stuck without a pending message or timeout", stuck)
 	case messages != c.Sched.InUse():
 		return fmt.Sprintf("%d messages are in use, but %d are accounted for", c.Sched.InUse(), messages)
 	}

@@ -1,0 +1,191 @@
+package checker_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/checker"
+	"hotslot/sim/client"
+	"hotslot/sim/cluster"
+	"hotslot/sim/fault"
+	"hotslot/sim/gossip"
+	"hotslot/sim/metrics"
+	"hotslot/sim/sentinel"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// wantViolation checks that err is a Violation whose message contains want.
+func wantViolation(t *testing.T, cl *cluster.Cluster, err error, want string) {
+	t.Helper()
+	var v *checker.Violation
+	if !errors.As(err, &v) || !strings.Contains(err.Error(), want) {
+		t.Fatalf("Check() = %v, want a violation containing %q", err, want)
+	}
+	if v.Seed != cl.Config.Seed || v.At != cl.Sched.Now() {
+		t.Errorf("violation has seed %d and time %v, want %d and %v", v.Seed, v.At, cl.Config.Seed, cl.Sched.Now())
+	}
+}
+
+var slot5 = []slots.Range{{First: 5, Last: 5}}
+
+// claimSlot5 makes primary 1 take over one of primary 0's slots without telling any other node.
+func claimSlot5(cl *cluster.Cluster) {
+	cl.Nodes[1].State().Claim(cl.Sched.Now(), slot5, 100, new(gossip.Facts), new(gossip.Out))
+}
+
+// Each case starts from a run that passes all checks, and corrupts its state in a way
+// that one invariant must detect.
+func TestCheckDetectsCorruption(t *testing.T) {
+	busy := func() cluster.Config {
+		c := newConfig(time.Second)
+		addWorker(&c, wire.SET, 0)
+		return c
+	}
+	settled := func() cluster.Config { return newConfig(30 * time.Second) }
+	migrated := func() cluster.Config {
+		c := newConfig(30*time.Second, moveTestSlot())
+		c.Node.Maxmemory = 1 << 30
+		return c
+	}
+	const target, targetReplica = 1, 4
+	vote := func(voter, candidate slots.Owner) wire.Event {
+		return wire.Event{Kind: wire.EventVoteGranted, Node: voter, About: candidate, A: 9}
+	}
+	win := func(winner slots.Owner, votes int64) wire.Event {
+		return wire.Event{Kind: wire.EventElectionWon, Node: winner, A: 9, B: votes}
+	}
+	report := func(events ...wire.Event) func(*cluster.Cluster) {
+		return func(cl *cluster.Cluster) {
+			for _, e := range events {
+				cl.Happened(e)
+			}
+		}
+	}
+	setKey := func(present bool, nodes ...int) func(*cluster.Cluster) {
+		return func(cl *cluster.Cluster) {
+			for _, id := range nodes {
+				cl.Nodes[id].DB().Put(0, present)
+			}
+		}
+	}
+	for _, tt := range []struct {
+		name    string
+		config  func() cluster.Config
+		corrupt func(*cluster.Cluster)
+		want    string
+	}{
+		{"vanished operation", busy, func(cl *cluster.Cluster) { cl.Recorders[0].Begun++ }, "operations started"},
+		{"leaked message", busy, func(cl *cluster.Cluster) { cl.Sched.New() }, "messages are in use"},
+		{"negative latency", busy, func(cl *cluster.Cluster) {
+			cl.Recorders[0].Latency.Record(0, &metrics.Blame{Network: -1})
+		}, "negative time"},
+		{"Little's law", busy, func(cl *cluster.Cluster) {
+			cl.Recorders[0].Latency.Record(0, &metrics.Blame{Network: time.Hour})
+		}, "latencies add up"},
+		{"utilization above 100%", busy, func(cl *cluster.Cluster) { cl.Nodes[1].Usage().Busy = time.Minute },
+			"primary 1 was busy for 1m0s"},
+		{"double vote", busy, report(vote(0, 3), vote(0, 4)), "after already voting in epoch 9"},
+		{"win without enough votes", busy, report(vote(1, 3), win(3, 2)), "with 2 votes, but only 1 were granted"},
+		{"two winners", busy, report(vote(1, 3), win(3, 1), vote(2, 4), win(4, 1)), "nodes 3 and 4 both won epoch 9"},
+		{"unknown write", busy, func(cl *cluster.Cluster) { cl.History.Unacknowledged(1, 0, 1<<40) },
+			"1 unresolved acknowledgments"},
+		{"more losses than writes", busy, func(cl *cluster.Cluster) { cl.History.Lost = []uint32{0, 1} },
+			"key 1 lost 1 writes, but had only 0"},
+		{"slot maps differ", settled, claimSlot5,
+			"slot 5 is owned by node 0 according to primary 0, but by node 1 according to primary 1"},
+		{"claimed slot is unknown", settled, func(cl *cluster.Cluster) {
+			cl.Nodes[1].State().DelSlots(cl.Sched.Now(), slot5, new(gossip.Facts), new(gossip.Out))
+		}, "slot 5 is owned by node 0"},
+		{"slot maps differ after a migration", migrated, func(cl *cluster.Cluster) { cl.Nodes[2].View()[testSlot] = 0 },
+			"slot 100 is owned by node 1"},
+		{"duplicate configEpoch", settled, func(cl *cluster.Cluster) {
+			epoch := cl.Nodes[2].State().ConfigEpoch()
+			cl.Nodes[0].State().Claim(cl.Sched.Now(), nil, epoch, new(gossip.Facts), new(gossip.Out))
+		}, "primary 0 and primary 2 are both primaries with configEpoch"},
+		{"vanished key", migrated, setKey(false, target, targetReplica), "1 keys are missing"},
+		{"duplicated key", migrated, setKey(true, 0), "1 keys duplicated, 0 stranded"},
+		{"stranded key", migrated, func(cl *cluster.Cluster) {
+			setKey(true, 0)(cl)
+			setKey(false, target)(cl)
+		}, "0 keys duplicated, 1 stranded"},
+		{"diverged replica", migrated, setKey(false, targetReplica),
+			"replica 1.0 is in sync with its primary, but has different keys in slot 100"},
+		{"unaccounted memory", migrated, func(cl *cluster.Cluster) {
+			cl.Nodes[target].DB().Delete(0)
+			setKey(true, target)(cl)
+		}, "memory accounting on primary 1"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			cl := run(t, tt.config())
+			tt.corrupt(cl)
+			wantViolation(t, cl, cl.Check(true), tt.want)
+		})
+	}
+}
+
+func TestCheckAllowsDisagreementBeforeSettling(t *testing.T) {
+	cl := run(t, newConfig(5*time.Second))
+	claimSlot5(cl)
+	if err := cl.Check(true); err != nil || cl.Settled() {
+		t.Errorf("Check() = %v, Settled() = %v; want nil, false", err, cl.Settled())
+	}
+}
+
+func TestCheckDetectsStuckOperation(t *testing.T) {
+	c := newConfig(3 * time.Second)
+	c.Gossip, c.Network.OneWay, c.Client.Timeout = false, sim.Constant(600*time.Millisecond), time.Second
+	addWorker(&c, wire.GET, 0)
+	cl := cluster.New(c)
+	if err := cl.RunUntil(seconds(0.8)); err != nil {
+		t.Fatal(err)
+	}
+	// The reply would arrive after the timeout, so the client has already discarded it.
+	// Without its alarm, nothing will ever end the operation.
+	clientID := sim.ActorID(len(cl.Nodes))
+	cl.Sched.SetAlarm(clientID, sim.Never)
+	wantViolation(t, cl, cl.Run(t.Context()), "1 operations are stuck")
+}
+
+func TestCheckDetectsStuckAtomicMigration(t *testing.T) {
+	move := moveTestSlot()
+	move.Tool.Atomic = true
+	c := newConfig(30*time.Second, move)
+	c.Version, c.Node.SlotSnapshotRate = "valkey-9", 5 // bytes per second, so the export outlasts the run
+	cl := run(t, c)
+
+	// Pretend that the tool finished long ago, although the source is still exporting.
+	cl.Happened(wire.Event{Kind: wire.EventMigrationDone, Node: slots.None})
+	cl.ReplTimeout = 0
+	wantViolation(t, cl, cl.Check(false), "primary 0 is stuck in an atomic slot migration")
+}
+
+// A manual failover is not a fault, so the checker does not wait for it to settle. Both
+// Sentinel invariants must fail while it is in progress, and hold again afterward.
+func TestCheckDetectsSentinelDisagreement(t *testing.T) {
+	const start = 150
+	c := newConfig(200*time.Second, fault.Event{Name: "failover", When: fault.When{At: seconds(start)},
+		Do: fault.DoFailover, Nodes: []fault.Place{{Kind: fault.AtSentinel}}})
+	c.Shape = client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}
+	c.Sentinel = sentinel.Config{DownAfter: 2 * time.Second, FailoverTimeout: 5 * time.Second, ParallelSyncs: 1}
+	cl := cluster.New(c)
+	var violations []string
+	for now := seconds(start); now < seconds(start+5); now = now.Add(100 * time.Microsecond) {
+		if err := cl.RunUntil(now); err != nil {
+			t.Fatal(err)
+		}
+		violations = slices.Compact(append(violations, cl.CheckSentinels()))
+	}
+	for _, want := range []string{"but the latest configuration has", "replicates from"} {
+		if !strings.Contains(strings.Join(violations, "\n"), want) {
+			t.Errorf("violations = %q, want one containing %q", violations, want)
+		}
+	}
+	if err := cl.Run(t.Context()); err != nil {
+		t.Errorf("after the failover: %v", err)
+	}
+}
