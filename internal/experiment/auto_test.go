@@ -68,7 +68,7 @@ func TestAutoSeeds(t *testing.T) {
 	}
 	easy, hard := run("10k/s", 1), run("19k/s", 1)
 	if len(easy.Seeds) >= len(hard.Seeds) || len(hard.Auto.Open) > 0 ||
-		!reflect.DeepEqual(hard.Auto.Last, []string{"throughput > 19k/s of baseline"}) {
+		!reflect.DeepEqual(hard.Auto.Last, []string{"throughput > 19k/s for baseline"}) {
 		t.Errorf("a clear threshold takes %d seeds, a close one %d: %+v", len(easy.Seeds), len(hard.Seeds), hard.Auto)
 	}
 	if again := run("19k/s", 5); !reflect.DeepEqual(result.Rounded(again), result.Rounded(hard)) {
