@@ -9,7 +9,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// AtomicConfig is the settings of atomic slot migration.
+// AtomicConfig holds the server settings for atomic slot migration.
 type AtomicConfig struct {
 	SlotSnapshotRate    int64         `toml:"slot_snapshot_rate" default:"1100MB/s" unit:"bytes/s" about:"speed at which atomic slot migration writes its snapshot; 0: no limit"`
 	SlotMaxFailoverRepl int64         `toml:"slot_migration_max_failover_repl_bytes" about:"Valkey 9: bytes that may be unsent when writes pause; -1: any number"`
@@ -17,28 +17,32 @@ type AtomicConfig struct {
 	SlotPauseTimeout    time.Duration `toml:"cluster_slot_migration_write_pause_timeout" default:"10s" bare:"ms" about:"Redis 8.4: longest pause of writes"`
 }
 
-// An AtomicEnv is what the nodes of a run have in common for atomic slot migration.
+// An AtomicEnv holds the configuration and state that all nodes in a run share for atomic
+// slot migration.
 type AtomicEnv struct {
 	AtomicConfig
-	Replication replication.Config // a target is a replica of some slots: its time-out and output buffer limits hold
-	PauseMax    time.Duration      // Valkey 9: longest pause of writes
-	DialTime    time.Duration      // of the thread, to open a connection
-	ReadTime    time.Duration      // of the thread, to read from one
+	Replication replication.Config // supplies repl-timeout and the replica output buffer limits
+	PauseMax    time.Duration      // maximum write pause in Valkey 9
+	DialTime    time.Duration      // main-thread CPU time to open a connection
+	ReadTime    time.Duration      // main-thread CPU time to read a reply
 
-	WriteTime func(bytes int64) time.Duration // of the thread, for a write to a connection
-	Refuses   func(from, to sim.ActorID) bool // the connection between two nodes is broken
-	NewConn   func() uint32
+	WriteTime func(bytes int64) time.Duration // main-thread CPU time for a socket write
+	Refuses   func(from, to sim.ActorID) bool // reports whether the connection between two nodes is broken
+	NewConn   func() uint32                   // allocates a connection ID
 
-	Tasks []*Task // by number less 1
+	Tasks []*Task // indexed by task number minus 1
 }
 
-// An Atomic is a node's part in atomic slot migrations: the exports of its slots, the imports of others' slots, and
-// what it has asked for. It follows cluster_migrateslots.c of Valkey 9 and cluster_asm.c of Redis 8.4. It sends
-// nothing: each method returns when the thread is done with it, and leaves in Out what the node is to carry out.
+// An Atomic holds one node's atomic slot migration state: its exports, its imports, and the
+// imports it has been asked to start. It follows cluster_migrateslots.c in Valkey 9 and
+// cluster_asm.c in Redis 8.4.
+//
+// An Atomic performs no I/O. Its methods append the actions that the node must perform to
+// Out. Methods that use the main thread return the time at which they finish.
 type Atomic struct {
 	*AtomicEnv
 	ID   sim.ActorID
-	View *slots.Table // what the node believes of the slots
+	View *slots.Table // the node's view of slot ownership
 
 	// ConnectTime returns the duration of a blocking connect to another node.
 	ConnectTime func(to sim.ActorID) time.Duration
@@ -49,36 +53,37 @@ type Atomic struct {
 	Out     []Action
 }
 
-// An Action is something that the node has to do.
+// An Action is a side effect that an [Atomic] asks its node to perform.
 type Action struct {
 	Do      ActionKind
 	At      sim.Time
-	Message wire.Message // Send: to Owner; Replicate, TakeSlots: what has come
-	Event   wire.Event   // Happened
-	Task    *Task        // TakeSlots
-	Export  *Export      // Fork, KillChild
+	Message wire.Message // outgoing message for Send; received message for Replicate and TakeSlots
+	Event   wire.Event   // event to record
+	Task    *Task        // set for TakeSlots
+	Export  *Export      // set for Fork and KillChild
 }
 
-// An ActionKind is what is to be done.
+// An ActionKind identifies the type of an [Action].
 type ActionKind uint8
 
-// The actions.
+// Action kinds.
 const (
-	Send         ActionKind = iota // a message to the other node
-	Happened                       // an event for the timeline
-	PauseWrites                    // until At at least
-	ResumeWrites                   //
-	Fork                           // a child that writes the snapshot, unless there is another one; then call Forked
-	KillChild                      // that writes the snapshot
-	Replicate                      // what has come, to the node's own replicas
-	TakeSlots                      // with the keys that the source has of them
+	Send         ActionKind = iota // send Message to the peer
+	Happened                       // record Event in the timeline
+	PauseWrites                    // pause client writes until at least At
+	ResumeWrites                   // end the write pause
+	Fork                           // fork a snapshot child unless one is running, then call Forked
+	KillChild                      // kill the snapshot child
+	Replicate                      // forward the received data to the node's replicas
+	TakeSlots                      // take ownership of the slots and their keys
 )
 
 func (a *Atomic) do(now sim.Time, kind ActionKind, x *Export) {
 	a.Out = append(a.Out, Action{Do: kind, At: now, Export: x})
 }
 
-// Order executes a command of an operator's tool, and writes the answer on it.
+// Order executes the atomic migration command o and stores the reply in it. The primary
+// argument gives the node's role; a replica accepts only CLUSTER GETSLOTMIGRATIONS.
 func (a *Atomic) Order(now sim.Time, o *Order, primary bool) sim.Time {
 	switch {
 	case o.Command == wire.GETSLOTMIGRATIONS:
@@ -95,13 +100,13 @@ func (a *Atomic) Order(now sim.Time, o *Order, primary bool) sim.Time {
 	return now
 }
 
-// Idle reports whether there is nothing to do for the cron job.
+// Idle reports whether the node has no migration in progress or pending.
 func (a *Atomic) Idle() bool { return len(a.exports)+len(a.imports)+len(a.wants) == 0 }
 
-// Cancel gives up all tasks, because the node is no primary any more.
+// Cancel aborts all of the node's migrations. Call it when the node becomes a replica.
 func (a *Atomic) Cancel(now sim.Time, reason wire.Reason) sim.Time {
 	for _, x := range a.Exports() {
-		now = a.checkOwners(now, x) // it may have lost its last slots by one that has succeeded
+		now = a.checkOwners(now, x) // a successful export of the last slots may have caused the demotion
 		now = a.fail(now, x, reason)
 	}
 	a.imports = nil
@@ -109,7 +114,7 @@ func (a *Atomic) Cancel(now sim.Time, reason wire.Reason) sim.Time {
 	return now
 }
 
-// Stop forgets all tasks, because the process ends.
+// Stop discards all of the node's migrations when its process exits.
 func (a *Atomic) Stop() {
 	for _, x := range a.exports {
 		x.Task.Fail(wire.Reset)
@@ -118,13 +123,14 @@ func (a *Atomic) Stop() {
 	a.exports, a.imports = nil, nil
 }
 
-// newTask gives a task its number.
+// addTask registers t and assigns its number.
 func (a *Atomic) newTask(t *Task) {
 	a.Tasks = append(a.Tasks, t)
 	t.Number = len(a.Tasks)
 }
 
-// owner returns the node that owns all of some slots; slots.None if there is none.
+// owner returns the node that owns every slot in ranges, or slots.None if there is no such
+// node.
 func (a *Atomic) owner(list []slots.Range) slots.Owner {
 	owner := a.View[list[0].First]
 	for slot := range slots.In(list...) {

@@ -11,14 +11,14 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A pair is a source and a target that hear each other at once.
+// A nodePair is a source and a target connected with zero latency.
 type pair struct {
 	t              *testing.T
 	now            sim.Time
 	source, target Atomic
 	events         []wire.EventKind
 	paused         bool
-	writes         int64 // bytes that the source writes when its child has ended
+	writes         int64 // bytes written on the source just before the snapshot completes
 }
 
 func newPair(t *testing.T) *pair {
@@ -33,7 +33,7 @@ func newPair(t *testing.T) *pair {
 		target: Atomic{AtomicEnv: env, ID: 1, View: new(slots.Table), ConnectTime: connect}}
 }
 
-// carryOut does what a node would do, for as long as there is something to do.
+// runActions performs a's pending actions as a node would, until none remain.
 func (p *pair) carryOut(a *Atomic) {
 	for len(a.Out) > 0 {
 		do := a.Out[0]
@@ -49,7 +49,7 @@ func (p *pair) carryOut(a *Atomic) {
 			a.Snapshot(p.now, do.Export, replication.Part{Bytes: 100 << 10}, 10, 200<<10)
 			do.Export.Forked(p.now, time.Millisecond)
 			if _, done := a.Pipe(p.now, do.Export); !done {
-				p.t.Error("the child has not ended")
+				p.t.Error("Pipe did not send the whole snapshot")
 			}
 			p.carryOut(a)
 			a.Write(7, p.writes, 0)
@@ -62,7 +62,7 @@ func (p *pair) carryOut(a *Atomic) {
 	}
 }
 
-// deliver passes a message on to the other node, and its answer back.
+// deliver passes m to the other node and returns the reply to the sender.
 func (p *pair) deliver(from *Atomic, m wire.Message) {
 	to := &p.target
 	if from == to {
@@ -75,8 +75,8 @@ func (p *pair) deliver(from *Atomic, m wire.Message) {
 	}
 }
 
-// Slots migrate with a snapshot and what is written meanwhile, whoever asks for it; writes are paused for the last
-// step.
+// Whichever side starts the task, it sends a snapshot, streams later writes, and pauses
+// writes for the handoff.
 func TestAtomic(t *testing.T) {
 	for _, command := range []wire.Command{wire.MIGRATESLOTS, wire.MIGRATIONIMPORT} {
 		p := newPair(t)
@@ -100,13 +100,13 @@ func TestAtomic(t *testing.T) {
 		if !slices.Equal(p.events, want) || task.State != Success || task.Streamed != 1000 || p.paused ||
 			p.source.Exporting() || !p.target.Idle() {
 
-			t.Errorf("%v: events %v, state %v, %d bytes written meanwhile, paused %v", command, p.events, task.State,
+			t.Errorf("%v: got events %v, state %v, %d bytes streamed, paused %v; want a completed migration", command, p.events, task.State,
 				task.Streamed, p.paused)
 		}
 	}
 }
 
-// If the slots go to a third node, the source gives up and clients write again.
+// The export fails if a third node takes over its slots.
 func TestAtomicSlotsLost(t *testing.T) {
 	p := newPair(t)
 	o := Order{Command: wire.MIGRATESLOTS, Node: 1, Ranges: []slots.Range{{First: 5, Last: 5}}}
@@ -115,9 +115,9 @@ func TestAtomicSlotsLost(t *testing.T) {
 	p.now = p.source.BeforeSleep(p.now)
 	p.carryOut(&p.source)
 	if task := p.source.Tasks[0]; task.State != Failed || task.Reason != wire.SlotsLost || p.source.Exporting() {
-		t.Errorf("state %v, reason %v", task.State, task.Reason)
+		t.Errorf("got state %v, reason %v; want the export to fail because its slots were lost", task.State, task.Reason)
 	}
 	if p.source.Order(p.now, &o, true); o.Answer.Refusal != wire.NotOwner {
-		t.Errorf("a node migrates a slot of another: %v", o.Answer.Refusal)
+		t.Errorf("exporting another node's slot: got %v, want NotOwner", o.Answer.Refusal)
 	}
 }

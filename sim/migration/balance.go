@@ -7,32 +7,35 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Balance plans to bring the usage of every node down to a limit with few moves: to the mean and so many per cent more,
-// from 0 to 100, or to the usage of the heaviest slot and so many per cent more where that is more, since no plan gets
-// below it. In that case the node of that slot stays the bottleneck, so slots of less than a thousandth of the usage
-// stay where they are, and nothing moves unless it relieves the busiest node by 1 per cent.
+// Balance plans a small number of moves that bring every node's usage down to a limit. The
+// limit is percent above the mean node usage or above the usage of the heaviest slot,
+// whichever is greater. It returns an error if percent is outside the range 0 to 100, or if
+// the layout or the usage is invalid.
 //
-// From each node above the limit the heaviest slots leave, as few as suffice; the last of them is the lightest that
-// does. Then they are put, the heaviest first, each on the node that is idlest then (the greedy algorithm of Aggarwal,
-// Motwani and Zhu, "The load rebalancing problem", 2003). So
+// If the heaviest slot alone exceeds the mean, its node remains the bottleneck under any
+// plan. In that case slots with less than 0.1% of the total usage stay in place, and
+// nothing moves unless the busiest node's usage drops by at least 1%.
 //
-//   - if that keeps the limit, no plan that does has fewer moves: as many slots have
-//     to leave every node in any of them;
-//   - no node ends above the limit, or above mean + (1 - 1/nodes) x the heaviest
-//     slot: the idlest node has the mean of what is placed already at most, and
-//     that lacks the slot that it gets. That is less than twice the best there is.
+// Balance uses the greedy algorithm of Aggarwal, Motwani and Zhu, "The load rebalancing
+// problem" (2003). It removes as few slots as possible from each overloaded node, heaviest
+// first, except that the last one is the lightest slot that is enough. It then assigns the
+// removed slots, heaviest first, to the least loaded node. This gives two guarantees:
 //
-// Where the limit is missed, the same is tried once more with every slot that is more than the mean and so many per
-// cent for its node to keep: whoever has it is busiest anyhow, and it only has to get rid of what else it has. That can
-// take more moves than the best plan. The plan whose busiest node has less to do is taken, with fewer moves if they are
-// the same.
+//   - If the result meets the limit, no plan meets it with fewer moves.
+//   - No node ends above the greater of the limit and mean + (1 - 1/nodes) * heaviest slot.
+//     The latter is less than twice the optimum.
+//
+// If the result misses the limit, Balance tries again, this time pinning each node's
+// heaviest slot if that slot alone is more than percent above the mean. The second attempt
+// may use more moves than necessary. Balance returns the plan with the lower peak usage, or
+// the shorter plan if they tie.
 func Balance(l *Layout, usage *SlotUsage, percent Decimal) (*Plan, error) {
 	s, err := newUsageByNode(l, usage)
 	if err != nil {
 		return nil, err
 	}
 	if percent < 0 || percent > 100*One {
-		return nil, fmt.Errorf("a limit above the mean by less than 0 or more than 100 per cent")
+		return nil, fmt.Errorf("the tolerance above the mean must be between 0%% and 100%%")
 	}
 	slot, bottleneck := s.heaviest()
 	before := s.nodes[s.busiest()]
@@ -53,8 +56,8 @@ func Balance(l *Layout, usage *SlotUsage, percent Decimal) (*Plan, error) {
 	return s.outcome(p), nil
 }
 
-// balance plans to bring every node down to a limit. Of the slots of a node that are
-// heavier than keep, the heaviest stays.
+// balance plans moves that bring every node down to limit. A node's heaviest slot stays in
+// place if its usage exceeds keep.
 func (s *usageByNode) balance(limit, keep int64) *Plan {
 	var leave []slots.Slot
 	source := slices.Clone(s.at)
@@ -76,7 +79,7 @@ func (s *usageByNode) balance(limit, keep int64) *Plan {
 	return p
 }
 
-// surplus returns the slots that leave a node, as few as suffice for the limit.
+// surplus returns the fewest slots that node must give up to get down to limit.
 func (s *usageByNode) surplus(node int, limit, keep int64) []slots.Slot {
 	over := s.nodes[node] - limit
 	if over <= 0 {

@@ -7,8 +7,10 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Drain plans to take all their slots from some nodes and spread them over the others, as redis-cli --cluster rebalance
-// does if those have weight 0: the others are brought into balance on the way. Other weights and rules are those of r.
+// Drain plans to spread all slots of the given nodes over the remaining primaries. It
+// behaves like redis-cli --cluster rebalance with those nodes at weight 0, so it also
+// rebalances the remaining primaries according to r. It returns an error if one of the
+// nodes is not in the layout, or if [Rebalance] does.
 func Drain(l *Layout, nodes []slots.Owner, r Rebalancing) (*Plan, error) {
 	r.Weights = slices.Clone(r.Weights)
 	if r.Weights == nil {
@@ -17,7 +19,7 @@ func Drain(l *Layout, nodes []slots.Owner, r Rebalancing) (*Plan, error) {
 	for _, node := range nodes {
 		i := slices.Index(l.Nodes, node)
 		if i < 0 {
-			return nil, fmt.Errorf("node %d is no primary of this cluster", node)
+			return nil, fmt.Errorf("node %d is not a primary in this cluster", node)
 		}
 		if i < len(r.Weights) {
 			r.Weights[i] = 0
@@ -29,8 +31,8 @@ func Drain(l *Layout, nodes []slots.Owner, r Rebalancing) (*Plan, error) {
 	return Rebalance(l, r)
 }
 
-// DrainTo plans to move all slots of some nodes to one other, as redis-cli --cluster
-// reshard does if told to move as many as there are.
+// DrainTo plans to move all slots of the given nodes to target, like redis-cli --cluster
+// reshard with the slot count set to their total. It returns the same errors as [Reshard].
 func DrainTo(l *Layout, nodes []slots.Owner, target slots.Owner) (*Plan, error) {
 	count := l.countOf(nodes)
 	strange := func(node slots.Owner) bool { return !l.has(node) }
@@ -40,7 +42,7 @@ func DrainTo(l *Layout, nodes []slots.Owner, target slots.Owner) (*Plan, error) 
 	return Reshard(l, nodes, target, max(1, count))
 }
 
-// countOf returns how many slots some nodes have.
+// slotCount returns the total number of slots owned by nodes.
 func (l *Layout) countOf(nodes []slots.Owner) (count int) {
 	for _, owner := range l.Owners {
 		if slices.Contains(nodes, owner) {

@@ -7,13 +7,13 @@ import (
 	"hotslot/sim/slots"
 )
 
-// fairShares computes what each party is due: its exact share, 16384 times its weight by the sum of weights, rounded
-// down for some and up for the others, so that nothing is left over. If weights are equal no two parties differ by
-// more than one slot, and weight 0 is due none.
+// fairShares sets each participant's quota to its exact weighted share of the 16,384 slots,
+// rounded up or down so that the quotas cover all slots. Equal weights get quotas that
+// differ by at most one, and weight 0 gets no slots.
 //
-// It costs the fewest moves that this can cost. A plan moves what parties own beyond what they are due, and a slot more
-// for one that owns more than its share rounded down saves a move, for any other none: so the former come first, the
-// largest fraction first within both, ties in the order given.
+// The rounding minimizes the number of moves. Rounding up saves a move only for a node that
+// owns more than its rounded-down share, so those nodes are rounded up first. Within each
+// group the largest remainder wins, and ties keep the input order.
 func fairShares(parties []party) {
 	total := Decimal(0)
 	for _, p := range parties {
@@ -21,7 +21,7 @@ func fairShares(parties []party) {
 	}
 	left := slots.Count
 	order := make([]int, 0, len(parties))
-	fraction := make([]Decimal, len(parties)) // of a slot, by total
+	fraction := make([]Decimal, len(parties)) // remainder, in units of 1/total slot
 	for i := range parties {
 		p := &parties[i]
 		p.due, fraction[i] = int(slots.Count*p.weight/total), slots.Count*p.weight%total

@@ -8,67 +8,72 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Fixer closes slots that a migration has left open, and gives an owner to slots without one: redis-cli --cluster fix
-// (clusterManagerFixOpenSlot, clusterManagerFixSlotsCoverage). It asks all primaries what they own and what is open,
-// then takes one open slot after another, asks each how many keys of it there are, and decides by what they say. At the
-// first that it cannot close it leaves the others as they are. Then it counts the keys of all slots without an owner,
-// and gives those away that have none, those that one primary has keys of, and the others, in that order; here it ends
-// with the first that fails. What is left may take another run.
+// A Fixer models redis-cli --cluster fix (clusterManagerFixOpenSlot,
+// clusterManagerFixSlotsCoverage). It closes slots that a migration left open and assigns
+// owners to uncovered slots.
 //
-// Of a key that is in two places the copy of the node that keeps the slot counts only if the tool does not replace
-// keys; redis-cli compares the two, and gives up if they differ, unless it is told to replace.
+// It first asks every primary for its owned and open slots. For each open slot in turn, it
+// counts the keys on every primary and chooses a repair. If a slot cannot be closed, it
+// skips the remaining open slots. It then counts the keys in the uncovered slots and
+// assigns those slots in three groups: empty slots, slots with keys on one primary, and
+// slots with keys on several. It stops at the first failed assignment, so a full repair may
+// take more than one run.
+//
+// If a key exists on both nodes of a move, the Fixer always overwrites the target's copy.
+// The real redis-cli compares the two values and, unless --cluster-replace is set, gives up
+// if they differ.
 type Fixer struct {
 	Result
 	Tool      Tool
-	Primaries []slots.Owner // that can be reached
+	Primaries []slots.Owner // reachable primaries
 
-	views     []View // by primary
-	counts    []int  // by primary: keys of the slot
-	asked     int    // primaries that have been asked
+	views     []View // CLUSTER NODES reply of each primary
+	counts    []int  // keys in the current slot on each primary
+	asked     int    // primaries queried so far in this round
 	stage     stage
-	open      []slots.Slot // that are to be closed, the present one first
-	uncovered []uncovered  // slots without an owner
-	place     int          // in uncovered: the one that is counted, or given away
-	todo      []repairStep // for the present slot
+	open      []slots.Slot // open slots left to close, current one first
+	uncovered []uncovered  // slots with no owner
+	place     int          // index of the current slot in uncovered
+	todo      []repairStep // remaining steps for the current slot
 	mover     Mover
-	Fixed     int          // slots
-	Unfixed   []slots.Slot // open ones that redis-cli does not know how to close
+	Fixed     int          // number of slots repaired
+	Unfixed   []slots.Slot // open slots that redis-cli cannot repair
 }
 
-// An uncovered is a slot without an owner.
+// An uncoveredSlot is a slot with no owner.
 type uncovered struct {
 	slot    slots.Slot
-	counts  []int // by primary: keys of it
-	holders int   // primaries that have any
+	counts  []int // key count on each primary
+	holders int   // number of primaries with keys in the slot
 }
 
 type stage uint8
 
 const (
-	viewing  stage = iota // what do they own?
-	counting              // how many keys of an open slot do they have?
+	viewing  stage = iota // running CLUSTER NODES on every primary
+	counting              // counting the keys in an open slot
 	closing
-	surveying // how many keys of slots without an owner?
+	surveying // counting the keys in uncovered slots
 	covering
 	fixed
 )
 
-// A repairStep is a command, or keys that are to be moved.
+// A repairStep is either a single command or a migration of a slot's keys.
 type repairStep struct {
 	order    Order
-	moves    bool // from order.To to order.Node
-	cold     bool
-	optional bool // it does not matter whether it is refused
+	moves    bool // migrate keys from cmd.To to cmd.Node
+	cold     bool // migrate the keys without changing the slot's state
+	optional bool // ignore an error reply
 }
 
-// NewFixer returns a Fixer of a cluster. Primaries are those that can be reached, at least one.
+// NewFixer returns a Fixer for the given reachable primaries. There must be at least one.
 func NewFixer(tool Tool, primaries []slots.Owner) *Fixer {
 	tool.Replace = true
 	return &Fixer{Tool: tool, Primaries: primaries, views: make([]View, len(primaries)),
 		counts: make([]int, len(primaries))}
 }
 
-// Next writes the next command on an Order. It returns false when there is none any more.
+// Next stores the next command in o. It returns false when the Fixer has finished.
 func (f *Fixer) Next(o *Order) bool {
 	keys, answer := o.Keys[:0], o.Answer.Keys[:0]
 	switch f.stage {
@@ -89,7 +94,7 @@ func (f *Fixer) Next(o *Order) bool {
 	return true
 }
 
-// present returns the slot that is being counted or fixed.
+// currentSlot returns the slot being counted or repaired.
 func (f *Fixer) present() slots.Slot {
 	if f.stage == counting || f.stage == closing {
 		return f.open[0]
@@ -97,7 +102,7 @@ func (f *Fixer) present() slots.Slot {
 	return f.uncovered[f.place].slot
 }
 
-// Take takes the answer to the command.
+// Take processes the reply stored in o.
 func (f *Fixer) Take(o *Order) {
 	a := &o.Answer
 	switch {
@@ -115,7 +120,8 @@ func (f *Fixer) Take(o *Order) {
 	}
 }
 
-// nextPrimary turns to the next primary or, when all have answered, to the next stage.
+// nextPrimary advances to the next primary, or acts on the replies once all primaries have
+// answered.
 func (f *Fixer) nextPrimary() {
 	if f.asked++; f.asked < len(f.Primaries) {
 		return
@@ -143,7 +149,7 @@ func (f *Fixer) nextPrimary() {
 	}
 }
 
-// took takes the answer to what was to be done for a slot.
+// handleStepReply processes a reply for the current repair step.
 func (f *Fixer) took(o *Order) {
 	t := &f.todo[0]
 	if t.moves {
@@ -165,8 +171,8 @@ func (f *Fixer) took(o *Order) {
 	f.begin()
 }
 
-// giveUp takes note that a slot cannot be fixed. The other open slots are left as they are,
-// or all others that have no owner.
+// abort records that the current step failed. A failure while closing an open slot skips
+// ahead to the uncovered slots; any other failure stops the Fixer.
 func (f *Fixer) giveUp(a *Answer) {
 	if !f.Failed {
 		f.fail(a)
@@ -179,8 +185,8 @@ func (f *Fixer) giveUp(a *Answer) {
 	f.stage = fixed
 }
 
-// doing returns what is being done: from a node to itself if no keys are to be moved, and without a slot if it is about
-// none.
+// currentMove describes the current step for error reporting. Source and Target are equal
+// unless the step migrates keys, and the slot range is empty during the query stages.
 func (f *Fixer) doing() Move {
 	if f.stage != closing && f.stage != covering {
 		return Move{slots.Range{First: 1, Last: 0}, f.Primaries[f.asked], f.Primaries[f.asked]}
@@ -193,7 +199,7 @@ func (f *Fixer) doing() Move {
 	return m
 }
 
-// list finds the open slots, and those without an owner.
+// findBrokenSlots collects the open and uncovered slots from the primaries' views.
 func (f *Fixer) list() {
 	var covered, listed [slots.Count]bool
 	for i := range f.views {
@@ -215,14 +221,14 @@ func (f *Fixer) list() {
 	}
 }
 
-// nextOpen goes on to the next open slot, or to those without an owner.
+// nextOpen advances to the next open slot, or to the uncovered slots if none remain.
 func (f *Fixer) nextOpen() {
 	if f.stage = counting; len(f.open) == 0 {
 		f.survey()
 	}
 }
 
-// survey goes on to count the keys of slots without an owner.
+// startCoverage starts counting the keys in uncovered slots, or finishes if there are none.
 func (f *Fixer) survey() {
 	f.todo = nil
 	if f.stage = surveying; len(f.uncovered) == 0 {
@@ -230,7 +236,7 @@ func (f *Fixer) survey() {
 	}
 }
 
-// begin begins the next step for the slot.
+// startStep starts the next repair step, or finishes the slot if no steps remain.
 func (f *Fixer) begin() {
 	if len(f.todo) == 0 {
 		f.done()
@@ -248,14 +254,14 @@ func (f *Fixer) begin() {
 	f.mover.Start(t.order.Slot, t.order.To, t.order.Node, f.others(t.order.To, t.order.Node))
 }
 
-// done goes on when a slot has been fixed.
+// finishSlot counts the current slot as repaired and advances to the next one.
 func (f *Fixer) done() {
 	f.Fixed++
 	if f.stage == closing {
 		slot := f.open[0]
 		f.open = f.open[1:]
 		f.uncovered = slices.DeleteFunc(f.uncovered,
-			func(b uncovered) bool { return b.slot == slot }) // it has an owner now
+			func(b uncovered) bool { return b.slot == slot }) // closing the slot gave it an owner
 		f.nextOpen()
 		return
 	}
@@ -266,19 +272,21 @@ func (f *Fixer) done() {
 	f.cover()
 }
 
-// others returns the primaries but two.
+// others returns all primaries except a and b.
 func (f *Fixer) others(a, b slots.Owner) []slots.Owner {
 	return slices.DeleteFunc(slices.Clone(f.Primaries), func(n slots.Owner) bool { return n == a || n == b })
 }
 
-// A slotClaims is what primaries say of a slot, by their places among the primaries.
+// slotClaims summarizes the state of one slot across the primaries. Nodes are indexes into
+// Fixer.Primaries.
 type slotClaims struct {
 	owners, migrating, importing []int
-	owner                        int // the only one; -1 if there is none
+	owner                        int // the sole owner, or -1 if there are none or several
 }
 
-// claimsOf collects what primaries say of a slot (clusterManagerFixOpenSlot). A primary that has keys of it without
-// owning it is suspected of importing it.
+// claimsOf collects the state of slot on every primary (clusterManagerFixOpenSlot). A
+// primary that holds keys in the slot counts as an owner, and also as importing unless it
+// is the sole owner or is migrating the slot.
 func (f *Fixer) claimsOf(slot slots.Slot) slotClaims {
 	s := slotClaims{owner: -1}
 	for i := range f.views {
@@ -302,7 +310,7 @@ func (f *Fixer) claimsOf(slot slots.Slot) slotClaims {
 	return s
 }
 
-// decide plans what is to be done for an open slot.
+// repairOpenSlot plans and starts the repair of the current open slot.
 func (f *Fixer) decide() {
 	slot := f.open[0]
 	f.todo, f.stage = f.todo[:0], closing
@@ -314,7 +322,8 @@ func (f *Fixer) decide() {
 	f.survey()
 }
 
-// most returns the primary with most keys of the slot; -1 if none has any.
+// primaryWithMostKeys returns the index of the primary with the most keys in the current
+// slot, or -1 if the slot is empty everywhere.
 func (f *Fixer) most() int {
 	best := -1
 	for i, n := range f.counts {
@@ -325,7 +334,8 @@ func (f *Fixer) most() int {
 	return best
 }
 
-// do adds a command for a slot to what is to be done.
+// addStep queues a command for the primary at index to. The node argument is the index of
+// the node that the command names, or -1 for none.
 func (f *Fixer) do(command wire.Command, to int, slot slots.Slot, action wire.SlotAction, node int) *repairStep {
 	t := repairStep{order: Order{Command: command, To: f.Primaries[to], Slot: slot, Action: action, Node: slots.None}}
 	if node >= 0 {
@@ -335,14 +345,14 @@ func (f *Fixer) do(command wire.Command, to int, slot slots.Slot, action wire.Sl
 	return &f.todo[len(f.todo)-1]
 }
 
-// move adds a move of a slot, or of its keys alone.
+// addMove queues a migration of slot. If cold is set, only its keys move.
 func (f *Fixer) move(slot slots.Slot, from, to int, cold bool) {
 	t := f.do(wire.MIGRATE, from, slot, 0, to)
 	t.moves, t.cold = true, cold
 }
 
-// give makes a primary the owner of a slot that has none, or several
-// (clusterManagerSetSlotOwner, and BUMPEPOCH so that it spreads).
+// setOwner queues the commands that assign a slot with no sole owner to the primary at
+// index to (clusterManagerSetSlotOwner). BUMPEPOCH makes the claim win over older ones.
 func (f *Fixer) give(slot slots.Slot, to int) {
 	f.do(wire.SETSLOT, to, slot, wire.Stable, -1)
 	f.do(wire.DELSLOTS, to, slot, 0, -1).optional = true
@@ -350,7 +360,8 @@ func (f *Fixer) give(slot slots.Slot, to int) {
 	f.do(wire.BUMPEPOCH, to, slot, 0, -1)
 }
 
-// close plans how an open slot is closed; false if redis-cli cannot.
+// planClose queues the steps that close an open slot. It returns false if redis-cli cannot
+// repair the slot.
 func (f *Fixer) close(slot slots.Slot, s slotClaims) bool {
 	drop := func(list []int, i int) []int { return slices.DeleteFunc(list, func(x int) bool { return x == i }) }
 	if s.owner < 0 {
@@ -386,7 +397,8 @@ func (f *Fixer) close(slot slots.Slot, s slotClaims) bool {
 	return true
 }
 
-// gather moves the keys of primaries that import a slot to its owner, because no primary sends it any more.
+// returnKeysToOwner handles a slot that is importing on some primaries but migrating on
+// none. It moves their keys to the owner.
 func (f *Fixer) gather(slot slots.Slot, s slotClaims) {
 	for _, i := range s.importing {
 		if i != s.owner {
@@ -401,7 +413,9 @@ func (f *Fixer) gather(slot slots.Slot, s slotClaims) {
 	}
 }
 
-// choose moves a slot that several import to the one that it migrates to, if none of the others has keys.
+// resolveImporters handles a slot that is migrating on one primary and importing on
+// several. It completes the move if the source's target is among the importers, and closes
+// the slot everywhere else. It returns false if any importer has keys.
 func (f *Fixer) choose(slot slots.Slot, s slotClaims) bool {
 	source, target := s.migrating[0], -1
 	wanted, _ := f.views[source].open(slot, false)
@@ -426,8 +440,9 @@ func (f *Fixer) choose(slot slots.Slot, s slotClaims) bool {
 	return true
 }
 
-// cover plans which primary gets a slot without an owner: that with most of its keys, else the
-// primaries in turn, where redis-cli draws one. What keys the others have move there.
+// cover assigns the current uncovered slot to the primary with the most keys in it, and
+// moves the other primaries' keys there. Empty slots are assigned round-robin by slot
+// number, whereas redis-cli picks a random primary.
 func (f *Fixer) cover() {
 	slot := f.uncovered[f.place].slot
 	copy(f.counts, f.uncovered[f.place].counts)

@@ -8,8 +8,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// fix runs a Fixer against three primaries, of which the last owns all slots. They have these open slots and no keys,
-// and accept every command. It returns the commands.
+// runFixer runs a Fixer against three empty primaries with the given open slots, and
+// returns the commands it sent. The last primary owns all slots, and every command
+// succeeds.
 func fix(open [3][]wire.OpenSlot) (f *Fixer, sent []Order) {
 	f = NewFixer(RedisCLI(), []slots.Owner{0, 1, 2})
 	for o := (Order{}); f.Next(&o); f.Take(&o) {
@@ -21,7 +22,8 @@ func fix(open [3][]wire.OpenSlot) (f *Fixer, sent []Order) {
 	return f, sent
 }
 
-// The keys of each open slot are counted at every primary: the count of the slot before says nothing about it.
+// Each open slot is counted on every primary, so no count carries over from the previous
+// slot.
 func TestFixCountsAtEveryPrimary(t *testing.T) {
 	f, sent := fix([3][]wire.OpenSlot{2: {{Slot: 7, Peer: 0}, {Slot: 8, Peer: 0}}})
 	asked := map[slots.Slot][]slots.Owner{}
@@ -31,11 +33,11 @@ func TestFixCountsAtEveryPrimary(t *testing.T) {
 		}
 	}
 	if f.Fixed != 2 || !slices.Equal(asked[7], f.Primaries) || !slices.Equal(asked[8], f.Primaries) {
-		t.Errorf("%d slots fixed, keys counted at %v", f.Fixed, asked)
+		t.Errorf("fixed %d slots, counted keys on %v; want 2 slots counted on every primary", f.Fixed, asked)
 	}
 }
 
-// The cases of clusterManagerFixOpenSlot, by the last command.
+// Each case of clusterManagerFixOpenSlot is identified by the last command it sends.
 func TestFixOpenSlot(t *testing.T) {
 	out, in := []wire.OpenSlot{{Slot: 7, Peer: 1}}, []wire.OpenSlot{{Slot: 7, Peer: 2, Importing: true}}
 	for name, tt := range map[string]struct {
@@ -43,13 +45,13 @@ func TestFixOpenSlot(t *testing.T) {
 		action wire.SlotAction
 		owner  slots.Owner
 	}{
-		"both ends are open: the move goes on": {[3][]wire.OpenSlot{1: in, 2: out}, wire.ToNode, 1},
-		"only the target: the slot stays":      {[3][]wire.OpenSlot{1: in}, wire.ToNode, 2},
-		"only the source: it is closed":        {[3][]wire.OpenSlot{2: out}, wire.Stable, slots.None},
+		"open on both nodes: finish the move": {[3][]wire.OpenSlot{1: in, 2: out}, wire.ToNode, 1},
+		"open on the target: keep the owner":  {[3][]wire.OpenSlot{1: in}, wire.ToNode, 2},
+		"open on the source: close the slot":  {[3][]wire.OpenSlot{2: out}, wire.Stable, slots.None},
 	} {
 		f, sent := fix(tt.open)
 		if last := sent[len(sent)-1]; f.Fixed != 1 || last.Action != tt.action || last.Node != tt.owner {
-			t.Errorf("%s: %d fixed, by %v %d", name, f.Fixed, last.Action, last.Node)
+			t.Errorf("%s: fixed %d with %v %d, want 1 with %v %d", name, f.Fixed, last.Action, last.Node, tt.action, tt.owner)
 		}
 	}
 }

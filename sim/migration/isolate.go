@@ -7,20 +7,25 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Isolate plans to give a slot a node of its own: it moves alone to the first node
-// without slots, or where there is none all others move away from its node.
+// Isolate plans to give slot a dedicated node. If the slot shares its node and some node
+// owns no slots, the slot moves to the first empty node. Otherwise all other slots move off
+// its current node.
 //
-// Those go, the heaviest first, each to the node that is idlest then; those without usage are shared out by number, so
-// that the counts of slots come as close as they can, each node getting a run of them in ascending order.
+// In the second case, slots with nonzero usage move heaviest first, each to the least
+// loaded node. Unused slots are then handed out in ascending order to even out the slot
+// counts.
+//
+// Isolate returns an error if slot is out of range, there is only one primary, or the
+// layout or the usage is invalid.
 func Isolate(l *Layout, usage *SlotUsage, slot slots.Slot) (*Plan, error) {
 	s, err := newUsageByNode(l, usage)
 	switch {
 	case err != nil:
 		return nil, err
 	case slot >= slots.Count:
-		return nil, fmt.Errorf("there is no slot %d: they are numbered from 0 to %d", slot, slots.Count-1)
+		return nil, fmt.Errorf("slot %d is out of range: slots are numbered 0 to %d", slot, slots.Count-1)
 	case len(l.Nodes) < 2:
-		return nil, fmt.Errorf("there is one primary only, so nothing can move")
+		return nil, fmt.Errorf("cannot isolate a slot in a cluster with only one primary")
 	}
 	counts, home := l.Counts(), s.at[slot]
 	p := new(Plan)
@@ -45,10 +50,11 @@ func Isolate(l *Layout, usage *SlotUsage, slot slots.Slot) (*Plan, error) {
 	return p, nil
 }
 
-// moveOthers puts all slots but one of that one's node elsewhere. counts are the slots of each node.
+// moveOthers moves every slot except isolated off that slot's node. counts holds the number
+// of slots on each node.
 func (s *usageByNode) moveOthers(stays slots.Slot, counts []int) {
 	home := s.at[stays]
-	// The slots go to the idlest of the other nodes.
+	// Give the home node an impossibly high usage so that it is never chosen as a target.
 	rest := &usageByNode{Layout: s.Layout, usage: s.usage, at: s.at, nodes: slices.Clone(s.nodes)}
 	rest.nodes[home] = s.total + 1
 	for _, slot := range s.slotsOf(home) {
@@ -60,7 +66,7 @@ func (s *usageByNode) moveOthers(stays slots.Slot, counts []int) {
 			counts[home]--
 		}
 	}
-	gets := make([]int, len(counts)) // by node: slots without usage
+	gets := make([]int, len(counts)) // unused slots to assign to each node
 	for range counts[home] - 1 {
 		fewest := -1
 		for node := range counts {

@@ -7,58 +7,60 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Tool is how an operator's tool moves slots key by key.
+// A Tool configures the program that moves slots, such as redis-cli.
 type Tool struct {
-	Batch   int           // keys of one MIGRATE (--cluster-pipeline)
-	Timeout time.Duration // of MIGRATE (--cluster-timeout)
-	Atomic  bool          // slots move atomically, and nothing of the above matters
-	Answer  time.Duration // for how long the tool waits for an answer; 0, as redis-cli: no limit
-	Replace bool          // keys that the target has already are overwritten (--cluster-replace)
-	// Thrifty says that the tool sends no command more than it has to: it asks for one
-	// key more than it moves, and so knows when there are none left, and it tells the
-	// new owner of a slot and the old one alone; the others hear of it on the bus.
-	// redis-cli asks once more, and tells all primaries.
+	Batch   int           // keys per MIGRATE (--cluster-pipeline)
+	Timeout time.Duration // MIGRATE timeout (--cluster-timeout)
+	Atomic  bool          // use atomic slot migration; Batch and Timeout are ignored
+	Answer  time.Duration // how long to wait for a reply; 0 waits forever, like redis-cli
+	Replace bool          // overwrite keys that exist on the target (--cluster-replace)
+	// Thrifty minimizes the number of commands. The tool requests one extra key per batch
+	// to detect the last batch, and announces the new owner only to the source and the
+	// target; other nodes learn of it through gossip. By contrast, redis-cli sends one more
+	// GETKEYSINSLOT and notifies every primary.
 	Thrifty bool
-	// CommandTime is what the tool takes between an answer and its next command, and
-	// KeyTime as much for each key in either.
+	// CommandTime is the tool's own processing time between a reply and its next command.
+	// KeyTime is the additional time per key for GETKEYSINSLOT and MIGRATE.
 	CommandTime, KeyTime time.Duration
 }
 
-// RedisCLI returns what redis-cli does if it is not told otherwise (CLUSTER_MANAGER_MIGRATE_PIPELINE,
-// CLUSTER_MANAGER_MIGRATE_TIMEOUT). Its own time is what is left of the wall time of moves of a slot of 100,000 keys on
-// loopback (sim/cluster/testdata/redis-7.0.15/migration_speed.csv).
+// RedisCLI returns the redis-cli defaults (CLUSTER_MANAGER_MIGRATE_PIPELINE,
+// CLUSTER_MANAGER_MIGRATE_TIMEOUT). The processing times are fitted to the measured wall
+// time of moving a 100,000-key slot over loopback
+// (sim/cluster/testdata/redis-7.0.15/migration_speed.csv).
 func RedisCLI() Tool {
 	return Tool{Batch: 10, Timeout: time.Minute, CommandTime: 6 * time.Microsecond, KeyTime: 850}
 }
 
-// A Result is what has become of slots that a tool works on.
+// A Result summarizes the progress of a [Mover], [AtomicMover] or [Fixer].
 type Result struct {
-	Keys    int   // that have been moved
-	Bytes   int64 // of their values
-	At      Move  // which slots; of a Fixer: what failed first
+	Keys    int   // keys moved
+	Bytes   int64 // total size of the moved values
+	At      Move  // the move being made; for a Fixer, the first step that failed
 	Failed  bool
-	Failure Answer // the first answer that it could not do with, if it has failed
+	Failure Answer // the reply that caused the failure, if Failed is set
 }
 
-// fail takes note of an answer that makes the work fail.
+// fail records a as the reply that caused the failure.
 func (r *Result) fail(a *Answer) { r.Failed, r.Failure = true, *a }
 
-// A Mover moves one slot from a primary to another (clusterManagerMoveSlot in redis-cli.c): Next returns the next
-// command, and Take takes the answer.
+// A Mover moves one slot between two primaries key by key (clusterManagerMoveSlot in
+// redis-cli.c). After calling Start, alternate between [Mover.Next], which produces a
+// command, and [Mover.Take], which consumes its reply.
 type Mover struct {
 	Tool
 	Result
 	Slot           slots.Slot
 	Source, Target slots.Owner
-	Others         []slots.Owner // the other primaries
-	// Cold says that only the keys are moved: what nodes say of the slot stands.
+	Others         []slots.Owner // all other primaries
+	// Cold moves only the keys and leaves the slot's state and owner unchanged.
 	Cold bool
-	Over bool
+	Over bool // the move has finished or failed
 
 	step  step
-	other int        // of Others, who is told next
-	keys  []wire.Key // of the batch that is moved next
-	last  bool       // there are no more after them
+	other int        // index in Others of the next primary to notify
+	keys  []wire.Key // next batch to migrate
+	last  bool       // keys is the final batch
 }
 
 type step uint8
@@ -66,27 +68,29 @@ type step uint8
 const (
 	importing step = iota
 	migrating
-	asking       // which keys there are
-	sending      // some of them
-	assignTarget // the new owner
-	assignSource // the old one
+	asking       // GETKEYSINSLOT
+	sending      // MIGRATE
+	assignTarget // SETSLOT NODE on the new owner
+	assignSource // SETSLOT NODE on the old owner
 	assignOthers
 	done
 )
 
-// Start begins to move a slot.
+// Start prepares m to move slot from source to target. The primaries in others are notified
+// of the new owner unless [Tool.Thrifty] is set.
 func (m *Mover) Start(slot slots.Slot, source, target slots.Owner, others []slots.Owner) {
 	*m = Mover{Tool: m.Tool, Slot: slot, Source: source, Target: target, Others: others, keys: m.keys[:0],
 		Result: Result{At: moveOf(slot, source, target)}}
 }
 
-// Drain begins to move the keys that a node has of a slot, and nothing else.
+// Drain prepares m to move the keys in slot from source to target without changing the
+// slot's owner.
 func (m *Mover) Drain(slot slots.Slot, source, target slots.Owner) {
 	m.Start(slot, source, target, nil)
 	m.Cold, m.step = true, asking
 }
 
-// Next writes the next command on an Order. It returns false when there is none any more.
+// Next stores the next command in o. It returns false when the move has finished or failed.
 func (m *Mover) Next(o *Order) bool {
 	*o = Order{Slot: m.Slot, Command: wire.SETSLOT, Keys: o.Keys[:0], Answer: Answer{Keys: o.Answer.Keys[:0]}}
 	switch m.step {
@@ -113,14 +117,14 @@ func (m *Mover) Next(o *Order) bool {
 	return !m.Over
 }
 
-// Take takes the answer to the command.
+// Take processes the reply stored in o.
 func (m *Mover) Take(o *Order) {
 	a := &o.Answer
 	if m.step == sending {
 		m.Keys += len(a.Keys)
 		m.Bytes += a.Bytes
 	}
-	// A source that has lost its last slot may be a replica of the target by now.
+	// A source that gave up its last slot may already have become a replica of the target.
 	tolerable := m.step == assignSource && a.Refusal == wire.OnlyPrimaries
 	if a.Failed() && !tolerable {
 		m.fail(a)
@@ -150,7 +154,7 @@ func (m *Mover) Take(o *Order) {
 	m.Over = m.step == done
 }
 
-// chosen takes the keys that are there.
+// setBatch selects the next batch from the keys returned by GETKEYSINSLOT.
 func (m *Mover) chosen(keys []wire.Key) {
 	m.last = m.Thrifty && len(keys) <= m.Batch
 	m.keys = append(m.keys[:0], keys[:min(len(keys), m.Batch)]...)
@@ -160,7 +164,7 @@ func (m *Mover) chosen(keys []wire.Key) {
 	}
 }
 
-// emptied returns what comes when all keys have been moved.
+// stepAfterKeys returns the step that follows once all keys have moved.
 func (m *Mover) emptied() step {
 	if m.Cold {
 		return done
@@ -168,5 +172,5 @@ func (m *Mover) emptied() step {
 	return assignTarget
 }
 
-// BetweenBatches reports whether the next command begins a batch, or the move.
+// BetweenBatches reports whether the next command starts the move or a new batch.
 func (m *Mover) BetweenBatches() bool { return m.step == asking || m.step == importing }

@@ -8,54 +8,57 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An Order is a command that an operator's tool sends to a node, and the node's answer.
+// An Order is an administrative command sent to a node by a tool such as redis-cli,
+// together with the node's reply.
 type Order struct {
-	// Command is wire.SETSLOT, ADDSLOTS, DELSLOTS, BUMPEPOCH, ClusterNodes,
-	// GETKEYSINSLOT, COUNTKEYSINSLOT, MIGRATE, MIGRATESLOTS, MIGRATIONIMPORT or
+	// Command is one of SETSLOT, ADDSLOTS, DELSLOTS, BUMPEPOCH, CLUSTER NODES,
+	// GETKEYSINSLOT, COUNTKEYSINSLOT, MIGRATE, MIGRATESLOTS, MIGRATION IMPORT and
 	// GETSLOTMIGRATIONS.
 	Command wire.Command
-	To      slots.Owner // the node that it is for
+	To      slots.Owner // node that receives the command
 	Slot    slots.Slot
-	Action  wire.SlotAction // of SETSLOT
-	Node    slots.Owner     // SETSLOT: the other end, or the owner; MIGRATE: the target
-	Count   int             // GETKEYSINSLOT: how many keys at most; GETSLOTMIGRATIONS: the task's number
-	Keys    []wire.Key      // MIGRATE: which
-	Ranges  []slots.Range   // MIGRATESLOTS, MIGRATIONIMPORT: which slots
-	Copy    bool            // MIGRATE: the source keeps the keys
-	Replace bool            // MIGRATE: what the target has of them is overwritten
-	// Timeout is, of MIGRATE, for how long the node waits for any one answer; of
-	// SETSLOT, how long replicas may take to acknowledge it. 0 is what the node has.
+	Action  wire.SlotAction // SETSLOT subcommand
+	Node    slots.Owner     // node named in the command: the migration peer or the new owner
+	Count   int             // key limit for GETKEYSINSLOT; task number for GETSLOTMIGRATIONS
+	Keys    []wire.Key      // keys to MIGRATE
+	Ranges  []slots.Range   // slots for MIGRATESLOTS and MIGRATION IMPORT
+	Copy    bool            // MIGRATE COPY: keep the keys on the source
+	Replace bool            // MIGRATE REPLACE: overwrite existing keys on the target
+	// Timeout limits how long MIGRATE waits for each reply, or how long SETSLOT waits for
+	// replicas to acknowledge it. Zero selects the node's default.
 	Timeout time.Duration
 
 	Answer Answer
 }
 
-// An Answer is what a node answers to an Order.
+// An Answer is a node's reply to an [Order].
 type Answer struct {
-	// Verdict is wire.OK, or why the node did not execute the command, or not all of
-	// it: of MIGRATE the target's, IOError, or NoKey.
+	// Verdict is wire.OK or the reason that the command failed in whole or in part. For
+	// MIGRATE it can be the target's error, an I/O error, or NOKEY.
 	Verdict wire.Verdict
-	Remote  bool         // the Verdict of MIGRATE is the target's
-	Refusal wire.Refusal // of SETSLOT
-	Keys    []wire.Key   // of GETKEYSINSLOT; of MIGRATE those that have moved
-	Count   int          // of COUNTKEYSINSLOT
-	Bytes   int64        // of the values of the keys that have moved
-	View    View         // of ClusterNodes
-	Task    Task         // of MIGRATESLOTS, MIGRATIONIMPORT and GETSLOTMIGRATIONS
+	Remote  bool         // the MIGRATE error came from the target
+	Refusal wire.Refusal // why a slot command was rejected
+	Keys    []wire.Key   // keys listed by GETKEYSINSLOT or moved by MIGRATE
+	Count   int          // result of COUNTKEYSINSLOT
+	Bytes   int64        // total size of the moved values
+	View    View         // result of CLUSTER NODES
+	Task    Task         // result of MIGRATESLOTS, MIGRATION IMPORT or GETSLOTMIGRATIONS
 }
 
-// A View is what a node says of itself in CLUSTER NODES.
+// A View is a node's own line in CLUSTER NODES: the slots it owns and the slots it is
+// migrating or importing.
 type View struct {
 	Owned []slots.Range
 	Open  []wire.OpenSlot
 }
 
-// owns reports whether a slot is among those that the node says are its own.
+// owns reports whether the node claims slot.
 func (v *View) owns(slot slots.Slot) bool {
 	return slices.ContainsFunc(v.Owned, func(r slots.Range) bool { return r.First <= slot && slot <= r.Last })
 }
 
-// open returns an open slot of the node.
+// openPeer reports whether the node is importing slot (or migrating it, if importing is
+// false), and returns the peer.
 func (v *View) open(slot slots.Slot, importing bool) (peer slots.Owner, is bool) {
 	for _, o := range v.Open {
 		if o.Slot == slot && o.Importing == importing {
@@ -65,7 +68,7 @@ func (v *View) open(slot slots.Slot, importing bool) (peer slots.Owner, is bool)
 	return slots.None, false
 }
 
-// Failed reports whether the command was not carried out.
+// Failed reports whether the reply is an error. NOKEY is not an error.
 func (a *Answer) Failed() bool {
 	return a.Refusal != wire.Accepted || a.Verdict != wire.OK && a.Verdict != wire.NoKey
 }

@@ -1,17 +1,3 @@
-// Package migration models slot migration. It has no clock and sends nothing. Its parts:
-//
-//   - planners say which slots move from where to where and in which order: those
-//     of redis-cli.c (clusterManagerCommandReshard,
-//     clusterManagerComputeReshardTable, clusterManagerCommandRebalance) and of
-//     redis-trib.rb of Redis 3 and 4, move for move. Three things are no copy: the
-//     fair rules of Rebalance, which round without leaving anything over, and the
-//     planners that look at the load of slots instead of at their number (Hottest,
-//     Isolate, Balance);
-//   - a Mover moves one slot key by key, command by command
-//     (clusterManagerMoveSlot);
-//   - a Transfer is the source's side of MIGRATE, and an Atomic a node's side of atomic slot migration;
-//   - a Fixer closes the slots that an interrupted move has left open
-//     (clusterManagerFixOpenSlot, clusterManagerFixSlotsCoverage).
 package migration
 
 import (
@@ -21,35 +7,36 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A Layout is what a planner is told of a cluster.
+// A Layout describes slot ownership in a cluster and is the input to every planner. A valid
+// layout has at least one node, lists no node twice, and assigns every slot to one of its
+// nodes.
 type Layout struct {
-	// Owners is who owns each slot: one of Nodes, or slots.None.
+	// Owners maps each slot to one of Nodes or to slots.None.
 	Owners *slots.Table
-	// Nodes are the primaries in the order in which redis-cli holds them, which
-	// decides ties: first the node that it was given, then the others as that
-	// node's CLUSTER NODES lists them.
+	// Nodes lists the primaries in redis-cli's order, which breaks ties: first the node
+	// given on the command line, then the others as that node's CLUSTER NODES lists them.
 	Nodes []slots.Owner
 }
 
-// A Move takes slots from one node to another, one after the other in ascending order.
+// A Move transfers a range of slots from Source to Target in ascending order.
 type Move struct {
 	slots.Range
 	Source, Target slots.Owner
 }
 
-// moveOf returns the move of one slot.
+// slotMove returns a Move for a single slot.
 func moveOf(slot slots.Slot, source, target slots.Owner) Move {
 	return Move{slots.Range{First: slot, Last: slot}, source, target}
 }
 
-// A Plan is what is to be done, in this order.
+// A Plan is an ordered list of slot moves.
 type Plan struct {
 	Moves   []Move
 	Outcome Outcome
-	Slot    slots.Slot // where the outcome is Bottleneck: the slot
+	Slot    slots.Slot // the oversized slot, if Outcome is Bottleneck
 }
 
-// Len returns how many slots move.
+// Len returns the number of slots that the plan moves.
 func (p *Plan) Len() int {
 	n := 0
 	for _, m := range p.Moves {
@@ -58,28 +45,28 @@ func (p *Plan) Len() int {
 	return n
 }
 
-// Outcome says what a plan comes to.
+// Outcome classifies the result of planning.
 type Outcome uint8
 
-// The outcomes.
+// Planning outcomes.
 const (
-	// Done: the plan ends in what was asked for.
+	// Done means that planning completed normally.
 	Done Outcome = iota
-	// Balanced: nothing moves, since it is good enough as it is.
+	// Balanced means that no moves are needed.
 	Balanced
-	// Bottleneck: one slot alone is more than a node's fair share. Whoever owns
-	// it is the bottleneck, wherever slots move.
+	// Bottleneck means that a single slot exceeds a node's fair share of the load, so its
+	// owner will be overloaded wherever the slot is placed.
 	Bottleneck
-	// Endless: redis-trib.rb would never come to an end, and move nothing.
+	// Endless means that redis-trib.rb would loop forever without moving anything.
 	Endless
 )
 
 var outcomeNames = [...]string{Done: "done", Balanced: "balanced", Bottleneck: "bottleneck", Endless: "endless"}
 
-// String returns the outcome in one word.
+// String returns the outcome's lowercase name.
 func (o Outcome) String() string { return outcomeNames[o] }
 
-// Move appends the move of one slot, or lengthens the last move by it.
+// Move appends a move of slot to the plan, extending the last move if possible.
 func (p *Plan) Move(slot slots.Slot, source, target slots.Owner) {
 	if n := len(p.Moves); n > 0 {
 		last := &p.Moves[n-1]
@@ -91,14 +78,14 @@ func (p *Plan) Move(slot slots.Slot, source, target slots.Owner) {
 	p.Moves = append(p.Moves, moveOf(slot, source, target))
 }
 
-// After returns the layout that a plan leads to, or an error where a move takes a
-// slot from a node that does not own it.
+// After returns the layout that results from applying p to l, leaving l unchanged. It
+// returns an error if the source of a move does not own the slot.
 func (l *Layout) After(p *Plan) (*Layout, error) {
 	owners := *l.Owners
 	for _, m := range p.Moves {
 		for slot := range slots.In(m.Range) {
 			if owners[slot] != m.Source {
-				return nil, fmt.Errorf("slot %d does not belong to node %d, from which it is to move", slot, m.Source)
+				return nil, fmt.Errorf("cannot move slot %d from node %d, which does not own it", slot, m.Source)
 			}
 			owners[slot] = m.Target
 		}
@@ -106,7 +93,7 @@ func (l *Layout) After(p *Plan) (*Layout, error) {
 	return &Layout{Owners: &owners, Nodes: l.Nodes}, nil
 }
 
-// Counts returns how many slots each of Nodes owns, in their order.
+// Counts returns the number of slots that each node owns, in the order of l.Nodes.
 func (l *Layout) Counts() []int {
 	place, counts := l.places(), make([]int, len(l.Nodes))
 	for _, owner := range l.Owners {
@@ -117,7 +104,7 @@ func (l *Layout) Counts() []int {
 	return counts
 }
 
-// places tells for a node at which place in Layout.Nodes it is.
+// A nodeIndex maps a node ID to its index in Layout.Nodes.
 type places []int32
 
 func (l *Layout) places() places {
@@ -131,7 +118,7 @@ func (l *Layout) places() places {
 	return p
 }
 
-// of returns a node's place, or -1.
+// lookup returns the index of node, or -1 if it is not in the layout.
 func (p places) of(node slots.Owner) int {
 	if int(node) >= len(p) {
 		return -1
@@ -139,32 +126,32 @@ func (p places) of(node slots.Owner) int {
 	return int(p[node])
 }
 
-// check reports what no plan can be made for. redis-cli too plans only for a
-// cluster all of whose slots are covered (clusterManagerCheckCluster).
+// check returns an error if the layout is invalid. Like redis-cli, it requires every slot
+// to be covered (clusterManagerCheckCluster).
 func (l *Layout) check() error {
 	if len(l.Nodes) == 0 {
-		return fmt.Errorf("there are no primaries")
+		return fmt.Errorf("the cluster has no primaries")
 	}
 	place, seen := l.places(), make([]bool, len(l.Nodes))
 	for _, node := range l.Nodes {
 		if node == slots.None {
-			return fmt.Errorf("number %d is no node's", slots.None)
+			return fmt.Errorf("%d is not a valid node ID", slots.None)
 		}
 		if seen[place.of(node)] {
-			return fmt.Errorf("node %d is there twice", node)
+			return fmt.Errorf("node %d is listed twice", node)
 		}
 		seen[place.of(node)] = true
 	}
 	for slot, owner := range l.Owners {
 		if owner == slots.None {
-			return fmt.Errorf("slot %d belongs to nobody; every slot needs an owner before any of them can move", slot)
+			return fmt.Errorf("slot %d has no owner; all slots must be covered before any can be moved", slot)
 		}
 		if place.of(owner) < 0 {
-			return fmt.Errorf("slot %d belongs to node %d, which is no primary of this cluster", slot, owner)
+			return fmt.Errorf("slot %d belongs to node %d, which is not a primary in this cluster", slot, owner)
 		}
 	}
 	return nil
 }
 
-// has reports whether a node is one of the layout's.
+// has reports whether node is in the layout.
 func (l *Layout) has(node slots.Owner) bool { return slices.Contains(l.Nodes, node) }

@@ -9,8 +9,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// valid checks what holds for every plan: a slot moves from the node that owns it and to another one of the cluster,
-// and none moves twice. It returns what the plan leads to.
+// checkPlan verifies that every move takes a slot from its owner to a different node in the
+// layout and that no slot moves twice. It returns the resulting layout.
 func valid(t *rapid.T, l *Layout, p *Plan, err error) *Layout {
 	if err != nil {
 		t.Fatal(err)
@@ -22,7 +22,7 @@ func valid(t *rapid.T, l *Layout, p *Plan, err error) *Layout {
 	moved := make([]bool, slots.Count)
 	for _, m := range p.Moves {
 		if m.Source == m.Target || !l.has(m.Target) || m.Last < m.First {
-			t.Fatalf("a move %+v", m)
+			t.Fatalf("invalid move %+v", m)
 		}
 		for slot := range slots.In(m.Range) {
 			if moved[slot] {
@@ -34,16 +34,16 @@ func valid(t *rapid.T, l *Layout, p *Plan, err error) *Layout {
 	return end
 }
 
-// weights draws a weight of each node, not all 0.
+// drawWeights generates a weight for each node, at least one of them nonzero.
 func weights(t *rapid.T, nodes int) []Decimal {
 	weight := rapid.SampledFrom([]Decimal{0, One, One, 3 * One / 2, 4 * One, One / 3})
 	w := rapid.SliceOfN(weight, nodes, nodes).Draw(t, "weights")
-	w[rapid.IntRange(0, nodes-1).Draw(t, "node that has weight")] = 2 * One
+	w[rapid.IntRange(0, nodes-1).Draw(t, "node with nonzero weight")] = 2 * One
 	return w
 }
 
-// The fair rules end with one of the two whole numbers next to each node's share,
-// with as few moves as any such plan can have.
+// The fair rules give each node its share, rounded up or down, in the fewest possible
+// moves.
 func TestFairIsFairAndFewest(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := layouts(t)
@@ -57,19 +57,19 @@ func TestFairIsFairAndFewest(t *testing.T) {
 		for i, n := range end.Counts() {
 			if down := int(slots.Count * r.Weights[i] / total); n < down || n > down+1 ||
 				n == down+1 && slots.Count*r.Weights[i]%total == 0 {
-				t.Fatalf("node %d of weight %d has %d slots, its share is %d", i, r.Weights[i], n, down)
+				t.Fatalf("node %d with weight %d has %d slots, want its share of %d", i, r.Weights[i], n, down)
 			}
 		}
 		if want := fewest(l.Counts(), r.Weights, total); p.Len() != want {
-			t.Fatalf("%d slots move, where %d suffice", p.Len(), want)
+			t.Fatalf("plan moves %d slots, want %d", p.Len(), want)
 		}
 		if (p.Len() == 0) != (p.Outcome == Balanced) {
-			t.Fatalf("%d slots move, and the outcome is %v", p.Len(), p.Outcome)
+			t.Fatalf("plan moves %d slots but has outcome %v", p.Len(), p.Outcome)
 		}
 	})
 }
 
-// fewest tries every way to round the shares, and returns how many slots move at least.
+// minMoves returns the minimum number of moves over all ways of rounding the shares.
 func fewest(counts []int, weights []Decimal, total Decimal) int {
 	best := slots.Count + 1
 	for up := range 1 << len(counts) {
@@ -82,7 +82,7 @@ func fewest(counts []int, weights []Decimal, total Decimal) int {
 			sum += due
 			moves += max(0, n-due)
 			if up>>i&1 == 1 && slots.Count*weights[i]%total == 0 {
-				sum = -1 << 20 // nothing to round
+				sum = -1 << 20 // an exact share cannot be rounded up
 			}
 		}
 		if sum == slots.Count {
@@ -92,8 +92,8 @@ func fewest(counts []int, weights []Decimal, total Decimal) int {
 	return best
 }
 
-// Whatever programs do about rounding: who has too much ends with its share rounded down or, where slots are left over,
-// with some more; of weight 0 in redis-cli, with none.
+// With the rules of the real tools, a node never overshoots its share by more than the
+// rounding error, and redis-cli always brings a donor down to its share.
 func TestProgramsRebalance(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := layouts(t)
@@ -109,14 +109,14 @@ func TestProgramsRebalance(t *testing.T) {
 		p, err := Rebalance(l, r)
 		if total == 0 {
 			if err == nil {
-				t.Fatal("nobody has weight, and there is a plan")
+				t.Fatal("all weights are 0: got a plan, want an error")
 			}
 			return
 		}
 		end := valid(t, l, p, err)
 		if p.Outcome != Done {
 			if len(p.Moves) > 0 {
-				t.Fatalf("%d moves, and the outcome is %v", len(p.Moves), p.Outcome)
+				t.Fatalf("plan has %d moves but outcome %v", len(p.Moves), p.Outcome)
 			}
 			return
 		}
@@ -125,18 +125,19 @@ func TestProgramsRebalance(t *testing.T) {
 			switch {
 			case before[i] == 0 && !r.UseEmpty:
 				if n != 0 {
-					t.Fatalf("node %d was empty and has %d slots", i, n)
+					t.Fatalf("empty node %d received %d slots, want 0", i, n)
 				}
 			case n < before[i] && n < due-1, n > before[i] && n > due+len(l.Nodes)+1:
-				t.Fatalf("node %d had %d slots, has %d, its share is %d", i, before[i], n, due)
+				t.Fatalf("node %d went from %d to %d slots, want about %d", i, before[i], n, due)
 			case name == "redis-cli" && before[i] > due+1 && n > due+1:
-				t.Fatalf("node %d had %d slots and keeps %d, its share is %d", i, before[i], n, due)
+				t.Fatalf("node %d had %d slots and kept %d, want about %d", i, before[i], n, due)
 			}
 		}
 	})
 }
 
-// A drained node ends with nothing, under all rules that come to an end and leave nothing over.
+// The redis-cli and fair rules leave drained nodes empty, apart from the exception noted
+// below.
 func TestDrainLeavesNothing(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := layouts(t)
@@ -149,21 +150,21 @@ func TestDrainLeavesNothing(t *testing.T) {
 		most := 0
 		empty := func(node slots.Owner) bool { return !slices.Contains(l.Owners[:], node) }
 		if rules == "redis-cli" && slices.ContainsFunc(nodes, empty) {
-			most = len(l.Nodes) - 1 // what rounding leaves over may go to who has nothing, whatever its weight
+			most = len(l.Nodes) - 1 // redis-cli can give leftover slots to an empty node even at weight 0
 		}
 		if left := valid(t, l, p, err).countOf(nodes); left > most {
-			t.Fatalf("nodes %d are left %d slots", nodes, left)
+			t.Fatalf("drained nodes %d still own %d slots", nodes, left)
 		}
 		target := l.Nodes[slices.IndexFunc(l.Nodes, func(n slots.Owner) bool { return !slices.Contains(nodes, n) })]
 		p, err = DrainTo(l, nodes, target)
 		if end := valid(t, l, p, err); end.countOf(nodes) > 0 || p.Len() != l.countOf(nodes) {
-			t.Fatalf("%d slots of nodes %d go to node %d", p.Len(), nodes, target)
+			t.Fatalf("plan moves %d slots from nodes %d to node %d, want all of their slots", p.Len(), nodes, target)
 		}
 	})
 }
 
-// Reshard moves what was asked for, but for less than a slot a source that rounding
-// takes off, and never more than there is.
+// Reshard moves the requested number of slots, less up to one per node for rounding, and
+// never more than the sources own.
 func TestReshardCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := layouts(t)
@@ -188,16 +189,16 @@ func TestReshardCount(t *testing.T) {
 		}
 		for _, m := range p.Moves {
 			if m.Target != target || sources != nil && !slices.Contains(sources, m.Source) {
-				t.Fatalf("a move %+v", m)
+				t.Fatalf("unexpected move %+v", m)
 			}
 		}
 		if most := min(count, there); p.Len() > most || p.Len() < most-len(l.Nodes) {
-			t.Fatalf("%d slots move, where %d were asked for and there are %d", p.Len(), count, there)
+			t.Fatalf("plan moves %d slots; %d were requested and %d are available", p.Len(), count, there)
 		}
 	})
 }
 
-// What no plan can be made for is an error, and none is made.
+// Every planner rejects invalid input with an error.
 func TestWhatCannotBePlanned(t *testing.T) {
 	orphan := onFirst(2)
 	orphan.Owners[77] = slots.None
@@ -215,31 +216,31 @@ func TestWhatCannotBePlanned(t *testing.T) {
 	huge := new(SlotUsage)
 	huge[3], huge[4] = 1<<62, 1<<62
 	for name, plan := range map[string]func() (*Plan, error){
-		"nobody":              func() (*Plan, error) { return Rebalance(&Layout{Owners: new(slots.Table)}, usual) },
-		"no owner":            func() (*Plan, error) { return Rebalance(orphan, usual) },
-		"a stranger":          func() (*Plan, error) { return Rebalance(stranger, usual) },
-		"a node twice":        func() (*Plan, error) { return Rebalance(twice, usual) },
-		"no weight":           func() (*Plan, error) { return Rebalance(good, with(0, 0, 0)) },
-		"a weight below 0":    func() (*Plan, error) { return Rebalance(good, with(1, 1, -1)) },
-		"too few weights":     func() (*Plan, error) { return Rebalance(good, with(1, 1)) },
-		"nobody's reshard":    func() (*Plan, error) { return Reshard(good, nil, 7, 10) },
-		"from nobody":         func() (*Plan, error) { return Reshard(good, []slots.Owner{7}, 0, 10) },
-		"to itself":           func() (*Plan, error) { return Reshard(good, []slots.Owner{0}, 0, 10) },
-		"a source twice":      func() (*Plan, error) { return Reshard(good, []slots.Owner{0, 0}, 1, 10) },
-		"no slots":            func() (*Plan, error) { return Reshard(good, nil, 0, 0) },
-		"too many slots":      func() (*Plan, error) { return Reshard(good, nil, 0, slots.Count+1) },
-		"drain of nobody":     func() (*Plan, error) { return Drain(good, []slots.Owner{7}, usual) },
-		"drain to nobody":     func() (*Plan, error) { return DrainTo(good, []slots.Owner{0}, 7) },
-		"drain of all":        func() (*Plan, error) { return Drain(onFirst(1), []slots.Owner{0}, usual) },
-		"a load below 0":      func() (*Plan, error) { return Balance(good, negative, 0) },
-		"a load beyond count": func() (*Plan, error) { return Hottest(good, huge, 1) },
-		"no moves":            func() (*Plan, error) { return Hottest(good, load, 0) },
-		"a limit below 0":     func() (*Plan, error) { return Balance(good, load, -1) },
-		"no such slot":        func() (*Plan, error) { return Isolate(good, load, slots.Count) },
-		"one alone":           func() (*Plan, error) { return Isolate(onFirst(1), load, 0) },
+		"no nodes":              func() (*Plan, error) { return Rebalance(&Layout{Owners: new(slots.Table)}, usual) },
+		"uncovered slot":        func() (*Plan, error) { return Rebalance(orphan, usual) },
+		"unknown owner":         func() (*Plan, error) { return Rebalance(stranger, usual) },
+		"duplicate node":        func() (*Plan, error) { return Rebalance(twice, usual) },
+		"all weights zero":      func() (*Plan, error) { return Rebalance(good, with(0, 0, 0)) },
+		"negative weight":       func() (*Plan, error) { return Rebalance(good, with(1, 1, -1)) },
+		"too few weights":       func() (*Plan, error) { return Rebalance(good, with(1, 1)) },
+		"unknown target":        func() (*Plan, error) { return Reshard(good, nil, 7, 10) },
+		"unknown source":        func() (*Plan, error) { return Reshard(good, []slots.Owner{7}, 0, 10) },
+		"source is target":      func() (*Plan, error) { return Reshard(good, []slots.Owner{0}, 0, 10) },
+		"duplicate source":      func() (*Plan, error) { return Reshard(good, []slots.Owner{0, 0}, 1, 10) },
+		"no slots":              func() (*Plan, error) { return Reshard(good, nil, 0, 0) },
+		"too many slots":        func() (*Plan, error) { return Reshard(good, nil, 0, slots.Count+1) },
+		"drain unknown node":    func() (*Plan, error) { return Drain(good, []slots.Owner{7}, usual) },
+		"drain to unknown node": func() (*Plan, error) { return DrainTo(good, []slots.Owner{0}, 7) },
+		"drain all nodes":       func() (*Plan, error) { return Drain(onFirst(1), []slots.Owner{0}, usual) },
+		"negative usage":        func() (*Plan, error) { return Balance(good, negative, 0) },
+		"usage overflow":        func() (*Plan, error) { return Hottest(good, huge, 1) },
+		"no moves":              func() (*Plan, error) { return Hottest(good, load, 0) },
+		"negative tolerance":    func() (*Plan, error) { return Balance(good, load, -1) },
+		"no such slot":          func() (*Plan, error) { return Isolate(good, load, slots.Count) },
+		"single primary":        func() (*Plan, error) { return Isolate(onFirst(1), load, 0) },
 	} {
 		if p, err := plan(); err == nil {
-			t.Errorf("%s: a plan of %d moves", name, len(p.Moves))
+			t.Errorf("%s: got a plan with %d moves, want an error", name, len(p.Moves))
 		}
 	}
 }

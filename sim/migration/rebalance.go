@@ -9,32 +9,36 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Rebalancing says how slots are to be balanced.
+// Rebalancing holds the options for [Rebalance] and [Drain].
 type Rebalancing struct {
 	Rules Rules
-	// Weights are the nodes' weights, in the order of Layout.Nodes, from 0 to
-	// DecimalMax; nil is One for each.
+	// Weights holds each node's weight, from 0 to [DecimalMax], in the order of
+	// Layout.Nodes. If nil, every node has weight [One].
 	Weights []Decimal
-	// Threshold is by how many per cent of the slots that it owns a node's share
-	// may be off before anything moves (--cluster-threshold). With 0 redis-cli
-	// never moves anything; the fair rules then always do.
+	// Threshold is the percentage by which some node's share must differ from its current
+	// slot count before anything moves (--cluster-threshold). A threshold of 0 disables
+	// rebalancing in redis-cli, whereas the fair rules then correct any imbalance.
 	Threshold Decimal
-	// UseEmpty: nodes without slots take part ("--cluster-use-empty-masters").
+	// UseEmpty includes primaries that own no slots (--cluster-use-empty-masters).
 	UseEmpty bool
 }
 
-// A party is a node that takes part in a rebalancing.
+// A participant is a node included in a rebalance.
 type party struct {
 	node    slots.Owner
-	count   int // slots that it owns
+	count   int // slots it owns now
 	weight  Decimal
-	due     int // slots that it is to own
-	balance int // slots to give; negative: to get
+	due     int // slots it should own
+	balance int // slots to give away, or to receive if negative
 }
 
-// Rebalance plans what redis-cli --cluster rebalance does, or what other rules make
-// of it (clusterManagerCommandRebalance). Ties in balance stay in the order of
-// Layout.Nodes, as they do with the merge sort that glibc's qsort is.
+// Rebalance plans the moves that redis-cli --cluster rebalance would make
+// (clusterManagerCommandRebalance), or those of the variant selected by r.Rules. Nodes with
+// equal imbalance keep their order in l.Nodes, because glibc's qsort is a stable merge
+// sort.
+//
+// It returns an error if the layout is invalid, if the weights are out of range or do not
+// match the nodes, or if all participating nodes have weight 0.
 func Rebalance(l *Layout, r Rebalancing) (*Plan, error) {
 	if err := l.check(); err != nil {
 		return nil, err
@@ -62,10 +66,10 @@ func Rebalance(l *Layout, r Rebalancing) (*Plan, error) {
 	return p, nil
 }
 
-// parties returns the nodes that take part.
+// participants returns the nodes included in the rebalance.
 func (r *Rebalancing) parties(l *Layout) ([]party, error) {
 	if r.Weights != nil && len(r.Weights) != len(l.Nodes) {
-		return nil, fmt.Errorf("%d weights for %d nodes", len(r.Weights), len(l.Nodes))
+		return nil, fmt.Errorf("got %d weights for %d nodes", len(r.Weights), len(l.Nodes))
 	}
 	var parties []party
 	total := Decimal(0)
@@ -75,7 +79,7 @@ func (r *Rebalancing) parties(l *Layout) ([]party, error) {
 			weight = r.Weights[i]
 		}
 		if weight < 0 || weight > DecimalMax {
-			return nil, fmt.Errorf("node %d has a weight outside 0 to %d", l.Nodes[i], DecimalMax/One)
+			return nil, fmt.Errorf("the weight of node %d must be between 0 and %d", l.Nodes[i], DecimalMax/One)
 		}
 		if count > 0 || r.UseEmpty {
 			parties = append(parties, party{node: l.Nodes[i], count: count, weight: weight})
@@ -83,12 +87,13 @@ func (r *Rebalancing) parties(l *Layout) ([]party, error) {
 		}
 	}
 	if total == 0 {
-		return nil, fmt.Errorf("every node that takes part has weight 0: there is nowhere to put the slots")
+		return nil, fmt.Errorf("all participating nodes have weight 0, so no node can receive the slots")
 	}
 	return parties, nil
 }
 
-// shares computes what each party is due as the programs do, rounded down.
+// setQuotas computes each participant's quota, rounded down, using the same floating-point
+// arithmetic as the real tool.
 func (r Rules) shares(parties []party) {
 	single, double := float32(0), float64(0)
 	for _, p := range parties {
@@ -106,10 +111,12 @@ func (r Rules) shares(parties []party) {
 	}
 }
 
-// float returns a decimal as strtod reads it: the division of two numbers that are exact is rounded once.
+// float converts d to the value that strtod would parse. Both operands are exact, so the
+// result is rounded only once.
 func (d Decimal) float() float64 { return float64(d) / float64(One) }
 
-// over reports whether a party is off its share by more than the threshold.
+// exceedsThreshold reports whether p's slot count is far enough from its quota to trigger a
+// rebalance.
 func (r *Rebalancing) over(p party) bool {
 	switch {
 	case r.Threshold == 0:
@@ -124,7 +131,8 @@ func (r *Rebalancing) over(p party) bool {
 	return float32(off) > float32(r.Threshold.float())
 }
 
-// round hands out what rounding left over, one slot a party and round. It reports whether that comes to an end.
+// distributeRemainder hands out the slots left over by rounding down, one per eligible
+// participant per pass. It returns false if the real tool would loop forever.
 func (r Rules) round(parties []party) bool {
 	left := 0
 	for _, p := range parties {
@@ -149,8 +157,9 @@ func (r Rules) round(parties []party) bool {
 	return true
 }
 
-// pair appends moves from the back of the parties, which have too much, to the
-// front, which has too little, until the two meet. Sources give their lowest slots.
+// addBalancingMoves pairs donors at the end of the sorted participants with receivers at
+// the start, and appends moves until the two ends meet. Donors give up their lowest slots
+// first.
 func (p *Plan) pair(owners slots.Table, parties []party) {
 	for target, source := 0, len(parties)-1; target < source; {
 		t, s := &parties[target], &parties[source]

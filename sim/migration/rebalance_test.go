@@ -9,7 +9,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// onFirst returns a layout of so many nodes, of which the first has all slots.
+// allOnFirst returns a layout with the given number of nodes in which node 0 owns every
+// slot.
 func onFirst(nodes int) *Layout {
 	l := &Layout{Owners: new(slots.Table)}
 	for i := range nodes {
@@ -18,7 +19,7 @@ func onFirst(nodes int) *Layout {
 	return l
 }
 
-// after plans and returns what the plan leads to.
+// mustRebalance returns the rebalancing plan for l and the resulting layout.
 func after(t rapid.TB, l *Layout, r Rebalancing) (*Plan, *Layout) {
 	t.Helper()
 	p, err := Rebalance(l, r)
@@ -36,13 +37,14 @@ func rulesOf(t rapid.TB, name string) Rules {
 	t.Helper()
 	r, _, ok := RulesOf(name)
 	if !ok {
-		t.Fatalf("there are no rules %s", name)
+		t.Fatalf("unknown rules %q", name)
 	}
 	return r
 }
 
-// All slots of one primary are spread over 201, and then one of them is to have none: what somebody reported of
-// redis-trib.rb, which left 184 slots on the first primary, 81 on each of the others, and then never came to an end.
+// This reproduces a redis-trib.rb bug report. Spreading one primary's slots over 201
+// primaries left 184 on the first and 81 on each of the others, and then draining one of
+// them looped forever. The fair rules have neither problem.
 func TestRebalanceOf201(t *testing.T) {
 	one := onFirst(201)
 	_, trib := after(t, one,
@@ -64,7 +66,7 @@ func TestRebalanceOf201(t *testing.T) {
 		t.Errorf("the fair rules leave %d to %d slots, want 81 and 82", least, most)
 	}
 	if surplus := slots.Count - counts[0]; p.Len() != surplus || counts[0] != 82 {
-		t.Errorf("%d slots move, where the first node has a surplus of %d and keeps %d", p.Len(), surplus, counts[0])
+		t.Errorf("plan moves %d slots, want %d; first node keeps %d, want 82", p.Len(), surplus, counts[0])
 	}
 	for _, l := range []*Layout{trib, even} {
 		fair.Weights = noSecond
@@ -72,34 +74,34 @@ func TestRebalanceOf201(t *testing.T) {
 		others := slices.Delete(end.Counts(), 1, 2)
 		least, most := slices.Min(others), slices.Max(others)
 		if got := end.Counts()[1]; got != 0 || most-least > 1 {
-			t.Errorf("weight 0 ends with %d slots, the others with %d to %d", got, least, most)
+			t.Errorf("drained node has %d slots, want 0; the others have %d to %d, want a spread of at most 1", got, least, most)
 		}
 		surplus := 0
 		for i, before := range l.Counts() {
 			surplus += max(0, before-end.Counts()[i])
 		}
 		if p.Len() != surplus {
-			t.Errorf("%d slots move for surpluses of %d", p.Len(), surplus)
+			t.Errorf("plan moves %d slots, want %d", p.Len(), surplus)
 		}
 	}
 }
 
-// Four primaries with 4096 slots each, of which the first is to have none:
-// redis-trib.rb of Redis 3 left it slot 12287, as somebody showed in CLUSTER NODES.
+// This reproduces a bug report: draining one of four primaries with 4096 slots each,
+// redis-trib.rb in Redis 3 left slot 12287 behind.
 func TestTribLeavesASlotBehind(t *testing.T) {
 	l := layout(t, "N2 N3 N4", "0-1364 5461-6826 10923-12287", "12288-16383", "6827-10922", "1365-5460")
 	_, end := after(t, l, Rebalancing{Rules: rulesOf(t, "redis-trib-3"), Threshold: DefaultThreshold,
 		Weights: []Decimal{0, One, One, One}})
 	if got := slots.Ranges(end.Owners, 0); !slices.Equal(got, []slots.Range{{First: 12287, Last: 12287}}) {
-		t.Errorf("it keeps %v, want 12287", got)
+		t.Errorf("drained node keeps %v, want 12287", got)
 	}
 	if got := end.Counts(); !slices.Equal(got, []int{1, 5461, 5461, 5461}) {
-		t.Errorf("they have %v slots", got)
+		t.Errorf("slot counts = %v, want [1 5461 5461 5461]", got)
 	}
 }
 
-// layouts draws clusters of up to nine primaries, numbered and listed in any order,
-// whose slots lie in up to forty runs; some have none.
+// drawLayout generates a cluster of up to nine primaries in random order, with the slots
+// split into up to 40 ranges. Some primaries may own no slots.
 func layouts(t *rapid.T) *Layout {
 	l := &Layout{Owners: new(slots.Table)}
 	order := rapid.Permutation([]slots.Owner{0, 1, 2, 3, 4, 5, 6, 7, 8}).Draw(t, "order")

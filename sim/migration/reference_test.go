@@ -12,8 +12,9 @@ import (
 	"hotslot/sim/slots"
 )
 
-// layout makes a layout of what redis-cli's transcripts tell: the slots of N1, N2 and so on, and the order of CLUSTER
-// NODES at N1, which redis-cli was given. N1 is node 0.
+// parseLayout builds a layout from a redis-cli transcript. The order argument lists the
+// nodes as CLUSTER NODES on N1 does, and ranges holds the slots of N1, N2 and so on. N1 is
+// node 0 and is the node passed to redis-cli.
 func layout(t *testing.T, order string, ranges ...string) *Layout {
 	t.Helper()
 	l := &Layout{Owners: new(slots.Table), Nodes: []slots.Owner{0}}
@@ -39,7 +40,7 @@ func layout(t *testing.T, order string, ranges ...string) *Layout {
 	return l
 }
 
-// nodeOf returns the number of a node such as N1.
+// parseNode converts a name such as N1 to a node ID.
 func nodeOf(t *testing.T, name string) slots.Owner {
 	t.Helper()
 	return slots.Owner(atoi(t, strings.TrimPrefix(name, "N")) - 1)
@@ -54,8 +55,8 @@ func atoi(t *testing.T, text string) int {
 	return n
 }
 
-// told tells a plan in the words of redis-cli rebalance, whose moves are all the
-// slots between two nodes that come one after the other.
+// formatMoves summarizes p as redis-cli rebalance does, merging consecutive moves between
+// the same two nodes.
 func told(p *Plan) []string {
 	var lines []string
 	for i := 0; i < len(p.Moves); {
@@ -68,7 +69,8 @@ func told(p *Plan) []string {
 	return lines
 }
 
-// moved returns the ranges that belong to somebody else than before, as the rows of the CSV files have them.
+// changedRanges returns the slot ranges whose owner changed, formatted like the rows of the
+// CSV files.
 func moved(before, after *slots.Table) []string {
 	var rows []string
 	for first := 0; first < slots.Count; first++ {
@@ -86,19 +88,19 @@ func moved(before, after *slots.Table) []string {
 	return rows
 }
 
-// A transcript is one call of redis-cli 7.0.15 on a real cluster.
+// A transcript records one invocation of redis-cli 7.0.15 against a real cluster.
 type transcript struct {
 	name   string
 	layout *Layout
 	plan   func(*Layout) (*Plan, error)
-	moves  []string // "Moving n slots from … to …", in order; for reshard what its list of single slots comes to
+	moves  []string // the "Moving n slots" lines in order; for reshard, totals of its per-slot list
 }
 
 func reshard(sources []slots.Owner, target slots.Owner, count int) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) { return Reshard(l, sources, target, count) }
 }
 
-// rebalance plans as redis-cli does with weights in the order of the layout.
+// rebalance returns a planner that uses the redis-cli rules. Weights are in layout order.
 func rebalance(threshold Decimal, useEmpty bool, weights ...Decimal) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) {
 		return Rebalance(l, Rebalancing{Rules: DefaultRules(), Weights: weights, Threshold: threshold,
@@ -167,7 +169,8 @@ func transcripts(t *testing.T) []transcript {
 	}
 }
 
-// What redis-cli 7.0.15 moved on real clusters, slot by slot and in its order.
+// The planners must move the same slots in the same order as redis-cli 7.0.15 did on real
+// clusters.
 func TestAgainstRedisCLI(t *testing.T) {
 	want := map[string][]string{}
 	for _, file := range []string{"testdata/rebalance_moves.csv", "testdata/drain_moves.csv"} {
@@ -198,15 +201,15 @@ func TestAgainstRedisCLI(t *testing.T) {
 				t.Errorf("moved %v, want %v", got, want[tt.name])
 			}
 			if got := told(p); !slices.Equal(got, tt.moves) {
-				t.Errorf("moves in the order %v, want %v", got, tt.moves)
+				t.Errorf("move order is %v, want %v", got, tt.moves)
 			}
 			if (p.Outcome == Balanced) != (len(tt.moves) == 0) {
-				t.Errorf("the outcome is %v", p.Outcome)
+				t.Errorf("unexpected outcome %v", p.Outcome)
 			}
 		})
 		delete(want, tt.name)
 	}
 	for name := range want {
-		t.Errorf("%s: not planned", name)
+		t.Errorf("%s: recorded in testdata but has no test case", name)
 	}
 }

@@ -9,18 +9,22 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Reshard plans what redis-cli --cluster reshard does: so many slots move to a target, from the given sources or, if
-// there are none given, from all other primaries. As there, rounding can make it a few slots fewer than count, and
-// sources that have fewer than that give all they have (clusterManagerCommandReshard).
+// Reshard plans to move count slots from sources to target, like redis-cli --cluster
+// reshard (clusterManagerCommandReshard). If sources is nil, all other primaries are used.
+// As in redis-cli, rounding can leave the plan a few slots short, and sources that own
+// fewer than count slots in total give up all of them.
+//
+// It returns an error if the layout is invalid, count is not between 1 and 16,384, a node
+// is not in the layout, or a source is repeated or is also the target.
 func Reshard(l *Layout, sources []slots.Owner, target slots.Owner, count int) (*Plan, error) {
 	if err := l.check(); err != nil {
 		return nil, err
 	}
 	switch {
 	case !l.has(target):
-		return nil, fmt.Errorf("the target, node %d, is no primary of this cluster", target)
+		return nil, fmt.Errorf("target node %d is not a primary in this cluster", target)
 	case count < 1 || count > slots.Count:
-		return nil, fmt.Errorf("%d slots cannot move: from 1 to %d", count, slots.Count)
+		return nil, fmt.Errorf("cannot move %d slots: the count must be between 1 and %d", count, slots.Count)
 	}
 	if sources == nil {
 		sources = slices.DeleteFunc(slices.Clone(l.Nodes), func(n slots.Owner) bool { return n == target })
@@ -28,11 +32,11 @@ func Reshard(l *Layout, sources []slots.Owner, target slots.Owner, count int) (*
 	for i, source := range sources {
 		switch {
 		case !l.has(source):
-			return nil, fmt.Errorf("a source, node %d, is no primary of this cluster", source)
+			return nil, fmt.Errorf("source node %d is not a primary in this cluster", source)
 		case source == target:
 			return nil, fmt.Errorf("node %d cannot be both source and target", source)
 		case slices.Contains(sources[:i], source):
-			return nil, fmt.Errorf("node %d is a source twice", source)
+			return nil, fmt.Errorf("source node %d is listed twice", source)
 		}
 	}
 	p := new(Plan)
@@ -40,10 +44,11 @@ func Reshard(l *Layout, sources []slots.Owner, target slots.Owner, count int) (*
 	return p, nil
 }
 
-// reshard appends what clusterManagerComputeReshardTable lists. Sources come in the order of how many slots they own,
-// most first; ties stay in the order given, as they do with the merge sort that glibc's qsort is. Each gives its share
-// of the slots in proportion to what it owns, the first of them rounded up, the others down, its lowest slots first, in
-// floats of 32 bits.
+// reshard appends the moves computed by clusterManagerComputeReshardTable. Sources are
+// sorted by slot count, largest first, and ties keep their input order as they do with
+// glibc's qsort. Each source gives up its lowest slots, in proportion to the number it
+// owns. Shares are computed in float32 and rounded up for the first source and down for the
+// rest.
 func (p *Plan) reshard(owners slots.Table, sources []slots.Owner, target slots.Owner, count int) {
 	type source struct {
 		node slots.Owner
@@ -73,7 +78,7 @@ func (p *Plan) reshard(owners slots.Table, sources []slots.Owner, target slots.O
 	}
 }
 
-// slotsOf returns the slots that a node owns, in ascending order.
+// slotsOf returns the slots that node owns, in ascending order.
 func slotsOf(owners *slots.Table, node slots.Owner) []slots.Slot {
 	return slices.Collect(owners.Owned(node).All)
 }

@@ -2,42 +2,43 @@ package migration
 
 import "math"
 
-// A Decimal is a number with up to six digits behind the point, in millionths:
-// what people type as weight or as percentage.
+// A Decimal is a fixed-point number with six decimal places, used for weights and
+// percentages entered by users.
 type Decimal int64
 
-// Values of a Decimal.
+// Decimal constants.
 const (
 	One              Decimal = 1_000_000
-	DefaultThreshold         = 2 * One // per cent; redis-cli.c: CLUSTER_MANAGER_REBALANCE_THRESHOLD
+	DefaultThreshold         = 2 * One // in percent; CLUSTER_MANAGER_REBALANCE_THRESHOLD in redis-cli.c
 	DecimalMax               = 1_000_000 * One
 )
 
-// DecimalOf rounds a number to a Decimal.
+// DecimalOf returns the Decimal nearest to x.
 func DecimalOf(x float64) Decimal { return Decimal(math.Round(x * float64(One))) }
 
-// Rules are what programs that rebalance do differently.
+// Rules captures the differences between rebalancing tools.
 type Rules struct {
-	// Fair: shares are computed without rounding, and every node ends with one
-	// of the two whole numbers next to its share. All else is what programs do.
+	// Fair computes exact shares and gives every node its share rounded up or down. The
+	// other fields reproduce the behavior of real tools.
 	Fair bool
-	// Doubles: shares are computed in floats of 64 bits, else of 32.
+	// Doubles computes shares in float64 instead of float32.
 	Doubles bool
-	// Rounding says to whom the slots go that rounding leaves over.
+	// Rounding selects which nodes receive the slots left over by rounding.
 	Rounding Rounding
-	// EmptyDue is how many slots an empty node may be due and still be within
-	// the threshold.
+	// EmptyDue is the largest quota that an empty node can have without triggering a
+	// rebalance.
 	EmptyDue int
 }
 
-// Rounding says to which nodes the slots go that are left over because every share is rounded down.
+// Rounding selects which nodes receive the slots left over after every share is rounded
+// down.
 type Rounding uint8
 
-// The kinds of rounding.
+// Rounding modes.
 const (
-	ToNobody    Rounding = iota // they stay where they are
-	ToReceivers                 // one by one to nodes that get slots anyway; if there are none, this never ends
-	ToAnybody                   // and to nodes that would keep what they have
+	ToNobody    Rounding = iota // leftover slots stay where they are
+	ToReceivers                 // to nodes already receiving slots; loops forever if there are none
+	ToAnybody                   // to receiving nodes and to nodes exactly at their quota
 )
 
 var rules = []struct {
@@ -46,18 +47,19 @@ var rules = []struct {
 	rules Rules
 }{
 	{"redis-cli",
-		"redis-cli --cluster rebalance of Redis 7 and 8, move for move", Rules{Rounding: ToAnybody, EmptyDue: 1}},
-	{"redis-trib-4", "redis-trib.rb rebalance of Redis 4, which may never end",
+		"the exact moves of redis-cli --cluster rebalance in Redis 7 and 8", Rules{Rounding: ToAnybody, EmptyDue: 1}},
+	{"redis-trib-4", "redis-trib.rb rebalance in Redis 4, which can loop forever",
 		Rules{Doubles: true, Rounding: ToReceivers}},
-	{"redis-trib-3", "redis-trib.rb rebalance of Redis 3, which leaves slots over",
+	{"redis-trib-3", "redis-trib.rb rebalance in Redis 3, which can leave slots behind",
 		Rules{Doubles: true, Rounding: ToNobody}},
-	{"fair", "no two nodes of a weight differ by more than a slot, with the fewest moves", Rules{Fair: true}},
+	{"fair", "the fewest moves that leave equally weighted nodes within one slot of each other", Rules{Fair: true}},
 }
 
-// DefaultRules returns the rules of redis-cli in Redis 7.
+// DefaultRules returns the rules that redis-cli uses in Redis 7.
 func DefaultRules() Rules { return rules[0].rules }
 
-// RulesOf returns the rules of a name, and what there is to say about them.
+// RulesOf returns the named rules and a one-line description. It returns false if the name
+// is unknown.
 func RulesOf(name string) (r Rules, about string, ok bool) {
 	for _, known := range rules {
 		if known.name == name {
@@ -67,7 +69,7 @@ func RulesOf(name string) (r Rules, about string, ok bool) {
 	return Rules{}, "", false
 }
 
-// RulesNames returns the names of all rules.
+// RulesNames returns the names accepted by [RulesOf].
 func RulesNames() []string {
 	var names []string
 	for _, known := range rules {

@@ -11,42 +11,43 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An Export is an atomic migration at the source (slotMigrationJob, asmTask).
+// An Export is the source's side of an atomic migration (slotMigrationJob in Valkey,
+// asmTask in Redis).
 type Export struct {
 	Task     *Task
 	conn     uint32
 	slots    slots.Set
-	inFlight int64            // bytes that the target has not answered
-	output   replication.Part // writes that have not been sent
-	over     sim.Time         // since when they are above the soft limit; sim.Never
-	heard    sim.Time         // when the target answered last
-	told     sim.Time         // when something was sent last
-	paused   sim.Time         // since when writes wait
-	until    sim.Time         // for how long they do at most
-	drained  bool             // the target has been told that there are no more
+	inFlight int64            // bytes sent but not yet acknowledged
+	output   replication.Part // buffered writes not yet sent
+	over     sim.Time         // when output reached the soft limit, or sim.Never
+	heard    sim.Time         // time of the target's last reply
+	told     sim.Time         // time of the last message to the target
+	paused   sim.Time         // start of the write pause
+	until    sim.Time         // deadline of the write pause
+	drained  bool             // the target has been notified that no more writes follow
 
-	left    replication.Part // of the snapshot, that has not been sent
-	piece   int64            // bytes of it that are read at once
-	piped   int64            // bytes of it that are in the pipe from the child
-	filled  sim.Time         // when they were counted
-	Blocked bool             // too much is in flight, so that nothing is read from the pipe
+	left    replication.Part // unsent remainder of the snapshot
+	piece   int64            // snapshot bytes per read from the pipe
+	piped   int64            // snapshot bytes waiting in the pipe from the child
+	filled  sim.Time         // time at which pipeBytes was last updated
+	Blocked bool             // the send window is full, so the pipe is not being read
 }
 
 const (
-	windowMax = 4 << 20  // bytes in flight
-	pieceSize = 16 << 10 // written at once: the target reads no more from a client
-	pipeSize  = 64 << 10 // of a pipe of Linux
+	windowMax = 4 << 20  // maximum bytes in flight
+	pieceSize = 16 << 10 // bytes per write; matches the target's read size for a client
+	pipeSize  = 64 << 10 // Linux pipe capacity
 	aliveTime = time.Second
-	grantTime = 2 * time.Second // by which the pause gets longer when the slots are granted (CLUSTER_OPERATION_TIMEOUT)
+	grantTime = 2 * time.Second // minimum pause remaining once the slots are granted (CLUSTER_OPERATION_TIMEOUT)
 )
 
-// Exports returns the migrations of the node's own slots.
+// Exports returns the node's active exports in a new slice.
 func (a *Atomic) Exports() []*Export { return slices.Clone(a.exports) }
 
-// Exporting reports whether there are any.
+// Exporting reports whether the node has an active export.
 func (a *Atomic) Exporting() bool { return len(a.exports) > 0 }
 
-// migrateSlots is CLUSTER MIGRATESLOTS.
+// migrateSlots executes CLUSTER MIGRATESLOTS.
 func (a *Atomic) migrateSlots(now sim.Time, o *Order) sim.Time {
 	t := &Task{Source: slots.Owner(a.ID), Target: o.Node, Ranges: slices.Clone(o.Ranges)}
 	if !a.mayExport(t.Ranges) {
@@ -58,7 +59,8 @@ func (a *Atomic) migrateSlots(now sim.Time, o *Order) sim.Time {
 	return a.export(now, t)
 }
 
-// mayExport reports whether slots are all the node's own, and none is migrating.
+// canExport reports whether the node owns every slot in ranges and is not already exporting
+// any of them.
 func (a *Atomic) mayExport(list []slots.Range) bool {
 	for slot := range slots.In(list...) {
 		if a.View[slot] != slots.Owner(a.ID) || a.exportOf(slot) != nil {
@@ -68,7 +70,7 @@ func (a *Atomic) mayExport(list []slots.Range) bool {
 	return true
 }
 
-// exportOf returns the export that a slot belongs to.
+// exportOf returns the export that includes slot, or nil.
 func (a *Atomic) exportOf(slot slots.Slot) *Export {
 	for _, x := range a.exports {
 		if x.slots.Has(slot) {
@@ -78,7 +80,7 @@ func (a *Atomic) exportOf(slot slots.Slot) *Export {
 	return nil
 }
 
-// export connects to the target.
+// startExport creates the export for t and connects to the target.
 func (a *Atomic) export(now sim.Time, t *Task) sim.Time {
 	x := &Export{Task: t, conn: a.NewConn(), heard: now, over: sim.Never, piece: pieceSize}
 	for slot := range slots.In(t.Ranges...) {
@@ -91,13 +93,14 @@ func (a *Atomic) export(now sim.Time, t *Task) sim.Time {
 	return a.tell(now, x, Establish, replication.Part{})
 }
 
-// happened adds an event of an export to the timeline.
+// recordEvent adds a timeline event for x.
 func (a *Atomic) happened(now sim.Time, x *Export, kind wire.EventKind, count int64) {
 	a.Out = append(a.Out, Action{Do: Happened, At: now, Event: wire.Event{At: now, Kind: kind, Node: slots.Owner(a.ID),
 		About: x.Task.Target, A: count, B: int64(x.Task.Number), C: int64(x.Task.Pause), Reason: x.Task.Reason}})
 }
 
-// tell sends something to the target (CLUSTER SYNCSLOTS).
+// sendToTarget sends a CLUSTER SYNCSLOTS message and returns the time at which the write
+// completes.
 func (a *Atomic) tell(now sim.Time, x *Export, what Sync, part replication.Part) sim.Time {
 	x.inFlight += part.Bytes
 	x.told = now
@@ -112,7 +115,9 @@ func (a *Atomic) send(now sim.Time, to slots.Owner, t *Task, conn uint32, what S
 		Conn: conn}})
 }
 
-// Write keeps a write to a slot that migrates for the target. One that comes before the fork is in the snapshot.
+// Write buffers a client write for the target if slot is being exported. The work argument
+// is the CPU time needed to apply the write. Writes made before the fork are skipped
+// because the snapshot includes them.
 func (a *Atomic) Write(slot slots.Slot, bytes int64, work time.Duration) {
 	x := a.exportOf(slot)
 	if x == nil || x.Task.State < Snapshotting {
@@ -124,7 +129,9 @@ func (a *Atomic) Write(slot slots.Slot, bytes int64, work time.Duration) {
 	x.Task.Peak = max(x.Task.Peak, x.output.Bytes)
 }
 
-// BeforeSleep sends what has been written, pauses writes and looks whether the target has the slots.
+// BeforeSleep advances every export at the end of an event loop cycle. It flushes buffered
+// writes, starts the write pause once the target has caught up, and checks whether the
+// slots have changed owner.
 func (a *Atomic) BeforeSleep(now sim.Time) sim.Time {
 	for _, x := range a.Exports() {
 		now = a.flush(now, x)
@@ -134,7 +141,7 @@ func (a *Atomic) BeforeSleep(now sim.Time) sim.Time {
 	return now
 }
 
-// flush sends writes, as many as may be in flight.
+// flush sends buffered writes until the send window is full.
 func (a *Atomic) flush(now sim.Time, x *Export) sim.Time {
 	for x.Task.State >= Replicating && !x.Task.State.Over() && x.output.Bytes > 0 && x.inFlight < windowMax {
 		now = a.tell(now, x, Writes, take(&x.output, pieceSize))
@@ -142,7 +149,7 @@ func (a *Atomic) flush(now sim.Time, x *Export) sim.Time {
 	return now
 }
 
-// take removes up to so many bytes from the front of a part, and returns them.
+// take removes and returns up to the given number of bytes from the front of p.
 func take(p *replication.Part, bytes int64) replication.Part {
 	first := p.Split(min(p.Bytes, bytes))
 	p.Bytes -= first.Bytes
@@ -150,12 +157,13 @@ func take(p *replication.Part, bytes int64) replication.Part {
 	return first
 }
 
-// tryPause pauses writes when little is left to be sent, and tells the target when nothing is.
+// tryPause pauses client writes once the target's lag is small enough, and notifies the
+// target when the output buffer is empty.
 func (a *Atomic) tryPause(now sim.Time, x *Export) sim.Time {
 	t := x.Task
 	if t.State == WaitingToPause {
 		waits, most, length := x.output.Bytes, a.SlotMaxFailoverRepl, a.PauseMax
-		if t.Pull { // what the target has not applied counts
+		if t.Pull { // Redis 8.4 also counts bytes that the target has not applied yet
 			waits, most, length = waits+x.inFlight, a.SlotHandoffMaxLag, a.SlotPauseTimeout
 		}
 		if most >= 0 && waits > most {
@@ -173,7 +181,7 @@ func (a *Atomic) tryPause(now sim.Time, x *Export) sim.Time {
 	return now
 }
 
-// checkOwners looks whether the slots have changed owner.
+// checkOwners completes or fails the export if its slots have a new owner.
 func (a *Atomic) checkOwners(now sim.Time, x *Export) sim.Time {
 	t := x.Task
 	if t.State.Over() {
@@ -197,7 +205,7 @@ func (a *Atomic) checkOwners(now sim.Time, x *Export) sim.Time {
 	return now
 }
 
-// fail gives a task up. The node remains the owner.
+// fail aborts the export and notifies the target, unless the connection was reset.
 func (a *Atomic) fail(now sim.Time, x *Export, reason wire.Reason) sim.Time {
 	t := x.Task
 	if t.State.Over() {
@@ -215,7 +223,7 @@ func (a *Atomic) fail(now sim.Time, x *Export, reason wire.Reason) sim.Time {
 	return now
 }
 
-// close ends what a task has begun.
+// close removes the export, kills its snapshot child and ends its write pause.
 func (a *Atomic) close(now sim.Time, x *Export) {
 	a.exports = slices.DeleteFunc(a.exports, func(other *Export) bool { return other == x })
 	a.do(now, KillChild, x)
@@ -224,13 +232,16 @@ func (a *Atomic) close(now sim.Time, x *Export) {
 	}
 }
 
-// handedOver reports whether the target may have taken the slots, or be about to. The source can only wait then until
-// it hears of it, or the pause is over: their connection does not matter any more, which the target closes.
+// handedOver reports whether the target is now allowed to take the slots. From this point
+// the target may close the connection, so the source ignores connection errors and waits
+// for the ownership change or the pause deadline.
 func (x *Export) handedOver() bool {
 	return x.Task.State == FailoverGranted || x.Task.Pull && x.drained
 }
 
-// ExportCron looks at an export every 100 ms (clusterSlotMigrationCron, asmCron).
+// ExportCron runs the periodic work for x: it enforces timeouts and output buffer limits,
+// retries a deferred fork, and sends keepalives. Call it every 100 ms
+// (clusterSlotMigrationCron, asmCron).
 func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 	t, r := x.Task, &a.Replication
 	switch {
@@ -253,7 +264,8 @@ func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 	return a.checkOwners(now, x)
 }
 
-// Snapshot notes what a child is to write that is forked now: so many keys of the slots, which take so much memory.
+// Snapshot starts the snapshot phase of x. The keys argument is the number of keys in the
+// exported slots, and memory is the number of bytes they occupy.
 func (a *Atomic) Snapshot(now sim.Time, x *Export, snapshot replication.Part, keys, memory int64) {
 	x.left = snapshot
 	if keys > 0 {
@@ -263,10 +275,12 @@ func (a *Atomic) Snapshot(now sim.Time, x *Export, snapshot replication.Part, ke
 	a.happened(now, x, wire.EventAtomicSnapshot, snapshot.Bytes)
 }
 
-// Forked notes that the child runs, and how long the fork blocked the thread.
+// Forked records that the snapshot child has started and that the fork blocked the main
+// thread for stall.
 func (x *Export) Forked(now sim.Time, stall time.Duration) { x.Task.Fork, x.filled = stall, now }
 
-// NextPiece returns when there is a piece of the snapshot in the pipe from the child.
+// NextPiece returns the time at which the child will have written the next snapshot chunk
+// to the pipe.
 func (a *Atomic) NextPiece(x *Export) sim.Time {
 	lacks, rate := max(0, min(x.left.Bytes, x.piece)-x.piped), a.SlotSnapshotRate
 	if rate == 0 {
@@ -275,7 +289,8 @@ func (a *Atomic) NextPiece(x *Export) sim.Time {
 	return x.filled.Add(time.Duration(lacks/rate)*time.Second + time.Duration(lacks%rate*int64(time.Second)/rate) + 1)
 }
 
-// fill adds what the child has written into the pipe until an instant, as far as there is room.
+// fillPipe accounts for the data that the child has written by now at rate bytes per
+// second, up to the pipe's capacity.
 func (x *Export) fill(now sim.Time, rate int64) {
 	most := min(x.left.Bytes, max(pipeSize, x.piece))
 	high, low := bits.Mul64(uint64(now.Sub(x.filled)), uint64(rate))
@@ -288,8 +303,10 @@ func (x *Export) fill(now sim.Time, rate int64) {
 	}
 }
 
-// Pipe passes on to the target what is in the pipe, and what the child adds meanwhile, unless too much is in flight
-// (rdbPipeReadHandler). Done: that was all; else there is more at NextPiece, unless the export is Blocked.
+// Pipe forwards snapshot data from the child's pipe to the target until the pipe runs dry
+// or the send window is full (rdbPipeReadHandler). It returns the time at which it stops
+// and whether the whole snapshot has been sent. If data remains and x is not Blocked, call
+// Pipe again at [Atomic.NextPiece].
 func (a *Atomic) Pipe(now sim.Time, x *Export) (until sim.Time, done bool) {
 	x.Blocked = false
 	for x.left.Bytes > 0 {
@@ -308,7 +325,8 @@ func (a *Atomic) Pipe(now sim.Time, x *Export) (until sim.Time, done bool) {
 	return now, true
 }
 
-// SnapshotDone goes on when the child is known to have ended.
+// SnapshotDone switches x from the snapshot to streaming writes. Call it once the child has
+// exited.
 func (a *Atomic) SnapshotDone(now sim.Time, x *Export) sim.Time {
 	if x.Task.State.Over() {
 		return now
@@ -318,8 +336,8 @@ func (a *Atomic) SnapshotDone(now sim.Time, x *Export) sim.Time {
 	return a.tell(now, x, SnapshotEnd, replication.Part{})
 }
 
-// Answered takes an answer of a target from its socket. It reports whether that makes a difference, so that the thread
-// has to wake.
+// Answered updates the send window when the reply m arrives from a target. It reports
+// whether the main thread needs to wake up and call [Atomic.Answer].
 func (a *Atomic) Answered(now sim.Time, m *wire.Message) bool {
 	x := a.exportNumber(m)
 	if x == nil {
@@ -338,7 +356,7 @@ func (a *Atomic) Answered(now sim.Time, m *wire.Message) bool {
 	return true
 }
 
-// exportNumber returns the export that an answer is about.
+// exportForReply returns the export that the reply m belongs to, or nil.
 func (a *Atomic) exportNumber(m *wire.Message) *Export {
 	for _, x := range a.exports {
 		if x.Task.Number == int(m.Call) && x.conn == m.Conn {
@@ -348,7 +366,8 @@ func (a *Atomic) exportNumber(m *wire.Message) *Export {
 	return nil
 }
 
-// Answer goes on with an answer of a target. It returns the export whose snapshot goes on, if one does.
+// Answer processes a reply from the target on the main thread. It returns the time at which
+// it finishes and, if a blocked snapshot can now continue, the export to resume.
 func (a *Atomic) Answer(now sim.Time, m *wire.Message) (until sim.Time, goesOn *Export) {
 	x := a.exportNumber(m)
 	if x == nil {

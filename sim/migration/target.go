@@ -10,26 +10,27 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An Import is an atomic migration at the target. No client sees the keys before the target owns their slots.
+// An Import is the target's side of an atomic migration. Imported keys are invisible to
+// clients until the target owns their slots.
 type Import struct {
 	task   *Task
 	conn   uint32
-	bytes  int64    // that have come
-	memory int64    // that their keys take
-	heard  sim.Time // when something came last
+	bytes  int64    // bytes received
+	memory int64    // memory used by the imported keys
+	heard  sim.Time // time of the last message from the source
 }
 
-// A want is slots that the node has been told to get.
+// A pullRequest is a CLUSTER MIGRATION IMPORT that has not completed yet.
 type want struct {
 	task  *Task
-	asked bool     // the source has been asked
-	next  sim.Time // when it is asked again
+	asked bool     // the request has been sent at least once
+	next  sim.Time // earliest time of the next attempt
 }
 
-// askPause is how long the target waits before it asks again (asmCron).
+// pullRetryInterval is the minimum time between two requests for the same slots (asmCron).
 const askPause = time.Second
 
-// wantSlots is CLUSTER MIGRATION IMPORT.
+// migrationImport executes CLUSTER MIGRATION IMPORT.
 func (a *Atomic) wantSlots(o *Order) {
 	t := &Task{Source: o.Node, Target: slots.Owner(a.ID), Ranges: slices.Clone(o.Ranges), Pull: true}
 	a.newTask(t)
@@ -37,8 +38,8 @@ func (a *Atomic) wantSlots(o *Order) {
 	o.Answer.Task = *t
 }
 
-// Arriving returns how many bytes have come of slots that the node does not own yet, and what their keys take in
-// memory.
+// Arriving returns the bytes received for imports in progress and the memory that their
+// keys use.
 func (a *Atomic) Arriving() (bytes, memory int64) {
 	for _, i := range a.imports {
 		bytes += i.bytes
@@ -47,7 +48,8 @@ func (a *Atomic) Arriving() (bytes, memory int64) {
 	return bytes, memory
 }
 
-// Step deals with what another node says of a task (clusterCommandSyncSlots), and writes the answer on it.
+// Step handles a CLUSTER SYNCSLOTS message from another node (clusterCommandSyncSlots) and
+// stores any error status in m. The primary argument gives this node's role.
 func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 	t, what := a.Tasks[m.Call-1], Sync(m.Key)
 	switch what {
@@ -92,7 +94,8 @@ func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 	return now
 }
 
-// ImportCron looks at the imports every 100 ms, and asks for the slots that the node has to get.
+// ImportCron drops imports that have timed out or lost their connection, and advances the
+// oldest pending CLUSTER MIGRATION IMPORT. Call it every 100 ms.
 func (a *Atomic) ImportCron(now sim.Time) sim.Time {
 	a.imports = slices.DeleteFunc(a.imports, func(i *Import) bool {
 		return a.Refuses(a.ID, sim.ActorID(i.task.Source)) || now.Sub(i.heard) > a.Replication.ReplTimeout
@@ -103,7 +106,8 @@ func (a *Atomic) ImportCron(now sim.Time) sim.Time {
 	return now
 }
 
-// ask asks the source for the slots of the first task, again if that has failed. The others wait for it.
+// requestSlots asks the source to export the slots of pull, retrying if an earlier attempt
+// failed. Later requests wait until this one is finished.
 func (a *Atomic) ask(now sim.Time, w *want) sim.Time {
 	t := w.task
 	underWay := slices.ContainsFunc(a.imports, func(i *Import) bool { return i.task == t })
@@ -122,7 +126,7 @@ func (a *Atomic) ask(now sim.Time, w *want) sim.Time {
 			a.forget(w, wire.SlotsLost)
 			return now
 		}
-		t.Source = source // another one after a failover (asmStartImportTask)
+		t.Source = source // the owner may have changed in a failover (asmStartImportTask)
 		if w.asked {
 			t.Retries++
 		}
@@ -133,8 +137,8 @@ func (a *Atomic) ask(now sim.Time, w *want) sim.Time {
 	return now
 }
 
-// forgetWants gives up what the node has to get. The sources do not know: they go on with what they know of the tasks
-// until they notice.
+// cancelPulls fails all pending pull requests. The sources are not notified, so they keep
+// working on their own copies of the tasks until they detect the failure.
 func (a *Atomic) forgetWants(reason wire.Reason) {
 	for _, w := range a.wants {
 		a.forget(w, reason)

@@ -7,42 +7,44 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Task is one atomic migration: slots that go from a primary to another with a snapshot, the writes that come
-// meanwhile, a short pause of writes, and one change of owner. In Valkey 9 the source drives it
-// (cluster_migrateslots.c), in Redis 8.4 the target asks for it and asks again when it fails (cluster_asm.c).
+// A Task is a single atomic slot migration between two primaries. It transfers a snapshot,
+// streams the writes made in the meantime, briefly pauses writes, and then changes the
+// owner of all its slots at once. In Valkey 9 the source drives the task
+// (cluster_migrateslots.c). In Redis 8.4 the target requests it and retries on failure
+// (cluster_asm.c).
 type Task struct {
-	Number         int // from 1
+	Number         int // starts at 1
 	Source, Target slots.Owner
 	Ranges         []slots.Range
-	Pull           bool // the target asks for it
-	Taken          bool // the target has the slots, by its own word
+	Pull           bool // the target drives the task, as in Redis 8.4
+	Taken          bool // the target has claimed the slots
 
 	State    TaskState
-	Reason   wire.Reason   // of the last failure
-	Keys     int           // of its slots when they changed owner
-	Bytes    int64         // of their values
-	Snapshot int64         // bytes of the snapshot
-	Held     int64         // bytes of memory that its keys take
-	Streamed int64         // bytes of writes that came meanwhile
-	Peak     int64         // bytes of them that waited to be sent, at most
-	Fork     time.Duration // how long the fork blocked the source
-	Pause    time.Duration // for how long all writes to the source waited
-	Retries  int           // of a task that is pulled
+	Reason   wire.Reason   // cause of the most recent failure
+	Keys     int           // keys in the slots at the handoff
+	Bytes    int64         // total size of their values
+	Snapshot int64         // snapshot size in bytes
+	Held     int64         // memory used by the snapshot's keys, in bytes
+	Streamed int64         // bytes written by clients since the snapshot
+	Peak     int64         // peak size of the output buffer, in bytes
+	Fork     time.Duration // time for which the fork blocked the source
+	Pause    time.Duration // total time for which the source paused writes
+	Retries  int           // number of times the target requested the slots again
 }
 
-// TaskState is how far a task is. The names are those of CLUSTER GETSLOTMIGRATIONS.
+// TaskState is the phase of a [Task]. The names follow CLUSTER GETSLOTMIGRATIONS.
 type TaskState uint8
 
-// The states.
+// Task states, in the order in which a task passes through them.
 const (
-	Queued            TaskState = iota // another task has to end first
-	Connecting                         // to the other node
-	WaitingToSnapshot                  // for another child process to end
+	Queued            TaskState = iota // waiting for an earlier task or for a retry
+	Connecting                         // connecting to the peer
+	WaitingToSnapshot                  // waiting for another child process to exit
 	Snapshotting
-	Replicating     // the snapshot has been sent, and writes are
-	WaitingToPause  // until little is left to be sent
-	FailoverPaused  // writes wait
-	FailoverGranted // the target may take the slots
+	Replicating     // snapshot sent; streaming writes
+	WaitingToPause  // waiting for the target to catch up
+	FailoverPaused  // client writes are paused
+	FailoverGranted // the target is allowed to take the slots
 	Success
 	Failed
 )
@@ -54,11 +56,12 @@ var taskStates = [...]string{Queued: "queued", Connecting: "connecting", Waiting
 // String returns the state's name.
 func (s TaskState) String() string { return taskStates[s] }
 
-// Over reports whether a task has come to its end.
+// Over reports whether s is a final state.
 func (s TaskState) Over() bool { return s >= Success }
 
-// Fail ends a task at the source. The target of a pulled task asks for it again, unless it has the slots: then the task
-// has succeeded for the target, which the tool asks.
+// Fail records that t failed on the source. A pulled task returns to [Queued] so that the
+// target can retry it. If the target has already claimed the slots, a pulled task counts as
+// successful, because the tool polls the target for its state.
 func (t *Task) Fail(reason wire.Reason) {
 	t.State, t.Reason = Failed, reason
 	switch {
@@ -69,7 +72,7 @@ func (t *Task) Fail(reason wire.Reason) {
 	}
 }
 
-// Len returns how many slots a task moves.
+// Len returns the number of slots that t moves.
 func (t *Task) Len() int { return count(t.Ranges) }
 
 func count(list []slots.Range) (n int) {
@@ -79,47 +82,49 @@ func count(list []slots.Range) (n int) {
 	return n
 }
 
-// A Sync is what the nodes tell each other of a task (CLUSTER SYNCSLOTS).
+// A Sync is the type of a CLUSTER SYNCSLOTS message.
 type Sync uint8
 
-// What they tell. The source sends all of it but Want, and the target answers.
+// SYNCSLOTS message types. The target sends [Want]; the source sends all the others.
 const (
-	Want        Sync = iota // the target wants the slots
-	Establish               // a task begins
-	Piece                   // a piece of the snapshot
-	SnapshotEnd             // that was all; the answer asks for the pause
-	Writes                  // that came meanwhile
-	Paused                  // and there are no more; the answer asks for the slots
-	Granted                 // they are yours
-	Alive                   // nothing
-	Abort                   // the task has failed
+	Want        Sync = iota // request the slots from the source
+	Establish               // start a task
+	Piece                   // a chunk of the snapshot
+	SnapshotEnd             // end of the snapshot; the reply requests the write pause
+	Writes                  // writes made since the snapshot
+	Paused                  // no more writes follow; the reply requests the slots
+	Granted                 // permission to take the slots
+	Alive                   // keepalive
+	Abort                   // the task failed
 )
 
-// HasData reports whether it is keys or writes, for which the target may need memory.
+// HasData reports whether the message carries keys or writes, which consume memory on the
+// target.
 func (s Sync) HasData() bool { return s == Piece || s == Writes }
 
-// An AtomicMover migrates slots atomically (valkey-cli --cluster-use-atomic-slot-migration): it begins a task for all
-// slots that go from one node to another, and asks for its state until that is over.
+// An AtomicMover drives an atomic migration from the tool's side (valkey-cli
+// --cluster-use-atomic-slot-migration). It starts one task for all slots that move between
+// a pair of nodes, then polls until the task finishes.
 type AtomicMover struct {
 	Result
-	Pull   bool // the target is asked, else the source
-	Status Task // what was heard of it last
+	Pull   bool // send commands to the target instead of the source
+	Status Task // result of the most recent poll
 
 	ranges []slots.Range
-	number int // of the task; 0 before it has begun
+	number int // task number, or 0 if the task has not started
 	over   bool
 }
 
-// PollEvery is how often the tool asks.
+// PollEvery is the interval at which the tool polls a task's state.
 const PollEvery = 100 * time.Millisecond
 
-// Start begins to migrate slots.
+// Start prepares c to migrate ranges, which must not be empty, from source to target.
 func (c *AtomicMover) Start(ranges []slots.Range, source, target slots.Owner) {
 	*c = AtomicMover{Pull: c.Pull, ranges: ranges,
 		Result: Result{At: Move{ranges[0], source, target}}}
 }
 
-// Next writes the next command on an Order. It returns false when there is none any more.
+// Next stores the next command in o. It returns false when the task has finished or failed.
 func (c *AtomicMover) Next(o *Order) bool {
 	if c.over {
 		return false
@@ -136,7 +141,7 @@ func (c *AtomicMover) Next(o *Order) bool {
 	return true
 }
 
-// Take takes the answer to the command.
+// Take processes the reply stored in o.
 func (c *AtomicMover) Take(o *Order) {
 	a := &o.Answer
 	switch {
@@ -156,8 +161,9 @@ func (c *AtomicMover) Take(o *Order) {
 	}
 }
 
-// Len returns how many slots there are.
+// Len returns the number of slots being migrated.
 func (c *AtomicMover) Len() int { return count(c.ranges) }
 
-// BetweenBatches reports whether nothing has been begun yet.
+// BetweenBatches reports whether the task has yet to start, which is the only point at
+// which it can be throttled.
 func (c *AtomicMover) BetweenBatches() bool { return c.number == 0 }

@@ -9,29 +9,29 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Transfer is a MIGRATE at the source (migrateCommand): keys that were sent with RESTORE, and the answers to that.
-// The thread waits for them in the kernel and does nothing else.
+// A Transfer tracks a MIGRATE command on the source (migrateCommand): the keys sent with
+// RESTORE and the target's replies. The main thread is blocked for the whole transfer.
 type Transfer struct {
-	Keys  []wire.Key // that were sent
+	Keys  []wire.Key // keys sent to the target
 	Conn  uint32
-	Since sim.Time // when the wait began
+	Since sim.Time // when the source started waiting
 
 	order    *Order
-	restored []bool // by place in Keys: the target has it
-	left     int    // answers that are still to come
+	restored []bool // whether the target accepted each of Keys
+	left     int    // replies still outstanding
 }
 
-// Begin waits for the answers of the target.
+// Begin starts waiting for one reply per key on behalf of the MIGRATE command o.
 func (t *Transfer) Begin(now sim.Time, o *Order) {
 	t.order, t.Since, t.left = o, now, len(t.Keys)
 	t.restored = slices.Grow(t.restored[:0], t.left)[:t.left]
 	clear(t.restored)
 }
 
-// Waiting reports whether a MIGRATE is under way.
+// Waiting reports whether a MIGRATE is in progress.
 func (t *Transfer) Waiting() bool { return t.order != nil }
 
-// Timeout returns how long MIGRATE waits for any one answer; 1 s unless it says otherwise.
+// Timeout returns how long MIGRATE waits for each reply. The default is one second.
 func (t *Transfer) Timeout() time.Duration {
 	if t.order.Timeout > 0 {
 		return t.order.Timeout
@@ -39,7 +39,8 @@ func (t *Transfer) Timeout() time.Duration {
 	return time.Second
 }
 
-// Answered takes an answer to RESTORE. It reports whether that was the last one.
+// Answered records a reply to RESTORE and reports whether it was the last one outstanding.
+// Only the first error is kept.
 func (t *Transfer) Answered(m *wire.Message) (last bool) {
 	switch a := &t.order.Answer; {
 	case m.Verdict == wire.OK:
@@ -53,7 +54,9 @@ func (t *Transfer) Answered(m *wire.Message) (last bool) {
 	return t.left == 0
 }
 
-// End returns the order with its answer: the keys that the target has. It is an IOError if answers are missing.
+// End finishes the transfer and returns the MIGRATE command, whose reply lists the keys
+// that the target accepted. Missing replies are reported as an I/O error unless an earlier
+// error occurred.
 func (t *Transfer) End() *Order {
 	o := t.order
 	if t.left > 0 && o.Answer.Verdict == wire.OK {
@@ -68,7 +71,8 @@ func (t *Transfer) End() *Order {
 	return o
 }
 
-// Connections are those that MIGRATE keeps for the next time (migrateGetSocket).
+// Connections is the cache of connections that MIGRATE keeps open for reuse
+// (migrateGetSocket).
 type Connections []connection
 
 type connection struct {
@@ -77,7 +81,8 @@ type connection struct {
 	used sim.Time
 }
 
-// Open returns the connection to a node, if it was used in the last 10 s (MIGRATE_SOCKET_CACHE_TTL).
+// Open returns the cached connection to peer if it was used within the last 10 seconds
+// (MIGRATE_SOCKET_CACHE_TTL).
 func (c Connections) Open(now sim.Time, peer slots.Owner) (conn uint32, is bool) {
 	for _, k := range c {
 		if k.peer == peer && now.Sub(k.used) < 10*time.Second {
@@ -87,13 +92,13 @@ func (c Connections) Open(now sim.Time, peer slots.Owner) (conn uint32, is bool)
 	return 0, false
 }
 
-// Use notes that a connection is used.
+// Use caches conn as the connection to peer and resets its idle time.
 func (c *Connections) Use(now sim.Time, peer slots.Owner, conn uint32) {
 	c.Close(peer)
 	*c = append(*c, connection{peer, conn, now})
 }
 
-// Close forgets the connection to a node.
+// Close removes the connection to peer from the cache.
 func (c *Connections) Close(peer slots.Owner) {
 	*c = slices.DeleteFunc(*c, func(k connection) bool { return k.peer == peer })
 }

@@ -9,10 +9,11 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Only keys that the target has confirmed have moved, and the first error counts.
+// Only keys acknowledged by the target count as moved, and the first error is the one
+// reported.
 func TestTransfer(t *testing.T) {
 	for _, x := range []struct {
-		answers []wire.Verdict // in the order of the keys; fewer: the others never come
+		answers []wire.Verdict // one per key, in order; missing replies never arrive
 		want    wire.Verdict
 		moved   []wire.Key
 	}{
@@ -24,23 +25,23 @@ func TestTransfer(t *testing.T) {
 		f.Begin(0, new(Order))
 		for i, v := range x.answers {
 			if last := f.Answered(&wire.Message{Call: uint32(i) + 1, Verdict: v}); last != (i == 2) {
-				t.Errorf("%v: answer %d is the last: %v", x.answers, i, last)
+				t.Errorf("%v: reply %d: got last = %v", x.answers, i, last)
 			}
 		}
 		if o := f.End(); o.Answer.Verdict != x.want || !slices.Equal(o.Answer.Keys, x.moved) || f.Waiting() {
-			t.Errorf("%v: %v, moved %v", x.answers, o.Answer.Verdict, o.Answer.Keys)
+			t.Errorf("%v: got %v, moved %v; want %v, moved %v", x.answers, o.Answer.Verdict, o.Answer.Keys, x.want, x.moved)
 		}
 	}
 }
 
-// A connection is kept for 10 s after its last use.
+// A connection stays cached for 10 seconds after its last use.
 func TestConnections(t *testing.T) {
 	var c Connections
 	c.Use(0, 3, 8)
 	if conn, is := c.Open(sim.Time(9*time.Second), 3); !is || conn != 8 {
-		t.Error("a connection is gone too early")
+		t.Error("connection expired after 9s, want 10s")
 	}
 	if _, is := c.Open(sim.Time(10*time.Second), 3); is {
-		t.Error("a connection stays too long")
+		t.Error("connection is still cached after 10s")
 	}
 }

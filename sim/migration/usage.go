@@ -10,17 +10,17 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A SlotUsage is what each slot costs, in whole numbers of whatever is to be balanced:
-// commands, nanoseconds of CPU, bytes. None is negative.
+// A SlotUsage holds the load on each slot in any one unit, such as commands, CPU
+// nanoseconds or bytes. Values must not be negative, and their sum must fit in an int64.
 type SlotUsage [slots.Count]int64
 
-// A usageByNode is the usage of the nodes of a layout: that of their slots. Nodes are places
-// in Layout.Nodes; ties go to the first.
+// A usageByNode tracks the total usage of each node while a plan is built. Nodes are
+// indexes into Layout.Nodes, and the lowest index wins ties.
 type usageByNode struct {
 	*Layout
 	usage *SlotUsage
-	at    []int   // by slot: the node
-	nodes []int64 // by node: its usage
+	at    []int   // node that each slot is assigned to
+	nodes []int64 // total usage of each node
 	total int64
 }
 
@@ -33,9 +33,9 @@ func newUsageByNode(l *Layout, usage *SlotUsage) (*usageByNode, error) {
 	for slot, owner := range l.Owners {
 		switch n := usage[slot]; {
 		case n < 0:
-			return nil, fmt.Errorf("slot %d has a usage of %d: it cannot be below 0", slot, n)
+			return nil, fmt.Errorf("slot %d has negative usage %d", slot, n)
 		case s.total > math.MaxInt64-n:
-			return nil, fmt.Errorf("the usage of all slots is more than can be counted: give it in larger units")
+			return nil, fmt.Errorf("total slot usage overflows int64; use a larger unit")
 		}
 		s.at[slot] = place.of(owner)
 		s.nodes[s.at[slot]] += usage[slot]
@@ -44,7 +44,7 @@ func newUsageByNode(l *Layout, usage *SlotUsage) (*usageByNode, error) {
 	return s, nil
 }
 
-// Usage returns what the slots of each node add up to, in the order of Layout.Nodes.
+// Usage returns the total usage of each node's slots, in the order of l.Nodes.
 func (l *Layout) Usage(usage *SlotUsage) []int64 {
 	place, nodes := l.places(), make([]int64, len(l.Nodes))
 	for slot, owner := range l.Owners {
@@ -55,18 +55,18 @@ func (l *Layout) Usage(usage *SlotUsage) []int64 {
 	return nodes
 }
 
-// busiest and idlest return the node with the largest and the smallest usage.
+// busiest and idlest return the nodes with the highest and lowest usage.
 func (s *usageByNode) busiest() int { return slices.Index(s.nodes, slices.Max(s.nodes)) }
 func (s *usageByNode) idlest() int  { return slices.Index(s.nodes, slices.Min(s.nodes)) }
 
-// put moves a slot to a node.
+// assign moves slot to node and updates the totals.
 func (s *usageByNode) put(slot slots.Slot, node int) {
 	s.nodes[s.at[slot]] -= s.usage[slot]
 	s.at[slot] = node
 	s.nodes[node] += s.usage[slot]
 }
 
-// slotsOf returns the slots of a node that have a usage, heaviest first, the lower number first among equals.
+// slotsOf returns node's slots with nonzero usage, heaviest first.
 func (s *usageByNode) slotsOf(node int) []slots.Slot {
 	var own []slots.Slot
 	for slot, at := range s.at {
@@ -78,14 +78,15 @@ func (s *usageByNode) slotsOf(node int) []slots.Slot {
 	return own
 }
 
-// sort sorts slots, the heaviest first, the lower number first among equals.
+// sortByUsage sorts slots by descending usage, breaking ties by slot number.
 func (s *usageByNode) sort(own []slots.Slot) {
 	slices.SortFunc(own, func(a, b slots.Slot) int {
 		return cmp.Or(cmp.Compare(s.usage[b], s.usage[a]), cmp.Compare(a, b))
 	})
 }
 
-// heaviest returns the slot with the largest usage, and whether that alone is more than a node's fair share.
+// heaviest returns the slot with the highest usage and whether it alone exceeds the mean
+// node usage.
 func (s *usageByNode) heaviest() (slot slots.Slot, bottleneck bool) {
 	for i, n := range s.usage {
 		if n > s.usage[slot] {
@@ -95,13 +96,13 @@ func (s *usageByNode) heaviest() (slot slots.Slot, bottleneck bool) {
 	return slot, s.exceedsMean(slot)
 }
 
-// exceedsMean reports whether a slot alone is more than the mean usage of a node.
+// exceedsMean reports whether the usage of slot exceeds the mean node usage.
 func (s *usageByNode) exceedsMean(slot slots.Slot) bool {
 	return s.usage[slot] > s.total/int64(len(s.nodes))
 }
 
-// share returns a usage divided among some nodes and so many per cent more, rounded
-// up: no plan has a busiest node below the mean rounded up.
+// usageLimit returns usage/nodes increased by percent. It rounds up because no plan can
+// bring the busiest node below the rounded-up mean.
 func share(usage int64, nodes int, percent Decimal) int64 {
 	const whole = uint64(100 * One)
 	high, low := bits.Mul64(uint64(usage), whole+uint64(percent))
@@ -112,13 +113,13 @@ func share(usage int64, nodes int, percent Decimal) int64 {
 	return int64(n)
 }
 
-// relieved reports whether the busiest node has at least 1 per cent less to do than
-// before. What gains less is not worth a migration.
+// improvedEnough reports whether the peak node usage is at least 1% lower than before. A
+// smaller gain does not justify a migration.
 func (s *usageByNode) relieved(before int64) bool {
 	return before-s.nodes[s.busiest()] > (before-1)/100
 }
 
-// outcome says of a plan what it comes to.
+// setOutcome sets p.Outcome and returns p.
 func (s *usageByNode) outcome(p *Plan) *Plan {
 	slot, bottleneck := s.heaviest()
 	switch {
@@ -130,17 +131,19 @@ func (s *usageByNode) outcome(p *Plan) *Plan {
 	return p
 }
 
-// Hottest plans up to so many moves of single slots, each from the node that is busiest then to the one that is idlest:
-// the hottest slot that makes the busier of the two less busy than the busiest was. A slot moves once. It stops early
-// where no slot does that any more. If all of them together relieve the busiest node by less than 1 per cent, nothing
-// moves: a slot that is too much for one node is that for the next one.
+// Hottest plans up to maxMoves single-slot moves, each from the currently busiest node to
+// the idlest. Each move picks the hottest slot that leaves both nodes below the source's
+// previous usage. No slot moves twice, and planning stops early if no slot qualifies. If
+// the moves would lower the peak usage by less than 1%, the plan is empty.
+//
+// It returns an error if maxMoves is less than 1, or if the layout or the usage is invalid.
 func Hottest(l *Layout, usage *SlotUsage, most int) (*Plan, error) {
 	s, err := newUsageByNode(l, usage)
 	if err != nil {
 		return nil, err
 	}
 	if most < 1 {
-		return nil, fmt.Errorf("%d moves: at least one", most)
+		return nil, fmt.Errorf("the number of moves must be at least 1, not %d", most)
 	}
 	before := s.nodes[s.busiest()]
 	p := s.hottest(most)

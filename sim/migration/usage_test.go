@@ -10,12 +10,12 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A puzzle is a cluster of a few nodes and a few slots with a load, small enough to try every way to place them.
+// A smallCluster has so few nodes and loaded slots that every placement can be enumerated.
 type puzzle struct {
 	layout *Layout
 	load   *SlotUsage
 	hot    []slots.Slot
-	home   []int // by slot of hot: the place of its node
+	home   []int // index of the node that initially owns each hot slot
 }
 
 func puzzles(t *rapid.T) puzzle {
@@ -32,7 +32,8 @@ func puzzles(t *rapid.T) puzzle {
 	return z
 }
 
-// each calls try with every way to place the slots: what the busiest node then has, and how many slots moved.
+// eachPlacement calls try for every placement of the hot slots, passing the peak node load
+// and the number of slots moved.
 func (z *puzzle) each(try func(busiest int64, moves int)) {
 	n := len(z.layout.Nodes)
 	ways := 1
@@ -60,7 +61,7 @@ func sum(x []int64) (total int64) {
 	return total
 }
 
-// Balance against every plan that there is.
+// The guarantees documented for Balance are checked against an exhaustive search.
 func TestLevelAgainstBruteForce(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		z := puzzles(t)
@@ -74,7 +75,7 @@ func TestLevelAgainstBruteForce(t *testing.T) {
 		before := slices.Max(z.layout.Usage(z.load))
 		dropped := p.Len() == 0 && p.Outcome == Bottleneck
 		if dropped {
-			busiest -= (before - 1) / 100 // at least this is what the plan would have come to
+			busiest -= (before - 1) / 100 // a discarded plan could have lowered the peak by at most this much
 		}
 
 		best, moves := int64(math.MaxInt64), math.MaxInt
@@ -85,24 +86,24 @@ func TestLevelAgainstBruteForce(t *testing.T) {
 			}
 		})
 		if busiest > limit && busiest >= 2*best {
-			t.Fatalf("the busiest node ends with %d, more than the limit, where %d is possible", busiest, best)
+			t.Fatalf("peak load %d exceeds the limit and is at least twice the optimum %d", busiest, best)
 		}
 		if busiest > limit && n*busiest > total+(n-1)*heaviest {
-			t.Fatalf("the busiest node ends with %d: more than the limit of %d and the bound", busiest, limit)
+			t.Fatalf("peak load %d exceeds both the limit %d and the greedy bound", busiest, limit)
 		}
 		if busiest > before {
-			t.Fatalf("the busiest node ends with %d, more than before", busiest)
+			t.Fatalf("peak load rose to %d", busiest)
 		}
 		s, _ := newUsageByNode(z.layout, z.load)
 		if s.balance(limit, heaviest); slices.Max(s.nodes) <= limit && p.Len() != moves && !dropped {
-			t.Fatalf("%d slots move to keep a limit that takes %d", p.Len(), moves)
+			t.Fatalf("plan moves %d slots, want %d", p.Len(), moves)
 		}
 		checkOutcome(t, z, p)
 	})
 }
 
-// loaded returns a layout and the loads of its slots, of which the nodes own a few
-// each, numbered from 1000 times the node's number up, and of the rest the last.
+// layoutWithLoads returns a layout in which node i owns one slot for each value in
+// loads[i], starting at slot 1000*i. The last node owns all remaining slots.
 func loaded(loads ...[]int64) (*Layout, *SlotUsage) {
 	l, load := onFirst(len(loads)), new(SlotUsage)
 	for i := range l.Owners {
@@ -116,38 +117,38 @@ func loaded(loads ...[]int64) (*Layout, *SlotUsage) {
 	return l, load
 }
 
-// Plans by load whose moves can be told in advance.
+// These cases are small enough to work out the expected moves by hand.
 func TestPlansByLoad(t *testing.T) {
 	for name, tt := range map[string]struct {
 		loads [][]int64
 		plan  func(*Layout, *SlotUsage) (*Plan, error)
 		want  []Move
 	}{
-		"the lightest slot that suffices leaves": {[][]int64{{60, 30, 12}, {50}},
+		"moves the lightest sufficient slot": {[][]int64{{60, 30, 12}, {50}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Balance(l, load, 0) }, []Move{{slots.Range{First: 1, Last: 1}, 0, 1}}},
-		// With the slot of 6 on the move, the other node would end with 7.
-		"a slot that is too much stays": {[][]int64{{6, 1, 1, 1}, {1}},
+		// Moving the slot with load 6 would leave the other node at 7.
+		"keeps an oversized slot in place": {[][]int64{{6, 1, 1, 1}, {1}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Balance(l, load, 0) },
 			[]Move{{slots.Range{First: 1, Last: 1}, 0, 1}, {slots.Range{First: 2, Last: 2}, 0, 1}, {slots.Range{First: 3, Last: 3}, 0, 1}}},
-		"a slot that is too much for any node stays": {[][]int64{{500, 4}, {3}},
+		"does not just relocate the bottleneck": {[][]int64{{500, 4}, {3}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Hottest(l, load, 1) }, nil},
-		"what would relieve it by less than 1% stays, too": {[][]int64{{500, 1, 1, 1}, {3}},
+		"skips a gain below 1%": {[][]int64{{500, 1, 1, 1}, {3}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Balance(l, load, 0) }, nil},
-		"what weighs little beside it stays, too": {[][]int64{{5000, 900, 4, 4, 4}, {300}},
+		"leaves negligible slots in place": {[][]int64{{5000, 900, 4, 4, 4}, {300}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Balance(l, load, 0) }, []Move{{slots.Range{First: 1, Last: 1}, 0, 1}}},
-		// In the end node 1 is busiest, and slot 0 could go on from there to node 3.
-		"a slot moves once": {[][]int64{{3, 3, 3, 3, 3, 3, 3}, {}, {4}, {10, 9}},
+		// Node 1 ends up busiest, and slot 0 would qualify for a second move, to node 3.
+		"moves each slot at most once": {[][]int64{{3, 3, 3, 3, 3, 3, 3}, {}, {4}, {10, 9}},
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Hottest(l, load, 9) },
 			[]Move{{slots.Range{First: 0, Last: 0}, 0, 1}, {slots.Range{First: 3000, Last: 3000}, 3, 1}, {slots.Range{First: 1, Last: 1}, 0, 2}, {slots.Range{First: 2, Last: 2}, 0, 2}}},
 	} {
 		l, load := loaded(tt.loads...)
 		if p, err := tt.plan(l, load); err != nil || !slices.Equal(p.Moves, tt.want) {
-			t.Errorf("%s: the moves are %v, want %v (%v)", name, p.Moves, tt.want, err)
+			t.Errorf("%s: got moves %v, want %v (%v)", name, p.Moves, tt.want, err)
 		}
 	}
 }
 
-// checkOutcome checks what a plan says of itself.
+// checkOutcome verifies p.Outcome and p.Slot.
 func checkOutcome(t *rapid.T, z puzzle, p *Plan) {
 	total, heaviest := sum(z.load[:]), slices.Max(z.load[:])
 	n := int64(len(z.layout.Nodes))
@@ -159,16 +160,16 @@ func checkOutcome(t *rapid.T, z puzzle, p *Plan) {
 		want = Balanced
 	}
 	if p.Outcome != want || want == Bottleneck && z.load[p.Slot] != heaviest {
-		t.Fatalf("the outcome is %v (slot %d), want %v", p.Outcome, p.Slot, want)
+		t.Fatalf("got outcome %v (slot %d), want %v", p.Outcome, p.Slot, want)
 	}
 }
 
-// Hottest, move after move: it goes from the busiest node to the idlest, and no
-// hotter slot could have gone; when it stops, none can go.
+// Every move takes the hottest eligible slot from the busiest node to the idlest, and
+// planning stops early only if no slot is eligible.
 func TestHottestMoveByMove(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		z := puzzles(t)
-		most := rapid.IntRange(1, 8).Draw(t, "moves at most")
+		most := rapid.IntRange(1, 8).Draw(t, "max moves")
 		s, err := newUsageByNode(z.layout, z.load)
 		if err != nil {
 			t.Fatal(err)
@@ -177,7 +178,7 @@ func TestHottestMoveByMove(t *testing.T) {
 		p := s.hottest(most)
 		after := slices.Max(valid(t, z.layout, p, nil).Usage(z.load))
 		now, moved := z.layout, map[slots.Slot]bool{}
-		// can returns the largest load that may go now, 0 where none may.
+		// bestMove returns the load of the hottest eligible slot, or 0 if there is none.
 		can := func() (source, target slots.Owner, largest int64) {
 			loads := now.Usage(z.load)
 			busiest, idlest := slices.Max(loads), slices.Min(loads)
@@ -193,7 +194,7 @@ func TestHottestMoveByMove(t *testing.T) {
 		for _, m := range p.Moves {
 			source, target, largest := can()
 			if m.Source != source || m.Target != target || m.First != m.Last || z.load[m.First] != largest {
-				t.Fatalf("a move %+v, want one of load %d from %d to %d", m, largest, source, target)
+				t.Fatalf("got move %+v, want one with load %d from %d to %d", m, largest, source, target)
 			}
 			moved[m.First] = true
 			if now, err = now.After(&Plan{Moves: []Move{m}}); err != nil {
@@ -201,7 +202,7 @@ func TestHottestMoveByMove(t *testing.T) {
 			}
 		}
 		if _, _, largest := can(); len(p.Moves) > most || len(p.Moves) < most && largest > 0 {
-			t.Fatalf("it ends after %d moves of %d, with one of load %d to be made", len(p.Moves), most, largest)
+			t.Fatalf("stopped after %d of %d moves with an eligible slot of load %d", len(p.Moves), most, largest)
 		}
 		offered, err := Hottest(z.layout, z.load, most)
 		valid(t, z.layout, offered, err)
@@ -210,14 +211,14 @@ func TestHottestMoveByMove(t *testing.T) {
 			want = nil
 		}
 		if !slices.Equal(offered.Moves, want) {
-			t.Fatalf("%d slots move to bring the busiest node from %d to %d", offered.Len(), before, after)
+			t.Fatalf("unexpected plan of %d moves when the peak load can drop from %d to %d", offered.Len(), before, after)
 		}
 		checkOutcome(t, z, offered)
 	})
 }
 
-// An isolated slot has a node of its own; where its own node had to be cleared, the
-// others share the load as a greedy plan can, and the slots without load evenly.
+// The isolated slot ends up alone on its node. If other slots had to move, their load is
+// spread within the greedy bound and the slot counts are even.
 func TestIsolateLeavesTheSlotAlone(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		z := puzzles(t)
@@ -230,12 +231,12 @@ func TestIsolateLeavesTheSlotAlone(t *testing.T) {
 		p, err := Isolate(z.layout, z.load, slot)
 		end := valid(t, z.layout, p, err)
 		if own := slotsOf(end.Owners, end.Owners[slot]); len(own) != 1 {
-			t.Fatalf("slot %d is among %d of its node", slot, len(own))
+			t.Fatalf("the owner of slot %d has %d slots, want 1", slot, len(own))
 		}
 		checkIsolated(t, z, p, slot)
 		if empty {
 			if p.Len() != 1 {
-				t.Fatalf("%d slots move, where one goes to the empty node", p.Len())
+				t.Fatalf("plan moves %d slots, want 1 to the empty node", p.Len())
 			}
 			return
 		}
@@ -251,29 +252,30 @@ func TestIsolateLeavesTheSlotAlone(t *testing.T) {
 		was := slices.Max(slices.Delete(slices.Clone(before), at, at+1))
 		busiest := slices.Max(slices.Delete(loads, at, at+1))
 		if busiest > was && others*busiest > rest+(others-1)*heaviest {
-			t.Fatalf("another node ends with %d of %d, which no greedy plan gives it", busiest, rest)
+			t.Fatalf("another node has load %d out of %d, which exceeds the greedy bound", busiest, rest)
 		}
 		counts = slices.Delete(counts, at, at+1)
 		if slices.Max(counts)-slices.Min(counts) > 1 {
-			t.Fatalf("the others have %v slots", counts)
+			t.Fatalf("slot counts on the other nodes are %v, want a spread of at most 1", counts)
 		}
 	})
 }
 
-// checkIsolated checks what such a plan says of itself: it names the slot that is to be alone and no other.
+// checkIsolateOutcome verifies that p reports a bottleneck exactly when the isolated slot
+// is one.
 func checkIsolated(t *rapid.T, z puzzle, p *Plan, slot slots.Slot) {
 	n := int64(len(z.layout.Nodes))
 	switch bottleneck := n*z.load[slot] > sum(z.load[:]); {
 	case bottleneck != (p.Outcome == Bottleneck), bottleneck && p.Slot != slot:
-		t.Fatalf("the outcome is %v of slot %d, whose load is %d", p.Outcome, p.Slot, z.load[slot])
+		t.Fatalf("unexpected outcome %v for slot %d; the isolated slot has load %d", p.Outcome, p.Slot, z.load[slot])
 	}
 }
 
-// A slot that is alone already stays.
+// A slot that already has a dedicated node does not move.
 func TestIsolateOfWhatIsAlone(t *testing.T) {
 	l := onFirst(3)
 	l.Owners[9] = 2
 	if p, err := Isolate(l, new(SlotUsage), 9); err != nil || p.Outcome != Balanced || len(p.Moves) > 0 {
-		t.Errorf("%+v, %v", p, err)
+		t.Errorf("got %+v, %v; want an empty, balanced plan", p, err)
 	}
 }

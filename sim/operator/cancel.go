@@ -6,7 +6,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// giveUp ends the job of a session that has waited too long for an answer.
+// timeOut stops the job of a session whose command has timed out.
 func (o *Operator) giveUp(now sim.Time, s *session) {
 	j := s.job
 	if j.Failures++; j.Failures == 1 {
@@ -16,7 +16,8 @@ func (o *Operator) giveUp(now sim.Time, s *session) {
 	o.cancel(now, s)
 }
 
-// Interrupt ends the job of an event, wherever it stands.
+// Interrupt immediately stops the job started by the named scenario event. Slots that are
+// being moved key by key stay open.
 func (o *Operator) Interrupt(now sim.Time, event string) {
 	for _, s := range o.sessions {
 		if s.job != nil && s.job.Event == event {
@@ -26,7 +27,8 @@ func (o *Operator) Interrupt(now sim.Time, event string) {
 	}
 }
 
-// cancel takes a session off its job. If it has sent a command, it gets no other job before the answer.
+// cancel detaches s from its job. If a command is in flight, the session is not reused
+// until the reply arrives.
 func (o *Operator) cancel(now sim.Time, s *session) {
 	if s.paused = 0; s.sent != 0 {
 		s.cancelled = s.job

@@ -10,52 +10,53 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A job is slots that redis-cli moves or repairs.
+// A job is one operator task in progress: a set of slot moves or a repair.
 type job struct {
 	Migration
 	event    int
 	tool     migration.Tool
 	pace     Pace
-	moves    []migration.Move // that have not been begun
-	fixer    *migration.Fixer // nil where slots are moved
-	sessions int              // that work on it
+	moves    []migration.Move // moves not yet started
+	fixer    *migration.Fixer // nil unless the job is a repair
+	sessions int              // sessions working on the job
 }
 
-// A Migration is what became of slots that an operator moved.
+// A Migration records the progress and outcome of an operator task.
 type Migration struct {
-	Event        string   // of the scenario, that began it
-	Began, Ended sim.Time // Ended is sim.Never as long as it goes on
-	Slots        int      // that were to be moved
-	Moved        int      // that have been; of a fix: that have been closed or given an owner
+	Event        string   // name of the scenario event that started it
+	Began, Ended sim.Time // Ended is sim.Never while the task is running
+	Slots        int      // slots in the plan
+	Moved        int      // slots moved, or repaired in the case of a fix
 	Keys         int64
-	Bytes        int64                 // of their values
-	Commands     [wire.Commands]uint64 // that the tool has sent, and RESTOREs
-	// Work is what the commands took at the nodes, by INFO commandstats' reckoning, and
-	// Longest the longest of each: for so long did a node do nothing else.
+	Bytes        int64                 // total size of the moved values
+	Commands     [wire.Commands]uint64 // commands sent by the tool, plus one RESTORE per moved key
+	// Work is the total server execution time of each command, as INFO commandstats counts
+	// it. Longest is the slowest single call, during which the node was blocked.
 	Work, Longest [wire.Commands]time.Duration
-	Waited        time.Duration    // for the pace, the sum over all sessions
-	Failed        migration.Answer // the first answer that ended a move, if one did
-	Failures      int              // moves that ended so
-	At            migration.Move   // the last of them: one slot, or the first range of an atomic one
-	Stopped       bool             // it ended before its time
-	Refused       string           // why the tool did not begin, or stopped, of its own accord
+	Waited        time.Duration    // time spent throttled, summed over all sessions
+	Failed        migration.Answer // first reply that caused a move to fail
+	Failures      int              // number of failed moves
+	At            migration.Move   // last failed move; only the first range for an atomic move
+	Stopped       bool             // the task ended early
+	Refused       string           // why it was rejected, stopped by its pace or interrupted
 
-	// Of atomic slot migrations.
-	Peak        int64         // bytes of writes that waited to be sent to the target, the most
-	Fork, Pause time.Duration // longest time for which a source was blocked by a fork, and paused writes
-	Retries     int           // how often a target asked again
-	Reason      wire.Reason   // why a task failed last
+	// Statistics for atomic slot migration.
+	Peak        int64         // peak bytes of writes buffered for the target
+	Fork, Pause time.Duration // longest fork stall and longest write pause on a source
+	Retries     int           // number of times a target requested the slots again
+	Reason      wire.Reason   // failure reason reported by the most recent task
 
-	Unfixed []slots.Slot // slots that redis-cli --cluster fix cannot repair
+	Unfixed []slots.Slot // open slots that redis-cli --cluster fix cannot repair
 }
 
-// count adds what a command took.
+// recordExecTime adds the execution time reported in reply to the totals.
 func (m *Migration) count(answer *wire.Message) {
 	m.Work[answer.Command] += answer.Work
 	m.Longest[answer.Command] = max(m.Longest[answer.Command], answer.Work)
 }
 
-// RoundTrips returns for how many answers the tool, and MIGRATE on its behalf, have waited.
+// RoundTrips returns the number of network round trips: one for each command that the tool
+// sent, plus one between source and target for each MIGRATE.
 func (m *Migration) RoundTrips() (n uint64) {
 	for c, sent := range m.Commands {
 		if wire.Command(c) != wire.RESTORE {
@@ -65,25 +66,26 @@ func (m *Migration) RoundTrips() (n uint64) {
 	return n + m.Commands[wire.MIGRATE]
 }
 
-// An Interval is a part of a run, from one instant to before another.
+// An Interval is the half-open range of simulated time [From, To).
 type Interval struct{ From, To sim.Time }
 
-// Pace says how hard an operator drives a migration.
+// Pace controls how aggressively an operator runs a migration. The zero value moves one
+// slot at a time without throttling, like redis-cli.
 type Pace struct {
-	Parallel int              // slots that move at the same time; 0 is 1
-	Pause    sim.Distribution // after each batch of keys
-	Skip     bool             // a slot that cannot be moved is left, and the next one begun; redis-cli stops
+	Parallel int              // number of concurrent sessions; 0 means 1
+	Pause    sim.Distribution // delay after each batch of keys
+	Skip     bool             // continue with the next slot after a failure instead of stopping
 
-	Low    []Interval    // nothing is moved at other times, where there are any
-	Below  float64       // nor while clients get more operations done in a second; 0: whatever they do
-	SlowAt time.Duration // nor while their P99 is above it; 0: whatever it is
-	StopAt time.Duration // no slot is begun any more once their P99 is above it; 0: whatever it is
+	Low    []Interval    // if not empty, migrate only during these windows
+	Below  float64       // pause while client throughput is at or above this, in ops/s; 0 disables
+	SlowAt time.Duration // pause while client P99 is above this; 0 disables
+	StopAt time.Duration // start no more slots once client P99 is above this; 0 disables
 }
 
-// watches reports whether the pace depends on what happens.
+// hasConditions reports whether the pace depends on the time or on client metrics.
 func (p *Pace) watches() bool { return len(p.Low) > 0 || p.Below > 0 || p.SlowAt > 0 || p.StopAt > 0 }
 
-// allows reports whether the pace lets a batch go.
+// allows reports whether the next batch may start now.
 func (p *Pace) allows(now sim.Time, w *Monitor) bool {
 	low := len(p.Low) == 0
 	for _, span := range p.Low {
@@ -93,8 +95,7 @@ func (p *Pace) allows(now sim.Time, w *Monitor) bool {
 	return low && (p.Below == 0 || seen.Throughput < p.Below) && (p.SlowAt == 0 || seen.P99 <= p.SlowAt)
 }
 
-// Migrations returns what became of the slots that operators moved, in the order in which they began. A nil Operator
-// has moved none.
+// Migrations returns a record of every task, in start order. It returns nil if o is nil.
 func (o *Operator) Migrations() (all []*Migration) {
 	if o == nil {
 		return nil
@@ -105,7 +106,8 @@ func (o *Operator) Migrations() (all []*Migration) {
 	return all
 }
 
-// Complete reports whether every tool has come to its end and moved all that it was to, or has not begun.
+// Complete reports whether every job has ended without a failed move. A job that was
+// rejected or deliberately stopped counts as complete.
 func (o *Operator) Complete() bool {
 	return !slices.ContainsFunc(o.jobs, func(j *job) bool {
 		return j.Ended == sim.Never || j.Failures > 0 || j.Refused == "" && j.Stopped

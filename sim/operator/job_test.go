@@ -22,7 +22,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// run does events to three idle primaries. Slots 0 to 3 have 50 keys each.
+// run applies events to an idle cluster of three primaries in which slots 0 to 3 hold 50
+// keys each.
 func run(t *testing.T, events ...fault.Event) (*cluster.Cluster, []*operator.Migration) {
 	t.Helper()
 	costs, _, _ := cost.Profile("redis-7.0.15")
@@ -38,45 +39,48 @@ func run(t *testing.T, events ...fault.Event) (*cluster.Cluster, []*operator.Mig
 	return cl, cl.Operator.Migrations()
 }
 
-// event returns an action on primary 1 after some milliseconds. A move brings slots 0 to 3 there.
+// event returns an event that targets primary 1 at the given time in milliseconds. Move
+// events transfer slots 0 to 3.
 func event(ms sim.Time, do fault.Do, pace operator.Pace) fault.Event {
 	return fault.Event{Name: string(do), Do: do, When: fault.When{At: ms * sim.Time(time.Millisecond)},
 		Nodes: []fault.Place{{Kind: fault.AtPrimary, I: 1}}, Ranges: []slots.Range{{First: 0, Last: 3}},
 		Tool: migration.RedisCLI(), Pace: pace, Ends: string(fault.DoMoveSlots)}
 }
 
-// Twenty batches take twenty pauses, shared among the sessions.
+// The job has 20 batches, each followed by a pause. Parallel sessions overlap their pauses.
 func TestPauseAndParallel(t *testing.T) {
 	for parallel, want := range map[int]time.Duration{1: 2 * time.Second, 2: time.Second, 9: time.Second / 2} {
 		cl, jobs := run(t, event(100, fault.DoMoveSlots, operator.Pace{Parallel: parallel,
 			Pause: sim.Constant(time.Second / 10)}))
 		j := jobs[0]
 		if took := j.Ended.Sub(j.Began); took < want || took > want+want/10 {
-			t.Errorf("%d sessions take %v, want a little more than %v", parallel, took, want)
+			t.Errorf("%d sessions took %v, want slightly more than %v", parallel, took, want)
 		}
 		if j.Moved != 4 || j.Keys != 200 || j.Commands[wire.MIGRATE] != 20 || cl.OwnerOf(3) != 1 {
-			t.Errorf("%d sessions: %+v", parallel, j)
+			t.Errorf("%d sessions: got %+v, want 4 slots and 200 keys moved in 20 batches", parallel, j)
 		}
 	}
 }
 
-// An interrupted job leaves its slots open. redis-cli plans nothing then, until fix has completed the moves.
+// An interrupted job leaves its slots open, and redis-cli refuses to rebalance until a fix
+// completes the moves.
 func TestInterruptAndFix(t *testing.T) {
 	pace := operator.Pace{Parallel: 2, Pause: sim.Constant(100 * time.Millisecond)}
 	cl, jobs := run(t, event(100, fault.DoMoveSlots, pace), event(250, fault.DoInterrupt, pace),
 		event(500, fault.DoRebalance, pace), event(1000, fault.DoFix, pace))
 	if j := jobs[0]; !j.Stopped || j.Moved != 0 || j.Keys != 40 {
-		t.Errorf("interrupted: %+v", j)
+		t.Errorf("interrupted job = %+v, want it stopped after 40 keys and 0 slots", j)
 	}
 	if why := jobs[1].Refused; why != "slot 0 is open at primary 0" {
-		t.Errorf("rebalance says %q", why)
+		t.Errorf("rebalance was refused with %q, want an open-slot error", why)
 	}
 	if j := jobs[2]; j.Moved != 2 || cl.OpenSlots() != 0 || cl.Places().Stranded != 0 {
-		t.Errorf("%d slots are open after %+v", cl.OpenSlots(), j)
+		t.Errorf("%d slots are open after fix %+v, want 2 fixed and none open", cl.OpenSlots(), j)
 	}
 }
 
-// A job stops at its first failure, unless it skips the slot. It waits for a paused node only until its timeout.
+// A job stops at its first failure unless Skip is set, and a command to a frozen node times
+// out.
 func TestTargetFails(t *testing.T) {
 	for _, tt := range []struct {
 		do       fault.Do
@@ -92,12 +96,12 @@ func TestTargetFails(t *testing.T) {
 		move.Tool.Answer = time.Second
 		cl, jobs := run(t, event(100, tt.do, operator.Pace{}), move)
 		if j := jobs[0]; j.Failures != tt.failures || j.Failed.Verdict != tt.verdict || cl.Operator.Complete() {
-			t.Errorf("%+v: %d failures, the first with %v", tt, j.Failures, j.Failed.Verdict)
+			t.Errorf("%+v: got %d failures, the first with status %v", tt, j.Failures, j.Failed.Verdict)
 		}
 	}
 }
 
-// Monitoring shows the last second.
+// Each sample covers only the preceding second.
 func TestMonitorSeesBusyPrimary(t *testing.T) {
 	stall := event(1250, fault.DoStall, operator.Pace{})
 	stall.Length = 600 * time.Millisecond
@@ -105,7 +109,7 @@ func TestMonitorSeesBusyPrimary(t *testing.T) {
 	for at, want := range map[time.Duration]float64{time.Second: 0, 2 * time.Second: 0.6, 3 * time.Second: 0} {
 		seen := cl.Faults.Monitor.Look(sim.Time(at))
 		if math.Abs(seen.UtilizationMax-want) > 0.01 || math.Abs(seen.UtilizationMean-want/3) > 0.01 {
-			t.Errorf("at %v: %+v, want %v of one primary in three", at, seen, want)
+			t.Errorf("at %v: got %+v, want utilization %v on one of three primaries", at, seen, want)
 		}
 	}
 }

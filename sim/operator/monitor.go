@@ -9,38 +9,41 @@ import (
 	"hotslot/sim/system"
 )
 
-// What an operator's monitoring does: it looks every LookEvery, at the last lookBack.
+// The monitor refreshes at most once per [LookEvery], and each sample covers the preceding
+// sampleWindow.
 const (
 	LookEvery = 100 * time.Millisecond
 	lookBack  = time.Second
 )
 
-// A Sample is what monitoring shows of the last second, or of the last bucket of the run's series where that is longer.
+// A Sample holds the cluster metrics for the last second, or for the last time series
+// bucket if buckets are longer than that.
 type Sample struct {
-	Throughput float64       // operations that ended well, per second
-	ErrorRate  float64       // share of those that ended which failed
-	P99        time.Duration // of those that ended well
-	// UtilizationMax and UtilizationMean are the share of the time that the thread of
-	// the busiest primary, and of a mean one, was busy.
+	Throughput float64       // successful operations per second
+	ErrorRate  float64       // fraction of finished operations that failed
+	P99        time.Duration // P99 latency of successful operations
+	// UtilizationMax and UtilizationMean are the highest and the average main-thread
+	// utilization among the primaries, from 0 to 1.
 	UtilizationMax, UtilizationMean float64
-	// SlotShareMax is the share of all commands that the hottest slot got, in the last
-	// second that had ended.
+	// SlotShareMax is the fraction of commands that went to the hottest slot. It is updated
+	// at most once per second.
 	SlotShareMax float64
 }
 
-// A Monitor is an operator's monitoring.
+// A Monitor provides the metrics that an operator would see on a dashboard.
 type Monitor struct {
 	*system.System
 	seen  Sample
-	tick  sim.Time // when it was seen, in LookEvery
+	tick  sim.Time // time of the latest sample, in units of LookEvery
 	sum   metrics.Window
-	shown slotCounts // commands by slot, at the beginning of the second
-	since sim.Time   // that second, in lookBack
+	shown slotCounts // per-slot command counts at the last slot sample
+	since sim.Time   // time of the last slot sample, in units of sampleWindow
 }
 
 type slotCounts [slots.Count]uint64
 
-// Look returns what there is to be seen at an instant.
+// Look returns the current sample, refreshing it if it is out of date. The next refresh
+// overwrites the result.
 func (w *Monitor) Look(now sim.Time) *Sample {
 	if tick := now / sim.Time(LookEvery); tick != w.tick {
 		w.tick = tick
@@ -49,7 +52,7 @@ func (w *Monitor) Look(now sim.Time) *Sample {
 	return &w.seen
 }
 
-// sample looks at the buckets of the series that have ended in the last second.
+// sample recomputes the metrics from the time series buckets completed in the last second.
 func (w *Monitor) sample(now sim.Time) {
 	bucket := sim.Time(w.Span.Bucket)
 	last := min(int(now/bucket), w.Span.Buckets())
@@ -79,7 +82,7 @@ func (w *Monitor) sample(now sim.Time) {
 	w.sampleSlots(now)
 }
 
-// sampleNodes looks at the threads of the primaries.
+// sampleNodes computes the main-thread utilization of the running primaries.
 func (w *Monitor) sampleNodes(first, last int, length time.Duration) {
 	primaries := 0
 	for id, n := range w.Nodes {
@@ -100,7 +103,7 @@ func (w *Monitor) sampleNodes(first, last int, length time.Duration) {
 	}
 }
 
-// sampleSlots looks at the commands of the slots once a second.
+// sampleSlots updates SlotShareMax, at most once per second.
 func (w *Monitor) sampleSlots(now sim.Time) {
 	second := now / sim.Time(lookBack)
 	if second == w.since {

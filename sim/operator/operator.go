@@ -1,9 +1,13 @@
-// Package operator models redis-cli, and those who use it, at work on a cluster: it plans which slots move, sends the
-// commands that move them at a given pace, repairs what an interrupted tool has left, and looks at monitoring
-// meanwhile.
+// Package operator models a person running redis-cli against a live cluster.
 //
-// Plans are those of package migration. What it leaves out: the commands by which redis-cli learns who owns what before
-// it begins.
+// An [Operator] turns a [Task], such as a reshard or a rebalance, into a plan from package
+// migration, and sends the commands that execute it over the simulated network. It can also
+// repair an interrupted migration, like redis-cli --cluster fix. A [Pace] throttles the
+// work, optionally in response to the client metrics shown by a [Monitor]. The outcome of
+// each task is recorded in a [Migration].
+//
+// The commands that redis-cli sends to discover the topology before it plans are not
+// simulated.
 package operator
 
 import (
@@ -20,15 +24,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An Operator runs redis-cli against the cluster: it is an actor that moves slots, one command after another in each of
-// its sessions, over the network like any client.
+// An Operator is the actor that runs redis-cli against the cluster. Each of its sessions
+// sends one command at a time over the network, like any other client.
 type Operator struct {
 	*system.System
 	Rules    gossip.Rules
-	Version  string // that has these rules
+	Version  string // server version name, for error messages
 	Monitor  *Monitor
-	Pauses   sim.Stream       // of Pace.Pause
-	Happened func(wire.Event) // is told when a job begins and ends
+	Pauses   sim.Stream       // random stream for Pace.Pause
+	Happened func(wire.Event) // records a timeline event
 
 	id       sim.ActorID
 	sessions []*session
@@ -36,46 +40,48 @@ type Operator struct {
 	sent     uint64
 }
 
-// Register makes the operator an actor. It comes after the clients, whose numbers of connections it shares.
+// Register adds the operator to the scheduler. Call it after creating the clients, because
+// the operator allocates connection IDs from the same sequence.
 func (o *Operator) Register() {
 	o.id = o.Sched.Register(o)
 	o.Net.SetReplyTargets(o.id, node.NewSockets(o.Sched, o.Nodes).ID())
 }
 
-// A session is one redis-cli at work: it has one command under way at most.
+// A session is one redis-cli process. It has at most one command in flight.
 type session struct {
-	*migration.Result // of its work
+	*migration.Result // result of the current worker
 	job               *job
 	work              worker
 	mover             migration.Mover
 	atomic            migration.AtomicMover
 	order             migration.Order
-	conns             []uint32 // by node; 0 for those that it has not talked to
+	conns             []uint32 // connection to each node, or 0 if not connected
 
-	paused    uint64 // number of the present pause; 0: none
-	sent      uint64 // number of the command that is not answered yet; 0: none
-	cancelled *job   // the job of that command, if it has ended before the answer
+	paused    uint64 // sequence number of the current pause, or 0
+	sent      uint64 // sequence number of the command in flight, or 0
+	cancelled *job   // job of the command in flight, if that job was canceled
 }
 
-// A worker says which command comes next, and takes its answer.
+// A worker generates a sequence of commands and consumes their replies.
 type worker interface {
-	Next(*migration.Order) bool // false: there is none any more
+	Next(*migration.Order) bool // returns false when finished
 	Take(*migration.Order)
 }
 
-// toolLoad takes the place of a load in the identity of what an operator sends, and toolPart that of a part.
+// toolWorkload and toolPart are the reserved workload and part numbers that identify the
+// operator's messages.
 const (
 	toolLoad = 62
 	toolPart = 3 << 10
 )
 
-// Order returns what a command of the tool says.
+// Order returns the full command for a message sent by the operator.
 func (o *Operator) Order(m *wire.Message) *migration.Order { return &o.sessions[m.Call-1].order }
 
-// NewConn returns a number for a connection.
+// NewConn allocates a connection ID.
 func (o *Operator) NewConn() uint32 { return o.Caller.NewConn() }
 
-// start begins a job. Its plan is carried out slot by slot, in as many sessions as its pace allows.
+// start creates a job that executes plan, using up to t.Pace.Parallel sessions.
 func (o *Operator) start(now sim.Time, t *Task, plan *migration.Plan) {
 	if t.Tool.Atomic && o.Rules.Atomic == gossip.NotAtomic {
 		o.Refuse(now, t, o.Version+" does not move slots atomically")
@@ -94,11 +100,12 @@ func (o *Operator) start(now sim.Time, t *Task, plan *migration.Plan) {
 	}
 }
 
-// fix begins to close what is open, and to give away what nobody owns (redis-cli --cluster fix).
+// fix starts a job that closes open slots and assigns uncovered ones (redis-cli --cluster
+// fix).
 func (o *Operator) fix(now sim.Time, t *Task) {
 	primaries := o.Primaries()
 	if len(primaries) == 0 {
-		o.Refuse(now, t, "no primary answers")
+		o.Refuse(now, t, "no primary is reachable")
 		return
 	}
 	j := o.open(now, t)
@@ -111,7 +118,7 @@ func (o *Operator) fix(now sim.Time, t *Task) {
 	o.send(now, number)
 }
 
-// Refuse records a job that redis-cli refuses to begin, and why.
+// Refuse records that t was rejected for the given reason without being started.
 func (o *Operator) Refuse(now sim.Time, t *Task, why string) {
 	j := o.open(now, t)
 	j.Refused, j.Stopped = why, true
@@ -119,7 +126,7 @@ func (o *Operator) Refuse(now sim.Time, t *Task, why string) {
 	o.end(now, j)
 }
 
-// open makes a job of an event.
+// newJob creates and registers a job for t.
 func (o *Operator) open(now sim.Time, t *Task) *job {
 	j := &job{Migration: Migration{Event: t.Event, Began: now, Ended: sim.Never}, event: t.Number, tool: t.Tool,
 		pace: t.Pace}
@@ -127,13 +134,13 @@ func (o *Operator) open(now sim.Time, t *Task) *job {
 	return j
 }
 
-// opened reports that a job has begun.
+// recordStart adds the start of j to the timeline.
 func (o *Operator) opened(now sim.Time, j *job) {
 	o.Happened(wire.Event{At: now, Kind: wire.EventMigrationStarted, Node: slots.None, About: slots.None,
 		A: int64(j.Slots), B: int64(j.event)})
 }
 
-// freeSession returns the number of a session without a job, a new one if all have one.
+// freeSession returns the index of an idle session, creating one if necessary.
 func (o *Operator) freeSession() int {
 	for i := range o.sessions {
 		if o.sessions[i].job == nil && o.sessions[i].cancelled == nil {
@@ -144,8 +151,8 @@ func (o *Operator) freeSession() int {
 	return len(o.sessions) - 1
 }
 
-// begin begins the next move of a job in a session: one slot or, by atomic migration, all slots that go from one node
-// to another.
+// startMove starts j's next move on the session at index. A move covers one slot or, with
+// atomic migration, all slots going from one node to another.
 func (o *Operator) begin(now sim.Time, j *job, number int) {
 	s, next := o.sessions[number], j.moves[0]
 	if s.job == nil {
@@ -174,12 +181,13 @@ func (o *Operator) begin(now sim.Time, j *job, number int) {
 	o.proceed(now, number)
 }
 
-// others returns all primaries but two.
+// others returns all primaries except a and b.
 func (o *Operator) others(a, b slots.Owner) []slots.Owner {
 	return slices.DeleteFunc(o.Primaries(), func(n slots.Owner) bool { return n == a || n == b })
 }
 
-// proceed sends the next command of a session, unless the pace makes it wait or stop.
+// proceed sends the session's next command, or schedules another check if the job is
+// throttled.
 func (o *Operator) proceed(now sim.Time, number int) {
 	s := o.sessions[number]
 	if wait := o.throttle(now, s); wait > 0 {
@@ -190,7 +198,8 @@ func (o *Operator) proceed(now sim.Time, number int) {
 	o.send(now, number)
 }
 
-// throttle returns how long a session waits before its next batch of keys.
+// throttle returns how long s must wait before its next batch. It also stops the job if P99
+// exceeds [Pace.StopAt].
 func (o *Operator) throttle(now sim.Time, s *session) time.Duration {
 	pace := &s.job.pace
 	between := s.work == &s.mover && s.mover.BetweenBatches() || s.work == &s.atomic && s.atomic.BetweenBatches()
@@ -199,7 +208,7 @@ func (o *Operator) throttle(now sim.Time, s *session) time.Duration {
 	}
 	if pace.StopAt > 0 && o.Monitor.Look(now).P99 > pace.StopAt && !s.job.Stopped {
 		s.job.Stopped, s.job.Refused = true, fmt.Sprintf("P99 is above %v", pace.StopAt)
-		s.job.moves = nil // the slots that are on their way get there
+		s.job.moves = nil // moves already in progress still finish
 	}
 	if pace.allows(now, o.Monitor) || s.job.Stopped {
 		return 0
@@ -207,7 +216,7 @@ func (o *Operator) throttle(now sim.Time, s *session) time.Duration {
 	return LookEvery
 }
 
-// send sends the next command of a session.
+// send sends the session's next command, or finishes its move if there is none.
 func (o *Operator) send(now sim.Time, number int) {
 	s := o.sessions[number]
 	if !s.work.Next(&s.order) {
@@ -233,21 +242,21 @@ func (o *Operator) send(now sim.Time, number int) {
 	o.Net.ToNode(now, sim.ActorID(s.order.To), ref, m)
 }
 
-// pause continues a session at an instant.
+// pause suspends the session until the given time.
 func (o *Operator) pause(at sim.Time, number int) {
 	o.sent++
 	o.sessions[number].paused = o.sent
 	o.remind(at, number, o.sent)
 }
 
-// remind wakes a session at an instant, because of its pause or its command with that number.
+// setTimer schedules a wakeup for the pause or command with sequence number seq.
 func (o *Operator) remind(at sim.Time, number int, of uint64) {
 	ref, m := o.Sched.New()
 	*m = wire.Message{Kind: wire.Next, Call: uint32(number) + 1, ID: wire.OpID(of)}
 	o.Sched.Post(at, o.id, ref)
 }
 
-// leave takes a session off its job. The job ends with its last session.
+// leave detaches s from its job and ends the job if s was its last session.
 func (o *Operator) leave(now sim.Time, s *session) {
 	j := s.job
 	s.job = nil
@@ -256,7 +265,7 @@ func (o *Operator) leave(now sim.Time, s *session) {
 	}
 }
 
-// Wake reads answers, and continues sessions that have paused.
+// Wake processes the replies and timers in the operator's inbox.
 func (o *Operator) Wake(now sim.Time) {
 	for {
 		ref, m, _ := o.Sched.Take(o.id)
@@ -273,7 +282,7 @@ func (o *Operator) Wake(now sim.Time) {
 	}
 }
 
-// wake continues a session after a pause. If its command has not been answered in time, the session gives up.
+// handleTimer resumes a paused session or times out its command. Stale timers are ignored.
 func (o *Operator) wake(now sim.Time, number int, of uint64) {
 	switch s := o.sessions[number]; {
 	case s.paused == of:
@@ -284,7 +293,7 @@ func (o *Operator) wake(now sim.Time, number int, of uint64) {
 	}
 }
 
-// take reads the answer to a session's command.
+// handleReply passes a reply to the session's worker and schedules the next command.
 func (o *Operator) take(now sim.Time, m *wire.Message) {
 	number := int(m.Call) - 1
 	s := o.sessions[number]
@@ -318,8 +327,8 @@ func (o *Operator) take(now sim.Time, m *wire.Message) {
 	o.pause(now.Add(pause), number)
 }
 
-// worked records what a session has done, and begins the next move. A failure ends the job, unless its pace skips what
-// cannot be moved.
+// finishMove records the result of the session's move and starts the next one. A failure
+// stops the job unless [Pace.Skip] is set.
 func (o *Operator) worked(now sim.Time, number int) {
 	s := o.sessions[number]
 	j, moved := s.job, 1
@@ -353,7 +362,7 @@ func (o *Operator) worked(now sim.Time, number int) {
 	o.leave(now, s)
 }
 
-// end ends a job.
+// finishJob marks j as ended and adds the outcome to the timeline.
 func (o *Operator) end(now sim.Time, j *job) {
 	j.Ended = now
 	kind := wire.EventMigrationDone

@@ -10,67 +10,69 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A Task is what an operator is asked to do with slots.
+// A Task is a request for the operator to move or repair slots.
 type Task struct {
-	Event  string // of the scenario
-	Number int    // of that event
+	Event  string // name of the scenario event
+	Number int    // index of the scenario event
 	Method Method
 	Tool   migration.Tool
 	Pace   Pace
 	Selection
 
-	// Nodes are those that get slots or, for Drain, give them away. Others are the other side: those that give
-	// (Reshard) or get them (Drain); empty: all.
+	// Nodes receive the slots, except for Drain, where they give them up. Others are the
+	// sources for Reshard or the target for Drain; if nil, all other primaries are used.
 	Nodes, Others []slots.Owner
-	Ranges        []slots.Range // MoveSlots; Isolate: of one slot
+	Ranges        []slots.Range // slots to move, or the single slot to isolate
 	WeightOf      func(slots.Owner) migration.Decimal
 }
 
-// A Method says which slots go where.
+// A Method is a way of choosing which slots move where.
 type Method string
 
-// The methods.
+// Supported methods.
 const (
-	MoveSlots Method = "move-slots" // Ranges go to the node
-	Reshard   Method = "reshard"    // redis-cli --cluster reshard to the node, from Others or from all
+	MoveSlots Method = "move-slots" // move Ranges to the first of Nodes
+	Reshard   Method = "reshard"    // redis-cli --cluster reshard from Others to the first of Nodes
 	Rebalance Method = "rebalance"  // redis-cli --cluster rebalance
-	Drain     Method = "drain"      // all slots of Nodes go away, to Others if that names one
-	ScaleOut  Method = "scale-out"  // Nodes, which have just joined, are filled
-	Hottest   Method = "hottest"    // the hottest slots go from the busiest to the idlest node
-	Isolate   Method = "isolate"    // the slot of Ranges gets a node of its own
-	Balance   Method = "balance"    // the load is balanced with few moves
-	Fix       Method = "fix"        // redis-cli --cluster fix: open slots are closed, lost ones are given an owner
+	Drain     Method = "drain"      // empty Nodes, moving their slots to the first of Others if set
+	ScaleOut  Method = "scale-out"  // move slots to Nodes, which have just joined
+	Hottest   Method = "hottest"    // move the hottest slots from the busiest node to the idlest
+	Isolate   Method = "isolate"    // give the slot in Ranges a dedicated node
+	Balance   Method = "balance"    // even out the load with few moves
+	Fix       Method = "fix"        // redis-cli --cluster fix
 )
 
-// Moves reports whether a method of that name moves slots.
+// Moves reports whether name is a valid [Method].
 func Moves(name string) bool {
 	return slices.Contains([]Method{MoveSlots, Reshard, Rebalance, Drain, ScaleOut, Hottest, Isolate, Balance, Fix},
 		Method(name))
 }
 
-// A Selection says which slots an operator moves.
+// A Selection holds the planning parameters of a [Task]. Each method uses only some of
+// them.
 type Selection struct {
-	Count     int                   // reshard, scale-out: slots to a node; hottest: moves at most
-	Balancing migration.Rebalancing // rebalance, drain, scale-out without Count; its weights come from Task.WeightOf
-	By        Quantity              // hottest, isolate, balance: what counts as load
-	Within    migration.Decimal     // balance: per cent above the mean that a node may be
+	Count     int                   // slots per target for Reshard and ScaleOut; move limit for Hottest
+	Balancing migration.Rebalancing // for Rebalance, Drain, and ScaleOut without Count; weights come from the Task
+	By        Quantity              // load metric for Hottest, Isolate and Balance
+	Within    migration.Decimal     // for Balance, the percentage by which a node may exceed the mean
 }
 
-// Quantity is what load is measured in.
+// Quantity is a measure of the load on a slot.
 type Quantity string
 
-// The quantities. Commands and work are those since the run began.
+// Load metrics. CPU time and command counts are cumulative from the start of the run.
 const (
-	ByWork     Quantity = "cpu"      // time that commands took
-	ByCommands Quantity = "commands" // how many there were
-	ByBytes    Quantity = "bytes"    // that keys take
-	ByKeys     Quantity = "keys"     // how many there are
+	ByWork     Quantity = "cpu"      // command execution time
+	ByCommands Quantity = "commands" // number of commands
+	ByBytes    Quantity = "bytes"    // size of the keys and their values
+	ByKeys     Quantity = "keys"     // number of keys
 )
 
-// Quantities returns the quantities.
+// Quantities returns all valid [Quantity] values.
 func Quantities() []Quantity { return []Quantity{ByWork, ByCommands, ByBytes, ByKeys} }
 
-// Do begins a task. Its outcome is in Migrations.
+// Do plans and starts t. The outcome, including any planning error, is reported by
+// [Operator.Migrations].
 func (o *Operator) Do(now sim.Time, t *Task) {
 	if t.Method == Fix {
 		o.fix(now, t)
@@ -78,7 +80,7 @@ func (o *Operator) Do(now sim.Time, t *Task) {
 	}
 	plan, err := o.plan(t)
 	if err == nil && plan.Outcome == migration.Endless {
-		err = errors.New("by these rules nobody is short of a slot, and the tool never comes to an end")
+		err = errors.New("the tool would loop forever because no node can receive the slots left over by rounding")
 	}
 	if err != nil {
 		o.Refuse(now, t, err.Error())
@@ -87,7 +89,7 @@ func (o *Operator) Do(now sim.Time, t *Task) {
 	o.start(now, t, plan)
 }
 
-// plan returns which slots a task moves, or why the tool does not make a plan.
+// plan computes the moves for t, or returns the reason that the tool would reject it.
 func (o *Operator) plan(t *Task) (*migration.Plan, error) {
 	l := o.layout()
 	if t.Method == MoveSlots {
@@ -120,7 +122,8 @@ func (o *Operator) plan(t *Task) (*migration.Plan, error) {
 	}
 }
 
-// layout returns what redis-cli sees of the cluster: its primaries, and who owns the slots as most nodes believe.
+// layout returns the cluster as redis-cli sees it: the primaries and the majority view of
+// slot ownership.
 func (o *Operator) layout() *migration.Layout {
 	l := &migration.Layout{Owners: new(slots.Table), Nodes: o.Primaries()}
 	for slot := range l.Owners {
@@ -129,7 +132,8 @@ func (o *Operator) layout() *migration.Layout {
 	return l
 }
 
-// checkOpen reports a slot that is open, with which redis-cli does not go on (clusterManagerCheckCluster).
+// checkOpen returns an error if any of the primaries has an open slot, because redis-cli
+// refuses to run in that state (clusterManagerCheckCluster).
 func (o *Operator) checkOpen(primaries []slots.Owner) error {
 	for _, id := range primaries {
 		if open := o.Nodes[id].State().Open(); len(open) > 0 {
@@ -139,7 +143,7 @@ func (o *Operator) checkOpen(primaries []slots.Owner) error {
 	return nil
 }
 
-// balancing returns how slots are to be balanced, with the weights of the nodes.
+// rebalanceOptions returns t.Balancing with a weight for each node in l.
 func (t *Task) balancing(l *migration.Layout) migration.Rebalancing {
 	b := t.Balancing
 	b.Weights = nil
@@ -149,7 +153,7 @@ func (t *Task) balancing(l *migration.Layout) migration.Rebalancing {
 	return b
 }
 
-// usage returns what each slot costs.
+// usage returns the load on each slot, measured by the given metric.
 func (o *Operator) usage(by Quantity) *migration.SlotUsage {
 	usage := new(migration.SlotUsage)
 	for slot := range usage {
@@ -168,7 +172,8 @@ func (o *Operator) usage(by Quantity) *migration.SlotUsage {
 	return usage
 }
 
-// movesTo returns a plan that brings ranges of slots to a node, from whoever owns them.
+// planMovesTo returns a plan that moves ranges from their current owners to target. It
+// skips uncovered slots.
 func movesTo(l *migration.Layout, ranges []slots.Range, target slots.Owner) *migration.Plan {
 	p := new(migration.Plan)
 	for slot := range slots.In(ranges...) {
@@ -179,7 +184,7 @@ func movesTo(l *migration.Layout, ranges []slots.Range, target slots.Owner) *mig
 	return p
 }
 
-// fillEach reshards so many slots to each of some nodes, from all who had some before.
+// reshardToEach plans to move count slots to each of the targets from the other primaries.
 func fillEach(l *migration.Layout, targets []slots.Owner, count int) (*migration.Plan, error) {
 	sources := slices.DeleteFunc(slices.Clone(l.Nodes), func(n slots.Owner) bool { return slices.Contains(targets, n) })
 	all := new(migration.Plan)
@@ -196,8 +201,8 @@ func fillEach(l *migration.Layout, targets []slots.Owner, count int) (*migration
 	return all, nil
 }
 
-// KnownToAll reports whether a node and all primaries know each other, and it takes the
-// cluster to be up and knows whose the slots are.
+// KnownToAll reports whether node has fully joined the cluster: it and all primaries know
+// each other, its cluster state is ok, and it knows the owner of every slot.
 func (o *Operator) KnownToAll(node slots.Owner) bool {
 	view := o.Nodes[node].View()
 	if !o.Nodes[node].State().OK() || slices.Contains(view[:], slots.None) {

@@ -9,37 +9,37 @@ import (
 	"hotslot/sim/system"
 )
 
-// Slots that the target has already do not move.
+// Slots that the target already owns do not move.
 func TestMovesTo(t *testing.T) {
 	l := &migration.Layout{Owners: slots.Even(3), Nodes: []slots.Owner{0, 1, 2}}
 	last := slots.Slot(slots.Count - 1)
 	plan := movesTo(l, []slots.Range{{First: 0, Last: 4}, {First: last, Last: last}}, 2)
 	if plan.Len() != 5 || plan.Moves[0].Source != 0 || plan.Moves[0].Target != 2 {
-		t.Errorf("the plan is %+v", plan.Moves)
+		t.Errorf("got moves %+v, want 5 slots from node 0 to node 2", plan.Moves)
 	}
 }
 
-// Nodes that join together take slots from those that were there, and not from each other.
+// Nodes that join together take slots from the existing nodes, not from each other.
 func TestFillEach(t *testing.T) {
 	l := &migration.Layout{Owners: slots.Even(3), Nodes: []slots.Owner{0, 1, 2, 3, 4}}
 	plan, err := fillEach(l, []slots.Owner{3, 4}, 100)
 	if err != nil || plan.Len() != 200 {
-		t.Fatalf("%d slots move: %v", plan.Len(), err)
+		t.Fatalf("plan moves %d slots, error %v; want 200, nil", plan.Len(), err)
 	}
 	for _, m := range plan.Moves {
 		if m.Source > 2 || m.Target < 3 {
-			t.Errorf("slots %d to %d move from %d to %d", m.First, m.Last, m.Source, m.Target)
+			t.Errorf("slots %d-%d move from node %d to %d, want from an old node to a new one", m.First, m.Last, m.Source, m.Target)
 		}
 	}
 }
 
-// A migration that is to run at night pauses by day.
+// A migration runs only inside its low-traffic windows.
 func TestPaceKeepsToLowTraffic(t *testing.T) {
 	p := Pace{Low: []Interval{{From: 10, To: 20}, {From: 30, To: 40}}}
 	monitor := &Monitor{System: new(system.System)}
 	for now, want := range map[sim.Time]bool{9: false, 10: true, 19: true, 20: false, 35: true} {
 		if got := p.allows(now, monitor); got != want {
-			t.Errorf("at %d it goes on: %v", now, got)
+			t.Errorf("allows(%d) = %v, want %v", now, got, want)
 		}
 	}
 }
