@@ -240,7 +240,7 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan rebalance --weight 1=-1", three, `"-1" is not a number from 0 to 1000000`},
 		{"plan rebalance --weight 1=nan", three, `"nan" is not a number`},
 		{"plan rebalance --weight 1=1 --weight 1=2", three, "primary 1 is listed twice"},
-		{"plan rebalance --weight 0=0 --weight 1=0 --weight 2=0", three, "every node that takes part has weight 0"},
+		{"plan rebalance --weight 0=0 --weight 1=0 --weight 2=0", three, "all participating nodes have weight 0"},
 		{"plan rebalance --threshold 101", three, `--threshold: "101" is not a percentage from 0 to 100`},
 		{"plan rebalance --planner fare", three, `Did you mean "fair"?`},
 		{"plan rebalance --tool setslot", three, "--tool requires --format commands"},
@@ -261,7 +261,7 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan isolate 12699", three, "either --slot or --key is required"},
 		{"plan drain --node 4", three, "--node: unknown primary"},
 		{"plan drain --node 1 --to 1", three, "--to: primary 1 is the primary being drained"},
-		{"plan drain --node 0 --primaries 1", nil, "there is nowhere to put the slots"},
+		{"plan drain --node 0 --primaries 1", nil, "no node can receive the slots"},
 		{"plan hottest", three, "the load on each slot is unknown"},
 		{"plan hottest --max-moves 0", []string{file}, `--max-moves: "0" is not`},
 		{"plan hottest --slot-stats " + load, three, load + ":3: slot 0 occurs twice"},
@@ -270,7 +270,7 @@ func TestPlanBadUsage(t *testing.T) {
 		{"plan isolate", three, "either --slot or --key is required"},
 		{"plan isolate --slot 1 --key a", three, "either --slot or --key is required"},
 		{"plan isolate --slot 16384", three, "from 0 to 16383"},
-		{"plan isolate --slot 1 --primaries 1", nil, "one primary only"},
+		{"plan isolate --slot 1 --primaries 1", nil, "only one primary"},
 	} {
 		got := call(append(strings.Fields(tt.args), tt.more...)...)
 		if got.status != int(exitUsage) || got.out != "" {

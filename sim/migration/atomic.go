@@ -49,7 +49,7 @@ type Atomic struct {
 
 	exports []*Export
 	imports []*Import
-	wants   []*want
+	pulls   []*pullRequest
 	Out     []Action
 }
 
@@ -78,7 +78,7 @@ const (
 	TakeSlots                      // take ownership of the slots and their keys
 )
 
-func (a *Atomic) do(now sim.Time, kind ActionKind, x *Export) {
+func (a *Atomic) addAction(now sim.Time, kind ActionKind, x *Export) {
 	a.Out = append(a.Out, Action{Do: kind, At: now, Export: x})
 }
 
@@ -95,13 +95,13 @@ func (a *Atomic) Order(now sim.Time, o *Order, primary bool) sim.Time {
 	case o.Command == wire.MIGRATESLOTS:
 		return a.migrateSlots(now, o)
 	default:
-		a.wantSlots(o)
+		a.migrationImport(o)
 	}
 	return now
 }
 
 // Idle reports whether the node has no migration in progress or pending.
-func (a *Atomic) Idle() bool { return len(a.exports)+len(a.imports)+len(a.wants) == 0 }
+func (a *Atomic) Idle() bool { return len(a.exports)+len(a.imports)+len(a.pulls) == 0 }
 
 // Cancel aborts all of the node's migrations. Call it when the node becomes a replica.
 func (a *Atomic) Cancel(now sim.Time, reason wire.Reason) sim.Time {
@@ -110,7 +110,7 @@ func (a *Atomic) Cancel(now sim.Time, reason wire.Reason) sim.Time {
 		now = a.fail(now, x, reason)
 	}
 	a.imports = nil
-	a.forgetWants(reason)
+	a.cancelPulls(reason)
 	return now
 }
 
@@ -119,21 +119,21 @@ func (a *Atomic) Stop() {
 	for _, x := range a.exports {
 		x.Task.Fail(wire.Reset)
 	}
-	a.forgetWants(wire.Reset)
+	a.cancelPulls(wire.Reset)
 	a.exports, a.imports = nil, nil
 }
 
 // addTask registers t and assigns its number.
-func (a *Atomic) newTask(t *Task) {
+func (a *Atomic) addTask(t *Task) {
 	a.Tasks = append(a.Tasks, t)
 	t.Number = len(a.Tasks)
 }
 
 // owner returns the node that owns every slot in ranges, or slots.None if there is no such
 // node.
-func (a *Atomic) owner(list []slots.Range) slots.Owner {
-	owner := a.View[list[0].First]
-	for slot := range slots.In(list...) {
+func (a *Atomic) owner(ranges []slots.Range) slots.Owner {
+	owner := a.View[ranges[0].First]
+	for slot := range slots.In(ranges...) {
 		if a.View[slot] != owner {
 			return slots.None
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // A nodePair is a source and a target connected with zero latency.
-type pair struct {
+type nodePair struct {
 	t              *testing.T
 	now            sim.Time
 	source, target Atomic
@@ -21,7 +21,7 @@ type pair struct {
 	writes         int64 // bytes written on the source just before the snapshot completes
 }
 
-func newPair(t *testing.T) *pair {
+func newNodePair(t *testing.T) *nodePair {
 	env := &AtomicEnv{AtomicConfig: AtomicConfig{SlotHandoffMaxLag: 1 << 20, SlotPauseTimeout: time.Second},
 		Replication: replication.Config{ReplTimeout: time.Minute}, PauseMax: time.Second,
 		WriteTime: func(int64) time.Duration { return time.Microsecond },
@@ -29,33 +29,33 @@ func newPair(t *testing.T) *pair {
 	conn := uint32(0)
 	env.NewConn = func() uint32 { conn++; return conn }
 	connect := func(sim.ActorID) time.Duration { return time.Millisecond }
-	return &pair{t: t, source: Atomic{AtomicEnv: env, View: new(slots.Table), ConnectTime: connect},
+	return &nodePair{t: t, source: Atomic{AtomicEnv: env, View: new(slots.Table), ConnectTime: connect},
 		target: Atomic{AtomicEnv: env, ID: 1, View: new(slots.Table), ConnectTime: connect}}
 }
 
 // runActions performs a's pending actions as a node would, until none remain.
-func (p *pair) carryOut(a *Atomic) {
+func (p *nodePair) runActions(a *Atomic) {
 	for len(a.Out) > 0 {
-		do := a.Out[0]
+		action := a.Out[0]
 		a.Out = a.Out[1:]
-		switch do.Do {
+		switch action.Do {
 		case Happened:
-			p.events = append(p.events, do.Event.Kind)
+			p.events = append(p.events, action.Event.Kind)
 		case PauseWrites, ResumeWrites:
-			p.paused = do.Do == PauseWrites
+			p.paused = action.Do == PauseWrites
 		case Send:
-			p.deliver(a, do.Message)
+			p.deliver(a, action.Message)
 		case Fork:
-			a.Snapshot(p.now, do.Export, replication.Part{Bytes: 100 << 10}, 10, 200<<10)
-			do.Export.Forked(p.now, time.Millisecond)
-			if _, done := a.Pipe(p.now, do.Export); !done {
+			a.Snapshot(p.now, action.Export, replication.Part{Bytes: 100 << 10}, 10, 200<<10)
+			action.Export.Forked(p.now, time.Millisecond)
+			if _, done := a.Pipe(p.now, action.Export); !done {
 				p.t.Error("Pipe did not send the whole snapshot")
 			}
-			p.carryOut(a)
+			p.runActions(a)
 			a.Write(7, p.writes, 0)
-			p.now = a.SnapshotDone(p.now, do.Export)
+			p.now = a.SnapshotDone(p.now, action.Export)
 		case TakeSlots:
-			for slot := range slots.In(do.Task.Ranges...) {
+			for slot := range slots.In(action.Task.Ranges...) {
 				p.source.View[slot], p.target.View[slot] = 1, 1
 			}
 		}
@@ -63,13 +63,13 @@ func (p *pair) carryOut(a *Atomic) {
 }
 
 // deliver passes m to the other node and returns the reply to the sender.
-func (p *pair) deliver(from *Atomic, m wire.Message) {
+func (p *nodePair) deliver(from *Atomic, m wire.Message) {
 	to := &p.target
 	if from == to {
 		to = &p.source
 	}
 	to.Step(p.now, &m, true)
-	p.carryOut(to)
+	p.runActions(to)
 	if from == &p.source && from.Answered(p.now, &m) {
 		p.now, _ = from.Answer(p.now, &m)
 	}
@@ -77,22 +77,22 @@ func (p *pair) deliver(from *Atomic, m wire.Message) {
 
 // Whichever side starts the task, it sends a snapshot, streams later writes, and pauses
 // writes for the handoff.
-func TestAtomic(t *testing.T) {
+func TestAtomicMigrationSucceeds(t *testing.T) {
 	for _, command := range []wire.Command{wire.MIGRATESLOTS, wire.MIGRATIONIMPORT} {
-		p := newPair(t)
+		p := newNodePair(t)
 		p.writes = 1000
 		o := Order{Command: command, Node: 1, Ranges: []slots.Range{{First: 5, Last: 9}}}
-		asked := &p.source
+		initiator := &p.source
 		if command == wire.MIGRATIONIMPORT {
-			asked, o.Node = &p.target, 0
+			initiator, o.Node = &p.target, 0
 		}
-		p.now = asked.Order(p.now, &o, true)
-		p.carryOut(asked)
+		p.now = initiator.Order(p.now, &o, true)
+		p.runActions(initiator)
 		for range 5 {
 			p.now = p.target.ImportCron(p.now.Add(100 * time.Millisecond))
-			p.carryOut(&p.target)
+			p.runActions(&p.target)
 			p.now = p.source.BeforeSleep(p.now)
-			p.carryOut(&p.source)
+			p.runActions(&p.source)
 		}
 		want := []wire.EventKind{wire.EventAtomicStarted, wire.EventAtomicSnapshot, wire.EventAtomicStreaming,
 			wire.EventAtomicPaused, wire.EventAtomicDone}
@@ -108,12 +108,12 @@ func TestAtomic(t *testing.T) {
 
 // The export fails if a third node takes over its slots.
 func TestAtomicSlotsLost(t *testing.T) {
-	p := newPair(t)
+	p := newNodePair(t)
 	o := Order{Command: wire.MIGRATESLOTS, Node: 1, Ranges: []slots.Range{{First: 5, Last: 5}}}
 	p.now = p.source.Order(p.now, &o, true)
 	p.source.View[5] = 2
 	p.now = p.source.BeforeSleep(p.now)
-	p.carryOut(&p.source)
+	p.runActions(&p.source)
 	if task := p.source.Tasks[0]; task.State != Failed || task.Reason != wire.SlotsLost || p.source.Exporting() {
 		t.Errorf("got state %v, reason %v; want the export to fail because its slots were lost", task.State, task.Reason)
 	}

@@ -39,41 +39,41 @@ func Balance(l *Layout, usage *SlotUsage, percent Decimal) (*Plan, error) {
 	}
 	slot, bottleneck := s.heaviest()
 	before := s.nodes[s.busiest()]
-	fair := share(s.total, len(s.nodes), percent)
-	limit := max(fair, share(usage[slot], 1, percent))
-	again, _ := newUsageByNode(l, usage)
+	fair := usageLimit(s.total, len(s.nodes), percent)
+	limit := max(fair, usageLimit(usage[slot], 1, percent))
+	retry, _ := newUsageByNode(l, usage)
 	p := s.balance(limit, usage[slot])
 	if s.nodes[s.busiest()] > limit {
-		q := again.balance(limit, fair)
-		most, mostAgain := s.nodes[s.busiest()], again.nodes[again.busiest()]
-		if mostAgain < most || mostAgain == most && q.Len() < p.Len() {
-			s, p = again, q
+		q := retry.balance(limit, fair)
+		peak, retryPeak := s.nodes[s.busiest()], retry.nodes[retry.busiest()]
+		if retryPeak < peak || retryPeak == peak && q.Len() < p.Len() {
+			s, p = retry, q
 		}
 	}
-	if bottleneck && !s.relieved(before) {
+	if bottleneck && !s.improvedEnough(before) {
 		p.Moves = nil
 	}
-	return s.outcome(p), nil
+	return s.setOutcome(p), nil
 }
 
 // balance plans moves that bring every node down to limit. A node's heaviest slot stays in
 // place if its usage exceeds keep.
 func (s *usageByNode) balance(limit, keep int64) *Plan {
-	var leave []slots.Slot
-	source := slices.Clone(s.at)
+	var removed []slots.Slot
+	source := slices.Clone(s.nodeOf)
 	for node := range s.nodes {
 		for _, slot := range s.surplus(node, limit, keep) {
-			leave = append(leave, slot)
+			removed = append(removed, slot)
 			s.nodes[node] -= s.usage[slot]
 		}
 	}
-	s.sort(leave)
+	s.sortByUsage(removed)
 	p := new(Plan)
-	for _, slot := range leave {
+	for _, slot := range removed {
 		target := s.idlest()
 		s.nodes[target] += s.usage[slot]
-		if s.at[slot] = target; target != source[slot] {
-			p.Moves = append(p.Moves, moveOf(slot, s.Nodes[source[slot]], s.Nodes[target]))
+		if s.nodeOf[slot] = target; target != source[slot] {
+			p.Moves = append(p.Moves, slotMove(slot, s.Nodes[source[slot]], s.Nodes[target]))
 		}
 	}
 	return p
@@ -81,8 +81,8 @@ func (s *usageByNode) balance(limit, keep int64) *Plan {
 
 // surplus returns the fewest slots that node must give up to get down to limit.
 func (s *usageByNode) surplus(node int, limit, keep int64) []slots.Slot {
-	over := s.nodes[node] - limit
-	if over <= 0 {
+	excess := s.nodes[node] - limit
+	if excess <= 0 {
 		return nil
 	}
 	own := s.slotsOf(node)
@@ -92,14 +92,14 @@ func (s *usageByNode) surplus(node int, limit, keep int64) []slots.Slot {
 	if _, bottleneck := s.heaviest(); bottleneck {
 		own = slices.DeleteFunc(own, func(slot slots.Slot) bool { return s.usage[slot] < s.total/1000 })
 	}
-	var leave []slots.Slot
-	for i := 0; over > 0 && i < len(own); i++ {
+	var removed []slots.Slot
+	for i := 0; excess > 0 && i < len(own); i++ {
 		last := i
-		for last+1 < len(own) && s.usage[own[last+1]] >= over {
+		for last+1 < len(own) && s.usage[own[last+1]] >= excess {
 			last++
 		}
-		leave = append(leave, own[last])
-		over -= s.usage[own[last]]
+		removed = append(removed, own[last])
+		excess -= s.usage[own[last]]
 	}
-	return leave
+	return removed
 }

@@ -25,7 +25,7 @@ func Drain(l *Layout, nodes []slots.Owner, r Rebalancing) (*Plan, error) {
 			r.Weights[i] = 0
 		}
 	}
-	if l.countOf(nodes) == 0 {
+	if l.slotCount(nodes) == 0 {
 		return &Plan{Outcome: Balanced}, l.check()
 	}
 	return Rebalance(l, r)
@@ -34,16 +34,16 @@ func Drain(l *Layout, nodes []slots.Owner, r Rebalancing) (*Plan, error) {
 // DrainTo plans to move all slots of the given nodes to target, like redis-cli --cluster
 // reshard with the slot count set to their total. It returns the same errors as [Reshard].
 func DrainTo(l *Layout, nodes []slots.Owner, target slots.Owner) (*Plan, error) {
-	count := l.countOf(nodes)
-	strange := func(node slots.Owner) bool { return !l.has(node) }
-	if count == 0 && l.has(target) && !slices.ContainsFunc(nodes, strange) {
+	count := l.slotCount(nodes)
+	unknown := func(node slots.Owner) bool { return !l.has(node) }
+	if count == 0 && l.has(target) && !slices.ContainsFunc(nodes, unknown) {
 		return &Plan{Outcome: Balanced}, l.check()
 	}
 	return Reshard(l, nodes, target, max(1, count))
 }
 
 // slotCount returns the total number of slots owned by nodes.
-func (l *Layout) countOf(nodes []slots.Owner) (count int) {
+func (l *Layout) slotCount(nodes []slots.Owner) (count int) {
 	for _, owner := range l.Owners {
 		if slices.Contains(nodes, owner) {
 			count++

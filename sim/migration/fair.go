@@ -14,30 +14,30 @@ import (
 // The rounding minimizes the number of moves. Rounding up saves a move only for a node that
 // owns more than its rounded-down share, so those nodes are rounded up first. Within each
 // group the largest remainder wins, and ties keep the input order.
-func fairShares(parties []party) {
+func fairShares(participants []participant) {
 	total := Decimal(0)
-	for _, p := range parties {
+	for _, p := range participants {
 		total += p.weight
 	}
 	left := slots.Count
-	order := make([]int, 0, len(parties))
-	fraction := make([]Decimal, len(parties)) // remainder, in units of 1/total slot
-	for i := range parties {
-		p := &parties[i]
-		p.due, fraction[i] = int(slots.Count*p.weight/total), slots.Count*p.weight%total
-		left -= p.due
+	order := make([]int, 0, len(participants))
+	fraction := make([]Decimal, len(participants)) // remainder, in units of 1/total slot
+	for i := range participants {
+		p := &participants[i]
+		p.quota, fraction[i] = int(slots.Count*p.weight/total), slots.Count*p.weight%total
+		left -= p.quota
 		if fraction[i] > 0 {
 			order = append(order, i)
 		}
 	}
-	saves := func(i int) int { return min(1, max(0, parties[i].count-parties[i].due)) }
+	saves := func(i int) int { return min(1, max(0, participants[i].count-participants[i].quota)) }
 	slices.SortStableFunc(order, func(a, b int) int {
 		return cmp.Or(cmp.Compare(saves(b), saves(a)), cmp.Compare(fraction[b], fraction[a]))
 	})
 	for _, i := range order[:left] {
-		parties[i].due++
+		participants[i].quota++
 	}
-	for i := range parties {
-		parties[i].balance = parties[i].count - parties[i].due
+	for i := range participants {
+		participants[i].balance = participants[i].count - participants[i].quota
 	}
 }

@@ -29,19 +29,19 @@ type Fixer struct {
 
 	views     []View // CLUSTER NODES reply of each primary
 	counts    []int  // keys in the current slot on each primary
-	asked     int    // primaries queried so far in this round
+	queried   int    // primaries queried so far in this round
 	stage     stage
-	open      []slots.Slot // open slots left to close, current one first
-	uncovered []uncovered  // slots with no owner
-	place     int          // index of the current slot in uncovered
-	todo      []repairStep // remaining steps for the current slot
+	open      []slots.Slot    // open slots left to close, current one first
+	uncovered []uncoveredSlot // slots with no owner
+	current   int             // index of the current slot in uncovered
+	steps     []repairStep    // remaining steps for the current slot
 	mover     Mover
 	Fixed     int          // number of slots repaired
 	Unfixed   []slots.Slot // open slots that redis-cli cannot repair
 }
 
 // An uncoveredSlot is a slot with no owner.
-type uncovered struct {
+type uncoveredSlot struct {
 	slot    slots.Slot
 	counts  []int // key count on each primary
 	holders int   // number of primaries with keys in the slot
@@ -50,18 +50,18 @@ type uncovered struct {
 type stage uint8
 
 const (
-	viewing  stage = iota // running CLUSTER NODES on every primary
-	counting              // counting the keys in an open slot
+	listingSlots stage = iota // running CLUSTER NODES on every primary
+	countingOpen              // counting the keys in an open slot
 	closing
-	surveying // counting the keys in uncovered slots
+	countingUncovered // counting the keys in uncovered slots
 	covering
-	fixed
+	finished
 )
 
 // A repairStep is either a single command or a migration of a slot's keys.
 type repairStep struct {
-	order    Order
-	moves    bool // migrate keys from cmd.To to cmd.Node
+	cmd      Order
+	migrate  bool // migrate keys from cmd.To to cmd.Node
 	cold     bool // migrate the keys without changing the slot's state
 	optional bool // ignore an error reply
 }
@@ -75,47 +75,47 @@ func NewFixer(tool Tool, primaries []slots.Owner) *Fixer {
 
 // Next stores the next command in o. It returns false when the Fixer has finished.
 func (f *Fixer) Next(o *Order) bool {
-	keys, answer := o.Keys[:0], o.Answer.Keys[:0]
+	keys, replyKeys := o.Keys[:0], o.Answer.Keys[:0]
 	switch f.stage {
-	case viewing:
-		*o = Order{Command: wire.ClusterNodes, To: f.Primaries[f.asked]}
-	case counting, surveying:
-		*o = Order{Command: wire.COUNTKEYSINSLOT, To: f.Primaries[f.asked], Slot: f.present()}
+	case listingSlots:
+		*o = Order{Command: wire.ClusterNodes, To: f.Primaries[f.queried]}
+	case countingOpen, countingUncovered:
+		*o = Order{Command: wire.COUNTKEYSINSLOT, To: f.Primaries[f.queried], Slot: f.currentSlot()}
 	case closing, covering:
-		if t := &f.todo[0]; t.moves {
+		if t := &f.steps[0]; t.migrate {
 			return f.mover.Next(o)
 		} else {
-			*o = t.order
+			*o = t.cmd
 		}
 	default:
 		return false
 	}
-	o.Keys, o.Answer.Keys = keys, answer
+	o.Keys, o.Answer.Keys = keys, replyKeys
 	return true
 }
 
 // currentSlot returns the slot being counted or repaired.
-func (f *Fixer) present() slots.Slot {
-	if f.stage == counting || f.stage == closing {
+func (f *Fixer) currentSlot() slots.Slot {
+	if f.stage == countingOpen || f.stage == closing {
 		return f.open[0]
 	}
-	return f.uncovered[f.place].slot
+	return f.uncovered[f.current].slot
 }
 
-// Take processes the reply stored in o.
-func (f *Fixer) Take(o *Order) {
+// HandleReply processes the reply stored in o.
+func (f *Fixer) HandleReply(o *Order) {
 	a := &o.Answer
 	switch {
 	case a.Verdict == wire.Connection:
-		f.giveUp(a)
-		f.stage = fixed
+		f.abort(a)
+		f.stage = finished
 	case f.stage == closing || f.stage == covering:
-		f.took(o)
-	case f.stage == viewing:
-		f.views[f.asked] = a.View
+		f.handleStepReply(o)
+	case f.stage == listingSlots:
+		f.views[f.queried] = a.View
 		f.nextPrimary()
 	default:
-		f.counts[f.asked] = a.Count
+		f.counts[f.queried] = a.Count
 		f.nextPrimary()
 	}
 }
@@ -123,84 +123,84 @@ func (f *Fixer) Take(o *Order) {
 // nextPrimary advances to the next primary, or acts on the replies once all primaries have
 // answered.
 func (f *Fixer) nextPrimary() {
-	if f.asked++; f.asked < len(f.Primaries) {
+	if f.queried++; f.queried < len(f.Primaries) {
 		return
 	}
-	f.asked = 0
+	f.queried = 0
 	switch f.stage {
-	case viewing:
-		f.list()
+	case listingSlots:
+		f.findBrokenSlots()
 		f.nextOpen()
-	case counting:
-		f.decide()
-	case surveying:
-		b := &f.uncovered[f.place]
+	case countingOpen:
+		f.repairOpenSlot()
+	case countingUncovered:
+		b := &f.uncovered[f.current]
 		b.counts = slices.Clone(f.counts)
 		for _, n := range b.counts {
 			b.holders += min(n, 1)
 		}
-		if f.place++; f.place == len(f.uncovered) {
-			slices.SortStableFunc(f.uncovered, func(a, b uncovered) int {
+		if f.current++; f.current == len(f.uncovered) {
+			slices.SortStableFunc(f.uncovered, func(a, b uncoveredSlot) int {
 				return cmp.Compare(min(a.holders, 2), min(b.holders, 2))
 			})
-			f.place, f.stage = 0, covering
+			f.current, f.stage = 0, covering
 			f.cover()
 		}
 	}
 }
 
 // handleStepReply processes a reply for the current repair step.
-func (f *Fixer) took(o *Order) {
-	t := &f.todo[0]
-	if t.moves {
+func (f *Fixer) handleStepReply(o *Order) {
+	t := &f.steps[0]
+	if t.migrate {
 		keys, bytes := f.mover.Keys, f.mover.Bytes
-		f.mover.Take(o)
+		f.mover.HandleReply(o)
 		f.Keys += f.mover.Keys - keys
 		f.Bytes += f.mover.Bytes - bytes
 		if f.mover.Failed {
-			f.giveUp(&f.mover.Failure)
+			f.abort(&f.mover.Failure)
 		}
-		if !f.mover.Over || f.mover.Failed {
+		if !f.mover.Done || f.mover.Failed {
 			return
 		}
 	} else if o.Answer.Failed() && !t.optional {
-		f.giveUp(&o.Answer)
+		f.abort(&o.Answer)
 		return
 	}
-	f.todo = f.todo[1:]
-	f.begin()
+	f.steps = f.steps[1:]
+	f.startStep()
 }
 
 // abort records that the current step failed. A failure while closing an open slot skips
 // ahead to the uncovered slots; any other failure stops the Fixer.
-func (f *Fixer) giveUp(a *Answer) {
+func (f *Fixer) abort(a *Answer) {
 	if !f.Failed {
 		f.fail(a)
-		f.At = f.doing()
+		f.At = f.currentMove()
 	}
 	if f.stage == closing {
-		f.survey()
+		f.startCoverage()
 		return
 	}
-	f.stage = fixed
+	f.stage = finished
 }
 
 // currentMove describes the current step for error reporting. Source and Target are equal
 // unless the step migrates keys, and the slot range is empty during the query stages.
-func (f *Fixer) doing() Move {
+func (f *Fixer) currentMove() Move {
 	if f.stage != closing && f.stage != covering {
-		return Move{slots.Range{First: 1, Last: 0}, f.Primaries[f.asked], f.Primaries[f.asked]}
+		return Move{slots.Range{First: 1, Last: 0}, f.Primaries[f.queried], f.Primaries[f.queried]}
 	}
-	t := &f.todo[0]
-	m := moveOf(t.order.Slot, t.order.To, t.order.To)
-	if t.moves {
-		m.Target = t.order.Node
+	t := &f.steps[0]
+	m := slotMove(t.cmd.Slot, t.cmd.To, t.cmd.To)
+	if t.migrate {
+		m.Target = t.cmd.Node
 	}
 	return m
 }
 
 // findBrokenSlots collects the open and uncovered slots from the primaries' views.
-func (f *Fixer) list() {
+func (f *Fixer) findBrokenSlots() {
 	var covered, listed [slots.Count]bool
 	for i := range f.views {
 		for _, o := range f.views[i].Open {
@@ -216,57 +216,57 @@ func (f *Fixer) list() {
 	slices.Sort(f.open)
 	for slot := range covered {
 		if !covered[slot] {
-			f.uncovered = append(f.uncovered, uncovered{slot: slots.Slot(slot)})
+			f.uncovered = append(f.uncovered, uncoveredSlot{slot: slots.Slot(slot)})
 		}
 	}
 }
 
 // nextOpen advances to the next open slot, or to the uncovered slots if none remain.
 func (f *Fixer) nextOpen() {
-	if f.stage = counting; len(f.open) == 0 {
-		f.survey()
+	if f.stage = countingOpen; len(f.open) == 0 {
+		f.startCoverage()
 	}
 }
 
 // startCoverage starts counting the keys in uncovered slots, or finishes if there are none.
-func (f *Fixer) survey() {
-	f.todo = nil
-	if f.stage = surveying; len(f.uncovered) == 0 {
-		f.stage = fixed
+func (f *Fixer) startCoverage() {
+	f.steps = nil
+	if f.stage = countingUncovered; len(f.uncovered) == 0 {
+		f.stage = finished
 	}
 }
 
 // startStep starts the next repair step, or finishes the slot if no steps remain.
-func (f *Fixer) begin() {
-	if len(f.todo) == 0 {
-		f.done()
+func (f *Fixer) startStep() {
+	if len(f.steps) == 0 {
+		f.finishSlot()
 		return
 	}
-	t := &f.todo[0]
-	if !t.moves {
+	t := &f.steps[0]
+	if !t.migrate {
 		return
 	}
 	f.mover.Tool = f.Tool
 	if t.cold {
-		f.mover.Drain(t.order.Slot, t.order.To, t.order.Node)
+		f.mover.StartKeysOnly(t.cmd.Slot, t.cmd.To, t.cmd.Node)
 		return
 	}
-	f.mover.Start(t.order.Slot, t.order.To, t.order.Node, f.others(t.order.To, t.order.Node))
+	f.mover.Start(t.cmd.Slot, t.cmd.To, t.cmd.Node, f.others(t.cmd.To, t.cmd.Node))
 }
 
 // finishSlot counts the current slot as repaired and advances to the next one.
-func (f *Fixer) done() {
+func (f *Fixer) finishSlot() {
 	f.Fixed++
 	if f.stage == closing {
 		slot := f.open[0]
 		f.open = f.open[1:]
 		f.uncovered = slices.DeleteFunc(f.uncovered,
-			func(b uncovered) bool { return b.slot == slot }) // closing the slot gave it an owner
+			func(b uncoveredSlot) bool { return b.slot == slot }) // closing the slot gave it an owner
 		f.nextOpen()
 		return
 	}
-	if f.place++; f.place == len(f.uncovered) {
-		f.stage = fixed
+	if f.current++; f.current == len(f.uncovered) {
+		f.stage = finished
 		return
 	}
 	f.cover()
@@ -298,8 +298,8 @@ func (f *Fixer) claimsOf(slot slots.Slot) slotClaims {
 		s.owner = s.owners[0]
 	}
 	for i := range f.views {
-		_, out := f.views[i].open(slot, false)
-		_, in := f.views[i].open(slot, true)
+		_, out := f.views[i].openPeer(slot, false)
+		_, in := f.views[i].openPeer(slot, true)
 		switch {
 		case out:
 			s.migrating = append(s.migrating, i)
@@ -311,20 +311,20 @@ func (f *Fixer) claimsOf(slot slots.Slot) slotClaims {
 }
 
 // repairOpenSlot plans and starts the repair of the current open slot.
-func (f *Fixer) decide() {
+func (f *Fixer) repairOpenSlot() {
 	slot := f.open[0]
-	f.todo, f.stage = f.todo[:0], closing
-	if f.close(slot, f.claimsOf(slot)) {
-		f.begin()
+	f.steps, f.stage = f.steps[:0], closing
+	if f.planClose(slot, f.claimsOf(slot)) {
+		f.startStep()
 		return
 	}
 	f.Unfixed = append(f.Unfixed, slot)
-	f.survey()
+	f.startCoverage()
 }
 
 // primaryWithMostKeys returns the index of the primary with the most keys in the current
 // slot, or -1 if the slot is empty everywhere.
-func (f *Fixer) most() int {
+func (f *Fixer) primaryWithMostKeys() int {
 	best := -1
 	for i, n := range f.counts {
 		if n > 0 && (best < 0 || n > f.counts[best]) {
@@ -336,61 +336,61 @@ func (f *Fixer) most() int {
 
 // addStep queues a command for the primary at index to. The node argument is the index of
 // the node that the command names, or -1 for none.
-func (f *Fixer) do(command wire.Command, to int, slot slots.Slot, action wire.SlotAction, node int) *repairStep {
-	t := repairStep{order: Order{Command: command, To: f.Primaries[to], Slot: slot, Action: action, Node: slots.None}}
+func (f *Fixer) addStep(command wire.Command, to int, slot slots.Slot, action wire.SlotAction, node int) *repairStep {
+	t := repairStep{cmd: Order{Command: command, To: f.Primaries[to], Slot: slot, Action: action, Node: slots.None}}
 	if node >= 0 {
-		t.order.Node = f.Primaries[node]
+		t.cmd.Node = f.Primaries[node]
 	}
-	f.todo = append(f.todo, t)
-	return &f.todo[len(f.todo)-1]
+	f.steps = append(f.steps, t)
+	return &f.steps[len(f.steps)-1]
 }
 
 // addMove queues a migration of slot. If cold is set, only its keys move.
-func (f *Fixer) move(slot slots.Slot, from, to int, cold bool) {
-	t := f.do(wire.MIGRATE, from, slot, 0, to)
-	t.moves, t.cold = true, cold
+func (f *Fixer) addMove(slot slots.Slot, from, to int, cold bool) {
+	t := f.addStep(wire.MIGRATE, from, slot, 0, to)
+	t.migrate, t.cold = true, cold
 }
 
 // setOwner queues the commands that assign a slot with no sole owner to the primary at
 // index to (clusterManagerSetSlotOwner). BUMPEPOCH makes the claim win over older ones.
-func (f *Fixer) give(slot slots.Slot, to int) {
-	f.do(wire.SETSLOT, to, slot, wire.Stable, -1)
-	f.do(wire.DELSLOTS, to, slot, 0, -1).optional = true
-	f.do(wire.ADDSLOTS, to, slot, 0, -1)
-	f.do(wire.BUMPEPOCH, to, slot, 0, -1)
+func (f *Fixer) setOwner(slot slots.Slot, to int) {
+	f.addStep(wire.SETSLOT, to, slot, wire.Stable, -1)
+	f.addStep(wire.DELSLOTS, to, slot, 0, -1).optional = true
+	f.addStep(wire.ADDSLOTS, to, slot, 0, -1)
+	f.addStep(wire.BUMPEPOCH, to, slot, 0, -1)
 }
 
 // planClose queues the steps that close an open slot. It returns false if redis-cli cannot
 // repair the slot.
-func (f *Fixer) close(slot slots.Slot, s slotClaims) bool {
-	drop := func(list []int, i int) []int { return slices.DeleteFunc(list, func(x int) bool { return x == i }) }
+func (f *Fixer) planClose(slot slots.Slot, s slotClaims) bool {
+	drop := func(ranges []int, i int) []int { return slices.DeleteFunc(ranges, func(x int) bool { return x == i }) }
 	if s.owner < 0 {
-		if s.owner = f.most(); s.owner < 0 {
+		if s.owner = f.primaryWithMostKeys(); s.owner < 0 {
 			return false
 		}
-		f.give(slot, s.owner)
+		f.setOwner(slot, s.owner)
 		s.migrating, s.importing = drop(s.migrating, s.owner), drop(s.importing, s.owner)
 	}
 	if len(s.owners) > 1 {
 		for _, i := range s.owners {
 			if i != s.owner {
-				f.do(wire.DELSLOTS, i, slot, 0, -1).optional = true
-				f.do(wire.SETSLOT, i, slot, wire.ToNode, s.owner)
-				f.do(wire.SETSLOT, i, slot, wire.Importing, s.owner)
+				f.addStep(wire.DELSLOTS, i, slot, 0, -1).optional = true
+				f.addStep(wire.SETSLOT, i, slot, wire.ToNode, s.owner)
+				f.addStep(wire.SETSLOT, i, slot, wire.Importing, s.owner)
 				s.importing, s.migrating = append(drop(s.importing, i), i), drop(s.migrating, i)
 			}
 		}
 	}
 	switch {
 	case len(s.migrating) == 1 && len(s.importing) == 1:
-		f.move(slot, s.migrating[0], s.importing[0], false)
+		f.addMove(slot, s.migrating[0], s.importing[0], false)
 	case len(s.migrating) == 0 && len(s.importing) > 0:
-		f.gather(slot, s)
+		f.returnKeysToOwner(slot, s)
 	case len(s.migrating) == 1 && len(s.importing) > 1:
-		return f.choose(slot, s)
+		return f.resolveImporters(slot, s)
 	case len(s.importing) == 0 && len(s.migrating) == 1 &&
 		(s.owner == s.migrating[0] || f.counts[s.migrating[0]] == 0):
-		f.do(wire.SETSLOT, s.migrating[0], slot, wire.Stable, -1)
+		f.addStep(wire.SETSLOT, s.migrating[0], slot, wire.Stable, -1)
 	default:
 		return false
 	}
@@ -399,16 +399,16 @@ func (f *Fixer) close(slot slots.Slot, s slotClaims) bool {
 
 // returnKeysToOwner handles a slot that is importing on some primaries but migrating on
 // none. It moves their keys to the owner.
-func (f *Fixer) gather(slot slots.Slot, s slotClaims) {
+func (f *Fixer) returnKeysToOwner(slot slots.Slot, s slotClaims) {
 	for _, i := range s.importing {
 		if i != s.owner {
-			f.move(slot, i, s.owner, true)
-			f.do(wire.SETSLOT, i, slot, wire.Stable, -1)
+			f.addMove(slot, i, s.owner, true)
+			f.addStep(wire.SETSLOT, i, slot, wire.Stable, -1)
 		}
 	}
 	for i := range f.Primaries {
 		if i != s.owner {
-			f.do(wire.SETSLOT, i, slot, wire.ToNode, s.owner).optional = true
+			f.addStep(wire.SETSLOT, i, slot, wire.ToNode, s.owner).optional = true
 		}
 	}
 }
@@ -416,25 +416,25 @@ func (f *Fixer) gather(slot slots.Slot, s slotClaims) {
 // resolveImporters handles a slot that is migrating on one primary and importing on
 // several. It completes the move if the source's target is among the importers, and closes
 // the slot everywhere else. It returns false if any importer has keys.
-func (f *Fixer) choose(slot slots.Slot, s slotClaims) bool {
+func (f *Fixer) resolveImporters(slot slots.Slot, s slotClaims) bool {
 	source, target := s.migrating[0], -1
-	wanted, _ := f.views[source].open(slot, false)
+	peer, _ := f.views[source].openPeer(slot, false)
 	for _, i := range s.importing {
 		if f.counts[i] > 0 {
 			return false
 		}
-		if f.Primaries[i] == wanted {
+		if f.Primaries[i] == peer {
 			target = i
 		}
 	}
 	if target >= 0 {
-		f.move(slot, source, target, false)
+		f.addMove(slot, source, target, false)
 	} else {
-		f.do(wire.SETSLOT, source, slot, wire.Stable, -1)
+		f.addStep(wire.SETSLOT, source, slot, wire.Stable, -1)
 	}
 	for _, i := range s.importing {
 		if i != target {
-			f.do(wire.SETSLOT, i, slot, wire.Stable, -1)
+			f.addStep(wire.SETSLOT, i, slot, wire.Stable, -1)
 		}
 	}
 	return true
@@ -444,21 +444,21 @@ func (f *Fixer) choose(slot slots.Slot, s slotClaims) bool {
 // moves the other primaries' keys there. Empty slots are assigned round-robin by slot
 // number, whereas redis-cli picks a random primary.
 func (f *Fixer) cover() {
-	slot := f.uncovered[f.place].slot
-	copy(f.counts, f.uncovered[f.place].counts)
-	to := f.most()
+	slot := f.uncovered[f.current].slot
+	copy(f.counts, f.uncovered[f.current].counts)
+	to := f.primaryWithMostKeys()
 	if to < 0 {
 		to = int(slot) % len(f.Primaries)
 	}
-	f.todo = f.todo[:0]
-	f.give(slot, to)
+	f.steps = f.steps[:0]
+	f.setOwner(slot, to)
 	for i, n := range f.counts {
 		if i != to && n > 0 {
-			f.do(wire.SETSLOT, i, slot, wire.ToNode, to)
-			f.do(wire.SETSLOT, i, slot, wire.Importing, to)
-			f.move(slot, i, to, true)
-			f.do(wire.SETSLOT, i, slot, wire.Stable, -1)
+			f.addStep(wire.SETSLOT, i, slot, wire.ToNode, to)
+			f.addStep(wire.SETSLOT, i, slot, wire.Importing, to)
+			f.addMove(slot, i, to, true)
+			f.addStep(wire.SETSLOT, i, slot, wire.Stable, -1)
 		}
 	}
-	f.begin()
+	f.startStep()
 }

@@ -11,9 +11,9 @@ import (
 // runFixer runs a Fixer against three empty primaries with the given open slots, and
 // returns the commands it sent. The last primary owns all slots, and every command
 // succeeds.
-func fix(open [3][]wire.OpenSlot) (f *Fixer, sent []Order) {
+func runFixer(open [3][]wire.OpenSlot) (f *Fixer, sent []Order) {
 	f = NewFixer(RedisCLI(), []slots.Owner{0, 1, 2})
-	for o := (Order{}); f.Next(&o); f.Take(&o) {
+	for o := (Order{}); f.Next(&o); f.HandleReply(&o) {
 		sent = append(sent, o)
 		if o.Answer.View.Open = open[o.To]; o.To == 2 {
 			o.Answer.View.Owned = []slots.Range{{First: 0, Last: slots.Count - 1}}
@@ -25,7 +25,7 @@ func fix(open [3][]wire.OpenSlot) (f *Fixer, sent []Order) {
 // Each open slot is counted on every primary, so no count carries over from the previous
 // slot.
 func TestFixCountsAtEveryPrimary(t *testing.T) {
-	f, sent := fix([3][]wire.OpenSlot{2: {{Slot: 7, Peer: 0}, {Slot: 8, Peer: 0}}})
+	f, sent := runFixer([3][]wire.OpenSlot{2: {{Slot: 7, Peer: 0}, {Slot: 8, Peer: 0}}})
 	asked := map[slots.Slot][]slots.Owner{}
 	for _, o := range sent {
 		if o.Command == wire.COUNTKEYSINSLOT {
@@ -49,7 +49,7 @@ func TestFixOpenSlot(t *testing.T) {
 		"open on the target: keep the owner":  {[3][]wire.OpenSlot{1: in}, wire.ToNode, 2},
 		"open on the source: close the slot":  {[3][]wire.OpenSlot{2: out}, wire.Stable, slots.None},
 	} {
-		f, sent := fix(tt.open)
+		f, sent := runFixer(tt.open)
 		if last := sent[len(sent)-1]; f.Fixed != 1 || last.Action != tt.action || last.Node != tt.owner {
 			t.Errorf("%s: fixed %d with %v %d, want 1 with %v %d", name, f.Fixed, last.Action, last.Node, tt.action, tt.owner)
 		}

@@ -27,7 +27,7 @@ func Isolate(l *Layout, usage *SlotUsage, slot slots.Slot) (*Plan, error) {
 	case len(l.Nodes) < 2:
 		return nil, fmt.Errorf("cannot isolate a slot in a cluster with only one primary")
 	}
-	counts, home := l.Counts(), s.at[slot]
+	counts, home := l.Counts(), s.nodeOf[slot]
 	p := new(Plan)
 	if empty := slices.Index(counts, 0); counts[home] > 1 && empty >= 0 {
 		p.Move(slot, l.Nodes[home], l.Nodes[empty])
@@ -35,7 +35,7 @@ func Isolate(l *Layout, usage *SlotUsage, slot slots.Slot) (*Plan, error) {
 		s.moveOthers(slot, counts)
 		for target, node := range l.Nodes {
 			for other := range slots.Slot(slots.Count) {
-				if s.at[other] == target && l.Owners[other] == l.Nodes[home] && target != home {
+				if s.nodeOf[other] == target && l.Owners[other] == l.Nodes[home] && target != home {
 					p.Move(other, l.Nodes[home], node)
 				}
 			}
@@ -52,39 +52,39 @@ func Isolate(l *Layout, usage *SlotUsage, slot slots.Slot) (*Plan, error) {
 
 // moveOthers moves every slot except isolated off that slot's node. counts holds the number
 // of slots on each node.
-func (s *usageByNode) moveOthers(stays slots.Slot, counts []int) {
-	home := s.at[stays]
+func (s *usageByNode) moveOthers(isolated slots.Slot, counts []int) {
+	home := s.nodeOf[isolated]
 	// Give the home node an impossibly high usage so that it is never chosen as a target.
-	rest := &usageByNode{Layout: s.Layout, usage: s.usage, at: s.at, nodes: slices.Clone(s.nodes)}
+	rest := &usageByNode{Layout: s.Layout, usage: s.usage, nodeOf: s.nodeOf, nodes: slices.Clone(s.nodes)}
 	rest.nodes[home] = s.total + 1
 	for _, slot := range s.slotsOf(home) {
-		if slot != stays {
+		if slot != isolated {
 			target := rest.idlest()
-			s.put(slot, target)
+			s.assign(slot, target)
 			rest.nodes[target] += s.usage[slot]
 			counts[target]++
 			counts[home]--
 		}
 	}
-	gets := make([]int, len(counts)) // unused slots to assign to each node
+	assigned := make([]int, len(counts)) // unused slots to assign to each node
 	for range counts[home] - 1 {
 		fewest := -1
 		for node := range counts {
-			if node != home && (fewest < 0 || counts[node]+gets[node] < counts[fewest]+gets[fewest]) {
+			if node != home && (fewest < 0 || counts[node]+assigned[node] < counts[fewest]+assigned[fewest]) {
 				fewest = node
 			}
 		}
-		gets[fewest]++
+		assigned[fewest]++
 	}
 	target := 0
 	for slot := range slots.Slot(slots.Count) {
-		if s.at[slot] != home || slot == stays {
+		if s.nodeOf[slot] != home || slot == isolated {
 			continue
 		}
-		for gets[target] == 0 {
+		for assigned[target] == 0 {
 			target++
 		}
-		gets[target]--
-		s.put(slot, target)
+		assigned[target]--
+		s.assign(slot, target)
 	}
 }

@@ -46,7 +46,7 @@ func (r *Result) fail(a *Answer) { r.Failed, r.Failure = true, *a }
 
 // A Mover moves one slot between two primaries key by key (clusterManagerMoveSlot in
 // redis-cli.c). After calling Start, alternate between [Mover.Next], which produces a
-// command, and [Mover.Take], which consumes its reply.
+// command, and [Mover.HandleReply], which consumes its reply.
 type Mover struct {
 	Tool
 	Result
@@ -55,12 +55,12 @@ type Mover struct {
 	Others         []slots.Owner // all other primaries
 	// Cold moves only the keys and leaves the slot's state and owner unchanged.
 	Cold bool
-	Over bool // the move has finished or failed
+	Done bool // the move has finished or failed
 
-	step  step
-	other int        // index in Others of the next primary to notify
-	keys  []wire.Key // next batch to migrate
-	last  bool       // keys is the final batch
+	step      step
+	nextOther int        // index in Others of the next primary to notify
+	keys      []wire.Key // next batch to migrate
+	lastBatch bool       // keys is the final batch
 }
 
 type step uint8
@@ -68,10 +68,10 @@ type step uint8
 const (
 	importing step = iota
 	migrating
-	asking       // GETKEYSINSLOT
-	sending      // MIGRATE
-	assignTarget // SETSLOT NODE on the new owner
-	assignSource // SETSLOT NODE on the old owner
+	listingKeys   // GETKEYSINSLOT
+	migratingKeys // MIGRATE
+	assignTarget  // SETSLOT NODE on the new owner
+	assignSource  // SETSLOT NODE on the old owner
 	assignOthers
 	done
 )
@@ -80,14 +80,14 @@ const (
 // of the new owner unless [Tool.Thrifty] is set.
 func (m *Mover) Start(slot slots.Slot, source, target slots.Owner, others []slots.Owner) {
 	*m = Mover{Tool: m.Tool, Slot: slot, Source: source, Target: target, Others: others, keys: m.keys[:0],
-		Result: Result{At: moveOf(slot, source, target)}}
+		Result: Result{At: slotMove(slot, source, target)}}
 }
 
-// Drain prepares m to move the keys in slot from source to target without changing the
+// StartKeysOnly prepares m to move the keys in slot from source to target without changing the
 // slot's owner.
-func (m *Mover) Drain(slot slots.Slot, source, target slots.Owner) {
+func (m *Mover) StartKeysOnly(slot slots.Slot, source, target slots.Owner) {
 	m.Start(slot, source, target, nil)
-	m.Cold, m.step = true, asking
+	m.Cold, m.step = true, listingKeys
 }
 
 // Next stores the next command in o. It returns false when the move has finished or failed.
@@ -98,12 +98,12 @@ func (m *Mover) Next(o *Order) bool {
 		o.To, o.Action, o.Node = m.Target, wire.Importing, m.Source
 	case migrating:
 		o.To, o.Action, o.Node = m.Source, wire.Migrating, m.Target
-	case asking:
+	case listingKeys:
 		o.To, o.Command, o.Count = m.Source, wire.GETKEYSINSLOT, m.Batch
 		if m.Thrifty {
 			o.Count++
 		}
-	case sending:
+	case migratingKeys:
 		o.To, o.Command, o.Node = m.Source, wire.MIGRATE, m.Target
 		o.Keys = append(o.Keys, m.keys...)
 		o.Replace, o.Timeout = m.Replace, m.Timeout
@@ -112,15 +112,15 @@ func (m *Mover) Next(o *Order) bool {
 	case assignSource:
 		o.To, o.Action, o.Node = m.Source, wire.ToNode, m.Target
 	case assignOthers:
-		o.To, o.Action, o.Node = m.Others[m.other], wire.ToNode, m.Target
+		o.To, o.Action, o.Node = m.Others[m.nextOther], wire.ToNode, m.Target
 	}
-	return !m.Over
+	return !m.Done
 }
 
-// Take processes the reply stored in o.
-func (m *Mover) Take(o *Order) {
+// HandleReply processes the reply stored in o.
+func (m *Mover) HandleReply(o *Order) {
 	a := &o.Answer
-	if m.step == sending {
+	if m.step == migratingKeys {
 		m.Keys += len(a.Keys)
 		m.Bytes += a.Bytes
 	}
@@ -128,16 +128,16 @@ func (m *Mover) Take(o *Order) {
 	tolerable := m.step == assignSource && a.Refusal == wire.OnlyPrimaries
 	if a.Failed() && !tolerable {
 		m.fail(a)
-		m.Over = true
+		m.Done = true
 		return
 	}
 	switch m.step {
-	case asking:
-		m.chosen(a.Keys)
-	case sending:
-		m.step = asking
-		if m.last {
-			m.step = m.emptied()
+	case listingKeys:
+		m.setBatch(a.Keys)
+	case migratingKeys:
+		m.step = listingKeys
+		if m.lastBatch {
+			m.step = m.stepAfterKeys()
 		}
 	case assignSource:
 		m.step = assignOthers
@@ -145,27 +145,27 @@ func (m *Mover) Take(o *Order) {
 			m.step = done
 		}
 	case assignOthers:
-		if m.other++; m.other == len(m.Others) {
+		if m.nextOther++; m.nextOther == len(m.Others) {
 			m.step = done
 		}
 	default:
 		m.step++
 	}
-	m.Over = m.step == done
+	m.Done = m.step == done
 }
 
 // setBatch selects the next batch from the keys returned by GETKEYSINSLOT.
-func (m *Mover) chosen(keys []wire.Key) {
-	m.last = m.Thrifty && len(keys) <= m.Batch
+func (m *Mover) setBatch(keys []wire.Key) {
+	m.lastBatch = m.Thrifty && len(keys) <= m.Batch
 	m.keys = append(m.keys[:0], keys[:min(len(keys), m.Batch)]...)
-	m.step = sending
+	m.step = migratingKeys
 	if len(m.keys) == 0 {
-		m.step = m.emptied()
+		m.step = m.stepAfterKeys()
 	}
 }
 
 // stepAfterKeys returns the step that follows once all keys have moved.
-func (m *Mover) emptied() step {
+func (m *Mover) stepAfterKeys() step {
 	if m.Cold {
 		return done
 	}
@@ -173,4 +173,4 @@ func (m *Mover) emptied() step {
 }
 
 // BetweenBatches reports whether the next command starts the move or a new batch.
-func (m *Mover) BetweenBatches() bool { return m.step == asking || m.step == importing }
+func (m *Mover) BetweenBatches() bool { return m.step == listingKeys || m.step == importing }

@@ -25,7 +25,7 @@ type Move struct {
 }
 
 // slotMove returns a Move for a single slot.
-func moveOf(slot slots.Slot, source, target slots.Owner) Move {
+func slotMove(slot slots.Slot, source, target slots.Owner) Move {
 	return Move{slots.Range{First: slot, Last: slot}, source, target}
 }
 
@@ -75,7 +75,7 @@ func (p *Plan) Move(slot slots.Slot, source, target slots.Owner) {
 			return
 		}
 	}
-	p.Moves = append(p.Moves, moveOf(slot, source, target))
+	p.Moves = append(p.Moves, slotMove(slot, source, target))
 }
 
 // After returns the layout that results from applying p to l, leaving l unchanged. It
@@ -95,9 +95,9 @@ func (l *Layout) After(p *Plan) (*Layout, error) {
 
 // Counts returns the number of slots that each node owns, in the order of l.Nodes.
 func (l *Layout) Counts() []int {
-	place, counts := l.places(), make([]int, len(l.Nodes))
+	index, counts := l.nodeIndex(), make([]int, len(l.Nodes))
 	for _, owner := range l.Owners {
-		if i := place.of(owner); i >= 0 {
+		if i := index.lookup(owner); i >= 0 {
 			counts[i]++
 		}
 	}
@@ -105,10 +105,10 @@ func (l *Layout) Counts() []int {
 }
 
 // A nodeIndex maps a node ID to its index in Layout.Nodes.
-type places []int32
+type nodeIndex []int32
 
-func (l *Layout) places() places {
-	p := make(places, int(slices.Max(append([]slots.Owner{0}, l.Nodes...)))+1)
+func (l *Layout) nodeIndex() nodeIndex {
+	p := make(nodeIndex, int(slices.Max(append([]slots.Owner{0}, l.Nodes...)))+1)
 	for i := range p {
 		p[i] = -1
 	}
@@ -119,7 +119,7 @@ func (l *Layout) places() places {
 }
 
 // lookup returns the index of node, or -1 if it is not in the layout.
-func (p places) of(node slots.Owner) int {
+func (p nodeIndex) lookup(node slots.Owner) int {
 	if int(node) >= len(p) {
 		return -1
 	}
@@ -132,21 +132,21 @@ func (l *Layout) check() error {
 	if len(l.Nodes) == 0 {
 		return fmt.Errorf("the cluster has no primaries")
 	}
-	place, seen := l.places(), make([]bool, len(l.Nodes))
+	index, seen := l.nodeIndex(), make([]bool, len(l.Nodes))
 	for _, node := range l.Nodes {
 		if node == slots.None {
 			return fmt.Errorf("%d is not a valid node ID", slots.None)
 		}
-		if seen[place.of(node)] {
+		if seen[index.lookup(node)] {
 			return fmt.Errorf("node %d is listed twice", node)
 		}
-		seen[place.of(node)] = true
+		seen[index.lookup(node)] = true
 	}
 	for slot, owner := range l.Owners {
 		if owner == slots.None {
 			return fmt.Errorf("slot %d has no owner; all slots must be covered before any can be moved", slot)
 		}
-		if place.of(owner) < 0 {
+		if index.lookup(owner) < 0 {
 			return fmt.Errorf("slot %d belongs to node %d, which is not a primary in this cluster", slot, owner)
 		}
 	}

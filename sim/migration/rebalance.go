@@ -24,11 +24,11 @@ type Rebalancing struct {
 }
 
 // A participant is a node included in a rebalance.
-type party struct {
+type participant struct {
 	node    slots.Owner
 	count   int // slots it owns now
 	weight  Decimal
-	due     int // slots it should own
+	quota   int // slots it should own
 	balance int // slots to give away, or to receive if negative
 }
 
@@ -43,35 +43,35 @@ func Rebalance(l *Layout, r Rebalancing) (*Plan, error) {
 	if err := l.check(); err != nil {
 		return nil, err
 	}
-	parties, err := r.parties(l)
+	participants, err := r.participants(l)
 	if err != nil {
 		return nil, err
 	}
 	if r.Rules.Fair {
-		fairShares(parties)
+		fairShares(participants)
 	} else {
-		r.Rules.shares(parties)
+		r.Rules.setQuotas(participants)
 	}
-	if !slices.ContainsFunc(parties, r.over) {
+	if !slices.ContainsFunc(participants, r.exceedsThreshold) {
 		return &Plan{Outcome: Balanced}, nil
 	}
-	if !r.Rules.round(parties) {
+	if !r.Rules.distributeRemainder(participants) {
 		return &Plan{Outcome: Endless}, nil
 	}
-	slices.SortStableFunc(parties, func(a, b party) int { return cmp.Compare(a.balance, b.balance) })
+	slices.SortStableFunc(participants, func(a, b participant) int { return cmp.Compare(a.balance, b.balance) })
 	p := new(Plan)
-	if p.pair(*l.Owners, parties); len(p.Moves) == 0 {
+	if p.addBalancingMoves(*l.Owners, participants); len(p.Moves) == 0 {
 		p.Outcome = Balanced
 	}
 	return p, nil
 }
 
 // participants returns the nodes included in the rebalance.
-func (r *Rebalancing) parties(l *Layout) ([]party, error) {
+func (r *Rebalancing) participants(l *Layout) ([]participant, error) {
 	if r.Weights != nil && len(r.Weights) != len(l.Nodes) {
 		return nil, fmt.Errorf("got %d weights for %d nodes", len(r.Weights), len(l.Nodes))
 	}
-	var parties []party
+	var participants []participant
 	total := Decimal(0)
 	for i, count := range l.Counts() {
 		weight := One
@@ -82,32 +82,32 @@ func (r *Rebalancing) parties(l *Layout) ([]party, error) {
 			return nil, fmt.Errorf("the weight of node %d must be between 0 and %d", l.Nodes[i], DecimalMax/One)
 		}
 		if count > 0 || r.UseEmpty {
-			parties = append(parties, party{node: l.Nodes[i], count: count, weight: weight})
+			participants = append(participants, participant{node: l.Nodes[i], count: count, weight: weight})
 			total += weight
 		}
 	}
 	if total == 0 {
 		return nil, fmt.Errorf("all participating nodes have weight 0, so no node can receive the slots")
 	}
-	return parties, nil
+	return participants, nil
 }
 
 // setQuotas computes each participant's quota, rounded down, using the same floating-point
 // arithmetic as the real tool.
-func (r Rules) shares(parties []party) {
+func (r Rules) setQuotas(participants []participant) {
 	single, double := float32(0), float64(0)
-	for _, p := range parties {
+	for _, p := range participants {
 		single += float32(p.weight.float())
 		double += p.weight.float()
 	}
-	for i := range parties {
-		p := &parties[i]
-		if r.Doubles {
-			p.due = int(slots.Count / double * p.weight.float())
+	for i := range participants {
+		p := &participants[i]
+		if r.UseFloat64 {
+			p.quota = int(slots.Count / double * p.weight.float())
 		} else {
-			p.due = int(slots.Count / single * float32(p.weight.float()))
+			p.quota = int(slots.Count / single * float32(p.weight.float()))
 		}
-		p.balance = p.count - p.due
+		p.balance = p.count - p.quota
 	}
 }
 
@@ -117,15 +117,15 @@ func (d Decimal) float() float64 { return float64(d) / float64(One) }
 
 // exceedsThreshold reports whether p's slot count is far enough from its quota to trigger a
 // rebalance.
-func (r *Rebalancing) over(p party) bool {
+func (r *Rebalancing) exceedsThreshold(p participant) bool {
 	switch {
 	case r.Threshold == 0:
 		return r.Rules.Fair
 	case p.count == 0:
-		return p.due > r.Rules.EmptyDue
+		return p.quota > r.Rules.MaxEmptyQuota
 	}
-	off := math.Abs(100 - 100*float64(p.due)/float64(p.count))
-	if r.Rules.Doubles {
+	off := math.Abs(100 - 100*float64(p.quota)/float64(p.count))
+	if r.Rules.UseFloat64 {
 		return off > r.Threshold.float()
 	}
 	return float32(off) > float32(r.Threshold.float())
@@ -133,19 +133,19 @@ func (r *Rebalancing) over(p party) bool {
 
 // distributeRemainder hands out the slots left over by rounding down, one per eligible
 // participant per pass. It returns false if the real tool would loop forever.
-func (r Rules) round(parties []party) bool {
+func (r Rules) distributeRemainder(participants []participant) bool {
 	left := 0
-	for _, p := range parties {
+	for _, p := range participants {
 		left += p.balance
 	}
-	if r.Rounding == ToNobody {
+	if r.Rounding == KeepRemainder {
 		return true
 	}
 	for left > 0 {
 		before := left
-		for i := range parties {
-			b := &parties[i].balance
-			if left > 0 && (*b < 0 || *b == 0 && r.Rounding == ToAnybody) {
+		for i := range participants {
+			b := &participants[i].balance
+			if left > 0 && (*b < 0 || *b == 0 && r.Rounding == ToNonDonors) {
 				*b--
 				left--
 			}
@@ -160,9 +160,9 @@ func (r Rules) round(parties []party) bool {
 // addBalancingMoves pairs donors at the end of the sorted participants with receivers at
 // the start, and appends moves until the two ends meet. Donors give up their lowest slots
 // first.
-func (p *Plan) pair(owners slots.Table, parties []party) {
-	for target, source := 0, len(parties)-1; target < source; {
-		t, s := &parties[target], &parties[source]
+func (p *Plan) addBalancingMoves(owners slots.Table, participants []participant) {
+	for target, source := 0, len(participants)-1; target < source; {
+		t, s := &participants[target], &participants[source]
 		n := min(abs(t.balance), abs(s.balance))
 		if n > 0 {
 			for _, slot := range slotsOf(&owners, s.node)[:n] {

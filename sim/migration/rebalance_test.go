@@ -11,7 +11,7 @@ import (
 
 // allOnFirst returns a layout with the given number of nodes in which node 0 owns every
 // slot.
-func onFirst(nodes int) *Layout {
+func allOnFirst(nodes int) *Layout {
 	l := &Layout{Owners: new(slots.Table)}
 	for i := range nodes {
 		l.Nodes = append(l.Nodes, slots.Owner(i))
@@ -20,7 +20,7 @@ func onFirst(nodes int) *Layout {
 }
 
 // mustRebalance returns the rebalancing plan for l and the resulting layout.
-func after(t rapid.TB, l *Layout, r Rebalancing) (*Plan, *Layout) {
+func mustRebalance(t rapid.TB, l *Layout, r Rebalancing) (*Plan, *Layout) {
 	t.Helper()
 	p, err := Rebalance(l, r)
 	if err != nil {
@@ -33,7 +33,7 @@ func after(t rapid.TB, l *Layout, r Rebalancing) (*Plan, *Layout) {
 	return p, end
 }
 
-func rulesOf(t rapid.TB, name string) Rules {
+func mustRules(t rapid.TB, name string) Rules {
 	t.Helper()
 	r, _, ok := RulesOf(name)
 	if !ok {
@@ -45,22 +45,22 @@ func rulesOf(t rapid.TB, name string) Rules {
 // This reproduces a redis-trib.rb bug report. Spreading one primary's slots over 201
 // primaries left 184 on the first and 81 on each of the others, and then draining one of
 // them looped forever. The fair rules have neither problem.
-func TestRebalanceOf201(t *testing.T) {
-	one := onFirst(201)
-	_, trib := after(t, one,
-		Rebalancing{Rules: rulesOf(t, "redis-trib-3"), Threshold: DefaultThreshold, UseEmpty: true})
+func TestRebalance201Primaries(t *testing.T) {
+	one := allOnFirst(201)
+	_, trib := mustRebalance(t, one,
+		Rebalancing{Rules: mustRules(t, "redis-trib-3"), Threshold: DefaultThreshold, UseEmpty: true})
 	if got, want := trib.Counts(), append([]int{184}, slices.Repeat([]int{81}, 200)...); !slices.Equal(got, want) {
 		t.Errorf("redis-trib leaves %v, want 184 and 81", got)
 	}
 	noSecond := slices.Repeat([]Decimal{One}, 201)
 	noSecond[1] = 0
-	endless := Rebalancing{Rules: rulesOf(t, "redis-trib-4"), Threshold: DefaultThreshold, Weights: noSecond}
-	if p, _ := after(t, trib, endless); p.Outcome != Endless || len(p.Moves) > 0 {
+	endless := Rebalancing{Rules: mustRules(t, "redis-trib-4"), Threshold: DefaultThreshold, Weights: noSecond}
+	if p, _ := mustRebalance(t, trib, endless); p.Outcome != Endless || len(p.Moves) > 0 {
 		t.Errorf("redis-trib with weight 0: %v and %d moves, want endless and none", p.Outcome, len(p.Moves))
 	}
 
-	fair := Rebalancing{Rules: rulesOf(t, "fair"), UseEmpty: true}
-	p, even := after(t, one, fair)
+	fair := Rebalancing{Rules: mustRules(t, "fair"), UseEmpty: true}
+	p, even := mustRebalance(t, one, fair)
 	counts := even.Counts()
 	if least, most := slices.Min(counts), slices.Max(counts); least != 81 || most != 82 {
 		t.Errorf("the fair rules leave %d to %d slots, want 81 and 82", least, most)
@@ -70,7 +70,7 @@ func TestRebalanceOf201(t *testing.T) {
 	}
 	for _, l := range []*Layout{trib, even} {
 		fair.Weights = noSecond
-		p, end := after(t, l, fair)
+		p, end := mustRebalance(t, l, fair)
 		others := slices.Delete(end.Counts(), 1, 2)
 		least, most := slices.Min(others), slices.Max(others)
 		if got := end.Counts()[1]; got != 0 || most-least > 1 {
@@ -89,8 +89,8 @@ func TestRebalanceOf201(t *testing.T) {
 // This reproduces a bug report: draining one of four primaries with 4096 slots each,
 // redis-trib.rb in Redis 3 left slot 12287 behind.
 func TestTribLeavesASlotBehind(t *testing.T) {
-	l := layout(t, "N2 N3 N4", "0-1364 5461-6826 10923-12287", "12288-16383", "6827-10922", "1365-5460")
-	_, end := after(t, l, Rebalancing{Rules: rulesOf(t, "redis-trib-3"), Threshold: DefaultThreshold,
+	l := parseLayout(t, "N2 N3 N4", "0-1364 5461-6826 10923-12287", "12288-16383", "6827-10922", "1365-5460")
+	_, end := mustRebalance(t, l, Rebalancing{Rules: mustRules(t, "redis-trib-3"), Threshold: DefaultThreshold,
 		Weights: []Decimal{0, One, One, One}})
 	if got := slots.Ranges(end.Owners, 0); !slices.Equal(got, []slots.Range{{First: 12287, Last: 12287}}) {
 		t.Errorf("drained node keeps %v, want 12287", got)
@@ -102,7 +102,7 @@ func TestTribLeavesASlotBehind(t *testing.T) {
 
 // drawLayout generates a cluster of up to nine primaries in random order, with the slots
 // split into up to 40 ranges. Some primaries may own no slots.
-func layouts(t *rapid.T) *Layout {
+func drawLayout(t *rapid.T) *Layout {
 	l := &Layout{Owners: new(slots.Table)}
 	order := rapid.Permutation([]slots.Owner{0, 1, 2, 3, 4, 5, 6, 7, 8}).Draw(t, "order")
 	l.Nodes = order[:rapid.IntRange(1, len(order)).Draw(t, "nodes")]

@@ -65,16 +65,16 @@ func (p *Plan) reshard(owners slots.Table, sources []slots.Owner, target slots.O
 	slices.SortStableFunc(sorted, func(a, b source) int { return cmp.Compare(len(b.own), len(a.own)) })
 	listed := 0
 	for i, s := range sorted {
-		n := math.Floor
+		round := math.Floor
 		if i == 0 {
-			n = math.Ceil
+			round = math.Ceil
 		}
 		share := float32(float32(count)/float32(total)) * float32(len(s.own))
-		most := min(int(n(float64(share))), len(s.own), count-listed)
-		for _, slot := range s.own[:most] {
+		taken := min(int(round(float64(share))), len(s.own), count-listed)
+		for _, slot := range s.own[:taken] {
 			p.Move(slot, s.node, target)
 		}
-		listed += most
+		listed += taken
 	}
 }
 

@@ -21,13 +21,13 @@ type Rules struct {
 	// Fair computes exact shares and gives every node its share rounded up or down. The
 	// other fields reproduce the behavior of real tools.
 	Fair bool
-	// Doubles computes shares in float64 instead of float32.
-	Doubles bool
+	// UseFloat64 computes shares in float64 instead of float32.
+	UseFloat64 bool
 	// Rounding selects which nodes receive the slots left over by rounding.
 	Rounding Rounding
-	// EmptyDue is the largest quota that an empty node can have without triggering a
+	// MaxEmptyQuota is the largest quota that an empty node can have without triggering a
 	// rebalance.
-	EmptyDue int
+	MaxEmptyQuota int
 }
 
 // Rounding selects which nodes receive the slots left over after every share is rounded
@@ -36,9 +36,9 @@ type Rounding uint8
 
 // Rounding modes.
 const (
-	ToNobody    Rounding = iota // leftover slots stay where they are
-	ToReceivers                 // to nodes already receiving slots; loops forever if there are none
-	ToAnybody                   // to receiving nodes and to nodes exactly at their quota
+	KeepRemainder Rounding = iota // leftover slots stay where they are
+	ToReceivers                   // to nodes already receiving slots; loops forever if there are none
+	ToNonDonors                   // to receiving nodes and to nodes exactly at their quota
 )
 
 var rules = []struct {
@@ -47,11 +47,11 @@ var rules = []struct {
 	rules Rules
 }{
 	{"redis-cli",
-		"the exact moves of redis-cli --cluster rebalance in Redis 7 and 8", Rules{Rounding: ToAnybody, EmptyDue: 1}},
+		"the exact moves of redis-cli --cluster rebalance in Redis 7 and 8", Rules{Rounding: ToNonDonors, MaxEmptyQuota: 1}},
 	{"redis-trib-4", "redis-trib.rb rebalance in Redis 4, which can loop forever",
-		Rules{Doubles: true, Rounding: ToReceivers}},
+		Rules{UseFloat64: true, Rounding: ToReceivers}},
 	{"redis-trib-3", "redis-trib.rb rebalance in Redis 3, which can leave slots behind",
-		Rules{Doubles: true, Rounding: ToNobody}},
+		Rules{UseFloat64: true, Rounding: KeepRemainder}},
 	{"fair", "the fewest moves that leave equally weighted nodes within one slot of each other", Rules{Fair: true}},
 }
 
@@ -60,7 +60,7 @@ func DefaultRules() Rules { return rules[0].rules }
 
 // RulesOf returns the named rules and a one-line description. It returns false if the name
 // is unknown.
-func RulesOf(name string) (r Rules, about string, ok bool) {
+func RulesOf(name string) (r Rules, description string, ok bool) {
 	for _, known := range rules {
 		if known.name == name {
 			return known.rules, known.about, true

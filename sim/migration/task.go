@@ -19,17 +19,17 @@ type Task struct {
 	Pull           bool // the target drives the task, as in Redis 8.4
 	Taken          bool // the target has claimed the slots
 
-	State    TaskState
-	Reason   wire.Reason   // cause of the most recent failure
-	Keys     int           // keys in the slots at the handoff
-	Bytes    int64         // total size of their values
-	Snapshot int64         // snapshot size in bytes
-	Held     int64         // memory used by the snapshot's keys, in bytes
-	Streamed int64         // bytes written by clients since the snapshot
-	Peak     int64         // peak size of the output buffer, in bytes
-	Fork     time.Duration // time for which the fork blocked the source
-	Pause    time.Duration // total time for which the source paused writes
-	Retries  int           // number of times the target requested the slots again
+	State        TaskState
+	Reason       wire.Reason   // cause of the most recent failure
+	Keys         int           // keys in the slots at the handoff
+	Bytes        int64         // total size of their values
+	Snapshot     int64         // snapshot size in bytes
+	Memory       int64         // memory used by the snapshot's keys, in bytes
+	Streamed     int64         // bytes written by clients since the snapshot
+	PeakBuffered int64         // peak size of the output buffer, in bytes
+	Fork         time.Duration // time for which the fork blocked the source
+	Pause        time.Duration // total time for which the source paused writes
+	Retries      int           // number of times the target requested the slots again
 }
 
 // TaskState is the phase of a [Task]. The names follow CLUSTER GETSLOTMIGRATIONS.
@@ -56,8 +56,8 @@ var taskStates = [...]string{Queued: "queued", Connecting: "connecting", Waiting
 // String returns the state's name.
 func (s TaskState) String() string { return taskStates[s] }
 
-// Over reports whether s is a final state.
-func (s TaskState) Over() bool { return s >= Success }
+// IsFinal reports whether s is a final state.
+func (s TaskState) IsFinal() bool { return s >= Success }
 
 // Fail records that t failed on the source. A pulled task returns to [Queued] so that the
 // target can retry it. If the target has already claimed the slots, a pulled task counts as
@@ -73,10 +73,10 @@ func (t *Task) Fail(reason wire.Reason) {
 }
 
 // Len returns the number of slots that t moves.
-func (t *Task) Len() int { return count(t.Ranges) }
+func (t *Task) Len() int { return countSlots(t.Ranges) }
 
-func count(list []slots.Range) (n int) {
-	for _, r := range list {
+func countSlots(ranges []slots.Range) (n int) {
+	for _, r := range ranges {
 		n += r.Len()
 	}
 	return n
@@ -87,20 +87,20 @@ type Sync uint8
 
 // SYNCSLOTS message types. The target sends [Want]; the source sends all the others.
 const (
-	Want        Sync = iota // request the slots from the source
-	Establish               // start a task
-	Piece                   // a chunk of the snapshot
-	SnapshotEnd             // end of the snapshot; the reply requests the write pause
-	Writes                  // writes made since the snapshot
-	Paused                  // no more writes follow; the reply requests the slots
-	Granted                 // permission to take the slots
-	Alive                   // keepalive
-	Abort                   // the task failed
+	Want          Sync = iota // request the slots from the source
+	Establish                 // start a task
+	SnapshotChunk             // a chunk of the snapshot
+	SnapshotEnd               // end of the snapshot; the reply requests the write pause
+	Writes                    // writes made since the snapshot
+	Paused                    // no more writes follow; the reply requests the slots
+	Granted                   // permission to take the slots
+	Keepalive                 // keepalive
+	Abort                     // the task failed
 )
 
 // HasData reports whether the message carries keys or writes, which consume memory on the
 // target.
-func (s Sync) HasData() bool { return s == Piece || s == Writes }
+func (s Sync) HasData() bool { return s == SnapshotChunk || s == Writes }
 
 // An AtomicMover drives an atomic migration from the tool's side (valkey-cli
 // --cluster-use-atomic-slot-migration). It starts one task for all slots that move between
@@ -112,11 +112,11 @@ type AtomicMover struct {
 
 	ranges []slots.Range
 	number int // task number, or 0 if the task has not started
-	over   bool
+	done   bool
 }
 
-// PollEvery is the interval at which the tool polls a task's state.
-const PollEvery = 100 * time.Millisecond
+// PollInterval is the interval at which the tool polls a task's state.
+const PollInterval = 100 * time.Millisecond
 
 // Start prepares c to migrate ranges, which must not be empty, from source to target.
 func (c *AtomicMover) Start(ranges []slots.Range, source, target slots.Owner) {
@@ -126,10 +126,10 @@ func (c *AtomicMover) Start(ranges []slots.Range, source, target slots.Owner) {
 
 // Next stores the next command in o. It returns false when the task has finished or failed.
 func (c *AtomicMover) Next(o *Order) bool {
-	if c.over {
+	if c.done {
 		return false
 	}
-	keys, answer := o.Keys[:0], o.Answer.Keys[:0]
+	keys, replyKeys := o.Keys[:0], o.Answer.Keys[:0]
 	*o = Order{Command: wire.MIGRATESLOTS, To: c.At.Source, Node: c.At.Target, Ranges: c.ranges}
 	if c.Pull {
 		o.Command, o.To, o.Node = wire.MIGRATIONIMPORT, c.At.Target, c.At.Source
@@ -137,21 +137,21 @@ func (c *AtomicMover) Next(o *Order) bool {
 	if c.number > 0 {
 		o.Command, o.Count = wire.GETSLOTMIGRATIONS, c.number
 	}
-	o.Keys, o.Answer.Keys = keys, answer
+	o.Keys, o.Answer.Keys = keys, replyKeys
 	return true
 }
 
-// Take processes the reply stored in o.
-func (c *AtomicMover) Take(o *Order) {
+// HandleReply processes the reply stored in o.
+func (c *AtomicMover) HandleReply(o *Order) {
 	a := &o.Answer
 	switch {
 	case a.Failed():
 		c.fail(a)
-		c.over = true
+		c.done = true
 	case c.number == 0:
 		c.number = a.Task.Number
 	default:
-		c.Status, c.over = a.Task, a.Task.State.Over()
+		c.Status, c.done = a.Task, a.Task.State.IsFinal()
 		switch a.Task.State {
 		case Failed:
 			c.fail(a)
@@ -162,7 +162,7 @@ func (c *AtomicMover) Take(o *Order) {
 }
 
 // Len returns the number of slots being migrated.
-func (c *AtomicMover) Len() int { return count(c.ranges) }
+func (c *AtomicMover) Len() int { return countSlots(c.ranges) }
 
 // BetweenBatches reports whether the task has yet to start, which is the only point at
 // which it can be throttled.

@@ -16,25 +16,25 @@ type Transfer struct {
 	Conn  uint32
 	Since sim.Time // when the source started waiting
 
-	order    *Order
+	cmd      *Order
 	restored []bool // whether the target accepted each of Keys
-	left     int    // replies still outstanding
+	pending  int    // replies still outstanding
 }
 
 // Begin starts waiting for one reply per key on behalf of the MIGRATE command o.
 func (t *Transfer) Begin(now sim.Time, o *Order) {
-	t.order, t.Since, t.left = o, now, len(t.Keys)
-	t.restored = slices.Grow(t.restored[:0], t.left)[:t.left]
+	t.cmd, t.Since, t.pending = o, now, len(t.Keys)
+	t.restored = slices.Grow(t.restored[:0], t.pending)[:t.pending]
 	clear(t.restored)
 }
 
 // Waiting reports whether a MIGRATE is in progress.
-func (t *Transfer) Waiting() bool { return t.order != nil }
+func (t *Transfer) Waiting() bool { return t.cmd != nil }
 
 // Timeout returns how long MIGRATE waits for each reply. The default is one second.
 func (t *Transfer) Timeout() time.Duration {
-	if t.order.Timeout > 0 {
-		return t.order.Timeout
+	if t.cmd.Timeout > 0 {
+		return t.cmd.Timeout
 	}
 	return time.Second
 }
@@ -42,7 +42,7 @@ func (t *Transfer) Timeout() time.Duration {
 // Answered records a reply to RESTORE and reports whether it was the last one outstanding.
 // Only the first error is kept.
 func (t *Transfer) Answered(m *wire.Message) (last bool) {
-	switch a := &t.order.Answer; {
+	switch a := &t.cmd.Answer; {
 	case m.Verdict == wire.OK:
 		t.restored[m.Call-1] = true
 	case a.Verdict == wire.OK && m.Verdict == wire.Connection:
@@ -50,16 +50,16 @@ func (t *Transfer) Answered(m *wire.Message) (last bool) {
 	case a.Verdict == wire.OK:
 		a.Verdict, a.Remote = m.Verdict, true
 	}
-	t.left--
-	return t.left == 0
+	t.pending--
+	return t.pending == 0
 }
 
 // End finishes the transfer and returns the MIGRATE command, whose reply lists the keys
 // that the target accepted. Missing replies are reported as an I/O error unless an earlier
 // error occurred.
 func (t *Transfer) End() *Order {
-	o := t.order
-	if t.left > 0 && o.Answer.Verdict == wire.OK {
+	o := t.cmd
+	if t.pending > 0 && o.Answer.Verdict == wire.OK {
 		o.Answer.Verdict = wire.IOError
 	}
 	for i, key := range t.Keys {
@@ -67,7 +67,7 @@ func (t *Transfer) End() *Order {
 			o.Answer.Keys = append(o.Answer.Keys, key)
 		}
 	}
-	t.order = nil
+	t.cmd = nil
 	return o
 }
 
@@ -76,16 +76,16 @@ func (t *Transfer) End() *Order {
 type Connections []connection
 
 type connection struct {
-	peer slots.Owner
-	conn uint32
-	used sim.Time
+	peer     slots.Owner
+	conn     uint32
+	lastUsed sim.Time
 }
 
 // Open returns the cached connection to peer if it was used within the last 10 seconds
 // (MIGRATE_SOCKET_CACHE_TTL).
-func (c Connections) Open(now sim.Time, peer slots.Owner) (conn uint32, is bool) {
+func (c Connections) Open(now sim.Time, peer slots.Owner) (conn uint32, ok bool) {
 	for _, k := range c {
-		if k.peer == peer && now.Sub(k.used) < 10*time.Second {
+		if k.peer == peer && now.Sub(k.lastUsed) < 10*time.Second {
 			return k.conn, true
 		}
 	}

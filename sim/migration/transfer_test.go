@@ -35,13 +35,13 @@ func TestTransfer(t *testing.T) {
 }
 
 // A connection stays cached for 10 seconds after its last use.
-func TestConnections(t *testing.T) {
+func TestConnCacheExpiry(t *testing.T) {
 	var c Connections
 	c.Use(0, 3, 8)
-	if conn, is := c.Open(sim.Time(9*time.Second), 3); !is || conn != 8 {
+	if conn, ok := c.Open(sim.Time(9*time.Second), 3); !ok || conn != 8 {
 		t.Error("connection expired after 9s, want 10s")
 	}
-	if _, is := c.Open(sim.Time(10*time.Second), 3); is {
+	if _, ok := c.Open(sim.Time(10*time.Second), 3); ok {
 		t.Error("connection is still cached after 10s")
 	}
 }

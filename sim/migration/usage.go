@@ -18,18 +18,18 @@ type SlotUsage [slots.Count]int64
 // indexes into Layout.Nodes, and the lowest index wins ties.
 type usageByNode struct {
 	*Layout
-	usage *SlotUsage
-	at    []int   // node that each slot is assigned to
-	nodes []int64 // total usage of each node
-	total int64
+	usage  *SlotUsage
+	nodeOf []int   // node that each slot is assigned to
+	nodes  []int64 // total usage of each node
+	total  int64
 }
 
 func newUsageByNode(l *Layout, usage *SlotUsage) (*usageByNode, error) {
 	if err := l.check(); err != nil {
 		return nil, err
 	}
-	s := &usageByNode{Layout: l, usage: usage, at: make([]int, slots.Count), nodes: make([]int64, len(l.Nodes))}
-	place := l.places()
+	s := &usageByNode{Layout: l, usage: usage, nodeOf: make([]int, slots.Count), nodes: make([]int64, len(l.Nodes))}
+	index := l.nodeIndex()
 	for slot, owner := range l.Owners {
 		switch n := usage[slot]; {
 		case n < 0:
@@ -37,8 +37,8 @@ func newUsageByNode(l *Layout, usage *SlotUsage) (*usageByNode, error) {
 		case s.total > math.MaxInt64-n:
 			return nil, fmt.Errorf("total slot usage overflows int64; use a larger unit")
 		}
-		s.at[slot] = place.of(owner)
-		s.nodes[s.at[slot]] += usage[slot]
+		s.nodeOf[slot] = index.lookup(owner)
+		s.nodes[s.nodeOf[slot]] += usage[slot]
 		s.total += usage[slot]
 	}
 	return s, nil
@@ -46,9 +46,9 @@ func newUsageByNode(l *Layout, usage *SlotUsage) (*usageByNode, error) {
 
 // Usage returns the total usage of each node's slots, in the order of l.Nodes.
 func (l *Layout) Usage(usage *SlotUsage) []int64 {
-	place, nodes := l.places(), make([]int64, len(l.Nodes))
+	index, nodes := l.nodeIndex(), make([]int64, len(l.Nodes))
 	for slot, owner := range l.Owners {
-		if i := place.of(owner); i >= 0 {
+		if i := index.lookup(owner); i >= 0 {
 			nodes[i] += usage[slot]
 		}
 	}
@@ -60,26 +60,26 @@ func (s *usageByNode) busiest() int { return slices.Index(s.nodes, slices.Max(s.
 func (s *usageByNode) idlest() int  { return slices.Index(s.nodes, slices.Min(s.nodes)) }
 
 // assign moves slot to node and updates the totals.
-func (s *usageByNode) put(slot slots.Slot, node int) {
-	s.nodes[s.at[slot]] -= s.usage[slot]
-	s.at[slot] = node
+func (s *usageByNode) assign(slot slots.Slot, node int) {
+	s.nodes[s.nodeOf[slot]] -= s.usage[slot]
+	s.nodeOf[slot] = node
 	s.nodes[node] += s.usage[slot]
 }
 
 // slotsOf returns node's slots with nonzero usage, heaviest first.
 func (s *usageByNode) slotsOf(node int) []slots.Slot {
 	var own []slots.Slot
-	for slot, at := range s.at {
+	for slot, at := range s.nodeOf {
 		if at == node && s.usage[slot] > 0 {
 			own = append(own, slots.Slot(slot))
 		}
 	}
-	s.sort(own)
+	s.sortByUsage(own)
 	return own
 }
 
 // sortByUsage sorts slots by descending usage, breaking ties by slot number.
-func (s *usageByNode) sort(own []slots.Slot) {
+func (s *usageByNode) sortByUsage(own []slots.Slot) {
 	slices.SortFunc(own, func(a, b slots.Slot) int {
 		return cmp.Or(cmp.Compare(s.usage[b], s.usage[a]), cmp.Compare(a, b))
 	})
@@ -103,7 +103,7 @@ func (s *usageByNode) exceedsMean(slot slots.Slot) bool {
 
 // usageLimit returns usage/nodes increased by percent. It rounds up because no plan can
 // bring the busiest node below the rounded-up mean.
-func share(usage int64, nodes int, percent Decimal) int64 {
+func usageLimit(usage int64, nodes int, percent Decimal) int64 {
 	const whole = uint64(100 * One)
 	high, low := bits.Mul64(uint64(usage), whole+uint64(percent))
 	n, rest := bits.Div64(high, low, whole*uint64(nodes))
@@ -115,12 +115,12 @@ func share(usage int64, nodes int, percent Decimal) int64 {
 
 // improvedEnough reports whether the peak node usage is at least 1% lower than before. A
 // smaller gain does not justify a migration.
-func (s *usageByNode) relieved(before int64) bool {
+func (s *usageByNode) improvedEnough(before int64) bool {
 	return before-s.nodes[s.busiest()] > (before-1)/100
 }
 
 // setOutcome sets p.Outcome and returns p.
-func (s *usageByNode) outcome(p *Plan) *Plan {
+func (s *usageByNode) setOutcome(p *Plan) *Plan {
 	slot, bottleneck := s.heaviest()
 	switch {
 	case bottleneck:
@@ -137,25 +137,25 @@ func (s *usageByNode) outcome(p *Plan) *Plan {
 // the moves would lower the peak usage by less than 1%, the plan is empty.
 //
 // It returns an error if maxMoves is less than 1, or if the layout or the usage is invalid.
-func Hottest(l *Layout, usage *SlotUsage, most int) (*Plan, error) {
+func Hottest(l *Layout, usage *SlotUsage, maxMoves int) (*Plan, error) {
 	s, err := newUsageByNode(l, usage)
 	if err != nil {
 		return nil, err
 	}
-	if most < 1 {
-		return nil, fmt.Errorf("the number of moves must be at least 1, not %d", most)
+	if maxMoves < 1 {
+		return nil, fmt.Errorf("the number of moves must be at least 1, not %d", maxMoves)
 	}
 	before := s.nodes[s.busiest()]
-	p := s.hottest(most)
-	if !s.relieved(before) {
+	p := s.hottest(maxMoves)
+	if !s.improvedEnough(before) {
 		p.Moves = nil
 	}
-	return s.outcome(p), nil
+	return s.setOutcome(p), nil
 }
 
-func (s *usageByNode) hottest(most int) *Plan {
+func (s *usageByNode) hottest(maxMoves int) *Plan {
 	p, moved := new(Plan), make([]bool, slots.Count)
-	for range most {
+	for range maxMoves {
 		source, target := s.busiest(), s.idlest()
 		own := s.slotsOf(source)
 		i := slices.IndexFunc(own, func(slot slots.Slot) bool {
@@ -166,8 +166,8 @@ func (s *usageByNode) hottest(most int) *Plan {
 		}
 		slot := own[i]
 		moved[slot] = true
-		s.put(slot, target)
-		p.Moves = append(p.Moves, moveOf(slot, s.Nodes[source], s.Nodes[target]))
+		s.assign(slot, target)
+		p.Moves = append(p.Moves, slotMove(slot, s.Nodes[source], s.Nodes[target]))
 	}
 	return p
 }

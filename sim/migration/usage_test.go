@@ -11,42 +11,42 @@ import (
 )
 
 // A smallCluster has so few nodes and loaded slots that every placement can be enumerated.
-type puzzle struct {
+type smallCluster struct {
 	layout *Layout
 	load   *SlotUsage
 	hot    []slots.Slot
 	home   []int // index of the node that initially owns each hot slot
 }
 
-func puzzles(t *rapid.T) puzzle {
-	z := puzzle{layout: onFirst(rapid.IntRange(2, 4).Draw(t, "nodes")), load: new(SlotUsage)}
-	for i := range z.layout.Owners {
-		z.layout.Owners[i] = slots.Owner(i % len(z.layout.Nodes))
+func drawSmallCluster(t *rapid.T) smallCluster {
+	c := smallCluster{layout: allOnFirst(rapid.IntRange(2, 4).Draw(t, "nodes")), load: new(SlotUsage)}
+	for i := range c.layout.Owners {
+		c.layout.Owners[i] = slots.Owner(i % len(c.layout.Nodes))
 	}
 	most := rapid.SampledFrom([]int64{1, 5, 100}).Draw(t, "largest load")
 	for i := range rapid.IntRange(1, 6).Draw(t, "slots") {
-		slot, at := slots.Slot(1000*i), rapid.IntRange(0, len(z.layout.Nodes)-1).Draw(t, "node")
-		z.hot, z.home = append(z.hot, slot), append(z.home, at)
-		z.layout.Owners[slot], z.load[slot] = slots.Owner(at), rapid.Int64Range(1, most).Draw(t, "load")
+		slot, at := slots.Slot(1000*i), rapid.IntRange(0, len(c.layout.Nodes)-1).Draw(t, "node")
+		c.hot, c.home = append(c.hot, slot), append(c.home, at)
+		c.layout.Owners[slot], c.load[slot] = slots.Owner(at), rapid.Int64Range(1, most).Draw(t, "load")
 	}
-	return z
+	return c
 }
 
 // eachPlacement calls try for every placement of the hot slots, passing the peak node load
 // and the number of slots moved.
-func (z *puzzle) each(try func(busiest int64, moves int)) {
-	n := len(z.layout.Nodes)
+func (c *smallCluster) eachPlacement(try func(busiest int64, moves int)) {
+	n := len(c.layout.Nodes)
 	ways := 1
-	for range z.hot {
+	for range c.hot {
 		ways *= n
 	}
 	for way := range ways {
 		loads, moves := make([]int64, n), 0
-		for i, slot := range z.hot {
+		for i, slot := range c.hot {
 			at := way % n
 			way /= n
-			loads[at] += z.load[slot]
-			if at != z.home[i] {
+			loads[at] += c.load[slot]
+			if at != c.home[i] {
 				moves++
 			}
 		}
@@ -62,24 +62,24 @@ func sum(x []int64) (total int64) {
 }
 
 // The guarantees documented for Balance are checked against an exhaustive search.
-func TestLevelAgainstBruteForce(t *testing.T) {
+func TestBalanceAgainstBruteForce(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		z := puzzles(t)
+		c := drawSmallCluster(t)
 		percent := rapid.SampledFrom([]Decimal{0, 5 * One, 50 * One}).Draw(t, "percent")
-		p, err := Balance(z.layout, z.load, percent)
-		end := valid(t, z.layout, p, err)
-		loads, n := end.Usage(z.load), int64(len(z.layout.Nodes))
-		total, busiest, heaviest := sum(loads), slices.Max(loads), slices.Max(z.load[:])
+		p, err := Balance(c.layout, c.load, percent)
+		end := checkPlan(t, c.layout, p, err)
+		loads, n := end.Usage(c.load), int64(len(c.layout.Nodes))
+		total, busiest, heaviest := sum(loads), slices.Max(loads), slices.Max(c.load[:])
 		above := int64(math.Ceil(float64(total) * float64(100*One+percent) / float64(100*int64(One)*n)))
 		limit := max(above, int64(math.Ceil(float64(heaviest)*float64(100*One+percent)/float64(100*One))))
-		before := slices.Max(z.layout.Usage(z.load))
+		before := slices.Max(c.layout.Usage(c.load))
 		dropped := p.Len() == 0 && p.Outcome == Bottleneck
 		if dropped {
 			busiest -= (before - 1) / 100 // a discarded plan could have lowered the peak by at most this much
 		}
 
 		best, moves := int64(math.MaxInt64), math.MaxInt
-		z.each(func(b int64, m int) {
+		c.eachPlacement(func(b int64, m int) {
 			best = min(best, b)
 			if b <= limit {
 				moves = min(moves, m)
@@ -94,18 +94,18 @@ func TestLevelAgainstBruteForce(t *testing.T) {
 		if busiest > before {
 			t.Fatalf("peak load rose to %d", busiest)
 		}
-		s, _ := newUsageByNode(z.layout, z.load)
+		s, _ := newUsageByNode(c.layout, c.load)
 		if s.balance(limit, heaviest); slices.Max(s.nodes) <= limit && p.Len() != moves && !dropped {
 			t.Fatalf("plan moves %d slots, want %d", p.Len(), moves)
 		}
-		checkOutcome(t, z, p)
+		checkOutcome(t, c, p)
 	})
 }
 
 // layoutWithLoads returns a layout in which node i owns one slot for each value in
 // loads[i], starting at slot 1000*i. The last node owns all remaining slots.
-func loaded(loads ...[]int64) (*Layout, *SlotUsage) {
-	l, load := onFirst(len(loads)), new(SlotUsage)
+func layoutWithLoads(loads ...[]int64) (*Layout, *SlotUsage) {
+	l, load := allOnFirst(len(loads)), new(SlotUsage)
 	for i := range l.Owners {
 		l.Owners[i] = slots.Owner(len(loads) - 1)
 	}
@@ -141,7 +141,7 @@ func TestPlansByLoad(t *testing.T) {
 			func(l *Layout, load *SlotUsage) (*Plan, error) { return Hottest(l, load, 9) },
 			[]Move{{slots.Range{First: 0, Last: 0}, 0, 1}, {slots.Range{First: 3000, Last: 3000}, 3, 1}, {slots.Range{First: 1, Last: 1}, 0, 2}, {slots.Range{First: 2, Last: 2}, 0, 2}}},
 	} {
-		l, load := loaded(tt.loads...)
+		l, load := layoutWithLoads(tt.loads...)
 		if p, err := tt.plan(l, load); err != nil || !slices.Equal(p.Moves, tt.want) {
 			t.Errorf("%s: got moves %v, want %v (%v)", name, p.Moves, tt.want, err)
 		}
@@ -149,9 +149,9 @@ func TestPlansByLoad(t *testing.T) {
 }
 
 // checkOutcome verifies p.Outcome and p.Slot.
-func checkOutcome(t *rapid.T, z puzzle, p *Plan) {
-	total, heaviest := sum(z.load[:]), slices.Max(z.load[:])
-	n := int64(len(z.layout.Nodes))
+func checkOutcome(t *rapid.T, c smallCluster, p *Plan) {
+	total, heaviest := sum(c.load[:]), slices.Max(c.load[:])
+	n := int64(len(c.layout.Nodes))
 	want := Done
 	switch {
 	case n*heaviest > total:
@@ -159,7 +159,7 @@ func checkOutcome(t *rapid.T, z puzzle, p *Plan) {
 	case len(p.Moves) == 0:
 		want = Balanced
 	}
-	if p.Outcome != want || want == Bottleneck && z.load[p.Slot] != heaviest {
+	if p.Outcome != want || want == Bottleneck && c.load[p.Slot] != heaviest {
 		t.Fatalf("got outcome %v (slot %d), want %v", p.Outcome, p.Slot, want)
 	}
 }
@@ -168,32 +168,32 @@ func checkOutcome(t *rapid.T, z puzzle, p *Plan) {
 // planning stops early only if no slot is eligible.
 func TestHottestMoveByMove(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		z := puzzles(t)
+		c := drawSmallCluster(t)
 		most := rapid.IntRange(1, 8).Draw(t, "max moves")
-		s, err := newUsageByNode(z.layout, z.load)
+		s, err := newUsageByNode(c.layout, c.load)
 		if err != nil {
 			t.Fatal(err)
 		}
 		before := slices.Max(s.nodes)
 		p := s.hottest(most)
-		after := slices.Max(valid(t, z.layout, p, nil).Usage(z.load))
-		now, moved := z.layout, map[slots.Slot]bool{}
+		after := slices.Max(checkPlan(t, c.layout, p, nil).Usage(c.load))
+		now, moved := c.layout, map[slots.Slot]bool{}
 		// bestMove returns the load of the hottest eligible slot, or 0 if there is none.
-		can := func() (source, target slots.Owner, largest int64) {
-			loads := now.Usage(z.load)
+		bestMove := func() (source, target slots.Owner, largest int64) {
+			loads := now.Usage(c.load)
 			busiest, idlest := slices.Max(loads), slices.Min(loads)
 			source, target = slots.Owner(slices.Index(loads, busiest)), slots.Owner(slices.Index(loads, idlest))
-			for _, slot := range z.hot {
-				less := max(busiest-z.load[slot], idlest+z.load[slot]) < busiest
+			for _, slot := range c.hot {
+				less := max(busiest-c.load[slot], idlest+c.load[slot]) < busiest
 				if now.Owners[slot] == source && !moved[slot] && less {
-					largest = max(largest, z.load[slot])
+					largest = max(largest, c.load[slot])
 				}
 			}
 			return source, target, largest
 		}
 		for _, m := range p.Moves {
-			source, target, largest := can()
-			if m.Source != source || m.Target != target || m.First != m.Last || z.load[m.First] != largest {
+			source, target, largest := bestMove()
+			if m.Source != source || m.Target != target || m.First != m.Last || c.load[m.First] != largest {
 				t.Fatalf("got move %+v, want one with load %d from %d to %d", m, largest, source, target)
 			}
 			moved[m.First] = true
@@ -201,54 +201,54 @@ func TestHottestMoveByMove(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, _, largest := can(); len(p.Moves) > most || len(p.Moves) < most && largest > 0 {
+		if _, _, largest := bestMove(); len(p.Moves) > most || len(p.Moves) < most && largest > 0 {
 			t.Fatalf("stopped after %d of %d moves with an eligible slot of load %d", len(p.Moves), most, largest)
 		}
-		offered, err := Hottest(z.layout, z.load, most)
-		valid(t, z.layout, offered, err)
+		plan, err := Hottest(c.layout, c.load, most)
+		checkPlan(t, c.layout, plan, err)
 		want := p.Moves
 		if 100*(before-after) < before {
 			want = nil
 		}
-		if !slices.Equal(offered.Moves, want) {
-			t.Fatalf("unexpected plan of %d moves when the peak load can drop from %d to %d", offered.Len(), before, after)
+		if !slices.Equal(plan.Moves, want) {
+			t.Fatalf("unexpected plan of %d moves when the peak load can drop from %d to %d", plan.Len(), before, after)
 		}
-		checkOutcome(t, z, offered)
+		checkOutcome(t, c, plan)
 	})
 }
 
 // The isolated slot ends up alone on its node. If other slots had to move, their load is
 // spread within the greedy bound and the slot counts are even.
-func TestIsolateLeavesTheSlotAlone(t *testing.T) {
+func TestIsolateDedicatesNode(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		z := puzzles(t)
-		slot := rapid.SampledFrom(z.hot).Draw(t, "slot")
-		home := z.layout.Owners[slot]
+		c := drawSmallCluster(t)
+		slot := rapid.SampledFrom(c.hot).Draw(t, "slot")
+		home := c.layout.Owners[slot]
 		empty := rapid.Bool().Draw(t, "an empty node")
 		if empty {
-			z.layout.Nodes = append(z.layout.Nodes, slots.Owner(len(z.layout.Nodes)))
+			c.layout.Nodes = append(c.layout.Nodes, slots.Owner(len(c.layout.Nodes)))
 		}
-		p, err := Isolate(z.layout, z.load, slot)
-		end := valid(t, z.layout, p, err)
+		p, err := Isolate(c.layout, c.load, slot)
+		end := checkPlan(t, c.layout, p, err)
 		if own := slotsOf(end.Owners, end.Owners[slot]); len(own) != 1 {
 			t.Fatalf("the owner of slot %d has %d slots, want 1", slot, len(own))
 		}
-		checkIsolated(t, z, p, slot)
+		checkIsolateOutcome(t, c, p, slot)
 		if empty {
 			if p.Len() != 1 {
 				t.Fatalf("plan moves %d slots, want 1 to the empty node", p.Len())
 			}
 			return
 		}
-		before, loads, counts := z.layout.Usage(z.load), end.Usage(z.load), end.Counts()
+		before, loads, counts := c.layout.Usage(c.load), end.Usage(c.load), end.Counts()
 		at := slices.Index(end.Nodes, home)
 		heaviest := int64(0)
-		for i, s := range z.hot {
-			if s != slot && z.home[i] == at {
-				heaviest = max(heaviest, z.load[s])
+		for i, s := range c.hot {
+			if s != slot && c.home[i] == at {
+				heaviest = max(heaviest, c.load[s])
 			}
 		}
-		rest, others := sum(loads)-z.load[slot], int64(len(loads)-1)
+		rest, others := sum(loads)-c.load[slot], int64(len(loads)-1)
 		was := slices.Max(slices.Delete(slices.Clone(before), at, at+1))
 		busiest := slices.Max(slices.Delete(loads, at, at+1))
 		if busiest > was && others*busiest > rest+(others-1)*heaviest {
@@ -263,17 +263,17 @@ func TestIsolateLeavesTheSlotAlone(t *testing.T) {
 
 // checkIsolateOutcome verifies that p reports a bottleneck exactly when the isolated slot
 // is one.
-func checkIsolated(t *rapid.T, z puzzle, p *Plan, slot slots.Slot) {
-	n := int64(len(z.layout.Nodes))
-	switch bottleneck := n*z.load[slot] > sum(z.load[:]); {
+func checkIsolateOutcome(t *rapid.T, c smallCluster, p *Plan, slot slots.Slot) {
+	n := int64(len(c.layout.Nodes))
+	switch bottleneck := n*c.load[slot] > sum(c.load[:]); {
 	case bottleneck != (p.Outcome == Bottleneck), bottleneck && p.Slot != slot:
-		t.Fatalf("unexpected outcome %v for slot %d; the isolated slot has load %d", p.Outcome, p.Slot, z.load[slot])
+		t.Fatalf("unexpected outcome %v for slot %d; the isolated slot has load %d", p.Outcome, p.Slot, c.load[slot])
 	}
 }
 
 // A slot that already has a dedicated node does not move.
-func TestIsolateOfWhatIsAlone(t *testing.T) {
-	l := onFirst(3)
+func TestIsolateAlreadyIsolatedSlot(t *testing.T) {
+	l := allOnFirst(3)
 	l.Owners[9] = 2
 	if p, err := Isolate(l, new(SlotUsage), 9); err != nil || p.Outcome != Balanced || len(p.Moves) > 0 {
 		t.Errorf("got %+v, %v; want an empty, balanced plan", p, err)

@@ -7,7 +7,7 @@ import (
 )
 
 // timeOut stops the job of a session whose command has timed out.
-func (o *Operator) giveUp(now sim.Time, s *session) {
+func (o *Operator) timeOut(now sim.Time, s *session) {
 	j := s.job
 	if j.Failures++; j.Failures == 1 {
 		j.Failed = migration.Answer{Verdict: wire.Timeout}
@@ -30,8 +30,8 @@ func (o *Operator) Interrupt(now sim.Time, event string) {
 // cancel detaches s from its job. If a command is in flight, the session is not reused
 // until the reply arrives.
 func (o *Operator) cancel(now sim.Time, s *session) {
-	if s.paused = 0; s.sent != 0 {
-		s.cancelled = s.job
+	if s.pauseSeq = 0; s.inFlightSeq != 0 {
+		s.canceled = s.job
 	}
 	o.leave(now, s)
 }

@@ -50,9 +50,9 @@ type Migration struct {
 }
 
 // recordExecTime adds the execution time reported in reply to the totals.
-func (m *Migration) count(answer *wire.Message) {
-	m.Work[answer.Command] += answer.Work
-	m.Longest[answer.Command] = max(m.Longest[answer.Command], answer.Work)
+func (m *Migration) recordExecTime(reply *wire.Message) {
+	m.Work[reply.Command] += reply.Work
+	m.Longest[reply.Command] = max(m.Longest[reply.Command], reply.Work)
 }
 
 // RoundTrips returns the number of network round trips: one for each command that the tool
@@ -83,16 +83,18 @@ type Pace struct {
 }
 
 // hasConditions reports whether the pace depends on the time or on client metrics.
-func (p *Pace) watches() bool { return len(p.Low) > 0 || p.Below > 0 || p.SlowAt > 0 || p.StopAt > 0 }
+func (p *Pace) hasConditions() bool {
+	return len(p.Low) > 0 || p.Below > 0 || p.SlowAt > 0 || p.StopAt > 0
+}
 
 // allows reports whether the next batch may start now.
-func (p *Pace) allows(now sim.Time, w *Monitor) bool {
-	low := len(p.Low) == 0
+func (p *Pace) allows(now sim.Time, m *Monitor) bool {
+	inWindow := len(p.Low) == 0
 	for _, span := range p.Low {
-		low = low || span.From <= now && now < span.To
+		inWindow = inWindow || span.From <= now && now < span.To
 	}
-	seen := w.Look(now)
-	return low && (p.Below == 0 || seen.Throughput < p.Below) && (p.SlowAt == 0 || seen.P99 <= p.SlowAt)
+	sample := m.Look(now)
+	return inWindow && (p.Below == 0 || sample.Throughput < p.Below) && (p.SlowAt == 0 || sample.P99 <= p.SlowAt)
 }
 
 // Migrations returns a record of every task, in start order. It returns nil if o is nil.

@@ -71,8 +71,8 @@ func TestInterruptAndFix(t *testing.T) {
 	if j := jobs[0]; !j.Stopped || j.Moved != 0 || j.Keys != 40 {
 		t.Errorf("interrupted job = %+v, want it stopped after 40 keys and 0 slots", j)
 	}
-	if why := jobs[1].Refused; why != "slot 0 is open at primary 0" {
-		t.Errorf("rebalance was refused with %q, want an open-slot error", why)
+	if reason := jobs[1].Refused; reason != "slot 0 is open at primary 0" {
+		t.Errorf("rebalance was refused with %q, want an open-slot error", reason)
 	}
 	if j := jobs[2]; j.Moved != 2 || cl.OpenSlots() != 0 || cl.Places().Stranded != 0 {
 		t.Errorf("%d slots are open after fix %+v, want 2 fixed and none open", cl.OpenSlots(), j)
@@ -107,9 +107,9 @@ func TestMonitorSeesBusyPrimary(t *testing.T) {
 	stall.Length = 600 * time.Millisecond
 	cl, _ := run(t, stall)
 	for at, want := range map[time.Duration]float64{time.Second: 0, 2 * time.Second: 0.6, 3 * time.Second: 0} {
-		seen := cl.Faults.Monitor.Look(sim.Time(at))
-		if math.Abs(seen.UtilizationMax-want) > 0.01 || math.Abs(seen.UtilizationMean-want/3) > 0.01 {
-			t.Errorf("at %v: got %+v, want utilization %v on one of three primaries", at, seen, want)
+		sample := cl.Faults.Monitor.Look(sim.Time(at))
+		if math.Abs(sample.UtilizationMax-want) > 0.01 || math.Abs(sample.UtilizationMean-want/3) > 0.01 {
+			t.Errorf("at %v: got %+v, want utilization %v on one of three primaries", at, sample, want)
 		}
 	}
 }

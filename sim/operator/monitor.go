@@ -12,8 +12,8 @@ import (
 // The monitor refreshes at most once per [LookEvery], and each sample covers the preceding
 // sampleWindow.
 const (
-	LookEvery = 100 * time.Millisecond
-	lookBack  = time.Second
+	LookEvery    = 100 * time.Millisecond
+	sampleWindow = time.Second
 )
 
 // A Sample holds the cluster metrics for the last second, or for the last time series
@@ -33,59 +33,59 @@ type Sample struct {
 // A Monitor provides the metrics that an operator would see on a dashboard.
 type Monitor struct {
 	*system.System
-	seen  Sample
-	tick  sim.Time // time of the latest sample, in units of LookEvery
-	sum   metrics.Window
-	shown slotCounts // per-slot command counts at the last slot sample
-	since sim.Time   // time of the last slot sample, in units of sampleWindow
+	latest       Sample
+	tick         sim.Time // time of the latest sample, in units of LookEvery
+	sum          metrics.Window
+	slotCommands slotCounts // per-slot command counts at the last slot sample
+	slotTick     sim.Time   // time of the last slot sample, in units of sampleWindow
 }
 
 type slotCounts [slots.Count]uint64
 
 // Look returns the current sample, refreshing it if it is out of date. The next refresh
 // overwrites the result.
-func (w *Monitor) Look(now sim.Time) *Sample {
-	if tick := now / sim.Time(LookEvery); tick != w.tick {
-		w.tick = tick
-		w.sample(now)
+func (m *Monitor) Look(now sim.Time) *Sample {
+	if tick := now / sim.Time(LookEvery); tick != m.tick {
+		m.tick = tick
+		m.sample(now)
 	}
-	return &w.seen
+	return &m.latest
 }
 
 // sample recomputes the metrics from the time series buckets completed in the last second.
-func (w *Monitor) sample(now sim.Time) {
-	bucket := sim.Time(w.Span.Bucket)
-	last := min(int(now/bucket), w.Span.Buckets())
-	first := max(0, min(last-1, int((now-sim.Time(lookBack)+bucket-1)/bucket)))
+func (m *Monitor) sample(now sim.Time) {
+	bucket := sim.Time(m.Span.Bucket)
+	last := min(int(now/bucket), m.Span.Buckets())
+	first := max(0, min(last-1, int((now-sim.Time(sampleWindow)+bucket-1)/bucket)))
 	length := time.Duration(bucket) * time.Duration(last-first)
-	share := w.seen.SlotShareMax
-	w.seen, w.sum = Sample{SlotShareMax: share}, metrics.Window{}
+	share := m.latest.SlotShareMax
+	m.latest, m.sum = Sample{SlotShareMax: share}, metrics.Window{}
 	if length <= 0 {
 		return
 	}
 	failed := uint64(0)
-	from, to := w.Span.Between(sim.Time(first)*bucket, sim.Time(last)*bucket)
-	for _, r := range w.Recorders {
+	from, to := m.Span.Between(sim.Time(first)*bucket, sim.Time(last)*bucket)
+	for _, r := range m.Recorders {
 		for i := from; i < to; i++ {
-			w.sum.Add(&r.Series[i])
+			m.sum.Add(&r.Series[i])
 			for _, n := range r.Failures[i] {
 				failed += uint64(n)
 			}
 		}
 	}
-	w.seen.Throughput = float64(w.sum.Count()) / length.Seconds()
-	if ended := w.sum.Count() + failed; ended > 0 {
-		w.seen.ErrorRate = float64(failed) / float64(ended)
+	m.latest.Throughput = float64(m.sum.Count()) / length.Seconds()
+	if ended := m.sum.Count() + failed; ended > 0 {
+		m.latest.ErrorRate = float64(failed) / float64(ended)
 	}
-	w.seen.P99 = w.sum.Quantile(0.99)
-	w.sampleNodes(first, last, length)
-	w.sampleSlots(now)
+	m.latest.P99 = m.sum.Quantile(0.99)
+	m.sampleNodes(first, last, length)
+	m.sampleSlots(now)
 }
 
 // sampleNodes computes the main-thread utilization of the running primaries.
-func (w *Monitor) sampleNodes(first, last int, length time.Duration) {
+func (m *Monitor) sampleNodes(first, last int, length time.Duration) {
 	primaries := 0
-	for id, n := range w.Nodes {
+	for id, n := range m.Nodes {
 		if !n.Up() || n.PrimaryOf() != slots.Owner(id) {
 			continue
 		}
@@ -94,31 +94,31 @@ func (w *Monitor) sampleNodes(first, last int, length time.Duration) {
 			busy += n.Usage().Series[i]
 		}
 		share := busy.Seconds() / length.Seconds()
-		w.seen.UtilizationMax = max(w.seen.UtilizationMax, share)
-		w.seen.UtilizationMean += share
+		m.latest.UtilizationMax = max(m.latest.UtilizationMax, share)
+		m.latest.UtilizationMean += share
 		primaries++
 	}
 	if primaries > 0 {
-		w.seen.UtilizationMean /= float64(primaries)
+		m.latest.UtilizationMean /= float64(primaries)
 	}
 }
 
 // sampleSlots updates SlotShareMax, at most once per second.
-func (w *Monitor) sampleSlots(now sim.Time) {
-	second := now / sim.Time(lookBack)
-	if second == w.since {
+func (m *Monitor) sampleSlots(now sim.Time) {
+	second := now / sim.Time(sampleWindow)
+	if second == m.slotTick {
 		return
 	}
-	w.since = second
-	sum, most := uint64(0), uint64(0)
-	for slot := range w.shown {
-		n := w.Meter.Slots[slot].Commands + w.Meter.Early[slot].Commands
-		sum += n - w.shown[slot]
-		most = max(most, n-w.shown[slot])
-		w.shown[slot] = n
+	m.slotTick = second
+	sum, hottest := uint64(0), uint64(0)
+	for slot := range m.slotCommands {
+		n := m.Meter.Slots[slot].Commands + m.Meter.Early[slot].Commands
+		sum += n - m.slotCommands[slot]
+		hottest = max(hottest, n-m.slotCommands[slot])
+		m.slotCommands[slot] = n
 	}
-	w.seen.SlotShareMax = 0
+	m.latest.SlotShareMax = 0
 	if sum > 0 {
-		w.seen.SlotShareMax = float64(most) / float64(sum)
+		m.latest.SlotShareMax = float64(hottest) / float64(sum)
 	}
 }

@@ -37,7 +37,7 @@ type Operator struct {
 	id       sim.ActorID
 	sessions []*session
 	jobs     []*job
-	sent     uint64
+	seq      uint64
 }
 
 // Register adds the operator to the scheduler. Call it after creating the clients, because
@@ -51,32 +51,32 @@ func (o *Operator) Register() {
 type session struct {
 	*migration.Result // result of the current worker
 	job               *job
-	work              worker
+	worker            worker
 	mover             migration.Mover
 	atomic            migration.AtomicMover
-	order             migration.Order
+	cmd               migration.Order
 	conns             []uint32 // connection to each node, or 0 if not connected
 
-	paused    uint64 // sequence number of the current pause, or 0
-	sent      uint64 // sequence number of the command in flight, or 0
-	cancelled *job   // job of the command in flight, if that job was canceled
+	pauseSeq    uint64 // sequence number of the current pause, or 0
+	inFlightSeq uint64 // sequence number of the command in flight, or 0
+	canceled    *job   // job of the command in flight, if that job was canceled
 }
 
 // A worker generates a sequence of commands and consumes their replies.
 type worker interface {
 	Next(*migration.Order) bool // returns false when finished
-	Take(*migration.Order)
+	HandleReply(*migration.Order)
 }
 
 // toolWorkload and toolPart are the reserved workload and part numbers that identify the
 // operator's messages.
 const (
-	toolLoad = 62
-	toolPart = 3 << 10
+	toolWorkload = 62
+	toolPart     = 3 << 10
 )
 
 // Order returns the full command for a message sent by the operator.
-func (o *Operator) Order(m *wire.Message) *migration.Order { return &o.sessions[m.Call-1].order }
+func (o *Operator) Order(m *wire.Message) *migration.Order { return &o.sessions[m.Call-1].cmd }
 
 // NewConn allocates a connection ID.
 func (o *Operator) NewConn() uint32 { return o.Caller.NewConn() }
@@ -84,19 +84,19 @@ func (o *Operator) NewConn() uint32 { return o.Caller.NewConn() }
 // start creates a job that executes plan, using up to t.Pace.Parallel sessions.
 func (o *Operator) start(now sim.Time, t *Task, plan *migration.Plan) {
 	if t.Tool.Atomic && o.Rules.Atomic == gossip.NotAtomic {
-		o.Refuse(now, t, o.Version+" does not move slots atomically")
+		o.Refuse(now, t, o.Version+" does not support atomic slot migration")
 		return
 	}
-	j := o.open(now, t)
+	j := o.newJob(now, t)
 	j.Slots, j.moves = plan.Len(), slices.Clone(plan.Moves)
-	o.opened(now, j)
+	o.recordStart(now, j)
 	for range max(1, j.pace.Parallel) {
 		if len(j.moves) > 0 {
-			o.begin(now, j, o.freeSession())
+			o.startMove(now, j, o.freeSession())
 		}
 	}
 	if j.sessions == 0 {
-		o.end(now, j)
+		o.finishJob(now, j)
 	}
 }
 
@@ -108,26 +108,26 @@ func (o *Operator) fix(now sim.Time, t *Task) {
 		o.Refuse(now, t, "no primary is reachable")
 		return
 	}
-	j := o.open(now, t)
+	j := o.newJob(now, t)
 	j.fixer = migration.NewFixer(j.tool, primaries)
-	o.opened(now, j)
-	number := o.freeSession()
-	s := o.sessions[number]
-	s.job, s.work, s.Result = j, j.fixer, &j.fixer.Result
+	o.recordStart(now, j)
+	index := o.freeSession()
+	s := o.sessions[index]
+	s.job, s.worker, s.Result = j, j.fixer, &j.fixer.Result
 	j.sessions++
-	o.send(now, number)
+	o.send(now, index)
 }
 
 // Refuse records that t was rejected for the given reason without being started.
-func (o *Operator) Refuse(now sim.Time, t *Task, why string) {
-	j := o.open(now, t)
-	j.Refused, j.Stopped = why, true
-	o.opened(now, j)
-	o.end(now, j)
+func (o *Operator) Refuse(now sim.Time, t *Task, reason string) {
+	j := o.newJob(now, t)
+	j.Refused, j.Stopped = reason, true
+	o.recordStart(now, j)
+	o.finishJob(now, j)
 }
 
 // newJob creates and registers a job for t.
-func (o *Operator) open(now sim.Time, t *Task) *job {
+func (o *Operator) newJob(now sim.Time, t *Task) *job {
 	j := &job{Migration: Migration{Event: t.Event, Began: now, Ended: sim.Never}, event: t.Number, tool: t.Tool,
 		pace: t.Pace}
 	o.jobs = append(o.jobs, j)
@@ -135,7 +135,7 @@ func (o *Operator) open(now sim.Time, t *Task) *job {
 }
 
 // recordStart adds the start of j to the timeline.
-func (o *Operator) opened(now sim.Time, j *job) {
+func (o *Operator) recordStart(now sim.Time, j *job) {
 	o.Happened(wire.Event{At: now, Kind: wire.EventMigrationStarted, Node: slots.None, About: slots.None,
 		A: int64(j.Slots), B: int64(j.event)})
 }
@@ -143,7 +143,7 @@ func (o *Operator) opened(now sim.Time, j *job) {
 // freeSession returns the index of an idle session, creating one if necessary.
 func (o *Operator) freeSession() int {
 	for i := range o.sessions {
-		if o.sessions[i].job == nil && o.sessions[i].cancelled == nil {
+		if o.sessions[i].job == nil && o.sessions[i].canceled == nil {
 			return i
 		}
 	}
@@ -153,8 +153,8 @@ func (o *Operator) freeSession() int {
 
 // startMove starts j's next move on the session at index. A move covers one slot or, with
 // atomic migration, all slots going from one node to another.
-func (o *Operator) begin(now sim.Time, j *job, number int) {
-	s, next := o.sessions[number], j.moves[0]
+func (o *Operator) startMove(now sim.Time, j *job, index int) {
+	s, next := o.sessions[index], j.moves[0]
 	if s.job == nil {
 		s.job = j
 		j.sessions++
@@ -168,17 +168,17 @@ func (o *Operator) begin(now sim.Time, j *job, number int) {
 			}
 			return same
 		})
-		s.work, s.Result = &s.atomic, &s.atomic.Result
+		s.worker, s.Result = &s.atomic, &s.atomic.Result
 		s.atomic.Pull = o.Rules.Atomic == gossip.AtomicPull
 		s.atomic.Start(ranges, next.Source, next.Target)
 	} else {
 		if j.moves[0].First++; next.First == next.Last {
 			j.moves = j.moves[1:]
 		}
-		s.work, s.Result, s.mover.Tool = &s.mover, &s.mover.Result, j.tool
+		s.worker, s.Result, s.mover.Tool = &s.mover, &s.mover.Result, j.tool
 		s.mover.Start(next.First, next.Source, next.Target, o.others(next.Source, next.Target))
 	}
-	o.proceed(now, number)
+	o.proceed(now, index)
 }
 
 // others returns all primaries except a and b.
@@ -188,22 +188,22 @@ func (o *Operator) others(a, b slots.Owner) []slots.Owner {
 
 // proceed sends the session's next command, or schedules another check if the job is
 // throttled.
-func (o *Operator) proceed(now sim.Time, number int) {
-	s := o.sessions[number]
+func (o *Operator) proceed(now sim.Time, index int) {
+	s := o.sessions[index]
 	if wait := o.throttle(now, s); wait > 0 {
 		s.job.Waited += wait
-		o.pause(now.Add(wait), number)
+		o.pause(now.Add(wait), index)
 		return
 	}
-	o.send(now, number)
+	o.send(now, index)
 }
 
 // throttle returns how long s must wait before its next batch. It also stops the job if P99
 // exceeds [Pace.StopAt].
 func (o *Operator) throttle(now sim.Time, s *session) time.Duration {
 	pace := &s.job.pace
-	between := s.work == &s.mover && s.mover.BetweenBatches() || s.work == &s.atomic && s.atomic.BetweenBatches()
-	if !between || !pace.watches() {
+	between := s.worker == &s.mover && s.mover.BetweenBatches() || s.worker == &s.atomic && s.atomic.BetweenBatches()
+	if !between || !pace.hasConditions() {
 		return 0
 	}
 	if pace.StopAt > 0 && o.Monitor.Look(now).P99 > pace.StopAt && !s.job.Stopped {
@@ -217,42 +217,42 @@ func (o *Operator) throttle(now sim.Time, s *session) time.Duration {
 }
 
 // send sends the session's next command, or finishes its move if there is none.
-func (o *Operator) send(now sim.Time, number int) {
-	s := o.sessions[number]
-	if !s.work.Next(&s.order) {
-		o.worked(now, number)
+func (o *Operator) send(now sim.Time, index int) {
+	s := o.sessions[index]
+	if !s.worker.Next(&s.cmd) {
+		o.finishMove(now, index)
 		return
 	}
-	if s.conns[s.order.To] == 0 {
-		s.conns[s.order.To] = o.NewConn()
+	if s.conns[s.cmd.To] == 0 {
+		s.conns[s.cmd.To] = o.NewConn()
 	}
-	s.job.Commands[s.order.Command]++
-	o.sent++
+	s.job.Commands[s.cmd.Command]++
+	o.seq++
 	ref, m := o.Sched.New()
-	*m = wire.Message{ID: wire.NewOpID(toolLoad, o.sent), Part: toolPart, Start: now, Command: s.order.Command,
-		Slot: s.order.Slot, Keys: uint16(len(s.order.Keys)), Process: o.Net.Hosts.ToolProcess(), Call: uint32(number) + 1,
-		Conn: s.conns[s.order.To], Next: ref}
-	if s.order.Command == wire.MIGRATE {
-		m.Value = int64(o.Index.Mean(s.order.Keys))
+	*m = wire.Message{ID: wire.NewOpID(toolWorkload, o.seq), Part: toolPart, Start: now, Command: s.cmd.Command,
+		Slot: s.cmd.Slot, Keys: uint16(len(s.cmd.Keys)), Process: o.Net.Hosts.ToolProcess(), Call: uint32(index) + 1,
+		Conn: s.conns[s.cmd.To], Next: ref}
+	if s.cmd.Command == wire.MIGRATE {
+		m.Value = int64(o.Index.Mean(s.cmd.Keys))
 	}
-	s.sent = o.sent
+	s.inFlightSeq = o.seq
 	if timeout := s.job.tool.Answer; timeout > 0 {
-		o.remind(now.Add(timeout), number, s.sent)
+		o.setTimer(now.Add(timeout), index, s.inFlightSeq)
 	}
-	o.Net.ToNode(now, sim.ActorID(s.order.To), ref, m)
+	o.Net.ToNode(now, sim.ActorID(s.cmd.To), ref, m)
 }
 
 // pause suspends the session until the given time.
-func (o *Operator) pause(at sim.Time, number int) {
-	o.sent++
-	o.sessions[number].paused = o.sent
-	o.remind(at, number, o.sent)
+func (o *Operator) pause(at sim.Time, index int) {
+	o.seq++
+	o.sessions[index].pauseSeq = o.seq
+	o.setTimer(at, index, o.seq)
 }
 
 // setTimer schedules a wakeup for the pause or command with sequence number seq.
-func (o *Operator) remind(at sim.Time, number int, of uint64) {
+func (o *Operator) setTimer(at sim.Time, index int, seq uint64) {
 	ref, m := o.Sched.New()
-	*m = wire.Message{Kind: wire.Next, Call: uint32(number) + 1, ID: wire.OpID(of)}
+	*m = wire.Message{Kind: wire.Next, Call: uint32(index) + 1, ID: wire.OpID(seq)}
 	o.Sched.Post(at, o.id, ref)
 }
 
@@ -261,7 +261,7 @@ func (o *Operator) leave(now sim.Time, s *session) {
 	j := s.job
 	s.job = nil
 	if j.sessions--; j.sessions == 0 {
-		o.end(now, j)
+		o.finishJob(now, j)
 	}
 }
 
@@ -273,44 +273,44 @@ func (o *Operator) Wake(now sim.Time) {
 			return
 		}
 		if m.Kind == wire.Next {
-			o.wake(now, int(m.Call)-1, uint64(m.ID))
+			o.handleTimer(now, int(m.Call)-1, uint64(m.ID))
 			o.Sched.Free(ref)
 			continue
 		}
-		o.take(now, m)
+		o.handleReply(now, m)
 		o.Sched.Free(ref)
 	}
 }
 
 // handleTimer resumes a paused session or times out its command. Stale timers are ignored.
-func (o *Operator) wake(now sim.Time, number int, of uint64) {
-	switch s := o.sessions[number]; {
-	case s.paused == of:
-		s.paused = 0
-		o.proceed(now, number)
-	case s.job != nil && s.sent == of:
-		o.giveUp(now, s)
+func (o *Operator) handleTimer(now sim.Time, index int, seq uint64) {
+	switch s := o.sessions[index]; {
+	case s.pauseSeq == seq:
+		s.pauseSeq = 0
+		o.proceed(now, index)
+	case s.job != nil && s.inFlightSeq == seq:
+		o.timeOut(now, s)
 	}
 }
 
 // handleReply passes a reply to the session's worker and schedules the next command.
-func (o *Operator) take(now sim.Time, m *wire.Message) {
-	number := int(m.Call) - 1
-	s := o.sessions[number]
-	if s.sent = 0; s.cancelled != nil {
-		s.cancelled.count(m)
-		s.cancelled, s.conns[s.order.To] = nil, 0
+func (o *Operator) handleReply(now sim.Time, m *wire.Message) {
+	index := int(m.Call) - 1
+	s := o.sessions[index]
+	if s.inFlightSeq = 0; s.canceled != nil {
+		s.canceled.recordExecTime(m)
+		s.canceled, s.conns[s.cmd.To] = nil, 0
 		return
 	}
-	if s.order.Answer.Verdict == wire.OK {
-		s.order.Answer.Verdict = m.Verdict
+	if s.cmd.Answer.Verdict == wire.OK {
+		s.cmd.Answer.Verdict = m.Verdict
 	}
 	if m.Verdict == wire.Connection {
-		s.conns[s.order.To] = 0
+		s.conns[s.cmd.To] = 0
 	}
-	s.job.count(m)
+	s.job.recordExecTime(m)
 	keys, bytes := s.Keys, s.Bytes
-	s.work.Take(&s.order)
+	s.worker.HandleReply(&s.cmd)
 	s.job.Keys += int64(s.Keys - keys)
 	s.job.Bytes += s.Bytes - bytes
 	s.job.Commands[wire.RESTORE] += uint64(s.Keys - keys)
@@ -320,19 +320,19 @@ func (o *Operator) take(now sim.Time, m *wire.Message) {
 	}
 	switch m.Command {
 	case wire.MIGRATE:
-		pause += s.job.pace.Pause.At(o.Pauses.At(o.sent))
+		pause += s.job.pace.Pause.At(o.Pauses.At(o.seq))
 	case wire.MIGRATESLOTS, wire.MIGRATIONIMPORT, wire.GETSLOTMIGRATIONS:
-		pause += migration.PollEvery
+		pause += migration.PollInterval
 	}
-	o.pause(now.Add(pause), number)
+	o.pause(now.Add(pause), index)
 }
 
 // finishMove records the result of the session's move and starts the next one. A failure
 // stops the job unless [Pace.Skip] is set.
-func (o *Operator) worked(now sim.Time, number int) {
-	s := o.sessions[number]
+func (o *Operator) finishMove(now sim.Time, index int) {
+	s := o.sessions[index]
 	j, moved := s.job, 1
-	switch s.work {
+	switch s.worker {
 	case &s.mover:
 		if s.Keys > 0 {
 			o.Happened(wire.Event{At: now, Kind: wire.EventKeysMoved, Node: s.At.Source, About: s.At.Target,
@@ -340,7 +340,7 @@ func (o *Operator) worked(now sim.Time, number int) {
 		}
 	case &s.atomic:
 		t := &s.atomic.Status
-		j.Peak, j.Fork, j.Pause = max(j.Peak, t.Peak), max(j.Fork, t.Fork), max(j.Pause, t.Pause)
+		j.Peak, j.Fork, j.Pause = max(j.Peak, t.PeakBuffered), max(j.Fork, t.Fork), max(j.Pause, t.Pause)
 		j.Retries, j.Reason, moved = j.Retries+t.Retries, t.Reason, s.atomic.Len()
 	default:
 		j.Moved, j.Unfixed, moved = j.fixer.Fixed, j.fixer.Unfixed, 0
@@ -356,14 +356,14 @@ func (o *Operator) worked(now sim.Time, number int) {
 		}
 	}
 	if len(j.moves) > 0 {
-		o.begin(now, j, number)
+		o.startMove(now, j, index)
 		return
 	}
 	o.leave(now, s)
 }
 
 // finishJob marks j as ended and adds the outcome to the timeline.
-func (o *Operator) end(now sim.Time, j *job) {
+func (o *Operator) finishJob(now sim.Time, j *job) {
 	j.Ended = now
 	kind := wire.EventMigrationDone
 	if j.Stopped {

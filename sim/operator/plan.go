@@ -93,7 +93,7 @@ func (o *Operator) Do(now sim.Time, t *Task) {
 func (o *Operator) plan(t *Task) (*migration.Plan, error) {
 	l := o.layout()
 	if t.Method == MoveSlots {
-		return movesTo(l, t.Ranges, t.Nodes[0]), nil
+		return planMovesTo(l, t.Ranges, t.Nodes[0]), nil
 	}
 	if err := o.checkOpen(l.Nodes); err != nil {
 		return nil, err
@@ -103,14 +103,14 @@ func (o *Operator) plan(t *Task) (*migration.Plan, error) {
 		return migration.Reshard(l, t.Others, t.Nodes[0], t.Count)
 	case ScaleOut:
 		if t.Count == 0 {
-			return migration.Rebalance(l, t.balancing(l))
+			return migration.Rebalance(l, t.rebalanceOptions(l))
 		}
-		return fillEach(l, t.Nodes, t.Count)
+		return reshardToEach(l, t.Nodes, t.Count)
 	case Drain:
 		if len(t.Others) > 0 {
 			return migration.DrainTo(l, t.Nodes, t.Others[0])
 		}
-		return migration.Drain(l, t.Nodes, t.balancing(l))
+		return migration.Drain(l, t.Nodes, t.rebalanceOptions(l))
 	case Hottest:
 		return migration.Hottest(l, o.usage(t.By), t.Count)
 	case Isolate:
@@ -118,7 +118,7 @@ func (o *Operator) plan(t *Task) (*migration.Plan, error) {
 	case Balance:
 		return migration.Balance(l, o.usage(t.By), t.Within)
 	default:
-		return migration.Rebalance(l, t.balancing(l))
+		return migration.Rebalance(l, t.rebalanceOptions(l))
 	}
 }
 
@@ -144,7 +144,7 @@ func (o *Operator) checkOpen(primaries []slots.Owner) error {
 }
 
 // rebalanceOptions returns t.Balancing with a weight for each node in l.
-func (t *Task) balancing(l *migration.Layout) migration.Rebalancing {
+func (t *Task) rebalanceOptions(l *migration.Layout) migration.Rebalancing {
 	b := t.Balancing
 	b.Weights = nil
 	for _, node := range l.Nodes {
@@ -174,7 +174,7 @@ func (o *Operator) usage(by Quantity) *migration.SlotUsage {
 
 // planMovesTo returns a plan that moves ranges from their current owners to target. It
 // skips uncovered slots.
-func movesTo(l *migration.Layout, ranges []slots.Range, target slots.Owner) *migration.Plan {
+func planMovesTo(l *migration.Layout, ranges []slots.Range, target slots.Owner) *migration.Plan {
 	p := new(migration.Plan)
 	for slot := range slots.In(ranges...) {
 		if owner := l.Owners[slot]; owner != slots.None && owner != target {
@@ -185,7 +185,7 @@ func movesTo(l *migration.Layout, ranges []slots.Range, target slots.Owner) *mig
 }
 
 // reshardToEach plans to move count slots to each of the targets from the other primaries.
-func fillEach(l *migration.Layout, targets []slots.Owner, count int) (*migration.Plan, error) {
+func reshardToEach(l *migration.Layout, targets []slots.Owner, count int) (*migration.Plan, error) {
 	sources := slices.DeleteFunc(slices.Clone(l.Nodes), func(n slots.Owner) bool { return slices.Contains(targets, n) })
 	all := new(migration.Plan)
 	for _, target := range targets {

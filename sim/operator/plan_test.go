@@ -10,19 +10,19 @@ import (
 )
 
 // Slots that the target already owns do not move.
-func TestMovesTo(t *testing.T) {
+func TestPlanMovesTo(t *testing.T) {
 	l := &migration.Layout{Owners: slots.Even(3), Nodes: []slots.Owner{0, 1, 2}}
 	last := slots.Slot(slots.Count - 1)
-	plan := movesTo(l, []slots.Range{{First: 0, Last: 4}, {First: last, Last: last}}, 2)
+	plan := planMovesTo(l, []slots.Range{{First: 0, Last: 4}, {First: last, Last: last}}, 2)
 	if plan.Len() != 5 || plan.Moves[0].Source != 0 || plan.Moves[0].Target != 2 {
 		t.Errorf("got moves %+v, want 5 slots from node 0 to node 2", plan.Moves)
 	}
 }
 
 // Nodes that join together take slots from the existing nodes, not from each other.
-func TestFillEach(t *testing.T) {
+func TestReshardToEach(t *testing.T) {
 	l := &migration.Layout{Owners: slots.Even(3), Nodes: []slots.Owner{0, 1, 2, 3, 4}}
-	plan, err := fillEach(l, []slots.Owner{3, 4}, 100)
+	plan, err := reshardToEach(l, []slots.Owner{3, 4}, 100)
 	if err != nil || plan.Len() != 200 {
 		t.Fatalf("plan moves %d slots, error %v; want 200, nil", plan.Len(), err)
 	}
@@ -34,7 +34,7 @@ func TestFillEach(t *testing.T) {
 }
 
 // A migration runs only inside its low-traffic windows.
-func TestPaceKeepsToLowTraffic(t *testing.T) {
+func TestPaceHonorsWindows(t *testing.T) {
 	p := Pace{Low: []Interval{{From: 10, To: 20}, {From: 30, To: 40}}}
 	monitor := &Monitor{System: new(system.System)}
 	for now, want := range map[sim.Time]bool{9: false, 10: true, 19: true, 20: false, 35: true} {

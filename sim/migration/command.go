@@ -59,7 +59,7 @@ func (v *View) owns(slot slots.Slot) bool {
 
 // openPeer reports whether the node is importing slot (or migrating it, if importing is
 // false), and returns the peer.
-func (v *View) open(slot slots.Slot, importing bool) (peer slots.Owner, is bool) {
+func (v *View) openPeer(slot slots.Slot, importing bool) (peer slots.Owner, ok bool) {
 	for _, o := range v.Open {
 		if o.Slot == slot && o.Importing == importing {
 			return o.Peer, true

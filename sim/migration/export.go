@@ -14,31 +14,31 @@ import (
 // An Export is the source's side of an atomic migration (slotMigrationJob in Valkey,
 // asmTask in Redis).
 type Export struct {
-	Task     *Task
-	conn     uint32
-	slots    slots.Set
-	inFlight int64            // bytes sent but not yet acknowledged
-	output   replication.Part // buffered writes not yet sent
-	over     sim.Time         // when output reached the soft limit, or sim.Never
-	heard    sim.Time         // time of the target's last reply
-	told     sim.Time         // time of the last message to the target
-	paused   sim.Time         // start of the write pause
-	until    sim.Time         // deadline of the write pause
-	drained  bool             // the target has been notified that no more writes follow
+	Task           *Task
+	conn           uint32
+	slots          slots.Set
+	inFlight       int64            // bytes sent but not yet acknowledged
+	output         replication.Part // buffered writes not yet sent
+	softLimitSince sim.Time         // when output reached the soft limit, or sim.Never
+	lastReply      sim.Time         // time of the target's last reply
+	lastSend       sim.Time         // time of the last message to the target
+	pausedAt       sim.Time         // start of the write pause
+	pauseDeadline  sim.Time         // deadline of the write pause
+	drained        bool             // the target has been notified that no more writes follow
 
-	left    replication.Part // unsent remainder of the snapshot
-	piece   int64            // snapshot bytes per read from the pipe
-	piped   int64            // snapshot bytes waiting in the pipe from the child
-	filled  sim.Time         // time at which pipeBytes was last updated
-	Blocked bool             // the send window is full, so the pipe is not being read
+	unsent        replication.Part // unsent remainder of the snapshot
+	chunkBytes    int64            // snapshot bytes per read from the pipe
+	pipeBytes     int64            // snapshot bytes waiting in the pipe from the child
+	pipeUpdatedAt sim.Time         // time at which pipeBytes was last updated
+	Blocked       bool             // the send window is full, so the pipe is not being read
 }
 
 const (
-	windowMax = 4 << 20  // maximum bytes in flight
-	pieceSize = 16 << 10 // bytes per write; matches the target's read size for a client
-	pipeSize  = 64 << 10 // Linux pipe capacity
-	aliveTime = time.Second
-	grantTime = 2 * time.Second // minimum pause remaining once the slots are granted (CLUSTER_OPERATION_TIMEOUT)
+	maxInFlight       = 4 << 20  // maximum bytes in flight
+	chunkSize         = 16 << 10 // bytes per write; matches the target's read size for a client
+	pipeSize          = 64 << 10 // Linux pipe capacity
+	keepaliveInterval = time.Second
+	grantTimeout      = 2 * time.Second // minimum pause remaining once the slots are granted (CLUSTER_OPERATION_TIMEOUT)
 )
 
 // Exports returns the node's active exports in a new slice.
@@ -50,19 +50,19 @@ func (a *Atomic) Exporting() bool { return len(a.exports) > 0 }
 // migrateSlots executes CLUSTER MIGRATESLOTS.
 func (a *Atomic) migrateSlots(now sim.Time, o *Order) sim.Time {
 	t := &Task{Source: slots.Owner(a.ID), Target: o.Node, Ranges: slices.Clone(o.Ranges)}
-	if !a.mayExport(t.Ranges) {
+	if !a.canExport(t.Ranges) {
 		o.Answer.Refusal = wire.NotOwner
 		return now
 	}
-	a.newTask(t)
+	a.addTask(t)
 	o.Answer.Task = *t
-	return a.export(now, t)
+	return a.startExport(now, t)
 }
 
 // canExport reports whether the node owns every slot in ranges and is not already exporting
 // any of them.
-func (a *Atomic) mayExport(list []slots.Range) bool {
-	for slot := range slots.In(list...) {
+func (a *Atomic) canExport(ranges []slots.Range) bool {
+	for slot := range slots.In(ranges...) {
 		if a.View[slot] != slots.Owner(a.ID) || a.exportOf(slot) != nil {
 			return false
 		}
@@ -81,37 +81,37 @@ func (a *Atomic) exportOf(slot slots.Slot) *Export {
 }
 
 // startExport creates the export for t and connects to the target.
-func (a *Atomic) export(now sim.Time, t *Task) sim.Time {
-	x := &Export{Task: t, conn: a.NewConn(), heard: now, over: sim.Never, piece: pieceSize}
+func (a *Atomic) startExport(now sim.Time, t *Task) sim.Time {
+	x := &Export{Task: t, conn: a.NewConn(), lastReply: now, softLimitSince: sim.Never, chunkBytes: chunkSize}
 	for slot := range slots.In(t.Ranges...) {
 		x.slots.Add(slot)
 	}
 	t.State = Connecting
 	a.exports = append(a.exports, x)
-	a.happened(now, x, wire.EventAtomicStarted, int64(t.Len()))
+	a.recordEvent(now, x, wire.EventAtomicStarted, int64(t.Len()))
 	now = now.Add(a.ConnectTime(sim.ActorID(t.Target)))
-	return a.tell(now, x, Establish, replication.Part{})
+	return a.sendToTarget(now, x, Establish, replication.Part{})
 }
 
 // recordEvent adds a timeline event for x.
-func (a *Atomic) happened(now sim.Time, x *Export, kind wire.EventKind, count int64) {
+func (a *Atomic) recordEvent(now sim.Time, x *Export, kind wire.EventKind, count int64) {
 	a.Out = append(a.Out, Action{Do: Happened, At: now, Event: wire.Event{At: now, Kind: kind, Node: slots.Owner(a.ID),
 		About: x.Task.Target, A: count, B: int64(x.Task.Number), C: int64(x.Task.Pause), Reason: x.Task.Reason}})
 }
 
 // sendToTarget sends a CLUSTER SYNCSLOTS message and returns the time at which the write
 // completes.
-func (a *Atomic) tell(now sim.Time, x *Export, what Sync, part replication.Part) sim.Time {
+func (a *Atomic) sendToTarget(now sim.Time, x *Export, kind Sync, part replication.Part) sim.Time {
 	x.inFlight += part.Bytes
-	x.told = now
+	x.lastSend = now
 	now = now.Add(a.WriteTime(part.Bytes))
-	a.send(now, x.Task.Target, x.Task, x.conn, what, part)
+	a.send(now, x.Task.Target, x.Task, x.conn, kind, part)
 	return now
 }
 
-func (a *Atomic) send(now sim.Time, to slots.Owner, t *Task, conn uint32, what Sync, part replication.Part) {
+func (a *Atomic) send(now sim.Time, to slots.Owner, t *Task, conn uint32, kind Sync, part replication.Part) {
 	a.Out = append(a.Out, Action{Do: Send, At: now, Message: wire.Message{Command: wire.SYNCSLOTS, Owner: to,
-		Key: wire.Key(what), Keys: 1, Value: part.Bytes, Work: part.Work, Call: uint32(t.Number),
+		Key: wire.Key(kind), Keys: 1, Value: part.Bytes, Work: part.Work, Call: uint32(t.Number),
 		Conn: conn}})
 }
 
@@ -126,7 +126,7 @@ func (a *Atomic) Write(slot slots.Slot, bytes int64, work time.Duration) {
 	x.output.Bytes += bytes
 	x.output.Work += work
 	x.Task.Streamed += bytes
-	x.Task.Peak = max(x.Task.Peak, x.output.Bytes)
+	x.Task.PeakBuffered = max(x.Task.PeakBuffered, x.output.Bytes)
 }
 
 // BeforeSleep advances every export at the end of an event loop cycle. It flushes buffered
@@ -143,8 +143,8 @@ func (a *Atomic) BeforeSleep(now sim.Time) sim.Time {
 
 // flush sends buffered writes until the send window is full.
 func (a *Atomic) flush(now sim.Time, x *Export) sim.Time {
-	for x.Task.State >= Replicating && !x.Task.State.Over() && x.output.Bytes > 0 && x.inFlight < windowMax {
-		now = a.tell(now, x, Writes, take(&x.output, pieceSize))
+	for x.Task.State >= Replicating && !x.Task.State.IsFinal() && x.output.Bytes > 0 && x.inFlight < maxInFlight {
+		now = a.sendToTarget(now, x, Writes, take(&x.output, chunkSize))
 	}
 	return now
 }
@@ -162,21 +162,21 @@ func take(p *replication.Part, bytes int64) replication.Part {
 func (a *Atomic) tryPause(now sim.Time, x *Export) sim.Time {
 	t := x.Task
 	if t.State == WaitingToPause {
-		waits, most, length := x.output.Bytes, a.SlotMaxFailoverRepl, a.PauseMax
+		lag, maxLag, timeout := x.output.Bytes, a.SlotMaxFailoverRepl, a.PauseMax
 		if t.Pull { // Redis 8.4 also counts bytes that the target has not applied yet
-			waits, most, length = waits+x.inFlight, a.SlotHandoffMaxLag, a.SlotPauseTimeout
+			lag, maxLag, timeout = lag+x.inFlight, a.SlotHandoffMaxLag, a.SlotPauseTimeout
 		}
-		if most >= 0 && waits > most {
+		if maxLag >= 0 && lag > maxLag {
 			return now
 		}
-		t.State, x.paused, x.until = FailoverPaused, now, now.Add(length)
-		a.do(x.until, PauseWrites, x)
-		a.happened(now, x, wire.EventAtomicPaused, 0)
+		t.State, x.pausedAt, x.pauseDeadline = FailoverPaused, now, now.Add(timeout)
+		a.addAction(x.pauseDeadline, PauseWrites, x)
+		a.recordEvent(now, x, wire.EventAtomicPaused, 0)
 		now = a.flush(now, x)
 	}
 	if t.State == FailoverPaused && !x.drained && x.output.Bytes == 0 {
 		x.drained = true
-		return a.tell(now, x, Paused, replication.Part{})
+		return a.sendToTarget(now, x, Paused, replication.Part{})
 	}
 	return now
 }
@@ -184,22 +184,22 @@ func (a *Atomic) tryPause(now sim.Time, x *Export) sim.Time {
 // checkOwners completes or fails the export if its slots have a new owner.
 func (a *Atomic) checkOwners(now sim.Time, x *Export) sim.Time {
 	t := x.Task
-	if t.State.Over() {
+	if t.State.IsFinal() {
 		return now
 	}
-	lost, gone := false, false
+	lost, transferred := false, false
 	for _, r := range t.Ranges {
 		for _, owner := range a.View.RunsIn(r) {
-			gone = gone || owner == t.Target
+			transferred = transferred || owner == t.Target
 			lost = lost || owner != t.Target && owner != slots.Owner(a.ID)
 		}
 	}
 	switch {
-	case lost || gone && !x.drained:
+	case lost || transferred && !x.drained:
 		return a.fail(now, x, wire.SlotsLost)
-	case gone:
-		t.State, t.Pause = Success, t.Pause+now.Sub(x.paused)
-		a.happened(now, x, wire.EventAtomicDone, int64(t.Keys))
+	case transferred:
+		t.State, t.Pause = Success, t.Pause+now.Sub(x.pausedAt)
+		a.recordEvent(now, x, wire.EventAtomicDone, int64(t.Keys))
 		a.close(now, x)
 	}
 	return now
@@ -208,17 +208,17 @@ func (a *Atomic) checkOwners(now sim.Time, x *Export) sim.Time {
 // fail aborts the export and notifies the target, unless the connection was reset.
 func (a *Atomic) fail(now sim.Time, x *Export, reason wire.Reason) sim.Time {
 	t := x.Task
-	if t.State.Over() {
+	if t.State.IsFinal() {
 		return now
 	}
 	if t.State >= FailoverPaused {
-		t.Pause += now.Sub(x.paused)
+		t.Pause += now.Sub(x.pausedAt)
 	}
 	t.Fail(reason)
-	a.happened(now, x, wire.EventAtomicFailed, 0)
+	a.recordEvent(now, x, wire.EventAtomicFailed, 0)
 	a.close(now, x)
 	if reason != wire.Reset {
-		now = a.tell(now, x, Abort, replication.Part{})
+		now = a.sendToTarget(now, x, Abort, replication.Part{})
 	}
 	return now
 }
@@ -226,9 +226,9 @@ func (a *Atomic) fail(now sim.Time, x *Export, reason wire.Reason) sim.Time {
 // close removes the export, kills its snapshot child and ends its write pause.
 func (a *Atomic) close(now sim.Time, x *Export) {
 	a.exports = slices.DeleteFunc(a.exports, func(other *Export) bool { return other == x })
-	a.do(now, KillChild, x)
-	if x.paused > 0 {
-		a.do(now, ResumeWrites, x)
+	a.addAction(now, KillChild, x)
+	if x.pausedAt > 0 {
+		a.addAction(now, ResumeWrites, x)
 	}
 }
 
@@ -245,21 +245,21 @@ func (x *Export) handedOver() bool {
 func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 	t, r := x.Task, &a.Replication
 	switch {
-	case t.State >= FailoverPaused && now >= x.until:
+	case t.State >= FailoverPaused && now >= x.pauseDeadline:
 		return a.fail(now, x, wire.PauseTimeout)
 	case x.handedOver():
 		return a.checkOwners(now, x)
-	case now.Sub(x.heard) > r.ReplTimeout:
+	case now.Sub(x.lastReply) > r.ReplTimeout:
 		return a.fail(now, x, wire.Silence)
 	case t.State == WaitingToSnapshot:
-		a.do(now, Fork, x)
+		a.addAction(now, Fork, x)
 		return now
-	case !t.Pull && replication.Exceeds(now, x.output.Bytes, &x.over, r.ReplicaBufferHard, r.ReplicaBufferSoft,
+	case !t.Pull && replication.Exceeds(now, x.output.Bytes, &x.softLimitSince, r.ReplicaBufferHard, r.ReplicaBufferSoft,
 		r.ReplicaBufferSoftTime):
 		return a.fail(now, x, wire.BufferLimit)
 	}
-	if now.Sub(x.told) >= aliveTime && t.State > Connecting {
-		now = a.tell(now, x, Alive, replication.Part{})
+	if now.Sub(x.lastSend) >= keepaliveInterval && t.State > Connecting {
+		now = a.sendToTarget(now, x, Keepalive, replication.Part{})
 	}
 	return a.checkOwners(now, x)
 }
@@ -267,39 +267,39 @@ func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 // Snapshot starts the snapshot phase of x. The keys argument is the number of keys in the
 // exported slots, and memory is the number of bytes they occupy.
 func (a *Atomic) Snapshot(now sim.Time, x *Export, snapshot replication.Part, keys, memory int64) {
-	x.left = snapshot
+	x.unsent = snapshot
 	if keys > 0 {
-		x.piece = max(pieceSize, snapshot.Bytes/keys)
+		x.chunkBytes = max(chunkSize, snapshot.Bytes/keys)
 	}
-	x.Task.State, x.Task.Snapshot, x.Task.Held = Snapshotting, snapshot.Bytes, memory
-	a.happened(now, x, wire.EventAtomicSnapshot, snapshot.Bytes)
+	x.Task.State, x.Task.Snapshot, x.Task.Memory = Snapshotting, snapshot.Bytes, memory
+	a.recordEvent(now, x, wire.EventAtomicSnapshot, snapshot.Bytes)
 }
 
 // Forked records that the snapshot child has started and that the fork blocked the main
 // thread for stall.
-func (x *Export) Forked(now sim.Time, stall time.Duration) { x.Task.Fork, x.filled = stall, now }
+func (x *Export) Forked(now sim.Time, stall time.Duration) { x.Task.Fork, x.pipeUpdatedAt = stall, now }
 
 // NextPiece returns the time at which the child will have written the next snapshot chunk
 // to the pipe.
 func (a *Atomic) NextPiece(x *Export) sim.Time {
-	lacks, rate := max(0, min(x.left.Bytes, x.piece)-x.piped), a.SlotSnapshotRate
+	missing, rate := max(0, min(x.unsent.Bytes, x.chunkBytes)-x.pipeBytes), a.SlotSnapshotRate
 	if rate == 0 {
-		return x.filled.Add(1)
+		return x.pipeUpdatedAt.Add(1)
 	}
-	return x.filled.Add(time.Duration(lacks/rate)*time.Second + time.Duration(lacks%rate*int64(time.Second)/rate) + 1)
+	return x.pipeUpdatedAt.Add(time.Duration(missing/rate)*time.Second + time.Duration(missing%rate*int64(time.Second)/rate) + 1)
 }
 
 // fillPipe accounts for the data that the child has written by now at rate bytes per
 // second, up to the pipe's capacity.
-func (x *Export) fill(now sim.Time, rate int64) {
-	most := min(x.left.Bytes, max(pipeSize, x.piece))
-	high, low := bits.Mul64(uint64(now.Sub(x.filled)), uint64(rate))
+func (x *Export) fillPipe(now sim.Time, rate int64) {
+	capacity := min(x.unsent.Bytes, max(pipeSize, x.chunkBytes))
+	high, low := bits.Mul64(uint64(now.Sub(x.pipeUpdatedAt)), uint64(rate))
 	bytes, _ := bits.Div64(min(high, 1e9-1), low, 1e9)
 	written := int64(min(bytes, 1<<40))
-	if rate == 0 || x.piped+written >= most {
-		x.piped, x.filled = most, now
-	} else if written >= x.piece-x.piped {
-		x.piped, x.filled = x.piped+written, now
+	if rate == 0 || x.pipeBytes+written >= capacity {
+		x.pipeBytes, x.pipeUpdatedAt = capacity, now
+	} else if written >= x.chunkBytes-x.pipeBytes {
+		x.pipeBytes, x.pipeUpdatedAt = x.pipeBytes+written, now
 	}
 }
 
@@ -309,18 +309,18 @@ func (x *Export) fill(now sim.Time, rate int64) {
 // Pipe again at [Atomic.NextPiece].
 func (a *Atomic) Pipe(now sim.Time, x *Export) (until sim.Time, done bool) {
 	x.Blocked = false
-	for x.left.Bytes > 0 {
-		x.fill(now, a.SlotSnapshotRate)
-		if x.piped < min(x.left.Bytes, x.piece) {
+	for x.unsent.Bytes > 0 {
+		x.fillPipe(now, a.SlotSnapshotRate)
+		if x.pipeBytes < min(x.unsent.Bytes, x.chunkBytes) {
 			return now, false
 		}
-		if x.inFlight >= windowMax {
+		if x.inFlight >= maxInFlight {
 			x.Blocked = true
 			return now, false
 		}
-		part := take(&x.left, x.piece)
-		x.piped -= part.Bytes
-		now = a.tell(now, x, Piece, part)
+		part := take(&x.unsent, x.chunkBytes)
+		x.pipeBytes -= part.Bytes
+		now = a.sendToTarget(now, x, SnapshotChunk, part)
 	}
 	return now, true
 }
@@ -328,18 +328,18 @@ func (a *Atomic) Pipe(now sim.Time, x *Export) (until sim.Time, done bool) {
 // SnapshotDone switches x from the snapshot to streaming writes. Call it once the child has
 // exited.
 func (a *Atomic) SnapshotDone(now sim.Time, x *Export) sim.Time {
-	if x.Task.State.Over() {
+	if x.Task.State.IsFinal() {
 		return now
 	}
 	x.Task.State = Replicating
-	a.happened(now, x, wire.EventAtomicStreaming, x.output.Bytes)
-	return a.tell(now, x, SnapshotEnd, replication.Part{})
+	a.recordEvent(now, x, wire.EventAtomicStreaming, x.output.Bytes)
+	return a.sendToTarget(now, x, SnapshotEnd, replication.Part{})
 }
 
 // Answered updates the send window when the reply m arrives from a target. It reports
 // whether the main thread needs to wake up and call [Atomic.Answer].
 func (a *Atomic) Answered(now sim.Time, m *wire.Message) bool {
-	x := a.exportNumber(m)
+	x := a.exportForReply(m)
 	if x == nil {
 		return false
 	}
@@ -347,17 +347,17 @@ func (a *Atomic) Answered(now sim.Time, m *wire.Message) bool {
 	if m.Verdict != wire.OK {
 		return true
 	}
-	x.heard = now
+	x.lastReply = now
 	switch Sync(m.Key) {
-	case Piece, Writes, Alive, Granted:
-		room := x.inFlight <= windowMax/2
-		return room && (x.Blocked || x.output.Bytes > 0) || x.inFlight == 0 && x.Task.State == WaitingToPause
+	case SnapshotChunk, Writes, Keepalive, Granted:
+		windowOpen := x.inFlight <= maxInFlight/2
+		return windowOpen && (x.Blocked || x.output.Bytes > 0) || x.inFlight == 0 && x.Task.State == WaitingToPause
 	}
 	return true
 }
 
 // exportForReply returns the export that the reply m belongs to, or nil.
-func (a *Atomic) exportNumber(m *wire.Message) *Export {
+func (a *Atomic) exportForReply(m *wire.Message) *Export {
 	for _, x := range a.exports {
 		if x.Task.Number == int(m.Call) && x.conn == m.Conn {
 			return x
@@ -368,8 +368,8 @@ func (a *Atomic) exportNumber(m *wire.Message) *Export {
 
 // Answer processes a reply from the target on the main thread. It returns the time at which
 // it finishes and, if a blocked snapshot can now continue, the export to resume.
-func (a *Atomic) Answer(now sim.Time, m *wire.Message) (until sim.Time, goesOn *Export) {
-	x := a.exportNumber(m)
+func (a *Atomic) Answer(now sim.Time, m *wire.Message) (until sim.Time, resume *Export) {
+	x := a.exportForReply(m)
 	if x == nil {
 		return now, nil
 	}
@@ -384,14 +384,14 @@ func (a *Atomic) Answer(now sim.Time, m *wire.Message) (until sim.Time, goesOn *
 		return a.fail(now, x, wire.NotThere), nil
 	case Sync(m.Key) == Establish:
 		t.State = WaitingToSnapshot
-		a.do(now, Fork, x)
+		a.addAction(now, Fork, x)
 	case Sync(m.Key) == SnapshotEnd:
 		t.State = WaitingToPause
 	case Sync(m.Key) == Paused && !t.Pull:
 		t.State = FailoverGranted
-		x.until = max(x.until, now.Add(grantTime))
-		a.do(x.until, PauseWrites, x)
-		return a.tell(now, x, Granted, replication.Part{}), nil
+		x.pauseDeadline = max(x.pauseDeadline, now.Add(grantTimeout))
+		a.addAction(x.pauseDeadline, PauseWrites, x)
+		return a.sendToTarget(now, x, Granted, replication.Part{}), nil
 	case x.Blocked:
 		return now, x
 	}

@@ -15,21 +15,21 @@ import (
 // parseLayout builds a layout from a redis-cli transcript. The order argument lists the
 // nodes as CLUSTER NODES on N1 does, and ranges holds the slots of N1, N2 and so on. N1 is
 // node 0 and is the node passed to redis-cli.
-func layout(t *testing.T, order string, ranges ...string) *Layout {
+func parseLayout(t *testing.T, order string, ranges ...string) *Layout {
 	t.Helper()
 	l := &Layout{Owners: new(slots.Table), Nodes: []slots.Owner{0}}
 	for i := range l.Owners {
 		l.Owners[i] = slots.None
 	}
 	for _, name := range strings.Fields(order) {
-		if node := nodeOf(t, name); node != 0 {
+		if node := parseNode(t, name); node != 0 {
 			l.Nodes = append(l.Nodes, node)
 		}
 	}
 	for node, text := range ranges {
 		for _, part := range strings.Fields(text) {
-			first, last, several := strings.Cut(part, "-")
-			if !several {
+			first, last, isRange := strings.Cut(part, "-")
+			if !isRange {
 				last = first
 			}
 			for slot := atoi(t, first); slot <= atoi(t, last); slot++ {
@@ -41,7 +41,7 @@ func layout(t *testing.T, order string, ranges ...string) *Layout {
 }
 
 // parseNode converts a name such as N1 to a node ID.
-func nodeOf(t *testing.T, name string) slots.Owner {
+func parseNode(t *testing.T, name string) slots.Owner {
 	t.Helper()
 	return slots.Owner(atoi(t, strings.TrimPrefix(name, "N")) - 1)
 }
@@ -57,7 +57,7 @@ func atoi(t *testing.T, text string) int {
 
 // formatMoves summarizes p as redis-cli rebalance does, merging consecutive moves between
 // the same two nodes.
-func told(p *Plan) []string {
+func formatMoves(p *Plan) []string {
 	var lines []string
 	for i := 0; i < len(p.Moves); {
 		m, n := p.Moves[i], 0
@@ -71,7 +71,7 @@ func told(p *Plan) []string {
 
 // changedRanges returns the slot ranges whose owner changed, formatted like the rows of the
 // CSV files.
-func moved(before, after *slots.Table) []string {
+func changedRanges(before, after *slots.Table) []string {
 	var rows []string
 	for first := 0; first < slots.Count; first++ {
 		source, target := before[first], after[first]
@@ -118,54 +118,54 @@ func transcripts(t *testing.T) []transcript {
 	even := []string{"0-5460", "5461-10922", "10923-16383"}
 	quarters := []string{"1365-5460", "6827-10922", "12288-16383", "0-1364 5461-6826 10923-12287"}
 	balanced := []string{"0-5338 10800-10922", "5339-10799", "10923-16383"}
-	usual := rebalance(DefaultThreshold, false)
+	defaults := rebalance(DefaultThreshold, false)
 	withEmpty := rebalance(DefaultThreshold, true)
 	const r1, r2, r3 = "R1 3 even + 1 empty/", "R2 3->4 reshard 4096 from all", "R3 reshard explicit sources/"
 	const r4, r5, r6 = "R4 weights on 3 even/", "R5 uneven 1000/5000/10384", "R6 threshold: 5300/5500/5584/"
 	const r7, d = "R7 5 nodes uneven+empty, noncontiguous/", "drain check cluster-allow-replica-migration="
 	beforeDrain := []string{"0-5460", "5461-10922", "10923-16370", "16371-16383"}
 	return []transcript{
-		{r1 + "a plain rebalance", layout(t, "N4 N3 N2 N1", even...), usual, nil},
-		{r1 + "c use-empty-masters", layout(t, "N4 N3 N2 N1", even...), withEmpty,
+		{r1 + "a plain rebalance", parseLayout(t, "N4 N3 N2 N1", even...), defaults, nil},
+		{r1 + "c use-empty-masters", parseLayout(t, "N4 N3 N2 N1", even...), withEmpty,
 			[]string{"1366 N2 N4", "1365 N3 N4", "1365 N1 N4"}},
-		{r1 + "d again", layout(t, "N4 N3 N2 N1", quarters...), withEmpty, nil},
-		{r1 + "e weight N4=0 (drain)", layout(t, "N4 N3 N2 N1", quarters...), drain(3),
+		{r1 + "d again", parseLayout(t, "N4 N3 N2 N1", quarters...), withEmpty, nil},
+		{r1 + "e weight N4=0 (drain)", parseLayout(t, "N4 N3 N2 N1", quarters...), drain(3),
 			[]string{"1366 N4 N1", "1365 N4 N3", "1365 N4 N2"}},
-		{r2, layout(t, "N3 N1 N2 N4", even...), reshard(nil, 3, 4096), []string{"1366 N2 N4", "1365 N1 N4",
+		{r2, parseLayout(t, "N3 N1 N2 N4", even...), reshard(nil, 3, 4096), []string{"1366 N2 N4", "1365 N1 N4",
 			"1365 N3 N4"}},
-		{r3 + "a 100 from N2", layout(t, "N2 N1 N4 N3", even...), reshard([]slots.Owner{1}, 3, 100),
+		{r3 + "a 100 from N2", parseLayout(t, "N2 N1 N4 N3", even...), reshard([]slots.Owner{1}, 3, 100),
 			[]string{"100 N2 N4"}},
-		{r3 + "b 101 from N3,N1", layout(t, "N2 N1 N4 N3", "0-5460", "5561-10922", "10923-16383", "5461-5560"),
+		{r3 + "b 101 from N3,N1", parseLayout(t, "N2 N1 N4 N3", "0-5460", "5561-10922", "10923-16383", "5461-5560"),
 			reshard([]slots.Owner{2, 0}, 3, 101), []string{"51 N3 N4", "50 N1 N4"}},
-		{r3 + "c 10 from all", layout(t, "N2 N1 N4 N3", "50-5460", "5561-10922", "10974-16383",
+		{r3 + "c 10 from all", parseLayout(t, "N2 N1 N4 N3", "50-5460", "5561-10922", "10974-16383",
 			"0-49 5461-5560 10923-10973"),
 			reshard(nil, 3, 10), []string{"4 N1 N4", "3 N3 N4", "3 N2 N4"}},
 		{r3 + "d 1 from N4 to N1",
-			layout(t, "N2 N1 N4 N3", "54-5460", "5564-10922", "10977-16383", "0-53 5461-5563 10923-10976"),
+			parseLayout(t, "N2 N1 N4 N3", "54-5460", "5564-10922", "10977-16383", "0-53 5461-5563 10923-10976"),
 			reshard([]slots.Owner{3}, 0, 1), []string{"1 N4 N1"}},
 		{r3 + "e more than source has",
-			layout(t, "N2 N1 N4 N3", "0 54-5460", "5564-10922", "10977-16383", "1-53 5461-5563 10923-10976"),
+			parseLayout(t, "N2 N1 N4 N3", "0 54-5460", "5564-10922", "10977-16383", "1-53 5461-5563 10923-10976"),
 			reshard([]slots.Owner{3}, 0, 9999), []string{"210 N4 N1"}},
-		{r4 + "a 2:1:1", layout(t, "N1 N2 N3", even...), rebalance(DefaultThreshold, false, 2*One, One, One),
+		{r4 + "a 2:1:1", parseLayout(t, "N1 N2 N3", even...), rebalance(DefaultThreshold, false, 2*One, One, One),
 			[]string{"1366 N2 N1", "1365 N3 N1"}},
-		{r4 + "b back to 1:1:1", layout(t, "N1 N2 N3", "0-6826 10923-12287", "6827-10922", "12288-16383"),
+		{r4 + "b back to 1:1:1", parseLayout(t, "N1 N2 N3", "0-6826 10923-12287", "6827-10922", "12288-16383"),
 			rebalance(DefaultThreshold, false, One, One, One), []string{"1366 N1 N2", "1365 N1 N3"}},
-		{r4 + "c 1:2.5:1", layout(t, "N1 N2 N3", "2731-6826 10923-12287", "0-1365 6827-10922", "1366-2730 12288-16383"),
+		{r4 + "c 1:2.5:1", parseLayout(t, "N1 N2 N3", "2731-6826 10923-12287", "0-1365 6827-10922", "1366-2730 12288-16383"),
 			rebalance(DefaultThreshold, false, One, 5*One/2, One), []string{"1821 N3 N2", "1821 N1 N2"}},
-		{r5, layout(t, "N1 N3 N2", "0-999", "1000-5999", "6000-16383"), usual, []string{"4462 N3 N1", "461 N3 N2"}},
-		{r6 + "a default threshold 2", layout(t, "N3 N2 N1", "0-5299", "5300-10799", "10800-16383"), usual,
+		{r5, parseLayout(t, "N1 N3 N2", "0-999", "1000-5999", "6000-16383"), defaults, []string{"4462 N3 N1", "461 N3 N2"}},
+		{r6 + "a default threshold 2", parseLayout(t, "N3 N2 N1", "0-5299", "5300-10799", "10800-16383"), defaults,
 			[]string{"123 N3 N1", "39 N2 N1"}},
-		{r6 + "b threshold 5", layout(t, "N3 N2 N1", balanced...), rebalance(5*One, false), nil},
-		{r6 + "c threshold 1", layout(t, "N3 N2 N1", balanced...), rebalance(One, false), nil},
-		{r7 + "a no empty", layout(t, "N2 N1 N5 N3 N4",
+		{r6 + "b threshold 5", parseLayout(t, "N3 N2 N1", balanced...), rebalance(5*One, false), nil},
+		{r6 + "c threshold 1", parseLayout(t, "N3 N2 N1", balanced...), rebalance(One, false), nil},
+		{r7 + "a no empty", parseLayout(t, "N2 N1 N5 N3 N4",
 			"0-99 200-299 8000-9999", "100-199 300-3999", "4000-7999 10000-12000", "12001-16383"),
-			usual, []string{"1896 N3 N1", "9 N3 N2", "287 N4 N2"}},
-		{r7 + "b with empty", layout(t, "N2 N1 N5 N3 N4",
+			defaults, []string{"1896 N3 N1", "9 N3 N2", "287 N4 N2"}},
+		{r7 + "b with empty", parseLayout(t, "N2 N1 N5 N3 N4",
 			"0-99 200-299 4000-5895 8000-9999", "100-199 300-3999 5896-5904 12001-12287", "5905-7999 10000-12000",
 			"12288-16383"),
 			withEmpty, []string{"820 N4 N5", "820 N3 N5", "820 N2 N5", "820 N1 N5"}},
-		{d + "yes", layout(t, "N3 N4 N2 N1", beforeDrain...), drain(3), []string{"13 N4 N3", "1 N2 N1"}},
-		{d + "no", layout(t, "N3 N2 N1 N4", beforeDrain...), drain(3), []string{"13 N4 N3", "1 N2 N1"}},
+		{d + "yes", parseLayout(t, "N3 N4 N2 N1", beforeDrain...), drain(3), []string{"13 N4 N3", "1 N2 N1"}},
+		{d + "no", parseLayout(t, "N3 N2 N1 N4", beforeDrain...), drain(3), []string{"13 N4 N3", "1 N2 N1"}},
 	}
 }
 
@@ -197,10 +197,10 @@ func TestAgainstRedisCLI(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := moved(tt.layout.Owners, after.Owners); !slices.Equal(got, want[tt.name]) {
+			if got := changedRanges(tt.layout.Owners, after.Owners); !slices.Equal(got, want[tt.name]) {
 				t.Errorf("moved %v, want %v", got, want[tt.name])
 			}
-			if got := told(p); !slices.Equal(got, tt.moves) {
+			if got := formatMoves(p); !slices.Equal(got, tt.moves) {
 				t.Errorf("move order is %v, want %v", got, tt.moves)
 			}
 			if (p.Outcome == Balanced) != (len(tt.moves) == 0) {

@@ -13,28 +13,28 @@ import (
 // An Import is the target's side of an atomic migration. Imported keys are invisible to
 // clients until the target owns their slots.
 type Import struct {
-	task   *Task
-	conn   uint32
-	bytes  int64    // bytes received
-	memory int64    // memory used by the imported keys
-	heard  sim.Time // time of the last message from the source
+	task         *Task
+	conn         uint32
+	bytes        int64    // bytes received
+	memory       int64    // memory used by the imported keys
+	lastReceived sim.Time // time of the last message from the source
 }
 
 // A pullRequest is a CLUSTER MIGRATION IMPORT that has not completed yet.
-type want struct {
-	task  *Task
-	asked bool     // the request has been sent at least once
-	next  sim.Time // earliest time of the next attempt
+type pullRequest struct {
+	task    *Task
+	sent    bool     // the request has been sent at least once
+	retryAt sim.Time // earliest time of the next attempt
 }
 
 // pullRetryInterval is the minimum time between two requests for the same slots (asmCron).
-const askPause = time.Second
+const pullRetryInterval = time.Second
 
 // migrationImport executes CLUSTER MIGRATION IMPORT.
-func (a *Atomic) wantSlots(o *Order) {
+func (a *Atomic) migrationImport(o *Order) {
 	t := &Task{Source: o.Node, Target: slots.Owner(a.ID), Ranges: slices.Clone(o.Ranges), Pull: true}
-	a.newTask(t)
-	a.wants = append(a.wants, &want{task: t})
+	a.addTask(t)
+	a.pulls = append(a.pulls, &pullRequest{task: t})
 	o.Answer.Task = *t
 }
 
@@ -51,44 +51,44 @@ func (a *Atomic) Arriving() (bytes, memory int64) {
 // Step handles a CLUSTER SYNCSLOTS message from another node (clusterCommandSyncSlots) and
 // stores any error status in m. The primary argument gives this node's role.
 func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
-	t, what := a.Tasks[m.Call-1], Sync(m.Key)
-	switch what {
+	t, kind := a.Tasks[m.Call-1], Sync(m.Key)
+	switch kind {
 	case Want:
-		if !primary || len(a.exports) > 0 || !a.mayExport(t.Ranges) {
+		if !primary || len(a.exports) > 0 || !a.canExport(t.Ranges) {
 			m.Verdict = wire.TryAgain
 			return now
 		}
-		return a.export(now, t)
+		return a.startExport(now, t)
 	case Establish:
 		if !primary || sim.ActorID(t.Target) != a.ID {
 			m.Verdict = wire.ReadOnly
 			return now
 		}
-		a.imports = append(a.imports, &Import{task: t, conn: m.Conn, heard: now})
+		a.imports = append(a.imports, &Import{task: t, conn: m.Conn, lastReceived: now})
 		return now
 	}
 	k := slices.IndexFunc(a.imports, func(i *Import) bool { return i.conn == m.Conn })
 	if k < 0 {
-		if what != Abort {
+		if kind != Abort {
 			m.Verdict = wire.NoKey
 		}
 		return now
 	}
 	i := a.imports[k]
-	i.heard = now
+	i.lastReceived = now
 	switch {
-	case what.HasData():
-		if what == Piece {
-			i.memory += replication.Share(t.Held, m.Value, t.Snapshot)
+	case kind.HasData():
+		if kind == SnapshotChunk {
+			i.memory += replication.Share(t.Memory, m.Value, t.Snapshot)
 		}
 		i.bytes += m.Value
 		a.Out = append(a.Out, Action{Do: Replicate, At: now, Message: *m})
-	case what == Paused && t.Pull, what == Granted:
+	case kind == Paused && t.Pull, kind == Granted:
 		a.imports = slices.Delete(a.imports, k, k+1)
-		a.wants = slices.DeleteFunc(a.wants, func(w *want) bool { return w.task == t })
+		a.pulls = slices.DeleteFunc(a.pulls, func(w *pullRequest) bool { return w.task == t })
 		t.Keys, t.Bytes, t.Taken = 0, 0, true
 		a.Out = append(a.Out, Action{Do: TakeSlots, At: now, Message: *m, Task: t})
-	case what == Abort:
+	case kind == Abort:
 		a.imports = slices.Delete(a.imports, k, k+1)
 	}
 	return now
@@ -98,39 +98,39 @@ func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 // oldest pending CLUSTER MIGRATION IMPORT. Call it every 100 ms.
 func (a *Atomic) ImportCron(now sim.Time) sim.Time {
 	a.imports = slices.DeleteFunc(a.imports, func(i *Import) bool {
-		return a.Refuses(a.ID, sim.ActorID(i.task.Source)) || now.Sub(i.heard) > a.Replication.ReplTimeout
+		return a.Refuses(a.ID, sim.ActorID(i.task.Source)) || now.Sub(i.lastReceived) > a.Replication.ReplTimeout
 	})
-	if len(a.wants) > 0 {
-		return a.ask(now, a.wants[0])
+	if len(a.pulls) > 0 {
+		return a.requestSlots(now, a.pulls[0])
 	}
 	return now
 }
 
 // requestSlots asks the source to export the slots of pull, retrying if an earlier attempt
 // failed. Later requests wait until this one is finished.
-func (a *Atomic) ask(now sim.Time, w *want) sim.Time {
-	t := w.task
-	underWay := slices.ContainsFunc(a.imports, func(i *Import) bool { return i.task == t })
+func (a *Atomic) requestSlots(now sim.Time, pull *pullRequest) sim.Time {
+	t := pull.task
+	inProgress := slices.ContainsFunc(a.imports, func(i *Import) bool { return i.task == t })
 	switch {
 	case t.State == Success:
-		a.wants = a.wants[1:]
-	case underWay, now < w.next:
-	case w.asked && t.State > Queued && !t.State.Over():
+		a.pulls = a.pulls[1:]
+	case inProgress, now < pull.retryAt:
+	case pull.sent && t.State > Queued && !t.State.IsFinal():
 		if a.Refuses(a.ID, sim.ActorID(t.Source)) {
 			t.State = Queued
 		}
 	default:
 		source := a.owner(t.Ranges)
 		if source == slots.None || source == slots.Owner(a.ID) {
-			a.wants = a.wants[1:]
-			a.forget(w, wire.SlotsLost)
+			a.pulls = a.pulls[1:]
+			a.cancelPull(pull, wire.SlotsLost)
 			return now
 		}
 		t.Source = source // the owner may have changed in a failover (asmStartImportTask)
-		if w.asked {
+		if pull.sent {
 			t.Retries++
 		}
-		w.asked, w.next = true, now.Add(askPause)
+		pull.sent, pull.retryAt = true, now.Add(pullRetryInterval)
 		now = now.Add(a.DialTime)
 		a.send(now, source, t, a.NewConn(), Want, replication.Part{})
 	}
@@ -139,14 +139,14 @@ func (a *Atomic) ask(now sim.Time, w *want) sim.Time {
 
 // cancelPulls fails all pending pull requests. The sources are not notified, so they keep
 // working on their own copies of the tasks until they detect the failure.
-func (a *Atomic) forgetWants(reason wire.Reason) {
-	for _, w := range a.wants {
-		a.forget(w, reason)
+func (a *Atomic) cancelPulls(reason wire.Reason) {
+	for _, w := range a.pulls {
+		a.cancelPull(w, reason)
 	}
-	a.wants = nil
+	a.pulls = nil
 }
 
-func (a *Atomic) forget(w *want, reason wire.Reason) {
+func (a *Atomic) cancelPull(w *pullRequest, reason wire.Reason) {
 	failed := *w.task
 	failed.State, failed.Reason = Failed, reason
 	a.Tasks[failed.Number-1] = &failed
