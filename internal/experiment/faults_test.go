@@ -188,15 +188,15 @@ do = "freeze"
 		}
 	}
 	want := []string{
-		"baseline 4s primary 1|myself,master - 0 ", "baseline 6s primary 0|no answer: the process does not run",
-		"baseline 6s nobody|no answer: there is no such node", "baseline 7s primary 1|cluster_state:fail\r\n",
-		"baseline 15s replica 0.0|role:master\r\n", "baseline 30s nobody|no answer: the run is over by then",
+		"baseline 4s primary 1|myself,master - 0 ", "baseline 6s primary 0|no reply: the process is not running",
+		"baseline 6s (none)|no reply: no such node", "baseline 7s primary 1|cluster_state:fail\r\n",
+		"baseline 15s replica 0.0|role:master\r\n", "baseline 30s (none)|no reply: the run has already ended",
 		"calm 4s primary 1|myself,master - 0 ", "calm 6s primary 0|cluster_state:ok\r\n",
-		"calm 6s nobody|no answer: there is no such node", "calm 7s primary 1|cluster_state:ok\r\n",
-		"calm 15s primary 0|role:master\r\n", "calm 30s nobody|no answer: the run is over by then",
-		"frozen 4s primary 1|myself,master - 0 ", "frozen 6s primary 0|no answer: the process is paused",
-		"frozen 6s nobody|no answer: there is no such node", "frozen 7s primary 1|cluster_state:fail\r\n",
-		"frozen 15s replica 0.0|role:master\r\n", "frozen 30s nobody|no answer: the run is over by then",
+		"calm 6s (none)|no reply: no such node", "calm 7s primary 1|cluster_state:ok\r\n",
+		"calm 15s primary 0|role:master\r\n", "calm 30s (none)|no reply: the run has already ended",
+		"frozen 4s primary 1|myself,master - 0 ", "frozen 6s primary 0|no reply: the process is paused",
+		"frozen 6s (none)|no reply: no such node", "frozen 7s primary 1|cluster_state:fail\r\n",
+		"frozen 15s replica 0.0|role:master\r\n", "frozen 30s (none)|no reply: the run has already ended",
 	}
 	if len(asked.Dumps) != len(want) {
 		t.Fatalf("%d dumps, want %d", len(asked.Dumps), len(want))

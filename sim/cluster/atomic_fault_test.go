@@ -12,8 +12,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// atomicMove returns ten slots of 10 MB in all, that move atomically at 5 MB/s from primary
-// 0 to primary 1, each with a replica, while a key of theirs is written every millisecond.
+// atomicMigrationConfig returns a configuration that atomically migrates ten slots (10 MB
+// in total) from primary 0 to primary 1 at 5 MB/s. Each primary has a replica, and one of
+// the migrating keys is written every millisecond.
 func atomicMove(version string, bytes uint32) Config {
 	tool := migration.RedisCLI()
 	tool.Atomic = true
@@ -28,26 +29,27 @@ func atomicMove(version string, bytes uint32) Config {
 	return c
 }
 
-// Whatever breaks an atomic migration off, every key is where it belongs afterwards, once,
-// and no slot is open. Valkey leaves it at that; Redis, where the target asks, asks again.
+// However an atomic migration is interrupted, every key must end up only on its slot's
+// owner, and no slot may be left open. Valkey does not retry. In Redis, the target drives
+// the migration and does retry.
 func TestAtomicMishaps(t *testing.T) {
 	for _, m := range []struct {
 		name       string
-		do         fault.Do // to whom, when half of the snapshot has been sent
+		do         fault.Do // fault injected halfway through the snapshot
 		to         fault.PlaceKind
 		i          int
-		push, pull bool // it comes to its end all the same
+		push, pull bool // whether the migration completes in Valkey and in Redis, respectively
 		reason     wire.Reason
-		again      bool // where the target asks
+		again      bool // whether the Redis target retries
 	}{
-		{"nothing", fault.DoThaw, fault.AtPrimary, 0, true, true, wire.NoReason, false},
-		{"the target is started again", fault.DoKill, fault.AtPrimary, 1, false, false, wire.Reset, false},
-		{"the source is started again", fault.DoKill, fault.AtPrimary, 0, false, true, wire.NoReason, true}, // forgets
-		{"the target fails over", fault.DoFailover, fault.AtReplica, 1, false, false, wire.NotThere, false},
-		{"the source fails over", fault.DoFailover, fault.AtReplica, 0, false, true, wire.SlotsLost, true},
-		{"the source hangs", fault.DoFreeze, fault.AtPrimary, 0, true, true, wire.NoReason, false},
-		{"the target hangs", fault.DoFreeze, fault.AtPrimary, 1, true, true, wire.NoReason, false},
-		{"they do not hear each other", fault.DoPartition, fault.AtPrimary, 0, false, true, wire.Silence, true},
+		{"no fault", fault.DoThaw, fault.AtPrimary, 0, true, true, wire.NoReason, false},
+		{"target restarts", fault.DoKill, fault.AtPrimary, 1, false, false, wire.Reset, false},
+		{"source restarts", fault.DoKill, fault.AtPrimary, 0, false, true, wire.NoReason, true}, // loses its migration state
+		{"target fails over", fault.DoFailover, fault.AtReplica, 1, false, false, wire.NotThere, false},
+		{"source fails over", fault.DoFailover, fault.AtReplica, 0, false, true, wire.SlotsLost, true},
+		{"source freezes", fault.DoFreeze, fault.AtPrimary, 0, true, true, wire.NoReason, false},
+		{"target freezes", fault.DoFreeze, fault.AtPrimary, 1, true, true, wire.NoReason, false},
+		{"source and target are partitioned", fault.DoPartition, fault.AtPrimary, 0, false, true, wire.Silence, true},
 	} {
 		for _, version := range []string{"valkey-9", "redis-8.4"} {
 			c := atomicMove(version, 100)
@@ -58,7 +60,7 @@ func TestAtomicMishaps(t *testing.T) {
 				mishap.Others, mishap.For = place(fault.AtPrimary, 1), 70*time.Second
 				c.Duration, c.Control.NodeTimeout = 100*time.Second, 200*time.Second
 			}
-			// Whatever has happened, the source gives away another slot later.
+			// The source must still be able to migrate another slot after the fault.
 			later := c.Events[0]
 			later.Name, later.When.At = "later", sim.Time(c.Duration-5*time.Second)
 			later.Ranges, later.Nodes = []slots.Range{{First: 4020, Last: 4020}}, place(fault.AtPrimary, 2)
@@ -66,7 +68,7 @@ func TestAtomicMishaps(t *testing.T) {
 			cl := New(c)
 			run(t, cl)
 			if last := cl.Operator.Migrations()[1]; last.Moved != 1 {
-				t.Errorf("%s, %s: later a slot does not move: %+v", version, m.name, *last)
+				t.Errorf("%s, %s: the later migration did not move its slot: %+v", version, m.name, *last)
 			}
 			g := cl.Operator.Migrations()[0]
 			comes := m.push
@@ -74,22 +76,22 @@ func TestAtomicMishaps(t *testing.T) {
 				comes = m.pull
 			}
 			if done := g.Moved == g.Slots; done != comes {
-				t.Errorf("%s, %s: %d of %d slots have moved (%v)", version, m.name, g.Moved, g.Slots, g.Reason)
+				t.Errorf("%s, %s: unexpected outcome: moved %d of %d slots (reason %v)", version, m.name, g.Moved, g.Slots, g.Reason)
 			}
 			bad := cl.OpenSlots() + cl.Outage.Uncovered + int(cl.History.LostWrites)
 			if p := cl.Places(); p != (checker.Places{}) || bad > 0 {
-				t.Errorf("%s, %s: %+v, %d slots open, %d writes lost, %d slots uncovered", version, m.name, p,
+				t.Errorf("%s, %s: got misplaced keys %+v, %d open slots, %d lost writes, %d uncovered slots; want none", version, m.name, p,
 					cl.OpenSlots(), cl.History.LostWrites, cl.Outage.Uncovered)
 			}
 			if pull := version == "redis-8.4"; !pull && g.Reason != m.reason || pull && (g.Retries > 0) != m.again {
-				t.Errorf("%s, %s: %v, asked again %d times", version, m.name, g.Reason, g.Retries)
+				t.Errorf("%s, %s: unexpected reason %v or retry count %d", version, m.name, g.Reason, g.Retries)
 			}
 		}
 	}
 }
 
-// Writes that come while the snapshot is sent wait in the output buffer of a replica, and
-// are held to its limit: Valkey gives up when they exceed it.
+// Writes that arrive during the snapshot are buffered, subject to the replica output
+// buffer limit. Valkey aborts the migration if they exceed it.
 func TestAtomicBufferLimit(t *testing.T) {
 	for _, limit := range []int64{1 << 20, 64 << 20} {
 		c := atomicMove("valkey-9", 4000)
@@ -97,21 +99,21 @@ func TestAtomicBufferLimit(t *testing.T) {
 		cl := New(c)
 		run(t, cl)
 		g := cl.Operator.Migrations()[0]
-		// Two seconds of a thousand writes of 4 KB wait at the end of the snapshot.
+		// The snapshot takes 2s, during which 4 KB writes arrive at 1,000 ops/s.
 		const waiting = 8_000_000
 		over := limit < waiting
 		if over != (g.Reason == wire.BufferLimit) || over != (g.Moved == 0) ||
 			!over && (g.Peak < 0.85*waiting || g.Peak > 1.15*waiting) {
-			t.Errorf("limit %d: %d slots have moved, %v, %d bytes waited", limit, g.Moved, g.Reason, g.Peak)
+			t.Errorf("limit %d: unexpected outcome: moved %d slots, reason %v, peak buffer %d bytes", limit, g.Moved, g.Reason, g.Peak)
 		}
 		if p := cl.Places(); p != (checker.Places{}) || cl.OpenSlots() > 0 {
-			t.Errorf("limit %d: %+v", limit, p)
+			t.Errorf("limit %d: want no open slots or misplaced keys, got %+v", limit, p)
 		}
 	}
 }
 
-// All writes of the source wait while the slots change owner, for as long as it takes to
-// send what is left and to hear of it, and not longer.
+// The source pauses all writes during the ownership handover, but only for as long as it
+// takes to send the remaining data and learn of the new owner.
 func TestAtomicPause(t *testing.T) {
 	for _, version := range []string{"valkey-9", "redis-8.4"} {
 		c := atomicMove(version, 100)
@@ -122,16 +124,17 @@ func TestAtomicPause(t *testing.T) {
 		worst := cl.Recorders[1].Latency.Max()
 		if g.Moved != g.Slots || g.Pause <= 0 || g.Pause > 50*time.Millisecond || worst < g.Pause/2 ||
 			worst > g.Pause+10*time.Millisecond {
-			t.Errorf("%s: writes waited for %v, one to a slot that stays for %v", version, g.Pause, worst)
+			t.Errorf("%s: pause = %v, max latency on another slot = %v; want both similar and about 50ms at most", version, g.Pause, worst)
 		}
 		if lost := cl.History.LostWrites; lost > 0 || cl.Recorders[1].Failed != [wire.Verdicts]uint64{} {
-			t.Errorf("%s: %d writes lost, %v", version, lost, cl.Recorders[1].Failed)
+			t.Errorf("%s: got %d lost writes and errors %v, want none", version, lost, cl.Recorders[1].Failed)
 		}
 	}
 }
 
-// Once the slots are granted the source only waits to hear of it on the bus. That may take until the pause is over,
-// whatever becomes of the connection: then it goes on as the owner until it hears.
+// After the handover, the source waits to learn of the new owner over the cluster bus. If
+// the bus is partitioned, writes stay paused until the pause times out. The source then
+// acts as the owner until the update arrives.
 func TestAtomicSourceDoesNotHear(t *testing.T) {
 	for _, x := range []struct {
 		deaf   time.Duration
@@ -147,13 +150,13 @@ func TestAtomicSourceDoesNotHear(t *testing.T) {
 			g := cl.Operator.Migrations()[0]
 			pause := min(x.deaf-time.Second, 10*time.Second)
 			if g.Pause < pause-time.Second || g.Pause > pause+2*time.Second {
-				t.Errorf("%s, deaf for %v: writes wait for %v", version, x.deaf, g.Pause)
+				t.Errorf("%s, bus partitioned for %v: unexpected write pause of %v", version, x.deaf, g.Pause)
 			}
 			if version == "valkey-9" && g.Reason != x.reason {
-				t.Errorf("deaf for %v: %v", x.deaf, g.Reason)
+				t.Errorf("bus partitioned for %v: unexpected reason %v", x.deaf, g.Reason)
 			}
 			if owner := cl.OwnerOf(4000); owner != 1 || cl.Places() != (checker.Places{}) {
-				t.Errorf("%s, deaf for %v: slot 4000 belongs to %d, %+v", version, x.deaf, owner, cl.Places())
+				t.Errorf("%s, bus partitioned for %v: owner of slot 4000 = %d, misplaced keys = %+v; want 1 and none", version, x.deaf, owner, cl.Places())
 			}
 		}
 	}

@@ -12,13 +12,16 @@ import (
 	"hotslot/sim/wire"
 )
 
-// The article on atomic migration (valkey.io, atomic-slot-migration) moves 4096 slots of 160 values of 16 KB each from
-// three primaries to a fourth, and back, on an idle cluster: key by key in 102.1 s, and 80.3 s back, atomically in 10.7
-// s, and 9.5 s back. Its nodes are spread over the zones of a region, and its tool is in one of them. That is why the
-// way back is shorter: the primary that gives all the slots away is near the tool.
+// This test reproduces the benchmark in the valkey.io article "atomic-slot-migration". On
+// an idle cluster, it moves 4096 slots, each with 160 values of 16 KB, from three
+// primaries to a fourth and back. The article reports 102.1s out and 80.3s back for
+// key-by-key migration, and 10.7s and 9.5s for atomic migration.
+//
+// The nodes are spread over availability zones, and the migration tool runs in one of
+// them. Scaling in is faster because the drained primary is in the tool's zone.
 func TestArticleOnAtomicMigration(t *testing.T) {
 	if testing.Short() {
-		t.Skip("moves ten gigabytes twice")
+		t.Skip("skipping in short mode: each case migrates 10 GB")
 	}
 	for _, m := range []struct {
 		name    string
@@ -45,27 +48,27 @@ func TestArticleOnAtomicMigration(t *testing.T) {
 			run(t, cl)
 			g := cl.Operator.Migrations()[0]
 			if g.Ended == sim.Never || g.Stopped || g.Moved != 4096 {
-				t.Fatalf("%d slots have moved: %+v", g.Moved, g)
+				t.Fatalf("moved %d slots, want 4096: %+v", g.Moved, g)
 			}
 			took := g.Ended.Sub(g.Began)
 			if !near(took, m.seconds*1e6, 0.15) {
-				t.Errorf("%v, measured were %v s", took, m.seconds)
+				t.Errorf("migration took %v, want %vs ± 15%%", took, m.seconds)
 			}
 			if p := cl.Places(); p != (checker.Places{}) {
-				t.Errorf("%+v", p)
+				t.Errorf("misplaced keys = %+v, want none", p)
 			}
 		})
 	}
 }
 
-// article returns the cluster of the article.
+// articleConfig returns the cluster used in the article.
 func article() Config {
 	x := move{tool: migration.RedisCLI()}
 	c := x.config()
 	c.Version = "valkey-9"
 	near, far := sim.Constant(50*time.Microsecond), sim.Constant(150*time.Microsecond)
 	c.Network.Zones = [][]sim.Distribution{{near, far, far}, {far, near, far}, {far, far, near}}
-	c.Placement.Zones = 3 // the fourth primary is in that of the first, and of the tool
+	c.Placement.Zones = 3 // the fourth primary shares a zone with the first one and the tool
 	for slot := range slots.Slot(slots.Count) {
 		for range 160 {
 			c.Keys.Slots = append(c.Keys.Slots, slot)
@@ -83,7 +86,7 @@ func article() Config {
 	return c
 }
 
-// articleTool is valkey-cli as the article has it.
+// articleTool returns the valkey-cli behavior described in the article.
 func articleTool() migration.Tool {
 	tool := migration.RedisCLI()
 	tool.Thrifty = true

@@ -8,8 +8,9 @@ import (
 	"hotslot/workloads"
 )
 
-// An EXPIRE is not slow because the MSET before it was. The sum of four exponential latencies has its P99 at 10.0 times
-// their mean; if the second round trip repeated the first, it would be at 13.3.
+// The EXPIRE that follows an MSET must draw its own network latency. The P99 of the sum
+// of four independent exponential latencies is 10.0 times the mean of one. It would be
+// 13.3 times if the second round trip reused the latencies of the first.
 func TestSecondPassHasItsOwnLatency(t *testing.T) {
 	c := setup(t, 1, workloads.Spec{Kind: "batch", KeyPattern: "key:%d", Count: 100, Command: "mset", Size: 1, Rate: 5000})
 	c.Demands[0].Batch.ThenExpire = true

@@ -15,8 +15,8 @@ import (
 	"hotslot/workloads"
 )
 
-// threePrimaries is W3 of the benchmark: 240,000 operations a second, Poisson, on 100,000 keys chosen uniformly, three
-// nodes that take 10 µs for each, and 100 µs of network each way.
+// threePrimaries returns the reference workload: Poisson arrivals at 240k ops/s, spread
+// uniformly over 100,000 keys on three nodes that take 10 µs per command.
 func threePrimaries(tb testing.TB, duration time.Duration, network network.Config) Config {
 	tb.Helper()
 	c := setup(tb, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%016d", Count: 100_000, Rate: 240_000,
@@ -25,9 +25,9 @@ func threePrimaries(tb testing.TB, duration time.Duration, network network.Confi
 	return c
 }
 
-// BenchmarkThreePrimaries measures one operation, with all statistics on: to be held against the bare event loop in C++
-// (bench/base.cpp), which needs one heap operation for each of four events. Where a slot has moved, the others should
-// cost as much as where none has.
+// BenchmarkThreePrimaries measures the cost of simulating one operation with all
+// statistics enabled. The "moved" case shows whether migrating one slot makes operations
+// on other slots more expensive to simulate.
 func BenchmarkThreePrimaries(b *testing.B) {
 	constant := network.Config{OneWay: sim.Constant(100 * time.Microsecond)}
 	for _, bb := range []struct {
@@ -64,4 +64,15 @@ func BenchmarkThreePrimaries(b *testing.B) {
 			b.ReportMetric(float64(c.Sched.Events())/float64(h.Count()), "events/op")
 		})
 	}
+}
+
+// BenchmarkIdle measures the cost of simulating one second of an idle 1,000-node cluster.
+func BenchmarkIdle(b *testing.B) {
+	c := controlled(1, 15*time.Second, time.Hour)
+	c.Shape.Primaries = 500
+	cl := New(c)
+	cl.Sched.Run(sim.Time(20 * time.Second))
+	b.ReportAllocs()
+	b.ResetTimer()
+	cl.Sched.Run(sim.Time(20*time.Second) + sim.Time(b.N)*sim.Time(time.Second))
 }

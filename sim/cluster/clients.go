@@ -10,7 +10,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// addClients adds the applications with their workloads, and the proxy if there is one.
+// addClients adds the application clients, their workloads, and the proxy if there is
+// one.
 func (cl *Cluster) addClients() {
 	cl.Client = cl.Caller
 	if cl.Config.proxied() {
@@ -44,7 +45,8 @@ func (cl *Cluster) addClients() {
 	}
 }
 
-// trackCachedKeys registers the keys that local caches have when the run begins with the nodes (CLIENT TRACKING).
+// trackCachedKeys registers the initial contents of the local caches in the nodes' CLIENT
+// TRACKING tables.
 func (cl *Cluster) trackCachedKeys() {
 	owners := cl.Shape.Table()
 	cl.Caller.LocalCache.EachCached(func(process int, key wire.Key) {
@@ -52,7 +54,8 @@ func (cl *Cluster) trackCachedKeys() {
 	})
 }
 
-// addProxyTimes adds to the recorders of the applications what only the proxy has measured.
+// addProxyTimes merges the times measured behind the proxy into the applications'
+// recorders.
 func (cl *Cluster) addProxyTimes() {
 	for i := range cl.Config.Demands {
 		if cl.Config.proxied() {
@@ -61,10 +64,11 @@ func (cl *Cluster) addProxyTimes() {
 	}
 }
 
-// A topology is what nodes tell clients of the cluster.
+// topology answers clients' topology queries on behalf of nodes and Sentinels.
 type topology struct{ *system.System }
 
-// View returns what a node believes of the slots, or a Sentinel of the primary.
+// View returns the slot map as node sees it. If node is a Sentinel, the map names the
+// primary that it knows.
 func (t topology) View(node sim.ActorID) *slots.Table {
 	if i := int(node) - len(t.Nodes); i >= 0 {
 		return t.Sentinels[i].View()
@@ -72,8 +76,9 @@ func (t topology) View(node sim.ActorID) *slots.Table {
 	return t.Nodes[node].View()
 }
 
-// PrimaryOf returns the primary of a node, as another node answers to a question. Without a control plane, it is
-// always the one at the beginning.
+// PrimaryOf returns the primary of other, as node reports it in reply to query, or
+// slots.None if the reply omits other. Without gossip, it always returns the initial
+// primary.
 func (t topology) PrimaryOf(node, other sim.ActorID, question wire.Command) slots.Owner {
 	if i := int(node) - len(t.Nodes); i >= 0 {
 		if s := t.Sentinels[i].State(); !s.Down(slots.Owner(other)) {
@@ -93,5 +98,5 @@ func (t topology) PrimaryOf(node, other sim.ActorID, question wire.Command) slot
 	return slots.None
 }
 
-// InSync reports whether a replica has a link to its primary.
+// InSync reports whether the replica's link to its primary is up.
 func (t topology) InSync(node sim.ActorID) bool { return t.Nodes[node].InSync() }

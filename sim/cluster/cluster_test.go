@@ -17,7 +17,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// withOperations returns a run of a millisecond in which operations begin at these instants.
+// withOperations returns a cluster that runs for about 1ms and starts an operation at
+// each of the given times.
 func withOperations(instants ...sim.Time) *Cluster {
 	c := Config{Shape: client.Shape{Primaries: 1}, Client: client.Config{Processes: 1},
 		Keys: keyspace.Dataset{Count: 1}, Duration: time.Millisecond - 1}
@@ -33,14 +34,15 @@ func withOperations(instants ...sim.Time) *Cluster {
 	return New(c)
 }
 
-// A run goes on up to and including its last instant, at which an operation may begin and nothing is measured any more.
+// A run includes its end time. An operation can still start at that time, but it is not
+// measured.
 func TestRunGoesToItsEnd(t *testing.T) {
 	const end = sim.Time(time.Millisecond - 1)
 	cl := withOperations(end-1, end, end+1)
 	run(t, cl)
 	r := cl.Recorders[0]
 	if cl.Sched.Now() != end || r.Begun != 2 || r.Measured.Begun != 1 || r.Done != 1 || r.Late != 1 {
-		t.Errorf("at %v, %d have begun, %d of them measured, %d are done and %d late",
+		t.Errorf("at %v: %d started, %d measured, %d done, %d late; want 2, 1, 1, 1",
 			cl.Sched.Now(), r.Begun, r.Measured.Begun, r.Done, r.Late)
 	}
 }
@@ -54,14 +56,14 @@ func TestRunStopsWithItsContext(t *testing.T) {
 		}
 	}
 	if err := cl.Run(ctx); !errors.Is(err, context.Canceled) {
-		t.Errorf("the run ends with %v", err)
+		t.Errorf("Run returned unexpected error %v", err)
 	}
 	if got := cl.Recorders[0].Begun; got != 2 {
-		t.Errorf("%d operations have begun", got)
+		t.Errorf("started %d operations, want 2", got)
 	}
 }
 
-// The checks at a run's end, each against what it is there to find.
+// Each end-of-run check must detect the inconsistency it was written for.
 func TestViolations(t *testing.T) {
 	for _, tt := range []struct {
 		want   string
@@ -81,7 +83,7 @@ func TestViolations(t *testing.T) {
 		var v *checker.Violation
 		if err := cl.Check(cl.undisturbed()); !errors.As(err, &v) || !strings.Contains(err.Error(), tt.want) ||
 			v.At != cl.Span.To {
-			t.Errorf("%v, want that it says %q", err, tt.want)
+			t.Errorf("Check() = %v, want an error containing %q", err, tt.want)
 		}
 	}
 }
@@ -90,13 +92,13 @@ func TestRunTooLarge(t *testing.T) {
 	cl := withOperations(0)
 	cl.Sched.Trace = func(sim.Time, sim.ActorID, *wire.Message) { panic(sim.ErrTooManyMessages) }
 	if err := cl.Run(context.Background()); !errors.Is(err, ErrOverrun) {
-		t.Errorf("the run ends with %v", err)
+		t.Errorf("Run returned unexpected error %v", err)
 	}
 	cl = withOperations(0)
-	cl.Sched.Trace = func(sim.Time, sim.ActorID, *wire.Message) { panic("a fault") }
+	cl.Sched.Trace = func(sim.Time, sim.ActorID, *wire.Message) { panic("simulator bug") }
 	defer func() {
-		if r := recover(); r != "a fault" {
-			t.Errorf("a fault of the simulator ends the run with %v", r)
+		if r := recover(); r != "simulator bug" {
+			t.Errorf("recovered %v, want the original panic value", r)
 		}
 	}()
 	cl.Run(context.Background())
@@ -108,12 +110,13 @@ func TestNodeName(t *testing.T) {
 		"primary 0", "primary 1", "replica 0.0", "replica 0.1", "replica 1.0", "replica 1.1",
 	} {
 		if got := cl.NodeName(id); got != want {
-			t.Errorf("node %d is %s, want %s", id, got, want)
+			t.Errorf("NodeName(%d) = %s, want %s", id, got, want)
 		}
 	}
 }
 
-// A run that is done in steps is the run that is done at once, and what happens is told when it does.
+// Running in steps must give the same result as running all at once, and observers must
+// see each event during the step in which it happens.
 func TestRunUntil(t *testing.T) {
 	c := controlled(1, time.Second, 10*time.Second)
 	c.Events = []fault.Event{{Name: "kill", When: at(2), Do: fault.DoKill, Nodes: place(fault.AtPrimary, 0)}}
@@ -131,11 +134,11 @@ func TestRunUntil(t *testing.T) {
 		}
 	}
 	if now := stepped.Sched.Now(); now < failed || now.Sub(failed) > 70*time.Millisecond {
-		t.Errorf("at %v it is told of a failure at %v", now, failed)
+		t.Errorf("at %v: observed FAIL at %v, want it within the last step", now, failed)
 	}
 	run(t, stepped)
 	if a, b := once.Sched.Fingerprint(), stepped.Sched.Fingerprint(); a != b || !slices.Equal(once.Queued,
 		stepped.Queued) {
-		t.Errorf("in steps the run is %x, at once %x", b, a)
+		t.Errorf("stepped run differs from single run: fingerprints %x and %x", b, a)
 	}
 }

@@ -20,36 +20,39 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Config describes a run. All of it is plain data, but for the demand.
+// Config describes a run. It is plain data except for Demands, whose operation and
+// arrival generators may hold state.
 type Config struct {
 	Seed     uint64
 	Shape    client.Shape
 	Node     node.Config
 	Costs    cost.Model
 	Network  network.Config
-	Client   client.Config // of the applications
-	Proxy    proxy.Config  // what stands between them and the nodes
-	Origin   cache.Origin  // of the values that the cluster does not have
+	Client   client.Config // settings of the application clients
+	Proxy    proxy.Config  // optional proxy between the applications and the nodes
+	Origin   cache.Origin  // optional database that serves cache misses
 	Demands  []client.Demand
-	Keys     keyspace.Dataset // of all demands
-	Warmup   time.Duration    // simulated first, and not measured
-	Duration time.Duration    // measured after that
-	Cuts     []sim.Time       // at which what is recorded before is kept apart from what is recorded after
-	// StopAt, if set, is where the run ends before its time. Until then it takes the same course.
+	Keys     keyspace.Dataset // keys of all workloads
+	Warmup   time.Duration    // simulated time before measurement starts
+	Duration time.Duration    // length of the measured period, after the warm-up
+	Cuts     []sim.Time       // times that split the measurements into separate windows
+	// StopAt, if positive, ends the run early. Up to that time, the run is identical to a
+	// full-length one.
 	StopAt sim.Time
 
-	// Gossip enables the timers of the nodes and the cluster bus. Without it there is no failover, and slots do not
-	// migrate.
+	// Gossip enables the nodes' timers and the cluster bus. Failover and slot migration
+	// require it.
 	Gossip    bool
-	Version   string // whose rules the control plane follows
+	Version   string // server version to model, such as "redis-7.2"
 	Control   gossip.Config
-	Sentinel  sentinel.Config // where Shape has Sentinels
+	Sentinel  sentinel.Config // used only if the topology has Sentinels
 	Placement fault.Placement
 	Events    []fault.Event
 	Dumps     []Dump
 }
 
-// ownLists copies the lengths of lists, which change during a run. Lists that do not exist have no elements.
+// cloneListSizes copies the list sizes, which the run modifies, so that the caller's data
+// set stays intact. Lists that do not exist yet start with no elements.
 func (c *Config) ownLists() {
 	if !slices.Contains(c.Keys.Types, keyspace.List) {
 		return
@@ -62,7 +65,8 @@ func (c *Config) ownLists() {
 	}
 }
 
-// expireAt returns when each key expires that exists when the run begins; nil if none does.
+// expireAt returns the initial expiration time of each key, with 0 for missing keys. It
+// returns nil if no initial key expires.
 func (c *Config) expireAt() []sim.Time {
 	at := slices.Clone(c.Keys.ExpireAt)
 	if c.Origin.On() {
@@ -79,31 +83,33 @@ func (c *Config) expireAt() []sim.Time {
 	return at
 }
 
-// inFront reports whether there is a cache, a database behind it, or a write buffer in front of the cluster.
+// usesLocalCache reports whether the run needs the clients' caching layer, because it has
+// a client or proxy cache, an origin database, or a write buffer.
 func (c *Config) inFront() bool {
 	return c.Client.Cache.On() || c.Origin.On() || c.Proxy.Pods > 0 && c.Proxy.Cache.On() ||
 		slices.ContainsFunc(c.Demands, func(d client.Demand) bool { return d.Buffer.On() })
 }
 
-// moves reports whether slots may move in a run.
+// movesSlots reports whether any event can migrate slots.
 func (c *Config) moves() bool {
 	return c.Shape.By == slots.HashSlots && slices.ContainsFunc(c.Events, fault.Event.Moves)
 }
 
-// assignsSlots reports whether a node may get slots without their keys.
+// assignsSlots reports whether any event can give a node slots without their keys.
 func (c *Config) assignsSlots() bool {
 	return slices.ContainsFunc(c.Events, func(e fault.Event) bool {
 		return e.Do == fault.DoClaim || e.Do == fault.DoAddSlots
 	})
 }
 
-// rules returns how the version of the run differs from others.
+// rules returns the version-specific behavior for c.Version.
 func (c *Config) rules() gossip.Rules {
 	rules, _, _ := gossip.Version(c.Version)
 	return rules
 }
 
-// span returns what is measured of a run, and how finely.
+// span returns the measured period and its bucket size. Runs with events use finer
+// buckets.
 func (c *Config) span() metrics.Span {
 	from := sim.Time(c.Warmup)
 	span := metrics.NewSpan(from, from.Add(c.Duration))
@@ -116,22 +122,24 @@ func (c *Config) span() metrics.Span {
 	return span.CutAt(c.Cuts)
 }
 
-// checks returns what the checker needs to know.
+// checkerSettings returns the part of the configuration that the checker needs.
 func (c *Config) checks() checker.Settings {
 	return checker.Settings{Seed: c.Seed, Rules: c.rules(), Gossip: c.Gossip && c.Shape.By == slots.HashSlots,
 		NodeTimeout: c.Control.NodeTimeout, ReplTimeout: c.Node.ReplTimeout, Sentinel: c.Sentinel, Moves: c.moves(),
 		Still: len(c.Events) == 0, Unread: c.unread(), Backlog: max(c.Node.ReplBacklogSize, c.rules().Backlog)}
 }
 
-// unread reports whether clients read from primaries only and keep nothing, and primaries stay what they are.
+// primaryReadsOnly reports whether every read is served by a primary that never changes,
+// with no cache in between.
 func (c *Config) unread() bool {
 	return len(c.Events) == 0 && !c.Gossip && !c.inFront() && c.caller().ReadFrom == client.FromPrimary
 }
 
-// proxied reports whether there is a proxy.
+// hasProxy reports whether the applications connect through a proxy.
 func (c *Config) proxied() bool { return c.Proxy.Pods > 0 }
 
-// caller returns the settings of the client that talks to the nodes.
+// callerConfig returns the settings of the client that connects to the nodes: the proxy's
+// if there is one, and the applications' otherwise.
 func (c *Config) caller() client.Config {
 	if c.proxied() {
 		return c.Proxy.Client(&c.Client)
@@ -139,7 +147,8 @@ func (c *Config) caller() client.Config {
 	return c.Client
 }
 
-// ScheduledAt returns when an event is going to happen, if that is known before the run.
+// ScheduledAt returns the time of the named event and reports whether that time is known
+// before the run starts.
 func (c *Config) ScheduledAt(name string) (at sim.Time, known bool) {
 	return fault.ScheduledAt(c.Events, c.Seed, name)
 }

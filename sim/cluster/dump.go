@@ -8,34 +8,35 @@ import (
 	"hotslot/sim/fault"
 )
 
-// A Dump is an introspection command that a node is sent at an instant.
+// A Dump is an introspection command to send to the selected nodes at a given time.
 type Dump struct {
 	At   sim.Time
 	Node fault.Place
-	What string // one of Dumps
+	What string // one of the commands that Dumps returns
 }
 
-// Dumps returns the introspection commands.
+// Dumps returns the supported introspection commands.
 func Dumps() []string {
 	return []string{"cluster info", "cluster nodes", "cluster slots", "cluster shards", "info replication",
 		"info commandstats", "slowlog get", "hotkeys", "bigkeys", "cluster slot-stats slotsrange 0 16383",
 		"cluster slot-stats orderby cpu-usec limit 10"}
 }
 
-// A Dumped is the answer to a Dump.
+// A Dumped is one node's reply to a Dump.
 type Dumped struct {
 	Dump
-	Name string // of the node
+	Name string // node name, or "(none)" if the command reached no node
 	Text string
 }
 
-// noAnswer and paused stand for the answer of a node whose process does not run, or is paused.
+// Placeholder replies for nodes that cannot respond.
 const (
-	noAnswer = "no answer: the process does not run\r\n"
-	paused   = "no answer: the process is paused\r\n"
+	noAnswer = "no reply: the process is not running\r\n"
+	paused   = "no reply: the process is paused\r\n"
 )
 
-// dumpUntil runs to an instant, and sends the introspection commands that are due before.
+// dumpUntil advances the simulation to end, sending each pending dump at its scheduled
+// time.
 func (cl *Cluster) dumpUntil(end sim.Time) {
 	for len(cl.asking) > 0 && cl.asking[0].At <= end {
 		d := cl.asking[0]
@@ -46,21 +47,22 @@ func (cl *Cluster) dumpUntil(end sim.Time) {
 	cl.Sched.Run(end)
 }
 
-// inOrder returns dumps by their instants.
+// sortedByTime returns a copy of dumps sorted by time.
 func inOrder(dumps []Dump) []Dump {
 	dumps = slices.Clone(dumps)
 	slices.SortStableFunc(dumps, func(a, b Dump) int { return cmp.Compare(a.At, b.At) })
 	return dumps
 }
 
-// neverAsked answers the dumps that are due after the end of the run.
+// recordUnsentDumps records a placeholder reply for each dump scheduled after the end of
+// the run.
 func (cl *Cluster) neverAsked() {
 	for _, d := range cl.asking {
-		cl.Dumped = append(cl.Dumped, Dumped{Dump: d, Name: "nobody", Text: "no answer: the run is over by then\r\n"})
+		cl.Dumped = append(cl.Dumped, Dumped{Dump: d, Name: "(none)", Text: "no reply: the run has already ended\r\n"})
 	}
 }
 
-// dump sends an introspection command to its nodes.
+// dump sends d to the nodes it selects and records their replies.
 func (cl *Cluster) dump(d Dump) {
 	ids := cl.where.NodesAt([]fault.Place{d.Node})
 	for _, id := range ids {
@@ -73,6 +75,6 @@ func (cl *Cluster) dump(d Dump) {
 		cl.Dumped = append(cl.Dumped, Dumped{Dump: d, Name: cl.NodeName(id), Text: text})
 	}
 	if len(ids) == 0 {
-		cl.Dumped = append(cl.Dumped, Dumped{Dump: d, Name: "nobody", Text: "no answer: there is no such node\r\n"})
+		cl.Dumped = append(cl.Dumped, Dumped{Dump: d, Name: "(none)", Text: "no reply: no such node\r\n"})
 	}
 }

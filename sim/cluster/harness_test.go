@@ -21,10 +21,11 @@ import (
 	"hotslot/workloads"
 )
 
-// oneWay is how long the network takes in these tests, each way.
+// oneWay is the default one-way network latency in these tests.
 const oneWay = 100 * time.Microsecond
 
-// setup returns a run of some workloads on a cluster of round-100k nodes, without a control plane.
+// workloadConfig returns a configuration that runs specs against nodes with the
+// round-100k cost profile and no gossip.
 func setup(tb testing.TB, primaries int, specs ...workloads.Spec) Config {
 	tb.Helper()
 	costs, _, _ := cost.Profile("round-100k")
@@ -52,7 +53,8 @@ func setup(tb testing.TB, primaries int, specs ...workloads.Spec) Config {
 	return c
 }
 
-// redis returns a run of redis-server 7 with all its timers, and of keys of 100 bytes that nobody asks for.
+// redisConfig returns a configuration for Redis 7 with gossip and timers enabled. It has
+// the given number of 100-byte keys and no workload.
 func redis(shape client.Shape, keys int, duration time.Duration) Config {
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	c := Config{
@@ -72,14 +74,16 @@ func redis(shape client.Shape, keys int, duration time.Duration) Config {
 
 func slotOfKey(key wire.Key) slots.Slot { return slots.Slot(sim.Mix(uint64(key)) % slots.Count) }
 
-// controlled returns a run of three primaries with a replica each, on which nothing is asked for.
+// idleConfig returns a configuration with three primaries, one replica each, and no
+// workload.
 func controlled(seed uint64, timeout, duration time.Duration) Config {
 	c := redis(client.Shape{Primaries: 3, Replicas: 1}, 1, duration)
 	c.Seed, c.Version, c.Control.NodeTimeout, c.Node.ReplDisklessSyncDelay = seed, "redis-7.0", timeout, 0
 	return c
 }
 
-// A source is operations as a function sets them: each asks for key 0 unless it says something else.
+// funcSource generates operations by calling set. Each operation uses key 0 unless set
+// changes it.
 type source struct {
 	load int
 	set  func(n uint64, op *wire.Op)
@@ -93,23 +97,24 @@ func (s source) Op(n uint64, op *wire.Op) {
 	}
 }
 
-// Keys returns the keys of an operation that has two.
+// Keys returns keys 0 and 1, which every multi-key operation uses.
 func (source) Keys(_ wire.Op, keys []wire.KeyRef) []wire.KeyRef {
 	return append(keys, wire.KeyRef{Key: 0}, wire.KeyRef{Key: 1})
 }
 
-// ask has so many workers carry out the operations that a function sets, with a pause between two.
+// addClosedLoop adds a closed-loop workload whose operations are filled in by set. Each
+// worker pauses for think between operations.
 func ask(c *Config, workers int, think time.Duration, set func(n uint64, op *wire.Op)) {
 	c.Demands = append(c.Demands, client.Demand{Number: len(c.Demands), Source: source{len(c.Demands), set},
 		Workers: workers, Think: sim.Constant(think)})
 }
 
-// arrivals are instants at which operations begin.
+// arrivalFunc adapts a function to the interface of an arrival process.
 type arrivals func() sim.Time
 
 func (next arrivals) Next() sim.Time { return next() }
 
-// askEvery has somebody send a command with a key every so often, from the first second on.
+// addPeriodic adds a workload that sends command for key once every gap, starting at 1s.
 func askEvery(c *Config, gap time.Duration, command wire.Command, key wire.Key, bytes uint32) {
 	at, slot := sim.Time(time.Second).Add(-gap), c.Keys.SlotOf(key)
 	c.Demands = append(c.Demands, client.Demand{Number: len(c.Demands),
@@ -119,12 +124,13 @@ func askEvery(c *Config, gap time.Duration, command wire.Command, key wire.Key, 
 		Arrivals: arrivals(func() sim.Time { at = at.Add(gap); return at })})
 }
 
-// at returns when an event happens, in seconds.
+// at returns an event time of s seconds.
 func at(s float64) fault.When { return fault.When{At: sim.Time(s * 1e9)} }
 
 func place(kind fault.PlaceKind, i int) []fault.Place { return []fault.Place{{Kind: kind, I: i}} }
 
-// run runs a cluster to its end, where it is checked.
+// run runs cl to completion and fails the test on any error, including a violated
+// invariant.
 func run(tb testing.TB, cl *Cluster) {
 	tb.Helper()
 	if err := cl.Run(context.Background()); err != nil {
@@ -132,17 +138,19 @@ func run(tb testing.TB, cl *Cluster) {
 	}
 }
 
-// first returns when the first event of a kind is, from an instant on.
+// firstEventTime returns the time of the first event of the given kind at or after from.
+// It fails the test if there is none.
 func first(tb testing.TB, cl *Cluster, kind wire.EventKind, from sim.Time) sim.Time {
 	tb.Helper()
 	e, ok := cl.Timeline.First(kind, from)
 	if !ok {
-		tb.Fatalf("no %v", kind)
+		tb.Fatalf("no %v event in the timeline", kind)
 	}
 	return e.At
 }
 
-// count returns how often something happened, with a reason if one is given.
+// countEvents returns the number of events of the given kind. Unless reason is
+// wire.NoReason, it counts only events with that reason.
 func count(t *checker.Timeline, kind wire.EventKind, why wire.Reason) (n int) {
 	for _, e := range t.Events {
 		if e.Kind == kind && (why == wire.NoReason || e.Reason == why) {
@@ -152,28 +160,29 @@ func count(t *checker.Timeline, kind wire.EventKind, why wire.Reason) (n int) {
 	return n
 }
 
-// A connection is a client that sends commands one by one, and notes their answers.
+// A rawClient sends individual commands and records the status and arrival time of each
+// reply.
 type connection struct {
 	*Cluster
 	verdicts []wire.Verdict
 	at       []sim.Time
 }
 
-// connect puts a connection in the place of a cluster's clients.
+// connect replaces cl's clients with a rawClient.
 func connect(cl *Cluster) *connection {
 	c := &connection{Cluster: cl}
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), c)
 	return c
 }
 
-// send sends a command with key 0 to a node.
+// send sends a command for key 0 to the given node.
 func (c *connection) send(at sim.Time, to sim.ActorID, command wire.Command) {
 	ref, m := c.Sched.New()
 	*m = wire.Message{Command: command, Keys: 1, Value: 100}
 	c.Net.ToNode(at, to, ref, m)
 }
 
-// Early notes an answer.
+// Early records a reply.
 func (c *connection) Early(at sim.Time, m *wire.Message) bool {
 	c.verdicts, c.at = append(c.verdicts, m.Verdict), append(c.at, at)
 	return true

@@ -15,8 +15,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// full returns a run whose nodes have room for so many bytes, while clients change keys with all commands that matter
-// to memory.
+// maxmemoryConfig returns a configuration with the given maxmemory and policy. Its
+// clients send a mix of commands that create, read, modify, expire and delete keys.
 func full(policy string, keys, workers int, maxmemory int64) Config {
 	c := redis(client.Shape{Primaries: 2, Replicas: 1}, keys, time.Second)
 	c.Node.Memory, c.Node.Maxmemory, c.Node.MaxmemoryPolicy = schema.Default[keyspace.Memory](), maxmemory, policy
@@ -30,8 +30,9 @@ func full(policy string, keys, workers int, maxmemory int64) Config {
 	return c
 }
 
-// Whatever clients do, a node holds no more than it may and one key, and what it says that it
-// holds is what its keys take. With a policy no write is refused.
+// A node may exceed maxmemory by at most one key, and its reported memory usage must
+// match its keys. Writes fail only under noeviction and, because too few keys have a TTL,
+// the volatile policies.
 func TestMemoryHasALimit(t *testing.T) {
 	for _, policy := range keyspace.Policies() {
 		cl := New(full(policy, 3000, 20, 100_000))
@@ -39,32 +40,33 @@ func TestMemoryHasALimit(t *testing.T) {
 		refused := cl.Recorders[0].Measured.Failed[wire.OutOfMemory]
 		volatile := policy[:3] == "vol" || policy == "noeviction"
 		if (refused > 0) != volatile {
-			t.Errorf("%s: %d writes were refused", policy, refused)
+			t.Errorf("%s: unexpected number of rejected writes: %d", policy, refused)
 		}
 		for i, n := range cl.Nodes {
-			const each = 216 // a value of 100 bytes, with its key
+			const each = 216 // bytes per 100-byte value, including its key
 			count, held := n.DB().UsedMemory()
 			held -= n.DB().TableBytes()
 			if held > 100_000+each || held != int64(count)*each || count < 300 {
-				t.Errorf("%s: node %d has %d keys that take %d bytes", policy, i, count, held)
+				t.Errorf("%s: node %d: unexpected usage: %d keys in %d bytes", policy, i, count, held)
 			}
 		}
 		if evicted := cl.Nodes[0].Usage().Evictions.Count; (evicted > 0) == volatile {
-			t.Errorf("%s: %d keys were given up", policy, evicted)
+			t.Errorf("%s: unexpected number of evictions: %d", policy, evicted)
 		}
 	}
 }
 
-// A value for which many keys have to go keeps each command waiting for as long as
-// maxmemory-eviction-tenacity lets it: half a millisecond by default, of which a turn with five
-// commands has some, and until there is room where that is 100, or the version has no such limit.
+// When a large value forces many evictions, maxmemory-eviction-tenacity limits how long
+// each command spends evicting: 0.5ms by default. With a tenacity of 100, or before Redis
+// 6.2, the server blocks until it has freed enough memory.
 func TestEvictionTenacity(t *testing.T) {
 	for _, x := range []struct {
 		version  string
 		tenacity int
 		whole    bool
 	}{{"redis-6.0", 10, true}, {"redis-6.2", 10, false}, {"redis-7.2", 10, false}, {"redis-7.2", 100, true}} {
-		// Only small values have a TTL: if the large one were evicted, there would be room at once.
+		// Only small values have a TTL, since evicting the large one would free enough
+		// memory at once.
 		c := full("volatile-random", 100_000, 5, 20<<20)
 		c.Keys.ExpireAt = slices.Repeat([]sim.Time{sim.Time(time.Hour)}, c.Keys.Count)
 		c.Version, c.Shape, c.Node.EvictionTenacity = x.version, client.Shape{Primaries: 1}, x.tenacity
@@ -73,19 +75,20 @@ func TestEvictionTenacity(t *testing.T) {
 		cl := New(c)
 		run(t, cl)
 		if evicted := cl.Nodes[0].Usage().Evictions.Count; evicted < 20_000 {
-			t.Errorf("%d keys were given up", evicted)
+			t.Errorf("evicted %d keys, want at least 20000", evicted)
 		}
-		// Some 40,000 keys take 1.4 µs each.
+		// Evicting about 40,000 keys takes 1.4 µs per key.
 		wait := cl.Recorders[0].Latency.Max()
 		if x.whole && wait < 40*time.Millisecond || !x.whole && wait > 5*time.Millisecond {
-			t.Errorf("%s with a tenacity of %d: others wait for %v", x.version, x.tenacity, wait)
+			t.Errorf("%s, tenacity %d: unexpected max latency %v", x.version, x.tenacity, wait)
 		}
 	}
 }
 
-// Slots move between nodes whose memory is full. Where keys may go, both give up some, hold no more than they may, and
-// nothing that a client has written is lost but by that. Where none may, the target refuses them as redis-server does:
-// MIGRATE says so, and an export of Valkey fails, while Redis lets an import through.
+// This test migrates slots between nodes that are at maxmemory. With an eviction policy,
+// both nodes stay within the limit and lose keys only to eviction. With noeviction,
+// MIGRATE returns an OOM error and a Valkey atomic migration fails, but a Redis atomic
+// import is allowed to exceed the limit.
 func TestSlotsMoveWhereMemoryIsFull(t *testing.T) {
 	for _, x := range []struct {
 		version, policy string
@@ -108,20 +111,20 @@ func TestSlotsMoveWhereMemoryIsFull(t *testing.T) {
 		run(t, cl)
 		g := cl.Operator.Migrations()[0]
 		if fails := g.Moved < g.Slots; fails != x.fails || !fails && g.Keys == 0 {
-			t.Errorf("%s, %s: %d slots and %d keys have moved, %+v", x.version, x.policy, g.Moved, g.Keys, g.Failed)
+			t.Errorf("%s, %s: unexpected outcome: moved %d slots and %d keys, failure %+v", x.version, x.policy, g.Moved, g.Keys, g.Failed)
 		}
 		if a := g.Failed; x.fails && !x.atomic && (!a.Remote || a.Verdict != wire.OutOfMemory) ||
 			x.fails && x.atomic && g.Reason != wire.NoMemory {
-			t.Errorf("%s, %s: it fails with %+v, %v", x.version, x.policy, a, g.Reason)
+			t.Errorf("%s, %s: failed with %+v and reason %v, want out of memory", x.version, x.policy, a, g.Reason)
 		}
 		for i, n := range cl.Nodes[:2] {
 			exceeds := x.version == "redis-8.4" && x.policy == "noeviction"
 			if _, held := n.DB().UsedMemory(); held > c.Node.Maxmemory+300 && !exceeds {
-				t.Errorf("%s, %s: node %d holds %d bytes", x.version, x.policy, i, held)
+				t.Errorf("%s, %s: node %d uses %d bytes, which exceeds maxmemory", x.version, x.policy, i, held)
 			}
 		}
 		if l := cl.History; l.LostWrites > 0 || cl.Places().Missing > 0 {
-			t.Errorf("%s, %s: %d writes are lost, %+v", x.version, x.policy, l.LostWrites, cl.Places())
+			t.Errorf("%s, %s: got %d lost writes and key state %+v, want no losses", x.version, x.policy, l.LostWrites, cl.Places())
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"hotslot/workloads"
 )
 
-// pods returns a proxy whose workers need so long for a request.
+// addProxy configures a proxy whose workers use the given CPU time per request.
 func pods(c *Config, number, workers int, work time.Duration) *proxy.Config {
 	c.Proxy = proxy.Config{Pods: number, Workers: workers, Time: sim.Constant(work), Hop: sim.Constant(100 * time.Microsecond),
 		Assign: proxy.Even, Config: c.Client}
@@ -25,13 +25,14 @@ func pods(c *Config, number, workers int, work time.Duration) *proxy.Config {
 	return &c.Proxy
 }
 
-// A request costs its worker half of its time for each of the two sockets. Asked for more than they can do, workers do
-// what they can: 1/time each, or each core, however they share them; and with an answer of their own, twice that.
+// A saturated proxy serves 1/t requests per second per worker, or per core if there are
+// fewer cores, where t is the CPU time per request. Half of t is spent on each side of
+// the proxy, so serving from the proxy's cache doubles the throughput.
 func TestProxyCapacity(t *testing.T) {
 	for _, test := range []struct {
 		workers, cpus int
 		cached        bool
-		want          float64 // requests at a time
+		want          float64 // throughput, in multiples of 1/t
 	}{{1, 0, false, 1}, {4, 0, false, 4}, {4, 8, false, 4}, {16, 4, false, 4}, {1, 0, true, 2}} {
 		cl := fronted(t, workloads.Spec{Count: 100, Rate: 300_000, Mix: gets}, 1, 300*time.Millisecond,
 			func(c *Config) {
@@ -45,13 +46,13 @@ func TestProxyCapacity(t *testing.T) {
 		r := cl.Recorders[0]
 		got, want := float64(r.Latency.Count())/0.3, test.want/50e-6
 		if math.Abs(got-want) > 0.01*want {
-			t.Errorf("%+v: %.0f requests a second, want %.0f", test, got, want)
+			t.Errorf("%+v: %.0f ops/s, want %.0f", test, got, want)
 		}
 	}
 }
 
-// With answers of its own a worker is one server with a constant time and Poisson arrivals: a
-// request waits for rho/(2(1-rho)) of a service time on average (Pollaczek-Khinchine).
+// A worker that serves everything from its cache is an M/D/1 queue, so the mean wait is
+// ρ/(2(1-ρ)) service times (Pollaczek-Khinchine).
 func TestProxyWaits(t *testing.T) {
 	const service = 25 * time.Microsecond
 	for _, load := range []float64{0.1, 0.5, 0.7} {
@@ -65,13 +66,13 @@ func TestProxyWaits(t *testing.T) {
 		got := h.Sum().Proxy.Seconds() / float64(h.Count()) / service.Seconds()
 		want := 1 + load/(2*(1-load))
 		if math.Abs(got-want) > 0.02*want {
-			t.Errorf("at a load of %v a request takes %.3f services, want %.3f", load, got, want)
+			t.Errorf("utilization %v: mean time in the proxy = %.3f service times, want %.3f", load, got, want)
 		}
 	}
 }
 
-// A proxy that takes no time, next to its applications, changes nothing: each operation has
-// the luck on the network that it has without.
+// A proxy with no CPU cost and no added latency must not change the results: each
+// operation draws the same network latency as without it.
 func TestProxyKeepsRandomNumbers(t *testing.T) {
 	latencies := func(set func(*Config)) string {
 		cl := fronted(t, workloads.Spec{Count: 100, Rate: 200, Mix: gets}, 1, 2*time.Second, func(c *Config) {
@@ -89,11 +90,12 @@ func TestProxyKeepsRandomNumbers(t *testing.T) {
 	direct := latencies(func(*Config) {})
 	behind := latencies(func(c *Config) { pods(c, 2, 3, 0).Hop = sim.Constant(0) })
 	if direct != behind {
-		t.Errorf("latencies are\n%s\nwithout a proxy, and with one\n%s", direct, behind)
+		t.Errorf("latency quantiles differ\nwithout proxy: %s\nwith proxy:    %s", direct, behind)
 	}
 }
 
-// Requests with keys of several slots go to the proxy as they are, and become a command for each slot there.
+// Multi-slot requests reach the proxy whole, and the proxy splits them into one command
+// per slot.
 func TestProxySplits(t *testing.T) {
 	batches := workloads.Spec{Kind: "batch", Count: 10_000, Size: 20, Rate: 100, Command: "mget", Order: "random"}
 	cl := fronted(t, batches, 1, time.Second, func(c *Config) {
@@ -109,15 +111,16 @@ func TestProxySplits(t *testing.T) {
 	run(t, cl)
 	r := cl.Recorders[0]
 	if per := float64(r.Measured.Commands[wire.ReadOp]) / float64(r.Latency.Count()); per < 19.5 || per > 20 {
-		t.Errorf("an operation on 20 keys costs %v commands", per)
+		t.Errorf("got %v commands per 20-key operation, want 19.5 to 20", per)
 	}
 	if asked < int(r.Done) || r.Failed != [wire.Verdicts]uint64{} {
-		t.Errorf("%d requests of several keys reached the proxy, for %d operations; errors: %v", asked, r.Done,
+		t.Errorf("proxy received %d multi-key requests for %d operations, errors %v; want one each and no errors", asked, r.Done,
 			r.Failed)
 	}
 }
 
-// When a pod crashes its applications learn it at once, and go on with the next process.
+// When a proxy pod crashes, its in-flight requests fail immediately, and later requests
+// succeed.
 func TestProxyCrash(t *testing.T) {
 	cl := fronted(t, workloads.Spec{Count: 100, Rate: 20_000, Mix: gets}, 1, time.Second, func(c *Config) {
 		pods(c, 2, 2, 20*time.Microsecond)
@@ -125,19 +128,20 @@ func TestProxyCrash(t *testing.T) {
 		c.Keys.Values, c.Keys.SlotBytes = make([]uint32, c.Keys.Count), make([]int64, slots.Count)
 	})
 	run(t, cl)
-	// 20,000 a second for 1.3 ms and more, of which half are in that pod.
+	// At 20k ops/s and about 1.3ms each, 26 operations are in flight, half of them in the
+	// crashed pod.
 	r := cl.Recorders[0]
 	if broken := r.Failed[wire.Connection]; broken < 8 || broken > 25 {
-		t.Errorf("%d operations failed with the pod", broken)
+		t.Errorf("%d operations failed in the crash, want 8 to 25", broken)
 	}
 	if r.InFlight() > 60 {
-		t.Errorf("%d operations are under way at the end", r.InFlight())
+		t.Errorf("%d operations in flight at the end, want at most 60", r.InFlight())
 	}
 }
 
-// Replies leave a proxy in the order of the requests on their connection. So where applications
-// share connections, a node that hangs holds up what is for the others, until the proxy gives up on
-// it (envoy#36962); a request with a connection of its own notices nothing.
+// A proxy replies in request order on each connection. On a shared connection, a frozen
+// node therefore delays replies from healthy nodes until the proxy times out
+// (envoy#36962). Requests on dedicated connections are unaffected.
 func TestProxyKeepsOrder(t *testing.T) {
 	const patience, half = 200 * time.Millisecond, 500 * time.Millisecond
 	for _, shared := range []bool{false, true} {
@@ -151,16 +155,17 @@ func TestProxyKeepsOrder(t *testing.T) {
 		r := cl.Recorders[0]
 		slow, most := r.Latency.Quantile(0.9), r.Latency.Max()
 		if shared != (slow > patience/2) || shared != (most > patience/2) || most > patience+5*time.Millisecond {
-			t.Errorf("shared connections: %v; a tenth takes %v and more, up to %v", shared, slow, most)
+			t.Errorf("shared=%v: unexpected latency: P90 %v, max %v", shared, slow, most)
 		}
 		if r.Failed[wire.Timeout] == 0 {
-			t.Error("no request to the node that hangs fails")
+			t.Error("no request to the frozen node timed out")
 		}
 	}
 }
 
-// Whatever a proxy is, and happens to it, every operation ends or is under way, in front of it
-// and behind it, copies are given back, and the run is the same each time.
+// With random proxy settings and faults, every operation must be accounted for on both
+// sides of the proxy, records of cached values must not leak, and runs must be
+// deterministic.
 func TestProxySwarm(t *testing.T) {
 	for seed := range uint64(30) {
 		build := func() *Cluster { return proxied(t, seed) }
@@ -173,13 +178,13 @@ func TestProxySwarm(t *testing.T) {
 		open := a.Recorders[0].InFlight() + a.Recorders[0].Late
 		cached := a.Client.LocalCache.Cached() + a.Caller.LocalCache.Cached()
 		if kept := a.History.Kept(); kept < cached || uint64(kept) > uint64(cached)+2*open {
-			t.Errorf("seed %d: %d copies are kept, %d entries and %d operations could keep one", seed, kept, cached,
+			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations", seed, kept, cached,
 				open)
 		}
 	}
 }
 
-// proxied returns a run of the swarm behind a proxy that chance has chosen.
+// randomProxyCluster is like randomCacheCluster but adds a randomly configured proxy.
 func proxied(t *testing.T, seed uint64) *Cluster {
 	draws := sim.NewStream(seed, "test/proxy")
 	n := uint64(0)

@@ -12,9 +12,9 @@ import (
 	"hotslot/workloads"
 )
 
-// What is published about failovers, against runs of the simulator.
+// The tests in this file compare the simulator with published failover behavior.
 
-// published is a run of primaries with replicas under the rules of a version.
+// runIdle runs a cluster without a workload through the given events.
 func published(tb testing.TB, version string, seed uint64, primaries, replicas int, timeout,
 	duration time.Duration, events ...fault.Event) *Cluster {
 
@@ -27,13 +27,15 @@ func published(tb testing.TB, version string, seed uint64, primaries, replicas i
 	return cl
 }
 
-// loses has something happen to a primary, at an instant from 3 to 4 s.
+// primaryFault returns an event that hits the given primary at a random time between 3s
+// and 4s.
 func loses(do fault.Do, primary int) fault.Event {
 	return fault.Event{Name: "loss", Do: do, Nodes: []fault.Place{{Kind: fault.AtPrimary, I: primary}},
 		When: fault.When{At: sim.Time(3 * time.Second), Until: sim.Time(4 * time.Second)}}
 }
 
-// lastOf returns the time from the loss to the last event of a kind at nodes, and how many of them there are.
+// lastEvent considers the events of the given kind on nodes that satisfy match. It
+// returns the time from the fault to the last of them, and their number.
 func lastOf(cl *Cluster, kind wire.EventKind, at func(slots.Owner) bool) (last time.Duration, n int) {
 	for _, e := range cl.Timeline.Events {
 		if e.Kind == kind && at(e.Node) {
@@ -43,9 +45,9 @@ func lastOf(cl *Cluster, kind wire.EventKind, at func(slots.Owner) bool) (last t
 	return last, n
 }
 
-// An election is delayed by 500 ms, by up to 500 ms at random, and by a second for each rank
-// (clusterHandleSlaveFailover). In Valkey 9 the 500 ms are at most a thirtieth of the node timeout (pull request 2449).
-// It starts at the first tick after that.
+// A replica delays its election by 500ms, plus up to 500ms at random, plus 1s per rank
+// (clusterHandleSlaveFailover). Valkey 9 caps the 500ms at 1/30 of the node timeout (pull
+// request 2449). The election starts on the first cron tick after the delay.
 func TestPublishedElectionDelay(t *testing.T) {
 	const ms = time.Millisecond
 	ranks := 0
@@ -68,7 +70,7 @@ func TestPublishedElectionDelay(t *testing.T) {
 				case wire.EventElectionScheduled:
 					drawn := time.Duration(e.A)*ms - time.Duration(e.B)*2*v.fixed
 					if drawn < v.fixed || drawn >= 2*v.fixed || e.C == 0 {
-						t.Errorf("%s, %v, seed %d: %d ms, rank %d, offset %d",
+						t.Errorf("%s, %v, seed %d: unexpected election delay of %d ms at rank %d, offset %d",
 							v.version, v.timeout, seed, e.A, e.B, e.C)
 					}
 					scheduled, latest = scheduled+1, max(latest, drawn)
@@ -79,23 +81,25 @@ func TestPublishedElectionDelay(t *testing.T) {
 					ranks += int(e.B)
 				case wire.EventElectionStarted:
 					if late := e.At.Sub(due[e.Node]); late < -ms || late > 110*ms {
-						t.Errorf("%s, %v, seed %d: it starts %v late", v.version, v.timeout, seed, late)
+						t.Errorf("%s, %v, seed %d: election started %v late, want at most one cron tick", v.version, v.timeout, seed, late)
 					}
 				}
 			}
 		}
 		if scheduled < 15 || latest < v.fixed*17/10 {
-			t.Errorf("%s, %v: %d elections, the latest after %v", v.version, v.timeout, scheduled, latest)
+			t.Errorf("%s, %v: got %d elections with max delay %v; want at least 15, spread over the delay range", v.version, v.timeout, scheduled, latest)
 		}
 	}
 	if ranks < 20 {
-		t.Errorf("ranks add up to %d", ranks)
+		t.Errorf("sum of ranks = %d, want at least 20", ranks)
 	}
 }
 
-// 48 primaries with a replica each and a node timeout of 5 s, third release candidate of Redis 3.0: primaries needed 9
-// s to take a node for failed, replicas 11 s (issue 2336). The report does not say how the node was lost; here its host
-// is gone. A killed process is noticed a second earlier, since all nodes ping it when their connections are reset.
+// Redis issue 2336 reports that with 48 primaries, one replica each and a 5s node
+// timeout, Redis 3.0 RC3 took 9s to mark a node as FAIL on primaries and 11s on replicas.
+// The report does not say how the node failed, so this test crashes its host. A killed
+// process would be detected a second sooner, because every node pings it when its
+// connections are reset.
 func TestPublishedDetectionOf96Nodes(t *testing.T) {
 	const primaries = 48
 	for seed := range uint64(3) {
@@ -103,7 +107,7 @@ func TestPublishedDetectionOf96Nodes(t *testing.T) {
 		within := func(who string, published time.Duration, count int, in func(slots.Owner) bool) {
 			got, n := lastOf(cl, wire.EventFAIL, in)
 			if n != count || got < published*3/4 || got > published*5/4 {
-				t.Errorf("seed %d: %d %s know it after %v", seed, n, who, got)
+				t.Errorf("seed %d: %d %s marked the node as FAIL within %v; want all, in the published time ± 25%%", seed, n, who, got)
 			}
 		}
 		within("primaries", 9*time.Second, primaries-1, func(n slots.Owner) bool { return n < primaries })
@@ -111,9 +115,10 @@ func TestPublishedDetectionOf96Nodes(t *testing.T) {
 	}
 }
 
-// The same cluster with a node timeout of 15 s and the first release candidate, which told of three nodes in each
-// message: a suspicion never became a failure, as reports are forgotten after 30 s (issue 2285). With a tenth of the
-// nodes, and a bias to those that are suspected, it does.
+// Redis issue 2285 reports that in a 96-node cluster with a 15s node timeout, PFAIL never
+// became FAIL under Redis 3.0 RC1. That version gossiped about only three nodes per
+// message, so failure reports expired (after 30s) before reaching a majority. Redis 3.0
+// fixed this by gossiping about 10% of the nodes and favoring suspected ones.
 func TestPublishedSuspicionsForgotten(t *testing.T) {
 	for version, most := range map[string]bool{"redis-3.0rc1": false, "redis-3.0": true} {
 		const seeds = 3
@@ -124,18 +129,19 @@ func TestPublishedSuspicionsForgotten(t *testing.T) {
 				failed++
 			}
 			if _, n := lastOf(cl, wire.EventPFAIL, func(slots.Owner) bool { return true }); n < 95 {
-				t.Errorf("%s, seed %d: only %d nodes suspect it", version, seed, n)
+				t.Errorf("%s, seed %d: %d PFAIL events, want at least 95", version, seed, n)
 			}
 		}
 		if most != (2*failed > seeds) {
-			t.Errorf("%s: taken for failed in %d of %d runs", version, failed, seeds)
+			t.Errorf("%s: unexpected result: FAIL reached in %d of %d runs", version, failed, seeds)
 		}
 	}
 }
 
-// A replica that knows of the majority's suspicions before the primaries do, and keeps that to itself, is refused their
-// votes: the outage takes 150 s with a node timeout of 30 s, as 30 s go by until the suspicion and 120 s until the next
-// attempt (issue 7395). What the survivors tell each other takes 3 s here.
+// In Redis issue 7395, a replica marks its primary as FAIL before the other primaries do
+// and does not broadcast it, so they deny its vote request. With a 30s node timeout, the
+// outage lasts 150s: 30s to detect the failure and 120s until the next election. This
+// test adds 3s of bus latency between the surviving primaries to trigger the race.
 func TestPublishedReplicaAsksTooEarly(t *testing.T) {
 	const seeds = 10
 	far := fault.Event{Name: "far", Do: fault.DoLink, Nodes: place(fault.AtPrimary, 1),
@@ -150,17 +156,18 @@ func TestPublishedReplicaAsksTooEarly(t *testing.T) {
 		refused++
 		won := first(t, cl, wire.EventElectionWon, 0).Sub(cl.Timeline.Began[0])
 		if e.Reason != wire.PrimaryUp || won < 150*time.Second || won > 172*time.Second {
-			t.Errorf("seed %d: a vote is refused (%v), and one is won after %v", seed, e.Reason, won)
+			t.Errorf("seed %d: vote denied (%v), election won after %v; want denial for a live primary and 150s to 172s", seed, e.Reason, won)
 		}
 	}
 	if 2*refused < seeds {
-		t.Errorf("refused in %d of %d runs", refused, seeds)
+		t.Errorf("vote denied in %d of %d runs, want at least half", refused, seeds)
 	}
 }
 
-// Of two primaries with the same slots and the same configuration epoch the one
-// whose id is smaller takes the next epoch, and with it the slots; the other one
-// becomes its replica, whatever data it has (clusterHandleConfigEpochCollision).
+// When two primaries claim the same slots with the same config epoch, the one with the
+// smaller node ID takes a new epoch and wins the slots
+// (clusterHandleConfigEpochCollision). The other becomes its replica, regardless of its
+// data.
 func TestPublishedEqualEpochs(t *testing.T) {
 	smaller := [2]int{}
 	for seed := range uint64(10) {
@@ -178,14 +185,14 @@ func TestPublishedEqualEpochs(t *testing.T) {
 		}
 		e, ok := cl.Timeline.First(wire.EventEpochCollision, 0)
 		if !ok || e.Node != promoted || e.A != 4 || e.At > sim.Time(9500*time.Millisecond) {
-			t.Errorf("seed %d: node %d takes epoch %d at %v", seed, e.Node, e.A, e.At)
+			t.Errorf("seed %d: node %d took epoch %d at %v; want the smaller ID to take epoch 4 by 9.5s", seed, e.Node, e.A, e.At)
 		}
 		if cl.Nodes[loser].PrimaryOf() != promoted {
-			t.Errorf("seed %d: node %d follows node %d", seed, loser, cl.Nodes[loser].PrimaryOf())
+			t.Errorf("seed %d: node %d replicates node %d, want the winner", seed, loser, cl.Nodes[loser].PrimaryOf())
 		}
 		for i, n := range cl.Nodes {
 			if n.View()[5461] != promoted {
-				t.Errorf("seed %d: node %d takes node %d for the owner", seed, i, n.View()[5461])
+				t.Errorf("seed %d: node %d sees node %d as the slot owner, want the winner", seed, i, n.View()[5461])
 			}
 		}
 	}
@@ -194,13 +201,15 @@ func TestPublishedEqualEpochs(t *testing.T) {
 	}
 }
 
-// id returns a node's id, as CLUSTER NODES writes it.
+// nodeID returns a node's ID as shown by CLUSTER NODES.
 func id(cl *Cluster, node int) string {
 	return fmt.Sprintf("%x", cl.Nodes[0].Shared().Gossip.Names[node].ID)
 }
 
-// A program writes all the time while a primary dies: what fails is its rate times the outage, and of what was
-// acknowledged next to nothing is lost (consistency-test.rb of the cluster tutorial).
+// This test mirrors consistency-test.rb from the Redis Cluster tutorial, in which a
+// client writes continuously while a primary is killed. The number of failed writes is
+// the write rate to the affected slots times the outage, and almost no acknowledged
+// writes are lost.
 func TestPublishedConsistency(t *testing.T) {
 	const rate = 3000
 	for seed := range uint64(5) {
@@ -218,7 +227,7 @@ func TestPublishedConsistency(t *testing.T) {
 		}
 		want := rate * cl.Outage.SlotTime.Seconds() / slots.Count
 		if got := float64(failed); got < 0.95*want || got > 1.05*want || cl.History.LostWrites > 2 {
-			t.Errorf("seed %d: %.0f writes fail, where slots are out for %.0f, and %d are lost", seed, got, want,
+			t.Errorf("seed %d: %.0f writes failed, want %.0f ± 5%%; %d lost, want at most 2", seed, got, want,
 				cl.History.LostWrites)
 		}
 	}

@@ -18,21 +18,22 @@ import (
 	"hotslot/workloads"
 )
 
-// long skips a test of millions of operations in short mode, which is for the race
-// detector: a run is one goroutine, and many times slower there.
+// skipIfShort skips tests that simulate millions of operations. Short mode is used with
+// the race detector, which slows them down greatly and has nothing to find in a single
+// goroutine.
 func long(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("millions of operations")
+		t.Skip("skipping in short mode: simulates millions of operations")
 	}
 }
 
-// measured is a row of redis-benchmark against redis-server 7.0.15.
+// A benchmarkRow is one redis-benchmark measurement of redis-server 7.0.15.
 type measured struct {
 	command                  string
 	clients, pipeline, value int
-	least, most              float64 // µs of the server's CPU per command, of two passes
-	best                     float64 // of the pass with the higher throughput: user and system
+	least, most              float64 // server CPU per command in µs, min and max of two passes
+	best                     float64 // user plus system CPU per command in the faster pass
 }
 
 func measurements(t *testing.T) []measured {
@@ -69,7 +70,7 @@ func measurements(t *testing.T) []measured {
 	return all
 }
 
-// cpuPerCommand runs redis-benchmark's load.
+// cpuPerCommand simulates m's workload and returns the server CPU per command in µs.
 func (m measured) cpuPerCommand(t *testing.T) float64 {
 	t.Helper()
 	spec := workloads.Spec{
@@ -89,7 +90,8 @@ func (m measured) cpuPerCommand(t *testing.T) float64 {
 	return float64(l.Busy) / float64(l.Commands) / 1e3
 }
 
-// off returns how far x is from an interval, relative to its nearer end.
+// relativeError returns the signed distance of x from [lo, hi], relative to the nearer
+// bound.
 func off(x, least, most float64) float64 {
 	switch {
 	case x < least:
@@ -100,9 +102,9 @@ func off(x, least, most float64) float64 {
 	return 0
 }
 
-// TestServerCPU holds the profile redis-7.0.15 against measured CPU. The rows that it was fitted to, 50 clients and a
-// single one that sends command by command, must lie between what the two passes gave, or within 15 % of it. The
-// others, and how far a row is from the better pass, are for information.
+// TestServerCPU compares the redis-7.0.15 cost profile with measured CPU usage. The rows
+// it was fitted to (values up to 1000 bytes, with 50 clients or one unpipelined client)
+// must be within 15% of the measured range. Other rows are only logged.
 func TestServerCPU(t *testing.T) {
 	long(t)
 	rows, worst := 0, 0.0
@@ -124,12 +126,13 @@ func TestServerCPU(t *testing.T) {
 		}
 	}
 	if t.Logf("%d rows fitted, the worst is %.0f %% off", rows, 100*worst); rows != 48 {
-		t.Errorf("%d rows were held against the profile, want 48", rows)
+		t.Errorf("compared %d rows with the profile, want 48", rows)
 	}
 }
 
-// TestCapacity saturates a node of round-100k with 50 workers: it answers 100,000 a second, whatever the simple
-// command. A span begins and ends within a turn of at most 50 commands, so 50,000 of them leave room for 0.1 %.
+// TestCapacity checks that a saturated round-100k node serves 100k ops/s for any simple
+// command. The measured period can cut through a cycle of up to 50 commands, which is
+// 0.1% of the 50,000 measured.
 func TestCapacity(t *testing.T) {
 	for _, command := range []string{"get", "set", "incr", "lpush"} {
 		c := setup(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000,
@@ -138,21 +141,22 @@ func TestCapacity(t *testing.T) {
 		cl := New(c)
 		run(t, cl)
 		if n := float64(cl.Nodes[0].Usage().Commands) * 2; math.Abs(n/1e5-1) > 0.001 {
-			t.Errorf("%s: %.0f commands a second, want 100000", command, n)
+			t.Errorf("%s: %.0f ops/s, want 100000", command, n)
 		}
 	}
 }
 
-// TestPublishedTurns holds a run, and the theory of turns, against what an independent program gave for 240,000
-// operations a second on three nodes of 10 µs each and 100 µs of network either way. The tolerances are about twice the
-// standard error of a run of one second, which that was: at a load of 0.8 each of the four rests on few busy periods.
+// TestReferenceLatency compares both the simulator and cycleChain with the results of an
+// independent program, for 240k ops/s on three nodes with 10 µs per command and 100 µs
+// one-way latency. The reference run lasted one second and contained few long busy
+// periods, so the tolerances are about twice its standard error.
 func TestPublishedTurns(t *testing.T) {
 	long(t)
 	cl := New(threePrimaries(t, 4*time.Second, network.Config{OneWay: sim.Constant(oneWay)}))
 	run(t, cl)
 	h := cl.Recorders[0].Latency
 	chain := newTurns(0.8)
-	const delay = service * 0.8 / 2 / (1 - 0.8) * (1 + 2*0.8) / (1 + 0.8) // see TestOpen
+	const delay = service * 0.8 / 2 / (1 - 0.8) * (1 + 2*0.8) / (1 + 0.8) // see TestOpenLoop
 	for _, tt := range []struct {
 		what                    string
 		published               float64 // µs
@@ -172,19 +176,21 @@ func TestPublishedTurns(t *testing.T) {
 	}
 }
 
-// turns is the chain of turns under Poisson arrivals and a constant service time: of n commands, Poisson(ρn) come
-// meanwhile and are the next turn, or one after a pause.
+// cycleChain is a Markov chain over the number of commands per event loop cycle, for
+// Poisson arrivals and a constant service time. During a cycle of n commands, Poisson(ρn)
+// commands arrive and form the next cycle. If none arrive, the server idles and the next
+// cycle has one command.
 type turns struct {
 	rho   float64
-	share []float64 // of turns of n commands
+	share []float64 // stationary probability of a cycle with n commands
 }
 
-const turnMax = 400 // far beyond what occurs at the loads here
+const turnMax = 400 // far above any cycle size at the tested loads
 
 func newTurns(rho float64) turns {
 	c := turns{rho, make([]float64, turnMax)}
 	c.share[1] = 1
-	for range 200 { // ρ^200 of the beginning is left
+	for range 200 { // the initial state decays as ρ^200
 		next := make([]float64, turnMax)
 		for n, p := range c.share {
 			if p == 0 {
@@ -199,7 +205,7 @@ func newTurns(rho float64) turns {
 	return c
 }
 
-// poisson returns the probabilities of 0, 1, 2, …
+// poisson returns the Poisson probabilities of 0 to maxCycleSize-1 events.
 func poisson(mean float64) []float64 {
 	p := make([]float64, turnMax)
 	p[0] = math.Exp(-mean)
@@ -209,8 +215,9 @@ func poisson(mean float64) []float64 {
 	return p
 }
 
-// longer returns the probability of a stay above x: what is left of the turn that
-// a command meets, uniform, and the turn that it is in.
+// survival returns the probability that a command spends more than x ns at the node. That
+// time is the uniformly distributed remainder of the cycle in progress plus the command's
+// own cycle.
 func (c turns) longer(x float64) float64 {
 	total := 0.0
 	for n, p := range c.share {
@@ -218,7 +225,7 @@ func (c turns) longer(x float64) float64 {
 	}
 	longer := 0.0
 	if x < service {
-		longer = 1 - c.rho // a pause was met
+		longer = 1 - c.rho // the server was idle on arrival
 	}
 	for n, p := range c.share {
 		if p < 1e-12 {
@@ -232,10 +239,11 @@ func (c turns) longer(x float64) float64 {
 	return longer
 }
 
-// closedTurns returns the throughput, per second, by the chain's stationary law:
-// commands in a turn over the length of a turn and of the pause after it.
+// closedLoopThroughput returns the throughput in ops/s predicted by the stationary
+// distribution of cycle sizes: the mean commands per cycle divided by the mean length of
+// a cycle and the idle time after it.
 func closedTurns(workers int) float64 {
-	share := make([]float64, workers+1) // of turns of n commands
+	share := make([]float64, workers+1) // probability of a cycle with n commands
 	share[1] = 1
 	commands, length := 0.0, 0.0
 	for range 2000 {
@@ -254,7 +262,7 @@ func closedTurns(workers int) float64 {
 	return commands / length * 1e9
 }
 
-// binomial returns the probabilities of 0 to n successes.
+// binomial returns the probabilities of 0 to n successes in n trials.
 func binomial(n int, success float64) []float64 {
 	p := make([]float64, n+1)
 	p[0] = 1
@@ -267,8 +275,9 @@ func binomial(n int, success float64) []float64 {
 	return p
 }
 
-// warmRuns are runs that use what there is of the client and the nodes. They
-// begin with a rate higher than the one that they go on with.
+// steadyStateConfigs returns configurations that cover the main client and node code
+// paths. The open-loop ones start at a higher rate, so that buffers reach their final
+// size early.
 func warmRuns(tb testing.TB) map[string]Config {
 	keys := workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 10_000, Rate: 250_000,
 		Steps: []workloads.Step{{At: 200 * time.Millisecond, Rate: 200_000}},
@@ -295,9 +304,9 @@ func warmRuns(tb testing.TB) map[string]Config {
 		"pipelined":    with(keys, func(c *Config) { c.Client.Pipelined, c.Client.Connections = true, 2 }),
 		"timeouts":     with(keys, func(c *Config) { c.Client.Timeout = us(400) }),
 		"replicas":     with(keys, func(c *Config) { c.Shape.Replicas, c.Client.ReadFrom = 1, client.FromAny }),
-		// Redirections leave a node all at once, with their turn, and come to the next
-		// one all at once. At a load of 0.9 that lets turns grow without end, where
-		// first come, first served would be stable; so commands are cheaper here.
+		// Redirects leave a node in a burst at the end of a cycle and reach the next node
+		// together. At 90% utilization, this makes cycles grow without bound even though
+		// a FIFO queue would be stable, so this case uses cheaper commands.
 		"redirections": with(keys, func(c *Config) {
 			c.Client.SlotMap, c.Client.OnMoved = client.SlotMapShifted, client.MovedIgnore
 			c.Costs.Refuse, c.Costs.Commands[wire.GET].Base, c.Costs.Commands[wire.SET].Base = us(1), us(5), us(5)
@@ -307,8 +316,8 @@ func warmRuns(tb testing.TB) map[string]Config {
 	}
 }
 
-// TestLittle holds Little's law on all these runs but those with timeouts: what
-// is given up is under way for a while, and has no latency.
+// TestLittlesLaw checks Little's law. It skips runs with timeouts, because a timed-out
+// operation counts as in flight but records no latency.
 func TestLittle(t *testing.T) {
 	for name, c := range warmRuns(t) {
 		if c.Client.Timeout > 0 {
@@ -323,8 +332,9 @@ func TestLittle(t *testing.T) {
 	}
 }
 
-// TestNoAllocation: a run that is warm allocates nothing. Go counts the allocations of the whole process, and its
-// runtime makes one now and then. So the best of three stretches counts: what operations allocate shows in each.
+// TestNoAllocation checks that a run does not allocate in steady state. The Go runtime
+// occasionally allocates on its own, so the test takes the minimum of three intervals.
+// Per-operation allocations would show up in all three.
 func TestNoAllocation(t *testing.T) {
 	for name, c := range warmRuns(t) {
 		t.Run(name, func(t *testing.T) {
@@ -336,13 +346,13 @@ func TestNoAllocation(t *testing.T) {
 			}
 			allocations := min(stretch(), stretch(), stretch())
 			if n := cl.Recorders[0].Done - before; allocations > 0 || n < 2_000 {
-				t.Errorf("%v allocations in %d operations", allocations, n/6)
+				t.Errorf("got %v allocations in %d operations, want 0", allocations, n/6)
 			}
 		})
 	}
 }
 
-// TestMemoryDoesNotGrow: what a run keeps does not depend on how long it is.
+// TestMemoryDoesNotGrow checks that the heap does not grow with the length of a run.
 func TestMemoryDoesNotGrow(t *testing.T) {
 	long(t)
 	for _, name := range []string{"replicas", "pool, timeout"} {
@@ -359,7 +369,7 @@ func TestMemoryDoesNotGrow(t *testing.T) {
 		first, last := after(time.Second), after(c.Duration)
 		const room = 64 << 10
 		if last > first+room {
-			t.Errorf("%s: %d KiB after a second, %d KiB after five", name, first>>10, last>>10)
+			t.Errorf("%s: heap grew from %d KiB at 1s to %d KiB at 5s, want at most 64 KiB of growth", name, first>>10, last>>10)
 		}
 	}
 }

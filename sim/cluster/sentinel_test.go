@@ -17,7 +17,7 @@ import (
 	"hotslot/workloads"
 )
 
-// watchedRun runs a primary with two replicas and three Sentinels, to which events happen.
+// runSentinels builds and runs the deployment that sentinelConfig describes.
 func watchedRun(t *testing.T, seed uint64, length time.Duration, s sentinel.Config, events ...fault.Event) *Cluster {
 	t.Helper()
 	cl := New(watched(t, seed, length, s, events...))
@@ -27,7 +27,9 @@ func watchedRun(t *testing.T, seed uint64, length time.Duration, s sentinel.Conf
 	return cl
 }
 
-// watched returns what watchedRun runs. Clients read and write, and try again what fails.
+// sentinelConfig returns a configuration with one primary, two replicas and three
+// Sentinels. Clients read and write; their retry and subscription settings vary with the
+// seed.
 func watched(t *testing.T, seed uint64, length time.Duration, s sentinel.Config, events ...fault.Event) Config {
 	t.Helper()
 	c := setup(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "k:%d", Count: 100, Rate: 50, ValueSize: 100,
@@ -48,19 +50,19 @@ func TestSentinelsReplaceThePrimary(t *testing.T) {
 			Nodes: place(fault.AtPrimary, 0), For: 10 * time.Second})
 		promoted := cl.OwnerOf(0)
 		if promoted == 0 || cl.Nodes[0].PrimaryOf() != promoted || !cl.Nodes[promoted].Serving() {
-			t.Errorf("%s: node %d is the primary, and node 0 follows node %d", name, promoted, cl.Nodes[0].PrimaryOf())
+			t.Errorf("%s: primary is node %d and node 0 replicates node %d; want node 0 to replicate a promoted replica", name, promoted, cl.Nodes[0].PrimaryOf())
 		}
 		if n := count(&cl.Timeline, wire.EventSwitchPrimary, 0); n != 3 {
-			t.Errorf("%s: %d Sentinels have switched", name, n)
+			t.Errorf("%s: %d Sentinels switched to the new primary, want 3", name, n)
 		}
 		if cl.Outage.Longest < 2*time.Second || cl.Outage.Longest > 4*time.Second {
-			t.Errorf("%s: nobody was primary for %v", name, cl.Outage.Longest)
+			t.Errorf("%s: longest outage = %v, want 2s to 4s", name, cl.Outage.Longest)
 		}
 	}
 }
 
-// With one Sentinel there is no quorum. With a quorum of one it finds the primary down all
-// the same, but no majority elects it.
+// A lone surviving Sentinel cannot reach the default quorum. With a quorum of one it
+// marks the primary as ODOWN, but still cannot win the majority needed for a failover.
 func TestSentinelsNeedAMajority(t *testing.T) {
 	events := []fault.Event{
 		{Name: "a", When: at(1), Do: fault.DoKill, Nodes: place(fault.AtSentinel, 0)},
@@ -69,12 +71,12 @@ func TestSentinelsNeedAMajority(t *testing.T) {
 	}
 	cl := watchedRun(t, 1, 60*time.Second, sentinel.Config{}, events...)
 	if l := &cl.Timeline; count(l, wire.EventODown, 0) > 0 || count(l, wire.EventSDown, 0) == 0 {
-		t.Error("one Sentinel of three finds the primary down by itself")
+		t.Error("a lone Sentinel must report SDOWN but not ODOWN")
 	}
 	cl = watchedRun(t, 1, 60*time.Second, sentinel.Config{Quorum: 1}, events...)
 	l := &cl.Timeline
 	if n := count(l, wire.EventFailoverAborted, wire.NotElected); n < 3 || count(l, wire.EventBecamePrimary, 0) > 0 {
-		t.Errorf("it has given up %d times", n)
+		t.Errorf("got %d aborted failovers, want at least 3 and no promotion", n)
 	}
 }
 
@@ -83,11 +85,12 @@ func TestSentinelsFindNoReplica(t *testing.T) {
 	cl := watchedRun(t, 1, 20*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(5), Do: fault.DoKill,
 		Nodes: all})
 	if count(&cl.Timeline, wire.EventFailoverAborted, wire.NoGoodReplica) == 0 {
-		t.Error("somebody was promoted")
+		t.Error("failover was not aborted for lack of a replica")
 	}
 }
 
-// A primary that is cut off with a Sentinel stays one until that hears of the other.
+// A primary that is partitioned together with one Sentinel remains a primary until the
+// partition heals.
 func TestSentinelsOnTwoSides(t *testing.T) {
 	cl := watchedRun(t, 1, 200*time.Second, sentinel.Config{}, fault.Event{Name: "cut", When: at(5),
 		Do:    fault.DoPartition,
@@ -95,18 +98,18 @@ func TestSentinelsOnTwoSides(t *testing.T) {
 	primaries := 0
 	for _, e := range cl.Timeline.Events {
 		if e.Kind == wire.EventBecameReplica && e.Node == 0 && e.At < sim.Time(25*time.Second) {
-			t.Errorf("the old primary gives up at %v", e.At)
+			t.Errorf("old primary was demoted at %v, before the partition healed", e.At)
 		}
 		if e.Kind == wire.EventBecamePrimary {
 			primaries++
 		}
 	}
 	if primaries != 1 || cl.OwnerOf(0) == 0 {
-		t.Errorf("%d promotions", primaries)
+		t.Errorf("got %d promotions, want 1 and a new primary", primaries)
 	}
 }
 
-// A Sentinel whose timer has been paused looks on for half a minute.
+// A Sentinel that was frozen enters TILT mode for 30 seconds.
 func TestSentinelTilts(t *testing.T) {
 	cl := watchedRun(t, 1, 60*time.Second, sentinel.Config{},
 		fault.Event{Name: "e", When: at(5), Do: fault.DoFreeze, Nodes: place(fault.AtSentinel, 1),
@@ -115,11 +118,12 @@ func TestSentinelTilts(t *testing.T) {
 	over, ok := cl.Timeline.First(wire.EventTiltOver, 0)
 	if length := over.At.Sub(tilt.At); !ok || tilt.Node != slots.Owner(len(cl.Nodes)+1) ||
 		length < 30*time.Second || length > 31*time.Second {
-		t.Errorf("tilt from %v to %v at node %d", tilt.At, over.At, tilt.Node)
+		t.Errorf("TILT from %v to %v on node %d, want 30s on Sentinel 1", tilt.At, over.At, tilt.Node)
 	}
 }
 
-// Whatever happens, all is well again when it has been over for long.
+// Random sequences of faults must not violate any invariant, including the checks for
+// recovery at the end of the run.
 func TestSentinelsRecover(t *testing.T) {
 	acts := []fault.Do{fault.DoKill, fault.DoLose, fault.DoFreeze, fault.DoPartition, fault.DoRestart, fault.DoSlow,
 		fault.DoCutReplication}
@@ -142,28 +146,29 @@ func TestSentinelsRecover(t *testing.T) {
 	}
 }
 
-// SENTINEL FAILOVER replaces a primary that is well, by the word of one Sentinel alone. The old one
-// takes writes until it is pointed to the new one. It is refused where there is no good replica.
+// SENTINEL FAILOVER replaces a healthy primary without the agreement of other Sentinels.
+// It fails if there is no suitable replica.
 func TestSentinelFailover(t *testing.T) {
 	ask := fault.Event{Name: "e", When: at(5), Do: fault.DoFailover, Nodes: place(fault.AtSentinel, 1)}
 	cl := watchedRun(t, 1, 60*time.Second, sentinel.Config{}, ask)
 	promoted := cl.OwnerOf(0)
 	if promoted == 0 || cl.Nodes[0].PrimaryOf() != promoted || count(&cl.Timeline, wire.EventSDown, 0) > 0 {
-		t.Errorf("node %d is the primary, and node 0 follows node %d", promoted, cl.Nodes[0].PrimaryOf())
+		t.Errorf("primary is node %d and node 0 replicates node %d; want a promoted replica and no SDOWN", promoted, cl.Nodes[0].PrimaryOf())
 	}
 	if n := count(&cl.Timeline, wire.EventTryFailover, 0); n != 1 {
-		t.Errorf("%d failovers were begun", n)
+		t.Errorf("started %d failovers, want 1", n)
 	}
 	cl = watchedRun(t, 1, 20*time.Second, sentinel.Config{}, ask,
 		fault.Event{Name: "f", When: at(1), Do: fault.DoKill, Nodes: []fault.Place{{Kind: fault.AtReplica},
 			{Kind: fault.AtReplica, J: 1}}})
 	if l := &cl.Timeline; count(l, wire.EventFailoverAborted, wire.NoGoodReplica) != 1 || cl.OwnerOf(0) != 0 {
-		t.Errorf("node %d is the primary, though no replica is up", cl.OwnerOf(0))
+		t.Errorf("primary is node %d; want node 0 and one aborted failover, since no replica is up", cl.OwnerOf(0))
 	}
 }
 
-// Clients that do not listen to Sentinels write to the old primary until it is pointed to the new one
-// and hangs up, some 10 seconds after SENTINEL FAILOVER. Then they ask a Sentinel.
+// Clients that do not subscribe to Sentinels keep writing to the old primary until it is
+// demoted and closes their connections, about 10s after SENTINEL FAILOVER. Those writes
+// are lost.
 func TestWhoListensToSentinels(t *testing.T) {
 	for _, listens := range []bool{true, false} {
 		c := watched(t, 1, 60*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(20), Do: fault.DoFailover,
@@ -171,12 +176,12 @@ func TestWhoListensToSentinels(t *testing.T) {
 		c.Client.ListensToSentinels = listens
 		cl := New(c)
 		run(t, cl)
-		most, least := 3*25, 0 // writes of three seconds
+		most, least := 3*25, 0 // three seconds of writes
 		if !listens {
 			most, least = 13*25, 8*25
 		}
 		if n := int(cl.History.LostWrites); n > most || n < least {
-			t.Errorf("listens = %v: %d writes are lost, not %d to %d", listens, n, least, most)
+			t.Errorf("subscribe=%v: lost %d writes, want %d to %d", listens, n, least, most)
 		}
 	}
 }

@@ -20,7 +20,8 @@ import (
 	"hotslot/workloads"
 )
 
-// fronted returns a run of a workload with something in front of the cluster.
+// newCacheCluster returns a three-primary cluster that runs spec from four client
+// processes. The set function configures caches, a proxy or other settings.
 func fronted(t testing.TB, spec workloads.Spec, seed uint64, length time.Duration, set func(*Config)) *Cluster {
 	t.Helper()
 	spec.KeyPattern, spec.Kind = cmp.Or(spec.KeyPattern, "k:%d"), cmp.Or(spec.Kind, "keys")
@@ -35,8 +36,9 @@ func fronted(t testing.TB, spec workloads.Spec, seed uint64, length time.Duratio
 
 var gets = []workloads.Share{{Command: "get", Share: 1}}
 
-// Reads that come as a Poisson process of rate r in a process, of which those wait that
-// come within D of one that was sent: 1 of 1 + r D is sent (renewal theory).
+// With request coalescing, reads that arrive while an earlier read is in flight wait for
+// it. For Poisson arrivals at rate r per process and latency D, renewal theory predicts
+// that a fraction 1/(1 + rD) of reads is sent.
 func TestCoalescingLeavesWhatTheorySays(t *testing.T) {
 	for _, rate := range []float64{1000, 10_000, 100_000} {
 		cl := fronted(t, workloads.Spec{Count: 1, Rate: rate, Mix: gets}, 1, 5*time.Second,
@@ -44,16 +46,16 @@ func TestCoalescingLeavesWhatTheorySays(t *testing.T) {
 		run(t, cl)
 		m := &cl.Recorders[0].Measured
 		sent := float64(m.Ops[wire.ReadOp]-m.Coalesced) / float64(m.Ops[wire.ReadOp])
-		d := cl.Recorders[0].Latency.Max().Seconds() // nobody waits longer than who was sent
+		d := cl.Recorders[0].Latency.Max().Seconds() // the read that is sent has the highest latency
 		want := 1 / (1 + rate/4*d)
 		if math.Abs(sent-want) > 0.02*want {
-			t.Errorf("at %v/s %.4f of the reads are sent, want %.4f", rate, sent, want)
+			t.Errorf("at %v ops/s: %.4f of reads were sent, want %.4f", rate, sent, want)
 		}
 	}
 }
 
-// A key of rate r is loaded for D, then kept for T, then missed by the next read, after 1/r:
-// of 1 + r (T + D) reads r T hit.
+// A key read at rate r takes D to load, stays cached for T, and misses on the next read,
+// on average 1/r later. The hit ratio is therefore rT/(1 + r(T + D)).
 func TestHitsWithATTL(t *testing.T) {
 	const rate, ttl = 20_000.0, 0.01
 	cl := fronted(t, workloads.Spec{Count: 1, Rate: rate, Mix: gets}, 1, 5*time.Second, func(c *Config) {
@@ -65,12 +67,12 @@ func TestHitsWithATTL(t *testing.T) {
 	d := cl.Recorders[0].Latency.Max().Seconds()
 	want := rate / 4 * ttl / (1 + rate/4*(ttl+d))
 	if got := float64(m.Hits) / float64(m.Ops[wire.ReadOp]); math.Abs(got-want) > 0.005 {
-		t.Errorf("%.4f of the reads hit, want %.4f", got, want)
+		t.Errorf("hit ratio = %.4f, want %.4f", got, want)
 	}
 }
 
-// What the write history says of a copy is what a list of all writes says: brute force, by the
-// instants at which nodes execute.
+// The staleness that the write history reports for a cached value must match a
+// brute-force search of all writes.
 func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 	writes := map[wire.Key][]sim.Time{}
 	cl := fronted(t, workloads.Spec{Count: 20, Rate: 20_000, Mix: []workloads.Share{{Command: "get", Share: 0.98},
@@ -78,8 +80,8 @@ func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 		c.Client.Cache.Entries, c.Client.Cache.TTL = 30, sim.Constant(100*time.Millisecond)
 	})
 	spy := &spy{WriteHistory: cl.History, writes: writes, read: map[uint32]bound{}, t: t, now: cl.Sched.Now}
-	// With latencies of half a millisecond, a write that reaches its node at t is executed
-	// within 0.2 ms after it, and before any read that comes later.
+	// In this setup, a write executes within 0.2ms of reaching its node, and before any
+	// read that arrives later.
 	cl.Sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
 		if int(to) < len(cl.Nodes) && m.Kind == wire.Request && m.Command.Writes() {
 			writes[m.Key] = append(writes[m.Key], at)
@@ -92,17 +94,18 @@ func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 	cl.Client.Trust(spy, 20, cl.Span, cache.Origin{})
 	run(t, cl)
 	if spy.stale < 1000 || spy.fresh < 1000 {
-		t.Errorf("%d looks at old copies and %d at new ones are too few to tell", spy.stale, spy.fresh)
+		t.Errorf("checked %d stale and %d fresh values, want at least 1000 of each", spy.stale, spy.fresh)
 	}
 }
 
-// A bound of a copy: it was read before an instant, and little before.
+// A cachedRead identifies the read that produced a cached value. The read executed
+// shortly before its reply was sent.
 type bound struct {
 	key  wire.Key
-	left sim.Time // when the reply left its node
+	left sim.Time // when the reply left the node
 }
 
-// A spy looks over the write history's shoulder.
+// A historySpy wraps the write history and verifies each staleness lookup.
 type spy struct {
 	*checker.WriteHistory
 	writes       map[wire.Key][]sim.Time
@@ -133,12 +136,12 @@ func (s *spy) Missed(copy uint32) sim.Time {
 	case doubtful:
 	case clear == sim.Never || clear+slack > now:
 		if missed <= now-slack {
-			s.t.Errorf("copy of key %d that left at %v is old since %v; no write is known", b.key, b.left, missed)
+			s.t.Errorf("key %d read at %v: stale since %v, but there was no write", b.key, b.left, missed)
 		}
 		s.fresh++
 	default:
 		if missed < clear || missed > clear+slack {
-			s.t.Errorf("copy of key %d that left at %v is old since %v, and was written at %v", b.key, b.left, missed,
+			s.t.Errorf("key %d read at %v: stale since %v, want about %v", b.key, b.left, missed,
 				clear)
 		}
 		s.stale++
@@ -146,8 +149,8 @@ func (s *spy) Missed(copy uint32) sim.Time {
 	return missed
 }
 
-// Whatever is in front of the cluster, and whatever happens to it, every operation ends or
-// is under way, copies are given back, and the run is the same each time.
+// With random cache settings and faults, every operation must be accounted for, records
+// of cached values must not leak, and runs must be deterministic.
 func TestFrontSwarm(t *testing.T) {
 	for seed := range uint64(20) {
 		build := func() *Cluster { return swarm(t, seed, func(*Config) {}) }
@@ -160,13 +163,14 @@ func TestFrontSwarm(t *testing.T) {
 		open := a.Recorders[0].InFlight() + a.Recorders[0].Late
 		kept, cached := a.History.Kept(), a.Client.LocalCache.Cached()
 		if kept < cached || uint64(kept) > uint64(cached)+open {
-			t.Errorf("seed %d: %d copies are kept, %d entries and %d operations could keep one", seed, kept,
+			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations", seed, kept,
 				cached, open)
 		}
 	}
 }
 
-// swarm returns a run in which chance has chosen what is in front of the cluster, and set the rest.
+// randomCacheCluster returns a cluster with random cache, origin and write buffer
+// settings and random faults. It calls set last, for further changes.
 func swarm(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 	draws := sim.NewStream(seed, "test/swarm")
 	n := uint64(0)
@@ -209,7 +213,7 @@ func swarm(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 	})
 }
 
-// BenchmarkLocalHit is what a read costs to simulate that a local cache answers.
+// BenchmarkLocalHit measures the cost of simulating a read that hits the local cache.
 func BenchmarkLocalHit(b *testing.B) {
 	const rate = 1e6
 	cl := fronted(b, workloads.Spec{Count: 1000, Rate: rate, Mix: gets}, 1,
@@ -224,8 +228,8 @@ func BenchmarkLocalHit(b *testing.B) {
 	}
 }
 
-// With tracking, what a process has of a key is old for as long as a message takes, from the
-// beginning of the run on, whoever wrote.
+// With CLIENT TRACKING, a cached value is stale only while the invalidation message is in
+// flight. This includes values that were cached before the run started.
 func TestTrackingKeepsCopiesFresh(t *testing.T) {
 	for _, how := range []cache.Invalidate{cache.InvalidateTracking, cache.InvalidateBroadcast} {
 		cl := fronted(t, workloads.Spec{Count: 50, Rate: 50_000, Mix: []workloads.Share{{Command: "get", Share: 0.99},
@@ -235,16 +239,17 @@ func TestTrackingKeepsCopiesFresh(t *testing.T) {
 		run(t, cl)
 		m := &cl.Recorders[0].Measured
 		if m.Stale == 0 || m.StaleMax > 700*time.Microsecond {
-			t.Errorf("%s: %d reads were old, by %v at most; want some, by little more than half a millisecond", how,
+			t.Errorf("%s: got %d stale reads, max staleness %v; want some, and at most 700µs", how,
 				m.Stale, m.StaleMax)
 		}
 		if hits := float64(m.Hits) / float64(m.Ops[wire.ReadOp]); hits < 0.9 {
-			t.Errorf("%s: %.3f of the reads hit", how, hits)
+			t.Errorf("%s: hit ratio = %.3f, want at least 0.9", how, hits)
 		}
 	}
 }
 
-// The tracking table holds what a set of pairs would, however it is read and written.
+// The tracking table must stay within tracking-table-max-keys, and evicting a key from it
+// must invalidate the cached copies.
 func TestTrackingTableIsBounded(t *testing.T) {
 	cl := fronted(t, workloads.Spec{Count: 300, Rate: 30_000, Mix: gets}, 5, time.Second, func(c *Config) {
 		c.Client.Cache.Entries, c.Client.Cache.Invalidate = 1000, cache.InvalidateTracking
@@ -255,12 +260,12 @@ func TestTrackingTableIsBounded(t *testing.T) {
 	for _, n := range cl.Nodes {
 		keys, pairs := n.Tracker().Size()
 		if keys != 20 || pairs < keys || pairs > 4*keys {
-			t.Errorf("%d keys in the table, %d pairs; want 20 keys", keys, pairs)
+			t.Errorf("tracking table has %d keys and %d key-client pairs, want 20 keys", keys, pairs)
 		}
 		sum += pairs
 	}
-	// The two differ by what is on its way: 30 reads or so, or the news that they are old.
+	// The counts differ by the 30 or so reads and invalidations in flight.
 	if cached := cl.Client.LocalCache.Cached(); cached < sum-40 || cached > sum+40 {
-		t.Errorf("%d entries are cached, %d are tracked", cached, sum)
+		t.Errorf("%d entries are cached and %d are tracked, want a difference of at most 40", cached, sum)
 	}
 }

@@ -17,8 +17,9 @@ import (
 
 const askedKeys = 300
 
-// losing returns a run of 20 s in which a node is restarted without its data after 5 s. Each of 300 keys is asked for
-// three times a second, with GET or, so many times of 1000, with another command.
+// emptyRestartConfig returns a 20s run in which the given node restarts without its data
+// at 5s. Each of 300 keys is accessed about three times per second. Of every 1000
+// operations, perMille use command and the rest use GET.
 func losing(shape client.Shape, node fault.PlaceKind, command wire.Command, share uint64) Config {
 	c := redis(shape, askedKeys, 20*time.Second)
 	if shape.Primaries == 1 {
@@ -44,33 +45,34 @@ func missesOf(cl *Cluster) (n uint64) {
 	return n
 }
 
-// inSync checks that the first primary and its replica have the same keys.
+// checkInSync checks that the first primary and its replica hold the same keys.
 func inSync(t *testing.T, cl *Cluster) {
 	t.Helper()
 	for key := range wire.Key(askedKeys) {
 		slot := cl.Config.Keys.Slots[key]
 		if cl.Nodes[0].DB().Has(slot, key) != cl.Nodes[cl.Shape.Primaries].DB().Has(slot, key) {
-			t.Errorf("primary and replica do not agree about key %d", key)
+			t.Errorf("primary and replica disagree on whether key %d exists", key)
 		}
 	}
 }
 
 var threePairs = client.Shape{Primaries: 3, Replicas: 1}
 
-// A primary that comes back empty has no keys, until they are written again. Its replica has
-// them until it has resynchronised. A limit that is never reached changes nothing.
+// A primary that restarts empty has no keys until they are written again, and its replica
+// loses them when it resynchronizes. A maxmemory that is never reached must not change
+// the result.
 func TestEmptyPrimary(t *testing.T) {
 	for _, x := range []struct {
 		name    string
 		command wire.Command
 		share   uint64
-		least   uint64 // misses
+		least   uint64 // bounds on the number of misses
 		most    uint64
 		missing bool
 	}{
-		{"nobody writes", wire.GET, 0, 1000, 10_000, true},
+		{"reads only", wire.GET, 0, 1000, 10_000, true},
 		{"half are writes", wire.SET, 500, 50, 500, false},
-		{"EXPIRE makes no key", wire.EXPIRE, 500, 500, 10_000, true},
+		{"EXPIRE does not create keys", wire.EXPIRE, 500, 500, 10_000, true},
 	} {
 		var first uint64
 		for i, maxmemory := range []int64{0, 10 << 30} {
@@ -80,31 +82,32 @@ func TestEmptyPrimary(t *testing.T) {
 			run(t, cl)
 			misses, p := missesOf(cl), cl.Places()
 			if misses < x.least || misses > x.most || (p.Missing > 0) != x.missing {
-				t.Errorf("%s: %d misses, %d keys are missing", x.name, misses, p.Missing)
+				t.Errorf("%s: unexpected result: %d misses, %d missing keys", x.name, misses, p.Missing)
 			}
 			inSync(t, cl)
 			if i == 0 {
 				first = misses
 			} else if misses != first {
-				t.Errorf("%s: %d misses, and %d with a limit to memory", x.name, first, misses)
+				t.Errorf("%s: %d misses without maxmemory and %d with it, want equal", x.name, first, misses)
 			}
 		}
 	}
 }
 
-// A replica that has lost its data has no keys before it has those of its primary.
+// A replica that restarts empty misses on reads until it has resynchronized.
 func TestEmptyReplica(t *testing.T) {
 	c := losing(threePairs, fault.AtReplica, wire.GET, 0)
 	c.Client.ReadFrom = client.FromReplica
 	cl := New(c)
 	run(t, cl)
 	if misses, p := missesOf(cl), cl.Places(); misses == 0 || misses > 2000 || p != (checker.Places{}) {
-		t.Errorf("%d misses, and in the end %+v", misses, p)
+		t.Errorf("unexpected result: %d misses, final key state %+v", misses, p)
 	}
 	inSync(t, cl)
 }
 
-// A replica that is promoted before it has its primary's keys has none, and the old primary follows it.
+// If an empty replica is promoted before it resynchronizes, the shard's keys are lost,
+// because the old primary then replicates from it.
 func TestEmptyReplicaPromoted(t *testing.T) {
 	for _, maxmemory := range []int64{0, 10 << 30} {
 		c := losing(threePairs, fault.AtReplica, wire.GET, 0)
@@ -115,30 +118,30 @@ func TestEmptyReplicaPromoted(t *testing.T) {
 		run(t, cl)
 		if p := cl.Places(); missesOf(cl) < 1000 || p.Missing < askedKeys/5 ||
 			p.Missing != p.Losses[keyspace.Replaced] {
-			t.Errorf("%d misses, and in the end %+v", missesOf(cl), p)
+			t.Errorf("unexpected result: %d misses, final key state %+v", missesOf(cl), p)
 		}
 	}
 }
 
-// Where there is no cluster, a server that has lost its data has no keys either.
+// A standalone server that restarts empty also loses its keys, with or without Sentinels.
 func TestEmptyServer(t *testing.T) {
 	for _, sentinels := range []int{0, 3} {
 		cl := New(losing(client.Shape{Primaries: 1, Replicas: 1, Sentinels: sentinels, By: slots.Modula},
 			fault.AtPrimary, wire.GET, 0))
 		run(t, cl)
 		if misses, p := missesOf(cl), cl.Places(); misses < 5000 || p.Missing != askedKeys {
-			t.Errorf("%d sentinels: %d misses, %d keys are missing", sentinels, misses, p.Missing)
+			t.Errorf("%d Sentinels: got %d misses and %d missing keys; want at least 5000 and all keys", sentinels, misses, p.Missing)
 		}
 	}
 }
 
-// A collection that has been deleted costs nothing to delete again or to read, until it is
-// written. Replicas that do not run timers follow, too.
+// A deleted collection is cheap to read or delete again until it is recreated. The
+// deletion reaches replicas even when timers are disabled.
 func TestDeletedIsGone(t *testing.T) {
 	for _, gossip := range []bool{false, true} {
 		for _, x := range []struct {
 			command wire.Command
-			longest bool // a command later than the first takes long
+			longest bool // whether any command after the warm-up is slow
 		}{{wire.DEL, false}, {wire.HSET, true}} {
 			c := redis(client.Shape{Primaries: 1, Replicas: 1}, 1, 20*time.Second)
 			c.Gossip, c.Keys.Elements, c.Warmup = gossip, []uint32{1_000_000}, 5*time.Second
@@ -149,17 +152,17 @@ func TestDeletedIsGone(t *testing.T) {
 			cl := New(c)
 			run(t, cl)
 			if longest := cl.Recorders[0].Latency.Max(); (longest > 100*time.Millisecond) != x.longest {
-				t.Errorf("gossip %v, DEL, %s, HGETALL: the longest takes %v", gossip, x.command, longest)
+				t.Errorf("gossip=%v, DEL, %s, HGETALL: unexpected max latency %v", gossip, x.command, longest)
 			}
 			if n := cl.Nodes; n[0].DB().Has(c.Keys.Slots[0], 0) != n[1].DB().Has(c.Keys.Slots[0], 0) {
-				t.Errorf("gossip %v, %s: the replica does not follow", gossip, x.command)
+				t.Errorf("gossip=%v, %s: replica differs from its primary", gossip, x.command)
 			}
 		}
 	}
 }
 
-// After a RENAME a key is there under its new name alone, at the replica too, and ends when it
-// would have ended under the old one.
+// After RENAME, the key exists only under its new name, on the replica too, and keeps its
+// expiration time.
 func TestRename(t *testing.T) {
 	for _, end := range []sim.Time{sim.Never, sim.Time(time.Second)} {
 		c := redis(client.Shape{Primaries: 1, Replicas: 1}, 2, 2*time.Second)
@@ -176,13 +179,13 @@ func TestRename(t *testing.T) {
 		lasts := end == sim.Never
 		for i, n := range cl.Nodes {
 			if old, renamed := n.DB().Has(0, 0), n.DB().Has(0, 1); old || renamed != lasts {
-				t.Errorf("an end at %v: node %d has the old name %v, the new one %v", end, i, old, renamed)
+				t.Errorf("expiry %v: node %d: unexpected keys: old name exists = %v, new name exists = %v", end, i, old, renamed)
 			}
 		}
 		load := cl.Nodes[0].Usage()
 		reads, misses := load.Calls[wire.GET].Count, load.Misses
 		if half := reads / 2; lasts && misses-half > 1 || !lasts && misses < 3*half/2-3 {
-			t.Errorf("an end at %v: %d of %d reads find nothing", end, misses, reads)
+			t.Errorf("expiry %v: unexpected miss count: %d of %d reads", end, misses, reads)
 		}
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A large cluster to which nothing happens only counts its heartbeats. It must count as many as it would send, and
-// find a dead primary as late as if it had sent them.
+// A large idle cluster counts heartbeats instead of simulating them. CPU time, bus
+// traffic and failure detection time must match those of a packet-level simulation.
 func TestHeartbeatsThatNobodySees(t *testing.T) {
 	const killed, seeds = sim.Time(60 * time.Second), 3
 	var means [2][5]float64
@@ -50,11 +50,11 @@ func TestHeartbeatsThatNobodySees(t *testing.T) {
 		}
 	}
 	if events[1] > events[0]*9/10 {
-		t.Errorf("%d events, with packets %d", events[1], events[0])
+		t.Errorf("got %d scheduler events, want at least 10%% fewer than the %d of a packet-level run", events[1], events[0])
 	}
 	for i, name := range []string{"CPU time", "bytes", "PINGs", "time to PFAIL", "time to FAIL"} {
 		if ratio := means[1][i] / means[0][i]; math.Abs(ratio-1) > 0.1 {
-			t.Errorf("%s: %.3g, with packets %.3g", name, means[1][i], means[0][i])
+			t.Errorf("%s = %.3g, want %.3g ± 10%% as in a packet-level run", name, means[1][i], means[0][i])
 		}
 	}
 }

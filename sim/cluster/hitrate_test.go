@@ -16,8 +16,8 @@ import (
 	"hotslot/workloads/recording"
 )
 
-// drifting returns reads of keys some of which are popular, though not the same ones for
-// long: what no law of popularity describes.
+// driftingKeys returns a sequence of keys whose popular set shifts over time, so that no
+// fixed popularity distribution describes it.
 func drifting(reads int) []int {
 	draws, asked := sim.NewStream(1, "test"), make([]int, reads)
 	for i := range asked {
@@ -27,10 +27,11 @@ func drifting(reads int) []int {
 	return asked
 }
 
-// stackHits returns how many reads an LRU of any of some sizes answers, by the distances of Mattson, Gecsei, Slutz and
-// Traiger ("Evaluation techniques for storage hierarchies", IBM Systems Journal, 1970): a read hits if since the last
-// one of its key fewer others than there are entries were read. Those are counted in a tree over time (Fenwick) in
-// which each key stands where it was read last. There is no cache in it.
+// stackDistanceHits returns the number of LRU hits for each cache size, without
+// simulating a cache. A read hits if the number of distinct keys read since the previous
+// read of its key is less than the cache size (Mattson, Gecsei, Slutz and Traiger,
+// "Evaluation techniques for storage hierarchies", IBM Systems Journal, 1970). A Fenwick
+// tree over the latest read of each key provides that number.
 func stackHits(asked []int, sizes []int) []int {
 	tree := make([]int, len(asked)+1)
 	add := func(at, n int) {
@@ -61,14 +62,14 @@ func stackHits(asked []int, sizes []int) []int {
 	return hits
 }
 
-// A recording that is played hits the local cache of a process exactly as often as its stack
-// distances say, where each read is answered before the next one comes.
+// When a recording is replayed and each read completes before the next starts, the local
+// cache must hit exactly as often as the stack distances predict.
 func TestRecordedReadsHitAsStackDistancesSay(t *testing.T) {
 	asked, sizes := drifting(60_000), []int{100, 1000, 4000}
 	var b strings.Builder
 	b.WriteString("time,command,key\n")
 	for i, key := range asked {
-		fmt.Fprintf(&b, "%d.%03d,get,article:%d\n", i/500, i%500*2, key) // every two milliseconds
+		fmt.Fprintf(&b, "%d.%03d,get,article:%d\n", i/500, i%500*2, key) // one read every 2ms
 	}
 	path := filepath.Join(t.TempDir(), "reads.csv")
 	if err := os.WriteFile(path, []byte(b.String()), 0o666); err != nil {
@@ -84,16 +85,18 @@ func TestRecordedReadsHitAsStackDistancesSay(t *testing.T) {
 		run(t, cl)
 		m := &cl.Recorders[0].Measured
 		if m.Hits != uint64(want) || m.Ops[wire.ReadOp] != uint64(len(asked)) {
-			t.Errorf("%d entries: %d of %d reads hit; stack distances say %d of %d", sizes[i], m.Hits,
+			t.Errorf("%d entries: %d of %d reads hit, want %d of %d", sizes[i], m.Hits,
 				m.Ops[wire.ReadOp], want, len(asked))
 		}
 	}
 }
 
-// Two caches one behind the other, and the origin behind both. In front, each of P processes has an LRU of C entries,
-// of which Che's approximation says that it holds what was read in the last T (Che, Tung and Wang, "Hierarchical Web
-// Caching Systems", 2002). What it misses goes to the cluster, where a value lives for a TTL from when it was loaded:
-// of the reads of a key that come at a rate m, 1 of 1 + m TTL finds nothing.
+// This test checks the hit ratios of a hierarchy of local caches, the cluster and an
+// origin database. By Che's approximation, each process's LRU cache holds the keys read
+// within some characteristic time T (Che, Tung and Wang, "Hierarchical Web Caching
+// Systems", 2002). Local misses go to the cluster, where a value expires one TTL after it
+// was loaded. If a key's reads reach the cluster at rate m, a fraction 1/(1 + m·TTL) of
+// them miss.
 func TestTwoLevelsHitAsCheSays(t *testing.T) {
 	const keys, processes, entries, rate, theta = 5000, 20, 300, 200_000.0, 0.9
 	const ttl = 500 * time.Millisecond
@@ -106,7 +109,7 @@ func TestTwoLevelsHitAsCheSays(t *testing.T) {
 	})
 	run(t, cl)
 
-	p, sum := make([]float64, keys), 0.0 // reads of each key a second, in one process
+	p, sum := make([]float64, keys), 0.0 // reads per second of each key, per process
 	for i := range p {
 		p[i] = math.Pow(float64(i+1), -theta)
 		sum += p[i]
@@ -114,7 +117,7 @@ func TestTwoLevelsHitAsCheSays(t *testing.T) {
 	for i := range p {
 		p[i] *= rate / processes / sum
 	}
-	window, step := 0.0, 1.0 // T, by halving steps
+	window, step := 0.0, 1.0 // find T by bisection
 	for ; step > 1e-9; step /= 2 {
 		full := 0.0
 		for _, r := range p {
@@ -141,9 +144,9 @@ func TestTwoLevelsHitAsCheSays(t *testing.T) {
 			(missed - loaded) / rate},
 		{"answered by the origin", float64(origin.Ops[wire.ReadOp]) / reads, loaded / rate},
 	} {
-		t.Logf("%.4f of the reads are %s, want %.4f", tt.got, tt.what, tt.want)
+		t.Logf("%.4f of reads were %s, want %.4f", tt.got, tt.what, tt.want)
 		if math.Abs(tt.got-tt.want) > 0.01*tt.want {
-			t.Errorf("%.4f of the reads are %s, want %.4f", tt.got, tt.what, tt.want)
+			t.Errorf("%.4f of reads were %s, want %.4f", tt.got, tt.what, tt.want)
 		}
 	}
 }

@@ -18,52 +18,51 @@ import (
 	"hotslot/sim/wire"
 )
 
-// TestTranscripts asks the nodes of a cluster of three primaries, A, B and C, and
-// their replicas, rA, rB and rC, what was once asked of redis-server 7.0.15, and
-// expects its answers: the stories in testdata. The node timeout is 2 s. Commands:
+// TestTranscripts replays sessions recorded from redis-server 7.0.15 (see testdata) and
+// expects the same replies. The cluster has primaries A, B and C, replicas rA, rB and rC,
+// and a node timeout of 2s. The scripts use these commands:
 //
-//	listen port=P                       A listens there, the others behind it
-//	send to=NODE command=NAME keys=K,…  a command, with the reply as Redis words it;
-//	                                    "OK" where it is carried out
-//	readonly to=NODE, readwrite to=NODE what the connection to the node says
-//	addslots, delslots to=NODE slots=S  as CLUSTER ADDSLOTS and DELSLOTS
-//	config NAME=yes|no                  CONFIG SET on all nodes, of what is named cluster-…
+//	listen port=P                        set A's port; the other nodes use the next ports
+//	send to=NODE command=NAME keys=K,…   send a command; print "OK", "(nil)" or the error
+//	readonly, readwrite to=NODE          READONLY and READWRITE
+//	addslots, delslots to=NODE slots=S   CLUSTER ADDSLOTS and DELSLOTS
+//	config NAME=yes|no                   CONFIG SET cluster-NAME on all nodes
 //	setslot to=NODE slot=S action=A node=N
-//	                                    CLUSTER SETSLOT
+//	                                     CLUSTER SETSLOT
 //	migrate to=NODE target=N keys=K,… [replace=yes] [copy=yes] [timeout=D]
-//	                                    MIGRATE
-//	count, getkeys to=NODE slot=S       CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT
-//	multi, exec to=NODE                 the beginning and the end of a transaction
-//	asking to=NODE                      what the connection to the node says before the next command
-//	epochs to=NODE                      how much larger the current epoch, and the node's own, are
-//	                                    than the largest at the beginning
-//	owners slot=S                       who owns it, as each node sees it
-//	pass time=D                         nothing happens
-//	kill, restart nodes=N,…             kill -9, and a start without data
-//	wait to=NODE state=S least=D most=D until the node says cluster_state:S: how long
-//	                                    that takes if it is not within D and D
-//	info to=NODE                        CLUSTER INFO, but for epochs and messages
-//	nodes to=NODE                       CLUSTER NODES, with names for ids and addresses,
-//	                                    and without times
+//	                                     MIGRATE
+//	count, getkeys to=NODE slot=S        CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT
+//	multi, exec to=NODE                  MULTI and EXEC
+//	asking to=NODE                       ASKING
+//	epochs to=NODE                       print the current and config epochs, relative
+//	                                     to the highest initial epoch
+//	owners slot=S                        print each node's view of the slot's owner
+//	pass time=D                          advance the clock
+//	kill, restart nodes=N,…              kill -9, or restart without data
+//	wait to=NODE state=S least=D most=D  wait for cluster_state:S; print the elapsed
+//	                                     time if it is out of range
+//	info to=NODE                         CLUSTER INFO without epochs and message counts
+//	nodes to=NODE                        CLUSTER NODES with names in place of IDs, and
+//	                                     without addresses and timestamps
 func TestTranscripts(t *testing.T) {
 	golden.Run(t, func(t *testing.T) func(*golden.Case) string { return newShell(t).carryOut })
 }
 
-// A shell has one connection to each node.
+// A shell executes transcript commands. It has one connection to each node.
 type shell struct {
 	*Cluster
-	port     int // of node A
+	port     int // port of node A
 	readonly map[string]bool
-	asking   string // the node that was told ASKING last; empty if the next command was another
+	asking   string // node that received ASKING as the previous command, if any
 	multi    transaction
 	order    migration.Order
-	keys     []wire.KeyRef // of the command that is under way
+	keys     []wire.KeyRef // keys of the current command
 	reply    wire.Message
 }
 
 var shellNodes = []string{"A", "B", "C", "rA", "rB", "rC"}
 
-// shellKeys are all keys there may be. None of them is there at first.
+// shellKeys lists every key that the transcripts may use. None exists initially.
 var shellKeys = []string{
 	"{t0}1", "{t0}k", "{t0}q", "{t1003}1", "{t1}0", "{t1}1", "{t1}2", "{t1}3", "{t1}4", "{t1}k", "{t2}1",
 	"{t2}2", "{t2}3", "{t2}4", "{t2}5", "{t2}6", "{t2}c", "{t2}ctr", "{t2}k", "{t2}k2", "{t2}new", "{t2}new2",
@@ -87,16 +86,16 @@ func newShell(t *testing.T) *shell {
 	return s
 }
 
-// Keys returns the keys of a command that has several.
+// Keys returns the keys of the current command.
 func (s *shell) Keys(*wire.Message) []wire.KeyRef { return s.keys }
 
-// Order returns the operator's command that is under way.
+// Order returns the current administrative command.
 func (s *shell) Order(*wire.Message) *migration.Order { return &s.order }
 
-// NewConn returns a number for a connection.
+// NewConn allocates a connection ID.
 func (s *shell) NewConn() uint32 { return s.Client.NewConn() }
 
-// Early takes the reply.
+// Early records the reply.
 func (s *shell) Early(_ sim.Time, m *wire.Message) bool {
 	s.reply = *m
 	return true
@@ -157,7 +156,7 @@ func (s *shell) carryOut(c *golden.Case) string {
 	case "send":
 		command, ok := wire.ParseCommand(c.String("command"))
 		if !ok {
-			c.Errorf("no command is called %q", c.String("command"))
+			c.Errorf("unknown command %q", c.String("command"))
 		}
 		var keys []string
 		if list := c.String("keys"); list != "" {
@@ -172,16 +171,16 @@ func (s *shell) carryOut(c *golden.Case) string {
 	return ""
 }
 
-// number returns the number of a node.
+// nodeIndex returns the index of the named node.
 func (s *shell) number(c *golden.Case, name string) int {
 	i := slices.Index(shellNodes, name)
 	if i < 0 {
-		c.Errorf("no node is called %q", name)
+		c.Errorf("unknown node %q", name)
 	}
 	return max(i, 0)
 }
 
-// config sets what is given.
+// config applies the settings in c to all nodes.
 func (s *shell) config(c *golden.Case) string {
 	for name, setting := range map[string]*bool{
 		"require-full-coverage":       &s.Nodes[0].Shared().Gossip.RequireFullCoverage,
@@ -195,7 +194,8 @@ func (s *shell) config(c *golden.Case) string {
 	return "OK"
 }
 
-// reassign tries, so that the reply is known, and then sends the order.
+// reassign handles addslots and delslots. Those commands produce no reply in the model,
+// so it checks for errors itself.
 func (s *shell) reassign(c *golden.Case, number int) string {
 	slot := slots.Slot(c.Int("slots", 0))
 	list := []slots.Range{{First: slot, Last: slot}}
@@ -215,7 +215,7 @@ func (s *shell) reassign(c *golden.Case, number int) string {
 	return "OK"
 }
 
-// wait runs until a node takes the cluster to be up, or down.
+// wait advances the clock until the node reports the requested cluster state.
 func (s *shell) wait(c *golden.Case, state *gossip.State) string {
 	up, began := c.String("state") == "ok", s.Sched.Now()
 	least, most := c.Duration("least", 0), c.Duration("most", 10*time.Second)
@@ -232,7 +232,8 @@ func (s *shell) wait(c *golden.Case, state *gossip.State) string {
 	return c.String("state")
 }
 
-// info leaves out of CLUSTER INFO what depends on how the cluster was created, and for how long it has run.
+// normalizeInfo removes the CLUSTER INFO fields that depend on how the cluster was
+// created or how long it has run.
 func info(text string) string {
 	var lines []string
 	for _, line := range strings.Split(strings.TrimSpace(text), "\r\n") {
@@ -243,7 +244,8 @@ func info(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// nodes rewrites CLUSTER NODES.
+// normalizeNodes replaces the node IDs in CLUSTER NODES output with names, and removes
+// addresses and timestamps.
 func (s *shell) nodes(text string) string {
 	var lines []string
 	for _, line := range strings.Split(strings.TrimSpace(text), "\n") {
@@ -261,7 +263,7 @@ func (s *shell) nodes(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// name returns the name of a node of an id.
+// name returns the name of the node with the given ID, or id itself if there is none.
 func (s *shell) name(id string) string {
 	for i, name := range s.Nodes[0].Shared().Gossip.Names {
 		if fmt.Sprintf("%x", name.ID) == id {
@@ -271,7 +273,7 @@ func (s *shell) name(id string) string {
 	return id
 }
 
-// send sends a command and returns the reply in Redis's words.
+// send sends a command and returns the reply as Redis would format it.
 func (s *shell) send(to sim.ActorID, command wire.Command, keys []string, readonly bool) string {
 	ref, m := s.Sched.New()
 	*m = wire.Message{Command: command, Next: ref, Keys: uint16(len(keys))}
@@ -279,7 +281,7 @@ func (s *shell) send(to sim.ActorID, command wire.Command, keys []string, readon
 	for i, key := range keys {
 		number := slices.Index(shellKeys, key)
 		if number < 0 {
-			return "the shell does not know the key " + key
+			return "unknown key " + key
 		}
 		k := wire.KeyRef{Slot: slots.Of(key), Key: wire.Key(number)}
 		s.keys = append(s.keys, k)
@@ -312,7 +314,8 @@ func (s *shell) send(to sim.ActorID, command wire.Command, keys []string, readon
 	return "-" + r.Verdict.Text(r.Slot, address)
 }
 
-// found is "OK" if a node has all keys of a command, else it says for each.
+// readReply returns "OK" if the node has every key of the current command. Otherwise it
+// returns "OK" or "(nil)" for each key.
 func (s *shell) found(to sim.ActorID) string {
 	var words []string
 	for _, k := range s.keys {
@@ -328,7 +331,8 @@ func (s *shell) found(to sim.ActorID) string {
 	return strings.Join(words, " ")
 }
 
-// operate sends an operator's command and returns the reply in Redis's words.
+// sendAdmin sends an administrative command and returns the reply as Redis would format
+// it.
 func (s *shell) operate(c *golden.Case, to sim.ActorID) string {
 	o := &s.order
 	*o = migration.Order{Slot: slots.Slot(c.Int("slot", 0)), Count: 100, Copy: c.String("copy") == "yes",
@@ -365,7 +369,7 @@ func (s *shell) operate(c *golden.Case, to sim.ActorID) string {
 	return s.answer(&o.Answer, node)
 }
 
-// answer returns a node's answer to an operator in Redis's words.
+// formatAdminReply formats the reply to an administrative command as Redis would.
 func (s *shell) answer(a *migration.Answer, node string) string {
 	address := ""
 	if o := s.order.Node; o != slots.None {
@@ -392,7 +396,7 @@ func (s *shell) answer(a *migration.Answer, node string) string {
 	return "OK"
 }
 
-// owners says who owns a slot, as each node sees it.
+// owners returns each node's view of the owner of slot.
 func (s *shell) owners(slot slots.Slot) string {
 	var words []string
 	for i, n := range s.Nodes {

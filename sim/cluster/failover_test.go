@@ -12,7 +12,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Processes that share two cores take turns on them: no core does more than there is time for, and nobody starves.
+// Nodes that share two cores cannot use more than two cores' worth of CPU time, and none
+// of them may starve.
 func TestProcessesShareCores(t *testing.T) {
 	c := controlled(1, time.Second, 3*time.Second)
 	c.Placement = fault.Placement{Machines: 1, Cores: 2}
@@ -29,13 +30,14 @@ func TestProcessesShareCores(t *testing.T) {
 		busy += n.Usage().Busy
 	}
 	if len(conn.at) != asked || busy > 2*cl.Span.To.Sub(0) || busy < time.Second/2 {
-		t.Errorf("%d of %d are answered, the threads were busy for %v", len(conn.at), asked, busy)
+		t.Errorf("got %d of %d replies and %v of CPU time; want all replies and 0.5s to 6s", len(conn.at), asked, busy)
 	}
 }
 
-// A client that writes to a primary which is frozen has its write acknowledged when that is thawed, though there is a
-// new primary: the thawed one reads what its client has sent before the bus, on which there are new connections that it
-// has to accept first. So the write is lost, every time.
+// A write sent to a frozen primary is acknowledged when the primary resumes, even though
+// a failover has happened in the meantime. The old primary reads from its existing client
+// connection before it accepts the new bus connections that announce the failover, so the
+// write is always lost.
 func TestThawedPrimaryAcknowledges(t *testing.T) {
 	for seed := range uint64(20) {
 		cl := New(controlled(seed, time.Second, 20*time.Second))
@@ -56,19 +58,19 @@ func TestThawedPrimaryAcknowledges(t *testing.T) {
 		cl.Nodes[0].Resume(thaw)
 		cl.Sched.Run(thaw.Add(5 * time.Second))
 		if len(conn.verdicts) != 1 || conn.verdicts[0] != wire.OK {
-			t.Fatalf("seed %d: the write is answered %v", seed, conn.verdicts)
+			t.Fatalf("seed %d: replies = %v, want one OK", seed, conn.verdicts)
 		}
 		if d := first(t, cl, wire.EventBecameReplica, thaw).Sub(thaw); d > 14*time.Millisecond {
-			t.Errorf("seed %d: a replica %v after the thaw", seed, d)
+			t.Errorf("seed %d: became a replica %v after resuming, want at most 14ms", seed, d)
 		}
 		if cl.History.LostWrites != 1 {
-			t.Errorf("seed %d: %d writes are lost", seed, cl.History.LostWrites)
+			t.Errorf("seed %d: lost %d writes, want 1", seed, cl.History.LostWrites)
 		}
 	}
 }
 
-// A primary that is alone on its side of a partition takes writes until it notices,
-// and then no more; a client on its side loses what it was told is written.
+// A primary that is isolated by a partition accepts writes until it detects the
+// partition, and rejects them afterward. The writes it acknowledged are lost.
 func TestPrimaryAloneStopsTakingWrites(t *testing.T) {
 	cl := New(controlled(1, 2*time.Second, 30*time.Second))
 	conn := connect(cl)
@@ -96,23 +98,24 @@ func TestPrimaryAloneStopsTakingWrites(t *testing.T) {
 		case v == wire.ClusterDown:
 			stopped = min(stopped, conn.at[i])
 		default:
-			t.Errorf("write %d is answered %v", i, v)
+			t.Errorf("write %d: unexpected reply %v", i, v)
 		}
 	}
 	if d := stopped.Sub(sim.Time(5 * time.Second)); d < 2*time.Second || d > 3200*time.Millisecond {
-		t.Errorf("it stops after %v", d)
+		t.Errorf("primary stopped accepting writes after %v, want 2s to 3.2s", d)
 	}
 	if int(cl.History.LostWrites) != accepted {
-		t.Errorf("%d writes were accepted, %d lost", accepted, cl.History.LostWrites)
+		t.Errorf("accepted %d writes and lost %d, want all of them lost", accepted, cl.History.LostWrites)
 	}
 	for i, n := range cl.Nodes {
 		if n.View()[0] != 3 {
-			t.Errorf("node %d takes node %d for the owner of slot 0", i, n.View()[0])
+			t.Errorf("node %d: owner of slot 0 = %d, want 3", i, n.View()[0])
 		}
 	}
 }
 
-// The same seed takes the same course, whatever happens in it; and packets do not pile up.
+// Runs with the same seed must be identical even with faults, and bus packets must not
+// leak.
 func TestControlIsDeterministic(t *testing.T) {
 	course := func() (uint64, int) {
 		cl := New(controlled(7, time.Second, 20*time.Second))
@@ -129,14 +132,15 @@ func TestControlIsDeterministic(t *testing.T) {
 	one, packets := course()
 	other, _ := course()
 	if one != other {
-		t.Error("another course the second time")
+		t.Error("two runs with the same seed differ")
 	}
 	if packets > 40 {
-		t.Errorf("%d packets are in use", packets)
+		t.Errorf("%d packets in use, want at most 40", packets)
 	}
 }
 
-// A manual failover moves a shard without losing anything: writes are paused, and then sent to the new primary.
+// A manual failover loses no writes: they are paused and then redirected to the new
+// primary.
 func TestManualFailover(t *testing.T) {
 	cl := New(controlled(3, 5*time.Second, 20*time.Second))
 	conn := connect(cl)
@@ -149,7 +153,7 @@ func TestManualFailover(t *testing.T) {
 	}
 	run(t, cl)
 	if !cl.Nodes[3].Serving() || cl.Nodes[0].PrimaryOf() != 3 || len(conn.verdicts) != 400 {
-		t.Fatalf("node 0 follows node %d, %d answers", cl.Nodes[0].PrimaryOf(), len(conn.verdicts))
+		t.Fatalf("node 0 replicates node %d after %d replies; want node 3 and 400", cl.Nodes[0].PrimaryOf(), len(conn.verdicts))
 	}
 	moved := 0
 	for _, v := range conn.verdicts {
@@ -158,16 +162,16 @@ func TestManualFailover(t *testing.T) {
 		}
 	}
 	if moved == 0 || moved > 200 || cl.History.LostWrites != 0 {
-		t.Errorf("%d are sent on, %d lost", moved, cl.History.LostWrites)
+		t.Errorf("got %d MOVED replies and %d lost writes; want 1 to 200 and 0", moved, cl.History.LostWrites)
 	}
 	if got := cl.Nodes[0].Offset(); got != cl.Nodes[3].Offset() {
-		t.Errorf("the old primary is at %d, the new one at %d", got, cl.Nodes[3].Offset())
+		t.Errorf("old primary's offset = %d, want the new primary's %d", got, cl.Nodes[3].Offset())
 	}
 }
 
-// A node that is blocked while an answer is on its way suspects who has answered:
-// it looks at its timers before it reads what lies in its sockets. It has even
-// closed the link that the answer has come on, and makes another at its next tick.
+// A node that blocks while a PONG is in flight marks the sender as PFAIL, because it runs
+// its timers before reading its sockets. It also closes the link that the PONG arrived
+// on, so the flag is cleared only after it reconnects on the next cron tick.
 func TestBlockedNodeSuspectsOthers(t *testing.T) {
 	cl := New(controlled(1, 2*time.Second, 12*time.Second))
 	cl.Sched.Run(sim.Time(5 * time.Second))
@@ -191,16 +195,16 @@ func TestBlockedNodeSuspectsOthers(t *testing.T) {
 			limit = 2210 * time.Millisecond
 		}
 		if after < 2100*time.Millisecond || after > limit {
-			t.Errorf("%v %v after the block began", e.Kind, after)
+			t.Errorf("unexpected %v event %v after the block started", e.Kind, after)
 		}
 	}
 	if !suspected || cl.Nodes[3].State().Flags(pinged)&gossip.PFAIL != 0 {
-		t.Errorf("node %d is not suspected, or still is", pinged)
+		t.Errorf("node %d: PFAIL was never set or never cleared", pinged)
 	}
 }
 
-// A node that is frozen for longer than it takes to replace it is the replica of
-// its replica after that; so is one that is killed and started again.
+// A primary that is killed, crashed or frozen for long enough to trigger a failover must
+// rejoin as a replica of the new primary.
 func TestOldPrimaryFollows(t *testing.T) {
 	for _, how := range []string{"kill", "lose", "freeze"} {
 		cl := New(controlled(5, time.Second, 30*time.Second))
@@ -215,23 +219,23 @@ func TestOldPrimaryFollows(t *testing.T) {
 		}
 		run(t, cl)
 		if n.PrimaryOf() != 4 || !cl.Nodes[4].Serving() {
-			t.Errorf("%s: it follows node %d", how, n.PrimaryOf())
+			t.Errorf("%s: old primary replicates node %d, want 4", how, n.PrimaryOf())
 		}
 		for i, other := range cl.Nodes {
 			if *other.View() != *n.View() {
-				t.Errorf("%s: node %d has another view", how, i)
+				t.Errorf("%s: node %d has a different slot map", how, i)
 			}
 		}
 		if _, ok := cl.Timeline.First(wire.EventSynced, sim.Time(12*time.Second)); !ok {
 			if _, ok := cl.Timeline.First(wire.EventPartialResync, sim.Time(12*time.Second)); !ok {
-				t.Errorf("%s: it is not in sync", how)
+				t.Errorf("%s: old primary did not resynchronize", how)
 			}
 		}
 	}
 }
 
-// What an event does when its time is over it does to whom it was done, though
-// another node may be at that place by then.
+// When a fault ends, it is undone on the node it originally hit, even if its selector now
+// matches a different node.
 func TestKilledPrimaryOfSlotIsStartedAgain(t *testing.T) {
 	c := controlled(1, time.Second, 20*time.Second)
 	c.Events = []fault.Event{{Name: "loss", Do: fault.DoKill, For: 8 * time.Second, When: at(3),
@@ -242,15 +246,15 @@ func TestKilledPrimaryOfSlotIsStartedAgain(t *testing.T) {
 	won, _ := cl.Timeline.First(wire.EventElectionWon, 0)
 	restart, ok := cl.Timeline.First(wire.EventRestart, 0)
 	if !ok || restart.Node != kill.Node || won.Node == kill.Node {
-		t.Errorf("%d is killed, %d has won, %d is started again (%v)", kill.Node, won.Node, restart.Node, ok)
+		t.Errorf("killed node %d, promoted node %d, restarted node %d (found: %v); want the killed node restarted", kill.Node, won.Node, restart.Node, ok)
 	}
 	if _, twice := cl.Timeline.First(wire.EventKill, kill.At+1); twice {
-		t.Error("another process is killed")
+		t.Error("got a second kill, want only one")
 	}
 }
 
-// A thread that does one thing for three seconds serves nobody, whatever it is; the first other thing that it does is
-// to answer them all. What takes less than a tenth of a second only makes clients wait.
+// Blocking the main thread for three seconds counts as an outage, whatever the cause. A
+// block shorter than 100ms only adds latency.
 func TestOccupiedThreadIsAnOutage(t *testing.T) {
 	for _, x := range []struct {
 		do            fault.Do
@@ -268,13 +272,13 @@ func TestOccupiedThreadIsAnOutage(t *testing.T) {
 		cl := New(c)
 		run(t, cl)
 		if d := cl.Outage.Longest - x.counts; d < -time.Millisecond || d > 20*time.Millisecond {
-			t.Errorf("%s for %v: an outage of %v", x.do, x.takes, cl.Outage.Longest)
+			t.Errorf("%s for %v: unexpected longest outage %v", x.do, x.takes, cl.Outage.Longest)
 		}
 	}
 }
 
-// A thread that is occupied when the run ends leaves no slots behind, unless it is for so long that
-// the node counts as failed.
+// A node that is still blocked at the end of the run leaves no slots uncovered, unless
+// the block is long enough for the node to count as failed.
 func TestOccupiedAtTheEnd(t *testing.T) {
 	for _, x := range []struct {
 		takes time.Duration
@@ -287,19 +291,19 @@ func TestOccupiedAtTheEnd(t *testing.T) {
 		run(t, cl)
 		last := cl.Outage.Each[len(cl.Outage.Each)-1]
 		if left := cl.Outage.Uncovered > 0; left != x.left || (last.To == sim.Never) != x.left {
-			t.Errorf("for %v: %d slots are left, and the outage is %v", x.takes, cl.Outage.Uncovered, last)
+			t.Errorf("blocked for %v: unexpected result: %d uncovered slots, last outage %v", x.takes, cl.Outage.Uncovered, last)
 		}
 		if d := cl.Outage.Longest - x.takes; !x.left && (d < 0 || d > 20*time.Millisecond) {
-			t.Errorf("for %v: an outage of %v", x.takes, cl.Outage.Longest)
+			t.Errorf("blocked for %v: longest outage = %v, want about the same", x.takes, cl.Outage.Longest)
 		}
 	}
 }
 
-// A write whose client has given up by the time it is answered was not acknowledged, so it is not lost: a primary that
-// is thawed after it was replaced executes what has waited for it, and the answers go nowhere.
+// A write whose client has timed out was never acknowledged, so it does not count as
+// lost. Here, a frozen primary resumes after a failover and executes its queued writes.
 func TestAnswersNobodyWaitsForLoseNothing(t *testing.T) {
 	for _, tt := range []struct {
-		patience time.Duration // of clients
+		patience time.Duration // client timeout; 0 means none
 		loses    bool
 	}{{0, true}, {time.Second, false}} {
 		c := controlled(1, time.Second, 20*time.Second)
@@ -310,13 +314,13 @@ func TestAnswersNobodyWaitsForLoseNothing(t *testing.T) {
 		cl := New(c)
 		run(t, cl)
 		if lost := cl.History.LostWrites; lost > 0 != tt.loses {
-			t.Errorf("clients that wait for %v: %d writes are lost", tt.patience, lost)
+			t.Errorf("client timeout %v: unexpected number of lost writes: %d", tt.patience, lost)
 		}
 	}
 }
 
-// A kill is announced to its node a little before. If a replica takes over in between, the announced node is killed,
-// not the new primary.
+// The target of a kill is chosen shortly before the kill. If a replica takes over in
+// between, the original target is killed rather than the new primary.
 func TestVictimIsReplaced(t *testing.T) {
 	c := controlled(1, time.Second, 30*time.Second)
 	c.Events = []fault.Event{
@@ -327,14 +331,15 @@ func TestVictimIsReplaced(t *testing.T) {
 	cl := New(c)
 	run(t, cl)
 	if e, ok := cl.Timeline.First(wire.EventKill, 0); !ok || e.Node != 0 {
-		t.Errorf("node %d was killed: %v", e.Node, ok)
+		t.Errorf("killed node %d (found: %v), want node 0", e.Node, ok)
 	}
 	if cl.Nodes[0].PrimaryOf() == 0 {
-		t.Error("the old primary has not come back as a replica")
+		t.Error("old primary did not rejoin as a replica")
 	}
 }
 
-// A node that one other has forgotten is back after a minute. Since Redis 7.2 all forget it, and nobody brings it back.
+// Before Redis 7.2, gossip brings a forgotten node back after one minute. Since 7.2,
+// CLUSTER FORGET propagates to all nodes, so the node stays forgotten.
 func TestForget(t *testing.T) {
 	for version, comesBack := range map[string]bool{"redis-7.0": true, "redis-7.2": false} {
 		c := controlled(1, 2*time.Second, 100*time.Second)
@@ -343,12 +348,12 @@ func TestForget(t *testing.T) {
 			Others: place(fault.AtReplica, 0)}}
 		cl := New(c)
 		if err := cl.RunUntil(sim.Time(60 * time.Second)); err != nil || cl.Nodes[1].State().Knows(3) {
-			t.Errorf("%s: it is back before its time, or the run has ended: %v", version, err)
+			t.Errorf("%s: the forgotten node returned too early, or RunUntil failed: %v", version, err)
 		}
 		run(t, cl)
 		for _, n := range cl.Nodes[:3] {
 			if n.State().Knows(3) != comesBack {
-				t.Errorf("%s: in the end node %d knows it: %v", version, n.ID(), !comesBack)
+				t.Errorf("%s: node %d knows the forgotten node = %v, want the opposite", version, n.ID(), !comesBack)
 			}
 		}
 	}

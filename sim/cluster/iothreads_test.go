@@ -13,7 +13,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// busy returns what a node with I/O threads gets done in a second for 650 clients that wait for each reply.
+// saturate runs 650 closed-loop clients against one node and returns the throughput in
+// ops/s.
 func busy(t *testing.T, version string, command wire.Command, set func(*Config)) (perSecond float64, cl *Cluster) {
 	t.Helper()
 	c := redis(client.Shape{Primaries: 1}, 1, 300*time.Millisecond)
@@ -26,7 +27,8 @@ func busy(t *testing.T, version string, command wire.Command, set func(*Config))
 	return float64(cl.Recorders[0].Done) / 0.35, cl
 }
 
-// What I/O threads take off the main thread, and what they cannot: the throughput follows from the costs of each stage.
+// Throughput with I/O threads must follow from the per-stage costs: the work that the I/O
+// threads take over, and the work that stays on the main thread.
 func TestIOThreads(t *testing.T) {
 	c, _, _ := cost.Profile("redis-7.0.15")
 	const ns = 1e9
@@ -34,7 +36,7 @@ func TestIOThreads(t *testing.T) {
 		cost := c.Commands[command]
 		return float64(cost.Base) + float64(512*cost.Byte)/1000
 	}
-	reply := func(command wire.Command) float64 { // bytes written
+	reply := func(command wire.Command) float64 { // cost of writing the reply's payload
 		if command.Writes() {
 			return 0
 		}
@@ -48,7 +50,7 @@ func TestIOThreads(t *testing.T) {
 			version string
 			threads int
 			reads   bool
-			want    float64 // ns for each command
+			want    float64 // ns per command
 		}{
 			{"redis-7.2", 1, false, alone},
 			{"redis-7.2", 4, false, alone - (float64(c.Write)+reply(command))*3/4 + float64(c.ShareOut)},
@@ -61,19 +63,20 @@ func TestIOThreads(t *testing.T) {
 			got, cl := busy(t, x.version, command, func(c *Config) {
 				c.Node.IOThreads, c.Node.IOThreadsDoReads = x.threads, x.reads
 			})
-			// A turn costs 2.4 µs, shared by hundreds of commands; and threads are not loaded evenly.
+			// The lower bound allows for uneven thread load and the amortized 2.4 µs cost
+			// of each event loop cycle.
 			if want := ns / x.want; got > 1.02*want || got < 0.8*want {
-				t.Errorf("%v, %s, %d threads: %.0f/s, want %.0f", command, x.version, x.threads, got, want)
+				t.Errorf("%v, %s, %d threads: %.0f ops/s, want %.0f", command, x.version, x.threads, got, want)
 			}
 			if helped := cl.Nodes[0].Usage().Helped > 0; helped != (x.version == "valkey-8.1") {
-				t.Errorf("%s: threads helped: %v", x.version, helped)
+				t.Errorf("%s: I/O thread time recorded = %v, want the opposite", x.version, helped)
 			}
 		}
 	}
 }
 
-// The threads of Redis 6 and 7 were published to bring twice the throughput if there are four of them
-// (redis.conf; RedisConf 2019), and 2 to 2.5 times at most, with eight
+// Published results for the I/O threads of Redis 6 and 7 show twice the throughput with
+// four threads (redis.conf; RedisConf 2019), and at most 2 to 2.5 times with eight
 // (https://prog.world/million-rps-with-a-thimble-in-the-ointment).
 func TestFanOutAsPublished(t *testing.T) {
 	rate := func(threads int) float64 {
@@ -88,19 +91,19 @@ func TestFanOutAsPublished(t *testing.T) {
 		least, most float64
 	}{{4, 1.8, 2.2}, {8, 2, 2.75}, {12, 2, 3}} {
 		if gain := rate(x.threads) / one; gain < x.least || gain > x.most {
-			t.Errorf("%d threads: %.2f times the throughput, want %v to %v", x.threads, gain, x.least, x.most)
+			t.Errorf("%d threads: speedup = %.2f, want %v to %v", x.threads, gain, x.least, x.most)
 		}
 	}
 }
 
-// Prefetching saves the wait for memory of all but one command of a batch.
+// Prefetching hides the memory latency of all but one command in each batch.
 func TestPrefetch(t *testing.T) {
-	const memory = 500 * time.Nanosecond // of the 540 ns and more that a GET takes
+	const memory = 500 * time.Nanosecond // out of at least 540ns per GET
 	took := func(batch int) float64 {
 		rate, _ := busy(t, "valkey-8.1", wire.GET, func(c *Config) {
 			c.Costs.Memory, c.Node.IOThreads, c.Node.PrefetchBatchMax = memory, 9, batch
 			c.Costs.Parse = 0
-			c.Keys.Count, c.Demands = 1_000_000, nil // far more than the processor's caches hold
+			c.Keys.Count, c.Demands = 1_000_000, nil // far more than fits in the CPU caches
 			ask(c, 650, 0, func(n uint64, op *wire.Op) {
 				op.Command, op.ValueBytes, op.Key = wire.GET, 512, wire.Key(n%1_000_000)
 			})
@@ -109,15 +112,15 @@ func TestPrefetch(t *testing.T) {
 	}
 	none, all := took(0), took(16)
 	if one := took(1); one != none {
-		t.Errorf("a batch of one command takes %.0f ns, without prefetching %.0f", one, none)
+		t.Errorf("batch size 1: %.0f ns per command, want %.0f as without prefetching", one, none)
 	}
 	if saved := none - all; saved < 0.85*float64(memory)*15/16 || saved > 1.02*float64(memory)*15/16 {
-		t.Errorf("%.0f ns for a command without prefetching, %.0f with it", none, all)
+		t.Errorf("%.0f ns per command without prefetching and %.0f with it, want about 470 ns saved", none, all)
 	}
 }
 
-// A request that reaches a process's I/O threads when it has ended is refused like any other,
-// and replies that they have are never sent.
+// Requests and replies held by I/O threads must be accounted for when the node is killed,
+// frozen or crashed.
 func TestThreadsDie(t *testing.T) {
 	for _, do := range []fault.Do{fault.DoKill, fault.DoFreeze, fault.DoLose} {
 		t.Run(fmt.Sprint(do), func(t *testing.T) {
@@ -128,14 +131,14 @@ func TestThreadsDie(t *testing.T) {
 			c.Events = []fault.Event{{Name: "trouble", When: at(2), Do: do, For: time.Second, KeepData: true,
 				Nodes: place(fault.AtPrimary, 0)}}
 			cl := New(c)
-			run(t, cl) // which holds the account of operations and messages
+			run(t, cl) // fails if any operation or message leaked
 			r := cl.Recorders[0]
 			failed := uint64(0)
 			for _, n := range r.Failed {
 				failed += n
 			}
 			if r.Done < 10_000 || failed == 0 {
-				t.Errorf("%d done, %d failed", r.Done, failed)
+				t.Errorf("%d operations done and %d failed; want at least 10000 and 1", r.Done, failed)
 			}
 		})
 	}

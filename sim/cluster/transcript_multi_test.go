@@ -9,16 +9,17 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A transaction is what a connection has queued since MULTI. Nodes know of none: a command that is queued is judged as
-// one that is executed, so it is sent, and EXEC is judged by all keys together, as a script is.
+// A transaction holds the state of a connection since MULTI. Nodes do not model
+// transactions, so the shell emulates them. It sends each queued command to see whether
+// the node would reject it, and sends EXEC as a script over all queued keys.
 type transaction struct {
-	to      string // the node; empty where there is none
+	to      string // node name, or empty outside a transaction
 	keys    []string
 	aborted bool
-	asking  bool // ASKING came before MULTI, and holds until EXEC
+	asking  bool // ASKING preceded MULTI and applies until EXEC
 }
 
-// transact carries out MULTI and EXEC.
+// transact handles MULTI and EXEC.
 func (s *shell) transact(c *golden.Case, to string) string {
 	t := s.multi
 	if c.Cmd == "multi" {
@@ -36,7 +37,7 @@ func (s *shell) transact(c *golden.Case, to string) string {
 	return s.send(sim.ActorID(s.number(c, to)), wire.EVAL, t.keys, s.readonly[to])
 }
 
-// queue sends a command that a transaction queues.
+// queue handles a command inside a transaction.
 func (s *shell) queue(to string, command wire.Command, keys []string) string {
 	t := &s.multi
 	if t.asking {

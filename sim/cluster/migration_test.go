@@ -17,20 +17,22 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A move is slots that go from primary 0 to primary 1 of an idle cluster.
+// A migrationSpec describes a migration from primary 0 to primary 1 of an idle cluster.
 type move struct {
 	slots []slots.Range
-	keys  int    // in each
-	value uint32 // bytes of each
+	keys  int    // keys per slot
+	value uint32 // bytes per value
 	tool  migration.Tool
 
-	elements uint32 // of each key's value, where that is a collection
+	elements uint32 // elements per value, for collections
 }
 
-// fieldBytes is what a field of the hash that was moved takes: f:%d and v:%d.
+// fieldBytes is the size of one field ("f:%d" and "v:%d") of the hash in the
+// measurements.
 const fieldBytes = 16
 
-// config returns a run in which the move begins after a second, on one machine.
+// config returns a configuration with loopback latency in which the migration starts at
+// 1s.
 func (m *move) config() Config {
 	c := redis(client.Shape{Primaries: 3}, 0, 20*time.Second)
 	c.Version, c.Network.OneWay = "redis-7.0", sim.Constant(5*time.Microsecond)
@@ -53,7 +55,7 @@ func (m *move) config() Config {
 	return c
 }
 
-// addKey adds a key of 10 bytes that stays where it is.
+// addKey adds a key with a 10-byte value to the given slot.
 func addKey(c *Config, slot slots.Slot) wire.Key {
 	k := &c.Keys
 	k.Count, k.Slots, k.Values = k.Count+1, append(k.Slots, slot), append(k.Values, 10)
@@ -63,24 +65,25 @@ func addKey(c *Config, slot slots.Slot) wire.Key {
 	return wire.Key(k.Count - 1)
 }
 
-// carryOut returns what became of a move, which must have succeeded.
+// runMigration runs cl and returns its first migration, failing the test unless it
+// succeeded.
 func carryOut(t *testing.T, cl *Cluster) *operator.Migration {
 	t.Helper()
 	run(t, cl)
 	m := cl.Operator.Migrations()[0]
 	if m.Ended == sim.Never || m.Stopped || m.Moved != m.Slots {
-		t.Fatalf("%d of %d slots have been moved, %+v", m.Moved, m.Slots, m.Failed)
+		t.Fatalf("migration incomplete: moved %d of %d slots, failure %+v", m.Moved, m.Slots, m.Failed)
 	}
 	return m
 }
 
-// near reports whether a duration is within a share of a number of microseconds.
+// near reports whether d is within a relative tolerance of micros microseconds.
 func near(d time.Duration, micros, share float64) bool {
 	x := float64(d) / float64(time.Microsecond)
 	return x >= micros*(1-share) && x <= micros*(1+share)
 }
 
-// table returns the rows of a table of what was measured.
+// readMeasurements returns the rows of a CSV file in testdata, without the header.
 func table(t *testing.T, file string) [][]string {
 	t.Helper()
 	f, err := os.Open("testdata/redis-7.0.15/" + file)
@@ -104,8 +107,9 @@ func number(t *testing.T, row []string, column int) float64 {
 	return x
 }
 
-// One slot of 100,000 keys was moved by redis-cli on loopback: how long that took,
-// and one MIGRATE, as the source's INFO commandstats has it.
+// This test compares the simulator with redis-cli migrating one slot over loopback. It
+// checks the total time and the time per MIGRATE, as reported by INFO commandstats on the
+// source.
 func TestMoveSpeed(t *testing.T) {
 	for _, row := range table(t, "migration_speed.csv") {
 		tool := migration.RedisCLI()
@@ -122,26 +126,28 @@ func TestMoveSpeed(t *testing.T) {
 		m := carryOut(t, cl)
 		wall, call := m.Ended.Sub(m.Began), m.Work[wire.MIGRATE]/time.Duration(m.Commands[wire.MIGRATE])
 		if !near(wall, number(t, row, 5)*1e6, 0.25) || !near(call, number(t, row, 22), 0.25) {
-			t.Errorf("%s, %d keys at a time: %v and %v for each MIGRATE, measured were %s s and %s µs", row[0],
+			t.Errorf("%s, batch size %d: took %v in total and %v per MIGRATE; want %ss and %sµs ± 25%%", row[0],
 				tool.Batch, wall, call, row[5], row[22])
 		}
 		if longest := cl.Nodes[1].Usage().Restored.Longest; x.elements > 0 && !near(longest, number(t, row, 23), 0.25) {
-			t.Errorf("%s: the target is busy with it for %v, measured were %s µs", row[0], longest, row[23])
+			t.Errorf("%s: longest RESTORE took %v, want %sµs ± 25%%", row[0], longest, row[23])
 		}
-		// Whoever asks for another key of the source waits for one MIGRATE at most, and what
-		// came before. The worst that was measured is more than that of short ones by what
-		// comes from the machine, of one that takes long it is that.
+		// A read of another key on the source waits for at most one MIGRATE plus any
+		// earlier work. The measured maximum is comparable only when MIGRATE is slow,
+		// since machine noise dominates it otherwise.
 		worst := cl.Recorders[0].Latency.Max()
 		if worst < call/2 || worst > 2*call+time.Millisecond ||
 			x.elements > 0 && !near(worst, number(t, row, 13)*1e3, 0.25) {
-			t.Errorf("%s, %d keys at a time: others wait for up to %v, a MIGRATE takes %v, measured were %s ms",
+			t.Errorf("%s, batch size %d: max read latency = %v with %v per MIGRATE; measured %sms",
 				row[0], tool.Batch, worst, call, row[13])
 		}
 	}
 }
 
-// One MIGRATE between two servers on loopback, from a key of 10 bytes to a hash of a million fields: the least that it
-// took in several trials; where another process got in its way each time, what it took of both processors.
+// This test compares the duration of one MIGRATE with loopback measurements, for values
+// from 10 bytes to a hash with a million fields. Each measurement is the fastest of
+// several trials, or the CPU time of both servers if other processes disturbed every
+// trial.
 func TestMigrateOfAnySize(t *testing.T) {
 	for _, row := range table(t, "migrate.csv") {
 		keys, took := int(number(t, row, 2)), number(t, row, 3)
@@ -152,14 +158,14 @@ func TestMigrateOfAnySize(t *testing.T) {
 		m := carryOut(t, New(x.config()))
 		call := m.Work[wire.MIGRATE] / time.Duration(m.Commands[wire.MIGRATE])
 		if !near(call, took, 0.45) {
-			t.Errorf("%d keys of %s bytes and %s fields: %v, measured were %v µs", keys, row[0], row[1], call, took)
+			t.Errorf("%d keys of %s bytes and %s fields: MIGRATE took %v, want %vµs ± 45%%", keys, row[0], row[1], call, took)
 		}
 	}
 }
 
-// The round trips of slots of 160 keys, ten at a time, as the article that compares key-by-key and atomic migration
-// counts them (valkey.io, atomic-slot-migration): three for each batch, one of them between the nodes, and four for
-// each slot. redis-cli asks once more for each slot, and tells the other two primaries.
+// The valkey.io article "atomic-slot-migration" counts three round trips per batch of
+// keys, one of them between the nodes, and four more per slot. redis-cli adds three per
+// slot: one more GETKEYSINSLOT, and a SETSLOT to each of the other two primaries.
 func TestRoundTrips(t *testing.T) {
 	const slotsMoved, keys = 100, 100 * 160
 	for thrifty, each := range map[bool]int{true: 4, false: 7} {

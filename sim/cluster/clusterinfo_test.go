@@ -14,7 +14,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// How a real server writes CLUSTER INFO, and a line of CLUSTER NODES: see the samples in sim/gossip/testdata.
+// These patterns match a real server's CLUSTER INFO reply and one line of CLUSTER NODES.
+// See the samples in sim/gossip/testdata.
 var (
 	infoForm = regexp.MustCompile(`^cluster_state:(ok|fail)\r\ncluster_slots_assigned:\d+\r\ncluster_slots_ok:\d+\r\n` +
 		`cluster_slots_pfail:\d+\r\ncluster_slots_fail:\d+\r\ncluster_known_nodes:\d+\r\ncluster_size:\d+\r\n` +
@@ -27,9 +28,9 @@ var (
 		`(-|[0-9a-f]{40}) \d+ \d+ \d+ (connected|disconnected)( \d+(-\d+)?)*$`)
 )
 
-// What a node tells of itself reads like what a real one tells, at any instant: it
-// has the form, and the three replies do not contradict each other. Meanwhile nodes
-// are killed, started, cut off and replaced, and slots taken away and given.
+// CLUSTER INFO, CLUSTER NODES and CLUSTER SLOTS must be well formed and agree with each
+// other at all times, even while nodes are killed, restarted and partitioned and slots
+// are reassigned.
 func TestToldAtAnyInstant(t *testing.T) {
 	told, down, suspects, open := 0, 0, 0, 0
 	for seed := range uint64(4) {
@@ -65,15 +66,16 @@ func TestToldAtAnyInstant(t *testing.T) {
 		}
 	}
 	if told < 3000 || down < 100 || suspects < 50 || open < 100 {
-		t.Errorf("of %d replies %d are of clusters that are down, %d have suspects, %d open slots: too few to tell",
+		t.Errorf("too little coverage: %d replies, %d with the cluster down, %d PFAIL flags, %d with unassigned slots",
 			told, down, suspects, open)
 	}
 }
 
-// consistent reports what is wrong with the replies of a node to CLUSTER INFO, NODES and SLOTS.
+// checkReplies returns an error if a node's replies to CLUSTER INFO, NODES and SLOTS are
+// malformed or contradict each other.
 func consistent(info, nodes, ranges string) error {
 	if !infoForm.MatchString(info) {
-		return fmt.Errorf("CLUSTER INFO has another form")
+		return fmt.Errorf("malformed CLUSTER INFO")
 	}
 	numbers := map[string]int{}
 	for line := range strings.Lines(info) {
@@ -88,15 +90,15 @@ func consistent(info, nodes, ranges string) error {
 			}
 		}
 		if sum != numbers["stats_messages"+way] {
-			return fmt.Errorf("%d messages%s, by type %d", numbers["stats_messages"+way], way, sum)
+			return fmt.Errorf("got %d messages%s, but the per-type counts sum to %d", numbers["stats_messages"+way], way, sum)
 		}
 	}
-	owned := map[string]int{} // by what is thought of the owner
+	owned := map[string]int{} // slot counts by owner health
 	owners := map[string]string{}
 	myself, lines := 0, strings.Split(strings.TrimSuffix(nodes, "\n"), "\n")
 	for _, line := range lines {
 		if !nodeForm.MatchString(line) {
-			return fmt.Errorf("a line of CLUSTER NODES has another form: %q", line)
+			return fmt.Errorf("malformed CLUSTER NODES line %q", line)
 		}
 		f := strings.Fields(line)
 		myself += strings.Count(f[2], "myself")
@@ -116,7 +118,7 @@ func consistent(info, nodes, ranges string) error {
 			z, _ := strconv.Atoi(last)
 			owned[health] += z - a + 1
 			if owners[first+"\n"+last] != "" {
-				return fmt.Errorf("slots %s are told of twice", r)
+				return fmt.Errorf("slots %s are listed twice", r)
 			}
 			owners[first+"\n"+last] = f[0]
 		}
@@ -124,10 +126,10 @@ func consistent(info, nodes, ranges string) error {
 	assigned := owned["ok"] + owned["pfail"] + owned["fail"]
 	switch {
 	case myself != 1 || len(lines) != numbers["known_nodes"]:
-		return fmt.Errorf("%d lines, %d of them myself, and %d known nodes", len(lines), myself, numbers["known_nodes"])
+		return fmt.Errorf("CLUSTER NODES has %d lines, %d flagged myself; want 1 myself and %d lines", len(lines), myself, numbers["known_nodes"])
 	case assigned != numbers["slots_assigned"] || owned["ok"] != numbers["slots_ok"] ||
 		owned["pfail"] != numbers["slots_pfail"] || owned["fail"] != numbers["slots_fail"]:
-		return fmt.Errorf("CLUSTER NODES has %d slots: %v", assigned, owned)
+		return fmt.Errorf("CLUSTER NODES lists %d slots (%v), which disagrees with CLUSTER INFO", assigned, owned)
 	}
 	for r, owner := range owners {
 		at := strings.Index("\n"+ranges, "\n"+r+"\n")
@@ -135,7 +137,7 @@ func consistent(info, nodes, ranges string) error {
 			return fmt.Errorf("slots %q are not in CLUSTER SLOTS", r)
 		}
 		if f := strings.Split(ranges[at:], "\n"); f[4] != owner {
-			return fmt.Errorf("slots %q: CLUSTER SLOTS names %s first, CLUSTER NODES %s", r, f[4], owner)
+			return fmt.Errorf("slots %q: owner is %s in CLUSTER SLOTS but %s in CLUSTER NODES", r, f[4], owner)
 		}
 	}
 	return nil

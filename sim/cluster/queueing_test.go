@@ -14,16 +14,16 @@ import (
 	"hotslot/workloads"
 )
 
-// A visit is a command's stay at a node.
+// A visit records the timing of one command at a node.
 type visit struct {
-	work time.Duration // execution
-	done sim.Time      // executed
-	left sim.Time      // the reply left
+	work time.Duration // execution time
+	done sim.Time      // when execution finished
+	left sim.Time      // when the reply was sent
 }
 
-// A diary notes all visits to a cluster's one node, by number of operation. It stands in two places that the cluster
-// offers: where the client is told early of replies, and where the write history is told of writes as they are
-// executed. The network must take no time, and all operations must be writes.
+// A visitLog records the visits to a single-node cluster, indexed by operation number. It
+// intercepts the node's write notifications and the client's replies. All operations must
+// be writes, and the network latency must be the constant oneWay.
 type diary struct {
 	node.Observer
 	early  func(sim.Time, *wire.Message) bool
@@ -45,26 +45,28 @@ func (d *diary) visit(n int) *visit {
 	return &d.visits[n]
 }
 
-// Early notes a reply that leaves.
+// Early records when a reply was sent.
 func (d *diary) Early(at sim.Time, m *wire.Message) bool {
 	v := d.visit(int(m.ID))
 	v.work, v.left = m.Work, at.Add(-oneWay)
 	return d.early(at, m)
 }
 
-// Wrote notes a command that is executed: the first to come is operation 0, and so on, as the oracle will confirm.
+// Wrote records when a command finished. It assumes that commands execute in operation
+// order, which the comparison with expectedVisits confirms.
 func (d *diary) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offset uint64) {
 	d.visit(d.wrote).done = at
 	d.wrote++
 	d.Observer.Wrote(at, node, key, offset)
 }
 
-// served is the oracle: what becomes of arrivals, in order, at one thread.
+// expectedVisits is a reference model of a single thread serving the given arrivals.
 //
-// The order of execution is Lindley's recursion: a command starts when it has come and the one before it is done ("The
-// theory of queues with a single server", 1952). A turn takes in all that has come when it begins, and all its replies
-// leave when it ends. What comes at the very instant belongs to the turn: it was sent before. (Were the network to take
-// no time at all, it would be sent and come at that instant, after the turn has begun.)
+// Execution follows Lindley's recursion: a command starts once it has arrived and the
+// previous one has finished ("The theory of queues with a single server", 1952). An event
+// loop cycle handles every command that arrived by its start, and sends all replies at
+// its end. A command that arrives exactly at the start is included, which matches the
+// simulator as long as the network latency is not zero.
 func served(arrivals []sim.Time, work func(n int) time.Duration) []visit {
 	all := make([]visit, len(arrivals))
 	thread := sim.Time(0)
@@ -83,12 +85,13 @@ func served(arrivals []sim.Time, work func(n int) time.Duration) []visit {
 	return all
 }
 
-// openLoad is Poisson arrivals at one thread, and how long its commands take.
+// An openLoad describes the service time distribution for an open-loop test with Poisson
+// arrivals.
 type openLoad struct {
 	name    string
 	costs   cost.Spec
 	mix     []workloads.Share
-	squared float64 // mean square of a command's time over the square of its mean, 10 µs
+	squared float64 // E[S²]/E[S]², where the mean service time E[S] is 10 µs
 }
 
 func us(n int) time.Duration { return time.Duration(n) * time.Microsecond }
@@ -98,26 +101,29 @@ func openLoads() []openLoad {
 	return []openLoad{
 		{"M/D/1", cost.Spec{Profile: "round-100k"}, set, 1},
 		{"M/M/1", cost.Spec{Profile: "round-100k", Distribution: "exponential"}, set, 2},
-		{"M/G/1", // 0.9 × 5 µs and 0.1 × 55 µs
+		{"M/G/1", // 90% take 5 µs and 10% take 55 µs
 			cost.Spec{Profile: "round-100k", CommandTime: map[string]sim.Distribution{"set": {A: us(5)}, "incr": {A: us(55)}}},
 			[]workloads.Share{{Command: "set", Share: 0.9}, {Command: "incr", Share: 0.1}}, 0.9*0.25 + 0.1*30.25},
 	}
 }
 
-// TestOpen sends a million commands as a Poisson process to one node, for each of three loads, and holds it against the
-// oracle, to the nanosecond, and against theory. Seeds are fixed, so a tolerance of four standard errors never fails by
-// chance from run to run; that it is small enough to fail otherwise is checked.
+// TestOpenLoop sends a million Poisson arrivals to one node, for each service time
+// distribution and utilization. It compares every command with expectedVisits to the
+// nanosecond, and the averages with queueing theory. Seeds are fixed, so the tolerance of
+// four standard errors cannot cause flaky failures.
 //
-// What theory says of a thread that works in turns. Executions are those of any work-conserving server in order of
-// arrival, so a command waits λE[S²]/2(1-ρ) for its execution (Pollaczek and Khinchine). But it leaves with its turn.
-// Let T be the length of a turn. Of the turns, those that follow a turn of length T have Poisson(λT) commands, or one,
-// after a pause, if that is 0. So E[N](1-ρ) = P(0) and, from the second moments, E[T²]/E[T] = E[S²]/E[S](1-ρ²): how
-// often the thread pauses cancels out. With probability ρ a command meets a turn, of length T in proportion to T; half
-// of it is left on average, and the next takes E[S](1 + λT). Together the mean stay is
+// Commands execute in FIFO order on a work-conserving server, so the mean wait before
+// execution is λE[S²]/2(1-ρ) (Pollaczek-Khinchine). Replies, however, are held until the
+// end of the event loop cycle. A cycle of length T is followed by one with N =
+// Poisson(λT) commands, or by an idle period and one command if N is 0. Hence E[N](1-ρ) =
+// P(0), and the second moments give E[T²]/E[T] = E[S²]/E[S](1-ρ²), in which the idle
+// probability cancels. With probability ρ, a command arrives during a cycle whose length
+// T is sampled in proportion to T. On average, half of that cycle remains, and the next
+// one takes E[S](1 + λT). The mean sojourn time is therefore
 //
 //	E[S] + λE[S²]/2(1-ρ) × (1+2ρ)/(1+ρ)
 //
-// which is the wait of first come, first served, times something between 1 and 1.5.
+// so the FIFO wait is multiplied by a factor between 1 and 1.5.
 func TestOpen(t *testing.T) {
 	long(t)
 	for _, o := range openLoads() {
@@ -130,7 +136,7 @@ func TestOpen(t *testing.T) {
 	}
 }
 
-const service = 10_000.0 // ns, of a command in openLoads, on average
+const service = 10_000.0 // mean service time in ns
 
 func (o openLoad) check(t *testing.T, rho float64) {
 	const operations = 1_000_000
@@ -152,42 +158,44 @@ func (o openLoad) check(t *testing.T, rho float64) {
 	}
 	for n, want := range served(arrivals, func(n int) time.Duration { return d.visits[n].work }) {
 		if d.visits[n] != want {
-			t.Fatalf("operation %d, due at %v: %+v, want %+v", n, arrivals[n], d.visits[n], want)
+			t.Fatalf("operation %d, arriving at %v: got %+v, want %+v", n, arrivals[n], d.visits[n], want)
 		}
 	}
 
-	wait := make([]float64, d.wrote) // for execution
-	stay := make([]float64, d.wrote) // until the reply left
+	wait := make([]float64, d.wrote) // from arrival to the start of execution
+	stay := make([]float64, d.wrote) // from arrival to the reply
 	for n, v := range d.visits[:d.wrote] {
 		wait[n] = float64(v.done.Sub(arrivals[n]) - v.work)
 		stay[n] = float64(v.left.Sub(arrivals[n]))
 	}
 	delay := rho * service * o.squared / 2 / (1 - rho)
 	hold(t, "mean wait for execution", wait, delay, 0.04)
-	hold(t, "mean stay", stay, service+delay*(1+2*rho)/(1+rho), 0.04)
+	hold(t, "mean sojourn time", stay, service+delay*(1+2*rho)/(1+rho), 0.04)
 
 	holdLittle(t, cl)
 
-	// The thread's share of work is a mean of so many service times over a span
-	// that Poisson arrivals make vary.
+	// Utilization is a sum of a Poisson number of service times, which gives this
+	// standard error.
 	busy := float64(cl.Nodes[0].Usage().Busy) / float64(c.Duration)
 	if se := rho * math.Sqrt(o.squared/operations); math.Abs(busy-rho) > 4*se {
-		t.Errorf("busy for %.5f of the time, want %.5f ± 4 × %.5f", busy, rho, se)
+		t.Errorf("utilization = %.5f, want %.5f ± 4 × %.5f", busy, rho, se)
 	}
 	switch o.name {
-	case "M/M/1": // time until executed is exponential with rate μ-λ
+	case "M/M/1": // the time from arrival to completion is exponential with rate μ-λ
 		for n, v := range d.visits[:d.wrote] {
 			wait[n] = float64(v.done.Sub(arrivals[n]))
 		}
 		holdTail(t, "time until executed", wait, func(x float64) float64 { return math.Exp(-x * (1 - rho) / service) })
 	case "M/D/1":
-		holdTail(t, "stay", stay, newTurns(rho).longer)
+		holdTail(t, "sojourn time", stay, newTurns(rho).longer)
 	}
 }
 
-// hold compares the mean of successive values with theory. Neighbours are not independent, so the standard error comes
-// from the means of 50 batches, each far longer than the queue remembers (about 1/(1-√ρ)² services: 90 at a load of
-// 0.8). most is the largest relative error that this may leave room for.
+// checkMean compares the mean of values with want. Consecutive values are correlated, so
+// the standard error is estimated from 50 batch means. Each batch is far longer than the
+// queue's relaxation time of about 1/(1-√ρ)² services, or 90 at ρ = 0.8. The check also
+// fails if the relative standard error exceeds maxError, since it would then prove
+// little.
 func hold(t *testing.T, what string, values []float64, want, most float64) {
 	t.Helper()
 	const batches = 50
@@ -201,10 +209,10 @@ func hold(t *testing.T, what string, values []float64, want, most float64) {
 	se := math.Sqrt((squares - mean*mean) / (batches - 1))
 	t.Logf("%s: %.5g, theory %.5g, standard error %.2g", what, mean, want, se)
 	if math.Abs(mean-want) > 4*se {
-		t.Errorf("%s: %.5g, theory says %.5g ± 4 × %.2g", what, mean, want, se)
+		t.Errorf("%s = %.5g, want %.5g ± 4 × %.2g", what, mean, want, se)
 	}
 	if se > most*want {
-		t.Errorf("%s: a standard error of %.2g says little about %.5g", what, se, want)
+		t.Errorf("%s: standard error %.2g is too large to verify %.5g", what, se, want)
 	}
 }
 
@@ -215,7 +223,8 @@ func sum(values []float64) (sum float64) {
 	return sum
 }
 
-// holdTail compares how many values exceed the quantiles of a distribution with how many should.
+// checkTail compares the fraction of values above several quantiles with the given
+// survival function.
 func holdTail(t *testing.T, what string, values []float64, longer func(x float64) float64) {
 	t.Helper()
 	over := make([]float64, len(values))
@@ -227,11 +236,12 @@ func holdTail(t *testing.T, what string, values []float64, longer func(x float64
 				over[i] = 1
 			}
 		}
-		hold(t, fmt.Sprintf("%s: share above P%v, %.1f µs", what, 100*p, x/1e3), over, longer(x), 0.3)
+		hold(t, fmt.Sprintf("%s: fraction above P%v (%.1f µs)", what, 100*p, x/1e3), over, longer(x), 0.3)
 	}
 }
 
-// quantile returns the least x, up to a second, that values exceed with probability 1-p at most.
+// quantile returns the p-quantile in ns, up to one second, of the distribution with the
+// given survival function.
 func quantile(longer func(x float64) float64, p float64) float64 {
 	low, high := 0.0, 1e9
 	for range 60 {
@@ -244,24 +254,25 @@ func quantile(longer func(x float64) float64, p float64) float64 {
 	return high
 }
 
-// holdLittle compares the number of operations under way with throughput times
-// mean latency. They differ by what is under way at either end of the span.
+// checkLittlesLaw compares the mean number of operations in flight with throughput times
+// mean latency. They differ only by the operations in flight at either end of the
+// measured period.
 func holdLittle(t *testing.T, cl *Cluster) {
 	t.Helper()
 	for i, r := range cl.Recorders {
 		present := float64(r.Latency.Sum().Total()) / float64(r.To.Sub(r.From))
 		if math.Abs(r.Present()/present-1) > 0.005 {
-			t.Errorf("load %d: %.4f operations under way, %.4f by Little's law", i, r.Present(), present)
+			t.Errorf("workload %d: %.4f operations in flight, want %.4f by Little's law", i, r.Present(), present)
 		}
 	}
 }
 
-// think is the mean of the pause, exponentially distributed, that the workers of closed loads make.
+// think is the mean of the exponential think time in the closed-loop tests.
 const think = 200 * time.Microsecond
 
-// holdClosed runs a closed load for about a quarter of a million operations and compares its throughput with theory's.
-// Its standard error is at most that of so many exponential service times one after another, 0.2 %; 1 % is five times
-// that.
+// checkClosedLoop runs about 250,000 operations and compares the throughput with want.
+// The standard error is at most 0.2%, that of the same number of exponential service
+// times, so the 1% tolerance is five standard errors.
 func holdClosed(t *testing.T, c Config, want float64) {
 	t.Helper()
 	c.Warmup, c.Duration = 10*time.Millisecond, time.Duration(250_000/want*1e9)
@@ -269,9 +280,9 @@ func holdClosed(t *testing.T, c Config, want float64) {
 	run(t, cl)
 	holdLittle(t, cl)
 	got := float64(cl.Recorders[0].Latency.Count()) / c.Duration.Seconds()
-	t.Logf("%.0f operations/s, theory %.0f", got, want)
+	t.Logf("%.0f ops/s, theory %.0f", got, want)
 	if math.Abs(got/want-1) > 0.01 {
-		t.Errorf("%.0f operations/s, theory says %.0f", got, want)
+		t.Errorf("throughput = %.0f ops/s, want %.0f ± 1%%", got, want)
 	}
 }
 
@@ -280,9 +291,10 @@ func closedSpec(workers int) workloads.Spec {
 		Mix: []workloads.Share{{Command: "set", Share: 1}}, Workers: workers, Think: sim.Exponential(think)}
 }
 
-// TestClosedOneByOne holds closed loads on one and on three nodes, with exponential service, against exact mean value
-// analysis. That wants each reply to leave when it is executed, which turns do not do: so all workers share one
-// connection to each node, and a request of more than 32 KiB is read alone. Then a turn is one command.
+// TestClosedLoopMVA compares closed-loop throughput under exponential service times with
+// exact mean value analysis (MVA). MVA assumes that each reply is sent as soon as its
+// command finishes, so the test forces one command per cycle: all workers share one
+// connection per node, and requests exceed 32 KiB, so they are read one at a time.
 func TestClosedOneByOne(t *testing.T) {
 	long(t)
 	for _, primaries := range []int{1, 3} {
@@ -301,9 +313,10 @@ func TestClosedOneByOne(t *testing.T) {
 	}
 }
 
-// meanValues returns the throughput, per second, of customers that go from a delay to one of several exponential
-// stations and back: an arriving customer sees the stations as if it were not there (Reiser and Lavenberg, "Mean-value
-// analysis of closed multichain queuing networks", 1980).
+// mvaThroughput returns the throughput in ops/s of a closed network with a delay station
+// and several exponential stations. It uses the arrival theorem: an arriving customer
+// sees the network as it would be without that customer (Reiser and Lavenberg,
+// "Mean-value analysis of closed multichain queuing networks", 1980).
 func meanValues(customers int, visits []float64) (throughput float64) {
 	present := make([]float64, len(visits))
 	stay := make([]float64, len(visits))
@@ -321,10 +334,10 @@ func meanValues(customers int, visits []float64) (throughput float64) {
 	return throughput * 1e9
 }
 
-// TestClosedTurns holds a closed load on one node that serves its connections in turns, as nodes do, against the chain
-// of its turns: replies that wait for the turn's end keep their workers from thinking, so mean value analysis would
-// promise too much. Without a network, each of the workers that are not in a turn of n commands, of constant length,
-// joins the next with the same probability.
+// TestClosedLoopCycles compares closed-loop throughput on one node with a Markov chain of
+// cycle sizes. MVA would overestimate it, because holding replies until the end of a
+// cycle delays the workers. With no network latency and a constant service time, every
+// worker outside the current cycle is equally likely to join the next one.
 func TestClosedTurns(t *testing.T) {
 	long(t)
 	for _, workers := range []int{1, 5, 20, 100} {

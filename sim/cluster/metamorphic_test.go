@@ -15,30 +15,30 @@ import (
 	"hotslot/workloads"
 )
 
-// TestWhatChangesNothing runs pairs of which one has something that cannot matter. Every operation must take as long as
-// without it: not only do distributions agree, each cell of the histogram and where its time went are the same.
+// TestIrrelevantSettings changes settings that should have no effect, and checks that the
+// latency histogram and its breakdown are identical.
 func TestWhatChangesNothing(t *testing.T) {
 	for _, tt := range []struct {
 		what   string
 		change func(*Config)
-		before func(*Cluster) // the run
-		course bool           // nodes do the same too
+		before func(*Cluster) // called before the run
+		course bool           // node statistics must be identical too
 	}{
 		{what: "a pool that is never exhausted", course: true,
 			change: func(c *Config) { c.Client.Connections = 10_000 }},
 		{what: "reads from replicas that do not exist", course: true,
 			change: func(c *Config) { c.Client.ReadFrom = client.FromReplica }},
-		{what: "more redirections allowed than occur", course: true,
+		{what: "a higher redirect limit without redirects", course: true,
 			change: func(c *Config) { c.Client.MaxRedirects = 16 }},
-		{what: "another way to learn from redirections that do not occur", course: true,
+		{what: "a different MOVED policy without redirects", course: true,
 			change: func(c *Config) { c.Client.OnMoved = client.MovedRefresh }},
-		{what: "a way to split batches, without batches", course: true,
+		{what: "a batch split mode without batches", course: true,
 			change: func(c *Config) { c.Demands[0].Batch.Split = client.SplitNode }},
-		{what: "network cards that are never busy", course: true,
+		{what: "NICs that never saturate", course: true,
 			change: func(c *Config) { c.Network.NodeBandwidth = 1e15 }},
-		{what: "a timeout that never passes", change: func(c *Config) { c.Client.Timeout = time.Second }},
-		// Writing the stream costs a node of round-100k nothing.
-		{what: "replicas that nobody reads", change: func(c *Config) { c.Shape.Replicas = 2 }},
+		{what: "a timeout that never expires", change: func(c *Config) { c.Client.Timeout = time.Second }},
+		// Replication is free in the round-100k profile.
+		{what: "replicas that serve no reads", change: func(c *Config) { c.Shape.Replicas = 2 }},
 		{what: "a node without slots", change: func(c *Config) {
 			c.Shape.Primaries, c.Client.SlotMap = 4, client.SlotMapPrimaries+"3"
 		}, before: func(cl *Cluster) {
@@ -63,14 +63,15 @@ func TestWhatChangesNothing(t *testing.T) {
 			for i := 0; tt.course && i < len(plain.Nodes); i++ {
 				a, b := plain.Nodes[i].Usage(), changed.Nodes[i].Usage()
 				if a.Calls != b.Calls || a.Stay != b.Stay || !slices.Equal(a.Series, b.Series) {
-					t.Errorf("node %d does something else", i)
+					t.Errorf("statistics of node %d differ", i)
 				}
 			}
 		})
 	}
 }
 
-// mixed is a run with queues, redirection-free, whose network draws its latencies.
+// mixedConfig returns a read-write workload with queueing, random latencies and no
+// redirects.
 func mixed(t *testing.T) Config {
 	c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 240_000,
 		Mix: []workloads.Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}}, ValueSize: 100})
@@ -86,7 +87,7 @@ func mean(cl *Cluster) time.Duration {
 	return h.Sum().Total() / time.Duration(max(1, h.Count()))
 }
 
-// A stopwatch notes, by number of operation, what load 0 was answered.
+// A replyLog records the replies to workload 0, indexed by operation number.
 type stopwatch struct {
 	client  network.Completer
 	answers []answer
@@ -99,7 +100,7 @@ type answer struct {
 
 func (a answer) took() time.Duration { return a.got.Sub(a.due) }
 
-// Early notes an answer: one that is not a redirection.
+// Early records a reply and passes it on to the client.
 func (s *stopwatch) Early(at sim.Time, m *wire.Message) bool {
 	if m.ID.Load() == 0 {
 		for int(m.ID) >= len(s.answers) {
@@ -110,7 +111,7 @@ func (s *stopwatch) Early(at sim.Time, m *wire.Message) bool {
 	return s.client.Early(at, m)
 }
 
-// timed runs a cluster and returns what load 0 was answered.
+// recordReplies runs c and returns the replies to workload 0.
 func timed(t *testing.T, c Config) []answer {
 	t.Helper()
 	cl := New(c)
@@ -118,13 +119,13 @@ func timed(t *testing.T, c Config) []answer {
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), s)
 	run(t, cl)
 	if len(s.answers) < 1000 {
-		t.Fatalf("%d answers are too few to say anything", len(s.answers))
+		t.Fatalf("got %d replies, want at least 1000", len(s.answers))
 	}
 	return s.answers
 }
 
-// TestDoubledTime: where all costs, latencies and gaps are twice as long, every
-// operation takes exactly twice as long. Nothing is drawn but keys.
+// TestDoubledTime checks that doubling all costs, latencies and arrival intervals exactly
+// doubles every operation's latency. Only the keys are random.
 func TestDoubledTime(t *testing.T) {
 	load := func(factor time.Duration) Config {
 		c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, ValueSize: 100,
@@ -144,22 +145,22 @@ func TestDoubledTime(t *testing.T) {
 	}
 	once, twice := timed(t, load(1)), timed(t, load(2))
 	if len(once) != len(twice) {
-		t.Errorf("%d answers, %d in twice the time", len(once), len(twice))
+		t.Errorf("got %d replies normally and %d with doubled times, want equal", len(once), len(twice))
 	}
 	longest := time.Duration(0)
 	for n := range min(len(once), len(twice)) {
 		if 2*once[n].took() != twice[n].took() {
-			t.Fatalf("operation %d took %v, and %v where all is doubled", n, once[n].took(), twice[n].took())
+			t.Fatalf("operation %d took %v normally and %v with doubled times, want exactly twice as long", n, once[n].took(), twice[n].took())
 		}
 		longest = max(longest, once[n].took())
 	}
 	if longest < 2*oneWay+30*time.Microsecond {
-		t.Errorf("nothing ever queued: the longest took %v", longest)
+		t.Errorf("max latency %v is too low to involve queueing", longest)
 	}
 }
 
-// TestReplicasCost: where writing the replication stream costs something, and no two commands meet, each write takes
-// longer by one write to each replica, and a read is as it was.
+// TestReplicasCost checks that, without queueing, replicas add exactly the cost of
+// feeding the replication stream to each write, and nothing to reads.
 func TestReplicasCost(t *testing.T) {
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	with := func(replicas int) []answer {
@@ -174,12 +175,13 @@ func TestReplicasCost(t *testing.T) {
 	for n, a := range with(2) {
 		more := a.took() - alone[n].took()
 		if a.command == wire.SET && more != want || a.command == wire.GET && more != 0 {
-			t.Fatalf("operation %d, %v, takes %v longer with 2 replicas", n, a.command, more)
+			t.Fatalf("operation %d (%v): unexpected extra latency of %v with 2 replicas", n, a.command, more)
 		}
 	}
 }
 
-// TestOtherLoads: a load that shares no node with another does not feel it, and neither does its luck.
+// TestWorkloadsAreIndependent checks that a workload on one node affects neither the
+// latency nor the random numbers of a workload on another node.
 func TestOtherLoads(t *testing.T) {
 	load := func(pattern string, rate float64) workloads.Spec {
 		return workloads.Spec{Kind: "keys", KeyPattern: pattern, Count: 1000, Rate: rate,
@@ -191,18 +193,18 @@ func TestOtherLoads(t *testing.T) {
 		c.Duration = 50 * time.Millisecond
 		return timed(t, c)
 	}
-	// {t2} lives on the first node, {t1} on the second.
+	// {t2} hashes to the first node and {t1} to the second.
 	alone := with(load("{t2}:%d", 80_000))
 	if both := with(load("{t2}:%d", 80_000), load("{t1}:%d", 95_000)); !slices.Equal(alone, both) {
-		t.Error("a load on another node changes answers")
+		t.Error("a workload on another node changed the replies")
 	}
 	if both := with(load("{t2}:%d", 80_000), load("{t2}:%d", 10_000)); slices.Equal(alone, both) {
-		t.Error("a load on the same node changes nothing")
+		t.Error("a workload on the same node did not change the replies")
 	}
 }
 
-// TestPool holds a pool of 4 connections against what first come, first served means: a command is sent when it is due
-// and the connection that is free first is free.
+// TestPoolIsFIFO checks that with a pool of four connections, each command is sent in
+// arrival order, as soon as a connection is free.
 func TestPool(t *testing.T) {
 	c := mixed(t)
 	c.Shape.Primaries, c.Client.Processes, c.Client.Connections = 1, 1, 4
@@ -214,7 +216,7 @@ func TestPool(t *testing.T) {
 		slices.Sort(free)
 		want := max(a.due, free[0])
 		if a.got == 0 || a.sent != want {
-			t.Fatalf("operation %d, due at %v, is sent at %v, want %v", n, a.due, a.sent, want)
+			t.Fatalf("operation %d, scheduled at %v, was sent at %v, want %v", n, a.due, a.sent, want)
 		}
 		if want > a.due {
 			waited++
@@ -222,6 +224,6 @@ func TestPool(t *testing.T) {
 		free[0] = a.got
 	}
 	if waited < 1000 {
-		t.Errorf("only %d commands waited", waited)
+		t.Errorf("%d commands waited for a connection, want at least 1000", waited)
 	}
 }
