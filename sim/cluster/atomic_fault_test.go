@@ -15,32 +15,32 @@ import (
 // atomicMigrationConfig returns a configuration that atomically migrates ten slots (10 MB
 // in total) from primary 0 to primary 1 at 5 MB/s. Each primary has a replica, and one of
 // the migrating keys is written every millisecond.
-func atomicMove(version string, bytes uint32) Config {
+func atomicMigrationConfig(version string, bytes uint32) Config {
 	tool := migration.RedisCLI()
 	tool.Atomic = true
-	x := move{slots: []slots.Range{{First: 4000, Last: 4009}}, keys: 1000, value: 1000, tool: tool}
+	x := migrationSpec{slots: []slots.Range{{First: 4000, Last: 4009}}, keys: 1000, value: 1000, tool: tool}
 	c := x.config()
 	c.Version, c.Shape.Replicas = version, 1
 	c.Control.NodeTimeout = time.Second
 	c.Node.SlotSnapshotRate = 5_000_000
 	c.Client.Timeout, c.Client.Retries, c.Client.MaxRedirects = time.Second, 3, 5
 	c.Client.RetryBackoff, c.Client.RefreshOnError = 50*time.Millisecond, true
-	askEvery(&c, time.Millisecond, wire.SET, 500, bytes)
+	addPeriodic(&c, time.Millisecond, wire.SET, 500, bytes)
 	return c
 }
 
 // However an atomic migration is interrupted, every key must end up only on its slot's
 // owner, and no slot may be left open. Valkey does not retry. In Redis, the target drives
 // the migration and does retry.
-func TestAtomicMishaps(t *testing.T) {
+func TestAtomicMigrationFaults(t *testing.T) {
 	for _, m := range []struct {
-		name       string
-		do         fault.Do // fault injected halfway through the snapshot
-		to         fault.PlaceKind
-		i          int
-		push, pull bool // whether the migration completes in Valkey and in Redis, respectively
-		reason     wire.Reason
-		again      bool // whether the Redis target retries
+		name                  string
+		do                    fault.Do // fault injected halfway through the snapshot
+		to                    fault.PlaceKind
+		i                     int
+		valkeyDone, redisDone bool // whether the migration completes in Valkey and in Redis, respectively
+		reason                wire.Reason
+		retries               bool // whether the Redis target retries
 	}{
 		{"no fault", fault.DoThaw, fault.AtPrimary, 0, true, true, wire.NoReason, false},
 		{"target restarts", fault.DoKill, fault.AtPrimary, 1, false, false, wire.Reset, false},
@@ -52,30 +52,30 @@ func TestAtomicMishaps(t *testing.T) {
 		{"source and target are partitioned", fault.DoPartition, fault.AtPrimary, 0, false, true, wire.Silence, true},
 	} {
 		for _, version := range []string{"valkey-9", "redis-8.4"} {
-			c := atomicMove(version, 100)
-			mishap := fault.Event{Name: "trouble", When: at(2), Do: m.do, Nodes: place(m.to, m.i), KeepData: true,
+			c := atomicMigrationConfig(version, 100)
+			injected := fault.Event{Name: "trouble", When: at(2), Do: m.do, Nodes: selectNodes(m.to, m.i), KeepData: true,
 				For: 300 * time.Millisecond}
 			c.Duration = 30 * time.Second
 			if m.do == fault.DoPartition {
-				mishap.Others, mishap.For = place(fault.AtPrimary, 1), 70*time.Second
+				injected.Others, injected.For = selectNodes(fault.AtPrimary, 1), 70*time.Second
 				c.Duration, c.Control.NodeTimeout = 100*time.Second, 200*time.Second
 			}
 			// The source must still be able to migrate another slot after the fault.
 			later := c.Events[0]
 			later.Name, later.When.At = "later", sim.Time(c.Duration-5*time.Second)
-			later.Ranges, later.Nodes = []slots.Range{{First: 4020, Last: 4020}}, place(fault.AtPrimary, 2)
-			c.Events = append(c.Events, mishap, later)
+			later.Ranges, later.Nodes = []slots.Range{{First: 4020, Last: 4020}}, selectNodes(fault.AtPrimary, 2)
+			c.Events = append(c.Events, injected, later)
 			cl := New(c)
 			run(t, cl)
 			if last := cl.Operator.Migrations()[1]; last.Moved != 1 {
 				t.Errorf("%s, %s: the later migration did not move its slot: %+v", version, m.name, *last)
 			}
 			g := cl.Operator.Migrations()[0]
-			comes := m.push
+			wantDone := m.valkeyDone
 			if version == "redis-8.4" {
-				comes = m.pull
+				wantDone = m.redisDone
 			}
-			if done := g.Moved == g.Slots; done != comes {
+			if done := g.Moved == g.Slots; done != wantDone {
 				t.Errorf("%s, %s: unexpected outcome: moved %d of %d slots (reason %v)", version, m.name, g.Moved, g.Slots, g.Reason)
 			}
 			bad := cl.OpenSlots() + cl.Outage.Uncovered + int(cl.History.LostWrites)
@@ -83,7 +83,7 @@ func TestAtomicMishaps(t *testing.T) {
 				t.Errorf("%s, %s: got misplaced keys %+v, %d open slots, %d lost writes, %d uncovered slots; want none", version, m.name, p,
 					cl.OpenSlots(), cl.History.LostWrites, cl.Outage.Uncovered)
 			}
-			if pull := version == "redis-8.4"; !pull && g.Reason != m.reason || pull && (g.Retries > 0) != m.again {
+			if isRedis := version == "redis-8.4"; !isRedis && g.Reason != m.reason || isRedis && (g.Retries > 0) != m.retries {
 				t.Errorf("%s, %s: unexpected reason %v or retry count %d", version, m.name, g.Reason, g.Retries)
 			}
 		}
@@ -94,16 +94,16 @@ func TestAtomicMishaps(t *testing.T) {
 // buffer limit. Valkey aborts the migration if they exceed it.
 func TestAtomicBufferLimit(t *testing.T) {
 	for _, limit := range []int64{1 << 20, 64 << 20} {
-		c := atomicMove("valkey-9", 4000)
+		c := atomicMigrationConfig("valkey-9", 4000)
 		c.Node.ReplicaBufferHard = limit
 		cl := New(c)
 		run(t, cl)
 		g := cl.Operator.Migrations()[0]
 		// The snapshot takes 2s, during which 4 KB writes arrive at 1,000 ops/s.
-		const waiting = 8_000_000
-		over := limit < waiting
+		const buffered = 8_000_000
+		over := limit < buffered
 		if over != (g.Reason == wire.BufferLimit) || over != (g.Moved == 0) ||
-			!over && (g.Peak < 0.85*waiting || g.Peak > 1.15*waiting) {
+			!over && (g.Peak < 0.85*buffered || g.Peak > 1.15*buffered) {
 			t.Errorf("limit %d: unexpected outcome: moved %d slots, reason %v, peak buffer %d bytes", limit, g.Moved, g.Reason, g.Peak)
 		}
 		if p := cl.Places(); p != (checker.Places{}) || cl.OpenSlots() > 0 {
@@ -116,8 +116,8 @@ func TestAtomicBufferLimit(t *testing.T) {
 // takes to send the remaining data and learn of the new owner.
 func TestAtomicPause(t *testing.T) {
 	for _, version := range []string{"valkey-9", "redis-8.4"} {
-		c := atomicMove(version, 100)
-		askEvery(&c, time.Millisecond, wire.SET, addKey(&c, 5), 0)
+		c := atomicMigrationConfig(version, 100)
+		addPeriodic(&c, time.Millisecond, wire.SET, addKey(&c, 5), 0)
 		cl := New(c)
 		run(t, cl)
 		g := cl.Operator.Migrations()[0]
@@ -135,28 +135,28 @@ func TestAtomicPause(t *testing.T) {
 // After the handover, the source waits to learn of the new owner over the cluster bus. If
 // the bus is partitioned, writes stay paused until the pause times out. The source then
 // acts as the owner until the update arrives.
-func TestAtomicSourceDoesNotHear(t *testing.T) {
+func TestAtomicSourceMissesHandover(t *testing.T) {
 	for _, x := range []struct {
-		deaf   time.Duration
-		reason wire.Reason
+		partition time.Duration
+		reason    wire.Reason
 	}{{5 * time.Second, wire.NoReason}, {15 * time.Second, wire.PauseTimeout}} {
 		for _, version := range []string{"valkey-9", "redis-8.4"} {
-			c := atomicMove(version, 100)
+			c := atomicMigrationConfig(version, 100)
 			c.Control.NodeTimeout, c.Duration = 200*time.Second, 30*time.Second
 			c.Events = append(c.Events, fault.Event{Name: "deaf", When: at(2), Do: fault.DoPartition,
-				Nodes: place(fault.AtPrimary, 0), BusOnly: true, For: x.deaf})
+				Nodes: selectNodes(fault.AtPrimary, 0), BusOnly: true, For: x.partition})
 			cl := New(c)
 			run(t, cl)
 			g := cl.Operator.Migrations()[0]
-			pause := min(x.deaf-time.Second, 10*time.Second)
+			pause := min(x.partition-time.Second, 10*time.Second)
 			if g.Pause < pause-time.Second || g.Pause > pause+2*time.Second {
-				t.Errorf("%s, bus partitioned for %v: unexpected write pause of %v", version, x.deaf, g.Pause)
+				t.Errorf("%s, bus partitioned for %v: unexpected write pause of %v", version, x.partition, g.Pause)
 			}
 			if version == "valkey-9" && g.Reason != x.reason {
-				t.Errorf("bus partitioned for %v: unexpected reason %v", x.deaf, g.Reason)
+				t.Errorf("bus partitioned for %v: unexpected reason %v", x.partition, g.Reason)
 			}
 			if owner := cl.OwnerOf(4000); owner != 1 || cl.Places() != (checker.Places{}) {
-				t.Errorf("%s, bus partitioned for %v: owner of slot 4000 = %d, misplaced keys = %+v; want 1 and none", version, x.deaf, owner, cl.Places())
+				t.Errorf("%s, bus partitioned for %v: owner of slot 4000 = %d, misplaced keys = %+v; want 1 and none", version, x.partition, owner, cl.Places())
 			}
 		}
 	}

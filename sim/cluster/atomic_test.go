@@ -19,7 +19,7 @@ import (
 //
 // The nodes are spread over availability zones, and the migration tool runs in one of
 // them. Scaling in is faster because the drained primary is in the tool's zone.
-func TestArticleOnAtomicMigration(t *testing.T) {
+func TestPublishedAtomicMigrationTimes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("skipping in short mode: each case migrates 10 GB")
 	}
@@ -36,12 +36,12 @@ func TestArticleOnAtomicMigration(t *testing.T) {
 	} {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
-			c := article()
+			c := articleConfig()
 			e := &c.Events[0]
 			e.Do, e.Tool = m.do, m.tool
 			if m.do == fault.DoDrain {
 				c.Shape.Primaries, c.Events = 4, c.Events[:1]
-				e.Nodes = place(fault.AtPrimary, 3)
+				e.Nodes = selectNodes(fault.AtPrimary, 3)
 			}
 			c.Duration = time.Duration((m.seconds*1.3 + 20) * float64(time.Second))
 			cl := New(c)
@@ -62,8 +62,8 @@ func TestArticleOnAtomicMigration(t *testing.T) {
 }
 
 // articleConfig returns the cluster used in the article.
-func article() Config {
-	x := move{tool: migration.RedisCLI()}
+func articleConfig() Config {
+	x := migrationSpec{tool: migration.RedisCLI()}
 	c := x.config()
 	c.Version = "valkey-9"
 	near, far := sim.Constant(50*time.Microsecond), sim.Constant(150*time.Microsecond)
@@ -79,7 +79,7 @@ func article() Config {
 	c.Keys.Count = len(c.Keys.Slots)
 	c.Events = []fault.Event{
 		{Name: "move", When: at(10)},
-		{Name: "add", When: at(1), Do: fault.DoAdd, Nodes: place(fault.AtAdded, 0)},
+		{Name: "add", When: at(1), Do: fault.DoAdd, Nodes: selectNodes(fault.AtAdded, 0)},
 	}
 	c.Events[0].Selection.Balancing = migration.Rebalancing{Rules: migration.DefaultRules(),
 		Threshold: migration.DefaultThreshold, UseEmpty: true}

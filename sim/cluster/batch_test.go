@@ -11,8 +11,8 @@ import (
 // The EXPIRE that follows an MSET must draw its own network latency. The P99 of the sum
 // of four independent exponential latencies is 10.0 times the mean of one. It would be
 // 13.3 times if the second round trip reused the latencies of the first.
-func TestSecondPassHasItsOwnLatency(t *testing.T) {
-	c := setup(t, 1, workloads.Spec{Kind: "batch", KeyPattern: "key:%d", Count: 100, Command: "mset", Size: 1, Rate: 5000})
+func TestFollowUpExpireDrawsOwnLatency(t *testing.T) {
+	c := workloadConfig(t, 1, workloads.Spec{Kind: "batch", KeyPattern: "key:%d", Count: 100, Command: "mset", Size: 1, Rate: 5000})
 	c.Demands[0].Batch.ThenExpire = true
 	c.Network.OneWay, c.Duration = sim.Exponential(time.Millisecond), 2*time.Second
 	cl := New(c)

@@ -19,7 +19,7 @@ import (
 // uniformly over 100,000 keys on three nodes that take 10 µs per command.
 func threePrimaries(tb testing.TB, duration time.Duration, network network.Config) Config {
 	tb.Helper()
-	c := setup(tb, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%016d", Count: 100_000, Rate: 240_000,
+	c := workloadConfig(tb, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%016d", Count: 100_000, Rate: 240_000,
 		Mix: []workloads.Share{{Command: "get", Share: 1}}, ValueSize: 100})
 	c.Client.Processes, c.Network, c.Duration = 10, network, duration
 	return c
@@ -40,7 +40,7 @@ func BenchmarkThreePrimaries(b *testing.B) {
 		{"jitter", network.Config{OneWay: sim.Distribution{
 			Shape: sim.ShapeShifted, A: 50 * time.Microsecond, B: 50 * time.Microsecond}}, false, nil},
 		{"controlled", constant, true, nil},
-		{"moved", constant, true, []fault.Event{{Name: "move", Do: fault.DoMoveSlots, Nodes: place(fault.AtPrimary, 1),
+		{"moved", constant, true, []fault.Event{{Name: "move", Do: fault.DoMoveSlots, Nodes: selectNodes(fault.AtPrimary, 1),
 			Ranges: []slots.Range{{First: 0, Last: 0}}, Tool: migration.RedisCLI()}}},
 	} {
 		b.Run(bb.name, func(b *testing.B) {
@@ -68,7 +68,7 @@ func BenchmarkThreePrimaries(b *testing.B) {
 
 // BenchmarkIdle measures the cost of simulating one second of an idle 1,000-node cluster.
 func BenchmarkIdle(b *testing.B) {
-	c := controlled(1, 15*time.Second, time.Hour)
+	c := idleConfig(1, 15*time.Second, time.Hour)
 	c.Shape.Primaries = 500
 	cl := New(c)
 	cl.Sched.Run(sim.Time(20 * time.Second))

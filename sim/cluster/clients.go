@@ -14,7 +14,7 @@ import (
 // one.
 func (cl *Cluster) addClients() {
 	cl.Client = cl.Caller
-	if cl.Config.proxied() {
+	if cl.Config.hasProxy() {
 		cl.Proxy = proxy.New(cl.Sched, cl.Config.Proxy, cl.Config.Client, cl.Config.Network, cl.Caller, cl.History,
 			cl.Seed, cl.Span)
 		cl.Client = cl.Proxy.Applications
@@ -23,24 +23,24 @@ func (cl *Cluster) addClients() {
 	cl.Caller.Measure(cl.Span)
 	cl.Client.Processors.Elements = cl.Config.Keys.Elements
 	cl.Client.CountKeys(cl.Config.Keys.Count)
-	if cl.Config.inFront() {
+	if cl.Config.usesLocalCache() {
 		cl.History.KeepCopies()
 		cl.Client.Trust(cl.History, cl.Config.Keys.Count, cl.Span, cl.Config.Origin)
-		if cl.Config.proxied() {
+		if cl.Config.hasProxy() {
 			cl.Caller.Trust(cl.History, cl.Config.Keys.Count, cl.Span, cache.Origin{})
 		}
 		cl.trackCachedKeys()
 	}
 	splits := map[int]client.Batching{}
 	for _, d := range cl.Config.Demands {
-		if cl.Config.proxied() {
+		if cl.Config.hasProxy() {
 			b := d.Batch
 			splits[d.Number] = client.Batching{Split: b.Split, Chunk: b.Chunk, ChunkFirst: b.ChunkFirst}
 			d.Batch = client.Batching{Split: client.SplitNone, ThenExpire: b.ThenExpire}
 		}
 		cl.Recorders = append(cl.Recorders, cl.Client.Add(d, cl.Span))
 	}
-	if cl.Config.proxied() {
+	if cl.Config.hasProxy() {
 		cl.Proxy.Serve(func(load int) client.Batching { return splits[load] })
 	}
 }
@@ -58,7 +58,7 @@ func (cl *Cluster) trackCachedKeys() {
 // recorders.
 func (cl *Cluster) addProxyTimes() {
 	for i := range cl.Config.Demands {
-		if cl.Config.proxied() {
+		if cl.Config.hasProxy() {
 			cl.Recorders[i].Behind(cl.Proxy.Recorders[cl.Config.Demands[i].Number])
 		}
 	}
@@ -79,7 +79,7 @@ func (t topology) View(node sim.ActorID) *slots.Table {
 // PrimaryOf returns the primary of other, as node reports it in reply to query, or
 // slots.None if the reply omits other. Without gossip, it always returns the initial
 // primary.
-func (t topology) PrimaryOf(node, other sim.ActorID, question wire.Command) slots.Owner {
+func (t topology) PrimaryOf(node, other sim.ActorID, query wire.Command) slots.Owner {
 	if i := int(node) - len(t.Nodes); i >= 0 {
 		if s := t.Sentinels[i].State(); !s.Down(slots.Owner(other)) {
 			return s.Primary()
@@ -87,7 +87,7 @@ func (t topology) PrimaryOf(node, other sim.ActorID, question wire.Command) slot
 		return slots.None
 	}
 	if n := t.Nodes[node]; n.State() != nil {
-		if !n.ListsNode(question, other) {
+		if !n.ListsNode(query, other) {
 			return slots.None
 		}
 		return n.State().PrimaryOf(slots.Owner(other))

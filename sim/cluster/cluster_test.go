@@ -19,16 +19,16 @@ import (
 
 // withOperations returns a cluster that runs for about 1ms and starts an operation at
 // each of the given times.
-func withOperations(instants ...sim.Time) *Cluster {
+func withOperations(times ...sim.Time) *Cluster {
 	c := Config{Shape: client.Shape{Primaries: 1}, Client: client.Config{Processes: 1},
 		Keys: keyspace.Dataset{Count: 1}, Duration: time.Millisecond - 1}
-	ask(&c, 0, 0, func(uint64, *wire.Op) {})
-	c.Demands[0].Arrivals = arrivals(func() sim.Time {
-		if len(instants) == 0 {
+	addClosedLoop(&c, 0, 0, func(uint64, *wire.Op) {})
+	c.Demands[0].Arrivals = arrivalFunc(func() sim.Time {
+		if len(times) == 0 {
 			return sim.Never
 		}
-		next := instants[0]
-		instants = instants[1:]
+		next := times[0]
+		times = times[1:]
 		return next
 	})
 	return New(c)
@@ -36,7 +36,7 @@ func withOperations(instants ...sim.Time) *Cluster {
 
 // A run includes its end time. An operation can still start at that time, but it is not
 // measured.
-func TestRunGoesToItsEnd(t *testing.T) {
+func TestRunIncludesEndTime(t *testing.T) {
 	const end = sim.Time(time.Millisecond - 1)
 	cl := withOperations(end-1, end, end+1)
 	run(t, cl)
@@ -47,7 +47,7 @@ func TestRunGoesToItsEnd(t *testing.T) {
 	}
 }
 
-func TestRunStopsWithItsContext(t *testing.T) {
+func TestRunStopsWhenCanceled(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cl := withOperations(0, sim.Time(time.Millisecond/2), sim.Time(time.Millisecond-2))
 	cl.Sched.Trace = func(at sim.Time, _ sim.ActorID, _ *wire.Message) {
@@ -81,7 +81,7 @@ func TestViolations(t *testing.T) {
 		run(t, cl)
 		tt.tamper(cl)
 		var v *checker.Violation
-		if err := cl.Check(cl.undisturbed()); !errors.As(err, &v) || !strings.Contains(err.Error(), tt.want) ||
+		if err := cl.Check(cl.migratedCleanly()); !errors.As(err, &v) || !strings.Contains(err.Error(), tt.want) ||
 			v.At != cl.Span.To {
 			t.Errorf("Check() = %v, want an error containing %q", err, tt.want)
 		}
@@ -118,8 +118,8 @@ func TestNodeName(t *testing.T) {
 // Running in steps must give the same result as running all at once, and observers must
 // see each event during the step in which it happens.
 func TestRunUntil(t *testing.T) {
-	c := controlled(1, time.Second, 10*time.Second)
-	c.Events = []fault.Event{{Name: "kill", When: at(2), Do: fault.DoKill, Nodes: place(fault.AtPrimary, 0)}}
+	c := idleConfig(1, time.Second, 10*time.Second)
+	c.Events = []fault.Event{{Name: "kill", When: at(2), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 0)}}
 	once, stepped := New(c), New(c)
 	run(t, once)
 	var failed sim.Time

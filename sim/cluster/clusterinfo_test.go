@@ -17,13 +17,13 @@ import (
 // These patterns match a real server's CLUSTER INFO reply and one line of CLUSTER NODES.
 // See the samples in sim/gossip/testdata.
 var (
-	infoForm = regexp.MustCompile(`^cluster_state:(ok|fail)\r\ncluster_slots_assigned:\d+\r\ncluster_slots_ok:\d+\r\n` +
+	infoPattern = regexp.MustCompile(`^cluster_state:(ok|fail)\r\ncluster_slots_assigned:\d+\r\ncluster_slots_ok:\d+\r\n` +
 		`cluster_slots_pfail:\d+\r\ncluster_slots_fail:\d+\r\ncluster_known_nodes:\d+\r\ncluster_size:\d+\r\n` +
 		`cluster_current_epoch:\d+\r\ncluster_my_epoch:\d+\r\n` +
 		`(cluster_stats_messages_[a-z-]+_sent:[1-9]\d*\r\n)*cluster_stats_messages_sent:\d+\r\n` +
 		`(cluster_stats_messages_[a-z-]+_received:[1-9]\d*\r\n)*cluster_stats_messages_received:\d+\r\n` +
 		`total_cluster_links_buffer_limit_exceeded:0\r\n$`)
-	nodeForm = regexp.MustCompile(`^[0-9a-f]{40} [0-9.]+:\d+@\d+ ` +
+	nodeLinePattern = regexp.MustCompile(`^[0-9a-f]{40} [0-9.]+:\d+@\d+ ` +
 		`(myself,)?(master|slave)(,fail\?|,fail)?(,nofailover)? ` +
 		`(-|[0-9a-f]{40}) \d+ \d+ \d+ (connected|disconnected)( \d+(-\d+)?)*$`)
 )
@@ -31,50 +31,50 @@ var (
 // CLUSTER INFO, CLUSTER NODES and CLUSTER SLOTS must be well formed and agree with each
 // other at all times, even while nodes are killed, restarted and partitioned and slots
 // are reassigned.
-func TestToldAtAnyInstant(t *testing.T) {
-	told, down, suspects, open := 0, 0, 0, 0
+func TestClusterInfoIsConsistent(t *testing.T) {
+	replies, down, suspects, open := 0, 0, 0, 0
 	for seed := range uint64(4) {
-		c := controlled(seed, time.Second, 40*time.Second)
+		c := idleConfig(seed, time.Second, 40*time.Second)
 		c.Events = []fault.Event{
-			{Name: "kill", When: at(3), Do: fault.DoKill, Nodes: place(fault.AtPrimary, 0), For: 8 * time.Second},
-			{Name: "cut", When: at(14), Do: fault.DoPartition, Nodes: place(fault.AtPrimary, 1), For: 6 * time.Second},
-			{Name: "take", When: at(25), Do: fault.DoDelSlots, Nodes: place(fault.AtAll, 0),
+			{Name: "kill", When: at(3), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 0), For: 8 * time.Second},
+			{Name: "cut", When: at(14), Do: fault.DoPartition, Nodes: selectNodes(fault.AtPrimary, 1), For: 6 * time.Second},
+			{Name: "take", When: at(25), Do: fault.DoDelSlots, Nodes: selectNodes(fault.AtAll, 0),
 				Ranges: []slots.Range{{First: 100, Last: 101}, {First: 9000, Last: 9000}}},
-			{Name: "give", When: at(28), Do: fault.DoAddSlots, Nodes: place(fault.AtPrimary, 2),
+			{Name: "give", When: at(28), Do: fault.DoAddSlots, Nodes: selectNodes(fault.AtPrimary, 2),
 				Ranges: []slots.Range{{First: 100, Last: 101}}},
 			{Name: "stop", When: at(32), Do: fault.DoKill, Nodes: []fault.Place{
 				{Kind: fault.AtPrimary, I: 2}, {Kind: fault.AtReplica, I: 2}}},
 		}
 		cl := New(c)
-		instants := sim.NewStream(seed, "instants")
+		jitter := sim.NewStream(seed, "instants")
 		for i := range uint64(200) {
-			cl.Sched.Run(sim.Time(i)*sim.Time(200*time.Millisecond) + sim.Time(sim.Below(instants.At(i), 2e8)))
+			cl.Sched.Run(sim.Time(i)*sim.Time(200*time.Millisecond) + sim.Time(sim.Below(jitter.At(i), 2e8)))
 			for id, n := range cl.Nodes {
 				if !n.Up() {
 					continue
 				}
 				facts := gossip.Facts{Offset: n.Offset()}
 				info, nodes := n.State().ClusterInfo(), n.State().ClusterNodes()
-				if err := consistent(info, nodes, n.State().ClusterSlots(&facts)); err != nil {
+				if err := checkReplies(info, nodes, n.State().ClusterSlots(&facts)); err != nil {
 					t.Fatalf("seed %d, node %d at %v: %v\n%s%s", seed, id, cl.Sched.Now(), err, info, nodes)
 				}
-				told++
+				replies++
 				down += strings.Count(info, "cluster_state:fail")
 				suspects += strings.Count(nodes, "fail?")
 				open += 1 - strings.Count(info, "cluster_slots_assigned:16384")
 			}
 		}
 	}
-	if told < 3000 || down < 100 || suspects < 50 || open < 100 {
+	if replies < 3000 || down < 100 || suspects < 50 || open < 100 {
 		t.Errorf("too little coverage: %d replies, %d with the cluster down, %d PFAIL flags, %d with unassigned slots",
-			told, down, suspects, open)
+			replies, down, suspects, open)
 	}
 }
 
 // checkReplies returns an error if a node's replies to CLUSTER INFO, NODES and SLOTS are
 // malformed or contradict each other.
-func consistent(info, nodes, ranges string) error {
-	if !infoForm.MatchString(info) {
+func checkReplies(info, nodes, ranges string) error {
+	if !infoPattern.MatchString(info) {
 		return fmt.Errorf("malformed CLUSTER INFO")
 	}
 	numbers := map[string]int{}
@@ -82,22 +82,22 @@ func consistent(info, nodes, ranges string) error {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
 		numbers[strings.TrimPrefix(name, "cluster_")], _ = strconv.Atoi(value)
 	}
-	for _, way := range []string{"_sent", "_received"} {
+	for _, direction := range []string{"_sent", "_received"} {
 		sum := 0
 		for name, n := range numbers {
-			if name != "stats_messages"+way && strings.HasSuffix(name, way) {
+			if name != "stats_messages"+direction && strings.HasSuffix(name, direction) {
 				sum += n
 			}
 		}
-		if sum != numbers["stats_messages"+way] {
-			return fmt.Errorf("got %d messages%s, but the per-type counts sum to %d", numbers["stats_messages"+way], way, sum)
+		if sum != numbers["stats_messages"+direction] {
+			return fmt.Errorf("got %d messages%s, but the per-type counts sum to %d", numbers["stats_messages"+direction], direction, sum)
 		}
 	}
 	owned := map[string]int{} // slot counts by owner health
 	owners := map[string]string{}
 	myself, lines := 0, strings.Split(strings.TrimSuffix(nodes, "\n"), "\n")
 	for _, line := range lines {
-		if !nodeForm.MatchString(line) {
+		if !nodeLinePattern.MatchString(line) {
 			return fmt.Errorf("malformed CLUSTER NODES line %q", line)
 		}
 		f := strings.Fields(line)

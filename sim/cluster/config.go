@@ -53,7 +53,7 @@ type Config struct {
 
 // cloneListSizes copies the list sizes, which the run modifies, so that the caller's data
 // set stays intact. Lists that do not exist yet start with no elements.
-func (c *Config) ownLists() {
+func (c *Config) cloneListSizes() {
 	if !slices.Contains(c.Keys.Types, keyspace.List) {
 		return
 	}
@@ -85,13 +85,13 @@ func (c *Config) expireAt() []sim.Time {
 
 // usesLocalCache reports whether the run needs the clients' caching layer, because it has
 // a client or proxy cache, an origin database, or a write buffer.
-func (c *Config) inFront() bool {
+func (c *Config) usesLocalCache() bool {
 	return c.Client.Cache.On() || c.Origin.On() || c.Proxy.Pods > 0 && c.Proxy.Cache.On() ||
 		slices.ContainsFunc(c.Demands, func(d client.Demand) bool { return d.Buffer.On() })
 }
 
 // movesSlots reports whether any event can migrate slots.
-func (c *Config) moves() bool {
+func (c *Config) movesSlots() bool {
 	return c.Shape.By == slots.HashSlots && slices.ContainsFunc(c.Events, fault.Event.Moves)
 }
 
@@ -123,25 +123,25 @@ func (c *Config) span() metrics.Span {
 }
 
 // checkerSettings returns the part of the configuration that the checker needs.
-func (c *Config) checks() checker.Settings {
+func (c *Config) checkerSettings() checker.Settings {
 	return checker.Settings{Seed: c.Seed, Rules: c.rules(), Gossip: c.Gossip && c.Shape.By == slots.HashSlots,
-		NodeTimeout: c.Control.NodeTimeout, ReplTimeout: c.Node.ReplTimeout, Sentinel: c.Sentinel, Moves: c.moves(),
-		Still: len(c.Events) == 0, Unread: c.unread(), Backlog: max(c.Node.ReplBacklogSize, c.rules().Backlog)}
+		NodeTimeout: c.Control.NodeTimeout, ReplTimeout: c.Node.ReplTimeout, Sentinel: c.Sentinel, Moves: c.movesSlots(),
+		Still: len(c.Events) == 0, Unread: c.primaryReadsOnly(), Backlog: max(c.Node.ReplBacklogSize, c.rules().Backlog)}
 }
 
 // primaryReadsOnly reports whether every read is served by a primary that never changes,
 // with no cache in between.
-func (c *Config) unread() bool {
-	return len(c.Events) == 0 && !c.Gossip && !c.inFront() && c.caller().ReadFrom == client.FromPrimary
+func (c *Config) primaryReadsOnly() bool {
+	return len(c.Events) == 0 && !c.Gossip && !c.usesLocalCache() && c.callerConfig().ReadFrom == client.FromPrimary
 }
 
 // hasProxy reports whether the applications connect through a proxy.
-func (c *Config) proxied() bool { return c.Proxy.Pods > 0 }
+func (c *Config) hasProxy() bool { return c.Proxy.Pods > 0 }
 
 // callerConfig returns the settings of the client that connects to the nodes: the proxy's
 // if there is one, and the applications' otherwise.
-func (c *Config) caller() client.Config {
-	if c.proxied() {
+func (c *Config) callerConfig() client.Config {
+	if c.hasProxy() {
 		return c.Proxy.Client(&c.Client)
 	}
 	return c.Client

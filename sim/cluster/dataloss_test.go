@@ -15,30 +15,30 @@ import (
 	"hotslot/sim/wire"
 )
 
-const askedKeys = 300
+const datasetKeys = 300
 
 // emptyRestartConfig returns a 20s run in which the given node restarts without its data
 // at 5s. Each of 300 keys is accessed about three times per second. Of every 1000
 // operations, perMille use command and the rest use GET.
-func losing(shape client.Shape, node fault.PlaceKind, command wire.Command, share uint64) Config {
-	c := redis(shape, askedKeys, 20*time.Second)
+func emptyRestartConfig(shape client.Shape, node fault.PlaceKind, command wire.Command, perMille uint64) Config {
+	c := redisConfig(shape, datasetKeys, 20*time.Second)
 	if shape.Primaries == 1 {
 		clear(c.Keys.Slots)
 	}
 	c.Client.Timeout, c.Sentinel = time.Second, schema.Default[sentinel.Config]()
 	c.Node.Memory = schema.Default[keyspace.Memory]()
-	c.Events = []fault.Event{{Name: "empty", When: at(5), Do: fault.DoRestart, Nodes: place(node, 0)}}
-	ask(&c, 10, 10*time.Millisecond, func(n uint64, op *wire.Op) {
-		op.Command, op.Key = wire.GET, wire.Key(n%askedKeys)
+	c.Events = []fault.Event{{Name: "empty", When: at(5), Do: fault.DoRestart, Nodes: selectNodes(node, 0)}}
+	addClosedLoop(&c, 10, 10*time.Millisecond, func(n uint64, op *wire.Op) {
+		op.Command, op.Key = wire.GET, wire.Key(n%datasetKeys)
 		op.Slot = c.Keys.Slots[op.Key]
-		if sim.Mix(n)%1000 < share {
+		if sim.Mix(n)%1000 < perMille {
 			op.Command = command
 		}
 	})
 	return c
 }
 
-func missesOf(cl *Cluster) (n uint64) {
+func totalMisses(cl *Cluster) (n uint64) {
 	for _, node := range cl.Nodes {
 		n += node.Usage().Misses
 	}
@@ -46,9 +46,9 @@ func missesOf(cl *Cluster) (n uint64) {
 }
 
 // checkInSync checks that the first primary and its replica hold the same keys.
-func inSync(t *testing.T, cl *Cluster) {
+func checkInSync(t *testing.T, cl *Cluster) {
 	t.Helper()
-	for key := range wire.Key(askedKeys) {
+	for key := range wire.Key(datasetKeys) {
 		slot := cl.Config.Keys.Slots[key]
 		if cl.Nodes[0].DB().Has(slot, key) != cl.Nodes[cl.Shape.Primaries].DB().Has(slot, key) {
 			t.Errorf("primary and replica disagree on whether key %d exists", key)
@@ -76,15 +76,15 @@ func TestEmptyPrimary(t *testing.T) {
 	} {
 		var first uint64
 		for i, maxmemory := range []int64{0, 10 << 30} {
-			c := losing(threePairs, fault.AtPrimary, x.command, x.share)
+			c := emptyRestartConfig(threePairs, fault.AtPrimary, x.command, x.share)
 			c.Node.Maxmemory = maxmemory
 			cl := New(c)
 			run(t, cl)
-			misses, p := missesOf(cl), cl.Places()
+			misses, p := totalMisses(cl), cl.Places()
 			if misses < x.least || misses > x.most || (p.Missing > 0) != x.missing {
 				t.Errorf("%s: unexpected result: %d misses, %d missing keys", x.name, misses, p.Missing)
 			}
-			inSync(t, cl)
+			checkInSync(t, cl)
 			if i == 0 {
 				first = misses
 			} else if misses != first {
@@ -96,29 +96,29 @@ func TestEmptyPrimary(t *testing.T) {
 
 // A replica that restarts empty misses on reads until it has resynchronized.
 func TestEmptyReplica(t *testing.T) {
-	c := losing(threePairs, fault.AtReplica, wire.GET, 0)
+	c := emptyRestartConfig(threePairs, fault.AtReplica, wire.GET, 0)
 	c.Client.ReadFrom = client.FromReplica
 	cl := New(c)
 	run(t, cl)
-	if misses, p := missesOf(cl), cl.Places(); misses == 0 || misses > 2000 || p != (checker.Places{}) {
+	if misses, p := totalMisses(cl), cl.Places(); misses == 0 || misses > 2000 || p != (checker.Places{}) {
 		t.Errorf("unexpected result: %d misses, final key state %+v", misses, p)
 	}
-	inSync(t, cl)
+	checkInSync(t, cl)
 }
 
 // If an empty replica is promoted before it resynchronizes, the shard's keys are lost,
 // because the old primary then replicates from it.
 func TestEmptyReplicaPromoted(t *testing.T) {
 	for _, maxmemory := range []int64{0, 10 << 30} {
-		c := losing(threePairs, fault.AtReplica, wire.GET, 0)
+		c := emptyRestartConfig(threePairs, fault.AtReplica, wire.GET, 0)
 		c.Node.Maxmemory = maxmemory
 		c.Events = append(c.Events, fault.Event{Name: "take", When: at(5.1), Do: fault.DoTakeover,
-			Nodes: place(fault.AtReplica, 0)})
+			Nodes: selectNodes(fault.AtReplica, 0)})
 		cl := New(c)
 		run(t, cl)
-		if p := cl.Places(); missesOf(cl) < 1000 || p.Missing < askedKeys/5 ||
+		if p := cl.Places(); totalMisses(cl) < 1000 || p.Missing < datasetKeys/5 ||
 			p.Missing != p.Losses[keyspace.Replaced] {
-			t.Errorf("unexpected result: %d misses, final key state %+v", missesOf(cl), p)
+			t.Errorf("unexpected result: %d misses, final key state %+v", totalMisses(cl), p)
 		}
 	}
 }
@@ -126,10 +126,10 @@ func TestEmptyReplicaPromoted(t *testing.T) {
 // A standalone server that restarts empty also loses its keys, with or without Sentinels.
 func TestEmptyServer(t *testing.T) {
 	for _, sentinels := range []int{0, 3} {
-		cl := New(losing(client.Shape{Primaries: 1, Replicas: 1, Sentinels: sentinels, By: slots.Modula},
+		cl := New(emptyRestartConfig(client.Shape{Primaries: 1, Replicas: 1, Sentinels: sentinels, By: slots.Modula},
 			fault.AtPrimary, wire.GET, 0))
 		run(t, cl)
-		if misses, p := missesOf(cl), cl.Places(); misses < 5000 || p.Missing != askedKeys {
+		if misses, p := totalMisses(cl), cl.Places(); misses < 5000 || p.Missing != datasetKeys {
 			t.Errorf("%d Sentinels: got %d misses and %d missing keys; want at least 5000 and all keys", sentinels, misses, p.Missing)
 		}
 	}
@@ -137,21 +137,21 @@ func TestEmptyServer(t *testing.T) {
 
 // A deleted collection is cheap to read or delete again until it is recreated. The
 // deletion reaches replicas even when timers are disabled.
-func TestDeletedIsGone(t *testing.T) {
+func TestDeletedCollectionIsCheap(t *testing.T) {
 	for _, gossip := range []bool{false, true} {
 		for _, x := range []struct {
 			command wire.Command
-			longest bool // whether any command after the warm-up is slow
+			slow    bool // whether any command after the warm-up is slow
 		}{{wire.DEL, false}, {wire.HSET, true}} {
-			c := redis(client.Shape{Primaries: 1, Replicas: 1}, 1, 20*time.Second)
+			c := redisConfig(client.Shape{Primaries: 1, Replicas: 1}, 1, 20*time.Second)
 			c.Gossip, c.Keys.Elements, c.Warmup = gossip, []uint32{1_000_000}, 5*time.Second
-			ask(&c, 1, time.Second, func(n uint64, op *wire.Op) {
+			addClosedLoop(&c, 1, time.Second, func(n uint64, op *wire.Op) {
 				op.Command = []wire.Command{wire.DEL, x.command, wire.HGETALL}[n%3]
 				op.Slot = c.Keys.Slots[0]
 			})
 			cl := New(c)
 			run(t, cl)
-			if longest := cl.Recorders[0].Latency.Max(); (longest > 100*time.Millisecond) != x.longest {
+			if longest := cl.Recorders[0].Latency.Max(); (longest > 100*time.Millisecond) != x.slow {
 				t.Errorf("gossip=%v, DEL, %s, HGETALL: unexpected max latency %v", gossip, x.command, longest)
 			}
 			if n := cl.Nodes; n[0].DB().Has(c.Keys.Slots[0], 0) != n[1].DB().Has(c.Keys.Slots[0], 0) {
@@ -164,11 +164,11 @@ func TestDeletedIsGone(t *testing.T) {
 // After RENAME, the key exists only under its new name, on the replica too, and keeps its
 // expiration time.
 func TestRename(t *testing.T) {
-	for _, end := range []sim.Time{sim.Never, sim.Time(time.Second)} {
-		c := redis(client.Shape{Primaries: 1, Replicas: 1}, 2, 2*time.Second)
+	for _, expiry := range []sim.Time{sim.Never, sim.Time(time.Second)} {
+		c := redisConfig(client.Shape{Primaries: 1, Replicas: 1}, 2, 2*time.Second)
 		clear(c.Keys.Slots)
-		c.Keys.Missing, c.Keys.ExpireAt = []wire.Key{1}, []sim.Time{end, sim.Never}
-		ask(&c, 1, 10*time.Millisecond, func(n uint64, op *wire.Op) {
+		c.Keys.Missing, c.Keys.ExpireAt = []wire.Key{1}, []sim.Time{expiry, sim.Never}
+		addClosedLoop(&c, 1, 10*time.Millisecond, func(n uint64, op *wire.Op) {
 			op.Command, op.Key = wire.GET, wire.Key(n%2)
 			if n == 0 {
 				op.Command, op.Keys = wire.RENAME, 2
@@ -176,16 +176,16 @@ func TestRename(t *testing.T) {
 		})
 		cl := New(c)
 		run(t, cl)
-		lasts := end == sim.Never
+		persistent := expiry == sim.Never
 		for i, n := range cl.Nodes {
-			if old, renamed := n.DB().Has(0, 0), n.DB().Has(0, 1); old || renamed != lasts {
-				t.Errorf("expiry %v: node %d: unexpected keys: old name exists = %v, new name exists = %v", end, i, old, renamed)
+			if old, renamed := n.DB().Has(0, 0), n.DB().Has(0, 1); old || renamed != persistent {
+				t.Errorf("expiry %v: node %d: unexpected keys: old name exists = %v, new name exists = %v", expiry, i, old, renamed)
 			}
 		}
 		load := cl.Nodes[0].Usage()
 		reads, misses := load.Calls[wire.GET].Count, load.Misses
-		if half := reads / 2; lasts && misses-half > 1 || !lasts && misses < 3*half/2-3 {
-			t.Errorf("expiry %v: unexpected miss count: %d of %d reads", end, misses, reads)
+		if half := reads / 2; persistent && misses-half > 1 || !persistent && misses < 3*half/2-3 {
+			t.Errorf("expiry %v: unexpected miss count: %d of %d reads", expiry, misses, reads)
 		}
 	}
 }

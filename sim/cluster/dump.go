@@ -22,8 +22,8 @@ func Dumps() []string {
 		"cluster slot-stats orderby cpu-usec limit 10"}
 }
 
-// A Dumped is one node's reply to a Dump.
-type Dumped struct {
+// A DumpReply is one node's reply to a Dump.
+type DumpReply struct {
 	Dump
 	Name string // node name, or "(none)" if the command reached no node
 	Text string
@@ -31,16 +31,16 @@ type Dumped struct {
 
 // Placeholder replies for nodes that cannot respond.
 const (
-	noAnswer = "no reply: the process is not running\r\n"
-	paused   = "no reply: the process is paused\r\n"
+	replyNotRunning = "no reply: the process is not running\r\n"
+	replyPaused     = "no reply: the process is paused\r\n"
 )
 
 // dumpUntil advances the simulation to end, sending each pending dump at its scheduled
 // time.
 func (cl *Cluster) dumpUntil(end sim.Time) {
-	for len(cl.asking) > 0 && cl.asking[0].At <= end {
-		d := cl.asking[0]
-		cl.asking = cl.asking[1:]
+	for len(cl.pendingDumps) > 0 && cl.pendingDumps[0].At <= end {
+		d := cl.pendingDumps[0]
+		cl.pendingDumps = cl.pendingDumps[1:]
 		cl.Sched.Run(d.At)
 		cl.dump(d)
 	}
@@ -48,7 +48,7 @@ func (cl *Cluster) dumpUntil(end sim.Time) {
 }
 
 // sortedByTime returns a copy of dumps sorted by time.
-func inOrder(dumps []Dump) []Dump {
+func sortedByTime(dumps []Dump) []Dump {
 	dumps = slices.Clone(dumps)
 	slices.SortStableFunc(dumps, func(a, b Dump) int { return cmp.Compare(a.At, b.At) })
 	return dumps
@@ -56,25 +56,25 @@ func inOrder(dumps []Dump) []Dump {
 
 // recordUnsentDumps records a placeholder reply for each dump scheduled after the end of
 // the run.
-func (cl *Cluster) neverAsked() {
-	for _, d := range cl.asking {
-		cl.Dumped = append(cl.Dumped, Dumped{Dump: d, Name: "(none)", Text: "no reply: the run has already ended\r\n"})
+func (cl *Cluster) recordUnsentDumps() {
+	for _, d := range cl.pendingDumps {
+		cl.Dumped = append(cl.Dumped, DumpReply{Dump: d, Name: "(none)", Text: "no reply: the run has already ended\r\n"})
 	}
 }
 
 // dump sends d to the nodes it selects and records their replies.
 func (cl *Cluster) dump(d Dump) {
-	ids := cl.where.NodesAt([]fault.Place{d.Node})
+	ids := cl.hosts.NodesAt([]fault.Place{d.Node})
 	for _, id := range ids {
-		text := noAnswer
+		text := replyNotRunning
 		if n := cl.Nodes[id]; n.Awake() {
 			text = n.Info(d.At, d.What)
 		} else if n.Up() {
-			text = paused
+			text = replyPaused
 		}
-		cl.Dumped = append(cl.Dumped, Dumped{Dump: d, Name: cl.NodeName(id), Text: text})
+		cl.Dumped = append(cl.Dumped, DumpReply{Dump: d, Name: cl.NodeName(id), Text: text})
 	}
 	if len(ids) == 0 {
-		cl.Dumped = append(cl.Dumped, Dumped{Dump: d, Name: "(none)", Text: "no reply: no such node\r\n"})
+		cl.Dumped = append(cl.Dumped, DumpReply{Dump: d, Name: "(none)", Text: "no reply: no such node\r\n"})
 	}
 }

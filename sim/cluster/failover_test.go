@@ -15,22 +15,22 @@ import (
 // Nodes that share two cores cannot use more than two cores' worth of CPU time, and none
 // of them may starve.
 func TestProcessesShareCores(t *testing.T) {
-	c := controlled(1, time.Second, 3*time.Second)
+	c := idleConfig(1, time.Second, 3*time.Second)
 	c.Placement = fault.Placement{Machines: 1, Cores: 2}
 	cl := New(c)
 	conn := connect(cl)
-	draws, asked := sim.NewStream(1, "questions"), 0
-	for at := sim.Time(0); at < cl.Span.To; at += sim.Time(sim.Below(draws.At(uint64(asked)), 3e4)) {
-		conn.send(at, sim.ActorID(asked%len(cl.Nodes)), wire.PING)
-		asked++
+	draws, sent := sim.NewStream(1, "questions"), 0
+	for at := sim.Time(0); at < cl.Span.To; at += sim.Time(sim.Below(draws.At(uint64(sent)), 3e4)) {
+		conn.send(at, sim.ActorID(sent%len(cl.Nodes)), wire.PING)
+		sent++
 	}
 	cl.Sched.Run(cl.Span.To.Add(time.Second))
 	busy := time.Duration(0)
 	for _, n := range cl.Nodes {
 		busy += n.Usage().Busy
 	}
-	if len(conn.at) != asked || busy > 2*cl.Span.To.Sub(0) || busy < time.Second/2 {
-		t.Errorf("got %d of %d replies and %v of CPU time; want all replies and 0.5s to 6s", len(conn.at), asked, busy)
+	if len(conn.replyTimes) != sent || busy > 2*cl.Span.To.Sub(0) || busy < time.Second/2 {
+		t.Errorf("got %d of %d replies and %v of CPU time; want all replies and 0.5s to 6s", len(conn.replyTimes), sent, busy)
 	}
 }
 
@@ -38,9 +38,9 @@ func TestProcessesShareCores(t *testing.T) {
 // a failover has happened in the meantime. The old primary reads from its existing client
 // connection before it accepts the new bus connections that announce the failover, so the
 // write is always lost.
-func TestThawedPrimaryAcknowledges(t *testing.T) {
+func TestResumedPrimaryLosesWrite(t *testing.T) {
 	for seed := range uint64(20) {
-		cl := New(controlled(seed, time.Second, 20*time.Second))
+		cl := New(idleConfig(seed, time.Second, 20*time.Second))
 		conn := connect(cl)
 		cl.Sched.Run(sim.Time(3*time.Second) + sim.Time(seed)*sim.Time(17*time.Millisecond))
 		cl.Nodes[0].Pause(cl.Sched.Now())
@@ -54,13 +54,13 @@ func TestThawedPrimaryAcknowledges(t *testing.T) {
 			}
 		}
 		cl.Sched.Run(won.Add(2 * time.Second))
-		thaw := cl.Sched.Now()
-		cl.Nodes[0].Resume(thaw)
-		cl.Sched.Run(thaw.Add(5 * time.Second))
-		if len(conn.verdicts) != 1 || conn.verdicts[0] != wire.OK {
-			t.Fatalf("seed %d: replies = %v, want one OK", seed, conn.verdicts)
+		resumed := cl.Sched.Now()
+		cl.Nodes[0].Resume(resumed)
+		cl.Sched.Run(resumed.Add(5 * time.Second))
+		if len(conn.statuses) != 1 || conn.statuses[0] != wire.OK {
+			t.Fatalf("seed %d: replies = %v, want one OK", seed, conn.statuses)
 		}
-		if d := first(t, cl, wire.EventBecameReplica, thaw).Sub(thaw); d > 14*time.Millisecond {
+		if d := firstEventTime(t, cl, wire.EventBecameReplica, resumed).Sub(resumed); d > 14*time.Millisecond {
 			t.Errorf("seed %d: became a replica %v after resuming, want at most 14ms", seed, d)
 		}
 		if cl.History.LostWrites != 1 {
@@ -71,8 +71,8 @@ func TestThawedPrimaryAcknowledges(t *testing.T) {
 
 // A primary that is isolated by a partition accepts writes until it detects the
 // partition, and rejects them afterward. The writes it acknowledged are lost.
-func TestPrimaryAloneStopsTakingWrites(t *testing.T) {
-	cl := New(controlled(1, 2*time.Second, 30*time.Second))
+func TestIsolatedPrimaryRejectsWrites(t *testing.T) {
+	cl := New(idleConfig(1, 2*time.Second, 30*time.Second))
 	conn := connect(cl)
 	cl.Sched.Run(sim.Time(5 * time.Second))
 	side := func(in func(int) bool) network.Side {
@@ -91,12 +91,12 @@ func TestPrimaryAloneStopsTakingWrites(t *testing.T) {
 	cl.Net.RemoveFault(cut)
 	cl.Sched.Run(sim.Time(30 * time.Second))
 	accepted, stopped := 0, sim.Never
-	for i, v := range conn.verdicts {
+	for i, v := range conn.statuses {
 		switch {
 		case v == wire.OK && stopped == sim.Never:
 			accepted++
 		case v == wire.ClusterDown:
-			stopped = min(stopped, conn.at[i])
+			stopped = min(stopped, conn.replyTimes[i])
 		default:
 			t.Errorf("write %d: unexpected reply %v", i, v)
 		}
@@ -116,9 +116,9 @@ func TestPrimaryAloneStopsTakingWrites(t *testing.T) {
 
 // Runs with the same seed must be identical even with faults, and bus packets must not
 // leak.
-func TestControlIsDeterministic(t *testing.T) {
-	course := func() (uint64, int) {
-		cl := New(controlled(7, time.Second, 20*time.Second))
+func TestFailoverIsDeterministic(t *testing.T) {
+	simulate := func() (uint64, int) {
+		cl := New(idleConfig(7, time.Second, 20*time.Second))
 		cl.Sched.Run(sim.Time(2 * time.Second))
 		cl.Nodes[2].KillAt(sim.Time(2010 * time.Millisecond))
 		cl.Sched.Run(sim.Time(2010 * time.Millisecond))
@@ -129,8 +129,8 @@ func TestControlIsDeterministic(t *testing.T) {
 		run(t, cl)
 		return cl.Sched.Fingerprint(), cl.Nodes[0].Shared().Gossip.InUse()
 	}
-	one, packets := course()
-	other, _ := course()
+	one, packets := simulate()
+	other, _ := simulate()
 	if one != other {
 		t.Error("two runs with the same seed differ")
 	}
@@ -142,7 +142,7 @@ func TestControlIsDeterministic(t *testing.T) {
 // A manual failover loses no writes: they are paused and then redirected to the new
 // primary.
 func TestManualFailover(t *testing.T) {
-	cl := New(controlled(3, 5*time.Second, 20*time.Second))
+	cl := New(idleConfig(3, 5*time.Second, 20*time.Second))
 	conn := connect(cl)
 	for i := range 400 {
 		cl.Sched.Run(sim.Time(3*time.Second) + sim.Time(i)*sim.Time(time.Millisecond))
@@ -152,11 +152,11 @@ func TestManualFailover(t *testing.T) {
 		conn.send(cl.Sched.Now(), 0, wire.SET)
 	}
 	run(t, cl)
-	if !cl.Nodes[3].Serving() || cl.Nodes[0].PrimaryOf() != 3 || len(conn.verdicts) != 400 {
-		t.Fatalf("node 0 replicates node %d after %d replies; want node 3 and 400", cl.Nodes[0].PrimaryOf(), len(conn.verdicts))
+	if !cl.Nodes[3].Serving() || cl.Nodes[0].PrimaryOf() != 3 || len(conn.statuses) != 400 {
+		t.Fatalf("node 0 replicates node %d after %d replies; want node 3 and 400", cl.Nodes[0].PrimaryOf(), len(conn.statuses))
 	}
 	moved := 0
-	for _, v := range conn.verdicts {
+	for _, v := range conn.statuses {
 		if v == wire.Moved {
 			moved++
 		}
@@ -173,7 +173,7 @@ func TestManualFailover(t *testing.T) {
 // its timers before reading its sockets. It also closes the link that the PONG arrived
 // on, so the flag is cleared only after it reconnects on the next cron tick.
 func TestBlockedNodeSuspectsOthers(t *testing.T) {
-	cl := New(controlled(1, 2*time.Second, 12*time.Second))
+	cl := New(idleConfig(1, 2*time.Second, 12*time.Second))
 	cl.Sched.Run(sim.Time(5 * time.Second))
 	pinged := slots.None
 	cl.Sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
@@ -183,7 +183,7 @@ func TestBlockedNodeSuspectsOthers(t *testing.T) {
 		}
 	}
 	run(t, cl)
-	block, suspected := first(t, cl, wire.EventBlock, 0), false
+	block, suspected := firstEventTime(t, cl, wire.EventBlock, 0), false
 	for _, e := range cl.Timeline.Events {
 		if e.Node != 3 || e.About != pinged {
 			continue
@@ -205,9 +205,9 @@ func TestBlockedNodeSuspectsOthers(t *testing.T) {
 
 // A primary that is killed, crashed or frozen for long enough to trigger a failover must
 // rejoin as a replica of the new primary.
-func TestOldPrimaryFollows(t *testing.T) {
+func TestOldPrimaryRejoinsAsReplica(t *testing.T) {
 	for _, how := range []string{"kill", "lose", "freeze"} {
-		cl := New(controlled(5, time.Second, 30*time.Second))
+		cl := New(idleConfig(5, time.Second, 30*time.Second))
 		cl.Sched.Run(sim.Time(3 * time.Second))
 		n, now := cl.Nodes[1], cl.Sched.Now()
 		map[string]func(sim.Time){"kill": n.Kill, "lose": n.Lose, "freeze": n.Pause}[how](now)
@@ -236,10 +236,10 @@ func TestOldPrimaryFollows(t *testing.T) {
 
 // When a fault ends, it is undone on the node it originally hit, even if its selector now
 // matches a different node.
-func TestKilledPrimaryOfSlotIsStartedAgain(t *testing.T) {
-	c := controlled(1, time.Second, 20*time.Second)
+func TestKillRestartsOriginalTarget(t *testing.T) {
+	c := idleConfig(1, time.Second, 20*time.Second)
 	c.Events = []fault.Event{{Name: "loss", Do: fault.DoKill, For: 8 * time.Second, When: at(3),
-		Nodes: place(fault.AtPrimaryOfSlot, 0)}}
+		Nodes: selectNodes(fault.AtPrimaryOfSlot, 0)}}
 	cl := New(c)
 	run(t, cl)
 	kill, _ := cl.Timeline.First(wire.EventKill, 0)
@@ -255,10 +255,10 @@ func TestKilledPrimaryOfSlotIsStartedAgain(t *testing.T) {
 
 // Blocking the main thread for three seconds counts as an outage, whatever the cause. A
 // block shorter than 100ms only adds latency.
-func TestOccupiedThreadIsAnOutage(t *testing.T) {
+func TestBlockedThreadIsAnOutage(t *testing.T) {
 	for _, x := range []struct {
-		do            fault.Do
-		takes, counts time.Duration
+		do             fault.Do
+		length, outage time.Duration
 	}{
 		{fault.DoFreeze, 3 * time.Second, 3 * time.Second},
 		{fault.DoSlow, 3 * time.Second, 3 * time.Second},
@@ -266,66 +266,66 @@ func TestOccupiedThreadIsAnOutage(t *testing.T) {
 		{fault.DoFork, 3 * time.Second, 3 * time.Second},
 		{fault.DoSlow, 90 * time.Millisecond, 0},
 	} {
-		c := controlled(1, 15*time.Second, 10*time.Second)
-		c.Events = []fault.Event{{Name: "e", When: at(2), Do: x.do, Nodes: place(fault.AtPrimary, 0), For: x.takes,
-			Length: x.takes}}
+		c := idleConfig(1, 15*time.Second, 10*time.Second)
+		c.Events = []fault.Event{{Name: "e", When: at(2), Do: x.do, Nodes: selectNodes(fault.AtPrimary, 0), For: x.length,
+			Length: x.length}}
 		cl := New(c)
 		run(t, cl)
-		if d := cl.Outage.Longest - x.counts; d < -time.Millisecond || d > 20*time.Millisecond {
-			t.Errorf("%s for %v: unexpected longest outage %v", x.do, x.takes, cl.Outage.Longest)
+		if d := cl.Outage.Longest - x.outage; d < -time.Millisecond || d > 20*time.Millisecond {
+			t.Errorf("%s for %v: unexpected longest outage %v", x.do, x.length, cl.Outage.Longest)
 		}
 	}
 }
 
 // A node that is still blocked at the end of the run leaves no slots uncovered, unless
 // the block is long enough for the node to count as failed.
-func TestOccupiedAtTheEnd(t *testing.T) {
+func TestBlockedAtEndOfRun(t *testing.T) {
 	for _, x := range []struct {
-		takes time.Duration
-		left  bool
+		length    time.Duration
+		uncovered bool
 	}{{3 * time.Second, false}, {time.Hour, true}} {
-		c := controlled(1, 15*time.Second, 3*time.Second)
-		c.Events = []fault.Event{{Name: "e", When: at(2), Do: fault.DoSlow, Nodes: place(fault.AtPrimary, 0),
-			For: x.takes, Length: x.takes}}
+		c := idleConfig(1, 15*time.Second, 3*time.Second)
+		c.Events = []fault.Event{{Name: "e", When: at(2), Do: fault.DoSlow, Nodes: selectNodes(fault.AtPrimary, 0),
+			For: x.length, Length: x.length}}
 		cl := New(c)
 		run(t, cl)
 		last := cl.Outage.Each[len(cl.Outage.Each)-1]
-		if left := cl.Outage.Uncovered > 0; left != x.left || (last.To == sim.Never) != x.left {
-			t.Errorf("blocked for %v: unexpected result: %d uncovered slots, last outage %v", x.takes, cl.Outage.Uncovered, last)
+		if uncovered := cl.Outage.Uncovered > 0; uncovered != x.uncovered || (last.To == sim.Never) != x.uncovered {
+			t.Errorf("blocked for %v: unexpected result: %d uncovered slots, last outage %v", x.length, cl.Outage.Uncovered, last)
 		}
-		if d := cl.Outage.Longest - x.takes; !x.left && (d < 0 || d > 20*time.Millisecond) {
-			t.Errorf("blocked for %v: longest outage = %v, want about the same", x.takes, cl.Outage.Longest)
+		if d := cl.Outage.Longest - x.length; !x.uncovered && (d < 0 || d > 20*time.Millisecond) {
+			t.Errorf("blocked for %v: longest outage = %v, want about the same", x.length, cl.Outage.Longest)
 		}
 	}
 }
 
 // A write whose client has timed out was never acknowledged, so it does not count as
 // lost. Here, a frozen primary resumes after a failover and executes its queued writes.
-func TestAnswersNobodyWaitsForLoseNothing(t *testing.T) {
+func TestTimedOutWritesAreNotLost(t *testing.T) {
 	for _, tt := range []struct {
-		patience time.Duration // client timeout; 0 means none
-		loses    bool
+		timeout time.Duration // client timeout; 0 means none
+		loses   bool
 	}{{0, true}, {time.Second, false}} {
-		c := controlled(1, time.Second, 20*time.Second)
-		c.Client.Timeout, c.Client.RefreshOnError = tt.patience, true
-		askEvery(&c, 10*time.Millisecond, wire.SET, 0, 0)
+		c := idleConfig(1, time.Second, 20*time.Second)
+		c.Client.Timeout, c.Client.RefreshOnError = tt.timeout, true
+		addPeriodic(&c, 10*time.Millisecond, wire.SET, 0, 0)
 		c.Events = []fault.Event{{Name: "freeze", When: at(3), Do: fault.DoFreeze,
-			Nodes: place(fault.AtPrimary, 0), For: 10 * time.Second}}
+			Nodes: selectNodes(fault.AtPrimary, 0), For: 10 * time.Second}}
 		cl := New(c)
 		run(t, cl)
 		if lost := cl.History.LostWrites; lost > 0 != tt.loses {
-			t.Errorf("client timeout %v: unexpected number of lost writes: %d", tt.patience, lost)
+			t.Errorf("client timeout %v: unexpected number of lost writes: %d", tt.timeout, lost)
 		}
 	}
 }
 
 // The target of a kill is chosen shortly before the kill. If a replica takes over in
 // between, the original target is killed rather than the new primary.
-func TestVictimIsReplaced(t *testing.T) {
-	c := controlled(1, time.Second, 30*time.Second)
+func TestKillIgnoresLateTakeover(t *testing.T) {
+	c := idleConfig(1, time.Second, 30*time.Second)
 	c.Events = []fault.Event{
-		{Name: "takeover", When: at(5), Do: fault.DoTakeover, Nodes: place(fault.AtReplica, 0)},
-		{Name: "kill", When: at(5.005), Do: fault.DoKill, Nodes: place(fault.AtPrimaryOfSlot, 0), For: 3 * time.Second,
+		{Name: "takeover", When: at(5), Do: fault.DoTakeover, Nodes: selectNodes(fault.AtReplica, 0)},
+		{Name: "kill", When: at(5.005), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimaryOfSlot, 0), For: 3 * time.Second,
 			KeepData: true},
 	}
 	cl := New(c)
@@ -342,10 +342,10 @@ func TestVictimIsReplaced(t *testing.T) {
 // CLUSTER FORGET propagates to all nodes, so the node stays forgotten.
 func TestForget(t *testing.T) {
 	for version, comesBack := range map[string]bool{"redis-7.0": true, "redis-7.2": false} {
-		c := controlled(1, 2*time.Second, 100*time.Second)
+		c := idleConfig(1, 2*time.Second, 100*time.Second)
 		c.Version = version
-		c.Events = []fault.Event{{Name: "forget", When: at(10), Do: fault.DoForget, Nodes: place(fault.AtPrimary, 1),
-			Others: place(fault.AtReplica, 0)}}
+		c.Events = []fault.Event{{Name: "forget", When: at(10), Do: fault.DoForget, Nodes: selectNodes(fault.AtPrimary, 1),
+			Others: selectNodes(fault.AtReplica, 0)}}
 		cl := New(c)
 		if err := cl.RunUntil(sim.Time(60 * time.Second)); err != nil || cl.Nodes[1].State().Knows(3) {
 			t.Errorf("%s: the forgotten node returned too early, or RunUntil failed: %v", version, err)

@@ -15,19 +15,19 @@ import (
 )
 
 // An interruption is a set of faults that accompany an interrupted migration.
-type mishap struct {
+type interruption struct {
 	name   string
 	events []fault.Event
 }
 
-var mishaps = []mishap{
+var interruptions = []interruption{
 	{"tool is killed", nil},
 	{"source fails over", []fault.Event{{Name: "failover", When: at(1.1), Do: fault.DoFailover,
-		Nodes: place(fault.AtReplica, 0)}}},
+		Nodes: selectNodes(fault.AtReplica, 0)}}},
 	{"target fails over", []fault.Event{{Name: "failover", When: at(1.1), Do: fault.DoFailover,
-		Nodes: place(fault.AtReplica, 1)}}},
+		Nodes: selectNodes(fault.AtReplica, 1)}}},
 	{"slots are unassigned", []fault.Event{
-		{Name: "none", When: at(1.2), Do: fault.DoDelSlots, Nodes: place(fault.AtAll, 0),
+		{Name: "none", When: at(1.2), Do: fault.DoDelSlots, Nodes: selectNodes(fault.AtAll, 0),
 			Ranges: []slots.Range{{First: 4000, Last: 4010}}}}},
 	{"source and target restart", []fault.Event{
 		{Name: "again", When: at(1.2), Do: fault.DoKill, For: 100 * time.Millisecond, KeepData: true,
@@ -39,13 +39,13 @@ var mishaps = []mishap{
 // duplicated.
 func TestFix(t *testing.T) {
 	for _, version := range []string{"redis-3.0", "redis-6.2", "redis-7.0", "redis-8", "valkey-8.0", "valkey-9"} {
-		for _, m := range mishaps {
+		for _, m := range interruptions {
 			t.Run(version+"/"+m.name, func(t *testing.T) {
-				before := breakOff(t, version, m, 1, false)
+				before := runInterrupted(t, version, m, 1, false)
 				if p := before.Places(); p.Doubled > 0 || p.Missing > 0 || p.Stranded == 0 {
 					t.Errorf("before the fix: got %+v, want only stranded keys", p)
 				}
-				after := breakOff(t, version, m, 1, true)
+				after := runInterrupted(t, version, m, 1, true)
 				all := after.Operator.Migrations()
 				last := all[len(all)-1]
 				if last.Stopped || last.Ended == sim.Never || len(last.Unfixed) > 0 {
@@ -66,10 +66,10 @@ func TestFix(t *testing.T) {
 // runInterrupted starts migrating ten slots, lanes at a time, stops the tool partway
 // through, and injects m's events. If fix is set, it then runs redis-cli --cluster fix
 // three times.
-func breakOff(t *testing.T, version string, m mishap, lanes int, fix bool) *Cluster {
+func runInterrupted(t *testing.T, version string, m interruption, lanes int, fix bool) *Cluster {
 	t.Helper()
 	tool := migration.RedisCLI()
-	x := move{slots: []slots.Range{{First: 4000, Last: 4009}}, keys: 1000, value: 100, tool: tool}
+	x := migrationSpec{slots: []slots.Range{{First: 4000, Last: 4009}}, keys: 1000, value: 100, tool: tool}
 	c := x.config()
 	c.Version, c.Shape.Replicas = version, 1
 	c.Control.NodeTimeout = time.Second
@@ -90,8 +90,8 @@ func breakOff(t *testing.T, version string, m mishap, lanes int, fix bool) *Clus
 
 // A node that starts up with keys in a slot it does not own marks that slot as importing
 // (verifyClusterConfigWithData).
-func TestKeysTellAtStart(t *testing.T) {
-	cl := breakOff(t, "redis-7.0", mishaps[4], 1, false)
+func TestStartupMarksSlotImporting(t *testing.T) {
+	cl := runInterrupted(t, "redis-7.0", interruptions[4], 1, false)
 	importing := 0
 	for _, o := range cl.Nodes[1].State().Open() {
 		if o.Importing {
@@ -108,11 +108,11 @@ func TestKeysTellAtStart(t *testing.T) {
 // target sees those slots as unowned. It considers the cluster down and rejects the
 // MIGRATE that would fix either slot. A real Redis 7.0.15 target also replies
 // "CLUSTERDOWN The cluster is down" on every attempt.
-func TestFixDeadEnd(t *testing.T) {
-	for version, mended := range map[string]bool{"redis-6.2": false, "redis-7.0": false, "valkey-8.0": true} {
-		cl := breakOff(t, version, mishaps[1], 2, true)
+func TestFixBlockedByClusterDown(t *testing.T) {
+	for version, fixable := range map[string]bool{"redis-6.2": false, "redis-7.0": false, "valkey-8.0": true} {
+		cl := runInterrupted(t, version, interruptions[1], 2, true)
 		last := cl.Operator.Migrations()[len(cl.Operator.Migrations())-1]
-		if mended != (last.Failures == 0) || !mended && last.Failed.Verdict != wire.ClusterDown {
+		if fixable != (last.Failures == 0) || !fixable && last.Failed.Verdict != wire.ClusterDown {
 			t.Errorf("%s: unexpected outcome: %d failures, reply %v", version, last.Failures, last.Failed.Verdict)
 		}
 	}
@@ -120,7 +120,7 @@ func TestFixDeadEnd(t *testing.T) {
 
 // Valkey 8 waits for a node's replicas to acknowledge CLUSTER SETSLOT, and fails the
 // command after two seconds if one does not. It does not wait for disconnected replicas.
-func TestSetslotAsksReplicas(t *testing.T) {
+func TestSetslotWaitsForReplicas(t *testing.T) {
 	for _, c := range []struct {
 		version string
 		do      fault.Do
@@ -128,11 +128,11 @@ func TestSetslotAsksReplicas(t *testing.T) {
 	}{
 		{"redis-7.2", fault.DoFreeze, false}, {"valkey-8.0", fault.DoFreeze, true}, {"valkey-8.0", fault.DoKill, false},
 	} {
-		x := move{slots: []slots.Range{{First: 4000, Last: 4000}}, keys: 10, value: 100, tool: migration.RedisCLI()}
+		x := migrationSpec{slots: []slots.Range{{First: 4000, Last: 4000}}, keys: 10, value: 100, tool: migration.RedisCLI()}
 		config := x.config()
 		config.Version, config.Shape.Replicas = c.version, 1
 		config.Events = append(config.Events, fault.Event{Name: "trouble", When: at(0.9), Do: c.do,
-			Nodes: place(fault.AtReplica, 1)})
+			Nodes: selectNodes(fault.AtReplica, 1)})
 		cl := New(config)
 		run(t, cl)
 		m := cl.Operator.Migrations()[0]
@@ -149,8 +149,8 @@ func TestSetslotAsksReplicas(t *testing.T) {
 
 // A key counts as duplicated when the target has restored it and the source has not yet
 // deleted it.
-func TestCopyIsDoubled(t *testing.T) {
-	cl := New(redis(client.Shape{Primaries: 2}, 100, time.Second))
+func TestRestoredKeyIsDuplicated(t *testing.T) {
+	cl := New(redisConfig(client.Shape{Primaries: 2}, 100, time.Second))
 	slot := cl.Keys.Slots[0]
 	cl.Index.Move(slot)
 	cl.Nodes[1-cl.OwnerOf(slot)].DB().Restore(0, 0)

@@ -26,7 +26,7 @@ const oneWay = 100 * time.Microsecond
 
 // workloadConfig returns a configuration that runs specs against nodes with the
 // round-100k cost profile and no gossip.
-func setup(tb testing.TB, primaries int, specs ...workloads.Spec) Config {
+func workloadConfig(tb testing.TB, primaries int, specs ...workloads.Spec) Config {
 	tb.Helper()
 	costs, _, _ := cost.Profile("round-100k")
 	c := Config{
@@ -55,7 +55,7 @@ func setup(tb testing.TB, primaries int, specs ...workloads.Spec) Config {
 
 // redisConfig returns a configuration for Redis 7 with gossip and timers enabled. It has
 // the given number of 100-byte keys and no workload.
-func redis(shape client.Shape, keys int, duration time.Duration) Config {
+func redisConfig(shape client.Shape, keys int, duration time.Duration) Config {
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	c := Config{
 		Seed: 1, Shape: shape, Costs: costs, Duration: duration,
@@ -76,20 +76,20 @@ func slotOfKey(key wire.Key) slots.Slot { return slots.Slot(sim.Mix(uint64(key))
 
 // idleConfig returns a configuration with three primaries, one replica each, and no
 // workload.
-func controlled(seed uint64, timeout, duration time.Duration) Config {
-	c := redis(client.Shape{Primaries: 3, Replicas: 1}, 1, duration)
+func idleConfig(seed uint64, timeout, duration time.Duration) Config {
+	c := redisConfig(client.Shape{Primaries: 3, Replicas: 1}, 1, duration)
 	c.Seed, c.Version, c.Control.NodeTimeout, c.Node.ReplDisklessSyncDelay = seed, "redis-7.0", timeout, 0
 	return c
 }
 
 // funcSource generates operations by calling set. Each operation uses key 0 unless set
 // changes it.
-type source struct {
+type funcSource struct {
 	load int
 	set  func(n uint64, op *wire.Op)
 }
 
-func (s source) Op(n uint64, op *wire.Op) {
+func (s funcSource) Op(n uint64, op *wire.Op) {
 	*op = wire.Op{ID: wire.NewOpID(s.load, n), Keys: 1, ValueBytes: 100}
 	s.set(n, op)
 	if op.Command.Writes() {
@@ -98,36 +98,36 @@ func (s source) Op(n uint64, op *wire.Op) {
 }
 
 // Keys returns keys 0 and 1, which every multi-key operation uses.
-func (source) Keys(_ wire.Op, keys []wire.KeyRef) []wire.KeyRef {
+func (funcSource) Keys(_ wire.Op, keys []wire.KeyRef) []wire.KeyRef {
 	return append(keys, wire.KeyRef{Key: 0}, wire.KeyRef{Key: 1})
 }
 
 // addClosedLoop adds a closed-loop workload whose operations are filled in by set. Each
 // worker pauses for think between operations.
-func ask(c *Config, workers int, think time.Duration, set func(n uint64, op *wire.Op)) {
-	c.Demands = append(c.Demands, client.Demand{Number: len(c.Demands), Source: source{len(c.Demands), set},
+func addClosedLoop(c *Config, workers int, think time.Duration, set func(n uint64, op *wire.Op)) {
+	c.Demands = append(c.Demands, client.Demand{Number: len(c.Demands), Source: funcSource{len(c.Demands), set},
 		Workers: workers, Think: sim.Constant(think)})
 }
 
 // arrivalFunc adapts a function to the interface of an arrival process.
-type arrivals func() sim.Time
+type arrivalFunc func() sim.Time
 
-func (next arrivals) Next() sim.Time { return next() }
+func (next arrivalFunc) Next() sim.Time { return next() }
 
 // addPeriodic adds a workload that sends command for key once every gap, starting at 1s.
-func askEvery(c *Config, gap time.Duration, command wire.Command, key wire.Key, bytes uint32) {
+func addPeriodic(c *Config, gap time.Duration, command wire.Command, key wire.Key, bytes uint32) {
 	at, slot := sim.Time(time.Second).Add(-gap), c.Keys.SlotOf(key)
 	c.Demands = append(c.Demands, client.Demand{Number: len(c.Demands),
-		Source: source{len(c.Demands), func(_ uint64, op *wire.Op) {
+		Source: funcSource{len(c.Demands), func(_ uint64, op *wire.Op) {
 			op.Command, op.Key, op.Slot, op.ValueBytes = command, key, slot, bytes
 		}},
-		Arrivals: arrivals(func() sim.Time { at = at.Add(gap); return at })})
+		Arrivals: arrivalFunc(func() sim.Time { at = at.Add(gap); return at })})
 }
 
 // at returns an event time of s seconds.
 func at(s float64) fault.When { return fault.When{At: sim.Time(s * 1e9)} }
 
-func place(kind fault.PlaceKind, i int) []fault.Place { return []fault.Place{{Kind: kind, I: i}} }
+func selectNodes(kind fault.PlaceKind, i int) []fault.Place { return []fault.Place{{Kind: kind, I: i}} }
 
 // run runs cl to completion and fails the test on any error, including a violated
 // invariant.
@@ -140,7 +140,7 @@ func run(tb testing.TB, cl *Cluster) {
 
 // firstEventTime returns the time of the first event of the given kind at or after from.
 // It fails the test if there is none.
-func first(tb testing.TB, cl *Cluster, kind wire.EventKind, from sim.Time) sim.Time {
+func firstEventTime(tb testing.TB, cl *Cluster, kind wire.EventKind, from sim.Time) sim.Time {
 	tb.Helper()
 	e, ok := cl.Timeline.First(kind, from)
 	if !ok {
@@ -151,9 +151,9 @@ func first(tb testing.TB, cl *Cluster, kind wire.EventKind, from sim.Time) sim.T
 
 // countEvents returns the number of events of the given kind. Unless reason is
 // wire.NoReason, it counts only events with that reason.
-func count(t *checker.Timeline, kind wire.EventKind, why wire.Reason) (n int) {
+func countEvents(t *checker.Timeline, kind wire.EventKind, reason wire.Reason) (n int) {
 	for _, e := range t.Events {
-		if e.Kind == kind && (why == wire.NoReason || e.Reason == why) {
+		if e.Kind == kind && (reason == wire.NoReason || e.Reason == reason) {
 			n++
 		}
 	}
@@ -162,28 +162,28 @@ func count(t *checker.Timeline, kind wire.EventKind, why wire.Reason) (n int) {
 
 // A rawClient sends individual commands and records the status and arrival time of each
 // reply.
-type connection struct {
+type rawClient struct {
 	*Cluster
-	verdicts []wire.Verdict
-	at       []sim.Time
+	statuses   []wire.Verdict
+	replyTimes []sim.Time
 }
 
 // connect replaces cl's clients with a rawClient.
-func connect(cl *Cluster) *connection {
-	c := &connection{Cluster: cl}
+func connect(cl *Cluster) *rawClient {
+	c := &rawClient{Cluster: cl}
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), c)
 	return c
 }
 
 // send sends a command for key 0 to the given node.
-func (c *connection) send(at sim.Time, to sim.ActorID, command wire.Command) {
+func (c *rawClient) send(at sim.Time, to sim.ActorID, command wire.Command) {
 	ref, m := c.Sched.New()
 	*m = wire.Message{Command: command, Keys: 1, Value: 100}
 	c.Net.ToNode(at, to, ref, m)
 }
 
 // Early records a reply.
-func (c *connection) Early(at sim.Time, m *wire.Message) bool {
-	c.verdicts, c.at = append(c.verdicts, m.Verdict), append(c.at, at)
+func (c *rawClient) Early(at sim.Time, m *wire.Message) bool {
+	c.statuses, c.replyTimes = append(c.statuses, m.Verdict), append(c.replyTimes, at)
 	return true
 }

@@ -18,13 +18,13 @@ import (
 
 // driftingKeys returns a sequence of keys whose popular set shifts over time, so that no
 // fixed popularity distribution describes it.
-func drifting(reads int) []int {
-	draws, asked := sim.NewStream(1, "test"), make([]int, reads)
-	for i := range asked {
+func driftingKeys(reads int) []int {
+	draws, keys := sim.NewStream(1, "test"), make([]int, reads)
+	for i := range keys {
 		u := float64(draws.At(uint64(i))>>11) / (1 << 53)
-		asked[i] = (i/20 + int(5000*u*u*u*u)) % 20_000
+		keys[i] = (i/20 + int(5000*u*u*u*u)) % 20_000
 	}
-	return asked
+	return keys
 }
 
 // stackDistanceHits returns the number of LRU hits for each cache size, without
@@ -32,8 +32,8 @@ func drifting(reads int) []int {
 // read of its key is less than the cache size (Mattson, Gecsei, Slutz and Traiger,
 // "Evaluation techniques for storage hierarchies", IBM Systems Journal, 1970). A Fenwick
 // tree over the latest read of each key provides that number.
-func stackHits(asked []int, sizes []int) []int {
-	tree := make([]int, len(asked)+1)
+func stackDistanceHits(keys []int, sizes []int) []int {
+	tree := make([]int, len(keys)+1)
 	add := func(at, n int) {
 		for at++; at < len(tree); at += at & -at {
 			tree[at] += n
@@ -46,8 +46,8 @@ func stackHits(asked []int, sizes []int) []int {
 		return n
 	}
 	last, hits := map[int]int{}, make([]int, len(sizes))
-	for i, key := range asked {
-		if at, again := last[key]; again {
+	for i, key := range keys {
+		if at, seen := last[key]; seen {
 			distance := before(i) - before(at+1)
 			for s, size := range sizes {
 				if distance < size {
@@ -64,11 +64,11 @@ func stackHits(asked []int, sizes []int) []int {
 
 // When a recording is replayed and each read completes before the next starts, the local
 // cache must hit exactly as often as the stack distances predict.
-func TestRecordedReadsHitAsStackDistancesSay(t *testing.T) {
-	asked, sizes := drifting(60_000), []int{100, 1000, 4000}
+func TestHitsMatchStackDistances(t *testing.T) {
+	keys, sizes := driftingKeys(60_000), []int{100, 1000, 4000}
 	var b strings.Builder
 	b.WriteString("time,command,key\n")
-	for i, key := range asked {
+	for i, key := range keys {
 		fmt.Fprintf(&b, "%d.%03d,get,article:%d\n", i/500, i%500*2, key) // one read every 2ms
 	}
 	path := filepath.Join(t.TempDir(), "reads.csv")
@@ -79,14 +79,14 @@ func TestRecordedReadsHitAsStackDistancesSay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, want := range stackHits(asked, sizes) {
-		cl := fronted(t, workloads.Spec{Kind: "recorded", Recording: recorded}, 1, 121*time.Second,
+	for i, want := range stackDistanceHits(keys, sizes) {
+		cl := newCacheCluster(t, workloads.Spec{Kind: "recorded", Recording: recorded}, 1, 121*time.Second,
 			func(c *Config) { c.Client.Processes, c.Client.Cache.Entries = 1, sizes[i] })
 		run(t, cl)
 		m := &cl.Recorders[0].Measured
-		if m.Hits != uint64(want) || m.Ops[wire.ReadOp] != uint64(len(asked)) {
+		if m.Hits != uint64(want) || m.Ops[wire.ReadOp] != uint64(len(keys)) {
 			t.Errorf("%d entries: %d of %d reads hit, want %d of %d", sizes[i], m.Hits,
-				m.Ops[wire.ReadOp], want, len(asked))
+				m.Ops[wire.ReadOp], want, len(keys))
 		}
 	}
 }
@@ -97,10 +97,10 @@ func TestRecordedReadsHitAsStackDistancesSay(t *testing.T) {
 // Systems", 2002). Local misses go to the cluster, where a value expires one TTL after it
 // was loaded. If a key's reads reach the cluster at rate m, a fraction 1/(1 + m·TTL) of
 // them miss.
-func TestTwoLevelsHitAsCheSays(t *testing.T) {
+func TestTwoLevelHitsMatchCheApproximation(t *testing.T) {
 	const keys, processes, entries, rate, theta = 5000, 20, 300, 200_000.0, 0.9
 	const ttl = 500 * time.Millisecond
-	cl := fronted(t, workloads.Spec{Count: keys, Rate: rate, Mix: gets,
+	cl := newCacheCluster(t, workloads.Spec{Count: keys, Rate: rate, Mix: gets,
 		Popularity: workloads.Popularity{Kind: "zipf", Theta: theta}}, 1, 3*time.Second, func(c *Config) {
 		c.Warmup = time.Second
 		c.Client.Processes, c.Client.Cache.Entries = processes, entries

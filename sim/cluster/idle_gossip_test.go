@@ -14,15 +14,15 @@ import (
 
 // A large idle cluster counts heartbeats instead of simulating them. CPU time, bus
 // traffic and failure detection time must match those of a packet-level simulation.
-func TestHeartbeatsThatNobodySees(t *testing.T) {
+func TestIdleGossipMatchesPacketLevel(t *testing.T) {
 	const killed, seeds = sim.Time(60 * time.Second), 3
 	var means [2][5]float64
 	var events [2]uint64
 	for seed := range uint64(seeds) {
 		for counted := range 2 {
-			c := controlled(seed, 15*time.Second, 85*time.Second)
+			c := idleConfig(seed, 15*time.Second, 85*time.Second)
 			c.Demands, c.Shape.Primaries = nil, 50
-			c.Events = []fault.Event{{Name: "kill", When: at(60), Do: fault.DoKill, Nodes: place(fault.AtPrimary, 7)}}
+			c.Events = []fault.Event{{Name: "kill", When: at(60), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 7)}}
 			cl := New(c)
 			if counted == 0 {
 				cl.Net.Watch = func(sim.Time, sim.Time, sim.ActorID, *wire.Message) {}

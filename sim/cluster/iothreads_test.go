@@ -15,12 +15,12 @@ import (
 
 // saturate runs 650 closed-loop clients against one node and returns the throughput in
 // ops/s.
-func busy(t *testing.T, version string, command wire.Command, set func(*Config)) (perSecond float64, cl *Cluster) {
+func saturate(t *testing.T, version string, command wire.Command, set func(*Config)) (perSecond float64, cl *Cluster) {
 	t.Helper()
-	c := redis(client.Shape{Primaries: 1}, 1, 300*time.Millisecond)
+	c := redisConfig(client.Shape{Primaries: 1}, 1, 300*time.Millisecond)
 	c.Version, c.Gossip, c.Warmup, c.Client.Processes = version, false, 50*time.Millisecond, 65
 	c.Keys, c.Node = keyspace.Dataset{Count: 1}, node.Config{IOThreads: 1}
-	ask(&c, 650, 0, func(_ uint64, op *wire.Op) { op.Command, op.ValueBytes = command, 512 })
+	addClosedLoop(&c, 650, 0, func(_ uint64, op *wire.Op) { op.Command, op.ValueBytes = command, 512 })
 	set(&c)
 	cl = New(c)
 	run(t, cl)
@@ -43,24 +43,24 @@ func TestIOThreads(t *testing.T) {
 		return float64(512*c.WriteByte) / 1000
 	}
 	for _, command := range []wire.Command{wire.GET, wire.SET, wire.EVAL} {
-		alone := execute(command) + reply(command) + float64(c.Read+c.Write)
+		singleThreaded := execute(command) + reply(command) + float64(c.Read+c.Write)
 		main := execute(command) - float64(c.Parse) + 2*float64(c.HandOver)
-		helper := reply(command) + float64(c.Read+c.Write+c.Parse)
+		ioThread := reply(command) + float64(c.Read+c.Write+c.Parse)
 		for _, x := range []struct {
 			version string
 			threads int
 			reads   bool
 			want    float64 // ns per command
 		}{
-			{"redis-7.2", 1, false, alone},
-			{"redis-7.2", 4, false, alone - (float64(c.Write)+reply(command))*3/4 + float64(c.ShareOut)},
+			{"redis-7.2", 1, false, singleThreaded},
+			{"redis-7.2", 4, false, singleThreaded - (float64(c.Write)+reply(command))*3/4 + float64(c.ShareOut)},
 			{"redis-7.2", 4, true,
-				alone - (float64(c.Read+c.Write+c.Parse)+reply(command))*3/4 + 2*float64(c.ShareOut)},
-			{"valkey-8.1", 2, false, max(main, helper)},
-			{"valkey-8.1", 3, false, max(main, helper/2)},
-			{"valkey-8.1", 9, false, max(main, helper/8)},
+				singleThreaded - (float64(c.Read+c.Write+c.Parse)+reply(command))*3/4 + 2*float64(c.ShareOut)},
+			{"valkey-8.1", 2, false, max(main, ioThread)},
+			{"valkey-8.1", 3, false, max(main, ioThread/2)},
+			{"valkey-8.1", 9, false, max(main, ioThread/8)},
 		} {
-			got, cl := busy(t, x.version, command, func(c *Config) {
+			got, cl := saturate(t, x.version, command, func(c *Config) {
 				c.Node.IOThreads, c.Node.IOThreadsDoReads = x.threads, x.reads
 			})
 			// The lower bound allows for uneven thread load and the amortized 2.4 µs cost
@@ -78,9 +78,9 @@ func TestIOThreads(t *testing.T) {
 // Published results for the I/O threads of Redis 6 and 7 show twice the throughput with
 // four threads (redis.conf; RedisConf 2019), and at most 2 to 2.5 times with eight
 // (https://prog.world/million-rps-with-a-thimble-in-the-ointment).
-func TestFanOutAsPublished(t *testing.T) {
+func TestPublishedIOThreadSpeedup(t *testing.T) {
 	rate := func(threads int) float64 {
-		perSecond, _ := busy(t, "redis-7.2", wire.GET, func(c *Config) {
+		perSecond, _ := saturate(t, "redis-7.2", wire.GET, func(c *Config) {
 			c.Node.IOThreads, c.Node.IOThreadsDoReads = threads, true
 		})
 		return perSecond
@@ -100,11 +100,11 @@ func TestFanOutAsPublished(t *testing.T) {
 func TestPrefetch(t *testing.T) {
 	const memory = 500 * time.Nanosecond // out of at least 540ns per GET
 	took := func(batch int) float64 {
-		rate, _ := busy(t, "valkey-8.1", wire.GET, func(c *Config) {
+		rate, _ := saturate(t, "valkey-8.1", wire.GET, func(c *Config) {
 			c.Costs.Memory, c.Node.IOThreads, c.Node.PrefetchBatchMax = memory, 9, batch
 			c.Costs.Parse = 0
 			c.Keys.Count, c.Demands = 1_000_000, nil // far more than fits in the CPU caches
-			ask(c, 650, 0, func(n uint64, op *wire.Op) {
+			addClosedLoop(c, 650, 0, func(n uint64, op *wire.Op) {
 				op.Command, op.ValueBytes, op.Key = wire.GET, 512, wire.Key(n%1_000_000)
 			})
 		})
@@ -121,15 +121,15 @@ func TestPrefetch(t *testing.T) {
 
 // Requests and replies held by I/O threads must be accounted for when the node is killed,
 // frozen or crashed.
-func TestThreadsDie(t *testing.T) {
+func TestIOThreadsUnderFaults(t *testing.T) {
 	for _, do := range []fault.Do{fault.DoKill, fault.DoFreeze, fault.DoLose} {
 		t.Run(fmt.Sprint(do), func(t *testing.T) {
-			c := redis(client.Shape{Primaries: 3}, 1, 4*time.Second)
+			c := redisConfig(client.Shape{Primaries: 3}, 1, 4*time.Second)
 			c.Version, c.Node.IOThreads, c.Keys.Slots = "valkey-8.1", 3, nil
 			c.Client.Timeout, c.Client.Processes = 200*time.Millisecond, 20
-			ask(&c, 100, time.Millisecond, func(_ uint64, op *wire.Op) { op.Command = wire.SET })
+			addClosedLoop(&c, 100, time.Millisecond, func(_ uint64, op *wire.Op) { op.Command = wire.SET })
 			c.Events = []fault.Event{{Name: "trouble", When: at(2), Do: do, For: time.Second, KeepData: true,
-				Nodes: place(fault.AtPrimary, 0)}}
+				Nodes: selectNodes(fault.AtPrimary, 0)}}
 			cl := New(c)
 			run(t, cl) // fails if any operation or message leaked
 			r := cl.Recorders[0]

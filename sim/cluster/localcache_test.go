@@ -22,10 +22,10 @@ import (
 
 // newCacheCluster returns a three-primary cluster that runs spec from four client
 // processes. The set function configures caches, a proxy or other settings.
-func fronted(t testing.TB, spec workloads.Spec, seed uint64, length time.Duration, set func(*Config)) *Cluster {
+func newCacheCluster(t testing.TB, spec workloads.Spec, seed uint64, length time.Duration, set func(*Config)) *Cluster {
 	t.Helper()
 	spec.KeyPattern, spec.Kind = cmp.Or(spec.KeyPattern, "k:%d"), cmp.Or(spec.Kind, "keys")
-	c := setup(t, 3, spec)
+	c := workloadConfig(t, 3, spec)
 	c.Costs, _, _ = cost.Profile("redis-7.0.15")
 	c.Seed, c.Duration, c.Network.OneWay, c.Node = seed, length, sim.Constant(500*time.Microsecond), node.Config{}
 	c.Client.Processes, c.Client.Cache = 4, schema.Default[cache.Config]()
@@ -39,9 +39,9 @@ var gets = []workloads.Share{{Command: "get", Share: 1}}
 // With request coalescing, reads that arrive while an earlier read is in flight wait for
 // it. For Poisson arrivals at rate r per process and latency D, renewal theory predicts
 // that a fraction 1/(1 + rD) of reads is sent.
-func TestCoalescingLeavesWhatTheorySays(t *testing.T) {
+func TestCoalescingMatchesTheory(t *testing.T) {
 	for _, rate := range []float64{1000, 10_000, 100_000} {
-		cl := fronted(t, workloads.Spec{Count: 1, Rate: rate, Mix: gets}, 1, 5*time.Second,
+		cl := newCacheCluster(t, workloads.Spec{Count: 1, Rate: rate, Mix: gets}, 1, 5*time.Second,
 			func(c *Config) { c.Client.Cache.Coalesce = cache.CoalesceWait })
 		run(t, cl)
 		m := &cl.Recorders[0].Measured
@@ -56,9 +56,9 @@ func TestCoalescingLeavesWhatTheorySays(t *testing.T) {
 
 // A key read at rate r takes D to load, stays cached for T, and misses on the next read,
 // on average 1/r later. The hit ratio is therefore rT/(1 + r(T + D)).
-func TestHitsWithATTL(t *testing.T) {
+func TestHitRatioWithTTL(t *testing.T) {
 	const rate, ttl = 20_000.0, 0.01
-	cl := fronted(t, workloads.Spec{Count: 1, Rate: rate, Mix: gets}, 1, 5*time.Second, func(c *Config) {
+	cl := newCacheCluster(t, workloads.Spec{Count: 1, Rate: rate, Mix: gets}, 1, 5*time.Second, func(c *Config) {
 		c.Client.Cache.Entries, c.Client.Cache.TTL = 10, sim.Constant(10*time.Millisecond)
 		c.Client.Cache.Coalesce = cache.CoalesceWait
 	})
@@ -75,11 +75,11 @@ func TestHitsWithATTL(t *testing.T) {
 // brute-force search of all writes.
 func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 	writes := map[wire.Key][]sim.Time{}
-	cl := fronted(t, workloads.Spec{Count: 20, Rate: 20_000, Mix: []workloads.Share{{Command: "get", Share: 0.98},
+	cl := newCacheCluster(t, workloads.Spec{Count: 20, Rate: 20_000, Mix: []workloads.Share{{Command: "get", Share: 0.98},
 		{Command: "set", Share: 0.02}}}, 3, time.Second, func(c *Config) {
 		c.Client.Cache.Entries, c.Client.Cache.TTL = 30, sim.Constant(100*time.Millisecond)
 	})
-	spy := &spy{WriteHistory: cl.History, writes: writes, read: map[uint32]bound{}, t: t, now: cl.Sched.Now}
+	spy := &historySpy{WriteHistory: cl.History, writes: writes, read: map[uint32]cachedRead{}, t: t, now: cl.Sched.Now}
 	// In this setup, a write executes within 0.2ms of reaching its node, and before any
 	// read that arrives later.
 	cl.Sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
@@ -88,7 +88,7 @@ func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 		}
 		if m.Kind == wire.Reply && m.Flags&wire.Copied != 0 {
 			sent := at.Add(-500 * time.Microsecond)
-			spy.read[m.Copy] = bound{m.Key, sent}
+			spy.read[m.Copy] = cachedRead{m.Key, sent}
 		}
 	}
 	cl.Client.Trust(spy, 20, cl.Span, cache.Origin{})
@@ -100,49 +100,49 @@ func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 
 // A cachedRead identifies the read that produced a cached value. The read executed
 // shortly before its reply was sent.
-type bound struct {
-	key  wire.Key
-	left sim.Time // when the reply left the node
+type cachedRead struct {
+	key       wire.Key
+	repliedAt sim.Time // when the reply left the node
 }
 
 // A historySpy wraps the write history and verifies each staleness lookup.
-type spy struct {
+type historySpy struct {
 	*checker.WriteHistory
 	writes       map[wire.Key][]sim.Time
-	read         map[uint32]bound
+	read         map[uint32]cachedRead
 	t            *testing.T
 	now          func() sim.Time
 	stale, fresh int
 }
 
-func (s *spy) Missed(copy uint32) sim.Time {
+func (s *historySpy) Missed(copy uint32) sim.Time {
 	missed := s.WriteHistory.Missed(copy)
 	b, known := s.read[copy]
 	if !known {
 		return missed
 	}
 	const slack = sim.Time(200 * time.Microsecond)
-	clear, doubtful := sim.Never, false
+	nextWrite, ambiguous := sim.Never, false
 	for _, w := range s.writes[b.key] {
 		switch {
-		case w > b.left-slack && w <= b.left+slack:
-			doubtful = true
-		case w > b.left && w < clear:
-			clear = w
+		case w > b.repliedAt-slack && w <= b.repliedAt+slack:
+			ambiguous = true
+		case w > b.repliedAt && w < nextWrite:
+			nextWrite = w
 		}
 	}
 	now := s.now()
 	switch {
-	case doubtful:
-	case clear == sim.Never || clear+slack > now:
+	case ambiguous:
+	case nextWrite == sim.Never || nextWrite+slack > now:
 		if missed <= now-slack {
-			s.t.Errorf("key %d read at %v: stale since %v, but there was no write", b.key, b.left, missed)
+			s.t.Errorf("key %d read at %v: stale since %v, but there was no write", b.key, b.repliedAt, missed)
 		}
 		s.fresh++
 	default:
-		if missed < clear || missed > clear+slack {
-			s.t.Errorf("key %d read at %v: stale since %v, want about %v", b.key, b.left, missed,
-				clear)
+		if missed < nextWrite || missed > nextWrite+slack {
+			s.t.Errorf("key %d read at %v: stale since %v, want about %v", b.key, b.repliedAt, missed,
+				nextWrite)
 		}
 		s.stale++
 	}
@@ -151,9 +151,9 @@ func (s *spy) Missed(copy uint32) sim.Time {
 
 // With random cache settings and faults, every operation must be accounted for, records
 // of cached values must not leak, and runs must be deterministic.
-func TestFrontSwarm(t *testing.T) {
+func TestRandomCacheConfigs(t *testing.T) {
 	for seed := range uint64(20) {
-		build := func() *Cluster { return swarm(t, seed, func(*Config) {}) }
+		build := func() *Cluster { return randomCacheCluster(t, seed, func(*Config) {}) }
 		a, b := build(), build()
 		run(t, a)
 		run(t, b)
@@ -171,22 +171,22 @@ func TestFrontSwarm(t *testing.T) {
 
 // randomCacheCluster returns a cluster with random cache, origin and write buffer
 // settings and random faults. It calls set last, for further changes.
-func swarm(t *testing.T, seed uint64, set func(*Config)) *Cluster {
+func randomCacheCluster(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 	draws := sim.NewStream(seed, "test/swarm")
 	n := uint64(0)
-	pick := func(of int) int { n++; return sim.Below(draws.At(n), of) }
+	pick := func(limit int) int { n++; return sim.Below(draws.At(n), limit) }
 	spec := workloads.Spec{Count: 50, Rate: float64(1000 * (1 + pick(30))),
 		Popularity: workloads.Popularity{Kind: "zipf", Theta: 1}, Mix: []workloads.Share{
 			{Command: "get", Share: 0.8}, {Command: "set", Share: 0.1}, {Command: "incr", Share: 0.1}}}
-	return fronted(t, spec, seed, 400*time.Millisecond, func(c *Config) {
-		near := &c.Client.Cache
-		near.Entries, near.TTL, near.Jitter = 20*pick(3), sim.Constant(time.Duration(pick(3))*20*time.Millisecond), 0.3
-		near.Policy = []cache.Policy{cache.LRU, cache.TinyLFU}[pick(2)]
-		near.Coalesce = []cache.Coalesce{cache.CoalesceOff, cache.CoalesceWait, cache.CoalesceStale}[pick(3)]
-		near.StaleFor, near.Warm = 10*time.Millisecond, pick(2) == 1
-		near.Invalidate = []cache.Invalidate{cache.InvalidateNone, cache.InvalidateTracking,
+	return newCacheCluster(t, spec, seed, 400*time.Millisecond, func(c *Config) {
+		local := &c.Client.Cache
+		local.Entries, local.TTL, local.Jitter = 20*pick(3), sim.Constant(time.Duration(pick(3))*20*time.Millisecond), 0.3
+		local.Policy = []cache.Policy{cache.LRU, cache.TinyLFU}[pick(2)]
+		local.Coalesce = []cache.Coalesce{cache.CoalesceOff, cache.CoalesceWait, cache.CoalesceStale}[pick(3)]
+		local.StaleFor, local.Warm = 10*time.Millisecond, pick(2) == 1
+		local.Invalidate = []cache.Invalidate{cache.InvalidateNone, cache.InvalidateTracking,
 			cache.InvalidateBroadcast}[pick(3)]
-		near.TrackingKeysMax = []int{0, 5}[pick(2)]
+		local.TrackingKeysMax = []int{0, 5}[pick(2)]
 		if pick(3) > 0 {
 			c.Origin = cache.Origin{Servers: 1 + pick(5), Load: sim.Exponential(2 * time.Millisecond),
 				Warm: pick(2) == 1, TTL: sim.Constant(time.Duration(pick(3)) * 30 * time.Millisecond), Jitter: 0.2,
@@ -216,7 +216,7 @@ func swarm(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 // BenchmarkLocalHit measures the cost of simulating a read that hits the local cache.
 func BenchmarkLocalHit(b *testing.B) {
 	const rate = 1e6
-	cl := fronted(b, workloads.Spec{Count: 1000, Rate: rate, Mix: gets}, 1,
+	cl := newCacheCluster(b, workloads.Spec{Count: 1000, Rate: rate, Mix: gets}, 1,
 		time.Duration(float64(b.N)/rate*float64(time.Second))+time.Millisecond,
 		func(c *Config) { c.Client.Cache.Entries, c.Client.Cache.Warm = 1000, true })
 	b.ResetTimer()
@@ -232,7 +232,7 @@ func BenchmarkLocalHit(b *testing.B) {
 // flight. This includes values that were cached before the run started.
 func TestTrackingKeepsCopiesFresh(t *testing.T) {
 	for _, how := range []cache.Invalidate{cache.InvalidateTracking, cache.InvalidateBroadcast} {
-		cl := fronted(t, workloads.Spec{Count: 50, Rate: 50_000, Mix: []workloads.Share{{Command: "get", Share: 0.99},
+		cl := newCacheCluster(t, workloads.Spec{Count: 50, Rate: 50_000, Mix: []workloads.Share{{Command: "get", Share: 0.99},
 			{Command: "set", Share: 0.01}}}, 5, 2*time.Second, func(c *Config) {
 			c.Client.Cache.Entries, c.Client.Cache.Warm, c.Client.Cache.Invalidate = 50, true, how
 		})
@@ -251,7 +251,7 @@ func TestTrackingKeepsCopiesFresh(t *testing.T) {
 // The tracking table must stay within tracking-table-max-keys, and evicting a key from it
 // must invalidate the cached copies.
 func TestTrackingTableIsBounded(t *testing.T) {
-	cl := fronted(t, workloads.Spec{Count: 300, Rate: 30_000, Mix: gets}, 5, time.Second, func(c *Config) {
+	cl := newCacheCluster(t, workloads.Spec{Count: 300, Rate: 30_000, Mix: gets}, 5, time.Second, func(c *Config) {
 		c.Client.Cache.Entries, c.Client.Cache.Invalidate = 1000, cache.InvalidateTracking
 		c.Client.Cache.TrackingKeysMax = 20
 	})

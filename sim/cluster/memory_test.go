@@ -17,12 +17,12 @@ import (
 
 // maxmemoryConfig returns a configuration with the given maxmemory and policy. Its
 // clients send a mix of commands that create, read, modify, expire and delete keys.
-func full(policy string, keys, workers int, maxmemory int64) Config {
-	c := redis(client.Shape{Primaries: 2, Replicas: 1}, keys, time.Second)
+func maxmemoryConfig(policy string, keys, workers int, maxmemory int64) Config {
+	c := redisConfig(client.Shape{Primaries: 2, Replicas: 1}, keys, time.Second)
 	c.Node.Memory, c.Node.Maxmemory, c.Node.MaxmemoryPolicy = schema.Default[keyspace.Memory](), maxmemory, policy
 	commands := []wire.Command{wire.SET, wire.GET, wire.INCR, wire.DEL, wire.SET, wire.UNLINK, wire.HSET, wire.EXPIRE,
 		wire.GET, wire.SETEX}
-	ask(&c, workers, 0, func(n uint64, op *wire.Op) {
+	addClosedLoop(&c, workers, 0, func(n uint64, op *wire.Op) {
 		draw := sim.Mix(n)
 		op.Command, op.Key = commands[draw>>32%10], wire.Key(draw%uint64(keys))
 		op.Slot = slotOfKey(op.Key)
@@ -31,11 +31,11 @@ func full(policy string, keys, workers int, maxmemory int64) Config {
 }
 
 // A node may exceed maxmemory by at most one key, and its reported memory usage must
-// match its keys. Writes fail only under noeviction and, because too few keys have a TTL,
-// the volatile policies.
-func TestMemoryHasALimit(t *testing.T) {
+// match its keys. Writes fail only under noeviction and the volatile policies, which find
+// nothing to evict here.
+func TestMaxmemoryIsEnforced(t *testing.T) {
 	for _, policy := range keyspace.Policies() {
-		cl := New(full(policy, 3000, 20, 100_000))
+		cl := New(maxmemoryConfig(policy, 3000, 20, 100_000))
 		run(t, cl)
 		refused := cl.Recorders[0].Measured.Failed[wire.OutOfMemory]
 		volatile := policy[:3] == "vol" || policy == "noeviction"
@@ -43,11 +43,11 @@ func TestMemoryHasALimit(t *testing.T) {
 			t.Errorf("%s: unexpected number of rejected writes: %d", policy, refused)
 		}
 		for i, n := range cl.Nodes {
-			const each = 216 // bytes per 100-byte value, including its key
-			count, held := n.DB().UsedMemory()
-			held -= n.DB().TableBytes()
-			if held > 100_000+each || held != int64(count)*each || count < 300 {
-				t.Errorf("%s: node %d: unexpected usage: %d keys in %d bytes", policy, i, count, held)
+			const bytesPerKey = 216 // bytes per 100-byte value, including its key
+			count, used := n.DB().UsedMemory()
+			used -= n.DB().TableBytes()
+			if used > 100_000+bytesPerKey || used != int64(count)*bytesPerKey || count < 300 {
+				t.Errorf("%s: node %d: unexpected usage: %d keys in %d bytes", policy, i, count, used)
 			}
 		}
 		if evicted := cl.Nodes[0].Usage().Evictions.Count; (evicted > 0) == volatile {
@@ -63,15 +63,15 @@ func TestEvictionTenacity(t *testing.T) {
 	for _, x := range []struct {
 		version  string
 		tenacity int
-		whole    bool
+		blocks   bool
 	}{{"redis-6.0", 10, true}, {"redis-6.2", 10, false}, {"redis-7.2", 10, false}, {"redis-7.2", 100, true}} {
 		// Only small values have a TTL, since evicting the large one would free enough
 		// memory at once.
-		c := full("volatile-random", 100_000, 5, 20<<20)
+		c := maxmemoryConfig("volatile-random", 100_000, 5, 20<<20)
 		c.Keys.ExpireAt = slices.Repeat([]sim.Time{sim.Time(time.Hour)}, c.Keys.Count)
 		c.Version, c.Shape, c.Node.EvictionTenacity = x.version, client.Shape{Primaries: 1}, x.tenacity
 		c.Keys.Values[0], c.Keys.Missing = 16<<20, []wire.Key{0}
-		ask(&c, 1, time.Minute, func(_ uint64, op *wire.Op) { op.Command, op.Slot = wire.SET, slotOfKey(0) })
+		addClosedLoop(&c, 1, time.Minute, func(_ uint64, op *wire.Op) { op.Command, op.Slot = wire.SET, slotOfKey(0) })
 		cl := New(c)
 		run(t, cl)
 		if evicted := cl.Nodes[0].Usage().Evictions.Count; evicted < 20_000 {
@@ -79,7 +79,7 @@ func TestEvictionTenacity(t *testing.T) {
 		}
 		// Evicting about 40,000 keys takes 1.4 µs per key.
 		wait := cl.Recorders[0].Latency.Max()
-		if x.whole && wait < 40*time.Millisecond || !x.whole && wait > 5*time.Millisecond {
+		if x.blocks && wait < 40*time.Millisecond || !x.blocks && wait > 5*time.Millisecond {
 			t.Errorf("%s, tenacity %d: unexpected max latency %v", x.version, x.tenacity, wait)
 		}
 	}
@@ -89,7 +89,7 @@ func TestEvictionTenacity(t *testing.T) {
 // both nodes stay within the limit and lose keys only to eviction. With noeviction,
 // MIGRATE returns an OOM error and a Valkey atomic migration fails, but a Redis atomic
 // import is allowed to exceed the limit.
-func TestSlotsMoveWhereMemoryIsFull(t *testing.T) {
+func TestMigrationAtMaxmemory(t *testing.T) {
 	for _, x := range []struct {
 		version, policy string
 		atomic, fails   bool
@@ -101,11 +101,11 @@ func TestSlotsMoveWhereMemoryIsFull(t *testing.T) {
 		{"valkey-9", "noeviction", true, true},
 		{"redis-8.4", "noeviction", true, false},
 	} {
-		c := full(x.policy, 3000, 20, 100_000)
+		c := maxmemoryConfig(x.policy, 3000, 20, 100_000)
 		c.Version, c.Duration = x.version, 2*time.Second
 		tool := migration.RedisCLI()
 		tool.Atomic = x.atomic
-		c.Events = []fault.Event{{Name: "move", When: at(0.25), Do: fault.DoMoveSlots, Nodes: place(fault.AtPrimary, 1),
+		c.Events = []fault.Event{{Name: "move", When: at(0.25), Do: fault.DoMoveSlots, Nodes: selectNodes(fault.AtPrimary, 1),
 			Ranges: []slots.Range{{First: 0, Last: 500}}, Tool: tool}}
 		cl := New(c)
 		run(t, cl)

@@ -17,29 +17,29 @@ import (
 
 // TestIrrelevantSettings changes settings that should have no effect, and checks that the
 // latency histogram and its breakdown are identical.
-func TestWhatChangesNothing(t *testing.T) {
+func TestIrrelevantSettings(t *testing.T) {
 	for _, tt := range []struct {
-		what   string
-		change func(*Config)
-		before func(*Cluster) // called before the run
-		course bool           // node statistics must be identical too
+		name      string
+		change    func(*Config)
+		before    func(*Cluster) // called before the run
+		sameNodes bool           // node statistics must be identical too
 	}{
-		{what: "a pool that is never exhausted", course: true,
+		{name: "a pool that is never exhausted", sameNodes: true,
 			change: func(c *Config) { c.Client.Connections = 10_000 }},
-		{what: "reads from replicas that do not exist", course: true,
+		{name: "reads from replicas that do not exist", sameNodes: true,
 			change: func(c *Config) { c.Client.ReadFrom = client.FromReplica }},
-		{what: "a higher redirect limit without redirects", course: true,
+		{name: "a higher redirect limit without redirects", sameNodes: true,
 			change: func(c *Config) { c.Client.MaxRedirects = 16 }},
-		{what: "a different MOVED policy without redirects", course: true,
+		{name: "a different MOVED policy without redirects", sameNodes: true,
 			change: func(c *Config) { c.Client.OnMoved = client.MovedRefresh }},
-		{what: "a batch split mode without batches", course: true,
+		{name: "a batch split mode without batches", sameNodes: true,
 			change: func(c *Config) { c.Demands[0].Batch.Split = client.SplitNode }},
-		{what: "NICs that never saturate", course: true,
+		{name: "NICs that never saturate", sameNodes: true,
 			change: func(c *Config) { c.Network.NodeBandwidth = 1e15 }},
-		{what: "a timeout that never expires", change: func(c *Config) { c.Client.Timeout = time.Second }},
+		{name: "a timeout that never expires", change: func(c *Config) { c.Client.Timeout = time.Second }},
 		// Replication is free in the round-100k profile.
-		{what: "replicas that serve no reads", change: func(c *Config) { c.Shape.Replicas = 2 }},
-		{what: "a node without slots", change: func(c *Config) {
+		{name: "replicas that serve no reads", change: func(c *Config) { c.Shape.Replicas = 2 }},
+		{name: "a node without slots", change: func(c *Config) {
 			c.Shape.Primaries, c.Client.SlotMap = 4, client.SlotMapPrimaries+"3"
 		}, before: func(cl *Cluster) {
 			for _, n := range cl.Nodes {
@@ -47,21 +47,21 @@ func TestWhatChangesNothing(t *testing.T) {
 			}
 		}},
 	} {
-		t.Run(tt.what, func(t *testing.T) {
-			plain := New(mixed(t))
-			run(t, plain)
-			config := mixed(t)
+		t.Run(tt.name, func(t *testing.T) {
+			baseline := New(mixedConfig(t))
+			run(t, baseline)
+			config := mixedConfig(t)
 			tt.change(&config)
 			changed := New(config)
 			if tt.before != nil {
 				tt.before(changed)
 			}
 			run(t, changed)
-			if !reflect.DeepEqual(plain.Recorders[0].Latency, changed.Recorders[0].Latency) {
-				t.Errorf("latencies differ: mean %v without, %v with it", mean(plain), mean(changed))
+			if !reflect.DeepEqual(baseline.Recorders[0].Latency, changed.Recorders[0].Latency) {
+				t.Errorf("latencies differ: mean %v without, %v with it", meanLatency(baseline), meanLatency(changed))
 			}
-			for i := 0; tt.course && i < len(plain.Nodes); i++ {
-				a, b := plain.Nodes[i].Usage(), changed.Nodes[i].Usage()
+			for i := 0; tt.sameNodes && i < len(baseline.Nodes); i++ {
+				a, b := baseline.Nodes[i].Usage(), changed.Nodes[i].Usage()
 				if a.Calls != b.Calls || a.Stay != b.Stay || !slices.Equal(a.Series, b.Series) {
 					t.Errorf("statistics of node %d differ", i)
 				}
@@ -72,8 +72,8 @@ func TestWhatChangesNothing(t *testing.T) {
 
 // mixedConfig returns a read-write workload with queueing, random latencies and no
 // redirects.
-func mixed(t *testing.T) Config {
-	c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 240_000,
+func mixedConfig(t *testing.T) Config {
+	c := workloadConfig(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 240_000,
 		Mix: []workloads.Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}}, ValueSize: 100})
 	c.Client.Processes = 10
 	c.Network.OneWay = sim.Exponential(oneWay)
@@ -82,53 +82,53 @@ func mixed(t *testing.T) Config {
 	return c
 }
 
-func mean(cl *Cluster) time.Duration {
+func meanLatency(cl *Cluster) time.Duration {
 	h := cl.Recorders[0].Latency
 	return h.Sum().Total() / time.Duration(max(1, h.Count()))
 }
 
 // A replyLog records the replies to workload 0, indexed by operation number.
-type stopwatch struct {
+type replyLog struct {
 	client  network.Completer
-	answers []answer
+	replies []timedReply
 }
 
-type answer struct {
-	command        wire.Command
-	due, sent, got sim.Time
+type timedReply struct {
+	command                   wire.Command
+	scheduled, sent, received sim.Time
 }
 
-func (a answer) took() time.Duration { return a.got.Sub(a.due) }
+func (a timedReply) latency() time.Duration { return a.received.Sub(a.scheduled) }
 
 // Early records a reply and passes it on to the client.
-func (s *stopwatch) Early(at sim.Time, m *wire.Message) bool {
+func (s *replyLog) Early(at sim.Time, m *wire.Message) bool {
 	if m.ID.Load() == 0 {
-		for int(m.ID) >= len(s.answers) {
-			s.answers = append(s.answers, answer{})
+		for int(m.ID) >= len(s.replies) {
+			s.replies = append(s.replies, timedReply{})
 		}
-		s.answers[m.ID] = answer{m.Command, m.Start, m.First, at}
+		s.replies[m.ID] = timedReply{m.Command, m.Start, m.First, at}
 	}
 	return s.client.Early(at, m)
 }
 
 // recordReplies runs c and returns the replies to workload 0.
-func timed(t *testing.T, c Config) []answer {
+func recordReplies(t *testing.T, c Config) []timedReply {
 	t.Helper()
 	cl := New(c)
-	s := &stopwatch{client: cl.Client}
+	s := &replyLog{client: cl.Client}
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), s)
 	run(t, cl)
-	if len(s.answers) < 1000 {
-		t.Fatalf("got %d replies, want at least 1000", len(s.answers))
+	if len(s.replies) < 1000 {
+		t.Fatalf("got %d replies, want at least 1000", len(s.replies))
 	}
-	return s.answers
+	return s.replies
 }
 
 // TestDoubledTime checks that doubling all costs, latencies and arrival intervals exactly
 // doubles every operation's latency. Only the keys are random.
 func TestDoubledTime(t *testing.T) {
 	load := func(factor time.Duration) Config {
-		c := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, ValueSize: 100,
+		c := workloadConfig(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, ValueSize: 100,
 			Mix:  []workloads.Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}},
 			Rate: 400_000 / float64(factor), Arrivals: "constant"})
 		costs, _, _ := cost.Profile("redis-7.0.15")
@@ -143,16 +143,16 @@ func TestDoubledTime(t *testing.T) {
 		c.Costs, c.Network.OneWay, c.Duration = costs, sim.Constant(oneWay*factor), 20*time.Millisecond*factor
 		return c
 	}
-	once, twice := timed(t, load(1)), timed(t, load(2))
+	once, twice := recordReplies(t, load(1)), recordReplies(t, load(2))
 	if len(once) != len(twice) {
 		t.Errorf("got %d replies normally and %d with doubled times, want equal", len(once), len(twice))
 	}
 	longest := time.Duration(0)
 	for n := range min(len(once), len(twice)) {
-		if 2*once[n].took() != twice[n].took() {
-			t.Fatalf("operation %d took %v normally and %v with doubled times, want exactly twice as long", n, once[n].took(), twice[n].took())
+		if 2*once[n].latency() != twice[n].latency() {
+			t.Fatalf("operation %d took %v normally and %v with doubled times, want exactly twice as long", n, once[n].latency(), twice[n].latency())
 		}
-		longest = max(longest, once[n].took())
+		longest = max(longest, once[n].latency())
 	}
 	if longest < 2*oneWay+30*time.Microsecond {
 		t.Errorf("max latency %v is too low to involve queueing", longest)
@@ -163,35 +163,35 @@ func TestDoubledTime(t *testing.T) {
 // feeding the replication stream to each write, and nothing to reads.
 func TestReplicasCost(t *testing.T) {
 	costs, _, _ := cost.Profile("redis-7.0.15")
-	with := func(replicas int) []answer {
-		c := setup(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000,
+	with := func(replicas int) []timedReply {
+		c := workloadConfig(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000,
 			Mix:  []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}},
 			Rate: 10_000, Arrivals: "constant"})
 		c.Costs, c.Shape.Replicas, c.Duration = costs, replicas, 200*time.Millisecond
-		return timed(t, c)
+		return recordReplies(t, c)
 	}
 	alone, set := with(0), wire.Message{Command: wire.SET, Keys: 1}
 	want := costs.Feed + 2*(costs.Write+time.Duration(set.RequestBytes()*costs.StreamByte/1000))
 	for n, a := range with(2) {
-		more := a.took() - alone[n].took()
-		if a.command == wire.SET && more != want || a.command == wire.GET && more != 0 {
-			t.Fatalf("operation %d (%v): unexpected extra latency of %v with 2 replicas", n, a.command, more)
+		extra := a.latency() - alone[n].latency()
+		if a.command == wire.SET && extra != want || a.command == wire.GET && extra != 0 {
+			t.Fatalf("operation %d (%v): unexpected extra latency of %v with 2 replicas", n, a.command, extra)
 		}
 	}
 }
 
 // TestWorkloadsAreIndependent checks that a workload on one node affects neither the
 // latency nor the random numbers of a workload on another node.
-func TestOtherLoads(t *testing.T) {
+func TestWorkloadsAreIndependent(t *testing.T) {
 	load := func(pattern string, rate float64) workloads.Spec {
 		return workloads.Spec{Kind: "keys", KeyPattern: pattern, Count: 1000, Rate: rate,
 			Mix: []workloads.Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}}}
 	}
-	with := func(specs ...workloads.Spec) []answer {
-		c := setup(t, 3, specs...)
+	with := func(specs ...workloads.Spec) []timedReply {
+		c := workloadConfig(t, 3, specs...)
 		c.Network.OneWay, c.Costs.Shape = sim.Exponential(oneWay), sim.ShapeExponential
 		c.Duration = 50 * time.Millisecond
-		return timed(t, c)
+		return recordReplies(t, c)
 	}
 	// {t2} hashes to the first node and {t1} to the second.
 	alone := with(load("{t2}:%d", 80_000))
@@ -205,23 +205,23 @@ func TestOtherLoads(t *testing.T) {
 
 // TestPoolIsFIFO checks that with a pool of four connections, each command is sent in
 // arrival order, as soon as a connection is free.
-func TestPool(t *testing.T) {
-	c := mixed(t)
+func TestPoolIsFIFO(t *testing.T) {
+	c := mixedConfig(t)
 	c.Shape.Primaries, c.Client.Processes, c.Client.Connections = 1, 1, 4
-	c.Demands = setup(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 15_000,
+	c.Demands = workloadConfig(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 15_000,
 		Mix: []workloads.Share{{Command: "get", Share: 1}}}).Demands
 	c.Duration = time.Second
 	free, waited := make([]sim.Time, c.Client.Connections), 0
-	for n, a := range timed(t, c) {
+	for n, a := range recordReplies(t, c) {
 		slices.Sort(free)
-		want := max(a.due, free[0])
-		if a.got == 0 || a.sent != want {
-			t.Fatalf("operation %d, scheduled at %v, was sent at %v, want %v", n, a.due, a.sent, want)
+		want := max(a.scheduled, free[0])
+		if a.received == 0 || a.sent != want {
+			t.Fatalf("operation %d, scheduled at %v, was sent at %v, want %v", n, a.scheduled, a.sent, want)
 		}
-		if want > a.due {
+		if want > a.scheduled {
 			waited++
 		}
-		free[0] = a.got
+		free[0] = a.received
 	}
 	if waited < 1000 {
 		t.Errorf("%d commands waited for a connection, want at least 1000", waited)

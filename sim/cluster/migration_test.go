@@ -18,7 +18,7 @@ import (
 )
 
 // A migrationSpec describes a migration from primary 0 to primary 1 of an idle cluster.
-type move struct {
+type migrationSpec struct {
 	slots []slots.Range
 	keys  int    // keys per slot
 	value uint32 // bytes per value
@@ -33,12 +33,12 @@ const fieldBytes = 16
 
 // config returns a configuration with loopback latency in which the migration starts at
 // 1s.
-func (m *move) config() Config {
-	c := redis(client.Shape{Primaries: 3}, 0, 20*time.Second)
+func (m *migrationSpec) config() Config {
+	c := redisConfig(client.Shape{Primaries: 3}, 0, 20*time.Second)
 	c.Version, c.Network.OneWay = "redis-7.0", sim.Constant(5*time.Microsecond)
 	c.Client = client.Config{Processes: 1, SlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary}
 	c.Events = []fault.Event{{Name: "move", When: at(1), Do: fault.DoMoveSlots,
-		Nodes: place(fault.AtPrimary, 1), Ranges: m.slots, Tool: m.tool}}
+		Nodes: selectNodes(fault.AtPrimary, 1), Ranges: m.slots, Tool: m.tool}}
 	for _, r := range m.slots {
 		for slot := int(r.First); slot <= int(r.Last); slot++ {
 			for range m.keys {
@@ -67,7 +67,7 @@ func addKey(c *Config, slot slots.Slot) wire.Key {
 
 // runMigration runs cl and returns its first migration, failing the test unless it
 // succeeded.
-func carryOut(t *testing.T, cl *Cluster) *operator.Migration {
+func runMigration(t *testing.T, cl *Cluster) *operator.Migration {
 	t.Helper()
 	run(t, cl)
 	m := cl.Operator.Migrations()[0]
@@ -78,13 +78,13 @@ func carryOut(t *testing.T, cl *Cluster) *operator.Migration {
 }
 
 // near reports whether d is within a relative tolerance of micros microseconds.
-func near(d time.Duration, micros, share float64) bool {
+func near(d time.Duration, micros, tolerance float64) bool {
 	x := float64(d) / float64(time.Microsecond)
-	return x >= micros*(1-share) && x <= micros*(1+share)
+	return x >= micros*(1-tolerance) && x <= micros*(1+tolerance)
 }
 
 // readMeasurements returns the rows of a CSV file in testdata, without the header.
-func table(t *testing.T, file string) [][]string {
+func readMeasurements(t *testing.T, file string) [][]string {
 	t.Helper()
 	f, err := os.Open("testdata/redis-7.0.15/" + file)
 	if err != nil {
@@ -98,7 +98,7 @@ func table(t *testing.T, file string) [][]string {
 	return rows[1:]
 }
 
-func number(t *testing.T, row []string, column int) float64 {
+func floatColumn(t *testing.T, row []string, column int) float64 {
 	t.Helper()
 	x, err := strconv.ParseFloat(row[column], 64)
 	if err != nil {
@@ -110,26 +110,26 @@ func number(t *testing.T, row []string, column int) float64 {
 // This test compares the simulator with redis-cli migrating one slot over loopback. It
 // checks the total time and the time per MIGRATE, as reported by INFO commandstats on the
 // source.
-func TestMoveSpeed(t *testing.T) {
-	for _, row := range table(t, "migration_speed.csv") {
+func TestMigrationSpeed(t *testing.T) {
+	for _, row := range readMeasurements(t, "migration_speed.csv") {
 		tool := migration.RedisCLI()
-		tool.Batch = int(number(t, row, 3))
-		x := move{slots: []slots.Range{{First: 4748, Last: 4748}}, keys: int(number(t, row, 1)), tool: tool}
+		tool.Batch = int(floatColumn(t, row, 3))
+		x := migrationSpec{slots: []slots.Range{{First: 4748, Last: 4748}}, keys: int(floatColumn(t, row, 1)), tool: tool}
 		if row[2] != "" {
-			x.value = uint32(number(t, row, 2))
+			x.value = uint32(floatColumn(t, row, 2))
 		} else {
 			x.value, x.elements = 100_000*fieldBytes, 100_000
 		}
 		c := x.config()
-		askEvery(&c, 4*time.Millisecond, wire.GET, addKey(&c, 4747), 0)
+		addPeriodic(&c, 4*time.Millisecond, wire.GET, addKey(&c, 4747), 0)
 		cl := New(c)
-		m := carryOut(t, cl)
+		m := runMigration(t, cl)
 		wall, call := m.Ended.Sub(m.Began), m.Work[wire.MIGRATE]/time.Duration(m.Commands[wire.MIGRATE])
-		if !near(wall, number(t, row, 5)*1e6, 0.25) || !near(call, number(t, row, 22), 0.25) {
+		if !near(wall, floatColumn(t, row, 5)*1e6, 0.25) || !near(call, floatColumn(t, row, 22), 0.25) {
 			t.Errorf("%s, batch size %d: took %v in total and %v per MIGRATE; want %ss and %sµs ± 25%%", row[0],
 				tool.Batch, wall, call, row[5], row[22])
 		}
-		if longest := cl.Nodes[1].Usage().Restored.Longest; x.elements > 0 && !near(longest, number(t, row, 23), 0.25) {
+		if longest := cl.Nodes[1].Usage().Restored.Longest; x.elements > 0 && !near(longest, floatColumn(t, row, 23), 0.25) {
 			t.Errorf("%s: longest RESTORE took %v, want %sµs ± 25%%", row[0], longest, row[23])
 		}
 		// A read of another key on the source waits for at most one MIGRATE plus any
@@ -137,7 +137,7 @@ func TestMoveSpeed(t *testing.T) {
 		// since machine noise dominates it otherwise.
 		worst := cl.Recorders[0].Latency.Max()
 		if worst < call/2 || worst > 2*call+time.Millisecond ||
-			x.elements > 0 && !near(worst, number(t, row, 13)*1e3, 0.25) {
+			x.elements > 0 && !near(worst, floatColumn(t, row, 13)*1e3, 0.25) {
 			t.Errorf("%s, batch size %d: max read latency = %v with %v per MIGRATE; measured %sms",
 				row[0], tool.Batch, worst, call, row[13])
 		}
@@ -148,14 +148,14 @@ func TestMoveSpeed(t *testing.T) {
 // from 10 bytes to a hash with a million fields. Each measurement is the fastest of
 // several trials, or the CPU time of both servers if other processes disturbed every
 // trial.
-func TestMigrateOfAnySize(t *testing.T) {
-	for _, row := range table(t, "migrate.csv") {
-		keys, took := int(number(t, row, 2)), number(t, row, 3)
+func TestMigrateDurationBySize(t *testing.T) {
+	for _, row := range readMeasurements(t, "migrate.csv") {
+		keys, took := int(floatColumn(t, row, 2)), floatColumn(t, row, 3)
 		tool := migration.RedisCLI()
 		tool.Batch = keys
-		x := move{slots: []slots.Range{{First: 4748, Last: 4748}}, keys: 2 * keys, value: uint32(number(t, row, 0)),
-			elements: uint32(number(t, row, 1)), tool: tool}
-		m := carryOut(t, New(x.config()))
+		x := migrationSpec{slots: []slots.Range{{First: 4748, Last: 4748}}, keys: 2 * keys, value: uint32(floatColumn(t, row, 0)),
+			elements: uint32(floatColumn(t, row, 1)), tool: tool}
+		m := runMigration(t, New(x.config()))
 		call := m.Work[wire.MIGRATE] / time.Duration(m.Commands[wire.MIGRATE])
 		if !near(call, took, 0.45) {
 			t.Errorf("%d keys of %s bytes and %s fields: MIGRATE took %v, want %vµs ± 45%%", keys, row[0], row[1], call, took)
@@ -166,17 +166,17 @@ func TestMigrateOfAnySize(t *testing.T) {
 // The valkey.io article "atomic-slot-migration" counts three round trips per batch of
 // keys, one of them between the nodes, and four more per slot. redis-cli adds three per
 // slot: one more GETKEYSINSLOT, and a SETSLOT to each of the other two primaries.
-func TestRoundTrips(t *testing.T) {
+func TestMigrationRoundTrips(t *testing.T) {
 	const slotsMoved, keys = 100, 100 * 160
-	for thrifty, each := range map[bool]int{true: 4, false: 7} {
+	for minimal, perSlot := range map[bool]int{true: 4, false: 7} {
 		tool := migration.RedisCLI()
-		tool.Thrifty = thrifty
-		x := move{slots: []slots.Range{{First: 0, Last: slotsMoved - 1}}, keys: 160, value: 10, tool: tool}
+		tool.Thrifty = minimal
+		x := migrationSpec{slots: []slots.Range{{First: 0, Last: slotsMoved - 1}}, keys: 160, value: 10, tool: tool}
 		c := x.config()
 		c.Shape.Primaries = 4
-		m := carryOut(t, New(c))
+		m := runMigration(t, New(c))
 		trips := m.Commands[wire.SETSLOT] + m.Commands[wire.GETKEYSINSLOT] + 2*m.Commands[wire.MIGRATE]
-		if want := each*slotsMoved + 3*keys/10; int(trips) != want || m.Keys != keys {
+		if want := perSlot*slotsMoved + 3*keys/10; int(trips) != want || m.Keys != keys {
 			t.Errorf("%d round trips for %d keys, want %d for %d", trips, m.Keys, want, keys)
 		}
 	}

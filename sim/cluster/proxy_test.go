@@ -18,8 +18,8 @@ import (
 )
 
 // addProxy configures a proxy whose workers use the given CPU time per request.
-func pods(c *Config, number, workers int, work time.Duration) *proxy.Config {
-	c.Proxy = proxy.Config{Pods: number, Workers: workers, Time: sim.Constant(work), Hop: sim.Constant(100 * time.Microsecond),
+func addProxy(c *Config, pods, workers int, work time.Duration) *proxy.Config {
+	c.Proxy = proxy.Config{Pods: pods, Workers: workers, Time: sim.Constant(work), Hop: sim.Constant(100 * time.Microsecond),
 		Assign: proxy.Even, Config: c.Client}
 	c.Proxy.Connections = 1
 	return &c.Proxy
@@ -34,9 +34,9 @@ func TestProxyCapacity(t *testing.T) {
 		cached        bool
 		want          float64 // throughput, in multiples of 1/t
 	}{{1, 0, false, 1}, {4, 0, false, 4}, {4, 8, false, 4}, {16, 4, false, 4}, {1, 0, true, 2}} {
-		cl := fronted(t, workloads.Spec{Count: 100, Rate: 300_000, Mix: gets}, 1, 300*time.Millisecond,
+		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 300_000, Mix: gets}, 1, 300*time.Millisecond,
 			func(c *Config) {
-				p := pods(c, 1, test.workers, 50*time.Microsecond)
+				p := addProxy(c, 1, test.workers, 50*time.Microsecond)
 				p.CPUs = test.cpus
 				if test.cached {
 					p.Cache.Entries, p.Cache.Warm = 100, true
@@ -53,12 +53,12 @@ func TestProxyCapacity(t *testing.T) {
 
 // A worker that serves everything from its cache is an M/D/1 queue, so the mean wait is
 // ρ/(2(1-ρ)) service times (Pollaczek-Khinchine).
-func TestProxyWaits(t *testing.T) {
+func TestProxyQueueingDelay(t *testing.T) {
 	const service = 25 * time.Microsecond
 	for _, load := range []float64{0.1, 0.5, 0.7} {
-		cl := fronted(t, workloads.Spec{Count: 100, Rate: load / service.Seconds(), Mix: gets}, 1, 10*time.Second,
+		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: load / service.Seconds(), Mix: gets}, 1, 10*time.Second,
 			func(c *Config) {
-				p := pods(c, 1, 1, 2*service)
+				p := addProxy(c, 1, 1, 2*service)
 				p.Cache.Entries, p.Cache.Warm, p.Cache.Cost = 100, true, 0
 			})
 		run(t, cl)
@@ -75,7 +75,7 @@ func TestProxyWaits(t *testing.T) {
 // operation draws the same network latency as without it.
 func TestProxyKeepsRandomNumbers(t *testing.T) {
 	latencies := func(set func(*Config)) string {
-		cl := fronted(t, workloads.Spec{Count: 100, Rate: 200, Mix: gets}, 1, 2*time.Second, func(c *Config) {
+		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 200, Mix: gets}, 1, 2*time.Second, func(c *Config) {
 			const half = 50 * time.Microsecond
 			c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: half, B: half}
 			set(c)
@@ -88,7 +88,7 @@ func TestProxyKeepsRandomNumbers(t *testing.T) {
 		return all
 	}
 	direct := latencies(func(*Config) {})
-	behind := latencies(func(c *Config) { pods(c, 2, 3, 0).Hop = sim.Constant(0) })
+	behind := latencies(func(c *Config) { addProxy(c, 2, 3, 0).Hop = sim.Constant(0) })
 	if direct != behind {
 		t.Errorf("latency quantiles differ\nwithout proxy: %s\nwith proxy:    %s", direct, behind)
 	}
@@ -98,14 +98,14 @@ func TestProxyKeepsRandomNumbers(t *testing.T) {
 // per slot.
 func TestProxySplits(t *testing.T) {
 	batches := workloads.Spec{Kind: "batch", Count: 10_000, Size: 20, Rate: 100, Command: "mget", Order: "random"}
-	cl := fronted(t, batches, 1, time.Second, func(c *Config) {
+	cl := newCacheCluster(t, batches, 1, time.Second, func(c *Config) {
 		c.Demands[0].Batch.Split = client.SplitSlot
-		pods(c, 1, 2, 10*time.Microsecond)
+		addProxy(c, 1, 2, 10*time.Microsecond)
 	})
-	asked := 0
+	multiKeyRequests := 0
 	cl.Sched.Trace = func(_ sim.Time, to sim.ActorID, m *wire.Message) {
 		if int(to) >= len(cl.Nodes) && m.Kind == wire.Request && m.Keys > 1 {
-			asked++
+			multiKeyRequests++
 		}
 	}
 	run(t, cl)
@@ -113,8 +113,8 @@ func TestProxySplits(t *testing.T) {
 	if per := float64(r.Measured.Commands[wire.ReadOp]) / float64(r.Latency.Count()); per < 19.5 || per > 20 {
 		t.Errorf("got %v commands per 20-key operation, want 19.5 to 20", per)
 	}
-	if asked < int(r.Done) || r.Failed != [wire.Verdicts]uint64{} {
-		t.Errorf("proxy received %d multi-key requests for %d operations, errors %v; want one each and no errors", asked, r.Done,
+	if multiKeyRequests < int(r.Done) || r.Failed != [wire.Verdicts]uint64{} {
+		t.Errorf("proxy received %d multi-key requests for %d operations, errors %v; want one each and no errors", multiKeyRequests, r.Done,
 			r.Failed)
 	}
 }
@@ -122,9 +122,9 @@ func TestProxySplits(t *testing.T) {
 // When a proxy pod crashes, its in-flight requests fail immediately, and later requests
 // succeed.
 func TestProxyCrash(t *testing.T) {
-	cl := fronted(t, workloads.Spec{Count: 100, Rate: 20_000, Mix: gets}, 1, time.Second, func(c *Config) {
-		pods(c, 2, 2, 20*time.Microsecond)
-		c.Events = []fault.Event{{Name: "crash", Do: fault.DoCrash, Nodes: place(fault.AtProxy, 1), When: at(0.5)}}
+	cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 20_000, Mix: gets}, 1, time.Second, func(c *Config) {
+		addProxy(c, 2, 2, 20*time.Microsecond)
+		c.Events = []fault.Event{{Name: "crash", Do: fault.DoCrash, Nodes: selectNodes(fault.AtProxy, 1), When: at(0.5)}}
 		c.Keys.Values, c.Keys.SlotBytes = make([]uint32, c.Keys.Count), make([]int64, slots.Count)
 	})
 	run(t, cl)
@@ -143,18 +143,18 @@ func TestProxyCrash(t *testing.T) {
 // node therefore delays replies from healthy nodes until the proxy times out
 // (envoy#36962). Requests on dedicated connections are unaffected.
 func TestProxyKeepsOrder(t *testing.T) {
-	const patience, half = 200 * time.Millisecond, 500 * time.Millisecond
+	const timeout, half = 200 * time.Millisecond, 500 * time.Millisecond
 	for _, shared := range []bool{false, true} {
-		cl := fronted(t, workloads.Spec{Count: 100, Rate: 2000, Mix: gets}, 1, 2*half, func(c *Config) {
+		cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 2000, Mix: gets}, 1, 2*half, func(c *Config) {
 			c.Client.Pipelined = shared
-			pods(c, 1, 2, 20*time.Microsecond).Timeout = patience
+			addProxy(c, 1, 2, 20*time.Microsecond).Timeout = timeout
 			c.Events = []fault.Event{{Name: "hang", Do: fault.DoFreeze, When: fault.When{At: sim.Time(half)},
-				Nodes: place(fault.AtPrimary, 0)}}
+				Nodes: selectNodes(fault.AtPrimary, 0)}}
 		})
 		run(t, cl)
 		r := cl.Recorders[0]
 		slow, most := r.Latency.Quantile(0.9), r.Latency.Max()
-		if shared != (slow > patience/2) || shared != (most > patience/2) || most > patience+5*time.Millisecond {
+		if shared != (slow > timeout/2) || shared != (most > timeout/2) || most > timeout+5*time.Millisecond {
 			t.Errorf("shared=%v: unexpected latency: P90 %v, max %v", shared, slow, most)
 		}
 		if r.Failed[wire.Timeout] == 0 {
@@ -166,9 +166,9 @@ func TestProxyKeepsOrder(t *testing.T) {
 // With random proxy settings and faults, every operation must be accounted for on both
 // sides of the proxy, records of cached values must not leak, and runs must be
 // deterministic.
-func TestProxySwarm(t *testing.T) {
+func TestRandomProxyConfigs(t *testing.T) {
 	for seed := range uint64(30) {
-		build := func() *Cluster { return proxied(t, seed) }
+		build := func() *Cluster { return randomProxyCluster(t, seed) }
 		a, b := build(), build()
 		run(t, a)
 		run(t, b)
@@ -185,13 +185,13 @@ func TestProxySwarm(t *testing.T) {
 }
 
 // randomProxyCluster is like randomCacheCluster but adds a randomly configured proxy.
-func proxied(t *testing.T, seed uint64) *Cluster {
+func randomProxyCluster(t *testing.T, seed uint64) *Cluster {
 	draws := sim.NewStream(seed, "test/proxy")
 	n := uint64(0)
-	pick := func(of int) int { n++; return sim.Below(draws.At(n), of) }
-	return swarm(t, seed, func(c *Config) {
+	pick := func(limit int) int { n++; return sim.Below(draws.At(n), limit) }
+	return randomCacheCluster(t, seed, func(c *Config) {
 		c.Client.Cache.Invalidate = cache.InvalidateNone
-		p := pods(c, 1+pick(3), 1+pick(4), time.Duration(10+pick(60))*time.Microsecond)
+		p := addProxy(c, 1+pick(3), 1+pick(4), time.Duration(10+pick(60))*time.Microsecond)
 		p.CPUs, p.Assign, p.Connections = pick(3), []proxy.Assign{proxy.Even, proxy.Uneven}[pick(2)], 1+pick(3)
 		p.Cache = schema.Default[cache.Config]()
 		p.Cache.Entries, p.Cache.TTL, p.Cache.Warm = 20*pick(3), sim.Constant(20*time.Millisecond), pick(2) == 0

@@ -15,11 +15,11 @@ import (
 // The tests in this file compare the simulator with published failover behavior.
 
 // runIdle runs a cluster without a workload through the given events.
-func published(tb testing.TB, version string, seed uint64, primaries, replicas int, timeout,
+func runIdle(tb testing.TB, version string, seed uint64, primaries, replicas int, timeout,
 	duration time.Duration, events ...fault.Event) *Cluster {
 
 	tb.Helper()
-	c := controlled(seed, timeout, duration)
+	c := idleConfig(seed, timeout, duration)
 	c.Version, c.Shape.Primaries, c.Shape.Replicas, c.Events = version, primaries, replicas, events
 	c.Control.ReplPingReplicaPeriod = time.Second
 	cl := New(c)
@@ -29,16 +29,16 @@ func published(tb testing.TB, version string, seed uint64, primaries, replicas i
 
 // primaryFault returns an event that hits the given primary at a random time between 3s
 // and 4s.
-func loses(do fault.Do, primary int) fault.Event {
+func primaryFault(do fault.Do, primary int) fault.Event {
 	return fault.Event{Name: "loss", Do: do, Nodes: []fault.Place{{Kind: fault.AtPrimary, I: primary}},
 		When: fault.When{At: sim.Time(3 * time.Second), Until: sim.Time(4 * time.Second)}}
 }
 
 // lastEvent considers the events of the given kind on nodes that satisfy match. It
 // returns the time from the fault to the last of them, and their number.
-func lastOf(cl *Cluster, kind wire.EventKind, at func(slots.Owner) bool) (last time.Duration, n int) {
+func lastEvent(cl *Cluster, kind wire.EventKind, match func(slots.Owner) bool) (last time.Duration, n int) {
 	for _, e := range cl.Timeline.Events {
-		if e.Kind == kind && at(e.Node) {
+		if e.Kind == kind && match(e.Node) {
 			last, n = e.At.Sub(cl.Timeline.Began[0]), n+1
 		}
 	}
@@ -61,7 +61,7 @@ func TestPublishedElectionDelay(t *testing.T) {
 	} {
 		scheduled, latest := 0, time.Duration(0)
 		for seed := range uint64(15) {
-			cl := published(t, v.version, seed, 3, 2, v.timeout, 7*time.Second+2*v.timeout, loses(fault.DoKill, 0),
+			cl := runIdle(t, v.version, seed, 3, 2, v.timeout, 7*time.Second+2*v.timeout, primaryFault(fault.DoKill, 0),
 				fault.Event{Name: "behind", Do: fault.DoCutReplication, Nodes: []fault.Place{{Kind: fault.AtReplica,
 					I: 0, J: 0}}, When: fault.When{At: sim.Time(1500 * ms)}, For: time.Minute})
 			due := map[slots.Owner]sim.Time{}
@@ -103,9 +103,9 @@ func TestPublishedElectionDelay(t *testing.T) {
 func TestPublishedDetectionOf96Nodes(t *testing.T) {
 	const primaries = 48
 	for seed := range uint64(3) {
-		cl := published(t, "redis-3.0", seed, primaries, 1, 5*time.Second, 20*time.Second, loses(fault.DoLose, 7))
+		cl := runIdle(t, "redis-3.0", seed, primaries, 1, 5*time.Second, 20*time.Second, primaryFault(fault.DoLose, 7))
 		within := func(who string, published time.Duration, count int, in func(slots.Owner) bool) {
-			got, n := lastOf(cl, wire.EventFAIL, in)
+			got, n := lastEvent(cl, wire.EventFAIL, in)
 			if n != count || got < published*3/4 || got > published*5/4 {
 				t.Errorf("seed %d: %d %s marked the node as FAIL within %v; want all, in the published time ± 25%%", seed, n, who, got)
 			}
@@ -119,20 +119,20 @@ func TestPublishedDetectionOf96Nodes(t *testing.T) {
 // became FAIL under Redis 3.0 RC1. That version gossiped about only three nodes per
 // message, so failure reports expired (after 30s) before reaching a majority. Redis 3.0
 // fixed this by gossiping about 10% of the nodes and favoring suspected ones.
-func TestPublishedSuspicionsForgotten(t *testing.T) {
-	for version, most := range map[string]bool{"redis-3.0rc1": false, "redis-3.0": true} {
+func TestPublishedFailureReportsExpire(t *testing.T) {
+	for version, wantFail := range map[string]bool{"redis-3.0rc1": false, "redis-3.0": true} {
 		const seeds = 3
 		failed := 0
 		for seed := range uint64(seeds) {
-			cl := published(t, version, seed, 48, 1, 15*time.Second, 64*time.Second, loses(fault.DoKill, 7))
+			cl := runIdle(t, version, seed, 48, 1, 15*time.Second, 64*time.Second, primaryFault(fault.DoKill, 7))
 			if e, ok := cl.Timeline.First(wire.EventFAIL, 0); ok && e.At.Sub(cl.Timeline.Began[0]) <= time.Minute {
 				failed++
 			}
-			if _, n := lastOf(cl, wire.EventPFAIL, func(slots.Owner) bool { return true }); n < 95 {
+			if _, n := lastEvent(cl, wire.EventPFAIL, func(slots.Owner) bool { return true }); n < 95 {
 				t.Errorf("%s, seed %d: %d PFAIL events, want at least 95", version, seed, n)
 			}
 		}
-		if most != (2*failed > seeds) {
+		if wantFail != (2*failed > seeds) {
 			t.Errorf("%s: unexpected result: FAIL reached in %d of %d runs", version, failed, seeds)
 		}
 	}
@@ -142,19 +142,19 @@ func TestPublishedSuspicionsForgotten(t *testing.T) {
 // and does not broadcast it, so they deny its vote request. With a 30s node timeout, the
 // outage lasts 150s: 30s to detect the failure and 120s until the next election. This
 // test adds 3s of bus latency between the surviving primaries to trigger the race.
-func TestPublishedReplicaAsksTooEarly(t *testing.T) {
+func TestPublishedPrematureElection(t *testing.T) {
 	const seeds = 10
-	far := fault.Event{Name: "far", Do: fault.DoLink, Nodes: place(fault.AtPrimary, 1),
-		Others: place(fault.AtPrimary, 2), Length: 3 * time.Second, BusOnly: true}
+	far := fault.Event{Name: "far", Do: fault.DoLink, Nodes: selectNodes(fault.AtPrimary, 1),
+		Others: selectNodes(fault.AtPrimary, 2), Length: 3 * time.Second, BusOnly: true}
 	refused := 0
 	for seed := range uint64(seeds) {
-		cl := published(t, "redis-5.0", seed, 3, 1, 30*time.Second, 200*time.Second, loses(fault.DoKill, 0), far)
+		cl := runIdle(t, "redis-5.0", seed, 3, 1, 30*time.Second, 200*time.Second, primaryFault(fault.DoKill, 0), far)
 		e, ok := cl.Timeline.First(wire.EventVoteRefused, 0)
 		if !ok {
 			continue
 		}
 		refused++
-		won := first(t, cl, wire.EventElectionWon, 0).Sub(cl.Timeline.Began[0])
+		won := firstEventTime(t, cl, wire.EventElectionWon, 0).Sub(cl.Timeline.Began[0])
 		if e.Reason != wire.PrimaryUp || won < 150*time.Second || won > 172*time.Second {
 			t.Errorf("seed %d: vote denied (%v), election won after %v; want denial for a live primary and 150s to 172s", seed, e.Reason, won)
 		}
@@ -171,13 +171,13 @@ func TestPublishedReplicaAsksTooEarly(t *testing.T) {
 func TestPublishedEqualEpochs(t *testing.T) {
 	smaller := [2]int{}
 	for seed := range uint64(10) {
-		cl := published(t, "redis-7.2", seed, 3, 1, 2*time.Second, 60*time.Second,
-			fault.Event{Name: "apart", Do: fault.DoPartition, Nodes: place(fault.AtPrimary, 1),
-				Others: place(fault.AtReplica, 1), When: at(3), For: 1500 * time.Millisecond},
-			fault.Event{Name: "claim", Do: fault.DoClaim, Nodes: place(fault.AtReplica, 1), Epoch: 2,
+		cl := runIdle(t, "redis-7.2", seed, 3, 1, 2*time.Second, 60*time.Second,
+			fault.Event{Name: "apart", Do: fault.DoPartition, Nodes: selectNodes(fault.AtPrimary, 1),
+				Others: selectNodes(fault.AtReplica, 1), When: at(3), For: 1500 * time.Millisecond},
+			fault.Event{Name: "claim", Do: fault.DoClaim, Nodes: selectNodes(fault.AtReplica, 1), Epoch: 2,
 				Ranges: []slots.Range{{First: 5461, Last: 10922}}, When: at(3.1)})
 		promoted, loser := slots.Owner(1), slots.Owner(4)
-		if id(cl, 4) < id(cl, 1) {
+		if nodeID(cl, 4) < nodeID(cl, 1) {
 			promoted, loser = loser, promoted
 			smaller[1]++
 		} else {
@@ -202,7 +202,7 @@ func TestPublishedEqualEpochs(t *testing.T) {
 }
 
 // nodeID returns a node's ID as shown by CLUSTER NODES.
-func id(cl *Cluster, node int) string {
+func nodeID(cl *Cluster, node int) string {
 	return fmt.Sprintf("%x", cl.Nodes[0].Shared().Gossip.Names[node].ID)
 }
 
@@ -213,12 +213,12 @@ func id(cl *Cluster, node int) string {
 func TestPublishedConsistency(t *testing.T) {
 	const rate = 3000
 	for seed := range uint64(5) {
-		c := controlled(seed, 2*time.Second, 15*time.Second)
-		writes := setup(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 20_000, Rate: rate,
+		c := idleConfig(seed, 2*time.Second, 15*time.Second)
+		writes := workloadConfig(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 20_000, Rate: rate,
 			Mix: []workloads.Share{{Command: "set", Share: 1}}, ValueSize: 20})
 		c.Demands, c.Client, c.Keys = writes.Demands, writes.Client, writes.Keys
 		c.Client.RefreshOnError = true
-		c.Events = []fault.Event{loses(fault.DoKill, 1)}
+		c.Events = []fault.Event{primaryFault(fault.DoKill, 1)}
 		cl := New(c)
 		run(t, cl)
 		failed := uint64(0)

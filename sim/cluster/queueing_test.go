@@ -16,29 +16,29 @@ import (
 
 // A visit records the timing of one command at a node.
 type visit struct {
-	work time.Duration // execution time
-	done sim.Time      // when execution finished
-	left sim.Time      // when the reply was sent
+	work    time.Duration // execution time
+	done    sim.Time      // when execution finished
+	replied sim.Time      // when the reply was sent
 }
 
 // A visitLog records the visits to a single-node cluster, indexed by operation number. It
 // intercepts the node's write notifications and the client's replies. All operations must
 // be writes, and the network latency must be the constant oneWay.
-type diary struct {
+type visitLog struct {
 	node.Observer
 	early  func(sim.Time, *wire.Message) bool
 	visits []visit
-	wrote  int
+	writes int
 }
 
-func keepDiary(cl *Cluster) *diary {
-	d := &diary{Observer: cl.Nodes[0].Shared().Observer, early: cl.Client.Early}
+func newVisitLog(cl *Cluster) *visitLog {
+	d := &visitLog{Observer: cl.Nodes[0].Shared().Observer, early: cl.Client.Early}
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), d)
 	cl.Nodes[0].Shared().Observer = d
 	return d
 }
 
-func (d *diary) visit(n int) *visit {
+func (d *visitLog) visit(n int) *visit {
 	for n >= len(d.visits) {
 		d.visits = append(d.visits, visit{})
 	}
@@ -46,17 +46,17 @@ func (d *diary) visit(n int) *visit {
 }
 
 // Early records when a reply was sent.
-func (d *diary) Early(at sim.Time, m *wire.Message) bool {
+func (d *visitLog) Early(at sim.Time, m *wire.Message) bool {
 	v := d.visit(int(m.ID))
-	v.work, v.left = m.Work, at.Add(-oneWay)
+	v.work, v.replied = m.Work, at.Add(-oneWay)
 	return d.early(at, m)
 }
 
 // Wrote records when a command finished. It assumes that commands execute in operation
 // order, which the comparison with expectedVisits confirms.
-func (d *diary) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offset uint64) {
-	d.visit(d.wrote).done = at
-	d.wrote++
+func (d *visitLog) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offset uint64) {
+	d.visit(d.writes).done = at
+	d.writes++
 	d.Observer.Wrote(at, node, key, offset)
 }
 
@@ -67,7 +67,7 @@ func (d *diary) Wrote(at sim.Time, node sim.ActorID, key wire.Key, offset uint64
 // loop cycle handles every command that arrived by its start, and sends all replies at
 // its end. A command that arrives exactly at the start is included, which matches the
 // simulator as long as the network latency is not zero.
-func served(arrivals []sim.Time, work func(n int) time.Duration) []visit {
+func expectedVisits(arrivals []sim.Time, work func(n int) time.Duration) []visit {
 	all := make([]visit, len(arrivals))
 	thread := sim.Time(0)
 	for first := 0; first < len(all); {
@@ -79,7 +79,7 @@ func served(arrivals []sim.Time, work func(n int) time.Duration) []visit {
 			last++
 		}
 		for ; first < last; first++ {
-			all[first].left = thread
+			all[first].replied = thread
 		}
 	}
 	return all
@@ -88,10 +88,10 @@ func served(arrivals []sim.Time, work func(n int) time.Duration) []visit {
 // An openLoad describes the service time distribution for an open-loop test with Poisson
 // arrivals.
 type openLoad struct {
-	name    string
-	costs   cost.Spec
-	mix     []workloads.Share
-	squared float64 // E[S²]/E[S]², where the mean service time E[S] is 10 µs
+	name         string
+	costs        cost.Spec
+	mix          []workloads.Share
+	secondMoment float64 // E[S²]/E[S]², where the mean service time E[S] is 10 µs
 }
 
 func us(n int) time.Duration { return time.Duration(n) * time.Microsecond }
@@ -124,8 +124,8 @@ func openLoads() []openLoad {
 //	E[S] + λE[S²]/2(1-ρ) × (1+2ρ)/(1+ρ)
 //
 // so the FIFO wait is multiplied by a factor between 1 and 1.5.
-func TestOpen(t *testing.T) {
-	long(t)
+func TestOpenLoop(t *testing.T) {
+	skipIfShort(t)
 	for _, o := range openLoads() {
 		for _, rho := range []float64{0.3, 0.6, 0.8} {
 			t.Run(fmt.Sprintf("%s/load=%v", o.name, rho), func(t *testing.T) {
@@ -141,53 +141,53 @@ const service = 10_000.0 // mean service time in ns
 func (o openLoad) check(t *testing.T, rho float64) {
 	const operations = 1_000_000
 	spec := workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Mix: o.mix, Rate: rho * 1e5}
-	c := setup(t, 1, spec)
+	c := workloadConfig(t, 1, spec)
 	costs, err := o.costs.Resolve()
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.Costs, c.Duration = costs, time.Duration(operations/spec.Rate*1e9)
 	cl := New(c)
-	d := keepDiary(cl)
+	d := newVisitLog(cl)
 	run(t, cl)
 
-	comes := workloads.NewArrivals(spec, c.Seed, 0)
-	arrivals := make([]sim.Time, d.wrote)
+	process := workloads.NewArrivals(spec, c.Seed, 0)
+	arrivals := make([]sim.Time, d.writes)
 	for i := range arrivals {
-		arrivals[i] = comes.Next().Add(oneWay)
+		arrivals[i] = process.Next().Add(oneWay)
 	}
-	for n, want := range served(arrivals, func(n int) time.Duration { return d.visits[n].work }) {
+	for n, want := range expectedVisits(arrivals, func(n int) time.Duration { return d.visits[n].work }) {
 		if d.visits[n] != want {
 			t.Fatalf("operation %d, arriving at %v: got %+v, want %+v", n, arrivals[n], d.visits[n], want)
 		}
 	}
 
-	wait := make([]float64, d.wrote) // from arrival to the start of execution
-	stay := make([]float64, d.wrote) // from arrival to the reply
-	for n, v := range d.visits[:d.wrote] {
+	wait := make([]float64, d.writes)    // from arrival to the start of execution
+	sojourn := make([]float64, d.writes) // from arrival to the reply
+	for n, v := range d.visits[:d.writes] {
 		wait[n] = float64(v.done.Sub(arrivals[n]) - v.work)
-		stay[n] = float64(v.left.Sub(arrivals[n]))
+		sojourn[n] = float64(v.replied.Sub(arrivals[n]))
 	}
-	delay := rho * service * o.squared / 2 / (1 - rho)
-	hold(t, "mean wait for execution", wait, delay, 0.04)
-	hold(t, "mean sojourn time", stay, service+delay*(1+2*rho)/(1+rho), 0.04)
+	delay := rho * service * o.secondMoment / 2 / (1 - rho)
+	checkMean(t, "mean wait for execution", wait, delay, 0.04)
+	checkMean(t, "mean sojourn time", sojourn, service+delay*(1+2*rho)/(1+rho), 0.04)
 
-	holdLittle(t, cl)
+	checkLittlesLaw(t, cl)
 
 	// Utilization is a sum of a Poisson number of service times, which gives this
 	// standard error.
 	busy := float64(cl.Nodes[0].Usage().Busy) / float64(c.Duration)
-	if se := rho * math.Sqrt(o.squared/operations); math.Abs(busy-rho) > 4*se {
+	if se := rho * math.Sqrt(o.secondMoment/operations); math.Abs(busy-rho) > 4*se {
 		t.Errorf("utilization = %.5f, want %.5f ± 4 × %.5f", busy, rho, se)
 	}
 	switch o.name {
 	case "M/M/1": // the time from arrival to completion is exponential with rate μ-λ
-		for n, v := range d.visits[:d.wrote] {
+		for n, v := range d.visits[:d.writes] {
 			wait[n] = float64(v.done.Sub(arrivals[n]))
 		}
-		holdTail(t, "time until executed", wait, func(x float64) float64 { return math.Exp(-x * (1 - rho) / service) })
+		checkTail(t, "time until executed", wait, func(x float64) float64 { return math.Exp(-x * (1 - rho) / service) })
 	case "M/D/1":
-		holdTail(t, "sojourn time", stay, newTurns(rho).longer)
+		checkTail(t, "sojourn time", sojourn, newCycleChain(rho).survival)
 	}
 }
 
@@ -196,7 +196,7 @@ func (o openLoad) check(t *testing.T, rho float64) {
 // queue's relaxation time of about 1/(1-√ρ)² services, or 90 at ρ = 0.8. The check also
 // fails if the relative standard error exceeds maxError, since it would then prove
 // little.
-func hold(t *testing.T, what string, values []float64, want, most float64) {
+func checkMean(t *testing.T, what string, values []float64, want, maxError float64) {
 	t.Helper()
 	const batches = 50
 	var mean, squares float64
@@ -211,7 +211,7 @@ func hold(t *testing.T, what string, values []float64, want, most float64) {
 	if math.Abs(mean-want) > 4*se {
 		t.Errorf("%s = %.5g, want %.5g ± 4 × %.2g", what, mean, want, se)
 	}
-	if se > most*want {
+	if se > maxError*want {
 		t.Errorf("%s: standard error %.2g is too large to verify %.5g", what, se, want)
 	}
 }
@@ -225,27 +225,27 @@ func sum(values []float64) (sum float64) {
 
 // checkTail compares the fraction of values above several quantiles with the given
 // survival function.
-func holdTail(t *testing.T, what string, values []float64, longer func(x float64) float64) {
+func checkTail(t *testing.T, what string, values []float64, survival func(x float64) float64) {
 	t.Helper()
 	over := make([]float64, len(values))
 	for _, p := range []float64{0.5, 0.9, 0.99, 0.999} {
-		x := quantile(longer, p)
+		x := quantile(survival, p)
 		for i, v := range values {
 			over[i] = 0
 			if v > x {
 				over[i] = 1
 			}
 		}
-		hold(t, fmt.Sprintf("%s: fraction above P%v (%.1f µs)", what, 100*p, x/1e3), over, longer(x), 0.3)
+		checkMean(t, fmt.Sprintf("%s: fraction above P%v (%.1f µs)", what, 100*p, x/1e3), over, survival(x), 0.3)
 	}
 }
 
 // quantile returns the p-quantile in ns, up to one second, of the distribution with the
 // given survival function.
-func quantile(longer func(x float64) float64, p float64) float64 {
+func quantile(survival func(x float64) float64, p float64) float64 {
 	low, high := 0.0, 1e9
 	for range 60 {
-		if middle := (low + high) / 2; longer(middle) > 1-p {
+		if middle := (low + high) / 2; survival(middle) > 1-p {
 			low = middle
 		} else {
 			high = middle
@@ -257,12 +257,12 @@ func quantile(longer func(x float64) float64, p float64) float64 {
 // checkLittlesLaw compares the mean number of operations in flight with throughput times
 // mean latency. They differ only by the operations in flight at either end of the
 // measured period.
-func holdLittle(t *testing.T, cl *Cluster) {
+func checkLittlesLaw(t *testing.T, cl *Cluster) {
 	t.Helper()
 	for i, r := range cl.Recorders {
-		present := float64(r.Latency.Sum().Total()) / float64(r.To.Sub(r.From))
-		if math.Abs(r.Present()/present-1) > 0.005 {
-			t.Errorf("workload %d: %.4f operations in flight, want %.4f by Little's law", i, r.Present(), present)
+		inFlight := float64(r.Latency.Sum().Total()) / float64(r.To.Sub(r.From))
+		if math.Abs(r.Present()/inFlight-1) > 0.005 {
+			t.Errorf("workload %d: %.4f operations in flight, want %.4f by Little's law", i, r.Present(), inFlight)
 		}
 	}
 }
@@ -273,12 +273,12 @@ const think = 200 * time.Microsecond
 // checkClosedLoop runs about 250,000 operations and compares the throughput with want.
 // The standard error is at most 0.2%, that of the same number of exponential service
 // times, so the 1% tolerance is five standard errors.
-func holdClosed(t *testing.T, c Config, want float64) {
+func checkClosedLoop(t *testing.T, c Config, want float64) {
 	t.Helper()
 	c.Warmup, c.Duration = 10*time.Millisecond, time.Duration(250_000/want*1e9)
 	cl := New(c)
 	run(t, cl)
-	holdLittle(t, cl)
+	checkLittlesLaw(t, cl)
 	got := float64(cl.Recorders[0].Latency.Count()) / c.Duration.Seconds()
 	t.Logf("%.0f ops/s, theory %.0f", got, want)
 	if math.Abs(got/want-1) > 0.01 {
@@ -295,8 +295,8 @@ func closedSpec(workers int) workloads.Spec {
 // exact mean value analysis (MVA). MVA assumes that each reply is sent as soon as its
 // command finishes, so the test forces one command per cycle: all workers share one
 // connection per node, and requests exceed 32 KiB, so they are read one at a time.
-func TestClosedOneByOne(t *testing.T) {
-	long(t)
+func TestClosedLoopMVA(t *testing.T) {
+	skipIfShort(t)
 	for _, primaries := range []int{1, 3} {
 		visits := make([]float64, primaries)
 		for i := range 1000 {
@@ -304,10 +304,10 @@ func TestClosedOneByOne(t *testing.T) {
 		}
 		for _, workers := range []int{1, 5, 20, 100} {
 			t.Run(fmt.Sprintf("nodes=%d/workers=%d", primaries, workers), func(t *testing.T) {
-				c := setup(t, primaries, closedSpec(workers))
+				c := workloadConfig(t, primaries, closedSpec(workers))
 				c.Costs.Shape = sim.ShapeExponential
 				c.Client.Pipelined, c.Client.Connections = true, 1
-				holdClosed(t, c, meanValues(workers, visits))
+				checkClosedLoop(t, c, mvaThroughput(workers, visits))
 			})
 		}
 	}
@@ -317,18 +317,18 @@ func TestClosedOneByOne(t *testing.T) {
 // and several exponential stations. It uses the arrival theorem: an arriving customer
 // sees the network as it would be without that customer (Reiser and Lavenberg,
 // "Mean-value analysis of closed multichain queuing networks", 1980).
-func meanValues(customers int, visits []float64) (throughput float64) {
-	present := make([]float64, len(visits))
-	stay := make([]float64, len(visits))
+func mvaThroughput(customers int, visits []float64) (throughput float64) {
+	queueLen := make([]float64, len(visits))
+	residence := make([]float64, len(visits))
 	for n := 1; n <= customers; n++ {
 		cycle := float64(think + 2*oneWay)
 		for k, v := range visits {
-			stay[k] = v * service * (1 + present[k])
-			cycle += stay[k]
+			residence[k] = v * service * (1 + queueLen[k])
+			cycle += residence[k]
 		}
 		throughput = float64(n) / cycle
 		for k := range visits {
-			present[k] = throughput * stay[k]
+			queueLen[k] = throughput * residence[k]
 		}
 	}
 	return throughput * 1e9
@@ -338,13 +338,13 @@ func meanValues(customers int, visits []float64) (throughput float64) {
 // cycle sizes. MVA would overestimate it, because holding replies until the end of a
 // cycle delays the workers. With no network latency and a constant service time, every
 // worker outside the current cycle is equally likely to join the next one.
-func TestClosedTurns(t *testing.T) {
-	long(t)
+func TestClosedLoopCycles(t *testing.T) {
+	skipIfShort(t)
 	for _, workers := range []int{1, 5, 20, 100} {
 		t.Run(fmt.Sprintf("workers=%d", workers), func(t *testing.T) {
-			c := setup(t, 1, closedSpec(workers))
+			c := workloadConfig(t, 1, closedSpec(workers))
 			c.Network.OneWay = sim.Constant(0)
-			holdClosed(t, c, closedTurns(workers))
+			checkClosedLoop(t, c, closedLoopThroughput(workers))
 		})
 	}
 }

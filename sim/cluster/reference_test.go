@@ -21,7 +21,7 @@ import (
 // skipIfShort skips tests that simulate millions of operations. Short mode is used with
 // the race detector, which slows them down greatly and has nothing to find in a single
 // goroutine.
-func long(t *testing.T) {
+func skipIfShort(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("skipping in short mode: simulates millions of operations")
@@ -29,14 +29,14 @@ func long(t *testing.T) {
 }
 
 // A benchmarkRow is one redis-benchmark measurement of redis-server 7.0.15.
-type measured struct {
+type benchmarkRow struct {
 	command                  string
 	clients, pipeline, value int
-	least, most              float64 // server CPU per command in µs, min and max of two passes
-	best                     float64 // user plus system CPU per command in the faster pass
+	minCPU, maxCPU           float64 // server CPU per command in µs, min and max of two passes
+	bestCPU                  float64 // user plus system CPU per command in the faster pass
 }
 
-func measurements(t *testing.T) []measured {
+func readBenchmarkRows(t *testing.T) []benchmarkRow {
 	t.Helper()
 	f, err := os.Open("../cost/testdata/redis-7.0.15/bench_single.csv")
 	if err != nil {
@@ -51,7 +51,7 @@ func measurements(t *testing.T) []measured {
 	for i, name := range rows[0] {
 		column[name] = i
 	}
-	var all []measured
+	var all []benchmarkRow
 	for _, row := range rows[1:] {
 		number := func(name string) float64 {
 			x, err := strconv.ParseFloat(row[column[name]], 64)
@@ -60,18 +60,18 @@ func measurements(t *testing.T) []measured {
 			}
 			return x
 		}
-		all = append(all, measured{
+		all = append(all, benchmarkRow{
 			command: row[column["cmd"]], clients: int(number("clients")), pipeline: int(number("pipeline")),
-			value: int(number("value_bytes")),
-			least: number("server_cpu_us_per_cmd_min"), most: number("server_cpu_us_per_cmd_max"),
-			best: number("server_cpu_user_us") + number("server_cpu_sys_us"),
+			value:  int(number("value_bytes")),
+			minCPU: number("server_cpu_us_per_cmd_min"), maxCPU: number("server_cpu_us_per_cmd_max"),
+			bestCPU: number("server_cpu_user_us") + number("server_cpu_sys_us"),
 		})
 	}
 	return all
 }
 
 // cpuPerCommand simulates m's workload and returns the server CPU per command in µs.
-func (m measured) cpuPerCommand(t *testing.T) float64 {
+func (m benchmarkRow) cpuPerCommand(t *testing.T) float64 {
 	t.Helper()
 	spec := workloads.Spec{
 		Kind: "keys", KeyPattern: "key:%016d", Count: 1000, Mix: []workloads.Share{{Command: m.command, Share: 1}},
@@ -80,7 +80,7 @@ func (m measured) cpuPerCommand(t *testing.T) float64 {
 	if m.command == "MGET" || m.command == "MSET" {
 		spec.Kind, spec.Mix, spec.Command, spec.Size, spec.KeyPattern = "batch", nil, m.command, 10, "{k}:%d"
 	}
-	c := setup(t, 1, spec)
+	c := workloadConfig(t, 1, spec)
 	c.Costs, _, _ = cost.Profile("redis-7.0.15")
 	c.Network.OneWay = sim.Constant(20 * time.Microsecond)
 	c.Warmup, c.Duration = 10*time.Millisecond, 60*time.Millisecond
@@ -92,12 +92,12 @@ func (m measured) cpuPerCommand(t *testing.T) float64 {
 
 // relativeError returns the signed distance of x from [lo, hi], relative to the nearer
 // bound.
-func off(x, least, most float64) float64 {
+func relativeError(x, lo, hi float64) float64 {
 	switch {
-	case x < least:
-		return x/least - 1
-	case x > most:
-		return x/most - 1
+	case x < lo:
+		return x/lo - 1
+	case x > hi:
+		return x/hi - 1
 	}
 	return 0
 }
@@ -106,14 +106,14 @@ func off(x, least, most float64) float64 {
 // it was fitted to (values up to 1000 bytes, with 50 clients or one unpipelined client)
 // must be within 15% of the measured range. Other rows are only logged.
 func TestServerCPU(t *testing.T) {
-	long(t)
+	skipIfShort(t)
 	rows, worst := 0, 0.0
-	for _, m := range measurements(t) {
+	for _, m := range readBenchmarkRows(t) {
 		x := m.cpuPerCommand(t)
-		d := off(x, m.least, m.most)
+		d := relativeError(x, m.minCPU, m.maxCPU)
 		row := fmt.Sprintf("%5s of %5d bytes, %3d clients, pipeline %2d: %7.3f µs, measured %7.3f to %7.3f, "+
 			"%+.0f %%; better pass %7.3f, %+.0f %%",
-			m.command, m.value, m.clients, m.pipeline, x, m.least, m.most, 100*d, m.best, 100*(x/m.best-1))
+			m.command, m.value, m.clients, m.pipeline, x, m.minCPU, m.maxCPU, 100*d, m.bestCPU, 100*(x/m.bestCPU-1))
 		if fitted := m.clients == 50 || m.clients == 1 && m.pipeline == 1; !fitted || m.value > 1000 {
 			t.Log("not fitted: ", row)
 			continue
@@ -135,7 +135,7 @@ func TestServerCPU(t *testing.T) {
 // 0.1% of the 50,000 measured.
 func TestCapacity(t *testing.T) {
 	for _, command := range []string{"get", "set", "incr", "lpush"} {
-		c := setup(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000,
+		c := workloadConfig(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000,
 			Mix: []workloads.Share{{Command: command, Share: 1}}, Workers: 50})
 		c.Warmup, c.Duration = 10*time.Millisecond, 500*time.Millisecond
 		cl := New(c)
@@ -150,28 +150,28 @@ func TestCapacity(t *testing.T) {
 // independent program, for 240k ops/s on three nodes with 10 µs per command and 100 µs
 // one-way latency. The reference run lasted one second and contained few long busy
 // periods, so the tolerances are about twice its standard error.
-func TestPublishedTurns(t *testing.T) {
-	long(t)
+func TestReferenceLatency(t *testing.T) {
+	skipIfShort(t)
 	cl := New(threePrimaries(t, 4*time.Second, network.Config{OneWay: sim.Constant(oneWay)}))
 	run(t, cl)
 	h := cl.Recorders[0].Latency
-	chain := newTurns(0.8)
+	chain := newCycleChain(0.8)
 	const delay = service * 0.8 / 2 / (1 - 0.8) * (1 + 2*0.8) / (1 + 0.8) // see TestOpenLoop
 	for _, tt := range []struct {
-		what                    string
-		published               float64 // µs
-		simulated, theory, most float64
+		what                         string
+		published                    float64 // µs
+		simulated, theory, tolerance float64
 	}{
 		{"mean", 238.7, float64(h.Sum().Total()) / float64(h.Count()), service + delay, 0.005},
-		{"P50", 228, float64(h.Quantile(0.5)), quantile(chain.longer, 0.5), 0.005},
-		{"P99", 363, float64(h.Quantile(0.99)), quantile(chain.longer, 0.99), 0.02},
-		{"P99.9", 444, float64(h.Quantile(0.999)), quantile(chain.longer, 0.999), 0.04},
+		{"P50", 228, float64(h.Quantile(0.5)), quantile(chain.survival, 0.5), 0.005},
+		{"P99", 363, float64(h.Quantile(0.99)), quantile(chain.survival, 0.99), 0.02},
+		{"P99.9", 444, float64(h.Quantile(0.999)), quantile(chain.survival, 0.999), 0.04},
 	} {
 		simulated, theory := tt.simulated/1e3, (tt.theory+float64(2*oneWay))/1e3
 		t.Logf("%s: %.1f µs simulated, %.1f in theory, %.1f published", tt.what, simulated, theory, tt.published)
-		if math.Abs(simulated/tt.published-1) > tt.most || math.Abs(theory/tt.published-1) > tt.most {
+		if math.Abs(simulated/tt.published-1) > tt.tolerance || math.Abs(theory/tt.published-1) > tt.tolerance {
 			t.Errorf("%s: %.1f µs simulated, %.1f in theory, published %.1f ± %v %%",
-				tt.what, simulated, theory, tt.published, 100*tt.most)
+				tt.what, simulated, theory, tt.published, 100*tt.tolerance)
 		}
 	}
 }
@@ -180,19 +180,19 @@ func TestPublishedTurns(t *testing.T) {
 // Poisson arrivals and a constant service time. During a cycle of n commands, Poisson(ρn)
 // commands arrive and form the next cycle. If none arrive, the server idles and the next
 // cycle has one command.
-type turns struct {
-	rho   float64
-	share []float64 // stationary probability of a cycle with n commands
+type cycleChain struct {
+	rho  float64
+	prob []float64 // stationary probability of a cycle with n commands
 }
 
-const turnMax = 400 // far above any cycle size at the tested loads
+const maxCycleSize = 400 // far above any cycle size at the tested loads
 
-func newTurns(rho float64) turns {
-	c := turns{rho, make([]float64, turnMax)}
-	c.share[1] = 1
+func newCycleChain(rho float64) cycleChain {
+	c := cycleChain{rho, make([]float64, maxCycleSize)}
+	c.prob[1] = 1
 	for range 200 { // the initial state decays as ρ^200
-		next := make([]float64, turnMax)
-		for n, p := range c.share {
+		next := make([]float64, maxCycleSize)
+		for n, p := range c.prob {
 			if p == 0 {
 				continue
 			}
@@ -200,16 +200,16 @@ func newTurns(rho float64) turns {
 				next[max(1, k)] += p * q
 			}
 		}
-		c.share = next
+		c.prob = next
 	}
 	return c
 }
 
 // poisson returns the Poisson probabilities of 0 to maxCycleSize-1 events.
 func poisson(mean float64) []float64 {
-	p := make([]float64, turnMax)
+	p := make([]float64, maxCycleSize)
 	p[0] = math.Exp(-mean)
-	for k := 1; k < turnMax; k++ {
+	for k := 1; k < maxCycleSize; k++ {
 		p[k] = p[k-1] * mean / float64(k)
 	}
 	return p
@@ -218,16 +218,16 @@ func poisson(mean float64) []float64 {
 // survival returns the probability that a command spends more than x ns at the node. That
 // time is the uniformly distributed remainder of the cycle in progress plus the command's
 // own cycle.
-func (c turns) longer(x float64) float64 {
+func (c cycleChain) survival(x float64) float64 {
 	total := 0.0
-	for n, p := range c.share {
+	for n, p := range c.prob {
 		total += float64(n) * p
 	}
 	longer := 0.0
 	if x < service {
 		longer = 1 - c.rho // the server was idle on arrival
 	}
-	for n, p := range c.share {
+	for n, p := range c.prob {
 		if p < 1e-12 {
 			continue
 		}
@@ -242,7 +242,7 @@ func (c turns) longer(x float64) float64 {
 // closedLoopThroughput returns the throughput in ops/s predicted by the stationary
 // distribution of cycle sizes: the mean commands per cycle divided by the mean length of
 // a cycle and the idle time after it.
-func closedTurns(workers int) float64 {
+func closedLoopThroughput(workers int) float64 {
 	share := make([]float64, workers+1) // probability of a cycle with n commands
 	share[1] = 1
 	commands, length := 0.0, 0.0
@@ -278,7 +278,7 @@ func binomial(n int, success float64) []float64 {
 // steadyStateConfigs returns configurations that cover the main client and node code
 // paths. The open-loop ones start at a higher rate, so that buffers reach their final
 // size early.
-func warmRuns(tb testing.TB) map[string]Config {
+func steadyStateConfigs(tb testing.TB) map[string]Config {
 	keys := workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 10_000, Rate: 250_000,
 		Steps: []workloads.Step{{At: 200 * time.Millisecond, Rate: 200_000}},
 		Mix:   []workloads.Share{{Command: "get", Share: 0.8}, {Command: "set", Share: 0.2}}}
@@ -289,7 +289,7 @@ func warmRuns(tb testing.TB) map[string]Config {
 	pipeline.Rate, pipeline.Steps, pipeline.Workers, pipeline.Pipeline = 0, nil, 50, 16
 
 	with := func(spec workloads.Spec, change func(*Config)) Config {
-		c := setup(tb, 3, spec)
+		c := workloadConfig(tb, 3, spec)
 		c.Client.Processes = 10
 		c.Network.OneWay = sim.Distribution{Shape: sim.ShapeShifted, A: us(50), B: us(50)}
 		c.Duration = time.Second
@@ -318,8 +318,8 @@ func warmRuns(tb testing.TB) map[string]Config {
 
 // TestLittlesLaw checks Little's law. It skips runs with timeouts, because a timed-out
 // operation counts as in flight but records no latency.
-func TestLittle(t *testing.T) {
-	for name, c := range warmRuns(t) {
+func TestLittlesLaw(t *testing.T) {
+	for name, c := range steadyStateConfigs(t) {
 		if c.Client.Timeout > 0 {
 			continue
 		}
@@ -327,7 +327,7 @@ func TestLittle(t *testing.T) {
 			c.Warmup, c.Duration = 100*time.Millisecond, 200*time.Millisecond
 			cl := New(c)
 			run(t, cl)
-			holdLittle(t, cl)
+			checkLittlesLaw(t, cl)
 		})
 	}
 }
@@ -336,15 +336,15 @@ func TestLittle(t *testing.T) {
 // occasionally allocates on its own, so the test takes the minimum of three intervals.
 // Per-operation allocations would show up in all three.
 func TestNoAllocation(t *testing.T) {
-	for name, c := range warmRuns(t) {
+	for name, c := range steadyStateConfigs(t) {
 		t.Run(name, func(t *testing.T) {
 			cl := New(c)
 			cl.Sched.Run(sim.Time(600 * time.Millisecond))
 			before := cl.Recorders[0].Done
-			stretch := func() float64 {
+			measure := func() float64 {
 				return testing.AllocsPerRun(1, func() { cl.Sched.Run(cl.Sched.Now().Add(60 * time.Millisecond)) })
 			}
-			allocations := min(stretch(), stretch(), stretch())
+			allocations := min(measure(), measure(), measure())
 			if n := cl.Recorders[0].Done - before; allocations > 0 || n < 2_000 {
 				t.Errorf("got %v allocations in %d operations, want 0", allocations, n/6)
 			}
@@ -354,9 +354,9 @@ func TestNoAllocation(t *testing.T) {
 
 // TestMemoryDoesNotGrow checks that the heap does not grow with the length of a run.
 func TestMemoryDoesNotGrow(t *testing.T) {
-	long(t)
+	skipIfShort(t)
 	for _, name := range []string{"replicas", "pool, timeout"} {
-		c := warmRuns(t)[name]
+		c := steadyStateConfigs(t)[name]
 		c.Duration = 5 * time.Second
 		cl := New(c)
 		after := func(d time.Duration) int64 {
@@ -367,8 +367,8 @@ func TestMemoryDoesNotGrow(t *testing.T) {
 			return int64(m.HeapAlloc)
 		}
 		first, last := after(time.Second), after(c.Duration)
-		const room = 64 << 10
-		if last > first+room {
+		const slack = 64 << 10
+		if last > first+slack {
 			t.Errorf("%s: heap grew from %d KiB at 1s to %d KiB at 5s, want at most 64 KiB of growth", name, first>>10, last>>10)
 		}
 	}

@@ -18,9 +18,9 @@ import (
 )
 
 // runSentinels builds and runs the deployment that sentinelConfig describes.
-func watchedRun(t *testing.T, seed uint64, length time.Duration, s sentinel.Config, events ...fault.Event) *Cluster {
+func runSentinels(t *testing.T, seed uint64, length time.Duration, s sentinel.Config, events ...fault.Event) *Cluster {
 	t.Helper()
-	cl := New(watched(t, seed, length, s, events...))
+	cl := New(sentinelConfig(t, seed, length, s, events...))
 	if err := cl.Run(t.Context()); err != nil {
 		t.Fatalf("seed %d: %v", seed, err)
 	}
@@ -30,9 +30,9 @@ func watchedRun(t *testing.T, seed uint64, length time.Duration, s sentinel.Conf
 // sentinelConfig returns a configuration with one primary, two replicas and three
 // Sentinels. Clients read and write; their retry and subscription settings vary with the
 // seed.
-func watched(t *testing.T, seed uint64, length time.Duration, s sentinel.Config, events ...fault.Event) Config {
+func sentinelConfig(t *testing.T, seed uint64, length time.Duration, s sentinel.Config, events ...fault.Event) Config {
 	t.Helper()
-	c := setup(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "k:%d", Count: 100, Rate: 50, ValueSize: 100,
+	c := workloadConfig(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "k:%d", Count: 100, Rate: 50, ValueSize: 100,
 		By: slots.Modula, Mix: []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}}})
 	c.Costs, _, _ = cost.Profile("redis-7.0.15")
 	c.Shape = client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}
@@ -46,13 +46,13 @@ func watched(t *testing.T, seed uint64, length time.Duration, s sentinel.Config,
 
 func TestSentinelsReplaceThePrimary(t *testing.T) {
 	for name, do := range map[string]fault.Do{"killed": fault.DoKill, "lost": fault.DoLose, "frozen": fault.DoFreeze} {
-		cl := watchedRun(t, 1, 200*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(5), Do: do,
-			Nodes: place(fault.AtPrimary, 0), For: 10 * time.Second})
+		cl := runSentinels(t, 1, 200*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(5), Do: do,
+			Nodes: selectNodes(fault.AtPrimary, 0), For: 10 * time.Second})
 		promoted := cl.OwnerOf(0)
 		if promoted == 0 || cl.Nodes[0].PrimaryOf() != promoted || !cl.Nodes[promoted].Serving() {
 			t.Errorf("%s: primary is node %d and node 0 replicates node %d; want node 0 to replicate a promoted replica", name, promoted, cl.Nodes[0].PrimaryOf())
 		}
-		if n := count(&cl.Timeline, wire.EventSwitchPrimary, 0); n != 3 {
+		if n := countEvents(&cl.Timeline, wire.EventSwitchPrimary, 0); n != 3 {
 			t.Errorf("%s: %d Sentinels switched to the new primary, want 3", name, n)
 		}
 		if cl.Outage.Longest < 2*time.Second || cl.Outage.Longest > 4*time.Second {
@@ -65,34 +65,34 @@ func TestSentinelsReplaceThePrimary(t *testing.T) {
 // marks the primary as ODOWN, but still cannot win the majority needed for a failover.
 func TestSentinelsNeedAMajority(t *testing.T) {
 	events := []fault.Event{
-		{Name: "a", When: at(1), Do: fault.DoKill, Nodes: place(fault.AtSentinel, 0)},
-		{Name: "b", When: at(1), Do: fault.DoKill, Nodes: place(fault.AtSentinel, 1)},
-		{Name: "c", When: at(5), Do: fault.DoKill, Nodes: place(fault.AtPrimary, 0)},
+		{Name: "a", When: at(1), Do: fault.DoKill, Nodes: selectNodes(fault.AtSentinel, 0)},
+		{Name: "b", When: at(1), Do: fault.DoKill, Nodes: selectNodes(fault.AtSentinel, 1)},
+		{Name: "c", When: at(5), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 0)},
 	}
-	cl := watchedRun(t, 1, 60*time.Second, sentinel.Config{}, events...)
-	if l := &cl.Timeline; count(l, wire.EventODown, 0) > 0 || count(l, wire.EventSDown, 0) == 0 {
+	cl := runSentinels(t, 1, 60*time.Second, sentinel.Config{}, events...)
+	if l := &cl.Timeline; countEvents(l, wire.EventODown, 0) > 0 || countEvents(l, wire.EventSDown, 0) == 0 {
 		t.Error("a lone Sentinel must report SDOWN but not ODOWN")
 	}
-	cl = watchedRun(t, 1, 60*time.Second, sentinel.Config{Quorum: 1}, events...)
+	cl = runSentinels(t, 1, 60*time.Second, sentinel.Config{Quorum: 1}, events...)
 	l := &cl.Timeline
-	if n := count(l, wire.EventFailoverAborted, wire.NotElected); n < 3 || count(l, wire.EventBecamePrimary, 0) > 0 {
+	if n := countEvents(l, wire.EventFailoverAborted, wire.NotElected); n < 3 || countEvents(l, wire.EventBecamePrimary, 0) > 0 {
 		t.Errorf("got %d aborted failovers, want at least 3 and no promotion", n)
 	}
 }
 
 func TestSentinelsFindNoReplica(t *testing.T) {
 	all := []fault.Place{{Kind: fault.AtPrimary}, {Kind: fault.AtReplica}, {Kind: fault.AtReplica, J: 1}}
-	cl := watchedRun(t, 1, 20*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(5), Do: fault.DoKill,
+	cl := runSentinels(t, 1, 20*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(5), Do: fault.DoKill,
 		Nodes: all})
-	if count(&cl.Timeline, wire.EventFailoverAborted, wire.NoGoodReplica) == 0 {
+	if countEvents(&cl.Timeline, wire.EventFailoverAborted, wire.NoGoodReplica) == 0 {
 		t.Error("failover was not aborted for lack of a replica")
 	}
 }
 
 // A primary that is partitioned together with one Sentinel remains a primary until the
 // partition heals.
-func TestSentinelsOnTwoSides(t *testing.T) {
-	cl := watchedRun(t, 1, 200*time.Second, sentinel.Config{}, fault.Event{Name: "cut", When: at(5),
+func TestSentinelsPartitioned(t *testing.T) {
+	cl := runSentinels(t, 1, 200*time.Second, sentinel.Config{}, fault.Event{Name: "cut", When: at(5),
 		Do:    fault.DoPartition,
 		Nodes: []fault.Place{{Kind: fault.AtPrimary}, {Kind: fault.AtSentinel}}, For: 20 * time.Second})
 	primaries := 0
@@ -111,8 +111,8 @@ func TestSentinelsOnTwoSides(t *testing.T) {
 
 // A Sentinel that was frozen enters TILT mode for 30 seconds.
 func TestSentinelTilts(t *testing.T) {
-	cl := watchedRun(t, 1, 60*time.Second, sentinel.Config{},
-		fault.Event{Name: "e", When: at(5), Do: fault.DoFreeze, Nodes: place(fault.AtSentinel, 1),
+	cl := runSentinels(t, 1, 60*time.Second, sentinel.Config{},
+		fault.Event{Name: "e", When: at(5), Do: fault.DoFreeze, Nodes: selectNodes(fault.AtSentinel, 1),
 			For: 3 * time.Second})
 	tilt, _ := cl.Timeline.First(wire.EventTilt, 0)
 	over, ok := cl.Timeline.First(wire.EventTiltOver, 0)
@@ -125,7 +125,7 @@ func TestSentinelTilts(t *testing.T) {
 // Random sequences of faults must not violate any invariant, including the checks for
 // recovery at the end of the run.
 func TestSentinelsRecover(t *testing.T) {
-	acts := []fault.Do{fault.DoKill, fault.DoLose, fault.DoFreeze, fault.DoPartition, fault.DoRestart, fault.DoSlow,
+	actions := []fault.Do{fault.DoKill, fault.DoLose, fault.DoFreeze, fault.DoPartition, fault.DoRestart, fault.DoSlow,
 		fault.DoCutReplication}
 	places := []fault.Place{{Kind: fault.AtPrimary}, {Kind: fault.AtReplica}, {Kind: fault.AtReplica, J: 1},
 		{Kind: fault.AtSentinel},
@@ -135,33 +135,33 @@ func TestSentinelsRecover(t *testing.T) {
 		draws := sim.NewStream(seed, "test")
 		var events []fault.Event
 		for i := range uint64(6) {
-			e := fault.Event{Name: string(rune('a' + i)), Do: acts[sim.Below(draws.Sub(0).At(i), len(acts))],
+			e := fault.Event{Name: string(rune('a' + i)), Do: actions[sim.Below(draws.Sub(0).At(i), len(actions))],
 				When:     fault.When{At: sim.Time(sim.Below(draws.Sub(1).At(i), int(time.Minute)))},
 				Nodes:    []fault.Place{places[sim.Below(draws.Sub(2).At(i), len(places))]},
 				For:      time.Duration(sim.Below(draws.Sub(3).At(i), int(30*time.Second))) + 1,
 				KeepData: draws.Sub(4).At(i)%2 == 0, Length: 2 * time.Second}
 			events = append(events, e)
 		}
-		watchedRun(t, seed, 5*time.Minute, sentinel.Config{DownAfter: time.Duration(1+seed%2) * time.Second}, events...)
+		runSentinels(t, seed, 5*time.Minute, sentinel.Config{DownAfter: time.Duration(1+seed%2) * time.Second}, events...)
 	}
 }
 
 // SENTINEL FAILOVER replaces a healthy primary without the agreement of other Sentinels.
 // It fails if there is no suitable replica.
 func TestSentinelFailover(t *testing.T) {
-	ask := fault.Event{Name: "e", When: at(5), Do: fault.DoFailover, Nodes: place(fault.AtSentinel, 1)}
-	cl := watchedRun(t, 1, 60*time.Second, sentinel.Config{}, ask)
+	failover := fault.Event{Name: "e", When: at(5), Do: fault.DoFailover, Nodes: selectNodes(fault.AtSentinel, 1)}
+	cl := runSentinels(t, 1, 60*time.Second, sentinel.Config{}, failover)
 	promoted := cl.OwnerOf(0)
-	if promoted == 0 || cl.Nodes[0].PrimaryOf() != promoted || count(&cl.Timeline, wire.EventSDown, 0) > 0 {
+	if promoted == 0 || cl.Nodes[0].PrimaryOf() != promoted || countEvents(&cl.Timeline, wire.EventSDown, 0) > 0 {
 		t.Errorf("primary is node %d and node 0 replicates node %d; want a promoted replica and no SDOWN", promoted, cl.Nodes[0].PrimaryOf())
 	}
-	if n := count(&cl.Timeline, wire.EventTryFailover, 0); n != 1 {
+	if n := countEvents(&cl.Timeline, wire.EventTryFailover, 0); n != 1 {
 		t.Errorf("started %d failovers, want 1", n)
 	}
-	cl = watchedRun(t, 1, 20*time.Second, sentinel.Config{}, ask,
+	cl = runSentinels(t, 1, 20*time.Second, sentinel.Config{}, failover,
 		fault.Event{Name: "f", When: at(1), Do: fault.DoKill, Nodes: []fault.Place{{Kind: fault.AtReplica},
 			{Kind: fault.AtReplica, J: 1}}})
-	if l := &cl.Timeline; count(l, wire.EventFailoverAborted, wire.NoGoodReplica) != 1 || cl.OwnerOf(0) != 0 {
+	if l := &cl.Timeline; countEvents(l, wire.EventFailoverAborted, wire.NoGoodReplica) != 1 || cl.OwnerOf(0) != 0 {
 		t.Errorf("primary is node %d; want node 0 and one aborted failover, since no replica is up", cl.OwnerOf(0))
 	}
 }
@@ -169,10 +169,10 @@ func TestSentinelFailover(t *testing.T) {
 // Clients that do not subscribe to Sentinels keep writing to the old primary until it is
 // demoted and closes their connections, about 10s after SENTINEL FAILOVER. Those writes
 // are lost.
-func TestWhoListensToSentinels(t *testing.T) {
+func TestSentinelSubscriptionLimitsLostWrites(t *testing.T) {
 	for _, listens := range []bool{true, false} {
-		c := watched(t, 1, 60*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(20), Do: fault.DoFailover,
-			Nodes: place(fault.AtSentinel, 1)})
+		c := sentinelConfig(t, 1, 60*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(20), Do: fault.DoFailover,
+			Nodes: selectNodes(fault.AtSentinel, 1)})
 		c.Client.ListensToSentinels = listens
 		cl := New(c)
 		run(t, cl)

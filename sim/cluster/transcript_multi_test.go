@@ -34,7 +34,7 @@ func (s *shell) transact(c *golden.Case, to string) string {
 	if t.asking {
 		s.asking = to
 	}
-	return s.send(sim.ActorID(s.number(c, to)), wire.EVAL, t.keys, s.readonly[to])
+	return s.send(sim.ActorID(s.nodeIndex(c, to)), wire.EVAL, t.keys, s.readonly[to])
 }
 
 // queue handles a command inside a transaction.

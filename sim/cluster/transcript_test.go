@@ -45,7 +45,7 @@ import (
 //	nodes to=NODE                        CLUSTER NODES with names in place of IDs, and
 //	                                     without addresses and timestamps
 func TestTranscripts(t *testing.T) {
-	golden.Run(t, func(t *testing.T) func(*golden.Case) string { return newShell(t).carryOut })
+	golden.Run(t, func(t *testing.T) func(*golden.Case) string { return newShell(t).execute })
 }
 
 // A shell executes transcript commands. It has one connection to each node.
@@ -70,7 +70,7 @@ var shellKeys = []string{
 }
 
 func newShell(t *testing.T) *shell {
-	c := controlled(1, 2*time.Second, time.Hour)
+	c := idleConfig(1, 2*time.Second, time.Hour)
 	c.Client.Processes, c.Client.SlotMap = 1, client.SlotMapCurrent
 	c.Events = []fault.Event{{Name: "never", When: fault.When{At: sim.Never - 1}, Do: fault.DoMoveSlots}}
 	c.Keys = keyspace.Dataset{Count: len(shellKeys), SlotBytes: make([]int64, slots.Count)}
@@ -101,7 +101,7 @@ func (s *shell) Early(_ sim.Time, m *wire.Message) bool {
 	return true
 }
 
-func (s *shell) carryOut(c *golden.Case) string {
+func (s *shell) execute(c *golden.Case) string {
 	switch c.Cmd {
 	case "listen":
 		s.port = c.Int("port", s.port)
@@ -113,7 +113,7 @@ func (s *shell) carryOut(c *golden.Case) string {
 		return "OK"
 	case "kill", "restart":
 		for _, name := range strings.Split(c.String("nodes"), ",") {
-			n := s.Nodes[s.number(c, name)]
+			n := s.Nodes[s.nodeIndex(c, name)]
 			if c.Cmd == "kill" {
 				n.Kill(s.Sched.Now())
 			} else {
@@ -126,12 +126,12 @@ func (s *shell) carryOut(c *golden.Case) string {
 		return s.owners(slots.Slot(c.Int("slot", 0)))
 	}
 	to := c.String("to")
-	number := s.number(c, to)
+	number := s.nodeIndex(c, to)
 	state := s.Nodes[number].State()
 	switch c.Cmd {
 	case "setslot", "migrate", "count", "getkeys":
 		s.asking = ""
-		return s.operate(c, sim.ActorID(number))
+		return s.sendAdmin(c, sim.ActorID(number))
 	case "asking":
 		if s.multi.to == to {
 			return "QUEUED"
@@ -150,9 +150,9 @@ func (s *shell) carryOut(c *golden.Case) string {
 	case "wait":
 		return s.wait(c, state)
 	case "info":
-		return info(state.ClusterInfo())
+		return normalizeInfo(state.ClusterInfo())
 	case "nodes":
-		return s.nodes(state.ClusterNodes())
+		return s.normalizeNodes(state.ClusterNodes())
 	case "send":
 		command, ok := wire.ParseCommand(c.String("command"))
 		if !ok {
@@ -172,7 +172,7 @@ func (s *shell) carryOut(c *golden.Case) string {
 }
 
 // nodeIndex returns the index of the named node.
-func (s *shell) number(c *golden.Case, name string) int {
+func (s *shell) nodeIndex(c *golden.Case, name string) int {
 	i := slices.Index(shellNodes, name)
 	if i < 0 {
 		c.Errorf("unknown node %q", name)
@@ -217,12 +217,12 @@ func (s *shell) reassign(c *golden.Case, number int) string {
 
 // wait advances the clock until the node reports the requested cluster state.
 func (s *shell) wait(c *golden.Case, state *gossip.State) string {
-	up, began := c.String("state") == "ok", s.Sched.Now()
+	up, start := c.String("state") == "ok", s.Sched.Now()
 	least, most := c.Duration("least", 0), c.Duration("most", 10*time.Second)
-	for state.OK() != up && s.Sched.Now() < began.Add(time.Minute) {
+	for state.OK() != up && s.Sched.Now() < start.Add(time.Minute) {
 		s.Sched.Run(s.Sched.Now().Add(time.Millisecond))
 	}
-	took := s.Sched.Now().Sub(began)
+	took := s.Sched.Now().Sub(start)
 	switch {
 	case state.OK() != up:
 		return "never"
@@ -234,7 +234,7 @@ func (s *shell) wait(c *golden.Case, state *gossip.State) string {
 
 // normalizeInfo removes the CLUSTER INFO fields that depend on how the cluster was
 // created or how long it has run.
-func info(text string) string {
+func normalizeInfo(text string) string {
 	var lines []string
 	for _, line := range strings.Split(strings.TrimSpace(text), "\r\n") {
 		if !strings.Contains(line, "_epoch:") && !strings.Contains(line, "_stats_") {
@@ -246,7 +246,7 @@ func info(text string) string {
 
 // normalizeNodes replaces the node IDs in CLUSTER NODES output with names, and removes
 // addresses and timestamps.
-func (s *shell) nodes(text string) string {
+func (s *shell) normalizeNodes(text string) string {
 	var lines []string
 	for _, line := range strings.Split(strings.TrimSpace(text), "\n") {
 		f := strings.Fields(line)
@@ -306,7 +306,7 @@ func (s *shell) send(to sim.ActorID, command wire.Command, keys []string, readon
 	case r.Kind != wire.Reply:
 		return "no reply"
 	case r.Verdict == wire.OK && !command.Writes() && command.Keyed() && !command.Publishes():
-		return s.found(to)
+		return s.readReply(to)
 	case r.Verdict == wire.OK:
 		return "OK"
 	}
@@ -316,7 +316,7 @@ func (s *shell) send(to sim.ActorID, command wire.Command, keys []string, readon
 
 // readReply returns "OK" if the node has every key of the current command. Otherwise it
 // returns "OK" or "(nil)" for each key.
-func (s *shell) found(to sim.ActorID) string {
+func (s *shell) readReply(to sim.ActorID) string {
 	var words []string
 	for _, k := range s.keys {
 		word := "OK"
@@ -333,7 +333,7 @@ func (s *shell) found(to sim.ActorID) string {
 
 // sendAdmin sends an administrative command and returns the reply as Redis would format
 // it.
-func (s *shell) operate(c *golden.Case, to sim.ActorID) string {
+func (s *shell) sendAdmin(c *golden.Case, to sim.ActorID) string {
 	o := &s.order
 	*o = migration.Order{Slot: slots.Slot(c.Int("slot", 0)), Count: 100, Copy: c.String("copy") == "yes",
 		Replace: c.String("replace") == "yes", Timeout: c.Duration("timeout", time.Second)}
@@ -366,11 +366,11 @@ func (s *shell) operate(c *golden.Case, to sim.ActorID) string {
 	if s.reply.Kind != wire.Reply {
 		return "no reply"
 	}
-	return s.answer(&o.Answer, node)
+	return s.formatAdminReply(&o.Answer, node)
 }
 
 // formatAdminReply formats the reply to an administrative command as Redis would.
-func (s *shell) answer(a *migration.Answer, node string) string {
+func (s *shell) formatAdminReply(a *migration.Answer, node string) string {
 	address := ""
 	if o := s.order.Node; o != slots.None {
 		address = fmt.Sprintf("127.0.0.1:%d", s.port+int(s.Nodes[o].View()[s.order.Slot]))
