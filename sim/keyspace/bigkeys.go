@@ -11,9 +11,11 @@ import (
 	"hotslot/sim/wire"
 )
 
-// HotKeys returns what redis-cli --hotkeys prints of a node whose own slots these are in a view (findHotKeys).
+// HotKeys returns the summary that redis-cli --hotkeys would print for the keys in the
+// slots that view assigns to owner (findHotKeys). Without an LFU policy it returns the
+// error text that redis-cli prints.
 func (db *DB) HotKeys(at sim.Time, view *slots.Table, owner slots.Owner) string {
-	const most = 16 // HOTKEYS_SAMPLE
+	const maxKeys = 16 // HOTKEYS_SAMPLE
 	if db.lfu == nil {
 		return "Error: ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that " +
 			"when switching between policies at runtime LRU and LFU data will take some time to adjust.\n"
@@ -33,37 +35,38 @@ func (db *DB) HotKeys(at sim.Time, view *slots.Table, owner slots.Owner) string 
 	slices.SortStableFunc(found, func(a, b hot) int { return cmp.Compare(b.counter, a.counter) })
 	var b strings.Builder
 	fmt.Fprintf(&b, "-------- summary -------\n\nSampled %d keys in the keyspace!\n", sampled)
-	for _, h := range found[:min(len(found), most)] {
+	for _, h := range found[:min(len(found), maxKeys)] {
 		fmt.Fprintf(&b, "hot key found with counter: %d\tkeyname: \"%s\"\n", h.counter, db.Name(h.key))
 	}
 	return b.String()
 }
 
-// A keyType is what redis-cli --bigkeys sums up of the keys of one type.
-type keyType struct {
+// typeStats holds the redis-cli --bigkeys totals for one value type.
+type typeStats struct {
 	name, unit string
 	keys, size uint64
-	most       uint64
+	maxSize    uint64
 	biggest    wire.Key
 }
 
-// BigKeys returns what redis-cli --bigkeys prints of a node whose own slots these are in a view (findBigKeys).
+// BigKeys returns the summary that redis-cli --bigkeys would print for the keys in the
+// slots that view assigns to owner (findBigKeys).
 func (db *DB) BigKeys(view *slots.Table, owner slots.Owner) string {
-	all := []keyType{{name: "list", unit: "items"}, {name: "hash", unit: "fields"}, {name: "string", unit: "bytes"},
+	all := []typeStats{{name: "list", unit: "items"}, {name: "hash", unit: "fields"}, {name: "string", unit: "bytes"},
 		{name: "stream", unit: "entries"}, {name: "set", unit: "members"}, {name: "zset", unit: "members"}}
-	place := [types]int{List: 0, Hash: 1, Set: 4, ZSet: 5}
+	row := [numTypes]int{List: 0, Hash: 1, Set: 4, ZSet: 5}
 	sampled, length := 0, 0
 	db.EachOwned(view, owner, func(key wire.Key) {
 		sampled++
 		length += len(db.Name(key))
 		t, size := &all[2], uint64(db.Values[key])
 		if db.Elements != nil && db.Elements[key] > 0 {
-			t, size = &all[place[db.typeOf(key)]], uint64(db.Elements[key])
+			t, size = &all[row[db.typeOf(key)]], uint64(db.Elements[key])
 		}
 		t.keys++
 		t.size += size
-		if size > t.most {
-			t.most, t.biggest = size, key
+		if size > t.maxSize {
+			t.maxSize, t.biggest = size, key
 		}
 	})
 	var b strings.Builder
@@ -71,8 +74,8 @@ func (db *DB) BigKeys(view *slots.Table, owner slots.Owner) string {
 	fmt.Fprintf(&b, "Total key length in bytes is %d (avg len %.2f)\n\n", length,
 		float64(length)/float64(max(1, sampled)))
 	for _, t := range all {
-		if t.most > 0 {
-			fmt.Fprintf(&b, "Biggest %6s found '\"%s\"' has %d %s\n", t.name, db.Name(t.biggest), t.most, t.unit)
+		if t.maxSize > 0 {
+			fmt.Fprintf(&b, "Biggest %6s found '\"%s\"' has %d %s\n", t.name, db.Name(t.biggest), t.maxSize, t.unit)
 		}
 	}
 	b.WriteByte('\n')

@@ -9,7 +9,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A node that has what a real one had makes redis-cli --bigkeys print the same of it.
+// The output must match that of redis-cli --bigkeys on a real server with the same keys.
 func TestBigKeys(t *testing.T) {
 	want, err := os.ReadFile("testdata/redis-7.0.15/bigkeys.txt")
 	if err != nil {

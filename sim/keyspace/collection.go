@@ -6,41 +6,41 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Type is that of a value that has elements.
+// A Type is a collection type: hash, list, set or sorted set.
 type Type uint8
 
-// The types.
+// Collection types.
 const (
 	Hash Type = iota
 	List
 	Set
 	ZSet
-	types // how many there are
+	numTypes
 )
 
-var typeNames = [types]string{Hash: "hash", List: "list", Set: "set", ZSet: "zset"}
+var typeNames = [numTypes]string{Hash: "hash", List: "list", Set: "set", ZSet: "zset"}
 
-// Types returns the names of the types, in their order.
+// Types returns the names of the collection types, indexed by [Type].
 func Types() []string { return typeNames[:] }
 
-// String returns the type's name as Redis writes it (TYPE).
+// String returns the name that the TYPE command reports.
 func (t Type) String() string { return typeNames[t] }
 
-// A CollectionCost is what the elements of a type cost: to read all, and to free them.
+// A CollectionCost holds the per-element CPU costs of reading and freeing a collection.
 type CollectionCost struct{ Read, Free ElementCost }
 
-// An ElementCost is the cost of each element: of the first 16,384, and of those beyond, which the processor's caches do
-// not hold.
+// An ElementCost is a per-element CPU cost. Near applies to the first 16,384 elements, and
+// Far to the rest, which do not fit in the CPU caches.
 type ElementCost struct{ Near, Far time.Duration }
 
-// Of returns the cost of so many elements.
+// Of returns the total cost of n elements.
 func (c ElementCost) Of(n uint32) time.Duration {
 	const nearMax = 1 << 14
 	near := min(n, nearMax)
 	return time.Duration(near)*c.Near + time.Duration(n-near)*c.Far
 }
 
-// typeOf returns the type of a key's value, if that is a collection.
+// typeOf returns the collection type of key. The result is meaningless for a string.
 func (k *Keys) typeOf(key wire.Key) Type {
 	if k.Types == nil {
 		return Hash
@@ -48,7 +48,7 @@ func (k *Keys) typeOf(key wire.Key) Type {
 	return k.Types[key]
 }
 
-// elementsOf returns how many elements a key's value has.
+// elementsOf returns the number of elements in key, or 0 if it is a string or is missing.
 func (db *DB) elementsOf(key wire.Key) uint32 {
 	if db.Elements == nil || db.Lacks(db.SlotOf(key), key) {
 		return 0
@@ -56,43 +56,47 @@ func (db *DB) elementsOf(key wire.Key) uint32 {
 	return db.Elements[key]
 }
 
-// ReadCost returns what it costs to read all elements of a key's value.
+// ReadCost returns the CPU time needed to read every element of key.
 func (db *DB) ReadCost(key wire.Key) time.Duration {
-	return db.ofVersion(key, db.Costs.Elements[db.typeOf(key)].Read.Of(db.elementsOf(key)), 45)
+	return db.scaleForCompactTables(key, db.Costs.Elements[db.typeOf(key)].Read.Of(db.elementsOf(key)), 45)
 }
 
-// ofVersion returns what a walk through a value's hash table costs: so many per cent if the table is compact. With
-// 700,000 elements, Valkey 9.1 freed hashes, sets and sorted sets in 30, 25 and 39% of the time of Redis 7.0.15, and
-// read them in 38, 33 and 62%.
-func (db *DB) ofVersion(key wire.Key, cost, percent time.Duration) time.Duration {
+// scaleForCompactTables reduces cost to the given percentage if key is stored in a compact
+// hash table. With 700,000 elements, Valkey 9.1 freed hashes, sets and sorted sets in 30%,
+// 25% and 39% of the time that Redis 7.0.15 took, and read them in 38%, 33% and 62%.
+func (db *DB) scaleForCompactTables(key wire.Key, cost, percent time.Duration) time.Duration {
 	if !db.CompactTables || db.IsList(key) {
 		return cost
 	}
 	return cost * percent / 100
 }
 
-// FreeCost returns what it costs the main thread to free a key's value. If it may be lazy, another thread frees one
-// of more than 64 elements (LAZYFREE_THRESHOLD), unless that takes longer: what counts there is pieces of memory, and
-// lists and small collections have few.
+// FreeCost returns the main-thread CPU time needed to free the value of key. If lazy is
+// set, a collection with more than 64 elements (LAZYFREE_THRESHOLD) is handed to a
+// background thread, unless freeing it directly is cheaper. That exception approximates
+// Redis, which counts allocations rather than elements; lists and small collections have
+// few.
 func (db *DB) FreeCost(key wire.Key, lazy bool) time.Duration {
-	const threshold, separate = 64, 64
+	const threshold, largeElement = 64, 64
 	elements := db.elementsOf(key)
 	free := db.Costs.Elements[db.typeOf(key)].Free
-	// Long elements are pieces of memory that lie far apart. A list packs them, whatever their length.
-	if elements > 0 && db.Values[key]/elements > separate && !db.IsList(key) {
+	// Large elements are separate allocations scattered in memory. Lists pack their
+	// elements regardless of size.
+	if elements > 0 && db.Values[key]/elements > largeElement && !db.IsList(key) {
 		free.Far += db.Costs.FreeLong
 	}
-	cost := db.ofVersion(key, free.Of(elements), 30)
+	cost := db.scaleForCompactTables(key, free.Of(elements), 30)
 	if lazy && elements > threshold {
 		return min(cost, db.Costs.LazyFree)
 	}
 	return cost
 }
 
-// Lazy reports whether another thread frees values, by a setting (lazyfree-lazy-…) or else by the version.
-func (db *DB) Lazy(set *bool) bool {
-	if set != nil {
-		return *set
+// Lazy reports whether values are freed in the background, given a lazyfree-lazy-* setting.
+// A nil setting selects the server version's default.
+func (db *DB) Lazy(setting *bool) bool {
+	if setting != nil {
+		return *setting
 	}
 	return db.LazyFree
 }

@@ -11,9 +11,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// measured returns the rows of a table of what redis-server 7.0.15 was measured to do: their first cells, and the
-// numbers in the others.
-func measured(t *testing.T, table string) (names []string, numbers [][]int64) {
+// readMeasurements reads a CSV file of redis-server 7.0.15 measurements. It returns each
+// row's first column and the numbers in its remaining columns.
+func readMeasurements(t *testing.T, table string) (names []string, numbers [][]int64) {
 	t.Helper()
 	f, err := os.Open("testdata/redis-7.0.15/" + table + ".csv")
 	if err != nil {
@@ -36,8 +36,9 @@ func measured(t *testing.T, table string) (names []string, numbers [][]int64) {
 	return names, numbers
 }
 
-// even returns keys whose slots, 0 and 1, belong to two primaries, and what those and a replica of the first have.
-func even(count int) (k *Keys, first, second, replica *DB) {
+// newTwoShards returns count keys that alternate between slots 0 and 1, along with the
+// primaries that own those slots and a replica of the first primary.
+func newTwoShards(count int) (k *Keys, first, second, replica *DB) {
 	slotOf := make([]slots.Slot, count)
 	for key := range slotOf {
 		slotOf[key] = slots.Slot(key % 2)
@@ -50,58 +51,60 @@ func even(count int) (k *Keys, first, second, replica *DB) {
 	return k, &dbs[0], &dbs[1], &dbs[2]
 }
 
-// A node has the keys of its slots until one is deleted, by its own command or by the replication stream.
+// A node holds the keys in its slots until a command or the replication stream deletes
+// them.
 func TestDelete(t *testing.T) {
-	k, first, second, replica := even(10)
+	k, first, second, replica := newTwoShards(10)
 	if !first.Has(0, 4) || first.Has(1, 5) || !second.Has(1, 5) || first.KeysIn(0) != 5 || k.Index.Sparse() == false {
-		t.Fatal("keys are not where their slots are")
+		t.Fatal("initial keys are not on the owners of their slots")
 	}
 	if got := first.Write(0, wire.DEL, 0, 4); got != Removed || !first.Lacks(0, 4) || !k.Index.Gone(4) {
-		t.Errorf("DEL: change %d", got)
+		t.Errorf("DEL returned change %d, want Removed and the key gone", got)
 	}
 	if got := first.Write(0, wire.DEL, 0, 4); got != Unchanged {
-		t.Errorf("a second DEL: change %d", got)
+		t.Errorf("second DEL returned change %d, want Unchanged", got)
 	}
 	if first.Differs(replica) != 0 || replica.Put(4, false) != Removed || first.Differs(replica) != slots.Count {
-		t.Error("a replica does not follow")
+		t.Error("replica should differ from its primary only until it applies the DEL")
 	}
 	if first.Write(0, wire.EXPIRE, 0, 4) != Unchanged || first.Write(0, wire.SET, 0, 4) != Added || k.Index.Gone(4) {
-		t.Error("only SET makes a key")
+		t.Error("SET should recreate a deleted key and EXPIRE should not")
 	}
 	if got := first.Newest(0, 3, nil); len(got) != 3 || got[0] != 8 || got[2] != 4 {
-		t.Errorf("GETKEYSINSLOT: %v", got)
+		t.Errorf("GETKEYSINSLOT = %v, want [8 6 4]", got)
 	}
 }
 
-// RENAME takes the value and its TTL along, unless the key has expired.
+// RENAME moves the value and its TTL, unless the key has expired.
 func TestRename(t *testing.T) {
 	for _, expires := range []sim.Time{10, 30} {
-		_, db, _, _ := even(10)
+		_, db, _, _ := newTwoShards(10)
 		db.Expires = NewExpires([]sim.Time{expires, 0, 50, 0, 0, 0, 0, 0, 0, 0})
 		db.Delete(2)
 		old, renamed := db.Rename(20, wire.KeyRef{Key: 0}, wire.KeyRef{Key: 2})
-		if is := expires > 20; (old == Removed) != is || (renamed == Added) != is || db.Has(0, 2) != is ||
-			is && db.Expires.At[2] != expires {
-			t.Errorf("expires at %v: changes %d, %d, at %v", expires, old, renamed, db.Expires.At[2])
+		if ok := expires > 20; (old == Removed) != ok || (renamed == Added) != ok || db.Has(0, 2) != ok ||
+			ok && db.Expires.At[2] != expires {
+			t.Errorf("source expiry %v: got changes %d and %d, destination expiry %v", expires, old, renamed, db.Expires.At[2])
 		}
 	}
 }
 
-// Keys that a snapshot lacks are lost with it, and that counts more than that they were given away.
+// Loading a snapshot loses the keys that it lacks, and that cause overrides an earlier
+// migration.
 func TestLoss(t *testing.T) {
-	k, first, _, replica := even(10)
+	k, first, _, replica := newTwoShards(10)
 	snapshot := replica.Snapshot()
 	first.GiveAway(2, true)
 	k.Index.Lose(2, GivenAway)
 	first.Delete(4)
 	replica.Replace(first.Snapshot(), Replaced)
 	if k.Index.Loss(2) != Replaced || k.Index.Loss(4) != Replaced || k.Index.Loss(6) != NotLost || replica.Has(0, 4) {
-		t.Errorf("losses: %v, %v, %v", k.Index.Loss(2), k.Index.Loss(4), k.Index.Loss(6))
+		t.Errorf("losses = %v, %v, %v; want replaced, replaced, untouched", k.Index.Loss(2), k.Index.Loss(4), k.Index.Loss(6))
 	}
 	if replica.Replace(snapshot, Replaced); !replica.Has(0, 4) {
-		t.Error("a snapshot changes with the node")
+		t.Error("snapshot was affected by a later change to the node")
 	}
 	if replica.Erase(); !replica.Empty() || k.Index.Loss(6) != Erased {
-		t.Error("an erased node has keys")
+		t.Error("Erase did not remove all keys and record their loss")
 	}
 }

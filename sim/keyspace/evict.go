@@ -9,19 +9,19 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Deletion is a key that the node has deleted by itself, since it had expired or to make room. The node replicates
-// it as a DEL (propagateDeletion).
+// A Deletion is a key that the node removed on its own, through expiry or eviction. The
+// node replicates it as a DEL (propagateDeletion).
 type Deletion struct {
 	Key      wire.Key
-	Elements uint32        // of its value, if that was a list
-	Change   Change        // Unchanged if it is not known which keys the node has
-	At       sim.Time      // when the thread was done with it
-	Took     time.Duration // including the search for it
+	Elements uint32        // length of the value if it was a list
+	Change   Change        // Unchanged if the DB has no Index
+	At       sim.Time      // when the deletion finished
+	Took     time.Duration // CPU time, including the search for an eviction victim
 }
 
-// deleteOwn deletes a key that no client has asked to delete. That takes a time, and longer if its value has many
-// elements.
-func (db *DB) deleteOwn(from sim.Time, work time.Duration, key wire.Key) Deletion {
+// deleteInternal deletes an expired or evicted key. The deletion starts at from and takes
+// work plus the time needed to free the value.
+func (db *DB) deleteInternal(from sim.Time, work time.Duration, key wire.Key) Deletion {
 	d := Deletion{Key: key}
 	if db.Elements != nil {
 		work += db.FreeCost(key, db.Lazy(db.Memory.LazyEviction))
@@ -34,28 +34,30 @@ func (db *DB) deleteOwn(from sim.Time, work time.Duration, key wire.Key) Deletio
 	return d
 }
 
-// poolSize is how many keys a node keeps in mind that would be good to evict (EVPOOL_SIZE).
+// poolSize is the number of candidates in the eviction pool (EVPOOL_SIZE).
 const poolSize = 16
 
-// A candidate is one of them. The larger its idle time, the better: for how long it has not been used, how seldom it
-// is, or how soon it expires.
+// A candidate is an entry in the eviction pool. The one with the highest idle score is
+// evicted first. Depending on the policy, the score reflects idle time, low access
+// frequency or early expiry.
 type candidate struct {
-	there bool
+	valid bool
 	key   wire.Key
 	idle  uint64
 }
 
-// PerformEvictions evicts keys until the others take so many bytes at most, for as long as a command may have to wait
-// for that (performEvictions). It returns what it deleted, valid until the next call, when it is done, and whether
-// there is nothing to evict though keys take too much.
+// PerformEvictions evicts keys until memory use is at most the given number of bytes or the
+// eviction time limit is reached (performEvictions). It returns the deletions, the time at
+// which it finishes, and whether memory is still over the limit with nothing left to evict.
+// The next eviction or expire cycle overwrites the returned slice.
 func (db *DB) PerformEvictions(at sim.Time, bytes int64) (deleted []Deletion, until sim.Time, full bool) {
-	const look = 16 // keys between two looks at the time
+	const checkInterval = 16 // evictions between checks of the time limit
 	u := db.used
 	if u == nil {
 		return nil, at, false
 	}
 	u.evicting = false
-	if u.bytes+db.otherBytes() <= bytes {
+	if u.bytes+db.overheadBytes() <= bytes {
 		return nil, at, false
 	}
 	db.deleted = db.deleted[:0]
@@ -63,14 +65,14 @@ func (db *DB) PerformEvictions(at sim.Time, bytes int64) (deleted []Deletion, un
 	if !db.EvictsWithoutTimeLimit {
 		limit = at.Add(min(db.Memory.timeLimit(), time.Duration(sim.Never-at)))
 	}
-	for u.bytes+db.otherBytes() > bytes {
-		key, work, ok := db.worst(at)
+	for u.bytes+db.overheadBytes() > bytes {
+		key, work, ok := db.pickVictim(at)
 		if !ok {
 			return db.deleted, at, true
 		}
-		d := db.deleteOwn(at, work+db.Costs.Evict, key)
+		d := db.deleteInternal(at, work+db.Costs.Evict, key)
 		db.deleted, at = append(db.deleted, d), d.At
-		if len(db.deleted)%look == 0 && at > limit {
+		if len(db.deleted)%checkInterval == 0 && at > limit {
 			u.evicting = true
 			break
 		}
@@ -78,11 +80,12 @@ func (db *DB) PerformEvictions(at sim.Time, bytes int64) (deleted []Deletion, un
 	return db.deleted, at, false
 }
 
-// Evicting reports whether the last evictions stopped because of their time limit, so that more are to be done.
+// Evicting reports whether the last call to PerformEvictions hit its time limit and left
+// work to do.
 func (db *DB) Evicting() bool { return db.used != nil && db.used.evicting }
 
-// worst returns the key that is evicted next, and what it takes to find it.
-func (db *DB) worst(at sim.Time) (key wire.Key, work time.Duration, ok bool) {
+// pickVictim returns the next key to evict and the CPU time spent finding it.
+func (db *DB) pickVictim(at sim.Time) (key wire.Key, work time.Duration, ok bool) {
 	u, policy := db.used, db.Memory.MaxmemoryPolicy
 	from := &u.all
 	if strings.HasPrefix(policy, "volatile-") {
@@ -97,11 +100,11 @@ func (db *DB) worst(at sim.Time) (key wire.Key, work time.Duration, ok bool) {
 	for {
 		work += db.Costs.EvictSample * time.Duration(db.Memory.MaxmemorySamples)
 		for _, c := range db.sample(at, from) {
-			u.consider(c)
+			u.addCandidate(c)
 		}
 		for i := poolSize - 1; i >= 0; i-- {
-			if c := &u.pool[i]; c.there {
-				c.there = false
+			if c := &u.pool[i]; c.valid {
+				c.valid = false
 				if from.Has(c.key) {
 					return c.key, work, true
 				}
@@ -111,16 +114,17 @@ func (db *DB) worst(at sim.Time) (key wire.Key, work time.Duration, ok bool) {
 }
 
 func (db *DB) nextDraw() uint64 {
-	db.used.drawn++
-	return db.evict.At(db.used.drawn)
+	db.used.draws++
+	return db.evict.At(db.used.draws)
 }
 
-// sample draws maxmemory-samples keys, and finds how good they are to evict. Each step is done for all of them, so
-// that the processor waits for their memory at once. The result is valid until the next call.
+// sample picks maxmemory-samples random keys and scores them. Picking and scoring are
+// separate loops so that the host CPU can overlap the cache misses. The result is valid
+// until the next call.
 func (db *DB) sample(at sim.Time, from *RandomSet) []candidate {
 	samples, policy := db.used.samples[:0], db.Memory.MaxmemoryPolicy
 	for range db.Memory.MaxmemorySamples {
-		samples = append(samples, candidate{there: true, key: from.Draw(db.nextDraw())})
+		samples = append(samples, candidate{valid: true, key: from.Draw(db.nextDraw())})
 	}
 	db.used.samples = samples
 	lru, lfu := strings.HasSuffix(policy, "-lru"), strings.HasSuffix(policy, "-lfu")
@@ -137,17 +141,18 @@ func (db *DB) sample(at sim.Time, from *RandomSet) []candidate {
 	return samples
 }
 
-// consider puts a key into the pool, which begins at its left end and is sorted: the best one to evict is the last.
-// If the pool is full the worst one leaves it, or is not added (evictionPoolPopulate).
-func (u *usedMemory) consider(c candidate) {
+// addCandidate inserts c into the pool, which is filled from the left and sorted with the
+// best victim last. If the pool is full, the worst candidate, which may be c, is dropped
+// (evictionPoolPopulate).
+func (u *usedMemory) addCandidate(c candidate) {
 	k := 0
-	for k < poolSize && u.pool[k].there && u.pool[k].idle < c.idle {
+	for k < poolSize && u.pool[k].valid && u.pool[k].idle < c.idle {
 		k++
 	}
-	switch full := u.pool[poolSize-1].there; {
+	switch full := u.pool[poolSize-1].valid; {
 	case k == 0 && full:
 		return
-	case k < poolSize && !u.pool[k].there:
+	case k < poolSize && !u.pool[k].valid:
 	case !full:
 		copy(u.pool[k+1:], u.pool[k:poolSize-1])
 	default:

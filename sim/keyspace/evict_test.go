@@ -13,13 +13,14 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A cacheTrial is a cache that is read by a Zipf law, a fixed number of times a second; what it lacks is written to it.
+// A cacheTrial reads Zipf-distributed keys from a cache at a fixed rate and writes each key
+// that misses.
 type cacheTrial struct {
 	keys, capacity, rate int
-	warm, measured       int // seconds
+	warm, measured       int // in seconds
 }
 
-// hitRate returns the share of the reads that find something.
+// hitRate returns the fraction of reads that hit after the warm-up.
 func (c *cacheTrial) hitRate(has func(at sim.Time, key wire.Key) bool, put func(at sim.Time, key wire.Key)) float64 {
 	cumulative, sum := make([]float64, c.keys), 0.0
 	for k := range cumulative {
@@ -41,12 +42,12 @@ func (c *cacheTrial) hitRate(has func(at sim.Time, key wire.Key) bool, put func(
 	return float64(hits) / float64(c.rate*c.measured)
 }
 
-// ofNode is the hit rate of a node with a policy.
-func (c *cacheTrial) ofNode(policy string, samples int) float64 {
+// dbHitRate returns the hit rate of a DB with the given eviction policy.
+func (c *cacheTrial) dbHitRate(policy string, samples int) float64 {
 	m := schema.Default[Memory]()
 	m.MaxmemoryPolicy, m.MaxmemorySamples = policy, samples
-	m.Maxmemory = int64(c.capacity) * (inCluster.Key + stringBytes(100))
-	db := New(&Keys{Dataset: Dataset{Count: c.keys, Values: slices.Repeat([]uint32{100}, c.keys)}, Costs: new(Costs), Overhead: inCluster,
+	m.Maxmemory = int64(c.capacity) * (clusterOverhead.Key + stringBytes(100))
+	db := New(&Keys{Dataset: Dataset{Count: c.keys, Values: slices.Repeat([]uint32{100}, c.keys)}, Costs: new(Costs), Overhead: clusterOverhead,
 		Memory: m}, 0, 0)
 	drawn := uint64(0)
 	return c.hitRate(func(at sim.Time, key wire.Key) bool {
@@ -55,28 +56,29 @@ func (c *cacheTrial) ofNode(policy string, samples int) float64 {
 		return db.used.all.Has(key)
 	}, func(at sim.Time, key wire.Key) {
 		db.PerformEvictions(at, m.Maxmemory)
-		db.hold(at, key)
+		db.track(at, key)
 	})
 }
 
-// Hit rates of redis-server 7.0.15, of which the last third of the run was counted.
-func TestHitRatesMeasured(t *testing.T) {
-	policies, numbers := measured(t, "eviction")
+// Hit rates must match those measured on redis-server 7.0.15 during the last third of each
+// run.
+func TestHitRatesMatchRedis(t *testing.T) {
+	policies, numbers := readMeasurements(t, "eviction")
 	for i, x := range numbers {
 		c := cacheTrial{keys: int(x[1]), capacity: int(x[2]), rate: int(x[3]), warm: int(x[4]), measured: int(x[5])}
 		want := float64(x[6]) / float64(x[3]*x[5])
-		if got := c.ofNode(policies[i], int(x[0])); math.Abs(got-want) > 0.01 {
-			t.Errorf("%s with %d samples hits %.2f %%, Redis %.2f %%", policies[i], x[0], 100*got, 100*want)
+		if got := c.dbHitRate(policies[i], int(x[0])); math.Abs(got-want) > 0.01 {
+			t.Errorf("%s with %d samples: hit rate %.2f%%, want %.2f%% as in Redis", policies[i], x[0], 100*got, 100*want)
 		}
 	}
 }
 
-// A pool of candidates makes a policy of least recent use out of a few samples that is nearly as
-// good as an exact one, and better than the same samples without it.
+// With the eviction pool, sampled LRU comes close to exact LRU and beats sampling without a
+// pool.
 func TestPoolIsNearlyExact(t *testing.T) {
 	c := cacheTrial{keys: 100_000, capacity: 10_000, rate: 2000, warm: 60, measured: 120}
 	exact, place := list.New(), map[wire.Key]*list.Element{}
-	ofList := c.hitRate(func(_ sim.Time, key wire.Key) bool {
+	exactRate := c.hitRate(func(_ sim.Time, key wire.Key) bool {
 		if e := place[key]; e != nil {
 			exact.MoveToFront(e)
 			return true
@@ -87,23 +89,23 @@ func TestPoolIsNearlyExact(t *testing.T) {
 			delete(place, exact.Remove(exact.Back()).(wire.Key))
 		}
 	})
-	five, ten, random := c.ofNode("allkeys-lru", 5), c.ofNode("allkeys-lru", 10), c.ofNode("allkeys-random", 5)
-	sampled := c.ofSamples(5)
-	if ofList-ten > 0.005 || ofList-five > 0.01 || five < sampled || sampled < random {
-		t.Errorf("exact %.4f, ten samples %.4f, five %.4f, five without a pool %.4f, random %.4f", ofList, ten, five,
+	five, ten, random := c.dbHitRate("allkeys-lru", 5), c.dbHitRate("allkeys-lru", 10), c.dbHitRate("allkeys-random", 5)
+	sampled := c.noPoolHitRate(5)
+	if exactRate-ten > 0.005 || exactRate-five > 0.01 || five < sampled || sampled < random {
+		t.Errorf("exact %.4f, ten samples %.4f, five %.4f, five without a pool %.4f, random %.4f", exactRate, ten, five,
 			sampled, random)
 	}
 }
 
-// ofSamples is the hit rate of a cache that gives up the one of a few keys that was used longest
-// ago, and remembers nothing.
-func (c *cacheTrial) ofSamples(samples int) float64 {
+// noPoolHitRate returns the hit rate of a cache that evicts the least recently used of a
+// few sampled keys and keeps no pool.
+func (c *cacheTrial) noPoolHitRate(samples int) float64 {
 	used, place, keys := make([]sim.Time, c.keys), map[wire.Key]int{}, []wire.Key(nil)
 	draws := rand.New(rand.NewPCG(3, 4))
 	return c.hitRate(func(at sim.Time, key wire.Key) bool {
 		used[key] = at
-		_, there := place[key]
-		return there
+		_, exists := place[key]
+		return exists
 	}, func(_ sim.Time, key wire.Key) {
 		if len(keys) < c.capacity {
 			place[key] = len(keys)

@@ -10,18 +10,18 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Expires is when keys expire as one node has it, and the locks beside them. Nodes that never have the same keys can
-// share it: the primaries of a run, and the n-th replicas of all of them.
+// Expires holds a node's key expiry times and per-key locks. Nodes with disjoint keys can
+// share one Expires, so all primaries share one, as do the nth replicas of all primaries.
 type Expires struct {
-	At     []sim.Time // by key: from when on it is not there; sim.Never: it has no TTL; 0: it is deleted
-	locks  []sim.Time // by key: until when its lock is held
-	inSlot []bool     // by slot: it has keys; nil until a node asks
+	At     []sim.Time // expiry time of each key; sim.Never if it has no TTL, 0 if deleted
+	locks  []sim.Time // expiry time of each key's lock
+	inSlot []bool     // whether each slot has keys; computed on first use
 }
 
-// NewExpires returns the times at which keys expire.
+// NewExpires returns an Expires with the given per-key expiry times. It retains the slice.
 func NewExpires(at []sim.Time) *Expires { return &Expires{At: at, locks: make([]sim.Time, len(at))} }
 
-// Clone returns a copy, for a node that gets a snapshot; nil of nil.
+// Clone returns a copy of x for a node that loads a snapshot. It returns nil if x is nil.
 func (x *Expires) Clone() *Expires {
 	if x == nil {
 		return nil
@@ -29,7 +29,8 @@ func (x *Expires) Clone() *Expires {
 	return &Expires{At: slices.Clone(x.At), locks: slices.Clone(x.locks), inSlot: x.inSlot}
 }
 
-// ExpiresOf returns when keys expire as the n-th replicas of all primaries have it; 0 is for the primaries.
+// ExpiresOf returns the Expires shared by the nth replicas, or by the primaries if n is 0.
+// It returns nil if the dataset does not use TTLs.
 func (k *Keys) ExpiresOf(n int) *Expires {
 	if k.ExpireAt == nil {
 		return nil
@@ -40,24 +41,26 @@ func (k *Keys) ExpiresOf(n int) *Expires {
 	return k.expires[n]
 }
 
-// SetExpire changes when a key expires as a write says: SET without a TTL removes it, what only changes a value leaves
-// it, and EXPIRE gives none to a key that is not there.
+// SetExpire updates the expiry time of key for the write m. SET without a TTL clears the
+// TTL, commands that modify a value in place keep it, and EXPIRE has no effect on a missing
+// key.
 func (x *Expires) SetExpire(at sim.Time, m *wire.Message, key wire.Key) {
-	there := x.At[key] > at
+	exists := x.At[key] > at
 	switch {
 	case m.Command.Deletes():
 		x.At[key] = 0
 	case m.TTL > 0 && (m.Command == wire.SET || m.Command.Ends()):
-		if there || m.Command.Grows() {
+		if exists || m.Command.Grows() {
 			x.At[key] = at + min(sim.Time(m.TTL), sim.Never-at)
 		}
-	case m.Command == wire.SET || m.Command == wire.SETEX || m.Command == wire.MSET || !there && m.Command.Grows():
+	case m.Command == wire.SET || m.Command == wire.SETEX || m.Command == wire.MSET || !exists && m.Command.Grows():
 		x.At[key] = sim.Never
 	}
 }
 
-// Lock executes SET with NX and PX on a key's lock, or DEL. It returns until when the lock is held then, and whether
-// that has changed. Else the answer has the flag Nil: somebody holds it.
+// Lock acquires (SET NX PX) or releases (DEL) the lock for m.Key. It returns the lock's
+// expiry time and whether the command took effect. If the lock is already held, it marks m
+// as a nil reply.
 func (x *Expires) Lock(at sim.Time, m *wire.Message) (until sim.Time, changed bool) {
 	m.Flags &^= wire.Nil
 	switch {
@@ -72,46 +75,50 @@ func (x *Expires) Lock(at sim.Time, m *wire.Message) (until sim.Time, changed bo
 	return until, true
 }
 
-// SetLock notes until when the lock of a key is held, as the primary has said.
+// SetLock sets the expiry time of key's lock to a value replicated from the primary.
 func (x *Expires) SetLock(key wire.Key, until sim.Time) { x.locks[key] = until }
 
-// KeyIsExpired reports whether a key has expired and is not deleted yet (keyIsExpired).
+// KeyIsExpired reports whether key has expired but has not been deleted yet (keyIsExpired).
 func (db *DB) KeyIsExpired(at sim.Time, key wire.Key) bool {
 	return db.Expires != nil && db.Expires.At[key] > 0 && db.Expires.At[key] <= at
 }
 
-// DeleteExpired deletes a key that a client has found expired (deleteExpiredKeyAndPropagate). It reports whether the
-// key was still there. Only a collection takes the thread any time to free.
-func (db *DB) DeleteExpired(at sim.Time, key wire.Key) (d Deletion, is bool) {
+// DeleteExpired deletes key if it has expired, as Redis does when a client accesses it
+// (deleteExpiredKeyAndPropagate). It reports whether it deleted the key. The only cost
+// charged is that of freeing a collection.
+func (db *DB) DeleteExpired(at sim.Time, key wire.Key) (d Deletion, ok bool) {
 	if !db.KeyIsExpired(at, key) {
 		return d, false
 	}
-	d = db.deleteOwn(at, 0, key)
+	d = db.deleteInternal(at, 0, key)
 	db.Expires.At[key] = 0
 	return d, true
 }
 
-// expireCycle is how far a node is with deleting keys that have expired.
+// expireCycle is the state that active expiry keeps between cycles.
 type expireCycle struct {
-	next      uint64   // place of the key that is looked at next, in the order of a hash table
-	timedOut  bool     // the last cycle stopped because of its time limit
-	fastAt    sim.Time // when the last fast cycle began
-	foundKeys bool     // the last cycle has seen a key of the node's
+	cursor    uint64   // scan cursor
+	timedOut  bool     // the last cycle hit its time limit
+	fastAt    sim.Time // start time of the last fast cycle
+	foundKeys bool     // the last batch saw a key in one of the node's slots
 }
 
-// The time limits of expire cycles in expire.c, with hz 10 and active-expire-effort 1.
+// Time limits for the active expire cycles in expire.c, assuming hz 10 and
+// active-expire-effort 1.
 const (
-	SlowCycle = 25 * time.Millisecond // in serverCron
-	FastCycle = time.Millisecond      // before the thread sleeps, if the last cycle ran into its limit
+	SlowCycle = 25 * time.Millisecond // run from serverCron
+	FastCycle = time.Millisecond      // run from beforeSleep if the last cycle hit its limit
 )
 
-// ActiveExpireCycle deletes keys that have expired of the slots that are the node's own in a view. It looks at some
-// that have a TTL, and goes on while more than a tenth of them have expired, until its time limit
-// (activeExpireCycle). It returns what it deleted, valid until the next call, and when it is done.
+// ActiveExpireCycle deletes expired keys from the slots that view assigns to owner
+// (activeExpireCycle). It samples keys that have a TTL and repeats while more than 10% of a
+// sample has expired, up to limit, which should be [SlowCycle] or [FastCycle]. It returns
+// the deletions and the time at which it finishes. The next eviction or expire cycle
+// overwrites the returned slice.
 func (db *DB) ActiveExpireCycle(at sim.Time, limit time.Duration, view *slots.Table, owner slots.Owner) (
 	deleted []Deletion, until sim.Time) {
 
-	const look = 16 // rounds between two looks at the time
+	const checkInterval = 16 // batches between checks of the time limit
 	x := &db.expiring
 	if db.Expires == nil || limit == FastCycle && (!x.timedOut || at.Sub(x.fastAt) < 2*FastCycle) {
 		return nil, at
@@ -126,28 +133,29 @@ func (db *DB) ActiveExpireCycle(at sim.Time, limit time.Duration, view *slots.Ta
 	end := at.Add(limit)
 	for round := 1; ; round++ {
 		sampled, expired := 0, 0
-		at, sampled, expired = db.expireSome(at, view, owner)
+		at, sampled, expired = db.expireBatch(at, view, owner)
 		if expired*10 <= sampled {
 			return db.deleted, at
 		}
-		if round%look == 0 && at > end {
+		if round%checkInterval == 0 && at > end {
 			x.timedOut = true
 			return db.deleted, at
 		}
 	}
 }
 
-// expireSome looks at the node's next keys that have a TTL, and deletes those that have expired. They come as in a
-// hash table, so that keys which expired together are found one by one among the others. If few have a TTL, it gives
-// up after as many others as Redis passes empty buckets.
-func (db *DB) expireSome(at sim.Time, view *slots.Table, owner slots.Owner) (until sim.Time, sampled, expired int) {
-	const some, others = 20, 20 * 20
+// expireBatch samples the node's next 20 keys that have a TTL and deletes the expired ones.
+// Keys are visited in pseudorandom order, as in a hash table, so keys that expired together
+// are found only gradually. If few keys have a TTL, the scan stops after skipping 400
+// others, which mirrors the Redis limit on empty buckets.
+func (db *DB) expireBatch(at sim.Time, view *slots.Table, owner slots.Owner) (until sim.Time, sampled, expired int) {
+	const batchSize, maxSkipped = 20, 20 * 20
 	expires, x := db.Expires.At, &db.expiring
 	width := bits.Len(uint(len(expires) - 1))
 	x.foundKeys = false
-	for passed, looked := 0, 0; sampled < some && passed < others && looked < 1<<width; looked++ {
-		key := wire.Key(scattered(x.next, width))
-		x.next++
+	for skipped, visited := 0, 0; sampled < batchSize && skipped < maxSkipped && visited < 1<<width; visited++ {
+		key := wire.Key(permute(x.cursor, width))
+		x.cursor++
 		if int(key) >= len(expires) {
 			continue
 		}
@@ -157,13 +165,13 @@ func (db *DB) expireSome(at sim.Time, view *slots.Table, owner slots.Owner) (unt
 		}
 		x.foundKeys = true
 		if e := expires[key]; e == 0 || e == sim.Never || db.Lacks(slot, key) {
-			passed++
+			skipped++
 			continue
 		}
 		sampled++
 		at = at.Add(db.Costs.EvictSample)
 		if expires[key] <= at {
-			d := db.deleteOwn(at, db.Costs.Expire, key)
+			d := db.deleteInternal(at, db.Costs.Expire, key)
 			db.deleted, at = append(db.deleted, d), d.At
 			expires[key] = 0
 			expired++
@@ -172,8 +180,8 @@ func (db *DB) expireSome(at sim.Time, view *slots.Table, owner slots.Owner) (unt
 	return at, sampled, expired
 }
 
-// ownsKeys reports whether there are keys of the node's slots: to find that out key by key takes long if there are
-// many.
+// ownsKeys reports whether any slot that view assigns to owner has keys. It saves a full
+// scan of a large keyspace on nodes that have none.
 func (db *DB) ownsKeys(view *slots.Table, owner slots.Owner) bool {
 	x := db.Expires
 	if x.inSlot == nil {
@@ -182,19 +190,19 @@ func (db *DB) ownsKeys(view *slots.Table, owner slots.Owner) bool {
 			x.inSlot[db.SlotOf(wire.Key(key))] = true
 		}
 	}
-	for slot, keyed := range x.inSlot {
-		if keyed && view[slot] == owner {
+	for slot, hasKeys := range x.inSlot {
+		if hasKeys && view[slot] == owner {
 			return true
 		}
 	}
 	return false
 }
 
-// scattered returns which of the numbers of so many bits comes at a place, in an order that has nothing to do with
-// their own. Each comes once: every step can be undone.
-func scattered(place uint64, width int) uint64 {
+// permute maps pos to a pseudorandom number of the given bit width. Every step is
+// invertible, so each number appears exactly once.
+func permute(pos uint64, width int) uint64 {
 	mask, half := uint64(1)<<width-1, (width+1)/2
-	x := place & mask
+	x := pos & mask
 	for _, odd := range [...]uint64{0x9e3779b97f4a7c15, 0xbf58476d1ce4e5b9, 0x94d049bb133111eb} {
 		x = x * odd & mask
 		x ^= x >> half

@@ -9,13 +9,14 @@ import (
 	"hotslot/sim/slots"
 )
 
-// expiring is a node whose keys, half of all, expire at an instant. Those of slot 1 belong to another node.
-type expiring struct {
+// An expiryFixture is a node whose keys all expire at the same time. Half of the keys are
+// in slot 1, which another node owns.
+type expiryFixture struct {
 	DB
 	view *slots.Table
 }
 
-func newExpiring(keys int, expire sim.Time) *expiring {
+func newExpiryFixture(keys int, expire sim.Time) *expiryFixture {
 	at := slices.Repeat([]sim.Time{expire}, keys)
 	view := new(slots.Table)
 	view[1] = 1
@@ -23,18 +24,18 @@ func newExpiring(keys int, expire sim.Time) *expiring {
 	for key := range d.Slots {
 		d.Slots[key] = slots.Slot(key % 2)
 	}
-	return &expiring{New(&Keys{Dataset: d, Costs: &Costs{EvictSample: 150, Expire: 1900}}, 0, 0),
+	return &expiryFixture{New(&Keys{Dataset: d, Costs: &Costs{EvictSample: 150, Expire: 1900}}, 0, 0),
 		view}
 }
 
-// cycle runs an expire cycle and returns how long it took.
-func (x *expiring) cycle(at sim.Time, limit time.Duration) time.Duration {
+// cycle runs one expire cycle and returns its duration.
+func (x *expiryFixture) cycle(at sim.Time, limit time.Duration) time.Duration {
 	_, end := x.ActiveExpireCycle(at, limit, x.view, 0)
 	return end.Sub(at)
 }
 
-// left returns how many keys are not deleted, of the node and of the other one.
-func (x *expiring) left() (own, others int) {
+// remaining returns the number of undeleted keys owned by this node and by the other one.
+func (x *expiryFixture) remaining() (own, others int) {
 	for key, at := range x.Expires.At {
 		switch {
 		case at == 0:
@@ -47,11 +48,11 @@ func (x *expiring) left() (own, others int) {
 	return own, others
 }
 
-// If many keys have expired, a cycle takes a quarter of the time until the next one. Those before the thread sleeps
-// take a millisecond more, once in two.
-func TestExpireCycleHasALimit(t *testing.T) {
+// With many expired keys, a slow cycle stops after 25 ms. A fast cycle stops after 1 ms and
+// runs at most once every 2 ms.
+func TestExpireCycleTimeLimit(t *testing.T) {
 	const keys = 100_000
-	x := newExpiring(2*keys, 1000)
+	x := newExpiryFixture(2*keys, 1000)
 	for _, tt := range []struct{ at, limit, from, to time.Duration }{
 		{0, SlowCycle, 25 * time.Millisecond, 26 * time.Millisecond},
 		{time.Second, FastCycle, time.Millisecond, 2 * time.Millisecond},
@@ -60,7 +61,7 @@ func TestExpireCycleHasALimit(t *testing.T) {
 	} {
 		took := x.cycle(sim.Time(time.Minute).Add(tt.at), tt.limit)
 		if took < tt.from || took > tt.to || !x.expiring.timedOut {
-			t.Errorf("after %v a cycle takes %v", tt.at, took)
+			t.Errorf("cycle at %v took %v, want %v to %v and a timeout", tt.at, took, tt.from, tt.to)
 		}
 	}
 	cycles := 2
@@ -68,54 +69,55 @@ func TestExpireCycleHasALimit(t *testing.T) {
 		x.cycle(at, SlowCycle)
 		cycles++
 	}
-	if own, others := x.left(); own > 0 || others != keys || cycles < 8 || cycles > 12 {
-		t.Errorf("after %d cycles %d keys are left, and %d of the other node", cycles, own, others)
+	if own, others := x.remaining(); own > 0 || others != keys || cycles < 8 || cycles > 12 {
+		t.Errorf("after %d cycles, %d own and %d foreign keys remain; want 8 to 12 cycles that delete only own keys", cycles, own, others)
 	}
 }
 
-// If no key has expired, a cycle looks at twenty, and there is no fast one.
-func TestExpireCycleHasNothingToDo(t *testing.T) {
-	x := newExpiring(1000, sim.Time(time.Hour))
+// With no expired keys, a slow cycle samples 20 keys and the fast cycle is skipped.
+func TestExpireCycleWithoutExpiredKeys(t *testing.T) {
+	x := newExpiryFixture(1000, sim.Time(time.Hour))
 	if slow, fast := x.cycle(0, SlowCycle), x.cycle(1000, FastCycle); slow != 20*x.Costs.EvictSample || fast != 0 {
-		t.Errorf("a slow cycle takes %v, a fast one %v", slow, fast)
+		t.Errorf("slow cycle took %v and fast cycle %v, want 20 samples and 0", slow, fast)
 	}
 }
 
-// A node that has no slots with keys deletes what has expired as soon as it gets one.
-func TestExpireCycleAfterAMigration(t *testing.T) {
-	x := newExpiring(100, 1000)
+// A node that owned no keys starts expiring them as soon as it acquires a slot.
+func TestExpireCycleAfterMigration(t *testing.T) {
+	x := newExpiryFixture(100, 1000)
 	x.view[0] = 1
 	for range 3 {
 		x.cycle(2000, SlowCycle)
 	}
 	x.view[1] = 0
 	x.cycle(2000, SlowCycle)
-	if own, others := x.left(); own != 50 || others > 0 {
-		t.Errorf("%d keys are left of the slot that the node does not have, and %d of that which it has", own, others)
+	if own, others := x.remaining(); own != 50 || others > 0 {
+		t.Errorf("%d keys remain in the foreign slot and %d in the acquired slot, want 50 and 0", own, others)
 	}
 }
 
-// A key that has expired is not found, and deleted once.
+// An expired key is not found and is deleted only once.
 func TestLookupKey(t *testing.T) {
-	x := newExpiring(2, 1000)
+	x := newExpiryFixture(2, 1000)
 	if found, _ := x.LookupKey(999, 0, 0); !found {
-		t.Error("a key has expired too early")
+		t.Error("key not found before its expiry time")
 	}
 	if found, expired := x.LookupKey(1000, 0, 0); found || !expired {
-		t.Error("an expired key is found")
+		t.Error("key not reported as expired at its expiry time")
 	}
 	_, first := x.DeleteExpired(1000, 0)
 	_, second := x.DeleteExpired(1000, 0)
 	if !first || second {
-		t.Errorf("an expired key is deleted: %v, and again: %v", first, second)
+		t.Errorf("DeleteExpired returned %v then %v, want true then false", first, second)
 	}
 }
 
-// Expired keys are found among others as a hash table has them, in no order: redis-server 7.0.15 had 834, 588, 233
-// and 0 of 1000 left after 6, 16, 30 and 50 s, beside 10,000 that had a day.
-func TestExpiredAreFoundAmongOthers(t *testing.T) {
+// Expired keys are discovered gradually when mixed with live ones. With 1,000 expired keys
+// among 10,000 that had a one-day TTL, redis-server 7.0.15 had 834, 588, 233 and 0 left
+// after 6, 16, 30 and 50 seconds.
+func TestActiveExpiryRateMatchesRedis(t *testing.T) {
 	const expired, period = 1000, 100 * time.Millisecond
-	x := newExpiring(11*expired, sim.Never-1)
+	x := newExpiryFixture(11*expired, sim.Never-1)
 	x.view[1] = 0
 	for key := range expired {
 		x.Expires.At[key] = 1000
@@ -130,21 +132,21 @@ func TestExpiredAreFoundAmongOthers(t *testing.T) {
 				left++
 			}
 		}
-		if measured, is := want[after]; is && max(left-measured, measured-left) > expired/20 {
-			t.Errorf("%d keys are left after %v, where Redis had %d", left, after, measured)
+		if measured, ok := want[after]; ok && max(left-measured, measured-left) > expired/20 {
+			t.Errorf("%d keys remain after %v, want about %d as in Redis", left, after, measured)
 		}
 	}
 }
 
-// Every number comes once.
-func TestScattered(t *testing.T) {
+// permute must produce every number exactly once.
+func TestPermuteIsBijective(t *testing.T) {
 	for width := range 12 {
 		seen := make([]bool, 1<<width)
 		for place := range seen {
-			seen[scattered(uint64(place), width)] = true
+			seen[permute(uint64(place), width)] = true
 		}
 		if slices.Contains(seen, false) {
-			t.Errorf("of the numbers of %d bits some never come", width)
+			t.Errorf("width %d: some numbers are never produced", width)
 		}
 	}
 }

@@ -8,27 +8,29 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An Index is all keys of a run by their slots, and which of them need not be anywhere. It sorts them when a node
-// lacks a key for the first time: until then nothing is kept, and nobody has to look.
+// An Index groups the keys of a run by slot and tracks which keys have been deleted or
+// lost. The grouping is built lazily, typically when a key first goes missing from a node,
+// so runs that never need it do not pay for it.
 type Index struct {
-	slot      []slots.Slot // by key
-	value     []uint32     // by key: bytes of its value
-	owners    *slots.Table // when the run begins
+	slot      []slots.Slot // slot of each key
+	value     []uint32     // value size of each key, in bytes
+	owners    *slots.Table // initial slot owners
 	scattered bool
 
-	keys  []wire.Key // by slot, and in each in the order of their numbers
-	first []uint32   // by slot: where its keys begin; and the end of all
-	rank  []uint32   // by key: its place among those of its slot; nil until they are sorted
+	keys  []wire.Key // all keys, grouped by slot
+	first []uint32   // start of each slot in keys, plus a final end offset
+	rank  []uint32   // position of each key within its slot; nil until built
 
-	absent sim.Bitset[wire.Key] // not there when the run begins
+	absent sim.Bitset[wire.Key] // keys that do not exist initially
 	gone   sim.Bitset[wire.Key] // see Gone
-	holes  []slots.Slot         // slots of absent keys
-	losses []Loss               // by key; nil: none is lost
-	moved  slots.Set            // their keys need not be where they were
+	holes  []slots.Slot         // slots that contain absent keys
+	losses []Loss               // cause of loss for each key; nil if none were lost
+	moved  slots.Set            // see Moved
 }
 
-// NewIndex returns the index of keys numbered from 0 with these slots and sizes of values in bytes (nil: all 0), whose
-// slots belong to these primaries when the run begins.
+// NewIndex returns an Index for keys with the given slots and value sizes in bytes. A nil
+// valueOf means that all sizes are 0. The owners table gives the initial owner of each
+// slot.
 func NewIndex(slotOf []slots.Slot, valueOf []uint32, owners *slots.Table) *Index {
 	if valueOf == nil {
 		valueOf = make([]uint32, len(slotOf))
@@ -36,14 +38,16 @@ func NewIndex(slotOf []slots.Slot, valueOf []uint32, owners *slots.Table) *Index
 	return &Index{slot: slotOf, value: valueOf, owners: owners}
 }
 
-// Scatter puts the keys of each slot in the order of a hash table instead of that of their numbers.
+// Scatter orders the keys in each slot by hash instead of by number. Call it before the
+// index is first used.
 func (x *Index) Scatter() { x.scattered = true }
 
-// Sparse reports whether a node may lack a key of its slots.
+// Sparse reports whether the index has been built, and therefore whether a node might be
+// missing keys from its slots. It returns false if x is nil.
 func (x *Index) Sparse() bool { return x != nil && x.rank != nil }
 
-// arrange sorts the keys, unless they are.
-func (x *Index) arrange() {
+// build groups the keys by slot, unless that has already been done.
+func (x *Index) build() {
 	if x.rank != nil {
 		return
 	}
@@ -64,7 +68,7 @@ func (x *Index) arrange() {
 	if !x.scattered {
 		return
 	}
-	var hashed []uint64 // the upper half of a hash, then the key: numbers sort faster than with a function
+	var hashed []uint64 // hash in the high half, key in the low; sorts faster than with a comparator
 	for slot := range slots.Slot(slots.Count) {
 		keys := x.In(slot)
 		hashed = hashed[:0]
@@ -78,7 +82,7 @@ func (x *Index) arrange() {
 	}
 }
 
-// Lack says which keys are not there when the run begins.
+// Lack marks keys as not existing at the start of the run.
 func (x *Index) Lack(keys []wire.Key) {
 	for _, key := range keys {
 		x.absent.Put(key, true)
@@ -91,27 +95,29 @@ func (x *Index) Lack(keys []wire.Key) {
 	}
 }
 
-// Gone reports whether a key need not be anywhere: it was not there when the run began and no client has written it, or
-// it was deleted, has expired or was evicted.
+// Gone reports whether key is legitimately absent from the cluster: it was never written,
+// or it was deleted, expired or evicted.
 func (x *Index) Gone(key wire.Key) bool { return x.gone.Has(key) }
 
-// In returns the keys of a slot, in the order of their numbers unless they are scattered.
+// In returns the keys that hash to slot, ordered by number unless [Index.Scatter] was
+// called. The caller must not modify the result.
 func (x *Index) In(slot slots.Slot) []wire.Key {
-	x.arrange()
+	x.build()
 	return x.keys[x.first[slot]:x.first[slot+1]]
 }
 
-// Move notes that a slot, or its keys, may be another node's from now on.
+// Move records that slot or its keys may have moved to another node.
 func (x *Index) Move(slot slots.Slot) { x.moved.Add(slot) }
 
-// Moved reports whether a slot has been opened, given away or taken since the run began.
+// Moved reports whether slot has been opened for migration or has changed owner during the
+// run.
 func (x *Index) Moved(slot slots.Slot) bool { return x.moved.Has(slot) }
 
-// Value returns the size of a key's value in bytes.
+// Value returns the size of key's value in bytes.
 func (x *Index) Value(key wire.Key) uint32 { return x.value[key] }
 
-// Mean returns the mean size of keys' values in bytes.
-func (x *Index) Mean(keys []wire.Key) uint32 {
+// MeanValueSize returns the mean value size of keys in bytes, or 0 if keys is empty.
+func (x *Index) MeanValueSize(keys []wire.Key) uint32 {
 	if len(keys) == 0 {
 		return 0
 	}

@@ -9,30 +9,32 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A KeySet is which keys a node has, or a snapshot. Of most slots it has all keys or none; the others are kept key by
-// key from the first that is written, deleted, moved or lost.
+// A KeySet is the set of keys held by a node or a snapshot. Most slots are either complete
+// or empty and need only one bit. A slot is split, meaning tracked key by key, once one of
+// its keys is added or removed.
 type KeySet struct {
-	of    slots.Owner // it has the slots that this primary had when the run began; slots.None: it has none
-	slots []slotKeys  // those that are kept key by key, in no order
-	place []uint16    // by slot: 1 more than its place there; nil as long as there are none
-	whole slots.Set   // the others that it has
+	primary  slots.Owner // primary whose initial slots seeded the set, or slots.None
+	slots    []slotKeys  // split slots, unordered
+	position []uint16    // index into slots plus 1, or 0 if not split; allocated on first use
+	whole    slots.Set   // unsplit slots for which all keys are present
 }
 
-// slotKeys is which keys of a slot a node has.
+// slotKeys records which keys of a split slot are present.
 type slotKeys struct {
 	slot  slots.Slot
 	count uint32
-	has   sim.Bitset[uint32] // by rank
+	has   sim.Bitset[uint32] // indexed by the key's rank within the slot
 }
 
-// newKeySet returns the keys of the slots of a primary when the run begins, or none.
-func newKeySet(x *Index, of slots.Owner) KeySet {
-	k := KeySet{of: of}
+// newKeySet returns the keys that primary holds at the start of the run, or an empty set if
+// primary is slots.None.
+func newKeySet(x *Index, primary slots.Owner) KeySet {
+	k := KeySet{primary: primary}
 	if x != nil {
-		if of == slots.None {
-			x.arrange()
+		if primary == slots.None {
+			x.build()
 		} else {
-			k.whole = *x.owners.Owned(of)
+			k.whole = *x.owners.Owned(primary)
 		}
 		for _, slot := range x.holes {
 			k.split(x, slot)
@@ -41,12 +43,12 @@ func newKeySet(x *Index, of slots.Owner) KeySet {
 	return k
 }
 
-// split returns the keys of a slot, which are kept key by key from now on.
+// split switches slot to per-key tracking, if necessary, and returns its record.
 func (k *KeySet) split(x *Index, slot slots.Slot) *slotKeys {
-	if k.place == nil {
-		k.place = make([]uint16, slots.Count)
+	if k.position == nil {
+		k.position = make([]uint16, slots.Count)
 	}
-	if i := k.place[slot]; i > 0 {
+	if i := k.position[slot]; i > 0 {
 		return &k.slots[i-1]
 	}
 	n := len(x.In(slot))
@@ -60,24 +62,25 @@ func (k *KeySet) split(x *Index, slot slots.Slot) *slotKeys {
 		}
 	}
 	k.slots = append(k.slots, s)
-	k.place[slot] = uint16(len(k.slots))
+	k.position[slot] = uint16(len(k.slots))
 	return &k.slots[len(k.slots)-1]
 }
 
-// splitKeys returns the keys of a slot that is split, else nil.
+// splitKeys returns the record for slot, or nil if the slot is not split.
 func (k *KeySet) splitKeys(slot slots.Slot) *slotKeys {
-	if k.place == nil || k.place[slot] == 0 {
+	if k.position == nil || k.position[slot] == 0 {
 		return nil
 	}
-	return &k.slots[k.place[slot]-1]
+	return &k.slots[k.position[slot]-1]
 }
 
-// has reports whether the set has a key.
+// has reports whether the set contains key.
 func (k *KeySet) has(x *Index, slot slots.Slot, key wire.Key) bool {
 	return k.whole.Has(slot) || x.rank != nil && k.hasNth(slot, int(x.rank[key]))
 }
 
-// hasNth reports whether it has the key of a slot that has a rank. That saves a look into the table of all keys.
+// hasNth reports whether the set contains the key with the given rank in slot. Unlike has,
+// it needs no rank lookup.
 func (k *KeySet) hasNth(slot slots.Slot, rank int) bool {
 	if k.whole.Has(slot) {
 		return true
@@ -86,7 +89,7 @@ func (k *KeySet) hasNth(slot slots.Slot, rank int) bool {
 	return s != nil && s.has.Has(uint32(rank))
 }
 
-// count returns how many keys of a slot the set has.
+// count returns the number of keys that the set contains in slot.
 func (k *KeySet) count(x *Index, slot slots.Slot) int {
 	if k.whole.Has(slot) {
 		return len(x.In(slot))
@@ -97,26 +100,26 @@ func (k *KeySet) count(x *Index, slot slots.Slot) int {
 	return 0
 }
 
-// put adds or removes a key, and reports whether that changed anything.
+// put adds or removes key and reports whether the set changed.
 func (k *KeySet) put(x *Index, key wire.Key, has bool) bool {
 	slot := x.slot[key]
 	if k.has(x, slot, key) == has {
 		return false
 	}
-	s := k.split(x, slot) // which needs the ranks, and makes them
+	s := k.split(x, slot) // must come first because it may build x.rank
 	return s.put(x.rank[key], has)
 }
 
-// Clone returns a copy that does not change with the set.
+// Clone returns a deep copy of k.
 func (k *KeySet) Clone() KeySet {
-	c := KeySet{of: k.of, whole: k.whole, slots: slices.Clone(k.slots), place: slices.Clone(k.place)}
+	c := KeySet{primary: k.primary, whole: k.whole, slots: slices.Clone(k.slots), position: slices.Clone(k.position)}
 	for i := range c.slots {
 		c.slots[i].has = slices.Clone(c.slots[i].has)
 	}
 	return c
 }
 
-// put adds or removes a key, and reports whether that changed anything.
+// put adds or removes the key with the given rank and reports whether the set changed.
 func (s *slotKeys) put(rank uint32, has bool) bool {
 	if !s.has.Put(rank, has) {
 		return false
@@ -129,11 +132,11 @@ func (s *slotKeys) put(rank uint32, has bool) bool {
 	return true
 }
 
-// newest appends up to so many keys, those with the largest numbers first: CLUSTER GETKEYSINSLOT begins with the key
-// that was added last.
+// newest appends up to count keys in descending rank order, because CLUSTER GETKEYSINSLOT
+// lists the most recently added key first.
 func (s *slotKeys) newest(x *Index, count int, keys []wire.Key) []wire.Key {
 	all := x.In(s.slot)
-	for len(s.has) > 0 && s.has[len(s.has)-1] == 0 { // a migration empties the slot from its end
+	for len(s.has) > 0 && s.has[len(s.has)-1] == 0 { // a migration empties the slot from the end
 		s.has = s.has[:len(s.has)-1]
 	}
 	for i := len(s.has) - 1; i >= 0 && count > 0; i-- {

@@ -11,27 +11,29 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A lfu is the access frequencies of a node's keys, as it keeps them under an LFU policy: for each a logarithmic
-// counter and the minute in which that was made smaller last (evict.c). They belong to the objects that are the keys'
-// values. If maxmemory is 0, small integers are one object for all keys that have them, and so share a counter
-// (tryObjectEncodingEx).
+// An lfu holds the access frequencies that a node tracks under an LFU policy (evict.c).
+// Each value object has a logarithmic counter and the minute of its last decay. When
+// maxmemory is 0, keys with the same small integer value share one object, and therefore
+// one counter (tryObjectEncodingEx).
 type lfu struct {
-	counter []uint8    // by object: of each key, then of each shared integer
-	minute  []uint16   // likewise
-	integer []wire.Key // by key: 1 more than its value, where that is such an integer; nil: none is
+	counter []uint8    // one per key, followed by one per shared integer
+	minute  []uint16   // last decay time, indexed like counter
+	integer []wire.Key // Dataset.Integers, or nil if integers are not shared
 	factor  uint64     // lfu-log-factor
-	decay   uint16     // lfu-decay-time, in minutes; 0: counters never get smaller
+	decay   uint16     // lfu-decay-time in minutes; 0 disables decay
 	draws   sim.Stream
 }
 
-// sharedIntegers is how many integers, from 0, have such objects (OBJ_SHARED_INTEGERS).
+// sharedIntegers is the number of small integers, starting at 0, that have shared objects
+// (OBJ_SHARED_INTEGERS).
 const sharedIntegers = 10_000
 
-// lfuInit is the counter of a new key (LFU_INIT_VAL).
+// lfuInit is the initial counter of a new key (LFU_INIT_VAL).
 const lfuInit = 5
 
-// SetPolicy is CONFIG SET maxmemory-policy. The bits of a key in which an LFU policy keeps its counter have held the
-// time of its last use until then, so that at its next use the counter has long got as small as it can.
+// SetPolicy implements CONFIG SET maxmemory-policy. Switching to an LFU policy starts all
+// counters at 0. Redis reinterprets each key's LRU timestamp as an LFU counter, which
+// appears to have fully decayed by the next access.
 func (db *DB) SetPolicy(policy string) {
 	db.Memory.MaxmemoryPolicy = policy
 	switch lfu := strings.HasSuffix(policy, "-lfu"); {
@@ -42,16 +44,16 @@ func (db *DB) SetPolicy(policy string) {
 	}
 }
 
-// ForgetFrequencies begins to count anew, because the process has ended.
+// ForgetFrequencies resets the LFU counters. Call it when the process exits.
 func (db *DB) ForgetFrequencies() {
 	if db.lfu != nil {
 		db.trackFrequency(lfuInit)
 	}
 }
 
-// trackFrequency begins to count, from a counter that all keys have.
-func (db *DB) trackFrequency(from uint8) {
-	db.lfu = &lfu{counter: slices.Repeat([]uint8{from}, db.Count), minute: make([]uint16, db.Count+sharedIntegers),
+// trackFrequency starts LFU tracking with every key's counter set to initial.
+func (db *DB) trackFrequency(initial uint8) {
+	db.lfu = &lfu{counter: slices.Repeat([]uint8{initial}, db.Count), minute: make([]uint16, db.Count+sharedIntegers),
 		factor: uint64(db.Memory.LFULogFactor), decay: uint16(db.Memory.LFUDecayTime),
 		draws: sim.NewStream(db.Seed, "node/lfu").Sub(db.id)}
 	db.lfu.counter = append(db.lfu.counter, make([]uint8, sharedIntegers)...)
@@ -60,7 +62,7 @@ func (db *DB) trackFrequency(from uint8) {
 	}
 }
 
-// object returns the number of the object that is a key's value.
+// object returns the index of key's value object.
 func (l *lfu) object(key wire.Key) wire.Key {
 	if l.integer == nil || l.integer[key] == 0 {
 		return key
@@ -68,10 +70,10 @@ func (l *lfu) object(key wire.Key) wire.Key {
 	return wire.Key(len(l.integer)) + l.integer[key] - 1
 }
 
-// minuteOf returns an instant in minutes (LFUGetTimeInMinutes).
+// minuteOf converts a time to the 16-bit LFU clock (LFUGetTimeInMinutes).
 func minuteOf(at sim.Time) uint16 { return uint16(at / sim.Time(time.Minute)) }
 
-// decayed returns a key's counter now (LFUDecrAndReturn).
+// decayed returns key's counter after applying decay (LFUDecrAndReturn).
 func (l *lfu) decayed(at sim.Time, key wire.Key) uint8 {
 	key = l.object(key)
 	if l.decay == 0 {
@@ -81,7 +83,7 @@ func (l *lfu) decayed(at sim.Time, key wire.Key) uint8 {
 	return uint8(max(0, int(l.counter[key])-int(periods)))
 }
 
-// touch counts an access (updateLFU, LFULogIncr).
+// touch records an access to key (updateLFU, LFULogIncr).
 func (l *lfu) touch(at sim.Time, key wire.Key, draw uint64) {
 	c := l.decayed(at, key)
 	if c < math.MaxUint8 {
@@ -94,10 +96,12 @@ func (l *lfu) touch(at sim.Time, key wire.Key, draw uint64) {
 	l.counter[o], l.minute[o] = c, minuteOf(at)
 }
 
-// TracksUse reports whether it matters to evictions which keys are used.
+// TracksUse reports whether the node tracks key accesses, and so whether [DB.Touch] has any
+// effect.
 func (db *DB) TracksUse() bool { return db.lfu != nil || db.used != nil }
 
-// Touch notes that a command uses a key. The time of its last use is a primary's: replicas share it.
+// Touch records an access to key. The draw argument selects the random number for the LFU
+// increment. Only primaries update the LRU clock, which all nodes share.
 func (db *DB) Touch(at sim.Time, key wire.Key, draw uint64, primary bool) {
 	if db.lfu != nil {
 		db.lfu.touch(at, key, draw)
@@ -107,10 +111,11 @@ func (db *DB) Touch(at sim.Time, key wire.Key, draw uint64, primary bool) {
 	}
 }
 
-// Hottest returns the largest LFU counter of the keys of the node's own slots; 0 if it keeps none.
-func (db *DB) Hottest(at sim.Time, view *slots.Table, owner slots.Owner) (most uint8) {
+// Hottest returns the highest LFU counter among the keys in the slots that view assigns to
+// owner, or 0 without an LFU policy.
+func (db *DB) Hottest(at sim.Time, view *slots.Table, owner slots.Owner) (highest uint8) {
 	if db.lfu != nil {
-		db.EachOwned(view, owner, func(key wire.Key) { most = max(most, db.lfu.decayed(at, key)) })
+		db.EachOwned(view, owner, func(key wire.Key) { highest = max(highest, db.lfu.decayed(at, key)) })
 	}
-	return most
+	return highest
 }

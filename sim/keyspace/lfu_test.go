@@ -9,8 +9,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// The counter after so many uses, from that of a new key: the exact expectation, computed by
-// the recursion of evict.c over all counters.
+// The expected counters are exact means, computed from the increment probabilities in
+// evict.c starting from a new key.
 func TestLFUCounter(t *testing.T) {
 	const keys = 400
 	for _, x := range []struct {
@@ -28,21 +28,21 @@ func TestLFUCounter(t *testing.T) {
 			sum += float64(l.counter[key])
 		}
 		if mean := sum / keys; math.Abs(mean-x.want) > 0.03*x.want+0.1 {
-			t.Errorf("%d hits make %.2f, want %v", x.hits, mean, x.want)
+			t.Errorf("after %d hits, mean counter = %.2f, want %v", x.hits, mean, x.want)
 		}
 	}
 }
 
-// A counter falls by one for each decay time without use, and the minutes wrap around.
+// An idle counter drops by one per decay period, and the 16-bit minute clock wraps around.
 func TestLFUDecay(t *testing.T) {
 	l := &lfu{counter: []uint8{100}, minute: []uint16{0}, factor: 10, decay: 2}
 	at := func(minutes int) sim.Time { return sim.Time(minutes) * sim.Time(time.Minute) }
 	for _, x := range []struct{ minutes, want int }{{0, 100}, {1, 100}, {2, 99}, {21, 90}, {500, 0}, {65_536, 100}} {
 		if got := l.decayed(at(x.minutes), 0); int(got) != x.want {
-			t.Errorf("after %d minutes it is %d, want %d", x.minutes, got, x.want)
+			t.Errorf("after %d minutes, counter = %d, want %d", x.minutes, got, x.want)
 		}
 	}
 	if l.decay = 0; l.decayed(at(500), 0) != 100 {
-		t.Error("it decays though it must not")
+		t.Error("counter decayed with lfu-decay-time 0")
 	}
 }

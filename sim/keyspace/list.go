@@ -10,22 +10,23 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Lists grow by LPUSH and shrink by LPOP. An empty list is not there.
+// Lists grow with LPUSH and shrink with LPOP. As in Redis, an empty list does not exist.
 
-// listTotals is what there is in all lists.
+// listTotals holds statistics for all lists in a run.
 type listTotals struct {
 	elements int64
-	longest  uint32    // the most that any list has had
-	first    ListSizes // when the run began
+	longest  uint32    // greatest length that any list has reached
+	initial  ListSizes // original sizes of the lists that have changed
 }
 
-// A ListSize is how many elements a list has, and how many bytes they have together.
+// A ListSize is the length of a list and the total size of its elements.
 type ListSize struct{ Elements, Bytes uint32 }
 
-// ListSizes are those of the lists that have changed in a run.
+// ListSizes holds the sizes of the lists that have changed during a run.
 type ListSizes map[wire.Key]ListSize
 
-// SetListSize notes the size of a list as the node itself has it: by its own command, or by the replication stream.
+// SetListSize records the size of a list as this node sees it, after a local command or a
+// replicated one.
 func (db *DB) SetListSize(key wire.Key, size ListSize) {
 	if db.ListSizes == nil {
 		db.ListSizes = ListSizes{}
@@ -33,12 +34,13 @@ func (db *DB) SetListSize(key wire.Key, size ListSize) {
 	db.ListSizes[key] = size
 }
 
-// RevertLists gives a promoted replica's lists the sizes that it knows: pushes and pops that it has missed are lost.
+// RevertLists resets the lists of a newly promoted replica to the sizes it last saw. Pushes
+// and pops that it had not received are lost.
 func (db *DB) RevertLists() {
-	for _, key := range slices.Sorted(maps.Keys(db.lists.first)) {
+	for _, key := range slices.Sorted(maps.Keys(db.lists.initial)) {
 		size, changed := db.ListSizes[key]
 		if !changed {
-			size = db.lists.first[key]
+			size = db.lists.initial[key]
 		}
 		if db.Has(db.SlotOf(key), key) {
 			db.resize(key, size.Elements, size.Bytes)
@@ -46,10 +48,11 @@ func (db *DB) RevertLists() {
 	}
 }
 
-// IsList reports whether a key's value is a list.
+// IsList reports whether key holds a list.
 func (k *Keys) IsList(key wire.Key) bool { return k.Elements != nil && k.typeOf(key) == List }
 
-// Push adds an element to a list, which begins with it if it is not there or has expired.
+// Push adds an element of the given size to the list at key, starting a new list if the key
+// is missing or expired. It does nothing if key is not a list.
 func (db *DB) Push(at sim.Time, slot slots.Slot, key wire.Key, bytes uint32) {
 	if !db.IsList(key) {
 		return
@@ -61,7 +64,8 @@ func (db *DB) Push(at sim.Time, slot slots.Slot, key wire.Key, bytes uint32) {
 	db.resize(key, db.Elements[key]+1, uint32(min(sum, math.MaxUint32)))
 }
 
-// PopsNothing reports whether a command takes an element from a list that is not there: replicas do not hear of it.
+// PopsNothing reports whether m is an LPOP on a missing list. Such a command is not
+// replicated.
 func (db *DB) PopsNothing(at sim.Time, m *wire.Message) bool {
 	if m.Command != wire.LPOP || !db.IsList(m.Key) {
 		return false
@@ -70,7 +74,8 @@ func (db *DB) PopsNothing(at sim.Time, m *wire.Message) bool {
 	return !found
 }
 
-// pop removes an element of mean size from a list. The list is deleted with the last one.
+// pop removes an element of average size from the list, and deletes the list if it becomes
+// empty.
 func (db *DB) pop(key wire.Key) Change {
 	elements, bytes := db.Elements[key], db.Values[key]
 	if elements <= 1 {
@@ -83,11 +88,11 @@ func (db *DB) pop(key wire.Key) Change {
 	return Unchanged
 }
 
-// resize sets how many elements a list has, and of how many bytes in all.
+// resize sets the length and total size of the list at key.
 func (db *DB) resize(key wire.Key, elements, bytes uint32) {
 	l := db.lists
-	if _, changed := l.first[key]; !changed {
-		l.first[key] = ListSize{db.Elements[key], db.Values[key]}
+	if _, changed := l.initial[key]; !changed {
+		l.initial[key] = ListSize{db.Elements[key], db.Values[key]}
 	}
 	l.elements += int64(elements) - int64(db.Elements[key])
 	l.longest = max(l.longest, elements)
@@ -99,9 +104,9 @@ func (db *DB) resize(key wire.Key, elements, bytes uint32) {
 	}
 }
 
-// countLists returns what there is in all lists when a run begins.
+// countLists computes the initial list statistics.
 func (k *Keys) countLists() *listTotals {
-	l := &listTotals{first: ListSizes{}}
+	l := &listTotals{initial: ListSizes{}}
 	for key, elements := range k.Elements {
 		if k.IsList(wire.Key(key)) {
 			l.elements += int64(elements)
@@ -111,10 +116,12 @@ func (k *Keys) countLists() *listTotals {
 	return l
 }
 
-// Lists returns how many elements all lists have, and how many the longest has had.
+// Lists returns the total number of elements in all lists and the greatest length that any
+// list has reached.
 func (k *Keys) Lists() (elements int64, longest uint32) { return k.lists.elements, k.lists.longest }
 
-// LongestList returns the longest list, if there is one.
+// LongestList returns the list that is currently longest and its length. The length is 0 if
+// there are no lists.
 func (k *Keys) LongestList() (longest wire.Key, elements uint32) {
 	for key, e := range k.Elements {
 		if e > elements && k.IsList(wire.Key(key)) {

@@ -10,21 +10,22 @@ import (
 	"hotslot/sim/wire"
 )
 
-// newList returns a node whose only key is a list.
+// newList returns a DB whose only key is a list.
 func newList(length int, element uint32) *DB {
-	k := &Keys{Overhead: inCluster, Dataset: Dataset{Count: 1, Values: []uint32{element * uint32(length)}, Elements: []uint32{uint32(length)},
+	k := &Keys{Overhead: clusterOverhead, Dataset: Dataset{Count: 1, Values: []uint32{element * uint32(length)}, Elements: []uint32{uint32(length)},
 		Types: []Type{List}}, Costs: new(Costs), Memory: Memory{Maxmemory: 1 << 20}}
 	k.Index = NewIndex([]slots.Slot{0}, k.Values, slots.Even(1))
 	db := New(k, 0, 0)
 	if length == 0 {
 		db.Delete(0)
 	} else {
-		db.hold(0, 0)
+		db.track(0, 0)
 	}
 	return &db
 }
 
-// Whatever is pushed, taken and deleted, a list has what a list has.
+// List length and memory accounting stay correct under any sequence of pushes, pops and
+// deletes.
 func TestLists(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const element = 100
@@ -34,7 +35,7 @@ func TestLists(t *testing.T) {
 		for i, c := range rapid.SliceOf(rapid.SampledFrom(commands)).Draw(t, "commands") {
 			at := sim.Time(i)
 			if nothing := db.PopsNothing(at, &wire.Message{Command: c}); nothing != (c == wire.LPOP && length == 0) {
-				t.Fatalf("%v of %d elements takes nothing: %v", c, length, nothing)
+				t.Fatalf("%v on %d elements: PopsNothing = %v", c, length, nothing)
 			} else if nothing || !c.Writes() {
 				continue
 			}
@@ -48,13 +49,13 @@ func TestLists(t *testing.T) {
 		}
 		bytes := int64(0)
 		if length > 0 {
-			bytes = inCluster.Key + inCluster.collectionBytes(List, int64(length), element*int64(length))
+			bytes = clusterOverhead.Key + clusterOverhead.collectionBytes(List, int64(length), element*int64(length))
 		}
 		total, _ := db.Lists()
 		if _, used := db.UsedMemory(); int(db.Elements[0]) != length || int(total) != length ||
 			db.Has(0, 0) != (length > 0) || used != bytes || db.MemoryError(true) != 0 {
 
-			t.Fatalf("there are %d elements of %d bytes, and the key is there: %v; want %d of %d", db.Elements[0], used,
+			t.Fatalf("got %d elements, %d bytes, exists %v; want %d elements, %d bytes", db.Elements[0], used,
 				db.Has(0, 0), length, bytes)
 		}
 	})

@@ -5,38 +5,40 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Loss is how a node lost a key that no client has deleted.
+// A Loss is the reason that a node lost its copy of a key that no client deleted.
 type Loss uint8
 
-// The losses, from those that lose no key if all is well to those that do if no other node has it.
+// Causes of loss. [GivenAway] is normally harmless; the later ones lose data unless another
+// node has a copy.
 const (
 	NotLost   Loss = iota
-	GivenAway      // MIGRATE deleted it after the target had confirmed it
-	Dropped        // its slot belongs to another node (delKeysInSlot)
-	Replaced       // the node took over a snapshot that lacks it
-	Erased         // the process was started again without its data
-	Down           // the node has it, and is not up
-	Losses         // how many there are
+	GivenAway      // MIGRATE deleted it after the target acknowledged it
+	Dropped        // its slot passed to another node (delKeysInSlot)
+	Replaced       // the node loaded a snapshot without it
+	Erased         // the process restarted without its data
+	Down           // the node that holds it is down
+	Losses         // number of causes
 )
 
 var lossNames = [Losses]string{"untouched", "given-away", "dropped", "replaced", "erased", "down"}
 
-// String returns a word.
+// String returns a short name for l.
 func (l Loss) String() string { return lossNames[l] }
 
-// Reason says why keys are gone that were lost so.
+// Reason returns a phrase for reports that explains why the keys were lost.
 func (l Loss) Reason() string {
 	return [Losses]string{
-		"nobody knows why",
-		"the new owner had a copy and has not lost it",
-		"a node dropped its copy, since the slot had become another's",
-		"the last node with a copy took over the data of another, which had none",
-		"the last node with a copy was started again without its data",
+		"the cause is unknown",
+		"no loss was recorded after the migration to the new owner",
+		"a node deleted its copy after losing ownership of the slot",
+		"the last node with a copy did a full resync from a node without one",
+		"the last node with a copy restarted without its data",
 		"the only node with a copy is down",
 	}[l]
 }
 
-// Loss returns how a copy of a key was lost last. That it was given away counts only if nothing else happened to it.
+// Loss returns the most recent cause of loss for key. [GivenAway] is returned only if no
+// other cause was recorded.
 func (x *Index) Loss(key wire.Key) Loss {
 	if x.losses == nil {
 		return NotLost
@@ -44,7 +46,7 @@ func (x *Index) Loss(key wire.Key) Loss {
 	return x.losses[key]
 }
 
-// Lose notes how a copy of a key was lost.
+// Lose records that a copy of key was lost for reason l.
 func (x *Index) Lose(key wire.Key, l Loss) {
 	if x.losses == nil {
 		x.losses = make([]Loss, len(x.slot))
@@ -54,7 +56,8 @@ func (x *Index) Lose(key wire.Key, l Loss) {
 	}
 }
 
-// Replace gives the node the keys of a snapshot instead of its own, and notes which ones it has lost by that.
+// Replace replaces the node's keys with the given set, and records l as the cause for every
+// key that is lost as a result.
 func (db *DB) Replace(keys KeySet, l Loss) {
 	had, x := db.keys, db.Index
 	db.keys = keys
@@ -63,7 +66,7 @@ func (db *DB) Replace(keys KeySet, l Loss) {
 		return
 	}
 	for slot := range slots.Slot(slots.Count) {
-		if had.splitKeys(slot) == nil && keys.splitKeys(slot) == nil && had.of == keys.of || had.count(x, slot) == 0 {
+		if had.splitKeys(slot) == nil && keys.splitKeys(slot) == nil && had.primary == keys.primary || had.count(x, slot) == 0 {
 			continue
 		}
 		for rank, key := range x.In(slot) {
@@ -74,7 +77,7 @@ func (db *DB) Replace(keys KeySet, l Loss) {
 	}
 }
 
-// Erase starts the process again without its data.
+// Erase removes all keys, as when the process restarts without its data.
 func (db *DB) Erase() {
 	db.Replace(newKeySet(db.Index, slots.None), Erased)
 	db.RebuildMemory()

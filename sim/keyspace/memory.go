@@ -9,7 +9,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Memory is how much a process may use and what it evicts, by the names of redis.conf.
+// Memory holds the memory limit and eviction settings, named as in redis.conf.
 type Memory struct {
 	Maxmemory        int64  `toml:"maxmemory" unit:"bytes" range:"0 or 1KiB to 1024TiB" also:"memory" about:"bytes that keys and output buffers may take; 0: no limit (maxmemory)"`
 	MaxmemoryPolicy  string `toml:"maxmemory_policy" default:"noeviction" list:"policies" about:"which keys are evicted when memory is full; noeviction: writes fail (maxmemory-policy)"`
@@ -21,16 +21,16 @@ type Memory struct {
 	LFUDecayTime     int    `toml:"lfu_decay_time" default:"1" range:"0 to 65535" about:"minutes after which these counters decrease by one; 0: never (lfu-decay-time)"`
 }
 
-// Policies returns the policies that a node may have when its memory is full.
+// Policies returns the valid values of maxmemory-policy.
 func Policies() []string {
 	return []string{"noeviction", "allkeys-lru", "volatile-lru", "allkeys-random", "volatile-random", "volatile-ttl",
 		"allkeys-lfu", "volatile-lfu"}
 }
 
-// timeLimit returns for how long evictions may keep a command waiting (evictionTimeLimitUs).
+// timeLimit returns how long evictions may delay a command (evictionTimeLimitUs).
 func (m *Memory) timeLimit() time.Duration {
-	const linear, whole = 10, 100
-	if m.EvictionTenacity >= whole {
+	const linear, unlimited = 10, 100
+	if m.EvictionTenacity >= unlimited {
 		return time.Duration(sim.Never)
 	}
 	limit := 50 * time.Microsecond * time.Duration(min(m.EvictionTenacity, linear))
@@ -40,41 +40,42 @@ func (m *Memory) timeLimit() time.Duration {
 	return limit
 }
 
-// usedMemory is what a primary's keys take, and the keys so that they can be drawn at random. Replicas evict nothing
-// and share it, until one is promoted.
+// usedMemory tracks the memory used by a primary's keys and supports random sampling for
+// eviction. Replicas do not evict, so they share their primary's usedMemory until they are
+// promoted.
 type usedMemory struct {
 	all      RandomSet
-	volatile RandomSet          // those that have a TTL
-	bytes    int64              // of all
-	lists    map[wire.Key]int64 // of those among them that are lists
-	inSlot   []int32            // keys by slot; nil as long as no slot has taken memory
-	slots    int64              // bytes of the slots that have keys
+	volatile RandomSet          // keys with a TTL
+	bytes    int64              // total size of all keys
+	lists    map[wire.Key]int64 // size at which each list is currently counted
+	inSlot   []int32            // number of keys in each slot; allocated on first use
+	slots    int64              // total overhead of nonempty slots, in bytes
 	pool     [poolSize]candidate
-	samples  []candidate // scratch
-	evicting bool        // the last evictions ran into their time limit
-	drawn    uint64
+	samples  []candidate // scratch space
+	evicting bool        // the last eviction pass hit its time limit
+	draws    uint64
 }
 
-// newUsedMemory returns that of a node without keys. If slots do not move, no two primaries have a key, so that they
-// can share the tables.
+// newUsedMemory returns an empty usedMemory. If slots never move, primaries have disjoint
+// keys and can share the position tables.
 func (k *Keys) newUsedMemory() *usedMemory {
 	if k.lastUsed == nil {
 		k.lastUsed = make([]uint32, k.Count)
 	}
-	places := k.places
-	for i := range places {
-		if places[i] == nil {
-			places[i] = make([]uint32, k.Count)
+	positions := k.positions
+	for i := range positions {
+		if positions[i] == nil {
+			positions[i] = make([]uint32, k.Count)
 		}
 	}
 	if !k.SlotsMove {
-		k.places = places
+		k.positions = positions
 	}
-	return &usedMemory{all: RandomSet{place: places[0]}, volatile: RandomSet{place: places[1]}}
+	return &usedMemory{all: RandomSet{position: positions[0]}, volatile: RandomSet{position: positions[1]}}
 }
 
-// RebuildMemory counts the node's keys anew, because it has lost its data or does not share a primary's memory any
-// more.
+// RebuildMemory recomputes the node's memory use from its keys. Call it when the node loses
+// its data or stops sharing its primary's accounting.
 func (db *DB) RebuildMemory() {
 	if db.used == nil {
 		return
@@ -82,21 +83,23 @@ func (db *DB) RebuildMemory() {
 	u := &usedMemory{all: NewRandomSet(db.Count), volatile: NewRandomSet(db.Count)}
 	for i := range db.Count {
 		key := wire.Key(i)
-		deleted := db.Expires != nil && db.Expires.At[key] == 0 // an expired one takes memory until then
+		deleted := db.Expires != nil && db.Expires.At[key] == 0 // an expired key uses memory until it is deleted
 		if !deleted && (db.Index == nil || db.Has(db.SlotOf(key), key)) {
-			db.keep(u, key)
+			db.account(u, key)
 		}
 	}
 	db.used = u
 	db.resizeTable(0)
 }
 
-// ShareMemory makes the node count its keys with those of its primary.
+// ShareMemory makes a replica share the memory accounting of its primary.
 func (db *DB) ShareMemory(primary *DB) { db.used = primary.used }
 
-// Fill gives primaries the keys of their slots that are there when a run begins. One that has no room for all gets as
-// many as fit, at random. A value larger than all memory is there until the next command has it evicted, as when
-// maxmemory has been lowered. The nodes stand at their numbers, replicas among them.
+// Fill loads the initial keys into the primaries, which must have maxmemory set. A primary
+// that cannot hold all of its keys gets a random subset that fits. A value larger than
+// maxmemory is loaded anyway and stays until a command triggers its eviction, as if
+// maxmemory had just been lowered. The nodes slice is indexed by node ID and includes
+// replicas.
 func Fill(nodes []*DB, view *slots.Table) {
 	k := nodes[0].Keys
 	each := func(f func(id slots.Owner, db *DB, key wire.Key)) {
@@ -112,24 +115,24 @@ func Fill(nodes []*DB, view *slots.Table) {
 	const ranks = 1 << 12
 	draws := sim.NewStream(k.Seed, "node/held")
 	rank := func(key wire.Key) int { return sim.Below(draws.At(uint64(key)), ranks) }
-	wanted := make([][ranks]int64, len(nodes))        // bytes of the keys of each rank
-	first := slices.Repeat([]int{ranks}, slots.Count) // by slot: the rank of the key that brings its memory
+	rankBytes := make([][ranks]int64, len(nodes))     // bytes of keys in each random rank
+	first := slices.Repeat([]int{ranks}, slots.Count) // lowest rank in each slot, which pays the slot overhead
 	each(func(id slots.Owner, db *DB, key wire.Key) {
 		if size := k.SizeOf(key); size <= db.Memory.Maxmemory {
 			r, slot := rank(key), k.SlotOf(key)
-			wanted[id][r] += size + k.ttlBytes(key)
+			rankBytes[id][r] += size + k.ttlBytes(key)
 			first[slot] = min(first[slot], r)
 		}
 	})
 	for slot, r := range first {
 		if r < ranks {
-			wanted[view[slot]][r] += k.Slot
+			rankBytes[view[slot]][r] += k.Slot
 		}
 	}
-	whole := make([]int, len(nodes)) // ranks of which all fit
+	fullRanks := make([]int, len(nodes)) // number of ranks that fit completely
 	for i, db := range nodes {
-		for sum := int64(0); whole[i] < ranks; whole[i]++ {
-			if sum += wanted[i][whole[i]]; sum > db.Memory.Maxmemory {
+		for sum := int64(0); fullRanks[i] < ranks; fullRanks[i]++ {
+			if sum += rankBytes[i][fullRanks[i]]; sum > db.Memory.Maxmemory {
 				break
 			}
 		}
@@ -142,19 +145,19 @@ func Fill(nodes []*DB, view *slots.Table) {
 			if db.used.inSlot == nil || db.used.inSlot[k.SlotOf(key)] == 0 {
 				used += k.Slot
 			}
-			fits, alone := used+size <= db.Memory.Maxmemory, size > db.Memory.Maxmemory
-			if !last && r < whole[id] && !alone || last && (alone || r >= whole[id] && fits) {
-				db.hold(0, key)
+			fits, oversized := used+size <= db.Memory.Maxmemory, size > db.Memory.Maxmemory
+			if !last && r < fullRanks[id] && !oversized || last && (oversized || r >= fullRanks[id] && fits) {
+				db.track(0, key)
 			}
 		})
 	}
 	for _, db := range nodes {
 		db.ResetTable()
 	}
-	copies := make([][]*DB, len(nodes)) // of a primary's keys: its own and those of its replicas
+	copies := make([][]*DB, len(nodes)) // each primary and its replicas
 	for _, db := range nodes {
-		if of := db.keys.of; of != slots.None {
-			copies[of] = append(copies[of], db)
+		if primary := db.keys.primary; primary != slots.None {
+			copies[primary] = append(copies[primary], db)
 		}
 	}
 	each(func(id slots.Owner, db *DB, key wire.Key) {
@@ -167,7 +170,7 @@ func Fill(nodes []*DB, view *slots.Table) {
 	})
 }
 
-// SizeOf returns what a key and its value take.
+// SizeOf returns the memory used by key and its value, in bytes.
 func (k *Keys) SizeOf(key wire.Key) int64 {
 	if k.Elements != nil && k.Elements[key] > 0 {
 		return k.keyBytes(key) + k.collectionBytes(k.typeOf(key), int64(k.Elements[key]), int64(k.Values[key]))
@@ -175,7 +178,7 @@ func (k *Keys) SizeOf(key wire.Key) int64 {
 	return k.keyBytes(key) + stringBytes(int64(k.Values[key]))
 }
 
-// ttlBytes returns what it takes that a key expires, if it does when the run begins.
+// ttlBytes returns the memory used by key's initial TTL, or 0 if it has none.
 func (k *Keys) ttlBytes(key wire.Key) int64 {
 	if k.ExpireAt == nil || k.ExpireAt[key] == sim.Never {
 		return 0
@@ -183,17 +186,19 @@ func (k *Keys) ttlBytes(key wire.Key) int64 {
 	return k.TTL
 }
 
-// countedSize returns what a key takes as it was counted: a list may have grown elsewhere since.
+// countedSize returns the size at which key is counted on this node. For a list it can
+// differ from SizeOf, because another node may have resized the list since.
 func (db *DB) countedSize(key wire.Key) int64 {
-	if bytes, is := db.used.lists[key]; is {
+	if bytes, ok := db.used.lists[key]; ok {
 		return bytes
 	}
 	return db.SizeOf(key)
 }
 
-// hold counts a key that is used now, unless it is counted already.
-func (db *DB) hold(at sim.Time, key wire.Key) {
-	if db.used != nil && db.keep(db.used, key) {
+// track adds key to the memory accounting. If the key is new, it also initializes its LRU
+// and LFU state.
+func (db *DB) track(at sim.Time, key wire.Key) {
+	if db.used != nil && db.account(db.used, key) {
 		db.lastUsed[key] = secondOf(at)
 		db.resizeTable(1)
 		if db.lfu != nil {
@@ -202,8 +207,8 @@ func (db *DB) hold(at sim.Time, key wire.Key) {
 	}
 }
 
-// keep counts a key, and reports whether it was not there.
-func (db *DB) keep(u *usedMemory, key wire.Key) (added bool) {
+// account adds key to u, updates its TTL status, and reports whether it is new.
+func (db *DB) account(u *usedMemory, key wire.Key) (added bool) {
 	if added = u.all.Add(key); added {
 		bytes := db.SizeOf(key)
 		u.bytes += bytes
@@ -223,8 +228,8 @@ func (db *DB) keep(u *usedMemory, key wire.Key) (added bool) {
 	return added
 }
 
-// release counts a key no more.
-func (db *DB) release(key wire.Key) {
+// untrack removes key from the memory accounting.
+func (db *DB) untrack(key wire.Key) {
 	if u := db.used; u != nil && u.all.Remove(key) {
 		u.volatile.Remove(key)
 		u.bytes -= db.countedSize(key)
@@ -233,8 +238,9 @@ func (db *DB) release(key wire.Key) {
 	}
 }
 
-// countInSlot notes that a slot has got a key, or lost one (-1). Its table comes with the first key and goes with the
-// last (KVSTORE_ALLOCATE_DICTS_ON_DEMAND, KVSTORE_FREE_EMPTY_DICTS).
+// countInSlot adds change, which is 1 or -1, to the key count of key's slot. A slot's hash
+// table is allocated with its first key and freed with its last
+// (KVSTORE_ALLOCATE_DICTS_ON_DEMAND, KVSTORE_FREE_EMPTY_DICTS).
 func (db *DB) countInSlot(u *usedMemory, key wire.Key, change int32) {
 	if db.Slot == 0 {
 		return
@@ -249,25 +255,26 @@ func (db *DB) countInSlot(u *usedMemory, key wire.Key, change int32) {
 	*keys += change
 }
 
-// secondOf returns an instant as the clock of the LRU policies has it (LRU_CLOCK_RESOLUTION).
+// secondOf converts a time to the LRU clock, which counts seconds (LRU_CLOCK_RESOLUTION).
 func secondOf(at sim.Time) uint32 { return uint32(at / sim.Time(time.Second)) }
 
-// otherBytes returns what the hash tables take: that of the keys beyond a bucket for each, those of the slots, and that
-// of the TTLs.
-func (db *DB) otherBytes() int64 {
+// overheadBytes returns the memory not included in the keys' sizes: spare buckets in the
+// main hash table, the per-slot tables, and the TTL table.
+func (db *DB) overheadBytes() int64 {
 	return db.TableBytes() + db.used.slots + int64(db.used.volatile.Len())*db.TTL
 }
 
-// UsedMemory returns how many keys the node has, or its primary, and what they take; 0 if memory has no limit.
+// UsedMemory returns the number of keys and the bytes they use. A replica reports its
+// primary's keys. Both results are 0 if maxmemory is not set.
 func (db *DB) UsedMemory() (keys int, bytes int64) {
 	if db.used == nil {
 		return 0, 0
 	}
-	return db.used.all.Len(), db.used.bytes + db.otherBytes()
+	return db.used.all.Len(), db.used.bytes + db.overheadBytes()
 }
 
-// MemoryError returns by how many bytes UsedMemory is wrong about the keys that are there. It is always 0, or the
-// simulator has a fault.
+// MemoryError returns the difference in bytes between the running memory total and a full
+// recount. A nonzero result indicates a bug in the simulator.
 func (db *DB) MemoryError(primary bool) int64 {
 	if db.used == nil {
 		return 0
@@ -275,11 +282,11 @@ func (db *DB) MemoryError(primary bool) int64 {
 	bytes := db.used.bytes
 	for i := range db.Count {
 		key := wire.Key(i)
-		there := db.used.all.Has(key)
+		exists := db.used.all.Has(key)
 		if primary && db.Index != nil && (db.Expires == nil || db.Expires.At[key] > 0) {
-			there = db.Has(db.SlotOf(key), key)
+			exists = db.Has(db.SlotOf(key), key)
 		}
-		if there {
+		if exists {
 			bytes -= db.countedSize(key)
 		}
 	}

@@ -5,44 +5,45 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A RandomSet is a set of keys from which one can be drawn at random.
+// A RandomSet is a set of keys that supports uniform random selection in constant time.
 type RandomSet struct {
-	keys  []wire.Key
-	place []uint32 // by key: its place in keys, if it is there; sets may share it if no key is in two of them
+	keys     []wire.Key
+	position []uint32 // index of each member in keys; disjoint sets may share this slice
 }
 
-// NewRandomSet returns an empty set for so many keys, numbered from 0.
-func NewRandomSet(count int) RandomSet { return RandomSet{place: make([]uint32, count)} }
+// NewRandomSet returns an empty set that can hold keys 0 to count-1.
+func NewRandomSet(count int) RandomSet { return RandomSet{position: make([]uint32, count)} }
 
-// Len returns how many keys there are.
+// Len returns the number of keys in the set.
 func (s *RandomSet) Len() int { return len(s.keys) }
 
-// Has reports whether a key is there.
+// Has reports whether the set contains key.
 func (s *RandomSet) Has(key wire.Key) bool {
-	place := s.place[key]
-	return int(place) < len(s.keys) && s.keys[place] == key
+	pos := s.position[key]
+	return int(pos) < len(s.keys) && s.keys[pos] == key
 }
 
-// Add adds a key, and reports whether it was not there.
+// Add adds key and reports whether it is new.
 func (s *RandomSet) Add(key wire.Key) bool {
 	if s.Has(key) {
 		return false
 	}
-	s.place[key] = uint32(len(s.keys))
+	s.position[key] = uint32(len(s.keys))
 	s.keys = append(s.keys, key)
 	return true
 }
 
-// Remove removes a key, and reports whether it was there.
+// Remove removes key and reports whether it was present.
 func (s *RandomSet) Remove(key wire.Key) bool {
 	if !s.Has(key) {
 		return false
 	}
-	place, last := s.place[key], s.keys[len(s.keys)-1]
-	s.keys[place], s.place[last] = last, place
+	pos, last := s.position[key], s.keys[len(s.keys)-1]
+	s.keys[pos], s.position[last] = last, pos
 	s.keys = s.keys[:len(s.keys)-1]
 	return true
 }
 
-// Draw returns the key that a draw chooses of a set that is not empty.
+// Draw returns the member selected by the uniform random number draw. The set must not be
+// empty.
 func (s *RandomSet) Draw(draw uint64) wire.Key { return s.keys[sim.Below(draw, len(s.keys))] }

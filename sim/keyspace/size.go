@@ -6,52 +6,53 @@ import (
 	"hotslot/sim/wire"
 )
 
-// What keys and values take of a process's memory is that of redis-server 7.0.15 (used_memory) with
-// the allocator that it comes with, jemalloc (testdata/redis-7.0.15/memory.csv).
+// The sizes in this file match used_memory in redis-server 7.0.15 with its bundled jemalloc
+// (testdata/redis-7.0.15/memory.csv).
 
-// Overhead is what a version takes beside the text of keys' values, in bytes.
+// Overhead holds a server version's memory overheads, in bytes.
 type Overhead struct {
-	Key    int64        // a key with a name of 15 to 30 bytes, with its place in the hash table
-	TTL    int64        // when a key expires
-	Slot   int64        // a slot that has keys
-	Tabled [types]int64 // an element of a collection that is not packed
+	Key    int64           // per key with a 15- to 30-byte name, including its hash table entry
+	TTL    int64           // per key with a TTL
+	Slot   int64           // per nonempty slot
+	Tabled [numTypes]int64 // per element of a collection that is not listpack-encoded
 }
 
-// keyBytes returns what a key takes without its value.
+// keyBytes returns the memory used by key, excluding its value.
 func (k *Keys) keyBytes(key wire.Key) int64 {
 	const terminator, typical = 1, 32
 	length := int64(k.nameLength(key)) + terminator
 	switch {
 	case length <= 1<<5:
-		length++ // its header, by its length
+		length++ // the SDS header size depends on the length
 	case length <= 1<<8:
 		length += 3
 	default:
 		length += 5
 	}
-	return k.Key + allocated(length) - typical
+	return k.Key + allocSize(length) - typical
 }
 
-// object is the size of the object that a key's value is (robj). It has a string of up to so many bytes within itself
-// (OBJ_ENCODING_EMBSTR_SIZE_LIMIT).
-const object, embedded = 16, 44
+// objectBytes is the size of a value's object header (robj). Strings of up to embstrLimit
+// bytes are embedded in the same allocation (OBJ_ENCODING_EMBSTR_SIZE_LIMIT).
+const objectBytes, embstrLimit = 16, 44
 
-// stringBytes returns what a string of some length takes: the object and the text behind its header.
+// stringBytes returns the memory used by a string value of the given length, including its
+// object and SDS headers.
 func stringBytes(length int64) int64 {
 	switch {
-	case length <= embedded:
-		return allocated(object + 4 + length)
+	case length <= embstrLimit:
+		return allocSize(objectBytes + 4 + length)
 	case length < 1<<8:
-		return object + allocated(4+length)
+		return objectBytes + allocSize(4+length)
 	case length < 1<<16:
-		return object + allocated(6+length)
+		return objectBytes + allocSize(6+length)
 	}
-	return object + allocated(10+length)
+	return objectBytes + allocSize(10+length)
 }
 
-// allocated returns what jemalloc allocates for so many bytes: up to 128 a multiple of 16,
-// then one of four sizes between two powers of two.
-func allocated(size int64) int64 {
+// allocSize rounds size up to a jemalloc size class: a multiple of 16 up to 128 bytes, and
+// four classes per power of two above that.
+func allocSize(size int64) int64 {
 	step := int64(16)
 	if size > 128 {
 		step = 1 << (bits.Len64(uint64(size-1)) - 3)
@@ -59,18 +60,20 @@ func allocated(size int64) int64 {
 	return (size + step - 1) / step * step
 }
 
-// An elementOverhead is what each element of a collection takes beside its own bytes if it is packed: as long as there
-// are few and none is long (hash-max-listpack-entries and its like, -value). Else see Overhead.
-type elementOverhead struct{ few, packed int64 }
+// A listpackEncoding gives the element limit for the listpack encoding
+// (hash-max-listpack-entries and similar settings) and its per-element overhead in bytes.
+// Larger collections use the overheads in [Overhead].
+type listpackEncoding struct{ maxEntries, entryOverhead int64 }
 
-var elementOverheads = [types]elementOverhead{Hash: {512, 8}, List: {0, 3}, ZSet: {128, 8}}
+var listpackEncodings = [numTypes]listpackEncoding{Hash: {512, 8}, List: {0, 3}, ZSet: {128, 8}}
 
-// collectionBytes returns what so many elements take that have so many bytes in all.
+// collectionBytes returns the memory used by a collection with the given element count and
+// total element size.
 func (h *Overhead) collectionBytes(kind Type, elements, bytes int64) int64 {
-	const short = 64
-	o := &elementOverheads[kind]
-	if elements <= o.few && bytes <= short*elements {
-		return bytes + elements*o.packed
+	const maxValue = 64
+	o := &listpackEncodings[kind]
+	if elements <= o.maxEntries && bytes <= maxValue*elements {
+		return bytes + elements*o.entryOverhead
 	}
 	return bytes + elements*h.Tabled[kind]
 }

@@ -5,10 +5,11 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Snapshot returns the node's keys as a child has them that is forked now.
+// Snapshot returns a copy of the node's current keys, as a forked child would see them.
 func (db *DB) Snapshot() KeySet { return db.keys.Clone() }
 
-// SnapshotBytes returns how large a snapshot of the node's keys would be; 0 if the slots of keys are not known.
+// SnapshotBytes returns the size of a snapshot of the node's keys, or 0 if the DB has no
+// [Index].
 func (db *DB) SnapshotBytes() (bytes int64) {
 	for slot := slots.Slot(0); db.Index != nil && slot < slots.Count; slot++ {
 		bytes += db.snapshotBytesOf(slot)
@@ -28,7 +29,8 @@ func (db *DB) snapshotBytesOf(slot slots.Slot) (bytes int64) {
 	return bytes
 }
 
-// EachKeyIn calls f with the keys that the node has of a slot. f may delete the key that it gets.
+// EachKeyIn calls f for each key that the node holds in slot. It is safe for f to delete
+// the key it is given.
 func (db *DB) EachKeyIn(slot slots.Slot, f func(wire.Key)) {
 	for rank, key := range db.Index.In(slot) {
 		if db.HasNth(slot, rank) {
@@ -37,7 +39,7 @@ func (db *DB) EachKeyIn(slot slots.Slot, f func(wire.Key)) {
 	}
 }
 
-// SnapshotBytesOf returns what a key takes in a snapshot.
+// SnapshotBytesOf returns the size of key and its value in a snapshot.
 func (db *DB) SnapshotBytesOf(key wire.Key) int64 {
 	return int64(db.Index.value[key]) + db.NameBytes(key)
 }

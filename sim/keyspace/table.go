@@ -7,59 +7,63 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A hashTable is the main dictionary of a node that has one for all its keys (dict.c, until Redis 7.2). It doubles with
-// the first key that has no bucket of its own. Then there are two tables, until all buckets have been moved: one by
-// each command on a key, and some by serverCron (dictExpand, _dictRehashStep, incrementallyRehash).
-// Writes on the replication stream move none here, so a replica takes longer than in Redis.
-// If memory has a limit it shrinks, too.
+// A hashTable models the size of a node's main dictionary in versions that keep all keys in
+// one table (dict.c, up to Redis 7.2). The table doubles when the keys outnumber the
+// buckets. The old and new tables then coexist until the rehash completes: each key command
+// moves one bucket, and serverCron moves a batch (dictExpand, _dictRehashStep,
+// incrementallyRehash).
+//
+// Replicated writes do not advance the rehash in this model, so replicas take longer than
+// in Redis. Shrinking is modeled only when maxmemory is set.
 type hashTable struct {
-	buckets int // 0 until the keys are counted
-	keys    int // if memory has no limit; else usedMemory counts them
-	old     int // buckets of the old table that have not been moved
-	before  int // buckets of the old table
+	buckets    int // 0 until the keys are first counted
+	keys       int // key count; used only without maxmemory
+	pending    int // rehash steps remaining
+	oldBuckets int // size of the old table
 }
 
-// grow makes room for so many keys.
+// grow starts a rehash into a larger table if keys exceeds the number of buckets.
 func (t *hashTable) grow(keys int) {
 	if keys > t.buckets {
 		t.buckets = 1 << bits.Len(uint(max(keys, 4)-1))
-		t.old, t.before = t.buckets/2, t.buckets/2
+		t.pending, t.oldBuckets = t.buckets/2, t.buckets/2
 	}
 }
 
-// shrink begins to move the keys into a table that just fits them, if they fill less than a tenth (htNeedsResize,
-// dictResize). A step passes ten empty buckets.
+// shrink starts a rehash into the smallest table that fits if the table is less than 10%
+// full (htNeedsResize, dictResize). Each rehash step skips ten empty buckets.
 func (t *hashTable) shrink(keys int) {
 	const fill, smallest = 10, 4
-	if t.old == 0 && t.buckets > smallest && keys*fill < t.buckets {
-		t.old, t.before = 1+t.buckets/fill, t.buckets
+	if t.pending == 0 && t.buckets > smallest && keys*fill < t.buckets {
+		t.pending, t.oldBuckets = 1+t.buckets/fill, t.buckets
 		t.buckets = 1 << bits.Len(uint(max(keys, smallest)-1))
 	}
 }
 
-// settle makes the table what it is after so many keys have come at a thousand a second, as serverCron has moved 64
-// buckets for each of them.
-func (t *hashTable) settle(keys int) {
+// preload sets the table to the state it would have after inserting the given number of
+// keys at 1,000 per second, a rate at which serverCron moves 64 buckets per inserted key.
+func (t *hashTable) preload(keys int) {
 	const moved = 64
 	t.buckets = 0
 	t.grow(keys)
-	t.old = max(0, t.old-moved*(keys-t.old))
+	t.pending = max(0, t.pending-moved*(keys-t.pending))
 }
 
-// smallTable is how many buckets a table has at most whose growth is part of the measured costs of commands. Smaller
-// tables matter only if memory has a limit.
+// smallTable is the largest table, in buckets, whose growth is already included in the
+// measured command costs. Tables up to this size are modeled only when maxmemory is set.
 const smallTable = 1 << 18
 
-// ResetTable sizes the table for keys that have replaced all others. Without a limit they are counted at the first
-// change.
+// ResetTable resizes the hash table after all keys have been replaced. Without maxmemory,
+// counting the keys is deferred until the next change.
 func (db *DB) ResetTable() {
 	db.table = hashTable{}
 	if db.OneTable && db.used != nil {
-		db.table.settle(db.used.all.Len())
+		db.table.preload(db.used.all.Len())
 	}
 }
 
-// resizeTable notes that the node has got a key, or lost one (-1). A sample's table does not grow.
+// resizeTable updates the table after a key is added (change is 1) or removed (-1). Without
+// maxmemory, growth is not modeled for a sampled dataset.
 func (db *DB) resizeTable(change int) {
 	t := &db.table
 	switch {
@@ -73,46 +77,48 @@ func (db *DB) resizeTable(change int) {
 				t.keys += db.KeysIn(slot)
 			}
 			t.grow(max(t.keys, smallTable))
-			t.old = 0
+			t.pending = 0
 		}
 		t.keys += change
 		t.grow(t.keys)
 	}
 }
 
-// bucketBytes is a pointer.
+// bucketBytes is the size of a bucket, which is one pointer.
 const bucketBytes = 8
 
-// TableBytes returns what the hash table takes beyond a bucket for each key.
+// TableBytes returns the memory used by the main hash table beyond one bucket per key. It
+// is 0 unless maxmemory is set and the node uses a single table.
 func (db *DB) TableBytes() int64 {
 	if db.used == nil || !db.OneTable {
 		return 0
 	}
 	t := &db.table
-	buckets := max(0, t.buckets-db.used.all.Len()) // a replica may not have got the last keys yet
-	if t.old > 0 {
-		buckets += t.before
+	buckets := max(0, t.buckets-db.used.all.Len()) // a replica's table may lag behind the shared key count
+	if t.pending > 0 {
+		buckets += t.oldBuckets
 	}
 	return int64(buckets) * bucketBytes
 }
 
-// RehashStep moves a bucket, if the table has grown, and returns what that costs a command.
+// RehashStep moves one bucket if a rehash is in progress, and returns the CPU time to add
+// to the current command.
 func (db *DB) RehashStep() time.Duration {
-	if db.table.old == 0 {
+	if db.table.pending == 0 {
 		return 0
 	}
-	db.table.old--
+	db.table.pending--
 	return db.Costs.Rehash
 }
 
-// Rehash moves buckets for a millisecond, if the table has grown or shrinks, and returns how long that took
-// (databasesCron).
+// Rehash advances a rehash for up to a millisecond and returns the CPU time used. It first
+// starts shrinking the table if necessary (databasesCron).
 func (db *DB) Rehash() time.Duration {
-	const bucketsInTime = 7000
+	const bucketsPerMillisecond = 7000
 	if db.used != nil {
 		db.table.shrink(db.used.all.Len())
 	}
-	moved := min(db.table.old, bucketsInTime)
-	db.table.old -= moved
-	return time.Millisecond * time.Duration(moved) / bucketsInTime
+	moved := min(db.table.pending, bucketsPerMillisecond)
+	db.table.pending -= moved
+	return time.Millisecond * time.Duration(moved) / bucketsPerMillisecond
 }

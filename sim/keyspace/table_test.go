@@ -9,31 +9,32 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A table doubles with the key that is one too many, whether a migration or the replication stream brings it. Each node
-// moves its own buckets, and is slow only until then.
-func TestTableGrowsWithoutALimit(t *testing.T) {
-	k, first, second, replica := even(2 * smallTable)
+// A table doubles as soon as the keys outnumber its buckets, whether the key arrives by
+// migration or by replication. Each node rehashes independently and pays the cost only
+// until it finishes.
+func TestTableGrowsWithoutMaxmemory(t *testing.T) {
+	k, first, second, replica := newTwoShards(2 * smallTable)
 	k.OneTable, k.Costs.Rehash = true, time.Microsecond
 	first.Write(0, wire.DEL, 0, 0)
-	if first.Restore(0, 1); first.table.old != 0 {
-		t.Fatal("the table has doubled though each key has a bucket")
+	if first.Restore(0, 1); first.table.pending != 0 {
+		t.Fatal("table grew before the keys outnumbered the buckets")
 	}
 	first.Restore(0, 3)
 	second.GiveAway(3, true)
-	if first.table.old == 0 || first.RehashStep() == 0 || second.table.old != 0 || replica.table.old != 0 {
-		t.Fatal("the target does not rehash, or another node does")
+	if first.table.pending == 0 || first.RehashStep() == 0 || second.table.pending != 0 || replica.table.pending != 0 {
+		t.Fatal("want the target, and only the target, to be rehashing")
 	}
 	replica.Put(3, true)
 	for first.Rehash() > 0 {
 	}
-	if first.table.old != 0 || first.RehashStep() != 0 || replica.RehashStep() == 0 {
-		t.Error("the target still rehashes, or has moved the buckets of its replica")
+	if first.table.pending != 0 || first.RehashStep() != 0 || replica.RehashStep() == 0 {
+		t.Error("want the target's rehash finished and the replica's still in progress")
 	}
 }
 
-// A replica shares the account of memory with its primary, but does none of its work.
+// A replica shares its primary's memory accounting but has its own hash table.
 func TestReplicaRehashesItsOwnTable(t *testing.T) {
-	k, _, _, _ := even(16)
+	k, _, _, _ := newTwoShards(16)
 	k.OneTable, k.Memory.Maxmemory, k.Costs.Rehash = true, 1<<20, time.Microsecond
 	first, second, replica := New(k, 0, 0), New(k, 1, 1), New(k, 2, 0)
 	replica.ShareMemory(&first)
@@ -41,14 +42,15 @@ func TestReplicaRehashesItsOwnTable(t *testing.T) {
 	first.Restore(0, 1)
 	replica.Put(1, true)
 	if replica.Rehash() == 0 || first.Rehash() == 0 {
-		t.Error("one table has not grown, or another node has moved its buckets")
+		t.Error("want the primary and the replica each to have a rehash in progress")
 	}
 }
 
-// A table gives its memory back once less than a tenth of it is used. Until all is moved there are two.
+// A table shrinks once it is less than 10% full. Both tables use memory until the rehash
+// completes.
 func TestTableShrinks(t *testing.T) {
 	const keys = 1 << 17
-	k, _, _, _ := even(keys)
+	k, _, _, _ := newTwoShards(keys)
 	k.OneTable, k.Memory.Maxmemory = true, 1<<30
 	db := New(k, 0, 0)
 	for key := range wire.Key(keys) {
@@ -66,19 +68,19 @@ func TestTableShrinks(t *testing.T) {
 		}
 		buckets := func() int { return int(db.TableBytes()/bucketBytes) + left }
 		if db.Rehash() > 0 && buckets() != step.during {
-			t.Errorf("%d keys: %d buckets while they are moved", left, buckets())
+			t.Errorf("%d keys: %d buckets during the rehash, want %d", left, buckets(), step.during)
 		}
 		for db.Rehash() > 0 {
 		}
 		if buckets() != step.after {
-			t.Errorf("%d keys: %d buckets", left, buckets())
+			t.Errorf("%d keys: %d buckets, want %d", left, buckets(), step.after)
 		}
 	}
 }
 
-// A slot takes memory from its first key until its last one is gone.
-func TestMemoryOfSlots(t *testing.T) {
-	k, _, _, _ := even(4)
+// A slot's overhead is counted exactly while the slot has keys.
+func TestSlotOverhead(t *testing.T) {
+	k, _, _, _ := newTwoShards(4)
 	k.Slot, k.Memory.Maxmemory = 1000, 1<<20
 	db := New(k, 0, 0)
 	for i, step := range []struct {
@@ -88,13 +90,13 @@ func TestMemoryOfSlots(t *testing.T) {
 	}{{wire.SET, 0, 1, 1}, {wire.SET, 2, 2, 1}, {wire.SET, 1, 3, 2}, {wire.DEL, 0, 2, 2}, {wire.DEL, 2, 1, 1}} {
 		db.Write(0, step.command, k.SlotOf(step.key), step.key)
 		if _, bytes := db.UsedMemory(); bytes != step.keys*k.SizeOf(0)+step.slots*k.Slot {
-			t.Errorf("step %d: %d bytes", i, bytes)
+			t.Errorf("step %d: used %d bytes, want the size of %d keys and %d slots", i, bytes, step.keys, step.slots)
 		}
 	}
 }
 
-// A promotion counts a node's memory anew, and leaves its hash table as it is.
-func TestPromotionKeepsTheTable(t *testing.T) {
+// Rebuilding the memory accounting on promotion leaves the hash table unchanged.
+func TestPromotionPreservesTable(t *testing.T) {
 	const keys = 1<<16 + 1
 	m := schema.Default[Memory]()
 	m.Maxmemory = 1 << 30
@@ -102,12 +104,12 @@ func TestPromotionKeepsTheTable(t *testing.T) {
 		OneTable: true}, 0, 0)
 	Fill([]*DB{&db}, slots.Whole(0))
 	if db.Rehash() == 0 {
-		t.Fatal("a table that has just doubled does not rehash")
+		t.Fatal("no rehash in progress just after the table doubled")
 	}
 	for db.Rehash() > 0 {
 	}
 	before := db.TableBytes()
 	if db.RebuildMemory(); db.TableBytes() != before || db.Rehash() > 0 {
-		t.Errorf("the table takes %d bytes, and took %d", db.TableBytes(), before)
+		t.Errorf("table uses %d bytes, want %d and no rehash", db.TableBytes(), before)
 	}
 }

@@ -6,28 +6,31 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Change is what becomes of a key.
+// A Change reports whether an operation added or removed a key.
 type Change int8
 
-// The changes.
+// Possible changes.
 const (
 	Unchanged Change = iota
 	Added
 	Removed
 )
 
-// Lacks reports whether the node does not have a key of a slot that it is asked for.
+// Lacks reports whether key, which hashes to slot, is missing from the node. Unlike
+// [DB.Has], it works without an [Index], and it assumes that no key is missing until the
+// index has been built.
 func (db *DB) Lacks(slot slots.Slot, key wire.Key) bool {
 	return db.Index.Sparse() && !db.keys.has(db.Index, slot, key)
 }
 
-// Has reports whether the node has a key, where the slots of keys are known.
+// Has reports whether the node holds key, which hashes to slot. It requires an [Index].
 func (db *DB) Has(slot slots.Slot, key wire.Key) bool { return db.keys.has(db.Index, slot, key) }
 
-// HasNth is Has for the key at a place in Index.In, which is faster.
+// HasNth is a faster [DB.Has] for the key at position rank in [Index.In].
 func (db *DB) HasNth(slot slots.Slot, rank int) bool { return db.keys.hasNth(slot, rank) }
 
-// LookupKey looks for a key that a client reads (lookupKey). One that has expired is not found, and is to be deleted.
+// LookupKey looks up key for a client (lookupKey). An expired key is reported as not found,
+// and the caller should delete it with [DB.DeleteExpired].
 func (db *DB) LookupKey(at sim.Time, slot slots.Slot, key wire.Key) (found, expired bool) {
 	if db.Lacks(slot, key) {
 		return false, false
@@ -36,7 +39,8 @@ func (db *DB) LookupKey(at sim.Time, slot slots.Slot, key wire.Key) (found, expi
 	return !expired, expired
 }
 
-// Put adds or removes a key, as the replication stream says.
+// Put adds or removes key without updating the memory accounting, as when a replica applies
+// the replication stream.
 func (db *DB) Put(key wire.Key, has bool) Change {
 	switch {
 	case !db.keys.put(db.Index, key, has):
@@ -49,8 +53,8 @@ func (db *DB) Put(key wire.Key, has bool) Change {
 	return Removed
 }
 
-// Write makes a key that a command has written, or deletes it. Not every write makes one: EXPIRE only changes what
-// there is.
+// Write applies a write command to key, creating or deleting the key as appropriate.
+// Commands such as EXPIRE never create a key.
 func (db *DB) Write(at sim.Time, command wire.Command, slot slots.Slot, key wire.Key) Change {
 	switch {
 	case command.Deletes():
@@ -58,7 +62,7 @@ func (db *DB) Write(at sim.Time, command wire.Command, slot slots.Slot, key wire
 	case command == wire.LPOP && db.IsList(key):
 		return db.pop(key)
 	case command.Grows() || !db.Lacks(slot, key):
-		db.hold(at, key)
+		db.track(at, key)
 		if db.Index.Sparse() {
 			db.Index.gone.Put(key, false)
 			return db.Put(key, true)
@@ -67,9 +71,10 @@ func (db *DB) Write(at sim.Time, command wire.Command, slot slots.Slot, key wire
 	return Unchanged
 }
 
-// Delete deletes a key by a command that goes to the replicas, too: a client's, or the node's own (dbDelete).
+// Delete deletes key on a primary because of a client command, expiry or eviction
+// (dbDelete).
 func (db *DB) Delete(key wire.Key) Change {
-	db.release(key)
+	db.untrack(key)
 	if db.IsList(key) {
 		db.resize(key, 0, 0)
 	}
@@ -80,8 +85,8 @@ func (db *DB) Delete(key wire.Key) Change {
 	return db.Put(key, false)
 }
 
-// Rename gives what the first key has, and its TTL, to the second (renameGenericCommand). What that takes is what the
-// second key's values take, unless both are lists.
+// Rename moves the value and TTL of from to to (renameGenericCommand), and returns the
+// change to each key. The destination keeps its own value size unless both keys are lists.
 func (db *DB) Rename(at sim.Time, from, to wire.KeyRef) (old, renamed Change) {
 	if db.Index == nil || from.Key == to.Key || db.Lacks(from.Slot, from.Key) {
 		return Unchanged, Unchanged
@@ -98,31 +103,33 @@ func (db *DB) Rename(at sim.Time, from, to wire.KeyRef) (old, renamed Change) {
 	old = db.Delete(from.Key)
 	renamed = db.Put(to.Key, true)
 	db.Index.gone.Put(to.Key, false)
-	db.hold(at, to.Key)
+	db.track(at, to.Key)
 	return old, renamed
 }
 
-// Restore takes in a key that another node has sent (restoreCommand).
+// Restore adds a key migrated from another node (restoreCommand).
 func (db *DB) Restore(at sim.Time, key wire.Key) Change {
-	db.hold(at, key)
+	db.track(at, key)
 	return db.Put(key, true)
 }
 
-// GiveAway deletes a key that belongs to another node now. A primary's memory gets free: its replicas share it.
+// GiveAway removes a key that now belongs to another node. Memory is released only if
+// primary is set, because replicas share their primary's accounting.
 func (db *DB) GiveAway(key wire.Key, primary bool) Change {
 	if primary {
-		db.release(key)
+		db.untrack(key)
 	}
 	return db.Put(key, false)
 }
 
-// KeysIn returns how many keys of a slot the node has (COUNTKEYSINSLOT), where the slots of keys are known.
+// KeysIn returns the number of keys that the node holds in slot (CLUSTER COUNTKEYSINSLOT).
+// It requires an [Index].
 func (db *DB) KeysIn(slot slots.Slot) int { return db.keys.count(db.Index, slot) }
 
-// HasKeysIn reports whether the node has any key of a slot.
+// HasKeysIn reports whether the node holds any key in slot.
 func (db *DB) HasKeysIn(slot slots.Slot) bool { return db.KeysIn(slot) > 0 }
 
-// Empty reports whether the node has no key at all, or the slots of keys are not known.
+// Empty reports whether the node holds no keys. It returns true if the DB has no [Index].
 func (db *DB) Empty() bool {
 	for slot := slots.Slot(0); db.Index != nil && slot < slots.Count; slot++ {
 		if db.HasKeysIn(slot) {
@@ -132,16 +139,17 @@ func (db *DB) Empty() bool {
 	return true
 }
 
-// Newest appends up to so many keys of a slot, the one that was added last first (GETKEYSINSLOT).
+// Newest appends up to count of the node's keys in slot to keys, in the reverse of their
+// order in [Index.In]. This models CLUSTER GETKEYSINSLOT, which lists the newest key first.
 func (db *DB) Newest(slot slots.Slot, count int, keys []wire.Key) []wire.Key {
 	return db.keys.split(db.Index, slot).newest(db.Index, count, keys)
 }
 
-// Differs returns the first slot of which the node has more or fewer keys than another one; slots.Count if there is
-// none.
+// Differs returns the first slot in which db and other hold different numbers of keys, or
+// slots.Count if there is none.
 func (db *DB) Differs(other *DB) int {
 	if db.keys.whole == other.keys.whole && len(db.keys.slots)+len(other.keys.slots) == 0 {
-		return slots.Count // both have all keys of the same slots
+		return slots.Count // both hold the same complete slots
 	}
 	for slot := range slots.Slot(slots.Count) {
 		if db.KeysIn(slot) != other.KeysIn(slot) {
@@ -151,10 +159,12 @@ func (db *DB) Differs(other *DB) int {
 	return slots.Count
 }
 
-// Untouched returns slots of which the node has all keys, and keeps no record by key. It is empty without an Index.
+// Untouched returns the slots in which the node holds every key and needs no per-key
+// tracking. The set is empty if the DB has no [Index].
 func (db *DB) Untouched() *slots.Set { return &db.keys.whole }
 
-// EachOwned calls f with the keys that the node has of the slots that are its own in a view.
+// EachOwned calls f for each key that the node holds in the slots that view assigns to
+// owner.
 func (db *DB) EachOwned(view *slots.Table, owner slots.Owner, f func(wire.Key)) {
 	for i := range db.Count {
 		key := wire.Key(i)

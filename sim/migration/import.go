@@ -79,7 +79,7 @@ func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 	switch {
 	case kind.HasData():
 		if kind == SnapshotChunk {
-			i.memory += replication.Share(t.Memory, m.Value, t.Snapshot)
+			i.memory += replication.Prorate(t.Memory, m.Value, t.Snapshot)
 		}
 		i.bytes += m.Value
 		a.Out = append(a.Out, Action{Do: Replicate, At: now, Message: *m})

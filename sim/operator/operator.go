@@ -233,7 +233,7 @@ func (o *Operator) send(now sim.Time, index int) {
 		Slot: s.cmd.Slot, Keys: uint16(len(s.cmd.Keys)), Process: o.Net.Hosts.ToolProcess(), Call: uint32(index) + 1,
 		Conn: s.conns[s.cmd.To], Next: ref}
 	if s.cmd.Command == wire.MIGRATE {
-		m.Value = int64(o.Index.Mean(s.cmd.Keys))
+		m.Value = int64(o.Index.MeanValueSize(s.cmd.Keys))
 	}
 	s.inFlightSeq = o.seq
 	if timeout := s.job.tool.Answer; timeout > 0 {

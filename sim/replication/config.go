@@ -2,7 +2,7 @@ package replication
 
 import "time"
 
-// Config is the part of redis.conf that concerns replication, by Redis's own names.
+// Config holds the replication settings, named as in redis.conf.
 type Config struct {
 	ReplBacklogSize       int64         `toml:"repl_backlog_size" unit:"bytes" about:"bytes of writes kept for replicas that reconnect; 0: as in the version (repl-backlog-size)"`
 	ReplDisklessSync      *bool         `toml:"repl_diskless_sync" about:"full syncs send the snapshot without a file; else as in the version (repl-diskless-sync)"`

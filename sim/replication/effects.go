@@ -8,63 +8,66 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An Effect is what a command on the replication stream does to which keys exist and until when, or to which slots are
-// open. Values are not simulated, so a replica needs no more of the stream than this and its size.
+// An Effect is a replicated command's impact on key existence, TTLs, list sizes or slot
+// state. Values are not simulated, so a replica needs only the effects and the size of the
+// stream.
 type Effect struct {
 	Kind   EffectKind
 	Slot   slots.Slot
-	Key    wire.Key        // but of SlotSet
-	End    sim.Time        // KeyExpires, LockExpires: as the command says it, an instant or a length
-	Size   [2]uint32       // ListResized: elements and bytes
-	Action wire.SlotAction // SlotSet
-	Node   slots.Owner     // SlotSet
-	offset uint64          // of the stream after the command
+	Key    wire.Key        // unused for SlotSet
+	End    sim.Time        // for KeyExpires and LockExpires: absolute or relative, as in the command
+	Size   [2]uint32       // for ListResized: element count and total bytes
+	Action wire.SlotAction // for SlotSet
+	Node   slots.Owner     // for SlotSet
+	offset uint64          // stream offset just after the command
 }
 
-// EffectKind says what an Effect changes.
+// EffectKind identifies what an [Effect] changes.
 type EffectKind uint8
 
-// The kinds of effects.
+// Effect kinds.
 const (
-	KeyAdded    EffectKind = iota // RESTORE, or a write to a key that did not exist
-	KeyRemoved                    // DEL, by clients or by the node
-	KeyExpires                    // SETEX, EXPIRE, or a write that ends a TTL
-	LockExpires                   // SET with NX and PX, or DEL of a lock
-	ListResized                   // LPUSH, LPOP, or any other write to a list
+	KeyAdded    EffectKind = iota // RESTORE, or a write that creates a key
+	KeyRemoved                    // DEL, from a client or from the node itself
+	KeyExpires                    // SETEX, EXPIRE, or a write that clears a TTL
+	LockExpires                   // SET NX PX or DEL on a lock
+	ListResized                   // LPUSH, LPOP or any other write to a list
 	SlotSet                       // CLUSTER SETSLOT, in versions that replicate it
 )
 
-// effects are those of one replication id, in the order of the stream. What it shares with the id before is there.
-type effects struct {
-	before uint32
-	fork   uint64
-	list   []Effect
+// An effectLog holds the effects for one replication ID in stream order. Effects up to
+// forkOffset are stored in the log of previousID.
+type effectLog struct {
+	previousID uint32
+	forkOffset uint64
+	list       []Effect
 }
 
-// Note adds an effect of the command that the node has just added to the stream.
+// Note records an effect of the command most recently passed to [State.Feed].
 func (s *State) Note(e Effect) {
 	e.offset = s.Offset
-	h := s.continueEffects()
+	h := s.currentEffectLog()
 	if len(h.list) == cap(h.list) {
-		if applied := h.upTo(s.needed()); applied > len(h.list)/2 { // else it grows: to copy it costs
+		if applied := h.countUpTo(s.trimOffset()); applied > len(h.list)/2 { // compact only if it frees over half, to amortize the copy
 			h.list = slices.Delete(h.list, 0, applied)
 		}
 	}
 	h.list = append(h.list, e)
 }
 
-// continueEffects returns the effects of the node's replication id, which follow those of the one before it.
-func (s *State) continueEffects() *effects {
+// currentEffectLog returns the log for the node's replication ID, creating it if necessary
+// and linking it to the previous ID's log.
+func (s *State) currentEffectLog() *effectLog {
 	for len(s.effects) <= int(s.history.id) {
-		s.effects = append(s.effects, effects{})
+		s.effects = append(s.effects, effectLog{})
 	}
 	h := &s.effects[s.history.id]
-	h.before, h.fork = s.history.previous, s.history.fork
+	h.previousID, h.forkOffset = s.history.previous, s.history.fork
 	return h
 }
 
-// needed returns the offset up to which no replica will need the node's stream again.
-func (s *State) needed() uint64 {
+// trimOffset returns the offset up to which no replica can need the stream again.
+func (s *State) trimOffset() uint64 {
 	needed := s.Offset
 	if s.Timers {
 		needed = s.history.oldest(s.Offset, s.backlogSize())
@@ -76,14 +79,14 @@ func (s *State) needed() uint64 {
 		case r.state == online:
 			needed = min(needed, r.acked)
 		default:
-			needed = min(needed, r.base)
+			needed = min(needed, r.snapshotOffset)
 		}
 	}
 	return needed
 }
 
-// upTo returns how many effects there are up to an offset.
-func (h *effects) upTo(offset uint64) int {
+// countUpTo returns the number of effects at or before offset.
+func (h *effectLog) countUpTo(offset uint64) int {
 	i, _ := slices.BinarySearchFunc(h.list, offset+1, func(e Effect, offset uint64) int {
 		if e.offset < offset {
 			return -1
@@ -93,23 +96,25 @@ func (h *effects) upTo(offset uint64) int {
 	return i
 }
 
-// Effects appends to a list what the stream does between the replica's offset and another one.
+// Effects appends to list the effects after the replica's current offset, up to and
+// including offset to.
 func (s *State) Effects(to uint64, list []Effect) []Effect {
 	return s.effectsOf(s.history.id, s.Offset, to, list)
 }
 
-// effectsOf appends the effects of a replication id, and those of the one before it first.
+// effectsOf appends the effects of replication ID id in the range (from, to], including
+// those inherited from earlier IDs.
 func (s *State) effectsOf(id uint32, from, to uint64, list []Effect) []Effect {
 	if int(id) >= len(s.effects) {
 		return list
 	}
 	h := &s.effects[id]
-	if h.before != 0 && from < h.fork {
-		list = s.effectsOf(h.before, from, min(to, h.fork), list)
+	if h.previousID != 0 && from < h.forkOffset {
+		list = s.effectsOf(h.previousID, from, min(to, h.forkOffset), list)
 	}
 	if len(h.list) == 0 || h.list[len(h.list)-1].offset <= from {
 		return list
 	}
-	first, last := h.upTo(from), h.upTo(to)
+	first, last := h.countUpTo(from), h.countUpTo(to)
 	return append(list, h.list[first:max(first, last)]...)
 }

@@ -7,15 +7,16 @@ import (
 	"hotslot/sim/wire"
 )
 
-// keys returns which keys a replica's next part of the stream adds, up to an offset.
-func keys(s *State, to uint64) (added []wire.Key) {
+// addedKeys returns the keys that the stream adds between the replica's offset and to.
+func addedKeys(s *State, to uint64) (added []wire.Key) {
 	for _, e := range s.Effects(to, nil) {
 		added = append(added, e.Key)
 	}
 	return added
 }
 
-// A replica that continues after a promotion needs what the old primary wrote before it, and not what came after.
+// A replica that resumes after a promotion gets the old primary's writes from before the
+// promotion, but not those after it.
 func TestEffectsAcrossPromotion(t *testing.T) {
 	env := newEnv()
 	old, promoted, late := New(env, 0, 0), New(env, 1, 0), New(env, 2, 0)
@@ -29,19 +30,19 @@ func TestEffectsAcrossPromotion(t *testing.T) {
 	write(old, 2)
 	promoted.Offset = 20
 	promoted.Promote(0)
-	write(old, 3) // lost
+	write(old, 3) // lost in the failover
 	write(promoted, 4)
 	late.history = promoted.history
-	if got, want := keys(late, 30), []wire.Key{1, 2, 4}; !slices.Equal(got, want) {
-		t.Errorf("the replica gets keys %v, want %v", got, want)
+	if got, want := addedKeys(late, 30), []wire.Key{1, 2, 4}; !slices.Equal(got, want) {
+		t.Errorf("replica received keys %v, want %v", got, want)
 	}
-	if got, want := keys(late, 10), []wire.Key{1}; !slices.Equal(got, want) {
-		t.Errorf("of the first 10 bytes it gets keys %v, want %v", got, want)
+	if got, want := addedKeys(late, 10), []wire.Key{1}; !slices.Equal(got, want) {
+		t.Errorf("first 10 bytes added keys %v, want %v", got, want)
 	}
 }
 
-// What all replicas have applied is forgotten, but for what is in the backlog.
-func TestEffectsAreForgotten(t *testing.T) {
+// Effects are discarded once all replicas have applied them and they have left the backlog.
+func TestEffectsAreTrimmed(t *testing.T) {
 	env := newEnv()
 	env.ReplBacklogSize = 1000
 	primary, replica := New(env, 0, 0), New(env, 1, 0)
@@ -52,10 +53,10 @@ func TestEffectsAreForgotten(t *testing.T) {
 		primary.Replicas[0].acked = primary.Offset - 20
 	}
 	if kept := cap(env.effects[primary.history.id].list); kept > 1000 {
-		t.Errorf("there is memory for %d effects, where 100 can be needed", kept)
+		t.Errorf("log has capacity for %d effects, want at most 1000", kept)
 	}
 	replica.Offset = primary.Offset - 1000
-	if got := keys(replica, primary.Offset); len(got) != 100 || got[0] != 99_900 {
-		t.Errorf("a replica that reconnects gets %d keys from the backlog, want 100", len(got))
+	if got := addedKeys(replica, primary.Offset); len(got) != 100 || got[0] != 99_900 {
+		t.Errorf("reconnecting replica received %d keys from the backlog, want 100", len(got))
 	}
 }

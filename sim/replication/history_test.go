@@ -6,45 +6,45 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A replica continues if it has the primary's stream, under its present name or up to where it was
-// renamed, and if the backlog reaches back so far.
-func TestPartialResynchronisation(t *testing.T) {
-	var promoted history // at 1000, when it had been a replica in stream 7 since 200
+// A partial resync requires the current replication ID, or the previous one up to the
+// promotion, and an offset that the backlog still covers.
+func TestPartialResync(t *testing.T) {
+	var promoted history // a replica on stream 7 from offset 200, promoted at 1000
 	promoted.adopt(7, 200)
-	promoted.rename(8, 1000)
+	promoted.shiftID(8, 1000)
 	for _, x := range []struct {
-		what    string
+		name    string
 		id      uint32
-		has     uint64
+		offset  uint64
 		backlog int64
 		want    wire.Reason
 	}{
-		{"it has all", 8, 1500, 1000, wire.NoReason},
-		{"the backlog has the rest", 8, 500, 1000, wire.NoReason},
-		{"the backlog lacks a byte", 8, 499, 1000, wire.BacklogShort},
-		{"the backlog is long, but younger", 8, 199, 1 << 20, wire.BacklogShort},
-		{"it followed the old primary", 7, 1000, 1000, wire.NoReason},
-		{"it has more of the old primary", 7, 1001, 1000, wire.OtherHistory},
-		{"it has more than there is", 8, 1501, 1000, wire.OtherHistory},
-		{"it has another stream", 6, 900, 1000, wire.OtherHistory},
-		{"it has nothing", 0, 0, 1 << 20, wire.Empty},
+		{"up to date", 8, 1500, 1000, wire.NoReason},
+		{"within the backlog", 8, 500, 1000, wire.NoReason},
+		{"one byte before the backlog", 8, 499, 1000, wire.BacklogShort},
+		{"before the backlog was created", 8, 199, 1 << 20, wire.BacklogShort},
+		{"old ID at the promotion", 7, 1000, 1000, wire.NoReason},
+		{"old ID past the promotion", 7, 1001, 1000, wire.OtherHistory},
+		{"ahead of the primary", 8, 1501, 1000, wire.OtherHistory},
+		{"unknown ID", 6, 900, 1000, wire.OtherHistory},
+		{"no ID", 0, 0, 1 << 20, wire.Empty},
 	} {
-		reason, ok := promoted.continues(x.id, x.has, 1500, x.backlog)
+		reason, ok := promoted.canPartialResync(x.id, x.offset, 1500, x.backlog)
 		if reason != x.want || ok != (x.want == wire.NoReason) {
-			t.Errorf("%s: %v, %v; want %v", x.what, ok, reason, x.want)
+			t.Errorf("%s: got %v, %v; want %v", x.name, ok, reason, x.want)
 		}
 	}
 }
 
-// A primary that never had a replica has no backlog, and one that has keeps it.
+// A partial resync needs a backlog, and creating the backlog again does not reset it.
 func TestBacklog(t *testing.T) {
 	h := history{id: 1}
-	if reason, _ := h.continues(1, 90, 100, 1000); reason != wire.BacklogShort {
-		t.Errorf("without a backlog: %v", reason)
+	if reason, _ := h.canPartialResync(1, 90, 100, 1000); reason != wire.BacklogShort {
+		t.Errorf("without a backlog: got %v, want a backlog miss", reason)
 	}
 	h.createBacklog(90)
 	h.createBacklog(95)
 	if got := h.oldest(100, 1000); got != 90 {
-		t.Errorf("the backlog begins at %d, want 90", got)
+		t.Errorf("backlog starts at %d, want 90", got)
 	}
 }

@@ -9,7 +9,8 @@ import (
 	"hotslot/sim"
 )
 
-// Info returns the output of INFO replication, byte for byte as Redis 7.0 writes it (genRedisInfoString).
+// Info returns the output of INFO replication in the exact format of Redis 7.0
+// (genRedisInfoString).
 func (s *State) Info(now sim.Time) string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\r\n", args...) }
@@ -30,8 +31,8 @@ func (s *State) Info(now sim.Time) string {
 	}
 	h := &s.history
 	line("master_failover_state:no-failover")
-	line("master_replid:%s", s.nameOf(h.id))
-	line("master_replid2:%s", s.nameOf(h.previous))
+	line("master_replid:%s", s.formatID(h.id))
+	line("master_replid2:%s", s.formatID(h.previous))
 	line("master_repl_offset:%d", s.Offset)
 	second := int64(-1)
 	if h.previous != 0 {
@@ -50,13 +51,13 @@ func (s *State) Info(now sim.Time) string {
 	return b.String()
 }
 
-// infoReplica writes the lines that only a replica has.
+// infoReplica writes the replica-only fields.
 func (s *State) infoReplica(now sim.Time, line func(string, ...any)) {
 	l := &s.Link
 	host, port := s.Address(l.Primary)
-	status, heard, syncing := "down", int64(-1), 0
+	status, lastIO, syncing := "down", int64(-1), 0
 	if l.state == connected {
-		status, heard = "up", SecondsSince(now, l.LastIO)
+		status, lastIO = "up", SecondsSince(now, l.LastIO)
 	}
 	if l.state == transfer {
 		syncing = 1
@@ -65,7 +66,7 @@ func (s *State) infoReplica(now sim.Time, line func(string, ...any)) {
 	line("master_host:%s", host)
 	line("master_port:%d", port)
 	line("master_link_status:%s", status)
-	line("master_last_io_seconds_ago:%d", heard)
+	line("master_last_io_seconds_ago:%d", lastIO)
 	line("master_sync_in_progress:%d", syncing)
 	line("slave_read_repl_offset:%d", s.Offset)
 	line("slave_repl_offset:%d", s.Offset)
@@ -90,8 +91,8 @@ func (s *State) infoReplica(now sim.Time, line func(string, ...any)) {
 
 var stateNames = [...]string{waitStart: "wait_bgsave", waitEnd: "wait_bgsave", sendBulk: "send_bulk", online: "online"}
 
-// nameOf returns the 40 hexadecimal digits of a replication id.
-func (e *Env) nameOf(id uint32) string {
+// formatID returns the 40-digit hexadecimal form of a replication ID.
+func (e *Env) formatID(id uint32) string {
 	var name [24]byte
 	if id != 0 {
 		names := sim.NewStream(e.Seed, "node/replid").Sub(int(id))

@@ -9,8 +9,8 @@ import (
 	"hotslot/sim"
 )
 
-// Nodes in the state of real ones say the same of themselves, but for replication ids, addresses, and where the
-// backlog begins: Redis trims it by blocks.
+// The output must match that of real servers in the same state, apart from replication IDs,
+// addresses and the extent of the backlog, which Redis trims in whole blocks.
 func TestInfo(t *testing.T) {
 	now := sim.Time(100 * time.Second)
 	for file, prepare := range map[string]func(primary, replica *State) *State{
@@ -43,8 +43,8 @@ func TestInfo(t *testing.T) {
 			t.Fatalf("%s: %d lines, want %d:\n%s", file, len(got), len(want), s.Info(now))
 		}
 		for i := range want {
-			if one, other := known(got[i]), known(want[i]); one != other {
-				t.Errorf("%s: %q, want %q", file, one, other)
+			if one, other := normalize(got[i]), normalize(want[i]); one != other {
+				t.Errorf("%s: got %q, want %q", file, one, other)
 			}
 		}
 	}
@@ -57,8 +57,9 @@ func TestNoBacklogWithoutReplicas(t *testing.T) {
 	}
 }
 
-// known returns what a line says that does not depend on names and blocks.
-func known(line string) string {
+// normalize removes the parts of an INFO line that are expected to differ from a real
+// server's.
+func normalize(line string) string {
 	name, value, _ := strings.Cut(line, ":")
 	switch name {
 	case "master_replid", "master_host", "master_port":

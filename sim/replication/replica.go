@@ -7,24 +7,24 @@ import (
 
 // A Link is a replica's connection to its primary.
 type Link struct {
-	Primary   sim.ActorID // whom it follows (masterhost)
-	LastIO    sim.Time    // when something arrived from the primary (master_last_io_seconds_ago)
-	DownSince sim.Time    // repl_down_since; 0: it is in sync, or never was
+	Primary   sim.ActorID // node being replicated (masterhost)
+	LastIO    sim.Time    // when data last arrived from the primary (master_last_io_seconds_ago)
+	DownSince sim.Time    // when the link went down (repl_down_since); 0 if it is up or never was
 
-	conn        uint32 // generation of the connection
-	state       linkState
-	barredUntil sim.Time // it cannot be opened before
-	aliveAt     sim.Time // when KeepAlive last said something
+	conn          uint32 // connection generation
+	state         linkState
+	blockedUntil  sim.Time // earliest time at which the replica may reconnect
+	lastKeepalive sim.Time // time of the last keepalive
 
-	received, expected int64 // bytes of the snapshot; expected is 0 if it comes from a child directly
+	received, expected int64 // snapshot bytes; expected is 0 for a diskless sync
 	snapshot           wire.Message
 }
 
-// linkState is repl_state, the state of replication at a replica.
+// linkState is the state of a replica's link to its primary (server.repl_state).
 type linkState uint8
 
 const (
-	idle       linkState = iota // the node is a primary, or does not know whom to follow (REPL_STATE_NONE)
+	idle       linkState = iota // no primary is set (REPL_STATE_NONE)
 	toConnect                   // REPL_STATE_CONNECT
 	connecting                  // REPL_STATE_CONNECTING
 	handshake                   // REPL_STATE_RECEIVE_PING_REPLY to REPL_STATE_RECEIVE_PSYNC_REPLY
@@ -32,24 +32,27 @@ const (
 	connected                   // REPL_STATE_CONNECTED
 )
 
-// The handshake before PSYNC has two steps: PING, then all REPLCONFs at once.
+// handshakeSteps is the number of round trips before PSYNC: one for PING and one for the
+// pipelined REPLCONF commands.
 const handshakeSteps = 2
 
-// InSync reports whether a replica follows the stream of its primary (master_link_status:up).
+// InSync reports whether the link to the primary is up (master_link_status:up).
 func (s *State) InSync() bool { return s.Link.state == connected }
 
-// Idle reports whether the node follows nobody.
+// Idle reports whether the node has no primary set.
 func (s *State) Idle() bool { return s.Link.state == idle }
 
-// Hears reports whether the node still reads a connection to a primary.
+// Hears reports whether conn is the node's current, established connection to primary.
 func (s *State) Hears(primary sim.ActorID, conn uint32) bool {
 	return conn == s.Link.conn && primary == s.Link.Primary && s.Link.state >= handshake
 }
 
-// IsStale reports whether the node is a replica that must not serve reads (replica-serve-stale-data).
+// IsStale reports whether the node must reject reads because it is a replica whose link is
+// down and replica-serve-stale-data is off.
 func (s *State) IsStale() bool { return !s.Primary && !s.InSync() && !s.ReplicaServeStale }
 
-// Follow makes the node a replica (replicationSetMaster). Reconnect it then.
+// Follow makes the node a replica of primary and disconnects its own replicas
+// (replicationSetMaster). Call [State.Reconnect] afterward to open the link.
 func (s *State) Follow(now sim.Time, primary sim.ActorID) {
 	s.hangUp(now, wire.RoleChange)
 	if s.Primary {
@@ -61,44 +64,46 @@ func (s *State) Follow(now sim.Time, primary sim.ActorID) {
 	s.Link.Primary, s.Link.state = primary, toConnect
 	s.dropReplicas(wire.RoleChange)
 	if s.ForgetsHistory {
-		s.rename()
+		s.changeID()
 	}
 }
 
-// Promote makes the node a primary (replicationUnsetMaster). Its replicas have to learn the new replication id, so
-// they are disconnected.
+// Promote makes the node a primary (replicationUnsetMaster). It disconnects the node's
+// replicas so that they learn the new replication ID.
 func (s *State) Promote(now sim.Time) {
 	s.hangUp(now, wire.RoleChange)
 	s.Link = Link{conn: s.Link.conn}
 	s.Primary, s.noReplicasSince = true, now
-	s.rename()
+	s.changeID()
 	s.history.createBacklog(s.Offset)
 	s.dropReplicas(wire.RoleChange)
-	s.countGood(now)
+	s.refreshGoodReplicas(now)
 }
 
-// Reconnect opens the connection to the primary, unless that is left to the cron job.
+// Reconnect connects to the primary immediately, except in versions that connect only from
+// replicationCron.
 func (s *State) Reconnect(now sim.Time) {
 	if !s.ConnectsInReplicationCron {
 		s.Connect(now)
 	}
 }
 
-// Connect opens the connection to the primary (connectWithMaster).
+// Connect starts connecting to the primary (connectWithMaster), unless [State.Break] is
+// still blocking the link.
 func (s *State) Connect(now sim.Time) {
 	l := &s.Link
 	l.state = toConnect
-	if now < l.barredUntil {
+	if now < l.blockedUntil {
 		return
 	}
 	l.conn++
 	l.state, l.LastIO = connecting, now
-	s.tell(wire.Message{Kind: wire.Syn})
+	s.sendToPrimary(wire.Message{Kind: wire.Syn})
 }
 
-// Break closes the connection to the primary. It cannot be opened again until an instant.
+// Break closes the link to the primary and prevents reconnection before until.
 func (s *State) Break(now, until sim.Time) {
-	s.Link.barredUntil = until
+	s.Link.blockedUntil = until
 	if s.Link.state >= connecting {
 		s.hangUp(now, wire.Reset)
 	}
@@ -106,11 +111,12 @@ func (s *State) Break(now, until sim.Time) {
 
 // hangUp closes the connection to the primary, if there is one.
 func (s *State) hangUp(now sim.Time, reason wire.Reason) {
-	s.lose(now, reason, s.Link.state >= connecting)
+	s.linkLost(now, reason, s.Link.state >= connecting)
 }
 
-// lose notes that the connection to the primary is gone; hangUp if the primary does not know.
-func (s *State) lose(now sim.Time, reason wire.Reason, hangUp bool) {
+// linkLost handles the loss of the connection to the primary. Set hangUp if this node is
+// closing the connection and must notify the primary.
+func (s *State) linkLost(now sim.Time, reason wire.Reason, hangUp bool) {
 	l := &s.Link
 	l.received = 0
 	if l.state == idle {
@@ -118,44 +124,45 @@ func (s *State) lose(now sim.Time, reason wire.Reason, hangUp bool) {
 	}
 	switch l.state {
 	case connected:
-		l.DownSince = max(now, 1) // 0 means never
-		s.happened(now, wire.EventReplicationLost, s.id, l.Primary, reason, 0)
+		l.DownSince = max(now, 1) // 0 is reserved for a link that has not gone down
+		s.recordEvent(now, wire.EventReplicationLost, s.id, l.Primary, reason, 0)
 	case transfer:
-		s.happened(now, wire.EventReplicationLost, s.id, l.Primary, reason, 1)
+		s.recordEvent(now, wire.EventReplicationLost, s.id, l.Primary, reason, 1)
 	}
 	l.state = toConnect
 	s.Out.Closed = append(s.Out.Closed, Closed{Replica: s.id, Primary: l.Primary, Conn: l.conn, HangUp: hangUp,
 		Reason: reason})
 }
 
-// tell sends the primary something.
-func (s *State) tell(m wire.Message) { s.send(s.Link.Primary, s.Link.conn, m) }
+// sendToPrimary queues m on the link to the primary.
+func (s *State) sendToPrimary(m wire.Message) { s.send(s.Link.Primary, s.Link.conn, m) }
 
-// acknowledge tells the primary how much of the stream the replica has applied (replicationSendAck).
-func (s *State) acknowledge() { s.tell(wire.Message{Kind: wire.Acked, Offset: s.Offset}) }
+// sendAck reports the replica's applied offset to the primary (replicationSendAck).
+func (s *State) sendAck() { s.sendToPrimary(wire.Message{Kind: wire.Acked, Offset: s.Offset}) }
 
-// connection deals with what has become of the connection to the primary, or of that of a replica which is gone.
-func (s *State) connection(now sim.Time, m *wire.Message) {
+// handleConnEvent handles the opening, refusal or closing of the link to the primary, and
+// the closing of a replica's connection.
+func (s *State) handleConnEvent(now sim.Time, m *wire.Message) {
 	l := &s.Link
 	switch m.Kind {
 	case wire.Opened:
 		l.state, l.LastIO = handshake, now
-		s.tell(wire.Message{Kind: wire.Handshake})
+		s.sendToPrimary(wire.Message{Kind: wire.Handshake})
 	case wire.Refused:
 		l.state = toConnect
 	case wire.Closed:
 		if i := s.Find(m.From, m.Conn); i >= 0 {
 			s.close(&s.Replicas[i], wire.Reason(m.Part), false)
-			s.recount(now)
+			s.pruneReplicas(now)
 		} else if m.Conn == l.conn && m.From == l.Primary && l.state >= connecting {
-			s.lose(now, wire.Reason(m.Part), false)
+			s.linkLost(now, wire.Reason(m.Part), false)
 			s.Reconnect(now)
 		}
 	}
 }
 
-// fromPrimary deals with what the primary has sent, but for the stream itself.
-func (s *State) fromPrimary(now sim.Time, m *wire.Message) {
+// handlePrimaryMessage handles every message from the primary except stream data.
+func (s *State) handlePrimaryMessage(now sim.Time, m *wire.Message) {
 	l := &s.Link
 	if !s.Hears(m.From, m.Conn) {
 		return
@@ -164,7 +171,7 @@ func (s *State) fromPrimary(now sim.Time, m *wire.Message) {
 	switch m.Kind {
 	case wire.Welcome:
 		if step := m.Part + 1; step < handshakeSteps {
-			s.tell(wire.Message{Kind: wire.Handshake, Part: step})
+			s.sendToPrimary(wire.Message{Kind: wire.Handshake, Part: step})
 			return
 		}
 		s.sendPsync()
@@ -181,30 +188,31 @@ func (s *State) fromPrimary(now sim.Time, m *wire.Message) {
 	}
 }
 
-// sendPsync asks for what follows in the stream that the replica has. If the primary cannot send that, a full sync
-// begins (PSYNC in slaveTryPartialResynchronization).
+// sendPsync requests the stream from the replica's current offset
+// (slaveTryPartialResynchronization). The primary falls back to a full sync if it cannot
+// supply it.
 func (s *State) sendPsync() {
-	s.tell(wire.Message{Kind: wire.Psync, Call: s.history.id, Offset: s.Offset})
+	s.sendToPrimary(wire.Message{Kind: wire.Psync, Call: s.history.id, Offset: s.Offset})
 }
 
-// resume continues the primary's stream, of which the backlog has what the replica lacks
+// resume completes a partial resync after the primary replies +CONTINUE
 // (slaveTryPartialResynchronization).
 func (s *State) resume(now sim.Time, m *wire.Message) {
 	if m.Call != s.history.id {
-		s.history.rename(m.Call, s.Offset)
+		s.history.shiftID(m.Call, s.Offset)
 	}
 	s.history.createBacklog(s.Offset)
-	s.synced(now)
-	s.happened(now, wire.EventPartialResync, s.id, s.Link.Primary, wire.NoReason, int64(m.Offset-s.Offset))
+	s.markLinkUp(now)
+	s.recordEvent(now, wire.EventPartialResync, s.id, s.Link.Primary, wire.NoReason, int64(m.Offset-s.Offset))
 }
 
-// synced notes that the replica is in sync.
-func (s *State) synced(now sim.Time) {
+// markLinkUp marks the link to the primary as up.
+func (s *State) markLinkUp(now sim.Time) {
 	s.Link.state, s.Link.DownSince, s.Link.LastIO = connected, 0, now
 }
 
-// receiveSnapshot takes a piece of a snapshot. When all is there it is loaded (readSyncBulkPayload), and the
-// node's own replicas have to start again.
+// receiveSnapshot handles a snapshot chunk. After the last one, it disconnects the node's
+// own replicas and asks the node to load the snapshot (readSyncBulkPayload).
 func (s *State) receiveSnapshot(m *wire.Message) {
 	s.Link.received += m.Value
 	if m.Flags&wire.Last != 0 {
@@ -213,18 +221,20 @@ func (s *State) receiveSnapshot(m *wire.Message) {
 	}
 }
 
-// Received returns how many bytes of a snapshot have arrived.
+// Received returns the number of snapshot bytes received so far.
 func (s *State) Received() int64 { return s.Link.received }
 
-// KeepAlive tells the primary once a second that the replica is loading its snapshot (replicationSendNewlineToMaster).
+// KeepAlive sends the primary a newline, at most once per second, while the replica loads a
+// snapshot (replicationSendNewlineToMaster).
 func (s *State) KeepAlive(now sim.Time) {
-	if SecondsSince(now, s.Link.aliveAt) > 0 {
-		s.Link.aliveAt = now
-		s.tell(wire.Message{Kind: wire.Alive})
+	if SecondsSince(now, s.Link.lastKeepalive) > 0 {
+		s.Link.lastKeepalive = now
+		s.sendToPrimary(wire.Message{Kind: wire.Alive})
 	}
 }
 
-// Adopt takes over the stream that a snapshot belongs to, which has been loaded. It returns whose that was.
+// Adopt switches to the replication ID and offset of the snapshot that was just loaded. It
+// returns the node that sent the snapshot.
 func (s *State) Adopt() (from sim.ActorID) {
 	m := &s.Link.snapshot
 	s.Offset = m.Offset
@@ -232,32 +242,34 @@ func (s *State) Adopt() (from sim.ActorID) {
 	return m.From
 }
 
-// Loaded goes on when the node has loaded a data set: it follows the stream after the snapshot, or connects to its
-// primary.
+// Loaded resumes replication after the node has loaded a dataset. After a full sync it
+// starts following the stream; if the link is down, it reconnects.
 func (s *State) Loaded(now sim.Time) {
 	switch s.Link.state {
 	case transfer:
-		s.happened(now, wire.EventSynced, s.id, s.Link.Primary, wire.NoReason, int64(s.Offset))
-		s.synced(now)
-		s.acknowledge()
+		s.recordEvent(now, wire.EventSynced, s.id, s.Link.Primary, wire.NoReason, int64(s.Offset))
+		s.markLinkUp(now)
+		s.sendAck()
 	case toConnect:
 		s.Reconnect(now)
 	}
 }
 
-// Apply notes that the replica has applied a part of the stream, and passes it on to its own replicas.
+// Apply records that the replica has applied the stream data in m, and forwards the data to
+// its own replicas.
 func (s *State) Apply(now sim.Time, m *wire.Message) {
 	s.Link.LastIO = now
 	if s.Offset = m.Offset; len(s.Replicas) > 0 {
-		s.written.Bytes += m.Value
-		s.written.Work += m.Work
+		s.pending.Bytes += m.Value
+		s.pending.Work += m.Work
 	}
 	if m.Flags&wire.GetAck != 0 {
-		s.acknowledge()
+		s.sendAck()
 	}
 }
 
-// replicaCron connects to the primary, acknowledges, and hangs up if the primary has been silent for repl-timeout.
+// replicaCron runs a replica's periodic work: it drops a link that has been silent for
+// repl-timeout, reconnects if necessary, and acknowledges its offset.
 func (s *State) replicaCron(now sim.Time) {
 	l := &s.Link
 	if l.state > toConnect && now.Sub(l.LastIO) > s.ReplTimeout {
@@ -267,6 +279,6 @@ func (s *State) replicaCron(now sim.Time) {
 	case toConnect:
 		s.Connect(now)
 	case connected:
-		s.acknowledge()
+		s.sendAck()
 	}
 }

@@ -1,17 +1,15 @@
-// Package replication models how replicas get the data of their primary: replication.c.
+// Package replication models primary-replica replication, following replication.c: the
+// handshake, partial and full resyncs, the backlog, output buffer limits, WAIT and
+// min-replicas-to-write.
 //
-// A State is one node's part in it. It has no clock and sends nothing: its caller tells it what has arrived and what
-// time it is, and carries out what it leaves in Out. So a test needs neither network nor node.
+// Each node has a [State], which covers both the primary and the replica role. A State has
+// no clock and performs no I/O. The caller passes in the current time and incoming
+// messages, then performs the actions left in [Out], so tests need neither a network nor a
+// node. The stream is modeled by its size and cost ([Part]) and by its impact on keys and
+// slots ([Effect]). The caller is responsible for charging CPU time.
 //
-//	primary.go   PSYNC, acknowledgements, WAIT, min-replicas-to-write, the cron job
-//	feed.go      the replication stream, and the output buffer of each replica
-//	snapshot.go  what a full sync sends before the stream
-//	replica.go   the other side: connect, ask for the stream, follow it
-//	history.go   which stream it is, and what of it is in the backlog
-//	effects.go   what commands on the stream do to keys and slots
-//
-// It leaves out that a backlog is trimmed by blocks and that replicas share its memory (7.0), and a second
-// connection for the snapshot (8.0). The time that the thread spends is the node's matter.
+// The model omits the shared replication buffer and block-wise backlog trimming of Redis
+// 7.0, and the separate snapshot connection of 8.0.
 package replication
 
 import (
@@ -22,89 +20,94 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An Env is what the States of a run have in common.
+// An Env holds the configuration and state shared by every [State] in a run.
 type Env struct {
 	Config
 	Rules
-	// Timers says that nodes run Cron. Without it replicas stay in sync, and acknowledge only if they are asked to.
+	// Timers indicates that nodes call Cron. Without timers, replicas stay in sync and send
+	// acknowledgments only on request.
 	Timers           bool
-	PingPeriod       time.Duration // repl-ping-replica-period, whole seconds
-	PieceBytes       int64         // written to a replica at once, at most
-	OnePiecePerCycle bool          // an event loop cycle writes one piece of the stream to a replica
+	PingPeriod       time.Duration // repl-ping-replica-period; must be whole seconds
+	PieceBytes       int64         // maximum stream bytes per write to a replica
+	OnePiecePerCycle bool          // limit each replica to one such write per event loop cycle
 	Seed             uint64
 	Address          func(sim.ActorID) (host string, port int)
 
-	Out     Out       // scratch: for whichever State is called, one at a time
-	ids     uint32    // replication ids so far
-	effects []effects // by replication id
-	states  []*State  // by node
+	Out     Out         // pending actions of the State most recently called
+	ids     uint32      // last replication ID issued
+	effects []effectLog // indexed by replication ID
+	states  []*State    // indexed by node ID
 }
 
-// Rules are how one version differs from others.
+// Rules holds the replication behavior that varies between server versions.
 type Rules struct {
-	Backlog                   int64 // repl-backlog-size by default, in bytes
-	Disk                      bool  // a full sync goes through a file by default; else it is diskless
-	ForgetsHistory            bool  // a change of primary takes a full sync (PSYNC before 4.0)
-	LoadsHistory              bool  // a primary that was shut down and starts again still has its replication id
-	ForgetsReplDownSince      bool  // a replica of another primary forgets since when it has been disconnected
-	ConnectsInReplicationCron bool  // a replica connects in its cron job only
+	Backlog                   int64 // default repl-backlog-size, in bytes
+	Disk                      bool  // full syncs are disk-based by default
+	ForgetsHistory            bool  // changing primaries forces a full sync (before Redis 4.0)
+	LoadsHistory              bool  // a primary keeps its replication history across a clean restart
+	ForgetsReplDownSince      bool  // changing primaries resets repl_down_since
+	ConnectsInReplicationCron bool  // replicas connect only from replicationCron
 }
 
-// An Out is what a State wants done. The caller carries it out in the order of the fields, and empties it.
+// An Out lists the actions that a [State] needs its node to perform. The caller performs
+// them in field order and then calls Reset.
 type Out struct {
-	KillChild bool // nobody waits any more for the snapshot that the child writes
+	KillChild bool // kill the snapshot child, which no replica needs anymore
 	Closed    []Closed
-	// Send are messages to replicas and to the primary. They leave before the replies to clients. Syn opens the
-	// connection to the primary.
+	// Send holds messages for the replicas and the primary, to be sent before any client
+	// replies. A wire.Syn message opens the connection to the primary.
 	Send   []wire.Message
 	Events []wire.Event
-	Fork   bool // replicas wait for a snapshot: call Forked with its size, unless the node has another child
-	Load   bool // a snapshot has arrived: load it, and call Loaded
+	Fork   bool // start a snapshot unless a child is running, then call Forked
+	Load   bool // load the received snapshot, then call Loaded
 }
 
-// A Closed is a connection between a replica and its primary that is over.
+// A Closed describes a replication connection that has been closed.
 type Closed struct {
 	Replica, Primary sim.ActorID
-	Conn             uint32 // generation of the connection
-	HangUp           bool   // this node closes it; else the other end has
+	Conn             uint32 // connection generation
+	HangUp           bool   // this node closed the connection and must notify the peer
 	Reason           wire.Reason
-	Sent             uint64 // at the primary: the offset up to which the stream was written to it
+	Sent             uint64 // on a primary, the stream offset written to the socket so far
 }
 
-// Reset empties an Out and keeps its memory.
+// Reset clears o, keeping its slices for reuse.
 func (o *Out) Reset() { *o = Out{Closed: o.Closed[:0], Send: o.Send[:0], Events: o.Events[:0]} }
 
-// A State is one node's part in replication. A replica can have replicas, too.
+// A State is one node's replication state. A replica can have replicas of its own.
 type State struct {
 	*Env
 	id      sim.ActorID
-	Primary bool   // else the node is a replica (masterhost)
-	Offset  uint64 // of the stream that the node has written, or applied (master_repl_offset)
+	Primary bool   // false for a replica
+	Offset  uint64 // stream offset written or applied so far (master_repl_offset)
 	history history
-	Link    Link // of a replica to its primary
+	Link    Link // connection to the primary, if the node is a replica
 
-	Replicas []Replica // in the order in which they have connected
-	closed   bool      // some of their connections are over
-	CatchUp  bool      // a replica lacks more of the stream than the others
-	TooFew   bool      // writes are refused: less than min-replicas-to-write are near enough
-	asksAcks bool      // REPLCONF GETACK is on the stream
-	written  Part      // by this event loop cycle
-	total    Part      // all that was ever written
-	snapshot snapshot
+	Replicas      []Replica // in connection order
+	closed        bool      // some entries in Replicas are closed
+	CatchUp       bool      // a replica has data pending even if there are no new writes
+	TooFew        bool      // min-replicas-to-write is not met, so writes are rejected
+	acksRequested bool      // REPLCONF GETACK was added in this cycle
+	pending       Part      // added to the stream since the last TakeWritten
+	total         Part      // running total, used to estimate the cost per byte
+	snapshot      snapshot
 
-	seconds         uint64   // runs of replicationCron
-	noReplicasSince sim.Time // since when there has been no replica (repl_no_slaves_since)
+	cronRuns        uint64   // number of replicationCron runs
+	noReplicasSince sim.Time // repl_no_slaves_since
 }
 
-// New returns the State of a primary. Seconds is how often its cron job has run: every PingPeriod it sends a PING.
-func New(env *Env, id sim.ActorID, seconds uint64) *State {
-	s := &State{Env: env, id: id, Primary: true, seconds: seconds}
+// New returns the State of a primary with no replicas. Create nodes in ID order. The
+// cronRuns argument is the initial count of cron runs, which sets the phase of the periodic
+// PING.
+func New(env *Env, id sim.ActorID, cronRuns uint64) *State {
+	s := &State{Env: env, id: id, Primary: true, cronRuns: cronRuns}
 	s.history.id = s.newID()
 	env.states = append(env.states, s)
 	return s
 }
 
-// Join makes the node a replica that is in sync with its primary, as when a run begins.
+// Join makes the node a fully synced replica of primary without a handshake. It is used to
+// set up a run.
 func (s *State) Join(primary *State) {
 	const conn = 1
 	primary.history.createBacklog(primary.Offset)
@@ -113,7 +116,8 @@ func (s *State) Join(primary *State) {
 	s.Link = Link{Primary: primary.id, conn: conn, state: connected}
 }
 
-// Step deals with a message from a replica or from the primary, or with news of the connection between them.
+// Step handles a control message or connection event from a replica or from the primary.
+// Stream data goes to [State.Apply] instead.
 func (s *State) Step(now sim.Time, m *wire.Message) {
 	switch m.Kind {
 	case wire.Handshake:
@@ -121,30 +125,31 @@ func (s *State) Step(now sim.Time, m *wire.Message) {
 	case wire.Psync:
 		s.syncCommand(now, m)
 	case wire.Acked, wire.Alive:
-		s.acked(now, m)
+		s.handleAck(now, m)
 	case wire.Opened, wire.Refused, wire.Closed:
-		s.connection(now, m)
+		s.handleConnEvent(now, m)
 	default:
-		s.fromPrimary(now, m)
+		s.handlePrimaryMessage(now, m)
 	}
 }
 
-// Cron does what is due once a second (replicationCron). While writes are paused for a manual failover, there is
-// no PING: the replica has to reach the primary's offset.
+// Cron runs the periodic replication work and should be called once per second
+// (replicationCron). Set paused while writes are paused for a manual failover; this
+// suppresses PING so that the replica can reach the primary's offset.
 func (s *State) Cron(now sim.Time, paused bool) {
-	s.seconds++
+	s.cronRuns++
 	if !s.Primary {
 		s.replicaCron(now)
-	} else if len(s.Replicas) > 0 && !paused && s.seconds%uint64(s.PingPeriod/time.Second) == 0 {
+	} else if len(s.Replicas) > 0 && !paused && s.cronRuns%uint64(s.PingPeriod/time.Second) == 0 {
 		s.Feed(PingBytes, 0)
 	}
 	s.replicasCron(now)
 	s.expireBacklog(now)
-	s.countGood(now)
-	s.Out.Fork = s.snapshotDue(now)
+	s.refreshGoodReplicas(now)
+	s.Out.Fork = s.shouldStartSnapshot(now)
 }
 
-// Stop forgets what the process had in its memory: it has ended.
+// Stop discards the node's connections and in-flight state when its process exits.
 func (s *State) Stop() {
 	for i := range s.Replicas {
 		s.close(&s.Replicas[i], wire.Reset, false)
@@ -154,13 +159,14 @@ func (s *State) Stop() {
 		s.Out.Closed = append(s.Out.Closed, Closed{Replica: s.id, Primary: s.Link.Primary})
 	}
 	s.Link = Link{conn: s.Link.conn}
-	s.CatchUp, s.TooFew, s.asksAcks, s.written, s.snapshot = false, false, false, Part{}, snapshot{}
+	s.CatchUp, s.TooFew, s.acksRequested, s.pending, s.snapshot = false, false, false, Part{}, snapshot{}
 }
 
-// Restart begins with the data that the process had, or without (loadDataFromDisk). Only a snapshot tells the
-// replication id, and it is written when a process is shut down, not when it crashes.
+// Restart initializes the state of a restarted process (loadDataFromDisk). The replication
+// ID survives only if the process keeps its data and did not crash, because the ID is
+// stored in the snapshot written at shutdown.
 func (s *State) Restart(now sim.Time, keepsData, crashed bool) {
-	s.seconds, s.noReplicasSince = 0, now
+	s.cronRuns, s.noReplicasSince = 0, now
 	if !keepsData {
 		s.Offset, s.history = 0, history{id: s.newID()}
 		return
@@ -170,41 +176,41 @@ func (s *State) Restart(now sim.Time, keepsData, crashed bool) {
 		s.history = history{}
 	}
 	if s.Primary || s.ForgetsHistory {
-		s.rename()
+		s.changeID()
 	}
 }
 
-// newID returns a replication id that no node has had (changeReplicationId).
+// newID returns an unused replication ID (changeReplicationId).
 func (s *State) newID() uint32 {
 	s.ids++
 	return s.ids
 }
 
-// rename continues the node's stream under a new replication id.
-func (s *State) rename() {
+// changeID continues the node's stream under a new replication ID.
+func (s *State) changeID() {
 	if s.ForgetsHistory {
 		s.history = history{}
 	}
-	s.history.rename(s.newID(), s.Offset)
+	s.history.shiftID(s.newID(), s.Offset)
 	if len(s.effects) > 0 {
-		s.continueEffects()
+		s.currentEffectLog()
 	}
 }
 
-// send sends a message to the other end of a connection.
+// send queues m for node to on connection conn.
 func (s *State) send(to sim.ActorID, conn uint32, m wire.Message) {
 	m.Owner, m.Conn = slots.Owner(to), conn
 	s.Out.Send = append(s.Out.Send, m)
 }
 
-// happened adds an event to the timeline.
-func (s *State) happened(now sim.Time, kind wire.EventKind, node, about sim.ActorID, reason wire.Reason, a int64) {
+// recordEvent adds an event to the timeline.
+func (s *State) recordEvent(now sim.Time, kind wire.EventKind, node, about sim.ActorID, reason wire.Reason, a int64) {
 	s.Out.Events = append(s.Out.Events, wire.Event{At: now, Kind: kind, Node: slots.Owner(node),
 		About: slots.Owner(about), Reason: reason, A: a})
 }
 
-// SecondsSince returns how many seconds lie between two instants, as the server's clock counts them: in whole seconds
-// (server.unixtime).
+// SecondsSince returns the number of seconds from then to now, truncating both to whole
+// seconds as server.unixtime does.
 func SecondsSince(now, then sim.Time) int64 {
 	return int64(now/sim.Time(time.Second)) - int64(then/sim.Time(time.Second))
 }

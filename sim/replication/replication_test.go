@@ -7,7 +7,7 @@ import (
 	"hotslot/sim"
 )
 
-// newEnv returns what States of Redis 7.0 have in common.
+// newEnv returns an Env with the defaults of Redis 7.0.
 func newEnv() *Env {
 	return &Env{Config: schema.Default[Config](), Rules: Rules{Backlog: 1 << 20, LoadsHistory: true}, Timers: true,
 		PingPeriod: 10 * time.Second,

@@ -8,18 +8,19 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A snapshot is what a child writes for replicas: to a file or, if it is diskless, to their sockets through its parent.
+// A snapshot is the RDB that a child process writes for a full sync. It goes to a file or,
+// in a diskless sync, through the parent to the replicas' sockets.
 type snapshot struct {
-	running bool   // a child writes it
-	base    uint64 // replication offset of the data in it
+	running bool   // the child is still writing
+	base    uint64 // stream offset at the fork
 	bytes   int64
-	left    int64 // bytes that replicas have not got from the child; diskless only
+	left    int64 // bytes not yet sent, in a diskless sync
 }
 
-// snapshotPiece is how many bytes of a snapshot are written at once.
-const snapshotPiece = 1 << 20
+// snapshotChunkBytes is the maximum size of one snapshot write.
+const snapshotChunkBytes = 1 << 20
 
-// Diskless returns repl-diskless-sync.
+// Diskless returns the effective value of repl-diskless-sync.
 func (s *State) Diskless() bool {
 	if d := s.ReplDisklessSync; d != nil {
 		return *d
@@ -27,14 +28,15 @@ func (s *State) Diskless() bool {
 	return !s.Disk
 }
 
-// fullSync decides when the i-th replica, which is new, gets a snapshot. It may share one that is being
-// written to a file. Else a child is forked for it, at once unless others may come to share that one.
+// fullSync starts a full sync for the newly connected replica i. The replica joins a
+// disk-based snapshot in progress if possible. Otherwise the node forks immediately, unless
+// it must wait for repl-diskless-sync-delay.
 func (s *State) fullSync(now sim.Time, i int) {
 	r := &s.Replicas[i]
 	if s.snapshot.running && !s.Diskless() {
 		for j := range s.Replicas {
 			if other := &s.Replicas[j]; j != i && other.state == waitEnd {
-				s.promise(now, r)
+				s.sendFullResync(now, r)
 				r.buffered, r.output = other.buffered, other.output
 				return
 			}
@@ -43,82 +45,86 @@ func (s *State) fullSync(now sim.Time, i int) {
 	s.Out.Fork = !s.Diskless() || s.ReplDisklessSyncDelay == 0
 }
 
-// snapshotDue reports whether replicas wait for a snapshot and, if it is diskless, one of them has waited for
-// repl-diskless-sync-delay, so that others could join it.
-func (s *State) snapshotDue(now sim.Time) bool {
+// shouldStartSnapshot reports whether a replica is waiting for a snapshot and, for a
+// diskless sync, has waited at least repl-diskless-sync-delay.
+func (s *State) shouldStartSnapshot(now sim.Time) bool {
 	waiting, longest := false, time.Duration(0)
 	for i := range s.Replicas {
 		if r := &s.Replicas[i]; r.state == waitStart {
 			waiting = true
-			longest = max(longest, time.Duration(SecondsSince(now, r.asked))*time.Second)
+			longest = max(longest, time.Duration(SecondsSince(now, r.requestedAt))*time.Second)
 		}
 	}
 	return waiting && (!s.Diskless() || longest >= s.ReplDisklessSyncDelay)
 }
 
-// Forked promises the child's snapshot to all replicas that wait for one (startBgsaveForReplication). They get the
-// stream from here on.
+// Forked records that a child has started a snapshot of the given size, and attaches all
+// waiting replicas to it (startBgsaveForReplication). The stream is buffered for them from
+// this point on.
 func (s *State) Forked(now sim.Time, bytes int64) {
 	s.snapshot = snapshot{running: true, base: s.Offset, bytes: bytes, left: bytes}
 	for i := range s.Replicas {
 		if r := &s.Replicas[i]; r.state == waitStart {
-			s.promise(now, r)
+			s.sendFullResync(now, r)
 			r.buffered, r.output = s.Offset, Part{}
 		}
 	}
 }
 
-// promise tells a replica that a snapshot follows (replicationSetupSlaveForFullResync). Only the size of a file is
-// known.
-func (s *State) promise(now sim.Time, r *Replica) {
-	r.state, r.base, r.left = waitEnd, s.snapshot.base, s.snapshot.bytes
+// sendFullResync sends +FULLRESYNC to r (replicationSetupSlaveForFullResync). The snapshot
+// size is announced only for a disk-based sync.
+func (s *State) sendFullResync(now sim.Time, r *Replica) {
+	r.state, r.snapshotOffset, r.snapshotLeft = waitEnd, s.snapshot.base, s.snapshot.bytes
 	size := s.snapshot.bytes
 	if s.Diskless() {
 		size = 0
 	}
-	s.send(r.ID, r.conn, wire.Message{Kind: wire.FullResync, Call: s.history.id, Offset: r.base, Value: size})
-	s.happened(now, wire.EventFullResync, r.ID, s.id, r.reason, s.snapshot.bytes)
+	s.send(r.ID, r.conn, wire.Message{Kind: wire.FullResync, Call: s.history.id, Offset: r.snapshotOffset, Value: size})
+	s.recordEvent(now, wire.EventFullResync, r.ID, s.id, r.reason, s.snapshot.bytes)
 }
 
-// GetsFile reports whether a snapshot is sent to the replica from a file. Its socket is written to when it has room.
+// GetsFile reports whether a snapshot file is being sent to the replica. If so, the node
+// should write to its socket whenever the socket is writable.
 func (r *Replica) GetsFile() bool { return r.state == sendBulk }
 
-// piece returns the next piece of a snapshot, of which a replica lacks so many bytes.
-func (s *State) piece(r *Replica, left int64) wire.Message {
+// nextChunk returns the next snapshot chunk for a replica that still needs left bytes.
+func (s *State) nextChunk(r *Replica, left int64) wire.Message {
 	m := wire.Message{Kind: wire.Snapshot, Owner: slots.Owner(r.ID), Conn: r.conn,
-		Value: min(left, snapshotPiece)}
+		Value: min(left, snapshotChunkBytes)}
 	if m.Value == left {
 		m.Flags = wire.Last
 	}
 	return m
 }
 
-// NextPiece returns the piece that a diskless child has just written, if the i-th replica has still to get it.
+// NextPiece returns the current chunk of a diskless snapshot, or false if replica i does
+// not need it.
 func (s *State) NextPiece(i int) (m wire.Message, ok bool) {
 	r := &s.Replicas[i]
-	if r.state != waitEnd || r.left != s.snapshot.left {
+	if r.state != waitEnd || r.snapshotLeft != s.snapshot.left {
 		return m, false
 	}
-	return s.piece(r, r.left), true
+	return s.nextChunk(r, r.snapshotLeft), true
 }
 
-// SnapshotSent returns which share of the snapshot a diskless child has written.
+// SnapshotSent returns the fraction of a diskless snapshot that has been sent, from 0 to 1.
 func (s *State) SnapshotSent() float64 {
 	return 1 - float64(s.snapshot.left)/float64(max(1, s.snapshot.bytes))
 }
 
-// PieceSize returns how many bytes a diskless child writes next.
-func (s *State) PieceSize() int64 { return min(s.snapshot.left, snapshotPiece) }
+// PieceSize returns the size in bytes of the current chunk of a diskless snapshot.
+func (s *State) PieceSize() int64 { return min(s.snapshot.left, snapshotChunkBytes) }
 
-// PieceSent notes that all replicas have got the child's piece, so that it writes the next one. It reports whether
-// there is one.
+// PieceSent advances a diskless snapshot after every replica has been sent the current
+// chunk. It reports whether more chunks remain.
 func (s *State) PieceSent() bool {
 	s.snapshot.left -= s.PieceSize()
 	return s.snapshot.left > 0
 }
 
-// SnapshotDone goes on when the child has ended (updateSlavesWaitingBgsave): its file is sent now. A replica that
-// has got the snapshot directly loads it first.
+// SnapshotDone handles the exit of the snapshot child (updateSlavesWaitingBgsave). A
+// disk-based sync starts sending the file. After a diskless sync, the stream is held until
+// the replica acknowledges that it has loaded the snapshot.
 func (s *State) SnapshotDone(now sim.Time) {
 	s.snapshot.running = false
 	for i := range s.Replicas {
@@ -126,7 +132,7 @@ func (s *State) SnapshotDone(now sim.Time) {
 		switch {
 		case r.state != waitEnd:
 		case s.Diskless():
-			r.state, r.onAck, r.ackedAt = online, true, now
+			r.state, r.startOnAck, r.ackedAt = online, true, now
 		default:
 			r.state = sendBulk
 		}

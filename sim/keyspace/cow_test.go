@@ -11,18 +11,20 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A redis-server 7.0.15 wrote a snapshot while redis-benchmark set random keys of it. These are the megabytes of
-// rdb_last_cow_size by the number of SETs, less those without any.
+// The expected values were measured on redis-server 7.0.15, which saved a snapshot while
+// redis-benchmark set random keys. They give rdb_last_cow_size in MB for each number of
+// SETs, minus the value with no SETs.
 func TestCopyOnWrite(t *testing.T) {
 	for _, test := range []struct {
 		keys   int
 		value  uint32
-		until  float64 // the share of the snapshot that had been written after the last SET
+		until  float64 // fraction of the snapshot written at the time of the last SET
 		copied map[int]float64
 	}{
 		{1_000_000, 100, 0, map[int]float64{1000: 11.9, 10_000: 80.4, 30_000: 146.7, 100_000: 189.7, 300_000: 192.5}},
 		{200_000, 1000, 0, map[int]float64{1000: 9.2, 10_000: 52.5, 30_000: 108.6, 100_000: 193.4, 300_000: 220.3}},
-		// Here it is the memory of both processes (Pss): the child gives back what it has written.
+		// These cases use the combined PSS of both processes, because the child releases
+		// pages as it saves them.
 		{5000, 10_000, 0, map[int]float64{50: 0.9, 500: 6.1, 5000: 34.4}},
 		{5000, 10_000, 0.79, map[int]float64{500: 3.1}},
 		{5000, 10_000, 0.64, map[int]float64{5000: 20.3}},
