@@ -51,9 +51,9 @@ func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by opera
 			return nil, &RunError{Strategy: p.strategy.Name, Seed: s.Seed, Err: err}
 		}
 		for slot := range load {
-			load[slot] = int64(cl.Meter.Slots[slot].Work)
+			load[slot] = int64(cl.Meter.Slots()[slot].Work)
 			if by == operator.ByCommands {
-				load[slot] = int64(cl.Meter.Slots[slot].Commands)
+				load[slot] = int64(cl.Meter.Slots()[slot].Commands)
 			}
 		}
 	}

@@ -44,7 +44,7 @@ func (hs *hotspots) slowestKey(i int, l *meter.CallUsage) string {
 
 // hottestSlot returns the slot with the most commands while it was a node's, and how many that were.
 func (hs *hotspots) hottestSlot(node int) (hottest slots.Slot, commands float64) {
-	for slot, usage := range hs.cl.Meter.Slots {
+	for slot, usage := range hs.cl.Meter.Slots() {
 		if owner, is := hs.owners.of(slot); is && owner == node && float64(usage.Commands) > commands {
 			hottest, commands = slots.Slot(slot), float64(usage.Commands)
 		}
@@ -62,7 +62,7 @@ func (hs *hotspots) hottestSlot(node int) (hottest slots.Slot, commands float64)
 
 // usedSlots returns how many slots received commands.
 func (hs *hotspots) usedSlots() (n int) {
-	for _, slot := range hs.cl.Meter.Slots {
+	for _, slot := range hs.cl.Meter.Slots() {
 		if slot.Commands > 0 {
 			n++
 		}
@@ -72,7 +72,7 @@ func (hs *hotspots) usedSlots() (n int) {
 
 // slotTotals returns the commands and the execution time of all slots.
 func (hs *hotspots) slotTotals() (t meter.SlotUsage) {
-	for _, slot := range hs.cl.Meter.Slots {
+	for _, slot := range hs.cl.Meter.Slots() {
 		t.Commands += slot.Commands
 		t.Work += slot.Work
 	}
@@ -112,7 +112,7 @@ func (hs *hotspots) keyShareWhileOwned(i int) float64 {
 
 // maxSlotShare returns the largest share of a slot in the commands, or in their execution time.
 func (hs *hotspots) maxSlotShare(of func(*meter.SlotUsage) float64) float64 {
-	most, all, table := 0.0, hs.slotTotals(), hs.cl.Meter.Slots
+	most, all, table := 0.0, hs.slotTotals(), hs.cl.Meter.Slots()
 	for i := range table {
 		most = max(most, of(&table[i]))
 	}

@@ -79,7 +79,7 @@ func (w *slotWatch) parts() [][]result.HotSlot {
 func slotLevels(cl *cluster.Cluster) []byte {
 	levels := make([]byte, slotCount)
 	for slot := range levels {
-		if work := cl.Meter.Slots[slot].Work.Seconds() / measuredSeconds(cl); work > 0 {
+		if work := cl.Meter.Slots()[slot].Work.Seconds() / measuredSeconds(cl); work > 0 {
 			_, exponent := math.Frexp(work)
 			levels[slot] = byte(max(1, result.SlotLevels+exponent))
 		}

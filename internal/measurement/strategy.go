@@ -197,7 +197,7 @@ func (r *Run) slots() []result.Slot {
 		return hot
 	}
 	total := r.hot.slotTotals()
-	for slot, l := range r.cl.Meter.Slots {
+	for slot, l := range r.cl.Meter.Slots() {
 		if l.Commands == 0 {
 			continue
 		}
@@ -217,7 +217,7 @@ func (r *Run) slots() []result.Slot {
 		// Commands on keys are counted on primaries. A key that is alone in its slot is known without that.
 		if key := r.hot.inSlot[s.Slot]; r.hot.keyCommands(key) > 0 || s.Keys == 1 && r.keys.exists(key) {
 			s.Key = r.cl.Config.Keys.Name(key)
-			s.KeyShare = ratio(float64(r.hot.keyCommands(key)), float64(r.cl.Meter.Slots[s.Slot].Commands))
+			s.KeyShare = ratio(float64(r.hot.keyCommands(key)), float64(r.cl.Meter.Slots()[s.Slot].Commands))
 		}
 	}
 	return hot

@@ -78,8 +78,8 @@ func TestOwnershipPeriodsFollowMigration(t *testing.T) {
 	addWorker(&c, wire.GET, readKey)
 	cl := run(t, c)
 	periods := cl.OwnershipPeriods()
-	if len(periods) != 2 || periods[0].Commands+periods[1].Commands != cl.Meter.Slots[testSlot].Commands {
-		t.Fatalf("periods = %+v, want two that add up to %d commands", periods, cl.Meter.Slots[testSlot].Commands)
+	if len(periods) != 2 || periods[0].Commands+periods[1].Commands != cl.Meter.Slots()[testSlot].Commands {
+		t.Fatalf("periods = %+v, want two that add up to %d commands", periods, cl.Meter.Slots()[testSlot].Commands)
 	}
 	for i, p := range periods {
 		// Primary 0 owns the slot for one second and primary 1 for two, at about 100 ops/s per worker.

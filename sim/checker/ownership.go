@@ -91,7 +91,7 @@ func (c *Checker) transferSlots(first, last int, node slots.Owner) {
 		if period.Commands > 0 {
 			t.ended = append(t.ended, period)
 		}
-		t.slotBase[slot] = c.Meter.Slots[slot].Commands
+		t.slotBase[slot] = c.Meter.Slots()[slot].Commands
 		t.owner[slot], t.nodeBase[slot] = node, c.Nodes[node].Usage().Commands
 		t.replicaBase[slot] = t.replicaReads[node]
 	}
@@ -122,7 +122,7 @@ func (c *Checker) addReplicaReads(replaced slots.Owner) {
 // currentPeriod returns the current ownership period of slot, without its hottest key.
 func (c *Checker) currentPeriod(slot slots.Slot) OwnershipPeriod {
 	t := &c.ownership
-	period := OwnershipPeriod{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots[slot].Commands - t.slotBase[slot]}
+	period := OwnershipPeriod{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots()[slot].Commands - t.slotBase[slot]}
 	if period.Node != slots.None {
 		period.NodeCommands = c.Nodes[period.Node].Usage().Commands - t.nodeBase[slot]
 		period.Replicas.Total = t.replicaReads[period.Node] - t.replicaBase[slot]

@@ -12,16 +12,12 @@ import (
 	"time"
 
 	"hotslot/sim"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
 // A Meter holds the counters that all nodes of a run share.
 type Meter struct {
 	From, To sim.Time // measurement window; To is exclusive
-
-	Slots []SlotUsage // indexed by slot
-	Early []SlotUsage // like Slots, for the warm-up before From
 
 	KeyCommands  Counts  // commands executed by primaries, per key
 	ReplicaReads *Counts // commands executed by replicas, per key; nil if there were none
@@ -30,7 +26,8 @@ type Meter struct {
 	// for everything else that blocks its main thread, such as a fork.
 	Watch func(node sim.ActorID, a Activity)
 
-	bounds []sim.Time // bucket boundaries of the per-node time series
+	slots, early slotCounts
+	bounds       []sim.Time // bucket boundaries of the per-node time series
 }
 
 // A SlotUsage sums the commands for one hash slot over all nodes.
@@ -52,10 +49,16 @@ type Activity struct {
 func New(from, to sim.Time, bucket time.Duration, keys int) *Meter {
 	return &Meter{
 		From: from, To: to, bounds: sim.EvenBounds(bucket, to),
-		Slots: make([]SlotUsage, slots.Count), Early: make([]SlotUsage, slots.Count),
+		slots: newSlotCounts(), early: newSlotCounts(),
 		KeyCommands: NewCounts(keys),
 	}
 }
+
+// Slots returns the usage of each slot so far. Call it again to see later commands.
+func (m *Meter) Slots() []SlotUsage { return m.slots.flush() }
+
+// Early is like Slots, for the warm-up before From.
+func (m *Meter) Early() []SlotUsage { return m.early.flush() }
 
 // Measuring reports whether at is within the measurement window.
 func (m *Meter) Measuring(at sim.Time) bool { return uint64(at-m.From) < uint64(m.To-m.From) }
@@ -63,9 +66,4 @@ func (m *Meter) Measuring(at sim.Time) bool { return uint64(at-m.From) < uint64(
 // overlap returns how much of [from, to) is within the measurement window.
 func (m *Meter) overlap(from, to sim.Time) time.Duration {
 	return max(0, min(to, m.To).Sub(max(from, m.From)))
-}
-
-func (s *SlotUsage) add(work time.Duration) {
-	s.Commands++
-	s.Work += work
 }

@@ -38,8 +38,8 @@ func TestCommandsAtWindowEdges(t *testing.T) {
 	u.RecordCommand(99, get)  // warm-up
 	u.RecordCommand(104, get) // straddles the start
 	u.RecordCommand(200, get) // too late
-	if m.Early[7] != (SlotUsage{1, 10}) || m.Slots[7] != (SlotUsage{1, 4}) {
-		t.Errorf("warm-up usage = %v, measured usage = %v; want {1 10ns}, {1 4ns}", m.Early[7], m.Slots[7])
+	if m.Early()[7] != (SlotUsage{1, 10}) || m.Slots()[7] != (SlotUsage{1, 4}) {
+		t.Errorf("warm-up usage = %v, measured usage = %v; want {1 10ns}, {1 4ns}", m.Early()[7], m.Slots()[7])
 	}
 	if got, want := u.Calls[wire.GET], (CallUsage{Count: 1, AllKeys: 1, Work: 4, Longest: 10, Keys: 1}); got != want {
 		t.Errorf("GET usage = %+v, want %+v", got, want)

@@ -169,7 +169,7 @@ func (u *Usage) AddIOThreadBusy(from, to sim.Time) { u.Helped += u.meter.overlap
 func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
 	if !u.meter.Measuring(at) {
 		if at < u.meter.From && m.Command.Keyed() {
-			u.meter.Early[m.Slot].add(m.Work)
+			u.meter.early.add(m.Slot, m.Work)
 		}
 		return
 	}
@@ -178,7 +178,7 @@ func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
 	u.Calls[m.Command].add(m.Work, m.Key, m.Keys)
 	u.Calls[m.Command].Work -= m.Work - work
 	if m.Command.Keyed() {
-		u.meter.Slots[m.Slot].add(work)
+		u.meter.slots.add(m.Slot, work)
 	}
 }
 

@@ -26,7 +26,7 @@ func TestKeylessCommandsHaveNoSlot(t *testing.T) {
 	h := newHarness(t, bare(cost.Model{}))
 	h.do(0, wire.Message{Command: wire.PING})
 	h.do(0, wire.Message{Command: wire.ClusterSlots})
-	if slot, node := h.Meter.Slots[0].Commands, h.nodes[0].Usage().Commands; slot != 0 || node != 2 {
+	if slot, node := h.Meter.Slots()[0].Commands, h.nodes[0].Usage().Commands; slot != 0 || node != 2 {
 		t.Errorf("slot 0 has %d commands and the node has %d; want 0 and 2", slot, node)
 	}
 }

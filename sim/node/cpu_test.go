@@ -105,7 +105,7 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	if want := []time.Duration{10_000, 1000, 3000, 5000}; !slices.Equal(u.Series, want) {
 		t.Errorf("Series = %v, want %v", u.Series, want)
 	}
-	if got, want := h.Meter.Slots[7], (meter.SlotUsage{Commands: 1, Work: 6 * time.Microsecond}); got != want {
+	if got, want := h.Meter.Slots()[7], (meter.SlotUsage{Commands: 1, Work: 6 * time.Microsecond}); got != want {
 		t.Errorf("slot 7 usage = %+v, want %+v", got, want)
 	}
 	want := meter.CallUsage{Count: 1, AllKeys: 1, Written: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}

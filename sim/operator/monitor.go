@@ -112,7 +112,7 @@ func (m *Monitor) sampleSlots(now sim.Time) {
 	m.slotTick = second
 	sum, hottest := uint64(0), uint64(0)
 	for slot := range m.slotCommands {
-		n := m.Meter.Slots[slot].Commands + m.Meter.Early[slot].Commands
+		n := m.Meter.Slots()[slot].Commands + m.Meter.Early()[slot].Commands
 		sum += n - m.slotCommands[slot]
 		hottest = max(hottest, n-m.slotCommands[slot])
 		m.slotCommands[slot] = n

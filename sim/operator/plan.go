@@ -157,7 +157,7 @@ func (t *Task) rebalanceOptions(l *migration.Layout) migration.Rebalancing {
 func (o *Operator) usage(by Quantity) *migration.SlotUsage {
 	usage := new(migration.SlotUsage)
 	for slot := range usage {
-		m, early := &o.Meter.Slots[slot], &o.Meter.Early[slot]
+		m, early := &o.Meter.Slots()[slot], &o.Meter.Early()[slot]
 		switch by {
 		case ByCommands:
 			usage[slot] = int64(m.Commands + early.Commands)
