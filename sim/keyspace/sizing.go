@@ -7,8 +7,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Sample is a range of simulated keys, [First, End), in which every key represents Each
-// real keys.
+// A Sample is a range of simulated keys, [First, End), in which every key represents
+// [Sample.Each] real keys.
 type Sample struct {
 	First, End wire.Key
 	Each       float64

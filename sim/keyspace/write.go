@@ -85,7 +85,7 @@ func (db *DB) Delete(key wire.Key) Change {
 	return db.Put(key, false)
 }
 
-// Rename moves the value and TTL of from to to (renameGenericCommand), and returns the
+// Rename moves a value and its TTL between keys (renameGenericCommand), and returns the
 // change to each key. The destination keeps its own value size unless both keys are lists.
 func (db *DB) Rename(at sim.Time, from, to wire.KeyRef) (old, renamed Change) {
 	if db.Index == nil || from.Key == to.Key || db.Lacks(from.Slot, from.Key) {

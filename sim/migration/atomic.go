@@ -82,20 +82,20 @@ func (a *Atomic) addAction(now sim.Time, kind ActionKind, x *Export) {
 	a.Out = append(a.Out, Action{Do: kind, At: now, Export: x})
 }
 
-// Order executes the atomic migration command o and stores the reply in it. The primary
+// Order executes the atomic migration command in cmd and stores the reply in it. The primary
 // argument gives the node's role; a replica accepts only CLUSTER GETSLOTMIGRATIONS.
-func (a *Atomic) Order(now sim.Time, o *Order, primary bool) sim.Time {
+func (a *Atomic) Order(now sim.Time, cmd *Order, primary bool) sim.Time {
 	switch {
-	case o.Command == wire.GETSLOTMIGRATIONS:
-		if o.Count > 0 && o.Count <= len(a.Tasks) {
-			o.Answer.Task = *a.Tasks[o.Count-1]
+	case cmd.Command == wire.GETSLOTMIGRATIONS:
+		if cmd.Count > 0 && cmd.Count <= len(a.Tasks) {
+			cmd.Answer.Task = *a.Tasks[cmd.Count-1]
 		}
 	case !primary:
-		o.Answer.Refusal = wire.OnlyPrimaries
-	case o.Command == wire.MIGRATESLOTS:
-		return a.migrateSlots(now, o)
+		cmd.Answer.Refusal = wire.OnlyPrimaries
+	case cmd.Command == wire.MIGRATESLOTS:
+		return a.migrateSlots(now, cmd)
 	default:
-		a.migrationImport(o)
+		a.migrationImport(cmd)
 	}
 	return now
 }

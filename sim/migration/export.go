@@ -48,14 +48,14 @@ func (a *Atomic) Exports() []*Export { return slices.Clone(a.exports) }
 func (a *Atomic) Exporting() bool { return len(a.exports) > 0 }
 
 // migrateSlots executes CLUSTER MIGRATESLOTS.
-func (a *Atomic) migrateSlots(now sim.Time, o *Order) sim.Time {
-	t := &Task{Source: slots.Owner(a.ID), Target: o.Node, Ranges: slices.Clone(o.Ranges)}
+func (a *Atomic) migrateSlots(now sim.Time, cmd *Order) sim.Time {
+	t := &Task{Source: slots.Owner(a.ID), Target: cmd.Node, Ranges: slices.Clone(cmd.Ranges)}
 	if !a.canExport(t.Ranges) {
-		o.Answer.Refusal = wire.NotOwner
+		cmd.Answer.Refusal = wire.NotOwner
 		return now
 	}
 	a.addTask(t)
-	o.Answer.Task = *t
+	cmd.Answer.Task = *t
 	return a.startExport(now, t)
 }
 

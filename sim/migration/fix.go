@@ -73,24 +73,24 @@ func NewFixer(tool Tool, primaries []slots.Owner) *Fixer {
 		counts: make([]int, len(primaries))}
 }
 
-// Next stores the next command in o. It returns false when the Fixer has finished.
-func (f *Fixer) Next(o *Order) bool {
-	keys, replyKeys := o.Keys[:0], o.Answer.Keys[:0]
+// Next stores the next command in cmd. It returns false when the Fixer has finished.
+func (f *Fixer) Next(cmd *Order) bool {
+	keys, replyKeys := cmd.Keys[:0], cmd.Answer.Keys[:0]
 	switch f.stage {
 	case listingSlots:
-		*o = Order{Command: wire.ClusterNodes, To: f.Primaries[f.queried]}
+		*cmd = Order{Command: wire.ClusterNodes, To: f.Primaries[f.queried]}
 	case countingOpen, countingUncovered:
-		*o = Order{Command: wire.COUNTKEYSINSLOT, To: f.Primaries[f.queried], Slot: f.currentSlot()}
+		*cmd = Order{Command: wire.COUNTKEYSINSLOT, To: f.Primaries[f.queried], Slot: f.currentSlot()}
 	case closing, covering:
 		if t := &f.steps[0]; t.migrate {
-			return f.mover.Next(o)
+			return f.mover.Next(cmd)
 		} else {
-			*o = t.cmd
+			*cmd = t.cmd
 		}
 	default:
 		return false
 	}
-	o.Keys, o.Answer.Keys = keys, replyKeys
+	cmd.Keys, cmd.Answer.Keys = keys, replyKeys
 	return true
 }
 
@@ -102,20 +102,20 @@ func (f *Fixer) currentSlot() slots.Slot {
 	return f.uncovered[f.current].slot
 }
 
-// HandleReply processes the reply stored in o.
-func (f *Fixer) HandleReply(o *Order) {
-	a := &o.Answer
+// HandleReply processes the reply stored in cmd.
+func (f *Fixer) HandleReply(cmd *Order) {
+	reply := &cmd.Answer
 	switch {
-	case a.Verdict == wire.Connection:
-		f.abort(a)
+	case reply.Verdict == wire.Connection:
+		f.abort(reply)
 		f.stage = finished
 	case f.stage == closing || f.stage == covering:
-		f.handleStepReply(o)
+		f.handleStepReply(cmd)
 	case f.stage == listingSlots:
-		f.views[f.queried] = a.View
+		f.views[f.queried] = reply.View
 		f.nextPrimary()
 	default:
-		f.counts[f.queried] = a.Count
+		f.counts[f.queried] = reply.Count
 		f.nextPrimary()
 	}
 }
@@ -150,11 +150,11 @@ func (f *Fixer) nextPrimary() {
 }
 
 // handleStepReply processes a reply for the current repair step.
-func (f *Fixer) handleStepReply(o *Order) {
+func (f *Fixer) handleStepReply(cmd *Order) {
 	t := &f.steps[0]
 	if t.migrate {
 		keys, bytes := f.mover.Keys, f.mover.Bytes
-		f.mover.HandleReply(o)
+		f.mover.HandleReply(cmd)
 		f.Keys += f.mover.Keys - keys
 		f.Bytes += f.mover.Bytes - bytes
 		if f.mover.Failed {
@@ -163,8 +163,8 @@ func (f *Fixer) handleStepReply(o *Order) {
 		if !f.mover.Done || f.mover.Failed {
 			return
 		}
-	} else if o.Answer.Failed() && !t.optional {
-		f.abort(&o.Answer)
+	} else if cmd.Answer.Failed() && !t.optional {
+		f.abort(&cmd.Answer)
 		return
 	}
 	f.steps = f.steps[1:]
@@ -173,9 +173,9 @@ func (f *Fixer) handleStepReply(o *Order) {
 
 // abort records that the current step failed. A failure while closing an open slot skips
 // ahead to the uncovered slots; any other failure stops the Fixer.
-func (f *Fixer) abort(a *Answer) {
+func (f *Fixer) abort(reply *Answer) {
 	if !f.Failed {
-		f.fail(a)
+		f.fail(reply)
 		f.At = f.currentMove()
 	}
 	if f.stage == closing {
@@ -203,10 +203,10 @@ func (f *Fixer) currentMove() Move {
 func (f *Fixer) findBrokenSlots() {
 	var covered, listed [slots.Count]bool
 	for i := range f.views {
-		for _, o := range f.views[i].Open {
-			if !listed[o.Slot] {
-				listed[o.Slot] = true
-				f.open = append(f.open, o.Slot)
+		for _, open := range f.views[i].Open {
+			if !listed[open.Slot] {
+				listed[open.Slot] = true
+				f.open = append(f.open, open.Slot)
 			}
 		}
 		for slot := range slots.In(f.views[i].Owned...) {
@@ -334,10 +334,10 @@ func (f *Fixer) primaryWithMostKeys() int {
 	return best
 }
 
-// addStep queues a command for the primary at index to. The node argument is the index of
-// the node that the command names, or -1 for none.
-func (f *Fixer) addStep(command wire.Command, to int, slot slots.Slot, action wire.SlotAction, node int) *repairStep {
-	t := repairStep{cmd: Order{Command: command, To: f.Primaries[to], Slot: slot, Action: action, Node: slots.None}}
+// addStep queues a command. The primary that receives it and the node that it names are
+// indexes into f.Primaries; node is -1 if the command names none.
+func (f *Fixer) addStep(command wire.Command, primary int, slot slots.Slot, action wire.SlotAction, node int) *repairStep {
+	t := repairStep{cmd: Order{Command: command, To: f.Primaries[primary], Slot: slot, Action: action, Node: slots.None}}
 	if node >= 0 {
 		t.cmd.Node = f.Primaries[node]
 	}
@@ -351,13 +351,13 @@ func (f *Fixer) addMove(slot slots.Slot, from, to int, cold bool) {
 	t.migrate, t.cold = true, cold
 }
 
-// setOwner queues the commands that assign a slot with no sole owner to the primary at
-// index to (clusterManagerSetSlotOwner). BUMPEPOCH makes the claim win over older ones.
-func (f *Fixer) setOwner(slot slots.Slot, to int) {
-	f.addStep(wire.SETSLOT, to, slot, wire.Stable, -1)
-	f.addStep(wire.DELSLOTS, to, slot, 0, -1).optional = true
-	f.addStep(wire.ADDSLOTS, to, slot, 0, -1)
-	f.addStep(wire.BUMPEPOCH, to, slot, 0, -1)
+// setOwner queues the commands that assign a slot with no sole owner to f.Primaries[owner]
+// (clusterManagerSetSlotOwner). BUMPEPOCH makes the claim win over older ones.
+func (f *Fixer) setOwner(slot slots.Slot, owner int) {
+	f.addStep(wire.SETSLOT, owner, slot, wire.Stable, -1)
+	f.addStep(wire.DELSLOTS, owner, slot, 0, -1).optional = true
+	f.addStep(wire.ADDSLOTS, owner, slot, 0, -1)
+	f.addStep(wire.BUMPEPOCH, owner, slot, 0, -1)
 }
 
 // planClose queues the steps that close an open slot. It returns false if redis-cli cannot

@@ -31,11 +31,11 @@ type pullRequest struct {
 const pullRetryInterval = time.Second
 
 // migrationImport executes CLUSTER MIGRATION IMPORT.
-func (a *Atomic) migrationImport(o *Order) {
-	t := &Task{Source: o.Node, Target: slots.Owner(a.ID), Ranges: slices.Clone(o.Ranges), Pull: true}
+func (a *Atomic) migrationImport(cmd *Order) {
+	t := &Task{Source: cmd.Node, Target: slots.Owner(a.ID), Ranges: slices.Clone(cmd.Ranges), Pull: true}
 	a.addTask(t)
 	a.pulls = append(a.pulls, &pullRequest{task: t})
-	o.Answer.Task = *t
+	cmd.Answer.Task = *t
 }
 
 // Arriving returns the bytes received for imports in progress and the memory that their

@@ -41,8 +41,8 @@ type Result struct {
 	Failure Answer // the reply that caused the failure, if Failed is set
 }
 
-// fail records a as the reply that caused the failure.
-func (r *Result) fail(a *Answer) { r.Failed, r.Failure = true, *a }
+// fail marks the result as failed and saves the reply that caused the failure.
+func (r *Result) fail(reply *Answer) { r.Failed, r.Failure = true, *reply }
 
 // A Mover moves one slot between two primaries key by key (clusterManagerMoveSlot in
 // redis-cli.c). After calling Start, alternate between [Mover.Next], which produces a
@@ -90,50 +90,50 @@ func (m *Mover) StartKeysOnly(slot slots.Slot, source, target slots.Owner) {
 	m.Cold, m.step = true, listingKeys
 }
 
-// Next stores the next command in o. It returns false when the move has finished or failed.
-func (m *Mover) Next(o *Order) bool {
-	*o = Order{Slot: m.Slot, Command: wire.SETSLOT, Keys: o.Keys[:0], Answer: Answer{Keys: o.Answer.Keys[:0]}}
+// Next stores the next command in cmd. It returns false when the move has finished or failed.
+func (m *Mover) Next(cmd *Order) bool {
+	*cmd = Order{Slot: m.Slot, Command: wire.SETSLOT, Keys: cmd.Keys[:0], Answer: Answer{Keys: cmd.Answer.Keys[:0]}}
 	switch m.step {
 	case importing:
-		o.To, o.Action, o.Node = m.Target, wire.Importing, m.Source
+		cmd.To, cmd.Action, cmd.Node = m.Target, wire.Importing, m.Source
 	case migrating:
-		o.To, o.Action, o.Node = m.Source, wire.Migrating, m.Target
+		cmd.To, cmd.Action, cmd.Node = m.Source, wire.Migrating, m.Target
 	case listingKeys:
-		o.To, o.Command, o.Count = m.Source, wire.GETKEYSINSLOT, m.Batch
+		cmd.To, cmd.Command, cmd.Count = m.Source, wire.GETKEYSINSLOT, m.Batch
 		if m.Thrifty {
-			o.Count++
+			cmd.Count++
 		}
 	case migratingKeys:
-		o.To, o.Command, o.Node = m.Source, wire.MIGRATE, m.Target
-		o.Keys = append(o.Keys, m.keys...)
-		o.Replace, o.Timeout = m.Replace, m.Timeout
+		cmd.To, cmd.Command, cmd.Node = m.Source, wire.MIGRATE, m.Target
+		cmd.Keys = append(cmd.Keys, m.keys...)
+		cmd.Replace, cmd.Timeout = m.Replace, m.Timeout
 	case assignTarget:
-		o.To, o.Action, o.Node = m.Target, wire.ToNode, m.Target
+		cmd.To, cmd.Action, cmd.Node = m.Target, wire.ToNode, m.Target
 	case assignSource:
-		o.To, o.Action, o.Node = m.Source, wire.ToNode, m.Target
+		cmd.To, cmd.Action, cmd.Node = m.Source, wire.ToNode, m.Target
 	case assignOthers:
-		o.To, o.Action, o.Node = m.Others[m.nextOther], wire.ToNode, m.Target
+		cmd.To, cmd.Action, cmd.Node = m.Others[m.nextOther], wire.ToNode, m.Target
 	}
 	return !m.Done
 }
 
-// HandleReply processes the reply stored in o.
-func (m *Mover) HandleReply(o *Order) {
-	a := &o.Answer
+// HandleReply processes the reply stored in cmd.
+func (m *Mover) HandleReply(cmd *Order) {
+	reply := &cmd.Answer
 	if m.step == migratingKeys {
-		m.Keys += len(a.Keys)
-		m.Bytes += a.Bytes
+		m.Keys += len(reply.Keys)
+		m.Bytes += reply.Bytes
 	}
 	// A source that gave up its last slot may already have become a replica of the target.
-	tolerable := m.step == assignSource && a.Refusal == wire.OnlyPrimaries
-	if a.Failed() && !tolerable {
-		m.fail(a)
+	tolerable := m.step == assignSource && reply.Refusal == wire.OnlyPrimaries
+	if reply.Failed() && !tolerable {
+		m.fail(reply)
 		m.Done = true
 		return
 	}
 	switch m.step {
 	case listingKeys:
-		m.setBatch(a.Keys)
+		m.setBatch(reply.Keys)
 	case migratingKeys:
 		m.step = listingKeys
 		if m.lastBatch {

@@ -124,39 +124,39 @@ func (c *AtomicMover) Start(ranges []slots.Range, source, target slots.Owner) {
 		Result: Result{At: Move{ranges[0], source, target}}}
 }
 
-// Next stores the next command in o. It returns false when the task has finished or failed.
-func (c *AtomicMover) Next(o *Order) bool {
+// Next stores the next command in cmd. It returns false when the task has finished or failed.
+func (c *AtomicMover) Next(cmd *Order) bool {
 	if c.done {
 		return false
 	}
-	keys, replyKeys := o.Keys[:0], o.Answer.Keys[:0]
-	*o = Order{Command: wire.MIGRATESLOTS, To: c.At.Source, Node: c.At.Target, Ranges: c.ranges}
+	keys, replyKeys := cmd.Keys[:0], cmd.Answer.Keys[:0]
+	*cmd = Order{Command: wire.MIGRATESLOTS, To: c.At.Source, Node: c.At.Target, Ranges: c.ranges}
 	if c.Pull {
-		o.Command, o.To, o.Node = wire.MIGRATIONIMPORT, c.At.Target, c.At.Source
+		cmd.Command, cmd.To, cmd.Node = wire.MIGRATIONIMPORT, c.At.Target, c.At.Source
 	}
 	if c.number > 0 {
-		o.Command, o.Count = wire.GETSLOTMIGRATIONS, c.number
+		cmd.Command, cmd.Count = wire.GETSLOTMIGRATIONS, c.number
 	}
-	o.Keys, o.Answer.Keys = keys, replyKeys
+	cmd.Keys, cmd.Answer.Keys = keys, replyKeys
 	return true
 }
 
-// HandleReply processes the reply stored in o.
-func (c *AtomicMover) HandleReply(o *Order) {
-	a := &o.Answer
+// HandleReply processes the reply stored in cmd.
+func (c *AtomicMover) HandleReply(cmd *Order) {
+	reply := &cmd.Answer
 	switch {
-	case a.Failed():
-		c.fail(a)
+	case reply.Failed():
+		c.fail(reply)
 		c.done = true
 	case c.number == 0:
-		c.number = a.Task.Number
+		c.number = reply.Task.Number
 	default:
-		c.Status, c.done = a.Task, a.Task.State.IsFinal()
-		switch a.Task.State {
+		c.Status, c.done = reply.Task, reply.Task.State.IsFinal()
+		switch reply.Task.State {
 		case Failed:
-			c.fail(a)
+			c.fail(reply)
 		case Success:
-			c.Keys, c.Bytes = a.Task.Keys, a.Task.Bytes
+			c.Keys, c.Bytes = reply.Task.Keys, reply.Task.Bytes
 		}
 	}
 }

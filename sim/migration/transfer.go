@@ -21,9 +21,9 @@ type Transfer struct {
 	pending  int    // replies still outstanding
 }
 
-// Begin starts waiting for one reply per key on behalf of the MIGRATE command o.
-func (t *Transfer) Begin(now sim.Time, o *Order) {
-	t.cmd, t.Since, t.pending = o, now, len(t.Keys)
+// Begin starts waiting for one reply per key on behalf of a MIGRATE command.
+func (t *Transfer) Begin(now sim.Time, cmd *Order) {
+	t.cmd, t.Since, t.pending = cmd, now, len(t.Keys)
 	t.restored = slices.Grow(t.restored[:0], t.pending)[:t.pending]
 	clear(t.restored)
 }
@@ -58,17 +58,17 @@ func (t *Transfer) Answered(m *wire.Message) (last bool) {
 // that the target accepted. Missing replies are reported as an I/O error unless an earlier
 // error occurred.
 func (t *Transfer) End() *Order {
-	o := t.cmd
-	if t.pending > 0 && o.Answer.Verdict == wire.OK {
-		o.Answer.Verdict = wire.IOError
+	cmd := t.cmd
+	if t.pending > 0 && cmd.Answer.Verdict == wire.OK {
+		cmd.Answer.Verdict = wire.IOError
 	}
 	for i, key := range t.Keys {
 		if t.restored[i] {
-			o.Answer.Keys = append(o.Answer.Keys, key)
+			cmd.Answer.Keys = append(cmd.Answer.Keys, key)
 		}
 	}
 	t.cmd = nil
-	return o
+	return cmd
 }
 
 // Connections is the cache of connections that MIGRATE keeps open for reuse

@@ -30,15 +30,17 @@ type Migration struct {
 	Keys         int64
 	Bytes        int64                 // total size of the moved values
 	Commands     [wire.Commands]uint64 // commands sent by the tool, plus one RESTORE per moved key
-	// Work is the total server execution time of each command, as INFO commandstats counts
-	// it. Longest is the slowest single call, during which the node was blocked.
-	Work, Longest [wire.Commands]time.Duration
-	Waited        time.Duration    // time spent throttled, summed over all sessions
-	Failed        migration.Answer // first reply that caused a move to fail
-	Failures      int              // number of failed moves
-	At            migration.Move   // last failed move; only the first range for an atomic move
-	Stopped       bool             // the task ended early
-	Refused       string           // why it was rejected, stopped by its pace or interrupted
+	// Work is the total server execution time of each command, as in INFO commandstats.
+	Work [wire.Commands]time.Duration
+	// Longest is the slowest single call of each command, which blocked its node throughout.
+	Longest [wire.Commands]time.Duration
+
+	Waited   time.Duration    // time spent throttled, summed over all sessions
+	Failed   migration.Answer // first reply that caused a move to fail
+	Failures int              // number of failed moves
+	At       migration.Move   // last failed move; only the first range for an atomic move
+	Stopped  bool             // the task ended early
+	Refused  string           // why it was rejected, stopped by its pace or interrupted
 
 	// Statistics for atomic slot migration.
 	Peak        int64         // peak bytes of writes buffered for the target

@@ -97,9 +97,9 @@ func (h *effectLog) countUpTo(offset uint64) int {
 }
 
 // Effects appends to list the effects after the replica's current offset, up to and
-// including offset to.
-func (s *State) Effects(to uint64, list []Effect) []Effect {
-	return s.effectsOf(s.history.id, s.Offset, to, list)
+// including offset end.
+func (s *State) Effects(end uint64, list []Effect) []Effect {
+	return s.effectsOf(s.history.id, s.Offset, end, list)
 }
 
 // effectsOf appends the effects of replication ID id in the range (from, to], including

@@ -7,7 +7,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// addedKeys returns the keys that the stream adds between the replica's offset and to.
+// addedKeys returns the keys that the stream adds up to the given offset.
 func addedKeys(s *State, to uint64) (added []wire.Key) {
 	for _, e := range s.Effects(to, nil) {
 		added = append(added, e.Key)

@@ -197,7 +197,7 @@ func (s *State) changeID() {
 	}
 }
 
-// send queues m for node to on connection conn.
+// send queues m for the peer at the other end of connection conn.
 func (s *State) send(to sim.ActorID, conn uint32, m wire.Message) {
 	m.Owner, m.Conn = slots.Owner(to), conn
 	s.Out.Send = append(s.Out.Send, m)
