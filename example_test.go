@@ -26,17 +26,17 @@ rate = "120k/s"
 shards = 16
 `
 
-// Compare strategies.
+// This example compares a single hot counter with one split across 16 keys.
 func ExampleRun() {
 	scenario, err := hotslot.Parse("likes.toml", []byte(likes))
 	if err != nil {
 		log.Fatal(err)
 	}
-	outcome, err := hotslot.Run(context.Background(), scenario, nil)
+	res, err := hotslot.Run(context.Background(), scenario, nil)
 	if err != nil {
 		log.Fatal(err)
 	}
-	for _, s := range outcome.Strategies {
+	for _, s := range res.Strategies {
 		fmt.Printf("%s serves %.0fk ops/s, %s\n", s.Name, s.Throughput.Mean/1000, s.Diagnosis.Outcome)
 	}
 	// Output:
@@ -44,7 +44,7 @@ func ExampleRun() {
 	// sharded serves 121k ops/s, works
 }
 
-// Step a run, and watch a primary die.
+// This example steps through a failover and prints the throughput along the way.
 func ExampleStart() {
 	scenario, err := hotslot.Load("scenarios/failover.toml", "event.kill.at=10s")
 	if err != nil {
@@ -58,18 +58,18 @@ func ExampleStart() {
 		if _, err := run.Step(until); err != nil {
 			log.Fatal(err)
 		}
-		seen := run.Observe()
-		fmt.Printf("%v: %.0f operations per second\n", seen.Now, seen.Series.Throughput[len(seen.Series.Throughput)-1])
-		for _, event := range seen.Events {
+		obs := run.Observe()
+		fmt.Printf("%v: %.0f ops/s\n", obs.Now, obs.Series.Throughput[len(obs.Series.Throughput)-1])
+		for _, event := range obs.Events {
 			if event.Kind == "kill" || event.Kind == "election-won" {
 				fmt.Println("  ", event.Kind, event.Node)
 			}
 		}
 	}
 	// Output:
-	// 9s: 1015 operations per second
-	// 12s: 775 operations per second
+	// 9s: 1015 ops/s
+	// 12s: 775 ops/s
 	//    kill primary 0
-	// 15s: 965 operations per second
+	// 15s: 965 ops/s
 	//    election-won replica 0.0
 }

@@ -1,50 +1,111 @@
-// Package hotslot simulates a Redis or Valkey Cluster with its clients and network. It tells what fixes a hot key, a
-// hot slot or a slow failover, and what each fix costs.
+// Package hotslot is a deterministic simulator of Redis and Valkey Cluster,
+// including the clients and the network. Use it to compare mitigations for hot
+// keys, hot slots and slow failovers, and to see what each one costs.
 //
-// Load reads a scenario, Run runs all of its strategies and seeds and compares them, and Start begins a single run
-// that a program steps and watches. The same scenario and seed give the same result on every machine.
+// Read a scenario with [Load] or [Parse]. Then call [Run] to simulate and
+// compare all of its strategies, or [Start] to step through a single run. The
+// same scenario and seed give the same result on every machine.
 //
-// The command is hotslot/cmd/simulate. Reports of a result are made by package reports.
+// Package [hotslot/result] defines the results, and the packages under
+// [hotslot/reports] format them. The command-line tool is hotslot/cmd/simulate.
 package hotslot
 
 import (
 	"context"
+	"time"
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/scenario"
 	"hotslot/result"
 )
 
-// A Scenario is a cluster, its workloads, and the strategies to compare: what a TOML file says, checked and with all
-// defaults.
-type Scenario = scenario.Scenario
-
-// A Simulation is one run, with one strategy and one seed. Step simulates until an instant, Observe returns what has
-// happened so far, and Result simulates to the end.
-type Simulation = experiment.Simulation
-
-// An Observation is what monitoring shows of a run at an instant: time series, the CPU of each node, and events.
-type Observation = experiment.Observation
-
-// Load reads a scenario file. Each of set changes a setting, as "cluster.primaries=6". An error about the content has
-// a line for each mistake, with the remedy.
-func Load(path string, set ...string) (*Scenario, error) {
-	return scenario.Read(path, scenario.Options{Set: set})
+// A Scenario is a validated scenario file: a cluster, its workloads, and the
+// strategies to compare. Create one with [Load] or [Parse].
+type Scenario struct {
+	parsed *scenario.Scenario
 }
 
-// Parse is Load for the content of a file. The name stands in errors.
-func Parse(name string, toml []byte, set ...string) (*Scenario, error) {
-	return scenario.Parse(name, toml, scenario.Options{Set: set})
+// Load reads and validates the scenario file at path. Each override replaces
+// one setting and has the form "cluster.primaries=6". If the scenario is
+// invalid, the error lists each problem and how to fix it.
+func Load(path string, overrides ...string) (*Scenario, error) {
+	s, err := scenario.Read(path, scenario.Options{Set: overrides})
+	if err != nil {
+		return nil, err
+	}
+	return &Scenario{s}, nil
 }
 
-// Run runs every strategy with every seed, on all cores, and compares them. If progress is not nil, it is called after
-// each run with the number of finished runs and of all. If the context is done before the end, Run returns what is
-// finished, marked as partial, and the context's error.
-func Run(ctx context.Context, s *Scenario, progress func(finished, of int)) (*result.Result, error) {
-	return experiment.Run(ctx, s, experiment.Options{Progress: progress})
+// Parse is like [Load] but takes the contents of the file. The name identifies
+// the scenario in errors and results.
+func Parse(name string, toml []byte, overrides ...string) (*Scenario, error) {
+	s, err := scenario.Parse(name, toml, scenario.Options{Set: overrides})
+	if err != nil {
+		return nil, err
+	}
+	return &Scenario{s}, nil
 }
 
-// Start begins a single run of a strategy, by name; "" is the first one.
+// Title returns the scenario's title.
+func (s *Scenario) Title() string { return s.parsed.Title }
+
+// Strategies returns the names of the scenario's strategies, in file order.
+// There is always at least one.
+func (s *Scenario) Strategies() []string {
+	names := make([]string, len(s.parsed.Strategies))
+	for i := range names {
+		names[i] = s.parsed.Strategies[i].Name
+	}
+	return names
+}
+
+// Run simulates every strategy with every seed, using all CPU cores, and
+// compares the strategies. If progress is not nil, it is called after each run
+// with the number of finished runs and the total.
+//
+// If ctx is canceled, Run returns the context's error together with the results
+// of the finished runs, marked as partial.
+func Run(ctx context.Context, s *Scenario, progress func(finished, total int)) (*result.Result, error) {
+	return experiment.Run(ctx, s.parsed, experiment.Options{Progress: progress})
+}
+
+// A Simulation is a single run of one strategy with one seed, which the caller
+// advances step by step. Its result does not depend on the step sizes or on
+// how often it is observed. A Simulation is not safe for concurrent use.
+type Simulation struct {
+	run *experiment.Simulation
+}
+
+// Start prepares a run of the named strategy, positioned at time zero. An empty
+// name selects the first strategy. Start returns an error if there is no such
+// strategy or its workloads cannot be built.
 func Start(s *Scenario, strategy string, seed uint64) (*Simulation, error) {
-	return experiment.Start(s, strategy, seed)
+	run, err := experiment.Start(s.parsed, strategy, seed)
+	if err != nil {
+		return nil, err
+	}
+	return &Simulation{run}, nil
 }
+
+// Now returns the simulated time since the start of the run, including the
+// warm-up.
+func (s *Simulation) Now() time.Duration { return s.run.Now() }
+
+// Step advances the run until [Simulation.Now] equals until, or to the end of
+// the run if that is sooner. It reports whether the run can continue, and
+// returns an error if the run exceeds the simulator's limits.
+func (s *Simulation) Step(until time.Duration) (more bool, err error) { return s.run.Step(until) }
+
+// Observe returns the metrics so far and the events since the previous call.
+func (s *Simulation) Observe() result.Observation { return s.run.Observe() }
+
+// Slower returns how many of the named workload's successful operations so far
+// took longer than limit. It returns 0 if there is no such workload.
+func (s *Simulation) Slower(workload string, limit time.Duration) uint64 {
+	return s.run.Slower(workload, limit)
+}
+
+// Result simulates the rest of the run and returns its outcome. It returns an
+// error if ctx is canceled or the run fails, for example because it exceeds the
+// simulator's limits.
+func (s *Simulation) Result(ctx context.Context) (*result.Strategy, error) { return s.run.Result(ctx) }

@@ -50,28 +50,14 @@ func (s *Simulation) Step(until time.Duration) (more bool, err error) {
 	return err == nil && s.cluster.Sched.Now() < s.cluster.Span.To, err
 }
 
-// An Observation is what monitoring would show at one point in a run.
-type Observation struct {
-	Now    time.Duration
-	Series result.Series // completed buckets only
-	Nodes  []NodeCPU
-	Events []result.Line // events since the previous observation
-}
-
-// A NodeCPU is the main thread utilization of one node over time.
-type NodeCPU struct {
-	ID  string    // such as "primary 0" or "replica 0.1"
-	CPU []float64 // from 0 to 1, for each bucket of the series
-}
-
 // Observe returns the metrics so far and any new events. It does not affect the run.
-func (s *Simulation) Observe() Observation {
+func (s *Simulation) Observe() result.Observation {
 	run, now := s.measure(), s.cluster.Sched.Now()
 	series, nodes := run.Series(now)
-	o := Observation{Now: time.Duration(now), Series: series, Events: run.Lines()[s.seen:]}
+	o := result.Observation{Now: time.Duration(now), Series: series, Events: run.Lines()[s.seen:]}
 	s.seen += len(o.Events)
 	for i, cpu := range nodes {
-		o.Nodes = append(o.Nodes, NodeCPU{s.cluster.NodeName(i), cpu})
+		o.Nodes = append(o.Nodes, result.NodeCPU{ID: s.cluster.NodeName(i), CPU: cpu})
 	}
 	return o
 }

@@ -1,5 +1,6 @@
-// Package lessons has ten short lessons about clusters: each is a scenario, a question to guess first, and the
-// arithmetic behind the answer. The thresholds of the scenarios hold what the answers say.
+// Package lessons provides ten short lessons on Redis Cluster. Each has a
+// scenario, a multiple-choice question and an explanation of the answer. The
+// scenario's thresholds verify the answer.
 package lessons
 
 import (
@@ -7,7 +8,7 @@ import (
 	"hotslot/scenarios"
 )
 
-// All returns the lessons in their order.
+// All returns the lessons in teaching order.
 func All() []reports.Lesson {
 	all := []reports.Lesson{
 		{Name: "Slots and tags", File: "tags.toml",
@@ -69,7 +70,7 @@ func All() []reports.Lesson {
 				"second are less than it can do, and the queue ends."},
 	}
 	for i := range all {
-		text, _ := scenarios.FS.ReadFile("lessons/" + all[i].File) // which is there: a test runs them all
+		text, _ := scenarios.FS.ReadFile("lessons/" + all[i].File) // TestLessons fails if a file is missing
 		all[i].File, all[i].Text = "lessons/"+all[i].File, string(text)
 	}
 	return all

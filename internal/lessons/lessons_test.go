@@ -9,7 +9,7 @@ import (
 	"hotslot/result"
 )
 
-// What the answers say holds: the thresholds of each scenario pass.
+// TestLessons verifies each lesson's answer by checking its scenario's thresholds.
 func TestLessons(t *testing.T) {
 	for _, l := range All() {
 		t.Run(l.File, func(t *testing.T) {
@@ -22,11 +22,11 @@ func TestLessons(t *testing.T) {
 				t.Fatal(err)
 			}
 			if len(r.Thresholds) == 0 || l.Answer >= len(l.Choices) {
-				t.Error("nothing holds the answer")
+				t.Error("the lesson has no thresholds, or its answer is out of range")
 			}
 			for _, threshold := range r.Thresholds {
 				if threshold.Verdict != result.Pass {
-					t.Errorf("%s: %s is %v", threshold.Strategy, threshold.Expr, threshold.Value)
+					t.Errorf("%s: threshold %s failed with value %v", threshold.Strategy, threshold.Expr, threshold.Value)
 				}
 			}
 		})

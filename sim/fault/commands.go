@@ -7,20 +7,21 @@ import (
 	"hotslot/sim/wire"
 )
 
-// order sends a node, or a Sentinel, a command of an operator. If its process does not run, the timeline says so.
+// sendAdminCommand sends e's administrative command to a node or Sentinel. If the process
+// is down, it records a rejected command in the timeline instead.
 func (s *Schedule) order(now sim.Time, id int, e *Event) {
 	switch {
 	case e.Do != DoAdd && !s.processOf(id).Up():
 		s.Observer.Happened(wire.Event{At: now, Kind: wire.EventRefused, Node: slots.Owner(id), About: slots.None,
 			A: int64(wire.NoProcess)})
-	case id >= len(s.Nodes): // a Sentinel has no other command
+	case id >= len(s.Nodes): // Sentinels support only SENTINEL FAILOVER
 		s.Sentinels[id-len(s.Nodes)].Failover(now)
 	default:
 		s.command(now, id, e)
 	}
 }
 
-// command sends a node a command of an operator.
+// runAdminCommand runs e's administrative command on node id.
 func (s *Schedule) command(now sim.Time, id int, e *Event) {
 	n := s.Nodes[id]
 	other := slots.None
@@ -53,7 +54,8 @@ func (s *Schedule) command(now sim.Time, id int, e *Event) {
 	}
 }
 
-// anyPrimary returns a primary that is up, for a new node to meet; slots.None if there is none.
+// anyPrimary returns a running primary other than except, for a new node to meet. It
+// returns slots.None if there is none.
 func (s *Schedule) anyPrimary(but int) slots.Owner {
 	for id, n := range s.Nodes {
 		if id != but && n.Up() && n.PrimaryOf() == slots.Owner(id) {

@@ -10,10 +10,11 @@ import (
 	"hotslot/sim/slots"
 )
 
-// joinPoll is how often redis-cli looks whether nodes have heard of each other (clusterManagerWaitForClusterJoin).
+// joinPoll is how often redis-cli checks whether new nodes have joined the cluster
+// (clusterManagerWaitForClusterJoin).
 const joinPoll = time.Second
 
-// moveSlots starts the slot migration of an event.
+// moveSlots starts the slot migration of the given event.
 func (s *Schedule) moveSlots(now sim.Time, event int) {
 	e := &s.Events[event]
 	t := &operator.Task{Event: e.Name, Number: event, Method: operator.Method(e.Do), Tool: e.Tool, Pace: e.Pace,
@@ -28,13 +29,13 @@ func (s *Schedule) moveSlots(now sim.Time, event int) {
 		return weight
 	}
 	if len(e.Nodes) > 0 && len(t.Nodes) == 0 || len(e.Others) > 0 && len(t.Others) == 0 {
-		s.Operator.Refuse(now, t, "the node is not there")
+		s.Operator.Refuse(now, t, "no node matches the selector")
 		return
 	}
 	s.Operator.Do(now, t)
 }
 
-// owners returns the nodes at places.
+// owners is like NodesAt but returns the IDs as slots.Owner values.
 func (s *Schedule) owners(places []Place) (owners []slots.Owner) {
 	for _, id := range s.NodesAt(places) {
 		owners = append(owners, slots.Owner(id))
@@ -42,8 +43,9 @@ func (s *Schedule) owners(places []Place) (owners []slots.Owner) {
 	return owners
 }
 
-// fill gives slots to nodes that have been added, when all primaries know them and they
-// know all, and their replicas to them.
+// continueScaleOut advances a scale-out event. It waits for the new nodes to join the
+// cluster, attaches the new replicas to the new primaries, and then starts the migration.
+// It reschedules itself until each step is complete.
 func (s *Schedule) fill(now sim.Time, event int) {
 	e := &s.Events[event]
 	added, replicas := s.owners(e.Nodes), s.owners(e.Others)

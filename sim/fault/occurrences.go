@@ -7,20 +7,23 @@ import (
 	"hotslot/sim"
 )
 
-// Random is what differs each time that an event happens, or from run to run. A zero Distribution leaves the event as
-// it is.
+// Random describes how an event repeats and which of its times are drawn at random for
+// each occurrence. A zero or constant Delay, For or Length leaves the event's own value
+// unchanged.
 type Random struct {
 	Delay, For, Length sim.Distribution
-	Every              sim.Distribution // from one time to the next; 0: it happens once
-	Times              int              // at most; 0: until the run ends
+	Every              sim.Distribution // interval between occurrences; zero for a one-time event
+	Times              int              // maximum number of occurrences; 0 repeats until the run ends
 }
 
-// OccurrencesMax is how often an event may happen, on average.
+// OccurrencesMax is the limit on the expected number of occurrences of one event.
+// Occurrences generates at most twice as many.
 const OccurrencesMax = 10_000
 
-// Occurrences returns the events of a run that ends at an instant: those of the scenario, with their random values, and
-// behind them an event for each further time that one happens. The first time keeps the event's name, which is what
-// others wait for.
+// Occurrences expands repeating events and draws their random values for a run that stops
+// at end. The result starts with the first occurrence of each event, in the original
+// order and under the original name, so that other events can still refer to it. Repeats
+// follow, named "name#2", "name#3" and so on.
 func Occurrences(events []Event, seed uint64, end sim.Time) []Event {
 	var all, more []Event
 	for _, e := range events {
@@ -51,7 +54,7 @@ func Occurrences(events []Event, seed uint64, end sim.Time) []Event {
 	return append(all, more...)
 }
 
-// draw returns the event as it happens one time.
+// draw returns a copy of e with the random values of one occurrence filled in.
 func (e Event) draw(draws sim.Stream) Event {
 	of := func(d sim.Distribution, n uint64, otherwise time.Duration) time.Duration {
 		if d.Shape == sim.ShapeConstant {

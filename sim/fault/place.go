@@ -8,73 +8,76 @@ import (
 	"hotslot/sim/system"
 )
 
-// A Place is one node, or several that belong together.
+// A Place selects nodes, Sentinels, client processes or a proxy pod.
 type Place struct {
 	Kind PlaceKind
-	I, J int    // numbers: of the primary and its replica, of the slot, machine or zone
-	Key  string // whose hash slot I is, if the place was named by a key
+	I, J int    // indexes or a slot number, depending on Kind
+	Key  string // if set, the selected slot is that of this key rather than I
 }
 
-// PlaceKind is the kind of a Place.
+// A PlaceKind determines what a Place selects and how its I and J fields are interpreted.
 type PlaceKind uint8
 
-// The kinds of places.
+// Kinds of selectors. Ranges are inclusive, and "initial" refers to a node's role at the
+// start of the run.
 const (
-	AtPrimary       PlaceKind = iota // the node that was primary I at the beginning
-	AtPrimaries                      // those that were primaries I to J
-	AtReplicas                       // all replicas that these had
-	AtReplica                        // the node that was replica J of primary I at the beginning
-	AtPrimaryOfSlot                  // the primary of slot I when the event happens, as a majority sees it
-	AtReplicaOfSlot                  // its replica J then
-	AtMachine                        // all nodes on machine I
-	AtZone                           // all nodes in zone I
-	AtAdded                          // the I-th node that is added in the run
-	AtAllAdded                       // those that are added as number I to J
-	AtClients                        // the client processes: all, or those of zone I if that is not negative
-	AtAll                            // all nodes
+	AtPrimary       PlaceKind = iota // initial primary I
+	AtPrimaries                      // initial primaries I to J
+	AtReplicas                       // all initial replicas of primaries I to J
+	AtReplica                        // initial replica J of primary I
+	AtPrimaryOfSlot                  // current primary of slot I, by majority view
+	AtReplicaOfSlot                  // current replica J of that primary
+	AtMachine                        // all nodes and Sentinels on machine I
+	AtZone                           // all nodes and Sentinels in zone I
+	AtAdded                          // node I of those added during the run
+	AtAllAdded                       // added nodes I to J
+	AtClients                        // client processes in zone I, or all of them if I is negative
+	AtAll                            // all nodes that have been started, and all Sentinels
 	AtClient                         // client process I
 	AtSentinels                      // all Sentinels
 	AtSentinel                       // Sentinel I
-	AtProxy                          // pod I of the proxy
-	AtBusiest                        // the primary whose main thread has worked most
+	AtProxy                          // proxy pod I
+	AtBusiest                        // the primary with the most main-thread CPU time so far
 )
 
-// Placement is where nodes are. Primary i is on machine i, its replica j on
-// machine i+j+1, each modulo Machines, and machine m in zone m modulo Zones, unless they
-// are told to be elsewhere. Zones are the same where each node has a machine of its own.
+// Placement assigns nodes to machines and availability zones. By default, primary i runs
+// on machine i and its replica j on machine i+j+1, both modulo Machines, and machine m is
+// in zone m modulo Zones. If Machines is 0, every node has its own machine, and zones are
+// assigned by the same formula.
 type Placement struct {
-	Machines  int // 0: one for each node
-	Zones     int // 0 or 1: all in one
-	Cores     int // of each machine, that its processes share; 0: as many as there are
+	Machines  int // number of machines; 0 means one per node
+	Zones     int // number of zones; 0 means 1
+	Cores     int // cores per machine, shared by its nodes; 0 means unlimited
 	Elsewhere []Elsewhere
 }
 
-// Elsewhere says where nodes are that are not where they would be: on a machine or, of the
-// machines in a zone, on the next. The last word on a node counts.
+// Elsewhere overrides the default placement of Nodes. At selects a machine or a zone. For
+// a zone, each node moves to the next machine in that zone. If several overrides match a
+// node, the last one wins.
 type Elsewhere struct{ Nodes, At Place }
 
-// A Map knows where the nodes of a system are.
+// A Map resolves node locations and selectors for a system.
 type Map struct {
 	*system.System
 	Placement Placement
 }
 
-// Machine returns the number of the machine that a node or a Sentinel is on.
+// Machine returns the index of the machine that runs a node or Sentinel.
 func (m *Map) Machine(id int) int {
 	machine, _ := m.home(id)
 	return machine
 }
 
-// Zone returns the number of the zone that a node is in.
+// Zone returns the index of the availability zone of a node or Sentinel.
 func (m *Map) Zone(id int) int {
 	_, zone := m.home(id)
 	return zone
 }
 
-// home returns on which machine a node is, and in which zone.
+// locate returns the machine and zone of a node or Sentinel.
 func (m *Map) home(id int) (machine, zone int) {
 	p, zones := &m.Placement, max(1, m.Placement.Zones)
-	place := id // in the order in which zones take turns
+	place := id // position in the round-robin assignment
 	if primary, replica := m.Shape.Place(id); primary >= 0 {
 		place = primary + replica + 1
 	}
@@ -100,18 +103,19 @@ func (m *Map) home(id int) (machine, zone int) {
 	return machine, zone
 }
 
-// NodesAt returns the nodes at places, as things stand, in ascending order.
+// NodesAt returns the IDs of the nodes that currently match any of places, in ascending
+// order. It excludes Sentinels.
 func (m *Map) NodesAt(places []Place) []int {
 	all := m.HostsAt(places)
 	end, _ := slices.BinarySearch(all, len(m.Nodes))
 	return all[:end]
 }
 
-// HostsAt returns the nodes and, after them, the Sentinels at places.
+// HostsAt is like NodesAt but includes Sentinels, whose IDs follow those of the nodes.
 func (m *Map) HostsAt(places []Place) (ids []int) {
 	places = slices.Clone(places)
 	for i, p := range places {
-		if p.Key != "" { // only a cluster finds keys by their hash slot
+		if p.Key != "" { // key distribution depends on the kind of deployment
 			places[i].I = int(slots.Division{Primaries: m.Shape.Primaries, By: m.Shape.By}.Finder().Of(p.Key))
 		}
 	}
@@ -123,7 +127,7 @@ func (m *Map) HostsAt(places []Place) (ids []int) {
 	return ids
 }
 
-// at reports whether a node is at a place, as things stand.
+// matches reports whether p currently selects the node or Sentinel id.
 func (m *Map) at(p Place, id int) bool {
 	switch p.Kind {
 	case AtPrimary:
@@ -160,7 +164,8 @@ func (m *Map) at(p Place, id int) bool {
 	return false
 }
 
-// busiest returns the primary that is up whose main thread has worked most since the run began; slots.None if none is.
+// busiest returns the running primary with the most main-thread CPU time since the start
+// of the run, or slots.None if no primary is running.
 func (m *Map) busiest() slots.Owner {
 	most, busiest := time.Duration(-1), slots.None
 	for _, id := range m.Primaries() {
@@ -175,5 +180,6 @@ func (m *Map) busiest() slots.Owner {
 	return busiest
 }
 
-// started reports whether a node, or a Sentinel, has been started, be it up or not.
+// started reports whether a node or Sentinel has ever been started, even if it is now
+// down.
 func (m *Map) started(id int) bool { return m.Joined(id) || m.Nodes[id].Begun() }

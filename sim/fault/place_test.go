@@ -8,14 +8,14 @@ import (
 	"hotslot/sim/system"
 )
 
-// Nodes are where they are put: on a machine or, where that is a zone, on the next machine in
-// it. Where each has a machine of its own it takes that along.
+// An override moves nodes to the given machine, or to the next machine in the given zone.
+// If every node has its own machine, only the zone changes.
 func TestPlacement(t *testing.T) {
 	primaries, replicas := Place{Kind: AtPrimaries, I: 0, J: 2}, Place{Kind: AtReplicas, I: 0, J: 2}
 	zone := func(i int) Place { return Place{Kind: AtZone, I: i} }
 	for _, tt := range []struct {
 		place           Placement
-		machines, zones []int // of primaries 0 to 2 and their replicas
+		machines, zones []int // for primaries 0 to 2, then their replicas
 	}{
 		{Placement{}, []int{0, 1, 2, 3, 4, 5}, []int{0, 0, 0, 0, 0, 0}},
 		{Placement{Machines: 4, Zones: 2}, []int{0, 1, 2, 1, 2, 3}, []int{0, 1, 0, 1, 0, 1}},
@@ -32,7 +32,7 @@ func TestPlacement(t *testing.T) {
 			machines, zones = append(machines, m.Machine(id)), append(zones, m.Zone(id))
 		}
 		if !slices.Equal(machines, tt.machines) || !slices.Equal(zones, tt.zones) {
-			t.Errorf("%+v: on machines %v in zones %v, want %v in %v", tt.place, machines, zones, tt.machines, tt.zones)
+			t.Errorf("%+v: got machines %v and zones %v, want %v and %v", tt.place, machines, zones, tt.machines, tt.zones)
 		}
 	}
 }

@@ -8,21 +8,21 @@ import (
 	"hotslot/sim/operator"
 )
 
-// A Rule is an alert rule of the monitoring.
+// A Rule is an alert condition on monitoring metrics that triggers an event.
 type Rule struct {
-	Terms []Term        // all of which have to hold
-	For   time.Duration // without a break
+	Terms []Term        // conditions that must all be true
+	For   time.Duration // how long they must stay true
 }
 
-// A Term compares what is seen with a limit.
+// A Term compares a metric with a limit. The comparison is strict.
 type Term struct {
-	Metric string // one of RuleMetrics
-	Above  bool   // else below
+	Metric string // a name from RuleMetrics
+	Above  bool   // true for Metric > Limit, false for Metric < Limit
 	Limit  float64
 }
 
-// ruleMetrics are what rules can be about. Times are in microseconds, shares from 0 to
-// 1, and throughput is in operations a second, as in thresholds.
+// ruleMetrics lists the metrics that rules can use. Units are the same as in thresholds:
+// microseconds, fractions from 0 to 1, and ops/s.
 var ruleMetrics = []struct {
 	name string
 	of   func(*operator.Sample) float64
@@ -35,7 +35,7 @@ var ruleMetrics = []struct {
 	{"slot.share.max", func(s *operator.Sample) float64 { return s.SlotShareMax }},
 }
 
-// RuleMetrics returns the names of what rules can be about.
+// RuleMetrics returns the names of the metrics that a Term can use.
 func RuleMetrics() (names []string) {
 	for _, m := range ruleMetrics {
 		names = append(names, m.name)
@@ -43,7 +43,7 @@ func RuleMetrics() (names []string) {
 	return names
 }
 
-// holds reports whether all terms hold of what is seen.
+// matches reports whether s satisfies every term.
 func (r *Rule) holds(s *operator.Sample) bool {
 	for _, t := range r.Terms {
 		for _, m := range ruleMetrics {
@@ -55,13 +55,14 @@ func (r *Rule) holds(s *operator.Sample) bool {
 	return true
 }
 
-// An alertRule is an event that waits for its rule.
+// A pendingAlert is an event whose rule has not fired yet.
 type alertRule struct {
 	event int
-	since sim.Time // the rule has held; sim.Never if it does not
+	since sim.Time // when the condition became true; sim.Never while it is false
 }
 
-// checkAlerts checks the alert rules. An event happens once, when its rule has held for long enough.
+// checkAlerts evaluates the pending rules and schedules the event of each rule that has
+// been true for long enough. A rule fires at most once.
 func (s *Schedule) checkAlerts(now sim.Time) {
 	for i := 0; i < len(s.alerts); i++ {
 		v := &s.alerts[i]

@@ -20,7 +20,8 @@ import (
 
 const second = sim.Time(time.Second)
 
-// run does events to three idle primaries with a replica each, for ten seconds. The node timeout is one second.
+// run applies events to an idle cluster of three primaries with one replica each. The run
+// lasts 10s, and the node timeout is 1s.
 func run(t *testing.T, events ...fault.Event) *cluster.Cluster {
 	t.Helper()
 	c := cluster.Config{Seed: 1, Shape: client.Shape{Primaries: 3, Replicas: 1}, Duration: 10 * time.Second,
@@ -38,7 +39,7 @@ func run(t *testing.T, events ...fault.Event) *cluster.Cluster {
 
 func primary(i int) []fault.Place { return []fault.Place{{Kind: fault.AtPrimary, I: i}} }
 
-// A fault with a duration is undone when that is over.
+// A fault with a duration is undone when the duration elapses.
 func TestFaultsEnd(t *testing.T) {
 	for do, kinds := range map[fault.Do][2]wire.EventKind{
 		fault.DoKill:      {wire.EventKill, wire.EventRestart},
@@ -51,12 +52,13 @@ func TestFaultsEnd(t *testing.T) {
 		began, _ := cl.Timeline.First(kinds[0], 0)
 		ended, _ := cl.Timeline.First(kinds[1], 0)
 		if began.At != second || ended.At != 3*second || !cl.Nodes[1].Awake() || !cl.Net.Healthy() {
-			t.Errorf("%s lasts from %v to %v", do, began.At, ended.At)
+			t.Errorf("%s lasted from %v to %v, want 1s to 3s and a full recovery", do, began.At, ended.At)
 		}
 	}
 }
 
-// An event waits for another one, for the timeline or for an alert. Its place is looked up when it happens.
+// An event can be triggered by another event, a timeline event or an alert rule. Its
+// targets are resolved when it starts.
 func TestEventsWait(t *testing.T) {
 	owner := []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: 0}}
 	stall := func(when fault.When) fault.Event {
@@ -75,14 +77,14 @@ func TestEventsWait(t *testing.T) {
 	won, _ := cl.Timeline.First(wire.EventElectionWon, 0)
 	want := []sim.Time{second, 8 * second, won.At + second, sim.Never, (7 * second).Add(operator.LookEvery), sim.Never}
 	if !slices.Equal(cl.Faults.Began, want) {
-		t.Errorf("events at %v, want %v", cl.Faults.Began, want)
+		t.Errorf("start times = %v, want %v", cl.Faults.Began, want)
 	}
 	if nodes := slices.Concat(cl.Faults.Done[:3]...); !slices.Equal(nodes, []int{0, 3, 3}) {
-		t.Errorf("the owners of slot 0 are %v, want the primary and then its replica", nodes)
+		t.Errorf("targets = %v, want [0 3 3] (the primary, then its promoted replica)", nodes)
 	}
 }
 
-// A random instant is known before the run, and other events do not change it.
+// A random start time is known before the run and does not depend on other events.
 func TestScheduledAt(t *testing.T) {
 	events := []fault.Event{
 		{Name: "other", Do: fault.DoThaw, When: fault.When{Until: second}},
@@ -91,18 +93,19 @@ func TestScheduledAt(t *testing.T) {
 	}
 	healed, _ := run(t, events...).Timeline.First(wire.EventHeal, 0)
 	if at, known := fault.ScheduledAt(events[1:], 1, "over"); !known || at != healed.At || at <= 2*second {
-		t.Errorf("scheduled at %v (%v), healed at %v", at, known, healed.At)
+		t.Errorf("ScheduledAt = %v, %v; want the heal time %v, which must be after 2s", at, known, healed.At)
 	}
 }
 
-// An event repeats until the run ends, or so many times. Each time has a length of its own.
+// An event repeats until the run ends or its count is reached. Each occurrence draws its
+// own length.
 func TestOccurrences(t *testing.T) {
 	for times, want := range map[int]int{0: 5, 3: 3} {
 		e := fault.Event{Name: "stall", When: fault.When{At: second}, Random: fault.Random{Times: times,
 			Every: sim.Constant(2 * time.Second), Length: sim.Distribution{Shape: sim.ShapeUniform, B: time.Second}}}
 		all := fault.Occurrences([]fault.Event{e}, 1, 10*second)
 		if len(all) != want || all[want-1].When.At != sim.Time(2*want-1)*second || all[0].Length == all[1].Length {
-			t.Errorf("times = %d: %+v", times, all)
+			t.Errorf("times=%d: unexpected occurrences %+v", times, all)
 		}
 	}
 }
@@ -112,6 +115,6 @@ func TestDeadNodeRefusesCommands(t *testing.T) {
 	cl := run(t, fault.Event{Do: fault.DoKill, Nodes: replica, When: fault.When{At: second}},
 		fault.Event{Do: fault.DoTakeover, Nodes: replica, When: fault.When{At: 2 * second}})
 	if e, _ := cl.Timeline.First(wire.EventRefused, 0); e.A != int64(wire.NoProcess) || cl.OwnerOf(0) != 0 {
-		t.Errorf("%+v, and node %d owns slot 0", e, cl.OwnerOf(0))
+		t.Errorf("got event %+v and slot 0 owned by node %d; want a rejected command and node 0", e, cl.OwnerOf(0))
 	}
 }
