@@ -9,7 +9,7 @@ import (
 
 // sendAdminCommand sends e's administrative command to a node or Sentinel. If the process
 // is down, it records a rejected command in the timeline instead.
-func (s *Schedule) order(now sim.Time, id int, e *Event) {
+func (s *Schedule) sendAdminCommand(now sim.Time, id int, e *Event) {
 	switch {
 	case e.Do != DoAdd && !s.processOf(id).Up():
 		s.Observer.Happened(wire.Event{At: now, Kind: wire.EventRefused, Node: slots.Owner(id), About: slots.None,
@@ -17,12 +17,12 @@ func (s *Schedule) order(now sim.Time, id int, e *Event) {
 	case id >= len(s.Nodes): // Sentinels support only SENTINEL FAILOVER
 		s.Sentinels[id-len(s.Nodes)].Failover(now)
 	default:
-		s.command(now, id, e)
+		s.runAdminCommand(now, id, e)
 	}
 }
 
 // runAdminCommand runs e's administrative command on node id.
-func (s *Schedule) command(now sim.Time, id int, e *Event) {
+func (s *Schedule) runAdminCommand(now sim.Time, id int, e *Event) {
 	n := s.Nodes[id]
 	other := slots.None
 	if others := s.NodesAt(e.Others); len(others) > 0 {
@@ -56,9 +56,9 @@ func (s *Schedule) command(now sim.Time, id int, e *Event) {
 
 // anyPrimary returns a running primary other than except, for a new node to meet. It
 // returns slots.None if there is none.
-func (s *Schedule) anyPrimary(but int) slots.Owner {
+func (s *Schedule) anyPrimary(except int) slots.Owner {
 	for id, n := range s.Nodes {
-		if id != but && n.Up() && n.PrimaryOf() == slots.Owner(id) {
+		if id != except && n.Up() && n.PrimaryOf() == slots.Owner(id) {
 			return slots.Owner(id)
 		}
 	}

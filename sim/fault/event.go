@@ -152,7 +152,7 @@ func ScheduledAt(events []Event, seed uint64, name string) (at sim.Time, known b
 		}
 		w := &events[i].When
 		if w.After == "" {
-			at = events[i].due(seed)
+			at = events[i].startTime(seed)
 			return at + delay, at != sim.Never
 		}
 		name = w.After
@@ -161,9 +161,9 @@ func ScheduledAt(events []Event, seed uint64, name string) (at sim.Time, known b
 	return 0, false
 }
 
-// due returns when an event happens that waits for nothing. The draw belongs to the event's name, so that it does not
+// startTime returns when an event happens that waits for nothing. The draw belongs to the event's name, so that it does not
 // change when others are added.
-func (e *Event) due(seed uint64) sim.Time {
+func (e *Event) startTime(seed uint64) sim.Time {
 	at := e.When.At
 	if e.When.Until > at {
 		at += sim.Time(sim.Below(sim.NewStream(seed, "fault/times/"+e.Name).At(0), int(e.When.Until-at)))

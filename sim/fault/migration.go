@@ -22,7 +22,7 @@ func (s *Schedule) moveSlots(now sim.Time, event int) {
 	t.WeightOf = func(node slots.Owner) migration.Decimal {
 		weight := migration.One
 		for _, w := range e.Weights {
-			if s.at(w.Place, int(node)) {
+			if s.matches(w.Place, int(node)) {
 				weight = w.Weight
 			}
 		}
@@ -46,24 +46,24 @@ func (s *Schedule) owners(places []Place) (owners []slots.Owner) {
 // continueScaleOut advances a scale-out event. It waits for the new nodes to join the
 // cluster, attaches the new replicas to the new primaries, and then starts the migration.
 // It reschedules itself until each step is complete.
-func (s *Schedule) fill(now sim.Time, event int) {
+func (s *Schedule) continueScaleOut(now sim.Time, event int) {
 	e := &s.Events[event]
 	added, replicas := s.owners(e.Nodes), s.owners(e.Others)
 	for _, node := range slices.Concat(added, replicas) {
 		if !s.Nodes[node].Up() || !s.Operator.KnownToAll(node) {
-			s.add(item{now.Add(joinPoll), event, fill})
+			s.add(step{now.Add(joinPoll), event, stepScaleOut})
 			return
 		}
 	}
-	follow := false
+	attaching := false
 	for i, replica := range replicas {
-		if of := added[i%len(added)]; s.Nodes[replica].PrimaryOf() != of {
-			s.Nodes[replica].Admin().Replicate(now, of)
-			follow = true
+		if primary := added[i%len(added)]; s.Nodes[replica].PrimaryOf() != primary {
+			s.Nodes[replica].Admin().Replicate(now, primary)
+			attaching = true
 		}
 	}
-	if follow {
-		s.add(item{now.Add(joinPoll), event, fill})
+	if attaching {
+		s.add(step{now.Add(joinPoll), event, stepScaleOut})
 		return
 	}
 	s.moveSlots(now, event)

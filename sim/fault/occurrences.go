@@ -25,46 +25,46 @@ const OccurrencesMax = 10_000
 // order and under the original name, so that other events can still refer to it. Repeats
 // follow, named "name#2", "name#3" and so on.
 func Occurrences(events []Event, seed uint64, end sim.Time) []Event {
-	var all, more []Event
+	var all, repeats []Event
 	for _, e := range events {
 		draws := sim.NewStream(seed, "fault/lengths/"+e.Name)
-		every, gap := e.Random.Every.Quantiles(), sim.Time(0)
+		every, offset := e.Random.Every.Quantiles(), sim.Time(0)
 		all = append(all, e.draw(draws.Sub(0)))
 		if e.Random.Every == (sim.Distribution{}) || e.When.Never() {
 			continue
 		}
 		for n := 1; (n < e.Random.Times || e.Random.Times == 0) && n < 2*OccurrencesMax; n++ {
-			gap = gap.Add(max(time.Nanosecond, every.At(draws.At(uint64(n)))))
+			offset = offset.Add(max(time.Nanosecond, every.At(draws.At(uint64(n)))))
 			next := e.draw(draws.Sub(n))
 			next.Name, next.Again = fmt.Sprintf("%s#%d", e.Name, n+1), true
 			if w := &next.When; w.After == "" && w.Rule == nil {
-				w.At += gap
+				w.At += offset
 				if w.Until > 0 {
-					w.Until += gap
+					w.Until += offset
 				}
 			} else {
-				next.When = When{At: gap, After: e.Name}
+				next.When = When{At: offset, After: e.Name}
 			}
 			if next.When.At >= end {
 				break
 			}
-			more = append(more, next)
+			repeats = append(repeats, next)
 		}
 	}
-	return append(all, more...)
+	return append(all, repeats...)
 }
 
 // draw returns a copy of e with the random values of one occurrence filled in.
 func (e Event) draw(draws sim.Stream) Event {
-	of := func(d sim.Distribution, n uint64, otherwise time.Duration) time.Duration {
+	sample := func(d sim.Distribution, n uint64, fallback time.Duration) time.Duration {
 		if d.Shape == sim.ShapeConstant {
-			return otherwise
+			return fallback
 		}
 		return max(time.Nanosecond, d.Quantiles().At(draws.At(n)))
 	}
-	e.For, e.Length = of(e.Random.For, 0, e.For), of(e.Random.Length, 1, e.Length)
+	e.For, e.Length = sample(e.Random.For, 0, e.For), sample(e.Random.Length, 1, e.Length)
 	if e.When.After != "" || e.When.Rule != nil {
-		e.When.At = sim.Time(of(e.Random.Delay, 2, time.Duration(e.When.At)))
+		e.When.At = sim.Time(sample(e.Random.Delay, 2, time.Duration(e.When.At)))
 	}
 	return e
 }

@@ -24,8 +24,8 @@ type Term struct {
 // ruleMetrics lists the metrics that rules can use. Units are the same as in thresholds:
 // microseconds, fractions from 0 to 1, and ops/s.
 var ruleMetrics = []struct {
-	name string
-	of   func(*operator.Sample) float64
+	name  string
+	value func(*operator.Sample) float64
 }{
 	{"throughput", func(s *operator.Sample) float64 { return s.Throughput }},
 	{"errors.rate", func(s *operator.Sample) float64 { return s.ErrorRate }},
@@ -44,10 +44,10 @@ func RuleMetrics() (names []string) {
 }
 
 // matches reports whether s satisfies every term.
-func (r *Rule) holds(s *operator.Sample) bool {
+func (r *Rule) matches(s *operator.Sample) bool {
 	for _, t := range r.Terms {
 		for _, m := range ruleMetrics {
-			if x := m.of(s); m.name == t.Metric && (t.Above && x <= t.Limit || !t.Above && x >= t.Limit) {
+			if x := m.value(s); m.name == t.Metric && (t.Above && x <= t.Limit || !t.Above && x >= t.Limit) {
 				return false
 			}
 		}
@@ -56,7 +56,7 @@ func (r *Rule) holds(s *operator.Sample) bool {
 }
 
 // A pendingAlert is an event whose rule has not fired yet.
-type alertRule struct {
+type pendingAlert struct {
 	event int
 	since sim.Time // when the condition became true; sim.Never while it is false
 }
@@ -65,22 +65,22 @@ type alertRule struct {
 // been true for long enough. A rule fires at most once.
 func (s *Schedule) checkAlerts(now sim.Time) {
 	for i := 0; i < len(s.alerts); i++ {
-		v := &s.alerts[i]
-		rule := s.Events[v.event].When.Rule
+		alert := &s.alerts[i]
+		rule := s.Events[alert.event].When.Rule
 		switch {
-		case !rule.holds(s.Monitor.Look(now)):
-			v.since = sim.Never
+		case !rule.matches(s.Monitor.Look(now)):
+			alert.since = sim.Never
 			continue
-		case v.since == sim.Never:
-			v.since = now
+		case alert.since == sim.Never:
+			alert.since = now
 		}
-		if now.Sub(v.since) >= rule.For {
-			s.plan(now.Add(time.Duration(s.Events[v.event].When.At)), v.event)
+		if now.Sub(alert.since) >= rule.For {
+			s.scheduleEvent(now.Add(time.Duration(s.Events[alert.event].When.At)), alert.event)
 			s.alerts = slices.Delete(s.alerts, i, i+1)
 			i--
 		}
 	}
 	if len(s.alerts) > 0 {
-		s.add(item{now.Add(operator.LookEvery), -1, look})
+		s.add(step{now.Add(operator.LookEvery), -1, stepCheckAlerts})
 	}
 }

@@ -64,33 +64,33 @@ type Map struct {
 
 // Machine returns the index of the machine that runs a node or Sentinel.
 func (m *Map) Machine(id int) int {
-	machine, _ := m.home(id)
+	machine, _ := m.locate(id)
 	return machine
 }
 
 // Zone returns the index of the availability zone of a node or Sentinel.
 func (m *Map) Zone(id int) int {
-	_, zone := m.home(id)
+	_, zone := m.locate(id)
 	return zone
 }
 
 // locate returns the machine and zone of a node or Sentinel.
-func (m *Map) home(id int) (machine, zone int) {
+func (m *Map) locate(id int) (machine, zone int) {
 	p, zones := &m.Placement, max(1, m.Placement.Zones)
-	place := id // position in the round-robin assignment
+	position := id // position in the round-robin assignment
 	if primary, replica := m.Shape.Place(id); primary >= 0 {
-		place = primary + replica + 1
+		position = primary + replica + 1
 	}
 	machine = id
 	if p.Machines > 0 {
-		place %= p.Machines
-		machine = place
+		position %= p.Machines
+		machine = position
 	}
-	zone = place % zones
+	zone = position % zones
 	for i := range p.Elsewhere {
 		e := &p.Elsewhere[i]
 		switch {
-		case !m.at(e.Nodes, id):
+		case !m.matches(e.Nodes, id):
 		case e.At.Kind == AtMachine:
 			machine, zone = e.At.I, e.At.I%zones
 		default:
@@ -120,7 +120,7 @@ func (m *Map) HostsAt(places []Place) (ids []int) {
 		}
 	}
 	for id := range m.Shape.Hosts() {
-		if slices.ContainsFunc(places, func(p Place) bool { return m.at(p, id) }) {
+		if slices.ContainsFunc(places, func(p Place) bool { return m.matches(p, id) }) {
 			ids = append(ids, id)
 		}
 	}
@@ -128,7 +128,7 @@ func (m *Map) HostsAt(places []Place) (ids []int) {
 }
 
 // matches reports whether p currently selects the node or Sentinel id.
-func (m *Map) at(p Place, id int) bool {
+func (m *Map) matches(p Place, id int) bool {
 	switch p.Kind {
 	case AtPrimary:
 		return id == p.I && p.I < m.Shape.Primaries
@@ -167,14 +167,14 @@ func (m *Map) at(p Place, id int) bool {
 // busiest returns the running primary with the most main-thread CPU time since the start
 // of the run, or slots.None if no primary is running.
 func (m *Map) busiest() slots.Owner {
-	most, busiest := time.Duration(-1), slots.None
+	maxBusy, busiest := time.Duration(-1), slots.None
 	for _, id := range m.Primaries() {
 		busy := time.Duration(0)
-		for _, in := range m.Nodes[id].Usage().Series {
-			busy += in
+		for _, bucket := range m.Nodes[id].Usage().Series {
+			busy += bucket
 		}
-		if busy > most {
-			most, busiest = busy, id
+		if busy > maxBusy {
+			maxBusy, busiest = busy, id
 		}
 	}
 	return busiest
