@@ -6,40 +6,45 @@ import (
 	"hotslot/sim"
 )
 
-// A chain is the nodes that share a bucket of the hash table in which a process has its nodes (server.cluster->nodes).
+// A chain is the run of nodes that share one bucket of a process's node hash table
+// (server.cluster->nodes).
 type chain struct{ first, length uint16 }
 
-// chains are the buckets that are not empty. dictGetRandomKey draws a bucket, then a node in it. So nodes that
-// share a bucket are drawn less often, until the process restarts with another hash function. Nodes that share
-// a bucket are neighbours in the roster, which is a circle that begins at another node for each process:
-// hashing each node would take longer.
+// chains holds the non-empty buckets of the node hash table. dictGetRandomKey picks a random
+// bucket and then a random node in it, so nodes that share a bucket are picked less often
+// until the process restarts with a new hash seed.
+//
+// To avoid hashing every node, each bucket holds consecutive nodes of the roster, which is
+// treated as a ring that starts at a different node in each process.
 type chains struct {
 	buckets []chain
-	nodes   int // in them
-	offset  int // what first counts from, in the roster
+	nodes   int // total number of nodes in the buckets
+	offset  int // roster index that chain.first is relative to
 }
 
-// pick maps a draw, of which the upper half counts, onto the places of the roster.
+// pick maps the upper 32 bits of draw to an index in the roster.
 func (c *chains) pick(draw uint64) int {
 	const half = 32
 	draw = draw >> half * uint64(len(c.buckets))
 	chain := c.buckets[draw>>half]
 	place := c.offset + int(chain.first) + int(draw&(1<<half-1)*uint64(chain.length)>>half)
-	return place - c.nodes&((c.nodes-1-place)>>63) // modulo nodes, without a branch that would be mispredicted
+	return place - c.nodes&((c.nodes-1-place)>>63) // branch-free modulo; a branch would often be mispredicted
 }
 
-// rehash updates the buckets after nodes were added or removed.
+// rehash rebuilds the buckets if the number of known nodes has changed.
 func (ns *nodes) rehash() {
 	if n := len(ns.roster); ns.chains.nodes != n {
 		ns.chains = chains{ns.env.table(n, ns.draws.hash.At(0)), n, sim.Below(ns.draws.hash.At(1), n)}
 	}
 }
 
-// tableNodes is how many nodes all tables of one size have together. So there are few large
-// tables: they differ less from each other, and should stay in the cache.
+// tableNodes is the total number of nodes across all cached bucket tables of one size. Large
+// clusters therefore get only a few tables, which is enough because large tables vary little,
+// and keeps them in the CPU cache.
 const tableNodes = 4096
 
-// table returns one of the tables that a process may have for so many nodes.
+// table returns one of the cached bucket tables for the given number of nodes, selected by
+// draw.
 func (e *Env) table(nodes int, draw uint64) []chain {
 	if e.tables == nil {
 		e.tables = map[int][][]chain{}
@@ -56,7 +61,8 @@ func (e *Env) table(nodes int, draw uint64) []chain {
 	return tables[i]
 }
 
-// fill returns a table that has as many buckets as one that grows by doubling (_dictExpandIfNeeded).
+// newBucketTable hashes the given number of nodes into a table that has grown by doubling
+// (_dictExpandIfNeeded) and returns the non-empty buckets.
 func fill(nodes int, hash sim.Stream) (table []chain) {
 	lengths := make([]uint16, max(4, 1<<bits.Len(uint(nodes-1))))
 	for i := range uint64(nodes) {

@@ -5,16 +5,18 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A bus is a node's end of the cluster bus: its links to other nodes, and what it sends on them.
+// A bus is a node's end of the cluster bus. It manages the links to other nodes and sends
+// packets on them.
 type bus struct {
 	cluster
-	manual      manual        // here since headers say that a primary has paused
-	blacklist   []blacklisted // nodes that cannot be added again yet
-	Sent, Taken [Types]uint64 // packets by type, for CLUSTER INFO
+	manual      manual        // kept here because packet headers carry the paused flag
+	blacklist   []blacklisted // forgotten nodes that gossip may not re-add yet
+	Sent, Taken [Types]uint64 // packet counts by type, for CLUSTER INFO
 	Overruns    uint64        // links closed by cluster-link-sendbuf-limit
 }
 
-// Publish sends a message of so many bytes to all nodes (PUBLISH), or to those of the shard (SPUBLISH).
+// Publish forwards a pub/sub message of the given size to all other nodes (PUBLISH) or, if
+// shard is true, to the other nodes in this shard (SPUBLISH).
 func (b *bus) Publish(now sim.Time, bytes int, shard bool, f *Facts, out *Out) {
 	b.enter(now, f, out)
 	kind := Publish
@@ -30,7 +32,7 @@ func (b *bus) Publish(now sim.Time, bytes int, shard bool, f *Facts, out *Out) {
 	}
 }
 
-// broadcastShard sends a packet to the other nodes of the shard.
+// broadcastShard sends p to the other nodes in this node's shard.
 func (b *bus) broadcastShard(p *Packet) {
 	primary := b.peer[b.self].of
 	for _, node := range b.roster {
@@ -41,7 +43,7 @@ func (b *bus) broadcastShard(p *Packet) {
 	b.env.Release(p)
 }
 
-// reconnect removes nodes whose handshake has timed out, and opens links that are missing
+// reconnect deletes nodes whose handshake has timed out and opens missing links
 // (clusterNodeCronHandleReconnect).
 func (b *bus) reconnect() {
 	for _, node := range b.walk(b.handshakes) {
@@ -63,14 +65,14 @@ func (b *bus) reconnect() {
 	}
 }
 
-// The budget for new links, in versions with ReconnectBudget (clusterCron).
+// Parameters of the per-tick connection budget in versions with ReconnectBudget (clusterCron).
 const (
-	connectTries = 10  // attempts for each link within half the node timeout
-	tickMillis   = 100 // between two ticks
+	connectTries = 10  // attempts per link within half the node timeout
+	tickMillis   = 100 // interval between clusterCron ticks
 )
 
-// connectBudget returns how many links a tick should open; -1 for all. A tick that exceeds its budget has a
-// negative rest.
+// connectBudget returns the number of links that one tick should open, or -1 if there is no
+// limit.
 func (b *bus) connectBudget() int {
 	if !b.env.ReconnectBudget {
 		return -1
@@ -78,13 +80,13 @@ func (b *bus) connectBudget() int {
 	return len(b.roster) * tickMillis / int(b.timeout()/2) * connectTries
 }
 
-// mayConnect reports whether to open a link though the budget is used up: the node has a link to this one, or
-// the last attempt was a while ago.
+// mayConnect reports whether to connect to node even though the budget is spent. That is
+// allowed if node has an inbound link or enough time has passed since the last attempt.
 func (b *bus) mayConnect(node slots.Owner) bool {
 	return b.is(node, inbound) || b.t-b.peer[node].linkAt >= b.timeout()/2/connectTries
 }
 
-// openLink opens a link to a node. Connected or Refused reports the outcome.
+// openLink starts connecting to node. The outcome is reported through Connected or Refused.
 func (b *bus) openLink(node slots.Owner) {
 	b.peer[node].linkGen++
 	b.peer[node].linkUp, b.peer[node].linkAt = linkOpening, b.t
@@ -96,7 +98,7 @@ func (b *bus) openLink(node slots.Owner) {
 	}
 }
 
-// freeLink closes the link to a node (freeClusterLink).
+// freeLink closes the outbound link to node (freeClusterLink).
 func (b *bus) freeLink(node slots.Owner) {
 	if b.peer[node].linkUp != linkNone {
 		b.queueAction(Action{Kind: Disconnect, Node: node, Link: b.peer[node].linkGen})
@@ -104,15 +106,15 @@ func (b *bus) freeLink(node slots.Owner) {
 	}
 }
 
-// Overrun closes the link to a node whose send buffer exceeds cluster-link-sendbuf-limit
-// (freeClusterLinkOnBufferLimitReached).
+// Overrun closes the link to node because its send buffer has exceeded
+// cluster-link-sendbuf-limit (freeClusterLinkOnBufferLimitReached).
 func (b *bus) Overrun(now sim.Time, node slots.Owner, f *Facts, out *Out) {
 	b.enter(now, f, out)
 	b.freeLink(node)
 	b.Overruns++
 }
 
-// dropLink marks the link to a node as closed.
+// dropLink marks the outbound link to node as closed, without queuing a Disconnect action.
 func (b *bus) dropLink(node slots.Owner) {
 	if b.peer[node].linkUp != linkNone {
 		b.peer[node].linkUp = linkNone
@@ -121,8 +123,9 @@ func (b *bus) dropLink(node slots.Owner) {
 	}
 }
 
-// sendFirst sends the first message on a link: MEET or PING (clusterLinkConnectHandler). An unanswered ping on
-// an earlier link keeps its time: a new link must not delay PFAIL.
+// sendFirst sends the first packet on a new link, either MEET or PING
+// (clusterLinkConnectHandler). If a ping is already pending, its send time is kept so that
+// reconnecting does not delay PFAIL.
 func (b *bus) sendFirst(node slots.Owner) {
 	if b.is(node, meeting) {
 		b.unset(node, meeting)
@@ -138,7 +141,8 @@ func (b *bus) sendFirst(node slots.Owner) {
 	}
 }
 
-// Connected handles a link that has opened (clusterLinkConnectHandler).
+// Connected is called when the outbound link to peer has been established
+// (clusterLinkConnectHandler). It ignores the call if link is not the current link generation.
 func (b *bus) Connected(now sim.Time, peer slots.Owner, link uint8, f *Facts, out *Out) {
 	b.enter(now, f, out)
 	if b.peer[peer].linkUp != linkOpening || b.peer[peer].linkGen != link {
@@ -150,8 +154,8 @@ func (b *bus) Connected(now sim.Time, peer slots.Owner, link uint8, f *Facts, ou
 	}
 }
 
-// Refused handles a link that could not open since no process listens. The next tick tries again. A refused
-// connection does not make a node PFAIL any sooner than silence.
+// Refused is called when peer refuses a connection attempt. A later tick retries. A node that
+// refuses connections is flagged PFAIL no sooner than one that is silent.
 func (b *bus) Refused(now sim.Time, peer slots.Owner, link uint8, out *Out) {
 	b.enter(now, nil, out)
 	if b.peer[peer].linkUp == linkOpening && b.peer[peer].linkGen == link {
@@ -159,7 +163,7 @@ func (b *bus) Refused(now sim.Time, peer slots.Owner, link uint8, out *Out) {
 	}
 }
 
-// Closed handles the end of a peer's process: its links in both directions are closed.
+// Closed marks the links to and from peer as closed, typically because its process has exited.
 func (b *bus) Closed(now sim.Time, peer slots.Owner, out *Out) {
 	b.enter(now, nil, out)
 	if b.isKnown(peer) {
@@ -168,7 +172,7 @@ func (b *bus) Closed(now sim.Time, peer slots.Owner, out *Out) {
 	}
 }
 
-// inboundClosed marks a node's link to this one as closed.
+// inboundClosed marks the inbound link from node as closed.
 func (b *bus) inboundClosed(node slots.Owner) {
 	if b.env.MeetRepair && b.is(node, inbound) {
 		b.changePast(node).inboundLostAt = b.t
@@ -176,13 +180,14 @@ func (b *bus) inboundClosed(node slots.Owner) {
 	b.setInbound(node, false)
 }
 
-// ping sends a PING and notes when.
+// ping sends a PING to node and records the send time.
 func (b *bus) ping(node slots.Owner) {
 	b.send(node, b.newHeartbeat(Ping, node))
 	b.setPing(node, b.t)
 }
 
-// send sends a packet on this node's link to another. Without a link the packet is dropped.
+// send sends p on the outbound link to the given node. If there is no link, the packet is
+// dropped.
 func (b *bus) send(to slots.Owner, p *Packet) {
 	if b.peer[to].linkUp == linkNone {
 		b.env.Release(p)
@@ -192,13 +197,14 @@ func (b *bus) send(to slots.Owner, p *Packet) {
 	b.out.Send = append(b.out.Send, Outgoing{To: to, Link: b.peer[to].linkGen, Packet: p})
 }
 
-// reply sends a packet on the link on which another has come.
+// reply sends p on the link that a request arrived on, identified by the request's link and
+// back values.
 func (b *bus) reply(to slots.Owner, link uint8, back bool, p *Packet) {
 	b.Sent[p.Type]++
 	b.out.Send = append(b.out.Send, Outgoing{To: to, Link: link, Back: !back, Packet: p})
 }
 
-// broadcast sends a packet to all nodes with a link (clusterBroadcastMessage).
+// broadcast sends p to every linked node that is not in handshake (clusterBroadcastMessage).
 func (b *bus) broadcast(p *Packet) {
 	for _, node := range b.roster {
 		if node != b.self && b.flags[node]&(linked|Handshake) == linked {
@@ -208,14 +214,15 @@ func (b *bus) broadcast(p *Packet) {
 	b.env.Release(p)
 }
 
-// sendCopy sends a packet that goes to other nodes too.
+// sendCopy sends a packet that is shared among several recipients.
 func (b *bus) sendCopy(to slots.Owner, p *Packet) {
 	b.env.Share(p)
 	b.send(to, p)
 	b.out.Copies++
 }
 
-// broadcastPong sends a PONG to all nodes, or only to the replicas of the shard (clusterBroadcastPong).
+// broadcastPong sends a PONG to every linked node or, if siblings is true, only to the
+// replicas in this shard (clusterBroadcastPong).
 func (b *bus) broadcastPong(siblings bool) {
 	for _, node := range b.roster {
 		if node == b.self || b.flags[node]&(linked|Handshake) != linked {
@@ -229,15 +236,16 @@ func (b *bus) broadcastPong(siblings bool) {
 	}
 }
 
-// correctSender sends an UPDATE to the sender of a packet that claims a slot whose owner has a larger configEpoch.
+// correctSender sends an UPDATE to the sender of p if p claims a slot whose owner has a higher
+// configEpoch.
 func (b *bus) correctSender(p *Packet) {
 	if owner := b.newerOwner(p); owner != slots.None {
 		b.sendUpdate(p.Sender, owner)
 	}
 }
 
-// sendUpdate sends an UPDATE with the slots of a node, except those that it does not claim any more
-// (clusterSendUpdate).
+// sendUpdate sends an UPDATE listing the slots of the node about, excluding any that it no
+// longer claims (clusterSendUpdate).
 func (b *bus) sendUpdate(to, about slots.Owner) {
 	u := b.newPacket(Update)
 	u.About, u.ClaimEpoch, u.Update = about, b.peer[about].epoch, b.claimOf(about)
@@ -247,7 +255,8 @@ func (b *bus) sendUpdate(to, about slots.Owner) {
 	b.send(to, u)
 }
 
-// Link returns the generation of this node's link to another, and whether it is open or opening.
+// Link returns the generation of the outbound link to peer and reports whether the link is
+// open or connecting.
 func (b *bus) Link(peer slots.Owner) (generation uint8, there bool) {
 	return b.peer[peer].linkGen, b.peer[peer].linkUp != linkNone
 }

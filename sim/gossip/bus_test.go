@@ -11,7 +11,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An idle cluster sends as many pings as a real one of Redis 7.0.15 on the same machine did.
+// TestPingRates compares an idle cluster's ping rate with measurements of Redis 7.0.15 on a
+// single host.
 func TestPingRates(t *testing.T) {
 	file, err := os.Open("testdata/gossip_rate.csv")
 	if err != nil {
@@ -43,10 +44,11 @@ func TestPingRates(t *testing.T) {
 	}
 }
 
-// A hundred nodes with a timeout of a minute that do not learn from each other ping each of the others every half
-// minute: 99 / 30 s = 3.3 pings a second, as the specification says ("Heartbeat and gossip messages"). The ping of the
-// second goes to one of the oldest five, on average when five sixths of its half minute are over: so a sixth of a ping
-// comes on top.
+// TestPingRateMatchesSpec checks the example in the cluster specification ("Heartbeat and
+// gossip messages"). With 100 nodes, a 60 s timeout and no gossiped pong times, each node
+// pings every other one every 30 s, or 3.3 times per second. The once-per-second random ping
+// picks the oldest of five nodes, on average 5/6 of the way through its interval, which adds
+// 1/6 of a ping per second.
 func TestPingRateOfTheSpecification(t *testing.T) {
 	w := newWorld(t, "redis-3.0", 1, 50, 1, 0, config(time.Minute))
 	w.run(2 * time.Minute)
@@ -58,13 +60,14 @@ func TestPingRateOfTheSpecification(t *testing.T) {
 	}
 }
 
-// Dead nodes are tried at each tick. Valkey 9 has a budget: of a hundred nodes at 15 s it tries ten at a tick whenever
-// that is, and none of the others for 750 ms, that is eight ticks.
+// TestReconnects checks the rate of connection attempts to dead nodes. Redis retries each one
+// on every tick. With 100 nodes and a 15 s timeout, Valkey 9 retries ten per tick and the rest
+// every 750 ms, or eight ticks.
 func TestReconnects(t *testing.T) {
 	for _, tt := range []struct {
 		version string
 		dead    int
-		want    float64 // attempts of a survivor at a tick
+		want    float64 // attempts per surviving node per tick
 	}{{"redis-7.2", 40, 40}, {"valkey-9", 40, 10 + 30/8.}, {"redis-7.2", 1, 1}, {"valkey-9", 1, 1}} {
 		w := newWorld(t, tt.version, 1, 50, 1, 0, config(15*time.Second))
 		w.run(time.Second)
@@ -82,7 +85,7 @@ func TestReconnects(t *testing.T) {
 	}
 }
 
-// The sizes of messages on the wire (cluster.h).
+// TestBytes checks packet sizes against cluster.h.
 func TestBytes(t *testing.T) {
 	for _, tt := range []struct {
 		version string
@@ -111,13 +114,13 @@ func TestBytes(t *testing.T) {
 	}
 }
 
-// A section has a tenth of the nodes, at least three and nobody twice; all nodes
-// are told of alike, if not by the same process.
+// TestGossipSections checks the number of entries in a gossip section, that no node appears
+// twice, and that all nodes appear equally often when averaged over hash seeds.
 func TestSections(t *testing.T) {
 	for _, tt := range []struct {
 		version       string
 		nodes, atMost int
-		atLeast       float64 // on average
+		atLeast       float64 // minimum mean number of entries
 	}{{"redis-7.0", 6, 3, 2.5}, {"redis-7.0", 100, 10, 9.99}, {"redis-3.0rc1", 100, 3, 3}, {"redis-3.0", 100, 10, 9.9},
 		{"valkey-9", 100, 10, 9.99}, {"redis-7.0", 2, 0, 0}, {"redis-7.0", 3, 1, 0.7}} {
 		w := newWorld(t, tt.version, 1, tt.nodes, 0, 0, config(15*time.Second))
@@ -154,7 +157,7 @@ func TestSections(t *testing.T) {
 	}
 }
 
-// An idle cluster, in simulated seconds for each second.
+// BenchmarkIdle measures simulated seconds per wall-clock second for an idle cluster.
 func BenchmarkIdle(b *testing.B) {
 	for _, n := range []int{100, 1000, 2000} {
 		b.Run(strconv.Itoa(n), func(b *testing.B) {
@@ -172,7 +175,7 @@ func BenchmarkIdle(b *testing.B) {
 	}
 }
 
-// 2000 nodes know four million peers.
+// TestPeerSize guards the size of a peer, since a 2,000-node cluster has four million of them.
 func TestPeerSize(t *testing.T) {
 	if size := unsafe.Sizeof(peer{}); size != 48 {
 		t.Errorf("a peer has %d bytes", size)

@@ -2,11 +2,12 @@ package gossip
 
 import "hotslot/sim/slots"
 
-// A Claim is the set of slots that a node claims (the bitmap in the header). Packets share it, so it never
-// changes after it was sent; equal pointers are equal sets.
+// A Claim is the set of slots that a node claims (the bitmap in the packet header). Claims are
+// shared between packets and must not be modified once sent, so equal pointers imply equal
+// sets.
 type Claim = slots.Set
 
-// claimOf returns the slots of a node.
+// claimOf returns the slots that node owns in the slot table. The result is cached.
 func (cl *cluster) claimOf(node slots.Owner) *Claim {
 	if cl.peer[node].claim == nil {
 		cl.peer[node].claim = cl.table.Owned(node)
@@ -14,7 +15,7 @@ func (cl *cluster) claimOf(node slots.Owner) *Claim {
 	return cl.peer[node].claim
 }
 
-// agrees reports whether a claim is equal to the slots of a node in the table.
+// claimMatches reports whether c is exactly the set of slots that node owns in the slot table.
 func (cl *cluster) agrees(node slots.Owner, c *Claim) bool {
 	mine := cl.peer[node].claim
 	if mine == c {
@@ -23,12 +24,13 @@ func (cl *cluster) agrees(node slots.Owner, c *Claim) bool {
 	if mine != nil && *mine != *c || mine == nil && !cl.matches(node, c) {
 		return false
 	}
-	cl.peer[node].claim = c // so that the next comparison is one of pointers
+	cl.peer[node].claim = c // lets the next call get by with a pointer comparison
 	return true
 }
 
-// matches compares a claim with the table, range by range. It makes no set of the node's slots: one for each pair of
-// nodes takes a gigabyte when 330 of 1,000 primaries fail.
+// claimMatchesTable compares c with the slot table range by range. It avoids building node's
+// slot set, because one set per pair of nodes takes a gigabyte when 330 of 1,000 primaries
+// fail.
 func (cl *cluster) matches(node slots.Owner, c *Claim) bool {
 	if c.Len() != int(cl.peer[node].owned) {
 		return false

@@ -5,28 +5,31 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A cluster is what a node knows of the cluster as a whole: who owns each slot, the epochs, and whether it is up.
+// A cluster is a node's view of the cluster as a whole: slot ownership, epochs, and whether
+// the cluster is up.
 type cluster struct {
 	nodes
 
-	// TableCopied, if set, receives the table that replaces the Layout's when the first slot changes hands.
+	// TableCopied, if non-nil, is called with this node's private copy of the slot table. The
+	// copy replaces the Layout's shared table when a slot first changes owner.
 	TableCopied func(*slots.Table)
 
 	table      *slots.Table
-	shared     bool // the table is the Layout's: one for all nodes stays in the processor's cache
+	shared     bool // table is still the Layout's; sharing it keeps it in the CPU cache
 	openSlots  openSlots
-	unclaimed  Claim // slots that their owner does not claim any more (owner_not_claiming_slot)
-	unassigned int   // number of slots without owner
-	runs       []int // by node: ranges of its slots in the table; nil if they must be counted
+	unclaimed  Claim // slots that their owner no longer claims (owner_not_claiming_slot)
+	unassigned int   // number of slots without an owner
+	runs       []int // number of slot ranges per node; nil if out of date
 
 	currentEpoch uint64
 	ok           bool   // cluster_state
-	size         int    // primaries with slots, at the last updateClusterState
-	firstCall    millis // first updateClusterState since the process started; never before that
-	minorityAt   millis // when the node was last among a minority of the primaries
+	size         int    // number of primaries with slots, as of the last updateClusterState
+	firstCall    millis // time of the first updateClusterState since startup, or never
+	minorityAt   millis // last time this node could not reach a majority of primaries
 }
 
-// setOwner gives slots that have one owner to another node, or to none (clusterAddSlot, clusterDelSlot).
+// setOwner assigns the slots in r, which must all have the same owner, to the given node or to
+// slots.None (clusterAddSlot, clusterDelSlot).
 func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 	from, n := cl.table[r.First], r.Len()
 	if from == to {
@@ -66,14 +69,16 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 	}
 }
 
-// moveSlots gives all slots of a node to another, or to none, and records it.
+// moveSlots reassigns all of one node's slots to another node or to slots.None, and logs the
+// change.
 func (cl *cluster) moveSlots(from, to slots.Owner) {
 	r := ranges{cl: cl, owner: to}
 	r.giveAll(slots.Ranges(cl.table, from))
 	r.end()
 }
 
-// ranges gives slots to an owner in ascending order, and records them as ranges.
+// A slotAssigner assigns slots to one owner in ascending order and logs one event per
+// contiguous range.
 type ranges struct {
 	cl          *cluster
 	owner       slots.Owner
@@ -81,10 +86,10 @@ type ranges struct {
 	open        bool
 }
 
-// give gives a slot to the owner.
+// assign assigns a single slot.
 func (r *ranges) give(slot slots.Slot) { r.giveRun(slots.Range{First: slot, Last: slot}) }
 
-// giveRun gives slots that have one owner to the new one.
+// assignRun assigns a range of slots that all have the same current owner.
 func (r *ranges) giveRun(run slots.Range) {
 	r.cl.setOwner(run, r.owner)
 	if r.open && run.First == r.last+1 {
@@ -95,7 +100,7 @@ func (r *ranges) giveRun(run slots.Range) {
 	r.first, r.last, r.open = run.First, run.Last, true
 }
 
-// giveAll gives all slots of a list to the owner.
+// assignAll assigns every slot in list.
 func (r *ranges) giveAll(list []slots.Range) {
 	for _, rest := range list {
 		for run := range r.cl.table.RunsIn(rest) {
@@ -104,7 +109,7 @@ func (r *ranges) giveAll(list []slots.Range) {
 	}
 }
 
-// end records the last range.
+// flush logs the pending range, if any, and schedules a state update and a config save.
 func (r *ranges) end() {
 	if !r.open {
 		return
@@ -118,8 +123,8 @@ func (r *ranges) end() {
 	r.cl.happened(e)
 }
 
-// newerOwner returns the owner of the first slot that a packet claims though another node than its sender owns
-// it with a larger configEpoch; slots.None if there is no such slot.
+// newerOwner looks for a slot claimed in p that a node other than the sender owns with a
+// higher configEpoch. It returns the owner of the first such slot, or slots.None.
 func (cl *cluster) newerOwner(p *Packet) slots.Owner {
 	for claimed := range p.Claim.Without(&cl.unclaimed).Ranges {
 		for _, owner := range cl.table.RunsIn(claimed) {
@@ -131,5 +136,6 @@ func (cl *cluster) newerOwner(p *Packet) slots.Owner {
 	return slots.None
 }
 
-// Table returns the owner of each slot, as this node believes. It is current until TableCopied is called.
+// Table returns this node's slot table. The pointer remains current until TableCopied is
+// called.
 func (cl *cluster) Table() *slots.Table { return cl.table }

@@ -10,7 +10,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Whatever slots change their owner, the claims and counts of all nodes are those of the table.
+// TestClaimsMatchTable checks that cached claims and slot counts stay consistent with the
+// table as slots change owner at random.
 func TestClaimsFollowTheTable(t *testing.T) {
 	const nodes = 5
 	cl := cluster{nodes: newNodes(&Env{Config: schema.Default[Config](), Names: make([]Name, nodes)}, 0)}
@@ -42,7 +43,8 @@ func TestClaimsFollowTheTable(t *testing.T) {
 	}
 }
 
-// Nodes share the table of their layout, and what one of them learns stays its own.
+// TestTableIsCopiedOnWrite checks that nodes share the layout's table until one of them
+// changes it.
 func TestTableIsCopiedOnWrite(t *testing.T) {
 	rules, _, _ := Version("redis-7.0")
 	env := &Env{Config: config(5 * time.Second), Rules: rules, Names: make([]Name, 2)}
@@ -61,10 +63,11 @@ func TestTableIsCopiedOnWrite(t *testing.T) {
 	}
 }
 
-// only returns the range of one slot.
+// singleSlot returns the range that contains only slot.
 func only(slot slots.Slot) slots.Range { return slots.Range{First: slot, Last: slot} }
 
-// A claim wins slots of smaller configEpochs, but in some versions not those that the node imports.
+// TestClaimOfImportedSlot checks that a claim wins slots with a lower configEpoch, except for
+// importing slots in versions that protect them.
 func TestClaimOfImportedSlot(t *testing.T) {
 	for version, want := range map[string]int{"redis-7.0": 2, "valkey-9": 3} {
 		rules, _, _ := Version(version)

@@ -5,15 +5,17 @@ import (
 	"hotslot/sim/wire"
 )
 
-// How long a primary waits before it accepts writes again, in milliseconds.
+// Delays before a primary accepts writes again, in milliseconds.
 const (
-	writableDelay  = 2000 // after its start (CLUSTER_WRITABLE_DELAY)
-	rejoinDelayMin = 500  // after it was in a minority (CLUSTER_MIN_REJOIN_DELAY)
+	writableDelay  = 2000 // after startup (CLUSTER_WRITABLE_DELAY)
+	rejoinDelayMin = 500  // after being in a minority partition (CLUSTER_MIN_REJOIN_DELAY)
 	rejoinDelayMax = 5000 // CLUSTER_MAX_REJOIN_DELAY
 )
 
-// updateClusterState decides whether the cluster is up: all slots are covered and a majority of the primaries
-// is reachable (clusterUpdateState). A primary waits a while before it accepts writes again.
+// updateClusterState recomputes whether the cluster is up (clusterUpdateState). It is up if a
+// majority of the primaries is reachable and, when full coverage is required, every slot is
+// covered. A primary that has just started or left a minority partition waits before it
+// reports the cluster as up.
 func (cl *cluster) updateClusterState() {
 	cl.todo &^= todoUpdateState
 	if cl.firstCall == never {
@@ -47,8 +49,8 @@ func (cl *cluster) updateClusterState() {
 	}
 }
 
-// countVoters counts the primaries with slots, which is the cluster's size, and returns how many of them are
-// neither PFAIL nor FAIL.
+// countVoters sets cl.size to the number of primaries with slots and returns how many of them
+// are flagged neither PFAIL nor FAIL.
 func (cl *cluster) countVoters() (reachable int) {
 	cl.size = 0
 	for _, flags := range cl.flags {
@@ -62,7 +64,7 @@ func (cl *cluster) countVoters() (reachable int) {
 	return reachable
 }
 
-// covered reports whether each slot has an owner that is not flagged FAIL.
+// covered reports whether every slot has an owner that is not flagged FAIL.
 func (cl *cluster) covered() bool {
 	if cl.unassigned > 0 {
 		return false
@@ -78,8 +80,8 @@ func (cl *cluster) covered() bool {
 	return true
 }
 
-// quorum returns how many primaries are a majority.
+// quorum returns the number of voting primaries that make up a majority.
 func (cl *cluster) quorum() int { return cl.size/2 + 1 }
 
-// OK reports whether this node believes that the cluster is up (cluster_state:ok).
+// OK reports whether this node considers the cluster up (cluster_state:ok).
 func (cl *cluster) OK() bool { return cl.ok }

@@ -6,8 +6,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Replicate executes CLUSTER REPLICATE. Only a replica, or a primary without slots and keys, can follow another
-// primary.
+// Replicate executes CLUSTER REPLICATE. The keys argument says whether this node holds any
+// keys. The command is refused if this node is a primary with slots or keys, or if the target
+// is unknown, a replica, or this node itself.
 func (s *State) Replicate(now sim.Time, primary slots.Owner, keys bool, f *Facts, out *Out) {
 	s.enter(now, f, out)
 	switch {
@@ -24,11 +25,11 @@ func (s *State) Replicate(now sim.Time, primary slots.Owner, keys bool, f *Facts
 	}
 }
 
-// Claim gives slots to this node with a configEpoch, without a vote and whatever the table says. A replica
-// becomes a primary.
+// Claim forcibly assigns the listed slots to this node with the given configEpoch, without a
+// vote and regardless of their current owners. A replica is promoted to primary first.
 func (s *State) Claim(now sim.Time, list []slots.Range, epoch uint64, f *Facts, out *Out) {
 	s.enter(now, f, out)
-	if shard := s.peer[s.self].of; shard != slots.None { // no server lowers the epoch that it has told others
+	if shard := s.peer[s.self].of; shard != slots.None { // a server never lowers an epoch that it has advertised
 		epoch = max(epoch, s.peer[shard].epoch)
 	}
 	if !s.isPrimary(s.self) {
@@ -49,8 +50,8 @@ func (s *State) Claim(now sim.Time, list []slots.Range, epoch uint64, f *Facts, 
 	s.todo |= todoUpdateState | todoSaveSync
 }
 
-// TakeOver gives this node the slots that it has imported atomically. It takes a new configEpoch without a vote
-// and broadcasts a PONG.
+// TakeOver assigns the listed slots to this node at the end of an atomic slot import. The node
+// bumps its configEpoch without a vote and broadcasts a PONG.
 func (s *State) TakeOver(now sim.Time, list []slots.Range, f *Facts, out *Out) {
 	s.enter(now, f, out)
 	r := ranges{cl: &s.cluster, owner: s.self}
@@ -61,20 +62,21 @@ func (s *State) TakeOver(now sim.Time, list []slots.Range, f *Facts, out *Out) {
 	s.broadcastPong(false)
 }
 
-// AddSlots executes CLUSTER ADDSLOTS: it gives slots without owner to this node. If one has an owner, nothing
-// changes, and AddSlots returns that slot; else slots.Count. Later pings tell the other nodes.
+// AddSlots executes CLUSTER ADDSLOTS, assigning unowned slots to this node. Other nodes learn
+// of the change from later heartbeats. It returns slots.Count on success. If a slot already
+// has an owner, it changes nothing and returns that slot.
 func (s *State) AddSlots(now sim.Time, list []slots.Range, f *Facts, out *Out) slots.Slot {
 	return s.reassign(now, list, s.self, f, out)
 }
 
-// DelSlots executes CLUSTER DELSLOTS: it removes the owner of slots in this node's table. If one has no owner,
-// nothing changes, and DelSlots returns that slot; else slots.Count.
+// DelSlots executes CLUSTER DELSLOTS, marking slots as unassigned in this node's table. It
+// returns slots.Count on success. If a slot is already unassigned, it changes nothing and
+// returns that slot.
 func (s *State) DelSlots(now sim.Time, list []slots.Range, f *Facts, out *Out) slots.Slot {
 	return s.reassign(now, list, slots.None, f, out)
 }
 
-// reassign gives slots without owner to a node, or removes the owner of slots that have one. It returns the
-// first slot that does not fit, or slots.Count.
+// reassign implements AddSlots and, if to is slots.None, DelSlots.
 func (s *State) reassign(now sim.Time, list []slots.Range, to slots.Owner, f *Facts, out *Out) slots.Slot {
 	s.enter(now, f, out)
 	for slot := range slots.In(list...) {

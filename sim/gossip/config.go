@@ -2,7 +2,8 @@ package gossip
 
 import "time"
 
-// Config is the part of redis.conf that the control plane reads, by Redis's own names.
+// Config holds the redis.conf settings that the cluster control plane uses. The fields are
+// named after the Redis directives.
 type Config struct {
 	NodeTimeout              time.Duration `toml:"node_timeout" default:"15s" range:"from 100ms" bare:"ms" about:"silence after which a node is PFAIL (cluster-node-timeout)"`
 	PingInterval             time.Duration `toml:"ping_interval" bare:"ms" about:"age of the last PONG at which a node is pinged; 0: half of node_timeout; from Redis 7.2 (cluster-ping-interval)"`

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The same seed gives the same events, in every version.
+// TestDeterminism checks that the same seed produces the same events in every version.
 func TestSameSeed(t *testing.T) {
 	for _, version := range Versions() {
 		tell := func() *world {

@@ -8,26 +8,29 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An election is a replica's attempt to replace its primary (failover_auth_*).
+// An election is a replica's attempt to replace its primary (the failover_auth_* fields in
+// Redis).
 type election struct {
-	at       millis // when the replica asks for votes, or has asked; longAgo without an election
-	rank     int    // among the replicas of the primary
-	shards   int    // rank of the shard among those with a failed primary
-	sent     bool   // the replica has asked for votes
-	epoch    uint64 // of the last vote request
+	at       millis // scheduled time of the vote request; longAgo if there is no election
+	rank     int    // rank among the primary's replicas; 0 is best
+	shards   int    // rank of this shard among the shards with a failed primary
+	sent     bool   // whether the vote request has been sent
+	epoch    uint64 // epoch of the last vote request
 	votes    int
 	refusals int
-	again    bool        // the last attempt was refused
-	expired  bool        // the timeline has its end
-	reason   wire.Reason // why there is no election, as the timeline has it
+	again    bool        // whether the previous attempt received a refusal
+	expired  bool        // whether the expiry has been logged
+	reason   wire.Reason // last logged reason for not starting an election
 }
 
 func noElection() election { return election{at: longAgo} }
 
-// authTimeout returns how long an attempt may collect votes. The next one starts after twice that time.
+// authTimeout returns how long an election may collect votes. A failed election is retried
+// after twice this time.
 func (fo *failover) authTimeout() millis { return max(2*fo.timeout(), 2000) }
 
-// stepElection schedules an election, asks for votes, or ends it (clusterHandleSlaveFailover).
+// stepElection advances the election: it schedules one, requests votes, or handles a win or
+// timeout (clusterHandleSlaveFailover).
 func (fo *failover) stepElection() {
 	fo.todo &^= todoFailover
 	e := &fo.election
@@ -56,8 +59,8 @@ func (fo *failover) stepElection() {
 	}
 }
 
-// canStartElection checks, in Redis's order, whether this replica may replace its primary. It records a reason
-// against it once.
+// canStartElection reports whether this replica is eligible to replace its primary. The checks
+// run in the same order as in Redis.
 func (fo *failover) canStartElection(manual bool) bool {
 	primary := fo.peer[fo.self].of
 	if fo.isPrimary(fo.self) || primary == slots.None || !fo.failed(primary) && !manual {
@@ -79,7 +82,8 @@ func (fo *failover) canStartElection(manual bool) bool {
 	return true
 }
 
-// logNoElection records why the replica does not start an election (clusterLogCantFailover).
+// logNoElection logs why the replica cannot start an election, unless the reason is unchanged
+// (clusterLogCantFailover).
 func (fo *failover) logNoElection(reason wire.Reason) {
 	if fo.election.reason != reason {
 		fo.election.reason = reason
@@ -87,15 +91,15 @@ func (fo *failover) logNoElection(reason wire.Reason) {
 	}
 }
 
-// isDataTooOld reports whether the replica was disconnected for longer than cluster-replica-validity-factor
-// allows. Redis counts in whole seconds here.
+// isDataTooOld reports whether the replica has been out of contact with its primary for longer
+// than cluster-replica-validity-factor allows. Like Redis, it measures in whole seconds.
 func (fo *failover) isDataTooOld() bool {
 	factor := fo.env.ReplicaValidityFactor
 	if factor == 0 {
 		return false
 	}
 	if !fo.f.LinkUp && fo.f.LastIO == 0 {
-		return true // repl_down_since is 0: since 1970
+		return true // repl_down_since is 0, which Redis reads as down since 1970
 	}
 	const second = sim.Time(time.Second)
 	age := time.Duration(fo.now/second-fo.f.LastIO/second) * time.Second
@@ -105,7 +109,8 @@ func (fo *failover) isDataTooOld() bool {
 	return age > fo.env.ReplPingReplicaPeriod+time.Duration(factor)*fo.env.NodeTimeout
 }
 
-// scheduleElection sets when the replica asks for votes: after a fixed delay, a random one, and one for its rank.
+// scheduleElection schedules the vote request. The delay has a fixed part, a random part, and
+// a part proportional to the replica's rank and its shard's rank.
 func (fo *failover) scheduleElection() {
 	e := &fo.election
 	unit := fo.delayUnit()
@@ -114,7 +119,7 @@ func (fo *failover) scheduleElection() {
 	fo.draws.attempts++
 	delay := unit + millis(sim.Below(draw, int(unit))) + 2*unit*millis(e.rank) + unit*millis(e.shards)
 	if fo.env.DelayByTimeout && fo.f.Offset == 0 {
-		delay += 500 // a new replica may not know the others yet
+		delay += 500 // a new replica may not know about its siblings yet
 	}
 	if fo.manual.end != never {
 		delay, e.rank, e.shards = 0, 0, 0
@@ -131,7 +136,8 @@ func (fo *failover) scheduleElection() {
 	fo.broadcastPong(true)
 }
 
-// delayUnit returns the fixed part of the delay, in milliseconds. The random part is up to as much.
+// delayUnit returns the fixed part of the election delay, which is also the upper bound of the
+// random part.
 func (fo *failover) delayUnit() millis {
 	unit := inMillis(fo.env.DelayFixed)
 	if fo.env.DelayByTimeout {
@@ -140,7 +146,8 @@ func (fo *failover) delayUnit() millis {
 	return max(unit, 1)
 }
 
-// updateRank changes the delay of a scheduled election if the offsets of other replicas have changed the rank.
+// updateRank adjusts the delay of a scheduled election if the replica's rank or its shard's
+// rank has changed.
 func (fo *failover) updateRank() {
 	e := &fo.election
 	rank, shards := fo.rank(), fo.shardRank()
@@ -161,7 +168,9 @@ func (fo *failover) updateRank() {
 		B: int64(rank)})
 }
 
-// rank returns how many replicas of the same primary have a larger offset (clusterGetSlaveRank).
+// rank returns the number of sibling replicas with a higher replication offset
+// (clusterGetSlaveRank). With TiesByID, it also counts those with the same offset and a
+// smaller ID.
 func (fo *failover) rank() (rank int) {
 	for node := range fo.replicasOf(fo.peer[fo.self].of) {
 		if node == fo.self || fo.is(node, NoFailover) {
@@ -175,8 +184,8 @@ func (fo *failover) rank() (rank int) {
 	return rank
 }
 
-// shardRank returns how many other shards with smaller ids have a failed primary and replicas
-// (clusterGetFailedPrimaryRank).
+// shardRank returns the number of shards that have a smaller shard ID, a failed primary, and
+// at least one replica (clusterGetFailedPrimaryRank).
 func (fo *failover) shardRank() (rank int) {
 	if !fo.env.ShardRank || fo.failedCount == 0 {
 		return 0
@@ -194,9 +203,10 @@ func (fo *failover) shardRank() (rank int) {
 	return rank
 }
 
-// isBest reports whether the replica may start an election without delay: it has the largest offset, and all
-// other replicas have flagged the primary FAIL (clusterAllReplicasThinkPrimaryIsFail). After a refused attempt
-// it waits all the same.
+// isBestReplica reports whether this replica may skip the election delay. It must rank first,
+// have data, and know that all its siblings have flagged the primary FAIL
+// (clusterAllReplicasThinkPrimaryIsFail). A replica whose previous attempt was refused always
+// waits.
 func (fo *failover) isBest() bool {
 	if e := &fo.election; !fo.env.BestReplicaWithoutDelay || e.again || e.rank > 0 || e.shards > 0 || fo.f.Offset == 0 {
 		return false
@@ -209,7 +219,7 @@ func (fo *failover) isBest() bool {
 	return true
 }
 
-// expireElection records once that an attempt has timed out.
+// expireElection logs the election's timeout the first time it is called.
 func (fo *failover) expireElection() {
 	e := &fo.election
 	if e.expired {
@@ -219,7 +229,8 @@ func (fo *failover) expireElection() {
 	fo.happened(wire.Event{Kind: wire.EventElectionExpired, About: fo.peer[fo.self].of, A: int64(e.epoch)})
 }
 
-// askForVotes asks all primaries for their vote (clusterRequestFailoverAuth).
+// askForVotes increments currentEpoch and broadcasts a vote request
+// (clusterRequestFailoverAuth).
 func (fo *failover) askForVotes() {
 	e := &fo.election
 	fo.currentEpoch++
@@ -231,7 +242,7 @@ func (fo *failover) askForVotes() {
 	fo.todo |= todoSaveSync | todoUpdateState
 }
 
-// winElection promotes the replica after a majority has voted for it.
+// winElection promotes this replica once a majority has voted for it.
 func (fo *failover) winElection() {
 	e := &fo.election
 	fo.happened(wire.Event{Kind: wire.EventElectionWon, About: fo.peer[fo.self].of, A: int64(e.epoch),

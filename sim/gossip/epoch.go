@@ -6,13 +6,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// BumpEpoch executes CLUSTER BUMPEPOCH: the node takes the largest configEpoch, unless it has it.
+// BumpEpoch executes CLUSTER BUMPEPOCH. The node takes a new configEpoch unless it already has
+// the highest one.
 func (cl *cluster) BumpEpoch(now sim.Time, f *Facts, out *Out) {
 	cl.enter(now, f, out)
 	cl.bumpEpoch()
 }
 
-// shardEpoch returns the configEpoch of the node's primary, or its own (nodeEpoch).
+// shardEpoch returns the configEpoch of this node's primary, or its own if it is a primary or
+// has none (nodeEpoch).
 func (cl *cluster) shardEpoch() uint64 {
 	if mine := cl.peer[cl.self].of; mine != slots.None {
 		return cl.peer[mine].epoch
@@ -20,8 +22,8 @@ func (cl *cluster) shardEpoch() uint64 {
 	return cl.peer[cl.self].epoch
 }
 
-// resolveCollision gives this node a new configEpoch if another primary has the same and a larger id
-// (clusterHandleConfigEpochCollision).
+// resolveCollision gives this node a new configEpoch if the other primary has the same
+// configEpoch and a larger node ID (clusterHandleConfigEpochCollision).
 func (cl *cluster) resolveCollision(with slots.Owner) {
 	if cl.peer[with].epoch != cl.peer[cl.self].epoch || !cl.precedes(cl.self, with) {
 		return
@@ -32,8 +34,8 @@ func (cl *cluster) resolveCollision(with slots.Owner) {
 	cl.happened(wire.Event{Kind: wire.EventEpochCollision, About: with, A: int64(cl.currentEpoch)})
 }
 
-// bumpEpoch takes a new configEpoch without a vote, unless the node has the largest
-// (clusterBumpConfigEpochWithoutConsensus).
+// bumpEpoch takes a new configEpoch without a vote, unless this node already has the highest
+// one (clusterBumpConfigEpochWithoutConsensus).
 func (cl *cluster) bumpEpoch() {
 	most := cl.currentEpoch
 	for _, node := range cl.roster {
@@ -46,8 +48,8 @@ func (cl *cluster) bumpEpoch() {
 	}
 }
 
-// ConfigEpoch returns the node's own configEpoch.
+// ConfigEpoch returns this node's configEpoch.
 func (cl *cluster) ConfigEpoch() uint64 { return cl.peer[cl.self].epoch }
 
-// CurrentEpoch returns the largest epoch that the node has seen.
+// CurrentEpoch returns this node's currentEpoch, the highest epoch it has seen.
 func (cl *cluster) CurrentEpoch() uint64 { return cl.currentEpoch }

@@ -5,16 +5,17 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A failover is a node's part in replacing primaries: its own role, elections, votes, manual failover and replica
-// migration.
+// A failover is the layer of a State that changes this node's role. It handles elections,
+// votes, manual failover and replica migration.
 type failover struct {
 	detector
 	election      election
 	lastVoteEpoch uint64
-	unfollowed    bool // the process has restarted as a replica and not connected to its primary yet
+	unfollowed    bool // restarted as a replica and has yet to connect to its primary
 }
 
-// leaveSubReplica makes a replica of a replica follow the primary of that one. It reports whether it did.
+// repointSubReplica makes this node replicate its primary's primary if its own primary has
+// become a replica. It reports whether it did so.
 func (fo *failover) leaveSubReplica() bool {
 	mine := fo.peer[fo.self].of
 	if fo.isPrimary(fo.self) || mine == slots.None || fo.isPrimary(mine) || fo.peer[mine].of == slots.None ||
@@ -25,7 +26,7 @@ func (fo *failover) leaveSubReplica() bool {
 	return true
 }
 
-// becomeReplicaOf makes this node a replica of another (clusterSetMaster).
+// becomeReplicaOf makes this node a replica of primary (clusterSetMaster).
 func (fo *failover) becomeReplicaOf(primary slots.Owner) {
 	if fo.isPrimary(fo.self) {
 		if !fo.env.OpenSlotsReplicate || fo.peer[primary].shard != fo.peer[fo.self].shard {
@@ -47,7 +48,8 @@ func (fo *failover) becomeReplicaOf(primary slots.Owner) {
 	}
 }
 
-// becomePrimary promotes this replica: it takes over all slots of its primary (clusterFailoverReplaceYourMaster).
+// becomePrimary promotes this replica and takes over all of its primary's slots
+// (clusterFailoverReplaceYourMaster).
 func (fo *failover) becomePrimary() {
 	old := fo.peer[fo.self].of
 	fo.setRole(fo.self, fo.self)

@@ -13,11 +13,12 @@ import (
 	"hotslot/sim/wire"
 )
 
-// phases are the parts of failovers, in milliseconds: until the first suspicion, from
-// that to FAIL, from FAIL to the start of an election.
+// phases holds the durations of each failover phase in milliseconds: from the crash to the
+// first PFAIL, from PFAIL to FAIL, and from FAIL to the start of the election.
 type phases struct{ suspicion, failure, election []float64 }
 
-// failovers has clusters lose a primary at any instant.
+// simulateFailovers kills a primary at a random time in each trial and returns the phase
+// durations.
 func failovers(t *testing.T, primaries, replicas int, timeout time.Duration, trials int) (p phases) {
 	phase := sim.NewStream(1, "test/phase")
 	for seed := range uint64(trials) {
@@ -41,7 +42,7 @@ func failovers(t *testing.T, primaries, replicas int, timeout time.Duration, tri
 
 func inMS(a, b sim.Time) float64 { return float64(a-b) / float64(time.Millisecond) }
 
-// measured reads what was measured on a real cluster.
+// readMeasured reads phase durations measured on a real cluster.
 func measured(t *testing.T, name string) (p phases) {
 	file, err := os.Open("testdata/redis-7.0.15/" + name)
 	if err != nil {
@@ -65,7 +66,7 @@ func measured(t *testing.T, name string) (p phases) {
 	return p
 }
 
-// distance is the largest difference of two distributions (Kolmogorov and Smirnov).
+// ksDistance returns the two-sample Kolmogorov-Smirnov statistic.
 func distance(a, b []float64) (d float64) {
 	below := func(list []float64, x float64) float64 {
 		n := 0
@@ -84,8 +85,8 @@ func distance(a, b []float64) (d float64) {
 
 func median(list []float64) float64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
 
-// The phases of failovers are distributed as on a real cluster, as far as so many
-// trials can tell: the limit is that of a test at one in a thousand.
+// TestFailoversMatchMeasurements compares the distribution of each failover phase with a real
+// cluster's, using a Kolmogorov-Smirnov test at a significance level of 0.001.
 func TestFailoversAsMeasured(t *testing.T) {
 	const trials = 200
 	for _, tt := range []struct {

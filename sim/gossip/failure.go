@@ -5,16 +5,17 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A detector finds nodes that have failed: it pings all nodes, flags a node PFAIL if it does not answer, and FAIL if a
-// majority of the primaries reports it.
+// A detector is the failure detector. It pings the other nodes, flags a node PFAIL when it
+// stops replying, and flags it FAIL once a majority of the primaries has reported it.
 type detector struct{ bus }
 
-// mayReport reports whether failure reports of a node count.
+// mayReport reports whether failure reports from node count toward the quorum.
 func (d *detector) mayReport(node slots.Owner) bool {
 	return d.isPrimary(node) && (d.peer[node].owned > 0 || !d.env.ReportsByVoters)
 }
 
-// markFailingIfNeeded flags a PFAIL node FAIL if a majority of the primaries reports it (markNodeAsFailingIfNeeded).
+// markFailingIfNeeded escalates node from PFAIL to FAIL if a majority of the primaries has
+// reported it (markNodeAsFailingIfNeeded).
 func (d *detector) markFailingIfNeeded(node slots.Owner) {
 	if d.flags[node]&(PFAIL|FAIL) != PFAIL {
 		return
@@ -34,7 +35,8 @@ func (d *detector) markFailingIfNeeded(node slots.Owner) {
 	}
 }
 
-// flagFAIL flags a node FAIL. failures is the number of reports; 0 if another node has counted them.
+// flagFAIL flags node as FAIL. The failures argument is the number of failure reports, or 0 if
+// the flag comes from another node's FAIL message.
 func (d *detector) flagFAIL(node slots.Owner, failures int) {
 	d.setFlag(node, PFAIL, false)
 	d.setFlag(node, FAIL, true)
@@ -46,23 +48,24 @@ func (d *detector) flagFAIL(node slots.Owner, failures int) {
 	d.happened(wire.Event{Kind: wire.EventFAIL, About: node, A: int64(failures)})
 }
 
-// receiveFAIL flags a node FAIL that another node has found to have failed.
+// receiveFAIL handles a FAIL message about node.
 func (d *detector) receiveFAIL(node slots.Owner) {
 	if d.isNamed(node) && node != d.self && !d.failed(node) {
 		d.flagFAIL(node, 0)
 	}
 }
 
-// clearPFAIL clears the PFAIL of a node that answers again.
+// clearPFAIL clears the PFAIL flag of a node that is reachable again.
 func (d *detector) clearPFAIL(node slots.Owner) {
 	d.setFlag(node, PFAIL, false)
 	d.happened(wire.Event{Kind: wire.EventPFAILCleared, About: node})
 	d.todo |= todoUpdateState | todoSave
 }
 
-// clearFAILIfNeeded clears the FAIL of a node that answers again (clearNodeFailureIfNeeded). A replica, or a
-// primary without slots, is cleared at once. A primary with slots is cleared if no replica has taken over for
-// twice the node timeout.
+// clearFAILIfNeeded clears the FAIL flag of a node that is reachable again
+// (clearNodeFailureIfNeeded). A replica or a primary without slots is cleared immediately. A
+// primary that still owns slots is cleared only after twice the node timeout, which gives its
+// replicas time to take over.
 func (d *detector) clearFAILIfNeeded(node slots.Owner) {
 	reason := wire.IsReplica
 	if d.isVoter(node) {
@@ -76,8 +79,8 @@ func (d *detector) clearFAILIfNeeded(node slots.Owner) {
 	d.todo |= todoUpdateState | todoSave
 }
 
-// checkPingTimeouts closes links that seem dead, and flags PFAIL the nodes that have not answered in time
-// (clusterCron). It reports whether any node became PFAIL.
+// checkPingTimeouts closes links that appear dead and flags unresponsive nodes as PFAIL
+// (clusterCron). It reports whether any node was newly flagged.
 func (d *detector) checkPingTimeouts() (suspicious bool) {
 	for _, node := range d.walk(d.awaited) {
 		if d.is(node, NoAddr|Handshake) {
@@ -87,22 +90,23 @@ func (d *detector) checkPingTimeouts() (suspicious bool) {
 			d.freeLink(node)
 		}
 		if node == d.manual.replica && d.isPrimary(d.self) && d.is(node, linked) {
-			continue // it is pinged, and not suspected
+			continue // during a manual failover, the replica is pinged but never flagged
 		}
 		suspicious = d.flagPFAIL(node) || suspicious
 	}
 	return suspicious
 }
 
-// needsNewLink reports whether to replace the link to a node: the link is old, and a ping has been unanswered
-// for half the node timeout.
+// needsNewLink reports whether the link to node should be reopened because it is older than
+// the node timeout and a ping has been pending for more than half the node timeout.
 func (d *detector) needsNewLink(node slots.Owner) bool {
 	limit := d.timeout()
 	return d.flags[node]&(linked|pinging) == linked|pinging && d.t-d.peer[node].linkAt > limit &&
 		d.t-d.peer[node].pingSent > limit/2 && (!d.env.DataReceivedCounts || d.t-d.peer[node].dataAt > limit/2)
 }
 
-// flagPFAIL flags a node PFAIL if it has not answered for the node timeout. It reports whether it did.
+// flagPFAIL flags node as PFAIL if it has been unresponsive for longer than the node timeout.
+// It reports whether it set the flag.
 func (d *detector) flagPFAIL(node slots.Owner) bool {
 	if d.is(node, PFAIL|FAIL) {
 		return false

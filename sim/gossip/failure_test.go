@@ -7,7 +7,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A node that does not answer is PFAIL, and FAIL as soon as a majority of the primaries reports it.
+// TestMajorityFlagsFAIL checks that an unresponsive node is flagged PFAIL, and then FAIL once
+// a majority of the primaries reports it.
 func TestMajorityFlagsFAIL(t *testing.T) {
 	rules, _, _ := Version("redis-7.0")
 	d := detector{}
@@ -27,7 +28,7 @@ func TestMajorityFlagsFAIL(t *testing.T) {
 	if d.t++; !d.flagPFAIL(silent) {
 		t.Error("no PFAIL after the node timeout")
 	}
-	for by := slots.Owner(1); by <= 2; by++ { // with this node's own opinion: two, then three of five
+	for by := slots.Owner(1); by <= 2; by++ { // counting this node, that makes two and then three out of five
 		d.addReport(silent, by)
 		d.markFailingIfNeeded(silent)
 		if got, want := d.failed(silent), by == 2; got != want {

@@ -2,8 +2,8 @@ package gossip
 
 import "hotslot/sim/slots"
 
-// readGossip reads the gossip section of a packet (clusterProcessGossipSection). An unknown sender can neither
-// report failures nor add nodes.
+// readGossip processes the gossip section of p (clusterProcessGossipSection). Only a known
+// sender can report failures or introduce new nodes.
 func (d *detector) readGossip(p *Packet, sender bool) {
 	for entries := p.Entries; ; {
 		n := d.readPongs(entries)
@@ -15,8 +15,8 @@ func (d *detector) readGossip(p *Packet, sender bool) {
 	}
 }
 
-// readPongs reads entries up to the first that may say more than when a pong came. It returns the index of that
-// entry, or the number of entries.
+// readPongs is the fast path for gossip entries that can only update a pong time. It returns
+// the index of the first entry that needs readEntry, or len(entries) if there is none.
 func (d *detector) readPongs(entries []Entry) int {
 	latest, odd, pong := d.latestPong(), d.odd, d.pong
 	for i := range entries {
@@ -29,8 +29,8 @@ func (d *detector) readPongs(entries []Entry) int {
 	return len(entries)
 }
 
-// latestPong returns the latest pong time that gossip may set: not one in the future, and none in versions that
-// ignore it.
+// latestPong returns the latest pong time to accept from gossip, allowing for 500 ms of clock
+// skew. It returns never in versions that ignore gossiped pong times.
 func (d *detector) latestPong() millis {
 	if !d.env.PongTimesFromGossip {
 		return never
@@ -38,10 +38,11 @@ func (d *detector) latestPong() millis {
 	return d.t + 500
 }
 
-// later returns the later of a known pong and one that another node has received, in whole seconds. About half
-// of them are newer, so the code avoids branches.
+// newerPong rounds the gossiped pong time other down to whole seconds and returns it if it is
+// after known and not after latest. Otherwise it returns known. About half of all gossiped
+// times are newer, so the code avoids branching on that.
 func later(known, other, latest millis) millis {
-	const shift = 1<<31 + 352 // makes every instant positive, and is whole seconds
+	const shift = 1<<31 + 352 // a whole number of seconds that makes every time positive
 	at := millis(int64(uint64(int64(other)+shift)/1000*1000) - shift)
 	if at > latest {
 		at = never
@@ -49,7 +50,7 @@ func later(known, other, latest millis) millis {
 	return max(known, at)
 }
 
-// readEntry reads a gossip entry that may say something new.
+// readEntry processes a gossip entry in full, handling unknown nodes and failure reports.
 func (d *detector) readEntry(e *Entry, from slots.Owner, sender bool) {
 	node := e.Node
 	if !d.isNamed(node) {
@@ -77,7 +78,8 @@ func (d *detector) readEntry(e *Entry, from slots.Owner, sender bool) {
 	}
 }
 
-// addFromGossip adds a node from a gossip entry. This ends a handshake with the node, since its name is known.
+// addFromGossip adds the node described by e. In versions with GossipAddsNodes, this also
+// completes any handshake with it; older versions start a handshake instead.
 func (d *detector) addFromGossip(e *Entry) {
 	node := e.Node
 	if !d.env.GossipAddsNodes {

@@ -12,20 +12,21 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A world is States and a bus between them that takes a fixed time. Links are in
-// order; what a cut keeps back arrives when it heals, if the link is still there.
+// A world is a test cluster: a set of States connected by a bus with fixed latency. Links
+// deliver in order. Packets held up by a partition arrive when it heals, provided that their
+// link still exists.
 type world struct {
 	env    *Env
 	nodes  []*State
 	facts  []Facts
 	down   []bool
-	lost   []bool // the host is gone: nobody refuses
+	lost   []bool // the host is down, so connections time out instead of being refused
 	frozen []bool
-	inbox  [][]event // of frozen nodes
-	side   []int     // nodes on different sides of a cut do not hear each other
+	inbox  [][]event // events waiting for each frozen node
+	side   []int     // each node's side of the partition
 	held   []event
 	delay  time.Duration
-	queue  []event // in order
+	queue  []event // sorted by time
 	now    sim.Time
 	out    Out
 	events []wire.Event
@@ -36,7 +37,7 @@ type world struct {
 	dials  int
 }
 
-// event is something that is due: a tick, a turn's end, a packet or the answer to an attempt to connect.
+// An event is a scheduled tick, event loop cycle, packet arrival or connection event.
 type event struct {
 	at     sim.Time
 	kind   eventKind
@@ -59,12 +60,13 @@ const (
 	closed
 )
 
-// failer is what a test and a check of rapid have in common.
+// failer is the subset of methods shared by testing.TB and rapid.T.
 type failer interface {
 	Fatalf(format string, args ...any)
 }
 
-// newWorld returns a cluster of primaries with replicas, that starts whole, and spare nodes that are not in it.
+// newWorld returns a healthy cluster with the given number of replicas per primary, plus spare
+// nodes that have not joined it.
 func newWorld(t failer, version string, seed uint64, primaries, replicas, spare int, c Config) *world {
 	rules, _, ok := Version(version)
 	if !ok {
@@ -100,7 +102,8 @@ func newWorld(t failer, version string, seed uint64, primaries, replicas, spare 
 	return w
 }
 
-// after puts something on the queue, behind what is due at the same instant.
+// after schedules e after delay d. Events with the same time run in the order they were
+// scheduled.
 func (w *world) after(d time.Duration, e event) {
 	e.at = w.now.Add(d)
 	i, _ := slices.BinarySearchFunc(w.queue, e.at, func(other event, at sim.Time) int {
@@ -109,7 +112,7 @@ func (w *world) after(d time.Duration, e event) {
 	w.queue = slices.Insert(w.queue, i, e)
 }
 
-// run goes on until an instant.
+// run advances the simulation to the given time.
 func (w *world) run(until time.Duration) {
 	for len(w.queue) > 0 && w.queue[0].at <= sim.Time(until) {
 		e := w.queue[0]
@@ -121,7 +124,7 @@ func (w *world) run(until time.Duration) {
 
 func (w *world) handle(e event) {
 	to := e.to
-	if e.kind == tick { // a cron that drifts by half a millisecond or so, as Redis's does
+	if e.kind == tick { // like serverCron, drift by about half a millisecond per tick
 		w.ticked[to]++
 		drift := sim.Below(w.ticks.Sub(int(to)).At(w.ticked[to]), int(1160*time.Microsecond))
 		w.after(100*time.Millisecond+time.Duration(drift), e)
@@ -142,7 +145,7 @@ func (w *world) handle(e event) {
 	}
 }
 
-// deliver has a node take what is for it.
+// deliver passes e to its destination node.
 func (w *world) deliver(e event) {
 	s := w.nodes[e.to]
 	switch e.kind {
@@ -166,7 +169,7 @@ func (w *world) deliver(e event) {
 			answer = refused
 		}
 		if w.lost[e.to] {
-			w.after(time.Second, e) // the kernel asks again
+			w.after(time.Second, e) // the kernel retransmits the SYN
 		} else {
 			w.after(w.delay, event{kind: answer, from: e.to, to: e.from, link: e.link})
 		}
@@ -179,7 +182,7 @@ func (w *world) deliver(e event) {
 	}
 }
 
-// isLinked reports whether the link that a packet has come on is still there.
+// isLinked reports whether the link that carries e still exists.
 func (w *world) isLinked(e event) bool {
 	of, peer := e.from, e.to
 	if e.back {
@@ -189,7 +192,8 @@ func (w *world) isLinked(e event) bool {
 	return there && gen == e.link && !w.down[of]
 }
 
-// call lets a node do something, ends its turn, and carries out what it wants.
+// call runs do on node i, finishes the event loop cycle, and performs the resulting actions
+// and sends.
 func (w *world) call(i slots.Owner, do func(*Facts, *Out)) {
 	s, f := w.nodes[i], &w.facts[i]
 	if f.LinkUp {
@@ -202,7 +206,7 @@ func (w *world) call(i slots.Owner, do func(*Facts, *Out)) {
 	if s.Pending() {
 		s.BeforeSleep(w.now, f, &w.out)
 		if s.Pending() && len(w.out.Send) > 0 {
-			w.after(10*time.Microsecond, event{kind: turn, to: i}) // a writable socket wakes the thread
+			w.after(10*time.Microsecond, event{kind: turn, to: i}) // a writable socket wakes the event loop
 		}
 	}
 	w.events = append(w.events, w.out.Events...)
@@ -227,14 +231,14 @@ func (w *world) call(i slots.Owner, do func(*Facts, *Out)) {
 	}
 }
 
-// kill ends a process: its links are reset.
+// kill kills node i's process, which resets its connections.
 func (w *world) kill(i int) {
 	w.down[i], w.frozen[i] = true, false
 	w.inbox[i] = nil
 	w.closeLinks(i)
 }
 
-// closeLinks has others learn that their connections to a node are closed.
+// closeLinks notifies all live nodes that their links to node i have closed.
 func (w *world) closeLinks(i int) {
 	for j := range w.nodes {
 		if j != i && !w.down[j] {
@@ -243,11 +247,11 @@ func (w *world) closeLinks(i int) {
 	}
 }
 
-// lose ends a host: nothing is heard of it any more.
+// lose crashes node i's host, so that it goes silent without closing its connections.
 func (w *world) lose(i int) { w.down[i], w.lost[i], w.frozen[i], w.inbox[i] = true, true, false, nil }
 
-// restart starts a process with the configuration file that it had. If its host had been lost, its kernel now resets
-// the connections that others still have to it, when what they have sent meanwhile is sent again.
+// restart restarts node i from its nodes.conf. If its host had crashed, the rebooted kernel
+// now resets the stale connections that other nodes still hold.
 func (w *world) restart(i int) {
 	if w.lost[i] {
 		w.closeLinks(i)
@@ -257,7 +261,7 @@ func (w *world) restart(i int) {
 	w.call(slots.Owner(i), func(f *Facts, out *Out) { w.nodes[i].Restart(w.now, out) })
 }
 
-// thaw lets a frozen process go on with what has come meanwhile.
+// thaw resumes a frozen process and delivers the events that arrived in the meantime.
 func (w *world) thaw(i int) {
 	w.frozen[i] = false
 	inbox := w.inbox[i]
@@ -267,14 +271,14 @@ func (w *world) thaw(i int) {
 	}
 }
 
-// cut keeps nodes from all others.
+// cut partitions the given nodes from the rest.
 func (w *world) cut(nodes ...int) {
 	for _, i := range nodes {
 		w.side[i] = 1
 	}
 }
 
-// heal ends cuts: what was kept back arrives.
+// heal ends the partition and delivers the events that it held up.
 func (w *world) heal() {
 	clear(w.side)
 	held := w.held

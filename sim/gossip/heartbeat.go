@@ -7,13 +7,14 @@ import (
 	"hotslot/sim/slots"
 )
 
-// newPacket returns a packet with its header (clusterBuildMessageHdr).
+// newPacket returns a packet with its header filled in (clusterBuildMessageHdr) and counts it
+// in Effort.Built.
 func (b *bus) newPacket(t Type) *Packet {
 	b.out.Built++
 	return b.newHeader(t)
 }
 
-// newHeader returns a packet with its header that does not count as built.
+// newHeader is like newPacket but does not count the packet as built.
 func (b *bus) newHeader(t Type) *Packet {
 	p := b.env.New()
 	p.Type, p.Sender, p.PrimaryOf = t, b.self, slots.None
@@ -35,7 +36,8 @@ func (b *bus) newHeader(t Type) *Packet {
 	return p
 }
 
-// gossipEntries returns how many nodes a gossip section is about, if there are as many beside sender and receiver.
+// gossipEntries returns the target number of entries per gossip section in a cluster of the
+// given size.
 func (e *Env) gossipEntries(nodes int) int {
 	if e.ThreeGossipEntries {
 		return fewEntries
@@ -43,10 +45,11 @@ func (e *Env) gossipEntries(nodes int) int {
 	return max(fewEntries, nodes/10)
 }
 
-// fewEntries are in the gossip sections of small clusters.
+// minGossipEntries is the target number of gossip entries in small clusters.
 const fewEntries = 3
 
-// newHeartbeat returns a PING, PONG or MEET with its gossip section (clusterSendPing).
+// newHeartbeat returns a PING, PONG or MEET packet, including its gossip section
+// (clusterSendPing).
 func (b *bus) newHeartbeat(t Type, to slots.Owner) *Packet {
 	p := b.newPacket(t)
 	fresh, wanted := len(b.roster)-2, b.env.gossipEntries(len(b.roster))
@@ -76,12 +79,15 @@ func (b *bus) newHeartbeat(t Type, to slots.Owner) *Packet {
 	return p
 }
 
-// maxDraws is a power of two above the draws that any section needs.
+// maxDraws is a power of two greater than the number of random draws that any gossip section
+// needs.
 const maxDraws = 1 << 20
 
-// drawEntries marks random nodes for a gossip section. It tries three times as often as nodes are wanted; a
-// node that is drawn twice counts once. As long as all nodes are well it reads only the marks: the rest of 2000
-// nodes is not in the cache.
+// drawEntries marks up to want random nodes in b.drawn for a gossip section. Like Redis, it
+// makes at most 3*want attempts, and drawing a node twice wastes an attempt.
+//
+// While all nodes are healthy it reads only the bitmap, because the per-node state of a
+// 2,000-node cluster does not fit in the CPU cache.
 func (b *bus) drawEntries(wanted, fresh int) {
 	b.draws.section++
 	draws := b.draws.section * maxDraws
@@ -95,11 +101,11 @@ func (b *bus) drawEntries(wanted, fresh int) {
 	well := len(b.unlinked)+len(b.pfail)+len(b.handshakes) == 0 && (!b.env.PFAILBias || b.failedCount == 0)
 	try, draw := 0, uint64(0)
 	if well && b.env.PFAILBias {
-		try = max(0, biasedTries(tries)) // which would find nobody
+		try = max(0, biasedTries(tries)) // skip the attempts that accept only failing nodes
 		draw = b.draws.sections.At(draws + uint64(try/2))
 	}
 	for ; try < tries && fresh > 0 && wanted > 0; try++ {
-		if try&1 == 0 { // a draw is good for two
+		if try&1 == 0 { // each 64-bit draw serves two attempts
 			draw = b.draws.sections.At(draws + uint64(try/2))
 		} else {
 			draw <<= 32
@@ -121,11 +127,13 @@ func (b *bus) drawEntries(wanted, fresh int) {
 	}
 }
 
-// biasedTries returns how many tries take only nodes flagged PFAIL or FAIL, in versions with PFAILBias.
+// biasedTries returns the number of initial attempts that accept only PFAIL or FAIL nodes, in
+// versions with PFAILBias.
 func biasedTries(tries int) int { return tries/3 - 1 }
 
-// mayDraw reports whether a drawn node may be in a gossip section. PFAIL nodes are added anyway in some
-// versions, or come first in others. Nodes without an address are left out, and there is one node less to draw.
+// mayDraw reports whether a randomly drawn node with the given flags may be included in a
+// gossip section. It rejects nodes that are in handshake, have no address, or have neither a
+// link nor slots, and decrements *fresh for them.
 func (b *bus) mayDraw(flags NodeFlags, try, tries int, fresh *int) bool {
 	switch {
 	case b.env.AllPFAILInPings && flags&PFAIL != 0:
@@ -139,7 +147,8 @@ func (b *bus) mayDraw(flags NodeFlags, try, tries int, fresh *int) bool {
 	return true
 }
 
-// addDrawn adds the marked nodes to a packet, in ascending order, which is fast to read.
+// addDrawn appends an entry to p for each marked node. The entries are in ascending order so
+// that the receiver accesses memory sequentially.
 func (b *bus) addDrawn(p *Packet) {
 	n := len(p.Entries)
 	entries, flags, pong := p.Entries[:cap(p.Entries)], b.flags, b.pong[:len(b.flags)]
@@ -153,7 +162,7 @@ func (b *bus) addDrawn(p *Packet) {
 	p.Entries = entries[:n]
 }
 
-// entry returns the gossip entry of a node (clusterSetGossipEntry).
+// entry returns the gossip entry for node (clusterSetGossipEntry).
 func (b *bus) entry(node slots.Owner) Entry {
 	return Entry{Node: node, Flags: b.flags[node] & public, Pong: b.pong[node]}
 }

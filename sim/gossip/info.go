@@ -11,7 +11,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// messages are the types that CLUSTER INFO counts, in its order, and what it calls them (clusterGetMessageTypeString).
+// messageTypes lists the packet types that CLUSTER INFO counts, with their names, in output
+// order (clusterGetMessageTypeString).
 var messages = []struct {
 	is   Type
 	name string
@@ -19,7 +20,7 @@ var messages = []struct {
 	{AuthAck, "auth-ack"}, {Update, "update"}, {MFStart, "mfstart"}, {PublishShard, "publishshard"},
 	{AuthNack, "auth-nack"}}
 
-// ClusterInfo returns the reply to CLUSTER INFO as Redis 7.0 writes it.
+// ClusterInfo returns the reply to CLUSTER INFO in Redis 7.0 format.
 func (s *State) ClusterInfo() string {
 	var b strings.Builder
 	line := func(name string, value any) { fmt.Fprintf(&b, "%s:%v\r\n", name, value) }
@@ -64,8 +65,8 @@ func (s *State) ClusterInfo() string {
 	return b.String()
 }
 
-// ClusterNodes returns the reply to CLUSTER NODES as Redis 7.0 writes it
-// (clusterGenNodesDescription), the nodes in the order of their numbers.
+// ClusterNodes returns the reply to CLUSTER NODES in Redis 7.0 format, with the nodes in index
+// order (clusterGenNodesDescription).
 func (s *State) ClusterNodes() string {
 	var b strings.Builder
 	for _, node := range s.roster {
@@ -94,7 +95,7 @@ func (s *State) ClusterNodes() string {
 	return b.String()
 }
 
-// describeOpen returns the node's open slots as in CLUSTER NODES.
+// describeOpen formats this node's migrating and importing slots for CLUSTER NODES.
 func (s *State) describeOpen() string {
 	var b strings.Builder
 	list := slices.Clone(s.openSlots)
@@ -109,13 +110,13 @@ func (s *State) describeOpen() string {
 	return b.String()
 }
 
-// busPort is what is added to a node's port for the cluster bus (CLUSTER_PORT_INCR).
+// busPort is the offset from a node's client port to its cluster bus port (CLUSTER_PORT_INCR).
 const busPort = 10000
 
 // id returns a node's id in hexadecimal.
 func (s *State) id(node slots.Owner) string { return fmt.Sprintf("%x", s.env.Names[node].ID) }
 
-// flagsOf returns a node's flags as in CLUSTER NODES (representClusterNodeFlags).
+// flagsOf formats node's flags for CLUSTER NODES (representClusterNodeFlags).
 func (s *State) flagsOf(node slots.Owner) string {
 	var flags []string
 	add := func(name string, on bool) {
@@ -134,8 +135,9 @@ func (s *State) flagsOf(node slots.Owner) string {
 	return strings.Join(flags, ",")
 }
 
-// unixMillis returns an instant in Unix time, as mstime(); 0 for none. While heartbeats are only counted, pongs do not
-// grow older.
+// unixMillis converts t to Unix milliseconds, like mstime(), or returns 0 if t is a sentinel
+// value. During the quiet period, timestamps advance with the clock so that pongs do not
+// appear to age.
 func (s *State) unixMillis(t millis) int64 {
 	if t <= longAgo || t == always {
 		return 0

@@ -14,7 +14,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// sample returns a reply of a real server, as if it had been taken in the first minutes of a run.
+// sample returns a reply recorded from a real server, with its timestamps shifted to just
+// after Epoch.
 func sample(t *testing.T, name string) string {
 	text, err := os.ReadFile("testdata/redis-7.0.15/" + name)
 	if err != nil {
@@ -23,7 +24,7 @@ func sample(t *testing.T, name string) string {
 	return regexp.MustCompile(`\b179607(\d{7})\b`).ReplaceAllString(string(text), "170000$1")
 }
 
-// fromSample returns the State of the node that a reply to CLUSTER NODES calls myself.
+// fromSample builds the State of the node marked "myself" in a CLUSTER NODES reply.
 func fromSample(t *testing.T, text string) *State {
 	lines := strings.Split(strings.TrimSpace(text), "\n")
 	rules, _, _ := Version("redis-7.0")
@@ -85,7 +86,7 @@ func fromSample(t *testing.T, text string) *State {
 	return s
 }
 
-// recount has a State have sent and received what a reply to CLUSTER INFO says.
+// loadCounters sets the packet counters from a CLUSTER INFO reply.
 func (s *State) recount(info string) {
 	for line := range strings.Lines(info) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
@@ -101,7 +102,8 @@ func (s *State) recount(info string) {
 	}
 }
 
-// What a State tells of itself is what Redis 7.0.15 told, byte for byte.
+// TestRepliesMatchRedis compares CLUSTER replies byte for byte with those recorded from Redis
+// 7.0.15.
 func TestSamples(t *testing.T) {
 	nodes, info := sample(t, "cluster_nodes.txt"), sample(t, "cluster_info.txt")
 	s := fromSample(t, nodes)
@@ -133,7 +135,8 @@ func TestSamples(t *testing.T) {
 	}
 }
 
-// TopologySize counts what the answers have in them, whatever has become of the map.
+// TestTopologySize checks that TopologySize agrees with the actual replies after random
+// changes to the slot table.
 func TestTopologySize(t *testing.T) {
 	for _, version := range []string{"redis-6.2", "redis-7.0"} {
 		rapid.Check(t, func(rt *rapid.T) {
@@ -165,7 +168,8 @@ func TestTopologySize(t *testing.T) {
 	}
 }
 
-// So it is when a primary and its replica have failed, and the cluster is down.
+// TestRepliesMatchRedisWhenDown is like TestRepliesMatchRedis for a cluster that is down
+// because a primary and its replica have failed.
 func TestSamplesDown(t *testing.T) {
 	nodes, info := sample(t, "cluster_nodes_down.txt"), sample(t, "cluster_info_down.txt")
 	s := fromSample(t, nodes)

@@ -9,18 +9,20 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Meet executes CLUSTER MEET: it opens a link and sends a MEET on it. The node is in handshake until it answers.
+// Meet executes CLUSTER MEET. The next tick connects to peer and sends it a MEET packet. The
+// peer remains in handshake until it replies.
 func (b *bus) Meet(now sim.Time, peer slots.Owner, out *Out) {
 	b.enter(now, nil, out)
 	if b.isKnown(peer) {
-		return // Redis shakes hands, and finds that it knows the node
+		return // Redis would start a handshake and then drop the duplicate
 	}
 	b.startHandshake(peer)
 	b.set(peer, meeting)
 	b.happened(wire.Event{Kind: wire.EventMeet, About: peer})
 }
 
-// startHandshake adds a node in handshake (clusterStartHandshake).
+// startHandshake adds peer in the handshake state, unless it is already known
+// (clusterStartHandshake).
 func (b *bus) startHandshake(peer slots.Owner) {
 	if !b.isKnown(peer) {
 		b.addNode(peer)
@@ -29,7 +31,8 @@ func (b *bus) startHandshake(peer slots.Owner) {
 	}
 }
 
-// meetAgain sends another MEET to a node that has no link to this one, since it may not know this one.
+// meetAgain resends MEET to a node that has had no inbound link for longer than the handshake
+// timeout, since it may not know about this node.
 func (b *bus) meetAgain(node slots.Owner) {
 	limit, past := b.handshakeTimeout(), b.pastOf(node)
 	if b.flags[node]&(Handshake|meeting|PFAIL|FAIL) == 0 && b.peer[node].linkUp == linkOpen &&
@@ -39,17 +42,18 @@ func (b *bus) meetAgain(node slots.Owner) {
 	}
 }
 
-// blacklistTTL is how long gossip cannot add a forgotten node again (CLUSTER_BLACKLIST_TTL).
+// blacklistTTL is how long gossip is prevented from re-adding a forgotten node
+// (CLUSTER_BLACKLIST_TTL).
 const blacklistTTL = time.Minute
 
-// A blacklisted node cannot be added again until an instant.
+// A blacklisted is a blacklist entry: a forgotten node and the time its ban expires.
 type blacklisted struct {
 	node  slots.Owner
 	until millis
 }
 
-// Forget executes CLUSTER FORGET: it deletes a node and blacklists it for a minute. This node itself
-// and its primary cannot be forgotten.
+// Forget executes CLUSTER FORGET, deleting node and blacklisting it for one minute. A node
+// refuses to forget itself, its primary, or an unknown node.
 func (b *bus) Forget(now sim.Time, node slots.Owner, out *Out) {
 	b.enter(now, nil, out)
 	switch {
@@ -64,7 +68,7 @@ func (b *bus) Forget(now sim.Time, node slots.Owner, out *Out) {
 	}
 }
 
-// blacklistNode deletes a node and blacklists it for a time (clusterBlacklistAddNode).
+// blacklistNode deletes node and blacklists it for ttl (clusterBlacklistAddNode).
 func (b *bus) blacklistNode(node slots.Owner, ttl millis) {
 	if !b.isNamed(node) || node == b.self || b.peer[b.self].of == node {
 		return
@@ -75,12 +79,13 @@ func (b *bus) blacklistNode(node slots.Owner, ttl millis) {
 	b.todo |= todoUpdateState | todoSave
 }
 
-// isBlacklisted reports whether a node cannot be added yet (clusterBlacklistExists).
+// isBlacklisted reports whether node has an unexpired blacklist entry
+// (clusterBlacklistExists).
 func (b *bus) isBlacklisted(node slots.Owner) bool {
 	return slices.ContainsFunc(b.blacklist, func(e blacklisted) bool { return e.node == node && e.until >= b.t })
 }
 
-// addForgotten adds the blacklist to a packet (clusterMsgPingExtForgottenNode).
+// addForgotten attaches the unexpired blacklist entries to p (clusterMsgPingExtForgottenNode).
 func (b *bus) addForgotten(p *Packet) {
 	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklisted) bool { return e.until < b.t })
 	for _, e := range b.blacklist {
@@ -88,14 +93,15 @@ func (b *bus) addForgotten(p *Packet) {
 	}
 }
 
-// readForgotten deletes the nodes that the sender of a packet was told to forget.
+// readForgotten deletes and blacklists the forgotten nodes listed in p.
 func (b *bus) readForgotten(p *Packet) {
 	for _, f := range p.Forgotten {
 		b.blacklistNode(f.Node, f.TTL*1000)
 	}
 }
 
-// deleteNode removes a node with its slots, its reports and its links (clusterDelNode). Its replicas have no primary.
+// deleteNode removes node along with its slots, failure reports and links (clusterDelNode).
+// Its replicas are left without a primary.
 func (b *bus) deleteNode(node slots.Owner) {
 	b.freeLink(node)
 	b.queueAction(Action{Kind: CloseInbound, Node: node})
@@ -122,7 +128,7 @@ func (b *bus) deleteNode(node slots.Owner) {
 	b.replicaCountsOutdated = true
 }
 
-// endHandshake makes a node known by name, and a primary if its flags say so.
+// endHandshake completes the handshake with node and marks it as a primary if flags says so.
 func (b *bus) endHandshake(node slots.Owner, flags NodeFlags) {
 	b.setFlag(node, Handshake, false)
 	if flags&Primary != 0 {

@@ -5,20 +5,21 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A Layout is the cluster at the beginning of a run, as all its nodes know it: old and whole.
+// A Layout describes the cluster at the start of a run. The cluster is healthy and has
+// converged, so all its nodes share this view.
 type Layout struct {
-	PrimaryOf []slots.Owner // by node: itself for a primary, slots.None for one that is not in the cluster (yet)
+	PrimaryOf []slots.Owner // each node's primary: itself if it is one, slots.None if it is outside the cluster
 	Slots     *slots.Table
-	Epochs    []uint64 // configuration epochs, by node; 0 for replicas
-	// Offset is the replication offset of replicas and their primaries. One of 0 says that a
-	// replica has no data.
+	Epochs    []uint64 // each node's configEpoch; 0 for replicas
+	// Offset is the initial replication offset of all replicas and their primaries. Zero means
+	// that the replicas have no data.
 	Offset uint64
 
-	claims []*Claim // by node, shared by all States
-	owned  []uint16 // how many slots each has
+	claims []*Claim // each node's slots, shared by all States
+	owned  []uint16 // number of slots per node
 }
 
-// findClaims finds the slots of each node, once.
+// computeClaims fills in claims and owned on first use.
 func (l *Layout) findClaims() {
 	if l.claims != nil {
 		return
@@ -35,8 +36,8 @@ func (l *Layout) findClaims() {
 	}
 }
 
-// New returns the State of a node at the beginning of a run: all links are open, and all nodes have answered
-// lately. A node outside the cluster knows only itself.
+// New returns the initial State of node self. All its links are open and it has a recent pong
+// from every node. A node that the layout places outside the cluster knows only itself.
 func New(env *Env, self slots.Owner, layout *Layout) *State {
 	s := new(State)
 	s.nodes = newNodes(env, self)
@@ -51,7 +52,7 @@ func New(env *Env, self slots.Owner, layout *Layout) *State {
 		s.set(self, NoFailover)
 	}
 	if !env.SkipsReceiver {
-		s.pong[self] = longAgo // it learns from others when they heard of it
+		s.pong[self] = longAgo // in these versions, gossip also updates a node's own pong time
 	}
 	if layout.PrimaryOf[self] == slots.None {
 		s.table = slots.Whole(slots.None)
@@ -65,7 +66,7 @@ func New(env *Env, self slots.Owner, layout *Layout) *State {
 	return s
 }
 
-// join adds the nodes and slots of a layout.
+// join adds the nodes and slots in layout to this node's view.
 func (s *State) join(layout *Layout) {
 	for node, of := range layout.PrimaryOf {
 		if of == slots.Owner(node) {
@@ -96,7 +97,7 @@ func (s *State) join(layout *Layout) {
 	s.todo = 0
 }
 
-// settle opens all links, and sets when each node answered last.
+// openAllLinks marks all links as open and gives each node a plausible last pong time.
 func (s *State) settle(history sim.Stream) {
 	for _, node := range s.roster {
 		if node == s.self {
@@ -111,9 +112,13 @@ func (s *State) settle(history sim.Stream) {
 	s.countVoters()
 }
 
-// usualAge draws the age of a node's pong in a cluster that has been idle for long. If the pings of each second reach
-// all nodes within half the node timeout, or nodes do not learn pongs from gossip, all ages are equally likely. If they
-// were in larger clusters, all nodes would ping all others at the same time, every half timeout, for minutes.
+// steadyPongAge returns a random age for node's last pong in a cluster that has been idle for
+// a long time.
+//
+// Ages are uniformly distributed if the once-per-second pings reach every node within the ping
+// interval, or if the version ignores gossiped pong times. Uniform ages would be wrong for
+// larger clusters: they would make all nodes ping each other in synchronized bursts for
+// several minutes.
 func (s *State) usualAge(node slots.Owner, draw uint64) millis {
 	if h := s.env.steadyState(len(s.roster)); h != nil {
 		ages := h.ages[int(node)%len(h.ages)]
@@ -126,10 +131,10 @@ func (s *State) usualAge(node slots.Owner, draw uint64) millis {
 	return epidemicAge(oldest, draw)
 }
 
-// epidemicAge draws how old a pong is that gossip spreads like an epidemic: it reaches half of the nodes after about
-// 4/7 of the ping interval, give or take a seventh.
+// epidemicAge returns a random age for a pong time that spreads by gossip. The distribution is
+// bell-shaped, with a mean of 4/7 of oldest and a standard deviation of 1/7 of it.
 func epidemicAge(oldest millis, draw uint64) millis {
 	const part = 1 << 21
-	bell := draw%part + draw/part%part + draw/part/part%part // of three parts
+	bell := draw%part + draw/part%part + draw/part/part%part // sum of three uniform variables
 	return oldest/7 + millis(uint64(oldest)*6/7*bell/(3*part))
 }

@@ -6,31 +6,34 @@ import (
 	"hotslot/sim/wire"
 )
 
-// FailoverMode is the option of CLUSTER FAILOVER.
+// A FailoverMode is an option of CLUSTER FAILOVER.
 type FailoverMode uint8
 
-// The modes.
+// Modes of CLUSTER FAILOVER.
 const (
-	FailoverDefault  FailoverMode = iota // the primary pauses, the replica catches up, a majority votes
-	FailoverForce                        // without the primary
-	FailoverTakeover                     // without anybody
+	FailoverDefault  FailoverMode = iota // pause the primary, catch up, then hold an election
+	FailoverForce                        // hold an election without involving the primary
+	FailoverTakeover                     // take over without an election
 )
 
-// pauseMult is the length of the pause, in lengths of the failover (CLUSTER_MF_PAUSE_MULT).
+// pauseMult is the duration of the write pause as a multiple of the manual failover timeout
+// (CLUSTER_MF_PAUSE_MULT).
 const pauseMult = 2
 
-// A manual is a manual failover in progress (mf_*).
+// A manual is the state of a manual failover (the mf_* fields in Redis).
 type manual struct {
-	end      millis      // when it times out; never without a manual failover
-	replica  slots.Owner // on the primary: the replica that takes over
-	known    bool        // on the replica: offset is known
-	offset   uint64      // on the replica: that of its paused primary
-	canStart bool        // on the replica: it has reached the offset, or need not
+	end      millis      // deadline; never if no manual failover is in progress
+	replica  slots.Owner // on the primary: the replica that is taking over
+	known    bool        // on the replica: whether offset has been received
+	offset   uint64      // on the replica: the paused primary's replication offset
+	canStart bool        // on the replica: whether it has caught up or FORCE was given
 }
 
 func noManual() manual { return manual{end: never, replica: slots.None} }
 
-// Failover executes CLUSTER FAILOVER on a replica.
+// Failover executes CLUSTER FAILOVER. The command is refused unless this node is a replica
+// with a known primary. The default mode also requires that the primary has a link and is not
+// flagged FAIL.
 func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *Facts, out *Out) {
 	fo.enter(now, f, out)
 	primary := fo.peer[fo.self].of
@@ -62,7 +65,7 @@ func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *Facts, out *Out
 	}
 }
 
-// canStartManual allows the election of a manual failover (manualFailoverCanStart).
+// allowManualStart lets a manual failover proceed to its election (manualFailoverCanStart).
 func (fo *failover) canStartManual() {
 	fo.manual.canStart = true
 	if fo.env.ManualFailoverAtOnce {
@@ -70,8 +73,9 @@ func (fo *failover) canStartManual() {
 	}
 }
 
-// pauseForFailover pauses writes on a primary and sends its offset to the replica that takes over
-// (CLUSTERMSG_TYPE_MFSTART).
+// pauseForFailover handles a replica's request for a manual failover
+// (CLUSTERMSG_TYPE_MFSTART). The primary pauses writes and sends its replication offset to the
+// replica, immediately or on the next tick.
 func (fo *failover) pauseForFailover(replica slots.Owner, link uint8, back bool) {
 	if fo.peer[replica].of != fo.self {
 		return
@@ -88,8 +92,8 @@ func (fo *failover) pauseForFailover(replica slots.Owner, link uint8, back bool)
 	}
 }
 
-// stepManualFailover starts the election when the replica has reached the offset of its paused primary
-// (clusterHandleManualFailover).
+// stepManualFailover allows the election to start once the replica has caught up with its
+// paused primary (clusterHandleManualFailover).
 func (fo *failover) stepManualFailover() {
 	m := &fo.manual
 	if m.end == never || m.canStart || !m.known {
@@ -101,19 +105,21 @@ func (fo *failover) stepManualFailover() {
 			fo.todo |= todoFailover
 		}
 	} else if !fo.env.ManualFailoverByCron {
-		fo.todo |= todoManualFailover // check again before the next sleep
+		fo.todo |= todoManualFailover // check again in the next BeforeSleep
 	}
 }
 
-// checkManualFailover ends a manual failover that has timed out (manualFailoverCheckTimeout).
+// checkManualFailover aborts a manual failover that has timed out
+// (manualFailoverCheckTimeout).
 func (fo *failover) checkManualFailover() {
 	if fo.manual.end != never && fo.manual.end < fo.t {
 		fo.endManualFailover(wire.TimedOut)
 	}
 }
 
-// endManualFailover ends a manual failover and resumes the writes of a paused primary (resetManualFailover). In
-// some versions the pause continues until its own timeout.
+// endManualFailover resets the manual failover state and resumes writes on a paused primary
+// (resetManualFailover). In versions with PauseOutlivesFailover, writes stay paused until the
+// pause expires.
 func (fo *failover) endManualFailover(reason wire.Reason) {
 	m := &fo.manual
 	if m.end == never {

@@ -8,69 +8,73 @@ import (
 	"hotslot/sim/slots"
 )
 
-// nodes are what a process knows of each node, itself included, by its number (clusterNode in cluster.h).
-// Gossip entries read only pong, flags and odd, which are small enough to stay in the cache. A packet reads
-// nearly all the rest, so that is together in one cache line.
+// nodes holds this node's view of every node, including itself, indexed by node (clusterNode
+// in cluster.h).
+//
+// The layout is tuned for the CPU cache. Most gossip entries touch only pong, flags and
+// slowPath, which are small enough to stay cached. Handling a packet touches nearly all of its
+// sender's other fields, so those are packed together in a peer.
 type nodes struct {
 	process
-	pong  []millis    // when its last pong came, here or at another node; always if unknown (pong_received)
-	flags []NodeFlags // public ones, and those of this node alone
-	odd   []uint64    // a bit for each node whose gossip entries may say more than when a pong came
+	pong  []millis    // last pong time, direct or gossiped; farFuture for unknown nodes (pong_received)
+	flags []NodeFlags // public and local flags
+	odd   []uint64    // bitmap of nodes whose gossip entries need readEntry
 	peer  []peer
-	pasts []past // of the nodes that have one
+	pasts []past // allocated on demand; see peer.timesIndex
 
 	reports reports
 	chains  chains
-	drawn   []uint64 // scratch: a bit for each node in a gossip section
+	drawn   []uint64 // scratch bitmap of the nodes chosen for a gossip section
 
-	roster      nodeset // all that are known, this node included
-	unlinked    nodeset // without a link
-	handshakes  nodeset // in handshake
-	awaited     nodeset // with an unanswered ping
-	pfail       nodeset // flagged PFAIL
-	noInbound   nodeset // without a link to this node, as far as it can tell
+	roster      nodeset // all known nodes, including this one
+	unlinked    nodeset // nodes without an outbound link
+	handshakes  nodeset // nodes in handshake
+	awaited     nodeset // nodes with a pending ping
+	pfail       nodeset // nodes flagged PFAIL
+	noInbound   nodeset // nodes without an inbound link
 	failedCount int     // number of nodes flagged FAIL
-	pfailNodes  int     // as many of them are in each gossip section: those of the last tick (stats_pfail_nodes)
+	pfailNodes  int     // number of PFAIL nodes at the last tick (stats_pfail_nodes)
 
-	soon      nodeset // whose pong will be too old before soonUntil
+	soon      nodeset // nodes that may need a ping before dueSoonUntil
 	soonUntil millis
-	walked    nodeset // scratch of walk
+	walked    nodeset // scratch buffer for snapshot
 
 	replicaCounts         replicaCounts
 	replicaCountsOutdated bool
 }
 
-// A peer is the rest of what is known of a node, in 48 bytes.
+// A peer holds the frequently used state of one node. It is kept to 48 bytes.
 type peer struct {
 	epoch    uint64      // configEpoch
-	offset   uint64      // replication offset in its last packet (repl_offset)
-	claim    *Claim      // its slots; nil if they must be looked up in the table
-	pingSent millis      // when the unanswered ping was sent; never without one (ping_sent)
-	dataAt   millis      // when its last packet came (data_received)
-	linkAt   millis      // when the link was opened last
-	of       slots.Owner // its primary: itself if it is one, None if unknown
-	shard    slots.Owner // identifies its shard: a node that was its primary
-	owned    uint16      // number of slots
-	replicas uint16      // number of its replicas
-	past     uint16      // 1 more than the place of its past; 0 without one
-	linkUp   linkState   // this node's link to it
-	linkGen  uint8       // generation: how often it was opened
+	offset   uint64      // replication offset from its last packet (repl_offset)
+	claim    *Claim      // cached set of its slots; nil if not yet computed
+	pingSent millis      // send time of the pending ping, or never (ping_sent)
+	dataAt   millis      // arrival time of its last packet (data_received)
+	linkAt   millis      // time of the last attempt to connect to it
+	of       slots.Owner // its primary: itself if it is one, slots.None if unknown
+	shard    slots.Owner // shard ID: the index of a current or former primary
+	owned    uint16
+	replicas uint16
+	past     uint16    // 1-based index into nodes.times; 0 if there is no entry
+	linkUp   linkState // state of the outbound link
+	linkGen  uint8     // link generation, incremented on each connection attempt
 }
 
-// A past is what is known only of nodes to which something has happened during the run.
+// nodeTimes holds a node's rarely used timestamps. It is allocated only when one of them
+// changes during the run.
 type past struct {
-	since         millis // when it was added (ctime)
+	since         millis // when the node was added (ctime)
 	failAt        millis // when it was flagged FAIL (fail_time)
-	votedAt       millis // when this node last voted for a replica of it (voted_time)
-	orphanAt      millis // since when it has had no working replica; never if it has one (orphaned_time)
-	metAt         millis // when the last MEET was sent to it, with MeetRepair
-	inboundLostAt millis // when its link to this one was closed, with MeetRepair
+	votedAt       millis // when this node last voted for one of its replicas (voted_time)
+	orphanAt      millis // when it was found to have no working replicas, or never (orphaned_time)
+	metAt         millis // when it was last sent a MEET (MeetRepair only)
+	inboundLostAt millis // when its inbound link closed (MeetRepair only)
 }
 
-// noPast is the past of a node to which nothing has happened.
+// defaultTimes holds the timestamps of a node that has no entry in nodes.times.
 var noPast = past{failAt: longAgo, votedAt: longAgo, orphanAt: never}
 
-// linkState is the state of this node's link to another.
+// A linkState is the state of an outbound link.
 type linkState uint8
 
 const (
@@ -79,15 +83,15 @@ const (
 	linkOpen
 )
 
-// Flags that packets do not contain.
+// Local flags, which are never sent in packets.
 const (
-	inbound  NodeFlags = 1 << 9  // it has a link to this node, as far as this one can tell
-	slotted  NodeFlags = 1 << 10 // it owns slots
-	linked   NodeFlags = 1 << 11 // this node has a link to it
-	pinging  NodeFlags = 1 << 12 // a ping is unanswered
-	meeting  NodeFlags = 1 << 13 // the next packet to it is a MEET
+	inbound  NodeFlags = 1 << 9  // the node has an inbound link to this one
+	slotted  NodeFlags = 1 << 10 // the node owns at least one slot
+	linked   NodeFlags = 1 << 11 // the outbound link is open or connecting
+	pinging  NodeFlags = 1 << 12 // a ping is awaiting its pong
+	meeting  NodeFlags = 1 << 13 // the next link starts with MEET instead of PING
 	known    NodeFlags = 1 << 14
-	reported NodeFlags = 1 << 15 // it has failure reports
+	reported NodeFlags = 1 << 15 // there are failure reports about the node
 	public             = inbound - 1
 )
 
@@ -103,7 +107,8 @@ func newNodes(env *Env, self slots.Owner) nodes {
 	return ns
 }
 
-// clear makes a node unknown. It keeps the generation of the link to it, and when links were last repaired.
+// clear resets node n to unknown. It preserves the link generation and the MeetRepair
+// timestamps.
 func (ns *nodes) clear(n slots.Owner) {
 	ns.pong[n], ns.flags[n] = always, 0
 	ns.updateOdd(n)
@@ -116,7 +121,7 @@ func (ns *nodes) clear(n slots.Owner) {
 	}
 }
 
-// pastOf returns the past of a node.
+// timesOf returns a copy of node n's timestamps.
 func (ns *nodes) pastOf(n slots.Owner) past {
 	if i := ns.peer[n].past; i > 0 {
 		return ns.pasts[i-1]
@@ -124,7 +129,8 @@ func (ns *nodes) pastOf(n slots.Owner) past {
 	return noPast
 }
 
-// changePast returns the past of a node to be changed at once.
+// mutableTimes returns a pointer to node n's timestamps, allocating them if necessary. The
+// pointer is valid only until the next call.
 func (ns *nodes) changePast(n slots.Owner) *past {
 	if ns.peer[n].past == 0 {
 		ns.pasts = append(ns.pasts, noPast)
@@ -133,8 +139,8 @@ func (ns *nodes) changePast(n slots.Owner) *past {
 	return &ns.pasts[ns.peer[n].past-1]
 }
 
-// updateOdd finds whether a node is odd: it is in handshake or unknown, a ping is unanswered, or it is PFAIL,
-// FAIL or reported. Gossip entries of other nodes say nothing but when a pong came.
+// updateSlowPath recomputes node n's bit in slowPath. The bit is set if the node is unknown,
+// in handshake, flagged PFAIL or FAIL, or has a pending ping or failure reports.
 func (ns *nodes) updateOdd(n slots.Owner) {
 	word, bit := &ns.odd[n/64], uint64(1)<<(n%64)
 	if *word &^= bit; ns.flags[n]&(known|Handshake|PFAIL|FAIL|pinging|reported) != known {
@@ -142,7 +148,7 @@ func (ns *nodes) updateOdd(n slots.Owner) {
 	}
 }
 
-// count returns the number of nodes, known or not.
+// count returns the number of nodes in the run, including unknown ones.
 func (ns *nodes) count() int { return len(ns.flags) }
 
 func (ns *nodes) is(n slots.Owner, f NodeFlags) bool { return ns.flags[n]&f != 0 }
@@ -152,15 +158,17 @@ func (ns *nodes) failed(n slots.Owner) bool          { return ns.is(n, FAIL) }
 func (ns *nodes) set(n slots.Owner, f NodeFlags)     { ns.flags[n] |= f }
 func (ns *nodes) unset(n slots.Owner, f NodeFlags)   { ns.flags[n] &^= f }
 
-// isNamed reports whether a node is known and not in handshake (clusterLookupNode).
+// isMember reports whether node n is known and has completed its handshake
+// (clusterLookupNode).
 func (ns *nodes) isNamed(n slots.Owner) bool { return ns.flags[n]&(known|Handshake) == known }
 
-// isVoter reports whether a node has a vote: it is a primary with slots (clusterNodeIsVotingPrimary).
+// isVoter reports whether node n is a primary with slots, and so has a vote
+// (clusterNodeIsVotingPrimary).
 func (ns *nodes) isVoter(n slots.Owner) bool {
 	return ns.flags[n]&(Primary|slotted) == Primary|slotted
 }
 
-// addNode adds a node (clusterAddNode). Its role is unknown, and there is no link to it.
+// addNode adds node with an unknown role and no links (clusterAddNode).
 func (ns *nodes) addNode(node slots.Owner) {
 	if !ns.roster.add(node) {
 		return
@@ -179,7 +187,8 @@ func (ns *nodes) addNode(node slots.Owner) {
 	}
 }
 
-// setFlag sets or clears PFAIL, FAIL or Handshake, and updates the sets of such nodes.
+// setFlag sets or clears PFAIL, FAIL or Handshake and keeps the derived sets and counts up to
+// date.
 func (ns *nodes) setFlag(node slots.Owner, flag NodeFlags, on bool) {
 	if ns.is(node, flag) == on {
 		return
@@ -199,7 +208,8 @@ func (ns *nodes) setFlag(node slots.Owner, flag NodeFlags, on bool) {
 	}
 }
 
-// setPing sets when the unanswered ping to a node was sent; never if there is none (ping_sent).
+// setPing records the send time of the pending ping to node (ping_sent). A time of never means
+// that no ping is pending.
 func (ns *nodes) setPing(node slots.Owner, at millis) {
 	ns.peer[node].pingSent = at
 	if on := at != never; ns.is(node, pinging) != on {
@@ -209,7 +219,7 @@ func (ns *nodes) setPing(node slots.Owner, at millis) {
 	}
 }
 
-// setInbound sets whether a node has a link to this one (inbound_link).
+// setInbound records whether node has an inbound link to this node (inbound_link).
 func (ns *nodes) setInbound(node slots.Owner, on bool) {
 	if ns.is(node, inbound) != on {
 		ns.flags[node] ^= inbound
@@ -217,8 +227,8 @@ func (ns *nodes) setInbound(node slots.Owner, on bool) {
 	}
 }
 
-// setRole makes a node a primary if of is the node itself (clusterSetNodeAsMaster), else a replica of another
-// (clusterNodeAddSlave).
+// setRole makes node a replica of primaryID (clusterNodeAddSlave), or a primary if primaryID
+// is node itself (clusterSetNodeAsMaster).
 func (ns *nodes) setRole(node, of slots.Owner) {
 	was := ns.peer[node].of
 	if was == of {
@@ -242,8 +252,8 @@ func (ns *nodes) setRole(node, of slots.Owner) {
 	ns.replicaCountsOutdated = true
 }
 
-// removeReplica removes a replica from its primary (clusterNodeRemoveSlave). A primary without replicas is no
-// target of replica migration.
+// removeReplica detaches node from its primary (clusterNodeRemoveSlave). A primary that loses
+// its last replica this way stops being a target for replica migration.
 func (ns *nodes) removeReplica(node slots.Owner) {
 	of := ns.peer[node].of
 	if of != slots.None && of != node {
@@ -255,7 +265,7 @@ func (ns *nodes) removeReplica(node slots.Owner) {
 	ns.replicaCountsOutdated = true
 }
 
-// demote makes a primary a replica whose primary is not known yet.
+// demote turns a primary into a replica whose primary is not yet known.
 func (ns *nodes) demote(node slots.Owner) {
 	ns.unset(node, Primary|MigrateTo)
 	ns.peer[node].of = slots.None
@@ -263,12 +273,12 @@ func (ns *nodes) demote(node slots.Owner) {
 	ns.replicaCountsOutdated = true
 }
 
-// precedes reports whether the id of a node is smaller than that of another.
+// hasSmallerID reports whether node a's ID sorts before node b's.
 func (ns *nodes) precedes(a, b slots.Owner) bool {
 	return bytes.Compare(ns.env.Names[a].ID[:], ns.env.Names[b].ID[:]) < 0
 }
 
-// replicasOf returns the replicas of a primary, in order.
+// replicasOf yields the replicas of primary in index order.
 func (ns *nodes) replicasOf(primary slots.Owner) iter.Seq[slots.Owner] {
 	return func(yield func(slots.Owner) bool) {
 		for _, node := range ns.roster {
@@ -289,20 +299,21 @@ func (ns *nodes) primariesHaveReplicas() bool {
 // IsPrimary reports whether this node is a primary.
 func (ns *nodes) IsPrimary() bool { return ns.isPrimary(ns.self) }
 
-// PrimaryOf returns the primary of a node, as this one believes: the node itself if it is a primary, slots.None
-// if unknown.
+// PrimaryOf returns node's primary in this node's view. It returns node itself for a primary,
+// and slots.None if the primary is unknown.
 func (ns *nodes) PrimaryOf(node slots.Owner) slots.Owner { return ns.peer[node].of }
 
-// Slots returns the number of slots of a node, as this one believes.
+// Slots returns the number of slots that node owns in this node's view.
 func (ns *nodes) Slots(node slots.Owner) int { return int(ns.peer[node].owned) }
 
-// Flags returns the flags of a node, as this one believes.
+// Flags returns node's flags in this node's view.
 func (ns *nodes) Flags(node slots.Owner) NodeFlags { return ns.flags[node] & public }
 
-// Knows reports whether this node knows another, and the handshake with it is over.
+// Knows reports whether node is known to this node and has completed its handshake.
 func (ns *nodes) Knows(node slots.Owner) bool { return ns.isNamed(node) }
 
-// walk returns a copy of a set, for a loop that changes it. The next call overwrites it.
+// snapshot returns a copy of n, for loops that modify the set as they iterate. The next call
+// overwrites the copy.
 func (ns *nodes) walk(n nodeset) nodeset {
 	if len(n) == 0 {
 		return nil

@@ -6,12 +6,12 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A nodeset is nodes in ascending order: few, but for the roster.
+// A nodeset is a sorted set of nodes. Apart from the roster, these sets are usually small.
 type nodeset []slots.Owner
 
-// add adds a node. It reports whether the set changed.
+// add adds node and reports whether the set changed.
 func (n *nodeset) add(node slots.Owner) bool {
-	if last := len(*n) - 1; last < 0 || (*n)[last] < node { // as when a run begins
+	if last := len(*n) - 1; last < 0 || (*n)[last] < node { // fast path for nodes added in order, as at startup
 		*n = append(*n, node)
 		return true
 	}
@@ -22,14 +22,14 @@ func (n *nodeset) add(node slots.Owner) bool {
 	return !found
 }
 
-// remove removes a node, if it is in the set.
+// remove removes node if it is present.
 func (n *nodeset) remove(node slots.Owner) {
 	if i, found := slices.BinarySearch(*n, node); found {
 		*n = slices.Delete(*n, i, i+1)
 	}
 }
 
-// put adds a node or removes it.
+// put adds node if in is true, and removes it otherwise.
 func (n *nodeset) put(node slots.Owner, in bool) {
 	if in {
 		n.add(node)
@@ -38,7 +38,7 @@ func (n *nodeset) put(node slots.Owner, in bool) {
 	}
 }
 
-// has reports whether a node is in the set.
+// has reports whether the set contains node.
 func (n nodeset) has(node slots.Owner) bool {
 	_, found := slices.BinarySearch(n, node)
 	return found

@@ -8,10 +8,11 @@ import (
 	"hotslot/sim/wire"
 )
 
-// openSlots are a node's open slots: first those that migrate, then those that it imports, each in ascending order.
+// openSlots lists a node's migrating slots followed by its importing slots, each in ascending
+// order.
 type openSlots []wire.OpenSlot
 
-// place returns the index of a slot, and whether it is open.
+// search returns the index at which slot is or would be inserted, and whether it is present.
 func (o openSlots) place(slot slots.Slot, importing bool) (int, bool) {
 	return slices.BinarySearchFunc(o, wire.OpenSlot{Slot: slot, Importing: importing}, func(a, b wire.OpenSlot) int {
 		if a.Importing != b.Importing {
@@ -24,7 +25,8 @@ func (o openSlots) place(slot slots.Slot, importing bool) (int, bool) {
 	})
 }
 
-// peer returns the source or target of an open slot.
+// peer returns the source of an importing slot or the target of a migrating one, and whether
+// the slot is open.
 func (o openSlots) peer(slot slots.Slot, importing bool) (slots.Owner, bool) {
 	i, is := o.place(slot, importing)
 	if !is {
@@ -33,7 +35,7 @@ func (o openSlots) peer(slot slots.Slot, importing bool) (slots.Owner, bool) {
 	return o[i].Peer, true
 }
 
-// put opens a slot, or changes its source or target.
+// put marks slot as importing or migrating, replacing any previous peer for that direction.
 func (o *openSlots) put(slot slots.Slot, peer slots.Owner, importing bool) {
 	i, is := o.place(slot, importing)
 	if !is {
@@ -42,7 +44,7 @@ func (o *openSlots) put(slot slots.Slot, peer slots.Owner, importing bool) {
 	(*o)[i] = wire.OpenSlot{Slot: slot, Peer: peer, Importing: importing}
 }
 
-// close closes a slot, and reports whether it was open.
+// close clears slot's importing or migrating state and reports whether it was set.
 func (o *openSlots) close(slot slots.Slot, importing bool) bool {
 	i, is := o.place(slot, importing)
 	if is {
@@ -51,21 +53,25 @@ func (o *openSlots) close(slot slots.Slot, importing bool) bool {
 	return is
 }
 
-// Open returns the node's open slots. The list changes with the State.
+// Open returns this node's migrating and importing slots. The slice aliases internal storage
+// and may be changed by later calls.
 func (cl *cluster) Open() []wire.OpenSlot { return cl.openSlots }
 
-// MigratingTo returns the target of a slot that is migrating.
+// MigratingTo returns the node that slot is migrating to, and whether it is migrating.
 func (cl *cluster) MigratingTo(slot slots.Slot) (slots.Owner, bool) {
 	return cl.openSlots.peer(slot, false)
 }
 
-// ImportingFrom returns the source of a slot that is being imported.
+// ImportingFrom returns the node that slot is being imported from, and whether it is
+// importing.
 func (cl *cluster) ImportingFrom(slot slots.Slot) (slots.Owner, bool) {
 	return cl.openSlots.peer(slot, true)
 }
 
-// VerifyKeys looks for keys in slots of other owners when a primary has started (verifyClusterConfigWithData).
-// The node takes such slots if they have no owner, and marks the others as importing.
+// VerifyKeys reconciles a primary's slot table with its data after startup
+// (verifyClusterConfigWithData). The holds function reports whether the node has keys in a
+// slot. The node claims such slots if they are unassigned, and marks them as importing if
+// another node owns them.
 func (cl *cluster) VerifyKeys(now sim.Time, holds func(slots.Slot) bool, f *Facts, out *Out) {
 	cl.enter(now, f, out)
 	if !cl.isPrimary(cl.self) {
@@ -89,16 +95,17 @@ func (cl *cluster) VerifyKeys(now sim.Time, holds func(slots.Slot) bool, f *Fact
 	r.end()
 }
 
-// AdoptOpen replaces a replica's open slots by those of its primary, after a full resync.
+// AdoptOpen replaces a replica's open slots with its primary's after a full resync.
 func (cl *cluster) AdoptOpen(now sim.Time, list []wire.OpenSlot) {
 	cl.enter(now, nil, nil)
 	cl.openSlots = append(cl.openSlots[:0], list...)
 	cl.todo |= todoSave
 }
 
-// updateOpenSlot updates an open slot whose owner changes, in versions whose replicas know open slots too
-// (clusterUpdateSlotsConfigWith in Valkey 8). After a failover the import continues from the new primary. A
-// slot that went to another shard is closed.
+// updateOpenSlot updates slot's migration state when its owner changes, in versions with
+// OpenSlotsReplicate (clusterUpdateSlotsConfigWith in Valkey 8). After a failover in the
+// source shard, an import continues from the new primary. If the slot has moved to another
+// shard, it is closed.
 func (cl *cluster) updateOpenSlot(slot slots.Slot, from, to slots.Owner) {
 	if !cl.env.OpenSlotsReplicate || len(cl.openSlots) == 0 {
 		return
@@ -116,7 +123,8 @@ func (cl *cluster) updateOpenSlot(slot slots.Slot, from, to slots.Owner) {
 	}
 }
 
-// updateOpenPeers replaces the source or target of open slots by its primary if it has become a replica.
+// updateOpenPeers repoints each open slot whose source or target has become a replica to that
+// replica's primary.
 func (cl *cluster) updateOpenPeers() {
 	if !cl.env.OpenSlotsReplicate {
 		return
@@ -129,5 +137,5 @@ func (cl *cluster) updateOpenPeers() {
 	}
 }
 
-// closeOpenSlots closes all open slots (clusterCloseAllSlots).
+// closeOpenSlots clears all migrating and importing states (clusterCloseAllSlots).
 func (cl *cluster) closeOpenSlots() { cl.openSlots = cl.openSlots[:0] }

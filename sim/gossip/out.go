@@ -6,20 +6,22 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Facts are what only the node knows, and passes to its State with each call.
+// Facts holds the node's replication status. A State does not track replication itself, so the
+// caller passes this in.
 type Facts struct {
 	// Offset is the node's replication offset, in bytes (replicationGetSlaveOffset).
 	Offset uint64
-	// LinkUp is true for a replica that is connected to its primary and in sync.
+	// LinkUp is true if the node is a replica that is connected to its primary and has
+	// finished syncing.
 	LinkUp bool
-	// LastIO is when a connected replica last received anything from its primary
-	// (lastinteraction), or when a disconnected one lost its connection
-	// (repl_down_since). It is 0 for a replica that never had one.
+	// LastIO is the time at which a connected replica last received data from its primary
+	// (lastinteraction), or at which a disconnected one lost its connection (repl_down_since).
+	// It is 0 if the replica has never connected.
 	LastIO sim.Time
 }
 
-// An Out is what a State asks the node to do. The caller empties it before each call, then carries out Actions in
-// their order, then Send.
+// An Out collects the results of a call to a State. The caller resets it before the call.
+// Afterward, the caller performs the Actions in order and then transmits the packets in Send.
 type Out struct {
 	Send    []Outgoing
 	Actions []Action
@@ -27,31 +29,33 @@ type Out struct {
 	Effort
 }
 
-// An Effort is what a State has done that takes the node's thread time.
+// Effort counts the work done by a State, so that the caller can charge the node CPU time for
+// it.
 type Effort struct {
-	// Built and Entries count the packets that were built and the gossip entries in
-	// them; Taken and TakenEntries those that were read. They cost CPU time.
+	// Numbers of packets and gossip entries built, and of packets and gossip entries received.
+	// Pub/sub messages are excluded.
 	Built, Entries, Taken, TakenEntries int
-	// Copies counts the packets that were sent to several nodes, once for each link.
-	// TakenCopies counts the published messages that were read. Built and Taken do
-	// not include published messages.
+	// Copies counts broadcast packets sent, once per recipient. TakenCopies counts pub/sub
+	// messages received.
 	Copies, TakenCopies int
-	// Uneventful counts the packets among those built that are not in Send, and as many among those taken, since nobody
-	// can tell them from others. They have UneventfulBytes.
+	// Uneventful is the number of heartbeats that were counted as built and received during
+	// the quiet period but left out of Send. UneventfulBytes is their total size in one
+	// direction.
 	Uneventful      int
 	UneventfulBytes int64
-	// Saved is true if nodes.conf was written with fsync, which blocks the thread
-	// before anything is sent (clusterSaveConfig).
+	// Saved is true if nodes.conf was written with fsync (clusterSaveConfig). The write blocks
+	// the main thread before any packet is sent.
 	Saved bool
 }
 
-// Reset empties an Out and keeps its memory.
+// Reset empties o but keeps its buffers for reuse.
 func (o *Out) Reset() {
 	o.Send, o.Actions, o.Events, o.Effort = o.Send[:0], o.Actions[:0], o.Events[:0], Effort{}
 }
 
-// An Outgoing is a packet for a node. It travels on the sender's link to that node or, if Back is true, on the
-// receiver's link, on which it has sent the packet that this one answers. Link is the generation of that link.
+// An Outgoing is a packet addressed to a node. It travels on the sender's outbound link or, if
+// Back is true, as a reply on the link that the recipient opened. Link is the generation of
+// that link.
 type Outgoing struct {
 	To     slots.Owner
 	Link   uint8
@@ -59,40 +63,39 @@ type Outgoing struct {
 	Packet *Packet
 }
 
-// An Action is something that the node must do.
+// An Action is a side effect that the caller must perform on behalf of a State.
 type Action struct {
 	Kind  ActionKind
 	Node  slots.Owner
-	Link  uint8    // generation of the link, for Connect and Disconnect
-	Until sim.Time // for PauseWrites
-	Slots *Claim   // for DropSlots
+	Link  uint8    // link generation, for Connect and Disconnect
+	Until sim.Time // end of the pause, for PauseWrites
+	Slots *Claim   // lost slots, for DropSlots
 }
 
-// ActionKind is the kind of an Action.
+// An ActionKind identifies the operation that an Action requests.
 type ActionKind uint8
 
-// The actions.
+// Kinds of Action.
 const (
-	// Connect opens a link to Node. The caller calls Connected or Refused with the
-	// same Link, or neither if the connection attempt gets no answer.
+	// Connect opens a link to Node. The caller reports the outcome by calling Connected or
+	// Refused with the same Link, or calls neither if the attempt goes unanswered.
 	Connect ActionKind = iota
-	// Disconnect closes the link to Node. Packets on their way are lost, in both
-	// directions.
+	// Disconnect closes the link to Node. Packets in flight in either direction are lost.
 	Disconnect
-	// CloseInbound closes the link of Node to this node, since this node has deleted
-	// Node. For Node it looks like the end of the process (Closed).
+	// CloseInbound closes the inbound link from Node, which this node has just deleted. The
+	// caller notifies Node by calling Closed, as it would if this process had exited.
 	CloseInbound
-	// Promote makes the node a primary: it continues the replication history and
-	// disconnects its replicas (replicationUnsetMaster).
+	// Promote makes the node a primary. It keeps its replication history and disconnects its
+	// own replicas (replicationUnsetMaster).
 	Promote
-	// Follow makes the node a replica of Node, which starts a partial or full sync
+	// Follow makes the node a replica of Node and starts a partial or full resync
 	// (replicationSetMaster).
 	Follow
-	// PauseWrites pauses the writes of clients until an instant at most, for a manual
-	// failover (pauseActions).
+	// PauseWrites pauses client writes for a manual failover (pauseActions). The pause expires
+	// at Until.
 	PauseWrites
-	// ResumeWrites ends the pause (unpauseActions).
+	// ResumeWrites lifts the write pause (unpauseActions).
 	ResumeWrites
-	// DropSlots deletes the keys of slots that the node has lost (delKeysInSlot).
+	// DropSlots deletes the keys in slots that the node no longer owns (delKeysInSlot).
 	DropSlots
 )

@@ -2,90 +2,93 @@ package gossip
 
 import "hotslot/sim/slots"
 
-// Type is the type of a Packet.
+// A Type is a cluster bus message type.
 type Type uint8
 
-// The types, as in cluster.h.
+// Message types (CLUSTERMSG_TYPE_* in cluster.h).
 const (
 	Ping Type = iota
 	Pong
 	Meet
-	Fail         // About is FAIL
-	Publish      // PUBLISH, to all nodes
-	PublishShard // SPUBLISH, to the nodes of the shard
-	AuthRequest  // a replica asks for votes
-	AuthAck      // a vote
-	Update       // About has the slots Update with ClaimEpoch
+	Fail         // announces that the node in About has failed
+	Publish      // PUBLISH, forwarded to all nodes
+	PublishShard // SPUBLISH, forwarded within the shard
+	AuthRequest  // a replica's request for votes
+	AuthAck      // a granted vote
+	Update       // corrects a stale view of the slots owned by About
 	MFStart      // a replica asks its primary to pause for a manual failover
-	AuthNack     // a vote is refused
-	Types        // how many there are
+	AuthNack     // a refused vote
+	Types        // number of message types
 )
 
-// A Packet is one message of the cluster bus (clusterMsg). The same packet may be on its way to several nodes.
+// A Packet is a cluster bus message (clusterMsg). A broadcast shares one Packet among all its
+// recipients.
 type Packet struct {
-	Number uint32 // its place among the Packets
+	Number uint32 // index in the Packets pool
 	refs   int32
 
 	Type         Type
 	Sender       slots.Owner
-	PrimaryOf    slots.Owner // the sender's primary; slots.None if it is one itself
-	Flags        NodeFlags   // the sender's own
-	Paused       bool        // a primary that has paused its clients (CLUSTERMSG_FLAG0_PAUSED)
+	PrimaryOf    slots.Owner // the sender's primary; slots.None if the sender is a primary
+	Flags        NodeFlags   // the sender's flags
+	Paused       bool        // the sender has paused its clients (CLUSTERMSG_FLAG0_PAUSED)
 	ForceAck     bool        // vote even if the primary is up (CLUSTERMSG_FLAG0_FORCEACK)
 	CurrentEpoch uint64
-	Refused      uint64 // AuthNack: the epoch of the election
-	ConfigEpoch  uint64 // of the sender or, from a replica, of its primary
+	Refused      uint64 // epoch of the refused election, in an AuthNack
+	ConfigEpoch  uint64 // the sender's configEpoch, or its primary's if it is a replica
 	Offset       uint64 // the sender's replication offset
-	Claim        *Claim // the sender's slots or, from a replica, its primary's
+	Claim        *Claim // the sender's slots, or its primary's if it is a replica
 
-	About      slots.Owner // Fail, Update
-	Update     *Claim      // the slots of About, in an Update
-	ClaimEpoch uint64      // the configEpoch of About, in an Update
-	Payload    int         // bytes of channel and message, for Publish and PublishShard
+	About      slots.Owner // the node that a Fail or Update refers to
+	Update     *Claim      // About's slots, in an Update
+	ClaimEpoch uint64      // About's configEpoch, in an Update
+	Payload    int         // size of channel and message in bytes, in a Publish or PublishShard
 
-	Entries   []Entry     // gossip section of Ping, Pong and Meet
-	Forgotten []Forgotten // nodes that the sender was told to forget
+	Entries   []Entry     // gossip section of a Ping, Pong or Meet
+	Forgotten []Forgotten // nodes on the sender's CLUSTER FORGET blacklist
 }
 
-// An Entry is what a Packet says of a third node (clusterMsgDataGossip).
+// An Entry is the sender's view of one other node, carried in a gossip section
+// (clusterMsgDataGossip).
 type Entry struct {
-	Pong  int32 // when the sender received its last pong, ms; the receiver reads whole seconds
+	Pong  int32 // time of the node's last pong in ms; the receiver truncates it to seconds
 	Node  slots.Owner
 	Flags NodeFlags
 }
 
-// A Forgotten is a node that was forgotten (clusterMsgPingExtForgottenNode).
+// A Forgotten announces a node that was removed with CLUSTER FORGET
+// (clusterMsgPingExtForgottenNode).
 type Forgotten struct {
 	Node slots.Owner
-	TTL  int32 // for how long it must not come back, seconds
+	TTL  int32 // remaining time on the blacklist, in seconds
 }
 
-// NodeFlags are what a node is or is taken for (CLUSTER_NODE_*).
+// NodeFlags describes a node's role and health (CLUSTER_NODE_*).
 type NodeFlags uint16
 
-// The flags. A node that is not Primary is a replica, unless it is in Handshake.
+// Node flags. A node with neither Primary nor Handshake set is a replica.
 const (
 	Primary       NodeFlags = 1 << iota
-	PFAIL                   // suspected
-	FAIL                    // failed, by the word of a majority
-	NoFailover              // a replica that does not stand for election
+	PFAIL                   // possibly failed, in one node's opinion
+	FAIL                    // failed, as confirmed by a majority of primaries
+	NoFailover              // a replica that never fails over automatically
 	MigrateTo               // a primary that replicas may migrate to
-	Handshake               // met, and not known by name yet
-	NoAddr                  // its address is not known
-	PrimaryIsFAIL           // a replica that takes its primary for failed (CLUSTER_NODE_MY_PRIMARY_FAIL)
+	Handshake               // the handshake has not completed yet
+	NoAddr                  // the node's address is unknown
+	PrimaryIsFAIL           // a replica that has flagged its primary FAIL (CLUSTER_NODE_MY_PRIMARY_FAIL)
 )
 
-// The sizes of the parts of a message, in bytes (cluster.h).
+// Sizes of message parts, in bytes (cluster.h).
 const (
 	headerBytes      = 2256
 	entryBytes       = 104
-	failBytes        = 40   // the id of the node that failed
-	updateBytes      = 2096 // epoch, id and slots
-	publishBytes     = 8    // the lengths of channel and message
+	failBytes        = 40   // ID of the failed node
+	updateBytes      = 2096 // epoch, node ID and slot bitmap
+	publishBytes     = 8    // length fields for the channel and message
 	lightHeaderBytes = 16
 )
 
-// Bytes returns how long a packet is on the wire.
+// Bytes returns the size of p on the wire.
 func (e *Env) Bytes(p *Packet) int64 {
 	switch p.Type {
 	case Ping, Pong, Meet:
@@ -103,7 +106,8 @@ func (e *Env) Bytes(p *Packet) int64 {
 	return headerBytes
 }
 
-// heartbeatBytes returns how long a PING, PONG or MEET is.
+// heartbeatBytes returns the size of a PING, PONG or MEET with the given numbers of gossip
+// entries and forgotten nodes.
 func (e *Env) heartbeatBytes(entries, forgotten int) int64 {
 	return int64(headerBytes + entryBytes*entries + e.ExtensionBytes + forgottenBytes*forgotten)
 }

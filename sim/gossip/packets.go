@@ -2,10 +2,10 @@ package gossip
 
 import "hotslot/sim"
 
-// Packets are the packets of a run. Released ones are used again.
+// Packets is a pool of reference-counted packets shared by all nodes in a run.
 type Packets struct{ slab sim.Slab[*Packet] }
 
-// New returns an empty packet for one receiver.
+// New returns an empty packet with a reference count of one.
 func (s *Packets) New() *Packet {
 	number := s.slab.New()
 	if s.slab.All[number] == nil {
@@ -13,23 +13,24 @@ func (s *Packets) New() *Packet {
 	}
 	p := s.At(number)
 	entries, forgotten := p.Entries[:0], p.Forgotten[:0]
-	*p = Packet{} // a literal with values would be put together elsewhere and copied
+	*p = Packet{} // a non-zero literal would be built in a temporary and then copied
 	p.Number, p.refs, p.Entries, p.Forgotten = number, 1, entries, forgotten
 	return p
 }
 
-// At returns the packet of a number.
+// At returns the packet with the given number.
 func (s *Packets) At(number uint32) *Packet { return s.slab.All[number] }
 
-// Share adds a receiver to a packet.
+// Share increments p's reference count.
 func (s *Packets) Share(p *Packet) { p.refs++ }
 
-// Release removes a receiver from a packet.
+// Release decrements p's reference count and returns p to the pool when the count reaches
+// zero.
 func (s *Packets) Release(p *Packet) {
 	if p.refs--; p.refs == 0 {
 		s.slab.Free(p.Number)
 	}
 }
 
-// InUse returns how many packets have receivers left.
+// InUse returns the number of packets that have not been returned to the pool.
 func (s *Packets) InUse() int { return s.slab.Len() }

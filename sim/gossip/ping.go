@@ -6,10 +6,11 @@ import (
 	"hotslot/sim/slots"
 )
 
-// samples is how many random nodes pingOldest compares.
+// pingSamples is the number of random nodes that pingOldest considers.
 const samples = 5
 
-// pingOldest pings the node with the oldest pong among a few random ones, once a second (clusterCron).
+// pingOldest samples a few random nodes and pings the one with the oldest pong. It runs once
+// per second (clusterCron).
 func (d *detector) pingOldest() {
 	oldest, at := slots.None, millis(math.MaxInt32)
 	d.rehash()
@@ -28,7 +29,7 @@ func (d *detector) pingOldest() {
 	}
 }
 
-// pingDue pings the nodes whose last pong is older than the ping interval.
+// pingOverdue pings every node whose last pong is older than the ping interval.
 func (d *detector) pingDue() {
 	interval := d.pingInterval()
 	if d.t >= d.soonUntil {
@@ -37,7 +38,7 @@ func (d *detector) pingDue() {
 	soon := d.soon[:0]
 	for _, node := range d.soon {
 		if d.pong[node] >= d.soonUntil-interval {
-			continue // it has been heard of since
+			continue // a newer pong has arrived in the meantime
 		}
 		soon = append(soon, node)
 		if d.flags[node]&(linked|pinging|NoAddr|Handshake) == linked && d.t-d.pong[node] > interval {
@@ -47,8 +48,9 @@ func (d *detector) pingDue() {
 	d.soon = soon
 }
 
-// lookAhead finds the nodes whose pong will be too old within a horizon shorter than the ping interval. Pongs
-// only become newer, so no other node can become due before. Most ticks look at few nodes.
+// findDueSoon collects the nodes that will need a ping within horizon, which must be shorter
+// than interval. Pong times only move forward, so no other node can become due in that time,
+// and most ticks need to check only a few nodes.
 func (d *detector) lookAhead(horizon, interval millis) {
 	d.soonUntil = d.t + horizon
 	oldest := d.soonUntil - interval
@@ -60,8 +62,8 @@ func (d *detector) lookAhead(horizon, interval millis) {
 	}
 }
 
-// pingManualFailover pings the replica that takes over from this paused primary, each tick (clusterCron). So
-// the replica soon gets the offset.
+// pingManualFailover pings the replica that is taking over from this paused primary. It runs
+// on every tick so that the replica learns the primary's offset quickly (clusterCron).
 func (d *detector) pingManualFailover() {
 	node := d.manual.replica
 	if node == slots.None || !d.isPrimary(d.self) || !d.is(node, linked) ||
@@ -71,7 +73,7 @@ func (d *detector) pingManualFailover() {
 	d.ping(node)
 }
 
-// receivePong notes a PONG on this node's own link, which clears PFAIL and may clear FAIL.
+// receivePong handles a PONG on the outbound link to node. It clears PFAIL and may clear FAIL.
 func (d *detector) receivePong(node slots.Owner) {
 	d.pong[node] = d.t
 	d.setPing(node, never)

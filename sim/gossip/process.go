@@ -9,39 +9,41 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A process is the Redis process that a State belongs to, and the current call.
+// A process holds a State's identity, its settings, and the arguments of the current call.
 type process struct {
 	env   *Env
 	self  slots.Owner
 	draws draws
 	todo  todo
 
-	// Of the current call.
+	// Arguments of the current call, set by enter.
 	now sim.Time
 	t   millis
 	f   *Facts
 	out *Out
 }
 
-// A millis is an instant in milliseconds since the cluster was quiet, as precise as mstime().
+// A millis is a duration or timestamp in milliseconds, the resolution of mstime(). Timestamps
+// are relative to the end of the quiet period, or to the start of the run if there is none.
 type millis = int32
 
-// never is no instant at all: before all others.
+// never marks an unset timestamp. It compares before all other times.
 const never = millis(math.MinInt32)
 
-// always is after all instants.
+// farFuture compares after all other times.
 const always = millis(math.MaxInt32)
 
-// longAgo is an instant before the run.
+// longAgo is a time long before the start of the run.
 const longAgo = millis(-1 << 30)
 
-// draws are the random streams of a State, one for each sort of decision, and how many draws were taken of each.
+// draws holds a State's random streams, one per kind of decision, and the counters that index
+// them.
 type draws struct {
 	pings, sections, elections, hash sim.Stream
 	ticks, section, attempts         uint64
 }
 
-// todo is what BeforeSleep has to do (CLUSTER_TODO_*).
+// todo is a bit set of work deferred to BeforeSleep (CLUSTER_TODO_*).
 type todo uint8
 
 const (
@@ -49,31 +51,31 @@ const (
 	todoManualFailover
 	todoUpdateState
 	todoSave
-	todoSync // with fsync
+	todoSync // fsync after saving
 	todoBroadcast
 
 	todoSaveSync = todoSave | todoSync
 )
 
-// enter begins a call at an instant.
+// enter stores the arguments of the current call.
 func (pr *process) enter(now sim.Time, f *Facts, out *Out) {
 	pr.now, pr.f, pr.out = now, f, out
 	pr.t = millis(now.Sub(pr.env.quiet) / time.Millisecond)
 }
 
-// happened adds an event to the timeline.
+// logEvent stamps e with the current time and node and adds it to the timeline.
 func (pr *process) happened(e wire.Event) {
 	e.At, e.Node = pr.now, pr.self
 	pr.out.Events = append(pr.out.Events, e)
 }
 
-// queueAction asks the node to do something, after what was asked before.
+// queueAction appends a to the actions that the caller must perform.
 func (pr *process) queueAction(a Action) { pr.out.Actions = append(pr.out.Actions, a) }
 
 // timeout returns cluster-node-timeout.
 func (pr *process) timeout() millis { return inMillis(pr.env.NodeTimeout) }
 
-// pingInterval returns the age of the last pong at which a node is pinged.
+// pingInterval returns how old a node's last pong may get before the node is pinged.
 func (pr *process) pingInterval() millis { return pr.env.pingInterval() }
 
 func (e *Env) pingInterval() millis {
@@ -88,7 +90,7 @@ func inMillis(d time.Duration) millis { return millis(d / time.Millisecond) }
 // handshakeTimeout returns how long a node may stay in handshake (clusterCron).
 func (pr *process) handshakeTimeout() millis { return max(pr.timeout(), 1000) }
 
-// refuse records that a command is refused, and which node or slot it was about.
+// refuse logs that a command was refused, along with the node or slot it referred to.
 func (pr *process) refuse(why wire.Refusal, about slots.Owner, slot slots.Slot) {
 	pr.happened(wire.Event{Kind: wire.EventRefused, About: about, A: int64(why), B: int64(slot)})
 }

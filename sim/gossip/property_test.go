@@ -12,10 +12,11 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Whatever is killed, cut off or frozen when: nobody votes twice in an epoch, nobody else wins an epoch that was won,
-// and when all is well again all nodes are of one mind, and no two primaries share an epoch.
+// TestRandomFaults injects random crashes, partitions and freezes. No node may vote twice in
+// an epoch, and no epoch may have two winners. After recovery, all nodes must agree and the
+// primaries must have distinct epochs.
 func TestAnyFaults(t *testing.T) {
-	if err := flag.Set("rapid.seed", "1"); err != nil { // the same faults each time
+	if err := flag.Set("rapid.seed", "1"); err != nil { // keep the test reproducible
 		t.Fatal(err)
 	}
 	rapid.Check(t, func(t *rapid.T) {
@@ -66,7 +67,7 @@ func fault(t *rapid.T, w *world, i int) {
 	}
 }
 
-// recover ends all troubles.
+// recover undoes all injected faults.
 func (w *world) recover() {
 	w.heal()
 	for i := range w.nodes {
@@ -79,7 +80,8 @@ func (w *world) recover() {
 	}
 }
 
-// voteTwice tells of two votes of a node, or two winners, in an epoch.
+// checkVotes describes the first double vote or double win within an epoch, or returns "" if
+// there is none.
 func (w *world) voteTwice() string {
 	voted, won := map[[2]int64]slots.Owner{}, map[int64]slots.Owner{}
 	for _, e := range w.events {
@@ -100,7 +102,8 @@ func (w *world) voteTwice() string {
 	return ""
 }
 
-// disagree tells where nodes are of two minds.
+// checkConvergence describes the first way in which the cluster has failed to converge, or
+// returns "" if it has converged.
 func (w *world) disagree() string {
 	first := w.nodes[0]
 	epochs := map[uint64]slots.Owner{}

@@ -5,13 +5,14 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Receive handles a packet (clusterProcessPacket). link is the generation of the link on which it came: of this
-// node's link to the sender if back is true, else of the sender's link to this node.
+// Receive processes an incoming packet (clusterProcessPacket). If back is true, p arrived on
+// this node's outbound link; otherwise it arrived on the link that the sender opened. The link
+// argument is that link's generation.
 func (s *State) Receive(now sim.Time, p *Packet, link uint8, back bool, f *Facts, out *Out) {
 	s.enter(now, f, out)
 	from := p.Sender
 	if back && (s.peer[from].linkUp == linkNone || s.peer[from].linkGen != link) {
-		return // that link is closed
+		return // the link has since been closed
 	}
 	if p.Type == Publish || p.Type == PublishShard {
 		out.TakenCopies++
@@ -41,7 +42,8 @@ func (s *State) Receive(now sim.Time, p *Packet, link uint8, back bool, f *Facts
 	}
 }
 
-// readHeader reads what each packet says of its sender: epochs and offset.
+// readHeader processes the fields common to all packets: the sender's epochs and replication
+// offset.
 func (s *State) readHeader(p *Packet) {
 	from := p.Sender
 	s.currentEpoch = max(s.currentEpoch, p.CurrentEpoch)
@@ -64,7 +66,8 @@ func (s *State) readHeader(p *Packet) {
 	}
 }
 
-// answerPing answers a PING or MEET with a PONG, before the rest of the packet is read.
+// answerPing replies to a PING or MEET with a PONG. As in Redis, the reply is built before the
+// sender's role and slots are processed.
 func (s *State) answerPing(p *Packet, link uint8, back, sender bool) {
 	from := p.Sender
 	if p.Type == Meet {
@@ -73,13 +76,13 @@ func (s *State) answerPing(p *Packet, link uint8, back, sender bool) {
 			s.startHandshake(from)
 			s.readGossip(p, false)
 		case s.env.MeetRepair && s.is(from, linked) && s.t-s.pastOf(from).since > s.handshakeTimeout():
-			s.freeLink(from) // it does not know this node: a ping on a new link tells
+			s.freeLink(from) // the sender has forgotten this node; reconnect and ping it
 		}
 	}
 	s.reply(from, link, back, s.newHeartbeat(Pong, from))
 }
 
-// readHeartbeat reads the rest of a PING, PONG or MEET: role, slots and gossip of its sender.
+// readHeartbeat processes the sender's role, slots and gossip section in a PING, PONG or MEET.
 func (s *State) readHeartbeat(p *Packet, back, sender bool) {
 	from := p.Sender
 	if back && s.is(from, Handshake) {
@@ -109,7 +112,7 @@ func (s *State) readHeartbeat(p *Packet, back, sender bool) {
 	}
 }
 
-// readMessage handles a packet that is no heartbeat.
+// readMessage dispatches a packet that is not a heartbeat.
 func (s *State) readMessage(p *Packet, link uint8, back bool) {
 	switch p.Type {
 	case Fail:
@@ -127,7 +130,8 @@ func (s *State) readMessage(p *Packet, link uint8, back bool) {
 	}
 }
 
-// readRole updates the role of the sender of a heartbeat. It reports whether to ignore the rest of the packet.
+// readRole updates the sender's role from a heartbeat. It reports whether the packet is stale
+// and the rest of it should be ignored.
 func (s *State) readRole(p *Packet) (stop bool) {
 	from, of := p.Sender, p.PrimaryOf
 	if of == slots.None {
@@ -157,8 +161,8 @@ func (s *State) readRole(p *Packet) (stop bool) {
 	return false
 }
 
-// isStale reports whether a packet, in which a primary says that it is now a replica in its shard, is older
-// than what this node knows.
+// isStale reports whether p, in which a known primary says it is now a replica in the same
+// shard, is older than this node's view.
 func (s *State) isStale(p *Packet) bool {
 	if s.env.IgnoresStalePrimary {
 		return s.peer[p.PrimaryOf].epoch > p.ConfigEpoch
@@ -166,10 +170,10 @@ func (s *State) isStale(p *Packet) bool {
 	return s.peer[p.Sender].epoch > p.ConfigEpoch
 }
 
-// replacePrimary makes a node the primary of its shard in place of another.
+// replacePrimary records that successor has replaced old as the primary of their shard.
 func (s *State) replacePrimary(old, successor slots.Owner, epoch uint64) {
 	if s.isPrimary(successor) && s.env.IgnoresStalePrimary {
-		return // it is known already
+		return // the failover is already known
 	}
 	if s.env.NewPrimaryGetsSlots {
 		s.moveSlots(old, successor)

@@ -5,14 +5,14 @@ import (
 	"hotslot/sim/wire"
 )
 
-// replicaCounts are the replicas of each primary, as clusterCron counts them at a replica.
+// replicaCounts caches the replica counts that clusterCron computes on a replica.
 type replicaCounts struct {
-	working []uint16 // by primary: replicas that have not failed
-	most    int      // of any primary that has not failed
-	orphans int      // primaries with slots that could get one and have none
+	working []uint16 // number of replicas not flagged FAIL, per primary
+	most    int      // highest working count among primaries not flagged FAIL
+	orphans int      // number of migration targets with slots but no working replicas
 }
 
-// countReplicas updates replicaCounts, if anything has changed.
+// countReplicas recomputes replicaCounts if it is out of date.
 func (fo *failover) countReplicas() {
 	if !fo.replicaCountsOutdated {
 		return
@@ -40,8 +40,9 @@ func (fo *failover) countReplicas() {
 	}
 }
 
-// migrateReplica makes this replica follow an orphaned primary (clusterHandleSlaveMigration). Its own primary
-// must have the most replicas, and this one the smallest id among all of these.
+// migrateReplica moves this replica to an orphaned primary if it is the one that should go
+// (clusterHandleSlaveMigration). That is the replica with the smallest ID among those of the
+// primaries with the most working replicas.
 func (fo *failover) migrateReplica() {
 	mine := fo.peer[fo.self].of
 	if mine == slots.None || !fo.env.AllowReplicaMigration && fo.env.MigrationOption {
@@ -81,7 +82,8 @@ func (fo *failover) migrateReplica() {
 	fo.becomeReplicaOf(target)
 }
 
-// reachableSiblings returns how many replicas of a primary are neither PFAIL nor FAIL.
+// reachableSiblings returns the number of primary's replicas that are flagged neither PFAIL
+// nor FAIL.
 func (fo *failover) reachableSiblings(primary slots.Owner) (n int) {
 	for node := range fo.replicasOf(primary) {
 		if !fo.is(node, PFAIL|FAIL) {
@@ -91,8 +93,8 @@ func (fo *failover) reachableSiblings(primary slots.Owner) (n int) {
 	return n
 }
 
-// smallestReplica returns the replica of a primary with the smallest id, or the candidate if that is smaller.
-// Like Redis it includes replicas that have failed.
+// smallestReplica returns the node with the smallest ID among candidate and the replicas of
+// primary. Like Redis, it includes failed replicas.
 func (fo *failover) smallestReplica(primary, candidate slots.Owner) slots.Owner {
 	for node := range fo.replicasOf(primary) {
 		if fo.precedes(node, candidate) {

@@ -7,47 +7,54 @@ import (
 	"hotslot/sim/slots"
 )
 
-// reports are the failure reports that nodes have made of each other and that have not expired (fail_reports of
-// clusterNode). One message reports many nodes, and in a large cluster two nodes seldom talk. So a report is
-// one bit in the word of its message: this takes a small part of the memory of a list for each node.
+// reports stores the failure reports that this node has received (fail_reports in
+// clusterNode).
+//
+// One packet typically reports many nodes, and in a large cluster any two nodes rarely
+// exchange packets. Each report is therefore stored as one bit in a batch that represents its
+// packet, which takes far less memory than a list per node. Batches are numbered consecutively
+// and expire in order.
 type reports struct {
-	pages  []*page  // the oldest first
-	page   uint32   // number of the first of them
-	oldest uint32   // number of the oldest word that is kept
-	next   uint32   // number of the one to come; they count from a page's size
-	last   []uint32 // by node: its last word
-	place  []uint16 // by node: which bit stands for it, from 1; 0 without reports
+	pages  []*page  // oldest first
+	page   uint32   // page number of pages[0]
+	oldest uint32   // number of the oldest live batch
+	next   uint32   // number of the next batch; numbering starts at pageSize
+	last   []uint32 // number of each sender's most recent batch
+	place  []uint16 // 1-based bit position of each reported node; 0 if it has no reports
 	about  []reportedNode
 }
 
-// A word is what one message reports, of up to setSize nodes.
+// A reportBatch holds the failure reports that one sender made at one time, for a group of
+// setSize nodes.
 type word struct {
 	at     millis
-	before uint32 // number of its sender's word before it; below the oldest if there is none
-	set    uint16 // the nodes whose bits are from setSize*set on
+	before uint32 // number of the sender's previous batch; less than reports.oldest if none
+	set    uint16 // group index: the batch covers bit positions from setSize*set
 	told   [setSize / 32]uint32
 }
 
-// A reportedNode is a node with failure reports.
+// A reportedNode is a node together with the number of failure reports about it.
 type reportedNode struct {
 	node slots.Owner
 	by   uint16
 }
 
 const (
-	setSize  = 160 // so that a word takes 32 bytes
+	setSize  = 160 // makes a reportBatch exactly 32 bytes
 	pageSize = 64
 )
 
-// A page holds some words. Pages whose words have all expired are used again by other nodes.
+// A page is a block of batches. Once all its batches have expired, it returns to a free list
+// shared by all nodes.
 type page [pageSize]word
 
-// word returns the word of a number.
+// batch returns the batch with the given number.
 func (r *reports) word(number uint32) *word {
 	return &r.pages[number/pageSize-r.page][number%pageSize]
 }
 
-// addReport adds or renews a node's failure report of another (clusterNodeAddFailureReport).
+// addReport adds or refreshes the failure report about node from the reporter by
+// (clusterNodeAddFailureReport).
 func (ns *nodes) addReport(node, by slots.Owner) {
 	if ns.env.NoReportsAfterFAIL && ns.failed(node) {
 		return
@@ -88,12 +95,12 @@ func (ns *nodes) addReport(node, by slots.Owner) {
 	}
 }
 
-// begin allocates the tables for a number of nodes.
+// init allocates the tables for the given number of nodes.
 func (r *reports) begin(nodes int) {
 	*r = reports{page: 1, oldest: pageSize, next: pageSize, last: make([]uint32, nodes), place: make([]uint16, nodes)}
 }
 
-// addReported finds a free bit for a node.
+// addReported assigns node a free bit position.
 func (r *reports) addReported(node slots.Owner) {
 	place := slices.IndexFunc(r.about, func(a reportedNode) bool { return a.by == 0 })
 	if place < 0 {
@@ -103,14 +110,14 @@ func (r *reports) addReported(node slots.Owner) {
 	r.about[place].node, r.place[node] = node, uint16(place+1)
 }
 
-// removeReports removes all failure reports of a node.
+// removeReports removes all failure reports about node.
 func (ns *nodes) removeReports(node slots.Owner) {
 	for by := range slots.Owner(ns.count()) {
 		ns.removeReport(node, by)
 	}
 }
 
-// newWord adds an empty word.
+// newBatch appends an empty batch for the reporter by.
 func (ns *nodes) newWord(by slots.Owner, set uint16, at millis) *word {
 	r := &ns.reports
 	n := r.next
@@ -127,7 +134,8 @@ func (ns *nodes) newWord(by slots.Owner, set uint16, at millis) *word {
 	return w
 }
 
-// removeReport removes a node's failure report of another (clusterNodeDelFailureReport).
+// removeReport removes the failure report about node from the reporter by, if there is one
+// (clusterNodeDelFailureReport).
 func (ns *nodes) removeReport(node, by slots.Owner) {
 	if !ns.is(node, reported) {
 		return
@@ -146,7 +154,8 @@ func (ns *nodes) removeReport(node, by slots.Owner) {
 	}
 }
 
-// decrementReports counts one report less of a node.
+// decrementReports decrements the report count of the node at the given bit position, and
+// frees the position when the count reaches zero.
 func (ns *nodes) decrementReports(place uint16) {
 	a := &ns.reports.about[place]
 	if a.by--; a.by == 0 {
@@ -156,8 +165,8 @@ func (ns *nodes) decrementReports(place uint16) {
 	}
 }
 
-// countReports removes the reports that are older than twice the node timeout, and returns how many there are
-// of a node (clusterNodeFailureReportsCount).
+// countReports expires reports older than twice the node timeout and returns the number
+// remaining about node (clusterNodeFailureReportsCount).
 func (ns *nodes) countReports(node slots.Owner) int {
 	if !ns.is(node, reported) {
 		return 0
@@ -180,7 +189,7 @@ func (ns *nodes) countReports(node slots.Owner) int {
 	return int(r.about[r.place[node]-1].by)
 }
 
-// expireReports removes the reports of a word.
+// expireReports subtracts the reports in w from the per-node counts.
 func (ns *nodes) expireReports(w *word) {
 	for i, told := range w.told {
 		for ; told != 0; told &= told - 1 {

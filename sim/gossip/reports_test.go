@@ -8,7 +8,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Reports are counted as if each had a line of its own, in a list for each node.
+// TestReportsMatchReference compares the packed failure reports with a simple map under random
+// operations.
 func TestReportsAreThoseOfALongList(t *testing.T) {
 	const nodes = 400
 	s := newNodes(&Env{Config: schema.Default[Config](), Names: make([]Name, nodes)}, 0)

@@ -7,7 +7,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Saves returns how often the node has written nodes.conf, including a save that is due.
+// Saves returns the number of times the node has written nodes.conf, including a pending save.
 func (s *State) Saves() int {
 	if s.todo&todoSave != 0 {
 		return s.saves + 1
@@ -15,8 +15,8 @@ func (s *State) Saves() int {
 	return s.saves
 }
 
-// disk is the part of nodes.conf that a State may have changed since the last save. The rest is saved in the
-// cycle that changes it.
+// diskState holds the saved values of the nodes.conf fields that can differ from the in-memory
+// state. All other fields are saved in the cycle in which they change, so they need no copy.
 type disk struct {
 	currentEpoch, lastVoteEpoch uint64
 	pfail                       nodeset
@@ -33,8 +33,9 @@ func (s *State) save() {
 	s.disk.openSlots = append(s.disk.openSlots[:0], s.openSlots...)
 }
 
-// Restart starts the process again with its nodes.conf (clusterLoadConfig): epochs, slots, open slots, nodes,
-// FAIL, and the PFAIL of the last save. All else is reset.
+// Restart simulates a process restart from nodes.conf (clusterLoadConfig). Epochs, slots, open
+// slots, known nodes, FAIL flags, and the PFAIL flags as of the last save are kept. Everything
+// else is reset.
 func (s *State) Restart(now sim.Time, out *Out) {
 	s.enter(now, nil, out)
 	s.currentEpoch, s.lastVoteEpoch = s.disk.currentEpoch, s.disk.lastVoteEpoch
@@ -42,7 +43,7 @@ func (s *State) Restart(now sim.Time, out *Out) {
 	for _, node := range slices.Clone(s.roster) {
 		s.currentEpoch = max(s.currentEpoch, s.peer[node].epoch)
 		switch {
-		case s.is(node, Handshake): // they are not saved
+		case s.is(node, Handshake): // nodes in handshake are not saved
 			s.dropLink(node)
 			s.deleteNode(node)
 		case node != s.self:
@@ -57,11 +58,11 @@ func (s *State) Restart(now sim.Time, out *Out) {
 	s.manual, s.election, s.todo = noManual(), noElection(), 0
 	s.iteration, s.pfailNodes, s.soonUntil = 0, 0, longAgo
 	s.unfollowed = !s.isPrimary(s.self) && s.peer[s.self].of != slots.None
-	s.chains, s.draws.hash = chains{}, s.draws.hash.Sub(0) // another hash function
+	s.chains, s.draws.hash = chains{}, s.draws.hash.Sub(0) // a new process has a new hash seed
 	s.Sent, s.Taken = [Types]uint64{}, [Types]uint64{}
 }
 
-// reload resets a node to what nodes.conf says of it.
+// reload resets the state of node to what would be loaded from nodes.conf.
 func (s *State) reload(node slots.Owner) {
 	s.dropLink(node)
 	s.unset(node, reported|meeting)
@@ -74,7 +75,7 @@ func (s *State) reload(node slots.Owner) {
 	s.setFlag(node, PFAIL, s.disk.pfail.has(node) && !s.failed(node))
 	s.setPing(node, never)
 	if s.is(node, PFAIL|FAIL) {
-		s.setPing(node, s.t) // the one that was not answered
+		s.setPing(node, s.t) // a ping was pending when the file was saved
 	}
 	if !s.isPrimary(node) {
 		s.peer[node].epoch = 0

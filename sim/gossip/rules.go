@@ -2,262 +2,298 @@ package gossip
 
 import "time"
 
-// Rules are the differences between versions of Redis and Valkey, one field each. If a field is false or 0, the version
-// does as Redis 6.2, or as older ones.
+// Rules describes how a version of Redis or Valkey behaves, with one field for each difference
+// between versions. Use [Version] to get the rules for a specific version.
 type Rules struct {
 	// Links and pings (clusterCron, clusterLinkConnectHandler).
 
-	// PingsUnconnected: a ping is sent as soon as a link is made, before it is open (until 5.0). Else when it
-	// is open.
+	// PingsUnconnected queues the first ping as soon as a link is created, instead of when it
+	// connects (Redis 5.0 and earlier).
 	PingsUnconnected bool
-	// DataReceivedCounts: any packet shows that a node is alive, not only pongs (data_received).
+	// DataReceivedCounts treats any packet from a node, not just a pong, as a sign of life
+	// (data_received).
 	DataReceivedCounts bool
-	// ReconnectBudget: a tick opens a limited number of links, and skips those that were tried lately. Else it
-	// opens all that are missing.
+	// ReconnectBudget limits the number of links opened per tick by skipping recently tried
+	// ones. Otherwise every tick retries all missing links.
 	ReconnectBudget bool
-	// MeetRepair: a node that has no link to this one gets another MEET.
+	// MeetRepair resends MEET to a node that has no inbound link.
 	MeetRepair bool
 
-	// LimitsLinkWrites: an event loop cycle writes 64 KiB to a link; published messages beyond that wait
-	// (clusterWriteHandler). Else all is written.
+	// LimitsLinkWrites caps the writes to a link at 64 KiB per event loop cycle, so excess
+	// pub/sub messages wait (clusterWriteHandler).
 	LimitsLinkWrites bool
 
-	// AcceptsPerCycle is the number of client connections that one event loop cycle accepts (MAX_ACCEPTS_PER_CALL;
-	// max-new-connections-per-cycle since 7.4).
+	// AcceptsPerCycle is the maximum number of client connections accepted per event loop
+	// cycle (MAX_ACCEPTS_PER_CALL, or max-new-connections-per-cycle since 7.4).
 	AcceptsPerCycle int
 
 	// Gossip sections (clusterSendPing, clusterProcessGossipSection).
 
-	// ThreeGossipEntries: a section has three entries, whatever the size of the cluster. Else max(3, N/10).
+	// ThreeGossipEntries limits a gossip section to three entries. Otherwise it has up to
+	// max(3, N/10) entries in a cluster of N nodes.
 	ThreeGossipEntries bool
-	// PFAILBias: the first third of the draws takes only nodes flagged PFAIL or FAIL.
+	// PFAILBias makes the first third of the random draws accept only nodes flagged PFAIL or
+	// FAIL.
 	PFAILBias bool
-	// AllPFAILInPings: each section has all nodes flagged PFAIL.
+	// AllPFAILInPings includes all PFAIL nodes in every gossip section.
 	AllPFAILInPings bool
-	// SkipsReceiver: a section has no entry about its receiver, and a node ignores entries about itself.
+	// SkipsReceiver omits the recipient from a gossip section.
 	SkipsReceiver bool
-	// PongTimesFromGossip: a node takes over newer pong times from gossip.
+	// PongTimesFromGossip lets a node adopt newer pong times from gossip entries.
 	PongTimesFromGossip bool
-	// PongTimesOfHealthyOnly: it does so only for nodes that it has not flagged PFAIL or FAIL.
+	// PongTimesOfHealthyOnly ignores gossiped pong times for nodes that are locally flagged
+	// PFAIL or FAIL.
 	PongTimesOfHealthyOnly bool
-	// GossipAddsNodes: gossip adds unknown nodes. Else the node must meet them first.
+	// GossipAddsNodes adds unknown nodes directly from gossip entries instead of starting a
+	// handshake with them.
 	GossipAddsNodes bool
-	// ForgetSpreads: pings contain the nodes of CLUSTER FORGET (clusterMsgPingExtForgottenNode).
+	// ForgetSpreads propagates CLUSTER FORGET to other nodes in heartbeats
+	// (clusterMsgPingExtForgottenNode).
 	ForgetSpreads bool
-	// ExtensionBytes is the size of the extensions at the end of each ping and pong, such as the shard id.
+	// ExtensionBytes is the total size of the extensions, such as the shard ID, appended to
+	// every heartbeat.
 	ExtensionBytes int
-	// LightPublish: PUBLISH travels with a header of 16 bytes.
+	// LightPublish sends pub/sub messages with a 16-byte header instead of the full one.
 	LightPublish bool
 
-	// Failures (markNodeAsFailingIfNeeded).
+	// Failure detection (markNodeAsFailingIfNeeded).
 
-	// ReplicasBroadcastFAIL: a replica that counts a majority of failure reports broadcasts FAIL too.
+	// ReplicasBroadcastFAIL lets replicas, not just primaries, broadcast FAIL when they see a
+	// quorum of failure reports.
 	ReplicasBroadcastFAIL bool
-	// ReportsByVoters: only failure reports of primaries with slots count.
+	// ReportsByVoters counts failure reports only from primaries that own slots.
 	ReportsByVoters bool
-	// AnyNodeWithdrawsReport: any node can withdraw its failure report. Else only a primary can.
+	// AnyNodeWithdrawsReport lets a node withdraw its failure report even if it is no longer a
+	// voting primary.
 	AnyNodeWithdrawsReport bool
-	// NoReportsAfterFAIL: a node flagged FAIL gets no more failure reports.
+	// NoReportsAfterFAIL stops recording failure reports about a node once it is flagged FAIL.
 	NoReportsAfterFAIL bool
-	// ReportsBySecond: the age of a failure report counts from the next whole second.
+	// ReportsBySecond rounds the time of a failure report up to the end of the current second.
 	ReportsBySecond bool
-	// OnlyPrimaryFlagsFAILWithPFAIL: if one primary has all slots, it can flag FAIL when it flags PFAIL. Else a node
-	// waits for gossip.
+	// OnlyPrimaryFlagsFAILWithPFAIL lets the sole voting primary of a cluster escalate PFAIL
+	// to FAIL immediately, without waiting for gossip.
 	OnlyPrimaryFlagsFAILWithPFAIL bool
-	// PrimariesFlagFAILWithPFAIL: each primary with slots can flag FAIL when it flags PFAIL.
+	// PrimariesFlagFAILWithPFAIL makes every voting primary check for a FAIL quorum as soon as
+	// it flags a node PFAIL.
 	PrimariesFlagFAILWithPFAIL bool
 
 	// Elections (clusterHandleSlaveFailover, clusterSendFailoverAuthIfNeeded).
 
-	// DelayFixed is the fixed delay of an election. The random delay is up to as much, and each rank adds
-	// twice as much.
+	// DelayFixed is the fixed part of the election delay. The random part is up to the same
+	// amount, and each step in rank adds twice that amount.
 	DelayFixed time.Duration
-	// DelayByTimeout: the fixed delay is at most a thirtieth of the node timeout, and replicas without data
-	// wait 500 ms more.
+	// DelayByTimeout caps the fixed delay at 1/30 of the node timeout and adds 500 ms for
+	// replicas without data.
 	DelayByTimeout bool
-	// TiesByID: of two replicas with equal offsets, the one with the smaller id has the better rank.
+	// TiesByID ranks replicas with equal offsets by node ID, smallest first.
 	TiesByID bool
-	// RankBothWays: a better rank shortens the delay. Else only a worse rank changes it.
+	// RankBothWays shortens a scheduled election delay when the replica's rank improves.
+	// Otherwise the delay can only grow.
 	RankBothWays bool
-	// ShardRank: shards that fail together hold their elections one after another
+	// ShardRank staggers the elections of shards whose primaries fail together
 	// (clusterGetFailedPrimaryRank).
 	ShardRank bool
-	// NeedsSlots: a primary without slots is not replaced.
+	// NeedsSlots prevents the failover of a primary that owns no slots.
 	NeedsSlots bool
-	// ElectsAtOnce: a replica schedules its election in the cycle that flags its primary FAIL. Else at the
-	// next tick.
+	// ElectsAtOnce schedules the election in the same cycle that flags the primary FAIL,
+	// instead of on the next tick.
 	ElectsAtOnce bool
-	// BestReplicaWithoutDelay: the replica with the largest offset starts without delay if all other replicas have
-	// flagged the primary FAIL: their packets have told it their offsets.
+	// BestReplicaWithoutDelay lets the best-ranked replica skip the election delay once all
+	// its siblings have flagged the primary FAIL, because by then it knows their final
+	// offsets.
 	BestReplicaWithoutDelay bool
-	// NewPrimaryResetsElection: a replica that follows a new primary may start another election at once.
+	// NewPrimaryResetsElection clears a replica's election retry timer when it switches to a
+	// new primary.
 	NewPrimaryResetsElection bool
-	// ConfigEpochResetsElection: so may a replica that sees a configEpoch as large as that of its election, and one
-	// that has won.
+	// ConfigEpochResetsElection clears the election retry timer when the replica wins, or when
+	// it sees a configEpoch at least as high as its election's epoch.
 	ConfigEpochResetsElection bool
-	// OneVotePerShard: a primary votes once for each shard within twice the node timeout.
+	// OneVotePerShard limits a primary to one vote per failed primary within twice the node
+	// timeout.
 	OneVotePerShard bool
-	// RefusedVoteSendsUpdate: a replica that asks for a vote with stale slots gets an UPDATE.
+	// RefusedVoteSendsUpdate sends an UPDATE to a replica whose vote request claims stale
+	// slots.
 	RefusedVoteSendsUpdate bool
-	// Nacks: a refused vote is answered, and a replica that cannot win any more schedules another election.
+	// Nacks makes primaries reply when they refuse a vote, so that a replica that can no
+	// longer win schedules a new election right away.
 	Nacks bool
 
 	// Slots and roles (clusterProcessPacket, clusterUpdateSlotsConfigWith).
 
-	// EpochOfPrimaries: only a primary's packets update its configEpoch.
+	// EpochOfPrimaries updates the sender's configEpoch only if the packet comes from a
+	// primary.
 	EpochOfPrimaries bool
-	// ClaimsOfPrimaries: only a primary's packets update slots.
+	// ClaimsOfPrimaries ignores the slot claims in packets from replicas.
 	ClaimsOfPrimaries bool
-	// Unclaimed: any node can claim a slot that its owner does not claim any more (owner_not_claiming_slot).
+	// Unclaimed lets any primary take a slot that its owner no longer claims, regardless of
+	// epochs (owner_not_claiming_slot).
 	Unclaimed bool
-	// SlotsFollowRole: a primary that becomes a replica in its shard keeps its slots until the new primary
-	// claims them. Else they have no owner meanwhile.
+	// SlotsFollowRole keeps a primary's slots assigned when it becomes a replica in the same
+	// shard. Otherwise they are unassigned until the new primary claims them.
 	SlotsFollowRole bool
-	// NewPrimaryGetsSlots: the new primary gets these slots at once.
+	// NewPrimaryGetsSlots transfers a demoted primary's slots to its successor immediately. It
+	// applies only with SlotsFollowRole.
 	NewPrimaryGetsSlots bool
-	// IgnoresStalePrimary: a packet is ignored if its configEpoch is smaller than that of the primary that it names.
+	// IgnoresStalePrimary ignores a packet announcing a demotion if its configEpoch is lower
+	// than that of the new primary it names.
 	IgnoresStalePrimary bool
-	// FollowsWithinShard: if replicas may not migrate, a node follows the new owner of its slots only within its
-	// shard.
+	// FollowsWithinShard selects Valkey's rules for a node whose shard loses its last slot:
+	// with replica migration disabled, it follows the new owner only within the same shard.
 	FollowsWithinShard bool
-	// NoSubReplicas: a replica of a replica follows the primary of that one, when slots change their owner.
+	// NoSubReplicas repoints a sub-replica to its primary's primary when slot ownership is
+	// updated.
 	NoSubReplicas bool
-	// NoSubReplicasByRole: it does so when a role changes, too.
+	// NoSubReplicasByRole repoints a sub-replica to its primary's primary when a node's role
+	// changes.
 	NoSubReplicasByRole bool
-	// ImportProtected: a slot that is being imported keeps its owner.
+	// ImportProtected prevents gossip from changing the owner of a slot that this node is
+	// importing.
 	ImportProtected bool
-	// UpdatesStateFirst: clusterBeforeSleep updates the state of the cluster before elections. Else after them.
+	// UpdatesStateFirst makes clusterBeforeSleep update the cluster state before handling
+	// elections instead of after.
 	UpdatesStateFirst bool
-	// LateBroadcast: a promoted replica broadcasts its PONG after it has saved nodes.conf, at the end of the
-	// cycle.
+	// LateBroadcast defers the PONG that announces a role change to the end of the cycle,
+	// after nodes.conf has been saved.
 	LateBroadcast bool
 
-	// I/O threads: none (until 5), threads that share the work of each event loop cycle
-	// (6 and 7), or threads with connections of their own (IOThreadsOwnConnections).
+	// I/O threads. Redis 5 and earlier have none. In Redis 6 and 7 they share the work of each
+	// event loop cycle, and in later versions each has its own connections.
 
-	// IOThreads: there may be I/O threads.
+	// IOThreads is true if the version supports I/O threads.
 	IOThreads bool
-	// IOThreadsOwnConnections: each I/O thread has connections of its own, and prefetches keys before commands run.
+	// IOThreadsOwnConnections assigns each connection to an I/O thread, and prefetches keys
+	// before commands run.
 	IOThreadsOwnConnections bool
 
-	// Replies about the cluster (clusterReplyMultiBulkSlots, clusterGenNodesDescription).
+	// Topology commands (clusterReplyMultiBulkSlots, clusterGenNodesDescription).
 
-	// SlotsInOnePass: CLUSTER SLOTS looks at each slot once. Else once for each primary.
+	// SlotsInOnePass makes CLUSTER SLOTS scan the slot table once instead of once per primary.
 	SlotsInOnePass bool
-	// NodesInOnePass: CLUSTER NODES looks at each slot once. Else once for each primary.
+	// NodesInOnePass makes CLUSTER NODES scan the slot table once instead of once per primary.
 	NodesInOnePass bool
-	// NodesTakeLong: CLUSTER NODES takes four times as long as its passes over the slots explain.
+	// NodesTakeLong makes CLUSTER NODES cost four times as much as its slot table scans alone
+	// would.
 	NodesTakeLong bool
-	// ClusterSlotsOmitsEmpty: CLUSTER SLOTS omits replicas without data.
+	// ClusterSlotsOmitsEmpty omits replicas without data from CLUSTER SLOTS.
 	ClusterSlotsOmitsEmpty bool
-	// CachesClusterSlots: the reply to CLUSTER SLOTS is cached until the topology changes.
+	// CachesClusterSlots caches the CLUSTER SLOTS reply until the topology changes.
 	CachesClusterSlots bool
 
 	// Slot migration (clusterCommand, getNodeByQuery).
 
-	// BroadcastsAfterImport: the target of a migration broadcasts a PONG when it owns the slot. Else its next pings
-	// tell.
+	// BroadcastsAfterImport makes the target of a migration broadcast a PONG as soon as it
+	// owns the slot. Otherwise the news spreads with its regular heartbeats.
 	BroadcastsAfterImport bool
-	// SetSlotRefusesReplicas: SETSLOT refuses a replica as source or target.
+	// SetSlotRefusesReplicas makes CLUSTER SETSLOT reject a replica as the source or target.
 	SetSlotRefusesReplicas bool
-	// DemotesWhenEmpty: a primary that gives away its last slot by SETSLOT NODE becomes a replica of the new
-	// owner.
+	// DemotesWhenEmpty turns a primary that gives away its last slot with SETSLOT NODE into a
+	// replica of the new owner.
 	DemotesWhenEmpty bool
-	// PartialKeysTryAgain: if only some keys of a command have moved, the source replies TRYAGAIN. Else ASK,
-	// and the target replies TRYAGAIN.
+	// PartialKeysTryAgain makes the source reply TRYAGAIN if only some of a command's keys
+	// have moved. Otherwise the source replies ASK and the target replies TRYAGAIN.
 	PartialKeysTryAgain bool
-	// OpenSlotsReplicate: SETSLOT is replicated before it runs, so that a promoted replica continues the
-	// migration.
+	// OpenSlotsReplicate replicates CLUSTER SETSLOT before executing it, so that a migration
+	// survives a failover.
 	OpenSlotsReplicate bool
 
-	// KeysScattered: each slot has a hash table, so its keys have no order. Else they are in the order of
-	// insertion.
+	// KeysScattered is true if each slot has its own hash table, so that its keys are listed
+	// in hash order instead of insertion order.
 	KeysScattered bool
-	// Atomic is which node runs atomic slot migrations, if any.
+	// Atomic says whether the version supports atomic slot migration, and which side drives
+	// it.
 	Atomic Atomic
 
 	// Replica migration (clusterHandleSlaveMigration).
 
-	// PromotedIsTarget: replicas may migrate to a promoted replica.
+	// PromotedIsTarget makes a newly promoted replica a valid target for replica migration.
 	PromotedIsTarget bool
-	// FirstSlotIsTarget: replicas may migrate to a primary that gets its first slot, if others have replicas.
+	// FirstSlotIsTarget makes a primary a valid target for replica migration when it gets its
+	// first slot, provided that some primary has replicas.
 	FirstSlotIsTarget bool
-	// MigrationDelay is how long a primary must be without replicas before one migrates to it.
+	// MigrationDelay is how long a primary must be orphaned before a replica migrates to it.
 	MigrationDelay time.Duration
-	// MigrationOption: cluster-allow-replica-migration exists.
+	// MigrationOption is true if the cluster-allow-replica-migration setting exists.
 	MigrationOption bool
 
 	// Manual failover.
 
-	// ManualFailoverByCron: each step of a manual failover waits for the next tick.
+	// ManualFailoverByCron makes each step of a manual failover wait for the next tick.
 	ManualFailoverByCron bool
-	// ManualFailoverAtOnce: votes are asked for as soon as the manual failover can start, even after a failed
-	// election.
+	// ManualFailoverAtOnce requests votes as soon as a manual failover can start, even right
+	// after a failed election.
 	ManualFailoverAtOnce bool
-	// PausesReads: the primary pauses reads too (clientsArePaused, until 6.0). Else only writes.
+	// PausesReads makes the primary pause reads as well as writes (clientsArePaused, Redis 6.0
+	// and earlier).
 	PausesReads bool
-	// PauseOutlivesFailover: the pause continues after the failover until its own timeout.
+	// PauseOutlivesFailover leaves clients paused after the failover ends, until the pause
+	// expires.
 	PauseOutlivesFailover bool
 
-	// For others: memory, and scripts.
+	// Eviction and scripts. These rules are used by other packages.
 
-	// EvictsWithoutTimeLimit: a command waits until enough keys are evicted, however long it takes (freeMemoryIfNeeded,
-	// until 6.0). Else maxmemory-eviction-tenacity limits the time.
+	// EvictsWithoutTimeLimit blocks a command until enough keys have been evicted
+	// (freeMemoryIfNeeded, Redis 6.0 and earlier). Otherwise maxmemory-eviction-tenacity
+	// limits the time spent.
 	EvictsWithoutTimeLimit bool
-	// ScriptsIgnoreMinReplicas: min-replicas-to-write does not apply to scripts (luaRedisGenericCommand, until 5.0;
-	// fixed in 6.0.17 and 6.2.7).
+	// ScriptsIgnoreMinReplicas exempts scripts from min-replicas-to-write
+	// (luaRedisGenericCommand; fixed in 6.0.17 and 6.2.7).
 	ScriptsIgnoreMinReplicas bool
 
-	// For others: replication.
+	// Replication and storage. These rules are used by other packages.
 
-	// GetAckBeforeUnblocking: beforeSleep asks replicas for acknowledgements before it unblocks clients (until 5.0).
-	// So a WAIT that such a client sends next waits until something else wakes the thread.
+	// GetAckBeforeUnblocking makes beforeSleep request replica acknowledgments before it
+	// unblocks clients (Redis 5.0 and earlier). If an unblocked client's next command is WAIT,
+	// it then stalls until something else wakes the event loop.
 	GetAckBeforeUnblocking bool
 
-	// LimitsReplicaWrites: a cycle writes 64 KiB to a replica (writeToClient, until 3.2). Else all that its socket
-	// takes.
+	// LimitsReplicaWrites caps the writes to a replica at 64 KiB per cycle (writeToClient,
+	// Redis 3.2 and earlier). Otherwise the primary writes as much as the socket accepts.
 	LimitsReplicaWrites bool
-	// ForgetsReplDownSince: a replica that is told to follow another primary forgets since when it has had no
-	// connection. That counts as too long for an election until it is in sync (replicationSetMaster, until 4.0.10).
+	// ForgetsReplDownSince resets repl_down_since when a replica switches primaries, which
+	// makes it ineligible for election until it has synced (replicationSetMaster, Redis 4.0.10
+	// and earlier).
 	ForgetsReplDownSince bool
-	// ConnectsInReplicationCron: a replica connects to its primary in replicationCron, once a second (until 6.0).
-	// Else as soon as it is told to, or has lost the connection.
+	// ConnectsInReplicationCron makes a replica connect to its primary only from
+	// replicationCron, once per second (Redis 6.0 and earlier). Otherwise it connects as soon
+	// as it is reconfigured or disconnected.
 	ConnectsInReplicationCron bool
 
-	// ChildFreesMemory: a child that writes a snapshot gives back the pages of what it has written (since 7.0).
+	// ChildFreesMemory makes a snapshot child process release pages once it has written their
+	// contents (since Redis 7.0).
 	ChildFreesMemory bool
-	// ReplicatesRelativeTTL: replicas are told how long a key lives, not until when (until 6.2). So it lives longer
-	// there by what they are behind.
+	// ReplicatesRelativeTTL propagates TTLs as durations instead of absolute times (Redis 6.2
+	// and earlier), so a key outlives its TTL on a replica by the replication lag.
 	ReplicatesRelativeTTL bool
 
-	ForgetsHistory    bool  // after a change of primary, replicas need a full sync (PSYNC before 4.0)
-	LoadsHistory      bool  // a restarted primary knows its replication history; else its replicas need a full sync
-	ReplicatesScripts bool  // replicas run scripts themselves; else they get the writes of a script (since 5.0)
-	Disk              bool  // a full sync goes through a file, without delay; else diskless
-	Backlog           int64 // default of repl-backlog-size, in bytes
+	ForgetsHistory    bool  // replicas need a full resync after a failover (PSYNC before 4.0)
+	LoadsHistory      bool  // a restarted primary restores its replication ID, allowing partial resync
+	ReplicatesScripts bool  // replicas run whole scripts instead of receiving their writes (before 5.0)
+	Disk              bool  // full resync uses an RDB file and starts immediately, rather than diskless
+	Backlog           int64 // default repl-backlog-size, in bytes
 	ExpiresPaused     bool  // keys expire while clients are paused, which can break a manual failover
-	CompactTables     bool  // hashes, sets and sorted sets are in hashtable.c, not in dict.c
-	StreamRead        int64 // bytes of the replication stream that a replica reads in one cycle at most
+	CompactTables     bool  // hashes, sets and sorted sets use hashtable.c instead of dict.c
+	StreamRead        int64 // maximum bytes of replication stream that a replica reads per cycle
 	Memory            Bytes
-	SlotStats         bool // CLUSTER SLOT-STATS exists
-	LazyFlush         bool // a background thread frees values by default (lazyfree-lazy-*)
+	SlotStats         bool // CLUSTER SLOT-STATS is available
+	LazyFlush         bool // values are freed in a background thread by default (lazyfree-lazy-*)
 }
 
-// Bytes is what a version's data take in memory, beside the text of values and elements.
+// Bytes holds a version's memory overheads in bytes, excluding the contents of values and
+// elements.
 type Bytes struct {
-	Key             int64 // a key of 16 bytes with its bucket, beside its value
-	TTL             int64 // when a key expires
-	InCluster       int64 // more of it where the node is in a cluster
-	Slot            int64 // a slot that has keys, in a cluster
-	Hash, Set, ZSet int64 // an element of a collection that is not packed
+	Key             int64 // per key, for a 16-byte name and its hash table bucket
+	TTL             int64 // extra per key with a TTL
+	InCluster       int64 // extra per key in cluster mode
+	Slot            int64 // per non-empty slot in cluster mode
+	Hash, Set, ZSet int64 // per element of a collection that is not compactly encoded
 }
 
-// Atomic is the node that runs an atomic slot migration.
+// Atomic identifies the side that drives an atomic slot migration.
 type Atomic uint8
 
-// The values of Atomic.
+// Kinds of atomic slot migration.
 const (
-	NotAtomic  Atomic = iota // slots migrate key by key only
-	AtomicPush               // the source (cluster_migrateslots.c of Valkey 9)
-	AtomicPull               // the target (cluster_asm.c of Redis 8.4)
+	NotAtomic  Atomic = iota // unsupported; slots migrate key by key
+	AtomicPush               // driven by the source (cluster_migrateslots.c in Valkey 9)
+	AtomicPull               // driven by the target (cluster_asm.c in Redis 8.4)
 )

@@ -6,20 +6,20 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A SetSlot is a CLUSTER SETSLOT command.
+// A SetSlot holds the arguments of a CLUSTER SETSLOT command.
 type SetSlot struct {
 	Slot   slots.Slot
 	Action wire.SlotAction
-	Node   slots.Owner // the peer, or the owner; nothing for Stable
-	// HasKeys says that the node that executes it holds keys of the slot.
+	Node   slots.Owner // the source, target or new owner; unused for Stable
+	// HasKeys is true if the executing node holds keys in the slot.
 	HasKeys bool
-	// Replicated says that the command has come on the replication stream, on which
-	// replicas take it.
+	// Replicated is true if the command arrived in the replication stream, in which case a
+	// replica accepts it.
 	Replicated bool
 }
 
-// SetSlot executes CLUSTER SETSLOT on this node (clusterCommand). It returns why the command is refused, or
-// wire.Accepted.
+// SetSlot executes CLUSTER SETSLOT (clusterCommand). It returns wire.Accepted or the reason
+// the command was refused.
 func (s *State) SetSlot(now sim.Time, c SetSlot, f *Facts, out *Out) wire.Refusal {
 	s.enter(now, f, out)
 	if r := s.Refuses(c); r != wire.Accepted {
@@ -44,7 +44,8 @@ func (s *State) SetSlot(now sim.Time, c SetSlot, f *Facts, out *Out) wire.Refusa
 	return wire.Accepted
 }
 
-// Refuses checks a CLUSTER SETSLOT in Redis's order. It returns why the command is refused, or wire.Accepted.
+// Refuses validates c without executing it, checking in the same order as Redis. It returns
+// wire.Accepted or the reason the command would be refused.
 func (s *State) Refuses(c SetSlot) wire.Refusal {
 	known := c.Action == wire.Stable || c.Node != slots.None && s.isNamed(c.Node)
 	switch mine := s.table[c.Slot] == s.self; {
@@ -70,8 +71,9 @@ func (s *State) Refuses(c SetSlot) wire.Refusal {
 	return wire.Accepted
 }
 
-// assign executes SETSLOT NODE. The target of a migration takes a new configEpoch without a vote. A primary
-// that gives away its last slot becomes a replica of the new owner.
+// assign executes SETSLOT NODE. The target of a migration bumps its configEpoch without a
+// vote. In versions with DemotesWhenEmpty, a primary that gives away its last slot becomes a
+// replica of the new owner.
 func (s *State) assign(c SetSlot) {
 	if !c.HasKeys {
 		s.openSlots.close(c.Slot, false)

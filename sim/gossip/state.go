@@ -2,49 +2,50 @@ package gossip
 
 import "hotslot/sim"
 
-// A Name is a node's id, which decides ties, and its address.
+// A Name holds a node's ID and address. The ID breaks ties between nodes.
 type Name struct {
-	ID   [20]byte // 40 hexadecimal digits
+	ID   [20]byte // printed as 40 hexadecimal digits
 	Host string
 	Port int
 }
 
-// An Env is what all States of a run share.
+// An Env holds the settings and resources shared by all States in a run.
 type Env struct {
 	Config
 	Rules
 	Seed  uint64
-	Names []Name // by node
+	Names []Name // indexed by node
 	Packets
-	Out    Out               // scratch for the State that is called
-	steady *steadyState      // nil until it is asked for
-	quiet  sim.Time          // until when heartbeats are only counted
-	pages  []*page           // free ones
-	tables map[int][][]chain // by number of nodes
+	Out    Out               // scratch buffer that callers can pass to any State
+	steady *steadyState      // computed on first use
+	quiet  sim.Time          // end of the quiet period, in which heartbeats are only counted
+	pages  []*page           // free list for failure reports
+	tables map[int][][]chain // bucket tables, keyed by number of nodes
 }
 
-// Epoch is the Unix time, in milliseconds, at which runs begin. It is a whole second.
+// Epoch is the Unix time, in milliseconds, at which every run starts. It is a whole number of
+// seconds.
 const Epoch = 1_700_000_000_000
 
-// A State is what one node believes of the cluster (clusterState in cluster.h). It consists of layers. Each embeds the
-// one above it in this list, and knows nothing of those below:
+// A State is one node's view of the cluster (clusterState in cluster.h). It is built from
+// layers. Each layer embeds the one before it in this list and is unaware of the later ones:
 //
-//	process   settings, time, and the current call
-//	nodes     the other nodes, their roles and failure reports
-//	cluster   slots, owners, epochs, and whether the cluster is up
+//	process   settings and the arguments of the current call
+//	nodes     known nodes, their roles, and failure reports
+//	cluster   slot ownership, epochs, and whether the cluster is up
 //	bus       links and packets
 //	detector  pings, PFAIL and FAIL
-//	failover  elections, votes, manual failover, replica migration
-//	State     clusterCron, clusterBeforeSleep, clusterProcessPacket, commands and their replies
+//	failover  elections, votes, manual failover and replica migration
+//	State     clusterCron, clusterBeforeSleep, clusterProcessPacket and CLUSTER commands
 type State struct {
 	failover
-	iteration int // of clusterCron; its phase is the node's own
-	quiet     int // ticks while the cluster was quiet
-	saves     int // of nodes.conf
+	iteration int // clusterCron counter, starting at a random phase
+	quiet     int // number of ticks spent in the quiet period
+	saves     int // number of times nodes.conf was written
 	disk      disk
 }
 
-// Tick runs clusterCron, every 100 ms.
+// Tick runs clusterCron. It must be called every 100 ms.
 func (s *State) Tick(now sim.Time, f *Facts, out *Out) {
 	s.enter(now, f, out)
 	if now < s.env.quiet {
@@ -79,11 +80,11 @@ func (s *State) Tick(now sim.Time, f *Facts, out *Out) {
 	}
 }
 
-// Pending reports whether BeforeSleep has anything to do.
+// Pending reports whether there is deferred work for BeforeSleep.
 func (s *State) Pending() bool { return s.todo != 0 }
 
-// BeforeSleep does what was put off until the end of the event loop cycle (clusterBeforeSleep). What it puts
-// off itself waits for the next cycle.
+// BeforeSleep runs the work deferred to the end of the event loop cycle (clusterBeforeSleep).
+// Election steps and state updates that it defers in turn wait for the next cycle.
 func (s *State) BeforeSleep(now sim.Time, f *Facts, out *Out) {
 	s.enter(now, f, out)
 	do := s.todo
@@ -102,8 +103,8 @@ func (s *State) BeforeSleep(now sim.Time, f *Facts, out *Out) {
 	if do&todoUpdateState != 0 && !s.env.UpdatesStateFirst {
 		s.updateClusterState()
 	}
-	// Redis saves in the next cycle what was put off just now. Packets that were sent
-	// just now leave after that save, so it can as well be done here.
+	// Redis would perform a save requested just now in the next cycle. The packets queued just
+	// now would not leave until after that save, so saving here is equivalent.
 	do |= s.todo & todoSaveSync
 	s.todo &^= todoSaveSync
 	if do&todoSave != 0 {

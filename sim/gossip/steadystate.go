@@ -2,26 +2,29 @@ package gossip
 
 import "hotslot/sim"
 
-// A steadyState describes the heartbeats of a large cluster to which nothing has happened for long. Gossip spreads a
-// pong like an epidemic, and a node pings another only if it has not heard of a newer one. So few nodes ping each, and
-// the others learn of it together. The pongs of some nodes are simulated at all that know them; the others are like
-// these.
+// A steadyState summarizes the heartbeat traffic of a large cluster that has been idle for a
+// long time.
+//
+// In such a cluster, pong times spread by gossip like an epidemic, and a node pings a peer
+// only if it has not heard of a recent pong. Each node is therefore pinged by only a few
+// others. The model simulates how the pong times of a sample of nodes spread, and assumes that
+// the other nodes behave alike.
 type steadyState struct {
-	ages  [][]millis // by node, as far as they go: how old its pong is at each of the others
-	pings int        // that a node sends in steadyUnit ticks
+	ages  [][]millis // samples of one node's pong age as seen by every node
+	pings int        // pings sent per node in steadyUnit ticks
 }
 
 const (
 	steadyNodes   = 32
-	steadySeconds = 64 // after which the beginning does not matter
-	steadyWaves   = 8  // of them, the last ones, are examples: pings come in waves
-	steadyMean    = 13 // seconds, over which the packets are averaged that bring gossip
+	steadySeconds = 64 // simulated time, long enough to forget the initial state
+	steadyWaves   = 8  // number of final seconds sampled, since pings come in waves
+	steadyMean    = 13 // window of the moving average of the ping rate, in seconds
 	steadyUnit    = 1 << 16
 	ticksASecond  = 1000 / tickMillis
 )
 
-// steadyState returns the steady state of a cluster of so many nodes; nil if it is small enough for each gossip section
-// to matter.
+// steadyState returns the steady state for a cluster of the given size. It returns nil if the
+// cluster is too small for a statistical model or the version ignores gossiped pong times.
 func (e *Env) steadyState(nodes int) *steadyState {
 	entries := e.gossipEntries(nodes)
 	if entries == fewEntries || !e.PongTimesFromGossip {
@@ -33,10 +36,11 @@ func (e *Env) steadyState(nodes int) *steadyState {
 	return e.steady
 }
 
-// newSteadyState simulates the pongs of some nodes, tick by tick.
+// newSteadyState computes a steadyState by simulating the pong times of steadyNodes nodes,
+// tick by tick.
 func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *steadyState {
 	h, sent := new(steadyState), 0
-	means := [ticksASecond]int{} // pings of a node, by tick: gossip has whole seconds, so pings come in step with them
+	means := [ticksASecond]int{} // ping rate for each tick of a second; gossip's whole seconds make it periodic
 	pongs := make([]pongsOfOne, steadyNodes)
 	for i := range pongs {
 		for j := range uint64(nodes) {
@@ -48,9 +52,9 @@ func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *stea
 		for i, pong := range pongs {
 			draws := draws.Sub(i).Sub(tick)
 			heard := (entries**mean + int(draws.At(0)%steadyUnit)) / steadyUnit
-			pong.spread(heard, now, now-interval, draws.Sub(0)) // by PINGs, which leave before answers come
+			pong.spread(heard, now, now-interval, draws.Sub(0)) // gossip in PINGs, sent before any replies arrive
 			pings += pong.ping(now, now-interval, draws)
-			pong.spread(heard, now, now-interval, draws.Sub(1)) // by PONGs
+			pong.spread(heard, now, now-interval, draws.Sub(1)) // gossip in PONGs
 		}
 		*mean += (pings*steadyUnit/steadyNodes - *mean) / steadyMean
 		if tick > steadySeconds/2*ticksASecond {
@@ -66,11 +70,12 @@ func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *stea
 	return h
 }
 
-// pongsOfOne is when each node had the last pong of one of them.
+// pongTimes holds one node's last pong time as seen by every node.
 type pongsOfOne []millis
 
-// ping pings the node from all whose pong is too old, and from one that has drawn it (pingDue, pingOldest). It returns
-// how many these are.
+// ping simulates one tick's pings to the node and returns their number. They come from every
+// node whose pong time is before oldest (pingOverdue), and occasionally from one that picks it
+// at random (pingOldest).
 func (pong pongsOfOne) ping(now, oldest millis, draws sim.Stream) (pings int) {
 	if draws.At(1)%ticksASecond == 0 {
 		first := 0
@@ -90,7 +95,8 @@ func (pong pongsOfOne) ping(now, oldest millis, draws sim.Stream) (pings int) {
 	return pings
 }
 
-// spread lets as many nodes read when another had its pong. Those that are pinging ignore it.
+// spread simulates heard gossip entries about the node, each between a random pair of nodes. A
+// recipient that is about to ping the node ignores the entry.
 func (pong pongsOfOne) spread(heard int, now, oldest millis, draws sim.Stream) {
 	for i := range uint64(heard) {
 		draw := draws.At(i)
@@ -101,7 +107,7 @@ func (pong pongsOfOne) spread(heard int, now, oldest millis, draws sim.Stream) {
 	}
 }
 
-// ages returns how old the pongs are.
+// ages returns the age of each pong time at now.
 func (pong pongsOfOne) ages(now millis) []millis {
 	ages := make([]millis, len(pong))
 	for i := range ages {
@@ -110,22 +116,25 @@ func (pong pongsOfOne) ages(now millis) []millis {
 	return ages
 }
 
-// Rest tells, when a run begins, until when nothing happens to the cluster and nobody can tell one heartbeat from
-// another. Nodes of a large cluster only count them. They exchange packets again one node timeout before.
+// Rest declares, at the start of a run, that nothing will disturb the cluster or depend on
+// individual heartbeats before until. In a large cluster this starts a quiet period, during
+// which nodes count heartbeats instead of sending them. The quiet period ends one node timeout
+// before until.
 func (e *Env) Rest(until sim.Time) {
 	if e.steady != nil {
 		e.quiet = max(0, until.Add(-e.NodeTimeout))
 	}
 }
 
-// countHeartbeats counts the packets that a node sends and receives in a tick while the cluster is quiet.
+// countHeartbeats accounts for the packets that this node would send and receive in one tick
+// of the quiet period.
 func (s *State) countHeartbeats() {
 	nodes := len(s.roster)
 	h := s.env.steadyState(nodes)
 	sent := func(ticks int) int { return (ticks*h.pings + int(s.self)*steadyUnit/nodes) / steadyUnit }
 	pings := sent(s.quiet+1) - sent(s.quiet)
 	s.quiet++
-	for _, t := range []Type{Ping, Pong} { // as many come as go
+	for _, t := range []Type{Ping, Pong} { // on average, a node receives as many as it sends
 		s.Sent[t] += uint64(pings)
 		s.Taken[t] += uint64(pings)
 	}
@@ -135,7 +144,8 @@ func (s *State) countHeartbeats() {
 	s.out.UneventfulBytes = int64(packets) * s.env.heartbeatBytes(entries, 0)
 }
 
-// endQuiet brings up to date what packets say of streams, which have grown alike at all nodes.
+// endQuiet catches up on the replication offsets that heartbeats would have carried during the
+// quiet period. It assumes that all offsets have grown at the same rate as this node's.
 func (s *State) endQuiet() {
 	s.quiet = 0
 	for _, node := range s.roster {

@@ -15,24 +15,30 @@ import (
 	"hotslot/sim/wire"
 )
 
-// TestStories runs the stories of the control plane. Their commands:
+// TestScripts runs the data-driven scripts in testdata. The commands are:
 //
-//	cluster primaries=3 replicas=1  a cluster that is whole, at 10 s; spare nodes know nobody;
-//	                                version, timeout, seed, coverage=no, barrier, migration=no,
-//	                                no_failover=yes, validity; delay of the bus, 100 µs unless
-//	                                given; age, 10 s unless given
-//	run for=D hide=KIND,…           goes on, and shows what happens: when first and last, what,
-//	                                and at which nodes
-//	kill, lose, restart, freeze, thaw node=I,…
-//	                                the process or the host is gone, begins anew, is paused
-//	cut nodes=I,…                   keeps nodes from all others, until heal
-//	offset node=I is=N link=down    what the node says of its replication
-//	failover node=I mode=M          CLUSTER FAILOVER; M is FORCE or TAKEOVER
-//	meet, forget, replicate node=I other=J
+//	cluster [OPTION=VALUE ...]
+//		Create a healthy cluster and run it until age (default 10s). The other options are
+//		primaries, replicas, spare, version, timeout, seed, delay (default 100µs), barrier,
+//		validity, coverage=no, migration=no and no_failover=yes.
+//	run for=D hide=KIND,...
+//		Advance the time, and print each event with its time range and nodes.
+//	kill|lose|restart|freeze|thaw node=I,...
+//		Kill the process, crash the host, or restart, freeze or resume the process.
+//	cut nodes=I,...
+//		Partition the nodes from the rest until the next heal command.
+//	offset node=I is=N link=down
+//		Set the node's replication offset and link status.
+//	failover node=I mode=FORCE|TAKEOVER
+//	meet|forget|replicate node=I other=J
+//	setslot node=I slot=S action=A other=J
+//		Execute the CLUSTER subcommand.
 //	claim node=I first=S last=S epoch=E
+//		Force the node to claim a range of slots.
 //	ask from=I to=J epoch=E config=C force=yes
-//	                                a request for a vote, whatever it takes
-//	view node=I                     what a node believes
+//		Inject a vote request.
+//	view node=I
+//		Print the node's view of the cluster.
 func TestStories(t *testing.T) {
 	golden.Run(t, func(t *testing.T) func(*golden.Case) string {
 		teller := &teller{t: t}
@@ -101,7 +107,7 @@ func numbers(c *golden.Case, name string) (list []int) {
 	return list
 }
 
-// order gives a node an order, and tells what it says at once.
+// execCommand executes a command on a node and returns the events it logs immediately.
 func order(w *world, c *golden.Case) string {
 	node, other := slots.Owner(c.Int("node", 0)), slots.Owner(0)
 	if c.Cmd == "meet" || c.Cmd == "forget" || c.Cmd == "replicate" || c.Cmd == "setslot" {
@@ -135,7 +141,7 @@ func order(w *world, c *golden.Case) string {
 	return tell(w.events[from:], nil)
 }
 
-// ask has a node hear a request for a vote that another may never have made.
+// injectVoteRequest delivers a forged vote request to a node.
 func ask(w *world, c *golden.Case) {
 	from, to := slots.Owner(c.Int("from", 0)), slots.Owner(c.Int("to", 0))
 	s := w.nodes[from]
@@ -148,7 +154,7 @@ func ask(w *world, c *golden.Case) {
 	w.call(to, func(f *Facts, out *Out) { w.nodes[to].Receive(w.now, p, gen, false, f, out) })
 }
 
-// tell shows events: equal ones once, with the nodes that they happened to.
+// formatEvents prints one line per distinct event, listing the nodes that logged it.
 func tell(events []wire.Event, hidden []string) string {
 	type line struct {
 		first, last sim.Time
@@ -213,7 +219,7 @@ func describe(e wire.Event) string {
 	return what
 }
 
-// view shows what a node believes.
+// view formats a node's view of the cluster.
 func view(s *State) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "ok=%v size=%d epoch=%d\n", s.ok, s.size, s.currentEpoch)

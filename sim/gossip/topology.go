@@ -9,15 +9,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A TopologySize is the size of what a node tells clients of the cluster.
+// A TopologySize holds the counts that determine the size of a topology reply.
 type TopologySize struct {
-	Nodes     int // that are known
-	Primaries int // of them, those that own slots
-	Ranges    int // of consecutive slots with the same owner
-	Listed    int // nodes in CLUSTER SLOTS: for each range its owner, and the replicas that are listed
+	Nodes     int // known nodes
+	Primaries int // primaries that own slots
+	Ranges    int // ranges of consecutive slots with the same owner
+	Listed    int // node entries in CLUSTER SLOTS: each range's owner and listed replicas
 }
 
-// TopologySize counts what the replies to CLUSTER SLOTS, SHARDS and NODES contain.
+// TopologySize returns the counts for this node's replies to CLUSTER SLOTS, SHARDS and NODES.
 func (s *State) TopologySize(f *Facts) TopologySize {
 	if s.runs == nil {
 		s.runs = make([]int, s.count())
@@ -37,15 +37,16 @@ func (s *State) TopologySize(f *Facts) TopologySize {
 	return c
 }
 
-// Lists reports whether CLUSTER SLOTS, SHARDS or NODES shows a node as usable.
+// Lists reports whether the reply to c (CLUSTER SLOTS, SHARDS or NODES) shows node as usable.
 func (s *State) Lists(c wire.Command, node slots.Owner, f *Facts) bool {
 	hides := c == wire.ClusterShards || c == wire.ClusterSlots && s.env.ClusterSlotsOmitsEmpty
 	return !s.failed(node) && (s.isPrimary(node) || !hides || s.offsetOf(node, f) != 0)
 }
 
-// ClusterSlots returns the reply to CLUSTER SLOTS of Redis 7.0 as redis-cli writes it to a pipe: each value on a line,
-// an empty list as an empty line (clusterReplyMultiBulkSlots). Replicas without data, or that have failed, are not in
-// it.
+// ClusterSlots returns the reply to CLUSTER SLOTS in Redis 7.0 format
+// (clusterReplyMultiBulkSlots), as printed by redis-cli --raw: one value per line, with an
+// empty line for an empty array. It omits failed replicas and, depending on the version,
+// replicas without data.
 func (s *State) ClusterSlots(f *Facts) string {
 	var lines []string
 	for r, owner := range s.table.All {
@@ -62,8 +63,8 @@ func (s *State) ClusterSlots(f *Facts) string {
 	return join(lines)
 }
 
-// ClusterShards returns the reply to CLUSTER SHARDS of Redis 7.0 to a client of
-// RESP2, as redis-cli writes it to a pipe (clusterReplyShards).
+// ClusterShards returns the RESP2 reply to CLUSTER SHARDS in Redis 7.0 format
+// (clusterReplyShards), as printed by redis-cli --raw.
 func (s *State) ClusterShards(f *Facts) string {
 	var lines []string
 	for _, primary := range s.roster {
@@ -86,7 +87,7 @@ func (s *State) ClusterShards(f *Facts) string {
 	return join(lines)
 }
 
-// details returns a node as in CLUSTER SHARDS (addNodeDetailsToShardReply).
+// nodeDetails returns node's fields in the CLUSTER SHARDS reply (addNodeDetailsToShardReply).
 func (s *State) details(node slots.Owner, f *Facts) []string {
 	role, health, offset := "master", "online", s.offsetOf(node, f)
 	if !s.isPrimary(node) {
@@ -103,12 +104,13 @@ func (s *State) details(node slots.Owner, f *Facts) []string {
 		"role", role, "replication-offset", strconv.FormatUint(offset, 10), "health", health}
 }
 
-// shardOf returns a primary and its replicas (clusterGetNodesServingMySlots).
+// shardOf returns primary followed by its replicas (clusterGetNodesServingMySlots).
 func (s *State) shardOf(primary slots.Owner) []slots.Owner {
 	return slices.AppendSeq([]slots.Owner{primary}, s.replicasOf(primary))
 }
 
-// offsetOf returns a node's replication offset: that of its last packet, or this node's own.
+// offsetOf returns node's replication offset, taken from f for this node and from the last
+// packet for any other.
 func (s *State) offsetOf(node slots.Owner, f *Facts) uint64 {
 	if node == s.self {
 		return f.Offset

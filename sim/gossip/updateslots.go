@@ -2,7 +2,8 @@ package gossip
 
 import "hotslot/sim/slots"
 
-// readSlots compares the slots that a packet claims, for its sender or the sender's primary, with the table.
+// readSlots compares the slots claimed in p with the slot table. If they differ, it applies a
+// primary's newer claims and corrects a sender whose view is stale.
 func (s *State) readSlots(p *Packet, wasPrimary bool) {
 	from := p.Sender
 	owner := from
@@ -20,15 +21,15 @@ func (s *State) readSlots(p *Packet, wasPrimary bool) {
 	s.correctSender(p)
 }
 
-// updateSlots gives a primary the slots that it claims and whose owner has a smaller configEpoch
-// (clusterUpdateSlotsConfigWith).
+// updateSlots assigns to sender the claimed slots that slotsWon awards it, then handles any
+// slots that this node's shard has lost (clusterUpdateSlotsConfigWith).
 func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 	if sender == s.self {
 		return
 	}
 	mine, sibling := s.peer[s.self].of, s.peer[sender].shard == s.peer[s.self].shard
-	lost := 0     // slots of this node's shard that go to the sender
-	var own Claim // of them, this node's own
+	lost := 0     // number of slots that this shard loses to the sender
+	var own Claim // lost slots that this node itself owned
 	r := ranges{cl: &s.cluster, owner: sender}
 	won := s.won(sender, epoch, claim)
 	for claimed := range won.Ranges {
@@ -54,9 +55,11 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 	}
 }
 
-// won returns the slots that a primary gets by a claim: those that no owner claims (isSlotUnclaimed), or one with a
-// smaller configEpoch. Some versions protect slots that this node imports. It notes which of its slots the primary does
-// not claim any more.
+// slotsWon returns the slots in claim that should be transferred to sender: those that are
+// unassigned or no longer claimed by their owner (isSlotUnclaimed), and those whose owner has
+// a lower configEpoch. Some versions exclude slots that this node is importing.
+//
+// As a side effect, it records which of its own slots sender no longer claims.
 func (cl *cluster) won(sender slots.Owner, epoch uint64, claim *Claim) (won Claim) {
 	var theirs Claim
 	if cl.peer[sender].owned > 0 {
@@ -83,8 +86,8 @@ func (cl *cluster) won(sender slots.Owner, epoch uint64, claim *Claim) (won Clai
 	return won
 }
 
-// afterSlotLoss makes this node a replica of the new owner if its shard has lost the last slot. Else it deletes
-// the keys of lost slots.
+// afterSlotLoss makes this node a replica of sender if its shard has lost its last slot.
+// Otherwise it repoints a sub-replica or deletes the keys in the lost slots.
 func (s *State) afterSlotLoss(sender, mine slots.Owner, lost int, claim, own *Claim) {
 	migrates := s.env.AllowReplicaMigration || !s.env.MigrationOption
 	switch {
@@ -96,8 +99,8 @@ func (s *State) afterSlotLoss(sender, mine slots.Owner, lost int, claim, own *Cl
 	}
 }
 
-// afterShardLoss is afterSlotLoss by the rules of Valkey: a node stays in its shard if replicas may not
-// migrate, and a shard without slots keeps a primary.
+// afterShardLoss is Valkey's version of afterSlotLoss. A node stays in its shard if replica
+// migration is disabled, and a shard without slots can still fail over.
 func (s *State) afterShardLoss(sender, mine slots.Owner, lost int, claim, own *Claim, sibling bool, epoch uint64) {
 	empty := *claim == (Claim{}) && s.peer[s.self].owned == 0
 	if lost == 0 && mine != sender && empty && sibling && s.shardEpoch() < epoch {
@@ -114,7 +117,8 @@ func (s *State) afterShardLoss(sender, mine slots.Owner, lost int, claim, own *C
 	}
 }
 
-// deleteKeys asks the node to delete the keys of slots that it has lost (delKeysInSlot).
+// deleteKeys queues an action to delete the keys in the given slots, if there are any
+// (delKeysInSlot).
 func (s *State) deleteKeys(own *Claim) {
 	if *own != (Claim{}) {
 		dropped := *own
@@ -122,7 +126,8 @@ func (s *State) deleteKeys(own *Claim) {
 	}
 }
 
-// readUpdate updates the slots of a node from an UPDATE packet.
+// readUpdate applies an UPDATE packet, unless this node already has an equal or newer
+// configEpoch for its subject.
 func (s *State) readUpdate(p *Packet) {
 	n := p.About
 	if !s.isNamed(n) || s.peer[n].epoch >= p.ClaimEpoch {

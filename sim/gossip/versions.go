@@ -11,22 +11,24 @@ const (
 	mega = 1 << 20
 )
 
-// The sizes of what is at the end of a ping (clusterMsgPingExt), in bytes.
+// Sizes of ping extensions (clusterMsgPingExt), in bytes.
 const (
 	shardIDBytes   = 48
 	secretBytes    = 48 // the cluster's internal secret
 	forgottenBytes = 56
 )
 
-// A version is a release line. Its rules are those of its predecessor, changed.
+// A version is a release line, defined by its changes to the rules of the previous entry in
+// versions.
 type version struct {
 	name    string
-	release string // whose source the rules were compared with, or the commit and its date
+	release string // the release or commit that the rules were checked against
 	about   string
 	change  func(*Rules)
 }
 
-// versions are in order: each begins with the rules of the one before.
+// versions lists the supported versions. Order matters, because each inherits the rules of the
+// previous entry.
 var versions = []version{
 	{"redis-3.0rc1", "3.0.0-rc1", "three gossip entries in a message, whatever the size of the cluster",
 		func(r *Rules) {
@@ -35,7 +37,8 @@ var versions = []version{
 				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, Disk: true, Backlog: mega,
 				StreamRead: 16 * kilo, LimitsReplicaWrites: true, ForgetsReplDownSince: true,
 				ConnectsInReplicationCron: true, ReplicatesRelativeTTL: true,
-				// Memory was measured with 7.0.15, and the tree of each slot's keys with 6.2.6.
+				// Memory use was measured on 7.0.15, except for the slot-to-keys radix tree,
+				// measured on 6.2.6.
 				Memory:          Bytes{Key: 72, TTL: 40, InCluster: 40, Hash: 65, Set: 63, ZSet: 117},
 				AcceptsPerCycle: 1000, EvictsWithoutTimeLimit: true, PausesReads: true, ExpiresPaused: true,
 				ScriptsIgnoreMinReplicas: true, GetAckBeforeUnblocking: true}
@@ -55,7 +58,7 @@ var versions = []version{
 		r.DataReceivedCounts, r.GossipAddsNodes, r.ReplicatesScripts = true, true, false
 	}},
 	{"redis-6.0", "6.0.20", "replicas broadcast FAIL too; I/O threads", func(r *Rules) {
-		r.PingsUnconnected, r.ReplicasBroadcastFAIL = false, true // the second since 6.0.6
+		r.PingsUnconnected, r.ReplicasBroadcastFAIL = false, true // ReplicasBroadcastFAIL since 6.0.6
 		r.IOThreads, r.ScriptsIgnoreMinReplicas, r.GetAckBeforeUnblocking = true, false, false
 	}},
 	{"redis-6.2", "6.2.16", "a manual failover does not wait for ticks; replicas reconnect at once", func(r *Rules) {
@@ -66,13 +69,13 @@ var versions = []version{
 	{"redis-7.0", "7.0.15", "a manual failover ends its pause; unclaimed slots; diskless full resync", func(r *Rules) {
 		r.Unclaimed, r.NoSubReplicas, r.PauseOutlivesFailover = true, true, false
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
-		r.LoadsHistory, r.Disk, r.StreamRead = true, false, 32*kilo // what the query buffer has room for
+		r.LoadsHistory, r.Disk, r.StreamRead = true, false, 32*kilo // limited by the free space in the query buffer
 		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
 		r.ChildFreesMemory, r.Memory.InCluster = true, 16
 	}},
 	{"redis-7.2", "7.2.6", "shard ids in pings; FORGET spreads", func(r *Rules) {
 		r.LimitsLinkWrites = true
-		r.Memory.Set = 29 // members have no entry for a value (redis#11595); measured with 7.2.11 and 7.4.7
+		r.Memory.Set = 29 // set entries have no value field (redis#11595); measured on 7.2.11 and 7.4.7
 		r.ForgetSpreads, r.OnlyPrimaryFlagsFAILWithPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
 	{"redis-7.4", "7.4.1", "slots follow a failover within their shard; a hash table for each slot", func(r *Rules) {
@@ -82,24 +85,24 @@ var versions = []version{
 	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "I/O threads with connections of their own", func(r *Rules) {
 		r.IOThreadsOwnConnections = true
 		r.ExtensionBytes += secretBytes
-		r.Memory.Slot = 2430 // 300 counters of key sizes (redis#13592); measured with 8.6.2
+		r.Memory.Slot = 2430 // 300 key size counters (redis#13592); measured on 8.6.2
 	}},
 	{"redis-8.2", "8.2.0, by its release notes", "keys lie in the objects of their values; CLUSTER SLOT-STATS",
 		func(r *Rules) {
 			r.SlotStats = true
-			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // redis#13806; measured with 8.6.2 and 8.8.0
+			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // redis#13806; measured on 8.6.2 and 8.8.0
 		}},
 	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, that the target asks for",
 		func(r *Rules) { r.Atomic = AtomicPull }},
 	{"redis-8.6", "commit 3339b753 of February 2026, near 8.6.0", "a promoted replica saves before it broadcasts",
 		func(r *Rules) {
 			r.LateBroadcast = true
-			r.Memory.Hash, r.Memory.ZSet = 29, 68 // measured with 8.6.2
+			r.Memory.Hash, r.Memory.ZSet = 29, 68 // measured on 8.6.2
 		}},
 	{"redis-8.8", "8.8.0 by its measured memory, else as 8.6", "slots have no histogram of key sizes",
 		func(r *Rules) { r.Memory.Slot = 0 }},
 	{"valkey-8.0", "8.0.1", "voting primaries report; ties by node id; light PUBLISH", func(r *Rules) {
-		// It was forked from Redis 7.2.
+		// Valkey was forked from Redis 7.2, so this also undoes some later Redis changes.
 		r.ExtensionBytes, r.NewPrimaryGetsSlots, r.LateBroadcast = shardIDBytes, false, false
 		r.LightPublish, r.ReportsByVoters, r.CachesClusterSlots = true, true, true
 		r.TiesByID, r.RankBothWays, r.NeedsSlots, r.NewPrimaryResetsElection = true, true, false, true
@@ -114,7 +117,7 @@ var versions = []version{
 		r.ShardRank, r.ConfigEpochResetsElection, r.OneVotePerShard, r.RefusedVoteSendsUpdate = true, true, false, true
 		r.IgnoresStalePrimary, r.LateBroadcast, r.ManualFailoverAtOnce = true, true, true
 		r.CompactTables = true
-		r.Memory = Bytes{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68} // measured with 9.0.3 and 9.1
+		r.Memory = Bytes{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68} // measured on 9.0.3 and 9.1
 	}},
 	{"valkey-9", "9.0.4", "election delay by the node timeout; atomic slot migration", func(r *Rules) {
 		r.ReconnectBudget, r.DelayByTimeout, r.ElectsAtOnce = true, true, true
@@ -129,7 +132,8 @@ var versions = []version{
 		func(r *Rules) { r.Nacks = true }},
 }
 
-// Versions returns the names of the versions, the oldest first.
+// Versions returns the names of the supported versions: Redis first, then Valkey, each from
+// oldest to newest.
 func Versions() []string {
 	var names []string
 	for _, v := range versions {
@@ -138,17 +142,18 @@ func Versions() []string {
 	return names
 }
 
-// Profile returns the version whose rules a release has, such as redis-7.0 for redis-7.0.15: the newest of its major
-// version that is not newer. Valkey 7.2 is Redis 7.2 by another name. Other names are returned as they are.
+// Profile maps a release, such as "redis-7.0.15", to the version that models it, such as
+// "redis-7.0". That is the newest version with the same major number that is not newer than
+// the release. Valkey 7.2 maps to Redis 7.2. Unrecognized names are returned unchanged.
 func Profile(release string) string {
 	product, number, _ := strings.Cut(release, "-")
 	major, minor, ok := parseRelease(number)
 	switch {
-	case !ok, product == "redis" && minor%2 > 0: // odd ones are never released
+	case !ok, product == "redis" && minor%2 > 0: // odd minor versions are never released
 		return release
 	case product == "valkey" && major == 7:
 		return "redis-7.2"
-	case release == "valkey-10": // as 9.2 was called before its release
+	case release == "valkey-10": // the working name of 9.2 before its release
 		return "valkey-9.2"
 	}
 	profile := release
@@ -162,7 +167,8 @@ func Profile(release string) string {
 	return profile
 }
 
-// parseRelease splits a number such as 7.0.15, of which all but the first may be missing.
+// parseRelease parses a version number such as "7.0.15". The minor and patch numbers are
+// optional.
 func parseRelease(number string) (major, minor int, ok bool) {
 	parts := append(strings.Split(number, "."), "0")
 	for _, part := range parts {
@@ -175,8 +181,9 @@ func parseRelease(number string) (major, minor int, ok bool) {
 	return major, minor, len(parts) <= 4
 }
 
-// Version returns the rules of a version, and a sentence about it: the release that they were read from, and what it
-// brought.
+// Version returns the rules for the named version and a one-line description, which gives the
+// release they were checked against and its main changes. It reports false if name is not one
+// of [Versions].
 func Version(name string) (r Rules, about string, ok bool) {
 	for _, v := range versions {
 		v.change(&r)

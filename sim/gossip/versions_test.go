@@ -2,7 +2,7 @@ package gossip
 
 import "testing"
 
-// TestProfile asks for the rules of releases: they are those of the newest profile that is not newer.
+// TestProfile checks that each release maps to the newest version that is not newer than it.
 func TestProfile(t *testing.T) {
 	for release, want := range map[string]string{"redis-7.0.15": "redis-7.0", "redis-8.0": "redis-8", "redis-8.2.1": "redis-8.2",
 		"redis-8.10.0": "redis-8.8",

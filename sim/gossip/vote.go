@@ -5,11 +5,12 @@ import (
 	"hotslot/sim/wire"
 )
 
-// answerVoteRequest votes for a replica, or refuses the vote (clusterSendFailoverAuthIfNeeded). Most versions
-// are silent when they refuse.
+// answerVoteRequest grants or refuses a replica's vote request
+// (clusterSendFailoverAuthIfNeeded). Only versions with Nacks tell the replica about a
+// refusal.
 func (fo *failover) answerVoteRequest(p *Packet) {
 	if !fo.isVoter(fo.self) {
-		return // a node without a vote does not refuse it either
+		return // non-voters ignore the request
 	}
 	from, epoch := p.Sender, p.CurrentEpoch
 	if reason, newer := fo.refuseVote(p); reason != wire.NoReason {
@@ -35,8 +36,9 @@ func (fo *failover) answerVoteRequest(p *Packet) {
 	fo.todo |= todoSaveSync
 }
 
-// refuseVote returns why a vote is refused, in Redis's order, or wire.NoReason. For wire.StaleSlots it also
-// returns the owner with a larger configEpoch.
+// checkVoteRequest returns the reason to refuse the vote request p, or wire.NoReason, checking
+// in the same order as Redis. For wire.StaleSlots it also returns the slot owner with the
+// higher configEpoch.
 func (fo *failover) refuseVote(p *Packet) (reason wire.Reason, newer slots.Owner) {
 	from := p.Sender
 	primary := fo.peer[from].of
@@ -58,8 +60,8 @@ func (fo *failover) refuseVote(p *Packet) (reason wire.Reason, newer slots.Owner
 	return wire.NoReason, slots.None
 }
 
-// countVote counts a vote for this replica (FAILOVER_AUTH_ACK). One that comes after the replica has given up the
-// election is for nothing: the next has an epoch of its own.
+// countVote counts a vote for this replica (FAILOVER_AUTH_ACK). Late votes for an earlier
+// election are ignored.
 func (fo *failover) countVote(p *Packet) {
 	if fo.election.sent && fo.isVoter(p.Sender) && p.CurrentEpoch >= fo.election.epoch {
 		fo.election.votes++
@@ -67,8 +69,8 @@ func (fo *failover) countVote(p *Packet) {
 	}
 }
 
-// countRefusal counts a refused vote (FAILOVER_AUTH_NACK). If a majority is out of reach, the replica schedules
-// a new election at once.
+// countRefusal counts a refused vote (FAILOVER_AUTH_NACK). If a majority is no longer
+// possible, the replica schedules a new election immediately.
 func (fo *failover) countRefusal(p *Packet) {
 	e := &fo.election
 	if !e.sent || e.at == longAgo || !fo.isVoter(p.Sender) || p.Refused != e.epoch {

@@ -8,8 +8,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// checkSubjectivelyDown flags an instance S_DOWN if it has not answered this Sentinel for
-// down-after-milliseconds (sentinelCheckSubjectivelyDown).
+// checkSubjectivelyDown flags node as S_DOWN if it has not given this Sentinel a valid reply
+// for down-after-milliseconds, or if it is the monitored primary but has long reported the
+// replica role (sentinelCheckSubjectivelyDown).
 func (s *State) checkSubjectivelyDown(node slots.Owner) {
 	p := &s.peers[node]
 	silent := time.Duration(0)
@@ -22,7 +23,7 @@ func (s *State) checkSubjectivelyDown(node slots.Owner) {
 	half := s.env.DownAfter / 2
 	if p.open && s.since(p.openedAt) > reconnectPeriod && p.waits != sim.Never && s.since(p.waits) > half &&
 		s.since(p.ponged) > half {
-		s.closeLink(node) // the connection may be at fault
+		s.closeLink(node) // reconnect in case the connection itself is the problem
 	}
 	demoted := node == s.primary && !p.primary && s.since(p.roleSince) > s.env.DownAfter+2*infoPeriod
 	down := silent > s.env.DownAfter || demoted
@@ -36,8 +37,8 @@ func (s *State) checkSubjectivelyDown(node slots.Owner) {
 	p.down = down
 }
 
-// checkObjectivelyDown flags the primary O_DOWN if a quorum of the Sentinels flags it S_DOWN
-// (sentinelCheckObjectivelyDown).
+// checkObjectivelyDown flags the primary as O_DOWN if a quorum of Sentinels, including this
+// one, considers it S_DOWN (sentinelCheckObjectivelyDown).
 func (s *State) checkObjectivelyDown() {
 	votes := 0
 	if s.peers[s.primary].down {
@@ -58,7 +59,7 @@ func (s *State) checkObjectivelyDown() {
 	s.odown = down
 }
 
-// eachOther calls f with the other Sentinels.
+// forEachOtherSentinel calls f for every Sentinel except this one.
 func (s *State) eachOther(f func(node slots.Owner, p *instance)) {
 	for node := slots.Owner(s.env.Servers); int(node) < len(s.peers); node++ {
 		if node != s.self {
@@ -67,8 +68,9 @@ func (s *State) eachOther(f func(node slots.Owner, p *instance)) {
 	}
 }
 
-// askOthers asks the other Sentinels whether the primary is down and, during a failover, for their votes
-// (sentinelAskMasterStateToOtherSentinels).
+// askOthers asks the other Sentinels whether the primary is down and, during a failover,
+// requests their votes (sentinelAskMasterStateToOtherSentinels). If force is true, it does not
+// wait for askPeriod to pass.
 func (s *State) askOthers(atOnce bool) {
 	candidate := slots.None
 	if s.failover.stage != noFailover {
@@ -84,12 +86,12 @@ func (s *State) askOthers(atOnce bool) {
 	})
 }
 
-// answerAsk answers another Sentinel that asks about the primary, or for a vote (sentinelCommand:
-// "is-master-down-by-addr").
+// answerAsk returns the reply to another Sentinel's SENTINEL is-master-down-by-addr command,
+// casting a vote if one is requested (sentinelCommand).
 func (s *State) answerAsk(m *Message) Message {
 	answer := Message{Kind: Vote, Candidate: slots.None}
 	if m.Primary != s.primary {
-		return answer // it watches another one
+		return answer // this Sentinel monitors a different primary
 	}
 	answer.Down = s.tilted == sim.Never && s.peers[s.primary].down
 	if m.Candidate != slots.None {
@@ -98,8 +100,9 @@ func (s *State) answerAsk(m *Message) Message {
 	return answer
 }
 
-// voteForLeader votes for a leader, unless this Sentinel has voted in the epoch or a later one. It returns its
-// last vote and the epoch of that (sentinelVoteLeader).
+// voteForLeader votes for candidate unless this Sentinel has already voted in epoch or has
+// seen a later one. It returns its most recent vote and that vote's epoch
+// (sentinelVoteLeader).
 func (s *State) voteForLeader(candidate slots.Owner, epoch uint64) (slots.Owner, uint64) {
 	s.updateEpoch(epoch)
 	if s.votedIn < epoch && s.epoch <= epoch {
@@ -113,7 +116,7 @@ func (s *State) voteForLeader(candidate slots.Owner, epoch uint64) (slots.Owner,
 	return s.leader, s.votedIn
 }
 
-// updateEpoch sets the current epoch if another one is larger.
+// updateEpoch advances the current epoch to epoch if that is higher.
 func (s *State) updateEpoch(epoch uint64) {
 	if epoch > s.epoch {
 		s.epoch = epoch
@@ -122,15 +125,16 @@ func (s *State) updateEpoch(epoch uint64) {
 	}
 }
 
-// desynchronized returns the current time plus up to a second at random, so that Sentinels do not start
-// failovers together.
+// jitteredNow returns the current time plus a random delay of up to maxDesync, so that
+// Sentinels do not retry failovers simultaneously.
 func (s *State) desynchronized() sim.Time {
 	s.drawn++
 	more := sim.Below(s.draws.desync.At(s.drawn), int(maxDesync/time.Millisecond))
 	return s.now.Add(time.Duration(more) * time.Millisecond)
 }
 
-// readVote notes another Sentinel's answer about the primary, and its vote (sentinelReceiveIsMasterDownReply).
+// readVote records another Sentinel's opinion of the primary and its vote
+// (sentinelReceiveIsMasterDownReply).
 func (s *State) readVote(from slots.Owner, m *Message) {
 	p := &s.peers[from]
 	p.answered, p.findsDown = s.now, m.Down
@@ -139,8 +143,9 @@ func (s *State) readVote(from slots.Owner, m *Message) {
 	}
 }
 
-// electedLeader returns the leader of an epoch, slots.None without one (sentinelGetLeader). If this Sentinel
-// has not voted, it votes for the leading candidate, or for itself.
+// electedLeader returns the leader for epoch, or slots.None if no candidate has enough votes
+// (sentinelGetLeader). If this Sentinel has not voted yet, it votes for the leading candidate,
+// or for itself if there is none.
 func (s *State) electedLeader(epoch uint64) slots.Owner {
 	votes := make([]int, len(s.peers))
 	s.eachOther(func(_ slots.Owner, p *instance) {
@@ -162,7 +167,7 @@ func (s *State) electedLeader(epoch uint64) slots.Owner {
 	return winner
 }
 
-// mostVotes returns the node with the most votes; slots.None without votes.
+// mostVotes returns the node with the most votes, or slots.None if there are no votes.
 func mostVotes(votes []int) slots.Owner {
 	first := slots.None
 	for node, n := range votes {

@@ -12,38 +12,39 @@ import (
 // A failover is the state of this Sentinel's attempt to replace the primary.
 type failover struct {
 	stage    stage
-	epoch    uint64      // in which it wants to be elected
-	began    sim.Time    // failover_start_time: of the last attempt of this Sentinel, or that it has voted for
-	changed  sim.Time    // when the stage began
-	promoted slots.Owner // the replica that is chosen; slots.None before
-	forced   bool        // an operator has asked for it, so it needs no votes (SRI_FORCE_FAILOVER)
+	epoch    uint64      // epoch in which this Sentinel seeks election
+	began    sim.Time    // time of the last attempt or vote for another Sentinel (failover_start_time)
+	changed  sim.Time    // when the current stage started
+	promoted slots.Owner // replica selected for promotion, or slots.None
+	forced   bool        // started by SENTINEL FAILOVER, so it needs no votes (SRI_FORCE_FAILOVER)
 }
 
-// A stage of a failover (SENTINEL_FAILOVER_STATE_*).
+// A stage is a state of the failover state machine (SENTINEL_FAILOVER_STATE_*).
 type stage uint8
 
 const (
 	noFailover stage = iota
-	waitStart        // to be elected
+	waitStart        // waiting to be elected leader
 	selectReplica
-	sendNoOne      // REPLICAOF NO ONE to it
-	waitPromotion  // until its INFO says that it is a primary
-	reconfReplicas // the others follow it
-	updateConfig   // it is what is watched from now on
+	sendNoOne      // sending REPLICAOF NO ONE to the selected replica
+	waitPromotion  // waiting for its INFO to report the primary role
+	reconfReplicas // pointing the other replicas at it
+	updateConfig   // switching to monitor it as the primary
 )
 
-// reconf is the progress of a replica that must follow the new primary.
+// A reconf tracks a replica's progress in switching to the new primary.
 type reconf uint8
 
 const (
 	notYet   reconf = iota
-	sent            // RECONF_SENT
-	underWay        // RECONF_INPROG: its INFO names the new primary
-	done            // RECONF_DONE: it is in sync
+	sent            // REPLICAOF has been sent (SRI_RECONF_SENT)
+	underWay        // its INFO names the new primary (SRI_RECONF_INPROG)
+	done            // its replication link is up (SRI_RECONF_DONE)
 )
 
-// startFailoverIfNeeded starts a failover if the primary is O_DOWN (sentinelStartFailoverIfNeeded). After an
-// attempt, or a vote for another Sentinel, it waits for twice failover-timeout.
+// startFailoverIfNeeded starts a failover if the primary is O_DOWN, and reports whether it did
+// (sentinelStartFailoverIfNeeded). After an attempt or a vote for another Sentinel, it waits
+// for twice failover-timeout.
 func (s *State) startFailoverIfNeeded() bool {
 	f := &s.failover
 	if !s.odown || f.stage != noFailover || s.since(f.began) < 2*s.env.FailoverTimeout {
@@ -62,8 +63,9 @@ func (s *State) startFailover() {
 	s.enterStage(waitStart)
 }
 
-// Failover executes SENTINEL FAILOVER: it replaces the primary even if that is up, without a vote. It refuses
-// during a failover, or without a suitable replica.
+// Failover executes SENTINEL FAILOVER, which replaces the primary without an election even if
+// it is up. The command fails if a failover is already in progress or there is no suitable
+// replica.
 func (s *State) Failover(now sim.Time, out *Out) {
 	s.begin(now, out)
 	switch {
@@ -79,7 +81,7 @@ func (s *State) Failover(now sim.Time, out *Out) {
 
 func (s *State) enterStage(stage stage) { s.failover.stage, s.failover.changed = stage, s.now }
 
-// continueFailover does the next step of a failover (sentinelFailoverStateMachine).
+// continueFailover advances the failover by one step (sentinelFailoverStateMachine).
 func (s *State) continueFailover() {
 	f := &s.failover
 	switch f.stage {
@@ -111,14 +113,15 @@ func (s *State) continueFailover() {
 	}
 }
 
-// abortLate gives up on a replica that has not become a primary in time.
+// abortIfTimedOut aborts the failover if the current stage has lasted longer than
+// failover-timeout.
 func (s *State) abortLate() {
 	if s.since(s.failover.changed) > s.env.FailoverTimeout {
 		s.abort(wire.ReplicaTimeout)
 	}
 }
 
-// abort ends a failover whose replica has not been promoted.
+// abort cancels a failover that has not yet promoted a replica, and logs the reason.
 func (s *State) abort(why wire.Reason) {
 	s.out.Events = append(s.out.Events, wire.Event{At: s.out.At, Kind: wire.EventFailoverAborted, Node: s.self,
 		About: s.primary, Reason: why})
@@ -126,8 +129,8 @@ func (s *State) abort(why wire.Reason) {
 	s.failover.promoted, s.failover.forced = slots.None, false
 }
 
-// chooseReplica returns the replica to promote: the one with the largest offset among those that are up and in
-// touch (sentinelSelectSlave). It returns slots.None if there is none.
+// chooseReplica returns the best replica to promote among those that are reachable and have
+// recent data, or slots.None if there is none (sentinelSelectSlave).
 func (s *State) chooseReplica() slots.Owner {
 	best := slots.None
 	primary := &s.peers[s.primary]
@@ -149,12 +152,13 @@ func (s *State) chooseReplica() slots.Owner {
 	return best
 }
 
-// better reports whether to promote replica a rather than b (compareSlavesForPromotion).
+// isBetterReplica reports whether a should be promoted in preference to b: the higher offset
+// wins, then the smaller run ID (compareSlavesForPromotion).
 func better(a, b *Info) bool {
 	return cmp.Or(cmp.Compare(b.Offset, a.Offset), cmp.Compare(a.RunID, b.RunID)) < 0
 }
 
-// eachReplica calls f with all servers except the primary.
+// forEachReplica calls f for every server except the monitored primary.
 func (s *State) eachReplica(f func(node slots.Owner, p *instance)) {
 	for node := range slots.Owner(s.env.Servers) {
 		if node != s.primary {
@@ -163,8 +167,8 @@ func (s *State) eachReplica(f func(node slots.Owner, p *instance)) {
 	}
 }
 
-// reconfigureReplicas makes the other replicas follow the new primary, parallel-syncs at a time
-// (sentinelFailoverReconfNextSlave).
+// reconfigureReplicas points the other replicas at the new primary, at most parallel-syncs at
+// a time (sentinelFailoverReconfNextSlave).
 func (s *State) reconfigureReplicas() {
 	busy := 0
 	s.eachReplica(func(_ slots.Owner, p *instance) {
@@ -177,7 +181,7 @@ func (s *State) reconfigureReplicas() {
 			return
 		}
 		if p.reconf == sent && s.since(p.reconfAt) > reconfTimeout {
-			p.reconf = done // it is found to follow the wrong one later
+			p.reconf = done // give up for now; correctRole fixes it later
 		}
 		if p.reconf == notYet && p.open {
 			s.sendReplicaOf(node)
@@ -187,7 +191,7 @@ func (s *State) reconfigureReplicas() {
 	s.endIfDone()
 }
 
-// sendReplicaOf makes a replica follow the new primary.
+// sendReplicaOf tells node to replicate the promoted replica.
 func (s *State) sendReplicaOf(node slots.Owner) {
 	p := &s.peers[node]
 	p.reconf, p.reconfAt = sent, s.now
@@ -195,8 +199,8 @@ func (s *State) sendReplicaOf(node slots.Owner) {
 	s.happened(wire.EventReconfSent, node, 0, 0)
 }
 
-// endIfDone ends the failover if all reachable replicas follow the new primary, or after failover-timeout
-// (sentinelFailoverDetectEnd).
+// endIfDone ends the failover once all reachable replicas are replicating the new primary, or
+// after failover-timeout (sentinelFailoverDetectEnd).
 func (s *State) endIfDone() {
 	f := &s.failover
 	if s.peers[f.promoted].down {
@@ -223,8 +227,8 @@ func (s *State) endIfDone() {
 	s.enterStage(updateConfig)
 }
 
-// switchPrimary makes the Sentinel watch another primary (sentinelResetMasterAndChangeAddress). It forgets the
-// state of all servers; the old primary becomes a replica.
+// switchPrimary starts monitoring a new primary (sentinelResetMasterAndChangeAddress). It
+// resets the state of all servers and treats the old primary as a replica.
 func (s *State) switchPrimary(primary slots.Owner) {
 	s.happened(wire.EventSwitchPrimary, primary, int64(s.primary), int64(s.configEpoch))
 	old := s.peers[s.primary]
@@ -234,14 +238,15 @@ func (s *State) switchPrimary(primary slots.Owner) {
 		s.peers[node] = s.newInstance(node)
 	}
 	p := &s.peers[primary]
-	p.triedAt, p.infoAt, p.hello = old.triedAt, old.infoAt, old.hello // which are the instance's, not the address's
+	p.triedAt, p.infoAt, p.hello = old.triedAt, old.infoAt, old.hello // Redis reuses the instance struct
 	s.odown, s.leader = false, slots.None
 	s.failover = failover{began: longAgo, promoted: slots.None}
 	s.save()
 	s.out.Switched = true
 }
 
-// wasUpFor reports whether a node has not been S_DOWN for a time (sentinelRedisInstanceNoDownFor).
+// wasUpFor reports whether more than d has passed since node was last flagged S_DOWN
+// (sentinelRedisInstanceNoDownFor).
 func (s *State) wasUpFor(node slots.Owner, d time.Duration) bool {
 	return s.since(s.peers[node].downSince) > d
 }

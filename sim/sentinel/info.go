@@ -8,7 +8,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// refreshInfo reads the INFO of a server (sentinelRefreshInstanceInfo).
+// refreshInfo processes a server's INFO reply (sentinelRefreshInstanceInfo).
 func (s *State) refreshInfo(node slots.Owner, told *Info) {
 	p := &s.peers[node]
 	if !told.IsPrimary && (p.info.IsPrimary || told.Follows != p.info.Follows) {
@@ -42,8 +42,9 @@ func (s *State) refreshInfo(node slots.Owner, told *Info) {
 	}
 }
 
-// replicaPromoted continues the failover after the chosen replica has become a primary. From now on the
-// failover cannot be aborted, and hellos tell the other Sentinels.
+// replicaPromoted advances the failover once the selected replica reports the primary role.
+// From this point the failover cannot be aborted, and hello messages announce the new primary
+// to the other Sentinels.
 func (s *State) replicaPromoted() {
 	s.configEpoch = s.failover.epoch
 	s.save()
@@ -52,8 +53,8 @@ func (s *State) replicaPromoted() {
 	s.forceHellos()
 }
 
-// correctRole makes a server follow the current primary. It waits first, since hellos about a newer primary may
-// be on their way.
+// correctRole points a misconfigured server at the current primary. It first waits for delay,
+// in case hello messages announcing a newer primary are still in flight.
 func (s *State) correctRole(node slots.Owner, kind wire.EventKind, delay time.Duration, since sim.Time) {
 	p := &s.peers[s.primary]
 	sane := p.primary && !p.down && !s.odown && s.since(p.infoAt) < 2*infoPeriod
@@ -64,8 +65,8 @@ func (s *State) correctRole(node slots.Owner, kind wire.EventKind, delay time.Du
 	s.happened(kind, node, 0, 0)
 }
 
-// readHello reads another Sentinel's hello, and switches to its primary if its configuration is newer
-// (sentinelProcessHelloMessage).
+// readHello processes another Sentinel's hello message and adopts its primary if its
+// configuration epoch is higher (sentinelProcessHelloMessage).
 func (s *State) readHello(from slots.Owner, m *Message) {
 	if from == s.self {
 		return

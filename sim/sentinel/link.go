@@ -5,24 +5,27 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A link is the connection to an instance (instanceLink). Messages that are sent while it opens leave when it is open.
+// A link is the connection to an instance (instanceLink). Messages sent while it is connecting
+// are delivered once it is established.
 type link struct {
 	generation uint8
-	open       bool     // or being opened: disconnected is false
-	openedAt   sim.Time // cc_conn_time
-	triedAt    sim.Time // last_reconn_time
-	pending    int      // commands that have not been answered
+	open       bool     // connected or connecting
+	openedAt   sim.Time // start of the current connection (cc_conn_time)
+	triedAt    sim.Time // last connection attempt (last_reconn_time)
+	pending    int      // number of commands awaiting a reply
 
-	heard  sim.Time // last_avail_time: of the last answer to a ping that counts
-	ponged sim.Time // last_pong_time
-	pinged sim.Time // last_ping_time
-	waits  sim.Time // act_ping_time: of the first ping that is not answered; sim.Never if there is none
+	heard  sim.Time // last valid reply to PING (last_avail_time)
+	ponged sim.Time // last reply of any kind to PING (last_pong_time)
+	pinged sim.Time // last PING sent (last_ping_time)
+	waits  sim.Time // oldest PING without a valid reply, or sim.Never (act_ping_time)
 }
 
-// pendingMax is the number of unanswered commands at which a Sentinel sends no more (SENTINEL_MAX_PENDING_COMMANDS).
+// maxPending is the number of unanswered commands at which a Sentinel stops sending periodic
+// commands on a link (SENTINEL_MAX_PENDING_COMMANDS).
 const pendingMax = 100
 
-// reconnect opens the link to an instance if it is closed (sentinelReconnectInstance).
+// reconnect reopens the link to node if it is closed, at most once per pingPeriod
+// (sentinelReconnectInstance).
 func (s *State) reconnect(node slots.Owner) {
 	p := &s.peers[node]
 	if p.open || s.since(p.triedAt) < pingPeriod {
@@ -35,7 +38,8 @@ func (s *State) reconnect(node slots.Owner) {
 	s.ping(node)
 }
 
-// ping sends PING (sentinelSendPing). The silence of an instance counts from its first unanswered PING.
+// ping sends a PING to node (sentinelSendPing). The down-after timer runs from the oldest
+// unanswered PING.
 func (s *State) ping(node slots.Owner) {
 	p := &s.peers[node]
 	s.send(node, Message{Kind: Ping})
@@ -45,7 +49,7 @@ func (s *State) ping(node slots.Owner) {
 	}
 }
 
-// closeLink closes the link to an instance (instanceLinkCloseConnection).
+// closeLink closes the link to node (instanceLinkCloseConnection).
 func (s *State) closeLink(node slots.Owner) {
 	if p := &s.peers[node]; p.open {
 		p.open = false
@@ -53,26 +57,28 @@ func (s *State) closeLink(node slots.Owner) {
 	}
 }
 
-// Closed handles a link that was closed, or could not open (instanceLinkConnectionError).
+// Closed is called when the link to node is closed or fails to connect
+// (instanceLinkConnectionError). It ignores the call if generation is not the current one.
 func (s *State) Closed(node slots.Owner, generation uint8) {
 	if p := &s.peers[node]; p.generation == generation {
 		p.open = false
 	}
 }
 
-// send sends a message on the link to an instance.
+// send sends a command to node.
 func (s *State) send(node slots.Owner, m Message) {
 	p := &s.peers[node]
 	p.pending++
 	s.out.Send = append(s.out.Send, Outgoing{To: node, Link: p.generation, Message: s.env.New(m)})
 }
 
-// answer sends a message on the link of the one that it answers.
+// reply sends m back on the link that a command arrived on.
 func (s *State) answer(to slots.Owner, link uint8, m Message) {
 	s.out.Send = append(s.out.Send, Outgoing{To: to, Link: link, Back: true, Message: s.env.New(m)})
 }
 
-// Receive handles a message from another node. link is the sender's link or, for an answer, this Sentinel's own.
+// Receive processes a message from another node. For a command, link is the generation of the
+// sender's link; for a reply, it is the generation of this Sentinel's link.
 func (s *State) Receive(now sim.Time, from slots.Owner, link uint8, m *Message, out *Out) {
 	s.begin(now, out)
 	p := &s.peers[from]
@@ -99,7 +105,7 @@ func (s *State) Receive(now sim.Time, from slots.Owner, link uint8, m *Message, 
 	case Pong:
 		p.heard, p.ponged, p.waits = s.now, s.now, sim.Never
 	case Busy:
-		p.ponged = s.now // an answer, but the instance is not available
+		p.ponged = s.now // the instance replied but does not count as available
 	case Report:
 		s.refreshInfo(from, &m.Info)
 	case Published:

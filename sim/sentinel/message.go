@@ -7,60 +7,62 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A Message is what a Sentinel sends to a server or to another Sentinel, or the answer.
+// A Message is a command that a Sentinel sends to a server or another Sentinel, or the reply
+// to one.
 type Message struct {
-	Number uint32 // its place among the Messages
+	Number uint32 // index in the Messages pool
 	Kind   Kind
 
-	Primary   slots.Owner // Hello, Heard, Ask: the one that it is about; ReplicaOf: the new one, slots.None for NO ONE
-	Epoch     uint64      // Hello, Heard, Ask: the sender's current epoch; Vote: that of the vote
-	Config    uint64      // Hello, Heard: the configuration epoch of the primary
-	From      slots.Owner // Heard: the Sentinel that has published it
-	Candidate slots.Owner // Ask: the Sentinel that wants a vote; Vote: the one that has it; or slots.None
-	Down      bool        // Vote: the primary is down
+	Primary   slots.Owner // the monitored primary; in a ReplicaOf, the new primary or slots.None for NO ONE
+	Epoch     uint64      // the sender's current epoch; in a vote, the epoch of that vote
+	Config    uint64      // in a hello, the primary's configuration epoch
+	From      slots.Owner // in a hello, the Sentinel that published it
+	Candidate slots.Owner // the Sentinel that requests or receives a vote, or slots.None
+	Down      bool        // whether the replying Sentinel considers the primary down
 
-	Info Info // Report
+	Info Info // contents of an INFO reply
 }
 
-// Kind is the kind of a Message.
+// A Kind identifies the command or reply that a Message carries.
 type Kind uint8
 
-// The kinds.
+// Message kinds.
 const (
 	Ping      Kind = iota // PING
-	Pong                  // an answer that counts: "PONG" or an error such as "LOADING"
-	Busy                  // the error "BUSY", to anything: a script runs for too long
+	Pong                  // a valid reply to PING: PONG, or an error such as LOADING
+	Busy                  // a BUSY error from a server that is running a long script
 	AskInfo               // INFO
-	Report                // its answer
+	Report                // reply to INFO
 	Hello                 // PUBLISH __sentinel__:hello
-	Published             // its answer
-	Heard                 // what subscribers get of it
-	Ask                   // SENTINEL "is-master-down-by-addr"
-	Vote                  // its answer
+	Published             // reply to PUBLISH
+	Heard                 // a hello message as delivered to subscribers
+	Ask                   // SENTINEL is-master-down-by-addr
+	Vote                  // reply to SENTINEL is-master-down-by-addr
 	ReplicaOf             // REPLICAOF, CONFIG REWRITE and CLIENT KILL, in one transaction
 )
 
-// bytes of a message on the wire. INFO was 5 KB in Redis 7.0.15.
+// messageBytes holds the size of each kind of message on the wire. The INFO reply was measured
+// on Redis 7.0.15.
 var bytes = [...]uint32{Ping: 14, Pong: 7, Busy: 84, AskInfo: 14, Report: 5024, Hello: 170, Published: 4, Heard: 190,
 	Ask: 150, Vote: 60, ReplicaOf: 280}
 
 // Bytes returns the size of the message on the wire.
 func (m *Message) Bytes() uint32 { return bytes[m.Kind] }
 
-// Info is what a Sentinel reads in a server's INFO.
+// Info holds the fields that a Sentinel uses from a server's INFO reply.
 type Info struct {
-	RunID       uint64 // of the process; decides ties
+	RunID       uint64 // identifies the process; breaks ties between replicas
 	IsPrimary   bool
-	Follows     slots.Owner   // a replica's primary
-	LinkUp      bool          // and whether it is in sync with that (master_link_status)
-	LinkDownFor time.Duration // master_link_down_since_seconds; 0 while it is up
+	Follows     slots.Owner   // the server's primary, if it is a replica
+	LinkUp      bool          // whether its replication link is up (master_link_status)
+	LinkDownFor time.Duration // master_link_down_since_seconds; 0 while the link is up
 	Offset      uint64        // slave_repl_offset
 }
 
-// Messages are the messages of a run on their way. Released ones are used again.
+// Messages is a pool that holds the messages in flight during a run.
 type Messages struct{ slab sim.Slab[*Message] }
 
-// New returns a copy of a message, with a number.
+// New returns a pooled copy of message with its Number set.
 func (m *Messages) New(message Message) *Message {
 	message.Number = m.slab.New()
 	kept := &m.slab.All[message.Number]
@@ -71,8 +73,8 @@ func (m *Messages) New(message Message) *Message {
 	return *kept
 }
 
-// At returns the message of a number.
+// At returns the message with the given number.
 func (m *Messages) At(number uint32) *Message { return m.slab.All[number] }
 
-// Release frees a message that was read or lost.
+// Release returns a delivered or dropped message to the pool.
 func (m *Messages) Release(number uint32) { m.slab.Free(number) }

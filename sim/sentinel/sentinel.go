@@ -1,13 +1,19 @@
-// Package sentinel is one Redis Sentinel that watches one primary and its replicas, as a pure state machine: it pings
-// them, agrees with the other Sentinels that the primary is down, is voted their leader or votes for another, promotes
-// a replica and points the others to it.
+// Package sentinel models a Redis Sentinel that monitors one primary and its replicas. The
+// Sentinel pings the servers, agrees with the other Sentinels that the primary is down, takes
+// part in electing a leader and, if elected, promotes a replica and reconfigures the rest.
 //
-// It has no clock, no network and no thread: each call passes the time and what has arrived, and returns what to send.
+// A [State] is a pure state machine with no clock, network or goroutines of its own. The
+// caller drives it with [State.Tick] and [State.Receive], passing in the current time, and
+// performs the link changes and sends that it collects in an [Out].
 //
-// It follows sentinel.c of Redis 7.0, function by function; nothing that matters here has changed since Redis 3.0. It
-// leaves out: the second connection to each server, on which a Sentinel listens for hellos (they come on the first
-// one); discovery (all know each other from the beginning); priorities of replicas; notification scripts; and the
-// SCRIPT KILL that a Sentinel sends to a server which answers with BUSY.
+// The code follows sentinel.c in Redis 7.0 function by function; the behavior modeled here has
+// not changed since Redis 3.0. It does not model:
+//
+//   - the separate pub/sub connection to each server (hello messages arrive on the command link)
+//   - discovery (all instances are known from the start)
+//   - replica priorities
+//   - notification scripts
+//   - the SCRIPT KILL that a Sentinel sends to a server that replies BUSY
 package sentinel
 
 import (
@@ -17,7 +23,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Config is the part of sentinel.conf about a primary, by Redis's own names.
+// Config holds the number of Sentinels and the sentinel.conf settings for the monitored
+// primary.
 type Config struct {
 	Sentinels       int           `toml:"sentinels" default:"3" range:"0 to 100" about:"sentinel: number of Sentinels that watch the primary"`
 	Quorum          int           `toml:"quorum" about:"sentinel: number of Sentinels that must find the primary down; 0: a majority"`
@@ -26,33 +33,35 @@ type Config struct {
 	ParallelSyncs   int           `toml:"parallel_syncs" default:"1" range:"1 to 10" about:"sentinel: replicas that sync with the new primary at the same time (parallel-syncs)"`
 }
 
-// The periods of sentinel.c.
+// Timing constants from sentinel.c.
 const (
 	pingPeriod      = time.Second
 	infoPeriod      = 10 * time.Second
-	infoSoon        = time.Second // while the primary is down, or a replica has lost it
+	infoSoon        = time.Second // used for replicas during a failover or when their link is down
 	askPeriod       = time.Second
 	helloPeriod     = 2 * time.Second
 	tiltTrigger     = 2 * time.Second
 	tiltPeriod      = 30 * time.Second
 	reconfTimeout   = 10 * time.Second
 	electionTimeout = 10 * time.Second
-	reconnectPeriod = 15 * time.Second // a link that is younger is not closed for its silence
-	maxDesync       = time.Second      // most that is added at random to the start of a failover
+	reconnectPeriod = 15 * time.Second // minimum age of a link before it is closed for inactivity
+	maxDesync       = time.Second      // maximum jitter added to the failover start time
 )
 
-// An Env is what all Sentinels of a run share. Nodes 0 to Servers-1 are servers, the nodes after them Sentinels.
+// An Env holds the settings and resources shared by all Sentinels in a run. Nodes 0 to
+// Servers-1 are Redis servers, and the remaining nodes are Sentinels.
 type Env struct {
 	Config
 	Seed    uint64
 	Servers int
-	// Save is how long it takes to write a Sentinel's configuration to disk, for which the
-	// process waits (sentinelFlushConfig).
-	Save func(draw uint64) time.Duration // nil: no time
+	// Save returns the time it takes to write the configuration to disk, given a random draw
+	// (sentinelFlushConfig). The Sentinel blocks for that long. If Save is nil, writes are
+	// instantaneous.
+	Save func(draw uint64) time.Duration
 	Messages
 }
 
-// quorum returns how many Sentinels must find the primary down.
+// quorum returns the number of Sentinels that must agree that the primary is down.
 func (e *Env) quorum() int {
 	if e.Quorum == 0 {
 		return e.majority()
@@ -60,11 +69,11 @@ func (e *Env) quorum() int {
 	return e.Quorum
 }
 
-// majority returns how many Sentinels elect a leader.
+// majority returns the number of Sentinels that make up a majority.
 func (e *Env) majority() int { return e.Sentinels/2 + 1 }
 
-// isServer reports whether a node is a server and no Sentinel.
+// isServer reports whether node is a Redis server rather than a Sentinel.
 func (e *Env) isServer(node slots.Owner) bool { return int(node) < e.Servers }
 
-// longAgo is an instant before the run.
+// longAgo is a time long before the start of the run.
 const longAgo = sim.Time(-1 << 60)

@@ -10,7 +10,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// newSentinel returns the first of three Sentinels, which watch a primary with two replicas.
+// newSentinel returns the first of three Sentinels that monitor a primary with two replicas.
 func newSentinel() (*State, *Out) {
 	c := schema.Default[Config]()
 	c.DownAfter = time.Second
@@ -47,18 +47,19 @@ func TestOneVoteInAnEpoch(t *testing.T) {
 	}
 }
 
-// The leader needs a majority of all Sentinels, and the quorum where that is more.
+// TestElectedLeader checks that a leader needs both a majority of all Sentinels and the
+// quorum.
 func TestElected(t *testing.T) {
 	for _, tt := range []struct {
 		quorum int
-		votes  [2]slots.Owner // of the two others
+		votes  [2]slots.Owner // votes of the other two Sentinels
 		leader slots.Owner
 	}{
 		{0, [2]slots.Owner{slots.None, slots.None}, slots.None},
 		{0, [2]slots.Owner{3, slots.None}, 3},
 		{3, [2]slots.Owner{3, slots.None}, slots.None},
 		{3, [2]slots.Owner{3, 3}, 3},
-		{0, [2]slots.Owner{4, slots.None}, 4}, // it has not voted yet, and joins
+		{0, [2]slots.Owner{4, slots.None}, 4}, // this Sentinel has not voted yet and backs the front-runner
 		{0, [2]slots.Owner{4, 5}, 4},
 	} {
 		s, _ := newSentinel()
@@ -94,7 +95,7 @@ func TestChoiceOfTheReplica(t *testing.T) {
 	}
 }
 
-// A newer configuration is taken over, an older one is not.
+// TestHello checks that a Sentinel adopts a newer configuration and ignores an older one.
 func TestHello(t *testing.T) {
 	s, out := newSentinel()
 	s.Receive(s.now, 4, 1, &Message{Kind: Hello, Epoch: 3, Config: 3, Primary: 2}, out)
@@ -108,8 +109,9 @@ func TestHello(t *testing.T) {
 	}
 }
 
-// An old primary that comes back is left alone until it has called itself one for longer than
-// the news of its successor take: four hellos. The INFO after that comes 10 s after the first.
+// TestOldPrimaryDemotionIsDelayed checks that a returning primary is not demoted until it has
+// reported the primary role for four hello periods. In practice that happens at the second
+// INFO, 10 s after the first.
 func TestOldPrimaryIsLeftAloneAtFirst(t *testing.T) {
 	s, out := newSentinel()
 	s.switchPrimary(2)
@@ -117,7 +119,7 @@ func TestOldPrimaryIsLeftAloneAtFirst(t *testing.T) {
 	back := s.now.Add(time.Minute)
 	for _, tt := range []struct {
 		after time.Duration
-		told  int // how often to follow the new one
+		told  int // expected number of REPLICAOF commands
 	}{{0, 0}, {50 * time.Millisecond, 0}, {7 * time.Second, 0}, {10 * time.Second, 1}} {
 		s.begin(back.Add(tt.after), out)
 		s.refreshInfo(2, &Info{IsPrimary: true})
@@ -128,7 +130,8 @@ func TestOldPrimaryIsLeftAloneAtFirst(t *testing.T) {
 	}
 }
 
-// Without an answer to its pings a Sentinel finds the primary down after down-after, and asks the others.
+// TestSubjectivelyDown checks that a Sentinel flags an unresponsive primary after
+// down-after-milliseconds and then queries the other Sentinels.
 func TestSilence(t *testing.T) {
 	s, out := newSentinel()
 	began := s.now
@@ -142,7 +145,7 @@ func TestSilence(t *testing.T) {
 	for _, e := range out.Events {
 		if e.Kind == wire.EventSDown && e.About == 0 {
 			if after := e.At.Sub(began); after < 2*time.Second || after > 2300*time.Millisecond {
-				t.Errorf("down after %v", after) // the next ping was due a second later
+				t.Errorf("down after %v", after) // the first unanswered ping is sent after 1 s
 			}
 			for _, o := range out.Send {
 				if o.Message.Kind == Ask && o.To == 4 {

@@ -8,79 +8,80 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A State is what one Sentinel knows (sentinelState, and sentinelRedisInstance of the primary).
+// A State is the state of one Sentinel (sentinelState, plus the primary's
+// sentinelRedisInstance).
 type State struct {
 	env   *Env
 	self  slots.Owner
-	peers []instance // by node
+	peers []instance // indexed by node
 
-	primary     slots.Owner // as the configuration has it
+	primary     slots.Owner // the monitored primary
 	configEpoch uint64
 	epoch       uint64 // current_epoch
 
 	odown    bool
-	leader   slots.Owner // last vote of this Sentinel; slots.None after a switch
-	votedIn  uint64      // leader_epoch
+	leader   slots.Owner // the Sentinel that this one last voted for; slots.None after a switch
+	votedIn  uint64      // epoch of that vote (leader_epoch)
 	failover failover
 
-	ran    sim.Time // when the timer ran last
-	tilted sim.Time // since when the Sentinel only looks on (TILT); sim.Never if it does not
+	ran    sim.Time // time of the previous Tick
+	tilted sim.Time // when TILT mode began, or sim.Never outside TILT mode
 
 	draws struct{ period, desync, phase sim.Stream }
 	ticks uint64
 	drawn uint64
 
-	// Of the call that is going on.
-	now sim.Time // in whole milliseconds: mstime()
+	// State of the current call.
+	now sim.Time // truncated to milliseconds, like mstime()
 	out *Out
 }
 
-// An instance is a server or another Sentinel (sentinelRedisInstance).
+// An instance is this Sentinel's view of a server or another Sentinel (sentinelRedisInstance).
 type instance struct {
 	link
-	down      bool     // subjectively (S_DOWN)
-	downSince sim.Time // the last time that it was found down; longAgo if it never was
-	hello     sim.Time // when a hello was published there last
+	down      bool     // subjectively down (S_DOWN)
+	downSince sim.Time // when it was last flagged S_DOWN, or longAgo
+	hello     sim.Time // when a hello was last published to it
 
-	// Of servers.
-	info      Info     // of its last reply to INFO
-	infoAt    sim.Time // when that came; longAgo without one
-	primary   bool     // the role that it reports, …
-	roleSince sim.Time // … since when, …
-	confSince sim.Time // … and since when it follows its primary
+	// Fields used only for servers.
+	info      Info     // last INFO reply
+	infoAt    sim.Time // arrival time of that reply, or longAgo
+	primary   bool     // whether it reports the primary role
+	roleSince sim.Time // when its reported role last changed
+	confSince sim.Time // when the primary that it replicates last changed
 	reconf    reconf
 	reconfAt  sim.Time
 
-	// Of Sentinels: their last answers about the primary.
-	findsDown bool        // MASTER_DOWN
-	answered  sim.Time    // last_master_down_reply_time
-	leader    slots.Owner // its last vote
+	// Fields used only for Sentinels, taken from their last is-master-down-by-addr reply.
+	findsDown bool        // whether it considers the primary down (SRI_MASTER_DOWN)
+	answered  sim.Time    // arrival time of the reply (last_master_down_reply_time)
+	leader    slots.Owner // the Sentinel that it last voted for
 	votedIn   uint64
 }
 
-// An Out is what a State asks its node to do. The caller empties it before each call, opens and closes links in
-// the order of Links, then sends.
+// An Out collects the results of a call to a State. The caller resets it before the call.
+// Afterward, the caller applies Links in order and then transmits the messages in Send.
 type Out struct {
 	Links  []Link
 	Send   []Outgoing
 	Events []wire.Event
-	// At is when the process is done: later than the call if it has written its
-	// configuration to disk. Whatever is sent leaves then.
+	// At is the time at which the call completes and its messages are sent. It is later than
+	// the time of the call if the Sentinel wrote its configuration to disk.
 	At sim.Time
-	// Switched says that there is another primary, which clients are told
-	// ("+switch-master").
+	// Switched is true if the Sentinel has switched to a new primary and should publish
+	// +switch-master to clients.
 	Switched bool
 }
 
-// A Link is a connection to open or to close.
+// A Link is a request to open or close a connection.
 type Link struct {
 	To         slots.Owner
 	Generation uint8
 	Open       bool
 }
 
-// An Outgoing is a message to a node. It travels on the sender's own link or, with Back, on the link of the
-// message that it answers.
+// An Outgoing is a message addressed to a node. It travels on the sender's own link or, if
+// Back is true, as a reply on the link that the command arrived on.
 type Outgoing struct {
 	To      slots.Owner
 	Link    uint8
@@ -88,11 +89,11 @@ type Outgoing struct {
 	Message *Message
 }
 
-// Reset empties an Out and keeps its memory.
+// Reset empties o but keeps its buffers for reuse.
 func (o *Out) Reset() { *o = Out{Links: o.Links[:0], Send: o.Send[:0], Events: o.Events[:0]} }
 
-// New returns a Sentinel at the beginning of a run. It has watched for long: all links are open, and all
-// instances are up. Node 0 is the primary.
+// New returns the initial State of the Sentinel self. It starts in a steady state, with all
+// links open, all instances up, and node 0 as the primary.
 func New(env *Env, self slots.Owner) *State {
 	s := &State{env: env, self: self, peers: make([]instance, env.Servers+env.Sentinels), tilted: sim.Never,
 		leader: slots.None, failover: failover{began: longAgo, promoted: slots.None}}
@@ -114,7 +115,8 @@ func New(env *Env, self slots.Owner) *State {
 	return s
 }
 
-// Restart starts the Sentinel again with its configuration file: the primary, the epochs, and the other instances.
+// Restart simulates a process restart. Only the contents of the configuration file survive:
+// the primary, the epochs and the list of instances.
 func (s *State) Restart(now sim.Time) {
 	s.now = now - now%sim.Time(time.Millisecond)
 	s.primary = s.Primary()
@@ -125,7 +127,8 @@ func (s *State) Restart(now sim.Time) {
 	}
 }
 
-// newInstance returns an instance of which only the role is known (createSentinelRedisInstance).
+// newInstance returns a disconnected instance of which only the role is known
+// (createSentinelRedisInstance).
 func (s *State) newInstance(node slots.Owner) instance {
 	return instance{downSince: longAgo, hello: s.now, infoAt: longAgo, primary: node == s.primary, roleSince: s.now,
 		confSince: s.now, answered: s.now, leader: slots.None,
@@ -133,13 +136,15 @@ func (s *State) newInstance(node slots.Owner) instance {
 			waits: s.now}}
 }
 
-// Link returns the generation of the link to another node, and whether it is open.
+// Link returns the generation of the link to the given node and reports whether it is open or
+// connecting.
 func (s *State) Link(to slots.Owner) (generation uint8, open bool) {
 	return s.peers[to].generation, s.peers[to].open && to != s.self
 }
 
-// Primary returns the primary that clients are told (sentinelGetCurrentMasterAddress): the promoted replica as
-// soon as its INFO says that it is a primary.
+// Primary returns the primary that this Sentinel reports to clients
+// (sentinelGetCurrentMasterAddress). During a failover, that is the promoted replica as soon
+// as its INFO reports the primary role.
 func (s *State) Primary() slots.Owner {
 	if s.failover.stage >= reconfReplicas {
 		return s.failover.promoted
@@ -147,30 +152,32 @@ func (s *State) Primary() slots.Owner {
 	return s.primary
 }
 
-// ConfigEpoch returns the epoch of the failover that promoted the primary.
+// ConfigEpoch returns the epoch of the failover that promoted the current primary, or 0 if
+// there has been none.
 func (s *State) ConfigEpoch() uint64 { return s.configEpoch }
 
-// Down reports whether this Sentinel flags a node S_DOWN.
+// Down reports whether this Sentinel has flagged node as S_DOWN.
 func (s *State) Down(node slots.Owner) bool { return s.peers[node].down }
 
-// begin begins a call at an instant.
+// enter stores the arguments of the current call.
 func (s *State) begin(now sim.Time, out *Out) {
 	s.out = out
 	s.setClock(now)
 }
 
-// setClock sets the time of the process.
+// setClock sets the process's clock and the completion time of the current call.
 func (s *State) setClock(at sim.Time) { s.out.At, s.now = at, at-at%sim.Time(time.Millisecond) }
 
-// since returns the time since an instant.
+// since returns the time elapsed since at.
 func (s *State) since(at sim.Time) time.Duration { return s.now.Sub(at) }
 
-// happened adds an event to the timeline.
+// logEvent adds an event to the timeline.
 func (s *State) happened(kind wire.EventKind, about slots.Owner, a, b int64) {
 	s.out.Events = append(s.out.Events, wire.Event{At: s.out.At, Kind: kind, Node: s.self, About: about, A: a, B: b})
 }
 
-// save writes the configuration to disk (sentinelFlushConfig).
+// save advances the clock by the time it takes to write the configuration to disk
+// (sentinelFlushConfig).
 func (s *State) save() {
 	if s.env.Save == nil {
 		return

@@ -8,8 +8,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Tick runs sentinelTimer. It returns the time until the next call: 52 to 100 ms, so that Sentinels that
-// started together do not stay in step.
+// Tick runs sentinelTimer and returns the delay until the next call. The delay is randomized
+// between 52 and 100 ms so that Sentinels started together drift apart.
 func (s *State) Tick(now sim.Time, out *Out) time.Duration {
 	s.begin(now, out)
 	if s.since(s.ran) > tiltTrigger {
@@ -31,7 +31,8 @@ func (s *State) Tick(now sim.Time, out *Out) time.Duration {
 	return time.Duration(1000/(hz+sim.Below(s.draws.period.At(s.ticks), hz))) * time.Millisecond
 }
 
-// handleInstance checks one instance at each tick (sentinelHandleRedisInstance).
+// handleInstance runs the per-tick monitoring of node and, for the primary, the failover logic
+// (sentinelHandleRedisInstance).
 func (s *State) handleInstance(node slots.Owner) {
 	s.reconnect(node)
 	s.sendPeriodic(node)
@@ -54,7 +55,8 @@ func (s *State) handleInstance(node slots.Owner) {
 	s.askOthers(false)
 }
 
-// sendPeriodic sends INFO, PING and hellos when they are due (sentinelSendPeriodicCommands).
+// sendPeriodic sends node any INFO, PING and hello messages that are due
+// (sentinelSendPeriodicCommands).
 func (s *State) sendPeriodic(node slots.Owner) {
 	p := &s.peers[node]
 	if !p.open || p.pending >= pendingMax {
@@ -75,7 +77,8 @@ func (s *State) sendPeriodic(node slots.Owner) {
 	}
 }
 
-// forceHellos makes the next tick send hellos (sentinelForceHelloUpdateForMaster).
+// forceHellos makes the next tick send a hello message to every instance
+// (sentinelForceHelloUpdateForMaster).
 func (s *State) forceHellos() {
 	for node := range s.peers {
 		s.peers[node].hello -= sim.Time(helloPeriod + time.Millisecond)

@@ -1,11 +1,12 @@
 package slots
 
-// polynomial is that of CRC-16/XMODEM, x^16 + x^12 + x^5 + 1: initial value 0,
-// nothing reflected, nothing added at the end.
+// polynomial is the CRC-16/XMODEM polynomial, x^16 + x^12 + x^5 + 1. That CRC uses an initial
+// value of 0, no reflection and no final XOR.
 const polynomial = 0x1021
 
-// crcTables[k] holds the CRC of each single byte with k zero bytes behind it. Four of them take in four bytes at once,
-// since the CRC of a sum is the sum of the CRCs: twice as fast on a key of 20 bytes as one byte after another.
+// crcTables[k] holds the CRC of each byte followed by k zero bytes. The tables let crc16
+// process four bytes at a time (slicing-by-4), which is twice as fast as the bytewise loop on
+// a 20-byte key.
 var crcTables = makeCRCTables()
 
 func makeCRCTables() (tables [4][256]uint16) {

@@ -5,30 +5,32 @@ import (
 	"strings"
 )
 
-// Distribution says by what rule keys are distributed over primaries.
+// A Distribution is a scheme for mapping keys to primaries.
 type Distribution uint8
 
-// The distributions. All but the first are made by clients: the servers know nothing of it.
+// Supported distributions. Only HashSlots uses Redis Cluster's slots.
 const (
-	HashSlots Distribution = iota // by slots that are the nodes' own (Redis Cluster)
-	Modula                        // by a key's hash modulo the number of servers
-	Ketama                        // by consistent hashing
-	Hazelcast                     // by its 271 partitions
-	Ignite                        // by its 1024 partitions
+	HashSlots Distribution = iota // Redis Cluster hash slots
+	Modula                        // client-side sharding by key hash modulo the number of servers
+	Ketama                        // client-side sharding by consistent hashing
+	Hazelcast                     // Hazelcast's 271 partitions
+	Ignite                        // Apache Ignite's 1024 partitions
 )
 
-// A Division is how the keys of a run are divided among its primaries.
+// A Division describes how keys are divided among the primaries in a run.
 //
-// Where the servers know nothing of slots, all keys that clients look for on server i are in slot i. So whatever goes
-// by slots goes by servers: who is asked for a key, and which keys fit into one command. In a data grid, slots are its
-// partitions, and primaries are threads: thread t of member m is primary t*members + m.
+// Every distribution is expressed in terms of slots, so that routing and multi-key checks work
+// the same way for all of them. With client-side sharding, all keys on server i are in slot i.
+// In a data grid, each partition is a slot and each thread is a primary: thread t of member m
+// is primary t*members + m.
 type Division struct {
 	Primaries int // at least 1
 	By        Distribution
-	Threads   int // of each member of a data grid
+	Threads   int // threads per member; used only by data grids
 }
 
-// Table returns who owns each slot at first. Slots that no key can be in belong to servers in turn.
+// Table returns the initial owner of each slot. Slots that the distribution never uses still
+// get an owner.
 func (d Division) Table() *Table {
 	if d.By == HashSlots {
 		return Even(d.Primaries)
@@ -47,13 +49,14 @@ func (d Division) Table() *Table {
 	return t
 }
 
-// A Finder finds the slots of keys under one Division.
+// A Finder maps keys to slots for one Division.
 type Finder struct {
 	Division
 	circle circle
 }
 
-// Finder returns what finds the slots of keys. Servers stand on the circle by names such as "server0".
+// Finder returns a Finder for d. With Ketama, the servers are placed on the hash ring under
+// the names "server0", "server1", and so on.
 func (d Division) Finder() *Finder {
 	f := &Finder{Division: d}
 	if d.By == Ketama {
@@ -66,8 +69,8 @@ func (d Division) Finder() *Finder {
 	return f
 }
 
-// Of returns the slot of a key. A hash tag keeps keys together under any division:
-// client libraries for Redis that share keys out, and Twemproxy, can be told so.
+// Of returns the slot of key. Hash tags are honored in every distribution, since sharding
+// clients and Twemproxy can be configured to support them.
 func (f *Finder) Of(key string) Slot {
 	switch {
 	case f.By == HashSlots:
@@ -79,7 +82,7 @@ func (f *Finder) Of(key string) Slot {
 		key = tag
 	}
 	if g, ok := grids[f.By]; ok {
-		return Slot(g.partition(strings.Clone(key))) // so that other keys need not be on the heap
+		return Slot(g.partition(strings.Clone(key))) // cloning keeps key from escaping to the heap
 	}
 	if f.By == Ketama {
 		return Slot(f.circle.server(digest(key)))

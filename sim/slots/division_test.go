@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// loopback returns the names that servers have in the tests of spymemcached.
+// loopback returns the server names used in spymemcached's tests.
 func loopback(n int) []string {
 	names := make([]string, n)
 	for i := range names {
@@ -16,8 +16,8 @@ func loopback(n int) []string {
 	return names
 }
 
-// Which server a key is on, as spymemcached's KetamaNodeLocatorTest has it; the keys that
-// are numbers it has from libketama.
+// TestKetamaMatchesSpymemcached uses the test vectors of spymemcached's KetamaNodeLocatorTest.
+// The numeric keys originally come from libketama.
 func TestKetamaLikeOthers(t *testing.T) {
 	four, five := newCircle(loopback(4), ketamaPoints), newCircle(loopback(5), ketamaPoints)
 	for _, tt := range []struct {
@@ -26,7 +26,7 @@ func TestKetamaLikeOthers(t *testing.T) {
 		server uint16
 	}{
 		{four, "dustin", 0}, {four, "noelani", 2}, {four, "some other key", 0},
-		{four, "V5XS8C8N", 3}, {four, "8KR2DKR2", 3}, {four, "L9KH6X4X", 3}, // behind the last point
+		{four, "V5XS8C8N", 3}, {four, "8KR2DKR2", 3}, {four, "L9KH6X4X", 3}, // these wrap around past the last point
 		{five, "dustin", 0}, {five, "noelani", 2}, {five, "some other key", 4},
 		{five, "36", 2}, {five, "10037", 3}, {five, "22051", 1}, {five, "49044", 4},
 	} {
@@ -39,7 +39,7 @@ func TestKetamaLikeOthers(t *testing.T) {
 	}
 }
 
-// shares returns which part of all hashes each server has, times the number of servers.
+// shares returns each server's share of the hash space, relative to an even share.
 func (c circle) shares(servers int) []float64 {
 	shares := make([]float64, servers)
 	before := c[len(c)-1].hash
@@ -50,9 +50,10 @@ func (c circle) shares(servers int) []float64 {
 	return shares
 }
 
-// How evenly keys are spread over servers of any names: the standard error and the range that 99 % of the servers are
-// in, as Lamping and Veach have them for so many points of each server (A Fast, Minimal Memory, Consistent Hash
-// Algorithm, 2014). That of 160 points follows from theirs, since it falls with the root of their number.
+// TestKetamaSpread compares the standard deviation and 99% range of the servers' shares with
+// those published by Lamping and Veach ("A Fast, Minimal Memory, Consistent Hash Algorithm",
+// 2014). The value for 160 points is extrapolated, since the deviation falls with the square
+// root of the number of points.
 func TestKetamaSpread(t *testing.T) {
 	const servers, circles = 1000, 6
 	for _, tt := range []struct {
@@ -112,7 +113,7 @@ func TestDivision(t *testing.T) {
 	}
 }
 
-// A server that joins takes keys from all others, and no two others exchange any.
+// TestKetamaAddServer checks that adding a server moves keys only to that server.
 func TestKetamaGrows(t *testing.T) {
 	before, after := Division{Primaries: 4, By: Ketama}.Finder(), Division{Primaries: 5, By: Ketama}.Finder()
 	moved := 0

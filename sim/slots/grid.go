@@ -9,12 +9,13 @@ import (
 	"unicode/utf16"
 )
 
-// A grid is how a data grid divides keys: each is in a partition, each partition on a member, where thread partition
-// mod threads executes all commands for it.
+// A grid describes how a data grid distributes keys. Each key belongs to a partition and each
+// partition to a member. On that member, thread number partition%threads executes all of the
+// partition's commands.
 type grid struct {
 	partitions int
 	partition  func(key string) int
-	assign     func(partitions, members int) []int // the member of each partition
+	assign     func(partitions, members int) []int // returns the member that owns each partition
 }
 
 var grids = map[Distribution]grid{
@@ -22,10 +23,11 @@ var grids = map[Distribution]grid{
 	Ignite:    {1024, ignitePartition, rendezvous},
 }
 
-// IsGrid reports whether keys are distributed as in a data grid.
+// IsGrid reports whether d is the distribution of a data grid (Hazelcast or Ignite).
 func (d Distribution) IsGrid() bool { return grids[d].partitions > 0 }
 
-// deal shuffles the partitions and gives them to members in turn, as Hazelcast's PartitionStateGenerator does.
+// shuffledRoundRobin shuffles the partitions and assigns them to members round-robin, like
+// Hazelcast's PartitionStateGenerator.
 func deal(partitions, members int) []int {
 	order := make([]int, partitions)
 	for p := range order {
@@ -41,8 +43,9 @@ func deal(partitions, members int) []int {
 	return of
 }
 
-// rendezvous gives each partition to the member with the highest hash for it, as Ignite's RendezvousAffinityFunction
-// does. The members' shares differ more than dealt ones, but a new member takes nothing but what becomes its own.
+// rendezvous assigns each partition to the member with the highest hash for it, like Ignite's
+// RendezvousAffinityFunction. The result is less even than round-robin, but adding a member
+// moves partitions only to that member.
 func rendezvous(partitions, members int) []int {
 	of := make([]int, partitions)
 	for p := range of {
@@ -56,14 +59,15 @@ func rendezvous(partitions, members int) []int {
 	return of
 }
 
-// hazelcastPartition returns the partition of a string: its serialized form, length first, hashed by MurmurHash3.
+// hazelcastPartition returns the partition of key, based on the MurmurHash3 of its
+// length-prefixed serialized form.
 func hazelcastPartition(key string) int {
 	data := binary.BigEndian.AppendUint32(nil, uint32(len(key)))
 	hash := int64(int32(murmur3(append(data, key...), 0x01000193)))
 	return int(max(hash, -hash) % 271)
 }
 
-// ignitePartition returns the partition of a string, by Java's String.hashCode.
+// ignitePartition returns the partition of key, based on Java's String.hashCode.
 func ignitePartition(key string) int {
 	hash := uint32(0)
 	for _, unit := range utf16.Encode([]rune(key)) {
@@ -72,7 +76,7 @@ func ignitePartition(key string) int {
 	return int((hash ^ hash>>16) % 1024)
 }
 
-// murmur3 returns the 32-bit hash of Austin Appleby's MurmurHash3.
+// murmur3 computes the 32-bit variant of Austin Appleby's MurmurHash3.
 func murmur3(data []byte, seed uint32) uint32 {
 	mix := func(k uint32) uint32 { return bits.RotateLeft32(k*0xcc9e2d51, 15) * 0x1b873593 }
 	h, length := seed, uint32(len(data))

@@ -2,7 +2,8 @@ package slots
 
 import "testing"
 
-// Partitions of keys as Hazelcast's own client for Node.js 5 computes them, and as Java's String.hashCode gives them.
+// TestPartitionsMatchReference compares partitions with those computed by Hazelcast's Node.js
+// client (version 5) and by Java's String.hashCode.
 func TestPartitionsLikeOthers(t *testing.T) {
 	for _, tt := range []struct {
 		key               string
@@ -19,7 +20,8 @@ func TestPartitionsLikeOthers(t *testing.T) {
 	}
 }
 
-// Each member has its part of the partitions, and each of its threads some of them.
+// TestPartitionsAreSpread checks that partitions are spread roughly evenly over all threads of
+// all members.
 func TestPartitionsAreSpread(t *testing.T) {
 	const members, threads = 3, 4
 	for by, g := range grids {

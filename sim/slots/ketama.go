@@ -8,20 +8,21 @@ import (
 	"strconv"
 )
 
-// ketamaPoints is how many points each server has on the circle: 40 hashes of four
-// numbers each, as in libketama, libmemcached and Twemproxy.
+// ketamaPoints is the number of points per server on the hash ring: 40 MD5 hashes of four
+// points each, as in libketama, libmemcached and Twemproxy.
 const ketamaPoints = 160
 
-// A point of the circle belongs to a server, with all hashes from the point before it on.
+// A point is a position on the hash ring. Its server owns the hashes after the previous point,
+// up to and including this one.
 type point struct {
 	hash   uint32
 	server uint16
 }
 
-// A circle is what consistent hashing looks servers up in.
+// A ring is a consistent hashing ring, sorted by hash.
 type circle []point
 
-// newCircle puts servers on a circle by their names, each at so many points.
+// newRing returns a ring with the given number of points for each named server.
 func newCircle(names []string, points int) circle {
 	var c circle
 	for server, name := range names {
@@ -38,7 +39,8 @@ func newCircle(names []string, points int) circle {
 	return c
 }
 
-// server returns whose a hash is: that of the next point, or of the first one behind the last.
+// server returns the server of the first point at or after hash, wrapping around at the end of
+// the ring.
 func (c circle) server(hash uint32) uint16 {
 	i, _ := slices.BinarySearchFunc(c, hash, func(p point, hash uint32) int { return cmp.Compare(p.hash, hash) })
 	if i == len(c) {
@@ -47,7 +49,8 @@ func (c circle) server(hash uint32) uint16 {
 	return c[i].server
 }
 
-// digest returns the number that clients look a key up by.
+// digest returns the ketama hash of key: the first four bytes of its MD5 sum, in little-endian
+// order.
 func digest(key string) uint32 {
 	var short [64]byte
 	sum := md5.Sum(append(short[:0], key...))

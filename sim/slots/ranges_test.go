@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// drawRange draws a range that is short or long, and often begins or ends with a word of a set.
+// drawRange generates a short or long range that starts near a word boundary of a Set.
 func drawRange(t *rapid.T) Range {
 	edge := rapid.Map(rapid.IntRange(0, Count/64), func(w int) int { return 64 * w })
 	first := min(Count-1, max(0, edge.Draw(t, "word")+rapid.IntRange(-2, 2).Draw(t, "beside")))
@@ -15,7 +15,8 @@ func drawRange(t *rapid.T) Range {
 	return Range{Slot(first), Slot(min(Count, first+length) - 1)}
 }
 
-// What is done range by range comes to the same as slot by slot.
+// TestSetRangeOperations checks that operations on ranges agree with the same operations on
+// individual slots.
 func TestRangesOfSet(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var got, want Set

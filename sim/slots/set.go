@@ -5,19 +5,20 @@ import (
 	"math/bits"
 )
 
-// A Set is a bitmap of slots, as in the header of a packet of the cluster bus.
+// A Set is a bitmap of slots, like the one in a cluster bus packet header. The zero value is
+// the empty set.
 type Set [Count / 64]uint64
 
-// Has reports whether a slot is in the set.
+// Has reports whether s contains slot.
 func (s *Set) Has(slot Slot) bool { return s[slot/64]>>(slot%64)&1 != 0 }
 
-// Add adds a slot.
+// Add adds slot to s.
 func (s *Set) Add(slot Slot) { s[slot/64] |= 1 << (slot % 64) }
 
-// Remove removes a slot.
+// Remove removes slot from s.
 func (s *Set) Remove(slot Slot) { s[slot/64] &^= 1 << (slot % 64) }
 
-// Len returns the number of slots.
+// Len returns the number of slots in s.
 func (s *Set) Len() (n int) {
 	for _, word := range s {
 		n += bits.OnesCount64(word)
@@ -25,7 +26,7 @@ func (s *Set) Len() (n int) {
 	return n
 }
 
-// All yields the slots in ascending order.
+// All yields the slots in s in ascending order.
 func (s *Set) All(yield func(Slot) bool) {
 	for w := range s {
 		for word := s[w]; word != 0; word &= word - 1 {
@@ -36,7 +37,7 @@ func (s *Set) All(yield func(Slot) bool) {
 	}
 }
 
-// Ranges yields the slots in ascending order, in as few ranges as possible.
+// Ranges yields the maximal ranges of consecutive slots in s, in ascending order.
 func (s *Set) Ranges(yield func(Range) bool) {
 	for first := s.next(0, 0); first < Count; {
 		end := s.next(first, math.MaxUint64)
@@ -47,7 +48,8 @@ func (s *Set) Ranges(yield func(Range) bool) {
 	}
 }
 
-// next returns the first slot from one on whose bit differs from those of a word; Count if there is none.
+// next returns the first slot at or after slot whose bit differs from the corresponding bit of
+// from, or Count if there is none. Pass 0 to find a set bit, or all ones to find a clear bit.
 func (s *Set) next(slot uint, from uint64) uint {
 	for w, mask := slot/64, uint64(math.MaxUint64)<<(slot%64); w < Count/64; w, mask = w+1, math.MaxUint64 {
 		if word := (s[w] ^ from) & mask; word != 0 {
@@ -57,10 +59,10 @@ func (s *Set) next(slot uint, from uint64) uint {
 	return Count
 }
 
-// HasAny reports whether any slot of a range is in the set.
+// HasAny reports whether s contains any slot in r.
 func (s *Set) HasAny(r Range) bool { return s.next(uint(r.First), 0) <= uint(r.Last) }
 
-// Put adds or removes the slots of a range.
+// Put adds the slots in r to s if in is true, and removes them otherwise.
 func (s *Set) Put(r Range, in bool) {
 	for w := r.First / 64; w <= r.Last/64; w++ {
 		first, last := max(r.First, 64*w)%64, min(r.Last, 64*w+63)%64
@@ -71,7 +73,7 @@ func (s *Set) Put(r Range, in bool) {
 	}
 }
 
-// Without returns the slots that another set lacks.
+// Without returns a new set of the slots that are in s but not in other.
 func (s *Set) Without(other *Set) *Set {
 	rest := *s
 	for w := range rest {
@@ -80,7 +82,7 @@ func (s *Set) Without(other *Set) *Set {
 	return &rest
 }
 
-// Owned returns the slots of a node.
+// Owned returns the set of slots that node owns.
 func (t *Table) Owned(node Owner) *Set {
 	s := new(Set)
 	for r, owner := range t.All {

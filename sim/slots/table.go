@@ -7,20 +7,21 @@ import (
 	"slices"
 )
 
-// Owner is the number of a node, counted from 0.
+// An Owner is the zero-based index of a node.
 type Owner uint16
 
-// None is no node: the owner of a slot that is not assigned.
+// None means no node. It is the owner of an unassigned slot.
 const None Owner = math.MaxUint16
 
-// A Table says which node owns each slot, as one node or client sees it. It is 32 KiB.
+// A Table maps each slot to its owner, as seen by one node or client. It occupies 32 KiB.
 type Table [Count]Owner
 
-// Even returns the table that redis-cli --cluster create gives to n primaries,
-// at least 1: consecutive ranges of 16384/n slots each, rounded.
+// Even returns the table that redis-cli --cluster create produces for n primaries: consecutive
+// ranges of about 16384/n slots each. n must be at least 1.
 //
-// redis-cli walks the slots with a 32-bit float, and so does Even: up to 2,687 primaries no two ranges differ by more
-// than one slot; beyond, what the float lost adds up, and the last primaries get a few slots more or fewer.
+// Like redis-cli, Even computes the boundaries with 32-bit floats. With up to 2,687 primaries,
+// range sizes differ by at most one slot. Beyond that, rounding errors accumulate and the last
+// primaries get slightly more or fewer slots.
 func Even(n int) *Table {
 	t := new(Table)
 	perNode := Count / float32(n)
@@ -41,7 +42,7 @@ func Even(n int) *Table {
 	return t
 }
 
-// Whole returns the table in which a node has all slots.
+// Whole returns a table in which every slot belongs to owner.
 func Whole(owner Owner) *Table {
 	t := new(Table)
 	for s := range t {
@@ -50,10 +51,10 @@ func Whole(owner Owner) *Table {
 	return t
 }
 
-// A Range is a run of consecutive slots; both ends belong to it.
+// A Range is an inclusive range of consecutive slots.
 type Range struct{ First, Last Slot }
 
-// String returns a range as CLUSTER NODES shows it: "0-5460", or "5461" where it is one slot.
+// String formats r as in CLUSTER NODES: "0-5460", or "5461" for a single slot.
 func (r Range) String() string {
 	if r.First == r.Last {
 		return fmt.Sprint(r.First)
@@ -61,10 +62,10 @@ func (r Range) String() string {
 	return fmt.Sprintf("%d-%d", r.First, r.Last)
 }
 
-// Len returns how many slots are in a range.
+// Len returns the number of slots in r.
 func (r Range) Len() int { return int(r.Last) - int(r.First) + 1 }
 
-// In yields the slots of ranges, one after the other.
+// In yields every slot in the given ranges, in order.
 func In(ranges ...Range) iter.Seq[Slot] {
 	return func(yield func(Slot) bool) {
 		for _, r := range ranges {
@@ -77,8 +78,8 @@ func In(ranges ...Range) iter.Seq[Slot] {
 	}
 }
 
-// Runs counts, by owner, into how many ranges of consecutive slots a table divides its slots.
-// It adds to runs, which must have a place for each owner.
+// Runs adds the number of contiguous slot ranges that each node owns to runs[node]. The runs
+// slice must have an element for every owner in table.
 func Runs(table *Table, runs []int) {
 	for _, owner := range table.All {
 		if owner != None {
@@ -87,10 +88,12 @@ func Runs(table *Table, runs []int) {
 	}
 }
 
-// All yields each range of consecutive slots that have one owner, or None, in ascending order.
+// All yields each maximal range of consecutive slots with the same owner, in ascending order.
+// Unassigned ranges have the owner None.
 func (t *Table) All(yield func(Range, Owner) bool) { t.RunsIn(Range{0, Count - 1})(yield) }
 
-// RunsIn divides a range into runs of slots that have one owner, or None. The caller may change a run that it has got.
+// RunsIn is like All but covers only the slots in r. During iteration, the caller may modify
+// the owners of a range that has already been yielded.
 func (t *Table) RunsIn(r Range) iter.Seq2[Range, Owner] {
 	return func(yield func(Range, Owner) bool) {
 		for first := r.First; first <= r.Last; {
@@ -103,8 +106,8 @@ func (t *Table) RunsIn(r Range) iter.Seq2[Range, Owner] {
 	}
 }
 
-// alike returns how many owners are equal to the first, before another one comes. Most ranges are long, so it compares
-// many at a time with their neighbours.
+// runLength returns the number of leading elements that equal owners[0]. Most runs are long,
+// so it compares whole blocks with the same blocks shifted by one.
 func alike(owners []Owner) int {
 	n := 1
 	reaches := func(step int) bool { return n+step <= len(owners) && owners[n+step-1] == owners[0] }
@@ -120,7 +123,7 @@ func alike(owners []Owner) int {
 	return n
 }
 
-// Ranges returns the slots that a table gives to a node, in ascending order and in as few ranges as possible.
+// Ranges returns the maximal ranges of slots that node owns in table, in ascending order.
 func Ranges(table *Table, node Owner) (ranges []Range) {
 	for r, owner := range table.All {
 		if owner == node {
@@ -130,7 +133,8 @@ func Ranges(table *Table, node Owner) (ranges []Range) {
 	return ranges
 }
 
-// Join sorts ranges, and returns them with those that touch or overlap as one.
+// Join sorts ranges in place and returns a new slice in which adjacent and overlapping ranges
+// are merged.
 func Join(ranges []Range) (joined []Range) {
 	slices.SortFunc(ranges, func(a, b Range) int { return int(a.First) - int(b.First) })
 	for _, r := range ranges {

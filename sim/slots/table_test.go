@@ -8,7 +8,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The ranges that redis-cli --cluster create of Redis 7.0.15 announces.
+// TestEvenMatchesRedisCLI compares Even with the output of redis-cli --cluster create in Redis
+// 7.0.15.
 func TestEvenAsRedisCLI(t *testing.T) {
 	for _, tt := range []struct {
 		primaries int
@@ -33,7 +34,8 @@ func TestEvenAsRedisCLI(t *testing.T) {
 	}
 }
 
-// Each primary has one range, they follow each other, and they are as equal as they can be.
+// TestEvenIsEven checks that the primaries get consecutive ranges whose sizes differ by at
+// most one.
 func TestEvenIsEven(t *testing.T) {
 	for n := 1; n <= 1000; n++ {
 		table := Even(n)
@@ -50,7 +52,8 @@ func TestEvenIsEven(t *testing.T) {
 	}
 }
 
-// Where the float has lost its way there is still no gap and no way back.
+// TestEvenWithManyPrimaries checks that the ranges stay in order even when rounding errors
+// accumulate.
 func TestEvenOfVeryManyPrimaries(t *testing.T) {
 	for _, n := range []int{2687, 2688, 10_000, Count - 1, Count, Count + 1} {
 		table := Even(n)
@@ -80,7 +83,8 @@ func TestRanges(t *testing.T) {
 	}
 }
 
-// Written back, the ranges of all owners make the table again; they ascend and do not touch.
+// TestRangesRoundTrip checks that each owner's ranges are ascending and not adjacent, and that
+// together they reproduce the table.
 func TestRangesAreTheTable(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const owners = 4

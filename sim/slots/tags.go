@@ -7,21 +7,25 @@ import (
 	"strings"
 )
 
-// triesMax bounds the search of Tags: about 256 tries for each slot, so that a
-// primary with a single slot still finds more tags than anybody asks for.
+// maxTries bounds the search in Tags. It allows about 256 candidates per slot, so that even a
+// primary with a single slot gets plenty of tags.
 const triesMax = 1 << 22
 
-// Found is a hash tag and where it lands.
+// Found is a hash tag together with its slot and that slot's owner.
 type Found struct {
-	Tag   string // without braces; a key is "{" + Tag + "}" + anything
+	Tag   string // without the braces; use it in a key as "{" + Tag + "}"
 	Slot  Slot
 	Owner Owner
 }
 
-// Tags finds hash tags that spread over primaries: it puts n = 0, 1, 2, … into the template, a text with one %d, and
-// keeps a tag if the primary that owns its slot has fewer than perPrimary yet, until each of the primaries numbered 0
-// to primaries-1 has as many. Tags come in the order in which they were found; tried is how many were looked at. As the
-// walk depends on its arguments alone, every process that makes it finds the same tags.
+// Tags finds perPrimary hash tags for each of the primaries numbered 0 to primaries-1. It
+// substitutes 0, 1, 2, ... for the %d in template and keeps a candidate if the owner of its
+// slot still needs tags. It returns the tags in the order found and the number of candidates
+// tried. The search is deterministic, so separate processes find the same tags.
+//
+// Tags returns an error if template does not contain exactly one %d or contains '}', if either
+// count is not positive, if a primary owns no slots, or if about four million candidates are
+// not enough.
 func Tags(template string, table *Table, primaries, perPrimary int) (tags []Found, tried int, err error) {
 	before, after, err := cutTemplate(template)
 	if err != nil {
@@ -49,7 +53,7 @@ func Tags(template string, table *Table, primaries, perPrimary int) (tags []Foun
 	return tags, tried, nil
 }
 
-// cutTemplate returns what stands before and after the template's %d.
+// cutTemplate validates template and returns the text before and after its %d.
 func cutTemplate(template string) (before, after string, err error) {
 	before, after, _ = strings.Cut(template, "%d")
 	switch {
@@ -61,7 +65,8 @@ func cutTemplate(template string) (before, after string, err error) {
 	return before, after, nil
 }
 
-// checkWishes returns how many tags are wanted, or why they cannot be found.
+// checkTagCounts returns the total number of tags requested, or an error if the request cannot
+// be satisfied.
 func checkWishes(table *Table, primaries, perPrimary int) (wanted int, err error) {
 	switch {
 	case primaries < 1 || perPrimary < 1:

@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// A published example: 5 primaries, 4 tags for each. It draws the third and
-// the fourth range one slot longer than redis-cli makes them; the walk is the same.
+// TestTags reproduces a published example with 5 primaries and 4 tags each. The example's
+// third and fourth ranges are one slot longer than redis-cli's, which does not affect the
+// result.
 func TestTags(t *testing.T) {
 	table := Even(5)
 	tags, tried, err := Tags("routing:v1:%d", table, 5, 4)
@@ -32,7 +33,7 @@ func TestTags(t *testing.T) {
 	}
 }
 
-// Only what stands between braces is a tag, and only the %d is special in it.
+// TestTagsTemplate checks that only %d is special in a template.
 func TestTagsTemplate(t *testing.T) {
 	tags, _, err := Tags("100%/{%d/x", Even(2), 2, 1)
 	if err != nil {
@@ -48,7 +49,8 @@ func TestTagsTemplate(t *testing.T) {
 	}
 }
 
-// Slots of primaries that are not asked for are passed over.
+// TestTagsSkipsOtherPrimaries checks that no tags are returned for primaries beyond the
+// requested number.
 func TestTagsOfSomePrimaries(t *testing.T) {
 	tags, _, err := Tags("t%d", Even(10), 2, 3)
 	if err != nil {
@@ -88,7 +90,8 @@ func TestTagsErrors(t *testing.T) {
 	}
 }
 
-// The bound on tries leaves room for the smallest primary there can be.
+// TestTagsWithSingleSlot checks that maxTries is high enough for a primary that owns only one
+// slot.
 func TestTagsOfASingleSlot(t *testing.T) {
 	tags, tried, err := Tags("routing:v1:%d", &Table{12182: 1}, 2, 100)
 	if err != nil || len(tags) != 200 {
