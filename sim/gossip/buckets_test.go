@@ -27,7 +27,7 @@ func TestChains(t *testing.T) {
 				for i := range chain.length {
 					node := (c.offset + int(chain.first+i)) % tt.nodes
 					if picked[node] += own[node]; own[node] < want-2 || own[node] > want+2 {
-						t.Fatalf("%d nodes: one of %d in its bucket is picked %d times, want %d",
+						t.Fatalf("%d nodes: node in a bucket of %d picked %d times, want %d",
 							tt.nodes, chain.length, own[node], want)
 					}
 				}
@@ -39,7 +39,7 @@ func TestChains(t *testing.T) {
 		}
 		for node, times := range picked {
 			if share := float64(times) / processes / draws * n; math.Abs(share-1) > 0.05 {
-				t.Errorf("node %d of %d is picked %.2f times as often as the mean", node, tt.nodes, share)
+				t.Errorf("node %d of %d picked %.2f times as often as the mean, want about 1", node, tt.nodes, share)
 			}
 		}
 	}

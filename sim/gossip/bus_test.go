@@ -33,13 +33,13 @@ func TestPingRates(t *testing.T) {
 		w.run(length * time.Second)
 		pings, pongs := float64(w.sent(Ping)), float64(w.sent(Pong))
 		if got := pings / length / float64(len(w.nodes)); got < 0.95*want || got > 1.05*want {
-			t.Errorf("%s at %d ms: %.3f pings a second and node, measured %.2f", row[0], timeout, got, want)
+			t.Errorf("%s at %d ms: got %.3f pings/s per node, want %.2f", row[0], timeout, got, want)
 		}
 		if pongs != pings {
-			t.Errorf("%s at %d ms: %.0f pongs for %.0f pings", row[0], timeout, pongs, pings)
+			t.Errorf("%s at %d ms: got %.0f pongs, want %.0f (one per ping)", row[0], timeout, pongs, pings)
 		}
 		if e, ok := w.first(wire.EventPFAIL, -1); ok {
-			t.Errorf("%s at %d ms: suspicion in an idle cluster: %+v", row[0], timeout, e)
+			t.Errorf("%s at %d ms: unexpected PFAIL in an idle cluster: %+v", row[0], timeout, e)
 		}
 	}
 }
@@ -56,7 +56,7 @@ func TestPingRateOfTheSpecification(t *testing.T) {
 	w.run(7 * time.Minute)
 	got := float64(w.sent(Ping)-before) / 300 / 100
 	if got < 3.3 || got > 3.3+0.2 {
-		t.Errorf("%.3f pings a second and node, want 3.3 and a sixth", got)
+		t.Errorf("got %.3f pings/s per node, want 3.3 to 3.5", got)
 	}
 }
 
@@ -80,7 +80,7 @@ func TestReconnects(t *testing.T) {
 		w.run((3 + length) * time.Second)
 		got := float64(w.dials-before) / float64(100-tt.dead) / (10 * length)
 		if got < 0.97*tt.want || got > 1.01*tt.want {
-			t.Errorf("%s, %d dead: %.2f attempts at a tick, want %.2f", tt.version, tt.dead, got, tt.want)
+			t.Errorf("%s, %d dead: got %.2f attempts per tick, want %.2f", tt.version, tt.dead, got, tt.want)
 		}
 	}
 }
@@ -132,12 +132,12 @@ func TestSections(t *testing.T) {
 			s.chains, s.draws.hash = chains{}, s.draws.hash.Sub(i)
 			p := s.newHeartbeat(Ping, 1)
 			if len(p.Entries) > tt.atMost {
-				t.Fatalf("%s: %d entries of %d nodes", tt.version, len(p.Entries), tt.nodes)
+				t.Fatalf("%s: too many gossip entries (%d) for %d nodes", tt.version, len(p.Entries), tt.nodes)
 			}
 			seen := map[int]bool{}
 			for _, e := range p.Entries {
 				if seen[int(e.Node)] || e.Node == 0 || e.Node == 1 && w.env.SkipsReceiver {
-					t.Fatalf("%s: entry of node %d", tt.version, e.Node)
+					t.Fatalf("%s: unexpected or duplicate entry for node %d", tt.version, e.Node)
 				}
 				seen[int(e.Node)] = true
 				told[e.Node]++
@@ -146,12 +146,12 @@ func TestSections(t *testing.T) {
 			w.env.Release(p)
 		}
 		if mean := float64(total) / sections; mean < tt.atLeast {
-			t.Errorf("%s: %.2f entries on average of %d nodes", tt.version, mean, tt.nodes)
+			t.Errorf("%s: too few gossip entries (mean %.2f) for %d nodes", tt.version, mean, tt.nodes)
 		}
 		for node := 2; node < tt.nodes; node++ {
 			mean, times := float64(total)/float64(tt.nodes-1), float64(told[node])
 			if times < 0.7*mean || times > 1.3*mean {
-				t.Errorf("%s: node %d is told of %.0f times, others %.0f", tt.version, node, times, mean)
+				t.Errorf("%s: node %d appears %.0f times, want about %.0f", tt.version, node, times, mean)
 			}
 		}
 	}
@@ -178,6 +178,6 @@ func BenchmarkIdle(b *testing.B) {
 // TestPeerSize guards the size of a peer, since a 2,000-node cluster has four million of them.
 func TestPeerSize(t *testing.T) {
 	if size := unsafe.Sizeof(peer{}); size != 48 {
-		t.Errorf("a peer has %d bytes", size)
+		t.Errorf("sizeof(peer) = %d, want 48", size)
 	}
 }

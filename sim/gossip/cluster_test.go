@@ -28,17 +28,17 @@ func TestClaimsFollowTheTable(t *testing.T) {
 		changes := old.Has(slot) != (to == 0)
 		cl.setOwner(only(slot), to)
 		if agrees := cl.agrees(0, old); agrees == changes {
-			t.Fatalf("step %d: slot %d went to node %d, and node 0's claim from before agrees: %v", i, slot, to, agrees)
+			t.Fatalf("step %d: after moving slot %d to node %d, claimMatches(old claim) = %v", i, slot, to, agrees)
 		}
 		assigned := 0
 		for node := range slots.Owner(nodes) {
 			assigned += cl.Slots(node)
 			if c := cl.claimOf(node); c.Len() != cl.Slots(node) || c.Has(slot) != (node == to) {
-				t.Fatalf("step %d: node %d claims %d slots and has %d", i, node, c.Len(), cl.Slots(node))
+				t.Fatalf("step %d: node %d claims %d slots but owns %d", i, node, c.Len(), cl.Slots(node))
 			}
 		}
 		if assigned+cl.unassigned != slots.Count {
-			t.Fatalf("step %d: %d slots have an owner, and %d have none", i, assigned, cl.unassigned)
+			t.Fatalf("step %d: %d assigned + %d unassigned slots, want 16384 in total", i, assigned, cl.unassigned)
 		}
 	}
 }
@@ -52,13 +52,13 @@ func TestTableIsCopiedOnWrite(t *testing.T) {
 	one, other := New(env, 0, layout), New(env, 1, layout)
 	view := one.Table()
 	if view != other.Table() {
-		t.Error("each node has a table before any slot has moved")
+		t.Error("nodes do not share the initial table")
 	}
 	one.TableCopied = func(table *slots.Table) { view = table }
 	one.setOwner(only(0), 1)
 	one.setOwner(only(1), 1)
 	if view[0] != 1 || view[1] != 1 || *other.Table() != *slots.Even(2) {
-		t.Errorf("the first slots are of %v for the node that moved them, and of %v for the other", view[:2],
+		t.Errorf("first two owners = %v on the changed node and %v on the other, want [1 1] and [0 0]", view[:2],
 			other.Table()[:2])
 	}
 }
@@ -78,7 +78,7 @@ func TestClaimOfImportedSlot(t *testing.T) {
 		claim.Put(slots.Range{First: 0, Last: 2}, true)
 		claim.Add(slots.Count - 1)
 		if won := s.won(1, 2, &claim); won.Len() != want || !won.Has(0) || !won.Has(2) {
-			t.Errorf("%s: the claim wins %v", version, slices.Collect(won.Ranges))
+			t.Errorf("%s: won %v, want %d slots including 0 and 2", version, slices.Collect(won.Ranges), want)
 		}
 	}
 }

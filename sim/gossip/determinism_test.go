@@ -9,7 +9,7 @@ import (
 // TestDeterminism checks that the same seed produces the same events in every version.
 func TestSameSeed(t *testing.T) {
 	for _, version := range Versions() {
-		tell := func() *world {
+		run := func() *world {
 			w := newWorld(t, version, 7, 5, 2, 1, config(time.Second))
 			w.run(5 * time.Second)
 			w.kill(0)
@@ -21,12 +21,12 @@ func TestSameSeed(t *testing.T) {
 			w.run(30 * time.Second)
 			return w
 		}
-		a, b := tell(), tell()
+		a, b := run(), run()
 		if !slices.Equal(a.events, b.events) || a.bytes != b.bytes {
-			t.Errorf("%s: two runs differ", version)
+			t.Errorf("%s: two runs with the same seed differ", version)
 		}
 		if n := a.env.InUse(); n > 2*len(a.nodes) {
-			t.Errorf("%s: %d packets were never given back", version, n)
+			t.Errorf("%s: %d packets were never released", version, n)
 		}
 	}
 }

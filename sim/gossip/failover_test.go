@@ -101,16 +101,16 @@ func TestFailoversAsMeasured(t *testing.T) {
 		for _, p := range []struct {
 			name      string
 			got, want []float64
-		}{{"suspicion", got.suspicion, want.suspicion}, {"suspicion to FAIL", got.failure, want.failure},
+		}{{"crash to PFAIL", got.suspicion, want.suspicion}, {"PFAIL to FAIL", got.failure, want.failure},
 			{"FAIL to election", got.election, want.election}} {
 			n := float64(len(p.want))
 			limit := 1.95 * math.Sqrt((trials+n)/(trials*n))
 			d := distance(p.got, p.want)
-			tell := t.Logf
+			report := t.Logf
 			if d > limit {
-				tell = t.Errorf
+				report = t.Errorf
 			}
-			tell("%s, %s: median %.0f ms, measured %.0f; distance %.3f, limit %.3f", tt.name, p.name,
+			report("%s, %s: median %.0f ms, measured %.0f; distance %.3f, limit %.3f", tt.name, p.name,
 				median(p.got), median(p.want), d, limit)
 		}
 	}

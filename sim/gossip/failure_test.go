@@ -23,20 +23,20 @@ func TestMajorityFlagsFAIL(t *testing.T) {
 	const silent = 4
 	d.setPing(silent, 0)
 	if d.t = 5000; d.flagPFAIL(silent) {
-		t.Error("PFAIL before the node timeout is over")
+		t.Error("node flagged PFAIL before the node timeout")
 	}
 	if d.t++; !d.flagPFAIL(silent) {
-		t.Error("no PFAIL after the node timeout")
+		t.Error("node not flagged PFAIL after the node timeout")
 	}
 	for by := slots.Owner(1); by <= 2; by++ { // counting this node, that makes two and then three out of five
 		d.addReport(silent, by)
 		d.markFailingIfNeeded(silent)
 		if got, want := d.failed(silent), by == 2; got != want {
-			t.Errorf("with %d reports it is FAIL: %v", by, got)
+			t.Errorf("with %d reports: FAIL = %v, want %v", by, got, want)
 		}
 	}
 	d.t += 2*d.timeout() + 1
 	if n := d.countReports(silent); n != 0 {
-		t.Errorf("%d reports are left after twice the node timeout", n)
+		t.Errorf("got %d reports after twice the node timeout, want 0", n)
 	}
 }

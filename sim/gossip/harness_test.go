@@ -70,7 +70,7 @@ type failer interface {
 func newWorld(t failer, version string, seed uint64, primaries, replicas, spare int, c Config) *world {
 	rules, _, ok := Version(version)
 	if !ok {
-		t.Fatalf("no version is called %q", version)
+		t.Fatalf("unknown version %q", version)
 	}
 	n := primaries*(1+replicas) + spare
 	w := &world{env: &Env{Config: c, Rules: rules, Seed: seed}, facts: make([]Facts, n), down: make([]bool, n),

@@ -14,7 +14,7 @@ import (
 // messageTypes lists the packet types that CLUSTER INFO counts, with their names, in output
 // order (clusterGetMessageTypeString).
 var messages = []struct {
-	is   Type
+	typ  Type
 	name string
 }{{Ping, "ping"}, {Pong, "pong"}, {Meet, "meet"}, {Fail, "fail"}, {Publish, "publish"}, {AuthRequest, "auth-req"},
 	{AuthAck, "auth-ack"}, {Update, "update"}, {MFStart, "mfstart"}, {PublishShard, "publishshard"},
@@ -54,7 +54,7 @@ func (s *State) ClusterInfo() string {
 	}{{"sent", &s.Sent}, {"received", &s.Taken}} {
 		total := uint64(0)
 		for _, m := range messages {
-			if n := way.counts[m.is]; n > 0 {
+			if n := way.counts[m.typ]; n > 0 {
 				total += n
 				line("cluster_stats_messages_"+m.name+"_"+way.name, n)
 			}

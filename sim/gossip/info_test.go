@@ -94,9 +94,9 @@ func (s *State) recount(info string) {
 		for _, m := range messages {
 			switch name {
 			case "cluster_stats_messages_" + m.name + "_sent":
-				s.Sent[m.is] = count
+				s.Sent[m.typ] = count
 			case "cluster_stats_messages_" + m.name + "_received":
-				s.Taken[m.is] = count
+				s.Taken[m.typ] = count
 			}
 		}
 	}
@@ -145,7 +145,7 @@ func TestTopologySize(t *testing.T) {
 			facts := Facts{Offset: rapid.Uint64Range(0, 1).Draw(rt, "offset")}
 			var primaries []slots.Owner
 			for _, node := range s.roster {
-				s.peer[node].offset = rapid.Uint64Range(0, 1).Draw(rt, "offset of another")
+				s.peer[node].offset = rapid.Uint64Range(0, 1).Draw(rt, "peer offset")
 				if s.isPrimary(node) {
 					primaries = append(primaries, node)
 				} else if node != s.self && rapid.Bool().Draw(rt, "failed") {
@@ -158,10 +158,10 @@ func TestTopologySize(t *testing.T) {
 				}
 				c := s.TopologySize(&facts)
 				if got := strings.Count(s.ClusterSlots(&facts), "\n"); got != 2*c.Ranges+4*c.Listed {
-					rt.Fatalf("%s: CLUSTER SLOTS has %d lines, and the size is %+v", version, got, c)
+					rt.Fatalf("%s: CLUSTER SLOTS has %d lines, which does not match %+v", version, got, c)
 				}
 				if got := strings.Count(s.ClusterNodes(), "\n"); got != c.Nodes {
-					rt.Fatalf("%s: CLUSTER NODES has %d lines, and the size is %+v", version, got, c)
+					rt.Fatalf("%s: CLUSTER NODES has %d lines, which does not match %+v", version, got, c)
 				}
 			}
 		})

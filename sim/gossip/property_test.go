@@ -27,7 +27,7 @@ func TestAnyFaults(t *testing.T) {
 		w := newWorld(t, version, rapid.Uint64().Draw(t, "seed"), primaries, replicas, 0, c)
 		w.delay = time.Duration(rapid.IntRange(50, 20_000).Draw(t, "delay")) * time.Microsecond
 		node := rapid.IntRange(0, len(w.nodes)-1)
-		for range rapid.IntRange(1, 8).Draw(t, "troubles") {
+		for range rapid.IntRange(1, 8).Draw(t, "faults") {
 			w.run(time.Duration(w.now) + time.Duration(rapid.IntRange(1, 5000).Draw(t, "ms"))*time.Millisecond)
 			fault(t, w, node.Draw(t, "node"))
 		}
@@ -89,12 +89,12 @@ func (w *world) voteTwice() string {
 		case wire.EventVoteGranted:
 			key := [2]int64{int64(e.Node), e.A}
 			if _, twice := voted[key]; twice {
-				return fmt.Sprintf("node %d votes twice in epoch %d", e.Node, e.A)
+				return fmt.Sprintf("node %d voted twice in epoch %d", e.Node, e.A)
 			}
 			voted[key] = e.About
 		case wire.EventElectionWon:
 			if other, twice := won[e.A]; twice && other != e.Node {
-				return fmt.Sprintf("nodes %d and %d win epoch %d", other, e.Node, e.A)
+				return fmt.Sprintf("nodes %d and %d both won epoch %d", other, e.Node, e.A)
 			}
 			won[e.A] = e.Node
 		}
@@ -112,17 +112,17 @@ func (w *world) disagree() string {
 		case *s.table != *first.table:
 			for slot, owner := range s.table {
 				if owner != first.table[slot] {
-					return fmt.Sprintf("slot %d is of node %d for %d and of %d for 0", slot, owner, s.self,
+					return fmt.Sprintf("slot %d has owner %d on node %d but owner %d on node 0", slot, owner, s.self,
 						first.table[slot])
 				}
 			}
 		case !s.ok:
-			return fmt.Sprintf("node %d takes the cluster to be down", s.self)
+			return fmt.Sprintf("node %d considers the cluster down", s.self)
 		}
 		for _, node := range s.roster {
-			if s.of(node) != first.of(node) || s.is(node, PFAIL|FAIL) {
-				return fmt.Sprintf("node %d takes node %d for %s of %d, node 0 of %d", s.self, node, s.flagsOf(node),
-					s.of(node), first.of(node))
+			if s.PrimaryOf(node) != first.PrimaryOf(node) || s.is(node, PFAIL|FAIL) {
+				return fmt.Sprintf("node %d sees node %d as %s with primary %d; node 0 sees primary %d", s.self, node, s.flagsOf(node),
+					s.PrimaryOf(node), first.PrimaryOf(node))
 			}
 		}
 		if s.isVoter(s.self) {
@@ -134,5 +134,3 @@ func (w *world) disagree() string {
 	}
 	return ""
 }
-
-func (s *State) of(node slots.Owner) slots.Owner { return s.peer[node].of }

@@ -89,8 +89,8 @@ func (s *State) readHeartbeat(p *Packet, back, sender bool) {
 		s.endHandshake(from, p.Flags)
 	}
 	if sender {
-		const told = NoFailover | PrimaryIsFAIL
-		s.flags[from] = s.flags[from]&^told | p.Flags&told
+		const copied = NoFailover | PrimaryIsFAIL
+		s.flags[from] = s.flags[from]&^copied | p.Flags&copied
 	}
 	if back && p.Type == Pong {
 		s.receivePong(from)

@@ -46,12 +46,12 @@ func TestReportsAreThoseOfALongList(t *testing.T) {
 				}
 			}
 			if got := s.countReports(x.node); got != want {
-				t.Fatalf("step %d: %d nodes report node %d, not %d", i, want, x.node, got)
+				t.Fatalf("step %d: countReports(%d) = %d, want %d", i, x.node, got, want)
 			}
 			most = max(most, want)
 		}
 	}
 	if most < 20 || len(s.env.pages) == 0 {
-		t.Errorf("at most %d reports of a node, and %d pages to spare", most, len(s.env.pages))
+		t.Errorf("peak of %d reports and %d free pages, want at least 20 and 1", most, len(s.env.pages))
 	}
 }

@@ -30,7 +30,7 @@ type version struct {
 // versions lists the supported versions. Order matters, because each inherits the rules of the
 // previous entry.
 var versions = []version{
-	{"redis-3.0rc1", "3.0.0-rc1", "three gossip entries in a message, whatever the size of the cluster",
+	{"redis-3.0rc1", "3.0.0-rc1", "three gossip entries per message, regardless of cluster size",
 		func(r *Rules) {
 			*r = Rules{PingsUnconnected: true, ThreeGossipEntries: true,
 				DelayFixed: 500 * time.Millisecond, NeedsSlots: true, OneVotePerShard: true, ImportProtected: true,
@@ -43,65 +43,65 @@ var versions = []version{
 				AcceptsPerCycle: 1000, EvictsWithoutTimeLimit: true, PausesReads: true, ExpiresPaused: true,
 				ScriptsIgnoreMinReplicas: true, GetAckBeforeUnblocking: true}
 		}},
-	{"redis-3.0", "3.0.7", "a tenth of the nodes in each message, with a bias to those that fail", func(r *Rules) {
+	{"redis-3.0", "3.0.7", "gossip covers 10% of the nodes per message and favors failing ones", func(r *Rules) {
 		r.ThreeGossipEntries, r.PFAILBias = false, true
 		r.PromotedIsTarget, r.MigrationDelay = true, 5*time.Second
 	}},
-	{"redis-4.0", "4.0.14", "all suspects in each message; pongs heard by others count; partial resync after a failover",
+	{"redis-4.0", "4.0.14", "gossip carries all PFAIL nodes and pong times; partial resync after failover",
 		func(r *Rules) {
 			r.PFAILBias, r.AllPFAILInPings, r.PongTimesFromGossip = false, true, true
 			r.FirstSlotIsTarget, r.ForgetsHistory = true, false
 			r.ExpiresPaused, r.LimitsReplicaWrites = false, false // since 3.2.10 and 4.0
 			r.ForgetsReplDownSince = false                        // since 4.0.11
 		}},
-	{"redis-5.0", "5.0.14", "any packet shows that a node is alive; replicas get the effects of scripts", func(r *Rules) {
+	{"redis-5.0", "5.0.14", "any packet counts as a sign of life; script effects replication", func(r *Rules) {
 		r.DataReceivedCounts, r.GossipAddsNodes, r.ReplicatesScripts = true, true, false
 	}},
-	{"redis-6.0", "6.0.20", "replicas broadcast FAIL too; I/O threads", func(r *Rules) {
+	{"redis-6.0", "6.0.20", "replicas also broadcast FAIL; I/O threads", func(r *Rules) {
 		r.PingsUnconnected, r.ReplicasBroadcastFAIL = false, true // ReplicasBroadcastFAIL since 6.0.6
 		r.IOThreads, r.ScriptsIgnoreMinReplicas, r.GetAckBeforeUnblocking = true, false, false
 	}},
-	{"redis-6.2", "6.2.16", "a manual failover does not wait for ticks; replicas reconnect at once", func(r *Rules) {
+	{"redis-6.2", "6.2.16", "faster manual failover; replicas reconnect immediately", func(r *Rules) {
 		r.MigrationOption, r.BroadcastsAfterImport = true, true
 		r.ManualFailoverByCron, r.PauseOutlivesFailover, r.ConnectsInReplicationCron = false, true, false
 		r.NodesInOnePass, r.EvictsWithoutTimeLimit, r.PausesReads = true, false, false
 	}},
-	{"redis-7.0", "7.0.15", "a manual failover ends its pause; unclaimed slots; diskless full resync", func(r *Rules) {
+	{"redis-7.0", "7.0.15", "writes resume after manual failover; diskless full resync by default", func(r *Rules) {
 		r.Unclaimed, r.NoSubReplicas, r.PauseOutlivesFailover = true, true, false
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
 		r.LoadsHistory, r.Disk, r.StreamRead = true, false, 32*kilo // limited by the free space in the query buffer
 		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
 		r.ChildFreesMemory, r.Memory.InCluster = true, 16
 	}},
-	{"redis-7.2", "7.2.6", "shard ids in pings; FORGET spreads", func(r *Rules) {
+	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Rules) {
 		r.LimitsLinkWrites = true
 		r.Memory.Set = 29 // set entries have no value field (redis#11595); measured on 7.2.11 and 7.4.7
 		r.ForgetSpreads, r.OnlyPrimaryFlagsFAILWithPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
-	{"redis-7.4", "7.4.1", "slots follow a failover within their shard; a hash table for each slot", func(r *Rules) {
+	{"redis-7.4", "7.4.1", "slots stay assigned during a failover; one hash table per slot", func(r *Rules) {
 		r.SkipsReceiver, r.SlotsFollowRole, r.NewPrimaryGetsSlots, r.KeysScattered = true, true, true, true
 		r.AcceptsPerCycle, r.Memory.InCluster = 10, 8
 	}},
-	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "I/O threads with connections of their own", func(r *Rules) {
+	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "each I/O thread owns its connections", func(r *Rules) {
 		r.IOThreadsOwnConnections = true
 		r.ExtensionBytes += secretBytes
 		r.Memory.Slot = 2430 // 300 key size counters (redis#13592); measured on 8.6.2
 	}},
-	{"redis-8.2", "8.2.0, by its release notes", "keys lie in the objects of their values; CLUSTER SLOT-STATS",
+	{"redis-8.2", "8.2.0, based on its release notes", "keys are embedded in their value objects; CLUSTER SLOT-STATS",
 		func(r *Rules) {
 			r.SlotStats = true
 			r.Memory.Key, r.Memory.TTL, r.Memory.InCluster = 37, 24, 6 // redis#13806; measured on 8.6.2 and 8.8.0
 		}},
-	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, that the target asks for",
+	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, driven by the target",
 		func(r *Rules) { r.Atomic = AtomicPull }},
-	{"redis-8.6", "commit 3339b753 of February 2026, near 8.6.0", "a promoted replica saves before it broadcasts",
+	{"redis-8.6", "commit 3339b753 of February 2026, near 8.6.0", "a promoted replica saves nodes.conf before announcing itself",
 		func(r *Rules) {
 			r.LateBroadcast = true
 			r.Memory.Hash, r.Memory.ZSet = 29, 68 // measured on 8.6.2
 		}},
-	{"redis-8.8", "8.8.0 by its measured memory, else as 8.6", "slots have no histogram of key sizes",
+	{"redis-8.8", "8.8.0 for memory use, otherwise the same as 8.6", "no per-slot key size histograms",
 		func(r *Rules) { r.Memory.Slot = 0 }},
-	{"valkey-8.0", "8.0.1", "voting primaries report; ties by node id; light PUBLISH", func(r *Rules) {
+	{"valkey-8.0", "8.0.1", "only voting primaries report failures; rank ties broken by node ID; smaller PUBLISH header", func(r *Rules) {
 		// Valkey was forked from Redis 7.2, so this also undoes some later Redis changes.
 		r.ExtensionBytes, r.NewPrimaryGetsSlots, r.LateBroadcast = shardIDBytes, false, false
 		r.LightPublish, r.ReportsByVoters, r.CachesClusterSlots = true, true, true
@@ -112,23 +112,23 @@ var versions = []version{
 		r.Backlog, r.LazyFlush, r.SlotStats = 10*mega, true, true
 		r.Memory = Bytes{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 29, ZSet: 117}
 	}},
-	{"valkey-8.1", "8.1.7", "failed shards take turns; reports are judged at once", func(r *Rules) {
+	{"valkey-8.1", "8.1.7", "staggered elections across shards; faster escalation to FAIL", func(r *Rules) {
 		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesFlagFAILWithPFAIL = true, true, true
 		r.ShardRank, r.ConfigEpochResetsElection, r.OneVotePerShard, r.RefusedVoteSendsUpdate = true, true, false, true
 		r.IgnoresStalePrimary, r.LateBroadcast, r.ManualFailoverAtOnce = true, true, true
 		r.CompactTables = true
 		r.Memory = Bytes{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68} // measured on 9.0.3 and 9.1
 	}},
-	{"valkey-9", "9.0.4", "election delay by the node timeout; atomic slot migration", func(r *Rules) {
+	{"valkey-9", "9.0.4", "election delay scales with the node timeout; atomic slot migration", func(r *Rules) {
 		r.ReconnectBudget, r.DelayByTimeout, r.ElectsAtOnce = true, true, true
 		r.NoReportsAfterFAIL, r.ReportsBySecond, r.PongTimesOfHealthyOnly = true, true, true
 		r.Atomic = AtomicPush
 		r.NewPrimaryGetsSlots, r.UpdatesStateFirst, r.NodesTakeLong = true, true, true
 		r.StreamRead *= 25
 	}},
-	{"valkey-9.1", "9.1.0", "the best replica stands for election at once",
+	{"valkey-9.1", "9.1.0", "the best replica skips the election delay",
 		func(r *Rules) { r.BestReplicaWithoutDelay = true }},
-	{"valkey-9.2", "9.2.0, by the pull requests that changed elections (valkey#3833, #4654)", "a refused vote is told",
+	{"valkey-9.2", "9.2.0, based on the pull requests that changed elections (valkey#3833, #4654)", "replicas are notified of refused votes",
 		func(r *Rules) { r.Nacks = true }},
 }
 
@@ -158,8 +158,8 @@ func Profile(release string) string {
 	}
 	profile := release
 	for _, v := range versions {
-		if rest, is := strings.CutPrefix(v.name, product+"-"); is {
-			if of, at, ok := parseRelease(rest); ok && of == major && at <= minor {
+		if rest, found := strings.CutPrefix(v.name, product+"-"); found {
+			if vMajor, vMinor, ok := parseRelease(rest); ok && vMajor == major && vMinor <= minor {
 				profile = v.name
 			}
 		}

@@ -30,20 +30,21 @@ func TestOneVoteInAnEpoch(t *testing.T) {
 		candidate slots.Owner
 		epoch     uint64
 		leader    slots.Owner
-		in        uint64
+		voteEpoch uint64
 	}{
 		{4, 1, 4, 1}, {5, 1, 4, 1}, {5, 2, 5, 2}, {4, 1, 5, 2}, {4, 7, 4, 7}, {5, 6, 4, 7},
 	} {
 		answer := s.answerAsk(&Message{Kind: Ask, Candidate: tt.candidate, Epoch: tt.epoch})
-		if answer.Candidate != tt.leader || answer.Epoch != tt.in {
-			t.Errorf("%d asks in epoch %d: for %d in epoch %d", tt.candidate, tt.epoch, answer.Candidate, answer.Epoch)
+		if answer.Candidate != tt.leader || answer.Epoch != tt.voteEpoch {
+			t.Errorf("request from %d in epoch %d: got vote for %d in epoch %d, want %d in epoch %d",
+				tt.candidate, tt.epoch, answer.Candidate, answer.Epoch, tt.leader, tt.voteEpoch)
 		}
 	}
 	if s.since(s.failover.began) > 0 || s.since(s.failover.began) < -maxDesync {
-		t.Error("who has voted for another may try a failover at once")
+		t.Error("voting for another Sentinel did not postpone this one's failover")
 	}
 	if answer := s.answerAsk(&Message{Kind: Ask, Primary: 2, Candidate: 4, Epoch: 9}); answer.Candidate != slots.None {
-		t.Error("it votes about a server that is not its primary")
+		t.Error("voted on a primary that this Sentinel does not monitor")
 	}
 }
 
@@ -68,29 +69,29 @@ func TestElected(t *testing.T) {
 			s.readVote(slots.Owner(4+i), &Message{Kind: Vote, Down: true, Candidate: leader, Epoch: 1})
 		}
 		if got := s.electedLeader(1); got != tt.leader {
-			t.Errorf("quorum %d, votes %v: %d is elected", tt.quorum, tt.votes, got)
+			t.Errorf("quorum %d, votes %v: leader = %d, want %d", tt.quorum, tt.votes, got, tt.leader)
 		}
 	}
 }
 
 func TestChoiceOfTheReplica(t *testing.T) {
 	for _, tt := range []struct {
-		what   string
+		name   string
 		change func(a, b *instance)
 		want   slots.Owner
 	}{
-		{"with more data", func(a, b *instance) { a.info.Offset, b.info.Offset = 10, 11 }, 2},
-		{"with the smaller run id", func(a, b *instance) { a.info.RunID, b.info.RunID = 7, 8 }, 1},
-		{"that is not down", func(a, b *instance) { a.down, b.info.Offset = true, 0 }, 2},
-		{"that is connected", func(a, _ *instance) { a.open = false }, 2},
-		{"that has answered of late", func(a, _ *instance) { a.heard -= sim.Time(6 * time.Second) }, 2},
-		{"whose data is young enough", func(a, _ *instance) { a.info.LinkDownFor = 11 * time.Second }, 2},
-		{"none", func(a, b *instance) { a.down, b.down = true, true }, slots.None},
+		{"higher offset wins", func(a, b *instance) { a.info.Offset, b.info.Offset = 10, 11 }, 2},
+		{"smaller run ID wins", func(a, b *instance) { a.info.RunID, b.info.RunID = 7, 8 }, 1},
+		{"skips down replica", func(a, b *instance) { a.down, b.info.Offset = true, 0 }, 2},
+		{"skips disconnected replica", func(a, _ *instance) { a.open = false }, 2},
+		{"skips unresponsive replica", func(a, _ *instance) { a.heard -= sim.Time(6 * time.Second) }, 2},
+		{"skips stale replica", func(a, _ *instance) { a.info.LinkDownFor = 11 * time.Second }, 2},
+		{"no candidate", func(a, b *instance) { a.down, b.down = true, true }, slots.None},
 	} {
 		s, _ := newSentinel()
 		tt.change(&s.peers[1], &s.peers[2])
 		if got := s.chooseReplica(); got != tt.want {
-			t.Errorf("%s: node %d", tt.what, got)
+			t.Errorf("%s: got node %d, want %d", tt.name, got, tt.want)
 		}
 	}
 }
@@ -100,12 +101,12 @@ func TestHello(t *testing.T) {
 	s, out := newSentinel()
 	s.Receive(s.now, 4, 1, &Message{Kind: Hello, Epoch: 3, Config: 3, Primary: 2}, out)
 	if s.Primary() != 2 || s.epoch != 3 || !out.Switched || s.peers[2].down || s.peers[0].open {
-		t.Errorf("the primary is node %d in epoch %d", s.Primary(), s.epoch)
+		t.Errorf("got primary %d in epoch %d, want a clean switch to primary 2 in epoch 3", s.Primary(), s.epoch)
 	}
 	out.Reset()
 	s.Receive(s.now, 5, 1, &Message{Kind: Hello, Epoch: 1, Config: 1, Primary: 1}, out)
 	if s.Primary() != 2 || out.Switched {
-		t.Errorf("an old configuration has been taken over: node %d", s.Primary())
+		t.Errorf("after a stale hello: got primary %d, want 2 and no switch", s.Primary())
 	}
 }
 
@@ -119,13 +120,13 @@ func TestOldPrimaryIsLeftAloneAtFirst(t *testing.T) {
 	back := s.now.Add(time.Minute)
 	for _, tt := range []struct {
 		after time.Duration
-		told  int // expected number of REPLICAOF commands
+		want  int // expected number of REPLICAOF commands
 	}{{0, 0}, {50 * time.Millisecond, 0}, {7 * time.Second, 0}, {10 * time.Second, 1}} {
 		s.begin(back.Add(tt.after), out)
 		s.refreshInfo(2, &Info{IsPrimary: true})
 		s.refreshInfo(0, &Info{IsPrimary: true})
-		if len(out.Send) != tt.told {
-			t.Errorf("%v after its first INFO it has been demoted %d times", tt.after, len(out.Send))
+		if len(out.Send) != tt.want {
+			t.Errorf("%v after the first INFO: sent %d commands, want %d", tt.after, len(out.Send), tt.want)
 		}
 	}
 }
@@ -138,14 +139,14 @@ func TestSilence(t *testing.T) {
 	for at := began; at < began.Add(5*time.Second); {
 		period := s.Tick(at, out)
 		if period < 52*time.Millisecond || period > 100*time.Millisecond {
-			t.Fatalf("the timer runs again after %v", period)
+			t.Fatalf("Tick() = %v, want 52ms to 100ms", period)
 		}
 		at = at.Add(period)
 	}
 	for _, e := range out.Events {
 		if e.Kind == wire.EventSDown && e.About == 0 {
 			if after := e.At.Sub(began); after < 2*time.Second || after > 2300*time.Millisecond {
-				t.Errorf("down after %v", after) // the first unanswered ping is sent after 1 s
+				t.Errorf("S_DOWN after %v, want 2s to 2.3s", after) // the first unanswered ping is sent after 1 s
 			}
 			for _, o := range out.Send {
 				if o.Message.Kind == Ask && o.To == 4 {
@@ -154,5 +155,5 @@ func TestSilence(t *testing.T) {
 			}
 		}
 	}
-	t.Error("nobody is asked whether the primary is down")
+	t.Error("did not ask the other Sentinels whether the primary is down")
 }

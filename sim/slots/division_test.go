@@ -21,7 +21,7 @@ func loopback(n int) []string {
 func TestKetamaLikeOthers(t *testing.T) {
 	four, five := newCircle(loopback(4), ketamaPoints), newCircle(loopback(5), ketamaPoints)
 	for _, tt := range []struct {
-		circle circle
+		ring   circle
 		key    string
 		server uint16
 	}{
@@ -30,12 +30,12 @@ func TestKetamaLikeOthers(t *testing.T) {
 		{five, "dustin", 0}, {five, "noelani", 2}, {five, "some other key", 4},
 		{five, "36", 2}, {five, "10037", 3}, {five, "22051", 1}, {five, "49044", 4},
 	} {
-		if got := tt.circle.server(digest(tt.key)); got != tt.server {
-			t.Errorf("%q is on server %d of %d points, want %d", tt.key, got, len(tt.circle), tt.server)
+		if got := tt.ring.server(digest(tt.key)); got != tt.server {
+			t.Errorf("%q maps to server %d on a ring of %d points, want %d", tt.key, got, len(tt.ring), tt.server)
 		}
 	}
 	if last := four[len(four)-1].hash; last != 4294887009 {
-		t.Errorf("the last point is %d", last)
+		t.Errorf("last point = %d, want 4294887009", last)
 	}
 }
 
@@ -79,10 +79,10 @@ func TestKetamaSpread(t *testing.T) {
 		slices.Sort(all)
 		deviation, low, high := math.Sqrt(squares/float64(len(all))), all[len(all)/200], all[len(all)-len(all)/200]
 		if math.Abs(deviation/tt.deviation-1) > 0.02 {
-			t.Errorf("%d points: a standard deviation of %.4f, published %.4f", tt.points, deviation, tt.deviation)
+			t.Errorf("%d points: standard deviation = %.4f, want %.4f", tt.points, deviation, tt.deviation)
 		}
 		if tt.high > 0 && (math.Abs(low/tt.low-1) > 0.03 || math.Abs(high/tt.high-1) > 0.03) {
-			t.Errorf("%d points: 99 %% of the servers have %.2f to %.2f of the mean, published %.2f to %.2f",
+			t.Errorf("%d points: 99%% range of shares = %.2f to %.2f, want %.2f to %.2f",
 				tt.points, low, high, tt.low, tt.high)
 		}
 	}
@@ -98,15 +98,15 @@ func TestDivision(t *testing.T) {
 				slot := find.Of(fmt.Sprintf("user:%d", i))
 				keys[table[slot]]++
 				if by != HashSlots && (int(slot) >= n || table[slot] != Owner(slot)) {
-					t.Fatalf("%+v: a key is in slot %d of %d", d, slot, table[slot])
+					t.Fatalf("%+v: key in slot %d with owner %d, want the slot to equal the server index", d, slot, table[slot])
 				}
 				if tagged := find.Of(fmt.Sprintf("cart:{user:%d}", i)); tagged != slot {
-					t.Fatalf("%+v: a hash tag has slot %d, its text %d", d, tagged, slot)
+					t.Fatalf("%+v: tagged key is in slot %d, want %d", d, tagged, slot)
 				}
 			}
 			for server, count := range keys {
 				if mean := 10_000 / n; count < mean/2 || count > 2*mean {
-					t.Errorf("%+v: server %d has %d keys of 10000", d, server, count)
+					t.Errorf("%+v: server %d has %d of 10000 keys, want a roughly even share", d, server, count)
 				}
 			}
 		}
@@ -122,11 +122,11 @@ func TestKetamaGrows(t *testing.T) {
 		if a, b := before.Of(key), after.Of(key); a != b {
 			moved++
 			if b != 4 {
-				t.Fatalf("%s moves from server %d to server %d", key, a, b)
+				t.Fatalf("%s moved from server %d to %d, want moves only to server 4", key, a, b)
 			}
 		}
 	}
 	if moved < 1500 || moved > 2500 {
-		t.Errorf("%d of 10000 keys have moved, want about a fifth", moved)
+		t.Errorf("%d of 10000 keys moved, want about 20%%", moved)
 	}
 }

@@ -29,13 +29,13 @@ func TestPartitionsAreSpread(t *testing.T) {
 		of := make([]int, members*threads)
 		for partition, owner := range table[:g.partitions] {
 			if int(owner)/members != partition%threads {
-				t.Fatalf("distribution %d: partition %d is on thread %d", by, partition, int(owner)/members)
+				t.Fatalf("distribution %d: partition %d is on the wrong thread %d", by, partition, int(owner)/members)
 			}
 			of[owner]++
 		}
 		for owner, n := range of {
 			if mean := g.partitions / len(of); n < mean/2 || n > 2*mean {
-				t.Errorf("distribution %d: thread %d has %d partitions, the mean one %d", by, owner, n, mean)
+				t.Errorf("distribution %d: thread %d has %d partitions, want about %d", by, owner, n, mean)
 			}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // drawRange generates a short or long range that starts near a word boundary of a Set.
 func drawRange(t *rapid.T) Range {
 	edge := rapid.Map(rapid.IntRange(0, Count/64), func(w int) int { return 64 * w })
-	first := min(Count-1, max(0, edge.Draw(t, "word")+rapid.IntRange(-2, 2).Draw(t, "beside")))
+	first := min(Count-1, max(0, edge.Draw(t, "word")+rapid.IntRange(-2, 2).Draw(t, "offset")))
 	length := rapid.OneOf(rapid.IntRange(1, 130), rapid.IntRange(1, Count)).Draw(t, "length")
 	return Range{Slot(first), Slot(min(Count, first+length) - 1)}
 }
@@ -31,13 +31,13 @@ func TestRangesOfSet(t *testing.T) {
 		}
 		ranges := slices.Collect(got.Ranges)
 		if got != want || !slices.Equal(slices.Collect(In(ranges...)), slices.Collect(want.All)) {
-			t.Fatalf("the set has %v", ranges)
+			t.Fatalf("Ranges = %v, which differs from the set built slot by slot", ranges)
 		}
 		if r := drawRange(t); got.HasAny(r) != slices.ContainsFunc(slices.Collect(In(r)), want.Has) {
-			t.Fatalf("%v has any of %v: %t", ranges, r, got.HasAny(r))
+			t.Fatalf("set %v: HasAny(%v) = %t, want the opposite", ranges, r, got.HasAny(r))
 		}
 		if joined := Join(slices.Clone(ranges)); len(joined) != len(ranges) {
-			t.Fatalf("%v could be %v", ranges, joined)
+			t.Fatalf("Ranges = %v, want merged ranges %v", ranges, joined)
 		}
 	})
 }
@@ -55,7 +55,7 @@ func TestRunsIn(t *testing.T) {
 		var got, want []Range
 		for run, owner := range table.RunsIn(part) {
 			if got = append(got, run); owner != table[run.First] {
-				t.Fatalf("%v is not of node %d", run, owner)
+				t.Fatalf("run %v has the wrong owner %d", run, owner)
 			}
 		}
 		for slot := range In(part) {
@@ -65,7 +65,7 @@ func TestRunsIn(t *testing.T) {
 			want[len(want)-1].Last = slot
 		}
 		if !slices.Equal(got, want) {
-			t.Fatalf("runs of %v are %v, want %v", part, got, want)
+			t.Fatalf("RunsIn(%v) = %v, want %v", part, got, want)
 		}
 	})
 }

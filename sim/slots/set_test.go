@@ -15,10 +15,10 @@ func TestSet(t *testing.T) {
 		t.Errorf("%d slots: %v, want %v", s.Len(), got, want)
 	}
 	if *Whole(0).Owned(0).Without(s) != *table.Owned(0) {
-		t.Error("all slots without those of one node are not those of the other")
+		t.Error("all slots minus node 1's slots do not equal node 0's slots")
 	}
 	if s.Remove(63); s.Has(63) || !s.Has(64) {
-		t.Errorf("without slot 63: %v", slices.Collect(s.All))
+		t.Errorf("after Remove(63): got %v, want 64 but not 63", slices.Collect(s.All))
 	}
 }
 

@@ -47,7 +47,7 @@ func TestEvenIsEven(t *testing.T) {
 			t.Errorf("%d primaries: ranges out of order", n)
 		}
 		if least, most := slices.Min(sizes), slices.Max(sizes); least < Count/n || most > least+1 {
-			t.Errorf("%d primaries: %d to %d slots each", n, least, most)
+			t.Errorf("%d primaries: got %d to %d slots each, want an even split", n, least, most)
 		}
 	}
 }
@@ -61,7 +61,7 @@ func TestEvenOfVeryManyPrimaries(t *testing.T) {
 			t.Errorf("%d primaries: ranges out of order", n)
 		}
 		if n == Count && table[Count-1] != Count-1 {
-			t.Errorf("one slot each: the last belongs to %d", table[Count-1])
+			t.Errorf("with one slot per primary, the last slot's owner is %d, want 16383", table[Count-1])
 		}
 	}
 }
@@ -79,7 +79,7 @@ func TestRanges(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 	if got := Ranges(table, 2); got != nil {
-		t.Errorf("an owner without slots has %v", got)
+		t.Errorf("Ranges of an owner without slots = %v, want nil", got)
 	}
 }
 
@@ -101,7 +101,7 @@ func TestRangesAreTheTable(t *testing.T) {
 			free := 0
 			for _, r := range Ranges(table, owner) {
 				if int(r.First) < free || r.Last < r.First {
-					t.Fatalf("owner %d: %v begins before slot %d, or ends before it begins", owner, r, free)
+					t.Fatalf("owner %d: range %v is reversed or starts before slot %d", owner, r, free)
 				}
 				for s := r.First; s <= r.Last; s++ {
 					again[s] = owner
@@ -110,7 +110,7 @@ func TestRangesAreTheTable(t *testing.T) {
 			}
 		}
 		if *again != *table {
-			t.Fatal("the ranges make another table")
+			t.Fatal("the table rebuilt from the ranges differs from the original")
 		}
 	})
 }

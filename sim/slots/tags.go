@@ -38,7 +38,7 @@ func Tags(template string, table *Table, primaries, perPrimary int) (tags []Foun
 	found := make([]int, primaries)
 	for ; len(tags) < wanted; tried++ {
 		if tried == triesMax {
-			return nil, tried, fmt.Errorf("tag template %q: %d of %d tags found in %d tries",
+			return nil, tried, fmt.Errorf("tag template %q: only %d of %d tags found in %d tries",
 				template, len(tags), wanted, tried)
 		}
 		tag := before + strconv.Itoa(tried) + after
@@ -60,7 +60,7 @@ func cutTemplate(template string) (before, after string, err error) {
 	case strings.Count(template, "%d") != 1:
 		return "", "", fmt.Errorf("tag template %q: %%d must occur once", template)
 	case strings.Contains(template, "}"):
-		return "", "", fmt.Errorf("tag template %q: it stands between the braces of a key, so it has no '}'", template)
+		return "", "", fmt.Errorf("tag template %q: must not contain '}'; write it without the enclosing braces", template)
 	}
 	return before, after, nil
 }
@@ -70,14 +70,15 @@ func cutTemplate(template string) (before, after string, err error) {
 func checkWishes(table *Table, primaries, perPrimary int) (wanted int, err error) {
 	switch {
 	case primaries < 1 || perPrimary < 1:
-		return 0, fmt.Errorf("tags for %d primaries, %d for each: both must be positive", primaries, perPrimary)
+		return 0, fmt.Errorf("the number of primaries (%d) and of tags per primary (%d) must be positive",
+			primaries, perPrimary)
 	case perPrimary > triesMax/primaries:
-		return 0, fmt.Errorf("tags for %d primaries, %d for each: more than the %d that are tried",
+		return 0, fmt.Errorf("%d primaries with %d tags each need more than the search limit of %d tags",
 			primaries, perPrimary, triesMax)
 	}
 	for owner := range primaries {
 		if !slices.Contains(table[:], Owner(owner)) {
-			return 0, fmt.Errorf("tags for primary %d: it owns no slot", owner)
+			return 0, fmt.Errorf("cannot find tags for primary %d: it owns no slots", owner)
 		}
 	}
 	return primaries * perPrimary, nil

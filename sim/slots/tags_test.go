@@ -22,14 +22,14 @@ func TestTags(t *testing.T) {
 		perOwner[f.Owner]++
 		key := "{" + f.Tag + "}:7"
 		if Of(key) != f.Slot || table[f.Slot] != f.Owner {
-			t.Errorf("%s: slot %d of primary %d, found as %+v", key, Of(key), table[Of(key)], f)
+			t.Errorf("%s is in slot %d on primary %d, but Tags returned %+v", key, Of(key), table[Of(key)], f)
 		}
 	}
 	if perOwner != [5]int{4, 4, 4, 4, 4} {
-		t.Errorf("tags per primary: %v", perOwner)
+		t.Errorf("tags per primary = %v, want 4 each", perOwner)
 	}
 	if tags[0].Tag != "routing:v1:0" {
-		t.Errorf("the walk starts at %q", tags[0].Tag)
+		t.Errorf("first tag = %q, want routing:v1:0", tags[0].Tag)
 	}
 }
 
@@ -41,10 +41,10 @@ func TestTagsTemplate(t *testing.T) {
 	}
 	for _, f := range tags {
 		if !strings.HasPrefix(f.Tag, "100%/{") || !strings.HasSuffix(f.Tag, "/x") {
-			t.Errorf("tag %q", f.Tag)
+			t.Errorf("tag %q does not match the template", f.Tag)
 		}
 		if got := Of("{" + f.Tag + "}"); got != f.Slot {
-			t.Errorf("%+v: its key is in slot %d", f, got)
+			t.Errorf("%+v: a key with this tag hashes to slot %d", f, got)
 		}
 	}
 }
@@ -58,7 +58,7 @@ func TestTagsOfSomePrimaries(t *testing.T) {
 	}
 	for _, f := range tags {
 		if f.Owner > 1 {
-			t.Errorf("%+v", f)
+			t.Errorf("got %+v, want an owner of 0 or 1", f)
 		}
 	}
 }
@@ -73,18 +73,18 @@ func TestTagsErrors(t *testing.T) {
 	}{
 		{"no %d", "routing", Even(3), 3, 1, "must occur once"},
 		{"two %d", "%d:%d", Even(3), 3, 1, "must occur once"},
-		{"braces", "{routing:%d}", Even(3), 3, 1, "no '}'"},
+		{"braces", "{routing:%d}", Even(3), 3, 1, "must not contain '}'"},
 		{"no primaries", "%d", Even(3), 0, 1, "must be positive"},
 		{"no tags", "%d", Even(3), 3, -1, "must be positive"},
-		{"more than are tried", "%d", Even(3), 3, triesMax, "more than"},
+		{"over the search limit", "%d", Even(3), 3, triesMax, "more than"},
 		{"no slots", "%d", Even(3), 4, 1, "primary 3: it owns no slot"},
-		{"more primaries than owners can be", "%d", Even(70_000), 70_000, 1, "owns no slot"},
+		{"more primaries than slots", "%d", Even(70_000), 70_000, 1, "owns no slot"},
 		{"a single slot", "%d", &Table{7: 1}, 2, triesMax / 2, "tags found in"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			tags, _, err := Tags(tt.template, tt.table, tt.primaries, tt.perPrimary)
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
-				t.Errorf("%d tags, error %v; want one with %q", len(tags), err, tt.want)
+				t.Errorf("got %d tags, error %v; want an error containing %q", len(tags), err, tt.want)
 			}
 		})
 	}
@@ -95,6 +95,6 @@ func TestTagsErrors(t *testing.T) {
 func TestTagsOfASingleSlot(t *testing.T) {
 	tags, tried, err := Tags("routing:v1:%d", &Table{12182: 1}, 2, 100)
 	if err != nil || len(tags) != 200 {
-		t.Errorf("%d tags in %d tries, error %v", len(tags), tried, err)
+		t.Errorf("got %d tags in %d tries, error %v; want 200 tags", len(tags), tried, err)
 	}
 }

@@ -41,8 +41,8 @@ import (
 //		Print the node's view of the cluster.
 func TestStories(t *testing.T) {
 	golden.Run(t, func(t *testing.T) func(*golden.Case) string {
-		teller := &teller{t: t}
-		return teller.carry
+		r := &teller{t: t}
+		return r.carry
 	})
 }
 
@@ -195,7 +195,7 @@ func describe(e wire.Event) string {
 	switch e.Kind {
 	case wire.EventFAIL:
 		if e.A == 0 {
-			what += " told"
+			what += " received"
 		} else {
 			what += fmt.Sprintf(" reports=%d", e.A)
 		}
