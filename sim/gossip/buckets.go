@@ -27,8 +27,8 @@ func (c *chains) pick(draw uint64) int {
 	const half = 32
 	draw = draw >> half * uint64(len(c.buckets))
 	chain := c.buckets[draw>>half]
-	place := c.offset + int(chain.first) + int(draw&(1<<half-1)*uint64(chain.length)>>half)
-	return place - c.nodes&((c.nodes-1-place)>>63) // branch-free modulo; a branch would often be mispredicted
+	pos := c.offset + int(chain.first) + int(draw&(1<<half-1)*uint64(chain.length)>>half)
+	return pos - c.nodes&((c.nodes-1-pos)>>63) // branch-free modulo; a branch would often be mispredicted
 }
 
 // rehash rebuilds the buckets if the number of known nodes has changed.
@@ -56,14 +56,14 @@ func (e *Env) table(nodes int, draw uint64) []chain {
 	}
 	i := sim.Below(draw, len(tables))
 	if tables[i] == nil {
-		tables[i] = fill(nodes, sim.NewStream(e.Seed, "gossip/buckets").Sub(nodes).Sub(i))
+		tables[i] = newBucketTable(nodes, sim.NewStream(e.Seed, "gossip/buckets").Sub(nodes).Sub(i))
 	}
 	return tables[i]
 }
 
 // newBucketTable hashes the given number of nodes into a table that has grown by doubling
 // (_dictExpandIfNeeded) and returns the non-empty buckets.
-func fill(nodes int, hash sim.Stream) (table []chain) {
+func newBucketTable(nodes int, hash sim.Stream) (table []chain) {
 	lengths := make([]uint16, max(4, 1<<bits.Len(uint(nodes-1))))
 	for i := range uint64(nodes) {
 		lengths[sim.Below(hash.At(i), len(lengths))]++

@@ -16,7 +16,7 @@ func TestChains(t *testing.T) {
 		picked, full := make([]int, tt.nodes), 0
 		for process := range processes {
 			hash := sim.NewStream(1, "test").Sub(process)
-			c := chains{fill(tt.nodes, hash), tt.nodes, sim.Below(hash.At(math.MaxUint64), tt.nodes)}
+			c := chains{newBucketTable(tt.nodes, hash), tt.nodes, sim.Below(hash.At(math.MaxUint64), tt.nodes)}
 			full += len(c.buckets)
 			own := make([]int, tt.nodes)
 			for i := range uint64(draws) {

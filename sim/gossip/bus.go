@@ -34,9 +34,9 @@ func (b *bus) Publish(now sim.Time, bytes int, shard bool, f *Facts, out *Out) {
 
 // broadcastShard sends p to the other nodes in this node's shard.
 func (b *bus) broadcastShard(p *Packet) {
-	primary := b.peer[b.self].of
+	primary := b.peer[b.self].primary
 	for _, node := range b.roster {
-		if b.peer[node].of == primary && primary != slots.None && node != b.self && !b.is(node, Handshake) {
+		if b.peer[node].primary == primary && primary != slots.None && node != b.self && !b.hasFlag(node, Handshake) {
 			b.sendCopy(node, p)
 		}
 	}
@@ -46,19 +46,19 @@ func (b *bus) broadcastShard(p *Packet) {
 // reconnect deletes nodes whose handshake has timed out and opens missing links
 // (clusterNodeCronHandleReconnect).
 func (b *bus) reconnect() {
-	for _, node := range b.walk(b.handshakes) {
-		if b.t-b.pastOf(node).since > b.handshakeTimeout() {
+	for _, node := range b.snapshot(b.handshakes) {
+		if b.nowMs-b.timesOf(node).addedAt > b.handshakeTimeout() {
 			b.deleteNode(node)
 		}
 	}
 	if b.env.MeetRepair {
-		for _, node := range b.walk(b.noInbound) {
+		for _, node := range b.snapshot(b.noInbound) {
 			b.meetAgain(node)
 		}
 	}
 	left := b.connectBudget()
-	for _, node := range b.walk(b.unlinked) {
-		if !b.is(node, NoAddr) && (left != 0 || b.mayConnect(node)) {
+	for _, node := range b.snapshot(b.unlinked) {
+		if !b.hasFlag(node, NoAddr) && (left != 0 || b.mayConnect(node)) {
 			b.openLink(node)
 			left--
 		}
@@ -83,13 +83,13 @@ func (b *bus) connectBudget() int {
 // mayConnect reports whether to connect to node even though the budget is spent. That is
 // allowed if node has an inbound link or enough time has passed since the last attempt.
 func (b *bus) mayConnect(node slots.Owner) bool {
-	return b.is(node, inbound) || b.t-b.peer[node].linkAt >= b.timeout()/2/connectTries
+	return b.hasFlag(node, inbound) || b.nowMs-b.peer[node].linkAt >= b.timeout()/2/connectTries
 }
 
 // openLink starts connecting to node. The outcome is reported through Connected or Refused.
 func (b *bus) openLink(node slots.Owner) {
 	b.peer[node].linkGen++
-	b.peer[node].linkUp, b.peer[node].linkAt = linkOpening, b.t
+	b.peer[node].linkState, b.peer[node].linkAt = linkOpening, b.nowMs
 	b.set(node, linked)
 	b.unlinked.remove(node)
 	b.queueAction(Action{Kind: Connect, Node: node, Link: b.peer[node].linkGen})
@@ -100,7 +100,7 @@ func (b *bus) openLink(node slots.Owner) {
 
 // freeLink closes the outbound link to node (freeClusterLink).
 func (b *bus) freeLink(node slots.Owner) {
-	if b.peer[node].linkUp != linkNone {
+	if b.peer[node].linkState != linkNone {
 		b.queueAction(Action{Kind: Disconnect, Node: node, Link: b.peer[node].linkGen})
 		b.dropLink(node)
 	}
@@ -116,8 +116,8 @@ func (b *bus) Overrun(now sim.Time, node slots.Owner, f *Facts, out *Out) {
 
 // dropLink marks the outbound link to node as closed, without queuing a Disconnect action.
 func (b *bus) dropLink(node slots.Owner) {
-	if b.peer[node].linkUp != linkNone {
-		b.peer[node].linkUp = linkNone
+	if b.peer[node].linkState != linkNone {
+		b.peer[node].linkState = linkNone
 		b.unset(node, linked)
 		b.unlinked.add(node)
 	}
@@ -127,17 +127,17 @@ func (b *bus) dropLink(node slots.Owner) {
 // (clusterLinkConnectHandler). If a ping is already pending, its send time is kept so that
 // reconnecting does not delay PFAIL.
 func (b *bus) sendFirst(node slots.Owner) {
-	if b.is(node, meeting) {
-		b.unset(node, meeting)
+	if b.hasFlag(node, sendMeet) {
+		b.unset(node, sendMeet)
 		b.send(node, b.newHeartbeat(Meet, node))
 		if b.env.MeetRepair {
-			b.changePast(node).metAt = b.t
+			b.mutableTimes(node).metAt = b.nowMs
 		}
 		return
 	}
 	b.send(node, b.newHeartbeat(Ping, node))
-	if !b.is(node, pinging) {
-		b.setPing(node, b.t)
+	if !b.hasFlag(node, pingPending) {
+		b.setPing(node, b.nowMs)
 	}
 }
 
@@ -145,10 +145,10 @@ func (b *bus) sendFirst(node slots.Owner) {
 // (clusterLinkConnectHandler). It ignores the call if link is not the current link generation.
 func (b *bus) Connected(now sim.Time, peer slots.Owner, link uint8, f *Facts, out *Out) {
 	b.enter(now, f, out)
-	if b.peer[peer].linkUp != linkOpening || b.peer[peer].linkGen != link {
+	if b.peer[peer].linkState != linkOpening || b.peer[peer].linkGen != link {
 		return
 	}
-	b.peer[peer].linkUp = linkOpen
+	b.peer[peer].linkState = linkOpen
 	if !b.env.PingsUnconnected {
 		b.sendFirst(peer)
 	}
@@ -158,7 +158,7 @@ func (b *bus) Connected(now sim.Time, peer slots.Owner, link uint8, f *Facts, ou
 // refuses connections is flagged PFAIL no sooner than one that is silent.
 func (b *bus) Refused(now sim.Time, peer slots.Owner, link uint8, out *Out) {
 	b.enter(now, nil, out)
-	if b.peer[peer].linkUp == linkOpening && b.peer[peer].linkGen == link {
+	if b.peer[peer].linkState == linkOpening && b.peer[peer].linkGen == link {
 		b.dropLink(peer)
 	}
 }
@@ -174,8 +174,8 @@ func (b *bus) Closed(now sim.Time, peer slots.Owner, out *Out) {
 
 // inboundClosed marks the inbound link from node as closed.
 func (b *bus) inboundClosed(node slots.Owner) {
-	if b.env.MeetRepair && b.is(node, inbound) {
-		b.changePast(node).inboundLostAt = b.t
+	if b.env.MeetRepair && b.hasFlag(node, inbound) {
+		b.mutableTimes(node).inboundLostAt = b.nowMs
 	}
 	b.setInbound(node, false)
 }
@@ -183,13 +183,13 @@ func (b *bus) inboundClosed(node slots.Owner) {
 // ping sends a PING to node and records the send time.
 func (b *bus) ping(node slots.Owner) {
 	b.send(node, b.newHeartbeat(Ping, node))
-	b.setPing(node, b.t)
+	b.setPing(node, b.nowMs)
 }
 
 // send sends p on the outbound link to the given node. If there is no link, the packet is
 // dropped.
 func (b *bus) send(to slots.Owner, p *Packet) {
-	if b.peer[to].linkUp == linkNone {
+	if b.peer[to].linkState == linkNone {
 		b.env.Release(p)
 		return
 	}
@@ -228,8 +228,9 @@ func (b *bus) broadcastPong(siblings bool) {
 		if node == b.self || b.flags[node]&(linked|Handshake) != linked {
 			continue
 		}
-		of := b.peer[node].of
-		if siblings && (b.isPrimary(node) || of == slots.None || of != b.self && of != b.peer[b.self].of) {
+		primaryID := b.peer[node].primary
+		if siblings && (b.isPrimary(node) || primaryID == slots.None || primaryID != b.self &&
+			primaryID != b.peer[b.self].primary) {
 			continue
 		}
 		b.send(node, b.newHeartbeat(Pong, node))
@@ -257,6 +258,6 @@ func (b *bus) sendUpdate(to, about slots.Owner) {
 
 // Link returns the generation of the outbound link to peer and reports whether the link is
 // open or connecting.
-func (b *bus) Link(peer slots.Owner) (generation uint8, there bool) {
-	return b.peer[peer].linkGen, b.peer[peer].linkUp != linkNone
+func (b *bus) Link(peer slots.Owner) (generation uint8, exists bool) {
+	return b.peer[peer].linkGen, b.peer[peer].linkState != linkNone
 }

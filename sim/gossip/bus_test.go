@@ -49,7 +49,7 @@ func TestPingRates(t *testing.T) {
 // pings every other one every 30 s, or 3.3 times per second. The once-per-second random ping
 // picks the oldest of five nodes, on average 5/6 of the way through its interval, which adds
 // 1/6 of a ping per second.
-func TestPingRateOfTheSpecification(t *testing.T) {
+func TestPingRateMatchesSpec(t *testing.T) {
 	w := newWorld(t, "redis-3.0", 1, 50, 1, 0, config(time.Minute))
 	w.run(2 * time.Minute)
 	before := w.sent(Ping)
@@ -116,7 +116,7 @@ func TestBytes(t *testing.T) {
 
 // TestGossipSections checks the number of entries in a gossip section, that no node appears
 // twice, and that all nodes appear equally often when averaged over hash seeds.
-func TestSections(t *testing.T) {
+func TestGossipSections(t *testing.T) {
 	for _, tt := range []struct {
 		version       string
 		nodes, atMost int
@@ -127,7 +127,7 @@ func TestSections(t *testing.T) {
 		s := w.nodes[0]
 		s.enter(0, &w.facts[0], &w.out)
 		const sections = 3000
-		told, total := make([]int, tt.nodes), 0
+		counts, total := make([]int, tt.nodes), 0
 		for i := range sections {
 			s.chains, s.draws.hash = chains{}, s.draws.hash.Sub(i)
 			p := s.newHeartbeat(Ping, 1)
@@ -140,7 +140,7 @@ func TestSections(t *testing.T) {
 					t.Fatalf("%s: unexpected or duplicate entry for node %d", tt.version, e.Node)
 				}
 				seen[int(e.Node)] = true
-				told[e.Node]++
+				counts[e.Node]++
 				total++
 			}
 			w.env.Release(p)
@@ -149,7 +149,7 @@ func TestSections(t *testing.T) {
 			t.Errorf("%s: too few gossip entries (mean %.2f) for %d nodes", tt.version, mean, tt.nodes)
 		}
 		for node := 2; node < tt.nodes; node++ {
-			mean, times := float64(total)/float64(tt.nodes-1), float64(told[node])
+			mean, times := float64(total)/float64(tt.nodes-1), float64(counts[node])
 			if times < 0.7*mean || times > 1.3*mean {
 				t.Errorf("%s: node %d appears %.0f times, want about %.0f", tt.version, node, times, mean)
 			}

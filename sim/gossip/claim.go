@@ -16,12 +16,12 @@ func (cl *cluster) claimOf(node slots.Owner) *Claim {
 }
 
 // claimMatches reports whether c is exactly the set of slots that node owns in the slot table.
-func (cl *cluster) agrees(node slots.Owner, c *Claim) bool {
-	mine := cl.peer[node].claim
-	if mine == c {
+func (cl *cluster) claimMatches(node slots.Owner, c *Claim) bool {
+	cached := cl.peer[node].claim
+	if cached == c {
 		return true
 	}
-	if mine != nil && *mine != *c || mine == nil && !cl.matches(node, c) {
+	if cached != nil && *cached != *c || cached == nil && !cl.claimMatchesTable(node, c) {
 		return false
 	}
 	cl.peer[node].claim = c // lets the next call get by with a pointer comparison
@@ -31,8 +31,8 @@ func (cl *cluster) agrees(node slots.Owner, c *Claim) bool {
 // claimMatchesTable compares c with the slot table range by range. It avoids building node's
 // slot set, because one set per pair of nodes takes a gigabyte when 330 of 1,000 primaries
 // fail.
-func (cl *cluster) matches(node slots.Owner, c *Claim) bool {
-	if c.Len() != int(cl.peer[node].owned) {
+func (cl *cluster) claimMatchesTable(node slots.Owner, c *Claim) bool {
+	if c.Len() != int(cl.peer[node].numSlots) {
 		return false
 	}
 	for claimed := range c.Ranges {

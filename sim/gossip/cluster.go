@@ -50,8 +50,8 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 	if from == slots.None {
 		cl.unassigned -= n
 	} else {
-		if cl.peer[from].owned -= uint16(n); cl.peer[from].owned == 0 {
-			cl.unset(from, slotted)
+		if cl.peer[from].numSlots -= uint16(n); cl.peer[from].numSlots == 0 {
+			cl.unset(from, hasSlots)
 		}
 		cl.peer[from].claim = nil
 	}
@@ -59,10 +59,10 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 		cl.unassigned += n
 		return
 	}
-	cl.peer[to].owned += uint16(n)
+	cl.peer[to].numSlots += uint16(n)
 	cl.peer[to].claim = nil
-	if cl.peer[to].owned == uint16(n) {
-		cl.set(to, slotted)
+	if cl.peer[to].numSlots == uint16(n) {
+		cl.set(to, hasSlots)
 		if cl.env.FirstSlotIsTarget && cl.primariesHaveReplicas() {
 			cl.set(to, MigrateTo)
 		}
@@ -72,14 +72,14 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 // moveSlots reassigns all of one node's slots to another node or to slots.None, and logs the
 // change.
 func (cl *cluster) moveSlots(from, to slots.Owner) {
-	r := ranges{cl: cl, owner: to}
-	r.giveAll(slots.Ranges(cl.table, from))
-	r.end()
+	r := slotAssigner{cl: cl, owner: to}
+	r.assignAll(slots.Ranges(cl.table, from))
+	r.flush()
 }
 
 // A slotAssigner assigns slots to one owner in ascending order and logs one event per
 // contiguous range.
-type ranges struct {
+type slotAssigner struct {
 	cl          *cluster
 	owner       slots.Owner
 	first, last slots.Slot
@@ -87,30 +87,30 @@ type ranges struct {
 }
 
 // assign assigns a single slot.
-func (r *ranges) give(slot slots.Slot) { r.giveRun(slots.Range{First: slot, Last: slot}) }
+func (r *slotAssigner) assign(slot slots.Slot) { r.assignRun(slots.Range{First: slot, Last: slot}) }
 
 // assignRun assigns a range of slots that all have the same current owner.
-func (r *ranges) giveRun(run slots.Range) {
+func (r *slotAssigner) assignRun(run slots.Range) {
 	r.cl.setOwner(run, r.owner)
 	if r.open && run.First == r.last+1 {
 		r.last = run.Last
 		return
 	}
-	r.end()
+	r.flush()
 	r.first, r.last, r.open = run.First, run.Last, true
 }
 
 // assignAll assigns every slot in list.
-func (r *ranges) giveAll(list []slots.Range) {
+func (r *slotAssigner) assignAll(list []slots.Range) {
 	for _, rest := range list {
 		for run := range r.cl.table.RunsIn(rest) {
-			r.giveRun(run)
+			r.assignRun(run)
 		}
 	}
 }
 
 // flush logs the pending range, if any, and schedules a state update and a config save.
-func (r *ranges) end() {
+func (r *slotAssigner) flush() {
 	if !r.open {
 		return
 	}
@@ -120,7 +120,7 @@ func (r *ranges) end() {
 	if r.owner != slots.None {
 		e.C = int64(r.cl.peer[r.owner].epoch)
 	}
-	r.cl.happened(e)
+	r.cl.logEvent(e)
 }
 
 // newerOwner looks for a slot claimed in p that a node other than the sender owns with a

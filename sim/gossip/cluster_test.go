@@ -12,7 +12,7 @@ import (
 
 // TestClaimsMatchTable checks that cached claims and slot counts stay consistent with the
 // table as slots change owner at random.
-func TestClaimsFollowTheTable(t *testing.T) {
+func TestClaimsMatchTable(t *testing.T) {
 	const nodes = 5
 	cl := cluster{nodes: newNodes(&Env{Config: schema.Default[Config](), Names: make([]Name, nodes)}, 0)}
 	cl.unassigned = slots.Count
@@ -26,8 +26,8 @@ func TestClaimsFollowTheTable(t *testing.T) {
 		}
 		old := cl.claimOf(0)
 		changes := old.Has(slot) != (to == 0)
-		cl.setOwner(only(slot), to)
-		if agrees := cl.agrees(0, old); agrees == changes {
+		cl.setOwner(singleSlot(slot), to)
+		if agrees := cl.claimMatches(0, old); agrees == changes {
 			t.Fatalf("step %d: after moving slot %d to node %d, claimMatches(old claim) = %v", i, slot, to, agrees)
 		}
 		assigned := 0
@@ -55,8 +55,8 @@ func TestTableIsCopiedOnWrite(t *testing.T) {
 		t.Error("nodes do not share the initial table")
 	}
 	one.TableCopied = func(table *slots.Table) { view = table }
-	one.setOwner(only(0), 1)
-	one.setOwner(only(1), 1)
+	one.setOwner(singleSlot(0), 1)
+	one.setOwner(singleSlot(1), 1)
 	if view[0] != 1 || view[1] != 1 || *other.Table() != *slots.Even(2) {
 		t.Errorf("first two owners = %v on the changed node and %v on the other, want [1 1] and [0 0]", view[:2],
 			other.Table()[:2])
@@ -64,7 +64,7 @@ func TestTableIsCopiedOnWrite(t *testing.T) {
 }
 
 // singleSlot returns the range that contains only slot.
-func only(slot slots.Slot) slots.Range { return slots.Range{First: slot, Last: slot} }
+func singleSlot(slot slots.Slot) slots.Range { return slots.Range{First: slot, Last: slot} }
 
 // TestClaimOfImportedSlot checks that a claim wins slots with a lower configEpoch, except for
 // importing slots in versions that protect them.
@@ -77,7 +77,7 @@ func TestClaimOfImportedSlot(t *testing.T) {
 		claim := *s.claimOf(1)
 		claim.Put(slots.Range{First: 0, Last: 2}, true)
 		claim.Add(slots.Count - 1)
-		if won := s.won(1, 2, &claim); won.Len() != want || !won.Has(0) || !won.Has(2) {
+		if won := s.slotsWon(1, 2, &claim); won.Len() != want || !won.Has(0) || !won.Has(2) {
 			t.Errorf("%s: won %v, want %d slots including 0 and 2", version, slices.Collect(won.Ranges), want)
 		}
 	}

@@ -19,10 +19,10 @@ const (
 func (cl *cluster) updateClusterState() {
 	cl.todo &^= todoUpdateState
 	if cl.firstCall == never {
-		cl.firstCall = cl.t
+		cl.firstCall = cl.nowMs
 	}
 	primary := cl.isPrimary(cl.self)
-	if primary && !cl.ok && cl.t-cl.firstCall < writableDelay {
+	if primary && !cl.ok && cl.nowMs-cl.firstCall < writableDelay {
 		return
 	}
 	up, reason := true, wire.NoReason
@@ -32,20 +32,20 @@ func (cl *cluster) updateClusterState() {
 	reachable := cl.countVoters()
 	if reachable < cl.quorum() {
 		up, reason = false, wire.Minority
-		cl.minorityAt = cl.t
+		cl.minorityAt = cl.nowMs
 	}
 	if up == cl.ok {
 		return
 	}
 	rejoin := min(max(cl.timeout(), rejoinDelayMin), rejoinDelayMax)
-	if up && primary && cl.t-cl.minorityAt < rejoin {
+	if up && primary && cl.nowMs-cl.minorityAt < rejoin {
 		return
 	}
 	cl.ok = up
 	if up {
-		cl.happened(wire.Event{Kind: wire.EventStateOK, About: slots.None})
+		cl.logEvent(wire.Event{Kind: wire.EventStateOK, About: slots.None})
 	} else {
-		cl.happened(wire.Event{Kind: wire.EventStateFail, About: slots.None, Reason: reason})
+		cl.logEvent(wire.Event{Kind: wire.EventStateFail, About: slots.None, Reason: reason})
 	}
 }
 
@@ -54,7 +54,7 @@ func (cl *cluster) updateClusterState() {
 func (cl *cluster) countVoters() (reachable int) {
 	cl.size = 0
 	for _, flags := range cl.flags {
-		if flags&(Primary|slotted) == Primary|slotted {
+		if flags&(Primary|hasSlots) == Primary|hasSlots {
 			cl.size++
 			if flags&(PFAIL|FAIL) == 0 {
 				reachable++
@@ -73,7 +73,7 @@ func (cl *cluster) covered() bool {
 		return true
 	}
 	for _, flags := range cl.flags {
-		if flags&(FAIL|slotted) == FAIL|slotted {
+		if flags&(FAIL|hasSlots) == FAIL|hasSlots {
 			return false
 		}
 	}

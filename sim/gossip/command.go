@@ -9,16 +9,16 @@ import (
 // Replicate executes CLUSTER REPLICATE. The keys argument says whether this node holds any
 // keys. The command is refused if this node is a primary with slots or keys, or if the target
 // is unknown, a replica, or this node itself.
-func (s *State) Replicate(now sim.Time, primary slots.Owner, keys bool, f *Facts, out *Out) {
+func (s *State) Replicate(now sim.Time, primary slots.Owner, hasKeys bool, f *Facts, out *Out) {
 	s.enter(now, f, out)
 	switch {
 	case primary == s.self:
 		s.refuse(wire.Itself, primary, 0)
-	case !s.isNamed(primary):
+	case !s.isMember(primary):
 		s.refuse(wire.UnknownNode, primary, 0)
 	case !s.isPrimary(primary):
 		s.refuse(wire.OfReplica, primary, 0)
-	case s.isPrimary(s.self) && (keys || s.peer[s.self].owned > 0):
+	case s.isPrimary(s.self) && (hasKeys || s.peer[s.self].numSlots > 0):
 		s.refuse(wire.HoldsSlots, primary, 0)
 	default:
 		s.becomeReplicaOf(primary)
@@ -29,24 +29,24 @@ func (s *State) Replicate(now sim.Time, primary slots.Owner, keys bool, f *Facts
 // vote and regardless of their current owners. A replica is promoted to primary first.
 func (s *State) Claim(now sim.Time, list []slots.Range, epoch uint64, f *Facts, out *Out) {
 	s.enter(now, f, out)
-	if shard := s.peer[s.self].of; shard != slots.None { // a server never lowers an epoch that it has advertised
+	if shard := s.peer[s.self].primary; shard != slots.None { // a server never lowers an epoch that it has advertised
 		epoch = max(epoch, s.peer[shard].epoch)
 	}
 	if !s.isPrimary(s.self) {
-		old := s.peer[s.self].of
+		old := s.peer[s.self].primary
 		s.setRole(s.self, s.self)
 		s.queueAction(Action{Kind: Promote})
-		s.happened(wire.Event{Kind: wire.EventBecamePrimary, About: old, A: int64(epoch)})
+		s.logEvent(wire.Event{Kind: wire.EventBecamePrimary, About: old, A: int64(epoch)})
 	}
 	s.peer[s.self].epoch = epoch
 	s.currentEpoch = max(s.currentEpoch, epoch)
-	r := ranges{cl: &s.cluster, owner: s.self}
+	r := slotAssigner{cl: &s.cluster, owner: s.self}
 	for slot := range slots.In(list...) {
 		if s.table[slot] != s.self {
-			r.give(slot)
+			r.assign(slot)
 		}
 	}
-	r.end()
+	r.flush()
 	s.todo |= todoUpdateState | todoSaveSync
 }
 
@@ -54,10 +54,10 @@ func (s *State) Claim(now sim.Time, list []slots.Range, epoch uint64, f *Facts, 
 // bumps its configEpoch without a vote and broadcasts a PONG.
 func (s *State) TakeOver(now sim.Time, list []slots.Range, f *Facts, out *Out) {
 	s.enter(now, f, out)
-	r := ranges{cl: &s.cluster, owner: s.self}
-	r.giveAll(list)
+	r := slotAssigner{cl: &s.cluster, owner: s.self}
+	r.assignAll(list)
 	s.bumpEpoch()
-	r.end()
+	r.flush()
 	s.todo |= todoUpdateState | todoSaveSync
 	s.broadcastPong(false)
 }
@@ -81,18 +81,18 @@ func (s *State) reassign(now sim.Time, list []slots.Range, to slots.Owner, f *Fa
 	s.enter(now, f, out)
 	for slot := range slots.In(list...) {
 		if (s.table[slot] == slots.None) == (to == slots.None) {
-			why := wire.Busy
+			reason := wire.Busy
 			if to == slots.None {
-				why = wire.Unassigned
+				reason = wire.Unassigned
 			}
-			s.refuse(why, slots.None, slot)
+			s.refuse(reason, slots.None, slot)
 			return slot
 		}
 	}
 	todo := s.todo
-	r := ranges{cl: &s.cluster, owner: to}
-	r.giveAll(list)
-	r.end()
+	r := slotAssigner{cl: &s.cluster, owner: to}
+	r.assignAll(list)
+	r.flush()
 	s.todo = todo | todoUpdateState | todoSave
 	return slots.Count
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // TestDeterminism checks that the same seed produces the same events in every version.
-func TestSameSeed(t *testing.T) {
+func TestDeterminism(t *testing.T) {
 	for _, version := range Versions() {
 		run := func() *world {
 			w := newWorld(t, version, 7, 5, 2, 1, config(time.Second))

@@ -11,16 +11,16 @@ import (
 // An election is a replica's attempt to replace its primary (the failover_auth_* fields in
 // Redis).
 type election struct {
-	at       millis // scheduled time of the vote request; longAgo if there is no election
-	rank     int    // rank among the primary's replicas; 0 is best
-	shards   int    // rank of this shard among the shards with a failed primary
-	sent     bool   // whether the vote request has been sent
-	epoch    uint64 // epoch of the last vote request
-	votes    int
-	refusals int
-	again    bool        // whether the previous attempt received a refusal
-	expired  bool        // whether the expiry has been logged
-	reason   wire.Reason // last logged reason for not starting an election
+	at         millis // scheduled time of the vote request; longAgo if there is no election
+	rank       int    // rank among the primary's replicas; 0 is best
+	shardRank  int    // rank of this shard among the shards with a failed primary
+	sent       bool   // whether the vote request has been sent
+	epoch      uint64 // epoch of the last vote request
+	votes      int
+	refusals   int
+	wasRefused bool        // whether the previous attempt received a refusal
+	expired    bool        // whether the expiry has been logged
+	reason     wire.Reason // last logged reason for not starting an election
 }
 
 func noElection() election { return election{at: longAgo} }
@@ -37,10 +37,10 @@ func (fo *failover) stepElection() {
 	if !fo.canStartElection(fo.manual.end != never && fo.manual.canStart) {
 		return
 	}
-	age := fo.t - e.at
+	age := fo.nowMs - e.at
 	if age > 2*fo.authTimeout() {
 		fo.scheduleElection()
-		if !fo.env.ManualFailoverAtOnce && !fo.env.BestReplicaWithoutDelay || fo.t < e.at {
+		if !fo.env.ImmediateManualFailover && !fo.env.BestReplicaWithoutDelay || fo.nowMs < e.at {
 			return
 		}
 		age = 0
@@ -49,7 +49,7 @@ func (fo *failover) stepElection() {
 		fo.updateRank()
 	}
 	switch {
-	case fo.t < e.at:
+	case fo.nowMs < e.at:
 	case age > fo.authTimeout():
 		fo.expireElection()
 	case !e.sent:
@@ -62,8 +62,8 @@ func (fo *failover) stepElection() {
 // canStartElection reports whether this replica is eligible to replace its primary. The checks
 // run in the same order as in Redis.
 func (fo *failover) canStartElection(manual bool) bool {
-	primary := fo.peer[fo.self].of
-	if fo.isPrimary(fo.self) || primary == slots.None || !fo.failed(primary) && !manual {
+	primary := fo.peer[fo.self].primary
+	if fo.isPrimary(fo.self) || primary == slots.None || !fo.isFailed(primary) && !manual {
 		fo.election.reason = wire.NoReason
 		return false
 	}
@@ -71,7 +71,7 @@ func (fo *failover) canStartElection(manual bool) bool {
 		fo.logNoElection(wire.NoFailover)
 		return false
 	}
-	if fo.env.NeedsSlots && fo.peer[primary].owned == 0 {
+	if fo.env.NeedsSlots && fo.peer[primary].numSlots == 0 {
 		fo.election.reason = wire.NoReason
 		return false
 	}
@@ -87,7 +87,7 @@ func (fo *failover) canStartElection(manual bool) bool {
 func (fo *failover) logNoElection(reason wire.Reason) {
 	if fo.election.reason != reason {
 		fo.election.reason = reason
-		fo.happened(wire.Event{Kind: wire.EventNoElection, About: fo.peer[fo.self].of, Reason: reason})
+		fo.logEvent(wire.Event{Kind: wire.EventNoElection, About: fo.peer[fo.self].primary, Reason: reason})
 	}
 }
 
@@ -98,11 +98,11 @@ func (fo *failover) isDataTooOld() bool {
 	if factor == 0 {
 		return false
 	}
-	if !fo.f.LinkUp && fo.f.LastIO == 0 {
+	if !fo.facts.LinkUp && fo.facts.LastIO == 0 {
 		return true // repl_down_since is 0, which Redis reads as down since 1970
 	}
 	const second = sim.Time(time.Second)
-	age := time.Duration(fo.now/second-fo.f.LastIO/second) * time.Second
+	age := time.Duration(fo.now/second-fo.facts.LastIO/second) * time.Second
 	if age > fo.env.NodeTimeout {
 		age -= fo.env.NodeTimeout
 	}
@@ -114,33 +114,33 @@ func (fo *failover) isDataTooOld() bool {
 func (fo *failover) scheduleElection() {
 	e := &fo.election
 	unit := fo.delayUnit()
-	*e = election{rank: fo.rank(), shards: fo.shardRank(), epoch: e.epoch, again: e.refusals > 0}
+	*e = election{rank: fo.rank(), shardRank: fo.shardRank(), epoch: e.epoch, wasRefused: e.refusals > 0}
 	draw := fo.draws.elections.At(fo.draws.attempts)
 	fo.draws.attempts++
-	delay := unit + millis(sim.Below(draw, int(unit))) + 2*unit*millis(e.rank) + unit*millis(e.shards)
-	if fo.env.DelayByTimeout && fo.f.Offset == 0 {
+	delay := unit + millis(sim.Below(draw, int(unit))) + 2*unit*millis(e.rank) + unit*millis(e.shardRank)
+	if fo.env.DelayScalesWithTimeout && fo.facts.Offset == 0 {
 		delay += 500 // a new replica may not know about its siblings yet
 	}
 	if fo.manual.end != never {
-		delay, e.rank, e.shards = 0, 0, 0
-		if !fo.env.ManualFailoverAtOnce {
+		delay, e.rank, e.shardRank = 0, 0, 0
+		if !fo.env.ImmediateManualFailover {
 			fo.todo |= todoFailover
 		}
 	}
-	if fo.isBest() {
+	if fo.isBestReplica() {
 		delay = 0
 	}
-	e.at = fo.t + delay
-	fo.happened(wire.Event{Kind: wire.EventElectionScheduled, About: fo.peer[fo.self].of, A: int64(delay),
-		B: int64(e.rank), C: int64(fo.f.Offset)})
+	e.at = fo.nowMs + delay
+	fo.logEvent(wire.Event{Kind: wire.EventElectionScheduled, About: fo.peer[fo.self].primary, A: int64(delay),
+		B: int64(e.rank), C: int64(fo.facts.Offset)})
 	fo.broadcastPong(true)
 }
 
 // delayUnit returns the fixed part of the election delay, which is also the upper bound of the
 // random part.
 func (fo *failover) delayUnit() millis {
-	unit := inMillis(fo.env.DelayFixed)
-	if fo.env.DelayByTimeout {
+	unit := inMillis(fo.env.FixedElectionDelay)
+	if fo.env.DelayScalesWithTimeout {
 		unit = min(unit, fo.timeout()/30)
 	}
 	return max(unit, 1)
@@ -154,17 +154,17 @@ func (fo *failover) updateRank() {
 	if !fo.env.RankBothWays {
 		rank = max(rank, e.rank)
 	}
-	if rank == e.rank && shards == e.shards && (fo.t >= e.at || !fo.isBest()) {
+	if rank == e.rank && shards == e.shardRank && (fo.nowMs >= e.at || !fo.isBestReplica()) {
 		return
 	}
 	unit := fo.delayUnit()
-	added := 2*unit*millis(rank-e.rank) + unit*millis(shards-e.shards)
-	e.rank, e.shards = rank, shards
-	if fo.isBest() {
-		added = fo.t - e.at
+	added := 2*unit*millis(rank-e.rank) + unit*millis(shards-e.shardRank)
+	e.rank, e.shardRank = rank, shards
+	if fo.isBestReplica() {
+		added = fo.nowMs - e.at
 	}
 	e.at += added
-	fo.happened(wire.Event{Kind: wire.EventElectionDelayed, About: fo.peer[fo.self].of, A: int64(added),
+	fo.logEvent(wire.Event{Kind: wire.EventElectionDelayed, About: fo.peer[fo.self].primary, A: int64(added),
 		B: int64(rank)})
 }
 
@@ -172,12 +172,12 @@ func (fo *failover) updateRank() {
 // (clusterGetSlaveRank). With TiesByID, it also counts those with the same offset and a
 // smaller ID.
 func (fo *failover) rank() (rank int) {
-	for node := range fo.replicasOf(fo.peer[fo.self].of) {
-		if node == fo.self || fo.is(node, NoFailover) {
+	for node := range fo.replicasOf(fo.peer[fo.self].primary) {
+		if node == fo.self || fo.hasFlag(node, NoFailover) {
 			continue
 		}
-		if fo.peer[node].offset > fo.f.Offset ||
-			fo.env.TiesByID && fo.peer[node].offset == fo.f.Offset && fo.precedes(node, fo.self) {
+		if fo.peer[node].offset > fo.facts.Offset ||
+			fo.env.TiesByID && fo.peer[node].offset == fo.facts.Offset && fo.hasSmallerID(node, fo.self) {
 			rank++
 		}
 	}
@@ -192,11 +192,11 @@ func (fo *failover) shardRank() (rank int) {
 	}
 	valid := fo.timeout() * millis(fo.env.ReplicaValidityFactor)
 	for _, node := range fo.roster {
-		if !fo.failed(node) || !fo.isVoter(node) || fo.peer[node].replicas == 0 ||
-			valid > 0 && fo.t-fo.pastOf(node).failAt > valid {
+		if !fo.isFailed(node) || !fo.isVoter(node) || fo.peer[node].numReplicas == 0 ||
+			valid > 0 && fo.nowMs-fo.timesOf(node).failAt > valid {
 			continue
 		}
-		if fo.precedes(fo.peer[node].shard, fo.peer[fo.self].shard) {
+		if fo.hasSmallerID(fo.peer[node].shard, fo.peer[fo.self].shard) {
 			rank++
 		}
 	}
@@ -207,12 +207,13 @@ func (fo *failover) shardRank() (rank int) {
 // have data, and know that all its siblings have flagged the primary FAIL
 // (clusterAllReplicasThinkPrimaryIsFail). A replica whose previous attempt was refused always
 // waits.
-func (fo *failover) isBest() bool {
-	if e := &fo.election; !fo.env.BestReplicaWithoutDelay || e.again || e.rank > 0 || e.shards > 0 || fo.f.Offset == 0 {
+func (fo *failover) isBestReplica() bool {
+	e := &fo.election
+	if !fo.env.BestReplicaWithoutDelay || e.wasRefused || e.rank > 0 || e.shardRank > 0 || fo.facts.Offset == 0 {
 		return false
 	}
-	for node := range fo.replicasOf(fo.peer[fo.self].of) {
-		if node != fo.self && !fo.is(node, PrimaryIsFAIL) {
+	for node := range fo.replicasOf(fo.peer[fo.self].primary) {
+		if node != fo.self && !fo.hasFlag(node, PrimaryIsFAIL) {
 			return false
 		}
 	}
@@ -226,7 +227,7 @@ func (fo *failover) expireElection() {
 		return
 	}
 	e.expired = true
-	fo.happened(wire.Event{Kind: wire.EventElectionExpired, About: fo.peer[fo.self].of, A: int64(e.epoch)})
+	fo.logEvent(wire.Event{Kind: wire.EventElectionExpired, About: fo.peer[fo.self].primary, A: int64(e.epoch)})
 }
 
 // askForVotes increments currentEpoch and broadcasts a vote request
@@ -235,7 +236,7 @@ func (fo *failover) askForVotes() {
 	e := &fo.election
 	fo.currentEpoch++
 	e.epoch, e.sent = fo.currentEpoch, true
-	fo.happened(wire.Event{Kind: wire.EventElectionStarted, About: fo.peer[fo.self].of, A: int64(e.epoch)})
+	fo.logEvent(wire.Event{Kind: wire.EventElectionStarted, About: fo.peer[fo.self].primary, A: int64(e.epoch)})
 	p := fo.newPacket(AuthRequest)
 	p.ForceAck = fo.manual.end != never
 	fo.broadcast(p)
@@ -245,7 +246,7 @@ func (fo *failover) askForVotes() {
 // winElection promotes this replica once a majority has voted for it.
 func (fo *failover) winElection() {
 	e := &fo.election
-	fo.happened(wire.Event{Kind: wire.EventElectionWon, About: fo.peer[fo.self].of, A: int64(e.epoch),
+	fo.logEvent(wire.Event{Kind: wire.EventElectionWon, About: fo.peer[fo.self].primary, A: int64(e.epoch),
 		B: int64(e.votes)})
 	fo.peer[fo.self].epoch = max(fo.peer[fo.self].epoch, e.epoch)
 	fo.becomePrimary()

@@ -16,8 +16,8 @@ func (cl *cluster) BumpEpoch(now sim.Time, f *Facts, out *Out) {
 // shardEpoch returns the configEpoch of this node's primary, or its own if it is a primary or
 // has none (nodeEpoch).
 func (cl *cluster) shardEpoch() uint64 {
-	if mine := cl.peer[cl.self].of; mine != slots.None {
-		return cl.peer[mine].epoch
+	if primary := cl.peer[cl.self].primary; primary != slots.None {
+		return cl.peer[primary].epoch
 	}
 	return cl.peer[cl.self].epoch
 }
@@ -25,23 +25,23 @@ func (cl *cluster) shardEpoch() uint64 {
 // resolveCollision gives this node a new configEpoch if the other primary has the same
 // configEpoch and a larger node ID (clusterHandleConfigEpochCollision).
 func (cl *cluster) resolveCollision(with slots.Owner) {
-	if cl.peer[with].epoch != cl.peer[cl.self].epoch || !cl.precedes(cl.self, with) {
+	if cl.peer[with].epoch != cl.peer[cl.self].epoch || !cl.hasSmallerID(cl.self, with) {
 		return
 	}
 	cl.currentEpoch++
 	cl.peer[cl.self].epoch = cl.currentEpoch
 	cl.todo |= todoSaveSync
-	cl.happened(wire.Event{Kind: wire.EventEpochCollision, About: with, A: int64(cl.currentEpoch)})
+	cl.logEvent(wire.Event{Kind: wire.EventEpochCollision, About: with, A: int64(cl.currentEpoch)})
 }
 
 // bumpEpoch takes a new configEpoch without a vote, unless this node already has the highest
 // one (clusterBumpConfigEpochWithoutConsensus).
 func (cl *cluster) bumpEpoch() {
-	most := cl.currentEpoch
+	maxEpoch := cl.currentEpoch
 	for _, node := range cl.roster {
-		most = max(most, cl.peer[node].epoch)
+		maxEpoch = max(maxEpoch, cl.peer[node].epoch)
 	}
-	if cl.peer[cl.self].epoch == 0 || cl.peer[cl.self].epoch != most {
+	if cl.peer[cl.self].epoch == 0 || cl.peer[cl.self].epoch != maxEpoch {
 		cl.currentEpoch++
 		cl.peer[cl.self].epoch = cl.currentEpoch
 		cl.todo |= todoSaveSync

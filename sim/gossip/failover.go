@@ -11,18 +11,19 @@ type failover struct {
 	detector
 	election      election
 	lastVoteEpoch uint64
-	unfollowed    bool // restarted as a replica and has yet to connect to its primary
+	needsConnect  bool // restarted as a replica and has yet to connect to its primary
 }
 
 // repointSubReplica makes this node replicate its primary's primary if its own primary has
 // become a replica. It reports whether it did so.
-func (fo *failover) leaveSubReplica() bool {
-	mine := fo.peer[fo.self].of
-	if fo.isPrimary(fo.self) || mine == slots.None || fo.isPrimary(mine) || fo.peer[mine].of == slots.None ||
-		fo.peer[mine].of == fo.self {
+func (fo *failover) repointSubReplica() bool {
+	myPrimary := fo.peer[fo.self].primary
+	if fo.isPrimary(fo.self) || myPrimary == slots.None || fo.isPrimary(myPrimary) ||
+		fo.peer[myPrimary].primary == slots.None ||
+		fo.peer[myPrimary].primary == fo.self {
 		return false
 	}
-	fo.becomeReplicaOf(fo.peer[mine].of)
+	fo.becomeReplicaOf(fo.peer[myPrimary].primary)
 	return true
 }
 
@@ -36,9 +37,9 @@ func (fo *failover) becomeReplicaOf(primary slots.Owner) {
 	}
 	fo.setRole(fo.self, primary)
 	fo.queueAction(Action{Kind: Follow, Node: primary})
-	fo.happened(wire.Event{Kind: wire.EventBecameReplica, About: primary})
+	fo.logEvent(wire.Event{Kind: wire.EventBecameReplica, About: primary})
 	fo.endManualFailover(wire.NoReason)
-	fo.unfollowed = false
+	fo.needsConnect = false
 	if fo.env.NewPrimaryResetsElection {
 		fo.election.at = longAgo
 	}
@@ -51,10 +52,10 @@ func (fo *failover) becomeReplicaOf(primary slots.Owner) {
 // becomePrimary promotes this replica and takes over all of its primary's slots
 // (clusterFailoverReplaceYourMaster).
 func (fo *failover) becomePrimary() {
-	old := fo.peer[fo.self].of
+	old := fo.peer[fo.self].primary
 	fo.setRole(fo.self, fo.self)
 	fo.queueAction(Action{Kind: Promote})
-	fo.happened(wire.Event{Kind: wire.EventBecamePrimary, About: old, A: int64(fo.peer[fo.self].epoch)})
+	fo.logEvent(wire.Event{Kind: wire.EventBecamePrimary, About: old, A: int64(fo.peer[fo.self].epoch)})
 	fo.moveSlots(old, fo.self)
 	fo.updateClusterState()
 	fo.todo |= todoSaveSync

@@ -15,11 +15,11 @@ import (
 
 // phases holds the durations of each failover phase in milliseconds: from the crash to the
 // first PFAIL, from PFAIL to FAIL, and from FAIL to the start of the election.
-type phases struct{ suspicion, failure, election []float64 }
+type phases struct{ toPFAIL, toFAIL, toElection []float64 }
 
 // simulateFailovers kills a primary at a random time in each trial and returns the phase
 // durations.
-func failovers(t *testing.T, primaries, replicas int, timeout time.Duration, trials int) (p phases) {
+func simulateFailovers(t *testing.T, primaries, replicas int, timeout time.Duration, trials int) (p phases) {
 	phase := sim.NewStream(1, "test/phase")
 	for seed := range uint64(trials) {
 		w := newWorld(t, "redis-7.0", seed, primaries, replicas, 0, config(timeout))
@@ -33,17 +33,17 @@ func failovers(t *testing.T, primaries, replicas int, timeout time.Duration, tri
 		if !ok1 || !ok2 || !ok3 {
 			t.Fatalf("%dx%d at %v, seed %d: no failover", primaries, replicas, timeout, seed)
 		}
-		p.suspicion = append(p.suspicion, inMS(suspected.At, sim.Time(killed)))
-		p.failure = append(p.failure, inMS(failed.At, suspected.At))
-		p.election = append(p.election, inMS(started.At, failed.At))
+		p.toPFAIL = append(p.toPFAIL, diffMillis(suspected.At, sim.Time(killed)))
+		p.toFAIL = append(p.toFAIL, diffMillis(failed.At, suspected.At))
+		p.toElection = append(p.toElection, diffMillis(started.At, failed.At))
 	}
 	return p
 }
 
-func inMS(a, b sim.Time) float64 { return float64(a-b) / float64(time.Millisecond) }
+func diffMillis(a, b sim.Time) float64 { return float64(a-b) / float64(time.Millisecond) }
 
 // readMeasured reads phase durations measured on a real cluster.
-func measured(t *testing.T, name string) (p phases) {
+func readMeasured(t *testing.T, name string) (p phases) {
 	file, err := os.Open("testdata/redis-7.0.15/" + name)
 	if err != nil {
 		t.Fatal(err)
@@ -59,15 +59,15 @@ func measured(t *testing.T, name string) (p phases) {
 	}
 	for _, row := range rows[1:] {
 		pfail, fail := column(row, "t_first_pfail_ms"), column(row, "t_fail_ms")
-		p.suspicion = append(p.suspicion, pfail)
-		p.failure = append(p.failure, fail-pfail)
-		p.election = append(p.election, column(row, "t_election_start_ms")-fail)
+		p.toPFAIL = append(p.toPFAIL, pfail)
+		p.toFAIL = append(p.toFAIL, fail-pfail)
+		p.toElection = append(p.toElection, column(row, "t_election_start_ms")-fail)
 	}
 	return p
 }
 
 // ksDistance returns the two-sample Kolmogorov-Smirnov statistic.
-func distance(a, b []float64) (d float64) {
+func ksDistance(a, b []float64) (d float64) {
 	below := func(list []float64, x float64) float64 {
 		n := 0
 		for _, v := range list {
@@ -87,7 +87,7 @@ func median(list []float64) float64 { return slices.Sorted(slices.Values(list))[
 
 // TestFailoversMatchMeasurements compares the distribution of each failover phase with a real
 // cluster's, using a Kolmogorov-Smirnov test at a significance level of 0.001.
-func TestFailoversAsMeasured(t *testing.T) {
+func TestFailoversMatchMeasurements(t *testing.T) {
 	const trials = 200
 	for _, tt := range []struct {
 		name                string
@@ -96,16 +96,16 @@ func TestFailoversAsMeasured(t *testing.T) {
 	}{{"failover_3x1_1000.csv", 3, 1, time.Second}, {"failover_3x1_2000.csv", 3, 1, 2 * time.Second},
 		{"failover_3x1_5000.csv", 3, 1, 5 * time.Second}, {"failover_3x2_2000.csv", 3, 2, 2 * time.Second},
 		{"failover_5x1_2000_stop.csv", 5, 1, 2 * time.Second}} {
-		want := measured(t, tt.name)
-		got := failovers(t, tt.primaries, tt.replicas, tt.timeout, trials)
+		want := readMeasured(t, tt.name)
+		got := simulateFailovers(t, tt.primaries, tt.replicas, tt.timeout, trials)
 		for _, p := range []struct {
 			name      string
 			got, want []float64
-		}{{"crash to PFAIL", got.suspicion, want.suspicion}, {"PFAIL to FAIL", got.failure, want.failure},
-			{"FAIL to election", got.election, want.election}} {
+		}{{"crash to PFAIL", got.toPFAIL, want.toPFAIL}, {"PFAIL to FAIL", got.toFAIL, want.toFAIL},
+			{"FAIL to election", got.toElection, want.toElection}} {
 			n := float64(len(p.want))
 			limit := 1.95 * math.Sqrt((trials+n)/(trials*n))
-			d := distance(p.got, p.want)
+			d := ksDistance(p.got, p.want)
 			report := t.Logf
 			if d > limit {
 				report = t.Errorf

@@ -11,7 +11,7 @@ type detector struct{ bus }
 
 // mayReport reports whether failure reports from node count toward the quorum.
 func (d *detector) mayReport(node slots.Owner) bool {
-	return d.isPrimary(node) && (d.peer[node].owned > 0 || !d.env.ReportsByVoters)
+	return d.isPrimary(node) && (d.peer[node].numSlots > 0 || !d.env.ReportsByVoters)
 }
 
 // markFailingIfNeeded escalates node from PFAIL to FAIL if a majority of the primaries has
@@ -40,17 +40,17 @@ func (d *detector) markFailingIfNeeded(node slots.Owner) {
 func (d *detector) flagFAIL(node slots.Owner, failures int) {
 	d.setFlag(node, PFAIL, false)
 	d.setFlag(node, FAIL, true)
-	d.changePast(node).failAt = d.t
+	d.mutableTimes(node).failAt = d.nowMs
 	d.todo |= todoUpdateState | todoSave
-	if d.env.ElectsAtOnce && !d.isPrimary(d.self) && d.peer[d.self].of == node {
+	if d.env.ImmediateElection && !d.isPrimary(d.self) && d.peer[d.self].primary == node {
 		d.todo |= todoFailover
 	}
-	d.happened(wire.Event{Kind: wire.EventFAIL, About: node, A: int64(failures)})
+	d.logEvent(wire.Event{Kind: wire.EventFAIL, About: node, A: int64(failures)})
 }
 
 // receiveFAIL handles a FAIL message about node.
 func (d *detector) receiveFAIL(node slots.Owner) {
-	if d.isNamed(node) && node != d.self && !d.failed(node) {
+	if d.isMember(node) && node != d.self && !d.isFailed(node) {
 		d.flagFAIL(node, 0)
 	}
 }
@@ -58,7 +58,7 @@ func (d *detector) receiveFAIL(node slots.Owner) {
 // clearPFAIL clears the PFAIL flag of a node that is reachable again.
 func (d *detector) clearPFAIL(node slots.Owner) {
 	d.setFlag(node, PFAIL, false)
-	d.happened(wire.Event{Kind: wire.EventPFAILCleared, About: node})
+	d.logEvent(wire.Event{Kind: wire.EventPFAILCleared, About: node})
 	d.todo |= todoUpdateState | todoSave
 }
 
@@ -69,58 +69,59 @@ func (d *detector) clearPFAIL(node slots.Owner) {
 func (d *detector) clearFAILIfNeeded(node slots.Owner) {
 	reason := wire.IsReplica
 	if d.isVoter(node) {
-		if d.t-d.pastOf(node).failAt <= 2*d.timeout() {
+		if d.nowMs-d.timesOf(node).failAt <= 2*d.timeout() {
 			return
 		}
 		reason = wire.NobodyTook
 	}
 	d.setFlag(node, FAIL, false)
-	d.happened(wire.Event{Kind: wire.EventFAILCleared, About: node, Reason: reason})
+	d.logEvent(wire.Event{Kind: wire.EventFAILCleared, About: node, Reason: reason})
 	d.todo |= todoUpdateState | todoSave
 }
 
 // checkPingTimeouts closes links that appear dead and flags unresponsive nodes as PFAIL
 // (clusterCron). It reports whether any node was newly flagged.
-func (d *detector) checkPingTimeouts() (suspicious bool) {
-	for _, node := range d.walk(d.awaited) {
-		if d.is(node, NoAddr|Handshake) {
+func (d *detector) checkPingTimeouts() (flagged bool) {
+	for _, node := range d.snapshot(d.awaitingPong) {
+		if d.hasFlag(node, NoAddr|Handshake) {
 			continue
 		}
 		if d.needsNewLink(node) {
 			d.freeLink(node)
 		}
-		if node == d.manual.replica && d.isPrimary(d.self) && d.is(node, linked) {
+		if node == d.manual.replica && d.isPrimary(d.self) && d.hasFlag(node, linked) {
 			continue // during a manual failover, the replica is pinged but never flagged
 		}
-		suspicious = d.flagPFAIL(node) || suspicious
+		flagged = d.flagPFAIL(node) || flagged
 	}
-	return suspicious
+	return flagged
 }
 
 // needsNewLink reports whether the link to node should be reopened because it is older than
 // the node timeout and a ping has been pending for more than half the node timeout.
 func (d *detector) needsNewLink(node slots.Owner) bool {
 	limit := d.timeout()
-	return d.flags[node]&(linked|pinging) == linked|pinging && d.t-d.peer[node].linkAt > limit &&
-		d.t-d.peer[node].pingSent > limit/2 && (!d.env.DataReceivedCounts || d.t-d.peer[node].dataAt > limit/2)
+	return d.flags[node]&(linked|pingPending) == linked|pingPending && d.nowMs-d.peer[node].linkAt > limit &&
+		d.nowMs-d.peer[node].pingSent > limit/2 &&
+		(!d.env.DataReceivedCounts || d.nowMs-d.peer[node].dataReceived > limit/2)
 }
 
 // flagPFAIL flags node as PFAIL if it has been unresponsive for longer than the node timeout.
 // It reports whether it set the flag.
 func (d *detector) flagPFAIL(node slots.Owner) bool {
-	if d.is(node, PFAIL|FAIL) {
+	if d.hasFlag(node, PFAIL|FAIL) {
 		return false
 	}
-	silent := d.t - d.peer[node].pingSent
+	silent := d.nowMs - d.peer[node].pingSent
 	if d.env.DataReceivedCounts {
-		silent = min(silent, d.t-d.peer[node].dataAt)
+		silent = min(silent, d.nowMs-d.peer[node].dataReceived)
 	}
 	if silent <= d.timeout() {
 		return false
 	}
 	d.setFlag(node, PFAIL, true)
-	d.happened(wire.Event{Kind: wire.EventPFAIL, About: node})
-	if d.mayReport(d.self) && (d.env.PrimariesFlagFAILWithPFAIL || d.env.OnlyPrimaryFlagsFAILWithPFAIL && d.size == 1) {
+	d.logEvent(wire.Event{Kind: wire.EventPFAIL, About: node})
+	if d.mayReport(d.self) && (d.env.PrimariesEscalatePFAIL || d.env.SolePrimaryEscalatesPFAIL && d.size == 1) {
 		d.markFailingIfNeeded(node)
 	}
 	return true

@@ -17,25 +17,25 @@ func TestMajorityFlagsFAIL(t *testing.T) {
 	for node := range slots.Owner(5) {
 		d.addNode(node)
 		d.setRole(node, node)
-		d.setOwner(only(slots.Slot(node)), node)
+		d.setOwner(singleSlot(slots.Slot(node)), node)
 	}
 	d.countVoters()
 	const silent = 4
 	d.setPing(silent, 0)
-	if d.t = 5000; d.flagPFAIL(silent) {
+	if d.nowMs = 5000; d.flagPFAIL(silent) {
 		t.Error("node flagged PFAIL before the node timeout")
 	}
-	if d.t++; !d.flagPFAIL(silent) {
+	if d.nowMs++; !d.flagPFAIL(silent) {
 		t.Error("node not flagged PFAIL after the node timeout")
 	}
 	for by := slots.Owner(1); by <= 2; by++ { // counting this node, that makes two and then three out of five
 		d.addReport(silent, by)
 		d.markFailingIfNeeded(silent)
-		if got, want := d.failed(silent), by == 2; got != want {
+		if got, want := d.isFailed(silent), by == 2; got != want {
 			t.Errorf("with %d reports: FAIL = %v, want %v", by, got, want)
 		}
 	}
-	d.t += 2*d.timeout() + 1
+	d.nowMs += 2*d.timeout() + 1
 	if n := d.countReports(silent); n != 0 {
 		t.Errorf("got %d reports after twice the node timeout, want 0", n)
 	}

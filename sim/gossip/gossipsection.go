@@ -4,13 +4,13 @@ import "hotslot/sim/slots"
 
 // readGossip processes the gossip section of p (clusterProcessGossipSection). Only a known
 // sender can report failures or introduce new nodes.
-func (d *detector) readGossip(p *Packet, sender bool) {
+func (d *detector) readGossip(p *Packet, knownSender bool) {
 	for entries := p.Entries; ; {
 		n := d.readPongs(entries)
 		if n == len(entries) {
 			break
 		}
-		d.readEntry(&entries[n], p.Sender, sender)
+		d.readEntry(&entries[n], p.Sender, knownSender)
 		entries = entries[n+1:]
 	}
 }
@@ -18,13 +18,13 @@ func (d *detector) readGossip(p *Packet, sender bool) {
 // readPongs is the fast path for gossip entries that can only update a pong time. It returns
 // the index of the first entry that needs readEntry, or len(entries) if there is none.
 func (d *detector) readPongs(entries []Entry) int {
-	latest, odd, pong := d.latestPong(), d.odd, d.pong
+	latest, odd, pong := d.latestPong(), d.slowPath, d.pong
 	for i := range entries {
 		e := &entries[i]
 		if e.Flags&(FAIL|PFAIL) != 0 || odd[e.Node/64]>>(e.Node%64)&1 != 0 {
 			return i
 		}
-		pong[e.Node] = later(pong[e.Node], e.Pong, latest)
+		pong[e.Node] = newerPong(pong[e.Node], e.Pong, latest)
 	}
 	return len(entries)
 }
@@ -35,13 +35,13 @@ func (d *detector) latestPong() millis {
 	if !d.env.PongTimesFromGossip {
 		return never
 	}
-	return d.t + 500
+	return d.nowMs + 500
 }
 
 // newerPong rounds the gossiped pong time other down to whole seconds and returns it if it is
 // after known and not after latest. Otherwise it returns known. About half of all gossiped
 // times are newer, so the code avoids branching on that.
-func later(known, other, latest millis) millis {
+func newerPong(known, other, latest millis) millis {
 	const shift = 1<<31 + 352 // a whole number of seconds that makes every time positive
 	at := millis(int64(uint64(int64(other)+shift)/1000*1000) - shift)
 	if at > latest {
@@ -51,16 +51,16 @@ func later(known, other, latest millis) millis {
 }
 
 // readEntry processes a gossip entry in full, handling unknown nodes and failure reports.
-func (d *detector) readEntry(e *Entry, from slots.Owner, sender bool) {
+func (d *detector) readEntry(e *Entry, from slots.Owner, knownSender bool) {
 	node := e.Node
-	if !d.isNamed(node) {
-		if sender && node != d.self && e.Flags&NoAddr == 0 && !d.isBlacklisted(node) {
+	if !d.isMember(node) {
+		if knownSender && node != d.self && e.Flags&NoAddr == 0 && !d.isBlacklisted(node) {
 			d.addFromGossip(e)
 		}
 		return
 	}
 	failing := e.Flags&(FAIL|PFAIL) != 0
-	if sender && node != d.self {
+	if knownSender && node != d.self {
 		switch {
 		case failing && d.mayReport(from):
 			d.addReport(node, from)
@@ -71,10 +71,10 @@ func (d *detector) readEntry(e *Entry, from slots.Owner, sender bool) {
 			d.removeReport(node, from)
 		}
 	}
-	if d.env.PongTimesFromGossip && !failing && !d.is(node, pinging) &&
-		!(d.env.PongTimesOfHealthyOnly && d.is(node, PFAIL|FAIL)) &&
+	if d.env.PongTimesFromGossip && !failing && !d.hasFlag(node, pingPending) &&
+		!(d.env.PongTimesOfHealthyOnly && d.hasFlag(node, PFAIL|FAIL)) &&
 		d.countReports(node) == 0 {
-		d.pong[node] = later(d.pong[node], e.Pong, d.latestPong())
+		d.pong[node] = newerPong(d.pong[node], e.Pong, d.latestPong())
 	}
 }
 
@@ -85,7 +85,7 @@ func (d *detector) addFromGossip(e *Entry) {
 	if !d.env.GossipAddsNodes {
 		if !d.isKnown(node) {
 			d.startHandshake(node)
-			d.set(node, meeting)
+			d.set(node, sendMeet)
 		}
 		return
 	}
@@ -94,7 +94,7 @@ func (d *detector) addFromGossip(e *Entry) {
 	d.set(node, e.Flags&(NoFailover|MigrateTo))
 	d.setFlag(node, PFAIL, e.Flags&PFAIL != 0)
 	d.setFlag(node, FAIL, e.Flags&FAIL != 0)
-	if d.pastOf(node).failAt != longAgo {
-		d.changePast(node).failAt = longAgo
+	if d.timesOf(node).failAt != longAgo {
+		d.mutableTimes(node).failAt = longAgo
 	}
 }

@@ -16,25 +16,25 @@ import (
 // deliver in order. Packets held up by a partition arrive when it heals, provided that their
 // link still exists.
 type world struct {
-	env    *Env
-	nodes  []*State
-	facts  []Facts
-	down   []bool
-	lost   []bool // the host is down, so connections time out instead of being refused
-	frozen []bool
-	inbox  [][]event // events waiting for each frozen node
-	side   []int     // each node's side of the partition
-	held   []event
-	delay  time.Duration
-	queue  []event // sorted by time
-	now    sim.Time
-	out    Out
-	events []wire.Event
-	acts   []Action
-	ticks  sim.Stream
-	ticked []uint64
-	bytes  int64
-	dials  int
+	env     *Env
+	nodes   []*State
+	facts   []Facts
+	down    []bool
+	lost    []bool // the host is down, so connections time out instead of being refused
+	frozen  []bool
+	inbox   [][]event // events waiting for each frozen node
+	side    []int     // each node's side of the partition
+	held    []event
+	delay   time.Duration
+	queue   []event // sorted by time
+	now     sim.Time
+	out     Out
+	events  []wire.Event
+	actions []Action
+	ticks   sim.Stream
+	ticked  []uint64
+	bytes   int64
+	dials   int
 }
 
 // An event is a scheduled tick, event loop cycle, packet arrival or connection event.
@@ -52,7 +52,7 @@ type eventKind uint8
 
 const (
 	tick eventKind = iota
-	turn
+	cycle
 	arrive
 	dial
 	connected
@@ -82,16 +82,16 @@ func newWorld(t failer, version string, seed uint64, primaries, replicas, spare 
 		binary.BigEndian.PutUint64(name.ID[:], sim.NewStream(seed, "test/ids").At(uint64(i)))
 		name.Host, name.Port = "127.0.0.1", 7000+i
 		w.env.Names = append(w.env.Names, name)
-		of := slots.Owner(i)
+		primaryID := slots.Owner(i)
 		switch {
 		case i < primaries:
 			layout.Epochs[i] = uint64(i) + 1
 		case i < n-spare:
-			of = slots.Owner((i - primaries) / replicas)
+			primaryID = slots.Owner((i - primaries) / replicas)
 		default:
-			of = slots.None
+			primaryID = slots.None
 		}
-		layout.PrimaryOf = append(layout.PrimaryOf, of)
+		layout.PrimaryOf = append(layout.PrimaryOf, primaryID)
 		w.facts[i].LinkUp = i >= primaries && i < n-spare
 	}
 	for i := range n {
@@ -151,7 +151,7 @@ func (w *world) deliver(e event) {
 	switch e.kind {
 	case tick:
 		w.call(e.to, func(f *Facts, out *Out) { s.Tick(w.now, f, out) })
-	case turn:
+	case cycle:
 		if s.Pending() {
 			w.call(e.to, func(*Facts, *Out) {})
 		}
@@ -161,7 +161,7 @@ func (w *world) deliver(e event) {
 		}
 		w.env.Release(e.packet)
 	case dial:
-		if gen, there := w.nodes[e.from].Link(e.to); !there || gen != e.link || w.down[e.from] {
+		if gen, exists := w.nodes[e.from].Link(e.to); !exists || gen != e.link || w.down[e.from] {
 			return
 		}
 		answer := connected
@@ -184,12 +184,12 @@ func (w *world) deliver(e event) {
 
 // isLinked reports whether the link that carries e still exists.
 func (w *world) isLinked(e event) bool {
-	of, peer := e.from, e.to
+	primaryID, peer := e.from, e.to
 	if e.back {
-		of, peer = e.to, e.from
+		primaryID, peer = e.to, e.from
 	}
-	gen, there := w.nodes[of].Link(peer)
-	return there && gen == e.link && !w.down[of]
+	gen, exists := w.nodes[primaryID].Link(peer)
+	return exists && gen == e.link && !w.down[primaryID]
 }
 
 // call runs do on node i, finishes the event loop cycle, and performs the resulting actions
@@ -197,7 +197,8 @@ func (w *world) isLinked(e event) bool {
 func (w *world) call(i slots.Owner, do func(*Facts, *Out)) {
 	s, f := w.nodes[i], &w.facts[i]
 	if f.LinkUp {
-		if of := s.PrimaryOf(i); of != slots.None && !w.down[of] && !w.frozen[of] && w.side[of] == w.side[i] {
+		primaryID := s.PrimaryOf(i)
+		if primaryID != slots.None && !w.down[primaryID] && !w.frozen[primaryID] && w.side[primaryID] == w.side[i] {
 			f.LastIO = w.now
 		}
 	}
@@ -206,12 +207,12 @@ func (w *world) call(i slots.Owner, do func(*Facts, *Out)) {
 	if s.Pending() {
 		s.BeforeSleep(w.now, f, &w.out)
 		if s.Pending() && len(w.out.Send) > 0 {
-			w.after(10*time.Microsecond, event{kind: turn, to: i}) // a writable socket wakes the event loop
+			w.after(10*time.Microsecond, event{kind: cycle, to: i}) // a writable socket wakes the event loop
 		}
 	}
 	w.events = append(w.events, w.out.Events...)
 	for _, a := range w.out.Actions {
-		w.acts = append(w.acts, a)
+		w.actions = append(w.actions, a)
 		switch a.Kind {
 		case Connect:
 			w.dials++

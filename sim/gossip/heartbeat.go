@@ -18,18 +18,19 @@ func (b *bus) newPacket(t Type) *Packet {
 func (b *bus) newHeader(t Type) *Packet {
 	p := b.env.New()
 	p.Type, p.Sender, p.PrimaryOf = t, b.self, slots.None
-	p.Flags = b.flags[b.self] & public
-	if of := b.peer[b.self].of; b.env.BestReplicaWithoutDelay && of != b.self && of != slots.None && b.failed(of) {
+	p.Flags = b.flags[b.self] & publicFlags
+	primaryID := b.peer[b.self].primary
+	if b.env.BestReplicaWithoutDelay && primaryID != b.self && primaryID != slots.None && b.isFailed(primaryID) {
 		p.Flags |= PrimaryIsFAIL
 	}
 	p.CurrentEpoch, p.About = b.currentEpoch, slots.None
-	if b.f != nil {
-		p.Offset = b.f.Offset
+	if b.facts != nil {
+		p.Offset = b.facts.Offset
 	}
 	owner := b.self
 	if b.isPrimary(b.self) {
 		p.Paused = b.manual.end != never
-	} else if p.PrimaryOf = b.peer[b.self].of; p.PrimaryOf != slots.None {
+	} else if p.PrimaryOf = b.peer[b.self].primary; p.PrimaryOf != slots.None {
 		owner = p.PrimaryOf
 	}
 	p.ConfigEpoch, p.Claim = b.peer[owner].epoch, b.claimOf(owner)
@@ -40,26 +41,26 @@ func (b *bus) newHeader(t Type) *Packet {
 // given size.
 func (e *Env) gossipEntries(nodes int) int {
 	if e.ThreeGossipEntries {
-		return fewEntries
+		return minGossipEntries
 	}
-	return max(fewEntries, nodes/10)
+	return max(minGossipEntries, nodes/10)
 }
 
 // minGossipEntries is the target number of gossip entries in small clusters.
-const fewEntries = 3
+const minGossipEntries = 3
 
 // newHeartbeat returns a PING, PONG or MEET packet, including its gossip section
 // (clusterSendPing).
 func (b *bus) newHeartbeat(t Type, to slots.Owner) *Packet {
 	p := b.newPacket(t)
-	fresh, wanted := len(b.roster)-2, b.env.gossipEntries(len(b.roster))
-	p.Entries = slices.Grow(p.Entries, min(wanted, len(b.roster))+min(b.pfailNodes, len(b.pfail)))
+	fresh, want := len(b.roster)-2, b.env.gossipEntries(len(b.roster))
+	p.Entries = slices.Grow(p.Entries, min(want, len(b.roster))+min(b.pfailNodes, len(b.pfail)))
 	clear(b.drawn)
 	b.mark(b.self)
 	if b.env.SkipsReceiver {
 		b.mark(to)
 	}
-	b.drawEntries(min(wanted, fresh), fresh)
+	b.drawEntries(min(want, fresh), fresh)
 	b.unmark(b.self)
 	if b.env.SkipsReceiver {
 		b.unmark(to)
@@ -67,12 +68,12 @@ func (b *bus) newHeartbeat(t Type, to slots.Owner) *Packet {
 	b.addDrawn(p)
 	if b.env.AllPFAILInPings {
 		for _, node := range b.pfail[:min(b.pfailNodes, len(b.pfail))] {
-			if !b.is(node, Handshake|NoAddr) {
+			if !b.hasFlag(node, Handshake|NoAddr) {
 				p.Entries = append(p.Entries, b.entry(node))
 			}
 		}
 	}
-	if len(b.blacklist) > 0 && b.env.ForgetSpreads {
+	if len(b.blacklist) > 0 && b.env.PropagatesForget {
 		b.addForgotten(p)
 	}
 	b.out.Entries += len(p.Entries)
@@ -88,23 +89,23 @@ const maxDraws = 1 << 20
 //
 // While all nodes are healthy it reads only the bitmap, because the per-node state of a
 // 2,000-node cluster does not fit in the CPU cache.
-func (b *bus) drawEntries(wanted, fresh int) {
+func (b *bus) drawEntries(want, fresh int) {
 	b.draws.section++
 	draws := b.draws.section * maxDraws
-	tries := 3 * wanted
+	tries := 3 * want
 	if b.env.ThreeGossipEntries {
 		tries = maxDraws
 	}
 	b.rehash()
 	drawn, roster := b.drawn, b.roster
 	all := len(roster) == len(b.flags)
-	well := len(b.unlinked)+len(b.pfail)+len(b.handshakes) == 0 && (!b.env.PFAILBias || b.failedCount == 0)
+	healthy := len(b.unlinked)+len(b.pfail)+len(b.handshakes) == 0 && (!b.env.PFAILBias || b.failedCount == 0)
 	try, draw := 0, uint64(0)
-	if well && b.env.PFAILBias {
+	if healthy && b.env.PFAILBias {
 		try = max(0, biasedTries(tries)) // skip the attempts that accept only failing nodes
 		draw = b.draws.sections.At(draws + uint64(try/2))
 	}
-	for ; try < tries && fresh > 0 && wanted > 0; try++ {
+	for ; try < tries && fresh > 0 && want > 0; try++ {
 		if try&1 == 0 { // each 64-bit draw serves two attempts
 			draw = b.draws.sections.At(draws + uint64(try/2))
 		} else {
@@ -115,7 +116,7 @@ func (b *bus) drawEntries(wanted, fresh int) {
 			node = roster[node]
 		}
 		word, bit := &drawn[node/64], uint64(1)<<(node%64)
-		if *word&bit != 0 || !well && !b.mayDraw(b.flags[node], try, tries, &fresh) {
+		if *word&bit != 0 || !healthy && !b.mayDraw(b.flags[node], try, tries, &fresh) {
 			if b.env.ThreeGossipEntries && node == b.self {
 				fresh--
 			}
@@ -123,7 +124,7 @@ func (b *bus) drawEntries(wanted, fresh int) {
 		}
 		*word |= bit
 		fresh--
-		wanted--
+		want--
 	}
 }
 
@@ -140,7 +141,7 @@ func (b *bus) mayDraw(flags NodeFlags, try, tries int, fresh *int) bool {
 		return false
 	case b.env.PFAILBias && try < biasedTries(tries) && flags&(PFAIL|FAIL) == 0:
 		return false
-	case flags&(Handshake|NoAddr) != 0 || flags&(linked|slotted) == 0:
+	case flags&(Handshake|NoAddr) != 0 || flags&(linked|hasSlots) == 0:
 		*fresh--
 		return false
 	}
@@ -155,7 +156,7 @@ func (b *bus) addDrawn(p *Packet) {
 	for w, word := range b.drawn {
 		for ; word != 0; word &= word - 1 {
 			node := slots.Owner(64*w + bits.TrailingZeros64(word))
-			entries[n] = Entry{Node: node, Flags: flags[node] & public, Pong: pong[node]}
+			entries[n] = Entry{Node: node, Flags: flags[node] & publicFlags, Pong: pong[node]}
 			n++
 		}
 	}
@@ -164,7 +165,7 @@ func (b *bus) addDrawn(p *Packet) {
 
 // entry returns the gossip entry for node (clusterSetGossipEntry).
 func (b *bus) entry(node slots.Owner) Entry {
-	return Entry{Node: node, Flags: b.flags[node] & public, Pong: b.pong[node]}
+	return Entry{Node: node, Flags: b.flags[node] & publicFlags, Pong: b.pong[node]}
 }
 
 func (b *bus) mark(node slots.Owner)   { b.drawn[node/64] |= 1 << (node % 64) }

@@ -13,7 +13,7 @@ import (
 
 // messageTypes lists the packet types that CLUSTER INFO counts, with their names, in output
 // order (clusterGetMessageTypeString).
-var messages = []struct {
+var messageTypes = []struct {
 	typ  Type
 	name string
 }{{Ping, "ping"}, {Pong, "pong"}, {Meet, "meet"}, {Fail, "fail"}, {Publish, "publish"}, {AuthRequest, "auth-req"},
@@ -30,12 +30,12 @@ func (s *State) ClusterInfo() string {
 	}
 	assigned, pfail, fail := 0, 0, 0
 	for _, node := range s.roster {
-		owned := int(s.peer[node].owned)
+		owned := int(s.peer[node].numSlots)
 		assigned += owned
 		switch {
-		case s.failed(node):
+		case s.isFailed(node):
 			fail += owned
-		case s.is(node, PFAIL):
+		case s.hasFlag(node, PFAIL):
 			pfail += owned
 		}
 	}
@@ -48,18 +48,18 @@ func (s *State) ClusterInfo() string {
 	line("cluster_size", s.size)
 	line("cluster_current_epoch", s.currentEpoch)
 	line("cluster_my_epoch", s.shardEpoch())
-	for _, way := range []struct {
+	for _, dir := range []struct {
 		name   string
 		counts *[Types]uint64
 	}{{"sent", &s.Sent}, {"received", &s.Taken}} {
 		total := uint64(0)
-		for _, m := range messages {
-			if n := way.counts[m.typ]; n > 0 {
+		for _, m := range messageTypes {
+			if n := dir.counts[m.typ]; n > 0 {
 				total += n
-				line("cluster_stats_messages_"+m.name+"_"+way.name, n)
+				line("cluster_stats_messages_"+m.name+"_"+dir.name, n)
 			}
 		}
-		line("cluster_stats_messages_"+way.name, total)
+		line("cluster_stats_messages_"+dir.name, total)
 	}
 	line("total_cluster_links_buffer_limit_exceeded", s.Overruns)
 	return b.String()
@@ -70,19 +70,19 @@ func (s *State) ClusterInfo() string {
 func (s *State) ClusterNodes() string {
 	var b strings.Builder
 	for _, node := range s.roster {
-		p, of := &s.peer[node], "-"
+		p, primaryID := &s.peer[node], "-"
 		epoch := p.epoch
-		if !s.isPrimary(node) && p.of != slots.None {
-			of, epoch = s.id(p.of), s.peer[p.of].epoch
+		if !s.isPrimary(node) && p.primary != slots.None {
+			primaryID, epoch = s.id(p.primary), s.peer[p.primary].epoch
 		}
 		link := "disconnected"
-		if node == s.self || s.is(node, linked) {
+		if node == s.self || s.hasFlag(node, linked) {
 			link = "connected"
 		}
 		name := &s.env.Names[node]
 		fmt.Fprintf(&b, "%s %s:%d@%d %s %s %d %d %d %s", s.id(node), name.Host, name.Port, name.Port+busPort,
-			s.flagsOf(node), of, s.unixMillis(p.pingSent), s.unixMillis(s.pong[node]), epoch, link)
-		if p.owned > 0 {
+			s.flagsOf(node), primaryID, s.unixMillis(p.pingSent), s.unixMillis(s.pong[node]), epoch, link)
+		if p.numSlots > 0 {
 			for _, r := range slots.Ranges(s.table, node) {
 				b.WriteString(" " + r.String())
 			}
@@ -126,12 +126,12 @@ func (s *State) flagsOf(node slots.Owner) string {
 	}
 	add("myself", node == s.self)
 	add("master", s.isPrimary(node))
-	add("slave", !s.is(node, Primary|Handshake))
-	add("fail?", s.is(node, PFAIL))
-	add("fail", s.failed(node))
-	add("handshake", s.is(node, Handshake))
-	add("noaddr", s.is(node, NoAddr))
-	add("nofailover", s.is(node, NoFailover))
+	add("slave", !s.hasFlag(node, Primary|Handshake))
+	add("fail?", s.hasFlag(node, PFAIL))
+	add("fail", s.isFailed(node))
+	add("handshake", s.hasFlag(node, Handshake))
+	add("noaddr", s.hasFlag(node, NoAddr))
+	add("nofailover", s.hasFlag(node, NoFailover))
 	return strings.Join(flags, ",")
 }
 
@@ -139,8 +139,8 @@ func (s *State) flagsOf(node slots.Owner) string {
 // value. During the quiet period, timestamps advance with the clock so that pongs do not
 // appear to age.
 func (s *State) unixMillis(t millis) int64 {
-	if t <= longAgo || t == always {
+	if t <= longAgo || t == farFuture {
 		return 0
 	}
-	return Epoch + int64(min(s.now, s.env.quiet)/sim.Time(time.Millisecond)) + int64(t)
+	return Epoch + int64(min(s.now, s.env.quietUntil)/sim.Time(time.Millisecond)) + int64(t)
 }

@@ -51,12 +51,12 @@ func fromSample(t *testing.T, text string) *State {
 	}
 	for i, line := range lines {
 		f := strings.Fields(line)
-		of := slots.Owner(i)
+		primaryID := slots.Owner(i)
 		if f[3] != "-" {
-			of = numbers[f[3]]
+			primaryID = numbers[f[3]]
 		}
-		layout.PrimaryOf = append(layout.PrimaryOf, of)
-		if of == slots.Owner(i) {
+		layout.PrimaryOf = append(layout.PrimaryOf, primaryID)
+		if primaryID == slots.Owner(i) {
 			layout.Epochs[i], _ = strconv.ParseUint(f[6], 10, 64)
 		}
 		for _, r := range f[8:] {
@@ -87,11 +87,11 @@ func fromSample(t *testing.T, text string) *State {
 }
 
 // loadCounters sets the packet counters from a CLUSTER INFO reply.
-func (s *State) recount(info string) {
+func (s *State) loadCounters(info string) {
 	for line := range strings.Lines(info) {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
 		count, _ := strconv.ParseUint(value, 10, 64)
-		for _, m := range messages {
+		for _, m := range messageTypes {
 			switch name {
 			case "cluster_stats_messages_" + m.name + "_sent":
 				s.Sent[m.typ] = count
@@ -104,10 +104,10 @@ func (s *State) recount(info string) {
 
 // TestRepliesMatchRedis compares CLUSTER replies byte for byte with those recorded from Redis
 // 7.0.15.
-func TestSamples(t *testing.T) {
+func TestRepliesMatchRedis(t *testing.T) {
 	nodes, info := sample(t, "cluster_nodes.txt"), sample(t, "cluster_info.txt")
 	s := fromSample(t, nodes)
-	s.recount(info)
+	s.loadCounters(info)
 	shards := sample(t, "cluster_shards_resp2_raw.txt")
 	offsets := regexp.MustCompile(`(?s)id\n([0-9a-f]{40})\n.*?replication-offset\n(\d+)`)
 	facts := Facts{}
@@ -154,7 +154,8 @@ func TestTopologySize(t *testing.T) {
 			}
 			for range 3 {
 				for _, slot := range rapid.SliceOf(rapid.Uint16Range(0, slots.Count-1)).Draw(rt, "slots") {
-					s.setOwner(only(slots.Slot(slot)), rapid.SampledFrom(append(primaries, slots.None)).Draw(rt, "owner"))
+					s.setOwner(singleSlot(slots.Slot(slot)),
+						rapid.SampledFrom(append(primaries, slots.None)).Draw(rt, "owner"))
 				}
 				c := s.TopologySize(&facts)
 				if got := strings.Count(s.ClusterSlots(&facts), "\n"); got != 2*c.Ranges+4*c.Listed {
@@ -170,10 +171,10 @@ func TestTopologySize(t *testing.T) {
 
 // TestRepliesMatchRedisWhenDown is like TestRepliesMatchRedis for a cluster that is down
 // because a primary and its replica have failed.
-func TestSamplesDown(t *testing.T) {
+func TestRepliesMatchRedisWhenDown(t *testing.T) {
 	nodes, info := sample(t, "cluster_nodes_down.txt"), sample(t, "cluster_info_down.txt")
 	s := fromSample(t, nodes)
-	s.recount(info)
+	s.loadCounters(info)
 	s.out = new(Out)
 	s.updateClusterState()
 	if got := s.ClusterNodes(); got != nodes {

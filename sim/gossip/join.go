@@ -17,8 +17,8 @@ func (b *bus) Meet(now sim.Time, peer slots.Owner, out *Out) {
 		return // Redis would start a handshake and then drop the duplicate
 	}
 	b.startHandshake(peer)
-	b.set(peer, meeting)
-	b.happened(wire.Event{Kind: wire.EventMeet, About: peer})
+	b.set(peer, sendMeet)
+	b.logEvent(wire.Event{Kind: wire.EventMeet, About: peer})
 }
 
 // startHandshake adds peer in the handshake state, unless it is already known
@@ -34,10 +34,10 @@ func (b *bus) startHandshake(peer slots.Owner) {
 // meetAgain resends MEET to a node that has had no inbound link for longer than the handshake
 // timeout, since it may not know about this node.
 func (b *bus) meetAgain(node slots.Owner) {
-	limit, past := b.handshakeTimeout(), b.pastOf(node)
-	if b.flags[node]&(Handshake|meeting|PFAIL|FAIL) == 0 && b.peer[node].linkUp == linkOpen &&
-		b.t-past.inboundLostAt > limit && b.t-past.since > limit && b.t-past.metAt > limit {
-		b.changePast(node).metAt = b.t
+	limit, times := b.handshakeTimeout(), b.timesOf(node)
+	if b.flags[node]&(Handshake|sendMeet|PFAIL|FAIL) == 0 && b.peer[node].linkState == linkOpen &&
+		b.nowMs-times.inboundLostAt > limit && b.nowMs-times.addedAt > limit && b.nowMs-times.metAt > limit {
+		b.mutableTimes(node).metAt = b.nowMs
 		b.send(node, b.newHeartbeat(Meet, node))
 	}
 }
@@ -57,11 +57,11 @@ type blacklisted struct {
 func (b *bus) Forget(now sim.Time, node slots.Owner, out *Out) {
 	b.enter(now, nil, out)
 	switch {
-	case !b.isNamed(node):
+	case !b.isMember(node):
 		b.refuse(wire.UnknownNode, node, 0)
 	case node == b.self:
 		b.refuse(wire.ForgetsItself, node, 0)
-	case b.peer[b.self].of == node:
+	case b.peer[b.self].primary == node:
 		b.refuse(wire.ForgetsPrimary, node, 0)
 	default:
 		b.blacklistNode(node, inMillis(blacklistTTL))
@@ -70,11 +70,13 @@ func (b *bus) Forget(now sim.Time, node slots.Owner, out *Out) {
 
 // blacklistNode deletes node and blacklists it for ttl (clusterBlacklistAddNode).
 func (b *bus) blacklistNode(node slots.Owner, ttl millis) {
-	if !b.isNamed(node) || node == b.self || b.peer[b.self].of == node {
+	if !b.isMember(node) || node == b.self || b.peer[b.self].primary == node {
 		return
 	}
-	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklisted) bool { return e.node == node || e.until < b.t })
-	b.blacklist = append(b.blacklist, blacklisted{node, b.t + ttl})
+	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklisted) bool {
+		return e.node == node || e.until < b.nowMs
+	})
+	b.blacklist = append(b.blacklist, blacklisted{node, b.nowMs + ttl})
 	b.deleteNode(node)
 	b.todo |= todoUpdateState | todoSave
 }
@@ -82,14 +84,14 @@ func (b *bus) blacklistNode(node slots.Owner, ttl millis) {
 // isBlacklisted reports whether node has an unexpired blacklist entry
 // (clusterBlacklistExists).
 func (b *bus) isBlacklisted(node slots.Owner) bool {
-	return slices.ContainsFunc(b.blacklist, func(e blacklisted) bool { return e.node == node && e.until >= b.t })
+	return slices.ContainsFunc(b.blacklist, func(e blacklisted) bool { return e.node == node && e.until >= b.nowMs })
 }
 
 // addForgotten attaches the unexpired blacklist entries to p (clusterMsgPingExtForgottenNode).
 func (b *bus) addForgotten(p *Packet) {
-	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklisted) bool { return e.until < b.t })
+	b.blacklist = slices.DeleteFunc(b.blacklist, func(e blacklisted) bool { return e.until < b.nowMs })
 	for _, e := range b.blacklist {
-		p.Forgotten = append(p.Forgotten, Forgotten{Node: e.node, TTL: (e.until - b.t) / 1000})
+		p.Forgotten = append(p.Forgotten, Forgotten{Node: e.node, TTL: (e.until - b.nowMs) / 1000})
 	}
 }
 
@@ -105,16 +107,16 @@ func (b *bus) readForgotten(p *Packet) {
 func (b *bus) deleteNode(node slots.Owner) {
 	b.freeLink(node)
 	b.queueAction(Action{Kind: CloseInbound, Node: node})
-	if b.peer[node].owned > 0 {
+	if b.peer[node].numSlots > 0 {
 		b.moveSlots(node, slots.None)
 	}
 	for _, n := range b.roster {
 		b.removeReport(n, node)
-		if b.peer[n].of == node && n != node {
-			b.peer[n].of = slots.None
+		if b.peer[n].primary == node && n != node {
+			b.peer[n].primary = slots.None
 		}
 	}
-	b.peer[node].replicas = 0
+	b.peer[node].numReplicas = 0
 	b.removeReplica(node)
 	for _, flag := range []NodeFlags{Handshake, PFAIL, FAIL} {
 		b.setFlag(node, flag, false)

@@ -20,7 +20,7 @@ type Layout struct {
 }
 
 // computeClaims fills in claims and owned on first use.
-func (l *Layout) findClaims() {
+func (l *Layout) computeClaims() {
 	if l.claims != nil {
 		return
 	}
@@ -60,7 +60,7 @@ func New(env *Env, self slots.Owner, layout *Layout) *State {
 		s.ok, s.firstCall = false, never
 	} else {
 		s.join(layout)
-		s.settle(own("gossip/history"))
+		s.openAllLinks(own("gossip/history"))
 	}
 	s.save()
 	return s
@@ -68,28 +68,28 @@ func New(env *Env, self slots.Owner, layout *Layout) *State {
 
 // join adds the nodes and slots in layout to this node's view.
 func (s *State) join(layout *Layout) {
-	for node, of := range layout.PrimaryOf {
-		if of == slots.Owner(node) {
-			s.addNode(of)
-			s.setRole(of, of)
+	for node, primaryID := range layout.PrimaryOf {
+		if primaryID == slots.Owner(node) {
+			s.addNode(primaryID)
+			s.setRole(primaryID, primaryID)
 		}
 	}
 	s.table, s.shared = layout.Slots, true
-	layout.findClaims()
+	layout.computeClaims()
 	for node, owned := range layout.owned {
 		if owned > 0 {
-			s.peer[node].owned = owned
+			s.peer[node].numSlots = owned
 			s.unassigned -= int(owned)
-			s.set(slots.Owner(node), slotted)
+			s.set(slots.Owner(node), hasSlots)
 		}
 	}
-	for node, of := range layout.PrimaryOf {
-		if node := slots.Owner(node); of != slots.None {
+	for node, primaryID := range layout.PrimaryOf {
+		if node := slots.Owner(node); primaryID != slots.None {
 			s.addNode(node)
-			s.setRole(node, of)
+			s.setRole(node, primaryID)
 			s.peer[node].epoch, s.peer[node].claim = layout.Epochs[node], layout.claims[node]
-			if of != node {
-				s.peer[node].offset, s.peer[of].offset = layout.Offset, layout.Offset
+			if primaryID != node {
+				s.peer[node].offset, s.peer[primaryID].offset = layout.Offset, layout.Offset
 			}
 			s.currentEpoch = max(s.currentEpoch, layout.Epochs[node])
 		}
@@ -98,15 +98,15 @@ func (s *State) join(layout *Layout) {
 }
 
 // openAllLinks marks all links as open and gives each node a plausible last pong time.
-func (s *State) settle(history sim.Stream) {
+func (s *State) openAllLinks(history sim.Stream) {
 	for _, node := range s.roster {
 		if node == s.self {
 			continue
 		}
-		s.peer[node].linkUp = linkOpen
+		s.peer[node].linkState = linkOpen
 		s.set(node, linked|inbound)
-		s.pong[node] = -s.usualAge(node, history.At(uint64(node)))
-		s.peer[node].dataAt = s.pong[node]
+		s.pong[node] = -s.steadyPongAge(node, history.At(uint64(node)))
+		s.peer[node].dataReceived = s.pong[node]
 	}
 	s.unlinked, s.noInbound = s.unlinked[:0], s.noInbound[:0]
 	s.countVoters()
@@ -119,7 +119,7 @@ func (s *State) settle(history sim.Stream) {
 // interval, or if the version ignores gossiped pong times. Uniform ages would be wrong for
 // larger clusters: they would make all nodes ping each other in synchronized bursts for
 // several minutes.
-func (s *State) usualAge(node slots.Owner, draw uint64) millis {
+func (s *State) steadyPongAge(node slots.Owner, draw uint64) millis {
 	if h := s.env.steadyState(len(s.roster)); h != nil {
 		ages := h.ages[int(node)%len(h.ages)]
 		return ages[sim.Below(draw, len(ages))]

@@ -22,11 +22,11 @@ const pauseMult = 2
 
 // A manual is the state of a manual failover (the mf_* fields in Redis).
 type manual struct {
-	end      millis      // deadline; never if no manual failover is in progress
-	replica  slots.Owner // on the primary: the replica that is taking over
-	known    bool        // on the replica: whether offset has been received
-	offset   uint64      // on the replica: the paused primary's replication offset
-	canStart bool        // on the replica: whether it has caught up or FORCE was given
+	end         millis      // deadline; never if no manual failover is in progress
+	replica     slots.Owner // on the primary: the replica that is taking over
+	offsetKnown bool        // on the replica: whether offset has been received
+	offset      uint64      // on the replica: the paused primary's replication offset
+	canStart    bool        // on the replica: whether it has caught up or FORCE was given
 }
 
 func noManual() manual { return manual{end: never, replica: slots.None} }
@@ -36,7 +36,7 @@ func noManual() manual { return manual{end: never, replica: slots.None} }
 // flagged FAIL.
 func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *Facts, out *Out) {
 	fo.enter(now, f, out)
-	primary := fo.peer[fo.self].of
+	primary := fo.peer[fo.self].primary
 	switch {
 	case fo.isPrimary(fo.self):
 		fo.refuse(wire.ToReplica, slots.None, 0)
@@ -44,20 +44,20 @@ func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *Facts, out *Out
 	case primary == slots.None:
 		fo.refuse(wire.PrimaryUnknown, slots.None, 0)
 		return
-	case mode == FailoverDefault && (fo.failed(primary) || fo.peer[primary].linkUp == linkNone):
+	case mode == FailoverDefault && (fo.isFailed(primary) || fo.peer[primary].linkState == linkNone):
 		fo.refuse(wire.NeedsForce, primary, 0)
 		return
 	}
 	fo.endManualFailover(wire.NoReason)
-	fo.happened(wire.Event{Kind: wire.EventManualFailover, About: primary, A: int64(mode)})
-	fo.manual.end = fo.t + inMillis(fo.env.ManualFailoverTimeout)
+	fo.logEvent(wire.Event{Kind: wire.EventManualFailover, About: primary, A: int64(mode)})
+	fo.manual.end = fo.nowMs + inMillis(fo.env.ManualFailoverTimeout)
 	switch mode {
 	case FailoverTakeover:
 		fo.bumpEpoch()
 		fo.becomePrimary()
 	case FailoverForce:
-		fo.canStartManual()
-		if fo.env.ManualFailoverAtOnce {
+		fo.allowManualStart()
+		if fo.env.ImmediateManualFailover {
 			fo.todo |= todoManualFailover
 		}
 	default:
@@ -66,9 +66,9 @@ func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *Facts, out *Out
 }
 
 // allowManualStart lets a manual failover proceed to its election (manualFailoverCanStart).
-func (fo *failover) canStartManual() {
+func (fo *failover) allowManualStart() {
 	fo.manual.canStart = true
-	if fo.env.ManualFailoverAtOnce {
+	if fo.env.ImmediateManualFailover {
 		fo.election.at = longAgo
 	}
 }
@@ -77,16 +77,16 @@ func (fo *failover) canStartManual() {
 // (CLUSTERMSG_TYPE_MFSTART). The primary pauses writes and sends its replication offset to the
 // replica, immediately or on the next tick.
 func (fo *failover) pauseForFailover(replica slots.Owner, link uint8, back bool) {
-	if fo.peer[replica].of != fo.self {
+	if fo.peer[replica].primary != fo.self {
 		return
 	}
 	fo.endManualFailover(wire.NoReason)
 	length := fo.env.ManualFailoverTimeout
-	fo.manual.end = fo.t + inMillis(length)
+	fo.manual.end = fo.nowMs + inMillis(length)
 	fo.manual.replica = replica
 	until := fo.now.Add(pauseMult * length)
 	fo.queueAction(Action{Kind: PauseWrites, Until: until})
-	fo.happened(wire.Event{Kind: wire.EventWritesPaused, About: replica, A: int64(until)})
+	fo.logEvent(wire.Event{Kind: wire.EventWritesPaused, About: replica, A: int64(until)})
 	if !fo.env.ManualFailoverByCron {
 		fo.reply(replica, link, back, fo.newHeartbeat(Ping, replica))
 	}
@@ -96,11 +96,11 @@ func (fo *failover) pauseForFailover(replica slots.Owner, link uint8, back bool)
 // paused primary (clusterHandleManualFailover).
 func (fo *failover) stepManualFailover() {
 	m := &fo.manual
-	if m.end == never || m.canStart || !m.known {
+	if m.end == never || m.canStart || !m.offsetKnown {
 		return
 	}
-	if m.offset == fo.f.Offset {
-		fo.canStartManual()
+	if m.offset == fo.facts.Offset {
+		fo.allowManualStart()
 		if !fo.env.ManualFailoverByCron {
 			fo.todo |= todoFailover
 		}
@@ -112,7 +112,7 @@ func (fo *failover) stepManualFailover() {
 // checkManualFailover aborts a manual failover that has timed out
 // (manualFailoverCheckTimeout).
 func (fo *failover) checkManualFailover() {
-	if fo.manual.end != never && fo.manual.end < fo.t {
+	if fo.manual.end != never && fo.manual.end < fo.nowMs {
 		fo.endManualFailover(wire.TimedOut)
 	}
 }
@@ -129,9 +129,9 @@ func (fo *failover) endManualFailover(reason wire.Reason) {
 	switch {
 	case paused != slots.None && !fo.env.PauseOutlivesFailover:
 		fo.queueAction(Action{Kind: ResumeWrites})
-		fo.happened(wire.Event{Kind: wire.EventWritesResumed, About: paused})
+		fo.logEvent(wire.Event{Kind: wire.EventWritesResumed, About: paused})
 	case paused == slots.None && reason != wire.NoReason:
-		fo.happened(wire.Event{Kind: wire.EventManualFailoverEnd, About: fo.peer[fo.self].of, Reason: reason})
+		fo.logEvent(wire.Event{Kind: wire.EventManualFailoverEnd, About: fo.peer[fo.self].primary, Reason: reason})
 	}
 	*m = noManual()
 }

@@ -16,28 +16,28 @@ import (
 // sender's other fields, so those are packed together in a peer.
 type nodes struct {
 	process
-	pong  []millis    // last pong time, direct or gossiped; farFuture for unknown nodes (pong_received)
-	flags []NodeFlags // public and local flags
-	odd   []uint64    // bitmap of nodes whose gossip entries need readEntry
-	peer  []peer
-	pasts []past // allocated on demand; see peer.timesIndex
+	pong     []millis    // last pong time, direct or gossiped; farFuture for unknown nodes (pong_received)
+	flags    []NodeFlags // public and local flags
+	slowPath []uint64    // bitmap of nodes whose gossip entries need readEntry
+	peer     []peer
+	times    []nodeTimes // allocated on demand; see peer.timesIndex
 
 	reports reports
 	chains  chains
 	drawn   []uint64 // scratch bitmap of the nodes chosen for a gossip section
 
-	roster      nodeset // all known nodes, including this one
-	unlinked    nodeset // nodes without an outbound link
-	handshakes  nodeset // nodes in handshake
-	awaited     nodeset // nodes with a pending ping
-	pfail       nodeset // nodes flagged PFAIL
-	noInbound   nodeset // nodes without an inbound link
-	failedCount int     // number of nodes flagged FAIL
-	pfailNodes  int     // number of PFAIL nodes at the last tick (stats_pfail_nodes)
+	roster       nodeset // all known nodes, including this one
+	unlinked     nodeset // nodes without an outbound link
+	handshakes   nodeset // nodes in handshake
+	awaitingPong nodeset // nodes with a pending ping
+	pfail        nodeset // nodes flagged PFAIL
+	noInbound    nodeset // nodes without an inbound link
+	failedCount  int     // number of nodes flagged FAIL
+	pfailNodes   int     // number of PFAIL nodes at the last tick (stats_pfail_nodes)
 
-	soon      nodeset // nodes that may need a ping before dueSoonUntil
-	soonUntil millis
-	walked    nodeset // scratch buffer for snapshot
+	dueSoon      nodeset // nodes that may need a ping before dueSoonUntil
+	dueSoonUntil millis
+	snapshotBuf  nodeset // scratch buffer for snapshot
 
 	replicaCounts         replicaCounts
 	replicaCountsOutdated bool
@@ -45,34 +45,34 @@ type nodes struct {
 
 // A peer holds the frequently used state of one node. It is kept to 48 bytes.
 type peer struct {
-	epoch    uint64      // configEpoch
-	offset   uint64      // replication offset from its last packet (repl_offset)
-	claim    *Claim      // cached set of its slots; nil if not yet computed
-	pingSent millis      // send time of the pending ping, or never (ping_sent)
-	dataAt   millis      // arrival time of its last packet (data_received)
-	linkAt   millis      // time of the last attempt to connect to it
-	of       slots.Owner // its primary: itself if it is one, slots.None if unknown
-	shard    slots.Owner // shard ID: the index of a current or former primary
-	owned    uint16
-	replicas uint16
-	past     uint16    // 1-based index into nodes.times; 0 if there is no entry
-	linkUp   linkState // state of the outbound link
-	linkGen  uint8     // link generation, incremented on each connection attempt
+	epoch        uint64      // configEpoch
+	offset       uint64      // replication offset from its last packet (repl_offset)
+	claim        *Claim      // cached set of its slots; nil if not yet computed
+	pingSent     millis      // send time of the pending ping, or never (ping_sent)
+	dataReceived millis      // arrival time of its last packet (data_received)
+	linkAt       millis      // time of the last attempt to connect to it
+	primary      slots.Owner // its primary: itself if it is one, slots.None if unknown
+	shard        slots.Owner // shard ID: the index of a current or former primary
+	numSlots     uint16
+	numReplicas  uint16
+	timesIndex   uint16    // 1-based index into nodes.times; 0 if there is no entry
+	linkState    linkState // state of the outbound link
+	linkGen      uint8     // link generation, incremented on each connection attempt
 }
 
 // nodeTimes holds a node's rarely used timestamps. It is allocated only when one of them
 // changes during the run.
-type past struct {
-	since         millis // when the node was added (ctime)
+type nodeTimes struct {
+	addedAt       millis // when the node was added (ctime)
 	failAt        millis // when it was flagged FAIL (fail_time)
 	votedAt       millis // when this node last voted for one of its replicas (voted_time)
-	orphanAt      millis // when it was found to have no working replicas, or never (orphaned_time)
+	orphanedAt    millis // when it was found to have no working replicas, or never (orphaned_time)
 	metAt         millis // when it was last sent a MEET (MeetRepair only)
 	inboundLostAt millis // when its inbound link closed (MeetRepair only)
 }
 
 // defaultTimes holds the timestamps of a node that has no entry in nodes.times.
-var noPast = past{failAt: longAgo, votedAt: longAgo, orphanAt: never}
+var defaultTimes = nodeTimes{failAt: longAgo, votedAt: longAgo, orphanedAt: never}
 
 // A linkState is the state of an outbound link.
 type linkState uint8
@@ -85,22 +85,24 @@ const (
 
 // Local flags, which are never sent in packets.
 const (
-	inbound  NodeFlags = 1 << 9  // the node has an inbound link to this one
-	slotted  NodeFlags = 1 << 10 // the node owns at least one slot
-	linked   NodeFlags = 1 << 11 // the outbound link is open or connecting
-	pinging  NodeFlags = 1 << 12 // a ping is awaiting its pong
-	meeting  NodeFlags = 1 << 13 // the next link starts with MEET instead of PING
-	known    NodeFlags = 1 << 14
-	reported NodeFlags = 1 << 15 // there are failure reports about the node
-	public             = inbound - 1
+	inbound     NodeFlags = 1 << 9  // the node has an inbound link to this one
+	hasSlots    NodeFlags = 1 << 10 // the node owns at least one slot
+	linked      NodeFlags = 1 << 11 // the outbound link is open or connecting
+	pingPending NodeFlags = 1 << 12 // a ping is awaiting its pong
+	sendMeet    NodeFlags = 1 << 13 // the next link starts with MEET instead of PING
+	known       NodeFlags = 1 << 14
+	hasReports  NodeFlags = 1 << 15 // there are failure reports about the node
+	publicFlags           = inbound - 1
 )
 
 func newNodes(env *Env, self slots.Owner) nodes {
 	n := len(env.Names)
 	words := (n + 63) / 64
 	ns := nodes{process: process{env: env, self: self}, pong: make([]millis, n), flags: make([]NodeFlags, n),
-		odd: make([]uint64, words), peer: make([]peer, n), drawn: make([]uint64, words), roster: make(nodeset, 0, n),
-		unlinked: make(nodeset, 0, n), noInbound: make(nodeset, 0, n), soonUntil: longAgo, replicaCountsOutdated: true}
+		slowPath: make([]uint64, words), peer: make([]peer, n), drawn: make([]uint64, words),
+		roster:   make(nodeset, 0, n),
+		unlinked: make(nodeset, 0, n), noInbound: make(nodeset, 0, n), dueSoonUntil: longAgo,
+		replicaCountsOutdated: true}
 	for i := range n {
 		ns.clear(slots.Owner(i))
 	}
@@ -110,40 +112,40 @@ func newNodes(env *Env, self slots.Owner) nodes {
 // clear resets node n to unknown. It preserves the link generation and the MeetRepair
 // timestamps.
 func (ns *nodes) clear(n slots.Owner) {
-	ns.pong[n], ns.flags[n] = always, 0
-	ns.updateOdd(n)
-	ns.peer[n] = peer{pingSent: never, dataAt: longAgo, linkAt: longAgo, of: slots.None, shard: n,
-		past: ns.peer[n].past, linkGen: ns.peer[n].linkGen}
-	if was := ns.pastOf(n); was != noPast {
-		p := ns.changePast(n)
-		*p = noPast
+	ns.pong[n], ns.flags[n] = farFuture, 0
+	ns.updateSlowPath(n)
+	ns.peer[n] = peer{pingSent: never, dataReceived: longAgo, linkAt: longAgo, primary: slots.None, shard: n,
+		timesIndex: ns.peer[n].timesIndex, linkGen: ns.peer[n].linkGen}
+	if was := ns.timesOf(n); was != defaultTimes {
+		p := ns.mutableTimes(n)
+		*p = defaultTimes
 		p.metAt, p.inboundLostAt = was.metAt, was.inboundLostAt
 	}
 }
 
 // timesOf returns a copy of node n's timestamps.
-func (ns *nodes) pastOf(n slots.Owner) past {
-	if i := ns.peer[n].past; i > 0 {
-		return ns.pasts[i-1]
+func (ns *nodes) timesOf(n slots.Owner) nodeTimes {
+	if i := ns.peer[n].timesIndex; i > 0 {
+		return ns.times[i-1]
 	}
-	return noPast
+	return defaultTimes
 }
 
 // mutableTimes returns a pointer to node n's timestamps, allocating them if necessary. The
 // pointer is valid only until the next call.
-func (ns *nodes) changePast(n slots.Owner) *past {
-	if ns.peer[n].past == 0 {
-		ns.pasts = append(ns.pasts, noPast)
-		ns.peer[n].past = uint16(len(ns.pasts))
+func (ns *nodes) mutableTimes(n slots.Owner) *nodeTimes {
+	if ns.peer[n].timesIndex == 0 {
+		ns.times = append(ns.times, defaultTimes)
+		ns.peer[n].timesIndex = uint16(len(ns.times))
 	}
-	return &ns.pasts[ns.peer[n].past-1]
+	return &ns.times[ns.peer[n].timesIndex-1]
 }
 
 // updateSlowPath recomputes node n's bit in slowPath. The bit is set if the node is unknown,
 // in handshake, flagged PFAIL or FAIL, or has a pending ping or failure reports.
-func (ns *nodes) updateOdd(n slots.Owner) {
-	word, bit := &ns.odd[n/64], uint64(1)<<(n%64)
-	if *word &^= bit; ns.flags[n]&(known|Handshake|PFAIL|FAIL|pinging|reported) != known {
+func (ns *nodes) updateSlowPath(n slots.Owner) {
+	word, bit := &ns.slowPath[n/64], uint64(1)<<(n%64)
+	if *word &^= bit; ns.flags[n]&(known|Handshake|PFAIL|FAIL|pingPending|hasReports) != known {
 		*word |= bit
 	}
 }
@@ -151,21 +153,21 @@ func (ns *nodes) updateOdd(n slots.Owner) {
 // count returns the number of nodes in the run, including unknown ones.
 func (ns *nodes) count() int { return len(ns.flags) }
 
-func (ns *nodes) is(n slots.Owner, f NodeFlags) bool { return ns.flags[n]&f != 0 }
-func (ns *nodes) isKnown(n slots.Owner) bool         { return ns.is(n, known) }
-func (ns *nodes) isPrimary(n slots.Owner) bool       { return ns.is(n, Primary) }
-func (ns *nodes) failed(n slots.Owner) bool          { return ns.is(n, FAIL) }
-func (ns *nodes) set(n slots.Owner, f NodeFlags)     { ns.flags[n] |= f }
-func (ns *nodes) unset(n slots.Owner, f NodeFlags)   { ns.flags[n] &^= f }
+func (ns *nodes) hasFlag(n slots.Owner, f NodeFlags) bool { return ns.flags[n]&f != 0 }
+func (ns *nodes) isKnown(n slots.Owner) bool              { return ns.hasFlag(n, known) }
+func (ns *nodes) isPrimary(n slots.Owner) bool            { return ns.hasFlag(n, Primary) }
+func (ns *nodes) isFailed(n slots.Owner) bool             { return ns.hasFlag(n, FAIL) }
+func (ns *nodes) set(n slots.Owner, f NodeFlags)          { ns.flags[n] |= f }
+func (ns *nodes) unset(n slots.Owner, f NodeFlags)        { ns.flags[n] &^= f }
 
 // isMember reports whether node n is known and has completed its handshake
 // (clusterLookupNode).
-func (ns *nodes) isNamed(n slots.Owner) bool { return ns.flags[n]&(known|Handshake) == known }
+func (ns *nodes) isMember(n slots.Owner) bool { return ns.flags[n]&(known|Handshake) == known }
 
 // isVoter reports whether node n is a primary with slots, and so has a vote
 // (clusterNodeIsVotingPrimary).
 func (ns *nodes) isVoter(n slots.Owner) bool {
-	return ns.flags[n]&(Primary|slotted) == Primary|slotted
+	return ns.flags[n]&(Primary|hasSlots) == Primary|hasSlots
 }
 
 // addNode adds node with an unknown role and no links (clusterAddNode).
@@ -174,27 +176,27 @@ func (ns *nodes) addNode(node slots.Owner) {
 		return
 	}
 	ns.set(node, known)
-	ns.updateOdd(node)
-	if ns.t > 0 {
-		ns.changePast(node).since = ns.t
+	ns.updateSlowPath(node)
+	if ns.nowMs > 0 {
+		ns.mutableTimes(node).addedAt = ns.nowMs
 	}
 	ns.replicaCountsOutdated = true
 	if node != ns.self {
 		ns.unlinked.add(node)
 		ns.noInbound.add(node)
 		ns.pong[node] = longAgo
-		ns.soonUntil = longAgo
+		ns.dueSoonUntil = longAgo
 	}
 }
 
 // setFlag sets or clears PFAIL, FAIL or Handshake and keeps the derived sets and counts up to
 // date.
 func (ns *nodes) setFlag(node slots.Owner, flag NodeFlags, on bool) {
-	if ns.is(node, flag) == on {
+	if ns.hasFlag(node, flag) == on {
 		return
 	}
 	ns.flags[node] ^= flag
-	ns.updateOdd(node)
+	ns.updateSlowPath(node)
 	ns.replicaCountsOutdated = true
 	switch flag {
 	case PFAIL:
@@ -212,16 +214,16 @@ func (ns *nodes) setFlag(node slots.Owner, flag NodeFlags, on bool) {
 // that no ping is pending.
 func (ns *nodes) setPing(node slots.Owner, at millis) {
 	ns.peer[node].pingSent = at
-	if on := at != never; ns.is(node, pinging) != on {
-		ns.flags[node] ^= pinging
-		ns.updateOdd(node)
-		ns.awaited.put(node, on)
+	if on := at != never; ns.hasFlag(node, pingPending) != on {
+		ns.flags[node] ^= pingPending
+		ns.updateSlowPath(node)
+		ns.awaitingPong.put(node, on)
 	}
 }
 
 // setInbound records whether node has an inbound link to this node (inbound_link).
 func (ns *nodes) setInbound(node slots.Owner, on bool) {
-	if ns.is(node, inbound) != on {
+	if ns.hasFlag(node, inbound) != on {
 		ns.flags[node] ^= inbound
 		ns.noInbound.put(node, !on)
 	}
@@ -229,13 +231,13 @@ func (ns *nodes) setInbound(node slots.Owner, on bool) {
 
 // setRole makes node a replica of primaryID (clusterNodeAddSlave), or a primary if primaryID
 // is node itself (clusterSetNodeAsMaster).
-func (ns *nodes) setRole(node, of slots.Owner) {
-	was := ns.peer[node].of
-	if was == of {
+func (ns *nodes) setRole(node, primaryID slots.Owner) {
+	was := ns.peer[node].primary
+	if was == primaryID {
 		return
 	}
 	ns.removeReplica(node)
-	if of == node {
+	if primaryID == node {
 		if was != slots.None && node != ns.self && ns.env.PromotedIsTarget {
 			ns.set(node, MigrateTo)
 		}
@@ -243,11 +245,11 @@ func (ns *nodes) setRole(node, of slots.Owner) {
 		ns.todo |= todoUpdateState
 	} else {
 		ns.unset(node, Primary|MigrateTo)
-		ns.peer[of].replicas++
-		ns.set(of, MigrateTo)
-		ns.peer[node].shard = ns.peer[of].shard
+		ns.peer[primaryID].numReplicas++
+		ns.set(primaryID, MigrateTo)
+		ns.peer[node].shard = ns.peer[primaryID].shard
 	}
-	ns.peer[node].of = of
+	ns.peer[node].primary = primaryID
 	ns.todo |= todoSave
 	ns.replicaCountsOutdated = true
 }
@@ -255,26 +257,26 @@ func (ns *nodes) setRole(node, of slots.Owner) {
 // removeReplica detaches node from its primary (clusterNodeRemoveSlave). A primary that loses
 // its last replica this way stops being a target for replica migration.
 func (ns *nodes) removeReplica(node slots.Owner) {
-	of := ns.peer[node].of
-	if of != slots.None && of != node {
-		if ns.peer[of].replicas--; ns.peer[of].replicas == 0 {
-			ns.unset(of, MigrateTo)
+	primaryID := ns.peer[node].primary
+	if primaryID != slots.None && primaryID != node {
+		if ns.peer[primaryID].numReplicas--; ns.peer[primaryID].numReplicas == 0 {
+			ns.unset(primaryID, MigrateTo)
 		}
 	}
-	ns.peer[node].of = slots.None
+	ns.peer[node].primary = slots.None
 	ns.replicaCountsOutdated = true
 }
 
 // demote turns a primary into a replica whose primary is not yet known.
 func (ns *nodes) demote(node slots.Owner) {
 	ns.unset(node, Primary|MigrateTo)
-	ns.peer[node].of = slots.None
+	ns.peer[node].primary = slots.None
 	ns.todo |= todoUpdateState | todoSave
 	ns.replicaCountsOutdated = true
 }
 
 // hasSmallerID reports whether node a's ID sorts before node b's.
-func (ns *nodes) precedes(a, b slots.Owner) bool {
+func (ns *nodes) hasSmallerID(a, b slots.Owner) bool {
 	return bytes.Compare(ns.env.Names[a].ID[:], ns.env.Names[b].ID[:]) < 0
 }
 
@@ -282,7 +284,7 @@ func (ns *nodes) precedes(a, b slots.Owner) bool {
 func (ns *nodes) replicasOf(primary slots.Owner) iter.Seq[slots.Owner] {
 	return func(yield func(slots.Owner) bool) {
 		for _, node := range ns.roster {
-			if ns.peer[node].of == primary && node != primary && !yield(node) {
+			if ns.peer[node].primary == primary && node != primary && !yield(node) {
 				return
 			}
 		}
@@ -292,7 +294,7 @@ func (ns *nodes) replicasOf(primary slots.Owner) iter.Seq[slots.Owner] {
 // primariesHaveReplicas reports whether any primary has a replica (clusterMastersHaveSlaves).
 func (ns *nodes) primariesHaveReplicas() bool {
 	return slices.ContainsFunc(ns.roster, func(node slots.Owner) bool {
-		return ns.isPrimary(node) && ns.peer[node].replicas > 0
+		return ns.isPrimary(node) && ns.peer[node].numReplicas > 0
 	})
 }
 
@@ -301,23 +303,23 @@ func (ns *nodes) IsPrimary() bool { return ns.isPrimary(ns.self) }
 
 // PrimaryOf returns node's primary in this node's view. It returns node itself for a primary,
 // and slots.None if the primary is unknown.
-func (ns *nodes) PrimaryOf(node slots.Owner) slots.Owner { return ns.peer[node].of }
+func (ns *nodes) PrimaryOf(node slots.Owner) slots.Owner { return ns.peer[node].primary }
 
 // Slots returns the number of slots that node owns in this node's view.
-func (ns *nodes) Slots(node slots.Owner) int { return int(ns.peer[node].owned) }
+func (ns *nodes) Slots(node slots.Owner) int { return int(ns.peer[node].numSlots) }
 
 // Flags returns node's flags in this node's view.
-func (ns *nodes) Flags(node slots.Owner) NodeFlags { return ns.flags[node] & public }
+func (ns *nodes) Flags(node slots.Owner) NodeFlags { return ns.flags[node] & publicFlags }
 
 // Knows reports whether node is known to this node and has completed its handshake.
-func (ns *nodes) Knows(node slots.Owner) bool { return ns.isNamed(node) }
+func (ns *nodes) Knows(node slots.Owner) bool { return ns.isMember(node) }
 
 // snapshot returns a copy of n, for loops that modify the set as they iterate. The next call
 // overwrites the copy.
-func (ns *nodes) walk(n nodeset) nodeset {
+func (ns *nodes) snapshot(n nodeset) nodeset {
 	if len(n) == 0 {
 		return nil
 	}
-	ns.walked = append(ns.walked[:0], n...)
-	return ns.walked
+	ns.snapshotBuf = append(ns.snapshotBuf[:0], n...)
+	return ns.snapshotBuf
 }

@@ -13,7 +13,7 @@ import (
 type openSlots []wire.OpenSlot
 
 // search returns the index at which slot is or would be inserted, and whether it is present.
-func (o openSlots) place(slot slots.Slot, importing bool) (int, bool) {
+func (o openSlots) search(slot slots.Slot, importing bool) (int, bool) {
 	return slices.BinarySearchFunc(o, wire.OpenSlot{Slot: slot, Importing: importing}, func(a, b wire.OpenSlot) int {
 		if a.Importing != b.Importing {
 			if b.Importing {
@@ -28,8 +28,8 @@ func (o openSlots) place(slot slots.Slot, importing bool) (int, bool) {
 // peer returns the source of an importing slot or the target of a migrating one, and whether
 // the slot is open.
 func (o openSlots) peer(slot slots.Slot, importing bool) (slots.Owner, bool) {
-	i, is := o.place(slot, importing)
-	if !is {
+	i, found := o.search(slot, importing)
+	if !found {
 		return slots.None, false
 	}
 	return o[i].Peer, true
@@ -37,8 +37,8 @@ func (o openSlots) peer(slot slots.Slot, importing bool) (slots.Owner, bool) {
 
 // put marks slot as importing or migrating, replacing any previous peer for that direction.
 func (o *openSlots) put(slot slots.Slot, peer slots.Owner, importing bool) {
-	i, is := o.place(slot, importing)
-	if !is {
+	i, found := o.search(slot, importing)
+	if !found {
 		*o = slices.Insert(*o, i, wire.OpenSlot{})
 	}
 	(*o)[i] = wire.OpenSlot{Slot: slot, Peer: peer, Importing: importing}
@@ -46,11 +46,11 @@ func (o *openSlots) put(slot slots.Slot, peer slots.Owner, importing bool) {
 
 // close clears slot's importing or migrating state and reports whether it was set.
 func (o *openSlots) close(slot slots.Slot, importing bool) bool {
-	i, is := o.place(slot, importing)
-	if is {
+	i, found := o.search(slot, importing)
+	if found {
 		*o = slices.Delete(*o, i, i+1)
 	}
-	return is
+	return found
 }
 
 // Open returns this node's migrating and importing slots. The slice aliases internal storage
@@ -77,22 +77,22 @@ func (cl *cluster) VerifyKeys(now sim.Time, holds func(slots.Slot) bool, f *Fact
 	if !cl.isPrimary(cl.self) {
 		return
 	}
-	r := ranges{cl: cl, owner: cl.self}
+	r := slotAssigner{cl: cl, owner: cl.self}
 	for slot := range slots.Slot(slots.Count) {
 		owner := cl.table[slot]
 		_, importing := cl.openSlots.peer(slot, true)
 		switch {
 		case owner == cl.self || importing || !holds(slot):
 		case owner == slots.None:
-			r.give(slot)
+			r.assign(slot)
 			cl.todo |= todoSave
 		default:
 			cl.openSlots.put(slot, owner, true)
-			cl.happened(wire.Event{Kind: wire.EventSlotImporting, About: owner, A: int64(slot), B: int64(slot)})
+			cl.logEvent(wire.Event{Kind: wire.EventSlotImporting, About: owner, A: int64(slot), B: int64(slot)})
 			cl.todo |= todoSave
 		}
 	}
-	r.end()
+	r.flush()
 }
 
 // AdoptOpen replaces a replica's open slots with its primary's after a full resync.
@@ -111,14 +111,14 @@ func (cl *cluster) updateOpenSlot(slot slots.Slot, from, to slots.Owner) {
 		return
 	}
 	sameShard := from != slots.None && cl.peer[from].shard == cl.peer[to].shard
-	if peer, is := cl.openSlots.peer(slot, true); is {
+	if peer, found := cl.openSlots.peer(slot, true); found {
 		if peer == from && sameShard {
 			cl.openSlots.put(slot, to, true)
 		} else {
 			cl.openSlots.close(slot, true)
 		}
 	}
-	if _, is := cl.openSlots.peer(slot, false); is && !sameShard {
+	if _, found := cl.openSlots.peer(slot, false); found && !sameShard {
 		cl.openSlots.close(slot, false)
 	}
 }
@@ -131,8 +131,9 @@ func (cl *cluster) updateOpenPeers() {
 	}
 	for i := range cl.openSlots {
 		o := &cl.openSlots[i]
-		if of := cl.peer[o.Peer].of; of != slots.None && of != o.Peer && cl.isPrimary(of) && of != cl.self {
-			o.Peer = of
+		primaryID := cl.peer[o.Peer].primary
+		if primaryID != slots.None && primaryID != o.Peer && cl.isPrimary(primaryID) && primaryID != cl.self {
+			o.Peer = primaryID
 		}
 	}
 }

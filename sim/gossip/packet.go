@@ -34,7 +34,7 @@ type Packet struct {
 	Paused       bool        // the sender has paused its clients (CLUSTERMSG_FLAG0_PAUSED)
 	ForceAck     bool        // vote even if the primary is up (CLUSTERMSG_FLAG0_FORCEACK)
 	CurrentEpoch uint64
-	Refused      uint64 // epoch of the refused election, in an AuthNack
+	RefusedEpoch uint64 // epoch of the refused election, in an AuthNack
 	ConfigEpoch  uint64 // the sender's configEpoch, or its primary's if it is a replica
 	Offset       uint64 // the sender's replication offset
 	Claim        *Claim // the sender's slots, or its primary's if it is a replica

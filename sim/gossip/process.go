@@ -17,10 +17,10 @@ type process struct {
 	todo  todo
 
 	// Arguments of the current call, set by enter.
-	now sim.Time
-	t   millis
-	f   *Facts
-	out *Out
+	now   sim.Time
+	nowMs millis
+	facts *Facts
+	out   *Out
 }
 
 // A millis is a duration or timestamp in milliseconds, the resolution of mstime(). Timestamps
@@ -31,7 +31,7 @@ type millis = int32
 const never = millis(math.MinInt32)
 
 // farFuture compares after all other times.
-const always = millis(math.MaxInt32)
+const farFuture = millis(math.MaxInt32)
 
 // longAgo is a time long before the start of the run.
 const longAgo = millis(-1 << 30)
@@ -59,12 +59,12 @@ const (
 
 // enter stores the arguments of the current call.
 func (pr *process) enter(now sim.Time, f *Facts, out *Out) {
-	pr.now, pr.f, pr.out = now, f, out
-	pr.t = millis(now.Sub(pr.env.quiet) / time.Millisecond)
+	pr.now, pr.facts, pr.out = now, f, out
+	pr.nowMs = millis(now.Sub(pr.env.quietUntil) / time.Millisecond)
 }
 
 // logEvent stamps e with the current time and node and adds it to the timeline.
-func (pr *process) happened(e wire.Event) {
+func (pr *process) logEvent(e wire.Event) {
 	e.At, e.Node = pr.now, pr.self
 	pr.out.Events = append(pr.out.Events, e)
 }
@@ -91,6 +91,6 @@ func inMillis(d time.Duration) millis { return millis(d / time.Millisecond) }
 func (pr *process) handshakeTimeout() millis { return max(pr.timeout(), 1000) }
 
 // refuse logs that a command was refused, along with the node or slot it referred to.
-func (pr *process) refuse(why wire.Refusal, about slots.Owner, slot slots.Slot) {
-	pr.happened(wire.Event{Kind: wire.EventRefused, About: about, A: int64(why), B: int64(slot)})
+func (pr *process) refuse(reason wire.Refusal, about slots.Owner, slot slots.Slot) {
+	pr.logEvent(wire.Event{Kind: wire.EventRefused, About: about, A: int64(reason), B: int64(slot)})
 }

@@ -15,7 +15,7 @@ import (
 // TestRandomFaults injects random crashes, partitions and freezes. No node may vote twice in
 // an epoch, and no epoch may have two winners. After recovery, all nodes must agree and the
 // primaries must have distinct epochs.
-func TestAnyFaults(t *testing.T) {
+func TestRandomFaults(t *testing.T) {
 	if err := flag.Set("rapid.seed", "1"); err != nil { // keep the test reproducible
 		t.Fatal(err)
 	}
@@ -29,11 +29,11 @@ func TestAnyFaults(t *testing.T) {
 		node := rapid.IntRange(0, len(w.nodes)-1)
 		for range rapid.IntRange(1, 8).Draw(t, "faults") {
 			w.run(time.Duration(w.now) + time.Duration(rapid.IntRange(1, 5000).Draw(t, "ms"))*time.Millisecond)
-			fault(t, w, node.Draw(t, "node"))
+			injectFault(t, w, node.Draw(t, "node"))
 		}
 		w.recover()
 		w.run(time.Duration(w.now) + 12*c.NodeTimeout + 15*time.Second)
-		for _, what := range []string{w.voteTwice(), w.disagree()} {
+		for _, what := range []string{w.checkVotes(), w.checkConvergence()} {
 			if what != "" {
 				t.Fatal(version, what)
 			}
@@ -41,7 +41,7 @@ func TestAnyFaults(t *testing.T) {
 	})
 }
 
-func fault(t *rapid.T, w *world, i int) {
+func injectFault(t *rapid.T, w *world, i int) {
 	faults := []string{"kill", "lose", "restart", "cut", "heal", "freeze", "thaw", "offset"}
 	switch rapid.SampledFrom(faults).Draw(t, "what") {
 	case "kill":
@@ -82,7 +82,7 @@ func (w *world) recover() {
 
 // checkVotes describes the first double vote or double win within an epoch, or returns "" if
 // there is none.
-func (w *world) voteTwice() string {
+func (w *world) checkVotes() string {
 	voted, won := map[[2]int64]slots.Owner{}, map[int64]slots.Owner{}
 	for _, e := range w.events {
 		switch e.Kind {
@@ -104,7 +104,7 @@ func (w *world) voteTwice() string {
 
 // checkConvergence describes the first way in which the cluster has failed to converge, or
 // returns "" if it has converged.
-func (w *world) disagree() string {
+func (w *world) checkConvergence() string {
 	first := w.nodes[0]
 	epochs := map[uint64]slots.Owner{}
 	for _, s := range w.nodes {
@@ -120,8 +120,9 @@ func (w *world) disagree() string {
 			return fmt.Sprintf("node %d considers the cluster down", s.self)
 		}
 		for _, node := range s.roster {
-			if s.PrimaryOf(node) != first.PrimaryOf(node) || s.is(node, PFAIL|FAIL) {
-				return fmt.Sprintf("node %d sees node %d as %s with primary %d; node 0 sees primary %d", s.self, node, s.flagsOf(node),
+			if s.PrimaryOf(node) != first.PrimaryOf(node) || s.hasFlag(node, PFAIL|FAIL) {
+				return fmt.Sprintf("node %d sees node %d as %s with primary %d; node 0 sees primary %d", s.self,
+					node, s.flagsOf(node),
 					s.PrimaryOf(node), first.PrimaryOf(node))
 			}
 		}

@@ -11,7 +11,7 @@ import (
 func (s *State) Receive(now sim.Time, p *Packet, link uint8, back bool, f *Facts, out *Out) {
 	s.enter(now, f, out)
 	from := p.Sender
-	if back && (s.peer[from].linkUp == linkNone || s.peer[from].linkGen != link) {
+	if back && (s.peer[from].linkState == linkNone || s.peer[from].linkGen != link) {
 		return // the link has since been closed
 	}
 	if p.Type == Publish || p.Type == PublishShard {
@@ -21,9 +21,9 @@ func (s *State) Receive(now sim.Time, p *Packet, link uint8, back bool, f *Facts
 	}
 	out.TakenEntries += len(p.Entries)
 	s.Taken[p.Type]++
-	sender := s.isNamed(from)
-	if sender {
-		s.peer[from].dataAt = s.t
+	knownSender := s.isMember(from)
+	if knownSender {
+		s.peer[from].dataReceived = s.nowMs
 		if !back {
 			s.setInbound(from, true)
 		}
@@ -31,12 +31,12 @@ func (s *State) Receive(now sim.Time, p *Packet, link uint8, back bool, f *Facts
 	}
 	switch p.Type {
 	case Ping, Meet:
-		s.answerPing(p, link, back, sender)
-		s.readHeartbeat(p, back, sender)
+		s.answerPing(p, link, back, knownSender)
+		s.readHeartbeat(p, back, knownSender)
 	case Pong:
-		s.readHeartbeat(p, back, sender)
+		s.readHeartbeat(p, back, knownSender)
 	default:
-		if sender {
+		if knownSender {
 			s.readMessage(p, link, back)
 		}
 	}
@@ -47,7 +47,7 @@ func (s *State) Receive(now sim.Time, p *Packet, link uint8, back bool, f *Facts
 func (s *State) readHeader(p *Packet) {
 	from := p.Sender
 	s.currentEpoch = max(s.currentEpoch, p.CurrentEpoch)
-	if p.ConfigEpoch > s.peer[from].epoch && (!s.env.EpochOfPrimaries || p.PrimaryOf == slots.None) {
+	if p.ConfigEpoch > s.peer[from].epoch && (!s.env.EpochFromPrimariesOnly || p.PrimaryOf == slots.None) {
 		s.peer[from].epoch = p.ConfigEpoch
 		s.todo |= todoSaveSync
 		if s.env.ConfigEpochResetsElection && s.election.sent && s.election.at != longAgo &&
@@ -58,8 +58,8 @@ func (s *State) readHeader(p *Packet) {
 	}
 	s.peer[from].offset = p.Offset
 	m := &s.manual
-	if m.end != never && !s.isPrimary(s.self) && s.peer[s.self].of == from && p.Paused && !m.known {
-		m.known, m.offset = true, p.Offset
+	if m.end != never && !s.isPrimary(s.self) && s.peer[s.self].primary == from && p.Paused && !m.offsetKnown {
+		m.offsetKnown, m.offset = true, p.Offset
 		if !s.env.ManualFailoverByCron {
 			s.todo |= todoManualFailover
 		}
@@ -68,14 +68,14 @@ func (s *State) readHeader(p *Packet) {
 
 // answerPing replies to a PING or MEET with a PONG. As in Redis, the reply is built before the
 // sender's role and slots are processed.
-func (s *State) answerPing(p *Packet, link uint8, back, sender bool) {
+func (s *State) answerPing(p *Packet, link uint8, back, knownSender bool) {
 	from := p.Sender
 	if p.Type == Meet {
 		switch {
-		case !sender:
+		case !knownSender:
 			s.startHandshake(from)
 			s.readGossip(p, false)
-		case s.env.MeetRepair && s.is(from, linked) && s.t-s.pastOf(from).since > s.handshakeTimeout():
+		case s.env.MeetRepair && s.hasFlag(from, linked) && s.nowMs-s.timesOf(from).addedAt > s.handshakeTimeout():
 			s.freeLink(from) // the sender has forgotten this node; reconnect and ping it
 		}
 	}
@@ -83,19 +83,19 @@ func (s *State) answerPing(p *Packet, link uint8, back, sender bool) {
 }
 
 // readHeartbeat processes the sender's role, slots and gossip section in a PING, PONG or MEET.
-func (s *State) readHeartbeat(p *Packet, back, sender bool) {
+func (s *State) readHeartbeat(p *Packet, back, knownSender bool) {
 	from := p.Sender
-	if back && s.is(from, Handshake) {
+	if back && s.hasFlag(from, Handshake) {
 		s.endHandshake(from, p.Flags)
 	}
-	if sender {
+	if knownSender {
 		const copied = NoFailover | PrimaryIsFAIL
 		s.flags[from] = s.flags[from]&^copied | p.Flags&copied
 	}
 	if back && p.Type == Pong {
 		s.receivePong(from)
 	}
-	if !sender {
+	if !knownSender {
 		return
 	}
 	wasPrimary := s.isPrimary(from)
@@ -133,29 +133,29 @@ func (s *State) readMessage(p *Packet, link uint8, back bool) {
 // readRole updates the sender's role from a heartbeat. It reports whether the packet is stale
 // and the rest of it should be ignored.
 func (s *State) readRole(p *Packet) (stop bool) {
-	from, of := p.Sender, p.PrimaryOf
-	if of == slots.None {
+	from, primaryID := p.Sender, p.PrimaryOf
+	if primaryID == slots.None {
 		s.setRole(from, from)
 		return false
 	}
-	named := s.isNamed(of)
+	primaryKnown := s.isMember(primaryID)
 	if s.isPrimary(from) {
 		switch {
-		case !s.env.SlotsFollowRole || !named || s.peer[of].shard != s.peer[from].shard:
+		case !s.env.SlotsFollowRole || !primaryKnown || s.peer[primaryID].shard != s.peer[from].shard:
 			s.moveSlots(from, slots.None)
 		case s.isStale(p):
 			if s.env.IgnoresStalePrimary {
 				return true
 			}
 		default:
-			s.replacePrimary(from, of, p.ConfigEpoch)
+			s.replacePrimary(from, primaryID, p.ConfigEpoch)
 		}
 		s.demote(from)
 	}
-	if named && s.peer[from].of != of {
-		s.setRole(from, of)
+	if primaryKnown && s.peer[from].primary != primaryID {
+		s.setRole(from, primaryID)
 		if s.env.NoSubReplicasByRole {
-			s.leaveSubReplica()
+			s.repointSubReplica()
 		}
 	}
 	return false

@@ -7,9 +7,9 @@ import (
 
 // replicaCounts caches the replica counts that clusterCron computes on a replica.
 type replicaCounts struct {
-	working []uint16 // number of replicas not flagged FAIL, per primary
-	most    int      // highest working count among primaries not flagged FAIL
-	orphans int      // number of migration targets with slots but no working replicas
+	working    []uint16 // number of replicas not flagged FAIL, per primary
+	maxWorking int      // highest working count among primaries not flagged FAIL
+	orphans    int      // number of migration targets with slots but no working replicas
 }
 
 // countReplicas recomputes replicaCounts if it is out of date.
@@ -24,19 +24,19 @@ func (fo *failover) countReplicas() {
 	working := fo.replicaCounts.working
 	clear(working)
 	for _, node := range fo.roster {
-		if of := fo.peer[node].of; of != slots.None && of != node && !fo.failed(node) {
-			working[of]++
+		if primaryID := fo.peer[node].primary; primaryID != slots.None && primaryID != node && !fo.isFailed(node) {
+			working[primaryID]++
 		}
 	}
-	fo.replicaCounts.most, fo.replicaCounts.orphans = 0, 0
+	fo.replicaCounts.maxWorking, fo.replicaCounts.orphans = 0, 0
 	for _, node := range fo.roster {
-		if !fo.isPrimary(node) || fo.is(node, FAIL|Handshake|NoAddr) || node == fo.self {
+		if !fo.isPrimary(node) || fo.hasFlag(node, FAIL|Handshake|NoAddr) || node == fo.self {
 			continue
 		}
-		if working[node] == 0 && fo.is(node, slotted) && fo.is(node, MigrateTo) {
+		if working[node] == 0 && fo.hasFlag(node, hasSlots) && fo.hasFlag(node, MigrateTo) {
 			fo.replicaCounts.orphans++
 		}
-		fo.replicaCounts.most = max(fo.replicaCounts.most, int(working[node]))
+		fo.replicaCounts.maxWorking = max(fo.replicaCounts.maxWorking, int(working[node]))
 	}
 }
 
@@ -44,41 +44,42 @@ func (fo *failover) countReplicas() {
 // (clusterHandleSlaveMigration). That is the replica with the smallest ID among those of the
 // primaries with the most working replicas.
 func (fo *failover) migrateReplica() {
-	mine := fo.peer[fo.self].of
-	if mine == slots.None || !fo.env.AllowReplicaMigration && fo.env.MigrationOption {
+	myPrimary := fo.peer[fo.self].primary
+	if myPrimary == slots.None || !fo.env.AllowReplicaMigration && fo.env.MigrationOption {
 		return
 	}
 	fo.countReplicas()
 	l := &fo.replicaCounts
-	if l.orphans == 0 || l.most < 2 || fo.failed(mine) || !fo.isPrimary(mine) || int(l.working[mine]) != l.most ||
-		!fo.ok || fo.reachableSiblings(mine) <= fo.env.MigrationBarrier {
+	if l.orphans == 0 || l.maxWorking < 2 || fo.isFailed(myPrimary) || !fo.isPrimary(myPrimary) ||
+		int(l.working[myPrimary]) != l.maxWorking ||
+		!fo.ok || fo.reachableSiblings(myPrimary) <= fo.env.MigrationBarrier {
 		return
 	}
 	target, candidate := slots.None, fo.self
 	for _, node := range fo.roster {
 		primary := fo.isPrimary(node)
 		switch {
-		case !primary || fo.failed(node) || !fo.is(node, MigrateTo) || l.working[node] > 0:
-			if fo.pastOf(node).orphanAt != never {
-				fo.changePast(node).orphanAt = never
+		case !primary || fo.isFailed(node) || !fo.hasFlag(node, MigrateTo) || l.working[node] > 0:
+			if fo.timesOf(node).orphanedAt != never {
+				fo.mutableTimes(node).orphanedAt = never
 			}
 		default:
-			if target == slots.None && fo.peer[node].owned > 0 {
+			if target == slots.None && fo.peer[node].numSlots > 0 {
 				target = node
 			}
-			if fo.pastOf(node).orphanAt == never {
-				fo.changePast(node).orphanAt = fo.t
+			if fo.timesOf(node).orphanedAt == never {
+				fo.mutableTimes(node).orphanedAt = fo.nowMs
 			}
 		}
-		if primary && int(l.working[node]) == l.most {
+		if primary && int(l.working[node]) == l.maxWorking {
 			candidate = fo.smallestReplica(node, candidate)
 		}
 	}
 	if target == slots.None || candidate != fo.self ||
-		fo.env.MigrationDelay > 0 && fo.t-fo.pastOf(target).orphanAt <= inMillis(fo.env.MigrationDelay) {
+		fo.env.MigrationDelay > 0 && fo.nowMs-fo.timesOf(target).orphanedAt <= inMillis(fo.env.MigrationDelay) {
 		return
 	}
-	fo.happened(wire.Event{Kind: wire.EventReplicaMigrated, About: target})
+	fo.logEvent(wire.Event{Kind: wire.EventReplicaMigrated, About: target})
 	fo.becomeReplicaOf(target)
 }
 
@@ -86,7 +87,7 @@ func (fo *failover) migrateReplica() {
 // nor FAIL.
 func (fo *failover) reachableSiblings(primary slots.Owner) (n int) {
 	for node := range fo.replicasOf(primary) {
-		if !fo.is(node, PFAIL|FAIL) {
+		if !fo.hasFlag(node, PFAIL|FAIL) {
 			n++
 		}
 	}
@@ -97,7 +98,7 @@ func (fo *failover) reachableSiblings(primary slots.Owner) (n int) {
 // primary. Like Redis, it includes failed replicas.
 func (fo *failover) smallestReplica(primary, candidate slots.Owner) slots.Owner {
 	for node := range fo.replicasOf(primary) {
-		if fo.precedes(node, candidate) {
+		if fo.hasSmallerID(node, candidate) {
 			candidate = node
 		}
 	}

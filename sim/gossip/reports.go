@@ -15,28 +15,28 @@ import (
 // packet, which takes far less memory than a list per node. Batches are numbered consecutively
 // and expire in order.
 type reports struct {
-	pages  []*page  // oldest first
-	page   uint32   // page number of pages[0]
-	oldest uint32   // number of the oldest live batch
-	next   uint32   // number of the next batch; numbering starts at pageSize
-	last   []uint32 // number of each sender's most recent batch
-	place  []uint16 // 1-based bit position of each reported node; 0 if it has no reports
-	about  []reportedNode
+	pages    []*page  // oldest first
+	page     uint32   // page number of pages[0]
+	oldest   uint32   // number of the oldest live batch
+	next     uint32   // number of the next batch; numbering starts at pageSize
+	last     []uint32 // number of each sender's most recent batch
+	bitPos   []uint16 // 1-based bit position of each reported node; 0 if it has no reports
+	subjects []reportedNode
 }
 
 // A reportBatch holds the failure reports that one sender made at one time, for a group of
 // setSize nodes.
-type word struct {
+type reportBatch struct {
 	at     millis
-	before uint32 // number of the sender's previous batch; less than reports.oldest if none
+	prev   uint32 // number of the sender's previous batch; less than reports.oldest if none
 	set    uint16 // group index: the batch covers bit positions from setSize*set
-	told   [setSize / 32]uint32
+	bitmap [setSize / 32]uint32
 }
 
 // A reportedNode is a node together with the number of failure reports about it.
 type reportedNode struct {
-	node slots.Owner
-	by   uint16
+	node  slots.Owner
+	count uint16
 }
 
 const (
@@ -46,68 +46,68 @@ const (
 
 // A page is a block of batches. Once all its batches have expired, it returns to a free list
 // shared by all nodes.
-type page [pageSize]word
+type page [pageSize]reportBatch
 
 // batch returns the batch with the given number.
-func (r *reports) word(number uint32) *word {
+func (r *reports) batch(number uint32) *reportBatch {
 	return &r.pages[number/pageSize-r.page][number%pageSize]
 }
 
 // addReport adds or refreshes the failure report about node from the reporter by
 // (clusterNodeAddFailureReport).
 func (ns *nodes) addReport(node, by slots.Owner) {
-	if ns.env.NoReportsAfterFAIL && ns.failed(node) {
+	if ns.env.NoReportsAfterFAIL && ns.isFailed(node) {
 		return
 	}
-	at := ns.t
+	at := ns.nowMs
 	if ns.env.ReportsBySecond {
 		at += 999 - at%1000
 	}
 	r := &ns.reports
 	if r.last == nil {
-		r.begin(ns.count())
+		r.init(ns.count())
 	}
-	if !ns.is(node, reported) {
+	if !ns.hasFlag(node, hasReports) {
 		r.addReported(node)
-		ns.set(node, reported)
-		ns.updateOdd(node)
+		ns.set(node, hasReports)
+		ns.updateSlowPath(node)
 	}
-	place := r.place[node] - 1
-	set, i, bit := place/setSize, place%setSize/32, uint32(1)<<(place%32)
-	now, known := (*word)(nil), false
+	pos := r.bitPos[node] - 1
+	set, i, bit := pos/setSize, pos%setSize/32, uint32(1)<<(pos%32)
+	current, known := (*reportBatch)(nil), false
 	for n := r.last[by]; n >= r.oldest && !known; {
-		w := r.word(n)
-		if n = w.before; w.set != set {
+		w := r.batch(n)
+		if n = w.prev; w.set != set {
 			continue
 		}
 		if w.at == at {
-			now = w
+			current = w
 		}
-		known = w.told[i]&bit != 0
-		w.told[i] &^= bit
+		known = w.bitmap[i]&bit != 0
+		w.bitmap[i] &^= bit
 	}
-	if now == nil {
-		now = ns.newWord(by, set, at)
+	if current == nil {
+		current = ns.newBatch(by, set, at)
 	}
-	now.told[i] |= bit
+	current.bitmap[i] |= bit
 	if !known {
-		r.about[place].by++
+		r.subjects[pos].count++
 	}
 }
 
 // init allocates the tables for the given number of nodes.
-func (r *reports) begin(nodes int) {
-	*r = reports{page: 1, oldest: pageSize, next: pageSize, last: make([]uint32, nodes), place: make([]uint16, nodes)}
+func (r *reports) init(nodes int) {
+	*r = reports{page: 1, oldest: pageSize, next: pageSize, last: make([]uint32, nodes), bitPos: make([]uint16, nodes)}
 }
 
 // addReported assigns node a free bit position.
 func (r *reports) addReported(node slots.Owner) {
-	place := slices.IndexFunc(r.about, func(a reportedNode) bool { return a.by == 0 })
-	if place < 0 {
-		place = len(r.about)
-		r.about = append(r.about, reportedNode{})
+	pos := slices.IndexFunc(r.subjects, func(a reportedNode) bool { return a.count == 0 })
+	if pos < 0 {
+		pos = len(r.subjects)
+		r.subjects = append(r.subjects, reportedNode{})
 	}
-	r.about[place].node, r.place[node] = node, uint16(place+1)
+	r.subjects[pos].node, r.bitPos[node] = node, uint16(pos+1)
 }
 
 // removeReports removes all failure reports about node.
@@ -118,18 +118,18 @@ func (ns *nodes) removeReports(node slots.Owner) {
 }
 
 // newBatch appends an empty batch for the reporter by.
-func (ns *nodes) newWord(by slots.Owner, set uint16, at millis) *word {
+func (ns *nodes) newBatch(by slots.Owner, set uint16, at millis) *reportBatch {
 	r := &ns.reports
 	n := r.next
 	if r.next++; n%pageSize == 0 {
-		if len(ns.env.pages) == 0 {
-			ns.env.pages = append(ns.env.pages, new(page))
+		if len(ns.env.freePages) == 0 {
+			ns.env.freePages = append(ns.env.freePages, new(page))
 		}
-		last := len(ns.env.pages) - 1
-		r.pages, ns.env.pages = append(r.pages, ns.env.pages[last]), ns.env.pages[:last]
+		last := len(ns.env.freePages) - 1
+		r.pages, ns.env.freePages = append(r.pages, ns.env.freePages[last]), ns.env.freePages[:last]
 	}
-	w := r.word(n)
-	*w = word{at: at, before: r.last[by], set: set}
+	w := r.batch(n)
+	*w = reportBatch{at: at, prev: r.last[by], set: set}
 	r.last[by] = n
 	return w
 }
@@ -137,63 +137,63 @@ func (ns *nodes) newWord(by slots.Owner, set uint16, at millis) *word {
 // removeReport removes the failure report about node from the reporter by, if there is one
 // (clusterNodeDelFailureReport).
 func (ns *nodes) removeReport(node, by slots.Owner) {
-	if !ns.is(node, reported) {
+	if !ns.hasFlag(node, hasReports) {
 		return
 	}
 	r := &ns.reports
-	place := r.place[node] - 1
-	i, bit := place%setSize/32, uint32(1)<<(place%32)
+	pos := r.bitPos[node] - 1
+	i, bit := pos%setSize/32, uint32(1)<<(pos%32)
 	for n := r.last[by]; n >= r.oldest; {
-		w := r.word(n)
-		if w.set == place/setSize && w.told[i]&bit != 0 {
-			w.told[i] &^= bit
-			ns.decrementReports(place)
+		w := r.batch(n)
+		if w.set == pos/setSize && w.bitmap[i]&bit != 0 {
+			w.bitmap[i] &^= bit
+			ns.decrementReports(pos)
 			return
 		}
-		n = w.before
+		n = w.prev
 	}
 }
 
 // decrementReports decrements the report count of the node at the given bit position, and
 // frees the position when the count reaches zero.
-func (ns *nodes) decrementReports(place uint16) {
-	a := &ns.reports.about[place]
-	if a.by--; a.by == 0 {
-		ns.reports.place[a.node] = 0
-		ns.unset(a.node, reported)
-		ns.updateOdd(a.node)
+func (ns *nodes) decrementReports(pos uint16) {
+	a := &ns.reports.subjects[pos]
+	if a.count--; a.count == 0 {
+		ns.reports.bitPos[a.node] = 0
+		ns.unset(a.node, hasReports)
+		ns.updateSlowPath(a.node)
 	}
 }
 
 // countReports expires reports older than twice the node timeout and returns the number
 // remaining about node (clusterNodeFailureReportsCount).
 func (ns *nodes) countReports(node slots.Owner) int {
-	if !ns.is(node, reported) {
+	if !ns.hasFlag(node, hasReports) {
 		return 0
 	}
 	r := &ns.reports
-	for since := ns.t - 2*ns.timeout(); r.oldest < r.next; r.oldest++ {
-		w := r.word(r.oldest)
+	for since := ns.nowMs - 2*ns.timeout(); r.oldest < r.next; r.oldest++ {
+		w := r.batch(r.oldest)
 		if w.at >= since {
 			break
 		}
 		ns.expireReports(w)
 	}
 	for ; r.page < r.oldest/pageSize; r.page++ {
-		ns.env.pages = append(ns.env.pages, r.pages[0])
+		ns.env.freePages = append(ns.env.freePages, r.pages[0])
 		r.pages = slices.Delete(r.pages, 0, 1)
 	}
-	if !ns.is(node, reported) {
+	if !ns.hasFlag(node, hasReports) {
 		return 0
 	}
-	return int(r.about[r.place[node]-1].by)
+	return int(r.subjects[r.bitPos[node]-1].count)
 }
 
 // expireReports subtracts the reports in w from the per-node counts.
-func (ns *nodes) expireReports(w *word) {
-	for i, told := range w.told {
-		for ; told != 0; told &= told - 1 {
-			ns.decrementReports(w.set*setSize + uint16(32*i+bits.TrailingZeros32(told)))
+func (ns *nodes) expireReports(w *reportBatch) {
+	for i, counts := range w.bitmap {
+		for ; counts != 0; counts &= counts - 1 {
+			ns.decrementReports(w.set*setSize + uint16(32*i+bits.TrailingZeros32(counts)))
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // TestReportsMatchReference compares the packed failure reports with a simple map under random
 // operations.
-func TestReportsAreThoseOfALongList(t *testing.T) {
+func TestReportsMatchReference(t *testing.T) {
 	const nodes = 400
 	s := newNodes(&Env{Config: schema.Default[Config](), Names: make([]Name, nodes)}, 0)
 	for node := range slots.Owner(nodes) {
@@ -22,12 +22,12 @@ func TestReportsAreThoseOfALongList(t *testing.T) {
 	most := 0
 	for i := range uint64(200_000) {
 		d := draws.At(i)
-		s.t += millis(d % 3)
+		s.nowMs += millis(d % 3)
 		x := pair{slots.Owner(d >> 8 % nodes), slots.Owner(d >> 24 % 60)}
 		switch what := d >> 40 % 1000; {
 		case what < 700:
 			s.addReport(x.node, x.by)
-			list[x] = s.t
+			list[x] = s.nowMs
 		case what < 900:
 			s.removeReport(x.node, x.by)
 			delete(list, x)
@@ -37,11 +37,11 @@ func TestReportsAreThoseOfALongList(t *testing.T) {
 				delete(list, pair{x.node, by})
 			}
 		case what == 903:
-			s.t += millis(d >> 50 % 40_000)
+			s.nowMs += millis(d >> 50 % 40_000)
 		default:
 			want := 0
 			for by := range slots.Owner(60) {
-				if at, is := list[pair{x.node, by}]; is && at >= s.t-2*s.timeout() {
+				if at, found := list[pair{x.node, by}]; found && at >= s.nowMs-2*s.timeout() {
 					want++
 				}
 			}
@@ -51,7 +51,7 @@ func TestReportsAreThoseOfALongList(t *testing.T) {
 			most = max(most, want)
 		}
 	}
-	if most < 20 || len(s.env.pages) == 0 {
-		t.Errorf("peak of %d reports and %d free pages, want at least 20 and 1", most, len(s.env.pages))
+	if most < 20 || len(s.env.freePages) == 0 {
+		t.Errorf("peak of %d reports and %d free pages, want at least 20 and 1", most, len(s.env.freePages))
 	}
 }

@@ -17,7 +17,7 @@ func (s *State) Saves() int {
 
 // diskState holds the saved values of the nodes.conf fields that can differ from the in-memory
 // state. All other fields are saved in the cycle in which they change, so they need no copy.
-type disk struct {
+type diskState struct {
 	currentEpoch, lastVoteEpoch uint64
 	pfail                       nodeset
 	openSlots                   openSlots
@@ -43,21 +43,21 @@ func (s *State) Restart(now sim.Time, out *Out) {
 	for _, node := range slices.Clone(s.roster) {
 		s.currentEpoch = max(s.currentEpoch, s.peer[node].epoch)
 		switch {
-		case s.is(node, Handshake): // nodes in handshake are not saved
+		case s.hasFlag(node, Handshake): // nodes in handshake are not saved
 			s.dropLink(node)
 			s.deleteNode(node)
 		case node != s.self:
 			s.reload(node)
 		}
 	}
-	s.env.pages = append(s.env.pages, s.reports.pages...)
+	s.env.freePages = append(s.env.freePages, s.reports.pages...)
 	s.reports = reports{}
 	s.blacklist = s.blacklist[:0]
 	s.unclaimed = Claim{}
 	s.ok, s.size, s.firstCall, s.minorityAt = false, 1, never, longAgo
 	s.manual, s.election, s.todo = noManual(), noElection(), 0
-	s.iteration, s.pfailNodes, s.soonUntil = 0, 0, longAgo
-	s.unfollowed = !s.isPrimary(s.self) && s.peer[s.self].of != slots.None
+	s.iteration, s.pfailNodes, s.dueSoonUntil = 0, 0, longAgo
+	s.needsConnect = !s.isPrimary(s.self) && s.peer[s.self].primary != slots.None
 	s.chains, s.draws.hash = chains{}, s.draws.hash.Sub(0) // a new process has a new hash seed
 	s.Sent, s.Taken = [Types]uint64{}, [Types]uint64{}
 }
@@ -65,22 +65,23 @@ func (s *State) Restart(now sim.Time, out *Out) {
 // reload resets the state of node to what would be loaded from nodes.conf.
 func (s *State) reload(node slots.Owner) {
 	s.dropLink(node)
-	s.unset(node, reported|meeting)
-	s.updateOdd(node)
+	s.unset(node, hasReports|sendMeet)
+	s.updateSlowPath(node)
 	s.setInbound(node, false)
-	s.pong[node], s.peer[node].dataAt = s.t, longAgo
+	s.pong[node], s.peer[node].dataReceived = s.nowMs, longAgo
 	s.peer[node].offset = 0
-	p := s.changePast(node)
-	p.since, p.failAt, p.votedAt, p.orphanAt = s.t, s.t, longAgo, never
-	s.setFlag(node, PFAIL, s.disk.pfail.has(node) && !s.failed(node))
+	p := s.mutableTimes(node)
+	p.addedAt, p.failAt, p.votedAt, p.orphanedAt = s.nowMs, s.nowMs, longAgo, never
+	s.setFlag(node, PFAIL, s.disk.pfail.has(node) && !s.isFailed(node))
 	s.setPing(node, never)
-	if s.is(node, PFAIL|FAIL) {
-		s.setPing(node, s.t) // a ping was pending when the file was saved
+	if s.hasFlag(node, PFAIL|FAIL) {
+		s.setPing(node, s.nowMs) // a ping was pending when the file was saved
 	}
 	if !s.isPrimary(node) {
 		s.peer[node].epoch = 0
 	}
-	if s.peer[node].replicas == 0 && !(s.env.FirstSlotIsTarget && s.is(node, slotted) && s.primariesHaveReplicas()) {
+	if s.peer[node].numReplicas == 0 && !(s.env.FirstSlotIsTarget && s.hasFlag(node, hasSlots) &&
+		s.primariesHaveReplicas()) {
 		s.unset(node, MigrateTo)
 	}
 }

@@ -47,9 +47,9 @@ type Rules struct {
 	// GossipAddsNodes adds unknown nodes directly from gossip entries instead of starting a
 	// handshake with them.
 	GossipAddsNodes bool
-	// ForgetSpreads propagates CLUSTER FORGET to other nodes in heartbeats
+	// PropagatesForget propagates CLUSTER FORGET to other nodes in heartbeats
 	// (clusterMsgPingExtForgottenNode).
-	ForgetSpreads bool
+	PropagatesForget bool
 	// ExtensionBytes is the total size of the extensions, such as the shard ID, appended to
 	// every heartbeat.
 	ExtensionBytes int
@@ -70,21 +70,21 @@ type Rules struct {
 	NoReportsAfterFAIL bool
 	// ReportsBySecond rounds the time of a failure report up to the end of the current second.
 	ReportsBySecond bool
-	// OnlyPrimaryFlagsFAILWithPFAIL lets the sole voting primary of a cluster escalate PFAIL
+	// SolePrimaryEscalatesPFAIL lets the sole voting primary of a cluster escalate PFAIL
 	// to FAIL immediately, without waiting for gossip.
-	OnlyPrimaryFlagsFAILWithPFAIL bool
-	// PrimariesFlagFAILWithPFAIL makes every voting primary check for a FAIL quorum as soon as
+	SolePrimaryEscalatesPFAIL bool
+	// PrimariesEscalatePFAIL makes every voting primary check for a FAIL quorum as soon as
 	// it flags a node PFAIL.
-	PrimariesFlagFAILWithPFAIL bool
+	PrimariesEscalatePFAIL bool
 
 	// Elections (clusterHandleSlaveFailover, clusterSendFailoverAuthIfNeeded).
 
-	// DelayFixed is the fixed part of the election delay. The random part is up to the same
+	// FixedElectionDelay is the fixed part of the election delay. The random part is up to the same
 	// amount, and each step in rank adds twice that amount.
-	DelayFixed time.Duration
-	// DelayByTimeout caps the fixed delay at 1/30 of the node timeout and adds 500 ms for
+	FixedElectionDelay time.Duration
+	// DelayScalesWithTimeout caps the fixed delay at 1/30 of the node timeout and adds 500 ms for
 	// replicas without data.
-	DelayByTimeout bool
+	DelayScalesWithTimeout bool
 	// TiesByID ranks replicas with equal offsets by node ID, smallest first.
 	TiesByID bool
 	// RankBothWays shortens a scheduled election delay when the replica's rank improves.
@@ -95,9 +95,9 @@ type Rules struct {
 	ShardRank bool
 	// NeedsSlots prevents the failover of a primary that owns no slots.
 	NeedsSlots bool
-	// ElectsAtOnce schedules the election in the same cycle that flags the primary FAIL,
+	// ImmediateElection schedules the election in the same cycle that flags the primary FAIL,
 	// instead of on the next tick.
-	ElectsAtOnce bool
+	ImmediateElection bool
 	// BestReplicaWithoutDelay lets the best-ranked replica skip the election delay once all
 	// its siblings have flagged the primary FAIL, because by then it knows their final
 	// offsets.
@@ -120,11 +120,11 @@ type Rules struct {
 
 	// Slots and roles (clusterProcessPacket, clusterUpdateSlotsConfigWith).
 
-	// EpochOfPrimaries updates the sender's configEpoch only if the packet comes from a
+	// EpochFromPrimariesOnly updates the sender's configEpoch only if the packet comes from a
 	// primary.
-	EpochOfPrimaries bool
-	// ClaimsOfPrimaries ignores the slot claims in packets from replicas.
-	ClaimsOfPrimaries bool
+	EpochFromPrimariesOnly bool
+	// ClaimsFromPrimariesOnly ignores the slot claims in packets from replicas.
+	ClaimsFromPrimariesOnly bool
 	// Unclaimed lets any primary take a slot that its owner no longer claims, regardless of
 	// epochs (owner_not_claiming_slot).
 	Unclaimed bool
@@ -219,9 +219,9 @@ type Rules struct {
 
 	// ManualFailoverByCron makes each step of a manual failover wait for the next tick.
 	ManualFailoverByCron bool
-	// ManualFailoverAtOnce requests votes as soon as a manual failover can start, even right
+	// ImmediateManualFailover requests votes as soon as a manual failover can start, even right
 	// after a failed election.
-	ManualFailoverAtOnce bool
+	ImmediateManualFailover bool
 	// PausesReads makes the primary pause reads as well as writes (clientsArePaused, Redis 6.0
 	// and earlier).
 	PausesReads bool
@@ -273,14 +273,14 @@ type Rules struct {
 	ExpiresPaused     bool  // keys expire while clients are paused, which can break a manual failover
 	CompactTables     bool  // hashes, sets and sorted sets use hashtable.c instead of dict.c
 	StreamRead        int64 // maximum bytes of replication stream that a replica reads per cycle
-	Memory            Bytes
+	Memory            MemoryOverhead
 	SlotStats         bool // CLUSTER SLOT-STATS is available
 	LazyFlush         bool // values are freed in a background thread by default (lazyfree-lazy-*)
 }
 
-// Bytes holds a version's memory overheads in bytes, excluding the contents of values and
+// MemoryOverhead holds a version's memory overheads in bytes, excluding the contents of values and
 // elements.
-type Bytes struct {
+type MemoryOverhead struct {
 	Key             int64 // per key, for a 16-byte name and its hash table bucket
 	TTL             int64 // extra per key with a TTL
 	InCluster       int64 // extra per key in cluster mode

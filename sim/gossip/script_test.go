@@ -39,43 +39,43 @@ import (
 //		Inject a vote request.
 //	view node=I
 //		Print the node's view of the cluster.
-func TestStories(t *testing.T) {
+func TestScripts(t *testing.T) {
 	golden.Run(t, func(t *testing.T) func(*golden.Case) string {
-		r := &teller{t: t}
-		return r.carry
+		r := &scriptRunner{t: t}
+		return r.exec
 	})
 }
 
-type teller struct {
+type scriptRunner struct {
 	t *testing.T
 	w *world
 }
 
-func (tl *teller) carry(c *golden.Case) string {
-	w := tl.w
+func (r *scriptRunner) exec(c *golden.Case) string {
+	w := r.w
 	if c.Cmd == "cluster" {
-		tl.found(c)
+		r.createCluster(c)
 		return ""
 	}
 	from := len(w.events)
 	switch c.Cmd {
 	case "run":
 		w.run(time.Duration(w.now) + c.Duration("for", time.Second))
-		return tell(w.events[from:], strings.Split(c.String("hide"), ","))
+		return formatEvents(w.events[from:], strings.Split(c.String("hide"), ","))
 	case "heal":
 		w.heal()
 	case "cut":
-		w.cut(numbers(c, "nodes")...)
+		w.cut(intList(c, "nodes")...)
 	case "view":
 		return view(w.nodes[c.Int("node", 0)])
 	case "ask":
-		ask(w, c)
-		return tell(w.events[from:], nil)
+		injectVoteRequest(w, c)
+		return formatEvents(w.events[from:], nil)
 	default:
 		if c.Cmd != "kill" && c.Cmd != "lose" && c.Cmd != "restart" && c.Cmd != "freeze" && c.Cmd != "thaw" {
-			return order(w, c)
+			return execCommand(w, c)
 		}
-		for _, i := range numbers(c, "node") {
+		for _, i := range intList(c, "node") {
 			map[string]func(int){"kill": w.kill, "lose": w.lose, "restart": w.restart, "thaw": w.thaw,
 				"freeze": func(i int) { w.frozen[i] = true }}[c.Cmd](i)
 		}
@@ -83,20 +83,20 @@ func (tl *teller) carry(c *golden.Case) string {
 	return ""
 }
 
-func (tl *teller) found(c *golden.Case) {
+func (r *scriptRunner) createCluster(c *golden.Case) {
 	conf := config(c.Duration("timeout", 2*time.Second))
 	conf.RequireFullCoverage = c.String("coverage") != "no"
 	conf.AllowReplicaMigration = c.String("migration") != "no"
 	conf.ReplicaNoFailover = c.String("no_failover") == "yes"
 	conf.MigrationBarrier = c.Int("barrier", 1)
 	conf.ReplicaValidityFactor = c.Int("validity", 10)
-	tl.w = newWorld(tl.t, cmp.Or(c.String("version"), "redis-7.0"), uint64(c.Int("seed", 1)), c.Int("primaries", 3),
+	r.w = newWorld(r.t, cmp.Or(c.String("version"), "redis-7.0"), uint64(c.Int("seed", 1)), c.Int("primaries", 3),
 		c.Int("replicas", 1), c.Int("spare", 0), conf)
-	tl.w.delay = c.Duration("delay", tl.w.delay)
-	tl.w.run(c.Duration("age", 10*time.Second))
+	r.w.delay = c.Duration("delay", r.w.delay)
+	r.w.run(c.Duration("age", 10*time.Second))
 }
 
-func numbers(c *golden.Case, name string) (list []int) {
+func intList(c *golden.Case, name string) (list []int) {
 	for _, word := range strings.Split(c.String(name), ",") {
 		i, err := strconv.Atoi(word)
 		if err != nil {
@@ -108,7 +108,7 @@ func numbers(c *golden.Case, name string) (list []int) {
 }
 
 // execCommand executes a command on a node and returns the events it logs immediately.
-func order(w *world, c *golden.Case) string {
+func execCommand(w *world, c *golden.Case) string {
 	node, other := slots.Owner(c.Int("node", 0)), slots.Owner(0)
 	if c.Cmd == "meet" || c.Cmd == "forget" || c.Cmd == "replicate" || c.Cmd == "setslot" {
 		other = slots.Owner(c.Int("other", 0))
@@ -138,11 +138,11 @@ func order(w *world, c *golden.Case) string {
 			c.Errorf("unknown command")
 		}
 	})
-	return tell(w.events[from:], nil)
+	return formatEvents(w.events[from:], nil)
 }
 
 // injectVoteRequest delivers a forged vote request to a node.
-func ask(w *world, c *golden.Case) {
+func injectVoteRequest(w *world, c *golden.Case) {
 	from, to := slots.Owner(c.Int("from", 0)), slots.Owner(c.Int("to", 0))
 	s := w.nodes[from]
 	s.enter(w.now, &w.facts[from], &w.out)
@@ -155,7 +155,7 @@ func ask(w *world, c *golden.Case) {
 }
 
 // formatEvents prints one line per distinct event, listing the nodes that logged it.
-func tell(events []wire.Event, hidden []string) string {
+func formatEvents(events []wire.Event, hidden []string) string {
 	type line struct {
 		first, last sim.Time
 		what        string
@@ -225,8 +225,8 @@ func view(s *State) string {
 	fmt.Fprintf(&b, "ok=%v size=%d epoch=%d\n", s.ok, s.size, s.currentEpoch)
 	for _, node := range s.roster {
 		fmt.Fprintf(&b, "node %d  %s", node, s.flagsOf(node))
-		if of := s.peer[node].of; of != node && of != slots.None {
-			fmt.Fprintf(&b, " of %d", of)
+		if primaryID := s.peer[node].primary; primaryID != node && primaryID != slots.None {
+			fmt.Fprintf(&b, " of %d", primaryID)
 		}
 		for _, r := range slots.Ranges(s.table, node) {
 			fmt.Fprintf(&b, " %v", r)

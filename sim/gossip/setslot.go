@@ -28,14 +28,14 @@ func (s *State) SetSlot(now sim.Time, c SetSlot, f *Facts, out *Out) wire.Refusa
 	switch c.Action {
 	case wire.Migrating:
 		s.openSlots.put(c.Slot, c.Node, false)
-		s.happened(wire.Event{Kind: wire.EventSlotMigrating, About: c.Node, A: int64(c.Slot), B: int64(c.Slot)})
+		s.logEvent(wire.Event{Kind: wire.EventSlotMigrating, About: c.Node, A: int64(c.Slot), B: int64(c.Slot)})
 	case wire.Importing:
 		s.openSlots.put(c.Slot, c.Node, true)
-		s.happened(wire.Event{Kind: wire.EventSlotImporting, About: c.Node, A: int64(c.Slot), B: int64(c.Slot)})
+		s.logEvent(wire.Event{Kind: wire.EventSlotImporting, About: c.Node, A: int64(c.Slot), B: int64(c.Slot)})
 	case wire.Stable:
 		migrated, imported := s.openSlots.close(c.Slot, false), s.openSlots.close(c.Slot, true)
 		if migrated || imported {
-			s.happened(wire.Event{Kind: wire.EventSlotStable, About: slots.None, A: int64(c.Slot), B: int64(c.Slot)})
+			s.logEvent(wire.Event{Kind: wire.EventSlotStable, About: slots.None, A: int64(c.Slot), B: int64(c.Slot)})
 		}
 	case wire.ToNode:
 		s.assign(c)
@@ -47,7 +47,7 @@ func (s *State) SetSlot(now sim.Time, c SetSlot, f *Facts, out *Out) wire.Refusa
 // Refuses validates c without executing it, checking in the same order as Redis. It returns
 // wire.Accepted or the reason the command would be refused.
 func (s *State) Refuses(c SetSlot) wire.Refusal {
-	known := c.Action == wire.Stable || c.Node != slots.None && s.isNamed(c.Node)
+	known := c.Action == wire.Stable || c.Node != slots.None && s.isMember(c.Node)
 	switch mine := s.table[c.Slot] == s.self; {
 	case !s.isPrimary(s.self) && !c.Replicated:
 		return wire.OnlyPrimaries
@@ -80,9 +80,9 @@ func (s *State) assign(c SetSlot) {
 	}
 	wasMine := s.table[c.Slot] == s.self
 	if s.table[c.Slot] != c.Node {
-		r := ranges{cl: &s.cluster, owner: c.Node}
-		r.give(c.Slot)
-		r.end()
+		r := slotAssigner{cl: &s.cluster, owner: c.Node}
+		r.assign(c.Slot)
+		r.flush()
 	}
 	if c.Node == s.self && s.openSlots.close(c.Slot, true) {
 		s.bumpEpoch()
@@ -95,7 +95,7 @@ func (s *State) assign(c SetSlot) {
 		return
 	}
 	if s.env.DemotesWhenEmpty && s.env.AllowReplicaMigration && wasMine && c.Node != s.self &&
-		s.peer[s.self].owned == 0 {
+		s.peer[s.self].numSlots == 0 {
 		s.becomeReplicaOf(c.Node)
 	}
 }

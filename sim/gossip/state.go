@@ -16,11 +16,11 @@ type Env struct {
 	Seed  uint64
 	Names []Name // indexed by node
 	Packets
-	Out    Out               // scratch buffer that callers can pass to any State
-	steady *steadyState      // computed on first use
-	quiet  sim.Time          // end of the quiet period, in which heartbeats are only counted
-	pages  []*page           // free list for failure reports
-	tables map[int][][]chain // bucket tables, keyed by number of nodes
+	Out        Out               // scratch buffer that callers can pass to any State
+	steady     *steadyState      // computed on first use
+	quietUntil sim.Time          // end of the quiet period, in which heartbeats are only counted
+	freePages  []*page           // free list for failure reports
+	tables     map[int][][]chain // bucket tables, keyed by number of nodes
 }
 
 // Epoch is the Unix time, in milliseconds, at which every run starts. It is a whole number of
@@ -39,20 +39,20 @@ const Epoch = 1_700_000_000_000
 //	State     clusterCron, clusterBeforeSleep, clusterProcessPacket and CLUSTER commands
 type State struct {
 	failover
-	iteration int // clusterCron counter, starting at a random phase
-	quiet     int // number of ticks spent in the quiet period
-	saves     int // number of times nodes.conf was written
-	disk      disk
+	iteration  int // clusterCron counter, starting at a random phase
+	quietTicks int // number of ticks spent in the quiet period
+	saves      int // number of times nodes.conf was written
+	disk       diskState
 }
 
 // Tick runs clusterCron. It must be called every 100 ms.
 func (s *State) Tick(now sim.Time, f *Facts, out *Out) {
 	s.enter(now, f, out)
-	if now < s.env.quiet {
+	if now < s.env.quietUntil {
 		s.countHeartbeats()
 		return
 	}
-	if s.quiet > 0 {
+	if s.quietTicks > 0 {
 		s.endQuiet()
 	}
 	s.iteration++
@@ -62,12 +62,12 @@ func (s *State) Tick(now sim.Time, f *Facts, out *Out) {
 	if s.iteration%10 == 0 {
 		s.pingOldest()
 	}
-	s.pingDue()
-	suspicious := s.checkPingTimeouts()
+	s.pingOverdue()
+	flagged := s.checkPingTimeouts()
 	s.pingManualFailover()
-	if s.unfollowed {
-		s.unfollowed = false
-		s.queueAction(Action{Kind: Follow, Node: s.peer[s.self].of})
+	if s.needsConnect {
+		s.needsConnect = false
+		s.queueAction(Action{Kind: Follow, Node: s.peer[s.self].primary})
 	}
 	s.checkManualFailover()
 	if !s.isPrimary(s.self) {
@@ -75,7 +75,7 @@ func (s *State) Tick(now sim.Time, f *Facts, out *Out) {
 		s.stepElection()
 		s.migrateReplica()
 	}
-	if suspicious || !s.ok {
+	if flagged || !s.ok {
 		s.updateClusterState()
 	}
 }

@@ -15,19 +15,19 @@ type steadyState struct {
 }
 
 const (
-	steadyNodes   = 32
-	steadySeconds = 64 // simulated time, long enough to forget the initial state
-	steadyWaves   = 8  // number of final seconds sampled, since pings come in waves
-	steadyMean    = 13 // window of the moving average of the ping rate, in seconds
-	steadyUnit    = 1 << 16
-	ticksASecond  = 1000 / tickMillis
+	steadyNodes    = 32
+	steadySeconds  = 64 // simulated time, long enough to forget the initial state
+	steadyWaves    = 8  // number of final seconds sampled, since pings come in waves
+	steadyWindow   = 13 // window of the moving average of the ping rate, in seconds
+	steadyUnit     = 1 << 16
+	ticksPerSecond = 1000 / tickMillis
 )
 
 // steadyState returns the steady state for a cluster of the given size. It returns nil if the
 // cluster is too small for a statistical model or the version ignores gossiped pong times.
 func (e *Env) steadyState(nodes int) *steadyState {
 	entries := e.gossipEntries(nodes)
-	if entries == fewEntries || !e.PongTimesFromGossip {
+	if entries == minGossipEntries || !e.PongTimesFromGossip {
 		return nil
 	}
 	if e.steady == nil {
@@ -40,15 +40,15 @@ func (e *Env) steadyState(nodes int) *steadyState {
 // tick by tick.
 func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *steadyState {
 	h, sent := new(steadyState), 0
-	means := [ticksASecond]int{} // ping rate for each tick of a second; gossip's whole seconds make it periodic
-	pongs := make([]pongsOfOne, steadyNodes)
+	means := [ticksPerSecond]int{} // ping rate for each tick of a second; gossip's whole seconds make it periodic
+	pongs := make([]pongTimes, steadyNodes)
 	for i := range pongs {
 		for j := range uint64(nodes) {
 			pongs[i] = append(pongs[i], -epidemicAge(interval, draws.Sub(i).At(j)))
 		}
 	}
-	for tick := 1; tick <= steadySeconds*ticksASecond; tick++ {
-		now, pings, mean := millis(tick*tickMillis), 0, &means[tick%ticksASecond]
+	for tick := 1; tick <= steadySeconds*ticksPerSecond; tick++ {
+		now, pings, mean := millis(tick*tickMillis), 0, &means[tick%ticksPerSecond]
 		for i, pong := range pongs {
 			draws := draws.Sub(i).Sub(tick)
 			heard := (entries**mean + int(draws.At(0)%steadyUnit)) / steadyUnit
@@ -56,30 +56,30 @@ func newSteadyState(nodes, entries int, interval millis, draws sim.Stream) *stea
 			pings += pong.ping(now, now-interval, draws)
 			pong.spread(heard, now, now-interval, draws.Sub(1)) // gossip in PONGs
 		}
-		*mean += (pings*steadyUnit/steadyNodes - *mean) / steadyMean
-		if tick > steadySeconds/2*ticksASecond {
+		*mean += (pings*steadyUnit/steadyNodes - *mean) / steadyWindow
+		if tick > steadySeconds/2*ticksPerSecond {
 			sent += pings
 		}
-		if tick%ticksASecond == 0 && tick > (steadySeconds-steadyWaves)*ticksASecond {
+		if tick%ticksPerSecond == 0 && tick > (steadySeconds-steadyWaves)*ticksPerSecond {
 			for _, pong := range pongs {
 				h.ages = append(h.ages, pong.ages(now))
 			}
 		}
 	}
-	h.pings = sent * steadyUnit / (steadyNodes * steadySeconds / 2 * ticksASecond)
+	h.pings = sent * steadyUnit / (steadyNodes * steadySeconds / 2 * ticksPerSecond)
 	return h
 }
 
 // pongTimes holds one node's last pong time as seen by every node.
-type pongsOfOne []millis
+type pongTimes []millis
 
 // ping simulates one tick's pings to the node and returns their number. They come from every
 // node whose pong time is before oldest (pingOverdue), and occasionally from one that picks it
 // at random (pingOldest).
-func (pong pongsOfOne) ping(now, oldest millis, draws sim.Stream) (pings int) {
-	if draws.At(1)%ticksASecond == 0 {
+func (pong pongTimes) ping(now, oldest millis, draws sim.Stream) (pings int) {
+	if draws.At(1)%ticksPerSecond == 0 {
 		first := 0
-		for i := range uint64(samples) {
+		for i := range uint64(pingSamples) {
 			if j := sim.Below(draws.At(2+i), len(pong)); i == 0 || pong[j] < pong[first] {
 				first = j
 			}
@@ -97,18 +97,18 @@ func (pong pongsOfOne) ping(now, oldest millis, draws sim.Stream) (pings int) {
 
 // spread simulates heard gossip entries about the node, each between a random pair of nodes. A
 // recipient that is about to ping the node ignores the entry.
-func (pong pongsOfOne) spread(heard int, now, oldest millis, draws sim.Stream) {
+func (pong pongTimes) spread(heard int, now, oldest millis, draws sim.Stream) {
 	for i := range uint64(heard) {
 		draw := draws.At(i)
 		to, from := &pong[sim.Below(draw, len(pong))], pong[sim.Below(draw<<32, len(pong))]
 		if *to >= oldest {
-			*to = later(*to, from, now)
+			*to = newerPong(*to, from, now)
 		}
 	}
 }
 
 // ages returns the age of each pong time at now.
-func (pong pongsOfOne) ages(now millis) []millis {
+func (pong pongTimes) ages(now millis) []millis {
 	ages := make([]millis, len(pong))
 	for i := range ages {
 		ages[i] = now - pong[i]
@@ -122,7 +122,7 @@ func (pong pongsOfOne) ages(now millis) []millis {
 // before until.
 func (e *Env) Rest(until sim.Time) {
 	if e.steady != nil {
-		e.quiet = max(0, until.Add(-e.NodeTimeout))
+		e.quietUntil = max(0, until.Add(-e.NodeTimeout))
 	}
 }
 
@@ -132,8 +132,8 @@ func (s *State) countHeartbeats() {
 	nodes := len(s.roster)
 	h := s.env.steadyState(nodes)
 	sent := func(ticks int) int { return (ticks*h.pings + int(s.self)*steadyUnit/nodes) / steadyUnit }
-	pings := sent(s.quiet+1) - sent(s.quiet)
-	s.quiet++
+	pings := sent(s.quietTicks+1) - sent(s.quietTicks)
+	s.quietTicks++
 	for _, t := range []Type{Ping, Pong} { // on average, a node receives as many as it sends
 		s.Sent[t] += uint64(pings)
 		s.Taken[t] += uint64(pings)
@@ -147,10 +147,10 @@ func (s *State) countHeartbeats() {
 // endQuiet catches up on the replication offsets that heartbeats would have carried during the
 // quiet period. It assumes that all offsets have grown at the same rate as this node's.
 func (s *State) endQuiet() {
-	s.quiet = 0
+	s.quietTicks = 0
 	for _, node := range s.roster {
 		if s.peer[node].offset > 0 {
-			s.peer[node].offset = s.f.Offset
+			s.peer[node].offset = s.facts.Offset
 		}
 	}
 }

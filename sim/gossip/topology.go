@@ -30,8 +30,8 @@ func (s *State) TopologySize(f *Facts) TopologySize {
 			c.Primaries++
 			c.Ranges += runs
 			c.Listed += runs
-		} else if of := s.peer[node].of; of != slots.None && s.Lists(wire.ClusterSlots, node, f) {
-			c.Listed += s.runs[of]
+		} else if primaryID := s.peer[node].primary; primaryID != slots.None && s.Lists(wire.ClusterSlots, node, f) {
+			c.Listed += s.runs[primaryID]
 		}
 	}
 	return c
@@ -40,7 +40,7 @@ func (s *State) TopologySize(f *Facts) TopologySize {
 // Lists reports whether the reply to c (CLUSTER SLOTS, SHARDS or NODES) shows node as usable.
 func (s *State) Lists(c wire.Command, node slots.Owner, f *Facts) bool {
 	hides := c == wire.ClusterShards || c == wire.ClusterSlots && s.env.ClusterSlotsOmitsEmpty
-	return !s.failed(node) && (s.isPrimary(node) || !hides || s.offsetOf(node, f) != 0)
+	return !s.isFailed(node) && (s.isPrimary(node) || !hides || s.offsetOf(node, f) != 0)
 }
 
 // ClusterSlots returns the reply to CLUSTER SLOTS in Redis 7.0 format
@@ -60,7 +60,7 @@ func (s *State) ClusterSlots(f *Facts) string {
 			}
 		}
 	}
-	return join(lines)
+	return joinLines(lines)
 }
 
 // ClusterShards returns the RESP2 reply to CLUSTER SHARDS in Redis 7.0 format
@@ -81,20 +81,20 @@ func (s *State) ClusterShards(f *Facts) string {
 		}
 		lines = append(lines, "nodes")
 		for _, node := range s.shardOf(primary) {
-			lines = append(lines, s.details(node, f)...)
+			lines = append(lines, s.nodeDetails(node, f)...)
 		}
 	}
-	return join(lines)
+	return joinLines(lines)
 }
 
 // nodeDetails returns node's fields in the CLUSTER SHARDS reply (addNodeDetailsToShardReply).
-func (s *State) details(node slots.Owner, f *Facts) []string {
+func (s *State) nodeDetails(node slots.Owner, f *Facts) []string {
 	role, health, offset := "master", "online", s.offsetOf(node, f)
 	if !s.isPrimary(node) {
 		role = "replica"
 	}
 	switch {
-	case s.failed(node):
+	case s.isFailed(node):
 		health = "fail"
 	case role == "replica" && offset == 0:
 		health = "loading"
@@ -118,4 +118,4 @@ func (s *State) offsetOf(node slots.Owner, f *Facts) uint64 {
 	return s.peer[node].offset
 }
 
-func join(lines []string) string { return strings.Join(lines, "\n") + "\n" }
+func joinLines(lines []string) string { return strings.Join(lines, "\n") + "\n" }

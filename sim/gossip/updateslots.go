@@ -8,11 +8,11 @@ func (s *State) readSlots(p *Packet, wasPrimary bool) {
 	from := p.Sender
 	owner := from
 	if !s.isPrimary(from) {
-		if owner = s.peer[from].of; owner == slots.None || s.env.ClaimsOfPrimaries {
+		if owner = s.peer[from].primary; owner == slots.None || s.env.ClaimsFromPrimariesOnly {
 			return
 		}
 	}
-	if s.agrees(owner, p.Claim) && (wasPrimary || !s.isPrimary(from) || !s.env.ClaimsOfPrimaries) {
+	if s.claimMatches(owner, p.Claim) && (wasPrimary || !s.isPrimary(from) || !s.env.ClaimsFromPrimariesOnly) {
 		return
 	}
 	if s.isPrimary(from) {
@@ -27,31 +27,31 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 	if sender == s.self {
 		return
 	}
-	mine, sibling := s.peer[s.self].of, s.peer[sender].shard == s.peer[s.self].shard
+	myPrimary, sibling := s.peer[s.self].primary, s.peer[sender].shard == s.peer[s.self].shard
 	lost := 0     // number of slots that this shard loses to the sender
 	var own Claim // lost slots that this node itself owned
-	r := ranges{cl: &s.cluster, owner: sender}
-	won := s.won(sender, epoch, claim)
+	r := slotAssigner{cl: &s.cluster, owner: sender}
+	won := s.slotsWon(sender, epoch, claim)
 	for claimed := range won.Ranges {
 		for run, owner := range s.table.RunsIn(claimed) {
 			if owner == s.self {
 				own.Put(run, true)
 			}
-			if owner == mine && owner != slots.None {
+			if owner == myPrimary && owner != slots.None {
 				lost += run.Len()
 			}
 			for slot := run.First; slot <= run.Last && len(s.openSlots) > 0; slot++ {
 				s.updateOpenSlot(slot, owner, sender)
 			}
-			r.giveRun(run)
+			r.assignRun(run)
 		}
 	}
-	r.end()
+	r.flush()
 	s.updateOpenPeers()
 	if s.env.FollowsWithinShard {
-		s.afterShardLoss(sender, mine, lost, claim, &own, sibling, epoch)
+		s.afterShardLoss(sender, myPrimary, lost, claim, &own, sibling, epoch)
 	} else {
-		s.afterSlotLoss(sender, mine, lost, claim, &own)
+		s.afterSlotLoss(sender, myPrimary, lost, claim, &own)
 	}
 }
 
@@ -60,9 +60,9 @@ func (s *State) updateSlots(sender slots.Owner, epoch uint64, claim *Claim) {
 // a lower configEpoch. Some versions exclude slots that this node is importing.
 //
 // As a side effect, it records which of its own slots sender no longer claims.
-func (cl *cluster) won(sender slots.Owner, epoch uint64, claim *Claim) (won Claim) {
+func (cl *cluster) slotsWon(sender slots.Owner, epoch uint64, claim *Claim) (won Claim) {
 	var theirs Claim
-	if cl.peer[sender].owned > 0 {
+	if cl.peer[sender].numSlots > 0 {
 		theirs = *cl.claimOf(sender)
 	}
 	for w := range claim {
@@ -88,12 +88,12 @@ func (cl *cluster) won(sender slots.Owner, epoch uint64, claim *Claim) (won Clai
 
 // afterSlotLoss makes this node a replica of sender if its shard has lost its last slot.
 // Otherwise it repoints a sub-replica or deletes the keys in the lost slots.
-func (s *State) afterSlotLoss(sender, mine slots.Owner, lost int, claim, own *Claim) {
+func (s *State) afterSlotLoss(sender, myPrimary slots.Owner, lost int, claim, own *Claim) {
 	migrates := s.env.AllowReplicaMigration || !s.env.MigrationOption
 	switch {
-	case lost > 0 && s.peer[mine].owned == 0 && (migrates || claim.Len() == lost):
+	case lost > 0 && s.peer[myPrimary].numSlots == 0 && (migrates || claim.Len() == lost):
 		s.becomeReplicaOf(sender)
-	case s.env.NoSubReplicas && s.leaveSubReplica():
+	case s.env.NoSubReplicas && s.repointSubReplica():
 	default:
 		s.deleteKeys(own)
 	}
@@ -101,14 +101,14 @@ func (s *State) afterSlotLoss(sender, mine slots.Owner, lost int, claim, own *Cl
 
 // afterShardLoss is Valkey's version of afterSlotLoss. A node stays in its shard if replica
 // migration is disabled, and a shard without slots can still fail over.
-func (s *State) afterShardLoss(sender, mine slots.Owner, lost int, claim, own *Claim, sibling bool, epoch uint64) {
-	empty := *claim == (Claim{}) && s.peer[s.self].owned == 0
-	if lost == 0 && mine != sender && empty && sibling && s.shardEpoch() < epoch {
+func (s *State) afterShardLoss(sender, myPrimary slots.Owner, lost int, claim, own *Claim, sibling bool, epoch uint64) {
+	empty := *claim == (Claim{}) && s.peer[s.self].numSlots == 0
+	if lost == 0 && myPrimary != sender && empty && sibling && s.shardEpoch() < epoch {
 		s.becomeReplicaOf(sender)
 		return
 	}
 	switch {
-	case lost == 0 || s.peer[mine].owned > 0:
+	case lost == 0 || s.peer[myPrimary].numSlots > 0:
 		s.deleteKeys(own)
 	case s.env.AllowReplicaMigration || sibling:
 		s.becomeReplicaOf(sender)
@@ -130,7 +130,7 @@ func (s *State) deleteKeys(own *Claim) {
 // configEpoch for its subject.
 func (s *State) readUpdate(p *Packet) {
 	n := p.About
-	if !s.isNamed(n) || s.peer[n].epoch >= p.ClaimEpoch {
+	if !s.isMember(n) || s.peer[n].epoch >= p.ClaimEpoch {
 		return
 	}
 	s.setRole(n, n)

@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	kilo = 1 << 10
-	mega = 1 << 20
+	kib = 1 << 10
+	mib = 1 << 20
 )
 
 // Sizes of ping extensions (clusterMsgPingExt), in bytes.
@@ -23,7 +23,7 @@ const (
 type version struct {
 	name    string
 	release string // the release or commit that the rules were checked against
-	about   string
+	summary string
 	change  func(*Rules)
 }
 
@@ -33,13 +33,14 @@ var versions = []version{
 	{"redis-3.0rc1", "3.0.0-rc1", "three gossip entries per message, regardless of cluster size",
 		func(r *Rules) {
 			*r = Rules{PingsUnconnected: true, ThreeGossipEntries: true,
-				DelayFixed: 500 * time.Millisecond, NeedsSlots: true, OneVotePerShard: true, ImportProtected: true,
-				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, Disk: true, Backlog: mega,
-				StreamRead: 16 * kilo, LimitsReplicaWrites: true, ForgetsReplDownSince: true,
+				FixedElectionDelay: 500 * time.Millisecond, NeedsSlots: true, OneVotePerShard: true,
+				ImportProtected:      true,
+				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, Disk: true, Backlog: mib,
+				StreamRead: 16 * kib, LimitsReplicaWrites: true, ForgetsReplDownSince: true,
 				ConnectsInReplicationCron: true, ReplicatesRelativeTTL: true,
 				// Memory use was measured on 7.0.15, except for the slot-to-keys radix tree,
 				// measured on 6.2.6.
-				Memory:          Bytes{Key: 72, TTL: 40, InCluster: 40, Hash: 65, Set: 63, ZSet: 117},
+				Memory:          MemoryOverhead{Key: 72, TTL: 40, InCluster: 40, Hash: 65, Set: 63, ZSet: 117},
 				AcceptsPerCycle: 1000, EvictsWithoutTimeLimit: true, PausesReads: true, ExpiresPaused: true,
 				ScriptsIgnoreMinReplicas: true, GetAckBeforeUnblocking: true}
 		}},
@@ -69,14 +70,14 @@ var versions = []version{
 	{"redis-7.0", "7.0.15", "writes resume after manual failover; diskless full resync by default", func(r *Rules) {
 		r.Unclaimed, r.NoSubReplicas, r.PauseOutlivesFailover = true, true, false
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
-		r.LoadsHistory, r.Disk, r.StreamRead = true, false, 32*kilo // limited by the free space in the query buffer
+		r.LoadsHistory, r.Disk, r.StreamRead = true, false, 32*kib // limited by the free space in the query buffer
 		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
 		r.ChildFreesMemory, r.Memory.InCluster = true, 16
 	}},
 	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Rules) {
 		r.LimitsLinkWrites = true
 		r.Memory.Set = 29 // set entries have no value field (redis#11595); measured on 7.2.11 and 7.4.7
-		r.ForgetSpreads, r.OnlyPrimaryFlagsFAILWithPFAIL, r.ExtensionBytes = true, true, shardIDBytes
+		r.PropagatesForget, r.SolePrimaryEscalatesPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
 	{"redis-7.4", "7.4.1", "slots stay assigned during a failover; one hash table per slot", func(r *Rules) {
 		r.SkipsReceiver, r.SlotsFollowRole, r.NewPrimaryGetsSlots, r.KeysScattered = true, true, true, true
@@ -94,7 +95,8 @@ var versions = []version{
 		}},
 	{"redis-8.4", "commit d25e582a of November 2025, near 8.4.0", "atomic slot migration, driven by the target",
 		func(r *Rules) { r.Atomic = AtomicPull }},
-	{"redis-8.6", "commit 3339b753 of February 2026, near 8.6.0", "a promoted replica saves nodes.conf before announcing itself",
+	{"redis-8.6", "commit 3339b753 of February 2026, near 8.6.0",
+		"a promoted replica saves nodes.conf before announcing itself",
 		func(r *Rules) {
 			r.LateBroadcast = true
 			r.Memory.Hash, r.Memory.ZSet = 29, 68 // measured on 8.6.2
@@ -106,21 +108,22 @@ var versions = []version{
 		r.ExtensionBytes, r.NewPrimaryGetsSlots, r.LateBroadcast = shardIDBytes, false, false
 		r.LightPublish, r.ReportsByVoters, r.CachesClusterSlots = true, true, true
 		r.TiesByID, r.RankBothWays, r.NeedsSlots, r.NewPrimaryResetsElection = true, true, false, true
-		r.EpochOfPrimaries, r.ClaimsOfPrimaries, r.FollowsWithinShard = true, true, true
+		r.EpochFromPrimariesOnly, r.ClaimsFromPrimariesOnly, r.FollowsWithinShard = true, true, true
 		r.NoSubReplicas, r.NoSubReplicasByRole, r.ImportProtected = false, true, false
 		r.OpenSlotsReplicate, r.Atomic = true, NotAtomic
-		r.Backlog, r.LazyFlush, r.SlotStats = 10*mega, true, true
-		r.Memory = Bytes{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 29, ZSet: 117}
+		r.Backlog, r.LazyFlush, r.SlotStats = 10*mib, true, true
+		r.Memory = MemoryOverhead{Key: 64, TTL: 40, InCluster: 8, Hash: 65, Set: 29, ZSet: 117}
 	}},
 	{"valkey-8.1", "8.1.7", "staggered elections across shards; faster escalation to FAIL", func(r *Rules) {
-		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesFlagFAILWithPFAIL = true, true, true
+		r.MeetRepair, r.AnyNodeWithdrawsReport, r.PrimariesEscalatePFAIL = true, true, true
 		r.ShardRank, r.ConfigEpochResetsElection, r.OneVotePerShard, r.RefusedVoteSendsUpdate = true, true, false, true
-		r.IgnoresStalePrimary, r.LateBroadcast, r.ManualFailoverAtOnce = true, true, true
+		r.IgnoresStalePrimary, r.LateBroadcast, r.ImmediateManualFailover = true, true, true
 		r.CompactTables = true
-		r.Memory = Bytes{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68} // measured on 9.0.3 and 9.1
+		// Measured on 9.0.3 and 9.1.
+		r.Memory = MemoryOverhead{Key: 33, TTL: 24, InCluster: 5, Hash: 22, Set: 22, ZSet: 68}
 	}},
 	{"valkey-9", "9.0.4", "election delay scales with the node timeout; atomic slot migration", func(r *Rules) {
-		r.ReconnectBudget, r.DelayByTimeout, r.ElectsAtOnce = true, true, true
+		r.ReconnectBudget, r.DelayScalesWithTimeout, r.ImmediateElection = true, true, true
 		r.NoReportsAfterFAIL, r.ReportsBySecond, r.PongTimesOfHealthyOnly = true, true, true
 		r.Atomic = AtomicPush
 		r.NewPrimaryGetsSlots, r.UpdatesStateFirst, r.NodesTakeLong = true, true, true
@@ -128,7 +131,8 @@ var versions = []version{
 	}},
 	{"valkey-9.1", "9.1.0", "the best replica skips the election delay",
 		func(r *Rules) { r.BestReplicaWithoutDelay = true }},
-	{"valkey-9.2", "9.2.0, based on the pull requests that changed elections (valkey#3833, #4654)", "replicas are notified of refused votes",
+	{"valkey-9.2", "9.2.0, based on the pull requests that changed elections (valkey#3833, #4654)",
+		"replicas are notified of refused votes",
 		func(r *Rules) { r.Nacks = true }},
 }
 
@@ -188,7 +192,7 @@ func Version(name string) (r Rules, about string, ok bool) {
 	for _, v := range versions {
 		v.change(&r)
 		if v.name == name {
-			return r, v.release + ": " + v.about, true
+			return r, v.release + ": " + v.summary, true
 		}
 	}
 	return Rules{}, "", false

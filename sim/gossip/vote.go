@@ -13,25 +13,25 @@ func (fo *failover) answerVoteRequest(p *Packet) {
 		return // non-voters ignore the request
 	}
 	from, epoch := p.Sender, p.CurrentEpoch
-	if reason, newer := fo.refuseVote(p); reason != wire.NoReason {
+	if reason, newer := fo.checkVoteRequest(p); reason != wire.NoReason {
 		e := wire.Event{Kind: wire.EventVoteRefused, About: from, A: int64(epoch), Reason: reason}
 		if reason == wire.StaleSlots {
 			e.B, e.C = int64(p.ConfigEpoch), int64(fo.peer[newer].epoch)
 		}
-		fo.happened(e)
+		fo.logEvent(e)
 		if reason == wire.StaleSlots && fo.env.RefusedVoteSendsUpdate {
 			fo.sendUpdate(from, newer)
 		}
 		if fo.env.Nacks {
 			nack := fo.newPacket(AuthNack)
-			nack.Refused = epoch
+			nack.RefusedEpoch = epoch
 			fo.send(from, nack)
 		}
 		return
 	}
 	fo.lastVoteEpoch = fo.currentEpoch
-	fo.changePast(fo.peer[from].of).votedAt = fo.t
-	fo.happened(wire.Event{Kind: wire.EventVoteGranted, About: from, A: int64(fo.currentEpoch)})
+	fo.mutableTimes(fo.peer[from].primary).votedAt = fo.nowMs
+	fo.logEvent(wire.Event{Kind: wire.EventVoteGranted, About: from, A: int64(fo.currentEpoch)})
 	fo.send(from, fo.newPacket(AuthAck))
 	fo.todo |= todoSaveSync
 }
@@ -39,9 +39,9 @@ func (fo *failover) answerVoteRequest(p *Packet) {
 // checkVoteRequest returns the reason to refuse the vote request p, or wire.NoReason, checking
 // in the same order as Redis. For wire.StaleSlots it also returns the slot owner with the
 // higher configEpoch.
-func (fo *failover) refuseVote(p *Packet) (reason wire.Reason, newer slots.Owner) {
+func (fo *failover) checkVoteRequest(p *Packet) (reason wire.Reason, newer slots.Owner) {
 	from := p.Sender
-	primary := fo.peer[from].of
+	primary := fo.peer[from].primary
 	switch {
 	case p.CurrentEpoch < fo.currentEpoch:
 		return wire.OldEpoch, slots.None
@@ -49,9 +49,9 @@ func (fo *failover) refuseVote(p *Packet) (reason wire.Reason, newer slots.Owner
 		return wire.AlreadyVoted, slots.None
 	case fo.isPrimary(from) || primary == slots.None:
 		return wire.NotReplica, slots.None
-	case !fo.failed(primary) && !p.ForceAck:
+	case !fo.isFailed(primary) && !p.ForceAck:
 		return wire.PrimaryUp, slots.None
-	case fo.env.OneVotePerShard && fo.t-fo.pastOf(primary).votedAt < 2*fo.timeout():
+	case fo.env.OneVotePerShard && fo.nowMs-fo.timesOf(primary).votedAt < 2*fo.timeout():
 		return wire.VotedShard, slots.None
 	}
 	if newer := fo.newerOwner(p); newer != slots.None {
@@ -73,13 +73,13 @@ func (fo *failover) countVote(p *Packet) {
 // possible, the replica schedules a new election immediately.
 func (fo *failover) countRefusal(p *Packet) {
 	e := &fo.election
-	if !e.sent || e.at == longAgo || !fo.isVoter(p.Sender) || p.Refused != e.epoch {
+	if !e.sent || e.at == longAgo || !fo.isVoter(p.Sender) || p.RefusedEpoch != e.epoch {
 		return
 	}
 	e.refusals++
 	left := -e.refusals
 	for _, node := range fo.roster {
-		if fo.isVoter(node) && !fo.failed(node) {
+		if fo.isVoter(node) && !fo.isFailed(node) {
 			left++
 		}
 	}

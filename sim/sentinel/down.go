@@ -15,24 +15,25 @@ func (s *State) checkSubjectivelyDown(node slots.Owner) {
 	p := &s.peers[node]
 	silent := time.Duration(0)
 	switch {
-	case p.waits != sim.Never:
-		silent = s.since(p.waits)
+	case p.pingPendingSince != sim.Never:
+		silent = s.since(p.pingPendingSince)
 	case !p.open:
-		silent = s.since(p.heard)
+		silent = s.since(p.lastAvail)
 	}
 	half := s.env.DownAfter / 2
-	if p.open && s.since(p.openedAt) > reconnectPeriod && p.waits != sim.Never && s.since(p.waits) > half &&
-		s.since(p.ponged) > half {
+	if p.open && s.since(p.openedAt) > reconnectPeriod && p.pingPendingSince != sim.Never &&
+		s.since(p.pingPendingSince) > half &&
+		s.since(p.lastPong) > half {
 		s.closeLink(node) // reconnect in case the connection itself is the problem
 	}
-	demoted := node == s.primary && !p.primary && s.since(p.roleSince) > s.env.DownAfter+2*infoPeriod
+	demoted := node == s.primary && !p.reportsPrimary && s.since(p.roleSince) > s.env.DownAfter+2*infoPeriod
 	down := silent > s.env.DownAfter || demoted
 	switch {
 	case down && !p.down:
 		p.downSince = s.now
-		s.happened(wire.EventSDown, node, 0, 0)
+		s.logEvent(wire.EventSDown, node, 0, 0)
 	case !down && p.down:
-		s.happened(wire.EventSUp, node, 0, 0)
+		s.logEvent(wire.EventSUp, node, 0, 0)
 	}
 	p.down = down
 }
@@ -43,8 +44,8 @@ func (s *State) checkObjectivelyDown() {
 	votes := 0
 	if s.peers[s.primary].down {
 		votes = 1
-		s.eachOther(func(_ slots.Owner, p *instance) {
-			if p.findsDown {
+		s.forEachOtherSentinel(func(_ slots.Owner, p *instance) {
+			if p.reportsDown {
 				votes++
 			}
 		})
@@ -52,15 +53,15 @@ func (s *State) checkObjectivelyDown() {
 	down := votes > 0 && votes >= s.env.quorum()
 	switch {
 	case down && !s.odown:
-		s.happened(wire.EventODown, s.primary, int64(votes), int64(s.env.quorum()))
+		s.logEvent(wire.EventODown, s.primary, int64(votes), int64(s.env.quorum()))
 	case !down && s.odown:
-		s.happened(wire.EventOUp, s.primary, 0, 0)
+		s.logEvent(wire.EventOUp, s.primary, 0, 0)
 	}
 	s.odown = down
 }
 
 // forEachOtherSentinel calls f for every Sentinel except this one.
-func (s *State) eachOther(f func(node slots.Owner, p *instance)) {
+func (s *State) forEachOtherSentinel(f func(node slots.Owner, p *instance)) {
 	for node := slots.Owner(s.env.Servers); int(node) < len(s.peers); node++ {
 		if node != s.self {
 			f(node, &s.peers[node])
@@ -71,17 +72,17 @@ func (s *State) eachOther(f func(node slots.Owner, p *instance)) {
 // askOthers asks the other Sentinels whether the primary is down and, during a failover,
 // requests their votes (sentinelAskMasterStateToOtherSentinels). If force is true, it does not
 // wait for askPeriod to pass.
-func (s *State) askOthers(atOnce bool) {
+func (s *State) askOthers(force bool) {
 	candidate := slots.None
 	if s.failover.stage != noFailover {
 		candidate = s.self
 	}
-	s.eachOther(func(node slots.Owner, p *instance) {
-		if s.since(p.answered) > 5*askPeriod {
-			p.findsDown, p.leader = false, slots.None
+	s.forEachOtherSentinel(func(node slots.Owner, p *instance) {
+		if s.since(p.lastReply) > 5*askPeriod {
+			p.reportsDown, p.leader = false, slots.None
 		}
-		if s.peers[s.primary].down && p.open && (atOnce || s.since(p.answered) >= askPeriod) {
-			s.send(node, Message{Kind: Ask, Primary: s.primary, Epoch: s.epoch, Candidate: candidate})
+		if s.peers[s.primary].down && p.open && (force || s.since(p.lastReply) >= askPeriod) {
+			s.send(node, Message{Kind: IsDownRequest, Primary: s.primary, Epoch: s.epoch, Candidate: candidate})
 		}
 	})
 }
@@ -89,11 +90,11 @@ func (s *State) askOthers(atOnce bool) {
 // answerAsk returns the reply to another Sentinel's SENTINEL is-master-down-by-addr command,
 // casting a vote if one is requested (sentinelCommand).
 func (s *State) answerAsk(m *Message) Message {
-	answer := Message{Kind: Vote, Candidate: slots.None}
+	answer := Message{Kind: IsDownReply, Candidate: slots.None}
 	if m.Primary != s.primary {
 		return answer // this Sentinel monitors a different primary
 	}
-	answer.Down = s.tilted == sim.Never && s.peers[s.primary].down
+	answer.Down = s.tiltStart == sim.Never && s.peers[s.primary].down
 	if m.Candidate != slots.None {
 		answer.Candidate, answer.Epoch = s.voteForLeader(m.Candidate, m.Epoch)
 	}
@@ -105,15 +106,15 @@ func (s *State) answerAsk(m *Message) Message {
 // (sentinelVoteLeader).
 func (s *State) voteForLeader(candidate slots.Owner, epoch uint64) (slots.Owner, uint64) {
 	s.updateEpoch(epoch)
-	if s.votedIn < epoch && s.epoch <= epoch {
-		s.leader, s.votedIn = candidate, s.epoch
+	if s.leaderEpoch < epoch && s.epoch <= epoch {
+		s.leader, s.leaderEpoch = candidate, s.epoch
 		s.save()
-		s.happened(wire.EventVoteForLeader, candidate, int64(epoch), 0)
+		s.logEvent(wire.EventVoteForLeader, candidate, int64(epoch), 0)
 		if candidate != s.self {
-			s.failover.began = s.desynchronized()
+			s.failover.startTime = s.jitteredNow()
 		}
 	}
-	return s.leader, s.votedIn
+	return s.leader, s.leaderEpoch
 }
 
 // updateEpoch advances the current epoch to epoch if that is higher.
@@ -121,25 +122,25 @@ func (s *State) updateEpoch(epoch uint64) {
 	if epoch > s.epoch {
 		s.epoch = epoch
 		s.save()
-		s.happened(wire.EventNewEpoch, slots.None, int64(epoch), 0)
+		s.logEvent(wire.EventNewEpoch, slots.None, int64(epoch), 0)
 	}
 }
 
 // jitteredNow returns the current time plus a random delay of up to maxDesync, so that
 // Sentinels do not retry failovers simultaneously.
-func (s *State) desynchronized() sim.Time {
-	s.drawn++
-	more := sim.Below(s.draws.desync.At(s.drawn), int(maxDesync/time.Millisecond))
-	return s.now.Add(time.Duration(more) * time.Millisecond)
+func (s *State) jitteredNow() sim.Time {
+	s.desyncDraws++
+	jitter := sim.Below(s.draws.desync.At(s.desyncDraws), int(maxDesync/time.Millisecond))
+	return s.now.Add(time.Duration(jitter) * time.Millisecond)
 }
 
 // readVote records another Sentinel's opinion of the primary and its vote
 // (sentinelReceiveIsMasterDownReply).
 func (s *State) readVote(from slots.Owner, m *Message) {
 	p := &s.peers[from]
-	p.answered, p.findsDown = s.now, m.Down
+	p.lastReply, p.reportsDown = s.now, m.Down
 	if m.Candidate != slots.None {
-		p.leader, p.votedIn = m.Candidate, m.Epoch
+		p.leader, p.leaderEpoch = m.Candidate, m.Epoch
 	}
 }
 
@@ -148,8 +149,8 @@ func (s *State) readVote(from slots.Owner, m *Message) {
 // or for itself if there is none.
 func (s *State) electedLeader(epoch uint64) slots.Owner {
 	votes := make([]int, len(s.peers))
-	s.eachOther(func(_ slots.Owner, p *instance) {
-		if p.leader != slots.None && p.votedIn == s.epoch {
+	s.forEachOtherSentinel(func(_ slots.Owner, p *instance) {
+		if p.leader != slots.None && p.leaderEpoch == s.epoch {
 			votes[p.leader]++
 		}
 	})
@@ -157,8 +158,8 @@ func (s *State) electedLeader(epoch uint64) slots.Owner {
 	if winner == slots.None {
 		winner = s.self
 	}
-	if mine, in := s.voteForLeader(winner, epoch); mine != slots.None && in == epoch {
-		votes[mine]++
+	if myVote, voteEpoch := s.voteForLeader(winner, epoch); myVote != slots.None && voteEpoch == epoch {
+		votes[myVote]++
 	}
 	winner = mostVotes(votes)
 	if winner == slots.None || votes[winner] < s.env.majority() || votes[winner] < s.env.quorum() {

@@ -11,12 +11,12 @@ import (
 
 // A failover is the state of this Sentinel's attempt to replace the primary.
 type failover struct {
-	stage    stage
-	epoch    uint64      // epoch in which this Sentinel seeks election
-	began    sim.Time    // time of the last attempt or vote for another Sentinel (failover_start_time)
-	changed  sim.Time    // when the current stage started
-	promoted slots.Owner // replica selected for promotion, or slots.None
-	forced   bool        // started by SENTINEL FAILOVER, so it needs no votes (SRI_FORCE_FAILOVER)
+	stage      stage
+	epoch      uint64      // epoch in which this Sentinel seeks election
+	startTime  sim.Time    // time of the last attempt or vote for another Sentinel (failover_start_time)
+	stageStart sim.Time    // when the current stage started
+	promoted   slots.Owner // replica selected for promotion, or slots.None
+	forced     bool        // started by SENTINEL FAILOVER, so it needs no votes (SRI_FORCE_FAILOVER)
 }
 
 // A stage is a state of the failover state machine (SENTINEL_FAILOVER_STATE_*).
@@ -36,10 +36,10 @@ const (
 type reconf uint8
 
 const (
-	notYet   reconf = iota
-	sent            // REPLICAOF has been sent (SRI_RECONF_SENT)
-	underWay        // its INFO names the new primary (SRI_RECONF_INPROG)
-	done            // its replication link is up (SRI_RECONF_DONE)
+	reconfNone       reconf = iota
+	reconfSent              // REPLICAOF has been sent (SRI_RECONF_SENT)
+	reconfInProgress        // its INFO names the new primary (SRI_RECONF_INPROG)
+	reconfDone              // its replication link is up (SRI_RECONF_DONE)
 )
 
 // startFailoverIfNeeded starts a failover if the primary is O_DOWN, and reports whether it did
@@ -47,7 +47,7 @@ const (
 // for twice failover-timeout.
 func (s *State) startFailoverIfNeeded() bool {
 	f := &s.failover
-	if !s.odown || f.stage != noFailover || s.since(f.began) < 2*s.env.FailoverTimeout {
+	if !s.odown || f.stage != noFailover || s.since(f.startTime) < 2*s.env.FailoverTimeout {
 		return false
 	}
 	s.startFailover()
@@ -57,9 +57,9 @@ func (s *State) startFailoverIfNeeded() bool {
 // startFailover starts a failover in a new epoch (sentinelStartFailover).
 func (s *State) startFailover() {
 	s.epoch++
-	s.happened(wire.EventNewEpoch, slots.None, int64(s.epoch), 0)
-	s.happened(wire.EventTryFailover, s.primary, 0, 0)
-	s.failover.epoch, s.failover.began = s.epoch, s.desynchronized()
+	s.logEvent(wire.EventNewEpoch, slots.None, int64(s.epoch), 0)
+	s.logEvent(wire.EventTryFailover, s.primary, 0, 0)
+	s.failover.epoch, s.failover.startTime = s.epoch, s.jitteredNow()
 	s.enterStage(waitStart)
 }
 
@@ -67,10 +67,10 @@ func (s *State) startFailover() {
 // it is up. The command fails if a failover is already in progress or there is no suitable
 // replica.
 func (s *State) Failover(now sim.Time, out *Out) {
-	s.begin(now, out)
+	s.enter(now, out)
 	switch {
 	case s.failover.stage != noFailover:
-		s.happened(wire.EventRefused, s.primary, int64(wire.InProgress), 0)
+		s.logEvent(wire.EventRefused, s.primary, int64(wire.InProgress), 0)
 	case s.chooseReplica() == slots.None:
 		s.abort(wire.NoGoodReplica)
 	default:
@@ -79,7 +79,7 @@ func (s *State) Failover(now sim.Time, out *Out) {
 	}
 }
 
-func (s *State) enterStage(stage stage) { s.failover.stage, s.failover.changed = stage, s.now }
+func (s *State) enterStage(stage stage) { s.failover.stage, s.failover.stageStart = stage, s.now }
 
 // continueFailover advances the failover by one step (sentinelFailoverStateMachine).
 func (s *State) continueFailover() {
@@ -87,9 +87,9 @@ func (s *State) continueFailover() {
 	switch f.stage {
 	case waitStart:
 		if s.electedLeader(f.epoch) == s.self || f.forced {
-			s.happened(wire.EventElectedLeader, s.primary, int64(f.epoch), 0)
+			s.logEvent(wire.EventElectedLeader, s.primary, int64(f.epoch), 0)
 			s.enterStage(selectReplica)
-		} else if s.since(f.began) > min(electionTimeout, s.env.FailoverTimeout) {
+		} else if s.since(f.startTime) > min(electionTimeout, s.env.FailoverTimeout) {
 			s.abort(wire.NotElected)
 		}
 	case selectReplica:
@@ -97,7 +97,7 @@ func (s *State) continueFailover() {
 			s.abort(wire.NoGoodReplica)
 			return
 		}
-		s.happened(wire.EventSelectedReplica, f.promoted, 0, 0)
+		s.logEvent(wire.EventSelectedReplica, f.promoted, 0, 0)
 		s.enterStage(sendNoOne)
 	case sendNoOne:
 		if s.peers[f.promoted].open {
@@ -105,9 +105,9 @@ func (s *State) continueFailover() {
 			s.enterStage(waitPromotion)
 			return
 		}
-		s.abortLate()
+		s.abortIfTimedOut()
 	case waitPromotion:
-		s.abortLate()
+		s.abortIfTimedOut()
 	case reconfReplicas:
 		s.reconfigureReplicas()
 	}
@@ -115,16 +115,16 @@ func (s *State) continueFailover() {
 
 // abortIfTimedOut aborts the failover if the current stage has lasted longer than
 // failover-timeout.
-func (s *State) abortLate() {
-	if s.since(s.failover.changed) > s.env.FailoverTimeout {
+func (s *State) abortIfTimedOut() {
+	if s.since(s.failover.stageStart) > s.env.FailoverTimeout {
 		s.abort(wire.ReplicaTimeout)
 	}
 }
 
 // abort cancels a failover that has not yet promoted a replica, and logs the reason.
-func (s *State) abort(why wire.Reason) {
+func (s *State) abort(reason wire.Reason) {
 	s.out.Events = append(s.out.Events, wire.Event{At: s.out.At, Kind: wire.EventFailoverAborted, Node: s.self,
-		About: s.primary, Reason: why})
+		About: s.primary, Reason: reason})
 	s.enterStage(noFailover)
 	s.failover.promoted, s.failover.forced = slots.None, false
 }
@@ -140,12 +140,12 @@ func (s *State) chooseReplica() slots.Owner {
 		linkDownMax += s.since(primary.downSince)
 		infoAge = 5 * pingPeriod
 	}
-	s.eachReplica(func(node slots.Owner, p *instance) {
-		if p.down || !p.open || s.since(p.heard) > 5*pingPeriod || s.since(p.infoAt) > infoAge ||
+	s.forEachReplica(func(node slots.Owner, p *instance) {
+		if p.down || !p.open || s.since(p.lastAvail) > 5*pingPeriod || s.since(p.infoAt) > infoAge ||
 			p.info.LinkDownFor > linkDownMax {
 			return
 		}
-		if best == slots.None || better(&p.info, &s.peers[best].info) {
+		if best == slots.None || isBetterReplica(&p.info, &s.peers[best].info) {
 			best = node
 		}
 	})
@@ -154,12 +154,12 @@ func (s *State) chooseReplica() slots.Owner {
 
 // isBetterReplica reports whether a should be promoted in preference to b: the higher offset
 // wins, then the smaller run ID (compareSlavesForPromotion).
-func better(a, b *Info) bool {
+func isBetterReplica(a, b *Info) bool {
 	return cmp.Or(cmp.Compare(b.Offset, a.Offset), cmp.Compare(a.RunID, b.RunID)) < 0
 }
 
 // forEachReplica calls f for every server except the monitored primary.
-func (s *State) eachReplica(f func(node slots.Owner, p *instance)) {
+func (s *State) forEachReplica(f func(node slots.Owner, p *instance)) {
 	for node := range slots.Owner(s.env.Servers) {
 		if node != s.primary {
 			f(node, &s.peers[node])
@@ -171,19 +171,19 @@ func (s *State) eachReplica(f func(node slots.Owner, p *instance)) {
 // a time (sentinelFailoverReconfNextSlave).
 func (s *State) reconfigureReplicas() {
 	busy := 0
-	s.eachReplica(func(_ slots.Owner, p *instance) {
-		if p.reconf == sent || p.reconf == underWay {
+	s.forEachReplica(func(_ slots.Owner, p *instance) {
+		if p.reconf == reconfSent || p.reconf == reconfInProgress {
 			busy++
 		}
 	})
-	s.eachReplica(func(node slots.Owner, p *instance) {
-		if busy >= s.env.ParallelSyncs || node == s.failover.promoted || p.reconf == done {
+	s.forEachReplica(func(node slots.Owner, p *instance) {
+		if busy >= s.env.ParallelSyncs || node == s.failover.promoted || p.reconf == reconfDone {
 			return
 		}
-		if p.reconf == sent && s.since(p.reconfAt) > reconfTimeout {
-			p.reconf = done // give up for now; correctRole fixes it later
+		if p.reconf == reconfSent && s.since(p.reconfAt) > reconfTimeout {
+			p.reconf = reconfDone // give up for now; correctRole fixes it later
 		}
-		if p.reconf == notYet && p.open {
+		if p.reconf == reconfNone && p.open {
 			s.sendReplicaOf(node)
 			busy++
 		}
@@ -194,9 +194,9 @@ func (s *State) reconfigureReplicas() {
 // sendReplicaOf tells node to replicate the promoted replica.
 func (s *State) sendReplicaOf(node slots.Owner) {
 	p := &s.peers[node]
-	p.reconf, p.reconfAt = sent, s.now
+	p.reconf, p.reconfAt = reconfSent, s.now
 	s.send(node, Message{Kind: ReplicaOf, Primary: s.failover.promoted})
-	s.happened(wire.EventReconfSent, node, 0, 0)
+	s.logEvent(wire.EventReconfSent, node, 0, 0)
 }
 
 // endIfDone ends the failover once all reachable replicas are replicating the new primary, or
@@ -207,30 +207,30 @@ func (s *State) endIfDone() {
 		return
 	}
 	left := 0
-	s.eachReplica(func(node slots.Owner, p *instance) {
-		if node != f.promoted && p.reconf != done && !p.down {
+	s.forEachReplica(func(node slots.Owner, p *instance) {
+		if node != f.promoted && p.reconf != reconfDone && !p.down {
 			left++
 		}
 	})
-	late := s.since(f.changed) > s.env.FailoverTimeout
-	if left > 0 && !late {
+	timedOut := s.since(f.stageStart) > s.env.FailoverTimeout
+	if left > 0 && !timedOut {
 		return
 	}
-	if late {
-		s.eachReplica(func(node slots.Owner, p *instance) {
-			if node != f.promoted && p.reconf != done && p.reconf != sent && p.open {
+	if timedOut {
+		s.forEachReplica(func(node slots.Owner, p *instance) {
+			if node != f.promoted && p.reconf != reconfDone && p.reconf != reconfSent && p.open {
 				s.sendReplicaOf(node)
 			}
 		})
 	}
-	s.happened(wire.EventFailoverEnd, s.primary, 0, 0)
+	s.logEvent(wire.EventFailoverEnd, s.primary, 0, 0)
 	s.enterStage(updateConfig)
 }
 
 // switchPrimary starts monitoring a new primary (sentinelResetMasterAndChangeAddress). It
 // resets the state of all servers and treats the old primary as a replica.
 func (s *State) switchPrimary(primary slots.Owner) {
-	s.happened(wire.EventSwitchPrimary, primary, int64(s.primary), int64(s.configEpoch))
+	s.logEvent(wire.EventSwitchPrimary, primary, int64(s.primary), int64(s.configEpoch))
 	old := s.peers[s.primary]
 	s.primary = primary
 	for node := range slots.Owner(s.env.Servers) {
@@ -238,9 +238,9 @@ func (s *State) switchPrimary(primary slots.Owner) {
 		s.peers[node] = s.newInstance(node)
 	}
 	p := &s.peers[primary]
-	p.triedAt, p.infoAt, p.hello = old.triedAt, old.infoAt, old.hello // Redis reuses the instance struct
+	p.lastDial, p.infoAt, p.lastHello = old.lastDial, old.infoAt, old.lastHello // Redis reuses the instance struct
 	s.odown, s.leader = false, slots.None
-	s.failover = failover{began: longAgo, promoted: slots.None}
+	s.failover = failover{startTime: longAgo, promoted: slots.None}
 	s.save()
 	s.out.Switched = true
 }

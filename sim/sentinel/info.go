@@ -9,36 +9,36 @@ import (
 )
 
 // refreshInfo processes a server's INFO reply (sentinelRefreshInstanceInfo).
-func (s *State) refreshInfo(node slots.Owner, told *Info) {
+func (s *State) refreshInfo(node slots.Owner, info *Info) {
 	p := &s.peers[node]
-	if !told.IsPrimary && (p.info.IsPrimary || told.Follows != p.info.Follows) {
+	if !info.IsPrimary && (p.info.IsPrimary || info.Follows != p.info.Follows) {
 		p.confSince = s.now
 	}
-	p.info, p.infoAt = *told, s.now
-	if told.IsPrimary != p.primary {
-		p.primary, p.roleSince = told.IsPrimary, s.now
-		if !told.IsPrimary {
+	p.info, p.infoAt = *info, s.now
+	if info.IsPrimary != p.reportsPrimary {
+		p.reportsPrimary, p.roleSince = info.IsPrimary, s.now
+		if !info.IsPrimary {
 			p.confSince = s.now
 		}
 	}
-	if s.tilted != sim.Never || node == s.primary {
+	if s.tiltStart != sim.Never || node == s.primary {
 		return
 	}
 	switch {
-	case told.IsPrimary && node == s.failover.promoted && s.failover.stage == waitPromotion:
+	case info.IsPrimary && node == s.failover.promoted && s.failover.stage == waitPromotion:
 		s.replicaPromoted()
-	case told.IsPrimary:
+	case info.IsPrimary:
 		s.correctRole(node, wire.EventConvertToReplica, 4*helloPeriod, p.roleSince)
-	case told.Follows != s.primary:
+	case info.Follows != s.primary:
 		s.correctRole(node, wire.EventFixReplicaConfig, s.env.FailoverTimeout, p.confSince)
 	}
-	if !told.IsPrimary && p.reconf == sent && told.Follows == s.failover.promoted {
-		p.reconf = underWay
-		s.happened(wire.EventReconfUnderWay, node, 0, 0)
+	if !info.IsPrimary && p.reconf == reconfSent && info.Follows == s.failover.promoted {
+		p.reconf = reconfInProgress
+		s.logEvent(wire.EventReconfUnderWay, node, 0, 0)
 	}
-	if p.reconf == underWay && told.LinkUp {
-		p.reconf = done
-		s.happened(wire.EventReconfDone, node, 0, 0)
+	if p.reconf == reconfInProgress && info.LinkUp {
+		p.reconf = reconfDone
+		s.logEvent(wire.EventReconfDone, node, 0, 0)
 	}
 }
 
@@ -48,7 +48,7 @@ func (s *State) refreshInfo(node slots.Owner, told *Info) {
 func (s *State) replicaPromoted() {
 	s.configEpoch = s.failover.epoch
 	s.save()
-	s.happened(wire.EventPromotedReplica, s.failover.promoted, int64(s.configEpoch), 0)
+	s.logEvent(wire.EventPromotedReplica, s.failover.promoted, int64(s.configEpoch), 0)
 	s.enterStage(reconfReplicas)
 	s.forceHellos()
 }
@@ -57,12 +57,12 @@ func (s *State) replicaPromoted() {
 // in case hello messages announcing a newer primary are still in flight.
 func (s *State) correctRole(node slots.Owner, kind wire.EventKind, delay time.Duration, since sim.Time) {
 	p := &s.peers[s.primary]
-	sane := p.primary && !p.down && !s.odown && s.since(p.infoAt) < 2*infoPeriod
+	sane := p.reportsPrimary && !p.down && !s.odown && s.since(p.infoAt) < 2*infoPeriod
 	if node == s.failover.promoted || !sane || !s.wasUpFor(node, delay) || s.since(since) <= delay {
 		return
 	}
 	s.send(node, Message{Kind: ReplicaOf, Primary: s.primary})
-	s.happened(kind, node, 0, 0)
+	s.logEvent(kind, node, 0, 0)
 }
 
 // readHello processes another Sentinel's hello message and adopts its primary if its
@@ -72,10 +72,10 @@ func (s *State) readHello(from slots.Owner, m *Message) {
 		return
 	}
 	s.updateEpoch(m.Epoch)
-	if s.configEpoch >= m.Config {
+	if s.configEpoch >= m.ConfigEpoch {
 		return
 	}
-	s.configEpoch = m.Config
+	s.configEpoch = m.ConfigEpoch
 	if m.Primary != s.primary {
 		s.switchPrimary(m.Primary)
 	}

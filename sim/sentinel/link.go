@@ -11,27 +11,27 @@ type link struct {
 	generation uint8
 	open       bool     // connected or connecting
 	openedAt   sim.Time // start of the current connection (cc_conn_time)
-	triedAt    sim.Time // last connection attempt (last_reconn_time)
+	lastDial   sim.Time // last connection attempt (last_reconn_time)
 	pending    int      // number of commands awaiting a reply
 
-	heard  sim.Time // last valid reply to PING (last_avail_time)
-	ponged sim.Time // last reply of any kind to PING (last_pong_time)
-	pinged sim.Time // last PING sent (last_ping_time)
-	waits  sim.Time // oldest PING without a valid reply, or sim.Never (act_ping_time)
+	lastAvail        sim.Time // last valid reply to PING (last_avail_time)
+	lastPong         sim.Time // last reply of any kind to PING (last_pong_time)
+	lastPing         sim.Time // last PING sent (last_ping_time)
+	pingPendingSince sim.Time // oldest PING without a valid reply, or sim.Never (act_ping_time)
 }
 
 // maxPending is the number of unanswered commands at which a Sentinel stops sending periodic
 // commands on a link (SENTINEL_MAX_PENDING_COMMANDS).
-const pendingMax = 100
+const maxPending = 100
 
 // reconnect reopens the link to node if it is closed, at most once per pingPeriod
 // (sentinelReconnectInstance).
 func (s *State) reconnect(node slots.Owner) {
 	p := &s.peers[node]
-	if p.open || s.since(p.triedAt) < pingPeriod {
+	if p.open || s.since(p.lastDial) < pingPeriod {
 		return
 	}
-	p.triedAt = s.now
+	p.lastDial = s.now
 	p.generation++
 	p.open, p.openedAt, p.pending = true, s.now, 0
 	s.out.Links = append(s.out.Links, Link{To: node, Generation: p.generation, Open: true})
@@ -43,9 +43,9 @@ func (s *State) reconnect(node slots.Owner) {
 func (s *State) ping(node slots.Owner) {
 	p := &s.peers[node]
 	s.send(node, Message{Kind: Ping})
-	p.pinged = s.now
-	if p.waits == sim.Never {
-		p.waits = s.now
+	p.lastPing = s.now
+	if p.pingPendingSince == sim.Never {
+		p.pingPendingSince = s.now
 	}
 }
 
@@ -73,25 +73,25 @@ func (s *State) send(node slots.Owner, m Message) {
 }
 
 // reply sends m back on the link that a command arrived on.
-func (s *State) answer(to slots.Owner, link uint8, m Message) {
+func (s *State) reply(to slots.Owner, link uint8, m Message) {
 	s.out.Send = append(s.out.Send, Outgoing{To: to, Link: link, Back: true, Message: s.env.New(m)})
 }
 
 // Receive processes a message from another node. For a command, link is the generation of the
 // sender's link; for a reply, it is the generation of this Sentinel's link.
 func (s *State) Receive(now sim.Time, from slots.Owner, link uint8, m *Message, out *Out) {
-	s.begin(now, out)
+	s.enter(now, out)
 	p := &s.peers[from]
 	switch m.Kind {
 	case Ping:
-		s.answer(from, link, Message{Kind: Pong})
+		s.reply(from, link, Message{Kind: Pong})
 		return
-	case Ask:
-		s.answer(from, link, s.answerAsk(m))
+	case IsDownRequest:
+		s.reply(from, link, s.answerAsk(m))
 		return
 	case Hello:
 		s.readHello(from, m)
-		s.answer(from, link, Message{Kind: Published})
+		s.reply(from, link, Message{Kind: Published})
 		return
 	case Heard:
 		s.readHello(m.From, m)
@@ -103,14 +103,14 @@ func (s *State) Receive(now sim.Time, from slots.Owner, link uint8, m *Message, 
 	p.pending--
 	switch m.Kind {
 	case Pong:
-		p.heard, p.ponged, p.waits = s.now, s.now, sim.Never
+		p.lastAvail, p.lastPong, p.pingPendingSince = s.now, s.now, sim.Never
 	case Busy:
-		p.ponged = s.now // the instance replied but does not count as available
+		p.lastPong = s.now // the instance replied but does not count as available
 	case Report:
 		s.refreshInfo(from, &m.Info)
 	case Published:
-		p.hello = s.now
-	case Vote:
+		p.lastHello = s.now
+	case IsDownReply:
 		s.readVote(from, m)
 	}
 }

@@ -13,12 +13,12 @@ type Message struct {
 	Number uint32 // index in the Messages pool
 	Kind   Kind
 
-	Primary   slots.Owner // the monitored primary; in a ReplicaOf, the new primary or slots.None for NO ONE
-	Epoch     uint64      // the sender's current epoch; in a vote, the epoch of that vote
-	Config    uint64      // in a hello, the primary's configuration epoch
-	From      slots.Owner // in a hello, the Sentinel that published it
-	Candidate slots.Owner // the Sentinel that requests or receives a vote, or slots.None
-	Down      bool        // whether the replying Sentinel considers the primary down
+	Primary     slots.Owner // the monitored primary; in a ReplicaOf, the new primary or slots.None for NO ONE
+	Epoch       uint64      // the sender's current epoch; in a vote, the epoch of that vote
+	ConfigEpoch uint64      // in a hello, the primary's configuration epoch
+	From        slots.Owner // in a hello, the Sentinel that published it
+	Candidate   slots.Owner // the Sentinel that requests or receives a vote, or slots.None
+	Down        bool        // whether the replying Sentinel considers the primary down
 
 	Info Info // contents of an INFO reply
 }
@@ -28,26 +28,27 @@ type Kind uint8
 
 // Message kinds.
 const (
-	Ping      Kind = iota // PING
-	Pong                  // a valid reply to PING: PONG, or an error such as LOADING
-	Busy                  // a BUSY error from a server that is running a long script
-	AskInfo               // INFO
-	Report                // reply to INFO
-	Hello                 // PUBLISH __sentinel__:hello
-	Published             // reply to PUBLISH
-	Heard                 // a hello message as delivered to subscribers
-	Ask                   // SENTINEL is-master-down-by-addr
-	Vote                  // reply to SENTINEL is-master-down-by-addr
-	ReplicaOf             // REPLICAOF, CONFIG REWRITE and CLIENT KILL, in one transaction
+	Ping          Kind = iota // PING
+	Pong                      // a valid reply to PING: PONG, or an error such as LOADING
+	Busy                      // a BUSY error from a server that is running a long script
+	AskInfo                   // INFO
+	Report                    // reply to INFO
+	Hello                     // PUBLISH __sentinel__:hello
+	Published                 // reply to PUBLISH
+	Heard                     // a hello message as delivered to subscribers
+	IsDownRequest             // SENTINEL is-master-down-by-addr
+	IsDownReply               // reply to SENTINEL is-master-down-by-addr
+	ReplicaOf                 // REPLICAOF, CONFIG REWRITE and CLIENT KILL, in one transaction
 )
 
 // messageBytes holds the size of each kind of message on the wire. The INFO reply was measured
 // on Redis 7.0.15.
-var bytes = [...]uint32{Ping: 14, Pong: 7, Busy: 84, AskInfo: 14, Report: 5024, Hello: 170, Published: 4, Heard: 190,
-	Ask: 150, Vote: 60, ReplicaOf: 280}
+var messageBytes = [...]uint32{Ping: 14, Pong: 7, Busy: 84, AskInfo: 14, Report: 5024, Hello: 170, Published: 4,
+	Heard:         190,
+	IsDownRequest: 150, IsDownReply: 60, ReplicaOf: 280}
 
 // Bytes returns the size of the message on the wire.
-func (m *Message) Bytes() uint32 { return bytes[m.Kind] }
+func (m *Message) Bytes() uint32 { return messageBytes[m.Kind] }
 
 // Info holds the fields that a Sentinel uses from a server's INFO reply.
 type Info struct {
@@ -65,12 +66,12 @@ type Messages struct{ slab sim.Slab[*Message] }
 // New returns a pooled copy of message with its Number set.
 func (m *Messages) New(message Message) *Message {
 	message.Number = m.slab.New()
-	kept := &m.slab.All[message.Number]
-	if *kept == nil {
-		*kept = new(Message)
+	pooled := &m.slab.All[message.Number]
+	if *pooled == nil {
+		*pooled = new(Message)
 	}
-	**kept = message
-	return *kept
+	**pooled = message
+	return *pooled
 }
 
 // At returns the message with the given number.

@@ -37,7 +37,7 @@ type Config struct {
 const (
 	pingPeriod      = time.Second
 	infoPeriod      = 10 * time.Second
-	infoSoon        = time.Second // used for replicas during a failover or when their link is down
+	fastInfoPeriod  = time.Second // used for replicas during a failover or when their link is down
 	askPeriod       = time.Second
 	helloPeriod     = 2 * time.Second
 	tiltTrigger     = 2 * time.Second

@@ -15,16 +15,16 @@ func newSentinel() (*State, *Out) {
 	c := schema.Default[Config]()
 	c.DownAfter = time.Second
 	s, out := New(&Env{Config: c, Servers: 3}, 3), new(Out)
-	s.begin(sim.Time(time.Minute), out)
-	s.ran = s.now
+	s.enter(sim.Time(time.Minute), out)
+	s.lastTick = s.now
 	for node := range s.peers {
 		p := &s.peers[node]
-		p.heard, p.ponged, p.infoAt = s.now, s.now, s.now
+		p.lastAvail, p.lastPong, p.infoAt = s.now, s.now, s.now
 	}
 	return s, out
 }
 
-func TestOneVoteInAnEpoch(t *testing.T) {
+func TestOneVotePerEpoch(t *testing.T) {
 	s, _ := newSentinel()
 	for _, tt := range []struct {
 		candidate slots.Owner
@@ -34,23 +34,24 @@ func TestOneVoteInAnEpoch(t *testing.T) {
 	}{
 		{4, 1, 4, 1}, {5, 1, 4, 1}, {5, 2, 5, 2}, {4, 1, 5, 2}, {4, 7, 4, 7}, {5, 6, 4, 7},
 	} {
-		answer := s.answerAsk(&Message{Kind: Ask, Candidate: tt.candidate, Epoch: tt.epoch})
+		answer := s.answerAsk(&Message{Kind: IsDownRequest, Candidate: tt.candidate, Epoch: tt.epoch})
 		if answer.Candidate != tt.leader || answer.Epoch != tt.voteEpoch {
 			t.Errorf("request from %d in epoch %d: got vote for %d in epoch %d, want %d in epoch %d",
 				tt.candidate, tt.epoch, answer.Candidate, answer.Epoch, tt.leader, tt.voteEpoch)
 		}
 	}
-	if s.since(s.failover.began) > 0 || s.since(s.failover.began) < -maxDesync {
+	if s.since(s.failover.startTime) > 0 || s.since(s.failover.startTime) < -maxDesync {
 		t.Error("voting for another Sentinel did not postpone this one's failover")
 	}
-	if answer := s.answerAsk(&Message{Kind: Ask, Primary: 2, Candidate: 4, Epoch: 9}); answer.Candidate != slots.None {
+	answer := s.answerAsk(&Message{Kind: IsDownRequest, Primary: 2, Candidate: 4, Epoch: 9})
+	if answer.Candidate != slots.None {
 		t.Error("voted on a primary that this Sentinel does not monitor")
 	}
 }
 
 // TestElectedLeader checks that a leader needs both a majority of all Sentinels and the
 // quorum.
-func TestElected(t *testing.T) {
+func TestElectedLeader(t *testing.T) {
 	for _, tt := range []struct {
 		quorum int
 		votes  [2]slots.Owner // votes of the other two Sentinels
@@ -66,7 +67,7 @@ func TestElected(t *testing.T) {
 		s, _ := newSentinel()
 		s.env.Quorum, s.epoch = tt.quorum, 1
 		for i, leader := range tt.votes {
-			s.readVote(slots.Owner(4+i), &Message{Kind: Vote, Down: true, Candidate: leader, Epoch: 1})
+			s.readVote(slots.Owner(4+i), &Message{Kind: IsDownReply, Down: true, Candidate: leader, Epoch: 1})
 		}
 		if got := s.electedLeader(1); got != tt.leader {
 			t.Errorf("quorum %d, votes %v: leader = %d, want %d", tt.quorum, tt.votes, got, tt.leader)
@@ -74,7 +75,7 @@ func TestElected(t *testing.T) {
 	}
 }
 
-func TestChoiceOfTheReplica(t *testing.T) {
+func TestChooseReplica(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		change func(a, b *instance)
@@ -84,7 +85,7 @@ func TestChoiceOfTheReplica(t *testing.T) {
 		{"smaller run ID wins", func(a, b *instance) { a.info.RunID, b.info.RunID = 7, 8 }, 1},
 		{"skips down replica", func(a, b *instance) { a.down, b.info.Offset = true, 0 }, 2},
 		{"skips disconnected replica", func(a, _ *instance) { a.open = false }, 2},
-		{"skips unresponsive replica", func(a, _ *instance) { a.heard -= sim.Time(6 * time.Second) }, 2},
+		{"skips unresponsive replica", func(a, _ *instance) { a.lastAvail -= sim.Time(6 * time.Second) }, 2},
 		{"skips stale replica", func(a, _ *instance) { a.info.LinkDownFor = 11 * time.Second }, 2},
 		{"no candidate", func(a, b *instance) { a.down, b.down = true, true }, slots.None},
 	} {
@@ -99,12 +100,12 @@ func TestChoiceOfTheReplica(t *testing.T) {
 // TestHello checks that a Sentinel adopts a newer configuration and ignores an older one.
 func TestHello(t *testing.T) {
 	s, out := newSentinel()
-	s.Receive(s.now, 4, 1, &Message{Kind: Hello, Epoch: 3, Config: 3, Primary: 2}, out)
+	s.Receive(s.now, 4, 1, &Message{Kind: Hello, Epoch: 3, ConfigEpoch: 3, Primary: 2}, out)
 	if s.Primary() != 2 || s.epoch != 3 || !out.Switched || s.peers[2].down || s.peers[0].open {
 		t.Errorf("got primary %d in epoch %d, want a clean switch to primary 2 in epoch 3", s.Primary(), s.epoch)
 	}
 	out.Reset()
-	s.Receive(s.now, 5, 1, &Message{Kind: Hello, Epoch: 1, Config: 1, Primary: 1}, out)
+	s.Receive(s.now, 5, 1, &Message{Kind: Hello, Epoch: 1, ConfigEpoch: 1, Primary: 1}, out)
 	if s.Primary() != 2 || out.Switched {
 		t.Errorf("after a stale hello: got primary %d, want 2 and no switch", s.Primary())
 	}
@@ -113,7 +114,7 @@ func TestHello(t *testing.T) {
 // TestOldPrimaryDemotionIsDelayed checks that a returning primary is not demoted until it has
 // reported the primary role for four hello periods. In practice that happens at the second
 // INFO, 10 s after the first.
-func TestOldPrimaryIsLeftAloneAtFirst(t *testing.T) {
+func TestOldPrimaryDemotionIsDelayed(t *testing.T) {
 	s, out := newSentinel()
 	s.switchPrimary(2)
 	out.Reset()
@@ -122,7 +123,7 @@ func TestOldPrimaryIsLeftAloneAtFirst(t *testing.T) {
 		after time.Duration
 		want  int // expected number of REPLICAOF commands
 	}{{0, 0}, {50 * time.Millisecond, 0}, {7 * time.Second, 0}, {10 * time.Second, 1}} {
-		s.begin(back.Add(tt.after), out)
+		s.enter(back.Add(tt.after), out)
 		s.refreshInfo(2, &Info{IsPrimary: true})
 		s.refreshInfo(0, &Info{IsPrimary: true})
 		if len(out.Send) != tt.want {
@@ -133,10 +134,10 @@ func TestOldPrimaryIsLeftAloneAtFirst(t *testing.T) {
 
 // TestSubjectivelyDown checks that a Sentinel flags an unresponsive primary after
 // down-after-milliseconds and then queries the other Sentinels.
-func TestSilence(t *testing.T) {
+func TestSubjectivelyDown(t *testing.T) {
 	s, out := newSentinel()
-	began := s.now
-	for at := began; at < began.Add(5*time.Second); {
+	start := s.now
+	for at := start; at < start.Add(5*time.Second); {
 		period := s.Tick(at, out)
 		if period < 52*time.Millisecond || period > 100*time.Millisecond {
 			t.Fatalf("Tick() = %v, want 52ms to 100ms", period)
@@ -145,11 +146,11 @@ func TestSilence(t *testing.T) {
 	}
 	for _, e := range out.Events {
 		if e.Kind == wire.EventSDown && e.About == 0 {
-			if after := e.At.Sub(began); after < 2*time.Second || after > 2300*time.Millisecond {
+			if after := e.At.Sub(start); after < 2*time.Second || after > 2300*time.Millisecond {
 				t.Errorf("S_DOWN after %v, want 2s to 2.3s", after) // the first unanswered ping is sent after 1 s
 			}
 			for _, o := range out.Send {
-				if o.Message.Kind == Ask && o.To == 4 {
+				if o.Message.Kind == IsDownRequest && o.To == 4 {
 					return
 				}
 			}

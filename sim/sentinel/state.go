@@ -19,17 +19,17 @@ type State struct {
 	configEpoch uint64
 	epoch       uint64 // current_epoch
 
-	odown    bool
-	leader   slots.Owner // the Sentinel that this one last voted for; slots.None after a switch
-	votedIn  uint64      // epoch of that vote (leader_epoch)
-	failover failover
+	odown       bool
+	leader      slots.Owner // the Sentinel that this one last voted for; slots.None after a switch
+	leaderEpoch uint64      // epoch of that vote (leader_epoch)
+	failover    failover
 
-	ran    sim.Time // time of the previous Tick
-	tilted sim.Time // when TILT mode began, or sim.Never outside TILT mode
+	lastTick  sim.Time // time of the previous Tick
+	tiltStart sim.Time // when TILT mode began, or sim.Never outside TILT mode
 
-	draws struct{ period, desync, phase sim.Stream }
-	ticks uint64
-	drawn uint64
+	draws       struct{ period, desync, phase sim.Stream }
+	ticks       uint64
+	desyncDraws uint64
 
 	// State of the current call.
 	now sim.Time // truncated to milliseconds, like mstime()
@@ -41,22 +41,22 @@ type instance struct {
 	link
 	down      bool     // subjectively down (S_DOWN)
 	downSince sim.Time // when it was last flagged S_DOWN, or longAgo
-	hello     sim.Time // when a hello was last published to it
+	lastHello sim.Time // when a hello was last published to it
 
 	// Fields used only for servers.
-	info      Info     // last INFO reply
-	infoAt    sim.Time // arrival time of that reply, or longAgo
-	primary   bool     // whether it reports the primary role
-	roleSince sim.Time // when its reported role last changed
-	confSince sim.Time // when the primary that it replicates last changed
-	reconf    reconf
-	reconfAt  sim.Time
+	info           Info     // last INFO reply
+	infoAt         sim.Time // arrival time of that reply, or longAgo
+	reportsPrimary bool     // whether it reports the primary role
+	roleSince      sim.Time // when its reported role last changed
+	confSince      sim.Time // when the primary that it replicates last changed
+	reconf         reconf
+	reconfAt       sim.Time
 
 	// Fields used only for Sentinels, taken from their last is-master-down-by-addr reply.
-	findsDown bool        // whether it considers the primary down (SRI_MASTER_DOWN)
-	answered  sim.Time    // arrival time of the reply (last_master_down_reply_time)
-	leader    slots.Owner // the Sentinel that it last voted for
-	votedIn   uint64
+	reportsDown bool        // whether it considers the primary down (SRI_MASTER_DOWN)
+	lastReply   sim.Time    // arrival time of the reply (last_master_down_reply_time)
+	leader      slots.Owner // the Sentinel that it last voted for
+	leaderEpoch uint64
 }
 
 // An Out collects the results of a call to a State. The caller resets it before the call.
@@ -95,8 +95,8 @@ func (o *Out) Reset() { *o = Out{Links: o.Links[:0], Send: o.Send[:0], Events: o
 // New returns the initial State of the Sentinel self. It starts in a steady state, with all
 // links open, all instances up, and node 0 as the primary.
 func New(env *Env, self slots.Owner) *State {
-	s := &State{env: env, self: self, peers: make([]instance, env.Servers+env.Sentinels), tilted: sim.Never,
-		leader: slots.None, failover: failover{began: longAgo, promoted: slots.None}}
+	s := &State{env: env, self: self, peers: make([]instance, env.Servers+env.Sentinels), tiltStart: sim.Never,
+		leader: slots.None, failover: failover{startTime: longAgo, promoted: slots.None}}
 	s.draws.period = sim.NewStream(env.Seed, "sentinel/period").Sub(int(self))
 	s.draws.desync = sim.NewStream(env.Seed, "sentinel/desync").Sub(int(self))
 	s.draws.phase = sim.NewStream(env.Seed, "sentinel/phase").Sub(int(self))
@@ -106,10 +106,11 @@ func New(env *Env, self slots.Owner) *State {
 		}
 		p := &s.peers[node]
 		pong := age(0, pingPeriod)
-		*p = instance{downSince: longAgo, hello: age(1, helloPeriod), infoAt: age(2, infoPeriod), primary: node == 0,
-			roleSince: longAgo, confSince: longAgo, answered: longAgo, leader: slots.None,
-			link: link{generation: 1, open: true, openedAt: longAgo, triedAt: longAgo, pinged: pong, ponged: pong,
-				heard: pong, waits: sim.Never}}
+		*p = instance{downSince: longAgo, lastHello: age(1, helloPeriod), infoAt: age(2, infoPeriod),
+			reportsPrimary: node == 0,
+			roleSince:      longAgo, confSince: longAgo, lastReply: longAgo, leader: slots.None,
+			link: link{generation: 1, open: true, openedAt: longAgo, lastDial: longAgo, lastPing: pong, lastPong: pong,
+				lastAvail: pong, pingPendingSince: sim.Never}}
 		p.info = Info{IsPrimary: node == 0, LinkUp: true}
 	}
 	return s
@@ -120,8 +121,8 @@ func New(env *Env, self slots.Owner) *State {
 func (s *State) Restart(now sim.Time) {
 	s.now = now - now%sim.Time(time.Millisecond)
 	s.primary = s.Primary()
-	s.odown, s.leader, s.failover = false, slots.None, failover{began: longAgo, promoted: slots.None}
-	s.ran, s.tilted = s.now, sim.Never
+	s.odown, s.leader, s.failover = false, slots.None, failover{startTime: longAgo, promoted: slots.None}
+	s.lastTick, s.tiltStart = s.now, sim.Never
 	for node := range s.peers {
 		s.peers[node] = s.newInstance(slots.Owner(node))
 	}
@@ -130,10 +131,12 @@ func (s *State) Restart(now sim.Time) {
 // newInstance returns a disconnected instance of which only the role is known
 // (createSentinelRedisInstance).
 func (s *State) newInstance(node slots.Owner) instance {
-	return instance{downSince: longAgo, hello: s.now, infoAt: longAgo, primary: node == s.primary, roleSince: s.now,
-		confSince: s.now, answered: s.now, leader: slots.None,
-		link: link{generation: s.peers[node].generation, triedAt: longAgo, pinged: longAgo, ponged: s.now, heard: s.now,
-			waits: s.now}}
+	return instance{downSince: longAgo, lastHello: s.now, infoAt: longAgo, reportsPrimary: node == s.primary,
+		roleSince: s.now,
+		confSince: s.now, lastReply: s.now, leader: slots.None,
+		link: link{generation: s.peers[node].generation, lastDial: longAgo, lastPing: longAgo, lastPong: s.now,
+			lastAvail:        s.now,
+			pingPendingSince: s.now}}
 }
 
 // Link returns the generation of the link to the given node and reports whether it is open or
@@ -160,7 +163,7 @@ func (s *State) ConfigEpoch() uint64 { return s.configEpoch }
 func (s *State) Down(node slots.Owner) bool { return s.peers[node].down }
 
 // enter stores the arguments of the current call.
-func (s *State) begin(now sim.Time, out *Out) {
+func (s *State) enter(now sim.Time, out *Out) {
 	s.out = out
 	s.setClock(now)
 }
@@ -172,7 +175,7 @@ func (s *State) setClock(at sim.Time) { s.out.At, s.now = at, at-at%sim.Time(tim
 func (s *State) since(at sim.Time) time.Duration { return s.now.Sub(at) }
 
 // logEvent adds an event to the timeline.
-func (s *State) happened(kind wire.EventKind, about slots.Owner, a, b int64) {
+func (s *State) logEvent(kind wire.EventKind, about slots.Owner, a, b int64) {
 	s.out.Events = append(s.out.Events, wire.Event{At: s.out.At, Kind: kind, Node: s.self, About: about, A: a, B: b})
 }
 

@@ -11,12 +11,12 @@ import (
 // Tick runs sentinelTimer and returns the delay until the next call. The delay is randomized
 // between 52 and 100 ms so that Sentinels started together drift apart.
 func (s *State) Tick(now sim.Time, out *Out) time.Duration {
-	s.begin(now, out)
-	if s.since(s.ran) > tiltTrigger {
-		s.tilted = s.now
-		s.happened(wire.EventTilt, slots.None, 0, 0)
+	s.enter(now, out)
+	if s.since(s.lastTick) > tiltTrigger {
+		s.tiltStart = s.now
+		s.logEvent(wire.EventTilt, slots.None, 0, 0)
 	}
-	s.ran = s.now
+	s.lastTick = s.now
 	s.handleInstance(s.primary)
 	for node := range slots.Owner(len(s.peers)) {
 		if node != s.primary && node != s.self {
@@ -36,12 +36,12 @@ func (s *State) Tick(now sim.Time, out *Out) time.Duration {
 func (s *State) handleInstance(node slots.Owner) {
 	s.reconnect(node)
 	s.sendPeriodic(node)
-	if s.tilted != sim.Never {
-		if s.since(s.tilted) < tiltPeriod {
+	if s.tiltStart != sim.Never {
+		if s.since(s.tiltStart) < tiltPeriod {
 			return
 		}
-		s.tilted = sim.Never
-		s.happened(wire.EventTiltOver, slots.None, 0, 0)
+		s.tiltStart = sim.Never
+		s.logEvent(wire.EventTiltOver, slots.None, 0, 0)
 	}
 	s.checkSubjectivelyDown(node)
 	if node != s.primary {
@@ -59,21 +59,23 @@ func (s *State) handleInstance(node slots.Owner) {
 // (sentinelSendPeriodicCommands).
 func (s *State) sendPeriodic(node slots.Owner) {
 	p := &s.peers[node]
-	if !p.open || p.pending >= pendingMax {
+	if !p.open || p.pending >= maxPending {
 		return
 	}
 	period := infoPeriod
 	if node != s.primary && (s.odown || s.failover.stage != noFailover || p.info.LinkDownFor != 0) {
-		period = infoSoon
+		period = fastInfoPeriod
 	}
 	if s.env.isServer(node) && s.since(p.infoAt) > period {
 		s.send(node, Message{Kind: AskInfo})
 	}
-	if often := min(s.env.DownAfter, pingPeriod); s.since(p.ponged) > often && s.since(p.pinged) > often/2 {
+	pingEvery := min(s.env.DownAfter, pingPeriod)
+	if s.since(p.lastPong) > pingEvery && s.since(p.lastPing) > pingEvery/2 {
 		s.ping(node)
 	}
-	if s.since(p.hello) > helloPeriod {
-		s.send(node, Message{Kind: Hello, From: s.self, Epoch: s.epoch, Primary: s.Primary(), Config: s.configEpoch})
+	if s.since(p.lastHello) > helloPeriod {
+		s.send(node, Message{Kind: Hello, From: s.self, Epoch: s.epoch, Primary: s.Primary(),
+			ConfigEpoch: s.configEpoch})
 	}
 }
 
@@ -81,6 +83,6 @@ func (s *State) sendPeriodic(node slots.Owner) {
 // (sentinelForceHelloUpdateForMaster).
 func (s *State) forceHellos() {
 	for node := range s.peers {
-		s.peers[node].hello -= sim.Time(helloPeriod + time.Millisecond)
+		s.peers[node].lastHello -= sim.Time(helloPeriod + time.Millisecond)
 	}
 }

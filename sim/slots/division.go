@@ -52,7 +52,7 @@ func (d Division) Table() *Table {
 // A Finder maps keys to slots for one Division.
 type Finder struct {
 	Division
-	circle circle
+	ring ring
 }
 
 // Finder returns a Finder for d. With Ketama, the servers are placed on the hash ring under
@@ -64,7 +64,7 @@ func (d Division) Finder() *Finder {
 		for i := range names {
 			names[i] = "server" + strconv.Itoa(i)
 		}
-		f.circle = newCircle(names, ketamaPoints)
+		f.ring = newRing(names, ketamaPoints)
 	}
 	return f
 }
@@ -85,7 +85,7 @@ func (f *Finder) Of(key string) Slot {
 		return Slot(g.partition(strings.Clone(key))) // cloning keeps key from escaping to the heap
 	}
 	if f.By == Ketama {
-		return Slot(f.circle.server(digest(key)))
+		return Slot(f.ring.server(digest(key)))
 	}
 	return Slot(digest(key) % uint32(f.Primaries))
 }

@@ -18,10 +18,10 @@ func loopback(n int) []string {
 
 // TestKetamaMatchesSpymemcached uses the test vectors of spymemcached's KetamaNodeLocatorTest.
 // The numeric keys originally come from libketama.
-func TestKetamaLikeOthers(t *testing.T) {
-	four, five := newCircle(loopback(4), ketamaPoints), newCircle(loopback(5), ketamaPoints)
+func TestKetamaMatchesSpymemcached(t *testing.T) {
+	four, five := newRing(loopback(4), ketamaPoints), newRing(loopback(5), ketamaPoints)
 	for _, tt := range []struct {
-		ring   circle
+		ring   ring
 		key    string
 		server uint16
 	}{
@@ -40,7 +40,7 @@ func TestKetamaLikeOthers(t *testing.T) {
 }
 
 // shares returns each server's share of the hash space, relative to an even share.
-func (c circle) shares(servers int) []float64 {
+func (c ring) shares(servers int) []float64 {
 	shares := make([]float64, servers)
 	before := c[len(c)-1].hash
 	for _, p := range c {
@@ -55,7 +55,7 @@ func (c circle) shares(servers int) []float64 {
 // 2014). The value for 160 points is extrapolated, since the deviation falls with the square
 // root of the number of points.
 func TestKetamaSpread(t *testing.T) {
-	const servers, circles = 1000, 6
+	const servers, rings = 1000, 6
 	for _, tt := range []struct {
 		points               int
 		deviation, low, high float64
@@ -65,12 +65,12 @@ func TestKetamaSpread(t *testing.T) {
 		{ketamaPoints, 0.0996996 * math.Sqrt(100./ketamaPoints), 0, 0},
 	} {
 		var all []float64
-		for i := range circles {
+		for i := range rings {
 			names := make([]string, servers)
 			for j := range names {
 				names[j] = fmt.Sprintf("cache-%d-%d:11211", i, j)
 			}
-			all = append(all, newCircle(names, tt.points).shares(servers)...)
+			all = append(all, newRing(names, tt.points).shares(servers)...)
 		}
 		squares := 0.0
 		for _, share := range all {
@@ -98,7 +98,8 @@ func TestDivision(t *testing.T) {
 				slot := find.Of(fmt.Sprintf("user:%d", i))
 				keys[table[slot]]++
 				if by != HashSlots && (int(slot) >= n || table[slot] != Owner(slot)) {
-					t.Fatalf("%+v: key in slot %d with owner %d, want the slot to equal the server index", d, slot, table[slot])
+					t.Fatalf("%+v: key in slot %d with owner %d, want the slot to equal the server index", d, slot,
+						table[slot])
 				}
 				if tagged := find.Of(fmt.Sprintf("cart:{user:%d}", i)); tagged != slot {
 					t.Fatalf("%+v: tagged key is in slot %d, want %d", d, tagged, slot)
@@ -114,7 +115,7 @@ func TestDivision(t *testing.T) {
 }
 
 // TestKetamaAddServer checks that adding a server moves keys only to that server.
-func TestKetamaGrows(t *testing.T) {
+func TestKetamaAddServer(t *testing.T) {
 	before, after := Division{Primaries: 4, By: Ketama}.Finder(), Division{Primaries: 5, By: Ketama}.Finder()
 	moved := 0
 	for i := range 10_000 {

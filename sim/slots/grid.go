@@ -19,7 +19,7 @@ type grid struct {
 }
 
 var grids = map[Distribution]grid{
-	Hazelcast: {271, hazelcastPartition, deal},
+	Hazelcast: {271, hazelcastPartition, shuffledRoundRobin},
 	Ignite:    {1024, ignitePartition, rendezvous},
 }
 
@@ -28,7 +28,7 @@ func (d Distribution) IsGrid() bool { return grids[d].partitions > 0 }
 
 // shuffledRoundRobin shuffles the partitions and assigns them to members round-robin, like
 // Hazelcast's PartitionStateGenerator.
-func deal(partitions, members int) []int {
+func shuffledRoundRobin(partitions, members int) []int {
 	order := make([]int, partitions)
 	for p := range order {
 		order[p] = p
@@ -36,27 +36,27 @@ func deal(partitions, members int) []int {
 	slices.SortFunc(order, func(a, b int) int {
 		return cmp.Compare(digest(strconv.Itoa(a)), digest(strconv.Itoa(b)))
 	})
-	of := make([]int, partitions)
-	for turn, p := range order {
-		of[p] = turn % members
+	owners := make([]int, partitions)
+	for i, p := range order {
+		owners[p] = i % members
 	}
-	return of
+	return owners
 }
 
 // rendezvous assigns each partition to the member with the highest hash for it, like Ignite's
 // RendezvousAffinityFunction. The result is less even than round-robin, but adding a member
 // moves partitions only to that member.
 func rendezvous(partitions, members int) []int {
-	of := make([]int, partitions)
-	for p := range of {
+	owners := make([]int, partitions)
+	for p := range owners {
 		highest := uint32(0)
 		for m := range members {
 			if hash := digest(strconv.Itoa(m) + "/" + strconv.Itoa(p)); hash > highest {
-				of[p], highest = m, hash
+				owners[p], highest = m, hash
 			}
 		}
 	}
-	return of
+	return owners
 }
 
 // hazelcastPartition returns the partition of key, based on the MurmurHash3 of its

@@ -4,7 +4,7 @@ import "testing"
 
 // TestPartitionsMatchReference compares partitions with those computed by Hazelcast's Node.js
 // client (version 5) and by Java's String.hashCode.
-func TestPartitionsLikeOthers(t *testing.T) {
+func TestPartitionsMatchReference(t *testing.T) {
 	for _, tt := range []struct {
 		key               string
 		hazelcast, ignite Slot
@@ -26,15 +26,15 @@ func TestPartitionsAreSpread(t *testing.T) {
 	const members, threads = 3, 4
 	for by, g := range grids {
 		table := Division{Primaries: members * threads, By: by, Threads: threads}.Table()
-		of := make([]int, members*threads)
+		counts := make([]int, members*threads)
 		for partition, owner := range table[:g.partitions] {
 			if int(owner)/members != partition%threads {
 				t.Fatalf("distribution %d: partition %d is on the wrong thread %d", by, partition, int(owner)/members)
 			}
-			of[owner]++
+			counts[owner]++
 		}
-		for owner, n := range of {
-			if mean := g.partitions / len(of); n < mean/2 || n > 2*mean {
+		for owner, n := range counts {
+			if mean := g.partitions / len(counts); n < mean/2 || n > 2*mean {
 				t.Errorf("distribution %d: thread %d has %d partitions, want about %d", by, owner, n, mean)
 			}
 		}

@@ -20,11 +20,11 @@ type point struct {
 }
 
 // A ring is a consistent hashing ring, sorted by hash.
-type circle []point
+type ring []point
 
 // newRing returns a ring with the given number of points for each named server.
-func newCircle(names []string, points int) circle {
-	var c circle
+func newRing(names []string, points int) ring {
+	var c ring
 	for server, name := range names {
 		for i := range (points + 3) / 4 {
 			sum := md5.Sum([]byte(name + "-" + strconv.Itoa(i)))
@@ -41,7 +41,7 @@ func newCircle(names []string, points int) circle {
 
 // server returns the server of the first point at or after hash, wrapping around at the end of
 // the ring.
-func (c circle) server(hash uint32) uint16 {
+func (c ring) server(hash uint32) uint16 {
 	i, _ := slices.BinarySearchFunc(c, hash, func(p point, hash uint32) int { return cmp.Compare(p.hash, hash) })
 	if i == len(c) {
 		i = 0

@@ -17,7 +17,7 @@ func drawRange(t *rapid.T) Range {
 
 // TestSetRangeOperations checks that operations on ranges agree with the same operations on
 // individual slots.
-func TestRangesOfSet(t *testing.T) {
+func TestSetRangeOperations(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var got, want Set
 		for range rapid.IntRange(0, 8).Draw(t, "changes") {

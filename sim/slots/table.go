@@ -97,7 +97,7 @@ func (t *Table) All(yield func(Range, Owner) bool) { t.RunsIn(Range{0, Count - 1
 func (t *Table) RunsIn(r Range) iter.Seq2[Range, Owner] {
 	return func(yield func(Range, Owner) bool) {
 		for first := r.First; first <= r.Last; {
-			end := first + Slot(alike(t[first:r.Last+1]))
+			end := first + Slot(runLength(t[first:r.Last+1]))
 			if !yield(Range{first, end - 1}, t[first]) {
 				return
 			}
@@ -108,7 +108,7 @@ func (t *Table) RunsIn(r Range) iter.Seq2[Range, Owner] {
 
 // runLength returns the number of leading elements that equal owners[0]. Most runs are long,
 // so it compares whole blocks with the same blocks shifted by one.
-func alike(owners []Owner) int {
+func runLength(owners []Owner) int {
 	n := 1
 	reaches := func(step int) bool { return n+step <= len(owners) && owners[n+step-1] == owners[0] }
 	for reaches(1024) && *(*[1024]Owner)(owners[n-1:]) == *(*[1024]Owner)(owners[n:]) {

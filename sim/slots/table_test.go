@@ -10,7 +10,7 @@ import (
 
 // TestEvenMatchesRedisCLI compares Even with the output of redis-cli --cluster create in Redis
 // 7.0.15.
-func TestEvenAsRedisCLI(t *testing.T) {
+func TestEvenMatchesRedisCLI(t *testing.T) {
 	for _, tt := range []struct {
 		primaries int
 		want      string
@@ -54,7 +54,7 @@ func TestEvenIsEven(t *testing.T) {
 
 // TestEvenWithManyPrimaries checks that the ranges stay in order even when rounding errors
 // accumulate.
-func TestEvenOfVeryManyPrimaries(t *testing.T) {
+func TestEvenWithManyPrimaries(t *testing.T) {
 	for _, n := range []int{2687, 2688, 10_000, Count - 1, Count, Count + 1} {
 		table := Even(n)
 		if !slices.IsSorted(table[:]) || table[0] != 0 {
@@ -85,10 +85,10 @@ func TestRanges(t *testing.T) {
 
 // TestRangesRoundTrip checks that each owner's ranges are ascending and not adjacent, and that
 // together they reproduce the table.
-func TestRangesAreTheTable(t *testing.T) {
+func TestRangesRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const owners = 4
-		table, again := new(Table), new(Table)
+		table, rebuilt := new(Table), new(Table)
 		for range rapid.IntRange(0, 30).Draw(t, "changes") {
 			first := rapid.IntRange(0, Count-1).Draw(t, "first")
 			last := rapid.IntRange(first, min(first+600, Count-1)).Draw(t, "last")
@@ -104,12 +104,12 @@ func TestRangesAreTheTable(t *testing.T) {
 					t.Fatalf("owner %d: range %v is reversed or starts before slot %d", owner, r, free)
 				}
 				for s := r.First; s <= r.Last; s++ {
-					again[s] = owner
+					rebuilt[s] = owner
 				}
 				free = int(r.Last) + 2
 			}
 		}
-		if *again != *table {
+		if *rebuilt != *table {
 			t.Fatal("the table rebuilt from the ranges differs from the original")
 		}
 	})

@@ -9,7 +9,7 @@ import (
 
 // maxTries bounds the search in Tags. It allows about 256 candidates per slot, so that even a
 // primary with a single slot gets plenty of tags.
-const triesMax = 1 << 22
+const maxTries = 1 << 22
 
 // Found is a hash tag together with its slot and that slot's owner.
 type Found struct {
@@ -31,15 +31,15 @@ func Tags(template string, table *Table, primaries, perPrimary int) (tags []Foun
 	if err != nil {
 		return nil, 0, err
 	}
-	wanted, err := checkWishes(table, primaries, perPrimary)
+	total, err := checkTagCounts(table, primaries, perPrimary)
 	if err != nil {
 		return nil, 0, err
 	}
 	found := make([]int, primaries)
-	for ; len(tags) < wanted; tried++ {
-		if tried == triesMax {
+	for ; len(tags) < total; tried++ {
+		if tried == maxTries {
 			return nil, tried, fmt.Errorf("tag template %q: only %d of %d tags found in %d tries",
-				template, len(tags), wanted, tried)
+				template, len(tags), total, tried)
 		}
 		tag := before + strconv.Itoa(tried) + after
 		slot := Of(tag)
@@ -60,21 +60,22 @@ func cutTemplate(template string) (before, after string, err error) {
 	case strings.Count(template, "%d") != 1:
 		return "", "", fmt.Errorf("tag template %q: %%d must occur once", template)
 	case strings.Contains(template, "}"):
-		return "", "", fmt.Errorf("tag template %q: must not contain '}'; write it without the enclosing braces", template)
+		return "", "", fmt.Errorf("tag template %q: must not contain '}'; write it without the enclosing braces",
+			template)
 	}
 	return before, after, nil
 }
 
 // checkTagCounts returns the total number of tags requested, or an error if the request cannot
 // be satisfied.
-func checkWishes(table *Table, primaries, perPrimary int) (wanted int, err error) {
+func checkTagCounts(table *Table, primaries, perPrimary int) (total int, err error) {
 	switch {
 	case primaries < 1 || perPrimary < 1:
 		return 0, fmt.Errorf("the number of primaries (%d) and of tags per primary (%d) must be positive",
 			primaries, perPrimary)
-	case perPrimary > triesMax/primaries:
+	case perPrimary > maxTries/primaries:
 		return 0, fmt.Errorf("%d primaries with %d tags each need more than the search limit of %d tags",
-			primaries, perPrimary, triesMax)
+			primaries, perPrimary, maxTries)
 	}
 	for owner := range primaries {
 		if !slices.Contains(table[:], Owner(owner)) {

@@ -51,7 +51,7 @@ func TestTagsTemplate(t *testing.T) {
 
 // TestTagsSkipsOtherPrimaries checks that no tags are returned for primaries beyond the
 // requested number.
-func TestTagsOfSomePrimaries(t *testing.T) {
+func TestTagsSkipsOtherPrimaries(t *testing.T) {
 	tags, _, err := Tags("t%d", Even(10), 2, 3)
 	if err != nil {
 		t.Fatal(err)
@@ -76,10 +76,10 @@ func TestTagsErrors(t *testing.T) {
 		{"braces", "{routing:%d}", Even(3), 3, 1, "must not contain '}'"},
 		{"no primaries", "%d", Even(3), 0, 1, "must be positive"},
 		{"no tags", "%d", Even(3), 3, -1, "must be positive"},
-		{"over the search limit", "%d", Even(3), 3, triesMax, "more than"},
+		{"over the search limit", "%d", Even(3), 3, maxTries, "more than"},
 		{"no slots", "%d", Even(3), 4, 1, "primary 3: it owns no slot"},
 		{"more primaries than slots", "%d", Even(70_000), 70_000, 1, "owns no slot"},
-		{"a single slot", "%d", &Table{7: 1}, 2, triesMax / 2, "tags found in"},
+		{"a single slot", "%d", &Table{7: 1}, 2, maxTries / 2, "tags found in"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			tags, _, err := Tags(tt.template, tt.table, tt.primaries, tt.perPrimary)
@@ -92,7 +92,7 @@ func TestTagsErrors(t *testing.T) {
 
 // TestTagsWithSingleSlot checks that maxTries is high enough for a primary that owns only one
 // slot.
-func TestTagsOfASingleSlot(t *testing.T) {
+func TestTagsWithSingleSlot(t *testing.T) {
 	tags, tried, err := Tags("routing:v1:%d", &Table{12182: 1}, 2, 100)
 	if err != nil || len(tags) != 200 {
 		t.Errorf("got %d tags in %d tries, error %v; want 200 tags", len(tags), tried, err)
