@@ -10,6 +10,6 @@ import "embed"
 // It is exported only for cmd/simulate, and its contents may change at any time.
 //
 //go:embed go.mod go.sum
-//go:embed sim/*.go sim/*/*.go workloads/*.go workloads/*/*.go result/*.go reports/*.go reports/*/*.go
+//go:embed sim/*.go sim/*.s sim/*/*.go workloads/*.go workloads/*/*.go result/*.go reports/*.go reports/*/*.go
 //go:embed internal/*/*.go internal/scenario/*.txt internal/scenario/*/*.go internal/cmd/engine/*.go
 var EngineSource embed.FS

@@ -31,6 +31,9 @@ func (p *messagePool[M]) new() Ref {
 	}
 	ref := p.free[len(p.free)-1]
 	p.free = p.free[:len(p.free)-1]
+	if n := len(p.free); n > 0 {
+		Prefetch(p.at(p.free[n-1]))
+	}
 	return ref
 }
 

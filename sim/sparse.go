@@ -59,10 +59,22 @@ func (m *SparseMap[V]) All() iter.Seq2[uint64, *V] {
 	}
 }
 
+// Prefetch prefetches the entry for key. See [Prefetch].
+func (m *SparseMap[V]) Prefetch(key uint64) {
+	if len(m.entries) > 0 {
+		Prefetch(&m.entries[m.home(key)])
+	}
+}
+
+// home returns the index at which the search for key starts.
+func (m *SparseMap[V]) home(key uint64) uint64 {
+	i, _ := bits.Mul64(key*gamma, uint64(len(m.entries))) // Fibonacci hashing
+	return i
+}
+
 // probe returns the entry for key, or the empty entry where key belongs.
 func (m *SparseMap[V]) probe(key uint64) *sparseEntry[V] {
-	size := uint64(len(m.entries))
-	i, _ := bits.Mul64(key*gamma, size) // Fibonacci hashing
+	i, size := m.home(key), uint64(len(m.entries))
 	for m.entries[i].key != key && m.entries[i].key != 0 {
 		i = (i + 1) & (size - 1)
 	}

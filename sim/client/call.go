@@ -141,6 +141,9 @@ func (t *callTable) add(now sim.Time, op *operation) *call {
 	}
 	k := t.get(t.free[len(t.free)-1])
 	t.free = t.free[:len(t.free)-1]
+	if n := len(t.free); n > 0 {
+		sim.Prefetch(t.get(t.free[n-1]))
+	}
 	k.op, k.sent, k.live, k.batched = *op, 0, true, false
 	k.start, k.timeoutAt, k.deadline = now, sim.Never, sim.Never
 	k.parts, k.pipelines = k.parts[:0], k.pipelines[:0]

@@ -145,6 +145,13 @@ func (ps *connPools) get(process uint16, node sim.ActorID) *pool {
 	return &ps.byNode[node][process]
 }
 
+// prefetch prefetches the pool of connections from process to node, if there is one.
+func (ps *connPools) prefetch(process uint16, node sim.ActorID) {
+	if int(node) < len(ps.byNode) && ps.byNode[node] != nil {
+		sim.Prefetch(&ps.byNode[node][process])
+	}
+}
+
 // newRow returns an empty pool for each process. Rows are cut from blocks of at
 // least 64 KiB, which the Go allocator aligns, so no pool straddles two cache lines.
 func (ps *connPools) newRow() []pool {

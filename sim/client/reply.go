@@ -26,6 +26,14 @@ func (c *Client) Early(at sim.Time, m *wire.Message) bool {
 	return true
 }
 
+// PrefetchReply implements [network.Prefetcher].
+func (c *Client) PrefetchReply(node sim.ActorID, m *wire.Message) {
+	if isOperation(m) && m.Call != noCall {
+		sim.Prefetch(c.calls.get(m.Call))
+		c.pools.prefetch(m.Process, node)
+	}
+}
+
 // isOperation reports whether m is an application's command, as opposed to a
 // topology query, handshake or invalidation.
 func isOperation(m *wire.Message) bool { return m.Command < wire.ClusterSlots }

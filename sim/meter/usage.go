@@ -10,8 +10,9 @@ import (
 // A Usage holds the counters of one node. They cover the measurement window
 // unless noted otherwise.
 type Usage struct {
-	meter   *Meter
-	buckets sim.Buckets
+	meter     *Meter
+	buckets   sim.Buckets
+	importing bool // the current iteration has imported data
 
 	Commands uint64          // commands executed
 	BytesIn  int64           // requests and replication data read
@@ -52,7 +53,6 @@ type Usage struct {
 		Work    time.Duration // their total execution time
 		Longest time.Duration // longest event loop iteration that imported data
 	}
-	importing bool // the current iteration has imported data
 }
 
 // A Category is a kind of work on the main thread.

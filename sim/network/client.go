@@ -19,9 +19,15 @@ type Clients struct {
 
 	nodes []nodeClients
 
-	// lastNode holds, by connection, one more than the node of its latest request. It
-	// saves most lookups in nodeClients.used, which are cache misses in a large cluster.
-	lastNode []uint16
+	// unmarked holds the uses that are not in nodeClients.used yet. In a large cluster each
+	// is a CPU cache miss, and the misses overlap only if they happen in a tight loop.
+	unmarked []connUse
+}
+
+// A connUse records that a connection has carried a request to a node.
+type connUse struct {
+	node sim.ActorID
+	conn uint32
 }
 
 // nodeClients describes the client connections of one node.
@@ -52,18 +58,24 @@ func (c *Clients) Refused(node sim.ActorID) uint64 { return c.nodes[node].refuse
 
 // markUsed records that a connection has carried a request to a node.
 func (c *Clients) markUsed(node sim.ActorID, conn uint32) {
-	for int(conn) >= len(c.lastNode) {
-		c.lastNode = append(c.lastNode, 0)
+	const batchSize = 128
+	if c.unmarked = append(c.unmarked, connUse{node, conn}); len(c.unmarked) == batchSize {
+		c.flushUsed()
 	}
-	if c.lastNode[conn] != uint16(node+1) {
-		c.lastNode[conn] = uint16(node + 1)
-		c.nodes[node].used.Put(conn, true)
+}
+
+// flushUsed applies the uses that markUsed has collected.
+func (c *Clients) flushUsed() {
+	for _, u := range c.unmarked {
+		c.nodes[u.node].used.Put(u.conn, true)
 	}
+	c.unmarked = c.unmarked[:0]
 }
 
 // Used returns the number of distinct connections that have carried a request to a node.
 // It does not count requests whose Conn is 0.
 func (c *Clients) Used(node sim.ActorID) int {
+	c.flushUsed()
 	count := 0
 	for _, word := range c.nodes[node].used {
 		count += bits.OnesCount64(word)

@@ -30,6 +30,12 @@ type ClientTimeouts interface {
 	Awaits(at sim.Time, m *wire.Message) bool
 }
 
+// A Prefetcher is a client that can load its state for a request into the CPU cache
+// ahead of the reply. See [sim.Prefetch].
+type Prefetcher interface {
+	PrefetchReply(node sim.ActorID, m *wire.Message)
+}
+
 // endpoints records which actors receive requests and replies.
 type endpoints struct {
 	ingress     []sim.ActorID // by node: receives the node's requests
@@ -37,9 +43,10 @@ type endpoints struct {
 	tool        sim.ActorID   // receives replies to the operator's tools
 	nodeSockets sim.ActorID   // receives replies to requests sent by nodes
 
-	completer Completer
-	timeouts  ClientTimeouts // nil if the client never times out
-	dialer    Dialer         // nil if the client does not model opening connections
+	completer  Completer
+	timeouts   ClientTimeouts // nil if the client never times out
+	prefetcher Prefetcher     // may be nil
+	dialer     Dialer         // nil if the client does not model opening connections
 }
 
 func newEndpoints(nodes int) endpoints {
@@ -56,6 +63,7 @@ func newEndpoints(nodes int) endpoints {
 func (n *Network) SetClient(client sim.ActorID, c Completer) {
 	n.endpoints.client, n.endpoints.completer = client, c
 	n.endpoints.timeouts, _ = c.(ClientTimeouts)
+	n.endpoints.prefetcher, _ = c.(Prefetcher)
 }
 
 // SetReplyTargets sets the actors that receive replies to requests from the operator's
@@ -103,6 +111,16 @@ func (n *Network) ToClient(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wi
 	m.From = node
 	if !n.faults.used || !n.intercept(depart, ref, m) {
 		n.transmitReply(depart, ref, m, bytes)
+	}
+}
+
+// PrefetchReply is a hint that node will soon reply to m. It has no effect on results.
+func (n *Network) PrefetchReply(node sim.ActorID, m *wire.Message) {
+	if m.Conn != 0 {
+		n.flights.Prefetch(uint64(newConnKey(clientConn, host(node), m.Conn, backward)))
+	}
+	if n.endpoints.prefetcher != nil && n.Hosts.fromClient(m) {
+		n.endpoints.prefetcher.PrefetchReply(node, m)
 	}
 }
 

@@ -15,6 +15,10 @@ const (
 
 	// bigArgBytes is the size from which a request is read in one piece (PROTO_MBULK_BIG_ARG).
 	bigArgBytes = 32 << 10
+
+	// prefetchDistance is how far ahead the loops over a cycle's messages prefetch them. On
+	// a saturated node, a cycle has more messages than fit in the CPU cache.
+	prefetchDistance = 8
 )
 
 // connections is the receiving side of a node's sockets: what has arrived, which
@@ -155,6 +159,9 @@ func (cs *connections) listReady(now sim.Time) {
 	}
 	i, queue, limit := 0, cs.inbox.queue, cs.proc.env.pollSize()
 	for ; len(cs.ready) < limit && i < len(queue) && queue[i].Due <= now; i++ {
+		if i+prefetchDistance < len(queue) {
+			sim.Prefetch(cs.proc.env.Sched.At(queue[i+prefetchDistance].Ref()))
+		}
 		cs.receive(queue[i])
 	}
 	cs.inbox.drop(i)
@@ -242,6 +249,21 @@ func (cs *connections) restoreOrder(ready []readyConn, backToBack bool) {
 		if conn := ready[i].conn; conn != 0 {
 			cs.lastOrder = append(cs.lastOrder, conn)
 		}
+	}
+}
+
+// prefetch prefetches the message of ready connection i, if there is one.
+func (cs *connections) prefetch(i int) {
+	if uint(i) < uint(len(cs.ready)) {
+		sim.Prefetch(cs.ready[i].msg)
+	}
+}
+
+// prefetchReply prefetches the state needed to answer ready connection i, if it holds
+// a reply on a private connection.
+func (cs *connections) prefetchReply(i int) {
+	if i >= 0 && cs.ready[i].msg != nil && cs.ready[i].hasReplies() {
+		cs.proc.env.Net.PrefetchReply(cs.proc.id, cs.ready[i].msg)
 	}
 }
 

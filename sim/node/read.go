@@ -21,6 +21,7 @@ func (n *Node) readQueries(at sim.Time) sim.Time {
 		if l.haltIfPastLimit(at) {
 			return at
 		}
+		cs.prefetch(l.next + prefetchDistance)
 		switch c := &cs.ready[l.next]; {
 		case c.isClient():
 			at = n.readQueryFromClient(at, c)
@@ -63,6 +64,7 @@ func (n *Node) processInputBuffer(at sim.Time, c *readyConn) sim.Time {
 			n.conns.endRead(c)
 			return at
 		}
+		n.env.Net.PrefetchReply(n.proc.id, m)
 		at = n.processCommand(at, c, ref, m)
 		if n.conns.takeBlocked() || n.loop.halted {
 			return at

@@ -33,6 +33,8 @@ func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
 		at = n.writeInParallel(at, firstWriter)
 	} else {
 		for i := len(ready) - 1; i >= 0; i-- {
+			n.conns.prefetch(i - prefetchDistance)
+			n.conns.prefetchReply(i - prefetchDistance/2) // This needs the message.
 			if i == firstWriter {
 				at = n.feedReplicas(at)
 			}
