@@ -104,9 +104,9 @@ func blocks(s *result.Strategy) string {
 }
 
 // strikes are the words for what is done to nodes.
-var strikes = map[string]string{"kill": "killed", "lose": "host crashed", "pause": "paused",
-	"partition": "partitioned",
-	"link":      "link degraded", "replication-cut": "replication link cut", "block": "blocked", "fork": "blocked by a fork"}
+var strikes = map[string]string{"kill": "killed", "host-crash": "host crashed", "pause": "paused",
+	"partition":     "partitioned",
+	"link-degraded": "link degraded", "replication-cut": "replication link cut", "block": "blocked", "fork": "blocked by a fork"}
 
 // struck tells a fault: "killed at 20.00 s: primary 0".
 func struck(b *result.Bottleneck) string {

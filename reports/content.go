@@ -188,7 +188,7 @@ func capacityHeadline(c *result.Capacity) string {
 }
 
 // faultEvents are the kinds of event that change how the page draws a node.
-var faultEvents = []string{"kill", "lose", "restart", "pause", "resume"}
+var faultEvents = []string{"kill", "host-crash", "restart", "pause", "resume"}
 
 // chartData returns a copy of r reduced to what the page's charts need.
 //

@@ -141,7 +141,7 @@ func (f *failover) tellFault() {
 			f.Steps = nil
 			step := f.add(e.Micros, fmt.Sprintf("%s: %s.", text.Capital(f.failed), done),
 				"The other nodes have not noticed yet. Clients get errors or no reply.", f.failed)
-			step.Ends = e.Kind == "kill" || e.Kind == "lose"
+			step.Ends = e.Kind == "kill" || e.Kind == "host-crash"
 		}
 	}
 	if f.Steps == nil {

@@ -236,9 +236,9 @@ func duration(m result.Migration) string {
 }
 
 // told are metrics that the table has columns for, by their beginnings.
-var told = []string{"throughput", "offered", "overloaded", "p50", "p9", "mean", "max", "errors", "unanswered",
+var told = []string{"throughput", "offered_load", "overloaded", "p50", "p9", "mean", "max", "errors", "unanswered",
 	"node.utilization", "outage", "migration", "lost_writes", "stale", "commands_per", "machines", "stored_keys",
-	"evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate", "findings", "crossslot", "time."}
+	"evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate", "findings", "crossslot", "failover."}
 
 // extraMost is how many metrics become columns.
 const extraMost = 3

@@ -46,7 +46,7 @@ func (s *StrategyChanges) isHarmful(f Finding) bool {
 	switch f.Rule {
 	case "failover", "manual-failover", "client-sampler", "long-cycle":
 		return false
-	case "evicts-keys":
+	case "evictions":
 		return !slices.ContainsFunc(s.Gone, func(gone Finding) bool { return gone.Rule == "out-of-memory" })
 	}
 	return true

@@ -4,14 +4,14 @@ package result
 // PFAIL to OK are measured from the fault. If a step happened in only some runs, its
 // time is the mean over those N runs, and is unknown if N is 0.
 type Control struct {
-	PFAIL          Mean    `json:"pfail_us" metric:"time.pfail"`                          // the first node flags PFAIL
-	Quorum         Mean    `json:"quorum_us" metric:"time.quorum"`                        // a majority of primaries flags PFAIL
-	FAIL           Mean    `json:"fail_us" metric:"time.fail"`                            // the first node flags FAIL
-	Scheduled      Mean    `json:"scheduled_us" metric:"time.scheduled"`                  // a replica schedules an election
-	Election       Mean    `json:"election_us" metric:"time.election"`                    // a replica starts an election
-	Won            Mean    `json:"won_us" metric:"time.won"`                              // a replica wins the election
-	Owner          Mean    `json:"owner_us" metric:"time.owner"`                          // every node knows the new owner
-	OK             Mean    `json:"ok_us" metric:"time.ok"`                                // all slots are served and every node reports ok
+	PFAIL          Mean    `json:"pfail_us" metric:"failover.pfail"`                      // the first node flags PFAIL
+	Quorum         Mean    `json:"quorum_us" metric:"failover.quorum"`                    // a majority of primaries flags PFAIL
+	FAIL           Mean    `json:"fail_us" metric:"failover.fail"`                        // the first node flags FAIL
+	Scheduled      Mean    `json:"scheduled_us" metric:"failover.scheduled"`              // a replica schedules an election
+	Election       Mean    `json:"election_us" metric:"failover.election"`                // a replica starts an election
+	Won            Mean    `json:"won_us" metric:"failover.promoted"`                     // a replica wins the election
+	Owner          Mean    `json:"owner_us" metric:"failover.converged"`                  // every node knows the new owner
+	OK             Mean    `json:"ok_us" metric:"failover.recovered"`                     // all slots are served and every node reports ok
 	SlotSeconds    Mean    `json:"outage_slot_seconds" metric:"outage.slot_seconds"`      // unavailable time, summed over slots
 	Slots          Mean    `json:"outage_slots" metric:"outage.slots"`                    // slots that were unavailable at some time
 	Longest        Mean    `json:"outage_longest_us" metric:"outage.longest"`             // longest outage of one slot

@@ -140,11 +140,11 @@ type Strategy struct {
 	Series          Series          `json:"series"`
 	Fingerprint     string          `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
 	Seeds           int             `json:"seeds_finished" seeds:"sum"`
-	Runs            []SeedFigure    `json:"runs" seeds:"first"`           // main metrics of each seed
-	Offered         float64         `json:"offered" metric:"offered"`     // ops/s sent by open-loop workloads; 0 if there are none
-	Overloaded      bool            `json:"overloaded"`                   // more than half of the seeds were overloaded
-	OverloadedSeeds int             `json:"overloaded_seeds" seeds:"sum"` // seeds in which latency or a queue grew until the run ended
-	Comparison      *Comparison     `json:"against"`                      // ratios to the baseline; nil for the baseline itself
+	Runs            []SeedFigure    `json:"runs" seeds:"first"`            // main metrics of each seed
+	Offered         float64         `json:"offered" metric:"offered_load"` // ops/s sent by open-loop workloads; 0 if there are none
+	Overloaded      bool            `json:"overloaded"`                    // more than half of the seeds were overloaded
+	OverloadedSeeds int             `json:"overloaded_seeds" seeds:"sum"`  // seeds in which latency or a queue grew until the run ended
+	Comparison      *Comparison     `json:"against"`                       // ratios to the baseline; nil for the baseline itself
 	Client          Client          `json:"client"`
 	Proxy           Proxy           `json:"proxy,omitzero"`              // zero if there is no proxy
 	Control         *Control        `json:"control"`                     // nil if there were no cluster events
@@ -188,12 +188,12 @@ type Breakdowns struct {
 
 // A Breakdown divides mean latency into parts that add up to it.
 type Breakdown struct {
-	Client     float64 `json:"client_us" metric:"blame.client"`           // waiting for a connection or for the client's CPU
-	Network    float64 `json:"network_us" metric:"blame.network"`         // in transit
-	ServerWait float64 `json:"server_wait_us" metric:"blame.server_wait"` // waiting for the main thread and for the end of its event loop iteration
-	Execution  float64 `json:"execution_us" metric:"blame.execution"`     // executing the command
-	Redirect   float64 `json:"redirect_us" metric:"blame.redirect"`       // lost to redirections and retries
-	Proxy      float64 `json:"proxy_us,omitzero" metric:"blame.proxy"`    // waiting for or being handled by the proxy
+	Client     float64 `json:"client_us" metric:"latency.client"`        // waiting for a connection or for the client's CPU
+	Network    float64 `json:"network_us" metric:"latency.network"`      // in transit
+	ServerWait float64 `json:"server_wait_us" metric:"latency.queue"`    // waiting for the main thread and for the end of its event loop iteration
+	Execution  float64 `json:"execution_us" metric:"latency.execution"`  // executing the command
+	Redirect   float64 `json:"redirect_us" metric:"latency.redirect"`    // lost to redirections and retries
+	Proxy      float64 `json:"proxy_us,omitzero" metric:"latency.proxy"` // waiting for or being handled by the proxy
 }
 
 // Errors counts operations that failed or were never answered.
@@ -218,7 +218,7 @@ type Workload struct {
 	Throughput       float64 `json:"throughput" metric:"throughput"`
 	Latency          Latency `json:"latency"`
 	Errors           Errors  `json:"errors"`
-	Offered          float64 `json:"offered" metric:"offered"`
+	Offered          float64 `json:"offered" metric:"offered_load"`
 	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if the workload has no reads
 	CommandsPerWrite float64 `json:"commands_per_write" metric:"commands_per_write"`
 }
@@ -300,14 +300,14 @@ type Cost struct {
 	Durability      int     `json:"durability,omitzero"`                           // 0: no persistence; 1: snapshots; 2, 3, 4: AOF with appendfsync no, everysec, always
 	Buffered        float64 `json:"withheld_us,omitzero" metric:"buffer.age.max"`  // longest time that a client buffered an acknowledged write
 	Proxies         int     `json:"proxies,omitzero"`
-	ZoneBytes       float64 `json:"zone_bytes_per_s,omitzero" metric:"bytes.between_zones"` // traffic between availability zones
-	PricePerMonth   float64 `json:"price_per_month,omitzero"`                               // 0 if the scenario has no prices
+	ZoneBytes       float64 `json:"zone_bytes_per_s,omitzero" metric:"bytes.cross_zone"` // traffic between availability zones
+	PricePerMonth   float64 `json:"price_per_month,omitzero"`                            // 0 if the scenario has no prices
 }
 
 // A Finding reports that a run matches one of the rules of thumb that operators use to
 // spot problems.
 type Finding struct {
-	Rule    string  `json:"rule"`    // such as "node-above-3x-mean"
+	Rule    string  `json:"rule"`    // such as "hot-node"
 	Subject string  `json:"subject"` // such as "primary 1", "slot 3219", "key page:view:count"
 	Value   float64 `json:"value"`
 	Text    string  `json:"text"` // one-sentence description

@@ -54,18 +54,18 @@ type Spec struct {
 	Ramp     *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded" about:"with rate: a linear change to another rate"`
 	OnOff    *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded" about:"with rate: operations arrive and pause in turn"`
 	Workers  int              `toml:"workers" range:"1 to 1000000" only:"counter, keys, batch" about:"clients that each wait for a reply before the next operation; either workers or rate"`
-	Think    sim.Distribution `toml:"think" only:"counter, keys, batch" about:"with workers: pause after each reply, or a distribution"`
+	Think    sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"with workers: pause after each reply, or a distribution"`
 	Pipeline int              `toml:"pipeline" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"with workers: commands that each sends at once"`
 
 	Mix        []Share          `toml:"mix" only:"keys" about:"shares of commands, which add up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
-	Reads      float64          `toml:"reads" unit:"/s" only:"counter" about:"rate of reads of the counter's total, such as \"10/s\""`
+	Reads      float64          `toml:"read_rate" unit:"/s" only:"counter" about:"rate of reads of the counter's total, such as \"10/s\""`
 	ValueSize  int64            `toml:"value_size" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of a value; of a collection, that of each element"`
 	ValueSizes []SizeShare      `toml:"value_sizes" only:"keys" about:"sizes with weights, [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
 	SortSizes  bool             `toml:"sort_sizes" only:"keys" about:"the higher a key's number, the larger its value; else at random"`
 	StoredSize int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"size of a key in its node, if commands read or write only a part of it"`
 	Elements   int              `toml:"elements" range:"0 to 4294967295" about:"each key is a collection of this many elements, below 4 GiB in all; 0: a string"`
 	Type       string           `toml:"type" choices:"hash, list, set, zset" about:"type of collections; lists grow by LPUSH, shrink by LPOP, and may start empty; else a hash"`
-	Integers   int              `toml:"integers" range:"0 to 10000" about:"values are numbers, of which there are this many; nodes may share their objects"`
+	Integers   int              `toml:"distinct_integers" range:"0 to 10000" about:"values are numbers, of which there are this many; nodes may share their objects"`
 	TTL        sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL of keys that SETEX, EXPIRE or a script sets, or a distribution; else they outlive the run"`
 	Command    string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command of each operation, such as \"mset\" or \"del\"; of a burst also \"publish\""`
 	Size       int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys of an operation; burst: operations of a burst"`
@@ -86,9 +86,9 @@ type Spec struct {
 	Loop      bool              `toml:"loop" only:"recorded" about:"the replay starts again after its end"`
 
 	Shards   int  `toml:"shards" default:"1" range:"1 to 4096" only:"counter" about:"number of keys over which the counter is sharded"`
-	KeepTag  bool `toml:"keep_tag" only:"counter" about:"these keys share a hash tag, and so a slot"`
+	KeepTag  bool `toml:"same_slot" only:"counter" about:"these keys share a hash tag, and so a slot"`
 	Copies   int  `toml:"copies" default:"1" range:"1 to 4096" only:"keys, batch" about:"copies of each key; a read uses one of them, a write all"`
-	CopyKeys int  `toml:"copy_keys" range:"0 to 50000000" only:"keys, batch" about:"with copies: only this many keys have them, the hottest under zipf, hot-set and hot-key; 0: all"`
+	CopyKeys int  `toml:"copied_keys" range:"0 to 50000000" only:"keys, batch" about:"with copies: only this many keys have them, the hottest under zipf, hot-set and hot-key; 0: all"`
 }
 
 // Stored returns what a key takes where it is stored, in bytes.

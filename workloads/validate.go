@@ -135,7 +135,7 @@ func (s Spec) checkRates() error {
 	default:
 		errs = append(errs, fmt.Errorf("unknown arrivals %q", s.Arrivals))
 	}
-	errs = append(errs, checkRate("rate", s.Rate), checkRate("reads", s.Reads))
+	errs = append(errs, checkRate("rate", s.Rate), checkRate("read_rate", s.Reads))
 	for _, step := range s.Steps {
 		errs = append(errs, checkRate("rate of a step", step.Rate), checkNotBefore("a step", step.At, 0))
 	}

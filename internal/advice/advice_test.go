@@ -28,13 +28,13 @@ func TestFirstCure(t *testing.T) {
 kind = "counter"
 key  = "views"
 rate = "130k/s"
-reads = "10/s"`, "sharded-counter", `workload.page-views.shards = 16`},
+read_rate = "10/s"`, "sharded-counter", `workload.page-views.shards = 16`},
 		"a counter that is mostly read": {`
 [workload.likes]
-kind  = "counter"
-key   = "likes"
-rate  = "100/s"
-reads = "130k/s"`, "request-coalescing", `coalesce = "wait"`},
+kind      = "counter"
+key       = "likes"
+rate      = "100/s"
+read_rate = "130k/s"`, "request-coalescing", `coalesce = "wait"`},
 		"a wide tag": {`
 [strategy.wide.workload]
 users.keys = "{user}:%d"
@@ -59,7 +59,7 @@ count = 100
 rate  = "1k/s"
 mix   = { set = 1.0 }
 [strategy.today]
-node = { dataset = "20GiB", save = "1 1" }
+node = { extra_data = "20GiB", save = "1 1" }
 [strategy.no-snapshots]
 [thresholds]
 "*" = ["max < 100ms"]`, "no-snapshots-advised", `node.save = ""`},

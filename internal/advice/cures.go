@@ -52,7 +52,7 @@ var cures = []cure{
 		return p.set(p.hot.Kind == "keys" && p.hot.Count == 1 && verbs.MatchString(p.hot.KeyPattern), "count = 16")
 	}},
 	{"buffered-counter", oneKey, "buffer increments in each client process for 10 ms; a crash loses the buffered increments", func(p *patient) []string {
-		return p.set(p.hot.Kind == "counter", `buffer_every = "10ms"`)
+		return p.set(p.hot.Kind == "counter", `flush_interval = "10ms"`)
 	}},
 	{"narrow-hash-tag", oneKey, "rename the keys; transactions can then only use keys with the same hash tag", func(p *patient) []string {
 		var all []string
@@ -68,7 +68,7 @@ var cures = []cure{
 	}},
 	{"top-key-copies", oneKey, "write to every copy of the ten hottest keys, and read from a random one", func(p *patient) []string {
 		return append(p.setForKeys(p.copied() && p.hot.Count > 10, "copies = %d", 4*max(1, p.hot.Copies)),
-			p.setForKeys(p.copied() && p.hot.Count > 10, "copy_keys = 10")...)
+			p.setForKeys(p.copied() && p.hot.Count > 10, "copied_keys = 10")...)
 	}},
 	{"move-hot-slot", append(slices.Clone(oneKey), result.ByNode, result.ByBurst), "", func(p *patient) []string {
 		idle, key, b := p.idlest(), p.hotKey(), &p.outcome.Diagnosis.Bottleneck
@@ -93,7 +93,7 @@ var cures = []cure{
 	{"balance-slots", append(slices.Clone(oneKey), result.ByNode, result.ByBurst), "", func(p *patient) []string {
 		c := &p.settings.Cluster
 		return lines(c.Kind == scenario.KindCluster && c.Gossip && c.Primaries > 1,
-			`event.balance-slots.when = "node.utilization.max > 80% for 500ms"`, `event.balance-slots.do = "balance"`)
+			`event.balance-slots.when = "node.utilization.max > 80% for 500ms"`, `event.balance-slots.do = "balance-load"`)
 	}},
 	{"more-primaries", anyNode, "", func(p *patient) []string {
 		if p.settings.Cluster.Kind != scenario.KindCluster || p.settings.Cluster.Primaries > 500 {
@@ -166,7 +166,7 @@ var cures = []cure{
 		return lines(p.settings.Client.Asking == "once" && p.outcome.Redirects.Ask > 0, `client.asking = "each"`)
 	}},
 	{"limit-reply-writes", anything, "", func(p *patient) []string {
-		return lines(p.settings.Node.WriteBytesMax == 0, `node.max_write_per_turn = "64KiB"`)
+		return lines(p.settings.Node.WriteBytesMax == 0, `node.max_write_per_cycle = "64KiB"`)
 	}},
 	{"cache-invalidation", anything, "", func(p *patient) []string {
 		c := &p.settings.Client.Cache
@@ -194,7 +194,7 @@ var cures = []cure{
 		}},
 	{"pipeline-per-node", append(slices.Clone(busyCPU), result.ByClient), "", func(p *patient) []string {
 		can := p.hot.Kind == "batch" && p.hot.Size > 1 && cmp.Or(p.hot.Split, p.settings.Client.Split) != client.SplitNode
-		return append(p.set(can, "split = %q", client.SplitNode), p.set(can, "chunk = 0")...)
+		return append(p.set(can, "split = %q", client.SplitNode), p.set(can, "chunk_size = 0")...)
 	}},
 	{"sharded-pubsub", busyCPU, "subscribe with SSUBSCRIBE", func(p *patient) []string {
 		return p.set(len(p.hot.Mix) == 1 && p.hot.Mix[0].Command == "publish", "mix = { spublish = 1.0 }")
@@ -202,7 +202,7 @@ var cures = []cure{
 	{"spread-burst", []result.BottleneckKind{result.ByBurst, result.ByKey, result.BySlot}, "spread the job over its interval",
 		func(p *patient) []string { return p.set(!p.hot.Every.IsZero(), "over = %q", p.hot.Every.Mean()*3/4) }},
 	{"smaller-batches", longWork, "", func(p *patient) []string {
-		return lines(p.settings.Client.Chunk == 0 || p.settings.Client.Chunk > 50, "client.chunk = 50")
+		return lines(p.settings.Client.Chunk == 0 || p.settings.Client.Chunk > 50, "client.chunk_size = 50")
 	}},
 	{"cache-slot-map", slices.Concat(longWork, outages), "reuse client processes or their connections across requests", func(p *patient) []string {
 		matters := p.suffers(outages...) || strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER")
@@ -210,11 +210,11 @@ var cures = []cure{
 	}},
 	{"no-periodic-refresh", longWork, "", func(p *patient) []string {
 		return lines(p.settings.Client.RefreshEvery > 0 && strings.HasPrefix(p.outcome.Diagnosis.Bottleneck.Command, "CLUSTER"),
-			`client.refresh_every = "0s"`, "client.refresh_on_error = true")
+			`client.refresh_interval = "0s"`, "client.refresh_on_error = true")
 	}},
 	{"staggered-refresh", anything, "", func(p *patient) []string {
 		c := &p.settings.Client
-		return lines(c.RefreshTogether, "client.refresh_together = false", quote.TOMLf("client.refresh_sources = %d", min(5, c.RefreshSources)))
+		return lines(c.RefreshTogether, "client.refresh_synchronized = false", quote.TOMLf("client.refresh_sources = %d", min(5, c.RefreshSources)))
 	}},
 	{"throttled-refresh", anything, "", func(p *patient) []string {
 		return lines(p.settings.Client.RefreshConcurrently, "client.refresh_concurrently = false", `client.refresh_min_interval = "1s"`)
@@ -239,7 +239,7 @@ var cures = []cure{
 	{"smaller-nodes", forks, "", func(p *patient) []string {
 		c, n := &p.settings.Cluster, &p.settings.Node
 		return lines(c.Kind == scenario.KindCluster && len(c.Replicas) <= 1 && n.Dataset > 1,
-			quote.TOMLf("cluster.primaries = %d", 4*c.Primaries), quote.TOMLf("node.dataset = %d", n.Dataset/4))
+			quote.TOMLf("cluster.primaries = %d", 4*c.Primaries), quote.TOMLf("node.extra_data = %d", n.Dataset/4))
 	}},
 	{"fsync-everysec", disks, "a host crash can lose about one second of writes", func(p *patient) []string {
 		return lines(p.settings.Node.AppendFsync == "always", `node.appendfsync = "everysec"`)
@@ -271,7 +271,7 @@ var cures = []cure{
 			`client.cache.coalesce = "stale"`, `client.cache.stale_for = "5s"`)
 	}},
 	{"stampede-lock", database, "acquire a lock with SET NX before querying the database", func(p *patient) []string {
-		return lines(p.settings.Origin.Lock == 0, quote.TOMLf("origin.lock = %q", 5*p.settings.Origin.Load.Mean()))
+		return lines(p.settings.Origin.Lock == 0, quote.TOMLf("origin.lock_ttl = %q", 5*p.settings.Origin.Load.Mean()))
 	}},
 	{"split-by-slot", outages, "", func(p *patient) []string {
 		return p.crossing(false, func(*scenario.Workload) string { return `split = "per-slot"` })
@@ -297,8 +297,8 @@ var cures = []cure{
 	{"shorter-commands", outages, "break the command into small steps, for example by using SCAN instead of KEYS", func(p *patient) []string {
 		return p.events(func(e *fault.Event) []string {
 			const step = 10 * time.Millisecond
-			return lines(e.Do == fault.DoSlow && e.Length > 10*step, quote.TOMLf("length = %q", step),
-				quote.TOMLf("every = %q", 2*step), quote.TOMLf("times = %d", e.Length/step))
+			return lines(e.Do == fault.DoSlow && e.Length > 10*step, quote.TOMLf("block_time = %q", step),
+				quote.TOMLf("every = %q", 2*step), quote.TOMLf("repeat = %d", e.Length/step))
 		})
 	}},
 	{"replica-migration", outages, "", func(p *patient) []string {
@@ -318,10 +318,10 @@ var cures = []cure{
 			return nil
 		}
 		return []string{quote.TOMLf("event.fix-slots.after = %q", p.settings.Events[i].Name), `event.fix-slots.delay = "1s"`,
-			`event.fix-slots.do = "fix"`}
+			`event.fix-slots.do = "cluster-fix"`}
 	}},
 	{"topology-refresh", outages, "", func(p *patient) []string {
-		return lines(!p.settings.Client.RefreshOnError, "client.refresh_on_error = true", `client.refresh_every = "15s"`)
+		return lines(!p.settings.Client.RefreshOnError, "client.refresh_on_error = true", `client.refresh_interval = "15s"`)
 	}},
 	{"reconnect-backoff", anything, "", func(p *patient) []string {
 		pool := &p.settings.Client.Pool
@@ -330,7 +330,7 @@ var cures = []cure{
 	}},
 	{"short-pool-wait", append(slices.Clone(outages), result.ByConnections), "respond without the cached value when no connection is available", func(p *patient) []string {
 		c := &p.settings.Client
-		return lines(c.Connections > 0 && !c.Pipelined && (c.Pool.Wait == 0 || c.Pool.Wait > time.Second), `client.pool.wait = "200ms"`)
+		return lines(c.Connections > 0 && !c.Pipelined && (c.Pool.Wait == 0 || c.Pool.Wait > time.Second), `client.pool.wait_timeout = "200ms"`)
 	}},
 	{"larger-backlog", anything, "", func(p *patient) []string {
 		return lines(p.outcome.Control != nil && p.outcome.Control.FullResyncs.Mean > 1, `node.repl_backlog_size = "256MB"`)
@@ -346,7 +346,7 @@ var cures = []cure{
 		return lines(c.ReadFrom != client.FromPrimary && !c.CheckReplicas, "client.check_replicas = true")
 	}},
 	{"subscribe-to-sentinels", outages, "", func(p *patient) []string {
-		return lines(!p.settings.Client.ListensToSentinels, "client.listens_to_sentinels = true")
+		return lines(!p.settings.Client.ListensToSentinels, "client.subscribe_to_sentinels = true")
 	}},
 	{"persistence", outages, "store the append-only file on a persistent disk", func(p *patient) []string {
 		kept := p.events(func(e *fault.Event) []string { return lines(restartsEmpty(e), "keep_data = true") })

@@ -41,7 +41,7 @@ func newPatient(settings *scenario.Settings, s *result.Strategy) *patient {
 	suspect(slow && !s.Idle, result.ByNode)
 	suspect(slow && slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.NIC > n.Utilization }),
 		result.ByNetwork)
-	suspect(slow && p.found("key-above-20-percent", "keys-in-few-slots", "slot-hundreds-of-times-the-keys"), result.BySlot)
+	suspect(slow && p.found("hot-key", "keys-in-few-slots", "oversized-slot"), result.BySlot)
 	suspect(slow && settings.Origin.On(), result.ByDatabase)
 	suspect(s.Cost.MemoryNeeded > 1, result.ByMemory)
 	return p
@@ -140,7 +140,7 @@ func (p *patient) primaries() int {
 func (p *patient) orphans() (replicas []string, last time.Duration) {
 	for _, step := range p.outcome.Timeline {
 		for node := range strings.SplitSeq(step.Node, ", ") {
-			if shard, is := strings.CutPrefix(node, "primary "); is && (step.Kind == "kill" || step.Kind == "lose") {
+			if shard, is := strings.CutPrefix(node, "primary "); is && (step.Kind == "kill" || step.Kind == "host-crash") {
 				replicas = append(replicas, "replica "+shard+".0")
 				last = time.Duration(math.Ceil(step.Seconds)) * time.Second
 			}

@@ -101,7 +101,7 @@ var questions = []question{
 	{file: "c36-data-too-old", want: "promote-stale-replicas", strategy: "killed-after-70s"},
 	{file: "c38-replica-asks-too-early", want: "upgrade", set: "seeds=5", slow: true},
 	{file: "c39-delay-before-election", want: "shorter-node-timeout", slow: true},
-	{file: "c39-delay-before-election", want: "upgrade", strategy: "redis-1500ms", keep: "time.election{event: fail} < 400ms", slow: true},
+	{file: "c39-delay-before-election", want: "upgrade", strategy: "redis-1500ms", keep: "failover.election{event: fail} < 400ms", slow: true},
 	{file: "c40-thirty-elections-at-once", want: "shorter-node-timeout", keep: "outage.longest < 60s in every seed", set: "seeds=4", slow: true}, // a second election comes after four of them
 	{file: "c42-turns-by-shard", want: "upgrade", keep: "outage.longest < 25s in every seed", set: "seeds=100", slow: true},
 	{file: "c43-same-slots-same-epoch", want: "min-replicas-and-retries"},

@@ -24,7 +24,7 @@ func TestImport(t *testing.T) {
 		{"hot-key", "HOT KEY   views:home (slot 9702, on 127.0.0.1:7002): 40%", "workload.views-home.shards=8",
 			[]float64{0.0847, 0.0992, 0.0793}, 158.7},
 		{"wide-tag", "HOT SLOT  10956, on 127.0.0.1:7003: 41%", "cluster.primaries=4", []float64{0.0347, 0.0344, 0.1154, 0.0346}, 173.1},
-		{"batches-lua", "HOT SLOT  none", "client.chunk=10", []float64{0.0761, 0.0759, 0.0759}, 387.1},
+		{"batches-lua", "HOT SLOT  none", "client.chunk_size=10", []float64{0.0761, 0.0759, 0.0759}, 387.1},
 	} {
 		file := filepath.Join(t.TempDir(), "cluster.toml")
 		got := newMain().call(t.Context(), "import", "../importer/testdata/"+tt.folder, "--out", file)

@@ -129,9 +129,12 @@ func suggestSibling(file string) string {
 // scenarioName returns the base name of file without the .toml extension.
 func scenarioName(file string) string { return strings.TrimSuffix(filepath.Base(file), scenarioExt) }
 
-// warnOfOverrides warns if flags replaced settings that distinguish the
-// strategies of s.
+// warnOfOverrides warns about deprecated names in s, and about flags that
+// replaced settings that distinguish its strategies.
 func (m *Main) warnOfOverrides(file string, s *scenario.Scenario) {
+	for _, notice := range s.Deprecations() {
+		m.warn("%s", notice)
+	}
 	for _, warning := range s.Overrides() {
 		m.warn("warning: %s: %s", file, warning)
 	}

@@ -101,8 +101,8 @@ node = "primary 0"
 [strategy.calm.event.kill-a]
 at = "never"
 [thresholds]
-baseline = ["time.won < 3s in every seed"]
-calm     = ["time.won == never"]
+baseline = ["failover.promoted < 3s in every seed"]
+calm     = ["failover.promoted == never"]
 `
 
 func TestEvents(t *testing.T) {

@@ -24,12 +24,12 @@ keys  = "{cart}<b>:%d"
 count = 400
 rate  = "1k/s"
 [event.move]
-at    = "500ms"
-do    = "move-slots"
-node  = "primary 0"
-slots = "15997"
-batch = 10
-pause = "10ms"
+at         = "500ms"
+do         = "move-slots"
+node       = "primary 0"
+slots      = "15997"
+batch_size = 10
+pause      = "10ms"
 [event.kill]
 at   = "3s"
 do   = "kill"

@@ -16,19 +16,19 @@ func TestReportWording(t *testing.T) {
 		{"a slot's epoch (9) is larger than reqEpoch (1)", "reqEpoch (10)", `
 			cluster = { version = "redis-7.0", replicas = 1, node_timeout = "1s" }
 			event.deaf = { at = "2s", do = "partition", node = "replica 0.0", from = "primary 0", bus_only = true }
-			event.claim = { at = "2100ms", do = "claim", node = "primary 0", slots = "0-5460", epoch = 9 }
+			event.claim = { at = "2100ms", do = "claim-slots", node = "primary 0", slots = "0-5460", epoch = 9 }
 			event.kill = { at = "2700ms", do = "kill", node = "primary 0" }`},
 		{"slots 0-99 have no owner", " 0 nodes", `
 			cluster.require_full_coverage = false
 			event.off = { at = "1s", do = "delslots", node = "primary 0", slots = "0-99" }`},
-		{"baseline successful", "baseline all ", `event.lose = { at = "1s", do = "lose", node = "all" }`},
+		{"baseline successful", "baseline all ", `event.lose = { at = "1s", do = "crash-host", node = "all" }`},
 		{"Replica 0.0 is at 97% CPU.", "slots away", `
 			cluster = { primaries = 1, replicas = 1 }
 			node.costs.command = "9.7ms"
 			client.read_from = "replica"`},
 		{"in the first run (primary 0", "CPU from", `
 			seeds = 3
-			event.stall = { at = "random(1s, 3s)", do = "stall", node = "primary 0", length = "2s" }`},
+			event.stall = { at = "random(1s, 3s)", do = "stall", node = "primary 0", block_time = "2s" }`},
 		{"primary 0 80%", "% CPU", `
 			cluster.primaries = 1
 			node.costs.command = "8ms"`},

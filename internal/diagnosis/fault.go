@@ -77,7 +77,7 @@ func mostlyFor(s *result.Strategy, kinds ...string) bool {
 
 // faults returns the steps of the timeline in which something strikes the cluster.
 func faults(s *result.Strategy) (all []result.Step) {
-	strikes := []string{"kill", "lose", "pause", "partition", "link", "replication-cut", "block", "fork"}
+	strikes := []string{"kill", "host-crash", "pause", "partition", "link-degraded", "replication-cut", "block", "fork"}
 	for _, step := range s.Timeline {
 		if slices.Contains(strikes, step.Kind) {
 			all = append(all, step)

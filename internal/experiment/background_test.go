@@ -17,23 +17,23 @@ warmup = "0s"
 [cluster]
 replicas = 1
 [node]
-dataset = "500MiB"
+extra_data = "500MiB"
 fork_stall = "300ms"
 [event.keys]
 at = "1s"
-do = "slow"
+do = "slow-command"
 node = "primary 0"
-length = "1s"
+block_time = "1s"
 [event.swap]
 at = "1s"
 do = "stall"
 node = "primary 1"
-length = "1s"
+block_time = "1s"
 [event.backup]
 at = "3500ms"
 do = "fork"
 node = ["primary 0", "primary 1"]
-length = "500ms"
+block_time = "500ms"
 [event.restart]
 at = "5s"
 do = "restart"
@@ -71,7 +71,7 @@ func TestUnnoticedCPU(t *testing.T) {
 	const loads, stalls = `do = "restart"
 keep_data = true
 `, `do = "stall"
-length = "3s"
+block_time = "3s"
 `
 	for _, tt := range []struct {
 		name, node, event, workload string
@@ -89,7 +89,7 @@ warmup = "0s"
 primaries = 1
 replicas = 1
 [node]
-dataset = "800MiB"
+extra_data = "800MiB"
 [event.x]
 at = "4s"
 node = %q

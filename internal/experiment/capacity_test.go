@@ -47,7 +47,7 @@ func TestCapacityRespectsLimits(t *testing.T) {
 [strategy.b.client]
 processes = 7
 [capacity]
-keep = "p99 < 450us"
+slo = "p99 < 450us"
 `), scenario.Options{Keep: []string{"node.utilization.max < 80%"}, Strategies: []string{"b"}})
 	if err != nil {
 		t.Fatal(err)

@@ -135,7 +135,7 @@ func findingsWithout(s, other *result.Strategy) (left []result.Finding) {
 	for _, f := range s.Findings {
 		same := func(o result.Finding) bool { return o.Rule == f.Rule && o.Subject == f.Subject }
 		asBusy := func(n result.Node) bool {
-			return f.Rule == "cpu-above-80-idle-peers" && n.ID == f.Subject && n.Utilization >= f.Value
+			return f.Rule == "cpu-imbalance" && n.ID == f.Subject && n.Utilization >= f.Value
 		}
 		if !slices.ContainsFunc(other.Findings, same) && !slices.ContainsFunc(other.Nodes, asBusy) {
 			left = append(left, f)

@@ -82,7 +82,7 @@ func TestCompareOtherLoads(t *testing.T) {
 			Runs:  []result.SeedFigure{{Seed: 1, Throughput: served}, {Seed: 2, Throughput: served}},
 			Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Findings: findings}}}
 	}
-	busy := result.Finding{Rule: "cpu-above-80-idle-peers", Subject: "primary 0", Value: 0.92}
+	busy := result.Finding{Rule: "cpu-imbalance", Subject: "primary 0", Value: 0.92}
 	for _, test := range []struct {
 		name       string
 		was, is    *result.Result

@@ -31,10 +31,10 @@ replicas  = 1
 [node]
 costs = "round-100k"
 [workload.page-views]
-kind  = "counter"
-key   = "page:view:count"
-rate  = "120k/s"
-reads = "200/s"
+kind      = "counter"
+key       = "page:view:count"
+rate      = "120k/s"
+read_rate = "200/s"
 [workload.catalogue]
 kind       = "keys"
 keys       = "product:%d"
@@ -235,7 +235,7 @@ func TestJudge(t *testing.T) {
 // that.
 func TestNever(t *testing.T) {
 	window := measurement.Window{FromEvent: "kill-a", ToEvent: "kill-a", To: time.Second}
-	at := measurement.Quantity{Metric: "time.fail"}
+	at := measurement.Quantity{Metric: "failover.fail"}
 	around := measurement.Quantity{Metric: "p99", Window: window}
 	const inSome, inAll = "never in 1 of 3 seeds", "never: the window depends on event kill-a"
 	reference := &scenario.Reference{Strategy: "other", Quantity: at}
@@ -328,8 +328,8 @@ rate = "1/s"
 // canBeNever reports whether a metric is a time that is infinite if its event never
 // happens.
 func canBeNever(metric string) bool {
-	return strings.HasPrefix(metric, "time.") || metric == "migration.duration" ||
-		slices.Contains([]string{"first", "last", "gap.max", "recovery_time"}, metric)
+	return strings.HasPrefix(metric, "failover.") || metric == "migration.duration" ||
+		slices.Contains([]string{"timeline.first", "timeline.last", "timeline.gap.max", "recovery_time"}, metric)
 }
 
 // A panic ends the experiment with an error that identifies the run.
@@ -374,7 +374,7 @@ keys  = "item:{%d}"
 count = 10
 rate  = "10k/s"
 [thresholds]
-baseline = ["stored_keys == 10", "stale.rate > 90%", "findings{rule:key-above-20-percent, subject:key item:{3}} == 0"]
+baseline = ["stored_keys == 10", "stale.rate > 90%", "findings{rule:hot-key, subject:key item:{3}} == 0"]
 `), Options{})
 	for _, th := range r.Thresholds {
 		if th.Verdict != result.Pass {

@@ -50,7 +50,7 @@ node = "primary 0"
 		{"lost host", `
 [event.lose]
 at = "5s"
-do = "lose"
+do = "crash-host"
 node = "primary 1"
 `, []string{"failover primary 1: primary 1 was lost with its host at #; replica 1.0 took over # later",
 			"unanswered clients: 813 operations are unanswered when the run ends, after up to #; " +
@@ -75,9 +75,9 @@ for = "6s"
 		{"slow command", `
 [event.slow]
 at = "5s"
-do = "slow"
+do = "slow-command"
 node = "primary 0"
-length = "6s"
+block_time = "6s"
 `, []string{"false-failover primary 0: replica 0.0 replaced primary 0 at # although its process was alive: " +
 			"it was blocked from # to #",
 			"lost-writes cluster: the cluster lost # writes to #"}},
@@ -106,7 +106,7 @@ nodes = ["primary 0", "primary 1"]
 		{"old data", `
 [event.cut]
 at = "1s"
-do = "cut-replication"
+do = "disconnect-replica"
 node = "replica 0.0"
 for = "60s"
 [event.kill]

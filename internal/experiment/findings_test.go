@@ -29,21 +29,21 @@ kind = "keys"
 		rule, subject string // an empty subject means that the rule must not fire
 		scenario      string
 	}{
-		{"node-above-3x-mean", "primary 1", quiet + even + "rate = \"20k/s\"\npopularity = \"hot-key(0.6)\""},
-		{"node-above-3x-mean", "", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.9)\""},
+		{"hot-node", "primary 1", quiet + even + "rate = \"20k/s\"\npopularity = \"hot-key(0.6)\""},
+		{"hot-node", "", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.9)\""},
 		// Reads from replicas do not make a promoted replica look busy, but writes to one key do.
-		{"node-above-3x-mean", "", dies + even + "rate = \"2k/s\"\nmix = { get = 1 }"},
-		{"node-above-3x-mean", "primary 1", dies + even + "rate = \"2k/s\"\npopularity = \"hot-key(0.9)\"\n" +
+		{"hot-node", "", dies + even + "rate = \"2k/s\"\nmix = { get = 1 }"},
+		{"hot-node", "primary 1", dies + even + "rate = \"2k/s\"\npopularity = \"hot-key(0.9)\"\n" +
 			"mix = { set = 1 }\n[workload.v]\nkind = \"keys\"\nrate = \"4k/s\"\nmix = { get = 1 }\n" + even},
 		{"too-few-replicas", "replica 0.0", dies + even + "rate = \"200/s\"\nmix = { set = 1 }\nwait_replicas = 1"},
 		{"too-few-replicas", "", dies + even + "rate = \"200/s\"\nmix = { set = 1 }"},
-		{"cpu-above-80-idle-peers", "primary 3", quiet + "keys = [\"item:8\"]\nworkers = 100"},
-		{"cpu-above-80-idle-peers", "", quiet + even + "workers = 2000"}, // all nodes are busy
+		{"cpu-imbalance", "primary 3", quiet + "keys = [\"item:8\"]\nworkers = 100"},
+		{"cpu-imbalance", "", quiet + even + "workers = 2000"}, // all nodes are busy
 		{"hot-slot", "slot 8914", quiet + "keys = [\"item:8\"]\nworkers = 100"},
-		{"key-above-20-percent", "key item:8", quiet + "keys = [\"item:8\"]\nrate = \"5k/s\""},
-		{"key-above-20-percent", "", quiet + "keys = \"{item}:%d\"\ncount = 10\nrate = \"20k/s\""}, // a hot slot, but no hot key
-		{"slot-hundreds-of-times-the-keys", "slot 4129", quiet + even + "rate = \"1k/s\"\n[workload.v]\nkind = \"keys\"\nrate = \"1k/s\"\ncount = 5000\nkeys = \"{product:0}:%d\""},
-		{"slot-hundreds-of-times-the-keys", "", quiet + even + "rate = \"1k/s\"\npopularity = \"hot-key(0.9)\""},
+		{"hot-key", "key item:8", quiet + "keys = [\"item:8\"]\nrate = \"5k/s\""},
+		{"hot-key", "", quiet + "keys = \"{item}:%d\"\ncount = 10\nrate = \"20k/s\""}, // a hot slot, but no hot key
+		{"oversized-slot", "slot 4129", quiet + even + "rate = \"1k/s\"\n[workload.v]\nkind = \"keys\"\nrate = \"1k/s\"\ncount = 5000\nkeys = \"{product:0}:%d\""},
+		{"oversized-slot", "", quiet + even + "rate = \"1k/s\"\npopularity = \"hot-key(0.9)\""},
 		{"big-key", "key report", quiet + "keys = [\"report\"]\nrate = \"20/s\"\nvalue_size = \"2MB\""},
 		{"big-key", "key tags", quiet + "keys = [\"tags\"]\nrate = \"20/s\"\nvalue_size = \"8B\"\nelements = 20000\nmix = { hgetall = 1 }"},
 		{"big-key", "", quiet + "keys = [\"report\"]\nrate = \"20k/s\"\nvalue_size = \"2KB\""}, // hot, but not big
@@ -55,8 +55,8 @@ kind = "keys"
 		{"maxclients", "primary 3", quiet + even + "rate = \"20k/s\"\n[node]\nmaxclients = 20\n[client]\nprocesses = 100\nconnections = 2"},
 		{"maxclients", "", quiet + even + "rate = \"20k/s\"\n[node]\nmaxclients = 200\n[client]\nprocesses = 100\nconnections = 2"},
 		{"connection-storm", "", quiet + even + "rate = \"20k/s\"\n[client]\nprocesses = 10\nconnections = 2\n[client.pool]\nconnect_timeout = \"1s\""},
-		{"evicts-keys", "primary 0", memory + "[node]\nmaxmemory = \"1MB\"\nmaxmemory_policy = \"allkeys-lru\""},
-		{"evicts-keys", "", memory + "[node]\nmaxmemory = \"100MB\"\nmaxmemory_policy = \"allkeys-lru\""},
+		{"evictions", "primary 0", memory + "[node]\nmaxmemory = \"1MB\"\nmaxmemory_policy = \"allkeys-lru\""},
+		{"evictions", "", memory + "[node]\nmaxmemory = \"100MB\"\nmaxmemory_policy = \"allkeys-lru\""},
 		{"out-of-memory", "primary 0", memory + "[node]\nmaxmemory = \"1MB\""},
 		{"out-of-memory", "", memory},
 		{"client-sampler", "key product:0", quiet + even + "rate = \"20k/s\"\npopularity = \"zipf(0.99)\"\n[client.sampler]\ncounters = 50\nshare = 0.1"},

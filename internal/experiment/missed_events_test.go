@@ -36,7 +36,7 @@ do    = "kill"
 node  = "replica 0.0"
 [event.repair]
 after = "migration-failed"
-do    = "fix"
+do    = "cluster-fix"
 [event.spare]
 at   = "never"
 do   = "kill"

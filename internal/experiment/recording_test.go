@@ -123,10 +123,10 @@ func TestRecordedBlocks(t *testing.T) {
 		name, more, by string
 		took           float64 // µs
 	}{
-		{"a fork", "node = { dataset = \"20GiB\", save = \"1 1\" }", "forking for a snapshot", 200_000},
-		{"a disk", "node = { appendonly = true, appendfsync = \"always\", fsync = \"20ms\" }",
+		{"a fork", "node = { extra_data = \"20GiB\", save = \"1 1\" }", "forking for a snapshot", 200_000},
+		{"a disk", "node = { appendonly = true, appendfsync = \"always\", fsync_latency = \"20ms\" }",
 			"fsync of its append-only file", 40_000}, // the fsync in progress, plus the command's own
-		{"a command", "event.keys = { do = \"slow\", node = \"primary 0\", at = \"1s\", length = \"50ms\" }",
+		{"a command", "event.keys = { do = \"slow-command\", node = \"primary 0\", at = \"1s\", block_time = \"50ms\" }",
 			"an event of the scenario", 50_000},
 		{"a large hash", "workload.big = { kind = \"keys\", keys = \"big\", type = \"hash\", elements = 500_000, " +
 			"mix = { hgetall = 1 }, rate = \"2/s\" }", "HGETALL of big", 184_000},
@@ -170,12 +170,12 @@ keys  = "{cart}:%d"
 count = 400
 rate  = "1k/s"
 [event.move]
-at    = "500ms"
-do    = "move-slots"
-node  = "primary 0"
-slots = "15997"
-batch = 10
-pause = "10ms"
+at         = "500ms"
+do         = "move-slots"
+node       = "primary 0"
+slots      = "15997"
+batch_size = 10
+pause      = "10ms"
 [event.kill]
 at   = "3s"
 do   = "kill"

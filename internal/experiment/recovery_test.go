@@ -16,10 +16,10 @@ warmup   = "1s"
 replicas     = 1
 node_timeout = "1s"
 [event.slow]
-at     = "1s"
-do     = "slow"
-node   = "primary 0"
-length = "20ms"
+at         = "1s"
+do         = "slow-command"
+node       = "primary 0"
+block_time = "20ms"
 [event.kill]
 at    = "5s"
 do    = "kill"
@@ -43,12 +43,12 @@ node = "primary 0"
 kill.at = "never"
 slow.at = "never"
 [thresholds]
-all-are-dead    = ["time.ok == never", "recovery_time == never"]
-half-open       = ["time.ok == never", "recovery_time == never", "states.down == 0"]
-alone           = ["time.ok == never", "recovery_time == never"]
-all-come-back   = ["time.ok in [3s, 8s]", "time.ok{event: again} in [0s, 5s]"]
-replaced        = ["time.ok in [1.5s, 4s]", "time.ok >= self.time.owner", "recovery_time <= self.time.ok"]
-nothing-happens = ["time.ok == 0", "time.won == never"]
+all-are-dead    = ["failover.recovered == never", "recovery_time == never"]
+half-open       = ["failover.recovered == never", "recovery_time == never", "nodes.cluster_down == 0"]
+alone           = ["failover.recovered == never", "recovery_time == never"]
+all-come-back   = ["failover.recovered in [3s, 8s]", "failover.recovered{event: again} in [0s, 5s]"]
+replaced        = ["failover.recovered in [1.5s, 4s]", "failover.recovered >= self.failover.converged", "recovery_time <= self.failover.recovered"]
+nothing-happens = ["failover.recovered == 0", "failover.promoted == never"]
 `), Options{})
 	for _, th := range r.Thresholds {
 		if th.Verdict != result.Pass {

@@ -23,15 +23,15 @@ node = "primary 0"
 [strategy.a]
 [thresholds]
 a = [
-  "events{kind: fail} == 5",
-  "events{kind: fail, node: primaries} == 2",
-  "events{kind: fail, node: replicas} == 3",
-  "events{kind: fail, node: primary 0} == 0",
-  "first{kind: election-won, node: primaries} == never",
-  "first{kind: election-won, node: replicas, event: kill} < 5s",
-  "time.election{event: election-scheduled} in [500ms, 1110ms]",
-  "time.won{event: election-started} < 100ms",
-  "time.won{event: epoch-collision} == never",
+  "timeline.count{kind: fail} == 5",
+  "timeline.count{kind: fail, node: primaries} == 2",
+  "timeline.count{kind: fail, node: replicas} == 3",
+  "timeline.count{kind: fail, node: primary 0} == 0",
+  "timeline.first{kind: election-won, node: primaries} == never",
+  "timeline.first{kind: election-won, node: replicas, event: kill} < 5s",
+  "failover.election{event: election-scheduled} in [500ms, 1110ms]",
+  "failover.promoted{event: election-started} < 100ms",
+  "failover.promoted{event: epoch-collision} == never",
 ]
 `), Options{})
 	for _, th := range r.Thresholds {

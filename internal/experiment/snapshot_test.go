@@ -20,7 +20,7 @@ at = "1s"
 do = "restart"
 node = "primary 0"
 `, 9_500_000, 10_011_000},
-		{"written at all", "exists = 0.0", 9_500_000, 10_011_000},
+		{"written at all", "prefill = 0.0", 9_500_000, 10_011_000},
 		{"as many as fit", `
 [node]
 maxmemory = "2MB"

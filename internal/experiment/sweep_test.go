@@ -82,6 +82,6 @@ popularity = %q
 rate       = "%dk/s"
 mix        = { get = 0.8, set = 0.2 }
 [capacity]
-keep = %q
+slo = %q
 `, 1+r.IntN(5), r.IntN(1000), 100+r.IntN(3000), popularity, 40+r.IntN(40), keep)
 }

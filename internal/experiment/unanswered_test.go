@@ -33,7 +33,7 @@ count = 10
 rate  = "1k/s"
 [event.lose]
 at   = "500ms"
-do   = "lose"
+do   = "crash-host"
 node = "all"
 [strategy.waits]
 [strategy.pool.client]
@@ -78,7 +78,7 @@ func TestLowerBounds(t *testing.T) {
 duration   = "1s"
 warmup     = "0s"
 workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s" }
-event.lose = { at = "500ms", do = "lose", node = "primary 0" }
+event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }
 thresholds."*" = ["`+expr+`"]`), Options{}).Thresholds[0]
 		if got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", expr, got.Verdict, got.Why, want)
@@ -138,7 +138,7 @@ func TestUnansweredBeforeTheirDeadline(t *testing.T) {
 duration   = "1s"
 client.deadline = "1m"
 workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
-event.lose = { at = "500ms", do = "lose", node = "primary 0" }`).Strategies[0].Findings
+event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }`).Strategies[0].Findings
 	if !strings.HasSuffix(found[len(found)-1].Text, "client.deadline ends them after 60.00 s") {
 		t.Errorf("got %+v", found)
 	}

@@ -41,7 +41,7 @@ node = "primary 0"
 baseline = [
   "errors.count before second for 300ms == 0",
   "errors.count after second for 300ms > 0 in every seed",
-  "offered before second for 300ms in [100/s, 300/s] in every seed",
+  "offered_load before second for 300ms in [100/s, 300/s] in every seed",
   "throughput after second for 300ms in [50/s, 200/s] in every seed",
   "p50 before second for 300ms < 1ms",
 ]
@@ -118,7 +118,7 @@ count = 1000
 rate  = "10k/s"
 [event.lose]
 at   = "random(2s, 3s)"
-do   = "lose"
+do   = "crash-host"
 node = "primary 0"
 [event.promote]
 when = "errors.rate > 1%% for 300ms"

@@ -19,7 +19,7 @@ rate  = "10k/s"
 [strategy.together.cluster]
 placement = { "primary 0" = "zone 0" }
 [thresholds]
-apart    = "bytes.between_zones in [1.2MB/s, 1.4MB/s]"
-together = "bytes.between_zones == 0"
+apart    = "bytes.cross_zone in [1.2MB/s, 1.4MB/s]"
+together = "bytes.cross_zone == 0"
 `)
 }

@@ -23,14 +23,14 @@ func (d *Draft) writeClient(p *tomlWriter) {
 		if d.socketsUseClientCPU() {
 			socketUsec, oneWay = 2*oneWay, 0
 		}
-		p.setString("one_way", fmt.Sprintf("lognormal(%s, %s)", formatMicros(wakeupUsec+oneWay), formatMicros(wakeupP99Usec+oneWay)),
+		p.setString("latency", fmt.Sprintf("lognormal(%s, %s)", formatMicros(wakeupUsec+oneWay), formatMicros(wakeupP99Usec+oneWay)),
 			"clients connect over loopback; typical values from other machines")
 	} else if trip := e.roundTrip(); trip > 0 {
 		oneWay := max(1, (trip-d.Costs.Request)/2)
-		p.setString("one_way", fmt.Sprintf("lognormal(%s, %s)", formatMicros(oneWay*0.9), formatMicros(oneWay*2.5)),
+		p.setString("latency", fmt.Sprintf("lognormal(%s, %s)", formatMicros(oneWay*0.9), formatMicros(oneWay*2.5)),
 			"from a PING round trip of "+formatMicros(trip)+"; the P99 is a guess")
 	} else {
-		p.setString("one_way", "100us", "a guess, typical of a single data center")
+		p.setString("latency", "100us", "a guess, typical of a single data center")
 	}
 	p.startTable("client")
 	if share := e.replicaReadShare(); share > 0.02 {

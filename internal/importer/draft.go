@@ -107,11 +107,11 @@ func (d *Draft) writeHeader(p *tomlWriter) {
 		fmt.Fprintf(p, "#  %d. %s\n", n, quote.Comment(fmt.Sprintf(format, args...)))
 	}
 	if e.hasLocalClients() {
-		ask("Will clients keep running on the same machines as the nodes? If not, change network.one_way.")
+		ask("Will clients keep running on the same machines as the nodes? If not, change network.latency.")
 	} else if len(e.Pings) == 0 {
-		ask("What is the network latency? Run redis-cli --latency on an application host, and set network.one_way to half of it.")
+		ask("What is the network latency? Run redis-cli --latency on an application host, and set network.latency to half of it.")
 	} else {
-		ask("Was the latency measured from an application host? If not, change network.one_way.")
+		ask("Was the latency measured from an application host? If not, change network.latency.")
 	}
 	if d.isLoadGuessed() {
 		ask("What load do clients send, and to which keys? Edit workload.%s.", d.Workloads[0].Name)
@@ -275,7 +275,7 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 		return
 	}
 	p.startTable("node.costs")
-	p.setString("turn", formatMicros(c.Request*0.4), fmt.Sprintf("fitted to the CPU usage of %s: %s µs of overhead per request", english.Plural(c.FittedNodes, "node", "nodes"), formatNumber(c.Request, 3)))
+	p.setString("event_loop", formatMicros(c.Request*0.4), fmt.Sprintf("fitted to the CPU usage of %s: %s µs of overhead per request", english.Plural(c.FittedNodes, "node", "nodes"), formatNumber(c.Request, 3)))
 	p.setString("connection", formatMicros(c.Request*0.6), "the overhead is split 40:60 between event loop and connection, as on Redis 7.0.15")
 	p.setString("cron", formatMicros(c.Idle*1e5), fmt.Sprintf("an idle node uses %s%% of a core", formatNumber(100*c.Idle, 2)))
 	if c.Key > 0 {
@@ -283,7 +283,7 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 	}
 	if c.Element > 0 {
 		p.setString("element", formatMicros(c.Element), "INFO commandstats: time per element when a whole collection is read")
-		p.setString("far_element", formatMicros(c.Element), "")
+		p.setString("uncached_element", formatMicros(c.Element), "")
 	}
 	var times []string
 	for _, modeled := range slices.Sorted(maps.Keys(c.Commands)) {

@@ -403,9 +403,9 @@ func TestCompare(t *testing.T) {
 func TestSocketsOfLocalClients(t *testing.T) {
 	const client = "id=1 addr=127.0.0.1:5000 name=%s flags=N cmd=get\n"
 	node, info := member("1", "", "0-16383"), infoPair("1", 4000)
-	wantContains(t, validScenario(t, node, info, fmt.Sprintf(client+client, "a", "b")), `one_way = "lognormal(10us, 70us)"`, `cpu_per_command = "163us"`)
+	wantContains(t, validScenario(t, node, info, fmt.Sprintf(client+client, "a", "b")), `latency = "lognormal(10us, 70us)"`, `cpu_per_command = "163us"`)
 	one := validScenario(t, node, info, fmt.Sprintf(client+client, "a", "a"))
-	if wantContains(t, one, `one_way = "lognormal(91.4us, 151us)"`); strings.Contains(one, "cpu_per_command") {
+	if wantContains(t, one, `latency = "lognormal(91.4us, 151us)"`); strings.Contains(one, "cpu_per_command") {
 		t.Errorf("a single client process would limit the throughput of\n%s", one)
 	}
 }

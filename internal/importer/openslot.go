@@ -64,7 +64,7 @@ func (d *Draft) writeOpenSlots(p *tomlWriter) {
 		p.setString("do", "move-slots", "CLUSTER NODES: this slot has an unfinished migration")
 		p.setString("node", fmt.Sprintf("primary %d", h.Target), "")
 		p.setString("slots", strconv.Itoa(h.Slot), "")
-		p.set("batch", strconv.Itoa(min(h.Moved, batchMax)), fmt.Sprintf("the target serves %.0f%% of the slot's commands", 100*h.Share))
+		p.set("batch_size", strconv.Itoa(min(h.Moved, batchMax)), fmt.Sprintf("the target serves %.0f%% of the slot's commands", 100*h.Share))
 		p.setString("pause", "1h", "keeps the remaining keys on the source")
 	}
 }

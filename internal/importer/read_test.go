@@ -240,7 +240,7 @@ func TestOpenSlot(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := e.Draft(Options{}).String()
-	wantContains(t, text, "[event.open-slot-1974]", `node = "primary 1"`, "batch = 50 ", `event.open-slot-1974.at = "never"`)
+	wantContains(t, text, "[event.open-slot-1974]", `node = "primary 1"`, "batch_size = 50 ", `event.open-slot-1974.at = "never"`)
 }
 
 // With a day of monitoring data, the baseline has the peak load and another strategy

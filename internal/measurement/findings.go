@@ -22,7 +22,7 @@ func allFindings(r *Run) []result.Finding {
 	for i := range r.cl.Nodes {
 		if share := r.hot.keyShare(i); share > 0.2 && r.hot.onNode[i].commands >= 1000 {
 			name := r.cl.Config.Keys.Name(r.hot.onNode[i].key)
-			found = append(found, finding("key-above-20-percent", "key "+name, share,
+			found = append(found, finding("hot-key", "key "+name, share,
 				"%.0f%% of the commands of %s are for the key %s", 100*share, r.cl.NodeName(i), name))
 		}
 	}
@@ -67,7 +67,7 @@ func findOversizedSlots(r *Run) []result.Finding {
 		f := result.Finding{Subject: fmt.Sprintf("slot %d", slot)}
 		switch {
 		case n > times*median:
-			f.Rule, f.Value = "slot-hundreds-of-times-the-keys", ratio(float64(n), float64(median))
+			f.Rule, f.Value = "oversized-slot", ratio(float64(n), float64(median))
 			f.Text = fmt.Sprintf("slot %d holds %d keys, the median slot %d", slot, n, median) + hashTagHint(r, slots.Slot(slot))
 		case used <= most:
 			f.Rule, f.Value = "keys-in-few-slots", ratio(float64(n), float64(r.keys.stored))
@@ -110,20 +110,20 @@ type Rule struct{ Name, Meaning string }
 // Rules returns the rules of thumb that thresholds can name: findings{rule: hot-slot}.
 func Rules() []Rule {
 	return []Rule{
-		{"node-above-3x-mean", "a primary executes three times the commands of the mean primary"},
-		{"cpu-above-80-idle-peers", "a primary is above 80% CPU, the others are below half of that on average"},
+		{"hot-node", "a primary executes three times the commands of the mean primary"},
+		{"cpu-imbalance", "a primary is above 80% CPU, the others are below half of that on average"},
 		{"hot-slot", "more than a fifth of the commands of such a primary are for one slot"},
-		{"key-above-20-percent", "more than a fifth of a node's commands are for one key"},
+		{"hot-key", "more than a fifth of a node's commands are for one key"},
 		{"connection-storm", "new connections take a tenth of a node's CPU or more"},
 		{"maxclients", "a node refuses connections: it has as many clients as it accepts"},
 		{"missing-keys", "a fifth of the reads or more are misses"},
-		{"slot-hundreds-of-times-the-keys", "a slot has 100 times the keys of the median slot"},
+		{"oversized-slot", "a slot has 100 times the keys of the median slot"},
 		{"keys-in-few-slots", "at most three slots hold all keys"},
 		{"big-key", "a value is larger than 1 MiB, or has 10,000 elements"},
 		{"growing-list", "lists grow until the run ends"},
 		{"batch-fan-out", "an operation takes ten commands or more"},
 		{"client-sampler", "the hottest key by the samplers of the clients"},
-		{"evicts-keys", "a node evicted keys"},
+		{"evictions", "a node evicted keys"},
 		{"out-of-memory", "a node refused writes because its memory was full"},
 		{"slow-readers", "a node disconnected clients that did not read their replies"},
 		{"too-few-replicas", "at the end of the run a primary has fewer replicas than its writes wait for (WAIT)"},
@@ -138,7 +138,7 @@ func Rules() []Rule {
 		{"growing-queue", "queues of buffered writes grow until the run ends"},
 		{"long-cycle", "an event loop cycle of an overloaded node takes a sixth of the run: throughput depends on where it ends"},
 		{"missed-event", "an event of the scenario never happened"},
-		{"refused-order", "a node refused a command of an operator"},
+		{"rejected-command", "a node refused a command of an operator"},
 	}
 }
 

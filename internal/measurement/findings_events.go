@@ -27,7 +27,7 @@ func findRejectedCommands(r *Run) []result.Finding {
 	for _, e := range r.cl.Timeline.Events {
 		if e.Kind == wire.EventRefused {
 			name := nodeName(r.cl, e.Node)
-			found = append(found, finding("refused-order", name, 1, "%s refused a command: %s", name, refusalOf(e,
+			found = append(found, finding("rejected-command", name, 1, "%s refused a command: %s", name, refusalOf(e,
 				nodeName(r.cl, e.About))))
 		}
 	}

@@ -81,7 +81,7 @@ func findMemoryPressure(r *Run) []result.Finding {
 		if n := l.EvictedElements; n > 0 {
 			gaveUp += fmt.Sprintf(", with %s of lists", english.Plural(int(n), "element", ""))
 		}
-		add("evicts-keys", i, l.Evictions.Count, gaveUp, "key")
+		add("evictions", i, l.Evictions.Count, gaveUp, "key")
 		add("out-of-memory", i, l.OutOfMemory, "the memory of %s is full: it refused %s", "write")
 		add("slow-readers", i, l.Disconnected, "%s closed the connections of slow readers, %s", "time")
 	}

@@ -21,12 +21,12 @@ func findBusyNodes(r *Run) (found []result.Finding) {
 		}
 		average := p.commands / p.count
 		if n := r.nodes.commands(i); average > 0 && n > 3*average {
-			found = append(found, finding("node-above-3x-mean", r.cl.NodeName(i), n/average,
+			found = append(found, finding("hot-node", r.cl.NodeName(i), n/average,
 				"%s executes %.1f times as many commands as the mean primary", r.cl.NodeName(i), n/average))
 		}
 		others := ratio(p.utilization-r.nodes.utilization(p.by[i]), p.count-1)
 		if u := r.nodes.utilization(i); u > 0.8 && p.count > 1 && others < u/2 {
-			found = append(found, finding("cpu-above-80-idle-peers", r.cl.NodeName(i), u,
+			found = append(found, finding("cpu-imbalance", r.cl.NodeName(i), u,
 				"%s is at %.0f%% CPU, the other primaries at %.0f%% on average", r.cl.NodeName(i), 100*u, 100*others))
 		}
 	}

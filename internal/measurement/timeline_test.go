@@ -181,8 +181,8 @@ func TestWordsOfBeginnings(t *testing.T) {
 // The times of a failover count from the event that is named, or from what struck the node.
 func TestTimes(t *testing.T) {
 	m := played(killed()...)
-	for name, want := range map[string]float64{"time.pfail": 2.1, "time.quorum": 2.4, "time.fail": 2.5,
-		"time.scheduled": 2.6, "time.election": 3.3, "time.won": 3.302, "time.owner": 3.305, "time.ok": 3.305} {
+	for name, want := range map[string]float64{"failover.pfail": 2.1, "failover.quorum": 2.4, "failover.fail": 2.5,
+		"failover.scheduled": 2.6, "failover.election": 3.3, "failover.promoted": 3.302, "failover.converged": 3.305, "failover.recovered": 3.305} {
 		for _, selector := range []map[string]string{nil, {"event": "kill-a"}} {
 			got := m.Value(Quantity{Metric: name, Selector: selector})
 			if math.Abs(got-want*1e6) > 0.5 {
@@ -212,8 +212,8 @@ func TestTimesOfOneFailover(t *testing.T) {
 		slices.SortStableFunc(events, func(a, b wire.Event) int { return int(a.At - b.At) })
 		m := played(events...)
 		m.cl.Timeline.Began = []sim.Time{at(1), at(5)}
-		for metric, want := range map[string]float64{"time.pfail": 2.1, "time.quorum": 2.4, "time.fail": 2.5,
-			"time.election": 3.3, "time.won": 3.302, "time.ok": 3.305} {
+		for metric, want := range map[string]float64{"failover.pfail": 2.1, "failover.quorum": 2.4, "failover.fail": 2.5,
+			"failover.election": 3.3, "failover.promoted": 3.302, "failover.recovered": 3.305} {
 			if got := m.Value(Quantity{Metric: metric}); math.Abs(got-want*1e6) > 0.5 {
 				t.Errorf("after %s %s is %v µs, want %v s", name, metric, got, want)
 			}
@@ -227,20 +227,20 @@ func TestTimesWithoutAFault(t *testing.T) {
 	m := played(killed()[1:]...)
 	for scripted, want := range map[sim.Time]float64{at(4): 3.1, at(8): 7.1, sim.Never: 7.1} {
 		m.cl.Timeline.Began = []sim.Time{scripted}
-		if got := m.Value(Quantity{Metric: "time.pfail"}); math.Abs(got-want*1e6) > 0.5 {
+		if got := m.Value(Quantity{Metric: "failover.pfail"}); math.Abs(got-want*1e6) > 0.5 {
 			t.Errorf("what is done at %v: suspected after %v µs, want %v s", scripted, got, want)
 		}
 	}
 }
 
-// A node that does not learn of the new owner, and is there, keeps time.owner from
+// A node that does not learn of the new owner, and is there, keeps failover.converged from
 // coming; one that dies or was dead does not.
 func TestAllKnowOwner(t *testing.T) {
 	ignorant := slices.DeleteFunc(killed(), func(e wire.Event) bool {
 		return e.Kind == wire.EventSlotOwner && e.Node == 5
 	})
 	owner := func(events []wire.Event) float64 {
-		got := played(events...).Value(Quantity{Metric: "time.owner"})
+		got := played(events...).Value(Quantity{Metric: "failover.converged"})
 		return got / 1e6
 	}
 	if got := owner(ignorant); !math.IsInf(got, 1) {
@@ -269,21 +269,21 @@ func TestCounted(t *testing.T) {
 		of   Quantity
 		want float64
 	}{
-		{Quantity{Metric: "events"}, 22},
-		{Quantity{Metric: "events", Selector: kind("pfail")}, 3},
-		{Quantity{Metric: "events", Selector: map[string]string{"kind": "pfail", "node": "primary 2"}}, 1},
-		{Quantity{Metric: "events", Selector: map[string]string{"kind": "pfail", "node": "replica 2.0"}}, 0},
-		{Quantity{"events", kind("pfail"), around("", 7.15, 7.3), false}, 1},
-		{Quantity{"events", kind("pfail"), around("kill-a", 0, 2.15), false}, 1},
-		{Quantity{"events", nil, around("kill-a", -5, 0), false}, 0},
-		{Quantity{"events", nil, Window{FromEvent: "kill-a", ToEvent: "election-won"}, false}, 12},
-		{Quantity{"events", kind("pfail"), around("late", 0, 1), false}, unknowable},
-		{Quantity{Metric: "first", Selector: kind("vote-granted")}, 3.301e6},
-		{Quantity{Metric: "last", Selector: kind("state-ok")}, 3.305e6},
-		{Quantity{Metric: "first", Selector: kind("epoch-collision")}, never},
-		{Quantity{Metric: "gap.max", Selector: kind("slot-owner")}, never},
+		{Quantity{Metric: "timeline.count"}, 22},
+		{Quantity{Metric: "timeline.count", Selector: kind("pfail")}, 3},
+		{Quantity{Metric: "timeline.count", Selector: map[string]string{"kind": "pfail", "node": "primary 2"}}, 1},
+		{Quantity{Metric: "timeline.count", Selector: map[string]string{"kind": "pfail", "node": "replica 2.0"}}, 0},
+		{Quantity{"timeline.count", kind("pfail"), around("", 7.15, 7.3), false}, 1},
+		{Quantity{"timeline.count", kind("pfail"), around("kill-a", 0, 2.15), false}, 1},
+		{Quantity{"timeline.count", nil, around("kill-a", -5, 0), false}, 0},
+		{Quantity{"timeline.count", nil, Window{FromEvent: "kill-a", ToEvent: "election-won"}, false}, 12},
+		{Quantity{"timeline.count", kind("pfail"), around("late", 0, 1), false}, unknowable},
+		{Quantity{Metric: "timeline.first", Selector: kind("vote-granted")}, 3.301e6},
+		{Quantity{Metric: "timeline.last", Selector: kind("state-ok")}, 3.305e6},
+		{Quantity{Metric: "timeline.first", Selector: kind("epoch-collision")}, never},
+		{Quantity{Metric: "timeline.gap.max", Selector: kind("slot-owner")}, never},
 		{Quantity{Metric: "elections"}, 1}, {Quantity{Metric: "elections.won"}, 1}, {Quantity{Metric: "promotions"}, 1},
-		{Quantity{Metric: "votes.refused"}, 0},
+		{Quantity{Metric: "votes.denied"}, 0},
 	} {
 		if got := m.Value(test.of); got != test.want && math.Abs(got-test.want) > 0.5 {
 			t.Errorf("%s: %v, want %v", test.of, got, test.want)

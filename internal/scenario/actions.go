@@ -20,7 +20,7 @@ type Action struct {
 const (
 	target = "node nodes "
 	cut    = target + "from for direction bus_only "
-	pace   = " tool batch timeout answer_timeout replace parallel pause low_traffic below slow_at stop_at on_error"
+	pace   = " tool batch_size timeout reply_timeout replace parallel pause windows pause_above_rate pause_above_p99 stop_above_p99 on_error"
 )
 
 // Actions returns what events can do.
@@ -32,41 +32,41 @@ var actions = sync.OnceValue(func() []Action {
 	}
 	return []Action{
 		row("kill", target+"for keep_data", "", "the process is killed (SIGKILL), and restarts after for"),
-		row("lose", target+"for keep_data", "", "the host crashes: it sends nothing any more, not even that connections are closed"),
+		row("crash-host", target+"for keep_data", "", "the host crashes: it sends nothing any more, not even that connections are closed"),
 		row("restart", target+"keep_data", "", "the process shuts down and restarts, empty without persistence or keep_data"),
 		row("freeze", target+"for", "", "the process is paused (SIGSTOP), and resumes after for"),
-		row("thaw", target, "", "the process resumes (SIGCONT)"),
-		row("slow", target+"length", `length = "3s"`, "one native command, such as KEYS, takes length"),
-		row("stall", target+"length", `length = "3s"`, "the node is blocked for length"),
-		row("slow-disk", target+"for length", `length = "500ms"`, "each fsync takes longer by length"),
-		row("fork", target+"length", `length = "200ms"`, "the process forks, which blocks it for length"),
+		row("resume", target, "", "the process resumes (SIGCONT)"),
+		row("slow-command", target+"block_time", `block_time = "3s"`, "one native command, such as KEYS, takes length"),
+		row("stall", target+"block_time", `block_time = "3s"`, "the node is blocked for length"),
+		row("slow-disk", target+"for block_time", `block_time = "500ms"`, "each fsync takes longer by length"),
+		row("fork", target+"block_time", `block_time = "200ms"`, "the process forks, which blocks it for length"),
 		row("partition", cut, "", "the nodes are partitioned from those in from, else from all other nodes, but not from clients"),
-		row("link", cut+"latency loss", "", "more latency and loss between the nodes and those in from, else all others"),
-		row("heal", "ends", `ends = "cut"`, "the partition or link of the event in ends is over"),
-		row("cut-replication", target+"for", `for = "60s"`, "a replica loses the connection to its primary, and cannot reconnect before for"),
-		row("add", target+"to", "", "an empty node joins, as a replica of the node in to"),
+		row("degrade-link", cut+"latency loss", "", "more latency and loss between the nodes and those in from, else all others"),
+		row("heal", "event", `event = "cut"`, "the partition or link of the event in ends is over"),
+		row("disconnect-replica", target+"for", `for = "60s"`, "a replica loses the connection to its primary, and cannot reconnect before for"),
+		row("add-node", target+"to", "", "an empty node joins, as a replica of the node in to"),
 		row("replicate", target+"to", `to = "primary 0"`, "CLUSTER REPLICATE of the node in to"),
 		row("forget", target+"to", `to = "replica 0"`, "CLUSTER FORGET of the node in to; others that know it bring it back after a minute"),
 		row("failover", target+"mode", "", "CLUSTER FAILOVER in a mode: default, force or takeover; at a Sentinel, SENTINEL FAILOVER"),
 		row("takeover", target, "", "CLUSTER FAILOVER TAKEOVER"),
-		row("claim", target+"slots epoch", `slots = "0-5460"`, "the node claims slots with configEpoch epoch"),
+		row("claim-slots", target+"slots epoch", `slots = "0-5460"`, "the node claims slots with configEpoch epoch"),
 		row("addslots", target+"slots", `slots = "0-5460"`, "CLUSTER ADDSLOTSRANGE"),
 		row("delslots", target+"slots", `slots = "0-5460"`, "CLUSTER DELSLOTSRANGE"),
 		row("move-slots", "node slots key"+pace, "", "the slots in slots, or that of key, migrate to the node"),
 		row("reshard", "node from count"+pace, "count = 4096", "redis-cli --cluster reshard: count slots migrate to the node, from those in from or from all"),
-		row("rebalance", "weights threshold use_empty planner"+pace, "", "redis-cli --cluster rebalance, or by the rules of another planner"),
+		row("rebalance", "weights threshold use_empty_primaries planner"+pace, "", "redis-cli --cluster rebalance, or by the rules of another planner"),
 		row("drain", target+"to threshold planner"+pace, "", "all slots of the nodes migrate to the others, or to the one in to"),
-		row("scale-out", target+"with count weights threshold planner"+pace, "", "empty nodes join, with those in with as replicas, and get count slots or their share"),
-		row("hottest", "count by"+pace, "count = 10", "up to count of the hottest slots migrate from the busiest node to the idlest"),
-		row("isolate", "slots key by"+pace, "", "the slot in slots, or that of key, gets a node of its own"),
-		row("balance", "by within"+pace, "", "a few slots migrate so that every node's load is near the mean"),
-		row("interrupt", "ends", `ends = "move"`, "the tool that the event in ends has started is stopped, whatever it is doing"),
-		row("crash", target, "", "client processes crash and restart: caches are empty, buffered writes are lost"),
-		row("turn-off", "part", `part = "cache"`, "the local cache, request coalescing or the write buffer of all processes is turned off"),
-		row("turn-on", "part", `part = "cache"`, "the same is turned on; it is on from the start unless another event turns it off at 0s"),
+		row("scale-out", target+"replicas count weights threshold planner"+pace, "", "empty nodes join, with those in with as replicas, and get count slots or their share"),
+		row("move-hot-slots", "count by"+pace, "count = 10", "up to count of the hottest slots migrate from the busiest node to the idlest"),
+		row("isolate-slot", "slots key by"+pace, "", "the slot in slots, or that of key, gets a node of its own"),
+		row("balance-load", "by tolerance"+pace, "", "a few slots migrate so that every node's load is near the mean"),
+		row("interrupt-migration", "event", `event = "move"`, "the tool that the event in ends has started is stopped, whatever it is doing"),
+		row("crash-client", target, "", "client processes crash and restart: caches are empty, buffered writes are lost"),
+		row("disable", "feature", `feature = "cache"`, "the local cache, request coalescing or the write buffer of all processes is turned off"),
+		row("enable", "feature", `feature = "cache"`, "the same is turned on; it is on from the start unless another event turns it off at 0s"),
 		row("monitor", target+"for", "", "a client runs MONITOR on the nodes"),
 		row("maxmemory-policy", target+"policy", `policy = "allkeys-lfu"`, "CONFIG SET maxmemory-policy; with an LFU policy nodes count accesses to keys"),
-		row("fix", "batch timeout answer_timeout", "", "redis-cli --cluster fix: open slots are closed, and slots without an owner get one"),
+		row("cluster-fix", "batch_size timeout reply_timeout", "", "redis-cli --cluster fix: open slots are closed, and slots without an owner get one"),
 	}
 })
 
@@ -81,13 +81,13 @@ func actionOf(do fault.Do) Action {
 
 // has reports whether events with an action have a setting.
 func (a *Action) has(key string) bool {
-	return slices.Contains(a.Keys, key) || slices.Contains([]string{"at", "when", "after", "of", "delay", "every", "times", "do"}, key)
+	return slices.Contains(a.Keys, key) || slices.Contains([]string{"at", "when", "after", "of", "delay", "every", "repeat", "do"}, key)
 }
 
 // migrates reports whether an action migrates slots.
 func migrates(do fault.Do) bool {
 	a := actionOf(do)
-	return slices.Contains(a.Keys, "batch")
+	return slices.Contains(a.Keys, "batch_size")
 }
 
 // actionNames returns the names of all actions.

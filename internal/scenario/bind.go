@@ -212,6 +212,9 @@ func parseText[T any](b *binder, v *value, target *T, parse func(string) (T, err
 // nearestSetting returns a sentence to append to a message about an unknown setting: the same name in another table, a
 // synonym, or the nearest name of the table.
 func nearestSetting(table, key string, settings []schema.Setting) string {
+	if path := settingHints[strings.ToLower(key)]; path != "" {
+		return ". Did you mean " + path + "?"
+	}
 	var found, known []string
 	if table == "" && settings != nil {
 		known = append(known, besides...)
@@ -323,33 +326,33 @@ func parseCause(text string) (cause client.Cause, err error) {
 	return cause, err
 }
 
-// acrossZones is network.one_way as a table: the latency within each zone, and that between any two of them.
+// acrossZones is network.latency as a table: the latency within each zone, and that between any two of them.
 type acrossZones struct {
 	Within  sim.Distribution `toml:"within" about:"latency within a zone"`
 	Between sim.Distribution `toml:"between" about:"latency between zones"`
 }
 
-// network reads a network, whose one_way may be a table. Its two latencies are spread over all zones when it is known
+// network reads a network, whose latency may be a table. Its two latencies are spread over all zones when it is known
 // how many there are.
 func (b *binder) network(v *value, c *network.Config) {
-	oneWay := v.get("one_way")
+	oneWay := v.get("latency")
 	if oneWay == nil || !isTable(oneWay) {
 		b.table(v, c, "network")
 		return
 	}
-	b.table(v.keep(func(key string) bool { return key != "one_way" }), c, "network")
-	b.refuse(v.has("zones"), v.at("zones"), "latencies between zones are given twice. Remove one_way or zones")
+	b.table(v.keep(func(key string) bool { return key != "latency" }), c, "network")
+	b.refuse(v.has("zone_latency"), v.at("zone_latency"), "latencies between zones are given twice. Remove latency or zone_latency")
 	var across acrossZones
-	b.table(oneWay, &across, "one_way")
+	b.table(oneWay, &across, "latency")
 	b.require(oneWay, "within", `"50us"`)
 	b.require(oneWay, "between", `"500us"`)
 	c.OneWay = across.Within
 	c.Zones = [][]sim.Distribution{{across.Within, across.Between}}
 }
 
-// spread makes the latencies by zone and zone of the two of one_way.
+// spread makes the latencies by zone and zone of the two of latency.
 func spread(network *value, s *Settings) {
-	if !network.has("one_way") || !isTable(network.get("one_way")) || network.has("zones") ||
+	if !network.has("latency") || !isTable(network.get("latency")) || network.has("zone_latency") ||
 		len(s.Network.Zones) == 0 {
 		return
 	}

@@ -44,7 +44,7 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 		if e.When.After != "" {
 			b.note(t.at("after"), schema.Choose("event", e.When.After, known))
 		}
-		for _, other := range []struct{ key, name string }{{"of", e.When.AfterEvent}, {"ends", e.Ends}} {
+		for _, other := range []struct{ key, name string }{{"of", e.When.AfterEvent}, {"event", e.Ends}} {
 			if other.name != "" {
 				b.note(t.at(other.key), schema.Choose("event", other.name, names))
 			}
@@ -98,7 +98,7 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		`SENTINEL FAILOVER needs a Sentinel. Write node = "sentinel 0"`)
 	b.refuse(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER has no modes. Remove it")
 	b.refuse(proxies && !cuts && e.Do != fault.DoCrash, do,
-		`a proxy does not have this action. Write "crash", "partition" or "link"`)
+		`a proxy does not have this action. Write "crash-client", "partition" or "degrade-link"`)
 	b.refuse(clients && cuts && s.Proxy.Pods > 0, do,
 		`with proxies, applications do not talk to nodes. Write one such as node = "proxy 0"`)
 	b.refuse(cuts && len(e.Others) > 0 && !nodes, do, `these places have connections to nodes only. Write from = "all"`)
@@ -111,10 +111,10 @@ func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	end := s.Warmup + s.Duration
 	known := e.When.After == "" && e.When.Rule == nil && e.When.At != sim.Never
 	c := &e.Random
-	b.refuse(c.Times > 0 && !t.has("every"), t.at("times"), `needs every. Set every = "10s", for example`)
+	b.refuse(c.Times > 0 && !t.has("every"), t.at("repeat"), `needs every. Set every = "10s", for example`)
 	b.refuse(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "0 is no interval. Write a longer one")
 	b.refuse(c.Times == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.OccurrencesMax, t.at("every"),
-		"the action would be repeated more than %d times. Write a longer interval, or times", fault.OccurrencesMax)
+		"the action would be repeated more than %d times. Write a longer interval, or set repeat", fault.OccurrencesMax)
 	b.refuse(known && !flag && e.When.At >= sim.Time(end), t.at("at"),
 		`%v is not before the end of the run (%v, warm-up included). Write an earlier time, or "never"`,
 		time.Duration(e.When.At), end)
@@ -136,7 +136,7 @@ func (b *binder) checkPlaces(t *value, s *Settings, e *fault.Event) {
 		}
 	}
 	check(e.Nodes, "nodes", "node")
-	check(e.Others, "with", "to", "from")
+	check(e.Others, "replicas", "to", "from")
 	for _, w := range e.Weights {
 		check([]fault.Place{w.Place}, "weights")
 	}
@@ -195,7 +195,7 @@ func (b *binder) checkEnds(t *value, events []fault.Event, e *fault.Event) {
 	if e.Do == fault.DoInterrupt {
 		lasts, what = migrates(ended.Do), "an event that migrates slots"
 	}
-	b.refuse(!lasts, t.at("ends"),
+	b.refuse(!lasts, t.at("event"),
 		"%s does %q, which %q does not end. Write the name of %s", ended.Name, string(ended.Do), string(e.Do), what)
 	late := t.at("at")
 	if late == t {

@@ -70,9 +70,9 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 	}
 	rows, zones := s.Network.Zones, max(1, c.Zones)
 	short := func(row []sim.Distribution) bool { return len(row) != zones }
-	b.refuse(rows != nil && !tree.has("network.zones") && c.Zones == 0, tree.at("network.one_way"),
+	b.refuse(rows != nil && !tree.has("network.zone_latency") && c.Zones == 0, tree.at("network.latency"),
 		"latency between zones needs zones. Set cluster.zones = 2 or more")
-	b.refuse(rows != nil && (len(rows) != zones || slices.ContainsFunc(rows, short)), tree.at("network.zones"),
+	b.refuse(rows != nil && (len(rows) != zones || slices.ContainsFunc(rows, short)), tree.at("network.zone_latency"),
 		"needs %d lists of %d latencies each, one for each zone", zones, zones)
 }
 
@@ -151,7 +151,7 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	b.refuse(t.has("maxmemory_eviction_tenacity") && rules.EvictsWithoutTimeLimit, t.at("maxmemory_eviction_tenacity"),
 		`%s always evicts until there is room. Set cluster.version = "redis-6.2" or later`, s.Cluster.Version)
 	b.refuse(c.Maxmemory > 0 && !s.Cluster.Gossip, t.at("maxmemory"), needsGossip)
-	b.refuse(c.Maxmemory > 0 && c.Dataset >= c.Maxmemory, t.at("dataset"),
+	b.refuse(c.Maxmemory > 0 && c.Dataset >= c.Maxmemory, t.at("extra_data"),
 		"so much does not fit into maxmemory. Lower it, or raise maxmemory")
 	b.refuse(c.Soft > 0 && !s.Cluster.Gossip, t.at("client_output_buffer_limit_normal_soft"), needsGossip)
 	b.refuse((c.AppendOnly || c.Save != "") && !s.Cluster.Gossip, t.at("appendonly"), needsGossip)
@@ -159,9 +159,9 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	b.note(t.at("save"), err)
 	unreachable := func(limit int64) bool { return limit > 0 && (limit < c.WriteBytesMax || c.WriteBytesMax == 0) }
 	b.refuse(unreachable(c.Hard), t.at("client_output_buffer_limit_normal"),
-		"below max_write_per_turn it is never reached. Raise it")
+		"below max_write_per_cycle it is never reached. Raise it")
 	b.refuse(unreachable(c.Soft), t.at("client_output_buffer_limit_normal_soft"),
-		"below max_write_per_turn it is never reached. Raise it")
+		"below max_write_per_cycle it is never reached. Raise it")
 	for _, name := range t.find("costs.commands").table().keys {
 		b.command(t.find("costs.commands").get(name), name, func(wire.Command) bool { return true })
 	}
@@ -172,12 +172,12 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	zones, kind := max(1, s.Cluster.Zones), s.Cluster.Kind
 	b.refuse(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
 		"%q needs zones. Set cluster.zones = 2 or more", c.ReadFrom)
-	b.refuse(s.Cluster.HasSlots() && c.RefreshWith == client.WithShards && s.Cluster.before("redis-7.0"), t.at("refresh_with"),
+	b.refuse(s.Cluster.HasSlots() && c.RefreshWith == client.WithShards && s.Cluster.before("redis-7.0"), t.at("refresh_command"),
 		"%s has no CLUSTER SHARDS. Write %q", s.Cluster.Version, client.WithSlots)
 	replica := c.ReadFrom == client.FromReplica || c.ReadFrom == client.FromNearestReplica
 	b.refuse(replica && s.Cluster.Replicas.Most() == 0 && s.Cluster.HasSlots(), t.at("read_from"),
 		"%q needs replicas. Set cluster.replicas = 1 or more", c.ReadFrom)
-	b.refuse(!isSlotMap(c.SlotMap), t.at("slot_map"),
+	b.refuse(!isSlotMap(c.SlotMap), t.at("initial_slot_map"),
 		`unknown value %q. Available: "current", "shifted", "primaries:N" with N from 1 to 1000`, c.SlotMap)
 	for i, zone := range c.Zones {
 		b.refuse(zone < 0 || zone >= zones, t.at(elementPath("zones", i)),
@@ -185,11 +185,11 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	}
 
 	if s.Proxy.Pods == 0 || c == &s.Proxy.Config { // behind proxies, applications know nothing of the servers
-		b.refuse(!s.Cluster.HasSlots() && c.SlotMap != "current", t.at("slot_map"),
+		b.refuse(!s.Cluster.HasSlots() && c.SlotMap != "current", t.at("initial_slot_map"),
 			`cluster.kind = %q has no slots. Write "current"`, kind)
 		b.refuse(!s.Cluster.HasSlots() && c.Stateless, t.at("stateless"),
 			"cluster.kind = %q has no slots. Write false", kind)
-		b.refuse(kind == KindSentinel && c.Pool.Locked, t.at("pool.locked"),
+		b.refuse(kind == KindSentinel && c.Pool.Locked, t.at("pool.lock_during_refresh"),
 			"Sentinels have connections of their own. Write false")
 		b.refuse(kind == KindSharded && c.Split == client.SplitNone, t.at("split"),
 			"no command takes keys of several servers. Write %q", client.SplitSlot)
@@ -208,15 +208,15 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 		opened bool // it concerns connections that are opened
 	}{
 		{"pool.connect_timeout", p.ConnectTimeout > 0, false},
-		{"pool.keep", p.Keep, true},
-		{"pool.forgets", p.Forgets, true},
-		{"pool.wait", p.Wait > 0, false},
-		{"pool.locked", p.Locked, false},
+		{"pool.keep_open", p.Keep, true},
+		{"pool.strands_waiters", p.Forgets, true},
+		{"pool.wait_timeout", p.Wait > 0, false},
+		{"pool.lock_during_refresh", p.Locked, false},
 	} {
 		if !setting.used || !t.has(setting.path) { // or it is the library's
 			continue
 		}
-		at, waits := t.at(setting.path), c.WhenDisconnected == client.Wait && setting.path == "pool.wait"
+		at, waits := t.at(setting.path), c.WhenDisconnected == client.Wait && setting.path == "pool.wait_timeout"
 		b.refuse(c.Pipelined && !waits, at, "has no effect with pipelined = true. Remove one of them")
 		b.refuse(!c.Pipelined && c.Connections == 0 && !waits, at,
 			"needs a limit of connections. Set client.connections = 1 or more")
@@ -224,7 +224,7 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 			`needs connections that are opened. Set connect_timeout = "1s"`)
 	}
 	b.refuse(p.Locked && c.RefreshConcurrently, t.at("refresh_concurrently"),
-		"pool.locked allows one reload at a time. Write false")
+		"pool.lock_during_refresh allows one reload at a time. Write false")
 }
 
 // checkCache checks a local cache. With entries = 0 a strategy turns it off, whatever else is set.
@@ -255,14 +255,14 @@ func (b *binder) checkOrigin(t *value, s *Settings) {
 	if t == nil || !isTable(t) {
 		return
 	}
-	if !t.has("servers") {
-		b.fail(t, "needs a database. Set servers = 20, for example")
+	if !t.has("concurrency") {
+		b.fail(t, "needs a database. Set concurrency = 20, for example")
 		return
 	}
 	b.refuse(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `needs a TTL. Set ttl = "60s", for example`)
-	b.refuse(o.FilledOver > 0 && !t.has("ttl"), t.at("filled_over"), `needs a TTL. Set ttl = "60s", for example`)
-	b.refuse(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll"), `%v is out of range (from 1ms)`, o.Poll)
+	b.refuse(o.FilledOver > 0 && !t.has("ttl"), t.at("fill_time"), `needs a TTL. Set ttl = "60s", for example`)
+	b.refuse(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll_interval"), `%v is out of range (from 1ms)`, o.Poll)
 	// A node has 32 numbers for commands, of which a workload takes one.
-	b.refuse(len(s.Workloads) > 30, t.at("servers"),
+	b.refuse(len(s.Workloads) > 30, t.at("concurrency"),
 		"with a database %d workloads exceed the limit of 30", len(s.Workloads))
 }

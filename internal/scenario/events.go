@@ -26,7 +26,7 @@ type eventTable struct {
 	Of    string           `toml:"of" about:"with after = a kind: the event after which such a timeline entry counts"`
 	Delay sim.Distribution `toml:"delay" about:"with after or when: delay of the action, or a distribution"`
 	Every sim.Distribution `toml:"every" about:"interval at which the action is repeated, or a distribution; without at, the first time is after one interval"`
-	Times int              `toml:"times" range:"1 to 10000" about:"with every: how often it happens; else until the run ends"`
+	Times int              `toml:"repeat" range:"1 to 10000" about:"with every: how often it happens; else until the run ends"`
 	Do    string           `toml:"do" about:"the action; see simulate list actions"`
 
 	Node  []fault.Place `toml:"node" about:"its target: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\"; or a list"`
@@ -35,7 +35,7 @@ type eventTable struct {
 	To    []fault.Place `toml:"to" about:"add, replicate: the primary to follow; forget: the node that is forgotten; drain: the target, else all other primaries"`
 
 	For       sim.Distribution `toml:"for" range:"above 0" about:"duration, or a distribution; kill, lose: time until the process is restarted; else it lasts until the end"`
-	Length    sim.Distribution `toml:"length" about:"how long the node is blocked, or a distribution; slow-disk: what each fsync takes longer"`
+	Length    sim.Distribution `toml:"block_time" about:"how long the node is blocked, or a distribution; slow-disk: what each fsync takes longer"`
 	Latency   sim.Distribution `toml:"latency" about:"additional latency of one direction, or a distribution from which each time has one"`
 	Loss      float64          `toml:"loss" unit:"share" range:"0 to below 1" about:"share of the messages that are lost"`
 	Direction string           `toml:"direction" default:"both" choices:"both, one-way" about:"directions that are affected; one-way: from node to from"`
@@ -44,31 +44,31 @@ type eventTable struct {
 	Mode      string           `toml:"mode" default:"default" choices:"default, force, takeover" about:"mode of CLUSTER FAILOVER"`
 	Slots     []slots.Range    `toml:"slots" about:"slots, such as \"0-5460\" or \"7, 12-20\""`
 	Epoch     uint64           `toml:"epoch" about:"configEpoch of the node, unless it has a larger one"`
-	Ends      string           `toml:"ends" about:"name of the event that is ended"`
+	Ends      string           `toml:"event" about:"name of the event that is ended"`
 	Policy    string           `toml:"policy" list:"policies" about:"new value of maxmemory-policy"`
-	Part      string           `toml:"part" choices:"cache, coalescing, buffer" about:"what is turned on or off in all processes"`
+	Part      string           `toml:"feature" choices:"cache, coalescing, buffer" about:"what is turned on or off in all processes"`
 
 	Key       string             `toml:"key" about:"the slot of this key, in place of slots"`
 	Count     int                `toml:"count" range:"1 to 16384" about:"reshard: slots to migrate; scale-out: slots for each new node; hottest: most slots to migrate"`
-	With      []fault.Place      `toml:"with" about:"nodes that join as replicas of the new ones, such as \"added 1\""`
+	With      []fault.Place      `toml:"replicas" about:"nodes that join as replicas of the new ones, such as \"added 1\""`
 	Weights   map[string]float64 `toml:"weights" about:"weights of nodes, such as { \"primary 0\" = 2 }; else 1 (--cluster-weight)"`
 	Threshold float64            `toml:"threshold" default:"2" range:"0 to 100" about:"per cent by which a node may miss its share (--cluster-threshold)"`
-	UseEmpty  bool               `toml:"use_empty" about:"nodes without slots get some (--cluster-use-empty-masters)"`
+	UseEmpty  bool               `toml:"use_empty_primaries" about:"nodes without slots get some (--cluster-use-empty-masters)"`
 	Planner   string             `toml:"planner" default:"redis-cli" list:"planners" about:"rules by which slots are distributed"`
 	By        string             `toml:"by" default:"cpu" list:"loads" about:"what counts as load of a node"`
-	Within    float64            `toml:"within" range:"0 to 100" about:"per cent by which a node's load may exceed the mean"`
+	Within    float64            `toml:"tolerance" range:"0 to 100" about:"per cent by which a node's load may exceed the mean"`
 
-	Tool       string              `toml:"tool" default:"redis-cli" choices:"redis-cli, thrifty, atomic" about:"migration tool: redis-cli, the same with fewer commands, or atomic slot migration (Valkey 9, Redis 8.4)"`
-	Batch      int                 `toml:"batch" default:"10" range:"1 to 100000" about:"keys of one MIGRATE (--cluster-pipeline)"`
+	Tool       string              `toml:"tool" default:"redis-cli" choices:"redis-cli, minimal, atomic" about:"migration tool: redis-cli, the same with fewer commands, or atomic slot migration (Valkey 9, Redis 8.4)"`
+	Batch      int                 `toml:"batch_size" default:"10" range:"1 to 100000" about:"keys of one MIGRATE (--cluster-pipeline)"`
 	Timeout    time.Duration       `toml:"timeout" default:"1m" range:"1ms to 24h" bare:"ms" about:"timeout of MIGRATE (--cluster-timeout)"`
-	Answer     time.Duration       `toml:"answer_timeout" range:"1ms to 24h" about:"longest wait of the tool for an answer; else no limit"`
+	Answer     time.Duration       `toml:"reply_timeout" range:"1ms to 24h" about:"longest wait of the tool for an answer; else no limit"`
 	Replace    bool                `toml:"replace" about:"keys that the target has are overwritten (--cluster-replace)"`
 	Parallel   int                 `toml:"parallel" default:"1" range:"1 to 1000" about:"slots that migrate at the same time"`
 	Pause      sim.Distribution    `toml:"pause" range:"0s to 24h" about:"pause after each batch of keys, or a distribution"`
-	LowTraffic []operator.Interval `toml:"low_traffic" about:"times in which slots may migrate, such as [\"5s-10s\"]; else always"`
-	Below      float64             `toml:"below" unit:"/s" about:"migration pauses while clients do more operations than this, such as \"50k/s\""`
-	SlowAt     time.Duration       `toml:"slow_at" range:"0s to 24h" about:"migration pauses while the P99 latency of clients is above this"`
-	StopAt     time.Duration       `toml:"stop_at" range:"0s to 24h" about:"no further slot migrates once the P99 latency of clients is above this"`
+	LowTraffic []operator.Interval `toml:"windows" about:"times in which slots may migrate, such as [\"5s-10s\"]; else always"`
+	Below      float64             `toml:"pause_above_rate" unit:"/s" about:"migration pauses while clients do more operations than this, such as \"50k/s\""`
+	SlowAt     time.Duration       `toml:"pause_above_p99" range:"0s to 24h" about:"migration pauses while the P99 latency of clients is above this"`
+	StopAt     time.Duration       `toml:"stop_above_p99" range:"0s to 24h" about:"no further slot migrates once the P99 latency of clients is above this"`
 	OnError    string              `toml:"on_error" default:"stop" choices:"stop, skip" about:"what happens if a slot cannot migrate"`
 }
 
@@ -101,10 +101,8 @@ func (b *binder) event(name string, v *value) fault.Event {
 	case !isTable(v):
 	case t.Do == "":
 		b.fail(v, `do is missing. Write one such as do = "kill"`)
-	case t.Do == "pause" || t.Do == "resume": // as the timeline calls them
-		b.fail(v.at("do"), `unknown action %q. Write "freeze" to pause a process, and "thaw" to resume it`, t.Do)
 	case a.Name == "":
-		b.note(v.at("do"), schema.Choose("action", t.Do, actionNames()))
+		b.note(v.at("do"), unknownAction(t.Do))
 	default:
 		for _, key := range v.table().keys {
 			b.refuse(!a.has(key), v.get(key), "not a setting of action %q. Remove it", t.Do)
@@ -229,7 +227,7 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 	}
 
 	e.Tool = migration.RedisCLI()
-	e.Tool.Thrifty, e.Tool.Atomic = t.Tool == "thrifty", t.Tool == "atomic"
+	e.Tool.Thrifty, e.Tool.Atomic = t.Tool == "minimal", t.Tool == "atomic"
 	e.Tool.Batch, e.Tool.Timeout, e.Tool.Answer, e.Tool.Replace = t.Batch, t.Timeout, t.Answer, t.Replace
 	e.Pace = operator.Pace{Parallel: t.Parallel, Pause: t.Pause, Skip: t.OnError == "skip", Low: t.LowTraffic,
 		Below: t.Below, SlowAt: t.SlowAt, StopAt: t.StopAt}

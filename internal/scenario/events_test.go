@@ -45,17 +45,17 @@ bus_only  = true
 [event.late]
 after = "election-won"
 of    = "kill"
-do    = "link"
+do    = "degrade-link"
 node  = "zone 1"
 latency = "20ms"
 loss    = 0.25
 [event.heal]
-at   = "30s"
-do   = "heal"
-ends = "cut"
+at    = "30s"
+do    = "heal"
+event = "cut"
 [event.claim]
 at = "31s"
-do = "claim"
+do = "claim-slots"
 node = "replica 1.1"
 slots = "0-99, 5461"
 epoch = 9
@@ -111,9 +111,9 @@ at = "6s"
 at = "never"
 [strategy.more.event.slow]
 at = "1s"
-do = "slow"
+do = "slow-command"
 node = "all"
-length = "2s"
+block_time = "2s"
 `)
 	for i, want := range []struct {
 		kill sim.Time
@@ -135,28 +135,28 @@ length = "2s"
 func TestReshuffles(t *testing.T) {
 	s := parse(t, idle+`version = "valkey-9"
 [event.move]
-at    = "5s"
-do    = "move-slots"
-node  = "primary 1"
-slots = "0-99, 200"
-tool  = "thrifty"
-batch = 100
+at         = "5s"
+do         = "move-slots"
+node       = "primary 1"
+slots      = "0-99, 200"
+tool       = "minimal"
+batch_size = 100
 timeout = "5s"
-answer_timeout = "7s"
+reply_timeout = "7s"
 replace = true
 parallel = 3
 pause = "10ms"
-low_traffic = ["5s-10s", "20s - 30s"]
-below = "100k/s"
-slow_at = "2ms"
-stop_at = "10ms"
+windows = ["5s-10s", "20s - 30s"]
+pause_above_rate = "100k/s"
+pause_above_p99 = "2ms"
+stop_above_p99 = "10ms"
 on_error = "skip"
 [event.grow]
 when = "node.utilization.max > 80% and p99 > 5ms for 2s"
 delay = "1s"
-do   = "scale-out"
-node = "added 0 to 1"
-with = "added 2 to 3"
+do       = "scale-out"
+node     = "added 0 to 1"
+replicas = "added 2 to 3"
 weights = { "primary 0" = 0.5 }
 tool = "atomic"
 [event.drain]
@@ -166,9 +166,9 @@ node = "primary 0"
 to   = "primary 1"
 [event.level]
 at = "50s"
-do = "balance"
+do = "balance-load"
 by = "bytes"
-within = 0.05
+tolerance = 0.05
 `)
 	place := func(kind fault.PlaceKind, i, j int) fault.Place { return fault.Place{Kind: kind, I: i, J: j} }
 	at := func(d time.Duration) sim.Time { return sim.Time(d) }
@@ -203,7 +203,7 @@ func TestZones(t *testing.T) {
 	n := parse(t, idle+`
 gossip = true
 [network]
-one_way = { within = "100us", between = "2ms" }
+latency = { within = "100us", between = "2ms" }
 `).Strategies[0].Settings.Network
 	near, far := sim.Constant(100*time.Microsecond), sim.Constant(2*time.Millisecond)
 	if n.OneWay != near || !reflect.DeepEqual(n.Zones, [][]sim.Distribution{{near, far}, {far, near}}) {

@@ -86,7 +86,7 @@ func property(s *schema.Setting, t reflect.Type) object {
 	switch t {
 	case reflect.TypeFor[time.Duration](), reflect.TypeFor[sim.Distribution](), reflect.TypeFor[workloads.Popularity](),
 		reflect.TypeFor[fault.Place](), reflect.TypeFor[operator.Interval]():
-		if s.Key == "one_way" {
+		if s.Key == "latency" {
 			return short("string", "object")
 		}
 		return object{"type": []string{"string", "integer"}, "maximum": 0} // 0 needs no unit

@@ -16,7 +16,7 @@ const (
 	KindCluster    Kind = "cluster"
 	KindStandalone Kind = "standalone"
 	KindSentinel   Kind = "sentinel"
-	KindSharded    Kind = "sharded"
+	KindSharded    Kind = "client-sharded"
 	KindHazelcast  Kind = "hazelcast"
 	KindIgnite     Kind = "ignite"
 )

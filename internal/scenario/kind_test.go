@@ -31,9 +31,9 @@ kind = "standalone"
 [strategy.sentinel.cluster]
 kind = "sentinel"
 [strategy.sharded.cluster]
-kind = "sharded"
+kind = "client-sharded"
 [strategy.modula.cluster]
-kind         = "sharded"
+kind         = "client-sharded"
 distribution = "modula"
 [strategy.hazelcast.cluster]
 kind  = "hazelcast"
@@ -61,10 +61,10 @@ cores = 2
 func TestKindsRefuse(t *testing.T) {
 	const kind = "[cluster]\nkind = \"standalone\"\n[workload.a]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
 	for text, want := range map[string]string{
-		"cluster.kind = \"shard\"": `cluster.kind: unknown value "shard". Did you mean "sharded"?`,
+		"cluster.kind = \"sharding\"": `cluster.kind: unknown value "sharding". Available: cluster, standalone`,
 		kind + "[strategy.a]\ncluster.version = \"redis-5\"\nnode.lazyfree_lazy_user_del = true": `redis-5.0 does not have it`,
 		"cluster.distribution = \"jump\"":                                                                                 `unknown value "jump"`,
-		kind + "[client]\nslot_map = \"shifted\"":                                                                         `client.slot_map: cluster.kind = "standalone" has no slots`,
+		kind + "[client]\nslot_map = \"shifted\"":                                                                         `client.initial_slot_map: cluster.kind = "standalone" has no slots`,
 		kind + "[event.e]\nat = \"1s\"\ndo = \"takeover\"\nnode = \"primary 0\"":                                          `event.e.do: "takeover" needs a cluster`,
 		kind + "[event.e]\nat = \"1s\"\ndo = \"rebalance\"":                                                               `event.e.do: "rebalance" needs a cluster`,
 		kind + "[event.e]\nat = \"1s\"\ndo = \"partition\"\nnode = \"primary 0\"\nbus_only = true":                        `has no cluster bus`,
@@ -74,7 +74,7 @@ func TestKindsRefuse(t *testing.T) {
 		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nnode = \"primary 0\"":                    `Write node = "sentinel 0"`,
 		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nmode = \"force\"\nnode = \"sentinel 0\"": `has no modes`,
 		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\nlength = \"1s\"\ndo = \"slow\"\nnode = \"sentinels\"":       `a Sentinel does not have this action`,
-		"[cluster]\nkind = \"sentinel\"\n[client]\nconnections = 1\npool.locked = true":                                   `client.pool.locked: Sentinels have connections`,
+		"[cluster]\nkind = \"sentinel\"\n[client]\nconnections = 1\npool.locked = true":                                   `client.pool.lock_during_refresh: Sentinels have connections`,
 		"[cluster]\nkind = \"sharded\"\n[client]\nsplit = \"none\"":                                                       `no command takes keys of several servers`,
 		"cluster.kind = \"ignite\"\n[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"primary 0\"":                          `how the backups of cluster.kind = "ignite" take over is not simulated`,
 		kind + "[event.e]\nat = \"never\"\ndo = \"rebalance\"\n[thresholds]\n\"*\" = [\"p99 < 1ms\"]":                     "",

@@ -10,12 +10,12 @@ var breakable = strings.Fields(`p50 p9 mean max errors. unanswered overloaded lo
 	replica.utilization io_threads.utilization client.utilization client.pool_waits proxy.utilization nic.utilization
 	memory.max memory.needed evicted_keys output_buffers. origin. outage. recovery_time`)
 
-// limits reads what must hold at any load: capacity.keep with what the command line adds to it, for every strategy. If
+// limits reads what must hold at any load: capacity.slo with what the command line adds to it, for every strategy. If
 // there is neither, it takes the thresholds of each strategy that too much load breaks.
 func (l *loader) limits(more []string) {
 	s := l.scenario
 	var keep []*value
-	if own := l.root.find("capacity.keep"); own != nil {
+	if own := l.root.find("capacity.slo"); own != nil {
 		if list, is := own.data.([]*value); is {
 			keep = append(keep, list...)
 		} else {

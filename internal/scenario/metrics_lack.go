@@ -5,7 +5,7 @@ import "strings"
 // lacksFor returns the setting without which there is nothing that a metric could be
 // measured of; "" where there is. What is truly 0 then, such as a count, is measured.
 func lacksFor(metric string, s *Settings) string {
-	if metric == "time.ok" { // whoever brings that about
+	if metric == "failover.recovered" { // whoever brings that about
 		return ""
 	}
 	for _, of := range []struct {
@@ -17,14 +17,14 @@ func lacksFor(metric string, s *Settings) string {
 		{"memory.max", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"nic.", s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
 		{"proxy.", s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
-		{"origin.", s.Origin.On(), "origin.servers = 1 or more"},
+		{"origin.", s.Origin.On(), "origin.concurrency = 1 or more"},
 		{"sampler.", s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},
 		{"replica.", s.Cluster.Replicas.Most() > 0, "cluster.replicas = 1 or more"},
 		{"replication.", s.Cluster.Replicas.Most() > 0, "cluster.replicas = 1 or more"},
 		{"bus.", s.Cluster.HasSlots(), `cluster.kind = "cluster"`},
 		{"bus.", s.Cluster.Gossip, "cluster.gossip = true"},
-		{"time.", s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
-		{"time.", s.Cluster.Gossip, "cluster.gossip = true"},
+		{"failover.", s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
+		{"failover.", s.Cluster.Gossip, "cluster.gossip = true"},
 	} {
 		if strings.HasPrefix(metric, of.metrics) && !of.there {
 			return of.setting

@@ -73,10 +73,10 @@ func (s *Settings) notes() (notes []string) {
 			costs.Commands[wire.GET].Byte == 0 && s.Node.Costs.Command == nil && s.Node.Costs.CommandTime == nil {
 
 			notes = append(notes, fmt.Sprintf("workload.%s: values of %d bytes cost the nodes no more CPU than small ones under "+
-				"node.costs = %q. Set node.costs.byte_ns = 0.5, or use another profile", w.Name, w.ValueSize, s.Node.Costs.Profile))
+				"node.costs = %q. Set node.costs.per_byte_ns = 0.5, or use another profile", w.Name, w.ValueSize, s.Node.Costs.Profile))
 		}
 		if w.BufferEvery >= run {
-			note("workload."+w.Name+".buffer_every", "the interval is longer than the run, so no sum is sent by it")
+			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so no sum is sent by it")
 		}
 	}
 	if n := &s.Node; s.Cluster.Members() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
@@ -90,7 +90,7 @@ func (s *Settings) notes() (notes []string) {
 		note("origin.ttl", "the TTL of %v is longer than the run, so no value expires", ttl)
 	}
 	if trip := 2 * s.Network.OneWay.Mean(); trip >= run {
-		note("network.one_way", "a mean round trip takes %v, so no reply arrives", trip)
+		note("network.latency", "a mean round trip takes %v, so no reply arrives", trip)
 	}
 	for i := range s.Events {
 		if lacking := s.lostFromDisk(&s.Events[i]); lacking != "" {

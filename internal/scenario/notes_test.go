@@ -34,7 +34,7 @@ func TestNotes(t *testing.T) {
 		cached + "ttl = \"10s\"\n":                                          {"client.cache.ttl: the TTL of 10s is longer than the run, so no entry expires" + whole},
 		cached + "ttl = \"10s\"\ninvalidate = \"tracking\"\n":               nil,
 		cached + "ttl = \"9s\"\n":                                           nil,
-		"[network]\none_way = \"5s\"\n":                                     {"network.one_way: a mean round trip takes 10s, so no reply arrives" + whole},
+		"[network]\none_way = \"5s\"\n":                                     {"network.latency: a mean round trip takes 10s, so no reply arrives" + whole},
 		keys + "mix = { setex = 1 }\nttl = \"10s\"\nexists = 0\n":           {"workload.k.ttl: the TTL of 10s is longer than the run, so no key expires" + whole},
 		keys + "mix = { setex = 1 }\nttl = \"10s\"\n":                       nil,
 		keys + "mix = { lpush = 1 }\nelements = 3\n":                        {"workload.k: only lists grow and shrink. Set type = \"list\", or values keep their size"},
@@ -62,10 +62,10 @@ func TestUnguarded(t *testing.T) {
 	const head = "workload.w = { kind = \"counter\", key = \"k\", rate = \"1k/s\" }\n" +
 		"duration = \"1s\"\n[strategy.a]\n[strategy.b]\n[thresholds]\n"
 	for text, want := range map[string][]string{
-		`"*" = ["p99 < 2ms"]`:                                   {"a", "b"},
-		`a = ["p99 < 2ms", "errors.rate == 0"]`:                 nil,
-		"\"*\" = [\"max <= 2ms\"]\nb = [\"throughput > 10/s\"]": {"a"},
-		`a = ["p99 > 2ms", "p99 < b", "time.ok < 2s"]`:          nil,
+		`"*" = ["p99 < 2ms"]`:                                     {"a", "b"},
+		`a = ["p99 < 2ms", "errors.rate == 0"]`:                   nil,
+		"\"*\" = [\"max <= 2ms\"]\nb = [\"throughput > 10/s\"]":   {"a"},
+		`a = ["p99 > 2ms", "p99 < b", "failover.recovered < 2s"]`: nil,
 	} {
 		s, err := Parse("guards.toml", []byte(head+text), Options{})
 		if err != nil {
@@ -83,10 +83,10 @@ func TestSettingsWithoutEffect(t *testing.T) {
 	for _, test := range []struct{ setting, on string }{
 		{"client.read_from = \"any\"", "cluster.replicas = 1"},
 		{"proxy.workers = 2", "proxy.pods = 1"},
-		{"client.pool.backoff = \"1s\"", "client = { connections = 1, pool = { keep = true, connect_timeout = \"1s\" } }"},
+		{"client.pool.backoff = \"1s\"", "client = { connections = 1, pool = { keep_open = true, connect_timeout = \"1s\" } }"},
 		{"cluster = { version = \"redis-7.0\", link_sendbuf_limit = \"1MB\" }", "cluster.version = \"redis-7.2\""},
 		{"cluster.sentinels = 5", "cluster.kind = \"sentinel\""},
-		{"node.prefetch_batch_max_size = 0", "node.costs.memory = \"470ns\""},
+		{"node.prefetch_batch_max_size = 0", "node.costs.memory_access = \"470ns\""},
 		{"node.maxmemory_policy = \"allkeys-lru\"", "node.maxmemory = \"1GB\""},
 		{"cluster = { version = \"redis-6.2\", allow_pubsubshard_when_down = false }", "cluster.version = \"redis-7.0\""},
 		{"cluster = { kind = \"ignite\", version = \"valkey-9\" }", "cluster.kind = \"cluster\""},

@@ -48,14 +48,14 @@ func given(v *value) *value {
 
 // rivals are settings that exclude each other, each with those that belong to it alone.
 var rivals = [][][]string{
-	{{"rate", "arrivals", "steps", "ramp", "on_off"}, {"workers", "think", "pipeline"}, {"speed"}},
+	{{"rate", "arrivals", "steps", "ramp", "on_off"}, {"workers", "think_time", "pipeline"}, {"speed"}},
 	{{"value_size"}, {"value_sizes", "sort_sizes"}},
 	{{"data_size"}, {"data_size_range", "data_size_pattern"}, {"data_size_list", "data_size_pattern"}},
 	{{"count"}, {"template", "per_primary"}},
 	{{"at"}, {"after", "of", "delay"}, {"when", "delay"}},
 	{{"slots"}, {"key"}},
 	{{"node"}, {"nodes"}},
-	{{"zones"}, {"one_way"}},
+	{{"zone_latency"}, {"latency"}},
 }
 
 // superseded reports whether a patch replaces a key by another one, since no patch can remove a key: a rate replaces
@@ -105,7 +105,7 @@ func (b *binder) checkPatch(patch, base *value) *value {
 			left.set(key, b.checkNames(v, base.get(key), key))
 		case isSetting(key):
 			left.set(key, v)
-		case slices.Contains([]string{"title", "about", "seed", "seeds", "strategy", "thresholds", "capacity", "prices", "vary"}, key):
+		case slices.Contains([]string{"title", "description", "seed", "seeds", "strategy", "thresholds", "capacity", "prices", "vary"}, key):
 			b.fail(v, "all strategies share it. Remove it here")
 		default:
 			b.fail(v, "unknown setting%s", nearestSetting("", key, nil))

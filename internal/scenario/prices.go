@@ -10,7 +10,7 @@ import (
 // Prices are what the user pays. Without them no report speaks of money.
 type Prices struct {
 	Machine      string `toml:"machine" about:"of a machine, such as \"$0.206/h\" or \"150 EUR/month\"; reports then have a column in money"`
-	ZoneTransfer string `toml:"zone_transfer" about:"of data that leaves a zone, such as \"$0.01/GB\""`
+	ZoneTransfer string `toml:"cross_zone_transfer" about:"of data that leaves a zone, such as \"$0.01/GB\""`
 }
 
 // hoursInMonth is the mean, as cloud providers reckon.
@@ -40,11 +40,11 @@ func (l *loader) prices() {
 	machine, err := parsePrice(p.Machine)
 	l.note(l.root.at("prices.machine"), err)
 	transfer, err := parsePrice(p.ZoneTransfer)
-	l.note(l.root.at("prices.zone_transfer"), err)
+	l.note(l.root.at("prices.cross_zone_transfer"), err)
 	l.refuse(machine.per == "GB", l.root.at("prices.machine"), "a machine is paid by the hour (/h) or by the month (/month)")
-	l.refuse(transfer.per == "month", l.root.at("prices.zone_transfer"), "data is paid by the gigabyte (/GB)")
+	l.refuse(transfer.per == "month", l.root.at("prices.cross_zone_transfer"), "data is paid by the gigabyte (/GB)")
 	l.refuse(machine.currency != transfer.currency && machine.per != "" && transfer.per != "",
-		l.root.at("prices.zone_transfer"), "prices have two currencies, %s and %s. Write one", machine.currency, transfer.currency)
+		l.root.at("prices.cross_zone_transfer"), "prices have two currencies, %s and %s. Write one", machine.currency, transfer.currency)
 }
 
 func parsePrice(text string) (p price, err error) {

@@ -21,15 +21,15 @@ kind = "counter"
 key  = "a"
 rate = "1k/s"
 [proxy]
-pods        = 3
-workers     = 8
-cpus        = 4
-connections = 2
-time        = "30us"
-hop         = "50us"
-bandwidth   = "10Gbit/s"
-timeout     = "200ms"
-split       = "per-node"
+pods            = 3
+workers         = 8
+cores           = 4
+connections     = 2
+cpu_per_request = "30us"
+latency         = "50us"
+bandwidth       = "10Gbit/s"
+timeout         = "200ms"
+split           = "per-node"
 [proxy.cache]
 entries = 10
 `)
@@ -63,7 +63,7 @@ func TestProxyErrors(t *testing.T) {
 		"[network]\nhop = \"1ms\"":               "network.hop: unknown setting",
 		"proxy.pods = 1\nclient.cache = { entries = 9, invalidate = \"tracking\" }": "nodes do not know the clients of a proxy",
 		event("kill", "proxy 0"):                               `event.x.do: a proxy does not have this action`,
-		event("crash", "proxy 1"):                              "proxy 1 does not exist",
+		event("crash-client", "proxy 1"):                       "proxy 1 does not exist",
 		event("partition", "client 0"):                         "applications do not talk to nodes",
 		event("partition", "clients") + "\nfrom = \"proxy 0\"": "event.x.do: these places have connections to nodes only",
 	} {

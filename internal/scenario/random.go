@@ -35,7 +35,7 @@ func (l randomLength) quantile(n int) time.Duration {
 
 // draw returns the value in the run of a seed.
 func (l randomLength) draw(seed uint64) time.Duration {
-	return l.quantile(sim.Below(sim.NewStream(seed, "setting/"+l.path).At(0), quantiles))
+	return l.quantile(sim.Below(sim.NewStream(seed, "setting/"+originalPath(l.path)).At(0), quantiles))
 }
 
 // length returns what the file has for a duration, or one value in place of a distribution.

@@ -10,7 +10,7 @@ import (
 
 const anyLengths = `
 client = { connections = 1, cache = { entries = 1 } }
-origin = { servers = 1, ttl = "1s" }
+origin = { concurrency = 1, ttl = "1s" }
 event.NAME = { at = "1s", do = "reshard", node = "primary 0", count = 1 }
 workload.NAME = { kind = "counter", key = "c", rate = "1/s", ramp = { to = "2/s", over = "1s" } }
 cluster.version = "valkey-9"

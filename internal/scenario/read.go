@@ -27,7 +27,7 @@ type Options struct {
 	Duration   *time.Duration `json:"duration_ns"` // simulated time to measure
 	Auto       bool           `json:"auto_seeds"`  // add seeds until every threshold is decided
 	Load       float64        `json:"load"`        // factor by which to multiply the offered load
-	Keep       []string       `json:"-"`           // limits to add to capacity.keep
+	Keep       []string       `json:"-"`           // limits to add to capacity.slo
 	More       string         `json:"-"`           // TOML with additional strategies, to which [vary] and Set do not apply
 
 	// AnyFile allows traffic recordings outside the scenario's directory. They are rejected by
@@ -64,8 +64,10 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := loader{binder: binder{recordings: newRecordings(name, opts)}, scenario: &s, root: root,
-		more: more.at("strategy"), chosen: opts.Strategies}
+	l := loader{binder: binder{recordings: newRecordings(name, opts)}, scenario: &s, root: root, chosen: opts.Strategies}
+	l.applyAliases(root, nil)
+	l.applyAliases(more, nil)
+	l.more = more.at("strategy")
 	s.scaled = opts.Load > 0 && opts.Load != 1
 	l.override(opts)
 	l.header(opts)
@@ -144,6 +146,7 @@ func (l *loader) set(flag, text string) {
 		l.reject(flag, "%q is not a setting. Write one such as cluster.primaries", path)
 		return
 	}
+	l.applyAliases(patch, nil)
 	for _, key := range []string{"workload", "strategy"} {
 		if patch.has(key) {
 			patch.table().set(key, l.checkNames(patch.get(key), l.root.get(key), key))
@@ -249,6 +252,7 @@ func (l *loader) strategy(name string, base, patch *value) Errors {
 		}
 	}
 	tree = given(tree)
+	l.applyTriggerAliases(tree.get("event"))
 	own := binder{recordings: l.recordings}
 	l.scenario.Strategies = append(l.scenario.Strategies,
 		Strategy{Name: name, Changes: changesOf(patch, tree, ""), Settings: own.settings(tree)})

@@ -121,7 +121,7 @@ func TestRead(t *testing.T) {
 	}
 	want := sim.Distribution{Shape: sim.ShapeLognormal, A: 100 * time.Microsecond, B: 400 * time.Microsecond}
 	if base.Network.OneWay != want {
-		t.Errorf("one_way: got %v, want %v", base.Network.OneWay, want)
+		t.Errorf("latency: got %v, want %v", base.Network.OneWay, want)
 	}
 	catalogue := base.Workloads[1]
 	if catalogue.Rate != 60_000 || catalogue.ValueSize != 200 || catalogue.Steps[0].Rate != 90_000 ||
@@ -233,7 +233,7 @@ func TestBadOptions(t *testing.T) {
 		{Options{Set: []string{"cluster.node_timeout=15000"}}, `--set: cluster.node_timeout: 15000 has no unit. Write "15000ms"`},
 		{Options{Set: []string{"client.timeout='3000'"}}, `--set: client.timeout: 3000 has no unit. Write "3000ms"`},
 		{Options{Set: []string{"workload.catalogue.ttl=1800"}}, `--set: workload.catalogue.ttl: 1800 has no unit. Write "1800s"`},
-		{Options{Set: []string{"network.one_way=15"}}, `--set: network.one_way: 15 has no unit. Write "15s", "15ms" or "15us"`},
+		{Options{Set: []string{"network.latency=15"}}, `--set: network.latency: 15 has no unit. Write "15s", "15ms" or "15us"`},
 		{Options{Set: []string{"node.maxmemory=-1"}}, "--set: node.maxmemory: -1 is out of range (0 or 1KiB to 1024TiB)"},
 		{Options{Set: []string{"node.maxmemory=12gb"}}, `--set: node.maxmemory: "12gb" has a unit of redis.conf. Write "12GiB"`},
 		{Options{Set: []string{"node.maxmemory=500m"}}, `--set: node.maxmemory: "500m" has a unit of redis.conf. Write "500MB"`},

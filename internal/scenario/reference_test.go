@@ -98,7 +98,7 @@ Each length of time may be a distribution: "uniform(from, to)", "exponential(mea
   all nodes, processes and strategies, so several seeds show how much a result depends on it. A note says so. Draws lie
   between the quantiles of 0.05% and 99.95%, which must both be allowed values. Estimates and advice use the mean.
 - Runs are compared over the same time, so duration, warmup and the windows of thresholds cannot be drawn. Nor can the
-  times within the texts of when and low_traffic; delay moves an event at random.
+  times within the texts of when and windows; delay moves an event at random.
 
 Editors with a TOML language server complete and check settings by a JSON Schema. Write it with
 ` + "`simulate list schema > schema.json`, and put `#:schema ./schema.json`" + ` into the first line of a scenario.

@@ -22,7 +22,7 @@ type Scenario struct {
 	Text       string      // its content
 	Hash       string      // of its bytes and those of the recordings that it plays, 16 hexadecimal digits
 	Title      string      `toml:"title" about:"the question that the scenario answers, in a line"`
-	About      string      `toml:"about" about:"what it shows, and why"`
+	About      string      `toml:"description" about:"what it shows, and why"`
 	Seed       uint64      `toml:"seed" default:"1" about:"seed of the first run; each further run has the next number"`
 	Seeds      int         `toml:"seeds" default:"1" range:"1 to 10000" or:"auto" about:"number of runs, each with a seed of its own; from 2 on, results have confidence intervals; auto: as many as it takes"`
 	Auto       bool        // seeds = "auto"; Seeds is the most then
@@ -30,12 +30,13 @@ type Scenario struct {
 	Capacity   Capacity    `toml:"capacity"`
 	Prices     Prices      `toml:"prices"`
 	Thresholds []Threshold // in the order of the file, those of "*" for each strategy
-	Limits     []Threshold // what capacity.keep asks of each strategy; else thresholds that too much load breaks
+	Limits     []Threshold // what capacity.slo asks of each strategy; else thresholds that too much load breaks
 
 	// Declared lists every strategy, including those that were not selected to run.
 	Declared   []result.Declaration
 	sweeps     []string   // paths of the settings in [vary]
 	overridden []override // see Overrides
+	deprecated Errors     // see Deprecations
 	scaled     bool       // Options.Load changed the offered load
 }
 
@@ -54,7 +55,7 @@ func (s *Scenario) Settle() {
 
 // Capacity configures the search for the highest load.
 type Capacity struct {
-	Keep []string `toml:"keep" about:"limits that must hold at the highest load, such as [\"p99 < 5ms\"]; else the thresholds that are limits"`
+	Keep []string `toml:"slo" about:"limits that must hold at the highest load, such as [\"p99 < 5ms\"]; else the thresholds that are limits"`
 }
 
 // Baseline returns the index of the strategy that the others are compared with: the one named baseline, else the first.

@@ -64,15 +64,15 @@ type SentinelConfig = sentinel.Config
 type Workload struct {
 	workloads.Spec
 	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" only:"counter, batch, recorded" about:"client.split for this workload"`
-	Chunk      *int         `toml:"chunk" range:"0 to 4096" only:"counter, batch, recorded" about:"client.chunk for this workload"`
+	Chunk      *int         `toml:"chunk_size" range:"0 to 4096" only:"counter, batch, recorded" about:"client.chunk_size for this workload"`
 	ChunkFirst *bool        `toml:"chunk_first" only:"counter, batch, recorded" about:"client.chunk_first for this workload"`
 	ThenExpire bool         `toml:"then_expire" only:"batch" about:"with MSET: EXPIRE of each key after it"`
 
-	Exists *float64 `toml:"exists" unit:"share" range:"0 to 1" about:"share of its keys that exist at the start; else all"`
+	Exists *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"share of its keys that exist at the start; else all"`
 
 	WaitReplicas int           `toml:"wait_replicas" range:"0 to 10" about:"replicas that must acknowledge a write (WAIT)"`
-	BufferEvery  time.Duration `toml:"buffer_every" about:"write buffer: interval at which a process sends the sum of its increments of a key"`
-	BufferCount  int           `toml:"buffer_count" range:"0 to 50000000" about:"write buffer: number of increments after which their sum is sent sooner; 0: no limit"`
+	BufferEvery  time.Duration `toml:"flush_interval" about:"write buffer: interval at which a process sends the sum of its increments of a key"`
+	BufferCount  int           `toml:"flush_count" range:"0 to 50000000" about:"write buffer: number of increments after which their sum is sent sooner; 0: no limit"`
 	QueueRate    float64       `toml:"queue_rate" unit:"/s" about:"writes wait in a queue, which all processes together empty at this rate, such as \"5k/s\""`
 
 	Zone *int `toml:"zone" about:"only client processes in this zone take part; else all"`
@@ -92,7 +92,7 @@ func (w *Workload) There() float64 {
 // lacking returns the setting because of which some keys do not exist.
 func (w *Workload) lacking() string {
 	if w.Exists != nil {
-		return "exists"
+		return "prefill"
 	}
 	return "type"
 }

@@ -27,7 +27,7 @@ func TestPatches(t *testing.T) {
 	}{
 		{"", nil,
 			func(s *Settings) any { return s.Node.Costs.Profile }, "round-100k"},
-		{`node.costs.key = "5us"`, []Change{{"node.costs.key", "5us"}},
+		{`node.costs.extra_key = "5us"`, []Change{{"node.costs.extra_key", "5us"}},
 			func(s *Settings) any { return s.Node.Costs.Profile }, "round-100k"},
 		{`node.costs = "redis-7.0.15"`, []Change{{"node.costs.profile", "redis-7.0.15"}},
 			func(s *Settings) any { return s.Node.Costs.Profile }, "redis-7.0.15"},

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"hotslot/internal/alias"
 	"hotslot/internal/measurement"
 	"hotslot/internal/quote"
 	"hotslot/internal/scenario/schema"
@@ -39,12 +40,13 @@ const ownName = "self"
 // from an event of the scenario or a kind of the timeline; one during an event reaches until what that began is over.
 type thresholdParser struct {
 	words      []string
-	strategies []string // that there are
+	strategies []string       // that there are
+	renamed    []alias.Rename // deprecated names found so far
 }
 
-// parseThreshold parses a threshold of one strategy.
-func parseThreshold(expr, strategy string, strategies []string) (Threshold, error) {
-	p := thresholdParser{words: splitWords(expr), strategies: strategies}
+// parse parses a threshold of one strategy.
+func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
+	p.words = splitWords(expr)
 	t := Threshold{Strategy: strategy, Expr: expr}
 	var err error
 	if t.Quantity, err = p.quantity(p.next()); err != nil {
@@ -145,12 +147,13 @@ func (p *thresholdParser) expect(word, example string) error {
 
 // quantity parses the selector and window of a metric.
 func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
+	name = p.resolve(alias.Metric, name)
 	metric, known := measurement.FindMetric(name)
 	switch {
 	case name == "":
 		return measurement.Quantity{}, fmt.Errorf(`a threshold is missing. Write one such as "p99 < 10ms"`)
 	case !known:
-		hint := cmp.Or(schema.Suggest(name, measurement.Names()), ". See all with: simulate list metrics")
+		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". See all with: simulate list metrics")
 		return measurement.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
 	q := measurement.Quantity{Metric: name}
@@ -158,6 +161,12 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 		var err error
 		if q.Selector, err = parseSelector(p.next(), metric); err != nil {
 			return q, err
+		}
+		if rule, ok := q.Selector["rule"]; ok {
+			q.Selector["rule"] = p.resolve(alias.Rule, rule)
+		}
+		if kind, ok := q.Selector["kind"]; ok {
+			q.Selector["kind"] = p.resolve(alias.TimelineKind, kind)
 		}
 	}
 	if metric.Needs != "" && q.Selector[metric.Needs] == "" {

@@ -77,7 +77,11 @@ func (c *thresholdChecker) list(key string, v *value) {
 // threshold parses a threshold of strategy number s. If it is meant for all strategies, the one that it refers to is
 // left out.
 func (c *thresholdChecker) threshold(at *value, expr string, s int, forAll bool) {
-	t, err := parseThreshold(expr, c.names[s], slices.Concat(c.names, slices.Sorted(maps.Keys(c.variants))))
+	p := thresholdParser{strategies: slices.Concat(c.names, slices.Sorted(maps.Keys(c.variants)))}
+	t, err := p.parse(expr, c.names[s])
+	for _, r := range p.renamed {
+		c.deprecate(at, r)
+	}
 	if err != nil {
 		c.fail(at, "%v", err)
 		return
@@ -86,7 +90,7 @@ func (c *thresholdChecker) threshold(at *value, expr string, s int, forAll bool)
 		t.Line = at.line
 	}
 	if t.Reference == nil {
-		c.quantity(at, t.Quantity, &c.scenario.Strategies[s])
+		c.quantity(at, &t.Quantity, &c.scenario.Strategies[s])
 		c.read = append(c.read, t)
 		return
 	}
@@ -97,15 +101,16 @@ func (c *thresholdChecker) threshold(at *value, expr string, s int, forAll bool)
 			continue
 		}
 		t.Reference = ref
-		c.quantity(at, ref.Quantity, &c.scenario.Strategies[other])
+		c.quantity(at, &ref.Quantity, &c.scenario.Strategies[other])
 		c.acyclic(at, t)
-		c.quantity(at, t.Quantity, &c.scenario.Strategies[s])
+		c.quantity(at, &t.Quantity, &c.scenario.Strategies[s])
 		c.read = append(c.read, t)
 	}
 }
 
 // quantity reports names that the strategy does not have, and metrics that it does not measure.
-func (c *thresholdChecker) quantity(at *value, q measurement.Quantity, st *Strategy) {
+func (c *thresholdChecker) quantity(at *value, q *measurement.Quantity, st *Strategy) {
+	c.applyWindowAliases(at, q, eventNames(&st.Settings))
 	if c.spared(st.Name) {
 		return
 	}

@@ -96,7 +96,7 @@ func TestThresholdsThatSayNothing(t *testing.T) {
 	}
 	for _, expr := range []string{
 		"p99 > 0", "p99 <= 0", "p99 in [0, 1ms]", "errors.rate < 100%", "errors.rate == 100%", "errors.rate >= 100%",
-		"errors.rate after kill for 5s == never", "time.ok < never", "errors.rate >= 0 in 0% to 50% of seeds",
+		"errors.rate after kill for 5s == never", "failover.recovered < never", "errors.rate >= 0 in 0% to 50% of seeds",
 	} {
 		if _, err := parseThreshold(expr, "a", []string{"a"}); err != nil {
 			t.Errorf("%q: %v", expr, err)
@@ -137,4 +137,9 @@ func TestCardWithoutBandwidth(t *testing.T) {
 	if s.Network.NodeBandwidth = 1e9; lacksFor("nic.utilization.max", &s) != "" {
 		t.Error("it is not measured with a bandwidth")
 	}
+}
+
+func parseThreshold(expr, strategy string, strategies []string) (Threshold, error) {
+	p := thresholdParser{strategies: strategies}
+	return p.parse(expr, strategy)
 }

@@ -11,7 +11,7 @@ func TestRunThatDoesNotFit(t *testing.T) {
 	for _, test := range []struct{ set, want string }{
 		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: 12 GB of memory"},
 		{"cluster.primaries=1000 cluster.replicas=1", ""},
-		{"client.processes=10000 client.connections=10000 client.pool.connect_timeout=1s client.pool.keep=true",
+		{"client.processes=10000 client.connections=10000 client.pool.connect_timeout=1s client.pool.keep_open=true",
 			"client.connections: 91 GB of memory"},
 		{"client.processes=10000 client.connections=10000", ""},
 		{"workload.w.count=50000000", ""},

@@ -22,6 +22,9 @@ type value struct {
 	line int    // from 1; 0: none
 	path string // as written: that of a strategy's value begins with "strategy."
 	data any    // *table, []*value, string, int64, float64, bool or time.Time
+
+	// The deprecated spellings that applyAliases replaced; empty if there were none.
+	oldKey, oldText string
 }
 
 // A table is the values of a TOML table in the order of the file.

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -13,6 +14,7 @@ import (
 // A sweep is a setting with the values that it takes in turn.
 type sweep struct {
 	path   []string // its keys
+	name   string   // the last key as written, for the names of variants
 	values []*value
 }
 
@@ -97,7 +99,7 @@ func (l *loader) sweeps(v *value, path []string) (all []sweep) {
 		case !is || len(list) == 0:
 			l.fail(inner, "not a list of values. Write one such as [3, 6, 12]")
 		default:
-			all = append(all, sweep{at, list})
+			all = append(all, sweep{at, cmp.Or(inner.oldKey, key), list})
 		}
 	}
 	return all
@@ -123,7 +125,7 @@ func (l *loader) combine(strategies *table, s sweep) *table {
 				inner.set(key, change)
 				change = v.with(inner)
 			}
-			variant := fmt.Sprintf("%s-%s-%s", name, s.path[len(s.path)-1], nameOf(v))
+			variant := fmt.Sprintf("%s-%s-%s", name, s.name, nameOf(v))
 			combined.set(variant, merge(strategies.values[name], change))
 			l.swept[variant] = append(slices.Clone(l.swept[name]), v)
 		}
@@ -153,5 +155,5 @@ func nameOf(v *value) string {
 		}
 		return strings.Join(parts, "-")
 	}
-	return strings.Trim(unnamed.ReplaceAllString(fmt.Sprint(v.data), "-"), "-")
+	return strings.Trim(unnamed.ReplaceAllString(cmp.Or(v.oldText, fmt.Sprint(v.data)), "-"), "-")
 }

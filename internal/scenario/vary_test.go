@@ -8,7 +8,7 @@ import (
 const varied = `
 [vary]
 cluster.primaries = [3, 6]
-network.one_way = ["50us", "1ms"]
+network.latency = ["50us", "1ms"]
 [workload.w]
 kind = "counter"
 key  = "k"
@@ -29,7 +29,7 @@ func TestVary(t *testing.T) {
 		t.Fatalf("got %d strategies and %d thresholds", len(s.Strategies), len(s.Thresholds))
 	}
 	last := s.Strategies[7]
-	if last.Name != "split-primaries-6-one_way-1ms" || last.Settings.Cluster.Primaries != 6 ||
+	if last.Name != "split-primaries-6-latency-1ms" || last.Settings.Cluster.Primaries != 6 ||
 		last.Settings.Workloads[0].Shards != 4 || len(last.Changes) != 3 {
 		t.Errorf("got %s: %+v", last.Name, last.Changes)
 	}
@@ -38,7 +38,7 @@ func TestVary(t *testing.T) {
 	}
 	own := strings.Replace(varied, "[thresholds]", "[strategy.own]\ncluster.primaries = 4\n[thresholds]", 1)
 	if s, err = Parse("f.toml", []byte(own), Options{Strategies: []string{"own"}}); err != nil || len(s.Strategies) != 2 ||
-		s.Strategies[1].Name != "own-one_way-1ms" || s.Strategies[1].Settings.Cluster.Primaries != 4 {
+		s.Strategies[1].Name != "own-latency-1ms" || s.Strategies[1].Settings.Cluster.Primaries != 4 {
 		t.Errorf("a strategy with a value of its own: %+v, %v", s, err)
 	}
 	for want, wrong := range map[string]string{

@@ -168,14 +168,14 @@ func (b *binder) checkValues(t *value, w *Workload) {
 	b.refuse(float64(w.Elements)*float64(w.ValueSize) > storedMax, t.at("elements"),
 		"%d elements of %d bytes exceed the limit of 4 GiB. value_size is that of each element",
 		w.Elements, w.ValueSize)
-	b.refuse(w.There() > 0 && w.isList() && w.Elements == 0, t.at("exists"),
+	b.refuse(w.There() > 0 && w.isList() && w.Elements == 0, t.at("prefill"),
 		"a list without elements does not exist. Set elements = 1000, for example")
 }
 
 // Settings that belong to an open load, which has a rate, and to a closed one, which has workers.
 var (
 	ofOpen   = []string{"arrivals", "steps", "ramp", "on_off"}
-	ofClosed = []string{"think", "pipeline"}
+	ofClosed = []string{"think_time", "pipeline"}
 )
 
 // checkLoad notes contradictions in when operations arrive.
@@ -311,10 +311,10 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
 		b.refuse(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
 	}
-	b.refuse(w.CopyKeys > 0 && w.Copies <= 1, t.at("copy_keys"), "needs copies. Set copies = 4, for example")
+	b.refuse(w.CopyKeys > 0 && w.Copies <= 1, t.at("copied_keys"), "needs copies. Set copies = 4, for example")
 	scattered := slices.Contains([]string{"latest", "scrambled-zipf", "gaussian"}, w.Popularity.Kind)
-	b.refuse(w.CopyKeys > 0 && w.Copies > 1 && scattered, t.at("copy_keys"),
-		"the first keys are not the hottest under %s. Remove copy_keys, or use zipf", w.Popularity.Kind)
+	b.refuse(w.CopyKeys > 0 && w.Copies > 1 && scattered, t.at("copied_keys"),
+		"the first keys are not the hottest under %s. Remove copied_keys, or use zipf", w.Popularity.Kind)
 	b.refuse(w.TTL != (sim.Distribution{}) && !expires, t.at("ttl"),
 		`no command sets a TTL. Write "setex" for "set", or then_expire = true with "mset"`)
 	b.refuse(w.Kind == "batch" && w.Size*w.Copies > keysPerOpMax, t.at("copies"),
@@ -349,9 +349,9 @@ func (b *binder) command(v *value, name string, fits func(wire.Command) bool) {
 // checkWrites notes writes that wait for what never happens, and what the cluster or its clients lack for a workload.
 func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 	c, buffered := &s.Cluster, w.BufferEvery > 0 || w.QueueRate > 0
-	b.refuse(w.BufferCount > 0 && !t.has("buffer_every"), t.at("buffer_count"),
-		`needs buffer_every. Set buffer_every = "1s", for example`)
-	b.refuse(w.BufferEvery > 0 && w.QueueRate > 0, t.at("queue_rate"), "buffer_every is also given. Remove one of them")
+	b.refuse(w.BufferCount > 0 && !t.has("flush_interval"), t.at("flush_count"),
+		`needs flush_interval. Set flush_interval = "1s", for example`)
+	b.refuse(w.BufferEvery > 0 && w.QueueRate > 0, t.at("queue_rate"), "flush_interval is also given. Remove one of them")
 	b.refuse(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
 		"a buffered write is acknowledged before it is sent. Remove it")
 	more := func(e fault.Event) bool { return e.Do == fault.DoAdd || e.Do == fault.DoReplicate }

@@ -12,18 +12,18 @@ import (
 // cluster, the process loads the value from the database, returns it to the
 // application and writes it back to the cluster with a TTL.
 type Origin struct {
-	Servers int              `toml:"servers" range:"0 to 10000" about:"values that the database behind the cluster loads at the same time; 0: no database"`
-	Load    sim.Distribution `toml:"load" default:"5ms" about:"time of the database for a value, or a distribution"`
-	OneWay  sim.Distribution `toml:"one_way" default:"100us" about:"latency of one direction between client processes and the database, or a distribution"`
+	Servers int              `toml:"concurrency" range:"0 to 10000" about:"values that the database behind the cluster loads at the same time; 0: no database"`
+	Load    sim.Distribution `toml:"query_time" default:"5ms" about:"time of the database for a value, or a distribution"`
+	OneWay  sim.Distribution `toml:"latency" default:"100us" about:"latency of one direction between client processes and the database, or a distribution"`
 
 	TTL    sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long the cluster keeps a value that was loaded, or a distribution; 0: no limit"`
 	Jitter float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
 
 	Warm       bool          `toml:"warm" default:"true" about:"the cluster has all values at the start, with any part of their TTL left"`
-	FilledOver time.Duration `toml:"filled_over" about:"time over which they were written, from the start of the run; 0: long before it"`
+	FilledOver time.Duration `toml:"fill_time" about:"time over which they were written, from the start of the run; 0: long before it"`
 
-	Lock    time.Duration `toml:"lock" bare:"ms" about:"TTL of the stampede lock that a process takes before it loads a value (SET NX PX); 0: no lock"`
-	Poll    time.Duration `toml:"poll" default:"50ms" about:"interval at which the other processes look for the value"`
+	Lock    time.Duration `toml:"lock_ttl" bare:"ms" about:"TTL of the stampede lock that a process takes before it loads a value (SET NX PX); 0: no lock"`
+	Poll    time.Duration `toml:"poll_interval" default:"50ms" about:"interval at which the other processes look for the value"`
 	Recheck bool          `toml:"recheck" about:"the process with the lock looks for the value again before it loads it"`
 }
 

@@ -77,7 +77,7 @@ func configure(c *golden.Case) cluster.Config {
 		Client: client.Config{
 			Processes: c.Int("processes", 1), Cores: 1, Connections: c.Int("connections", 0), Pipelined: c.Int("pipelined", 0) == 1,
 			ReadFrom: client.ReadFrom(cmp.Or(c.String("read_from"), "primary")), Timeout: c.Duration("timeout", 0),
-			MaxRedirects: c.Int("max_redirects", 5), OnMoved: client.OnMoved(cmp.Or(c.String("on_moved"), "patch")),
+			MaxRedirects: c.Int("max_redirects", 5), OnMoved: client.OnMoved(cmp.Or(c.String("on_moved"), "update-slot")),
 			SlotMap: cmp.Or(c.String("slot_map"), client.SlotMapCurrent),
 			Split:   client.Split(cmp.Or(c.String("split"), "per-slot")),
 			Chunk:   c.Int("chunk", 0), ChunkFirst: c.Int("chunk_first", 0) == 1, CPUPerCommand: sim.Constant(c.Duration("cpu", 0)),

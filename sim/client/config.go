@@ -19,12 +19,12 @@ type Config struct {
 	Timeout       time.Duration    `toml:"timeout" also:"socket_timeout, command_timeout, read_timeout" bare:"ms" about:"longest duration of a command after it is sent; 0: no limit"`
 	Deadline      time.Duration    `toml:"deadline" bare:"ms" about:"longest duration of an operation with all its retries; 0: no limit"`
 	MaxRedirects  int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"redirections (MOVED, ASK) that a command follows before it fails"`
-	OnMoved       OnMoved          `toml:"on_moved" default:"patch" choices:"patch, shard, refresh, ignore" about:"what MOVED corrects: its slot (patch), all slots of a shard that failed over (shard), the whole map (refresh) or nothing (ignore)"`
+	OnMoved       OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what MOVED corrects: its slot (patch), all slots of a shard that failed over (shard), the whole map (refresh) or nothing (ignore)"`
 	RefreshOnAsk  bool             `toml:"refresh_on_ask" about:"ASK makes a process reload the slot map"`
 	Asking        Asking           `toml:"asking" default:"each" choices:"each, once" about:"if ASK redirects several commands together, ASKING precedes each of them or only the first"`
-	SlotMap       string           `toml:"slot_map" default:"current" about:"slot map at the start: \"current\", \"shifted\" (all wrong) or \"primaries:N\" (as with N primaries)"`
+	SlotMap       string           `toml:"initial_slot_map" default:"current" about:"slot map at the start: \"current\", \"shifted\" (all wrong) or \"primaries:N\" (as with N primaries)"`
 	Split         Split            `toml:"split" default:"per-slot" choices:"none, per-slot, per-slot-sequential, per-node" about:"how an operation on keys of several slots becomes commands"`
-	Chunk         int              `toml:"chunk" range:"0 to 4096" about:"most keys of a command; 0: no limit"`
+	Chunk         int              `toml:"chunk_size" range:"0 to 4096" about:"most keys of a command; 0: no limit"`
 	ChunkFirst    bool             `toml:"chunk_first" about:"keys are divided into chunks before they are grouped by slot, not after"`
 	CPUPerCommand sim.Distribution `toml:"cpu_per_command" toml-proxy:"-" about:"CPU time of the process for sending a command and reading its reply, or a distribution"`
 	CPUPerValue   time.Duration    `toml:"cpu_per_value" toml-proxy:"-" about:"CPU time of the process for encoding or decoding a value, or each element of a collection that it reads whole"`
@@ -37,29 +37,29 @@ type Config struct {
 	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"longest pause before a retry; 0: no limit"`
 	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"part of each pause that is random: half of it (equal), all of it (full) or nothing"`
 
-	RetryPauses    Pauses `toml:"retry_pauses" about:"pause after some errors instead of retry_backoff, or a distribution: { CLUSTERDOWN = \"250ms\" }"`
-	RetryTogether  bool   `toml:"retry_together" about:"commands that fail during a pause are retried at its end, with those that began it"`
+	RetryPauses    Pauses `toml:"retry_delays" about:"pause after some errors instead of retry_backoff, or a distribution: { CLUSTERDOWN = \"250ms\" }"`
+	RetryTogether  bool   `toml:"batch_retries" about:"commands that fail during a pause are retried at its end, with those that began it"`
 	MaxAttempts    int    `toml:"max_attempts" range:"0 to 1000" about:"most attempts at a command, with redirections and retries; 0: no further limit"`
 	RetryReadsOnly bool   `toml:"retry_reads_only" about:"writes are not retried"`
 
-	WhenDisconnected WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, detour, wait" about:"a command for a node that broke the connection connects again, goes to a random primary (detour), or waits for retry_backoff"`
-	CloseRemoved     bool             `toml:"close_removed" about:"a new slot map closes connections to nodes that it lacks, or that are disconnected; commands there fail with CONNECTION"`
+	WhenDisconnected WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, random-node, wait" about:"a command for a node that broke the connection connects again, goes to a random primary (detour), or waits for retry_backoff"`
+	CloseRemoved     bool             `toml:"close_stale_connections" about:"a new slot map closes connections to nodes that it lacks, or that are disconnected; commands there fail with CONNECTION"`
 
 	RefreshOn          Causes        `toml:"refresh_on" about:"errors after which a process reloads the slot map, such as { MOVED = \"every 10th\", TIMEOUT = \"every 2nd of a command\" }"`
 	RefreshOnError     bool          `toml:"refresh_on_error" default:"true" about:"a broken connection, a timeout or CLUSTERDOWN makes a process reload the slot map"`
 	RefreshMinInterval time.Duration `toml:"refresh_min_interval" default:"100ms" about:"shortest time between two reloads of the slot map that errors cause; the second waits for it"`
-	RefreshEvery       time.Duration `toml:"refresh_every" about:"age at which the slot map is reloaded without a cause; 0: never"`
+	RefreshEvery       time.Duration `toml:"refresh_interval" about:"age at which the slot map is reloaded without a cause; 0: never"`
 
-	RefreshWith         RefreshWith   `toml:"refresh_with" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command that loads the slot map"`
+	RefreshWith         RefreshWith   `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command that loads the slot map"`
 	RefreshSources      int           `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes that are asked for it at a time"`
-	RefreshAnswer       RefreshAnswer `toml:"refresh_answer" default:"largest" choices:"largest, first" about:"of several answers, the one with the most known nodes counts (largest), or the first"`
-	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, own, start-nodes" about:"node to ask first: any, one for all processes, or each one's own; start-nodes: one that redirects, else node 0, even if down"`
+	RefreshAnswer       RefreshAnswer `toml:"refresh_select" default:"largest" choices:"largest, first" about:"of several answers, the one with the most known nodes counts (largest), or the first"`
+	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to ask first: any, one for all processes, or each one's own; start-nodes: one that redirects, else node 0, even if down"`
 	RefreshConcurrently bool          `toml:"refresh_concurrently" about:"each error causes a reload, even during another one"`
-	RefreshTogether     bool          `toml:"refresh_together" about:"refresh_every is due for all processes at the same instants"`
+	RefreshTogether     bool          `toml:"refresh_synchronized" about:"refresh_interval is due for all processes at the same instants"`
 
 	CheckReplicas bool `toml:"check_replicas" about:"when the slot map is loaded, replicas that are not in sync (INFO replication) are left out"`
 
-	ListensToSentinels bool `toml:"listens_to_sentinels" default:"true" about:"kind sentinel: processes hear of a new primary at once, not when the old one disconnects"`
+	ListensToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"kind sentinel: processes hear of a new primary at once, not when the old one disconnects"`
 
 	Stateless bool `toml:"stateless" toml-proxy:"-" about:"each operation loads the slot map first, as a new process would"`
 
@@ -79,12 +79,12 @@ type Config struct {
 // Without Forgets, each waiting command makes its own attempt in turn.
 type Pool struct {
 	ConnectTimeout time.Duration `toml:"connect_timeout" bare:"ms" about:"longest attempt to open a connection; 0: connections are open at once and cost nodes nothing"`
-	Keep           bool          `toml:"keep" about:"all connections are opened at the start, and lost ones are reopened"`
+	Keep           bool          `toml:"keep_open" about:"all connections are opened at the start, and lost ones are reopened"`
 	Backoff        time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"keep: pause before the second attempt to connect; it doubles for each further one, less up to a half at random"`
 	BackoffMax     time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"keep: longest pause between attempts to connect; 0: no limit"`
-	Wait           time.Duration `toml:"wait" bare:"ms" about:"longest wait of a command for a free connection before it fails; 0: no limit"`
-	Forgets        bool          `toml:"forgets" about:"commands that wait are not told if a lost connection cannot be replaced, as in Apache Commons Pool"`
-	Locked         bool          `toml:"locked" about:"a process starts no command while it loads the slot map over a connection of the pool"`
+	Wait           time.Duration `toml:"wait_timeout" bare:"ms" about:"longest wait of a command for a free connection before it fails; 0: no limit"`
+	Forgets        bool          `toml:"strands_waiters" about:"commands that wait are not told if a lost connection cannot be replaced, as in Apache Commons Pool"`
+	Locked         bool          `toml:"lock_during_refresh" about:"a process starts no command while it loads the slot map over a connection of the pool"`
 }
 
 // Zone returns the availability zone of a process.
@@ -137,10 +137,10 @@ type OnMoved string
 
 // Reactions to MOVED. The command follows the redirect in every case.
 const (
-	MovedPatch   OnMoved = "patch"   // update the one slot
-	MovedShard   OnMoved = "shard"   // update the one slot or, after a failover, all of the shard's slots
-	MovedRefresh OnMoved = "refresh" // reload the whole map
-	MovedIgnore  OnMoved = "ignore"  // leave the map unchanged
+	MovedPatch   OnMoved = "update-slot"  // update the one slot
+	MovedShard   OnMoved = "update-shard" // update the one slot or, after a failover, all of the shard's slots
+	MovedRefresh OnMoved = "refresh"      // reload the whole map
+	MovedIgnore  OnMoved = "ignore"       // leave the map unchanged
 )
 
 // RefreshWith is the command that loads the slot map. The zero value means WithSlots.
@@ -160,8 +160,8 @@ type RefreshFrom string
 const (
 	RefreshFromAny        RefreshFrom = "random"      // a random node each time
 	RefreshFromFirst      RefreshFrom = "first"       // the same node for all processes
-	RefreshFromOwn        RefreshFrom = "own"         // a fixed, randomly chosen node for each process
-	RefreshFromStartNodes RefreshFrom = "start-nodes" // the node that redirected, or else the first, even if it is down
+	RefreshFromOwn        RefreshFrom = "per-process" // a fixed, randomly chosen node for each process
+	RefreshFromStartNodes RefreshFrom = "seed-nodes"  // the node that redirected, or else the first, even if it is down
 )
 
 // RefreshAnswer selects which slot map a process uses if it asks several nodes.
@@ -180,9 +180,9 @@ type WhenDisconnected string
 
 // Policies for a disconnected node.
 const (
-	Connect WhenDisconnected = "connect" // try the node again on a new connection
-	Detour  WhenDisconnected = "detour"  // send to a random primary, whose MOVED may name a new owner
-	Wait    WhenDisconnected = "wait"    // queue until the process has reconnected
+	Connect WhenDisconnected = "connect"     // try the node again on a new connection
+	Detour  WhenDisconnected = "random-node" // send to a random primary, whose MOVED may name a new owner
+	Wait    WhenDisconnected = "wait"        // queue until the process has reconnected
 )
 
 // Jitter selects how much of a retry delay is random. The zero value means JitterEqual.

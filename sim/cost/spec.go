@@ -17,38 +17,38 @@ import (
 type Spec struct {
 	Profile      string                      `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"profile whose CPU times apply where none is given below; node.costs = \"round-100k\" is short for it"`
 	Speed        *float64                    `toml:"speed" range:"0.001 to 1000" about:"speed of the nodes' cores, times that of the core on which the CPU times were measured: 2 halves them"`
-	Cycle        *time.Duration              `toml:"turn" about:"each event loop cycle"`
+	Cycle        *time.Duration              `toml:"event_loop" about:"each event loop cycle"`
 	Connection   *time.Duration              `toml:"connection" about:"reading from and writing to a connection in a cycle, half each"`
 	Command      *sim.Distribution           `toml:"command" about:"any command with one key, or a distribution"`
 	CommandTime  map[string]sim.Distribution `toml:"commands" about:"single commands with one key, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
-	Key          *time.Duration              `toml:"key" about:"each key of a command after the first"`
-	Byte         *float64                    `toml:"byte_ns" range:"0 to 1000" about:"nanoseconds for each byte of a value, read or written"`
-	Move         *float64                    `toml:"move_ns" range:"0 to 1000000" about:"nanoseconds for each byte left in the query buffer after a command, as before Redis 5.0"`
+	Key          *time.Duration              `toml:"extra_key" about:"each key of a command after the first"`
+	Byte         *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"nanoseconds for each byte of a value, read or written"`
+	Move         *float64                    `toml:"query_buffer_move_ns" range:"0 to 1000000" about:"nanoseconds for each byte left in the query buffer after a command, as before Redis 5.0"`
 	Cron         *time.Duration              `toml:"cron" about:"periodic work of a node (serverCron)"`
-	CronNode     *time.Duration              `toml:"cron_node" about:"checking each other node in it (clusterCron)"`
+	CronNode     *time.Duration              `toml:"cron_per_node" about:"checking each other node in it (clusterCron)"`
 	BusMessage   *time.Duration              `toml:"bus_message" about:"sending or receiving a packet of the cluster bus"`
-	BusEntry     *time.Duration              `toml:"bus_entry" about:"each gossip entry in such a packet"`
-	BusCopy      *time.Duration              `toml:"bus_copy" about:"sending a published message to each other node"`
-	BusPublish   *time.Duration              `toml:"bus_publish" about:"receiving a message that was published at another node"`
+	BusEntry     *time.Duration              `toml:"gossip_entry" about:"each gossip entry in such a packet"`
+	BusCopy      *time.Duration              `toml:"publish_send" about:"sending a published message to each other node"`
+	BusPublish   *time.Duration              `toml:"publish_receive" about:"receiving a message that was published at another node"`
 	Element      *time.Duration              `toml:"element" about:"reading or freeing an element of a collection"`
-	FarElement   *time.Duration              `toml:"far_element" about:"each element after the first 16,384"`
+	FarElement   *time.Duration              `toml:"uncached_element" about:"each element after the first 16,384"`
 	LazyFree     *time.Duration              `toml:"lazy_free" about:"passing a collection to the thread that frees it (lazyfree)"`
 	Evict        *time.Duration              `toml:"evict" about:"evicting a key"`
 	EvictSample  *time.Duration              `toml:"evict_sample" about:"sampling a key for eviction"`
 	Expire       *time.Duration              `toml:"expire" about:"deleting an expired key"`
 	Monitor      *time.Duration              `toml:"monitor" about:"each command while a client runs MONITOR"`
-	MonitorCopy  *time.Duration              `toml:"monitor_copy" about:"each command for each further client that runs MONITOR"`
+	MonitorCopy  *time.Duration              `toml:"extra_monitor" about:"each command for each further client that runs MONITOR"`
 	Parse        *time.Duration              `toml:"parse" about:"part of a command's time for parsing it, which I/O threads save the main thread"`
-	Memory       *time.Duration              `toml:"memory" about:"part of a command's time for memory access to each key, which prefetching saves"`
-	HandOver     *time.Duration              `toml:"hand_over" about:"passing a connection to an I/O thread, or taking it back"`
-	ShareOut     *time.Duration              `toml:"share_out" about:"reading from or writing to a connection by the I/O threads of Redis 6 and 7"`
-	Save         *sim.Distribution           `toml:"save" about:"writing nodes.conf to disk, or a distribution"`
-	Append       *time.Duration              `toml:"append" about:"a write that is added to the append-only file"`
-	CopyPage     *time.Duration              `toml:"copy_page" about:"the first write to a page of memory while a forked process shares it"`
-	Scan         *time.Duration              `toml:"scan" about:"a pass over all slots, for CLUSTER SLOTS and similar commands"`
-	Feed         *time.Duration              `toml:"feed" about:"a write that is sent to replicas, however many"`
-	StreamByte   *float64                    `toml:"stream_byte_ns" about:"nanoseconds for each byte of writes, for each replica"`
-	Connect      *time.Duration              `toml:"connect" about:"an attempt to connect to another node"`
+	Memory       *time.Duration              `toml:"memory_access" about:"part of a command's time for memory access to each key, which prefetching saves"`
+	HandOver     *time.Duration              `toml:"io_thread_handoff" about:"passing a connection to an I/O thread, or taking it back"`
+	ShareOut     *time.Duration              `toml:"io_thread_dispatch" about:"reading from or writing to a connection by the I/O threads of Redis 6 and 7"`
+	Save         *sim.Distribution           `toml:"save_config" about:"writing nodes.conf to disk, or a distribution"`
+	Append       *time.Duration              `toml:"aof_append" about:"a write that is added to the append-only file"`
+	CopyPage     *time.Duration              `toml:"copy_on_write" about:"the first write to a page of memory while a forked process shares it"`
+	Scan         *time.Duration              `toml:"slot_scan" about:"a pass over all slots, for CLUSTER SLOTS and similar commands"`
+	Feed         *time.Duration              `toml:"replication_feed" about:"a write that is sent to replicas, however many"`
+	StreamByte   *float64                    `toml:"replication_byte_ns" about:"nanoseconds for each byte of writes, for each replica"`
+	Connect      *time.Duration              `toml:"bus_connect" about:"an attempt to connect to another node"`
 	Accept       *time.Duration              `toml:"accept" about:"accepting a connection"`
 	Dump         *time.Duration              `toml:"dump_element" about:"each element of a large collection that MIGRATE sends"`
 	Restore      *time.Duration              `toml:"restore_element" about:"each element of a large collection that RESTORE receives"`

@@ -89,27 +89,27 @@ type Do string
 
 // Supported actions.
 const (
-	DoKill           Do = "kill"            // the process ends (kill -9)
-	DoLose           Do = "lose"            // the host vanishes: nothing comes back from it
-	DoRestart        Do = "restart"         // the process starts again
-	DoFreeze         Do = "freeze"          // SIGSTOP
-	DoThaw           Do = "thaw"            // SIGCONT
-	DoSlow           Do = "slow"            // one command that takes Length
-	DoStall          Do = "stall"           // the thread is blocked for Length: a page fault, a slow disk
-	DoSlowDisk       Do = "slow-disk"       // each fsync takes longer by Length
-	DoFork           Do = "fork"            // the process forks, and is blocked for Length meanwhile
-	DoPartition      Do = "partition"       // Nodes and Others do not hear each other
-	DoHeal           Do = "heal"            // ends the partition or the bad link of the event Ends
-	DoLink           Do = "link"            // latency and loss between Nodes and Others
-	DoCutReplication Do = "cut-replication" // a replica's link to its primary breaks, and cannot be opened for For
-	DoAdd            Do = "add"             // an empty node joins (CLUSTER MEET); Others is its primary, if any
-	DoReplicate      Do = "replicate"       // CLUSTER REPLICATE: Nodes follow Others
-	DoForget         Do = "forget"          // CLUSTER FORGET: Nodes delete Others from what they know
-	DoFailover       Do = "failover"        // CLUSTER FAILOVER on a replica, in a Mode; SENTINEL FAILOVER on a Sentinel
-	DoTakeover       Do = "takeover"        // CLUSTER FAILOVER TAKEOVER
-	DoAddSlots       Do = "addslots"        // CLUSTER ADDSLOTS: the node owns Ranges, which are nobody's
-	DoDelSlots       Do = "delslots"        // CLUSTER DELSLOTS: for the node, Ranges are nobody's
-	DoClaim          Do = "claim"           // the node owns Ranges with Epoch, by its own word
+	DoKill           Do = "kill"               // the process ends (kill -9)
+	DoLose           Do = "crash-host"         // the host vanishes: nothing comes back from it
+	DoRestart        Do = "restart"            // the process starts again
+	DoFreeze         Do = "freeze"             // SIGSTOP
+	DoThaw           Do = "resume"             // SIGCONT
+	DoSlow           Do = "slow-command"       // one command that takes Length
+	DoStall          Do = "stall"              // the thread is blocked for Length: a page fault, a slow disk
+	DoSlowDisk       Do = "slow-disk"          // each fsync takes longer by Length
+	DoFork           Do = "fork"               // the process forks, and is blocked for Length meanwhile
+	DoPartition      Do = "partition"          // Nodes and Others do not hear each other
+	DoHeal           Do = "heal"               // ends the partition or the bad link of the event Ends
+	DoLink           Do = "degrade-link"       // latency and loss between Nodes and Others
+	DoCutReplication Do = "disconnect-replica" // a replica's link to its primary breaks, and cannot be opened for For
+	DoAdd            Do = "add-node"           // an empty node joins (CLUSTER MEET); Others is its primary, if any
+	DoReplicate      Do = "replicate"          // CLUSTER REPLICATE: Nodes follow Others
+	DoForget         Do = "forget"             // CLUSTER FORGET: Nodes delete Others from what they know
+	DoFailover       Do = "failover"           // CLUSTER FAILOVER on a replica, in a Mode; SENTINEL FAILOVER on a Sentinel
+	DoTakeover       Do = "takeover"           // CLUSTER FAILOVER TAKEOVER
+	DoAddSlots       Do = "addslots"           // CLUSTER ADDSLOTS: the node owns Ranges, which are nobody's
+	DoDelSlots       Do = "delslots"           // CLUSTER DELSLOTS: for the node, Ranges are nobody's
+	DoClaim          Do = "claim-slots"        // the node owns Ranges with Epoch, by its own word
 
 	// What operators do with slots, as operator.Method says.
 	DoMoveSlots = Do(operator.MoveSlots)
@@ -122,14 +122,14 @@ const (
 	DoBalance   = Do(operator.Balance)
 	DoFix       = Do(operator.Fix)
 
-	DoCrash   Do = "crash"    // a client process ends, and is started again at once: Client.Crash
-	DoTurnOff Do = "turn-off" // a Part of what processes have in front of the cluster
-	DoTurnOn  Do = "turn-on"  // the same
+	DoCrash   Do = "crash-client" // a client process ends, and is started again at once: Client.Crash
+	DoTurnOff Do = "disable"      // a Part of what processes have in front of the cluster
+	DoTurnOn  Do = "enable"       // the same
 
 	DoMonitor Do = "monitor"          // a client watches every command (MONITOR)
 	DoPolicy  Do = "maxmemory-policy" // CONFIG SET maxmemory-policy to Policy
 
-	DoInterrupt Do = "interrupt" // ends the tool that the event Ends has begun, wherever it stands
+	DoInterrupt Do = "interrupt-migration" // ends the tool that the event Ends has begun, wherever it stands
 )
 
 // Moves reports whether the event can migrate slots.

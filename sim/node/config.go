@@ -19,9 +19,9 @@ import (
 type Config struct {
 	Costs              cost.Spec        `toml:"costs" about:"CPU times: the name of a profile, or a table with the settings below"`
 	ReplicationLag     sim.Distribution `toml:"replication_lag" about:"delay of writes to a replica beyond that of the network, or a distribution"`
-	WriteBytesMax      int64            `toml:"max_write_per_turn" default:"64KiB" unit:"bytes" about:"most bytes written to a connection in an event loop cycle; 0: no limit (NET_MAX_WRITES_PER_EVENT)"`
+	WriteBytesMax      int64            `toml:"max_write_per_cycle" default:"64KiB" unit:"bytes" about:"most bytes written to a connection in an event loop cycle; 0: no limit (NET_MAX_WRITES_PER_EVENT)"`
 	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" about:"clients beyond this are refused; 0: 10000, but a rate without client.connections waits (maxclients)"`
-	MaxConnsPerCycle   int              `toml:"max_connections_per_turn" range:"0 to 1000000" about:"most connections served in an event loop cycle; 0: the size of its table, which is maxclients and 128"`
+	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" range:"0 to 1000000" about:"most connections served in an event loop cycle; 0: the size of its table, which is maxclients and 128"`
 	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, the main thread included; from Redis 6.0 (io-threads)"`
 	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" about:"Redis 6 and 7: I/O threads also read (io-threads-do-reads)"`
 	PrefetchBatchMax   int              `toml:"prefetch_batch_max_size" default:"16" range:"0 to 128" about:"keys prefetched together with I/O threads; from Redis 8 and Valkey 8 (prefetch-batch-max-size)"`
@@ -39,7 +39,7 @@ type Replication struct {
 	replication.Config
 	ReplicaLazyFlush *bool `toml:"replica_lazy_flush" about:"replicas free old data in another thread; else as in the version (replica-lazy-flush)"`
 
-	Dataset      int64            `toml:"dataset" unit:"bytes" about:"bytes that each primary holds beside the keys of the workloads; they are never evicted"`
+	Dataset      int64            `toml:"extra_data" unit:"bytes" about:"bytes that each primary holds beside the keys of the workloads; they are never evicted"`
 	ForkStall    sim.Distribution `toml:"fork_stall" about:"how long a fork blocks the node, or a distribution; 0: by fork_per_gib"`
 	ForkPerGiB   sim.Distribution `toml:"fork_per_gib" default:"10ms" about:"how long a fork blocks the node for each GiB that it holds, or a distribution"`
 	SnapshotRate int64            `toml:"snapshot_rate" default:"200MiB/s" unit:"bytes/s" about:"speed at which a snapshot is written; 0: no limit"`
@@ -65,7 +65,7 @@ type Persistence struct {
 	NoFsyncOnRewrite  bool             `toml:"no_appendfsync_on_rewrite" about:"the file is not synced while a snapshot is written (no-appendfsync-on-rewrite)"`
 	RewritePercentage int              `toml:"auto_aof_rewrite_percentage" default:"100" range:"0 to 1000000" about:"per cent by which the file grows until it is written anew; 0: never (auto-aof-rewrite-percentage)"`
 	RewriteMinSize    int64            `toml:"auto_aof_rewrite_min_size" default:"64MiB" unit:"bytes" about:"size below which it is not (auto-aof-rewrite-min-size)"`
-	Fsync             sim.Distribution `toml:"fsync" default:"1ms" also:"disk" about:"how long the disk takes to sync a file, or a distribution"`
+	Fsync             sim.Distribution `toml:"fsync_latency" default:"1ms" also:"disk" about:"how long the disk takes to sync a file, or a distribution"`
 }
 
 // Durability ranks the settings by how few writes a power failure loses: 0 for no

@@ -31,15 +31,15 @@ type Method string
 
 // Supported methods.
 const (
-	MoveSlots Method = "move-slots" // move Ranges to the first of Nodes
-	Reshard   Method = "reshard"    // redis-cli --cluster reshard from Others to the first of Nodes
-	Rebalance Method = "rebalance"  // redis-cli --cluster rebalance
-	Drain     Method = "drain"      // empty Nodes, moving their slots to the first of Others if set
-	ScaleOut  Method = "scale-out"  // move slots to Nodes, which have just joined
-	Hottest   Method = "hottest"    // move the hottest slots from the busiest node to the idlest
-	Isolate   Method = "isolate"    // give the slot in Ranges a dedicated node
-	Balance   Method = "balance"    // even out the load with few moves
-	Fix       Method = "fix"        // redis-cli --cluster fix
+	MoveSlots Method = "move-slots"     // move Ranges to the first of Nodes
+	Reshard   Method = "reshard"        // redis-cli --cluster reshard from Others to the first of Nodes
+	Rebalance Method = "rebalance"      // redis-cli --cluster rebalance
+	Drain     Method = "drain"          // empty Nodes, moving their slots to the first of Others if set
+	ScaleOut  Method = "scale-out"      // move slots to Nodes, which have just joined
+	Hottest   Method = "move-hot-slots" // move the hottest slots from the busiest node to the idlest
+	Isolate   Method = "isolate-slot"   // give the slot in Ranges a dedicated node
+	Balance   Method = "balance-load"   // even out the load with few moves
+	Fix       Method = "cluster-fix"    // redis-cli --cluster fix
 )
 
 // Moves reports whether name is a valid [Method].

@@ -13,11 +13,11 @@ import (
 type Config struct {
 	Pods    int `toml:"pods" range:"0 to 10000" about:"number of proxies between applications and cluster; 0: none"`
 	Workers int `toml:"workers" default:"1" range:"1 to 1024" about:"number of threads of each pod"`
-	CPUs    int `toml:"cpus" range:"0 to 1024" about:"cores of each pod, which its workers share; 0: one for each worker"`
+	CPUs    int `toml:"cores" range:"0 to 1024" about:"cores of each pod, which its workers share; 0: one for each worker"`
 	// A worker spends half of Time on receiving a request, and half of Time for
 	// each resulting command on handling the reply.
-	Time      sim.Distribution `toml:"time" default:"45us" about:"CPU time of a worker for a request that becomes one command, or a distribution"`
-	Hop       sim.Distribution `toml:"hop" default:"100us" about:"latency of one direction between applications and pods, or a distribution"`
+	Time      sim.Distribution `toml:"cpu_per_request" default:"45us" about:"CPU time of a worker for a request that becomes one command, or a distribution"`
+	Hop       sim.Distribution `toml:"latency" default:"100us" about:"latency of one direction between applications and pods, or a distribution"`
 	Assign    Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"which worker gets a connection: the next in turn (even), or any (uneven)"`
 	Bandwidth int64            `toml:"bandwidth" unit:"bytes/s" about:"bandwidth of each pod to the applications; 0: no limit"`
 	client.Config

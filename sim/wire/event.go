@@ -141,14 +141,14 @@ const (
 )
 
 var eventNames = [EventKinds]string{
-	EventKill: "kill", EventLose: "lose", EventRestart: "restart", EventPause: "pause", EventResume: "resume",
-	EventBlock: "block", EventPartition: "partition", EventHeal: "heal", EventLinkChange: "link",
+	EventKill: "kill", EventLose: "host-crash", EventRestart: "restart", EventPause: "pause", EventResume: "resume",
+	EventBlock: "block", EventPartition: "partition", EventHeal: "heal", EventLinkChange: "link-degraded",
 	EventReplicationCut: "replication-cut", EventDisk: "disk", EventFork: "fork",
 	EventPFAIL: "pfail", EventPFAILCleared: "pfail-cleared", EventFAIL: "fail", EventFAILCleared: "fail-cleared",
 	EventStateFail: "state-fail", EventStateOK: "state-ok",
 	EventElectionScheduled: "election-scheduled", EventElectionDelayed: "election-delayed",
 	EventElectionStarted: "election-started", EventElectionExpired: "election-expired",
-	EventNoElection: "no-election", EventVoteGranted: "vote-granted", EventVoteRefused: "vote-refused",
+	EventNoElection: "no-election", EventVoteGranted: "vote-granted", EventVoteRefused: "vote-denied",
 	EventElectionWon: "election-won", EventEpochCollision: "epoch-collision",
 	EventBecamePrimary: "became-primary", EventBecameReplica: "became-replica",
 	EventReplicaMigrated: "replica-migrated", EventSlotOwner: "slot-owner",

@@ -63,7 +63,7 @@ func checkShares(s *result.Strategy) string {
 		shares[name], shares["time of "+name], shares["key of "+name] = slot.Share, slot.CPUShare, slot.KeyShare
 	}
 	for _, f := range s.Findings {
-		if slices.Contains([]string{"hot-slot", "key-above-20-percent", "missing-keys"}, f.Rule) {
+		if slices.Contains([]string{"hot-slot", "hot-key", "missing-keys"}, f.Rule) {
 			shares[f.Rule] = f.Value
 		}
 	}

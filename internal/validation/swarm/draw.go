@@ -52,7 +52,7 @@ func draw(seed uint64) draft {
 		{"cluster", "replicas", fmt.Sprint(pick(d, 0, 1, 1, 2, 3))},
 		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`, `"1s"`)}}
 	if d.coin(5) {
-		all = append(all, setting{"cluster", "kind", quote.TOML(pick(d, "standalone", "sentinel", "sharded", "hazelcast",
+		all = append(all, setting{"cluster", "kind", quote.TOML(pick(d, "standalone", "sentinel", "client-sharded", "hazelcast",
 			"ignite"))}, setting{"cluster", "down_after", `"1s"`})
 	}
 	all = all.set(general(d)...)
@@ -170,13 +170,13 @@ func workload(d *dice, table string) draft {
 	case kind == "burst", kind == "memtier":
 	case d.coin(3):
 		all = append(all, setting{table, "workers", pick(d, "1", "10", "40")},
-			setting{table, "think", pick(d, `"20ms"`, `"exponential(50ms)"`)})
+			setting{table, "think_time", pick(d, `"20ms"`, `"exponential(50ms)"`)})
 	default:
 		all = append(all, setting{table, "rate", d.rate(pick(d, 20, 1000, 10_000))})
 	}
 	for _, s := range settingsOf("workload.NAME.") {
 		key := strings.TrimPrefix(s.Path, "workload.NAME.")
-		own := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think", "preset",
+		own := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think_time", "preset",
 			"clients", "threads", "rate_limiting", "tags.count", "tags.template", "tags.per_primary"}
 		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(own, key) && d.coin(12) {
 			all = all.with(d, table, key, &s)
@@ -219,7 +219,7 @@ func storm(d *dice) draft {
 		{"workload.writes", "kind", `"keys"`}, {"workload.writes", "keys", `"w%d"`}, {"workload.writes", "count", "3000"},
 		{"workload.writes", "mix", "{ set = 1.0 }"}, {"workload.writes", "rate", `"300/s"`}}
 	if d.coin(3) { // packets cross each other
-		all = append(all, setting{"network", "one_way", pick(d, `"20ms"`, `"exponential(20ms)"`)})
+		all = append(all, setting{"network", "latency", pick(d, `"20ms"`, `"exponential(20ms)"`)})
 	}
 	begin, spread := 500+d.below(1000), pick(d, 1, 500, 2500) // ms
 	for i := range 2 + d.below(5) {
@@ -230,7 +230,7 @@ func storm(d *dice) draft {
 			"cut-replication", "restart"); do {
 		case "move-slots":
 			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "node", quote.TOML(primary)},
-				setting{table, "key", `"{s}1"`}, setting{table, "batch", "1"}, setting{table, "pause", pick(d, `"1ms"`, `"20ms"`, `"20ms"`)})
+				setting{table, "key", `"{s}1"`}, setting{table, "batch_size", "1"}, setting{table, "pause", pick(d, `"1ms"`, `"20ms"`, `"20ms"`)})
 		case "failover", "takeover", "cut-replication":
 			all = append(all, setting{table, "do", quote.TOML(do)},
 				setting{table, "node", quote.TOML(strings.Replace(primary, "primary", "replica", 1) + ".0")})
@@ -253,7 +253,7 @@ func massFailure(d *dice) draft {
 	primaries := pick(d, 5, 7, 9)
 	return draft{{"cluster", "kind", `"cluster"`}, {"cluster", "primaries", fmt.Sprint(primaries)},
 		{"cluster", "replicas", pick(d, "1", "2")}, {"cluster", "zones", "3"}, {"cluster", "node_timeout", `"1s"`},
-		{"network", "one_way", fmt.Sprintf(`{ within = "1ms", between = "%dms" }`, 20+d.below(130))},
+		{"network", "latency", fmt.Sprintf(`{ within = "1ms", between = "%dms" }`, 20+d.below(130))},
 		{"event.mass", "at", `"100ms"`}, {"event.mass", "do", `"kill"`},
 		{"event.mass", "nodes", fmt.Sprintf(`"primaries 0 to %d"`, primaries/2-1)}}
 }
@@ -288,9 +288,9 @@ func event(d *dice, table string) draft {
 	place := pick(d, "primary 0", "primary 1", "replica 0.0", "replica 1.0", "primary of slot 7", "replica of slot 9000",
 		"primary of key k:0", "machine 1", "all", "clients", "proxy 0", "sentinel 0")
 	switch {
-	case a.Name == "add" || a.Name == "scale-out":
+	case a.Name == "add-node" || a.Name == "scale-out":
 		place = "added 0"
-	case slices.Contains(a.Keys, "slots") && slices.Contains(a.Keys, "batch"):
+	case slices.Contains(a.Keys, "slots") && slices.Contains(a.Keys, "batch_size"):
 		all = append(all, setting{table, "slots", pick(d, `"0-20"`, `"5000-5600"`, `"7"`)})
 	}
 	if slices.Contains(a.Keys, "node") {
@@ -310,10 +310,10 @@ func event(d *dice, table string) draft {
 	if a.Name == "forget" {
 		all = all.set(setting{table, "to", pick(d, examples["event.NAME.to"]...)})
 	}
-	if end := pick(d, "heal", "interrupt", "", ""); end == "heal" && slices.Contains(a.Keys, "direction") ||
-		end == "interrupt" && slices.Contains(a.Keys, "tool") {
+	if end := pick(d, "heal", "interrupt-migration", "", ""); end == "heal" && slices.Contains(a.Keys, "direction") ||
+		end == "interrupt-migration" && slices.Contains(a.Keys, "tool") {
 		name, next := quote.TOML(strings.TrimPrefix(table, "event.")), table+"-ends"
-		all = append(all, draft{{next, "do", quote.TOML(end)}, {next, "ends", name}, {next, "after", name},
+		all = append(all, draft{{next, "do", quote.TOML(end)}, {next, "event", name}, {next, "after", name},
 			{next, "delay", `"exponential(300ms)"`}}...)
 	}
 	return all
@@ -327,7 +327,7 @@ func trigger(d *dice, table string) draft {
 		pick(d, fmt.Sprintf(`"%dms"`, first), fmt.Sprintf(`"random(%dms, %dms)"`, first, first+1+d.below(d.length)))}
 	switch d.below(15) {
 	case 0:
-		return draft{at, {table, "every", pick(d, `"1s"`, `"exponential(2s)"`)}, {table, "times", pick(d, "2", "6")}}
+		return draft{at, {table, "every", pick(d, `"1s"`, `"exponential(2s)"`)}, {table, "repeat", pick(d, "2", "6")}}
 	case 1:
 		return draft{example("when")}
 	case 2:

@@ -78,7 +78,7 @@ func TestEverySettingIsDrawn(t *testing.T) {
 	}
 	for _, s := range settingsOf("") {
 		_, key, nested := strings.Cut(strings.Replace(s.Path, ".NAME", "", 1), ".")
-		if nested && !slices.Contains([]string{"*", "keep", "tags.template"}, key) &&
+		if nested && !slices.Contains([]string{"*", "slo", "tags.template"}, key) &&
 			valueOf(new(dice), &s) == "" && !strings.Contains(all.String(), " "+key+".") {
 			t.Errorf("%s is never drawn", s.Path)
 		}

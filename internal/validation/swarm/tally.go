@@ -84,7 +84,7 @@ func (t Tally) addRun(lines []result.Line) {
 				t["rare: split vote"]++
 			}
 			votes[epoch] = l.About
-		case "vote-refused":
+		case "vote-denied":
 			t["rare: refused vote"]++
 		case "epoch-collision":
 			t["rare: epoch collision"]++

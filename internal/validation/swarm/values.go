@@ -3,19 +3,19 @@ package swarm
 // examples are the values of settings that have a notation of their own, or for which most values of their type make
 // a run take minutes.
 var examples = map[string][]string{
-	"prices.machine":       {`"$0.206/h"`},
-	"prices.zone_transfer": {`"$0.01/GB"`},
-	"cluster.cores":        {"0", "1", "3"}, // each is a node in data grids
-	"cluster.slots":        {`["0-99, 5461-16383", "100-5460", "none"]`, `["0", "1-16382", "16383"]`},
-	"cluster.placement":    {`{ "primaries 0 to 1" = "machine 0" }`, `{ "primary 0" = "zone 1" }`},
-	"node.costs.commands":  {`{ get = "5us", eval = "20ms" }`, `{ set = "lognormal(100us, 20ms)" }`},
-	"node.save":            {`"1 1"`, `"3 100 1 5000"`},
-	"network.zones":        {`[["50us", "1ms"], ["30ms", "50us"]]`},
-	"client.refresh_every": {`"0s"`, `"50ms"`, `"1s"`}, // by each process
-	"client.slot_map":      {`"shifted"`, `"primaries:2"`},
-	"client.retry_pauses":  {`{ CLUSTERDOWN = "250ms" }`, `{ TRYAGAIN = "exponential(1ms)", CONNECTION = "1s" }`},
-	"client.refresh_on":    {`{}`, `{ MOVED = "every 10th", TIMEOUT = "every 2nd of a command" }`, `{ ASK = "0s", CONNECTION = "1s" }`},
-	"client.zones":         {"[0, 1]"},
+	"prices.machine":             {`"$0.206/h"`},
+	"prices.cross_zone_transfer": {`"$0.01/GB"`},
+	"cluster.cores":              {"0", "1", "3"}, // each is a node in data grids
+	"cluster.slots":              {`["0-99, 5461-16383", "100-5460", "none"]`, `["0", "1-16382", "16383"]`},
+	"cluster.placement":          {`{ "primaries 0 to 1" = "machine 0" }`, `{ "primary 0" = "zone 1" }`},
+	"node.costs.commands":        {`{ get = "5us", eval = "20ms" }`, `{ set = "lognormal(100us, 20ms)" }`},
+	"node.save":                  {`"1 1"`, `"3 100 1 5000"`},
+	"network.zone_latency":       {`[["50us", "1ms"], ["30ms", "50us"]]`},
+	"client.refresh_interval":    {`"0s"`, `"50ms"`, `"1s"`}, // by each process
+	"client.initial_slot_map":    {`"shifted"`, `"primaries:2"`},
+	"client.retry_delays":        {`{ CLUSTERDOWN = "250ms" }`, `{ TRYAGAIN = "exponential(1ms)", CONNECTION = "1s" }`},
+	"client.refresh_on":          {`{}`, `{ MOVED = "every 10th", TIMEOUT = "every 2nd of a command" }`, `{ ASK = "0s", CONNECTION = "1s" }`},
+	"client.zones":               {"[0, 1]"},
 
 	"node.slot_migration_max_failover_repl_bytes": {"-1", `"1KB"`},
 
@@ -35,22 +35,22 @@ var examples = map[string][]string{
 	"workload.NAME.data_size_list":   {`"32:9,1000:1"`},
 	"workload.NAME.expiry_range":     {`"1-2"`},
 
-	"event.NAME.when":        {`"node.utilization.max > 1% for 200ms"`, `"throughput > 10/s"`},
-	"event.NAME.after":       {`"e0"`, `"pfail"`, `"election-started"`, `"election-won"`},
-	"event.NAME.of":          {`"e0"`},
-	"event.NAME.from":        {`"primary 2"`, `"clients"`},
-	"event.NAME.to":          {`"primary 1"`, `"primary 2"`, `"replica 0.0"`},
-	"event.NAME.epoch":       {"1", "9"},
-	"event.NAME.with":        {`"added 1"`},
-	"event.NAME.weights":     {`{ "primary 0" = 1.1 }`},
-	"event.NAME.low_traffic": {`["1s-2s"]`},
+	"event.NAME.when":     {`"node.utilization.max > 1% for 200ms"`, `"throughput > 10/s"`},
+	"event.NAME.after":    {`"e0"`, `"pfail"`, `"election-started"`, `"election-won"`},
+	"event.NAME.of":       {`"e0"`},
+	"event.NAME.from":     {`"primary 2"`, `"clients"`},
+	"event.NAME.to":       {`"primary 1"`, `"primary 2"`, `"replica 0.0"`},
+	"event.NAME.epoch":    {"1", "9"},
+	"event.NAME.replicas": {`"added 1"`},
+	"event.NAME.weights":  {`{ "primary 0" = 1.1 }`},
+	"event.NAME.windows":  {`["1s-2s"]`},
 }
 
 // parts turn on what is off by default. Without them, the other settings of a part would seldom have an effect.
 var parts = []draft{
 	{{"proxy", "pods", "2"}},
 	{{"proxy", "pods", "1"}, {"proxy", "read_from", `"any"`}, {"proxy", "retries", "2"}, {"proxy", "timeout", `"100ms"`}},
-	{{"origin", "servers", "4"}, {"origin", "ttl", `"1s"`}},
+	{{"origin", "concurrency", "4"}, {"origin", "ttl", `"1s"`}},
 	{{"client", "cache.entries", "100"}, {"client", "cache.ttl", `"200ms"`}},
 	{{"client", "cache.entries", "100"}, {"client", "cache.ttl", `"200ms"`}, {"client", "cache.coalesce", `"stale"`},
 		{"client", "cache.stale_for", `"1s"`}},
