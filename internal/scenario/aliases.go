@@ -12,7 +12,7 @@ import (
 // deprecated name in the scenario file or the options.
 func (s *Scenario) Deprecations() []string {
 	var notices []string
-	for _, e := range s.deprecated {
+	for _, e := range s.deprecated.sorted() {
 		notices = append(notices, e.Error())
 	}
 	return notices

@@ -66,7 +66,7 @@ func TestDeprecatedNamesMeanTheSame(t *testing.T) {
 }
 
 func TestDeprecatedNamesInFlagsAndSweeps(t *testing.T) {
-	const file = "network.latency = \"1ms\"\nvary.client.chunk = [10]\n"
+	const file = "cluster.gossip = true\nnetwork.latency = \"1ms\"\nvary.client.chunk = [10]\n"
 	s, err := Parse("f.toml", []byte(file), Options{Set: []string{"network.one_way=2ms"}})
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +79,7 @@ func TestDeprecatedNamesInFlagsAndSweeps(t *testing.T) {
 }
 
 func TestOldAndNewNameConflict(t *testing.T) {
-	_, err := Parse("f.toml", []byte("[network]\nlatency = \"1ms\"\none_way = \"2ms\"\n"), Options{})
+	_, err := Parse("f.toml", []byte("[network]\nlatency = \"1ms\"\none_way = \"2ms\"\n[cluster]\ngossip = true"), Options{})
 	const want = "f.toml:3: network.one_way: one_way is the deprecated name of latency, which is also set. Remove one_way"
 	if err == nil || err.Error() != want {
 		t.Errorf("error = %v, want %s", err, want)
@@ -139,7 +139,7 @@ func TestShippedFilesUseCurrentNames(t *testing.T) {
 	}
 	// Library profiles bypass the alias table, so a deprecated name in one is an error.
 	for _, library := range Libraries() {
-		parse(t, "client.library = \""+library+"\"")
+		parse(t, "cluster.gossip = true\nclient.library = \""+library+"\"")
 	}
 }
 

@@ -39,16 +39,21 @@ func (e Errors) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// orNil returns the errors by line, each once; nil if there is none.
+// orNil returns the sorted errors, or nil if there are none.
 func (e Errors) orNil() error {
-	var sorted Errors
-	for _, one := range e {
-		if !slices.Contains(sorted, one) {
-			sorted = append(sorted, one)
-		}
-	}
-	if sorted == nil {
+	if len(e) == 0 {
 		return nil
+	}
+	return e.sorted()
+}
+
+// sorted returns the errors ordered by file and line, without duplicates.
+func (e Errors) sorted() Errors {
+	var sorted Errors
+	for _, err := range e {
+		if !slices.Contains(sorted, err) {
+			sorted = append(sorted, err)
+		}
 	}
 	slices.SortStableFunc(sorted, func(a, b Error) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
