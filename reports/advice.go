@@ -9,37 +9,38 @@ import (
 	"hotslot/result"
 )
 
-// Advice writes for people what is wrong, what solves it, and the settings of the cures that work.
+// Advice writes a as text: the report for all simulated strategies, followed by the
+// settings of the best mitigations.
 func Advice(w io.Writer, a *result.Advice, style Style) error {
-	p := newPage(style)
+	p := newPrinter(style)
 	p.report(result.Rounded(a.Result))
 	p.section(ruledOut(a))
-	p.section(untried(a))
-	for _, c := range effective(a) {
-		p.section(section{lines: cureLines(c)})
+	p.section(adviceStatus(a))
+	for _, c := range recommended(a) {
+		p.section(section{lines: mitigationLines(c)})
 		p.WriteString("\n" + indented(c.Settings))
 	}
 	_, err := io.WriteString(w, p.String())
 	return err
 }
 
-// AdviceMarkdown writes what Advice writes as the comment of a pull request.
+// AdviceMarkdown is like [Advice] but writes Markdown, for a pull request comment.
 func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 	if err := Markdown(w, a.Result); err != nil {
 		return err
 	}
 	var b strings.Builder
 	ruledOut(a).markdown(&b)
-	untried(a).markdown(&b)
-	for _, c := range effective(a) {
-		section{lines: cureLines(c)}.markdown(&b)
+	adviceStatus(a).markdown(&b)
+	for _, c := range recommended(a) {
+		section{lines: mitigationLines(c)}.markdown(&b)
 		fmt.Fprintf(&b, "\n```toml\n%s```\n", text.Defuse(c.Settings))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
-// ruledOut says which common cures cannot help, and why.
+// ruledOut lists the common mitigations that cannot help, with the reasons.
 func ruledOut(a *result.Advice) (s section) {
 	label := "RULED OUT"
 	for _, r := range a.RuledOut {
@@ -48,8 +49,8 @@ func ruledOut(a *result.Advice) (s section) {
 	return s
 }
 
-// untried says that cures are missing, if they are, or that none helps.
-func untried(a *result.Advice) (s section) {
+// adviceStatus returns a note if the search was interrupted or found nothing that helps.
+func adviceStatus(a *result.Advice) (s section) {
 	r := a.Result
 	problem := len(r.Strategies) > 0 && r.Strategies[r.Baseline].Diagnosis.Outcome == result.HasProblem
 	switch {
@@ -57,20 +58,21 @@ func untried(a *result.Advice) (s section) {
 		s.lines = []line{{"PARTIAL", "The search was interrupted before all mitigations were tried."}}
 	case problem && len(a.Cures) == 0:
 		s.lines = []line{{"TRY", "There is no known mitigation for this problem. See the guides in docs/guides."}}
-	case problem && len(effective(a)) == 0:
+	case problem && len(recommended(a)) == 0:
 		s.lines = []line{{"TRY", "None of the simulated mitigations helps."}}
 	}
 	return s
 }
 
-// curesMost is how many cures are told with their settings.
-const curesMost = 3
+// maxRecommendations limits the number of mitigations shown with their settings.
+const maxRecommendations = 3
 
-// effective returns the cheapest cures that work, or else those that help.
-func effective(a *result.Advice) (cures []result.Cure) {
+// recommended returns the top-ranked mitigations that work. If none works, it falls back
+// to those that only improve things.
+func recommended(a *result.Advice) (cures []result.Cure) {
 	for _, outcome := range []result.Outcome{result.Works, result.Better, result.Helps} {
 		for _, c := range a.Cures {
-			if c.Outcome == outcome && len(cures) < curesMost {
+			if c.Outcome == outcome && len(cures) < maxRecommendations {
 				cures = append(cures, c)
 			}
 		}
@@ -81,15 +83,15 @@ func effective(a *result.Advice) (cures []result.Cure) {
 	return nil
 }
 
-func cureLines(c result.Cure) []line {
-	said := c.Name
+func mitigationLines(c result.Cure) []line {
+	msg := c.Name
 	if c.Work != "" {
-		said += ": " + c.Work
+		msg += ": " + c.Work
 	}
-	return []line{{"TRY", said}}
+	return []line{{"TRY", msg}}
 }
 
-// indented shifts lines to where the text of a report begins.
+// indented indents lines to align with the text that follows a label.
 func indented(lines string) string {
 	indent := strings.Repeat(" ", labelWidth)
 	return indent + strings.ReplaceAll(strings.TrimRight(lines, "\n"), "\n", "\n"+indent) + "\n"

@@ -10,14 +10,15 @@ import (
 	"hotslot/result"
 )
 
-// Explain fills in why each strategy carries no more: the sentence that a report of its run would have.
+// Explain sets Limit.Text for each strategy in c to a sentence that describes its
+// bottleneck.
 func Explain(c *result.Capacity) {
 	for i := range c.Strategies {
-		c.Strategies[i].Limit.Text = givesWay(&c.Strategies[i])
+		c.Strategies[i].Limit.Text = explainLimit(&c.Strategies[i])
 	}
 }
 
-func givesWay(c *result.Carried) string {
+func explainLimit(c *result.Carried) string {
 	s, t := c.Limit.Strategy, c.Limit.Measured
 	switch {
 	case s == nil && text.Finite(float64(c.Factor[1])):
@@ -25,28 +26,28 @@ func givesWay(c *result.Carried) string {
 	case s == nil:
 		return ""
 	case t != nil && t.Verdict == result.Inconclusive && t.Why != result.CutShort:
-		return "The result varies by seed, with a mean of " + value(*t)
+		return "The result varies by seed, with a mean of " + formatValue(*t)
 	case t != nil && metricOf(*t) == "memory.needed":
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
 	case len(s.Uncovered) > 0:
 		return "Some slots stay unavailable because no replica is promoted"
-	case cause(s) != "":
-		return strings.TrimSuffix(cause(s), ".")
+	case describeCause(s) != "":
+		return strings.TrimSuffix(describeCause(s), ".")
 	case t != nil && c.Nothing():
-		return "The measured value is " + value(*t) + ", although nothing is saturated"
+		return "The measured value is " + formatValue(*t) + ", although nothing is saturated"
 	}
-	if n := busiestNode(s); n.Utilization >= worthTelling {
-		return fmt.Sprintf("The busiest node is %s, at %s CPU", spoken(s, n.ID), text.Percent(n.Utilization))
+	if n := busiestNode(s); n.Utilization >= minNotableShare {
+		return fmt.Sprintf("The busiest node is %s, at %s CPU", inProductTerms(s, n.ID), text.Percent(n.Utilization))
 	}
 	return ""
 }
 
-// Capacity writes for people how much load each strategy carries.
+// Capacity writes the result of a capacity search as text.
 func Capacity(w io.Writer, c *result.Capacity, style Style) error {
 	return capacityDocument(c).text(w, style)
 }
 
-// CapacityMarkdown writes what Capacity writes as the comment of a pull request.
+// CapacityMarkdown is like [Capacity] but writes Markdown, for a pull request comment.
 func CapacityMarkdown(w io.Writer, c *result.Capacity) error { return capacityDocument(c).markdown(w) }
 
 func capacityDocument(c *result.Capacity) document {
@@ -58,7 +59,8 @@ func capacityModel(c *result.Capacity) string {
 	return strings.Join([]string{modelOf(&c.Model), c.Scenario.File, text.Plural(float64(c.Runs), "run")}, " · ")
 }
 
-// capacitySections returns the table with what was asked.
+// capacitySections returns three sections: the search parameters, the result table, and
+// suggested follow-up commands.
 func capacitySections(c *result.Capacity) []section {
 	var s section
 	if c.Partial {
@@ -66,9 +68,9 @@ func capacitySections(c *result.Capacity) []section {
 	}
 	s.lines = append(s.lines, line{"SLO", limitList(c)})
 	if c.Vary != "" {
-		s.lines = append(s.lines, line{"LOAD", fmt.Sprintf("%gx the current load", c.Load)}, line{"ANSWER", smallest(c)})
+		s.lines = append(s.lines, line{"LOAD", fmt.Sprintf("%gx the current load", c.Load)}, line{"ANSWER", sizingAnswer(c)})
 	}
-	if none := carryNothing(c); c.Vary == "" && none != nil {
+	if none := failingAtAnyLoad(c); c.Vary == "" && none != nil {
 		s.lines = append(s.lines, line{"ANSWER", "The SLO is violated even at the lowest load by " + text.List(none) + "."})
 	}
 	if c.Sampled {
@@ -77,39 +79,39 @@ func capacitySections(c *result.Capacity) []section {
 	if c.Lost != "" {
 		s.lines = append(s.lines, line{"FAILURE", c.Lost + " (the SLO must be met again after the failover)"})
 	}
-	t := text.Table{Keep: 3, Heads: []string{
+	t := text.Table{KeepColumns: 3, Headers: []string{
 		"STRATEGY", "MAX LOAD", "MAX THROUGHPUT", "OUTAGE", "MEMORY", "MACHINES", "MONTHLY COST", "BOTTLENECK",
 	}}
 	if c.Vary != "" {
-		t.Heads[1], t.Heads[2] = strings.ToUpper(c.Vary), "THROUGHPUT"
+		t.Headers[1], t.Headers[2] = strings.ToUpper(c.Vary), "THROUGHPUT"
 	}
 	for i := range c.Strategies {
-		one := &c.Strategies[i]
-		machines, outage, price := "", "", text.Money(c.Currency, one.Cost.PricePerMonth)
-		if one.Outage > 0 {
-			outage = text.Micros.Short(one.Outage * 1e6)
+		strategy := &c.Strategies[i]
+		machines, outage, price := "", "", text.Money(c.Currency, strategy.Cost.PricePerMonth)
+		if strategy.Outage > 0 {
+			outage = text.Micros.Short(strategy.Outage * 1e6)
 		}
-		if one.Cost.Machines > 0 {
-			machines = text.Count.Short(float64(one.Cost.Machines))
+		if strategy.Cost.Machines > 0 {
+			machines = text.Count.Short(float64(strategy.Cost.Machines))
 		}
 		memory := ""
-		if one.Memory > 0 {
-			memory = text.Percent(one.Memory)
+		if strategy.Memory > 0 {
+			memory = text.Percent(strategy.Memory)
 		}
-		load, rate := carries(c, one)
-		t.Add(one.Name, load, rate, outage, memory, machines, price, until(one))
+		load, rate := capacityCells(c, strategy)
+		t.Add(strategy.Name, load, rate, outage, memory, machines, price, bottleneckCell(strategy))
 	}
-	var more section
+	var hints section
 	if c.Advised != "" {
-		more.lines = append(more.lines, line{"TRY", "To look for mitigations, run: " + c.Advised})
+		hints.lines = append(hints.lines, line{"TRY", "To look for mitigations, run: " + c.Advised})
 	}
 	if c.Shown != "" {
-		more.lines = append(more.lines, line{"MORE", "For the full report at this load, run: " + c.Shown})
+		hints.lines = append(hints.lines, line{"MORE", "For the full report at this load, run: " + c.Shown})
 	}
-	return []section{s, {table: t}, more}
+	return []section{s, {table: t}, hints}
 }
 
-// limitList lists the limits. A limit that applies to only some strategies names them.
+// limitList lists the SLOs. One that applies to only some strategies is followed by their names.
 func limitList(c *result.Capacity) string {
 	limits := slices.Clone(c.Keep)
 	for i, limit := range limits {
@@ -126,8 +128,9 @@ func limitList(c *result.Capacity) string {
 	return strings.Join(limits, ", ")
 }
 
-// carryNothing returns the strategies that are known to keep their limits at no load.
-func carryNothing(c *result.Capacity) (names []string) {
+// failingAtAnyLoad returns the strategies that violate their SLO at every load tried. It
+// returns nil if the search was interrupted.
+func failingAtAnyLoad(c *result.Capacity) (names []string) {
 	for _, s := range c.Strategies {
 		if s.Nothing() && !c.Partial {
 			names = append(names, s.Name)
@@ -136,8 +139,9 @@ func carryNothing(c *result.Capacity) (names []string) {
 	return names
 }
 
-// smallest says in a sentence what it takes to carry a load, or why no value is enough.
-func smallest(c *result.Capacity) string {
+// sizingAnswer states, for each strategy, the smallest value of the varied setting that
+// handles the load, or why no value does.
+func sizingAnswer(c *result.Capacity) string {
 	what, load := "value of "+c.Vary, fmt.Sprintf("%gx the current load", c.Load)
 	needs := func(n int) string { return fmt.Sprintf("%s = %d", c.Vary, n) }
 	if table, setting, _ := strings.Cut(c.Vary, "."); table == "cluster" || table == "client" {
@@ -146,30 +150,31 @@ func smallest(c *result.Capacity) string {
 	if c.Vary == "cluster.primaries" {
 		needs = func(n int) string { return text.Plural(float64(n), "primary") }
 	}
-	var said []string
+	var msg []string
 	for i, s := range c.Strategies {
-		alike := func(o result.Carried) bool { return o.Needs == 0 && obstacle(&o.Limit) == obstacle(&s.Limit) }
+		sameCause := func(o result.Carried) bool { return o.Needs == 0 && hotSpotClause(&o.Limit) == hotSpotClause(&s.Limit) }
 		switch {
 		case s.Needs > 0:
-			said = append(said, fmt.Sprintf("%s needs %s for %s.", s.Name, needs(s.Needs), load))
+			msg = append(msg, fmt.Sprintf("%s needs %s for %s.", s.Name, needs(s.Needs), load))
 		case c.Partial:
-			said = append(said, fmt.Sprintf("The search for %s did not finish.", s.Name))
-		case slices.IndexFunc(c.Strategies, alike) == i:
+			msg = append(msg, fmt.Sprintf("The search for %s did not finish.", s.Name))
+		case slices.IndexFunc(c.Strategies, sameCause) == i:
 			var names []string
 			for _, o := range c.Strategies {
-				if alike(o) {
+				if sameCause(o) {
 					names = append(names, o.Name)
 				}
 			}
-			said = append(said, fmt.Sprintf("With %s, no %s up to %d can handle %s%s.",
-				text.List(names), what, c.To, load, obstacle(&s.Limit)))
+			msg = append(msg, fmt.Sprintf("With %s, no %s up to %d can handle %s%s.",
+				text.List(names), what, c.To, load, hotSpotClause(&s.Limit)))
 		}
 	}
-	return strings.Join(said, " ")
+	return strings.Join(msg, " ")
 }
 
-// obstacle names what has to change before more nodes help, as the end of a sentence; "" if nothing stands out.
-func obstacle(l *result.GivesWay) string {
+// hotSpotClause returns a clause that names the hot key or slot that prevents scaling
+// out, or "" if there is none.
+func hotSpotClause(l *result.GivesWay) string {
 	switch {
 	case l.Key != "" && l.Keys <= 1:
 		return fmt.Sprintf(", because %s is a single hot key", l.Key)
@@ -181,8 +186,9 @@ func obstacle(l *result.GivesWay) string {
 	return ""
 }
 
-// carries tells the highest load, as a factor and as a rate; or the value that a load needs.
-func carries(c *result.Capacity, s *result.Carried) (load, rate string) {
+// capacityCells formats the maximum load as a factor and as a throughput. If a setting
+// was varied, load is the smallest sufficient value instead.
+func capacityCells(c *result.Capacity, s *result.Carried) (load, rate string) {
 	low, high := float64(s.Factor[0]), float64(s.Factor[1])
 	rate = text.Rate.Number(float64(s.Rate[0]))
 	switch {
@@ -202,8 +208,8 @@ func carries(c *result.Capacity, s *result.Carried) (load, rate string) {
 	return text.Ratio(low) + "x", rate
 }
 
-// until tells which limit breaks above the highest load, and why.
-func until(s *result.Carried) string {
+// bottleneckCell says which SLO is violated just above the maximum load, and why.
+func bottleneckCell(s *result.Carried) string {
 	fails := "Violates " + s.Limit.Metric
 	switch {
 	case s.Limit.Metric == "":

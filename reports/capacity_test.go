@@ -7,7 +7,8 @@ import (
 	"hotslot/result"
 )
 
-// An interrupted search does not say that a strategy carries nothing, and an interrupted run not that its seeds decide.
+// An interrupted search must not claim that a strategy handles no load, and an
+// interrupted run must not claim to be conclusive.
 func TestInterruptedCapacity(t *testing.T) {
 	unknown := result.Number(math.NaN())
 	for _, test := range []struct {
@@ -15,16 +16,16 @@ func TestInterruptedCapacity(t *testing.T) {
 		want string
 	}{{unknown, "unknown"}, {0.5, "below 0.50x"}} {
 		c := &result.Capacity{Partial: true, Strategies: []result.Carried{{Name: "a", Factor: [2]result.Number{0, test.high}}}}
-		if got, _ := carries(c, &c.Strategies[0]); got != test.want {
-			t.Errorf("%q, want %q", got, test.want)
+		if got, _ := capacityCells(c, &c.Strategies[0]); got != test.want {
+			t.Errorf("got %q, want %q", got, test.want)
 		}
 	}
 	c := &result.Capacity{Partial: true, Vary: "cluster.primaries", To: 64, Strategies: []result.Carried{{Name: "a"}}}
-	if got := smallest(c); got != "The search for a did not finish." {
-		t.Errorf("with a setting that varies: %s", got)
+	if got := sizingAnswer(c); got != "The search for a did not finish." {
+		t.Errorf("sizingAnswer = %q, want an unfinished search", got)
 	}
-	if s := seeds(&result.Result{Partial: true, Seeds: []uint64{1}, Auto: new(result.Auto)}); s.lines != nil {
-		t.Errorf("one seed of an interrupted run: %v", s.lines)
+	if s := autoSeeds(&result.Result{Partial: true, Seeds: []uint64{1}, Auto: new(result.Auto)}); s.lines != nil {
+		t.Errorf("autoSeeds = %v for an interrupted run, want no lines", s.lines)
 	}
 }
 

@@ -81,7 +81,7 @@ func NewContent(r *result.Result) *Content {
 		Title:      text.Clean(title(r)),
 		Provenance: provenance(r),
 		Model:      model(r),
-		Partial:    partial(r),
+		Partial:    partialWarning(r),
 		Headline:   headline(r),
 		Mechanism:  mechanism(baseline),
 		Verdict:    exportLines(verdict(r)),
@@ -100,7 +100,7 @@ func NewContent(r *result.Result) *Content {
 		c.Strategies = append(c.Strategies, content)
 	}
 	if len(r.Thresholds) > 0 {
-		c.ThresholdSummary = tally(r)
+		c.ThresholdSummary = thresholdTally(r)
 	}
 	for _, s := range append([]section{thresholds(r, true)}, details(r)...) {
 		if s.table.DropEmpty(); len(s.table.Rows) > 0 {
@@ -114,11 +114,11 @@ func NewContent(r *result.Result) *Content {
 func NewAdviceContent(a *result.Advice) *Content {
 	c := NewContent(a.Result)
 	c.Verdict = append(c.Verdict, exportLines(ruledOut(a).lines)...)
-	for _, cure := range effective(a) {
-		c.Recommendations = append(c.Recommendations, Recommendation{cureLines(cure)[0].text, cure.Settings})
+	for _, cure := range recommended(a) {
+		c.Recommendations = append(c.Recommendations, Recommendation{mitigationLines(cure)[0].text, cure.Settings})
 	}
 	if a.Partial {
-		c.Partial = untried(a).lines[0].text
+		c.Partial = adviceStatus(a).lines[0].text
 	}
 	return c
 }
@@ -165,7 +165,7 @@ func NewChangesSummary(c *result.Changes) *Summary {
 	sections := exportSections(changesSections(c))
 	return &Summary{
 		Title:       text.Clean(titleOf(&c.After)),
-		Subtitle:    text.Clean(compared(c)),
+		Subtitle:    text.Clean(changesSubtitle(c)),
 		BeforeChart: sections[:1],
 		AfterChart:  sections[1:],
 		Changes:     c,
@@ -262,5 +262,5 @@ func exportLines(lines []line) []Line {
 }
 
 func exportTable(name string, t text.Table) Table {
-	return Table{name, t.Heads, t.Rows}
+	return Table{name, t.Headers, t.Rows}
 }

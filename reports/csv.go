@@ -10,14 +10,17 @@ import (
 	"hotslot/result"
 )
 
-// CSV writes what happened over time, one value a row, so that a spreadsheet or a data frame can turn it as it likes:
+// CSV writes the time series in results in long format, with one value per row:
 //
 //	scenario,strategy,metric,subject,time_s,value
 //
-// Metrics are throughput_per_s, p99_us and, where any failed, errors_per_s, of all operations, and utilization, of the
-// node that is the subject. Time is the beginning of a bucket, counted from the beginning of the run. There is no row
-// for the p99_us of a bucket without operations. An interrupted scenario begins with a row of the metric partial. The
-// first row, gets_per_s, has the cost profile as its subject and how many GETs a node can serve by it.
+// The metrics are throughput_per_s, p99_us, errors_per_s (only if there were errors) and
+// utilization, whose subject is a node. The time is the start of the bucket, in seconds
+// since the start of the run. Buckets without operations have no p99_us row.
+//
+// A scenario's series may be preceded by two more rows: gets_per_s gives a node's
+// maximum GET throughput under the cost profile named in the subject, and partial marks
+// an interrupted run.
 func CSV(w io.Writer, results ...*result.Result) error {
 	c := &seriesWriter{csv: csv.NewWriter(w)}
 	c.row("scenario", "strategy", "metric", "subject", "time_s", "value")
@@ -25,7 +28,7 @@ func CSV(w io.Writer, results ...*result.Result) error {
 		r = result.Rounded(r)
 		c.scenario = r.Scenario.File
 		if r.Model.Gets > 0 {
-			c.row(c.scenario, "", "gets_per_s", r.Model.Costs, "", tell(r.Model.Gets))
+			c.row(c.scenario, "", "gets_per_s", r.Model.Costs, "", formatFloat(r.Model.Gets))
 		}
 		if r.Partial {
 			c.row(c.scenario, "", "partial", "", "", "1")
@@ -35,16 +38,17 @@ func CSV(w io.Writer, results ...*result.Result) error {
 		}
 	}
 	c.csv.Flush()
-	return c.csv.Error() // of any write
+	return c.csv.Error() // reports any earlier write error
 }
 
-// A seriesWriter writes the series of a scenario.
+// A seriesWriter writes time series as CSV rows.
 type seriesWriter struct {
 	csv      *csv.Writer
 	scenario string
 }
 
-// row writes a record whose first four fields are text and whose others are numbers.
+// row writes one record. The first four fields are text and are escaped for
+// spreadsheets.
 func (c *seriesWriter) row(fields ...string) {
 	for i := range fields[:4] {
 		fields[i] = text.CSVCell(fields[i])
@@ -64,15 +68,17 @@ func (c *seriesWriter) strategy(s *result.Strategy) {
 	}
 }
 
-// series writes a row for each bucket. Where a value of 0 means that there is none, zeros are left out.
+// series writes a row for each bucket. It skips values that are not finite and, unless
+// zeros is set, values of 0.
 func (c *seriesWriter) series(strategy, metric, subject string, width float64, values []float64, zeros bool) {
 	for i, v := range values {
 		if !text.Finite(v) || v == 0 && !zeros {
 			continue
 		}
-		c.row(c.scenario, strategy, metric, subject, tell(float64(i)*width), tell(v))
+		c.row(c.scenario, strategy, metric, subject, formatFloat(float64(i)*width), formatFloat(v))
 	}
 }
 
-// tell writes a number for a program, in few enough digits to hide that 3 * 0.1 is not 0.3.
-func tell(v float64) string { return strconv.FormatFloat(v, 'g', 9, 64) }
+// formatFloat formats v with nine significant digits, which hides rounding errors such
+// as that in 3 * 0.1.
+func formatFloat(v float64) string { return strconv.FormatFloat(v, 'g', 9, 64) }

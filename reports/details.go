@@ -11,16 +11,16 @@ import (
 	"hotslot/result"
 )
 
-// details returns the sections behind the summary. Any may be empty.
+// details returns the sections that follow the summary. Any of them may be empty.
 func details(r *result.Result) []section {
 	return []section{
-		breakdown(r), findings(r), failovers(r), migrations(r), misplaced(r), timeline(r), workloads(r), commands(r),
+		breakdown(r), findings(r), failovers(r), migrations(r), slotProblems(r), timeline(r), workloads(r), commands(r),
 		errorCounts(r),
-		changes(r),
+		changedSettings(r),
 	}
 }
 
-// detailNames lists the details that a result has.
+// detailNames lists the names of the non-empty detail sections.
 func detailNames(r *result.Result) string {
 	var names []string
 	for _, s := range details(r) {
@@ -31,21 +31,22 @@ func detailNames(r *result.Result) string {
 	return strings.Join(names, ", ")
 }
 
-func detail(name string, heads ...string) section {
-	return section{name: name, table: text.Table{Heads: heads}}
+func newDetail(name string, heads ...string) section {
+	return section{name: name, table: text.Table{Headers: heads}}
 }
 
-// breakdown splits up the mean latency, and that of the slowest 1%.
+// breakdown splits the mean latency into its components, for all successful operations
+// and for the slowest 1%.
 func breakdown(r *result.Result) section {
-	s := detail("latency breakdown", "LATENCY BREAKDOWN", "OPERATIONS", "MEAN", "CLIENT WAIT", "NETWORK", "SERVER QUEUE",
+	s := newDetail("latency breakdown", "LATENCY BREAKDOWN", "OPERATIONS", "MEAN", "CLIENT WAIT", "NETWORK", "SERVER QUEUE",
 		"EXECUTION", "REDIRECT", "PROXY")
 	for _, st := range r.Strategies {
 		name := st.Name
 		for _, x := range []struct {
-			of    string
-			blame result.Breakdown
+			label     string
+			breakdown result.Breakdown
 		}{{"successful", st.Breakdown.All}, {"slowest 1%", st.Breakdown.Slowest}} {
-			b := x.blame
+			b := x.breakdown
 			parts := []float64{b.Client, b.Network, b.ServerWait, b.Execution, b.Redirect, b.Proxy}
 			whole := 0.0
 			for _, p := range parts {
@@ -54,7 +55,7 @@ func breakdown(r *result.Result) section {
 			if whole == 0 {
 				continue
 			}
-			row := []string{name, x.of, text.Micros.Number(whole)}
+			row := []string{name, x.label, text.Micros.Number(whole)}
 			for _, p := range parts {
 				share := "0"
 				if p/whole >= 0.005 {
@@ -69,24 +70,26 @@ func breakdown(r *result.Result) section {
 	return s
 }
 
-// findings lists what was found and is no part of the diagnosis, each with the strategies that it is true of.
+// findings lists the findings that the verdict does not already mention, with the
+// strategies that they apply to.
 func findings(r *result.Result) section {
-	var all noted
+	var all messageGroups
 	for _, s := range baselineFirst(r) {
 		b := &s.Diagnosis.Bottleneck
 		for _, f := range s.Findings {
 			if f.Rule != missedEvent && f.Rule != longCycle && f.Text != b.Text && f.Subject != "key "+b.Key &&
 				f.Subject != fmt.Sprint("slot ", b.Slot) {
-				all.add(s.Name, spoken(s, f.Text))
+				all.add(s.Name, inProductTerms(s, f.Text))
 			}
 		}
 	}
 	return all.section("findings", r)
 }
 
-// misplaced says which slots were not migrated or are not served, and which keys are not where they belong.
-func misplaced(r *result.Result) section {
-	var all noted
+// slotProblems lists unfinished migrations, unavailable slots, and keys that were lost,
+// duplicated or left on the wrong node.
+func slotProblems(r *result.Result) section {
+	var all messageGroups
 	for _, s := range r.Strategies {
 		for _, m := range s.Migrations {
 			if m.Why != "" {
@@ -109,36 +112,37 @@ func misplaced(r *result.Result) section {
 	return all.section("slots and keys", r)
 }
 
-// noted are texts with the strategies that they are true of.
-type noted struct {
-	texts []string
-	names map[string][]string
+// messageGroups collects distinct messages, in order of first appearance, along with the
+// strategies that each one applies to.
+type messageGroups struct {
+	messages   []string
+	strategies map[string][]string
 }
 
-func (n *noted) add(strategy, text string) {
-	if n.names == nil {
-		n.names = map[string][]string{}
+func (n *messageGroups) add(strategy, text string) {
+	if n.strategies == nil {
+		n.strategies = map[string][]string{}
 	}
-	if n.names[text] == nil {
-		n.texts = append(n.texts, text)
+	if n.strategies[text] == nil {
+		n.messages = append(n.messages, text)
 	}
-	if !slices.Contains(n.names[text], strategy) {
-		n.names[text] = append(n.names[text], strategy)
+	if !slices.Contains(n.strategies[text], strategy) {
+		n.strategies[text] = append(n.strategies[text], strategy)
 	}
 }
 
-func (n *noted) section(name string, r *result.Result) section {
-	s := detail(name, strings.ToUpper(name), "STRATEGIES")
-	for _, t := range n.texts {
-		s.table.Add(t, strategyList(r, n.names[t]))
+func (n *messageGroups) section(name string, r *result.Result) section {
+	s := newDetail(name, strings.ToUpper(name), "STRATEGIES")
+	for _, t := range n.messages {
+		s.table.Add(t, strategyList(r, n.strategies[t]))
 	}
 	return s
 }
 
-// failovers tells when each step of a failover came after the fault, how long slots were unavailable, and what was
-// lost. A node that was only blocked for a while has none.
+// failovers shows the time from the fault to each failover step, the outage, and the
+// lost writes. It skips strategies in which no node was suspected or promoted.
 func failovers(r *result.Result) section {
-	s := detail("failover steps", "FAILOVER", "PFAIL", "FAIL", "ELECTION", "PROMOTED", "CONVERGED", "RECOVERED",
+	s := newDetail("failover steps", "FAILOVER", "PFAIL", "FAIL", "ELECTION", "PROMOTED", "CONVERGED", "RECOVERED",
 		"OUTAGE",
 		"SLOT-SECONDS", "LOST WRITES")
 	for _, st := range r.Strategies {
@@ -158,14 +162,14 @@ func failovers(r *result.Result) section {
 			}
 		}
 		s.table.Add(append(row, text.Micros.Mean(c.Longest), text.Count.Mean(c.SlotSeconds),
-			text.Exactly(c.LostWrites))...)
+			text.Exact(c.LostWrites))...)
 	}
 	return s
 }
 
-// migrations tells what became of the slots that each event moved.
+// migrations shows the size, duration and impact of each slot migration.
 func migrations(r *result.Result) section {
-	s := detail("migrations", "MIGRATION", "EVENT", "DURATION", "SLOTS", "KEYS", "BYTES", "ROUND TRIPS", "SOURCE BLOCKED",
+	s := newDetail("migrations", "MIGRATION", "EVENT", "DURATION", "SLOTS", "KEYS", "BYTES", "ROUND TRIPS", "SOURCE BLOCKED",
 		"TARGET BLOCKED", "WRITES PAUSED", "P99 BEFORE", "P99 DURING")
 	known := func(m result.Mean) string {
 		if m.N == 0 {
@@ -175,12 +179,12 @@ func migrations(r *result.Result) section {
 	}
 	for _, st := range r.Strategies {
 		for _, m := range st.Migrations {
-			slots := text.Exactly(m.Slots)
+			slots := text.Exact(m.Slots)
 			if m.Slots.Mean < m.SlotsWanted.Mean {
-				slots += " of " + text.Exactly(m.SlotsWanted)
+				slots += " of " + text.Exact(m.SlotsWanted)
 			}
-			s.table.Add(st.Name, m.Event, duration(m), slots, text.Exactly(m.Keys), text.Bytes.Mean(m.Bytes),
-				text.Exactly(m.RoundTrips), text.Micros.Mean(m.BlockSource), text.Micros.Mean(m.BlockTarget),
+			s.table.Add(st.Name, m.Event, migrationDuration(m), slots, text.Exact(m.Keys), text.Bytes.Mean(m.Bytes),
+				text.Exact(m.RoundTrips), text.Micros.Mean(m.BlockSource), text.Micros.Mean(m.BlockTarget),
 				text.Micros.Mean(m.Pause),
 				known(m.P99Before), known(m.P99During))
 		}
@@ -188,55 +192,57 @@ func migrations(r *result.Result) section {
 	return s
 }
 
-// stepsMost is how many steps of a timeline are told.
-const stepsMost = 25
+// maxTimelineSteps limits the number of rows in the timeline.
+const maxTimelineSteps = 25
 
-// timeline tells what happened in the first run of the first strategy in which anything did.
+// timeline shows the events in the first seed's run of the first strategy that has any.
 func timeline(r *result.Result) section {
-	s := detail("timeline", "TIME", "ELAPSED", "NODE", "EVENT")
+	s := newDetail("timeline", "TIME", "ELAPSED", "NODE", "EVENT")
 	i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Control != nil && len(s.Timeline) > 0 })
 	if i < 0 {
 		return s
 	}
 	s.lines = []line{{"TIMELINE", fmt.Sprintf("%s, seed %d", r.Strategies[i].Name, r.Seeds[0])}}
 	steps := r.Strategies[i].Timeline
-	for _, step := range steps[:min(stepsMost, len(steps))] {
-		after, node := "", spoken(&r.Strategies[i], step.Node)
+	for _, step := range steps[:min(maxTimelineSteps, len(steps))] {
+		after, node := "", inProductTerms(&r.Strategies[i], step.Node)
 		if step.Since > 0 {
 			after = fmt.Sprintf("+%.3f s", step.Since)
 		}
 		if node == "" && step.Nodes > 0 {
 			node = fmt.Sprintf("%d nodes", step.Nodes)
 		}
-		s.table.Add(fmt.Sprintf("%.3f s", step.Seconds), after, node, step.Text+repeated(step))
+		s.table.Add(fmt.Sprintf("%.3f s", step.Seconds), after, node, step.Text+repeatSuffix(step))
 	}
-	if left := len(steps) - stepsMost; left > 0 {
+	if left := len(steps) - maxTimelineSteps; left > 0 {
 		s.table.Add("", "", "", fmt.Sprintf("%d more; use --events FILE to save them all", left))
 	}
 	return s
 }
 
-// repeated tells for how long a step goes on, and how often a node repeats it.
-func repeated(s result.Step) string {
-	var more []string
+// repeatSuffix returns a parenthesized note on how often a step was repeated and over
+// what period, or "" if there is nothing to note.
+func repeatSuffix(s result.Step) string {
+	var notes []string
 	switch {
 	case s.Alike > 0:
-		more = append(more, fmt.Sprintf("and %d similar", s.Alike))
+		notes = append(notes, fmt.Sprintf("and %d similar", s.Alike))
 	case s.Times > max(1, s.Nodes) && s.Kind != "slot-owner":
-		more = append(more, fmt.Sprintf("%d times", s.Times))
+		notes = append(notes, fmt.Sprintf("%d times", s.Times))
 	}
 	if d := s.Until - s.Seconds; d >= 0.0005 {
-		more = append(more, "within "+text.Micros.Short(d*1e6))
+		notes = append(notes, "within "+text.Micros.Short(d*1e6))
 	}
-	if len(more) == 0 {
+	if len(notes) == 0 {
 		return ""
 	}
-	return " (" + strings.Join(more, ", ") + ")"
+	return " (" + strings.Join(notes, ", ") + ")"
 }
 
-// workloads compares the strategies workload by workload, if there are several.
+// workloads compares the strategies for each workload. It is empty unless there are at
+// least two workloads.
 func workloads(r *result.Result) section {
-	s := detail("workloads", "WORKLOAD", "STRATEGY", "THROUGHPUT", "P50", "P99", "ERRORS")
+	s := newDetail("workloads", "WORKLOAD", "STRATEGY", "THROUGHPUT", "P50", "P99", "ERRORS")
 	var names []string
 	for _, st := range r.Strategies {
 		for _, w := range st.Workloads {
@@ -253,8 +259,8 @@ func workloads(r *result.Result) section {
 		for _, st := range r.Strategies {
 			for _, w := range st.Workloads {
 				if w.Name == name {
-					s.table.Add(head, st.Name, text.Rate.Number(w.Throughput), latencyOf(w.Errors, w.Latency.P50),
-						latencyOf(w.Errors, w.Latency.P99.Mean), text.Percent(w.Errors.Rate))
+					s.table.Add(head, st.Name, text.Rate.Number(w.Throughput), latencyCell(w.Errors, w.Latency.P50),
+						latencyCell(w.Errors, w.Latency.P99.Mean), text.Percent(w.Errors.Rate))
 					head = ""
 				}
 			}
@@ -264,22 +270,23 @@ func workloads(r *result.Result) section {
 }
 
 const (
-	commandsMost  = 3    // that are told of a node
-	commandsLeast = 0.01 // share of its CPU time from which on a command is told
+	maxCommands     = 3    // commands listed per node
+	minCommandShare = 0.01 // commands with a smaller share of the node's CPU time are omitted
 )
 
-// commands tells which commands take the CPU time of each strategy's busiest node, in shares of a core.
+// commands lists the most expensive commands on each strategy's busiest node. CPU is
+// given as a share of one core.
 func commands(r *result.Result) section {
-	s := detail("commands", "COMMANDS", "BUSIEST NODE", "COMMAND", "CPU", "RATE", "SLOWEST", "KEY")
+	s := newDetail("commands", "COMMANDS", "BUSIEST NODE", "COMMAND", "CPU", "RATE", "SLOWEST", "KEY")
 	for i := range r.Strategies {
 		n := busiestNode(&r.Strategies[i])
-		name, node := r.Strategies[i].Name, spoken(&r.Strategies[i], n.ID)
-		hot := "" // what the first command is for, if all calls take equally long
+		name, node := r.Strategies[i].Name, inProductTerms(&r.Strategies[i], n.ID)
+		hot := "" // hot key, shown for the top command if it has no slowest key
 		if b := &r.Strategies[i].Diagnosis.Bottleneck; b.Kind == result.ByKey && b.Node == n.ID {
 			hot = b.Key
 		}
-		for _, c := range n.Calls[:min(commandsMost, len(n.Calls))] {
-			if c.CPU >= commandsLeast*n.Utilization {
+		for _, c := range n.Calls[:min(maxCommands, len(n.Calls))] {
+			if c.CPU >= minCommandShare*n.Utilization {
 				s.table.Add(name, node, c.Command, text.Percent(c.CPU), text.Rate.Number(c.Rate),
 					text.Micros.Number(c.Longest), cmp.Or(c.LongestKey, hot))
 				name, node, hot = "", "", ""
@@ -289,13 +296,13 @@ func commands(r *result.Result) section {
 	return s
 }
 
-// errorCounts counts the errors of each strategy by kind.
+// errorCounts shows each strategy's error counts by type.
 func errorCounts(r *result.Result) section {
-	s := detail("errors", "ERRORS", "COUNT BY TYPE")
+	s := newDetail("errors", "ERRORS", "COUNT BY TYPE")
 	for _, st := range r.Strategies {
 		var items []string
 		for _, kind := range errorKinds(st.Errors) {
-			items = append(items, kind+" "+text.Exactly(result.One(st.Errors.Kinds[kind])))
+			items = append(items, kind+" "+text.Exact(result.One(st.Errors.Kinds[kind])))
 		}
 		if len(items) > 0 {
 			s.table.Add(st.Name, strings.Join(items, ", "))
@@ -304,9 +311,9 @@ func errorCounts(r *result.Result) section {
 	return s
 }
 
-// changes lists the settings that each strategy changes.
-func changes(r *result.Result) section {
-	s := detail("settings", "SETTINGS", "SETTING", "VALUE")
+// changedSettings lists the settings that each strategy overrides.
+func changedSettings(r *result.Result) section {
+	s := newDetail("settings", "SETTINGS", "SETTING", "VALUE")
 	for _, st := range r.Strategies {
 		name := st.Name
 		for _, path := range slices.Sorted(maps.Keys(st.Changes)) {

@@ -8,16 +8,16 @@ import (
 	"hotslot/reports/text"
 )
 
-// A document is what the reports of a search and of a comparison consist of.
+// A document is the format-independent report of a capacity search or a comparison.
 type document struct {
-	title, about string // a line each
-	sections     []section
+	title, subtitle string // one line each
+	sections        []section
 }
 
-// text writes the document for people.
+// text writes the document as text.
 func (d document) text(w io.Writer, style Style) error {
-	p := newPage(style)
-	p.WriteString(p.style.bold(text.Clean(d.title)) + "\n" + text.Clean(d.about) + "\n")
+	p := newPrinter(style)
+	p.WriteString(p.style.bold(text.Clean(d.title)) + "\n" + text.Clean(d.subtitle) + "\n")
 	for _, s := range d.sections {
 		p.section(s)
 	}
@@ -25,10 +25,10 @@ func (d document) text(w io.Writer, style Style) error {
 	return err
 }
 
-// markdown writes the document as the comment of a pull request.
+// markdown writes the document as Markdown.
 func (d document) markdown(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "## %s\n\n%s\n", text.Escape(d.title), text.Escape(d.about))
+	fmt.Fprintf(&b, "## %s\n\n%s\n", text.Escape(d.title), text.Escape(d.subtitle))
 	for _, s := range d.sections {
 		s.markdown(&b)
 	}

@@ -9,9 +9,10 @@ import (
 	"hotslot/result"
 )
 
-// Events writes the timelines of results, one event a line, as JSON: seed, strategy, t_us, node, kind and about, then
-// reason and event where there are any, and then the numbers that belong to the kind. Of several results each line
-// begins with the file.
+// Events writes the events in results as JSON Lines. Each object has the keys seed,
+// strategy, t_us, node, kind and about, followed by reason and event if they are set,
+// and by any numeric fields of that kind of event. If there is more than one result,
+// each object starts with a file key.
 func Events(w io.Writer, results ...*result.Result) error {
 	b := bufio.NewWriter(w)
 	for _, r := range results {
@@ -26,17 +27,17 @@ func Events(w io.Writer, results ...*result.Result) error {
 	return b.Flush()
 }
 
-// writeLine writes an event. That a writer fails is seen when it is flushed.
+// writeLine writes one event. Write errors are reported when b is flushed.
 func writeLine(b *bufio.Writer, file string, l *result.Line) {
-	between := byte('{')
+	separator := byte('{')
 	field := func(key string, value []byte) {
-		b.WriteByte(between)
-		between = ','
+		b.WriteByte(separator)
+		separator = ','
 		b.WriteString(strconv.Quote(key) + ":")
 		b.Write(value)
 	}
 	text := func(key, value string) {
-		quoted, _ := json.Marshal(value) // of a string, which cannot fail
+		quoted, _ := json.Marshal(value) // encoding a string cannot fail
 		field(key, result.EscapeJSON(quoted))
 	}
 	if file != "" {

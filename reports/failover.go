@@ -11,26 +11,28 @@ import (
 	"hotslot/result"
 )
 
-// actorsMost is how many nodes the story of a failover shows.
-const actorsMost = 8
+// maxActors limits the number of nodes shown in a failover story.
+const maxActors = 8
 
-// settling is how long after an election, in microseconds, events still belong to it.
-const settling = 1_000_000
+// failoverSettleTime is how long after an election, in microseconds, events are still
+// attributed to that failover.
+const failoverSettleTime = 1_000_000
 
-// A failover is what a recording has about the first node that others took for failed.
-type failover struct {
+// A failoverBuilder builds the story of one node failure from a recording.
+type failoverBuilder struct {
 	*result.Recording
 	Story
 	failed string
-	began  int64 // microseconds from the beginning of the run
-	until  int64 // later events are of another failure
-	last   int64 // of what has been told
+	start  int64 // time of the fault, in microseconds since the start of the run
+	end    int64 // events from this time on belong to a different failure
+	last   int64 // time of the most recently added step
 }
 
-// FailoverStory tells how a cluster dealt with the first node that failed; a story without steps if none did.
+// FailoverStory describes how the cluster handled a node failure. It returns a story
+// without steps if no node was suspected of failing.
 func FailoverStory(r *result.Recording) Story {
-	f := failover{Recording: r, until: math.MaxInt64}
-	// A node that was replaced tells more than one that failed, and that more than one that was only suspected.
+	f := failoverBuilder{Recording: r, end: math.MaxInt64}
+	// Prefer a node that was replaced, then one marked FAIL, then one only marked PFAIL.
 	for _, kind := range []string{"pfail", "fail", "election-won"} {
 		i := slices.IndexFunc(r.Events, func(e result.Event) bool {
 			return e.Kind == kind && slices.ContainsFunc(r.Events, func(p result.Event) bool {
@@ -46,24 +48,25 @@ func FailoverStory(r *result.Recording) Story {
 	}
 	f.Name = "Failure of " + f.failed
 	if won := f.first("election-won"); won != nil {
-		f.Name, f.until = "Failover of "+f.failed, won.Micros+settling
+		f.Name, f.end = "Failover of "+f.failed, won.Micros+failoverSettleTime
 	}
 	if f.first("pfail") == nil { // the node was replaced before anyone suspected it
 		return Story{}
 	}
 	f.chooseActors()
-	f.tellFault()
-	f.tellSuspicions()
-	f.tellElection()
-	f.tellEnd()
+	f.addFault()
+	f.addDetection()
+	f.addElection()
+	f.addRecovery()
 	slices.SortStableFunc(f.Steps, func(a, b StoryStep) int { return cmp.Compare(a.Micros, b.Micros) })
 	return f.Story
 }
 
-// about returns the events of a kind about the failed node, or of it, since the fault.
-func (f *failover) about(kind string) (all []*result.Event) {
+// eventsOfKind returns the events of the given kind between f.start and f.end, except
+// those about a node other than the failed one.
+func (f *failoverBuilder) eventsOfKind(kind string) (all []*result.Event) {
 	for i := range f.Events {
-		if e := &f.Events[i]; e.Kind == kind && e.Micros >= f.began && e.Micros < f.until &&
+		if e := &f.Events[i]; e.Kind == kind && e.Micros >= f.start && e.Micros < f.end &&
 			(e.About == f.failed || e.About == "") {
 			all = append(all, e)
 		}
@@ -71,35 +74,37 @@ func (f *failover) about(kind string) (all []*result.Event) {
 	return all
 }
 
-// first returns the first of those events; nil if there is none.
-func (f *failover) first(kind string) *result.Event {
-	if all := f.about(kind); all != nil {
+// first returns the first event from eventsOfKind, or nil if there is none.
+func (f *failoverBuilder) first(kind string) *result.Event {
+	if all := f.eventsOfKind(kind); all != nil {
 		return all[0]
 	}
 	return nil
 }
 
-// chooseActors takes the failed node, those that acted, and others while there is room.
-func (f *failover) chooseActors() {
-	f.actor(f.failed)
+// chooseActors selects the nodes to show: the failed node, those with a leading role in
+// the failover, and others up to maxActors.
+func (f *failoverBuilder) chooseActors() {
+	f.actorIndex(f.failed)
 	for _, kind := range []string{"election-won", "fail", "pfail"} {
 		if e := f.first(kind); e != nil {
-			f.actor(e.Node)
+			f.actorIndex(e.Node)
 		}
 	}
 	for _, kind := range []string{"election-started", "vote-granted", "fail", "pfail"} {
 		for _, e := range f.Events {
-			if e.Kind == kind && len(f.Actors) < actorsMost {
-				f.actor(e.Node)
+			if e.Kind == kind && len(f.Actors) < maxActors {
+				f.actorIndex(e.Node)
 			}
 		}
 	}
 	slices.Sort(f.Actors)
 }
 
-// add adds a step at some nodes, of which only those with a place are drawn.
-func (f *failover) add(at int64, title, meaning string, nodes ...string) *StoryStep {
-	s := StoryStep{Micros: float64(max(0, at-f.began)), Title: title, Text: meaning}
+// addStep appends a step that happens at the given nodes. Nodes that are not actors are
+// ignored.
+func (f *failoverBuilder) addStep(at int64, title, meaning string, nodes ...string) *StoryStep {
+	s := StoryStep{Micros: float64(max(0, at-f.start)), Title: title, Text: meaning}
 	for _, node := range nodes {
 		if i := slices.Index(f.Actors, node); i >= 0 {
 			s.At = append(s.At, i)
@@ -110,8 +115,10 @@ func (f *failover) add(at int64, title, meaning string, nodes ...string) *StoryS
 	return &f.Steps[len(f.Steps)-1]
 }
 
-// arrows draws the packets of a type between two instants, from a node or, if that is "", to one.
-func (f *failover) arrows(s *StoryStep, kind, from, to string, since int64) (drawn int) {
+// addArrows adds arrows to s for the packets of the given kind sent at or after since.
+// An empty from or to matches any node. It returns the number of matching packets,
+// including those that are not drawn.
+func (f *failoverBuilder) addArrows(s *StoryStep, kind, from, to string, since int64) (drawn int) {
 	for _, p := range f.Packets {
 		if p.Type != kind || p.Sent < float64(since)-1 || from != "" && p.From != from || to != "" && p.To != to {
 			continue
@@ -120,7 +127,7 @@ func (f *failover) arrows(s *StoryStep, kind, from, to string, since int64) (dra
 		i, j := slices.Index(f.Actors, p.From), slices.Index(f.Actors, p.To)
 		drawnAlready := func(a StoryArrow) bool { return a.From == i && a.To == j }
 		if i >= 0 && j >= 0 && !slices.ContainsFunc(s.Arrows, drawnAlready) {
-			s.Arrows = append(s.Arrows, StoryArrow{From: i, To: j, Takes: p.Arrived - p.Sent})
+			s.Arrows = append(s.Arrows, StoryArrow{From: i, To: j, Duration: p.Arrived - p.Sent})
 		}
 	}
 	if len(s.Arrows) > 0 {
@@ -129,29 +136,29 @@ func (f *failover) arrows(s *StoryStep, kind, from, to string, since int64) (dra
 	return drawn
 }
 
-// tellFault finds what was done to the node before it was suspected.
-func (f *failover) tellFault() {
+// addFault adds a step for the last fault injected before the node was first suspected.
+func (f *failoverBuilder) addFault() {
 	suspected := f.first("pfail")
 	for _, e := range f.Events {
 		if e.Micros > suspected.Micros {
 			break
 		}
-		if done := strikes[e.Kind]; done != "" && (e.Node == f.failed || e.Node == "") {
-			f.began = e.Micros
+		if done := faultLabels[e.Kind]; done != "" && (e.Node == f.failed || e.Node == "") {
+			f.start = e.Micros
 			f.Steps = nil
-			step := f.add(e.Micros, fmt.Sprintf("%s: %s.", text.Capital(f.failed), done),
+			step := f.addStep(e.Micros, fmt.Sprintf("%s: %s.", text.Capital(f.failed), done),
 				"The other nodes have not noticed yet. Clients get errors or no reply.", f.failed)
-			step.Ends = e.Kind == "kill" || e.Kind == "host-crash"
+			step.Terminates = e.Kind == "kill" || e.Kind == "host-crash"
 		}
 	}
 	if f.Steps == nil {
-		f.began = suspected.Micros
+		f.start = suspected.Micros
 	}
 }
 
-// tellSuspicions tells PFAIL node by node, and how it became FAIL.
-func (f *failover) tellSuspicions() {
-	for i, e := range f.about("pfail") {
+// addDetection adds a step for each actor's PFAIL and for the escalation to FAIL.
+func (f *failoverBuilder) addDetection() {
+	for i, e := range f.eventsOfKind("pfail") {
 		if !slices.Contains(f.Actors, e.Node) {
 			continue
 		}
@@ -159,91 +166,92 @@ func (f *failover) tellSuspicions() {
 		if i == 0 {
 			meaning = "The node has not replied within the node timeout. PFAIL is only one node's view."
 		}
-		f.add(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capital(e.Node), f.failed), meaning, e.Node).Label = "PFAIL"
+		f.addStep(e.Micros, fmt.Sprintf("%s marks %s as PFAIL.", text.Capital(e.Node), f.failed), meaning, e.Node).Label = "PFAIL"
 	}
-	fails := f.about("fail")
+	fails := f.eventsOfKind("fail")
 	if len(fails) == 0 {
 		return
 	}
 	e := fails[0]
-	for i := len(f.Packets) - 1; i >= 0; i-- { // the report that made a majority
+	for i := len(f.Packets) - 1; i >= 0; i-- { // find the report that completed the quorum
 		p := &f.Packets[i]
 		if p.About == f.failed && p.Flag == "PFAIL" && p.To == e.Node && p.Arrived <= float64(e.Micros)+1 &&
 			!strings.HasPrefix(p.From, "replica ") {
 
 			from, to := slices.Index(f.Actors, p.From), slices.Index(f.Actors, p.To)
 			if from >= 0 && to >= 0 {
-				step := f.add(int64(p.Sent), fmt.Sprintf("%s reports the PFAIL in a %s.", text.Capital(p.From), p.Type),
+				step := f.addStep(int64(p.Sent), fmt.Sprintf("%s reports the PFAIL in a %s.", text.Capital(p.From), p.Type),
 					"Failure reports spread through the gossip section of regular heartbeats.")
 				step.Arrows = []StoryArrow{{from, to, p.Type, p.Arrived - p.Sent}}
 			}
 			break
 		}
 	}
-	step := f.add(e.Micros, fmt.Sprintf("%s marks %s as FAIL and broadcasts this to all nodes.", text.Capital(e.Node), f.failed),
+	step := f.addStep(e.Micros, fmt.Sprintf("%s marks %s as FAIL and broadcasts this to all nodes.", text.Capital(e.Node), f.failed),
 		"A majority of the primaries have reported it as failing.", e.Node)
-	f.arrows(step, "FAIL", e.Node, "", e.Micros)
-	if down := f.about("state-fail"); len(down) > 0 {
+	f.addArrows(step, "FAIL", e.Node, "", e.Micros)
+	if down := f.eventsOfKind("state-fail"); len(down) > 0 {
 		step.Text += " Nodes report cluster_state:fail, because some slots have no primary."
 	}
 }
 
-// tellElection tells who asks for votes, and who gets them.
-func (f *failover) tellElection() {
+// addElection adds the steps for the election delay, the vote and the promotion.
+func (f *failoverBuilder) addElection() {
 	if e := f.first("election-scheduled"); e != nil {
-		f.add(e.Micros, fmt.Sprintf("%s waits %s before requesting votes.", text.Capital(e.Node),
+		f.addStep(e.Micros, fmt.Sprintf("%s waits %s before requesting votes.", text.Capital(e.Node),
 			text.Micros.Number(float64(e.Numbers["delay_ms"])*1000)),
 			"The delay lets FAIL reach all nodes and gives the most up-to-date replica a head start.", e.Node).Label = "waits"
 	}
-	for _, e := range f.about("election-started") {
+	for _, e := range f.eventsOfKind("election-started") {
 		if won := f.first("election-won"); won != nil && e.Micros > won.Micros {
 			break
 		}
-		step := f.add(e.Micros, fmt.Sprintf("%s starts an election in epoch %d.", text.Capital(e.Node), e.Numbers["epoch"]), "", e.Node)
-		if f.arrows(step, "FAILOVER_AUTH_REQUEST", e.Node, "", e.Micros); step.Arrows != nil {
+		step := f.addStep(e.Micros, fmt.Sprintf("%s starts an election in epoch %d.", text.Capital(e.Node), e.Numbers["epoch"]), "", e.Node)
+		if f.addArrows(step, "FAILOVER_AUTH_REQUEST", e.Node, "", e.Micros); step.Arrows != nil {
 			step.Arrows[0].Label += fmt.Sprintf(", epoch %d", e.Numbers["epoch"])
 		}
 	}
-	won := f.about("election-won")
+	won := f.eventsOfKind("election-won")
 	if len(won) == 0 {
 		return
 	}
 	e := won[0]
 	votes := StoryStep{Title: "Primaries vote for " + e.Node + ".", Text: "Each primary has one vote per epoch."}
-	if n := f.arrows(&votes, "FAILOVER_AUTH_ACK", "", e.Node, f.last); n > 0 {
-		votes.Micros = float64(e.Micros - f.began)
+	if n := f.addArrows(&votes, "FAILOVER_AUTH_ACK", "", e.Node, f.last); n > 0 {
+		votes.Micros = float64(e.Micros - f.start)
 		for _, p := range f.Packets {
 			if p.Type == "FAILOVER_AUTH_ACK" && p.To == e.Node && p.Sent >= float64(f.last) {
-				votes.Micros = min(votes.Micros, max(0, p.Sent-float64(f.began)))
+				votes.Micros = min(votes.Micros, max(0, p.Sent-float64(f.start)))
 			}
 		}
 		f.Steps = append(f.Steps, votes)
 	}
-	f.add(e.Micros, fmt.Sprintf("%s has a majority and is promoted.", text.Capital(e.Node)),
+	f.addStep(e.Micros, fmt.Sprintf("%s has a majority and is promoted.", text.Capital(e.Node)),
 		"It claims the slots with a new, higher configEpoch, so all nodes accept it as the owner.", e.Node).Label = "promoted"
 }
 
-// tellEnd tells when the cluster serves all slots again.
-func (f *failover) tellEnd() {
-	won := f.about("election-won")
+// addRecovery adds the final step: the cluster recovers, the failed node returns, or the
+// run ends first.
+func (f *failoverBuilder) addRecovery() {
+	won := f.eventsOfKind("election-won")
 	if len(won) == 0 {
 		if back := cmp.Or(f.first("fail-cleared"), f.first("pfail-cleared")); back != nil && back.Micros >= f.last {
-			f.add(back.Micros, fmt.Sprintf("%s hears from %s again.", text.Capital(back.Node), f.failed), "No replica was promoted.", back.Node)
+			f.addStep(back.Micros, fmt.Sprintf("%s hears from %s again.", text.Capital(back.Node), f.failed), "No replica was promoted.", back.Node)
 		} else {
-			f.add(f.last, "No replica is promoted in its place before the run ends.", "")
+			f.addStep(f.last, "No replica is promoted in its place before the run ends.", "")
 		}
 		return
 	}
 	var last int64
 	var nodes []string
-	for _, e := range f.about("state-ok") {
+	for _, e := range f.eventsOfKind("state-ok") {
 		if e.Micros >= won[0].Micros {
 			last = e.Micros
 			nodes = append(nodes, e.Node)
 		}
 	}
 	if last > 0 {
-		f.add(last, "The nodes have learned of the new primary, and all slots are available again.",
-			fmt.Sprintf("The failover took %s.", text.Micros.Number(float64(last-f.began))), nodes...)
+		f.addStep(last, "The nodes have learned of the new primary, and all slots are available again.",
+			fmt.Sprintf("The failover took %s.", text.Micros.Number(float64(last-f.start))), nodes...)
 	}
 }

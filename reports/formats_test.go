@@ -9,7 +9,7 @@ import (
 	"hotslot/result"
 )
 
-// An empty bucket has no latency, and a name with a comma stands in quotes.
+// An empty bucket has no latency row, and a name that contains a comma is quoted.
 func TestCSV(t *testing.T) {
 	r := &result.Result{Partial: true, Scenario: result.Scenario{File: "a,b.toml"}, Strategies: []result.Strategy{{
 		Name: "one", Series: result.Series{Bucket: 0.1, Throughput: []float64{0, 10}, P99: []float64{0, 210.5}},
@@ -44,8 +44,8 @@ func TestEvents(t *testing.T) {
 	}
 }
 
-// What comes from outside cannot move the cursor of a terminal.
-func TestNamesAreClean(t *testing.T) {
+// Names from a scenario file must not be able to send terminal escape sequences.
+func TestNamesAreSanitized(t *testing.T) {
 	r := &result.Result{Scenario: result.Scenario{Title: "a\x1b[2J"}, Strategies: []result.Strategy{{Name: "b\rc"}}}
 	var b strings.Builder
 	if err := Text(&b, r, Style{Details: true}); err != nil || strings.ContainsAny(b.String(), "\x1b\r") {
@@ -53,35 +53,35 @@ func TestNamesAreClean(t *testing.T) {
 	}
 }
 
-func TestErrorsOfWritersAreReturned(t *testing.T) {
-	r := read(t, "testdata/idle.json")
+func TestWriteErrorsAreReturned(t *testing.T) {
+	r := readResult(t, "testdata/idle.json")
 	for name, write := range map[string]func(io.Writer) error{
 		"text":     func(w io.Writer) error { return Text(w, r, Style{}) },
 		"markdown": func(w io.Writer) error { return Markdown(w, r) },
 		"junit":    func(w io.Writer) error { return JUnit(w, r) },
 		"csv":      func(w io.Writer) error { return CSV(w, r) },
 	} {
-		if err := write(broken{}); !errors.Is(err, io.ErrClosedPipe) {
-			t.Errorf("%s returns %v", name, err)
+		if err := write(failingWriter{}); !errors.Is(err, io.ErrClosedPipe) {
+			t.Errorf("%s: got error %v, want io.ErrClosedPipe", name, err)
 		}
 	}
 }
 
-// broken is a writer that cannot be written to.
-type broken struct{}
+// failingWriter fails every write.
+type failingWriter struct{}
 
-func (broken) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
+func (failingWriter) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
 
-// Names of keys and strategies are in the verdict, which CI prints.
-func TestJUnitIsClean(t *testing.T) {
+// The verdict contains key and strategy names, and CI systems print it.
+func TestJUnitIsSanitized(t *testing.T) {
 	r := &result.Result{Strategies: []result.Strategy{{Name: "b\u202ec", Seeds: 1,
 		Diagnosis: result.Diagnosis{Outcome: result.NoProblem, Reference: "b\u202ec"}}}}
-	if said := suite(r).Output; said == "" || strings.Contains(said, "\u202e") {
-		t.Errorf("got %q", said)
+	if msg := newSuite(r).Output; msg == "" || strings.Contains(msg, "\u202e") {
+		t.Errorf("got %q", msg)
 	}
 }
 
-func TestOneSlotIsNotServed(t *testing.T) {
+func TestSingleUnavailableSlot(t *testing.T) {
 	r := &result.Result{Strategies: []result.Strategy{{Name: "a", Uncovered: []result.Uncovered{{Slots: "7", Count: 1}}}}}
 	var b strings.Builder
 	if err := Text(&b, r, Style{Details: true}); err != nil || !strings.Contains(b.String(), "slot 7 is unavailable") {

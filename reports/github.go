@@ -9,31 +9,33 @@ import (
 	"hotslot/result"
 )
 
-// GitHub writes an annotation for each threshold that did not pass, as GitHub Actions reads them from the log, and
-// shows them at the line of the file. Path is where the scenario is in the repository.
+// GitHub writes a GitHub Actions annotation for each threshold that did not pass,
+// followed by a summary line. The path is that of the scenario file within the
+// repository.
 func GitHub(w io.Writer, path string, r *result.Result) error {
 	r = result.Rounded(r)
 	var b strings.Builder
-	for _, t := range byUrgency(r.Thresholds) {
+	for _, t := range failuresFirst(r.Thresholds) {
 		if t.Verdict == result.Pass {
 			continue
 		}
-		command, said := "error", "failed"
+		command, msg := "error", "failed"
 		if t.Verdict == result.Inconclusive {
-			command, said = "warning", "is inconclusive"
+			command, msg = "warning", "is inconclusive"
 		}
 		fmt.Fprintf(&b, "::%s file=%s,line=%d,title=%s::%s\n", command, githubProperty(path), max(1, t.Line),
-			githubProperty(t.Strategy+": "+t.Expr+" "+said), githubText(observed(r, t)))
+			githubProperty(t.Strategy+": "+t.Expr+" "+msg), githubText(thresholdMessage(r, t)))
 	}
-	b.WriteString(text.Defuse(fmt.Sprintf("%s: thresholds: %s\n", text.Clean(path), tally(r))))
+	b.WriteString(text.Defuse(fmt.Sprintf("%s: thresholds: %s\n", text.Clean(path), thresholdTally(r))))
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
-// GitHubError writes an annotation for a mistake at a line of a scenario; 0 stands for the whole file.
-func GitHubError(w io.Writer, path string, line int, mistake string) error {
+// GitHubError writes a GitHub Actions annotation for an error in a scenario file. Line 0
+// means the file as a whole, and is shown at line 1.
+func GitHubError(w io.Writer, path string, line int, message string) error {
 	_, err := fmt.Fprintf(w, "::error file=%s,line=%d,title=invalid scenario::%s\n", githubProperty(path), max(1, line),
-		githubText(mistake))
+		githubText(message))
 	return err
 }
 

@@ -12,16 +12,17 @@ import (
 	"hotslot/result"
 )
 
-// Each result in testdata becomes the texts beside it.
+// TestGolden renders each result in testdata and compares it with the reports next to
+// it.
 func TestGolden(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.json")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no results in testdata", err)
 	}
 	for _, file := range files {
-		r := read(t, file)
+		r := readResult(t, file)
 		for _, report := range []struct {
-			end    string
+			suffix string
 			render func(io.Writer) error
 		}{
 			{".txt", func(w io.Writer) error { return Text(w, r, Style{}) }},
@@ -29,7 +30,7 @@ func TestGolden(t *testing.T) {
 			{".md", func(w io.Writer) error { return Markdown(w, r) }},
 			{".xml", func(w io.Writer) error { return JUnit(w, r) }},
 		} {
-			path := strings.TrimSuffix(file, ".json") + report.end
+			path := strings.TrimSuffix(file, ".json") + report.suffix
 			if _, err := os.Stat(path); os.IsNotExist(err) {
 				continue // not every result has every report
 			}
@@ -42,7 +43,7 @@ func TestGolden(t *testing.T) {
 	}
 }
 
-func read(t *testing.T, path string) *result.Result {
+func readResult(t *testing.T, path string) *result.Result {
 	t.Helper()
 	f, err := os.Open(path)
 	if err != nil {

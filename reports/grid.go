@@ -10,29 +10,31 @@ import (
 	"hotslot/result"
 )
 
-// nodeName finds the name of a node in a sentence, but not in the name of a key.
+// nodeName matches a node name in a sentence. The name must start the sentence or follow
+// a space, so that it does not match inside a key such as "db:primary 1".
 var nodeName = regexp.MustCompile(`(^| )([Pp]rimary|[Rr]eplica) (\d+)(\.\d+)?\b`)
 
-var gridWords = strings.NewReplacer("add primaries", "add members or cores", " primaries", " threads",
+var gridTerms = strings.NewReplacer("add primaries", "add members or cores", " primaries", " threads",
 	"other primary", "other thread", "one primary", "one thread", "each primary", "each thread",
 	"mean primary", "mean thread", " its replicas", " its backups")
 
-// spoken returns a sentence about a strategy in the words of its product. The primaries of a data grid are the threads
-// of its members, which take turns.
-func spoken(s *result.Strategy, sentence string) string {
+// inProductTerms rewrites a sentence in data grid terms if s simulates a data grid. Each
+// partition thread of a grid member is modeled as a primary, and primaries are assigned
+// to members round-robin.
+func inProductTerms(s *result.Strategy, sentence string) string {
 	if s.Members == 0 {
 		return sentence
 	}
-	return gridWords.Replace(nodeName.ReplaceAllStringFunc(sentence, func(name string) string {
+	return gridTerms.Replace(nodeName.ReplaceAllStringFunc(sentence, func(name string) string {
 		part := nodeName.FindStringSubmatch(name)
-		primary, _ := strconv.Atoi(part[3]) // digits
-		said := fmt.Sprintf("thread %d of member %d", primary/s.Members, primary%s.Members)
+		primary, _ := strconv.Atoi(part[3]) // the pattern matches only digits
+		msg := fmt.Sprintf("thread %d of member %d", primary/s.Members, primary%s.Members)
 		if part[4] != "" {
-			said = "backup " + part[4][1:] + " of " + said
+			msg = "backup " + part[4][1:] + " of " + msg
 		}
 		if part[2] == text.Capital(part[2]) {
-			said = text.Capital(said)
+			msg = text.Capital(msg)
 		}
-		return part[1] + said
+		return part[1] + msg
 	}))
 }

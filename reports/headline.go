@@ -113,7 +113,7 @@ func mechanism(s *result.Strategy) string {
 			"until the other primaries agree that it is down and a replica is promoted."
 	}
 	if n := busiestNode(s); s.Diagnosis.Outcome == result.NoProblem && !s.Idle && n.ID != "" {
-		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", spoken(s, n.ID), text.Percent(n.Utilization))
+		return fmt.Sprintf("The busiest node, %s, is at %s CPU.", inProductTerms(s, n.ID), text.Percent(n.Utilization))
 	}
 	if kind := s.Diagnosis.Bottleneck.Kind; s.Members > 0 && mechanisms[kind] != "" {
 		return "Each key belongs to one partition, and each partition is served by one thread that executes one command at a time."

@@ -10,13 +10,13 @@ import (
 	"hotslot/result"
 )
 
-// JUnit writes the thresholds as test cases, a suite for each scenario, in the form that build servers read. An
-// inconclusive threshold is a skipped case, and an interrupted run an error. Cases carry no time, since the clock of
-// the machine is no part of a result.
+// JUnit writes results as JUnit XML, with a test suite for each scenario and a test case
+// for each threshold. Inconclusive thresholds are reported as skipped, and an
+// interrupted run as an error. Timings are omitted so that the output is reproducible.
 func JUnit(w io.Writer, results ...*result.Result) error {
 	all := junitSuites{Name: "hotslot"}
 	for _, r := range results {
-		s := suite(result.Rounded(r))
+		s := newSuite(result.Rounded(r))
 		all.Tests += s.Tests
 		all.Failures += s.Failures
 		all.Errors += s.Errors
@@ -70,9 +70,9 @@ type junitMessage struct {
 	Message string `xml:"message,attr"`
 }
 
-// suite converts a result.
-func suite(r *result.Result) junitSuite {
-	n := verdicts(r)
+// newSuite converts a result to a test suite.
+func newSuite(r *result.Result) junitSuite {
+	n := countVerdicts(r)
 	s := junitSuite{
 		Name: text.Clean(title(r)), Tests: len(r.Thresholds),
 		Failures: n[result.Fail], Skipped: n[result.Inconclusive],
@@ -80,40 +80,41 @@ func suite(r *result.Result) junitSuite {
 			{"model", model(r)}},
 	}
 	if r.Partial {
-		s.Properties = append(s.Properties, junitProperty{"partial", partial(r)})
+		s.Properties = append(s.Properties, junitProperty{"partial", partialWarning(r)})
 		s.Tests++
 		s.Errors++
-		s.Cases = append(s.Cases, junitCase{Class: s.Name, Name: "all runs finish", Error: &junitMessage{partial(r)}})
+		s.Cases = append(s.Cases, junitCase{Class: s.Name, Name: "all runs finish", Error: &junitMessage{partialWarning(r)}})
 	}
 	for _, l := range verdict(r) {
 		s.Output += strings.TrimSpace(text.Clean(l.label+" "+l.text)) + "\n"
 	}
 	for _, t := range r.Thresholds {
 		c := junitCase{Class: t.Strategy, Name: t.Expr}
-		said := observed(r, t)
+		msg := thresholdMessage(r, t)
 		switch t.Verdict {
 		case result.Fail:
-			c.Failure = &junitMessage{said}
+			c.Failure = &junitMessage{msg}
 		case result.Inconclusive:
-			c.Skipped = &junitMessage{said}
+			c.Skipped = &junitMessage{msg}
 		default:
-			c.Output = said
+			c.Output = msg
 		}
 		s.Cases = append(s.Cases, c)
 	}
 	return s
 }
 
-// observed says what was measured for a threshold, and why it did not pass.
-func observed(r *result.Result, t result.Threshold) string {
-	said := "not measured"
+// thresholdMessage gives a threshold's measured value and, if it did not pass, the
+// reason.
+func thresholdMessage(r *result.Result, t result.Threshold) string {
+	msg := "not measured"
 	if t.Never {
-		said = value(t)
+		msg = formatValue(t)
 	} else if text.Finite(float64(t.Value)) {
-		said = strings.TrimSpace("measured " + value(t) + " " + text.UnitOf(t.Unit).Interval(t.Mean()))
+		msg = strings.TrimSpace("measured " + formatValue(t) + " " + text.UnitOf(t.Unit).Interval(t.Mean()))
 	}
-	if because := why(r, t); because != "" {
-		said += "; " + text.Clean(because)
+	if because := failureReason(r, t); because != "" {
+		msg += "; " + text.Clean(because)
 	}
-	return said
+	return msg
 }

@@ -10,13 +10,14 @@ import (
 	"hotslot/result"
 )
 
-// Markdown writes what Text writes as the comment of a pull request, with the details folded away.
+// Markdown writes r as a pull request comment. It has the same content as [Text], with
+// the details in collapsed sections.
 func Markdown(w io.Writer, r *result.Result) error {
 	r = result.Rounded(r)
 	var b strings.Builder
 	fmt.Fprintf(&b, "## %s\n\n", text.Escape(title(r)))
 	if r.Partial {
-		fmt.Fprintf(&b, "> [!WARNING]\n> %s\n\n", text.Escape(partial(r)))
+		fmt.Fprintf(&b, "> [!WARNING]\n> %s\n\n", text.Escape(partialWarning(r)))
 	}
 	fmt.Fprintf(&b, "%s\n", text.Escape(provenance(r)))
 	if m := model(r); m != "" {
@@ -36,15 +37,16 @@ func Markdown(w io.Writer, r *result.Result) error {
 	return err
 }
 
-// MarkdownOfAll writes several results as one comment: a summary, whose first row is its head, and each report. Only
-// those with thresholds that did not pass are unfolded.
+// MarkdownOfAll writes several results as one comment: a summary table, whose first row
+// is the header, followed by each report. A report is collapsed unless it is partial or
+// has a threshold that did not pass.
 func MarkdownOfAll(w io.Writer, summary [][]string, results []*result.Result) error {
 	var b strings.Builder
-	table := text.Table{Heads: summary[0], Rows: summary[1:]}
+	table := text.Table{Headers: summary[0], Rows: summary[1:]}
 	table.Markdown(&b)
 	for _, r := range results {
 		open := ""
-		if r.Partial || verdicts(r)[result.Pass] < len(r.Thresholds) {
+		if r.Partial || countVerdicts(r)[result.Pass] < len(r.Thresholds) {
 			open = " open"
 		}
 		fmt.Fprintf(&b, "\n<details%s><summary>%s</summary>\n\n", open, html.EscapeString(text.Clean(r.Scenario.File)))
@@ -57,7 +59,7 @@ func MarkdownOfAll(w io.Writer, summary [][]string, results []*result.Result) er
 	return err
 }
 
-// markdown writes the lines as a list, and the table.
+// markdown writes the lines as a bulleted list, followed by the table.
 func (s section) markdown(b *strings.Builder) {
 	if len(s.lines) > 0 {
 		b.WriteByte('\n')

@@ -1,9 +1,10 @@
-// Package reports writes the result of a scenario: text for people, Markdown for a pull request, CSV for a spreadsheet
-// and JUnit for a build server. What it writes depends on the result alone, not on the time, the machine or its
-// architecture.
+// Package reports formats simulation results as text, Markdown, CSV, JUnit XML, GitHub
+// Actions annotations and request traces. The output depends only on the result, never
+// on the time or the machine.
 //
-// It measures nothing and judges nothing: what limits a strategy and what solves that is the diagnosis in the result.
-// It draws nothing: see reports/plots.
+// The package only presents results. Bottlenecks and outcomes come from the diagnosis
+// stored in the result. Charts are drawn by package plots, and the HTML report is
+// assembled by package page.
 package reports
 
 import (
@@ -17,7 +18,8 @@ import (
 	"hotslot/result"
 )
 
-// baselineFirst returns the strategies in their order, but the one that the others are compared with before all.
+// baselineFirst returns the strategies in scenario order, with the baseline moved to the
+// front.
 func baselineFirst(r *result.Result) []*result.Strategy {
 	var all []*result.Strategy
 	for i := range r.Strategies {
@@ -30,12 +32,12 @@ func baselineFirst(r *result.Result) []*result.Strategy {
 	return all
 }
 
-// title returns what a scenario is called: by its file if it has no title.
+// title returns the scenario's title, or its file name if it has none.
 func title(r *result.Result) string { return titleOf(&r.Scenario) }
 
 func titleOf(s *result.Scenario) string { return cmp.Or(s.Title, s.File) }
 
-// provenance says what the numbers of a result were taken from.
+// provenance gives the file name, the number of seeds and the duration of a result.
 func provenance(r *result.Result) string {
 	var parts []string
 	if r.Scenario.File != "" && r.Scenario.Title != "" {
@@ -48,7 +50,7 @@ func provenance(r *result.Result) string {
 	return strings.Join(append(parts, text.Plural(float64(len(r.Seeds)), "seed"), length), " · ")
 }
 
-// model says what was simulated: version, nodes, and the costs of their commands.
+// model describes the simulated system: server version, topology and cost profile.
 func model(r *result.Result) string { return modelOf(&r.Model) }
 
 func modelOf(m *result.Model) string {
@@ -65,21 +67,21 @@ func modelOf(m *result.Model) string {
 	if m.Kind != "" {
 		nodes = m.Kind + ": " + nodes
 	}
-	said := fmt.Sprintf("%s · %s · cost profile %s", m.Version, nodes, m.Costs)
+	msg := fmt.Sprintf("%s · %s · cost profile %s", m.Version, nodes, m.Costs)
 	if m.CostsChanged {
-		said += " (modified)"
+		msg += " (modified)"
 	}
 	if m.Gets > 0 {
-		said += fmt.Sprintf(": GET at %s per %s", text.Rate.Number(m.Gets), server)
+		msg += fmt.Sprintf(": GET at %s per %s", text.Rate.Number(m.Gets), server)
 	}
 	if m.Loopback {
-		said += " on loopback (about half that over a network)"
+		msg += " on loopback (about half that over a network)"
 	}
-	return said
+	return msg
 }
 
-// partial says what is missing of an interrupted result; "" of a whole one.
-func partial(r *result.Result) string {
+// partialWarning returns the warning for an interrupted result, or "" if r is complete.
+func partialWarning(r *result.Result) string {
 	if !r.Partial {
 		return ""
 	}
@@ -87,8 +89,9 @@ func partial(r *result.Result) string {
 		"seed"))
 }
 
-// dumps returns what nodes told of themselves, each answer with who gave it and when.
-func dumps(r *result.Result) string {
+// formatDumps returns the output of each node dump, under a heading that gives the
+// strategy, node, time and command.
+func formatDumps(r *result.Result) string {
 	var b strings.Builder
 	for _, d := range r.Dumps {
 		if b.Len() > 0 {
@@ -103,10 +106,10 @@ func dumps(r *result.Result) string {
 	return b.String()
 }
 
-// Dumps writes what nodes told of themselves, and nothing else. A single answer is written byte for byte as redis-cli
-// does, for programs that read that.
+// Dumps writes only the node dumps in r, such as CLUSTER NODES output. A single dump is
+// written without a heading, so that tools that parse redis-cli output can read it.
 func Dumps(w io.Writer, r *result.Result) error {
-	told := dumps(r)
+	out := formatDumps(r)
 	if len(r.Dumps) == 1 {
 		var b strings.Builder
 		for line := range strings.Lines(r.Dumps[0].Text) {
@@ -114,8 +117,8 @@ func Dumps(w io.Writer, r *result.Result) error {
 			b.WriteString(text.Clean(content))
 			b.WriteString(line[len(content):])
 		}
-		told = b.String()
+		out = b.String()
 	}
-	_, err := io.WriteString(w, text.Defuse(told))
+	_, err := io.WriteString(w, text.Defuse(out))
 	return err
 }

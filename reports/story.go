@@ -9,36 +9,38 @@ import (
 	"hotslot/result"
 )
 
-// A Story tells step by step what happened between some nodes and clients. It can be drawn as a space-time diagram:
-// actors side by side, time downwards, messages as arrows.
+// A Story is a sequence of steps involving clients and nodes. It can be drawn as a
+// sequence diagram, with a column for each actor and an arrow for each message.
 type Story struct {
 	Name   string      `json:"name"`
 	Actors []string    `json:"actors"`
 	Steps  []StoryStep `json:"steps"`
 }
 
-// A StoryStep is one thing that happens. Actors are numbers: their places in the story.
+// A StoryStep is one event in a [Story]. Actors are identified by their index in
+// Story.Actors.
 type StoryStep struct {
-	Micros float64      `json:"us"`              // since the story began
-	Label  string       `json:"label,omitempty"` // a word beside it in a diagram
-	Title  string       `json:"title"`           // what happens, in a sentence
-	Text   string       `json:"text"`            // what that means; may be empty
-	At     []int        `json:"at,omitempty"`    // actors where it happens
-	For    float64      `json:"for_us"`          // how long it takes there; 0 if it is an instant
-	Ends   bool         `json:"ends,omitempty"`  // these actors end here
-	Arrows []StoryArrow `json:"arrows,omitempty"`
+	Micros     float64      `json:"us"`              // time since the start of the story
+	Label      string       `json:"label,omitempty"` // short label for diagrams
+	Title      string       `json:"title"`           // one-sentence description
+	Text       string       `json:"text"`            // further explanation; may be empty
+	At         []int        `json:"at,omitempty"`    // actors at which the step happens
+	Duration   float64      `json:"for_us"`          // duration in microseconds; 0 if instantaneous
+	Terminates bool         `json:"ends,omitempty"`  // the actors in At die at this step
+	Arrows     []StoryArrow `json:"arrows,omitempty"`
 }
 
-// A StoryArrow is a message.
+// A StoryArrow is a message from one actor to another.
 type StoryArrow struct {
-	From  int     `json:"from"`
-	To    int     `json:"to"`
-	Label string  `json:"label,omitempty"`
-	Takes float64 `json:"us"` // until it arrives
+	From     int     `json:"from"`
+	To       int     `json:"to"`
+	Label    string  `json:"label,omitempty"`
+	Duration float64 `json:"us"` // transit time in microseconds
 }
 
-// after returns the time of a step. It has milliseconds even after many seconds, since an election takes no more.
-func (s *StoryStep) after() string {
+// elapsed formats the time of the step. It keeps millisecond precision even after many
+// seconds, because election steps are only milliseconds apart.
+func (s *StoryStep) elapsed() string {
 	switch {
 	case s.Micros < 0.5:
 		return "0"
@@ -48,8 +50,8 @@ func (s *StoryStep) after() string {
 	return text.Micros.Number(s.Micros)
 }
 
-// actor returns the place of an actor, and adds one that is new.
-func (s *Story) actor(name string) int {
+// actorIndex returns the index of the named actor, adding it if necessary.
+func (s *Story) actorIndex(name string) int {
 	i := slices.Index(s.Actors, name)
 	if i < 0 {
 		i = len(s.Actors)
@@ -58,36 +60,38 @@ func (s *Story) actor(name string) int {
 	return i
 }
 
-// client is the name of the process that sends a command.
+// client is the name of the actor that sends the command.
 const client = "client"
 
-// shortWait is how long something may wait, in microseconds, before that is worth a step.
+// shortWait is the longest wait, in microseconds, that a story does not mention.
 const shortWait = 5
 
-// longWait is from when on, in microseconds, a wait is explained even if there were no other commands.
+// longWait is the wait, in microseconds, above which a story gives an explanation even
+// if no other command caused it.
 const longWait = 100
 
-// OperationStory tells the way of a command through the cluster.
+// OperationStory describes the path of one command through the cluster. The operation
+// must have at least one hop.
 func OperationStory(o *result.Operation) Story {
 	back := o.Hops[len(o.Hops)-1].Back
 	s := Story{Name: fmt.Sprintf("%s %s: %s", o.Command, text.Clean(o.Key), text.Micros.Number(back-o.Due)), Actors: []string{client}}
 	if wait := o.First - o.Due; wait > shortWait {
 		s.Steps = append(s.Steps, StoryStep{Title: fmt.Sprintf("The command waits %s in the client.", text.Micros.Number(wait)),
-			Text: "It is waiting for a connection or for the client's CPU.", At: []int{0}, For: wait})
+			Text: "It is waiting for a connection or for the client's CPU.", At: []int{0}, Duration: wait})
 	}
 	if first := &o.Hops[0]; first.Sent > o.First {
 		s.Steps = append(s.Steps, StoryStep{Micros: o.First - o.Due, Title: "The client sends the command and gets no reply.",
 			Text: fmt.Sprintf("It retries after %s.", text.Micros.Number(first.Sent-o.First)), At: []int{0}})
 	}
-	var refusals []string
+	var rejections []string
 	for i := range o.Hops {
-		s.hop(o, i)
-		if reply := o.Hops[i].Reply; reply != "OK" && !slices.Contains(refusals, reply) {
-			refusals = append(refusals, reply)
+		s.addHop(o, i)
+		if reply := o.Hops[i].Reply; reply != "OK" && !slices.Contains(rejections, reply) {
+			rejections = append(rejections, reply)
 		}
 	}
-	if refusals != nil {
-		s.Name += " (" + strings.Join(refusals, ", ") + ")"
+	if rejections != nil {
+		s.Name += " (" + strings.Join(rejections, ", ") + ")"
 	}
 	if o.Hops[len(o.Hops)-1].Reply != "OK" {
 		s.Steps[len(s.Steps)-1].Text = "The command never succeeds in this run."
@@ -95,30 +99,30 @@ func OperationStory(o *result.Operation) Story {
 	return s
 }
 
-// behind says what a command waited behind.
-func behind(o *result.Operation, b *result.Before) string {
-	var said []string
+// describeWait says what the main thread was doing while the command waited.
+func describeWait(o *result.Operation, b *result.Before) string {
+	var msg []string
 	if b.By != "" {
 		by := text.Capital(text.Clean(b.By))
 		if b.By == o.Command+" of "+o.Key {
-			by = "Other calls of " + text.Clean(b.By)
+			by = text.Clean(fmt.Sprintf("Other %s calls on %s", o.Command, o.Key))
 		}
-		said = append(said, fmt.Sprintf("%s took %s of the wait.", by, text.Micros.Number(b.ByTook)))
+		msg = append(msg, fmt.Sprintf("%s took %s of the wait.", by, text.Micros.Number(b.ByTook)))
 	}
 	if b.Commands > 0 {
 		others := "Meanwhile, the thread executed " + text.Plural(float64(b.Commands), "other command")
-		if b.KeyShare > worthTelling && b.Commands > 1 {
+		if b.KeyShare > minNotableShare && b.Commands > 1 {
 			others += fmt.Sprintf(", %s of them for %s", text.Percent(b.KeyShare), text.Clean(b.Key))
 		}
-		said = append(said, others+".")
+		msg = append(msg, others+".")
 	}
-	return strings.Join(said, " ")
+	return strings.Join(msg, " ")
 }
 
-// hop tells how a command comes to a node, waits, and is answered.
-func (s *Story) hop(o *result.Operation, i int) {
+// addHop adds the steps for hop i: the request, the time at the node, and the reply.
+func (s *Story) addHop(o *result.Operation, i int) {
 	h := &o.Hops[i]
-	node := s.actor(h.Node)
+	node := s.actorIndex(h.Node)
 	sent := StoryStep{Micros: h.Sent - o.Due, Arrows: []StoryArrow{{0, node, o.Command, h.Arrived - h.Sent}}}
 	switch {
 	case h.Asking:
@@ -132,33 +136,33 @@ func (s *Story) hop(o *result.Operation, i int) {
 		sent.Text = fmt.Sprintf("According to the client's slot map, this node serves slot %d.", o.Slot)
 	}
 	wait := h.Left - h.Arrived - h.Execution
-	waits := StoryStep{Micros: h.Arrived - o.Due, At: []int{node}, For: h.Left - h.Arrived,
+	waits := StoryStep{Micros: h.Arrived - o.Due, At: []int{node}, Duration: h.Left - h.Arrived,
 		Title: fmt.Sprintf("The main thread executes it in %s.", text.Micros.Number(h.Execution))}
 	if wait > shortWait {
 		waits.Title = fmt.Sprintf("It waits %s for the main thread, which executes it in %s.", text.Micros.Number(wait),
 			text.Micros.Number(h.Execution))
 		waits.Label = "waits " + text.Micros.Number(wait)
 		if h.Before != nil {
-			waits.Text = behind(o, h.Before)
+			waits.Text = describeWait(o, h.Before)
 		} else if wait > longWait && h.Reply == "OK" {
 			waits.Text = "The thread was busy with background work, such as heartbeats, rather than other commands."
 		}
 	}
 	if h.Reply != "OK" {
-		waits.Title = fmt.Sprintf("It spends %s at the node but is not executed.", text.Micros.Number(waits.For))
+		waits.Title = fmt.Sprintf("It spends %s at the node but is not executed.", text.Micros.Number(waits.Duration))
 	}
 	reply := StoryStep{Micros: h.Left - o.Due, Arrows: []StoryArrow{{node, 0, h.Reply, h.Back - h.Left}}}
 	switch h.Reply {
 	case "OK":
-		reply.Arrows[0].Label = "reply" // of GET a value, of INCR a number
+		reply.Arrows[0].Label = "reply" // the actual reply is usually a value, not "OK"
 		reply.Title = fmt.Sprintf("The reply arrives after a total of %s.", text.Micros.Number(h.Back-o.Due))
 	case "MOVED":
-		s.actor(h.Owner)
+		s.actorIndex(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("MOVED %d", o.Slot)
 		reply.Title = fmt.Sprintf("MOVED: %s owns slot %d.", h.Owner, o.Slot)
 		reply.Text = "The client updates its slot map and resends the command to that node."
 	case "ASK":
-		s.actor(h.Owner)
+		s.actorIndex(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("ASK %d", o.Slot)
 		reply.Title = fmt.Sprintf("ASK: the key is no longer here. Slot %d is migrating to %s.", o.Slot, h.Owner)
 		reply.Text = "The client redirects only this command and keeps its slot map, because other keys may not have moved yet."

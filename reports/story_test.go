@@ -6,8 +6,7 @@ import (
 	"hotslot/result"
 )
 
-// The story of an operation says what it waited behind.
-func TestBehind(t *testing.T) {
+func TestDescribeWait(t *testing.T) {
 	for _, test := range []struct {
 		waits  float64
 		before *result.Before
@@ -19,7 +18,7 @@ func TestBehind(t *testing.T) {
 		{900, &result.Before{Commands: 40, Key: "a", KeyShare: 0.9},
 			"Meanwhile, the thread executed 40 other commands, 90% of them for a."},
 		{900, &result.Before{By: "forking for a snapshot", ByTook: 800}, "Forking for a snapshot took 800 µs of the wait."},
-		{900, &result.Before{By: "HGETALL of big", ByTook: 800}, "Other calls of HGETALL of big took 800 µs of the wait."},
+		{900, &result.Before{By: "HGETALL of big", ByTook: 800}, "Other HGETALL calls on big took 800 µs of the wait."},
 	} {
 		o := result.Operation{Command: "HGETALL", Key: "big", Hops: []result.Hop{{Node: "primary 0", Execution: 1,
 			Left: test.waits + 1, Back: test.waits + 100, Reply: "OK", Before: test.before}}}

@@ -11,37 +11,39 @@ import (
 	"hotslot/result"
 )
 
-// A section is a part of a report: labelled sentences, a table, or both.
+// A section is a part of a report: labeled lines, a table, or both.
 type section struct {
-	name  string // of a detail
+	name  string // title of a details section; empty in the summary
 	lines []line
 	table text.Table
 }
 
 const (
-	rowsMost      = 12    // strategies on the first screen
-	worthTelling  = 0.1   // share of CPU from which on the busiest node is told
-	noChangeBelow = 0.995 // ratios between these are no change
-	noChangeAbove = 1.005
+	maxSummaryRows  = 12    // strategies shown without --details
+	minNotableShare = 0.1   // smaller shares, such as a node's CPU utilization, are not mentioned
+	noChangeBelow   = 0.995 // ratios between these two bounds are shown as "no change"
+	noChangeAbove   = 1.005
 )
 
-// summary returns the first screen: the verdict, the strategies and the thresholds. A scenario without a workload has
-// its failovers and its timeline instead of a verdict.
+// summary returns the sections of the default report: the verdict, the strategy table
+// and the thresholds. A scenario without a workload shows its failovers and timeline
+// instead of a verdict. If all is set, no strategies or thresholds are omitted.
 func summary(r *result.Result, all bool) []section {
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return !s.Idle }) {
-		return []section{{lines: verdict(r)}, {table: strategies(r, all)}, thresholds(r, all), seeds(r)}
+		return []section{{lines: verdict(r)}, {table: strategies(r, all)}, thresholds(r, all), autoSeeds(r)}
 	}
 	var t text.Table
 	if len(extraMetrics(r)) > 0 {
 		t = strategies(r, all)
 	}
-	if all { // the others are among the details
+	if all { // the remaining sections are part of the details
 		return []section{{lines: caveats(r)}, {table: t}, thresholds(r, all)}
 	}
 	return []section{{lines: caveats(r)}, {table: t}, failovers(r), migrations(r), timeline(r), thresholds(r, all)}
 }
 
-// strategies compares the strategies. Metrics that only thresholds name have columns if the table stays within a line.
+// strategies returns the strategy comparison table. It adds columns for metrics used in
+// thresholds, as long as the table fits in the default width.
 func strategies(r *result.Result, all bool) text.Table {
 	metrics := extraMetrics(r)
 	t := strategyTable(r, all, metrics)
@@ -52,89 +54,91 @@ func strategies(r *result.Result, all bool) text.Table {
 	return t
 }
 
-// A column of the table of strategies. It is shown if the cell of some strategy is neither "" nor "0".
+// A column describes one column of the strategy table. It is dropped if all of its cells
+// are "" or "0".
 type column struct {
-	head string
-	idle bool // also of strategies without a workload
-	cell func(*result.Strategy) string
+	header     string
+	showIfIdle bool // whether to fill the cell for strategies without a workload
+	cell       func(*result.Strategy) string
 }
 
-// columns returns the columns behind the name, with some metrics that thresholds name.
+// columns returns the columns that follow the strategy name, including one for each of
+// the given metrics.
 func columns(r *result.Result, metrics []string) []column {
-	any := func(is func(*result.Strategy) bool) bool {
+	anyStrategy := func(is func(*result.Strategy) bool) bool {
 		return slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return is(&s) })
 	}
-	unavailable := any(func(s *result.Strategy) bool {
-		return s.Diagnosis.Has(result.Unavailable) || len(s.Uncovered) > 0 // which may be for long yet
+	unavailable := anyStrategy(func(s *result.Strategy) bool {
+		return s.Diagnosis.Has(result.Unavailable) || len(s.Uncovered) > 0 // an ongoing outage counts even if it is short so far
 	})
-	busy := any(func(s *result.Strategy) bool { return busiestNode(s).Utilization >= worthTelling })
+	busy := anyStrategy(func(s *result.Strategy) bool { return busiestNode(s).Utilization >= minNotableShare })
 	versus := ""
 	if len(r.Strategies) > 1 {
 		versus = "VS " + text.Clean(r.Strategies[r.Baseline].Name)
 	}
-	width := 0 // of the names of nodes, so that the numbers stand below each other
+	width := 0 // longest node name, used to align the percentages
 	for i := range r.Strategies {
-		width = max(width, text.Width(spoken(&r.Strategies[i], busiestNode(&r.Strategies[i]).ID)))
+		width = max(width, text.Width(inProductTerms(&r.Strategies[i], busiestNode(&r.Strategies[i]).ID)))
 	}
 	all := []column{
-		{head: "THROUGHPUT", cell: func(s *result.Strategy) string { return text.Rate.Mean(s.Throughput) }},
-		{head: versus, cell: func(s *result.Strategy) string {
+		{header: "THROUGHPUT", cell: func(s *result.Strategy) string { return text.Rate.Mean(s.Throughput) }},
+		{header: versus, cell: func(s *result.Strategy) string {
 			if s.Diagnosis.Reference != r.Strategies[r.Baseline].Name {
-				return "" // another load is offered
+				return "" // not comparable, because the offered load differs
 			}
-			return ratio(s.Comparison)
+			return formatRatio(s.Comparison)
 		}},
-		{head: "P50", cell: func(s *result.Strategy) string { return latencyOf(s.Errors, s.Latency.P50) }},
-		{head: "P99", cell: func(s *result.Strategy) string {
-			return latencyOf(s.Errors, s.Latency.P99.Mean)
+		{header: "P50", cell: func(s *result.Strategy) string { return latencyCell(s.Errors, s.Latency.P50) }},
+		{header: "P99", cell: func(s *result.Strategy) string {
+			return latencyCell(s.Errors, s.Latency.P99.Mean)
 		}},
-		{head: "ERRORS", cell: func(s *result.Strategy) string { return text.Percent(s.Errors.Rate) }},
-		{head: "BUSIEST NODE", cell: func(s *result.Strategy) string {
+		{header: "ERRORS", cell: func(s *result.Strategy) string { return text.Percent(s.Errors.Rate) }},
+		{header: "BUSIEST NODE", cell: func(s *result.Strategy) string {
 			if !busy {
 				return ""
 			}
 			n := busiestNode(s)
-			return fmt.Sprintf("%-*s %4s", width, spoken(s, n.ID), text.Percent(n.Utilization))
+			return fmt.Sprintf("%-*s %4s", width, inProductTerms(s, n.ID), text.Percent(n.Utilization))
 		}},
-		{head: "HIT RATIO", cell: func(s *result.Strategy) string { return text.Percent(s.Client.HitRate) }},
-		{head: "OUTAGE", cell: func(s *result.Strategy) string {
+		{header: "HIT RATIO", cell: func(s *result.Strategy) string { return text.Percent(s.Client.HitRate) }},
+		{header: "OUTAGE", cell: func(s *result.Strategy) string {
 			if !unavailable || s.Control == nil {
 				return ""
 			}
 			return longestOutage(s.Control)
 		}},
-		{head: "MIGRATION", cell: func(s *result.Strategy) string { took, _ := migrating(s); return took }},
-		{head: "P99 DURING", cell: func(s *result.Strategy) string { _, p99 := migrating(s); return p99 }},
+		{header: "MIGRATION", cell: func(s *result.Strategy) string { took, _ := migrationCells(s); return took }},
+		{header: "P99 DURING", cell: func(s *result.Strategy) string { _, p99 := migrationCells(s); return p99 }},
 	}
 	for _, m := range metrics {
 		all = append(all, column{strings.ToUpper(m), true,
-			func(s *result.Strategy) string { return measured(r, s.Name, m) }})
+			func(s *result.Strategy) string { return thresholdValue(r, s.Name, m) }})
 	}
 	all = append(all, column{"MONTHLY COST", true,
 		func(s *result.Strategy) string { return text.Money(r.Currency, s.Cost.PricePerMonth) }})
 	return append(all, column{"TRADE-OFFS", true, func(s *result.Strategy) string {
 		if s.Idle {
-			return costs(s)
+			return tradeOffs(s)
 		}
-		return cmp.Or(costs(s), text.Unknown)
+		return cmp.Or(tradeOffs(s), text.Unknown)
 	}})
 }
 
-// strategyTable compares the strategies, with columns for some metrics.
+// strategyTable builds the strategy table, with an extra column for each of metrics.
 func strategyTable(r *result.Result, all bool, metrics []string) text.Table {
-	t := text.Table{Keep: 1, Heads: []string{"STRATEGY"}}
+	t := text.Table{KeepColumns: 1, Headers: []string{"STRATEGY"}}
 	columns := columns(r, metrics)
 	for _, c := range columns {
-		t.Heads = append(t.Heads, c.head)
+		t.Headers = append(t.Headers, c.header)
 	}
 	shown := shownStrategies(r, all)
 	for _, s := range shown {
-		row := make([]string, len(t.Heads))
+		row := make([]string, len(t.Headers))
 		if row[0] = s.Name; s.Seeds == 0 {
 			row[1] = "not run"
 		} else {
 			for i, c := range columns {
-				if c.idle || !s.Idle {
+				if c.showIfIdle || !s.Idle {
 					row[i+1] = c.cell(s)
 				}
 			}
@@ -142,17 +146,17 @@ func strategyTable(r *result.Result, all bool, metrics []string) text.Table {
 		t.Add(row...)
 	}
 	if left := len(r.Strategies) - len(shown); left > 0 {
-		t.Add(append([]string{fmt.Sprintf("%d more in --details", left)}, make([]string, len(t.Heads)-1)...)...)
+		t.Add(append([]string{fmt.Sprintf("%d more in --details", left)}, make([]string, len(t.Headers)-1)...)...)
 	}
 	t.DropEmpty()
 	return t
 }
 
-// shownStrategies returns the strategies that fit on the first screen: the baseline, those that work, and then the
-// others in the order of the scenario.
+// shownStrategies returns the strategies to display, baseline first. If there are too
+// many and all is false, it prefers the baseline and the strategies that work.
 func shownStrategies(r *result.Result, all bool) []*result.Strategy {
 	shown := baselineFirst(r)
-	if all || len(shown) <= rowsMost {
+	if all || len(shown) <= maxSummaryRows {
 		return shown
 	}
 	rank := func(s *result.Strategy) int {
@@ -166,12 +170,12 @@ func shownStrategies(r *result.Result, all bool) []*result.Strategy {
 	}
 	order := slices.Clone(shown)
 	slices.SortStableFunc(order, func(a, b *result.Strategy) int { return cmp.Compare(rank(a), rank(b)) })
-	keep := order[:rowsMost-1]
+	keep := order[:maxSummaryRows-1]
 	return slices.DeleteFunc(shown, func(s *result.Strategy) bool { return !slices.Contains(keep, s) })
 }
 
-// ratio tells a ratio of throughputs: "1.07".
-func ratio(c *result.Comparison) string {
+// formatRatio formats a throughput ratio, such as "1.07x".
+func formatRatio(c *result.Comparison) string {
 	switch {
 	case c == nil || !text.Finite(c.Throughput.Mean):
 		return ""
@@ -183,23 +187,26 @@ func ratio(c *result.Comparison) string {
 	return text.Ratio(c.Throughput.Mean) + "x"
 }
 
-// latency tells microseconds; 0 means that no operation succeeded.
-func latency(us float64) string {
+// formatLatency formats a latency given in microseconds. Zero means that no operation
+// succeeded.
+func formatLatency(us float64) string {
 	if us == 0 {
 		return text.Unknown
 	}
 	return text.Micros.Number(us)
 }
 
-// latencyOf tells a latency of operations, unless most of them fail: that of the others says nothing of them.
-func latencyOf(errors result.Errors, us float64) string {
+// latencyCell is like formatLatency, but hides the value if most operations fail,
+// because the few that succeed are not representative.
+func latencyCell(errors result.Errors, us float64) string {
 	if errors.Rate > 0.5 {
 		return text.Unknown
 	}
-	return latency(us)
+	return formatLatency(us)
 }
 
-// busiestNode returns the node whose CPU is busiest; an empty one if there is none.
+// busiestNode returns the node with the highest CPU utilization, or the zero Node if
+// there are no nodes.
 func busiestNode(s *result.Strategy) (busiest result.Node) {
 	for _, n := range s.Nodes {
 		if busiest.ID == "" || n.Utilization > busiest.Utilization {
@@ -209,8 +216,9 @@ func busiestNode(s *result.Strategy) (busiest result.Node) {
 	return busiest
 }
 
-// migrating tells how long the longest slot migration took, and the P99 meanwhile.
-func migrating(s *result.Strategy) (took, p99 string) {
+// migrationCells formats the duration of the longest slot migration and the P99 during
+// it.
+func migrationCells(s *result.Strategy) (took, p99 string) {
 	if len(s.Migrations) == 0 {
 		return "", ""
 	}
@@ -221,11 +229,12 @@ func migrating(s *result.Strategy) (took, p99 string) {
 	if m.P99During.N > 0 {
 		p99 = text.Micros.Mean(m.P99During)
 	}
-	return duration(m), p99
+	return migrationDuration(m), p99
 }
 
-// duration tells how long a slot migration took, and in how many runs.
-func duration(m result.Migration) string {
+// migrationDuration formats the duration of m. If m finished in only some seeds, it says
+// in how many.
+func migrationDuration(m result.Migration) string {
 	switch m.Done {
 	case 0:
 		return "not finished"
@@ -235,22 +244,24 @@ func duration(m result.Migration) string {
 	return fmt.Sprintf("%s (%d of %d seeds)", text.Micros.Mean(m.Duration), m.Done, m.Seeds)
 }
 
-// told are metrics that the table has columns for, by their beginnings.
-var told = []string{"throughput", "offered_load", "overloaded", "p50", "p9", "mean", "max", "errors", "unanswered",
+// coveredMetrics lists the prefixes of metrics that the report already shows, so that
+// they need no extra column.
+var coveredMetrics = []string{"throughput", "offered_load", "overloaded", "p50", "p9", "mean", "max", "errors", "unanswered",
 	"node.utilization", "outage", "migration", "lost_writes", "stale", "commands_per", "machines", "stored_keys",
 	"evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate", "findings", "crossslot", "failover."}
 
-// extraMost is how many metrics become columns.
-const extraMost = 3
+// maxExtraColumns limits the number of columns added for threshold metrics.
+const maxExtraColumns = 3
 
-// extraMetrics returns the metrics that thresholds name of most strategies, that differ between them, and that the
-// table lacks: without them, strategies would look alike that differ in what the scenario is about.
+// extraMetrics returns the metrics that deserve an extra column: those that appear in
+// the thresholds of most strategies, differ between strategies, and are not already
+// shown. They are usually what the scenario is about.
 func extraMetrics(r *result.Result) (metrics []string) {
 	values := map[string]map[string]string{} // by metric and strategy
 	var order []string
 	for _, t := range r.Thresholds {
 		m := metricOf(t)
-		if strings.ContainsAny(m, " {") || slices.ContainsFunc(told,
+		if strings.ContainsAny(m, " {") || slices.ContainsFunc(coveredMetrics,
 			func(begin string) bool { return strings.HasPrefix(m, begin) }) {
 			continue
 		}
@@ -258,18 +269,18 @@ func extraMetrics(r *result.Result) (metrics []string) {
 			values[m] = map[string]string{}
 			order = append(order, m)
 		}
-		values[m][t.Strategy] = value(t)
+		values[m][t.Strategy] = formatValue(t)
 	}
 	for _, m := range order {
 		different := slices.Compact(slices.Sorted(maps.Values(values[m])))
-		if 2*len(values[m]) > len(r.Strategies) && len(different) > 1 && len(metrics) < extraMost {
+		if 2*len(values[m]) > len(r.Strategies) && len(different) > 1 && len(metrics) < maxExtraColumns {
 			metrics = append(metrics, m)
 		}
 	}
 	return metrics
 }
 
-// metricOf returns what a threshold is about: all before its comparison.
+// metricOf returns the left-hand side of a threshold expression.
 func metricOf(t result.Threshold) string {
 	m := t.Expr
 	for _, op := range []string{"<", ">", "=", "!", " in ", " within "} {
@@ -278,11 +289,12 @@ func metricOf(t result.Threshold) string {
 	return strings.TrimSpace(m)
 }
 
-// measured returns the value of a metric that a threshold of a strategy names.
-func measured(r *result.Result, strategy, metric string) string {
+// thresholdValue returns the formatted value of metric from one of the strategy's
+// thresholds, or "" if none of them uses it.
+func thresholdValue(r *result.Result, strategy, metric string) string {
 	for _, t := range r.Thresholds {
 		if t.Strategy == strategy && metricOf(t) == metric {
-			return value(t)
+			return formatValue(t)
 		}
 	}
 	return ""

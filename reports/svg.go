@@ -9,12 +9,12 @@ import (
 	"hotslot/reports/text"
 )
 
-// The sizes of a drawn story, in pixels.
+// Layout of a sequence diagram, in pixels.
 const (
-	svgColumn = 130 // of an actor
-	svgRow    = 40  // of a step
-	svgLeft   = 80  // for times
-	svgText   = 620 // for sentences
+	svgColumn = 130 // width per actor
+	svgRow    = 40  // height per step
+	svgLeft   = 80  // width of the time column
+	svgText   = 620 // width of the description column
 	svgTop    = 60
 )
 
@@ -23,7 +23,7 @@ const svgHead = `<svg xmlns="http://www.w3.org/2000/svg" width="%d" height="%d" 
 <defs><marker id="head" viewBox="0 0 10 10" refX="10" refY="5" markerWidth="8" markerHeight="8" orient="auto"><path d="M0 1L10 5L0 9" fill="none" stroke="#1b1b19" stroke-width="1.5"/></marker></defs>
 `
 
-// SVG draws stories below each other as space-time diagrams: actors side by side, time downwards, messages as arrows.
+// SVG draws stories as sequence diagrams, one below the other.
 func SVG(w io.Writer, stories []Story) error {
 	var body strings.Builder
 	width, y := 0, 0
@@ -38,8 +38,8 @@ func SVG(w io.Writer, stories []Story) error {
 
 func (s *Story) draw(b *strings.Builder, top int) {
 	x := func(actor int) int { return svgLeft + actor*svgColumn + svgColumn/2 }
-	write := func(x, y int, style, said string) {
-		fmt.Fprintf(b, "<text x=\"%d\" y=\"%d\" fill=\"#1b1b19\" %s>%s</text>\n", x, y, style, html.EscapeString(text.Clean(said)))
+	write := func(x, y int, style, msg string) {
+		fmt.Fprintf(b, "<text x=\"%d\" y=\"%d\" fill=\"#1b1b19\" %s>%s</text>\n", x, y, style, html.EscapeString(text.Clean(msg)))
 	}
 	write(10, top+22, `font-weight="650" font-size="15"`, s.Name)
 	end := top + svgTop + len(s.Steps)*svgRow
@@ -49,7 +49,7 @@ func (s *Story) draw(b *strings.Builder, top int) {
 	}
 	for i, step := range s.Steps {
 		y := top + svgTop + i*svgRow + svgRow/2
-		write(svgLeft-8, y+4, `text-anchor="end"`, step.after())
+		write(svgLeft-8, y+4, `text-anchor="end"`, step.elapsed())
 		for _, at := range step.At {
 			fmt.Fprintf(b, "<circle cx=\"%d\" cy=\"%d\" r=\"4.5\" fill=\"#1b1b19\"/>\n", x(at), y)
 		}

@@ -8,58 +8,58 @@ import (
 	"hotslot/result"
 )
 
-// A Style is how a text is laid out.
+// A Style controls the layout of a text report.
 type Style struct {
-	Color   bool // with the escape sequences of a terminal
-	Width   int  // in columns; 0 means 120
-	Details bool // all there is, not only the first screen
+	Color   bool // use ANSI escape sequences
+	Width   int  // terminal width in columns; 0 means 120
+	Details bool // include the detail sections, not only the summary
 }
 
 const (
 	defaultWidth = 120
-	labelWidth   = 13 // of PROBLEM, WORKS, THRESHOLDS
+	labelWidth   = 13 // minimum width of the label column
 )
 
-// Text writes a result for people: what is wrong, what solves it, and what that costs. Details follow if the style
-// wants them; else the last line names them.
+// Text writes r as a text report: the problem, the strategies that solve it, and their
+// trade-offs. Unless style.Details is set, the detail sections are only listed by name.
 func Text(w io.Writer, r *result.Result, style Style) error {
 	r = result.Rounded(r)
-	p := newPage(style)
+	p := newPrinter(style)
 	p.report(r)
 	if names := detailNames(r); names != "" && !style.Details {
 		p.section(section{lines: []line{{"MORE", "Add --out DIR to save all reports, or --details to see: " + names + "."}}})
 	}
-	if told := dumps(r); told != "" {
-		p.WriteString("\n" + told)
+	if dumpText := formatDumps(r); dumpText != "" {
+		p.WriteString("\n" + dumpText)
 	}
 	_, err := io.WriteString(w, p.String())
 	return err
 }
 
-// A page is a text in the making.
-type page struct {
+// A printer builds a text report.
+type printer struct {
 	strings.Builder
 	style Style
 }
 
 // String returns the finished text. Every text report passes through here, which
 // makes it safe to print even where wrapping moved a name to the start of a line.
-func (p *page) String() string {
+func (p *printer) String() string {
 	if p.style.Color {
 		return text.DefuseColored(p.Builder.String())
 	}
 	return text.Defuse(p.Builder.String())
 }
 
-func newPage(style Style) *page {
+func newPrinter(style Style) *printer {
 	if style.Width == 0 {
 		style.Width = defaultWidth
 	}
-	return &page{style: style}
+	return &printer{style: style}
 }
 
-// report writes the first screen, and the details if the style wants them.
-func (p *page) report(r *result.Result) {
+// report writes the header, the summary and, if requested, the details.
+func (p *printer) report(r *result.Result) {
 	p.header(r)
 	sections := summary(r, p.style.Details)
 	if p.style.Details {
@@ -70,9 +70,9 @@ func (p *page) report(r *result.Result) {
 	}
 }
 
-// header writes the title at the left and file, runs and duration at the right, or below if they do not fit; then the
-// model.
-func (p *page) header(r *result.Result) {
+// header writes the title and the model. The file name, seeds and duration are
+// right-aligned next to the title, or go on their own line if they do not fit.
+func (p *printer) header(r *result.Result) {
 	title, from := text.Clean(title(r)), text.Clean(provenance(r))
 	separator := "\n"
 	if between := p.style.Width - text.Width(title) - text.Width(from); between >= 2 {
@@ -83,7 +83,7 @@ func (p *page) header(r *result.Result) {
 		p.WriteString(text.Clean(m) + "\n")
 	}
 	if r.Partial {
-		p.WriteString("\n" + p.style.paint("31", partial(r)) + "\n")
+		p.WriteString("\n" + p.style.paint("31", partialWarning(r)) + "\n")
 	}
 	if about := strings.TrimSpace(r.Scenario.About); p.style.Details && about != "" {
 		for paragraph := range strings.SplitSeq(about, "\n\n") {
@@ -92,8 +92,8 @@ func (p *page) header(r *result.Result) {
 	}
 }
 
-// section writes a section after an empty line, if it holds anything.
-func (p *page) section(s section) {
+// section writes a blank line followed by s. It writes nothing if s is empty.
+func (p *printer) section(s section) {
 	if len(s.lines)+len(s.table.Rows) == 0 {
 		return
 	}
@@ -123,7 +123,7 @@ func (p *page) section(s section) {
 
 func (s Style) bold(t string) string { return s.paint("1", t) }
 
-// paint puts a text between an escape sequence of a terminal and its end.
+// paint wraps t in the given ANSI style code if color is enabled.
 func (s Style) paint(code, t string) string {
 	if !s.Color || strings.TrimSpace(t) == "" {
 		return t

@@ -10,57 +10,59 @@ import (
 	"hotslot/result"
 )
 
-// thresholds says how many thresholds passed, and lists the others, or all.
+// thresholds summarizes the threshold verdicts and lists those that did not pass. If all
+// is set, it lists the passing ones too.
 func thresholds(r *result.Result, all bool) section {
 	if len(r.Thresholds) == 0 {
 		return section{}
 	}
-	s := section{lines: []line{{"THRESHOLDS", tally(r)}}}
-	s.table.Keep = 4
-	s.table.Heads = []string{"", "STRATEGY", "THRESHOLD", "VALUE", "95% CI", "REASON"}
-	names := map[string][]string{} // by the other cells
+	s := section{lines: []line{{"THRESHOLDS", thresholdTally(r)}}}
+	s.table.KeepColumns = 4
+	s.table.Headers = []string{"", "STRATEGY", "THRESHOLD", "VALUE", "95% CI", "REASON"}
+	strategiesByRow := map[string][]string{} // strategies with identical results share a row
 	var rows [][]string
-	for _, t := range byUrgency(r.Thresholds) {
+	for _, t := range failuresFirst(r.Thresholds) {
 		if all || t.Verdict != result.Pass {
-			row := []string{mark(t.Verdict), "", t.Expr, value(t), text.UnitOf(t.Unit).Interval(t.Mean()), why(r, t)}
+			row := []string{verdictMark(t.Verdict), "", t.Expr, formatValue(t), text.UnitOf(t.Unit).Interval(t.Mean()), failureReason(r, t)}
 			key := strings.Join(row, "\n")
-			if names[key] == nil {
+			if strategiesByRow[key] == nil {
 				rows = append(rows, row)
 			}
-			names[key] = append(names[key], t.Strategy)
+			strategiesByRow[key] = append(strategiesByRow[key], t.Strategy)
 		}
 	}
 	for _, row := range rows {
-		row[1] = strategyList(r, names[strings.Join(row, "\n")])
+		row[1] = strategyList(r, strategiesByRow[strings.Join(row, "\n")])
 		s.table.Add(row...)
 	}
 	return s
 }
 
-// seeds says why there are so many seeds, if the results decided that, and nobody interrupted them.
-func seeds(r *result.Result) section {
+// autoSeeds explains the number of seeds if it was chosen automatically and the run was
+// not interrupted.
+func autoSeeds(r *result.Result) section {
 	if r.Auto == nil || r.Partial {
 		return section{}
 	}
-	n, told := text.Plural(float64(len(r.Seeds)), "seed"), func(all []string) string {
+	n, abbreviate := text.Plural(float64(len(r.Seeds)), "seed"), func(all []string) string {
 		if more := len(all) - 2; more > 0 {
 			all = append(slices.Clone(all[:2]), fmt.Sprintf("%d more", more))
 		}
 		return text.List(all)
 	}
-	said := "All results are conclusive with " + n
+	msg := "All results are conclusive with " + n
 	switch {
 	case len(r.Auto.Open) > 0:
-		said = "Still inconclusive after " + n + ": " + told(r.Auto.Open)
+		msg = "Still inconclusive after " + n + ": " + abbreviate(r.Auto.Open)
 	case len(r.Auto.Last) > 0:
-		said += ". Last to converge: " + told(r.Auto.Last)
+		msg += ". Last to converge: " + abbreviate(r.Auto.Last)
 	}
-	return section{lines: []line{{"SEEDS", said + "."}}}
+	return section{lines: []line{{"SEEDS", msg + "."}}}
 }
 
-// tally counts the thresholds that did not pass: "1 of 6 failed, 2 inconclusive".
-func tally(r *result.Result) string {
-	n := verdicts(r)
+// thresholdTally summarizes the verdicts, as in "1 of 6 failed, 2 inconclusive".
+func thresholdTally(r *result.Result) string {
+	n := countVerdicts(r)
 	switch all := len(r.Thresholds); {
 	case n[result.Pass] == all:
 		return fmt.Sprintf("all %d passed", all)
@@ -71,7 +73,7 @@ func tally(r *result.Result) string {
 	}
 }
 
-// strategyList names strategies, or says that they are all.
+// strategyList joins names, or returns "all" if they cover every strategy.
 func strategyList(r *result.Result, names []string) string {
 	if len(names) == len(r.Strategies) && len(names) > 1 {
 		return "all"
@@ -79,13 +81,12 @@ func strategyList(r *result.Result, names []string) string {
 	return text.List(names)
 }
 
-// mark returns the mark of a verdict.
-func mark(v result.Verdict) string {
+func verdictMark(v result.Verdict) string {
 	return map[result.Verdict]string{result.Pass: "✓", result.Fail: "✗", result.Inconclusive: "?"}[v]
 }
 
-// verdicts counts the thresholds of a result by verdict.
-func verdicts(r *result.Result) map[result.Verdict]int {
+// countVerdicts returns the number of thresholds with each verdict.
+func countVerdicts(r *result.Result) map[result.Verdict]int {
 	n := make(map[result.Verdict]int)
 	for _, t := range r.Thresholds {
 		n[t.Verdict]++
@@ -93,8 +94,9 @@ func verdicts(r *result.Result) map[result.Verdict]int {
 	return n
 }
 
-// byUrgency returns the thresholds with those that failed first, then the inconclusive ones.
-func byUrgency(thresholds []result.Threshold) []result.Threshold {
+// failuresFirst returns a copy of thresholds sorted by verdict: failed, inconclusive,
+// then passed.
+func failuresFirst(thresholds []result.Threshold) []result.Threshold {
 	order := []result.Verdict{result.Fail, result.Inconclusive, result.Pass}
 	thresholds = slices.Clone(thresholds)
 	slices.SortStableFunc(thresholds, func(a, b result.Threshold) int {
@@ -103,20 +105,21 @@ func byUrgency(thresholds []result.Threshold) []result.Threshold {
 	return thresholds
 }
 
-// value tells what was measured for a threshold.
-func value(t result.Threshold) string {
+// formatValue formats the measured value of a threshold.
+func formatValue(t result.Threshold) string {
 	switch {
 	case t.Never:
 		return "never"
 	case t.Unit == "":
-		return text.Exactly(t.Mean())
+		return text.Exact(t.Mean())
 	}
 	return metricUnit(t.Expr, t.Unit).Mean(t.Mean())
 }
 
-// why says why a threshold did not pass: what limits the strategy, if that makes the value too bad; else how far off
-// the value is.
-func why(r *result.Result, t result.Threshold) string {
+// failureReason explains why a threshold did not pass. For latency, error and throughput
+// thresholds, it gives the strategy's bottleneck if there is one. Otherwise it says how
+// far the value is from the limit.
+func failureReason(r *result.Result, t result.Threshold) string {
 	if t.Verdict != result.Fail || t.Why != "" {
 		return t.Why
 	}
@@ -127,8 +130,8 @@ func why(r *result.Result, t result.Threshold) string {
 	} {
 		if strings.Contains(t.Expr, bad.op) && slices.Contains(strings.Fields(bad.metrics), metricOf(t)) {
 			i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == t.Strategy })
-			if i >= 0 && len(r.Strategies[i].Diagnosis.Problems) > 0 && cause(&r.Strategies[i]) != "" {
-				return cause(&r.Strategies[i])
+			if i >= 0 && len(r.Strategies[i].Diagnosis.Problems) > 0 && describeCause(&r.Strategies[i]) != "" {
+				return describeCause(&r.Strategies[i])
 			}
 		}
 	}

@@ -12,15 +12,16 @@ import (
 	"hotslot/result"
 )
 
-// Stories returns what a recording tells step by step: the slowest operations, at most so many, then what became of
-// others that were redirected or refused, and a failover if there was one.
+// Stories returns the stories in a recording: up to the given number of slowest
+// operations, examples of redirected or rejected operations, and the failover if there
+// was one.
 func Stories(r *result.Recording, slowest int) (all []Story) {
 	for i := range r.Operations {
 		o := &r.Operations[i]
-		if odd := o.Example && o.Hops[0].Reply != "OK"; i >= slowest && !odd {
+		if failedExample := o.Example && o.Hops[0].Reply != "OK"; i >= slowest && !failedExample {
 			continue
 		}
-		story := OperationStory(o) // an example may be the slowest, too
+		story := OperationStory(o) // an example may duplicate one of the slowest operations
 		if !slices.ContainsFunc(all, func(s Story) bool { return reflect.DeepEqual(s, story) }) {
 			all = append(all, story)
 		}
@@ -31,20 +32,20 @@ func Stories(r *result.Recording, slowest int) (all []Story) {
 	return all
 }
 
-// Trace writes stories for people.
+// Trace writes stories as text.
 func Trace(w io.Writer, stories []Story, style Style) error {
 	if style.Width == 0 {
 		style.Width = defaultWidth
 	}
-	p := &page{style: style}
+	p := &printer{style: style}
 	for i, s := range stories {
 		if i > 0 {
 			p.WriteByte('\n')
 		}
 		p.WriteString(style.bold(text.Clean(s.Name)) + "\n")
-		table := text.Table{Heads: []string{"ELAPSED", "WHERE", "EVENT"}}
+		table := text.Table{Headers: []string{"ELAPSED", "WHERE", "EVENT"}}
 		for _, step := range s.Steps {
-			table.Add(step.after(), s.where(step), strings.TrimSpace(step.Title+" "+step.Text))
+			table.Add(step.elapsed(), s.location(step), strings.TrimSpace(step.Title+" "+step.Text))
 		}
 		table.Text(&p.Builder, "  ", style.Width, style.bold)
 	}
@@ -52,33 +53,34 @@ func Trace(w io.Writer, stories []Story, style Style) error {
 	return err
 }
 
-// where names the actors of a step: a sender and its receivers, or those at which it happens.
-func (s *Story) where(step StoryStep) string {
+// location names the actors involved in a step: the senders and receivers of its
+// messages, or else the actors at which it happens.
+func (s *Story) location(step StoryStep) string {
 	var names []string
 	for _, a := range step.Arrows {
 		names = append(names, s.Actors[a.To])
 	}
 	if names != nil {
 		if from := step.Arrows[0].From; len(names) == 1 || step.Arrows[1].From == from {
-			return s.Actors[from] + " → " + some(names)
+			return s.Actors[from] + " → " + nodeList(names)
 		}
 		return fmt.Sprintf("%d nodes → %s", len(names), names[0])
 	}
 	for _, at := range step.At {
 		names = append(names, s.Actors[at])
 	}
-	return some(names)
+	return nodeList(names)
 }
 
-// some names two things at most.
-func some(names []string) string {
+// nodeList lists up to two names, and otherwise returns their count.
+func nodeList(names []string) string {
 	if len(names) > 2 {
 		return fmt.Sprintf("%d nodes", len(names))
 	}
 	return text.List(names)
 }
 
-// A perfettoEvent is an event of Chrome's trace format, which Perfetto reads.
+// A perfettoEvent is an event in the Chrome trace event format.
 type perfettoEvent struct {
 	Name     string            `json:"name"`
 	Phase    string            `json:"ph"`
@@ -91,7 +93,8 @@ type perfettoEvent struct {
 	Args     map[string]string `json:"args,omitempty"`
 }
 
-// Perfetto writes stories for ui.perfetto.dev: each is a process, its actors are threads, and messages are flows.
+// Perfetto writes stories as a trace for ui.perfetto.dev. Each story becomes a process,
+// each actor a thread, and each message a flow.
 func Perfetto(w io.Writer, stories []Story) error {
 	events, flow := []perfettoEvent{}, 0
 	for i, s := range stories {
@@ -110,7 +113,7 @@ func Perfetto(w io.Writer, stories []Story) error {
 					Process: process, Thread: actor, Args: map[string]string{"meaning": step.Text}})
 			}
 			for _, actor := range step.At {
-				at(actor, step.For)
+				at(actor, step.Duration)
 			}
 			for j, a := range step.Arrows {
 				if j == 0 || step.Arrows[j-1].From != a.From {
@@ -119,7 +122,7 @@ func Perfetto(w io.Writer, stories []Story) error {
 				flow++
 				events = append(events,
 					perfettoEvent{Name: a.Label, Phase: "s", Micros: step.Micros, Process: process, Thread: a.From, ID: flow},
-					perfettoEvent{Name: a.Label, Phase: "f", Micros: step.Micros + a.Takes, Process: process, Thread: a.To, ID: flow,
+					perfettoEvent{Name: a.Label, Phase: "f", Micros: step.Micros + a.Duration, Process: process, Thread: a.To, ID: flow,
 						Binding: "e"})
 			}
 		}
@@ -127,7 +130,7 @@ func Perfetto(w io.Writer, stories []Story) error {
 	return writeJSON(w, map[string]any{"traceEvents": events})
 }
 
-// TraceJSON writes stories as they are.
+// TraceJSON writes stories as JSON.
 func TraceJSON(w io.Writer, stories []Story) error { return writeJSON(w, stories) }
 
 // writeJSON writes v as one line of JSON that is safe to print.

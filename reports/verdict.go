@@ -10,11 +10,13 @@ import (
 	"hotslot/result"
 )
 
-// A line is a sentence with the word that it is found by: PROBLEM, WORKS, THRESHOLDS.
+// A line is a sentence in a report, with a label such as PROBLEM or WORKS. A line
+// without a label continues the previous one, and a line without text is blank.
 type line struct{ label, text string }
 
-// outcomes are the labels of what strategies do about a problem, in the order in which they are told.
-var outcomes = []struct {
+// outcomeLabels gives the label for each outcome, in display order. Strategies that work
+// are listed separately by workingLines.
+var outcomeLabels = []struct {
 	outcome result.Outcome
 	label   string
 }{
@@ -22,30 +24,31 @@ var outcomes = []struct {
 	{result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.OtherFault, "NOT COMPARABLE"},
 }
 
-// verdict says what is wrong with the first strategy of each offered load, and what the others do about it.
+// verdict returns the lines at the top of a report. For each offered load, it describes
+// the reference strategy and how the other strategies compare with it.
 func verdict(r *result.Result) (lines []line) {
-	groups := groupsOf(r)
+	groups := groupByReference(r)
 	for _, g := range groups {
 		ref := g[0]
 		if len(groups) > 1 {
 			if len(lines) > 0 {
 				lines = append(lines, line{})
 			}
-			lines = append(lines, line{"LOAD", load(ref)})
+			lines = append(lines, line{"LOAD", describeLoad(ref)})
 		}
 		if ref.Diagnosis.Outcome == result.HasProblem {
-			lines = append(lines, line{"PROBLEM", problem(ref)})
+			lines = append(lines, line{"PROBLEM", describeProblem(ref)})
 		} else {
-			lines = append(lines, line{"RESULT", strings.TrimSpace(served(ref) + ". " + cause(ref))})
+			lines = append(lines, line{"RESULT", strings.TrimSpace(describePerformance(ref) + ". " + describeCause(ref))})
 		}
-		lines = append(lines, works(g)...)
-		for _, o := range outcomes {
-			for i, said := range reasons(g, o.outcome) {
+		lines = append(lines, workingLines(g)...)
+		for _, o := range outcomeLabels {
+			for i, msg := range outcomeSentences(g, o.outcome) {
 				label := ""
 				if i == 0 {
 					label = o.label
 				}
-				lines = append(lines, line{label, said})
+				lines = append(lines, line{label, msg})
 			}
 		}
 		if slices.ContainsFunc(g, func(s *result.Strategy) bool { return s.Diagnosis.Outcome == result.OtherFault }) {
@@ -55,14 +58,16 @@ func verdict(r *result.Result) (lines []line) {
 	return append(lines, caveats(r)...)
 }
 
-// caveats tells what the figures hide: a seed far from the mean, an event that never happened, a run that is too short.
+// caveats returns warnings about things that the averages hide: an outlier seed, an
+// event that never fired, or a run that was too short.
 func caveats(r *result.Result) []line {
-	return slices.Concat(worstSeeds(r), foundBy(r, missedEvent, "NOT TESTED"), foundBy(r, longCycle, "SHORT RUN"))
+	return slices.Concat(worstSeeds(r), findingLines(r, missedEvent, "NOT TESTED"), findingLines(r, longCycle, "SHORT RUN"))
 }
 
-// worstSeeds names the seed of each strategy whose outage is far above the mean, or else whose errors are.
+// worstSeeds reports, for each strategy, the seed whose outage is far above the mean. If
+// there is none, it looks for a seed with an unusually high error rate.
 func worstSeeds(r *result.Result) (lines []line) {
-	const far = 1.5
+	const outlierFactor = 1.5
 	label := "WORST SEED"
 	for _, s := range shownStrategies(r, false) {
 		if len(s.Runs) == 0 {
@@ -70,23 +75,24 @@ func worstSeeds(r *result.Result) (lines []line) {
 		}
 		longest := slices.MaxFunc(s.Runs, func(a, b result.SeedFigure) int { return cmp.Compare(a.Outage, b.Outage) })
 		most := slices.MaxFunc(s.Runs, func(a, b result.SeedFigure) int { return cmp.Compare(a.Errors, b.Errors) })
-		var said string
+		var msg string
 		switch {
-		case s.Control != nil && longest.Outage > max(1e6, far*s.Control.Longest.Mean):
-			said = fmt.Sprintf("an outage of %s with seed %d", text.Micros.Number(longest.Outage), longest.Seed)
-		case most.Errors > max(0.01, far*s.Errors.Rate):
-			said = fmt.Sprintf("%s errors with seed %d", text.Percent(most.Errors), most.Seed)
+		case s.Control != nil && longest.Outage > max(1e6, outlierFactor*s.Control.Longest.Mean):
+			msg = fmt.Sprintf("an outage of %s with seed %d", text.Micros.Number(longest.Outage), longest.Seed)
+		case most.Errors > max(0.01, outlierFactor*s.Errors.Rate):
+			msg = fmt.Sprintf("%s errors with seed %d", text.Percent(most.Errors), most.Seed)
 		default:
 			continue
 		}
-		lines, label = append(lines, line{label, s.Name + ": " + said + "."}), ""
+		lines, label = append(lines, line{label, s.Name + ": " + msg + "."}), ""
 	}
 	return lines
 }
 
-// foundBy tells the findings of a rule, and of which strategies they are true.
-func foundBy(r *result.Result, rule, label string) (lines []line) {
-	var all noted
+// findingLines returns a line for each distinct finding of the given rule. It names the
+// affected strategies unless the finding applies to all of them.
+func findingLines(r *result.Result, rule, label string) (lines []line) {
+	var all messageGroups
 	for _, s := range baselineFirst(r) {
 		for _, f := range s.Findings {
 			if f.Rule == rule {
@@ -94,24 +100,25 @@ func foundBy(r *result.Result, rule, label string) (lines []line) {
 			}
 		}
 	}
-	for _, t := range all.texts {
-		said := text.Capital(t)
-		if names := all.names[t]; len(names) < len(r.Strategies) {
-			said += " (in " + text.List(names) + ")"
+	for _, t := range all.messages {
+		msg := text.Capital(t)
+		if names := all.strategies[t]; len(names) < len(r.Strategies) {
+			msg += " (in " + text.List(names) + ")"
 		}
-		lines = append(lines, line{label, said + "."})
+		lines = append(lines, line{label, msg + "."})
 	}
 	return lines
 }
 
-// The rules of findings that are caveats.
+// Findings with these rules are shown as caveats rather than in the details.
 const (
 	missedEvent = "missed-event"
 	longCycle   = "long-cycle"
 )
 
-// groupsOf returns the strategies by their reference, which comes first.
-func groupsOf(r *result.Result) (groups [][]*result.Strategy) {
+// groupByReference groups the strategies that were run by their reference. The reference
+// is the first element of each group.
+func groupByReference(r *result.Result) (groups [][]*result.Strategy) {
 	for _, s := range baselineFirst(r) {
 		i := slices.IndexFunc(groups, func(g []*result.Strategy) bool { return g[0].Name == s.Diagnosis.Reference })
 		switch {
@@ -125,7 +132,7 @@ func groupsOf(r *result.Result) (groups [][]*result.Strategy) {
 	return groups
 }
 
-func load(s *result.Strategy) string {
+func describeLoad(s *result.Strategy) string {
 	const workers = "closed-loop workers"
 	switch offered := text.Rate.Number(s.Offered) + " offered"; {
 	case s.Offered == 0 && s.Throughput.Mean == 0 && s.Errors.Rate == 0:
@@ -139,42 +146,43 @@ func load(s *result.Strategy) string {
 	}
 }
 
-// problem says what is wrong with a strategy, and why.
-func problem(s *result.Strategy) string {
-	said := ""
+// describeProblem states the strategy's most severe problem and its cause.
+func describeProblem(s *result.Strategy) string {
+	msg := ""
 	switch s.Diagnosis.Problems[0] {
 	case result.NothingSucceeds:
-		said = s.Name + ": all operations fail" + mostly(s)
+		msg = s.Name + ": all operations fail" + topErrorClause(s)
 	case result.LostWrites:
-		said = fmt.Sprintf("%s loses %s", s.Name, text.Plural(s.Cost.LostWrites, "acknowledged write"))
+		msg = fmt.Sprintf("%s loses %s", s.Name, text.Plural(s.Cost.LostWrites, "acknowledged write"))
 		if s.Diagnosis.Has(result.OperationsFail) {
-			said += ", and " + failing(s)
+			msg += ", and " + describeFailures(s)
 		}
 	case result.Overloaded:
-		said = fmt.Sprintf("%s serves only %s of the %s offered", s.Name, text.Rate.Mean(s.Throughput), text.Rate.Number(s.Offered))
+		msg = fmt.Sprintf("%s serves only %s of the %s offered", s.Name, text.Rate.Mean(s.Throughput), text.Rate.Number(s.Offered))
 		if s.Throughput.Mean*noChangeAbove > s.Offered {
-			said = fmt.Sprintf("%s serves %s, but its latency keeps growing", s.Name, text.Rate.Mean(s.Throughput))
+			msg = fmt.Sprintf("%s serves %s, but its latency keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
 		if s.Client.Queued > 0 {
-			said = fmt.Sprintf("%s accepts %s, but its write queue keeps growing", s.Name, text.Rate.Mean(s.Throughput))
+			msg = fmt.Sprintf("%s accepts %s, but its write queue keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
 		if s.OverloadedSeeds > 0 && s.OverloadedSeeds < s.Seeds {
-			said += fmt.Sprintf(" in %d of %d runs", s.OverloadedSeeds, s.Seeds)
+			msg += fmt.Sprintf(" in %d of %d runs", s.OverloadedSeeds, s.Seeds)
 		}
 	case result.OperationsFail:
-		said = s.Name + ": " + failing(s) + mostly(s)
+		msg = s.Name + ": " + describeFailures(s) + topErrorClause(s)
 	case result.Unavailable:
-		said = fmt.Sprintf("%s: %s, P99 %s", s.Name, unavailable(s), latency(s.Latency.P99.Mean))
+		msg = fmt.Sprintf("%s: %s, P99 %s", s.Name, describeOutage(s), formatLatency(s.Latency.P99.Mean))
 	case result.MissesLimits:
-		said = served(s) + ", but violates " + limits(s)
+		msg = describePerformance(s) + ", but violates " + violatedSLOs(s)
 	case result.NearLimit:
-		said = served(s)
+		msg = describePerformance(s)
 	}
-	return strings.TrimSpace(said + ". " + cause(s))
+	return strings.TrimSpace(msg + ". " + describeCause(s))
 }
 
-// mostly names the most frequent error.
-func mostly(s *result.Strategy) string {
+// topErrorClause returns a clause that names the most frequent error, or "" if there
+// were no errors.
+func topErrorClause(s *result.Strategy) string {
 	switch kinds := errorKinds(s.Errors); len(kinds) {
 	case 0:
 		return ""
@@ -185,26 +193,29 @@ func mostly(s *result.Strategy) string {
 	}
 }
 
-// failing says how many operations fail, and which workloads they leave with next to nothing if that figure hides it.
-func failing(s *result.Strategy) string {
-	said := text.Percent(s.Errors.Rate) + " of operations fail"
-	if names := s.Diagnosis.Failing; len(names) > 0 && s.Errors.Rate < worthTelling {
-		said += " (including most of those in " + text.List(names) + ")"
+// describeFailures states the error rate. If the overall rate is low, it also names any
+// workloads in which most operations fail.
+func describeFailures(s *result.Strategy) string {
+	msg := text.Percent(s.Errors.Rate) + " of operations fail"
+	if names := s.Diagnosis.Failing; len(names) > 0 && s.Errors.Rate < minNotableShare {
+		msg += " (including most of those in " + text.List(names) + ")"
 	}
-	return said
+	return msg
 }
 
-// limits names those that a strategy misses, or counts them.
-func limits(s *result.Strategy) string {
-	const told = 2
+// violatedSLOs lists the SLOs that s violates, or counts them if there are more than
+// two.
+func violatedSLOs(s *result.Strategy) string {
+	const maxListed = 2
 	all := s.Diagnosis.Missed
-	if len(all) > told {
+	if len(all) > maxListed {
 		return text.Plural(float64(len(all)), "SLO")
 	}
 	return text.List(all)
 }
 
-// longestOutage returns how long slots were unavailable: at least so long, if some still are when a run ends.
+// longestOutage formats the longest outage. It is marked as a lower bound if some slots
+// were still unavailable at the end of a run.
 func longestOutage(c *result.Control) string {
 	if c.Uncovered > 0 {
 		return "≥ " + text.Micros.Mean(c.Longest)
@@ -212,7 +223,7 @@ func longestOutage(c *result.Control) string {
 	return text.Micros.Mean(c.Longest)
 }
 
-func unavailable(s *result.Strategy) string {
+func describeOutage(s *result.Strategy) string {
 	what := "slots"
 	if s.Slotless {
 		what = "keys"
@@ -220,23 +231,24 @@ func unavailable(s *result.Strategy) string {
 	return what + " are unavailable for " + longestOutage(s.Control)
 }
 
-// served says what a strategy serves, and how fast.
-func served(s *result.Strategy) string {
+// describePerformance states the strategy's throughput, P99 and error rate.
+func describePerformance(s *result.Strategy) string {
 	if s.Throughput.Mean == 0 && s.Errors.Rate == 0 {
 		return s.Name + ": no operations were scheduled in the measurement window"
 	}
-	said := fmt.Sprintf("%s serves %s, P99 %s", s.Name, text.Rate.Mean(s.Throughput), latency(s.Latency.P99.Mean))
+	msg := fmt.Sprintf("%s serves %s, P99 %s", s.Name, text.Rate.Mean(s.Throughput), formatLatency(s.Latency.P99.Mean))
 	if s.Errors.Rate == 0 {
-		return said + ", no errors"
+		return msg + ", no errors"
 	}
-	return said + ", " + text.Percent(s.Errors.Rate) + " errors"
+	return msg + ", " + text.Percent(s.Errors.Rate) + " errors"
 }
 
-// muchSlower is the factor from which on a higher P99 is a cost.
-const muchSlower = 2
+// p99TradeOffFactor is the increase in P99 at which it is listed as a trade-off.
+const p99TradeOffFactor = 2
 
-// works names the cheapest strategy that solves the problem, and the others.
-func works(group []*result.Strategy) (lines []line) {
+// workingLines describes the cheapest strategy that solves the problem and lists the
+// others that do.
+func workingLines(group []*result.Strategy) (lines []line) {
 	var all []*result.Strategy
 	for _, s := range group {
 		if s.Diagnosis.Outcome == result.Works {
@@ -248,27 +260,27 @@ func works(group []*result.Strategy) (lines []line) {
 	}
 	slices.SortStableFunc(all, func(a, b *result.Strategy) int { return a.Diagnosis.Rank - b.Diagnosis.Rank })
 	first := all[0]
-	said := served(first)
-	if n := busiestNode(first); n.Utilization >= worthTelling {
-		said = strings.TrimSuffix(said, ", no errors") + fmt.Sprintf(", %s at %s CPU", spoken(first, n.ID), text.Percent(n.Utilization))
+	msg := describePerformance(first)
+	if n := busiestNode(first); n.Utilization >= minNotableShare {
+		msg = strings.TrimSuffix(msg, ", no errors") + fmt.Sprintf(", %s at %s CPU", inProductTerms(first, n.ID), text.Percent(n.Utilization))
 	}
 	if first.Control != nil && first.Control.Longest.Mean > 0 {
-		said += ", outage " + longestOutage(first.Control)
+		msg += ", outage " + longestOutage(first.Control)
 	}
-	price := costs(first)
-	if was := group[0].Latency.P99.Mean; was > 0 && first.Latency.P99.Mean >= muchSlower*was {
-		price = strings.TrimPrefix(price+", P99 up from "+latency(was), ", ")
+	costList := tradeOffs(first)
+	if was := group[0].Latency.P99.Mean; was > 0 && first.Latency.P99.Mean >= p99TradeOffFactor*was {
+		costList = strings.TrimPrefix(costList+", P99 up from "+formatLatency(was), ", ")
 	}
-	if price != "" {
-		said += ". Trade-offs: " + price + "."
+	if costList != "" {
+		msg += ". Trade-offs: " + costList + "."
 	} else {
-		said += ". No trade-offs."
+		msg += ". No trade-offs."
 	}
 	label := "WORKS"
 	if first.Diagnosis.Has(result.NearLimit) {
-		label = "NEAR LIMIT" // with a little more load it is where the others are
+		label = "NEAR LIMIT" // slightly more load would saturate it
 	}
-	lines = append(lines, line{label, said})
+	lines = append(lines, line{label, msg})
 	var also, limited []string
 	for _, s := range all[1:] {
 		if s.Diagnosis.Has(result.NearLimit) && !first.Diagnosis.Has(result.NearLimit) {
@@ -283,11 +295,12 @@ func works(group []*result.Strategy) (lines []line) {
 	if len(limited) > 0 {
 		lines = append(lines, line{"", "Working, but with little headroom: " + text.List(limited) + "."})
 	}
-	return append(lines, remains(all)...)
+	return append(lines, remainingOutages(all)...)
 }
 
-// remains says which of the strategies that work still have an outage. Run alone, each has that as its problem.
-func remains(working []*result.Strategy) []line {
+// remainingOutages lists the working strategies that still have an outage, which would
+// be reported as a problem if they were run on their own.
+func remainingOutages(working []*result.Strategy) []line {
 	var names []string
 	for _, s := range working {
 		if s.Diagnosis.Has(result.Unavailable) {
@@ -300,32 +313,34 @@ func remains(working []*result.Strategy) []line {
 	return []line{{"", "There is still an outage with " + text.List(names) + ", so the affected operations are delayed."}}
 }
 
-// reasons returns a sentence for each reason that strategies with an outcome have in common.
-func reasons(group []*result.Strategy, outcome result.Outcome) (said []string) {
+// outcomeSentences describes the strategies that have the given outcome. Strategies with
+// the same explanation share a sentence.
+func outcomeSentences(group []*result.Strategy, outcome result.Outcome) (msg []string) {
 	ref := group[0]
-	var all noted
+	var all messageGroups
 	for _, s := range group[1:] {
 		if s.Diagnosis.Outcome != outcome {
 			continue
 		}
-		why, name := spoken(s, reason(s, ref)), s.Name
-		if figure := progress(s, ref); figure != "" {
+		why, name := inProductTerms(s, explainOutcome(s, ref)), s.Name
+		if figure := keyMetric(s, ref); figure != "" {
 			name = fmt.Sprintf("%s (%s)", name, figure)
 		}
 		all.add(name, why)
 	}
-	for _, why := range all.texts {
-		sentence := text.List(all.names[why])
+	for _, why := range all.messages {
+		sentence := text.List(all.strategies[why])
 		if why != "" {
 			sentence += ": " + why
 		}
-		said = append(said, sentence+".")
+		msg = append(msg, sentence+".")
 	}
-	return said
+	return msg
 }
 
-// progress tells the figure that two strategies are compared by, if that is not told as the reason.
-func progress(s, ref *result.Strategy) string {
+// keyMetric returns the metric to show in parentheses after a strategy's name, or "" if
+// explainOutcome already says enough.
+func keyMetric(s, ref *result.Strategy) string {
 	times := text.Ratio(s.Throughput.Mean/ref.Throughput.Mean) + "x"
 	if ref.Throughput.Mean == 0 {
 		times = text.Rate.Number(s.Throughput.Mean)
@@ -339,11 +354,11 @@ func progress(s, ref *result.Strategy) string {
 			return times
 		}
 		if p := ref.Diagnosis.Problems; len(p) > 0 && (p[0] == result.NearLimit || p[0] == result.MissesLimits) {
-			return "P99 " + latency(s.Latency.P99.Mean)
+			return "P99 " + formatLatency(s.Latency.P99.Mean)
 		}
 	case result.OtherFault:
 		if !s.Diagnosis.Severe() {
-			return "P99 " + latency(s.Latency.P99.Mean)
+			return "P99 " + formatLatency(s.Latency.P99.Mean)
 		}
 	case result.Better, result.Worse:
 		switch {
@@ -351,52 +366,53 @@ func progress(s, ref *result.Strategy) string {
 		case s.Closed():
 			return times
 		default:
-			return "P99 " + latency(s.Latency.P99.Mean)
+			return "P99 " + formatLatency(s.Latency.P99.Mean)
 		}
 	}
 	return ""
 }
 
-// blocking are the bottlenecks that a P99 may hide.
-var blocking = []result.BottleneckKind{result.ByBlocking, result.ByFork, result.ByDisk}
+// blockingKinds are the bottlenecks that may not show up in the P99.
+var blockingKinds = []result.BottleneckKind{result.ByBlocking, result.ByFork, result.ByDisk}
 
-// reason says why a strategy does not solve the problem of its reference.
-func reason(s, ref *result.Strategy) string {
+// explainOutcome explains why s does not solve the problem of its reference. It returns
+// "" if there is nothing to add to the outcome's label.
+func explainOutcome(s, ref *result.Strategy) string {
 	d := &s.Diagnosis
 	waiting := s.Unanswered() - s.Errors.Rate
 	switch {
 	case d.Has(result.NothingSucceeds):
-		return "all operations fail" + mostly(s)
+		return "all operations fail" + topErrorClause(s)
 	case d.Has(result.LostWrites) && d.Has(result.OperationsFail):
 		return fmt.Sprintf("%s, %s errors", text.Plural(s.Cost.LostWrites, "lost write"), text.Percent(s.Errors.Rate))
 	case d.Has(result.LostWrites):
 		return text.Plural(s.Cost.LostWrites, "acknowledged write") + " lost"
-	case d.Has(result.OperationsFail) && d.Has(result.Unavailable) && waiting >= worthTelling:
-		return failing(s) + ", and " + text.Percent(waiting) + " are still waiting"
+	case d.Has(result.OperationsFail) && d.Has(result.Unavailable) && waiting >= minNotableShare:
+		return describeFailures(s) + ", and " + text.Percent(waiting) + " are still waiting"
 	case d.Has(result.OperationsFail):
-		return failing(s)
+		return describeFailures(s)
 	case d.Has(result.Overloaded):
-		return limitedBy(s, ref)
+		return remainingBottleneck(s, ref)
 	case d.Has(result.Unavailable) && s.Latency.P90 >= 1e6:
-		return unavailable(s) + ", and 10% of operations take " + latency(s.Latency.P90) + " or longer"
+		return describeOutage(s) + ", and 10% of operations take " + formatLatency(s.Latency.P90) + " or longer"
 	case d.Has(result.Unavailable):
-		return unavailable(s)
+		return describeOutage(s)
 	case d.Has(result.NearLimit) && ref.Diagnosis.Outcome == result.HasProblem,
 		d.Outcome == result.Worse && d.Bottleneck.Kind != "",
-		d.Outcome == result.Similar && slices.Contains(blocking, d.Bottleneck.Kind) &&
+		d.Outcome == result.Similar && slices.Contains(blockingKinds, d.Bottleneck.Kind) &&
 			d.Bottleneck.Kind != ref.Diagnosis.Bottleneck.Kind:
-		return limitedBy(s, ref)
+		return remainingBottleneck(s, ref)
 	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits) && d.Outcome == result.Worse:
-		return "P99 " + latency(s.Latency.P99.Mean) + ", and still violates " + limits(s)
+		return "P99 " + formatLatency(s.Latency.P99.Mean) + ", and still violates " + violatedSLOs(s)
 	case d.Has(result.MissesLimits) && ref.Diagnosis.Has(result.MissesLimits):
-		return "still violates " + limits(s)
+		return "still violates " + violatedSLOs(s)
 	case d.Has(result.MissesLimits):
-		return "violates " + limits(s)
+		return "violates " + violatedSLOs(s)
 	}
 	return ""
 }
 
-// errorKinds returns the kinds of errors that happened, the most frequent first.
+// errorKinds returns the types of error that occurred, most frequent first.
 func errorKinds(e result.Errors) (kinds []string) {
 	for kind, n := range e.Kinds {
 		if n > 0 {

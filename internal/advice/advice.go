@@ -1,11 +1,13 @@
-// Package advice finds out what solves the problem of a scenario. It takes what the diagnosis found, tries the cures
-// against such a bottleneck under the same load, and ranks those that work by what they cost.
+// Package advice searches for mitigations to a scenario's problem. It takes the
+// bottleneck found by package diagnosis, simulates the mitigations that apply to it
+// under the same load, and ranks those that work by cost.
 //
-// Each cure is a strategy, so users can paste it into their file. If the first one only uncovers the next bottleneck,
-// the search goes on from there, three cures deep at most.
+// Each mitigation is expressed as a strategy that users can paste into their scenario.
+// If a mitigation only exposes the next bottleneck, the search builds on it, combining
+// up to three mitigations.
 //
-// It does not try what needs other data or other commands than the scenario has, such as Lua scripts or another model
-// of the data.
+// The search does not try changes that the scenario's settings cannot express, such as
+// moving logic into Lua scripts or redesigning the data model.
 package advice
 
 import (
@@ -24,31 +26,36 @@ import (
 	"hotslot/result"
 )
 
-// ErrNoProblem is returned, with the result, for a strategy that needs no cure.
+// ErrNoProblem is returned by [Find], along with the baseline's result, if there is
+// nothing to mitigate.
 var ErrNoProblem = errors.New("no problem found")
 
-// A reader returns the scenario with further strategies, and only some of them.
+// A reader loads the scenario with the given options, which can add and select
+// strategies.
 type reader func(scenario.Options) (*scenario.Scenario, error)
 
-// A simulator runs a scenario, as experiment.Run does.
+// A simulator runs a scenario, like experiment.Run.
 type simulator func(context.Context, *scenario.Scenario) (*result.Result, error)
 
-// A runner reads and runs some strategies.
+// A runner loads, runs and diagnoses the strategies selected by the options.
 type runner func(scenario.Options) (*scenario.Scenario, *result.Result, error)
 
 const (
-	rounds     = 3   // cures that are combined
-	noticeable = 1.2 // factor between throughputs that are different
+	maxRounds  = 3   // maximum number of mitigations to combine
+	noticeable = 1.2 // smallest factor that counts as a real difference
 )
 
-// Find tries the cures for a strategy; "" is the first one with a problem, beginning with the baseline. If the context
-// is done after the first result, it returns what is known by then, marked as partial, and the context's error.
+// Find searches for mitigations for the named strategy. If strategy is empty, it uses
+// the first strategy that has a problem, starting with the baseline.
+//
+// If ctx is canceled after that strategy has been run, Find returns the advice so far,
+// marked as partial, along with the context's error.
 func Find(ctx context.Context, read reader, strategy string, simulate simulator) (*result.Advice, error) {
 	var chosen []string
 	if strategy != "" {
 		chosen = []string{strategy}
 	}
-	own, err := read(scenario.Options{Strategies: chosen}) // without cures: none passes for a strategy of the file
+	selected, err := read(scenario.Options{Strategies: chosen}) // validates the name before any mitigations are added
 	if err != nil {
 		return nil, err
 	}
@@ -56,24 +63,24 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 	if err != nil {
 		return nil, err
 	}
-	run := func(some scenario.Options) (*scenario.Scenario, *result.Result, error) {
-		s, err := read(some)
+	run := func(opts scenario.Options) (*scenario.Scenario, *result.Result, error) {
+		s, err := read(opts)
 		if err != nil {
 			return nil, nil, err
 		}
 		s.Settle()
-		s.Thresholds = s.Limits // others say what the scenario expects of its strategies
+		s.Thresholds = s.Limits // other thresholds are assertions about the file's own strategies
 		r, err := simulate(ctx, s)
 		if r == nil || ctx.Err() != nil {
 			return nil, nil, cmp.Or(err, ctx.Err())
 		}
-		for i := range r.Thresholds { // whatever metric the user has chosen to keep
+		for i := range r.Thresholds { // the user may set an SLO on any metric
 			r.Thresholds[i].IsLimit = true
 		}
 		diagnosis.Add(r)
-		return s, r, nil // without strategies that are too large to be run
+		return s, r, nil // strategies too large to simulate are left out
 	}
-	s, r, err := firstProblem(own, run)
+	s, r, err := firstProblem(selected, run)
 	if r == nil {
 		return nil, err
 	}
@@ -81,11 +88,11 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 	if err != nil {
 		return advice, err
 	}
-	first := newPatient(&s.Strategies[0].Settings, &r.Strategies[0])
-	p, base := first, candidate{lines: ownLines(s.Strategies[0].Changes)}
+	first := newProblem(&s.Strategies[0].Settings, &r.Strategies[0])
+	p, base := first, candidate{lines: changeLines(s.Strategies[0].Changes)}
 	var all []candidate
-	for range rounds {
-		tried, rejected, err := valid(read, name, candidates(p, base, file.Strategies))
+	for range maxRounds {
+		tried, rejected, err := validate(read, name, candidates(p, base, file.Strategies))
 		if err != nil {
 			return nil, err
 		}
@@ -93,7 +100,7 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 		if len(tried) == 0 {
 			break
 		}
-		changed, err := try(run, advice, name, tried)
+		changed, err := evaluate(run, advice, name, tried)
 		if advice.Partial = errors.Is(err, context.Canceled); advice.Partial {
 			rank(advice, all)
 			return advice, err
@@ -102,33 +109,34 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 			return nil, err
 		}
 		all = append(all, tried...)
-		best := promising(advice.Result, tried, p.outcome)
-		done := len(p.outcome.Diagnosis.Problems) == 0 || slices.ContainsFunc(advice.Result.Strategies, worksWell)
+		best := bestCandidate(advice.Result, tried, p.outcome)
+		done := len(p.outcome.Diagnosis.Problems) == 0 || slices.ContainsFunc(advice.Result.Strategies, worksWithHeadroom)
 		if best == nil || done {
 			break
 		}
 		base = tried[slices.IndexFunc(tried, func(c candidate) bool { return c.name == best.Name })]
 		i := slices.IndexFunc(changed.Strategies, func(s scenario.Strategy) bool { return s.Name == best.Name })
-		p = newPatient(&changed.Strategies[i].Settings, best)
+		p = newProblem(&changed.Strategies[i].Settings, best)
 	}
 	rank(advice, all)
 	advice.RuledOut = append(first.ruledOut(all), advice.RuledOut...)
 	return advice, nil
 }
 
-// firstProblem runs the strategies one by one, the baseline first, until one has a problem. Of the baseline it is
-// enough that something could be quicker. If none has, it returns the result of the baseline, and ErrNoProblem.
-func firstProblem(own *scenario.Scenario, run runner) (*scenario.Scenario, *result.Result, error) {
-	baseline := own.Strategies[own.Baseline()].Name
-	s, r, err := run(with(baseline))
+// firstProblem runs the strategies one at a time, baseline first, and returns the first
+// that has a problem. For the baseline, any bottleneck is enough. If there is none, it
+// returns the baseline's result and ErrNoProblem.
+func firstProblem(selected *scenario.Scenario, run runner) (*scenario.Scenario, *result.Result, error) {
+	baseline := selected.Strategies[selected.Baseline()].Name
+	s, r, err := run(optionsFor(baseline))
 	if err != nil || len(r.Strategies[0].Diagnosis.Problems) > 0 || r.Strategies[0].Diagnosis.Bottleneck.Kind != "" {
 		return s, r, err
 	}
-	for _, other := range own.Strategies {
+	for _, other := range selected.Strategies {
 		if other.Name == baseline {
 			continue
 		}
-		s, r, err := run(with(other.Name))
+		s, r, err := run(optionsFor(other.Name))
 		if err != nil || len(r.Strategies[0].Diagnosis.Problems) > 0 {
 			return s, r, err
 		}
@@ -136,77 +144,81 @@ func firstProblem(own *scenario.Scenario, run runner) (*scenario.Scenario, *resu
 	return s, r, ErrNoProblem
 }
 
-// worksWell reports whether a strategy solves the problem and has room left.
-func worksWell(s result.Strategy) bool {
+// worksWithHeadroom reports whether s solves the problem and is not close to saturation.
+func worksWithHeadroom(s result.Strategy) bool {
 	return s.Diagnosis.Outcome == result.Works && !s.Diagnosis.Has(result.NearLimit)
 }
 
-// A candidate is a cure for one strategy, with those that it builds upon.
+// A candidate is a strategy to try: the original one with one or more mitigations
+// applied.
 type candidate struct {
-	name  string
-	lines []string // of the strategy
-	cures []*cure
-	main  []string // the first line of each cure
+	name         string
+	lines        []string // the strategy's settings, as TOML lines
+	mitigations  []*mitigation
+	primaryLines []string // the first line of each mitigation
 }
 
-// isUndoneBy reports whether the lines of a further cure take back another one.
-func (c *candidate) isUndoneBy(next *cure, lines []string) bool {
-	for i, line := range c.main {
-		if c.cures[i] != next && !slices.Contains(over([]string{line}, lines), line) {
+// isUndoneBy reports whether the lines of next would override the main setting of a
+// different mitigation in c.
+func (c *candidate) isUndoneBy(next *mitigation, lines []string) bool {
+	for i, line := range c.primaryLines {
+		if c.mitigations[i] != next && !slices.Contains(mergeLines([]string{line}, lines), line) {
 			return true
 		}
 	}
 	return false
 }
 
-// costs returns what no run shows of a candidate, and its work in words.
+// costs returns the trade-offs of c that a simulation cannot measure, and a description
+// of the engineering work that it needs.
 func (c *candidate) costs() (costs []result.Extra, work string) {
-	atomicity, people := result.Extra{Kind: result.LostAtomicity}, result.Extra{Kind: result.EngineeringWork}
-	for _, one := range c.cures {
-		if slices.Contains(lessAtomic, one.name) {
+	atomicity, effort := result.Extra{Kind: result.LostAtomicity}, result.Extra{Kind: result.EngineeringWork}
+	for _, m := range c.mitigations {
+		if slices.Contains(weakensAtomicity, m.name) {
 			atomicity.Value++
 		}
-		if !strings.Contains(work, one.work) {
-			work = joined(work, "; ", one.work)
-			people.Value++
+		if !strings.Contains(work, m.work) {
+			work = joinNonEmpty(work, "; ", m.work)
+			effort.Value++
 		}
 	}
-	return slices.DeleteFunc([]result.Extra{atomicity, people}, func(e result.Extra) bool { return e.Value == 0 }), work
+	return slices.DeleteFunc([]result.Extra{atomicity, effort}, func(e result.Extra) bool { return e.Value == 0 }), work
 }
 
-// candidates returns the cures against what limits a patient, under names that no strategy of the file has.
-func candidates(p *patient, base candidate, taken []scenario.Strategy) (all []candidate) {
-	for i := range cures {
-		c := &cures[i]
-		if c.against != nil && !p.suffers(c.against...) {
+// candidates returns base extended by each mitigation that applies to p. Names that
+// collide with a strategy in taken get the suffix "-advised".
+func candidates(p *problem, base candidate, taken []scenario.Strategy) (all []candidate) {
+	for i := range mitigations {
+		c := &mitigations[i]
+		if c.bottlenecks != nil && !p.limitedBy(c.bottlenecks...) {
 			continue
 		}
 		lines := c.settings(p)
-		if lines != nil && p.hasSetting(lines[0]) && !slices.Contains(base.lines, lines[0]) &&
+		if lines != nil && p.supports(lines[0]) && !slices.Contains(base.lines, lines[0]) &&
 			!base.isUndoneBy(c, lines) {
-			name := joined(base.name, "-and-", c.name)
+			name := joinNonEmpty(base.name, "-and-", c.name)
 			for slices.ContainsFunc(taken, func(s scenario.Strategy) bool { return s.Name == name }) {
 				name += "-advised"
 			}
-			all = append(all, candidate{name, over(base.lines, lines), append(slices.Clone(base.cures), c),
-				append(slices.Clone(base.main), lines[0])})
+			all = append(all, candidate{name, mergeLines(base.lines, lines), append(slices.Clone(base.mitigations), c),
+				append(slices.Clone(base.primaryLines), lines[0])})
 		}
 	}
 	return all
 }
 
-// valid returns the candidates that the scenario accepts, and the reason for
+// validate returns the candidates that the scenario accepts, and the reason for
 // each one that it rejects. It returns an error if a candidate is not even valid
 // TOML, which is a bug in this package.
-func valid(read reader, reference string, all []candidate) (ok []candidate, rejected []result.RuledOut, err error) {
-	if _, err := read(with(reference, all...)); err == nil {
+func validate(read reader, reference string, all []candidate) (ok []candidate, rejected []result.RuledOut, err error) {
+	if _, err := read(optionsFor(reference, all...)); err == nil {
 		return all, nil, nil
 	}
 	for _, c := range all {
-		if _, err := toml.Decode(table(c.name, c.lines), new(map[string]any)); err != nil {
+		if _, err := toml.Decode(strategyTOML(c.name, c.lines), new(map[string]any)); err != nil {
 			return nil, nil, fmt.Errorf("internal error: mitigation %s is not valid TOML: %w", c.name, err)
 		}
-		_, err := read(with(reference, c))
+		_, err := read(optionsFor(reference, c))
 		var invalid scenario.Errors
 		switch {
 		case err == nil:
@@ -221,25 +233,26 @@ func valid(read reader, reference string, all []candidate) (ok []candidate, reje
 	return ok, rejected, nil
 }
 
-// with returns the options of a reference with some candidates.
-func with(reference string, all ...candidate) scenario.Options {
-	o := scenario.Options{Strategies: []string{reference}, More: table(reference, nil)}
+// optionsFor returns options that select the reference strategy and add the given
+// candidates.
+func optionsFor(reference string, all ...candidate) scenario.Options {
+	o := scenario.Options{Strategies: []string{reference}, More: strategyTOML(reference, nil)}
 	for _, c := range all {
-		o.Strategies, o.More = append(o.Strategies, c.name), o.More+table(c.name, c.lines)
+		o.Strategies, o.More = append(o.Strategies, c.name), o.More+strategyTOML(c.name, c.lines)
 	}
 	return o
 }
 
-// joined returns two texts with something between them, unless one is empty.
-func joined(a, between, b string) string {
+// joinNonEmpty joins a and b with sep, omitting sep if either is empty.
+func joinNonEmpty(a, sep, b string) string {
 	if a == "" || b == "" {
 		return a + b
 	}
-	return a + between + b
+	return a + sep + b
 }
 
-// over returns lines with further ones, which replace those of the same path.
-func over(base, lines []string) []string {
+// mergeLines appends lines to base, dropping the lines in base that set the same path.
+func mergeLines(base, lines []string) []string {
 	path := func(line string) string { path, _, _ := strings.Cut(line, " = "); return path }
 	kept := slices.DeleteFunc(slices.Clone(base), func(old string) bool {
 		return slices.ContainsFunc(lines, func(line string) bool { return path(line) == path(old) })
@@ -247,9 +260,10 @@ func over(base, lines []string) []string {
 	return append(kept, lines...)
 }
 
-// try runs the candidates and adds them to the result of the advice. It returns the scenario with them.
-func try(run runner, a *result.Advice, reference string, all []candidate) (*scenario.Scenario, error) {
-	s, r, err := run(with(reference, all...))
+// evaluate runs the candidates and merges their results into a.Result. It returns the
+// scenario that includes them.
+func evaluate(run runner, a *result.Advice, reference string, all []candidate) (*scenario.Scenario, error) {
+	s, r, err := run(optionsFor(reference, all...))
 	if err != nil {
 		return nil, err
 	}
@@ -260,7 +274,7 @@ func try(run runner, a *result.Advice, reference string, all []candidate) (*scen
 		}
 	}
 	diagnosis.Add(r)
-	for i := range r.Strategies { // that something else happens to the cluster is what some cures are
+	for i := range r.Strategies { // some mitigations change the fault on purpose
 		if d := &r.Strategies[i].Diagnosis; d.Outcome == result.OtherFault && !d.Severe() {
 			d.Outcome = result.Works
 		} else if d.Outcome == result.OtherFault {
@@ -271,9 +285,10 @@ func try(run runner, a *result.Advice, reference string, all []candidate) (*scen
 	return s, nil
 }
 
-// promising returns the best candidate that relieves a strategy; nil if none does. The best is the first in the order
-// of the cures, unless another one serves noticeably more. The cheapest one that works comes before all others.
-func promising(r *result.Result, tried []candidate, from *result.Strategy) (best *result.Strategy) {
+// bestCandidate returns the candidate to build on in the next round, or nil if none
+// improves on from. It picks the cheapest one that works, if any. Otherwise it picks the
+// first improvement, unless a later one has noticeably higher throughput.
+func bestCandidate(r *result.Result, tried []candidate, from *result.Strategy) (best *result.Strategy) {
 	for _, c := range tried {
 		i := slices.IndexFunc(r.Strategies, func(s result.Strategy) bool { return s.Name == c.name })
 		if i < 0 {
@@ -283,16 +298,18 @@ func promising(r *result.Result, tried []candidate, from *result.Strategy) (best
 		if s.Diagnosis.Rank == 1 {
 			return s
 		}
-		if relieves(s, from) && (best == nil || s.Throughput.Mean > noticeable*best.Throughput.Mean) {
+		if improvesOn(s, from) && (best == nil || s.Throughput.Mean > noticeable*best.Throughput.Mean) {
 			best = s
 		}
 	}
 	return best
 }
 
-// relieves reports whether a strategy loses fewer writes than another one. If that loses none, it must serve as much,
-// and disturb half as many operations, be limited by something else, or keep more limits with errors left to cure.
-func relieves(s, from *result.Strategy) bool {
+// improvesOn reports whether s is a step forward from the strategy from. If from loses
+// writes, s must lose noticeably fewer. Otherwise s must lose none, have comparable
+// throughput, and do one of the following: move the bottleneck, halve the share of
+// affected operations, or meet more SLOs while still having errors or overload to fix.
+func improvesOn(s, from *result.Strategy) bool {
 	if lost := from.Cost.LostWrites; lost > 0 {
 		return noticeable*s.Cost.LostWrites < lost
 	}
@@ -300,14 +317,15 @@ func relieves(s, from *result.Strategy) bool {
 	keepsMore := len(s.Diagnosis.Missed) < len(from.Diagnosis.Missed)
 	same := is.Kind == was.Kind && is.Key == was.Key && is.Slot == was.Slot
 	return s.Cost.LostWrites == 0 && noticeable*s.Throughput.Mean >= from.Throughput.Mean &&
-		(!same || 2*disturbed(s) < disturbed(from) || keepsMore && !answersAll(s))
+		(!same || 2*affectedShare(s) < affectedShare(from) || keepsMore && !eventuallySucceeds(s))
 }
 
-// disturbed returns the share of the operations that fail, or take so long that nobody waits for them.
-func disturbed(s *result.Strategy) float64 {
+// affectedShare returns the share of operations that fail, go unanswered, or take too
+// long to be useful.
+func affectedShare(s *result.Strategy) float64 {
 	slow := 0.0
 	for _, p := range slices.Backward(s.Latency.Curve) {
-		if p.Micros < diagnosis.Patience {
+		if p.Micros < diagnosis.MaxTolerableLatency {
 			break
 		}
 		slow = 1 - p.Quantile
@@ -315,70 +333,73 @@ func disturbed(s *result.Strategy) float64 {
 	return s.Unanswered() + slow
 }
 
-// answersAll reports whether operations succeed in the end, however long they take.
-func answersAll(s *result.Strategy) bool {
+// eventuallySucceeds reports whether s is free of errors and overload, regardless of
+// latency.
+func eventuallySucceeds(s *result.Strategy) bool {
 	return !s.Diagnosis.Has(result.OperationsFail) && !s.Diagnosis.Has(result.Overloaded)
 }
 
-// rank lists the cures that were tried: those that hold, by cost, then those that help, by the limits that they
-// keep and by how much they help, then the others.
+// rank fills in a.Cures from the candidates that were tried. Those that work come first,
+// cheapest first. Next come those that help, ordered by the SLOs that they meet and by
+// how much they help, and then the rest.
 func rank(a *result.Advice, tried []candidate) {
 	outcomes := []result.Outcome{result.Works, result.Better, result.Helps}
-	of := map[string]*result.Strategy{}
+	byName := map[string]*result.Strategy{}
 	for i := range a.Result.Strategies {
-		of[a.Result.Strategies[i].Name] = &a.Result.Strategies[i]
+		byName[a.Result.Strategies[i].Name] = &a.Result.Strategies[i]
 	}
 	for _, c := range tried {
-		if s := of[c.name]; s != nil { // else it was too large to be run
+		if s := byName[c.name]; s != nil { // nil if it was too large to simulate
 			costs, work := c.costs()
 			s.Diagnosis.Costs = append(s.Diagnosis.Costs, costs...)
 			a.Cures = append(a.Cures, result.Cure{Name: c.name, Outcome: s.Diagnosis.Outcome,
-				Settings: table(c.name, c.lines), Work: work})
+				Settings: strategyTOML(c.name, c.lines), Work: work})
 		}
 	}
-	place := func(c result.Cure) int {
+	outcomeOrder := func(c result.Cure) int {
 		if i := slices.Index(outcomes, c.Outcome); i >= 0 {
 			return i
 		}
 		return len(outcomes)
 	}
-	work := func(c result.Cure) int { return min(1, len(c.Work)) } // a setting alone is the least
-	closed, enough := a.Result.Strategies[0].Closed(), enoughRate(a.Result)
+	work := func(c result.Cure) int { return min(1, len(c.Work)) } // prefer mitigations that only change settings
+	closed, enough := a.Result.Strategies[0].Closed(), targetRate(a.Result)
 	slices.SortStableFunc(a.Cures, func(x, y result.Cure) int {
-		s, t := of[x.Name], of[y.Name]
+		s, t := byName[x.Name], byName[y.Name]
 		switch {
-		case place(x) != place(y) || place(x) == len(outcomes):
-			return place(x) - place(y)
+		case outcomeOrder(x) != outcomeOrder(y) || outcomeOrder(x) == len(outcomes):
+			return outcomeOrder(x) - outcomeOrder(y)
 		case x.Outcome == result.Works:
-			return diagnosis.Cheaper(s, t)
+			return diagnosis.CompareCost(s, t)
 		case x.Outcome == result.Better && closed:
 			faster := cmp.Compare(t.Throughput.Mean, s.Throughput.Mean)
 			if min(s.Throughput.Mean, t.Throughput.Mean) < enough {
 				return faster
 			}
-			return cmp.Or(diagnosis.Cheaper(s, t), work(x)-work(y), faster)
+			return cmp.Or(diagnosis.CompareCost(s, t), work(x)-work(y), faster)
 		}
-		first, second := level(disturbed(s))-level(disturbed(t)), level(t.Throughput.Mean)-level(s.Throughput.Mean)
-		if closed { // workers that hang send nothing, so few of their operations fail
+		first, second := logBucket(affectedShare(s))-logBucket(affectedShare(t)), logBucket(t.Throughput.Mean)-logBucket(s.Throughput.Mean)
+		if closed { // blocked workers stop sending, so the error rate understates the impact
 			first, second = second, first
-		} else if answersAll(s) != answersAll(t) { // late is better than never
+		} else if eventuallySucceeds(s) != eventuallySucceeds(t) { // a slow reply is better than none
 			first = cmp.Compare(s.Unanswered(), t.Unanswered())
 		}
 		return cmp.Or(len(s.Diagnosis.Missed)-len(t.Diagnosis.Missed),
-			level(s.Cost.LostWrites)-level(t.Cost.LostWrites), first, second,
-			level(outage(s))-level(outage(t)), diagnosis.Cheaper(s, t), len(s.Changes)-len(t.Changes))
+			logBucket(s.Cost.LostWrites)-logBucket(t.Cost.LostWrites), first, second,
+			logBucket(outage(s))-logBucket(outage(t)), diagnosis.CompareCost(s, t), len(s.Changes)-len(t.Changes))
 	})
 	for i, c := range a.Cures {
 		if c.Outcome == result.Works {
-			of[c.Name].Diagnosis.Rank = i + 1
+			byName[c.Name].Diagnosis.Rank = i + 1
 		}
 	}
-	dropNeedless(a, of)
-	orderHelps(a)
+	dropRedundant(a, byName)
+	sortPartialFixes(a)
 }
 
-// orderHelps lets the strategies that only help change places, so that reports name the best one first.
-func orderHelps(a *result.Advice) {
+// sortPartialFixes reorders the strategies that only help to match a.Cures, so that
+// reports list the best one first.
+func sortPartialFixes(a *result.Advice) {
 	helps := slices.DeleteFunc(slices.Clone(a.Cures), func(c result.Cure) bool { return c.Outcome != result.Helps })
 	was := slices.Clone(a.Result.Strategies)
 	for i := range was {
@@ -389,9 +410,10 @@ func orderHelps(a *result.Advice) {
 	}
 }
 
-// enoughRate returns the throughput at which a cure holds if workers send as fast as they can, and so ask for no rate:
-// twice that of the patient, or half that of the best cure.
-func enoughRate(r *result.Result) float64 {
+// targetRate returns the throughput that is good enough for a closed-loop workload,
+// which has no offered load to meet. It is twice the original throughput or half that of
+// the best mitigation, whichever is lower.
+func targetRate(r *result.Result) float64 {
 	best := 0.0
 	for i := range r.Strategies {
 		if s := &r.Strategies[i]; s.Diagnosis.Outcome == result.Better {
@@ -401,12 +423,13 @@ func enoughRate(r *result.Result) float64 {
 	return min(2*r.Strategies[0].Throughput.Mean, best/2)
 }
 
-// dropNeedless removes the combinations that do not work, and do no more than their first part.
-func dropNeedless(a *result.Advice, of map[string]*result.Strategy) {
+// dropRedundant removes combinations that do not solve the problem and help no more than
+// the candidate that they extend.
+func dropRedundant(a *result.Advice, byName map[string]*result.Strategy) {
 	all, r := slices.Clone(a.Cures), a.Result
 	a.Cures = slices.DeleteFunc(a.Cures, func(c result.Cure) bool {
 		return c.Outcome != result.Works && slices.ContainsFunc(all, func(part result.Cure) bool {
-			return strings.HasPrefix(c.Name, part.Name+"-and-") && c.Outcome == part.Outcome && !more(of[c.Name], of[part.Name])
+			return strings.HasPrefix(c.Name, part.Name+"-and-") && c.Outcome == part.Outcome && !helpsMoreThan(byName[c.Name], byName[part.Name])
 		})
 	})
 	dropped := func(name string) bool {
@@ -417,13 +440,14 @@ func dropNeedless(a *result.Advice, of map[string]*result.Strategy) {
 	r.Thresholds = slices.DeleteFunc(r.Thresholds, func(t result.Threshold) bool { return dropped(t.Strategy) })
 }
 
-// level returns the same number for figures that differ little: it rises by two when they double.
-func level(x float64) int {
+// logBucket maps x to a logarithmic scale, so that similar values usually compare equal.
+// Doubling x adds 2.
+func logBucket(x float64) int {
 	_, exponent := math.Frexp(max(x*x, 1e-6))
 	return exponent
 }
 
-// outage returns the longest time in which a slot had no primary.
+// outage returns the longest outage in microseconds, or 0 if s has no outage problem.
 func outage(s *result.Strategy) float64 {
 	if !s.Diagnosis.Has(result.Unavailable) {
 		return 0
@@ -431,8 +455,9 @@ func outage(s *result.Strategy) float64 {
 	return s.Control.Longest.Mean
 }
 
-// more reports whether a strategy helps noticeably more than another one.
-func more(a, b *result.Strategy) bool {
-	return a.Throughput.Mean >= noticeable*b.Throughput.Mean || disturbed(b) > noticeable*disturbed(a) ||
+// helpsMoreThan reports whether a is noticeably better than b in throughput, affected
+// operations or lost writes.
+func helpsMoreThan(a, b *result.Strategy) bool {
+	return a.Throughput.Mean >= noticeable*b.Throughput.Mean || affectedShare(b) > noticeable*affectedShare(a) ||
 		b.Cost.LostWrites > noticeable*a.Cost.LostWrites
 }

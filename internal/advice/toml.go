@@ -9,22 +9,24 @@ import (
 	"hotslot/internal/scenario"
 )
 
-// ownLines returns the lines of a strategy, for those that build upon it.
-func ownLines(changes []scenario.Change) (lines []string) {
+// changeLines converts a strategy's changes to TOML lines, so that candidates can extend
+// the strategy.
+func changeLines(changes []scenario.Change) (lines []string) {
 	for len(changes) > 0 {
 		path, _, _ := strings.Cut(changes[0].Path, "[")
 		n := 1
 		for n < len(changes) && strings.HasPrefix(changes[n].Path, path+"[") {
 			n++
 		}
-		lines = append(lines, path+" = "+whole(path, changes[:n]))
+		lines = append(lines, path+" = "+encodeValue(path, changes[:n]))
 		changes = changes[n:]
 	}
 	return lines
 }
 
-// whole writes the value at a path as TOML. A list of tables is one value, of which each change is a part.
-func whole(path string, changes []scenario.Change) string {
+// encodeValue encodes the value at path as TOML. An array of tables is reassembled from
+// the changes to its elements.
+func encodeValue(path string, changes []scenario.Change) string {
 	if changes[0].Path == path {
 		return quote.TOML(changes[0].Value)
 	}
@@ -34,7 +36,7 @@ func whole(path string, changes []scenario.Change) string {
 		for i := range own {
 			own[i].Path = strings.TrimPrefix(own[i].Path, path+".")
 		}
-		return "{ " + strings.Join(ownLines(own), ", ") + " }"
+		return "{ " + strings.Join(changeLines(own), ", ") + " }"
 	}
 	for len(changes) > 0 {
 		index, _, _ := strings.Cut(strings.TrimPrefix(changes[0].Path, path), "]")
@@ -42,13 +44,13 @@ func whole(path string, changes []scenario.Change) string {
 		for n < len(changes) && strings.HasPrefix(changes[n].Path, element) {
 			n++
 		}
-		parts = append(parts, whole(element, changes[:n]))
+		parts = append(parts, encodeValue(element, changes[:n]))
 		changes = changes[n:]
 	}
 	return "[" + strings.Join(parts, ", ") + "]"
 }
 
-// table returns a strategy as TOML.
-func table(name string, lines []string) string {
+// strategyTOML returns the TOML table that defines a strategy.
+func strategyTOML(name string, lines []string) string {
 	return fmt.Sprintf("[%s]\n%s\n", quote.TOMLKey("strategy", name), strings.Join(append(lines, ""), "\n"))
 }

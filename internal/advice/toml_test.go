@@ -28,8 +28,8 @@ func TestMitigationKeepsControlCharacters(t *testing.T) {
 	}
 	outcome := new(result.Strategy)
 	outcome.Diagnosis.Bottleneck.Kind = result.BySlot
-	base := candidate{lines: ownLines(s.Strategies[0].Changes)}
-	ok, _, err := valid(readBell, "now", candidates(newPatient(&s.Strategies[0].Settings, outcome), base, nil))
+	base := candidate{lines: changeLines(s.Strategies[0].Changes)}
+	ok, _, err := validate(readBell, "now", candidates(newProblem(&s.Strategies[0].Settings, outcome), base, nil))
 	i := slices.IndexFunc(ok, func(c candidate) bool { return c.name == "narrow-hash-tag" })
 	if err != nil || i < 0 || !strings.Contains(ok[i].lines[0], `"{shop:%d}\u000b`) {
 		t.Errorf("got %v, %v, want narrow-hash-tag with the original key", ok, err)
@@ -37,14 +37,14 @@ func TestMitigationKeepsControlCharacters(t *testing.T) {
 }
 
 func TestInvalidMitigationIsReported(t *testing.T) {
-	ok, rejected, err := valid(readBell, "now", []candidate{
+	ok, rejected, err := validate(readBell, "now", []candidate{
 		{name: "good", lines: []string{"cluster.primaries = 6"}},
 		{name: "bad", lines: []string{"cluster.primaries = -1"}},
 	})
 	if err != nil || len(ok) != 1 || len(rejected) != 1 || !strings.Contains(rejected[0].Why, "out of range") {
 		t.Errorf("got %v, %v, %v", ok, rejected, err)
 	}
-	_, _, err = valid(readBell, "now", []candidate{{name: "broken", lines: []string{`title = "\a"`}}})
+	_, _, err = validate(readBell, "now", []candidate{{name: "broken", lines: []string{`title = "\a"`}}})
 	if err == nil || !strings.Contains(err.Error(), "mitigation broken is not valid TOML") {
 		t.Errorf("got %v", err)
 	}

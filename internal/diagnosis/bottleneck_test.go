@@ -7,7 +7,8 @@ import (
 	"hotslot/result"
 )
 
-// strategy returns one that serves something, with primaries of these utilizations, and without waits worth mentioning.
+// strategy returns a healthy strategy with one primary for each of the given
+// utilizations.
 func strategy(name string, utilizations ...float64) result.Strategy {
 	s := result.Strategy{Name: name, Seeds: 1, Offered: 100_000, Throughput: one(100_000),
 		Breakdown: result.Breakdowns{All: result.Breakdown{Client: 5, Network: 200, ServerWait: 10, Execution: 8}}}
@@ -20,7 +21,7 @@ func strategy(name string, utilizations ...float64) result.Strategy {
 	return s
 }
 
-// one is a number from one run.
+// one returns the mean of a single run.
 func one(v float64) result.Mean { return result.Mean{Mean: v, Low: v, High: v, N: 1} }
 
 func TestBottleneck(t *testing.T) {
@@ -32,7 +33,7 @@ func TestBottleneck(t *testing.T) {
 		what   string // key, command or slot
 	}{
 		{"a CPU without a single cause", func(*result.Strategy, *result.Node) {}, result.ByNode, ""},
-		{"time to spare", func(_ *result.Strategy, n *result.Node) { n.Utilization = 0.5 }, "", ""},
+		{"spare CPU", func(_ *result.Strategy, n *result.Node) { n.Utilization = 0.5 }, "", ""},
 		{"all primaries", func(s *result.Strategy, _ *result.Node) { s.Nodes[0].Utilization = 0.93 },
 			result.ByAllNodes, ""},
 		{"one of several", func(s *result.Strategy, _ *result.Node) {
@@ -52,41 +53,41 @@ func TestBottleneck(t *testing.T) {
 			n.ID, n.Role = "replica 0.0", "replica"
 			s.Slots.Hottest = []result.Slot{{Slot: 7, Node: "primary 0", Key: "k", Keys: 1, Share: 0.9, CPUShare: 0.9}}
 		}, result.ByKey, "k"},
-		{"a slot of which a replica does not know the hottest key", func(s *result.Strategy, n *result.Node) {
+		{"a slot on a replica, which has no per-key counts", func(s *result.Strategy, n *result.Node) {
 			n.ID, n.Role = "replica 0.0", "replica"
 			s.Slots.Hottest = []result.Slot{{Slot: 7, Node: "primary 0", Key: "k", Keys: 8, Share: 0.9, CPUShare: 0.9}}
 		}, result.BySlot, "7"},
-		{"few but long commands for a slot", func(s *result.Strategy, n *result.Node) {
+		{"a few slow commands in one slot", func(s *result.Strategy, n *result.Node) {
 			s.Slots.Hottest = []result.Slot{{Slot: 7, Node: n.ID, Key: "big", Share: 0.01, CPUShare: 0.7, CPU: 0.8}}
 		}, result.BySlot, "big"},
-		{"few but long calls, before a key", func(_ *result.Strategy, n *result.Node) {
+		{"slow commands take precedence over a hot key", func(_ *result.Strategy, n *result.Node) {
 			n.HottestKey, n.KeyShare = "k", 0.7
 			n.Calls = calls(result.Call{Command: "EVAL", Rate: 50, CPU: 0.5}, result.Call{Command: "GET", Rate: 94_950,
 				CPU: 0.1})
 		}, result.ByCommand, "EVAL"},
-		{"work that no client asked for", func(_ *result.Strategy, n *result.Node) {
+		{"background work", func(_ *result.Strategy, n *result.Node) {
 			n.Background = []result.Work{{Name: "loading its data", Kind: result.ByBackground, CPU: n.CPU}}
 		}, result.ByBackground, "loading its data"},
-		{"a disk that the thread waits for", func(_ *result.Strategy, n *result.Node) {
+		{"waiting for the disk", func(_ *result.Strategy, n *result.Node) {
 			n.Background = []result.Work{{Name: "waiting for the disk", Kind: result.ByDisk, CPU: n.CPU}}
 		}, result.ByDisk, ""},
-		{"forks of a node with time to spare", func(s *result.Strategy, n *result.Node) {
+		{"forks on a node with spare CPU", func(s *result.Strategy, n *result.Node) {
 			n.Utilization, s.Breakdown.Slowest = 0.02, result.Breakdown{Network: 200, ServerWait: 90_000}
 			n.Background = []result.Work{{Kind: result.ByFork, CPU: []float64{0, 0.08}, Longest: 80_000}}
 		}, result.ByFork, ""},
 		{"work that no client notices", func(_ *result.Strategy, n *result.Node) { n.Unnoticed = n.CPU }, "", ""},
-		{"a long command on a node with time to spare", func(s *result.Strategy, n *result.Node) {
+		{"a long command on a node with spare CPU", func(s *result.Strategy, n *result.Node) {
 			n.Utilization, s.Breakdown.Slowest = 0.5, result.Breakdown{Network: 200, ServerWait: 90_000}
 			n.Calls = calls(result.Call{Command: "GET", Rate: 95_000, CPU: 0.3, Longest: 5},
 				result.Call{Command: "HGETALL", Rate: 1, CPU: 0.2, Longest: 200_000})
 		}, result.ByBlocking, "HGETALL"},
-		{"a network card", func(s *result.Strategy, _ *result.Node) { s.Nodes[0].NIC = 0.98 }, result.ByNetwork, ""},
+		{"the network interface", func(s *result.Strategy, _ *result.Node) { s.Nodes[0].NIC = 0.98 }, result.ByNetwork, ""},
 		{"clients", func(s *result.Strategy, _ *result.Node) { s.Client.Utilization = 0.99 }, result.ByClient, ""},
 		{"a proxy", func(s *result.Strategy, _ *result.Node) { s.Proxy.UtilizationMax = 1 }, result.ByProxy, ""},
 		{"connections", func(s *result.Strategy, n *result.Node) {
 			n.Utilization, s.Client.PoolWaits, s.Breakdown.All.Client = 0.3, 0.8, 900
 		}, result.ByConnections, ""},
-		{"connections that cost little", func(s *result.Strategy, n *result.Node) {
+		{"short waits for a connection", func(s *result.Strategy, n *result.Node) {
 			n.Utilization, s.Client.PoolWaits = 0.3, 0.8
 		}, "", ""},
 		{"a database", func(s *result.Strategy, n *result.Node) {
@@ -95,7 +96,7 @@ func TestBottleneck(t *testing.T) {
 	} {
 		s := strategy("x", 0.3, 0.95)
 		for i := range s.Nodes[1].CPU {
-			s.Nodes[1].CPU[i] = 0.8 // so that no burst hides what is changed
+			s.Nodes[1].CPU[i] = 0.8 // below saturation, so that no burst masks the change
 		}
 		tt.change(&s, &s.Nodes[1])
 		b := bottleneck(&s)
@@ -109,18 +110,18 @@ func TestBottleneck(t *testing.T) {
 	}
 }
 
-// A key with most commands of a run is not to blame for a burst in which something else may keep the CPU busy; a
-// workload that waits for nothing but that burst is.
+// A key that dominates the whole run is not blamed for a burst that something else could
+// have caused. A workload whose latency matches the burst is.
 func TestCauseOfBurst(t *testing.T) {
 	for _, tt := range []struct {
 		name        string
-		share, rest float64 // of the key; CPU beside the burst
-		p50         float64 // of the workload nightly, µs
+		share, rest float64 // the key's share of commands; CPU utilization outside the burst
+		p50         float64 // median latency of the nightly workload, in µs
 		want        result.BottleneckKind
 	}{
 		{"a key that got nearly all commands", 0.99, 0.4, 300, result.ByKey},
-		{"a key that may have got none then", 0.6, 0.4, 300, result.ByNode},
-		{"a key, and little happened beside the burst", 0.6, 0.1, 300, result.ByKey},
+		{"a key that may have been idle during the burst", 0.6, 0.4, 300, result.ByNode},
+		{"a key, with little load outside the burst", 0.6, 0.1, 300, result.ByKey},
 		{"a workload that waits for the burst", 0.6, 0.4, 900e3, result.ByBurst},
 	} {
 		s := strategy("x", 0.3)
@@ -134,16 +135,16 @@ func TestCauseOfBurst(t *testing.T) {
 		if b := bottleneck(&s); b.Kind != tt.want || b.ToS != 4 || b.Kind == result.ByBurst && b.Workload != "nightly" {
 			t.Errorf("%s: %+v, want %q", tt.name, b, tt.want)
 		} else if b.Kind == result.ByKey && b.CommandShare != tt.share {
-			t.Errorf("%s: the key has %v of the commands, and not %v as in the tables", tt.name, b.CommandShare, tt.share)
+			t.Errorf("%s: CommandShare = %v, want the whole-run share %v", tt.name, b.CommandShare, tt.share)
 		}
 	}
 }
 
-// Replicas serve a part of the commands that are counted for a slot.
+// A slot's commands are split between the primary and its replicas.
 func TestHottestSlotOfShard(t *testing.T) {
 	s := strategy("x", 0.5, 0.5, 0.5)
 	s.Nodes[1].ID, s.Nodes[2].ID = "replica 0.0", "primary 1"
-	s.Nodes = append(s.Nodes, result.Node{ID: "replica 0.1", Utilization: 1, Commands: 1}) // loads its data
+	s.Nodes = append(s.Nodes, result.Node{ID: "replica 0.1", Utilization: 1, Commands: 1}) // busy loading data
 	s.Slots.Hottest = []result.Slot{{Slot: 7, Node: "primary 0", Share: 0.4, CPUShare: 0.4, CPU: 0.6}}
 	for i, want := range []string{"0.60 0.60", "0.60 0.60", "0.00 0.00", "0.00 0.00"} {
 		_, commands, time := hottestSlot(&s, &s.Nodes[i])
@@ -153,20 +154,20 @@ func TestHottestSlotOfShard(t *testing.T) {
 	}
 }
 
-// A CPU that is saturated for a part of the run is the bottleneck then, however idle it is on average; in the warm-up
-// it is not.
+// A CPU that is saturated for part of the run is a bottleneck, however low its average.
+// Saturation during the warm-up is ignored.
 func TestBurst(t *testing.T) {
 	for _, tt := range []struct {
 		name     string
 		load     []float64
 		measured int
-		wait     float64 // of the slowest operations for the CPU, µs
+		wait     float64 // queueing time of the slowest operations, in µs
 		from, to float64
 	}{
 		{"a burst", []float64{0, 0, 0, 1, 1, 0, 0, 0, 0}, 1, 600e3, 3, 5},
 		{"in the warm-up", []float64{0, 0, 0, 1, 1, 0, 0, 0, 0}, 5, 600e3, 0, 0},
-		{"a short one that nobody waits for", []float64{0, 0, 0, 1, 1, 0, 0, 0, 0}, 1, 0, 0, 0},
-		{"a long one that nobody waits for", []float64{0, 0, 0, 1, 1, 1, 0, 0, 0}, 1, 0, 3, 6},
+		{"a short burst without queueing", []float64{0, 0, 0, 1, 1, 0, 0, 0, 0}, 1, 0, 0, 0},
+		{"a long burst without queueing", []float64{0, 0, 0, 1, 1, 1, 0, 0, 0}, 1, 0, 3, 6},
 	} {
 		s := strategy("x", 0.3)
 		s.Nodes[0].CPU, s.Series.Measured = tt.load, tt.measured

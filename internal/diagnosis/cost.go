@@ -6,10 +6,12 @@ import (
 	"hotslot/result"
 )
 
-// dearer is the factor from which on a figure counts as higher than that of the reference: less is noise.
-const dearer = 1.05
+// costTolerance is the factor by which a value must exceed the reference's to count as a
+// cost. Smaller differences are noise.
+const costTolerance = 1.05
 
-// costs returns what a strategy needs more of than its reference, and what it gives up whatever the reference does.
+// costs returns the trade-offs of s. Resources such as machines are measured relative to
+// ref. Side effects such as stale reads are listed even if ref has them too.
 func costs(s, ref *result.Strategy) []result.Extra {
 	var all []result.Extra
 	add := func(kind result.CostKind, value float64) {
@@ -21,14 +23,14 @@ func costs(s, ref *result.Strategy) []result.Extra {
 	add(result.Proxies, float64(s.Cost.Proxies-ref.Cost.Proxies))
 	add(result.IOThreads, float64(s.Cost.IOThreads-ref.Cost.IOThreads))
 	add(result.ClientProcesses, float64(s.Client.Processes-ref.Client.Processes))
-	all = append(all, commands(s, ref)...)
+	all = append(all, extraCommands(s, ref)...)
 	lost := slices.ContainsFunc(ref.MisplacedKeys,
 		func(k result.MisplacedKeys) bool { return k.Where == result.Missing })
-	if ref.Cost.StoredKeys > 0 && !lost && ref.Cost.Evicted == 0 { // to keep keys is no cost
+	if ref.Cost.StoredKeys > 0 && !lost && ref.Cost.Evicted == 0 { // keeping keys that ref loses is not a cost
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
-	if was := memory(ref); was > 0 && !alike(s, ref, "node.maxmemory", "") {
-		add(result.Memory, ifHigher(memory(s)/was, 1))
+	if was := primaryMemory(ref); was > 0 && !sameChanges(s, ref, "node.maxmemory", "") {
+		add(result.Memory, ifHigher(primaryMemory(s)/was, 1))
 	}
 	add(result.LocalCache, s.Cost.CachedBytes)
 	add(result.Invalidations, s.Cost.Invalidations)
@@ -44,8 +46,8 @@ func costs(s, ref *result.Strategy) []result.Extra {
 	return all
 }
 
-// memory returns the bytes that the keys of all primaries take.
-func memory(s *result.Strategy) (bytes float64) {
+// primaryMemory returns the total memory use of the primaries, in bytes.
+func primaryMemory(s *result.Strategy) (bytes float64) {
 	for _, n := range s.Nodes {
 		if n.Role == "primary" {
 			bytes += n.Memory
@@ -54,8 +56,9 @@ func memory(s *result.Strategy) (bytes float64) {
 	return bytes
 }
 
-// commands returns which operations take more commands than those of the reference: the most of any workload.
-func commands(s, ref *result.Strategy) (all []result.Extra) {
+// extraCommands returns the highest number of commands per read and per write among the
+// workloads in which s needs more commands than ref.
+func extraCommands(s, ref *result.Strategy) (all []result.Extra) {
 	read, write := 0.0, 0.0
 	for _, w := range s.Workloads {
 		for _, was := range ref.Workloads {
@@ -65,22 +68,22 @@ func commands(s, ref *result.Strategy) (all []result.Extra) {
 			}
 		}
 	}
-	if min(read, write) > dearer && max(read, write) < dearer*min(read, write) {
+	if min(read, write) > costTolerance && max(read, write) < costTolerance*min(read, write) {
 		return []result.Extra{{Kind: result.CommandsPerOperation, Value: max(read, write)}}
 	}
-	if read > dearer { // a single command is no cost
+	if read > costTolerance { // one command per read is not a cost
 		all = append(all, result.Extra{Kind: result.CommandsPerRead, Value: read})
 	}
-	if write > dearer {
+	if write > costTolerance {
 		all = append(all, result.Extra{Kind: result.CommandsPerWrite, Value: write})
 	}
 	return all
 }
 
-// ifHigher returns a figure if it is higher than that of the reference, else 0.
-func ifHigher(is, was float64) float64 {
-	if was > 0 && is > dearer*was {
-		return is
+// ifHigher returns value if it exceeds ref by more than costTolerance, and 0 otherwise.
+func ifHigher(value, ref float64) float64 {
+	if ref > 0 && value > costTolerance*ref {
+		return value
 	}
 	return 0
 }

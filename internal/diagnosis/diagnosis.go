@@ -1,5 +1,9 @@
-// Package diagnosis says what limits each strategy of a result, which strategies solve that, and what they cost. It is
-// a pure function of the figures: it writes no sentences, and looks into no simulation.
+// Package diagnosis interprets a result. It identifies each strategy's problems and
+// bottleneck, decides which strategies solve the problem of their reference, and lists
+// their trade-offs.
+//
+// The diagnosis depends only on the measurements in the result, not on the state of a
+// simulation. Package reports turns it into sentences.
 package diagnosis
 
 import (
@@ -12,78 +16,81 @@ import (
 )
 
 const (
-	sameLoad   = 0.05  // strategies are compared if their offered loads differ by no more
-	noticeable = 1.2   // a change by this factor is worth mentioning
-	fewErrors  = 0.001 // share of operations that may fail
-	shortPause = 1e6   // µs that slots may be unavailable
+	loadTolerance = 0.05  // relative difference up to which offered loads count as equal
+	noticeable    = 1.2   // smallest factor that counts as a real change
+	maxErrorRate  = 0.001 // highest error rate that is not a problem
+	minOutage     = 1e6   // shortest outage that is a problem, in microseconds
 )
 
-// Patience is for how many µs people wait for an answer.
-const Patience = 1e6
+// MaxTolerableLatency is the latency, in microseconds, at which a reply is assumed to
+// come too late to be useful.
+const MaxTolerableLatency = 1e6
 
-// Add adds the diagnosis of each strategy to a result.
+// Add sets the Diagnosis of every strategy in r that was run.
 func Add(r *result.Result) {
-	references := referencesOf(r)
-	for i, of := range references {
+	references := referenceIndexes(r)
+	for i, ref := range references {
 		if s := &r.Strategies[i]; s.Seeds > 0 {
-			s.Diagnosis = examine(s, missed(r, s.Name))
-			s.Diagnosis.Reference = r.Strategies[of].Name
-			s.Diagnosis.Costs = costs(s, &r.Strategies[of])
+			s.Diagnosis = diagnose(s, violatedSLOs(r, s.Name))
+			s.Diagnosis.Reference = r.Strategies[ref].Name
+			s.Diagnosis.Costs = costs(s, &r.Strategies[ref])
 		}
 	}
 	works := map[int][]*result.Strategy{} // by reference
-	for i, of := range references {
+	for i, ref := range references {
 		s := &r.Strategies[i]
 		if s.Seeds == 0 {
 			continue
 		}
-		if s.Diagnosis.Outcome = outcome(r, s, &r.Strategies[of]); s.Diagnosis.Outcome == result.Works {
-			works[of] = append(works[of], s)
+		if s.Diagnosis.Outcome = outcome(r, s, &r.Strategies[ref]); s.Diagnosis.Outcome == result.Works {
+			works[ref] = append(works[ref], s)
 		}
 	}
 	for _, all := range works {
-		slices.SortStableFunc(all, Cheaper)
+		slices.SortStableFunc(all, CompareCost)
 		for i, s := range all {
 			s.Diagnosis.Rank = i + 1
 		}
 	}
 }
 
-// referencesOf returns the reference of each strategy: the first one with the same offered load. The baseline comes
-// before all others.
-func referencesOf(r *result.Result) []int {
-	of := make([]int, len(r.Strategies))
+// referenceIndexes returns the index of each strategy's reference: the baseline if it
+// has the same offered load, and otherwise the first strategy that does.
+func referenceIndexes(r *result.Result) []int {
+	refs := make([]int, len(r.Strategies))
 	firsts := []int{r.Baseline}
 	for i := range r.Strategies {
-		j := slices.IndexFunc(firsts, func(j int) bool { return comparable(&r.Strategies[i], &r.Strategies[j]) })
+		j := slices.IndexFunc(firsts, func(j int) bool { return haveSameLoad(&r.Strategies[i], &r.Strategies[j]) })
 		if j < 0 {
 			j = len(firsts)
 			firsts = append(firsts, i)
 		}
-		of[i] = firsts[j]
+		refs[i] = firsts[j]
 	}
-	return of
+	return refs
 }
 
-// comparable reports whether two strategies have the same offered load, or as many workers.
-func comparable(a, b *result.Strategy) bool {
-	return math.Abs(a.Offered-b.Offered) <= sameLoad*max(a.Offered, b.Offered) && a.Closed() == b.Closed() &&
-		alike(a, b, "workload.", ".workers")
+// haveSameLoad reports whether a and b have the same offered load and the same number of
+// closed-loop workers.
+func haveSameLoad(a, b *result.Strategy) bool {
+	return math.Abs(a.Offered-b.Offered) <= loadTolerance*max(a.Offered, b.Offered) && a.Closed() == b.Closed() &&
+		sameChanges(a, b, "workload.", ".workers")
 }
 
-// measuresElse reports whether operations are measured over another time around the events of a run. A fault in the
-// warm-up, or a longer run, makes the same errors look fewer.
-func measuresElse(s, ref *result.Strategy) bool {
+// windowDiffers reports whether the scenario has events and s measures a different time
+// window than ref. Moving a fault into the warm-up, or running longer, lowers the error
+// rate without fixing anything.
+func windowDiffers(s, ref *result.Strategy) bool {
 	return !s.Idle && ref.Control != nil && len(ref.Control.Marks) > 0 &&
-		!(alike(s, ref, "warmup", "") && alike(s, ref, "duration", ""))
+		!(sameChanges(s, ref, "warmup", "") && sameChanges(s, ref, "duration", ""))
 }
 
-// alike reports whether two strategies change the same of the settings whose path begins and ends so, and in the same
-// way.
-func alike(a, b *result.Strategy, begin, end string) bool {
+// sameChanges reports whether a and b agree on every setting whose path has the given
+// prefix and suffix.
+func sameChanges(a, b *result.Strategy, prefix, suffix string) bool {
 	for _, changes := range []map[string]any{a.Changes, b.Changes} {
 		for path := range changes {
-			if strings.HasPrefix(path, begin) && strings.HasSuffix(path, end) &&
+			if strings.HasPrefix(path, prefix) && strings.HasSuffix(path, suffix) &&
 				fmt.Sprint(a.Changes[path]) != fmt.Sprint(b.Changes[path]) {
 				return false
 			}
@@ -92,8 +99,8 @@ func alike(a, b *result.Strategy, begin, end string) bool {
 	return true
 }
 
-// missed returns the limits of the scenario that a strategy does not keep.
-func missed(r *result.Result, strategy string) (limits []string) {
+// violatedSLOs returns the SLO thresholds that the named strategy fails.
+func violatedSLOs(r *result.Result, strategy string) (limits []string) {
 	for _, t := range r.Thresholds {
 		if t.Strategy == strategy && t.IsLimit && t.Verdict == result.Fail {
 			limits = append(limits, t.Expr)
@@ -102,22 +109,23 @@ func missed(r *result.Result, strategy string) (limits []string) {
 	return limits
 }
 
-// examine finds the problems of a strategy that misses some limits, and their cause.
-func examine(s *result.Strategy, missed []string) result.Diagnosis {
+// diagnose determines the problems and the bottleneck of s, given the SLOs that it
+// violates.
+func diagnose(s *result.Strategy, missed []string) result.Diagnosis {
 	resource := bottleneck(s)
-	d := result.Diagnosis{Bottleneck: resource, Failing: failing(s), Missed: missed}
-	add := func(is bool, p result.Problem) {
-		if is {
+	d := result.Diagnosis{Bottleneck: resource, Failing: failingWorkloads(s), Missed: missed}
+	add := func(cond bool, p result.Problem) {
+		if cond {
 			d.Problems = append(d.Problems, p)
 		}
 	}
 	add(!(s.Throughput.Mean > 0) && s.Errors.Rate > 0, result.NothingSucceeds)
 	add(s.Cost.LostWrites > 0, result.LostWrites)
-	ended := s.Throughput.Mean / (1 - s.Errors.Rate)
-	broken := s.Errors.Rate > fewErrors && resource.Use < saturated && (resource.Kind == "" || faults(s) != nil)
-	add(2*s.OverloadedSeeds > s.Seeds && !broken || ended < (1-sameLoad)*s.Offered, result.Overloaded)
-	add(s.Errors.Rate > fewErrors || len(d.Failing) > 0, result.OperationsFail)
-	add(s.Control != nil && s.Control.Longest.Mean >= shortPause, result.Unavailable)
+	completed := s.Throughput.Mean / (1 - s.Errors.Rate)
+	broken := s.Errors.Rate > maxErrorRate && resource.Use < saturated && (resource.Kind == "" || faultSteps(s) != nil)
+	add(2*s.OverloadedSeeds > s.Seeds && !broken || completed < (1-loadTolerance)*s.Offered, result.Overloaded)
+	add(s.Errors.Rate > maxErrorRate || len(d.Failing) > 0, result.OperationsFail)
+	add(s.Control != nil && s.Control.Longest.Mean >= minOutage, result.Unavailable)
 	add(len(missed) > 0, result.MissesLimits)
 	add(resource.Use >= saturated && !s.Closed(), result.NearLimit)
 	var byResource []result.Problem
@@ -125,7 +133,7 @@ func examine(s *result.Strategy, missed []string) result.Diagnosis {
 		byResource = []result.Problem{result.Overloaded, result.NearLimit, result.MissesLimits}
 	}
 	if len(d.Problems) > 0 && !slices.Contains(byResource, d.Problems[0]) {
-		if f, ok := fault(s, resource); ok {
+		if f, ok := faultCause(s, resource); ok {
 			d.Bottleneck = f
 		}
 	}
@@ -137,8 +145,9 @@ func examine(s *result.Strategy, missed []string) result.Diagnosis {
 	return d
 }
 
-// failing returns the workloads of which most operations fail, however few they are among all.
-func failing(s *result.Strategy) (names []string) {
+// failingWorkloads returns the workloads in which at least half of the operations fail,
+// however small their share of the total load.
+func failingWorkloads(s *result.Strategy) (names []string) {
 	for _, w := range s.Workloads {
 		if w.Errors.Rate >= dominant {
 			names = append(names, w.Name)
@@ -147,14 +156,14 @@ func failing(s *result.Strategy) (names []string) {
 	return names
 }
 
-// breaks reports whether most operations of some workload fail, but not under the reference.
-func breaks(s, ref *result.Strategy) bool {
+// breaksWorkload reports whether a workload mostly fails in s but not in ref.
+func breaksWorkload(s, ref *result.Strategy) bool {
 	return slices.ContainsFunc(s.Diagnosis.Failing, func(name string) bool {
 		return !slices.Contains(ref.Diagnosis.Failing, name)
 	})
 }
 
-// outcome compares a strategy with its reference.
+// outcome classifies s relative to its reference.
 func outcome(r *result.Result, s, ref *result.Strategy) result.Outcome {
 	problem := len(ref.Diagnosis.Problems) > 0
 	switch {
@@ -162,22 +171,23 @@ func outcome(r *result.Result, s, ref *result.Strategy) result.Outcome {
 		return result.HasProblem
 	case s == ref:
 		return result.NoProblem
-	case strikesElse(s, ref) || measuresElse(s, ref):
+	case faultsDiffer(s, ref) || windowDiffers(s, ref):
 		return result.OtherFault
 	}
 	return Judge(r, s, ref)
 }
 
-// Judge compares a strategy with its reference even if other things happen to their clusters.
+// Judge classifies s relative to ref, even if the two are subject to different faults.
+// Both strategies must already have a diagnosis.
 func Judge(r *result.Result, s, ref *result.Strategy) result.Outcome {
 	switch {
-	case breaks(s, ref):
+	case breaksWorkload(s, ref):
 		return result.Worse
 	case len(ref.Diagnosis.Problems) == 0:
-		return change(s, ref)
+		return compareHealthy(s, ref)
 	}
 	lossy := s.Diagnosis.Has(result.LostWrites) && !ref.Diagnosis.Has(result.LostWrites)
-	missed := limitsOpen(r, s, ref)
+	missed := unmetSLOs(r, s, ref)
 	solved := missed == 0 && solves(s, ref)
 	switch effect := effect(s, ref, lossy, missed); {
 	case lossy && (solved || effect == result.Helps):
@@ -191,9 +201,10 @@ func Judge(r *result.Result, s, ref *result.Strategy) result.Outcome {
 	}
 }
 
-// limitsOpen returns how many limits a strategy misses. If the reference has no greater problem, those that it misses
-// count as well, unless the strategy is known to keep them.
-func limitsOpen(r *result.Result, s, ref *result.Strategy) int {
+// unmetSLOs returns the number of SLOs that s violates. If an SLO violation is ref's
+// most severe problem, the SLOs that ref violates also count, unless s is known to meet
+// them.
+func unmetSLOs(r *result.Result, s, ref *result.Strategy) int {
 	n := len(s.Diagnosis.Missed)
 	if ref.Diagnosis.Problems[0] != result.MissesLimits {
 		return n
@@ -209,11 +220,11 @@ func limitsOpen(r *result.Result, s, ref *result.Strategy) int {
 	return n
 }
 
-// solves reports whether a strategy has neither the problem of its reference nor a new one. Lost writes are the
-// caller's matter if the reference loses none. Errors that have become long waits are not solved, nor is an outage
-// that does not end.
+// solves reports whether s fixes ref's problem without adding a new one. Turning errors
+// into long waits does not count as a fix, nor does an outage that never ends. The
+// caller checks for lost writes that ref does not have.
 func solves(s, ref *result.Strategy) bool {
-	if s.Latency.P90 >= Patience && ref.Latency.P90 < Patience {
+	if s.Latency.P90 >= MaxTolerableLatency && ref.Latency.P90 < MaxTolerableLatency {
 		return false
 	}
 	for _, p := range s.Diagnosis.Problems {
@@ -238,15 +249,16 @@ func solves(s, ref *result.Strategy) bool {
 	return true
 }
 
-// effect says what a strategy does to a problem that it does not solve. The most severe difference decides, but less of
-// what is not the main problem is no help if operations take longer for it. That of a lossy strategy does not count
-// writes that it loses. Open is the number of limits that it misses.
-func effect(s, ref *result.Strategy, lossy bool, open int) result.Outcome {
+// effect classifies a strategy that does not solve ref's problem. The most severe
+// noticeable difference decides the outcome, but improving a secondary problem does not
+// count if the P99 gets worse. If lossy is set, the writes that s loses are ignored. The
+// unmet argument is the result of unmetSLOs.
+func effect(s, ref *result.Strategy, lossy bool, unmet int) result.Outcome {
 	if s.Diagnosis.Has(result.NothingSucceeds) && ref.Diagnosis.Has(result.NothingSucceeds) {
 		return result.NoHelp
 	}
 	outage := func(p *result.Strategy) float64 {
-		if p.Control == nil || !(p.Control.Longest.Mean >= shortPause) {
+		if p.Control == nil || !(p.Control.Longest.Mean >= minOutage) {
 			return 0
 		}
 		return p.Control.Longest.Mean
@@ -255,58 +267,61 @@ func effect(s, ref *result.Strategy, lossy bool, open int) result.Outcome {
 	if lossy {
 		lost = 0
 	}
-	failed := max(s.Errors.Rate, min(s.Unanswered(), ref.Errors.Rate)) // to hang is no better than to fail
+	failed := max(s.Errors.Rate, min(s.Unanswered(), ref.Errors.Rate)) // hanging is no better than failing
 	main := ref.Diagnosis.Problems[0]
 	p99, was := s.Latency.P99.Mean, ref.Latency.P99.Mean
 	slower := was > 0 && p99 >= noticeable*was
 	if main != result.NearLimit && main != result.MissesLimits {
 		p99, was = 0, 0
 	}
-	hangs, hung := s.Latency.Max, ref.Latency.Max
+	maxLatency, refMaxLatency := s.Latency.Max, ref.Latency.Max
 	if main != result.Unavailable {
-		hangs, hung = 0, 0
+		maxLatency, refMaxLatency = 0, 0
 	}
 	for _, x := range []struct {
-		of             result.Problem
-		is, was, least float64
-		times          float64 // less or more by this factor is a difference
+		problem           result.Problem
+		value, ref, floor float64
+		factor            float64 // smallest factor that counts as a difference
 	}{
 		{result.LostWrites, lost, ref.Cost.LostWrites, 0, noticeable},
-		{result.Overloaded, served(ref), served(s), 0, noticeable}, // more is better
-		{result.OperationsFail, failed, ref.Errors.Rate, fewErrors, noticeable},
-		{result.Overloaded, unserved(s), unserved(ref), float64(sameLoad * ref.Offered), 2},
-		{result.Unavailable, outage(s), outage(ref), shortPause, noticeable},
-		{result.Unavailable, hangs, hung, Patience, noticeable},
-		{result.MissesLimits, float64(open), float64(len(ref.Diagnosis.Missed)), 0, noticeable},
+		{result.Overloaded, deliveredRate(ref), deliveredRate(s), 0, noticeable}, // swapped, because higher is better
+		{result.OperationsFail, failed, ref.Errors.Rate, maxErrorRate, noticeable},
+		{result.Overloaded, backlogRate(s), backlogRate(ref), float64(loadTolerance * ref.Offered), 2},
+		{result.Unavailable, outage(s), outage(ref), minOutage, noticeable},
+		{result.Unavailable, maxLatency, refMaxLatency, MaxTolerableLatency, noticeable},
+		{result.MissesLimits, float64(unmet), float64(len(ref.Diagnosis.Missed)), 0, noticeable},
 		{result.NearLimit, p99, was, 0, noticeable},
 	} {
 		switch {
-		case max(x.is, x.was) <= x.least:
-		case x.is*x.times <= x.was:
-			if slower && x.of != main {
+		case max(x.value, x.ref) <= x.floor:
+		case x.value*x.factor <= x.ref:
+			if slower && x.problem != main {
 				continue
 			}
 			return result.Helps
-		case x.is >= x.times*x.was:
+		case x.value >= x.factor*x.ref:
 			return result.Worse
 		}
 	}
 	return result.NoHelp
 }
 
-// served returns the throughput without the writes that only pile up in the clients.
-func served(s *result.Strategy) float64 {
+// deliveredRate returns the throughput, excluding writes that only accumulate in client
+// buffers.
+func deliveredRate(s *result.Strategy) float64 {
 	if s.Client.Queued == 0 {
 		return s.Throughput.Mean
 	}
 	return max(0, s.Throughput.Mean-s.Client.Queued/(s.Series.Bucket*float64(len(s.Series.Throughput))))
 }
 
-// unserved returns how many operations a second more come than are answered.
-func unserved(s *result.Strategy) float64 { return max(0, s.Offered-served(s)) }
+// backlogRate returns the amount by which the offered load exceeds the delivered rate,
+// in ops/s.
+func backlogRate(s *result.Strategy) float64 { return max(0, s.Offered-deliveredRate(s)) }
 
-// change compares a strategy with a reference that has no problem.
-func change(s, ref *result.Strategy) result.Outcome {
+// compareHealthy classifies s when ref has no problem. It compares throughput for
+// closed-loop load, and P99 otherwise.
+func compareHealthy(s, ref *result.Strategy) result.Outcome {
 	ratio := ref.Latency.P99.Mean / s.Latency.P99.Mean
 	if ref.Closed() {
 		ratio = s.Throughput.Mean / ref.Throughput.Mean
@@ -320,11 +335,13 @@ func change(s, ref *result.Strategy) result.Outcome {
 	return result.Similar
 }
 
-// Cheaper orders strategies that work: below 90%, no writes at risk, least money, fewest machines and client
-// processes, no stale reads, no evicted keys, no lost atomicity, no hot slot left, fewest further costs, fewest
-// commands.
-func Cheaper(a, b *result.Strategy) int {
-	const samePrice = 1.01 // transfer between zones varies from run to run
+// CompareCost is a comparison function that sorts working strategies from cheapest to
+// most expensive. In order of importance, it prefers: headroom, no buffered writes,
+// durability, a lower price, fewer machines, fewer client processes, fewer stale reads,
+// fewer evictions, atomicity, no remaining hot slot, fewer trade-offs, and fewer
+// commands per operation.
+func CompareCost(a, b *result.Strategy) int {
+	const samePrice = 1.01 // cross-zone transfer costs vary between runs
 	least := samePrice * min(a.Cost.PricePerMonth, b.Cost.PricePerMonth)
 	rank := func(s *result.Strategy) []float64 {
 		amount := map[result.CostKind]float64{}

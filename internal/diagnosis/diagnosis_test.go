@@ -23,17 +23,17 @@ func TestOutcome(t *testing.T) {
 	for _, tt := range []struct {
 		name      string
 		reference result.Strategy
-		change    func(*result.Strategy) // of a strategy that serves all
+		change    func(*result.Strategy) // applied to a healthy strategy
 		want      result.Outcome
 	}{
 		{"solved", hot, func(*result.Strategy) {}, result.Works},
 		{"solved, near the limit", hot, func(s *result.Strategy) { s.Nodes[0].Utilization = 0.95 }, result.Works},
 		{"solved, but writes are lost", hot, func(s *result.Strategy) { s.Cost.LostWrites = 3 }, result.LosesData},
 		{"solved, but a limit is missed", hot, func(s *result.Strategy) { s.Name = "slow" }, result.Helps},
-		{"more, but not all", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(90_000) },
+		{"higher throughput, but still overloaded", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(90_000) },
 			result.Helps},
-		{"no more", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(72_000) }, result.NoHelp},
-		{"less", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(40_000) }, result.Worse},
+		{"same throughput", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(72_000) }, result.NoHelp},
+		{"lower throughput", hot, func(s *result.Strategy) { s.OverloadedSeeds, s.Throughput = 1, one(40_000) }, result.Worse},
 		{"most writes pile up in the clients", hot, func(s *result.Strategy) {
 			s.OverloadedSeeds, s.Client.Queued = 1, 0.6*s.Offered
 			s.Series = result.Series{Bucket: 1, Throughput: []float64{s.Offered}}
@@ -41,15 +41,15 @@ func TestOutcome(t *testing.T) {
 		{"fewer errors", failing, func(s *result.Strategy) { s.Errors.Rate = 0.05 }, result.Helps},
 		{"operations hang instead", failing, func(s *result.Strategy) { s.Throughput = one(0.9 * s.Offered) }, result.Worse},
 		{"no errors in an outage", down, func(s *result.Strategy) { s.Control = down.Control }, result.Works},
-		{"no errors yet in an outage without end", down, func(s *result.Strategy) {
+		{"no errors yet in an ongoing outage", down, func(s *result.Strategy) {
 			s.Control = &result.Control{Longest: one(9e6), Uncovered: 10}
 		}, result.Helps},
 		{"more errors", failing, func(s *result.Strategy) { s.Errors.Rate = 0.5 }, result.Worse},
-		{"fewer errors, but all of a workload", failing, func(s *result.Strategy) {
+		{"fewer errors, but one workload fails completely", failing, func(s *result.Strategy) {
 			s.Errors.Rate = 0.05
 			s.Workloads = []result.Workload{{Name: "nightly", Errors: result.Errors{Rate: 1}}}
 		}, result.Worse},
-		{"fewer errors, but the overload is as bad and slower", both, func(s *result.Strategy) {
+		{"fewer errors, but the same overload and higher latency", both, func(s *result.Strategy) {
 			s.OverloadedSeeds, s.Throughput, s.Errors.Rate, s.Latency.P99 = 1, one(69_000), 0.05, one(400)
 		}, result.NoHelp},
 		{"a shorter burst", burst, func(s *result.Strategy) {
@@ -61,8 +61,8 @@ func TestOutcome(t *testing.T) {
 		{"a new problem", fine, func(s *result.Strategy) { s.Errors.Rate = 0.05 }, result.Worse},
 		{"a missed limit", fine, func(s *result.Strategy) { s.Name = "slow" }, result.Worse},
 		{"a limit that only the reference has", strict, func(*result.Strategy) {}, result.NoHelp},
-		{"another load", hot, func(s *result.Strategy) { s.Offered = 50_000 }, result.NoProblem},
-		{"another fault", failing, func(s *result.Strategy) {
+		{"different load", hot, func(s *result.Strategy) { s.Offered = 50_000 }, result.NoProblem},
+		{"different fault", failing, func(s *result.Strategy) {
 			s.Changes = map[string]any{"event.kill.at": "5s"}
 			s.Control, s.Timeline = &result.Control{Marks: []result.Mark{{Name: "kill", Seconds: 5}}},
 				[]result.Step{{Kind: "kill", Seconds: 5}}
@@ -81,7 +81,7 @@ func TestOutcome(t *testing.T) {
 	}
 }
 
-// Of the strategies that work, the one with time to spare comes first, then the one with fewest machines.
+// Working strategies are ranked by headroom first, then by number of machines.
 func TestRank(t *testing.T) {
 	r := &result.Result{Strategies: []result.Strategy{strategy("hot", 1), strategy("near the limit", 0.2),
 		strategy("more machines", 0.2), strategy("cheap", 0.2)}}
@@ -91,47 +91,47 @@ func TestRank(t *testing.T) {
 	Add(r)
 	for i, want := range []int{0, 3, 2, 1} {
 		if s := r.Strategies[i]; s.Diagnosis.Rank != want {
-			t.Errorf("%s is number %d, want %d", s.Name, s.Diagnosis.Rank, want)
+			t.Errorf("%s has rank %d, want %d", s.Name, s.Diagnosis.Rank, want)
 		}
 	}
 }
 
-// A strategy whose operations are all due after the run has no problem.
-func TestNothingDue(t *testing.T) {
+// A strategy with no operations in the measurement window has no problem.
+func TestNoOperationsIsNoProblem(t *testing.T) {
 	s := result.Strategy{Seeds: 1}
-	if p := examine(&s, nil).Problems; len(p) > 0 {
-		t.Errorf("no operation was due, and the problems are %q", p)
+	if p := diagnose(&s, nil).Problems; len(p) > 0 {
+		t.Errorf("no operations: got problems %q, want none", p)
 	}
 	s.Errors.Rate = 1
-	if p := examine(&s, nil).Problems; len(p) == 0 || p[0] != result.NothingSucceeds {
-		t.Errorf("all operations fail, and the problems are %q", p)
+	if p := diagnose(&s, nil).Problems; len(p) == 0 || p[0] != result.NothingSucceeds {
+		t.Errorf("all operations fail: got problems %q, want NothingSucceeds first", p)
 	}
 }
 
-// What explains errors is told before the busiest resource.
+// A finding that explains the errors takes precedence over the busiest resource.
 func TestFault(t *testing.T) {
 	s := strategy("x", 0.2, 0.95)
 	s.Errors = result.Errors{Rate: 0.1, Kinds: map[string]float64{"CONNECTION": 9, "CROSSSLOT": 1}}
 	s.Findings = []result.Finding{{Rule: "big-key"}, {Rule: "failover", Subject: "primary 0",
 		Text: "primary 0 was killed"}}
-	if b := examine(&s, nil).Bottleneck; b.Kind != result.ByFault || b.Text != "primary 0 was killed" {
-		t.Errorf("errors are due to %+v", b)
+	if b := diagnose(&s, nil).Bottleneck; b.Kind != result.ByFault || b.Text != "primary 0 was killed" {
+		t.Errorf("one failover: got %+v, want the failover finding", b)
 	}
 	s.Findings = append(s.Findings, result.Finding{Rule: "failover", Subject: "primary 1"})
-	if b := examine(&s, nil).Bottleneck; b.Node != "primary 0" || b.Others != 1 {
-		t.Errorf("two primaries that died are %+v", b)
+	if b := diagnose(&s, nil).Bottleneck; b.Node != "primary 0" || b.Others != 1 {
+		t.Errorf("two failovers: got %+v, want primary 0 and one other", b)
 	}
 	s.Findings = append(s.Findings, result.Finding{Rule: "too-few-replicas", Subject: "replica 0.0"})
-	if b := examine(&s, nil).Bottleneck; b.Node != "primary 0" {
-		t.Errorf("connections fail due to %+v", b)
+	if b := diagnose(&s, nil).Bottleneck; b.Node != "primary 0" {
+		t.Errorf("connection errors: got %+v, want primary 0", b)
 	}
 	s.Errors.Kinds["TIMEOUT"] = 20
-	if b := examine(&s, nil).Bottleneck; b.Node != "replica 0.0" {
-		t.Errorf("writes that wait for replicas time out due to %+v", b)
+	if b := diagnose(&s, nil).Bottleneck; b.Node != "replica 0.0" {
+		t.Errorf("timeouts: got %+v, want replica 0.0", b)
 	}
 	s.Errors.Kinds["CROSSSLOT"] = 90
-	if b := examine(&s, nil).Bottleneck; b.Kind != result.ByNode {
-		t.Errorf("errors of clients are due to %+v", b)
+	if b := diagnose(&s, nil).Bottleneck; b.Kind != result.ByNode {
+		t.Errorf("CROSSSLOT errors: got %+v, want the busiest node", b)
 	}
 }
 
@@ -158,11 +158,11 @@ func TestCosts(t *testing.T) {
 			s.Workloads[0].CommandsPerRead, s.Workloads[0].CommandsPerWrite = 16, 16
 		}, "[{commands-per-operation 16 0}]"},
 		{"copies", func(s *result.Strategy) { s.Cost.StoredKeys = 400 }, "[{stored-keys 4 0}]"},
-		{"more memory, as it may take more", func(s *result.Strategy) {
+		{"more memory because of a higher maxmemory", func(s *result.Strategy) {
 			s.Changes = map[string]any{"node.maxmemory": "40MB"}
 			s.Nodes = []result.Node{{Role: "primary", Memory: 300}, {Role: "replica", Memory: 300}}
 		}, "[{memory 1.5 0}]"},
-		{"more memory that holds more keys", func(s *result.Strategy) {
+		{"more memory with the same maxmemory", func(s *result.Strategy) {
 			s.Nodes = []result.Node{{Role: "primary", Memory: 300}}
 		}, "[]"},
 		{"stale reads", func(s *result.Strategy) { s.Cost.StaleRate, s.Cost.StaleAge = 0.5, 210 },
@@ -177,14 +177,14 @@ func TestCosts(t *testing.T) {
 	}
 }
 
-func TestKeysThatFitAreNoCost(t *testing.T) {
+func TestAvoidedEvictionsAreNotACost(t *testing.T) {
 	full, roomy := result.Cost{StoredKeys: 100, Evicted: 5}, result.Cost{StoredKeys: 140}
 	if all := costs(&result.Strategy{Cost: roomy}, &result.Strategy{Cost: full}); len(all) > 0 {
-		t.Errorf("a node that evicts no keys costs %v", all)
+		t.Errorf("got costs %v, want none", all)
 	}
 }
 
-// Transfer between zones may cost more than further machines do.
+// Cross-zone transfer can cost more than extra machines.
 func TestCheaper(t *testing.T) {
 	with := func(price float64, kind result.CostKind) *result.Strategy {
 		return &result.Strategy{Cost: result.Cost{PricePerMonth: price},
@@ -193,8 +193,8 @@ func TestCheaper(t *testing.T) {
 	order := []*result.Strategy{with(901, result.EngineeringWork), with(900, result.LostAtomicity),
 		with(900, result.StaleReads), with(1050, result.Machines), with(2000, result.StaleReads)}
 	for i := range order[1:] {
-		if Cheaper(order[i], order[i+1]) >= 0 {
-			t.Errorf("number %d is not cheaper than the next one", i)
+		if CompareCost(order[i], order[i+1]) >= 0 {
+			t.Errorf("strategy %d is not cheaper than the next one", i)
 		}
 	}
 }
@@ -202,28 +202,28 @@ func TestCheaper(t *testing.T) {
 func TestLessDurabilityIsACost(t *testing.T) {
 	synced, unsynced := &result.Strategy{Cost: result.Cost{Durability: 3}}, &result.Strategy{Cost: result.Cost{Durability: 2}}
 	if got := costs(unsynced, synced); len(got) != 1 || got[0].Kind != result.LostDurability {
-		t.Errorf("less durability costs %v", got)
+		t.Errorf("weaker durability: got costs %v, want LostDurability", got)
 	}
 	if got := costs(synced, unsynced); got != nil {
-		t.Errorf("more durability costs %v", got)
+		t.Errorf("stronger durability: got costs %v, want none", got)
 	}
 }
 
-func TestAFaultInTheWarmUpIsNoCure(t *testing.T) {
+func TestFaultInWarmUpIsNotComparable(t *testing.T) {
 	ref := &result.Strategy{Control: &result.Control{Marks: []result.Mark{{Name: "kill", Seconds: 5}}}}
 	hidden := *ref
 	hidden.Changes = map[string]any{"warmup": "8s"}
 	if got := outcome(&result.Result{}, &hidden, ref); got != result.OtherFault {
-		t.Errorf("outcome %q", got)
+		t.Errorf("got outcome %q, want OtherFault", got)
 	}
 }
 
-// Operations that wait for a pool, or are refused, have a cause though no resource is short.
+// Pool timeouts and refused connections are explained even if no resource is saturated.
 func TestCauseWithoutResource(t *testing.T) {
 	for rule, code := range map[string]string{"false-failover": "POOL", "maxclients": "CONNECTION"} {
 		s := &result.Strategy{Seeds: 1, Offered: 100, Findings: []result.Finding{{Rule: rule, Subject: "primary 0", Text: "why"}}}
 		s.Throughput.Mean, s.Errors.Rate, s.Errors.Kinds = 60, 0.05, map[string]float64{code: 5}
-		if got := examine(s, nil).Bottleneck; got.Text != "why" {
+		if got := diagnose(s, nil).Bottleneck; got.Text != "why" {
 			t.Errorf("%s: got %+v", rule, got)
 		}
 	}

@@ -13,12 +13,12 @@ import (
 func Columns(rows [][]string) string {
 	var t Table
 	for _, row := range rows {
-		for len(t.Heads) < len(row) {
-			t.Heads = append(t.Heads, "")
+		for len(t.Headers) < len(row) {
+			t.Headers = append(t.Headers, "")
 		}
 	}
 	for _, row := range rows {
-		cells := make([]string, len(t.Heads))
+		cells := make([]string, len(t.Headers))
 		copy(cells, row)
 		t.Add(cells...)
 	}

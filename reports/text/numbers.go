@@ -1,5 +1,6 @@
-// Package text writes numbers, lists and tables as people read them: "370 µs", "145k ops/s", "88%". A table becomes text
-// for a terminal or Markdown.
+// Package text formats numbers, lists and tables for people to read, as in "370 µs",
+// "145k ops/s" and "88%". Tables can be written for a terminal or as Markdown. The
+// package also sanitizes untrusted text before it is printed.
 package text
 
 import (
@@ -14,7 +15,7 @@ import (
 	"hotslot/result"
 )
 
-// A Unit is a quantity with the symbols of its powers of ten, smallest first.
+// A Unit lists the suffixes of a quantity by power of ten, smallest first.
 type Unit []symbol
 
 type symbol struct {
@@ -22,7 +23,8 @@ type symbol struct {
 	text     string
 }
 
-// The units. Values are microseconds, operations per second, shares from 0 to 1, and bytes.
+// Units for formatting values. Micros takes microseconds, Rate takes operations per
+// second, PerSecond takes any other events per second, and Share takes a fraction.
 var (
 	Micros         = Unit{{-3, " ns"}, {0, " µs"}, {3, " ms"}, {6, " s"}}
 	Rate           = Unit{{0, " ops/s"}, {3, "k ops/s"}, {6, "M ops/s"}}
@@ -33,7 +35,8 @@ var (
 	Count          = Unit{{0, ""}}
 )
 
-// UnitOf returns the unit of a metric by its name in result.json.
+// UnitOf returns the Unit for a unit name used in result.json, such as "us". It returns
+// Count for unknown names.
 func UnitOf(name string) Unit {
 	switch name {
 	case "us":
@@ -50,10 +53,11 @@ func UnitOf(name string) Unit {
 	return Count
 }
 
-// Unknown stands for a number that was not measured.
+// Unknown is shown in place of a value that was not measured.
 const Unknown = "-"
 
-// Mean writes a mean in as many digits as are known: "145k ops/s".
+// Mean formats m with up to three significant digits, as in "145k ops/s". It uses fewer
+// if the confidence interval is wide, and more for a share close to 100%.
 func (u Unit) Mean(m result.Mean) string {
 	if !Finite(m.Mean) {
 		return Unknown
@@ -63,7 +67,8 @@ func (u Unit) Mean(m result.Mean) string {
 	return decimal(m.Mean, last, s.exponent) + s.text
 }
 
-// Interval writes the confidence interval of a mean in its unit and digits: "[3.0, 3.2]"; "" if there is none.
+// Interval formats the confidence interval of m with the same scale and precision as
+// [Unit.Mean], as in "[3.0, 3.2]". It returns "" if m has no interval.
 func (u Unit) Interval(m result.Mean) string {
 	if m.N < 2 || !Finite(m.Mean) || !Finite(m.Low) || !Finite(m.High) {
 		return ""
@@ -73,10 +78,12 @@ func (u Unit) Interval(m result.Mean) string {
 	return "[" + decimal(m.Low, last, s.exponent) + ", " + decimal(m.High, last, s.exponent) + "]"
 }
 
-// Number writes a number without an interval, in three digits.
+// Number formats v with three significant digits. Integers below 1000 are not padded
+// with decimals.
 func (u Unit) Number(v float64) string { return u.Mean(result.Mean{Mean: v, Low: v, High: v, N: 1}) }
 
-// Short writes a number without zeros at its end: "10 s".
+// Short is like [Unit.Number] but drops trailing zeros after the decimal point, as in
+// "10 s".
 func (u Unit) Short(v float64) string {
 	s := u.Number(v)
 	suffix := strings.TrimLeft(s, "-0123456789,.")
@@ -87,7 +94,8 @@ func (u Unit) Short(v float64) string {
 	return number + suffix
 }
 
-// symbol returns the largest symbol of which there is at least one. Zero has none.
+// symbol returns the largest symbol that keeps the scaled value at or above 1, or else
+// the smallest. Zero has no symbol.
 func (u Unit) symbol(m result.Mean, last int) symbol {
 	v := roundTo(m.Mean, last)
 	if v == 0 {
@@ -105,11 +113,12 @@ func (u Unit) symbol(m result.Mean, last int) symbol {
 	return chosen
 }
 
-// lastDigit returns the power of ten of the last digit that is known: the second one of half the interval, and never
-// beyond the third one of the mean. Of a share just below 1, the digits that count are those of the rest.
+// lastDigit returns the power of ten of the last digit to print. That is the mean's
+// third significant digit, or the second digit of the interval's half-width if that is
+// coarser. A share just below 1 keeps two digits of its distance from 1.
 func (u Unit) lastDigit(m result.Mean) int {
 	if m.N < 2 && m.Mean == math.Trunc(m.Mean) && math.Abs(m.Mean) < 1000 {
-		return 0 // a count
+		return 0 // small integers need no decimals
 	}
 	last := Exponent(m.Mean, 3) - 2
 	if rest := 1 - m.Mean; u[0].exponent == -2 && rest > 1e-9 && rest < 0.01 {
@@ -121,15 +130,16 @@ func (u Unit) lastDigit(m result.Mean) int {
 	return last
 }
 
-// Exponent returns the power of ten of the first digit of v, once v is rounded to so many digits. It reads the decimal
-// representation because math.Log10 is not exact.
+// Exponent returns the power of ten of v's leading digit after rounding v to the given
+// number of significant digits. It parses the decimal representation because math.Log10
+// is not exact.
 func Exponent(v float64, digits int) int {
 	s := strconv.FormatFloat(v, 'e', digits-1, 64)
 	e, _ := strconv.Atoi(s[strings.IndexByte(s, 'e')+1:])
 	return e
 }
 
-// roundTo rounds v to a multiple of a power of ten.
+// roundTo rounds v to a multiple of 10^last.
 func roundTo(v float64, last int) float64 {
 	if last < 0 {
 		return math.Round(v*math.Pow10(-last)) / math.Pow10(-last)
@@ -137,7 +147,7 @@ func roundTo(v float64, last int) float64 {
 	return math.Round(v/math.Pow10(last)) * math.Pow10(last)
 }
 
-// decimal writes v in units of a power of ten, down to the digit last.
+// decimal rounds v to a multiple of 10^last and formats it in units of 10^unit.
 func decimal(v float64, last, unit int) string {
 	v = roundTo(v, last)
 	if v == 0 {
@@ -157,7 +167,8 @@ func thousands(s string, minDigits int) string {
 	return humanize.BigComma(n) + s[len(whole):]
 }
 
-// Money writes an amount: "$1,776", "150 EUR"; "" without a currency.
+// Money formats an amount, as in "$1,776" or "150 EUR". It returns "" if currency is
+// empty.
 func Money(currency string, amount float64) string {
 	number := thousands(strconv.FormatFloat(amount, 'f', 0, 64), 4)
 	switch {
@@ -169,15 +180,17 @@ func Money(currency string, amount float64) string {
 	return currency + number
 }
 
-// Exactly writes a whole number to its last digit, and other numbers as Mean does.
-func Exactly(m result.Mean) string {
+// Exact formats m with all its digits if it is the same integer in every run, and like
+// Count.Mean otherwise.
+func Exact(m result.Mean) string {
 	if m.Mean == math.Trunc(m.Mean) && m.Low == m.Mean && m.High == m.Mean && math.Abs(m.Mean) < 1e9 {
 		return decimal(m.Mean, 0, 0)
 	}
 	return Count.Mean(m)
 }
 
-// Percent writes a share: whole percents from 10% on, two digits below.
+// Percent formats a fraction as a percentage: a whole number from 10% up, and two
+// significant digits below that.
 func Percent(share float64) string {
 	p := share * 100
 	switch {
@@ -189,7 +202,7 @@ func Percent(share float64) string {
 	return decimal(p, max(-4, min(0, Exponent(p, 2)-1)), 0) + "%"
 }
 
-// Ratio writes how many times as large something is: "1.59", "24".
+// Ratio formats a factor with two decimals below 10, and none from 10 up: "1.59", "24".
 func Ratio(v float64) string {
 	if v < 10 {
 		return strconv.FormatFloat(v, 'f', 2, 64)
@@ -197,5 +210,5 @@ func Ratio(v float64) string {
 	return strconv.FormatFloat(v, 'f', 0, 64)
 }
 
-// Finite reports whether v is a number.
+// Finite reports whether v is neither NaN nor infinite.
 func Finite(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }

@@ -5,17 +5,18 @@ import (
 	"strings"
 )
 
-// A Table is rows of cells below heads, of which any may be empty.
+// A Table is a header row and rows of cells. Each row must have one cell per header.
+// Headers and cells may be empty.
 type Table struct {
-	Heads []string
-	Rows  [][]string
-	Keep  int // columns at the left that DropEmpty leaves
+	Headers     []string
+	Rows        [][]string
+	KeepColumns int // number of leading columns that DropEmpty never removes
 }
 
-// gap is how many blanks stand between columns.
-const gap = 2
+// columnGap is the number of spaces between columns.
+const columnGap = 2
 
-// Add adds a row.
+// Add appends a row, passing each cell through [Clean].
 func (t *Table) Add(cells ...string) {
 	for i := range cells {
 		cells[i] = Clean(cells[i])
@@ -23,11 +24,11 @@ func (t *Table) Add(cells ...string) {
 	t.Rows = append(t.Rows, cells)
 }
 
-// DropEmpty removes the columns in which no cell tells more than "0".
+// DropEmpty removes the columns in which every cell is "" or "0".
 func (t *Table) DropEmpty() {
-	for i := len(t.Heads) - 1; i >= t.Keep; i-- {
+	for i := len(t.Headers) - 1; i >= t.KeepColumns; i-- {
 		if !slices.ContainsFunc(t.Rows, func(row []string) bool { return row[i] != "" && row[i] != "0" }) {
-			t.Heads = slices.Delete(t.Heads, i, i+1)
+			t.Headers = slices.Delete(t.Headers, i, i+1)
 			for y := range t.Rows {
 				t.Rows[y] = slices.Delete(t.Rows[y], i, i+1)
 			}
@@ -35,55 +36,57 @@ func (t *Table) DropEmpty() {
 	}
 }
 
-// Text lays the table out for a terminal of a width. Emphasize is applied to the heads.
+// Text writes the table to b, wrapping cells to fit in width columns. It applies
+// emphasize to each header.
 func (t *Table) Text(b *strings.Builder, indent string, width int, emphasize func(string) string) {
 	if len(t.Rows) == 0 {
 		return
 	}
 	widths := t.fit(width - len(indent))
-	if strings.Join(t.Heads, "") != "" {
-		writeRow(b, indent, widths, t.Heads, emphasize)
+	if strings.Join(t.Headers, "") != "" {
+		writeRow(b, indent, widths, t.Headers, emphasize)
 	}
 	for _, row := range t.Rows {
 		writeRow(b, indent, widths, row, func(cell string) string { return cell })
 	}
 }
 
-// Width returns how many columns of a terminal the table takes if no cell wraps.
+// Width returns the width of the table in terminal columns when no cell is wrapped.
 func (t *Table) Width() (sum int) {
-	for i, head := range t.Heads {
+	for i, head := range t.Headers {
 		widest := Width(head)
 		for _, row := range t.Rows {
 			widest = max(widest, Width(row[i]))
 		}
-		sum += widest + gap
+		sum += widest + columnGap
 	}
-	return sum - gap
+	return sum - columnGap
 }
 
-// fit returns the width of each column. If the table is too wide, first its last column wraps, then the heads, the
-// names in the first column, and the widest of all.
-func (t *Table) fit(all int) []int {
-	cells, heads := make([]int, len(t.Heads)), make([]int, len(t.Heads))
-	left := all + gap
-	for i := range t.Heads {
+// fit returns the width of each column. If the table is wider than total, it shrinks the
+// last column first, then wraps the headers, then shrinks the first column, and finally
+// whichever column is widest.
+func (t *Table) fit(total int) []int {
+	cells, heads := make([]int, len(t.Headers)), make([]int, len(t.Headers))
+	left := total + columnGap
+	for i := range t.Headers {
 		for _, row := range t.Rows {
 			cells[i] = max(cells[i], Width(row[i]))
 		}
-		heads[i] = max(cells[i], Width(t.Heads[i]))
-		left -= heads[i] + gap
+		heads[i] = max(cells[i], Width(t.Headers[i]))
+		left -= heads[i] + columnGap
 	}
 	widths, last := heads, len(heads)-1
-	shrink := func(i, least int) {
-		if narrower := max(min(widths[i], least), widths[i]+min(left, 0)); narrower < widths[i] {
+	shrink := func(i, minWidth int) {
+		if narrower := max(min(widths[i], minWidth), widths[i]+min(left, 0)); narrower < widths[i] {
 			left += widths[i] - narrower
 			widths[i] = narrower
 		}
 	}
 	shrink(last, 24)
 	for i := range last {
-		longest := 0 // word of the head
-		for _, word := range strings.FieldsFunc(t.Heads[i], func(r rune) bool { return r == ' ' || r == '-' }) {
+		longest := 0 // longest word in the header
+		for _, word := range strings.FieldsFunc(t.Headers[i], func(r rune) bool { return r == ' ' || r == '-' }) {
 			longest = max(longest, Width(word)+1)
 		}
 		shrink(i, max(cells[i], longest))
@@ -97,7 +100,7 @@ func (t *Table) fit(all int) []int {
 	return widths
 }
 
-// writeRow writes a row, over several lines if a cell wraps.
+// writeRow writes one row, using several lines if a cell wraps.
 func writeRow(b *strings.Builder, indent string, widths []int, row []string, paint func(string) string) {
 	cells, height := make([][]string, len(row)), 1
 	for i, cell := range row {
@@ -105,30 +108,30 @@ func writeRow(b *strings.Builder, indent string, widths []int, row []string, pai
 		height = max(height, len(cells[i]))
 	}
 	for y := range height {
-		blanks := len(indent) // before the next cell; those at the end of a line are never written
+		padding := len(indent) // written lazily, to avoid trailing spaces
 		for i := range row {
 			cell := ""
 			if y < len(cells[i]) {
 				cell = cells[i][y]
 			}
 			if cell != "" {
-				b.WriteString(strings.Repeat(" ", blanks) + paint(cell))
-				blanks = 0
+				b.WriteString(strings.Repeat(" ", padding) + paint(cell))
+				padding = 0
 			}
-			blanks += widths[i] - Width(cell) + gap
+			padding += widths[i] - Width(cell) + columnGap
 		}
 		b.WriteByte('\n')
 	}
 }
 
-// Markdown writes the table as GitHub reads it.
+// Markdown writes the table in GitHub Flavored Markdown.
 func (t *Table) Markdown(b *strings.Builder) {
 	if len(t.Rows) == 0 {
 		return
 	}
 	b.WriteByte('\n')
-	markdownRow(b, t.Heads)
-	b.WriteString(strings.Repeat("|---", len(t.Heads)) + "|\n")
+	markdownRow(b, t.Headers)
+	b.WriteString(strings.Repeat("|---", len(t.Headers)) + "|\n")
 	for _, row := range t.Rows {
 		markdownRow(b, row)
 	}
@@ -143,9 +146,10 @@ func markdownRow(b *strings.Builder, cells []string) {
 
 // Escape makes s safe to use as inline Markdown text. It also collapses white space.
 func Escape(s string) string {
-	return Defuse(markup.Replace(strings.Join(strings.Fields(Clean(s)), " ")))
+	return Defuse(markdownEscaper.Replace(strings.Join(strings.Fields(Clean(s)), " ")))
 }
 
-// markup protects the characters that mean something to Markdown or HTML; an at sign would notify somebody.
-var markup = strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`,
+// markdownEscaper escapes the characters that are special in Markdown or HTML. It also
+// breaks up @-mentions, which would send notifications.
+var markdownEscaper = strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`,
 	"|", `\|`, "~", `\~`, "#", `\#`, "<", "&lt;", ">", "&gt;", "&", "&amp;", "@", "@\u200b")

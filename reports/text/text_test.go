@@ -26,8 +26,8 @@ func TestMean(t *testing.T) {
 		{"a large number", Count, one(1_234_567), "1,230,000", ""},
 		{"a share", Share, one(0.801), "80.1%", ""},
 		{"a share just below 1", Share, many(0.99988, 0.99984, 0.99992), "99.988%", "[99.984, 99.992]"},
-		{"the interval decides on the digits", Micros, many(3141.59, 1041.59, 5241.59), "3.1 ms", "[1.0, 5.2]"},
-		{"a narrow interval leaves three", Rate, many(140_123, 140_120, 140_126), "140k ops/s", "[140, 140]"},
+		{"a wide interval reduces the precision", Micros, many(3141.59, 1041.59, 5241.59), "3.1 ms", "[1.0, 5.2]"},
+		{"a narrow interval keeps three digits", Rate, many(140_123, 140_120, 140_126), "140k ops/s", "[140, 140]"},
 		{"not a number", Micros, one(math.NaN()), Unknown, ""},
 		{"infinite", Rate, many(math.Inf(1), 0, math.Inf(1)), Unknown, ""},
 	} {
@@ -38,7 +38,7 @@ func TestMean(t *testing.T) {
 	}
 }
 
-func TestWords(t *testing.T) {
+func TestHelpers(t *testing.T) {
 	for got, want := range map[string]string{
 		Percent(0.645):                   "65%",
 		Percent(0.042):                   "4.2%",
@@ -79,7 +79,7 @@ func TestWrap(t *testing.T) {
 }
 
 func TestTable(t *testing.T) {
-	table := Table{Heads: []string{"NAME", "EMPTY", "COST"}}
+	table := Table{Headers: []string{"NAME", "EMPTY", "COST"}}
 	table.Add("名前", "", "one machine")
 	table.Add("b*", "0", "two")
 	table.DropEmpty()
@@ -94,9 +94,9 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// A table that is too wide wraps its last column first, and stays within the line.
+// A table that is too wide wraps its last column first and stays within the width.
 func TestTableFits(t *testing.T) {
-	table := Table{Heads: []string{"A LONG HEAD", "VALUE", "COST"}}
+	table := Table{Headers: []string{"A LONG HEAD", "VALUE", "COST"}}
 	table.Add("a-name-of-many-parts", "370 µs", strings.Repeat("word ", 20))
 	var b strings.Builder
 	table.Text(&b, "", 60, strings.ToUpper)
@@ -106,6 +106,6 @@ func TestTableFits(t *testing.T) {
 		}
 	}
 	if !strings.Contains(b.String(), "a-name-of-many-parts  370 µs") {
-		t.Errorf("wraps more than the last column:\n%s", &b)
+		t.Errorf("wrapped a column other than the last:\n%s", &b)
 	}
 }

@@ -8,21 +8,22 @@ import (
 	"github.com/rivo/uniseg"
 )
 
-// Width is how many columns of a terminal a text takes.
+// Width returns the number of terminal columns that s occupies.
 func Width(s string) int { return uniseg.StringWidth(s) }
 
-// together are two words that a line does not part: a number and its unit, a node and its number.
-var together = regexp.MustCompile(`(\d[kM]?) (ns|µs|ms|s|B|[kMG]B|ops/s)\b|\b(primary|replica|added|slot) (\d)`)
+// unbreakable matches word pairs that should stay on one line: a number and its unit, or
+// a node or slot and its number.
+var unbreakable = regexp.MustCompile(`(\d[kM]?) (ns|µs|ms|s|B|[kMG]B|ops/s)\b|\b(primary|replica|added|slot) (\d)`)
 
-const glue = "\u00a0"
+const nbsp = "\u00a0"
 
-// Wrap breaks a text into lines of at most a width: at blanks, or after a hyphen or anywhere in a word that is too
-// long.
+// Wrap breaks s at spaces into lines of at most width columns. A word that is too long
+// is split after a hyphen if possible, and between characters otherwise.
 func Wrap(s string, width int) []string {
 	if Width(s) <= width {
 		return []string{s}
 	}
-	s = together.ReplaceAllString(s, "$1$3"+glue+"$2$4")
+	s = unbreakable.ReplaceAllString(s, "$1$3"+nbsp+"$2$4")
 	var lines []string
 	line := ""
 	for _, word := range strings.Split(s, " ") {
@@ -36,7 +37,7 @@ func Wrap(s string, width int) []string {
 		}
 		for Width(line) > width {
 			var head string
-			head, line = cut(line, width)
+			head, line = splitWord(line, width)
 			lines = append(lines, head)
 		}
 	}
@@ -44,13 +45,14 @@ func Wrap(s string, width int) []string {
 		lines = append(lines, line)
 	}
 	for i := range lines {
-		lines[i] = strings.ReplaceAll(lines[i], glue, " ")
+		lines[i] = strings.ReplaceAll(lines[i], nbsp, " ")
 	}
 	return lines
 }
 
-// cut splits a word that is wider than a line: after the last hyphen that fits, or else after as many characters.
-func cut(s string, width int) (head, tail string) {
+// splitWord splits a word that is wider than width, after the last hyphen or no-break
+// space that fits, or else after the last character that fits.
+func splitWord(s string, width int) (head, tail string) {
 	tail = s
 	for used, state := 0, -1; tail != ""; {
 		cluster, rest, w, next := uniseg.FirstGraphemeClusterInString(tail, state)
@@ -59,7 +61,7 @@ func cut(s string, width int) (head, tail string) {
 		}
 		head, tail, state = head+cluster, rest, next
 	}
-	if i := strings.LastIndexAny(head, "-"+glue); i > 0 {
+	if i := strings.LastIndexAny(head, "-"+nbsp); i > 0 {
 		_, size := utf8.DecodeRuneInString(head[i:])
 		head, tail = head[:i+size], head[i+size:]+tail
 	}

@@ -8,11 +8,13 @@ import (
 	"hotslot/result"
 )
 
-// cause says in one sentence what limits a strategy; "" if nothing does.
-func cause(s *result.Strategy) string { return spoken(s, bottleneck(s)) }
+// describeCause explains the strategy's bottleneck in one sentence. It returns "" if
+// there is no bottleneck.
+func describeCause(s *result.Strategy) string { return inProductTerms(s, describeBottleneck(s)) }
 
-// bottleneck is cause in the words of Redis.
-func bottleneck(s *result.Strategy) string {
+// describeBottleneck is like describeCause, but always uses Redis terms, even for a data
+// grid.
+func describeBottleneck(s *result.Strategy) string {
 	b := &s.Diagnosis.Bottleneck
 	share := text.Percent
 	cpu := fmt.Sprintf("%s is at %s CPU", text.Capital(b.Node), share(b.Use))
@@ -24,13 +26,13 @@ func bottleneck(s *result.Strategy) string {
 	if b.Others > 0 && b.Kind != result.ByAllNodes {
 		cpu += ", along with " + text.Plural(float64(b.Others), "other primary")
 	}
-	of := "" // of a long command: its key
+	onKey := "" // names the key of a slow command
 	if b.Key != "" {
-		of = " on " + b.Key
+		onKey = " on " + b.Key
 	}
-	run := "" // what shares are of, if the CPU is busy for a part of it only
+	period := "" // during a burst, clarifies that the shares cover the whole run
 	if b.ToS > 0 {
-		run = " over the whole run"
+		period = " over the whole run"
 	}
 	switch b.Kind {
 	case "":
@@ -40,17 +42,17 @@ func bottleneck(s *result.Strategy) string {
 		if b.Slot >= 0 {
 			in = fmt.Sprintf(" (slot %d)", b.Slot)
 		}
-		return fmt.Sprintf("%s: %s of its commands%s are for one key, %s%s.", cpu, share(b.CommandShare), run, b.Key, in)
+		return fmt.Sprintf("%s: %s of its commands%s are for one key, %s%s.", cpu, share(b.CommandShare), period, b.Key, in)
 	case result.BySlot:
 		if b.CPUShare > 0 {
-			return fmt.Sprintf("%s: slot %d uses %s CPU%s with %s of the commands%s.", cpu, b.Slot, share(b.CPUShare), run,
-				share(b.CommandShare), strings.Replace(of, " on", ", mostly on", 1))
+			return fmt.Sprintf("%s: slot %d uses %s CPU%s with %s of the commands%s.", cpu, b.Slot, share(b.CPUShare), period,
+				share(b.CommandShare), strings.Replace(onKey, " on", ", mostly on", 1))
 		}
-		return fmt.Sprintf("%s: %s of its commands%s are for slot %d (%s).", cpu, share(b.CommandShare), run, b.Slot,
+		return fmt.Sprintf("%s: %s of its commands%s are for slot %d (%s).", cpu, share(b.CommandShare), period, b.Slot,
 			text.Plural(float64(b.Keys), "key"))
 	case result.ByCommand:
-		return fmt.Sprintf("%s: %s uses %s CPU%s and takes up to %s per call%s.", cpu, b.Command, share(b.CPUShare), run,
-			text.Micros.Number(b.LongestUs), of)
+		return fmt.Sprintf("%s: %s uses %s CPU%s and takes up to %s per call%s.", cpu, b.Command, share(b.CPUShare), period,
+			text.Micros.Number(b.LongestUs), onKey)
 	case result.ByBurst:
 		return fmt.Sprintf("%s, during a burst from workload %s.", cpu, b.Workload)
 	case result.ByBackground:
@@ -60,7 +62,7 @@ func bottleneck(s *result.Strategy) string {
 	case result.ByNode:
 		return cpu + "."
 	case result.ByBlocking, result.ByFork, result.ByDisk:
-		return text.Capital(blocks(s)) + of + ", which delays all other commands."
+		return text.Capital(describeBlocking(s)) + onKey + ", which delays all other commands."
 	case result.ByProxy:
 		if s.Proxy.UtilizationMean < 0.8*s.Proxy.UtilizationMax {
 			return fmt.Sprintf("The busiest proxy worker is at %s CPU, while the average is %s: spread connections more evenly.",
@@ -73,55 +75,57 @@ func bottleneck(s *result.Strategy) string {
 		}
 	}
 	if b.Others > 0 {
-		return fmt.Sprintf("%s. This also affects %s.", text.Capital(resource(b)),
+		return fmt.Sprintf("%s. This also affects %s.", text.Capital(describeResource(b)),
 			text.Plural(float64(b.Others), "other node"))
 	}
-	return text.Capital(resource(b)) + "."
+	return text.Capital(describeResource(b)) + "."
 }
 
-// blocks says what blocks which nodes, and for how long at a time.
-func blocks(s *result.Strategy) string {
+// describeBlocking says which activity blocks which nodes, and for how long.
+func describeBlocking(s *result.Strategy) string {
 	b, primaries := &s.Diagnosis.Bottleneck, 0
 	for _, n := range s.Nodes {
 		if n.Role == "primary" {
 			primaries++
 		}
 	}
-	whom, what := b.Node, b.Command
+	nodes, activity := b.Node, b.Command
 	switch {
 	case b.Others > 0 && b.Others == primaries-1:
-		whom = "each primary"
+		nodes = "each primary"
 	case b.Others > 0:
-		whom = fmt.Sprintf("%d of %d primaries", b.Others+1, primaries)
+		nodes = fmt.Sprintf("%d of %d primaries", b.Others+1, primaries)
 	}
 	switch b.Kind {
 	case result.ByFork:
-		what = "forking for a snapshot"
+		activity = "forking for a snapshot"
 	case result.ByDisk:
-		what = "waiting for the disk"
+		activity = "waiting for the disk"
 	}
-	return fmt.Sprintf("%s blocks %s for up to %s", what, whom, text.Micros.Number(b.LongestUs))
+	return fmt.Sprintf("%s blocks %s for up to %s", activity, nodes, text.Micros.Number(b.LongestUs))
 }
 
-// strikes are the words for what is done to nodes.
-var strikes = map[string]string{"kill": "killed", "host-crash": "host crashed", "pause": "paused",
+// faultLabels maps each kind of fault event to a description of its effect.
+var faultLabels = map[string]string{"kill": "killed", "host-crash": "host crashed", "pause": "paused",
 	"partition":     "partitioned",
 	"link-degraded": "link degraded", "replication-cut": "replication link cut", "block": "blocked", "fork": "blocked by a fork"}
 
-// struck tells a fault: "killed at 20.00 s: primary 0".
-func struck(b *result.Bottleneck) string {
-	said := fmt.Sprintf("a fault was injected at %.2f s", b.FromS)
+// describeFault describes an injected fault, such as "a fault was injected at 20.00 s
+// (primary 0: killed)".
+func describeFault(b *result.Bottleneck) string {
+	msg := fmt.Sprintf("a fault was injected at %.2f s", b.FromS)
 	if b.Varies {
-		said += " in the first run"
+		msg += " in the first run"
 	}
 	if b.Node != "" {
-		return said + " (" + b.Node + ": " + strikes[b.Command] + ")"
+		return msg + " (" + b.Node + ": " + faultLabels[b.Command] + ")"
 	}
-	return said + " (" + strikes[b.Command] + ")"
+	return msg + " (" + faultLabels[b.Command] + ")"
 }
 
-// resource says which resource is short, where there is no more to say about it.
-func resource(b *result.Bottleneck) string {
+// describeResource names the saturated resource. It handles the bottlenecks that need no
+// further explanation.
+func describeResource(b *result.Bottleneck) string {
 	use := text.Percent(b.Use)
 	switch b.Kind {
 	case result.ByCores:
@@ -144,14 +148,15 @@ func resource(b *result.Bottleneck) string {
 		return fmt.Sprintf("%s is at %s CPU", b.Node, use)
 	case result.ByFault:
 		if b.Text == "" {
-			return struck(b)
+			return describeFault(b)
 		}
 	}
 	return b.Text
 }
 
-// limitedBy says what limits a strategy that does not solve the problem of its reference.
-func limitedBy(s, ref *result.Strategy) string {
+// remainingBottleneck describes the bottleneck of s in relation to that of its
+// reference: either it is unchanged, or a new one has taken its place.
+func remainingBottleneck(s, ref *result.Strategy) string {
 	b, was := &s.Diagnosis.Bottleneck, &ref.Diagnosis.Bottleneck
 	for _, m := range s.Migrations {
 		if m.Done < m.Seeds {
@@ -184,21 +189,21 @@ func limitedBy(s, ref *result.Strategy) string {
 	case result.ByCommand, result.ByBackground:
 		return fmt.Sprintf("%s uses %s of the CPU on %s", b.Command, text.Percent(b.CPUShare), b.Node)
 	case result.ByBlocking, result.ByFork, result.ByDisk:
-		return blocks(s)
+		return describeBlocking(s)
 	}
-	return resource(b)
+	return describeResource(b)
 }
 
-// costs tells what a strategy costs; "" if nothing.
-func costs(s *result.Strategy) string {
+// tradeOffs lists the strategy's trade-offs. It returns "" if there are none.
+func tradeOffs(s *result.Strategy) string {
 	var items []string
 	for _, c := range s.Diagnosis.Costs {
-		items = append(items, cost(c))
+		items = append(items, formatTradeOff(c))
 	}
 	return strings.Join(items, ", ")
 }
 
-func cost(c result.Extra) string {
+func formatTradeOff(c result.Extra) string {
 	n, number := c.Value, text.Count.Short(c.Value)
 	switch c.Kind {
 	case result.Machines:
