@@ -9,42 +9,46 @@ import (
 	"hotslot/sim"
 )
 
-// Arrivals says when the operations of an open load start, one after another.
-// It is the only thing here that remembers what it has said before.
+// Arrivals generates the start times of an open-loop load's operations, in order. Unlike a
+// [Source], it is stateful.
 //
-// Operation n comes when the rate, summed over time, has grown by increment n since the operation before: by 1 each if
-// arrivals are constant, by a random number of mean 1, exponentially distributed, if they form a Poisson process. So an
-// operation has the same increment at any rate, and where a strategy changes the rate, the same operations come closer
-// together. Where the rate changes on the way, the rest of the increment is carried over (Cinlar, "Introduction to
-// Stochastic Processes", 1975: a process with a varying rate is one of rate 1 on another clock). An operation never
-// starts at 0: even the first one waits for its increment.
+// Operation n starts when the integral of the rate since the previous operation reaches the
+// nth increment. Increments are 1 for constant arrivals, and exponentially distributed with
+// mean 1 for Poisson arrivals. They do not depend on the rate, so a strategy that raises
+// the rate gets the same arrival pattern compressed in time. If the rate changes between
+// two operations, the unused part of the increment carries over. This is the time-change
+// construction of a non-homogeneous Poisson process (Cinlar, "Introduction to Stochastic
+// Processes", 1975). The first operation also waits for its increment instead of starting
+// at time 0.
 type Arrivals struct {
-	now      sim.Time // on the profile's clock: of the last operation, or where the stretch began
-	fraction uint64   // of a nanosecond beyond now, in units of 2^-64
-	stretch  stretch  // which now is in
+	now      sim.Time // time of the last arrival or the start of the segment, on the active clock
+	fraction uint64   // sub-nanosecond part of now, in units of 2^-64 ns
+	segment  segment  // segment that contains now
 
-	n          uint64 // operations so far
+	n          uint64 // number of operations generated so far
 	draws      sim.Stream
-	increments *sim.Quantiles // nil: constant
+	increments *sim.Quantiles // nil for constant arrivals
 	profile    profile
 	onOff      periods
-	burst      burst // instead of all that, where its size is not 0
+	burst      burst // if burst.size > 0, it determines the arrivals instead of the profile
 }
 
-// one is an increment of 1. Gaps between operations are in units of 2^-gapBits nanoseconds, so the shortest are precise
-// to a millionth and the longest take five hours.
+// Increments are fixed-point numbers in which one represents 1. Gaps between operations are
+// in units of 2^-gapBits ns, which gives a 1 ns gap a precision of one part per million and
+// allows gaps of up to about five hours.
 const (
 	one     = 1 << oneBits
 	oneBits = 32
 	gapBits = 20
 )
 
-// NewArrivals returns the arrivals of an open load.
+// NewArrivals returns the arrival process that spec describes. The seed and the load number
+// select its random streams. The spec must have passed [Spec.Validate].
 func NewArrivals(spec Spec, seed uint64, load int) *Arrivals {
 	a := &Arrivals{draws: sim.NewStream(seed, "load/arrivals").Sub(load)}
 	lengths := sim.NewStream(seed, "load/periods").Sub(load)
 	if spec.Kind == burstKind {
-		a.burst = burst{uint64(spec.Size), spec.from(spec.Every.Mean()), newPeriods(spec.Every, spec.Over, lengths,
+		a.burst = burst{uint64(spec.Size), spec.fromOr(spec.Every.Mean()), newPeriods(spec.Every, spec.Over, lengths,
 			func(every, over time.Duration) (_, _ time.Duration) { return min(over, every), every })}
 		return a
 	}
@@ -58,7 +62,7 @@ func NewArrivals(spec Spec, seed uint64, load int) *Arrivals {
 	return a
 }
 
-// Next returns when the next operation starts, beginning with the first. It returns sim.Never when there is none.
+// Next returns the start time of the next operation, or [sim.Never] if there are no more.
 func (a *Arrivals) Next() sim.Time {
 	if a.burst.size > 0 {
 		at := a.burst.at(a.n)
@@ -71,20 +75,20 @@ func (a *Arrivals) Next() sim.Time {
 	}
 	a.n++
 	at, fraction := a.after(increment)
-	if at >= a.stretch.until {
-		at, fraction = a.cross(increment)
+	if at >= a.segment.until {
+		at, fraction = a.crossSegments(increment)
 	}
 	a.now, a.fraction = at, fraction
-	return a.onOff.time(at)
+	return a.onOff.simTime(at)
 }
 
-// Times fills a list with what the next calls of Next would return.
+// Times fills times with the results of the next len(times) calls to Next.
 //
 //go:noinline
 func (a *Arrivals) Times(times []sim.Time) {
 	n := 0
-	if a.increments != nil && a.onOff.begins == nil { // a Poisson process, as long as its rate stays
-		n = a.steady(times)
+	if a.increments != nil && a.onOff.starts == nil { // Poisson arrivals without off periods
+		n = a.fillPoisson(times)
 	}
 	for ; n < len(times); n++ {
 		if times[n] = sim.Never; n == 0 || times[n-1] != sim.Never {
@@ -93,16 +97,17 @@ func (a *Arrivals) Times(times []sim.Time) {
 	}
 }
 
-// steady fills a list with Poisson arrivals until the rate changes, and returns how many there are.
+// fillPoisson fills times with Poisson arrivals, stopping at the next rate change. It
+// returns the number of entries filled.
 //
 //go:noinline
-func (a *Arrivals) steady(times []sim.Time) int {
+func (a *Arrivals) fillPoisson(times []sim.Time) int {
 	increments, draws, first := a.increments, a.draws, a.n
-	now, fraction, gap := a.now, a.fraction, a.stretch.gap
+	now, fraction, gap := a.now, a.fraction, a.segment.gap
 	n := 0
 	for ; n < len(times); n++ {
 		at, rest := after(now, fraction, gap, uint64(increments.At(draws.At(first+uint64(n)))))
-		if at >= a.stretch.until {
+		if at >= a.segment.until {
 			break
 		}
 		times[n], now, fraction = at, at, rest
@@ -111,30 +116,30 @@ func (a *Arrivals) steady(times []sim.Time) int {
 	return n
 }
 
-// cross finds the next operation where it is in another stretch than the last.
-func (a *Arrivals) cross(increment uint64) (sim.Time, uint64) {
-	for a.stretch.until != sim.Never {
-		increment -= a.rest()
-		a.enter(a.stretch.until)
-		if at, fraction := a.after(increment); at < a.stretch.until {
+// crossSegments returns the time of an arrival that falls beyond the current segment.
+func (a *Arrivals) crossSegments(increment uint64) (sim.Time, uint64) {
+	for a.segment.until != sim.Never {
+		increment -= a.remainingIncrement()
+		a.enter(a.segment.until)
+		if at, fraction := a.after(increment); at < a.segment.until {
 			return at, fraction
 		}
 	}
 	return sim.Never, 0
 }
 
-// enter goes to where operations come again, at or after t.
+// enter moves to the first time at or after t at which the rate is not zero.
 func (a *Arrivals) enter(t sim.Time) {
-	a.stretch = a.profile.at(t)
-	a.now, a.fraction = a.stretch.from, 0
+	a.segment = a.profile.at(t)
+	a.now, a.fraction = a.segment.from, 0
 }
 
-// after returns the instant of an increment from now, as if the stretch had no end.
+// after returns the time one increment after now, assuming that the rate does not change.
 func (a *Arrivals) after(increment uint64) (sim.Time, uint64) {
-	return after(a.now, a.fraction, a.stretch.gap, increment)
+	return after(a.now, a.fraction, a.segment.gap, increment)
 }
 
-// after returns an instant and a fraction of a nanosecond, an increment of some gap later.
+// after returns now + fraction + increment*gap, as whole nanoseconds and a fraction.
 func after(now sim.Time, fraction, gap, increment uint64) (sim.Time, uint64) {
 	hi, lo := bits.Mul64(increment, gap) // in units of 2^-52 ns
 	const shift = oneBits + gapBits
@@ -143,26 +148,28 @@ func after(now sim.Time, fraction, gap, increment uint64) (sim.Time, uint64) {
 	return sim.Time(at), fraction
 }
 
-// rest returns the increment from now to the end of the stretch, rounded down.
-func (a *Arrivals) rest() uint64 {
+// remainingIncrement returns the increment that would reach the end of the segment, rounded
+// down.
+func (a *Arrivals) remainingIncrement() uint64 {
 	lo, borrow := bits.Sub64(0, a.fraction, 0) // in units of 2^-64 ns
-	hi := uint64(a.stretch.until-a.now) - borrow
+	hi := uint64(a.segment.until-a.now) - borrow
 	const shift = 64 - oneBits - gapBits
-	rest, _ := bits.Div64(hi>>shift, hi<<(64-shift)|lo>>shift, a.stretch.gap)
+	rest, _ := bits.Div64(hi>>shift, hi<<(64-shift)|lo>>shift, a.segment.gap)
 	return rest
 }
 
-// unitExponential returns the table of Poisson increments and its mean, in parts of one. The table is straight between
-// points of a curve that sags, so its mean is a little too large; gaps are shortened by as much.
+// unitExponential returns the quantile table for Poisson increments and its mean, which is
+// close to 1. The table interpolates a convex curve linearly, so its mean is slightly too
+// large. Gaps are divided by the mean to compensate.
 var unitExponential = sync.OnceValues(func() (*sim.Quantiles, float64) {
 	table := sim.Exponential(one).Quantiles()
-	return table, meanOf(table) / one
+	return table, tableMean(table) / one
 })
 
-// meanOf returns the mean of a table exactly: in each of its cells it is
-// straight, so the middle of the cell stands for it.
-func meanOf(table *sim.Quantiles) float64 {
-	const cells = 1024 // of each level; the last one of a level is the next level
+// tableMean returns the exact mean of a quantile table. The table is linear within each
+// cell, so a cell's mean is the value at its midpoint.
+func tableMean(table *sim.Quantiles) float64 {
+	const cells = 1024 // per level; the next level subdivides the last cell
 	mean := 0.0
 	from, width := uint64(0), uint64(1<<54)
 	for level := 1; level <= 3; level++ {
@@ -179,14 +186,15 @@ func meanOf(table *sim.Quantiles) float64 {
 	return mean
 }
 
-// burst is size operations at an instant, and again in each period, all at once or evenly spread over a time.
+// A burst starts size operations in each period, either all at once or evenly spread over
+// the period's on time. The first burst starts at from.
 type burst struct {
 	size    uint64
 	from    time.Duration
 	periods periods
 }
 
-// at returns when operation n starts.
+// at returns the start time of operation n.
 func (b *burst) at(n uint64) sim.Time {
 	begin, over := b.periods.nth(n / b.size)
 	hi, lo := bits.Mul64(n%b.size, uint64(over))

@@ -10,8 +10,8 @@ import (
 	"hotslot/sim"
 )
 
-// count returns how many operations start before end.
-func count(a Timetable, end sim.Time) int {
+// countBefore returns the number of operations that start before end.
+func countBefore(a Schedule, end sim.Time) int {
 	n := 0
 	for a.Next() < end {
 		n++
@@ -22,7 +22,7 @@ func count(a Timetable, end sim.Time) int {
 func TestConstantArrivals(t *testing.T) {
 	for _, tt := range []struct {
 		rate float64
-		n    int // operation n, counted from 1,
+		n    int // operation number, counting from 1
 		at   sim.Time
 	}{
 		{1000, 1, 1e6}, {1000, 10, 10e6},
@@ -36,12 +36,13 @@ func TestConstantArrivals(t *testing.T) {
 			at = a.Next()
 		}
 		if at != tt.at {
-			t.Errorf("at %v/s operation %d starts at %v, want %v", tt.rate, tt.n, at, tt.at)
+			t.Errorf("at %v ops/s, operation %d starts at %v, want %v", tt.rate, tt.n, at, tt.at)
 		}
 	}
 }
 
-// The increments' mean is 1 to a millionth: over strata of equal probability, the sum does not depend on luck.
+// The mean increment must be 1 to within 1e-6. Stratified sampling keeps the estimate free
+// of random error.
 func TestPoissonMean(t *testing.T) {
 	table, mean := unitExponential()
 	const n = 1 << 22
@@ -50,10 +51,10 @@ func TestPoissonMean(t *testing.T) {
 		sum += float64(table.At(i<<42 + 1<<41))
 	}
 	if got := sum / n / one / mean; math.Abs(got-1) > 1e-6 {
-		t.Errorf("mean increment %v", got)
+		t.Errorf("mean increment = %v, want 1", got)
 	}
 	if mean == 1 || math.Abs(mean-1) > 1e-3 {
-		t.Errorf("the table's own mean is %v", mean)
+		t.Errorf("table mean = %v, want close to but not exactly 1", mean)
 	}
 }
 
@@ -66,11 +67,11 @@ func TestPoissonRate(t *testing.T) {
 	}
 	got := n / (float64(at) / 1e9)
 	if math.Abs(got/120_000-1) > 4/math.Sqrt(n) { // four standard deviations
-		t.Errorf("rate %v", got)
+		t.Errorf("rate = %v, want 120000", got)
 	}
 }
 
-// In a Poisson process, counts over windows have their mean as variance.
+// In a Poisson process, the variance of the count per window equals its mean.
 func TestPoissonVariance(t *testing.T) {
 	const windows, mean = 20_000, 10.0
 	a := NewArrivals(Spec{Rate: 10_000}, 1, 0)
@@ -83,17 +84,17 @@ func TestPoissonVariance(t *testing.T) {
 		variance += (c - mean) * (c - mean) / windows
 	}
 	if math.Abs(variance/mean-1) > 0.05 {
-		t.Errorf("variance %v of counts of mean %v", variance, mean)
+		t.Errorf("variance = %v, want %v", variance, mean)
 	}
 }
 
-// The same operation has the same increment whatever the rate.
+// Changing the rate only rescales the arrival times.
 func TestRateScalesTime(t *testing.T) {
 	slow, fast := NewArrivals(Spec{Rate: 1000}, 1, 0), NewArrivals(Spec{Rate: 4000}, 1, 0)
 	for n := range 10_000 {
 		a, b := slow.Next(), fast.Next()
 		if d := a - 4*b; d < -8 || d > 8 {
-			t.Fatalf("operation %d starts at %v, and at %v four times as fast", n, a, b)
+			t.Fatalf("operation %d starts at %v, but at %v with four times the rate", n, a, b)
 		}
 	}
 	other := NewArrivals(Spec{Rate: 1000}, 1, 1)
@@ -109,7 +110,7 @@ func TestProfiles(t *testing.T) {
 		want     int
 	}
 	for _, tt := range []struct {
-		about   string
+		name    string
 		spec    Spec
 		windows []window
 	}{
@@ -117,43 +118,43 @@ func TestProfiles(t *testing.T) {
 			[]window{{0, 2e9, 2000}, {2e9, 3e9, 5000}, {3e9, 4e9, 0}, {4e9, 6e9, 200}}},
 		{"steps in any order", Spec{Rate: 1000, Steps: []Step{{At: 3 * s, Rate: 0}, {At: s, Rate: 10}}},
 			[]window{{0, 1e9, 1000}, {1e9, 3e9, 20}, {3e9, 9e9, 0}}},
-		{"steps at once: the last one counts", Spec{Rate: 7, Steps: []Step{{At: 0, Rate: 50}, {At: 0, Rate: 1000}}},
+		{"last of simultaneous steps wins", Spec{Rate: 7, Steps: []Step{{At: 0, Rate: 50}, {At: 0, Rate: 1000}}},
 			[]window{{0, 2e9, 2000}}},
-		{"nothing, then something", Spec{Steps: []Step{{At: s, Rate: 1000}}},
+		{"zero initial rate", Spec{Steps: []Step{{At: s, Rate: 1000}}},
 			[]window{{0, 1e9, 0}, {1e9, 2e9, 1000}}},
 		{"on and off", Spec{Rate: 1000, OnOff: onOff(s, 3*s)},
 			[]window{{0, 1e9, 1000}, {1e9, 4e9, 0}, {4e9, 5e9, 1000}, {5e9, 8e9, 0}, {8e9, 9e9, 1000}}},
 		{"on and off with a step", Spec{Rate: 1000, OnOff: onOff(s, s), Steps: []Step{{At: 1500e6, Rate: 100}}},
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 0}, {2e9, 3e9, 100}}},
-		{"off until the rate is 0", Spec{Rate: 1000, OnOff: onOff(s, s), Steps: []Step{{At: s, Rate: 0}}},
+		{"rate drops to zero while off", Spec{Rate: 1000, OnOff: onOff(s, s), Steps: []Step{{At: s, Rate: 0}}},
 			[]window{{0, 1e9, 1000}, {1e9, 99e9, 0}}},
 		{"ramp", Spec{Rate: 0, Ramp: &Ramp{To: 1000, From: s, Over: sim.Constant(4 * s)}},
 			[]window{{0, 1e9, 0}, {1e9, 3e9, 500}, {3e9, 5e9, 1500}, {5e9, 6e9, 1000}}},
 		{"ramp down from a step", Spec{Rate: 10, Steps: []Step{{At: s, Rate: 1000}}, Ramp: &Ramp{To: 0, From: s, Over: sim.Constant(2 * s)}},
 			[]window{{0, 1e9, 10}, {1e9, 3e9, 1000}, {3e9, 9e9, 0}}},
-		{"ramp that a step cuts short", Spec{Rate: 1000, Steps: []Step{{At: 2 * s, Rate: 10}}, Ramp: &Ramp{To: 3000, From: s, Over: sim.Constant(2 * s)}},
+		{"ramp cut short by a step", Spec{Rate: 1000, Steps: []Step{{At: 2 * s, Rate: 10}}, Ramp: &Ramp{To: 3000, From: s, Over: sim.Constant(2 * s)}},
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 1500}, {2e9, 4e9, 20}}},
-		{"ramp in no time", Spec{Rate: 1000, Ramp: &Ramp{To: 100, From: s}},
+		{"zero-length ramp", Spec{Rate: 1000, Ramp: &Ramp{To: 100, From: s}},
 			[]window{{0, 1e9, 1000}, {1e9, 2e9, 100}}},
 	} {
 		for _, arrivals := range []string{constantArrivals, poissonArrivals} {
 			tt.spec.Arrivals = arrivals
 			for _, w := range tt.windows {
-				got := count(NewArrivals(tt.spec, 1, 0), w.to) - count(NewArrivals(tt.spec, 1, 0), w.from)
-				tolerance := 1.0 // an operation on the border
+				got := countBefore(NewArrivals(tt.spec, 1, 0), w.to) - countBefore(NewArrivals(tt.spec, 1, 0), w.from)
+				tolerance := 1.0 // an operation may fall on the boundary
 				if arrivals == poissonArrivals {
 					tolerance = 4 * math.Sqrt(float64(w.want))
 				}
 				if math.Abs(float64(got-w.want)) > tolerance {
 					t.Errorf("%s, %s: %d operations from %v to %v, want %d",
-						tt.about, arrivals, got, w.from, w.to, w.want)
+						tt.name, arrivals, got, w.from, w.to, w.want)
 				}
 			}
 		}
 	}
 }
 
-func TestNothingForEver(t *testing.T) {
+func TestNoArrivals(t *testing.T) {
 	for _, spec := range []Spec{
 		{},
 		{Rate: 0, OnOff: onOff(1, 1)},
@@ -163,34 +164,33 @@ func TestNothingForEver(t *testing.T) {
 		a := NewArrivals(spec, 1, 0)
 		for range 3 {
 			if at := a.Next(); at != sim.Never {
-				t.Errorf("%+v: an operation at %v", spec, at)
+				t.Errorf("%+v: got an operation at %v, want none", spec, at)
 			}
 		}
 	}
 }
 
-// An increment that is carried over borders of equal rates ends where it would
-// without them, up to rounding, which is never late by more than a little.
-func TestCarryIsExact(t *testing.T) {
+// Steps that do not change the rate must not move any arrival, apart from rounding.
+func TestRedundantStepsDoNotMoveArrivals(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rate := rapid.Float64Range(1, 1e4).Draw(t, "rate")
-		plain := Spec{Rate: rate}
-		cut := plain
-		for range rapid.IntRange(1, 20).Draw(t, "borders") {
-			at := time.Duration(rapid.Int64Range(0, 1e9).Draw(t, "border"))
+		baseline := Spec{Rate: rate}
+		cut := baseline
+		for range rapid.IntRange(1, 20).Draw(t, "steps") {
+			at := time.Duration(rapid.Int64Range(0, 1e9).Draw(t, "step"))
 			cut.Steps = append(cut.Steps, Step{At: at, Rate: rate})
 		}
-		a, b := NewArrivals(plain, 1, 0), NewArrivals(cut, 1, 0)
+		a, b := NewArrivals(baseline, 1, 0), NewArrivals(cut, 1, 0)
 		for at := sim.Time(0); at < 1e9; {
 			at = a.Next()
 			if got := b.Next(); got-at < -30 || got-at > 30 {
-				t.Fatalf("an operation at %v without borders is at %v with them", at, got)
+				t.Fatalf("operation starts at %v without steps but at %v with them", at, got)
 			}
 		}
 	})
 }
 
-func TestArrivalsNeverGoBack(t *testing.T) {
+func TestArrivalsAreOrdered(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rate := rapid.Float64Range(0, 1e7)
 		length := rapid.Int64Range(1, 1e6)
@@ -207,7 +207,7 @@ func TestArrivalsNeverGoBack(t *testing.T) {
 		for range 1000 {
 			at := a.Next()
 			if at < last || at != sim.Never && at%cycle >= sim.Time(spec.OnOff.On.A) {
-				t.Fatalf("an operation at %d after one at %d; on for %d of %d", at, last, spec.OnOff.On.A, cycle)
+				t.Fatalf("operation at %d (previous at %d) is out of order or outside the on period, which is %d of every %d", at, last, spec.OnOff.On.A, cycle)
 			}
 			last = at
 		}
@@ -216,7 +216,7 @@ func TestArrivalsNeverGoBack(t *testing.T) {
 
 func onOff(on, off time.Duration) *OnOff { return &OnOff{sim.Constant(on), sim.Constant(off)} }
 
-// The clock of a load and the time of the run are each other's inverse while the load is on.
+// activeTime and simTime are inverses during on periods.
 func TestOnOffClock(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		length := rapid.Int64Range(1, 1000)
@@ -224,31 +224,31 @@ func TestOnOffClock(t *testing.T) {
 		if rapid.Bool().Draw(t, "random") {
 			o.On.Shape, o.Off.Shape = sim.ShapeExponential, sim.ShapeExponential
 		}
-		p, shown := o.periods(sim.NewStream(1, "test")), sim.Time(rapid.Int64Range(0, 1e15).Draw(t, "shown"))
-		if at := p.time(shown); p.clock(at) != shown || p.clock(at+1) != shown+1 {
-			t.Fatalf("%+v: %d on the clock is %d, when the clock shows %d", o, shown, at, p.clock(at))
+		p, active := o.periods(sim.NewStream(1, "test")), sim.Time(rapid.Int64Range(0, 1e15).Draw(t, "shown"))
+		if at := p.simTime(active); p.activeTime(at) != active || p.activeTime(at+1) != active+1 {
+			t.Fatalf("%+v: simTime(%d) = %d, but activeTime of that = %d", o, active, at, p.activeTime(at))
 		}
 	})
 }
 
 func TestBurstsAtRandomIntervals(t *testing.T) {
-	const bursts = 2 * periodsMax
+	const bursts = 2 * maxPeriods
 	a := NewArrivals(Spec{Kind: "burst", Size: 2, Every: sim.Exponential(time.Second), Over: sim.Exponential(time.Second)}, 1, 0)
-	var began, last sim.Time
+	var start, last sim.Time
 	long := 0
 	for range bursts {
 		first, second := a.Next(), a.Next()
 		if first < last || second < first {
-			t.Fatalf("%v and %v follow %v", first, second, last)
+			t.Fatalf("arrivals %v and %v are out of order after %v", first, second, last)
 		}
-		if first.Sub(began) > time.Second {
+		if first.Sub(start) > time.Second {
 			long++
 		}
-		began, last = first, second
+		start, last = first, second
 	}
-	mean, share := began.Sub(0).Seconds()/bursts, float64(long)/bursts
+	mean, share := start.Sub(0).Seconds()/bursts, float64(long)/bursts
 	if math.Abs(mean-1) > 0.05 || math.Abs(share-1/math.E) > 0.03 {
-		t.Errorf("intervals of %.3f s, %.3f of them above the mean", mean, share)
+		t.Errorf("mean interval = %.3f s with %.3f above 1 s, want 1 s and 1/e", mean, share)
 	}
 }
 
@@ -281,7 +281,7 @@ func TestNextDoesNotAllocate(t *testing.T) {
 	} {
 		a := NewArrivals(spec, 1, 0)
 		if got := testing.AllocsPerRun(1000, func() { a.Next() }); got != 0 {
-			t.Errorf("%v allocations", got)
+			t.Errorf("got %v allocations, want 0", got)
 		}
 	}
 }

@@ -12,7 +12,7 @@ func TestBatchOrders(t *testing.T) {
 	numbers := func(spec Spec, n uint64) []int {
 		source := build(t, spec).Loads(1, 0, 0)[0].Source
 		var list []int
-		for _, k := range source.Keys(opOf(source, n), nil) {
+		for _, k := range source.Keys(opAt(source, n), nil) {
 			list = append(list, int(k.Key))
 		}
 		return list
@@ -25,27 +25,27 @@ func TestBatchOrders(t *testing.T) {
 	shuffled := with(given, func(s *Spec) { s.Order = "shuffled" })
 	a, b := numbers(shuffled, 2), numbers(shuffled, 7)
 	if slices.Equal(a, numbers(given, 2)) || slices.Equal(a, b) {
-		t.Errorf("shuffled: %v, then %v", a, b)
+		t.Errorf("shuffled batches are %v and %v, want two different random orders", a, b)
 	}
 	slices.Sort(a)
 	if want := []int{0, 1, 2, 3, 4, 20, 21, 22, 23, 24}; !slices.Equal(a, want) {
-		t.Errorf("shuffled: %v in order, want %v", a, want)
+		t.Errorf("sorted shuffled batch = %v, want %v", a, want)
 	}
 
-	// As many keys as there are: a batch by popularity has each of them once.
+	// A random batch as large as the keyspace contains every key exactly once.
 	random := with(mget, func(s *Spec) { s.Count, s.Size = 50, 50 })
 	for n := range uint64(20) {
 		got := numbers(random, n)
 		slices.Sort(got)
 		for i := range got {
 			if got[i] != i {
-				t.Fatalf("random: %v", got)
+				t.Fatalf("random batch = %v, want every key once", got)
 			}
 		}
 	}
 }
 
-// Each permutation of a shuffled batch is as likely as any other.
+// All permutations of a shuffled batch are equally likely.
 func TestShuffleIsFair(t *testing.T) {
 	spec := with(mget, func(s *Spec) { s.Order, s.Count, s.Size = "shuffled", 3, 3 })
 	source := build(t, spec).Loads(1, 0, 0)[0].Source
@@ -53,60 +53,60 @@ func TestShuffleIsFair(t *testing.T) {
 	seen := make(map[[3]wire.Key]int)
 	buf := make([]wire.KeyRef, 0, 3)
 	for i := range uint64(n) {
-		buf = source.Keys(opOf(source, i), buf[:0])
+		buf = source.Keys(opAt(source, i), buf[:0])
 		seen[[3]wire.Key{buf[0].Key, buf[1].Key, buf[2].Key}]++
 	}
 	if len(seen) != 6 {
-		t.Fatalf("%d permutations", len(seen))
+		t.Fatalf("got %d permutations, want 6", len(seen))
 	}
 	for p, got := range seen {
 		if got < 9_600 || got > 10_400 {
-			t.Errorf("permutation %v came %d times of %d", p, got, n)
+			t.Errorf("permutation %v occurred %d times in %d, want about 1 in 6", p, got, n)
 		}
 	}
 }
 
-func TestBatchOfFields(t *testing.T) {
+func TestBatchWithFields(t *testing.T) {
 	spec := with(mget, func(s *Spec) {
 		s.KeyPattern, s.Fields, s.Command, s.Size = "{user:%d}:%f", []string{"a", "b", "c"}, "eval", 0
 	})
 	source := build(t, spec).Loads(1, 0, 0)[0].Source
 	for n := range uint64(100) {
-		keys := source.Keys(opOf(source, n), nil)
+		keys := source.Keys(opAt(source, n), nil)
 		first := keys[0]
 		if len(keys) != 3 || first.Key%3 != 0 {
-			t.Fatalf("keys %v", keys)
+			t.Fatalf("keys = %v, want the three fields of one key number", keys)
 		}
 		for i, k := range keys {
 			if k.Key != first.Key+wire.Key(i) || k.Slot != first.Slot {
-				t.Fatalf("keys %v", keys)
+				t.Fatalf("keys = %v, want consecutive keys in one slot", keys)
 			}
 		}
 	}
 }
 
-func TestSet(t *testing.T) {
-	s := newSet(3)
-	s.round = math.MaxUint32 - 2
-	for range 6 { // over the end of the rounds
+func TestIntSet(t *testing.T) {
+	s := newIntSet(3)
+	s.generation = math.MaxUint32 - 2
+	for range 6 { // crosses the wraparound of the generation counter
 		s.clear()
 		for _, number := range []int{7, 8, 1 << 30} {
 			if !s.add(number) || s.add(number) {
-				t.Fatalf("round %d: %d is not new, or new twice", s.round, number)
+				t.Fatalf("generation %d: adding %d twice did not return true, then false", s.generation, number)
 			}
 		}
 	}
 }
 
-// TestBatchesKeepPopularity: what is more popular is in more batches. The
-// neighbours of the most popular numbers gain nothing from them.
+// More popular keys appear in more batches. In particular, resolving duplicates must not
+// favor the neighbors of the hottest keys.
 func TestBatchesKeepPopularity(t *testing.T) {
 	source := build(t, Spec{Kind: "batch", KeyPattern: "key:%d", Count: 10_000, Command: "mget", Size: 50,
 		Popularity: Popularity{Kind: "zipf", Theta: 0.9}}).Loads(1, 0, 0)[0].Source
 	const batches = 5000
-	var in [4]int // batches that number 0 to 3 are in
+	var in [4]int // number of batches that contain each of the four hottest keys
 	for n := range uint64(batches) {
-		for _, k := range source.Keys(opOf(source, n), nil) {
+		for _, k := range source.Keys(opAt(source, n), nil) {
 			if int(k.Key) < len(in) {
 				in[k.Key]++
 			}

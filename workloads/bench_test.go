@@ -11,7 +11,7 @@ import (
 func BenchmarkZipf(b *testing.B) {
 	for _, count := range []int{1000, 100_000, 1_000_000, 10_000_000} {
 		b.Run(fmt.Sprint(count), func(b *testing.B) {
-			z := newZipf(zipfShape{count, 0.99})
+			z := newZipf(zipfParams{count, 0.99})
 			draws := sim.NewStream(1, "test")
 			sum := 0
 			n := uint64(0)
@@ -28,7 +28,7 @@ func BenchmarkNewZipf(b *testing.B) {
 	for _, count := range []int{1_000_000, 10_000_000} {
 		b.Run(fmt.Sprint(count), func(b *testing.B) {
 			for b.Loop() {
-				sink = len(newZipf(zipfShape{count, 0.99}).bounds)
+				sink = len(newZipf(zipfParams{count, 0.99}).bounds)
 			}
 		})
 	}
@@ -98,12 +98,12 @@ func BenchmarkLoadMillionKeys(b *testing.B) {
 	}
 }
 
-// sink keeps results that nobody reads from being optimized away.
+// sink keeps the compiler from optimizing benchmark results away.
 var sink int
 
 var getSet = []Share{{"get", 0.9}, {"set", 0.1}}
 
-// build builds a workload of a cluster of three primaries.
+// build builds spec for a cluster with three primaries.
 func build(tb testing.TB, spec Spec) *Workload {
 	tb.Helper()
 	w, err := Build(spec, 3, NewCache())

@@ -8,43 +8,44 @@ import (
 	"hotslot/workloads/recording"
 )
 
-// A Cache keeps what is large, costs time to build and never changes, so that the runs of all strategies and seeds
-// share it. It is used while workloads are built and may be used by several goroutines.
+// A Cache holds the large, immutable tables that workloads need, so that all strategies and
+// seeds can share them. It is safe for concurrent use by multiple goroutines.
 type Cache struct {
-	mu    sync.Mutex // held while building: what one waits for is mostly what it needs
+	mu    sync.Mutex // held while building a table, since other callers usually need the same one
 	keys  map[string]*Keys
-	files map[recorded]*Keys
-	zipfs map[zipfShape]*zipf
+	files map[recordingID]*Keys
+	zipfs map[zipfParams]*zipf
 }
 
 // NewCache returns an empty cache.
 func NewCache() *Cache {
-	return &Cache{keys: make(map[string]*Keys), files: make(map[recorded]*Keys),
-		zipfs: make(map[zipfShape]*zipf)}
+	return &Cache{keys: make(map[string]*Keys), files: make(map[recordingID]*Keys),
+		zipfs: make(map[zipfParams]*zipf)}
 }
 
-// keysOf returns the keys of a naming.
-func (c *Cache) keysOf(names naming) *Keys {
+// namedKeys returns the key table for a naming scheme.
+func (c *Cache) namedKeys(names naming) *Keys {
 	return cached(c, c.keys, fmt.Sprintf("%#v", names), func() *Keys { return newKeys(names) })
 }
 
-// recorded are the keys of a recording, divided among primaries.
-type recorded struct {
+// A recordingID identifies the key table of a recording under one distribution of keys to
+// primaries.
+type recordingID struct {
 	*recording.Recording
 	slots.Division
 }
 
-// keysIn returns the keys of a recording.
-func (c *Cache) keysIn(r recorded) *Keys {
+// recordedKeys returns the key table for a recording.
+func (c *Cache) recordedKeys(r recordingID) *Keys {
 	return cached(c, c.files, r, func() *Keys {
 		names := r.Names()
-		return newKeys(naming{list: names, count: len(names), fields: []string{""}, copies: copies{each: 1}, division: r.Division})
+		return newKeys(naming{list: names, count: len(names), fields: []string{""}, copies: copies{perKey: 1}, division: r.Division})
 	})
 }
 
-// zipfOf returns the table of a Zipf distribution.
-func (c *Cache) zipfOf(shape zipfShape) *zipf {
-	return cached(c, c.zipfs, shape, func() *zipf { return newZipf(shape) })
+// zipfTable returns the table for a Zipf distribution.
+func (c *Cache) zipfTable(params zipfParams) *zipf {
+	return cached(c, c.zipfs, params, func() *zipf { return newZipf(params) })
 }
 
 func cached[K comparable, V any](c *Cache, values map[K]V, key K, build func() V) V {

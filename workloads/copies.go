@@ -2,44 +2,47 @@ package workloads
 
 import "math"
 
-// copies says how often each key of a workload is stored. The copies of a key have indexes one after another.
+// copies describes how many copies of each key a workload stores. The copies of a key have
+// consecutive indexes.
 type copies struct {
-	each int // at least 1
-	keys int // that have copies: the first ones
+	perKey     int // copies per copied key; at least 1
+	copiedKeys int // only the first this many keys are copied
 }
 
 func (s Spec) copies() copies {
 	c := copies{max(1, s.Copies), math.MaxInt}
 	if s.CopyKeys > 0 {
-		c.keys = product(s.CopyKeys, max(1, len(s.Fields)))
+		c.copiedKeys = product(s.CopyKeys, max(1, len(s.Fields)))
 	}
 	return c
 }
 
-// StoredKeys returns how many keys a workload with a key pattern or a list stores, copies included.
-func (s Spec) StoredKeys() int { return s.copies().stored(product(s.count(), max(1, len(s.Fields)))) }
+// StoredKeys returns the number of keys that the workload stores, including copies. It
+// applies to workloads with a key pattern or a key list.
+func (s Spec) StoredKeys() int { return s.copies().total(product(s.count(), max(1, len(s.Fields)))) }
 
-// stored returns how many keys there are with all copies; the largest number if there are more.
-func (c copies) stored(keys int) int {
-	copied := min(keys, c.keys)
-	if copied > (math.MaxInt-keys)/c.each {
+// total returns the number of keys including copies, saturating at math.MaxInt.
+func (c copies) total(keys int) int {
+	copied := min(keys, c.copiedKeys)
+	if copied > (math.MaxInt-keys)/c.perKey {
 		return math.MaxInt
 	}
-	return keys + copied*(c.each-1)
+	return keys + copied*(c.perKey-1)
 }
 
-// of returns the index of a key's first copy, and how many it has.
-func (c copies) of(key int) (first, count int) {
-	if key < c.keys {
-		return key * c.each, c.each
+// indexRange returns the index of the first copy of key and the number of copies.
+func (c copies) indexRange(key int) (first, count int) {
+	if key < c.copiedKeys {
+		return key * c.perKey, c.perKey
 	}
-	return c.keys*(c.each-1) + key, 1
+	return c.copiedKeys*(c.perKey-1) + key, 1
 }
 
-// key returns whose copy has an index, and which of how many it is.
+// key is the inverse of indexRange. It returns the key that index belongs to, which copy it
+// is, and the number of copies of that key.
 func (c copies) key(index int) (key, nth, count int) {
-	if key = index / c.each; key < c.keys {
-		return key, index % c.each, c.each
+	if key = index / c.perKey; key < c.copiedKeys {
+		return key, index % c.perKey, c.perKey
 	}
-	return index - c.keys*(c.each-1), 0, 1
+	return index - c.copiedKeys*(c.perKey-1), 0, 1
 }

@@ -5,32 +5,33 @@ import (
 	"hotslot/sim/wire"
 )
 
-// increments are the writes of a counter: each goes to any one of the shards, all of them alike.
-type increments struct {
-	origin
+// counterWrites is the [Source] of a counter's INCR commands. Each goes to a shard chosen
+// uniformly at random.
+type counterWrites struct {
+	sourceBase
 	shard sim.Stream
-	op    wire.Op // what all have in common
+	op    wire.Op // template for all operations
 }
 
-func newIncrements(o origin) *increments {
-	s := &increments{origin: o, shard: o.stream("workload/shard")}
-	s.begin(&s.op, 0, wire.INCR, 1)
+func newCounterWrites(o sourceBase) *counterWrites {
+	s := &counterWrites{sourceBase: o, shard: o.stream("workload/shard")}
+	s.initOp(&s.op, 0, wire.INCR, 1)
 	return s
 }
 
-func (s *increments) Op(n uint64, op *wire.Op) {
+func (s *counterWrites) Op(n uint64, op *wire.Op) {
 	*op = s.op
 	op.ID |= wire.OpID(n)
-	s.aim(op, s.at(n))
+	s.setKey(op, s.shardAt(n))
 }
 
-// Ops fills a list with increment n and those that follow it.
+// Ops fills ops with consecutive operations, starting with operation n.
 //
 //go:noinline
-func (s *increments) Ops(n uint64, ops []wire.Op) {
+func (s *counterWrites) Ops(n uint64, ops []wire.Op) {
 	first := s.op
 	first.ID |= wire.OpID(n)
-	s.aim(&first, 0)
+	s.setKey(&first, 0)
 	for i := range ops {
 		ops[i] = first
 		ops[i].ID += wire.OpID(i)
@@ -43,33 +44,34 @@ func (s *increments) Ops(n uint64, ops []wire.Op) {
 	}
 }
 
-func (s *increments) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
-	return append(buf, s.ref(s.at(ordinal(op.ID))))
+func (s *counterWrites) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
+	return append(buf, s.keyRef(s.shardAt(opNumber(op.ID))))
 }
 
-// at returns the shard of increment n.
-func (s *increments) at(n uint64) int {
+// shardAt returns the shard that operation n increments.
+func (s *counterWrites) shardAt(n uint64) int {
 	if s.keys.Len() == 1 {
 		return 0
 	}
 	return sim.Below(s.shard.At(n), s.keys.Len())
 }
 
-// total reads a counter: a GET of its one key, or an MGET of all its shards, which the application adds up.
-type total struct{ origin }
+// counterReads is the [Source] of a counter's reads: a GET of its key or, if the counter is
+// sharded, an MGET of all its shards.
+type counterReads struct{ sourceBase }
 
-func (s *total) Op(n uint64, op *wire.Op) {
+func (s *counterReads) Op(n uint64, op *wire.Op) {
 	if s.keys.Len() > 1 {
-		s.begin(op, n, wire.MGET, s.keys.Len())
+		s.initOp(op, n, wire.MGET, s.keys.Len())
 		return
 	}
-	s.begin(op, n, wire.GET, 1)
-	s.aim(op, 0)
+	s.initOp(op, n, wire.GET, 1)
+	s.setKey(op, 0)
 }
 
-func (s *total) Keys(_ wire.Op, buf []wire.KeyRef) []wire.KeyRef {
+func (s *counterReads) Keys(_ wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 	for i := range s.keys.Slots {
-		buf = append(buf, s.ref(i))
+		buf = append(buf, s.keyRef(i))
 	}
 	return buf
 }

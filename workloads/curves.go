@@ -6,27 +6,31 @@ import (
 	"slices"
 )
 
-// curves are popularity curves measured in production at Meta: the share of the requests that the hottest keys get, by
-// the share of the keys that they are (curveKeys). The popularity files of the cachebench test configurations of
-// CacheLib (facebook/CacheLib, cachebench/test_configs/hit_ratio, Apache License 2.0, copyright Meta Platforms, Inc.
-// and affiliates) were condensed to these points, which changes the share at any other point by less than 0.016. Left
-// out are the requests for keys that were asked for only once: from 1 % of all, for the CDN, to 23 %, for the leader's
-// objects.
+// curves holds cumulative popularity curves measured in production at Meta. Entry i of a
+// curve is the fraction of requests that go to the hottest curveKeys[i] fraction of the
+// keys.
 //
-// Curves are relative: among a million keys the hottest one stands for the
-// hottest millionth of those measured, ten keys in ten million.
+// The points are condensed from the popularity files in CacheLib's cachebench test
+// configurations (facebook/CacheLib, cachebench/test_configs/hit_ratio, Apache License 2.0,
+// copyright Meta Platforms, Inc. and affiliates), with an error below 0.016 between points.
+// Requests for keys that were accessed only once are excluded. They range from 1% of all
+// requests for the CDN to 23% for the leader's objects.
+//
+// Curves are relative to the size of the keyspace: the hottest of one million keys gets the
+// traffic of the hottest ten of ten million.
 var curves = map[string][len(curveKeys)]float64{
 	// A key-value cache (kvcache_reg; 10.5 million keys).
 	"meta-kvcache": {
 		0.068216, 0.10156, 0.1376, 0.16406, 0.19676, 0.22432, 0.25464, 0.27566, 0.29538, 0.31796,
 		0.34497, 0.37669, 0.41171, 0.44854, 0.4871, 0.52714, 0.56799, 0.6091, 0.64912, 0.68747,
 		0.7239, 0.75914, 0.79361, 0.82895, 0.86603, 0.90392, 0.94036, 0.97326, 1},
-	// Associations of the social graph at a cache leader (graph_cache_leader_assocs; 27.9 million keys).
+	// Social graph associations at a cache leader (graph_cache_leader_assocs; 27.9 million
+	// keys).
 	"meta-graph-leader": {
 		0.047198, 0.073071, 0.10321, 0.12922, 0.15283, 0.17464, 0.18953, 0.19754, 0.20172, 0.20445,
 		0.20717, 0.21022, 0.2139, 0.21843, 0.22399, 0.23123, 0.24085, 0.25368, 0.27101, 0.29485,
 		0.32651, 0.36591, 0.41337, 0.47389, 0.55266, 0.6519, 0.76599, 0.88354, 1},
-	// Objects of the social graph at a leader (graph_cache_leader_fbobj; 27.6 million keys).
+	// Social graph objects at a leader (graph_cache_leader_fbobj; 27.6 million keys).
 	"meta-graph-leader-objects": {
 		0.00074266, 0.00088658, 0.00099994, 0.0011357, 0.0012953, 0.0015118, 0.0018018, 0.0021366, 0.0025754, 0.0031608,
 		0.0039279, 0.0049439, 0.006405, 0.0085415, 0.011774, 0.01675, 0.024391, 0.035887, 0.052508, 0.075655,
@@ -48,7 +52,7 @@ var curves = map[string][len(curveKeys)]float64{
 		0.13918, 0.17693, 0.22669, 0.29165, 0.37457, 0.47247, 0.58642, 0.73619, 1},
 }
 
-// curveKeys are the shares of the keys at which curves are given.
+// curveKeys lists the fractions of the keyspace at which the curves are sampled.
 var curveKeys = [...]float64{
 	1e-7, 1.78e-7, 3.16e-7, 5.62e-7,
 	1e-6, 1.78e-6, 3.16e-6, 5.62e-6,
@@ -60,17 +64,18 @@ var curveKeys = [...]float64{
 	1,
 }
 
-// Curves returns the names of the measured popularity curves.
+// Curves returns the sorted names of the measured popularity curves. Each is a valid
+// [Popularity] kind.
 func Curves() []string { return slices.Sorted(maps.Keys(curves)) }
 
 // newCurve scales a curve to count keys.
-func newCurve(shares [len(curveKeys)]float64, count int) *pieces {
+func newCurve(shares [len(curveKeys)]float64, count int) *piecewise {
 	points := make([]point, len(shares))
 	for i, share := range shares {
-		points[i] = point{rounded(curveKeys[i] * float64(count)), share}
+		points[i] = point{roundToInt(curveKeys[i] * float64(count)), share}
 	}
-	return newPieces(points...)
+	return newPiecewise(points...)
 }
 
-// rounded returns the nearest whole number of something that is not negative.
-func rounded(x float64) int { return int(math.Round(x)) }
+// roundToInt rounds x to the nearest integer.
+func roundToInt(x float64) int { return int(math.Round(x)) }

@@ -6,66 +6,68 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Keys are the keys of a workload. A key is an index here, and its slot is looked up; its name is put together only
-// when somebody wants to read it. Keys do not change, so that any number of runs share them.
+// Keys is the key table of a workload. Keys are identified by index. Their slots are
+// precomputed, and their names are built only on demand. The table is immutable, so any
+// number of runs can share it.
 type Keys struct {
-	Slots     []slots.Slot // by key index
-	InSlot    []SlotKeys   // by slot
-	NameBytes int          // mean length of a name
-	names     naming
-	hundreds  []slots.Slot // of every hundredth key, if there are many and they are numbered; see slotOf
+	Slots      []slots.Slot // hash slot of each key
+	InSlot     []SlotKeys   // keys in each hash slot
+	NameBytes  int          // mean length of a key name
+	names      naming
+	blockSlots []slots.Slot // slot offset of each block, for large numbered keyspaces; see slotOf
 }
 
 const (
-	block = 100 // numbers that differ in their last two digits
-	// cachedKeys is how many slots stay in a processor's cache beside all else.
-	cachedKeys = 1 << 15
+	blockSize = 100 // a block's key numbers differ only in their last two digits
+	// maxCachedKeys is the largest slot table that is expected to stay in the CPU cache.
+	maxCachedKeys = 1 << 15
 )
 
-// slotOf returns the slot of key i. Of many keys it reads a table that is a hundred times smaller.
+// slotOf returns the slot of key i. For large numbered keyspaces it avoids cache misses by
+// using blockSlots, which is 100 times smaller than Slots.
 func (k *Keys) slotOf(i int) slots.Slot {
-	if k.hundreds == nil || i < block {
+	if k.blockSlots == nil || i < blockSize {
 		return k.Slots[i]
 	}
-	return k.hundreds[uint(i)/block] ^ k.Slots[block+uint(i)%block]
+	return k.blockSlots[uint(i)/blockSize] ^ k.Slots[blockSize+uint(i)%blockSize]
 }
 
-// SlotKeys are the keys of a workload that have one slot.
+// SlotKeys summarizes the keys of a workload that hash to one slot.
 type SlotKeys struct {
 	Count int32
-	First int32 // the lowest index, if there is any
+	First int32 // lowest key index; valid only if Count > 0
 }
 
-// newKeys hashes every name.
+// newKeys computes the slot of every key.
 func newKeys(names naming) *Keys {
 	k := &Keys{Slots: make([]slots.Slot, names.len()), names: names}
-	find, numbered := names.division.Finder(), names.numbered()
+	find, numbered := names.division.Finder(), names.isNumbered()
 	var name []byte
 	sum := 0
 	for i := 0; i < len(k.Slots); {
 		name = names.append(name[:0], i)
-		slot, alike := find.Of(string(name)), k.Slots[i:i+1]
-		if numbered && i >= 2*block {
-			alike = k.Slots[i:min(i+block, len(k.Slots))]
+		slot, group := find.Of(string(name)), k.Slots[i:i+1]
+		if numbered && i >= 2*blockSize {
+			group = k.Slots[i:min(i+blockSize, len(k.Slots))]
 		}
-		alike[0] = slot
-		for j := 1; j < len(alike); j++ { // CRC16 is linear: the last two digits change it as in any other hundred
-			alike[j] = slot ^ k.Slots[block] ^ k.Slots[block+j]
+		group[0] = slot
+		for j := 1; j < len(group); j++ { // CRC16 is linear, so the last two digits have the same effect in every block
+			group[j] = slot ^ k.Slots[blockSize] ^ k.Slots[blockSize+j]
 		}
-		i, sum = i+len(alike), sum+len(alike)*len(name)
+		i, sum = i+len(group), sum+len(group)*len(name)
 	}
-	for i := 0; numbered && len(k.Slots) > cachedKeys && i < len(k.Slots); i += block {
-		k.hundreds = append(k.hundreds, k.Slots[i]^k.Slots[block])
+	for i := 0; numbered && len(k.Slots) > maxCachedKeys && i < len(k.Slots); i += blockSize {
+		k.blockSlots = append(k.blockSlots, k.Slots[i]^k.Slots[blockSize])
 	}
 	k.InSlot = make([]SlotKeys, slots.Count)
 	for i, slot := range slices.Backward(k.Slots) {
 		k.InSlot[slot] = SlotKeys{k.InSlot[slot].Count + 1, int32(i)}
 	}
-	k.NameBytes = (sum+len(k.Slots)/2)/max(1, len(k.Slots)) + names.furtherDigits()
+	k.NameBytes = (sum+len(k.Slots)/2)/max(1, len(k.Slots)) + names.extraDigits()
 	return k
 }
 
-// Len returns how many keys there are.
+// Len returns the number of keys.
 func (k *Keys) Len() int { return len(k.Slots) }
 
 // Name returns the name of key i.

@@ -5,139 +5,140 @@ import (
 	"hotslot/sim/wire"
 )
 
-// keyspace asks for one key at a time, by popularity, with one command of a
-// mix. Of several copies of a key a read picks one, and a write goes to all.
+// A keyspace is a [Source] that picks one key per operation by popularity, and a command
+// from the mix. If the key has copies, a read picks one and a write goes to all.
 //
-// A burst is a keyspace of one command whose keys come one after another.
+// Bursts also use a keyspace, with a single command and sequential keys.
 type keyspace struct {
-	origin
+	sourceBase
 	numbers
-	written *numbers // of writes, where they go to other keys; else nil
-	sizes   *sizes   // nil: all values are alike
-	mix     []choice
-	ops     []wire.Op // by choice: what its operations have in common
-	fields  int
-	copies  copies
-	command sim.Stream
-	field   sim.Stream
-	replica sim.Stream
+	writeNumbers *numbers // key numbers for writes; nil if writes have the same popularity as reads
+	sizes        *sizes   // nil if all values have the same size
+	mix          []choice
+	templates    []wire.Op // template operation for each entry of mix
+	fields       int
+	copies       copies
+	command      sim.Stream
+	field        sim.Stream
+	copyDraws    sim.Stream
 }
 
-// A choice is a command of a mix, for the draws below a bound that those before it in the mix have left.
+// A choice is one command of a mix. A random draw selects the first choice whose bound
+// exceeds it.
 type choice struct {
 	command wire.Command
-	below   uint64 // the last choice takes all that is left
+	bound   uint64 // cumulative share, scaled to 2^64; ignored for the last choice
 }
 
-// newMix returns the choices of checked shares.
+// newMix converts validated shares to choices.
 func newMix(shares []Share) []choice {
 	var mix []choice
 	sum := 0.0
 	for _, s := range shares {
 		command, _ := wire.ParseCommand(s.Command)
 		sum += s.Share
-		mix = append(mix, choice{command, fixed(sum)})
+		mix = append(mix, choice{command, fixedPoint(sum)})
 	}
 	return mix
 }
 
-func newKeyspace(o origin, w *Workload) *keyspace {
+func newKeyspace(o sourceBase, w *Workload) *keyspace {
 	spec, mix := w.spec, w.mix
 	count := spec.count() * max(1, len(spec.Fields))
 	k := &keyspace{
-		origin:  o,
-		numbers: newNumbers(&o, spec.popularity(), w.popular, count),
-		sizes:   w.sizes,
-		mix:     mix,
-		fields:  max(1, len(spec.Fields)),
-		copies:  spec.copies(),
-		command: o.stream("workload/mix"),
-		field:   o.stream("workload/field"),
-		replica: o.stream("workload/copy"),
+		sourceBase: o,
+		numbers:    newNumbers(&o, spec.popularity(), w.popularity, count),
+		sizes:      w.sizes,
+		mix:        mix,
+		fields:     max(1, len(spec.Fields)),
+		copies:     spec.copies(),
+		command:    o.stream("workload/mix"),
+		field:      o.stream("workload/field"),
+		copyDraws:  o.stream("workload/copy"),
 	}
 	for _, c := range mix {
 		var op wire.Op
-		k.begin(&op, 0, c.command, 1)
-		k.ops = append(k.ops, op)
+		k.initOp(&op, 0, c.command, 1)
+		k.templates = append(k.templates, op)
 	}
 	if spec.WritePopularity != nil {
-		written := newNumbers(&o, *spec.WritePopularity, w.written, count)
-		k.written = &written
+		written := newNumbers(&o, *spec.WritePopularity, w.writePopularity, count)
+		k.writeNumbers = &written
 	}
 	return k
 }
 
-func (s *keyspace) Op(n uint64, op *wire.Op) { s.aim(op, s.make(n, op)) }
+func (s *keyspace) Op(n uint64, op *wire.Op) { s.setKey(op, s.prepare(n, op)) }
 
-// Ops fills a list with operation n and those that follow it. Their keys' slots are far apart in memory, and many
-// loads from there at once take no longer than one.
+// Ops fills ops with consecutive operations, starting with operation n. It looks up all the
+// slots in a separate loop, so that the CPU can overlap the cache misses.
 //
 //go:noinline
 func (s *keyspace) Ops(n uint64, ops []wire.Op) {
-	popular, _ := s.sampler.(*pieces)
+	popularity, _ := s.sampler.(*piecewise)
 	ranks, _ := s.sampler.(*zipf)
-	byNumber := s.written == nil && s.sizes == nil && s.fields == 1 && s.copies.each == 1
-	if byNumber && popular != nil {
-		for i := range ops { // as make does, where the number of a key is its index
+	byNumber := s.writeNumbers == nil && s.sizes == nil && s.fields == 1 && s.copies.perKey == 1
+	if byNumber && popularity != nil {
+		for i := range ops { // prepare, specialized for keys whose number is their index
 			op, n := &ops[i], n+uint64(i)
-			*op = s.ops[s.choose(n)]
-			op.ID, op.Key = op.ID|wire.OpID(n), wire.Key(popular.number(s.draws.At(n)))
+			*op = s.templates[s.chooseCommand(n)]
+			op.ID, op.Key = op.ID|wire.OpID(n), wire.Key(popularity.number(s.draws.At(n)))
 		}
 	} else if byNumber && ranks != nil {
-		ranks.numbers(s.draws, n, ops)
+		ranks.fillKeys(s.draws, n, ops)
 		for i := range ops {
 			op, n, key := &ops[i], n+uint64(i), ops[i].Key
-			*op = s.ops[s.choose(n)]
+			*op = s.templates[s.chooseCommand(n)]
 			op.ID, op.Key = op.ID|wire.OpID(n), key
 		}
 	} else {
 		for i := range ops {
-			ops[i].Key = wire.Key(s.make(n+uint64(i), &ops[i]))
+			ops[i].Key = wire.Key(s.prepare(n+uint64(i), &ops[i]))
 		}
 	}
 	for i := range ops {
-		s.aim(&ops[i], int(ops[i].Key))
+		s.setKey(&ops[i], int(ops[i].Key))
 	}
 }
 
-// make fills in operation n but for its key, and returns the index of that.
-func (s *keyspace) make(n uint64, op *wire.Op) int {
-	*op = s.ops[s.choose(n)]
+// prepare fills in operation n except for its key, and returns the key's index.
+func (s *keyspace) prepare(n uint64, op *wire.Op) int {
+	*op = s.templates[s.chooseCommand(n)]
 	op.ID |= wire.OpID(n)
-	asked := &s.numbers
-	if s.written != nil && op.Kind == wire.WriteOp {
-		asked = s.written
+	sequence := &s.numbers
+	if s.writeNumbers != nil && op.Kind == wire.WriteOp {
+		sequence = s.writeNumbers
 	}
-	key := s.key(asked, n)
+	key := s.key(sequence, n)
 	if s.sizes != nil && !op.Command.Whole() {
-		op.ValueBytes = s.sizes.of(key)
+		op.ValueBytes = s.sizes.valueSize(key)
 	}
-	index, copies := s.copies.of(key)
+	index, copies := s.copies.indexRange(key)
 	switch {
 	case copies == 1:
 	case op.Kind == wire.WriteOp:
 		op.Keys = uint16(copies)
 	default:
-		index += sim.Below(s.replica.At(n), copies)
+		index += sim.Below(s.copyDraws.At(n), copies)
 	}
 	return index
 }
 
 func (s *keyspace) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
-	s.Op(ordinal(op.ID), &op)
+	s.Op(opNumber(op.ID), &op)
 	for i := range int(op.Keys) {
-		buf = append(buf, s.ref(int(op.Key-s.base)+i))
+		buf = append(buf, s.keyRef(int(op.Key-s.firstKey)+i))
 	}
 	return buf
 }
 
-// choose returns which command of the mix operation n is.
-func (s *keyspace) choose(n uint64) int {
+// chooseCommand returns the index in s.mix of the command for operation n.
+func (s *keyspace) chooseCommand(n uint64) int {
 	last := len(s.mix) - 1
 	if last > 0 {
 		draw := s.command.At(n)
 		for i, c := range s.mix[:last] {
-			if draw < c.below {
+			if draw < c.bound {
 				return i
 			}
 		}
@@ -145,11 +146,12 @@ func (s *keyspace) choose(n uint64) int {
 	return last
 }
 
-// key returns the key of operation n. One after another means every field of a
-// number before the next; by popularity it means a number, and any of its fields.
-func (s *keyspace) key(asked *numbers, n uint64) int {
-	i := asked.at(n)
-	if s.fields > 1 && asked.sampler != nil {
+// key returns the key for operation n. Sequential access visits every field of a key number
+// before the next number. Otherwise the number is drawn by popularity and the field
+// uniformly.
+func (s *keyspace) key(sequence *numbers, n uint64) int {
+	i := sequence.at(n)
+	if s.fields > 1 && sequence.sampler != nil {
 		i = i*s.fields + sim.Below(s.field.At(n), s.fields)
 	}
 	return i

@@ -10,41 +10,41 @@ import (
 	"hotslot/sim/slots"
 )
 
-// naming says how the keys of a workload are called. It numbers them: key
-// number*len(fields) + field is that field of that number, before copies.
+// A naming generates the key names of a workload. Not counting copies, the index of a key
+// is number*len(fields) + field.
 type naming struct {
-	pattern []part
-	list    []string // where not empty: the names by number, instead of the pattern
-	count   int      // of numbers
-	among   int      // numbers that these are a sample of; 0: they are all
-	tags    []string // %t of number i is tag i mod len(tags)
-	fields  []string // what %f stands for, at least one
-	copies  copies
-	// division is among whom the keys are divided. A cluster's slots, which are the zero
-	// value, do not depend on the number of primaries.
+	pattern   []part
+	list      []string // explicit names by key number, used instead of pattern if not empty
+	count     int      // how many key numbers are simulated
+	fullCount int      // how many key numbers the sample represents; 0 if not sampled
+	tags      []string // %t expands to tags[number % len(tags)]
+	fields    []string // values of %f; never empty
+	copies    copies
+	// division maps keys to primaries. The zero value means cluster hash slots, which do
+	// not depend on the number of primaries.
 	division slots.Division
 }
 
-// A part of a pattern is literal text or stands for something.
+// A part is one element of a key pattern: literal text or a verb.
 type part struct {
-	verb  byte   // 'd', 't' or 'f'; 0 is literal text
+	verb  byte   // 'd', 't' or 'f'; 0 for literal text
 	text  string // literal text
-	width int    // of %d: filled up with zeros on the left
+	width int    // zero-padded width of %d
 }
 
-// widthMax bounds the width of %d: no number is longer.
-const widthMax = 20
+// maxWidth is the largest width allowed for %d, enough for any 64-bit number.
+const maxWidth = 20
 
-// names returns how the keys of s are called in a cluster of so many primaries. It is the only place that depends on
-// their number: tags that are to spread over the primaries are searched for the slot ranges that a new cluster has.
+// names returns the naming scheme of s. The number of primaries matters only for tag
+// templates, whose tags are chosen to spread evenly over the slot ranges of a new cluster.
 func (s Spec) names(primaries int) (naming, error) {
 	if s.Kind == counterKind {
 		shards := shardNames(s.Key, s.shards(), s.KeepTag)
-		return naming{list: shards, count: len(shards), fields: []string{""}, copies: copies{each: 1}}, nil
+		return naming{list: shards, count: len(shards), fields: []string{""}, copies: copies{perKey: 1}}, nil
 	}
 	n := naming{list: s.KeyList, count: s.count(), fields: s.Fields, copies: s.copies()}
 	if s.Sample > 0 {
-		n.among = s.Count
+		n.fullCount = s.Count
 	}
 	if len(n.fields) == 0 {
 		n.fields = []string{""}
@@ -59,7 +59,7 @@ func (s Spec) names(primaries int) (naming, error) {
 	return n, nil
 }
 
-// names lists the tags.
+// names returns the values of %t.
 func (t Tags) names(primaries int) ([]string, error) {
 	if t.Template == "" {
 		names := make([]string, t.Count)
@@ -79,11 +79,11 @@ func (t Tags) names(primaries int) ([]string, error) {
 	return names, nil
 }
 
-// shardNames returns the keys that a counter is split over. One shard is the
-// key itself, however it is called; of several, shard i ends in ":i".
+// shardNames returns the keys of a sharded counter. With one shard that is the key itself;
+// otherwise shard i has the suffix ":i".
 //
-// A hash tag in the key would keep the shards in one slot, so the tag's braces are dropped, unless keepTag says that
-// this is wanted: then the tag stays, and a key without one becomes a tag as a whole.
+// A hash tag would put all shards in one slot, so its braces are removed unless keepTag is
+// set. With keepTag, a key that has no tag is wrapped in braces.
 func shardNames(key string, shards int, keepTag bool) []string {
 	if shards == 1 {
 		return []string{key}
@@ -105,7 +105,7 @@ func shardNames(key string, shards int, keepTag bool) []string {
 	return names
 }
 
-// parsePattern cuts a pattern into parts.
+// parsePattern splits a key pattern into parts.
 func parsePattern(pattern string) ([]part, error) {
 	var parts []part
 	for rest := pattern; rest != ""; {
@@ -118,7 +118,7 @@ func parsePattern(pattern string) ([]part, error) {
 		}
 		p, n := parseVerb(after)
 		if n == 0 {
-			return nil, fmt.Errorf("key pattern %q: after %% must come d, t, f or %%, or a width such as 016 and d",
+			return nil, fmt.Errorf("key pattern %q: %% must be followed by d, t, f or %%, or by a zero-padded width as in %%016d",
 				pattern)
 		}
 		parts = append(parts, p)
@@ -127,7 +127,8 @@ func parsePattern(pattern string) ([]part, error) {
 	return parts, nil
 }
 
-// parseVerb reads what follows a percent sign and returns how long it is, 0 if it is nothing that is known.
+// parseVerb parses the text after a percent sign. It returns the number of bytes consumed,
+// or 0 if the verb is invalid.
 func parseVerb(s string) (p part, n int) {
 	for n < len(s) && '0' <= s[n] && s[n] <= '9' {
 		n++
@@ -141,7 +142,7 @@ func parseVerb(s string) (p part, n int) {
 		return part{verb: 'd'}, 1
 	case verb == 'd' && width[0] == '0':
 		w, err := strconv.Atoi(width)
-		if err != nil || w > widthMax {
+		if err != nil || w > maxWidth {
 			return part{}, 0
 		}
 		return part{verb: 'd', width: w}, n + 1
@@ -153,8 +154,8 @@ func parseVerb(s string) (p part, n int) {
 	return part{}, 0
 }
 
-// len returns how many keys there are.
-func (n *naming) len() int { return n.copies.stored(n.count * len(n.fields)) }
+// len returns the number of keys, including copies.
+func (n *naming) len() int { return n.copies.total(n.count * len(n.fields)) }
 
 // append appends the name of key i to buf, which must be empty.
 func (n *naming) append(buf []byte, i int) []byte {
@@ -181,17 +182,18 @@ func (n *naming) append(buf []byte, i int) []byte {
 	return buf
 }
 
-// appendNumber appends a number of at least so many digits.
+// appendNumber appends number in decimal, zero-padded to width digits.
 func appendNumber(buf []byte, number, width int) []byte {
-	const zeros = "00000000000000000000" // widthMax of them
-	var scratch [widthMax]byte
+	const zeros = "00000000000000000000" // maxWidth zeros
+	var scratch [maxWidth]byte
 	digits := strconv.AppendInt(scratch[:0], int64(number), 10)
 	return append(append(buf, zeros[:max(0, width-len(digits))]...), digits...)
 }
 
-// appendCopy makes name that of its i-th copy. Copies are there to be spread over slots, so the copy's number must be
-// hashed: "user:1" becomes "user:1:2", but "{user:1}:name", where only the tag is hashed, becomes "{user:1#2}:name".
-// That also keeps together, copy by copy, what shares a tag.
+// appendCopy turns name into the name of its ith copy. Copies must land in different slots,
+// so the copy number has to be in the hashed part of the name: "user:1" becomes "user:1:2",
+// but "{user:1}:name" becomes "{user:1#2}:name". Keys that share a tag still share one
+// within each copy.
 func appendCopy(name []byte, i int) []byte {
 	tag, tagged := slots.Tag(string(name))
 	if !tagged {
@@ -201,8 +203,9 @@ func appendCopy(name []byte, i int) []byte {
 	return slices.Insert(name, end, appendNumber([]byte{'#'}, i, 0)...)
 }
 
-// numbered reports whether names differ in one number alone, which is their index, and are hashed by CRC16.
-func (n *naming) numbered() bool {
+// isNumbered reports whether the names differ only in a single number, which is the key's
+// index, and are hashed with CRC16.
+func (n *naming) isNumbered() bool {
 	verbs := ""
 	for _, p := range n.pattern {
 		if p.verb != 0 {

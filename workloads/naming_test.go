@@ -13,10 +13,10 @@ import (
 
 func TestNames(t *testing.T) {
 	for _, tt := range []struct {
-		about string
-		spec  Spec
-		want  []string // the first keys
-		len   int
+		name string
+		spec Spec
+		want []string // names of the first few keys
+		len  int
 	}{
 		{"number", Spec{Kind: "keys", KeyPattern: "product:%d", Count: 1000},
 			[]string{"product:0", "product:1"}, 1000},
@@ -28,7 +28,7 @@ func TestNames(t *testing.T) {
 			[]string{"stock"}, 1},
 		{"list", Spec{Kind: "keys", KeyList: []string{"a%d", "b"}},
 			[]string{"a%d", "b"}, 2},
-		{"counted tags", Spec{Kind: "keys", KeyPattern: "{%t}:%d", Count: 4, Tags: Tags{Count: 3}},
+		{"numbered tags", Spec{Kind: "keys", KeyPattern: "{%t}:%d", Count: 4, Tags: Tags{Count: 3}},
 			[]string{"{0}:0", "{1}:1", "{2}:2", "{0}:3"}, 4},
 		{"fields", Spec{Kind: "keys", KeyPattern: "{user:%d}:%f", Count: 2, Fields: []string{"name", "cart"}},
 			[]string{"{user:0}:name", "{user:0}:cart", "{user:1}:name", "{user:1}:cart"}, 4},
@@ -37,11 +37,11 @@ func TestNames(t *testing.T) {
 		{"copies of the first number", Spec{Kind: "keys", KeyPattern: "p:%d:%f", Count: 3, Fields: []string{"a", "b"},
 			Copies: 2, CopyKeys: 1},
 			[]string{"p:0:a:0", "p:0:a:1", "p:0:b:0", "p:0:b:1", "p:1:a", "p:1:b", "p:2:a", "p:2:b"}, 8},
-		{"copies of more numbers than there are", Spec{Kind: "keys", KeyPattern: "p:%d", Count: 1, Copies: 2, CopyKeys: 9},
+		{"more copied keys than keys", Spec{Kind: "keys", KeyPattern: "p:%d", Count: 1, Copies: 2, CopyKeys: 9},
 			[]string{"p:0:0", "p:0:1"}, 2},
 		{"copies inside the tag", Spec{Kind: "keys", KeyPattern: "{u:%d}:%f", Count: 1, Fields: []string{"a", "b"}, Copies: 2},
 			[]string{"{u:0#0}:a", "{u:0#1}:a", "{u:0#0}:b", "{u:0#1}:b"}, 4},
-		{"copies beside an empty tag", Spec{Kind: "keys", KeyPattern: "a{}", Copies: 2},
+		{"copies with an empty tag", Spec{Kind: "keys", KeyPattern: "a{}", Copies: 2},
 			[]string{"a{}:0", "a{}:1"}, 2},
 		{"counter", Spec{Kind: "counter", Key: "page"},
 			[]string{"page"}, 1},
@@ -56,20 +56,20 @@ func TestNames(t *testing.T) {
 		{"shards that become a tag", Spec{Kind: "counter", Key: "page", Shards: 2, KeepTag: true},
 			[]string{"{page}:0", "{page}:1"}, 2},
 	} {
-		keys := newKeys(mustName(t, tt.spec))
+		keys := newKeys(mustNames(t, tt.spec))
 		if keys.Len() != tt.len {
-			t.Errorf("%s: %d keys, want %d", tt.about, keys.Len(), tt.len)
+			t.Errorf("%s: %d keys, want %d", tt.name, keys.Len(), tt.len)
 			continue
 		}
 		for i, want := range tt.want {
 			if got := keys.Name(i); got != want {
-				t.Errorf("%s: key %d is %q, want %q", tt.about, i, got, want)
+				t.Errorf("%s: key %d is %q, want %q", tt.name, i, got, want)
 			}
 		}
 	}
 }
 
-func TestSlotsBelongToNames(t *testing.T) {
+func TestSlotsMatchNames(t *testing.T) {
 	for _, tt := range []struct {
 		spec Spec
 		name func(i int) string
@@ -94,7 +94,7 @@ func TestSlotsBelongToNames(t *testing.T) {
 				}[i%6]
 			}},
 	} {
-		keys := newKeys(mustName(t, tt.spec))
+		keys := newKeys(mustNames(t, tt.spec))
 		for i, slot := range keys.Slots {
 			want := tt.name(i)
 			if got := keys.Name(i); got != want || slot != slots.Of(want) {
@@ -104,7 +104,8 @@ func TestSlotsBelongToNames(t *testing.T) {
 	}
 }
 
-// However text, tags and copies mix, names are distinct and slots are theirs.
+// For any combination of literal text, tags and copies, names are distinct and hash to the
+// slots in the table.
 func TestNamesAreDistinct(t *testing.T) {
 	text := rapid.SampledFrom([]string{"", "a", "{", "}", "{}", ":", "%%", "#", "{x}"})
 	rapid.Check(t, func(t *rapid.T) {
@@ -118,7 +119,7 @@ func TestNamesAreDistinct(t *testing.T) {
 			Copies: rapid.IntRange(1, 3).Draw(t, "copies"), CopyKeys: rapid.IntRange(0, 9).Draw(t, "copy keys"),
 		}
 		if err := spec.Validate(); err == nil || !strings.Contains(err.Error(), "mix") {
-			t.Fatalf("the mix alone is missing, got %v", err)
+			t.Fatalf("Validate() = %v, want an error about the missing mix", err)
 		}
 		names, err := spec.names(1)
 		if err != nil {
@@ -136,7 +137,7 @@ func TestNamesAreDistinct(t *testing.T) {
 	})
 }
 
-// Claim S05: shards spread over the slots, unless they share a tag.
+// Counter shards spread over different slots unless they share a hash tag.
 func TestShardsSpread(t *testing.T) {
 	for _, tt := range []struct {
 		key     string
@@ -148,27 +149,27 @@ func TestShardsSpread(t *testing.T) {
 		{"page:view:count", true, 1},
 		{"{page}:view:count", true, 1},
 	} {
-		keys := newKeys(mustName(t, Spec{Kind: "counter", Key: tt.key, Shards: 16, KeepTag: tt.keepTag}))
+		keys := newKeys(mustNames(t, Spec{Kind: "counter", Key: tt.key, Shards: 16, KeepTag: tt.keepTag}))
 		if got := distinct(keys.Slots); got != tt.slots {
 			t.Errorf("16 shards of %q, keep tag %t: %d slots, want %d", tt.key, tt.keepTag, got, tt.slots)
 		}
 	}
-	whole := newKeys(mustName(t, Spec{Kind: "counter", Key: "page", Shards: 2, KeepTag: true}))
+	whole := newKeys(mustNames(t, Spec{Kind: "counter", Key: "page", Shards: 2, KeepTag: true}))
 	if got, want := whole.Slots[1], slots.Of("page"); got != want {
-		t.Errorf("a key that becomes a tag moves from slot %d to %d", want, got)
+		t.Errorf("turning the key into a hash tag moved it from slot %d to %d", want, got)
 	}
 }
 
 func TestCopiesSpread(t *testing.T) {
 	for _, pattern := range []string{"product:%d", "{product:%d}:stock"} {
-		keys := newKeys(mustName(t, Spec{Kind: "keys", KeyPattern: pattern, Count: 1, Copies: 8}))
+		keys := newKeys(mustNames(t, Spec{Kind: "keys", KeyPattern: pattern, Count: 1, Copies: 8}))
 		if got := distinct(keys.Slots); got != 8 {
-			t.Errorf("8 copies of %q are in %d slots", pattern, got)
+			t.Errorf("8 copies of %q are in %d slots, want 8", pattern, got)
 		}
 	}
 }
 
-// Claim S41: tags are searched for the cluster that the workload runs on.
+// A tag template gives every primary the same number of tags.
 func TestTagsReachEveryPrimary(t *testing.T) {
 	spec := Spec{Kind: "keys", KeyPattern: "{%t}:%d", Count: 20, Tags: Tags{Template: "routing:v1:%d", PerPrimary: 4}}
 	names, err := spec.names(5)
@@ -188,12 +189,12 @@ func TestTagsReachEveryPrimary(t *testing.T) {
 func TestParsePatternErrors(t *testing.T) {
 	for _, pattern := range []string{"%", "a%", "%x", "%5d", "%021d", "%05", "%05t", "%5%", "%99999999999999999999d"} {
 		if _, err := parsePattern(pattern); err == nil {
-			t.Errorf("pattern %q is accepted", pattern)
+			t.Errorf("parsePattern(%q) succeeded, want an error", pattern)
 		}
 	}
 }
 
-func mustName(t *testing.T, spec Spec) naming {
+func mustNames(t *testing.T, spec Spec) naming {
 	t.Helper()
 	names, err := spec.names(3)
 	if err != nil {
@@ -206,12 +207,12 @@ func distinct(s []slots.Slot) int {
 	return len(slices.Compact(slices.Sorted(slices.Values(s))))
 }
 
-// The small table of many numbered keys has the slots of their names.
-func TestSlotOfManyKeys(t *testing.T) {
+// For large numbered keyspaces, the compact block table gives the correct slots.
+func TestBlockSlots(t *testing.T) {
 	for _, pattern := range []string{"user:%d", "user:%d:cart", "key:%016d", "{%d}:a", "{tenant}:%d"} {
-		keys := newKeys(mustName(t, Spec{Kind: "keys", KeyPattern: pattern, Count: 100_123}))
-		if keys.hundreds == nil {
-			t.Errorf("%s has no small table", pattern)
+		keys := newKeys(mustNames(t, Spec{Kind: "keys", KeyPattern: pattern, Count: 100_123}))
+		if keys.blockSlots == nil {
+			t.Errorf("%s has no block table", pattern)
 		}
 		for i := range keys.Len() {
 			if got, want := keys.slotOf(i), slots.Of(keys.Name(i)); got != want {

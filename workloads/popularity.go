@@ -7,16 +7,16 @@ import (
 	"hotslot/sim"
 )
 
-// A sampler maps a draw onto the number of a key, by inversion: one draw, one
-// number, and a larger draw never gives a smaller rank.
+// A sampler maps a uniform 64-bit draw to a key number. Samplers use inverse transform
+// sampling, so each key costs exactly one draw.
 type sampler interface {
 	number(draw uint64) int
 }
 
-// sampler returns the distribution over count numbers, nil for "sequential",
-// which leaves nothing to chance. Large tables are kept in the cache.
+// sampler returns the distribution of p over count key numbers, or nil for "sequential",
+// which is not random. Zipf tables come from the cache.
 func (p Popularity) sampler(count int, cache *Cache) sampler {
-	ranks := func() *zipf { return cache.zipfOf(zipfShape{count, p.Theta}) }
+	ranks := func() *zipf { return cache.zipfTable(zipfParams{count, p.Theta}) }
 	switch p.Kind {
 	case "zipf":
 		return ranks()
@@ -25,10 +25,10 @@ func (p Popularity) sampler(count int, cache *Cache) sampler {
 	case "latest":
 		return latest{ranks(), count - 1}
 	case "hot-set":
-		hot := max(1, rounded(p.Hot*float64(count)))
-		return newPieces(point{hot, p.Share}, point{count, 1})
+		hot := max(1, roundToInt(p.Hot*float64(count)))
+		return newPiecewise(point{hot, p.Share}, point{count, 1})
 	case "hot-key":
-		return newPieces(point{1, p.Share}, point{count, 1})
+		return newPiecewise(point{1, p.Share}, point{count, 1})
 	case "gaussian":
 		return newGaussian(p.Median, p.Stddev, count)
 	case "sequential":
@@ -37,14 +37,14 @@ func (p Popularity) sampler(count int, cache *Cache) sampler {
 	if curve, ok := curves[p.Kind]; ok {
 		return newCurve(curve, count)
 	}
-	return newPieces(point{count, 1}) // uniform
+	return newPiecewise(point{count, 1}) // uniform
 }
 
-// newGaussian returns the normal distribution of a median and a standard deviation, both as
-// shares of the numbers. What lies beyond the first or the last number is drawn anew, so the
-// rest has all draws. Steps stand for the bell, narrower than a twentieth of the deviation.
-func newGaussian(median, deviation float64, count int) *pieces {
-	const steps, reach = 250, 6.0 // deviations on both sides
+// newGaussian returns a normal distribution truncated to count key numbers. The median and
+// the standard deviation are fractions of count. The density is approximated by steps
+// narrower than 1/20 of the standard deviation.
+func newGaussian(median, deviation float64, count int) *piecewise {
+	const steps, reach = 250, 6.0 // reach is in standard deviations on each side
 	low, high := max(0, median-float64(reach*deviation)), min(1, median+float64(reach*deviation))
 	width := (high - low) / steps
 	var bell [steps]float64
@@ -54,23 +54,23 @@ func newGaussian(median, deviation float64, count int) *pieces {
 		bell[i] = sim.Exp(-x * x / 2)
 		sum += bell[i]
 	}
-	points, sofar := []point{{rounded(low * float64(count)), 0}}, 0.0
+	points, cumulative := []point{{roundToInt(low * float64(count)), 0}}, 0.0
 	for i := range bell {
-		sofar += bell[i]
+		cumulative += bell[i]
 		end := low + float64(float64(i+1)*width)
-		points = append(points, point{rounded(end * float64(count)), min(1, sofar/sum)})
+		points = append(points, point{roundToInt(end * float64(count)), min(1, cumulative/sum)})
 	}
 	points[steps].share = 1
-	return newPieces(append(points, point{count, 1})...)
+	return newPiecewise(append(points, point{count, 1})...)
 }
 
-// check returns what is wrong with p.
+// check returns an error if p has an unknown kind or a parameter out of range.
 func (p Popularity) check() error {
 	switch p.Kind {
 	case "", "uniform":
 		return nil
 	case "sequential":
-		return checkAtMost("times that a number comes before the next", p.Repeat, keysMax)
+		return checkAtMost("sequential repeats per key", p.Repeat, maxKeys)
 	case "gaussian":
 		return errors.Join(checkRange("gaussian median", p.Median, 0, 1),
 			checkRange("gaussian standard deviation", p.Stddev, 1e-6, 1e3))
@@ -90,7 +90,7 @@ func (p Popularity) check() error {
 	return nil
 }
 
-// checkRange returns an error unless low <= x <= high. NaN is out of any range.
+// checkRange returns an error unless low <= x <= high. It rejects NaN.
 func checkRange(what string, x, low, high float64) error {
 	if !(low <= x && x <= high) {
 		return fmt.Errorf("%s is %v: must be from %v to %v", what, x, low, high)
@@ -98,7 +98,7 @@ func checkRange(what string, x, low, high float64) error {
 	return nil
 }
 
-// latest asks most for the newest key, which is the last number.
+// latest is a Zipf sampler that favors the newest keys, which have the highest numbers.
 type latest struct {
 	ranks  *zipf
 	newest int
@@ -106,9 +106,9 @@ type latest struct {
 
 func (l latest) number(draw uint64) int { return l.newest - l.ranks.number(draw) }
 
-// scrambled scatters the ranks over the numbers as YCSB's ScrambledZipfianGenerator does: by hashing, so that some
-// numbers have several ranks and others none. YCSB draws its ranks from 10^16 items however few keys there are; here
-// there are as many ranks as keys.
+// scrambled hashes Zipf ranks to key numbers, like YCSB's ScrambledZipfianGenerator.
+// Because of collisions, some numbers get several ranks and others none. YCSB draws ranks
+// from a fixed, very large item count, whereas here there is one rank per key.
 type scrambled struct {
 	ranks *zipf
 	count uint64
@@ -118,8 +118,8 @@ func (s scrambled) number(draw uint64) int {
 	return int(ycsbHash(uint64(s.ranks.number(draw))) % s.count)
 }
 
-// ycsbHash is fnvhash64 of YCSB's Utils: FNV-1a over the eight bytes of x, the
-// lowest first, and of that the absolute value, as of a signed number.
+// ycsbHash matches fnvhash64 in YCSB's Utils. It computes FNV-1a over the little-endian
+// bytes of x and returns the absolute value of the signed result.
 func ycsbHash(x uint64) uint64 {
 	h := uint64(0xcbf29ce484222325)
 	for range 8 {
@@ -132,19 +132,19 @@ func ycsbHash(x uint64) uint64 {
 	return h
 }
 
-// numbers is the demand of one load: which key number is asked for, draw by draw.
+// numbers is the sequence of key numbers that a load accesses.
 type numbers struct {
-	sampler sampler // nil: one after another, …
+	sampler sampler // nil for sequential access
 	draws   sim.Stream
 	count   uint64
-	repeat  uint64 // … each so many times
+	repeat  uint64 // consecutive accesses to each number, if sequential
 }
 
-func newNumbers(o *origin, p Popularity, popular sampler, count int) numbers {
-	return numbers{popular, o.stream("workload/keys"), uint64(count), uint64(max(1, p.Repeat))}
+func newNumbers(o *sourceBase, p Popularity, popularity sampler, count int) numbers {
+	return numbers{popularity, o.stream("workload/keys"), uint64(count), uint64(max(1, p.Repeat))}
 }
 
-// at returns the i-th number asked for.
+// at returns the ith key number in the sequence.
 func (d *numbers) at(i uint64) int {
 	if d.sampler == nil {
 		return int(i / d.repeat % d.count)

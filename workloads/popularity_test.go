@@ -13,8 +13,8 @@ import (
 	"hotslot/sim"
 )
 
-// shareBelow returns the exact share of the draws that give a number below end,
-// of a sampler that never falls, by looking for the first draw that does not.
+// shareBelow returns the exact probability that s returns a number below end. It uses
+// binary search, so s must be monotonic.
 func shareBelow(s sampler, end int) float64 {
 	low, high := uint64(0), uint64(math.MaxUint64)
 	if s.number(high) < end {
@@ -31,23 +31,25 @@ func shareBelow(s sampler, end int) float64 {
 	return float64(low) / (1 << 64)
 }
 
-// The share of the hottest of a million keys, from the generalized harmonic numbers.
+// The expected shares for the hottest of a million keys come from generalized harmonic
+// numbers.
 func TestZipfHottest(t *testing.T) {
 	for _, tt := range []struct{ theta, percent float64 }{
 		{0, 0.0001}, {0.9, 3.29}, {0.99, 6.50}, {1.2, 18.95}, {1.5, 38.31}, {5, 96.44},
 	} {
-		got := 100 * shareBelow(newZipf(zipfShape{1_000_000, tt.theta}), 1)
+		got := 100 * shareBelow(newZipf(zipfParams{1_000_000, tt.theta}), 1)
 		if math.Abs(got-tt.percent) > 0.005 {
 			t.Errorf("theta %v: the hottest key has %.3f %%, want %.2f %%", tt.theta, got, tt.percent)
 		}
 	}
 }
 
-// The guide table against a search of the whole table, the table against the definition.
+// Check the cumulative table against the definition, and the guided search against a binary
+// search.
 func TestZipfOracle(t *testing.T) {
 	for _, count := range []int{1, 2, 3, 7, 8, 9, 100, 1000} {
 		for _, theta := range []float64{0, 0.5, 0.99, 1, 2, 5} {
-			z := newZipf(zipfShape{count, theta})
+			z := newZipf(zipfParams{count, theta})
 			weights, sum := make([]float64, count), 0.0
 			for r := range weights {
 				weights[r] = math.Pow(float64(r+1), -theta)
@@ -74,15 +76,15 @@ func TestZipfOracle(t *testing.T) {
 	}
 }
 
-// Weights that come from a series add up to what powers do.
-func TestZipfOfManyRanks(t *testing.T) {
+// Weights approximated with the binomial series match those computed with math.Pow.
+func TestZipfSeriesApproximation(t *testing.T) {
 	for _, theta := range []float64{0.3, 0.99, 2} {
 		const count = 100_000
 		upTo := make([]float64, count+1)
 		for r := 1; r <= count; r++ {
 			upTo[r] = upTo[r-1] + math.Pow(float64(r), -theta)
 		}
-		for r, bound := range newZipf(zipfShape{count, theta}).bounds {
+		for r, bound := range newZipf(zipfParams{count, theta}).bounds {
 			if got, want := float64(bound)/(1<<64), upTo[r+1]/upTo[count]; math.Abs(got-want) > 1e-13 {
 				t.Fatalf("theta %v: ranks up to %d have a share of %v, want %v", theta, r, got, want)
 			}
@@ -92,7 +94,7 @@ func TestZipfOfManyRanks(t *testing.T) {
 
 func TestZipfChiSquare(t *testing.T) {
 	const count, n = 100, 200_000
-	z := newZipf(zipfShape{count, 0.99})
+	z := newZipf(zipfParams{count, 0.99})
 	var seen [count]float64
 	stream := sim.NewStream(1, "workload/keys")
 	for i := range uint64(n) {
@@ -105,14 +107,14 @@ func TestZipfChiSquare(t *testing.T) {
 		chi2 += (seen[r] - want) * (seen[r] - want) / want
 		before = share
 	}
-	if chi2 > 148.2 { // of 99 degrees of freedom, exceeded once in a thousand
-		t.Errorf("chi-square %.1f", chi2)
+	if chi2 > 148.2 { // critical value for 99 degrees of freedom at p = 0.001
+		t.Errorf("chi-square = %.1f, want at most 148.2", chi2)
 	}
 }
 
-func TestPieces(t *testing.T) {
+func TestPiecewise(t *testing.T) {
 	for _, tt := range []struct {
-		about string
+		name  string
 		p     Popularity
 		count int
 		end   int
@@ -125,24 +127,24 @@ func TestPieces(t *testing.T) {
 		{"half of the cold set", Popularity{Kind: "hot-set", Hot: 0.2, Share: 0.8}, 1000, 600, 0.9},
 		{"a hot set of two", Popularity{Kind: "hot-set", Hot: 0.002, Share: 0.6}, 1000, 1, 0.3},
 		{"a hot set is never empty", Popularity{Kind: "hot-set", Hot: 0, Share: 0.8}, 10, 1, 0.8},
-		{"all is hot", Popularity{Kind: "hot-set", Hot: 1, Share: 0.8}, 10, 5, 0.5},
-		{"the rest is not asked for", Popularity{Kind: "hot-set", Hot: 0.1, Share: 1}, 10, 1, 1},
-		{"the hot set is not asked for", Popularity{Kind: "hot-set", Hot: 0.1, Share: 0}, 10, 1, 0},
-		{"nobody asks for all", Popularity{Kind: "hot-set", Hot: 1, Share: 0}, 10, 5, 0.5},
+		{"all keys are hot", Popularity{Kind: "hot-set", Hot: 1, Share: 0.8}, 10, 5, 0.5},
+		{"cold set gets no traffic", Popularity{Kind: "hot-set", Hot: 0.1, Share: 1}, 10, 1, 1},
+		{"hot set gets no traffic", Popularity{Kind: "hot-set", Hot: 0.1, Share: 0}, 10, 1, 0},
+		{"all keys are hot with zero share", Popularity{Kind: "hot-set", Hot: 1, Share: 0}, 10, 5, 0.5},
 		{"hot key", Popularity{Kind: "hot-key", Share: 0.7}, 1000, 1, 0.7},
-		{"the others", Popularity{Kind: "hot-key", Share: 0.7}, 1001, 501, 0.85},
+		{"keys other than the hot key", Popularity{Kind: "hot-key", Share: 0.7}, 1001, 501, 0.85},
 	} {
 		s := tt.p.sampler(tt.count, NewCache())
 		if got := shareBelow(s, tt.end); math.Abs(got-tt.share) > 1e-12 {
-			t.Errorf("%s: numbers below %d of %d have %v, want %v", tt.about, tt.end, tt.count, got, tt.share)
+			t.Errorf("%s: share of numbers below %d of %d = %v, want %v", tt.name, tt.end, tt.count, got, tt.share)
 		}
 	}
 }
 
-// A curve holds at each of its points, as finely as whole keys allow.
+// A scaled curve passes through each of its points, to the nearest whole key.
 func TestCurves(t *testing.T) {
 	if got := Curves(); len(got) != len(curves) || !slices.IsSorted(got) || !slices.Contains(got, "meta-kvcache") {
-		t.Errorf("curves %v", got)
+		t.Errorf("Curves() = %v, want all curve names, sorted", got)
 	}
 	for _, name := range Curves() {
 		shares := curves[name]
@@ -150,9 +152,9 @@ func TestCurves(t *testing.T) {
 			c := newCurve(shares, count)
 			last := 0
 			for i, x := range curveKeys {
-				end := rounded(x * float64(count))
+				end := roundToInt(x * float64(count))
 				if end == last {
-					continue // fewer keys than points
+					continue // no keys between this point and the previous one
 				}
 				last = end
 				if got := shareBelow(c, end); end < count && math.Abs(got-shares[i]) > 1e-9 {
@@ -169,7 +171,7 @@ func TestCurves(t *testing.T) {
 	}
 }
 
-// slope returns the share of the requests per share of the keys before point i.
+// slope returns the slope of the curve between points i-1 and i.
 func slope(shares [len(curveKeys)]float64, i int) float64 {
 	if i == 0 {
 		return shares[0] / curveKeys[0]
@@ -177,7 +179,7 @@ func slope(shares [len(curveKeys)]float64, i int) float64 {
 	return (shares[i] - shares[i-1]) / (curveKeys[i] - curveKeys[i-1])
 }
 
-// kinds returns one popularity of each kind.
+// kinds returns a selection of popularities whose samplers are monotonic.
 func kinds() []Popularity {
 	list := []Popularity{
 		{Kind: "uniform"},
@@ -192,7 +194,7 @@ func kinds() []Popularity {
 	return list
 }
 
-func TestNumbersStayInRangeAndNeverFall(t *testing.T) {
+func TestSamplersAreMonotonicAndInRange(t *testing.T) {
 	cache := NewCache()
 	rapid.Check(t, func(t *rapid.T) {
 		p := rapid.SampledFrom(kinds()).Draw(t, "popularity")
@@ -209,8 +211,8 @@ func TestNumbersStayInRangeAndNeverFall(t *testing.T) {
 	})
 }
 
-// Whatever the points, numbers stay in range and never fall.
-func TestPiecesOfAnyPoints(t *testing.T) {
+// For any points, the sampler is monotonic and stays in range.
+func TestPiecewiseWithArbitraryPoints(t *testing.T) {
 	const count = 50
 	rapid.Check(t, func(t *rapid.T) {
 		ends := rapid.SliceOfN(rapid.IntRange(0, count), 1, 20).Draw(t, "ends")
@@ -221,7 +223,7 @@ func TestPiecesOfAnyPoints(t *testing.T) {
 		for i, end := range ends {
 			points = append(points, point{end, shares[i]})
 		}
-		p := newPieces(append(points, point{count, 1})...)
+		p := newPiecewise(append(points, point{count, 1})...)
 		last := 0
 		for _, draw := range append(edges(p), math.MaxUint64) {
 			number := p.number(draw)
@@ -233,8 +235,8 @@ func TestPiecesOfAnyPoints(t *testing.T) {
 	})
 }
 
-// edges returns the draws around the beginning of each piece, in order.
-func edges(p *pieces) []uint64 {
+// edges returns the draws on either side of each piece boundary, in order.
+func edges(p *piecewise) []uint64 {
 	var draws []uint64
 	for _, c := range p.list {
 		if c.from > 0 {
@@ -247,7 +249,7 @@ func edges(p *pieces) []uint64 {
 
 func TestLatest(t *testing.T) {
 	s := Popularity{Kind: "latest", Theta: 0.99}.sampler(1000, NewCache())
-	ranks := newZipf(zipfShape{1000, 0.99})
+	ranks := newZipf(zipfParams{1000, 0.99})
 	for _, draw := range []uint64{0, 1 << 62, 1 << 63, math.MaxUint64} {
 		if got, want := s.number(draw), 999-ranks.number(draw); got != want {
 			t.Errorf("draw %d gives %d, want %d", draw, got, want)
@@ -255,7 +257,7 @@ func TestLatest(t *testing.T) {
 	}
 }
 
-// YCSB calls its first records user6284781860667377211 and so on.
+// The expected hashes come from YCSB's first record names, such as user6284781860667377211.
 func TestScrambledZipf(t *testing.T) {
 	for x, want := range []uint64{6284781860667377211, 8517097267634966620, 1820151046732198393} {
 		if got := ycsbHash(uint64(x)); got != want {
@@ -286,7 +288,7 @@ func TestTinyCounts(t *testing.T) {
 		s := p.sampler(1, NewCache())
 		for _, draw := range []uint64{0, 1 << 63, math.MaxUint64} {
 			if got := s.number(draw); got != 0 {
-				t.Errorf("%s: draw %d of one number gives %d", p.Kind, draw, got)
+				t.Errorf("%s: draw %d gives %d with a single key, want 0", p.Kind, draw, got)
 			}
 		}
 	}
@@ -304,7 +306,7 @@ func TestPopularityCheck(t *testing.T) {
 		{Kind: "hot-set", Hot: 2}, {Kind: "hot-set", Share: -1}, {Kind: "hot-key", Share: math.Inf(1)},
 	} {
 		if p.check() == nil {
-			t.Errorf("%+v is accepted", p)
+			t.Errorf("%+v passed the check, want an error", p)
 		}
 	}
 }

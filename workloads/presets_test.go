@@ -7,14 +7,13 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Each preset is a workload, whose operations come in the proportions of its source, and
-// whose hottest key is as hot as the popularity says.
+// Every preset is valid and produces its declared command mix and mean value size.
 func TestPresets(t *testing.T) {
 	const ops = 20_000
 	names := map[string]bool{}
 	for _, p := range Presets() {
 		if names[p.Name] {
-			t.Errorf("%s twice", p.Name)
+			t.Errorf("duplicate preset %s", p.Name)
 		}
 		names[p.Name] = true
 		s := p.Spec
@@ -39,29 +38,30 @@ func TestPresets(t *testing.T) {
 			bytes += float64(w.Stored(key)) / float64(w.Keys().Len())
 		}
 		if math.Abs(bytes-float64(s.ValueSize)) > 0.05*float64(s.ValueSize) {
-			t.Errorf("%s: values of %.0f bytes on average, want %d", p.Name, bytes, s.ValueSize)
+			t.Errorf("%s: mean value size = %.0f bytes, want %d", p.Name, bytes, s.ValueSize)
 		}
 		for _, share := range s.Mix {
 			c, _ := wire.ParseCommand(share.Command)
 			if math.Abs(got[c]-share.Share) > 0.02 {
-				t.Errorf("%s: %v is %.3f of all, want %.3f", p.Name, c, got[c], share.Share)
+				t.Errorf("%s: share of %v = %.3f, want %.3f", p.Name, c, got[c], share.Share)
 			}
 		}
 	}
 	if len(names) != 6+53+6 {
-		t.Errorf("%d presets", len(names))
+		t.Errorf("got %d presets, want 65", len(names))
 	}
 }
 
-// What is known of Twitter's clusters as a whole: 20 of them write more than 30 % of the
-// time, and the exponents have a median of 1.21 and are at most 2.68 (twitter/cache-trace).
+// Check the table against summary statistics from twitter/cache-trace: about 20 clusters
+// have more than 30% writes, and the Zipf exponents have a median of 1.21 and a maximum of
+// 2.68.
 func TestTwitter(t *testing.T) {
-	writing, most, above, below := 0, 0.0, 0, 0
+	writeHeavy, maxAlpha, above, below := 0, 0.0, 0, 0
 	for _, c := range twitterClusters {
 		if c.mix[1]+c.mix[2]+c.mix[3] > 0.295 {
-			writing++
+			writeHeavy++
 		}
-		most = max(most, c.alpha)
+		maxAlpha = max(maxAlpha, c.alpha)
 		switch {
 		case c.alpha > 1.2117:
 			above++
@@ -69,8 +69,8 @@ func TestTwitter(t *testing.T) {
 			below++
 		}
 	}
-	if writing < 18 || writing > 21 || most != 2.6774 || above-below > 3 || below-above > 3 {
-		t.Errorf("%d write much, the largest exponent is %v, %d are above the median and %d below", writing, most,
+	if writeHeavy < 18 || writeHeavy > 21 || maxAlpha != 2.6774 || above-below > 3 || below-above > 3 {
+		t.Errorf("got %d write-heavy clusters, maximum exponent %v, %d above the median and %d below", writeHeavy, maxAlpha,
 			above, below)
 	}
 }

@@ -10,39 +10,41 @@ import (
 	"hotslot/sim"
 )
 
-// profile is the rate of a load over time: constant between changes, which are in order of time, the first at 0. Its
-// time is that of a clock that stops while an on/off load is off, so that being off costs nothing.
-type profile []change
+// A profile is a load's rate as a step function of time. Its changes are sorted, and the
+// first is at time 0. Times are on the active clock (see periods), so off periods need no
+// entries.
+type profile []rateChange
 
-// A change of the rate.
-type change struct {
+// A rateChange sets the rate from a given time onward.
+type rateChange struct {
 	at  sim.Time
-	gap uint64 // mean time between operations, in units of 2^-gapBits ns; 0 is no operations
+	gap uint64 // mean time between operations, in units of 2^-gapBits ns; 0 if the rate is zero
 }
 
-// A stretch is a time in which operations come at one rate. The one that begins
-// at sim.Never stands for no more operations.
-type stretch struct {
-	from, until sim.Time // until is not in it
+// A segment is a time interval with a constant, nonzero rate. A segment that starts at
+// sim.Never means that there are no more operations.
+type segment struct {
+	from, until sim.Time // until is exclusive
 	gap         uint64
 }
 
-// rampStairs is how many steps stand for a ramp. Each has the rate of its
-// middle, so that as many operations come as if it were straight.
-const rampStairs = 256
+// rampSteps is the number of steps that approximate a ramp. Each step uses the rate at its
+// midpoint, which preserves the total number of operations.
+const rampSteps = 256
 
-// newProfile returns the profile of some rates for increments of a given mean.
+// newProfile converts rate steps to a profile, for increments with the given mean.
 func newProfile(rates []Step, mean float64, onOff *periods) profile {
 	var p profile
 	for _, step := range rates {
-		at := onOff.clock(sim.Time(step.At))
-		p = append(p, change{at, gap(step.Rate, mean)})
+		at := onOff.activeTime(sim.Time(step.At))
+		p = append(p, rateChange{at, gap(step.Rate, mean)})
 	}
 	return p
 }
 
-// gap returns how long an increment of 1 takes at so many operations a second. It is rounded up: a third of a second,
-// three times, must not fall short of a second. Rates below one in five hours count as that.
+// gap returns the duration of an increment of 1 at the given rate, capped at about five
+// hours. It rounds up so that, for example, three gaps at 3 ops/s add up to no less than a
+// second.
 func gap(ratePerSecond, mean float64) uint64 {
 	if ratePerSecond <= 0 {
 		return 0
@@ -54,8 +56,9 @@ func gap(ratePerSecond, mean float64) uint64 {
 	return uint64(units)
 }
 
-// rates lists the changes of the rate in order of time. A ramp begins with the
-// rate that it finds, and a step that comes before its end cuts it short. The draw decides its length.
+// rates returns the rate changes in chronological order. A ramp starts from the rate in
+// effect at that time, and is cut short by any step that occurs before it ends. The draw
+// determines the ramp's duration.
 func (s Spec) rates(draw uint64) []Step {
 	steps := append([]Step{{Rate: s.Rate}}, s.Steps...)
 	slices.SortStableFunc(steps, func(a, b Step) int { return cmp.Compare(a.At, b.At) })
@@ -64,30 +67,30 @@ func (s Spec) rates(draw uint64) []Step {
 	}
 	next := sort.Search(len(steps), func(i int) bool { return steps[i].At > s.Ramp.From })
 	rates := slices.Clone(steps[:next])
-	for _, stair := range s.Ramp.stairs(steps[next-1].Rate, s.Ramp.Over.At(draw)) {
-		if next == len(steps) || stair.At < steps[next].At {
-			rates = append(rates, stair)
+	for _, step := range s.Ramp.steps(steps[next-1].Rate, s.Ramp.Over.At(draw)) {
+		if next == len(steps) || step.At < steps[next].At {
+			rates = append(rates, step)
 		}
 	}
 	return append(rates, steps[next:]...)
 }
 
-// stairs returns the steps that stand for a ramp from a given rate.
-func (r Ramp) stairs(from float64, over time.Duration) []Step {
-	stairs := make([]Step, rampStairs+1)
-	for i := range rampStairs {
-		climbed := (float64(i) + 0.5) / rampStairs
-		stairs[i] = Step{
-			At:   r.From + time.Duration(i)*over/rampStairs,
-			Rate: from + float64((r.To-from)*climbed),
+// steps approximates the ramp with rate steps, given its initial rate and its duration.
+func (r Ramp) steps(from float64, over time.Duration) []Step {
+	steps := make([]Step, rampSteps+1)
+	for i := range rampSteps {
+		progress := (float64(i) + 0.5) / rampSteps
+		steps[i] = Step{
+			At:   r.From + time.Duration(i)*over/rampSteps,
+			Rate: from + float64((r.To-from)*progress),
 		}
 	}
-	stairs[rampStairs] = Step{At: r.From + over, Rate: r.To}
-	return stairs
+	steps[rampSteps] = Step{At: r.From + over, Rate: r.To}
+	return steps
 }
 
-// at returns the stretch that t is in, or the next one.
-func (p profile) at(t sim.Time) stretch {
+// at returns the segment that starts at t or, if the rate at t is zero, the next segment.
+func (p profile) at(t sim.Time) segment {
 	for t != sim.Never {
 		i := sort.Search(len(p), func(i int) bool { return p[i].at > t }) - 1
 		until := sim.Never
@@ -95,9 +98,9 @@ func (p profile) at(t sim.Time) stretch {
 			until = p[i+1].at
 		}
 		if p[i].gap > 0 {
-			return stretch{t, until, p[i].gap}
+			return segment{t, until, p[i].gap}
 		}
 		t = until
 	}
-	return stretch{sim.Never, sim.Never, 0}
+	return segment{sim.Never, sim.Never, 0}
 }

@@ -7,11 +7,12 @@ import (
 	"hotslot/sim"
 )
 
-// sampleKeys is how many keys stand for a larger number: 61 in each slot.
+// sampleKeys is the number of keys simulated when a keyspace is sampled, about 61 per slot.
 const sampleKeys = 1_000_000
 
-// SampleAbove takes a sample of the keys if there are more than some. Keys stay as they are if the first ones are
-// unlike the others: smaller, or with only some of the tags.
+// SampleAbove enables key sampling if the workload has more than the given number of keys.
+// It does nothing if the first keys would not be representative, because values are sorted
+// by size or the sample would miss some tags.
 func (s *Spec) SampleAbove(keys int) {
 	fields := max(1, len(s.Fields))
 	if numbers := sampleKeys / fields; product(s.Count, fields) > keys && !s.SortSizes && s.Tags.Count <= numbers {
@@ -19,21 +20,22 @@ func (s *Spec) SampleAbove(keys int) {
 	}
 }
 
-// sampler returns a popularity over the numbers that are simulated. In a sample, hot keys keep the share of the
-// operations that they have among all keys.
+// sampler returns a sampler for p over the simulated key numbers. If the keyspace is
+// sampled, hot keys keep the share of operations that they have in the full keyspace.
 func (s Spec) sampler(p Popularity, cache *Cache) sampler {
-	own := p.sampler(s.count(), cache)
-	if s.Sample == 0 || own == nil {
-		return own
+	sampled := p.sampler(s.count(), cache)
+	if s.Sample == 0 || sampled == nil {
+		return sampled
 	}
-	if _, small := own.(*pieces); small {
+	if _, small := sampled.(*piecewise); small {
 		return folded{p.sampler(s.Count, cache), s.Sample}
 	}
-	head := (1 << 64) / float64(cache.zipfOf(zipfShape{s.Sample, p.Theta}).bounds[0]) // rank 0 weighs 1
-	return tailed{own, fixed(head / (head + zipfWeight(s.Sample, s.Count, p.Theta))), uint64(s.Sample)}
+	head := (1 << 64) / float64(cache.zipfTable(zipfParams{s.Sample, p.Theta}).bounds[0]) // rank 0 has weight 1
+	return truncatedZipf{sampled, fixedPoint(head / (head + zipfWeight(s.Sample, s.Count, p.Theta))), uint64(s.Sample)}
 }
 
-// zipfWeight returns the weight of the ranks between two large ones, as an integral.
+// zipfWeight approximates the total weight of the ranks in [first, end) by an integral. It
+// is accurate only for large ranks.
 func zipfWeight(first, end int, theta float64) float64 {
 	from, to := float64(first)+0.5, float64(end)+0.5
 	if math.Abs(theta-1) < 1e-6 {
@@ -42,7 +44,7 @@ func zipfWeight(first, end int, theta float64) float64 {
 	return (sim.Pow(to, 1-theta) - sim.Pow(from, 1-theta)) / (1 - theta)
 }
 
-// folded maps all numbers onto those of a sample.
+// folded maps key numbers from the full keyspace into the sample, modulo its size.
 type folded struct {
 	all   sampler
 	count int
@@ -50,14 +52,15 @@ type folded struct {
 
 func (f folded) number(draw uint64) int { return f.all.number(draw) % f.count }
 
-// tailed is Zipf's law with a table for the first ranks only. It spreads the draws of all others evenly.
-type tailed struct {
+// truncatedZipf is a Zipf sampler with a table for the first ranks only. The traffic of all
+// later ranks is spread evenly over the sample.
+type truncatedZipf struct {
 	head  sampler
-	below uint64 // draws of the head
+	below uint64 // draws below this bound use head
 	count uint64
 }
 
-func (t tailed) number(draw uint64) int {
+func (t truncatedZipf) number(draw uint64) int {
 	if draw >= t.below {
 		return int(draw % t.count)
 	}
@@ -65,11 +68,12 @@ func (t tailed) number(draw uint64) int {
 	return t.head.number(stretched)
 }
 
-// furtherDigits returns how much longer the median name of all keys is than that of the sample.
-func (n *naming) furtherDigits() (digits int) {
+// extraDigits returns how many bytes longer the median key name is in the full keyspace
+// than in the sample.
+func (n *naming) extraDigits() (digits int) {
 	for _, p := range n.pattern {
-		if p.verb == 'd' && n.among > 0 {
-			digits += len(appendNumber(nil, n.among/2, p.width)) - len(appendNumber(nil, n.count/2, p.width))
+		if p.verb == 'd' && n.fullCount > 0 {
+			digits += len(appendNumber(nil, n.fullCount/2, p.width)) - len(appendNumber(nil, n.count/2, p.width))
 		}
 	}
 	return digits

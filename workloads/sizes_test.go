@@ -8,8 +8,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// sized returns the load of reads and writes of values that are not all alike.
-func sized(t *testing.T, spec Spec) (*Workload, Source) {
+// buildWithSizes builds a GET/SET workload with the value sizes and copies from spec.
+func buildWithSizes(t *testing.T, spec Spec) (*Workload, Source) {
 	t.Helper()
 	w := build(t, with(products, func(s *Spec) {
 		s.Count, s.Popularity = 100_000, Popularity{}
@@ -18,21 +18,22 @@ func sized(t *testing.T, spec Spec) (*Workload, Source) {
 	return w, w.Loads(1, 0, 0)[0].Source
 }
 
-// A key's value has one size, whoever reads or writes any copy of it; and sizes are as frequent as their weights say.
+// Reads and writes of every copy of a key use the same value size, and sizes occur in
+// proportion to their weights.
 func TestSizes(t *testing.T) {
 	sizes := []SizeShare{{Bytes: 1000, BytesMax: 1999, Weight: 1}, {Bytes: 32, Weight: 3}}
-	w, source := sized(t, Spec{ValueSizes: sizes, Copies: 2})
+	w, source := buildWithSizes(t, Spec{ValueSizes: sizes, Copies: 2})
 	small, sum := 0, 0
 	for n := range uint64(50_000) {
-		op := opOf(source, n)
+		op := opAt(source, n)
 		if stored := w.Stored(int(op.Key)); stored != int64(op.ValueBytes) {
-			t.Fatalf("%v of %d bytes; the key has %d", op.Command, op.ValueBytes, stored)
+			t.Fatalf("%v uses %d bytes, but the key stores %d", op.Command, op.ValueBytes, stored)
 		}
 		switch {
 		case op.ValueBytes == 32:
 			small++
 		case op.ValueBytes < 1000 || op.ValueBytes > 1999:
-			t.Fatalf("a value of %d bytes", op.ValueBytes)
+			t.Fatalf("value size %d is in neither bucket", op.ValueBytes)
 		default:
 			sum += int(op.ValueBytes)
 		}
@@ -41,12 +42,12 @@ func TestSizes(t *testing.T) {
 		t.Errorf("%.3f of the values are small, want 0.75", share)
 	}
 	if mean := float64(sum) / float64(50_000-small); math.Abs(mean-1499.5) > 10 {
-		t.Errorf("the large ones have %.0f bytes on average, want 1500", mean)
+		t.Errorf("mean size of large values = %.0f bytes, want 1500", mean)
 	}
 }
 
 func TestSortedSizes(t *testing.T) {
-	w, _ := sized(t, Spec{ValueSizes: []SizeShare{{Bytes: 10, BytesMax: 1009}}, SortSizes: true})
+	w, _ := buildWithSizes(t, Spec{ValueSizes: []SizeShare{{Bytes: 10, BytesMax: 1009}}, SortSizes: true})
 	for key := range 100_000 {
 		if got, want := w.Stored(key), int64(10+key/100); got < want-1 || got > want {
 			t.Fatalf("key %d has %d bytes, want %d", key, got, want)
@@ -54,21 +55,21 @@ func TestSortedSizes(t *testing.T) {
 	}
 }
 
-// The bell has its median and its deviation, with nothing beyond the keys.
+// The Gaussian sampler has the expected mean and standard deviation, and stays in range.
 func TestGaussian(t *testing.T) {
 	const count, draws = 1_000_000, 200_000
 	for _, tt := range []struct{ median, deviation, mean, stddev float64 }{
 		{0.5, 0.05, 0.5, 0.05},
 		{0.2, 0.0001, 0.2, 0.0001},
-		{0.5, 1.0 / 6, 0.5, 0.16443},   // cut off at three deviations: √(1 - 6φ(3)/(2Φ(3) - 1)) of it
-		{0, 0.1, 0.0797885, 0.0602810}, // half a bell: √(2/π) and √(1 - 2/π) of it
+		{0.5, 1.0 / 6, 0.5, 0.16443},   // truncated at 3σ: stddev is σ√(1 - 6φ(3)/(2Φ(3) - 1))
+		{0, 0.1, 0.0797885, 0.0602810}, // half-normal: mean is σ√(2/π), stddev is σ√(1 - 2/π)
 	} {
 		p := newGaussian(tt.median, tt.deviation, count)
 		sum, squares, stream := 0.0, 0.0, sim.NewStream(1, "test")
 		for i := range uint64(draws) {
 			n := p.number(stream.At(i))
 			if n < 0 || n >= count {
-				t.Fatalf("number %d of %d", n, count)
+				t.Fatalf("got number %d, want one in [0, %d)", n, count)
 			}
 			x := (float64(n) + 0.5) / count
 			sum += x
@@ -83,14 +84,14 @@ func TestGaussian(t *testing.T) {
 	}
 }
 
-// Writes can go to other keys than reads; and the clients of a closed load can go through all keys side by side.
-func TestPopularityOfWrites(t *testing.T) {
+// Writes can have their own popularity, and sequential access can repeat each key.
+func TestWritePopularity(t *testing.T) {
 	source := build(t, with(products, func(s *Spec) {
 		s.Popularity = Popularity{Kind: "sequential", Repeat: 4}
 		s.WritePopularity = &Popularity{Kind: "hot-key", Share: 1}
 	})).Loads(1, 0, 0)[0].Source
 	for n := range uint64(10_000) {
-		op := opOf(source, n)
+		op := opAt(source, n)
 		want := wire.Key(n / 4 % 1000)
 		if op.Kind == wire.WriteOp {
 			want = 0

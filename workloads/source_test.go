@@ -20,13 +20,13 @@ var (
 		Popularity: zipf99, Command: "mget", Size: 10}
 )
 
-// with returns a changed copy of a spec, as a strategy makes one.
+// with returns a copy of spec modified by change.
 func with(spec Spec, change func(*Spec)) Spec {
 	change(&spec)
 	return spec
 }
 
-// everyKind returns specs that take all paths through the sources.
+// everyKind returns specs that exercise each synthetic source and its main options.
 func everyKind() map[string]Spec {
 	counter := Spec{Kind: "counter", Key: "page", Shards: 16, Reads: 10}
 	return map[string]Spec{
@@ -65,7 +65,7 @@ func TestOperationsArePure(t *testing.T) {
 			var ops []wire.Op
 			var refs [][]wire.KeyRef
 			for n := range uint64(500) {
-				op := opOf(load.Source, n)
+				op := opAt(load.Source, n)
 				keys := load.Source.Keys(op, nil)
 				ops, refs = append(ops, op), append(refs, keys)
 				if op.ID != wire.NewOpID(3+i, n) || int(op.Keys) != len(keys) {
@@ -75,7 +75,7 @@ func TestOperationsArePure(t *testing.T) {
 					t.Fatalf("%s: operation %d is %+v with keys %v", name, n, op, keys)
 				}
 				if (op.Kind == wire.WriteOp) != op.Command.Writes() {
-					t.Fatalf("%s: %v is of kind %d", name, op.Command, op.Kind)
+					t.Fatalf("%s: %v has the wrong kind %d", name, op.Command, op.Kind)
 				}
 				for _, k := range keys {
 					if k.Key < base || int(k.Key-base) >= len(slots) || slots[k.Key-base] != k.Slot {
@@ -85,16 +85,16 @@ func TestOperationsArePure(t *testing.T) {
 			}
 			again := w.Loads(7, 3, base)[i].Source
 			for n := uint64(500); n > 0; n-- {
-				op := opOf(again, n-1)
+				op := opAt(again, n-1)
 				if op != ops[n-1] || !slices.Equal(again.Keys(wire.Op{ID: op.ID}, nil), refs[n-1]) {
-					t.Fatalf("%s: operation %d depends on those before it", name, n-1)
+					t.Fatalf("%s: operation %d depends on the order of calls", name, n-1)
 				}
 			}
 		}
 	}
 }
 
-// The demand of a seed is pinned: it must not change by accident, nor differ between machines.
+// The operations for a given seed must not change by accident or differ between platforms.
 func TestLoadIsPinned(t *testing.T) {
 	want := map[string]uint64{
 		"batch":            0x2da9f8dba234e975,
@@ -119,7 +119,7 @@ func TestLoadIsPinned(t *testing.T) {
 		h := fnv.New64a()
 		for _, load := range build(t, spec).Loads(7, 0, 0) {
 			for n := range uint64(1000) {
-				op := opOf(load.Source, n)
+				op := opAt(load.Source, n)
 				fmt.Fprintln(h, load.Arrivals.Next(), op.Command, load.Source.Keys(op, nil))
 			}
 		}
@@ -129,7 +129,7 @@ func TestLoadIsPinned(t *testing.T) {
 	}
 }
 
-// Any number of goroutines may build workloads with one cache, and run them.
+// Goroutines can share a cache and a workload.
 func TestWorkloadsAreShared(t *testing.T) {
 	cache := NewCache()
 	shared, err := Build(products, 3, cache)
@@ -146,7 +146,7 @@ func TestWorkloadsAreShared(t *testing.T) {
 			}
 			a, b := shared.Loads(1, 0, 0)[0], own.Loads(1, 0, 0)[0]
 			for n := range uint64(100) {
-				if opOf(a.Source, n) != opOf(b.Source, n) || a.Arrivals.Next() != b.Arrivals.Next() {
+				if opAt(a.Source, n) != opAt(b.Source, n) || a.Arrivals.Next() != b.Arrivals.Next() {
 					t.Errorf("operation %d differs", n)
 				}
 			}
@@ -166,7 +166,7 @@ func TestOperationsDoNotAllocate(t *testing.T) {
 				buf = load.Source.Keys(op, buf[:0])
 				n++
 			}); got != 0 {
-				t.Errorf("%s: %v allocations an operation", name, got)
+				t.Errorf("%s: got %v allocations per operation, want 0", name, got)
 			}
 		}
 	}
@@ -177,18 +177,18 @@ func TestSeedsAndLoadsDiffer(t *testing.T) {
 	sample := func(seed uint64, load int) (keys []wire.Key) {
 		source := w.Loads(seed, load, 0)[0].Source
 		for n := range uint64(20) {
-			keys = append(keys, opOf(source, n).Key)
+			keys = append(keys, opAt(source, n).Key)
 		}
 		return keys
 	}
 	if slices.Equal(sample(1, 0), sample(2, 0)) || slices.Equal(sample(1, 0), sample(1, 1)) {
-		t.Error("another seed or load has the same operations")
+		t.Error("different seeds or loads produced the same operations")
 	}
 }
 
-// Strategies change where an operation lands, not what is asked for.
+// Copies and tags change where an operation is routed, but not its key number or command.
 func TestLoadIsTheSameUnderEveryStrategy(t *testing.T) {
-	plain := build(t, products).Loads(1, 0, 0)[0].Source
+	baseline := build(t, products).Loads(1, 0, 0)[0].Source
 	copied := build(t, with(products, func(s *Spec) { s.Copies = 4 })).Loads(1, 0, 0)[0].Source
 	tagged := build(t, with(products, func(s *Spec) {
 		s.KeyPattern, s.Tags = "{%t}:%d", Tags{Template: "p%d", PerPrimary: 2}
@@ -196,12 +196,12 @@ func TestLoadIsTheSameUnderEveryStrategy(t *testing.T) {
 	list := build(t, mget).Loads(1, 0, 0)[0].Source
 	listOfCopies := build(t, with(mget, func(s *Spec) { s.Copies = 4 })).Loads(1, 0, 0)[0].Source
 	for n := range uint64(1000) {
-		a, b, c := opOf(plain, n), opOf(copied, n), opOf(tagged, n)
+		a, b, c := opAt(baseline, n), opAt(copied, n), opAt(tagged, n)
 		if a.Key != b.Key/4 || a.Key != c.Key || a.Command != b.Command || a.Command != c.Command {
 			t.Fatalf("operation %d is %v of key %d; with copies %v of %d, with tags %v of %d",
 				n, a.Command, a.Key, b.Command, b.Key/4, c.Command, c.Key)
 		}
-		as, bs := list.Keys(opOf(list, n), nil), listOfCopies.Keys(opOf(listOfCopies, n), nil)
+		as, bs := list.Keys(opAt(list, n), nil), listOfCopies.Keys(opAt(listOfCopies, n), nil)
 		for i := range as {
 			if as[i].Key != bs[i].Key/4 {
 				t.Fatalf("batch %d has keys %v; with copies %v", n, as, bs)
@@ -216,38 +216,38 @@ func TestMix(t *testing.T) {
 	const n = 100_000
 	var seen [wire.Commands]int
 	for i := range uint64(n) {
-		op := opOf(source, i)
+		op := opAt(source, i)
 		seen[op.Command]++
 		if op.ValueBytes != 200 {
-			t.Fatalf("%d bytes", op.ValueBytes)
+			t.Fatalf("value size = %d bytes, want 200", op.ValueBytes)
 		}
 	}
 	for command, share := range map[wire.Command]float64{wire.GET: 0.6, wire.SET: 0.3, wire.LPUSH: 0.1} {
 		if got := float64(seen[command]) / n; math.Abs(got-share) > 0.005 {
-			t.Errorf("%v has %v, want %v", command, got, share)
+			t.Errorf("share of %v = %v, want %v", command, got, share)
 		}
 	}
 }
 
-// A read of a key with copies picks one, and each as often; a write goes to all.
+// A read picks one copy uniformly at random, and a write goes to all copies.
 func TestCopies(t *testing.T) {
 	const copies, n = 4, 100_000
 	source := build(t, with(products, func(s *Spec) { s.Copies = copies })).Loads(1, 0, 0)[0].Source
 	var picked [copies]int
 	reads := 0
 	for i := range uint64(n) {
-		op := opOf(source, i)
+		op := opAt(source, i)
 		if op.Kind == wire.ReadOp {
 			picked[op.Key%copies]++
 			reads++
 			if op.Keys != 1 {
-				t.Fatalf("a read of %d keys", op.Keys)
+				t.Fatalf("read has %d keys, want 1", op.Keys)
 			}
 			continue
 		}
 		keys := source.Keys(op, nil)
 		if len(keys) != copies || keys[0].Key%copies != 0 || keys[3].Key != keys[0].Key+3 {
-			t.Fatalf("a write to %v", keys)
+			t.Fatalf("write goes to %v, want all copies of one key", keys)
 		}
 	}
 	for c, got := range picked {
@@ -266,7 +266,7 @@ func TestCounter(t *testing.T) {
 	const n = 160_000
 	var seen [16]int
 	for i := range uint64(n) {
-		op := opOf(loads[0].Source, i)
+		op := opAt(loads[0].Source, i)
 		if op.Command != wire.INCR || op.Keys != 1 {
 			t.Fatalf("operation %d is %+v", i, op)
 		}
@@ -277,83 +277,84 @@ func TestCounter(t *testing.T) {
 			t.Errorf("shard %d has %d of %d increments", shard, got, n)
 		}
 	}
-	if op := opOf(loads[1].Source, 0); op.Command != wire.MGET || op.Keys != 16 || op.Kind != wire.ReadOp {
-		t.Errorf("the total is read by %+v", op)
+	if op := opAt(loads[1].Source, 0); op.Command != wire.MGET || op.Keys != 16 || op.Kind != wire.ReadOp {
+		t.Errorf("counter read = %+v, want an MGET of 16 keys", op)
 	}
-	if got := count(loads[1].Arrivals, 10e9); got < 70 || got > 130 {
+	if got := countBefore(loads[1].Arrivals, 10e9); got < 70 || got > 130 {
 		t.Errorf("%d reads in 10 s, want about 100", got)
 	}
 
 	spec.Shards = 1
-	if op := opOf(build(t, spec).Loads(1, 0, 0)[1].Source, 0); op.Command != wire.GET || op.Keys != 1 {
-		t.Errorf("the total of one shard is read by %+v", op)
+	if op := opAt(build(t, spec).Loads(1, 0, 0)[1].Source, 0); op.Command != wire.GET || op.Keys != 1 {
+		t.Errorf("unsharded counter read = %+v, want a GET", op)
 	}
 	spec.Reads = 0
 	if loads := build(t, spec).Loads(1, 0, 0); len(loads) != 1 {
-		t.Errorf("%d loads of a counter that nobody reads", len(loads))
+		t.Errorf("counter without reads has %d loads, want 1", len(loads))
 	}
 }
 
-func TestFieldsAreAskedForAlike(t *testing.T) {
+func TestFieldsAreEquallyPopular(t *testing.T) {
 	source := build(t, with(products, func(s *Spec) {
 		s.KeyPattern, s.Fields = "{u:%d}:%f", []string{"a", "b", "c"}
 	})).Loads(1, 0, 0)[0].Source
-	plain := build(t, products).Loads(1, 0, 0)[0].Source
+	baseline := build(t, products).Loads(1, 0, 0)[0].Source
 	const n = 30_000
 	var seen [3]int
 	for i := range uint64(n) {
-		key := opOf(source, i).Key
+		key := opAt(source, i).Key
 		seen[key%3]++
-		if key/3 != opOf(plain, i).Key {
-			t.Fatalf("operation %d asks for number %d, without fields %d", i, key/3, opOf(plain, i).Key)
+		if key/3 != opAt(baseline, i).Key {
+			t.Fatalf("operation %d uses key number %d with fields but %d without", i, key/3, opAt(baseline, i).Key)
 		}
 	}
 	for f, got := range seen {
 		if math.Abs(float64(got)-n/3) > 400 {
-			t.Errorf("field %d came %d times of %d", f, got, n)
+			t.Errorf("field %d occurred %d times in %d, want about a third", f, got, n)
 		}
 	}
 }
 
-func TestBurstWritesOneKeyAfterAnother(t *testing.T) {
+func TestBurstWritesKeysSequentially(t *testing.T) {
 	source := build(t, everyKind()["burst"]).Loads(1, 0, 0)[0].Source
 	for n := range uint64(700) {
-		if op := opOf(source, n); op.Command != wire.SET || op.Key != wire.Key(n%300) {
+		if op := opAt(source, n); op.Command != wire.SET || op.Key != wire.Key(n%300) {
 			t.Fatalf("operation %d is %+v", n, op)
 		}
 	}
 }
 
-func TestClosedLoad(t *testing.T) {
+func TestClosedLoopLoad(t *testing.T) {
 	spec := with(products, func(s *Spec) { s.Workers, s.Think = 50, sim.Constant(1e6) })
 	load := build(t, spec).Loads(1, 0, 0)[0]
 	if load.Arrivals != nil || load.Workers != 50 || load.Pipeline != 1 || load.Think != sim.Constant(1e6) {
-		t.Errorf("load %+v", load)
+		t.Errorf("unexpected closed-loop load %+v", load)
 	}
 	if load := build(t, products).Loads(1, 0, 0)[0]; load.Arrivals == nil || load.Workers != 0 {
-		t.Errorf("open load %+v", load)
+		t.Errorf("unexpected open-loop load %+v", load)
 	}
 }
 
-// opOf returns operation n of a source.
-func opOf(s Source, n uint64) wire.Op {
+// opAt returns operation n of s.
+func opAt(s Source, n uint64) wire.Op {
 	var op wire.Op
 	s.Op(n, &op)
 	return op
 }
 
-// If only the hottest keys have copies, all others are read and written as without any: one at a time, and in batches.
-func TestCopiesOfTheHottest(t *testing.T) {
+// Copying only the hottest keys does not affect the other keys, in either single-key or
+// batch operations.
+func TestCopyingOnlyHotKeys(t *testing.T) {
 	const copies, hot = 4, 3
 	some := func(s *Spec) { s.Copies, s.CopyKeys = copies, hot }
 	write := func(s *Spec) { s.Command = "mset" }
 	for name, spec := range map[string]Spec{"keys": products, "mget": mget, "mset": with(mget, write)} {
-		plain, copied := build(t, spec).Loads(1, 0, 0)[0].Source, build(t, with(spec, some)).Loads(1, 0, 0)[0].Source
+		baseline, copied := build(t, spec).Loads(1, 0, 0)[0].Source, build(t, with(spec, some)).Loads(1, 0, 0)[0].Source
 		for n := range uint64(1000) {
-			op := opOf(copied, n)
-			got, want := copied.Keys(op, nil), plain.Keys(opOf(plain, n), nil)
+			op := opAt(copied, n)
+			got, want := copied.Keys(op, nil), baseline.Keys(opAt(baseline, n), nil)
 			if int(op.Keys) != len(got) {
-				t.Fatalf("%s: operation %d says %d keys and has %d", name, n, op.Keys, len(got))
+				t.Fatalf("%s: operation %d has a key count of %d, but Keys returns %d", name, n, op.Keys, len(got))
 			}
 			for _, key := range want {
 				stored := 1
@@ -375,8 +376,8 @@ func TestCopiesOfTheHottest(t *testing.T) {
 	}
 }
 
-// Operations that are asked for together are those that are asked for one by one.
-func TestManyOperationsAtATime(t *testing.T) {
+// Ops returns the same operations as repeated calls to Op.
+func TestOpsMatchesOp(t *testing.T) {
 	mix := []Share{{Command: "get", Share: 0.7}, {Command: "set", Share: 0.3}}
 	for _, spec := range []Spec{
 		{Kind: "counter", Key: "views", Shards: 16, Rate: 1},

@@ -11,7 +11,7 @@ import (
 	"hotslot/workloads/recording"
 )
 
-// The kinds of workload.
+// Values of Spec.Kind.
 const (
 	counterKind = "counter"
 	keysKind    = "keys"
@@ -21,30 +21,32 @@ const (
 	recordedKind = "recorded"
 )
 
-// The ways in which the operations of an open load come.
+// Values of Spec.Arrivals.
 const (
-	poissonArrivals  = "poisson" // what empty means
+	poissonArrivals  = "poisson" // the default
 	constantArrivals = "constant"
 )
 
-// A Spec is one demand on the cluster.
+// A Spec describes one workload. It corresponds to a [workload.NAME] table in a scenario
+// file, and the struct tags document each setting and the kinds of workload that it applies
+// to.
 type Spec struct {
 	Name string
 	Kind string `toml:"kind" choices:"counter, keys, batch, burst, recorded, memtier" about:"kind of operations: \"counter\", \"keys\", \"batch\", \"burst\", \"recorded\" or \"memtier\""`
 
-	// Keys. Key is a counter's one key. KeyPattern is any text with %d for the
-	// key's number, 0 to Count-1 (%016d fills it up with zeros to 16 digits), %t
-	// for its tag, %f for its field and %% for a percent sign; KeyList stands for
-	// it where the file gives a list of names, which are taken as they are.
+	// Key is the key of a counter. Other kinds name their keys with KeyPattern, in which %d
+	// is the key number from 0 to Count-1 (%016d pads it to 16 digits), %t is the tag, %f
+	// is the field and %% is a percent sign. KeyList replaces the pattern with a list of
+	// literal names.
 	Key        string     `toml:"key" only:"counter" about:"its key, such as \"page:view:count\""`
 	KeyPattern string     `toml:"keys" only:"keys, batch, burst" about:"names of the keys: \"product:%d\", with %d: number, %t: tag, %f: field; or a list of names"`
-	KeyList    []string   // `toml:"keys"` where that is a list
+	KeyList    []string   // set if the keys setting is a list
 	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst" about:"%d is a number from 0 to count-1; above 50 million keys, a sample is simulated"`
-	Sample     int        // the first so many numbers stand for all; 0: all are simulated
+	Sample     int        // simulate only this many key numbers as a sample; 0 simulates all
 	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values of %f, such as [\"name\", \"price\"]; each number has all of them"`
 	Tags       Tags       `toml:"tags" only:"keys, batch, burst" about:"values of %t: a number of tags, or a table"`
 	Popularity Popularity `toml:"popularity" only:"keys, batch" about:"how often each key is used: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\" or one of simulate list curves"`
-	// By is how keys are distributed over primaries, which no workload decides.
+	// By is the method that maps keys to primaries. It comes from the cluster's settings.
 	By              slots.Distribution
 	WritePopularity *Popularity `toml:"write_popularity" only:"keys" about:"popularity for writes, if it differs"`
 
@@ -74,8 +76,8 @@ type Spec struct {
 	Every sim.Distribution `toml:"every" range:"above 0" only:"burst" about:"interval between bursts, or a distribution"`
 	Over  sim.Distribution `toml:"over" only:"burst" about:"time over which the operations of a burst are spread, or a distribution; else all come at once"`
 
-	// Kind recorded: the commands of a recording, when they came, or at Rate where that is
-	// given. Recording is File, read and checked.
+	// Recording is the parsed and validated content of File. Its commands are replayed at
+	// their recorded times, or at Rate if that is set.
 	Recording *recording.Recording
 	File      string            `toml:"file" only:"recorded" about:"commands of a real server, as a path from the scenario's folder"`
 	Format    recording.Format  `toml:"format" choices:"monitor, csv" only:"recorded" about:"format of the file, as redis-cli monitor prints it or CSV; else it is recognized"`
@@ -91,13 +93,14 @@ type Spec struct {
 	CopyKeys int  `toml:"copied_keys" range:"0 to 50000000" only:"keys, batch" about:"with copies: only this many keys have them, the hottest under zipf, hot-set and hot-key; 0: all"`
 }
 
-// Stored returns what a key takes where it is stored, in bytes.
+// Stored returns the size of a key's stored value in bytes.
 func (s *Spec) Stored() int64 {
 	return max(s.ValueSize, s.StoredSize, int64(s.Elements)*s.ValueSize)
 }
 
-// Times returns the spec with a multiple of its offered load: of rates, workers, the operations of a burst, or the
-// speed of a replay. The same operations come in the same order, closer together. Keys stay as they are.
+// Times returns a copy of s with its offered load multiplied by factor. It scales rates,
+// the number of workers, the burst size and the replay speed. The keys and the sequence of
+// operations do not change.
 func (s Spec) Times(factor float64) Spec {
 	s.Rate *= factor
 	s.Reads *= factor
@@ -110,79 +113,81 @@ func (s Spec) Times(factor float64) Spec {
 		ramp.To *= factor
 		s.Ramp = &ramp
 	}
-	whole := func(n int) int { return max(1, int(math.Round(float64(n)*factor))) }
+	scale := func(n int) int { return max(1, int(math.Round(float64(n)*factor))) }
 	if s.Workers > 0 {
-		s.Workers = whole(s.Workers)
+		s.Workers = scale(s.Workers)
 	}
 	if s.Kind == burstKind {
-		s.Size = whole(s.Size)
+		s.Size = scale(s.Size)
 	}
 	if s.Kind == recordedKind && s.Rate == 0 {
 		s.Speed = s.speed() * factor
-		s.Loop = s.Loop || factor > 1 // else it would be over sooner
+		s.Loop = s.Loop || factor > 1 // a faster replay would otherwise end early
 	}
 	return s
 }
 
-// Tags says what %t in a key pattern stands for. A key of number i has tag i mod the number of tags.
+// Tags defines the values of %t in a key pattern. Key number i gets tag i modulo the number
+// of tags.
 type Tags struct {
 	Count      int    `toml:"count" range:"1 to 200000000" about:"%t is a number from 0 to count-1; tags = 16 is short for it"`
 	Template   string `toml:"template" about:"%t is a text such as \"t%d\", with numbers that give each primary the same number of tags"`
 	PerPrimary int    `toml:"per_primary" range:"1 to 4096" about:"number of tags for each primary; with template"`
 }
 
-// Popularity says how often each key number is asked for.
+// Popularity is the distribution of accesses over key numbers.
 type Popularity struct {
-	// Kind is "uniform" (what empty means), "zipf" (number 0 is the hottest),
-	// "scrambled-zipf", "hot-set", "hot-key", "latest" (the last number is the
-	// hottest), "gaussian", "sequential" or one of Curves.
+	// Kind is "uniform" (the default), "zipf" (number 0 is the hottest), "scrambled-zipf",
+	// "hot-set", "hot-key", "latest" (the last number is the hottest), "gaussian",
+	// "sequential" or one of [Curves].
 	Kind   string
 	Theta  float64 // zipf, scrambled-zipf, latest: exponent, 0 to 5
-	Hot    float64 // hot-set: share of the keys, 0 to 1, …
-	Share  float64 // … that gets this share of the operations; hot-key: share of number 0
-	Median float64 // gaussian: the number that is asked for most, as a share of all, 0 to 1, …
-	Stddev float64 // … and the standard deviation from it, likewise
-	Repeat int     // sequential: how often a number comes before the next; 0 counts as 1
+	Hot    float64 // hot-set: fraction of keys that are hot, 0 to 1
+	Share  float64 // hot-set, hot-key: fraction of operations that go to the hot keys, 0 to 1
+	Median float64 // gaussian: hottest key number as a fraction of the keyspace, 0 to 1
+	Stddev float64 // gaussian: standard deviation as a fraction of the keyspace
+	Repeat int     // sequential: consecutive accesses to each number; 0 means 1
 }
 
-// A Share is one command's part of a mix.
+// A Share is the fraction of operations, from 0 to 1, that use one command.
 type Share struct {
 	Command string
 	Share   float64
 }
 
-// A Step changes the rate for the rest of the run.
+// A Step sets a new rate at a given time.
 type Step struct {
 	At   time.Duration `toml:"at" about:"time of the change, warm-up included"`
 	Rate float64       `toml:"rate" unit:"/s" about:"rate from then on"`
 }
 
-// A Ramp lets the rate rise or fall in a straight line.
+// A Ramp changes the rate linearly.
 type Ramp struct {
 	To   float64          `toml:"to" unit:"/s" about:"rate at the end of the ramp"`
 	From time.Duration    `toml:"from" about:"start of the ramp"`
 	Over sim.Distribution `toml:"over" range:"above 0" about:"duration of the ramp, or a distribution"`
 }
 
-// OnOff lets operations come for On and stay away for Off, again and again. The rate is that during On.
+// OnOff alternates between periods with traffic and pauses. The workload's rate applies
+// during the on periods.
 type OnOff struct {
 	On  sim.Distribution `toml:"on" range:"above 0" about:"duration of each period with operations, or a distribution"`
 	Off sim.Distribution `toml:"off" about:"duration of each pause in between, or a distribution"`
 }
 
-// from returns when a burst or a replay begins, if the file says so.
-func (s Spec) from(otherwise time.Duration) time.Duration {
+// fromOr returns s.From, or fallback if it is not set.
+func (s Spec) fromOr(fallback time.Duration) time.Duration {
 	if s.From == nil {
-		return otherwise
+		return fallback
 	}
 	return *s.From
 }
 
-// The numbers below count as 1 where they are not given.
+// shards returns the number of counter shards, which defaults to 1.
 
 func (s Spec) shards() int { return max(1, s.Shards) }
 
-// count returns how many numbers are simulated.
+// count returns how many key numbers are simulated.
 func (s Spec) count() int {
 	if len(s.KeyList) > 0 {
 		return len(s.KeyList)
@@ -190,7 +195,8 @@ func (s Spec) count() int {
 	return max(1, cmp.Or(s.Sample, s.Count))
 }
 
-// division returns among whom the keys are divided. Slots of a cluster are the same however many primaries there are.
+// division returns the mapping from keys to primaries. Cluster hash slots do not depend on
+// the number of primaries.
 func (s Spec) division(primaries int) slots.Division {
 	if s.By == slots.HashSlots {
 		return slots.Division{}
@@ -198,7 +204,7 @@ func (s Spec) division(primaries int) slots.Division {
 	return slots.Division{Primaries: primaries, By: s.By}
 }
 
-// popularity returns how often each number is asked for: a burst writes its keys one after another.
+// popularity returns the key popularity. Bursts always access keys sequentially.
 func (s Spec) popularity() Popularity {
 	if s.Kind == burstKind {
 		return Popularity{Kind: "sequential"}
@@ -206,7 +212,7 @@ func (s Spec) popularity() Popularity {
 	return s.Popularity
 }
 
-// writePopularity returns how often each number is written.
+// writePopularity returns the key popularity for writes.
 func (s Spec) writePopularity() Popularity {
 	if s.WritePopularity == nil {
 		return s.Popularity
@@ -214,7 +220,8 @@ func (s Spec) writePopularity() Popularity {
 	return *s.WritePopularity
 }
 
-// shares returns the commands of the operations: the mix, or the one command. A counter's are given by its kind.
+// shares returns the command mix. It returns nil for counters and recordings, whose
+// commands are not configurable.
 func (s Spec) shares() []Share {
 	switch s.Kind {
 	case keysKind:

@@ -1,16 +1,17 @@
 package workloads
 
-// A twitterCluster is a row of the statistics of production clusters of Twemcache at Twitter in March 2020
-// (twitter/cache-trace, stat/2020Mar.md, CC-BY 4.0, copyright Twitter). Of 54 clusters one has no figures.
+// A twitterCluster holds the statistics of one production Twemcache cluster at Twitter in
+// March 2020 (twitter/cache-trace, stat/2020Mar.md, CC-BY 4.0, copyright Twitter). One of
+// the 54 clusters has no data and is omitted.
 type twitterCluster struct {
 	number     int
-	key, value int        // mean sizes, bytes
-	kqps       float64    // thousand requests a second of one instance
-	mix        [4]float64 // of all requests: get and gets; set, add, cas and prepend; delete; incr. Rounded
-	alpha      float64    // of a Zipf distribution
+	key, value int        // mean sizes in bytes
+	kqps       float64    // thousands of requests per second per instance
+	mix        [4]float64 // rounded fractions of get/gets, set/add/cas/prepend, delete and incr
+	alpha      float64    // Zipf exponent
 }
 
-// unknown is an exponent that is not given.
+// unknown marks a Zipf exponent that was not published.
 const unknown = -1
 
 var twitterClusters = []twitterCluster{

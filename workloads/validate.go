@@ -10,21 +10,22 @@ import (
 	"hotslot/sim/wire"
 )
 
-// The most keys that a workload and an operation may have: wire.Key and wire.Op.Keys hold no more.
+// The limits on keys per workload and per operation, set by the widths of wire.Key and
+// wire.Op.Keys.
 const (
-	keysMax   = math.MaxUint32
-	opKeysMax = math.MaxUint16
+	maxKeys      = math.MaxUint32
+	maxKeysPerOp = math.MaxUint16
 )
 
-// Validate returns everything that is wrong with s and can be known without the
-// cluster. It costs little: no table is built.
+// Validate returns the errors in s that can be found without knowing the cluster, joined
+// with [errors.Join]. It is cheap, because it builds no tables.
 func (s Spec) Validate() error {
 	switch s.Kind {
 	case counterKind:
 		return errors.Join(s.checkCounter(), s.checkRates())
 	case keysKind:
 		return errors.Join(s.checkKeys(), s.checkCommands(), s.Popularity.check(), s.writePopularity().check(),
-			s.checkSizes(), checkAtMost("copies", s.Copies, opKeysMax), s.checkRates())
+			s.checkSizes(), checkAtMost("copies", s.Copies, maxKeysPerOp), s.checkRates())
 	case batchKind:
 		return errors.Join(s.checkKeys(), s.checkCommands(), s.Popularity.check(),
 			s.checkBatch(), s.checkRates())
@@ -33,29 +34,30 @@ func (s Spec) Validate() error {
 	case recordedKind:
 		return errors.Join(s.checkRecorded(), s.checkRates())
 	}
-	return fmt.Errorf("unknown kind %q of workload", s.Kind)
+	return fmt.Errorf("unknown workload kind %q", s.Kind)
 }
 
 func (s Spec) checkCounter() error {
 	if s.Key == "" {
 		return errors.New("a counter needs a key")
 	}
-	return checkAtMost("shards", s.shards(), opKeysMax)
+	return checkAtMost("shards", s.shards(), maxKeysPerOp)
 }
 
-// checkKeys checks that each key has a name of its own and that every verb of the pattern stands for something.
+// checkKeys checks that the key pattern gives every key a unique name and that each of its
+// verbs has values.
 func (s Spec) checkKeys() error {
 	if len(s.KeyList) > 0 {
 		if len(s.Fields) > 0 {
 			return errors.New("fields need a key pattern with %f, not a list of keys")
 		}
-		return checkAtMost("keys", s.StoredKeys(), keysMax)
+		return checkAtMost("keys", s.StoredKeys(), maxKeys)
 	}
 	parts, err := parsePattern(s.KeyPattern)
 	if err != nil {
 		return err
 	}
-	errs := []error{checkAtMost("keys", s.StoredKeys(), keysMax)}
+	errs := []error{checkAtMost("keys", s.StoredKeys(), maxKeys)}
 	for _, v := range []struct {
 		verb   byte
 		needed bool
@@ -70,11 +72,11 @@ func (s Spec) checkKeys() error {
 		case v.needed && !used:
 			errs = append(errs, fmt.Errorf("key pattern %q needs %%%c: %s", s.KeyPattern, v.verb, v.why))
 		case used && !v.needed && v.verb != 'd':
-			errs = append(errs, fmt.Errorf("key pattern %q has %%%c, which stands for nothing", s.KeyPattern, v.verb))
+			errs = append(errs, fmt.Errorf("key pattern %q uses %%%c, but no values are given for it", s.KeyPattern, v.verb))
 		}
 	}
 	if s.Tags.Count > 0 && s.Tags.Template != "" {
-		errs = append(errs, errors.New("tags are either counted or found from a template"))
+		errs = append(errs, errors.New("tags can have a count or a template, but not both"))
 	}
 	return errors.Join(errs...)
 }
@@ -103,31 +105,31 @@ func (s Spec) checkBatch() error {
 	switch s.Order {
 	case "", orderRandom, orderGiven, orderShuffled:
 	default:
-		errs = append(errs, fmt.Errorf("unknown order %q of a batch", s.Order))
+		errs = append(errs, fmt.Errorf("unknown batch order %q", s.Order))
 	}
 	if s.Size < 0 || s.Size%fields != 0 {
-		errs = append(errs, fmt.Errorf("batch size %d is not a multiple of the %d fields of a number", s.Size, fields))
+		errs = append(errs, fmt.Errorf("batch size %d is not a multiple of the number of fields (%d)", s.Size, fields))
 	}
 	return errors.Join(append(errs,
-		checkAtMost("keys of a batch", s.Size, s.count()*fields),
-		checkAtMost("keys of a batch, copies included", s.copies().stored(max(s.Size, fields)), opKeysMax))...)
+		checkAtMost("keys per batch", s.Size, s.count()*fields),
+		checkAtMost("keys per batch, including copies", s.copies().total(max(s.Size, fields)), maxKeysPerOp))...)
 }
 
 func (s Spec) checkBurst() error {
 	switch {
 	case s.Size < 1:
-		return fmt.Errorf("a burst of %d operations", s.Size)
+		return fmt.Errorf("burst size is %d: must be at least 1", s.Size)
 	case s.Every.Mean() <= 0:
-		return fmt.Errorf("a burst every %v", s.Every)
+		return fmt.Errorf("burst interval is %v: must be above 0", s.Every)
 	case s.Over.Mean() < 0 || s.Over.Mean() > s.Every.Mean():
-		return fmt.Errorf("a burst over %v: must be from 0 to the %v until the next", s.Over, s.Every)
+		return fmt.Errorf("burst duration is %v: must be from 0 to the burst interval of %v", s.Over, s.Every)
 	case s.Copies > 1:
-		return errors.New("bursts have no copies")
+		return errors.New("bursts do not support copies")
 	}
 	return nil
 }
 
-// checkRates checks what the arrivals are made of.
+// checkRates validates the settings of the arrival process.
 func (s Spec) checkRates() error {
 	var errs []error
 	switch s.Arrivals {
@@ -137,38 +139,38 @@ func (s Spec) checkRates() error {
 	}
 	errs = append(errs, checkRate("rate", s.Rate), checkRate("read_rate", s.Reads))
 	for _, step := range s.Steps {
-		errs = append(errs, checkRate("rate of a step", step.Rate), checkNotBefore("a step", step.At, 0))
+		errs = append(errs, checkRate("step rate", step.Rate), checkMinDuration("step time", step.At, 0))
 	}
 	if r := s.Ramp; r != nil {
-		errs = append(errs, checkRate("rate that a ramp leads to", r.To),
-			checkNotBefore("a ramp", r.From, 0), checkNotBefore("length of a ramp", r.Over.Mean(), 0))
+		errs = append(errs, checkRate("ramp target rate", r.To),
+			checkMinDuration("ramp start", r.From, 0), checkMinDuration("ramp duration", r.Over.Mean(), 0))
 	}
 	if o := s.OnOff; o != nil {
-		errs = append(errs, checkNotBefore("on", o.On.Mean(), 1), checkNotBefore("off", o.Off.Mean(), 0))
+		errs = append(errs, checkMinDuration("on", o.On.Mean(), 1), checkMinDuration("off", o.Off.Mean(), 0))
 	}
 	return errors.Join(errs...)
 }
 
-// rateMax is one operation a nanosecond, the finest that time is told.
-const rateMax = 1e9
+// maxRate is one operation per nanosecond, the resolution of simulated time.
+const maxRate = 1e9
 
-func checkRate(what string, perSecond float64) error { return checkRange(what, perSecond, 0, rateMax) }
+func checkRate(what string, perSecond float64) error { return checkRange(what, perSecond, 0, maxRate) }
 
-func checkNotBefore(what string, d, least time.Duration) error {
-	if d < least {
-		return fmt.Errorf("%s at %v: must be at least %v", what, d, least)
+func checkMinDuration(what string, d, minimum time.Duration) error {
+	if d < minimum {
+		return fmt.Errorf("%s is %v: must be at least %v", what, d, minimum)
 	}
 	return nil
 }
 
-func checkAtMost(what string, n, most int) error {
-	if n > most {
-		return fmt.Errorf("%d %s: must be at most %d", n, what, most)
+func checkAtMost(what string, n, limit int) error {
+	if n > limit {
+		return fmt.Errorf("%d %s: must be at most %d", n, what, limit)
 	}
 	return nil
 }
 
-// product multiplies numbers that are at least 1. A result that does not fit is the largest number that does.
+// product multiplies positive factors, saturating at math.MaxInt.
 func product(factors ...int) int {
 	p := 1
 	for _, f := range factors {

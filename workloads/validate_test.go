@@ -22,7 +22,7 @@ func TestInvalidSpecs(t *testing.T) {
 	for _, tt := range []struct {
 		spec   Spec
 		change func(s *Spec)
-		want   []string // parts of the error
+		want   []string // substrings of the error message
 	}{
 		{Spec{}, func(s *Spec) { s.Kind = "queue" }, []string{`kind "queue"`}},
 
@@ -31,16 +31,16 @@ func TestInvalidSpecs(t *testing.T) {
 		{counter, func(s *Spec) { s.Rate, s.Reads, s.Arrivals = math.NaN(), -1, "steady" },
 			[]string{"rate is NaN", "reads is -1", `arrivals "steady"`}},
 		{counter, func(s *Spec) { s.Steps = []Step{{-1, math.Inf(1)}} },
-			[]string{"step is +Inf", "a step at -1ns"}},
+			[]string{"step rate is +Inf", "step time is -1ns"}},
 		{counter, func(s *Spec) { s.Ramp = &Ramp{-1, -1, sim.Constant(-1)} },
-			[]string{"leads to is -1", "a ramp at -1ns", "length of a ramp at -1ns"}},
-		{counter, func(s *Spec) { s.OnOff = onOff(0, -1) }, []string{"on at 0s", "off at -1ns"}},
+			[]string{"ramp target rate is -1", "ramp start is -1ns", "ramp duration is -1ns"}},
+		{counter, func(s *Spec) { s.OnOff = onOff(0, -1) }, []string{"on is 0s", "off is -1ns"}},
 
-		{products, func(s *Spec) { s.KeyPattern = "%x" }, []string{"after % must come"}},
+		{products, func(s *Spec) { s.KeyPattern = "%x" }, []string{"% must be followed by"}},
 		{products, func(s *Spec) { s.KeyPattern = "p:%t:%f" },
-			[]string{"needs %d: count is above 1", "has %t", "has %f"}},
+			[]string{"needs %d: count is above 1", "uses %t", "uses %f"}},
 		{products, func(s *Spec) { s.Fields, s.Tags = []string{"a"}, Tags{Count: 3, Template: "x%d"} },
-			[]string{"needs %f", "needs %t", "either counted or found"}},
+			[]string{"needs %f", "needs %t", "a count or a template"}},
 		{products, func(s *Spec) { s.Count, s.Copies = math.MaxInt, 100_000 },
 			[]string{"keys: must", "100000 copies"}},
 		{products, func(s *Spec) { s.KeyList, s.Fields = []string{"a"}, []string{"f"} }, []string{"not a list"}},
@@ -50,16 +50,16 @@ func TestInvalidSpecs(t *testing.T) {
 		{products, func(s *Spec) { s.Popularity.Theta = 6 }, []string{"zipf exponent is 6"}},
 
 		{mget, func(s *Spec) { s.Order, s.Size = "sorted", 2000 },
-			[]string{`order "sorted"`, "2000 keys of a batch"}},
+			[]string{`order "sorted"`, "2000 keys per batch"}},
 		{mget, func(s *Spec) { s.KeyPattern, s.Fields, s.Size = "%d%f", []string{"a", "b"}, 3 },
 			[]string{"not a multiple"}},
 		{mget, func(s *Spec) { s.Size, s.Copies = 1000, 70 },
-			[]string{"70000 keys of a batch, copies included"}},
+			[]string{"70000 keys per batch, including copies"}},
 
-		{burst, func(s *Spec) { s.Size = 0 }, []string{"burst of 0"}},
-		{burst, func(s *Spec) { s.Every.A = 0 }, []string{"every 0s"}},
-		{burst, func(s *Spec) { s.Over.A = 2e9 }, []string{"over 2s"}},
-		{burst, func(s *Spec) { s.Copies = 2 }, []string{"no copies"}},
+		{burst, func(s *Spec) { s.Size = 0 }, []string{"burst size is 0"}},
+		{burst, func(s *Spec) { s.Every.A = 0 }, []string{"interval is 0s"}},
+		{burst, func(s *Spec) { s.Over.A = 2e9 }, []string{"duration is 2s"}},
+		{burst, func(s *Spec) { s.Copies = 2 }, []string{"do not support copies"}},
 	} {
 		spec := with(tt.spec, tt.change)
 		err := spec.Validate()
@@ -69,19 +69,19 @@ func TestInvalidSpecs(t *testing.T) {
 			}
 		}
 		if _, built := Build(spec, 3, NewCache()); built == nil {
-			t.Errorf("%+v: built", spec)
+			t.Errorf("Build(%+v) succeeded, want an error", spec)
 		}
 	}
 }
 
-func TestBuildSearchesTags(t *testing.T) {
+func TestBuildRejectsBadTagTemplate(t *testing.T) {
 	spec := with(products, func(s *Spec) { s.KeyPattern, s.Tags = "{%t}:%d", Tags{Template: "v1"} })
 	if _, err := Build(spec, 3, NewCache()); err == nil {
-		t.Error("a template without a number is accepted")
+		t.Error("Build accepted a tag template without a number")
 	}
 }
 
-func TestCacheShares(t *testing.T) {
+func TestCacheSharesTables(t *testing.T) {
 	cache := NewCache()
 	build := func(spec Spec) *Workload {
 		w, err := Build(spec, 3, cache)
@@ -91,11 +91,11 @@ func TestCacheShares(t *testing.T) {
 		return w
 	}
 	a, b := build(products), build(with(mget, func(s *Spec) { s.Size = 5 }))
-	if a.Keys() != b.Keys() || a.popular != b.popular {
+	if a.Keys() != b.Keys() || a.popularity != b.popularity {
 		t.Error("two workloads on the same keys do not share their tables")
 	}
 	other := build(with(products, func(s *Spec) { s.Copies = 2; s.Popularity.Theta = 1 }))
-	if other.Keys() == a.Keys() || other.popular == a.popular {
+	if other.Keys() == a.Keys() || other.popularity == a.popularity {
 		t.Error("different workloads share tables")
 	}
 }

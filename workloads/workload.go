@@ -1,25 +1,39 @@
-// Package workloads says what is asked of the cluster: which operation comes when, on which key, with which command.
+// Package workloads generates the traffic that clients send to a simulated cluster: when
+// each operation starts, which command it runs and which keys it accesses.
 //
-// A workload has keys (Keys: names, and the slots that they hash to), a popularity (which number is asked for how
-// often), and one or two loads (Load: what operation n is, and when it starts). All of it is a function of the scenario
-// and the seed. Operation n asks for the same key number with the same command under every strategy; a strategy that
-// adds shards, copies, tags or nodes changes only where that lands.
+// A [Spec] describes a workload. [Build] turns it into an immutable [Workload], which holds
+// the key table ([Keys]) and the popularity distribution. For each run, [Workload.Loads]
+// returns one or two [Load] values. A load has a [Source], which generates the operations,
+// and is either open loop, with start times from a [Schedule] such as [Arrivals], or
+// closed loop, with a fixed number of workers.
 //
-// The kinds of workload:
+// Everything is a function of the spec and the seed. Operation n uses the same key number
+// and command under every strategy, so adding shards, copies, hash tags or nodes changes
+// only where the operation is routed. This lets strategies be compared on identical
+// traffic.
 //
-//   - counter: INCR on one key, or on a random one of the shards that it is
-//     split over, and now and then a read of all shards;
-//   - keys: one key at a time by popularity, with a mix of commands;
-//   - batch: several keys at a time in one operation;
-//   - burst: many operations at once, every now and then, as batch jobs do;
-//   - recorded: what was asked of a real server (package recording).
+// # Kinds of workload
 //
-// Popularity is a law (uniform, Zipf, a hot set) or was measured: Curves are those that Meta published with CacheLib.
-// Scrambled Zipf follows YCSB, the Yahoo! Cloud Serving Benchmark (Cooper et al., SoCC 2010).
+//   - counter: INCR on one key, or on a random shard of it, with optional reads of the
+//     total.
+//   - keys: single-key operations with a configurable popularity and command mix.
+//   - batch: multi-key operations such as MGET.
+//   - burst: periodic spikes of operations, as a batch job produces.
+//   - recorded: a replay of traffic captured from a real server; see package [recording].
 //
-// Left out, but in recordings: correlation in time beyond the rate's (a key's turn does not make its next turn
-// likelier), popularity that moves on to other keys (under "latest" the newest key stays the same), and values that
-// change their size. Left out altogether: several names for one key, which would share its slot but not its value.
+// # Key popularity
+//
+// A [Popularity] is either a standard distribution, such as uniform, Zipf or a hot set, or
+// one of the production [Curves] that Meta published with CacheLib. Scrambled Zipf follows
+// the Yahoo! Cloud Serving Benchmark (YCSB; Cooper et al., SoCC 2010). [Presets] provides
+// complete workloads from YCSB, Twitter and Meta.
+//
+// # Limitations
+//
+// Synthetic workloads have no temporal locality: accessing a key does not make it more
+// likely to be accessed again soon. Their popularity does not drift, so the newest key
+// under "latest" never changes, and each key's value size is fixed. Use a recording to
+// capture these effects.
 package workloads
 
 import (
@@ -27,53 +41,56 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Workload is a Spec with its tables. It does not change: any number of runs,
-// at the same time, take their loads from it.
+// A Workload is a [Spec] together with its precomputed tables. It is immutable, so
+// concurrent runs can share it.
 type Workload struct {
-	spec    Spec
-	keys    *Keys
-	popular sampler
-	written sampler        // of writes, where that differs
-	sizes   *sizes         // nil: all values are alike
-	mix     []choice       // kinds but counter; one choice for those that have one command
-	life    *sim.Quantiles // of keys, by the word of the commands that write them; nil: they do not say
+	spec            Spec
+	keys            *Keys
+	popularity      sampler
+	writePopularity sampler        // nil unless writes have their own popularity
+	sizes           *sizes         // nil if all values have the same size
+	mix             []choice       // empty for counters and recordings
+	ttl             *sim.Quantiles // TTL distribution; nil if the spec has no TTL
 }
 
-// A Load is a sequence of operations: open, so that they start at their
-// arrivals, or closed, so that workers start them.
+// A Load is a sequence of operations. In an open-loop load they start at the times given by
+// Arrivals. In a closed-loop load each worker waits for its replies before it starts more.
 type Load struct {
-	Name     string // the workload's
-	Number   int    // the load of the operations' OpIDs
+	Name     string // name of the workload
+	Number   int    // load number in each operation's ID
 	Source   Source
-	Arrivals Timetable        // nil for a closed load
-	Workers  int              // closed: how many there are; 0 for an open load
-	Think    sim.Distribution // closed: from a worker's reply to its next operation
-	Pipeline int              // closed: operations that a worker starts at once
-	Err      func() error     // why there are no more operations, if that is not as it should be; nil: it always is
+	Arrivals Schedule         // nil for a closed loop
+	Workers  int              // 0 for an open loop
+	Think    sim.Distribution // closed loop: pause between a reply and the worker's next operation
+	Pipeline int              // closed loop: operations that a worker sends at once
+	Err      func() error     // returns the error that ended the load early; nil if the load cannot fail
 }
 
-// A Timetable says when the operations of an open load start, one after another, and sim.Never when there are no more.
-type Timetable interface {
+// A Schedule supplies the start times of an open-loop load. Next returns them in order,
+// and then [sim.Never].
+type Schedule interface {
 	Next() sim.Time
 }
 
-// LoadsMax is how many loads a workload has at most. Who gives each workload as many numbers, used or not, keeps the
-// chance of the others as it is when a strategy adds a load.
+// LoadsMax is the maximum number of loads per workload. Callers should reserve this many
+// load numbers for every workload, so that a strategy that adds a load does not change the
+// random streams of the others.
 const LoadsMax = 2
 
-// Build prepares the workload of a spec for a cluster of so many primaries. What is large is taken from the cache, or
-// built and put there: workloads with the same keys share one *Keys.
+// Build prepares spec for a cluster with the given number of primaries. Large tables are
+// shared through cache, so workloads with the same keys get the same [Keys]. It returns an
+// error if spec is invalid or if its tag template cannot produce the requested tags.
 func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 	if err := spec.Validate(); err != nil {
 		return nil, err
 	}
 	division := spec.division(primaries)
-	var life *sim.Quantiles
+	var ttl *sim.Quantiles
 	if spec.TTL != (sim.Distribution{}) {
-		life = spec.TTL.Quantiles()
+		ttl = spec.TTL.Quantiles()
 	}
 	if spec.Kind == recordedKind {
-		return &Workload{spec: spec, keys: cache.keysIn(recorded{spec.Recording, division}), life: life}, nil
+		return &Workload{spec: spec, keys: cache.recordedKeys(recordingID{spec.Recording, division}), ttl: ttl}, nil
 	}
 	names, err := spec.names(primaries)
 	if err != nil {
@@ -81,15 +98,15 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 	}
 	names.division = division
 	w := &Workload{
-		spec:    spec,
-		keys:    cache.keysOf(names),
-		popular: spec.sampler(spec.popularity(), cache),
-		mix:     newMix(spec.shares()),
-		sizes:   newSizes(spec),
-		life:    life,
+		spec:       spec,
+		keys:       cache.namedKeys(names),
+		popularity: spec.sampler(spec.popularity(), cache),
+		mix:        newMix(spec.shares()),
+		sizes:      newSizes(spec),
+		ttl:        ttl,
 	}
 	if spec.WritePopularity != nil {
-		w.written = spec.sampler(*spec.WritePopularity, cache)
+		w.writePopularity = spec.sampler(*spec.WritePopularity, cache)
 	}
 	return w, nil
 }
@@ -97,48 +114,49 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 // Keys returns the workload's keys.
 func (w *Workload) Keys() *Keys { return w.keys }
 
-// Alike reports whether Stored is the same for all keys.
+// Alike reports whether [Workload.Stored] is known to be the same for all keys.
 func (w *Workload) Alike() bool { return w.sizes == nil && w.spec.Recording == nil }
 
-// Stored returns what a key takes where it is stored when a run begins, in bytes.
+// Stored returns the size in bytes of a key's value at the start of a run.
 func (w *Workload) Stored(key int) int64 {
 	if w.sizes != nil {
 		number, _, _ := w.spec.copies().key(key)
-		return max(int64(w.sizes.of(number)), w.spec.StoredSize)
+		return max(int64(w.sizes.valueSize(number)), w.spec.StoredSize)
 	}
 	if w.spec.Recording != nil {
-		if bytes, known := w.spec.Recording.Value(key); known {
+		if bytes, known := w.spec.Recording.InitialSize(key); known {
 			return int64(bytes)
 		}
 	}
 	return w.spec.Stored()
 }
 
-// Loads returns the loads of one run, numbered from first on. base is the run's number of the workload's first key.
+// Loads returns the loads for one run, numbered consecutively from first. The base argument
+// is the run-wide ID of the workload's first key.
 func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
-	o := origin{seed: seed, load: first, base: base,
+	o := sourceBase{seed: seed, load: first, firstKey: base,
 		keys: w.keys, valueBytes: uint32(w.spec.ValueSize),
 		storedBytes: uint32(w.spec.Stored())}
 	switch w.spec.Kind {
 	case counterKind:
-		loads := []Load{w.load(o, newIncrements(o))}
+		loads := []Load{w.newLoad(o, newCounterWrites(o))}
 		if w.spec.Reads > 0 {
 			o.load++
-			loads = append(loads, w.reads(o))
+			loads = append(loads, w.counterReadLoad(o))
 		}
 		return loads
 	case batchKind:
-		return []Load{w.load(o, newBatch(o, w.spec, w.mix[0].command, w.popular))}
+		return []Load{w.newLoad(o, newBatch(o, w.spec, w.mix[0].command, w.popularity))}
 	case recordedKind:
 		r := newReplay(o, w.spec)
-		return []Load{{Name: w.spec.Name, Number: o.load, Source: w.ending(o, r), Arrivals: r, Err: r.Err}}
+		return []Load{{Name: w.spec.Name, Number: o.load, Source: w.withTTL(o, r), Arrivals: r, Err: r.Err}}
 	}
-	return []Load{w.load(o, newKeyspace(o, w))}
+	return []Load{w.newLoad(o, newKeyspace(o, w))}
 }
 
-// load returns the load that the spec describes.
-func (w *Workload) load(o origin, source Source) Load {
-	l := Load{Name: w.spec.Name, Number: o.load, Source: w.ending(o, source)}
+// newLoad returns an open-loop or closed-loop load for source, as the spec requires.
+func (w *Workload) newLoad(o sourceBase, source Source) Load {
+	l := Load{Name: w.spec.Name, Number: o.load, Source: w.withTTL(o, source)}
 	if w.spec.Workers > 0 && w.spec.Kind != burstKind {
 		l.Workers, l.Think, l.Pipeline = w.spec.Workers, w.spec.Think, max(1, w.spec.Pipeline)
 	} else {
@@ -147,8 +165,9 @@ func (w *Workload) load(o origin, source Source) Load {
 	return l
 }
 
-// reads returns the load that reads a counter. It is open and its rate does not change, whatever the increments do.
-func (w *Workload) reads(o origin) Load {
+// counterReadLoad returns the load that reads a counter. It is always open loop with a
+// fixed rate, however the increments are generated.
+func (w *Workload) counterReadLoad(o sourceBase) Load {
 	steady := Spec{Rate: w.spec.Reads, Arrivals: w.spec.Arrivals}
-	return Load{Name: w.spec.Name, Number: o.load, Source: &total{o}, Arrivals: NewArrivals(steady, o.seed, o.load)}
+	return Load{Name: w.spec.Name, Number: o.load, Source: &counterReads{o}, Arrivals: NewArrivals(steady, o.seed, o.load)}
 }

@@ -8,60 +8,65 @@ import (
 	"hotslot/sim/wire"
 )
 
-// zipf draws ranks by Zipf's law: rank r, counted from 0, is asked for in proportion to (r+1)^-theta. It inverts the
-// cumulative distribution, which is a table: 8 bytes a rank, and 4 to 8 for the guide (Chen and Asau, "On generating
-// random variates from an empirical distribution", 1974). The guide cuts the draws into equal cells, at least as many
-// as there are ranks, and knows the first rank of each: whatever theta is, the search from there passes less than one
-// rank on average.
+// zipf samples ranks from a Zipf distribution, in which the probability of rank r (counting
+// from 0) is proportional to (r+1)^-theta.
+//
+// It inverts a table of the cumulative distribution with the help of a guide table (Chen
+// and Asau, "On generating random variates from an empirical distribution", 1974). The
+// guide divides the draws into at least as many equal cells as there are ranks and stores
+// the first rank of each, so a search takes less than one step on average for any theta.
+// The tables take 12 to 16 bytes per rank.
 type zipf struct {
-	bounds []uint64 // bounds[r] is the first draw beyond rank r; the last rank needs none
-	guide  []uint32 // by cell: rank of the cell's first draw
+	bounds []uint64 // exclusive upper bound of each rank's draws, except for the last rank
+	guide  []uint32 // rank of the first draw in each cell
 	shift  uint     // draw >> shift is the cell
 }
 
-// zipfShape tells tables apart.
-type zipfShape struct {
-	count int // at least 1
+// zipfParams identifies a Zipf table.
+type zipfParams struct {
+	count int // number of ranks; at least 1
 	theta float64
 }
 
-func newZipf(shape zipfShape) *zipf {
-	log := bits.Len(uint(shape.count - 1))
+func newZipf(params zipfParams) *zipf {
+	log := bits.Len(uint(params.count - 1))
 	z := &zipf{
-		bounds: make([]uint64, shape.count-1),
+		bounds: make([]uint64, params.count-1),
 		guide:  make([]uint32, 1<<log),
 		shift:  64 - uint(log),
 	}
-	z.fillBounds(shape)
+	z.fillBounds(params)
 	z.fillGuide()
 	return z
 }
 
-// fillBounds accumulates the weights: first as floats, in the place of the
-// bounds, because a share is known only when the sum of all is.
-func (z *zipf) fillBounds(shape zipfShape) {
+// fillBounds computes the cumulative distribution. The running sums are first stored in
+// bounds as float bits, because they cannot be normalized until the total is known.
+func (z *zipf) fillBounds(params zipfParams) {
 	sum := 0.0
-	for first := 0; first < len(z.bounds); first += 1 + first/near {
-		rank, weight := float64(first+1), sim.Pow(float64(first+1), -shape.theta)
-		for r := first; r <= min(first+first/near, len(z.bounds)-1); r++ {
-			sum += float64(weight * binomial(float64(r-first)/rank, -shape.theta))
+	for first := 0; first < len(z.bounds); first += 1 + first/seriesRange {
+		rank, weight := float64(first+1), sim.Pow(float64(first+1), -params.theta)
+		for r := first; r <= min(first+first/seriesRange, len(z.bounds)-1); r++ {
+			sum += float64(weight * binomial(float64(r-first)/rank, -params.theta))
 			z.bounds[r] = math.Float64bits(sum)
 		}
 	}
-	sum += sim.Pow(float64(shape.count), -shape.theta)
+	sum += sim.Pow(float64(params.count), -params.theta)
 	for r, b := range z.bounds {
-		z.bounds[r] = fixed(math.Float64frombits(b) / sum)
+		z.bounds[r] = fixedPoint(math.Float64frombits(b) / sum)
 	}
 }
 
-// Ranks that differ by no more than 1/near of the smaller one share a power, which takes long to compute.
-const near = 4096
+// seriesRange limits the use of binomial. Ranks within a relative distance of 1/seriesRange
+// share one call to sim.Pow, which is slow, and are extrapolated from its result.
+const seriesRange = 4096
 
-// binomial returns (1+x)^y by its series: to the last bit or two, for x up to 1/near and y from -5 to 0.
+// binomial computes (1+x)^y with the binomial series. It is accurate to the last bit or two
+// for x up to 1/seriesRange and y from -5 to 0.
 func binomial(x, y float64) float64 {
 	sum := 1.0
-	for _, k := range [...]struct{ less, share float64 }{{3, 1. / 4}, {2, 1. / 3}, {1, 1. / 2}, {0, 1}} {
-		sum = 1 + float64(float64(float64(float64(y-k.less)*k.share)*x)*sum)
+	for _, k := range [...]struct{ offset, inverse float64 }{{3, 1. / 4}, {2, 1. / 3}, {1, 1. / 2}, {0, 1}} {
+		sum = 1 + float64(float64(float64(float64(y-k.offset)*k.inverse)*x)*sum)
 	}
 	return sum
 }
@@ -77,10 +82,10 @@ func (z *zipf) fillGuide() {
 	}
 }
 
-// number returns the rank of a draw.
+// number returns the rank for draw.
 func (z *zipf) number(draw uint64) int { return z.search(int(z.guide[draw>>z.shift]), draw) }
 
-// search returns the rank of a draw, from one that is not larger.
+// search returns the rank for draw, scanning upward from rank, which must not be too high.
 func (z *zipf) search(rank int, draw uint64) int {
 	for rank < len(z.bounds) && z.bounds[rank] <= draw {
 		rank++
@@ -88,9 +93,9 @@ func (z *zipf) search(rank int, draw uint64) int {
 	return rank
 }
 
-// numbers gives operations the ranks of draw n and those that follow it, as their keys. Both tables are too large for
-// the processor's caches, so the first steps take no branch that waits for them.
-func (z *zipf) numbers(draws sim.Stream, n uint64, ops []wire.Op) {
+// fillKeys sets the key of ops[i] to the rank for draw n+i. Both tables are too large for
+// the CPU cache, so the first two passes avoid branching on the values they load.
+func (z *zipf) fillKeys(draws sim.Stream, n uint64, ops []wire.Op) {
 	for i := range ops {
 		ops[i].Key = wire.Key(z.guide[draws.At(n+uint64(i))>>z.shift])
 	}
@@ -105,8 +110,8 @@ func (z *zipf) numbers(draws sim.Stream, n uint64, ops []wire.Op) {
 	}
 }
 
-// fixed returns the share p of the 2^64 draws.
-func fixed(p float64) uint64 {
+// fixedPoint scales the probability p to the range of a 64-bit draw.
+func fixedPoint(p float64) uint64 {
 	if p >= 1 {
 		return math.MaxUint64
 	}

@@ -10,20 +10,22 @@ import (
 	"gonum.org/v1/gonum/mathext"
 )
 
-// Level is the probability below which two samples are said to be of different distributions.
-const Level = 0.01
+// Significance is the significance level. Two samples are considered different if their p-value is
+// below it.
+const Significance = 0.01
 
-// A Comparison is one quantity of one experiment, as it was measured and as it was simulated.
+// A Comparison holds the measured and simulated samples of one quantity in one experiment.
 type Comparison struct {
-	Set  string // the experiment: its file's name, without the beginning
-	What string // the quantity
+	Set  string // name of the experiment
+	What string // name of the quantity
 	Unit string // "ms", or "" for a count
 
 	Measured, Simulated []float64
-	D, P                float64 // see KolmogorovSmirnov
+	D, P                float64 // distance and p-value from KolmogorovSmirnov
 }
 
-// compare compares two samples. A simulated sample that is empty where something was measured is as far off as can be.
+// compare tests two samples against each other. If there are measurements but no simulated
+// values, it reports the maximum distance.
 func compare(set, what, unit string, measured, simulated []float64) Comparison {
 	c := Comparison{Set: set, What: what, Unit: unit, Measured: measured, Simulated: simulated}
 	c.D, c.P = KolmogorovSmirnov(measured, simulated)
@@ -33,36 +35,36 @@ func compare(set, what, unit string, measured, simulated []float64) Comparison {
 	return c
 }
 
-// Rejected reports whether the two samples are of different distributions.
-func (c *Comparison) Rejected() bool { return c.P < Level }
+// Rejected reports whether the samples differ significantly.
+func (c *Comparison) Rejected() bool { return c.P < Significance }
 
-// A Check is a number that was measured once, and what the simulator has for it.
+// A Check compares a single measured value with its simulated counterpart.
 type Check struct {
-	Set, What           string
+	Set, Quantity       string
 	Measured, Simulated float64
-	Tolerance           float64 // that is granted, as a share of what was measured, …
-	Slack               float64 // … or in its unit, if that is more
-	Factor              bool    // half as much more is as far off as a third less
+	Tolerance           float64 // allowed error, as a fraction of Measured
+	AbsTolerance        float64 // allowed absolute error, if that is larger
+	Multiplicative      bool    // Tolerance is a ratio: 0.5 allows Measured/1.5 to Measured*1.5
 }
 
-// Rejected reports whether the numbers are further apart than they may be.
+// Rejected reports whether the simulated value is outside the tolerance.
 func (c *Check) Rejected() bool {
-	more := c.Tolerance * c.Measured
-	less := more
-	if c.Factor {
-		less /= 1 + c.Tolerance
+	above := c.Tolerance * c.Measured
+	below := above
+	if c.Multiplicative {
+		below /= 1 + c.Tolerance
 	}
-	off := c.Simulated - c.Measured
-	return off > max(more, c.Slack) || -off > max(less, c.Slack)
+	diff := c.Simulated - c.Measured
+	return diff > max(above, c.AbsTolerance) || -diff > max(below, c.AbsTolerance)
 }
 
-// A Report is all that was compared.
+// A Report holds the results of a validation run.
 type Report struct {
 	Comparisons []Comparison
 	Checks      []Check
 }
 
-// Rejected returns how many comparisons and checks have failed.
+// Rejected returns the number of rejected comparisons and checks.
 func (r *Report) Rejected() (n int) {
 	for i := range r.Comparisons {
 		if r.Comparisons[i].Rejected() {
@@ -77,24 +79,24 @@ func (r *Report) Rejected() (n int) {
 	return n
 }
 
-// Options are how much is simulated. More trials make the simulated distributions smoother, and the test stricter.
+// Options configures [Run].
 type Options struct {
-	Data   Data // what was measured
-	Trials int  // of each experiment, at least
-	// Only, where it is not empty, is the set that is compared.
+	Data   Data // measurements to compare with
+	Trials int  // minimum trials per sampled experiment; more make the test stricter
+	// Only restricts the run to the named experiment. If empty, all experiments run.
 	Only string
 	// Progress, if not nil, is called before each experiment with the number
 	// that have finished.
 	Progress func(done, total int)
 }
 
-// An experiment is something that was done to real servers and is done again.
+// An experiment reproduces in simulation something that was measured on real servers.
 type experiment struct {
 	name string
 	run  func(ctx context.Context, data Data, trials int, r *Report) error
 }
 
-// experiments returns all that were measured.
+// experiments returns the experiments for which d has measurements.
 func (d Data) experiments() (all []experiment) {
 	for _, design := range d.Designs() {
 		all = append(all, experiment{design.Name(), design.compare})
@@ -121,7 +123,8 @@ func (d Data) Sets() []string {
 	return names
 }
 
-// Run simulates what was measured, and compares. Results depend on the options alone.
+// Run simulates the measured experiments and compares the results. The report is
+// deterministic for given options.
 func Run(ctx context.Context, o Options) (*Report, error) {
 	r := new(Report)
 	all := slices.DeleteFunc(o.Data.experiments(), func(e experiment) bool { return o.Only != "" && o.Only != e.name })
@@ -136,34 +139,36 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	return r, nil
 }
 
-// ByChance returns how many comparisons may be rejected though the simulator is right: in one
-// of a hundred such reports it is more.
-func (r *Report) ByChance() (n int) {
+// MaxFalseRejections returns the number of false rejections to tolerate. A correct simulator exceeds
+// it in at most 1% of reports.
+func (r *Report) MaxFalseRejections() (n int) {
 	all := len(r.Comparisons)
-	for n < all && mathext.RegIncBeta(float64(n+1), float64(all-n), Level) > Level { // binomial tail
+	for n < all && mathext.RegIncBeta(float64(n+1), float64(all-n), Significance) > Significance { // binomial tail
 		n++
 	}
 	return n
 }
 
-// Sound reports whether chance explains all that is rejected: no check, not more comparisons
-// than ByChance, and none that is too unlikely even as the worst of so many (Bonferroni).
+// Sound reports whether chance can explain every rejection. That requires that no check
+// failed, that no more than [Report.MaxFalseRejections] comparisons were rejected, and that none is
+// significant after a Bonferroni correction.
 func (r *Report) Sound() bool {
 	rejected := 0
 	for i := range r.Comparisons {
 		c := &r.Comparisons[i]
-		if c.P*float64(len(r.Comparisons)) < Level {
+		if c.P*float64(len(r.Comparisons)) < Significance {
 			return false
 		}
 		if c.Rejected() {
 			rejected++
 		}
 	}
-	return rejected == r.Rejected() && rejected <= r.ByChance()
+	return rejected == r.Rejected() && rejected <= r.MaxFalseRejections()
 }
 
-// onAllCores returns what f returns for 0 to n-1, in that order, and the first error.
-func onAllCores[T any](n int, f func(i int) (T, error)) ([]T, error) {
+// parallelMap calls f(0) through f(n-1) in parallel. It returns the results in order, along
+// with the first error.
+func parallelMap[T any](n int, f func(i int) (T, error)) ([]T, error) {
 	results, errs := make([]T, n), make([]error, n)
 	var wg sync.WaitGroup
 	workers := min(n, runtime.GOMAXPROCS(0))

@@ -13,20 +13,21 @@ import (
 	"hotslot/scenarios"
 )
 
-// librarySet is the name of the experiment.
+// librarySet names the client library experiment.
 const librarySet = "client_libraries"
 
-// A disturbance is a part of a scenario in which something happens to a shard that clients write to.
-type disturbance struct {
-	scenario string
-	from, to time.Duration
-	asked    time.Duration // until when requests for the slot map were counted; 0: to
-	runs     int           // whose medians are compared
-	set      []string      // further settings
+// A disruption is a time window of a scenario in which a shard fails or is reconfigured
+// while clients write to it.
+type disruption struct {
+	scenario      string
+	from, to      time.Duration
+	requestsUntil time.Duration // end of the window for counting slot map requests; 0 means the same as to
+	runs          int           // number of seeds; the median is compared
+	set           []string      // setting overrides
 }
 
-// disturbances are those in which client libraries were watched.
-var disturbances = map[string]disturbance{
+// disruptions lists the events during which real client libraries were measured.
+var disruptions = map[string]disruption{
 	"killed":     {"libraries-killed", 10 * time.Second, 82 * time.Second, 70 * time.Second, 9, nil},
 	"frozen":     {"libraries-frozen", 10 * time.Second, 62 * time.Second, 50 * time.Second, 9, nil},
 	"failover":   {"libraries-planned", 0, 9 * time.Second, 0, 9, nil},
@@ -36,7 +37,7 @@ var disturbances = map[string]disturbance{
 		"event.reshard.count=5000"}},
 }
 
-// compareLibraries does to clients of each library what was done to real ones.
+// compareLibraries compares how simulated and real client libraries handle each disruption.
 func compareLibraries(ctx context.Context, data Data, _ int, r *Report) error {
 	t, err := data.table(librarySet + ".csv")
 	if err != nil {
@@ -44,21 +45,21 @@ func compareLibraries(ctx context.Context, data Data, _ int, r *Report) error {
 	}
 	for row := range t.rows {
 		event, library := t.text(row, "event"), t.text(row, "library")
-		d, ok := disturbances[event]
+		d, ok := disruptions[event]
 		if !ok {
 			return fmt.Errorf("%s: unknown event %q", t.file, event)
 		}
-		runs, err := onAllCores(d.runs, func(i int) (experience, error) { return d.run(ctx, library, uint64(i+1)) })
+		runs, err := parallelMap(d.runs, func(i int) (impact, error) { return d.run(ctx, library, uint64(i+1)) })
 		if err != nil {
 			return fmt.Errorf("%s, %s: %w", library, event, err)
 		}
-		for i, f := range figures {
+		for i, f := range impactMetrics {
 			if x := t.number(row, f.column); x != none {
-				simulated := median(each(runs, func(e experience) float64 { return e[i] }))
-				c := Check{Set: library, What: event + ": " + f.name, Measured: x, Simulated: simulated,
-					Tolerance: 0.5, Factor: true, Slack: 1}
+				simulated := median(collect(runs, func(e impact) float64 { return e[i] }))
+				c := Check{Set: library, Quantity: event + ": " + f.name, Measured: x, Simulated: simulated,
+					Tolerance: 0.5, Multiplicative: true, AbsTolerance: 1}
 				if i == outage {
-					c.Tolerance, c.Factor = 0.15, false
+					c.Tolerance, c.Multiplicative = 0.15, false
 				}
 				r.Checks = append(r.Checks, c)
 			}
@@ -67,35 +68,35 @@ func compareLibraries(ctx context.Context, data Data, _ int, r *Report) error {
 	return t.err
 }
 
-// An experience is what a client had of a disturbance.
-type experience [len(figures)]float64
+// An impact holds the effects of a disruption on a client.
+type impact [len(impactMetrics)]float64
 
-// The figures of an experience.
+// Indexes into an impact.
 const (
-	outage   = iota // seconds of operations that failed or took long
-	failed          // operations
-	lost            // writes
-	requests        // for the slot map
+	outage   = iota // seconds' worth of operations that failed or were slow
+	failed          // failed operations
+	lost            // lost writes
+	requests        // slot map requests
 )
 
-// figures has the column of each in the file, and what a table calls it.
-var figures = [...]struct{ column, name string }{
+// impactMetrics gives the CSV column and display name of each element of an impact.
+var impactMetrics = [...]struct{ column, name string }{
 	outage: {"outage_s", "outage, s"}, failed: {"failed", "failed operations"}, lost: {"lost", "lost writes"},
 	requests: {"requests", "slot map requests"},
 }
 
-// run returns what a client has in a run.
-func (d disturbance) run(ctx context.Context, library string, seed uint64) (e experience, err error) {
-	if e, err = d.until(ctx, d.to, library, seed); err == nil && d.asked > 0 {
-		var early experience
-		early, err = d.until(ctx, d.asked, library, seed)
+// run simulates the disruption with one seed and returns its impact.
+func (d disruption) run(ctx context.Context, library string, seed uint64) (e impact, err error) {
+	if e, err = d.runUntil(ctx, d.to, library, seed); err == nil && d.requestsUntil > 0 {
+		var early impact
+		early, err = d.runUntil(ctx, d.requestsUntil, library, seed)
 		e[requests] = early[requests]
 	}
 	return e, err
 }
 
-// until returns what a client has had of a run up to an instant.
-func (d disturbance) until(ctx context.Context, end time.Duration, library string, seed uint64) (e experience,
+// runUntil returns the impact measured between d.from and end.
+func (d disruption) runUntil(ctx context.Context, end time.Duration, library string, seed uint64) (e impact,
 	err error) {
 
 	length := end - d.from
@@ -103,7 +104,7 @@ func (d disturbance) until(ctx context.Context, end time.Duration, library strin
 	if err != nil {
 		return e, err
 	}
-	text, _, _ = bytes.Cut(text, []byte("[thresholds]")) // which are for the whole run
+	text, _, _ = bytes.Cut(text, []byte("[thresholds]")) // thresholds apply only to the full run
 	s, err := scenario.Parse(d.scenario, text, scenario.Options{Duration: &length,
 		Set: append([]string{"client.library=" + library, "warmup=" + d.from.String()}, d.set...)})
 	if err != nil {
@@ -123,7 +124,7 @@ func (d disturbance) until(ctx context.Context, end time.Duration, library strin
 			e[failed] += n
 		}
 	}
-	e[outage] = (e[failed] + float64(run.Slower("shard", long))) / shard.Offered
+	e[outage] = (e[failed] + float64(run.Slower("shard", slowLatency))) / shard.Offered
 	e[lost] = got.Cost.LostWrites
 	for i := range got.Nodes {
 		for _, call := range got.Nodes[i].Calls {
@@ -135,5 +136,5 @@ func (d disturbance) until(ctx context.Context, end time.Duration, library strin
 	return e, nil
 }
 
-// long is what no operation takes without a disturbance.
-const long = 150 * time.Millisecond
+// slowLatency is a latency that no operation reaches without a disruption.
+const slowLatency = 150 * time.Millisecond

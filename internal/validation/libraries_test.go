@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// checkGuide fails the test unless the tables of the guide have what was measured of client libraries, and about what
-// is simulated now.
+// checkGuide checks that the client library tables in docs/design/trust.md show the
+// measured values exactly and the current simulated values approximately.
 func checkGuide(t *testing.T, r *Report) {
 	t.Helper()
 	guide, err := os.ReadFile("../../docs/design/trust.md")
@@ -25,23 +25,23 @@ func checkGuide(t *testing.T, r *Report) {
 	}
 	for i := range r.Checks {
 		c := &r.Checks[i]
-		event, figure, is := strings.Cut(c.What, ": ")
+		event, metric, ok := strings.Cut(c.Quantity, ": ")
 		name, column := "| "+event+" | "+c.Set+" |", 0
-		for figures[column].name != figure && is {
+		for impactMetrics[column].name != metric && ok {
 			column++
 		}
 		if planned := slices.Index([]string{"failover", "half-moved", "resharded"}, event); planned >= 0 {
 			name = "| " + c.Set + " |"
-			is, column = column == requests, planned // that no operation fails is said in a sentence
+			ok, column = column == requests, planned // these tables list only slot map requests
 		}
-		if !is {
+		if !ok {
 			continue
 		}
 		var measured, simulated float64
 		cell := append(strings.Split(rows[name], "|"), "", "", "", "")[column]
 		if _, err := fmt.Sscanf(strings.ReplaceAll(cell, ",", " "), "%g %g", &measured, &simulated); err != nil ||
 			measured != c.Measured || math.Abs(simulated-c.Simulated) > max(1, 0.15*c.Simulated) {
-			t.Errorf("docs/design/trust.md has %q for %s, %s. It is %.4g, %.4g", cell, name, figure, c.Measured, c.Simulated)
+			t.Errorf("docs/design/trust.md has %q for %s, %s; want %.4g, %.4g", cell, name, metric, c.Measured, c.Simulated)
 		}
 	}
 }

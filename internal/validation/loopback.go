@@ -14,8 +14,9 @@ import (
 	"hotslot/sim/node"
 )
 
-// loopback returns a cluster as those that were measured: Redis 7.0.15 on one machine of two cores, with Redis's own
-// settings but for the node timeout and no delay before a diskless resync, and nobody who asks for anything.
+// loopback returns the configuration of the measured clusters: Redis 7.0.15 on one two-core
+// machine, with no workload. All settings are Redis defaults except for the node timeout
+// and a repl-diskless-sync-delay of 0.
 func loopback(seed uint64, shape client.Shape, timeout, duration time.Duration) cluster.Config {
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	control := schema.Default[gossip.Config]()

@@ -11,60 +11,61 @@ import (
 	"hotslot/sim/wire"
 )
 
-// migrationSet is the name of the experiment.
+// migrationSet names the replica migration experiment.
 const migrationSet = "replica_migration"
 
-// A replicaMigration is one trial of it: the only replica of one primary is killed, while
-// another primary has two, of which one changes over.
+// A replicaMigration is the result of one trial, in which a primary's only replica is
+// killed and a spare replica migrates over from a primary that has two.
 type replicaMigration struct {
-	failed   float64 // the replica is flagged FAIL, ms after it was killed
-	migrated float64 // another one leaves its primary, ms after that
+	failed   float64 // ms from the kill until the replica is flagged FAIL
+	migrated float64 // ms from FAIL until the spare replica migrates
 }
 
-// compareMigrations compares the times of replica migrations.
+// compareMigrations compares measured and simulated replica migration times.
 func compareMigrations(ctx context.Context, data Data, trials int, r *Report) error {
 	t, err := data.table(migrationSet + ".csv")
 	if err != nil {
 		return err
 	}
-	var real []replicaMigration
+	var observed []replicaMigration
 	for row := range t.rows {
 		failed := t.number(row, "t_replica_fail_ms")
-		real = append(real, replicaMigration{failed, t.number(row, "t_migrate_log_ms") - failed})
+		observed = append(observed, replicaMigration{failed, t.number(row, "t_migrate_log_ms") - failed})
 	}
-	simulated, err := onAllCores(trials, func(i int) (replicaMigration, error) { return migrate(ctx, uint64(i)+1) })
+	simulated, err := parallelMap(trials, func(i int) (replicaMigration, error) { return runMigrationTrial(ctx, uint64(i)+1) })
 	if err != nil {
 		return err
 	}
 	for _, q := range []struct {
-		what string
-		of   func(replicaMigration) float64
+		name  string
+		value func(replicaMigration) float64
 	}{
 		{"replica FAIL", func(m replicaMigration) float64 { return m.failed }},
 		{"FAIL to migration", func(m replicaMigration) float64 { return m.migrated }},
 	} {
 		r.Comparisons = append(r.Comparisons,
-			compare(migrationSet, q.what, "ms", each(real, q.of), each(simulated, q.of)))
+			compare(migrationSet, q.name, "ms", collect(observed, q.value), collect(simulated, q.value)))
 	}
 	return t.err
 }
 
-// each returns a quantity of each trial in which it was seen.
-func each[T any](trials []T, of func(T) float64) []float64 {
+// collect extracts one quantity from each trial, skipping trials in which it was not
+// observed.
+func collect[T any](trials []T, value func(T) float64) []float64 {
 	var xs []float64
 	for _, t := range trials {
-		if x := of(t); x >= 0 {
+		if x := value(t); x >= 0 {
 			xs = append(xs, x)
 		}
 	}
 	return xs
 }
 
-// migrate runs a trial.
-func migrate(ctx context.Context, seed uint64) (replicaMigration, error) {
+// runMigrationTrial simulates one replica migration.
+func runMigrationTrial(ctx context.Context, seed uint64) (replicaMigration, error) {
 	const timeout, joining = 2 * time.Second, 5 * time.Second
-	c := loopback(seed, client.Shape{Primaries: 3, Replicas: 1}, timeout, joining+Settling+20*time.Second)
-	killed := sim.Time(joining + Settling)
+	c := loopback(seed, client.Shape{Primaries: 3, Replicas: 1}, timeout, joining+SettleTime+20*time.Second)
+	killed := sim.Time(joining + SettleTime)
 	c.Events = []fault.Event{
 		{Name: "second replica", Do: fault.DoAdd, When: fault.When{At: sim.Time(time.Second)},
 			Nodes:  []fault.Place{{Kind: fault.AtAdded, I: 0}},

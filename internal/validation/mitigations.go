@@ -9,17 +9,18 @@ import (
 	"hotslot/scenarios"
 )
 
-// mitigationSet is the name of the experiment.
+// mitigationSet names the hot key and hot slot mitigation experiment.
 const mitigationSet = "mitigations"
 
-// How far off simulated mitigations may be. A load generator that wakes late added up to half a millisecond to each
-// latency, which shows where they are short.
+// Relative tolerances for the mitigation checks. The latency tolerance is wide because late
+// wakeups in the load generator added up to 0.5 ms to each measured latency.
 const (
 	loadTolerance    = 0.05
 	latencyTolerance = 0.25
 )
 
-// compareMitigations runs what was done against hot keys and slots on real clusters.
+// compareMitigations compares the throughput and P99 of each mitigation with those measured
+// on real clusters.
 func compareMitigations(ctx context.Context, data Data, _ int, r *Report) error {
 	t, err := data.table(mitigationSet + ".csv")
 	if err != nil {
@@ -41,9 +42,9 @@ func compareMitigations(ctx context.Context, data Data, _ int, r *Report) error 
 		}
 		got := &result.Strategies[0]
 		r.Checks = append(r.Checks,
-			Check{Set: name, What: "operations per second", Measured: t.number(row, "throughput"),
+			Check{Set: name, Quantity: "throughput, ops/s", Measured: t.number(row, "throughput"),
 				Simulated: got.Throughput.Mean, Tolerance: loadTolerance},
-			Check{Set: name, What: "P99, ms", Measured: t.number(row, "p99_ms"),
+			Check{Set: name, Quantity: "P99, ms", Measured: t.number(row, "p99_ms"),
 				Simulated: got.Latency.P99.Mean / 1000, Tolerance: latencyTolerance})
 	}
 	return t.err

@@ -8,29 +8,30 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A poller is the program that took the measurements, as far as the servers noticed it: it asks one after another how
-// it is (CLUSTER INFO), rests, and begins again. It leaves out those that it has stopped itself.
+// A poller reproduces the traffic of the program that took the measurements. It sends
+// CLUSTER INFO to each running node in turn, sleeps, and repeats.
 //
-// It matters. A server that wakes computes again how long it may sleep until its next tick, rounded up to a
-// whole millisecond; and servers that are asked in close order round alike, so that ticks which once fall together stay
-// together.
+// The polling affects the results. Each time a server wakes up, it recomputes the time
+// until its next cron tick and rounds it up to a whole millisecond. Servers that are polled
+// in quick succession round the same way, so their ticks stay aligned once they coincide.
 type poller struct {
 	cl    *cluster.Cluster
 	id    sim.ActorID
 	draws sim.Stream
-	next  int    // node that is asked next
-	round uint64 // how often all have been asked
-	asked uint64 // requests so far: the number of the one that is under way
+	next  int    // index of the next node to poll
+	round uint64 // completed rounds
+	sent  uint64 // requests sent so far, which is also the ID of the latest
 }
 
-// The poller's times: between an answer and the next question, after a round, and until it takes a server for stopped.
+// The poller's delay between a reply and the next request, its sleep between rounds, and
+// its reply timeout.
 const (
-	pollerStep = 100 * time.Microsecond
-	pollerRest = 2 * time.Millisecond
-	pollerWait = 20 * time.Millisecond
+	pollGap     = 100 * time.Microsecond
+	pollSleep   = 2 * time.Millisecond
+	pollTimeout = 20 * time.Millisecond
 )
 
-// newPoller gives a cluster a poller, which takes the place of its clients.
+// newPoller attaches a poller to cl in place of its clients.
 func newPoller(cl *cluster.Cluster) *poller {
 	p := &poller{cl: cl, draws: sim.NewStream(cl.Seed, "validation/poller")}
 	p.id = cl.Sched.Register(p)
@@ -39,10 +40,10 @@ func newPoller(cl *cluster.Cluster) *poller {
 	return p
 }
 
-// Wake asks the next node.
+// Wake polls the next node.
 func (p *poller) Wake(now sim.Time) {
 	for _, m, _ := p.cl.Sched.Take(p.id); m != nil; _, m, _ = p.cl.Sched.Take(p.id) {
-		panic("validation: a reply that was not taken early")
+		panic("validation: the poller received a queued reply")
 	}
 	for p.next < len(p.cl.Nodes) && !p.cl.Nodes[p.next].Awake() {
 		p.next++
@@ -50,23 +51,23 @@ func (p *poller) Wake(now sim.Time) {
 	if p.next == len(p.cl.Nodes) {
 		p.next = 0
 		p.round++
-		// Python sleeps a little longer than it is told, now more, now less.
-		rest := pollerRest + time.Duration(sim.Below(p.draws.At(p.round), int(time.Millisecond)))
+		// The real poller was a Python script, whose sleeps overshot by a varying amount.
+		rest := pollSleep + time.Duration(sim.Below(p.draws.At(p.round), int(time.Millisecond)))
 		p.cl.Sched.SetAlarm(p.id, now.Add(rest))
 		return
 	}
-	p.asked++
+	p.sent++
 	ref, m := p.cl.Sched.New()
-	*m = wire.Message{ID: wire.NewOpID(0, p.asked), Start: now, Command: wire.ClusterInfo}
+	*m = wire.Message{ID: wire.NewOpID(0, p.sent), Start: now, Command: wire.ClusterInfo}
 	p.cl.Net.ToNode(now, sim.ActorID(p.next), ref, m)
 	p.next++
-	p.cl.Sched.SetAlarm(p.id, now.Add(pollerWait))
+	p.cl.Sched.SetAlarm(p.id, now.Add(pollTimeout))
 }
 
-// Early takes an answer.
+// Early handles a reply by scheduling the next request.
 func (p *poller) Early(at sim.Time, m *wire.Message) bool {
-	if m.ID == wire.NewOpID(0, p.asked) { // else it comes too late
-		p.cl.Sched.SetAlarm(p.id, at.Add(pollerStep))
+	if m.ID == wire.NewOpID(0, p.sent) { // ignore replies that arrive after the timeout
+		p.cl.Sched.SetAlarm(p.id, at.Add(pollGap))
 	}
 	return true
 }

@@ -11,14 +11,15 @@ import (
 	"hotslot/sim/gossip"
 )
 
-// rateSet is the name of the experiment.
+// rateSet names the gossip rate experiment.
 const rateSet = "gossip_rate"
 
-// rateTolerance is how far off a rate may be. It was counted once for each configuration, in clusters of which the
-// ticks of some nodes were in step and those of others not; simulated clusters of different seeds differ by as much.
+// rateTolerance is the relative tolerance for ping rates. Each configuration was measured
+// only once, and the rate depends on how many nodes have aligned cron ticks. Simulated
+// clusters vary by this much between seeds.
 const rateTolerance = 0.06
 
-// compareRates counts the pings of clusters to which nothing happens.
+// compareRates compares the ping rates of idle, healthy clusters.
 func compareRates(ctx context.Context, data Data, trials int, r *Report) error {
 	t, err := data.table(rateSet + ".csv")
 	if err != nil {
@@ -36,20 +37,21 @@ func compareRates(ctx context.Context, data Data, trials int, r *Report) error {
 			return err
 		}
 		r.Checks = append(r.Checks, Check{Set: fmt.Sprintf("%s_%.0f", config, timeout),
-			What: "pings per second and node", Measured: want, Simulated: got, Tolerance: rateTolerance})
+			Quantity: "pings per node per second", Measured: want, Simulated: got, Tolerance: rateTolerance})
 	}
 	return t.err
 }
 
-// rateTime is for how long pings are counted in each run.
-const rateTime = 120 * time.Second
+// rateWindow is how long pings are counted in each run.
+const rateWindow = 120 * time.Second
 
-// pingRate returns how many pings a node sends each second, on average over all nodes of some runs.
+// pingRate returns the mean number of pings per node per second over the given number of
+// runs.
 func pingRate(ctx context.Context, shape client.Shape, timeout time.Duration, runs int) (float64, error) {
-	counts, err := onAllCores(runs, func(i int) (pings uint64, err error) {
-		cl := cluster.New(loopback(uint64(i)+1, shape, timeout, Settling+rateTime))
+	counts, err := parallelMap(runs, func(i int) (pings uint64, err error) {
+		cl := cluster.New(loopback(uint64(i)+1, shape, timeout, SettleTime+rateWindow))
 		newPoller(cl)
-		if err := cl.RunUntil(sim.Time(Settling)); err != nil {
+		if err := cl.RunUntil(sim.Time(SettleTime)); err != nil {
 			return 0, err
 		}
 		before := sentPings(cl)
@@ -65,10 +67,10 @@ func pingRate(ctx context.Context, shape client.Shape, timeout time.Duration, ru
 	for _, n := range counts {
 		total += n
 	}
-	return float64(total) / rateTime.Seconds() / float64(shape.Nodes()) / float64(runs), nil
+	return float64(total) / rateWindow.Seconds() / float64(shape.Nodes()) / float64(runs), nil
 }
 
-// sentPings returns how many pings all nodes have sent.
+// sentPings returns the total number of pings sent by all nodes.
 func sentPings(cl *cluster.Cluster) (n uint64) {
 	for _, node := range cl.Nodes {
 		n += node.State().Sent[gossip.Ping]

@@ -15,10 +15,10 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A sentinelDesign is what was done to a primary with two replicas and three Sentinels, again
-// and again: killed and later restarted, or paused.
+// A sentinelDesign is an experiment with one primary, two replicas and three Sentinels, in
+// which the primary is repeatedly killed and restarted, or paused.
 type sentinelDesign struct {
-	name      string // of its file
+	name      string // file name without the extension
 	do        fault.Do
 	downAfter time.Duration
 }
@@ -28,23 +28,25 @@ var sentinelDesigns = []sentinelDesign{
 	{"sentinel_stop_2000", fault.DoFreeze, 2 * time.Second},
 }
 
-// What was the same in all trials, and how long it took from one to the next.
+// Parameters shared by all Sentinel trials.
 const (
-	watchTimeout  = 5 * time.Second // failover-timeout
-	watchInterval = 27 * time.Second
-	watchJitter   = 2 * time.Second
-	// watchSave is how long the machine took to write a Sentinel's configuration to disk: the
-	// median of the times between +new-epoch and "new configuration saved" in their logs.
-	watchSave = 2 * time.Millisecond
+	sentinelFailoverTimeout = 5 * time.Second // failover-timeout
+	sentinelTrialInterval   = 27 * time.Second
+	sentinelTrialJitter     = 2 * time.Second
+	// sentinelSaveTime is how long the measurement machine took to save a Sentinel's
+	// configuration: the median time between +new-epoch and "new configuration saved" in
+	// the logs.
+	sentinelSaveTime = 2 * time.Millisecond
 )
 
-// A sentinelPhase is an instant of a failover, by the column that has it, and which line of the
-// timeline tells it: the n-th of a kind. If nth is 0 it is how many there are.
+// A sentinelPhase is a milestone in a Sentinel failover. It pairs a CSV column with the nth
+// timeline event of a given kind. If nth is 0, the quantity is the number of such events
+// instead of a time.
 type sentinelPhase struct {
-	what, column string
+	name, column string
 	kind         wire.EventKind
 	nth          int
-	back         bool // it counts from when the victim is back, else from its death
+	afterReturn  bool // measured from the victim's return instead of its failure
 }
 
 var sentinelPhases = []sentinelPhase{
@@ -57,33 +59,33 @@ var sentinelPhases = []sentinelPhase{
 	{"+promoted-slave", "promoted_ms", wire.EventPromotedReplica, 1, false},
 	{"first +switch-master", "switch_ms", wire.EventSwitchPrimary, 1, false},
 	{"third +switch-master", "switch_ms", wire.EventSwitchPrimary, 3, false},
-	{"+try-failover, times", "tries", wire.EventTryFailover, 0, false},
+	{"+try-failover count", "tries", wire.EventTryFailover, 0, false},
 	{"+convert-to-slave", "convert_ms", wire.EventConvertToReplica, 1, true},
 }
 
-// compare compares the failovers that Sentinels carry out, phase by phase.
+// compare compares measured and simulated Sentinel failovers, phase by phase.
 func (d sentinelDesign) compare(ctx context.Context, data Data, trials int, r *Report) error {
 	t, err := data.table(d.name + ".csv")
 	if err != nil {
 		return err
 	}
-	var gone []float64 // for how long the victim was, in milliseconds
+	var downtimes []float64 // the victim's downtime in each trial, in ms
 	for row := range t.rows {
-		gone = append(gone, t.number(row, "restart_ms"))
+		downtimes = append(downtimes, t.number(row, "restart_ms"))
 	}
 	if t.err != nil {
 		return t.err
 	}
-	runs, err := onAllCores((trials+len(gone)-1)/len(gone), func(i int) (*cluster.Cluster, error) {
-		cl := cluster.New(d.config(uint64(i)+1, gone))
+	runs, err := parallelMap((trials+len(downtimes)-1)/len(downtimes), func(i int) (*cluster.Cluster, error) {
+		cl := cluster.New(d.config(uint64(i)+1, downtimes))
 		return cl, cl.Run(ctx)
 	})
 	if err != nil {
 		return err
 	}
 	for _, p := range sentinelPhases {
-		if p.back && d.do == fault.DoFreeze {
-			continue // those that were paused were killed afterwards, and restarted
+		if p.afterReturn && d.do == fault.DoFreeze {
+			continue // in the measurements, paused victims were later killed and restarted
 		}
 		var measured, simulated []float64
 		for row := range t.rows {
@@ -93,36 +95,36 @@ func (d sentinelDesign) compare(ctx context.Context, data Data, trials int, r *R
 			}
 		}
 		for _, cl := range runs {
-			simulated = append(simulated, p.instants(&cl.Timeline)...)
+			simulated = append(simulated, p.values(&cl.Timeline)...)
 		}
 		unit := "ms"
 		if p.nth == 0 {
 			unit = ""
 		}
-		r.Comparisons = append(r.Comparisons, compare(d.name, p.what, unit, measured, simulated))
+		r.Comparisons = append(r.Comparisons, compare(d.name, p.name, unit, measured, simulated))
 	}
 	return t.err
 }
 
-// config returns a run in which the primary is taken away again and again, for as long as in
-// the trials that were measured.
-func (d sentinelDesign) config(seed uint64, gone []float64) cluster.Config {
+// config returns a run in which the primary fails once for each of the given downtimes,
+// which are in milliseconds.
+func (d sentinelDesign) config(seed uint64, downtimes []float64) cluster.Config {
 	c := loopback(seed, client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}, 0,
-		Settling+time.Duration(len(gone))*watchInterval)
-	c.Costs.Save = sim.Constant(watchSave)
-	c.Sentinel = sentinel.Config{Quorum: 2, DownAfter: d.downAfter, FailoverTimeout: watchTimeout, ParallelSyncs: 1}
-	for i, ms := range gone {
-		at := sim.Time(Settling + time.Duration(i)*watchInterval)
+		SettleTime+time.Duration(len(downtimes))*sentinelTrialInterval)
+	c.Costs.Save = sim.Constant(sentinelSaveTime)
+	c.Sentinel = sentinel.Config{Quorum: 2, DownAfter: d.downAfter, FailoverTimeout: sentinelFailoverTimeout, ParallelSyncs: 1}
+	for i, ms := range downtimes {
+		at := sim.Time(SettleTime + time.Duration(i)*sentinelTrialInterval)
 		c.Events = append(c.Events, fault.Event{Name: fmt.Sprint("trial ", i), Do: d.do,
-			For: time.Duration(ms) * time.Millisecond, When: fault.When{At: at, Until: at.Add(watchJitter)},
+			For: time.Duration(ms) * time.Millisecond, When: fault.When{At: at, Until: at.Add(sentinelTrialJitter)},
 			Nodes: []fault.Place{{Kind: fault.AtPrimaryOfSlot}}})
 	}
 	return c
 }
 
-// instants returns when the phase was in each trial, in milliseconds, or how often.
-func (p sentinelPhase) instants(t *checker.Timeline) (all []float64) {
-	for i, began := range t.Began {
+// values returns the phase's time in milliseconds, or its event count, for each trial.
+func (p sentinelPhase) values(t *checker.Timeline) (all []float64) {
+	for i, start := range t.Began {
 		end := sim.Never
 		if i+1 < len(t.Began) {
 			end = t.Began[i+1]
@@ -130,12 +132,12 @@ func (p sentinelPhase) instants(t *checker.Timeline) (all []float64) {
 		n := 0
 		for _, e := range t.Events {
 			switch {
-			case e.At < began || e.At >= end:
-			case p.back && (e.Kind == wire.EventRestart || e.Kind == wire.EventResume):
-				began = e.At
+			case e.At < start || e.At >= end:
+			case p.afterReturn && (e.Kind == wire.EventRestart || e.Kind == wire.EventResume):
+				start = e.At
 			case e.Kind == p.kind:
 				if n++; n == p.nth {
-					all = append(all, float64(e.At.Sub(began))/1e6)
+					all = append(all, float64(e.At.Sub(start))/1e6)
 				}
 			}
 		}

@@ -1,12 +1,17 @@
-// Package validation compares the simulator with real servers: clusters of redis-server 7.0.15 in which one primary was
-// killed, paused or partitioned, many times, at random instants. The same is done to simulated clusters, and the
-// distributions are compared, phase by phase.
+// Package validation compares the simulator with measurements of real servers.
 //
-// What was measured is in data, and nothing here is fitted to it:
-// every configuration runs with the same costs, the same network and Redis's own
-// settings. Users can compare with their own measurements in files of the same form.
+// In the main experiments, a primary in a redis-server 7.0.15 cluster was killed, paused or
+// partitioned many times at random moments. The package repeats each experiment in
+// simulation and compares the timing of each failover phase with a Kolmogorov-Smirnov test.
+// It also checks Sentinel failovers, replica migration, gossip rates, client libraries and
+// hot key mitigations.
 //
-// What it leaves out: clusters under load. There the hardware has as large a part as the protocol.
+// The measurements are in the data directory. The failover experiments are not tuned
+// individually: all of them use the same cost profile and network, and Redis's default
+// settings. Users can supply their own measurements in the same format; see [Data].
+//
+// Failover phases are not compared under heavy load, where the hardware matters as much as
+// the protocol.
 package validation
 
 import (
@@ -15,15 +20,16 @@ import (
 	"time"
 )
 
-// A Design is a configuration that was measured: so many primaries with so many
-// replicas each, and what is done to one of the primaries.
+// A Design is the configuration of a failover experiment: the number of primaries, the
+// number of replicas per primary, and how a primary fails.
 type Design struct {
 	Primaries, Replicas int
 	Timeout             time.Duration // cluster-node-timeout
-	Pause               bool          // SIGSTOP; else kill -9
+	Pause               bool          // use SIGSTOP instead of SIGKILL
 }
 
-// ParseDesign returns the design that a name such as "3x1_2000" stands for, if it does.
+// ParseDesign parses a name such as "3x1_2000" or "5x1_2000_stop", and reports whether it
+// is valid.
 func ParseDesign(name string) (d Design, ok bool) {
 	shape, pause := strings.CutSuffix(name, "_stop")
 	ms := 0
@@ -33,7 +39,7 @@ func ParseDesign(name string) (d Design, ok bool) {
 	return d, err == nil && d.Name() == name && d.Primaries > 0 && d.Timeout > 0
 }
 
-// Name returns the name of the design, as its file has it: "3x1_2000".
+// Name returns the design's name as used in file names, such as "3x1_2000".
 func (d Design) Name() string {
 	name := fmt.Sprintf("%dx%d_%d", d.Primaries, d.Replicas, d.Timeout.Milliseconds())
 	if d.Pause {
@@ -42,28 +48,28 @@ func (d Design) Name() string {
 	return name
 }
 
-// quorum returns how many primaries are a majority.
+// quorum returns the number of primaries that form a majority.
 func (d Design) quorum() int { return d.Primaries/2 + 1 }
 
-// A Phase is an instant of a failover, or the time between two of them.
+// A Phase is a milestone in a failover, or the interval between two milestones.
 type Phase int
 
-// The phases. Up to AllOK they count from the kill.
+// The failover phases. Those up to AllOK are measured from the primary's failure.
 const (
-	FirstPFAIL  Phase = iota // the first node suspects the primary
-	QuorumPFAIL              // as many primaries do as are a majority
+	FirstPFAIL  Phase = iota // the first node flags the primary PFAIL
+	QuorumPFAIL              // a majority of primaries flag it PFAIL
 	Failed                   // a node flags it FAIL
-	Scheduled                // the replica that will win has set the time of its election
-	Started                  // it asks for votes
-	Won                      // it has them
-	AllOK                    // the cluster state of every node is ok again
+	Scheduled                // the winning replica schedules its election
+	Started                  // it requests votes
+	Won                      // it wins the election
+	AllOK                    // every node's cluster state is ok again
 
 	QuorumToFailed    // from QuorumPFAIL to Failed
 	FailedToScheduled // from Failed to Scheduled
-	Delay             // that was announced with Scheduled, before the election
-	DelayToStarted    // from the end of that to Started
+	Delay             // the election delay that the replica logged when scheduling
+	DelayToStarted    // from the end of that delay to Started
 
-	Phases // how many there are
+	Phases // number of phases
 )
 
 var phaseNames = [Phases]string{
@@ -73,34 +79,35 @@ var phaseNames = [Phases]string{
 	DelayToStarted: "delay to started",
 }
 
-// String returns what a table calls the phase.
+// String returns the phase's name in reports.
 func (p Phase) String() string { return phaseNames[p] }
 
-// A Trial is one failover: when each phase was, in milliseconds. It is negative for what did not happen.
+// A Trial holds the time of each phase of one failover, in milliseconds. A negative value
+// means that the phase did not occur.
 type Trial [Phases]float64
 
-// none stands for what did not happen.
+// none marks a phase or value that was not observed.
 const none = -1
 
-// between fills in the phases that lie between others.
-func (t *Trial) between() {
-	t[QuorumToFailed] = t.from(QuorumPFAIL, Failed)
-	t[FailedToScheduled] = t.from(Failed, Scheduled)
-	t[DelayToStarted] = t.from(Scheduled, Started)
+// fillIntervals computes the phases that are intervals between milestones.
+func (t *Trial) fillIntervals() {
+	t[QuorumToFailed] = t.interval(QuorumPFAIL, Failed)
+	t[FailedToScheduled] = t.interval(Failed, Scheduled)
+	t[DelayToStarted] = t.interval(Scheduled, Started)
 	if t[DelayToStarted] >= 0 && t[Delay] >= 0 {
 		t[DelayToStarted] = max(0, t[DelayToStarted]-t[Delay])
 	}
 }
 
-// from returns the time from one phase to another.
-func (t *Trial) from(a, b Phase) float64 {
+// interval returns the time from phase a to phase b, or none if either did not occur.
+func (t *Trial) interval(a, b Phase) float64 {
 	if t[a] < 0 || t[b] < 0 {
 		return none
 	}
 	return max(0, t[b]-t[a])
 }
 
-// sample returns what a phase took in each trial in which it happened.
+// sample returns the time of phase p in each trial in which it occurred.
 func sample(trials []Trial, p Phase) []float64 {
-	return each(trials, func(t Trial) float64 { return t[p] })
+	return collect(trials, func(t Trial) float64 { return t[p] })
 }

@@ -10,41 +10,41 @@ import (
 	"hotslot/sim/cost"
 )
 
-// TestAgainstRealServers is the short form of simulate validate: fewer trials, the same test.
+// TestAgainstRealServers runs the same comparison as simulate validate, with fewer trials.
 func TestAgainstRealServers(t *testing.T) {
 	if testing.Short() {
-		t.Skip("hours of simulated time")
+		t.Skip("simulates hours of cluster time")
 	}
 	r, err := Run(t.Context(), Options{Data: Shipped(), Trials: 240})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !r.Sound() {
-		t.Errorf("the simulator is not what was measured:\n%s", r.Text())
+		t.Errorf("the simulator disagrees with the measurements:\n%s", r.Text())
 	}
 	checkGuide(t, r)
 	comparisons, checks := len(Shipped().Designs())*int(Phases)+2*len(sentinelPhases)-1+9, 5+2*23+133
 	if len(r.Comparisons) != comparisons || len(r.Checks) != checks {
-		t.Errorf("%d comparisons and %d checks", len(r.Comparisons), len(r.Checks))
+		t.Errorf("unexpected totals: %d comparisons and %d checks", len(r.Comparisons), len(r.Checks))
 	}
 }
 
-// A model that is wrong by as little as one tick, or one constant, is found out.
+// The test is sensitive enough to detect a small timing error or one wrong constant.
 func TestWrongModelsAreRejected(t *testing.T) {
 	if testing.Short() {
-		t.Skip("hours of simulated time")
+		t.Skip("simulates hours of cluster time")
 	}
 	d := Shipped().Designs()[2]
 	sessions, err := Shipped().Measured(d)
 	if err != nil {
 		t.Fatal(err)
 	}
-	real := slices.Concat(sessions...)
-	simulated, err := Simulated(t.Context(), d, sessions, 200)
+	observed := slices.Concat(sessions...)
+	simulated, err := Simulate(t.Context(), d, sessions, 200)
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, err := Simulated(t.Context(), Design{Primaries: 3, Replicas: 1, Timeout: time.Second}, sessions, 200)
+	other, err := Simulate(t.Context(), Design{Primaries: 3, Replicas: 1, Timeout: time.Second}, sessions, 200)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,22 +56,23 @@ func TestWrongModelsAreRejected(t *testing.T) {
 		return xs
 	}
 	for _, c := range []struct {
-		what string
+		name string
 		p    Phase
 		xs   []float64
 	}{
-		{"another node timeout", FirstPFAIL, sample(other, FirstPFAIL)},
+		{"a different node timeout", FirstPFAIL, sample(other, FirstPFAIL)},
 		{"suspicion two ticks late", FirstPFAIL, late(FirstPFAIL, 200)},
 		{"a replica that acts at once", FailedToScheduled, late(FailedToScheduled, -50)},
 		{"a longer election delay", Delay, late(Delay, 150)},
 	} {
-		if got := compare(d.Name(), c.what, "ms", sample(real, c.p), c.xs); !got.Rejected() {
-			t.Errorf("%s is not found out: D %.3f, p %.4f", c.what, got.D, got.P)
+		if got := compare(d.Name(), c.name, "ms", sample(observed, c.p), c.xs); !got.Rejected() {
+			t.Errorf("%s was not rejected: D = %.3f, p = %.4f", c.name, got.D, got.P)
 		}
 	}
 }
 
-// TestMeasured reads what was measured: known rows, and what must be true of each.
+// TestMeasured checks the session lengths, the phase order and one known row of the
+// built-in measurements.
 func TestMeasured(t *testing.T) {
 	sizes := [][]int{{110}, {40, 40}, {100}, {80}, {40}, {60, 60, 60, 60, 60, 60}, {90}, {55}, {60}}
 	for i, d := range Shipped().Designs() {
@@ -90,7 +91,7 @@ func TestMeasured(t *testing.T) {
 			if trial[FirstPFAIL] < float64(d.Timeout.Milliseconds()) || trial[Failed] < trial[FirstPFAIL] ||
 				trial[Scheduled] < trial[Failed]-1 || trial[Started] < trial[Scheduled]+trial[Delay] ||
 				trial[Won] < trial[Started] || trial[AllOK] < trial[Won] {
-				t.Errorf("%s, trial %d: %v", d.Name(), n+1, trial)
+				t.Errorf("%s, trial %d: phases are out of order: %v", d.Name(), n+1, trial)
 			}
 		}
 	}
@@ -102,11 +103,11 @@ func TestMeasured(t *testing.T) {
 		}
 	}
 	if _, err := Shipped().Measured(Design{Primaries: 9}); err == nil {
-		t.Error("a design that was never measured is found")
+		t.Error("Measured succeeded for a design that has no data")
 	}
 }
 
-// A report is the same whoever makes it, and knows its sets.
+// Run is deterministic, and Options.Only selects experiments by name.
 func TestRunIsDeterministic(t *testing.T) {
 	var reports []*Report
 	for range 2 {
@@ -121,23 +122,24 @@ func TestRunIsDeterministic(t *testing.T) {
 	}
 	r, err := Run(t.Context(), Options{Data: Shipped(), Trials: 1, Only: "nothing"})
 	if err != nil || len(r.Comparisons) > 0 {
-		t.Errorf("of a set that does not exist: %v, %v", r, err)
+		t.Errorf("Run with an unknown experiment = %v, %v; want an empty report", r, err)
 	}
 	if names := strings.Join(Shipped().Sets(), " "); !strings.Contains(names, "3x1_2000 3x1_5000") {
-		t.Errorf("sets %s", names)
+		t.Errorf("Sets() = %s, want it to include the 3x1 designs", names)
 	}
 }
 
-// A table tells what differs, be it by a distribution, by a figure, or since there is nothing to compare.
+// The report rejects different distributions, missing simulated samples and
+// out-of-tolerance values.
 func TestText(t *testing.T) {
 	r := &Report{Comparisons: []Comparison{
 		compare("made-up", "same", "ms", []float64{1, 2, 3}, []float64{1, 2, 3}),
 		compare("made-up", "missing", "", []float64{1, 2, 3}, nil),
 		compare("more", "far", "ms", []float64{1, 2, 3, 4, 5}, []float64{11, 12, 13, 14, 15, 16}),
-	}, Checks: []Check{{Set: "made-up", What: "rate", Measured: 10, Simulated: 10.5, Tolerance: 0.06},
-		{Set: "made-up", What: "other", Measured: 10, Simulated: 10.7, Tolerance: 0.06}}}
+	}, Checks: []Check{{Set: "made-up", Quantity: "rate", Measured: 10, Simulated: 10.5, Tolerance: 0.06},
+		{Set: "made-up", Quantity: "other", Measured: 10, Simulated: 10.7, Tolerance: 0.06}}}
 	if r.Rejected() != 3 {
-		t.Errorf("%d rejected:\n%s", r.Rejected(), r.Text())
+		t.Errorf("%d rejected, want 3:\n%s", r.Rejected(), r.Text())
 	}
 	for _, want := range []string{"2 ms", "differs", "2 of 5 agree"} {
 		if !strings.Contains(r.Text(), want) {
@@ -146,13 +148,14 @@ func TestText(t *testing.T) {
 	}
 }
 
-// The cost profile lies between what a busy thread and one that has just been woken were measured to spend.
+// Each cluster bus cost lies between the values measured on a busy thread and on one that
+// has just woken up.
 func TestBusCosts(t *testing.T) {
 	table, err := Shipped().table("bus_cost.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
-	least, most := map[string]float64{}, map[string]float64{}
+	lowest, highest := map[string]float64{}, map[string]float64{}
 	for row := range table.rows {
 		what, us := table.text(row, "what"), table.number(row, "us")
 		if table.err != nil || us <= 0 {
@@ -161,22 +164,23 @@ func TestBusCosts(t *testing.T) {
 		if what == "ping and pong" { // two messages
 			what, us = "message", us/2
 		}
-		if _, known := least[what]; !known {
-			least[what] = us
+		if _, known := lowest[what]; !known {
+			lowest[what] = us
 		}
-		least[what], most[what] = min(least[what], us), max(most[what], us)
+		lowest[what], highest[what] = min(lowest[what], us), max(highest[what], us)
 	}
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	for what, cost := range map[string]time.Duration{"cron": costs.Cron, "cron per other node": costs.CronNode,
 		"message": costs.BusMessage, "entry read": costs.BusEntry, "connect and be refused": costs.Connect} {
-		if us := float64(cost) / 1e3; us < least[what] || us > most[what] {
-			t.Errorf("%s costs %v µs, and was measured to cost from %v to %v", what, us, least[what], most[what])
+		if us := float64(cost) / 1e3; us < lowest[what] || us > highest[what] {
+			t.Errorf("%s costs %v µs, want within the measured range of %v to %v", what, us, lowest[what], highest[what])
 		}
 	}
 }
 
-// What differs is a fault where chance does not explain it: too many do, one does too much, or a number is off.
-func TestSound(t *testing.T) {
+// A report fails if too many comparisons are rejected, if one has a tiny p-value, or
+// if a check fails.
+func TestReportVerdict(t *testing.T) {
 	report := func(ps ...float64) *Report {
 		r := &Report{Comparisons: make([]Comparison, 120)}
 		for i := range r.Comparisons {
@@ -190,16 +194,16 @@ func TestSound(t *testing.T) {
 	off := report()
 	off.Checks = []Check{{Measured: 1, Simulated: 2, Tolerance: 0.1}}
 	for _, tt := range []struct {
-		what string
+		name string
 		r    *Report
 		want bool
 	}{
 		{"nothing differs", report(), true}, {"four differ", report(0.002, 0.003, 0.004, 0.005), true},
 		{"five differ", report(0.002, 0.003, 0.004, 0.005, 0.006), false}, {"one is far off", report(0.00008), false},
-		{"a number is off", off, false}, {"nothing was compared", &Report{}, true},
+		{"a check fails", off, false}, {"nothing was compared", &Report{}, true},
 	} {
 		if tt.r.Sound() != tt.want {
-			t.Errorf("%s: sound is %v", tt.what, !tt.want)
+			t.Errorf("%s: got %v, want the opposite", tt.name, !tt.want)
 		}
 	}
 }

@@ -10,36 +10,39 @@ import (
 	"hotslot/sim/wire"
 )
 
-// omitted are commands that are left out: they have no keys, or ask about the server.
-const omitted = `acl asking auth bgrewriteaof bgsave client cluster command commandlog config dbsize debug discard echo exec
+// skippedCommands lists the commands that are not replayed, mostly because they have no
+// keys or only administer the server.
+const skippedCommands = `acl asking auth bgrewriteaof bgsave client cluster command commandlog config dbsize debug discard echo exec
 	failover flushall flushdb function hello hotkeys info keys lastsave latency lolwut memory migrate module monitor
 	move multi object pfdebug pfselftest ping psubscribe psync publish pubsub punsubscribe quit randomkey readonly
 	readwrite replconf replicaof reset restore-asking role save scan script select shutdown slaveof slowlog ssubscribe
 	subscribe sunsubscribe swapdb sync time unsubscribe unwatch wait waitaof watch xinfo`
 
-// Likes returns, for each command that recorded ones run as, the names of those; and those that are left out.
-func Likes() (like [wire.Commands][]string, left []string) {
+// Likes returns the Redis command names that a recording may contain. The first result
+// lists, for each simulated command, the names that are replayed as that command. The
+// second lists the names that are skipped.
+func Likes() (replayed [wire.Commands][]string, skipped []string) {
 	for _, f := range wire.Families {
-		like[f.As] = append(like[f.As], strings.Fields(f.Names)...)
+		replayed[f.As] = append(replayed[f.As], strings.Fields(f.Names)...)
 	}
-	return like, strings.Fields(omitted)
+	return replayed, strings.Fields(skippedCommands)
 }
 
-// A command is one of Redis's, and what stands for it.
+// A command is a Redis command and the way it is simulated.
 type command struct {
 	wire.Family
-	name string // in lower case
-	left bool   // it is left out
-	seen int    // how often it was there when the file was checked
+	name    string // lowercase
+	skipped bool   // not replayed
+	count   int    // occurrences in the file
 }
 
-// commands are all that are known, by their names in lower case.
+// commands maps lowercase names to known commands.
 type commands map[string]*command
 
 func newCommands() commands {
 	known := commands{}
-	for _, name := range strings.Fields(omitted) {
-		known[name] = &command{name: name, left: true}
+	for _, name := range strings.Fields(skippedCommands) {
+		known[name] = &command{name: name, skipped: true}
 	}
 	for _, f := range wire.Families {
 		for _, name := range strings.Fields(f.Names) {
@@ -49,43 +52,48 @@ func newCommands() commands {
 	return known
 }
 
-// Skip stands for no command.
+// Skip is the substitute that drops a command from the replay.
 const Skip = "skip"
 
-// Plays reports whether something can stand for a command that is not known.
-func Plays(as string) bool {
-	c := newCommands()[strings.ToLower(as)]
-	return as == Skip || c != nil && !c.left
+// Plays reports whether name is a valid substitute for an unknown command: either [Skip] or
+// a command that can be replayed.
+func Plays(name string) bool {
+	c := newCommands()[strings.ToLower(name)]
+	return name == Skip || c != nil && !c.skipped
 }
 
-// add takes in what stands for commands, by their names: Skip, or what Plays.
-func (c commands) add(as map[string]string) {
+// addSubstitutes registers a substitute for each command name in the map. Every substitute
+// must be valid according to [Plays].
+func (c commands) addSubstitutes(substitutes map[string]string) {
 	known := maps.Clone(c)
-	for _, name := range slices.Sorted(maps.Keys(as)) {
-		added := &command{name: name, left: true}
-		if stands := as[name]; stands != Skip {
-			added = &command{name: name, Family: known[strings.ToLower(stands)].Family}
+	for _, name := range slices.Sorted(maps.Keys(substitutes)) {
+		added := &command{name: name, skipped: true}
+		if substitute := substitutes[name]; substitute != Skip {
+			added = &command{name: name, Family: known[strings.ToLower(substitute)].Family}
 		}
 		c[strings.ToLower(name)] = added
 	}
 }
 
-// of returns the command of a name, which it turns into lower case.
-func (c commands) of(name []byte) *command {
+// lookup returns the named command, or nil if it is unknown. It lowercases name in place.
+func (c commands) lookup(name []byte) *command {
 	return c[string(lower(name))]
 }
 
-// several reports whether the command can have more than one key.
-func (c *command) several() bool {
+// isMultiKey reports whether the command can have more than one key.
+func (c *command) isMultiKey() bool {
 	return c.Keys != wire.KeysFirst && c.Keys != wire.KeysSecond && c.Keys != wire.KeysStreams
 }
 
-// stores reports whether its keys hold, after it, what it brings.
-func (c *command) stores() bool { return c.Value >= wire.ValueArgument && c.Value < wire.ValueScript }
+// storesValue reports whether the command stores its value arguments in its keys.
+func (c *command) storesValue() bool {
+	return c.Value >= wire.ValueArgument && c.Value < wire.ValueScript
+}
 
-// locate appends the keys among a command's arguments, its name not included, and returns
-// how many arguments there are up to the last key. It returns 0 where there are too few.
-func (c *command) locate(args [][]byte, keys [][]byte) (found [][]byte, end int) {
+// findKeys appends the command's keys to keys. The args exclude the command name. It also
+// returns the index in args at which the key arguments end, or 0 if there are too few
+// arguments.
+func (c *command) findKeys(args [][]byte, keys [][]byte) (found [][]byte, end int) {
 	from, n, step := 0, 1, 1
 	switch c.Keys {
 	case wire.KeysSecond:
@@ -99,9 +107,9 @@ func (c *command) locate(args [][]byte, keys [][]byte) (found [][]byte, end int)
 	case wire.KeysPairs:
 		n, step = len(args)/2, 2
 	case wire.KeysCount1:
-		from, n = 1, number(args, 0)
+		from, n = 1, intArg(args, 0)
 	case wire.KeysCount2, wire.KeysStored:
-		from, n = 2, number(args, 1)
+		from, n = 2, intArg(args, 1)
 	case wire.KeysStreams:
 		for from < len(args) && !bytes.EqualFold(args[from], []byte("streams")) {
 			from++
@@ -121,20 +129,21 @@ func (c *command) locate(args [][]byte, keys [][]byte) (found [][]byte, end int)
 	return keys, end
 }
 
-// number returns the number that an argument is, or -1.
-func number(args [][]byte, i int) int {
+// intArg returns args[i] as an integer, or -1 if it is missing or invalid.
+func intArg(args [][]byte, i int) int {
 	if i >= len(args) {
 		return -1
 	}
-	n, err := strconv.ParseUint(string(args[i]), 10, 16) // a short string is not copied
+	n, err := strconv.ParseUint(string(args[i]), 10, 16) // converting a short slice does not allocate
 	if err != nil {
 		return -1
 	}
 	return int(n)
 }
 
-// bytes returns the size of the values that a command brings.
-func (c *command) bytes(args [][]byte, end int) (sum int) {
+// valueBytes returns the total size of the command's value arguments. The end argument is
+// the index returned by findKeys.
+func (c *command) valueBytes(args [][]byte, end int) (sum int) {
 	switch c.Value {
 	case wire.ValueLater:
 		end++

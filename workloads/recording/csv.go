@@ -10,15 +10,16 @@ import (
 	"hotslot/sim/wire"
 )
 
-// csv reads lines of values with commas between them. The first line says what they are: time, command and key, and
-// maybe size and ttl (in seconds), in any order and among others. Several keys have spaces between them.
+// csv parses comma-separated recordings. The header must name the columns time, command and
+// key, and may name size and ttl (in seconds). Columns can be in any order, and unknown
+// ones are ignored. Multiple keys are separated by spaces.
 type csv struct {
 	commands
-	columns []column // by place in the line
+	columns []column // meaning of each field, by position
 	fields  [knownColumns][]byte
 }
 
-// column is what a value of a line is.
+// A column identifies the meaning of a CSV field.
 type column int
 
 const (
@@ -33,7 +34,7 @@ const (
 
 var columnNames = []string{"time", "command", "key", "size", "ttl"}
 
-// newCSV returns a parser for files with a given first line.
+// newCSV returns a parser for a file with the given header line.
 func newCSV(known commands, header []byte) (*csv, error) {
 	p := &csv{commands: known}
 	seen := map[column]bool{}
@@ -46,21 +47,21 @@ func newCSV(known commands, header []byte) (*csv, error) {
 			}
 		}
 		if c != otherColumn && seen[c] {
-			return nil, fmt.Errorf("there are two columns called %s", columnNames[c])
+			return nil, fmt.Errorf("duplicate column %s", columnNames[c])
 		}
 		seen[c] = true
 		p.columns = append(p.columns, c)
 	}
 	for c := range sizeColumn {
 		if !seen[c] {
-			return nil, fmt.Errorf("there is no column called %s: the first line must name the columns, such as "+
+			return nil, fmt.Errorf("missing column %s: the first line must name the columns, such as "+
 				"time,command,key,size", columnNames[c])
 		}
 	}
 	return p, nil
 }
 
-// parse reads a line. An entry without a command stands for one that has nothing to say.
+// parse implements parser.
 func (p *csv) parse(line []byte, e *entry) error {
 	e.command = nil
 	if len(line) == 0 {
@@ -69,58 +70,59 @@ func (p *csv) parse(line []byte, e *entry) error {
 	if err := p.split(line); err != nil {
 		return err
 	}
-	at, after, ok := seconds(p.fields[timeColumn])
+	at, after, ok := parseSeconds(p.fields[timeColumn])
 	if !ok || len(after) > 0 {
-		return fmt.Errorf("%q is no time; write seconds, such as 12.25", p.fields[timeColumn])
+		return fmt.Errorf("invalid time %q; write seconds, such as 12.25", p.fields[timeColumn])
 	}
-	c := p.of(p.fields[commandColumn])
+	c := p.lookup(p.fields[commandColumn])
 	switch {
 	case c == nil:
 		return unknownCommand(p.fields[commandColumn])
-	case c.left:
+	case c.skipped:
 		return nil
 	}
-	e.at, e.command, e.as, e.value = at, c, c.As, unknown
+	e.at, e.command, e.as, e.value = at, c, c.As, unknownSize
 	if size := p.fields[sizeColumn]; len(size) > 0 {
 		n, err := strconv.ParseUint(string(size), 10, 32)
-		if err != nil || n > valueMax {
-			return fmt.Errorf("%q is no size; write the bytes of a value, at most %d", size, valueMax)
+		if err != nil || n > maxValueBytes {
+			return fmt.Errorf("invalid size %q; write the value size in bytes, at most %d", size, maxValueBytes)
 		}
 		e.value = uint32(n)
 	}
 	if c.Value == wire.ValueNothing {
 		e.value = 0
 	}
-	if err := p.ttl(e); err != nil {
+	if err := p.parseTTL(e); err != nil {
 		return err
 	}
-	if e.keys = append(e.keys[:0], p.fields[keyColumn]); c.several() {
-		e.keys = words(p.fields[keyColumn], e.keys[:0])
+	if e.keys = append(e.keys[:0], p.fields[keyColumn]); c.isMultiKey() {
+		e.keys = appendWords(p.fields[keyColumn], e.keys[:0])
 	}
 	if len(e.keys) == 0 || len(e.keys[0]) == 0 {
-		return errors.New("there is no key")
+		return errors.New("missing key")
 	}
 	return nil
 }
 
-// ttl reads the TTL that a command sets; 0: none.
-func (p *csv) ttl(e *entry) error {
-	e.life = 0
+// parseTTL sets e.ttl from the ttl column, if the command can set a TTL. A SET with a TTL
+// becomes a SETEX.
+func (p *csv) parseTTL(e *entry) error {
+	e.ttl = 0
 	text := p.fields[ttlColumn]
 	if len(text) == 0 || !e.as.Ends() && e.as != wire.SET {
 		return nil
 	}
-	life, after, ok := seconds(text)
+	ttl, after, ok := parseSeconds(text)
 	if !ok || len(after) > 0 {
-		return fmt.Errorf("%q is no ttl; write seconds, such as 60", text)
+		return fmt.Errorf("invalid ttl %q; write seconds, such as 60", text)
 	}
-	if e.life = life; life > 0 && e.as == wire.SET {
+	if e.ttl = ttl; ttl > 0 && e.as == wire.SET {
 		e.as = wire.SETEX
 	}
 	return nil
 }
 
-// split cuts a line into the fields that are known.
+// split stores the known columns of line in p.fields.
 func (p *csv) split(line []byte) error {
 	p.fields[sizeColumn], p.fields[ttlColumn] = nil, nil
 	for i, c := range p.columns {
@@ -128,11 +130,11 @@ func (p *csv) split(line []byte) error {
 		if len(line) > 0 && line[0] == '"' {
 			var end int
 			if field, end = unquoteField(line[1:]); end < 0 {
-				return errors.New("a quote is not closed")
+				return errors.New("missing closing quote")
 			}
 			if after = line[end+2:]; len(after) > 0 {
 				if after[0] != ',' {
-					return errors.New("after a closing quote there must be a comma")
+					return errors.New("a closing quote must be followed by a comma")
 				}
 				after, more = after[1:], true
 			}
@@ -143,16 +145,18 @@ func (p *csv) split(line []byte) error {
 			p.fields[c] = field
 		}
 		if line = after; !more && i+1 < len(p.columns) {
-			return fmt.Errorf("there are %d values for %d columns", i+1, len(p.columns))
+			return fmt.Errorf("found %d values for %d columns", i+1, len(p.columns))
 		} else if more && i+1 == len(p.columns) {
-			return fmt.Errorf("there are more values than the %d columns; quote a key that has a comma in it",
+			return fmt.Errorf("found more values than the %d columns; quote any key that contains a comma",
 				len(p.columns))
 		}
 	}
 	return nil
 }
 
-// unquoteField reads up to the closing quote, and returns where that is; -1 if there is none. Two quotes stand for one.
+// unquoteField unquotes a field in place, starting after its opening quote. It returns the
+// field and the index of the closing quote, or -1 if there is none. A doubled quote is a
+// literal quote.
 func unquoteField(line []byte) (field []byte, end int) {
 	to := 0
 	for i := 0; i < len(line); i++ {
@@ -168,8 +172,8 @@ func unquoteField(line []byte) (field []byte, end int) {
 	return nil, -1
 }
 
-// words appends what stands between spaces.
-func words(text []byte, found [][]byte) [][]byte {
+// appendWords appends the space-separated words of text to found.
+func appendWords(text []byte, found [][]byte) [][]byte {
 	for len(text) > 0 {
 		word, after, _ := bytes.Cut(text, []byte{' '})
 		if len(word) > 0 {

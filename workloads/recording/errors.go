@@ -7,16 +7,16 @@ import (
 	"strings"
 )
 
-// An Error is what is wrong with a file.
+// An Error describes a problem in a recording file.
 type Error struct {
 	File string
-	Line int // from 1; 0 where it is about the whole file
+	Line int // 1-based; 0 if the error applies to the whole file
 	Msg  string
 
-	unknown string // the command that is
+	unknown string // name of the unknown command, if that is the problem
 }
 
-// Error returns the error as compilers print theirs.
+// Error formats the error as "file:line: message".
 func (e *Error) Error() string {
 	if e.Line == 0 {
 		return e.File + ": " + e.Msg
@@ -24,10 +24,10 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s:%d: %s", e.File, e.Line, e.Msg)
 }
 
-// Errors are all that is wrong with a file.
+// Errors is a list of problems in one file.
 type Errors []*Error
 
-// Error returns the errors, one a line.
+// Error returns the errors, one per line.
 func (e Errors) Error() string {
 	lines := make([]string, len(e))
 	for i, one := range e {
@@ -36,64 +36,65 @@ func (e Errors) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// An unknownCommand is the name of one.
+// An unknownCommand is an error that holds the name of an unrecognized command.
 type unknownCommand string
 
 func (name unknownCommand) Error() string { return fmt.Sprintf("unknown command %.64q", string(name)) }
 
-// blame says which line an error is about, if it is about one.
-func (r *reader) blame(err error) *Error {
+// withPosition converts err to an *Error. It includes the current line number unless the
+// error applies to the whole file.
+func (r *reader) withPosition(err error) *Error {
 	if errors.Is(err, errChanged) || errors.As(err, new(*fs.PathError)) {
 		return &Error{File: r.path, Msg: err.Error()}
 	}
 	e := &Error{File: r.path, Line: r.number, Msg: err.Error()}
-	if name, is := err.(unknownCommand); is {
+	if name, ok := err.(unknownCommand); ok {
 		e.unknown = string(name)
 	}
 	return e
 }
 
-// Limits of what is told at once.
+// Limits on the number of problems reported at once.
 const (
-	faultsMax  = 10 // lines that make no sense
-	unknownMax = 20 // commands
+	maxLineErrors      = 10
+	maxUnknownCommands = 20
 )
 
-// faults are what a check finds: lines that make no sense, and commands that are not known.
-type faults struct {
+// An errorList collects the malformed lines and unknown commands in a file.
+type errorList struct {
 	lines   Errors
-	unknown Errors // where each command is for the first time
-	times   map[string]int
+	unknown Errors // first occurrence of each unknown command
+	counts  map[string]int
 }
 
-// add takes an error. It reports whether there is any use in going on.
-func (f *faults) add(e *Error) bool {
+// add records e and reports whether checking should continue.
+func (f *errorList) add(e *Error) bool {
 	if e.unknown == "" {
 		f.lines = append(f.lines, e)
-		return e.Line > 0 && len(f.lines) < faultsMax
+		return e.Line > 0 && len(f.lines) < maxLineErrors
 	}
-	if f.times[e.unknown]++; f.times[e.unknown] == 1 {
+	if f.counts[e.unknown]++; f.counts[e.unknown] == 1 {
 		f.unknown = append(f.unknown, e)
 	}
 	return true
 }
 
-// errors returns all that was found, the commands as one error.
-func (f *faults) errors() Errors {
+// errors returns the collected errors, with all unknown commands merged into the first.
+func (f *errorList) errors() Errors {
 	if len(f.unknown) == 0 {
 		return f.lines
 	}
 	var names, skip []string
 	for i, e := range f.unknown {
-		if i == unknownMax {
+		if i == maxUnknownCommands {
 			names = append(names, fmt.Sprintf("and %d more", len(f.unknown)-i))
 			break
 		}
-		names = append(names, fmt.Sprintf("%.64q (%dx)", e.unknown, f.times[e.unknown]))
+		names = append(names, fmt.Sprintf("%.64q (%dx)", e.unknown, f.counts[e.unknown]))
 		skip = append(skip, fmt.Sprintf("%.64q = \"skip\"", e.unknown))
 	}
 	first := *f.unknown[0]
-	first.Msg = fmt.Sprintf("unknown commands: %s; write commands = { %s } in the workload, or one that does the same "+
-		`instead of "skip", such as "get"`, strings.Join(names, ", "), strings.Join(skip, ", "))
+	first.Msg = fmt.Sprintf("unknown commands: %s; write commands = { %s } in the workload, or replace "+
+		`"skip" with a similar command, such as "get"`, strings.Join(names, ", "), strings.Join(skip, ", "))
 	return append(Errors{&first}, f.lines...)
 }

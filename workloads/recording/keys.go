@@ -7,80 +7,82 @@ import (
 	"hotslot/sim"
 )
 
-// keys numbers the names of keys in the order in which they come. It is a hash table with
-// open addressing, at most three quarters full.
-type keys struct {
-	names []string
-	cells []uint64 // a power of two of them: the upper half of the hash, and 1 more than the number; 0 is empty
-	texts strings.Builder
-	twins bool // a search can meet a cell that has the same half of the hash and another name
+// A keyTable numbers key names in order of first appearance. It is an open-addressing hash
+// table that is at most 75% full.
+type keyTable struct {
+	names         []string
+	cells         []uint64 // upper 32 hash bits and key number + 1, or 0 if empty; len is a power of two
+	arena         strings.Builder
+	hasCollisions bool // two names in one probe sequence have the same upper hash bits
 }
 
-// textBytes is how many bytes of names lie together.
-const textBytes = 64 << 10
+// arenaBytes is the size of the blocks in which names are stored.
+const arenaBytes = 64 << 10
 
-// find returns the number of a name that was added, or -1. Where no cells can be mistaken for each other it does not
-// look at names, which lie all over the memory; so it may return some number for a name that was never added.
-func (k *keys) find(name []byte) int {
-	h := hashOf(name)
+// find returns the number of name, or -1 if it is not found. To avoid cache misses it
+// compares names only if the table has collisions, so it can return a false match for a
+// name that was never added.
+func (k *keyTable) find(name []byte) int {
+	h := hashName(name)
 	mask := uint64(len(k.cells) - 1)
 	for i := h & mask; k.cells[i] != 0; i = (i + 1) & mask {
-		if cell := k.cells[i]; cell>>32 == h>>32 && (!k.twins || k.names[uint32(cell)-1] == string(name)) {
+		if cell := k.cells[i]; cell>>32 == h>>32 && (!k.hasCollisions || k.names[uint32(cell)-1] == string(name)) {
 			return int(uint32(cell)) - 1
 		}
 	}
 	return -1
 }
 
-// add returns the number of a name, which is new or was added before.
-func (k *keys) add(name []byte) int {
+// add returns the number of name, inserting it if necessary.
+func (k *keyTable) add(name []byte) int {
 	if 4*(len(k.names)+1) > 3*len(k.cells) {
 		k.grow()
 	}
-	h := hashOf(name)
+	h := hashName(name)
 	mask := uint64(len(k.cells) - 1)
-	i, twins := h&mask, false
+	i, collided := h&mask, false
 	for ; k.cells[i] != 0; i = (i + 1) & mask {
 		if cell := k.cells[i]; cell>>32 == h>>32 {
 			if k.names[uint32(cell)-1] == string(name) {
 				return int(uint32(cell)) - 1
 			}
-			twins = true
+			collided = true
 		}
 	}
-	k.twins = k.twins || twins
-	k.names = append(k.names, k.keep(name))
+	k.hasCollisions = k.hasCollisions || collided
+	k.names = append(k.names, k.store(name))
 	k.cells[i] = h>>32<<32 | uint64(len(k.names))
 	return len(k.names) - 1
 }
 
-// keep returns a name as a string that shares its memory with others: a builder never moves what it has room for.
-func (k *keys) keep(name []byte) string {
-	if k.texts.Cap()-k.texts.Len() < len(name) {
-		k.texts = strings.Builder{}
-		k.texts.Grow(max(textBytes, len(name)))
+// store copies name into the arena and returns it as a string. A strings.Builder does not
+// reallocate while it has spare capacity, so many names share one allocation.
+func (k *keyTable) store(name []byte) string {
+	if k.arena.Cap()-k.arena.Len() < len(name) {
+		k.arena = strings.Builder{}
+		k.arena.Grow(max(arenaBytes, len(name)))
 	}
-	from := k.texts.Len()
-	k.texts.Write(name)
-	return k.texts.String()[from:]
+	from := k.arena.Len()
+	k.arena.Write(name)
+	return k.arena.String()[from:]
 }
 
 // grow doubles the table.
-func (k *keys) grow() {
+func (k *keyTable) grow() {
 	k.cells = make([]uint64, max(1024, 2*len(k.cells)))
 	mask := uint64(len(k.cells) - 1)
 	for n, name := range k.names {
-		h := hashOf([]byte(name))
+		h := hashName([]byte(name))
 		i := h & mask
 		for ; k.cells[i] != 0; i = (i + 1) & mask {
-			k.twins = k.twins || k.cells[i]>>32 == h>>32
+			k.hasCollisions = k.hasCollisions || k.cells[i]>>32 == h>>32
 		}
 		k.cells[i] = h>>32<<32 | uint64(n+1)
 	}
 }
 
-// hashOf mixes the bytes of a name, eight at a time.
-func hashOf(name []byte) uint64 {
+// hashName hashes name eight bytes at a time.
+func hashName(name []byte) uint64 {
 	h := uint64(len(name))
 	for ; len(name) >= 8; name = name[8:] {
 		h = sim.Mix(h ^ binary.LittleEndian.Uint64(name))

@@ -10,28 +10,29 @@ import (
 )
 
 const (
-	blockBytes = 256 << 10 // that are read at once
-	lineMax    = 64 << 20  // bytes of a line
+	blockBytes   = 256 << 10 // size of each read
+	maxLineBytes = 64 << 20  // longest accepted line
 )
 
-// lines reads a file line by line, in blocks. Between blocks no file is open, so a run that
-// ends early leaves nothing behind; at each it is looked whether the file is still the same.
-type lines struct {
-	fsys   fs.FS
-	path   string
-	info   fs.FileInfo // of the file when it was checked
-	sum    hash.Hash   // of all that was read; nil: nobody wants to know
-	buf    []byte
-	from   int   // buf[from:to] has been read and not returned
-	to     int   //
-	offset int64 // of the next block
-	number int   // of the line that was returned last
-	cut    bool  // it has no end
+// A lineReader reads a file line by line. It reopens the file for each block, so that a run
+// that ends early leaks no file descriptor, and it checks each time that the file has not
+// changed.
+type lineReader struct {
+	fsys         fs.FS
+	path         string
+	info         fs.FileInfo // size and modification time when the file was validated
+	sum          hash.Hash   // hash of the bytes read so far; may be nil
+	buf          []byte
+	from         int // buf[from:to] holds the data not yet returned
+	to           int
+	offset       int64 // file offset of the next block
+	number       int   // number of the last line returned
+	unterminated bool  // the last line returned had no newline
 }
 
-// next returns the next line without its end. It is the caller's until the next call, to
-// change it too. After the last line it returns io.EOF.
-func (l *lines) next() ([]byte, error) {
+// next returns the next line without its line ending, or io.EOF after the last line. The
+// caller may modify the line, which is valid until the next call.
+func (l *lineReader) next() ([]byte, error) {
 	searched := 0
 	for {
 		rest := l.buf[l.from:l.to]
@@ -46,7 +47,7 @@ func (l *lines) next() ([]byte, error) {
 		case err == io.EOF && searched > 0:
 			l.from = l.to
 			l.number++
-			l.cut = true
+			l.unterminated = true
 			return rest, nil
 		case err == io.EOF:
 			return nil, err
@@ -57,15 +58,15 @@ func (l *lines) next() ([]byte, error) {
 	}
 }
 
-// fill reads a block behind what is left of the last one.
-func (l *lines) fill() error {
+// fill reads the next block into the buffer, after any unconsumed data.
+func (l *lineReader) fill() error {
 	if l.offset == l.info.Size() {
 		return io.EOF
 	}
 	l.to, l.from = copy(l.buf, l.buf[l.from:l.to]), 0
 	if l.to == len(l.buf) {
-		if l.to >= lineMax {
-			return fmt.Errorf("the line is longer than %d MiB", lineMax>>20)
+		if l.to >= maxLineBytes {
+			return fmt.Errorf("the line is longer than %d MiB", maxLineBytes>>20)
 		}
 		l.buf = append(l.buf, make([]byte, max(l.to, int(min(blockBytes, l.info.Size()-l.offset))))...)
 	}
@@ -81,11 +82,11 @@ func (l *lines) fill() error {
 	return nil
 }
 
-// errChanged is what a run returns whose file is no longer the one that was checked.
-var errChanged = errors.New("the file has changed since it was checked; start again when nobody writes to it")
+// errChanged is returned if the file was modified after it was validated.
+var errChanged = errors.New("the file has changed since it was checked; stop writing to it and run again")
 
-// read reads what comes at the offset.
-func (l *lines) read(into []byte) (int, error) {
+// read reads from the file at l.offset.
+func (l *lineReader) read(into []byte) (int, error) {
 	f, err := l.fsys.Open(l.path)
 	if err != nil {
 		return 0, err
@@ -110,4 +111,4 @@ func (l *lines) read(into []byte) (int, error) {
 }
 
 // rewind goes back to the first line.
-func (l *lines) rewind() { l.from, l.to, l.offset, l.number, l.cut = 0, 0, 0, 0, false }
+func (l *lineReader) rewind() { l.from, l.to, l.offset, l.number, l.unterminated = 0, 0, 0, 0, false }

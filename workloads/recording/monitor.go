@@ -8,28 +8,28 @@ import (
 	"hotslot/sim/wire"
 )
 
-// monitor reads lines as redis-cli prints them for MONITOR:
+// monitor parses the output of redis-cli monitor, whose lines look like this:
 //
 //	1797487013.725919 [0 127.0.0.1:58674] "set" "user:1" "Ann"
 //
-// It first prints an OK. What a script does follows the script's own line, from a client
-// that is called "lua"; it is no command that somebody has sent.
+// It ignores the initial "OK". It also ignores commands from the client "lua", because a
+// script issued them on the server.
 type monitor struct {
 	commands
 	args   [][]byte
-	client []byte // address
+	client []byte // database number and address of the last line's client
 }
 
-var errMonitor = errors.New(`this is no line of MONITOR; one looks like ` +
+var errMonitor = errors.New(`not valid MONITOR output; expected a line such as ` +
 	`1797487013.725919 [0 127.0.0.1:58674] "get" "user:1"`)
 
-// parse reads a line. An entry without a command stands for one that has nothing to say.
+// parse implements parser.
 func (p *monitor) parse(line []byte, e *entry) error {
 	e.command = nil
 	if len(line) == 0 || string(line) == "OK" {
 		return nil
 	}
-	at, line, ok := seconds(line)
+	at, line, ok := parseSeconds(line)
 	from, to := bytes.IndexByte(line, '['), bytes.Index(line, []byte(`] "`))
 	if !ok || from != 1 || to < 0 {
 		return errMonitor
@@ -41,38 +41,38 @@ func (p *monitor) parse(line []byte, e *entry) error {
 	if p.args, ok = unquote(line[to+2:], p.args[:0]); !ok {
 		return errMonitor
 	}
-	return p.understand(e)
+	return p.parseArgs(e)
 }
 
-// understand says which keys and values the arguments are.
-func (p *monitor) understand(e *entry) error {
+// parseArgs fills in e from the command name and arguments in p.args.
+func (p *monitor) parseArgs(e *entry) error {
 	name, args := p.args[0], p.args[1:]
-	c := p.of(name)
+	c := p.lookup(name)
 	switch {
 	case c == nil:
 		return unknownCommand(name)
-	case c.left:
+	case c.skipped:
 		return nil
 	}
 	var end int
-	if e.keys, end = c.locate(args, e.keys[:0]); end == 0 {
+	if e.keys, end = c.findKeys(args, e.keys[:0]); end == 0 {
 		return errors.New("the command " + strconv.Quote(string(name)) + " has too few arguments")
 	}
-	if len(e.keys) == 0 { // a script without any
+	if len(e.keys) == 0 { // a script with no keys
 		return nil
 	}
-	e.command, e.as, e.value = c, c.As, unknown
+	e.command, e.as, e.value = c, c.As, unknownSize
 	if c.Value != wire.ValueKept {
-		e.value = uint32(c.bytes(args, end) / len(e.keys))
+		e.value = uint32(c.valueBytes(args, end) / len(e.keys))
 	}
-	if e.life = lifetime(name, args, e.at); e.life > 0 && c.As == wire.SET {
+	if e.ttl = commandTTL(name, args, e.at); e.ttl > 0 && c.As == wire.SET {
 		e.as = wire.SETEX
 	}
 	return nil
 }
 
-// unquote appends the arguments of a line, each in quotes and with a space before all but
-// the first. What is escaped becomes shorter, so it is put together in its place.
+// unquote appends the quoted, space-separated arguments in line to args, and reports
+// whether line is well formed. Escape sequences are decoded in place.
 func unquote(line []byte, args [][]byte) ([][]byte, bool) {
 	for len(line) > 0 && line[0] == '"' {
 		line = line[1:]
@@ -97,8 +97,8 @@ func unquote(line []byte, args [][]byte) ([][]byte, bool) {
 	return args, len(line) == 0 && len(args) > 0
 }
 
-// unescape reads up to the closing quote, and returns where that is; -1 if there is none.
-// What can be escaped is what sdscatrepr of Redis does escape.
+// unescape decodes an argument in place, reversing Redis's sdscatrepr. It returns the
+// argument and the index of the closing quote, or -1 if there is none.
 func unescape(line []byte) (arg []byte, end int) {
 	to := 0
 	for i := 0; i < len(line); i++ {
@@ -123,7 +123,7 @@ func unescape(line []byte) (arg []byte, end int) {
 				if i+2 >= len(line) {
 					return nil, -1
 				}
-				c = digit(line[i+1])<<4 | digit(line[i+2])
+				c = hexDigit(line[i+1])<<4 | hexDigit(line[i+2])
 				i += 2
 			}
 		}
@@ -133,8 +133,8 @@ func unescape(line []byte) (arg []byte, end int) {
 	return nil, -1
 }
 
-// digit returns the value of a hexadecimal digit in lower case.
-func digit(c byte) byte {
+// hexDigit returns the value of a lowercase hexadecimal digit.
+func hexDigit(c byte) byte {
 	if c >= 'a' {
 		return c - 'a' + 10
 	}

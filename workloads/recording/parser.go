@@ -7,25 +7,27 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Parser reads single lines, for programs that count what was recorded and do not replay it.
+// A Parser parses individual lines, for callers that analyze a recording instead of
+// replaying it.
 type Parser struct {
 	parser
 	entry entry
 }
 
-// A Line is one command. Its slices are valid until the next call.
+// A Line is one parsed command. Its slices are valid until the next call to [Parser.Parse].
 type Line struct {
-	At      time.Duration // on the clock of the recording
-	Name    string        // of the command, in lower case
-	Command wire.Command  // the command that it runs as; GET if it is unknown
+	At      time.Duration // timestamp as written in the recording
+	Name    string        // lowercase command name
+	Command wire.Command  // command that it is simulated as; GET if unknown
 	Keys    [][]byte
-	Client  []byte        // that sent it, where MONITOR says so
-	Value   int           // mean bytes of the values that it writes; 0: none, or unknown
-	Life    time.Duration // TTL that it sets; 0: none
-	Script  bool          // a script called it, and no client; then only the name is known
+	Client  []byte        // database number and client address; MONITOR only
+	Value   int           // mean size in bytes of the values written; 0 if none or unknown
+	Life    time.Duration // TTL that the command sets, or 0
+	Script  bool          // called from a script; if set, Name is the only other valid field
 }
 
-// NewParser returns a parser of MONITOR output or, with the first line of a CSV file, of that.
+// NewParser returns a CSV parser if given a CSV header line, and a MONITOR parser if header
+// is nil. It returns an error if the header lacks a required column or repeats one.
 func NewParser(header []byte) (*Parser, error) {
 	if header == nil {
 		return &Parser{parser: &monitor{commands: newCommands()}}, nil
@@ -34,10 +36,12 @@ func NewParser(header []byte) (*Parser, error) {
 	return &Parser{parser: p}, err
 }
 
-// Parse reads a line, which it may change. It returns false for lines without a command that has a slot.
+// Parse parses line, which it may modify. It returns false for blank lines and for commands
+// that are skipped, such as those without keys. An unknown command in MONITOR output is
+// accepted if it has arguments, and the first is assumed to be its key.
 func (p *Parser) Parse(line []byte) (l Line, ok bool, err error) {
 	m, isMonitor := p.parser.(*monitor)
-	if _, called, is := bytes.Cut(line, []byte(` lua] "`)); is && isMonitor {
+	if _, called, found := bytes.Cut(line, []byte(` lua] "`)); found && isMonitor {
 		name, _, _ := bytes.Cut(called, []byte{'"'})
 		return Line{Name: string(lower(name)), Script: true}, true, nil
 	}
@@ -49,11 +53,11 @@ func (p *Parser) Parse(line []byte) (l Line, ok bool, err error) {
 	if err != nil || e.command == nil {
 		return l, false, err
 	}
-	l = Line{At: e.at, Name: e.command.name, Command: e.as, Keys: e.keys, Life: e.life}
+	l = Line{At: e.at, Name: e.command.name, Command: e.as, Keys: e.keys, Life: e.ttl}
 	if isMonitor {
 		l.Client = m.client
 	}
-	if e.command.stores() && e.value != unknown {
+	if e.command.storesValue() && e.value != unknownSize {
 		l.Value = int(e.value)
 	}
 	return l, true, nil

@@ -8,33 +8,35 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Player goes through a recording for one run. It remembers how large the values are that its keys hold.
+// A Player iterates over a recording for one run, tracking the size of each key's value.
+// The embedded Command is the current command.
 type Player struct {
 	Command
-	in       reader
-	keys     *keys
-	sizes    []uint32 // by key, or unknown
-	ordinary uint32   // bytes of a value of which nothing is known
-	err      error
+	in          reader
+	keys        *keyTable
+	sizes       []uint32 // current value size of each key, or unknownSize
+	defaultSize uint32   // size used for values whose size is unknown
+	err         error
 }
 
-// A Command is one that was recorded.
+// A Command is one recorded command.
 type Command struct {
-	At      time.Duration // from the first one of the recording
-	Command wire.Command
-	Keys    []int         // by number; good until the next command
-	Value   uint32        // bytes of a value, on average over the keys
-	Life    time.Duration // of its keys, where it says; else 0
+	At         time.Duration // time since the first command in the recording
+	Command    wire.Command
+	Keys       []int         // key numbers; valid until the next call to Next
+	ValueBytes uint32        // mean value size per key, in bytes
+	TTL        time.Duration // TTL that the command sets, or 0
 }
 
-// Play returns a player that is before the first command. Values of which the recording
-// does not say how large they are have so many bytes.
+// Play returns a Player positioned before the first command. Values whose size was not
+// recorded are assumed to be valueBytes long.
 func (r *Recording) Play(valueBytes uint32) *Player {
-	return &Player{in: r.reader(), keys: &r.keys, sizes: slices.Clone(r.sizes), ordinary: valueBytes}
+	return &Player{in: r.reader(), keys: &r.keys, sizes: slices.Clone(r.sizes), defaultSize: valueBytes}
 }
 
-// Next goes to the next command. It returns false if there is none, or if the file is not
-// the one any more that was checked: then there is an error.
+// Next advances to the next command. It returns false at the end of the recording or on an
+// error, such as the file having changed since it was read. Use [Player.Err] to tell the
+// two apart.
 func (p *Player) Next() bool {
 	if p.err != nil {
 		return false
@@ -50,38 +52,39 @@ func (p *Player) Next() bool {
 	for _, name := range e.keys {
 		key := p.keys.find(name)
 		if key < 0 {
-			p.err = p.in.blame(errChanged)
+			p.err = p.in.withPosition(errChanged)
 			return false
 		}
 		p.Keys = append(p.Keys, key)
 	}
-	p.Value, p.Life = p.value(e), e.life
+	p.ValueBytes, p.TTL = p.valueSize(e), e.ttl
 	return true
 }
 
-// value returns the size of a command's values, and keeps that of what its keys hold then.
-func (p *Player) value(e *entry) uint32 {
-	if size := e.holds(); size != unknown {
+// valueSize returns the mean value size for e, and updates the sizes of the keys it stores
+// to.
+func (p *Player) valueSize(e *entry) uint32 {
+	if size := e.storedSize(); size != unknownSize {
 		for _, key := range p.Keys {
 			p.sizes[key] = size
 		}
 	}
-	if e.value != unknown {
+	if e.value != unknownSize {
 		return e.value
 	}
 	sum := uint64(0)
 	for _, key := range p.Keys {
-		if size := p.sizes[key]; size != unknown {
+		if size := p.sizes[key]; size != unknownSize {
 			sum += uint64(size)
 		} else {
-			sum += uint64(p.ordinary)
+			sum += uint64(p.defaultSize)
 		}
 	}
 	return uint32(sum / uint64(len(p.Keys)))
 }
 
-// Restart goes back to before the first command. Values keep their sizes.
+// Restart moves back to before the first command. Keys keep their current value sizes.
 func (p *Player) Restart() { p.in.restart() }
 
-// Err returns why there was no next command, if that was not the end.
+// Err returns the error that stopped [Player.Next], or nil if there was none.
 func (p *Player) Err() error { return p.err }

@@ -9,86 +9,88 @@ import (
 	"hotslot/sim/wire"
 )
 
-// valueMax is the largest value that Redis stores, in bytes.
-const valueMax = 512 << 20
+// maxValueBytes is the largest string value that Redis accepts by default.
+const maxValueBytes = 512 << 20
 
-// unknown is the size of a value that nothing is known of.
-const unknown = math.MaxUint32
+// unknownSize marks a value whose size was not recorded.
+const unknownSize = math.MaxUint32
 
-// An entry is what one line says.
+// An entry is one parsed line.
 type entry struct {
-	at      time.Duration // from whenever the file counts
-	command *command      // nil: nothing that is asked of a slot
+	at      time.Duration // as written in the file, until normalizeTime makes it relative
+	command *command      // nil if the line has nothing to replay
 	as      wire.Command
 	keys    [][]byte
-	value   uint32        // mean bytes of a value, or unknown
-	life    time.Duration // of the keys, where the command says; else 0
+	value   uint32        // mean value size in bytes, or unknownSize
+	ttl     time.Duration // TTL that the command sets, or 0
 }
 
-// holds returns how large the values are that the keys hold after the command, or unknown.
-func (e *entry) holds() uint32 {
-	if e.command.Value == wire.ValueKept || e.command.stores() {
+// storedSize returns the size of each key's value after the command, or unknownSize.
+func (e *entry) storedSize() uint32 {
+	if e.command.Value == wire.ValueKept || e.command.storesValue() {
 		return e.value
 	}
-	return unknown
+	return unknownSize
 }
 
-// A parser reads lines of one format. It may change them, and what it finds lies in them.
+// A parser parses the lines of one file format. The parse method may modify line, and the
+// slices in e point into it. It sets e.command to nil if the line has nothing to replay.
 type parser interface {
 	parse(line []byte, e *entry) error
 }
 
-// A reader goes through a file entry by entry.
+// A reader iterates over the entries of a file.
 type reader struct {
-	lines
+	lineReader
 	parser
 	entry
-	headed bool          // the first line is none of the entries
-	start  time.Duration // of the first one
-	last   time.Duration // when the last one was, from the first on
-	begun  bool
-	broken bool // the last line was cut off
-	stuck  bool // there is no going on to the next line
+	hasHeader  bool          // the first line is a CSV header
+	start      time.Duration // timestamp of the first entry
+	last       time.Duration // time of the latest entry, relative to start
+	started    bool
+	truncated  bool // the last line was incomplete
+	readFailed bool // the next line cannot be read
 }
 
-// next reads the next command that is asked of a slot. After the last one it returns
-// io.EOF; other errors say which line they are about.
+// next reads the next replayable command. It returns io.EOF after the last one. Any other
+// error is an *Error.
 func (r *reader) next() error {
 	for {
-		line, err := r.lines.next()
+		line, err := r.lineReader.next()
 		if err == io.EOF {
 			return err
 		}
-		if r.stuck = err != nil; !r.stuck {
-			if r.headed && r.number == 1 {
+		if r.readFailed = err != nil; !r.readFailed {
+			if r.hasHeader && r.number == 1 {
 				continue
 			}
 			err = r.parse(line, &r.entry)
 		}
 		switch {
-		case err != nil && r.cut: // whoever wrote it was stopped in the middle of the line
-			r.broken = true
+		case err != nil && r.unterminated: // the writer was interrupted in the middle of a line
+			r.truncated = true
 			return io.EOF
 		case err == nil && r.command == nil:
 			continue
 		case err == nil:
-			err = r.keepTime()
+			err = r.normalizeTime()
 		}
 		if err != nil {
-			return r.blame(err)
+			return r.withPosition(err)
 		}
 		return nil
 	}
 }
 
-// keepTime makes the entry's time one from the first entry on.
-func (r *reader) keepTime() error {
-	if !r.begun {
-		r.begun, r.start, r.last = true, r.at, 0
+// normalizeTime makes the entry's time relative to the first entry, and checks that times
+// do not decrease.
+func (r *reader) normalizeTime() error {
+	if !r.started {
+		r.started, r.start, r.last = true, r.at, 0
 	}
 	r.at -= r.start
 	if r.at < r.last {
-		return fmt.Errorf("it is %v earlier than what comes before it; sort the lines by time", r.last-r.at)
+		return fmt.Errorf("the timestamp is %v earlier than the previous one; sort the lines by time", r.last-r.at)
 	}
 	r.last = r.at
 	return nil
@@ -97,15 +99,16 @@ func (r *reader) keepTime() error {
 // restart goes back to the first entry.
 func (r *reader) restart() {
 	r.rewind()
-	r.begun = false
+	r.started = false
 }
 
-// seconds reads a time that a text begins with, in seconds with or without decimals, and returns what comes after it.
-func seconds(text []byte) (d time.Duration, after []byte, ok bool) {
-	const most = math.MaxInt64/int64(time.Second) - 1
+// parseSeconds parses a decimal number of seconds at the start of text, and returns the
+// remaining text.
+func parseSeconds(text []byte) (d time.Duration, after []byte, ok bool) {
+	const maxSeconds = math.MaxInt64/int64(time.Second) - 1
 	i, whole := 0, int64(0)
 	for ; i < len(text) && '0' <= text[i] && text[i] <= '9'; i++ {
-		if whole = 10*whole + int64(text[i]-'0'); whole > most {
+		if whole = 10*whole + int64(text[i]-'0'); whole > maxSeconds {
 			return 0, text, false
 		}
 	}

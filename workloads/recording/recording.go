@@ -1,16 +1,22 @@
-// Package recording reads what was asked of real servers: what redis-cli prints for
-// MONITOR, or a CSV file of times, commands, keys and sizes.
+// Package recording reads traffic captured from real servers, either as the output of
+// redis-cli monitor or as a CSV file of timestamps, commands, keys and sizes.
 //
-// A file is read from its beginning to its end before any run (Read): that checks every
-// line and numbers the keys. Each run then goes through the file by itself (Player), so
-// memory grows with the number of different keys and not with that of lines.
+// [Read] scans the whole file once to validate it and number its keys. Each run then
+// streams the file through its own [Player], so memory use grows with the number of
+// distinct keys and not with the number of lines.
 //
-// Commands that the model does not know run as one that does the same kind of work (Stands). Times count from the first
-// command. A read is as large as the last value that was written to its key.
+// A Redis command that the simulator does not model is replayed as one that does similar
+// work; see [Substitution]. Times are relative to the first command. A read with no recorded size
+// returns a value as large as the last one written to its key.
 //
-// Left out: which client sent what, so that a run spreads it over its processes; the numbers of databases, as a cluster
-// has one; MULTI and EXEC around what they hold together; how long a command that blocks has waited; commands without
-// keys; of how many elements a collection is, which a workload can say for all of them.
+// A replay ignores:
+//
+//   - which client sent each command, so a run spreads them over its own clients;
+//   - database numbers, since a cluster has only one database;
+//   - MULTI and EXEC, although the commands between them are replayed;
+//   - the time that blocking commands spent waiting;
+//   - commands without keys;
+//   - the number of elements in a collection, which the workload can set for all keys.
 package recording
 
 import (
@@ -29,59 +35,61 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Format is how a file is written.
+// A Format is the file format of a recording.
 type Format string
 
-// The formats.
+// Supported formats.
 const (
-	CSV     Format = "csv"     // with a first line that names the columns
-	Monitor Format = "monitor" // as redis-cli prints it
+	CSV     Format = "csv"     // comma-separated values with a header line
+	Monitor Format = "monitor" // output of redis-cli monitor
 )
 
-// opKeysMax is the most keys that wire.Op.Keys can count.
-const opKeysMax = math.MaxUint16
+// maxKeysPerOp is the largest count that fits in wire.Op.Keys.
+const maxKeysPerOp = math.MaxUint16
 
-// A Recording is a file that was read and found to be right. It does not change, and any
-// number of runs play it at the same time.
+// A Recording is a validated recording file. It is immutable, so any number of runs can
+// play it concurrently.
 type Recording struct {
 	Format   Format
-	Hash     [sha256.Size]byte // of the file's bytes
-	Commands int               // that are played
-	Omitted  int               // further lines, that say nothing or are left out
-	Cut      bool              // the last line has no end and makes no sense, and is left out
-	Length   time.Duration     // from the first command to the last
-	Stands   []Stand           // for the commands that do not run as themselves
-	Ends     bool              // a command says when its keys end
+	Hash     [sha256.Size]byte // SHA-256 of the file's contents
+	Commands int               // number of commands replayed
+	Omitted  int               // number of blank or skipped lines
+	Cut      bool              // the last line was incomplete and is ignored
+	Length   time.Duration     // time from the first command to the last
+	Stands   []Substitution    // commands that are replayed as other commands
+	HasTTL   bool              // at least one command sets a TTL
 
-	file   lines // as it was before the first line
+	file   lineReader // positioned before the first line
 	header []byte
 	known  commands
-	keys   keys
-	sizes  []uint32 // by key: of the value that it was given first, or unknown
+	keys   keyTable
+	sizes  []uint32 // first known value size of each key, or unknownSize
 }
 
-// A Stand says as what the commands of a name run.
-type Stand struct {
+// A Substitution records that the Redis command Name is replayed as the simulated command As.
+type Substitution struct {
 	Name     string
 	As       wire.Command
-	Commands int // how many there are
+	Commands int // occurrences in the recording
 }
 
 // Path returns the path of the file that was read.
 func (r *Recording) Path() string { return r.file.path }
 
-// Names returns the names of the keys, by number.
+// Names returns the key names, indexed by key number.
 func (r *Recording) Names() []string { return r.keys.names }
 
-// Value returns how large the value of a key is in the beginning, and false if nothing is known of it.
-func (r *Recording) Value(key int) (bytes uint32, known bool) {
-	return r.sizes[key], r.sizes[key] != unknown
+// InitialSize returns the initial size in bytes of a key's value, and whether that size is known.
+func (r *Recording) InitialSize(key int) (bytes uint32, known bool) {
+	return r.sizes[key], r.sizes[key] != unknownSize
 }
 
-// Read reads a file and checks every line. The format may be "": the first line tells. as says what does the same work
-// as commands that are not known, or that they are left out: Skip. What is wrong with the file is an *Error or Errors.
-func Read(path string, format Format, as map[string]string) (*Recording, error) {
-	return ReadFS(localFS{}, path, format, as)
+// Read reads and validates the recording at path. If format is empty, it is detected from
+// the first line. The substitutes map gives, for each unknown command, a similar command to
+// replay instead or [Skip]; its values must be valid according to [Plays]. Problems with
+// the file's contents are returned as [*Error] or [Errors].
+func Read(path string, format Format, substitutes map[string]string) (*Recording, error) {
+	return ReadFS(localFS{}, path, format, substitutes)
 }
 
 // localFS opens operating system paths, which unlike those of an [os.DirFS] may
@@ -102,27 +110,28 @@ func (r *Recording) ReadAll(limit int64) ([]byte, error) {
 
 // ReadFS is like [Read] but reads from fsys, whose files must implement
 // [io.ReaderAt].
-func ReadFS(fsys fs.FS, path string, format Format, as map[string]string) (*Recording, error) {
+func ReadFS(fsys fs.FS, path string, format Format, substitutes map[string]string) (*Recording, error) {
 	info, err := fs.Stat(fsys, path)
 	if err != nil {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() {
-		return nil, &Error{File: path, Msg: "this is no file that can be read more than once, as each run does"}
+		return nil, &Error{File: path, Msg: "not a regular file; a recording must be read again for each run"}
 	}
-	r := &Recording{Format: format, file: lines{fsys: fsys, path: path, info: info}, known: newCommands()}
-	r.known.add(as)
-	if err := r.open(); err != nil {
+	r := &Recording{Format: format, file: lineReader{fsys: fsys, path: path, info: info}, known: newCommands()}
+	r.known.addSubstitutes(substitutes)
+	if err := r.readHeader(); err != nil {
 		return nil, err
 	}
-	if err := r.check(); err != nil {
+	if err := r.scan(); err != nil {
 		return nil, err
 	}
 	return r, nil
 }
 
-// open reads the first line, and finds out the format where that is not known.
-func (r *Recording) open() error {
+// readHeader reads the first line, detects the format if necessary, and validates the CSV
+// header.
+func (r *Recording) readHeader() error {
 	first := r.file
 	line, err := first.next()
 	if err != nil && err != io.EOF {
@@ -143,57 +152,57 @@ func (r *Recording) open() error {
 	return nil
 }
 
-// reader returns one that is before the first line.
+// reader returns a reader positioned before the first line.
 func (r *Recording) reader() reader {
 	if r.Format == Monitor {
-		return reader{lines: r.file, parser: &monitor{commands: r.known}}
+		return reader{lineReader: r.file, parser: &monitor{commands: r.known}}
 	}
-	p, _ := newCSV(r.known, r.header) // which was tried before
-	return reader{lines: r.file, parser: p, headed: true}
+	p, _ := newCSV(r.known, r.header) // readHeader has already validated the header
+	return reader{lineReader: r.file, parser: p, hasHeader: true}
 }
 
-// check goes through the file once.
-func (r *Recording) check() error {
+// scan validates every line, numbers the keys and fills in the statistics in r.
+func (r *Recording) scan() error {
 	in := r.reader()
 	in.sum = sha256.New()
-	found := faults{times: map[string]int{}}
+	found := errorList{counts: map[string]int{}}
 	err := in.next()
 	for ; err != io.EOF; err = in.next() {
-		if err == nil && len(in.keys) > opKeysMax {
-			err = in.blame(fmt.Errorf("the command has %d keys, more than %d", len(in.keys), opKeysMax))
+		if err == nil && len(in.keys) > maxKeysPerOp {
+			err = in.withPosition(fmt.Errorf("the command has %d keys, more than %d", len(in.keys), maxKeysPerOp))
 		}
 		if err != nil {
-			if !found.add(err.(*Error)) || in.stuck {
+			if !found.add(err.(*Error)) || in.readFailed {
 				break
 			}
 			continue
 		}
 		r.Commands++
-		r.Ends = r.Ends || in.life > 0
-		in.command.seen++
+		r.HasTTL = r.HasTTL || in.ttl > 0
+		in.command.count++
 		for _, name := range in.keys {
 			switch key := r.keys.add(name); {
 			case key == len(r.sizes):
-				r.sizes = append(r.sizes, in.holds())
-			case r.sizes[key] == unknown:
-				r.sizes[key] = in.holds()
+				r.sizes = append(r.sizes, in.storedSize())
+			case r.sizes[key] == unknownSize:
+				r.sizes[key] = in.storedSize()
 			}
 		}
 	}
-	if wrong := found.errors(); len(wrong) > 0 {
-		return wrong
+	if errs := found.errors(); len(errs) > 0 {
+		return errs
 	}
 	if r.Commands == 0 {
-		return &Error{File: in.path, Msg: "there is no command in it that is asked of a slot"}
+		return &Error{File: in.path, Msg: "the file has no commands with keys"}
 	}
 	in.sum.Sum(r.Hash[:0])
-	r.Length, r.Cut = in.last, in.broken
-	if r.Omitted = in.number - r.Commands; in.headed {
+	r.Length, r.Cut = in.last, in.truncated
+	if r.Omitted = in.number - r.Commands; in.hasHeader {
 		r.Omitted--
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.known)) {
-		if c := r.known[name]; c.seen > 0 && !strings.EqualFold(name, c.As.String()) {
-			r.Stands = append(r.Stands, Stand{name, c.As, c.seen})
+		if c := r.known[name]; c.count > 0 && !strings.EqualFold(name, c.As.String()) {
+			r.Stands = append(r.Stands, Substitution{name, c.As, c.count})
 		}
 	}
 	return nil

@@ -16,8 +16,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// write puts a recording into a file.
-func write(t testing.TB, text string) string {
+// writeFile writes text to a temporary file and returns its path.
+func writeFile(t testing.TB, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "recording")
 	if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
@@ -26,8 +26,9 @@ func write(t testing.TB, text string) string {
 	return path
 }
 
-// played returns what a recording says, a line for each command.
-func played(t testing.TB, path string) (*Recording, string) {
+// playAll reads the recording at path and returns it with a transcript of one line per
+// command.
+func playAll(t testing.TB, path string) (*Recording, string) {
 	t.Helper()
 	r, err := Read(path, "", nil)
 	if err != nil {
@@ -40,7 +41,7 @@ func played(t testing.TB, path string) (*Recording, string) {
 		for _, key := range p.Keys {
 			fmt.Fprintf(&b, " %q", r.Names()[key])
 		}
-		fmt.Fprintf(&b, " %d\n", p.Value)
+		fmt.Fprintf(&b, " %d\n", p.ValueBytes)
 	}
 	if p.Err() != nil {
 		t.Fatal(p.Err())
@@ -48,10 +49,10 @@ func played(t testing.TB, path string) (*Recording, string) {
 	return r, b.String()
 }
 
-// What redis-cli has printed for MONITOR of a redis-server 7.0.15, on which redis-cli
-// executed commands: the names and values that it escapes are those that were sent.
-func TestMonitorOfARealServer(t *testing.T) {
-	r, got := played(t, "testdata/monitor-7.0.15.txt")
+// The test data is real redis-cli monitor output from Redis 7.0.15. It includes escaped key
+// names and values.
+func TestRealMonitorOutput(t *testing.T) {
+	r, got := playAll(t, "testdata/monitor-7.0.15.txt")
 	const want = `0s SET "user:1" 16
 33.961ms GET "user:1" 16
 60.319ms SET "k b" 7
@@ -81,48 +82,49 @@ func TestMonitorOfARealServer(t *testing.T) {
 	if got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
-	stands := []Stand{{"evalsha", wire.EVAL, 1}, {"xadd", wire.HSET, 1}, {"xread", wire.HGET, 1},
+	substitutions := []Substitution{{"evalsha", wire.EVAL, 1}, {"xadd", wire.HSET, 1}, {"xread", wire.HGET, 1},
 		{"zadd", wire.HSET, 1}}
-	if fmt.Sprint(r.Stands) != fmt.Sprint(stands) || r.Commands != 25 || r.Omitted != 7 || r.Format != Monitor {
-		t.Errorf("stands %v, %d commands, %d lines left out, format %s", r.Stands, r.Commands, r.Omitted, r.Format)
+	if fmt.Sprint(r.Stands) != fmt.Sprint(substitutions) || r.Commands != 25 || r.Omitted != 7 || r.Format != Monitor {
+		t.Errorf("got substitutions %v, %d commands, %d omitted lines, format %s", r.Stands, r.Commands, r.Omitted, r.Format)
 	}
 }
 
-// Where the keys of each command are, whether it writes, and whether it is refused where memory is full, as a
-// redis-server 7.0.15 says (COMMAND GETKEYS, COMMAND INFO) of one call of each that runs as something.
-func TestKeysAreWhereRedisSays(t *testing.T) {
+// Key positions and the write and denyoom flags must match what Redis 7.0.15 reports in
+// COMMAND GETKEYS and COMMAND INFO.
+func TestKeyPositionsMatchRedis(t *testing.T) {
 	data, err := os.ReadFile("testdata/getkeys-7.0.15.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	// They may write, and mostly read; or they only read, as scripts that mostly write.
-	mostly := strings.Fields("getex sort georadius georadiusbymember xgroup eval evalsha fcall " +
+	// These commands are simulated according to their typical use, which may not match
+	// their flags.
+	exempt := strings.Fields("getex sort georadius georadiusbymember xgroup eval evalsha fcall " +
 		"eval_ro evalsha_ro fcall_ro")
 	known := newCommands()
 	for line := range strings.Lines(string(data)) {
 		parts := strings.Split(strings.TrimSpace(line), " | ")
 		args := bytes.Fields([]byte(parts[0]))
 		c := known[string(args[0])]
-		if c == nil || c.left {
-			t.Errorf("%s is not known", args[0])
+		if c == nil || c.skipped {
+			t.Errorf("%s is unknown or skipped", args[0])
 			continue
 		}
-		keys, _ := c.locate(args[1:], nil)
+		keys, _ := c.findKeys(args[1:], nil)
 		if got := string(bytes.Join(keys, []byte{' '})); got != parts[1] {
 			t.Errorf("%s: keys %q, want %q", parts[0], got, parts[1])
 		}
-		if slices.Contains(mostly, string(args[0])) {
+		if slices.Contains(exempt, string(args[0])) {
 			continue
 		}
 		if c.As.Writes() != strings.HasPrefix(parts[2], "write") ||
 			c.As.Grows() != strings.HasSuffix(parts[2], "denyoom") {
-			t.Errorf("%s runs as %v, but it is %s", args[0], c.As, parts[2])
+			t.Errorf("%s is simulated as %v, but Redis flags it as %s", args[0], c.As, parts[2])
 		}
 	}
 }
 
 func TestCSV(t *testing.T) {
-	r, got := played(t, write(t, "\ufeffsize,Key,ttl,command,time\r\n"+
+	r, got := playAll(t, writeFile(t, "\ufeffsize,Key,ttl,command,time\r\n"+
 		"10,a,,set,100.5\r\n"+
 		",\"b,\"\"c\",60,GET,100.75\r\n"+
 		",a,,get,100.750000001\r\n"+
@@ -139,79 +141,79 @@ func TestCSV(t *testing.T) {
 1.5s GET "d" 30
 `
 	if got != want || r.Format != CSV || r.Cut {
-		t.Errorf("format %s, cut %v, got\n%swant\n%s", r.Format, r.Cut, got, want)
+		t.Errorf("format %s, truncated %v, got\n%swant\n%s", r.Format, r.Cut, got, want)
 	}
-	if bytes, known := r.Value(2); !known || bytes != 30 {
-		t.Errorf("d has %d bytes in the beginning, want 30", bytes)
+	if bytes, known := r.InitialSize(2); !known || bytes != 30 {
+		t.Errorf("initial size of d = %d bytes, want 30", bytes)
 	}
 }
 
 func TestErrors(t *testing.T) {
 	const head = "time,command,key\n"
 	for _, tt := range []struct{ text, want string }{
-		{"", `1: there is no column called time: the first line must name the columns, such as time,command,key,size`},
-		{"1.5,get,a\n", `1: there is no column called time: the first line must name`},
-		{"time,key,time\n", `1: there are two columns called time`},
-		{head, ` there is no command in it that is asked of a slot`},
-		{head + "1,ping,\n", ` there is no command in it`},
+		{"", `1: missing column time: the first line must name the columns, such as time,command,key,size`},
+		{"1.5,get,a\n", `1: missing column time: the first line must name`},
+		{"time,key,time\n", `1: duplicate column time`},
+		{head, ` the file has no commands with keys`},
+		{head + "1,ping,\n", ` the file has no commands`},
 		{head + "1,get,a\n2,jump,a\n", `3: unknown commands: "jump" (1x); write commands = { "jump" = "skip" } in`},
-		{head + "soon,get,a\n", `2: "soon" is no time; write seconds, such as 12.25`},
-		{head + "1800000000000,get,a\n", `2: "1800000000000" is no time`},
-		{head + "1,get,a\n0.5,get,a\n", `3: it is 500ms earlier than what comes before it; sort the lines by time`},
-		{head + "1,get\n", `2: there are 2 values for 3 columns`},
-		{head + "1,get,a,b\n", `2: there are more values than the 3 columns; quote a key`},
-		{head + "1,get,\n", `2: there is no key`},
-		{head + "1,get,\"a\n", `2: a quote is not closed`},
-		{"time,command,key,size\n1,set,a,big\n", `2: "big" is no size; write the bytes of a value`},
-		{"OK\n1.5 [0 127.0.0.1:1] \"get\" \"a\"\nhello\n", `3: this is no line of MONITOR; one looks like`},
-		{"OK\n1.5 [0 127.0.0.1:1] \"get\" \"a\n", `2: this is no line of MONITOR`},
+		{head + "soon,get,a\n", `2: invalid time "soon"; write seconds, such as 12.25`},
+		{head + "1800000000000,get,a\n", `2: invalid time "1800000000000"`},
+		{head + "1,get,a\n0.5,get,a\n", `3: the timestamp is 500ms earlier than the previous one; sort the lines by time`},
+		{head + "1,get\n", `2: found 2 values for 3 columns`},
+		{head + "1,get,a,b\n", `2: found more values than the 3 columns; quote any key`},
+		{head + "1,get,\n", `2: missing key`},
+		{head + "1,get,\"a\n", `2: missing closing quote`},
+		{"time,command,key,size\n1,set,a,big\n", `2: invalid size "big"; write the value size in bytes`},
+		{"OK\n1.5 [0 127.0.0.1:1] \"get\" \"a\"\nhello\n", `3: not valid MONITOR output; expected a line such as`},
+		{"OK\n1.5 [0 127.0.0.1:1] \"get\" \"a\n", `2: not valid MONITOR output`},
 		{"OK\n1.5 [0 127.0.0.1:1] \"mset\" \"a\"\n", `2: the command "mset" has too few arguments`},
 	} {
-		path := write(t, tt.text)
+		path := writeFile(t, tt.text)
 		_, err := Read(path, "", nil)
 		if err == nil || !strings.HasPrefix(err.Error(), path+":"+tt.want) {
 			t.Errorf("%q: got error %v, want %s", tt.text, err, tt.want)
 		}
 	}
-	if _, err := Read(t.TempDir(), "", nil); err == nil || !strings.Contains(err.Error(), "is no file") {
-		t.Errorf("a folder: %v", err)
+	if _, err := Read(t.TempDir(), "", nil); err == nil || !strings.Contains(err.Error(), "not a regular file") {
+		t.Errorf("reading a directory: got error %v", err)
 	}
 }
 
-// All that is wrong is told at once, and unknown commands can be left out or stand for others.
+// All errors are reported together, and unknown commands can be skipped or substituted.
 func TestUnknownCommands(t *testing.T) {
 	const text = "time,command,key,size\n1,get,a,\n2,JSON.GET,a,\n3,bf.add,a,\n4,json.get,b,\n" +
 		"soon,get,a,\n5,get,a\n6,get,a,\n"
-	path := write(t, text)
+	path := writeFile(t, text)
 	_, err := Read(path, "", nil)
 	want := path + `:3: unknown commands: "json.get" (2x), "bf.add" (1x); write commands = { "json.get" = "skip", ` +
-		`"bf.add" = "skip" } in the workload, or one that does the same instead of "skip", such as "get"` + "\n" +
-		path + ":6: \"soon\" is no time; write seconds, such as 12.25\n" + path + ":7: there are 3 values for 4 columns"
+		`"bf.add" = "skip" } in the workload, or replace "skip" with a similar command, such as "get"` + "\n" +
+		path + ":6: invalid time \"soon\"; write seconds, such as 12.25\n" + path + ":7: found 3 values for 4 columns"
 	if err == nil || err.Error() != want {
 		t.Errorf("got\n%v\nwant\n%s", err, want)
 	}
-	path = write(t, strings.Join(strings.SplitAfter(text, "\n")[:5], ""))
+	path = writeFile(t, strings.Join(strings.SplitAfter(text, "\n")[:5], ""))
 	r, err := Read(path, "", map[string]string{"JSON.GET": "HGETALL", "bf.add": Skip})
 	if err != nil {
 		t.Fatal(err)
 	}
-	stands := []Stand{{"json.get", wire.HGETALL, 2}}
-	if r.Commands != 3 || r.Omitted != 1 || !slices.Equal(r.Stands, stands) {
-		t.Errorf("%d commands, %d left out, %v stand for others", r.Commands, r.Omitted, r.Stands)
+	substitutions := []Substitution{{"json.get", wire.HGETALL, 2}}
+	if r.Commands != 3 || r.Omitted != 1 || !slices.Equal(r.Stands, substitutions) {
+		t.Errorf("got %d commands, %d omitted lines, substitutions %v", r.Commands, r.Omitted, r.Stands)
 	}
 }
 
-// redis-cli is stopped while it writes a line.
-func TestLastLineIsCutOff(t *testing.T) {
+// Interrupting redis-cli can leave an incomplete last line.
+func TestTruncatedLastLine(t *testing.T) {
 	const line = "1.5 [0 127.0.0.1:1] \"set\" \"a\" \"12345\"\n"
-	r, got := played(t, write(t, "OK\n"+line+line[:len(line)-4]))
+	r, got := playAll(t, writeFile(t, "OK\n"+line+line[:len(line)-4]))
 	if got != "0s SET \"a\" 5\n" || !r.Cut || r.Commands != 1 {
-		t.Errorf("cut %v, %d commands:\n%s", r.Cut, r.Commands, got)
+		t.Errorf("got truncated %v and %d commands:\n%s", r.Cut, r.Commands, got)
 	}
 }
 
-// The same commands, of names with any bytes, are the same in both formats; and lines may
-// lie on the border of two blocks.
+// Both formats yield the same commands, including for binary key names and for lines that
+// span two blocks.
 func TestFormatsAgree(t *testing.T) {
 	var monitor, csv, want strings.Builder
 	monitor.WriteString("OK\n")
@@ -221,7 +223,7 @@ func TestFormatsAgree(t *testing.T) {
 		name := make([]byte, 1+draws.At(i)%20)
 		for j := range name {
 			if name[j] = byte(draws.Sub(j).At(i)); name[j] == '\n' || name[j] == '\r' {
-				name[j] = 'n' // a line of CSV ends with it
+				name[j] = 'n' // CSV fields cannot contain line breaks
 			}
 		}
 		size := int(draws.At(i) >> 32 % 200)
@@ -232,13 +234,13 @@ func TestFormatsAgree(t *testing.T) {
 		fmt.Fprintf(&want, "%v SET %q %d\n", at, name, size)
 	}
 	for _, text := range []string{monitor.String(), csv.String()} {
-		if r, got := played(t, write(t, text)); got != want.String() {
-			t.Errorf("%s: got other commands than were written", r.Format)
+		if r, got := playAll(t, writeFile(t, text)); got != want.String() {
+			t.Errorf("%s: the replayed commands differ from those written", r.Format)
 		}
 	}
 }
 
-// escaped writes a text as Redis does (sdscatrepr).
+// escaped quotes text the way Redis's sdscatrepr does.
 func escaped(text []byte) string {
 	b := []byte{'"'}
 	for _, c := range text {
@@ -256,9 +258,9 @@ func escaped(text []byte) string {
 	return string(append(b, '"'))
 }
 
-// A file that is written to after it was checked ends what is played of it with an error.
+// Modifying or removing the file after it was validated stops the replay with an error.
 func TestFileChanges(t *testing.T) {
-	path := write(t, "time,command,key\n1,get,a\n")
+	path := writeFile(t, "time,command,key\n1,get,a\n")
 	r, err := Read(path, "", nil)
 	if err != nil {
 		t.Fatal(err)
@@ -268,30 +270,30 @@ func TestFileChanges(t *testing.T) {
 	}
 	p := r.Play(0)
 	if p.Next() || !strings.Contains(fmt.Sprint(p.Err()), path+": the file has changed since it was checked") {
-		t.Errorf("error %v", p.Err())
+		t.Errorf("replaying a modified file: got error %v", p.Err())
 	}
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
 	if p := r.Play(0); p.Next() || !errors.As(p.Err(), new(*Error)) {
-		t.Errorf("a file that is gone: %v", p.Err())
+		t.Errorf("replaying a removed file: got error %v", p.Err())
 	}
 }
 
-// long writes a recording of so many commands on so many keys.
-func long(t testing.TB, commands, keys int) string {
+// writeLongRecording writes a recording with the given numbers of commands and distinct
+// keys.
+func writeLongRecording(t testing.TB, commands, keys int) string {
 	var b strings.Builder
 	b.WriteString("OK\n")
 	for i := range commands {
 		fmt.Fprintf(&b, "%d.5 [0 127.0.0.1:1] \"set\" \"key:%d\" \"value\"\n", i, i*7919%keys)
 	}
-	return write(t, b.String())
+	return writeFile(t, b.String())
 }
 
-// Memory grows with the keys and not with the lines: neither the check nor a run keeps or
-// allocates anything for a line.
+// Neither validation nor replay allocates per line.
 func TestMemoryGrowsWithKeys(t *testing.T) {
-	path := long(t, 200_000, 100)
+	path := writeLongRecording(t, 200_000, 100)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	r, err := Read(path, "", nil)
@@ -304,33 +306,33 @@ func TestMemoryGrowsWithKeys(t *testing.T) {
 	}
 	runtime.ReadMemStats(&after)
 	if n != 200_000 || after.TotalAlloc-before.TotalAlloc > 4<<20 || after.Mallocs-before.Mallocs > 5000 {
-		t.Errorf("%d lines took %d bytes in %d pieces", n, after.TotalAlloc-before.TotalAlloc,
+		t.Errorf("%d lines allocated %d bytes in %d allocations", n, after.TotalAlloc-before.TotalAlloc,
 			after.Mallocs-before.Mallocs)
 	}
 }
 
-// Names are told apart though the table keeps the same half of their hashes.
-func TestTwins(t *testing.T) {
-	first, met := map[uint64]string{}, 0
+// Names whose hashes have the same upper half still get different numbers.
+func TestHashCollisions(t *testing.T) {
+	first, collisions := map[uint64]string{}, 0
 	for i := range 400_000 {
 		name := fmt.Sprint("key:", i)
-		half := hashOf([]byte(name)) >> 32
-		other, is := first[half]
-		if first[half] = name; !is {
+		half := hashName([]byte(name)) >> 32
+		other, ok := first[half]
+		if first[half] = name; !ok {
 			continue
 		}
-		k := keys{cells: make([]uint64, 4)} // so few that they often meet
+		k := keyTable{cells: make([]uint64, 4)} // a tiny table makes collisions likely
 		k.add([]byte(other))
 		k.add([]byte(name))
 		if k.find([]byte(other)) != 0 || k.find([]byte(name)) != 1 {
 			t.Errorf("%s and %s have numbers %d and %d", other, name, k.find([]byte(other)), k.find([]byte(name)))
 		}
-		if k.twins {
-			met++
+		if k.hasCollisions {
+			collisions++
 		}
 	}
-	if met == 0 {
-		t.Error("none of the names have met")
+	if collisions == 0 {
+		t.Error("the test produced no collisions")
 	}
 }
 
@@ -345,7 +347,7 @@ func FuzzRead(f *testing.F) {
 	}
 	f.Add("time,command,key,size\n1,set,\"a\"\"b\",10\n2,mget,a b,\n")
 	f.Add("time,command,key,size,ttl\r\n0.5,setex,a,10,60\r\n0.25,del,a,,\r\n")
-	path := write(f, "")
+	path := writeFile(f, "")
 	f.Fuzz(func(t *testing.T, text string) {
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
@@ -353,7 +355,7 @@ func FuzzRead(f *testing.F) {
 		r, err := Read(path, "", nil)
 		if err != nil {
 			if !errors.As(err, new(*Error)) && !errors.As(err, new(Errors)) {
-				t.Fatalf("an error without a place: %v", err)
+				t.Fatalf("error has no position: %v", err)
 			}
 			return
 		}
@@ -371,7 +373,7 @@ func FuzzRead(f *testing.F) {
 }
 
 func BenchmarkPlay(b *testing.B) {
-	r, err := Read(long(b, 1_000_000, 100_000), "", nil)
+	r, err := Read(writeLongRecording(b, 1_000_000, 100_000), "", nil)
 	if err != nil {
 		b.Fatal(err)
 	}

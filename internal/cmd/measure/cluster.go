@@ -13,15 +13,15 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A cluster is that of a session.
+// A cluster is a set of real servers on this machine.
 type cluster struct {
 	validation.Design
-	servers []*server // the first are the primaries of the beginning
-	asked   int       // questions of the poller so far
+	servers []*server // the initial primaries come first
+	polls   int       // number of polls so far
 }
 
-// newCluster starts the servers, one after another at moments of no meaning, and
-// makes them a cluster. Those that were started are there even if it fails.
+// newCluster starts the servers at random intervals and joins them into a cluster. Even on
+// error it returns the cluster, so that the caller can stop the servers that were started.
 func newCluster(ctx context.Context, o options, dir string) (*cluster, error) {
 	c := &cluster{Design: o.design}
 	for i := range c.Primaries * (1 + c.Replicas) {
@@ -33,37 +33,38 @@ func newCluster(ctx context.Context, o options, dir string) (*cluster, error) {
 			return c, err
 		}
 		c.servers = append(c.servers, s)
-		time.Sleep(rand.N(130 * time.Millisecond)) // their ticks are 100 ms apart
+		time.Sleep(rand.N(130 * time.Millisecond)) // stagger the 100 ms cron ticks
 	}
 	for i, s := range c.servers {
 		var err error
-		if s.id, err = s.insist(ctx, "CLUSTER MYID"); err != nil {
+		if s.id, err = s.doWithRetry(ctx, "CLUSTER MYID"); err != nil {
 			return c, fmt.Errorf("port %d: %w", s.port, err)
 		}
-		if _, err := s.ask(fmt.Sprint("CLUSTER SET-CONFIG-EPOCH ", i+1)); err != nil {
+		if _, err := s.do(fmt.Sprint("CLUSTER SET-CONFIG-EPOCH ", i+1)); err != nil {
 			return c, err
 		}
 	}
 	return c, c.form(ctx)
 }
 
-// end kills all servers.
-func (c *cluster) end() {
+// stop kills all servers.
+func (c *cluster) stop() {
 	for _, s := range c.servers {
 		s.kill()
 	}
 }
 
-// form makes the servers one cluster: an equal share of the slots for each primary, and as many replicas.
+// form joins the servers into a cluster, dividing the slots and the replicas evenly among
+// the primaries.
 func (c *cluster) form(ctx context.Context) error {
 	for i, s := range c.servers {
 		if i < c.Primaries {
 			own := slots.Ranges(slots.Even(c.Primaries), slots.Owner(i))[0]
-			if _, err := s.ask(fmt.Sprintf("CLUSTER ADDSLOTSRANGE %d %d", own.First, own.Last)); err != nil {
+			if _, err := s.do(fmt.Sprintf("CLUSTER ADDSLOTSRANGE %d %d", own.First, own.Last)); err != nil {
 				return err
 			}
 		}
-		if _, err := c.servers[0].ask(fmt.Sprint("CLUSTER MEET 127.0.0.1 ", s.port)); err != nil {
+		if _, err := c.servers[0].do(fmt.Sprint("CLUSTER MEET 127.0.0.1 ", s.port)); err != nil {
 			return err
 		}
 	}
@@ -73,7 +74,7 @@ func (c *cluster) form(ctx context.Context) error {
 		}
 	}
 	for i, s := range c.servers[c.Primaries:] {
-		if _, err := s.insist(ctx, "CLUSTER REPLICATE "+c.servers[i%c.Primaries].id); err != nil {
+		if _, err := s.doWithRetry(ctx, "CLUSTER REPLICATE "+c.servers[i%c.Primaries].id); err != nil {
 			return err
 		}
 	}
@@ -90,37 +91,37 @@ func (c *cluster) form(ctx context.Context) error {
 	return nil
 }
 
-// forming is how long a server may take until it does as it is told.
-const forming = 30 * time.Second
+// setupTimeout limits each step of forming the cluster.
+const setupTimeout = 30 * time.Second
 
-// insist asks until there is an answer that is no error.
-func (s *server) insist(ctx context.Context, command string) (answer string, err error) {
-	for end := time.Now().Add(forming); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(patience / 10) {
-		if answer, err = s.ask(command); err == nil {
-			return answer, nil
+// doWithRetry retries command until it succeeds or setupTimeout passes.
+func (s *server) doWithRetry(ctx context.Context, command string) (reply string, err error) {
+	for end := time.Now().Add(setupTimeout); time.Now().Before(end) && ctx.Err() == nil; time.Sleep(replyTimeout / 10) {
+		if reply, err = s.do(command); err == nil {
+			return reply, nil
 		}
 	}
 	return "", err
 }
 
-// await asks until the answer has a text in it.
+// await repeats command until its reply contains text.
 func (s *server) await(ctx context.Context, command, text string) error {
-	for end := time.Now().Add(forming); time.Now().Before(end); time.Sleep(patience / 10) {
-		if answer, err := s.ask(command); err == nil && strings.Contains(answer, text) {
+	for end := time.Now().Add(setupTimeout); time.Now().Before(end); time.Sleep(replyTimeout / 10) {
+		if reply, err := s.do(command); err == nil && strings.Contains(reply, text) {
 			return nil
 		}
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 	}
-	return fmt.Errorf("port %d: no %q in %s after %v", s.port, strings.TrimSpace(text), command, forming)
+	return fmt.Errorf("port %d: %q did not appear in %s after %v", s.port, strings.TrimSpace(text), command, setupTimeout)
 }
 
-// primaries returns which servers take themselves for primaries with slots.
+// primaries returns the servers that consider themselves primaries.
 func (c *cluster) primaries() ([]*server, error) {
 	var all []*server
 	for _, s := range c.servers {
-		nodes, err := s.ask("CLUSTER NODES")
+		nodes, err := s.do("CLUSTER NODES")
 		if err != nil {
 			return nil, err
 		}
@@ -131,26 +132,26 @@ func (c *cluster) primaries() ([]*server, error) {
 	return all, nil
 }
 
-// The poller's times: between an answer and the next question, and after a round.
+// The poller's delay between a reply and the next request, and its sleep between rounds.
 const (
-	pollerStep = 50 * time.Microsecond
-	pollerRest = 2 * time.Millisecond
+	pollGap   = 50 * time.Microsecond
+	pollSleep = 2 * time.Millisecond
 )
 
-// poll asks one server after another how it is, all but one, for some time. That the servers are asked matters to their
-// timers, and the measurements that the simulator repeats were taken so.
-func (c *cluster) poll(ctx context.Context, but *server, d time.Duration) error {
+// poll sends CLUSTER INFO to each server except skip in turn, for duration d. Polling
+// affects the servers' timers, so it must match the poller in package validation.
+func (c *cluster) poll(ctx context.Context, skip *server, d time.Duration) error {
 	for end := time.Now().Add(d); time.Now().Before(end); {
-		s := c.servers[c.asked%len(c.servers)]
-		c.asked++
-		if s != but {
-			if _, err := s.ask("CLUSTER INFO"); err != nil && but == nil {
-				time.Sleep(pollerRest) // it has just been started
+		s := c.servers[c.polls%len(c.servers)]
+		c.polls++
+		if s != skip {
+			if _, err := s.do("CLUSTER INFO"); err != nil && skip == nil {
+				time.Sleep(pollSleep) // the server may still be starting
 			}
-			time.Sleep(pollerStep)
+			time.Sleep(pollGap)
 		}
-		if c.asked%len(c.servers) == 0 {
-			time.Sleep(pollerRest + rand.N(time.Millisecond))
+		if c.polls%len(c.servers) == 0 {
+			time.Sleep(pollSleep + rand.N(time.Millisecond))
 		}
 		if ctx.Err() != nil {
 			return ctx.Err()

@@ -9,80 +9,81 @@ import (
 	"time"
 )
 
-// A log is what the servers wrote down of one failover. All times are milliseconds from its beginning on.
-type log struct {
-	began     time.Time
-	victim    string    // its node ID
-	suspected []float64 // when others suspected the victim
-	quorum    []float64 // when primaries did
-	failed    []float64 // when it was flagged FAIL by those who had reports enough
-	ok        []float64 // when servers took the cluster to be up again
+// A failoverLog collects the events of one failover from the servers' logs. Times are in
+// milliseconds since start.
+type failoverLog struct {
+	start     time.Time
+	victim    string    // node ID of the failed primary
+	suspected []float64 // times at which any node flagged the victim PFAIL
+	quorum    []float64 // times at which a primary flagged it PFAIL
+	failed    []float64 // times at which a node reached quorum and flagged it FAIL
+	ok        []float64 // times at which a node's cluster state returned to ok
 	election
 }
 
-// An election is that of the replica that won.
+// An election holds the formatted times of the winning replica's election.
 type election struct{ scheduled, delay, started, won string }
 
-// stamp is how a server writes the time.
-const stamp = "2 Jan 2006 15:04:05.000"
+// timeLayout is the format of timestamps in a Redis log.
+const timeLayout = "2 Jan 2006 15:04:05.000"
 
-// read takes what one server wrote into account: lines such as
+// parse adds the events in one server's log, whose lines look like this:
 //
 //	4711:M 18 Dec 2026 16:35:20.123 # Cluster state changed: ok
-func (l *log) read(text string, primary bool) {
+func (l *failoverLog) parse(text string, primary bool) {
 	var e election
 	for line := range strings.Lines(text) {
 		words := strings.SplitN(strings.TrimSpace(line), " ", 7)
 		if len(words) < 7 {
 			continue
 		}
-		at, err := time.ParseInLocation(stamp, strings.Join(words[1:5], " "), time.Local)
+		at, err := time.ParseInLocation(timeLayout, strings.Join(words[1:5], " "), time.Local)
 		if err != nil {
 			continue
 		}
-		ms := float64(at.Sub(l.began).Microseconds()) / 1000
-		switch said := words[6]; {
-		case strings.HasPrefix(said, "*** NODE "+l.victim) && strings.Contains(said, "possibly failing"):
+		ms := float64(at.Sub(l.start).Microseconds()) / 1000
+		switch msg := words[6]; {
+		case strings.HasPrefix(msg, "*** NODE "+l.victim) && strings.Contains(msg, "possibly failing"):
 			l.suspected = append(l.suspected, ms)
 			if primary {
 				l.quorum = append(l.quorum, ms)
 			}
-		case strings.HasPrefix(said, "Marking node "+l.victim):
+		case strings.HasPrefix(msg, "Marking node "+l.victim):
 			l.failed = append(l.failed, ms)
-		case strings.HasPrefix(said, "Cluster state changed: ok"):
+		case strings.HasPrefix(msg, "Cluster state changed: ok"):
 			l.ok = append(l.ok, ms)
-		case strings.HasPrefix(said, "Start of election delayed for "):
-			e.scheduled, e.delay = format(ms), strings.Fields(said)[5]
-		case strings.HasPrefix(said, "Starting a failover election"):
-			e.started = format(ms)
-		case strings.HasPrefix(said, "Failover election won"):
-			e.won = format(ms)
+		case strings.HasPrefix(msg, "Start of election delayed for "):
+			e.scheduled, e.delay = formatMillis(ms), strings.Fields(msg)[5]
+		case strings.HasPrefix(msg, "Starting a failover election"):
+			e.started = formatMillis(ms)
+		case strings.HasPrefix(msg, "Failover election won"):
+			e.won = formatMillis(ms)
 			l.election = e
 		}
 	}
 }
 
-// row returns the values of the columns. A value is empty if nothing of the kind happened.
-func (l *log) row() []string {
+// row returns the CSV fields for the trial. A field is empty if its event did not occur.
+func (l *failoverLog) row() []string {
 	var quorum []string
 	for _, ms := range slices.Sorted(slices.Values(l.quorum)) {
-		quorum = append(quorum, format(ms))
+		quorum = append(quorum, formatMillis(ms))
 	}
 	ok := ""
 	if len(l.ok) > 0 {
-		ok = format(slices.Max(l.ok))
+		ok = formatMillis(slices.Max(l.ok))
 	}
-	return []string{least(l.suspected), strings.Join(quorum, " "), least(l.failed),
+	return []string{earliest(l.suspected), strings.Join(quorum, " "), earliest(l.failed),
 		l.scheduled, l.delay, l.started, l.won, ok}
 }
 
-// least returns the first of some instants, if there is any.
-func least(all []float64) string {
-	if len(all) == 0 {
+// earliest formats the smallest of the times, or returns "" if there are none.
+func earliest(times []float64) string {
+	if len(times) == 0 {
 		return ""
 	}
-	return format(slices.Min(all))
+	return formatMillis(slices.Min(times))
 }
 
-// format returns milliseconds as the files have them.
-func format(ms float64) string { return strconv.FormatFloat(ms, 'f', 1, 64) }
+// formatMillis formats milliseconds for a CSV file.
+func formatMillis(ms float64) string { return strconv.FormatFloat(ms, 'f', 1, 64) }

@@ -1,18 +1,21 @@
 //go:build unix
 
-// Measure kills or pauses primaries of a real Redis Cluster on this machine, many
-// times, and writes down when each phase of the failover happened, from the logs of
-// the servers. simulate validate --data compares the simulator with these files.
+// Measure collects validation data from a real Redis Cluster on this machine.
+//
+// By default it repeatedly kills or pauses a primary and records the time of each
+// failover phase from the servers' logs. The --data flag of simulate validate compares
+// the simulator with the resulting files.
 //
 //	go run ./internal/cmd/measure -config 4x2_3000 -trials 60 -out measured
 //
-// Or it plays the scenarios of mitigations against hot keys and slots with real servers and clients, in slow motion:
-// DEBUG SLEEP holds the main thread for as long as a command takes in the scenario.
+// It can also run the hot key and hot slot mitigation scenarios on real servers. These
+// run in slow motion: DEBUG SLEEP blocks the main thread for as long as each command
+// takes in the scenario.
 //
 //	go run ./internal/cmd/measure -config mitigations -with "chrt -f 10"
 //
-// The servers should not wait for the processor, or their timers are late:
-// leave the machine alone meanwhile, and as root give them priority with
+// Servers that have to wait for the CPU fire their timers late. Keep the machine idle
+// while measuring and, as root, give the servers real-time priority with
 // -with "chrt -f 10".
 package main
 
@@ -30,14 +33,14 @@ import (
 	"hotslot/scenarios"
 )
 
-// options are what the flags say.
+// options holds the parsed flags.
 type options struct {
 	design validation.Design
-	setups []string // in place of a design
+	setups []string // mitigation scenarios to run instead of a design
 	trials int
-	out    string   // folder of the files
-	port   int      // of the first server
-	server []string // command that starts one, without its arguments
+	out    string   // output directory
+	port   int      // port of the first server
+	server []string // command that starts a server, before the Redis options
 }
 
 func main() {
@@ -56,37 +59,37 @@ func main() {
 	}
 }
 
-// parse returns what the arguments ask for.
+// parse parses and validates the command-line arguments.
 func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("measure", flag.ContinueOnError)
-	config := flags.String("config", "3x1_2000", "`NAME` of the configuration: primaries x replicas of each _ node\n"+
-		"timeout in ms, and _stop if primaries are paused instead of killed; or\n"+
-		"a set-up of scenarios/measured, such as split-4, or mitigations: all of them")
-	flags.IntVar(&o.trials, "trials", 60, "`N` failovers of one cluster: a session")
-	flags.StringVar(&o.out, "out", "measured", "folder `DIR` of the files; a session is added to what is there")
-	flags.IntVar(&o.port, "port", 7100, "`PORT` of the first server; the others have those after it")
-	server := flags.String("server", "redis-server", "`PROGRAM` that is measured")
-	with := flags.String("with", "", "`COMMAND` that starts each server, such as \"chrt -f 10\"")
+	config := flags.String("config", "3x1_2000", "`NAME` of the experiment: PRIMARIESxREPLICAS_TIMEOUT, with the node\n"+
+		"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
+		"a scenario in scenarios/measured, such as split-4; or mitigations for all of those")
+	flags.IntVar(&o.trials, "trials", 60, "run `N` failovers on one cluster")
+	flags.StringVar(&o.out, "out", "measured", "append the results to files in `DIR`")
+	flags.IntVar(&o.port, "port", 7100, "`PORT` of the first server; the others use the following ports")
+	server := flags.String("server", "redis-server", "server `PROGRAM` to measure")
+	with := flags.String("with", "", "wrapper `COMMAND` for each server, such as \"chrt -f 10\"")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
-	o.setups = setupsOf(*config)
+	o.setups = matchSetups(*config)
 	design, ok := validation.ParseDesign(*config)
 	if len(o.setups) > 0 {
-		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true // the largest of them
+		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true // the largest setup, for the port check
 	}
 	last := o.port + design.Primaries*(1+design.Replicas) - 1
 	switch {
 	case flags.NArg() > 0:
-		return o, fmt.Errorf("%q: there are only flags; see -help", flags.Arg(0))
+		return o, fmt.Errorf("unexpected argument %q: measure takes only flags; see -help", flags.Arg(0))
 	case !ok:
-		return o, fmt.Errorf("-config %q: write such as 3x1_2000, 5x1_2000_stop or split-4", *config)
+		return o, fmt.Errorf("-config %q: expected a name such as 3x1_2000, 5x1_2000_stop or split-4", *config)
 	case design.Primaries < 3 || design.Replicas < 1:
-		return o, fmt.Errorf("-config %q: a failover takes three primaries with a replica each, at least", *config)
+		return o, fmt.Errorf("-config %q: a failover needs at least three primaries with a replica each", *config)
 	case o.trials < 1:
-		return o, fmt.Errorf("-trials %d: at least one", o.trials)
+		return o, fmt.Errorf("-trials %d: must be at least one", o.trials)
 	case o.port < 1024 || last > maxPort:
-		return o, fmt.Errorf("-port %d: from 1024 to %d; the cluster bus has the ports 10000 above", o.port,
+		return o, fmt.Errorf("-port %d: must be from 1024 to %d, because the cluster bus uses port + 10000", o.port,
 			maxPort-(last-o.port))
 	}
 	o.design = design
@@ -94,11 +97,11 @@ func parse(args []string) (o options, err error) {
 	return o, nil
 }
 
-// maxPort is the last port that a server may have, whose bus port is 10000 higher.
+// maxPort is the highest server port that leaves room for the cluster bus port.
 const maxPort = 65535 - 10000
 
-// setupsOf returns the scenarios of package measured that a name means; none if it is another.
-func setupsOf(name string) (all []string) {
+// matchSetups returns the scenarios in scenarios/measured that name selects, if any.
+func matchSetups(name string) (all []string) {
 	files, _ := scenarios.FS.ReadDir("measured")
 	for _, file := range files {
 		setup := strings.TrimSuffix(file.Name(), ".toml")

@@ -17,35 +17,36 @@ import (
 	"hotslot/workloads"
 )
 
-// The logs of a failover of redis-server 7.0.15 say when each phase was.
+// The phase times are extracted from the logs of a real redis-server 7.0.15 failover.
 func TestLog(t *testing.T) {
 	text, err := os.ReadFile("testdata/failover.log")
 	if err != nil {
 		t.Fatal(err)
 	}
-	servers := map[string]string{} // log by process
+	servers := map[string]string{} // log text by PID
 	for line := range strings.Lines(string(text)) {
 		pid, _, _ := strings.Cut(line, ":")
 		servers[pid] += line
 	}
-	began, err := time.ParseInLocation(stamp, "18 Dec 2026 16:37:34.690", time.Local)
+	start, err := time.ParseInLocation(timeLayout, "18 Dec 2026 16:37:34.690", time.Local)
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := log{began: began, victim: "1420849fb4ccdfb498c218837720bb0703a6d673"}
+	l := failoverLog{start: start, victim: "1420849fb4ccdfb498c218837720bb0703a6d673"}
 	for pid, text := range servers {
-		l.read(text, strings.HasPrefix(text, pid+":M"))
+		l.parse(text, strings.HasPrefix(text, pid+":M"))
 	}
 	want := []string{"3374.0", "3455.0 3914.0 4424.0", "4725.0", "4766.0", "538", "5369.0", "5371.0", "5412.0"}
 	if row := l.row(); !slices.Equal(row, want) {
-		t.Errorf("%q, want %q", row, want)
+		t.Errorf("row() = %q, want %q", row, want)
 	}
-	if row := (&log{}).row(); strings.Join(row, "") != "" {
-		t.Errorf("of nothing: %q", row)
+	if row := (&failoverLog{}).row(); strings.Join(row, "") != "" {
+		t.Errorf("empty log: row() = %q, want empty fields", row)
 	}
 }
 
-// A session is added to those that are there, and to no file of another kind.
+// New sessions are appended to an existing file, but a file with a different header is
+// rejected.
 func TestSessions(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "new", "failover.csv")
 	row := []string{"1.0", "1.0 2.0", "", "", "", "", "", ""}
@@ -55,7 +56,7 @@ func TestSessions(t *testing.T) {
 			t.Fatalf("session %d, want %d, %v", session, want, err)
 		}
 		for range 2 {
-			if err := add(path, columns, append([]string{strconv.Itoa(session)}, row...)); err != nil {
+			if err := appendRow(path, columns, append([]string{strconv.Itoa(session)}, row...)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -67,8 +68,8 @@ func TestSessions(t *testing.T) {
 	if err := os.WriteFile(path, []byte("trial,t_fail_ms\n1,2\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := nextSession(path); err == nil || !strings.Contains(err.Error(), "another kind") {
-		t.Errorf("a file of another kind: %v", err)
+	if _, err := nextSession(path); err == nil || !strings.Contains(err.Error(), "not written by measure") {
+		t.Errorf("file with a different header: got error %v", err)
 	}
 }
 
@@ -94,11 +95,11 @@ func TestFlags(t *testing.T) {
 	}
 }
 
-// The scenarios of mitigations can be played: each operation is commands that a server knows, and that take their time.
+// Every mitigation scenario loads, and an MGET is split by slot with the right CPU cost.
 func TestSetups(t *testing.T) {
-	all := setupsOf("mitigations")
-	if len(all) != 23 || !slices.Equal(setupsOf("split-4"), []string{"split-4"}) || setupsOf("3x1_2000") != nil {
-		t.Errorf("set-ups %v", all)
+	all := matchSetups("mitigations")
+	if len(all) != 23 || !slices.Equal(matchSetups("split-4"), []string{"split-4"}) || matchSetups("3x1_2000") != nil {
+		t.Errorf("unexpected mitigation setups %v", all)
 	}
 	for _, name := range all {
 		if _, err := newSetup(name, 1); err != nil {
@@ -121,11 +122,11 @@ func TestSetups(t *testing.T) {
 	}
 }
 
-// Answers of all kinds are read to their end, and a slot map from what CLUSTER NODES answers.
-func TestAnswers(t *testing.T) {
+// TestReplies checks the parsing of each reply type and of CLUSTER NODES output.
+func TestReplies(t *testing.T) {
 	from := bufio.NewReader(strings.NewReader("*2\r\n$2\r\nab\r\n:7\r\n-MOVED 1 127.0.0.1:7101\r\n$-1\r\n+OK\r\n"))
 	for _, want := range []string{"ab 7", "MOVED 1 127.0.0.1:7101", "", "OK"} {
-		got, err := read(from)
+		got, err := readReply(from)
 		if err != nil {
 			got = err.Error()
 		}
@@ -134,7 +135,7 @@ func TestAnswers(t *testing.T) {
 		}
 	}
 	p := process{clients: &clients{cluster: &cluster{servers: []*server{{id: "a"}, {id: "b"}}}}, table: new(slots.Table)}
-	p.learn("a 127.0.0.1:7100@17100 myself - 0 0 1 connected 0-99 101\nb 127.0.0.1:7101@17101 - - 0 0 2 connected 100\n")
+	p.parseNodes("a 127.0.0.1:7100@17100 myself - 0 0 1 connected 0-99 101\nb 127.0.0.1:7101@17101 - - 0 0 2 connected 100\n")
 	if p.table[99] != 0 || p.table[100] != 1 || p.table[101] != 0 {
 		t.Errorf("slots 99 to 101 belong to %v", p.table[99:102])
 	}

@@ -17,25 +17,25 @@ import (
 	"time"
 )
 
-// A server is one process of the cluster.
+// A server is one redis-server process.
 type server struct {
-	port    int
-	id      string   // CLUSTER MYID
-	args    []string // command that starts it
-	dir     string   // with its log and its nodes.conf
-	process *exec.Cmd
-	conn    net.Conn // nil until something is asked
-	answers *bufio.Reader
-	read    int64 // bytes of the log that are read
+	port      int
+	id        string   // CLUSTER MYID
+	args      []string // command line
+	dir       string   // holds the log and nodes.conf
+	process   *exec.Cmd
+	conn      net.Conn // opened on first use
+	replies   *bufio.Reader
+	logOffset int64 // bytes of the log already read
 }
 
-// newServer returns a server that is not started yet, with a folder of its own. Its
-// ports must be free: what listens there may be somebody's cluster.
+// newServer prepares a server and its directory without starting it. It fails if the
+// server's ports are in use, to avoid interfering with another cluster.
 func newServer(command []string, dir string, port int, timeout time.Duration) (*server, error) {
 	for _, p := range []int{port, port + 10000} {
 		l, err := net.Listen("tcp", address(p))
 		if err != nil {
-			return nil, fmt.Errorf("%w; choose others with -port", err)
+			return nil, fmt.Errorf("%w; choose different ports with -port", err)
 		}
 		l.Close()
 	}
@@ -48,7 +48,7 @@ func newServer(command []string, dir string, port int, timeout time.Duration) (*
 	return s, os.Mkdir(s.dir, 0o755)
 }
 
-// address returns that of a port.
+// address returns the loopback address for port.
 func address(port int) string { return net.JoinHostPort("127.0.0.1", strconv.Itoa(port)) }
 
 // start starts the process.
@@ -57,70 +57,70 @@ func (s *server) start() error {
 	return s.process.Start()
 }
 
-// kill ends the process as kill -9 does.
+// kill sends SIGKILL to the process and waits for it to exit.
 func (s *server) kill() {
-	s.hangUp()
+	s.disconnect()
 	if s.process == nil || s.process.Process == nil {
 		return
 	}
-	_ = s.process.Process.Kill() // it may have ended by itself
-	_ = s.process.Wait()         // which tells that it was killed
+	_ = s.process.Process.Kill() // it may have already exited
+	_ = s.process.Wait()         // returns an error because the process was killed
 }
 
-// signal sends the process a signal.
-func (s *server) signal(which syscall.Signal) error { return s.process.Process.Signal(which) }
+// signal sends a signal to the process.
+func (s *server) signal(sig syscall.Signal) error { return s.process.Process.Signal(sig) }
 
-// hangUp closes the connection to the server, if there is one.
-func (s *server) hangUp() {
+// disconnect closes the connection to the server, if there is one.
+func (s *server) disconnect() {
 	if s.conn != nil {
 		s.conn.Close()
 		s.conn = nil
 	}
 }
 
-// patience is how long a server may take for an answer.
-const patience = time.Second
+// replyTimeout limits how long to wait for a connection or a reply.
+const replyTimeout = time.Second
 
-// ask sends a command and returns the answer to it.
-func (s *server) ask(command string) (string, error) {
+// do sends a command and returns its reply.
+func (s *server) do(command string) (string, error) {
 	if s.conn == nil {
-		conn, err := net.DialTimeout("tcp", address(s.port), patience)
+		conn, err := net.DialTimeout("tcp", address(s.port), replyTimeout)
 		if err != nil {
 			return "", err
 		}
-		s.conn, s.answers = conn, bufio.NewReader(conn)
+		s.conn, s.replies = conn, bufio.NewReader(conn)
 	}
-	answer, err := s.exchange(command)
-	var refused refusal
-	if err != nil && !errors.As(err, &refused) {
-		s.hangUp()
+	reply, err := s.exchange(command)
+	var replyErr errorReply
+	if err != nil && !errors.As(err, &replyErr) {
+		s.disconnect()
 	}
-	return answer, err
+	return reply, err
 }
 
-// A refusal is an answer that is an error.
-type refusal string
+// An errorReply is a RESP error returned by a server.
+type errorReply string
 
-// Error returns what the server says.
-func (r refusal) Error() string { return string(r) }
+// Error returns the server's error message.
+func (r errorReply) Error() string { return string(r) }
 
-// exchange sends a command on the connection and reads the answer.
+// exchange sends a command on the open connection and reads the reply.
 func (s *server) exchange(command string) (string, error) {
-	if err := s.conn.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := s.conn.SetDeadline(time.Now().Add(replyTimeout)); err != nil {
 		return "", err
 	}
 	if _, err := io.WriteString(s.conn, command+"\r\n"); err != nil {
 		return "", err
 	}
-	answer, err := read(s.answers)
+	reply, err := readReply(s.replies)
 	if err != nil {
 		return "", fmt.Errorf("%s on port %d: %w", command, s.port, err)
 	}
-	return answer, nil
+	return reply, nil
 }
 
-// read reads an answer. Elements of an array are separated by blanks.
-func read(from *bufio.Reader) (string, error) {
+// readReply reads one RESP reply. The elements of an array are joined with spaces.
+func readReply(from *bufio.Reader) (string, error) {
 	line, err := from.ReadString('\n')
 	if err != nil {
 		return "", err
@@ -128,7 +128,7 @@ func read(from *bufio.Reader) (string, error) {
 	kind, rest := line[0], strings.TrimSpace(line[1:])
 	switch kind {
 	case '-':
-		return "", refusal(rest)
+		return "", errorReply(rest)
 	case '$', '*':
 		length, err := strconv.Atoi(rest)
 		if err != nil || length < 0 {
@@ -137,7 +137,7 @@ func read(from *bufio.Reader) (string, error) {
 		if kind == '*' {
 			all := make([]string, length)
 			for i := range all {
-				if all[i], err = read(from); err != nil {
+				if all[i], err = readReply(from); err != nil {
 					return "", err
 				}
 			}
@@ -150,17 +150,17 @@ func read(from *bufio.Reader) (string, error) {
 	return rest, nil
 }
 
-// news returns what was added to the log since it was last read.
-func (s *server) news() (string, error) {
+// readNewLog returns the text added to the log since the last call.
+func (s *server) readNewLog() (string, error) {
 	f, err := os.Open(filepath.Join(s.dir, "log"))
 	if err != nil {
 		return "", err
 	}
 	defer f.Close()
-	if _, err := f.Seek(s.read, io.SeekStart); err != nil {
+	if _, err := f.Seek(s.logOffset, io.SeekStart); err != nil {
 		return "", err
 	}
 	text, err := io.ReadAll(f)
-	s.read += int64(len(text))
+	s.logOffset += int64(len(text))
 	return string(text), err
 }

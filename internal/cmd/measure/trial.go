@@ -22,8 +22,9 @@ import (
 	"hotslot/internal/validation"
 )
 
-// measure takes a session of trials and adds each to the file of the design as
-// soon as it is over. An interrupted session is a shorter one.
+// measure runs the selected mitigation scenarios, or else one session of failover trials.
+// Each trial is saved as soon as it ends, so an interrupted session keeps its completed
+// trials.
 func measure(ctx context.Context, o options) error {
 	for _, name := range o.setups {
 		if err := measureSetup(ctx, o, name); err != nil {
@@ -44,9 +45,9 @@ func measure(ctx context.Context, o options) error {
 	}
 	defer os.RemoveAll(dir)
 	c, err := newCluster(ctx, o, dir)
-	defer c.end()
+	defer c.stop()
 	if err == nil {
-		err = c.poll(ctx, nil, validation.Settling)
+		err = c.poll(ctx, nil, validation.SettleTime)
 	}
 	done := 0
 	for ; done < o.trials && err == nil; done++ {
@@ -55,8 +56,8 @@ func measure(ctx context.Context, o options) error {
 			break
 		}
 		fmt.Fprintf(os.Stderr, "trial %d of %d: %s\n", done+1, o.trials, strings.Join(row, ", "))
-		if err = add(path, columns, append([]string{strconv.Itoa(session)}, row...)); err == nil {
-			err = c.poll(ctx, nil, validation.PauseLeast+rand.N(validation.PauseMost-validation.PauseLeast))
+		if err = appendRow(path, columns, append([]string{strconv.Itoa(session)}, row...)); err == nil {
+			err = c.poll(ctx, nil, validation.MinPause+rand.N(validation.MaxPause-validation.MinPause))
 		}
 	}
 	if ctx.Err() != nil {
@@ -65,7 +66,7 @@ func measure(ctx context.Context, o options) error {
 	return err
 }
 
-// columns are those of a file. The first is the session, the others are what a trial returns.
+// columns is the header of a failover file: the session number, then the fields from trial.
 var columns = []string{"session", "t_first_pfail_ms", "pfail_primaries_ms", "t_fail_ms", "t_election_sched_ms",
 	"election_delay_ms", "t_election_start_ms", "t_won_ms", "t_state_ok_last_ms"}
 
@@ -101,8 +102,8 @@ func readRows(path string, header []string) ([][]string, error) {
 	return rows, nil
 }
 
-// add appends a row to a measurement file, creating the file if necessary.
-func add(path string, header, row []string) error {
+// appendRow appends a row to a measurement file, creating the file if necessary.
+func appendRow(path string, header, row []string) error {
 	rows, err := readRows(path, header)
 	if err != nil {
 		return err
@@ -114,19 +115,20 @@ func add(path string, header, row []string) error {
 	return outdir.Replace(path, b.Bytes())
 }
 
-// trial kills or freezes a primary, any of them, watches, and has it come back. It returns what the logs say.
+// trial kills or pauses a random primary, waits for the failover, and brings the primary
+// back. It returns the phase times from the logs.
 func (c *cluster) trial(ctx context.Context) ([]string, error) {
 	primaries, err := c.primaries()
 	if err != nil {
 		return nil, err
 	}
 	for _, s := range c.servers {
-		if _, err := s.news(); err != nil { // of before
+		if _, err := s.readNewLog(); err != nil { // discard earlier log lines
 			return nil, err
 		}
 	}
 	victim := primaries[rand.N(len(primaries))]
-	began := time.Now()
+	start := time.Now()
 	if c.Pause {
 		err = victim.signal(syscall.SIGSTOP)
 	} else {
@@ -135,17 +137,17 @@ func (c *cluster) trial(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.poll(ctx, victim, c.Down()); err != nil {
+	if err := c.poll(ctx, victim, c.Downtime()); err != nil {
 		return nil, err
 	}
-	l := log{began: began, victim: victim.id}
+	l := failoverLog{start: start, victim: victim.id}
 	for _, s := range c.servers {
-		text, err := s.news()
+		text, err := s.readNewLog()
 		if err != nil {
 			return nil, err
 		}
 		if s != victim {
-			l.read(text, slices.Contains(primaries, s))
+			l.parse(text, slices.Contains(primaries, s))
 		}
 	}
 	if c.Pause {

@@ -1,11 +1,11 @@
-// Swarm fuzzes the simulator: it draws whole scenarios from the schema that users write in, runs them, and checks what
-// must always hold: no operation is lost or counted twice, no node votes twice in an epoch, no share is above 100%, and
-// no verdict contradicts the figures.
+// Swarm fuzzes the simulator. It generates random scenarios, runs them and checks
+// invariants: no operation is lost or counted twice, no node votes twice in an epoch, no
+// fraction exceeds 100%, and the diagnosis agrees with the metrics.
 //
 //	go run ./internal/cmd/swarm -seeds 10000
 //
-// It prints how often settings, events and rare states were met. Each kind of failure is told with the smallest
-// scenario that fails in the same way, and the exit status is 4 then.
+// It prints how often each setting, event and rare state occurred. If any seed fails, it
+// also prints a shrunk scenario for each kind of failure and exits with status 4.
 package main
 
 import (
@@ -33,7 +33,7 @@ func main() {
 	os.Exit(status)
 }
 
-// run returns the exit status: those of simulate.
+// run runs the command and returns its exit status, using the same codes as simulate.
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	fail := func(status int, what any) int {
 		fmt.Fprintln(stderr, "swarm:", what)
@@ -42,15 +42,15 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	var o swarm.Options
 	flags := flag.NewFlagSet("swarm", flag.ContinueOnError)
 	flags.SetOutput(stderr)
-	flags.IntVar(&o.Seeds, "seeds", 200, "`number` of clusters")
+	flags.IntVar(&o.Seeds, "seeds", 200, "`number` of scenarios to run")
 	flags.Uint64Var(&o.Seed, "seed", 1, "first seed")
-	flags.DurationVar(&o.Duration, "duration", 0, "virtual `time` of each run (default: drawn from the seed)")
-	flags.BoolVar(&o.Twice, "twice", false, "run each seed twice, its runs one by one and side by side, and compare the results")
+	flags.DurationVar(&o.Duration, "duration", 0, "simulated `time` per run (default: random)")
+	flags.BoolVar(&o.Twice, "twice", false, "run each seed twice, sequentially and in parallel, and compare the results")
 	var shard experiment.Shard
-	flags.Func("shard", "run only part `K/N` of the seeds and write it into -out; auto: as the job array says",
+	flags.Func("shard", "run only part `K/N` of the seeds and save it in -out; auto takes K and N from the job array",
 		func(value string) (err error) { shard, err = experiment.ParseShard(value, os.Getenv); return err })
-	out := flags.String("out", "", "`folder` for the part of -shard")
-	parts := flags.String("merge", "", "print what one machine would have, from the parts in this `folder`")
+	out := flags.String("out", "", "output `directory` for -shard")
+	parts := flags.String("merge", "", "merge and print the parts in this `directory`")
 	switch err := flags.Parse(args); {
 	case errors.Is(err, flag.ErrHelp):
 		return 0
@@ -59,9 +59,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	switch {
 	case o.Seeds < 1 || o.Duration < 0 || o.Duration > time.Hour || flags.NArg() > 0:
-		return fail(2, "-seeds must be at least 1, -duration from 0 to 1h, and there are no arguments")
+		return fail(2, "-seeds must be at least 1, -duration must be from 0 to 1h, and arguments are not allowed")
 	case (shard.Of == 0) != (*out == ""), *parts != "" && flags.NFlag() > 1:
-		return fail(2, "write -shard K/N together with -out DIR, and then -merge DIR alone")
+		return fail(2, "-shard and -out must be used together, and -merge must be used alone")
 	case *parts != "":
 		all, err := merge(*parts)
 		if err != nil {
@@ -73,7 +73,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 			return fail(1, err)
 		}
 	}
-	all, err := swarm.Run(ctx, o, shard, func(f *swarm.Failure) { // a search takes long, and may be ended early
+	all, err := swarm.Run(ctx, o, shard, func(f *swarm.Failure) { // report failures right away, since a long search may be interrupted
 		what, _, _ := strings.Cut(f.String(), "\n")
 		fmt.Fprintln(stderr, "swarm:", what)
 	})
@@ -104,7 +104,8 @@ func report(w io.Writer, all swarm.Outcome) int {
 	return 0
 }
 
-// A part is the outcome of a shard, with what must be equal in all parts.
+// A part is the saved outcome of one shard. Options and Version must match across all
+// parts.
 type part struct {
 	experiment.Shard
 	Options swarm.Options
@@ -112,7 +113,7 @@ type part struct {
 	Outcome swarm.Outcome
 }
 
-// version names the commit that the command was built from, where Go knows it.
+// version returns the module version of this build, if it is known.
 func version() string {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		return info.Main.Version
@@ -120,14 +121,14 @@ func version() string {
 	return ""
 }
 
-// merge returns the outcome of all parts in a folder.
-func merge(folder string) (all swarm.Outcome, err error) {
-	paths, err := experiment.FindParts(folder)
+// merge combines the outcomes of all parts in dir.
+func merge(dir string) (all swarm.Outcome, err error) {
+	paths, err := experiment.FindParts(dir)
 	if err != nil {
 		return all, err
 	}
 	if paths == nil {
-		return all, fmt.Errorf("no parts in %s. Make them with: -shard 1/2 -out %[1]s", folder)
+		return all, fmt.Errorf("no parts in %s; create them with -shard 1/2 -out %[1]s", dir)
 	}
 	parts, shards, outcomes := make([]part, len(paths)), []experiment.Shard{}, []swarm.Outcome{}
 	for i, path := range paths {
@@ -136,10 +137,10 @@ func merge(folder string) (all swarm.Outcome, err error) {
 			return all, err
 		}
 		if p.Outcome.Tally == nil {
-			return all, fmt.Errorf("%s is not a part of a swarm", path)
+			return all, fmt.Errorf("%s was not written by swarm", path)
 		}
 		if p.Options != parts[0].Options || p.Version != parts[0].Version {
-			return all, fmt.Errorf("%s and %s differ in flags or version. Run one of them again", paths[0], path)
+			return all, fmt.Errorf("%s and %s differ in flags or version; rerun one of them", paths[0], path)
 		}
 		shards, outcomes = append(shards, p.Shard), append(outcomes, p.Outcome)
 	}

@@ -15,111 +15,111 @@ import (
 	"hotslot/result"
 )
 
-// slack is what sums of rounded times may be wrong by.
-const slack = 1e-6
+// epsilon allows for rounding error in sums.
+const epsilon = 1e-6
 
-// check returns the first thing in a result that cannot be; "" if there is none.
+// check describes the first impossible value in r, or returns "" if there is none.
 func check(r *result.Result) string {
 	for i := range r.Strategies {
 		s := &r.Strategies[i]
-		for _, of := range []func(*result.Strategy) string{checkShares, checkTotals, checkPercentiles, checkVerdict} {
-			if what := of(s); what != "" {
-				return "strategy " + s.Name + ": " + what
+		for _, f := range []func(*result.Strategy) string{checkShares, checkTotals, checkPercentiles, checkDiagnosis} {
+			if msg := f(s); msg != "" {
+				return "strategy " + s.Name + ": " + msg
 			}
 		}
-		if what := checkNumbers(reflect.ValueOf(*s), s.Name); what != "" {
-			return what
+		if msg := checkFinite(reflect.ValueOf(*s), s.Name); msg != "" {
+			return msg
 		}
 	}
 	for _, t := range r.Thresholds {
 		m, _, _ := strings.Cut(t.Expr, " ")
 		metric, _ := measurement.FindMetric(m)
-		share := metric.Unit == measurement.Share && m != "memory.needed" // which may be more than there is
-		if x := float64(t.Value); x < 0 || share && !t.Never && x > 1+slack {
+		share := metric.Unit == measurement.Share && m != "memory.needed" // needed memory can exceed 100%
+		if x := float64(t.Value); x < 0 || share && !t.Never && x > 1+epsilon {
 			return fmt.Sprintf("%s is %v", m, t.Value)
 		}
 	}
 	return checkReports(r)
 }
 
-// checkShares: nothing is above 100%.
+// checkShares checks that every fraction is between 0 and 1.
 func checkShares(s *result.Strategy) string {
 	shares := map[string]float64{"errors": s.Errors.Rate, "stale reads": s.Cost.StaleRate, "clients": s.Client.Utilization,
 		"pool waits": s.Client.PoolWaits, "hit rate": s.Client.HitRate, "proxy": s.Proxy.UtilizationMax,
-		"bottleneck": s.Diagnosis.Bottleneck.Use, "its commands": s.Diagnosis.Bottleneck.CommandShare}
+		"bottleneck": s.Diagnosis.Bottleneck.Use, "bottleneck commands": s.Diagnosis.Bottleneck.CommandShare}
 	for _, n := range s.Nodes {
-		shares[n.ID], shares["card of "+n.ID], shares["key of "+n.ID] = n.Utilization, n.NIC, n.KeyShare
+		shares[n.ID], shares["NIC of "+n.ID], shares["hottest key of "+n.ID] = n.Utilization, n.NIC, n.KeyShare
 		calls := 0.0
 		for _, c := range n.Calls {
 			calls += c.CPU
 		}
-		if calls > n.Utilization+0.01+slack && calls > 1.01 {
-			return fmt.Sprintf("the commands of %s take %.3f of its time, of which %.3f is in use", n.ID, calls, n.Utilization)
+		if calls > n.Utilization+0.01+epsilon && calls > 1.01 {
+			return fmt.Sprintf("commands use %.3[2]f of the CPU of %[1]s, but its utilization is %.3[3]f", n.ID, calls, n.Utilization)
 		}
-		shares["busiest time of "+n.ID] = slices.Max(append(n.CPU, 0))
+		shares["peak CPU of "+n.ID] = slices.Max(append(n.CPU, 0))
 	}
 	for _, slot := range s.Slots.Hottest {
 		name := fmt.Sprint("slot ", slot.Slot)
-		shares[name], shares["time of "+name], shares["key of "+name] = slot.Share, slot.CPUShare, slot.KeyShare
+		shares[name], shares["CPU of "+name], shares["hottest key of "+name] = slot.Share, slot.CPUShare, slot.KeyShare
 	}
 	for _, f := range s.Findings {
 		if slices.Contains([]string{"hot-slot", "hot-key", "missing-keys"}, f.Rule) {
 			shares[f.Rule] = f.Value
 		}
 	}
-	var wrong []string
+	var problems []string
 	for name, share := range shares {
-		if !(share >= 0 && share <= 1+slack) {
-			wrong = append(wrong, fmt.Sprintf("%s: %.4g is no share", name, share))
+		if !(share >= 0 && share <= 1+epsilon) {
+			problems = append(problems, fmt.Sprintf("%s: %.4g is not between 0 and 1", name, share))
 		}
 	}
-	slices.Sort(wrong)
-	return strings.Join(wrong, "; ")
+	slices.Sort(problems)
+	return strings.Join(problems, "; ")
 }
 
-// checkTotals: what workloads did is what all did.
+// checkTotals checks that the workloads' throughput and offered load add up to the totals.
 func checkTotals(s *result.Strategy) string {
 	throughput, offered := 0.0, 0.0
 	for _, w := range s.Workloads {
 		throughput, offered = throughput+w.Throughput, offered+w.Offered
 	}
-	differ := func(x, y float64) bool { return math.Abs(x-y) > slack*(x+1) }
+	differ := func(x, y float64) bool { return math.Abs(x-y) > epsilon*(x+1) }
 	if differ(throughput, s.Throughput.Mean) || differ(offered, s.Offered) {
-		return fmt.Sprintf("workloads serve %g/s of %g/s, all %g/s of %g/s", throughput, offered, s.Throughput.Mean,
+		return fmt.Sprintf("workloads add up to %g of %g ops/s offered, but the totals are %g of %g", throughput, offered, s.Throughput.Mean,
 			s.Offered)
 	}
 	return ""
 }
 
-// checkPercentiles: a higher percentile is no shorter latency.
+// checkPercentiles checks that latency percentiles do not decrease.
 func checkPercentiles(s *result.Strategy) string {
 	l := &s.Latency
 	for _, all := range [][]float64{{l.P50, l.P90, l.P95, l.P99.Mean, l.P999, l.P9999, l.Max}} {
 		if !slices.IsSorted(all) {
-			return fmt.Sprintf("percentiles go up and down: %v", all)
+			return fmt.Sprintf("percentiles are out of order: %v", all)
 		}
 	}
 	return ""
 }
 
-// checkVerdict: what is said of a strategy is what its figures say.
-func checkVerdict(s *result.Strategy) string {
+// checkDiagnosis checks that the diagnosis agrees with the metrics.
+func checkDiagnosis(s *result.Strategy) string {
 	d := &s.Diagnosis
 	served := s.Throughput.Mean > 0 || s.Offered == 0
 	switch {
 	case s.Idle || s.Seeds == 0:
 	case !served && s.Errors.Rate > 0 && !d.Has(result.NothingSucceeds):
-		return "no operation succeeds, and that is no problem"
+		return "no operation succeeded, but the diagnosis does not say so"
 	case d.Has(result.NothingSucceeds) && s.Throughput.Mean > 0:
-		return "some operations succeed, and it is said that none does"
+		return "some operations succeeded, but the diagnosis says that none did"
 	case s.Errors.Rate > 0.01 && len(d.Problems) == 0:
-		return fmt.Sprintf("%.0f%% of the operations fail, and that is no problem", 100*s.Errors.Rate)
+		return fmt.Sprintf("%.0f%% of operations failed, but the diagnosis reports no problem", 100*s.Errors.Rate)
 	}
 	return ""
 }
 
-// checkNumbers: every plain number is one.
-func checkNumbers(v reflect.Value, path string) string {
+// checkFinite checks that no float64 in v is NaN or infinite.
+func checkFinite(v reflect.Value, path string) string {
 	switch v.Kind() {
 	case reflect.Float64:
 		if v.Type() == reflect.TypeFor[float64]() && (math.IsNaN(v.Float()) || math.IsInf(v.Float(), 0)) {
@@ -127,22 +127,22 @@ func checkNumbers(v reflect.Value, path string) string {
 		}
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if v.Type() == reflect.TypeFor[result.Mean]() { // which may be unknown
+			if v.Type() == reflect.TypeFor[result.Mean]() { // NaN means unknown here
 				return ""
 			}
-			if what := checkNumbers(v.Field(i), path+"."+v.Type().Field(i).Name); what != "" {
-				return what
+			if msg := checkFinite(v.Field(i), path+"."+v.Type().Field(i).Name); msg != "" {
+				return msg
 			}
 		}
 	case reflect.Slice:
 		for i := range v.Len() {
-			if what := checkNumbers(v.Index(i), path); what != "" {
-				return what
+			if msg := checkFinite(v.Index(i), path); msg != "" {
+				return msg
 			}
 		}
 	case reflect.Pointer:
 		if !v.IsNil() {
-			return checkNumbers(v.Elem(), path)
+			return checkFinite(v.Elem(), path)
 		}
 	}
 	return ""
@@ -150,10 +150,11 @@ func checkNumbers(v reflect.Value, path string) string {
 
 var percentage = regexp.MustCompile(`\d+(\.\d+)?%`)
 
-// checkReports: each format can be written, and no text has a placeholder or a share above 100%.
+// checkReports checks that every report format can be written, and that the text reports
+// have no formatting errors or impossible percentages.
 func checkReports(r *result.Result) string {
 	bare := *r
-	bare.Thresholds = nil // whose values may be off by any share of the limit
+	bare.Thresholds = nil // a threshold can be missed by more than 100%
 	var text, details strings.Builder
 	for name, err := range map[string]error{
 		"text": reports.Text(&text, &bare, reports.Style{}), "details": reports.Text(&details, r, reports.Style{Details: true}),
@@ -164,15 +165,15 @@ func checkReports(r *result.Result) string {
 			return fmt.Sprintf("%s: %v", name, err)
 		}
 	}
-	for _, odd := range []string{"%!", "NaN", "+Inf", "-Inf"} {
-		if strings.Contains(text.String()+details.String(), odd) {
-			return "a report has " + odd
+	for _, bad := range []string{"%!", "NaN", "+Inf", "-Inf"} {
+		if strings.Contains(text.String()+details.String(), bad) {
+			return "a report contains " + bad
 		}
 	}
 	for _, share := range percentage.FindAllString(text.String(), -1) {
 		percent := 0.0
 		if fmt.Sscanf(share, "%f", &percent); percent > 100 {
-			return "a report says " + share
+			return "a report shows " + share
 		}
 	}
 	return ""

@@ -17,15 +17,15 @@ import (
 	"hotslot/sim/slots"
 )
 
-// time returns an instant between two others.
-func (d *dice) time(from, to time.Duration) time.Duration {
+// time returns a random duration in [from, to).
+func (d *rng) time(from, to time.Duration) time.Duration {
 	return from + time.Duration(d.below(int(to-from)))
 }
 
-// configOf returns the cluster of a seed, with its faults. It runs for a duration, or for one that
-// is drawn too if that is 0. Versions take turns.
-func configOf(seed uint64, duration time.Duration) cluster.Config {
-	d, versions := &dice{Stream: sim.NewStream(seed, "swarm")}, gossip.Versions()
+// randomConfig returns a random cluster configuration, including faults. If duration is 0,
+// the duration is random too. Consecutive seeds cycle through the server versions.
+func randomConfig(seed uint64, duration time.Duration) cluster.Config {
+	d, versions := &rng{Stream: sim.NewStream(seed, "swarm")}, gossip.Versions()
 	c := cluster.Config{
 		Seed:  seed,
 		Shape: client.Shape{Primaries: pick(d, 1, 2, 3, 3, 3, 4, 5, 6, 8), Replicas: pick(d, 0, 1, 1, 1, 2, 3)},
@@ -46,10 +46,10 @@ func configOf(seed uint64, duration time.Duration) cluster.Config {
 	expireKeys(seed, &c)
 	addLists(seed, &c)
 	setRefresh(seed, &c.Client)
-	setTroubles(seed, &c.Client)
+	setFailureHandling(seed, &c.Client)
 	setPool(seed, &c)
 	c.Duration = last + d.time(time.Second, 3*c.Control.NodeTimeout+5*time.Second)
-	if d.coin(2) { // long enough for all nodes to agree
+	if d.oneIn(2) { // long enough for all nodes to converge
 		c.Duration = last + 13*c.Control.NodeTimeout + 20*time.Second
 	}
 	c.Duration = max(time.Second, c.Duration-c.Warmup)
@@ -59,61 +59,62 @@ func configOf(seed uint64, duration time.Duration) cluster.Config {
 	return c
 }
 
-func gossipConfig(d *dice) gossip.Config {
+func gossipConfig(d *rng) gossip.Config {
 	c := schema.Default[gossip.Config]()
 	c.NodeTimeout = pick(d, 300*time.Millisecond, time.Second, time.Second, 2*time.Second, 3*time.Second)
-	c.RequireFullCoverage = !d.coin(3)
-	c.AllowReadsWhenDown = d.coin(3)
-	c.ReplicaNoFailover = d.coin(12)
+	c.RequireFullCoverage = !d.oneIn(3)
+	c.AllowReadsWhenDown = d.oneIn(3)
+	c.ReplicaNoFailover = d.oneIn(12)
 	c.ReplicaValidityFactor = pick(d, 0, 10, 10, 1)
 	c.MigrationBarrier = pick(d, 0, 1, 1, 2)
-	c.AllowReplicaMigration = !d.coin(4)
+	c.AllowReplicaMigration = !d.oneIn(4)
 	c.ReplPingReplicaPeriod = pick(d, time.Second, 10*time.Second)
 	return c
 }
 
-func nodeConfig(d *dice) node.Config {
+func nodeConfig(d *rng) node.Config {
 	c := node.Config{WriteBytesMax: pick[int64](d, 0, 64<<10), Replication: schema.Default[node.Replication](),
 		ReplicationLag: pick(d, sim.Constant(0), sim.Constant(0), sim.Exponential(time.Millisecond))}
 	c.ReplDisklessSyncDelay = pick(d, 0, 0, time.Second, 5*time.Second)
 	c.ReplBacklogSize = pick[int64](d, 0, 0, 16<<10, 1<<20)
 	c.ReplTimeout = pick(d, 5*time.Second, 60*time.Second)
-	c.ReplicaServeStale = !d.coin(3)
+	c.ReplicaServeStale = !d.oneIn(3)
 	c.MinReplicasToWrite = pick(d, 0, 0, 0, 1)
 	c.Dataset = pick[int64](d, 0, 1<<20, 100<<20)
-	if d.coin(4) {
+	if d.oneIn(4) {
 		c.ReplicaBufferHard = 1 << 20
 	}
-	if d.coin(3) {
-		disk := d.coin(2)
+	if d.oneIn(3) {
+		disk := d.oneIn(2)
 		c.ReplDisklessSync = &disk
 	}
-	c.IOThreads, c.IOThreadsDoReads, c.PrefetchBatchMax = pick(d, 1, 1, 2, 5), d.coin(2), pick(d, 0, 16)
+	c.IOThreads, c.IOThreadsDoReads, c.PrefetchBatchMax = pick(d, 1, 1, 2, 5), d.oneIn(2), pick(d, 0, 16)
 	return c
 }
 
-// limitMemory limits the memory of nodes, and lets clients sample their keys. Its own draws leave the
-// rest of a seed unchanged.
+// limitMemory randomizes memory limits and client-side key sampling. Like the functions
+// below, it uses its own random stream so that it does not affect the rest of the
+// configuration.
 func limitMemory(seed uint64, c *cluster.Config) {
-	d := &dice{Stream: sim.NewStream(seed, "swarm/memory")}
+	d := &rng{Stream: sim.NewStream(seed, "swarm/memory")}
 	c.Node.Memory = schema.Default[keyspace.Memory]()
 	c.Node.MaxmemoryPolicy = pick(d, keyspace.Policies()...)
-	if d.coin(2) {
+	if d.oneIn(2) {
 		c.Node.Maxmemory = pick[int64](d, 1<<10, 16<<10, 1<<20)
 		c.Node.MaxmemorySamples, c.Node.EvictionTenacity = 1+d.below(10), pick(d, 0, 10, 50, 100)
 	}
-	if d.coin(3) {
-		c.Node.WriteBytesMax = 256 // so that there is much that does not fit into one write
+	if d.oneIn(3) {
+		c.Node.WriteBytesMax = 256 // forces many partial writes
 		c.Node.OutputLimit = node.OutputLimit{Hard: pick[int64](d, 0, 500, 5000), Soft: pick[int64](d, 0, 300),
 			SoftTime: pick(d, 0, time.Second)}
 	}
 	c.Client.Sampler = cache.Sampler{Counters: pick(d, 0, 1, 10), Share: pick(d, 0.1, 1)}
 }
 
-// expireKeys gives keys a TTL, in every other run, with draws of its own.
+// expireKeys gives some keys a TTL in half of the runs.
 func expireKeys(seed uint64, c *cluster.Config) {
-	d := &dice{Stream: sim.NewStream(seed, "swarm/ends")}
-	if d.coin(2) {
+	d := &rng{Stream: sim.NewStream(seed, "swarm/ends")}
+	if d.oneIn(2) {
 		return
 	}
 	for range c.Keys.Count {
@@ -121,10 +122,10 @@ func expireKeys(seed uint64, c *cluster.Config) {
 	}
 }
 
-// addLists makes some keys lists, in every third run, with draws of its own.
+// addLists turns some keys into lists in a third of the runs.
 func addLists(seed uint64, c *cluster.Config) {
-	d := &dice{Stream: sim.NewStream(seed, "swarm/lists")}
-	if !d.coin(3) {
+	d := &rng{Stream: sim.NewStream(seed, "swarm/lists")}
+	if !d.oneIn(3) {
 		return
 	}
 	for key := range c.Keys.Count {
@@ -136,24 +137,24 @@ func addLists(seed uint64, c *cluster.Config) {
 	}
 }
 
-// setRefresh draws how clients refresh their slot map, with draws of its own.
+// setRefresh randomizes how clients refresh their slot map.
 func setRefresh(seed uint64, c *client.Config) {
-	d := &dice{Stream: sim.NewStream(seed, "swarm/surveys")}
+	d := &rng{Stream: sim.NewStream(seed, "swarm/surveys")}
 	c.RefreshWith = pick(d, client.WithSlots, client.WithShards, client.WithNodes)
 	c.RefreshFrom = pick(d, client.RefreshFromAny, client.RefreshFromFirst, client.RefreshFromOwn)
-	c.RefreshSources, c.RefreshConcurrently = pick(d, 1, 1, 2, 100), d.coin(4)
-	c.RefreshTogether, c.CheckReplicas = d.coin(2), d.coin(3)
+	c.RefreshSources, c.RefreshConcurrently = pick(d, 1, 1, 2, 100), d.oneIn(4)
+	c.RefreshTogether, c.CheckReplicas = d.oneIn(2), d.oneIn(3)
 }
 
-// setTroubles draws what clients do when a node is gone, with draws of its own.
-func setTroubles(seed uint64, c *client.Config) {
+// setFailureHandling randomizes how clients react to an unreachable node.
+func setFailureHandling(seed uint64, c *client.Config) {
 	const ms = time.Millisecond
-	d := &dice{Stream: sim.NewStream(seed, "swarm/troubles")}
+	d := &rng{Stream: sim.NewStream(seed, "swarm/troubles")}
 	c.WhenDisconnected = pick(d, client.Connect, client.Connect, client.Detour, client.Wait)
-	c.CloseRemoved, c.RetryTogether, c.RetryReadsOnly = d.coin(3), d.coin(3), d.coin(5)
+	c.CloseRemoved, c.RetryTogether, c.RetryReadsOnly = d.oneIn(3), d.oneIn(3), d.oneIn(5)
 	c.Deadline, c.MaxAttempts = pick(d, 0, 0, 50*ms, time.Second), pick(d, 0, 0, 1, 4)
 	c.RefreshAnswer = pick(d, client.AnswerLargest, client.AnswerFirst)
-	if d.coin(3) {
+	if d.oneIn(3) {
 		for _, name := range client.CauseNames() {
 			c.RefreshOn = c.RefreshOn.With(name, client.Cause{Nth: d.below(3),
 				After: pick(d, sim.Constant(0), sim.Constant(100*ms), sim.Exponential(200*ms))})
@@ -161,41 +162,41 @@ func setTroubles(seed uint64, c *client.Config) {
 	}
 }
 
-// setPool draws connection pools, and reads from near nodes. Its own draws leave the rest of a seed unchanged.
+// setPool randomizes connection pools and zone-aware reads.
 func setPool(seed uint64, c *cluster.Config) {
 	const ms = time.Millisecond
-	d := &dice{Stream: sim.NewStream(seed, "swarm/pool")}
+	d := &rng{Stream: sim.NewStream(seed, "swarm/pool")}
 	c.Node.TCPBacklog = pick(d, 1, 511)
-	if d.coin(2) {
+	if d.oneIn(2) {
 		c.Client.ReadFrom = pick(d, client.FromNearest, client.FromNearestReplica, client.FromZone,
 			client.FromWholeZone)
 	}
-	if c.Client.Pipelined || c.Client.Connections == 0 || d.coin(3) {
+	if c.Client.Pipelined || c.Client.Connections == 0 || d.oneIn(3) {
 		return
 	}
 	c.Client.Pool = client.Pool{ConnectTimeout: pick(d, 0, ms, 100*ms, 3*time.Second), Backoff: pick(d, 0, 10*ms),
-		BackoffMax: pick(d, 0, time.Second), Wait: pick(d, 0, ms, 200*ms), Locked: d.coin(3) &&
+		BackoffMax: pick(d, 0, time.Second), Wait: pick(d, 0, ms, 200*ms), Locked: d.oneIn(3) &&
 			!c.Client.RefreshConcurrently}
 	if c.Client.Pool.ConnectTimeout > 0 {
-		c.Client.Pool.Keep, c.Client.Pool.Forgets = d.coin(3), d.coin(3)
+		c.Client.Pool.Keep, c.Client.Pool.Forgets = d.oneIn(3), d.oneIn(3)
 	}
 }
 
-func clientConfig(d *dice) client.Config {
+func clientConfig(d *rng) client.Config {
 	const ms = time.Millisecond
 	c := client.Config{
-		Processes: 1 + d.below(4), Cores: 1 + d.below(2), Connections: d.below(4), Pipelined: d.coin(3),
+		Processes: 1 + d.below(4), Cores: 1 + d.below(2), Connections: d.below(4), Pipelined: d.oneIn(3),
 		Timeout:  pick(d, 0, 20*ms, 200*ms, time.Second),
 		ReadFrom: pick(d, client.FromPrimary, client.FromReplica, client.FromAny), MaxRedirects: pick(d, 0, 1, 5, 5),
 		OnMoved: pick(d, client.MovedPatch, client.MovedRefresh, client.MovedIgnore), SlotMap: client.SlotMapCurrent,
 		Retries: pick(d, 0, 0, 1, 3, 10), RetryBackoff: pick(d, 0, ms, 50*ms), RetryBackoffMax: pick(d, 0, 500*ms),
-		RefreshOnError: !d.coin(3), RefreshMinInterval: pick(d, 0, 100*ms), RefreshEvery: pick(d, 0, 0, time.Second),
-		Stateless: d.coin(8), WaitTimeout: pick(d, 10*ms, 500*ms),
+		RefreshOnError: !d.oneIn(3), RefreshMinInterval: pick(d, 0, 100*ms), RefreshEvery: pick(d, 0, 0, time.Second),
+		Stateless: d.oneIn(8), WaitTimeout: pick(d, 10*ms, 500*ms),
 	}
 	return c
 }
 
-func networkConfig(d *dice) network.Config {
+func networkConfig(d *rng) network.Config {
 	const us = time.Microsecond
 	return network.Config{
 		OneWay: pick(d, sim.Constant(0), sim.Constant(100*us), sim.Exponential(50*us),
@@ -205,8 +206,8 @@ func networkConfig(d *dice) network.Config {
 	}
 }
 
-// addZones spreads clients over zones, with a high latency between them.
-func addZones(d *dice, c *cluster.Config, zones int) {
+// addZones spreads the clients over zones with high latency between them.
+func addZones(d *rng, c *cluster.Config, zones int) {
 	for z := range zones {
 		c.Client.Zones = append(c.Client.Zones, z)
 		var row []sim.Distribution
@@ -221,8 +222,8 @@ func addZones(d *dice, c *cluster.Config, zones int) {
 	}
 }
 
-// addKeys draws how many keys there are, and their sizes.
-func addKeys(d *dice, c *cluster.Config) {
+// addKeys randomizes the number and size of the keys.
+func addKeys(d *rng, c *cluster.Config) {
 	c.Keys.Count, c.Keys.SlotBytes = 1+d.below(200), make([]int64, slots.Count)
 	each := pick[int64](d, 100, 10_000)
 	for key := range c.Keys.Count {

@@ -10,13 +10,14 @@ import (
 	"hotslot/internal/scenario"
 )
 
-// A draft is a scenario in the making: settings, in the order of the file.
+// A draft is a scenario under construction, as an ordered list of settings.
 type draft []setting
 
-// conditions is the table whose values are a list of conditions for all strategies.
-const conditions = "thresholds"
+// thresholdsTable is the table whose settings are written as one list of thresholds for all
+// strategies.
+const thresholdsTable = "thresholds"
 
-// A setting is a line of a table. Those without a key stand for a table without settings.
+// A setting is one line of a TOML table. A setting with no key represents an empty table.
 type setting struct{ table, key, value string }
 
 // String returns the draft as a scenario file.
@@ -28,7 +29,7 @@ func (d draft) String() string {
 			tables = append(tables, s.table)
 		}
 	}
-	slices.SortStableFunc(tables, func(x, y string) int { return len(strings.Fields(x)) - len(strings.Fields(y)) }) // "" first
+	slices.SortStableFunc(tables, func(x, y string) int { return len(strings.Fields(x)) - len(strings.Fields(y)) }) // top-level settings first
 	for _, table := range tables {
 		if table != "" {
 			fmt.Fprintf(&b, "\n[%s]\n", table)
@@ -37,7 +38,7 @@ func (d draft) String() string {
 		for _, s := range d {
 			switch {
 			case s.table != table || s.key == "":
-			case table == conditions:
+			case table == thresholdsTable:
 				list += "  " + s.value + ",\n"
 			default:
 				fmt.Fprintf(&b, "%s = %s\n", s.key, s.value)
@@ -50,20 +51,20 @@ func (d draft) String() string {
 	return b.String()
 }
 
-// path returns the path of a setting, as errors name it.
+// path returns the setting's dotted path, as it appears in error messages.
 func (s *setting) path() string { return strings.TrimPrefix(s.table+"."+s.key, ".") }
 
-// in reports whether a setting is at a path, or within it.
-func (s *setting) in(path string) bool {
+// isUnder reports whether the setting is at or below path.
+func (s *setting) isUnder(path string) bool {
 	return s.path() == path || s.table == path || strings.HasPrefix(s.path(), path+".")
 }
 
-// without returns the draft without the settings for which a function is true.
-func (d draft) without(is func(*setting) bool) draft {
-	return slices.DeleteFunc(slices.Clone(d), func(s setting) bool { return is(&s) })
+// without returns a copy of d without the settings that match.
+func (d draft) without(match func(*setting) bool) draft {
+	return slices.DeleteFunc(slices.Clone(d), func(s setting) bool { return match(&s) })
 }
 
-// set returns the draft with settings in the place of those with the same path.
+// set adds settings to d, replacing any that have the same path.
 func (d draft) set(settings ...setting) draft {
 	for _, s := range settings {
 		d = append(d.without(func(o *setting) bool { return o.path() == s.path() }), s)
@@ -71,35 +72,36 @@ func (d draft) set(settings ...setting) draft {
 	return d
 }
 
-// parse reads the draft as the command reads a file in a folder.
-func (d draft) parse(folder string) (*scenario.Scenario, error) {
+// parse parses the draft as if it were a scenario file in dir.
+func (d draft) parse(dir string) (*scenario.Scenario, error) {
 	const name = "swarm.toml"
-	s, err := scenario.Parse(filepath.Join(folder, name), []byte(d.String()), scenario.Options{})
+	s, err := scenario.Parse(filepath.Join(dir, name), []byte(d.String()), scenario.Options{})
 	if err == nil {
-		s.File = name // so that results are the same in any folder
+		s.File = name // keeps results independent of the directory
 	}
 	return s, err
 }
 
-// repaired returns the draft without what contradicts the rest, and its scenario. Each mistake names a setting, which
-// goes; else its table does. It is false if nothing valid is left.
-func (d draft) repaired(folder string) (draft, *scenario.Scenario, bool) {
+// repair removes settings from d until it is valid, and returns it with the parsed
+// scenario. For each error it removes the offending setting or, failing that, the enclosing
+// table. It returns false if it cannot make the draft valid.
+func (d draft) repair(dir string) (draft, *scenario.Scenario, bool) {
 	for range 100 {
-		s, err := d.parse(folder)
+		s, err := d.parse(dir)
 		var all scenario.Errors
 		if !errors.As(err, &all) {
 			return d, s, err == nil
 		}
-		before, refused := len(d), map[int]bool{}
+		before, rejected := len(d), map[int]bool{}
 		for _, e := range all {
-			if i := 0; strings.HasPrefix(e.Path, conditions) {
-				fmt.Sscanf(e.Path, conditions+`."*"[%d]`, &i)
-				refused[i] = true
+			if i := 0; strings.HasPrefix(e.Path, thresholdsTable) {
+				fmt.Sscanf(e.Path, thresholdsTable+`."*"[%d]`, &i)
+				rejected[i] = true
 				continue
 			}
 			path, _, _ := strings.Cut(e.Path, "[")
 			for path != "" {
-				left := d.without(func(s *setting) bool { return s.in(path) })
+				left := d.without(func(s *setting) bool { return s.isUnder(path) })
 				if len(left) < len(d) {
 					d = left
 					break
@@ -109,13 +111,13 @@ func (d draft) repaired(folder string) (draft, *scenario.Scenario, bool) {
 		}
 		nth := -1
 		d = d.without(func(s *setting) bool {
-			if s.table == conditions {
+			if s.table == thresholdsTable {
 				nth++
 			}
-			return s.table == conditions && refused[nth]
+			return s.table == thresholdsTable && rejected[nth]
 		})
 		idle := setting{"cluster", "gossip", "true"}
-		if len(d) == before && !slices.Contains(d, idle) { // nothing else is left to do
+		if len(d) == before && !slices.Contains(d, idle) { // a scenario with nothing else to simulate can still run gossip
 			d = d.set(idle)
 			continue
 		}

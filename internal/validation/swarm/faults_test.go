@@ -12,8 +12,9 @@ import (
 	"hotslot/sim/slots"
 )
 
-// addFaults adds up to eight faults, and returns when the last one is over.
-func addFaults(d *dice, c *cluster.Config) (last time.Duration) {
+// addFaults adds up to eight faults, plus any migrations, and returns the time at which the
+// last fault ends.
+func addFaults(d *rng, c *cluster.Config) (last time.Duration) {
 	last = 2 * time.Second
 	added := 0
 	for i := range d.below(9) {
@@ -27,33 +28,33 @@ func addFaults(d *dice, c *cluster.Config) (last time.Duration) {
 	return max(last, addMigrations(d, c))
 }
 
-// setFault draws a fault, and the nodes that it concerns.
-func setFault(d *dice, e *fault.Event, shape client.Shape, timeout time.Duration, added *int) {
-	e.Nodes = []fault.Place{placeOf(d, shape)}
+// setFault gives e a random action and target.
+func setFault(d *rng, e *fault.Event, shape client.Shape, timeout time.Duration, added *int) {
+	e.Nodes = []fault.Place{randomPlace(d, shape)}
 	brief, long := d.time(time.Millisecond, timeout), d.time(timeout/2, 4*timeout+2*time.Second)
 	switch d.below(16) {
 	case 0, 1, 2:
-		e.Do, e.For, e.KeepData = fault.DoKill, long, d.coin(2)
+		e.Do, e.For, e.KeepData = fault.DoKill, long, d.oneIn(2)
 	case 3:
-		e.Do, e.For, e.KeepData = fault.DoLose, long, d.coin(2)
+		e.Do, e.For, e.KeepData = fault.DoLose, long, d.oneIn(2)
 	case 4, 5:
 		e.Do, e.For = fault.DoFreeze, pick(d, brief, long)
 	case 6, 7, 8:
-		e.Do, e.For, e.OneWay, e.BusOnly = fault.DoPartition, pick(d, brief, long), d.coin(4), d.coin(4)
-		if d.coin(3) {
-			e.Nodes = append(e.Nodes, placeOf(d, shape), fault.Place{Kind: fault.AtClients, I: -1})
+		e.Do, e.For, e.OneWay, e.BusOnly = fault.DoPartition, pick(d, brief, long), d.oneIn(4), d.oneIn(4)
+		if d.oneIn(3) {
+			e.Nodes = append(e.Nodes, randomPlace(d, shape), fault.Place{Kind: fault.AtClients, I: -1})
 		}
-		if d.coin(4) {
-			e.Others = []fault.Place{placeOf(d, shape)}
+		if d.oneIn(4) {
+			e.Others = []fault.Place{randomPlace(d, shape)}
 		}
 	case 9:
 		e.Do, e.For, e.Length = fault.DoLink, long, pick(d, 0, 10*time.Millisecond, 400*time.Millisecond)
-		e.Loss, e.OneWay, e.BusOnly = pick(d, 0, 0.01, 0.3), d.coin(4), d.coin(4)
+		e.Loss, e.OneWay, e.BusOnly = pick(d, 0, 0.01, 0.3), d.oneIn(4), d.oneIn(4)
 	case 10:
 		e.Do, e.Length = pick(d, fault.DoSlow, fault.DoStall, fault.DoFork), pick(d, brief, long)
 	case 11:
 		e.Do, e.For = fault.DoCutReplication, pick(d, brief, long)
-		e.Nodes = []fault.Place{replicaOf(d, shape)}
+		e.Nodes = []fault.Place{randomReplica(d, shape)}
 	case 12, 13:
 		e.Do, e.Mode = fault.DoFailover, pick(d, gossip.FailoverDefault, gossip.FailoverDefault, gossip.FailoverForce)
 		e.Nodes = []fault.Place{{Kind: fault.AtReplicaOfSlot, I: d.below(slots.Count)}}
@@ -63,17 +64,17 @@ func setFault(d *dice, e *fault.Event, shape client.Shape, timeout time.Duration
 	case 15:
 		e.Do = fault.DoAdd
 		e.Nodes = []fault.Place{{Kind: fault.AtAdded, I: *added}}
-		if *added++; !d.coin(3) {
+		if *added++; !d.oneIn(3) {
 			e.Others = []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: d.below(slots.Count)}}
 		}
 	}
 }
 
-// placeOf returns a node, or all on a machine or in a zone.
-func placeOf(d *dice, shape client.Shape) fault.Place {
+// randomPlace returns a random node or machine.
+func randomPlace(d *rng, shape client.Shape) fault.Place {
 	switch d.below(8) {
 	case 0:
-		return replicaOf(d, shape)
+		return randomReplica(d, shape)
 	case 1:
 		return fault.Place{Kind: fault.AtMachine, I: d.below(3)}
 	case 2:
@@ -84,7 +85,8 @@ func placeOf(d *dice, shape client.Shape) fault.Place {
 	return fault.Place{Kind: fault.AtPrimary, I: d.below(shape.Primaries)}
 }
 
-// replicaOf returns a replica of the start; no node, if there is none.
-func replicaOf(d *dice, shape client.Shape) fault.Place {
+// randomReplica returns one of the initial replicas. The place matches no node if the
+// cluster has no replicas.
+func randomReplica(d *rng, shape client.Shape) fault.Place {
 	return fault.Place{Kind: fault.AtReplica, I: d.below(shape.Primaries), J: d.below(max(1, shape.Replicas))}
 }

@@ -13,10 +13,11 @@ import (
 	"hotslot/sim/slots"
 )
 
-// addMigrations adds slot migrations of all kinds to every other cluster, and faults of source and target
-// meanwhile. It returns when the last fault is over and the last migration has begun.
-func addMigrations(d *dice, c *cluster.Config) (last time.Duration) {
-	if d.coin(2) {
+// addMigrations adds random slot migrations to half of the clusters, with faults on the
+// source and target while they run. It returns a time by which all of these faults have
+// ended and all migrations have started.
+func addMigrations(d *rng, c *cluster.Config) (last time.Duration) {
+	if d.oneIn(2) {
 		return 0
 	}
 	c.Keys.Values = make([]uint32, c.Keys.Count)
@@ -27,7 +28,7 @@ func addMigrations(d *dice, c *cluster.Config) (last time.Duration) {
 	for i := range 1 + d.below(3) {
 		at := d.time(2*time.Second, 8*time.Second)
 		e := fault.Event{Name: fmt.Sprint("move ", i), When: fault.When{At: sim.Time(at)},
-			Tool: toolOf(d, c.Version), Pace: paceOf(d)}
+			Tool: randomTool(d, c.Version), Pace: randomPace(d)}
 		setMigration(d, c, &e, &added)
 		c.Events = append(c.Events, e)
 		for j := range d.below(3) {
@@ -38,7 +39,7 @@ func addMigrations(d *dice, c *cluster.Config) (last time.Duration) {
 		}
 		last = max(last, at+2*time.Second)
 	}
-	if d.coin(3) {
+	if d.oneIn(3) {
 		last += d.time(0, 5*time.Second)
 		c.Events = append(c.Events, fault.Event{Name: "fix", When: fault.When{At: sim.Time(last)},
 			Do: fault.DoFix, Tool: migration.RedisCLI()})
@@ -46,26 +47,26 @@ func addMigrations(d *dice, c *cluster.Config) (last time.Duration) {
 	return last
 }
 
-// toolOf returns a tool of any kind that a version knows.
-func toolOf(d *dice, version string) migration.Tool {
+// randomTool returns random migration tool settings that the server version supports.
+func randomTool(d *rng, version string) migration.Tool {
 	t := migration.RedisCLI()
 	t.Batch = pick(d, 1, 1, 10, 100)
 	t.Timeout = pick(d, 100*time.Millisecond, time.Second, time.Minute)
 	t.Answer = pick(d, 0, 0, time.Second)
-	t.Thrifty, t.Replace = d.coin(3), d.coin(3)
+	t.Thrifty, t.Replace = d.oneIn(3), d.oneIn(3)
 	rules, _, _ := gossip.Version(version)
-	t.Atomic = rules.Atomic != gossip.NotAtomic && d.coin(2)
+	t.Atomic = rules.Atomic != gossip.NotAtomic && d.oneIn(2)
 	return t
 }
 
-// paceOf returns any pace.
-func paceOf(d *dice) operator.Pace {
+// randomPace returns random migration pacing.
+func randomPace(d *rng) operator.Pace {
 	return operator.Pace{Parallel: pick(d, 1, 1, 2, 5), Pause: sim.Constant(pick(d, 0, 5*time.Millisecond, 100*time.Millisecond)),
-		Skip: d.coin(2), SlowAt: pick(d, 0, 0, 10*time.Millisecond), StopAt: pick(d, 0, 0, 0, 100*time.Millisecond)}
+		Skip: d.oneIn(2), SlowAt: pick(d, 0, 0, 10*time.Millisecond), StopAt: pick(d, 0, 0, 0, 100*time.Millisecond)}
 }
 
-// setMigration draws which slots migrate.
-func setMigration(d *dice, c *cluster.Config, e *fault.Event, added *int) {
+// setMigration gives e a random migration action.
+func setMigration(d *rng, c *cluster.Config, e *fault.Event, added *int) {
 	primary := func() []fault.Place {
 		return []fault.Place{{Kind: fault.AtPrimary, I: d.below(c.Shape.Primaries)}}
 	}
@@ -73,9 +74,9 @@ func setMigration(d *dice, c *cluster.Config, e *fault.Event, added *int) {
 		By:        pick(d, operator.Quantities()...),
 		Balancing: migration.Rebalancing{Rules: migration.DefaultRules(), Threshold: migration.DefaultThreshold}}
 	switch d.below(9) {
-	case 0, 1, 2: // slots that have keys, or have none
+	case 0, 1, 2: // a range of slots, usually including one with keys
 		first := slots.Slot(d.below(slots.Count))
-		if c.Keys.Count > 0 && !d.coin(4) {
+		if c.Keys.Count > 0 && !d.oneIn(4) {
 			first = slotOf(d.below(c.Keys.Count))
 		}
 		e.Do, e.Nodes = fault.DoMoveSlots, primary()
@@ -87,7 +88,7 @@ func setMigration(d *dice, c *cluster.Config, e *fault.Event, added *int) {
 		e.Weights = []fault.Weight{{Place: primary()[0], Weight: migration.One - migration.One/50}}
 	case 5:
 		e.Do, e.Nodes = fault.DoScaleOut, []fault.Place{{Kind: fault.AtAdded, I: *added}}
-		if *added++; d.coin(2) {
+		if *added++; d.oneIn(2) {
 			e.Others = []fault.Place{{Kind: fault.AtAdded, I: *added}}
 			*added++
 		}
@@ -100,28 +101,29 @@ func setMigration(d *dice, c *cluster.Config, e *fault.Event, added *int) {
 	}
 }
 
-// faultDuring returns a fault during a slot migration, mostly of its source or target.
-func faultDuring(d *dice, c *cluster.Config, move *fault.Event, at time.Duration) fault.Event {
+// faultDuring returns a fault that occurs during a slot migration, usually on its source or
+// target.
+func faultDuring(d *rng, c *cluster.Config, move *fault.Event, at time.Duration) fault.Event {
 	timeout := c.Control.NodeTimeout
 	e := fault.Event{When: fault.When{At: sim.Time(at + d.time(time.Millisecond, 2*time.Second))}}
 	slot := d.below(slots.Count)
 	if len(move.Ranges) > 0 {
 		slot = int(move.Ranges[0].First)
 	}
-	e.Nodes = []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: slot}} // the source, and afterwards the target
-	if len(move.Nodes) > 0 && d.coin(2) {
+	e.Nodes = []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: slot}} // the source before the migration, the target after it
+	if len(move.Nodes) > 0 && d.oneIn(2) {
 		e.Nodes = move.Nodes
 	}
 	brief, long := d.time(time.Millisecond, timeout), d.time(timeout/2, 4*timeout+2*time.Second)
 	switch d.below(9) {
 	case 0, 1:
-		e.Do, e.For, e.KeepData = fault.DoKill, long, d.coin(2)
+		e.Do, e.For, e.KeepData = fault.DoKill, long, d.oneIn(2)
 	case 2:
-		e.Do, e.For, e.KeepData = fault.DoLose, long, d.coin(2)
+		e.Do, e.For, e.KeepData = fault.DoLose, long, d.oneIn(2)
 	case 3:
 		e.Do, e.For = fault.DoFreeze, pick(d, brief, long)
 	case 4, 5:
-		e.Do, e.For, e.OneWay = fault.DoPartition, pick(d, brief, long), d.coin(4)
+		e.Do, e.For, e.OneWay = fault.DoPartition, pick(d, brief, long), d.oneIn(4)
 	case 6:
 		e.Do, e.Mode = fault.DoFailover, pick(d, gossip.FailoverDefault, gossip.FailoverForce)
 		e.Nodes = []fault.Place{{Kind: fault.AtReplicaOfSlot, I: slot}}

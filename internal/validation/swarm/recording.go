@@ -6,18 +6,19 @@ import (
 	"path/filepath"
 )
 
-// recording is what workloads replay. A scenario that was found runs beside it, in testdata/found.
+// recording is the file that recorded workloads replay.
 //
-//go:embed testdata/found/recording.csv
+//go:embed recording.csv
 var recording []byte
 
 const recordingName = "recording.csv"
 
-// newFolder returns a temporary folder with the recording, which scenarios can only read from a file.
-func newFolder() (string, error) {
-	folder, err := os.MkdirTemp("", "swarm")
+// newScenarioDir returns a temporary directory that contains the recording, because
+// scenarios refer to recordings by path.
+func newScenarioDir() (string, error) {
+	dir, err := os.MkdirTemp("", "swarm")
 	if err != nil {
 		return "", err
 	}
-	return folder, os.WriteFile(filepath.Join(folder, recordingName), recording, 0o644)
+	return dir, os.WriteFile(filepath.Join(dir, recordingName), recording, 0o644)
 }

@@ -1,8 +1,12 @@
-// Package swarm fuzzes the simulator. It draws whole scenarios from the schema that users write in: any setting, kinds
-// of clusters, events and strategies that nobody would combine. Each must run without breaking an invariant, and its
-// result and reports must be possible: no share above 100%, sums that add up, no verdict against the figures.
+// Package swarm fuzzes the simulator with random scenarios.
 //
-// What fails is shrunk to a scenario file that fails in the same way, and the search goes on.
+// Scenarios are generated from the same schema that users write, so they combine settings,
+// cluster kinds, events and strategies in ways that no person would. Each must run without
+// violating an invariant, and its result must be self-consistent: no fraction exceeds 100%,
+// totals add up, and the diagnosis agrees with the metrics.
+//
+// The search continues after a failure. At the end, the first failure of each kind is
+// shrunk to a small scenario file that fails in the same way.
 package swarm
 
 import (
@@ -26,33 +30,33 @@ import (
 	"hotslot/sim/cluster"
 )
 
-// Options say which scenarios are run.
+// Options selects the scenarios to run.
 type Options struct {
-	Seed     uint64        // the first one
-	Seeds    int           // how many
-	Duration time.Duration // virtual time of each run; 0: drawn from the seed
+	Seed     uint64        // first seed
+	Seeds    int           // number of seeds
+	Duration time.Duration // simulated time per run; 0 chooses it at random
 	Twice    bool          // run each scenario twice and compare the results
 
-	folder string // with the recording
+	dir string // directory that contains the recording
 }
 
-// A Failure is a fault of the simulator that a seed has found.
+// A Failure is a simulator bug found by one seed.
 type Failure struct {
 	Seed     uint64
-	What     string // a violated invariant, a panic, or what is impossible in the result
-	Scenario string // the smallest scenario file that fails in the same way
+	Message  string // the violated invariant, panic or impossible result
+	Scenario string // shrunk scenario file that fails in the same way
 }
 
-// String says what is wrong, and with which seed.
-func (f *Failure) String() string { return fmt.Sprintf("seed %d: %s", f.Seed, f.What) }
+// String returns the seed and the failure message.
+func (f *Failure) String() string { return fmt.Sprintf("seed %d: %s", f.Seed, f.Message) }
 
-// An Outcome is what happened in some scenarios.
+// An Outcome summarizes the runs of a set of seeds.
 type Outcome struct {
 	Tally    Tally
-	Failures []*Failure // the first of each kind, by seed
+	Failures []*Failure // the lowest-seed failure of each kind, sorted by seed
 }
 
-// Merge returns the outcome of all scenarios of several outcomes, in whatever order these are.
+// Merge combines outcomes. The result does not depend on their order.
 func Merge(parts []Outcome) Outcome {
 	all, known := Outcome{Tally: Tally{}}, map[string]bool{}
 	var failures []*Failure
@@ -62,18 +66,19 @@ func Merge(parts []Outcome) Outcome {
 	}
 	slices.SortFunc(failures, func(f, g *Failure) int { return cmp.Compare(f.Seed, g.Seed) })
 	for _, f := range failures {
-		if sort := sortOf(f.What); !known[sort] {
-			known[sort], all.Failures = true, append(all.Failures, f)
+		if sig := signature(f.Message); !known[sig] {
+			known[sig], all.Failures = true, append(all.Failures, f)
 		}
 	}
 	return all
 }
 
-// Run runs the scenarios of a shard on all cores, until the context ends. The outcome does not depend on the number of
-// cores. found gets each failure at once, before it is shrunk.
+// Run runs the seeds that belong to shard in parallel, stopping early if ctx is canceled.
+// The outcome does not depend on the number of cores. Run calls found for each failure as
+// soon as it occurs, possibly from several goroutines, and before shrinking it.
 func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Failure)) (_ Outcome, err error) {
-	o.folder, err = newFolder()
-	defer os.RemoveAll(o.folder)
+	o.dir, err = newScenarioDir()
+	defer os.RemoveAll(o.dir)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -81,8 +86,8 @@ func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Fai
 	var next atomic.Int64
 	var wg sync.WaitGroup
 	for core := range outcomes {
-		mine := &outcomes[core]
-		mine.Tally = Tally{}
+		outcome := &outcomes[core]
+		outcome.Tally = Tally{}
 		wg.Go(func() {
 			for i := int(next.Add(1)) - 1; i < o.Seeds; i = int(next.Add(1)) - 1 {
 				if !shard.Has(i) {
@@ -92,8 +97,8 @@ func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Fai
 				if ctx.Err() != nil {
 					return
 				}
-				if mine.Tally.merge(tally); f != nil {
-					mine.Failures = append(mine.Failures, f)
+				if outcome.Tally.merge(tally); f != nil {
+					outcome.Failures = append(outcome.Failures, f)
 					found(f)
 				}
 			}
@@ -107,38 +112,40 @@ func Run(ctx context.Context, o Options, shard experiment.Shard, found func(*Fai
 	return all, nil
 }
 
-// draft returns the scenario of a seed without contradictions; nil if nothing is left of it.
+// draft returns the repaired draft and the scenario for a seed, or nil if the draft cannot
+// be repaired.
 func (o *Options) draft(seed uint64) (draft, *scenario.Scenario) {
-	d := draw(seed)
+	d := randomDraft(seed)
 	if o.Duration > 0 {
 		d = d.set(setting{"", "duration", quote.TOML(o.Duration.String())})
 	}
-	d, s, ok := d.repaired(o.folder)
+	d, s, ok := d.repair(o.dir)
 	if !ok {
 		return nil, nil
 	}
 	return d, s
 }
 
-// run runs the scenario of a seed.
+// run runs and checks the scenario for one seed.
 func (o *Options) run(ctx context.Context, seed uint64) (Tally, *Failure) {
 	d, s := o.draft(seed)
 	if d == nil {
-		return Tally{"scenarios without anything valid": 1}, nil
+		return Tally{"invalid scenarios": 1}, nil
 	}
 	r, sum, err := o.simulate(ctx, s)
 	switch {
 	case errors.Is(err, cluster.ErrOverrun):
-		return Tally{"scenarios": 1, "scenarios whose queues grow too long": 1}, nil
+		return Tally{"scenarios": 1, "scenarios that exceeded the queue limit": 1}, nil
 	case err != nil:
-		return Tally{"scenarios": 1, "failures: " + sortOf(err.Error()): 1}, &Failure{Seed: seed, What: err.Error()}
+		return Tally{"scenarios": 1, "failures: " + signature(err.Error()): 1}, &Failure{Seed: seed, Message: err.Error()}
 	}
-	t := tallyOf(d, r)
+	t := newTally(d, r)
 	t["checksum of all results"] = int(sum)
 	return t, nil
 }
 
-// simulate runs a scenario and returns its result with a checksum, or what is wrong with it.
+// simulate runs s and returns the result and its checksum. It reports panics and failed
+// checks as errors.
 func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result.Result, sum uint32, err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -162,29 +169,30 @@ func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result
 			return nil, 0, err
 		}
 		if sum = h.Sum32(); jobs == 1 && sum != before {
-			return nil, 0, errors.New("two runs differ")
+			return nil, 0, errors.New("two runs gave different results")
 		}
 		if !o.Twice {
 			break
 		}
 	}
-	if what := check(r); what != "" {
-		return nil, 0, errors.New(what)
+	if msg := check(r); msg != "" {
+		return nil, 0, errors.New(msg)
 	}
 	return r, sum, nil
 }
 
-// shrink returns the smallest scenario file that fails as a seed does. If it is interrupted, the file says so.
+// shrink returns a small scenario file that reproduces f. If ctx is canceled, the file
+// starts with a comment saying that it was not fully shrunk.
 func (o *Options) shrink(ctx context.Context, f *Failure) string {
 	d, _ := o.draft(f.Seed)
-	sort := sortOf(f.What)
+	sig := signature(f.Message)
 	file := shrink(d, func(smaller draft) bool {
-		s, err := smaller.parse(o.folder)
+		s, err := smaller.parse(o.dir)
 		if err != nil || ctx.Err() != nil {
 			return false
 		}
 		_, _, err = o.simulate(ctx, s)
-		return err != nil && sortOf(err.Error()) == sort
+		return err != nil && signature(err.Error()) == sig
 	}).String()
 	if ctx.Err() != nil {
 		return fmt.Sprintf("# Interrupted before it was shrunk. To shrink it, run with: -seed %d -seeds 1\n%s", f.Seed, file)

@@ -14,7 +14,7 @@ import (
 	"hotslot/sim"
 )
 
-// TestRun runs some seeds, one of which tells more of what went wrong than a sentence.
+// TestRun checks that the first seeds pass and that they reach interesting states.
 func TestRun(t *testing.T) {
 	seeds := 60
 	if testing.Short() {
@@ -33,18 +33,18 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// A scenario says that it may be larger than its failure needs, if there was no time to shrink it.
+// If shrinking is interrupted, the scenario file says so.
 func TestInterruptedShrink(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
-	o := Options{folder: t.TempDir()}
+	o := Options{dir: t.TempDir()}
 	if file := o.shrink(ctx, &Failure{Seed: 2}); !strings.HasPrefix(file, "# Interrupted") {
 		t.Error(file)
 	}
 }
 
-// TestFound runs scenarios in which earlier searches have found a fault.
-func TestFound(t *testing.T) {
+// TestRegressions runs scenarios that exposed bugs in earlier searches.
+func TestRegressions(t *testing.T) {
 	files, _ := filepath.Glob("testdata/found/*.toml")
 	for _, file := range files {
 		s, err := scenario.Read(file, scenario.Options{})
@@ -56,40 +56,41 @@ func TestFound(t *testing.T) {
 		}
 	}
 	if len(files) == 0 {
-		t.Error("there are none")
+		t.Error("no regression scenarios found")
 	}
 }
 
 func TestMergeKeepsTheFirstFailureOfEachKind(t *testing.T) {
-	late, early, other := &Failure{Seed: 9, What: "node 1 lies"}, &Failure{Seed: 2, What: "node 7 lies"}, &Failure{Seed: 5, What: "panic"}
+	late, early, other := &Failure{Seed: 9, Message: "node 1 failed"}, &Failure{Seed: 2, Message: "node 7 failed"}, &Failure{Seed: 5, Message: "panic"}
 	got := Merge([]Outcome{{Tally{"a": 1}, []*Failure{other, late}}, {Tally{"a": 2}, []*Failure{early}}})
 	if want := (Outcome{Tally{"a": 3}, []*Failure{early, other}}); !reflect.DeepEqual(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
 }
 
-// A new setting with a notation of its own needs examples.
+// A new setting with its own syntax needs an entry in examples.
 func TestEverySettingIsDrawn(t *testing.T) {
 	var all strings.Builder
 	for seed := range uint64(500) {
-		for _, s := range draw(seed) {
+		for _, s := range randomDraft(seed) {
 			all.WriteString(" " + s.key + ".")
 		}
 	}
-	for _, s := range settingsOf("") {
+	for _, s := range settingsWithPrefix("") {
 		_, key, nested := strings.Cut(strings.Replace(s.Path, ".NAME", "", 1), ".")
 		if nested && !slices.Contains([]string{"*", "slo", "tags.template"}, key) &&
-			valueOf(new(dice), &s) == "" && !strings.Contains(all.String(), " "+key+".") {
-			t.Errorf("%s is never drawn", s.Path)
+			randomValue(new(rng), &s) == "" && !strings.Contains(all.String(), " "+key+".") {
+			t.Errorf("%s is never generated", s.Path)
 		}
 	}
 }
 
-// The swarm drops settings that are refused, so a recording that cannot be read would never run.
+// Invalid settings are silently dropped, so an unreadable recording would otherwise go
+// unnoticed.
 func TestRecordingsAndPresetsAreValid(t *testing.T) {
 	var all strings.Builder
 	for seed := range uint64(10) {
-		d, _, _ := givenWorkload(&dice{Stream: sim.NewStream(seed, "swarm"), length: 1000}, "workload.w").repaired("testdata/found")
+		d, _, _ := presetOrRecording(&rng{Stream: sim.NewStream(seed, "swarm"), length: 1000}, "workload.w").repair(".")
 		all.WriteString(d.String())
 	}
 	if !strings.Contains(all.String(), recordingName) || !strings.Contains(all.String(), "preset") {
@@ -97,36 +98,36 @@ func TestRecordingsAndPresetsAreValid(t *testing.T) {
 	}
 }
 
-// What fails is left of a scenario, and nothing else.
+// Shrinking keeps only the settings that cause the failure.
 func TestShrink(t *testing.T) {
-	d, _, ok := draw(3).repaired("testdata/found")
+	d, _, ok := randomDraft(3).repair(".")
 	if !ok {
-		t.Fatal("nothing is valid")
+		t.Fatal("the draft could not be repaired")
 	}
-	d = append(d, setting{"event.guilty", "do", `"kill"`}, setting{"event.guilty", "node", `"primary 0"`})
-	small := shrink(d, func(d draft) bool { return strings.Contains(d.String(), "[event.guilty]\ndo = \"kill\"") })
-	if small.String() != "\n[event.guilty]\ndo = \"kill\"\n" {
-		t.Errorf("left:\n%s", small)
+	d = append(d, setting{"event.culprit", "do", `"kill"`}, setting{"event.culprit", "node", `"primary 0"`})
+	small := shrink(d, func(d draft) bool { return strings.Contains(d.String(), "[event.culprit]\ndo = \"kill\"") })
+	if small.String() != "\n[event.culprit]\ndo = \"kill\"\n" {
+		t.Errorf("shrunk to:\n%s", small)
 	}
 }
 
 func TestCheck(t *testing.T) {
 	ok := result.Strategy{Name: "a", Seeds: 1}
-	if what := check(&result.Result{Strategies: []result.Strategy{ok}}); what != "" {
-		t.Error(what)
+	if msg := check(&result.Result{Strategies: []result.Strategy{ok}}); msg != "" {
+		t.Error(msg)
 	}
 	for want, change := range map[string]func(*result.Strategy){
-		"stale reads: 20 is no share":  func(s *result.Strategy) { s.Cost.StaleRate = 20 },
-		"percentiles go up and down":   func(s *result.Strategy) { s.Latency.P50 = 3 },
-		"workloads serve 5/s":          func(s *result.Strategy) { s.Workloads = []result.Workload{{Throughput: 5}} },
-		"fail, and that is no problem": func(s *result.Strategy) { s.Errors.Rate, s.Throughput.Mean = 0.5, 0 },
-		"primary 0: 1.3 is no share":   func(s *result.Strategy) { s.Nodes = []result.Node{{ID: "primary 0", Utilization: 1.3}} },
-		"hot-slot: 2 is no share":      func(s *result.Strategy) { s.Findings = []result.Finding{{Rule: "hot-slot", Value: 2}} },
+		"stale reads: 20 is not between 0 and 1": func(s *result.Strategy) { s.Cost.StaleRate = 20 },
+		"percentiles are out of order":           func(s *result.Strategy) { s.Latency.P50 = 3 },
+		"workloads add up to 5 of":               func(s *result.Strategy) { s.Workloads = []result.Workload{{Throughput: 5}} },
+		"diagnosis reports no problem":           func(s *result.Strategy) { s.Errors.Rate, s.Throughput.Mean = 0.5, 0 },
+		"primary 0: 1.3 is not between 0 and 1":  func(s *result.Strategy) { s.Nodes = []result.Node{{ID: "primary 0", Utilization: 1.3}} },
+		"hot-slot: 2 is not between 0 and 1":     func(s *result.Strategy) { s.Findings = []result.Finding{{Rule: "hot-slot", Value: 2}} },
 	} {
 		s := ok
 		change(&s)
-		if what := check(&result.Result{Strategies: []result.Strategy{s}}); !strings.Contains(what, want) {
-			t.Errorf("%q, want %q", what, want)
+		if msg := check(&result.Result{Strategies: []result.Strategy{s}}); !strings.Contains(msg, want) {
+			t.Errorf("check() = %q, want %q", msg, want)
 		}
 	}
 }

@@ -9,7 +9,8 @@ import (
 	"hotslot/result"
 )
 
-// A Tally counts what happened in some runs, by names such as "event: election-won".
+// A Tally counts what happened during the runs, keyed by names such as "event:
+// election-won".
 type Tally map[string]int
 
 func (t Tally) merge(o Tally) {
@@ -27,18 +28,19 @@ func (t Tally) Text() string {
 	return b.String()
 }
 
-// rare are the states that a swarm is for. The tally has them even if none was reached.
-var rare = []string{"split vote", "refused vote", "epoch collision", "TRYAGAIN", "minority write lost",
+// rareStates lists the hard-to-reach states that the fuzzer aims to cover. They appear in
+// the tally even if their count is zero.
+var rareStates = []string{"split vote", "denied vote", "epoch collision", "TRYAGAIN", "minority write lost",
 	"failover during a migration", "full resync during a failover", "replica migration", "failed migration"}
 
-// tallyOf counts what happened in the runs of a scenario.
-func tallyOf(d draft, r *result.Result) Tally {
+// newTally counts the settings, errors and events of one scenario.
+func newTally(d draft, r *result.Result) Tally {
 	t := Tally{"scenarios": 1}
-	for _, name := range rare {
+	for _, name := range rareStates {
 		t["rare: "+name] = 0
 	}
 	for _, s := range d {
-		if table, _, _ := strings.Cut(s.table, "."); s.key != "" && table != conditions && table != "strategy" && table != "" {
+		if table, _, _ := strings.Cut(s.table, "."); s.key != "" && table != thresholdsTable && table != "strategy" && table != "" {
 			t["setting: "+table+"."+s.key]++
 		}
 		if s.key == "do" {
@@ -53,14 +55,14 @@ func tallyOf(d draft, r *result.Result) Tally {
 		}
 		t["rare: TRYAGAIN"] += int(s.Redirects.TryAgain)
 	}
-	for _, run := range runsOf(r.Lines) {
+	for _, run := range splitRuns(r.Lines) {
 		t.addRun(run)
 	}
 	return t
 }
 
-// runsOf splits timelines by run.
-func runsOf(lines []result.Line) (runs [][]result.Line) {
+// splitRuns splits timeline entries by strategy and seed.
+func splitRuns(lines []result.Line) (runs [][]result.Line) {
 	first := 0
 	for i := range lines {
 		if i+1 == len(lines) || lines[i+1].Seed != lines[i].Seed || lines[i+1].Strategy != lines[i].Strategy {
@@ -71,9 +73,9 @@ func runsOf(lines []result.Line) (runs [][]result.Line) {
 	return runs
 }
 
-// addRun counts the events of a run, and the rare states that it reached.
+// addRun counts the events and rare states of one run.
 func (t Tally) addRun(lines []result.Line) {
-	votes := map[int64]string{} // by epoch: who got the first vote
+	votes := map[int64]string{} // the candidate that received the latest vote in each epoch
 	migrations, partitions, failed := 0, 0, map[string]bool{}
 	for _, l := range lines {
 		t["event: "+l.Kind]++
@@ -85,7 +87,7 @@ func (t Tally) addRun(lines []result.Line) {
 			}
 			votes[epoch] = l.About
 		case "vote-denied":
-			t["rare: refused vote"]++
+			t["rare: denied vote"]++
 		case "epoch-collision":
 			t["rare: epoch collision"]++
 		case "replica-migrated":

@@ -16,21 +16,21 @@ import (
 	"hotslot/sim/wire"
 )
 
-// TestTraffic runs clusters of the swarm in which nothing happens, some of whose clients have a wrong slot map, each
-// for some milliseconds, and holds what goes over the network to what is true of any.
+// TestTraffic checks invariants of network traffic in short, fault-free runs. Some of the
+// clients start with a wrong slot map.
 func TestTraffic(t *testing.T) {
 	if testing.Short() {
-		t.Skip("four hundred runs, one after another")
+		t.Skip("simulates 400 runs sequentially")
 	}
 	const seeds = 200
 	done, failed, waits := uint64(0), uint64(0), uint64(0)
 	for seed := range uint64(seeds) {
-		cl := cluster.New(calmConfig(seed))
+		cl := cluster.New(faultFreeConfig(seed))
 		traffic := tap(cl)
 		if err := cl.Run(t.Context()); err != nil {
 			t.Fatal(seed, err)
 		}
-		checkAgain(t, cl, seed)
+		checkDeterminism(t, cl, seed)
 		checkTraffic(t, cl, traffic)
 		checkWorkers(t, cl, traffic)
 		for _, r := range cl.Recorders {
@@ -44,15 +44,15 @@ func TestTraffic(t *testing.T) {
 		}
 	}
 	if done < 30_000 || failed < 10_000 || waits < 10_000 {
-		t.Errorf("only %d operations ended well, %d failed and %d waited: the swarm shows little", done, failed, waits)
+		t.Errorf("too little coverage: %d operations succeeded, %d failed and %d waited for a connection", done, failed, waits)
 	}
 }
 
-// calmConfig returns a cluster of the swarm, busy, and without a control plane.
-func calmConfig(seed uint64) cluster.Config {
+// faultFreeConfig returns a random, heavily loaded cluster with no faults or gossip.
+func faultFreeConfig(seed uint64) cluster.Config {
 	const us = time.Microsecond
-	c := configOf(seed, 10*time.Millisecond)
-	d := &dice{Stream: sim.NewStream(seed, "traffic")}
+	c := randomConfig(seed, 10*time.Millisecond)
+	d := &rng{Stream: sim.NewStream(seed, "traffic")}
 	c.Gossip, c.Events, c.Placement, c.Warmup = false, nil, fault.Placement{}, pick(d, 0, 2*time.Millisecond)
 	c.Network.Zones, c.Client.Zones = nil, nil
 	c.Node.Maxmemory, c.Node.OutputLimit = 0, node.OutputLimit{}
@@ -72,121 +72,124 @@ func calmConfig(seed uint64) cluster.Config {
 	return c
 }
 
-// checkAgain runs the same cluster again, unwatched.
-func checkAgain(t *testing.T, cl *cluster.Cluster, seed uint64) {
-	again := cluster.New(calmConfig(seed))
+// checkDeterminism checks that a second run, without the tap, gives the same results.
+func checkDeterminism(t *testing.T, cl *cluster.Cluster, seed uint64) {
+	again := cluster.New(faultFreeConfig(seed))
 	if err := again.Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if cl.Sched.Fingerprint() != again.Sched.Fingerprint() || !reflect.DeepEqual(cl.Recorders, again.Recorders) {
-		t.Errorf("fingerprint %x, and the second time %x", cl.Sched.Fingerprint(), again.Sched.Fingerprint())
+		t.Errorf("fingerprint is %x in the first run and %x in the second", cl.Sched.Fingerprint(), again.Sched.Fingerprint())
 	}
 }
 
-// checkLatencies: nothing is faster than light, and the blame is all of it.
+// checkLatencies checks that no operation is faster than a network round trip, and that the
+// latency breakdown accounts for the whole latency.
 func checkLatencies(t *testing.T, cl *cluster.Cluster, r *metrics.Recorder) {
 	if r.Latency.Count() == 0 {
 		return
 	}
-	if least, fastest := 2*cl.Config.Network.OneWay.Quantiles().At(0), r.Latency.Quantile(0); fastest < least {
-		t.Errorf("an operation took %v, and the way there and back takes %v", fastest, least)
+	if minRTT, fastest := 2*cl.Config.Network.OneWay.Quantiles().At(0), r.Latency.Quantile(0); fastest < minRTT {
+		t.Errorf("an operation took %v, less than the minimum round trip of %v", fastest, minRTT)
 	}
 	if cl.Config.Warmup > 0 {
-		return // the windows show more than the histogram
+		return // the time series includes the warm-up, but the histogram does not
 	}
 	var all metrics.Window
 	for i := range r.Series {
 		all.Add(&r.Series[i])
 	}
-	blamed := r.Latency.Sum().Total() / time.Duration(r.Latency.Count())
-	if all.Count() != r.Latency.Count() || all.Mean() != blamed || all.Max() != r.Latency.Max() {
-		t.Errorf("%d operations took %v on average, %d are blamed for %v",
-			all.Count(), all.Mean(), r.Latency.Count(), blamed)
+	breakdownMean := r.Latency.Sum().Total() / time.Duration(r.Latency.Count())
+	if all.Count() != r.Latency.Count() || all.Mean() != breakdownMean || all.Max() != r.Latency.Max() {
+		t.Errorf("the time series has %d operations with mean %v, but the breakdown has %d with mean %v",
+			all.Count(), all.Mean(), r.Latency.Count(), breakdownMean)
 	}
 }
 
-// A trip is a request that was answered.
+// A trip records one request and its reply.
 type trip struct {
-	start, sent, back sim.Time
-	sequence          int // of answers
-	network           time.Duration
-	op                wire.OpID
+	start, sent, received sim.Time
+	sequence              int // order in which the reply arrived
+	network               time.Duration
+	op                    wire.OpID
 }
 
-// A road is what takes a process's requests to a node.
-type road struct {
+// A route is a connection from a client process to a node.
+type route struct {
 	process uint16
 	node    sim.ActorID
 	conn    uint32
 }
 
-// A traffic is all trips of a run. It takes the place of the client at the end of
-// the network, and passes on what comes.
-type traffic struct {
+// A trafficTap records every reply on its way from the network to the client.
+type trafficTap struct {
 	*client.Client
-	trips map[road][]trip
+	trips map[route][]trip
 }
 
-func tap(cl *cluster.Cluster) *traffic {
-	w := &traffic{cl.Client, map[road][]trip{}}
+func tap(cl *cluster.Cluster) *trafficTap {
+	w := &trafficTap{cl.Client, map[route][]trip{}}
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), w)
 	return w
 }
 
-// Early notes a reply and passes it on.
-func (w *traffic) Early(at sim.Time, m *wire.Message) bool {
-	r := road{m.Process, m.From, m.Conn}
+// Early records a reply and forwards it to the client.
+func (w *trafficTap) Early(at sim.Time, m *wire.Message) bool {
+	r := route{m.Process, m.From, m.Conn}
 	w.trips[r] = append(w.trips[r],
 		trip{m.Start, m.Sent, at, len(w.trips[r]), at.Sub(m.Sent) - m.Wait - m.Work, m.ID})
 	return w.Client.Early(at, m)
 }
 
-// checkTraffic: no message is faster than the network; a connection answers in order; a pool has no more connections
-// than it may, and uses each for one request or one pipeline at a time.
-func checkTraffic(t *testing.T, cl *cluster.Cluster, w *traffic) {
-	least := 2 * cl.Config.Network.OneWay.Quantiles().At(0)
+// checkTraffic checks that no message is faster than the network, that replies on a
+// connection arrive in order, and that a pool respects its size and uses each connection
+// for one request or pipeline at a time.
+func checkTraffic(t *testing.T, cl *cluster.Cluster, w *trafficTap) {
+	minRTT := 2 * cl.Config.Network.OneWay.Quantiles().At(0)
 	settings := cl.Config.Client
-	pools := map[road]int{}
+	pools := map[route]int{}
 	for r, trips := range w.trips {
 		for _, trip := range trips {
-			if trip.network < least {
-				t.Fatalf("%v: a trip of %v on the network, which takes %v", r, trip.network, least)
+			if trip.network < minRTT {
+				t.Fatalf("%v: network time is %v, less than the minimum of %v", r, trip.network, minRTT)
 			}
 		}
 		if r.conn == 0 {
 			continue
 		}
-		load := trips[0].op.Load() // or none, if it has fetched the slot map
+		load := trips[0].op.Load() // out of range for a slot map request
 		pooled := !settings.Pipelined && (load >= len(cl.Config.Demands) || cl.Config.Demands[load].Pipeline <= 1)
 		slices.SortStableFunc(trips, func(a, b trip) int { return cmp.Compare(a.sent, b.sent) })
 		for i, trip := range trips[1:] {
 			before := trips[i]
-			if trip.sequence < before.sequence || trip.back < before.back {
-				t.Fatalf("%v: overtaken: %+v, %+v", r, before, trip)
+			if trip.sequence < before.sequence || trip.received < before.received {
+				t.Fatalf("%v: replies are out of order: %+v, %+v", r, before, trip)
 			}
-			if pooled && settings.Timeout == 0 && trip.op != before.op && trip.sent < before.back {
-				t.Fatalf("%v: a request on a connection in use: %+v, %+v", r, before, trip)
+			if pooled && settings.Timeout == 0 && trip.op != before.op && trip.sent < before.received {
+				t.Fatalf("%v: a request was sent on a busy connection: %+v, %+v", r, before, trip)
 			}
 		}
 		if pooled {
-			pools[road{r.process, r.node, 0}]++
+			pools[route{r.process, r.node, 0}]++
 		}
 	}
 	for r, conns := range pools {
-		// A connection that is closed after a timeout makes room for another.
+		// With timeouts, closed connections are replaced, so the total can exceed the pool
+		// size.
 		if settings.Connections > 0 && settings.Timeout == 0 && conns > settings.Connections {
-			t.Errorf("%v: %d connections of %d", r, conns, settings.Connections)
+			t.Errorf("%v: %d connections, want at most %d", r, conns, settings.Connections)
 		}
 	}
 }
 
-// checkWorkers: a worker begins a round when all answers to the last are in.
-func checkWorkers(t *testing.T, cl *cluster.Cluster, w *traffic) {
+// checkWorkers checks that a worker starts a round only after all replies to its previous
+// round have arrived.
+func checkWorkers(t *testing.T, cl *cluster.Cluster, w *trafficTap) {
 	if cl.Config.Client.Timeout > 0 {
-		return // or when it has given up
+		return // a worker may also move on after a timeout
 	}
 	type round struct{ load, worker, number int }
-	in := map[round]sim.Time{}
+	ends := map[round]sim.Time{}
 	roundOf := func(op wire.OpID) round {
 		d := &cl.Config.Demands[op.Load()]
 		n := int(op & (1<<wire.LoadBits - 1))
@@ -201,12 +204,12 @@ func checkWorkers(t *testing.T, cl *cluster.Cluster, w *traffic) {
 			}
 		}
 	}
-	each(func(r round, trip trip) { in[r] = max(in[r], trip.back) })
+	each(func(r round, trip trip) { ends[r] = max(ends[r], trip.received) })
 	each(func(r round, trip trip) {
 		before := r
 		before.number--
-		if trip.start < in[before] {
-			t.Errorf("worker %+v begins at %v, and waits for the last round until %v", r, trip.start, in[before])
+		if trip.start < ends[before] {
+			t.Errorf("worker %+v started at %v, before its previous round ended at %v", r, trip.start, ends[before])
 		}
 	})
 }

@@ -1,17 +1,17 @@
 package swarm
 
-// examples are the values of settings that have a notation of their own, or for which most values of their type make
-// a run take minutes.
+// examples lists candidate values for settings that have their own syntax, or for which
+// arbitrary values would make a run too slow.
 var examples = map[string][]string{
 	"prices.machine":             {`"$0.206/h"`},
 	"prices.cross_zone_transfer": {`"$0.01/GB"`},
-	"cluster.cores":              {"0", "1", "3"}, // each is a node in data grids
+	"cluster.cores":              {"0", "1", "3"}, // data grids simulate each core as a node
 	"cluster.slots":              {`["0-99, 5461-16383", "100-5460", "none"]`, `["0", "1-16382", "16383"]`},
 	"cluster.placement":          {`{ "primaries 0 to 1" = "machine 0" }`, `{ "primary 0" = "zone 1" }`},
 	"node.costs.commands":        {`{ get = "5us", eval = "20ms" }`, `{ set = "lognormal(100us, 20ms)" }`},
 	"node.save":                  {`"1 1"`, `"3 100 1 5000"`},
 	"network.zone_latency":       {`[["50us", "1ms"], ["30ms", "50us"]]`},
-	"client.refresh_interval":    {`"0s"`, `"50ms"`, `"1s"`}, // by each process
+	"client.refresh_interval":    {`"0s"`, `"50ms"`, `"1s"`}, // every process refreshes this often
 	"client.initial_slot_map":    {`"shifted"`, `"primaries:2"`},
 	"client.retry_delays":        {`{ CLUSTERDOWN = "250ms" }`, `{ TRYAGAIN = "exponential(1ms)", CONNECTION = "1s" }`},
 	"client.refresh_on":          {`{}`, `{ MOVED = "every 10th", TIMEOUT = "every 2nd of a command" }`, `{ ASK = "0s", CONNECTION = "1s" }`},
@@ -46,8 +46,9 @@ var examples = map[string][]string{
 	"event.NAME.windows":  {`["1s-2s"]`},
 }
 
-// parts turn on what is off by default. Without them, the other settings of a part would seldom have an effect.
-var parts = []draft{
+// features lists groups of settings that enable features that are off by default. Without
+// them, a feature's other settings would rarely have any effect.
+var features = []draft{
 	{{"proxy", "pods", "2"}},
 	{{"proxy", "pods", "1"}, {"proxy", "read_from", `"any"`}, {"proxy", "retries", "2"}, {"proxy", "timeout", `"100ms"`}},
 	{{"origin", "concurrency", "4"}, {"origin", "ttl", `"1s"`}},
@@ -57,7 +58,7 @@ var parts = []draft{
 	{{"client", "connections", "2"}, {"client", "pool.connect_timeout", `"200ms"`}},
 	{{"client", "retries", "3"}, {"client", "timeout", `"200ms"`}},
 	{{"node", "maxmemory", `"200KB"`}, {"node", "maxmemory_policy", `"allkeys-lru"`}},
-	{{"cluster", "primaries", "3"}, {"cluster", "replicas", "[1, 1, 3]"}}, // some to migrate
+	{{"cluster", "primaries", "3"}, {"cluster", "replicas", "[1, 1, 3]"}}, // spare replicas for replica migration
 	{{"cluster", "zones", "2"}},
 	{{"", "seeds", "2"}},
 }

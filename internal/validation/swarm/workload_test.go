@@ -10,16 +10,16 @@ import (
 )
 
 // addWorkloads adds one or two workloads.
-func addWorkloads(d *dice, c *cluster.Config) {
+func addWorkloads(d *rng, c *cluster.Config) {
 	const ms = time.Millisecond
 	for number := range 1 + d.below(2) {
 		demand := client.Demand{
 			Number: number, Name: "swarm", Source: source{d.Sub(number), number, c.Keys.Count, pick[uint32](d, 0, 100, 20_000)},
 			Batch: client.Batching{Split: pick(d, client.SplitNone, client.SplitSlot, client.SplitSlotSequential,
-				client.SplitNode), Chunk: d.below(4), ChunkFirst: d.coin(2)},
+				client.SplitNode), Chunk: d.below(4), ChunkFirst: d.oneIn(2)},
 			Acks: pick[uint8](d, 0, 0, 0, 1, 2),
 		}
-		if d.coin(2) {
+		if d.oneIn(2) {
 			demand.Workers, demand.Pipeline = 1+d.below(10), pick(d, 1, 1, 4)
 			demand.Think = pick(d, sim.Constant(5*ms), sim.Exponential(20*ms))
 		} else {
@@ -30,7 +30,7 @@ func addWorkloads(d *dice, c *cluster.Config) {
 	}
 }
 
-// arrivals have random gaps.
+// arrivals generates start times with random gaps.
 type arrivals struct {
 	gaps  *sim.Quantiles
 	draws sim.Stream
@@ -45,19 +45,19 @@ func (a *arrivals) Next() sim.Time {
 	return a.last
 }
 
-// A source draws operations with any command, on one key or several.
+// A source generates operations with random commands on one or more keys.
 type source struct {
 	sim.Stream
-	number   int
-	keys     int
-	valueMax uint32
+	number        int
+	keys          int
+	maxValueBytes uint32
 }
 
 // Op implements client.Source.
 func (s source) Op(n uint64, op *wire.Op) {
-	d := dice{Stream: s.Sub(int(n))}
+	d := rng{Stream: s.Sub(int(n))}
 	*op = wire.Op{ID: wire.NewOpID(s.number, n), Command: wire.Command(d.below(int(wire.PING))),
-		ValueBytes: uint32(d.below(int(s.valueMax) + 1)), Keys: pick[uint16](&d, 1, 1, 1, 1, 1, 5)}
+		ValueBytes: uint32(d.below(int(s.maxValueBytes) + 1)), Keys: pick[uint16](&d, 1, 1, 1, 1, 1, 5)}
 	if op.Command.Writes() {
 		op.Kind = wire.WriteOp
 	}
@@ -76,8 +76,8 @@ func (s source) Keys(op wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 	return buf
 }
 
-// key returns a key of an operation, by its place.
-func (s source) key(id wire.OpID, place int) wire.KeyRef {
-	key := sim.Below(s.Sub(int(id)).Sub(1).At(uint64(place)), s.keys)
+// key returns the key at the given position in an operation.
+func (s source) key(id wire.OpID, position int) wire.KeyRef {
+	key := sim.Below(s.Sub(int(id)).Sub(1).At(uint64(position)), s.keys)
 	return wire.KeyRef{Key: wire.Key(key), Slot: slotOf(key)}
 }

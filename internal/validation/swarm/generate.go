@@ -12,37 +12,39 @@ import (
 	"hotslot/sim"
 )
 
-// dice are the draws of one seed, one after another.
-type dice struct {
+// An rng is a sequential random number generator for one seed.
+type rng struct {
 	sim.Stream
-	thrown uint64
-	length int // virtual time of the scenario, in ms
+	n      uint64
+	length int // scenario duration in ms
 }
 
-// instant returns a time at which most of the run is still to come.
-func (d *dice) instant() int { return d.length/20 + d.below(d.length*2/3) }
+// eventTime returns a random time in milliseconds that leaves room for the event to take
+// effect.
+func (d *rng) eventTime() int { return d.length/20 + d.below(d.length*2/3) }
 
-// rate returns one that adds up to so many operations at most. A run of thousands shows what one of millions does.
-func (d *dice) rate(most int) string {
-	return quote.TOML(fmt.Sprintf("%d/s", max(1, most*1000/d.length)))
+// rate returns a quoted rate that produces about ops operations over the run. Small runs
+// are enough to find most bugs.
+func (d *rng) rate(ops int) string {
+	return quote.TOML(fmt.Sprintf("%d/s", max(1, ops*1000/d.length)))
 }
 
-// below returns a number from 0 to n-1.
-func (d *dice) below(n int) int {
-	d.thrown++
-	return sim.Below(d.At(d.thrown), n)
+// below returns a random number in [0, n).
+func (d *rng) below(n int) int {
+	d.n++
+	return sim.Below(d.At(d.n), n)
 }
 
-// coin returns true once in so many times.
-func (d *dice) coin(in int) bool { return d.below(in) == 0 }
+// oneIn returns true with probability 1/n.
+func (d *rng) oneIn(n int) bool { return d.below(n) == 0 }
 
-func pick[T any](d *dice, from ...T) T { return from[d.below(len(from))] }
+func pick[T any](d *rng, from ...T) T { return from[d.below(len(from))] }
 
-// draw returns the scenario of a seed. Any setting of the schema may be in it.
-func draw(seed uint64) draft {
-	d := &dice{Stream: sim.NewStream(seed, "swarm")}
+// randomDraft returns the scenario for a seed. It can include any setting in the schema.
+func randomDraft(seed uint64) draft {
+	d := &rng{Stream: sim.NewStream(seed, "swarm")}
 	d.length = pick(d, 500, 2000, 4000, 6000)
-	stormy := d.coin(2)
+	stormy := d.oneIn(2)
 	if stormy {
 		d.length = 5000
 	}
@@ -51,72 +53,72 @@ func draw(seed uint64) draft {
 		{"cluster", "primaries", fmt.Sprint(pick(d, 1, 2, 3, 3, 3, 4, 6))},
 		{"cluster", "replicas", fmt.Sprint(pick(d, 0, 1, 1, 2, 3))},
 		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`, `"1s"`)}}
-	if d.coin(5) {
+	if d.oneIn(5) {
 		all = append(all, setting{"cluster", "kind", quote.TOML(pick(d, "standalone", "sentinel", "client-sharded", "hazelcast",
 			"ignite"))}, setting{"cluster", "down_after", `"1s"`})
 	}
-	all = all.set(general(d)...)
+	all = all.set(globalSettings(d)...)
 	workloads := pick(d, 0, 1, 1, 2, 3)
 	for i := range workloads {
-		all = append(all, workload(d, fmt.Sprintf("workload.w%d", i))...)
+		all = append(all, randomWorkload(d, fmt.Sprintf("workload.w%d", i))...)
 	}
 	for i := range d.below(7) {
-		all = append(all, event(d, fmt.Sprintf("event.e%d", i))...)
+		all = append(all, randomEvent(d, fmt.Sprintf("event.e%d", i))...)
 	}
 	switch {
-	case stormy && d.coin(5):
+	case stormy && d.oneIn(5):
 		all = all.set(massFailure(d)...)
 	case stormy:
 		all = all.set(storm(d)...)
-	case workloads == 0: // is cheap enough to go on until all nodes must agree
+	case workloads == 0: // cheap enough to run until all nodes must converge
 		all = all.set(setting{"", "duration", `"40s"`})
 	}
-	if d.coin(5) { // strategies change some settings
-		all = append(all, setting{"strategy.as-it-is", "", ""})
+	if d.oneIn(5) { // add a strategy that overrides some settings
+		all = append(all, setting{"strategy.unchanged", "", ""})
 		for _, s := range all {
-			if table := s.table; table != "" && d.coin(12) && s.key != "" && !strings.HasPrefix(table, "strategy") {
+			if table := s.table; table != "" && d.oneIn(12) && s.key != "" && !strings.HasPrefix(table, "strategy") {
 				all = append(all, setting{"strategy.changed." + table, s.key, pick(d, s.value, `""`)})
 			}
 		}
 	}
-	all = append(all, thresholds(d)...)
-	if workloads > 0 && d.coin(6) {
-		all = append(all, givenWorkload(d, "workload.given")...)
+	all = append(all, randomThresholds(d)...)
+	if workloads > 0 && d.oneIn(6) {
+		all = append(all, presetOrRecording(d, "workload.given")...)
 	}
 	return all
 }
 
-// general returns some settings of the tables that a scenario has only one of.
-func general(d *dice) (all draft) {
-	for _, part := range parts {
-		if d.coin(14) {
+// globalSettings returns random settings for the tables that appear once per scenario.
+func globalSettings(d *rng) (all draft) {
+	for _, part := range features {
+		if d.oneIn(14) {
 			all = all.set(part...)
 		}
 	}
-	own := []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} // drawn elsewhere
-	for _, s := range settingsOf("") {
+	excluded := []string{"cluster.kind", "cluster.primaries", "cluster.replicas"} // chosen by randomDraft
+	for _, s := range settingsWithPrefix("") {
 		table, key, _ := strings.Cut(s.Path, ".")
 		single := slices.Contains([]string{"cluster", "node", "client", "network", "proxy", "origin", "prices"}, table)
-		likely := map[string]int{"cluster.version": 1, "client.library": 5}[s.Path]
-		if single && !slices.Contains(own, s.Path) && d.coin(cmp.Or(likely, 25)) {
-			all = all.with(d, table, key, &s)
+		odds := map[string]int{"cluster.version": 1, "client.library": 5}[s.Path]
+		if single && !slices.Contains(excluded, s.Path) && d.oneIn(cmp.Or(odds, 25)) {
+			all = all.withRandomValue(d, table, key, &s)
 		}
 	}
 	return all
 }
 
-// with adds a setting with any value that its type has.
-func (all draft) with(d *dice, table, key string, s *scenario.Setting) draft {
-	if value := valueOf(d, s); value != "" {
+// withRandomValue adds s to the draft with a random value.
+func (all draft) withRandomValue(d *rng, table, key string, s *scenario.Setting) draft {
+	if value := randomValue(d, s); value != "" {
 		all = all.set(setting{table, key, value})
 	}
 	return all
 }
 
-// valueOf returns a value for a setting, as a file has it; "" if its notation is not known.
-func valueOf(d *dice, s *scenario.Setting) string {
-	if some := examples[s.Path]; some != nil {
-		return pick(d, some...)
+// randomValue returns a random TOML value for s, or "" if it cannot generate one.
+func randomValue(d *rng, s *scenario.Setting) string {
+	if values := examples[s.Path]; values != nil {
+		return pick(d, values...)
 	}
 	if s.Choices != nil {
 		return quote.TOML(pick(d, s.Choices...))
@@ -146,8 +148,8 @@ func valueOf(d *dice, s *scenario.Setting) string {
 	return ""
 }
 
-// workload returns a workload of any kind.
-func workload(d *dice, table string) draft {
+// randomWorkload returns a workload of a random kind.
+func randomWorkload(d *rng, table string) draft {
 	kind := pick(d, "keys", "keys", "keys", "keys", "counter", "batch", "burst", "memtier")
 	count := fmt.Sprint(pick(d, 1, 10, 1000, 20_000))
 	all := draft{{table, "kind", quote.TOML(kind)}}
@@ -162,24 +164,24 @@ func workload(d *dice, table string) draft {
 		all = append(all, draft{{table, "key_maximum", count}, {table, "clients", pick(d, "1", "5")}, {table, "threads", "2"},
 			{table, "rate_limiting", "50"}}...)
 	}
-	if kind == "keys" && d.coin(2) {
+	if kind == "keys" && d.oneIn(2) {
 		one, two := pick(d, "get", "hgetall", "lpop", "mget"), pick(d, "set", "setex", "incr", "del", "lpush", "expire", "eval")
 		all = append(all, setting{table, "mix", fmt.Sprintf("{ %s = 0.7, %s = 0.3 }", one, two)})
 	}
 	switch {
 	case kind == "burst", kind == "memtier":
-	case d.coin(3):
+	case d.oneIn(3):
 		all = append(all, setting{table, "workers", pick(d, "1", "10", "40")},
 			setting{table, "think_time", pick(d, `"20ms"`, `"exponential(50ms)"`)})
 	default:
 		all = append(all, setting{table, "rate", d.rate(pick(d, 20, 1000, 10_000))})
 	}
-	for _, s := range settingsOf("workload.NAME.") {
+	for _, s := range settingsWithPrefix("workload.NAME.") {
 		key := strings.TrimPrefix(s.Path, "workload.NAME.")
-		own := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think_time", "preset",
+		excluded := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think_time", "preset",
 			"clients", "threads", "rate_limiting", "tags.count", "tags.template", "tags.per_primary"}
-		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(own, key) && d.coin(12) {
-			all = all.with(d, table, key, &s)
+		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(excluded, key) && d.oneIn(12) {
+			all = all.withRandomValue(d, table, key, &s)
 		}
 	}
 	if kind == "counter" || kind == "memtier" {
@@ -192,24 +194,24 @@ func workload(d *dice, table string) draft {
 	return append(all, setting{table, "keys", quote.TOML(keys)}, setting{table, "count", count})
 }
 
-// givenWorkload returns a workload whose commands are those of a preset, or of a recording.
-func givenWorkload(d *dice, table string) draft {
-	if d.coin(2) {
-		return draft{{table, "preset", valueOf(d, &settingsOf("workload.NAME.preset")[0])}, {table, "count", "1000"},
+// presetOrRecording returns a workload that uses a preset or replays the recording.
+func presetOrRecording(d *rng, table string) draft {
+	if d.oneIn(2) {
+		return draft{{table, "preset", randomValue(d, &settingsWithPrefix("workload.NAME.preset")[0])}, {table, "count", "1000"},
 			{table, "rate", d.rate(1000)}}
 	}
 	all := draft{{table, "kind", `"recorded"`}, {table, "file", quote.TOML(recordingName)}, {table, "loop", "true"}}
-	for _, s := range settingsOf("workload.NAME.") {
-		if slices.Contains(s.Only, "recorded") && d.coin(6) {
-			all = all.with(d, table, strings.TrimPrefix(s.Path, "workload.NAME."), &s)
+	for _, s := range settingsWithPrefix("workload.NAME.") {
+		if slices.Contains(s.Only, "recorded") && d.oneIn(6) {
+			all = all.withRandomValue(d, table, strings.TrimPrefix(s.Path, "workload.NAME."), &s)
 		}
 	}
 	return all
 }
 
-// storm returns faults of a cluster that come soon after one another while clients write and slots migrate: elections
-// meet other elections, migrations and full synchronizations.
-func storm(d *dice) draft {
+// storm returns faults in quick succession, along with write traffic and slot migrations,
+// so that elections overlap with other elections, migrations and full resyncs.
+func storm(d *rng) draft {
 	all := draft{{"cluster", "primaries", pick(d, "3", "3", "5")}, {"cluster", "replicas", pick(d, "1", "2", "3")},
 		{"cluster", "node_timeout", pick(d, `"300ms"`, `"500ms"`)},
 		{"node", "appendonly", pick(d, "true", "false")}, {"node", "save", pick(d, `"1 1"`, `"3 100 1 5000"`, `""`)},
@@ -218,7 +220,7 @@ func storm(d *dice) draft {
 		{"workload.storm", "rate", `"200/s"`},
 		{"workload.writes", "kind", `"keys"`}, {"workload.writes", "keys", `"w%d"`}, {"workload.writes", "count", "3000"},
 		{"workload.writes", "mix", "{ set = 1.0 }"}, {"workload.writes", "rate", `"300/s"`}}
-	if d.coin(3) { // packets cross each other
+	if d.oneIn(3) { // high latency lets messages cross in flight
 		all = append(all, setting{"network", "latency", pick(d, `"20ms"`, `"exponential(20ms)"`)})
 	}
 	begin, spread := 500+d.below(1000), pick(d, 1, 500, 2500) // ms
@@ -236,7 +238,7 @@ func storm(d *dice) draft {
 				setting{table, "node", quote.TOML(strings.Replace(primary, "primary", "replica", 1) + ".0")})
 		case "restart":
 			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "node", quote.TOML(primary)})
-		case "partition": // with clients, who write to the minority
+		case "partition": // isolate a client too, so that it writes to the minority
 			all = append(all, setting{table, "do", quote.TOML(do)}, setting{table, "for", `"2s"`},
 				setting{table, "node", fmt.Sprintf(`["%s", "client 0"]`, primary)})
 		default:
@@ -247,9 +249,9 @@ func storm(d *dice) draft {
 	return all
 }
 
-// massFailure returns the death of as many primaries as a cluster survives, in zones that are far apart: replicas
-// compete for epochs, and votes arrive after their election is over.
-func massFailure(d *dice) draft {
+// massFailure kills as many primaries as the cluster can survive, with high latency between
+// zones. Replicas then compete for epochs, and votes arrive after their election has ended.
+func massFailure(d *rng) draft {
 	primaries := pick(d, 5, 7, 9)
 	return draft{{"cluster", "kind", `"cluster"`}, {"cluster", "primaries", fmt.Sprint(primaries)},
 		{"cluster", "replicas", pick(d, "1", "2")}, {"cluster", "zones", "3"}, {"cluster", "node_timeout", `"1s"`},
@@ -258,11 +260,11 @@ func massFailure(d *dice) draft {
 		{"event.mass", "nodes", fmt.Sprintf(`"primaries 0 to %d"`, primaries/2-1)}}
 }
 
-// settingsOf returns the settings whose path begins so.
-func settingsOf(begin string) (all []scenario.Setting) {
+// settingsWithPrefix returns the settings whose path starts with prefix.
+func settingsWithPrefix(prefix string) (all []scenario.Setting) {
 	for _, table := range scenario.AllSettings() {
 		for _, s := range table {
-			if strings.HasPrefix(s.Path, begin) {
+			if strings.HasPrefix(s.Path, prefix) {
 				all = append(all, s)
 			}
 		}
@@ -270,17 +272,17 @@ func settingsOf(begin string) (all []scenario.Setting) {
 	return all
 }
 
-// event returns an event with any action.
-func event(d *dice, table string) draft {
+// randomEvent returns an event with a random action.
+func randomEvent(d *rng, table string) draft {
 	a := pick(d, scenario.Actions()...)
-	if d.coin(3) { // what breaks most
+	if d.oneIn(3) { // favor the actions that find the most bugs
 		for _, b := range scenario.Actions() {
 			if b.Name == pick(d, "kill", "freeze", "partition", "failover", "move-slots") {
 				a = b
 			}
 		}
 	}
-	all := append(trigger(d, table), setting{table, "do", quote.TOML(a.Name)})
+	all := append(randomTrigger(d, table), setting{table, "do", quote.TOML(a.Name)})
 	needed, example, _ := strings.Cut(a.Example, " = ")
 	if needed != "" {
 		all = append(all, setting{table, needed, example})
@@ -296,15 +298,15 @@ func event(d *dice, table string) draft {
 	if slices.Contains(a.Keys, "node") {
 		all = append(all, setting{table, "node", quote.TOML(place)})
 	}
-	for _, s := range settingsOf("event.NAME.") {
+	for _, s := range settingsWithPrefix("event.NAME.") {
 		key := strings.TrimPrefix(s.Path, "event.NAME.")
-		likely := 8
-		if key == "for" { // else everything stays broken
-			likely = 2
+		odds := 8
+		if key == "for" { // let most faults end
+			odds = 2
 		}
 		if slices.Contains(a.Keys, key) && key != needed && !slices.Contains([]string{"node", "nodes", "slots", "key"}, key) &&
-			d.coin(likely) {
-			all = all.with(d, table, key, &s)
+			d.oneIn(odds) {
+			all = all.withRandomValue(d, table, key, &s)
 		}
 	}
 	if a.Name == "forget" {
@@ -319,10 +321,11 @@ func event(d *dice, table string) draft {
 	return all
 }
 
-// trigger returns when an event happens: at an instant, again and again, after something else, or by a rule.
-func trigger(d *dice, table string) draft {
+// randomTrigger returns the settings that start an event: at a time, repeatedly, on a
+// condition, or after another event.
+func randomTrigger(d *rng, table string) draft {
 	example := func(key string) setting { return setting{table, key, pick(d, examples["event.NAME."+key]...)} }
-	first := d.instant()
+	first := d.eventTime()
 	at := setting{table, "at",
 		pick(d, fmt.Sprintf(`"%dms"`, first), fmt.Sprintf(`"random(%dms, %dms)"`, first, first+1+d.below(d.length)))}
 	switch d.below(15) {
@@ -338,11 +341,12 @@ func trigger(d *dice, table string) draft {
 	return draft{at}
 }
 
-// thresholds returns conditions of many metrics, for their values: no share may be above 100%, and none below 0.
-func thresholds(d *dice) draft {
+// randomThresholds returns thresholds on random metrics. They exist only to put the
+// metrics' values in the result, where check can test their ranges.
+func randomThresholds(d *rng) draft {
 	var all draft
 	for _, m := range measurement.Metrics() {
-		if m.Needs != "" || !d.coin(10) {
+		if m.Needs != "" || !d.oneIn(10) {
 			continue
 		}
 		limit := map[measurement.Unit]string{measurement.Micros: "12.345ms", measurement.Share: "12.345%",
@@ -351,10 +355,10 @@ func thresholds(d *dice) draft {
 			limit = "12.345"
 		}
 		window := ""
-		if m.Window() && d.coin(20) {
+		if m.Window() && d.oneIn(20) {
 			window = " from 200ms to 900ms"
 		}
-		all = append(all, setting{conditions, m.Name, quote.TOML(m.Name + window + " != " + limit)})
+		all = append(all, setting{thresholdsTable, m.Name, quote.TOML(m.Name + window + " != " + limit)})
 	}
 	return all
 }

@@ -15,7 +15,7 @@ import (
 	"hotslot/workloads/recording"
 )
 
-// record returns the recording of some lines of CSV.
+// record returns a recording made from the given CSV lines.
 func record(t *testing.T, lines ...string) *recording.Recording {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "recording.csv")
@@ -29,14 +29,14 @@ func record(t *testing.T, lines ...string) *recording.Recording {
 	return r
 }
 
-// replayed returns what comes of a spec, up to so many operations: when, what, and which
-// keys, beginning with the run's key 100.
-func replayed(t *testing.T, spec Spec, most int) string {
+// describeReplay replays up to limit operations and returns their times, commands, keys and
+// sizes as text. Key IDs start at 100.
+func describeReplay(t *testing.T, spec Spec, limit int) string {
 	t.Helper()
 	spec.Kind, spec.ValueSize = "recorded", 50
 	load := build(t, spec).Loads(1, 3, 100)[0]
 	var b strings.Builder
-	for n := range most {
+	for n := range limit {
 		at := load.Arrivals.Next()
 		if at == sim.Never {
 			b.WriteString("end")
@@ -45,11 +45,11 @@ func replayed(t *testing.T, spec Spec, most int) string {
 		var op wire.Op
 		load.Source.Op(uint64(n), &op)
 		if op.ID != wire.NewOpID(3, uint64(n)) {
-			t.Errorf("operation %d has number %x", n, op.ID)
+			t.Errorf("operation %d has the wrong ID %x", n, op.ID)
 		}
 		keys := load.Source.Keys(op, nil)
 		if int(op.Keys) != len(keys) || op.Keys == 1 && (wire.KeyRef{Key: op.Key, Slot: op.Slot}) != keys[0] {
-			t.Errorf("operation %d is about key %d in slot %d, of %d: %v", n, op.Key, op.Slot, op.Keys, keys)
+			t.Errorf("operation %d has key %d, slot %d and key count %d, but Keys returns %v", n, op.Key, op.Slot, op.Keys, keys)
 		}
 		fmt.Fprintf(&b, "%v %v", time.Duration(at), op.Command)
 		for _, k := range keys {
@@ -67,37 +67,37 @@ func TestReplay(t *testing.T) {
 		spec Spec
 		want string
 	}{
-		{"as it was", Spec{}, "0s GET 100 50B, 1s SET 101 10B, 2s MGET 100 101 30B, 4s GET 101 10B, end"},
+		{"as recorded", Spec{}, "0s GET 100 50B, 1s SET 101 10B, 2s MGET 100 101 30B, 4s GET 101 10B, end"},
 		{"faster", Spec{Speed: 2}, "0s GET 100 50B, 500ms SET 101 10B, 1s MGET 100 101 30B, 2s GET 101 10B, end"},
-		{"a part", Spec{From: new(time.Second), For: 3 * time.Second}, "0s SET 101 10B, 1s MGET 100 101 30B, end"},
-		{"the end", Spec{From: new(2500 * time.Millisecond)}, "1.5s GET 101 10B, end"},
-		{"a part in a loop", Spec{From: new(time.Second), For: 2 * time.Second, Loop: true},
+		{"time range", Spec{From: new(time.Second), For: 3 * time.Second}, "0s SET 101 10B, 1s MGET 100 101 30B, end"},
+		{"from a time to the end", Spec{From: new(2500 * time.Millisecond)}, "1.5s GET 101 10B, end"},
+		{"looped time range", Spec{From: new(time.Second), For: 2 * time.Second, Loop: true},
 			"0s SET 101 10B, 1s MGET 100 101 30B, 2s SET 101 10B, 3s MGET 100 101 30B, 4s SET 101 10B, "},
-		// Three pauses in four seconds: the next time begins 1.333 s after the last command.
+		// The mean gap is 4s/3, so the second loop starts 1.333s after the last command.
 		{"a loop", Spec{Loop: true}, "0s GET 100 50B, 1s SET 101 10B, 2s MGET 100 101 30B, 4s GET 101 10B, " +
 			"5.333333333s GET 100 50B, "},
 		{"at a rate", Spec{Rate: 10, Arrivals: "constant"},
 			"100ms GET 100 50B, 200ms SET 101 10B, 300ms MGET 100 101 30B, 400ms GET 101 10B, end"},
-		{"a part with nothing in it", Spec{From: new(2100 * time.Millisecond), For: time.Second, Loop: true}, "end"},
+		{"empty time range", Spec{From: new(2100 * time.Millisecond), For: time.Second, Loop: true}, "end"},
 	} {
 		tt.spec.Recording = r
-		if got := replayed(t, tt.spec, 5); got != tt.want {
+		if got := describeReplay(t, tt.spec, 5); got != tt.want {
 			t.Errorf("%s: got %s, want %s", tt.name, got, tt.want)
 		}
 	}
 }
 
-func TestReplayIsChecked(t *testing.T) {
+func TestReplayValidation(t *testing.T) {
 	r, atOnce := record(t, "1,get,a,", "3,get,a,"), record(t, "1,get,a,", "1,get,b,")
 	for _, tt := range []struct {
 		spec Spec
-		want string // "": nothing is wrong
+		want string // empty if the spec is valid
 	}{
-		{Spec{}, "there is no recording"},
+		{Spec{}, "no recording was given"},
 		{Spec{Recording: r, From: new(3 * time.Second)}, "from is 3s: the recording is 2s long"},
 		{Spec{Recording: r, Speed: -1}, "speed is -1"},
 		{Spec{Recording: atOnce}, ""},
-		{Spec{Recording: atOnce, Loop: true}, "cannot be played in a loop"},
+		{Spec{Recording: atOnce, Loop: true}, "loop requires a rate"},
 		{Spec{Recording: atOnce, Loop: true, Rate: 5}, ""},
 	} {
 		tt.spec.Kind = "recorded"
@@ -108,8 +108,9 @@ func TestReplayIsChecked(t *testing.T) {
 	}
 }
 
-// The keys of a recording are where the kind of the cluster has them, and one cache keeps those of several.
-func TestRecordedKeysAreDivided(t *testing.T) {
+// Recorded keys follow the cluster's key distribution, even when several distributions
+// share one cache.
+func TestRecordedKeysFollowDistribution(t *testing.T) {
 	r := record(t, "1,get,foo,", "2,get,bar,", "3,get,{foo}bar,")
 	cache := NewCache()
 	for _, tt := range []struct {

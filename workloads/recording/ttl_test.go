@@ -9,9 +9,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// For how long keys live is what a command says, in seconds or milliseconds, from now or from 1970 on.
-func TestLifetimes(t *testing.T) {
-	r, err := Read(write(t, `100.5 [0 c] "SET" "k" "v" "NX" "Ex" "10"
+// TTLs can be given in seconds or milliseconds, and can be relative or absolute.
+func TestTTLs(t *testing.T) {
+	r, err := Read(writeFile(t, `100.5 [0 c] "SET" "k" "v" "NX" "Ex" "10"
 100.5 [0 c] "set" "ex" "px"
 100.5 [0 c] "set" "k" "v" "PX" "10"
 100.5 [0 c] "set" "k" "v" "PXAT" "101000"
@@ -31,20 +31,20 @@ func TestLifetimes(t *testing.T) {
 		0}
 	var got []time.Duration
 	for p := r.Play(0); p.Next(); {
-		got = append(got, p.Life)
+		got = append(got, p.TTL)
 	}
-	if !slices.Equal(got, want) || !r.Ends {
+	if !slices.Equal(got, want) || !r.HasTTL {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	r, err = Read(write(t, "time,command,key,ttl\n1,set,a,60\n1,set,a,0\n1,get,a,60\n1,expire,a,0.5\n"), "", nil)
+	r, err = Read(writeFile(t, "time,command,key,ttl\n1,set,a,60\n1,set,a,0\n1,get,a,60\n1,expire,a,0.5\n"), "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	p := r.Play(0)
-	for i, want := range []Command{{Command: wire.SETEX, Life: time.Minute}, {Command: wire.SET}, {Command: wire.GET},
-		{Command: wire.EXPIRE, Life: 500 * ms}} {
-		if p.Next(); p.Command.Command != want.Command || p.Life != want.Life {
-			t.Errorf("command %d is %v and lives for %v", i, p.Command.Command, p.Life)
+	for i, want := range []Command{{Command: wire.SETEX, TTL: time.Minute}, {Command: wire.SET}, {Command: wire.GET},
+		{Command: wire.EXPIRE, TTL: 500 * ms}} {
+		if p.Next(); p.Command.Command != want.Command || p.TTL != want.TTL {
+			t.Errorf("command %d: got unexpected %v with TTL %v", i, p.Command.Command, p.TTL)
 		}
 	}
 }

@@ -6,20 +6,20 @@ import (
 	"time"
 )
 
-// lifetime returns the TTL that a command sets, at an instant on the server's clock; 0 if it sets none. PERSIST removes
-// the TTL.
-func lifetime(name []byte, args [][]byte, now time.Duration) time.Duration {
+// commandTTL returns the TTL that a command sets, or 0 if it sets none. The now argument is
+// the server's Unix time. PERSIST returns the maximum duration.
+func commandTTL(name []byte, args [][]byte, now time.Duration) time.Duration {
 	switch string(name) {
 	case "set":
 		for i := 2; i+1 < len(args); i++ {
 			switch string(lower(args[i])) {
 			case "ex", "px", "exat", "pxat":
-				return until(args[i], args[i+1], now)
+				return parseExpiry(args[i], args[i+1], now)
 			}
 		}
 	case "setex", "psetex", "expire", "pexpire", "expireat", "pexpireat":
 		if len(args) > 1 {
-			return until(name, args[1], now)
+			return parseExpiry(name, args[1], now)
 		}
 	case "persist":
 		return math.MaxInt64
@@ -27,12 +27,13 @@ func lifetime(name []byte, args [][]byte, now time.Duration) time.Duration {
 	return 0
 }
 
-// until returns how long it is until an end: so many seconds or, where the word begins with a P, milliseconds, from now
-// on or, where it ends in AT, since 1970. What ends at once lives for a nanosecond.
-func until(word, number []byte, now time.Duration) time.Duration {
+// parseExpiry converts the numeric argument of a lowercase command or option, such as "ex"
+// or "pexpireat", to a TTL. A "p" prefix means milliseconds instead of seconds, and an "at"
+// suffix means a Unix timestamp. A key that expires immediately gets a TTL of 1 ns.
+func parseExpiry(word, number []byte, now time.Duration) time.Duration {
 	n, err := strconv.ParseInt(string(number), 10, 64)
 	if err != nil {
-		return 0 // the server has refused it
+		return 0 // the server would have rejected the command
 	}
 	unit := time.Second
 	if word[0] == 'p' {
@@ -45,7 +46,7 @@ func until(word, number []byte, now time.Duration) time.Duration {
 	return max(1, time.Duration(n)*unit)
 }
 
-// lower turns a word into lower case.
+// lower converts word to ASCII lowercase in place and returns it.
 func lower(word []byte) []byte {
 	for i, b := range word {
 		if 'A' <= b && b <= 'Z' {

@@ -15,21 +15,22 @@ import (
 	"hotslot/sim/wire"
 )
 
-// TestBadWeather has replies lost and changed into errors, and slots change hands in the views of nodes, while clients
-// do all they can about it. No operation may be lost count of, and no command be sent more often than allowed.
-func TestBadWeather(t *testing.T) {
+// TestChaos drops replies, turns them into errors and changes the nodes' views of slot
+// ownership, while clients retry and follow redirects. Every operation must be accounted
+// for, and no command may be sent more often than the client's limits allow.
+func TestChaos(t *testing.T) {
 	if testing.Short() {
-		t.Skip("four hundred runs, one after another")
+		t.Skip("simulates 400 runs sequentially")
 	}
 	const seeds = 200
 	runs, retries, repeated, done := 0, uint64(0), uint64(0), uint64(0)
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			cl, w := inBadWeather(t, seed)
-			again, _ := inBadWeather(t, seed)
+			cl, w := runWithChaos(t, seed)
+			again, _ := runWithChaos(t, seed)
 			same := reflect.DeepEqual(cl.Recorders, again.Recorders)
 			if !same || cl.Sched.Fingerprint() != again.Sched.Fingerprint() {
-				t.Error("another course the second time")
+				t.Error("two runs gave different results")
 			}
 			runs++
 			for _, r := range cl.Recorders {
@@ -38,22 +39,23 @@ func TestBadWeather(t *testing.T) {
 				repeated += r.Measured.Repeated
 				done += r.Done
 			}
-			// A command that waits for its connection is sent when that is there, however often it was put off.
-			if c := &cl.Config.Client; w.hops > c.Retries+c.MaxRedirects && c.WhenDisconnected != client.Wait {
-				t.Errorf("a command was sent %d times more, with %d retries and %d redirections",
-					w.hops, c.Retries, c.MaxRedirects)
+			// A client that waits for a reconnect resends the command regardless of the
+			// limits.
+			if c := &cl.Config.Client; w.maxHops > c.Retries+c.MaxRedirects && c.WhenDisconnected != client.Wait {
+				t.Errorf("a command was resent %d times, but the limits are %d retries and %d redirects",
+					w.maxHops, c.Retries, c.MaxRedirects)
 			}
 		})
 	}
 	if runs == seeds && (done < 20_000 || retries < 10_000 || repeated < 1000) {
-		t.Errorf("only %d operations ended well, %d were tried again, %d of them in doubt", done, retries, repeated)
+		t.Errorf("too little coverage: %d successes, %d retries, %d possible duplicates", done, retries, repeated)
 	}
 }
 
-func inBadWeather(t *testing.T, seed uint64) (*cluster.Cluster, *weather) {
+func runWithChaos(t *testing.T, seed uint64) (*cluster.Cluster, *chaosTap) {
 	const us = time.Microsecond
-	config := calmConfig(seed)
-	d := &dice{Stream: sim.NewStream(seed, "weather")}
+	config := faultFreeConfig(seed)
+	d := &rng{Stream: sim.NewStream(seed, "weather")}
 	c := &config.Client
 	c.Retries, c.RetryBackoff, c.RetryBackoffMax = pick(d, 0, 1, 3, 20), pick(d, 0, 20*us), pick(d, 0, 200*us)
 	c.RetryOn = pick(d, nil, nil, []string{"CONNECTION", "TIMEOUT"}, client.RetryKinds())
@@ -61,10 +63,10 @@ func inBadWeather(t *testing.T, seed uint64) (*cluster.Cluster, *weather) {
 	c.RefreshEvery, c.Stateless = pick(d, 0, 0, time.Millisecond), d.below(5) == 0
 	config.Demands[0].Acks, c.WaitTimeout = uint8(pick(d, 0, 0, 1)), 500*us
 	cl := cluster.New(config)
-	for _, n := range cl.Nodes { // the weather changes what each believes
+	for _, n := range cl.Nodes { // give each node its own view to corrupt
 		n.SetView(new(*n.View()))
 	}
-	w := &weather{Client: cl.Client, cl: cl, draws: d.Sub(1), bad: pick(d, 5, 50, 300)}
+	w := &chaosTap{Client: cl.Client, cl: cl, draws: d.Sub(1), errorRate: pick(d, 5, 50, 300)}
 	if loss := pick(d, 0, 0.02); loss > 0 {
 		cl.Net.AddFault(network.Fault{A: network.Side{Nodes: slices.Repeat([]bool{true}, len(cl.Nodes))},
 			B: network.Side{Processes: slices.Repeat([]bool{true}, c.Processes)}, OneWay: true, Loss: loss})
@@ -76,22 +78,23 @@ func inBadWeather(t *testing.T, seed uint64) (*cluster.Cluster, *weather) {
 	return cl, w
 }
 
-// A weather changes replies into errors.
-type weather struct {
+// A chaosTap turns some replies into errors.
+type chaosTap struct {
 	*client.Client
-	cl    *cluster.Cluster
-	draws sim.Stream
-	bad   int // of 1000 replies
-	hops  int // most that a command was tried again and redirected
+	cl        *cluster.Cluster
+	draws     sim.Stream
+	errorRate int // errors per 1000 replies
+	maxHops   int // highest number of retries and redirects for one command
 }
 
-// Early passes a reply on, or an error in its place.
-func (w *weather) Early(at sim.Time, m *wire.Message) bool {
+// Early forwards a reply to the client, sometimes turning it into an error and reassigning
+// slots in the sender's view.
+func (w *chaosTap) Early(at sim.Time, m *wire.Message) bool {
 	if !m.Command.Surveys() {
-		w.hops = max(w.hops, int(m.Hops))
+		w.maxHops = max(w.maxHops, int(m.Hops))
 	}
 	draw := w.draws.At(uint64(at)<<8 ^ m.Draw())
-	if sim.Below(draw, 1000) < w.bad {
+	if sim.Below(draw, 1000) < w.errorRate {
 		verdicts := []wire.Verdict{wire.ClusterDown, wire.Connection, wire.TryAgain, wire.Loading, wire.DownReadonly}
 		m.Verdict = verdicts[sim.Mix(draw)%uint64(len(verdicts))]
 		view, primaries := w.cl.Nodes[m.From].View(), uint64(w.cl.Shape.Primaries)

@@ -13,51 +13,52 @@ import (
 //go:embed data/*.csv
 var shipped embed.FS
 
-// Data is a folder of measurements: files such as failover_3x1_2000.csv, one for each configuration, and
-// partition_A.csv, replica_migration.csv and gossip_rate.csv, if they are there.
+// Data is a directory of measurements. It holds one file per failover configuration, such
+// as failover_3x1_2000.csv, and optionally files for the other experiments, such as
+// partition_A.csv, replica_migration.csv and gossip_rate.csv.
 type Data struct{ fs.FS }
 
-// Shipped returns the measurements that belong to the project.
+// Shipped returns the measurements that are built into the program.
 func Shipped() Data {
-	folder, err := fs.Sub(shipped, "data")
+	dir, err := fs.Sub(shipped, "data")
 	if err != nil {
-		panic(err) // that is no path
+		panic(err) // unreachable: the path is valid
 	}
-	return Data{folder}
+	return Data{dir}
 }
 
-// failovers is how the names of files with failovers begin.
-const failovers = "failover_"
+// failoverPrefix is the prefix of the file names of failover measurements.
+const failoverPrefix = "failover_"
 
-// Designs returns the configurations of which failovers were measured.
+// Designs returns the configurations that have failover measurements.
 func (d Data) Designs() (all []Design) {
-	files, err := fs.Glob(d, failovers+"*.csv")
+	files, err := fs.Glob(d, failoverPrefix+"*.csv")
 	if err != nil {
-		panic(err) // that is no pattern
+		panic(err) // unreachable: the pattern is valid
 	}
 	for _, file := range files {
-		if design, ok := ParseDesign(file[len(failovers) : len(file)-len(".csv")]); ok {
+		if design, ok := ParseDesign(file[len(failoverPrefix) : len(file)-len(".csv")]); ok {
 			all = append(all, design)
 		}
 	}
 	return all
 }
 
-// has reports whether there is a file of a set.
+// has reports whether d has a file for the named experiment.
 func (d Data) has(set string) bool {
 	_, err := fs.Stat(d, set+".csv")
 	return err == nil
 }
 
-// A table is a file of measurements.
+// A table is a parsed CSV file of measurements.
 type table struct {
 	file    string
 	columns map[string]int
 	rows    [][]string
-	err     error // the first one of those that read values
+	err     error // first error from reading a cell
 }
 
-// table returns a file of measurements.
+// table reads and parses the named file.
 func (d Data) table(file string) (*table, error) {
 	f, err := d.Open(file)
 	if err != nil {
@@ -69,7 +70,7 @@ func (d Data) table(file string) (*table, error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	if len(rows) < 2 {
-		return nil, fmt.Errorf("%s: nothing was measured. Write a line of names and a line for each trial", file)
+		return nil, fmt.Errorf("%s: no measurements; write a header line and one line per trial", file)
 	}
 	t := &table{file: file, columns: map[string]int{}, rows: rows[1:]}
 	for i, name := range rows[0] {
@@ -78,14 +79,14 @@ func (d Data) table(file string) (*table, error) {
 	return t, nil
 }
 
-// fail keeps the first error.
+// fail records an error, unless there already is one.
 func (t *table) fail(format string, args ...any) {
 	if t.err == nil {
 		t.err = fmt.Errorf(t.file+": "+format, args...)
 	}
 }
 
-// text returns the cell of a row and column.
+// text returns the contents of a cell.
 func (t *table) text(row int, column string) string {
 	i, ok := t.columns[column]
 	if !ok {
@@ -95,7 +96,7 @@ func (t *table) text(row int, column string) string {
 	return t.rows[row][i]
 }
 
-// numbers returns the numbers in a cell.
+// numbers returns the space-separated numbers in a cell.
 func (t *table) numbers(row int, column string) (xs []float64) {
 	for _, word := range strings.Fields(t.text(row, column)) {
 		x, err := strconv.ParseFloat(word, 64)
@@ -107,7 +108,7 @@ func (t *table) numbers(row int, column string) (xs []float64) {
 	return xs
 }
 
-// number returns the number in a cell; none if it is empty.
+// number returns the first number in a cell, or none if the cell is empty.
 func (t *table) number(row int, column string) float64 {
 	if xs := t.numbers(row, column); len(xs) > 0 {
 		return xs[0]
@@ -115,48 +116,51 @@ func (t *table) number(row int, column string) float64 {
 	return none
 }
 
-// columnOf says where a phase is written down.
-var columnOf = map[Phase]string{
+// phaseColumns maps phases to their CSV columns.
+var phaseColumns = map[Phase]string{
 	FirstPFAIL: "t_first_pfail_ms", Failed: "t_fail_ms", Scheduled: "t_election_sched_ms",
 	Started: "t_election_start_ms", Won: "t_won_ms", AllOK: "t_state_ok_last_ms",
 	Delay: "election_delay_ms",
 }
 
-// delayedAck is what TCP adds to the news of an election on the machine of the measurements, and would not elsewhere:
-// the winner's PONG is a small segment on a connection with one unacknowledged before it, the request for a vote.
-// Nagle's algorithm holds it back until that is acknowledged, which the other kernel puts off for 40 ms
-// (TCP_DELACK_MIN). It is taken off what was measured of AllOK, and of no other phase: nothing else is sent on a
-// connection so soon after something that has no answer.
+// delayedAck is the time in milliseconds by which TCP delayed the news of an election on
+// the measurement machine. The winner's PONG is a small segment sent while its vote request
+// is still unacknowledged. Nagle's algorithm holds it until the ACK arrives, and the peer
+// delays that ACK by 40 ms (TCP_DELACK_MIN).
+//
+// The delay is subtracted from the measured times at which the cluster state returns to ok.
+// No other phase is affected, because no other message closely follows one that gets no
+// reply.
 const delayedAck = 40
 
-// Measured returns the trials of a design on real servers, by session. A file that has
-// no column for the session is one.
+// Measured returns the trials of design on real servers, grouped by session. A file without
+// a session column is a single session.
 func (d Data) Measured(design Design) (sessions [][]Trial, err error) {
-	t, err := d.table(failovers + design.Name() + ".csv")
+	t, err := d.table(failoverPrefix + design.Name() + ".csv")
 	if err != nil {
 		return nil, err
 	}
-	_, many := t.columns["session"]
+	_, hasSessions := t.columns["session"]
 	last := ""
 	for row := range t.rows {
 		session := ""
-		if many {
+		if hasSessions {
 			session = t.text(row, "session")
 		}
 		if row == 0 || session != last {
 			sessions = append(sessions, nil)
 		}
 		last = session
-		now := &sessions[len(sessions)-1]
-		*now = append(*now, t.trial(row, design.quorum()))
+		current := &sessions[len(sessions)-1]
+		*current = append(*current, t.trial(row, design.quorum()))
 	}
 	return sessions, t.err
 }
 
-// trial returns the trial of a row.
+// trial parses one row as a Trial.
 func (t *table) trial(row, quorum int) (trial Trial) {
 	for phase := range Phases {
-		if column := columnOf[phase]; column != "" {
+		if column := phaseColumns[phase]; column != "" {
 			trial[phase] = t.number(row, column)
 		}
 	}
@@ -164,11 +168,11 @@ func (t *table) trial(row, quorum int) (trial Trial) {
 	if trial[AllOK] >= 0 {
 		trial[AllOK] = max(trial[Won], trial[AllOK]-delayedAck)
 	}
-	trial.between()
+	trial.fillIntervals()
 	return trial
 }
 
-// nth returns the n-th smallest of some instants, counted from 1, or none.
+// nth returns the nth smallest value in xs, counting from 1, or none if there are too few.
 func nth(xs []float64, n int) float64 {
 	if len(xs) < n {
 		return none

@@ -1,0 +1,160 @@
+package workloads
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+	"hotslot/workloads/recording"
+)
+
+// A replay is the [Source] and [Schedule] for a recording, or for a time range within one.
+// Unlike other sources it is sequential: Op and Keys always describe the command that the
+// last call to Next advanced to.
+type replay struct {
+	sourceBase
+	*recording.Player
+	from, until     time.Duration // time range to replay
+	loop            bool
+	speed           float64
+	elapsed         time.Duration // total length of the completed loops, in recording time
+	loopLength      time.Duration // length of one loop, in recording time
+	arrivals        *Arrivals     // nil to use the recorded timestamps
+	collectionBytes uint32        // size of a whole collection, if it exceeds the value size
+}
+
+// newReplay returns a replay of spec.Recording.
+func newReplay(o sourceBase, spec Spec) *replay {
+	r := &replay{sourceBase: o, Player: spec.Recording.Play(o.valueBytes), from: spec.fromOr(0), until: math.MaxInt64,
+		loop: spec.Loop, speed: spec.speed(), loopLength: spec.loopLength()}
+	if spec.For > 0 {
+		r.until = spec.fromOr(0) + spec.For
+	}
+	if spec.Rate > 0 {
+		r.arrivals = NewArrivals(spec, o.seed, o.load)
+	}
+	if o.storedBytes > o.valueBytes {
+		r.collectionBytes = o.storedBytes
+	}
+	return r
+}
+
+// Next advances to the next command and returns its start time, or sim.Never if there are
+// no more.
+func (r *replay) Next() sim.Time {
+	if !r.advance() {
+		return sim.Never
+	}
+	if r.arrivals != nil {
+		return r.arrivals.Next()
+	}
+	return sim.Time(float64(r.elapsed+r.At-r.from) / r.speed)
+}
+
+// advance moves to the next command in the time range, looping if configured, and reports
+// whether there is one.
+func (r *replay) advance() bool {
+	for restarted := false; ; restarted = true {
+		for r.Player.Next() && r.At < r.until {
+			if r.At >= r.from {
+				return true
+			}
+		}
+		if !r.loop || restarted || r.Err() != nil {
+			return false
+		}
+		r.Restart()
+		r.elapsed += r.loopLength
+	}
+}
+
+// Op fills in the current command as operation n.
+func (r *replay) Op(n uint64, op *wire.Op) {
+	r.initOp(op, n, r.Command.Command, len(r.Player.Keys))
+	op.ValueBytes, op.Life = r.ValueBytes, r.TTL
+	if op.Command.Whole() {
+		op.ValueBytes = max(r.ValueBytes, r.collectionBytes)
+	}
+	if op.Keys == 1 {
+		r.setKey(op, r.Player.Keys[0])
+	}
+}
+
+// Keys appends the keys of the current command to buf.
+func (r *replay) Keys(_ wire.Op, buf []wire.KeyRef) []wire.KeyRef {
+	for _, key := range r.Player.Keys {
+		buf = append(buf, r.keyRef(key))
+	}
+	return buf
+}
+
+// speed returns the playback speed, which defaults to 1.
+func (s Spec) speed() float64 {
+	if s.Speed == 0 {
+		return 1
+	}
+	return s.Speed
+}
+
+// loopLength returns the length of the replayed time range. If the range extends to the end
+// of the recording, it includes one mean inter-arrival gap after the last command.
+func (s Spec) loopLength() time.Duration {
+	if s.For > 0 {
+		return s.For
+	}
+	r := s.Recording
+	return r.Length - s.fromOr(0) + r.Length/time.Duration(max(1, r.Commands-1))
+}
+
+// Replayed estimates how many commands are replayed in a run of the given length, erring on
+// the high side. It returns 0 unless the workload is a recording played with its recorded
+// timestamps.
+func (s Spec) Replayed(length time.Duration) float64 {
+	if s.Recording == nil || s.Rate > 0 {
+		return 0
+	}
+	commands := float64(s.Recording.Commands)
+	if !s.Loop {
+		return commands
+	}
+	return commands * (1 + s.speed()*length.Seconds()/max(s.loopLength(), 1).Seconds())
+}
+
+// Ends estimates the time of the last replayed command. It returns 0 if the workload is not
+// a recording or if it loops.
+func (s Spec) Ends() time.Duration {
+	r := s.Recording
+	switch {
+	case r == nil || s.Loop:
+		return 0
+	case s.Rate > 0:
+		// Use the total, since the number of commands in a time range is unknown.
+		return time.Duration(float64(r.Commands) / s.Rate * float64(time.Second))
+	}
+	length := r.Length - s.fromOr(0)
+	if s.For > 0 {
+		length = min(length, s.For)
+	}
+	return time.Duration(float64(length) / s.speed())
+}
+
+// checkRecorded validates the replay settings.
+func (s Spec) checkRecorded() error {
+	r := s.Recording
+	switch {
+	case r == nil:
+		return errors.New("no recording was given")
+	case s.Speed < 0 || s.Speed > 1e6:
+		return fmt.Errorf("speed is %v: must be above 0, and at most a million", s.Speed)
+	case s.fromOr(0) < 0 || s.fromOr(0) > r.Length:
+		return fmt.Errorf("from is %v: the recording is %v long", s.fromOr(0), r.Length)
+	case s.For < 0:
+		return fmt.Errorf("for is %v: must be above 0", s.For)
+	case s.Loop && s.Rate == 0 && s.loopLength() == 0:
+		return errors.New("all commands in the recording have the same timestamp, so loop requires a rate")
+	}
+	return nil
+}

@@ -1,0 +1,52 @@
+package workloads
+
+import (
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// A ttlSource wraps a [Source] and adds a random TTL to the commands that can set one.
+type ttlSource struct {
+	Source
+	ttl   *sim.Quantiles
+	draws sim.Stream
+}
+
+// withTTL wraps source in a ttlSource if the workload has a TTL.
+func (w *Workload) withTTL(o sourceBase, source Source) Source {
+	if w.ttl == nil {
+		return source
+	}
+	return &ttlSource{Source: source, ttl: w.ttl, draws: o.stream("workload/lifetime")}
+}
+
+// Op fills in operation n. MSET gets a TTL for the EXPIRE that may follow it. A recorded
+// TTL takes precedence.
+func (s *ttlSource) Op(n uint64, op *wire.Op) {
+	s.Source.Op(n, op)
+	if op.Life == 0 && (op.Command.Ends() || op.Command == wire.MSET) {
+		op.Life = max(1, s.ttl.At(s.draws.At(n)))
+	}
+}
+
+// Ends reports whether the workload has a TTL, either configured or in its recording.
+func (w *Workload) Ends() bool {
+	return w.ttl != nil || w.spec.Recording != nil && w.spec.Recording.HasTTL
+}
+
+// Left sets expiries[i] to the time at which key i expires, for keys that exist at the
+// start of a run. It assumes a steady state, in which each key is at a uniformly random
+// point in its lifetime. If the spec has no TTL, expiries is left unchanged, since a
+// recording does not show the TTLs of existing keys.
+func (w *Workload) Left(seed uint64, load int, expiries []sim.Time) {
+	if w.ttl == nil {
+		return
+	}
+	ttl := sim.NewStream(seed, "workload/lifetime-before").Sub(load)
+	remaining := sim.NewStream(seed, "workload/left").Sub(load)
+	lengthBiased := w.spec.TTL.LengthBiased()
+	for key := range w.keys.Len() {
+		lifetime := int(max(1, lengthBiased(ttl.At(uint64(key)))))
+		expiries[key] = sim.Time(1 + sim.Below(remaining.At(uint64(key)), lifetime))
+	}
+}
