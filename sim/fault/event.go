@@ -89,47 +89,47 @@ type Do string
 
 // Supported actions.
 const (
-	DoKill           Do = "kill"               // the process ends (kill -9)
-	DoLose           Do = "crash-host"         // the host vanishes: nothing comes back from it
-	DoRestart        Do = "restart"            // the process starts again
-	DoFreeze         Do = "freeze"             // SIGSTOP
-	DoThaw           Do = "resume"             // SIGCONT
-	DoSlow           Do = "slow-command"       // one command that takes Length
-	DoStall          Do = "stall"              // the thread is blocked for Length: a page fault, a slow disk
-	DoSlowDisk       Do = "slow-disk"          // each fsync takes longer by Length
-	DoFork           Do = "fork"               // the process forks, and is blocked for Length meanwhile
-	DoPartition      Do = "partition"          // Nodes and Others do not hear each other
-	DoHeal           Do = "heal"               // ends the partition or the bad link of the event Ends
-	DoLink           Do = "degrade-link"       // latency and loss between Nodes and Others
-	DoCutReplication Do = "disconnect-replica" // a replica's link to its primary breaks, and cannot be opened for For
-	DoAdd            Do = "add-node"           // an empty node joins (CLUSTER MEET); Others is its primary, if any
-	DoReplicate      Do = "replicate"          // CLUSTER REPLICATE: Nodes follow Others
-	DoForget         Do = "forget"             // CLUSTER FORGET: Nodes delete Others from what they know
-	DoFailover       Do = "failover"           // CLUSTER FAILOVER on a replica, in a Mode; SENTINEL FAILOVER on a Sentinel
+	DoKill           Do = "kill"               // kill the process (kill -9)
+	DoLose           Do = "crash-host"         // crash the host, which goes silent without resetting connections
+	DoRestart        Do = "restart"            // restart the process
+	DoFreeze         Do = "freeze"             // pause the process (SIGSTOP)
+	DoThaw           Do = "resume"             // resume the process (SIGCONT)
+	DoSlow           Do = "slow-command"       // run one command that takes Length
+	DoStall          Do = "stall"              // block the main thread for Length
+	DoSlowDisk       Do = "slow-disk"          // add Length to every fsync
+	DoFork           Do = "fork"               // fork, blocking the main thread for Length
+	DoPartition      Do = "partition"          // cut the network between Nodes and Others
+	DoHeal           Do = "heal"               // end the network fault that the event names
+	DoLink           Do = "degrade-link"       // add latency and packet loss between Nodes and Others
+	DoCutReplication Do = "disconnect-replica" // break a replica's link to its primary until For elapses
+	DoAdd            Do = "add-node"           // join an empty node (CLUSTER MEET), as a replica of Others if set
+	DoReplicate      Do = "replicate"          // CLUSTER REPLICATE: make Nodes replicas of Others
+	DoForget         Do = "forget"             // CLUSTER FORGET: make Nodes forget Others
+	DoFailover       Do = "failover"           // CLUSTER FAILOVER with Mode, or SENTINEL FAILOVER on a Sentinel
 	DoTakeover       Do = "takeover"           // CLUSTER FAILOVER TAKEOVER
-	DoAddSlots       Do = "addslots"           // CLUSTER ADDSLOTS: the node owns Ranges, which are nobody's
-	DoDelSlots       Do = "delslots"           // CLUSTER DELSLOTS: for the node, Ranges are nobody's
-	DoClaim          Do = "claim-slots"        // the node owns Ranges with Epoch, by its own word
+	DoAddSlots       Do = "addslots"           // CLUSTER ADDSLOTS for Ranges
+	DoDelSlots       Do = "delslots"           // CLUSTER DELSLOTS for Ranges
+	DoClaim          Do = "claim-slots"        // claim Ranges with Epoch, without the agreement of other nodes
 
-	// What operators do with slots, as operator.Method says.
+	// Slot migrations. See operator.Method for what each one does.
 	DoMoveSlots = Do(operator.MoveSlots)
 	DoReshard   = Do(operator.Reshard)
 	DoRebalance = Do(operator.Rebalance)
 	DoDrain     = Do(operator.Drain)
-	DoScaleOut  = Do(operator.ScaleOut) // adds Nodes, with Others as their replicas, and fills them
+	DoScaleOut  = Do(operator.ScaleOut) // add Nodes, with Others as their replicas, and move slots to them
 	DoHottest   = Do(operator.Hottest)
 	DoIsolate   = Do(operator.Isolate)
 	DoBalance   = Do(operator.Balance)
 	DoFix       = Do(operator.Fix)
 
-	DoCrash   Do = "crash-client" // a client process ends, and is started again at once: Client.Crash
-	DoTurnOff Do = "disable"      // a Part of what processes have in front of the cluster
-	DoTurnOn  Do = "enable"       // the same
+	DoCrash   Do = "crash-client" // crash a client process or proxy pod, which restarts immediately
+	DoTurnOff Do = "disable"      // disable a client feature, such as the local cache
+	DoTurnOn  Do = "enable"       // enable a client feature
 
-	DoMonitor Do = "monitor"          // a client watches every command (MONITOR)
+	DoMonitor Do = "monitor"          // attach a MONITOR client
 	DoPolicy  Do = "maxmemory-policy" // CONFIG SET maxmemory-policy to Policy
 
-	DoInterrupt Do = "interrupt-migration" // ends the tool that the event Ends has begun, wherever it stands
+	DoInterrupt Do = "interrupt-migration" // stop the migration that the event names, possibly leaving slots open
 )
 
 // Moves reports whether the event can migrate slots.

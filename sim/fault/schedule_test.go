@@ -76,10 +76,10 @@ func TestEventsWait(t *testing.T) {
 		stall(fault.When{Rule: traffic(true)}))
 	won, _ := cl.Timeline.First(wire.EventElectionWon, 0)
 	want := []sim.Time{second, 8 * second, won.At + second, sim.Never, (7 * second).Add(operator.LookEvery), sim.Never}
-	if !slices.Equal(cl.Faults.Began, want) {
-		t.Errorf("start times = %v, want %v", cl.Faults.Began, want)
+	if !slices.Equal(cl.Faults.StartTimes, want) {
+		t.Errorf("start times = %v, want %v", cl.Faults.StartTimes, want)
 	}
-	if nodes := slices.Concat(cl.Faults.Done[:3]...); !slices.Equal(nodes, []int{0, 3, 3}) {
+	if nodes := slices.Concat(cl.Faults.Targets[:3]...); !slices.Equal(nodes, []int{0, 3, 3}) {
 		t.Errorf("targets = %v, want [0 3 3] (the primary, then its promoted replica)", nodes)
 	}
 }
