@@ -52,8 +52,8 @@ node = "primary 0"
 at = "5s"
 do = "crash-host"
 node = "primary 1"
-`, []string{"failover primary 1: primary 1 was lost with its host at #; replica 1.0 took over # later",
-			"unanswered clients: 813 operations are unanswered when the run ends, after up to #; " +
+`, []string{"failover primary 1: primary 1 lost its host at #; replica 1.0 took over # later",
+			"unanswered clients: 813 operations are unanswered at the end of the run, after waiting up to #; " +
 				"client.timeout is 0, so they never time out"}},
 		{"frozen", `
 [event.freeze]
@@ -61,7 +61,7 @@ at = "5s"
 do = "freeze"
 node = "primary 2"
 `, []string{"failover primary 2: primary 2 was paused at #; replica 2.0 took over # later",
-			"unanswered clients: 1393 operations are unanswered when the run ends, after up to #; " +
+			"unanswered clients: 1,393 operations are unanswered at the end of the run, after waiting up to #; " +
 				"client.timeout is 0, so they never time out"}},
 		{"cut off", `
 [event.cut]
@@ -69,7 +69,7 @@ at = "5s"
 do = "partition"
 node = "primary 0"
 for = "6s"
-`, []string{"false-failover primary 0: replica 0.0 replaced primary 0 at # although its process was alive: " +
+`, []string{"false-failover primary 0: replica 0.0 replaced primary 0 at # although it was still running: " +
 			"it was partitioned",
 			"lost-writes cluster: the cluster lost # writes to #"}},
 		{"slow command", `
@@ -78,7 +78,7 @@ at = "5s"
 do = "slow-command"
 node = "primary 0"
 block_time = "6s"
-`, []string{"false-failover primary 0: replica 0.0 replaced primary 0 at # although its process was alive: " +
+`, []string{"false-failover primary 0: replica 0.0 replaced primary 0 at # although it was still running: " +
 			"it was blocked from # to #",
 			"lost-writes cluster: the cluster lost # writes to #"}},
 		{"by order", `
@@ -92,17 +92,17 @@ node = "replica 0.0"
 at = "5s"
 do = "kill"
 nodes = ["primary 0", "replica 0.0"]
-`, []string{"cluster-down primary 0: primary 0 is down and its 5461 slots are unavailable when the run ends: " +
-			"no replica of it is up"}},
+`, []string{"cluster-down primary 0: primary 0 is down and its 5,461 slots are unavailable at the end of the run: " +
+			"it has no running replica"}},
 		{"no quorum", `
 [event.kill]
 at = "5s"
 do = "kill"
 nodes = ["primary 0", "primary 1"]
-`, []string{"cluster-down primary 0: primary 0 is down and its 5461 slots are unavailable when the run ends: " +
-			"no quorum, 1 of 3 primaries are up",
-			"cluster-down primary 1: primary 1 is down and its 5462 slots are unavailable when the run ends: " +
-				"no quorum, 1 of 3 primaries are up"}},
+`, []string{"cluster-down primary 0: primary 0 is down and its 5,461 slots are unavailable at the end of the run: " +
+			"only 1 of 3 primaries are up, which is not a quorum",
+			"cluster-down primary 1: primary 1 is down and its 5,462 slots are unavailable at the end of the run: " +
+				"only 1 of 3 primaries are up, which is not a quorum"}},
 		{"old data", `
 [event.cut]
 at = "1s"
@@ -113,7 +113,7 @@ for = "60s"
 at = "10s"
 do = "kill"
 node = "primary 0"
-`, []string{"cluster-down primary 0: primary 0 is down and its 5461 slots are unavailable when the run ends: " +
+`, []string{"cluster-down primary 0: primary 0 is down and its 5,461 slots are unavailable at the end of the run: " +
 			"its replica's data is too old"}},
 		{"told not to", `
 [event.kill]
@@ -122,22 +122,22 @@ do = "kill"
 node = "primary 0"
 [strategy.x.cluster]
 replica_no_failover = true
-`, []string{"cluster-down primary 0: primary 0 is down and its 5461 slots are unavailable when the run ends: " +
+`, []string{"cluster-down primary 0: primary 0 is down and its 5,461 slots are unavailable at the end of the run: " +
 			"cluster-replica-no-failover is set"}},
 		{"no election yet", `
 [event.kill]
 at = "18.4s"
 do = "kill"
 node = "primary 0"
-`, []string{"cluster-down primary 0: primary 0 is down and its 5461 slots are unavailable when the run ends: " +
+`, []string{"cluster-down primary 0: primary 0 is down and its 5,461 slots are unavailable at the end of the run: " +
 			"no replica has won an election yet"}},
 		{"not failed yet", `
 [event.kill]
 at = "19.5s"
 do = "kill"
 node = "primary 0"
-`, []string{"cluster-down primary 0: primary 0 is down and its 5461 slots are unavailable when the run ends: " +
-			"no majority of the primaries reports PFAIL"}},
+`, []string{"cluster-down primary 0: primary 0 is down and its 5,461 slots are unavailable at the end of the run: " +
+			"a majority of primaries has not reported it as failing"}},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

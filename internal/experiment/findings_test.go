@@ -102,7 +102,7 @@ mix = { get = 1 }
 	if i < 0 {
 		t.Fatalf("no hot slot in %+v", r.Strategies[0].Findings)
 	}
-	const want = "slot 8914 has 91% of the commands of primary 3 and its replicas"
+	const want = "slot 8914 receives 91% of the commands on primary 3 and its replicas"
 	if got := r.Strategies[0].Findings[i].Text; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

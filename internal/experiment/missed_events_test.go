@@ -60,9 +60,9 @@ grows = ["machines == 7", "findings{rule: missed-event} == 2"]
 		}
 	}
 	for _, text := range []string{
-		"event grow never happened: its rule never held",
-		"event back never happened: it was due when the run was over",
-		`event repair never happened: it waited for "migration-failed", which never came`,
+		"event grow never happened: its condition was never met",
+		"event back never happened: it was scheduled after the end of the run",
+		`event repair never happened: it was waiting for "migration-failed", which never occurred`,
 	} {
 		if !slices.ContainsFunc(r.Strategies[0].Findings, func(f result.Finding) bool { return f.Text == text }) {
 			t.Errorf("no finding has the text %q: %+v", text, r.Strategies[0].Findings)

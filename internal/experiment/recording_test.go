@@ -127,9 +127,9 @@ func TestRecordedBlocks(t *testing.T) {
 		{"a disk", "node = { appendonly = true, appendfsync = \"always\", fsync_latency = \"20ms\" }",
 			"fsync of its append-only file", 40_000}, // the fsync in progress, plus the command's own
 		{"a command", "event.keys = { do = \"slow-command\", node = \"primary 0\", at = \"1s\", block_time = \"50ms\" }",
-			"an event of the scenario", 50_000},
+			"a scenario event", 50_000},
 		{"a large hash", "workload.big = { kind = \"keys\", keys = \"big\", type = \"hash\", elements = 500_000, " +
-			"mix = { hgetall = 1 }, rate = \"2/s\" }", "HGETALL of big", 184_000},
+			"mix = { hgetall = 1 }, rate = \"2/s\" }", "HGETALL on big", 184_000},
 	} {
 		s := record(t, `
 duration = "2s"

@@ -66,7 +66,7 @@ node = "primary 0"
 `), Options{}).Strategies[0]
 	var got []string
 	for _, step := range s.Timeline {
-		if text, is := strings.CutPrefix(step.Text, "refuses a command: "); is {
+		if text, is := strings.CutPrefix(step.Text, "rejects a command: "); is {
 			got = append(got, step.Node+": "+text)
 		}
 	}
@@ -83,7 +83,7 @@ node = "primary 0"
 	if !slices.Equal(got, want) {
 		t.Errorf("rejected commands are %q", got)
 	}
-	finding := strings.Replace(want[0], ":", " refused a command:", 1)
+	finding := strings.Replace(want[0], ":", " rejected a command:", 1)
 	if !slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Text == finding }) {
 		t.Errorf("findings are %v", s.Findings)
 	}

@@ -139,7 +139,7 @@ duration   = "1s"
 client.deadline = "1m"
 workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "100/s" }
 event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }`).Strategies[0].Findings
-	if !strings.HasSuffix(found[len(found)-1].Text, "client.deadline ends them after 60.00 s") {
+	if !strings.HasSuffix(found[len(found)-1].Text, "client.deadline would fail them after 60.00 s") {
 		t.Errorf("got %+v", found)
 	}
 }

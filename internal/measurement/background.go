@@ -13,30 +13,31 @@ import (
 )
 
 const (
-	byLoading = "loading its data"
-	byForking = "forking for a snapshot"
-	bySyncing = "waiting for the disk"
+	workLoading  = "loading its data"
+	workForking  = "forking for a snapshot"
+	workDiskWait = "waiting for the disk"
 )
 
-// background returns the work other than commands that kept each main thread busy: events of the scenario, loading the
-// data, forks, and the disk.
+// background returns, for each node, the work other than commands that occupied its main
+// thread: scenario events, loading data, forking and waiting for the disk.
 func (r *Run) background() [][]result.Work {
 	all := make([][]result.Work, len(r.cl.Nodes))
 	for _, e := range r.cl.Timeline.Events {
 		if e.Kind == wire.EventBlock && e.B == wire.BlockedByScenario || e.Kind == wire.EventFork {
 			length := time.Duration(e.A)
-			all[e.Node] = append(all[e.Node], result.Work{Name: "the event " + r.timeline.scenarioEvent(e), Kind: result.ByBackground,
-				CPU: r.nodes.cpuDuring(int(e.Node), e.At, length), Longest: micros(length)})
+			all[e.Node] = append(all[e.Node],
+				result.Work{Name: "the event " + r.timeline.scenarioEvent(e), Kind: result.ByBackground,
+					CPU: r.nodes.cpuDuring(int(e.Node), e.At, length), Longest: micros(length)})
 		}
 	}
 	for i := range all {
-		l := r.nodes.usage(i)
+		usage := r.nodes.usage(i)
 		for _, w := range []struct {
 			name string
 			kind result.BottleneckKind
 			*meter.BackgroundWork
-		}{{byLoading, result.ByBackground, &l.Loading}, {byForking, result.ByFork, &l.Forking},
-			{bySyncing, result.ByDisk, &l.Syncing}} {
+		}{{workLoading, result.ByBackground, &usage.Loading}, {workForking, result.ByFork, &usage.Forking},
+			{workDiskWait, result.ByDisk, &usage.Syncing}} {
 			if w.Series != nil {
 				all[i] = append(all[i], result.Work{Name: w.name, Kind: w.kind, CPU: bucketShares(r.cl, w.Series),
 					Longest: micros(w.Longest)})
@@ -46,39 +47,41 @@ func (r *Run) background() [][]result.Work {
 	return all
 }
 
-// unnoticed returns the part of a node's CPU over time that is background work and delayed no client: the node loaded
-// its data while all slots were served, or it is a replica without readers. Background work counts as noticed while
-// operations fail.
-func (r *Run) unnoticed(node int, background []result.Work) []float64 {
+// harmlessWork returns, per bucket, the part of a node's utilization that was background work
+// and delayed no client. This is the case if the node was loading data while all slots
+// were served, or if it is a replica that neither serves reads nor holds up writes. No
+// work counts as unnoticed in a bucket in which operations failed.
+func (r *Run) harmlessWork(node int, background []result.Work) []float64 {
 	if len(background) == 0 {
 		return nil
 	}
-	spare := make([]float64, r.cl.Span.Buckets())
-	waits := r.cl.Config.Node.Replication.MinReplicasToWrite > 0
+	harmless := make([]float64, r.cl.Span.Buckets())
+	writesWait := r.cl.Config.Node.Replication.MinReplicasToWrite > 0
 	for i := range r.cl.Config.Demands {
-		waits = waits || r.cl.Config.Demands[i].Acks > 0
+		writesWait = writesWait || r.cl.Config.Demands[i].Acks > 0
 	}
 	replica := role(r.cl, node) == "replica"
-	if replica && waits {
-		return spare
+	if replica && writesWait {
+		return harmless
 	}
-	unread := replica && r.nodes.commands(node) == 0
-	for b := range spare {
+	noReaders := replica && r.nodes.commands(node) == 0
+	for b := range harmless {
 		from := sim.Time(b) * sim.Time(r.cl.Span.Bucket)
 		to := min(from.Add(r.cl.Span.Bucket), r.cl.Span.To)
 		overlaps := func(s checker.Outage) bool { return s.From < to && s.To > from }
 		unserved := slices.ContainsFunc(r.cl.Outage.Each, overlaps)
 		for _, h := range background {
-			idle := h.Name == byLoading && !unserved || unread
+			idle := h.Name == workLoading && !unserved || noReaders
 			if h.CPU[b] > 0 && idle && r.clients.all.failedIn(from, to, "") == 0 {
-				spare[b] += h.CPU[b]
+				harmless[b] += h.CPU[b]
 			}
 		}
 	}
-	return spare
+	return harmless
 }
 
-// bucketShares divides times by bucket by the length of the bucket. The last bucket may be shorter.
+// bucketShares converts busy time per bucket to utilization. It allows for a shorter last
+// bucket.
 func bucketShares(cl *cluster.Cluster, times []time.Duration) []float64 {
 	shares := make([]float64, len(times))
 	for b, t := range times {

@@ -38,7 +38,8 @@ func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clie
 	return cs
 }
 
-// origin returns the measurements of the database behind the cache, which are empty without one.
+// origin returns the recorder of the origin database, or an empty one if there is no
+// origin.
 func (cs *clientStats) origin() *metrics.Recorder {
 	if r := cs.cl.Client.LocalCache.Origin(); r != nil {
 		return r
@@ -46,7 +47,7 @@ func (cs *clientStats) origin() *metrics.Recorder {
 	return metrics.NewRecorder(cs.cl.Span)
 }
 
-// originBusySeconds returns for how long a server of the database behind the cache was busy in each bucket, on average.
+// originBusySeconds returns the mean busy time per origin server in each bucket.
 func (cs *clientStats) originBusySeconds() (seconds []float64) {
 	for _, busy := range cs.cl.Client.LocalCache.OriginBusy() {
 		seconds = append(seconds, busy.Seconds()/float64(cs.cl.Config.Origin.Servers))
@@ -54,14 +55,14 @@ func (cs *clientStats) originBusySeconds() (seconds []float64) {
 	return seconds
 }
 
-// originPeak returns the utilization of the database in its busiest bucket.
+// originPeak returns the origin's utilization in its busiest bucket.
 func (cs *clientStats) originPeak() float64 {
 	return largest(cs.originBusySeconds()) / cs.cl.Span.Bucket.Seconds()
 }
 
-// originRate returns the reads per second of the database behind the cache in a window.
+// originRate returns the origin's reads per second in [from, to).
 func (cs *clientStats) originRate(from, to sim.Time) float64 {
-	return perSecond(begun(cs.cl.Client.LocalCache.Origin(), from, to), from, to)
+	return perSecond(startedIn(cs.cl.Client.LocalCache.Origin(), from, to), from, to)
 }
 
 func (cs *clientStats) proxyUtilization() (all []float64) {
@@ -73,7 +74,7 @@ func (cs *clientStats) proxyUtilization() (all []float64) {
 	return all
 }
 
-// cachedBytes returns the size of all local caches.
+// cachedBytes returns the total size of all local caches.
 func (cs *clientStats) cachedBytes() (sum float64) {
 	keys := &cs.cl.Config.Keys
 	cs.cl.Client.LocalCache.EachCached(func(_ int, key wire.Key) {
@@ -82,35 +83,38 @@ func (cs *clientStats) cachedBytes() (sum float64) {
 	return sum
 }
 
-// lostWrites returns the acknowledged writes that the cluster lost, or clients that crashed.
+// lostWrites returns the number of acknowledged writes that were lost, either by the
+// cluster or in a client crash.
 func (cs *clientStats) lostWrites() float64 {
 	_, lost := cs.cl.Client.LocalCache.Waited()
 	return float64(cs.cl.History.LostWrites + lost)
 }
 
-// Samples compare what the samplers of the client processes report with the truth.
-type samples struct{ share, off, found float64 }
+// samplerStats compares the clients' hot-key samplers with the actual traffic.
+type samplerStats struct{ share, maxError, recall float64 }
 
-func (cs *clientStats) samplerAccuracy() (s samples) {
-	const most = 10 // keys that they are asked for
-	called, tenth := cs.cl.Client.Samplers.Sampled(most)
-	for _, key := range called {
-		s.share, s.off = max(s.share, key.Seen), max(s.off, math.Abs(key.Seen-key.Truth))
-		s.found += indicator(key.Truth >= tenth) / float64(len(called))
+func (cs *clientStats) samplerAccuracy() (s samplerStats) {
+	const topN = 10 // number of hot keys to compare
+	hottest, tenth := cs.cl.Client.Samplers.Sampled(topN)
+	for _, key := range hottest {
+		s.share, s.maxError = max(s.share, key.Seen), max(s.maxError, math.Abs(key.Seen-key.Truth))
+		s.recall += indicator(key.Truth >= tenth) / float64(len(hottest))
 	}
 	return s
 }
 
-// peakConnectRate returns the connection attempts in the worst second of the measured time.
+// peakConnectRate returns the connection attempts per second in the busiest second of the
+// measured interval.
 func (cs *clientStats) peakConnectRate() float64 {
 	r, _ := cs.cl.Caller.Connects()
 	if r == nil {
 		return 0
 	}
-	return busiest(r, r.From, max(1, time.Second/r.Bucket)*r.Bucket)
+	return peakRate(r, r.From, max(1, time.Second/r.Bucket)*r.Bucket)
 }
 
-// p99 returns the 99th percentile of latency in a window.
+// p99 returns the P99 latency of the operations that succeeded in [from, to), in
+// microseconds.
 func (cs *clientStats) p99(from, to sim.Time) result.Mean {
 	w := cs.all.window(from, to)
 	if w.Count() == 0 {
@@ -119,7 +123,8 @@ func (cs *clientStats) p99(from, to sim.Time) result.Mean {
 	return result.One(micros(w.Quantile(0.99)))
 }
 
-// offeredLoad returns the operations per second that open workloads send.
+// offeredLoad returns the rate at which g's open-loop workloads started operations, in
+// ops/s.
 func (cs *clientStats) offeredLoad(g *group) float64 {
 	n := 0.0
 	for _, r := range g.recorders {
@@ -130,7 +135,7 @@ func (cs *clientStats) offeredLoad(g *group) float64 {
 	return n / measuredSeconds(cs.cl)
 }
 
-// staleReads counts the keys that reads returned with stale data: an MGET may return several.
+// staleReads returns the number of stale values read. One MGET can return several.
 func (cs *clientStats) staleReads() float64 { return float64(cs.cl.History.Stale + cs.all.Stale) }
 
 func (cs *clientStats) meanStaleAge() float64 {
@@ -143,13 +148,14 @@ func (cs *clientStats) poolWaitRatio() float64 {
 	return ratio(float64(cs.all.PoolWaits), float64(cs.all.Borrows))
 }
 
-// connectRate returns the connection attempts per second in a window.
+// connectRate returns the connection attempts per second in [from, to).
 func (cs *clientStats) connectRate(from, to sim.Time) float64 {
 	attempts, _ := cs.cl.Caller.Connects()
-	return perSecond(begun(attempts, from, to), from, to)
+	return perSecond(startedIn(attempts, from, to), from, to)
 }
 
-// lostIncrements returns the acknowledged increments that are missing from a counter, or from all if the name is empty.
+// lostIncrements returns the number of acknowledged increments that are missing from the
+// named counter workload, or from all of them if name is empty.
 func (cs *clientStats) lostIncrements(name string) float64 {
 	lost := 0.0
 	for i, w := range cs.workloads {
@@ -176,21 +182,21 @@ func (cs *clientStats) series(buckets int) result.Series {
 	span := cs.cl.Span
 	s := result.Series{Bucket: span.Bucket.Seconds(),
 		Measured: int((time.Duration(span.From) + span.Bucket - 1) / span.Bucket)}
-	flows := make([]flow, len(cs.all.recorders))
+	replies := make([]replySeries, len(cs.all.recorders))
 	for i, r := range cs.all.recorders {
-		flows[i] = newFlow(r, buckets)
+		replies[i] = newReplySeries(r, buckets)
 	}
 	for i := range buckets {
 		from := sim.Time(i) * sim.Time(span.Bucket)
 		to := min(from.Add(span.Bucket), span.To)
 		var w metrics.Window
 		answered := 0.0
-		for _, f := range flows {
-			w.Add(f.windows[f.tells[i]])
-			answered += f.answered[i]
+		for _, f := range replies {
+			w.Add(f.windows[f.latencyBucket[i]])
+			answered += f.replies[i]
 		}
 		s.Throughput = append(s.Throughput, ratio(answered, to.Sub(from).Seconds()))
-		cs.all.unanswered(from, to, w.Record)
+		cs.all.eachUnanswered(from, to, w.Record)
 		s.P99 = append(s.P99, micros(w.Quantile(0.99)))
 		s.Errors = append(s.Errors, perSecond(cs.all.failedIn(from, to, ""), from, to))
 		a := cs.all.redirects(from, to)

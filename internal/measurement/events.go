@@ -14,10 +14,11 @@ import (
 	"hotslot/sim/wire"
 )
 
-// The values of what never happened, and of a window around it.
-var never, unknowable = math.Inf(1), math.Inf(-1)
+// Sentinel values for an event that never occurred, and for a window relative to one.
+var never, unknownWindow = math.Inf(1), math.Inf(-1)
 
-// eventTime returns when an event of the scenario happened, or the first timeline event of a kind.
+// eventTime returns the time of the named scenario event, or of the first timeline event
+// of that kind.
 func (tl *timeline) eventTime(name string) (sim.Time, bool) {
 	for i := range tl.cl.Config.Events {
 		if tl.cl.Config.Events[i].Name == name {
@@ -25,7 +26,7 @@ func (tl *timeline) eventTime(name string) (sim.Time, bool) {
 			return at, at != sim.Never
 		}
 	}
-	if kind, is := wire.ParseEventKind(name); is {
+	if kind, ok := wire.ParseEventKind(name); ok {
 		if e, ok := tl.cl.Timeline.First(kind, 0); ok {
 			return e.At, true
 		}
@@ -33,7 +34,8 @@ func (tl *timeline) eventTime(name string) (sim.Time, bool) {
 	return 0, false
 }
 
-// referenceTime returns when an event happened; without a name, the first one of the scenario.
+// referenceTime returns the time of the named event, or of the earliest scenario event if
+// name is empty.
 func (tl *timeline) referenceTime(name string) (sim.Time, bool) {
 	if name != "" {
 		return tl.eventTime(name)
@@ -45,55 +47,58 @@ func (tl *timeline) referenceTime(name string) (sim.Time, bool) {
 	return first, first != sim.Never
 }
 
-// since returns the time between two instants in microseconds, or never.
-func since(from, at sim.Time, happened bool) float64 {
+// microsBetween returns the time between from and at in microseconds, or never if the event did
+// not happen.
+func microsBetween(from, at sim.Time, happened bool) float64 {
 	if !happened {
 		return never
 	}
 	return micros(at.Sub(from))
 }
 
-// Lines sum up the timeline events that a quantity selects.
-type lines struct {
+// eventStats summarizes the timeline events that a query selects.
+type eventStats struct {
 	count       int
-	first, last sim.Time      // sim.Never without one
-	gap         time.Duration // the longest between two at one node
+	first, last sim.Time      // sim.Never if there are no events
+	maxGap      time.Duration // longest interval between consecutive events on one node
 }
 
-func (q *query) lines() lines {
-	all := lines{first: sim.Never, last: sim.Never}
+func (q *query) eventStats() eventStats {
+	all := eventStats{first: sim.Never, last: sim.Never}
 	before := map[slots.Owner]sim.Time{}
-	q.eachLine(func(e wire.Event) {
+	q.eachEvent(func(e wire.Event) {
 		all.count++
 		all.first, all.last = min(all.first, e.At), e.At
 		if at, known := before[e.Node]; known {
-			all.gap = max(all.gap, e.At.Sub(at))
+			all.maxGap = max(all.maxGap, e.At.Sub(at))
 		}
 		before[e.Node] = e.At
 	})
 	return all
 }
 
-// count returns the computation that counts the timeline events of a kind. Sentinels have kinds of their own.
-func count(ofNodes, ofSentinels wire.EventKind) func(*query) float64 {
+// countEvents returns a function that counts timeline events of clusterKind, or of sentinelKind
+// if the servers are not in cluster mode.
+func countEvents(clusterKind, sentinelKind wire.EventKind) func(*query) float64 {
 	return func(q *query) float64 {
-		kind := ofNodes
+		kind := clusterKind
 		if isSlotless(q.cl) {
-			kind = ofSentinels
+			kind = sentinelKind
 		}
 		q.Selector = map[string]string{"kind": kind.String(), "reason": q.Selector["reason"]}
-		return float64(q.lines().count)
+		return float64(q.eventStats().count)
 	}
 }
 
-// after returns the time from the selected event, or the first of the scenario, until an instant.
-func (q *query) after(at sim.Time) float64 {
+// timeSinceEvent returns the microseconds from the selected event until at. The default is the
+// earliest scenario event.
+func (q *query) timeSinceEvent(at sim.Time) float64 {
 	from, ok := q.timeline.referenceTime(q.Selector["event"])
-	return since(from, at, ok && at != sim.Never)
+	return microsBetween(from, at, ok && at != sim.Never)
 }
 
-// eachLine calls f with each timeline event that a quantity selects.
-func (q *query) eachLine(f func(wire.Event)) {
+// eachEvent calls f for each timeline event that q selects.
+func (q *query) eachEvent(f func(wire.Event)) {
 	from, to := sim.Time(0), sim.Never
 	if event := q.Selector["event"]; event != "" {
 		at, ok := q.timeline.referenceTime(event)
@@ -106,10 +111,10 @@ func (q *query) eachLine(f func(wire.Event)) {
 		from, to = max(from, q.from), q.to
 	}
 	kind, anyKind := wire.ParseEventKind(q.Selector["kind"])
-	among := q.timeline.nodeFilter(q.Selector["node"])
+	matches := q.timeline.nodeFilter(q.Selector["node"])
 	reason := q.Selector["reason"]
 	for _, e := range q.cl.Timeline.Events {
-		if e.At < from || e.At >= to || anyKind && e.Kind != kind || !among(e.Node) ||
+		if e.At < from || e.At >= to || anyKind && e.Kind != kind || !matches(e.Node) ||
 			reason != "" && e.Reason.String() != reason {
 			continue
 		}
@@ -117,7 +122,8 @@ func (q *query) eachLine(f func(wire.Event)) {
 	}
 }
 
-// nodeFilter returns whether a node is selected: by name, or as one of the original primaries or replicas.
+// nodeFilter returns a predicate for the node selector name, which is empty, a node name,
+// AllPrimaries or AllReplicas.
 func (tl *timeline) nodeFilter(name string) func(slots.Owner) bool {
 	primaries, original := slots.Owner(tl.cl.Shape.Primaries), slots.Owner(tl.cl.Shape.Original())
 	switch name {
@@ -132,58 +138,61 @@ func (tl *timeline) nodeFilter(name string) func(slots.Owner) bool {
 	return func(node slots.Owner) bool { return known && int(node) == one }
 }
 
-// longestOutage returns the longest outage of any slot.
+// longestOutage returns the longest period in which some slot was unavailable, in
+// microseconds. It returns never if the run ends during an outage.
 func (tl *timeline) longestOutage() float64 {
 	longest := 0.0
 	for _, s := range tl.cl.Outage.Each {
-		longest = max(longest, since(s.From, s.To, s.To != sim.Never))
+		longest = max(longest, microsBetween(s.From, s.To, s.To != sim.Never))
 	}
 	return longest
 }
 
-// onBus returns for which part of the time each node was busy with the cluster bus. What the last packets take beyond
-// the end does not count.
-func (q *query) onBus() []float64 {
+// busUtilization returns the fraction of time that each node spent on the cluster bus. It
+// is capped at 1, since the last packets can run past the end of the run.
+func (q *query) busUtilization() []float64 {
 	return q.nodes.each(func(i int) float64 { return min(1, q.nodes.usage(i).Bus.Work.Seconds()/measuredSeconds(q.cl)) })
 }
 
-// whySkipped returns why an event did not happen; "" if it was not meant to.
+// whySkipped explains why an event scheduled for w did not occur. It returns "" if the
+// event was disabled or depends on another skipped event.
 func (tl *timeline) whySkipped(w *fault.When) string {
-	const late = "it was due when the run was over"
-	happened := func(name string) (is, did bool) {
+	const late = "it was scheduled after the end of the run"
+	happened := func(name string) (exists, occurred bool) {
 		i := slices.IndexFunc(tl.cl.Config.Events, func(e fault.Event) bool { return e.Name == name })
 		return i >= 0, i >= 0 && tl.cl.Timeline.Began[i] != sim.Never
 	}
 	switch {
 	case w.Rule != nil && w.At == 0:
-		return "its rule never held"
+		return "its condition was never met"
 	case w.Rule != nil:
-		return "its rule never held, or too late for its delay"
+		return "its condition was never met, or was met too late for its delay"
 	case w.At == sim.Never:
 		return ""
 	case w.After == "":
 		return late
 	}
-	if is, did := happened(w.After); did {
+	if exists, occurred := happened(w.After); occurred {
 		return late
-	} else if is {
+	} else if exists {
 		return ""
 	}
 	from := sim.Time(0)
 	if w.AfterEvent != "" {
-		if _, did := happened(w.AfterEvent); !did {
+		if _, occurred := happened(w.AfterEvent); !occurred {
 			return ""
 		}
 		from, _ = tl.eventTime(w.AfterEvent)
 	}
 	kind, _ := wire.ParseEventKind(w.After)
-	if _, did := tl.cl.Timeline.First(kind, from); did {
+	if _, occurred := tl.cl.Timeline.First(kind, from); occurred {
 		return late
 	}
-	return fmt.Sprintf("it waited for %q, which never came", w.After)
+	return fmt.Sprintf("it was waiting for %q, which never occurred", w.After)
 }
 
-// servingTime returns when a promoted replica reports cluster_state:ok, and so serves its slots.
+// servingTime returns when a promoted replica started serving its slots, which requires
+// cluster_state:ok. i is the index of the promotion in the timeline.
 func (tl *timeline) servingTime(i int, promoted wire.Event) sim.Time {
 	up := true
 	for _, e := range tl.cl.Timeline.Events[:i] {
@@ -202,21 +211,22 @@ func (tl *timeline) servingTime(i int, promoted wire.Event) sim.Time {
 	return promoted.At
 }
 
-// eventEnd returns when an event of the scenario, or the migration that it began, was over.
+// eventEnd returns when the named scenario event, or the migration it started, ended.
 func (tl *timeline) eventEnd(name string) (sim.Time, bool) {
 	for _, g := range tl.cl.Operator.Migrations() {
 		if g.Event == name {
 			return g.Ended, g.Ended != sim.Never
 		}
 	}
-	at, began := tl.eventTime(name)
-	lasts := lasting(&tl.cl.Config, name)
-	return at.Add(lasts), began && lasts > 0
+	at, started := tl.eventTime(name)
+	lasts := eventDuration(&tl.cl.Config, name)
+	return at.Add(lasts), started && lasts > 0
 }
 
-// windowBounds returns the beginning and end of a window in this run. It is false if its event has not happened.
+// windowBounds returns the start and end of w in this run. ok is false if w refers to an
+// event that did not occur.
 func (tl *timeline) windowBounds(w Window) (from, to sim.Time, ok bool) {
-	from, to, ok = edges(w, tl.eventTime)
+	from, to, ok = resolveWindow(w, tl.eventTime)
 	if w.ToEnd {
 		at, over := tl.eventEnd(w.ToEvent)
 		if to = tl.cl.Span.To; over {
@@ -226,7 +236,7 @@ func (tl *timeline) windowBounds(w Window) (from, to sim.Time, ok bool) {
 	return max(0, from), min(to, tl.cl.Span.To), ok
 }
 
-// marks returns when the events of the scenario happened, and when the first election was won.
+// marks returns the times of the scenario's events and of the first election win.
 func (tl *timeline) marks() []result.Mark {
 	var marks []result.Mark
 	for i, at := range tl.cl.Timeline.Began {

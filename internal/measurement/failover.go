@@ -9,28 +9,30 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A failover is the subject of the metrics time.*: one node failed, and another took over.
+// A failover identifies the node failure that the failover timing metrics refer to.
 type failover struct {
 	cl   *cluster.Cluster
-	of   slots.Owner // the node; slots.None if none was so much as suspected
-	from sim.Time    // what the times count from
+	node slots.Owner // the failed node; slots.None if no node was ever suspected
+	from sim.Time    // reference time for the metrics
 }
 
-// reached returns the time until an instant of a failover.
-func reached(instant func(*failover) sim.Time) func(*query) float64 {
+// timeUntil returns a metric function for the time from the fault until a milestone of the
+// failover.
+func timeUntil(milestone func(*failover) sim.Time) func(*query) float64 {
 	return func(q *query) float64 {
 		f, ok := q.timeline.failover(q.Selector["event"])
 		if !ok {
 			return never
 		}
-		at := instant(&f)
-		return since(f.from, at, at != sim.Never)
+		at := milestone(&f)
+		return microsBetween(f.from, at, at != sim.Never)
 	}
 }
 
-// untilFirst returns the time until the first step of a failover, by what nodes of a cluster and Sentinels call it.
-func untilFirst(kinds ...wire.EventKind) func(*query) float64 {
-	return reached(func(f *failover) sim.Time {
+// timeUntilFirst returns a metric function for the time from the fault until the first event
+// of the given kinds that concerns the failed node.
+func timeUntilFirst(kinds ...wire.EventKind) func(*query) float64 {
+	return timeUntil(func(f *failover) sim.Time {
 		if i := f.first(kinds...); i >= 0 {
 			return f.cl.Timeline.Events[i].At
 		}
@@ -38,35 +40,37 @@ func untilFirst(kinds ...wire.EventKind) func(*query) float64 {
 	})
 }
 
-// failover returns the failover that an event of the scenario has caused; without a name, the first one.
+// failover returns the failover that follows the named event, or the first failover if
+// name is empty.
 func (tl *timeline) failover(name string) (f failover, ok bool) {
-	f = failover{cl: tl.cl, of: slots.None}
+	f = failover{cl: tl.cl, node: slots.None}
 	if name != "" {
 		if f.from, ok = tl.eventTime(name); !ok {
 			return f, false
 		}
 	}
-	i := f.decided()
+	i := f.identifyingEvent()
 	if i >= 0 {
-		f.of = tl.cl.Timeline.Events[i].About
+		f.node = tl.cl.Timeline.Events[i].About
 	}
 	if name == "" {
-		f.from = f.cause(i)
+		f.from = f.faultTime(i)
 	}
 	return f, true
 }
 
-// decided returns the index of the timeline event that decided which node the failover is about; -1 if no node was
-// suspected. That is the first primary that failed or was replaced, else the first node that failed or had a manual
-// failover, else the first that was flagged PFAIL.
-func (f *failover) decided() int {
+// identifyingEvent returns the index of the timeline event that identifies the failed
+// node, or -1 if no node was suspected. In order of preference, the failed node is the
+// first primary that failed or was replaced, the first node that failed or had a manual
+// failover, or the first node that was flagged PFAIL.
+func (f *failover) identifyingEvent() int {
 	replica := make([]bool, f.cl.Shape.Hosts())
 	for i := f.cl.Shape.Primaries; i < f.cl.Shape.Original(); i++ {
 		replica[i] = true
 	}
-	decided, least := -1, 3
+	decided, bestRank := -1, 3
 	for i, e := range f.cl.Timeline.Events {
-		rank := least
+		rank := bestRank
 		switch e.Kind {
 		case wire.EventBecameReplica:
 			replica[e.Node] = true
@@ -81,62 +85,63 @@ func (f *failover) decided() int {
 				rank = 1
 			}
 		case wire.EventODown, wire.EventElectionScheduled, wire.EventElectionStarted, wire.EventTryFailover:
-			rank = 0 // primaries alone
+			rank = 0 // these events concern only primaries
 		case wire.EventManualFailover:
 			rank = 1
 		case wire.EventPFAIL, wire.EventSDown:
 			rank = 2
 		}
-		if e.At >= f.from && e.About != slots.None && rank < least {
-			decided, least = i, rank
+		if e.At >= f.from && e.About != slots.None && rank < bestRank {
+			decided, bestRank = i, rank
 		}
 	}
 	return decided
 }
 
-// cause returns the latest fault that struck the node before it was flagged PFAIL, given the index from decided. A
-// PFAIL that was cleared does not count. Without such a fault it is the latest event of the scenario before the
-// outage, else the beginning of the run.
-func (f *failover) cause(decided int) sim.Time {
-	struck, began := sim.Never, sim.Never
+// faultTime returns the time of the last fault that affected the failed node before it was
+// flagged PFAIL, ignoring flags that were later cleared. Without such a fault, it returns
+// the time of the last scenario event before the outage, or else the start of the run. The
+// argument is the result of identifyingEvent.
+func (f *failover) faultTime(decided int) sim.Time {
+	lastFault, outageStart := sim.Never, sim.Never
 	if outages := f.outages(); len(outages) > 0 {
-		began = outages[0].From
+		outageStart = outages[0].From
 	}
-	suspecting := map[slots.Owner]bool{} // looked up and counted, never walked
+	suspecting := map[slots.Owner]bool{} // nodes that currently suspect the failed node
 	for _, e := range f.cl.Timeline.Events[:decided+1] {
 		switch e.Kind {
 		case wire.EventPFAIL, wire.EventSDown, wire.EventFAIL:
-			if e.About == f.of {
+			if e.About == f.node {
 				if len(suspecting) == 0 {
-					began = e.At
+					outageStart = e.At
 				}
 				suspecting[e.Node] = true
 			}
 		case wire.EventPFAILCleared, wire.EventSUp, wire.EventFAILCleared:
-			if e.About == f.of {
+			if e.About == f.node {
 				delete(suspecting, e.Node)
 			}
 		case wire.EventKill, wire.EventLose:
 			delete(suspecting, e.Node)
 		}
-		if len(suspecting) == 0 && strikes(e, f.of) {
-			struck = e.At
+		if len(suspecting) == 0 && canCauseFailure(e, f.node) {
+			lastFault = e.At
 		}
 	}
-	if struck != sim.Never {
-		return struck
+	if lastFault != sim.Never {
+		return lastFault
 	}
 	last := sim.Time(0)
 	for _, at := range f.cl.Timeline.Began {
-		if at <= began && at != sim.Never {
+		if at <= outageStart && at != sim.Never {
 			last = max(last, at)
 		}
 	}
 	return last
 }
 
-// strikes reports whether an event can make a node fail.
-func strikes(e wire.Event, node slots.Owner) bool {
+// canCauseFailure reports whether e could have caused node to fail.
+func canCauseFailure(e wire.Event, node slots.Owner) bool {
 	switch e.Kind {
 	case wire.EventKill, wire.EventLose, wire.EventPause, wire.EventBlock, wire.EventFork:
 		return e.Node == node
@@ -148,14 +153,16 @@ func strikes(e wire.Event, node slots.Owner) bool {
 	return false
 }
 
-// first returns the index of the first timeline event of some kinds that is about the node; -1 if there is none.
+// first returns the index of the first event of the given kinds that concerns the failed
+// node, or -1.
 func (f *failover) first(kinds ...wire.EventKind) int {
 	return slices.IndexFunc(f.cl.Timeline.Events, func(e wire.Event) bool {
-		return e.At >= f.from && e.About == f.of && f.of != slots.None && slices.Contains(kinds, e.Kind)
+		return e.At >= f.from && e.About == f.node && f.node != slots.None && slices.Contains(kinds, e.Kind)
 	})
 }
 
-// quorum returns when a majority flagged the node PFAIL: of the original primaries, or of the Sentinels.
+// quorum returns when a majority of the initial primaries, or of the Sentinels, suspected
+// the failed node.
 func (f *failover) quorum() sim.Time {
 	voters := f.cl.Shape.Primaries
 	if f.cl.Shape.By != slots.HashSlots {
@@ -164,7 +171,7 @@ func (f *failover) quorum() sim.Time {
 	suspecting := map[slots.Owner]bool{}
 	for _, e := range f.cl.Timeline.Events {
 		switch {
-		case e.At < f.from || e.About != f.of || f.of == slots.None:
+		case e.At < f.from || e.About != f.node || f.node == slots.None:
 		case e.Kind == wire.EventSDown, e.Kind == wire.EventPFAIL && int(e.Node) < voters:
 			if suspecting[e.Node] = true; len(suspecting) > voters/2 {
 				return e.At
@@ -176,9 +183,10 @@ func (f *failover) quorum() sim.Time {
 	return sim.Never
 }
 
-// known returns when the last of the other nodes, or of the Sentinels, learned the new owner. Nodes that joined later
-// do not count, nor do nodes that die first.
-func (f *failover) known() sim.Time {
+// converged returns when the last node or Sentinel learned of the new primary. It ignores
+// nodes that were added during the run, and nodes that die or are paused before they
+// learn.
+func (f *failover) converged() sim.Time {
 	if f.cl.Shape.By != slots.HashSlots {
 		return f.switched()
 	}
@@ -187,7 +195,7 @@ func (f *failover) known() sim.Time {
 		return sim.Never
 	}
 	won := f.cl.Timeline.Events[i]
-	waiting := map[slots.Owner]bool{} // looked up and counted, never walked
+	waiting := map[slots.Owner]bool{} // nodes that have yet to learn of the new primary
 	for node := range slots.Owner(f.cl.Shape.Original()) {
 		waiting[node] = true
 	}

@@ -8,7 +8,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// allFindings applies the rules of thumb of operators to the run.
+// allFindings applies all diagnostic rules to the run.
 func allFindings(r *Run) []result.Finding {
 	found := findBusyNodes(r)
 	seen := map[string]bool{}
@@ -23,7 +23,7 @@ func allFindings(r *Run) []result.Finding {
 		if share := r.hot.keyShare(i); share > 0.2 && r.hot.onNode[i].commands >= 1000 {
 			name := r.cl.Config.Keys.Name(r.hot.onNode[i].key)
 			found = append(found, finding("hot-key", "key "+name, share,
-				"%.0f%% of the commands of %s are for the key %s", 100*share, r.cl.NodeName(i), name))
+				"key %s receives %.0f%% of the commands on %s", name, 100*share, r.cl.NodeName(i)))
 		}
 	}
 	return slices.Concat(findFailures(r), findEmptyRestart(r), findLongCycles(r),
@@ -32,46 +32,49 @@ func allFindings(r *Run) []result.Finding {
 		findOversizedSlots(r), findBigKeys(r), findFanOut(r), findMemoryPressure(r), findSampledHotKey(r))
 }
 
-// finding returns a finding with the sentence that a format makes.
+// finding returns a finding whose text is formatted as by fmt.Sprintf.
 func finding(rule, subject string, value float64, format string, args ...any) result.Finding {
 	return result.Finding{Rule: rule, Subject: subject, Value: value, Text: fmt.Sprintf(format, args...)}
 }
 
-// findHotSlot finds a slot that has more than a fifth of the commands of a busy node.
+// findHotSlot reports a slot that accounts for more than 20% of a busy node's commands.
 func findHotSlot(r *Run, node int) (result.Finding, bool) {
 	if isSlotless(r.cl) {
 		return result.Finding{}, false
 	}
 	slot, commands := r.hot.hottestSlot(node)
-	all, who := r.nodes.shardCommands(node)
-	share := ratio(commands, max(commands, all)) // while a slot changes hands, two nodes execute its commands
+	all, name := r.nodes.shardCommands(node)
+	share := ratio(commands, max(commands, all)) // during a handover, the slot's count can exceed the node's
 	if share <= 0.2 {
 		return result.Finding{}, false
 	}
-	return finding("hot-slot", fmt.Sprintf("slot %d", slot), share, "slot %d has %.0f%% of the commands of %s",
-		slot, 100*share, who), true
+	return finding("hot-slot", fmt.Sprintf("slot %d", slot), share, "slot %d receives %.0f%% of the commands on %s",
+		slot, 100*share, name), true
 }
 
-// findOversizedSlots finds slots with a hundred times the keys of the median slot, or all keys in very few slots.
+// findOversizedSlots reports slots with over 100 times as many keys as the median slot,
+// and key spaces that are concentrated in at most three slots.
 func findOversizedSlots(r *Run) []result.Finding {
-	const times, few, most = 100, 1000, 3
+	const factor, minKeys, maxFindings = 100, 1000, 3
 	var found []result.Finding
-	if isSlotless(r.cl) || slices.Max(r.keys.inSlot) < few {
+	if isSlotless(r.cl) || slices.Max(r.keys.inSlot) < minKeys {
 		return found
 	}
 	median, used := r.keys.medianPerSlot(), len(r.keys.nonEmptySlots())
 	for slot, n := range r.keys.inSlot {
-		if n < few || len(found) == most {
+		if n < minKeys || len(found) == maxFindings {
 			continue
 		}
 		f := result.Finding{Subject: fmt.Sprintf("slot %d", slot)}
 		switch {
-		case n > times*median:
+		case n > factor*median:
 			f.Rule, f.Value = "oversized-slot", ratio(float64(n), float64(median))
-			f.Text = fmt.Sprintf("slot %d holds %d keys, the median slot %d", slot, n, median) + hashTagHint(r, slots.Slot(slot))
-		case used <= most:
+			f.Text = fmt.Sprintf("slot %d holds %d keys, against a median of %d", slot, n, median) +
+				hashTagHint(r, slots.Slot(slot))
+		case used <= maxFindings:
 			f.Rule, f.Value = "keys-in-few-slots", ratio(float64(n), float64(r.keys.stored))
-			f.Text = fmt.Sprintf("slot %d holds %d of all %d keys", slot, n, r.keys.stored) + hashTagHint(r, slots.Slot(slot))
+			f.Text = fmt.Sprintf("slot %d holds %d of the %d keys", slot, n, r.keys.stored) +
+				hashTagHint(r, slots.Slot(slot))
 		default:
 			continue
 		}
@@ -80,19 +83,20 @@ func findOversizedSlots(r *Run) []result.Finding {
 	return found
 }
 
-// hashTagHint says which hash tag put many keys into a slot; "" if none did.
+// hashTagHint returns a clause that names the hash tag of the keys in slot, or "" if they
+// have none.
 func hashTagHint(r *Run, slot slots.Slot) string {
 	for _, w := range r.clients.workloads {
 		if i := slices.Index(w.Keys().Slots, slot); i >= 0 {
-			if tag, is := slots.Tag(w.Keys().Name(i)); is {
-				return fmt.Sprintf(": their hash tag is {%s}", tag)
+			if tag, ok := slots.Tag(w.Keys().Name(i)); ok {
+				return fmt.Sprintf(": they share the hash tag {%s}", tag)
 			}
 		}
 	}
 	return ""
 }
 
-// countFindings returns how many findings fit a selector.
+// countFindings returns the number of findings that match selector.
 func countFindings(r *Run, selector map[string]string) int {
 	n := 0
 	for _, f := range allFindings(r) {
@@ -104,41 +108,42 @@ func countFindings(r *Run, selector map[string]string) int {
 	return n
 }
 
-// A Rule is a rule of thumb of operators that produces findings.
+// A Rule describes a diagnostic heuristic that produces findings.
 type Rule struct{ Name, Meaning string }
 
-// Rules returns the rules of thumb that thresholds can name: findings{rule: hot-slot}.
+// Rules returns all rules. A threshold refers to one by name, as in findings{rule:
+// hot-slot}.
 func Rules() []Rule {
 	return []Rule{
-		{"hot-node", "a primary executes three times the commands of the mean primary"},
-		{"cpu-imbalance", "a primary is above 80% CPU, the others are below half of that on average"},
-		{"hot-slot", "more than a fifth of the commands of such a primary are for one slot"},
-		{"hot-key", "more than a fifth of a node's commands are for one key"},
-		{"connection-storm", "new connections take a tenth of a node's CPU or more"},
-		{"maxclients", "a node refuses connections: it has as many clients as it accepts"},
-		{"missing-keys", "a fifth of the reads or more are misses"},
-		{"oversized-slot", "a slot has 100 times the keys of the median slot"},
-		{"keys-in-few-slots", "at most three slots hold all keys"},
-		{"big-key", "a value is larger than 1 MiB, or has 10,000 elements"},
-		{"growing-list", "lists grow until the run ends"},
-		{"batch-fan-out", "an operation takes ten commands or more"},
-		{"client-sampler", "the hottest key by the samplers of the clients"},
+		{"hot-node", "a primary executes more than three times as many commands as the average primary"},
+		{"cpu-imbalance", "a primary is above 80% CPU while the others average less than half of its utilization"},
+		{"hot-slot", "a single slot receives more than 20% of the commands on an unusually busy primary"},
+		{"hot-key", "a single key receives more than 20% of a node's commands"},
+		{"connection-storm", "clients open connections at a rate that would use at least 10% of one node's CPU"},
+		{"maxclients", "a node rejected connections because it reached maxclients"},
+		{"missing-keys", "at least 20% of reads are for keys that do not exist"},
+		{"oversized-slot", "a slot holds more than 100 times as many keys as the median slot"},
+		{"keys-in-few-slots", "all keys are in three or fewer slots"},
+		{"big-key", "a value is at least 1 MiB or has at least 10,000 elements"},
+		{"growing-list", "lists keep growing until the end of the run"},
+		{"batch-fan-out", "each operation fans out to ten or more commands"},
+		{"client-sampler", "the key that the client samplers identify as the hottest"},
 		{"evictions", "a node evicted keys"},
-		{"out-of-memory", "a node refused writes because its memory was full"},
-		{"slow-readers", "a node disconnected clients that did not read their replies"},
-		{"too-few-replicas", "at the end of the run a primary has fewer replicas than its writes wait for (WAIT)"},
+		{"out-of-memory", "a node rejected writes because it reached maxmemory"},
+		{"slow-readers", "a node disconnected clients that exceeded the output buffer limit"},
+		{"too-few-replicas", "a primary ends the run with fewer replicas than its writes require (WAIT)"},
 		{"failover", "a replica replaced a primary that was down"},
-		{"false-failover", "a replica replaced a primary that was alive"},
-		{"manual-failover", "a manual failover"},
+		{"false-failover", "a replica replaced a primary that was still running"},
+		{"manual-failover", "a replica was promoted by a manual failover"},
 		{"cluster-down", "slots are unavailable at the end of the run"},
 		{"lost-writes", "acknowledged writes were lost"},
-		{"empty-restart", "keys are lost, and a primary restarted without its data before a replica replaced it"},
-		{"resync-loop", "a replica needed three full resyncs or more"},
-		{"unanswered", "operations are unanswered at the end of the run"},
-		{"growing-queue", "queues of buffered writes grow until the run ends"},
-		{"long-cycle", "an event loop cycle of an overloaded node takes a sixth of the run: throughput depends on where it ends"},
-		{"missed-event", "an event of the scenario never happened"},
-		{"rejected-command", "a node refused a command of an operator"},
+		{"empty-restart", "keys were lost because a primary restarted empty before a replica could replace it"},
+		{"resync-loop", "a replica needed three or more full resyncs"},
+		{"unanswered", "operations are still waiting for a reply at the end of the run"},
+		{"growing-queue", "client write buffers keep growing until the end of the run"},
+		{"long-cycle", "one event loop cycle on an overloaded node spans at least a sixth of the run, so measured throughput is unreliable"},
+		{"missed-event", "a scenario event never occurred"},
+		{"rejected-command", "a node rejected an administrative command"},
 	}
 }
 

@@ -6,7 +6,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// findSkippedEvents finds events of the scenario that never happened. Events that wait for a skipped event are left out.
+// findSkippedEvents reports scenario events that never occurred, except those that depend
+// on another skipped event.
 func findSkippedEvents(r *Run) []result.Finding {
 	var found []result.Finding
 	for i, at := range r.cl.Timeline.Began {
@@ -18,18 +19,18 @@ func findSkippedEvents(r *Run) []result.Finding {
 			found = append(found, finding("missed-event", "event "+name, 1, "event %s never happened: %s", name, why))
 		}
 	}
-	return fewOfEach(found)
+	return limitPerRule(found)
 }
 
-// findRejectedCommands finds commands of operators that a node refused.
+// findRejectedCommands reports administrative commands that a node rejected.
 func findRejectedCommands(r *Run) []result.Finding {
 	var found []result.Finding
 	for _, e := range r.cl.Timeline.Events {
 		if e.Kind == wire.EventRefused {
 			name := nodeName(r.cl, e.Node)
-			found = append(found, finding("rejected-command", name, 1, "%s refused a command: %s", name, refusalOf(e,
+			found = append(found, finding("rejected-command", name, 1, "%s rejected a command: %s", name, refusalText(e,
 				nodeName(r.cl, e.About))))
 		}
 	}
-	return fewOfEach(found)
+	return limitPerRule(found)
 }

@@ -13,71 +13,73 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Rules about failures.
+// Names of the rules about failures.
 const (
 	ruleFailover      = "failover"
 	ruleFalseFailover = "false-failover"
 	ruleManual        = "manual-failover"
 	ruleDown          = "cluster-down"
 	ruleLost          = "lost-writes"
-	ruleSnapshots     = "resync-loop"
+	ruleResyncLoop    = "resync-loop"
 )
 
-// findingsMost limits the findings of one rule.
-const findingsMost = 4
+// maxFindingsPerRule is the maximum number of findings reported for one rule.
+const maxFindingsPerRule = 4
 
-// A health is the state of a node's process at one point of the timeline.
-type health struct {
-	since sim.Time // of its present state
-	what  wire.EventKind
-	down  bool     // no process, or a paused one
-	busy  sim.Time // until when it does not look at its connections
-	order bool     // a manual failover is under way
+// processState is the state of a node's process at some point on the timeline.
+type processState struct {
+	since          sim.Time // time of the last state change
+	lastChange     wire.EventKind
+	down           bool     // dead or paused
+	blockedUntil   sim.Time // end of the last main-thread block
+	manualFailover bool     // a manual failover is in progress
 }
 
-// findFailures finds failovers, outages, lost writes and repeated full resyncs, in the order of the timeline.
+// findFailures reports failovers, unavailable slots, lost writes and repeated full
+// resyncs.
 func findFailures(r *Run) []result.Finding {
 	var found []result.Finding
-	nodes := make([]health, r.cl.Shape.Hosts())
-	snapshots, broken := make([]int, len(r.cl.Nodes)), make([]wire.Reason, len(r.cl.Nodes))
-	cuts := 0
+	nodes := make([]processState, r.cl.Shape.Hosts())
+	resyncs, lastBreak := make([]int, len(r.cl.Nodes)), make([]wire.Reason, len(r.cl.Nodes))
+	partitions := 0
 	for i, e := range r.cl.Timeline.Events {
 		switch e.Kind {
 		case wire.EventPartition:
-			cuts++
+			partitions++
 		case wire.EventHeal:
-			cuts--
+			partitions--
 		case wire.EventBecamePrimary:
-			if f, ok := describeFailover(r, i, e, nodes, cuts > 0); ok {
+			if f, ok := describeFailover(r, i, e, nodes, partitions > 0); ok {
 				found = append(found, f)
 			}
 		case wire.EventFullResync:
-			snapshots[e.Node]++
+			resyncs[e.Node]++
 		case wire.EventReplicationLost:
-			broken[e.Node] = e.Reason
+			lastBreak[e.Node] = e.Reason
 		}
 		if e.Node != slots.None {
-			nodes[e.Node].note(e)
+			nodes[e.Node].update(e)
 		}
 	}
-	found = fewOfEach(found)
+	found = limitPerRule(found)
 	found = append(found, findUnavailableSlots(r, nodes)...)
 	if lost := r.cl.History.LostWrites; lost > 0 {
 		found = append(found, finding(ruleLost, "cluster", float64(lost),
-			"the cluster lost %s to %s", english.Plural(int(lost), "acknowledged write", ""), english.Plural(r.cl.History.LostKeys, "key", "")))
+			"the cluster lost %s to %s", english.Plural(int(lost), "acknowledged write", ""),
+			english.Plural(r.cl.History.LostKeys, "key", "")))
 	}
-	const loop = 3
-	for i, n := range snapshots {
-		if n >= loop {
-			found = append(found, finding(ruleSnapshots, r.cl.NodeName(i), float64(n),
-				"%s needed %d full resyncs%s", r.cl.NodeName(i), n, because(broken[i])))
+	const minResyncs = 3
+	for i, n := range resyncs {
+		if n >= minResyncs {
+			found = append(found, finding(ruleResyncLoop, r.cl.NodeName(i), float64(n),
+				"%s needed %d full resyncs%s", r.cl.NodeName(i), n, reasonSuffix(lastBreak[i])))
 		}
 	}
 	return found
 }
 
-// findEmptyRestart finds the first primary that came back without its keys while they were still its own. Its replicas
-// then drop theirs.
+// findEmptyRestart reports the first primary that restarted without its data while it
+// still owned its slots. Its replicas then resynchronize and lose their copies too.
 func findEmptyRestart(r *Run) []result.Finding {
 	primary := make([]bool, r.cl.Shape.Hosts())
 	for i := range r.cl.Shape.Original() {
@@ -89,71 +91,73 @@ func findEmptyRestart(r *Run) []result.Finding {
 		case e.Kind == wire.EventBecamePrimary && e.About != slots.None:
 			primary[e.About], primary[e.Node] = false, true
 		case e.Kind == wire.EventRestart && e.A == 0 && e.B == 0 && primary[e.Node] && r.keys.locations().Missing > 0:
-			who, lost := nodeName(r.cl, e.Node), r.keys.locations().Missing
-			return []result.Finding{finding("empty-restart", who, float64(lost),
-				"%s restarted empty at %s, and no replica had taken over: %s lost. "+
-					"With node.appendonly = true a restart loads data from disk",
-				who, clock(e.At), pluralIs(lost, "key"))}
+			name, lost := nodeName(r.cl, e.Node), r.keys.locations().Missing
+			return []result.Finding{finding("empty-restart", name, float64(lost),
+				"%s restarted empty at %s, before a replica took over: %s lost. "+
+					"Set node.appendonly = true to reload data from disk on restart",
+				name, formatTime(e.At), pluralIs(lost, "key"))}
 		}
 	}
 	return nil
 }
 
-// note updates the state with an event.
-func (h *health) note(e wire.Event) {
+// update applies e to the state.
+func (p *processState) update(e wire.Event) {
 	switch e.Kind {
 	case wire.EventKill, wire.EventLose, wire.EventPause:
-		h.since, h.what, h.down = e.At, e.Kind, true
+		p.since, p.lastChange, p.down = e.At, e.Kind, true
 	case wire.EventRestart, wire.EventResume:
-		h.since, h.what, h.down = e.At, e.Kind, false
+		p.since, p.lastChange, p.down = e.At, e.Kind, false
 	case wire.EventBlock, wire.EventFork:
-		h.since, h.what, h.busy = e.At, e.Kind, e.At.Add(time.Duration(e.A))
+		p.since, p.lastChange, p.blockedUntil = e.At, e.Kind, e.At.Add(time.Duration(e.A))
 	case wire.EventManualFailover:
-		h.order = true
+		p.manualFailover = true
 	case wire.EventManualFailoverEnd, wire.EventBecamePrimary:
-		h.order = false
+		p.manualFailover = false
 	}
 }
 
-// describeFailover describes a failover: manual, after a fault, or of a primary that was alive.
-func describeFailover(r *Run, i int, e wire.Event, nodes []health, cut bool) (result.Finding, bool) {
+// describeFailover classifies the promotion e, at timeline index i, as a manual failover,
+// a failover after a fault, or a false failover of a live primary.
+func describeFailover(r *Run, i int, e wire.Event, nodes []processState, partitioned bool) (result.Finding, bool) {
 	if e.About == slots.None || e.About == e.Node {
 		return result.Finding{}, false
 	}
-	old, replica, was := nodeName(r.cl, e.About), nodeName(r.cl, e.Node), &nodes[e.About]
+	old, replica, state := nodeName(r.cl, e.About), nodeName(r.cl, e.Node), &nodes[e.About]
 	at := seconds(e.At)
-	if nodes[e.Node].order {
-		return finding(ruleManual, old, at, "manual failover from %s to %s at %s", old, replica, clock(e.At)), true
+	if nodes[e.Node].manualFailover {
+		return finding(ruleManual, old, at, "manual failover from %s to %s at %s", old, replica, formatTime(e.At)), true
 	}
-	if was.down {
-		done := map[wire.EventKind]string{wire.EventKill: "was killed", wire.EventLose: "was lost with its host",
-			wire.EventPause: "was paused"}[was.what]
-		took := r.timeline.servingTime(i, e).Sub(was.since)
+	if state.down {
+		fault := map[wire.EventKind]string{wire.EventKill: "was killed", wire.EventLose: "lost its host",
+			wire.EventPause: "was paused"}[state.lastChange]
+		took := r.timeline.servingTime(i, e).Sub(state.since)
 		return finding(ruleFailover, old, took.Seconds(), "%s %s at %s; %s took over %s later", old,
-			done, clock(was.since), replica, length(took)), true
+			fault, formatTime(state.since), replica, formatDuration(took)), true
 	}
 	why := ""
 	switch {
-	case was.busy > was.since && was.busy.Add(failureTimeout(r.cl)) > e.At:
-		why = fmt.Sprintf(": it was blocked from %s to %s", clock(was.since), clock(was.busy))
-	case cut:
+	case state.blockedUntil > state.since && state.blockedUntil.Add(failureTimeout(r.cl)) > e.At:
+		why = fmt.Sprintf(": it was blocked from %s to %s", formatTime(state.since), formatTime(state.blockedUntil))
+	case partitioned:
 		why = ": it was partitioned"
 	}
-	return finding(ruleFalseFailover, old, at, "%s replaced %s at %s although its process was alive%s", replica,
-		old, clock(e.At), why), true
+	return finding(ruleFalseFailover, old, at, "%s replaced %s at %s although it was still running%s", replica,
+		old, formatTime(e.At), why), true
 }
 
-// fewOfEach keeps the first findings of each rule.
-func fewOfEach(all []result.Finding) []result.Finding {
+// limitPerRule keeps only the first maxFindingsPerRule findings of each rule.
+func limitPerRule(all []result.Finding) []result.Finding {
 	n := map[string]int{}
 	return slices.DeleteFunc(all, func(f result.Finding) bool {
 		n[f.Rule]++
-		return n[f.Rule] > findingsMost
+		return n[f.Rule] > maxFindingsPerRule
 	})
 }
 
-// findUnavailableSlots finds the owners of slots that are unavailable at the end of the run, and why no replica took over.
-func findUnavailableSlots(r *Run, nodes []health) []result.Finding {
+// findUnavailableSlots reports slots that are unavailable at the end of the run, and
+// explains why.
+func findUnavailableSlots(r *Run, nodes []processState) []result.Finding {
 	if n := len(r.cl.Outage.Each); n == 0 || r.cl.Outage.Each[n-1].To != sim.Never {
 		return nil
 	}
@@ -162,15 +166,15 @@ func findUnavailableSlots(r *Run, nodes []health) []result.Finding {
 		return findDownServers(r, nodes)
 	}
 	owned := make([]int, len(r.cl.Nodes))
-	for _, owner := range r.owners.last {
+	for _, owner := range r.owners.final {
 		if owner != slots.None {
 			owned[owner]++
 		}
 	}
 	for i, n := range owned {
-		if n > 0 && nodes[i].down && len(found) < findingsMost {
+		if n > 0 && nodes[i].down && len(found) < maxFindingsPerRule {
 			found = append(found, finding(ruleDown, r.cl.NodeName(i), float64(n),
-				"%s is down and its %s unavailable when the run ends: %s", r.cl.NodeName(i), pluralIs(n, "slot"),
+				"%s is down and its %s unavailable at the end of the run: %s", r.cl.NodeName(i), pluralIs(n, "slot"),
 				whyNoFailover(r, i, nodes, owned)))
 		}
 	}
@@ -181,37 +185,37 @@ func findUnavailableSlots(r *Run, nodes []health) []result.Finding {
 		if n.ServesAgain() != sim.Never {
 			return []result.Finding{finding(ruleDown, r.cl.NodeName(i), float64(owned[i]),
 				"%s is blocked until %s, after the end of the run", r.cl.NodeName(i),
-				clock(n.ServesAgain()))}
+				formatTime(n.ServesAgain()))}
 		}
 	}
-	states, nobody := r.nodes.clusterDownCount(), r.owners.last.Owned(slots.None).Len()
+	downNodes, unowned := r.nodes.clusterDownCount(), r.owners.final.Owned(slots.None).Len()
 	switch {
-	case nobody > 0 && states == 0:
-		return []result.Finding{finding(ruleDown, "cluster", float64(nobody), "no node owns %s when the run ends",
-			english.Plural(nobody, "slot", ""))}
-	case states == 0:
+	case unowned > 0 && downNodes == 0:
+		return []result.Finding{finding(ruleDown, "cluster", float64(unowned), "no node owns %s at the end of the run",
+			english.Plural(unowned, "slot", ""))}
+	case downNodes == 0:
 		return []result.Finding{finding(ruleDown, "cluster", float64(r.cl.Outage.Uncovered),
-			"%s not served when the run ends, though the owner is up", pluralIs(r.cl.Outage.Uncovered, "slot"))}
+			"%s unavailable at the end of the run, although the owner is up", pluralIs(r.cl.Outage.Uncovered, "slot"))}
 	}
-	return []result.Finding{finding(ruleDown, "cluster", float64(states),
-		"slots are unavailable when the run ends although no owner is down: cluster_state is fail on %s",
-		english.Plural(states, "node", ""))}
+	return []result.Finding{finding(ruleDown, "cluster", float64(downNodes),
+		"slots are unavailable at the end of the run, although no owner is down: cluster_state is fail on %s",
+		english.Plural(downNodes, "node", ""))}
 }
 
-// findDownServers finds servers that are down at the end of the run. Without a cluster no other server takes over their
-// keys.
-func findDownServers(r *Run, nodes []health) (found []result.Finding) {
+// findDownServers reports primaries that are down at the end of the run. It applies
+// outside cluster mode.
+func findDownServers(r *Run, nodes []processState) (found []result.Finding) {
 	for i := range r.cl.Nodes {
-		if nodes[i].down && role(r.cl, i) == "primary" && len(found) < findingsMost {
+		if nodes[i].down && role(r.cl, i) == "primary" && len(found) < maxFindingsPerRule {
 			found = append(found, finding(ruleDown, r.cl.NodeName(i), 1,
-				"%s is down and its keys are unavailable when the run ends", r.cl.NodeName(i)))
+				"%s is down and its keys are unavailable at the end of the run", r.cl.NodeName(i)))
 		}
 	}
 	return found
 }
 
-// whyNoFailover returns the first condition of a failover that is not met.
-func whyNoFailover(r *Run, node int, nodes []health, owned []int) string {
+// whyNoFailover describes the first unmet precondition for failing over node.
+func whyNoFailover(r *Run, node int, nodes []processState, owned []int) string {
 	voters, present, failed := 0, 0, false
 	var refused wire.Reason
 	for i := range r.cl.Nodes {
@@ -236,23 +240,24 @@ func whyNoFailover(r *Run, node int, nodes []health, owned []int) string {
 	}
 	switch {
 	case !replica:
-		return "no replica of it is up"
+		return "it has no running replica"
 	case 2*present <= voters:
-		return fmt.Sprintf("no quorum, %d of %d primaries are up", present, voters)
+		return fmt.Sprintf("only %d of %d primaries are up, which is not a quorum", present, voters)
 	case refused == wire.DataAge:
 		return "its replica's data is too old"
 	case refused == wire.NoFailover:
 		return "cluster-replica-no-failover is set"
 	case !failed:
-		return "no majority of the primaries reports PFAIL"
+		return "a majority of primaries has not reported it as failing"
 	}
 	return "no replica has won an election yet"
 }
 
-// clock formats an instant in seconds, and length a duration.
-func clock(at sim.Time) string { return fmt.Sprintf("%.2f s", seconds(at)) }
+// formatTime formats a simulation time in seconds.
+func formatTime(at sim.Time) string { return fmt.Sprintf("%.2f s", seconds(at)) }
 
-func length(d time.Duration) string {
+// formatDuration formats d, in seconds if it is at least one second.
+func formatDuration(d time.Duration) string {
 	if d < time.Second {
 		return d.Round(time.Millisecond).String()
 	}

@@ -8,29 +8,31 @@ import (
 	"hotslot/sim/wire"
 )
 
-// busiest returns the rate at which operations of a recorder began in the busiest time of a length, in whole buckets.
-func busiest(r *metrics.Recorder, from sim.Time, length time.Duration) float64 {
-	most := uint64(0)
+// peakRate returns the highest rate, in ops/s, at which r's operations started during any
+// interval of the given length. Intervals start on bucket boundaries.
+func peakRate(r *metrics.Recorder, from sim.Time, length time.Duration) float64 {
+	peak := uint64(0)
 	for begin := from - from%sim.Time(r.Bucket); begin < r.To; begin = begin.Add(r.Bucket) {
-		most = max(most, begun(r, begin, begin.Add(length)))
+		peak = max(peak, startedIn(r, begin, begin.Add(length)))
 	}
-	return float64(most) / length.Seconds()
+	return float64(peak) / length.Seconds()
 }
 
-// each divides a count by the successful operations.
-func (g *group) each(n uint64) float64 { return ratio(float64(n), float64(g.latency.Count())) }
+// perSuccess returns n per successful operation.
+func (g *group) perSuccess(n uint64) float64 { return ratio(float64(n), float64(g.latency.Count())) }
 
-// spent divides a sum of time by the successful operations.
-func (g *group) spent(all time.Duration) float64 {
+// meanMicros returns a total time in microseconds per successful operation.
+func (g *group) meanMicros(all time.Duration) float64 {
 	return ratio(micros(all), float64(g.latency.Count()))
 }
 
-// perOp returns the commands per operation of a kind.
-func (g *group) perOp(kind wire.OpKind) float64 {
+// commandsPerOp returns the mean number of commands per read or per write.
+func (g *group) commandsPerOp(kind wire.OpKind) float64 {
 	return ratio(float64(g.Commands[kind]), float64(g.Ops[kind]))
 }
 
-// failedIn returns how many operations failed in a window, with an error code or with any.
+// failedIn returns the number of operations that failed in [from, to) with the given error
+// code, or with any error if code is empty.
 func (g *group) failedIn(from, to sim.Time, code string) (n uint64) {
 	for _, r := range g.recorders {
 		first, end := r.Between(from, to)
@@ -45,7 +47,8 @@ func (g *group) failedIn(from, to sim.Time, code string) (n uint64) {
 	return n
 }
 
-// failed returns how many operations failed, with an error code or with any. Several verdicts may share a code.
+// failed returns the number of operations that failed with the given error code, or with
+// any error if code is empty. Several reply statuses can share a code.
 func (g *group) failed(code string) (n uint64) {
 	for v, failed := range g.Failed {
 		if code == "" || wire.Verdict(v).String() == code {
@@ -55,11 +58,11 @@ func (g *group) failed(code string) (n uint64) {
 	return n
 }
 
-// A group is the operations of one workload, or of all.
+// A group aggregates the operations of one workload or of all workloads.
 type group struct {
 	recorders      []*metrics.Recorder
-	latency        *metrics.Histogram // of operations that ended well
-	withUnanswered *metrics.Histogram // and for how long at least the unanswered ones have waited
+	latency        *metrics.Histogram // successful operations
+	withUnanswered *metrics.Histogram // also includes the time that unanswered operations have waited
 	metrics.Measured
 }
 
@@ -69,7 +72,7 @@ func (g *group) add(r *metrics.Recorder) {
 	g.Measured.Add(&r.Measured)
 }
 
-// addUnanswered adds the unanswered operations to the latencies.
+// addUnanswered computes g.withUnanswered.
 func (g *group) addUnanswered() {
 	g.withUnanswered = g.latency
 	if g.Failed[wire.Unanswered] == 0 {
@@ -77,13 +80,14 @@ func (g *group) addUnanswered() {
 	}
 	g.withUnanswered = metrics.NewHistogram()
 	g.withUnanswered.Add(g.latency)
-	g.unanswered(0, sim.Never, func(waited time.Duration) {
+	g.eachUnanswered(0, sim.Never, func(waited time.Duration) {
 		g.withUnanswered.Record(waited, &metrics.Blame{Client: waited})
 	})
 }
 
-// unanswered calls f with the time that each unanswered operation has waited, of those that began in a window.
-func (g *group) unanswered(from, to sim.Time, f func(waited time.Duration)) {
+// eachUnanswered calls f with the waiting time of each unanswered operation that started in
+// [from, to).
+func (g *group) eachUnanswered(from, to sim.Time, f func(waited time.Duration)) {
 	for _, r := range g.recorders {
 		first, end := r.Between(from, to)
 		for i := first; i < end; i++ {
@@ -94,8 +98,9 @@ func (g *group) unanswered(from, to sim.Time, f func(waited time.Duration)) {
 	}
 }
 
-// overdue returns how many operations began before an instant, and have waited for longer when the run ends than any
-// took. They are unanswered, or in a long cycle of their node.
+// overdue returns the number of operations that started before the given time and, at the
+// end of the run, have waited longer than any completed operation took. They are either
+// unanswered or held up by a long event loop cycle.
 func (g *group) overdue(before sim.Time) (n uint64) {
 	longest := metrics.Longest(g.recorders)
 	for _, r := range g.recorders {
@@ -109,7 +114,7 @@ func (g *group) overdue(before sim.Time) (n uint64) {
 	return n
 }
 
-// window returns the latencies of successful operations in a window.
+// window returns the latencies of the operations that succeeded in [from, to).
 func (g *group) window(from, to sim.Time) (w metrics.Window) {
 	for _, r := range g.recorders {
 		first, end := r.Between(from, to)
@@ -120,16 +125,16 @@ func (g *group) window(from, to sim.Time) (w metrics.Window) {
 	return w
 }
 
-// due returns how many operations began in a window.
-func (g *group) due(from, to sim.Time) (n uint64) {
+// started returns the number of operations that started in [from, to).
+func (g *group) started(from, to sim.Time) (n uint64) {
 	for _, r := range g.recorders {
-		n += begun(r, from, to)
+		n += startedIn(r, from, to)
 	}
 	return n
 }
 
-// begun returns how many operations of a recorder, which may be nil, began in a window.
-func begun(r *metrics.Recorder, from, to sim.Time) (n uint64) {
+// startedIn returns the number of r's operations that started in [from, to). r may be nil.
+func startedIn(r *metrics.Recorder, from, to sim.Time) (n uint64) {
 	if r == nil {
 		return 0
 	}
@@ -140,7 +145,7 @@ func begun(r *metrics.Recorder, from, to sim.Time) (n uint64) {
 	return n
 }
 
-// redirects counts the redirections in a window.
+// redirects counts the MOVED, ASK and TRYAGAIN replies in [from, to).
 func (g *group) redirects(from, to sim.Time) (sum metrics.Redirections) {
 	for _, r := range g.recorders {
 		first, end := r.Between(from, to)
@@ -153,21 +158,22 @@ func (g *group) redirects(from, to sim.Time) (sum metrics.Redirections) {
 	return sum
 }
 
-// overloaded reports whether latency keeps growing: at least 0.5% of the operations pile up, and from the second to
-// the last quarter of the run the mean latency grows accordingly.
+// overloaded reports whether latency keeps growing. This requires a backlog of at least
+// 0.5% of all operations, and a matching increase in mean latency between the second and
+// the last quarter of the measured interval.
 func (g *group) overloaded() bool {
-	var grown, begun int64
+	var backlog, started int64
 	for _, r := range g.recorders {
-		grown += int64(r.InFlight()) - int64(r.InFlightFirst())
-		begun += int64(r.Measured.Begun)
+		backlog += int64(r.InFlight()) - int64(r.InFlightFirst())
+		started += int64(r.Measured.Begun)
 	}
-	if len(g.recorders) == 0 || grown*200 < begun {
+	if len(g.recorders) == 0 || backlog*200 < started {
 		return false
 	}
 	span := g.recorders[0].Span
 	length := span.To.Sub(span.From)
 	early := g.window(quarter(span.From, length, 1), quarter(span.From, length, 2))
 	late := g.window(quarter(span.From, length, 3), span.To)
-	silent := late.Count() == 0 && grown >= together // one cycle takes all of the last quarter
+	silent := late.Count() == 0 && backlog >= minBurst // a single cycle spans the whole last quarter
 	return silent || late.Mean()-early.Mean() > length/2/200
 }

@@ -15,52 +15,55 @@ type hotspots struct {
 	cl      *cluster.Cluster
 	nodes   *nodeStats
 	owners  *ownership
-	tenures []checker.OwnershipPeriod // nil if no slot changed owner
+	periods []checker.OwnershipPeriod // nil if no slot changed owner
 	inSlot  []wire.Key                // hottest key of each slot
 	onNode  []hotKey                  // hottest key of each node
 }
 
 func newHotspots(cl *cluster.Cluster, nodes *nodeStats, owners *ownership, all []Workload) *hotspots {
-	hs := &hotspots{cl: cl, nodes: nodes, owners: owners, tenures: cl.OwnershipPeriods(),
+	hs := &hotspots{cl: cl, nodes: nodes, owners: owners, periods: cl.OwnershipPeriods(),
 		inSlot: make([]wire.Key, slotCount), onNode: make([]hotKey, len(cl.Nodes))}
 	hs.findHotKeys(all)
 	return hs
 }
 
-// slowestKey returns the key of a node's slowest call of a command if it stands out: the call took far longer than the
-// mean call, or most calls were for the key. If all calls take equally long it may be the node's hottest key.
-func (hs *hotspots) slowestKey(i int, l *meter.CallUsage) string {
-	const far = 1.5
-	calls, hot := float64(l.Count), &hs.onNode[i]
+// slowestKey returns the key to blame for the slowest call of a command on node i, or ""
+// if no key stands out. The slowest call's own key stands out if the call took much longer
+// than average or most calls were for that key. Failing that, the node's hottest key is
+// returned if it must account for most calls.
+func (hs *hotspots) slowestKey(i int, usage *meter.CallUsage) string {
+	const outlierFactor = 1.5
+	calls, hot := float64(usage.Count), &hs.onNode[i]
 	switch {
-	case l.Keys != 1:
-	case l.Longest.Seconds()*calls > far*l.Work.Seconds(), float64(hs.keyCommands(l.Key)) > calls/2:
-		return hs.cl.Config.Keys.Name(l.Key)
-	case float64(hot.commands) > hs.nodes.commands(i)-float64(calls/2): // whatever the others are for
+	case usage.Keys != 1:
+	case usage.Longest.Seconds()*calls > outlierFactor*usage.Work.Seconds(), float64(hs.keyCommands(usage.Key)) > calls/2:
+		return hs.cl.Config.Keys.Name(usage.Key)
+	case float64(hot.commands) > hs.nodes.commands(i)-float64(calls/2): // even if all other commands were for that key
 		return hs.cl.Config.Keys.Name(hot.key)
 	}
 	return ""
 }
 
-// hottestSlot returns the slot with the most commands while it was a node's, and how many that were.
+// hottestSlot returns the slot that received the most commands while node owned it, and
+// the number of those commands.
 func (hs *hotspots) hottestSlot(node int) (hottest slots.Slot, commands float64) {
 	for slot, usage := range hs.cl.Meter.Slots() {
-		if owner, is := hs.owners.of(slot); is && owner == node && float64(usage.Commands) > commands {
+		if owner, ok := hs.owners.soleOwner(slot); ok && owner == node && float64(usage.Commands) > commands {
 			hottest, commands = slots.Slot(slot), float64(usage.Commands)
 		}
 	}
-	had := map[slots.Slot]float64{} // looked up, never walked
-	for _, t := range hs.tenures {
-		if int(t.Node) == node && !hs.owners.stayed[t.Slot] {
-			if had[t.Slot] += float64(t.Commands); had[t.Slot] > commands {
-				hottest, commands = t.Slot, had[t.Slot]
+	perSlot := map[slots.Slot]float64{} // commands per slot, over all of node's ownership periods
+	for _, t := range hs.periods {
+		if int(t.Node) == node && !hs.owners.unmoved[t.Slot] {
+			if perSlot[t.Slot] += float64(t.Commands); perSlot[t.Slot] > commands {
+				hottest, commands = t.Slot, perSlot[t.Slot]
 			}
 		}
 	}
 	return hottest, commands
 }
 
-// usedSlots returns how many slots received commands.
+// usedSlots returns the number of slots that received a command.
 func (hs *hotspots) usedSlots() (n int) {
 	for _, slot := range hs.cl.Meter.Slots() {
 		if slot.Commands > 0 {
@@ -70,7 +73,7 @@ func (hs *hotspots) usedSlots() (n int) {
 	return n
 }
 
-// slotTotals returns the commands and the execution time of all slots.
+// slotTotals returns the command count and execution time summed over all slots.
 func (hs *hotspots) slotTotals() (t meter.SlotUsage) {
 	for _, slot := range hs.cl.Meter.Slots() {
 		t.Commands += slot.Commands
@@ -79,156 +82,164 @@ func (hs *hotspots) slotTotals() (t meter.SlotUsage) {
 	return t
 }
 
-// keyShare returns the share of a node's commands that are for its hottest key.
+// keyShare returns the fraction of node i's commands that were for its hottest key.
 func (hs *hotspots) keyShare(i int) float64 {
 	hot := &hs.onNode[i]
-	// While its slot changes hands, some commands on a key are executed by the next owner already.
+	// During a handover, the next owner executes some of the key's commands, so the key's
+	// count can exceed the node's.
 	return ratio(float64(hot.commands), max(float64(hot.commands), hs.nodes.commands(i)))
 }
 
-// fewCommands is the least number of commands among which a key can stand out. One of one is 100%.
-const fewCommands = 100
+// minCommands is the smallest number of commands for which a key's share is meaningful.
+const minCommands = 100
 
-// maxKeyShare returns the largest ownerShare. Nodes with few commands count only if no node has more.
-func (hs *hotspots) maxKeyShare() (most float64) {
-	quiet := largest(hs.nodes.each(hs.nodes.commands)) < fewCommands
+// maxKeyShare returns the largest keyShareWhileOwned of any node. It ignores nodes with
+// very few commands, unless that is true of all nodes.
+func (hs *hotspots) maxKeyShare() (peak float64) {
+	quiet := largest(hs.nodes.each(hs.nodes.commands)) < minCommands
 	for i := range hs.cl.Nodes {
-		if quiet || hs.nodes.commands(i) >= fewCommands {
-			most = max(most, hs.keyShareWhileOwned(i))
+		if quiet || hs.nodes.commands(i) >= minCommands {
+			peak = max(peak, hs.keyShareWhileOwned(i))
 		}
 	}
-	return most
+	return peak
 }
 
-// keyShareWhileOwned is nodeShare for the time in which the node owned the key's slot: a key that moves is as hot as before.
-// So is the key of a replica that is promoted.
+// keyShareWhileOwned is like keyShare, but considers only the time during which the node
+// owned the key's slot. A migration or promotion therefore does not make a key look
+// cooler.
 func (hs *hotspots) keyShareWhileOwned(i int) float64 {
 	hot, share := &hs.onNode[i], hs.keyShare(i)
-	if hot.among >= fewCommands {
-		share = float64(hot.commands) / float64(hot.among)
+	if hot.nodeCommands >= minCommands {
+		share = float64(hot.commands) / float64(hot.nodeCommands)
 	}
-	return min(1, max(share, hot.asReplica))
+	return min(1, max(share, hot.replicaShare))
 }
 
-// maxSlotShare returns the largest share of a slot in the commands, or in their execution time.
-func (hs *hotspots) maxSlotShare(of func(*meter.SlotUsage) float64) float64 {
-	most, all, table := 0.0, hs.slotTotals(), hs.cl.Meter.Slots()
+// maxSlotShare returns the largest share of any slot in the total of value.
+func (hs *hotspots) maxSlotShare(value func(*meter.SlotUsage) float64) float64 {
+	highest, all, table := 0.0, hs.slotTotals(), hs.cl.Meter.Slots()
 	for i := range table {
-		most = max(most, of(&table[i]))
+		highest = max(highest, value(&table[i]))
 	}
-	return ratio(most, of(&all))
+	return ratio(highest, value(&all))
 }
 
-// A hotKey is the hottest key of a node.
+// A hotKey describes a node's most frequently accessed key.
 type hotKey struct {
-	key      wire.Key
-	commands uint64 // on it; 0: there is no such key
-	among    uint64 // commands of the node while it owned the key's slot; 0: all
-	// asReplica is the share of the hottest key in its reads as a replica, while its shard had the key's slot.
-	asReplica float64
+	key          wire.Key
+	commands     uint64 // commands for the key; 0 if there is no hot key
+	nodeCommands uint64 // the node's commands while it owned the key's slot; 0 means all
+	// replicaShare is the hottest key's share of the reads that the node served as a replica,
+	// while its shard owned the key's slot.
+	replicaShare float64
 }
 
-// keyCommands returns how many commands primaries executed for a key.
+// keyCommands returns the number of commands that primaries executed for k.
 func (hs *hotspots) keyCommands(k wire.Key) uint64 { return hs.cl.Meter.KeyCommands.Of(k) }
 
-// findHotKeys looks at each key that was used. Of keys with as many commands, the one with the smallest number counts.
+// findHotKeys finds the hottest key of each slot and node. Ties go to the lowest key ID.
 func (hs *hotspots) findHotKeys(all []Workload) {
-	most := make([]uint64, slotCount) // 1 more than the commands on inSlot
+	counts := make([]uint64, slotCount) // 1 + commands for each slot's hottest key
 	for _, w := range all {
 		for slot, in := range w.Keys().InSlot {
-			if in.Count > 0 && most[slot] == 0 {
-				hs.inSlot[slot], most[slot] = w.First+wire.Key(in.First), 1
+			if in.Count > 0 && counts[slot] == 0 {
+				hs.inSlot[slot], counts[slot] = w.First+wire.Key(in.First), 1
 			}
 		}
 	}
 	for k, n := range hs.cl.Meter.KeyCommands.Used() {
-		if slot := hs.cl.Keys.SlotOf(k); n >= most[slot] {
-			hs.inSlot[slot], most[slot] = k, n+1
+		if slot := hs.cl.Keys.SlotOf(k); n >= counts[slot] {
+			hs.inSlot[slot], counts[slot] = k, n+1
 		}
 	}
-	for slot, n := range most {
-		if node, is := hs.owners.of(slot); is && n > 1 && hs.tenures == nil {
+	for slot, n := range counts {
+		if node, ok := hs.owners.soleOwner(slot); ok && n > 1 && hs.periods == nil {
 			hot := &hs.onNode[node]
 			if hot.add(hs.inSlot[slot], n-1); hot.commands == n-1 {
 				hot.key = min(hot.key, hs.inSlot[slot])
 			}
 		}
 	}
-	had := make(tenureTotals, len(hs.tenures))
-	for _, t := range hs.tenures {
-		had.add(hs.onNode, t.Node, hotKey{key: t.HotKey, commands: t.KeyCommands, among: t.NodeCommands})
+	totals := make(periodTotals, len(hs.periods))
+	for _, t := range hs.periods {
+		totals.add(hs.onNode, t.Node, hotKey{key: t.HotKey, commands: t.KeyCommands, nodeCommands: t.NodeCommands})
 	}
 	hs.addReplicaReads(hs.onNode)
 }
 
-// addReplicaReads finds the hottest key of each node that has served reads as a replica. They are counted for the
-// replicas of a shard together, and each has its part.
+// addReplicaReads updates onNode for the nodes that served reads as replicas. Reads per
+// key are counted only per shard, so each replica is assigned a share in proportion to its
+// total reads.
 func (hs *hotspots) addReplicaReads(onNode []hotKey) {
 	if hs.cl.Meter.ReplicaReads == nil {
 		return
 	}
-	shards, all := make([]slots.Owner, len(onNode)), make([]uint64, len(onNode)) // all: by the primary of the shard
+	shards, all := make([]slots.Owner, len(onNode)), make([]uint64, len(onNode)) // replica reads, by the shard's primary
 	for i := range shards {
 		if shards[i] = hs.owners.shardPrimary(i); shards[i] != slots.None {
 			all[shards[i]] += hs.nodes.usage(i).AsReplica
 		}
 	}
 	hot := hs.hottestReplicaKeys(shards)
-	for i, of := range shards {
-		if of == slots.None || hs.nodes.usage(i).AsReplica == 0 {
+	for i, primary := range shards {
+		if primary == slots.None || hs.nodes.usage(i).AsReplica == 0 {
 			continue
 		}
-		h, key, among := &onNode[i], hot[of].key, cmp.Or(hot[of].among, all[of])
-		part := ratio(float64(hs.nodes.usage(i).AsReplica), float64(all[of]))
-		commands := uint64(part * float64(hot[of].commands))
-		if h.key == key && h.among > 0 {
-			h.commands, h.among = h.commands+commands, h.among+uint64(part*float64(among))
+		h, key, among := &onNode[i], hot[primary].key, cmp.Or(hot[primary].nodeCommands, all[primary])
+		part := ratio(float64(hs.nodes.usage(i).AsReplica), float64(all[primary]))
+		commands := uint64(part * float64(hot[primary].commands))
+		if h.key == key && h.nodeCommands > 0 {
+			h.commands, h.nodeCommands = h.commands+commands, h.nodeCommands+uint64(part*float64(among))
 		} else {
 			h.add(key, commands)
 		}
-		if among >= fewCommands {
-			h.asReplica = ratio(float64(hot[of].commands), float64(among))
+		if among >= minCommands {
+			h.replicaShare = ratio(float64(hot[primary].commands), float64(among))
 		}
 	}
 }
 
-// hottestReplicaKeys returns the key that the replicas of each shard read most while the shard had its slot, by the last
-// primary of the shard. shards has that primary for each node.
+// hottestReplicaKeys returns the key that each shard's replicas read most often while the
+// shard owned its slot. The result is indexed by the shard's final primary, and shards
+// maps each node to that primary.
 func (hs *hotspots) hottestReplicaKeys(shards []slots.Owner) []hotKey {
 	hot := make([]hotKey, len(shards))
-	if hs.tenures == nil {
+	if hs.periods == nil {
 		for key, n := range hs.cl.Meter.ReplicaReads.Used() {
-			if owner := hs.owners.last[hs.cl.Keys.SlotOf(key)]; owner != slots.None {
+			if owner := hs.owners.final[hs.cl.Keys.SlotOf(key)]; owner != slots.None {
 				hot[owner].add(key, n)
 			}
 		}
 		return hot
 	}
-	had := tenureTotals{}
-	for _, t := range hs.tenures {
+	totals := periodTotals{}
+	for _, t := range hs.periods {
 		if reads := t.Replicas; reads.KeyReads > 0 && t.Node != slots.None && shards[t.Node] != slots.None {
-			had.add(hot, shards[t.Node], hotKey{key: reads.HotKey, commands: reads.KeyReads, among: reads.Total})
+			totals.add(hot, shards[t.Node],
+				hotKey{key: reads.HotKey, commands: reads.KeyReads, nodeCommands: reads.Total})
 		}
 	}
 	return hot
 }
 
-// tenureTotals add up tenures by node and key: a node may have had a slot several times.
-type tenureTotals map[[2]uint32]hotKey
+// periodTotals sums ownership periods by node and key, since a node can own a slot more
+// than once.
+type periodTotals map[[2]uint32]hotKey
 
-// add adds a tenure, and updates the hottest key of its node.
-func (s tenureTotals) add(onNode []hotKey, node slots.Owner, more hotKey) {
-	is := [2]uint32{uint32(node), uint32(more.key)}
-	sum := s[is]
-	sum.commands, sum.among = sum.commands+more.commands, sum.among+more.among
-	s[is] = sum
+// add adds one period's counts and updates the node's hottest key.
+func (s periodTotals) add(onNode []hotKey, node slots.Owner, period hotKey) {
+	id := [2]uint32{uint32(node), uint32(period.key)}
+	sum := s[id]
+	sum.commands, sum.nodeCommands = sum.commands+period.commands, sum.nodeCommands+period.nodeCommands
+	s[id] = sum
 	hot := &onNode[node]
-	if hot.add(more.key, sum.commands); hot.key == more.key {
-		hot.among = sum.among
+	if hot.add(period.key, sum.commands); hot.key == period.key {
+		hot.nodeCommands = sum.nodeCommands
 	}
 }
 
-// add notes how many commands there were on a key.
+// add replaces h if key has more commands.
 func (h *hotKey) add(key wire.Key, commands uint64) {
 	if commands > h.commands {
 		*h = hotKey{key: key, commands: commands}

@@ -28,20 +28,21 @@ func newKeyStats(cl *cluster.Cluster, owners *ownership) *keyStats {
 	return ks
 }
 
-// count counts the keys that there are: those that workloads name, if no node has ever lacked one.
+// count counts the keys in each slot. If no key was ever absent or removed, it uses the
+// workloads' initial counts.
 func (ks *keyStats) count() {
 	if !ks.cl.Index.Sparse() {
 		copy(ks.inSlot, ks.cl.Keys.SlotKeys)
 		ks.stored = len(ks.cl.Keys.Slots)
 		return
 	}
-	for slot, owner := range ks.owners.last {
+	for slot, owner := range ks.owners.final {
 		if owner == slots.None {
 			continue
 		}
 		ks.inSlot[slot] = ks.cl.Nodes[owner].DB().KeysIn(slots.Slot(slot))
 		if state := ks.cl.Nodes[owner].State(); state != nil {
-			if target, migrating := state.MigratingTo(slots.Slot(slot)); migrating { // which has the others
+			if target, migrating := state.MigratingTo(slots.Slot(slot)); migrating { // the target has the remaining keys
 				ks.inSlot[slot] += ks.cl.Nodes[target].DB().KeysIn(slots.Slot(slot))
 			}
 		}
@@ -49,22 +50,23 @@ func (ks *keyStats) count() {
 	}
 }
 
-// extrapolateSamples adds the keys that those of a sample stand for. A key that a client has added stands for itself.
+// extrapolateSamples scales up the counts of sampled key spaces to their full size. Keys
+// that clients created during the run are not scaled.
 func (ks *keyStats) extrapolateSamples() {
 	for _, s := range ks.cl.Keys.Samples {
-		in := make([]float64, slotCount)
+		perSlot := make([]float64, slotCount)
 		for key := s.First; key < s.End; key++ {
-			in[ks.cl.Keys.Slots[key]] += indicator(ks.exists(key))
+			perSlot[ks.cl.Keys.Slots[key]] += indicator(ks.exists(key))
 		}
 		for _, key := range ks.cl.Keys.Missing {
 			if s.First <= key && key < s.End {
-				in[ks.cl.Keys.Slots[key]] -= indicator(ks.exists(key))
+				perSlot[ks.cl.Keys.Slots[key]] -= indicator(ks.exists(key))
 			}
 		}
-		there, added := 0.0, 0
-		for slot, keys := range withoutNoise(in) {
-			there += float64(keys*s.Each) - in[slot]
-			all := int(math.Round(there))
+		exact, added := 0.0, 0
+		for slot, keys := range withoutNoise(perSlot) {
+			exact += float64(keys*s.Each) - perSlot[slot]
+			all := int(math.Round(exact))
 			ks.inSlot[slot] += all - added
 			added = all
 		}
@@ -72,37 +74,40 @@ func (ks *keyStats) extrapolateSamples() {
 	}
 }
 
-// withoutNoise returns how many keys of a sample each slot would have without sampling error. Counts vary at random as
-// much as their mean (Poisson), and a thousand times the keys would not. Only the variance beyond that is real.
+// withoutNoise removes the sampling error from a sample's key counts per slot. Poisson
+// noise has a variance equal to the mean, and would mostly vanish in the full key space.
+// Only the variance in excess of that is kept.
 func withoutNoise(counts []float64) []float64 {
 	used := slices.DeleteFunc(slices.Clone(counts), func(n float64) bool { return n == 0 })
-	usual, squares := mean(used), 0.0
+	average, squares := mean(used), 0.0
 	for _, n := range used {
-		squares += float64((n - usual) * (n - usual))
+		squares += float64((n - average) * (n - average))
 	}
 	kept := ratio(max(0, squares-sum(used)), squares)
-	even := make([]float64, len(counts))
+	smoothed := make([]float64, len(counts))
 	for slot, n := range counts {
 		if n > 0 {
-			even[slot] = usual + float64(kept*(n-usual))
+			smoothed[slot] = average + float64(kept*(n-average))
 		}
 	}
-	return even
+	return smoothed
 }
 
-// exists reports whether the owner of a key's slot has it.
+// exists reports whether key is present on the final owner of its slot.
 func (ks *keyStats) exists(key wire.Key) bool {
 	slot := ks.cl.Keys.Slots[key]
-	owner := ks.owners.last[slot]
+	owner := ks.owners.final[slot]
 	return !ks.cl.Index.Sparse() || owner != slots.None && ks.cl.Nodes[owner].DB().Has(slot, key)
 }
 
-// misplaced counts the keys that are not, or not only, on the owner of their slot.
+// misplaced returns the numbers of duplicated, stranded and missing keys, with their
+// causes.
 func (ks *keyStats) misplaced() []result.MisplacedKeys {
 	p := ks.locations()
 	all := []result.MisplacedKeys{
-		{Where: result.Doubled, Keys: p.Doubled, Why: "one copy was not deleted when they moved, or was written anew"},
-		{Where: result.Stranded, Keys: p.Stranded, Why: "their slot and they have not moved together"},
+		{Where: result.Doubled, Keys: p.Doubled,
+			Why: "the source copy was not deleted during migration, or the key was written again"},
+		{Where: result.Stranded, Keys: p.Stranded, Why: "the keys and their slot were not migrated together"},
 	}
 	for f, n := range p.Losses {
 		all = append(all, result.MisplacedKeys{Where: result.Missing, Keys: n, Why: keyspace.Loss(f).Reason()})
@@ -110,7 +115,8 @@ func (ks *keyStats) misplaced() []result.MisplacedKeys {
 	return all
 }
 
-// missing returns how many keys are lost, for one reason or for any.
+// missing returns the number of keys that were lost for the given reason, or for any
+// reason if it is empty.
 func (ks *keyStats) missing(reason string) float64 {
 	for f, n := range ks.locations().Losses {
 		if keyspace.Loss(f).String() == reason {
@@ -120,7 +126,7 @@ func (ks *keyStats) missing(reason string) float64 {
 	return float64(ks.locations().Missing)
 }
 
-// locations locates all keys, once.
+// locations locates all keys, and caches the result.
 func (ks *keyStats) locations() checker.Places {
 	if ks.located == nil {
 		ks.located = new(ks.cl.Places())
@@ -128,12 +134,12 @@ func (ks *keyStats) locations() checker.Places {
 	return *ks.located
 }
 
-// nonEmptySlots returns the number of keys of each slot that has any.
+// nonEmptySlots returns the key count of each non-empty slot.
 func (ks *keyStats) nonEmptySlots() []int {
 	return slices.DeleteFunc(slices.Clone(ks.inSlot), func(n int) bool { return n == 0 })
 }
 
-// medianPerSlot returns the keys of the median slot, without empty slots.
+// medianPerSlot returns the median key count of the non-empty slots.
 func (ks *keyStats) medianPerSlot() int {
 	used := ks.nonEmptySlots()
 	if len(used) == 0 {

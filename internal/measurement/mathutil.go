@@ -14,7 +14,7 @@ func sum(x []float64) (sum float64) {
 	return sum
 }
 
-// mean, largest and smallest return 0 for an empty list.
+// mean, largest and smallest return 0 for an empty slice.
 func mean(x []float64) float64 { return ratio(sum(x), float64(len(x))) }
 
 func largest(x []float64) float64 {
@@ -46,16 +46,17 @@ func indicator(b bool) float64 {
 	return 0
 }
 
-// perSecond returns the rate of n things between two instants.
+// perSecond returns the rate of n events in [from, to), or 0 if the interval is empty.
 func perSecond(n uint64, from, to sim.Time) float64 {
 	return ratio(float64(n), max(0, to.Sub(from)).Seconds())
 }
 
-// quarter returns when a quarter of the measured time begins, counted from 0.
+// quarter returns the start of the ith quarter, counting from 0, of the interval with the
+// given start and length.
 func quarter(from sim.Time, length, i time.Duration) sim.Time { return from.Add(length * i / 4) }
 
-// micros returns a duration in microseconds.
+// micros converts d to microseconds.
 func micros(d time.Duration) float64 { return float64(d) / 1e3 }
 
-// seconds returns an instant in seconds from the beginning of the run.
+// seconds returns the time since the start of the run, in seconds.
 func seconds(at sim.Time) float64 { return at.Sub(0).Seconds() }

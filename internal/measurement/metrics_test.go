@@ -8,22 +8,22 @@ import (
 	"hotslot/internal/testutil/golden"
 )
 
-// The reference page has each metric and each rule, as the tables have them.
+// The reference page is generated from the tables of metrics and rules.
 func TestReferencePage(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(`# Metrics
 
-Metrics for [thresholds](thresholds.md), as ` + "`simulate list metrics`" + ` prints them. Without a selector a metric is
-about the whole cluster and all workloads. Most can be
-about a part of the run, all but those that say *whole run*.
+These are the metrics that you can use in [thresholds](thresholds.md). Run ` + "`simulate list metrics`" + ` to
+print the same list. Without a selector, a metric covers the whole cluster and all workloads. You can restrict any
+metric to a time window, except those marked *whole run*.
 
-| metric | unit | selectors | meaning |
+| metric | unit | selectors | description |
 |---|---|---|---|
 `)
 	seen := map[string]bool{}
 	for _, m := range Metrics() {
 		if seen[m.Name] {
-			t.Errorf("two rows for %s", m.Name)
+			t.Errorf("duplicate metric %s", m.Name)
 		}
 		seen[m.Name] = true
 		selectors := m.Selectors
@@ -35,9 +35,10 @@ about a part of the run, all but those that say *whole run*.
 	b.WriteString(`
 ## Findings
 
-The rules of thumb that the metric ` + "`findings`" + ` counts: ` + "`findings{rule: hot-slot} == 0`" + `.
+Findings come from the diagnostic rules below. Use the ` + "`findings`" + ` metric to check for them in a threshold, for
+example ` + "`findings{rule: hot-slot} == 0`" + `.
 
-| rule | meaning |
+| rule | description |
 |---|---|
 `)
 	for _, r := range Rules() {

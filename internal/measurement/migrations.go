@@ -22,28 +22,31 @@ func uncoveredSlots(cl *cluster.Cluster) (all []result.Uncovered) {
 	return all
 }
 
-// migrationsBy returns a quantity of each selected migration.
-func (q *query) migrationsBy(of func(*operator.Migration) float64) (all []float64) {
+// eachMigration returns the result of value for each migration that q selects.
+func (q *query) eachMigration(value func(*operator.Migration) float64) (all []float64) {
 	for _, g := range q.cl.Operator.Migrations() {
 		if event := q.Selector["event"]; event == "" || event == g.Event {
-			all = append(all, of(g))
+			all = append(all, value(g))
 		}
 	}
 	return all
 }
 
-// took returns the duration of a migration.
-func took(g *operator.Migration) float64 {
+// migrationDuration returns the duration of g in microseconds, or never if it did not succeed.
+func migrationDuration(g *operator.Migration) float64 {
 	if !succeeded(g) {
 		return never
 	}
 	return micros(g.Ended.Sub(g.Began))
 }
 
-// failed returns 1 for a migration that ended before all slots arrived.
-func failed(g *operator.Migration) float64 { return indicator(g.Ended != sim.Never && !succeeded(g)) }
+// migrationFailed returns 1 if g ended without moving all of its slots, and 0 otherwise.
+func migrationFailed(g *operator.Migration) float64 {
+	return indicator(g.Ended != sim.Never && !succeeded(g))
+}
 
-// roundTrips returns how often the migration tool sent a command, or all its round trips.
+// roundTrips returns how many times the migration tool sent command, or its total round
+// trips if command is empty.
 func roundTrips(g *operator.Migration, command string) float64 {
 	if command == "" {
 		return float64(g.RoundTrips())
@@ -56,16 +59,19 @@ func roundTrips(g *operator.Migration, command string) float64 {
 	return 0
 }
 
-// blockSource returns the longest time that a MIGRATE, or a fork, blocked a source.
-func blockSource(g *operator.Migration) float64 { return micros(max(g.Longest[wire.MIGRATE], g.Fork)) }
+// longestSourceBlock returns the longest time that a MIGRATE or a fork blocked a source
+// node, in microseconds.
+func longestSourceBlock(g *operator.Migration) float64 {
+	return micros(max(g.Longest[wire.MIGRATE], g.Fork))
+}
 
-// succeeded reports whether all slots arrived.
+// succeeded reports whether g finished and moved all of its slots.
 func succeeded(g *operator.Migration) bool {
 	return g.Ended != sim.Never && !g.Stopped && g.Failures == 0 && len(g.Unfixed) == 0
 }
 
-// lasting returns the length of an event; 0 if it has none.
-func lasting(c *cluster.Config, name string) time.Duration {
+// eventDuration returns the duration of the named scenario event, or 0 if it has none.
+func eventDuration(c *cluster.Config, name string) time.Duration {
 	for i := range c.Events {
 		if c.Events[i].Name == name {
 			return c.Events[i].For
@@ -74,7 +80,7 @@ func lasting(c *cluster.Config, name string) time.Duration {
 	return 0
 }
 
-// migrations sums up each migration.
+// migrations summarizes each migration.
 func (r *Run) migrations() (all []result.Migration) {
 	for _, g := range r.cl.Operator.Migrations() {
 		end := min(g.Ended, r.cl.Span.To)
@@ -87,9 +93,10 @@ func (r *Run) migrations() (all []result.Migration) {
 			Slots:    result.One(float64(g.Moved)), SlotsWanted: result.One(float64(g.Slots)),
 			Keys:  result.One(float64(g.Keys)),
 			Bytes: result.One(float64(g.Bytes)), RoundTrips: result.One(float64(g.RoundTrips())),
-			BlockSource: result.One(blockSource(g)), BlockTarget: result.One(r.nodes.longestRestore()),
+			BlockSource: result.One(longestSourceBlock(g)), BlockTarget: result.One(r.nodes.longestRestore()),
 			Pause:     result.One(micros(g.Pause)),
-			P99Before: r.clients.p99(before, g.Began), P99During: r.clients.p99(g.Began, end), Why: r.timeline.migrationFailure(g)}
+			P99Before: r.clients.p99(before, g.Began), P99During: r.clients.p99(g.Began, end),
+			Why: r.timeline.migrationFailure(g)}
 		if succeeded(g) {
 			out.Done, out.Duration = 1, result.One(micros(g.Ended.Sub(g.Began)))
 		}

@@ -17,15 +17,16 @@ type nodeStats struct {
 	cl *cluster.Cluster
 }
 
-// usage returns the counters of a node.
+// usage returns the usage counters of node i.
 func (ns *nodeStats) usage(i int) *meter.Usage { return ns.cl.Nodes[i].Usage() }
 
-// utilization returns the CPU of a node's main thread.
+// utilization returns the main-thread utilization of node i, from 0 to 1.
 func (ns *nodeStats) utilization(i int) float64 {
 	return ns.usage(i).Busy.Seconds() / measuredSeconds(ns.cl)
 }
 
-// coreUtilization returns for each node the utilization of its machine's cores; 0 if every process has a core of its own.
+// coreUtilization returns, for each node, the utilization of the cores on its host. All
+// values are 0 if every process has a dedicated core.
 func (ns *nodeStats) coreUtilization() []float64 {
 	shared := ns.cl.Nodes[0].Shared()
 	if shared.Cores == nil {
@@ -41,13 +42,14 @@ func (ns *nodeStats) coreUtilization() []float64 {
 	})
 }
 
-// nicUtilization returns the utilization of a node's network card, in the busier direction.
+// nicUtilization returns the utilization of node i's NIC in the busier direction.
 func (ns *nodeStats) nicUtilization(i int) float64 {
 	out, in := ns.cl.Net.Hosts.BusyTime(ns.cl.Nodes[i].ID())
 	return max(out, in).Seconds() / measuredSeconds(ns.cl)
 }
 
-// bytesOut returns the bytes that a node sent. With a limited network card they may differ from what its thread wrote.
+// bytesOut returns the number of bytes that node i sent. With limited bandwidth, this can
+// differ from the number that it wrote to its sockets.
 func (ns *nodeStats) bytesOut(i int) float64 {
 	bandwidth, id, written := ns.cl.Config.Network.NodeBandwidth, ns.cl.Nodes[i].ID(), float64(ns.usage(i).BytesOut)
 	if bandwidth == 0 {
@@ -58,28 +60,28 @@ func (ns *nodeStats) bytesOut(i int) float64 {
 	if !ns.cl.Shape.By.IsGrid() {
 		return sent
 	}
-	together := 0.0 // threads of a member have their part of what its card has sent
+	nicTotal := 0.0 // split the NIC's traffic among the member's threads
 	for _, n := range ns.cl.Nodes {
 		if ns.cl.Net.Hosts.SameNIC(id, n.ID()) {
-			together += float64(n.Usage().BytesOut)
+			nicTotal += float64(n.Usage().BytesOut)
 		}
 	}
-	return sent * ratio(written, together)
+	return sent * ratio(written, nicTotal)
 }
 
-// each returns a quantity of each node.
-func (ns *nodeStats) each(of func(int) float64) []float64 {
+// each returns the result of value for every node.
+func (ns *nodeStats) each(value func(int) float64) []float64 {
 	x := make([]float64, len(ns.cl.Nodes))
 	for i := range x {
-		x[i] = of(i)
+		x[i] = value(i)
 	}
 	return x
 }
 
-// commands returns how many commands a node executed.
+// commands returns the number of commands that node i executed.
 func (ns *nodeStats) commands(i int) float64 { return float64(ns.usage(i).Commands) }
 
-// memory returns the size of a node's keys.
+// memory returns the memory that node i uses for data, in bytes.
 func (ns *nodeStats) memory(i int) float64 {
 	_, bytes := ns.cl.Nodes[i].DB().UsedMemory()
 	if bytes > 0 {
@@ -88,8 +90,8 @@ func (ns *nodeStats) memory(i int) float64 {
 	return float64(bytes)
 }
 
-// lookups returns how many keys commands looked up on a node to read them, whether they were there or not
-// (keyspace_hits and keyspace_misses).
+// lookups returns the number of key lookups for reads on node i (keyspace_hits plus
+// keyspace_misses).
 func (ns *nodeStats) lookups(i int) (keys float64) {
 	for c := range wire.Commands {
 		if c.Keyed() && !c.Publishes() && (!c.Writes() || c == wire.LPOP) {
@@ -99,7 +101,8 @@ func (ns *nodeStats) lookups(i int) (keys float64) {
 	return keys
 }
 
-// topologyUsage returns the topology requests that a node received, and the time that they took.
+// topologyUsage returns the number of topology requests that node i executed, and their
+// total execution time.
 func (ns *nodeStats) topologyUsage(i int) (requests uint64, work time.Duration) {
 	for c := range wire.Commands {
 		if c.Surveys() {
@@ -120,7 +123,8 @@ func (ns *nodeStats) topologyCPU(i int) float64 {
 	return work.Seconds() / measuredSeconds(ns.cl)
 }
 
-// cpuDuring returns the CPU of a node over time that one piece of work took.
+// cpuDuring returns node's utilization per bucket that is due to a single task with the
+// given start and length.
 func (ns *nodeStats) cpuDuring(node int, from sim.Time, length time.Duration) []float64 {
 	busy := slices.Clone(ns.usage(node).Series)
 	for b := range busy {
@@ -131,7 +135,7 @@ func (ns *nodeStats) cpuDuring(node int, from sim.Time, length time.Duration) []
 	return bucketShares(ns.cl, busy)
 }
 
-// proxyConnections returns the connections from the proxy to a node, and proxyWorkers the utilization of each worker.
+// proxyConnections returns the number of connections from the proxy to node i.
 func (ns *nodeStats) proxyConnections(i int) float64 {
 	if ns.cl.Proxy == nil {
 		return 0
@@ -139,13 +143,14 @@ func (ns *nodeStats) proxyConnections(i int) float64 {
 	return float64(ns.cl.Net.Clients.Used(ns.cl.Nodes[i].ID()))
 }
 
-// invalidations returns the invalidation messages per second of all nodes (CLIENT TRACKING).
+// invalidations returns the CLIENT TRACKING invalidation messages per second over all
+// nodes, including the warm-up.
 func (ns *nodeStats) invalidations() float64 {
 	pushed := sum(ns.each(func(i int) float64 { return float64(ns.cl.Nodes[i].Tracker().Invalidations()) }))
 	return pushed / time.Duration(ns.cl.Span.To).Seconds()
 }
 
-// clusterDownCount returns how many running nodes report cluster_state:fail.
+// clusterDownCount returns the number of running nodes that report cluster_state:fail.
 func (ns *nodeStats) clusterDownCount() (n int) {
 	for _, node := range ns.cl.Nodes {
 		if s := node.State(); s != nil && node.Up() && !s.OK() {
@@ -155,35 +160,37 @@ func (ns *nodeStats) clusterDownCount() (n int) {
 	return n
 }
 
-// busBytes and busMessages return what a node sent on the cluster bus.
+// busBytes and busMessages return the traffic that node i sent on the cluster bus.
 func (ns *nodeStats) busBytes(i int) float64 { return float64(ns.usage(i).Bus.BytesOut) }
 
 func (ns *nodeStats) busMessages(i int) float64 { return float64(ns.usage(i).Bus.Sent) }
 
-// shardCommands returns how many commands a primary executed, and its replicas if they serve reads: the commands of a slot
-// are counted on all of them.
-func (ns *nodeStats) shardCommands(primary int) (commands float64, who string) {
-	commands, who = ns.commands(primary), ns.cl.NodeName(primary)
+// shardCommands returns the number of commands executed by primary and by any of its
+// replicas that served reads, along with a description of those nodes. Per-slot counts
+// include all of them.
+func (ns *nodeStats) shardCommands(primary int) (commands float64, name string) {
+	commands, name = ns.commands(primary), ns.cl.NodeName(primary)
 	for i, n := range ns.cl.Nodes {
 		if i != primary && int(n.PrimaryOf()) == primary && ns.keyedCommands(i, false) > 0 {
 			commands += ns.commands(i)
-			who = ns.cl.NodeName(primary) + " and its replicas"
+			name = ns.cl.NodeName(primary) + " and its replicas"
 		}
 	}
-	return commands, who
+	return commands, name
 }
 
-// rejectedConns returns how many connections a node has refused.
+// rejectedConns returns the number of connections that node i rejected.
 func (ns *nodeStats) rejectedConns(i int) float64 {
 	return float64(ns.usage(i).Rejected + ns.cl.Net.Clients.Refused(ns.cl.Nodes[i].ID()))
 }
 
-// isReplicaOf reports whether a node is a replica of another, in its own view at the end of the run.
+// isReplicaOf reports whether node i considers itself a replica of primary at the end of
+// the run.
 func (ns *nodeStats) isReplicaOf(i, primary int) bool {
 	return i != primary && ns.cl.Nodes[i].PrimaryOf() == slots.Owner(primary)
 }
 
-// keyedCommands returns how many reads, or writes, of keys a node executed.
+// keyedCommands returns the number of reads or writes with keys that node executed.
 func (ns *nodeStats) keyedCommands(node int, writes bool) (count uint64) {
 	for c := range wire.Commands {
 		if c.Keyed() && c.Writes() == writes {
@@ -193,17 +200,18 @@ func (ns *nodeStats) keyedCommands(node int, writes bool) (count uint64) {
 	return count
 }
 
-// total adds up a quantity over all nodes.
-func (ns *nodeStats) total(of func(*meter.Usage) float64) float64 {
-	return sum(ns.each(func(i int) float64 { return of(ns.usage(i)) }))
+// total sums value over the usage counters of all nodes.
+func (ns *nodeStats) total(value func(*meter.Usage) float64) float64 {
+	return sum(ns.each(func(i int) float64 { return value(ns.usage(i)) }))
 }
 
-// longestRestore returns the longest time that incoming keys blocked a main thread.
+// longestRestore returns the longest time that importing keys blocked any main thread, in
+// microseconds.
 func (ns *nodeStats) longestRestore() float64 {
 	return largest(ns.each(func(i int) float64 { return micros(ns.usage(i).Restored.Longest) }))
 }
 
-// role returns the role of a node at the end of the run, or when it died.
+// role returns the role of node i at the end of the run, or at the time it died.
 func role(cl *cluster.Cluster, i int) string {
 	if cl.Nodes[i].PrimaryOf() == slots.Owner(i) {
 		return "primary"
@@ -211,7 +219,7 @@ func role(cl *cluster.Cluster, i int) string {
 	return "replica"
 }
 
-// isPrimary returns 1 if a node is a primary at the end of the run, or was one when it died; else 0.
+// isPrimary returns 1 if node i's final role is primary, and 0 otherwise.
 func (ns *nodeStats) isPrimary(i int) float64 {
 	if role(ns.cl, i) == "primary" {
 		return 1
@@ -219,24 +227,25 @@ func (ns *nodeStats) isPrimary(i int) float64 {
 	return 0
 }
 
-// eachRunning returns a quantity of each node whose process exists at the end of the run.
-func (ns *nodeStats) eachRunning(of func(int) float64) []float64 {
+// eachRunning returns the result of value for every node that is running at the end of the
+// run.
+func (ns *nodeStats) eachRunning(value func(int) float64) []float64 {
 	var x []float64
 	for i, n := range ns.cl.Nodes {
 		if n.Up() {
-			x = append(x, of(i))
+			x = append(x, value(i))
 		}
 	}
 	return x
 }
 
-// ioThreadUtilization returns the utilization of a node's I/O threads.
+// ioThreadUtilization returns the mean utilization of node i's I/O threads.
 func (ns *nodeStats) ioThreadUtilization(i int) float64 {
 	threads := float64(ns.cl.Config.Node.IOThreads - 1)
 	return ratio(ns.cl.Nodes[i].Usage().Helped.Seconds(), measuredSeconds(ns.cl)*threads)
 }
 
-// machines returns the number of machines of all nodes that ever ran.
+// machines returns the number of hosts used by the initial and added nodes.
 func (ns *nodeStats) machines() int {
 	nodes := ns.cl.Shape.Original()
 	added := map[slots.Owner]bool{}

@@ -12,23 +12,24 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Quantity is a metric with what restricts it: a part of the cluster or of the load, and a window.
+// A Quantity is a metric, optionally restricted to part of the cluster or workload and to
+// a time window.
 type Quantity struct {
-	Metric   string
-	Selector map[string]string // such as workload: page-views, node: primary 0
-	Window   Window
-	most     bool // see AtMost
+	Metric     string
+	Selector   map[string]string // for example {"workload": "page-views"} or {"node": "primary 0"}
+	Window     Window
+	upperBound bool // see AtMost
 }
 
-// AtMost returns the quantity that is the upper bound of this one. It is the same value, or never if the run ends
-// during what is measured.
+// AtMost returns a quantity for the upper bound of q. Its value is the same as that of q,
+// unless the end of the run cuts the measurement short, in which case it is +Inf.
 func (q Quantity) AtMost() Quantity {
 	metric, _ := FindMetric(q.Metric)
-	q.most = metric.cut != nil && (q.Window == Window{} || metric.in != nil)
+	q.upperBound = metric.truncated != nil && (q.Window == Window{} || metric.windowValue != nil)
 	return q
 }
 
-// String returns the quantity as a threshold writes it.
+// String formats q in threshold syntax.
 func (q Quantity) String() string {
 	var b strings.Builder
 	b.WriteString(q.Metric)
@@ -41,13 +42,13 @@ func (q Quantity) String() string {
 		b.WriteString("}")
 	}
 	if w := q.Window; w != (Window{}) {
-		fmt.Fprintf(&b, " from %s to %s", edge(w.FromEvent, w.From), edge(w.ToEvent, w.To))
+		fmt.Fprintf(&b, " from %s to %s", formatEdge(w.FromEvent, w.From), formatEdge(w.ToEvent, w.To))
 	}
 	return b.String()
 }
 
-// edge formats one end of a window.
-func edge(event string, d time.Duration) string {
+// formatEdge formats one end of a window.
+func formatEdge(event string, d time.Duration) string {
 	switch {
 	case event == "":
 		return d.String()
@@ -57,36 +58,39 @@ func edge(event string, d time.Duration) string {
 	return fmt.Sprintf("%s%+v", event, d)
 }
 
-// A Window is a part of a run. It counts from the beginning of the run, warm-up included, or from an event: one of the
-// scenario, or the first timeline event of a kind. The zero Window is the measured part of the run.
+// A Window is a time interval within a run. Each end is an offset from the named event or,
+// without a name, from the start of the run including the warm-up. The name refers to a
+// scenario event or to the first timeline event of that kind. The zero Window is the
+// measured interval.
 type Window struct {
 	From, To           time.Duration
 	FromEvent, ToEvent string
-	ToEnd              bool // until what ToEvent began is over
+	ToEnd              bool // end when ToEvent, or the migration it started, finishes
 }
 
-// The nodes that were primaries, or replicas, at the beginning: what is on the
-// timeline can be restricted to all of them.
+// Values of the node selector that match all initial primaries or all initial replicas.
+// They apply only to timeline metrics.
 const (
 	AllPrimaries = "primaries"
 	AllReplicas  = "replicas"
 )
 
-// ToolCommand returns the name that thresholds use for a command of redis-cli.
+// ToolCommand returns the name that thresholds use for a migration tool's command, such as
+// "setslot".
 func ToolCommand(c wire.Command) string {
 	name := strings.ToLower(c.String())
 	return name[strings.LastIndexByte(name, ' ')+1:]
 }
 
-// edges returns the beginning and end of a window, given the instants of events. It is false if one of them is
-// unknown. It leaves out that a window may last until an event is over.
-func edges(w Window, instant func(event string) (sim.Time, bool)) (from, to sim.Time, ok bool) {
+// resolveWindow resolves the ends of w, using eventTime to look up events. ok is false if an
+// event's time is unknown. It ignores w.ToEnd.
+func resolveWindow(w Window, eventTime func(event string) (sim.Time, bool)) (from, to sim.Time, ok bool) {
 	ok = true
 	edge := func(event string, d time.Duration) sim.Time {
 		if event == "" {
 			return sim.Time(d)
 		}
-		at, known := instant(event)
+		at, known := eventTime(event)
 		ok = ok && known
 		return at.Add(d)
 	}
@@ -95,20 +99,21 @@ func edges(w Window, instant func(event string) (sim.Time, bool)) (from, to sim.
 	return from, to, ok
 }
 
-// windows returns the windows of quantities that are computed from series. The timeline needs none: it has the instant
-// of each event.
-func windows(wanted []Quantity) (all []Window) {
-	for _, q := range wanted {
-		if metric, _ := FindMetric(q.Metric); q.Window != (Window{}) && metric.in != nil && !metric.timeline {
+// seriesWindows returns the windows of the quantities that are computed from time series.
+// Timeline metrics are omitted, because events have exact times.
+func seriesWindows(quantities []Quantity) (all []Window) {
+	for _, q := range quantities {
+		if metric, _ := FindMetric(q.Metric); q.Window != (Window{}) && metric.windowValue != nil && !metric.timeline {
 			all = append(all, q.Window)
 		}
 	}
 	return all
 }
 
-// Cuts returns the instants at which the recorders of a run have to begin a new bucket, so that windows are exact: the
-// ends of all windows that are known before the run, and its quarters.
-func Cuts(c *cluster.Config, wanted []Quantity) (cuts []sim.Time) {
+// Cuts returns the times at which a run's recorders must start a new bucket for windows to
+// be exact. These are the quarters of the measured interval and the ends of all windows
+// whose times are known in advance.
+func Cuts(c *cluster.Config, quantities []Quantity) (cuts []sim.Time) {
 	length := c.Duration
 	if c.StopAt > 0 {
 		length = c.StopAt.Sub(sim.Time(c.Warmup))
@@ -116,10 +121,10 @@ func Cuts(c *cluster.Config, wanted []Quantity) (cuts []sim.Time) {
 	for i := range time.Duration(4) {
 		cuts = append(cuts, quarter(sim.Time(c.Warmup), length, i))
 	}
-	for _, w := range windows(wanted) {
-		from, to, ok := edges(w, c.ScheduledAt)
+	for _, w := range seriesWindows(quantities) {
+		from, to, ok := resolveWindow(w, c.ScheduledAt)
 		if w.ToEnd {
-			to = from.Add(lasting(c, w.ToEvent))
+			to = from.Add(eventDuration(c, w.ToEvent))
 		}
 		if ok {
 			cuts = append(cuts, from, to)
@@ -128,9 +133,10 @@ func Cuts(c *cluster.Config, wanted []Quantity) (cuts []sim.Time) {
 	return cuts
 }
 
-// Missed returns the ends of windows at which the recorders should have begun a new bucket, and did not.
-func (r *Run) Missed(wanted []Quantity) (cuts []sim.Time) {
-	for _, w := range windows(wanted) {
+// Missed returns the ends of the quantities' windows that did not fall on bucket
+// boundaries. If there are any, the run must be repeated with these additional cuts.
+func (r *Run) Missed(quantities []Quantity) (cuts []sim.Time) {
+	for _, w := range seriesWindows(quantities) {
 		from, to, ok := r.timeline.windowBounds(w)
 		for _, at := range []sim.Time{from, to} {
 			if ok && from < to && !r.cl.Span.Resolves(at) {

@@ -10,7 +10,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A query is a quantity with all that a metric needs to compute it.
+// A query holds everything that a metric function needs to evaluate a quantity.
 type query struct {
 	Quantity
 	run *Run
@@ -24,91 +24,101 @@ type query struct {
 	hot      *hotspots
 	timeline *timeline
 
-	ops      *group   // operations of the selected workload, or all
-	one      int      // the selected node; -1 for none
-	from, to sim.Time // the selected window
+	ops      *group   // operations of the selected workload, or of all workloads
+	node     int      // selected node, or -1
+	from, to sim.Time // selected window
 }
 
-// Value computes a quantity, in the unit of its metric. It is not a number if no operation has ended, +Inf for
-// something that never happened, and -Inf for a window around it.
-func (r *Run) Value(of Quantity) float64 {
-	metric, known := FindMetric(of.Metric)
+// Value evaluates a quantity in the unit of its metric. It returns NaN if there is nothing
+// to measure, +Inf for something that never happened, and -Inf for a window relative to an
+// event that never happened.
+//
+// Value panics if the metric is unknown, or if [Run.Apart] reports that the quantity needs
+// a separate run.
+func (r *Run) Value(quantity Quantity) float64 {
+	metric, known := FindMetric(quantity.Metric)
 	if !known {
-		panic(fmt.Sprintf("measurement: unknown metric %q", of.Metric))
+		panic(fmt.Sprintf("measurement: unknown metric %q", quantity.Metric))
 	}
-	if isSlotless(r.cl) && OfSlots(of.Metric) {
+	if isSlotless(r.cl) && OfSlots(quantity.Metric) {
 		return never
 	}
-	q := &query{Quantity: of, run: r, ops: &r.clients.all, one: -1, cl: r.cl,
+	q := &query{Quantity: quantity, run: r, ops: &r.clients.all, node: -1, cl: r.cl,
 		clients: r.clients, nodes: r.nodes, owners: r.owners, keys: r.keys, hot: r.hot, timeline: r.timeline}
 	for i, w := range r.clients.workloads {
-		if w.Spec.Name == of.Selector["workload"] {
+		if w.Spec.Name == quantity.Selector["workload"] {
 			q.ops = &r.clients.groups[i]
 		}
 	}
-	if name := of.Selector["node"]; name != "" {
-		if i, is := nodeByName(r.cl, name); is {
-			q.one = i
+	if name := quantity.Selector["node"]; name != "" {
+		if i, ok := nodeByName(r.cl, name); ok {
+			q.node = i
 		}
 	}
-	if of.Window == (Window{}) {
-		if metric.over != nil && metric.over(q) == 0 {
+	if quantity.Window == (Window{}) {
+		if metric.denominator != nil && metric.denominator(q) == 0 {
 			return math.NaN()
 		}
-		return q.bound(&metric, metric.of(q))
+		return q.bound(&metric, metric.value(q))
 	}
 	var happened bool
-	switch q.from, q.to, happened = r.timeline.windowBounds(of.Window); {
+	switch q.from, q.to, happened = r.timeline.windowBounds(quantity.Window); {
 	case !happened:
-		return unknowable
+		return unknownWindow
 	case q.from >= q.to:
-		return math.NaN() // the run is shorter
+		return math.NaN() // the window lies outside the run
 	}
-	return q.bound(&metric, metric.in(q)) // a metric without it needs a run of its own: see Apart
+	return q.bound(&metric, metric.windowValue(q))
 }
 
-// bound returns the value that was measured, or its upper bound if that is asked for.
+// bound returns value, or never if q asks for an upper bound and the measurement was cut
+// short.
 func (q *query) bound(metric *Metric, value float64) float64 {
-	if q.most && metric.cut(q) {
+	if q.upperBound && metric.truncated(q) {
 		return never
 	}
 	return value
 }
 
-// Apart returns the window of a quantity if no run has its value but one in which only the window is measured.
-func (r *Run) Apart(of Quantity) (from, to sim.Time, is bool) {
-	if metric, _ := FindMetric(of.Metric); of.Window == (Window{}) || metric.in != nil {
+// Apart reports whether a quantity needs a separate run that measures only its window, and
+// returns that window. This is the case for metrics that are not recorded as time series.
+func (r *Run) Apart(quantity Quantity) (from, to sim.Time, ok bool) {
+	if metric, _ := FindMetric(quantity.Metric); quantity.Window == (Window{}) || metric.windowValue != nil {
 		return 0, 0, false
 	}
-	from, to, is = r.timeline.windowBounds(of.Window)
-	return from, to, is && from < to
+	from, to, ok = r.timeline.windowBounds(quantity.Window)
+	return from, to, ok && from < to
 }
 
-// selected returns a quantity of the selected node, or of all.
-func (q *query) selected(of func(int) float64) []float64 {
-	if q.one >= 0 {
-		return []float64{of(q.one)}
+// eachSelectedNode returns the result of value for the selected node, or for all nodes if
+// none is selected.
+func (q *query) eachSelectedNode(value func(int) float64) []float64 {
+	if q.node >= 0 {
+		return []float64{value(q.node)}
 	}
-	return q.nodes.each(of)
+	return q.nodes.each(value)
 }
 
-// bytesPerOp returns the bytes per operation that all nodes receive and send. It is not a number if many operations
-// fail at nodes: nobody knows which bytes were theirs.
+// bytesPerOp returns the bytes that nodes received and sent per successful operation. It
+// returns NaN if failures exceed 5% of the successes, because their traffic cannot be
+// separated out.
 func (r *Run) bytesPerOp() float64 {
-	const many = 0.05
+	const maxFailureRatio = 0.05
 	good, failed := float64(r.clients.all.latency.Count()), uint64(0)
 	for v, n := range r.clients.all.Failed {
 		if v := wire.Verdict(v); v != wire.Exhausted && v != wire.Unanswered {
 			failed += n
 		}
 	}
-	if float64(failed) > many*good {
+	if float64(failed) > maxFailureRatio*good {
 		return math.NaN()
 	}
-	// An overloaded node has read the requests of operations that it has not answered yet.
-	executed := sum(r.nodes.each(func(i int) float64 { return float64(r.nodes.keyedCommands(i, false) + r.nodes.keyedCommands(i, true)) }))
+	// An overloaded node has also read requests that it has not answered yet.
+	executed := sum(r.nodes.each(func(i int) float64 {
+		return float64(r.nodes.keyedCommands(i, false) + r.nodes.keyedCommands(i, true))
+	}))
 	commands := float64(r.clients.all.Commands[wire.ReadOp] + r.clients.all.Commands[wire.WriteOp])
 	read := max(good, min(float64(r.clients.all.Begun), ratio(good*executed, commands)))
-	in := r.nodes.total(func(l *meter.Usage) float64 { return float64(l.BytesIn) })
+	in := r.nodes.total(func(usage *meter.Usage) float64 { return float64(usage.BytesIn) })
 	return ratio(in, read) + ratio(sum(r.nodes.each(r.nodes.bytesOut)), good)
 }

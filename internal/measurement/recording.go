@@ -13,44 +13,45 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Recorder watches a run from inside: see result.Recording.
+// A Recorder captures details of a run while it executes. See [result.Recording].
 type Recorder struct {
 	cl     *cluster.Cluster
-	queues [][]presence // by node and bucket
-	calls  callWatch
-	bus    busWatch
-	slots  slotWatch
+	queues [][]queueDelta // indexed by node and bucket
+	calls  callRecorder
+	bus    busRecorder
+	slots  slotRecorder
 }
 
-// A presence sums up the requests that come to a node and leave it in a bucket.
-type presence struct {
-	more int64         // requests that came, less those that left
-	stay time.Duration // from when they came until the bucket ended, less the same of those that left
+// A queueDelta summarizes the arrivals and departures at one node during one bucket.
+type queueDelta struct {
+	netArrivals int64         // arrivals minus departures
+	netTime     time.Duration // time from each arrival to the end of the bucket, minus the same for departures
 
-	longest time.Duration // that one of those that came stayed
-	open    bool          // some of them have no answer
+	longest    time.Duration // longest time that any of the arrivals spent on the node
+	unanswered bool          // some of the arrivals were never answered
 }
 
-// Record watches a run that has not begun.
+// Record attaches a Recorder to cl, which must not have started. After the run, assign it
+// to [Run.Recorder].
 func Record(cl *cluster.Cluster, focus Focus) *Recorder {
-	r := &Recorder{cl: cl, queues: make([][]presence, len(cl.Nodes)), bus: newBusWatch(cl),
-		slots: newSlotWatch(cl.Span.To, len(cl.Nodes))}
+	r := &Recorder{cl: cl, queues: make([][]queueDelta, len(cl.Nodes)), bus: newBusRecorder(cl),
+		slots: newSlotRecorder(cl.Span.To, len(cl.Nodes))}
 	for i := range r.queues {
-		r.queues[i] = make([]presence, cl.Span.Buckets()+1) // the last is for what is over after the end
+		r.queues[i] = make([]queueDelta, cl.Span.Buckets()+1) // the extra bucket collects times after the end of the run
 	}
-	r.calls = newCallWatch(cl, focus)
+	r.calls = newCallRecorder(cl, focus)
 	for _, recorder := range cl.Recorders {
 		recorder.ByStart = make([]metrics.Window, recorder.Parts())
 	}
-	cl.Net.Watch = r.watch
-	cl.Meter.Watch = r.did
+	cl.Net.Watch = r.onMessage
+	cl.Meter.Watch = r.onActivity
 	return r
 }
 
-// did notes what the thread of a node has finished.
-func (r *Recorder) did(id sim.ActorID, d meter.Activity) {
-	command, is := wire.BlockedBy(int64(d.By))
-	if !is {
+// onActivity records a task that a node's main thread has finished.
+func (r *Recorder) onActivity(id sim.ActorID, d meter.Activity) {
+	command, ok := wire.BlockedBy(int64(d.By))
+	if !ok {
 		r.calls.threads[id].blocks.add(d)
 		return
 	}
@@ -60,51 +61,53 @@ func (r *Recorder) did(id sim.ActorID, d meter.Activity) {
 	}
 }
 
-func (r *Recorder) watch(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
+// onMessage records a message that is sent over the network.
+func (r *Recorder) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
 	switch {
 	case m.Kind == wire.Reply && int(m.From) < len(r.queues):
-		came := depart.Add(-m.Wait - m.Work)
-		waits := came
-		if m.Verdict == wire.Connection && m.Sent >= 0 { // it died with the node, which may not have read it yet
-			waits = m.Sent
+		arrived := depart.Add(-m.Wait - m.Work)
+		queuedAt := arrived
+		if m.Verdict == wire.Connection && m.Sent >= 0 { // the node died, possibly before reading the request
+			queuedAt = m.Sent
 		}
-		p := r.count(int(m.From), waits, 1)
-		p.longest = max(p.longest, depart.Sub(waits))
+		p := r.count(int(m.From), queuedAt, 1)
+		p.longest = max(p.longest, depart.Sub(queuedAt))
 		r.count(int(m.From), depart, -1)
-		r.calls.reply(came, depart, arrive, m)
+		r.calls.reply(arrived, depart, arrive, m)
 	case m.Kind == wire.Bus:
 		r.bus.sent(depart, arrive, to, m)
 	}
 }
 
-// count counts a request that comes to a node (1), or leaves it (-1).
-func (r *Recorder) count(node int, at sim.Time, n int64) *presence {
+// count records an arrival (n = 1) or a departure (n = -1) at node.
+func (r *Recorder) count(node int, at sim.Time, n int64) *queueDelta {
 	width := sim.Time(r.cl.Span.Bucket)
 	bucket := min(at/width, sim.Time(len(r.queues[node])-1))
 	p := &r.queues[node][bucket]
-	p.more += n
-	p.stay += time.Duration(n) * ((bucket + 1) * width).Sub(at)
+	p.netArrivals += n
+	p.netTime += time.Duration(n) * ((bucket + 1) * width).Sub(at)
 	return p
 }
 
-// Recording returns what the run's recorder has seen; nil if it has none.
+// Recording returns the data that r.Recorder captured, or nil if the run was not recorded.
+// Call it only once.
 func (r *Run) Recording() *result.Recording {
 	rec := r.Recorder
 	if rec == nil {
 		return nil
 	}
 	rec.countPending()
-	out := &result.Recording{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: rec.slots.parts(),
+	out := &result.Recording{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: rec.slots.intervals(),
 		Owners: ownershipHistory(r.cl), Events: firstEvents(r.Lines()),
 		Operations: rec.calls.operations(), Packets: rec.bus.packets, NoKey: rec.calls.key == noKey}
 	buckets := r.cl.Span.Buckets()
 	for _, node := range rec.queues {
 		queue, waits, before := make([]float64, buckets), make([]int64, buckets), int64(0)
 		for i := range queue {
-			mean := float64(before) + float64(node[i].stay)/float64(r.cl.Span.Bucket)
+			mean := float64(before) + float64(node[i].netTime)/float64(r.cl.Span.Bucket)
 			queue[i] = max(0, math.Round(mean*10)/10)
-			before += node[i].more
-			if waits[i] = node[i].longest.Milliseconds(); node[i].open {
+			before += node[i].netArrivals
+			if waits[i] = node[i].longest.Milliseconds(); node[i].unanswered {
 				waits[i] = -1
 			}
 		}
@@ -113,12 +116,12 @@ func (r *Run) Recording() *result.Recording {
 	return out
 }
 
-// countPending counts the requests that nodes have not answered when the run is over. They came a little after they
-// were sent.
+// countPending records the requests that are still unanswered at the end of the run. It
+// uses their send time as an approximation of their arrival time.
 func (r *Recorder) countPending() {
 	pending := func(node int, m *wire.Message) {
 		if m.Kind == wire.Request && r.cl.Nodes[node].Up() {
-			r.count(node, m.Sent, 1).open = true
+			r.count(node, m.Sent, 1).unanswered = true
 		}
 	}
 	r.cl.Sched.Pending(func(to sim.ActorID, due sim.Time, m *wire.Message) {
@@ -131,39 +134,44 @@ func (r *Recorder) countPending() {
 	}
 }
 
-// unansweredMost is the share of operations without an answer from which on a P99 is unknown.
-const unansweredMost = 0.01
+// maxPendingShare is the fraction of pending operations at which a bucket's P99 becomes
+// unknown.
+const maxPendingShare = 0.01
 
-// failedMost is the same for operations that failed. If more do, the others are fast only because they have nothing to
-// do with what is broken.
-const failedMost = 0.1
+// maxFailedShare is the corresponding limit for failed operations. Above it, P99 would be
+// misleadingly low, because it would cover only the operations that the fault did not
+// affect.
+const maxFailedShare = 0.1
 
-// p99ByStart returns the P99 of the operations that began in each bucket.
+// p99ByStart returns the P99 latency of the operations that started in each bucket, in
+// microseconds.
 func p99ByStart(cl *cluster.Cluster) []result.Number {
 	span := &cl.Span
 	all := make([]result.Number, span.Buckets())
 	for i := range all {
 		from := sim.Time(i) * sim.Time(span.Bucket)
 		var ended metrics.Window
-		var pending, began uint64
+		var pending, started uint64
 		for _, r := range cl.Recorders {
 			first, end := r.Between(from, from.Add(span.Bucket))
 			for part := first; part < end; part++ {
 				ended.Add(&r.ByStart[part])
 				pending += r.Pending(part)
-				began += r.Due[part]
+				started += r.Due[part]
 			}
 		}
 		all[i] = result.Number(math.NaN())
-		failed := float64(began) - float64(ended.Count()+pending)
-		if float64(pending) < unansweredMost*float64(pending+ended.Count()) && failed <= failedMost*float64(began) {
+		failed := float64(started) - float64(ended.Count()+pending)
+		if float64(pending) < maxPendingShare*float64(pending+ended.Count()) &&
+			failed <= maxFailedShare*float64(started) {
 			all[i] = result.Number(micros(ended.Quantile(0.99)))
 		}
 	}
 	return all
 }
 
-// ownershipHistory returns who served which slots. A node says so of itself first.
+// ownershipHistory returns the initial slot assignment followed by each change of owner. A
+// change counts from when the new owner claims the slots.
 func ownershipHistory(cl *cluster.Cluster) (all []result.Ownership) {
 	if isSlotless(cl) {
 		return nil
@@ -179,7 +187,7 @@ func ownershipHistory(cl *cluster.Cluster) (all []result.Ownership) {
 		last := &all[len(all)-1]
 		if last.Node == next.Node && last.Last+1 == next.First && last.Seconds > 0 &&
 			next.Seconds-last.Seconds < cl.Span.Bucket.Seconds() {
-			last.Last = next.Last // slots migrate one after another, faster than pictures show
+			last.Last = next.Last // merge consecutive slots that moved within one bucket length
 			continue
 		}
 		all = append(all, next)
@@ -187,21 +195,24 @@ func ownershipHistory(cl *cluster.Cluster) (all []result.Ownership) {
 	return all
 }
 
-// eventsMost is how many events of each kind a recording has. So many suspicions leave room for an election.
-const eventsMost = 300
+// maxEventsPerKind limits the recorded events per kind, so that a flood of PFAIL events cannot
+// crowd out an election.
+const maxEventsPerKind = 300
 
-// firstEvents returns the first events of the timeline. What happens to single slots is left to ownerships.
+// firstEvents returns the first events of each kind. It omits per-slot events, which
+// ownershipHistory covers.
 func firstEvents(lines []result.Line) (all []result.Event) {
 	seen := map[string]int{}
-	for _, l := range lines {
-		if strings.HasPrefix(l.Kind, "slot-") || l.Kind == wire.EventKeysMoved.String() {
+	for _, usage := range lines {
+		if strings.HasPrefix(usage.Kind, "slot-") || usage.Kind == wire.EventKeysMoved.String() {
 			continue
 		}
-		if seen[l.Kind]++; seen[l.Kind] > eventsMost {
+		if seen[usage.Kind]++; seen[usage.Kind] > maxEventsPerKind {
 			continue
 		}
-		e := result.Event{Micros: l.Micros, Node: l.Node, Kind: l.Kind, About: l.About, Reason: l.Reason}
-		for _, n := range l.Numbers {
+		e := result.Event{Micros: usage.Micros, Node: usage.Node, Kind: usage.Kind, About: usage.About,
+			Reason: usage.Reason}
+		for _, n := range usage.Numbers {
 			if e.Numbers == nil {
 				e.Numbers = map[string]int64{}
 			}

@@ -8,60 +8,61 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A busWatch keeps the packets of the cluster bus that tell something new: all but heartbeats, and of those the first
-// from each node that suspects another.
-type busWatch struct {
+// A busRecorder keeps the cluster bus packets that matter for a failover. It omits pub/sub
+// traffic, and keeps a heartbeat only if it is the first to report a PFAIL or FAIL flag
+// from its sender to its receiver.
+type busRecorder struct {
 	cl      *cluster.Cluster
-	env     *gossip.Env // nil if there is no bus
+	env     *gossip.Env // nil without a cluster bus
 	packets []result.Packet
-	said    map[suspicion]bool
+	seen    map[suspicion]bool
 	kept    [gossip.Types]int
 }
 
-// A suspicion is what a node says of another to a third.
+// A suspicion is one node's report to another that a third has failed.
 type suspicion struct {
 	from, to sim.ActorID
 	about    gossip.Entry
 }
 
 const (
-	packetsMost = 300 // of each type
-	talkersMost = 32  // nodes of a cluster whose heartbeats are read
+	maxPackets        = 300 // per packet type
+	maxHeartbeatNodes = 32  // largest cluster whose heartbeats are inspected
 )
 
-func newBusWatch(cl *cluster.Cluster) busWatch {
-	w := busWatch{cl: cl, said: map[suspicion]bool{}}
+func newBusRecorder(cl *cluster.Cluster) busRecorder {
+	w := busRecorder{cl: cl, seen: map[suspicion]bool{}}
 	if len(cl.Sentinels) == 0 {
 		w.env = cl.Nodes[0].Shared().Gossip
 	}
 	return w
 }
 
-// packetTypes are the names of the types in cluster.h, without the prefix.
+// packetTypes holds the CLUSTERMSG_TYPE_ names from cluster.h, without the prefix.
 var packetTypes = [gossip.Types]string{"PING", "PONG", "MEET", "FAIL", "PUBLISH", "PUBLISHSHARD", "FAILOVER_AUTH_REQUEST",
 	"FAILOVER_AUTH_ACK", "UPDATE", "MFSTART", "FAILOVER_AUTH_NACK"}
 
-// sent looks at a packet that leaves.
-func (w *busWatch) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
+// sent records an outgoing packet if it is of interest.
+func (w *busRecorder) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
 	if w.env == nil {
 		return
 	}
 	p := w.env.At(m.Call)
-	if w.kept[p.Type] >= packetsMost {
+	if w.kept[p.Type] >= maxPackets {
 		return
 	}
 	switch p.Type {
 	case gossip.Publish, gossip.PublishShard:
 		return
 	case gossip.Ping, gossip.Pong, gossip.Meet:
-		if len(w.cl.Nodes) > talkersMost {
+		if len(w.cl.Nodes) > maxHeartbeatNodes {
 			return
 		}
 		for _, e := range p.Entries {
 			e.Pong, e.Flags = 0, e.Flags&(gossip.PFAIL|gossip.FAIL)
 			s := suspicion{m.From, to, e}
-			if e.Flags != 0 && !w.said[s] {
-				w.said[s] = true
+			if e.Flags != 0 && !w.seen[s] {
+				w.seen[s] = true
 				w.add(depart, arrive, to, m, p.Type, nodeName(w.cl, e.Node), e.Flags)
 			}
 		}
@@ -70,10 +71,10 @@ func (w *busWatch) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Message
 	}
 }
 
-func (w *busWatch) add(depart, arrive sim.Time, to sim.ActorID, m *wire.Message, kind gossip.Type, about string,
+func (w *busRecorder) add(depart, arrive sim.Time, to sim.ActorID, m *wire.Message, kind gossip.Type, about string,
 	flag gossip.NodeFlags) {
 
-	p := result.Packet{Sent: instant(depart), Arrived: instant(arrive), From: w.cl.NodeName(int(m.From)),
+	p := result.Packet{Sent: timeMicros(depart), Arrived: timeMicros(arrive), From: w.cl.NodeName(int(m.From)),
 		To: w.cl.NodeName(int(to)), Type: packetTypes[kind], About: about}
 	switch {
 	case flag&gossip.FAIL != 0:

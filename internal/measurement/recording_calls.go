@@ -13,71 +13,76 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A callWatch picks single commands: the slowest of each part of the run, an ordinary one, and the first of each kind
-// that a node sent elsewhere or refused, or that got no reply at first, and one that never succeeded.
-type callWatch struct {
-	cl       *cluster.Cluster
-	key      wire.Key // the only one that counts; see everyKey
-	at       sim.Time // commands count that are under way then; 0: all
-	next     sim.Time // when the next one begins, which counts too
-	length   sim.Time // of a part
-	part     sim.Time // that goes on
-	slowest  [partsMost]call
-	ordinary call
-	odd      []call
-	told     verdicts // of the odd ones
-	refused  map[attempt]refusals
-	older    map[attempt]refusals // forgotten when refused is full again
-	threads  []threadLog          // by node
+// A callRecorder picks example commands from a run: the slowest in each interval, a
+// typical one, the first to succeed after each kind of redirect, error or resend, and one
+// that never succeeded.
+type callRecorder struct {
+	cl             *cluster.Cluster
+	key            wire.Key // key to focus on, or everyKey or noKey
+	at             sim.Time // time to focus on, or 0 for the whole run
+	next           sim.Time // start of the first command at or after that time, which also counts
+	intervalLength sim.Time // length of an interval
+	interval       sim.Time // index of the current interval
+	slowest        [numIntervals]call
+	typical        call
+	retried        []call
+	seen           statusSet // reply statuses that already have an example
+	refused        map[commandID]refusals
+	older          map[commandID]refusals // previous generation of refused; dropped when refused fills up
+	threads        []threadLog            // one per node
 }
 
-// An attempt is a command of an operation.
-type attempt struct {
+// A commandID identifies one command of an operation.
+type commandID struct {
 	id   wire.OpID
 	part uint16
 }
 
-// refusals are the replies to a command before it succeeds.
+// refusals holds the error and redirect replies that a command has received so far.
 type refusals struct {
 	calls []call
-	kinds verdicts
+	kinds statusSet
 }
 
-// verdicts is a set.
-type verdicts uint64
+// statusSet is a bit set of reply statuses.
+type statusSet uint64
 
-// A call is a reply and its way: when the command came to the node, when the reply left, and when it is back.
+// A call is a reply together with its timing: when the command reached the node, when the
+// reply left, and when it reached the client.
 type call struct {
-	m                wire.Message
-	came, left, back sim.Time
-	number           int // of the commands that the node had executed
-	before           *result.Before
-	counted          bool // before is as it shall be
-	earlier          []call
+	m                          wire.Message
+	arrived, replied, received sim.Time
+	number                     int // commands that the node had executed by then
+	before                     *result.Before
+	explained                  bool // before has been computed
+	earlier                    []call
 }
 
-func (c *call) took() time.Duration { return c.back.Sub(c.m.Start) }
+func (c *call) latency() time.Duration { return c.received.Sub(c.m.Start) }
 
 const (
-	partsMost   = 20   // of a run, each with its slowest command
-	refusedMost = 4096 // commands that are kept until they succeed
-	anyFailure  = wire.Connection
+	numIntervals = 20   // intervals per run
+	maxRefused   = 4096 // size of one generation of refused commands
+	anyFailure   = wire.Connection
 )
 
-// A Focus says of which commands a recording has the slowest; the zero value means all.
+// A Focus restricts the example commands in a recording. The zero value allows all
+// commands.
 type Focus struct {
-	Key string        // that they are for
-	At  time.Duration // an instant at which they are under way
+	Key string        // only commands for this key
+	At  time.Duration // only commands in flight at this time, plus the next one to start
 }
 
-// The keys of a callWatch that are none.
+// Special values of callRecorder.key: no key filter, and a filter for a key that does not
+// exist.
 const (
 	everyKey = wire.Key(math.MaxUint32)
 	noKey    = everyKey - 1
 )
 
-func newCallWatch(cl *cluster.Cluster, f Focus) callWatch {
-	w := callWatch{cl: cl, length: cl.Span.To/partsMost + 1, refused: map[attempt]refusals{}, key: everyKey, at: sim.Time(f.At),
+func newCallRecorder(cl *cluster.Cluster, f Focus) callRecorder {
+	w := callRecorder{cl: cl, intervalLength: cl.Span.To/numIntervals + 1, refused: map[commandID]refusals{},
+		key: everyKey, at: sim.Time(f.At),
 		next: sim.Never, threads: make([]threadLog, len(cl.Nodes))}
 	if f.Key != "" {
 		w.key = noKey
@@ -91,11 +96,11 @@ func newCallWatch(cl *cluster.Cluster, f Focus) callWatch {
 	return w
 }
 
-// reply looks at a reply to a client, and at its way: when the command came to the node, when the reply leaves, and
-// when it is back.
-func (w *callWatch) reply(came, left, back sim.Time, m *wire.Message) {
+// reply considers reply m as an example. The arguments are the times at which the command
+// reached the node, the reply left, and the reply reached the client.
+func (w *callRecorder) reply(arrived, replied, received sim.Time, m *wire.Message) {
 	if m.Command >= wire.ClusterSlots {
-		return // a client asks for the slot map
+		return // ignore topology and administrative commands
 	}
 	number := w.threads[m.From].executed()
 	if w.key != everyKey && w.key != m.Key || w.at != 0 && m.Start > w.next {
@@ -104,66 +109,68 @@ func (w *callWatch) reply(came, left, back sim.Time, m *wire.Message) {
 	if w.at != 0 && m.Start >= w.at {
 		w.next = m.Start
 	}
-	if left >= (w.part+1)*w.length && w.part < partsMost-1 {
-		w.count(&w.slowest[w.part])
-		w.part = min(left/w.length, partsMost-1)
+	if replied >= (w.interval+1)*w.intervalLength && w.interval < numIntervals-1 {
+		w.explainWait(&w.slowest[w.interval])
+		w.interval = min(replied/w.intervalLength, numIntervals-1)
 	}
-	s := &w.slowest[w.part]
+	s := &w.slowest[w.interval]
 	switch {
 	case m.Verdict != wire.OK || m.Hops > 0 || m.Sent > m.First:
-		w.oddly(call{m: *m, came: came, left: left, back: back, number: number})
-	case back < w.at:
-	case back.Sub(m.Start) > s.took():
-		*s = call{m: *m, came: came, left: left, back: back, number: number}
-	case w.ordinary.back == 0 && w.part >= partsMost/2:
-		w.ordinary = call{m: *m, came: came, left: left, back: back, number: number}
-		w.count(&w.ordinary)
+		w.recordRetry(call{m: *m, arrived: arrived, replied: replied, received: received, number: number})
+	case received < w.at:
+	case received.Sub(m.Start) > s.latency():
+		*s = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
+	case w.typical.received == 0 && w.interval >= numIntervals/2:
+		w.typical = call{m: *m, arrived: arrived, replied: replied, received: received, number: number}
+		w.explainWait(&w.typical)
 	}
-	if !s.counted && w.threads[s.m.From].executed()-s.number > samplesKept/4 {
-		w.count(s) // before the log forgets details
+	if !s.explained && w.threads[s.m.From].executed()-s.number > samplesKept/4 {
+		w.explainWait(s) // before the log loses detail
 	}
 }
 
-// oddly keeps a command that was refused until it succeeds.
-func (w *callWatch) oddly(c call) {
-	id := attempt{c.m.ID, c.m.Part}
-	r, is := w.refused[id]
-	if !is {
+// recordRetry handles a reply to a command that was redirected, rejected or resent. It collects
+// the replies until the command succeeds.
+func (w *callRecorder) recordRetry(c call) {
+	id := commandID{c.m.ID, c.m.Part}
+	r, ok := w.refused[id]
+	if !ok {
 		r = w.older[id]
 		delete(w.older, id)
 	}
 	if c.m.Verdict != wire.OK {
-		if !is && len(w.refused) >= refusedMost {
-			w.older, w.refused = w.refused, map[attempt]refusals{}
+		if !ok && len(w.refused) >= maxRefused {
+			w.older, w.refused = w.refused, map[commandID]refusals{}
 		}
 		w.refused[id] = refusals{append(r.calls, c), r.kinds | 1<<c.m.Verdict}
 		return
 	}
 	delete(w.refused, id)
-	if c.back < w.at {
+	if c.received < w.at {
 		return
 	}
 	if c.earlier = r.calls; r.calls == nil {
 		r.kinds = 1 << anyFailure
 	}
-	if r.kinds&^w.told != 0 {
-		w.told |= r.kinds
-		w.count(&c)
-		w.odd = append(w.odd, c)
+	if r.kinds&^w.seen != 0 {
+		w.seen |= r.kinds
+		w.explainWait(&c)
+		w.retried = append(w.retried, c)
 	}
-	if s := &w.slowest[w.part]; c.took() > s.took() {
+	if s := &w.slowest[w.interval]; c.latency() > s.latency() {
 		*s = c
 	}
 }
 
-// failed returns the first of the kept commands that never succeeded; the zero call if there is none.
-func (w *callWatch) failed() (first call) {
-	for _, kept := range []map[attempt]refusals{w.older, w.refused} {
+// failed returns the earliest retained command that never succeeded, or the zero call.
+func (w *callRecorder) failed() (first call) {
+	for _, kept := range []map[commandID]refusals{w.older, w.refused} {
 		for _, r := range kept {
 			c := r.calls[len(r.calls)-1]
 			c.earlier = r.calls[:len(r.calls)-1]
-			if c.back >= w.at && (first.back == 0 || cmp.Or(cmp.Compare(c.back, first.back), cmp.Compare(c.m.ID, first.m.ID),
-				cmp.Compare(c.m.Part, first.m.Part)) < 0) {
+			if c.received >= w.at && (first.received == 0 ||
+				cmp.Or(cmp.Compare(c.received, first.received), cmp.Compare(c.m.ID, first.m.ID),
+					cmp.Compare(c.m.Part, first.m.Part)) < 0) {
 				first = c
 			}
 		}
@@ -171,23 +178,24 @@ func (w *callWatch) failed() (first call) {
 	return first
 }
 
-// count finds out what a command waited behind.
-func (w *callWatch) count(c *call) {
-	if c.back > 0 && !c.counted {
-		c.before = w.threads[c.m.From].behind(w.cl, c)
+// explainWait determines what c was queued behind.
+func (w *callRecorder) explainWait(c *call) {
+	if c.received > 0 && !c.explained {
+		c.before = w.threads[c.m.From].workAhead(w.cl, c)
 	}
-	c.counted = true
+	c.explained = true
 }
 
-// operations returns the picked commands: the slowest first, then the odd ones and the ordinary one.
-func (w *callWatch) operations() (all []result.Operation) {
-	w.count(&w.slowest[w.part])
+// operations returns the chosen commands: the slowest in descending order, then the
+// retried and failed ones, then the typical one.
+func (w *callRecorder) operations() (all []result.Operation) {
+	w.explainWait(&w.slowest[w.interval])
 	picked := slices.Clone(w.slowest[:])
-	slices.SortStableFunc(picked, func(a, b call) int { return cmp.Compare(b.took(), a.took()) })
+	slices.SortStableFunc(picked, func(a, b call) int { return cmp.Compare(b.latency(), a.latency()) })
 	slowest := len(picked)
-	picked = slices.Concat(picked, w.odd, []call{w.failed(), w.ordinary})
+	picked = slices.Concat(picked, w.retried, []call{w.failed(), w.typical})
 	for i := range picked {
-		if c := &picked[i]; c.back > 0 {
+		if c := &picked[i]; c.received > 0 {
 			o := w.operation(c)
 			o.Example = i >= slowest
 			all = append(all, o)
@@ -196,13 +204,14 @@ func (w *callWatch) operations() (all []result.Operation) {
 	return all
 }
 
-func (w *callWatch) operation(c *call) result.Operation {
+func (w *callRecorder) operation(c *call) result.Operation {
 	m := &c.m
 	o := result.Operation{Command: m.Command.String(), Key: w.cl.Config.Keys.Name(m.Key), Slot: int(m.Slot),
-		Process: int(m.Process), Due: instant(m.Start), First: instant(m.First)}
+		Process: int(m.Process), Due: timeMicros(m.Start), First: timeMicros(m.First)}
 	for _, h := range append(slices.Clone(c.earlier), *c) {
-		hop := result.Hop{Node: w.cl.NodeName(int(h.m.From)), Sent: instant(h.m.Sent), Arrived: instant(h.came),
-			Execution: micros(h.m.Work), Left: instant(h.left), Back: instant(h.back), Reply: h.m.Verdict.String(),
+		hop := result.Hop{Node: w.cl.NodeName(int(h.m.From)), Sent: timeMicros(h.m.Sent), Arrived: timeMicros(h.arrived),
+			Execution: micros(h.m.Work), Left: timeMicros(h.replied), Back: timeMicros(h.received),
+			Reply:  h.m.Verdict.String(),
 			Asking: h.m.Flags&wire.Asking != 0, Before: h.before}
 		if h.m.Verdict == wire.Moved || h.m.Verdict == wire.Ask {
 			hop.Owner = nodeName(w.cl, slots.Owner(h.m.Owner))
@@ -212,4 +221,4 @@ func (w *callWatch) operation(c *call) result.Operation {
 	return o
 }
 
-func instant(at sim.Time) float64 { return micros(time.Duration(at)) }
+func timeMicros(at sim.Time) float64 { return micros(time.Duration(at)) }

@@ -11,38 +11,40 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A slotWatch finds the hot slots of each part of a run.
-type slotWatch struct {
-	length time.Duration   // of a part
-	until  sim.Time        // when the current part ends
-	slots  []slotWork      // in it
-	nodes  []time.Duration // the sums of their slots
+// A slotRecorder finds the hot slots in each interval of a run.
+type slotRecorder struct {
+	length time.Duration   // length of an interval
+	until  sim.Time        // end of the current interval
+	slots  []slotWork      // work per slot in the current interval
+	nodes  []time.Duration // work per node in the current interval
 	hot    [][]result.HotSlot
 }
 
-// A slotWork is the execution time of the commands for a slot. All of it counts for the node with the lowest number
-// that executed some: the primary, if replicas serve reads.
+// slotWork is the execution time of a slot's commands. All of it is attributed to the
+// lowest-numbered node that executed any, which is normally the primary if replicas serve
+// reads.
 type slotWork struct {
 	took time.Duration
 	node sim.ActorID
 }
 
-// A slot is hot if it has some share of its node's execution time, unless the node is as good as idle.
+// A slot is hot if it takes more than hotShare of its node's execution time and more than
+// idleShare of the interval.
 const (
 	hotShare  = 0.02
-	idleShare = 0.002 // of the time
+	idleShare = 0.002
 )
 
-func newSlotWatch(end sim.Time, nodes int) slotWatch {
-	length := end/partsMost + 1
-	return slotWatch{length: time.Duration(length), until: length, slots: make([]slotWork, slotCount),
+func newSlotRecorder(end sim.Time, nodes int) slotRecorder {
+	length := end/numIntervals + 1
+	return slotRecorder{length: time.Duration(length), until: length, slots: make([]slotWork, slotCount),
 		nodes: make([]time.Duration, nodes)}
 }
 
-// executed counts a command for its slot.
-func (w *slotWatch) executed(by sim.ActorID, slot slots.Slot, d *meter.Activity) {
-	for d.Until >= w.until && len(w.hot) < partsMost {
-		w.endPart()
+// executed adds a command's execution time to its slot.
+func (w *slotRecorder) executed(by sim.ActorID, slot slots.Slot, d *meter.Activity) {
+	for d.Until >= w.until && len(w.hot) < numIntervals {
+		w.endInterval()
 	}
 	s := &w.slots[slot]
 	if s.took == 0 || by < s.node {
@@ -51,7 +53,7 @@ func (w *slotWatch) executed(by sim.ActorID, slot slots.Slot, d *meter.Activity)
 	s.took += d.Took
 }
 
-func (w *slotWatch) endPart() {
+func (w *slotRecorder) endInterval() {
 	for _, s := range w.slots {
 		w.nodes[s.node] += s.took
 	}
@@ -67,15 +69,16 @@ func (w *slotWatch) endPart() {
 	w.hot, w.until = append(w.hot, hot), w.until.Add(w.length)
 }
 
-// parts returns the hot slots by part, when the run is over.
-func (w *slotWatch) parts() [][]result.HotSlot {
-	for len(w.hot) < partsMost {
-		w.endPart()
+// intervals returns the hot slots of each interval. Call it after the run has ended.
+func (w *slotRecorder) intervals() [][]result.HotSlot {
+	for len(w.hot) < numIntervals {
+		w.endInterval()
 	}
 	return w.hot
 }
 
-// slotLevels returns how much CPU the commands for each slot took, as levels: see result.SlotLevels.
+// slotLevels returns each slot's CPU usage on a logarithmic scale. See
+// [result.SlotLevels].
 func slotLevels(cl *cluster.Cluster) []byte {
 	levels := make([]byte, slotCount)
 	for slot := range levels {

@@ -10,15 +10,16 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A threadLog has what the thread of a node did, to say what a request waited behind: the latest commands one by one,
-// and of earlier ones a sample of each 16, 256 and 4096. So it reaches back some millions.
+// A threadLog records what a node's main thread did, in order to explain a request's
+// queueing time. It keeps every recent command, and older ones at sampling rates of 1 in
+// 16, 256 and 4096, so it covers millions of commands.
 type threadLog struct {
 	levels  [4]ring[sample]
-	longest [4]meter.Activity    // by level: since the last sample for the next one
-	blocks  ring[meter.Activity] // what was no command
+	longest [4]meter.Activity    // slowest command since each level last fed the next
+	blocks  ring[meter.Activity] // tasks other than commands
 }
 
-// A sample stands for commands that followed each other: it has the last one, and the one that took longest.
+// A sample represents consecutive commands by the last one and the slowest one.
 type sample struct {
 	until   sim.Time
 	key     wire.Key
@@ -26,14 +27,14 @@ type sample struct {
 }
 
 const (
-	samplesKept = 4096 // at each level
-	perSample   = 16   // samples of the level below
+	samplesKept = 4096 // capacity of each level
+	perSample   = 16   // samples merged into one at the next level
 )
 
-// A ring has the latest of some things.
+// A ring keeps the last samplesKept values that were added.
 type ring[T any] struct {
 	all  []T
-	next int // how many there have been
+	next int // total number of values added
 }
 
 func (r *ring[T]) add(x T) {
@@ -45,7 +46,7 @@ func (r *ring[T]) add(x T) {
 	r.next++
 }
 
-// latest returns the latest things, the last one first, until a function returns false.
+// latest iterates over the values, newest first.
 func (r *ring[T]) latest(yield func(*T) bool) {
 	for i := r.next - 1; i >= r.next-len(r.all); i-- {
 		if !yield(&r.all[i%samplesKept]) {
@@ -54,19 +55,19 @@ func (r *ring[T]) latest(yield func(*T) bool) {
 	}
 }
 
-// forgot reports whether a level lacks some of what was done since an instant.
-func (l *threadLog) forgot(level int, since sim.Time) bool {
-	r := &l.levels[level]
+// overwritten reports whether the given level has overwritten any sample newer than since.
+func (usage *threadLog) overwritten(level int, since sim.Time) bool {
+	r := &usage.levels[level]
 	return r.next > len(r.all) && r.all[r.next%samplesKept].until > since
 }
 
-// executed returns how many commands the thread has executed.
-func (l *threadLog) executed() int { return l.levels[0].next }
+// executed returns the number of commands that the thread has executed.
+func (usage *threadLog) executed() int { return usage.levels[0].next }
 
-func (l *threadLog) add(d meter.Activity) {
+func (usage *threadLog) add(d meter.Activity) {
 	s := sample{d.Until, d.Key, d}
-	for i := range l.levels {
-		r, longest := &l.levels[i], &l.longest[i]
+	for i := range usage.levels {
+		r, longest := &usage.levels[i], &usage.longest[i]
 		if s.longest.Took >= longest.Took {
 			*longest = s.longest
 		}
@@ -77,48 +78,50 @@ func (l *threadLog) add(d meter.Activity) {
 	}
 }
 
-// worthNaming is the share of a wait from which on it is told what took it, if that took so long at a time.
+// A task is named as the cause of a wait if it accounts for more than minBlameShare of it.
+// Only executions of at least minBlameTime count.
 const (
-	worthNaming = 0.1
-	longWork    = 100 * time.Microsecond
+	minBlameShare = 0.1
+	minBlameTime  = 100 * time.Microsecond
 )
 
-// behind returns what the thread did between the arrival of a request and its reply: the commands that it completed,
-// without the request itself, and what took most of the time, if one thing stands out. It is nil if there was nothing.
-func (l *threadLog) behind(cl *cluster.Cluster, c *call) *result.Before {
-	type doing struct {
+// workAhead describes what the thread did between the arrival of c and its reply: the other
+// commands that it completed, and the dominant task if there was one. It returns nil if
+// the thread did nothing else.
+func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.Before {
+	type task struct {
 		by  int32
 		key wire.Key
 	}
-	var order []doing
-	took, keys := map[doing]time.Duration{}, map[wire.Key]int{}
+	var order []task
+	took, keys := map[task]time.Duration{}, map[wire.Key]int{}
 	spent := func(d *meter.Activity) {
-		what := doing{d.By, d.Key}
-		if d.Took < longWork {
+		t := task{d.By, d.Key}
+		if d.Took < minBlameTime {
 			return
 		}
-		if took[what] == 0 {
-			order = append(order, what)
+		if took[t] == 0 {
+			order = append(order, t)
 		}
-		took[what] += max(0, min(d.Until, c.left).Sub(max(d.Until.Add(-d.Took), c.came)))
+		took[t] += max(0, min(d.Until, c.replied).Sub(max(d.Until.Add(-d.Took), c.arrived)))
 	}
-	level, each := 0, 1
-	for ; level < len(l.levels)-1 && l.forgot(level, c.came); level++ {
-		each *= perSample
+	level, weight := 0, 1
+	for ; level < len(usage.levels)-1 && usage.overwritten(level, c.arrived); level++ {
+		weight *= perSample
 	}
 	own := meter.Activity{Took: c.m.Work, Key: c.m.Key, By: int32(wire.BlockedByCommand(c.m.Command))}
-	met := c.m.Verdict != wire.OK // it was not executed
+	sawOwn := c.m.Verdict != wire.OK // a rejected command is not in the log
 	n, top := 0, wire.Key(0)
-	for s := range l.levels[level].latest {
-		if s.until <= c.came {
+	for s := range usage.levels[level].latest {
+		if s.until <= c.arrived {
 			break
 		}
-		if s.until > c.left {
+		if s.until > c.replied {
 			continue
 		}
 		own.Until = s.longest.Until
-		if !met && s.longest == own {
-			if met = true; level == 0 {
+		if !sawOwn && s.longest == own {
+			if sawOwn = true; level == 0 {
 				continue
 			}
 		} else {
@@ -129,18 +132,18 @@ func (l *threadLog) behind(cl *cluster.Cluster, c *call) *result.Before {
 			top = s.key
 		}
 	}
-	for d := range l.blocks.latest {
+	for d := range usage.blocks.latest {
 		spent(d)
 	}
-	b := &result.Before{Commands: n * each}
+	b := &result.Before{Commands: n * weight}
 	if n > 0 {
 		b.Key, b.KeyShare = cl.Config.Keys.Name(top), float64(keys[top])/float64(n)
 	}
-	longest := time.Duration(worthNaming * float64(c.left.Sub(c.came)-c.m.Work))
-	for _, what := range order {
-		if took[what] > longest {
-			longest = took[what]
-			b.By, b.ByTook = blockedBy(cl, int64(what.by), what.key), micros(longest)
+	longest := time.Duration(minBlameShare * float64(c.replied.Sub(c.arrived)-c.m.Work))
+	for _, t := range order {
+		if took[t] > longest {
+			longest = took[t]
+			b.By, b.ByTook = blockedBy(cl, int64(t.by), t.key), micros(longest)
 		}
 	}
 	if n == 0 && b.By == "" {

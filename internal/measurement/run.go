@@ -1,5 +1,15 @@
-// Package measurement says what one run came to: the value of each metric, the findings, the timeline in Redis's words,
-// and the run's part of a result. The table of metrics is here too, since each row has its computation.
+// Package measurement turns a finished simulation into results: metric values, findings, a
+// timeline and an optional detailed recording.
+//
+// [New] wraps a cluster in a [Run]. [Run.Value] evaluates a [Quantity], which is one of
+// the [Metrics] that thresholds can refer to, optionally restricted by selectors and a
+// time window. [Run.Strategy] returns the summary that reports are built from, including
+// the findings of the diagnostic [Rules]. [Run.Timeline] describes cluster events, using
+// the log messages of Redis 7.0 (cluster.c, replication.c and sentinel.c) where they
+// exist. A [Recorder] captures queue lengths, example requests and cluster bus packets.
+//
+// The package covers one run with one seed. Package experiment combines seeds, compares
+// strategies and evaluates thresholds.
 package measurement
 
 import (
@@ -11,7 +21,7 @@ import (
 
 const slotCount = slots.Count
 
-// A Run is a finished simulation, ready for questions.
+// A Run provides the measurements of one simulation. It is not safe for concurrent use.
 type Run struct {
 	strategy string
 	cl       *cluster.Cluster
@@ -26,14 +36,15 @@ type Run struct {
 	Recorder *Recorder // nil unless the run was recorded
 }
 
-// A Workload is one workload of a run.
+// A Workload is one of a run's workloads, together with its specification.
 type Workload struct {
 	*workloads.Workload
 	Spec  *workloads.Spec
-	First wire.Key // number of its first key in the run; workloads with equal keys share it
+	First wire.Key // ID of its first key; workloads with the same keys share IDs
 }
 
-// New prepares a finished simulation for questions. of maps its demands to workloads.
+// New returns the measurements of cl, which ran the named strategy. workloadOf[i] is the
+// index in all of the workload that cl.Recorders[i] belongs to.
 func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int) *Run {
 	nodes, owners := &nodeStats{cl}, newOwnership(cl)
 	return &Run{
@@ -48,10 +59,10 @@ func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int)
 	}
 }
 
-// measuredSeconds returns the measured time in seconds.
+// measuredSeconds returns the length of the measured interval, which excludes the warm-up.
 func measuredSeconds(cl *cluster.Cluster) float64 { return cl.Span.To.Sub(cl.Span.From).Seconds() }
 
-// nodeByName returns the number of a node or Sentinel by its name.
+// nodeByName returns the ID of the node or Sentinel with the given name.
 func nodeByName(cl *cluster.Cluster, name string) (int, bool) {
 	for i := range cl.Shape.Hosts() {
 		if cl.NodeName(i) == name {
@@ -61,10 +72,11 @@ func nodeByName(cl *cluster.Cluster, name string) (int, bool) {
 	return 0, false
 }
 
-// isSlotless reports whether the servers are no cluster, and know nothing of slots.
+// isSlotless reports whether the servers run without cluster mode, and so have no hash
+// slots.
 func isSlotless(cl *cluster.Cluster) bool { return cl.Shape.By != slots.HashSlots }
 
-// nodeName returns the name of a node that a message says something of.
+// nodeName returns the name of node, or "" for slots.None.
 func nodeName(cl *cluster.Cluster, node slots.Owner) string {
 	if node == slots.None {
 		return ""

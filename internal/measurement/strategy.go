@@ -17,15 +17,16 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Strategy returns the outcome of the run: that of a strategy with one seed, without the timeline.
+// Strategy summarizes the run as a strategy result with a single seed. It does not fill in
+// the timeline; see [Run.Timeline].
 func (r *Run) Strategy() *result.Strategy {
 	c := &r.cl.Config
 	s := &result.Strategy{
 		Name: r.strategy, Seeds: 1,
-		Latency: latencyOf(r.clients.all.withUnanswered),
+		Latency: summarizeLatency(r.clients.all.withUnanswered),
 		Errors:  result.Errors{Kinds: errorKinds(&r.clients.all)},
-		Nodes:   r.perNode(),
-		Slots:   result.Slots{Hottest: r.slots()},
+		Nodes:   r.nodeResults(),
+		Slots:   result.Slots{Hottest: r.hottestSlots()},
 		Client: result.Client{Processes: c.Client.Processes, OriginPeak: r.clients.originPeak(),
 			Queued: float64(r.clients.growingWriteQueue())},
 		Proxy:           result.Proxy{Pods: c.Proxy.Pods, Workers: c.Proxy.Workers},
@@ -45,26 +46,26 @@ func (r *Run) Strategy() *result.Strategy {
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
 	if len(r.cl.Timeline.Events) > 0 {
 		s.Control = &result.Control{Marks: r.timeline.marks()}
-		r.fill(s.Control, nil)
+		r.fillMetrics(s.Control, nil)
 	}
 	for _, part := range []any{s, &s.Breakdown.All, &s.Errors, &s.Redirects, &s.Client, &s.Proxy, &s.Cost} {
-		r.fill(part, nil)
+		r.fillMetrics(part, nil)
 	}
 	for i := range r.clients.groups {
 		g := &r.clients.groups[i]
-		w := result.Workload{Name: r.clients.workloads[i].Spec.Name, Latency: latencyOf(g.withUnanswered),
+		w := result.Workload{Name: r.clients.workloads[i].Spec.Name, Latency: summarizeLatency(g.withUnanswered),
 			Errors: result.Errors{Kinds: errorKinds(g)}}
 		selector := map[string]string{"workload": w.Name}
-		r.fill(&w, selector)
-		r.fill(&w.Errors, selector)
+		r.fillMetrics(&w, selector)
+		r.fillMetrics(&w.Errors, selector)
 		s.Workloads = append(s.Workloads, w)
 	}
 	return s
 }
 
-// fill computes the fields of a part of a result that have a tag "metric". A metric without a value leaves a plain
-// number 0.
-func (r *Run) fill(part any, selector map[string]string) {
+// fillMetrics sets each field of the struct that part points to from the metric named in the
+// field's "metric" tag. A float64 field is left unchanged if its metric has no value.
+func (r *Run) fillMetrics(part any, selector map[string]string) {
 	fields := reflect.ValueOf(part).Elem()
 	for i := range fields.NumField() {
 		metric := fields.Type().Field(i).Tag.Get("metric")
@@ -88,7 +89,7 @@ func (r *Run) fill(part any, selector map[string]string) {
 	}
 }
 
-// Dumps returns what nodes answered to introspection commands.
+// Dumps returns the nodes' replies to the introspection commands that were requested.
 func (r *Run) Dumps() (all []result.Dump) {
 	for _, d := range r.cl.Dumped {
 		all = append(all, result.Dump{Strategy: r.strategy, Seconds: seconds(d.At), Node: d.Name, What: d.What,
@@ -97,8 +98,8 @@ func (r *Run) Dumps() (all []result.Dump) {
 	return all
 }
 
-// Fingerprint returns the hash of all that could be seen of the run: what happened, how long each operation took and
-// where the time went, and what each node did. It does not depend on how the simulator has computed that.
+// Fingerprint returns a hash of the run's observable behavior: its timeline, latencies,
+// latency breakdowns and node counters. It does not depend on the scheduler's internals.
 func (r *Run) Fingerprint() uint64 {
 	h := fnv.New64a()
 	for _, rec := range r.cl.Recorders {
@@ -115,7 +116,7 @@ func (r *Run) Fingerprint() uint64 {
 			}
 		}
 	}
-	var line []byte // a failure of many nodes has millions of events, too many for fmt
+	var line []byte // fmt is too slow for the millions of events in a large failure
 	for _, e := range r.cl.Timeline.Events {
 		line = line[:0]
 		for _, n := range [...]int64{int64(e.At), int64(e.Kind), int64(e.Node), int64(e.About), e.A, e.B} {
@@ -126,10 +127,10 @@ func (r *Run) Fingerprint() uint64 {
 	return h.Sum64()
 }
 
-// Events returns how many events were simulated.
+// Events returns the number of scheduler events that were simulated.
 func (r *Run) Events() uint64 { return r.cl.Sched.Events() }
 
-// Operations returns how many operations began, warm-up included.
+// Operations returns the number of operations that started, including during the warm-up.
 func (r *Run) Operations() (n uint64) {
 	for _, rec := range r.clients.all.recorders {
 		n += rec.Begun
@@ -137,22 +138,22 @@ func (r *Run) Operations() (n uint64) {
 	return n
 }
 
-// curvePoints are the points of a latency curve: evenly spaced on an axis of
-// -log10(1-q), from the shortest latency to P99.99.
+// curvePoints is the number of points on a latency curve. They are evenly spaced in
+// -log10(1-q), from the minimum to P99.99.
 const curvePoints = 61
 
-func latencyOf(h *metrics.Histogram) result.Latency {
+func summarizeLatency(h *metrics.Histogram) result.Latency {
 	at := func(p float64) float64 { return micros(h.Quantile(p)) }
-	l := result.Latency{
+	usage := result.Latency{
 		Mean: meanLatency(h),
 		P50:  at(0.5), P90: at(0.9), P95: at(0.95), P99: result.One(at(0.99)),
 		P999: at(0.999), P9999: at(0.9999), Max: micros(h.Max()),
 	}
 	for i := range curvePoints {
 		q := 1 - sim.Exp(-float64(float64(4*i)/(curvePoints-1)*math.Ln10))
-		l.Curve = append(l.Curve, result.CurvePoint{Quantile: q, Micros: at(q)})
+		usage.Curve = append(usage.Curve, result.CurvePoint{Quantile: q, Micros: at(q)})
 	}
-	return l
+	return usage
 }
 
 func breakdown(b metrics.Blame, n uint64) result.Breakdown {
@@ -171,17 +172,19 @@ func errorKinds(g *group) map[string]float64 {
 	return kinds
 }
 
-func (r *Run) perNode() []result.Node {
+func (r *Run) nodeResults() []result.Node {
 	var nodes []result.Node
 	background, cores := r.background(), r.nodes.coreUtilization()
 	for i := range r.cl.Nodes {
-		l := r.nodes.usage(i)
+		usage := r.nodes.usage(i)
 		n := result.Node{
 			ID: r.cl.NodeName(i), Role: role(r.cl, i), Utilization: r.nodes.utilization(i),
-			Commands: r.nodes.commands(i) / measuredSeconds(r.cl), QueueMean: l.Stay.Seconds() / measuredSeconds(r.cl),
-			BytesIn: float64(l.BytesIn) / measuredSeconds(r.cl), BytesOut: r.nodes.bytesOut(i) / measuredSeconds(r.cl), NIC: r.nodes.nicUtilization(i),
+			Commands:  r.nodes.commands(i) / measuredSeconds(r.cl),
+			QueueMean: usage.Stay.Seconds() / measuredSeconds(r.cl),
+			BytesIn:   float64(usage.BytesIn) / measuredSeconds(r.cl),
+			BytesOut:  r.nodes.bytesOut(i) / measuredSeconds(r.cl), NIC: r.nodes.nicUtilization(i),
 			Cores: cores[i], Memory: r.nodes.memory(i), Calls: r.calls(i), Background: background[i],
-			Unnoticed: r.unnoticed(i, background[i]), CPU: bucketShares(r.cl, l.Series),
+			Unnoticed: r.harmlessWork(i, background[i]), CPU: bucketShares(r.cl, usage.Series),
 		}
 		if r.hot.keyShare(i) > 0 {
 			n.HottestKey, n.KeyShare = r.cl.Config.Keys.Name(r.hot.onNode[i].key), r.hot.keyShare(i)
@@ -191,30 +194,31 @@ func (r *Run) perNode() []result.Node {
 	return nodes
 }
 
-func (r *Run) slots() []result.Slot {
+func (r *Run) hottestSlots() []result.Slot {
 	var hot []result.Slot
 	if isSlotless(r.cl) {
 		return hot
 	}
 	total := r.hot.slotTotals()
-	for slot, l := range r.cl.Meter.Slots() {
-		if l.Commands == 0 {
+	for slot, usage := range r.cl.Meter.Slots() {
+		if usage.Commands == 0 {
 			continue
 		}
 		s := result.Slot{
 			Slot:     slot,
-			Share:    ratio(float64(l.Commands), float64(total.Commands)),
-			CPUShare: ratio(float64(l.Work), float64(total.Work)),
-			CPU:      l.Work.Seconds() / measuredSeconds(r.cl),
+			Share:    ratio(float64(usage.Commands), float64(total.Commands)),
+			CPUShare: ratio(float64(usage.Work), float64(total.Work)),
+			CPU:      usage.Work.Seconds() / measuredSeconds(r.cl),
 		}
-		if len(hot) < hottestMax || hotter(s, hot[hottestMax-1]) < 0 {
+		if len(hot) < maxHotSlots || compareSlots(s, hot[maxHotSlots-1]) < 0 {
 			hot = Hottest(append(hot, s))
 		}
 	}
 	for i := range hot {
 		s := &hot[i]
 		s.Node, s.Keys = r.owners.ownerName(s.Slot), r.keys.inSlot[s.Slot]
-		// Commands on keys are counted on primaries. A key that is alone in its slot is known without that.
+		// Commands per key are counted only on primaries, but a key that is alone in its
+		// slot can be identified without them.
 		if key := r.hot.inSlot[s.Slot]; r.hot.keyCommands(key) > 0 || s.Keys == 1 && r.keys.exists(key) {
 			s.Key = r.cl.Config.Keys.Name(key)
 			s.KeyShare = ratio(float64(r.hot.keyCommands(key)), float64(r.cl.Meter.Slots()[s.Slot].Commands))
@@ -223,19 +227,20 @@ func (r *Run) slots() []result.Slot {
 	return hot
 }
 
-// hottestMax is how many slots a result names.
-const hottestMax = 8
+// maxHotSlots is the number of hot slots listed in a result.
+const maxHotSlots = 8
 
-// hotter orders slots by their share of the commands or of their execution time, whichever is larger.
-func hotter(x, y result.Slot) int {
+// compareSlots orders slots by descending share of commands or of execution time, whichever is
+// larger.
+func compareSlots(x, y result.Slot) int {
 	return cmp.Or(cmp.Compare(max(y.Share, y.CPUShare), max(x.Share, x.CPUShare)), cmp.Compare(y.Share, x.Share),
 		cmp.Compare(x.Slot, y.Slot))
 }
 
-// Hottest returns the slots that a result names, hottest first.
+// Hottest sorts all in place, hottest first, and returns at most the first eight slots.
 func Hottest(all []result.Slot) []result.Slot {
-	slices.SortFunc(all, hotter)
-	return all[:min(hottestMax, len(all))]
+	slices.SortFunc(all, compareSlots)
+	return all[:min(maxHotSlots, len(all))]
 }
 
 func (r *Run) cost() result.Cost {
@@ -245,12 +250,14 @@ func (r *Run) cost() result.Cost {
 		Durability: r.cl.Config.Node.Durability(),
 		LostWrites: r.clients.lostWrites(),
 		OriginRate: r.clients.originRate(r.cl.Span.From, r.cl.Span.To),
-		Evicted:    r.nodes.total(func(l *meter.Usage) float64 { return float64(l.Evictions.Count) }) / measuredSeconds(r.cl),
+		Evicted: r.nodes.total(func(usage *meter.Usage) float64 {
+			return float64(usage.Evictions.Count)
+		}) / measuredSeconds(r.cl),
 	}
 }
 
-// Series returns what happened in the buckets that were over at an instant: as clients saw it, and by node the CPU of
-// its main thread, 0 to 1.
+// Series returns the time series for the buckets that ended by now: the client-side
+// series, and each node's main-thread utilization from 0 to 1.
 func (r *Run) Series(now sim.Time) (result.Series, [][]float64) {
 	buckets := min(int(time.Duration(now)/r.cl.Span.Bucket), r.cl.Span.Buckets())
 	cpu := make([][]float64, len(r.cl.Nodes))

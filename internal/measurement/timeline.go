@@ -10,14 +10,14 @@ import (
 	"hotslot/sim/wire"
 )
 
-// numbersOf returns the numbers of an event.
-func numbersOf(e wire.Event) []result.Count {
-	names := strings.Fields(kinds[e.Kind].numbers)
+// eventArguments returns the named numeric arguments of e.
+func eventArguments(e wire.Event) []result.Count {
+	names := strings.Fields(eventFormats[e.Kind].numbers)
 	if len(names) == 0 {
 		return nil
 	}
 	if e.Kind == wire.EventVoteRefused && e.Reason != wire.StaleSlots {
-		names = names[:1] // the others were not looked at
+		names = names[:1] // the other arguments apply only to this reason
 	}
 	numbers := make([]result.Count, 0, len(names))
 	for i, name := range names {
@@ -28,32 +28,34 @@ func numbersOf(e wire.Event) []result.Count {
 	return numbers
 }
 
-// Lines returns the timeline of the run.
+// Lines returns every timeline event in structured form.
 func (r *Run) Lines() []result.Line {
 	lines := make([]result.Line, 0, len(r.cl.Timeline.Events))
 	for _, e := range r.cl.Timeline.Events {
-		l := result.Line{Seed: r.cl.Seed, Strategy: r.strategy, Micros: int64(e.At / 1000), Kind: e.Kind.String(),
-			Node: nodeName(r.cl, e.Node), About: nodeName(r.cl, e.About), Event: r.timeline.scenarioEvent(e), Reason: e.Reason.String(),
-			Numbers: numbersOf(e)}
+		usage := result.Line{Seed: r.cl.Seed, Strategy: r.strategy, Micros: int64(e.At / 1000), Kind: e.Kind.String(),
+			Node: nodeName(r.cl, e.Node), About: nodeName(r.cl, e.About), Event: r.timeline.scenarioEvent(e),
+			Reason:  e.Reason.String(),
+			Numbers: eventArguments(e)}
 		switch {
 		case e.Kind == wire.EventRefused:
-			l.Reason = refusalOf(e, l.About)
+			usage.Reason = refusalText(e, usage.About)
 		case e.Kind == wire.EventBlock && e.B != wire.BlockedByScenario:
-			l.Reason = blockedBy(r.cl, e.B, wire.Key(e.C))
+			usage.Reason = blockedBy(r.cl, e.B, wire.Key(e.C))
 		}
-		lines = append(lines, l)
+		lines = append(lines, usage)
 	}
 	return lines
 }
 
-// scenarioEvent returns the event of the scenario that caused a partition, a blocked thread or a migration.
+// scenarioEvent returns the name of the scenario event that caused e, if e is a network
+// fault, a blocked thread or a migration. Otherwise it returns "".
 func (tl *timeline) scenarioEvent(e wire.Event) string {
 	switch e.Kind {
 	case wire.EventPartition, wire.EventHeal, wire.EventLinkChange:
 		return tl.cl.Config.Events[e.A].Name
 	case wire.EventBlock, wire.EventFork:
 		if e.B != 0 {
-			return "" // commands did it
+			return "" // not injected by the scenario
 		}
 		for i, nodes := range tl.cl.Timeline.Targets {
 			event := &tl.cl.Config.Events[i]
@@ -76,8 +78,8 @@ type timeline struct {
 	cl *cluster.Cluster
 }
 
-// failureTimeout returns the silence after which a node counts as down (cluster-node-timeout, or down-after-
-// milliseconds).
+// failureTimeout returns how long a node must be unreachable to be considered down
+// (cluster-node-timeout, or down-after-milliseconds with Sentinels).
 func failureTimeout(cl *cluster.Cluster) time.Duration {
 	if len(cl.Sentinels) > 0 {
 		return cl.Config.Sentinel.DownAfter

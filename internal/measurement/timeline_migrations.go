@@ -10,7 +10,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// migrationFailure returns why a migration failed; "" if it succeeded.
+// migrationFailure explains why g failed, or returns "" if it succeeded.
 func (tl *timeline) migrationFailure(g *operator.Migration) string {
 	switch {
 	case succeeded(g):
@@ -22,16 +22,16 @@ func (tl *timeline) migrationFailure(g *operator.Migration) string {
 	case g.Refused != "":
 		return g.Refused
 	case len(g.Unfixed) > 0:
-		return fmt.Sprintf("the tool does not know how to fix slot %d", g.Unfixed[0])
+		return fmt.Sprintf("the tool cannot repair slot %d", g.Unfixed[0])
 	case g.Ended == sim.Never && g.Moved == 0 && g.Waited > 0:
-		return "it waited for its time until the run was over"
+		return "it was still waiting to start when the run ended"
 	case g.Ended == sim.Never:
-		return "the run was over first"
+		return "the run ended before it finished"
 	}
 	return "it was stopped"
 }
 
-// migrationErrorReply returns the reply that ended a migration.
+// migrationErrorReply describes the error that ended g, and the slots and nodes involved.
 func (tl *timeline) migrationErrorReply(g *operator.Migration) string {
 	a := &g.Failed
 	text := a.Verdict.String()
@@ -41,7 +41,7 @@ func (tl *timeline) migrationErrorReply(g *operator.Migration) string {
 	case a.Verdict == wire.Connection:
 		text = "the connection to a node was closed"
 	case a.Verdict == wire.Timeout:
-		text = "the tool has not waited any longer for the answer"
+		text = "the tool timed out waiting for a reply"
 	case a.Verdict == wire.IOError:
 		text = "IOERR error or timeout reading to target instance"
 	case a.Remote:
@@ -59,21 +59,22 @@ func (tl *timeline) migrationErrorReply(g *operator.Migration) string {
 	return fmt.Sprintf("%s from %s to %s: %s", which, source, nodeName(tl.cl, g.At.Target), text)
 }
 
-// slotsText describes slots that are opened, closed or emptied one after another.
+// slotsText describes a step in which a series of slots is opened, closed or emptied.
 func (tl *timeline) slotsText(s *step) string {
 	about := nodeName(tl.cl, s.first.About)
 	switch s.first.Kind {
 	case wire.EventSlotMigrating:
-		return fmt.Sprintf("CLUSTER SETSLOT %s MIGRATING to %s", rangesOf(s.owned), about)
+		return fmt.Sprintf("CLUSTER SETSLOT %s MIGRATING to %s", formatRanges(s.slots), about)
 	case wire.EventSlotImporting:
-		return fmt.Sprintf("CLUSTER SETSLOT %s IMPORTING from %s", rangesOf(s.owned), about)
+		return fmt.Sprintf("CLUSTER SETSLOT %s IMPORTING from %s", formatRanges(s.slots), about)
 	case wire.EventSlotStable:
-		return fmt.Sprintf("slot %s is not open any more", rangesOf(s.owned))
+		return fmt.Sprintf("slot %s is stable again", formatRanges(s.slots))
 	}
-	return fmt.Sprintf("has sent %s of %s to %s", english.Plural(int(s.keys), "key", ""), english.Plural(s.times, "slot", ""), about)
+	return fmt.Sprintf("migrated %s in %s to %s", english.Plural(int(s.keys), "key", ""),
+		english.Plural(s.times, "slot", ""), about)
 }
 
-// migrationFailureFor returns why the migration of an event failed.
+// migrationFailureFor explains why the migration started by the named event failed.
 func (tl *timeline) migrationFailureFor(event string) string {
 	for _, g := range tl.cl.Operator.Migrations() {
 		if g.Event == event {
@@ -83,10 +84,10 @@ func (tl *timeline) migrationFailureFor(event string) string {
 	return ""
 }
 
-// pluralIs returns a count with its noun and verb.
-func pluralIs(n int, what string) string {
+// pluralIs formats a count with its noun and verb, as in "1 key is" or "2 keys are".
+func pluralIs(n int, noun string) string {
 	if n == 1 {
-		return english.Plural(n, what, "") + " is"
+		return english.Plural(n, noun, "") + " is"
 	}
-	return english.Plural(n, what, "") + " are"
+	return english.Plural(n, noun, "") + " are"
 }

@@ -13,123 +13,126 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A step is a result.Step that may still grow.
+// A step is a group of related events that becomes one result.Step.
 type step struct {
-	first wire.Event
-	last  sim.Time
-	fault sim.Time // the latest one before it; negative if there was none
-	nodes []slots.Owner
-	there map[slots.Owner]bool // the same; looked up, never walked
-	times int
-	alike int
-	owned []slots.Range // of slot-owner, and of slots that are opened or closed
-	keys  int64         // of keys-moved
+	first   wire.Event
+	last    sim.Time
+	fault   sim.Time // time of the latest preceding fault; negative if there was none
+	nodes   []slots.Owner
+	nodeSet map[slots.Owner]bool // set of the same nodes
+	times   int
+	merged  int
+	slots   []slots.Range // affected slots, for slot events
+	keys    int64         // total keys, for keys-moved events
 }
 
-// A folder combines timeline events that several nodes report of the same thing.
-type folder struct {
-	steps []*step
-	open  map[wire.Event]*step // by what the events of a step have in common; looked up, never walked
-	fault sim.Time
-	soon  time.Duration // within which the next node follows
+// A stepBuilder merges the events in which several nodes report the same thing.
+type stepBuilder struct {
+	steps  []*step
+	open   map[wire.Event]*step // latest step for each stepKey
+	fault  sim.Time
+	maxGap time.Duration // longest gap between events of one step
 }
 
-// Timeline returns the timeline in steps. Nodes flag a failed node within half the node timeout of each other, so
-// events of one step may be as far apart.
+// Timeline returns a readable timeline in which related events are merged into steps.
+// Nodes flag a failed node within half the node timeout of each other, so consecutive
+// events of a step may be that far apart, plus one second.
 func (r *Run) Timeline() []result.Step {
-	f := folder{open: map[wire.Event]*step{}, fault: -1,
-		soon: failureTimeout(r.cl)/2 + time.Second}
+	f := stepBuilder{open: map[wire.Event]*step{}, fault: -1,
+		maxGap: failureTimeout(r.cl)/2 + time.Second}
 	for _, e := range r.cl.Timeline.Events {
 		f.add(e)
 	}
-	f.crowd()
-	told := make([]result.Step, len(f.steps))
+	f.collapseBursts()
+	steps := make([]result.Step, len(f.steps))
 	for i, s := range f.steps {
-		told[i] = r.timeline.resultStep(s)
+		steps[i] = r.timeline.resultStep(s)
 	}
-	return told
+	return steps
 }
 
-// few limits the steps of one kind at the same time, as when a machine with many nodes fails.
-const few = 4
+// maxSimilarSteps is the number of similar steps in quick succession that are still listed
+// separately. There can be many more, for example when a host with many nodes fails.
+const maxSimilarSteps = 4
 
-// crowd keeps the first step of each crowd: more than a few steps of one kind, each soon after the one before.
-func (f *folder) crowd() {
-	var crowds [wire.EventKinds][]*step
-	disperse := func(kind wire.EventKind) {
-		if all := crowds[kind]; len(all) > few {
+// collapseBursts collapses each run of more than maxSimilarSteps closely spaced steps of
+// one kind into its first step.
+func (f *stepBuilder) collapseBursts() {
+	var bursts [wire.EventKinds][]*step
+	flush := func(kind wire.EventKind) {
+		if all := bursts[kind]; len(all) > maxSimilarSteps {
 			for _, s := range all[1:] {
-				all[0].join(s)
+				all[0].merge(s)
 			}
 		}
-		crowds[kind] = nil
+		bursts[kind] = nil
 	}
 	for _, s := range f.steps {
 		kind := s.first.Kind
 		if kind == wire.EventRefused {
-			continue // each is the answer to another order
+			continue // each one answers a different command
 		}
-		if all := crowds[kind]; len(all) > 0 && s.first.At.Sub(all[len(all)-1].first.At) > f.soon {
-			disperse(kind)
+		if all := bursts[kind]; len(all) > 0 && s.first.At.Sub(all[len(all)-1].first.At) > f.maxGap {
+			flush(kind)
 		}
-		crowds[kind] = append(crowds[kind], s)
+		bursts[kind] = append(bursts[kind], s)
 	}
 	for kind := range wire.EventKinds {
-		disperse(kind)
+		flush(kind)
 	}
 	f.steps = slices.DeleteFunc(f.steps, func(s *step) bool { return s.times == 0 })
 }
 
-// join adds another step to this one.
-func (s *step) join(other *step) {
-	s.alike++
+// merge merges other into s.
+func (s *step) merge(other *step) {
+	s.merged++
 	s.times += other.times
 	s.last = max(s.last, other.last)
 	for _, node := range other.nodes {
-		s.at(node)
+		s.addNode(node)
 	}
 	other.times = 0
 }
 
-// at adds a node.
-func (s *step) at(node slots.Owner) {
-	if node != slots.None && !s.there[node] {
-		s.there[node] = true
+// addNode adds node to the step, unless it is already included.
+func (s *step) addNode(node slots.Owner) {
+	if node != slots.None && !s.nodeSet[node] {
+		s.nodeSet[node] = true
 		s.nodes = append(s.nodes, node)
 	}
 }
 
-// add adds an event to an open step, or begins a step.
-func (f *folder) add(e wire.Event) {
+// add appends e to a matching step, or starts a new one.
+func (f *stepBuilder) add(e wire.Event) {
 	if isFault(e.Kind) {
 		f.fault = e.At
 	}
-	key := commonOf(e)
+	key := stepKey(e)
 	s := f.open[key]
 	switch {
-	case s == nil, isFault(e.Kind) && e.At != s.last, e.At.Sub(s.last) > f.soon,
-		toggles(e.Kind) && s.there[e.Node]: // it has gone the other way meanwhile
-		s = &step{first: e, fault: f.fault, there: map[slots.Owner]bool{}}
+	case s == nil, isFault(e.Kind) && e.At != s.last, e.At.Sub(s.last) > f.maxGap,
+		toggles(e.Kind) && s.nodeSet[e.Node]: // the node has changed state in between
+		s = &step{first: e, fault: f.fault, nodeSet: map[slots.Owner]bool{}}
 		f.open[key] = s
 		f.steps = append(f.steps, s)
 	}
 	s.last = e.At
 	s.times++
-	s.at(e.Node)
+	s.addNode(e.Node)
 	switch e.Kind {
 	case wire.EventKeysMoved:
 		s.keys += e.A
 	case wire.EventSlotOwner, wire.EventSlotMigrating, wire.EventSlotImporting, wire.EventSlotStable:
-		s.owned = append(s.owned, slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)})
+		s.slots = append(s.slots, slots.Range{First: slots.Slot(e.A), Last: slots.Slot(e.B)})
 	}
 }
 
-// commonOf returns the fields that the events of one step have in common.
-func commonOf(e wire.Event) wire.Event {
+// stepKey returns e with only the fields that all events of one step must share.
+func stepKey(e wire.Event) wire.Event {
 	key := wire.Event{Kind: e.Kind, About: e.About, Reason: e.Reason}
 	switch e.Kind {
 	case wire.EventFAIL:
-		key.A = min(e.A, 1) // whether it was decided or told
+		key.A = min(e.A, 1) // distinguish reaching the quorum from receiving a FAIL message
 	case wire.EventSlotOwner:
 		key.A = e.C
 	case wire.EventVoteGranted, wire.EventVoteRefused, wire.EventPartition, wire.EventHeal, wire.EventLinkChange,
@@ -145,7 +148,7 @@ func commonOf(e wire.Event) wire.Event {
 		wire.EventSynced, wire.EventEpochCollision, wire.EventWriteLost, wire.EventKeysDropped:
 		key.Node, key.A = e.Node, e.A
 	case wire.EventMigrationStarted, wire.EventMigrationDone, wire.EventMigrationFailed:
-		key.A, key.B, key.C = e.A, e.B, e.C // the text names the scenario's event
+		key.A, key.B, key.C = e.A, e.B, e.C // the text names the scenario event
 	case wire.EventRefused:
 		key.A, key.B = e.A, e.B
 	case wire.EventNewEpoch, wire.EventVoteForLeader, wire.EventSwitchPrimary:
@@ -156,10 +159,11 @@ func commonOf(e wire.Event) wire.Event {
 	return key
 }
 
-// isFault reports whether an event is done to the cluster.
+// isFault reports whether events of kind k are injected faults.
 func isFault(k wire.EventKind) bool { return k <= wire.EventFork }
 
-// toggles reports whether the opposite event must come before a node repeats this one.
+// toggles reports whether a node can repeat an event of kind k only after the opposite
+// event.
 func toggles(k wire.EventKind) bool {
 	switch k {
 	case wire.EventPFAIL, wire.EventPFAILCleared, wire.EventFAIL, wire.EventFAILCleared, wire.EventStateFail,
@@ -170,15 +174,15 @@ func toggles(k wire.EventKind) bool {
 	return false
 }
 
-// resultStep returns a finished step as a result has it.
+// resultStep converts a completed step to its result form.
 func (tl *timeline) resultStep(s *step) result.Step {
 	out := result.Step{Seconds: seconds(s.first.At), Until: seconds(s.last), Since: result.Number(math.NaN()),
 		Kind:  s.first.Kind.String(),
-		Nodes: len(s.nodes), Times: s.times, Alike: s.alike, Text: tl.text(s.first)}
+		Nodes: len(s.nodes), Times: s.times, Alike: s.merged, Text: tl.text(s.first)}
 	if s.fault >= 0 {
 		out.Since = result.Number(s.first.At.Sub(s.fault).Seconds())
 	}
-	if n := len(s.nodes); n == 1 || isFault(s.first.Kind) && n <= namesMost {
+	if n := len(s.nodes); n == 1 || isFault(s.first.Kind) && n <= maxListedNodes {
 		var names []string
 		for _, node := range s.nodes {
 			names = append(names, nodeName(tl.cl, node))
@@ -194,14 +198,15 @@ func (tl *timeline) resultStep(s *step) result.Step {
 	return out
 }
 
-// rangesMost limits the slot ranges that a step names, and namesMost the nodes.
-const rangesMost, namesMost = 3, 3
+// Limits on the slot ranges and node names that one step lists.
+const maxListedRanges, maxListedNodes = 3, 3
 
-// rangesOf formats slots as ranges.
-func rangesOf(list []slots.Range) string {
+// formatRanges formats a list of slot ranges, merging adjacent ones and abbreviating long
+// lists.
+func formatRanges(list []slots.Range) string {
 	var words []string
 	ranges := slots.Join(list)
-	for _, r := range ranges[:min(rangesMost, len(ranges))] {
+	for _, r := range ranges[:min(maxListedRanges, len(ranges))] {
 		words = append(words, r.String())
 	}
 	text := strings.Join(words, ", ")
@@ -211,9 +216,9 @@ func rangesOf(list []slots.Range) string {
 	return text
 }
 
-// ownersText names the owner of slots.
+// ownersText describes a step that changes the owner of slots.
 func (tl *timeline) ownersText(s *step) string {
-	text := rangesOf(s.owned)
+	text := formatRanges(s.slots)
 	if s.first.About == slots.None {
 		return fmt.Sprintf("slots %s have no owner", text)
 	}

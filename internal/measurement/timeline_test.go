@@ -18,8 +18,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// played returns a run of three primaries with a replica each, in which some events happened.
-func played(events ...wire.Event) *Run {
+// runWithEvents returns a run of three primaries with one replica each, and the given timeline.
+func runWithEvents(events ...wire.Event) *Run {
 	m := &Run{cl: &cluster.Cluster{Checker: &checker.Checker{System: new(system.System)}}}
 	m.cl.Config.Control.NodeTimeout = 2 * time.Second
 	m.cl.Shape = client.Shape{Primaries: 3, Replicas: 1}
@@ -32,8 +32,8 @@ func played(events ...wire.Event) *Run {
 
 func at(seconds float64) sim.Time { return sim.Time(seconds * 1e9) }
 
-// happened makes an event; numbers are A, B and C.
-func happened(seconds float64, kind wire.EventKind, node, about slots.Owner, numbers ...int64) wire.Event {
+// newEvent returns an event. numbers holds its arguments A, B and C.
+func newEvent(seconds float64, kind wire.EventKind, node, about slots.Owner, numbers ...int64) wire.Event {
 	e := wire.Event{At: at(seconds), Kind: kind, Node: node, About: about}
 	for i, n := range numbers {
 		*[]*int64{&e.A, &e.B, &e.C}[i] = n
@@ -43,37 +43,37 @@ func happened(seconds float64, kind wire.EventKind, node, about slots.Owner, num
 
 const none = slots.None
 
-// killed is what happens when primary 0 is killed.
-func killed() []wire.Event {
+// failoverEvents returns the timeline of a failover after primary 0 is killed.
+func failoverEvents() []wire.Event {
 	return []wire.Event{
-		happened(5, wire.EventKill, 0, none),
-		happened(7.1, wire.EventPFAIL, 1, 0), happened(7.2, wire.EventPFAIL, 4, 0), happened(7.4, wire.EventPFAIL, 2,
+		newEvent(5, wire.EventKill, 0, none),
+		newEvent(7.1, wire.EventPFAIL, 1, 0), newEvent(7.2, wire.EventPFAIL, 4, 0), newEvent(7.4, wire.EventPFAIL, 2,
 			0),
-		happened(7.5, wire.EventFAIL, 2, 0, 2), happened(7.501, wire.EventFAIL, 1, 0),
-		happened(7.501, wire.EventStateFail, 1, none), happened(7.502, wire.EventStateFail, 3, none),
-		happened(7.6, wire.EventElectionScheduled, 3, 0, 612, 0, 7308), happened(8.3, wire.EventElectionStarted, 3, 0,
+		newEvent(7.5, wire.EventFAIL, 2, 0, 2), newEvent(7.501, wire.EventFAIL, 1, 0),
+		newEvent(7.501, wire.EventStateFail, 1, none), newEvent(7.502, wire.EventStateFail, 3, none),
+		newEvent(7.6, wire.EventElectionScheduled, 3, 0, 612, 0, 7308), newEvent(8.3, wire.EventElectionStarted, 3, 0,
 			4),
-		happened(8.301, wire.EventVoteGranted, 1, 3, 4), happened(8.301, wire.EventVoteGranted, 2, 3, 4),
-		happened(8.302, wire.EventElectionWon, 3, 0, 4), happened(8.302, wire.EventBecamePrimary, 3, 0, 4),
-		happened(8.302, wire.EventSlotOwner, 3, 3, 0, 99, 4), happened(8.302, wire.EventSlotOwner, 3, 3, 100, 5460, 4),
-		happened(8.302, wire.EventStateOK, 3, none),
-		happened(8.303, wire.EventSlotOwner, 1, 3, 0, 5460, 4), happened(8.303, wire.EventSlotOwner, 2, 3, 0, 5460, 4),
-		happened(8.304, wire.EventSlotOwner, 4, 3, 0, 5460, 4), happened(8.305, wire.EventSlotOwner, 5, 3, 0, 5460, 4),
-		happened(8.305, wire.EventStateOK, 1, none),
+		newEvent(8.301, wire.EventVoteGranted, 1, 3, 4), newEvent(8.301, wire.EventVoteGranted, 2, 3, 4),
+		newEvent(8.302, wire.EventElectionWon, 3, 0, 4), newEvent(8.302, wire.EventBecamePrimary, 3, 0, 4),
+		newEvent(8.302, wire.EventSlotOwner, 3, 3, 0, 99, 4), newEvent(8.302, wire.EventSlotOwner, 3, 3, 100, 5460, 4),
+		newEvent(8.302, wire.EventStateOK, 3, none),
+		newEvent(8.303, wire.EventSlotOwner, 1, 3, 0, 5460, 4), newEvent(8.303, wire.EventSlotOwner, 2, 3, 0, 5460, 4),
+		newEvent(8.304, wire.EventSlotOwner, 4, 3, 0, 5460, 4), newEvent(8.305, wire.EventSlotOwner, 5, 3, 0, 5460, 4),
+		newEvent(8.305, wire.EventStateOK, 1, none),
 	}
 }
 
-func TestSteps(t *testing.T) {
-	events := append(killed(),
-		happened(9, wire.EventPFAIL, 1, 2), happened(9.1, wire.EventPFAILCleared, 1, 2),
-		happened(9.2, wire.EventPFAIL, 1, 2), happened(9.3, wire.EventPFAIL, 4, 2),
-		happened(10, wire.EventSlotOwner, 1, none, 7, 7), happened(10, wire.EventSlotOwner, 1, none, 9, 10),
-		happened(10, wire.EventSlotOwner, 1, none, 12, 13), happened(10, wire.EventSlotOwner, 1, none, 20, 20),
-		happened(10, wire.EventSlotOwner, 1, none, 30, 30),
-		happened(20, wire.EventKill, 1, none), happened(20, wire.EventKill, 4, none),
-		happened(21, wire.EventKill, 2, none))
+func TestTimelineMergesRelatedEvents(t *testing.T) {
+	events := append(failoverEvents(),
+		newEvent(9, wire.EventPFAIL, 1, 2), newEvent(9.1, wire.EventPFAILCleared, 1, 2),
+		newEvent(9.2, wire.EventPFAIL, 1, 2), newEvent(9.3, wire.EventPFAIL, 4, 2),
+		newEvent(10, wire.EventSlotOwner, 1, none, 7, 7), newEvent(10, wire.EventSlotOwner, 1, none, 9, 10),
+		newEvent(10, wire.EventSlotOwner, 1, none, 12, 13), newEvent(10, wire.EventSlotOwner, 1, none, 20, 20),
+		newEvent(10, wire.EventSlotOwner, 1, none, 30, 30),
+		newEvent(20, wire.EventKill, 1, none), newEvent(20, wire.EventKill, 4, none),
+		newEvent(21, wire.EventKill, 2, none))
 	var got []string
-	for _, s := range played(events...).Timeline() {
+	for _, s := range runWithEvents(events...).Timeline() {
 		got = append(got, fmt.Sprintf("%.3f-%.3f %+.3f %d %d %s|%s", s.Seconds, s.Until, s.Since, s.Nodes, s.Times,
 			s.Node, s.Text))
 	}
@@ -91,7 +91,7 @@ func TestSteps(t *testing.T) {
 		"8.302-8.305 +3.302 5 6 |slots 0-5460 belong to replica 0.0, configEpoch 4",
 		"8.302-8.305 +3.302 2 2 |Cluster state changed: ok",
 		"9.000-9.000 +4.000 1 1 primary 1|*** NODE primary 2 possibly failing",
-		"9.100-9.100 +4.100 1 1 primary 1|primary 2 answers again",
+		"9.100-9.100 +4.100 1 1 primary 1|primary 2 is reachable again",
 		"9.200-9.300 +4.200 2 2 |*** NODE primary 2 possibly failing",
 		"10.000-10.000 +5.000 1 5 primary 1|slots 7, 9-10, 12-13 and 2 more ranges have no owner",
 		"20.000-20.000 +0.000 2 2 primary 1, replica 1.0|is killed",
@@ -106,71 +106,73 @@ func TestSteps(t *testing.T) {
 			w = want[i]
 		}
 		if g != w {
-			t.Errorf("step %d is\n%s, want\n%s", i, g, w)
+			t.Errorf("step %d:\ngot  %s\nwant %s", i, g, w)
 		}
 	}
 }
 
-// What happens to many at once is told once; to a few, or one after another, one by one.
-func TestCrowds(t *testing.T) {
+// Many similar events in quick succession collapse into one step. A few events, or widely
+// spaced ones, stay separate.
+func TestTimelineCollapsesBursts(t *testing.T) {
 	var events []wire.Event
-	for i := range few {
-		events = append(events, happened(float64(i), wire.EventPFAIL, 1, slots.Owner(i+2)))
+	for i := range maxSimilarSteps {
+		events = append(events, newEvent(float64(i), wire.EventPFAIL, 1, slots.Owner(i+2)))
 	}
-	if got := played(events...).Timeline(); len(got) != few {
-		t.Errorf("%d steps of %d", len(got), few)
+	if got := runWithEvents(events...).Timeline(); len(got) != maxSimilarSteps {
+		t.Errorf("got %d steps, want %d", len(got), maxSimilarSteps)
 	}
-	events = append(events, happened(3, wire.EventPFAIL, 2, 1), happened(30, wire.EventPFAIL, 2, 3))
-	got := played(events...).Timeline()
-	if len(got) != 2 || got[0].Alike != few || got[0].Nodes != 2 || got[0].Times != few+1 || got[0].Until != 3 {
-		t.Errorf("a crowd is told as %+v", got)
+	events = append(events, newEvent(3, wire.EventPFAIL, 2, 1), newEvent(30, wire.EventPFAIL, 2, 3))
+	got := runWithEvents(events...).Timeline()
+	if len(got) != 2 || got[0].Alike != maxSimilarSteps || got[0].Nodes != 2 || got[0].Times != maxSimilarSteps+1 ||
+		got[0].Until != 3 {
+		t.Errorf("got %+v, want one collapsed step and one separate step", got)
 	}
 }
 
-// Two events that each move a slot are not one that does so twice.
-func TestMigrationsOfTwoEvents(t *testing.T) {
-	got := played(
-		happened(1, wire.EventMigrationStarted, none, none, 1, 0),
-		happened(1.1, wire.EventMigrationDone, none, none, 1, 5, 0),
-		happened(2, wire.EventMigrationStarted, none, none, 1, 1),
-		happened(2.1, wire.EventMigrationDone, none, none, 1, 5, 1),
+// Migrations started by different scenario events are separate steps.
+func TestTimelineSeparatesMigrations(t *testing.T) {
+	got := runWithEvents(
+		newEvent(1, wire.EventMigrationStarted, none, none, 1, 0),
+		newEvent(1.1, wire.EventMigrationDone, none, none, 1, 5, 0),
+		newEvent(2, wire.EventMigrationStarted, none, none, 1, 1),
+		newEvent(2.1, wire.EventMigrationDone, none, none, 1, 5, 1),
 	).Timeline()
 	if len(got) != 4 || !strings.HasPrefix(got[2].Text, "late ") || !strings.HasPrefix(got[3].Text, "late ") {
-		t.Errorf("got %+v", got)
+		t.Errorf("got %+v, want four steps, the last two for the second event", got)
 	}
 }
 
-// Every kind of the timeline has words, and those of Redis name the node.
-func TestWords(t *testing.T) {
+// Every event kind has its own, well-formed text.
+func TestEventTextsAreDistinct(t *testing.T) {
 	seen := map[string]wire.EventKind{}
 	for kind := range wire.EventKinds {
-		m := played()
-		text := m.timeline.text(happened(1, kind, 1, 3, 1, 1, 1))
-		if other, is := seen[text]; is || text == "" || strings.Contains(text, "%!") {
-			t.Errorf("%v is told as %q, as is %v", kind, text, other)
+		m := runWithEvents()
+		text := m.timeline.text(newEvent(1, kind, 1, 3, 1, 1, 1))
+		if other, ok := seen[text]; ok || text == "" || strings.Contains(text, "%!") {
+			t.Errorf("%v has text %q, which is malformed or also used by %v", kind, text, other)
 		}
 		seen[text] = kind
 	}
-	m := played()
+	m := runWithEvents()
 	for reason := wire.NotVoting; reason <= wire.StaleSlots; reason++ {
-		e := happened(1, wire.EventVoteRefused, 1, 3, 7)
+		e := newEvent(1, wire.EventVoteRefused, 1, 3, 7)
 		e.Reason = reason
-		if text := m.timeline.text(e); !strings.HasPrefix(text, "Failover auth denied to replica 0.0: ") || len(text) < 40 {
-			t.Errorf("a vote that is refused for %v is told as %q", reason, text)
+		if text := m.timeline.text(e); !strings.HasPrefix(text, "Failover auth denied to replica 0.0: ") ||
+			len(text) < 40 {
+			t.Errorf("vote denied for %v has text %q, want a denial with a reason", reason, text)
 		}
 	}
 }
 
-// What is done for the first time, or to no avail, is told so.
-func TestWordsOfBeginnings(t *testing.T) {
-	m := played()
+func TestEventTextSpecialCases(t *testing.T) {
+	m := runWithEvents()
 	for _, tt := range []struct {
 		event wire.Event
 		want  string
 	}{
 		{wire.Event{Kind: wire.EventRestart, B: 1}, "is started for the first time"},
-		{wire.Event{Kind: wire.EventRestart}, "is restarted, empty"},
-		{wire.Event{Kind: wire.EventMigrationDone}, "is done: there was nothing to do"},
+		{wire.Event{Kind: wire.EventRestart}, "is restarted without its data"},
+		{wire.Event{Kind: wire.EventMigrationDone}, "finished: nothing to do"},
 	} {
 		if got := m.timeline.text(tt.event); !strings.HasSuffix(got, tt.want) {
 			t.Errorf("got %q, want %q", got, tt.want)
@@ -178,90 +180,90 @@ func TestWordsOfBeginnings(t *testing.T) {
 	}
 }
 
-// The times of a failover count from the event that is named, or from what struck the node.
-func TestTimes(t *testing.T) {
-	m := played(killed()...)
+// Failover times are measured from the selected event or, by default, from the fault.
+func TestFailoverTimes(t *testing.T) {
+	m := runWithEvents(failoverEvents()...)
 	for name, want := range map[string]float64{"failover.pfail": 2.1, "failover.quorum": 2.4, "failover.fail": 2.5,
-		"failover.scheduled": 2.6, "failover.election": 3.3, "failover.promoted": 3.302, "failover.converged": 3.305, "failover.recovered": 3.305} {
+		"failover.scheduled": 2.6, "failover.election": 3.3, "failover.promoted": 3.302, "failover.converged": 3.305,
+		"failover.recovered": 3.305} {
 		for _, selector := range []map[string]string{nil, {"event": "kill-a"}} {
 			got := m.Value(Quantity{Metric: name, Selector: selector})
 			if math.Abs(got-want*1e6) > 0.5 {
-				t.Errorf("%s%v is %v µs, want %v s", name, selector, got, want)
+				t.Errorf("%s%v = %v µs, want %v s", name, selector, got, want)
 			}
 		}
 		got := m.Value(Quantity{Metric: name, Selector: map[string]string{"event": "late"}})
 		if got != never {
-			t.Errorf("%s of what never happens is %v", name, got)
+			t.Errorf("%s for a skipped event = %v, want never", name, got)
 		}
 	}
 }
 
-// What happens to others before, and a suspicion that comes to nothing, change none of the times.
-func TestTimesOfOneFailover(t *testing.T) {
+// Unrelated faults and cleared suspicions do not affect the failover times.
+func TestFailoverTimesIgnoreUnrelatedEvents(t *testing.T) {
 	for name, before := range map[string][]wire.Event{
-		"a slow command elsewhere":     {happened(1, wire.EventBlock, 2, none)},
-		"one between kill and verdict": {happened(6, wire.EventBlock, 2, none)},
-		"a pause of the same node": {happened(1, wire.EventPause, 0, none), happened(3.1, wire.EventPFAIL, 1, 0),
-			happened(3.2, wire.EventResume, 0, none), happened(3.3, wire.EventPFAILCleared, 1, 0)},
-		"a replica that fails": {happened(1, wire.EventKill, 4, none), happened(3.1, wire.EventPFAIL, 1, 4),
-			happened(3.2, wire.EventFAIL, 1, 4)},
-		"clients that are cut off": {happened(6, wire.EventPartition, none, none)},
-		"another suspicion":        {happened(6, wire.EventPFAIL, 0, 1)},
+		"slow command on another node": {newEvent(1, wire.EventBlock, 2, none)},
+		"slow command after the kill":  {newEvent(6, wire.EventBlock, 2, none)},
+		"earlier pause of the same node": {newEvent(1, wire.EventPause, 0, none), newEvent(3.1, wire.EventPFAIL, 1, 0),
+			newEvent(3.2, wire.EventResume, 0, none), newEvent(3.3, wire.EventPFAILCleared, 1, 0)},
+		"earlier replica failure": {newEvent(1, wire.EventKill, 4, none), newEvent(3.1, wire.EventPFAIL, 1, 4),
+			newEvent(3.2, wire.EventFAIL, 1, 4)},
+		"client partition": {newEvent(6, wire.EventPartition, none, none)},
+		"unrelated PFAIL":  {newEvent(6, wire.EventPFAIL, 0, 1)},
 	} {
-		events := append(before, killed()...)
+		events := append(before, failoverEvents()...)
 		slices.SortStableFunc(events, func(a, b wire.Event) int { return int(a.At - b.At) })
-		m := played(events...)
+		m := runWithEvents(events...)
 		m.cl.Timeline.Began = []sim.Time{at(1), at(5)}
 		for metric, want := range map[string]float64{"failover.pfail": 2.1, "failover.quorum": 2.4, "failover.fail": 2.5,
 			"failover.election": 3.3, "failover.promoted": 3.302, "failover.recovered": 3.305} {
 			if got := m.Value(Quantity{Metric: metric}); math.Abs(got-want*1e6) > 0.5 {
-				t.Errorf("after %s %s is %v µs, want %v s", name, metric, got, want)
+				t.Errorf("%s: %s = %v µs, want %v s", name, metric, got, want)
 			}
 		}
 	}
 }
 
-// Where nothing struck the node that fails, its times count from what the scenario
-// did last; where it did nothing, from the beginning of the run.
-func TestTimesWithoutAFault(t *testing.T) {
-	m := played(killed()[1:]...)
+// Without a fault on the failed node, times are measured from the last preceding scenario
+// event, or else from the start of the run.
+func TestFailoverTimesWithoutFault(t *testing.T) {
+	m := runWithEvents(failoverEvents()[1:]...)
 	for scripted, want := range map[sim.Time]float64{at(4): 3.1, at(8): 7.1, sim.Never: 7.1} {
 		m.cl.Timeline.Began = []sim.Time{scripted}
 		if got := m.Value(Quantity{Metric: "failover.pfail"}); math.Abs(got-want*1e6) > 0.5 {
-			t.Errorf("what is done at %v: suspected after %v µs, want %v s", scripted, got, want)
+			t.Errorf("scenario event at %v: PFAIL after %v µs, want %v s", scripted, got, want)
 		}
 	}
 }
 
-// A node that does not learn of the new owner, and is there, keeps failover.converged from
-// coming; one that dies or was dead does not.
-func TestAllKnowOwner(t *testing.T) {
-	ignorant := slices.DeleteFunc(killed(), func(e wire.Event) bool {
+// The cluster has not converged while a running node is unaware of the new owner. Dead
+// nodes do not count.
+func TestConvergenceWaitsForRunningNodes(t *testing.T) {
+	uninformed := slices.DeleteFunc(failoverEvents(), func(e wire.Event) bool {
 		return e.Kind == wire.EventSlotOwner && e.Node == 5
 	})
 	owner := func(events []wire.Event) float64 {
-		got := played(events...).Value(Quantity{Metric: "failover.converged"})
+		got := runWithEvents(events...).Value(Quantity{Metric: "failover.converged"})
 		return got / 1e6
 	}
-	if got := owner(ignorant); !math.IsInf(got, 1) {
-		t.Errorf("replica 2.0 never learns, and all know after %v s", got)
+	if got := owner(uninformed); !math.IsInf(got, 1) {
+		t.Errorf("with an uninformed replica: converged after %v s, want never", got)
 	}
-	if got := owner(append(ignorant, happened(9, wire.EventKill, 5, none))); got != 4 {
-		t.Errorf("replica 2.0 dies after 4 s, and all know after %v s", got)
+	if got := owner(append(uninformed, newEvent(9, wire.EventKill, 5, none))); got != 4 {
+		t.Errorf("replica dies after 4 s: converged after %v s, want 4", got)
 	}
-	dead := slices.Insert(slices.Clone(ignorant), 1, happened(6, wire.EventLose, 5, none))
+	dead := slices.Insert(slices.Clone(uninformed), 1, newEvent(6, wire.EventLose, 5, none))
 	if got := owner(dead); math.Abs(got-3.304) > 1e-9 {
-		t.Errorf("replica 2.0 was lost before, and all know after %v s", got)
+		t.Errorf("replica already down: converged after %v s, want 3.304", got)
 	}
-	back := slices.Insert(slices.Clone(dead), 2, happened(6.5, wire.EventRestart, 5, none))
+	back := slices.Insert(slices.Clone(dead), 2, newEvent(6.5, wire.EventRestart, 5, none))
 	if got := owner(back); !math.IsInf(got, 1) {
-		t.Errorf("replica 2.0 came back before, and all know after %v s", got)
+		t.Errorf("replica restarted before the election: converged after %v s, want never", got)
 	}
 }
 
-// Lines of the timeline are counted by kind, node, reason, and time.
-func TestCounted(t *testing.T) {
-	m := played(killed()...)
+func TestTimelineMetrics(t *testing.T) {
+	m := runWithEvents(failoverEvents()...)
 	kind := func(k string) map[string]string { return map[string]string{"kind": k} }
 	sec := func(s float64) time.Duration { return time.Duration(s * 1e9) }
 	around := func(event string, from, to float64) Window { return Window{sec(from), sec(to), event, event, false} }
@@ -277,7 +279,7 @@ func TestCounted(t *testing.T) {
 		{Quantity{"timeline.count", kind("pfail"), around("kill-a", 0, 2.15), false}, 1},
 		{Quantity{"timeline.count", nil, around("kill-a", -5, 0), false}, 0},
 		{Quantity{"timeline.count", nil, Window{FromEvent: "kill-a", ToEvent: "election-won"}, false}, 12},
-		{Quantity{"timeline.count", kind("pfail"), around("late", 0, 1), false}, unknowable},
+		{Quantity{"timeline.count", kind("pfail"), around("late", 0, 1), false}, unknownWindow},
 		{Quantity{Metric: "timeline.first", Selector: kind("vote-granted")}, 3.301e6},
 		{Quantity{Metric: "timeline.last", Selector: kind("state-ok")}, 3.305e6},
 		{Quantity{Metric: "timeline.first", Selector: kind("epoch-collision")}, never},
@@ -286,7 +288,7 @@ func TestCounted(t *testing.T) {
 		{Quantity{Metric: "votes.denied"}, 0},
 	} {
 		if got := m.Value(test.of); got != test.want && math.Abs(got-test.want) > 0.5 {
-			t.Errorf("%s: %v, want %v", test.of, got, test.want)
+			t.Errorf("%s = %v, want %v", test.of, got, test.want)
 		}
 	}
 }

@@ -136,8 +136,8 @@ func (c *Checker) Happened(e wire.Event) {
 	}
 }
 
-// minReportedBlock returns the shortest main-thread block that appears on the timeline: half the
-// failure detection timeout, or one second without failure detection.
+// minReportedBlock returns the shortest main-thread block that appears on the timeline:
+// half the failure detection timeout, or one second without failure detection.
 func (c *Checker) minReportedBlock() time.Duration {
 	switch {
 	case len(c.Sentinels) > 0:

@@ -26,7 +26,8 @@ func TestFailoverEndsOutage(t *testing.T) {
 		t.Fatalf("outages = %+v, want one from 1s until the promotion at %v", o, promoted.At)
 	}
 	if least := promoted.At.Sub(seconds(1)); o.Longest < least || o.SlotTime < primary0Slots*least {
-		t.Errorf("Longest = %v, SlotTime = %v; want at least %v for %d slots", o.Longest, o.SlotTime, least, primary0Slots)
+		t.Errorf("Longest = %v, SlotTime = %v; want at least %v for %d slots", o.Longest, o.SlotTime, least,
+			primary0Slots)
 	}
 }
 
@@ -82,7 +83,8 @@ func TestOwnershipPeriodsFollowMigration(t *testing.T) {
 		t.Fatalf("periods = %+v, want two that add up to %d commands", periods, cl.Meter.Slots()[testSlot].Commands)
 	}
 	for i, p := range periods {
-		// Primary 0 owns the slot for one second and primary 1 for two, at about 100 ops/s per worker.
+		// Primary 0 owns the slot for one second and primary 1 for two, at about 100 ops/s
+		// per worker.
 		near := func(n uint64) bool { return n >= uint64(90*(i+1)) && n <= uint64(110*(i+1)) }
 		if int(p.Node) != i || p.HotKey != writtenKey || !near(p.KeyCommands) ||
 			p.Replicas.HotKey != readKey || !near(p.Replicas.KeyReads) {

@@ -30,7 +30,8 @@ type candidacy struct {
 }
 
 func newControlPlane(nodes int) *controlPlane {
-	return &controlPlane{lastVoteEpoch: make([]int64, nodes), votedFor: make([]slots.Owner, nodes), granted: map[candidacy]int64{}}
+	return &controlPlane{lastVoteEpoch: make([]int64, nodes), votedFor: make([]slots.Owner, nodes),
+		granted: map[candidacy]int64{}}
 }
 
 // observe updates the election state with e and records any violation.
@@ -38,13 +39,15 @@ func (cp *controlPlane) observe(e wire.Event) {
 	switch e.Kind {
 	case wire.EventVoteGranted:
 		if e.A <= cp.lastVoteEpoch[e.Node] {
-			cp.recordViolation(e, fmt.Sprintf("node %d voted in epoch %d after already voting in epoch %d", e.Node, e.A, cp.lastVoteEpoch[e.Node]))
+			cp.recordViolation(e, fmt.Sprintf("node %d voted in epoch %d after already voting in epoch %d", e.Node,
+				e.A, cp.lastVoteEpoch[e.Node]))
 		}
 		cp.lastVoteEpoch[e.Node], cp.votedFor[e.Node] = e.A, e.About
 		cp.granted[candidacy{e.About, e.A}]++
 	case wire.EventElectionWon:
 		if granted := cp.granted[candidacy{e.Node, e.A}]; e.B > granted {
-			cp.recordViolation(e, fmt.Sprintf("node %d won epoch %d with %d votes, but only %d were granted", e.Node, e.A, e.B, granted))
+			cp.recordViolation(e, fmt.Sprintf("node %d won epoch %d with %d votes, but only %d were granted", e.Node,
+				e.A, e.B, granted))
 		}
 		for len(cp.winners) <= int(e.A) {
 			cp.winners = append(cp.winners, slots.None)
@@ -54,7 +57,8 @@ func (cp *controlPlane) observe(e wire.Event) {
 		// gets CLUSTER FAILOVER FORCE soon after being demoted. Also, the winner did not
 		// vote in that epoch, so as a primary it may still vote for a replica that has not
 		// heard of the election.
-		if w := cp.winners[e.A]; w != slots.None && w != e.Node && (cp.lastVoteEpoch[w] != e.A || cp.votedFor[w] != e.Node) {
+		if w := cp.winners[e.A]; w != slots.None && w != e.Node &&
+			(cp.lastVoteEpoch[w] != e.A || cp.votedFor[w] != e.Node) {
 			cp.recordViolation(e, fmt.Sprintf("nodes %d and %d both won epoch %d", w, e.Node, e.A))
 		}
 		cp.winners[e.A] = e.Node
@@ -101,8 +105,8 @@ func (c *Checker) checkControl() string {
 	return c.checkAgreement()
 }
 
-// hasForgottenNode reports whether an initial node has forgotten another one that is still running,
-// and therefore ignores its slot claims.
+// hasForgottenNode reports whether an initial node has forgotten another one that is still
+// running, and therefore ignores its slot claims.
 func (c *Checker) hasForgottenNode() bool {
 	original := c.Nodes[:c.Shape.Original()]
 	for _, n := range original {
@@ -135,8 +139,8 @@ func (c *Checker) Settled() bool {
 	return c.control != nil && c.Net.Healthy() && c.Sched.Now().Sub(c.lastDisturbance()) >= c.settleTime()
 }
 
-// lastDisturbance returns the time of the last fault or migration activity, or sim.Never while a
-// migration tool is running.
+// lastDisturbance returns the time of the last fault or migration activity, or sim.Never
+// while a migration tool is running.
 func (c *Checker) lastDisturbance() sim.Time {
 	if c.migrations.running > 0 {
 		return sim.Never
@@ -167,15 +171,16 @@ func (c *Checker) checkAgreement() string {
 		}
 		epoch := n.State().ConfigEpoch()
 		if other, retracted := epochs[epoch]; retracted {
-			return fmt.Sprintf("%s and %s are both primaries with configEpoch %d", c.NodeName(other), c.NodeName(id), epoch)
+			return fmt.Sprintf("%s and %s are both primaries with configEpoch %d", c.NodeName(other), c.NodeName(id),
+				epoch)
 		}
 		epochs[epoch] = id
 	}
 	return ""
 }
 
-// findDisagreement describes the first slot whose owner nodes a and b should agree on but do not. It
-// returns "" if there is none.
+// findDisagreement describes the first slot whose owner nodes a and b should agree on but
+// do not. It returns "" if there is none.
 func (c *Checker) findDisagreement(a, b int) string {
 	viewA, viewB := c.Nodes[a].View(), c.Nodes[b].View()
 	for slot := range viewA {

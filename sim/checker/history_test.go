@@ -67,7 +67,8 @@ func (r *trial) write(node int) {
 		return
 	}
 	for i := range r.model.nodes {
-		if f := &r.model.nodes[i]; r.short && i != node && f.history == m.history && !f.detached && r.behind(f) > r.maxLog-4 {
+		if f := &r.model.nodes[i]; r.short && i != node && f.history == m.history && !f.detached &&
+			r.behind(f) > r.maxLog-4 {
 			r.catchUp(i)
 		}
 	}
@@ -84,7 +85,8 @@ func (r *trial) write(node int) {
 		r.now++
 		r.Wrote(r.now, sim.ActorID(node), key, offset)
 		m.history.writes = append(m.history.writes, len(r.model.writes))
-		r.model.writes = append(r.model.writes, modelWrite{at: r.now, key: key, offset: offset, acked: acked, shard: m.shard})
+		r.model.writes = append(r.model.writes,
+			modelWrite{at: r.now, key: key, offset: offset, acked: acked, shard: m.shard})
 		m.applied++
 	}
 	for _, key := range keys {
@@ -127,7 +129,8 @@ func (r *trial) move(node, from int) {
 func (r *trial) addMarker(node int, key wire.Key, copies []int, report func(offset uint64)) {
 	m := &r.model.nodes[node]
 	for i := range r.model.nodes {
-		if f := &r.model.nodes[i]; r.short && i != node && f.history == m.history && !f.detached && r.behind(f) > r.maxLog-4 {
+		if f := &r.model.nodes[i]; r.short && i != node && f.history == m.history && !f.detached &&
+			r.behind(f) > r.maxLog-4 {
 			r.catchUp(i)
 		}
 	}
@@ -248,7 +251,8 @@ func (r *trial) compare() {
 		sum += x.Writes
 	}
 	if r.LostWrites != total || r.LostKeys != keys || sum != total {
-		r.Fatalf("LostWrites = %d, LostKeys = %d, sum of Losses = %d; want %d writes to %d keys", r.LostWrites, r.LostKeys, sum,
+		r.Fatalf("LostWrites = %d, LostKeys = %d, sum of Losses = %d; want %d writes to %d keys", r.LostWrites,
+			r.LostKeys, sum,
 			total, keys)
 	}
 	if r.Stale != uint64(r.model.stale) || r.StaleAge != r.model.age {

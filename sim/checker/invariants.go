@@ -104,7 +104,8 @@ func (c *Checker) checkLittlesLaw() string {
 		inFlight, latencies := float64(r.Present()*span), r.Latency.Sum().Total().Seconds()
 		tolerance := float64(float64(r.InFlightFirst())*r.Latency.Max().Seconds()) + float64(float64(r.InFlight())*span)
 		if math.Abs(inFlight-latencies) > tolerance+float64(1e-6*latencies)+1e-9 {
-			return fmt.Sprintf("load %s: operations were in flight for %g s, but their latencies add up to %g s", r.Name, inFlight, latencies)
+			return fmt.Sprintf("load %s: operations were in flight for %g s, but their latencies add up to %g s",
+				r.Name, inFlight, latencies)
 		}
 	}
 	return ""
@@ -156,7 +157,8 @@ func (c *Checker) checkReplicas() string {
 func (c *Checker) checkBusyTime() string {
 	for i, n := range c.Nodes {
 		if l := n.Usage(); l.Busy > c.Span.To.Sub(c.Span.From) {
-			return fmt.Sprintf("%s was busy for %v in a measured interval of %v", c.NodeName(i), l.Busy, c.Span.To.Sub(c.Span.From))
+			return fmt.Sprintf("%s was busy for %v in a measured interval of %v", c.NodeName(i), l.Busy,
+				c.Span.To.Sub(c.Span.From))
 		}
 	}
 	return ""

@@ -41,7 +41,8 @@ func (wh *WriteHistory) snapshot(node sim.ActorID) *dataset {
 // follow makes d follow the same history as source, starting at pos.
 func (d *dataset) follow(source *dataset, pos position, sourceID sim.ActorID) {
 	d.moveTo(source.shard)
-	*d = dataset{position: pos, following: source.following, shard: d.shard, lastWritten: d.lastWritten, streaming: true, source: sourceID}
+	*d = dataset{position: pos, following: source.following, shard: d.shard, lastWritten: d.lastWritten,
+		streaming: true, source: sourceID}
 }
 
 // erase empties the dataset.
@@ -66,8 +67,8 @@ func (wh *WriteHistory) Resynced(at sim.Time, node, from sim.ActorID) {
 	wh.recordLosses(at, node)
 }
 
-// ReplicaDisconnected records that from has stopped sending its replication stream or snapshot to node.
-// The replica may still apply data up to the offset sent.
+// ReplicaDisconnected records that from has stopped sending its replication stream or
+// snapshot to node. The replica may still apply data up to the offset sent.
 func (wh *WriteHistory) ReplicaDisconnected(node, from sim.ActorID, sent uint64) {
 	for _, d := range []*dataset{&wh.datasets[node], wh.snapshot(node)} {
 		if d.source == from {
@@ -96,8 +97,8 @@ func (wh *WriteHistory) Erased(at sim.Time, node sim.ActorID) {
 	wh.recordLosses(at, node)
 }
 
-// chooseAuthoritative makes the history of the most recently promoted primary authoritative, if the
-// current authoritative history no longer has a primary.
+// chooseAuthoritative makes the history of the most recently promoted primary
+// authoritative, if the current authoritative history no longer has a primary.
 func (sh *shard) chooseAuthoritative() {
 	if sh == nil || sh.authoritative != nil && sh.authoritative.active {
 		return
@@ -135,8 +136,8 @@ func (wh *WriteHistory) recordLosses(at sim.Time, node sim.ActorID) {
 	}
 }
 
-// updateRetained recomputes how much of each history some node still follows. It reports whether any
-// history shrank, and attributes the lost ranges to the Loss at index event.
+// updateRetained recomputes how much of each history some node still follows. It reports
+// whether any history shrank, and attributes the lost ranges to the Loss at index event.
 func (sh *shard) updateRetained(event int) (lost bool) {
 	for _, g := range sh.histories {
 		g.retained, g.prevRetained = 0, g.retained
@@ -169,7 +170,8 @@ func (wh *WriteHistory) countIfLost(w *write) {
 // history any more.
 func (wh *WriteHistory) countLostOrigin(sh *shard) {
 	initial := position{sh.origin, 0}
-	if sh.origin == nil || slices.ContainsFunc(sh.datasets, func(d *dataset) bool { return d.following.contains(initial) }) {
+	if sh.origin == nil || slices.ContainsFunc(sh.datasets,
+		func(d *dataset) bool { return d.following.contains(initial) }) {
 		return
 	}
 	for k, writes := range wh.Writes {
@@ -239,7 +241,8 @@ func (wh *WriteHistory) Settle(at sim.Time, surviving func(wire.Key) sim.ActorID
 		if writes == 0 || wh.Gone(key) {
 			continue
 		}
-		if left, has := wh.survivingWrites(key), wh.writesInCopy(surviving(key), key); has > left { // the copy includes an unacknowledged write
+		if left, has := wh.survivingWrites(key), wh.writesInCopy(surviving(key), key); has > left {
+			// The copy includes an unacknowledged write.
 			wh.Unresolved++
 		} else {
 			wh.addLoss(key, left-has)

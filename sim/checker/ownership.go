@@ -67,7 +67,8 @@ func (c *Checker) transferSlots(first, last int, node slots.Owner) {
 			continue
 		}
 		if t.keys == nil {
-			t.keys = keyspace.NewIndex(c.Keys.Slots, c.Keys.Values, nil) // a separate index, because the nodes' index must stay unsorted
+			// Build a separate index, because the nodes' index must stay unsorted.
+			t.keys = keyspace.NewIndex(c.Keys.Slots, c.Keys.Values, nil)
 			t.keyBase, t.slotBase = make([]uint32, len(c.Keys.Slots)), make([]uint64, slots.Count)
 			t.nodeBase, t.replicaBase = make([]uint64, slots.Count), make([]uint64, slots.Count)
 			t.replicaReads, t.creditedReads = make([]uint64, len(c.Nodes)), make([]uint64, len(c.Nodes))
@@ -122,7 +123,8 @@ func (c *Checker) addReplicaReads(replaced slots.Owner) {
 // currentPeriod returns the current ownership period of slot, without its hottest key.
 func (c *Checker) currentPeriod(slot slots.Slot) OwnershipPeriod {
 	t := &c.ownership
-	period := OwnershipPeriod{Node: t.owner[slot], Slot: slot, Commands: c.Meter.Slots()[slot].Commands - t.slotBase[slot]}
+	period := OwnershipPeriod{Node: t.owner[slot], Slot: slot,
+		Commands: c.Meter.Slots()[slot].Commands - t.slotBase[slot]}
 	if period.Node != slots.None {
 		period.NodeCommands = c.Nodes[period.Node].Usage().Commands - t.nodeBase[slot]
 		period.Replicas.Total = t.replicaReads[period.Node] - t.replicaBase[slot]
@@ -145,8 +147,8 @@ func (t *ownershipTracker) updateHotReplicaKey(period *OwnershipPeriod, key wire
 	}
 }
 
-// OwnershipPeriods returns all ownership periods in which the slot received commands. It returns
-// nil if no slot has changed owner.
+// OwnershipPeriods returns all ownership periods in which the slot received commands. It
+// returns nil if no slot has changed owner.
 func (c *Checker) OwnershipPeriods() []OwnershipPeriod {
 	t := &c.ownership
 	if t.keys == nil {

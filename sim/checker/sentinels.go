@@ -28,7 +28,8 @@ func (c *Checker) checkSentinels() string {
 	primary := c.SentinelPrimary()
 	for i, s := range c.Sentinels {
 		if p := s.State().Primary(); p != primary {
-			return fmt.Sprintf("sentinel %d considers %s the primary, but the latest configuration has %s", i, c.NodeName(int(p)),
+			return fmt.Sprintf("sentinel %d considers %s the primary, but the latest configuration has %s", i,
+				c.NodeName(int(p)),
 				c.NodeName(int(primary)))
 		}
 	}

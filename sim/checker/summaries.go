@@ -67,7 +67,7 @@ func (l *summaries) clear(key wire.Key) {
 	}
 }
 
-// merge merges the later write w into x.
+// merge folds the later write w into x.
 func (x *summary) merge(w *write) {
 	x.position, x.acked = w.position, x.acked.followedBy(w.acked)
 	if w.acked&absolute != 0 {
@@ -86,7 +86,8 @@ func (wh *WriteHistory) compact(sh *shard) {
 	if old := sh.log.Len() - wh.minLog; old > 1 && len(sh.histories) == 1 && sh.origin != nil && wh.moved == nil &&
 		wh.summaries.head == nil { // simple case: skip to the last write that all nodes have
 
-		allHave := sort.Search(old, func(i int) bool { return !all.contains(sh.log.At(sh.log.Head() + uint64(i)).position) })
+		allHave := sort.Search(old,
+			func(i int) bool { return !all.contains(sh.log.At(sh.log.Head() + uint64(i)).position) })
 		sh.log.Skip(max(0, allHave-1))
 	}
 	discarded := sh.discarded
@@ -152,8 +153,8 @@ func (wh *WriteHistory) summarize(sh *shard, w *write) {
 	l.push(len(wh.Writes), summary{*w, w.position})
 }
 
-// indistinguishable reports whether p and q both belong to sh, and every dataset of sh has and follows
-// either both or neither.
+// indistinguishable reports whether p and q both belong to sh, and every dataset of sh has
+// and follows either both or neither.
 func (sh *shard) indistinguishable(p, q position) bool {
 	return p.hist.shard == sh && q.hist.shard == sh && !slices.ContainsFunc(sh.datasets, func(d *dataset) bool {
 		return d.contains(p) != d.contains(q) || d.following.contains(p) != d.following.contains(q)

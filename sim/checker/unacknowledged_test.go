@@ -114,7 +114,8 @@ func TestUnacknowledgedAfterMove(t *testing.T) {
 		l.Unacknowledged(0, key, 10)
 		l.Settle(now, func(k wire.Key) sim.ActorID { return sim.ActorID(1 - k) })
 		if left := int(l.survivingWrites(key)); l.Unresolved > 0 || l.LostWrites > 0 || left != want {
-			t.Errorf("%s: got %d unresolved, %d lost, %d surviving; want 0, 0, %d", c.name, l.Unresolved, l.LostWrites, left, want)
+			t.Errorf("%s: got %d unresolved, %d lost, %d surviving; want 0, 0, %d", c.name, l.Unresolved,
+				l.LostWrites, left, want)
 		}
 	}
 }
@@ -132,6 +133,7 @@ func TestUnacknowledgedAfterMoveAndLoss(t *testing.T) {
 	l.Unacknowledged(0, key, 10)
 	l.Settle(5, func(wire.Key) sim.ActorID { return 1 })
 	if l.Unresolved > 0 || l.LostWrites > 0 || l.survivingWrites(key) != 0 {
-		t.Errorf("got %d unresolved, %d lost, %d surviving; want 0, 0, 0", l.Unresolved, l.LostWrites, l.survivingWrites(key))
+		t.Errorf("got %d unresolved, %d lost, %d surviving; want 0, 0, 0", l.Unresolved, l.LostWrites,
+			l.survivingWrites(key))
 	}
 }

@@ -10,14 +10,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// over returns when the first outage was over; at once if there was none.
-func (f *failover) over() sim.Time {
-	end, began := f.from, false
+// recovered returns the end of the first outage after the fault, or the time of the fault if
+// there was no outage.
+func (f *failover) recovered() sim.Time {
+	end, started := f.from, false
 	for _, s := range f.outages() {
 		switch {
 		case s.To <= f.from:
-		case !began:
-			end, began = s.To, true
+		case !started:
+			end, started = s.To, true
 		case s.From > end:
 			return end
 		default:
@@ -27,11 +28,11 @@ func (f *failover) over() sim.Time {
 	return end
 }
 
-// outages returns the times in which slots were unavailable or a running node reported cluster_state:fail, by their
-// beginnings. They may overlap.
+// outages returns the periods in which a slot was unavailable or a running node reported
+// cluster_state:fail. They are sorted by start time and may overlap.
 func (f *failover) outages() []checker.Outage {
 	outages := slices.Clone(f.cl.Outage.Each)
-	down := map[slots.Owner]bool{} // looked up and counted, never walked
+	down := map[slots.Owner]bool{} // nodes that report cluster_state:fail
 	since := sim.Never
 	for _, e := range f.cl.Timeline.Events {
 		switch e.Kind {

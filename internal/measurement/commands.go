@@ -1,0 +1,29 @@
+package measurement
+
+import (
+	"hotslot/result"
+	"hotslot/sim/meter"
+	"hotslot/sim/wire"
+)
+
+// calls returns per-command statistics for node i, with evictions as an extra entry.
+func (r *Run) calls(i int) (all []result.Call) {
+	add := func(name string, usage *meter.CallUsage, keyed, internal bool) {
+		if usage.Count == 0 {
+			return
+		}
+		work := usage.Work.Seconds() + float64(usage.Written*r.cl.Config.Costs.WriteByte)/1e12
+		call := result.Call{Command: name, Internal: internal, Rate: float64(usage.Count) / measuredSeconds(r.cl),
+			CPU: min(1, work/measuredSeconds(r.cl)), Longest: micros(usage.Longest)}
+		if keyed {
+			call.LongestKey = r.hot.slowestKey(i, usage)
+		}
+		all = append(all, call)
+	}
+	usage := r.nodes.usage(i)
+	for c := range usage.Calls {
+		add(wire.Command(c).String(), &usage.Calls[c], wire.Command(c).Keyed(), false)
+	}
+	add("eviction", &usage.Evictions, true, true)
+	return all
+}
