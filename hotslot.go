@@ -102,7 +102,7 @@ func (s *Simulation) Observe() result.Observation { return s.run.Observe() }
 // Slower returns how many of the named workload's successful operations so far
 // took longer than limit. It returns 0 if there is no such workload.
 func (s *Simulation) Slower(workload string, limit time.Duration) uint64 {
-	return s.run.Slower(workload, limit)
+	return s.run.CountSlowerThan(workload, limit)
 }
 
 // Result simulates the rest of the run and returns its outcome. It returns an

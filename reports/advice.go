@@ -44,7 +44,7 @@ func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 func ruledOut(a *result.Advice) (s section) {
 	label := "RULED OUT"
 	for _, r := range a.RuledOut {
-		s.lines, label = append(s.lines, line{label, text.List(r.Cures) + ": " + r.Why + "."}), ""
+		s.lines, label = append(s.lines, line{label, text.List(r.Mitigations) + ": " + r.Why + "."}), ""
 	}
 	return s
 }
@@ -56,7 +56,7 @@ func adviceStatus(a *result.Advice) (s section) {
 	switch {
 	case a.Partial:
 		s.lines = []line{{"PARTIAL", "The search was interrupted before all mitigations were tried."}}
-	case problem && len(a.Cures) == 0:
+	case problem && len(a.Mitigations) == 0:
 		s.lines = []line{{"TRY", "There is no known mitigation for this problem. See the guides in docs/guides."}}
 	case problem && len(recommended(a)) == 0:
 		s.lines = []line{{"TRY", "None of the simulated mitigations helps."}}
@@ -69,9 +69,9 @@ const maxRecommendations = 3
 
 // recommended returns the top-ranked mitigations that work. If none works, it falls back
 // to those that only improve things.
-func recommended(a *result.Advice) (cures []result.Cure) {
+func recommended(a *result.Advice) (cures []result.Mitigation) {
 	for _, outcome := range []result.Outcome{result.Works, result.Better, result.Helps} {
-		for _, c := range a.Cures {
+		for _, c := range a.Mitigations {
 			if c.Outcome == outcome && len(cures) < maxRecommendations {
 				cures = append(cures, c)
 			}
@@ -83,7 +83,7 @@ func recommended(a *result.Advice) (cures []result.Cure) {
 	return nil
 }
 
-func mitigationLines(c result.Cure) []line {
+func mitigationLines(c result.Mitigation) []line {
 	msg := c.Name
 	if c.Work != "" {
 		msg += ": " + c.Work

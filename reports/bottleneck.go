@@ -17,7 +17,7 @@ func describeCause(s *result.Strategy) string { return inProductTerms(s, describ
 func describeBottleneck(s *result.Strategy) string {
 	b := &s.Diagnosis.Bottleneck
 	share := text.Percent
-	cpu := fmt.Sprintf("%s is at %s CPU", text.Capital(b.Node), share(b.Use))
+	cpu := fmt.Sprintf("%s is at %s CPU", text.Capitalize(b.Node), share(b.Utilization))
 	if b.ToS > 0 && b.Varies {
 		cpu += fmt.Sprintf(" for more than %s (the timing varies by seed)", text.Micros.Short((b.ToS-b.FromS)*1e6))
 	} else if b.ToS > 0 {
@@ -62,23 +62,23 @@ func describeBottleneck(s *result.Strategy) string {
 	case result.ByNode:
 		return cpu + "."
 	case result.ByBlocking, result.ByFork, result.ByDisk:
-		return text.Capital(describeBlocking(s)) + onKey + ", which delays all other commands."
+		return text.Capitalize(describeBlocking(s)) + onKey + ", which delays all other commands."
 	case result.ByProxy:
 		if s.Proxy.UtilizationMean < 0.8*s.Proxy.UtilizationMax {
 			return fmt.Sprintf("The busiest proxy worker is at %s CPU, while the average is %s: spread connections more evenly.",
-				share(b.Use), share(s.Proxy.UtilizationMean))
+				share(b.Utilization), share(s.Proxy.UtilizationMean))
 		}
-		return fmt.Sprintf("The proxy workers are at %s CPU: add proxy pods.", share(b.Use))
+		return fmt.Sprintf("The proxy workers are at %s CPU: add proxy pods.", share(b.Utilization))
 	case result.ByClient:
 		if b.Text == "" {
-			return fmt.Sprintf("The clients are at %s CPU: add client processes.", share(b.Use))
+			return fmt.Sprintf("The clients are at %s CPU: add client processes.", share(b.Utilization))
 		}
 	}
 	if b.Others > 0 {
-		return fmt.Sprintf("%s. This also affects %s.", text.Capital(describeResource(b)),
+		return fmt.Sprintf("%s. This also affects %s.", text.Capitalize(describeResource(b)),
 			text.Plural(float64(b.Others), "other node"))
 	}
-	return text.Capital(describeResource(b)) + "."
+	return text.Capitalize(describeResource(b)) + "."
 }
 
 // describeBlocking says which activity blocks which nodes, and for how long.
@@ -126,7 +126,7 @@ func describeFault(b *result.Bottleneck) string {
 // describeResource names the saturated resource. It handles the bottlenecks that need no
 // further explanation.
 func describeResource(b *result.Bottleneck) string {
-	use := text.Percent(b.Use)
+	use := text.Percent(b.Utilization)
 	switch b.Kind {
 	case result.ByCores:
 		return fmt.Sprintf("the cores that %s shares with other nodes on its host are %s utilized", b.Node, use)
@@ -197,13 +197,13 @@ func remainingBottleneck(s, ref *result.Strategy) string {
 // tradeOffs lists the strategy's trade-offs. It returns "" if there are none.
 func tradeOffs(s *result.Strategy) string {
 	var items []string
-	for _, c := range s.Diagnosis.Costs {
+	for _, c := range s.Diagnosis.TradeOffs {
 		items = append(items, formatTradeOff(c))
 	}
 	return strings.Join(items, ", ")
 }
 
-func formatTradeOff(c result.Extra) string {
+func formatTradeOff(c result.TradeOff) string {
 	n, number := c.Value, text.Count.Short(c.Value)
 	switch c.Kind {
 	case result.Machines:

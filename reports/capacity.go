@@ -18,14 +18,14 @@ func Explain(c *result.Capacity) {
 	}
 }
 
-func explainLimit(c *result.Carried) string {
+func explainLimit(c *result.StrategyCapacity) string {
 	s, t := c.Limit.Strategy, c.Limit.Measured
 	switch {
 	case s == nil && text.Finite(float64(c.Factor[1])):
 		return "Higher loads are too large to simulate"
 	case s == nil:
 		return ""
-	case t != nil && t.Verdict == result.Inconclusive && t.Why != result.CutShort:
+	case t != nil && t.Verdict == result.Inconclusive && t.Why != result.WhyLowerBound:
 		return "The result varies by seed, with a mean of " + formatValue(*t)
 	case t != nil && metricOf(*t) == "memory.needed":
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)
@@ -33,7 +33,7 @@ func explainLimit(c *result.Carried) string {
 		return "Some slots stay unavailable because no replica is promoted"
 	case describeCause(s) != "":
 		return strings.TrimSuffix(describeCause(s), ".")
-	case t != nil && c.Nothing():
+	case t != nil && c.NoLoadPasses():
 		return "The measured value is " + formatValue(*t) + ", although nothing is saturated"
 	}
 	if n := busiestNode(s); n.Utilization >= minNotableShare {
@@ -76,8 +76,8 @@ func capacitySections(c *result.Capacity) []section {
 	if c.Sampled {
 		s.lines = append(s.lines, line{"KEYS", "Keys are sampled. Memory use and hot-key shares are extrapolated to the full keyspace."})
 	}
-	if c.Lost != "" {
-		s.lines = append(s.lines, line{"FAILURE", c.Lost + " (the SLO must be met again after the failover)"})
+	if c.Killed != "" {
+		s.lines = append(s.lines, line{"FAILURE", c.Killed + " (the SLO must be met again after the failover)"})
 	}
 	t := text.Table{KeepColumns: 3, Headers: []string{
 		"STRATEGY", "MAX LOAD", "MAX THROUGHPUT", "OUTAGE", "MEMORY", "MACHINES", "MONTHLY COST", "BOTTLENECK",
@@ -102,22 +102,22 @@ func capacitySections(c *result.Capacity) []section {
 		t.Add(strategy.Name, load, rate, outage, memory, machines, price, bottleneckCell(strategy))
 	}
 	var hints section
-	if c.Advised != "" {
-		hints.lines = append(hints.lines, line{"TRY", "To look for mitigations, run: " + c.Advised})
+	if c.AdviseCommand != "" {
+		hints.lines = append(hints.lines, line{"TRY", "To look for mitigations, run: " + c.AdviseCommand})
 	}
-	if c.Shown != "" {
-		hints.lines = append(hints.lines, line{"MORE", "For the full report at this load, run: " + c.Shown})
+	if c.RunCommand != "" {
+		hints.lines = append(hints.lines, line{"MORE", "For the full report at this load, run: " + c.RunCommand})
 	}
 	return []section{s, {table: t}, hints}
 }
 
 // limitList lists the SLOs. One that applies to only some strategies is followed by their names.
 func limitList(c *result.Capacity) string {
-	limits := slices.Clone(c.Keep)
+	limits := slices.Clone(c.Limits)
 	for i, limit := range limits {
 		var names []string
 		for _, s := range c.Strategies {
-			if slices.Contains(s.Keep, limit) {
+			if slices.Contains(s.Limits, limit) {
 				names = append(names, s.Name)
 			}
 		}
@@ -132,7 +132,7 @@ func limitList(c *result.Capacity) string {
 // returns nil if the search was interrupted.
 func failingAtAnyLoad(c *result.Capacity) (names []string) {
 	for _, s := range c.Strategies {
-		if s.Nothing() && !c.Partial {
+		if s.NoLoadPasses() && !c.Partial {
 			names = append(names, s.Name)
 		}
 	}
@@ -152,10 +152,12 @@ func sizingAnswer(c *result.Capacity) string {
 	}
 	var msg []string
 	for i, s := range c.Strategies {
-		sameCause := func(o result.Carried) bool { return o.Needs == 0 && hotSpotClause(&o.Limit) == hotSpotClause(&s.Limit) }
+		sameCause := func(o result.StrategyCapacity) bool {
+			return o.RequiredValue == 0 && hotSpotClause(&o.Limit) == hotSpotClause(&s.Limit)
+		}
 		switch {
-		case s.Needs > 0:
-			msg = append(msg, fmt.Sprintf("%s needs %s for %s.", s.Name, needs(s.Needs), load))
+		case s.RequiredValue > 0:
+			msg = append(msg, fmt.Sprintf("%s needs %s for %s.", s.Name, needs(s.RequiredValue), load))
 		case c.Partial:
 			msg = append(msg, fmt.Sprintf("The search for %s did not finish.", s.Name))
 		case slices.IndexFunc(c.Strategies, sameCause) == i:
@@ -174,7 +176,7 @@ func sizingAnswer(c *result.Capacity) string {
 
 // hotSpotClause returns a clause that names the hot key or slot that prevents scaling
 // out, or "" if there is none.
-func hotSpotClause(l *result.GivesWay) string {
+func hotSpotClause(l *result.CapacityLimit) string {
 	switch {
 	case l.Key != "" && l.Keys <= 1:
 		return fmt.Sprintf(", because %s is a single hot key", l.Key)
@@ -188,18 +190,18 @@ func hotSpotClause(l *result.GivesWay) string {
 
 // capacityCells formats the maximum load as a factor and as a throughput. If a setting
 // was varied, load is the smallest sufficient value instead.
-func capacityCells(c *result.Capacity, s *result.Carried) (load, rate string) {
+func capacityCells(c *result.Capacity, s *result.StrategyCapacity) (load, rate string) {
 	low, high := float64(s.Factor[0]), float64(s.Factor[1])
 	rate = text.Rate.Number(float64(s.Rate[0]))
 	switch {
-	case c.Partial && low == 0 && !text.Finite(high), c.Partial && c.Vary != "" && s.Needs == 0:
+	case c.Partial && low == 0 && !text.Finite(high), c.Partial && c.Vary != "" && s.RequiredValue == 0:
 		return "unknown", ""
 	case c.Partial && low == 0:
 		return "below " + text.Ratio(high) + "x", ""
-	case c.Vary != "" && s.Needs == 0:
+	case c.Vary != "" && s.RequiredValue == 0:
 		return fmt.Sprintf("none up to %d", c.To), ""
 	case c.Vary != "":
-		return text.Count.Short(float64(s.Needs)), rate
+		return text.Count.Short(float64(s.RequiredValue)), rate
 	case low == 0:
 		return "none", ""
 	case !text.Finite(high):
@@ -209,7 +211,7 @@ func capacityCells(c *result.Capacity, s *result.Carried) (load, rate string) {
 }
 
 // bottleneckCell says which SLO is violated just above the maximum load, and why.
-func bottleneckCell(s *result.Carried) string {
+func bottleneckCell(s *result.StrategyCapacity) string {
 	fails := "Violates " + s.Limit.Metric
 	switch {
 	case s.Limit.Metric == "":

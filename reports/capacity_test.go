@@ -15,23 +15,23 @@ func TestInterruptedCapacity(t *testing.T) {
 		high result.Number
 		want string
 	}{{unknown, "unknown"}, {0.5, "below 0.50x"}} {
-		c := &result.Capacity{Partial: true, Strategies: []result.Carried{{Name: "a", Factor: [2]result.Number{0, test.high}}}}
+		c := &result.Capacity{Partial: true, Strategies: []result.StrategyCapacity{{Name: "a", Factor: [2]result.Number{0, test.high}}}}
 		if got, _ := capacityCells(c, &c.Strategies[0]); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
 	}
-	c := &result.Capacity{Partial: true, Vary: "cluster.primaries", To: 64, Strategies: []result.Carried{{Name: "a"}}}
+	c := &result.Capacity{Partial: true, Vary: "cluster.primaries", To: 64, Strategies: []result.StrategyCapacity{{Name: "a"}}}
 	if got := sizingAnswer(c); got != "The search for a did not finish." {
 		t.Errorf("sizingAnswer = %q, want an unfinished search", got)
 	}
-	if s := autoSeeds(&result.Result{Partial: true, Seeds: []uint64{1}, Auto: new(result.Auto)}); s.lines != nil {
+	if s := autoSeeds(&result.Result{Partial: true, Seeds: []uint64{1}, Auto: new(result.AutoSeeds)}); s.lines != nil {
 		t.Errorf("autoSeeds = %v for an interrupted run, want no lines", s.lines)
 	}
 }
 
 func TestLimitListNamesStrategies(t *testing.T) {
-	c := &result.Capacity{Keep: []string{"overloaded == 0", "p99 < 2ms"}}
-	c.Strategies = []result.Carried{{Name: "a", Keep: c.Keep[:1]}, {Name: "b", Keep: c.Keep}}
+	c := &result.Capacity{Limits: []string{"overloaded == 0", "p99 < 2ms"}}
+	c.Strategies = []result.StrategyCapacity{{Name: "a", Limits: c.Limits[:1]}, {Name: "b", Limits: c.Limits}}
 	if got, want := limitList(c), "overloaded == 0, p99 < 2ms (only b)"; got != want {
 		t.Errorf("limitList = %q, want %q", got, want)
 	}

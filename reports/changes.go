@@ -44,10 +44,10 @@ func changesSubtitle(c *result.Changes) string {
 	if c.Before.Hash == c.After.Hash {
 		what = "scenario unchanged"
 	}
-	if c.Before.By != c.After.By {
-		what += fmt.Sprintf(" · hotslot version changed from %s to %s, which may affect the results", c.Before.By, c.After.By)
+	if c.Before.SimulatedBy != c.After.SimulatedBy {
+		what += fmt.Sprintf(" · hotslot version changed from %s to %s, which may affect the results", c.Before.SimulatedBy, c.After.SimulatedBy)
 	}
-	return fmt.Sprintf("%s · %s · tolerance: %s", c.After.File, what, text.Percent(c.Worse))
+	return fmt.Sprintf("%s · %s · tolerance: %s", c.After.File, what, text.Percent(c.Tolerance))
 }
 
 // loadTolerance is the relative difference above which two offered loads are reported as
@@ -74,7 +74,7 @@ func changesSections(c *result.Changes) []section {
 				t.Add(s.Name, m.Metric, formatMean(m.Metric, m.Unit, m.Before), formatMean(m.Metric, m.Unit, m.After), formatChange(&m), changeLabel(&m))
 			}
 		}
-		if len(t.Rows) > rows || len(s.NewFindings)+len(s.Gone) > 0 {
+		if len(t.Rows) > rows || len(s.NewFindings)+len(s.GoneFindings) > 0 {
 			different = append(different, s.Name)
 		}
 		if was, is := s.Offered[0], s.Offered[1]; was > 0 && is > 0 && math.Abs(is-was) > loadTolerance*max(is, was) {
@@ -85,7 +85,7 @@ func changesSections(c *result.Changes) []section {
 		if s.Why != "" {
 			verdict.lines = append(verdict.lines, line{"CAUSE", s.Name + ": " + s.Why})
 		}
-		verdict.lines = append(verdict.lines, labelFindings("RESOLVED", s.Name, s.Gone)...)
+		verdict.lines = append(verdict.lines, labelFindings("RESOLVED", s.Name, s.GoneFindings)...)
 	}
 	msg := "No differences"
 	if len(c.Added)+len(c.Removed) > 0 {
@@ -152,7 +152,7 @@ func changeLabel(m *result.MetricChange) string {
 	switch {
 	case m.Verdict == result.IsUnclear:
 		return "within noise"
-	case m.Verdict == result.IsOffered:
+	case m.Verdict == result.FollowsOfferedLoad:
 		return "follows offered load"
 	case m.Verdict == result.IsWorse && m.Allowed:
 		return "worse, within tolerance"

@@ -179,7 +179,7 @@ func capacityHeadline(c *result.Capacity) string {
 		return ""
 	}
 	first := c.Strategies[0]
-	best := slices.MaxFunc(c.Strategies, func(a, b result.Carried) int { return cmp.Compare(a.Factor[0], b.Factor[0]) })
+	best := slices.MaxFunc(c.Strategies, func(a, b result.StrategyCapacity) int { return cmp.Compare(a.Factor[0], b.Factor[0]) })
 	s := fmt.Sprintf("%s handles %sx the current load", first.Name, text.Ratio(float64(first.Factor[0])))
 	if best.Factor[0] > first.Factor[1] {
 		s += fmt.Sprintf(", and %s handles %sx", best.Name, text.Ratio(float64(best.Factor[0])))
@@ -213,7 +213,7 @@ func chartData(r *result.Result) *result.Result {
 			})
 			s.Recording = &result.Recording{
 				P99: rec.P99, Queues: rec.Queues, Waits: rec.Waits, SlotCPU: rec.SlotCPU,
-				HotSlots: rec.HotSlots, Owners: rec.Owners, Levers: rec.Levers, Events: faults,
+				HotSlots: rec.HotSlots, Owners: rec.Owners, Knobs: rec.Knobs, Events: faults,
 			}
 		}
 		for j := range s.Nodes {

@@ -27,8 +27,8 @@ func CSV(w io.Writer, results ...*result.Result) error {
 	for _, r := range results {
 		r = result.Rounded(r)
 		c.scenario = r.Scenario.File
-		if r.Model.Gets > 0 {
-			c.row(c.scenario, "", "gets_per_s", r.Model.Costs, "", formatFloat(r.Model.Gets))
+		if r.Model.GetsPerSecond > 0 {
+			c.row(c.scenario, "", "gets_per_s", r.Model.Costs, "", formatFloat(r.Model.GetsPerSecond))
 		}
 		if r.Partial {
 			c.row(c.scenario, "", "partial", "", "", "1")

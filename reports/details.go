@@ -225,8 +225,8 @@ func timeline(r *result.Result) section {
 func repeatSuffix(s result.Step) string {
 	var notes []string
 	switch {
-	case s.Alike > 0:
-		notes = append(notes, fmt.Sprintf("and %d similar", s.Alike))
+	case s.Omitted > 0:
+		notes = append(notes, fmt.Sprintf("and %d similar", s.Omitted))
 	case s.Times > max(1, s.Nodes) && s.Kind != "slot-owner":
 		notes = append(notes, fmt.Sprintf("%d times", s.Times))
 	}

@@ -16,19 +16,19 @@ import (
 func Events(w io.Writer, results ...*result.Result) error {
 	b := bufio.NewWriter(w)
 	for _, r := range results {
-		for i := range r.Lines {
+		for i := range r.Events {
 			file := ""
 			if len(results) > 1 {
 				file = r.Scenario.File
 			}
-			writeLine(b, file, &r.Lines[i])
+			writeLine(b, file, &r.Events[i])
 		}
 	}
 	return b.Flush()
 }
 
 // writeLine writes one event. Write errors are reported when b is flushed.
-func writeLine(b *bufio.Writer, file string, l *result.Line) {
+func writeLine(b *bufio.Writer, file string, l *result.RunEvent) {
 	separator := byte('{')
 	field := func(key string, value []byte) {
 		b.WriteByte(separator)

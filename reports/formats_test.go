@@ -28,8 +28,8 @@ func TestCSV(t *testing.T) {
 }
 
 func TestEvents(t *testing.T) {
-	r := &result.Result{Scenario: result.Scenario{File: "a.toml"}, Lines: []result.Line{{Seed: 1, Strategy: "one",
-		Micros: 5, Node: "primary 0", Kind: "kill", Event: "k", Numbers: []result.Count{{Name: "epoch", Value: 4}}}}}
+	r := &result.Result{Scenario: result.Scenario{File: "a.toml"}, Events: []result.RunEvent{{Seed: 1, Strategy: "one",
+		Micros: 5, Node: "primary 0", Kind: "kill", Event: "k", Numbers: []result.EventValue{{Name: "epoch", Value: 4}}}}}
 	const line = `"seed":1,"strategy":"one","t_us":5,"node":"primary 0","kind":"kill","about":"","event":"k",` +
 		`"epoch":4}` + "\n"
 	var alone, several strings.Builder

@@ -50,7 +50,7 @@ func renderEveryFormat(t *testing.T, r *result.Result) {
 		"text":     func(w io.Writer) error { return reports.Text(w, r, reports.Style{Width: 60}) },
 		"details":  func(w io.Writer) error { return reports.Text(w, r, reports.Style{Details: true}) },
 		"dumps":    func(w io.Writer) error { return reports.Dumps(w, r) },
-		"markdown": func(w io.Writer) error { return reports.MarkdownOfAll(w, [][]string{{"A"}}, []*result.Result{r}) },
+		"markdown": func(w io.Writer) error { return reports.MarkdownAll(w, [][]string{{"A"}}, []*result.Result{r}) },
 		"csv":      func(w io.Writer) error { return reports.CSV(w, r) },
 		"junit":    func(w io.Writer) error { return reports.JUnit(w, r) },
 		"github":   func(w io.Writer) error { return reports.GitHub(w, "::error::"+r.Scenario.File, r) },
@@ -154,7 +154,7 @@ func TestHostileTextIsDefusedInEveryFormat(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Dumps = []result.Dump{{Strategy: hostileText, Node: hostileText, What: hostileText, Text: hostileText}}
+		r.Dumps = []result.Dump{{Strategy: hostileText, Node: hostileText, Command: hostileText, Text: hostileText}}
 		renderEveryFormat(t, r)
 	}
 }

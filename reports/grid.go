@@ -32,8 +32,8 @@ func inProductTerms(s *result.Strategy, sentence string) string {
 		if part[4] != "" {
 			msg = "backup " + part[4][1:] + " of " + msg
 		}
-		if part[2] == text.Capital(part[2]) {
-			msg = text.Capital(msg)
+		if part[2] == text.Capitalize(part[2]) {
+			msg = text.Capitalize(msg)
 		}
 		return part[1] + msg
 	}))

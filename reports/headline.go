@@ -47,9 +47,9 @@ func remedy(to, from *result.Strategy) string {
 	phrases, settings := actions(to, from)
 	switch {
 	case phrases != nil && settings == nil:
-		return text.Capital(text.List(phrases)) + "."
+		return text.Capitalize(text.List(phrases)) + "."
 	case phrases != nil:
-		return text.Capital(text.List(phrases)) + ", plus the other changes in " + to.Name + "."
+		return text.Capitalize(text.List(phrases)) + ", plus the other changes in " + to.Name + "."
 	case len(settings) == 1:
 		return "Set " + settings[0] + "."
 	}
@@ -64,11 +64,11 @@ func actions(to, from *result.Strategy) (phrases, settings []string) {
 		if reflect.DeepEqual(value, from.Changes[path]) {
 			continue
 		}
-		if l := leverOf(to, path); l.Do == "" || l.Value == 0 || l.Value == leverOf(from, path).Value {
+		if l := leverOf(to, path); l.Instruction == "" || l.Value == 0 || l.Value == leverOf(from, path).Value {
 			encoded, _ := json.Marshal(value) // a TOML value always encodes
 			settings = append(settings, path+" = "+string(encoded))
 		} else {
-			phrase := strings.ReplaceAll(l.Do, "%s", text.Count.Short(l.Value))
+			phrase := strings.ReplaceAll(l.Instruction, "%s", text.Count.Short(l.Value))
 			phrases = append(phrases, strings.Replace(phrase, " 1 replicas", " a replica", 1))
 		}
 	}
@@ -77,15 +77,15 @@ func actions(to, from *result.Strategy) (phrases, settings []string) {
 
 // leverOf returns the lever for a setting, or the zero Lever if there is none.
 // A cache's "entries" setting maps to the lever that enables the cache.
-func leverOf(s *result.Strategy, path string) result.Lever {
+func leverOf(s *result.Strategy, path string) result.Knob {
 	if s.Recording != nil {
-		for _, l := range s.Recording.Levers {
+		for _, l := range s.Recording.Knobs {
 			if l.Path == strings.TrimSuffix(path, ".entries") {
 				return l
 			}
 		}
 	}
-	return result.Lever{}
+	return result.Knob{}
 }
 
 const singleThreaded = "A primary executes one command at a time"

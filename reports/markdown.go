@@ -37,10 +37,10 @@ func Markdown(w io.Writer, r *result.Result) error {
 	return err
 }
 
-// MarkdownOfAll writes several results as one comment: a summary table, whose first row
+// MarkdownAll writes several results as one comment: a summary table, whose first row
 // is the header, followed by each report. A report is collapsed unless it is partial or
 // has a threshold that did not pass.
-func MarkdownOfAll(w io.Writer, summary [][]string, results []*result.Result) error {
+func MarkdownAll(w io.Writer, summary [][]string, results []*result.Result) error {
 	var b strings.Builder
 	table := text.Table{Headers: summary[0], Rows: summary[1:]}
 	table.Markdown(&b)

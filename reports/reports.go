@@ -71,8 +71,8 @@ func modelOf(m *result.Model) string {
 	if m.CostsChanged {
 		msg += " (modified)"
 	}
-	if m.Gets > 0 {
-		msg += fmt.Sprintf(": GET at %s per %s", text.Rate.Number(m.Gets), server)
+	if m.GetsPerSecond > 0 {
+		msg += fmt.Sprintf(": GET at %s per %s", text.Rate.Number(m.GetsPerSecond), server)
 	}
 	if m.Loopback {
 		msg += " on loopback (about half that over a network)"
@@ -85,7 +85,7 @@ func partialWarning(r *result.Result) string {
 	if !r.Partial {
 		return ""
 	}
-	return fmt.Sprintf("PARTIAL RESULT: interrupted after %d of %s.", len(r.Seeds), text.Plural(float64(r.Wanted),
+	return fmt.Sprintf("PARTIAL RESULT: interrupted after %d of %s.", len(r.Seeds), text.Plural(float64(r.SeedsWanted),
 		"seed"))
 }
 
@@ -98,7 +98,7 @@ func formatDumps(r *result.Result) string {
 			b.WriteByte('\n')
 		}
 		fmt.Fprintf(&b, "%s, %s at %s: %s\n", text.Clean(d.Strategy), text.Clean(d.Node),
-			text.Micros.Short(d.Seconds*1e6), text.Clean(d.What))
+			text.Micros.Short(d.Seconds*1e6), text.Clean(d.Command))
 		for line := range strings.Lines(d.Text) {
 			b.WriteString(text.Clean(strings.TrimRight(line, "\r\n")) + "\n")
 		}

@@ -73,7 +73,7 @@ const longWait = 100
 // OperationStory describes the path of one command through the cluster. The operation
 // must have at least one hop.
 func OperationStory(o *result.Operation) Story {
-	back := o.Hops[len(o.Hops)-1].Back
+	back := o.Hops[len(o.Hops)-1].Received
 	s := Story{Name: fmt.Sprintf("%s %s: %s", o.Command, text.Clean(o.Key), text.Micros.Number(back-o.Due)), Actors: []string{client}}
 	if wait := o.First - o.Due; wait > shortWait {
 		s.Steps = append(s.Steps, StoryStep{Title: fmt.Sprintf("The command waits %s in the client.", text.Micros.Number(wait)),
@@ -100,14 +100,14 @@ func OperationStory(o *result.Operation) Story {
 }
 
 // describeWait says what the main thread was doing while the command waited.
-func describeWait(o *result.Operation, b *result.Before) string {
+func describeWait(o *result.Operation, b *result.OtherWork) string {
 	var msg []string
-	if b.By != "" {
-		by := text.Capital(text.Clean(b.By))
-		if b.By == o.Command+" of "+o.Key {
+	if b.Cause != "" {
+		by := text.Capitalize(text.Clean(b.Cause))
+		if b.Cause == o.Command+" of "+o.Key {
 			by = text.Clean(fmt.Sprintf("Other %s calls on %s", o.Command, o.Key))
 		}
-		msg = append(msg, fmt.Sprintf("%s took %s of the wait.", by, text.Micros.Number(b.ByTook)))
+		msg = append(msg, fmt.Sprintf("%s took %s of the wait.", by, text.Micros.Number(b.CauseMicros)))
 	}
 	if b.Commands > 0 {
 		others := "Meanwhile, the thread executed " + text.Plural(float64(b.Commands), "other command")
@@ -142,8 +142,8 @@ func (s *Story) addHop(o *result.Operation, i int) {
 		waits.Title = fmt.Sprintf("It waits %s for the main thread, which executes it in %s.", text.Micros.Number(wait),
 			text.Micros.Number(h.Execution))
 		waits.Label = "waits " + text.Micros.Number(wait)
-		if h.Before != nil {
-			waits.Text = describeWait(o, h.Before)
+		if h.OtherWork != nil {
+			waits.Text = describeWait(o, h.OtherWork)
 		} else if wait > longWait && h.Reply == "OK" {
 			waits.Text = "The thread was busy with background work, such as heartbeats, rather than other commands."
 		}
@@ -151,11 +151,11 @@ func (s *Story) addHop(o *result.Operation, i int) {
 	if h.Reply != "OK" {
 		waits.Title = fmt.Sprintf("It spends %s at the node but is not executed.", text.Micros.Number(waits.Duration))
 	}
-	reply := StoryStep{Micros: h.Left - o.Due, Arrows: []StoryArrow{{node, 0, h.Reply, h.Back - h.Left}}}
+	reply := StoryStep{Micros: h.Left - o.Due, Arrows: []StoryArrow{{node, 0, h.Reply, h.Received - h.Left}}}
 	switch h.Reply {
 	case "OK":
 		reply.Arrows[0].Label = "reply" // the actual reply is usually a value, not "OK"
-		reply.Title = fmt.Sprintf("The reply arrives after a total of %s.", text.Micros.Number(h.Back-o.Due))
+		reply.Title = fmt.Sprintf("The reply arrives after a total of %s.", text.Micros.Number(h.Received-o.Due))
 	case "MOVED":
 		s.actorIndex(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("MOVED %d", o.Slot)

@@ -52,10 +52,10 @@ func autoSeeds(r *result.Result) section {
 	}
 	msg := "All results are conclusive with " + n
 	switch {
-	case len(r.Auto.Open) > 0:
-		msg = "Still inconclusive after " + n + ": " + abbreviate(r.Auto.Open)
-	case len(r.Auto.Last) > 0:
-		msg += ". Last to converge: " + abbreviate(r.Auto.Last)
+	case len(r.Auto.Undecided) > 0:
+		msg = "Still inconclusive after " + n + ": " + abbreviate(r.Auto.Undecided)
+	case len(r.Auto.LastUndecided) > 0:
+		msg += ". Last to converge: " + abbreviate(r.Auto.LastUndecided)
 	}
 	return section{lines: []line{{"SEEDS", msg + "."}}}
 }

@@ -73,8 +73,8 @@ func worstSeeds(r *result.Result) (lines []line) {
 		if len(s.Runs) == 0 {
 			continue
 		}
-		longest := slices.MaxFunc(s.Runs, func(a, b result.SeedFigure) int { return cmp.Compare(a.Outage, b.Outage) })
-		most := slices.MaxFunc(s.Runs, func(a, b result.SeedFigure) int { return cmp.Compare(a.Errors, b.Errors) })
+		longest := slices.MaxFunc(s.Runs, func(a, b result.SeedMetrics) int { return cmp.Compare(a.Outage, b.Outage) })
+		most := slices.MaxFunc(s.Runs, func(a, b result.SeedMetrics) int { return cmp.Compare(a.Errors, b.Errors) })
 		var msg string
 		switch {
 		case s.Control != nil && longest.Outage > max(1e6, outlierFactor*s.Control.Longest.Mean):
@@ -101,7 +101,7 @@ func findingLines(r *result.Result, rule, label string) (lines []line) {
 		}
 	}
 	for _, t := range all.messages {
-		msg := text.Capital(t)
+		msg := text.Capitalize(t)
 		if names := all.strategies[t]; len(names) < len(r.Strategies) {
 			msg += " (in " + text.List(names) + ")"
 		}
@@ -139,7 +139,7 @@ func describeLoad(s *result.Strategy) string {
 		return "none"
 	case s.Offered == 0:
 		return workers
-	case s.Closed():
+	case s.IsClosedLoop():
 		return offered + ", plus " + workers
 	default:
 		return offered
@@ -284,7 +284,7 @@ func workingLines(group []*result.Strategy) (lines []line) {
 	var also, limited []string
 	for _, s := range all[1:] {
 		if s.Diagnosis.Has(result.NearLimit) && !first.Diagnosis.Has(result.NearLimit) {
-			limited = append(limited, fmt.Sprintf("%s (%s)", s.Name, text.Percent(s.Diagnosis.Bottleneck.Use)))
+			limited = append(limited, fmt.Sprintf("%s (%s)", s.Name, text.Percent(s.Diagnosis.Bottleneck.Utilization)))
 		} else {
 			also = append(also, s.Name)
 		}
@@ -363,7 +363,7 @@ func keyMetric(s, ref *result.Strategy) string {
 	case result.Better, result.Worse:
 		switch {
 		case ref.Diagnosis.Outcome == result.HasProblem || s.Diagnosis.Severe():
-		case s.Closed():
+		case s.IsClosedLoop():
 			return times
 		default:
 			return "P99 " + formatLatency(s.Latency.P99.Mean)

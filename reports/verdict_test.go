@@ -42,9 +42,9 @@ func TestDescribeCause(t *testing.T) {
 		bottleneck result.Bottleneck
 		want       string
 	}{
-		{result.Bottleneck{Kind: result.ByNode, Node: "primary 0", Use: 1, Others: 2},
+		{result.Bottleneck{Kind: result.ByNode, Node: "primary 0", Utilization: 1, Others: 2},
 			"Primary 0 is at 100% CPU, along with 2 other primaries."},
-		{result.Bottleneck{Kind: result.ByBurst, Node: "primary 0", Use: 1, FromS: 1, ToS: 2, Workload: "nightly"},
+		{result.Bottleneck{Kind: result.ByBurst, Node: "primary 0", Utilization: 1, FromS: 1, ToS: 2, Workload: "nightly"},
 			"Primary 0 is at 100% CPU from 1 s to 2 s, during a burst from workload nightly."},
 		{result.Bottleneck{Kind: result.ByFork, Node: "primary 0", LongestUs: 482_000, Others: 1},
 			"Forking for a snapshot blocks each primary for up to 482 ms, which delays all other commands."},
@@ -135,7 +135,7 @@ func TestAnnotationsHaveNoControlCharacters(t *testing.T) {
 func TestWorstSeed(t *testing.T) {
 	withOutage := func(name string, worst float64) result.Strategy {
 		return result.Strategy{Name: name, Control: &result.Control{Longest: result.One(5.8e6)},
-			Runs: []result.SeedFigure{{Seed: 1, Outage: 5e6}, {Seed: 11, Outage: worst}}}
+			Runs: []result.SeedMetrics{{Seed: 1, Outage: 5e6}, {Seed: 11, Outage: worst}}}
 	}
 	got := caveats(&result.Result{Strategies: []result.Strategy{withOutage("near", 6e6), withOutage("far", 17.2e6)}})
 	if len(got) != 1 || got[0].text != "far: an outage of 17.2 s with seed 11." {
@@ -153,7 +153,7 @@ func TestDurationChangeIsReported(t *testing.T) {
 // Reports on a data grid refer to members and threads instead of primaries.
 func TestDataGridTerms(t *testing.T) {
 	s := &result.Strategy{Members: 3, Diagnosis: result.Diagnosis{Bottleneck: result.Bottleneck{Kind: result.ByKey,
-		Node: "primary 11", Use: 1, Others: 1, CommandShare: 0.5, Key: "db:primary 1", Slot: -1}}}
+		Node: "primary 11", Utilization: 1, Others: 1, CommandShare: 0.5, Key: "db:primary 1", Slot: -1}}}
 	want := "Thread 3 of member 2 is at 100% CPU, along with 1 other thread: 50% of its commands are for one key, db:primary 1."
 	if got := describeCause(s); got != want {
 		t.Errorf("got %q, want %q", got, want)

@@ -5,15 +5,15 @@ const AdviceSchema = "hotslot.advice/1"
 
 // An Advice lists the mitigations that were tried for a strategy's problem.
 type Advice struct {
-	Schema   string     `json:"schema"`
-	Partial  bool       `json:"partial"` // interrupted before all mitigations were tried
-	Cures    []Cure     `json:"cures"`   // those that work, cheapest first, followed by the others
-	RuledOut []RuledOut `json:"ruled_out"`
-	Result   *Result    `json:"result"` // outcome of the original strategy and of every mitigation
+	Schema      string       `json:"schema"`
+	Partial     bool         `json:"partial"` // interrupted before all mitigations were tried
+	Mitigations []Mitigation `json:"cures"`   // those that work, cheapest first, followed by the others
+	RuledOut    []RuledOut   `json:"ruled_out"`
+	Result      *Result      `json:"result"` // outcome of the original strategy and of every mitigation
 }
 
-// A Cure is a mitigation that was simulated.
-type Cure struct {
+// A Mitigation is a mitigation that was simulated.
+type Mitigation struct {
 	Name     string  `json:"name"` // name of its strategy in Advice.Result
 	Outcome  Outcome `json:"outcome"`
 	Settings string  `json:"settings"` // the strategy as TOML, ready to paste into the scenario
@@ -22,6 +22,6 @@ type Cure struct {
 
 // RuledOut names common mitigations that were not tried because they cannot help.
 type RuledOut struct {
-	Cures []string `json:"cures"`
-	Why   string   `json:"why"`
+	Mitigations []string `json:"cures"`
+	Why         string   `json:"why"`
 }

@@ -7,49 +7,49 @@ const CapacitySchema = "hotslot.capacity/1"
 // strategy meets its limits. If Vary is set, it instead holds the smallest value of
 // that setting with which each strategy meets its limits at the given Load.
 type Capacity struct {
-	Schema     string    `json:"schema"`
-	Scenario   Scenario  `json:"scenario"`
-	Model      Model     `json:"model"`
-	Keep       []string  `json:"keep"` // the limits, as threshold expressions
-	Strategies []Carried `json:"strategies"`
-	Load       float64   `json:"load,omitzero"`     // multiple of the scenario's offered load
-	Vary       string    `json:"vary,omitzero"`     // path of the setting that was varied
-	From       int       `json:"from,omitzero"`     // smallest allowed value of Vary
-	To         int       `json:"to,omitzero"`       // largest allowed value of Vary
-	Lost       string    `json:"lost,omitzero"`     // nodes killed before measuring, such as "busiest primary"
-	Currency   string    `json:"currency,omitzero"` // empty if the scenario has no prices
-	Sampled    bool      `json:"sampled,omitzero"`  // some workload simulated only a sample of its keys
-	Runs       int       `json:"runs"`              // number of runs that the search used
-	Partial    bool      `json:"partial"`           // interrupted, so the intervals are wider than usual
-	Shown      string    `json:"shown,omitzero"`    // command that runs a strategy at its highest load; may be empty
-	Advised    string    `json:"advised,omitzero"`  // command that looks for mitigations if no value of Vary is enough; may be empty
+	Schema        string             `json:"schema"`
+	Scenario      Scenario           `json:"scenario"`
+	Model         Model              `json:"model"`
+	Limits        []string           `json:"keep"` // the limits, as threshold expressions
+	Strategies    []StrategyCapacity `json:"strategies"`
+	Load          float64            `json:"load,omitzero"`     // multiple of the scenario's offered load
+	Vary          string             `json:"vary,omitzero"`     // path of the setting that was varied
+	From          int                `json:"from,omitzero"`     // smallest allowed value of Vary
+	To            int                `json:"to,omitzero"`       // largest allowed value of Vary
+	Killed        string             `json:"lost,omitzero"`     // nodes killed before measuring, such as "busiest primary"
+	Currency      string             `json:"currency,omitzero"` // empty if the scenario has no prices
+	Sampled       bool               `json:"sampled,omitzero"`  // some workload simulated only a sample of its keys
+	Runs          int                `json:"runs"`              // number of runs that the search used
+	Partial       bool               `json:"partial"`           // interrupted, so the intervals are wider than usual
+	RunCommand    string             `json:"shown,omitzero"`    // command that runs a strategy at its highest load; may be empty
+	AdviseCommand string             `json:"advised,omitzero"`  // command that looks for mitigations if no value of Vary is enough; may be empty
 }
 
-// A Carried is the capacity of one strategy.
-type Carried struct {
+// A StrategyCapacity is the capacity of one strategy.
+type StrategyCapacity struct {
 	Name string `json:"name"`
 	// Factor brackets the capacity, as multiples of the scenario's load. All limits hold
 	// at Factor[0], and one fails at Factor[1]. Factor[0] is 0 if no load passed, and
 	// Factor[1] is unknown if no load failed.
-	Factor [2]Number    `json:"factor"`
-	Rate   [2]Number    `json:"rate"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
-	Limit  GivesWay     `json:"limit"`
-	Curve  []LoadPoint  `json:"curve"`                  // sorted by load or value; points added only for plotting come from one short run
-	Needs  int          `json:"needs,omitzero"`         // with Vary, the smallest sufficient value; 0 if there is none
-	Outage float64      `json:"outage_s,omitzero"`      // with Lost, the longest time that a slot had no primary, at the highest load
-	Memory float64      `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
-	Cost   CapacityCost `json:"cost"`
+	Factor        [2]Number     `json:"factor"`
+	Rate          [2]Number     `json:"rate"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
+	Limit         CapacityLimit `json:"limit"`
+	Curve         []LoadPoint   `json:"curve"`                  // sorted by load or value; points added only for plotting come from one short run
+	RequiredValue int           `json:"needs,omitzero"`         // with Vary, the smallest sufficient value; 0 if there is none
+	Outage        float64       `json:"outage_s,omitzero"`      // with Lost, the longest time that a slot had no primary, at the highest load
+	Memory        float64       `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
+	Cost          CapacityCost  `json:"cost"`
 
-	Keep     []string `json:"keep,omitempty"`        // the limits that apply to this strategy, as written
+	Limits   []string `json:"keep,omitempty"`        // the limits that apply to this strategy, as written
 	P99Limit float64  `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
 }
 
-// Nothing reports whether no load or value that was tried met the limits.
-func (c *Carried) Nothing() bool { return c.Factor[0] == 0 }
+// NoLoadPasses reports whether no load or value that was tried met the limits.
+func (c *StrategyCapacity) NoLoadPasses() bool { return c.Factor[0] == 0 }
 
-// A GivesWay describes the first bottleneck: what fails just above the highest load, or
+// A CapacityLimit describes the first bottleneck: what fails just above the highest load, or
 // at the largest value if none is enough.
-type GivesWay struct {
+type CapacityLimit struct {
 	Metric string `json:"metric"` // the limit that fails, as a threshold expression
 	Node   string `json:"node,omitzero"`
 	Slot   int    `json:"slot"` // -1 if no slot stands out

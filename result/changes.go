@@ -11,7 +11,7 @@ type Changes struct {
 	Schema     string            `json:"schema"`
 	Before     Scenario          `json:"before"`
 	After      Scenario          `json:"after"`
-	Worse      float64           `json:"worse_allowed"` // tolerated regression, such as 0.05 for 5%
+	Tolerance  float64           `json:"worse_allowed"` // tolerated regression, such as 0.05 for 5%
 	Duration   [2]float64        `json:"duration_s"`    // measured time of each run, before and after
 	Warmup     [2]float64        `json:"warmup_s"`
 	Strategies []StrategyChanges `json:"strategies"` // strategies in both results
@@ -22,12 +22,12 @@ type Changes struct {
 
 // StrategyChanges holds the differences for one strategy.
 type StrategyChanges struct {
-	Name        string         `json:"name"`
-	Offered     [2]float64     `json:"offered"`       // ops/s sent by open-loop workloads, before and after
-	Metrics     []MetricChange `json:"metrics"`       // every compared metric, changed or not
-	NewFindings []Finding      `json:"new_findings"`  // findings only in the second result
-	Gone        []Finding      `json:"gone_findings"` // findings only in the first result
-	Why         string         `json:"why"`           // the new bottleneck; empty if it is unchanged or no metric got worse
+	Name         string         `json:"name"`
+	Offered      [2]float64     `json:"offered"`       // ops/s sent by open-loop workloads, before and after
+	Metrics      []MetricChange `json:"metrics"`       // every compared metric, changed or not
+	NewFindings  []Finding      `json:"new_findings"`  // findings only in the second result
+	GoneFindings []Finding      `json:"gone_findings"` // findings only in the first result
+	Why          string         `json:"why"`           // the new bottleneck; empty if it is unchanged or no metric got worse
 
 	Before *Strategy `json:"-"` // Before and After are nil after decoding from JSON
 	After  *Strategy `json:"-"`
@@ -47,7 +47,7 @@ func (s *StrategyChanges) isHarmful(f Finding) bool {
 	case "failover", "manual-failover", "client-sampler", "long-cycle":
 		return false
 	case "evictions":
-		return !slices.ContainsFunc(s.Gone, func(gone Finding) bool { return gone.Rule == "out-of-memory" })
+		return !slices.ContainsFunc(s.GoneFindings, func(gone Finding) bool { return gone.Rule == "out-of-memory" })
 	}
 	return true
 }
@@ -68,16 +68,16 @@ type Difference string
 
 // Values of Difference.
 const (
-	IsBetter  Difference = "better"
-	IsWorse   Difference = "worse"
-	IsSame    Difference = "same"
-	IsUnclear Difference = "unclear" // within the variation between seeds
-	IsOffered Difference = "offered" // throughput changed only because the offered load did
+	IsBetter           Difference = "better"
+	IsWorse            Difference = "worse"
+	IsSame             Difference = "same"
+	IsUnclear          Difference = "unclear" // within the variation between seeds
+	FollowsOfferedLoad Difference = "offered" // throughput changed only because the offered load did
 )
 
-// A SeedFigure holds the main metrics of one run, so that two results can be compared
+// A SeedMetrics holds the main metrics of one run, so that two results can be compared
 // seed by seed.
-type SeedFigure struct {
+type SeedMetrics struct {
 	Seed       uint64  `json:"seed"`
 	Throughput float64 `json:"throughput"`
 	P50        float64 `json:"p50_us"`

@@ -45,7 +45,7 @@ type Step struct {
 	Node    string  `json:"node"`  // one node's name, or up to three for a fault; otherwise empty
 	Nodes   int     `json:"nodes"` // number of distinct nodes
 	Times   int     `json:"times"` // number of occurrences across all nodes
-	Alike   int     `json:"alike"` // number of similar simultaneous steps that were omitted
+	Omitted int     `json:"alike"` // number of similar simultaneous steps that were omitted
 	Text    string  `json:"text"`
 }
 
@@ -90,9 +90,9 @@ type Misplacement string
 
 // Values of Whereabouts.
 const (
-	Doubled  Misplacement = "doubled"  // on more than one primary
-	Stranded Misplacement = "stranded" // on a primary that does not own the slot
-	Missing  Misplacement = "missing"  // on no node, although no client deleted it
+	Duplicated Misplacement = "doubled"  // on more than one primary
+	Stranded   Misplacement = "stranded" // on a primary that does not own the slot
+	Missing    Misplacement = "missing"  // on no node, although no client deleted it
 )
 
 // A Threshold is a condition from the scenario, with its measured value and verdict.
@@ -126,25 +126,25 @@ const (
 	Inconclusive Verdict = "inconclusive"
 )
 
-// CutShort is the [Threshold.Why] of a threshold that is inconclusive because the run
+// WhyLowerBound is the [Threshold.Why] of a threshold that is inconclusive because the run
 // ended first, so that the measured value is only a lower bound.
-const CutShort = "only a lower bound: still in progress when the run ended"
+const WhyLowerBound = "only a lower bound: still in progress when the run ended"
 
-// A Line is one event in the timeline of a run.
-type Line struct {
+// A RunEvent is one event in the timeline of a run.
+type RunEvent struct {
 	Seed     uint64
 	Strategy string
 	Micros   int64  // time since the start of the run
 	Node     string // where it happened; empty if not on a node
 	Kind     string
-	About    string  // the other node involved, if any
-	Event    string  // the scenario event that caused it, if known
-	Reason   string  // a keyword, or the message that Redis gives
-	Numbers  []Count // details such as the epoch
+	About    string       // the other node involved, if any
+	Event    string       // the scenario event that caused it, if known
+	Reason   string       // a keyword, or the message that Redis gives
+	Numbers  []EventValue // details such as the epoch
 }
 
-// A Count is a named number attached to an event.
-type Count struct {
+// A EventValue is a named number attached to an event.
+type EventValue struct {
 	Name  string
 	Value int64
 }

@@ -10,7 +10,7 @@ type Diagnosis struct {
 	Rank       int        `json:"rank,omitzero"` // rank by cost among the strategies that work; 1 is the cheapest
 	Problems   []Problem  `json:"problems"`      // most severe first
 	Bottleneck Bottleneck `json:"bottleneck,omitzero"`
-	Costs      []Extra    `json:"costs"`             // trade-offs compared with the reference
+	TradeOffs  []TradeOff `json:"costs"`             // trade-offs compared with the reference
 	Failing    []string   `json:"failing,omitempty"` // workloads in which most operations fail
 	Missed     []string   `json:"missed,omitempty"`  // scenario limits that the strategy misses
 }
@@ -21,10 +21,10 @@ func (d *Diagnosis) Has(p Problem) bool { return slices.Contains(d.Problems, p) 
 // Severe reports whether the strategy has a problem other than [NearLimit].
 func (d *Diagnosis) Severe() bool { return len(d.Problems) > 0 && d.Problems[0] != NearLimit }
 
-// Closed reports whether a significant part of the load is closed loop, so that a
+// IsClosedLoop reports whether a significant part of the load is closed loop, so that a
 // faster cluster receives more of it. It tests whether throughput exceeds the open-loop
 // offered load by more than 20%.
-func (s *Strategy) Closed() bool { return s.Throughput.Mean > 1.2*s.Offered }
+func (s *Strategy) IsClosedLoop() bool { return s.Throughput.Mean > 1.2*s.Offered }
 
 // Unanswered returns the share of operations that failed or, under overload, were still
 // queued when the run ended.
@@ -69,9 +69,9 @@ const (
 // A Bottleneck is the resource or fault that limits a strategy's throughput, latency or
 // availability.
 type Bottleneck struct {
-	Kind BottleneckKind `json:"kind"`
-	Node string         `json:"node,omitempty"`
-	Use  float64        `json:"use"` // utilization of the resource
+	Kind        BottleneckKind `json:"kind"`
+	Node        string         `json:"node,omitempty"`
+	Utilization float64        `json:"use"` // utilization of the resource
 
 	// For a burst, FromS and ToS bound the period in which Use is above 90%, in seconds
 	// since the start of the run. For a fault, FromS is its time.
@@ -119,42 +119,42 @@ const (
 	ByFault       BottleneckKind = "fault"       // a fault, such as a dead primary
 )
 
-// An Extra is one trade-off of a strategy: a resource that it needs more of than its
+// An TradeOff is one trade-off of a strategy: a resource that it needs more of than its
 // reference, or a guarantee that it gives up.
-type Extra struct {
-	Kind  CostKind `json:"kind"`
-	Value float64  `json:"value"`
-	AgeUs float64  `json:"age_us,omitempty"` // for StaleReads, the mean age of the stale data
+type TradeOff struct {
+	Kind  TradeOffKind `json:"kind"`
+	Value float64      `json:"value"`
+	AgeUs float64      `json:"age_us,omitempty"` // for StaleReads, the mean age of the stale data
 }
 
-// A CostKind identifies a trade-off and the unit of its value.
-type CostKind string
+// A TradeOffKind identifies a trade-off and the unit of its value.
+type TradeOffKind string
 
-// Values of CostKind. Each comment describes [Extra.Value].
+// Values of TradeOffKind. Each comment describes [TradeOff.Value].
 const (
-	Machines             CostKind = "machines"               // additional machines; negative for fewer
-	Proxies              CostKind = "proxies"                // additional proxies
-	IOThreads            CostKind = "io-threads"             // additional I/O threads per node
-	ClientProcesses      CostKind = "client-processes"       // additional client processes
-	CommandsPerOperation CostKind = "commands-per-operation" // the new ratio, if it has risen; likewise the next two
-	CommandsPerRead      CostKind = "commands-per-read"
-	CommandsPerWrite     CostKind = "commands-per-write"
-	StoredKeys           CostKind = "stored-keys"     // multiple of the reference's key count
-	Memory               CostKind = "memory"          // multiple of the reference's memory use on primaries, if maxmemory is set
-	LocalCache           CostKind = "local-cache"     // bytes, summed over client processes
-	Invalidations        CostKind = "invalidations"   // messages per second
-	DatabaseReads        CostKind = "database-reads"  // reads per second
-	EvictedKeys          CostKind = "evicted-keys"    // keys per second
-	StaleReads           CostKind = "stale-reads"     // share of reads
-	LostDurability       CostKind = "lost-durability" // decrease in Cost.Durability
-	BufferedWrites       CostKind = "buffered-writes" // longest time that a client holds an acknowledged write, in µs
-	CrossSlotErrors      CostKind = "crossslot-errors"
-	WritesLost           CostKind = "lost-writes"
+	Machines             TradeOffKind = "machines"               // additional machines; negative for fewer
+	Proxies              TradeOffKind = "proxies"                // additional proxies
+	IOThreads            TradeOffKind = "io-threads"             // additional I/O threads per node
+	ClientProcesses      TradeOffKind = "client-processes"       // additional client processes
+	CommandsPerOperation TradeOffKind = "commands-per-operation" // the new ratio, if it has risen; likewise the next two
+	CommandsPerRead      TradeOffKind = "commands-per-read"
+	CommandsPerWrite     TradeOffKind = "commands-per-write"
+	StoredKeys           TradeOffKind = "stored-keys"     // multiple of the reference's key count
+	Memory               TradeOffKind = "memory"          // multiple of the reference's memory use on primaries, if maxmemory is set
+	LocalCache           TradeOffKind = "local-cache"     // bytes, summed over client processes
+	Invalidations        TradeOffKind = "invalidations"   // messages per second
+	DatabaseReads        TradeOffKind = "database-reads"  // reads per second
+	EvictedKeys          TradeOffKind = "evicted-keys"    // keys per second
+	StaleReads           TradeOffKind = "stale-reads"     // share of reads
+	LostDurability       TradeOffKind = "lost-durability" // decrease in Cost.Durability
+	BufferedWrites       TradeOffKind = "buffered-writes" // longest time that a client holds an acknowledged write, in µs
+	CrossSlotErrors      TradeOffKind = "crossslot-errors"
+	WritesLost           TradeOffKind = "lost-writes"
 
 	// A simulation cannot measure these, so they appear only in an [Advice]. The value is
 	// the number of mitigations that cause them.
-	LostAtomicity   CostKind = "lost-atomicity"   // one command or transaction becomes several
-	EngineeringWork CostKind = "engineering-work" // work beyond changing a setting
+	LostAtomicity   TradeOffKind = "lost-atomicity"   // one command or transaction becomes several
+	EngineeringWork TradeOffKind = "engineering-work" // work beyond changing a setting
 )
 
 // NoOperations reports whether no operation fell within the measured time, so that the

@@ -12,7 +12,7 @@ import (
 func TestJSONRoundTrip(t *testing.T) {
 	var r Result
 	fill(reflect.ValueOf(&r).Elem())
-	r.Schema, r.Lines = Schema, nil
+	r.Schema, r.Events = Schema, nil
 	r.Strategies[0].Latency.P99 = Mean{Mean: math.NaN(), Low: math.Inf(-1), High: math.Inf(1), N: 2}
 	var first, second bytes.Buffer
 	if err := Write(&first, &r); err != nil {
@@ -31,7 +31,7 @@ func TestJSONRoundTrip(t *testing.T) {
 	want := Rounded(&r)
 	again.Strategies[0].Latency.P99, want.Strategies[0].Latency.P99 = Mean{}, Mean{}
 	again.Strategies[0].Changes, want.Strategies[0].Changes = nil, nil // integers come back as json.Number
-	if want.Lines = nil; !reflect.DeepEqual(again, want) {
+	if want.Events = nil; !reflect.DeepEqual(again, want) {
 		t.Errorf("read %+v\nwant %+v", again, want)
 	}
 }

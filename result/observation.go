@@ -7,7 +7,7 @@ type Observation struct {
 	Now    time.Duration // simulated time since the start of the run, including the warm-up
 	Series Series        // completed buckets only
 	Nodes  []NodeCPU     // one entry per node
-	Events []Line        // timeline events since the previous observation
+	Events []RunEvent    // timeline events since the previous observation
 }
 
 // A NodeCPU is the main thread utilization of one node over time.

@@ -19,21 +19,21 @@ type Recording struct {
 	Events     []Event     `json:"events"`     // the timeline, truncated if it is long
 	Operations []Operation `json:"operations"`
 	Packets    []Packet    `json:"packets"` // cluster bus packets that carry news; routine heartbeats are omitted
-	Levers     []Lever     `json:"levers"`
+	Knobs      []Knob      `json:"levers"`
 	NoKey      bool        `json:"no_key,omitempty"` // no workload uses the key that Operations was filtered by
 }
 
-// A Lever is a setting that the HTML report offers as a slider or switch.
-type Lever struct {
-	Path  string  `json:"path"`         // such as "cluster.primaries"
-	Name  string  `json:"name"`         // display label
-	Do    string  `json:"do,omitempty"` // the change as an instruction, with %s for the new value
-	Value float64 `json:"value"`        // current value
-	Low   float64 `json:"low"`          // Low and High bound the range worth trying
-	High  float64 `json:"high"`
-	Unit  string  `json:"unit,omitempty"` // "/s", "s", or empty for a plain number
-	On    string  `json:"on,omitempty"`   // for a switch, the setting's value when Value is 1
-	Off   string  `json:"off,omitempty"`  // for a switch, the setting's value when Value is 0
+// A Knob is a setting that the HTML report offers as a slider or switch.
+type Knob struct {
+	Path        string  `json:"path"`         // such as "cluster.primaries"
+	Name        string  `json:"name"`         // display label
+	Instruction string  `json:"do,omitempty"` // the change as an instruction, with %s for the new value
+	Value       float64 `json:"value"`        // current value
+	Low         float64 `json:"low"`          // Low and High bound the range worth trying
+	High        float64 `json:"high"`
+	Unit        string  `json:"unit,omitempty"` // "/s", "s", or empty for a plain number
+	On          string  `json:"on,omitempty"`   // for a switch, the setting's value when Value is 1
+	Off         string  `json:"off,omitempty"`  // for a switch, the setting's value when Value is 0
 }
 
 // SlotLevels is the highest level in [Recording.SlotCPU]. Level n means that the slot
@@ -54,7 +54,7 @@ type Ownership struct {
 	Node    string  `json:"node"`
 }
 
-// An Event is one entry in the timeline of a [Recording]. Its fields are as in [Line].
+// An Event is one entry in the timeline of a [Recording]. Its fields are as in [RunEvent].
 type Event struct {
 	Micros  int64            `json:"t_us"`
 	Node    string           `json:"node,omitempty"`
@@ -79,26 +79,26 @@ type Operation struct {
 
 // A Hop is one attempt to execute a command at a node.
 type Hop struct {
-	Node      string  `json:"node"`
-	Sent      float64 `json:"sent_us"`
-	Arrived   float64 `json:"arrived_us"`
-	Execution float64 `json:"execution_us"`     // duration of the execution, which falls between Arrived and Left
-	Left      float64 `json:"left_us"`          // when the reply left the node, at the end of the event loop iteration
-	Back      float64 `json:"back_us"`          // when the reply reached the client
-	Reply     string  `json:"reply"`            // "OK", or an error such as "MOVED"
-	Owner     string  `json:"owner,omitempty"`  // the node that MOVED or ASK points to
-	Asking    bool    `json:"asking,omitempty"` // the command was preceded by ASKING
-	Before    *Before `json:"before,omitempty"` // nil if the thread did nothing else meanwhile
+	Node      string     `json:"node"`
+	Sent      float64    `json:"sent_us"`
+	Arrived   float64    `json:"arrived_us"`
+	Execution float64    `json:"execution_us"`     // duration of the execution, which falls between Arrived and Left
+	Left      float64    `json:"left_us"`          // when the reply left the node, at the end of the event loop iteration
+	Received  float64    `json:"back_us"`          // when the reply reached the client
+	Reply     string     `json:"reply"`            // "OK", or an error such as "MOVED"
+	Owner     string     `json:"owner,omitempty"`  // the node that MOVED or ASK points to
+	Asking    bool       `json:"asking,omitempty"` // the command was preceded by ASKING
+	OtherWork *OtherWork `json:"before,omitempty"` // nil if the thread did nothing else meanwhile
 }
 
-// Before summarizes what else a main thread did between the arrival of a command and
+// OtherWork summarizes what else a main thread did between the arrival of a command and
 // its reply.
-type Before struct {
-	Commands int     `json:"commands"`            // commands completed; approximate above 4096
-	Key      string  `json:"key"`                 // their most frequent key
-	KeyShare float64 `json:"key_share"`           // share of those commands that use Key
-	By       string  `json:"by,omitempty"`        // the activity that took most of the time, such as "HGETALL of catalog"; may be empty
-	ByTook   float64 `json:"by_took_us,omitzero"` // time taken by By
+type OtherWork struct {
+	Commands    int     `json:"commands"`            // commands completed; approximate above 4096
+	Key         string  `json:"key"`                 // their most frequent key
+	KeyShare    float64 `json:"key_share"`           // share of those commands that use Key
+	Cause       string  `json:"by,omitempty"`        // the activity that took most of the time, such as "HGETALL of catalog"; may be empty
+	CauseMicros float64 `json:"by_took_us,omitzero"` // time taken by By
 }
 
 // A Packet is a message on the cluster bus.

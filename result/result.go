@@ -30,42 +30,42 @@ const Schema = "hotslot.result/1"
 
 // A Result is the outcome of running every strategy of a scenario with every seed.
 type Result struct {
-	Schema     string      `json:"schema"`
-	Scenario   Scenario    `json:"scenario"`
-	Seeds      []uint64    `json:"seeds"` // seeds that finished under every strategy
-	Strategies []Strategy  `json:"strategies"`
-	Thresholds []Threshold `json:"thresholds"`
-	Simulated  Simulated   `json:"simulated"`
-	Partial    bool        `json:"partial"`    // interrupted before all seeds finished
-	Duration   float64     `json:"duration_s"` // measured time of each run, excluding the warm-up
-	Warmup     float64     `json:"warmup_s"`
-	Dumps      []Dump      `json:"dumped,omitempty"`
-	Wanted     int         `json:"seeds_wanted"`         // number of seeds requested
-	Auto       *Auto       `json:"seeds_auto,omitempty"` // nil if the number of seeds was fixed
-	Baseline   int         `json:"baseline"`             // index of the baseline in Strategies
-	Model      Model       `json:"model"`
-	Currency   string      `json:"currency,omitzero"` // empty if the scenario has no prices
+	Schema      string      `json:"schema"`
+	Scenario    Scenario    `json:"scenario"`
+	Seeds       []uint64    `json:"seeds"` // seeds that finished under every strategy
+	Strategies  []Strategy  `json:"strategies"`
+	Thresholds  []Threshold `json:"thresholds"`
+	Simulated   Simulated   `json:"simulated"`
+	Partial     bool        `json:"partial"`    // interrupted before all seeds finished
+	Duration    float64     `json:"duration_s"` // measured time of each run, excluding the warm-up
+	Warmup      float64     `json:"warmup_s"`
+	Dumps       []Dump      `json:"dumped,omitempty"`
+	SeedsWanted int         `json:"seeds_wanted"`         // number of seeds requested
+	Auto        *AutoSeeds  `json:"seeds_auto,omitempty"` // nil if the number of seeds was fixed
+	Baseline    int         `json:"baseline"`             // index of the baseline in Strategies
+	Model       Model       `json:"model"`
+	Currency    string      `json:"currency,omitzero"` // empty if the scenario has no prices
 
-	Lines []Line `json:"-"` // events of every run, if requested; saved in a separate file
+	Events []RunEvent `json:"-"` // events of every run, if requested; saved in a separate file
 
 	SlowMotion float64 `json:"slow_motion,omitzero"` // in a preview, the factor by which rates and queue lengths are scaled down
 }
 
-// Auto explains the number of seeds when it was chosen automatically. Seeds are added
+// AutoSeeds explains the number of seeds when it was chosen automatically. Seeds are added
 // until every threshold and comparison is decided or the maximum is reached. The
 // confidence intervals account for this repeated testing.
-type Auto struct {
-	Last []string `json:"last"` // thresholds and comparisons that were undecided before the last seeds were added
-	Open []string `json:"open"` // those still undecided at the maximum number of seeds
+type AutoSeeds struct {
+	LastUndecided []string `json:"last"` // thresholds and comparisons that were undecided before the last seeds were added
+	Undecided     []string `json:"open"` // those still undecided at the maximum number of seeds
 }
 
 // A Scenario identifies the scenario file that was run.
 type Scenario struct {
-	Title string `json:"title"`
-	File  string `json:"file"` // base name of the file
-	Hash  string `json:"hash"` // hash of the file and any traffic that it replays
-	About string `json:"about"`
-	By    string `json:"simulated_by"` // hotslot version
+	Title       string `json:"title"`
+	File        string `json:"file"` // base name of the file
+	Hash        string `json:"hash"` // hash of the file and any traffic that it replays
+	About       string `json:"about"`
+	SimulatedBy string `json:"simulated_by"` // hotslot version
 
 	// Strategies lists every strategy of the scenario in order, including those
 	// that were not selected to run.
@@ -76,8 +76,8 @@ type Scenario struct {
 	Text      string   `json:"text,omitempty"`      // content of the scenario file
 	Arguments []string `json:"arguments,omitempty"` // arguments to "simulate run"
 
-	Files  map[string]string `json:"files,omitempty"`  // content of the replayed traffic files, by path
-	Absent []string          `json:"absent,omitempty"` // traffic files left out because they are too large or may contain user data
+	Files        map[string]string `json:"files,omitempty"`  // content of the replayed traffic files, by path
+	OmittedFiles []string          `json:"absent,omitempty"` // traffic files left out because they are too large or may contain user data
 }
 
 // A Declaration identifies a strategy within its scenario.
@@ -95,15 +95,15 @@ type Setting struct {
 
 // A Model summarizes the cluster that the baseline strategy simulates.
 type Model struct {
-	Version      string  `json:"version"`
-	Kind         string  `json:"kind,omitempty"` // the cluster.kind setting; empty for Redis Cluster and data grids
-	Primaries    int     `json:"primaries"`
-	Members      int     `json:"members,omitzero"`              // data grid members; each of their threads counts as a primary
-	Replicas     int     `json:"replicas"`                      // replicas per primary
-	Costs        string  `json:"costs"`                         // name of the CPU cost profile
-	CostsChanged bool    `json:"costs_changed"`                 // the scenario overrides part of the profile
-	Loopback     bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which about doubles throughput
-	Gets         float64 `json:"gets_per_s"`                    // maximum GET rate of one main thread; 0 if GET costs nothing
+	Version       string  `json:"version"`
+	Kind          string  `json:"kind,omitempty"` // the cluster.kind setting; empty for Redis Cluster and data grids
+	Primaries     int     `json:"primaries"`
+	Members       int     `json:"members,omitzero"`              // data grid members; each of their threads counts as a primary
+	Replicas      int     `json:"replicas"`                      // replicas per primary
+	Costs         string  `json:"costs"`                         // name of the CPU cost profile
+	CostsChanged  bool    `json:"costs_changed"`                 // the scenario overrides part of the profile
+	Loopback      bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which about doubles throughput
+	GetsPerSecond float64 `json:"gets_per_s"`                    // maximum GET rate of one main thread; 0 if GET costs nothing
 }
 
 // Simulated holds totals over all runs.
@@ -119,7 +119,7 @@ type Dump struct {
 	Strategy string  `json:"strategy"`
 	Seconds  float64 `json:"s"` // time since the start of the run
 	Node     string  `json:"node"`
-	What     string  `json:"what"` // the command, such as "cluster nodes"
+	Command  string  `json:"what"` // the command, such as "cluster nodes"
 	Text     string  `json:"text"`
 }
 
@@ -140,7 +140,7 @@ type Strategy struct {
 	Series          Series          `json:"series"`
 	Fingerprint     string          `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
 	Seeds           int             `json:"seeds_finished" seeds:"sum"`
-	Runs            []SeedFigure    `json:"runs" seeds:"first"`            // main metrics of each seed
+	Runs            []SeedMetrics   `json:"runs" seeds:"first"`            // main metrics of each seed
 	Offered         float64         `json:"offered" metric:"offered_load"` // ops/s sent by open-loop workloads; 0 if there are none
 	Overloaded      bool            `json:"overloaded"`                    // more than half of the seeds were overloaded
 	OverloadedSeeds int             `json:"overloaded_seeds" seeds:"sum"`  // seeds in which latency or a queue grew until the run ended
@@ -225,22 +225,22 @@ type Workload struct {
 
 // A Node holds the resource usage of one node.
 type Node struct {
-	ID          string    `json:"id"`          // such as "primary 0" or "replica 0.1"
-	Role        string    `json:"role"`        // "primary" or "replica", at the end of the run
-	Utilization float64   `json:"utilization"` // main thread utilization
-	Commands    float64   `json:"commands_per_s"`
-	QueueMean   float64   `json:"queue_mean"` // mean number of requests waiting or executing
-	BytesIn     float64   `json:"bytes_in_per_s"`
-	BytesOut    float64   `json:"bytes_out_per_s"`
-	NIC         float64   `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited
-	Cores       float64   `json:"cores_utilization,omitzero"` // utilization of the machine's cores; 0 if they are unlimited
-	HottestKey  string    `json:"hottest_key"`
-	KeyShare    float64   `json:"hottest_key_share"`                    // share of the node's commands that use HottestKey
-	CPU         []float64 `json:"load"`                                 // main thread utilization in each bucket of the Series
-	Memory      float64   `json:"memory_bytes,omitzero"`                // memory used by keys at the end of the run; 0 if maxmemory is not set
-	Calls       []Call    `json:"calls" seeds:"by Command"`             // sorted by CPU, highest first
-	Background  []Work    `json:"background,omitempty" seeds:"by Name"` // main thread time not caused by commands
-	Unnoticed   []float64 `json:"unnoticed_cpu,omitempty"`              // the part of CPU, per bucket, that delayed no client
+	ID          string           `json:"id"`          // such as "primary 0" or "replica 0.1"
+	Role        string           `json:"role"`        // "primary" or "replica", at the end of the run
+	Utilization float64          `json:"utilization"` // main thread utilization
+	Commands    float64          `json:"commands_per_s"`
+	QueueMean   float64          `json:"queue_mean"` // mean number of requests waiting or executing
+	BytesIn     float64          `json:"bytes_in_per_s"`
+	BytesOut    float64          `json:"bytes_out_per_s"`
+	NIC         float64          `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited
+	Cores       float64          `json:"cores_utilization,omitzero"` // utilization of the machine's cores; 0 if they are unlimited
+	HottestKey  string           `json:"hottest_key"`
+	KeyShare    float64          `json:"hottest_key_share"`                    // share of the node's commands that use HottestKey
+	CPU         []float64        `json:"load"`                                 // main thread utilization in each bucket of the Series
+	Memory      float64          `json:"memory_bytes,omitzero"`                // memory used by keys at the end of the run; 0 if maxmemory is not set
+	Calls       []Call           `json:"calls" seeds:"by Command"`             // sorted by CPU, highest first
+	Background  []BackgroundWork `json:"background,omitempty" seeds:"by Name"` // main thread time not caused by commands
+	Unnoticed   []float64        `json:"unnoticed_cpu,omitempty"`              // the part of CPU, per bucket, that delayed no client
 }
 
 // A Call summarizes the calls of one command on a node.
@@ -253,8 +253,8 @@ type Call struct {
 	Internal   bool    `json:"internal,omitzero"`      // not sent by a client
 }
 
-// Work is an activity other than a command that occupied or blocked a main thread.
-type Work struct {
+// BackgroundWork is an activity other than a command that occupied or blocked a main thread.
+type BackgroundWork struct {
 	Name    string         `json:"name"`                   // such as "the event backup"
 	Kind    BottleneckKind `json:"kind"`                   // ByBackground, ByFork or ByDisk
 	CPU     []float64      `json:"cpu"`                    // share of time in each bucket of the Series
@@ -316,14 +316,14 @@ type Finding struct {
 // A Series holds metrics over time, in equal buckets that start at the beginning of the
 // run and include the warm-up.
 type Series struct {
-	Bucket     float64   `json:"bucket_s" seeds:"first"` // bucket width
-	Throughput []float64 `json:"throughput"`
-	P99        []float64 `json:"p99_us"` // 0 for a bucket without operations
-	Errors     []float64 `json:"errors"` // failed operations per second
-	Moved      []float64 `json:"moved"`  // MOVED replies per second; likewise for Ask and TryAgain
-	Ask        []float64 `json:"ask"`
-	TryAgain   []float64 `json:"tryagain"`
-	Measured   int       `json:"measured_from"` // index of the first bucket that is entirely after the warm-up
+	Bucket        float64   `json:"bucket_s" seeds:"first"` // bucket width
+	Throughput    []float64 `json:"throughput"`
+	P99           []float64 `json:"p99_us"` // 0 for a bucket without operations
+	Errors        []float64 `json:"errors"` // failed operations per second
+	Moved         []float64 `json:"moved"`  // MOVED replies per second; likewise for Ask and TryAgain
+	Ask           []float64 `json:"ask"`
+	TryAgain      []float64 `json:"tryagain"`
+	FirstMeasured int       `json:"measured_from"` // index of the first bucket that is entirely after the warm-up
 }
 
 // A Comparison holds the ratios of a strategy's metrics to the baseline's. Each is the

@@ -95,7 +95,7 @@ func (r *Result) validate() error {
 	err := cmp.Or(
 		require(len(r.Strategies) > 0, "there are no strategies"),
 		require(r.Baseline >= 0 && r.Baseline < len(r.Strategies), "baseline is not the index of a strategy"),
-		require(len(r.Seeds) == r.Wanted || r.Partial && len(r.Seeds) < r.Wanted, "seeds does not match seeds_wanted"),
+		require(len(r.Seeds) == r.SeedsWanted || r.Partial && len(r.Seeds) < r.SeedsWanted, "seeds does not match seeds_wanted"),
 		inRange("duration_s or warmup_s", r.Duration, r.Warmup),
 	)
 	names := map[string]bool{}
@@ -153,7 +153,7 @@ func (n *Node) validate() error {
 	return cmp.Or(inRange("utilization", n.Utilization), inRange("load", n.CPU...))
 }
 
-func (f *SeedFigure) validate() error {
+func (f *SeedMetrics) validate() error {
 	return inRange("a metric", f.Throughput, f.P50, f.P99, f.Errors, f.CPU, f.LostWrites, f.StaleRate, f.Outage)
 }
 
@@ -166,7 +166,7 @@ func (s *Series) validate() error {
 	}
 	return cmp.Or(
 		require(n == 0 || s.Bucket >= 1e-9 && s.Bucket <= maxMagnitude, "bucket_s is out of range"),
-		require(s.Measured >= 0 && s.Measured <= n, "measured_from is not the index of a bucket"),
+		require(s.FirstMeasured >= 0 && s.FirstMeasured <= n, "measured_from is not the index of a bucket"),
 	)
 }
 
@@ -180,7 +180,7 @@ func (e *Event) validate() error { return inRange("t_us", e.Micros) }
 
 func (v Verdict) validate() error { return oneOf(v, Pass, Fail, Inconclusive) }
 
-func (w Misplacement) validate() error { return oneOf(w, Doubled, Stranded, Missing) }
+func (w Misplacement) validate() error { return oneOf(w, Duplicated, Stranded, Missing) }
 
 func (o Outcome) validate() error {
 	return oneOf(o, "", HasProblem, NoProblem, Works, LosesData, Helps, NoHelp, Worse, Better, Similar, OtherFault)
@@ -195,7 +195,7 @@ func (k BottleneckKind) validate() error {
 		ByDisk, ByCores, ByNetwork, ByClient, ByConnections, ByProxy, ByDatabase, ByMemory, ByFault)
 }
 
-func (k CostKind) validate() error {
+func (k TradeOffKind) validate() error {
 	return oneOf(k, Machines, Proxies, IOThreads, ClientProcesses, CommandsPerOperation, CommandsPerRead,
 		CommandsPerWrite, StoredKeys, Memory, LocalCache, Invalidations, DatabaseReads, EvictedKeys, StaleReads,
 		LostDurability, BufferedWrites, CrossSlotErrors, WritesLost, LostAtomicity, EngineeringWork)

@@ -110,7 +110,7 @@ func (s *keyspace) prepare(n uint64, op *wire.Op) int {
 		sequence = s.writeNumbers
 	}
 	key := s.key(sequence, n)
-	if s.sizes != nil && !op.Command.Whole() {
+	if s.sizes != nil && !op.Command.ReadsAll() {
 		op.ValueBytes = s.sizes.valueSize(key)
 	}
 	index, copies := s.copies.indexRange(key)

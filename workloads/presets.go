@@ -8,8 +8,8 @@ import (
 
 // A Preset is a well-known workload that scenarios can refer to by name.
 type Preset struct {
-	Name, About string
-	Spec        Spec // Name and Rate are left unset
+	Name, Description string
+	Spec              Spec // Name and Rate are left unset
 }
 
 // twitterCommands names the entries of twitterCluster.mix.
@@ -30,8 +30,8 @@ func Presets() []Preset {
 	return append(all, meta()...)
 }
 
-// PresetOf returns the preset with the given name and reports whether it exists.
-func PresetOf(name string) (Preset, bool) {
+// LookupPreset returns the preset with the given name and reports whether it exists.
+func LookupPreset(name string) (Preset, bool) {
 	for _, p := range Presets() {
 		if p.Name == name {
 			return p, true

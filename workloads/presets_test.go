@@ -27,7 +27,7 @@ func TestPresets(t *testing.T) {
 			t.Fatal(p.Name, err)
 		}
 		load := w.Loads(1, 0, 0)[0]
-		var got [wire.Commands]float64
+		var got [wire.NumCommands]float64
 		bytes := 0.0
 		for n := range uint64(ops) {
 			var op wire.Op
@@ -35,7 +35,7 @@ func TestPresets(t *testing.T) {
 			got[op.Command] += 1.0 / ops
 		}
 		for key := range w.Keys().Len() {
-			bytes += float64(w.Stored(key)) / float64(w.Keys().Len())
+			bytes += float64(w.StoredBytes(key)) / float64(w.Keys().Len())
 		}
 		if math.Abs(bytes-float64(s.ValueSize)) > 0.05*float64(s.ValueSize) {
 			t.Errorf("%s: mean value size = %.0f bytes, want %d", p.Name, bytes, s.ValueSize)

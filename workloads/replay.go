@@ -74,8 +74,8 @@ func (r *replay) advance() bool {
 // Op fills in the current command as operation n.
 func (r *replay) Op(n uint64, op *wire.Op) {
 	r.initOp(op, n, r.Command.Command, len(r.Player.Keys))
-	op.ValueBytes, op.Life = r.ValueBytes, r.TTL
-	if op.Command.Whole() {
+	op.ValueBytes, op.TTL = r.ValueBytes, r.TTL
+	if op.Command.ReadsAll() {
 		op.ValueBytes = max(r.ValueBytes, r.collectionBytes)
 	}
 	if op.Keys == 1 {
@@ -109,10 +109,10 @@ func (s Spec) loopLength() time.Duration {
 	return r.Length - s.fromOr(0) + r.Length/time.Duration(max(1, r.Commands-1))
 }
 
-// Replayed estimates how many commands are replayed in a run of the given length, erring on
+// ReplayedCommands estimates how many commands are replayed in a run of the given length, erring on
 // the high side. It returns 0 unless the workload is a recording played with its recorded
 // timestamps.
-func (s Spec) Replayed(length time.Duration) float64 {
+func (s Spec) ReplayedCommands(length time.Duration) float64 {
 	if s.Recording == nil || s.Rate > 0 {
 		return 0
 	}
@@ -123,9 +123,9 @@ func (s Spec) Replayed(length time.Duration) float64 {
 	return commands * (1 + s.speed()*length.Seconds()/max(s.loopLength(), 1).Seconds())
 }
 
-// Ends estimates the time of the last replayed command. It returns 0 if the workload is not
+// ReplayEnd estimates the time of the last replayed command. It returns 0 if the workload is not
 // a recording or if it loops.
-func (s Spec) Ends() time.Duration {
+func (s Spec) ReplayEnd() time.Duration {
 	r := s.Recording
 	switch {
 	case r == nil || s.Loop:

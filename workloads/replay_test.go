@@ -122,7 +122,7 @@ func TestRecordedKeysFollowDistribution(t *testing.T) {
 		{slots.Modula, 1, []slots.Slot{0, 0, 0}},
 		{slots.HashSlots, 6, []slots.Slot{12182, 5061, 12182}},
 	} {
-		w, err := Build(Spec{Name: "w", Kind: "recorded", Recording: r, ValueSize: 50, By: tt.by}, tt.primaries, cache)
+		w, err := Build(Spec{Name: "w", Kind: "recorded", Recording: r, ValueSize: 50, Distribution: tt.by}, tt.primaries, cache)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -26,7 +26,7 @@ func TestSizes(t *testing.T) {
 	small, sum := 0, 0
 	for n := range uint64(50_000) {
 		op := opAt(source, n)
-		if stored := w.Stored(int(op.Key)); stored != int64(op.ValueBytes) {
+		if stored := w.StoredBytes(int(op.Key)); stored != int64(op.ValueBytes) {
 			t.Fatalf("%v uses %d bytes, but the key stores %d", op.Command, op.ValueBytes, stored)
 		}
 		switch {
@@ -49,7 +49,7 @@ func TestSizes(t *testing.T) {
 func TestSortedSizes(t *testing.T) {
 	w, _ := buildWithSizes(t, Spec{ValueSizes: []SizeShare{{Bytes: 10, BytesMax: 1009}}, SortSizes: true})
 	for key := range 100_000 {
-		if got, want := w.Stored(key), int64(10+key/100); got < want-1 || got > want {
+		if got, want := w.StoredBytes(key), int64(10+key/100); got < want-1 || got > want {
 			t.Fatalf("key %d has %d bytes, want %d", key, got, want)
 		}
 	}

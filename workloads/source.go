@@ -40,8 +40,8 @@ func (o *sourceBase) initOp(op *wire.Op, n uint64, command wire.Command, keys in
 	op.ID = wire.NewOpID(o.load, n)
 	op.Command, op.Kind = command, command.Kind()
 	op.Keys, op.Key, op.Slot = uint16(keys), 0, 0
-	op.ValueBytes, op.Life = o.valueBytes, 0
-	if command.Whole() {
+	op.ValueBytes, op.TTL = o.valueBytes, 0
+	if command.ReadsAll() {
 		op.ValueBytes = o.storedBytes
 	}
 }
@@ -57,4 +57,4 @@ func (o *sourceBase) setKey(op *wire.Op, index int) {
 }
 
 // opNumber returns the sequence number of an operation within its load.
-func opNumber(id wire.OpID) uint64 { return uint64(id) & (1<<wire.LoadBits - 1) }
+func opNumber(id wire.OpID) uint64 { return uint64(id) & (1<<wire.WorkloadShift - 1) }

@@ -214,7 +214,7 @@ func TestMix(t *testing.T) {
 	mix := []Share{{"get", 0.6}, {"SET", 0.3}, {"lpush", 0.1}}
 	source := build(t, with(products, func(s *Spec) { s.Mix = mix })).Loads(1, 0, 0)[0].Source
 	const n = 100_000
-	var seen [wire.Commands]int
+	var seen [wire.NumCommands]int
 	for i := range uint64(n) {
 		op := opAt(source, i)
 		seen[op.Command]++
@@ -260,7 +260,7 @@ func TestCopies(t *testing.T) {
 func TestCounter(t *testing.T) {
 	spec := Spec{Name: "views", Kind: "counter", Key: "page", Shards: 16, Rate: 50_000, Reads: 10}
 	loads := build(t, spec).Loads(1, 4, 0)
-	if len(loads) != LoadsMax || loads[0].Number != 4 || loads[1].Number != 5 || loads[1].Name != "views" {
+	if len(loads) != MaxLoads || loads[0].Number != 4 || loads[1].Number != 5 || loads[1].Name != "views" {
 		t.Fatalf("loads %+v", loads)
 	}
 	const n = 160_000

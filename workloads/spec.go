@@ -46,8 +46,8 @@ type Spec struct {
 	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values of %f, such as [\"name\", \"price\"]; each number has all of them"`
 	Tags       Tags       `toml:"tags" only:"keys, batch, burst" about:"values of %t: a number of tags, or a table"`
 	Popularity Popularity `toml:"popularity" only:"keys, batch" about:"how often each key is used: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\" or one of simulate list curves"`
-	// By is the method that maps keys to primaries. It comes from the cluster's settings.
-	By              slots.Distribution
+	// Distribution is the method that maps keys to primaries. It comes from the cluster's settings.
+	Distribution    slots.Distribution
 	WritePopularity *Popularity `toml:"write_popularity" only:"keys" about:"popularity for writes, if it differs"`
 
 	Rate     float64          `toml:"rate" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded" also:"qps, ops, rps" about:"offered load, such as \"120k/s\"; either rate or workers"`
@@ -93,15 +93,15 @@ type Spec struct {
 	CopyKeys int  `toml:"copied_keys" range:"0 to 50000000" only:"keys, batch" about:"with copies: only this many keys have them, the hottest under zipf, hot-set and hot-key; 0: all"`
 }
 
-// Stored returns the size of a key's stored value in bytes.
-func (s *Spec) Stored() int64 {
+// StoredBytes returns the size of a key's stored value in bytes.
+func (s *Spec) StoredBytes() int64 {
 	return max(s.ValueSize, s.StoredSize, int64(s.Elements)*s.ValueSize)
 }
 
-// Times returns a copy of s with its offered load multiplied by factor. It scales rates,
+// Scale returns a copy of s with its offered load multiplied by factor. It scales rates,
 // the number of workers, the burst size and the replay speed. The keys and the sequence of
 // operations do not change.
-func (s Spec) Times(factor float64) Spec {
+func (s Spec) Scale(factor float64) Spec {
 	s.Rate *= factor
 	s.Reads *= factor
 	s.Steps = slices.Clone(s.Steps)
@@ -198,10 +198,10 @@ func (s Spec) count() int {
 // division returns the mapping from keys to primaries. Cluster hash slots do not depend on
 // the number of primaries.
 func (s Spec) division(primaries int) slots.Division {
-	if s.By == slots.HashSlots {
+	if s.Distribution == slots.HashSlots {
 		return slots.Division{}
 	}
-	return slots.Division{Primaries: primaries, By: s.By}
+	return slots.Division{Primaries: primaries, By: s.Distribution}
 }
 
 // popularity returns the key popularity. Bursts always access keys sequentially.

@@ -24,21 +24,21 @@ func (w *Workload) withTTL(o sourceBase, source Source) Source {
 // TTL takes precedence.
 func (s *ttlSource) Op(n uint64, op *wire.Op) {
 	s.Source.Op(n, op)
-	if op.Life == 0 && (op.Command.Ends() || op.Command == wire.MSET) {
-		op.Life = max(1, s.ttl.At(s.draws.At(n)))
+	if op.TTL == 0 && (op.Command.SetsTTL() || op.Command == wire.MSET) {
+		op.TTL = max(1, s.ttl.At(s.draws.At(n)))
 	}
 }
 
-// Ends reports whether the workload has a TTL, either configured or in its recording.
-func (w *Workload) Ends() bool {
+// HasTTL reports whether the workload has a TTL, either configured or in its recording.
+func (w *Workload) HasTTL() bool {
 	return w.ttl != nil || w.spec.Recording != nil && w.spec.Recording.HasTTL
 }
 
-// Left sets expiries[i] to the time at which key i expires, for keys that exist at the
+// InitialExpiries sets expiries[i] to the time at which key i expires, for keys that exist at the
 // start of a run. It assumes a steady state, in which each key is at a uniformly random
 // point in its lifetime. If the spec has no TTL, expiries is left unchanged, since a
 // recording does not show the TTLs of existing keys.
-func (w *Workload) Left(seed uint64, load int, expiries []sim.Time) {
+func (w *Workload) InitialExpiries(seed uint64, load int, expiries []sim.Time) {
 	if w.ttl == nil {
 		return
 	}

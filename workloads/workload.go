@@ -72,10 +72,10 @@ type Schedule interface {
 	Next() sim.Time
 }
 
-// LoadsMax is the maximum number of loads per workload. Callers should reserve this many
+// MaxLoads is the maximum number of loads per workload. Callers should reserve this many
 // load numbers for every workload, so that a strategy that adds a load does not change the
 // random streams of the others.
-const LoadsMax = 2
+const MaxLoads = 2
 
 // Build prepares spec for a cluster with the given number of primaries. Large tables are
 // shared through cache, so workloads with the same keys get the same [Keys]. It returns an
@@ -114,11 +114,11 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 // Keys returns the workload's keys.
 func (w *Workload) Keys() *Keys { return w.keys }
 
-// Alike reports whether [Workload.Stored] is known to be the same for all keys.
-func (w *Workload) Alike() bool { return w.sizes == nil && w.spec.Recording == nil }
+// HasUniformSize reports whether [Workload.StoredBytes] is known to be the same for all keys.
+func (w *Workload) HasUniformSize() bool { return w.sizes == nil && w.spec.Recording == nil }
 
-// Stored returns the size in bytes of a key's value at the start of a run.
-func (w *Workload) Stored(key int) int64 {
+// StoredBytes returns the size in bytes of a key's value at the start of a run.
+func (w *Workload) StoredBytes(key int) int64 {
 	if w.sizes != nil {
 		number, _, _ := w.spec.copies().key(key)
 		return max(int64(w.sizes.valueSize(number)), w.spec.StoredSize)
@@ -128,7 +128,7 @@ func (w *Workload) Stored(key int) int64 {
 			return int64(bytes)
 		}
 	}
-	return w.spec.Stored()
+	return w.spec.StoredBytes()
 }
 
 // Loads returns the loads for one run, numbered consecutively from first. The base argument
@@ -136,7 +136,7 @@ func (w *Workload) Stored(key int) int64 {
 func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
 	o := sourceBase{seed: seed, load: first, firstKey: base,
 		keys: w.keys, valueBytes: uint32(w.spec.ValueSize),
-		storedBytes: uint32(w.spec.Stored())}
+		storedBytes: uint32(w.spec.StoredBytes())}
 	switch w.spec.Kind {
 	case counterKind:
 		loads := []Load{w.newLoad(o, newCounterWrites(o))}

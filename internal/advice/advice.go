@@ -171,8 +171,8 @@ func (c *candidate) isUndoneBy(next *mitigation, lines []string) bool {
 
 // costs returns the trade-offs of c that a simulation cannot measure, and a description
 // of the engineering work that it needs.
-func (c *candidate) costs() (costs []result.Extra, work string) {
-	atomicity, effort := result.Extra{Kind: result.LostAtomicity}, result.Extra{Kind: result.EngineeringWork}
+func (c *candidate) costs() (costs []result.TradeOff, work string) {
+	atomicity, effort := result.TradeOff{Kind: result.LostAtomicity}, result.TradeOff{Kind: result.EngineeringWork}
 	for _, m := range c.mitigations {
 		if slices.Contains(weakensAtomicity, m.name) {
 			atomicity.Value++
@@ -182,7 +182,7 @@ func (c *candidate) costs() (costs []result.Extra, work string) {
 			effort.Value++
 		}
 	}
-	return slices.DeleteFunc([]result.Extra{atomicity, effort}, func(e result.Extra) bool { return e.Value == 0 }), work
+	return slices.DeleteFunc([]result.TradeOff{atomicity, effort}, func(e result.TradeOff) bool { return e.Value == 0 }), work
 }
 
 // candidates returns base extended by each mitigation that applies to p. Names that
@@ -225,7 +225,7 @@ func validate(read reader, reference string, all []candidate) (ok []candidate, r
 			ok = append(ok, c)
 		case errors.As(err, &invalid):
 			problem, _, _ := strings.Cut(invalid[0].Msg, ". ") // the rest tells the user what to write instead
-			rejected = append(rejected, result.RuledOut{Cures: []string{c.name}, Why: "not valid in this scenario: " + problem})
+			rejected = append(rejected, result.RuledOut{Mitigations: []string{c.name}, Why: "not valid in this scenario: " + problem})
 		default:
 			return nil, nil, err
 		}
@@ -351,20 +351,20 @@ func rank(a *result.Advice, tried []candidate) {
 	for _, c := range tried {
 		if s := byName[c.name]; s != nil { // nil if it was too large to simulate
 			costs, work := c.costs()
-			s.Diagnosis.Costs = append(s.Diagnosis.Costs, costs...)
-			a.Cures = append(a.Cures, result.Cure{Name: c.name, Outcome: s.Diagnosis.Outcome,
+			s.Diagnosis.TradeOffs = append(s.Diagnosis.TradeOffs, costs...)
+			a.Mitigations = append(a.Mitigations, result.Mitigation{Name: c.name, Outcome: s.Diagnosis.Outcome,
 				Settings: strategyTOML(c.name, c.lines), Work: work})
 		}
 	}
-	outcomeOrder := func(c result.Cure) int {
+	outcomeOrder := func(c result.Mitigation) int {
 		if i := slices.Index(outcomes, c.Outcome); i >= 0 {
 			return i
 		}
 		return len(outcomes)
 	}
-	work := func(c result.Cure) int { return min(1, len(c.Work)) } // prefer mitigations that only change settings
-	closed, enough := a.Result.Strategies[0].Closed(), targetRate(a.Result)
-	slices.SortStableFunc(a.Cures, func(x, y result.Cure) int {
+	work := func(c result.Mitigation) int { return min(1, len(c.Work)) } // prefer mitigations that only change settings
+	closed, enough := a.Result.Strategies[0].IsClosedLoop(), targetRate(a.Result)
+	slices.SortStableFunc(a.Mitigations, func(x, y result.Mitigation) int {
 		s, t := byName[x.Name], byName[y.Name]
 		switch {
 		case outcomeOrder(x) != outcomeOrder(y) || outcomeOrder(x) == len(outcomes):
@@ -388,7 +388,7 @@ func rank(a *result.Advice, tried []candidate) {
 			logBucket(s.Cost.LostWrites)-logBucket(t.Cost.LostWrites), first, second,
 			logBucket(outage(s))-logBucket(outage(t)), diagnosis.CompareCost(s, t), len(s.Changes)-len(t.Changes))
 	})
-	for i, c := range a.Cures {
+	for i, c := range a.Mitigations {
 		if c.Outcome == result.Works {
 			byName[c.Name].Diagnosis.Rank = i + 1
 		}
@@ -400,7 +400,7 @@ func rank(a *result.Advice, tried []candidate) {
 // sortPartialFixes reorders the strategies that only help to match a.Cures, so that
 // reports list the best one first.
 func sortPartialFixes(a *result.Advice) {
-	helps := slices.DeleteFunc(slices.Clone(a.Cures), func(c result.Cure) bool { return c.Outcome != result.Helps })
+	helps := slices.DeleteFunc(slices.Clone(a.Mitigations), func(c result.Mitigation) bool { return c.Outcome != result.Helps })
 	was := slices.Clone(a.Result.Strategies)
 	for i := range was {
 		if was[i].Diagnosis.Outcome == result.Helps {
@@ -426,15 +426,15 @@ func targetRate(r *result.Result) float64 {
 // dropRedundant removes combinations that do not solve the problem and help no more than
 // the candidate that they extend.
 func dropRedundant(a *result.Advice, byName map[string]*result.Strategy) {
-	all, r := slices.Clone(a.Cures), a.Result
-	a.Cures = slices.DeleteFunc(a.Cures, func(c result.Cure) bool {
-		return c.Outcome != result.Works && slices.ContainsFunc(all, func(part result.Cure) bool {
+	all, r := slices.Clone(a.Mitigations), a.Result
+	a.Mitigations = slices.DeleteFunc(a.Mitigations, func(c result.Mitigation) bool {
+		return c.Outcome != result.Works && slices.ContainsFunc(all, func(part result.Mitigation) bool {
 			return strings.HasPrefix(c.Name, part.Name+"-and-") && c.Outcome == part.Outcome && !helpsMoreThan(byName[c.Name], byName[part.Name])
 		})
 	})
 	dropped := func(name string) bool {
-		named := func(c result.Cure) bool { return c.Name == name }
-		return slices.ContainsFunc(all, named) && !slices.ContainsFunc(a.Cures, named)
+		named := func(c result.Mitigation) bool { return c.Name == name }
+		return slices.ContainsFunc(all, named) && !slices.ContainsFunc(a.Mitigations, named)
 	}
 	r.Strategies = slices.DeleteFunc(r.Strategies, func(s result.Strategy) bool { return dropped(s.Name) })
 	r.Thresholds = slices.DeleteFunc(r.Thresholds, func(t result.Threshold) bool { return dropped(t.Strategy) })

@@ -121,11 +121,11 @@ rate = "120k/s"`, "sharded-counter-and-sharded-counter", "workload.b.shards = 16
 			if err != nil {
 				t.Fatal(err)
 			}
-			c := a.Cures[0]
+			c := a.Mitigations[0]
 			if c.Name != test.want || c.Outcome != result.Works || !strings.Contains(c.Settings, test.settings) {
-				t.Errorf("got %+v, want %s", a.Cures, test.want)
+				t.Errorf("got %+v, want %s", a.Mitigations, test.want)
 			}
-			more := []byte(cluster + test.scenario + "\n" + a.Cures[0].Settings)
+			more := []byte(cluster + test.scenario + "\n" + a.Mitigations[0].Settings)
 			pasted, err := scenario.Parse("f.toml", more, scenario.Options{})
 			if err != nil || pasted.Strategies[len(pasted.Strategies)-1].Name != test.want {
 				t.Errorf("the settings cannot be pasted: %v", err)
@@ -147,10 +147,10 @@ views = { kind = "counter", key = "views", rate = "130k/s" }`), o)
 		t.Fatal(err)
 	}
 	d := a.Result.Strategies[1].Diagnosis
-	if d.Rank != 1 || !slices.Contains(d.Costs, result.Extra{Kind: result.LostAtomicity, Value: 1}) {
+	if d.Rank != 1 || !slices.Contains(d.TradeOffs, result.TradeOff{Kind: result.LostAtomicity, Value: 1}) {
 		t.Errorf("the sharded counter: %+v", d)
 	}
-	if len(a.RuledOut) != 2 || !slices.Contains(a.RuledOut[0].Cures, "replica-reads") {
+	if len(a.RuledOut) != 2 || !slices.Contains(a.RuledOut[0].Mitigations, "replica-reads") {
 		t.Errorf("ruled out: %+v", a.RuledOut)
 	}
 }
@@ -195,9 +195,9 @@ rate = "130k/s"`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a.Result.Strategies[0].Name != "baseline-connections-4" || len(a.Cures) == 0 || a.Cures[0].Outcome != result.Works ||
-		!strings.Contains(a.Cures[0].Settings, "client.connections = 4") {
-		t.Errorf("got %+v for %s", a.Cures, a.Result.Strategies[0].Name)
+	if a.Result.Strategies[0].Name != "baseline-connections-4" || len(a.Mitigations) == 0 || a.Mitigations[0].Outcome != result.Works ||
+		!strings.Contains(a.Mitigations[0].Settings, "client.connections = 4") {
+		t.Errorf("got %+v for %s", a.Mitigations, a.Result.Strategies[0].Name)
 	}
 }
 
@@ -227,7 +227,7 @@ kind  = "keys"
 keys  = "user:%d"
 rate  = "3k/s"
 mix   = { get = 1.0 }`)
-	if !errors.Is(err, ErrNoProblem) || a == nil || a.Result == nil || a.Cures != nil {
+	if !errors.Is(err, ErrNoProblem) || a == nil || a.Result == nil || a.Mitigations != nil {
 		t.Errorf("got %+v, %v", a, err)
 	}
 }
@@ -261,9 +261,9 @@ event.k.node = "primary 0"
 		if err != nil {
 			t.Fatal(err)
 		}
-		helps := func(c result.Cure) bool { return c.Name == test.also && c.Outcome == result.Helps }
-		if !strings.Contains(a.Cures[0].Name, test.first) || !slices.ContainsFunc(a.Cures, helps) {
-			t.Errorf("%s: got %+v", test.settings, a.Cures)
+		helps := func(c result.Mitigation) bool { return c.Name == test.also && c.Outcome == result.Helps }
+		if !strings.Contains(a.Mitigations[0].Name, test.first) || !slices.ContainsFunc(a.Mitigations, helps) {
+			t.Errorf("%s: got %+v", test.settings, a.Mitigations)
 		}
 	}
 }
@@ -274,7 +274,7 @@ workload.views = { kind = "counter", key = "views", rate = "130k/s" }` + cluster
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a.Result.Model.Members != 3 || slices.ContainsFunc(a.Cures, func(c result.Cure) bool { return c.Name == "io-threads" }) {
-		t.Errorf("got %+v for %+v", a.Cures, a.Result.Model)
+	if a.Result.Model.Members != 3 || slices.ContainsFunc(a.Mitigations, func(c result.Mitigation) bool { return c.Name == "io-threads" }) {
+		t.Errorf("got %+v for %+v", a.Mitigations, a.Result.Model)
 	}
 }

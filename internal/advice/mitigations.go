@@ -117,7 +117,7 @@ var mitigations = []mitigation{
 		return linesIf(limit > 0, quote.TOMLf(`node.maxmemory = "%dMB"`, 1+int64(p.scaleFactor()*limit/1e6)))
 	}},
 	{"eviction", memory, "the application must tolerate the eviction of any key", func(p *problem) []string {
-		cached := p.settings.Origin.On() || p.hot.TTL.Mean() > 0 // without an origin or a TTL, Redis may hold the only copy
+		cached := p.settings.Origin.Enabled() || p.hot.TTL.Mean() > 0 // without an origin or a TTL, Redis may hold the only copy
 		return linesIf(cached && p.outcome.Errors.Kinds["OOM"] > 0, `node.maxmemory_policy = "allkeys-lfu"`)
 	}},
 	{"compact-values", []result.BottleneckKind{result.ByNetwork, result.ByClient}, "halve the value size with compression or a more compact encoding, if possible",
@@ -168,7 +168,7 @@ var mitigations = []mitigation{
 		return linesIf(p.settings.Client.Asking == "once" && p.outcome.Redirects.Ask > 0, `client.asking = "each"`)
 	}},
 	{"limit-reply-writes", anyBottleneck, "", func(p *problem) []string {
-		return linesIf(p.settings.Node.WriteBytesMax == 0, `node.max_write_per_cycle = "64KiB"`)
+		return linesIf(p.settings.Node.MaxWritePerCycle == 0, `node.max_write_per_cycle = "64KiB"`)
 	}},
 	{"cache-invalidation", anyBottleneck, "", func(p *problem) []string {
 		c := &p.settings.Client.Cache
@@ -179,7 +179,7 @@ var mitigations = []mitigation{
 	}},
 	{"fair-rebalance", anyBottleneck, "generate the slot moves with simulate plan", func(p *problem) []string {
 		return p.forEachEvent(func(e *fault.Event) []string {
-			return linesIf(e.Moves() && p.violates("node.slots"), `planner = "fair"`)
+			return linesIf(e.MovesSlots() && p.violates("node.slots"), `planner = "fair"`)
 		})
 	}},
 	{"primary-reads", anyBottleneck, "", func(p *problem) []string {
@@ -291,7 +291,7 @@ var mitigations = []mitigation{
 	}},
 	{"atomic-migration", outages, "requires Valkey 9 or Redis 8.4", func(p *problem) []string {
 		all := p.forEachEvent(func(e *fault.Event) []string {
-			return linesIf(e.Moves() && !e.Tool.Atomic, `tool = "atomic"`)
+			return linesIf(e.MovesSlots() && !e.Tool.Atomic, `tool = "atomic"`)
 		})
 		if rules, _, _ := gossip.Version(p.settings.Cluster.Version); all != nil && rules.Atomic == gossip.NotAtomic {
 			all = append(all, `cluster.version = "valkey-9"`)
@@ -301,7 +301,7 @@ var mitigations = []mitigation{
 	{"shorter-commands", outages, "break the command into small steps, for example by using SCAN instead of KEYS", func(p *problem) []string {
 		return p.forEachEvent(func(e *fault.Event) []string {
 			const step = 10 * time.Millisecond
-			return linesIf(e.Do == fault.DoSlow && e.Length > 10*step, quote.TOMLf("block_time = %q", step),
+			return linesIf(e.Do == fault.DoSlowCommand && e.Length > 10*step, quote.TOMLf("block_time = %q", step),
 				quote.TOMLf("every = %q", 2*step), quote.TOMLf("repeat = %d", e.Length/step))
 		})
 	}},
@@ -316,7 +316,7 @@ var mitigations = []mitigation{
 	}},
 	{"fix-slots", outages, "run redis-cli --cluster fix", func(p *problem) []string {
 		i := slices.IndexFunc(p.settings.Events, func(e fault.Event) bool {
-			return e.Do == fault.DoDelSlots || e.Do == fault.DoInterrupt
+			return e.Do == fault.DoDelSlots || e.Do == fault.DoInterruptMigration
 		})
 		if i < 0 || p.settings.Cluster.RequireFullCoverage {
 			return nil
@@ -354,7 +354,7 @@ var mitigations = []mitigation{
 	}},
 	{"persistence", outages, "store the append-only file on a persistent disk", func(p *problem) []string {
 		kept := p.forEachEvent(func(e *fault.Event) []string { return linesIf(restartsEmpty(e), "keep_data = true") })
-		if slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool { return e.Do == fault.DoLose }) {
+		if slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool { return e.Do == fault.DoCrashHost }) {
 			kept = append(kept, `node.appendfsync = "always"`) // a host crash loses the page cache
 		}
 		return linesIf(p.hasFinding("empty-restart"), append(kept, "node.appendonly = true")...)

@@ -42,7 +42,7 @@ func newProblem(settings *scenario.Settings, s *result.Strategy) *problem {
 	suspect(slow && slices.ContainsFunc(s.Nodes, func(n result.Node) bool { return n.NIC > n.Utilization }),
 		result.ByNetwork)
 	suspect(slow && p.hasFinding("hot-key", "keys-in-few-slots", "oversized-slot"), result.BySlot)
-	suspect(slow && settings.Origin.On(), result.ByDatabase)
+	suspect(slow && settings.Origin.Enabled(), result.ByDatabase)
 	suspect(s.Cost.MemoryNeeded > 1, result.ByMemory)
 	return p
 }
@@ -72,7 +72,7 @@ func (p *problem) ruledOut(tried []candidate) (all []result.RuledOut) {
 			names = slices.DeleteFunc(names, func(name string) bool { return name == c.mitigations[len(c.mitigations)-1].name })
 		}
 		if cond && len(names) > 0 {
-			all = append(all, result.RuledOut{Cures: names, Why: why})
+			all = append(all, result.RuledOut{Mitigations: names, Why: why})
 		}
 	}
 	add(p.limitedBy(busyCPU...) && !p.outcome.Idle && !p.hasOffloadableReads(), "these only offload reads, and "+p.hot.Name+" is write-heavy",
@@ -105,7 +105,7 @@ func (p *problem) supports(line string) bool {
 func (p *problem) shortenTimeout(setting string, timeout time.Duration) []string {
 	to := 5 * time.Second
 	delayed := slices.ContainsFunc(p.outcome.Runs,
-		func(f result.SeedFigure) bool { return f.Outage > 1e6*maxFailoverTime(timeout).Seconds() })
+		func(f result.SeedMetrics) bool { return f.Outage > 1e6*maxFailoverTime(timeout).Seconds() })
 	if timeout <= to && !delayed && p.outcome.Diagnosis.Has(result.MissesLimits) && p.hasFinding("failover") {
 		to = max(time.Second, timeout/2)
 	}
@@ -160,8 +160,8 @@ func (p *problem) orphanedReplicas() (replicas []string, last time.Duration) {
 // targetsWholeShard reports whether e targets both a primary and one of its replicas, in
 // which case an extra replica would presumably fail with them.
 func targetsWholeShard(e *fault.Event) bool {
-	return slices.ContainsFunc(e.Nodes, func(at fault.Place) bool {
-		return at.Kind == fault.AtReplica && slices.Contains(e.Nodes, fault.Place{Kind: fault.AtPrimary, I: at.I})
+	return slices.ContainsFunc(e.Nodes, func(at fault.Selector) bool {
+		return at.Kind == fault.AtReplica && slices.Contains(e.Nodes, fault.Selector{Kind: fault.AtPrimary, I: at.I})
 	})
 }
 

@@ -219,16 +219,16 @@ func TestEveryClaimAndIncidentIsListed(t *testing.T) {
 }
 
 // advise runs the case and returns the mitigations. It fails the test if there are none.
-func (q adviceCase) advise(t *testing.T) []result.Cure {
+func (q adviceCase) advise(t *testing.T) []result.Mitigation {
 	t.Helper()
 	if testing.Short() || q.slow && !*runSlow {
 		t.Skip("slow; run with -cures and without -short")
 	}
 	a, err := Find(t.Context(), q.read, q.strategy, simulate)
-	if err != nil || len(a.Cures) == 0 {
+	if err != nil || len(a.Mitigations) == 0 {
 		t.Fatalf("no mitigations found: %v", err)
 	}
-	return a.Cures
+	return a.Mitigations
 }
 
 func (q adviceCase) read(o scenario.Options) (*scenario.Scenario, error) {

@@ -99,9 +99,9 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 		return m.fail(fmt.Errorf("%s: strategy %s: %w", file, a.Result.Strategies[0].Name, experiment.ErrNoOperations))
 	}
 	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
-		english.Plural(len(a.Cures), "mitigation", ""), time.Since(start).Seconds())
+		english.Plural(len(a.Mitigations), "mitigation", ""), time.Since(start).Seconds())
 	open := slices.IndexFunc(a.Result.Thresholds,
-		func(t result.Threshold) bool { return t.Why == result.CutShort })
+		func(t result.Threshold) bool { return t.Why == result.WhyLowerBound })
 	switch {
 	case !errors.Is(err, advice.ErrNoProblem):
 	case open >= 0:

@@ -100,17 +100,17 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 	var r *result.Result
 	err = b.recoverPanic(b.commandForSeeds(file, s.Seed, s.Seeds, b.flags.given("strategy")...), func() (err error) {
 		r, err = req.Run(ctx, s, b.simulateWithProgress(file, b.flags.quiet), experiment.Options{
-			Jobs:  jobs,
-			Lines: b.flags.events != "",
-			Dumps: b.flags.dumps,
-			Cache: b.flags.cache,
+			Jobs:   jobs,
+			Events: b.flags.events != "",
+			Dumps:  b.flags.dumps,
+			Cache:  b.flags.cache,
 		})
 		return err
 	})
 	elapsed := time.Since(start)
 	cached := int64(0)
 	if c := b.flags.cache; c != nil {
-		cached = c.Found.Swap(0)
+		cached = c.Hits.Swap(0)
 	}
 	ended := b.reportStop(ctx, file)
 	switch {
@@ -134,7 +134,7 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 	if r.Partial {
 		end = ended
 	}
-	if errors.Is(err, cluster.ErrOverrun) { // some strategies were too large and are missing from r
+	if errors.Is(err, cluster.ErrTooLarge) { // some strategies were too large and are missing from r
 		end = worseStatus(end, b.fail(fmt.Errorf("%s: %w", file, err)))
 	}
 	return r, end
@@ -143,8 +143,8 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 // saveViolationTimeline saves the timeline of a run that violated an invariant, for --events.
 func (b *batch) saveViolationTimeline(s *scenario.Scenario, err error) {
 	var run *experiment.RunError
-	if errors.As(err, &run) && run.Lines != nil {
-		b.violated = append(b.violated, &result.Result{Scenario: result.Scenario{File: s.File}, Lines: run.Lines})
+	if errors.As(err, &run) && run.Events != nil {
+		b.violated = append(b.violated, &result.Result{Scenario: result.Scenario{File: s.File}, Events: run.Events})
 	}
 }
 
@@ -158,7 +158,7 @@ func (b *batch) commandForSeeds(file string, seed uint64, seeds int, flags ...st
 // returns "" if err is not a bug in the simulator.
 func (b *batch) bugReportHint(file string, err error) string {
 	var run *experiment.RunError
-	if !errors.As(err, &run) || errors.Is(err, cluster.ErrOverrun) || errors.Is(err, cluster.ErrDemand) {
+	if !errors.As(err, &run) || errors.Is(err, cluster.ErrTooLarge) || errors.Is(err, cluster.ErrWorkload) {
 		return ""
 	}
 	hint := ". Please report this bug with the command: " + b.commandForSeeds(file, run.Seed, 1, "--strategy", run.Strategy)

@@ -278,7 +278,7 @@ func TestSimulationErrors(t *testing.T) {
 		told string
 		row  string
 	}{
-		{&experiment.RunError{Strategy: "split", Seed: 9, Err: &checker.Violation{Seed: 9, What: "a key is lost"}},
+		{&experiment.RunError{Strategy: "split", Seed: 9, Err: &checker.Violation{Seed: 9, Message: "a key is lost"}},
 			exitViolation, "with seed 9: a key is lost. Please report this bug with the command: " +
 				"simulate run bad.toml --strategy split --seed 9 --seeds 1 --duration 100ms\n",
 			"invariant violated  -       -       -\n"},
@@ -286,7 +286,7 @@ func TestSimulationErrors(t *testing.T) {
 			exitInternal, "internal error: index out of range. Please report this bug with the command: " +
 				"simulate run bad.toml --strategy split --seed 9 --seeds 1 --duration 100ms\n",
 			"error       -       -       -\n"},
-		{fmt.Errorf("%w: far too much", cluster.ErrOverrun), exitInternal,
+		{fmt.Errorf("%w: far too much", cluster.ErrTooLarge), exitInternal,
 			"simulate: bad.toml: the run is too large: far too much\n",
 			"error       -       -       -\n"},
 	} {
@@ -306,7 +306,7 @@ func TestSomeStrategiesTooLarge(t *testing.T) {
 	m := newMain()
 	m.Simulate = func(ctx context.Context, s *scenario.Scenario, o experiment.Options) (*result.Result, error) {
 		r, err := experiment.Run(ctx, s, o)
-		return r, errors.Join(err, &experiment.RunError{Strategy: "monster", Seed: 1, Err: cluster.ErrOverrun})
+		return r, errors.Join(err, &experiment.RunError{Strategy: "monster", Seed: 1, Err: cluster.ErrTooLarge})
 	}
 	got := m.call(context.Background(), "run", write(t, t.TempDir(), "tiny.toml", tiny))
 	if got.status != int(exitInternal) {

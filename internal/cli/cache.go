@@ -46,5 +46,5 @@ func (m *Main) openCache(dir string) (*experiment.Cache, error) {
 	if _, err := io.Copy(sum, file); err != nil {
 		return nil, err
 	}
-	return &experiment.Cache{Folder: dir, Program: hex.EncodeToString(sum.Sum(nil))}, nil
+	return &experiment.Cache{Dir: dir, Program: hex.EncodeToString(sum.Sum(nil))}, nil
 }

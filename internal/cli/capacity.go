@@ -25,7 +25,7 @@ import (
 type capacityFlags struct {
 	flagSet
 	scenario.Options
-	question experiment.Question
+	question experiment.CapacityOptions
 	format   string
 	quiet    bool
 	cache    string
@@ -33,7 +33,7 @@ type capacityFlags struct {
 }
 
 func (m *Main) capacityCommand() *cobra.Command {
-	f := &capacityFlags{question: experiment.Question{Load: 1}}
+	f := &capacityFlags{question: experiment.CapacityOptions{Load: 1}}
 	f.cmd = &cobra.Command{
 		Use:   "capacity SCENARIO",
 		Short: "Find the maximum throughput of each strategy",
@@ -90,7 +90,7 @@ func (f *capacityFlags) setKill(value string) error {
 	if value == "primary" {
 		value = "busiest primary"
 	}
-	f.question.Lose = value
+	f.question.Kill = value
 	_, err := scenario.ParsePlace(value)
 	return err
 }
@@ -139,7 +139,7 @@ func (m *Main) capacity(ctx context.Context, file string, f *capacityFlags) erro
 	if !f.quiet {
 		cached := ""
 		if c := f.question.Cache; c != nil {
-			cached = fmt.Sprintf(", %d of them from the cache", c.Found.Load())
+			cached = fmt.Sprintf(", %d of them from the cache", c.Hits.Load())
 		}
 		to.timing = fmt.Sprintf("%s: %d runs in %.1f s%s\n", text.Key(file), found.Runs, time.Since(start).Seconds(), cached)
 	}
@@ -178,7 +178,7 @@ func (f *capacityFlags) read(file, strategy string, set []string) (*scenario.Sce
 
 // printCapacity prints the result of a capacity search.
 func (m *Main) printCapacity(file string, o scenario.Options, c *result.Capacity, to destination) error {
-	if c.Lost == "" { // run and advise have no equivalent of --kill
+	if c.Killed == "" { // run and advise have no equivalent of --kill
 		addNextSteps(c, file, o)
 	}
 	if err := capacityAnswer.deliver(m, to, c, c.Partial); err != nil {
@@ -201,20 +201,20 @@ func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
 		}
 		load := float64(s.Factor[0])
 		if c.Vary != "" {
-			load, flags = c.Load, append(flags, "--set", fmt.Sprintf("%s=%d", c.Vary, cmp.Or(s.Needs, c.To)))
+			load, flags = c.Load, append(flags, "--set", fmt.Sprintf("%s=%d", c.Vary, cmp.Or(s.RequiredValue, c.To)))
 		}
 		flags = append(flags, "--strategy", s.Name, "--load", fmt.Sprint(load))
 		switch {
-		case !s.Nothing():
+		case !s.NoLoadPasses():
 			if o.Seeds != nil {
 				flags = append(flags, "--seeds", strconv.Itoa(*o.Seeds))
 			}
-			c.Shown = runCommandLine([]string{file}, flags...)
+			c.RunCommand = runCommandLine([]string{file}, flags...)
 		case c.Vary != "" && !c.Partial:
 			for _, limit := range o.Keep {
 				flags = append(flags, "--slo", limit)
 			}
-			c.Advised = commandLine(append([]string{"advise", quote.FileArg(file)}, flags...)...)
+			c.AdviseCommand = commandLine(append([]string{"advise", quote.FileArg(file)}, flags...)...)
 		}
 	}
 }

@@ -68,10 +68,10 @@ func writeRecordings(b *strings.Builder, s *scenario.Scenario) {
 		if r.Omitted > 0 {
 			fmt.Fprintf(b, "; %s skipped", english.Plural(r.Omitted, "line", ""))
 		}
-		if r.Cut {
+		if r.Truncated {
 			b.WriteString("; the last line is truncated")
 		}
-		for _, c := range r.Stands {
+		for _, c := range r.Substitutions {
 			fmt.Fprintf(b, "; %s is simulated as %v (%s)", c.Name, c.As, english.Plural(c.Commands, "command", ""))
 		}
 		b.WriteString("\n")

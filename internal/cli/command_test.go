@@ -133,7 +133,7 @@ func TestSlotQuotesControlCharacters(t *testing.T) {
 func TestListHasEveryMetric(t *testing.T) {
 	listed := call("list", "metrics").out
 	for _, m := range measurement.Metrics() {
-		contains(t, "metrics", listed, m.Name+" ", m.Meaning)
+		contains(t, "metrics", listed, m.Name+" ", m.Description)
 	}
 }
 

@@ -43,11 +43,11 @@ func dumpProblem(d cluster.Dump, s *scenario.Settings) string {
 		return lacks
 	}
 	joins := d.Node.Kind == fault.AtAdded || d.Node.Kind == fault.AtAllAdded
-	if n := fault.Added(s.Events); joins && d.Node.I >= n {
+	if n := fault.NumAddedNodes(s.Events); joins && d.Node.I >= n {
 		return fmt.Sprintf("unknown node \"added %d\": the scenario's events add %s", d.Node.I, english.Plural(n, "node", "nodes"))
 	}
-	if strings.HasPrefix(d.What, "cluster ") && !s.Cluster.HasSlots() {
-		return fmt.Sprintf(`%q requires cluster mode, which this scenario does not use. Try "info replication"`, d.What)
+	if strings.HasPrefix(d.Command, "cluster ") && !s.Cluster.HasSlots() {
+		return fmt.Sprintf(`%q requires cluster mode, which this scenario does not use. Try "info replication"`, d.Command)
 	}
 	return ""
 }
@@ -85,9 +85,9 @@ func (f *runFlags) addDump(value string) error {
 	if what == "cluster slot-stats" { // Redis requires these arguments
 		what += " orderby cpu-usec limit 10"
 	}
-	if err := schema.Choose("command", what, cluster.Dumps()); err != nil {
+	if err := schema.Choose("command", what, cluster.DumpCommands()); err != nil {
 		return err
 	}
-	f.dumps = append(f.dumps, cluster.Dump{At: sim.Time(at), Node: place, What: what})
+	f.dumps = append(f.dumps, cluster.Dump{At: sim.Time(at), Node: place, Command: what})
 	return nil
 }

@@ -44,11 +44,11 @@ func topics() []topic {
 		{"libraries", "Client libraries", rowsOf(scenario.Libraries, nameAlone), ""},
 		{"curves", "Key popularity distributions", rowsOf(workloads.Curves, nameAlone), ""},
 		{"presets", "Workload presets",
-			rowsOf(workloads.Presets, func(p workloads.Preset) []string { return []string{p.Name, p.About} }), ""},
+			rowsOf(workloads.Presets, func(p workloads.Preset) []string { return []string{p.Name, p.Description} }), ""},
 		{"commands", "Simulated commands and the Redis commands they stand for", listCommands, "recorded"},
 		{"metrics", "Metrics for thresholds", listMetrics, ""},
 		{"rules", "Diagnostic rules that produce findings",
-			rowsOf(measurement.Rules, func(r measurement.Rule) []string { return []string{r.Name, r.Meaning} }), ""},
+			rowsOf(measurement.Rules, func(r measurement.Rule) []string { return []string{r.Name, r.Description} }), ""},
 		{"actions", "Actions that events can perform", rowsOf(scenario.Actions, func(a scenario.Action) []string {
 			return []string{a.Name, a.Meaning + "; settings: " + strings.Join(a.Keys, ", ")}
 		}), "events"},
@@ -163,13 +163,13 @@ func listScenarios() (rows [][]string, err error) {
 func listMetrics() ([][]string, error) {
 	var rows [][]string
 	for _, m := range measurement.Metrics() {
-		about := m.Meaning
-		if m.Unit != measurement.Plain {
+		about := m.Description
+		if m.Unit != measurement.Unitless {
 			about += ", in " + string(m.Unit)
 		}
 		var restrictions []string
 		for _, s := range m.Selectors {
-			if s == m.Needs {
+			if s == m.RequiredSelector {
 				s += " (required)"
 			}
 			restrictions = append(restrictions, s)
@@ -177,7 +177,7 @@ func listMetrics() ([][]string, error) {
 		if len(restrictions) > 0 {
 			about += "; select by " + strings.Join(restrictions, ", ")
 		}
-		if !m.Window() {
+		if !m.AcceptsWindow() {
 			about += "; whole run only"
 		}
 		rows = append(rows, []string{m.Name, about})
@@ -189,8 +189,8 @@ func listMetrics() ([][]string, error) {
 // by those that are skipped in recordings.
 func listCommands() ([][]string, error) {
 	var rows [][]string
-	like, left := recording.Likes()
-	for c := range wire.Commands {
+	like, left := recording.CommandNames()
+	for c := range wire.NumCommands {
 		if len(like[c]) > 0 {
 			rows = append(rows, []string{c.String(), strings.Join(like[c], ", ")})
 		}

@@ -37,7 +37,7 @@ type savedPart struct {
 func (p *savedPart) invocationKey() string {
 	asked := []any{p.Files, p.Options}
 	if c := p.Capacity; c != nil {
-		asked = append(asked, c.Load, c.Vary, c.From, c.To, c.Lost)
+		asked = append(asked, c.Load, c.Vary, c.From, c.To, c.Killed)
 	}
 	text, _ := json.Marshal(asked) // cannot fail, because the values were decoded from JSON
 	return string(text)

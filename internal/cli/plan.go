@@ -54,12 +54,12 @@ scenario, or read with --slot-stats from output such as CLUSTER SLOT-STATS.`,
 // setUpPlanner adds the flags that all subcommands of plan share, and makes cmd
 // print the plan that compute returns.
 func (m *Main) setUpPlanner(cmd *cobra.Command, compute planFunc) flagSet {
-	f := &planFlags{flagSet: flagSet{cmd}, tool: plan.ToolAny, by: string(operator.ByWork)}
+	f := &planFlags{flagSet: flagSet{cmd}, tool: plan.ToolAny, by: string(operator.ByCPU)}
 	cmd.Use += " [SCENARIO]"
 	cmd.Args, cmd.ValidArgsFunction = argsBetween(0, 1), completeScenarios
 	cmd.RunE = func(cmd *cobra.Command, args []string) error { return m.printPlan(cmd.Context(), f, args, compute) }
 	var quantities []string
-	for _, q := range operator.Quantities() {
+	for _, q := range operator.LoadMetrics() {
 		quantities = append(quantities, string(q))
 	}
 	f.add("nodes", "read the layout from `SOURCE`: CLUSTER NODES output, a directory, redis://HOST:PORT, or - for standard input",
@@ -120,7 +120,7 @@ func (m *Main) readPlanInput(ctx context.Context, f *planFlags, args []string) e
 		return errors.New("--slot-stats and --nodes cannot both read standard input")
 	}
 	if f.has("by") {
-		f.input.By = operator.Quantity(f.by)
+		f.input.By = operator.LoadMetric(f.by)
 	}
 	if len(args) == 1 && f.nodes == "" && isClusterSource(args[0]) {
 		f.nodes, args = args[0], nil

@@ -77,7 +77,7 @@ func (p *printer) finish() error {
 			return err
 		})
 	case p.format == markdownFormat && len(p.files) > 1:
-		return reports.MarkdownOfAll(p.w, p.summary(), results)
+		return reports.MarkdownAll(p.w, p.summary(), results)
 	case len(results) == 0:
 		return nil
 	case p.format == jsonFormat:

@@ -153,14 +153,14 @@ func TestDump(t *testing.T) {
 	m := newMain()
 	m.Simulate = func(_ context.Context, _ *scenario.Scenario, o experiment.Options) (*result.Result, error) {
 		want := []cluster.Dump{
-			{At: sim.Time(1500 * time.Millisecond), Node: fault.Place{Kind: fault.AtReplica, I: 1},
-				What: "cluster info"},
-			{At: sim.Time(2 * time.Second), Node: fault.Place{Kind: fault.AtAll}, What: "info replication"},
+			{At: sim.Time(1500 * time.Millisecond), Node: fault.Selector{Kind: fault.AtReplica, I: 1},
+				Command: "cluster info"},
+			{At: sim.Time(2 * time.Second), Node: fault.Selector{Kind: fault.AtAll}, Command: "info replication"},
 		}
 		if !slices.Equal(o.Dumps, want) {
 			t.Errorf("dumps %+v", o.Dumps)
 		}
-		told := result.Dump{Strategy: "s", Node: "n", What: "w", Text: "told\r\n"}
+		told := result.Dump{Strategy: "s", Node: "n", Command: "w", Text: "told\r\n"}
 		return &result.Result{Dumps: []result.Dump{told}}, nil
 	}
 	got := m.call(context.Background(), "run", file, "--dump", `t=1.5s,node="replica 1.0",what="cluster info"`,

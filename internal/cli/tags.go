@@ -39,7 +39,7 @@ func (m *Main) tags(template string, primaries, perPrimary int) error {
 	if err != nil {
 		return err
 	}
-	slices.SortStableFunc(tags, func(a, b slots.Found) int { return cmp.Compare(a.Owner, b.Owner) })
+	slices.SortStableFunc(tags, func(a, b slots.FoundTag) int { return cmp.Compare(a.Owner, b.Owner) })
 	rows := [][]string{{"PRIMARY", "SLOT", "TAG"}}
 	for _, t := range tags {
 		rows = append(rows, []string{itoa(t.Owner), itoa(t.Slot), text.Key(t.Tag)})

@@ -90,7 +90,7 @@ func (m *Main) validate(ctx context.Context, f *validateFlags) error {
 			return m.fail(err)
 		}
 	}
-	if !report.Sound() {
+	if !report.Passed() {
 		return exitFailed
 	}
 	return nil

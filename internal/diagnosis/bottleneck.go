@@ -20,10 +20,10 @@ const (
 	minBlockingRatio = 0.25    // minimum ratio of a blocking command's duration to the mean queueing time
 )
 
-// WithoutFault replaces the bottleneck of s with the resource that limited it during the
+// IgnoreFault replaces the bottleneck of s with the resource that limited it during the
 // measurement window, if there was one. Use it when a fault is expected and should not
 // be reported as the cause.
-func WithoutFault(s *result.Strategy) {
+func IgnoreFault(s *result.Strategy) {
 	if b := bottleneck(s); b.Kind != "" {
 		s.Diagnosis.Bottleneck = b
 	}
@@ -36,18 +36,18 @@ func bottleneck(s *result.Strategy) result.Bottleneck {
 	b, node := busiestResource(s)
 	clientWaits := s.Breakdown.All.Client > 0 && s.Breakdown.All.Client == largestComponent(s.Breakdown.All)
 	switch {
-	case b.Use >= saturated && node != nil:
-		return attributeCPU(s, node, span{first: s.Series.Measured, last: len(node.CPU) - 1}, b)
-	case b.Use >= saturated:
+	case b.Utilization >= saturated && node != nil:
+		return attributeCPU(s, node, span{first: s.Series.FirstMeasured, last: len(node.CPU) - 1}, b)
+	case b.Utilization >= saturated:
 		return b
 	case s.Client.PoolWaits >= minPoolWaitShare && clientWaits:
-		return result.Bottleneck{Kind: result.ByConnections, Slot: -1, Use: s.Client.PoolWaits}
+		return result.Bottleneck{Kind: result.ByConnections, Slot: -1, Utilization: s.Client.PoolWaits}
 	case s.Client.OriginPeak >= saturated && (clientWaits || s.Throughput.Mean == 0):
-		return result.Bottleneck{Kind: result.ByDatabase, Slot: -1, Use: s.Client.OriginPeak}
+		return result.Bottleneck{Kind: result.ByDatabase, Slot: -1, Utilization: s.Client.OriginPeak}
 	}
 	if node, burst := longestBurst(s); node != nil {
 		width := s.Series.Bucket
-		return attributeCPU(s, node, burst, result.Bottleneck{Node: node.ID, Slot: -1, Use: burst.mean(node.CPU),
+		return attributeCPU(s, node, burst, result.Bottleneck{Node: node.ID, Slot: -1, Utilization: burst.mean(node.CPU),
 			FromS: float64(burst.first) * width, ToS: float64(burst.last+1) * width, Varies: timingVaries(s, node, burst)})
 	}
 	return blockingWork(s)
@@ -58,16 +58,16 @@ func bottleneck(s *result.Strategy) result.Bottleneck {
 func busiestResource(s *result.Strategy) (b result.Bottleneck, node *result.Node) {
 	b.Slot = -1
 	for i := range s.Nodes {
-		if n := &s.Nodes[i]; node == nil || n.Utilization-unnoticedCPU(s, n) > b.Use {
-			b.Kind, b.Node, b.Use, node = result.ByNode, n.ID, n.Utilization-unnoticedCPU(s, n), n
+		if n := &s.Nodes[i]; node == nil || n.Utilization-unnoticedCPU(s, n) > b.Utilization {
+			b.Kind, b.Node, b.Utilization, node = result.ByNode, n.ID, n.Utilization-unnoticedCPU(s, n), n
 		}
 	}
 	consider := func(kind result.BottleneckKind, id string, use float64) {
-		if use > b.Use {
-			b.Kind, b.Node, b.Use, node = kind, id, use, nil
+		if use > b.Utilization {
+			b.Kind, b.Node, b.Utilization, node = kind, id, use, nil
 		}
 	}
-	threadSaturated := b.Use >= saturated // if so, more cores would not help
+	threadSaturated := b.Utilization >= saturated // if so, more cores would not help
 	for _, n := range s.Nodes {
 		consider(result.ByNetwork, n.ID, n.NIC)
 		if !threadSaturated && n.Cores >= saturated {
@@ -146,7 +146,7 @@ func attributeCPU(s *result.Strategy, n *result.Node, when span, b result.Bottle
 	}
 	if b.ToS > 0 {
 		if long := blockingWork(s); long.Node == n.ID {
-			long.FromS, long.ToS, long.Use = b.FromS, b.ToS, b.Use
+			long.FromS, long.ToS, long.Utilization = b.FromS, b.ToS, b.Utilization
 			return long
 		}
 	}
@@ -164,7 +164,7 @@ const representativeShare = 2.0 / 3
 // a lower bound on its share within the span, assuming that all other work fell inside
 // the span. If the span contains most of n's work, shares are unchanged.
 func minShareIn(s *result.Strategy, n *result.Node, when span) func(share float64) float64 {
-	run := span{s.Series.Measured, len(n.CPU) - 1}
+	run := span{s.Series.FirstMeasured, len(n.CPU) - 1}
 	times := run.sum(n.CPU) / when.sum(n.CPU)
 	if when == run || representativeShare*times <= 1 {
 		return func(share float64) float64 { return share }
@@ -178,10 +178,10 @@ func minShareIn(s *result.Strategy, n *result.Node, when span) func(share float6
 func burstWorkload(s *result.Strategy, burst span) string {
 	const minWait = 0.1 // minimum median latency, relative to the burst's length
 	series := s.Series.Throughput
-	if s.Series.Measured >= len(series) {
+	if s.Series.FirstMeasured >= len(series) {
 		return ""
 	}
-	measured := slices.Sorted(slices.Values(series[s.Series.Measured:]))
+	measured := slices.Sorted(slices.Values(series[s.Series.FirstMeasured:]))
 	usual := measured[len(measured)/2]
 	wide := span{burst.first, burst.last + 1} // the last replies are sent after the saturation ends
 	completed := wide.sum(series)
@@ -275,10 +275,10 @@ func otherPrimaries(s *result.Strategy, except *result.Node, when span) (busy, a
 
 // countBlockedPeers returns the number of other primaries that are blocked by the same
 // kind of work as n, for at least half as long as w.
-func countBlockedPeers(s *result.Strategy, n *result.Node, w *result.Work) (others int) {
+func countBlockedPeers(s *result.Strategy, n *result.Node, w *result.BackgroundWork) (others int) {
 	for i := range s.Nodes {
 		if o := &s.Nodes[i]; o.ID != n.ID && o.Role == "primary" && slices.ContainsFunc(o.Background,
-			func(h result.Work) bool { return h.Kind == w.Kind && h.Longest >= w.Longest/2 }) {
+			func(h result.BackgroundWork) bool { return h.Kind == w.Kind && h.Longest >= w.Longest/2 }) {
 			others++
 		}
 	}
@@ -298,14 +298,14 @@ func blockingWork(s *result.Strategy) result.Bottleneck {
 		}
 	}
 	worst := 0.0
-	measured := func(n *result.Node) span { return span{s.Series.Measured, len(n.CPU) - 1} }
+	measured := func(n *result.Node) span { return span{s.Series.FirstMeasured, len(n.CPU) - 1} }
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		for _, h := range n.Background {
 			time := measured(n).mean(h.CPU) - unnoticedCPU(s, n)
 			if wait > 0 && h.Longest >= minBlockingRatio*wait && time*h.Longest > worst {
 				worst = time * h.Longest
-				b = result.Bottleneck{Kind: h.Kind, Node: n.ID, Use: n.Utilization, Slot: -1, CPUShare: time,
+				b = result.Bottleneck{Kind: h.Kind, Node: n.ID, Utilization: n.Utilization, Slot: -1, CPUShare: time,
 					LongestUs: h.Longest, Others: countBlockedPeers(s, n, &h)}
 				if h.Kind == result.ByBackground {
 					b.Kind, b.Command, b.Others = result.ByBlocking, h.Name, 0
@@ -317,7 +317,7 @@ func blockingWork(s *result.Strategy) result.Bottleneck {
 			if wait > 0 && time >= disproportionate*commandShare(&c, n) && c.Longest >= minBlockingRatio*wait &&
 				c.CPU*c.Longest > worst {
 				worst = c.CPU * c.Longest
-				b = result.Bottleneck{Kind: result.ByBlocking, Node: n.ID, Use: n.Utilization, Slot: -1,
+				b = result.Bottleneck{Kind: result.ByBlocking, Node: n.ID, Utilization: n.Utilization, Slot: -1,
 					Key:     c.LongestKey,
 					Command: c.Command, CommandShare: commandShare(&c, n), CPUShare: c.CPU, LongestUs: c.Longest}
 			}
@@ -360,7 +360,7 @@ func longestBurst(s *result.Strategy) (node *result.Node, longest span) {
 			if b < len(n.Unnoticed) {
 				use -= n.Unnoticed[b]
 			}
-			if b < s.Series.Measured || use < saturated {
+			if b < s.Series.FirstMeasured || use < saturated {
 				begin = b + 1
 			} else if b-begin >= length && !isNoise(s, n, span{begin, b}) {
 				length = b - begin + 1
@@ -392,14 +392,14 @@ func isNoise(s *result.Strategy, n *result.Node, burst span) bool {
 // that case the mean across seeds rises and falls gradually, and only the overlap
 // appears saturated.
 func timingVaries(s *result.Strategy, n *result.Node, burst span) bool {
-	edge := func(b int) bool { return b >= s.Series.Measured && b < len(n.CPU) && n.CPU[b] > dominant }
+	edge := func(b int) bool { return b >= s.Series.FirstMeasured && b < len(n.CPU) && n.CPU[b] > dominant }
 	return s.Seeds > 1 && edge(burst.first-1) && edge(burst.last+1)
 }
 
 // unnoticedCPU returns the part of n's utilization that comes from work that delayed no
 // client.
 func unnoticedCPU(s *result.Strategy, n *result.Node) float64 {
-	return span{s.Series.Measured, len(n.Unnoticed) - 1}.mean(n.Unnoticed)
+	return span{s.Series.FirstMeasured, len(n.Unnoticed) - 1}.mean(n.Unnoticed)
 }
 
 // commandShare returns c's share of the client commands on n.

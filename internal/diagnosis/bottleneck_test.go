@@ -66,14 +66,14 @@ func TestBottleneck(t *testing.T) {
 				CPU: 0.1})
 		}, result.ByCommand, "EVAL"},
 		{"background work", func(_ *result.Strategy, n *result.Node) {
-			n.Background = []result.Work{{Name: "loading its data", Kind: result.ByBackground, CPU: n.CPU}}
+			n.Background = []result.BackgroundWork{{Name: "loading its data", Kind: result.ByBackground, CPU: n.CPU}}
 		}, result.ByBackground, "loading its data"},
 		{"waiting for the disk", func(_ *result.Strategy, n *result.Node) {
-			n.Background = []result.Work{{Name: "waiting for the disk", Kind: result.ByDisk, CPU: n.CPU}}
+			n.Background = []result.BackgroundWork{{Name: "waiting for the disk", Kind: result.ByDisk, CPU: n.CPU}}
 		}, result.ByDisk, ""},
 		{"forks on a node with spare CPU", func(s *result.Strategy, n *result.Node) {
 			n.Utilization, s.Breakdown.Slowest = 0.02, result.Breakdown{Network: 200, ServerWait: 90_000}
-			n.Background = []result.Work{{Kind: result.ByFork, CPU: []float64{0, 0.08}, Longest: 80_000}}
+			n.Background = []result.BackgroundWork{{Kind: result.ByFork, CPU: []float64{0, 0.08}, Longest: 80_000}}
 		}, result.ByFork, ""},
 		{"work that no client notices", func(_ *result.Strategy, n *result.Node) { n.Unnoticed = n.CPU }, "", ""},
 		{"a long command on a node with spare CPU", func(s *result.Strategy, n *result.Node) {
@@ -170,7 +170,7 @@ func TestBurst(t *testing.T) {
 		{"a long burst without queueing", []float64{0, 0, 0, 1, 1, 1, 0, 0, 0}, 1, 0, 3, 6},
 	} {
 		s := strategy("x", 0.3)
-		s.Nodes[0].CPU, s.Series.Measured = tt.load, tt.measured
+		s.Nodes[0].CPU, s.Series.FirstMeasured = tt.load, tt.measured
 		s.Breakdown.Slowest = result.Breakdown{Network: 100, ServerWait: tt.wait}
 		if b := bottleneck(&s); b.FromS != tt.from || b.ToS != tt.to {
 			t.Errorf("%s: from %v to %v, want %v to %v", tt.name, b.FromS, b.ToS, tt.from, tt.to)

@@ -12,11 +12,11 @@ const costTolerance = 1.05
 
 // costs returns the trade-offs of s. Resources such as machines are measured relative to
 // ref. Side effects such as stale reads are listed even if ref has them too.
-func costs(s, ref *result.Strategy) []result.Extra {
-	var all []result.Extra
-	add := func(kind result.CostKind, value float64) {
+func costs(s, ref *result.Strategy) []result.TradeOff {
+	var all []result.TradeOff
+	add := func(kind result.TradeOffKind, value float64) {
 		if value > 0 || value < 0 && kind == result.Machines {
-			all = append(all, result.Extra{Kind: kind, Value: value})
+			all = append(all, result.TradeOff{Kind: kind, Value: value})
 		}
 	}
 	add(result.Machines, float64(s.Cost.Machines-ref.Cost.Machines))
@@ -37,7 +37,7 @@ func costs(s, ref *result.Strategy) []result.Extra {
 	add(result.DatabaseReads, s.Cost.OriginRate)
 	add(result.EvictedKeys, s.Cost.Evicted)
 	if s.Cost.StaleRate > 0 {
-		all = append(all, result.Extra{Kind: result.StaleReads, Value: s.Cost.StaleRate, AgeUs: s.Cost.StaleAge})
+		all = append(all, result.TradeOff{Kind: result.StaleReads, Value: s.Cost.StaleRate, AgeUs: s.Cost.StaleAge})
 	}
 	add(result.BufferedWrites, s.Cost.Buffered)
 	add(result.LostDurability, float64(ref.Cost.Durability-s.Cost.Durability))
@@ -58,7 +58,7 @@ func primaryMemory(s *result.Strategy) (bytes float64) {
 
 // extraCommands returns the highest number of commands per read and per write among the
 // workloads in which s needs more commands than ref.
-func extraCommands(s, ref *result.Strategy) (all []result.Extra) {
+func extraCommands(s, ref *result.Strategy) (all []result.TradeOff) {
 	read, write := 0.0, 0.0
 	for _, w := range s.Workloads {
 		for _, was := range ref.Workloads {
@@ -69,13 +69,13 @@ func extraCommands(s, ref *result.Strategy) (all []result.Extra) {
 		}
 	}
 	if min(read, write) > costTolerance && max(read, write) < costTolerance*min(read, write) {
-		return []result.Extra{{Kind: result.CommandsPerOperation, Value: max(read, write)}}
+		return []result.TradeOff{{Kind: result.CommandsPerOperation, Value: max(read, write)}}
 	}
 	if read > costTolerance { // one command per read is not a cost
-		all = append(all, result.Extra{Kind: result.CommandsPerRead, Value: read})
+		all = append(all, result.TradeOff{Kind: result.CommandsPerRead, Value: read})
 	}
 	if write > costTolerance {
-		all = append(all, result.Extra{Kind: result.CommandsPerWrite, Value: write})
+		all = append(all, result.TradeOff{Kind: result.CommandsPerWrite, Value: write})
 	}
 	return all
 }

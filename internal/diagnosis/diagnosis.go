@@ -33,7 +33,7 @@ func Add(r *result.Result) {
 		if s := &r.Strategies[i]; s.Seeds > 0 {
 			s.Diagnosis = diagnose(s, violatedSLOs(r, s.Name))
 			s.Diagnosis.Reference = r.Strategies[ref].Name
-			s.Diagnosis.Costs = costs(s, &r.Strategies[ref])
+			s.Diagnosis.TradeOffs = costs(s, &r.Strategies[ref])
 		}
 	}
 	works := map[int][]*result.Strategy{} // by reference
@@ -73,7 +73,7 @@ func referenceIndexes(r *result.Result) []int {
 // haveSameLoad reports whether a and b have the same offered load and the same number of
 // closed-loop workers.
 func haveSameLoad(a, b *result.Strategy) bool {
-	return math.Abs(a.Offered-b.Offered) <= loadTolerance*max(a.Offered, b.Offered) && a.Closed() == b.Closed() &&
+	return math.Abs(a.Offered-b.Offered) <= loadTolerance*max(a.Offered, b.Offered) && a.IsClosedLoop() == b.IsClosedLoop() &&
 		sameChanges(a, b, "workload.", ".workers")
 }
 
@@ -122,12 +122,12 @@ func diagnose(s *result.Strategy, missed []string) result.Diagnosis {
 	add(!(s.Throughput.Mean > 0) && s.Errors.Rate > 0, result.NothingSucceeds)
 	add(s.Cost.LostWrites > 0, result.LostWrites)
 	completed := s.Throughput.Mean / (1 - s.Errors.Rate)
-	broken := s.Errors.Rate > maxErrorRate && resource.Use < saturated && (resource.Kind == "" || faultSteps(s) != nil)
+	broken := s.Errors.Rate > maxErrorRate && resource.Utilization < saturated && (resource.Kind == "" || faultSteps(s) != nil)
 	add(2*s.OverloadedSeeds > s.Seeds && !broken || completed < (1-loadTolerance)*s.Offered, result.Overloaded)
 	add(s.Errors.Rate > maxErrorRate || len(d.Failing) > 0, result.OperationsFail)
 	add(s.Control != nil && s.Control.Longest.Mean >= minOutage, result.Unavailable)
 	add(len(missed) > 0, result.MissesLimits)
-	add(resource.Use >= saturated && !s.Closed(), result.NearLimit)
+	add(resource.Utilization >= saturated && !s.IsClosedLoop(), result.NearLimit)
 	var byResource []result.Problem
 	if resource.Kind != "" {
 		byResource = []result.Problem{result.Overloaded, result.NearLimit, result.MissesLimits}
@@ -323,7 +323,7 @@ func backlogRate(s *result.Strategy) float64 { return max(0, s.Offered-delivered
 // closed-loop load, and P99 otherwise.
 func compareHealthy(s, ref *result.Strategy) result.Outcome {
 	ratio := ref.Latency.P99.Mean / s.Latency.P99.Mean
-	if ref.Closed() {
+	if ref.IsClosedLoop() {
 		ratio = s.Throughput.Mean / ref.Throughput.Mean
 	}
 	switch {
@@ -344,8 +344,8 @@ func CompareCost(a, b *result.Strategy) int {
 	const samePrice = 1.01 // cross-zone transfer costs vary between runs
 	least := samePrice * min(a.Cost.PricePerMonth, b.Cost.PricePerMonth)
 	rank := func(s *result.Strategy) []float64 {
-		amount := map[result.CostKind]float64{}
-		for _, c := range s.Diagnosis.Costs {
+		amount := map[result.TradeOffKind]float64{}
+		for _, c := range s.Diagnosis.TradeOffs {
 			amount[c.Kind] = c.Value
 		}
 		nearLimit, hotSlot := 0.0, 0.0
@@ -358,7 +358,7 @@ func CompareCost(a, b *result.Strategy) int {
 		return []float64{nearLimit, amount[result.BufferedWrites], amount[result.LostDurability],
 			max(least, s.Cost.PricePerMonth), amount[result.Machines],
 			amount[result.ClientProcesses], amount[result.StaleReads], amount[result.EvictedKeys], amount[result.LostAtomicity],
-			hotSlot, float64(len(s.Diagnosis.Costs)), s.Cost.CommandsPerOp}
+			hotSlot, float64(len(s.Diagnosis.TradeOffs)), s.Cost.CommandsPerOp}
 	}
 	return slices.Compare(rank(a), rank(b))
 }

@@ -186,9 +186,9 @@ func TestAvoidedEvictionsAreNotACost(t *testing.T) {
 
 // Cross-zone transfer can cost more than extra machines.
 func TestCheaper(t *testing.T) {
-	with := func(price float64, kind result.CostKind) *result.Strategy {
+	with := func(price float64, kind result.TradeOffKind) *result.Strategy {
 		return &result.Strategy{Cost: result.Cost{PricePerMonth: price},
-			Diagnosis: result.Diagnosis{Costs: []result.Extra{{Kind: kind, Value: 1}}}}
+			Diagnosis: result.Diagnosis{TradeOffs: []result.TradeOff{{Kind: kind, Value: 1}}}}
 	}
 	order := []*result.Strategy{with(901, result.EngineeringWork), with(900, result.LostAtomicity),
 		with(900, result.StaleReads), with(1050, result.Machines), with(2000, result.StaleReads)}

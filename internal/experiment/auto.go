@@ -21,7 +21,7 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 		err = e.runAll(ctx, 0)
 		return e.dropOverruns(), err
 	}
-	e.auto = new(result.Auto)
+	e.auto = new(result.AutoSeeds)
 	for from, n := 0, scenario.AutoLeast; ; from, n = n, min(scenario.AutoMost, n+max(2, n/4)) {
 		s := *e.scenario
 		s.Seeds = n
@@ -32,10 +32,10 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 			return overrun, err
 		}
 		if open := e.undecided(); len(open) == 0 || n == scenario.AutoMost {
-			e.auto.Open = open
+			e.auto.Undecided = open
 			return overrun, nil
 		} else {
-			e.auto.Last = open
+			e.auto.LastUndecided = open
 		}
 	}
 }
@@ -59,7 +59,7 @@ func (e *experiment) undecided() (open []string) {
 	paired := e.samplesFor(e.finishedSeeds())
 	for _, t := range e.scenario.Thresholds {
 		measured := e.judge(t, paired)
-		unknown := math.IsNaN(float64(measured.Value)) || math.IsNaN(float64(measured.Limit)) || measured.Why == result.CutShort
+		unknown := math.IsNaN(float64(measured.Value)) || math.IsNaN(float64(measured.Limit)) || measured.Why == result.WhyLowerBound
 		if measured.Verdict == result.Inconclusive && !unknown {
 			open = append(open, fmt.Sprintf("%s for %s", t.Expr, t.Strategy))
 		}

@@ -67,14 +67,14 @@ func TestAutoSeeds(t *testing.T) {
 		return r
 	}
 	easy, hard := run("10k/s", 1), run("19k/s", 1)
-	if len(easy.Seeds) >= len(hard.Seeds) || len(hard.Auto.Open) > 0 ||
-		!reflect.DeepEqual(hard.Auto.Last, []string{"throughput > 19k/s for baseline"}) {
+	if len(easy.Seeds) >= len(hard.Seeds) || len(hard.Auto.Undecided) > 0 ||
+		!reflect.DeepEqual(hard.Auto.LastUndecided, []string{"throughput > 19k/s for baseline"}) {
 		t.Errorf("a clear threshold takes %d seeds, a close one %d: %+v", len(easy.Seeds), len(hard.Seeds), hard.Auto)
 	}
 	if again := run("19k/s", 5); !reflect.DeepEqual(result.Rounded(again), result.Rounded(hard)) {
 		t.Errorf("the result differs with five jobs: %+v, %d seeds", again.Auto, len(again.Seeds))
 	}
-	if none := run("20k/s", 3); len(none.Seeds) != scenario.AutoMost || len(none.Auto.Open) != 1 || none.Thresholds[0].Verdict != result.Inconclusive {
+	if none := run("20k/s", 3); len(none.Seeds) != scenario.AutoMost || len(none.Auto.Undecided) != 1 || none.Thresholds[0].Verdict != result.Inconclusive {
 		t.Errorf("a value equal to the limit must stay undecided; got %d seeds: %+v", len(none.Seeds), none.Auto)
 	}
 }

@@ -87,7 +87,7 @@ func TestSearchFindsValuesThatBisectionOverlooks(t *testing.T) {
 		holds  []int
 		spread spread
 	}{{[]int{9, 16, 17, 40, 64}, uneven}, {[]int{23}, uneven}, {[]int{10, 11, 12, 13}, even}} {
-		s := &search{axis: settingAxis(3, 64), question: &Question{Vary: "n"}}
+		s := &search{axis: settingAxis(3, 64), question: &CapacityOptions{Vary: "n"}}
 		for next := []float64{-64}; next != nil; next = s.nextValues(s.fullPoints, 2) {
 			p := point{at: next[0], verdict: result.Fail, spread: test.spread}
 			if slices.Contains(test.holds, int(-p.at)) {

@@ -24,9 +24,9 @@ import (
 //
 // Several processes may share the directory. A damaged entry counts as a miss.
 type Cache struct {
-	Folder  string       // directory of the entries; it must exist
+	Dir     string       // directory of the entries; it must exist
 	Program string       // hash of the executable, because a build may have no version
-	Found   atomic.Int64 // number of cache hits
+	Hits    atomic.Int64 // number of cache hits
 }
 
 // key returns the cache key of a run.
@@ -85,7 +85,7 @@ func hashValue(w io.Writer, v reflect.Value) {
 // entry that was copied to another name is rejected.
 func entryKind(key string) string { return "hotslot.cache/1 " + key }
 
-func (c *Cache) path(key string) string { return filepath.Join(c.Folder, key+".json") }
+func (c *Cache) path(key string) string { return filepath.Join(c.Dir, key+".json") }
 
 // load returns the cached run of p with the given key, or nil if the entry is
 // missing or damaged.
@@ -95,7 +95,7 @@ func (c *Cache) load(key string, p *plan) *sample {
 	if err != nil || unseal(entryKind(key), data, &r) != nil || len(r.Values) != len(p.quantities) {
 		return nil
 	}
-	c.Found.Add(1)
+	c.Hits.Add(1)
 	return r.sample()
 }
 

@@ -17,16 +17,16 @@ import (
 	"hotslot/workloads"
 )
 
-// A Question configures a capacity search. By default the search varies the load. If
+// A CapacityOptions configures a capacity search. By default the search varies the load. If
 // Vary is set, it keeps the load fixed and looks for the smallest sufficient value of
 // that setting.
-type Question struct {
+type CapacityOptions struct {
 	Options
 	Load  float64 // with Vary, the load as a multiple of the scenario's
 	Vary  string  // path of an integer setting, such as "cluster.primaries"
 	From  int     // smallest value to try
 	To    int     // largest value to try
-	Lose  string  // optional nodes to kill before measuring, such as "busiest primary"
+	Kill  string  // optional nodes to kill before measuring, such as "busiest primary"
 	Shard Shard   // selects the strategies to search
 	// Read reloads the scenario with a single strategy and additional overrides, such as
 	// "cluster.primaries=3". It is required if Vary or Lose is set.
@@ -64,12 +64,12 @@ var ErrNoOperations = errors.New("no operations fall within the measurement wind
 // nodes and requires the limits to hold after the failover, for which it allows two
 // node timeouts and an election. Capacity after a loss is never reported as higher than
 // capacity without it.
-func Capacity(ctx context.Context, s *scenario.Scenario, q Question) (*result.Capacity, error) {
+func Capacity(ctx context.Context, s *scenario.Scenario, q CapacityOptions) (*result.Capacity, error) {
 	s.Settle()
 	t := &trialRunner{scenario: s, options: q.Options, keyCache: workloads.NewCache()}
 	out := &result.Capacity{Schema: result.CapacitySchema, Model: modelOf(&s.Strategies[s.Baseline()].Settings),
 		Scenario: scenarioOf(s),
-		Load:     q.Load, Vary: q.Vary, From: q.From, To: q.To, Lost: q.Lose}
+		Load:     q.Load, Vary: q.Vary, From: q.From, To: q.To, Killed: q.Kill}
 	var searches []*search
 	for i, strategy := range s.Strategies {
 		cur := &search{strategy: strategy, axis: loadAxis(precision), question: &q, start: []float64{1}}
@@ -88,8 +88,8 @@ func Capacity(ctx context.Context, s *scenario.Scenario, q Question) (*result.Ca
 			out.Sampled = out.Sampled || w.Sample > 0
 		}
 		for _, l := range cur.limits {
-			if !slices.Contains(out.Keep, l.Expr) {
-				out.Keep = append(out.Keep, l.Expr)
+			if !slices.Contains(out.Limits, l.Expr) {
+				out.Limits = append(out.Limits, l.Expr)
 			}
 		}
 		if q.Shard.Has(i) {
@@ -102,7 +102,7 @@ func Capacity(ctx context.Context, s *scenario.Scenario, q Question) (*result.Ca
 			return nil, fmt.Errorf("strategy %s: %w", cur.strategy.Name, ErrNoOperations)
 		}
 	}
-	if q.Lose != "" {
+	if q.Kill != "" {
 		var afterLoss []*search
 		for i, cur := range searches {
 			if after := cur.afterLoss(); after != nil {
@@ -202,7 +202,7 @@ func searchAll(ctx context.Context, t *trialRunner, all []*search) error {
 // A search finds one strategy's highest load or smallest sufficient setting.
 type search struct {
 	axis
-	question    *Question
+	question    *CapacityOptions
 	strategy    scenario.Strategy
 	limits      []scenario.Threshold
 	start       []float64          // positions to try first
@@ -217,7 +217,7 @@ type search struct {
 // first. An invalid range or loss is thus reported before any time is spent.
 func (s *search) check() (trial, error) {
 	last := *s
-	if s.question.Lose != "" {
+	if s.question.Kill != "" {
 		last.withoutLoss = s
 	}
 	if _, err := last.trial(s.highest, true); err != nil {
@@ -256,7 +256,7 @@ func (s *search) lossOverrides() []string {
 		adjustDuration(&settings, 1, true)
 	}
 	at := settings.Warmup + time.Second
-	return []string{quote.TOMLf("event.worst-minute={ at = %q, do = \"kill\", node = %q }", at, s.question.Lose),
+	return []string{quote.TOMLf("event.worst-minute={ at = %q, do = \"kill\", node = %q }", at, s.question.Kill),
 		fmt.Sprint("warmup=", at+2*settings.Cluster.NodeTimeout+maxElectionTime), fmt.Sprint("duration=", settings.Duration)}
 }
 
@@ -506,15 +506,15 @@ func maxUtilization(s *result.Strategy) float64 {
 }
 
 // result summarizes the full trials.
-func (s *search) result() result.Carried {
+func (s *search) result() result.StrategyCapacity {
 	if b := s.withoutLoss; b != nil { // a load that fails without the loss also fails with it
 		if _, high := boundary(b.relevant(b.fullPoints), holdTests[1]); high != nil {
 			s.fullPoints, s.outcomes = append(s.fullPoints, *high), append(s.outcomes, b.outcomes[slices.Index(b.fullPoints, *high)])
 		}
 	}
-	c := result.Carried{Name: s.strategy.Name, Limit: result.GivesWay{Slot: -1}}
+	c := result.StrategyCapacity{Name: s.strategy.Name, Limit: result.CapacityLimit{Slot: -1}}
 	for _, l := range s.limits {
-		c.Keep = append(c.Keep, l.Expr)
+		c.Limits = append(c.Limits, l.Expr)
 		q := l.Quantity
 		overallP99 := q.Metric == "p99" && len(q.Selector) == 0 && q.Window == measurement.Window{}
 		if overallP99 && (c.P99Limit == 0 || l.Low < c.P99Limit) {
@@ -540,7 +540,7 @@ func (s *search) result() result.Carried {
 		c.Cost = result.CapacityCost{Machines: o.Cost.Machines, PricePerMonth: o.Cost.PricePerMonth}
 		c.Memory = o.Cost.MemoryNeeded
 		if s.question.Vary != "" {
-			c.Needs = int(-low.at)
+			c.RequiredValue = int(-low.at)
 		}
 		if o.Control != nil && o.Control.Longest.Mean > 0 && s.withoutLoss != nil {
 			c.Outage = o.Control.Longest.Mean / 1e6
@@ -551,11 +551,11 @@ func (s *search) result() result.Carried {
 		c.Factor[1], c.Limit.Metric = factor(high), o.failedLimit
 		if o.strategy != nil {
 			if s.withoutLoss != nil && !o.failsAtAnyLoad() { // the fault is not the bottleneck, because the failover is over
-				diagnosis.WithoutFault(o.strategy)
+				diagnosis.IgnoreFault(o.strategy)
 			}
 			b := &o.strategy.Diagnosis.Bottleneck
 			c.Rate[1] = result.Number(o.strategy.Offered)
-			c.Limit = result.GivesWay{Metric: o.failedLimit, Node: b.Node, Slot: b.Slot, Key: b.Key,
+			c.Limit = result.CapacityLimit{Metric: o.failedLimit, Node: b.Node, Slot: b.Slot, Key: b.Key,
 				Strategy: o.strategy, Measured: o.measured}
 			c.Memory = cmp.Or(c.Memory, o.strategy.Cost.MemoryNeeded)
 			if b.Kind == result.BySlot {

@@ -28,7 +28,7 @@ mix   = { get = 1.0 }
 `
 
 func TestCapacityOfOneThread(t *testing.T) {
-	c, err := Capacity(context.Background(), parse(t, oneNode), Question{})
+	c, err := Capacity(context.Background(), parse(t, oneNode), CapacityOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,16 +52,16 @@ slo = "p99 < 450us"
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := Capacity(context.Background(), s, Question{})
+	c, err := Capacity(context.Background(), s, CapacityOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := strings.Join(c.Keep, "; "); got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0" {
+	if got := strings.Join(c.Limits, "; "); got != "p99 < 450us; node.utilization.max < 80%; errors.rate < 0.1%; overloaded == 0" {
 		t.Errorf("keeps %s", got)
 	}
 	// The limits break well before saturation, but the curve must still reach the knee.
-	if b := c.Strategies[0]; b.P99Limit != 450 || len(b.Keep) != 4 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
-		t.Errorf("got a P99 limit of %v among %q, and the curve %+v", b.P99Limit, b.Keep, b.Curve)
+	if b := c.Strategies[0]; b.P99Limit != 450 || len(b.Limits) != 4 || len(b.Curve) < 10 || b.Curve[len(b.Curve)-1].UtilizationMax < 0.95 {
+		t.Errorf("got a P99 limit of %v among %q, and the curve %+v", b.P99Limit, b.Limits, b.Curve)
 	}
 	one := c.Strategies[0]
 	if one.Name != "b" || one.Limit.Metric != "node.utilization.max < 80%" || one.Factor[0] < 3.15 ||
@@ -72,11 +72,11 @@ slo = "p99 < 450us"
 
 func TestCapacityWithoutAnswer(t *testing.T) {
 	s := parse(t, strings.Replace(oneNode, `rate  = "25k/s"`, "workers = 3", 1))
-	if _, err := Capacity(context.Background(), s, Question{}); !errors.Is(err, ErrUnlimited) {
+	if _, err := Capacity(context.Background(), s, CapacityOptions{}); !errors.Is(err, ErrUnlimited) {
 		t.Errorf("closed load without a limit: %v", err)
 	}
 	s = parse(t, strings.Replace(oneNode, "4s", "100ms", 1)+"[thresholds]\n\"*\" = \"p50 < 50us\"")
-	c, err := Capacity(context.Background(), s, Question{})
+	c, err := Capacity(context.Background(), s, CapacityOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +88,7 @@ func TestCapacityWithoutAnswer(t *testing.T) {
 func TestCapacityInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	runs := 0
-	c, err := Capacity(ctx, parse(t, oneNode), Question{Options: Options{Progress: func(int, int) {
+	c, err := Capacity(ctx, parse(t, oneNode), CapacityOptions{Options: Options{Progress: func(int, int) {
 		if runs++; runs == 3 {
 			cancel()
 		}
@@ -104,7 +104,7 @@ func TestCapacityInterruptedBeforeLoss(t *testing.T) {
 	text := strings.Replace(oneNode, "4s", "100ms", 1)
 	ctx, cancel := context.WithCancel(context.Background())
 	runs := 0
-	q := Question{Lose: "busiest primary", Options: Options{Jobs: 1, Progress: func(int, int) {
+	q := CapacityOptions{Kill: "busiest primary", Options: Options{Jobs: 1, Progress: func(int, int) {
 		if runs++; runs == 18 { // by now some loads have passed and some have failed
 			cancel()
 		}
@@ -133,13 +133,13 @@ func TestSmallestCluster(t *testing.T) {
 		load float64
 		want int
 	}{{10, 3}, {40, 0}} {
-		c, err := Capacity(context.Background(), s, Question{Load: test.load, Vary: "cluster.primaries", From: 1, To: 6,
+		c, err := Capacity(context.Background(), s, CapacityOptions{Load: test.load, Vary: "cluster.primaries", From: 1, To: 6,
 			Read: read})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.Strategies[0]; got.Needs != test.want || got.Limit.Node == "" {
-			t.Errorf("%v times the load needs %d primaries, want %d: %+v", test.load, got.Needs, test.want, got)
+		if got := c.Strategies[0]; got.RequiredValue != test.want || got.Limit.Node == "" {
+			t.Errorf("%v times the load needs %d primaries, want %d: %+v", test.load, got.RequiredValue, test.want, got)
 		}
 	}
 }
@@ -153,14 +153,14 @@ func TestCapacityAfterLoss(t *testing.T) {
 	text := strings.NewReplacer("primaries = 1", "primaries = 3\nreplicas = [1, 1, 1]\nnode_timeout = \"1s\"", "4s", "1s",
 		"get = 1.0", "get = 0.9, set = 0.1", `"k:%d"`, `"{hot}:%d"`).Replace(oneNode) + "[client]\nread_from = \"any\""
 	s := parse(t, text)
-	q := Question{Read: func(name string, set ...string) (*scenario.Scenario, error) {
+	q := CapacityOptions{Read: func(name string, set ...string) (*scenario.Scenario, error) {
 		return scenario.Parse("f.toml", []byte(text), scenario.Options{Set: set, Strategies: []string{name}})
 	}}
 	before, err := Capacity(context.Background(), s, q)
 	if err != nil {
 		t.Fatal(err)
 	}
-	q.Lose = "busiest primary"
+	q.Kill = "busiest primary"
 	after, err := Capacity(context.Background(), s, q)
 	if err != nil {
 		t.Fatal(err)
@@ -183,11 +183,11 @@ func TestClusterIsSizedForItsData(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := Capacity(t.Context(), s, Question{Load: 1, Vary: "cluster.primaries", From: 11, To: 13, Read: read})
+		c, err := Capacity(t.Context(), s, CapacityOptions{Load: 1, Vary: "cluster.primaries", From: 11, To: 13, Read: read})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.Strategies[0]; got.Needs != 12 || got.Limit.Metric != memoryLimit.Expr {
+		if got := c.Strategies[0]; got.RequiredValue != 12 || got.Limit.Metric != memoryLimit.Expr {
 			t.Errorf("%s keys: got %+v, want 12 primaries", test[0], got)
 		}
 	}

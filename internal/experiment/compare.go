@@ -13,23 +13,23 @@ type comparedMetric struct {
 	unit           string
 	higherIsBetter bool // higher is better
 	absolute       bool // the tolerance is in percentage points, so doubling an idle CPU's use is allowed
-	get            func(*result.SeedFigure) float64
+	get            func(*result.SeedMetrics) float64
 }
 
 var comparedMetrics = []comparedMetric{
-	{"throughput", "/s", true, false, func(f *result.SeedFigure) float64 { return f.Throughput }},
-	{"p50", "us", false, false, func(f *result.SeedFigure) float64 { return f.P50 }},
-	{"p99", "us", false, false, func(f *result.SeedFigure) float64 { return f.P99 }},
-	{"errors.rate", "%", false, false, func(f *result.SeedFigure) float64 { return f.Errors }},
-	{"node.utilization.max", "%", false, true, func(f *result.SeedFigure) float64 { return f.CPU }},
-	{"lost_writes", "", false, false, func(f *result.SeedFigure) float64 { return f.LostWrites }},
-	{"stale.rate", "%", false, false, func(f *result.SeedFigure) float64 { return f.StaleRate }},
-	{"outage.longest", "us", false, false, func(f *result.SeedFigure) float64 { return f.Outage }},
+	{"throughput", "/s", true, false, func(f *result.SeedMetrics) float64 { return f.Throughput }},
+	{"p50", "us", false, false, func(f *result.SeedMetrics) float64 { return f.P50 }},
+	{"p99", "us", false, false, func(f *result.SeedMetrics) float64 { return f.P99 }},
+	{"errors.rate", "%", false, false, func(f *result.SeedMetrics) float64 { return f.Errors }},
+	{"node.utilization.max", "%", false, true, func(f *result.SeedMetrics) float64 { return f.CPU }},
+	{"lost_writes", "", false, false, func(f *result.SeedMetrics) float64 { return f.LostWrites }},
+	{"stale.rate", "%", false, false, func(f *result.SeedMetrics) float64 { return f.StaleRate }},
+	{"outage.longest", "us", false, false, func(f *result.SeedMetrics) float64 { return f.Outage }},
 }
 
 // seedMetrics extracts the main metrics from one seed's run.
-func seedMetrics(seed uint64, s *result.Strategy) result.SeedFigure {
-	f := result.SeedFigure{Seed: seed, Throughput: s.Throughput.Mean, P50: s.Latency.P50, P99: s.Latency.P99.Mean,
+func seedMetrics(seed uint64, s *result.Strategy) result.SeedMetrics {
+	f := result.SeedMetrics{Seed: seed, Throughput: s.Throughput.Mean, P50: s.Latency.P50, P99: s.Latency.P99.Mean,
 		Errors: s.Errors.Rate, LostWrites: s.Cost.LostWrites, StaleRate: s.Cost.StaleRate, Outage: longestOutage(s)}
 	for _, n := range s.Nodes {
 		if n.Role == "primary" {
@@ -49,9 +49,9 @@ func longestOutage(s *result.Strategy) float64 {
 
 // perSeedMetrics returns the metrics of each seed. If a saved result has no per-seed outages,
 // the mean outage is used for every seed.
-func perSeedMetrics(s *result.Strategy) []result.SeedFigure {
+func perSeedMetrics(s *result.Strategy) []result.SeedMetrics {
 	runs := slices.Clone(s.Runs)
-	if !slices.ContainsFunc(runs, func(f result.SeedFigure) bool { return f.Outage > 0 }) {
+	if !slices.ContainsFunc(runs, func(f result.SeedMetrics) bool { return f.Outage > 0 }) {
 		for i := range runs {
 			runs[i].Outage = longestOutage(s)
 		}
@@ -66,7 +66,7 @@ func perSeedMetrics(s *result.Strategy) []result.SeedFigure {
 // the intervals account for that. The tolerance is the allowed regression, such
 // as 0.05 for 5%.
 func Compare(before, after *result.Result, tolerance float64) *result.Changes {
-	c := &result.Changes{Schema: result.ChangesSchema, Before: before.Scenario, After: after.Scenario, Worse: tolerance,
+	c := &result.Changes{Schema: result.ChangesSchema, Before: before.Scenario, After: after.Scenario, Tolerance: tolerance,
 		Duration: [2]float64{before.Duration, after.Duration}, Warmup: [2]float64{before.Warmup, after.Warmup},
 		Verdict: result.Pass}
 	mean := studentMean
@@ -103,12 +103,12 @@ func Compare(before, after *result.Result, tolerance float64) *result.Changes {
 
 func compareStrategy(mean estimator, old, cur *result.Strategy, tolerance float64) result.StrategyChanges {
 	c := result.StrategyChanges{Name: cur.Name, Before: old, After: cur, Offered: [2]float64{old.Offered, cur.Offered},
-		NewFindings: findingsWithout(cur, old), Gone: findingsWithout(old, cur)}
+		NewFindings: findingsWithout(cur, old), GoneFindings: findingsWithout(old, cur)}
 	for _, m := range comparedMetrics {
 		c.Metrics = append(c.Metrics, m.compare(mean, perSeedMetrics(old), perSeedMetrics(cur), tolerance))
 	}
 	if t := &c.Metrics[0]; (t.Verdict == result.IsWorse || t.Verdict == result.IsBetter) && followsLoad(old, cur) {
-		t.Verdict, t.Allowed = result.IsOffered, true
+		t.Verdict, t.Allowed = result.FollowsOfferedLoad, true
 	}
 	return c
 }
@@ -146,7 +146,7 @@ func findingsWithout(s, other *result.Strategy) (left []result.Finding) {
 
 // compare compares one metric. With the same seeds, it uses the interval of the paired
 // differences. Otherwise the two intervals must not overlap for a change to count.
-func (m *comparedMetric) compare(mean estimator, old, cur []result.SeedFigure, tolerance float64) result.MetricChange {
+func (m *comparedMetric) compare(mean estimator, old, cur []result.SeedMetrics, tolerance float64) result.MetricChange {
 	before, after, differences := m.values(old), m.values(cur), []float64(nil)
 	paired := len(old) == len(cur)
 	for i := range min(len(old), len(cur)) {
@@ -190,7 +190,7 @@ func (m *comparedMetric) compare(mean estimator, old, cur []result.SeedFigure, t
 	return c
 }
 
-func (m *comparedMetric) values(runs []result.SeedFigure) (values []float64) {
+func (m *comparedMetric) values(runs []result.SeedMetrics) (values []float64) {
 	for i := range runs {
 		values = append(values, m.get(&runs[i]))
 	}

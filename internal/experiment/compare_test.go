@@ -31,19 +31,19 @@ func TestCompareReportsNewFindings(t *testing.T) {
 	if n := got.NewFindings; c.Verdict != result.Fail || len(n) != 1 || n[0].Subject != "slot 14721" {
 		t.Errorf("all keys in one slot: %s, new %+v", c.Verdict, n)
 	}
-	before.Auto = new(result.Auto) // widens the intervals
+	before.Auto = new(result.AutoSeeds) // widens the intervals
 	if c := Compare(before, wide, 0.05); !(c.Strategies[0].Metrics[2].After.High > got.Metrics[2].After.High) {
 		t.Errorf("automatic seeds did not widen the interval: %+v", c.Strategies[0].Metrics[2])
 	}
-	if c := Compare(wide, before, 0.05); c.Verdict != result.Pass || len(c.Strategies[0].Gone) != 1 {
-		t.Errorf("and back: %s, %+v", c.Verdict, c.Strategies[0].Gone)
+	if c := Compare(wide, before, 0.05); c.Verdict != result.Pass || len(c.Strategies[0].GoneFindings) != 1 {
+		t.Errorf("and back: %s, %+v", c.Verdict, c.Strategies[0].GoneFindings)
 	}
 }
 
 func TestCompareSeedBySeed(t *testing.T) {
-	of := func(first uint64, values ...float64) (runs []result.SeedFigure) {
+	of := func(first uint64, values ...float64) (runs []result.SeedMetrics) {
 		for i, v := range values {
-			runs = append(runs, result.SeedFigure{Seed: first + uint64(i), P99: v, Throughput: 1000 / v, CPU: v / 1000})
+			runs = append(runs, result.SeedMetrics{Seed: first + uint64(i), P99: v, Throughput: 1000 / v, CPU: v / 1000})
 		}
 		return runs
 	}
@@ -51,7 +51,7 @@ func TestCompareSeedBySeed(t *testing.T) {
 	for _, test := range []struct {
 		name    string
 		of      comparedMetric
-		was, is []result.SeedFigure
+		was, is []result.SeedMetrics
 		want    result.Difference
 		allowed bool
 	}{
@@ -79,7 +79,7 @@ func TestCompareSeedBySeed(t *testing.T) {
 func TestCompareOtherLoads(t *testing.T) {
 	of := func(offered, served, cpu float64, findings ...result.Finding) *result.Result {
 		return &result.Result{Strategies: []result.Strategy{{Name: "now", Offered: offered, Throughput: result.Mean{Mean: served},
-			Runs:  []result.SeedFigure{{Seed: 1, Throughput: served}, {Seed: 2, Throughput: served}},
+			Runs:  []result.SeedMetrics{{Seed: 1, Throughput: served}, {Seed: 2, Throughput: served}},
 			Nodes: []result.Node{{ID: "primary 0", Role: "primary", Utilization: cpu}}, Findings: findings}}}
 	}
 	busy := result.Finding{Rule: "cpu-imbalance", Subject: "primary 0", Value: 0.92}
@@ -89,9 +89,9 @@ func TestCompareOtherLoads(t *testing.T) {
 		throughput result.Difference
 		verdict    result.Verdict
 	}{
-		{"less is offered", of(400, 390, 1), of(300, 300, 0.92, busy), result.IsOffered, result.Pass},
+		{"less is offered", of(400, 390, 1), of(300, 300, 0.92, busy), result.FollowsOfferedLoad, result.Pass},
 		{"less is offered, and not served", of(400, 390, 1), of(300, 250, 1), result.IsWorse, result.Fail},
-		{"more is offered", of(300, 300, 0.5), of(400, 400, 0.7), result.IsOffered, result.Pass},
+		{"more is offered", of(300, 300, 0.5), of(400, 400, 0.7), result.FollowsOfferedLoad, result.Pass},
 		{"more is offered, and less served", of(300, 300, 0.5), of(400, 200, 0.7), result.IsWorse, result.Fail},
 		{"more is carried", of(400, 300, 1), of(500, 500, 0.7), result.IsBetter, result.Pass},
 		{"a node is busier than before", of(300, 300, 0.5), of(300, 300, 0.92, busy), result.IsSame, result.Fail},
@@ -106,7 +106,7 @@ func TestCompareOtherLoads(t *testing.T) {
 // If both seeds are much worse, that is a regression, however wide the interval is.
 func TestFewSeedsThatAgree(t *testing.T) {
 	runs := func(a, b float64) *result.Strategy {
-		return &result.Strategy{Runs: []result.SeedFigure{{Seed: 1, P99: a}, {Seed: 2, P99: b}}}
+		return &result.Strategy{Runs: []result.SeedMetrics{{Seed: 1, P99: a}, {Seed: 2, P99: b}}}
 	}
 	if c := compareStrategy(studentMean, runs(200, 200), runs(900, 1400), 0.05); !c.Fails() {
 		t.Errorf("got %+v", c.Metrics)
@@ -116,7 +116,7 @@ func TestFewSeedsThatAgree(t *testing.T) {
 // A failover is better than a shard that stays down, but worse than no fault.
 func TestCompareOutages(t *testing.T) {
 	of := func(outage float64, findings ...result.Finding) *result.Strategy {
-		return &result.Strategy{Runs: []result.SeedFigure{{Seed: 1}}, Findings: findings,
+		return &result.Strategy{Runs: []result.SeedMetrics{{Seed: 1}}, Findings: findings,
 			Control: &result.Control{Longest: result.One(outage)}}
 	}
 	down, replaced := of(28e6, result.Finding{Rule: "cluster-down"}), of(5e6, result.Finding{Rule: "failover"})

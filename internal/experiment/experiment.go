@@ -39,7 +39,7 @@ type Options struct {
 	// total after each run.
 	// It is called by one goroutine at a time.
 	Progress func(done, of int)
-	Lines    bool           // keep every run's events in Result.Lines
+	Events   bool           // keep every run's events in Result.Events
 	Dumps    []cluster.Dump // introspection commands to send in the first seed's run
 	Record   *Focus         // if not nil, record the first seed's run for visualization
 	Cache    *Cache         // if not nil, reuse and store finished runs
@@ -53,7 +53,7 @@ type Focus = measurement.Focus
 //
 // If ctx is canceled, Run returns the finished seeds as a partial result, along with
 // the context's error. If some strategies exceed the simulator's limits, it returns the
-// result of the others, along with an error that wraps [cluster.ErrOverrun]. For any
+// result of the others, along with an error that wraps [cluster.ErrTooLarge]. For any
 // other error, the result is nil.
 func Run(ctx context.Context, s *scenario.Scenario, opts Options) (*result.Result, error) {
 	return runWith(ctx, s, opts, workloads.NewCache())
@@ -85,12 +85,12 @@ func runWith(ctx context.Context, s *scenario.Scenario, opts Options, cache *wor
 }
 
 // A RunError identifies the run that failed. Err is typically a [*checker.Violation], a
-// [*Panic] or [cluster.ErrOverrun].
+// [*Panic] or [cluster.ErrTooLarge].
 type RunError struct {
 	Strategy string
 	Seed     uint64
 	Err      error
-	Lines    []result.Line // events up to an invariant violation, if Options.Lines is set
+	Events   []result.RunEvent // events up to an invariant violation, if Options.Events is set
 }
 
 func (e *RunError) Error() string {
@@ -117,7 +117,7 @@ type experiment struct {
 	samples  [][]*sample // indexed by strategy and seed; nil for an unfinished run
 	shard    Shard       // the runs to simulate
 	overruns overruns
-	auto     *result.Auto // nil if the number of seeds is fixed
+	auto     *result.AutoSeeds // nil if the number of seeds is fixed
 }
 
 // prepare creates a plan for each strategy and builds its key tables. With a run cache,
@@ -224,7 +224,7 @@ func (e *experiment) runAll(ctx context.Context, from int) error {
 func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample, error) {
 	options, first := e.options, seed == e.seed(0)
 	cache, key := options.Cache, ""
-	if options.Lines || first && options.Dumps != nil { // the cache stores neither events nor dumps
+	if options.Events || first && options.Dumps != nil { // the cache stores neither events nor dumps
 		cache = nil
 	}
 	if cache != nil {
@@ -249,7 +249,7 @@ func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample,
 	if err != nil && ctx.Err() == nil {
 		run := &RunError{Strategy: p.strategy.Name, Seed: seed, Err: err}
 		if s != nil {
-			run.Lines = s.lines
+			run.Events = s.lines
 		}
 		return nil, run
 	}
@@ -263,7 +263,7 @@ func (e *experiment) result(partial bool) *result.Result {
 	settings := &s.Strategies[0].Settings
 	r := &result.Result{Schema: result.Schema, Scenario: scenarioOf(s),
 		Duration: settings.Duration.Seconds(), Warmup: settings.Warmup.Seconds(), Partial: partial,
-		Wanted: s.Seeds, Auto: e.auto,
+		SeedsWanted: s.Seeds, Auto: e.auto,
 		Baseline: s.Baseline(), Model: modelOf(&s.Strategies[s.Baseline()].Settings)}
 	if e.options.Record != nil {
 		r.Scenario.Text = s.Text
@@ -278,14 +278,14 @@ func (e *experiment) result(partial bool) *result.Result {
 			r.Simulated.Operations += sample.operations
 			r.Simulated.Events += sample.events
 			r.Simulated.Seconds += (p.strategy.Settings.Warmup + p.strategy.Settings.Duration).Seconds()
-			r.Lines = append(r.Lines, sample.lines...)
+			r.Events = append(r.Events, sample.lines...)
 			r.Dumps = append(r.Dumps, sample.dumps...)
 		}
 		st := average(e.estimator(), paired[i])
 		sortInFileOrder(st.Workloads, &s.Strategies[i].Settings)
 		st.Name, st.Changes = p.strategy.Name, map[string]any{}
 		if rec := st.Recording; rec != nil { // overriding a swept setting is an error
-			rec.Levers = slices.DeleteFunc(rec.Levers, func(l result.Lever) bool { return s.Sweeps(l.Path) })
+			rec.Knobs = slices.DeleteFunc(rec.Knobs, func(l result.Knob) bool { return s.Sweeps(l.Path) })
 		}
 		st.Cost.PricePerMonth, r.Currency = s.Prices.PerMonth(st.Cost.Machines, st.Cost.ZoneBytes)
 		for k, j := range finished {
@@ -311,7 +311,7 @@ func (e *experiment) result(partial bool) *result.Result {
 
 // scenarioOf identifies the scenario and the simulator version for a result.
 func scenarioOf(s *scenario.Scenario) result.Scenario {
-	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.About, By: Version(), Strategies: s.Declared}
+	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.About, SimulatedBy: Version(), Strategies: s.Declared}
 }
 
 // release is the version of a release build. It is set with the linker's -X flag.
@@ -339,7 +339,7 @@ func modelOf(s *scenario.Settings) result.Model {
 	if !s.Cluster.HasSlots() && s.Cluster.Members() == 0 {
 		kind = string(s.Cluster.Kind)
 	}
-	return result.Model{Gets: gets, Kind: kind, Version: s.Cluster.Rules(), Primaries: s.Cluster.Primaries,
+	return result.Model{GetsPerSecond: gets, Kind: kind, Version: s.Cluster.Rules(), Primaries: s.Cluster.Primaries,
 		Replicas: s.Cluster.Replicas.Most(), Costs: profile.Profile, CostsChanged: changed,
 		Members: s.Cluster.Members(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
 }
@@ -378,7 +378,7 @@ func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Thre
 		undecided = undecided || measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}
 	if undecided {
-		measured.Verdict, measured.Why = result.Inconclusive, result.CutShort
+		measured.Verdict, measured.Why = result.Inconclusive, result.WhyLowerBound
 	}
 	return measured
 }

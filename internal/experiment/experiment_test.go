@@ -292,11 +292,11 @@ rate = "1/s"
 		var wanted []measurement.Quantity
 		for _, m := range measurement.Metrics() {
 			q := measurement.Quantity{Metric: m.Name, Selector: map[string]string{}}
-			if m.Needs == "node" {
+			if m.RequiredSelector == "node" {
 				q.Selector["node"] = "primary 0"
 			}
 			wanted = append(wanted, q)
-			if m.Window() {
+			if m.AcceptsWindow() {
 				q.Window = measurement.Window{From: 0, To: time.Millisecond}
 				wanted = append(wanted, q)
 			}
@@ -316,9 +316,9 @@ rate = "1/s"
 		}
 		for i, v := range sample.values {
 			m, _ := measurement.FindMetric(wanted[i].Metric)
-			ofOperations := m.Window() && m.Unit == measurement.Micros || m.Name == "errors.rate"
+			ofOperations := m.AcceptsWindow() && m.Unit == measurement.Micros || m.Name == "errors.rate"
 			if math.IsInf(v, 0) && !canBeNever(wanted[i].Metric) || v < 0 ||
-				math.IsNaN(v) && !ofOperations && !m.Relative() {
+				math.IsNaN(v) && !ofOperations && !m.IsRatio() {
 				t.Errorf("%v is %g", wanted[i], v)
 			}
 		}

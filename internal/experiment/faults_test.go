@@ -167,8 +167,8 @@ at = "never"
 do = "freeze"
 `)
 	s.Seeds = 2
-	ask := func(at time.Duration, kind fault.PlaceKind, i int, what string) cluster.Dump {
-		return cluster.Dump{At: sim.Time(at), Node: fault.Place{Kind: kind, I: i}, What: what}
+	ask := func(at time.Duration, kind fault.SelectorKind, i int, what string) cluster.Dump {
+		return cluster.Dump{At: sim.Time(at), Node: fault.Selector{Kind: kind, I: i}, Command: what}
 	}
 	dumps := []cluster.Dump{
 		ask(30*time.Second, fault.AtPrimary, 1, "cluster info"),

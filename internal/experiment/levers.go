@@ -10,11 +10,11 @@ import (
 const maxKeysToCopy = 100
 
 // levers returns the settings that the HTML report offers as sliders and switches.
-func levers(s *scenario.Settings) (all []result.Lever) {
+func levers(s *scenario.Settings) (all []result.Knob) {
 	for _, w := range s.Workloads {
 		path := "workload." + w.Name + "."
 		number := func(key, name, do string, value, low, high float64) {
-			all = append(all, result.Lever{Path: path + key, Name: name, Do: do, Value: value, Low: low, High: high})
+			all = append(all, result.Knob{Path: path + key, Name: name, Instruction: do, Value: value, Low: low, High: high})
 		}
 		if w.Rate > 0 && len(s.Workloads) > 1 { // the report already has a slider for total traffic
 			number("rate", "Rate of "+w.Name, "", w.Rate, w.Rate/10, 4*w.Rate)
@@ -35,11 +35,11 @@ func levers(s *scenario.Settings) (all []result.Lever) {
 		}
 	}
 	if c := &s.Cluster; c.HasSlots() {
-		all = append(all, result.Lever{Path: "cluster.primaries", Name: "Primaries", Do: "use %s primaries", Value: float64(c.Primaries),
+		all = append(all, result.Knob{Path: "cluster.primaries", Name: "Primaries", Instruction: "use %s primaries", Value: float64(c.Primaries),
 			Low: 1, High: max(16, 2*float64(c.Primaries))},
-			result.Lever{Path: "cluster.replicas", Name: "Replicas per primary", Do: "give each primary %s replicas",
+			result.Knob{Path: "cluster.replicas", Name: "Replicas per primary", Instruction: "give each primary %s replicas",
 				Value: float64(c.Replicas.Most()), High: 3},
-			result.Lever{Path: "cluster.node_timeout", Name: "Node timeout", Do: "set the node timeout to %s s",
+			result.Knob{Path: "cluster.node_timeout", Name: "Node timeout", Instruction: "set the node timeout to %s s",
 				Value: c.NodeTimeout.Seconds(), Low: 1, High: 60, Unit: "s"})
 	}
 	return append(all,
@@ -51,8 +51,8 @@ func levers(s *scenario.Settings) (all []result.Lever) {
 }
 
 // toggle returns an on/off lever. The argument do describes turning it on.
-func toggle(path, name, do string, enabled bool, on, off string) result.Lever {
-	l := result.Lever{Path: path, Name: name, Do: do, High: 1, On: on, Off: off}
+func toggle(path, name, do string, enabled bool, on, off string) result.Knob {
+	l := result.Knob{Path: path, Name: name, Instruction: do, High: 1, On: on, Off: off}
 	if enabled {
 		l.Value = 1
 	}

@@ -26,7 +26,7 @@ func (o *overruns) has(strategy int) bool {
 // record records err and returns true if it says that the strategy exceeded the limits.
 func (o *overruns) record(strategy int, err error) bool {
 	var run *RunError
-	if !errors.Is(err, cluster.ErrOverrun) || !errors.As(err, &run) {
+	if !errors.Is(err, cluster.ErrTooLarge) || !errors.As(err, &run) {
 		return false
 	}
 	o.mu.Lock()

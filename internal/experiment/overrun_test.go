@@ -22,7 +22,7 @@ func TestOverrunOfOneStrategy(t *testing.T) {
 	}
 	const split = 2 // index of the strategy
 	for _, seed := range []uint64{3, 2, 3} {
-		if !e.overruns.record(split, &RunError{Strategy: "split", Seed: seed, Err: cluster.ErrOverrun}) {
+		if !e.overruns.record(split, &RunError{Strategy: "split", Seed: seed, Err: cluster.ErrTooLarge}) {
 			t.Error("the overrun was not recorded")
 		}
 	}
@@ -36,7 +36,7 @@ func TestOverrunOfOneStrategy(t *testing.T) {
 		t.Error("a strategy was run after its overrun")
 	}
 	err := e.dropOverruns()
-	if !errors.Is(err, cluster.ErrOverrun) || !strings.HasPrefix(err.Error(), "strategy split, seed 2: ") {
+	if !errors.Is(err, cluster.ErrTooLarge) || !strings.HasPrefix(err.Error(), "strategy split, seed 2: ") {
 		t.Errorf("got error %v", err)
 	}
 	got, want := e.result(false), run(t, parse(t, small), Options{})
@@ -62,7 +62,7 @@ func TestFirstOverrun(t *testing.T) {
 		t.Errorf("got %v, want nil", err)
 	}
 	for i := range 20 {
-		o.record(20-i, &RunError{Seed: uint64(20 - i), Err: cluster.ErrOverrun})
+		o.record(20-i, &RunError{Seed: uint64(20 - i), Err: cluster.ErrTooLarge})
 	}
 	if err := o.first(); err != o.byStrategy[1] {
 		t.Errorf("got %v", err)

@@ -113,7 +113,7 @@ func MergeCapacity(s *scenario.Scenario, parts []*Part) (*result.Capacity, error
 	if err := checkParts(s, parts); err != nil {
 		return nil, err
 	}
-	runs, byName := 0, map[string]result.Carried{}
+	runs, byName := 0, map[string]result.StrategyCapacity{}
 	for _, p := range parts {
 		if p.Capacity == nil || p.Capacity.Partial {
 			return nil, fmt.Errorf("part %d is not a finished capacity search. Run it again", p.Index)

@@ -33,7 +33,7 @@ type sample struct {
 	fingerprint uint64
 	operations  uint64
 	events      uint64
-	lines       []result.Line // set only if Options.Lines is
+	lines       []result.RunEvent // set only if Options.Events is
 	dumps       []result.Dump
 }
 
@@ -69,7 +69,7 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 	var types []keyspace.Type
 	for i := range s.Settings.Workloads {
 		spec := s.Settings.Workloads[i].Spec
-		spec.By = s.Settings.Cluster.By()
+		spec.Distribution = s.Settings.Cluster.By()
 		w, err := workloads.Build(spec, s.Settings.Cluster.Primaries, cache)
 		if err != nil {
 			return nil, err
@@ -78,11 +78,11 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 		if !shared {
 			base = wire.Key(p.keys.Count)
 			known[w.Keys()] = base
-			p.keys.Lengths = append(p.keys.Lengths, keyspace.NameLength{First: base, Bytes: w.Keys().NameBytes})
+			p.keys.NameLengths = append(p.keys.NameLengths, keyspace.NameLength{First: base, Bytes: w.Keys().NameBytes})
 			p.keys.Count += w.Keys().Len()
 			if spec.Sample > 0 {
 				p.keys.Samples = append(p.keys.Samples, keyspace.Sample{First: base, End: wire.Key(p.keys.Count),
-					Each: float64(spec.Count) / float64(spec.Sample)})
+					Weight: float64(spec.Count) / float64(spec.Sample)})
 			}
 			p.addKeys(w)
 			if collections {
@@ -104,13 +104,13 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 // addKeys adds the slots and sizes of a workload's keys to the tables.
 func (p *plan) addKeys(w *workloads.Workload) {
 	keys, d := w.Keys(), &p.keys
-	name := wire.NameBytes(keys.NameBytes)
+	name := wire.KeyNameBytes(keys.NameBytes)
 	d.Slots = append(d.Slots, keys.Slots...)
 	for slot, in := range keys.InSlot {
 		d.SlotKeys[slot] += int(in.Count)
 	}
-	if w.Alike() {
-		stored := w.Stored(0)
+	if w.HasUniformSize() {
+		stored := w.StoredBytes(0)
 		d.Values = append(d.Values, make([]uint32, keys.Len())...)
 		for key := d.Count - keys.Len(); key < d.Count; key++ {
 			d.Values[key] = uint32(stored)
@@ -122,7 +122,7 @@ func (p *plan) addKeys(w *workloads.Workload) {
 	}
 	d.Values = slices.Grow(d.Values, keys.Len())
 	for key, slot := range keys.Slots {
-		stored := w.Stored(key)
+		stored := w.StoredBytes(key)
 		d.SlotBytes[slot] += stored + name
 		d.Values = append(d.Values, uint32(stored))
 	}
@@ -186,13 +186,13 @@ func (p *plan) missingKeys(seed uint64) (keys []wire.Key) {
 // a TTL.
 func (p *plan) expireAt(seed uint64) (ends []sim.Time) {
 	for i, w := range p.workloads {
-		if !w.Ends() {
+		if !w.HasTTL() {
 			continue
 		}
 		if ends == nil {
 			ends = slices.Repeat([]sim.Time{sim.Never}, p.keys.Count)
 		}
-		w.Left(seed, i*workloads.LoadsMax, ends[w.First:])
+		w.InitialExpiries(seed, i*workloads.MaxLoads, ends[w.First:])
 	}
 	return ends
 }
@@ -226,7 +226,7 @@ func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sa
 	}
 	m, err := p.measure(ctx, seed, o.Dumps, o.Record)
 	if err != nil {
-		if m != nil && o.Lines {
+		if m != nil && o.Events {
 			return &sample{lines: m.Lines()}, err
 		}
 		return nil, err
@@ -236,7 +236,7 @@ func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sa
 	if out.values, err = p.values(ctx, seed, m); err != nil {
 		return nil, err
 	}
-	if o.Lines {
+	if o.Events {
 		out.lines = m.Lines()
 	}
 	if first {
@@ -247,7 +247,7 @@ func (p *plan) run(ctx context.Context, seed uint64, o Options, first bool) (*sa
 		for i := range out.Nodes {
 			r.CPU = append(r.CPU, slices.Clone(out.Nodes[i].CPU))
 		}
-		r.Levers, out.Recording = levers(&p.strategy.Settings), r
+		r.Knobs, out.Recording = levers(&p.strategy.Settings), r
 	}
 	return out, nil
 }
@@ -261,7 +261,7 @@ func (p *plan) values(ctx context.Context, seed uint64, m *measurement.Run) ([]f
 	byWindow := map[window][]int{} // indexes into p.quantities
 	var windows []window
 	for i, q := range p.quantities {
-		from, to, ok := m.Apart(q)
+		from, to, ok := m.NeedsSeparateRun(q)
 		if !ok {
 			values[i] = m.Value(q)
 			continue
@@ -292,7 +292,7 @@ func (p *plan) storeWindowValues(ctx context.Context, seed uint64, from, to sim.
 		q := p.quantities[i]
 		q.Window = measurement.Window{}
 		values[i] = part.Value(q)
-		if metric, _ := measurement.FindMetric(q.Metric); !metric.Total() || from == 0 {
+		if metric, _ := measurement.FindMetric(q.Metric); !metric.IsCumulative() || from == 0 {
 			continue
 		}
 		if before == nil {
@@ -335,7 +335,7 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 		if err != nil { // the events so far help to explain the violation
 			return m, err
 		}
-		if cuts = m.Missed(p.quantities); len(cuts) == 0 {
+		if cuts = m.MissingBoundaries(p.quantities); len(cuts) == 0 {
 			m.Recorder = recorder
 			return m, nil
 		}
@@ -347,27 +347,27 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, workloadOf []int) {
 	s := &p.strategy.Settings
 	c := cluster.Config{
-		Seed: seed, Shape: s.Cluster.Shape(), Node: s.Node, Costs: p.costs, Network: s.Network, Client: s.Client,
+		Seed: seed, Topology: s.Cluster.Shape(), Node: s.Node, Costs: p.costs, Network: s.Network, Client: s.Client,
 		Proxy: s.Proxy, Origin: s.Origin,
 		Events: fault.Occurrences(s.Events, seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup, Duration: s.Duration, StopAt: p.stopAt,
 		Dumps:  dumps,
 		Gossip: s.Cluster.Gossip, Version: s.Cluster.Version, Control: s.Cluster.Config,
 		Sentinel: s.Cluster.SentinelConfig,
 		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
-			Elsewhere: s.Cluster.Placement},
+			Overrides: s.Cluster.Placement},
 		Keys: p.keys,
 	}
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
-	c.Cuts = append(measurement.Cuts(&c, p.quantities), cuts...)
+	c.Cuts = append(measurement.BucketBoundaries(&c, p.quantities), cuts...)
 	splitter := &s.Client // the client or proxy that splits multi-key operations
 	if s.Proxy.Pods > 0 {
 		splitter = &s.Proxy.Config
 	}
 	for i, w := range p.workloads {
-		for _, l := range w.Loads(seed, i*workloads.LoadsMax, w.First) {
+		for _, l := range w.Loads(seed, i*workloads.MaxLoads, w.First) {
 			d := newDemand(l, s.Workloads[i], splitter)
-			d.Longer, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
-			c.Demands = append(c.Demands, d)
+			d.KeyLenDelta, d.Pooled = extraKeyBytes(w.Keys()), l.Workers > 0 && p.needsWorkerConnections()
+			c.Workloads = append(c.Workloads, d)
 			workloadOf = append(workloadOf, i)
 		}
 	}
@@ -400,13 +400,13 @@ func (p *plan) needsWorkerConnections() bool {
 // extraKeyBytes returns the number of bytes by which these key names exceed the default length
 // on the wire.
 func extraKeyBytes(keys *workloads.Keys) int16 {
-	return int16(min(wire.NameBytes(keys.NameBytes)-wire.KeyBytes, math.MaxInt16))
+	return int16(min(wire.KeyNameBytes(keys.NameBytes)-wire.KeyBytes, math.MaxInt16))
 }
 
 // newDemand converts a workload's load to a client demand. The workload's batch settings
 // override those in c.
-func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.Demand {
-	d := client.Demand{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Err: l.Err,
+func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.Workload {
+	d := client.Workload{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Err: l.Err,
 		Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline,
 		Batch: client.Batching{Split: c.Split, Chunk: c.Chunk, ChunkFirst: c.ChunkFirst,
 			ThenExpire: w.ThenExpire}}

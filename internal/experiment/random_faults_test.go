@@ -69,11 +69,11 @@ func TestRandomFaults(t *testing.T) {
 		if err != nil {
 			t.Fatalf("run %d: %v\n%s", n, err, text)
 		}
-		r := run(t, s, Options{Lines: true})
+		r := run(t, s, Options{Events: true})
 		c := r.Strategies[0].Control
 		if c == nil {
-			if len(r.Lines) > 0 {
-				t.Errorf("run %d: %d lines and no control\n%s", n, len(r.Lines), text)
+			if len(r.Events) > 0 {
+				t.Errorf("run %d: %d lines and no control\n%s", n, len(r.Events), text)
 			}
 			continue
 		}
@@ -84,11 +84,11 @@ func TestRandomFaults(t *testing.T) {
 				t.Errorf("run %d: the step %+v", n, step)
 			}
 		}
-		if told != len(r.Lines) {
-			t.Errorf("run %d: %d lines, and %d in steps\n%s", n, len(r.Lines), told, text)
+		if told != len(r.Events) {
+			t.Errorf("run %d: %d lines, and %d in steps\n%s", n, len(r.Events), told, text)
 		}
-		if again := run(t, s, Options{Lines: true}); fmt.Sprint(again.Lines, *again.Strategies[0].Control) !=
-			fmt.Sprint(r.Lines, *c) {
+		if again := run(t, s, Options{Events: true}); fmt.Sprint(again.Events, *again.Strategies[0].Control) !=
+			fmt.Sprint(r.Events, *c) {
 			t.Errorf("run %d is not reproducible\n%s", n, text)
 		}
 		if lost := c.LostWrites.Mean; lost < 0 || math.IsNaN(lost) || c.Longest.Mean < 0 {

@@ -58,11 +58,11 @@ rate = "110k/s"`)
 	}
 	slowest := s.Recording.Operations[0]
 	hop := slowest.Hops[0]
-	if took := hop.Back - slowest.Due; math.Abs(took-s.Latency.Max) > 1 {
+	if took := hop.Received - slowest.Due; math.Abs(took-s.Latency.Max) > 1 {
 		t.Errorf("the slowest operation took %v µs, not %v", took, s.Latency.Max)
 	}
 	perMicro := s.Nodes[0].Commands / 1e6
-	if b := hop.Before; b == nil || b.Key != "hot" || b.KeyShare != 1 ||
+	if b := hop.OtherWork; b == nil || b.Key != "hot" || b.KeyShare != 1 ||
 		math.Abs(float64(b.Commands)/perMicro/(hop.Left-hop.Arrived)-1) > 0.001 {
 		t.Errorf("the slowest operation waited %v µs behind %+v", hop.Left-hop.Arrived, b)
 	}
@@ -146,7 +146,7 @@ mix  = { set = 1 }`)
 		}
 		ops := s.Recording.Operations
 		i := slices.IndexFunc(ops, func(o result.Operation) bool { return o.Command == "SET" })
-		if b := ops[i].Hops[0].Before; b == nil || b.By != test.by || math.Abs(b.ByTook/test.took-1) > 0.1 {
+		if b := ops[i].Hops[0].OtherWork; b == nil || b.Cause != test.by || math.Abs(b.CauseMicros/test.took-1) > 0.1 {
 			t.Errorf("%s: the slowest SET waited behind %+v, want %v µs of %s", test.name, b, test.took, test.by)
 		}
 	}

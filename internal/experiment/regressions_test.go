@@ -85,7 +85,7 @@ keys  = "k:%d"
 count = 10_000
 rate  = "900k/s"
 `), Options{}).Strategies[0]
-	if b := s.Diagnosis.Bottleneck; b.Kind != result.ByCores || b.Use < 0.95 {
+	if b := s.Diagnosis.Bottleneck; b.Kind != result.ByCores || b.Utilization < 0.95 {
 		t.Errorf("got %+v", b)
 	}
 }

@@ -68,7 +68,7 @@ func TestReplayFileChanges(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Run(context.Background(), s, Options{})
-	if !errors.Is(err, cluster.ErrDemand) || !strings.Contains(err.Error(), "sale.csv: the file has changed") {
+	if !errors.Is(err, cluster.ErrWorkload) || !strings.Contains(err.Error(), "sale.csv: the file has changed") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -15,16 +15,16 @@ import (
 // value selects all of it.
 type Shard struct {
 	Index int `json:"index"` // from 1 to Of
-	Of    int `json:"of"`    // number of shards
+	Count int `json:"of"`    // number of shards
 }
 
 // Has reports whether work item i, counting from 0, belongs to the shard. Items are
 // dealt round-robin so that all shards take about the same time.
-func (s Shard) Has(i int) bool { return s.Of == 0 || i%s.Of == s.Index-1 }
+func (s Shard) Has(i int) bool { return s.Count == 0 || i%s.Count == s.Index-1 }
 
 const partKind = "hotslot.part/1"
 
-func (s Shard) fileName() string { return fmt.Sprintf("part-%d-of-%d.json", s.Index, s.Of) }
+func (s Shard) fileName() string { return fmt.Sprintf("part-%d-of-%d.json", s.Index, s.Count) }
 
 // CheckOutput verifies that [Shard.Save] can write to dir, and changes nothing.
 func (s Shard) CheckOutput(dir outdir.Dir) error {
@@ -113,12 +113,12 @@ func CheckShards(shards []Shard) error {
 	if len(shards) == 0 {
 		return errors.New("no parts found")
 	}
-	total := shards[0].Of
+	total := shards[0].Count
 	counts := map[int]int{}
 	var duplicated []int
 	for _, s := range shards {
-		if s.Of != total || s.Index < 1 || s.Index > s.Of {
-			return fmt.Errorf("part %d is from a run with %d parts, but others are from a run with %d. Delete the outdated parts", s.Index, s.Of, total)
+		if s.Count != total || s.Index < 1 || s.Index > s.Count {
+			return fmt.Errorf("part %d is from a run with %d parts, but others are from a run with %d. Delete the outdated parts", s.Index, s.Count, total)
 		}
 		if counts[s.Index]++; counts[s.Index] == 2 {
 			duplicated = append(duplicated, s.Index)

@@ -76,12 +76,12 @@ func (s *Simulation) Result(ctx context.Context) (*result.Strategy, error) {
 	return outcome, nil
 }
 
-// Slower returns the number of a workload's successful operations so far that took
+// CountSlowerThan returns the number of a workload's successful operations so far that took
 // longer than limit.
-func (s *Simulation) Slower(workload string, limit time.Duration) (n uint64) {
+func (s *Simulation) CountSlowerThan(workload string, limit time.Duration) (n uint64) {
 	for _, r := range s.cluster.Recorders {
 		if r.Name == workload {
-			n += r.Latency.Above(limit)
+			n += r.Latency.CountAbove(limit)
 		}
 	}
 	return n

@@ -18,7 +18,7 @@ func TestSimulation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	full, err := Run(t.Context(), s, Options{Lines: true})
+	full, err := Run(t.Context(), s, Options{Events: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,8 +48,8 @@ func TestSimulation(t *testing.T) {
 		t.Errorf("stepped: fingerprint %s, latency %+v; at one go: %s, %+v",
 			got.Fingerprint, got.Latency, want.Fingerprint, want.Latency)
 	}
-	if events != len(full.Lines) {
-		t.Errorf("%d events were observed, %d happened", events, len(full.Lines))
+	if events != len(full.Events) {
+		t.Errorf("%d events were observed, %d happened", events, len(full.Events))
 	}
 	if _, err := Start(s, "nobody", 1); err == nil {
 		t.Error("an unknown strategy is started")

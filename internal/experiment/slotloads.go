@@ -14,13 +14,13 @@ import (
 // Keys and bytes describe the initial dataset. Commands and nanoseconds of CPU time
 // come from a run with the first seed. It returns an error if the cluster has no hash
 // slots or the run fails.
-func SlotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.Quantity) (
+func SlotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.LoadMetric) (
 	*migration.SlotUsage, error) {
 
 	return interruptibly(ctx, func() (*migration.SlotUsage, error) { return slotLoads(ctx, s, strategy, by) })
 }
 
-func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.Quantity) (
+func slotLoads(ctx context.Context, s *scenario.Scenario, strategy int, by operator.LoadMetric) (
 	*migration.SlotUsage, error) {
 
 	st := s.Strategies[strategy]

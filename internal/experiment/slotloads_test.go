@@ -28,9 +28,9 @@ func TestSlotLoadsMatchRun(t *testing.T) {
 	if hottest := &r.Strategies[0].Slots.Hottest[0]; hottest.Share == hottest.CPUShare {
 		t.Fatal("commands cost the same in all slots, so this test could not tell them from CPU")
 	}
-	for by, share := range map[operator.Quantity]func(*result.Slot) float64{
+	for by, share := range map[operator.LoadMetric]func(*result.Slot) float64{
 		operator.ByCommands: func(s *result.Slot) float64 { return s.Share },
-		operator.ByWork:     func(s *result.Slot) float64 { return s.CPUShare },
+		operator.ByCPU:      func(s *result.Slot) float64 { return s.CPUShare },
 	} {
 		load, err := SlotLoads(context.Background(), s, 0, by)
 		if err != nil {
@@ -71,7 +71,7 @@ func TestSlotLoadsInterrupted(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	if load, err := SlotLoads(ctx, s, 0, operator.ByWork); load != nil || err == nil {
+	if load, err := SlotLoads(ctx, s, 0, operator.ByCPU); load != nil || err == nil {
 		t.Errorf("got error %v, want an error and no loads", err)
 	}
 }

@@ -64,7 +64,7 @@ rate = "1k/s"
 mix = { set = 1 }
 value_size = "10KB"
 `+more)
-	for _, l := range run(t, s, Options{Lines: true}).Lines {
+	for _, l := range run(t, s, Options{Events: true}).Events {
 		if l.Kind == wire.EventFullResync.String() {
 			bytes = l.Numbers[0].Value
 		}

@@ -23,7 +23,7 @@ func TestCapacityAgainstSweeps(t *testing.T) {
 	missed, searched, swept := 0, 0, 0
 	for i := range *sweeps {
 		s := parse(t, randomScenario(rand.New(rand.NewPCG(uint64(i), 1))))
-		c, err := Capacity(context.Background(), s, Question{})
+		c, err := Capacity(context.Background(), s, CapacityOptions{})
 		if err != nil {
 			t.Fatal(err)
 		}

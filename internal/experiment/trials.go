@@ -49,7 +49,7 @@ func (t *trialRunner) run(ctx context.Context, all []trial, seeds int) ([]outcom
 	}
 	t.runs += len(all) * seeds
 	r, err := runWith(ctx, &s, t.options, t.keyCache)
-	if err != nil && !errors.Is(err, cluster.ErrOverrun) {
+	if err != nil && !errors.Is(err, cluster.ErrTooLarge) {
 		return nil, err
 	}
 	outcomes := make([]outcome, len(all))
@@ -84,7 +84,7 @@ func outcomeOf(r *result.Result, name string) outcome {
 // idle reports whether the trial broke no limit and at least one of its seeds had
 // no operations in the measured time.
 func (o *outcome) idle() bool {
-	empty := func(run result.SeedFigure) bool { return run.Throughput == 0 && run.Errors == 0 }
+	empty := func(run result.SeedMetrics) bool { return run.Throughput == 0 && run.Errors == 0 }
 	return o.verdict != result.Fail && (o.strategy.NoOperations() || slices.ContainsFunc(o.strategy.Runs, empty))
 }
 

@@ -98,7 +98,7 @@ baseline = ["throughput %s > 0"]
 		if err := cl.Run(context.Background()); err != nil {
 			t.Fatal(err)
 		}
-		if cuts := measurement.New("", cl, p.workloads, of).Missed(p.quantities); len(cuts) == 0 != test.once {
+		if cuts := measurement.New("", cl, p.workloads, of).MissingBoundaries(p.quantities); len(cuts) == 0 != test.once {
 			t.Errorf("%s: missing bucket boundaries: %v", test.window, cuts)
 		}
 	}

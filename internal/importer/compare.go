@@ -88,7 +88,7 @@ func simulatedRates(nodes ...result.Node) map[string]float64 {
 	rates := map[string]float64{}
 	for _, n := range nodes {
 		for _, call := range n.Calls {
-			if command, known := wire.ParseCommand(call.Command); known && command.Aimed() {
+			if command, known := wire.ParseCommand(call.Command); known && command.RoutedBySlot() {
 				rates[command.String()] += call.Rate
 			}
 		}

@@ -193,7 +193,7 @@ func commandOf(name string) wire.Command { return commandByName[name] }
 // commandByName maps lowercase Redis command names to the simulator commands that
 // model them.
 var commandByName = func() map[string]wire.Command {
-	like, _ := recording.Likes()
+	like, _ := recording.CommandNames()
 	all := map[string]wire.Command{}
 	for modeled, names := range like {
 		for _, name := range names {

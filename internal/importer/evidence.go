@@ -90,7 +90,7 @@ func (e *Evidence) byID(id string) *Node {
 // Owners returns the index in [Evidence.Primaries] of each slot's owner, or
 // slots.None if the owner is unknown.
 func (e *Evidence) Owners() *slots.Table {
-	table := slots.Whole(slots.None)
+	table := slots.SingleOwner(slots.None)
 	for i, n := range e.Primaries() {
 		for _, r := range n.Slots {
 			for slot := int(r.First); slot <= int(r.Last); slot++ {

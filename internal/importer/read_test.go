@@ -42,7 +42,7 @@ func importTexts(t *testing.T, texts ...string) (*Evidence, error) {
 // names or IPv6 addresses.
 func TestTopologyFormats(t *testing.T) {
 	files, _ := filepath.Glob("testdata/odd/*")
-	want := slots.Whole(2)
+	want := slots.SingleOwner(2)
 	for slot := range 13523 {
 		want[slot] = 0
 		if 5461 <= slot && slot <= 10922 {

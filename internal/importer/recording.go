@@ -189,10 +189,10 @@ func (t *Recording) add(line []byte, lineNumber int) {
 	}
 	t.lastUsage = u
 	u.keys += len(l.Keys)
-	u.bytes += l.Value
-	if l.Life > 0 && l.Life < math.MaxInt64 { // MaxInt64 means PERSIST
+	u.bytes += l.ValueBytes
+	if l.TTL > 0 && l.TTL < math.MaxInt64 { // MaxInt64 means PERSIST
 		u.ttlCalls++
-		u.ttlSeconds += l.Life.Seconds()
+		u.ttlSeconds += l.TTL.Seconds()
 	}
 	if len(l.Keys) > 1 && u.batchField == 0 {
 		u.batchField = 1 + firstDifference(string(l.Keys[0]), string(l.Keys[1]))

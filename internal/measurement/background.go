@@ -20,13 +20,13 @@ const (
 
 // background returns, for each node, the work other than commands that occupied its main
 // thread: scenario events, loading data, forking and waiting for the disk.
-func (r *Run) background() [][]result.Work {
-	all := make([][]result.Work, len(r.cl.Nodes))
+func (r *Run) background() [][]result.BackgroundWork {
+	all := make([][]result.BackgroundWork, len(r.cl.Nodes))
 	for _, e := range r.cl.Timeline.Events {
 		if e.Kind == wire.EventBlock && e.B == wire.BlockedByScenario || e.Kind == wire.EventFork {
 			length := time.Duration(e.A)
 			all[e.Node] = append(all[e.Node],
-				result.Work{Name: "the event " + r.timeline.scenarioEvent(e), Kind: result.ByBackground,
+				result.BackgroundWork{Name: "the event " + r.timeline.scenarioEvent(e), Kind: result.ByBackground,
 					CPU: r.nodes.cpuDuring(int(e.Node), e.At, length), Longest: micros(length)})
 		}
 	}
@@ -39,7 +39,7 @@ func (r *Run) background() [][]result.Work {
 		}{{workLoading, result.ByBackground, &usage.Loading}, {workForking, result.ByFork, &usage.Forking},
 			{workDiskWait, result.ByDisk, &usage.Syncing}} {
 			if w.Series != nil {
-				all[i] = append(all[i], result.Work{Name: w.name, Kind: w.kind, CPU: bucketShares(r.cl, w.Series),
+				all[i] = append(all[i], result.BackgroundWork{Name: w.name, Kind: w.kind, CPU: bucketShares(r.cl, w.Series),
 					Longest: micros(w.Longest)})
 			}
 		}
@@ -51,14 +51,14 @@ func (r *Run) background() [][]result.Work {
 // and delayed no client. This is the case if the node was loading data while all slots
 // were served, or if it is a replica that neither serves reads nor holds up writes. No
 // work counts as unnoticed in a bucket in which operations failed.
-func (r *Run) harmlessWork(node int, background []result.Work) []float64 {
+func (r *Run) harmlessWork(node int, background []result.BackgroundWork) []float64 {
 	if len(background) == 0 {
 		return nil
 	}
 	harmless := make([]float64, r.cl.Span.Buckets())
 	writesWait := r.cl.Config.Node.Replication.MinReplicasToWrite > 0
-	for i := range r.cl.Config.Demands {
-		writesWait = writesWait || r.cl.Config.Demands[i].Acks > 0
+	for i := range r.cl.Config.Workloads {
+		writesWait = writesWait || r.cl.Config.Workloads[i].Acks > 0
 	}
 	replica := role(r.cl, node) == "replica"
 	if replica && writesWait {

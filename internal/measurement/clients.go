@@ -41,7 +41,7 @@ func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clie
 // origin returns the recorder of the origin database, or an empty one if there is no
 // origin.
 func (cs *clientStats) origin() *metrics.Recorder {
-	if r := cs.cl.Client.LocalCache.Origin(); r != nil {
+	if r := cs.cl.Client.LocalCache.OriginRecorder(); r != nil {
 		return r
 	}
 	return metrics.NewRecorder(cs.cl.Span)
@@ -62,12 +62,12 @@ func (cs *clientStats) originPeak() float64 {
 
 // originRate returns the origin's reads per second in [from, to).
 func (cs *clientStats) originRate(from, to sim.Time) float64 {
-	return perSecond(startedIn(cs.cl.Client.LocalCache.Origin(), from, to), from, to)
+	return perSecond(startedIn(cs.cl.Client.LocalCache.OriginRecorder(), from, to), from, to)
 }
 
 func (cs *clientStats) proxyUtilization() (all []float64) {
 	if cs.cl.Proxy != nil {
-		for _, busy := range cs.cl.Proxy.Busy() {
+		for _, busy := range cs.cl.Proxy.WorkerBusyTimes() {
 			all = append(all, busy.Seconds()/measuredSeconds(cs.cl))
 		}
 	}
@@ -86,7 +86,7 @@ func (cs *clientStats) cachedBytes() (sum float64) {
 // lostWrites returns the number of acknowledged writes that were lost, either by the
 // cluster or in a client crash.
 func (cs *clientStats) lostWrites() float64 {
-	_, lost := cs.cl.Client.LocalCache.Waited()
+	_, lost := cs.cl.Client.LocalCache.BufferStats()
 	return float64(cs.cl.History.LostWrites + lost)
 }
 
@@ -95,10 +95,10 @@ type samplerStats struct{ share, maxError, recall float64 }
 
 func (cs *clientStats) samplerAccuracy() (s samplerStats) {
 	const topN = 10 // number of hot keys to compare
-	hottest, tenth := cs.cl.Client.Samplers.Sampled(topN)
+	hottest, tenth := cs.cl.Client.Samplers.Hottest(topN)
 	for _, key := range hottest {
-		s.share, s.maxError = max(s.share, key.Seen), max(s.maxError, math.Abs(key.Seen-key.Truth))
-		s.recall += indicator(key.Truth >= tenth) / float64(len(hottest))
+		s.share, s.maxError = max(s.share, key.Estimated), max(s.maxError, math.Abs(key.Estimated-key.Actual))
+		s.recall += indicator(key.Actual >= tenth) / float64(len(hottest))
 	}
 	return s
 }
@@ -106,7 +106,7 @@ func (cs *clientStats) samplerAccuracy() (s samplerStats) {
 // peakConnectRate returns the connection attempts per second in the busiest second of the
 // measured interval.
 func (cs *clientStats) peakConnectRate() float64 {
-	r, _ := cs.cl.Caller.Connects()
+	r, _ := cs.cl.Caller.DialStats()
 	if r == nil {
 		return 0
 	}
@@ -128,8 +128,8 @@ func (cs *clientStats) p99(from, to sim.Time) result.Mean {
 func (cs *clientStats) offeredLoad(g *group) float64 {
 	n := 0.0
 	for _, r := range g.recorders {
-		if !r.Closed {
-			n += float64(r.Measured.Begun)
+		if !r.ClosedLoop {
+			n += float64(r.Measured.Started)
 		}
 	}
 	return n / measuredSeconds(cs.cl)
@@ -150,7 +150,7 @@ func (cs *clientStats) poolWaitRatio() float64 {
 
 // connectRate returns the connection attempts per second in [from, to).
 func (cs *clientStats) connectRate(from, to sim.Time) float64 {
-	attempts, _ := cs.cl.Caller.Connects()
+	attempts, _ := cs.cl.Caller.DialStats()
 	return perSecond(startedIn(attempts, from, to), from, to)
 }
 
@@ -166,11 +166,11 @@ func (cs *clientStats) lostIncrements(name string) float64 {
 		executed := uint64(0)
 		for j := range cs.workloads[i].Keys().Len() {
 			key := cs.workloads[i].First + wire.Key(j)
-			buffered, lostHere := cs.cl.Client.LocalCache.Delivered(key)
+			buffered, lostHere := cs.cl.Client.LocalCache.FlushCounts(key)
 			executed += uint64(cs.cl.History.Writes[key]) - uint64(min(buffered, cs.cl.History.Writes[key]))
 			lost += float64(lostHere)
 		}
-		acknowledged := increments.Done + increments.Late - cs.cl.Client.LocalCache.Buffered(i*workloads.LoadsMax)
+		acknowledged := increments.Succeeded + increments.Late - cs.cl.Client.LocalCache.BufferedWrites(i*workloads.MaxLoads)
 		if acknowledged > executed {
 			lost += float64(acknowledged - executed)
 		}
@@ -181,7 +181,7 @@ func (cs *clientStats) lostIncrements(name string) float64 {
 func (cs *clientStats) series(buckets int) result.Series {
 	span := cs.cl.Span
 	s := result.Series{Bucket: span.Bucket.Seconds(),
-		Measured: int((time.Duration(span.From) + span.Bucket - 1) / span.Bucket)}
+		FirstMeasured: int((time.Duration(span.From) + span.Bucket - 1) / span.Bucket)}
 	replies := make([]replySeries, len(cs.all.recorders))
 	for i, r := range cs.all.recorders {
 		replies[i] = newReplySeries(r, buckets)

@@ -12,7 +12,7 @@ func (r *Run) calls(i int) (all []result.Call) {
 		if usage.Count == 0 {
 			return
 		}
-		work := usage.Work.Seconds() + float64(usage.Written*r.cl.Config.Costs.WriteByte)/1e12
+		work := usage.Work.Seconds() + float64(usage.ReplyBytes*r.cl.Config.Costs.WriteByte)/1e12
 		call := result.Call{Command: name, Internal: internal, Rate: float64(usage.Count) / measuredSeconds(r.cl),
 			CPU: min(1, work/measuredSeconds(r.cl)), Longest: micros(usage.Longest)}
 		if keyed {
@@ -22,7 +22,7 @@ func (r *Run) calls(i int) (all []result.Call) {
 	}
 	usage := r.nodes.usage(i)
 	for c := range usage.Calls {
-		add(wire.Command(c).String(), &usage.Calls[c], wire.Command(c).Keyed(), false)
+		add(wire.Command(c).String(), &usage.Calls[c], wire.Command(c).HasKeys(), false)
 	}
 	add("eviction", &usage.Evictions, true, true)
 	return all

@@ -22,7 +22,7 @@ var never, unknownWindow = math.Inf(1), math.Inf(-1)
 func (tl *timeline) eventTime(name string) (sim.Time, bool) {
 	for i := range tl.cl.Config.Events {
 		if tl.cl.Config.Events[i].Name == name {
-			at := tl.cl.Timeline.Began[i]
+			at := tl.cl.Timeline.StartTimes[i]
 			return at, at != sim.Never
 		}
 	}
@@ -41,7 +41,7 @@ func (tl *timeline) referenceTime(name string) (sim.Time, bool) {
 		return tl.eventTime(name)
 	}
 	first := sim.Never
-	for _, at := range tl.cl.Timeline.Began {
+	for _, at := range tl.cl.Timeline.StartTimes {
 		first = min(first, at)
 	}
 	return first, first != sim.Never
@@ -125,7 +125,7 @@ func (q *query) eachEvent(f func(wire.Event)) {
 // nodeFilter returns a predicate for the node selector name, which is empty, a node name,
 // AllPrimaries or AllReplicas.
 func (tl *timeline) nodeFilter(name string) func(slots.Owner) bool {
-	primaries, original := slots.Owner(tl.cl.Shape.Primaries), slots.Owner(tl.cl.Shape.Original())
+	primaries, original := slots.Owner(tl.cl.Shape.Primaries), slots.Owner(tl.cl.Shape.InitialNodes())
 	switch name {
 	case "":
 		return func(slots.Owner) bool { return true }
@@ -160,7 +160,7 @@ func (tl *timeline) whySkipped(w *fault.When) string {
 	const late = "it was scheduled after the end of the run"
 	happened := func(name string) (exists, occurred bool) {
 		i := slices.IndexFunc(tl.cl.Config.Events, func(e fault.Event) bool { return e.Name == name })
-		return i >= 0, i >= 0 && tl.cl.Timeline.Began[i] != sim.Never
+		return i >= 0, i >= 0 && tl.cl.Timeline.StartTimes[i] != sim.Never
 	}
 	switch {
 	case w.Rule != nil && w.At == 0:
@@ -239,8 +239,8 @@ func (tl *timeline) windowBounds(w Window) (from, to sim.Time, ok bool) {
 // marks returns the times of the scenario's events and of the first election win.
 func (tl *timeline) marks() []result.Mark {
 	var marks []result.Mark
-	for i, at := range tl.cl.Timeline.Began {
-		if at != sim.Never && !tl.cl.Config.Events[i].Again {
+	for i, at := range tl.cl.Timeline.StartTimes {
+		if at != sim.Never && !tl.cl.Config.Events[i].IsRepeat {
 			marks = append(marks, result.Mark{Name: tl.cl.Config.Events[i].Name, Seconds: seconds(at)})
 		}
 	}

@@ -65,7 +65,7 @@ func (tl *timeline) failover(name string) (f failover, ok bool) {
 // failover, or the first node that was flagged PFAIL.
 func (f *failover) identifyingEvent() int {
 	replica := make([]bool, f.cl.Shape.Hosts())
-	for i := f.cl.Shape.Primaries; i < f.cl.Shape.Original(); i++ {
+	for i := f.cl.Shape.Primaries; i < f.cl.Shape.InitialNodes(); i++ {
 		replica[i] = true
 	}
 	decided, bestRank := -1, 3
@@ -117,11 +117,11 @@ func (f *failover) faultTime(decided int) sim.Time {
 				}
 				suspecting[e.Node] = true
 			}
-		case wire.EventPFAILCleared, wire.EventSUp, wire.EventFAILCleared:
+		case wire.EventPFAILCleared, wire.EventSDownCleared, wire.EventFAILCleared:
 			if e.About == f.node {
 				delete(suspecting, e.Node)
 			}
-		case wire.EventKill, wire.EventLose:
+		case wire.EventKill, wire.EventHostCrash:
 			delete(suspecting, e.Node)
 		}
 		if len(suspecting) == 0 && canCauseFailure(e, f.node) {
@@ -132,7 +132,7 @@ func (f *failover) faultTime(decided int) sim.Time {
 		return lastFault
 	}
 	last := sim.Time(0)
-	for _, at := range f.cl.Timeline.Began {
+	for _, at := range f.cl.Timeline.StartTimes {
 		if at <= outageStart && at != sim.Never {
 			last = max(last, at)
 		}
@@ -143,7 +143,7 @@ func (f *failover) faultTime(decided int) sim.Time {
 // canCauseFailure reports whether e could have caused node to fail.
 func canCauseFailure(e wire.Event, node slots.Owner) bool {
 	switch e.Kind {
-	case wire.EventKill, wire.EventLose, wire.EventPause, wire.EventBlock, wire.EventFork:
+	case wire.EventKill, wire.EventHostCrash, wire.EventPause, wire.EventBlock, wire.EventFork:
 		return e.Node == node
 	case wire.EventPartition, wire.EventLinkChange:
 		return e.B == 1
@@ -165,7 +165,7 @@ func (f *failover) first(kinds ...wire.EventKind) int {
 // the failed node.
 func (f *failover) quorum() sim.Time {
 	voters := f.cl.Shape.Primaries
-	if f.cl.Shape.By != slots.HashSlots {
+	if f.cl.Shape.Distribution != slots.HashSlots {
 		voters = f.cl.Shape.Sentinels
 	}
 	suspecting := map[slots.Owner]bool{}
@@ -176,7 +176,7 @@ func (f *failover) quorum() sim.Time {
 			if suspecting[e.Node] = true; len(suspecting) > voters/2 {
 				return e.At
 			}
-		case e.Kind == wire.EventSUp, e.Kind == wire.EventPFAILCleared:
+		case e.Kind == wire.EventSDownCleared, e.Kind == wire.EventPFAILCleared:
 			delete(suspecting, e.Node)
 		}
 	}
@@ -187,7 +187,7 @@ func (f *failover) quorum() sim.Time {
 // nodes that were added during the run, and nodes that die or are paused before they
 // learn.
 func (f *failover) converged() sim.Time {
-	if f.cl.Shape.By != slots.HashSlots {
+	if f.cl.Shape.Distribution != slots.HashSlots {
 		return f.switched()
 	}
 	i := f.first(wire.EventBecamePrimary)
@@ -196,16 +196,16 @@ func (f *failover) converged() sim.Time {
 	}
 	won := f.cl.Timeline.Events[i]
 	waiting := map[slots.Owner]bool{} // nodes that have yet to learn of the new primary
-	for node := range slots.Owner(f.cl.Shape.Original()) {
+	for node := range slots.Owner(f.cl.Shape.InitialNodes()) {
 		waiting[node] = true
 	}
 	delete(waiting, won.Node)
 	for _, e := range f.cl.Timeline.Events {
 		switch e.Kind {
-		case wire.EventKill, wire.EventLose, wire.EventPause:
+		case wire.EventKill, wire.EventHostCrash, wire.EventPause:
 			delete(waiting, e.Node)
 		case wire.EventRestart, wire.EventResume:
-			if int(e.Node) < f.cl.Shape.Original() && e.At <= won.At && e.Node != won.Node {
+			if int(e.Node) < f.cl.Shape.InitialNodes() && e.At <= won.At && e.Node != won.Node {
 				waiting[e.Node] = true
 			}
 		case wire.EventSlotOwner:

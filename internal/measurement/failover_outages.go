@@ -39,7 +39,7 @@ func (f *failover) outages() []checker.Outage {
 		case wire.EventStateFail:
 			down[e.Node] = true
 			since = min(since, e.At)
-		case wire.EventStateOK, wire.EventKill, wire.EventLose:
+		case wire.EventStateOK, wire.EventKill, wire.EventHostCrash:
 			delete(down, e.Node)
 		}
 		if len(down) == 0 && since != sim.Never {

@@ -109,7 +109,7 @@ func countFindings(r *Run, selector map[string]string) int {
 }
 
 // A Rule describes a diagnostic heuristic that produces findings.
-type Rule struct{ Name, Meaning string }
+type Rule struct{ Name, Description string }
 
 // Rules returns all rules. A threshold refers to one by name, as in findings{rule:
 // hot-slot}.

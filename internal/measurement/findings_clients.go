@@ -49,7 +49,7 @@ func findConnectionStorm(r *Run) []result.Finding {
 // its writes WAIT for.
 func findTooFewReplicas(r *Run) []result.Finding {
 	required := 0
-	for _, d := range r.cl.Config.Demands {
+	for _, d := range r.cl.Config.Workloads {
 		required = max(required, int(d.Acks))
 	}
 	replicas := map[slots.Owner]int{} // running replicas per primary
@@ -101,12 +101,12 @@ func findBacklogs(r *Run) []result.Finding {
 			formatDuration(longest), why))
 	}
 	if n := r.clients.growingWriteQueue(); n > 0 {
-		oldest, _ := r.cl.Client.LocalCache.Waited()
+		oldest, _ := r.cl.Client.LocalCache.BufferStats()
 		found = append(found, finding("growing-queue", "clients", float64(n),
 			"%s still unsent at the end of the run, and writes waited up to %s: "+
 				"queue_rate is below the offered load", pluralIs(n, "buffered write"), formatDuration(oldest)))
 	}
-	if finalLengthIfGrowing(r.cl, r.cl.Listed, r.clients.all.Ops[wire.WriteOp]) > 0 {
+	if finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0 {
 		longest, elements := r.cl.Nodes[0].DB().LongestList()
 		found = append(found, finding("growing-list", "lists", float64(elements),
 			"lists keep growing because producers outpace consumers: the longest, %s, ends the run with %d elements",
@@ -118,12 +118,12 @@ func findBacklogs(r *Run) []result.Finding {
 // findSampledHotKey reports the key that the client samplers consider hottest, with its
 // estimated and actual share.
 func findSampledHotKey(r *Run) []result.Finding {
-	hottest, _ := r.cl.Client.Samplers.Sampled(1)
+	hottest, _ := r.cl.Client.Samplers.Hottest(1)
 	if len(hottest) == 0 {
 		return nil
 	}
 	c, name := hottest[0], r.cl.Config.Keys.Name(hottest[0].Key)
-	return []result.Finding{finding("client-sampler", "key "+name, c.Seen,
+	return []result.Finding{finding("client-sampler", "key "+name, c.Estimated,
 		"client sampling identifies %s as the hottest key, with an estimated %.1f%% of traffic (actual: %.1f%%)",
-		name, 100*c.Seen, 100*c.Truth)}
+		name, 100*c.Estimated, 100*c.Actual)}
 }

@@ -10,8 +10,8 @@ import (
 // on another skipped event.
 func findSkippedEvents(r *Run) []result.Finding {
 	var found []result.Finding
-	for i, at := range r.cl.Timeline.Began {
-		if at != sim.Never || r.cl.Config.Events[i].Again {
+	for i, at := range r.cl.Timeline.StartTimes {
+		if at != sim.Never || r.cl.Config.Events[i].IsRepeat {
 			continue
 		}
 		if why := r.timeline.whySkipped(&r.cl.Config.Events[i].When); why != "" {

@@ -82,8 +82,8 @@ func findFailures(r *Run) []result.Finding {
 // still owned its slots. Its replicas then resynchronize and lose their copies too.
 func findEmptyRestart(r *Run) []result.Finding {
 	primary := make([]bool, r.cl.Shape.Hosts())
-	for i := range r.cl.Shape.Original() {
-		_, replica := r.cl.Shape.Place(i)
+	for i := range r.cl.Shape.InitialNodes() {
+		_, replica := r.cl.Shape.ShardOf(i)
 		primary[i] = replica < 0
 	}
 	for _, e := range r.cl.Timeline.Events {
@@ -104,7 +104,7 @@ func findEmptyRestart(r *Run) []result.Finding {
 // update applies e to the state.
 func (p *processState) update(e wire.Event) {
 	switch e.Kind {
-	case wire.EventKill, wire.EventLose, wire.EventPause:
+	case wire.EventKill, wire.EventHostCrash, wire.EventPause:
 		p.since, p.lastChange, p.down = e.At, e.Kind, true
 	case wire.EventRestart, wire.EventResume:
 		p.since, p.lastChange, p.down = e.At, e.Kind, false
@@ -129,7 +129,7 @@ func describeFailover(r *Run, i int, e wire.Event, nodes []processState, partiti
 		return finding(ruleManual, old, at, "manual failover from %s to %s at %s", old, replica, formatTime(e.At)), true
 	}
 	if state.down {
-		fault := map[wire.EventKind]string{wire.EventKill: "was killed", wire.EventLose: "lost its host",
+		fault := map[wire.EventKind]string{wire.EventKill: "was killed", wire.EventHostCrash: "lost its host",
 			wire.EventPause: "was paused"}[state.lastChange]
 		took := r.timeline.servingTime(i, e).Sub(state.since)
 		return finding(ruleFailover, old, took.Seconds(), "%s %s at %s; %s took over %s later", old,
@@ -182,10 +182,10 @@ func findUnavailableSlots(r *Run, nodes []processState) []result.Finding {
 		return found
 	}
 	for i, n := range r.cl.Nodes {
-		if n.ServesAgain() != sim.Never {
+		if n.BlockedUntil() != sim.Never {
 			return []result.Finding{finding(ruleDown, r.cl.NodeName(i), float64(owned[i]),
 				"%s is blocked until %s, after the end of the run", r.cl.NodeName(i),
-				formatTime(n.ServesAgain()))}
+				formatTime(n.BlockedUntil()))}
 		}
 	}
 	downNodes, unowned := r.nodes.clusterDownCount(), r.owners.final.Owned(slots.None).Len()
@@ -243,7 +243,7 @@ func whyNoFailover(r *Run, node int, nodes []processState, owned []int) string {
 		return "it has no running replica"
 	case 2*present <= voters:
 		return fmt.Sprintf("only %d of %d primaries are up, which is not a quorum", present, voters)
-	case refused == wire.DataAge:
+	case refused == wire.DataTooOld:
 		return "its replica's data is too old"
 	case refused == wire.NoFailover:
 		return "cluster-replica-no-failover is set"

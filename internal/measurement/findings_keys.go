@@ -26,11 +26,11 @@ func findBigKeys(r *Run) []result.Finding {
 			continue // shares its keys with an earlier workload
 		}
 		spec := r.clients.workloads[i].Spec
-		size, text := float64(spec.Stored()), fmt.Sprintf("is %.1f MB", float64(spec.Stored())/1e6)
+		size, text := float64(spec.StoredBytes()), fmt.Sprintf("is %.1f MB", float64(spec.StoredBytes())/1e6)
 		switch {
 		case spec.Elements >= bigElements:
 			size, text = float64(spec.Elements), fmt.Sprintf("has %d elements", spec.Elements)
-		case spec.Stored() < bigBytes:
+		case spec.StoredBytes() < bigBytes:
 			continue
 		}
 		first := r.clients.workloads[i].First

@@ -38,7 +38,7 @@ func (g *group) failedIn(from, to sim.Time, code string) (n uint64) {
 		first, end := r.Between(from, to)
 		for i := range r.Failures[first:end] {
 			for v, failed := range r.Failures[first+i] {
-				if code == "" || wire.Verdict(v).String() == code {
+				if code == "" || wire.Status(v).String() == code {
 					n += uint64(failed)
 				}
 			}
@@ -51,7 +51,7 @@ func (g *group) failedIn(from, to sim.Time, code string) (n uint64) {
 // any error if code is empty. Several reply statuses can share a code.
 func (g *group) failed(code string) (n uint64) {
 	for v, failed := range g.Failed {
-		if code == "" || wire.Verdict(v).String() == code {
+		if code == "" || wire.Status(v).String() == code {
 			n += failed
 		}
 	}
@@ -81,7 +81,7 @@ func (g *group) addUnanswered() {
 	g.withUnanswered = metrics.NewHistogram()
 	g.withUnanswered.Add(g.latency)
 	g.eachUnanswered(0, sim.Never, func(waited time.Duration) {
-		g.withUnanswered.Record(waited, &metrics.Blame{Client: waited})
+		g.withUnanswered.Record(waited, &metrics.Breakdown{Client: waited})
 	})
 }
 
@@ -92,7 +92,7 @@ func (g *group) eachUnanswered(from, to sim.Time, f func(waited time.Duration)) 
 		first, end := r.Between(from, to)
 		for i := first; i < end; i++ {
 			for range r.Failures[i][wire.Unanswered] {
-				f(r.Waited(i))
+				f(r.MinWait(i))
 			}
 		}
 	}
@@ -102,7 +102,7 @@ func (g *group) eachUnanswered(from, to sim.Time, f func(waited time.Duration)) 
 // end of the run, have waited longer than any completed operation took. They are either
 // unanswered or held up by a long event loop cycle.
 func (g *group) overdue(before sim.Time) (n uint64) {
-	longest := metrics.Longest(g.recorders)
+	longest := metrics.MaxLatency(g.recorders)
 	for _, r := range g.recorders {
 		_, end := r.Between(0, before)
 		for i := range end {
@@ -139,7 +139,7 @@ func startedIn(r *metrics.Recorder, from, to sim.Time) (n uint64) {
 		return 0
 	}
 	first, end := r.Between(from, to)
-	for _, due := range r.Due[first:end] {
+	for _, due := range r.Starts[first:end] {
 		n += due
 	}
 	return n
@@ -164,8 +164,8 @@ func (g *group) redirects(from, to sim.Time) (sum metrics.Redirections) {
 func (g *group) overloaded() bool {
 	var backlog, started int64
 	for _, r := range g.recorders {
-		backlog += int64(r.InFlight()) - int64(r.InFlightFirst())
-		started += int64(r.Measured.Begun)
+		backlog += int64(r.InFlight()) - int64(r.InFlightAtStart())
+		started += int64(r.Measured.Started)
 	}
 	if len(g.recorders) == 0 || backlog*200 < started {
 		return false

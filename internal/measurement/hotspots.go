@@ -148,7 +148,7 @@ func (hs *hotspots) findHotKeys(all []Workload) {
 			}
 		}
 	}
-	for k, n := range hs.cl.Meter.KeyCommands.Used() {
+	for k, n := range hs.cl.Meter.KeyCommands.NonZero() {
 		if slot := hs.cl.Keys.SlotOf(k); n >= counts[slot] {
 			hs.inSlot[slot], counts[slot] = k, n+1
 		}
@@ -178,16 +178,16 @@ func (hs *hotspots) addReplicaReads(onNode []hotKey) {
 	shards, all := make([]slots.Owner, len(onNode)), make([]uint64, len(onNode)) // replica reads, by the shard's primary
 	for i := range shards {
 		if shards[i] = hs.owners.shardPrimary(i); shards[i] != slots.None {
-			all[shards[i]] += hs.nodes.usage(i).AsReplica
+			all[shards[i]] += hs.nodes.usage(i).ReplicaCommands
 		}
 	}
 	hot := hs.hottestReplicaKeys(shards)
 	for i, primary := range shards {
-		if primary == slots.None || hs.nodes.usage(i).AsReplica == 0 {
+		if primary == slots.None || hs.nodes.usage(i).ReplicaCommands == 0 {
 			continue
 		}
 		h, key, among := &onNode[i], hot[primary].key, cmp.Or(hot[primary].nodeCommands, all[primary])
-		part := ratio(float64(hs.nodes.usage(i).AsReplica), float64(all[primary]))
+		part := ratio(float64(hs.nodes.usage(i).ReplicaCommands), float64(all[primary]))
 		commands := uint64(part * float64(hot[primary].commands))
 		if h.key == key && h.nodeCommands > 0 {
 			h.commands, h.nodeCommands = h.commands+commands, h.nodeCommands+uint64(part*float64(among))
@@ -206,7 +206,7 @@ func (hs *hotspots) addReplicaReads(onNode []hotKey) {
 func (hs *hotspots) hottestReplicaKeys(shards []slots.Owner) []hotKey {
 	hot := make([]hotKey, len(shards))
 	if hs.periods == nil {
-		for key, n := range hs.cl.Meter.ReplicaReads.Used() {
+		for key, n := range hs.cl.Meter.ReplicaReads.NonZero() {
 			if owner := hs.owners.final[hs.cl.Keys.SlotOf(key)]; owner != slots.None {
 				hot[owner].add(key, n)
 			}

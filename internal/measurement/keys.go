@@ -16,9 +16,9 @@ import (
 type keyStats struct {
 	cl      *cluster.Cluster
 	owners  *ownership
-	inSlot  []int           // keys per slot, on its owner or its migration target
-	stored  int             // sum of inSlot
-	located *checker.Places // cached result of locations
+	inSlot  []int                 // keys per slot, on its owner or its migration target
+	stored  int                   // sum of inSlot
+	located *checker.KeyPlacement // cached result of locations
 }
 
 func newKeyStats(cl *cluster.Cluster, owners *ownership) *keyStats {
@@ -40,10 +40,10 @@ func (ks *keyStats) count() {
 		if owner == slots.None {
 			continue
 		}
-		ks.inSlot[slot] = ks.cl.Nodes[owner].DB().KeysIn(slots.Slot(slot))
-		if state := ks.cl.Nodes[owner].State(); state != nil {
+		ks.inSlot[slot] = ks.cl.Nodes[owner].DB().CountKeysInSlot(slots.Slot(slot))
+		if state := ks.cl.Nodes[owner].GossipState(); state != nil {
 			if target, migrating := state.MigratingTo(slots.Slot(slot)); migrating { // the target has the remaining keys
-				ks.inSlot[slot] += ks.cl.Nodes[target].DB().KeysIn(slots.Slot(slot))
+				ks.inSlot[slot] += ks.cl.Nodes[target].DB().CountKeysInSlot(slots.Slot(slot))
 			}
 		}
 		ks.stored += ks.inSlot[slot]
@@ -65,7 +65,7 @@ func (ks *keyStats) extrapolateSamples() {
 		}
 		exact, added := 0.0, 0
 		for slot, keys := range withoutNoise(perSlot) {
-			exact += float64(keys*s.Each) - perSlot[slot]
+			exact += float64(keys*s.Weight) - perSlot[slot]
 			all := int(math.Round(exact))
 			ks.inSlot[slot] += all - added
 			added = all
@@ -105,12 +105,12 @@ func (ks *keyStats) exists(key wire.Key) bool {
 func (ks *keyStats) misplaced() []result.MisplacedKeys {
 	p := ks.locations()
 	all := []result.MisplacedKeys{
-		{Where: result.Doubled, Keys: p.Doubled,
+		{Where: result.Duplicated, Keys: p.Duplicated,
 			Why: "the source copy was not deleted during migration, or the key was written again"},
 		{Where: result.Stranded, Keys: p.Stranded, Why: "the keys and their slot were not migrated together"},
 	}
 	for f, n := range p.Losses {
-		all = append(all, result.MisplacedKeys{Where: result.Missing, Keys: n, Why: keyspace.Loss(f).Reason()})
+		all = append(all, result.MisplacedKeys{Where: result.Missing, Keys: n, Why: keyspace.LossCause(f).Reason()})
 	}
 	return all
 }
@@ -119,7 +119,7 @@ func (ks *keyStats) misplaced() []result.MisplacedKeys {
 // reason if it is empty.
 func (ks *keyStats) missing(reason string) float64 {
 	for f, n := range ks.locations().Losses {
-		if keyspace.Loss(f).String() == reason {
+		if keyspace.LossCause(f).String() == reason {
 			return float64(n)
 		}
 	}
@@ -127,9 +127,9 @@ func (ks *keyStats) missing(reason string) float64 {
 }
 
 // locations locates all keys, and caches the result.
-func (ks *keyStats) locations() checker.Places {
+func (ks *keyStats) locations() checker.KeyPlacement {
 	if ks.located == nil {
-		ks.located = new(ks.cl.Places())
+		ks.located = new(ks.cl.LocateKeys())
 	}
 	return *ks.located
 }

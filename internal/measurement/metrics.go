@@ -16,11 +16,11 @@ import (
 
 // A Metric describes a measurement that thresholds can refer to by name.
 type Metric struct {
-	Name      string
-	Unit      Unit
-	Selectors []string // selectors that it accepts
-	Needs     string   // required selector, if any
-	Meaning   string   // one-line description
+	Name             string
+	Unit             Unit
+	Selectors        []string // selectors that it accepts
+	RequiredSelector string   // required selector, if any
+	Description      string   // one-line description
 
 	value       func(*query) float64 // value for the measured interval
 	windowValue func(*query) float64 // value for a window; nil if that needs a separate run
@@ -38,19 +38,19 @@ type Metric struct {
 	timeline bool // counts timeline events
 }
 
-// Window reports whether the metric can be restricted to a time window.
-func (m *Metric) Window() bool { return !m.wholeRun }
+// AcceptsWindow reports whether the metric can be restricted to a time window.
+func (m *Metric) AcceptsWindow() bool { return !m.wholeRun }
 
-// Total reports whether the metric accumulates from the start of the run. Its value for a
+// IsCumulative reports whether the metric accumulates from the start of the run. Its value for a
 // window is the increase during that window.
-func (m *Metric) Total() bool { return m.cumulative }
+func (m *Metric) IsCumulative() bool { return m.cumulative }
 
-// Relative reports whether the metric is a ratio or mean, which is undefined if its
+// IsRatio reports whether the metric is a ratio or mean, which is undefined if its
 // denominator is 0.
-func (m *Metric) Relative() bool { return m.denominator != nil }
+func (m *Metric) IsRatio() bool { return m.denominator != nil }
 
-// Latency reports whether the metric is an operation latency.
-func (m *Metric) Latency() bool { return m.Unit == Micros && m.windowValue != nil }
+// IsLatency reports whether the metric is an operation latency.
+func (m *Metric) IsLatency() bool { return m.Unit == Micros && m.windowValue != nil }
 
 // Selector sets shared by several metrics.
 var (
@@ -62,14 +62,14 @@ var (
 
 // table defines all metrics, in the order in which "simulate list metrics" prints them.
 var table = []Metric{
-	{Name: "throughput", Unit: PerSecond, Selectors: byWorkload, Meaning: "successful operations per second",
+	{Name: "throughput", Unit: PerSecond, Selectors: byWorkload, Description: "successful operations per second",
 		value: func(q *query) float64 { return float64(q.ops.latency.Count()) / measuredSeconds(q.cl) },
 		windowValue: func(q *query) float64 {
 			w := q.ops.window(q.from, q.to)
 			return perSecond(w.Count(), q.from, q.to)
 		}},
 	{Name: "offered_load", Unit: PerSecond, Selectors: byWorkload,
-		Meaning: "offered load: operations per second started by open-loop workloads",
+		Description: "offered load: operations per second started by open-loop workloads",
 		value: func(q *query) float64 {
 			return q.clients.offeredLoad(q.ops)
 		},
@@ -85,7 +85,7 @@ var table = []Metric{
 		(*metrics.Window).Max),
 
 	{Name: "errors.rate", Unit: Share, Selectors: []string{"kind", "workload"},
-		Meaning: "share of operations that failed or never completed",
+		Description: "share of operations that failed or never completed",
 		value: func(q *query) float64 {
 			return float64(q.ops.failed(q.Selector["kind"])) / float64(q.ops.failed("")+q.ops.latency.Count())
 		},
@@ -95,240 +95,240 @@ var table = []Metric{
 				float64(q.ops.failedIn(q.from, q.to, "")+w.Count())
 		}},
 	{Name: "errors.count", Selectors: []string{"kind", "workload"},
-		Meaning:     "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
+		Description: "failed operations, optionally filtered by an error kind such as CLUSTERDOWN",
 		value:       func(q *query) float64 { return float64(q.ops.failed(q.Selector["kind"])) },
 		windowValue: func(q *query) float64 { return float64(q.ops.failedIn(q.from, q.to, q.Selector["kind"])) }},
-	{Name: "unanswered", Selectors: byWorkload, Meaning: "operations that never completed",
+	{Name: "unanswered", Selectors: byWorkload, Description: "operations that never completed",
 		value: func(q *query) float64 { return float64(q.ops.Failed[wire.Unanswered]) }},
-	{Name: "crossslot.count", Meaning: "operations rejected with CROSSSLOT",
+	{Name: "crossslot.count", Description: "operations rejected with CROSSSLOT",
 		value: func(q *query) float64 { return float64(q.ops.Failed[wire.CrossSlot]) }},
-	{Name: "moved.count", Selectors: byWorkload, Meaning: "MOVED replies",
+	{Name: "moved.count", Selectors: byWorkload, Description: "MOVED replies",
 		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.Moved]) },
 		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).Moved) }},
-	{Name: "ask.count", Selectors: byWorkload, Meaning: "ASK replies",
+	{Name: "ask.count", Selectors: byWorkload, Description: "ASK replies",
 		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.Ask]) },
 		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).Ask) }},
-	{Name: "tryagain.count", Selectors: byWorkload, Meaning: "TRYAGAIN replies",
+	{Name: "tryagain.count", Selectors: byWorkload, Description: "TRYAGAIN replies",
 		value:       func(q *query) float64 { return float64(q.ops.Replies[wire.TryAgain]) },
 		windowValue: func(q *query) float64 { return float64(q.ops.redirects(q.from, q.to).TryAgain) }},
 
-	{Name: "node.utilization", Unit: Share, Selectors: byNode, Needs: "node",
-		Meaning: "a node's main-thread utilization, including time blocked on disk I/O",
-		value:   func(q *query) float64 { return q.nodes.utilization(q.node) }},
-	{Name: "node.utilization.max", Unit: Share, Meaning: "main-thread utilization of the busiest primary",
+	{Name: "node.utilization", Unit: Share, Selectors: byNode, RequiredSelector: "node",
+		Description: "a node's main-thread utilization, including time blocked on disk I/O",
+		value:       func(q *query) float64 { return q.nodes.utilization(q.node) }},
+	{Name: "node.utilization.max", Unit: Share, Description: "main-thread utilization of the busiest primary",
 		value: func(q *query) float64 { return largest(q.owners.eachPrimary(q.nodes.utilization)) }},
-	{Name: "node.utilization.mean", Unit: Share, Meaning: "mean main-thread utilization across primaries",
+	{Name: "node.utilization.mean", Unit: Share, Description: "mean main-thread utilization across primaries",
 		value: func(q *query) float64 { return mean(q.owners.eachPrimary(q.nodes.utilization)) }},
-	{Name: "node.utilization.min", Unit: Share, Meaning: "main-thread utilization of the least busy primary",
+	{Name: "node.utilization.min", Unit: Share, Description: "main-thread utilization of the least busy primary",
 		value: func(q *query) float64 { return smallest(q.owners.eachPrimary(q.nodes.utilization)) }},
-	{Name: "io_threads.utilization", Unit: Share, Meaning: "I/O thread utilization of the busiest node",
+	{Name: "io_threads.utilization", Unit: Share, Description: "I/O thread utilization of the busiest node",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.ioThreadUtilization)) }},
-	{Name: "replica.utilization.max", Unit: Share, Meaning: "main-thread utilization of the busiest replica",
+	{Name: "replica.utilization.max", Unit: Share, Description: "main-thread utilization of the busiest replica",
 		value: func(q *query) float64 { return largest(q.owners.eachReplica(q.nodes.utilization)) }},
-	{Name: "replica.utilization.mean", Unit: Share, Meaning: "mean main-thread utilization across replicas",
+	{Name: "replica.utilization.mean", Unit: Share, Description: "mean main-thread utilization across replicas",
 		value: func(q *query) float64 { return mean(q.owners.eachReplica(q.nodes.utilization)) }},
-	{Name: "node.commands", Unit: PerSecond, Selectors: byNode, Needs: "node",
-		Meaning: "commands executed per second by a node",
-		value:   func(q *query) float64 { return q.nodes.commands(q.node) / measuredSeconds(q.cl) }},
+	{Name: "node.commands", Unit: PerSecond, Selectors: byNode, RequiredSelector: "node",
+		Description: "commands executed per second by a node",
+		value:       func(q *query) float64 { return q.nodes.commands(q.node) / measuredSeconds(q.cl) }},
 	{Name: "node.share.max", denominator: allCommands, Unit: Share,
-		Meaning: "share of all commands executed by the busiest node",
+		Description: "share of all commands executed by the busiest node",
 		value: func(q *query) float64 {
 			return ratio(largest(q.nodes.each(q.nodes.commands)), sum(q.nodes.each(q.nodes.commands)))
 		}},
 	{Name: "node.max_over_mean", denominator: func(q *query) float64 {
 		return sum(q.owners.eachPrimary(q.nodes.commands))
 	},
-		Meaning: "ratio of the busiest primary's command count to the mean across primaries",
+		Description: "ratio of the busiest primary's command count to the mean across primaries",
 		value: func(q *query) float64 {
 			return ratio(largest(q.owners.eachPrimary(q.nodes.commands)), mean(q.owners.eachPrimary(q.nodes.commands)))
 		}},
-	{Name: "nodes.used", Meaning: "primaries that executed at least one command",
+	{Name: "nodes.used", Description: "primaries that executed at least one command",
 		value: func(q *query) float64 {
 			return sum(q.owners.eachPrimary(func(i int) float64 { return indicator(q.nodes.commands(i) > 0) }))
 		}},
-	{Name: "nic.utilization.max", Unit: Share, Meaning: "bandwidth utilization of the busiest NIC",
+	{Name: "nic.utilization.max", Unit: Share, Description: "bandwidth utilization of the busiest NIC",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.nicUtilization)) }},
-	{Name: "bytes.out", Unit: BytesPerSecond, Meaning: "total bytes per second sent by all nodes",
+	{Name: "bytes.out", Unit: BytesPerSecond, Description: "total bytes per second sent by all nodes",
 		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.bytesOut)) / measuredSeconds(q.cl) }},
 
 	{Name: "bytes.cross_zone", wholeRun: true, Unit: BytesPerSecond,
-		Meaning: "bytes per second sent between availability zones, including the warm-up",
+		Description: "bytes per second sent between availability zones, including the warm-up",
 		value: func(q *query) float64 {
 			return float64(q.cl.Net.Hosts.CrossZoneBytes) / q.cl.Span.To.Sub(0).Seconds()
 		}},
 
-	{Name: "slots.used", Meaning: "slots that received at least one command",
+	{Name: "slots.used", Description: "slots that received at least one command",
 		value: func(q *query) float64 { return float64(q.hot.usedSlots()) }},
 	{Name: "slot.share.max", denominator: allCommands, Unit: Share,
-		Meaning: "share of all commands that go to the hottest slot",
+		Description: "share of all commands that go to the hottest slot",
 		value: func(q *query) float64 {
 			return q.hot.maxSlotShare(func(usage *meter.SlotUsage) float64 { return float64(usage.Commands) })
 		}},
 	{Name: "slot.cpu_share.max", denominator: allCommands, Unit: Share,
-		Meaning: "share of total execution time spent on the most expensive slot",
+		Description: "share of total execution time spent on the most expensive slot",
 		value: func(q *query) float64 {
 			return q.hot.maxSlotShare(func(usage *meter.SlotUsage) float64 { return float64(usage.Work) })
 		}},
-	{Name: "slot.keys.max", Meaning: "keys in the largest slot at the end of the run",
+	{Name: "slot.keys.max", Description: "keys in the largest slot at the end of the run",
 		value: func(q *query) float64 { return float64(slices.Max(q.keys.inSlot)) }},
-	{Name: "slot.keys.median", Meaning: "median number of keys per non-empty slot",
+	{Name: "slot.keys.median", Description: "median number of keys per non-empty slot",
 		value: func(q *query) float64 { return float64(q.keys.medianPerSlot()) }},
 	{Name: "key.share.max", denominator: allCommands, Unit: Share,
-		Meaning: "largest share of any node's commands that go to a single key, measured while the node owns the key's slot",
-		value:   func(q *query) float64 { return q.hot.maxKeyShare() }},
+		Description: "largest share of any node's commands that go to a single key, measured while the node owns the key's slot",
+		value:       func(q *query) float64 { return q.hot.maxKeyShare() }},
 
 	{Name: "stale.rate", denominator: allLookups, Unit: Share,
-		Meaning: "share of key reads that returned a stale value",
-		value:   func(q *query) float64 { return q.clients.staleReads() / allLookups(q) }},
+		Description: "share of key reads that returned a stale value",
+		value:       func(q *query) float64 { return q.clients.staleReads() / allLookups(q) }},
 	{Name: "stale.count",
-		Meaning: "key reads that returned a stale value", value: func(q *query) float64 {
+		Description: "key reads that returned a stale value", value: func(q *query) float64 {
 			return q.clients.staleReads()
 		}},
 	{Name: "stale.age", denominator: func(q *query) float64 { return q.clients.staleReads() }, Unit: Micros,
-		Meaning: "mean age of the stale values that were read",
-		value:   func(q *query) float64 { return q.clients.meanStaleAge() }},
-	{Name: "lost_writes", cumulative: true, Meaning: "acknowledged writes that were lost",
+		Description: "mean age of the stale values that were read",
+		value:       func(q *query) float64 { return q.clients.meanStaleAge() }},
+	{Name: "lost_writes", cumulative: true, Description: "acknowledged writes that were lost",
 		value: func(q *query) float64 { return float64(q.cl.History.LostWrites) }},
-	{Name: "lost_keys", cumulative: true, Meaning: "keys with lost writes",
+	{Name: "lost_keys", cumulative: true, Description: "keys with lost writes",
 		value: func(q *query) float64 { return float64(q.cl.History.LostKeys) }},
 	{Name: "counter.lost", cumulative: true, Selectors: byWorkload,
-		Meaning: "acknowledged increments missing from the counter",
-		value:   func(q *query) float64 { return q.clients.lostIncrements(q.Selector["workload"]) }},
+		Description: "acknowledged increments missing from the counter",
+		value:       func(q *query) float64 { return q.clients.lostIncrements(q.Selector["workload"]) }},
 
-	{Name: "commands.count", Meaning: "total commands executed by all nodes",
+	{Name: "commands.count", Description: "total commands executed by all nodes",
 		value: func(q *query) float64 { return sum(q.nodes.each(q.nodes.commands)) }},
-	{Name: "commands_per_op", denominator: successes, Selectors: byWorkload, Meaning: "commands per operation",
+	{Name: "commands_per_op", denominator: successes, Selectors: byWorkload, Description: "commands per operation",
 		value: func(q *query) float64 {
 			return q.ops.perSuccess(q.ops.Commands[wire.ReadOp] + q.ops.Commands[wire.WriteOp])
 		}},
 	{Name: "commands_per_read", denominator: completedOps(wire.ReadOp), Selectors: byWorkload,
-		Meaning: "commands per read",
-		value:   func(q *query) float64 { return q.ops.commandsPerOp(wire.ReadOp) }},
+		Description: "commands per read",
+		value:       func(q *query) float64 { return q.ops.commandsPerOp(wire.ReadOp) }},
 	{Name: "commands_per_write", denominator: completedOps(wire.WriteOp), Selectors: byWorkload,
-		Meaning: "commands per write",
-		value:   func(q *query) float64 { return q.ops.commandsPerOp(wire.WriteOp) }},
-	{Name: "round_trips_per_op", denominator: successes, Meaning: "sequential round trips per operation",
+		Description: "commands per write",
+		value:       func(q *query) float64 { return q.ops.commandsPerOp(wire.WriteOp) }},
+	{Name: "round_trips_per_op", denominator: successes, Description: "sequential round trips per operation",
 		value: func(q *query) float64 {
 			return q.ops.perSuccess(q.ops.RoundTrips)
 		}},
 	{Name: "bytes_per_op", denominator: successes, Unit: Bytes,
-		Meaning: "request and reply bytes per operation; unknown if many operations fail",
+		Description: "request and reply bytes per operation; unknown if many operations fail",
 		value: func(q *query) float64 {
 			return q.run.bytesPerOp()
 		}},
 	{Name: "stored_keys",
-		Meaning: "keys stored on primaries at the end of the run, including hot-key copies and counter shards",
-		value:   func(q *query) float64 { return float64(q.keys.stored) }},
-	{Name: "machines", wholeRun: true, Meaning: "number of machines that host nodes",
+		Description: "keys stored on primaries at the end of the run, including hot-key copies and counter shards",
+		value:       func(q *query) float64 { return float64(q.keys.stored) }},
+	{Name: "machines", wholeRun: true, Description: "number of machines that host nodes",
 		value: func(q *query) float64 { return float64(q.nodes.machines()) }},
 
 	{Name: "topology.requests", Unit: PerSecond, Selectors: byNode,
-		Meaning: "topology requests (such as CLUSTER SLOTS) per second, summed over all nodes",
-		value:   func(q *query) float64 { return sum(q.eachSelectedNode(q.nodes.topologyRequests)) }},
+		Description: "topology requests (such as CLUSTER SLOTS) per second, summed over all nodes",
+		value:       func(q *query) float64 { return sum(q.eachSelectedNode(q.nodes.topologyRequests)) }},
 	{Name: "topology.requests.max", Unit: PerSecond,
-		Meaning: "highest rate of topology requests on any node",
-		value:   func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyRequests)) }},
-	{Name: "topology.nodes", Meaning: "nodes that received topology requests",
+		Description: "highest rate of topology requests on any node",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyRequests)) }},
+	{Name: "topology.nodes", Description: "nodes that received topology requests",
 		value: func(q *query) float64 {
 			return sum(q.nodes.each(func(i int) float64 { return indicator(q.nodes.topologyRequests(i) > 0) }))
 		}},
 	{Name: "topology.utilization.max", Unit: Share,
-		Meaning: "highest share of any node's CPU spent on topology requests",
-		value:   func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyCPU)) }},
-	{Name: "topology.utilization.mean", Unit: Share, Meaning: "mean share of node CPU spent on topology requests",
+		Description: "highest share of any node's CPU spent on topology requests",
+		value:       func(q *query) float64 { return largest(q.nodes.each(q.nodes.topologyCPU)) }},
+	{Name: "topology.utilization.mean", Unit: Share, Description: "mean share of node CPU spent on topology requests",
 		value: func(q *query) float64 { return mean(q.nodes.each(q.nodes.topologyCPU)) }},
 
 	{Name: "client.utilization", Unit: Share,
-		Meaning: "CPU utilization of the client processes",
-		value:   func(q *query) float64 { return q.clients.utilization() }},
-	{Name: "proxy.connections", Meaning: "highest number of connections from the proxy to any one node",
+		Description: "CPU utilization of the client processes",
+		value:       func(q *query) float64 { return q.clients.utilization() }},
+	{Name: "proxy.connections", Description: "highest number of connections from the proxy to any one node",
 		value: func(q *query) float64 { return largest(q.nodes.each(q.nodes.proxyConnections)) }},
-	{Name: "proxy.utilization.max", Unit: Share, Meaning: "utilization of the busiest proxy worker",
+	{Name: "proxy.utilization.max", Unit: Share, Description: "utilization of the busiest proxy worker",
 		value: func(q *query) float64 { return largest(q.clients.proxyUtilization()) }},
-	{Name: "proxy.utilization.mean", Unit: Share, Meaning: "mean utilization across proxy workers",
+	{Name: "proxy.utilization.mean", Unit: Share, Description: "mean utilization across proxy workers",
 		value: func(q *query) float64 { return mean(q.clients.proxyUtilization()) }},
 	{Name: "client.pool_waits", denominator: func(q *query) float64 {
 		return float64(q.clients.all.Borrows)
 	}, Unit: Share,
-		Meaning: "share of commands that waited for a free connection",
-		value:   func(q *query) float64 { return q.clients.poolWaitRatio() }},
-	{Name: "client.connects", Unit: PerSecond, Meaning: "connection attempts per second",
+		Description: "share of commands that waited for a free connection",
+		value:       func(q *query) float64 { return q.clients.poolWaitRatio() }},
+	{Name: "client.connects", Unit: PerSecond, Description: "connection attempts per second",
 		value:       func(q *query) float64 { return q.clients.connectRate(q.cl.Span.From, q.cl.Span.To) },
 		windowValue: func(q *query) float64 { return q.clients.connectRate(q.from, q.to) }},
 	{Name: "client.connections", denominator: pooledConnections, wholeRun: true,
-		Meaning: "peak number of connections in the client pools", value: pooledConnections},
+		Description: "peak number of connections in the client pools", value: pooledConnections},
 	{Name: "latency.client", denominator: successes, Unit: Micros,
-		Meaning: "mean time per operation spent in the client, on CPU or waiting for a connection",
-		value:   func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Client) }},
+		Description: "mean time per operation spent in the client, on CPU or waiting for a connection",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Client) }},
 	{Name: "latency.network", denominator: successes, Unit: Micros,
-		Meaning: "mean time per operation spent on the network",
-		value:   func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Network) }},
+		Description: "mean time per operation spent on the network",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Network) }},
 	{Name: "latency.queue", denominator: successes, Unit: Micros,
-		Meaning: "mean time per operation spent waiting for the node's main thread",
-		value:   func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().ServerWait) }},
+		Description: "mean time per operation spent waiting for the node's main thread",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().ServerWait) }},
 	{Name: "latency.execution", denominator: successes, Unit: Micros,
-		Meaning: "mean time per operation spent executing commands",
-		value:   func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Execution) }},
+		Description: "mean time per operation spent executing commands",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Execution) }},
 	{Name: "latency.redirect", denominator: successes, Unit: Micros,
-		Meaning: "mean time per operation spent on redirects and retries",
-		value:   func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Redirect) }},
-	{Name: "latency.proxy", denominator: successes, Unit: Micros, Meaning: "mean time per operation spent in the proxy",
+		Description: "mean time per operation spent on redirects and retries",
+		value:       func(q *query) float64 { return q.ops.meanMicros(q.ops.latency.Sum().Redirect) }},
+	{Name: "latency.proxy", denominator: successes, Unit: Micros, Description: "mean time per operation spent in the proxy",
 		value: func(q *query) float64 {
 			return q.ops.meanMicros(q.ops.latency.Sum().Proxy)
 		}},
 	{Name: "overloaded",
-		Meaning: "1 if latency or a write queue keeps growing, clients give up waiting, or the cluster stops serving requests; otherwise 0",
+		Description: "1 if latency or a write queue keeps growing, clients give up waiting, or the cluster stops serving requests; otherwise 0",
 		value: func(q *query) float64 {
 			return indicator(q.run.overloaded())
 		}},
-	{Name: "retries", Meaning: "commands that clients retried",
+	{Name: "retries", Description: "commands that clients retried",
 		value: func(q *query) float64 { return float64(q.clients.all.Retries) }},
-	{Name: "wait_timeouts", Meaning: "writes whose WAIT timed out before enough replicas acknowledged them",
-		value: func(q *query) float64 { return float64(q.clients.all.Unreplicated) }},
+	{Name: "wait_timeouts", Description: "writes whose WAIT timed out before enough replicas acknowledged them",
+		value: func(q *query) float64 { return float64(q.clients.all.WaitTimeouts) }},
 	{Name: "findings", wholeRun: true, Selectors: []string{"rule", "subject"},
-		Meaning: "number of findings, optionally filtered by rule or subject",
+		Description: "number of findings, optionally filtered by rule or subject",
 		value: func(q *query) float64 {
 			return float64(countFindings(q.run, q.Selector))
 		}},
 
 	{Name: "failover.pfail", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "time from the fault until the first node flags the failed node as PFAIL",
-		value:   timeUntilFirst(wire.EventPFAIL, wire.EventSDown)},
+		Description: "time from the fault until the first node flags the failed node as PFAIL",
+		value:       timeUntilFirst(wire.EventPFAIL, wire.EventSDown)},
 	{Name: "failover.quorum", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "time from the fault until a majority of primaries flag the failed node as PFAIL",
-		value:   timeUntil((*failover).quorum)},
+		Description: "time from the fault until a majority of primaries flag the failed node as PFAIL",
+		value:       timeUntil((*failover).quorum)},
 	{Name: "failover.fail", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "time from the fault until the first node marks the failed node as FAIL",
-		value:   timeUntilFirst(wire.EventFAIL, wire.EventODown)},
+		Description: "time from the fault until the first node marks the failed node as FAIL",
+		value:       timeUntilFirst(wire.EventFAIL, wire.EventODown)},
 	{Name: "failover.scheduled", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "time from the fault until a replica schedules an election",
-		value:   timeUntilFirst(wire.EventElectionScheduled, wire.EventTryFailover)},
+		Description: "time from the fault until a replica schedules an election",
+		value:       timeUntilFirst(wire.EventElectionScheduled, wire.EventTryFailover)},
 	{Name: "failover.election", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "time from the fault until a replica starts an election",
-		value:   timeUntilFirst(wire.EventElectionStarted, wire.EventTryFailover)},
+		Description: "time from the fault until a replica starts an election",
+		value:       timeUntilFirst(wire.EventElectionStarted, wire.EventTryFailover)},
 	{Name: "failover.promoted", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "time from the fault until a replica wins the election",
-		value:   timeUntilFirst(wire.EventElectionWon, wire.EventElectedLeader)},
+		Description: "time from the fault until a replica wins the election",
+		value:       timeUntilFirst(wire.EventElectionWon, wire.EventElectedLeader)},
 	{Name: "failover.converged", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "time from the fault until every node knows the new primary", value: timeUntil((*failover).converged)},
+		Description: "time from the fault until every node knows the new primary", value: timeUntil((*failover).converged)},
 	{Name: "failover.recovered", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "time from the fault until all slots are served and every node reports cluster_state:ok; 0 if there was no outage",
-		value:   timeUntil((*failover).recovered)},
+		Description: "time from the fault until all slots are served and every node reports cluster_state:ok; 0 if there was no outage",
+		value:       timeUntil((*failover).recovered)},
 
 	{Name: "outage.slot_seconds", truncated: endsInOutage, cumulative: true,
-		Meaning: "seconds of unavailability, summed over all slots",
+		Description: "seconds of unavailability, summed over all slots",
 		value: func(q *query) float64 {
 			return q.cl.Outage.SlotTime.Seconds()
 		}},
-	{Name: "outage.slots", wholeRun: true, Meaning: "slots that were unavailable at any point in the run",
+	{Name: "outage.slots", wholeRun: true, Description: "slots that were unavailable at any point in the run",
 		value: func(q *query) float64 { return float64(q.cl.Outage.Slots) }},
 	{Name: "outage.longest", truncated: endsInOutage, wholeRun: true, Unit: Micros,
-		Meaning: "longest continuous outage of a single slot",
+		Description: "longest continuous outage of a single slot",
 		value: func(q *query) float64 {
 			return micros(q.cl.Outage.Longest)
 		}},
 	{Name: "recovery_time", wholeRun: true, Unit: Micros,
-		Meaning: `longest period in which any slot was unavailable; "never" if the run ends during an outage`,
+		Description: `longest period in which any slot was unavailable; "never" if the run ends during an outage`,
 		value: func(q *query) float64 {
 			return q.timeline.longestOutage()
 		}},
@@ -340,183 +340,183 @@ var table = []Metric{
 	eventCountMetric("votes.denied", "failover votes that were denied", wire.EventVoteRefused, wire.EventVoteRefused,
 		"reason"),
 	{Name: "timeline.count", timeline: true, Selectors: byTimeline,
-		Meaning:     "number of timeline events, optionally filtered by a kind such as pfail",
+		Description: "number of timeline events, optionally filtered by a kind such as pfail",
 		value:       func(q *query) float64 { return float64(q.eventStats().count) },
 		windowValue: func(q *query) float64 { return float64(q.eventStats().count) }},
-	{Name: "timeline.first", wholeRun: true, Unit: Micros, Selectors: byTimeline, Needs: "kind",
-		Meaning: "time from a scenario event (by default the earliest) to the first timeline event of the given kind",
-		value:   func(q *query) float64 { return q.timeSinceEvent(q.eventStats().first) }},
-	{Name: "timeline.last", wholeRun: true, Unit: Micros, Selectors: byTimeline, Needs: "kind",
-		Meaning: "time from a scenario event (by default the earliest) to the last timeline event of the given kind",
+	{Name: "timeline.first", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
+		Description: "time from a scenario event (by default the earliest) to the first timeline event of the given kind",
+		value:       func(q *query) float64 { return q.timeSinceEvent(q.eventStats().first) }},
+	{Name: "timeline.last", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
+		Description: "time from a scenario event (by default the earliest) to the last timeline event of the given kind",
 		value: func(q *query) float64 {
 			return q.timeSinceEvent(q.eventStats().last)
 		}},
-	{Name: "timeline.gap.max", wholeRun: true, Unit: Micros, Selectors: byTimeline, Needs: "kind",
-		Meaning: "longest interval between consecutive timeline events of the given kind on one node",
+	{Name: "timeline.gap.max", wholeRun: true, Unit: Micros, Selectors: byTimeline, RequiredSelector: "kind",
+		Description: "longest interval between consecutive timeline events of the given kind on one node",
 		value: func(q *query) float64 {
 			if gap := q.eventStats().maxGap; gap > 0 {
 				return micros(gap)
 			}
 			return never
 		}},
-	{Name: "primaries.down", Meaning: "slot owners that are down at the end of the run",
+	{Name: "primaries.down", Description: "slot owners that are down at the end of the run",
 		value: func(q *query) float64 {
 			return float64(q.owners.deadOwners())
 		}},
-	{Name: "nodes.cluster_down", Meaning: "nodes that report cluster_state:fail at the end of the run",
+	{Name: "nodes.cluster_down", Description: "nodes that report cluster_state:fail at the end of the run",
 		value: func(q *query) float64 { return float64(q.nodes.clusterDownCount()) }},
 
 	eventCountMetric("full_resyncs", "full resynchronizations", wire.EventFullResync, wire.EventFullResync),
 	eventCountMetric("partial_resyncs", "partial resynchronizations", wire.EventPartialResync, wire.EventPartialResync),
-	{Name: "replication.lag.max", Unit: Bytes, Meaning: "maximum replication lag in bytes, sampled 256 times per run",
+	{Name: "replication.lag.max", Unit: Bytes, Description: "maximum replication lag in bytes, sampled 256 times per run",
 		value: func(q *query) float64 {
-			return float64(q.cl.LagMax)
+			return float64(q.cl.MaxLag)
 		}},
 
 	{Name: "bus.bytes", Unit: BytesPerSecond, Selectors: byNode,
-		Meaning: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
+		Description: "cluster bus bytes per second sent by a node; the mean across nodes if none is selected",
 		value: func(q *query) float64 {
 			return mean(q.eachSelectedNode(q.nodes.busBytes)) / measuredSeconds(q.cl)
 		}},
-	{Name: "bus.bytes.mean", Unit: BytesPerSecond, Meaning: "mean cluster bus bytes per second sent by each node",
+	{Name: "bus.bytes.mean", Unit: BytesPerSecond, Description: "mean cluster bus bytes per second sent by each node",
 		value: func(q *query) float64 {
 			return mean(q.nodes.each(q.nodes.busBytes)) / measuredSeconds(q.cl)
 		}},
 	{Name: "bus.messages", Unit: PerSecond, Selectors: byNode,
-		Meaning: "cluster bus messages per second sent by a node; the mean across nodes if none is selected",
+		Description: "cluster bus messages per second sent by a node; the mean across nodes if none is selected",
 		value: func(q *query) float64 {
 			return mean(q.eachSelectedNode(q.nodes.busMessages)) / measuredSeconds(q.cl)
 		}},
 	{Name: "bus.message_bytes", denominator: func(q *query) float64 { return sum(q.nodes.each(q.nodes.busMessages)) },
-		Unit: Bytes, Meaning: "mean size of a cluster bus message",
+		Unit: Bytes, Description: "mean size of a cluster bus message",
 		value: func(q *query) float64 {
 			return ratio(sum(q.nodes.each(q.nodes.busBytes)), sum(q.nodes.each(q.nodes.busMessages)))
 		}},
-	{Name: "bus.queue.max", Unit: Bytes, Selectors: byNode, Meaning: "peak send buffer size of any cluster bus link",
+	{Name: "bus.queue.max", Unit: Bytes, Selectors: byNode, Description: "peak send buffer size of any cluster bus link",
 		value: func(q *query) float64 {
 			return largest(q.eachSelectedNode(func(i int) float64 { return float64(q.nodes.usage(i).Bus.QueueMax) }))
 		}},
 	{Name: "bus.connects", Unit: PerSecond, Selectors: byNode,
-		Meaning: "cluster bus connection attempts per second, summed over all nodes",
+		Description: "cluster bus connection attempts per second, summed over all nodes",
 		value: func(q *query) float64 {
 			return sum(q.eachSelectedNode(func(i int) float64 {
 				return float64(q.nodes.usage(i).Bus.Connects)
 			})) / measuredSeconds(q.cl)
 		}},
 	{Name: "bus.utilization.max", Unit: Share,
-		Meaning: "highest share of any node's CPU spent on the cluster bus",
+		Description: "highest share of any node's CPU spent on the cluster bus",
 		value: func(q *query) float64 {
 			return largest(q.busUtilization())
 		}},
-	{Name: "bus.utilization.mean", Unit: Share, Meaning: "mean share of node CPU spent on the cluster bus",
+	{Name: "bus.utilization.mean", Unit: Share, Description: "mean share of node CPU spent on the cluster bus",
 		value: func(q *query) float64 {
 			return mean(q.busUtilization())
 		}},
 
 	{Name: "migration.duration", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: `duration of a slot migration; "never" if it does not finish`,
+		Description: `duration of a slot migration; "never" if it does not finish`,
 		value: func(q *query) float64 {
 			if all := q.eachMigration(migrationDuration); len(all) > 0 {
 				return largest(all)
 			}
 			return never
 		}},
-	{Name: "migration.slots", cumulative: true, Selectors: byEvent, Meaning: "migrated slots",
+	{Name: "migration.slots", cumulative: true, Selectors: byEvent, Description: "migrated slots",
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Moved) })},
-	{Name: "migration.keys", cumulative: true, Selectors: byEvent, Meaning: "migrated keys",
+	{Name: "migration.keys", cumulative: true, Selectors: byEvent, Description: "migrated keys",
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Keys) })},
-	{Name: "migration.bytes", cumulative: true, Unit: Bytes, Selectors: byEvent, Meaning: "bytes of migrated values",
+	{Name: "migration.bytes", cumulative: true, Unit: Bytes, Selectors: byEvent, Description: "bytes of migrated values",
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Bytes) })},
 	{Name: "migration.round_trips", cumulative: true, Selectors: []string{"event", "command"},
-		Meaning: "round trips made by the migration tool and by MIGRATE",
+		Description: "round trips made by the migration tool and by MIGRATE",
 		value: func(q *query) float64 {
 			return sum(q.eachMigration(func(g *operator.Migration) float64 {
 				return roundTrips(g, q.Selector["command"])
 			}))
 		}},
 	{Name: "migration.failed", cumulative: true, Selectors: byEvent,
-		Meaning: "slot migrations that failed or never started",
-		value:   overMigrations(sum, migrationFailed)},
+		Description: "slot migrations that failed or never started",
+		value:       overMigrations(sum, migrationFailed)},
 	{Name: "migration.block.source", wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "longest time that a migration blocked the source",
-		value:   overMigrations(largest, longestSourceBlock)},
+		Description: "longest time that a migration blocked the source",
+		value:       overMigrations(largest, longestSourceBlock)},
 	{Name: "migration.block.target", wholeRun: true, Unit: Micros,
-		Meaning: "longest time that a migration blocked the target",
+		Description: "longest time that a migration blocked the target",
 		value: func(q *query) float64 {
 			return q.nodes.longestRestore()
 		}},
 	{Name: "migration.pause", truncated: endsMidMigration, wholeRun: true, Unit: Micros, Selectors: byEvent,
-		Meaning: "longest write pause of an atomic slot migration",
-		value:   overMigrations(largest, func(g *operator.Migration) float64 { return micros(g.Pause) })},
+		Description: "longest write pause of an atomic slot migration",
+		value:       overMigrations(largest, func(g *operator.Migration) float64 { return micros(g.Pause) })},
 	{Name: "migration.buffer.max", wholeRun: true, Unit: Bytes, Selectors: byEvent,
-		Meaning: "peak size of the writes buffered during an atomic slot migration",
-		value:   overMigrations(largest, func(g *operator.Migration) float64 { return float64(g.Peak) })},
-	{Name: "migration.retries", cumulative: true, Selectors: byEvent, Meaning: "migrations that the target retried",
+		Description: "peak size of the writes buffered during an atomic slot migration",
+		value:       overMigrations(largest, func(g *operator.Migration) float64 { return float64(g.PeakBuffered) })},
+	{Name: "migration.retries", cumulative: true, Selectors: byEvent, Description: "migrations that the target retried",
 		value: overMigrations(sum, func(g *operator.Migration) float64 { return float64(g.Retries) })},
 	{Name: "migrate.mean", denominator: overMigrations(sum, migrateCalls), wholeRun: true, Unit: Micros,
-		Selectors: byEvent,
-		Meaning:   "mean duration of a MIGRATE",
+		Selectors:   byEvent,
+		Description: "mean duration of a MIGRATE",
 		value: overMigrations(largest, func(g *operator.Migration) float64 {
-			return ratio(micros(g.Work[wire.MIGRATE]), migrateCalls(g))
+			return ratio(micros(g.ExecTime[wire.MIGRATE]), migrateCalls(g))
 		})},
 	{Name: "restore.mean", denominator: restoredKeys, wholeRun: true, Unit: Micros,
-		Meaning: "mean duration of a RESTORE",
+		Description: "mean duration of a RESTORE",
 		value: func(q *query) float64 {
 			return ratio(q.nodes.total(func(usage *meter.Usage) float64 {
 				return float64(usage.Restored.Work)
 			})/1e3, restoredKeys(q))
 		}},
-	{Name: "slots.open", Meaning: "open slots (migrating or importing) at the end of the run",
+	{Name: "slots.open", Description: "open slots (migrating or importing) at the end of the run",
 		value: func(q *query) float64 { return float64(q.cl.OpenSlots()) }},
-	{Name: "node.slots", Selectors: byNode, Needs: "node", Meaning: "slots that a node owns at the end of the run",
+	{Name: "node.slots", Selectors: byNode, RequiredSelector: "node", Description: "slots that a node owns at the end of the run",
 		value: func(q *query) float64 { return q.owners.slotsOwned(q.node) }},
-	{Name: "node.slots.max", Meaning: "highest number of slots owned by any primary at the end of the run",
+	{Name: "node.slots.max", Description: "highest number of slots owned by any primary at the end of the run",
 		value: func(q *query) float64 { return largest(q.owners.eachFinalPrimary(q.owners.slotsOwned)) }},
-	{Name: "node.slots.min", Meaning: "lowest number of slots owned by any primary at the end of the run",
+	{Name: "node.slots.min", Description: "lowest number of slots owned by any primary at the end of the run",
 		value: func(q *query) float64 { return smallest(q.owners.eachFinalPrimary(q.owners.slotsOwned)) }},
-	{Name: "slots.uncovered", Meaning: "slots that no node serves at the end of the run",
+	{Name: "slots.uncovered", Description: "slots that no node serves at the end of the run",
 		value: func(q *query) float64 { return float64(q.cl.Outage.Uncovered) }},
 	{Name: "keys.duplicated",
-		Meaning: "keys in migrated slots that exist on more than one primary at the end of the run",
-		value:   func(q *query) float64 { return float64(q.keys.locations().Doubled) }},
+		Description: "keys in migrated slots that exist on more than one primary at the end of the run",
+		value:       func(q *query) float64 { return float64(q.keys.locations().Duplicated) }},
 	{Name: "keys.stranded",
-		Meaning: "keys in migrated slots that exist only on the wrong primary at the end of the run",
-		value:   func(q *query) float64 { return float64(q.keys.locations().Stranded) }},
+		Description: "keys in migrated slots that exist only on the wrong primary at the end of the run",
+		value:       func(q *query) float64 { return float64(q.keys.locations().Stranded) }},
 	{Name: "keys.missing", Selectors: []string{"reason"},
-		Meaning: "keys that are on no running node at the end of the run, excluding deleted, evicted and expired keys",
-		value:   func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
-	{Name: "keys.without_expiry", cumulative: true, Meaning: "keys that should have a TTL but were left without one",
-		value: func(q *query) float64 { return float64(q.cl.Client.Unexpired()) }},
-	{Name: "lfu.counter.max", Meaning: "highest LFU access counter at the end of the run",
+		Description: "keys that are on no running node at the end of the run, excluding deleted, evicted and expired keys",
+		value:       func(q *query) float64 { return q.keys.missing(q.Selector["reason"]) }},
+	{Name: "keys.without_expiry", cumulative: true, Description: "keys that should have a TTL but were left without one",
+		value: func(q *query) float64 { return float64(q.cl.Client.KeysWithoutTTL()) }},
+	{Name: "lfu.counter.max", Description: "highest LFU access counter at the end of the run",
 		value: func(q *query) float64 {
 			return largest(q.nodes.eachRunning(func(i int) float64 {
 				n := q.cl.Nodes[i]
-				return float64(n.DB().Hottest(q.cl.Span.To, n.View(), slots.Owner(i)))
+				return float64(n.DB().MaxLFUCounter(q.cl.Span.To, n.SlotMap(), slots.Owner(i)))
 			}))
 		}},
-	{Name: "misses", Meaning: "reads of keys that do not exist (keyspace_misses)",
+	{Name: "misses", Description: "reads of keys that do not exist (keyspace_misses)",
 		value: sumUsage(func(usage *meter.Usage) float64 { return float64(usage.Misses) })},
 
 	{Name: "cache.hit_rate", denominator: completedOps(wire.ReadOp), Unit: Share, Selectors: byWorkload,
-		Meaning: "hit ratio of the local caches",
-		value:   func(q *query) float64 { return ratio(float64(q.ops.Hits), float64(q.ops.Ops[wire.ReadOp])) }},
-	{Name: "cache.hits", Selectors: byWorkload, Meaning: "reads served by the local caches",
+		Description: "hit ratio of the local caches",
+		value:       func(q *query) float64 { return ratio(float64(q.ops.Hits), float64(q.ops.Ops[wire.ReadOp])) }},
+	{Name: "cache.hits", Selectors: byWorkload, Description: "reads served by the local caches",
 		value: func(q *query) float64 { return float64(q.ops.Hits) }},
-	{Name: "cache.keys", Meaning: "entries in all local caches at the end of the run",
-		value: func(q *query) float64 { return float64(q.cl.Client.LocalCache.Cached()) }},
-	{Name: "cache.bytes", Unit: Bytes, Meaning: "size of all local caches at the end of the run",
+	{Name: "cache.keys", Description: "entries in all local caches at the end of the run",
+		value: func(q *query) float64 { return float64(q.cl.Client.LocalCache.CachedEntries()) }},
+	{Name: "cache.bytes", Unit: Bytes, Description: "size of all local caches at the end of the run",
 		value: func(q *query) float64 { return q.clients.cachedBytes() }},
 	{Name: "coalesced.count", Selectors: byWorkload,
-		Meaning: "reads that shared the result of an identical read in flight (request coalescing)",
+		Description: "reads that shared the result of an identical read in flight (request coalescing)",
 		value: func(q *query) float64 {
 			return float64(q.ops.Coalesced)
 		}},
 	{Name: "buffer.age.max", truncated: endsWithBacklog, wholeRun: true, Unit: Micros,
-		Meaning: "longest time that a client buffered an acknowledged write",
-		value:   func(q *query) float64 { oldest, _ := q.cl.Client.LocalCache.Waited(); return micros(oldest) }},
-	{Name: "buffer.lost", cumulative: true, Meaning: "acknowledged writes lost when a client crashed",
-		value: func(q *query) float64 { _, lost := q.cl.Client.LocalCache.Waited(); return float64(lost) }},
-	{Name: "tracking.keys", Meaning: "keys in the tracking tables of all nodes at the end of the run",
+		Description: "longest time that a client buffered an acknowledged write",
+		value:       func(q *query) float64 { oldest, _ := q.cl.Client.LocalCache.BufferStats(); return micros(oldest) }},
+	{Name: "buffer.lost", cumulative: true, Description: "acknowledged writes lost when a client crashed",
+		value: func(q *query) float64 { _, lost := q.cl.Client.LocalCache.BufferStats(); return float64(lost) }},
+	{Name: "tracking.keys", Description: "keys in the tracking tables of all nodes at the end of the run",
 		value: func(q *query) float64 {
 			return sum(q.nodes.eachRunning(func(i int) float64 {
 				keys, _ := q.cl.Nodes[i].Tracker().Size()
@@ -524,7 +524,7 @@ var table = []Metric{
 			}))
 		}},
 	{Name: "tracking.items",
-		Meaning: "(key, client) pairs in the tracking tables at the end of the run (tracking_total_items)",
+		Description: "(key, client) pairs in the tracking tables at the end of the run (tracking_total_items)",
 		value: func(q *query) float64 {
 			return sum(q.nodes.eachRunning(func(i int) float64 {
 				_, items := q.cl.Nodes[i].Tracker().Size()
@@ -532,27 +532,27 @@ var table = []Metric{
 			}))
 		}},
 	{Name: "invalidations", wholeRun: true, Unit: PerSecond,
-		Meaning: "invalidation messages per second, including the warm-up",
+		Description: "invalidation messages per second, including the warm-up",
 		value: func(q *query) float64 {
 			return q.nodes.invalidations()
 		}},
-	{Name: "origin.rate", Unit: PerSecond, Meaning: "reads per second on the origin database behind the cache",
-		value:       func(q *query) float64 { return float64(q.clients.origin().Measured.Begun) / measuredSeconds(q.cl) },
+	{Name: "origin.rate", Unit: PerSecond, Description: "reads per second on the origin database behind the cache",
+		value:       func(q *query) float64 { return float64(q.clients.origin().Measured.Started) / measuredSeconds(q.cl) },
 		windowValue: func(q *query) float64 { return q.clients.originRate(q.from, q.to) }},
 	{Name: "origin.peak", Unit: PerSecond,
-		Meaning: "reads per second on the origin database in its busiest time bucket",
-		value:   func(q *query) float64 { return peakRate(q.clients.origin(), 0, q.clients.origin().Bucket) }},
-	{Name: "origin.utilization", Unit: Share, Meaning: "utilization of the origin database",
+		Description: "reads per second on the origin database in its busiest time bucket",
+		value:       func(q *query) float64 { return peakRate(q.clients.origin(), 0, q.clients.origin().Bucket) }},
+	{Name: "origin.utilization", Unit: Share, Description: "utilization of the origin database",
 		value: func(q *query) float64 { return sum(q.clients.originBusySeconds()) / measuredSeconds(q.cl) }},
 	{Name: "origin.mean", denominator: originReads, Unit: Micros,
-		Meaning: "mean latency of the origin database, including queueing",
-		value:   func(q *query) float64 { return meanLatency(q.clients.origin().Latency) }},
+		Description: "mean latency of the origin database, including queueing",
+		value:       func(q *query) float64 { return meanLatency(q.clients.origin().Latency) }},
 	{Name: "origin.p99", denominator: originReads, Unit: Micros,
-		Meaning: "99th percentile latency of the origin database",
-		value:   func(q *query) float64 { return micros(q.clients.origin().Latency.Quantile(0.99)) }},
-	{Name: "origin.max", denominator: originReads, Unit: Micros, Meaning: "maximum latency of the origin database",
+		Description: "99th percentile latency of the origin database",
+		value:       func(q *query) float64 { return micros(q.clients.origin().Latency.Quantile(0.99)) }},
+	{Name: "origin.max", denominator: originReads, Unit: Micros, Description: "maximum latency of the origin database",
 		value: func(q *query) float64 { return micros(q.clients.origin().Latency.Max()) }},
-	{Name: "stale.age.max", Unit: Micros, Meaning: "age of the oldest stale value read from a local cache",
+	{Name: "stale.age.max", Unit: Micros, Description: "age of the oldest stale value read from a local cache",
 		value: func(q *query) float64 {
 			return micros(q.clients.all.StaleMax)
 		}},
@@ -560,41 +560,41 @@ var table = []Metric{
 	{Name: "memory.max", denominator: func(q *query) float64 {
 		return sum(q.nodes.eachRunning(q.nodes.isPrimary))
 	}, Unit: Bytes,
-		Meaning: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
+		Description: "memory used for keys on the fullest primary at the end of the run; requires maxmemory",
 		value: func(q *query) float64 {
 			return largest(q.nodes.eachRunning(func(i int) float64 { return q.nodes.isPrimary(i) * q.nodes.memory(i) }))
 		}},
 	{Name: "memory.needed", Unit: Share, wholeRun: true,
-		Meaning: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; above 100% they do not fit",
-		value:   func(q *query) float64 { return ratio(float64(q.cl.Needed), float64(q.cl.Config.Node.Maxmemory)) }},
-	{Name: "evicted_keys", Meaning: "evicted keys",
+		Description: "memory needed for the initial keys on the fullest primary, as a share of maxmemory; above 100% they do not fit",
+		value:       func(q *query) float64 { return ratio(float64(q.cl.MemoryNeeded), float64(q.cl.Config.Node.Maxmemory)) }},
+	{Name: "evicted_keys", Description: "evicted keys",
 		value: sumUsage(func(usage *meter.Usage) float64 { return float64(usage.Evictions.Count) })},
-	{Name: "list.length.max", wholeRun: true, Meaning: "peak length of the longest list",
-		value: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().Lists(); return float64(longest) }},
-	{Name: "list.evicted", Meaning: "list elements lost to eviction; not included in lost_writes",
+	{Name: "list.length.max", wholeRun: true, Description: "peak length of the longest list",
+		value: func(q *query) float64 { _, longest := q.cl.Nodes[0].DB().ListStats(); return float64(longest) }},
+	{Name: "list.evicted", Description: "list elements lost to eviction; not included in lost_writes",
 		value: sumUsage(func(usage *meter.Usage) float64 { return float64(usage.EvictedElements) })},
 	{Name: "memory.cow.max", wholeRun: true, Unit: Bytes,
-		Meaning: "peak copy-on-write memory on any node while a forked child was running",
+		Description: "peak copy-on-write memory on any node while a forked child was running",
 		value: func(q *query) float64 {
-			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopiedMax) }))
+			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).CopyOnWriteMax) }))
 		}},
 	{Name: "output_buffers.max", wholeRun: true, Unit: Bytes,
-		Meaning: "peak total size of the client output buffers on any node",
+		Description: "peak total size of the client output buffers on any node",
 		value: func(q *query) float64 {
-			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).UnsentMax) }))
+			return largest(q.nodes.each(func(i int) float64 { return float64(q.nodes.usage(i).OutputBufferMax) }))
 		}},
-	{Name: "output_buffers.disconnected", Meaning: "clients disconnected by client-output-buffer-limit",
+	{Name: "output_buffers.disconnected", Description: "clients disconnected by client-output-buffer-limit",
 		value: sumUsage(func(usage *meter.Usage) float64 { return float64(usage.Disconnected) })},
 	{Name: "sampler.share", wholeRun: true, Unit: Share,
-		Meaning: "the hottest key's share of traffic, as estimated by the client samplers",
+		Description: "the hottest key's share of traffic, as estimated by the client samplers",
 		value: func(q *query) float64 {
 			return q.clients.samplerAccuracy().share
 		}},
 	{Name: "sampler.error", wholeRun: true, Unit: Share,
-		Meaning: "largest error in the estimated traffic share of the samplers' top ten keys",
-		value:   func(q *query) float64 { return q.clients.samplerAccuracy().maxError }},
+		Description: "largest error in the estimated traffic share of the samplers' top ten keys",
+		value:       func(q *query) float64 { return q.clients.samplerAccuracy().maxError }},
 	{Name: "sampler.recall", wholeRun: true, Unit: Share,
-		Meaning: "share of the samplers' top ten keys that really are among the ten hottest",
+		Description: "share of the samplers' top ten keys that really are among the ten hottest",
 		value: func(q *query) float64 {
 			return q.clients.samplerAccuracy().recall
 		}},
@@ -613,7 +613,7 @@ func sumUsage(value func(*meter.Usage) float64) func(*query) float64 {
 // eventCountMetric returns a metric that counts timeline events of one kind.
 func eventCountMetric(name, description string, clusterKind, sentinelKind wire.EventKind, selectors ...string) Metric {
 	value := countEvents(clusterKind, sentinelKind)
-	return Metric{Name: name, timeline: true, Selectors: selectors, Meaning: description, value: value,
+	return Metric{Name: name, timeline: true, Selectors: selectors, Description: description, value: value,
 		windowValue: value}
 }
 
@@ -638,7 +638,7 @@ func latencyMetric(name, description string, p float64, value func(*metrics.Hist
 		}
 		return latency()
 	}
-	return Metric{Name: name, Unit: Micros, Selectors: byWorkload, Meaning: description,
+	return Metric{Name: name, Unit: Micros, Selectors: byWorkload, Description: description,
 		truncated: func(q *query) bool {
 			answered, waiting := q.ops.latency.Count(), q.ops.Failed[wire.Unanswered]
 			if q.Window != (Window{}) {
@@ -680,7 +680,7 @@ func allLookups(q *query) float64 {
 	return sum(q.nodes.each(q.nodes.lookups)) + float64(q.clients.all.Hits+q.clients.all.Coalesced)
 }
 
-func pooledConnections(q *query) float64 { _, open := q.cl.Caller.Connects(); return float64(open) }
+func pooledConnections(q *query) float64 { _, open := q.cl.Caller.DialStats(); return float64(open) }
 
 func originReads(q *query) float64 { return float64(q.clients.origin().Latency.Count()) }
 
@@ -717,9 +717,9 @@ func FindMetric(name string) (m Metric, ok bool) {
 	return table[i], true
 }
 
-// OfSlots reports whether the named metric concerns hash slots or their migration, and
+// NeedsSlots reports whether the named metric concerns hash slots or their migration, and
 // therefore applies only in cluster mode.
-func OfSlots(name string) bool {
+func NeedsSlots(name string) bool {
 	return slices.ContainsFunc([]string{"slot.", "slots.", "node.slots", "outage.slot", "migration.", "migrate."},
 		func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
@@ -729,7 +729,7 @@ type Unit string
 
 // Units of metrics.
 const (
-	Plain          Unit = ""   // a count or a ratio
+	Unitless       Unit = ""   // a count or a ratio
 	Micros         Unit = "us" // microseconds
 	PerSecond      Unit = "/s"
 	Share          Unit = "%" // a fraction from 0 to 1, displayed as a percentage

@@ -27,10 +27,10 @@ metric to a time window, except those marked *whole run*.
 		}
 		seen[m.Name] = true
 		selectors := m.Selectors
-		if !m.Window() {
+		if !m.AcceptsWindow() {
 			selectors = append([]string{"*whole run*"}, selectors...)
 		}
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", m.Name, m.Unit, strings.Join(selectors, ", "), m.Meaning)
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", m.Name, m.Unit, strings.Join(selectors, ", "), m.Description)
 	}
 	b.WriteString(`
 ## Findings
@@ -42,7 +42,7 @@ example ` + "`findings{rule: hot-slot} == 0`" + `.
 |---|---|
 `)
 	for _, r := range Rules() {
-		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Name, r.Meaning)
+		fmt.Fprintf(&b, "| `%s` | %s |\n", r.Name, r.Description)
 	}
 	golden.File(t, "../../docs/reference/metrics.md", b.String())
 }

@@ -37,7 +37,7 @@ func migrationDuration(g *operator.Migration) float64 {
 	if !succeeded(g) {
 		return never
 	}
-	return micros(g.Ended.Sub(g.Began))
+	return micros(g.Ended.Sub(g.Started))
 }
 
 // migrationFailed returns 1 if g ended without moving all of its slots, and 0 otherwise.
@@ -62,7 +62,7 @@ func roundTrips(g *operator.Migration, command string) float64 {
 // longestSourceBlock returns the longest time that a MIGRATE or a fork blocked a source
 // node, in microseconds.
 func longestSourceBlock(g *operator.Migration) float64 {
-	return micros(max(g.Longest[wire.MIGRATE], g.Fork))
+	return micros(max(g.MaxExecTime[wire.MIGRATE], g.Fork))
 }
 
 // succeeded reports whether g finished and moved all of its slots.
@@ -84,21 +84,21 @@ func eventDuration(c *cluster.Config, name string) time.Duration {
 func (r *Run) migrations() (all []result.Migration) {
 	for _, g := range r.cl.Operator.Migrations() {
 		end := min(g.Ended, r.cl.Span.To)
-		before := max(0, g.Began-(end-g.Began))
-		if r.cl.Span.From < g.Began {
+		before := max(0, g.Started-(end-g.Started))
+		if r.cl.Span.From < g.Started {
 			before = max(before, r.cl.Span.From)
 		}
-		out := result.Migration{Event: g.Event, Seeds: 1, Began: result.One(seconds(g.Began)),
+		out := result.Migration{Event: g.Event, Seeds: 1, Began: result.One(seconds(g.Started)),
 			Duration: result.One(math.NaN()),
 			Slots:    result.One(float64(g.Moved)), SlotsWanted: result.One(float64(g.Slots)),
 			Keys:  result.One(float64(g.Keys)),
 			Bytes: result.One(float64(g.Bytes)), RoundTrips: result.One(float64(g.RoundTrips())),
 			BlockSource: result.One(longestSourceBlock(g)), BlockTarget: result.One(r.nodes.longestRestore()),
 			Pause:     result.One(micros(g.Pause)),
-			P99Before: r.clients.p99(before, g.Began), P99During: r.clients.p99(g.Began, end),
+			P99Before: r.clients.p99(before, g.Started), P99During: r.clients.p99(g.Started, end),
 			Why: r.timeline.migrationFailure(g)}
 		if succeeded(g) {
-			out.Done, out.Duration = 1, result.One(micros(g.Ended.Sub(g.Began)))
+			out.Done, out.Duration = 1, result.One(micros(g.Ended.Sub(g.Started)))
 		}
 		all = append(all, out)
 	}

@@ -57,7 +57,7 @@ func (ns *nodeStats) bytesOut(i int) float64 {
 	}
 	out, _ := ns.cl.Net.Hosts.BusyTime(id)
 	sent := out.Seconds() * float64(bandwidth)
-	if !ns.cl.Shape.By.IsGrid() {
+	if !ns.cl.Shape.Distribution.IsGrid() {
 		return sent
 	}
 	nicTotal := 0.0 // split the NIC's traffic among the member's threads
@@ -93,9 +93,9 @@ func (ns *nodeStats) memory(i int) float64 {
 // lookups returns the number of key lookups for reads on node i (keyspace_hits plus
 // keyspace_misses).
 func (ns *nodeStats) lookups(i int) (keys float64) {
-	for c := range wire.Commands {
-		if c.Keyed() && !c.Publishes() && (!c.Writes() || c == wire.LPOP) {
-			keys += float64(ns.usage(i).Calls[c].AllKeys)
+	for c := range wire.NumCommands {
+		if c.HasKeys() && !c.Publishes() && (!c.Writes() || c == wire.LPOP) {
+			keys += float64(ns.usage(i).Calls[c].TotalKeys)
 		}
 	}
 	return keys
@@ -104,8 +104,8 @@ func (ns *nodeStats) lookups(i int) (keys float64) {
 // topologyUsage returns the number of topology requests that node i executed, and their
 // total execution time.
 func (ns *nodeStats) topologyUsage(i int) (requests uint64, work time.Duration) {
-	for c := range wire.Commands {
-		if c.Surveys() {
+	for c := range wire.NumCommands {
+		if c.IsTopologyQuery() {
 			requests += ns.usage(i).Calls[c].Count
 			work += ns.usage(i).Calls[c].Work
 		}
@@ -153,7 +153,7 @@ func (ns *nodeStats) invalidations() float64 {
 // clusterDownCount returns the number of running nodes that report cluster_state:fail.
 func (ns *nodeStats) clusterDownCount() (n int) {
 	for _, node := range ns.cl.Nodes {
-		if s := node.State(); s != nil && node.Up() && !s.OK() {
+		if s := node.GossipState(); s != nil && node.Up() && !s.OK() {
 			n++
 		}
 	}
@@ -192,8 +192,8 @@ func (ns *nodeStats) isReplicaOf(i, primary int) bool {
 
 // keyedCommands returns the number of reads or writes with keys that node executed.
 func (ns *nodeStats) keyedCommands(node int, writes bool) (count uint64) {
-	for c := range wire.Commands {
-		if c.Keyed() && c.Writes() == writes {
+	for c := range wire.NumCommands {
+		if c.HasKeys() && c.Writes() == writes {
 			count += ns.usage(node).Calls[c].Count
 		}
 	}
@@ -242,12 +242,12 @@ func (ns *nodeStats) eachRunning(value func(int) float64) []float64 {
 // ioThreadUtilization returns the mean utilization of node i's I/O threads.
 func (ns *nodeStats) ioThreadUtilization(i int) float64 {
 	threads := float64(ns.cl.Config.Node.IOThreads - 1)
-	return ratio(ns.cl.Nodes[i].Usage().Helped.Seconds(), measuredSeconds(ns.cl)*threads)
+	return ratio(ns.cl.Nodes[i].Usage().IOThreadBusy.Seconds(), measuredSeconds(ns.cl)*threads)
 }
 
 // machines returns the number of hosts used by the initial and added nodes.
 func (ns *nodeStats) machines() int {
-	nodes := ns.cl.Shape.Original()
+	nodes := ns.cl.Shape.InitialNodes()
 	added := map[slots.Owner]bool{}
 	for _, e := range ns.cl.Timeline.Events {
 		if e.Kind == wire.EventRestart && int(e.Node) >= nodes && int(e.Node) < len(ns.cl.Nodes) {

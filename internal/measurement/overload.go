@@ -13,9 +13,9 @@ import (
 func (cs *clientStats) growingWriteQueue() int {
 	taken := uint64(0)
 	for i := range cs.workloads {
-		taken += cs.cl.Client.LocalCache.Buffered(i * workloads.LoadsMax)
+		taken += cs.cl.Client.LocalCache.BufferedWrites(i * workloads.MaxLoads)
 	}
-	return finalLengthIfGrowing(cs.cl, cs.cl.Queued, taken)
+	return finalLengthIfGrowing(cs.cl, cs.cl.BufferedWrites, taken)
 }
 
 // finalLengthIfGrowing returns the last sample of a queue's length if the queue keeps
@@ -59,9 +59,9 @@ func (r *Run) clientsGiveUp() bool {
 	const saturated = 0.99
 	last := quarter(r.cl.Span.From, r.cl.Span.To.Sub(r.cl.Span.From), 3)
 	abandoned := r.clients.all.failedIn(last, r.cl.Span.To, wire.Timeout.String()) +
-		r.clients.all.failedIn(last, r.cl.Span.To, wire.Exhausted.String())
+		r.clients.all.failedIn(last, r.cl.Span.To, wire.PoolExhausted.String())
 	if largest(r.nodes.each(r.nodes.rejectedConns)) > 0 {
-		abandoned += r.clients.all.failedIn(last, r.cl.Span.To, wire.Connection.String())
+		abandoned += r.clients.all.failedIn(last, r.cl.Span.To, wire.ConnectionError.String())
 	}
 	if abandoned == 0 || abandoned*200 < r.clients.all.started(last, r.cl.Span.To) {
 		return false
@@ -90,7 +90,7 @@ func (cs *clientStats) poolsExhausted() bool {
 	from, length := cs.cl.Span.From, cs.cl.Span.To.Sub(cs.cl.Span.From)
 	for i := time.Duration(1); i < 4; i++ {
 		begin, end := quarter(from, length, i), quarter(from, length, i+1)
-		failed := cs.all.failedIn(begin, end, wire.Exhausted.String())
+		failed := cs.all.failedIn(begin, end, wire.PoolExhausted.String())
 		if failed == 0 || failed*200 < cs.all.started(begin, end) {
 			return false
 		}

@@ -65,7 +65,7 @@ func finalSlotTable(cl *cluster.Cluster) *slots.Table {
 			best = n
 		}
 	}
-	return best.View()
+	return best.SlotMap()
 }
 
 // shardPrimary returns the final primary of node i's shard, or slots.None if there is
@@ -76,7 +76,7 @@ func (o *ownership) shardPrimary(i int) slots.Owner {
 	if primary == slots.None || slices.Contains(o.final[:], primary) {
 		return primary
 	}
-	if slot := slices.Index(n.View()[:], primary); slot >= 0 {
+	if slot := slices.Index(n.SlotMap()[:], primary); slot >= 0 {
 		return o.final[slot]
 	}
 	return slots.None

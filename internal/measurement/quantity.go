@@ -110,10 +110,10 @@ func seriesWindows(quantities []Quantity) (all []Window) {
 	return all
 }
 
-// Cuts returns the times at which a run's recorders must start a new bucket for windows to
+// BucketBoundaries returns the times at which a run's recorders must start a new bucket for windows to
 // be exact. These are the quarters of the measured interval and the ends of all windows
 // whose times are known in advance.
-func Cuts(c *cluster.Config, quantities []Quantity) (cuts []sim.Time) {
+func BucketBoundaries(c *cluster.Config, quantities []Quantity) (cuts []sim.Time) {
 	length := c.Duration
 	if c.StopAt > 0 {
 		length = c.StopAt.Sub(sim.Time(c.Warmup))
@@ -133,13 +133,13 @@ func Cuts(c *cluster.Config, quantities []Quantity) (cuts []sim.Time) {
 	return cuts
 }
 
-// Missed returns the ends of the quantities' windows that did not fall on bucket
+// MissingBoundaries returns the ends of the quantities' windows that did not fall on bucket
 // boundaries. If there are any, the run must be repeated with these additional cuts.
-func (r *Run) Missed(quantities []Quantity) (cuts []sim.Time) {
+func (r *Run) MissingBoundaries(quantities []Quantity) (cuts []sim.Time) {
 	for _, w := range seriesWindows(quantities) {
 		from, to, ok := r.timeline.windowBounds(w)
 		for _, at := range []sim.Time{from, to} {
-			if ok && from < to && !r.cl.Span.Resolves(at) {
+			if ok && from < to && !r.cl.Span.IsBoundary(at) {
 				cuts = append(cuts, at)
 			}
 		}

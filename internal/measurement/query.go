@@ -33,14 +33,14 @@ type query struct {
 // to measure, +Inf for something that never happened, and -Inf for a window relative to an
 // event that never happened.
 //
-// Value panics if the metric is unknown, or if [Run.Apart] reports that the quantity needs
+// Value panics if the metric is unknown, or if [Run.NeedsSeparateRun] reports that the quantity needs
 // a separate run.
 func (r *Run) Value(quantity Quantity) float64 {
 	metric, known := FindMetric(quantity.Metric)
 	if !known {
 		panic(fmt.Sprintf("measurement: unknown metric %q", quantity.Metric))
 	}
-	if isSlotless(r.cl) && OfSlots(quantity.Metric) {
+	if isSlotless(r.cl) && NeedsSlots(quantity.Metric) {
 		return never
 	}
 	q := &query{Quantity: quantity, run: r, ops: &r.clients.all, node: -1, cl: r.cl,
@@ -80,9 +80,9 @@ func (q *query) bound(metric *Metric, value float64) float64 {
 	return value
 }
 
-// Apart reports whether a quantity needs a separate run that measures only its window, and
+// NeedsSeparateRun reports whether a quantity needs a separate run that measures only its window, and
 // returns that window. This is the case for metrics that are not recorded as time series.
-func (r *Run) Apart(quantity Quantity) (from, to sim.Time, ok bool) {
+func (r *Run) NeedsSeparateRun(quantity Quantity) (from, to sim.Time, ok bool) {
 	if metric, _ := FindMetric(quantity.Metric); quantity.Window == (Window{}) || metric.windowValue != nil {
 		return 0, 0, false
 	}
@@ -106,7 +106,7 @@ func (r *Run) bytesPerOp() float64 {
 	const maxFailureRatio = 0.05
 	good, failed := float64(r.clients.all.latency.Count()), uint64(0)
 	for v, n := range r.clients.all.Failed {
-		if v := wire.Verdict(v); v != wire.Exhausted && v != wire.Unanswered {
+		if v := wire.Status(v); v != wire.PoolExhausted && v != wire.Unanswered {
 			failed += n
 		}
 	}
@@ -118,7 +118,7 @@ func (r *Run) bytesPerOp() float64 {
 		return float64(r.nodes.keyedCommands(i, false) + r.nodes.keyedCommands(i, true))
 	}))
 	commands := float64(r.clients.all.Commands[wire.ReadOp] + r.clients.all.Commands[wire.WriteOp])
-	read := max(good, min(float64(r.clients.all.Begun), ratio(good*executed, commands)))
+	read := max(good, min(float64(r.clients.all.Started), ratio(good*executed, commands)))
 	in := r.nodes.total(func(usage *meter.Usage) float64 { return float64(usage.BytesIn) })
 	return ratio(in, read) + ratio(sum(r.nodes.each(r.nodes.bytesOut)), good)
 }

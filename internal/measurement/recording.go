@@ -41,22 +41,22 @@ func Record(cl *cluster.Cluster, focus Focus) *Recorder {
 	}
 	r.calls = newCallRecorder(cl, focus)
 	for _, recorder := range cl.Recorders {
-		recorder.ByStart = make([]metrics.Window, recorder.Parts())
+		recorder.ByStart = make([]metrics.Window, recorder.Intervals())
 	}
 	cl.Net.Watch = r.onMessage
-	cl.Meter.Watch = r.onActivity
+	cl.Meter.OnActivity = r.onActivity
 	return r
 }
 
 // onActivity records a task that a node's main thread has finished.
 func (r *Recorder) onActivity(id sim.ActorID, d meter.Activity) {
-	command, ok := wire.BlockedBy(int64(d.By))
+	command, ok := wire.BlockedBy(int64(d.Cause))
 	if !ok {
 		r.calls.threads[id].blocks.add(d)
 		return
 	}
 	r.calls.threads[id].add(d)
-	if slotOf := r.cl.Config.Keys.Slots; command.Keyed() && int(d.Key) < len(slotOf) {
+	if slotOf := r.cl.Config.Keys.Slots; command.HasKeys() && int(d.Key) < len(slotOf) {
 		r.slots.executed(id, slotOf[d.Key], &d)
 	}
 }
@@ -64,17 +64,17 @@ func (r *Recorder) onActivity(id sim.ActorID, d meter.Activity) {
 // onMessage records a message that is sent over the network.
 func (r *Recorder) onMessage(depart, arrive sim.Time, to sim.ActorID, m *wire.Message) {
 	switch {
-	case m.Kind == wire.Reply && int(m.From) < len(r.queues):
-		arrived := depart.Add(-m.Wait - m.Work)
+	case m.Kind == wire.MsgReply && int(m.From) < len(r.queues):
+		arrived := depart.Add(-m.QueueTime - m.ExecTime)
 		queuedAt := arrived
-		if m.Verdict == wire.Connection && m.Sent >= 0 { // the node died, possibly before reading the request
+		if m.Status == wire.ConnectionError && m.Sent >= 0 { // the node died, possibly before reading the request
 			queuedAt = m.Sent
 		}
 		p := r.count(int(m.From), queuedAt, 1)
 		p.longest = max(p.longest, depart.Sub(queuedAt))
 		r.count(int(m.From), depart, -1)
 		r.calls.reply(arrived, depart, arrive, m)
-	case m.Kind == wire.Bus:
+	case m.Kind == wire.MsgBus:
 		r.bus.sent(depart, arrive, to, m)
 	}
 }
@@ -120,7 +120,7 @@ func (r *Run) Recording() *result.Recording {
 // uses their send time as an approximation of their arrival time.
 func (r *Recorder) countPending() {
 	pending := func(node int, m *wire.Message) {
-		if m.Kind == wire.Request && r.cl.Nodes[node].Up() {
+		if m.Kind == wire.MsgRequest && r.cl.Nodes[node].Up() {
 			r.count(node, m.Sent, 1).unanswered = true
 		}
 	}
@@ -130,7 +130,7 @@ func (r *Recorder) countPending() {
 		}
 	})
 	for i, n := range r.cl.Nodes {
-		n.Held(func(m *wire.Message) { pending(i, m) })
+		n.EachHeldMessage(func(m *wire.Message) { pending(i, m) })
 	}
 }
 
@@ -157,7 +157,7 @@ func p99ByStart(cl *cluster.Cluster) []result.Number {
 			for part := first; part < end; part++ {
 				ended.Add(&r.ByStart[part])
 				pending += r.Pending(part)
-				started += r.Due[part]
+				started += r.Starts[part]
 			}
 		}
 		all[i] = result.Number(math.NaN())
@@ -201,7 +201,7 @@ const maxEventsPerKind = 300
 
 // firstEvents returns the first events of each kind. It omits per-slot events, which
 // ownershipHistory covers.
-func firstEvents(lines []result.Line) (all []result.Event) {
+func firstEvents(lines []result.RunEvent) (all []result.Event) {
 	seen := map[string]int{}
 	for _, usage := range lines {
 		if strings.HasPrefix(usage.Kind, "slot-") || usage.Kind == wire.EventKeysMoved.String() {

@@ -16,7 +16,7 @@ type busRecorder struct {
 	env     *gossip.Env // nil without a cluster bus
 	packets []result.Packet
 	seen    map[suspicion]bool
-	kept    [gossip.Types]int
+	kept    [gossip.NumTypes]int
 }
 
 // A suspicion is one node's report to another that a third has failed.
@@ -39,7 +39,7 @@ func newBusRecorder(cl *cluster.Cluster) busRecorder {
 }
 
 // packetTypes holds the CLUSTERMSG_TYPE_ names from cluster.h, without the prefix.
-var packetTypes = [gossip.Types]string{"PING", "PONG", "MEET", "FAIL", "PUBLISH", "PUBLISHSHARD", "FAILOVER_AUTH_REQUEST",
+var packetTypes = [gossip.NumTypes]string{"PING", "PONG", "MEET", "FAIL", "PUBLISH", "PUBLISHSHARD", "FAILOVER_AUTH_REQUEST",
 	"FAILOVER_AUTH_ACK", "UPDATE", "MFSTART", "FAILOVER_AUTH_NACK"}
 
 // sent records an outgoing packet if it is of interest.
@@ -47,7 +47,7 @@ func (w *busRecorder) sent(depart, arrive sim.Time, to sim.ActorID, m *wire.Mess
 	if w.env == nil {
 		return
 	}
-	p := w.env.At(m.Call)
+	p := w.env.At(m.Handle)
 	if w.kept[p.Type] >= maxPackets {
 		return
 	}

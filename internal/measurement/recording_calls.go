@@ -53,7 +53,7 @@ type call struct {
 	m                          wire.Message
 	arrived, replied, received sim.Time
 	number                     int // commands that the node had executed by then
-	before                     *result.Before
+	before                     *result.OtherWork
 	explained                  bool // before has been computed
 	earlier                    []call
 }
@@ -63,7 +63,7 @@ func (c *call) latency() time.Duration { return c.received.Sub(c.m.Start) }
 const (
 	numIntervals = 20   // intervals per run
 	maxRefused   = 4096 // size of one generation of refused commands
-	anyFailure   = wire.Connection
+	anyFailure   = wire.ConnectionError
 )
 
 // A Focus restricts the example commands in a recording. The zero value allows all
@@ -115,7 +115,7 @@ func (w *callRecorder) reply(arrived, replied, received sim.Time, m *wire.Messag
 	}
 	s := &w.slowest[w.interval]
 	switch {
-	case m.Verdict != wire.OK || m.Hops > 0 || m.Sent > m.First:
+	case m.Status != wire.OK || m.Hops > 0 || m.Sent > m.FirstSent:
 		w.recordRetry(call{m: *m, arrived: arrived, replied: replied, received: received, number: number})
 	case received < w.at:
 	case received.Sub(m.Start) > s.latency():
@@ -138,11 +138,11 @@ func (w *callRecorder) recordRetry(c call) {
 		r = w.older[id]
 		delete(w.older, id)
 	}
-	if c.m.Verdict != wire.OK {
+	if c.m.Status != wire.OK {
 		if !ok && len(w.refused) >= maxRefused {
 			w.older, w.refused = w.refused, map[commandID]refusals{}
 		}
-		w.refused[id] = refusals{append(r.calls, c), r.kinds | 1<<c.m.Verdict}
+		w.refused[id] = refusals{append(r.calls, c), r.kinds | 1<<c.m.Status}
 		return
 	}
 	delete(w.refused, id)
@@ -207,14 +207,14 @@ func (w *callRecorder) operations() (all []result.Operation) {
 func (w *callRecorder) operation(c *call) result.Operation {
 	m := &c.m
 	o := result.Operation{Command: m.Command.String(), Key: w.cl.Config.Keys.Name(m.Key), Slot: int(m.Slot),
-		Process: int(m.Process), Due: timeMicros(m.Start), First: timeMicros(m.First)}
+		Process: int(m.Process), Due: timeMicros(m.Start), First: timeMicros(m.FirstSent)}
 	for _, h := range append(slices.Clone(c.earlier), *c) {
 		hop := result.Hop{Node: w.cl.NodeName(int(h.m.From)), Sent: timeMicros(h.m.Sent), Arrived: timeMicros(h.arrived),
-			Execution: micros(h.m.Work), Left: timeMicros(h.replied), Back: timeMicros(h.received),
-			Reply:  h.m.Verdict.String(),
-			Asking: h.m.Flags&wire.Asking != 0, Before: h.before}
-		if h.m.Verdict == wire.Moved || h.m.Verdict == wire.Ask {
-			hop.Owner = nodeName(w.cl, slots.Owner(h.m.Owner))
+			Execution: micros(h.m.ExecTime), Left: timeMicros(h.replied), Received: timeMicros(h.received),
+			Reply:  h.m.Status.String(),
+			Asking: h.m.Flags&wire.FlagAsking != 0, OtherWork: h.before}
+		if h.m.Status == wire.Moved || h.m.Status == wire.Ask {
+			hop.Owner = nodeName(w.cl, slots.Owner(h.m.To))
 		}
 		o.Hops = append(o.Hops, hop)
 	}

@@ -43,7 +43,7 @@ func newSlotRecorder(end sim.Time, nodes int) slotRecorder {
 
 // executed adds a command's execution time to its slot.
 func (w *slotRecorder) executed(by sim.ActorID, slot slots.Slot, d *meter.Activity) {
-	for d.Until >= w.until && len(w.hot) < numIntervals {
+	for d.End >= w.until && len(w.hot) < numIntervals {
 		w.endInterval()
 	}
 	s := &w.slots[slot]

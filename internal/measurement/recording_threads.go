@@ -65,7 +65,7 @@ func (usage *threadLog) overwritten(level int, since sim.Time) bool {
 func (usage *threadLog) executed() int { return usage.levels[0].next }
 
 func (usage *threadLog) add(d meter.Activity) {
-	s := sample{d.Until, d.Key, d}
+	s := sample{d.End, d.Key, d}
 	for i := range usage.levels {
 		r, longest := &usage.levels[i], &usage.longest[i]
 		if s.longest.Took >= longest.Took {
@@ -88,7 +88,7 @@ const (
 // workAhead describes what the thread did between the arrival of c and its reply: the other
 // commands that it completed, and the dominant task if there was one. It returns nil if
 // the thread did nothing else.
-func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.Before {
+func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.OtherWork {
 	type task struct {
 		by  int32
 		key wire.Key
@@ -96,21 +96,21 @@ func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.Before {
 	var order []task
 	took, keys := map[task]time.Duration{}, map[wire.Key]int{}
 	spent := func(d *meter.Activity) {
-		t := task{d.By, d.Key}
+		t := task{d.Cause, d.Key}
 		if d.Took < minBlameTime {
 			return
 		}
 		if took[t] == 0 {
 			order = append(order, t)
 		}
-		took[t] += max(0, min(d.Until, c.replied).Sub(max(d.Until.Add(-d.Took), c.arrived)))
+		took[t] += max(0, min(d.End, c.replied).Sub(max(d.End.Add(-d.Took), c.arrived)))
 	}
 	level, weight := 0, 1
 	for ; level < len(usage.levels)-1 && usage.overwritten(level, c.arrived); level++ {
 		weight *= perSample
 	}
-	own := meter.Activity{Took: c.m.Work, Key: c.m.Key, By: int32(wire.BlockedByCommand(c.m.Command))}
-	sawOwn := c.m.Verdict != wire.OK // a rejected command is not in the log
+	own := meter.Activity{Took: c.m.ExecTime, Key: c.m.Key, Cause: int32(wire.BlockedByCommand(c.m.Command))}
+	sawOwn := c.m.Status != wire.OK // a rejected command is not in the log
 	n, top := 0, wire.Key(0)
 	for s := range usage.levels[level].latest {
 		if s.until <= c.arrived {
@@ -119,7 +119,7 @@ func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.Before {
 		if s.until > c.replied {
 			continue
 		}
-		own.Until = s.longest.Until
+		own.End = s.longest.End
 		if !sawOwn && s.longest == own {
 			if sawOwn = true; level == 0 {
 				continue
@@ -135,18 +135,18 @@ func (usage *threadLog) workAhead(cl *cluster.Cluster, c *call) *result.Before {
 	for d := range usage.blocks.latest {
 		spent(d)
 	}
-	b := &result.Before{Commands: n * weight}
+	b := &result.OtherWork{Commands: n * weight}
 	if n > 0 {
 		b.Key, b.KeyShare = cl.Config.Keys.Name(top), float64(keys[top])/float64(n)
 	}
-	longest := time.Duration(minBlameShare * float64(c.replied.Sub(c.arrived)-c.m.Work))
+	longest := time.Duration(minBlameShare * float64(c.replied.Sub(c.arrived)-c.m.ExecTime))
 	for _, t := range order {
 		if took[t] > longest {
 			longest = took[t]
-			b.By, b.ByTook = blockedBy(cl, int64(t.by), t.key), micros(longest)
+			b.Cause, b.CauseMicros = blockedBy(cl, int64(t.by), t.key), micros(longest)
 		}
 	}
-	if n == 0 && b.By == "" {
+	if n == 0 && b.Cause == "" {
 		return nil
 	}
 	return b

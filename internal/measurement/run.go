@@ -74,7 +74,7 @@ func nodeByName(cl *cluster.Cluster, name string) (int, bool) {
 
 // isSlotless reports whether the servers run without cluster mode, and so have no hash
 // slots.
-func isSlotless(cl *cluster.Cluster) bool { return cl.Shape.By != slots.HashSlots }
+func isSlotless(cl *cluster.Cluster) bool { return cl.Shape.Distribution != slots.HashSlots }
 
 // nodeName returns the name of node, or "" for slots.None.
 func nodeName(cl *cluster.Cluster, node slots.Owner) string {

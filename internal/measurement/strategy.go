@@ -40,7 +40,7 @@ func (r *Run) Strategy() *result.Strategy {
 		Idle:            len(r.clients.groups) == 0,
 		Slotless:        isSlotless(r.cl),
 	}
-	if c.Shape.By.IsGrid() {
+	if c.Topology.Distribution.IsGrid() {
 		s.Members = c.Placement.Machines
 	}
 	s.Breakdown.Slowest = breakdown(r.clients.all.latency.Slowest(0.99))
@@ -91,8 +91,8 @@ func (r *Run) fillMetrics(part any, selector map[string]string) {
 
 // Dumps returns the nodes' replies to the introspection commands that were requested.
 func (r *Run) Dumps() (all []result.Dump) {
-	for _, d := range r.cl.Dumped {
-		all = append(all, result.Dump{Strategy: r.strategy, Seconds: seconds(d.At), Node: d.Name, What: d.What,
+	for _, d := range r.cl.DumpReplies {
+		all = append(all, result.Dump{Strategy: r.strategy, Seconds: seconds(d.At), Node: d.Name, Command: d.Command,
 			Text: d.Text})
 	}
 	return all
@@ -103,12 +103,12 @@ func (r *Run) Dumps() (all []result.Dump) {
 func (r *Run) Fingerprint() uint64 {
 	h := fnv.New64a()
 	for _, rec := range r.cl.Recorders {
-		fmt.Fprintln(h, rec.Begun, rec.Done, rec.Late, rec.Failed, rec.Measured)
+		fmt.Fprintln(h, rec.Started, rec.Succeeded, rec.Late, rec.Failed, rec.Measured)
 		rec.Latency.Hash(h)
 	}
 	for _, n := range r.cl.Nodes {
 		u := n.Usage()
-		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.AsReplica, u.BytesIn, u.BytesOut, u.Stay,
+		fmt.Fprintln(h, n.Offset(), n.PrimaryOf(), u.Busy, u.Commands, u.ReplicaCommands, u.BytesIn, u.BytesOut, u.ResidenceTime,
 			u.Bus)
 		for command, calls := range u.Calls {
 			if calls != (meter.CallUsage{}) {
@@ -133,7 +133,7 @@ func (r *Run) Events() uint64 { return r.cl.Sched.Events() }
 // Operations returns the number of operations that started, including during the warm-up.
 func (r *Run) Operations() (n uint64) {
 	for _, rec := range r.clients.all.recorders {
-		n += rec.Begun
+		n += rec.Started
 	}
 	return n
 }
@@ -156,7 +156,7 @@ func summarizeLatency(h *metrics.Histogram) result.Latency {
 	return usage
 }
 
-func breakdown(b metrics.Blame, n uint64) result.Breakdown {
+func breakdown(b metrics.Breakdown, n uint64) result.Breakdown {
 	part := func(d time.Duration) float64 { return ratio(micros(d), float64(n)) }
 	return result.Breakdown{Client: part(b.Client), Network: part(b.Network), ServerWait: part(b.ServerWait),
 		Execution: part(b.Execution), Redirect: part(b.Redirect), Proxy: part(b.Proxy)}
@@ -166,7 +166,7 @@ func errorKinds(g *group) map[string]float64 {
 	kinds := map[string]float64{}
 	for v, n := range g.Failed {
 		if n > 0 {
-			kinds[wire.Verdict(v).String()] += float64(n)
+			kinds[wire.Status(v).String()] += float64(n)
 		}
 	}
 	return kinds
@@ -180,7 +180,7 @@ func (r *Run) nodeResults() []result.Node {
 		n := result.Node{
 			ID: r.cl.NodeName(i), Role: role(r.cl, i), Utilization: r.nodes.utilization(i),
 			Commands:  r.nodes.commands(i) / measuredSeconds(r.cl),
-			QueueMean: usage.Stay.Seconds() / measuredSeconds(r.cl),
+			QueueMean: usage.ResidenceTime.Seconds() / measuredSeconds(r.cl),
 			BytesIn:   float64(usage.BytesIn) / measuredSeconds(r.cl),
 			BytesOut:  r.nodes.bytesOut(i) / measuredSeconds(r.cl), NIC: r.nodes.nicUtilization(i),
 			Cores: cores[i], Memory: r.nodes.memory(i), Calls: r.calls(i), Background: background[i],

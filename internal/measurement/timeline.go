@@ -11,7 +11,7 @@ import (
 )
 
 // eventArguments returns the named numeric arguments of e.
-func eventArguments(e wire.Event) []result.Count {
+func eventArguments(e wire.Event) []result.EventValue {
 	names := strings.Fields(eventFormats[e.Kind].numbers)
 	if len(names) == 0 {
 		return nil
@@ -19,20 +19,20 @@ func eventArguments(e wire.Event) []result.Count {
 	if e.Kind == wire.EventVoteRefused && e.Reason != wire.StaleSlots {
 		names = names[:1] // the other arguments apply only to this reason
 	}
-	numbers := make([]result.Count, 0, len(names))
+	numbers := make([]result.EventValue, 0, len(names))
 	for i, name := range names {
 		if name != "_" {
-			numbers = append(numbers, result.Count{Name: name, Value: [...]int64{e.A, e.B, e.C}[i]})
+			numbers = append(numbers, result.EventValue{Name: name, Value: [...]int64{e.A, e.B, e.C}[i]})
 		}
 	}
 	return numbers
 }
 
 // Lines returns every timeline event in structured form.
-func (r *Run) Lines() []result.Line {
-	lines := make([]result.Line, 0, len(r.cl.Timeline.Events))
+func (r *Run) Lines() []result.RunEvent {
+	lines := make([]result.RunEvent, 0, len(r.cl.Timeline.Events))
 	for _, e := range r.cl.Timeline.Events {
-		usage := result.Line{Seed: r.cl.Seed, Strategy: r.strategy, Micros: int64(e.At / 1000), Kind: e.Kind.String(),
+		usage := result.RunEvent{Seed: r.cl.Seed, Strategy: r.strategy, Micros: int64(e.At / 1000), Kind: e.Kind.String(),
 			Node: nodeName(r.cl, e.Node), About: nodeName(r.cl, e.About), Event: r.timeline.scenarioEvent(e),
 			Reason:  e.Reason.String(),
 			Numbers: eventArguments(e)}
@@ -59,7 +59,7 @@ func (tl *timeline) scenarioEvent(e wire.Event) string {
 		}
 		for i, nodes := range tl.cl.Timeline.Targets {
 			event := &tl.cl.Config.Events[i]
-			if tl.cl.Timeline.Began[i] == e.At && event.Length == time.Duration(e.A) &&
+			if tl.cl.Timeline.StartTimes[i] == e.At && event.Length == time.Duration(e.A) &&
 				slices.Contains(nodes, int(e.Node)) {
 				return event.Name
 			}

@@ -19,11 +19,11 @@ func (tl *timeline) migrationFailure(g *operator.Migration) string {
 		return fmt.Sprintf("the export failed (%s)", g.Reason)
 	case g.Failures > 0:
 		return tl.migrationErrorReply(g)
-	case g.Refused != "":
-		return g.Refused
+	case g.StopReason != "":
+		return g.StopReason
 	case len(g.Unfixed) > 0:
 		return fmt.Sprintf("the tool cannot repair slot %d", g.Unfixed[0])
-	case g.Ended == sim.Never && g.Moved == 0 && g.Waited > 0:
+	case g.Ended == sim.Never && g.Moved == 0 && g.Throttled > 0:
 		return "it was still waiting to start when the run ended"
 	case g.Ended == sim.Never:
 		return "the run ended before it finished"
@@ -33,19 +33,19 @@ func (tl *timeline) migrationFailure(g *operator.Migration) string {
 
 // migrationErrorReply describes the error that ended g, and the slots and nodes involved.
 func (tl *timeline) migrationErrorReply(g *operator.Migration) string {
-	a := &g.Failed
-	text := a.Verdict.String()
+	a := &g.FirstFailure
+	text := a.Status.String()
 	switch {
 	case a.Refusal != wire.Accepted:
 		text = a.Refusal.Text(g.At.First, nodeName(tl.cl, g.At.Target))
-	case a.Verdict == wire.Connection:
+	case a.Status == wire.ConnectionError:
 		text = "the connection to a node was closed"
-	case a.Verdict == wire.Timeout:
+	case a.Status == wire.Timeout:
 		text = "the tool timed out waiting for a reply"
-	case a.Verdict == wire.IOError:
+	case a.Status == wire.IOError:
 		text = "IOERR error or timeout reading to target instance"
 	case a.Remote:
-		text = fmt.Sprintf("ERR Target instance replied with error: %s", a.Verdict)
+		text = fmt.Sprintf("ERR Target instance replied with error: %s", a.Status)
 	}
 	source, which := nodeName(tl.cl, g.At.Source), fmt.Sprintf("slot %d", g.At.First)
 	switch {

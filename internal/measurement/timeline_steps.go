@@ -58,7 +58,7 @@ const maxSimilarSteps = 4
 // collapseBursts collapses each run of more than maxSimilarSteps closely spaced steps of
 // one kind into its first step.
 func (f *stepBuilder) collapseBursts() {
-	var bursts [wire.EventKinds][]*step
+	var bursts [wire.NumEventKinds][]*step
 	flush := func(kind wire.EventKind) {
 		if all := bursts[kind]; len(all) > maxSimilarSteps {
 			for _, s := range all[1:] {
@@ -77,7 +77,7 @@ func (f *stepBuilder) collapseBursts() {
 		}
 		bursts[kind] = append(bursts[kind], s)
 	}
-	for kind := range wire.EventKinds {
+	for kind := range wire.NumEventKinds {
 		flush(kind)
 	}
 	f.steps = slices.DeleteFunc(f.steps, func(s *step) bool { return s.times == 0 })
@@ -167,8 +167,8 @@ func isFault(k wire.EventKind) bool { return k <= wire.EventFork }
 func toggles(k wire.EventKind) bool {
 	switch k {
 	case wire.EventPFAIL, wire.EventPFAILCleared, wire.EventFAIL, wire.EventFAILCleared, wire.EventStateFail,
-		wire.EventStateOK, wire.EventBecamePrimary, wire.EventBecameReplica, wire.EventSDown, wire.EventSUp,
-		wire.EventODown, wire.EventOUp:
+		wire.EventStateOK, wire.EventBecamePrimary, wire.EventBecameReplica, wire.EventSDown, wire.EventSDownCleared,
+		wire.EventODown, wire.EventODownCleared:
 		return true
 	}
 	return false
@@ -178,7 +178,7 @@ func toggles(k wire.EventKind) bool {
 func (tl *timeline) resultStep(s *step) result.Step {
 	out := result.Step{Seconds: seconds(s.first.At), Until: seconds(s.last), Since: result.Number(math.NaN()),
 		Kind:  s.first.Kind.String(),
-		Nodes: len(s.nodes), Times: s.times, Alike: s.merged, Text: tl.text(s.first)}
+		Nodes: len(s.nodes), Times: s.times, Omitted: s.merged, Text: tl.text(s.first)}
 	if s.fault >= 0 {
 		out.Since = result.Number(s.first.At.Sub(s.fault).Seconds())
 	}

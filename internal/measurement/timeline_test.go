@@ -22,9 +22,9 @@ import (
 func runWithEvents(events ...wire.Event) *Run {
 	m := &Run{cl: &cluster.Cluster{Checker: &checker.Checker{System: new(system.System)}}}
 	m.cl.Config.Control.NodeTimeout = 2 * time.Second
-	m.cl.Shape = client.Shape{Primaries: 3, Replicas: 1}
+	m.cl.Shape = client.Topology{Primaries: 3, Replicas: 1}
 	m.cl.Config.Events = []fault.Event{{Name: "kill-a"}, {Name: "late"}}
-	m.cl.Timeline = checker.Timeline{Events: events, Began: []sim.Time{at(5), sim.Never}}
+	m.cl.Timeline = checker.Timeline{Events: events, StartTimes: []sim.Time{at(5), sim.Never}}
 	m.cl.Span.To = at(100)
 	m.clients, m.timeline = newClientStats(m.cl, nil, nil), &timeline{m.cl}
 	return m
@@ -123,7 +123,7 @@ func TestTimelineCollapsesBursts(t *testing.T) {
 	}
 	events = append(events, newEvent(3, wire.EventPFAIL, 2, 1), newEvent(30, wire.EventPFAIL, 2, 3))
 	got := runWithEvents(events...).Timeline()
-	if len(got) != 2 || got[0].Alike != maxSimilarSteps || got[0].Nodes != 2 || got[0].Times != maxSimilarSteps+1 ||
+	if len(got) != 2 || got[0].Omitted != maxSimilarSteps || got[0].Nodes != 2 || got[0].Times != maxSimilarSteps+1 ||
 		got[0].Until != 3 {
 		t.Errorf("got %+v, want one collapsed step and one separate step", got)
 	}
@@ -145,7 +145,7 @@ func TestTimelineSeparatesMigrations(t *testing.T) {
 // Every event kind has its own, well-formed text.
 func TestEventTextsAreDistinct(t *testing.T) {
 	seen := map[string]wire.EventKind{}
-	for kind := range wire.EventKinds {
+	for kind := range wire.NumEventKinds {
 		m := runWithEvents()
 		text := m.timeline.text(newEvent(1, kind, 1, 3, 1, 1, 1))
 		if other, ok := seen[text]; ok || text == "" || strings.Contains(text, "%!") {
@@ -214,7 +214,7 @@ func TestFailoverTimesIgnoreUnrelatedEvents(t *testing.T) {
 		events := append(before, failoverEvents()...)
 		slices.SortStableFunc(events, func(a, b wire.Event) int { return int(a.At - b.At) })
 		m := runWithEvents(events...)
-		m.cl.Timeline.Began = []sim.Time{at(1), at(5)}
+		m.cl.Timeline.StartTimes = []sim.Time{at(1), at(5)}
 		for metric, want := range map[string]float64{"failover.pfail": 2.1, "failover.quorum": 2.4, "failover.fail": 2.5,
 			"failover.election": 3.3, "failover.promoted": 3.302, "failover.recovered": 3.305} {
 			if got := m.Value(Quantity{Metric: metric}); math.Abs(got-want*1e6) > 0.5 {
@@ -229,7 +229,7 @@ func TestFailoverTimesIgnoreUnrelatedEvents(t *testing.T) {
 func TestFailoverTimesWithoutFault(t *testing.T) {
 	m := runWithEvents(failoverEvents()[1:]...)
 	for scripted, want := range map[sim.Time]float64{at(4): 3.1, at(8): 7.1, sim.Never: 7.1} {
-		m.cl.Timeline.Began = []sim.Time{scripted}
+		m.cl.Timeline.StartTimes = []sim.Time{scripted}
 		if got := m.Value(Quantity{Metric: "failover.pfail"}); math.Abs(got-want*1e6) > 0.5 {
 			t.Errorf("scenario event at %v: PFAIL after %v µs, want %v s", scripted, got, want)
 		}
@@ -252,7 +252,7 @@ func TestConvergenceWaitsForRunningNodes(t *testing.T) {
 	if got := owner(append(uninformed, newEvent(9, wire.EventKill, 5, none))); got != 4 {
 		t.Errorf("replica dies after 4 s: converged after %v s, want 4", got)
 	}
-	dead := slices.Insert(slices.Clone(uninformed), 1, newEvent(6, wire.EventLose, 5, none))
+	dead := slices.Insert(slices.Clone(uninformed), 1, newEvent(6, wire.EventHostCrash, 5, none))
 	if got := owner(dead); math.Abs(got-3.304) > 1e-9 {
 		t.Errorf("replica already down: converged after %v s, want 3.304", got)
 	}

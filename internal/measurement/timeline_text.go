@@ -18,10 +18,10 @@ import (
 // skips one) and a text template. Protocol events use the log messages of Redis 7.0
 // (cluster.c, replication.c, sentinel.c), with node names instead of IDs. See
 // timeline.placeholder for the template syntax.
-var eventFormats = [wire.EventKinds]struct{ numbers, text string }{
+var eventFormats = [wire.NumEventKinds]struct{ numbers, text string }{
 	// Injected faults.
 	wire.EventKill:           {"", "is killed"},
-	wire.EventLose:           {"", "goes down with its host"},
+	wire.EventHostCrash:      {"", "goes down with its host"},
 	wire.EventRestart:        {"kept_data", "is restarted without its data"},
 	wire.EventPause:          {"", "is paused"},
 	wire.EventResume:         {"", "is resumed"},
@@ -92,10 +92,10 @@ var eventFormats = [wire.EventKinds]struct{ numbers, text string }{
 	wire.EventAtomicFailed: {"_ task", "the export to {about} failed{because}"},
 
 	// Sentinel. Kinds without a template are logged as "+" followed by their name.
-	wire.EventSUp:             {"", "-sdown {about}"},
+	wire.EventSDownCleared:    {"", "-sdown {about}"},
 	wire.EventODown:           {"sentinels quorum", "+odown {about} #quorum {A}/{B}"},
-	wire.EventOUp:             {"", "-odown {about}"},
-	wire.EventTiltOver:        {"", "-tilt {about}"},
+	wire.EventODownCleared:    {"", "-odown {about}"},
+	wire.EventTiltEnd:         {"", "-tilt {about}"},
 	wire.EventNewEpoch:        {"epoch", "+new-epoch {A}"},
 	wire.EventVoteForLeader:   {"epoch", "+vote-for-leader {about} {A}"},
 	wire.EventElectedLeader:   {"epoch", ""},
@@ -106,15 +106,15 @@ var eventFormats = [wire.EventKinds]struct{ numbers, text string }{
 
 // reasonTexts holds the log messages for why a replica cannot start an election
 // (clusterLogCantFailover) and why a vote is denied (clusterSendFailoverAuthIfNeeded).
-var reasonTexts = [wire.Reasons]string{
-	wire.DataAge:      "Disconnected from master for longer than allowed.",
-	wire.NoFailover:   "cluster-replica-no-failover is set",
-	wire.OldEpoch:     "reqEpoch ({A}) is less than curEpoch",
-	wire.AlreadyVoted: "already voted for epoch {A}",
-	wire.NotReplica:   "it is a master node",
-	wire.PrimaryUp:    "its master is up",
-	wire.VotedShard:   "can't vote about this master before twice the node timeout",
-	wire.StaleSlots:   "a slot's epoch ({C}) is larger than reqEpoch ({B})",
+var reasonTexts = [wire.NumReasons]string{
+	wire.DataTooOld:    "Disconnected from master for longer than allowed.",
+	wire.NoFailover:    "cluster-replica-no-failover is set",
+	wire.OldEpoch:      "reqEpoch ({A}) is less than curEpoch",
+	wire.AlreadyVoted:  "already voted for epoch {A}",
+	wire.NotReplica:    "it is a master node",
+	wire.PrimaryUp:     "its master is up",
+	wire.VotedForShard: "can't vote about this master before twice the node timeout",
+	wire.StaleSlots:    "a slot's epoch ({C}) is larger than reqEpoch ({B})",
 }
 
 // text returns the description of e.
@@ -141,14 +141,14 @@ func (tl *timeline) template(e wire.Event) string {
 		{wire.EventRestart, e.B == 1, "is started for the first time"},
 		{wire.EventDisk, e.A == 0, "fsync latency returns to normal"},
 		{wire.EventFAIL, e.A == 0, "FAIL message received about {about}"},
-		{wire.EventFAILCleared, e.Reason == wire.NobodyTook,
+		{wire.EventFAILCleared, e.Reason == wire.NoTakeover,
 			"Clear FAIL state for node {about}: is reachable again and nobody is serving its slots after some time."},
 		{wire.EventBecamePrimary, isSlotless(tl.cl), "MASTER MODE enabled, replacing {about}"},
 		{wire.EventBecameReplica, isSlotless(tl.cl), "REPLICAOF {about} enabled"},
 		{wire.EventManualFailover, e.A == int64(gossip.FailoverForce), "Forced failover user request accepted."},
 		{wire.EventManualFailover, e.A == int64(gossip.FailoverTakeover),
 			"Taking over the master user request accepted."},
-		{wire.EventManualFailoverEnd, e.Reason == wire.TimedOut, "Manual failover timed out."},
+		{wire.EventManualFailoverEnd, e.Reason == wire.FailoverTimedOut, "Manual failover timed out."},
 		{wire.EventReplicationLost, e.A == 1, "MASTER <-> REPLICA sync: connection lost{because}"},
 		{wire.EventSaving, e.B == 1, "Background append only file rewriting started"},
 		{wire.EventSaved, e.B == 1, "Background AOF rewrite terminated with success"},
@@ -232,7 +232,7 @@ func blockedBy(cl *cluster.Cluster, by int64, key wire.Key) string {
 		return "fsync of its append-only file"
 	case !ok:
 		return "a long event loop cycle"
-	case c.Keyed():
+	case c.HasKeys():
 		return fmt.Sprintf("%s on %s", c, cl.Config.Keys.Name(key))
 	}
 	return c.String()

@@ -46,7 +46,7 @@ type step struct {
 
 // newPlan groups moves into steps and computes their effect on t.
 func newPlan(t *Topology, planner string, moves *migration.Plan, emptyReason string) (*Plan, error) {
-	after, err := t.layout.After(moves)
+	after, err := t.layout.Apply(moves)
 	if err != nil {
 		return nil, err
 	}

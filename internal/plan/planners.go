@@ -166,13 +166,13 @@ func (o RebalanceOptions) imitatesRedisCLI() bool {
 }
 
 // resolve applies defaults and matches the weights to the primaries of t.
-func (o RebalanceOptions) resolve(t *Topology) (migration.Rebalancing, error) {
-	r := migration.Rebalancing{UseEmpty: o.UseEmpty}
+func (o RebalanceOptions) resolve(t *Topology) (migration.RebalanceOptions, error) {
+	r := migration.RebalanceOptions{UseEmpty: o.UseEmpty}
 	name := cmp.Or(o.Planner, migration.RulesNames()[0])
 	if err := schema.Choose("planner", name, migration.RulesNames()); err != nil {
 		return r, fmt.Errorf("--planner: %w", err)
 	}
-	r.Rules, _, _ = migration.RulesOf(name)
+	r.Rules, _, _ = migration.LookupRules(name)
 	if o.Threshold != nil {
 		r.Threshold = migration.DecimalOf(*o.Threshold)
 	} else if !r.Rules.Fair {
@@ -180,7 +180,7 @@ func (o RebalanceOptions) resolve(t *Topology) (migration.Rebalancing, error) {
 	}
 	r.Weights = slices.Repeat([]migration.Decimal{migration.One}, len(t.cluster.Primaries))
 	seen := map[slots.Owner]bool{}
-	const maxWeight = float64(migration.DecimalMax / migration.One)
+	const maxWeight = float64(migration.MaxDecimal / migration.One)
 	for _, pair := range o.Weights {
 		equals := strings.LastIndexByte(pair, '=')
 		if equals < 0 {

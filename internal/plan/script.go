@@ -153,7 +153,7 @@ func (s step) rangeArgs() string {
 }
 
 // rebalanceArgs returns the shell-quoted arguments of redis-cli --cluster for r.
-func (t *Topology) rebalanceArgs(r migration.Rebalancing) []string {
+func (t *Topology) rebalanceArgs(r migration.RebalanceOptions) []string {
 	args := []string{"rebalance", t.shellAddress(0)}
 	if slices.ContainsFunc(r.Weights, func(w migration.Decimal) bool { return w != migration.One }) {
 		args = append(args, "--cluster-weight")

@@ -48,7 +48,7 @@ func (p *Plan) summary() (lines []string) {
 	t := p.topology
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	switch n := p.moves.Len(); {
-	case p.moves.Outcome == migration.Endless:
+	case p.moves.Outcome == migration.InfiniteLoop:
 		add("Redis 4's redis-trib.rb would loop forever here, because no primary may take the slots left over after rounding.")
 	case n == 0 && p.moves.Outcome != migration.Bottleneck:
 		add("No slots move: %s.", p.emptyReason)

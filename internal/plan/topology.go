@@ -31,7 +31,7 @@ type Input struct {
 	// Scenario's baseline strategy, otherwise from Nodes if that includes it.
 	Load     *importer.Evidence
 	Scenario *scenario.Scenario
-	By       operator.Quantity // what to count as load; "" means CPU time
+	By       operator.LoadMetric // what to count as load; "" means CPU time
 }
 
 // A Topology is a cluster in which every slot has an owner, with the load on
@@ -40,7 +40,7 @@ type Topology struct {
 	cluster  *importer.Cluster
 	layout   *migration.Layout
 	usage    *migration.SlotUsage // nil if unknown
-	quantity operator.Quantity    // what usage counts
+	quantity operator.LoadMetric  // what usage counts
 }
 
 // A SimulationError reports that the scenario failed to run. All other errors
@@ -67,7 +67,7 @@ func NewTopology(ctx context.Context, in Input) (*Topology, error) {
 	if slot := slices.Index(c.Owners[:], slots.None); slot >= 0 {
 		return nil, fmt.Errorf("slot %d has no owner. Assign all %d slots first", slot, slots.Count)
 	}
-	t := &Topology{cluster: c, layout: &migration.Layout{Owners: c.Owners}, quantity: cmp.Or(in.By, operator.ByWork)}
+	t := &Topology{cluster: c, layout: &migration.Layout{Owners: c.Owners}, quantity: cmp.Or(in.By, operator.ByCPU)}
 	for i := range c.Primaries {
 		t.layout.Nodes = append(t.layout.Nodes, slots.Owner(i))
 	}
@@ -107,13 +107,13 @@ func (in *Input) cluster() (*importer.Cluster, error) {
 }
 
 // slotStatsFields maps each quantity to its field for [importer.Evidence.SlotUsage].
-var slotStatsFields = map[operator.Quantity]string{
-	operator.ByWork: "cpu-usec", operator.ByBytes: "memory-bytes", operator.ByKeys: "key-count",
+var slotStatsFields = map[operator.LoadMetric]string{
+	operator.ByCPU: "cpu-usec", operator.ByBytes: "memory-bytes", operator.ByKeys: "key-count",
 	operator.ByCommands: "commands",
 }
 
 // usage returns the load on each slot, or nil if it is unknown.
-func (in *Input) usage(ctx context.Context, by operator.Quantity) (*migration.SlotUsage, error) {
+func (in *Input) usage(ctx context.Context, by operator.LoadMetric) (*migration.SlotUsage, error) {
 	switch {
 	case in.Load != nil:
 		return in.Load.SlotUsage(slotStatsFields[by])
@@ -123,7 +123,7 @@ func (in *Input) usage(ctx context.Context, by operator.Quantity) (*migration.Sl
 			return nil, &SimulationError{err}
 		}
 		hasTraffic := len(in.Scenario.Strategies[in.Scenario.Baseline()].Settings.Workloads) > 0
-		if hasTraffic && (by == operator.ByWork || by == operator.ByCommands) && *usage == (migration.SlotUsage{}) {
+		if hasTraffic && (by == operator.ByCPU || by == operator.ByCommands) && *usage == (migration.SlotUsage{}) {
 			return nil, fmt.Errorf("%s: %w", in.Scenario.File, experiment.ErrNoOperations)
 		}
 		return usage, nil

@@ -66,7 +66,7 @@ func (r *Request) Run(ctx context.Context, s *scenario.Scenario, simulate Simula
 	res.SlowMotion = slowdown
 	if r.Record {
 		res.Scenario.Arguments = r.arguments()
-		res.Scenario.Files, res.Scenario.Absent = embeddableRecordings(s)
+		res.Scenario.Files, res.Scenario.OmittedFiles = embeddableRecordings(s)
 	}
 	return res, err
 }

@@ -75,11 +75,11 @@ func lists(topic string) (names []string) {
 	case "libraries":
 		return Libraries()
 	case "errors":
-		return client.RetryKinds()
+		return client.RetryableErrorNames()
 	case "planners":
 		return migration.RulesNames()
 	case "loads":
-		for _, q := range operator.Quantities() {
+		for _, q := range operator.LoadMetrics() {
 			names = append(names, string(q))
 		}
 		return names
@@ -126,7 +126,7 @@ func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 		}
 	case *workloads.Popularity:
 		parseText(b, v, p, parsePopularity)
-	case *fault.Place:
+	case *fault.Selector:
 		parseText(b, v, p, ParsePlace)
 	case *operator.Interval:
 		parseText(b, v, p, parseInterval)
@@ -134,15 +134,15 @@ func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 		parseText(b, v, p, parseRanges)
 	case *[]workloads.Share:
 		b.mix(v, p)
-	case *[]fault.Elsewhere:
+	case *[]fault.PlacementOverride:
 		b.placement(v, p)
 	case *network.Config:
 		b.network(v, p)
 	case *client.Config:
 		b.client(v, p)
-	case *client.Causes:
+	case *client.RefreshTriggers:
 		b.causes(v, p)
-	case *client.Pauses:
+	case *client.RetryDelays:
 		b.pauses(v, p)
 	case *[]Workload:
 		b.workloads(v, p)
@@ -271,7 +271,7 @@ func (b *binder) client(v *value, c *client.Config) {
 	if profile := profileOf(v.table().text("library")); profile != nil {
 		b.table(profile, c, "client")
 		for key, errors := range inShort {
-			cause := client.Cause{}
+			cause := client.RefreshTrigger{}
 			if word := v.get(key); word == nil {
 				continue
 			} else if word.data == true || word.data == string(client.MovedRefresh) {
@@ -286,43 +286,43 @@ func (b *binder) client(v *value, c *client.Config) {
 }
 
 // causes reads what makes a process load the slot map, upon what a library has set.
-func (b *binder) causes(v *value, causes *client.Causes) {
+func (b *binder) causes(v *value, causes *client.RefreshTriggers) {
 	b.refuse(!isTable(v), v, `%s is not a table. Write one such as { MOVED = "0s" }`, schema.Kind(v.data))
-	*causes = causes.With("", client.Cause{})
+	*causes = causes.With("", client.RefreshTrigger{})
 	for _, name := range v.table().keys {
-		cause := client.Cause{}
-		b.note(v.get(name), schema.Choose("error", name, client.CauseNames()))
+		cause := client.RefreshTrigger{}
+		b.note(v.get(name), schema.Choose("error", name, client.TriggerNames()))
 		parseText(b, v.get(name), &cause, parseCause)
 		*causes = causes.With(name, cause)
 	}
 }
 
 // pauses reads how long a client waits before it retries after single errors, upon what a library has set.
-func (b *binder) pauses(v *value, pauses *client.Pauses) {
+func (b *binder) pauses(v *value, pauses *client.RetryDelays) {
 	b.refuse(!isTable(v), v, `%s is not a table. Write one such as { CLUSTERDOWN = "250ms" }`, schema.Kind(v.data))
 	*pauses = pauses.With("", sim.Distribution{})
 	for _, name := range v.table().keys {
 		pause := sim.Distribution{}
-		b.note(v.get(name), schema.Choose("error", name, client.RetryKinds()))
+		b.note(v.get(name), schema.Choose("error", name, client.RetryableErrorNames()))
 		parseText(b, v.get(name), &pause, schema.ParseDistribution)
 		*pauses = pauses.With(name, pause)
 	}
 }
 
 // parseCause reads when an error makes a process load the slot map: after a pause, every so many times, or never.
-func parseCause(text string) (cause client.Cause, err error) {
+func parseCause(text string) (cause client.RefreshTrigger, err error) {
 	if text == "never" {
 		return cause, nil
 	}
 	cause.Nth = 1
 	if nth, counts := strings.CutPrefix(text, "every "); counts {
-		nth, cause.Tries = strings.CutSuffix(nth, " of a command")
+		nth, cause.PerCommand = strings.CutSuffix(nth, " of a command")
 		if cause.Nth, err = strconv.Atoi(strings.TrimRight(nth, "stndrh")); err != nil || cause.Nth < 1 {
 			return cause, fmt.Errorf(`%q is not a count. Write one such as "every 10th" or "every 2nd of a command"`, text)
 		}
 		return cause, nil
 	}
-	cause.After, err = schema.ParseDistribution(text)
+	cause.Delay, err = schema.ParseDistribution(text)
 	return cause, err
 }
 

@@ -17,18 +17,18 @@ const needsGossip = "needs the cluster bus. Set cluster.gossip = true"
 // What can be done to nodes without a control plane, to a cluster alone (beside the migration of slots), and to
 // Sentinels.
 var (
-	withoutGossip = []fault.Do{fault.DoSlow, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoThaw,
-		fault.DoPartition, fault.DoHeal, fault.DoLink, fault.DoKill, fault.DoLose,
-		fault.DoCrash, fault.DoTurnOff, fault.DoTurnOn, fault.DoMonitor, fault.DoPolicy}
-	clusterOnly = []fault.Do{fault.DoAdd, fault.DoReplicate, fault.DoForget, fault.DoFailover,
-		fault.DoTakeover, fault.DoClaim, fault.DoAddSlots, fault.DoDelSlots, fault.DoInterrupt}
-	atSentinels = []fault.Do{fault.DoKill, fault.DoLose, fault.DoRestart, fault.DoFreeze, fault.DoThaw,
-		fault.DoPartition, fault.DoLink, fault.DoFailover}
-	takesAway = []fault.Do{fault.DoKill, fault.DoLose, fault.DoRestart, fault.DoPartition}
+	withoutGossip = []fault.Do{fault.DoSlowCommand, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoResume,
+		fault.DoPartition, fault.DoHeal, fault.DoDegradeLink, fault.DoKill, fault.DoCrashHost,
+		fault.DoCrashClient, fault.DoDisable, fault.DoEnable, fault.DoMonitor, fault.DoPolicy}
+	clusterOnly = []fault.Do{fault.DoAddNode, fault.DoReplicate, fault.DoForget, fault.DoFailover,
+		fault.DoTakeover, fault.DoClaimSlots, fault.DoAddSlots, fault.DoDelSlots, fault.DoInterruptMigration}
+	atSentinels = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoFreeze, fault.DoResume,
+		fault.DoPartition, fault.DoDegradeLink, fault.DoFailover}
+	takesAway = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoPartition}
 )
 
 // isSentinel reports whether a place has Sentinels alone.
-func isSentinel(p fault.Place) bool {
+func isSentinel(p fault.Selector) bool {
 	return p.Kind == fault.AtSentinel || p.Kind == fault.AtSentinels
 }
 
@@ -44,7 +44,7 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 		if e.When.After != "" {
 			b.note(t.at("after"), schema.Choose("event", e.When.After, known))
 		}
-		for _, other := range []struct{ key, name string }{{"of", e.When.AfterEvent}, {"event", e.Ends}} {
+		for _, other := range []struct{ key, name string }{{"of", e.When.AfterEvent}, {"event", e.EndsEvent}} {
 			if other.name != "" {
 				b.note(t.at(other.key), schema.Choose("event", other.name, names))
 			}
@@ -64,8 +64,8 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	rules, _, _ := gossip.Version(c.Version)
 	sentinels := slices.ContainsFunc(e.Nodes, isSentinel)
 	failover := e.Do == fault.DoFailover && c.Kind == KindSentinel // SENTINEL FAILOVER
-	cuts := e.Do == fault.DoPartition || e.Do == fault.DoLink
-	kills := e.Do == fault.DoKill || e.Do == fault.DoLose
+	cuts := e.Do == fault.DoPartition || e.Do == fault.DoDegradeLink
+	kills := e.Do == fault.DoKill || e.Do == fault.DoCrashHost
 	var proxies, clients, nodes, itself bool
 	for _, p := range slices.Concat(e.Nodes, e.Others) {
 		switch p.Kind {
@@ -97,12 +97,12 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	b.refuse(failover && (!sentinels || !isSentinel(e.Nodes[0])), t.at("node"),
 		`SENTINEL FAILOVER needs a Sentinel. Write node = "sentinel 0"`)
 	b.refuse(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER has no modes. Remove it")
-	b.refuse(proxies && !cuts && e.Do != fault.DoCrash, do,
+	b.refuse(proxies && !cuts && e.Do != fault.DoCrashClient, do,
 		`a proxy does not have this action. Write "crash-client", "partition" or "degrade-link"`)
 	b.refuse(clients && cuts && s.Proxy.Pods > 0, do,
 		`with proxies, applications do not talk to nodes. Write one such as node = "proxy 0"`)
 	b.refuse(cuts && len(e.Others) > 0 && !nodes, do, `these places have connections to nodes only. Write from = "all"`)
-	b.refuse(e.Moves() && itself, do, "source and target are the same node. Write two")
+	b.refuse(e.MovesSlots() && itself, do, "source and target are the same node. Write two")
 }
 
 // checkTime notes an event after the end of the run. A run that a flag has made shorter may leave events out.
@@ -111,10 +111,10 @@ func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	end := s.Warmup + s.Duration
 	known := e.When.After == "" && e.When.Rule == nil && e.When.At != sim.Never
 	c := &e.Random
-	b.refuse(c.Times > 0 && !t.has("every"), t.at("repeat"), `needs every. Set every = "10s", for example`)
+	b.refuse(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `needs every. Set every = "10s", for example`)
 	b.refuse(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "0 is no interval. Write a longer one")
-	b.refuse(c.Times == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.OccurrencesMax, t.at("every"),
-		"the action would be repeated more than %d times. Write a longer interval, or set repeat", fault.OccurrencesMax)
+	b.refuse(c.MaxCount == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.MaxOccurrences, t.at("every"),
+		"the action would be repeated more than %d times. Write a longer interval, or set repeat", fault.MaxOccurrences)
 	b.refuse(known && !flag && e.When.At >= sim.Time(end), t.at("at"),
 		`%v is not before the end of the run (%v, warm-up included). Write an earlier time, or "never"`,
 		time.Duration(e.When.At), end)
@@ -122,7 +122,7 @@ func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 
 // checkPlaces notes places that the cluster does not have.
 func (b *binder) checkPlaces(t *value, s *Settings, e *fault.Event) {
-	check := func(places []fault.Place, keys ...string) {
+	check := func(places []fault.Selector, keys ...string) {
 		for _, p := range places {
 			if lacks := s.Lacks(p); lacks != "" {
 				at := t
@@ -138,7 +138,7 @@ func (b *binder) checkPlaces(t *value, s *Settings, e *fault.Event) {
 	check(e.Nodes, "nodes", "node")
 	check(e.Others, "replicas", "to", "from")
 	for _, w := range e.Weights {
-		check([]fault.Place{w.Place}, "weights")
+		check([]fault.Selector{w.Nodes}, "weights")
 	}
 }
 
@@ -186,13 +186,13 @@ func eventIndex(events []fault.Event, name string) int {
 
 // checkEnds notes an event that would end nothing: the other event does not last, or comes later.
 func (b *binder) checkEnds(t *value, events []fault.Event, e *fault.Event) {
-	i := eventIndex(events, e.Ends)
+	i := eventIndex(events, e.EndsEvent)
 	if i < 0 {
 		return
 	}
 	ended := &events[i]
-	lasts, what := ended.Do == fault.DoPartition || ended.Do == fault.DoLink, "a partition or a link"
-	if e.Do == fault.DoInterrupt {
+	lasts, what := ended.Do == fault.DoPartition || ended.Do == fault.DoDegradeLink, "a partition or a link"
+	if e.Do == fault.DoInterruptMigration {
 		lasts, what = migrates(ended.Do), "an event that migrates slots"
 	}
 	b.refuse(!lasts, t.at("event"),

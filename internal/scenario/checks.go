@@ -61,7 +61,7 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 			break // a mistake in one of them has been noted
 		}
 		where := placed.values[placed.keys[i]]
-		for _, p := range []fault.Place{e.Nodes, e.At} {
+		for _, p := range []fault.Selector{e.Nodes, e.At} {
 			lacks := s.Lacks(p)
 			b.refuse(lacks != "", where, "%s", lacks)
 		}
@@ -157,7 +157,7 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	b.refuse((c.AppendOnly || c.Save != "") && !s.Cluster.Gossip, t.at("appendonly"), needsGossip)
 	_, err := node.ParseSave(c.Save)
 	b.note(t.at("save"), err)
-	unreachable := func(limit int64) bool { return limit > 0 && (limit < c.WriteBytesMax || c.WriteBytesMax == 0) }
+	unreachable := func(limit int64) bool { return limit > 0 && (limit < c.MaxWritePerCycle || c.MaxWritePerCycle == 0) }
 	b.refuse(unreachable(c.Hard), t.at("client_output_buffer_limit_normal"),
 		"below max_write_per_cycle it is never reached. Raise it")
 	b.refuse(unreachable(c.Soft), t.at("client_output_buffer_limit_normal_soft"),

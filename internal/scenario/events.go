@@ -29,10 +29,10 @@ type eventTable struct {
 	Times int              `toml:"repeat" range:"1 to 10000" about:"with every: how often it happens; else until the run ends"`
 	Do    string           `toml:"do" about:"the action; see simulate list actions"`
 
-	Node  []fault.Place `toml:"node" about:"its target: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\"; or a list"`
-	Nodes []fault.Place `toml:"nodes" about:"the same as node"`
-	From  []fault.Place `toml:"from" about:"partition, link: the other side, else all nodes, but no clients; reshard: the sources, else all primaries"`
-	To    []fault.Place `toml:"to" about:"add, replicate: the primary to follow; forget: the node that is forgotten; drain: the target, else all other primaries"`
+	Node  []fault.Selector `toml:"node" about:"its target: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\"; or a list"`
+	Nodes []fault.Selector `toml:"nodes" about:"the same as node"`
+	From  []fault.Selector `toml:"from" about:"partition, link: the other side, else all nodes, but no clients; reshard: the sources, else all primaries"`
+	To    []fault.Selector `toml:"to" about:"add, replicate: the primary to follow; forget: the node that is forgotten; drain: the target, else all other primaries"`
 
 	For       sim.Distribution `toml:"for" range:"above 0" about:"duration, or a distribution; kill, lose: time until the process is restarted; else it lasts until the end"`
 	Length    sim.Distribution `toml:"block_time" about:"how long the node is blocked, or a distribution; slow-disk: what each fsync takes longer"`
@@ -50,7 +50,7 @@ type eventTable struct {
 
 	Key       string             `toml:"key" about:"the slot of this key, in place of slots"`
 	Count     int                `toml:"count" range:"1 to 16384" about:"reshard: slots to migrate; scale-out: slots for each new node; hottest: most slots to migrate"`
-	With      []fault.Place      `toml:"replicas" about:"nodes that join as replicas of the new ones, such as \"added 1\""`
+	With      []fault.Selector   `toml:"replicas" about:"nodes that join as replicas of the new ones, such as \"added 1\""`
 	Weights   map[string]float64 `toml:"weights" about:"weights of nodes, such as { \"primary 0\" = 2 }; else 1 (--cluster-weight)"`
 	Threshold float64            `toml:"threshold" default:"2" range:"0 to 100" about:"per cent by which a node may miss its share (--cluster-threshold)"`
 	UseEmpty  bool               `toml:"use_empty_primaries" about:"nodes without slots get some (--cluster-use-empty-masters)"`
@@ -116,7 +116,7 @@ func (b *binder) event(name string, v *value) fault.Event {
 		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.With),
 		For: t.For.Mean(), Length: t.Length.Mean() + t.Latency.Mean(), Random: t.random(),
 		Loss: t.Loss, OneWay: t.Direction == "one-way", BusOnly: t.BusOnly,
-		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, Ends: t.Ends, Policy: t.Policy}
+		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, EndsEvent: t.Ends, Policy: t.Policy}
 	switch t.Mode {
 	case "force":
 		e.Mode = gossip.FailoverForce
@@ -125,9 +125,9 @@ func (b *binder) event(name string, v *value) fault.Event {
 	}
 	switch t.Part {
 	case "coalescing":
-		e.Part = cache.CoalescePart
+		e.Feature = cache.FeatureCoalescing
 	case "buffer":
-		e.Part = cache.BufferPart
+		e.Feature = cache.FeatureBuffering
 	}
 	if migrates(e.Do) {
 		b.migration(v, &t, &e)
@@ -143,7 +143,7 @@ func (t *eventTable) random() fault.Random {
 		}
 		return d
 	}
-	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Length: drawn(t.Length), Every: t.Every, Times: t.Times}
+	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Length: drawn(t.Length), Every: t.Every, MaxCount: t.Times}
 	if t.Latency != (sim.Distribution{}) {
 		c.Length = drawn(t.Latency)
 	}
@@ -205,32 +205,32 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 	if t.Key != "" {
 		e.Ranges = []slots.Range{{First: slots.Of(t.Key), Last: slots.Of(t.Key)}}
 	}
-	b.refuse(e.Do == fault.DoIsolate && len(e.Ranges) > 0 && len(e.Ranges)+e.Ranges[0].Len() > 2, v.at("slots"),
+	b.refuse(e.Do == fault.DoIsolateSlot && len(e.Ranges) > 0 && len(e.Ranges)+e.Ranges[0].Len() > 2, v.at("slots"),
 		"several slots cannot be isolated. Write one")
-	joins := func(p fault.Place) bool { return p.Kind == fault.AtAdded || p.Kind == fault.AtAllAdded }
+	joins := func(p fault.Selector) bool { return p.Kind == fault.AtAdded || p.Kind == fault.AtAllAdded }
 	for _, p := range e.Nodes {
 		b.refuse(e.Do == fault.DoScaleOut && !joins(p), v.at("node"),
 			`nodes that join are "added 0" or "added 0 to 2"`)
 	}
 
-	rules, _, _ := migration.RulesOf(t.Planner)
-	e.Selection = operator.Selection{Count: t.Count, By: operator.Quantity(t.By), Within: migration.DecimalOf(t.Within),
-		Balancing: migration.Rebalancing{Rules: rules, Threshold: migration.DecimalOf(t.Threshold),
+	rules, _, _ := migration.LookupRules(t.Planner)
+	e.Selection = operator.Selection{Count: t.Count, By: operator.LoadMetric(t.By), Tolerance: migration.DecimalOf(t.Within),
+		Balancing: migration.RebalanceOptions{Rules: rules, Threshold: migration.DecimalOf(t.Threshold),
 			UseEmpty: t.UseEmpty || e.Do == fault.DoScaleOut}}
-	most := float64(migration.DecimalMax / migration.One)
+	most := float64(migration.MaxDecimal / migration.One)
 	for _, name := range v.find("weights").table().keys {
 		p, err := ParsePlace(name)
 		at, weight := v.find("weights").get(name), t.Weights[name]
 		b.note(at, err)
 		b.refuse(weight < 0 || weight > most, at, "%v is out of range (0 to %v)", weight, most)
-		e.Weights = append(e.Weights, fault.Weight{Place: p, Weight: migration.DecimalOf(min(weight, most))})
+		e.Weights = append(e.Weights, fault.Weight{Nodes: p, Weight: migration.DecimalOf(min(weight, most))})
 	}
 
 	e.Tool = migration.RedisCLI()
-	e.Tool.Thrifty, e.Tool.Atomic = t.Tool == "minimal", t.Tool == "atomic"
-	e.Tool.Batch, e.Tool.Timeout, e.Tool.Answer, e.Tool.Replace = t.Batch, t.Timeout, t.Answer, t.Replace
-	e.Pace = operator.Pace{Parallel: t.Parallel, Pause: t.Pause, Skip: t.OnError == "skip", Low: t.LowTraffic,
-		Below: t.Below, SlowAt: t.SlowAt, StopAt: t.StopAt}
+	e.Tool.Minimal, e.Tool.Atomic = t.Tool == "minimal", t.Tool == "atomic"
+	e.Tool.Batch, e.Tool.Timeout, e.Tool.ReplyTimeout, e.Tool.Replace = t.Batch, t.Timeout, t.Answer, t.Replace
+	e.Pace = operator.Pace{Parallel: t.Parallel, Pause: t.Pause, SkipFailed: t.OnError == "skip", Windows: t.LowTraffic,
+		PauseAboveRate: t.Below, PauseAboveP99: t.SlowAt, StopAboveP99: t.StopAt}
 }
 
 // parseRanges reads slots such as "0-5460, 7", or "none".
@@ -268,7 +268,7 @@ func parseInterval(text string) (operator.Interval, error) {
 // EventKinds returns the kinds of the timeline.
 func EventKinds() []string {
 	var kinds []string
-	for k := range wire.EventKinds {
+	for k := range wire.NumEventKinds {
 		kinds = append(kinds, k.String())
 	}
 	return kinds
@@ -277,7 +277,7 @@ func EventKinds() []string {
 // Reasons returns the reasons that the timeline gives.
 func Reasons() []string {
 	var reasons []string
-	for r := wire.NoReason + 1; r < wire.Reasons; r++ {
+	for r := wire.NoReason + 1; r < wire.NumReasons; r++ {
 		reasons = append(reasons, r.String())
 	}
 	return reasons

@@ -66,24 +66,24 @@ node = "added 0"
 mode = "force"
 `)
 	at := func(d time.Duration) sim.Time { return sim.Time(d) }
-	place := func(kind fault.PlaceKind, i, j int) fault.Place { return fault.Place{Kind: kind, I: i, J: j} }
+	place := func(kind fault.SelectorKind, i, j int) fault.Selector { return fault.Selector{Kind: kind, I: i, J: j} }
 	want := []fault.Event{
 		{Name: "kill", Do: fault.DoKill, When: fault.When{At: at(5 * time.Second), Until: at(10 * time.Second)},
-			Nodes: []fault.Place{place(fault.AtPrimary, 0, 0), place(fault.AtMachine, 1, 0)},
+			Nodes: []fault.Selector{place(fault.AtPrimary, 0, 0), place(fault.AtMachine, 1, 0)},
 			For:   3 * time.Second, KeepData: true},
 		{Name: "cut", Do: fault.DoPartition, When: fault.When{At: at(time.Second), After: "kill"},
-			Nodes: []fault.Place{place(fault.AtPrimaryOfSlot, 12, 0), place(fault.AtClients, 1, 0)},
-			Others: []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: int(slots.Of("foo")), Key: "foo"},
+			Nodes: []fault.Selector{place(fault.AtPrimaryOfSlot, 12, 0), place(fault.AtClients, 1, 0)},
+			Others: []fault.Selector{{Kind: fault.AtPrimaryOfSlot, I: int(slots.Of("foo")), Key: "foo"},
 				place(fault.AtReplicaOfSlot, 7, 1)},
 			OneWay: true, BusOnly: true},
-		{Name: "late", Do: fault.DoLink, When: fault.When{After: "election-won", AfterEvent: "kill"},
-			Nodes: []fault.Place{place(fault.AtZone, 1, 0)}, Length: 20 * time.Millisecond, Loss: 0.25},
-		{Name: "heal", Do: fault.DoHeal, When: fault.When{At: at(30 * time.Second)}, Ends: "cut"},
-		{Name: "claim", Do: fault.DoClaim, When: fault.When{At: at(31 * time.Second)},
-			Nodes: []fault.Place{place(fault.AtReplica, 1, 1)}, Epoch: 9,
+		{Name: "late", Do: fault.DoDegradeLink, When: fault.When{After: "election-won", AfterEvent: "kill"},
+			Nodes: []fault.Selector{place(fault.AtZone, 1, 0)}, Length: 20 * time.Millisecond, Loss: 0.25},
+		{Name: "heal", Do: fault.DoHeal, When: fault.When{At: at(30 * time.Second)}, EndsEvent: "cut"},
+		{Name: "claim", Do: fault.DoClaimSlots, When: fault.When{At: at(31 * time.Second)},
+			Nodes: []fault.Selector{place(fault.AtReplica, 1, 1)}, Epoch: 9,
 			Ranges: []slots.Range{{First: 0, Last: 99}, {First: 5461, Last: 5461}}},
 		{Name: "order", Do: fault.DoFailover, When: fault.When{At: at(32 * time.Second)},
-			Nodes: []fault.Place{place(fault.AtAdded, 0, 0)}, Mode: gossip.FailoverForce},
+			Nodes: []fault.Selector{place(fault.AtAdded, 0, 0)}, Mode: gossip.FailoverForce},
 	}
 	got := s.Strategies[0].Settings.Events
 	for i := range want {
@@ -170,14 +170,14 @@ do = "balance-load"
 by = "bytes"
 tolerance = 0.05
 `)
-	place := func(kind fault.PlaceKind, i, j int) fault.Place { return fault.Place{Kind: kind, I: i, J: j} }
+	place := func(kind fault.SelectorKind, i, j int) fault.Selector { return fault.Selector{Kind: kind, I: i, J: j} }
 	at := func(d time.Duration) sim.Time { return sim.Time(d) }
 	events := s.Strategies[0].Settings.Events
 	move, grow, drain, level := &events[0], &events[1], &events[2], &events[3]
 	tool := migration.RedisCLI()
-	tool.Thrifty, tool.Batch, tool.Timeout, tool.Answer, tool.Replace = true, 100, 5*time.Second, 7*time.Second, true
-	pace := operator.Pace{Parallel: 3, Pause: sim.Constant(10 * time.Millisecond), Skip: true, Below: 100_000,
-		SlowAt: 2 * time.Millisecond, StopAt: 10 * time.Millisecond, Low: []operator.Interval{{From: at(5 * time.Second), To: at(10 * time.Second)},
+	tool.Minimal, tool.Batch, tool.Timeout, tool.ReplyTimeout, tool.Replace = true, 100, 5*time.Second, 7*time.Second, true
+	pace := operator.Pace{Parallel: 3, Pause: sim.Constant(10 * time.Millisecond), SkipFailed: true, PauseAboveRate: 100_000,
+		PauseAboveP99: 2 * time.Millisecond, StopAboveP99: 10 * time.Millisecond, Windows: []operator.Interval{{From: at(5 * time.Second), To: at(10 * time.Second)},
 			{From: at(20 * time.Second), To: at(30 * time.Second)}}}
 	if !reflect.DeepEqual(move.Ranges, []slots.Range{{First: 0, Last: 99}, {First: 200, Last: 200}}) ||
 		move.Tool != tool || !reflect.DeepEqual(move.Pace, pace) {
@@ -185,15 +185,15 @@ tolerance = 0.05
 	}
 	rule := &fault.Rule{For: 2 * time.Second, Terms: []fault.Term{
 		{Metric: "node.utilization.max", Above: true, Limit: 0.8}, {Metric: "p99", Above: true, Limit: 5000}}}
-	weight := []fault.Weight{{Place: place(fault.AtPrimary, 0, 0), Weight: migration.One / 2}}
+	weight := []fault.Weight{{Nodes: place(fault.AtPrimary, 0, 0), Weight: migration.One / 2}}
 	if !reflect.DeepEqual(grow.When, fault.When{At: at(time.Second), Rule: rule}) || !grow.Tool.Atomic ||
-		!reflect.DeepEqual(grow.Nodes, []fault.Place{place(fault.AtAllAdded, 0, 1)}) ||
-		!reflect.DeepEqual(grow.Others, []fault.Place{place(fault.AtAllAdded, 2, 3)}) ||
-		!reflect.DeepEqual(grow.Weights, weight) || fault.Added(events) != 4 {
+		!reflect.DeepEqual(grow.Nodes, []fault.Selector{place(fault.AtAllAdded, 0, 1)}) ||
+		!reflect.DeepEqual(grow.Others, []fault.Selector{place(fault.AtAllAdded, 2, 3)}) ||
+		!reflect.DeepEqual(grow.Weights, weight) || fault.NumAddedNodes(events) != 4 {
 		t.Errorf("scale-out is %+v", *grow)
 	}
-	if !reflect.DeepEqual(drain.Others, []fault.Place{place(fault.AtPrimary, 1, 0)}) ||
-		level.Selection.By != operator.ByBytes || level.Selection.Within != migration.One/20 {
+	if !reflect.DeepEqual(drain.Others, []fault.Selector{place(fault.AtPrimary, 1, 0)}) ||
+		level.Selection.By != operator.ByBytes || level.Selection.Tolerance != migration.One/20 {
 		t.Errorf("drain is %+v, balance %+v", *drain, *level)
 	}
 }

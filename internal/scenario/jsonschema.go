@@ -85,14 +85,14 @@ func property(s *schema.Setting, t reflect.Type) object {
 	short := func(types ...string) object { return object{"type": types} }
 	switch t {
 	case reflect.TypeFor[time.Duration](), reflect.TypeFor[sim.Distribution](), reflect.TypeFor[workloads.Popularity](),
-		reflect.TypeFor[fault.Place](), reflect.TypeFor[operator.Interval]():
+		reflect.TypeFor[fault.Selector](), reflect.TypeFor[operator.Interval]():
 		if s.Key == "latency" {
 			return short("string", "object")
 		}
 		return object{"type": []string{"string", "integer"}, "maximum": 0} // 0 needs no unit
 	case reflect.TypeFor[[]slots.Range]():
 		return text
-	case reflect.TypeFor[[]workloads.Share](), reflect.TypeFor[[]fault.Elsewhere]():
+	case reflect.TypeFor[[]workloads.Share](), reflect.TypeFor[[]fault.PlacementOverride]():
 		return short("object")
 	case reflect.TypeFor[[]Workload]():
 		return named(orReset(tableOf(properties(reflect.TypeFor[workloadTable](), ""))))

@@ -17,7 +17,7 @@ func lacksFor(metric string, s *Settings) string {
 		{"memory.max", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"nic.", s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
 		{"proxy.", s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
-		{"origin.", s.Origin.On(), "origin.concurrency = 1 or more"},
+		{"origin.", s.Origin.Enabled(), "origin.concurrency = 1 or more"},
 		{"sampler.", s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},
 		{"replica.", s.Cluster.Replicas.Most() > 0, "cluster.replicas = 1 or more"},
 		{"replication.", s.Cluster.Replicas.Most() > 0, "cluster.replicas = 1 or more"},

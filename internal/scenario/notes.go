@@ -56,7 +56,7 @@ func (s *Settings) notes() (notes []string) {
 				"are those of all; stored keys are extrapolated; expiries, misses and hits of local caches are those of the sample", w.Name, w.Sample, w.Count))
 		}
 		// What is lacking at the end may be no more than the pause after the last command.
-		if ends := w.Ends(); ends > 0 && ends < run-run/100 {
+		if ends := w.ReplayEnd(); ends > 0 && ends < run-run/100 {
 			note("workload."+w.Name, "the recording ends after %v, and no commands follow. Set loop = true, or a shorter duration", ends.Round(time.Millisecond))
 		}
 		if ttl := w.TTL.Mean(); ttl >= run && w.There() == 0 {
@@ -86,7 +86,7 @@ func (s *Settings) notes() (notes []string) {
 	if c := &s.Client.Cache; c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
 		note("client.cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)
 	}
-	if ttl := s.Origin.TTL; s.Origin.On() && !s.Origin.Warm && ttl.At(0) >= run {
+	if ttl := s.Origin.TTL; s.Origin.Enabled() && !s.Origin.Warm && ttl.At(0) >= run {
 		note("origin.ttl", "the TTL of %v is longer than the run, so no value expires", ttl)
 	}
 	if trip := 2 * s.Network.OneWay.Mean(); trip >= run {
@@ -113,7 +113,7 @@ func (s *Settings) lostFromDisk(e *fault.Event) string {
 	case !e.Restarts() || e.Do == fault.DoRestart || e.When.Never():
 	case !n.AppendOnly && n.Save != "":
 		return "the process restarts empty, or with all its data if keep_data = true. A real one has its last snapshot"
-	case n.AppendOnly && n.AppendFsync != "always" && e.Do == fault.DoLose && e.KeepData:
+	case n.AppendOnly && n.AppendFsync != "always" && e.Do == fault.DoCrashHost && e.KeepData:
 		return "the process restarts with all its data. A real one lacks the writes since its last fsync"
 	}
 	return ""
@@ -134,7 +134,7 @@ func isNoCount(name string) bool {
 // silences reports whether an event, at a time that is known, ends a node for longer than others have patience.
 func silences(e *fault.Event, FailureTimeout time.Duration) bool {
 	w := &e.When
-	return (e.Do == fault.DoKill || e.Do == fault.DoLose) && (e.For == 0 || e.For > FailureTimeout) &&
+	return (e.Do == fault.DoKill || e.Do == fault.DoCrashHost) && (e.For == 0 || e.For > FailureTimeout) &&
 		w.After == "" && w.Rule == nil && w.At != sim.Never
 }
 
@@ -157,7 +157,7 @@ func (s *Scenario) Unguarded() (names []string) {
 	short, guarded := map[string]bool{}, map[string]bool{}
 	for _, t := range s.Thresholds {
 		m, _ := measurement.FindMetric(t.Quantity.Metric)
-		if m.Latency() && t.Reference == nil && strings.HasPrefix(t.Op, "<") {
+		if m.IsLatency() && t.Reference == nil && strings.HasPrefix(t.Op, "<") {
 			short[t.Strategy] = true
 		}
 		if slices.Contains(guards, t.Quantity.Metric) {

@@ -23,9 +23,9 @@ func (s *Scenario) idle() (notes []string) {
 			func(s *Settings) bool { return s.Client.ReadFrom != client.FromPrimary },
 			func(s *Settings) bool { return s.Cluster.Replicas.Most() > 0 }},
 		{"client.cache", "GET in a workload: other reads pass it by",
-			func(s *Settings) bool { return s.Client.Cache.On() }, mayGet},
+			func(s *Settings) bool { return s.Client.Cache.Enabled() }, mayGet},
 		{"origin", "GET in a workload: other reads pass it by",
-			func(s *Settings) bool { return s.Origin.On() }, mayGet},
+			func(s *Settings) bool { return s.Origin.Enabled() }, mayGet},
 		{"proxy.workers", "proxy.pods = 1 or more",
 			func(s *Settings) bool { return s.Proxy.Workers != usual.Proxy.Workers },
 			func(s *Settings) bool { return s.Proxy.Pods > 0 }},
@@ -62,7 +62,7 @@ func (s *Scenario) idle() (notes []string) {
 			func(s *Settings) bool { return s.Cluster.Kind == KindSentinel }},
 		{"node.prefetch_batch_max_size", "node.costs.memory_access, the wait that prefetching saves",
 			func(s *Settings) bool { return s.Node.PrefetchBatchMax != usual.Node.PrefetchBatchMax },
-			func(s *Settings) bool { return s.Node.Costs.Memory != nil && *s.Node.Costs.Memory > 0 }},
+			func(s *Settings) bool { return s.Node.Costs.MemoryAccess != nil && *s.Node.Costs.MemoryAccess > 0 }},
 		{"node.maxmemory_policy", "a limit in node.maxmemory",
 			func(s *Settings) bool { // with LFU, nodes count how often keys are used even so
 				p := s.Node.MaxmemoryPolicy

@@ -12,7 +12,7 @@ import (
 )
 
 // placeForms are the forms of places, with N for a number.
-var placeForms = map[string]fault.PlaceKind{
+var placeForms = map[string]fault.SelectorKind{
 	"all": fault.AtAll, "sentinels": fault.AtSentinels, "sentinel N": fault.AtSentinel,
 	"primary N": fault.AtPrimary, "primaries N to N": fault.AtPrimaries,
 	"replica N.N": fault.AtReplica, "replicas of primaries N to N": fault.AtReplicas,
@@ -27,22 +27,22 @@ var placeForms = map[string]fault.PlaceKind{
 var digits = regexp.MustCompile(`\b(0|[1-9]\d{0,8})\b`)
 
 // ParsePlace reads where something happens, such as "primary 0".
-func ParsePlace(text string) (fault.Place, error) {
+func ParsePlace(text string) (fault.Selector, error) {
 	for _, role := range []string{"primary", "replica"} {
 		if key, is := strings.CutPrefix(text, role+" of key "); is {
-			return fault.Place{Kind: placeForms[role+" of slot N"], I: int(slots.Of(key)), Key: key}, nil
+			return fault.Selector{Kind: placeForms[role+" of slot N"], I: int(slots.Of(key)), Key: key}, nil
 		}
 	}
 	var numbers [2]int
 	for i, number := range digits.FindAllString(text, 2) {
 		numbers[i], _ = strconv.Atoi(number) // it has nine digits at most
 	}
-	p := fault.Place{I: numbers[0], J: numbers[1]}
+	p := fault.Selector{I: numbers[0], J: numbers[1]}
 	form := digits.ReplaceAllString(text, "N")
 	kind, known := placeForms[form]
 	switch p.Kind = kind; {
 	case !known || strings.Contains(text, "N"):
-		return fault.Place{}, fmt.Errorf(`unknown place %q. Examples: "primary 0", "primaries 0 to 9", `+
+		return fault.Selector{}, fmt.Errorf(`unknown place %q. Examples: "primary 0", "primaries 0 to 9", `+
 			`"replica 0.1", "primary of key foo", "zone 1", "all"`, text)
 	case form == "clients":
 		p.I = -1 // in any zone
@@ -53,7 +53,7 @@ func ParsePlace(text string) (fault.Place, error) {
 }
 
 // placement reads the machines or zones of single nodes.
-func (b *binder) placement(v *value, all *[]fault.Elsewhere) {
+func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
 	b.refuse(!isTable(v), v,
 		`%s is not a table. Write one such as { "primaries 0 to 2" = "zone 1" }`, schema.Kind(v.data))
 	*all = nil
@@ -71,13 +71,13 @@ func (b *binder) placement(v *value, all *[]fault.Elsewhere) {
 		case err2 != nil || at.Kind != fault.AtMachine && at.Kind != fault.AtZone:
 			b.fail(where, `%q is not a machine or a zone. Examples: "zone 1", "machine 3"`, text)
 		default:
-			*all = append(*all, fault.Elsewhere{Nodes: who, At: at})
+			*all = append(*all, fault.PlacementOverride{Nodes: who, At: at})
 		}
 	}
 }
 
 // isFixed reports whether a place always has the same nodes.
-func isFixed(p fault.Place) bool {
+func isFixed(p fault.Selector) bool {
 	switch p.Kind {
 	case fault.AtPrimary, fault.AtPrimaries, fault.AtReplica, fault.AtReplicas, fault.AtAdded,
 		fault.AtAllAdded:
@@ -87,7 +87,7 @@ func isFixed(p fault.Place) bool {
 }
 
 // Lacks returns why a place does not exist at the start of a run; "" if it does, or if its node may join later.
-func (s *Settings) Lacks(p fault.Place) string {
+func (s *Settings) Lacks(p fault.Selector) string {
 	c := &s.Cluster
 	if c.Primaries < 1 {
 		return "" // the mistake is there, and has been noted

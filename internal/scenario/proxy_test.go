@@ -43,7 +43,7 @@ entries = 10
 		p.Cache.Policy != cache.LRU {
 		t.Errorf("the proxy is %+v", p)
 	}
-	if own := p.Client(&all.Client); own.Processes != 24 || !own.Pipelined || own.Connections != 2 {
+	if own := p.ClientConfig(&all.Client); own.Processes != 24 || !own.Pipelined || own.Connections != 2 {
 		t.Errorf("the proxy's client is %+v", own)
 	}
 }

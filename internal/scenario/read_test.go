@@ -116,7 +116,7 @@ func TestRead(t *testing.T) {
 
 	base := s.Strategies[0].Settings
 	if base.Warmup != 2*time.Second || base.Network.NodeBandwidth != 1_250_000_000 ||
-		base.Node.WriteBytesMax != 65536 || base.Client.Connections != 10 || base.Client.Timeout != 5*time.Second {
+		base.Node.MaxWritePerCycle != 65536 || base.Client.Connections != 10 || base.Client.Timeout != 5*time.Second {
 		t.Errorf("base: got %+v", base)
 	}
 	want := sim.Distribution{Shape: sim.ShapeLognormal, A: 100 * time.Microsecond, B: 400 * time.Microsecond}

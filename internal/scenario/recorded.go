@@ -97,7 +97,7 @@ func (r *recordings) hash(scenario []byte) string {
 func (b *binder) readRecording(t *value, w *Workload) {
 	b.require(t, "file", `"monitor.txt"`)
 	for _, name := range t.find("commands").table().keys {
-		b.refuse(!recording.Plays(w.Commands[name]), t.find("commands").get(name),
+		b.refuse(!recording.IsValidSubstitute(w.Commands[name]), t.find("commands").get(name),
 			`unknown command %q. Write "skip", or a command of: simulate list commands`, w.Commands[name])
 	}
 	if b.blamed(t) {

@@ -50,7 +50,7 @@ type Cluster struct {
 	Zones     int      `toml:"zones" range:"0 to 250" about:"number of zones that the machines are in; 0: one"`
 	Cores     int      `toml:"cores" range:"0 to 1024" also:"cpu, cpus" about:"cores of each machine, which its nodes share; 0: one for each node"`
 
-	Placement []fault.Elsewhere `toml:"placement" about:"machines or zones of single nodes, such as { \"primaries 0 to 2\" = \"zone 1\" }"`
+	Placement []fault.PlacementOverride `toml:"placement" about:"machines or zones of single nodes, such as { \"primaries 0 to 2\" = \"zone 1\" }"`
 	gossip.Config
 	SentinelConfig
 
@@ -130,7 +130,7 @@ type Slots [][]slots.Range
 
 // Table returns the owner of each slot. It returns an error if a slot has none, or two.
 func (s Slots) Table() (*slots.Table, error) {
-	table := slots.Whole(slots.None)
+	table := slots.SingleOwner(slots.None)
 	for primary, ranges := range s {
 		for slot := range slots.In(ranges...) {
 			if table[slot] != slots.None {
@@ -146,20 +146,20 @@ func (s Slots) Table() (*slots.Table, error) {
 }
 
 // Shape returns the nodes of the cluster. Its settings must be valid.
-func (c *Cluster) Shape() client.Shape {
-	s := client.Shape{Primaries: c.Primaries, Replicas: c.Replicas.Of(0), By: c.By(), Sentinels: c.Watching()}
-	if len(c.Slots) == c.Primaries && s.By == slots.HashSlots {
+func (c *Cluster) Shape() client.Topology {
+	s := client.Topology{Primaries: c.Primaries, Replicas: c.Replicas.Of(0), Distribution: c.By(), Sentinels: c.Watching()}
+	if len(c.Slots) == c.Primaries && s.Distribution == slots.HashSlots {
 		s.Owners, _ = c.Slots.Table() // which was checked
 	}
 	if c.threads > 0 {
-		s.Owners = slots.Division{Primaries: c.Primaries, By: s.By, Threads: c.threads}.Table()
+		s.Owners = slots.Division{Primaries: c.Primaries, By: s.Distribution, Threads: c.threads}.Table()
 	}
 	for i := range c.Primaries {
 		s.Replicas = min(s.Replicas, c.Replicas.Of(i))
 	}
 	for i := range c.Primaries {
 		for range c.Replicas.Of(i) - s.Replicas {
-			s.More = append(s.More, i)
+			s.ExtraReplicas = append(s.ExtraReplicas, i)
 		}
 	}
 	return s
@@ -169,7 +169,7 @@ func (c *Cluster) Shape() client.Shape {
 func (s Settings) Times(factor float64) Settings {
 	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {
-		s.Workloads[i].Spec = s.Workloads[i].Spec.Times(factor)
+		s.Workloads[i].Spec = s.Workloads[i].Spec.Scale(factor)
 	}
 	return s
 }

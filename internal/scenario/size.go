@@ -19,7 +19,7 @@ const (
 // SampleAbove takes a sample of the keys of each workload that has more than some. If slots migrate, each key
 // takes its time, so all are simulated.
 func (s *Settings) SampleAbove(keys int) {
-	if slices.ContainsFunc(s.Events, fault.Event.Moves) {
+	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
 		return
 	}
 	for i := range s.Workloads {
@@ -64,7 +64,7 @@ func (s *Settings) operations() (n float64) {
 		if w.Every.Mean() > 0 {
 			perSecond += float64(w.Size) / w.Every.Mean().Seconds()
 		}
-		n += perSecond*s.length().Seconds() + w.Replayed(s.length())
+		n += perSecond*s.length().Seconds() + w.ReplayedCommands(s.length())
 	}
 	return n
 }

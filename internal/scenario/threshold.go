@@ -169,10 +169,10 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 			q.Selector["kind"] = p.resolve(alias.TimelineKind, kind)
 		}
 	}
-	if metric.Needs != "" && q.Selector[metric.Needs] == "" {
-		example := map[string]string{"node": "primary 0", "kind": "pfail"}[metric.Needs]
+	if metric.RequiredSelector != "" && q.Selector[metric.RequiredSelector] == "" {
+		example := map[string]string{"node": "primary 0", "kind": "pfail"}[metric.RequiredSelector]
 		return q, fmt.Errorf("%s needs a %s. Write one such as \"%s{%s:%s}\"",
-			name, metric.Needs, name, metric.Needs, example)
+			name, metric.RequiredSelector, name, metric.RequiredSelector, example)
 	}
 	return q, p.window(&q, metric)
 }
@@ -356,7 +356,7 @@ func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Met
 	if word != "after" && word != "before" && word != "from" && word != "during" {
 		return nil
 	}
-	if !metric.Window() {
+	if !metric.AcceptsWindow() {
 		return fmt.Errorf("%s is about an event, or the whole run. Remove the window", metric.Name)
 	}
 	p.next()

@@ -114,7 +114,7 @@ func (c *thresholdChecker) quantity(at *value, q *measurement.Quantity, st *Stra
 	if c.spared(st.Name) {
 		return
 	}
-	if cl := &st.Settings.Cluster; measurement.OfSlots(q.Metric) && !cl.HasSlots() {
+	if cl := &st.Settings.Cluster; measurement.NeedsSlots(q.Metric) && !cl.HasSlots() {
 		c.fail(at, "strategy %s has no slots (cluster.kind = %q). Move the threshold to other strategies",
 			st.Name, cl.Kind)
 	}
@@ -172,8 +172,8 @@ func earliest(w *measurement.Window, events []fault.Event) time.Duration {
 
 // toolCommands returns the commands of redis-cli that thresholds can select.
 func toolCommands() (names []string) {
-	for c := range wire.Commands {
-		if c.Tool() {
+	for c := range wire.NumCommands {
+		if c.IsAdmin() {
 			names = append(names, measurement.ToolCommand(c))
 		}
 	}
@@ -186,7 +186,7 @@ func reasonsOf(metric string) []string {
 		return Reasons()
 	}
 	var reasons []string
-	for f := keyspace.Dropped; f < keyspace.Losses; f++ {
+	for f := keyspace.Dropped; f < keyspace.NumLossCauses; f++ {
 		reasons = append(reasons, f.String())
 	}
 	return reasons
@@ -234,7 +234,7 @@ func nodeNames(s *Settings) []string {
 			names = append(names, fmt.Sprintf("replica %d.%d", p, r))
 		}
 	}
-	for i := range fault.Added(s.Events) {
+	for i := range fault.NumAddedNodes(s.Events) {
 		names = append(names, fmt.Sprintf("added %d", i))
 	}
 	return names
@@ -313,7 +313,7 @@ func (t *Threshold) sense() error {
 // errorKinds returns the words that an operation can fail with.
 func errorKinds() []string {
 	var kinds []string
-	for v := wire.OK + 1; v < wire.Verdicts; v++ {
+	for v := wire.OK + 1; v < wire.NumStatuses; v++ {
 		if code := v.String(); !slices.Contains(kinds, code) {
 			kinds = append(kinds, code)
 		}

@@ -68,7 +68,7 @@ func (b *binder) workloads(v *value, all *[]Workload) {
 
 func (b *binder) workload(name string, v *value) Workload {
 	t := v.table()
-	preset, _ := workloads.PresetOf(t.text("preset"))
+	preset, _ := workloads.LookupPreset(t.text("preset"))
 	kind := cmp.Or(t.text("kind"), preset.Spec.Kind)
 	w := schema.DefaultOf[workloadTable](kind)
 	w.Name = name
@@ -281,7 +281,7 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		sum := 0.0
 		for _, share := range w.Mix {
 			v := t.at(joinPath("mix", share.Command))
-			b.command(v, share.Command, wire.Command.Aimed)
+			b.command(v, share.Command, wire.Command.RoutedBySlot)
 			b.refuse(!(share.Share >= 0 && share.Share <= 1), v, "%v is out of range (0 to 1)", share.Share)
 			sum += share.Share
 		}
@@ -294,12 +294,12 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 			"%d keys in an operation, but the workload has %d. Set count = 100_000, for example", w.Size, there)
 		b.refuse(w.Size > there && w.KeyList != nil, t.at("size"),
 			"%d keys in an operation, but the workload has %d. Lower size, or add keys", w.Size, there)
-		b.command(t.at("command"), w.Command, wire.Command.Keyed)
+		b.command(t.at("command"), w.Command, wire.Command.HasKeys)
 		b.refuse(w.ThenExpire && w.Command != "mset", t.at("then_expire"),
 			`%s sets no keys. Set command = "mset"`, w.Command)
 	case "burst":
 		b.require(t, "size", "1000")
-		b.command(t.at("command"), w.Command, wire.Command.Aimed)
+		b.command(t.at("command"), w.Command, wire.Command.RoutedBySlot)
 	}
 	if b.blamed(t) {
 		return
@@ -307,7 +307,7 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 	expires := w.ThenExpire
 	for _, name := range w.commands() {
 		c, _ := wire.ParseCommand(name)
-		expires = expires || c.Ends()
+		expires = expires || c.SetsTTL()
 		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
 		b.refuse(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
 	}
@@ -338,8 +338,8 @@ func (b *binder) command(v *value, name string, fits func(wire.Command) bool) {
 		return
 	}
 	var fitting []string
-	for c := range wire.Commands {
-		if fits(c) && (!c.Tool() || c.Surveys()) {
+	for c := range wire.NumCommands {
+		if fits(c) && (!c.IsAdmin() || c.IsTopologyQuery()) {
 			fitting = append(fitting, strings.ToLower(c.String()))
 		}
 	}
@@ -354,7 +354,7 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 	b.refuse(w.BufferEvery > 0 && w.QueueRate > 0, t.at("queue_rate"), "flush_interval is also given. Remove one of them")
 	b.refuse(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
 		"a buffered write is acknowledged before it is sent. Remove it")
-	more := func(e fault.Event) bool { return e.Do == fault.DoAdd || e.Do == fault.DoReplicate }
+	more := func(e fault.Event) bool { return e.Do == fault.DoAddNode || e.Do == fault.DoReplicate }
 	b.refuse(w.WaitReplicas > c.Replicas.Most() && s.Client.WaitTimeout == 0 &&
 		(c.Kind == KindStandalone || c.Kind == KindSharded || !slices.ContainsFunc(s.Events, more)),
 		t.at("wait_replicas"),
@@ -403,7 +403,7 @@ func isPush(name string) bool {
 // isNotOfLists reports whether a list refuses a command (WRONGTYPE).
 func isNotOfLists(name string) bool {
 	c, _ := wire.ParseCommand(name)
-	return !c.Suits(keyspace.List.String())
+	return !c.AppliesTo(keyspace.List.String())
 }
 
 // sameKeys reports whether two workloads have the same keys.

@@ -16,9 +16,9 @@ const Significance = 0.01
 
 // A Comparison holds the measured and simulated samples of one quantity in one experiment.
 type Comparison struct {
-	Set  string // name of the experiment
-	What string // name of the quantity
-	Unit string // "ms", or "" for a count
+	Set      string // name of the experiment
+	Quantity string // name of the quantity
+	Unit     string // "ms", or "" for a count
 
 	Measured, Simulated []float64
 	D, P                float64 // distance and p-value from KolmogorovSmirnov
@@ -27,7 +27,7 @@ type Comparison struct {
 // compare tests two samples against each other. If there are measurements but no simulated
 // values, it reports the maximum distance.
 func compare(set, what, unit string, measured, simulated []float64) Comparison {
-	c := Comparison{Set: set, What: what, Unit: unit, Measured: measured, Simulated: simulated}
+	c := Comparison{Set: set, Quantity: what, Unit: unit, Measured: measured, Simulated: simulated}
 	c.D, c.P = KolmogorovSmirnov(measured, simulated)
 	if len(measured) > 0 && len(simulated) == 0 {
 		c.D, c.P = 1, 0
@@ -149,10 +149,10 @@ func (r *Report) MaxFalseRejections() (n int) {
 	return n
 }
 
-// Sound reports whether chance can explain every rejection. That requires that no check
+// Passed reports whether chance can explain every rejection. That requires that no check
 // failed, that no more than [Report.MaxFalseRejections] comparisons were rejected, and that none is
 // significant after a Bonferroni correction.
-func (r *Report) Sound() bool {
+func (r *Report) Passed() bool {
 	rejected := 0
 	for i := range r.Comparisons {
 		c := &r.Comparisons[i]

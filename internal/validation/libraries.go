@@ -124,7 +124,7 @@ func (d disruption) runUntil(ctx context.Context, end time.Duration, library str
 			e[failed] += n
 		}
 	}
-	e[outage] = (e[failed] + float64(run.Slower("shard", slowLatency))) / shard.Offered
+	e[outage] = (e[failed] + float64(run.CountSlowerThan("shard", slowLatency))) / shard.Offered
 	e[lost] = got.Cost.LostWrites
 	for i := range got.Nodes {
 		for _, call := range got.Nodes[i].Calls {

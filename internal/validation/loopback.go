@@ -17,15 +17,15 @@ import (
 // loopback returns the configuration of the measured clusters: Redis 7.0.15 on one two-core
 // machine, with no workload. All settings are Redis defaults except for the node timeout
 // and a repl-diskless-sync-delay of 0.
-func loopback(seed uint64, shape client.Shape, timeout, duration time.Duration) cluster.Config {
+func loopback(seed uint64, shape client.Topology, timeout, duration time.Duration) cluster.Config {
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	control := schema.Default[gossip.Config]()
 	control.NodeTimeout = timeout
 	replication := schema.Default[node.Replication]()
 	replication.ReplDisklessSyncDelay = 0
 	return cluster.Config{
-		Seed: seed, Shape: shape, Costs: costs,
-		Node:    node.Config{WriteBytesMax: 64 << 10, Replication: replication},
+		Seed: seed, Topology: shape, Costs: costs,
+		Node:    node.Config{MaxWritePerCycle: 64 << 10, Replication: replication},
 		Network: network.Config{OneWay: sim.Constant(20 * time.Microsecond)},
 		Client: client.Config{Processes: 1, Cores: 1, SlotMap: client.SlotMapCurrent,
 			ReadFrom: client.FromPrimary},

@@ -64,14 +64,14 @@ func collect[T any](trials []T, value func(T) float64) []float64 {
 // runMigrationTrial simulates one replica migration.
 func runMigrationTrial(ctx context.Context, seed uint64) (replicaMigration, error) {
 	const timeout, joining = 2 * time.Second, 5 * time.Second
-	c := loopback(seed, client.Shape{Primaries: 3, Replicas: 1}, timeout, joining+SettleTime+20*time.Second)
+	c := loopback(seed, client.Topology{Primaries: 3, Replicas: 1}, timeout, joining+SettleTime+20*time.Second)
 	killed := sim.Time(joining + SettleTime)
 	c.Events = []fault.Event{
-		{Name: "second replica", Do: fault.DoAdd, When: fault.When{At: sim.Time(time.Second)},
-			Nodes:  []fault.Place{{Kind: fault.AtAdded, I: 0}},
-			Others: []fault.Place{{Kind: fault.AtPrimary, I: 1}}},
+		{Name: "second replica", Do: fault.DoAddNode, When: fault.When{At: sim.Time(time.Second)},
+			Nodes:  []fault.Selector{{Kind: fault.AtAdded, I: 0}},
+			Others: []fault.Selector{{Kind: fault.AtPrimary, I: 1}}},
 		{Name: "loss", Do: fault.DoKill, When: fault.When{At: killed, Until: killed.Add(timeout)},
-			Nodes: []fault.Place{{Kind: fault.AtReplica, I: 0, J: 0}}},
+			Nodes: []fault.Selector{{Kind: fault.AtReplica, I: 0, J: 0}}},
 	}
 	cl := cluster.New(c)
 	newPoller(cl)
@@ -79,7 +79,7 @@ func runMigrationTrial(ctx context.Context, seed uint64) (replicaMigration, erro
 	if err := cl.Run(ctx); err != nil {
 		return m, err
 	}
-	at := cl.Timeline.Began[1]
+	at := cl.Timeline.StartTimes[1]
 	since := func(kind wire.EventKind) float64 {
 		e, ok := cl.Timeline.First(kind, at)
 		if !ok {

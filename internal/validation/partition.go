@@ -93,20 +93,20 @@ func checkLosses(t *table, simulated []partition, r *Report) {
 
 // runPartitionTrial simulates one partition.
 func runPartitionTrial(ctx context.Context, seed uint64) (partition, error) {
-	c := loopback(seed, client.Shape{Primaries: 3, Replicas: 1}, partitionTimeout,
+	c := loopback(seed, client.Topology{Primaries: 3, Replicas: 1}, partitionTimeout,
 		SettleTime+partitionTime+10*time.Second)
 	draws := sim.NewStream(seed, "validation/victim")
-	isolated := sim.Below(draws.At(0), c.Shape.Primaries)
+	isolated := sim.Below(draws.At(0), c.Topology.Primaries)
 	cut := sim.Time(SettleTime) + sim.Time(sim.Below(draws.At(1), int(partitionTimeout)))
 	c.Events = []fault.Event{{Name: "cut", Do: fault.DoPartition, For: partitionTime, When: fault.When{At: cut},
-		Nodes: []fault.Place{{Kind: fault.AtPrimary, I: isolated}}}}
+		Nodes: []fault.Selector{{Kind: fault.AtPrimary, I: isolated}}}}
 	c.Client.OnMoved, c.Client.Timeout = client.MovedIgnore, 500*time.Millisecond
-	for i := range c.Shape.Primaries {
-		c.Keys.Slots = append(c.Keys.Slots, slots.Slot(i*slots.Count/c.Shape.Primaries+1))
+	for i := range c.Topology.Primaries {
+		c.Keys.Slots = append(c.Keys.Slots, slots.Slot(i*slots.Count/c.Topology.Primaries+1))
 	}
 	c.Keys.Count, c.Keys.SlotBytes = len(c.Keys.Slots), make([]int64, slots.Count)
-	for i, key := range []int{isolated, (isolated + 1) % c.Shape.Primaries} {
-		c.Demands = append(c.Demands, client.Demand{Number: i, Name: "writer", Workers: 1, Pipeline: 1,
+	for i, key := range []int{isolated, (isolated + 1) % c.Topology.Primaries} {
+		c.Workloads = append(c.Workloads, client.Workload{Number: i, Name: "writer", Workers: 1, Pipeline: 1,
 			Think:  sim.Distribution{Shape: sim.ShapeUniform, A: writerThinkTime, B: writerThinkTime + time.Millisecond},
 			Source: writer{load: i, key: wire.Key(key), slot: c.Keys.Slots[key]}})
 	}
@@ -116,7 +116,7 @@ func runPartitionTrial(ctx context.Context, seed uint64) (partition, error) {
 		if err := cl.RunUntil(at); err != nil {
 			return partition{}, err
 		}
-		done[i] = cl.Recorders[0].Done
+		done[i] = cl.Recorders[0].Succeeded
 	}
 	if err := cl.Run(ctx); err != nil {
 		return partition{}, err
@@ -151,7 +151,7 @@ func (w writer) Keys(_ wire.Op, buf []wire.KeyRef) []wire.KeyRef {
 // observePartition extracts the result of a trial from the run's timeline.
 func observePartition(cl *cluster.Cluster, isolated slots.Owner) partition {
 	p := partition{none, none, none, none, none, float64(cl.History.LostWrites), none, none}
-	cut := cl.Timeline.Began[0]
+	cut := cl.Timeline.StartTimes[0]
 	heal := cut.Add(partitionTime)
 	note := func(x *float64, at sim.Time, since sim.Time) {
 		if *x < 0 {

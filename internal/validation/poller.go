@@ -64,8 +64,8 @@ func (p *poller) Wake(now sim.Time) {
 	p.cl.Sched.SetAlarm(p.id, now.Add(pollTimeout))
 }
 
-// Early handles a reply by scheduling the next request.
-func (p *poller) Early(at sim.Time, m *wire.Message) bool {
+// TryComplete handles a reply by scheduling the next request.
+func (p *poller) TryComplete(at sim.Time, m *wire.Message) bool {
 	if m.ID == wire.NewOpID(0, p.sent) { // ignore replies that arrive after the timeout
 		p.cl.Sched.SetAlarm(p.id, at.Add(pollGap))
 	}

@@ -28,7 +28,7 @@ func compareRates(ctx context.Context, data Data, trials int, r *Report) error {
 	for row := range t.rows {
 		config, timeout := t.text(row, "config"), t.number(row, "node_timeout_ms")
 		want := t.number(row, "pings_sent_per_s_per_node")
-		var shape client.Shape
+		var shape client.Topology
 		if _, err := fmt.Sscanf(config, "%dx%d", &shape.Primaries, &shape.Replicas); err != nil {
 			return fmt.Errorf("%s: %q: %w", t.file, config, err)
 		}
@@ -47,7 +47,7 @@ const rateWindow = 120 * time.Second
 
 // pingRate returns the mean number of pings per node per second over the given number of
 // runs.
-func pingRate(ctx context.Context, shape client.Shape, timeout time.Duration, runs int) (float64, error) {
+func pingRate(ctx context.Context, shape client.Topology, timeout time.Duration, runs int) (float64, error) {
 	counts, err := parallelMap(runs, func(i int) (pings uint64, err error) {
 		cl := cluster.New(loopback(uint64(i)+1, shape, timeout, SettleTime+rateWindow))
 		newPoller(cl)
@@ -73,7 +73,7 @@ func pingRate(ctx context.Context, shape client.Shape, timeout time.Duration, ru
 // sentPings returns the total number of pings sent by all nodes.
 func sentPings(cl *cluster.Cluster) (n uint64) {
 	for _, node := range cl.Nodes {
-		n += node.State().Sent[gossip.Ping]
+		n += node.GossipState().Sent[gossip.Ping]
 	}
 	return n
 }

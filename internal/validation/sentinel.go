@@ -109,25 +109,25 @@ func (d sentinelDesign) compare(ctx context.Context, data Data, trials int, r *R
 // config returns a run in which the primary fails once for each of the given downtimes,
 // which are in milliseconds.
 func (d sentinelDesign) config(seed uint64, downtimes []float64) cluster.Config {
-	c := loopback(seed, client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}, 0,
+	c := loopback(seed, client.Topology{Primaries: 1, Replicas: 2, Distribution: slots.Modula, Sentinels: 3}, 0,
 		SettleTime+time.Duration(len(downtimes))*sentinelTrialInterval)
-	c.Costs.Save = sim.Constant(sentinelSaveTime)
+	c.Costs.SaveConfig = sim.Constant(sentinelSaveTime)
 	c.Sentinel = sentinel.Config{Quorum: 2, DownAfter: d.downAfter, FailoverTimeout: sentinelFailoverTimeout, ParallelSyncs: 1}
 	for i, ms := range downtimes {
 		at := sim.Time(SettleTime + time.Duration(i)*sentinelTrialInterval)
 		c.Events = append(c.Events, fault.Event{Name: fmt.Sprint("trial ", i), Do: d.do,
 			For: time.Duration(ms) * time.Millisecond, When: fault.When{At: at, Until: at.Add(sentinelTrialJitter)},
-			Nodes: []fault.Place{{Kind: fault.AtPrimaryOfSlot}}})
+			Nodes: []fault.Selector{{Kind: fault.AtPrimaryOfSlot}}})
 	}
 	return c
 }
 
 // values returns the phase's time in milliseconds, or its event count, for each trial.
 func (p sentinelPhase) values(t *checker.Timeline) (all []float64) {
-	for i, start := range t.Began {
+	for i, start := range t.StartTimes {
 		end := sim.Never
-		if i+1 < len(t.Began) {
-			end = t.Began[i+1]
+		if i+1 < len(t.StartTimes) {
+			end = t.StartTimes[i+1]
 		}
 		n := 0
 		for _, e := range t.Events {

@@ -37,14 +37,14 @@ func (d Design) Downtime() time.Duration { return d.Timeout + d.Timeout/2 + 3200
 // config returns the cluster configuration and faults for the session.
 func (s *session) config(seed uint64) cluster.Config {
 	length := s.Downtime() + MaxPause
-	c := loopback(seed, client.Shape{Primaries: s.Primaries, Replicas: s.Replicas}, s.Timeout,
+	c := loopback(seed, client.Topology{Primaries: s.Primaries, Replicas: s.Replicas}, s.Timeout,
 		SettleTime+time.Duration(s.trials)*length)
 	draws := sim.NewStream(seed, "validation/victim")
 	at := sim.Time(SettleTime)
 	for i := range s.trials {
 		event := fault.Event{Name: fmt.Sprint("trial ", i), Do: fault.DoKill, For: s.Downtime(),
 			When:  fault.When{At: at, Until: at.Add(MaxPause - MinPause)},
-			Nodes: []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: sim.Below(draws.At(uint64(i)), slots.Count)}}}
+			Nodes: []fault.Selector{{Kind: fault.AtPrimaryOfSlot, I: sim.Below(draws.At(uint64(i)), slots.Count)}}}
 		if s.Pause {
 			event.Do = fault.DoFreeze
 		}
@@ -67,7 +67,7 @@ func (s *session) run(ctx context.Context, seed uint64) ([]Trial, error) {
 	}
 	var trials []Trial
 	events := cl.Timeline.Events
-	for _, at := range cl.Timeline.Began {
+	for _, at := range cl.Timeline.StartTimes {
 		n := 0
 		for n < len(events) && events[n].At < at.Add(s.Downtime()) {
 			n++

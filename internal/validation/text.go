@@ -15,7 +15,7 @@ func (r *Report) Text() string {
 	last := ""
 	for i := range r.Comparisons {
 		c := &r.Comparisons[i]
-		fmt.Fprintf(&b, "%-19s%-23s%6d%8d%11s%11s%8.3f%9.4f  %s\n", blankIfRepeated(c.Set, &last), c.What, len(c.Measured),
+		fmt.Fprintf(&b, "%-19s%-23s%6d%8d%11s%11s%8.3f%9.4f  %s\n", blankIfRepeated(c.Set, &last), c.Quantity, len(c.Measured),
 			len(c.Simulated), formatValue(median(c.Measured), c.Unit), formatValue(median(c.Simulated), c.Unit), c.D, c.P,
 			verdict(c.Rejected()))
 	}
@@ -31,7 +31,7 @@ func (r *Report) Text() string {
 	all := len(r.Comparisons) + len(r.Checks)
 	fmt.Fprintf(&b, "\n%d of %d agree. Two samples are considered different if P is below %g.\n",
 		all-r.Rejected(), all, Significance)
-	if r.Rejected() > 0 && r.Sound() {
+	if r.Rejected() > 0 && r.Passed() {
 		fmt.Fprintf(&b, "With %d comparisons, up to %d can differ by chance even if the simulator is correct.\n",
 			len(r.Comparisons), r.MaxFalseRejections())
 	}

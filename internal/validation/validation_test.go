@@ -19,7 +19,7 @@ func TestAgainstRealServers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !r.Sound() {
+	if !r.Passed() {
 		t.Errorf("the simulator disagrees with the measurements:\n%s", r.Text())
 	}
 	checkGuide(t, r)
@@ -170,8 +170,8 @@ func TestBusCosts(t *testing.T) {
 		lowest[what], highest[what] = min(lowest[what], us), max(highest[what], us)
 	}
 	costs, _, _ := cost.Profile("redis-7.0.15")
-	for what, cost := range map[string]time.Duration{"cron": costs.Cron, "cron per other node": costs.CronNode,
-		"message": costs.BusMessage, "entry read": costs.BusEntry, "connect and be refused": costs.Connect} {
+	for what, cost := range map[string]time.Duration{"cron": costs.Cron, "cron per other node": costs.CronPerNode,
+		"message": costs.BusMessage, "entry read": costs.GossipEntry, "connect and be refused": costs.Connect} {
 		if us := float64(cost) / 1e3; us < lowest[what] || us > highest[what] {
 			t.Errorf("%s costs %v µs, want within the measured range of %v to %v", what, us, lowest[what], highest[what])
 		}
@@ -202,7 +202,7 @@ func TestReportVerdict(t *testing.T) {
 		{"five differ", report(0.002, 0.003, 0.004, 0.005, 0.006), false}, {"one is far off", report(0.00008), false},
 		{"a check fails", off, false}, {"nothing was compared", &Report{}, true},
 	} {
-		if tt.r.Sound() != tt.want {
+		if tt.r.Passed() != tt.want {
 			t.Errorf("%s: got %v, want the opposite", tt.name, !tt.want)
 		}
 	}

@@ -56,8 +56,8 @@ func renderCapacity(t *testing.T) string {
 	t.Helper()
 	c := &result.Capacity{
 		Scenario: result.Scenario{Title: hostile},
-		Keep:     []string{"p99 < 5ms"},
-		Strategies: []result.Carried{
+		Limits:   []string{"p99 < 5ms"},
+		Strategies: []result.StrategyCapacity{
 			{Name: "<i>", Factor: [2]result.Number{0.5, 0.6}, Rate: [2]result.Number{50, 60}},
 			{Name: "two", Factor: [2]result.Number{2, 2.1}},
 		},

@@ -57,7 +57,7 @@ func ForResult(r *result.Result) []Color {
 
 // ForCapacity returns the color of each strategy in c.Strategies.
 func ForCapacity(c *result.Capacity) []Color {
-	return assign(&c.Scenario, c.Strategies, func(s result.Carried) string { return s.Name })
+	return assign(&c.Scenario, c.Strategies, func(s result.StrategyCapacity) string { return s.Name })
 }
 
 // ForChanges returns the color of each strategy in c.Strategies.

@@ -44,7 +44,7 @@ func TestColorFollowsPositionInScenario(t *testing.T) {
 	want := []Color{At(2), At(3)}
 	for kind, got := range map[string][]Color{
 		"run":      ForResult(&result.Result{Scenario: scenario, Strategies: []result.Strategy{{Name: "c"}, {Name: "new"}}}),
-		"capacity": ForCapacity(&result.Capacity{Scenario: scenario, Strategies: []result.Carried{{Name: "c"}, {Name: "new"}}}),
+		"capacity": ForCapacity(&result.Capacity{Scenario: scenario, Strategies: []result.StrategyCapacity{{Name: "c"}, {Name: "new"}}}),
 		"compare":  ForChanges(&result.Changes{After: scenario, Strategies: []result.StrategyChanges{{Name: "c"}, {Name: "new"}}}),
 	} {
 		if !slices.Equal(got, want) {

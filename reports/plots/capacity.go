@@ -20,8 +20,8 @@ func ForCapacity(c *result.Capacity) []*Chart {
 	}
 	s := search{Capacity: result.Rounded(c), colors: palette.ForCapacity(c)}
 	details := []string{c.Model.Version, text.Plural(float64(c.Runs), "run")}
-	if c.Lost != "" {
-		details = append(details, "after losing: "+c.Lost)
+	if c.Killed != "" {
+		details = append(details, "after losing: "+c.Killed)
 	}
 	s.source = source(&c.Scenario, c.Partial, details...)
 	charts := []*Chart{s.maxThroughputChart()}
@@ -54,20 +54,20 @@ func (s search) noAnswer() string {
 
 // limitsNote lists the limits that every strategy had to meet.
 func (s search) limitsNote() string {
-	shared := slices.DeleteFunc(slices.Clone(s.Keep), func(limit string) bool {
-		return slices.ContainsFunc(s.Strategies, func(c result.Carried) bool { return !slices.Contains(c.Keep, limit) })
+	shared := slices.DeleteFunc(slices.Clone(s.Limits), func(limit string) bool {
+		return slices.ContainsFunc(s.Strategies, func(c result.StrategyCapacity) bool { return !slices.Contains(c.Limits, limit) })
 	})
 	switch len(shared) {
 	case 0:
 		return ""
-	case len(s.Keep):
+	case len(s.Limits):
 		return " Limits: " + strings.Join(shared, ", ") + "."
 	}
 	return " Limits: " + strings.Join(shared, ", ") + ", and more for some strategies."
 }
 
 // maxThroughput formats the highest load that meets a strategy's limits.
-func maxThroughput(c *result.Carried) string {
+func maxThroughput(c *result.StrategyCapacity) string {
 	if !text.Finite(float64(c.Factor[1])) { // the search found no load that fails
 		return "over " + rate(float64(c.Rate[0]))
 	}
@@ -79,7 +79,7 @@ func (s search) maxThroughputChart() *Chart {
 	for i := range rows {
 		c := &s.Strategies[i]
 		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswer(), alert: !s.Partial}
-		if c.Nothing() {
+		if c.NoLoadPasses() {
 			continue
 		}
 		factor := float64(c.Factor[0])
@@ -115,8 +115,8 @@ func (s search) requiredChart() *Chart {
 	rows := make([]row, len(s.Strategies))
 	for i, c := range s.Strategies {
 		rows[i] = row{name: c.Name, color: s.colors[i].Light, note: s.noAnswer(), alert: !s.Partial}
-		if c.Needs > 0 {
-			rows[i].value, rows[i].valueText = result.One(float64(c.Needs)), fmt.Sprint(c.Needs)
+		if c.RequiredValue > 0 {
+			rows[i].value, rows[i].valueText = result.One(float64(c.RequiredValue)), fmt.Sprint(c.RequiredValue)
 			rows[i].note, rows[i].alert = text.Plural(float64(c.Cost.Machines), "node"), false
 			if c.Cost.PricePerMonth > 0 {
 				rows[i].note += ", " + text.Money(s.Currency, c.Cost.PricePerMonth) + " per month"
@@ -157,9 +157,9 @@ func (s search) curves() []curve {
 		c := &s.Strategies[i]
 		out := curve{name: c.Name, note: s.noAnswer(), color: s.colors[i].Light, limit: c.P99Limit}
 		switch {
-		case c.Needs > 0:
-			out.note, out.answer = fmt.Sprintf("needs %d", c.Needs), float64(c.Needs)
-		case !c.Nothing():
+		case c.RequiredValue > 0:
+			out.note, out.answer = fmt.Sprintf("needs %d", c.RequiredValue), float64(c.RequiredValue)
+		case !c.NoLoadPasses():
 			out.note, out.answer = "max "+maxThroughput(c), float64(c.Rate[0])
 		}
 		for _, p := range c.Curve {
@@ -170,7 +170,7 @@ func (s search) curves() []curve {
 			// from a single short run, whose verdict may disagree.
 			next := curvePoint{max(p.Offered, p.Rate), result.One(float64(p.P99)), p.Factor > float64(c.Factor[0])}
 			if s.Vary != "" {
-				next.x, next.failing = float64(p.Value), p.Verdict != result.Pass || c.Needs == 0 || p.Value < c.Needs
+				next.x, next.failing = float64(p.Value), p.Verdict != result.Pass || c.RequiredValue == 0 || p.Value < c.RequiredValue
 			}
 			out.points = append(out.points, next)
 		}

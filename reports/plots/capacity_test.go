@@ -18,7 +18,7 @@ func newCapacity() *result.Capacity {
 		}
 		return points
 	}
-	return &result.Capacity{Strategies: []result.Carried{
+	return &result.Capacity{Strategies: []result.StrategyCapacity{
 		{Name: "a", Factor: [2]result.Number{0.5, 0.505}, Rate: [2]result.Number{50e3}, Curve: curve(0.5), P99Limit: 5e3},
 		{Name: "b", Factor: [2]result.Number{2, 2.02}, Rate: [2]result.Number{200e3}, Curve: curve(2)},
 		{Name: "c"},
@@ -44,9 +44,9 @@ func TestP99VersusLoad(t *testing.T) {
 }
 
 func TestRequiredValue(t *testing.T) {
-	search := &result.Capacity{Vary: "cluster.primaries", Load: 3, To: 64, Strategies: []result.Carried{
+	search := &result.Capacity{Vary: "cluster.primaries", Load: 3, To: 64, Strategies: []result.StrategyCapacity{
 		{Name: "a", Curve: []result.LoadPoint{{Value: 64, P99: 9e3, Verdict: result.Fail}}},
-		{Name: "b", Needs: 12, Factor: [2]result.Number{3}, Curve: []result.LoadPoint{{Value: 12, P99: 900, Verdict: result.Pass}}},
+		{Name: "b", RequiredValue: 12, Factor: [2]result.Number{3}, Curve: []result.LoadPoint{{Value: 12, P99: 900, Verdict: result.Pass}}},
 	}}
 	charts := ForCapacity(search)
 	c := findChart(t, charts, "required")

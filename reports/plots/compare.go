@@ -36,7 +36,7 @@ func ForChanges(c *result.Changes) []*Chart {
 	var charts []*Chart
 	for _, m := range comparedMetrics {
 		if chart := changeChart(c, m); chart != nil {
-			charts = append(charts, chart.finish(source(&c.After, false, compact(100*c.Worse)+"% worse is allowed")))
+			charts = append(charts, chart.finish(source(&c.After, false, compact(100*c.Tolerance)+"% worse is allowed")))
 		}
 	}
 	return charts
@@ -127,7 +127,7 @@ func changeNote(mc result.MetricChange) string {
 	switch {
 	case mc.Verdict == result.IsUnclear:
 		return amount + ", inconclusive"
-	case mc.Verdict == result.IsOffered:
+	case mc.Verdict == result.FollowsOfferedLoad:
 		return amount + ", follows the load"
 	case mc.Verdict == result.IsWorse && mc.Allowed:
 		return amount + ", allowed"
@@ -154,7 +154,7 @@ func changeFinding(byVerdict map[result.Difference][]string, total int) string {
 		return "got worse for " + who(worse)
 	case better != nil:
 		return "improved for " + who(better)
-	case byVerdict[result.IsOffered] != nil:
+	case byVerdict[result.FollowsOfferedLoad] != nil:
 		return "follows the change in offered load"
 	case byVerdict[result.IsUnclear] != nil:
 		return "shows no clear change"

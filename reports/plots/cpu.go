@@ -92,7 +92,7 @@ func cpuTitle(rows []row, sets []nodeSet, peak float64) string {
 		return "No node is hot: the busiest averages " + percent(peak) + " CPU"
 	}
 	if set := sets[0]; len(rows) == 1 && set.skewed {
-		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capital(rows[0].note), percent(peak), percent(set.peers))
+		return fmt.Sprintf("%s runs at %s CPU while its peers average %s", text.Capitalize(rows[0].note), percent(peak), percent(set.peers))
 	}
 	for i := range rows {
 		rows[i].winner = !rows[i].alert

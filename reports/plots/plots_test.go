@@ -200,7 +200,7 @@ func TestExtremeInput(t *testing.T) {
 	for _, values := range [][]float64{{0}, {math.NaN()}, {math.Inf(1), 0, 1e-12, 250, 3e9, math.NaN(), -1}, {145e3, 2500}} {
 		r := newResult()
 		r.Partial, r.Scenario.File = true, hostile
-		search := &result.Capacity{Scenario: r.Scenario, Keep: []string{hostile}}
+		search := &result.Capacity{Scenario: r.Scenario, Limits: []string{hostile}}
 		changes := &result.Changes{After: r.Scenario}
 		advice := &result.Advice{Result: r}
 		for i := range 20 {
@@ -218,8 +218,8 @@ func TestExtremeInput(t *testing.T) {
 			r.Thresholds = append(r.Thresholds, result.Threshold{Strategy: name, Expr: "p99 < x", IsLimit: true, Limit: result.Number(v)})
 			r.Scenario.Strategies = append(r.Scenario.Strategies, result.Declaration{Name: name, VariantOf: fmt.Sprint(hostile, i/5),
 				Varied: []result.Setting{{Path: hostile, Value: fmt.Sprint(hostile, i%5)}}})
-			advice.Cures = append(advice.Cures, result.Cure{Name: name})
-			search.Strategies = append(search.Strategies, result.Carried{Name: name, Needs: i, Keep: search.Keep,
+			advice.Mitigations = append(advice.Mitigations, result.Mitigation{Name: name})
+			search.Strategies = append(search.Strategies, result.StrategyCapacity{Name: name, RequiredValue: i, Limits: search.Limits,
 				Factor: [2]result.Number{result.Number(i % 3), result.Number(w)}, Rate: [2]result.Number{result.Number(v)},
 				Curve: []result.LoadPoint{{Factor: 1, Value: i, Rate: v, P99: result.Number(w)}}})
 			change := result.StrategyChanges{Name: name}

@@ -25,11 +25,11 @@ func ForResult(r *result.Result) []*Chart { return newRun(r).charts() }
 func ForAdvice(a *result.Advice) []*Chart {
 	r := newRun(a.Result)
 	rank := func(s strategy) int {
-		return slices.IndexFunc(a.Cures, func(c result.Cure) bool { return c.Name == s.Name })
+		return slices.IndexFunc(a.Mitigations, func(c result.Mitigation) bool { return c.Name == s.Name })
 	}
 	slices.SortStableFunc(r.strategies, func(s, t strategy) int { return cmp.Compare(rank(s), rank(t)) })
 	r.source = source(&a.Result.Scenario, a.Partial || a.Result.Partial, runDetails(a.Result)...)
-	if len(a.Cures) == 0 || len(r.strategies) == 0 {
+	if len(a.Mitigations) == 0 || len(r.strategies) == 0 {
 		return r.charts()
 	}
 	return append([]*Chart{r.mitigationsChart()}, r.charts()...)
@@ -94,7 +94,7 @@ func (r *run) charts() []*Chart {
 
 // offered returns the offered load, or 0 if the load is mostly closed-loop.
 func (s strategy) offered() float64 {
-	if s.Closed() {
+	if s.IsClosedLoop() {
 		return 0
 	}
 	return s.Offered

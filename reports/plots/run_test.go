@@ -152,7 +152,7 @@ func TestAdviceRanksMitigations(t *testing.T) {
 	for i, outcome := range []result.Outcome{result.HasProblem, result.NoHelp, result.Works, result.Works} {
 		r.Strategies[i].Diagnosis.Outcome = outcome
 	}
-	a := &result.Advice{Result: r, Cures: []result.Cure{{Name: "cheap"}, {Name: "costly"}, {Name: "useless"}}}
+	a := &result.Advice{Result: r, Mitigations: []result.Mitigation{{Name: "cheap"}, {Name: "costly"}, {Name: "useless"}}}
 	c := findChart(t, ForAdvice(a), "mitigations")
 	checkTitle(t, c, "cheap is the cheapest of 2 mitigations that work")
 	checkNear(t, "rank of cheap", findLabel(t, c, "works, #1 by cost").bounds.center().y, findShapes(c, fill(3))[0].center().y)

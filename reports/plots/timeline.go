@@ -85,7 +85,7 @@ func (s strategy) fluctuates() bool {
 		t := newTimeline(s, 0, 4)
 		return len(t.p99) > 0 && slices.Max(t.p99) > 20*t.p99[0] // the overload starts later
 	}
-	t := newTimeline(s, s.Series.Measured, 10)
+	t := newTimeline(s, s.Series.FirstMeasured, 10)
 	return quantile(t.served, 0) < 0.7*quantile(t.served, 1) || quantile(t.p99, 1) > 5*quantile(t.p99, 0.25)
 }
 
@@ -106,7 +106,7 @@ func (r *run) changesOverTime() bool {
 }
 
 // warmup returns the length of the warm-up in seconds, rounded up to a bucket.
-func (s strategy) warmup() float64 { return float64(s.Series.Measured) * s.Series.Bucket }
+func (s strategy) warmup() float64 { return float64(s.Series.FirstMeasured) * s.Series.Bucket }
 
 // outage returns the longest outage in microseconds, or 0 if there was none.
 func (s strategy) outage() float64 {
@@ -217,7 +217,7 @@ func timelineTitle(timelines []timeline) string {
 	}
 	var peaks []float64
 	for _, t := range timelines {
-		peaks = append(peaks, quantile(newTimeline(t.strategy, t.Series.Measured, 1).p99, 1))
+		peaks = append(peaks, quantile(newTimeline(t.strategy, t.Series.FirstMeasured, 1).p99, 1))
 	}
 	lowest, highest := extent(peaks)
 	switch {

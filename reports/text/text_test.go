@@ -50,7 +50,7 @@ func TestHelpers(t *testing.T) {
 		Plural(1, "primary"):             "1 primary",
 		Plural(16.04, "primary"):         "16 primaries",
 		List([]string{"a", "b", "c"}):    "a, b and c",
-		Capital("µs"):                    "Μs",
+		Capitalize("µs"):                 "Μs",
 		Clean("a\x1b[2J"):                "a [2J",
 	} {
 		if got != want {

@@ -19,8 +19,8 @@ func Plural(n float64, noun string) string {
 // List joins names as in a sentence: "a, b and c".
 func List(names []string) string { return english.WordSeries(names, "and") }
 
-// Capital returns s with a capital first letter.
-func Capital(s string) string {
+// Capitalize returns s with a capital first letter.
+func Capitalize(s string) string {
 	if s == "" {
 		return ""
 	}

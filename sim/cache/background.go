@@ -9,7 +9,7 @@ import (
 const BackgroundWorkload = 61
 
 // flushBit is set in the ID of a background command that flushes buffered writes.
-const flushBit = 1 << (wire.LoadBits - 1)
+const flushBit = 1 << (wire.WorkloadShift - 1)
 
 // backgroundID derives a command's ID from a number that identifies its cause.
 // IDs index random draws, so a counter would make the draws depend on unrelated
@@ -41,7 +41,7 @@ func (p pendingCommands[T]) take(id wire.OpID) (state T, ok bool) {
 }
 
 // sendBackground sends a single-key command on behalf of a process. If flags
-// includes wire.Copied, handleBackgroundReply acts on the reply.
+// includes wire.FlagCached, handleBackgroundReply acts on the reply.
 func (l *Layer) sendBackground(now sim.Time, process uint16, op wire.Op, flags wire.Flags) {
 	op.Keys, op.Kind = 1, op.Command.Kind()
 	l.env.Backend.SendBackground(now,
@@ -49,9 +49,9 @@ func (l *Layer) sendBackground(now sim.Time, process uint16, op wire.Op, flags w
 }
 
 // handleBackgroundReply passes a reply to the buffer flush or cache fill that is waiting for it.
-func (l *Layer) handleBackgroundReply(now sim.Time, req *Request, status wire.Verdict, v Value, sent sim.Time) {
+func (l *Layer) handleBackgroundReply(now sim.Time, req *Request, status wire.Status, v Value, sent sim.Time) {
 	switch {
-	case req.Flags&wire.Copied == 0:
+	case req.Flags&wire.FlagCached == 0:
 	case req.ID&flushBit != 0:
 		l.buffers.flushDone(req.ID, status == wire.OK)
 	default:

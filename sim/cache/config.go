@@ -70,8 +70,8 @@ const (
 	InvalidateBroadcast Invalidate = "broadcast" // nodes notify every process of every write (BCAST)
 )
 
-// On reports whether the local cache or coalescing is enabled.
-func (c *Config) On() bool { return c.Entries > 0 || c.Coalesces() }
+// Enabled reports whether the local cache or coalescing is enabled.
+func (c *Config) Enabled() bool { return c.Entries > 0 || c.Coalesces() }
 
 // Coalesces reports whether concurrent reads of one key share a command.
 func (c *Config) Coalesces() bool { return c.Coalesce == CoalesceWait || c.Coalesce == CoalesceStale }

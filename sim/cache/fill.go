@@ -13,9 +13,9 @@ import (
 // while the losers poll with GET and retry the lock after each miss.
 type fill struct {
 	req       Request
-	end       metrics.End // result of the first GET, plus the commands sent since
-	serial    uint32      // distinguishes fills that reuse a slab entry; 0 if the entry is free
-	awaiting  wire.OpID   // command whose reply the fill is waiting for, or 0
+	end       metrics.Outcome // result of the first GET, plus the commands sent since
+	serial    uint32          // distinguishes fills that reuse a slab entry; 0 if the entry is free
+	awaiting  wire.OpID       // command whose reply the fill is waiting for, or 0
 	holdsLock bool
 	polling   bool // another read holds the lock
 }
@@ -50,7 +50,7 @@ func (t *fillTable) remove(i uint32) fill {
 }
 
 // startFill starts a fill for a GET that has just missed in the cluster.
-func (l *Layer) startFill(req *Request, end *metrics.End) {
+func (l *Layer) startFill(req *Request, end *metrics.Outcome) {
 	i := l.fills.add(fill{req: *req, end: *end})
 	if l.db.cfg.Lock > 0 {
 		l.sendForFill(end.At, i, wire.SET)
@@ -64,10 +64,10 @@ func (l *Layer) sendForFill(now sim.Time, i uint32, command wire.Command) {
 	f := &l.fills.slab.All[i]
 	f.end.Commands++
 	f.end.RoundTrips++
-	op, flags := f.command(command), wire.Copied
+	op, flags := f.command(command), wire.FlagCached
 	if command == wire.SET {
-		op.Life = l.db.cfg.Lock
-		flags |= wire.NX | wire.Refill
+		op.TTL = l.db.cfg.Lock
+		flags |= wire.FlagLock | wire.FlagRefill
 	}
 	op.ID = l.fills.pending.add(op.ID, i)
 	f.awaiting = op.ID
@@ -75,7 +75,7 @@ func (l *Layer) sendForFill(now sim.Time, i uint32, command wire.Command) {
 }
 
 // handleFillReply advances a fill after the reply to a command from sendForFill.
-func (l *Layer) handleFillReply(now sim.Time, req *Request, status wire.Verdict, v Value, sent sim.Time) {
+func (l *Layer) handleFillReply(now sim.Time, req *Request, status wire.Status, v Value, sent sim.Time) {
 	i, ok := l.fills.pending.take(req.ID)
 	isGet := req.Command == wire.GET
 	if isGet && (!ok || v.Missing) {
@@ -115,7 +115,7 @@ func (l *Layer) queryDatabase(now sim.Time, i uint32) {
 }
 
 func (l *Layer) resumeFillAt(at sim.Time, i uint32) {
-	l.setTimer(at, wire.Message{Kind: wire.CacheFill, Call: i, Serial: l.fills.slab.All[i].serial})
+	l.setTimer(at, wire.Message{Kind: wire.MsgCacheFill, Handle: i, Serial: l.fills.slab.All[i].serial})
 }
 
 // resumeFill continues fill i after a polling interval or a database query.
@@ -130,8 +130,8 @@ func (l *Layer) resumeFill(now sim.Time, i, serial uint32) {
 	}
 	// Write the value back, but return it to the application without waiting for the reply.
 	op := f.command(wire.SET)
-	op.ValueBytes, op.Life = f.req.ValueBytes, l.db.ttl(f.req.ID)
-	l.sendBackground(now, f.req.Process, op, wire.Refill)
+	op.ValueBytes, op.TTL = f.req.ValueBytes, l.db.ttl(f.req.ID)
+	l.sendBackground(now, f.req.Process, op, wire.FlagRefill)
 	f.end.Commands++
 	f.end.RoundTrips++ // the database query
 	l.releaseLock(now, f)
@@ -142,15 +142,15 @@ func (l *Layer) resumeFill(now sim.Time, i, serial uint32) {
 // releaseLock deletes the stampede lock if f holds it.
 func (l *Layer) releaseLock(now sim.Time, f *fill) {
 	if f.holdsLock {
-		l.sendBackground(now, f.req.Process, f.command(wire.DEL), wire.NX|wire.Refill)
+		l.sendBackground(now, f.req.Process, f.command(wire.DEL), wire.FlagLock|wire.FlagRefill)
 		f.end.Commands++
 	}
 }
 
 // finishFill finishes the read that started f. The time since its first reply counts as client time.
-func (l *Layer) finishFill(now sim.Time, f fill, status wire.Verdict, v Value, sent sim.Time) {
+func (l *Layer) finishFill(now sim.Time, f fill, status wire.Status, v Value, sent sim.Time) {
 	l.end = f.end
-	l.end.Blame.Client += now.Sub(f.end.At)
+	l.end.Breakdown.Client += now.Sub(f.end.At)
 	l.end.At, l.end.Verdict = now, status
 	l.finishRead(&f.req, &l.end, v, sent)
 }

@@ -34,7 +34,7 @@ type Backend interface {
 	SendBackground(now sim.Time, req Request)
 	// Finish returns an operation's result to the application. The handle
 	// v.Copy is valid only during the call.
-	Finish(req Request, end *metrics.End, v Value)
+	Finish(req Request, end *metrics.Outcome, v Value)
 	// AppendKeys appends the keys of an operation to buf and returns the result.
 	AppendKeys(buf []wire.KeyRef, req Request) []wire.KeyRef
 	// UseCPU runs d of work on one of a process's cores and returns the time at which it ends.
@@ -72,11 +72,11 @@ type Env struct {
 // A value enters a process's cache when the reply arrives. A process drops its
 // own copy of a key when it starts to write that key.
 //
-// [Layer.Switch] and the methods that report statistics may be called on a nil Layer.
+// [Layer.SetEnabled] and the methods that report statistics may be called on a nil Layer.
 type Layer struct {
 	cfg      *Config
 	env      Env
-	disabled [Parts]bool
+	disabled [NumFeatures]bool
 
 	stores        []*store          // by process; nil without a local cache
 	invalidations []invalidationLog // by process; nil without tracking
@@ -88,8 +88,8 @@ type Layer struct {
 	buffers    bufferSet
 	background *metrics.Recorder
 
-	end  metrics.End   // scratch space
-	keys []wire.KeyRef // scratch space
+	end  metrics.Outcome // scratch space
+	keys []wire.KeyRef   // scratch space
 }
 
 // NewLayer returns a Layer. If cfg.Warm is set, every local cache starts out
@@ -98,7 +98,7 @@ func NewLayer(cfg *Config, origin Origin, env Env) *Layer {
 	l := &Layer{cfg: cfg, env: env, flights: make([]singleFlight, env.Processes),
 		ttlDraws: sim.NewStream(env.Seed, "cache/lifetime"), fills: fillTable{pending: pendingCommands[uint32]{}},
 		buffers: newBufferSet(env.Keys), background: metrics.NewRecorder(env.Span)}
-	if origin.On() {
+	if origin.Enabled() {
 		l.db = newDatabase(origin, env.Seed, env.Span)
 	}
 	if cfg.Tracks() {
@@ -146,7 +146,7 @@ func (l *Layer) Intercept(now sim.Time, req Request, buffer *Buffer) bool {
 		}
 	}
 	flights := &l.flights[req.Process]
-	if !l.cfg.Coalesces() || l.disabled[CoalescePart] || flights.begin(req.Key) {
+	if !l.cfg.Coalesces() || l.disabled[FeatureCoalescing] || flights.begin(req.Key) {
 		return false
 	}
 	if e != nil && l.cfg.Coalesce == CoalesceStale && e.expires.Add(l.cfg.StaleFor) > now {
@@ -192,8 +192,8 @@ func (l *Layer) recordStaleness(r *metrics.Recorder, start, done sim.Time, copy 
 }
 
 // finishLocally finishes an operation that sent no command of its own.
-func (l *Layer) finishLocally(req *Request, start, done sim.Time, status wire.Verdict, v Value) {
-	l.end = metrics.End{Start: start, At: done, Blame: metrics.Blame{Client: done.Sub(start)},
+func (l *Layer) finishLocally(req *Request, start, done sim.Time, status wire.Status, v Value) {
+	l.end = metrics.Outcome{Start: start, At: done, Breakdown: metrics.Breakdown{Client: done.Sub(start)},
 		Kind: req.Command.Kind(), Verdict: status}
 	l.env.Backend.Finish(*req, &l.end, v)
 }
@@ -203,7 +203,7 @@ func (l *Layer) finishLocally(req *Request, start, done sim.Time, status wire.Ve
 func (l *Layer) Annotate(m *wire.Message) {
 	switch {
 	case cacheable(m.Command, m.Keys):
-		m.Flags |= wire.Copied
+		m.Flags |= wire.FlagCached
 	case m.Command == wire.SET && l.db != nil:
 		m.TTL = l.db.ttl(m.ID)
 	}
@@ -214,11 +214,11 @@ func (l *Layer) Annotate(m *wire.Message) {
 //
 // Complete finishes the operation, unless it is a read that missed and must now
 // load its value from the Origin.
-func (l *Layer) Complete(req Request, end *metrics.End, reply *wire.Message) {
+func (l *Layer) Complete(req Request, end *metrics.Outcome, reply *wire.Message) {
 	var v Value
 	var sent sim.Time
-	if reply != nil && reply.Flags&wire.Copied != 0 && reply.Verdict == wire.OK {
-		v, sent = Value{Copy: reply.Copy, Missing: reply.Flags&wire.Nil != 0}, reply.Sent
+	if reply != nil && reply.Flags&wire.FlagCached != 0 && reply.Status == wire.OK {
+		v, sent = Value{Copy: reply.CopyID, Missing: reply.Flags&wire.FlagNil != 0}, reply.Sent
 	}
 	switch {
 	case req.Background:
@@ -236,7 +236,7 @@ func (l *Layer) Complete(req Request, end *metrics.End, reply *wire.Message) {
 
 // finishRead finishes a read and the reads coalesced with it, and caches the
 // value. sent is the time at which the process asked for the value.
-func (l *Layer) finishRead(req *Request, end *metrics.End, v Value, sent sim.Time) {
+func (l *Layer) finishRead(req *Request, end *metrics.Outcome, v Value, sent sim.Time) {
 	now, status := end.At, end.Verdict
 	l.env.Backend.Finish(*req, end, v)
 	l.finishWaiters(now, req.Process, req.Key, status, v)
@@ -256,7 +256,7 @@ func (l *Layer) finishRead(req *Request, end *metrics.End, v Value, sent sim.Tim
 }
 
 // finishWaiters finishes the reads that were coalesced with a process's read of key.
-func (l *Layer) finishWaiters(now sim.Time, process uint16, key wire.Key, status wire.Verdict, v Value) {
+func (l *Layer) finishWaiters(now sim.Time, process uint16, key wire.Key, status wire.Status, v Value) {
 	for _, w := range l.flights[process].finish(key) {
 		r := w.req.Recorder
 		if r.Measuring(now) {
@@ -271,8 +271,8 @@ func (l *Layer) finishWaiters(now sim.Time, process uint16, key wire.Key, status
 
 // Discard releases the copy, if any, in a reply that arrived too late to be used.
 func (l *Layer) Discard(m *wire.Message) {
-	if m.Flags&wire.Copied != 0 && m.Command == wire.GET && m.Kind == wire.Reply && m.Verdict == wire.OK {
-		l.env.Copies.Forget(m.Copy)
+	if m.Flags&wire.FlagCached != 0 && m.Command == wire.GET && m.Kind == wire.MsgReply && m.Status == wire.OK {
+		l.env.Copies.Forget(m.CopyID)
 	}
 }
 
@@ -281,10 +281,10 @@ func (l *Layer) Handle(now sim.Time, ref sim.Ref) {
 	m := *l.env.Sched.At(ref)
 	l.env.Sched.Free(ref)
 	switch m.Kind {
-	case wire.Flush:
-		l.flush(now, int(m.Call), m.Process)
-	case wire.CacheFill:
-		l.resumeFill(now, m.Call, m.Serial)
+	case wire.MsgFlush:
+		l.flush(now, int(m.Handle), m.Process)
+	case wire.MsgCacheFill:
+		l.resumeFill(now, m.Handle, m.Serial)
 	default:
 		l.invalidations[m.Process].add(now, m.Key)
 		l.env.Copies.Forget(l.stores[m.Process].remove(m.Key))
@@ -308,12 +308,12 @@ func (l *Layer) Crash(now sim.Time, process uint16) {
 	l.buffers.discard(process)
 	for i := range l.fills.slab.All {
 		if f := &l.fills.slab.All[i]; f.active() && f.req.Process == process {
-			l.finishFill(now, l.fills.remove(uint32(i)), wire.Connection, Value{}, 0)
+			l.finishFill(now, l.fills.remove(uint32(i)), wire.ConnectionError, Value{}, 0)
 		}
 	}
 	flights := &l.flights[process]
 	for key, ok := flights.anyKey(); ok; key, ok = flights.anyKey() {
-		l.finishWaiters(now, process, key, wire.Connection, Value{})
+		l.finishWaiters(now, process, key, wire.ConnectionError, Value{})
 	}
 }
 
@@ -323,19 +323,19 @@ func (l *Layer) clearStore(s *store) {
 	}
 }
 
-// A Part is a feature of the Layer that can be switched off during a run.
-type Part uint8
+// A Feature is a feature of the Layer that can be switched off during a run.
+type Feature uint8
 
 // Features that can be switched off.
 const (
-	FeatureCache Part = iota // local caches, which are emptied when switched off
-	CoalescePart             // request coalescing
-	BufferPart               // write buffering; writes already buffered are still sent on schedule
-	Parts                    // number of features
+	FeatureCache      Feature = iota // local caches, which are emptied when switched off
+	FeatureCoalescing                // request coalescing
+	FeatureBuffering                 // write buffering; writes already buffered are still sent on schedule
+	NumFeatures                      // number of features
 )
 
-// Switch turns a feature on or off in all processes.
-func (l *Layer) Switch(p Part, on bool) {
+// SetEnabled turns a feature on or off in all processes.
+func (l *Layer) SetEnabled(p Feature, on bool) {
 	if l == nil {
 		return
 	}

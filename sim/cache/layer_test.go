@@ -40,7 +40,7 @@ func newHarness(cfg Config, origin Origin) *harness {
 	h := &harness{sched: sim.NewScheduler[wire.Message](), recorder: metrics.NewRecorder(span),
 		inFlight: map[sim.Ref]Request{}, stored: map[wire.Key]bool{}, copies: map[uint32]bool{}, overwritten: sim.Never}
 	for key := range wire.Key(10) {
-		h.stored[key] = !origin.On()
+		h.stored[key] = !origin.Enabled()
 	}
 	h.Layer = NewLayer(&cfg, origin, Env{Backend: h, Copies: h, Sched: h.sched, Actor: h.sched.Register(h),
 		Processes: 1, Keys: 10, Seed: 1, Span: span})
@@ -59,13 +59,13 @@ func (h *harness) do(at time.Duration, command wire.Command, key wire.Key) {
 
 func (h *harness) send(now sim.Time, req Request) {
 	ref, m := h.sched.New()
-	*m = wire.Message{Kind: wire.Reply, Command: req.Command, Key: req.Key, Keys: 1, Flags: req.Flags, Sent: now}
+	*m = wire.Message{Kind: wire.MsgReply, Command: req.Command, Key: req.Key, Keys: 1, Flags: req.Flags, Sent: now}
 	if !req.Background {
 		h.Annotate(m)
 	}
 	h.inFlight[ref] = req
 	name := req.Command.String()
-	if req.Flags&wire.NX != 0 {
+	if req.Flags&wire.FlagLock != 0 {
 		name += " lock"
 	}
 	h.log = append(h.log, fmt.Sprintf("%v %s %d", now, name, req.Key))
@@ -81,7 +81,7 @@ func (h *harness) Wake(now sim.Time) {
 		}
 		delete(h.inFlight, ref)
 		h.execute(m)
-		h.Complete(req, &metrics.End{Start: m.Sent, At: now, Verdict: m.Verdict, Commands: 1}, m)
+		h.Complete(req, &metrics.Outcome{Start: m.Sent, At: now, Verdict: m.Status, Commands: 1}, m)
 		h.sched.Free(ref)
 	}
 }
@@ -90,15 +90,15 @@ func (h *harness) Wake(now sim.Time) {
 func (h *harness) execute(m *wire.Message) {
 	switch {
 	case h.failing:
-		m.Verdict = wire.ClusterDown
-	case m.Flags&wire.NX != 0:
+		m.Status = wire.ClusterDown
+	case m.Flags&wire.FlagLock != 0:
 		if h.locked {
-			m.Flags |= wire.Nil
+			m.Flags |= wire.FlagNil
 		}
 		h.locked = m.Command == wire.SET
 	case m.Command == wire.GET:
-		if m.Copy = h.Copy(m.Key); !h.stored[m.Key] {
-			m.Flags |= wire.Nil
+		if m.CopyID = h.Copy(m.Key); !h.stored[m.Key] {
+			m.Flags |= wire.FlagNil
 		}
 	default:
 		h.stored[m.Key] = true
@@ -110,7 +110,7 @@ func (h *harness) SendBackground(now sim.Time, req Request) {
 	h.send(now, req)
 }
 
-func (h *harness) Finish(req Request, end *metrics.End, _ Value) {
+func (h *harness) Finish(req Request, end *metrics.Outcome, _ Value) {
 	if !req.Background {
 		h.log = append(h.log, fmt.Sprintf("%v op%d %v", end.At, req.ID, end.Verdict))
 	}
@@ -139,8 +139,8 @@ func (h *harness) check(t *testing.T, want ...string) {
 	if !slices.Equal(h.log, want) {
 		t.Errorf("got  %q\nwant %q", h.log, want)
 	}
-	if len(h.copies) != h.Cached() {
-		t.Errorf("%d copies are held for %d cache entries", len(h.copies), h.Cached())
+	if len(h.copies) != h.CachedEntries() {
+		t.Errorf("%d copies are held for %d cache entries", len(h.copies), h.CachedEntries())
 	}
 	h.EachPending(func(_ *metrics.Recorder, start sim.Time) { t.Errorf("the read at %v never finished", start) })
 }
@@ -163,11 +163,11 @@ func TestHitExpiryAndOwnWrite(t *testing.T) {
 func TestWarmCacheAndSwitch(t *testing.T) {
 	h := newHarness(Config{Entries: 2, Warm: true, TTL: sim.Constant(time.Hour)}, Origin{})
 	h.do(1*ms, wire.GET, 1)
-	h.Switch(FeatureCache, false)
+	h.SetEnabled(FeatureCache, false)
 	h.do(2*ms, wire.GET, 1)
 	h.check(t, "1ms op0 OK", "2ms GET 1", "3ms op1 OK")
-	if h.Cached() != 0 {
-		t.Errorf("%d entries are cached while the cache is off", h.Cached())
+	if h.CachedEntries() != 0 {
+		t.Errorf("%d entries are cached while the cache is off", h.CachedEntries())
 	}
 }
 
@@ -175,7 +175,7 @@ func TestWarmCacheAndSwitch(t *testing.T) {
 func TestInvalidationDuringRead(t *testing.T) {
 	h := newHarness(Config{Entries: 4, Invalidate: InvalidateTracking}, Origin{})
 	h.do(1*ms, wire.GET, 5)
-	h.setTimer(sim.Time(3*ms/2), wire.Message{Kind: wire.Reply, Command: wire.INVALIDATE, Key: 5})
+	h.setTimer(sim.Time(3*ms/2), wire.Message{Kind: wire.MsgReply, Command: wire.INVALIDATE, Key: 5})
 	h.do(3*ms, wire.GET, 5)
 	h.do(5*ms, wire.GET, 5)
 	h.check(t, "1ms GET 5", "2ms op0 OK", "3ms GET 5", "4ms op1 OK", "5ms op2 OK")
@@ -200,8 +200,8 @@ func TestStampedeLock(t *testing.T) {
 		"3ms GET 5", // the winner checks again and then queries the database
 		"9ms SET 5", "9ms DEL lock 5", "9ms op0 OK",
 		"13ms GET 5", "14ms op1 OK") // the loser polls
-	if h.Origin().Begun != 1 || h.OriginBusy()[0] == 0 {
-		t.Errorf("%d database queries kept it busy for %v, want 1", h.Origin().Begun, h.OriginBusy()[0])
+	if h.OriginRecorder().Started != 1 || h.OriginBusy()[0] == 0 {
+		t.Errorf("%d database queries kept it busy for %v, want 1", h.OriginRecorder().Started, h.OriginBusy()[0])
 	}
 }
 
@@ -221,8 +221,8 @@ func TestMergedIncrements(t *testing.T) {
 	}
 	h.Crash(h.sched.Now(), 0)
 	h.check(t, "1ms op0 OK", "2ms INCR 5", "2ms op1 OK", "4ms op2 OK")
-	if commands, lost := h.Delivered(5); commands != 1 || lost != 1 || h.Buffered(0) != 3 {
-		t.Errorf("%d of %d writes lost and %d commands delivered, want 1 of 3 and 1", lost, h.Buffered(0), commands)
+	if commands, lost := h.FlushCounts(5); commands != 1 || lost != 1 || h.BufferedWrites(0) != 3 {
+		t.Errorf("%d of %d writes lost and %d commands delivered, want 1 of 3 and 1", lost, h.BufferedWrites(0), commands)
 	}
 }
 
@@ -231,11 +231,11 @@ func TestRateLimitedQueue(t *testing.T) {
 	h.buffer, h.failing = Buffer{Rate: 100}, true
 	h.do(20*ms, wire.SET, 1)
 	h.do(25*ms, wire.SET, 2)
-	if h.Queued() != 1 {
-		t.Errorf("Queued() = %d, want 1", h.Queued())
+	if h.QueuedWrites() != 1 {
+		t.Errorf("Queued() = %d, want 1", h.QueuedWrites())
 	}
 	h.check(t, "20ms op0 OK", "20ms SET 1", "25ms op1 OK", "30ms SET 2")
-	if longest, lost := h.Waited(); longest != 5*ms || lost != 2 {
+	if longest, lost := h.BufferStats(); longest != 5*ms || lost != 2 {
 		t.Errorf("Waited() = %v, %d, want 5ms, 2", longest, lost)
 	}
 }

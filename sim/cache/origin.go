@@ -27,12 +27,12 @@ type Origin struct {
 	Recheck bool          `toml:"recheck" about:"the process with the lock looks for the value again before it loads it"`
 }
 
-// On reports whether a database is configured.
-func (o *Origin) On() bool { return o.Servers > 0 }
+// Enabled reports whether a database is configured.
+func (o *Origin) Enabled() bool { return o.Servers > 0 }
 
-// ExpireAt returns the time at which each of the keys 0 to keys-1 first expires
+// InitialExpiry returns the time at which each of the keys 0 to keys-1 first expires
 // in the cluster. All times are zero if the cluster starts cold.
-func (o *Origin) ExpireAt(seed uint64, keys int) []sim.Time {
+func (o *Origin) InitialExpiry(seed uint64, keys int) []sim.Time {
 	expiry := make([]sim.Time, keys)
 	if !o.Warm {
 		return expiry
@@ -83,8 +83,8 @@ func (db *database) query(now sim.Time, id wire.OpID) sim.Time {
 	from, to := db.servers.serve(arrived, db.serviceTime.At(db.draws.service.At(uint64(id))))
 	db.recordBusy(from, to)
 	done := to.Add(inbound)
-	db.recorder.End(&metrics.End{Start: now, At: done, Kind: wire.ReadOp, Commands: 1, RoundTrips: 1,
-		Blame: metrics.Blame{Network: outbound + inbound, ServerWait: from.Sub(arrived), Execution: to.Sub(from)}})
+	db.recorder.End(&metrics.Outcome{Start: now, At: done, Kind: wire.ReadOp, Commands: 1, RoundTrips: 1,
+		Breakdown: metrics.Breakdown{Network: outbound + inbound, ServerWait: from.Sub(arrived), Execution: to.Sub(from)}})
 	return done
 }
 

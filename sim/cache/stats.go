@@ -8,8 +8,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Cached returns the total number of entries in all local caches.
-func (l *Layer) Cached() (n int) {
+// CachedEntries returns the total number of entries in all local caches.
+func (l *Layer) CachedEntries() (n int) {
 	l.EachCached(func(int, wire.Key) { n++ })
 	return n
 }
@@ -44,17 +44,17 @@ func (l *Layer) EachPending(f func(r *metrics.Recorder, start sim.Time)) {
 	}
 }
 
-// Background returns a slice holding the recorder for the Layer's own commands,
+// BackgroundRecorders returns a slice holding the recorder for the Layer's own commands,
 // such as write-backs, locks and flushes. It returns nil for a nil Layer.
-func (l *Layer) Background() []*metrics.Recorder {
+func (l *Layer) BackgroundRecorders() []*metrics.Recorder {
 	if l == nil {
 		return nil
 	}
 	return []*metrics.Recorder{l.background}
 }
 
-// Origin returns the recorder for database queries, or nil if there is no database.
-func (l *Layer) Origin() *metrics.Recorder {
+// OriginRecorder returns the recorder for database queries, or nil if there is no database.
+func (l *Layer) OriginRecorder() *metrics.Recorder {
 	if l == nil || l.db == nil {
 		return nil
 	}
@@ -64,33 +64,33 @@ func (l *Layer) Origin() *metrics.Recorder {
 // OriginBusy returns the total busy time of the database servers in each time
 // bucket, or nil if there is no database.
 func (l *Layer) OriginBusy() []time.Duration {
-	if l.Origin() == nil {
+	if l.OriginRecorder() == nil {
 		return nil
 	}
 	return l.db.busy
 }
 
-// Buffered returns the number of a workload's writes that were acknowledged
+// BufferedWrites returns the number of a workload's writes that were acknowledged
 // from a buffer rather than by the cluster.
-func (l *Layer) Buffered(workload int) uint64 {
+func (l *Layer) BufferedWrites(workload int) uint64 {
 	if l == nil || workload >= len(l.buffers.workloads) {
 		return 0
 	}
 	return l.buffers.workloads[workload].accepted
 }
 
-// Delivered returns the number of commands that delivered buffered writes of
+// FlushCounts returns the number of commands that delivered buffered writes of
 // key to the cluster, and the number of buffered writes of key that were lost.
-func (l *Layer) Delivered(key wire.Key) (commands, lost uint32) {
+func (l *Layer) FlushCounts(key wire.Key) (commands, lost uint32) {
 	if l == nil {
 		return 0, 0
 	}
 	return l.buffers.flushesByKey[key], l.buffers.lostByKey[key]
 }
 
-// Waited returns the longest time that a flushed or still queued write has spent
+// BufferStats returns the longest time that a flushed or still queued write has spent
 // in its process, and the total number of buffered writes that were lost.
-func (l *Layer) Waited() (longest time.Duration, lost uint64) {
+func (l *Layer) BufferStats() (longest time.Duration, lost uint64) {
 	if l == nil {
 		return 0, 0
 	}
@@ -103,8 +103,8 @@ func (l *Layer) Waited() (longest time.Duration, lost uint64) {
 	return longest, l.buffers.lost
 }
 
-// Queued returns the number of writes in the rate-limited queues of all processes.
-func (l *Layer) Queued() (n int) {
+// QueuedWrites returns the number of writes in the rate-limited queues of all processes.
+func (l *Layer) QueuedWrites() (n int) {
 	if l != nil {
 		l.buffers.each(func(b *writeBuffer) { n += b.queue.Len() })
 	}

@@ -21,8 +21,8 @@ type Buffer struct {
 	Rate float64
 }
 
-// On reports whether any writes are buffered.
-func (b *Buffer) On() bool { return b.Every > 0 || b.Rate > 0 }
+// Enabled reports whether any writes are buffered.
+func (b *Buffer) Enabled() bool { return b.Every > 0 || b.Rate > 0 }
 
 // interval returns the time between two flushes of one process.
 func (b *Buffer) interval(processes int) time.Duration {
@@ -88,7 +88,7 @@ type workloadBuffers struct {
 
 // A bufferSet holds all write buffers and counts delivered and lost writes.
 type bufferSet struct {
-	workloads [1 << (wire.IDBits - wire.LoadBits)]workloadBuffers
+	workloads [1 << (wire.IDBits - wire.WorkloadShift)]workloadBuffers
 	inFlight  pendingCommands[bufferedWrite]
 
 	flushesByKey []uint32 // successful commands
@@ -157,10 +157,10 @@ func (l *Layer) buffersFor(workload int, cfg *Buffer) *workloadBuffers {
 
 // bufferWrite buffers and acknowledges req if cfg applies to it, and reports whether it did.
 func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
-	if !cfg.On() || req.Keys != 1 || l.disabled[BufferPart] {
+	if !cfg.Enabled() || req.Keys != 1 || l.disabled[FeatureBuffering] {
 		return false
 	}
-	workload := req.ID.Load()
+	workload := req.ID.Workload()
 	buffers := l.buffersFor(workload, cfg)
 	b := &buffers.byProcess[req.Process]
 	switch {
@@ -186,7 +186,7 @@ func (l *Layer) bufferWrite(now sim.Time, req *Request, cfg *Buffer) bool {
 func (l *Layer) scheduleFlush(now sim.Time, workload int, process uint16) {
 	if b := &l.buffers.workloads[workload].byProcess[process]; !b.timerSet {
 		b.timerSet = true
-		l.setTimer(max(now, b.nextFlush), wire.Message{Kind: wire.Flush, Call: uint32(workload), Process: process})
+		l.setTimer(max(now, b.nextFlush), wire.Message{Kind: wire.MsgFlush, Handle: uint32(workload), Process: process})
 	}
 }
 
@@ -212,5 +212,5 @@ func (l *Layer) sendBuffered(now sim.Time, process uint16, w bufferedWrite) {
 	l.buffers.maxDelay = max(l.buffers.maxDelay, now.Sub(w.since))
 	id := backgroundID(sim.Mix(uint64(w.since)) ^ uint64(process)<<32 ^ uint64(w.op.Key))
 	w.op.ID = l.buffers.inFlight.add(id|flushBit, w)
-	l.sendBackground(now, process, w.op, wire.Copied)
+	l.sendBackground(now, process, w.op, wire.FlagCached)
 }

@@ -20,8 +20,8 @@ type cachedCopy struct {
 	linked, released bool
 }
 
-// KeepCopies enables tracking of cached copies.
-func (wh *WriteHistory) KeepCopies() {
+// TrackCopies enables tracking of cached copies.
+func (wh *WriteHistory) TrackCopies() {
 	wh.copies = &cachedCopies{head: make([]uint32, len(wh.Writes))}
 	wh.copies.New()
 }
@@ -92,8 +92,8 @@ func (c *cachedCopies) invalidate(at sim.Time, key wire.Key) {
 	c.head[key] = 0
 }
 
-// Kept returns the number of copies that are cached or on their way to a cache.
-func (wh *WriteHistory) Kept() int {
+// LiveCopies returns the number of copies that are cached or on their way to a cache.
+func (wh *WriteHistory) LiveCopies() int {
 	if wh.copies == nil {
 		return 0
 	}

@@ -43,23 +43,23 @@ type Checker struct {
 
 // Settings holds the parts of a scenario that the checker depends on.
 type Settings struct {
-	Seed        uint64
-	Rules       gossip.Rules
-	Gossip      bool // the nodes run the cluster bus protocol
-	NodeTimeout time.Duration
-	ReplTimeout time.Duration
-	Sentinel    sentinel.Config
-	Moves       bool  // the scenario may migrate slots
-	Still       bool  // the scenario has no events, so no slot changes owner
-	Unread      bool  // no events, failovers, replica reads or caching
-	Backlog     int64 // repl-backlog-size, in bytes
+	Seed             uint64
+	Rules            gossip.Rules
+	Gossip           bool // the nodes run the cluster bus protocol
+	NodeTimeout      time.Duration
+	ReplTimeout      time.Duration
+	Sentinel         sentinel.Config
+	MigratesSlots    bool  // the scenario may migrate slots
+	NoFaults         bool  // the scenario has no events, so no slot changes owner
+	PrimaryReadsOnly bool  // no events, failovers, replica reads or caching
+	Backlog          int64 // repl-backlog-size, in bytes
 }
 
 // New returns a checker for s. The keys argument is the number of keys in the data set.
 func New(s *system.System, settings Settings, keys int) *Checker {
 	c := &Checker{System: s, Settings: settings, outages: newOutageMeter(s.Shape.Nodes()),
 		History: NewWriteHistory(s.Shape.PrimaryOf(), keys, s.Span.From, s.Span.To)}
-	c.History.NoFaults, c.History.CountOnly = settings.Still, settings.Unread
+	c.History.NoFaults, c.History.CountOnly = settings.NoFaults, settings.PrimaryReadsOnly
 	c.History.SetBacklog(settings.Backlog)
 	if settings.Gossip {
 		c.control = newControlPlane(s.Shape.Nodes())
@@ -91,7 +91,7 @@ type observer struct {
 
 // LinkClosed ends the replica's stream, unless the replica can still read what its
 // primary had sent before closing the link.
-func (o observer) LinkClosed(by sim.ActorID, link replication.Closed) {
+func (o observer) LinkClosed(by sim.ActorID, link replication.ClosedConn) {
 	if by == link.Replica || !o.Nodes[link.Replica].ReadsStream(by, link.Conn) {
 		o.ReplicaDisconnected(link.Replica, link.Primary, link.Sent)
 	}
@@ -161,7 +161,7 @@ func (c *Checker) Finish() {
 	c.countMessages()
 	c.resumeBlocked(end)
 	c.Outage = c.outages.settle(end)
-	if c.Still {
+	if c.NoFaults {
 		c.Timeline.sort()
 		return
 	}
@@ -204,7 +204,7 @@ func (c *Checker) finalServer() func(wire.Key) sim.ActorID {
 		if c.Index == nil || owner == Nobody || c.Nodes[owner].DB().Has(slot, key) {
 			return owner
 		}
-		if state := c.Nodes[owner].State(); state != nil {
+		if state := c.Nodes[owner].GossipState(); state != nil {
 			if peer, migrating := state.MigratingTo(slot); migrating {
 				return sim.ActorID(peer)
 			}

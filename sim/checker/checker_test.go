@@ -33,19 +33,19 @@ func TestFailoverEndsOutage(t *testing.T) {
 
 func TestShardWithoutReplicaStaysDown(t *testing.T) {
 	c := newConfig(1500*time.Millisecond, onPrimary(1, fault.DoKill, 0))
-	c.Shape.Replicas = 0
+	c.Topology.Replicas = 0
 	cl := run(t, c)
 	want := []checker.Unserved{{Range: slots.Range{First: 0, Last: primary0Slots - 1}, Since: seconds(1)}}
 	if o := cl.Outage; !slices.Equal(o.Unserved, want) || o.SlotTime != primary0Slots*500*time.Millisecond {
 		t.Errorf("Unserved = %v, SlotTime = %v; want %v for 500ms each", o.Unserved, o.SlotTime, want)
 	}
-	if p := cl.Places(); p.Missing != numKeys || p.Losses[keyspace.Down] != numKeys {
+	if p := cl.LocateKeys(); p.Missing != numKeys || p.Losses[keyspace.Down] != numKeys {
 		t.Errorf("key placement = %+v, want %d keys missing because their node is down", p, numKeys)
 	}
 }
 
 func TestBlockedNodeResumesAfterRun(t *testing.T) {
-	block := onPrimary(0.9, fault.DoSlow, 0)
+	block := onPrimary(0.9, fault.DoSlowCommand, 0)
 	block.Length = 300 * time.Millisecond
 	o := run(t, newConfig(time.Second, block)).Outage
 	if len(o.Each) != 1 || o.Uncovered != 0 || o.Longest.Round(10*time.Millisecond) != block.Length {
@@ -96,7 +96,7 @@ func TestOwnershipPeriodsFollowMigration(t *testing.T) {
 func TestCachedCopyBecomesStaleAtFirstWrite(t *testing.T) {
 	const primary, replica, key = 0, 1, 0
 	h := checker.NewWriteHistory([]slots.Owner{primary, primary}, 1, 0, sim.Never)
-	h.KeepCopies()
+	h.TrackCopies()
 	first, released := h.Copied(1, primary, key), h.Copy(key)
 	clone := h.Again(first)
 	h.Forget(released)
@@ -109,7 +109,7 @@ func TestCachedCopyBecomesStaleAtFirstWrite(t *testing.T) {
 		t.Errorf("copies are stale since %v, want %v", got, want)
 	}
 	h.Forget(fromPrimary)
-	if n := h.Kept(); n != 3 {
+	if n := h.LiveCopies(); n != 3 {
 		t.Errorf("got %d live copies, want 3", n)
 	}
 }

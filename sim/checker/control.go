@@ -64,7 +64,7 @@ func (cp *controlPlane) observe(e wire.Event) {
 		cp.winners[e.A] = e.Node
 	case wire.EventBlock:
 		cp.lastDisturbance = max(cp.lastDisturbance, e.At.Add(time.Duration(e.A)))
-	case wire.EventKill, wire.EventLose, wire.EventRestart, wire.EventPause, wire.EventResume,
+	case wire.EventKill, wire.EventHostCrash, wire.EventRestart, wire.EventPause, wire.EventResume,
 		wire.EventPartition, wire.EventHeal, wire.EventLinkChange, wire.EventReplicationCut, wire.EventMeet,
 		wire.EventSlotMigrating, wire.EventSlotImporting, wire.EventSlotStable, wire.EventKeysMoved,
 		wire.EventAtomicStarted, wire.EventAtomicDone, wire.EventAtomicFailed:
@@ -108,10 +108,10 @@ func (c *Checker) checkControl() string {
 // hasForgottenNode reports whether an initial node has forgotten another one that is still
 // running, and therefore ignores its slot claims.
 func (c *Checker) hasForgottenNode() bool {
-	original := c.Nodes[:c.Shape.Original()]
+	original := c.Nodes[:c.Shape.InitialNodes()]
 	for _, n := range original {
 		for id, other := range original {
-			if n != other && n.Awake() && other.Awake() && n.State() != nil && !n.State().Knows(slots.Owner(id)) {
+			if n != other && n.Awake() && other.Awake() && n.GossipState() != nil && !n.GossipState().Knows(slots.Owner(id)) {
 				return true
 			}
 		}
@@ -126,7 +126,7 @@ func (c *Checker) checkExports() string {
 		return ""
 	}
 	for id, n := range c.Nodes {
-		if n.Awake() && n.Exports() {
+		if n.Awake() && n.IsExporting() {
 			return fmt.Sprintf("%s is stuck in an atomic slot migration", c.NodeName(id))
 		}
 	}
@@ -154,22 +154,22 @@ func (c *Checker) checkAgreement() string {
 	first := -1
 	epochs := map[uint64]int{} // node by configEpoch
 	for id, n := range c.Nodes {
-		if !n.Awake() || n.State() == nil || c.IsIsolated(id) {
+		if !n.Awake() || n.GossipState() == nil || c.IsIsolated(id) {
 			continue
 		}
 		if first < 0 {
 			first = id
 		}
-		if !c.Joined(id) && !c.Nodes[first].State().Knows(slots.Owner(id)) {
+		if !c.IsInitial(id) && !c.Nodes[first].GossipState().Knows(slots.Owner(id)) {
 			continue // this added node is part of a separate cluster
 		}
 		if violation := c.findDisagreement(first, id); violation != "" {
 			return violation
 		}
-		if !n.State().IsPrimary() || n.State().Slots(slots.Owner(id)) == 0 {
+		if !n.GossipState().IsPrimary() || n.GossipState().Slots(slots.Owner(id)) == 0 {
 			continue
 		}
-		epoch := n.State().ConfigEpoch()
+		epoch := n.GossipState().ConfigEpoch()
 		if other, retracted := epochs[epoch]; retracted {
 			return fmt.Sprintf("%s and %s are both primaries with configEpoch %d", c.NodeName(other), c.NodeName(id),
 				epoch)
@@ -182,7 +182,7 @@ func (c *Checker) checkAgreement() string {
 // findDisagreement describes the first slot whose owner nodes a and b should agree on but
 // do not. It returns "" if there is none.
 func (c *Checker) findDisagreement(a, b int) string {
-	viewA, viewB := c.Nodes[a].View(), c.Nodes[b].View()
+	viewA, viewB := c.Nodes[a].SlotMap(), c.Nodes[b].SlotMap()
 	for slot := range viewA {
 		if viewA[slot] == viewB[slot] {
 			continue
@@ -207,26 +207,26 @@ func (c *Checker) findDisagreement(a, b int) string {
 // owner_not_claiming_slot recover from the last case, unless the target accepted the
 // source's final claim, which leaves the slot unclaimed.
 func (c *Checker) mayDisagree(slot slots.Slot) bool {
-	if !c.Moves || !c.Index.Moved(slot) {
+	if !c.MigratesSlots || !c.Index.Moved(slot) {
 		return false
 	}
 	for _, n := range c.Nodes {
-		if n.State() == nil {
+		if n.GossipState() == nil {
 			continue
 		}
-		for _, o := range n.State().Open() {
+		for _, o := range n.GossipState().OpenSlots() {
 			if o.Slot == slot {
 				return true
 			}
 		}
 	}
-	return c.migrations.overlapped || !c.Rules.Unclaimed || !c.claimed(slot)
+	return c.migrations.overlapped || !c.Rules.TracksUnclaimedSlots || !c.claimed(slot)
 }
 
 // claimed reports whether any awake node considers itself the owner of slot.
 func (c *Checker) claimed(slot slots.Slot) bool {
 	for id, n := range c.Nodes {
-		if n.Awake() && n.View()[slot] == slots.Owner(id) {
+		if n.Awake() && n.SlotMap()[slot] == slots.Owner(id) {
 			return true
 		}
 	}

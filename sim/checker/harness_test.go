@@ -30,9 +30,9 @@ const (
 func newConfig(duration time.Duration, events ...fault.Event) cluster.Config {
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	c := cluster.Config{
-		Seed: 7, Shape: client.Shape{Primaries: 3, Replicas: 1}, Costs: costs, Duration: duration, Events: events,
+		Seed: 7, Topology: client.Topology{Primaries: 3, Replicas: 1}, Costs: costs, Duration: duration, Events: events,
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](),
-		Node:    node.Config{WriteBytesMax: 64 << 10, Replication: schema.Default[node.Replication]()},
+		Node:    node.Config{MaxWritePerCycle: 64 << 10, Replication: schema.Default[node.Replication]()},
 		Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)},
 		Client: client.Config{Processes: 1, SlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary,
 			MaxRedirects: 5},
@@ -64,8 +64,8 @@ func (repeater) Keys(_ wire.Op, keys []wire.KeyRef) []wire.KeyRef { return keys 
 
 // addWorker adds a closed-loop worker that repeats command with 10 ms of think time.
 func addWorker(c *cluster.Config, command wire.Command, key wire.Key) {
-	load := len(c.Demands)
-	c.Demands = append(c.Demands, client.Demand{Number: load, Source: repeater{load, command, key}, Workers: 1,
+	load := len(c.Workloads)
+	c.Workloads = append(c.Workloads, client.Workload{Number: load, Source: repeater{load, command, key}, Workers: 1,
 		Think: sim.Constant(10 * time.Millisecond)})
 }
 
@@ -74,7 +74,7 @@ func seconds(s float64) sim.Time { return sim.Time(s * float64(time.Second)) }
 // onPrimary returns an event that applies action to primary i, at a time in seconds.
 func onPrimary(at float64, action fault.Do, i int) fault.Event {
 	return fault.Event{Name: string(action), When: fault.When{At: seconds(at)}, Do: action,
-		Nodes: []fault.Place{{Kind: fault.AtPrimary, I: i}}}
+		Nodes: []fault.Selector{{Kind: fault.AtPrimary, I: i}}}
 }
 
 // moveTestSlot returns an event that migrates testSlot to primary 1 after one second.

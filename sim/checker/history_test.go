@@ -23,7 +23,7 @@ type trial struct {
 const trialKeys = 4 // keys per shard
 
 func newTrial(t *rapid.T, short bool) *trial {
-	shape := client.Shape{Primaries: 2, Replicas: 2, Added: 1}
+	shape := client.Topology{Primaries: 2, Replicas: 2, Added: 1}
 	r := &trial{T: t, WriteHistory: NewWriteHistory(shape.PrimaryOf(), 2*trialKeys, 0, sim.Never), short: short,
 		model: &model{nodes: make([]modelNode, shape.Nodes()), lost: map[wire.Key]uint32{},
 			moved: map[wire.Key]bool{}}}

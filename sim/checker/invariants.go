@@ -14,14 +14,14 @@ import (
 // A Violation is an error that reports a broken invariant. It indicates a bug in the
 // simulator.
 type Violation struct {
-	Seed uint64
-	At   sim.Time
-	What string
+	Seed    uint64
+	At      sim.Time
+	Message string
 }
 
 // Error returns the description, simulation time and seed of the violation.
 func (v *Violation) Error() string {
-	return fmt.Sprintf("invariant violated at %v with seed %d: %s", v.At, v.Seed, v.What)
+	return fmt.Sprintf("invariant violated at %v with seed %d: %s", v.At, v.Seed, v.Message)
 }
 
 // Check verifies all invariants, and returns the first failure as a [*Violation]. Call it
@@ -45,18 +45,18 @@ func (c *Checker) Check(undisturbed bool) error {
 // finish, and that no message has leaked.
 func (c *Checker) checkOperations() string {
 	started, finished := uint64(0), uint64(0)
-	recorders := append(c.Client.LocalCache.Background(), c.Recorders...)
-	messages, inFlight := c.queuedMessages+c.Net.Bus.Queued(), c.Client.Open()
+	recorders := append(c.Client.LocalCache.BackgroundRecorders(), c.Recorders...)
+	messages, inFlight := c.queuedMessages+c.Net.Bus.Queued(), c.Client.Unfinished()
 	stuck := c.Client.Stuck()
 	if c.Proxy != nil { // the proxy reissues each request as an operation of its own
 		recorders = append(recorders, c.Proxy.Recorders...)
-		inFlight += c.Caller.Open()
+		inFlight += c.Caller.Unfinished()
 		stuck += c.Caller.Stuck()
 	}
 	for _, r := range recorders {
 		if r != nil {
-			started += r.Begun
-			finished += r.Begun - r.InFlight() + r.Late
+			started += r.Started
+			finished += r.Started - r.InFlight() + r.Late
 		}
 	}
 	switch {
@@ -85,7 +85,7 @@ func (c *Checker) checkMemory() string {
 // checkBreakdown checks that no component of any operation's latency is negative.
 func (c *Checker) checkBreakdown() string {
 	for _, r := range c.Recorders {
-		if r.Latency.Min() < 0 {
+		if r.Latency.MinComponent() < 0 {
 			return fmt.Sprintf("load %s: an operation's latency breakdown contains a negative time", r.Name)
 		}
 	}
@@ -98,11 +98,11 @@ func (c *Checker) checkBreakdown() string {
 func (c *Checker) checkLittlesLaw() string {
 	span := c.Span.To.Sub(c.Span.From).Seconds()
 	for _, r := range c.Recorders {
-		if r.Measured.Failed != [wire.Verdicts]uint64{} {
+		if r.Measured.Failed != [wire.NumStatuses]uint64{} {
 			continue // failed operations have no recorded latency
 		}
-		inFlight, latencies := float64(r.Present()*span), r.Latency.Sum().Total().Seconds()
-		tolerance := float64(float64(r.InFlightFirst())*r.Latency.Max().Seconds()) + float64(float64(r.InFlight())*span)
+		inFlight, latencies := float64(r.MeanInFlight()*span), r.Latency.Sum().Total().Seconds()
+		tolerance := float64(float64(r.InFlightAtStart())*r.Latency.Max().Seconds()) + float64(float64(r.InFlight())*span)
 		if math.Abs(inFlight-latencies) > tolerance+float64(1e-6*latencies)+1e-9 {
 			return fmt.Sprintf("load %s: operations were in flight for %g s, but their latencies add up to %g s",
 				r.Name, inFlight, latencies)
@@ -128,13 +128,13 @@ func (c *Checker) checkHistory() string {
 // checkKeys checks that every missing key has a known cause other than migration. In an
 // undisturbed run, every key must be on the owner of its slot and no slot may be open.
 func (c *Checker) checkKeys(undisturbed bool) string {
-	p := c.Places()
-	if lost := p.Losses[keyspace.NotLost] + p.Losses[keyspace.GivenAway]; lost > 0 {
+	p := c.LocateKeys()
+	if lost := p.Losses[keyspace.NotLost] + p.Losses[keyspace.Migrated]; lost > 0 {
 		return fmt.Sprintf("%d keys are missing although no fault destroyed them", lost)
 	}
-	if p.Doubled+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !c.migrations.overlapped {
+	if p.Duplicated+p.Stranded+p.Missing+c.OpenSlots() > 0 && undisturbed && !c.migrations.overlapped {
 		return fmt.Sprintf("a migration without faults left %d keys duplicated, %d stranded, "+
-			"%d missing and %d slots open", p.Doubled, p.Stranded, p.Missing, c.OpenSlots())
+			"%d missing and %d slots open", p.Duplicated, p.Stranded, p.Missing, c.OpenSlots())
 	}
 	return ""
 }

@@ -35,7 +35,7 @@ var slot5 = []slots.Range{{First: 5, Last: 5}}
 
 // claimSlot5 makes primary 1 take over one of primary 0's slots without telling any other node.
 func claimSlot5(cl *cluster.Cluster) {
-	cl.Nodes[1].State().Claim(cl.Sched.Now(), slot5, 100, new(gossip.Facts), new(gossip.Out))
+	cl.Nodes[1].GossipState().Claim(cl.Sched.Now(), slot5, 100, new(gossip.ReplStatus), new(gossip.Out))
 }
 
 // Each case starts from a run that passes all checks, and corrupts its state in a way
@@ -79,13 +79,13 @@ func TestCheckDetectsCorruption(t *testing.T) {
 		corrupt func(*cluster.Cluster)
 		want    string
 	}{
-		{"vanished operation", busy, func(cl *cluster.Cluster) { cl.Recorders[0].Begun++ }, "operations started"},
+		{"vanished operation", busy, func(cl *cluster.Cluster) { cl.Recorders[0].Started++ }, "operations started"},
 		{"leaked message", busy, func(cl *cluster.Cluster) { cl.Sched.New() }, "messages are in use"},
 		{"negative latency", busy, func(cl *cluster.Cluster) {
-			cl.Recorders[0].Latency.Record(0, &metrics.Blame{Network: -1})
+			cl.Recorders[0].Latency.Record(0, &metrics.Breakdown{Network: -1})
 		}, "negative time"},
 		{"Little's law", busy, func(cl *cluster.Cluster) {
-			cl.Recorders[0].Latency.Record(0, &metrics.Blame{Network: time.Hour})
+			cl.Recorders[0].Latency.Record(0, &metrics.Breakdown{Network: time.Hour})
 		}, "latencies add up"},
 		{"utilization above 100%", busy, func(cl *cluster.Cluster) { cl.Nodes[1].Usage().Busy = time.Minute },
 			"primary 1 was busy for 1m0s"},
@@ -99,13 +99,13 @@ func TestCheckDetectsCorruption(t *testing.T) {
 		{"slot maps differ", settled, claimSlot5,
 			"slot 5 is owned by node 0 according to primary 0, but by node 1 according to primary 1"},
 		{"claimed slot is unknown", settled, func(cl *cluster.Cluster) {
-			cl.Nodes[1].State().DelSlots(cl.Sched.Now(), slot5, new(gossip.Facts), new(gossip.Out))
+			cl.Nodes[1].GossipState().DelSlots(cl.Sched.Now(), slot5, new(gossip.ReplStatus), new(gossip.Out))
 		}, "slot 5 is owned by node 0"},
-		{"slot maps differ after a migration", migrated, func(cl *cluster.Cluster) { cl.Nodes[2].View()[testSlot] = 0 },
+		{"slot maps differ after a migration", migrated, func(cl *cluster.Cluster) { cl.Nodes[2].SlotMap()[testSlot] = 0 },
 			"slot 100 is owned by node 1"},
 		{"duplicate configEpoch", settled, func(cl *cluster.Cluster) {
-			epoch := cl.Nodes[2].State().ConfigEpoch()
-			cl.Nodes[0].State().Claim(cl.Sched.Now(), nil, epoch, new(gossip.Facts), new(gossip.Out))
+			epoch := cl.Nodes[2].GossipState().ConfigEpoch()
+			cl.Nodes[0].GossipState().Claim(cl.Sched.Now(), nil, epoch, new(gossip.ReplStatus), new(gossip.Out))
 		}, "primary 0 and primary 2 are both primaries with configEpoch"},
 		{"vanished key", migrated, setKey(false, target, targetReplica), "1 keys are missing"},
 		{"duplicated key", migrated, setKey(true, 0), "1 keys duplicated, 0 stranded"},
@@ -169,8 +169,8 @@ func TestCheckDetectsStuckAtomicMigration(t *testing.T) {
 func TestCheckDetectsSentinelDisagreement(t *testing.T) {
 	const start = 150
 	c := newConfig(200*time.Second, fault.Event{Name: "failover", When: fault.When{At: seconds(start)},
-		Do: fault.DoFailover, Nodes: []fault.Place{{Kind: fault.AtSentinel}}})
-	c.Shape = client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}
+		Do: fault.DoFailover, Nodes: []fault.Selector{{Kind: fault.AtSentinel}}})
+	c.Topology = client.Topology{Primaries: 1, Replicas: 2, Distribution: slots.Modula, Sentinels: 3}
 	c.Sentinel = sentinel.Config{DownAfter: 2 * time.Second, FailoverTimeout: 5 * time.Second, ParallelSyncs: 1}
 	cl := cluster.New(c)
 	var violations []string

@@ -8,16 +8,16 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Places counts the keys that are misplaced or missing at the end of a run.
-type Places struct {
-	Doubled  int                  // keys of migrated slots that are on more than one primary
-	Stranded int                  // keys of migrated slots whose only primary is not the slot's owner
-	Missing  int                  // keys on no running node that were not deleted, evicted or expired
-	Losses   [keyspace.Losses]int // Missing, broken down by how the last copy was lost
+// KeyPlacement counts the keys that are misplaced or missing at the end of a run.
+type KeyPlacement struct {
+	Duplicated int                         // keys of migrated slots that are on more than one primary
+	Stranded   int                         // keys of migrated slots whose only primary is not the slot's owner
+	Missing    int                         // keys on no running node that were not deleted, evicted or expired
+	Losses     [keyspace.NumLossCauses]int // Missing, broken down by how the last copy was lost
 }
 
-// Places counts the keys that are duplicated, stranded or missing.
-func (c *Checker) Places() (p Places) {
+// LocateKeys counts the keys that are duplicated, stranded or missing.
+func (c *Checker) LocateKeys() (p KeyPlacement) {
 	down := slices.ContainsFunc(c.Nodes, func(n *node.Node) bool { return !n.Up() })
 	if c.Index == nil || !c.Index.Sparse() && !down {
 		return p // keys are not tracked, or none was ever removed
@@ -27,13 +27,13 @@ func (c *Checker) Places() (p Places) {
 		if !n.Up() {
 			continue
 		}
-		for r := range n.DB().Untouched().Ranges {
+		for r := range n.DB().CompleteSlots().Ranges {
 			safe.Put(r, true)
 		}
 	}
 	var holders []int
 	for slot := range slots.Slot(slots.Count) {
-		if len(c.Index.In(slot)) == 0 || safe.Has(slot) && !c.Index.Moved(slot) {
+		if len(c.Index.KeysIn(slot)) == 0 || safe.Has(slot) && !c.Index.Moved(slot) {
 			continue
 		}
 		holders = holders[:0]
@@ -42,12 +42,14 @@ func (c *Checker) Places() (p Places) {
 				holders = append(holders, id)
 			}
 		}
-		hasAll := func(id int) bool { return c.Nodes[id].Up() && c.Nodes[id].DB().KeysIn(slot) == len(c.Index.In(slot)) }
+		hasAll := func(id int) bool {
+			return c.Nodes[id].Up() && c.Nodes[id].DB().CountKeysInSlot(slot) == len(c.Index.KeysIn(slot))
+		}
 		if !c.Index.Moved(slot) && slices.ContainsFunc(holders, hasAll) {
 			continue
 		}
 		owner := c.OwnerOf(slot)
-		for rank := range c.Index.In(slot) {
+		for rank := range c.Index.KeysIn(slot) {
 			c.locate(&p, holders, slot, rank, owner)
 		}
 	}
@@ -56,7 +58,7 @@ func (c *Checker) Places() (p Places) {
 
 // locate classifies the key with the given rank in slot, and adds it to p. holders lists
 // the nodes that have any key in the slot.
-func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, rank int, owner slots.Owner) {
+func (c *Checker) locate(p *KeyPlacement, holders []int, slot slots.Slot, rank int, owner slots.Owner) {
 	primaries, anywhere, atOwner, down := 0, false, false, false
 	for _, id := range holders {
 		n := c.Nodes[id]
@@ -73,10 +75,10 @@ func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, rank int, ow
 			atOwner = atOwner || slots.Owner(id) == owner
 		}
 	}
-	key, expires := c.Index.In(slot)[rank], c.Nodes[min(int(owner), len(c.Nodes)-1)].DB().Expires
+	key, expires := c.Index.KeysIn(slot)[rank], c.Nodes[min(int(owner), len(c.Nodes)-1)].DB().Expires
 	switch moved := c.Index.Moved(slot); {
 	case moved && primaries > 1:
-		p.Doubled++
+		p.Duplicated++
 	case moved && primaries == 1 && !atOwner:
 		p.Stranded++
 	case !anywhere && !c.Index.Gone(key) && (expires == nil || expires.At[key] > c.Sched.Now()):
@@ -94,10 +96,10 @@ func (c *Checker) locate(p *Places, holders []int, slot slots.Slot, rank int, ow
 func (c *Checker) OpenSlots() int {
 	var open slots.Set
 	for _, node := range c.Nodes {
-		if !node.Up() || node.State() == nil || !node.State().IsPrimary() {
+		if !node.Up() || node.GossipState() == nil || !node.GossipState().IsPrimary() {
 			continue
 		}
-		for _, o := range node.State().Open() {
+		for _, o := range node.GossipState().OpenSlots() {
 			open.Add(o.Slot)
 		}
 	}

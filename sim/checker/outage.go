@@ -152,7 +152,7 @@ func (c *Checker) servedBy(id int) *slots.Set {
 	if !c.Nodes[id].Serving() {
 		return new(slots.Set)
 	}
-	return c.Nodes[id].View().Owned(slots.Owner(id))
+	return c.Nodes[id].SlotMap().Owned(slots.Owner(id))
 }
 
 // resumeBlocked ends the outages of nodes that are blocked at the end of the run but will
@@ -160,14 +160,14 @@ func (c *Checker) servedBy(id int) *slots.Set {
 func (c *Checker) resumeBlocked(end sim.Time) {
 	var resuming []int
 	for id, n := range c.Nodes {
-		if n.ServesAgain() < end.Add(c.NodeTimeout) {
+		if n.BlockedUntil() < end.Add(c.NodeTimeout) {
 			resuming = append(resuming, id)
 		}
 	}
 	slices.SortStableFunc(resuming, func(a, b int) int {
-		return cmp.Compare(c.Nodes[a].ServesAgain(), c.Nodes[b].ServesAgain())
+		return cmp.Compare(c.Nodes[a].BlockedUntil(), c.Nodes[b].BlockedUntil())
 	})
 	for _, id := range resuming {
-		c.outages.set(c.Nodes[id].ServesAgain(), slots.Owner(id), c.Nodes[id].View().Owned(slots.Owner(id)))
+		c.outages.set(c.Nodes[id].BlockedUntil(), slots.Owner(id), c.Nodes[id].SlotMap().Owned(slots.Owner(id)))
 	}
 }

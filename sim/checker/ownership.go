@@ -45,7 +45,7 @@ type ownershipTracker struct {
 // trackOwnership records a change of owner if e shows a node claiming slots for itself.
 // Commands for keys that had already been migrated (ASK) are attributed to the old owner.
 func (c *Checker) trackOwnership(e wire.Event) {
-	switch hashed := c.Shape.By == slots.HashSlots; {
+	switch hashed := c.Shape.Distribution == slots.HashSlots; {
 	case c.Keys.Count == 0:
 	case !hashed && e.Kind == wire.EventBecamePrimary:
 		c.transferSlots(0, slots.Count-1, e.Node)
@@ -78,7 +78,7 @@ func (c *Checker) transferSlots(first, last int, node slots.Owner) {
 			added = true
 		}
 		period := c.currentPeriod(slots.Slot(slot))
-		for _, key := range t.keys.In(period.Slot) {
+		for _, key := range t.keys.KeysIn(period.Slot) {
 			if n := c.Meter.KeyCommands.Of(key); n > 0 {
 				t.updateHotKey(&period, key, n)
 				t.keyBase[key] = uint32(n)
@@ -109,7 +109,7 @@ func (c *Checker) addReplicaReads(replaced slots.Owner) {
 		t.keyReadBase = make([]uint32, len(t.keyBase))
 	}
 	for i, n := range c.Nodes {
-		primary, reads := n.PrimaryOf(), n.Usage().AsReplica
+		primary, reads := n.PrimaryOf(), n.Usage().ReplicaCommands
 		if primary == slots.Owner(i) {
 			primary = replaced
 		}
@@ -159,11 +159,11 @@ func (c *Checker) OwnershipPeriods() []OwnershipPeriod {
 	for slot := range slots.Slot(slots.Count) {
 		all = append(all, c.currentPeriod(slot))
 	}
-	for key, n := range c.Meter.KeyCommands.Used() {
+	for key, n := range c.Meter.KeyCommands.NonZero() {
 		t.updateHotKey(&all[len(t.ended)+int(c.Keys.SlotOf(key))], key, n)
 	}
 	if reads := c.Meter.ReplicaReads; reads != nil {
-		for key, n := range reads.Used() {
+		for key, n := range reads.NonZero() {
 			t.updateHotReplicaKey(&all[len(t.ended)+int(c.Keys.SlotOf(key))], key, n)
 		}
 	}

@@ -11,10 +11,10 @@ import (
 // A Timeline lists the events of a run. After [Checker.Finish], they are sorted by time.
 type Timeline struct {
 	Events []wire.Event
-	// Began holds the start time of each scenario event, indexed like
+	// StartTimes holds the start time of each scenario event, indexed like
 	// cluster.Config.Events. An event that never occurred has sim.Never.
-	Began   []sim.Time
-	Targets [][]int // nodes that each scenario event was applied to
+	StartTimes []sim.Time
+	Targets    [][]int // nodes that each scenario event was applied to
 }
 
 // First returns the first event of the given kind that occurred on any node at or after

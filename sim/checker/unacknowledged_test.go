@@ -13,7 +13,7 @@ import (
 // primary has become a replica.
 func TestLateUnacknowledgedWrite(t *testing.T) {
 	const key, writes = wire.Key(0), 100
-	shape := client.Shape{Primaries: 1, Replicas: 1}
+	shape := client.Topology{Primaries: 1, Replicas: 1}
 	primary, replica := sim.ActorID(0), sim.ActorID(1)
 	write := func(l *WriteHistory) {
 		for i := range uint64(writes) {
@@ -75,7 +75,7 @@ func TestLateUnacknowledgedWrite(t *testing.T) {
 // from the migrated copy, whether or not it is still in the log.
 func TestUnacknowledgedAfterMove(t *testing.T) {
 	const key, writes = wire.Key(0), 100
-	shape := client.Shape{Primaries: 2, Replicas: 1}
+	shape := client.Topology{Primaries: 2, Replicas: 1}
 	for _, c := range []struct {
 		name          string
 		remove, later bool // the source deleted its copy; the target has since written the key many times

@@ -7,9 +7,9 @@ import (
 )
 
 // abort fails k without waiting for its outstanding replies.
-func (c *Client) abort(now sim.Time, k *call, status wire.Verdict) {
+func (c *Client) abort(now sim.Time, k *call, status wire.Status) {
 	c.closeConns(now, k)
-	c.end = metrics.End{At: now, Verdict: status}
+	c.end = metrics.Outcome{At: now, Verdict: status}
 	if k.batched {
 		c.end.Commands, c.end.RoundTrips = k.batch.result.Commands, k.batch.result.RoundTrips
 	}
@@ -60,14 +60,14 @@ func (c *Client) dropCommand(k *call, m *wire.Message) {
 // ended, and reports whether it did.
 func (c *Client) dropIfAbandoned(head sim.Ref) bool {
 	m := c.sched.At(head)
-	if m.Call == noCall {
+	if m.Handle == noCall {
 		if c.refresher.awaits(m) {
 			return false
 		}
 		c.sched.Free(head)
 		return true
 	}
-	k := c.calls.get(m.Call)
+	k := c.calls.get(m.Handle)
 	if k.live {
 		return false
 	}
@@ -81,17 +81,17 @@ func (c *Client) dropIfAbandoned(head sim.Ref) bool {
 // Awaits implements [network.ClientTimeouts]. It reports whether the process will
 // still be waiting for the reply to m at the given time.
 func (c *Client) Awaits(at sim.Time, m *wire.Message) bool {
-	return m.Call == noCall || !c.calls.get(m.Call).isLate(at, m)
+	return m.Handle == noCall || !c.calls.get(m.Handle).isLate(at, m)
 }
 
-// Until implements [network.ClientTimeouts]. It returns the time at which the
+// Deadline implements [network.ClientTimeouts]. It returns the time at which the
 // process will close m's connection unless the reply has arrived, or 0 if it has
 // already done so. Shared connections stay open after a timeout.
-func (c *Client) Until(m *wire.Message) sim.Time {
-	if m.Call == noCall || !isOperation(m) {
+func (c *Client) Deadline(m *wire.Message) sim.Time {
+	if m.Handle == noCall || !isOperation(m) {
 		return sim.Never
 	}
-	switch k := c.calls.get(m.Call); {
+	switch k := c.calls.get(m.Handle); {
 	case m.Conn != privateConn && c.sharesConns(k.op.gen):
 		return sim.Never
 	case !k.live || m.Hops != k.parts[m.Part].hops:
@@ -101,19 +101,19 @@ func (c *Client) Until(m *wire.Message) sim.Time {
 	}
 }
 
-// GaveUp implements [network.ClientTimeouts]. It reports whether the process has
+// Abandoned implements [network.ClientTimeouts]. It reports whether the process has
 // closed m's connection. If so, the client forgets m and the caller must free it.
-func (c *Client) GaveUp(m *wire.Message) bool {
+func (c *Client) Abandoned(m *wire.Message) bool {
 	if m.Command == wire.HELLO {
 		return !c.pools.dialer.isCurrent(m)
 	}
-	if m.Call == noCall {
-		return m.Command.Surveys() && c.refresher.abandoned(m)
+	if m.Handle == noCall {
+		return m.Command.IsTopologyQuery() && c.refresher.abandoned(m)
 	}
-	switch k := c.calls.get(m.Call); {
-	case m.Command.Surveys() && !k.awaitsLookup(m):
+	switch k := c.calls.get(m.Handle); {
+	case m.Command.IsTopologyQuery() && !k.awaitsLookup(m):
 		c.calls.unref(k)
-	case c.Until(m) == 0:
+	case c.Deadline(m) == 0:
 		c.dropCommand(k, m)
 	default:
 		return false

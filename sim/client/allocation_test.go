@@ -41,9 +41,9 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 		load := new(steadyLoad)
 		c.Processes, c.MaxRedirects, c.SlotMap, c.OnMoved = 4, 5, client.SlotMapCurrent, client.MovedPatch
 		const length = time.Second // long enough for retransmissions, which take at least 200 ms
-		cl := cluster.New(cluster.Config{Shape: client.Shape{Primaries: 2, Replicas: 1}, Client: c, Keys: keyspace.Dataset{Count: 1},
+		cl := cluster.New(cluster.Config{Topology: client.Topology{Primaries: 2, Replicas: 1}, Client: c, Keys: keyspace.Dataset{Count: 1},
 			Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)}, Duration: length,
-			Demands: []client.Demand{{Source: load, Arrivals: load}}})
+			Workloads: []client.Workload{{Source: load, Arrivals: load}}})
 		cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), &errorInjector{cl.Client})
 		if c.Timeout > 0 {
 			cl.Net.AddFault(network.Fault{A: network.Side{Nodes: []bool{true, true}},
@@ -54,7 +54,7 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		cl.Sched.Run(sim.Time(length) - 1)
 		runtime.ReadMemStats(&after)
-		if n, ops := after.Mallocs-before.Mallocs, cl.Recorders[0].Begun/2; n > ops/500 {
+		if n, ops := after.Mallocs-before.Mallocs, cl.Recorders[0].Started/2; n > ops/500 {
 			t.Errorf("%s: %d allocations in %d operations", name, n, ops)
 		}
 		if err := cl.Run(context.Background()); err != nil {
@@ -66,12 +66,12 @@ func TestAttemptsAllocateNothing(t *testing.T) {
 // An errorInjector turns half of all replies into errors.
 type errorInjector struct{ *client.Client }
 
-func (r *errorInjector) Early(at sim.Time, m *wire.Message) bool {
-	switch draw := sim.Mix(m.Draw()) % 16; {
+func (r *errorInjector) TryComplete(at sim.Time, m *wire.Message) bool {
+	switch draw := sim.Mix(m.DrawIndex()) % 16; {
 	case draw < 4:
-		m.Verdict = wire.Connection
+		m.Status = wire.ConnectionError
 	case draw < 8:
-		m.Verdict = wire.ClusterDown
+		m.Status = wire.ClusterDown
 	}
-	return r.Client.Early(at, m)
+	return r.Client.TryComplete(at, m)
 }

@@ -15,15 +15,15 @@ type batch struct {
 	keys     []wire.KeyRef // grouped by part
 	sortKeys []uint64      // scratch space for sortBySlot
 
-	answered int32       // number of parts with a final reply
-	result   metrics.End // their combined result
-	failedAt sim.Time    // arrival time of the error in result
+	answered int32           // number of parts with a final reply
+	result   metrics.Outcome // their combined result
+	failedAt sim.Time        // arrival time of the error in result
 
 	// With Batching.ThenExpire, the call first writes its keys and then expires them.
-	needsExpire bool        // the writes are in progress
-	expiring    bool        // the EXPIRE commands are in progress
-	written     int         // keys written successfully
-	writeResult metrics.End // result of the writes, once expiring is set
+	needsExpire bool            // the writes are in progress
+	expiring    bool            // the EXPIRE commands are in progress
+	written     int             // keys written successfully
+	writeResult metrics.Outcome // result of the writes, once expiring is set
 
 	// A stateless client loads a slot map for each call.
 	slotMap slotMap
@@ -47,7 +47,7 @@ func (op *operation) needsExpire() bool { return op.gen.Batch.ThenExpire && op.C
 
 // sequential reports whether each part waits for the reply to the previous one.
 func (k *call) sequential() bool {
-	return k.batched && k.op.gen.Batch.Split == SplitSlotSequential && k.op.Command.Multi()
+	return k.batched && k.op.gen.Batch.Split == SplitSlotSequential && k.op.Command.IsMultiKey()
 }
 
 // mayContinue reports whether a successful reply can make k send another command.
@@ -64,11 +64,11 @@ func (k *call) split() {
 	}
 	policy, keys := &k.op.gen.Batch, len(k.batch.keys)
 	chunk := policy.Chunk
-	if !k.op.Command.Multi() {
+	if !k.op.Command.IsMultiKey() {
 		chunk = 1
 	}
 	switch {
-	case keys == 1 || policy.Split == SplitNone && k.op.Command.Multi():
+	case keys == 1 || policy.Split == SplitNone && k.op.Command.IsMultiKey():
 		k.addPart(0, keys)
 	case policy.ChunkFirst && chunk > 0:
 		for first := 0; first < keys; first += chunk {
@@ -121,7 +121,7 @@ func (b *batch) sortBySlot(keys []wire.KeyRef) {
 //
 // Results are not merged in order of arrival, because a reply is usually
 // processed as soon as it leaves its node.
-func (b *batch) merge(command *metrics.End, sequential bool) {
+func (b *batch) merge(command *metrics.Outcome, sequential bool) {
 	r := &b.result
 	b.answered++
 	r.Commands += command.Commands
@@ -132,21 +132,21 @@ func (b *batch) merge(command *metrics.End, sequential bool) {
 		if command.At < r.At {
 			return
 		}
-		r.Blame, r.RoundTrips = b.writeResult.Blame, b.writeResult.RoundTrips
+		r.Breakdown, r.RoundTrips = b.writeResult.Breakdown, b.writeResult.RoundTrips
 	}
 	r.At = command.At
-	r.Blame.Add(&command.Blame)
+	r.Breakdown.Add(&command.Breakdown)
 	r.RoundTrips += command.RoundTrips
 }
 
 // advanceBatch merges the result of command m into k's batch and sends any
 // commands that were waiting for it. It reports whether the batch is complete.
-func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.End) (done bool) {
+func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.Outcome) (done bool) {
 	b, now := k.batch, command.At
 	b.merge(command, k.sequential())
-	if b.needsExpire && m.Verdict == wire.OK {
+	if b.needsExpire && m.Status == wire.OK {
 		b.written += int(m.Keys)
-	} else if b.expiring && m.Verdict != wire.OK {
+	} else if b.expiring && m.Status != wire.OK {
 		c.unexpired++
 	}
 	switch {
@@ -159,7 +159,7 @@ func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.End) (d
 		return true
 	}
 	if b.result.Verdict == wire.OK && k.start < c.crashedAt[k.op.process] {
-		b.result.Verdict = wire.Connection
+		b.result.Verdict = wire.ConnectionError
 	}
 	if b.result.Verdict != wire.OK {
 		c.unexpired += b.written
@@ -173,7 +173,7 @@ func (c *Client) advanceBatch(k *call, m *wire.Message, command *metrics.End) (d
 
 // Keys returns the keys of a command whose Keys field is not 1. The caller must not modify them.
 func (c *Client) Keys(m *wire.Message) []wire.KeyRef {
-	k := c.calls.get(m.Call)
+	k := c.calls.get(m.Handle)
 	p := &k.parts[m.Part]
 	return k.batch.keys[p.firstKey:p.endKey]
 }

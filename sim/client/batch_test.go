@@ -14,10 +14,10 @@ import (
 // A batch fails with the error that reaches its process first, whatever the order of merging.
 func TestFirstErrorWins(t *testing.T) {
 	var b batch
-	b.merge(&metrics.End{At: 30, Verdict: wire.Connection}, false)
-	b.merge(&metrics.End{At: 10, Verdict: wire.OK}, false)
-	b.merge(&metrics.End{At: 20, Verdict: wire.ClusterDown}, false)
-	b.merge(&metrics.End{At: 25, Verdict: wire.TryAgain}, false)
+	b.merge(&metrics.Outcome{At: 30, Verdict: wire.ConnectionError}, false)
+	b.merge(&metrics.Outcome{At: 10, Verdict: wire.OK}, false)
+	b.merge(&metrics.Outcome{At: 20, Verdict: wire.ClusterDown}, false)
+	b.merge(&metrics.Outcome{At: 25, Verdict: wire.TryAgain}, false)
 	if b.result.Verdict != wire.ClusterDown || b.result.At != 30 {
 		t.Errorf("batch ended with %v at %d, want CLUSTERDOWN at 30", b.result.Verdict, b.result.At)
 	}

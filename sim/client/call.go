@@ -21,7 +21,7 @@ type operation struct {
 }
 
 // A call is the state of an operation that has been sent to the cluster.
-// Messages refer to it by its ID in Message.Call.
+// Messages refer to it by its ID in Message.Handle.
 //
 // An operation can end, for example with a timeout, while its messages are still
 // in flight. The call is reused only after the last of them has come back.
@@ -118,7 +118,7 @@ func (k *call) pipelineOf(m *wire.Message) *pipeline {
 	return nil
 }
 
-// noCall is the Message.Call of a message that belongs to no operation.
+// noCall is the Message.Handle of a message that belongs to no operation.
 const noCall = 0
 
 // callsPerChunk is the number of calls that a callTable allocates at a time.

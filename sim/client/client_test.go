@@ -51,10 +51,10 @@ func runCase(c *golden.Case) string {
 	}
 	config := configure(c)
 	zone := c.Int("zone", -1)
-	config.Demands = []client.Demand{{Source: script, Arrivals: script, Batch: client.Batching{
+	config.Workloads = []client.Workload{{Source: script, Arrivals: script, Batch: client.Batching{
 		Split: config.Client.Split, Chunk: config.Client.Chunk, ChunkFirst: config.Client.ChunkFirst,
 	}, Buffer: bufferConfig(c), Acks: uint8(c.Int("acks", 0)), Zoned: zone >= 0, Zone: zone}}
-	faults := parseFaults(c, config.Shape)
+	faults := parseFaults(c, config.Topology)
 	cl := cluster.New(config)
 	faults.now = cl.Sched.Now
 	cl.Client.SetViews(faults)
@@ -70,8 +70,8 @@ func runCase(c *golden.Case) string {
 
 func configure(c *golden.Case) cluster.Config {
 	config := cluster.Config{
-		Seed:  1,
-		Shape: client.Shape{Primaries: c.Int("primaries", 1), Replicas: c.Int("replicas", 0)},
+		Seed:     1,
+		Topology: client.Topology{Primaries: c.Int("primaries", 1), Replicas: c.Int("replicas", 0)},
 		Network: network.Config{OneWay: sim.Constant(c.Duration("one_way", 100*time.Microsecond)),
 			NodeBandwidth: int64(c.Int("bandwidth", 0))},
 		Client: client.Config{
@@ -123,7 +123,7 @@ func configureRecovery(c *golden.Case, config *client.Config) {
 			nth = 1
 		}
 		config.RefreshOn = config.RefreshOn.With(name,
-			client.Cause{Nth: nth, Tries: tries, After: sim.Constant(durationOrZero(when))})
+			client.RefreshTrigger{Nth: nth, PerCommand: tries, Delay: sim.Constant(durationOrZero(when))})
 	}
 	for _, pause := range splitList(c.String("retry_pauses")) { // such as TRYAGAIN:5ms
 		name, length, _ := strings.Cut(pause, ":")
@@ -228,12 +228,12 @@ func newTranscript(cl *cluster.Cluster, t *faults, processes bool) *transcript {
 	tr := &transcript{Client: cl.Client, faults: t, processes: processes}
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), tr)
 	cl.Sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
-		if int(to) < len(cl.Nodes) && m.Kind == wire.Request {
+		if int(to) < len(cl.Nodes) && m.Kind == wire.MsgRequest {
 			text := fmt.Sprintf("%-11s  %s", cl.NodeName(int(to)), describe(m))
-			if m.Flags&wire.Asking != 0 {
+			if m.Flags&wire.FlagAsking != 0 {
 				text += ", after ASKING"
 			}
-			if m.Keys > 1 && m.Command.Keyed() {
+			if m.Keys > 1 && m.Command.HasKeys() {
 				text += fmt.Sprintf(", %d keys", m.Keys)
 			}
 			if m.Conn > 0 {
@@ -248,29 +248,29 @@ func newTranscript(cl *cluster.Cluster, t *faults, processes bool) *transcript {
 	return tr
 }
 
-// Early applies the overrides to a reply, logs it and passes it to the client.
-func (tr *transcript) Early(at sim.Time, m *wire.Message) bool {
+// TryComplete applies the overrides to a reply, logs it and passes it to the client.
+func (tr *transcript) TryComplete(at sim.Time, m *wire.Message) bool {
 	tr.override(at, m)
-	text := fmt.Sprintf("%-11s  %s  %v", "client", describe(m), m.Verdict)
-	if m.Flags&wire.Nil != 0 {
+	text := fmt.Sprintf("%-11s  %s  %v", "client", describe(m), m.Status)
+	if m.Flags&wire.FlagNil != 0 {
 		text += " (nil)"
 	}
-	if m.Verdict == wire.Moved || m.Verdict == wire.Ask {
-		text += fmt.Sprint(" to ", m.Owner)
+	if m.Status == wire.Moved || m.Status == wire.Ask {
+		text += fmt.Sprint(" to ", m.To)
 	}
 	tr.lines = append(tr.lines, line{at, text})
-	return tr.Client.Early(at, m)
+	return tr.Client.TryComplete(at, m)
 }
 
 func describe(m *wire.Message) string {
-	if m.Command.Surveys() || m.Command == wire.HELLO {
+	if m.Command.IsTopologyQuery() || m.Command == wire.HELLO {
 		return m.Command.String()
 	}
 	who := fmt.Sprintf("op %d.%d", m.ID, m.Part)
-	if m.ID.Load() == cache.BackgroundWorkload {
+	if m.ID.Workload() == cache.BackgroundWorkload {
 		who = "background"
 	}
-	if m.Command.Writes() && m.Flags&(wire.NX|wire.Copied) == wire.NX|wire.Copied && m.Kind == wire.Request {
+	if m.Command.Writes() && m.Flags&(wire.FlagLock|wire.FlagCached) == wire.FlagLock|wire.FlagCached && m.Kind == wire.MsgRequest {
 		who += " lock"
 	}
 	return fmt.Sprintf("%s  %v %d", who, m.Command, m.Slot)
@@ -288,14 +288,14 @@ func (tr *transcript) String() string {
 // summary formats the results of a run.
 func summary(cl *cluster.Cluster) string {
 	r := cl.Recorders[0]
-	text := fmt.Sprintf("%d done, %d commands, %d round trips", r.Done,
+	text := fmt.Sprintf("%d done, %d commands, %d round trips", r.Succeeded,
 		r.Measured.Commands[wire.ReadOp]+r.Measured.Commands[wire.WriteOp], r.Measured.RoundTrips)
-	if r.Done > 0 {
+	if r.Succeeded > 0 {
 		text += fmt.Sprintf(", max %v", r.Latency.Max())
 	}
 	for v, n := range r.Failed {
 		if n > 0 {
-			text += fmt.Sprintf(", %v: %d", wire.Verdict(v), n)
+			text += fmt.Sprintf(", %v: %d", wire.Status(v), n)
 		}
 	}
 	if r.Measured.PoolWaits > 0 {

@@ -37,18 +37,18 @@ type Config struct {
 	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"longest pause before a retry; 0: no limit"`
 	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"part of each pause that is random: half of it (equal), all of it (full) or nothing"`
 
-	RetryPauses    Pauses `toml:"retry_delays" about:"pause after some errors instead of retry_backoff, or a distribution: { CLUSTERDOWN = \"250ms\" }"`
-	RetryTogether  bool   `toml:"batch_retries" about:"commands that fail during a pause are retried at its end, with those that began it"`
-	MaxAttempts    int    `toml:"max_attempts" range:"0 to 1000" about:"most attempts at a command, with redirections and retries; 0: no further limit"`
-	RetryReadsOnly bool   `toml:"retry_reads_only" about:"writes are not retried"`
+	RetryPauses    RetryDelays `toml:"retry_delays" about:"pause after some errors instead of retry_backoff, or a distribution: { CLUSTERDOWN = \"250ms\" }"`
+	RetryTogether  bool        `toml:"batch_retries" about:"commands that fail during a pause are retried at its end, with those that began it"`
+	MaxAttempts    int         `toml:"max_attempts" range:"0 to 1000" about:"most attempts at a command, with redirections and retries; 0: no further limit"`
+	RetryReadsOnly bool        `toml:"retry_reads_only" about:"writes are not retried"`
 
 	WhenDisconnected WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, random-node, wait" about:"a command for a node that broke the connection connects again, goes to a random primary (detour), or waits for retry_backoff"`
 	CloseRemoved     bool             `toml:"close_stale_connections" about:"a new slot map closes connections to nodes that it lacks, or that are disconnected; commands there fail with CONNECTION"`
 
-	RefreshOn          Causes        `toml:"refresh_on" about:"errors after which a process reloads the slot map, such as { MOVED = \"every 10th\", TIMEOUT = \"every 2nd of a command\" }"`
-	RefreshOnError     bool          `toml:"refresh_on_error" default:"true" about:"a broken connection, a timeout or CLUSTERDOWN makes a process reload the slot map"`
-	RefreshMinInterval time.Duration `toml:"refresh_min_interval" default:"100ms" about:"shortest time between two reloads of the slot map that errors cause; the second waits for it"`
-	RefreshEvery       time.Duration `toml:"refresh_interval" about:"age at which the slot map is reloaded without a cause; 0: never"`
+	RefreshOn          RefreshTriggers `toml:"refresh_on" about:"errors after which a process reloads the slot map, such as { MOVED = \"every 10th\", TIMEOUT = \"every 2nd of a command\" }"`
+	RefreshOnError     bool            `toml:"refresh_on_error" default:"true" about:"a broken connection, a timeout or CLUSTERDOWN makes a process reload the slot map"`
+	RefreshMinInterval time.Duration   `toml:"refresh_min_interval" default:"100ms" about:"shortest time between two reloads of the slot map that errors cause; the second waits for it"`
+	RefreshEvery       time.Duration   `toml:"refresh_interval" about:"age at which the slot map is reloaded without a cause; 0: never"`
 
 	RefreshWith         RefreshWith   `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command that loads the slot map"`
 	RefreshSources      int           `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes that are asked for it at a time"`

@@ -51,7 +51,7 @@ func (p *Processors) run(now sim.Time, process uint16, d time.Duration) sim.Time
 // commandCost returns the CPU time to send m and read its reply, including
 // the time to encode or decode its values.
 func (p *Processors) commandCost(m *wire.Message) time.Duration {
-	cost := p.perCommand.At(p.draws.At(m.Draw()))
+	cost := p.perCommand.At(p.draws.At(m.DrawIndex()))
 	if m.Command == wire.HGETALL && p.Elements != nil {
 		cost += time.Duration(max(1, p.Elements[m.Key])) * p.perValue
 	} else if m.Command.CarriesValues() {

@@ -27,7 +27,7 @@ type dialer struct {
 	lastSerial   uint32
 	attempts     map[uint64]uint64 // attempts so far by process and node; never iterated over
 	backoffDraws sim.Stream
-	recorder     *metrics.Recorder // nil until Client.Measure is called
+	recorder     *metrics.Recorder // nil until Client.SetSpan is called
 }
 
 // Values of Message.Part in a Dialing timer.
@@ -43,7 +43,7 @@ const minRedialDelay = time.Millisecond
 // not depend on other pools, so the attempt gets the same random draws in every
 // strategy. Its highest bit distinguishes it from topology queries.
 func (dl *dialer) nextAttemptID(process uint16, node sim.ActorID) wire.OpID {
-	const dialBit = 1 << (wire.LoadBits - 1)
+	const dialBit = 1 << (wire.WorkloadShift - 1)
 	if dl.attempts == nil {
 		dl.attempts = map[uint64]uint64{}
 	}
@@ -58,7 +58,7 @@ func (dl *dialer) nextSerial() uint32 {
 }
 
 // isCurrent reports whether m belongs to its dial's current attempt or backoff.
-func (dl *dialer) isCurrent(m *wire.Message) bool { return dl.dials.All[m.Call].serial == m.Serial }
+func (dl *dialer) isCurrent(m *wire.Message) bool { return dl.dials.All[m.Handle].serial == m.Serial }
 
 // claim assigns a chain to an unclaimed dial from process to node, and reports
 // whether there was one. The chain fails if the dial does. This models the
@@ -124,35 +124,35 @@ func (ps *connPools) attemptDial(at sim.Time, i uint32) {
 	d.serial, d.id = ps.dialer.nextSerial(), ps.dialer.nextAttemptID(d.process, d.node)
 	timeoutAt := at.Add(ps.cfg.dialTimeout())
 	ref, m := ps.sched.New()
-	*m = wire.Message{ID: d.id, Command: wire.HELLO, First: at, Start: timeoutAt,
-		Process: d.process, Next: ref, Call: i, Serial: d.serial}
+	*m = wire.Message{ID: d.id, Command: wire.HELLO, FirstSent: at, Start: timeoutAt,
+		Process: d.process, Next: ref, Handle: i, Serial: d.serial}
 	ps.net.Dial(at, d.node, ref, m)
 	ps.setDialTimer(timeoutAt, i, dialTimedOut)
 }
 
 func (ps *connPools) setDialTimer(at sim.Time, i uint32, event uint16) {
 	ref, m := ps.sched.New()
-	*m = wire.Message{Kind: wire.Dialing, Call: i, Serial: ps.dialer.dials.All[i].serial, Part: event}
+	*m = wire.Message{Kind: wire.MsgDialTimer, Handle: i, Serial: ps.dialer.dials.All[i].serial, Part: event}
 	ps.sched.Post(at, ps.actor, ref)
 }
 
 // handleDial handles a reply to HELLO, an unanswered SYN or a Dialing timer.
 func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
-	i, current := m.Call, ps.dialer.isCurrent(m)
-	if current && m.Kind == wire.Dial {
+	i, current := m.Handle, ps.dialer.isCurrent(m)
+	if current && m.Kind == wire.MsgDial {
 		ps.net.Dial(now, ps.dialer.dials.All[i].node, ref, m) // retransmit the SYN
 		return
 	}
-	kind, event, status := m.Kind, m.Part, m.Verdict
-	if kind == wire.Reply && status != wire.Connection && (!current || status != wire.OK) {
+	kind, event, status := m.Kind, m.Part, m.Status
+	if kind == wire.MsgReply && status != wire.ConnectionError && (!current || status != wire.OK) {
 		ps.net.Clients.Remove(m.From) // the node accepted the connection, but the process closes it
 	}
 	ps.sched.Free(ref)
 	switch {
 	case !current:
-	case kind == wire.Dialing && event == dialBackoffOver:
+	case kind == wire.MsgDialTimer && event == dialBackoffOver:
 		ps.attemptDial(now, i)
-	case kind == wire.Dialing:
+	case kind == wire.MsgDialTimer:
 		ps.failDial(now, i, wire.Timeout)
 	case status != wire.OK:
 		ps.failDial(now, i, status)
@@ -168,7 +168,7 @@ func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 
 // failDial fails the current attempt of dial i and any commands that claimed it.
 // With Pool.Keep, the pool tries again after a backoff.
-func (ps *connPools) failDial(now sim.Time, i uint32, err wire.Verdict) {
+func (ps *connPools) failDial(now sim.Time, i uint32, err wire.Status) {
 	d, cfg := ps.dialer.dials.All[i], &ps.cfg.Pool
 	if cfg.Keep {
 		failures := min(d.failures, 254) + 1

@@ -66,9 +66,9 @@ func (c *Client) noteDisconnect(now sim.Time, process uint16, node sim.ActorID) 
 	}
 	l.attempts++
 	l.nextAttempt = now.Add(max(minRedialDelay, c.retries.backoff(l.attempts, uint64(process)<<32|uint64(node))))
-	if delay, fired := c.refresher.countError(process, wire.Connection, 0); fired && now >= l.since.Add(delay) {
+	if delay, fired := c.refresher.countError(process, wire.ConnectionError, 0); fired && now >= l.since.Add(delay) {
 		l.since = now
-		c.refresher.request(now, now, process, wire.Connection, node)
+		c.refresher.request(now, now, process, wire.ConnectionError, node)
 	}
 	return true
 }
@@ -125,13 +125,13 @@ func (c *Client) failRemovedParts(now sim.Time, k *call) {
 			continue
 		}
 		if p.inFlight {
-			c.refresher.noteError(now, process, wire.Connection, node, p.retries)
+			c.refresher.noteError(now, process, wire.ConnectionError, node, p.retries)
 		}
-		if !p.inFlight || !c.retries.mayRetry(&k.op, p, wire.Connection) {
-			c.abort(now, k, wire.Connection)
+		if !p.inFlight || !c.retries.mayRetry(&k.op, p, wire.ConnectionError) {
+			c.abort(now, k, wire.ConnectionError)
 			return
 		}
 		ref, m := c.newMessage(k)
-		c.scheduleRetry(now, k, uint16(i), wire.Connection, ref, m)
+		c.scheduleRetry(now, k, uint16(i), wire.ConnectionError, ref, m)
 	}
 }

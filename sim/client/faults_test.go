@@ -20,7 +20,7 @@ import (
 type faults struct {
 	overrides []replyOverride
 	acked     int // replicas that acknowledge a write
-	shape     client.Shape
+	shape     client.Topology
 	now       func() sim.Time
 	before    *slots.Table
 	after     *slots.Table
@@ -34,7 +34,7 @@ type faults struct {
 type replyOverride struct {
 	node       sim.ActorID
 	from, to   sim.Time
-	verdict    wire.Verdict
+	verdict    wire.Status
 	owner      slots.Owner // target of a redirect
 	okIfAsking bool        // reply OK instead if the command follows ASKING
 	topology   bool        // also applies to topology queries
@@ -50,7 +50,7 @@ type replyOverride struct {
 //
 // STATUS is OK, an error name, MOVED>NODE, ASK>NODE, or ASKED>NODE, which means OK
 // after ASKING and MOVED otherwise. A trailing ! extends it to topology queries.
-func parseFaults(c *golden.Case, shape client.Shape) *faults {
+func parseFaults(c *golden.Case, shape client.Topology) *faults {
 	t := &faults{shape: shape, at: sim.Never, blind: map[int]bool{}, unsynced: map[int]bool{},
 		acked:  c.Int("acked", 255),
 		before: slots.Even(shape.Primaries), after: slots.Even(shape.Primaries)}
@@ -71,7 +71,7 @@ func parseFaults(c *golden.Case, shape client.Shape) *faults {
 		if named {
 			a.owner = slots.Owner(parseInt(c, owner))
 		}
-		for v := range wire.Verdicts {
+		for v := range wire.NumStatuses {
 			if v.String() == verdict {
 				a.verdict = v
 			}
@@ -143,16 +143,16 @@ func (t *faults) InSync(node sim.ActorID) bool { return !t.unsynced[int(node)] }
 // override applies the configured overrides to reply m.
 func (t *faults) override(at sim.Time, m *wire.Message) {
 	for _, a := range t.overrides {
-		if m.From != a.node || at < a.from || at >= a.to || m.Command.Surveys() && !a.topology {
+		if m.From != a.node || at < a.from || at >= a.to || m.Command.IsTopologyQuery() && !a.topology {
 			continue
 		}
-		m.Verdict, m.Owner = a.verdict, a.owner
-		if a.okIfAsking && m.Flags&wire.Asking != 0 {
-			m.Verdict = wire.OK
+		m.Status, m.To = a.verdict, a.owner
+		if a.okIfAsking && m.Flags&wire.FlagAsking != 0 {
+			m.Status = wire.OK
 		}
 	}
 	if t.acked < int(m.Acks) {
-		m.Flags |= wire.Unreplicated
+		m.Flags |= wire.FlagUnreplicated
 	}
 }
 
@@ -176,15 +176,15 @@ func extraCounts(cl *cluster.Cluster) string {
 	if m.Retries > 0 {
 		text += fmt.Sprintf(", %d retries", m.Retries)
 	}
-	if m.Repeated > 0 {
+	if m.RetriedWrites > 0 {
 		executed := uint32(0)
 		for _, n := range cl.History.Writes {
 			executed += n
 		}
-		text += fmt.Sprintf(", %d retried writes, %d executions", m.Repeated, executed)
+		text += fmt.Sprintf(", %d retried writes, %d executions", m.RetriedWrites, executed)
 	}
-	if m.Unreplicated > 0 {
-		text += fmt.Sprintf(", %d not replicated", m.Unreplicated)
+	if m.WaitTimeouts > 0 {
+		text += fmt.Sprintf(", %d not replicated", m.WaitTimeouts)
 	}
 	if m.Hits+m.Coalesced > 0 {
 		text += fmt.Sprintf(", %d hits, %d coalesced", m.Hits, m.Coalesced)
@@ -192,10 +192,10 @@ func extraCounts(cl *cluster.Cluster) string {
 	if m.Stale > 0 {
 		text += fmt.Sprintf(", %d stale, max age %v", m.Stale, m.StaleMax)
 	}
-	if r := cl.Client.LocalCache.Origin(); r != nil {
-		text += fmt.Sprintf(", %d loads", r.Begun)
+	if r := cl.Client.LocalCache.OriginRecorder(); r != nil {
+		text += fmt.Sprintf(", %d loads", r.Started)
 	}
-	if _, lost := cl.Client.LocalCache.Waited(); lost > 0 {
+	if _, lost := cl.Client.LocalCache.BufferStats(); lost > 0 {
 		text += fmt.Sprintf(", %d lost", lost)
 	}
 	return text

@@ -9,13 +9,13 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Trust puts a [cache.Layer] in front of the client, with origin as the database
+// EnableCache puts a [cache.Layer] in front of the client, with origin as the database
 // behind the cluster. Keys are numbered from 0 to keys-1.
-func (c *Client) Trust(copies cache.CopyTracker, keys int, span metrics.Span, origin cache.Origin) {
+func (c *Client) EnableCache(copies cache.CopyTracker, keys int, span metrics.Span, origin cache.Origin) {
 	c.LocalCache = cache.NewLayer(&c.cfg.Cache, origin, cache.Env{Backend: cacheBackend{c}, Copies: copies,
 		Sched: c.sched, Actor: c.id, Processes: c.cfg.Processes, Keys: keys, Seed: c.seed, Span: span})
-	c.background = &generator{Demand: Demand{Name: "background", Number: cache.BackgroundWorkload},
-		recorder: c.LocalCache.Background()[0]}
+	c.background = &generator{Workload: Workload{Name: "background", Number: cache.BackgroundWorkload},
+		recorder: c.LocalCache.BackgroundRecorders()[0]}
 	c.generators[cache.BackgroundWorkload] = c.background
 }
 
@@ -30,7 +30,7 @@ type cacheBackend struct{ client *Client }
 
 // operation is the inverse of cacheRequest.
 func (b cacheBackend) operation(req *cache.Request) operation {
-	gen := b.client.generators[req.ID.Load()]
+	gen := b.client.generators[req.ID.Workload()]
 	if req.Background {
 		gen = b.client.background
 	}
@@ -43,7 +43,7 @@ func (b cacheBackend) SendBackground(now sim.Time, req cache.Request) {
 	b.client.start(now, &op)
 }
 
-func (b cacheBackend) Finish(req cache.Request, end *metrics.End, v cache.Value) {
+func (b cacheBackend) Finish(req cache.Request, end *metrics.Outcome, v cache.Value) {
 	op := b.operation(&req)
 	b.client.finish(&op, end, v)
 }

@@ -26,8 +26,8 @@ func configureCache(c *golden.Case, config *cluster.Config) {
 	config.Origin = cache.Origin{Servers: c.Int("origin", 0), Load: sim.Constant(load), OneWay: sim.Constant(100 * time.Microsecond),
 		Lock: c.Duration("lock", 0), Poll: c.Duration("poll", 2*time.Millisecond)}
 	if at := c.Duration("crash", 0); at > 0 {
-		config.Events = []fault.Event{{Name: "crash", Do: fault.DoCrash, When: fault.When{At: sim.Time(at)},
-			Nodes: []fault.Place{{Kind: fault.AtClient}}}}
+		config.Events = []fault.Event{{Name: "crash", Do: fault.DoCrashClient, When: fault.When{At: sim.Time(at)},
+			Nodes: []fault.Selector{{Kind: fault.AtClient}}}}
 	}
 }
 

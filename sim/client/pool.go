@@ -12,11 +12,11 @@ type poolUser interface {
 	// transmit sends commands on conn.
 	transmit(now sim.Time, node sim.ActorID, head sim.Ref, conn uint32)
 	// failUnsent fails commands that could not get a connection.
-	failUnsent(now sim.Time, node sim.ActorID, head sim.Ref, err wire.Verdict)
+	failUnsent(now sim.Time, node sim.ActorID, head sim.Ref, err wire.Status)
 	// dropIfAbandoned frees commands that are no longer needed, and reports whether it did.
 	dropIfAbandoned(head sim.Ref) bool
 	// dialFailed reports a failed connection attempt that no command was waiting for.
-	dialFailed(now sim.Time, process uint16, node sim.ActorID, err wire.Verdict)
+	dialFailed(now sim.Time, process uint16, node sim.ActorID, err wire.Status)
 }
 
 // connPools manages the connection pools of all processes.
@@ -188,7 +188,7 @@ func (ps *connPools) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wir
 			ps.net.Clients.Add(node)
 			ps.user.transmit(now, node, head, ps.ids.next())
 		}
-	case ps.cfg.Pool.Forgets && !m.Command.Surveys() && ps.dialer.claim(m.Process, node, head):
+	case ps.cfg.Pool.Forgets && !m.Command.IsTopologyQuery() && ps.dialer.claim(m.Process, node, head):
 	default:
 		m.Sent = now
 		p.ensureOverflow().waiters.Push(head)
@@ -237,7 +237,7 @@ func (ps *connPools) setWaiterTimer(process uint16, node sim.ActorID) {
 		node = 0
 	}
 	ref, m := ps.sched.New()
-	*m = wire.Message{Kind: wire.Freed, Process: process, From: node}
+	*m = wire.Message{Kind: wire.MsgPoolCheck, Process: process, From: node}
 	ps.sched.Post(at, ps.actor, ref)
 }
 
@@ -254,7 +254,7 @@ func (ps *connPools) serveWaiters(now sim.Time, timer sim.Ref) {
 		}
 	}
 	for p.hasWaiters() && ps.waitDeadline(p) <= now {
-		ps.user.failUnsent(now, node, p.popWaiter(), wire.Exhausted)
+		ps.user.failUnsent(now, node, p.popWaiter(), wire.PoolExhausted)
 	}
 	if p.hasWaiters() {
 		ps.setWaiterTimer(process, node)

@@ -12,26 +12,26 @@ import (
 // MOVED may also update the slot map, whereas ASK applies to this command only.
 func (c *Client) followRedirect(now sim.Time, k *call, ref sim.Ref, m *wire.Message) {
 	recorder := k.op.gen.recorder
-	recorder.Refused(now, m.Verdict)
-	m.Flags &^= wire.Readonly | wire.Asking
+	recorder.RecordError(now, m.Status)
+	m.Flags &^= wire.FlagReadonly | wire.FlagAsking
 	switch {
-	case m.Verdict == wire.Moved:
-		c.router.applyMoved(m.Process, m.Slot, m.Owner, c.cfg.OnMoved)
+	case m.Status == wire.Moved:
+		c.router.applyMoved(m.Process, m.Slot, m.To, c.cfg.OnMoved)
 	case c.cfg.Asking == AskingOnce && c.asking.omits(now, m):
-		m.Flags |= wire.Unasked
+		m.Flags |= wire.FlagSkipAsking
 	default:
-		m.Flags |= wire.Asking
+		m.Flags |= wire.FlagAsking
 		if recorder.Measuring(now) {
 			recorder.Measured.Commands[m.Command.Kind()]++
 		}
 	}
-	c.refresher.noteError(now, m.Process, m.Verdict, m.From, 0)
+	c.refresher.noteError(now, m.Process, m.Status, m.From, 0)
 	c.leavePipeline(now, k, m)
 
-	target, p := sim.ActorID(m.Owner), &k.parts[m.Part]
+	target, p := sim.ActorID(m.To), &k.parts[m.Part]
 	p.hops++
 	p.inFlight = false
-	m.Hops, m.Verdict, m.Next = p.hops, wire.OK, ref
+	m.Hops, m.Status, m.Next = p.hops, wire.OK, ref
 	k.addPipeline(target)
 	k.joinPipeline(p)
 	c.send(now, k, target, ref, m)
@@ -52,13 +52,13 @@ type askRoute struct {
 // omits reports whether the client resends m without ASKING, because it sent one
 // for another command that was redirected together with m, now or on an earlier hop.
 func (l *askingLog) omits(now sim.Time, m *wire.Message) bool {
-	if m.Flags&wire.Unasked != 0 {
+	if m.Flags&wire.FlagSkipAsking != 0 {
 		return true
 	}
 	if now != l.at {
 		l.at, l.sent = now, l.sent[:0]
 	}
-	route := askRoute{m.Conn, m.Owner}
+	route := askRoute{m.Conn, m.To}
 	if m.Conn != privateConn && slices.Contains(l.sent, route) {
 		return true
 	}

@@ -52,8 +52,8 @@ type refresher struct {
 	states    []refreshState // by process
 	sentinels []sim.ActorID  // if not empty, they are queried instead of the nodes
 	command   wire.Command
-	triggers  Causes
-	delays    [wire.Verdicts]*sim.Quantiles // tabulated Cause.After of each trigger
+	triggers  RefreshTriggers
+	delays    [wire.NumStatuses]*sim.Quantiles // tabulated Cause.Delay of each trigger
 	draws     struct{ source, ownSource, lookup, delay sim.Stream }
 }
 
@@ -63,7 +63,7 @@ type refreshState struct {
 	scheduled bool     // a delayedTag timer is pending
 	lastQuery sim.Time // when the latest query was sent, not counting probes
 	queries   uint64   // number of queries sent so far
-	errors    [wire.Verdicts]int
+	errors    [wire.NumStatuses]int
 
 	sources sourceList
 	round   queryRound
@@ -116,15 +116,15 @@ func (l *sourceList) untried(startDraw uint64, i int) sim.ActorID {
 }
 
 // init sets up the refresher's own state and starts its timers.
-func (r *refresher) init(shape *Shape, seed uint64) {
+func (r *refresher) init(shape *Topology, seed uint64) {
 	r.states, r.sentinels = make([]refreshState, r.cfg.Processes), shape.sentinels()
 	r.command, r.triggers = wire.ClusterSlots, r.cfg.refreshTriggers(shape.Sentinels > 0)
 	if command, ok := wire.ParseCommand(string(r.cfg.RefreshWith)); ok && shape.Sentinels == 0 {
 		r.command = command
 	}
-	for err := range wire.Verdicts {
+	for err := range wire.NumStatuses {
 		if r.triggers.enabled(err) {
-			r.delays[err] = r.triggers[err].After.Quantiles()
+			r.delays[err] = r.triggers[err].Delay.Quantiles()
 		}
 	}
 	r.draws.source = sim.NewStream(seed, "client/fetch")
@@ -155,7 +155,7 @@ func (r *refresher) init(shape *Shape, seed uint64) {
 func (r *refresher) setTimer(at sim.Time, timer wire.Message) {
 	ref, m := r.sched.New()
 	*m = timer
-	m.Kind = wire.Refresh
+	m.Kind = wire.MsgRefresh
 	r.sched.Post(at, r.actor, ref)
 }
 
@@ -164,17 +164,17 @@ func (r *refresher) handle(now sim.Time, ref sim.Ref) {
 	m := *r.sched.At(ref)
 	r.sched.Free(ref)
 	switch {
-	case m.Kind == wire.Refresh:
+	case m.Kind == wire.MsgRefresh:
 		r.handleTimer(now, &m)
-	case m.Flags&wire.Pushed != 0:
+	case m.Flags&wire.FlagPushed != 0:
 		r.handlePush(now, &m)
 	case m.Part == probeTag:
-		if m.Verdict == wire.OK {
+		if m.Status == wire.OK {
 			r.router.probeAnswered(m.Process, m.From, m.Hops)
 		}
 	case r.awaits(&m):
 		r.handleReply(now, &m)
-	case r.cfg.RefreshConcurrently && m.Verdict == wire.OK && m.Command != wire.InfoReplica:
+	case r.cfg.RefreshConcurrently && m.Status == wire.OK && m.Command != wire.InfoReplica:
 		r.install(now, m.Process, r.slotMapFrom(m.From))
 	}
 }
@@ -185,7 +185,7 @@ func (r *refresher) handleTimer(now sim.Time, m *wire.Message) {
 		r.probe(now, m.Process)
 	case delayedTag:
 		if s.scheduled = false; !s.running && now >= s.lastQuery.Add(r.cfg.RefreshMinInterval) {
-			r.startAfterError(now, m.Process, m.Verdict, m.From)
+			r.startAfterError(now, m.Process, m.Status, m.From)
 		}
 	case periodicTag:
 		// An error may have caused a refresh since the timer was set.
@@ -207,8 +207,8 @@ func (r *refresher) handlePush(now sim.Time, m *wire.Message) {
 	primary := sim.ActorID(r.router.maps[m.Process].table[0])
 	switch {
 	case !r.cfg.ListensToSentinels && m.From != primary:
-	case m.Verdict != wire.OK:
-		r.noteError(now, m.Process, wire.Connection, m.From, 0)
+	case m.Status != wire.OK:
+		r.noteError(now, m.Process, wire.ConnectionError, m.From, 0)
 	default:
 		r.install(now, m.Process, r.slotMapFrom(m.From))
 	}
@@ -216,21 +216,21 @@ func (r *refresher) handlePush(now sim.Time, m *wire.Message) {
 
 // noteError requests a refresh if err from node triggers one. retries is the
 // number of times that the failed command has already been retried.
-func (r *refresher) noteError(now sim.Time, process uint16, err wire.Verdict, node sim.ActorID, retries uint16) {
+func (r *refresher) noteError(now sim.Time, process uint16, err wire.Status, node sim.ActorID, retries uint16) {
 	if delay, fired := r.countError(process, err, retries); fired {
 		r.request(now, now.Add(delay), process, err, node)
 	}
 }
 
 // countError counts an occurrence of err. It reports whether that triggers a refresh, and after what delay.
-func (r *refresher) countError(process uint16, err wire.Verdict, retries uint16) (delay time.Duration, fired bool) {
+func (r *refresher) countError(process uint16, err wire.Status, retries uint16) (delay time.Duration, fired bool) {
 	if !r.triggers.enabled(err) || r.cfg.Stateless {
 		return 0, false
 	}
 	s, trigger := &r.states[process], &r.triggers[err]
 	s.errors[err]++
 	count := s.errors[err]
-	if trigger.Tries {
+	if trigger.PerCommand {
 		count = int(retries) + 1
 	}
 	return r.delays[err].At(r.draws.delay.Sub(int(process)).At(s.queries)), count%trigger.Nth == 0
@@ -239,7 +239,7 @@ func (r *refresher) countError(process uint16, err wire.Verdict, retries uint16)
 // request asks for a refresh at the given time, or as soon after it as
 // RefreshMinInterval allows. Unless RefreshConcurrently is set, the request is
 // dropped if it would duplicate a refresh that is running or scheduled.
-func (r *refresher) request(now, at sim.Time, process uint16, err wire.Verdict, node sim.ActorID) {
+func (r *refresher) request(now, at sim.Time, process uint16, err wire.Status, node sim.ActorID) {
 	s := &r.states[process]
 	at = max(at, s.lastQuery.Add(r.cfg.RefreshMinInterval))
 	switch {
@@ -250,14 +250,14 @@ func (r *refresher) request(now, at sim.Time, process uint16, err wire.Verdict, 
 		r.startAfterError(now, process, err, node)
 	case !s.scheduled || r.cfg.RefreshConcurrently:
 		s.scheduled = true
-		r.setTimer(at, wire.Message{Process: process, Part: delayedTag, Verdict: err, From: node})
+		r.setTimer(at, wire.Message{Process: process, Part: delayedTag, Status: err, From: node})
 	}
 }
 
 // startAfterError starts a refresh because of err from node. Where the library
 // allows it, a node that redirected is asked first, since it knows of the change,
 // and a node that failed is skipped.
-func (r *refresher) startAfterError(now sim.Time, process uint16, err wire.Verdict, node sim.ActorID) {
+func (r *refresher) startAfterError(now sim.Time, process uint16, err wire.Status, node sim.ActorID) {
 	redirected, from := err == wire.Moved || err == wire.Ask, r.cfg.RefreshFrom
 	if redirected && r.cfg.RefreshSources <= 1 && from != RefreshFromFirst && from != RefreshFromOwn {
 		r.resetSources(process, node)
@@ -377,14 +377,14 @@ func (r *refresher) awaits(m *wire.Message) bool {
 
 // abandoned reports whether the process has closed the connection of query m.
 func (r *refresher) abandoned(m *wire.Message) bool {
-	return m.Flags&wire.Pushed == 0 && !r.awaits(m) && !r.cfg.RefreshConcurrently
+	return m.Flags&wire.FlagPushed == 0 && !r.awaits(m) && !r.cfg.RefreshConcurrently
 }
 
 // handleReply processes the reply to a query in the current round, which may be an error.
 func (r *refresher) handleReply(now sim.Time, m *wire.Message) {
 	s := &r.states[m.Process]
 	switch {
-	case m.Verdict != wire.OK:
+	case m.Status != wire.OK:
 	case m.Command != wire.InfoReplica:
 		reply := r.slotMapFrom(m.From)
 		if overlap := reply.overlap(r.router.maps[m.Process].roles); s.best.table == nil || overlap > s.bestOverlap {

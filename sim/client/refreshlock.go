@@ -24,7 +24,7 @@ type blockedChain struct {
 // and reports whether it did.
 func (r *refresher) block(node sim.ActorID, head sim.Ref, m *wire.Message) bool {
 	s := &r.states[m.Process]
-	if !s.running || m.Command.Surveys() {
+	if !s.running || m.Command.IsTopologyQuery() {
 		return false
 	}
 	s.lock.blocked = append(s.lock.blocked, blockedChain{head, node})
@@ -44,7 +44,7 @@ func (r *refresher) returnConn(now sim.Time, m *wire.Message) {
 	i := slices.Index(lock.borrowed, m.From)
 	lock.borrowed = slices.Delete(lock.borrowed, i, i+1)
 	if !r.cfg.Pipelined {
-		r.pools.giveBack(now, m.Process, m.From, m.Conn, m.Verdict == wire.Connection)
+		r.pools.giveBack(now, m.Process, m.From, m.Conn, m.Status == wire.ConnectionError)
 	}
 }
 

@@ -13,7 +13,7 @@ type Balancer interface {
 	Node(conn uint32) sim.ActorID
 	// AddProxyTime corrects end, which was computed from reply m as if the proxy
 	// were a node, for the time spent and the commands sent by the proxy.
-	AddProxyTime(m *wire.Message, end *metrics.End)
+	AddProxyTime(m *wire.Message, end *metrics.Outcome)
 }
 
 // SetBalancer routes all connections through b. The client must have been created with exactly one node.
@@ -26,7 +26,7 @@ type Relay interface {
 	Keys(request sim.Ref, buf []wire.KeyRef) []wire.KeyRef
 	// Complete delivers the result of a request. The time end.At may be in the
 	// future, and v.Copy is valid only during the call.
-	Complete(request sim.Ref, end *metrics.End, v cache.Value)
+	Complete(request sim.Ref, end *metrics.Outcome, v cache.Value)
 }
 
 // RelayFor makes c the cluster client of r, which serves the workloads of apps.
@@ -38,7 +38,7 @@ func (c *Client) RelayFor(r Relay, apps *Client, batching func(workload int) Bat
 	recorders := make([]*metrics.Recorder, len(apps.generators))
 	for number, g := range apps.generators {
 		if g != nil {
-			recorders[number] = c.Add(Demand{Name: g.Name, Number: number, Longer: g.Longer,
+			recorders[number] = c.Add(Workload{Name: g.Name, Number: number, KeyLenDelta: g.KeyLenDelta,
 				Batch: batching(number)}, g.recorder.Span)
 		}
 	}
@@ -50,9 +50,9 @@ func (c *Client) Serve(now sim.Time, request sim.Ref, process int) {
 	m := c.sched.At(request)
 	c.start(now, &operation{
 		// This ID gives the forwarded command the random draws it would have had without a proxy.
-		Op: wire.Op{ID: wire.OpID(m.Draw() >> 2), Command: m.Command, Kind: m.Command.Kind(),
-			Keys: m.Keys, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Value), Life: m.TTL},
-		gen: c.generators[m.ID.Load()], process: uint16(process), relayed: request,
-		flags: m.Flags & (wire.NX | wire.Refill | wire.Copied),
+		Op: wire.Op{ID: wire.OpID(m.DrawIndex() >> 2), Command: m.Command, Kind: m.Command.Kind(),
+			Keys: m.Keys, Key: m.Key, Slot: m.Slot, ValueBytes: uint32(m.Size), TTL: m.TTL},
+		gen: c.generators[m.ID.Workload()], process: uint16(process), relayed: request,
+		flags: m.Flags & (wire.FlagLock | wire.FlagRefill | wire.FlagCached),
 	})
 }

@@ -7,15 +7,15 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Early implements [network.Completer]. The network calls it when a reply leaves its
+// TryComplete implements [network.Completer]. The network calls it when a reply leaves its
 // node, with the time at which the reply will arrive. Most replies only end
 // their command, so Early records them right away and saves an event. It returns
 // false if the reply must be delivered to Wake instead.
-func (c *Client) Early(at sim.Time, m *wire.Message) bool {
+func (c *Client) TryComplete(at sim.Time, m *wire.Message) bool {
 	if !isOperation(m) {
 		return false
 	}
-	switch k := c.calls.get(m.Call); {
+	switch k := c.calls.get(m.Handle); {
 	case k.isLate(at, m):
 		c.dropLateReply(k, m)
 	case c.needsAction(k, m):
@@ -28,8 +28,8 @@ func (c *Client) Early(at sim.Time, m *wire.Message) bool {
 
 // PrefetchReply implements [network.Prefetcher].
 func (c *Client) PrefetchReply(node sim.ActorID, m *wire.Message) {
-	if isOperation(m) && m.Call != noCall {
-		sim.Prefetch(c.calls.get(m.Call))
+	if isOperation(m) && m.Handle != noCall {
+		sim.Prefetch(c.calls.get(m.Handle))
 		c.pools.prefetch(m.Process, node)
 	}
 }
@@ -41,29 +41,29 @@ func isOperation(m *wire.Message) bool { return m.Command < wire.ClusterSlots }
 // needsAction reports whether reply m may cause the process to do something
 // when it arrives, such as send a command or update its cache.
 func (c *Client) needsAction(k *call, m *wire.Message) bool {
-	if m.Flags&wire.Copied != 0 {
+	if m.Flags&wire.FlagCached != 0 {
 		return true
 	}
-	switch m.Verdict {
+	switch m.Status {
 	case wire.OK:
 		return k.mayContinue()
 	case wire.Moved, wire.Ask, wire.TryAgain:
 		return true
 	}
-	return c.retries.retryable[m.Verdict] || c.refresher.triggers.enabled(m.Verdict) ||
-		c.links.enabled() && m.Verdict == wire.Connection
+	return c.retries.retryable[m.Status] || c.refresher.triggers.enabled(m.Status) ||
+		c.links.enabled() && m.Status == wire.ConnectionError
 }
 
 // handleReply processes a reply at its arrival time.
 func (c *Client) handleReply(now sim.Time, ref sim.Ref, m *wire.Message) {
-	switch k := c.calls.get(m.Call); {
+	switch k := c.calls.get(m.Handle); {
 	case k.isLate(now, m):
 		c.dropLateReply(k, m)
 		c.sched.Free(ref)
-	case m.Verdict == wire.OK:
+	case m.Status == wire.OK:
 		c.completeCommand(now, k, m)
 		c.sched.Free(ref)
-	case (m.Verdict == wire.Moved || m.Verdict == wire.Ask) && c.retries.mayRedirect(&k.parts[m.Part]):
+	case (m.Status == wire.Moved || m.Status == wire.Ask) && c.retries.mayRedirect(&k.parts[m.Part]):
 		c.followRedirect(now, k, ref, m)
 	default:
 		c.handleError(now, k, ref, m)
@@ -74,10 +74,10 @@ func (c *Client) handleReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 // that was its last command. The caller must free m.
 func (c *Client) completeCommand(at sim.Time, k *call, m *wire.Message) {
 	recorder := k.op.gen.recorder
-	if m.Verdict != wire.OK {
-		recorder.Refused(at, m.Verdict)
-	} else if m.Flags&wire.Unreplicated != 0 && recorder.Measuring(at) {
-		recorder.Measured.Unreplicated++
+	if m.Status != wire.OK {
+		recorder.RecordError(at, m.Status)
+	} else if m.Flags&wire.FlagUnreplicated != 0 && recorder.Measuring(at) {
+		recorder.Measured.WaitTimeouts++
 	}
 	c.leavePipeline(at, k, m)
 	k.messages--
@@ -98,27 +98,27 @@ func (c *Client) completeCommand(at sim.Time, k *call, m *wire.Message) {
 }
 
 // measureCommand stores the outcome and latency breakdown of reply m in end.
-func measureCommand(at sim.Time, m *wire.Message, end *metrics.End) {
-	end.At, end.Verdict = at, m.Verdict
+func measureCommand(at sim.Time, m *wire.Message, end *metrics.Outcome) {
+	end.At, end.Verdict = at, m.Status
 	end.Commands = uint32(m.Hops) + 1
 	end.RoundTrips = end.Commands
-	b := &end.Blame
-	b.Client = m.First.Sub(m.Start)
-	b.Redirect = m.Sent.Sub(m.First)
-	b.Network = at.Sub(m.Sent) - m.Wait - m.Work
-	b.ServerWait, b.Execution, b.Proxy = m.Wait, m.Work, 0
+	b := &end.Breakdown
+	b.Client = m.FirstSent.Sub(m.Start)
+	b.Redirect = m.Sent.Sub(m.FirstSent)
+	b.Network = at.Sub(m.Sent) - m.QueueTime - m.ExecTime
+	b.ServerWait, b.Execution, b.Proxy = m.QueueTime, m.ExecTime, 0
 }
 
 // leavePipeline removes an answered command from its pipeline. Once every
 // command is answered, the connection returns to its pool as of the latest reply.
 func (c *Client) leavePipeline(at sim.Time, k *call, m *wire.Message) {
-	if c.links.enabled() && m.Verdict < wire.Connection && !k.op.background {
+	if c.links.enabled() && m.Status < wire.ConnectionError && !k.op.background {
 		c.links.markUp(m.Process, m.From)
 	}
 	pl := &k.pipelines[k.parts[m.Part].pipeline]
 	pl.pending--
 	pl.lastReply = max(pl.lastReply, at)
-	pl.broken = pl.broken || m.Verdict == wire.Connection
+	pl.broken = pl.broken || m.Status == wire.ConnectionError
 	if pl.pending == 0 && m.Conn != privateConn && !c.sharesConns(k.op.gen) {
 		c.pools.giveBack(pl.lastReply, m.Process, m.From, m.Conn, pl.broken)
 	}
@@ -126,7 +126,7 @@ func (c *Client) leavePipeline(at sim.Time, k *call, m *wire.Message) {
 
 // endCall ends k with the given result. reply is the reply that completed it, or
 // nil if the process gave up.
-func (c *Client) endCall(k *call, end *metrics.End, reply *wire.Message) {
+func (c *Client) endCall(k *call, end *metrics.Outcome, reply *wire.Message) {
 	end.Start, end.Kind = k.start, k.op.Kind
 	if k.batched {
 		end.Commands += uint32(k.batch.lookups)
@@ -142,7 +142,7 @@ func (c *Client) endCall(k *call, end *metrics.End, reply *wire.Message) {
 }
 
 // finish returns the result of op to the application and records it.
-func (c *Client) finish(op *operation, end *metrics.End, v cache.Value) {
+func (c *Client) finish(op *operation, end *metrics.Outcome, v cache.Value) {
 	if c.relay != nil {
 		c.relay.Complete(op.relayed, end, v)
 	}

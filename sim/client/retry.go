@@ -9,11 +9,11 @@ import (
 )
 
 // retryableErrors lists the errors that Config.RetryOn may name.
-var retryableErrors = []wire.Verdict{wire.ClusterDown, wire.TryAgain, wire.Loading, wire.BusyScript,
-	wire.PrimaryDown, wire.NoReplicas, wire.ReadOnly, wire.Connection, wire.Timeout, wire.Exhausted}
+var retryableErrors = []wire.Status{wire.ClusterDown, wire.TryAgain, wire.Loading, wire.BusyScript,
+	wire.PrimaryDown, wire.NoReplicas, wire.ReadOnly, wire.ConnectionError, wire.Timeout, wire.PoolExhausted}
 
-// RetryKinds returns the error names that are valid in Config.RetryOn.
-func RetryKinds() []string {
+// RetryableErrorNames returns the error names that are valid in Config.RetryOn.
+func RetryableErrorNames() []string {
 	names := make([]string, len(retryableErrors))
 	for i, v := range retryableErrors {
 		names[i] = v.String()
@@ -21,17 +21,19 @@ func RetryKinds() []string {
 	return names
 }
 
-// Pauses holds the delay before a retry, indexed by [wire.Verdict]. A zero entry
+// RetryDelays holds the delay before a retry, indexed by [wire.Status]. A zero entry
 // or a nil slice selects exponential backoff.
-type Pauses []sim.Distribution
+type RetryDelays []sim.Distribution
 
 // With returns a copy of p with the given delay for the named error.
-func (p Pauses) With(name string, delay sim.Distribution) Pauses { return withError(p, name, delay) }
+func (p RetryDelays) With(name string, delay sim.Distribution) RetryDelays {
+	return withError(p, name, delay)
+}
 
 // A retryPolicy decides whether and when a failed command is sent again.
 type retryPolicy struct {
 	cfg        *Config
-	retryable  [wire.Verdicts]bool
+	retryable  [wire.NumStatuses]bool
 	draws      sim.Stream
 	groupRetry []sim.Time // with RetryTogether, the end of each process's current backoff
 }
@@ -40,18 +42,18 @@ func newRetryPolicy(cfg *Config, seed uint64) retryPolicy {
 	r := retryPolicy{cfg: cfg, draws: sim.NewStream(seed, "client/backoff"), groupRetry: make([]sim.Time, cfg.Processes)}
 	names := cfg.RetryOn
 	if len(names) == 0 {
-		names = slices.DeleteFunc(RetryKinds(), func(name string) bool {
-			return name == wire.Timeout.String() || name == wire.Exhausted.String()
+		names = slices.DeleteFunc(RetryableErrorNames(), func(name string) bool {
+			return name == wire.Timeout.String() || name == wire.PoolExhausted.String()
 		})
 	}
 	for v := range r.retryable { // several errors share the name CLUSTERDOWN
-		r.retryable[v] = cfg.Retries > 0 && slices.Contains(names, wire.Verdict(v).String())
+		r.retryable[v] = cfg.Retries > 0 && slices.Contains(names, wire.Status(v).String())
 	}
 	return r
 }
 
 // mayRetry reports whether part p of op may be retried after failing with err.
-func (r *retryPolicy) mayRetry(op *operation, p *part, err wire.Verdict) bool {
+func (r *retryPolicy) mayRetry(op *operation, p *part, err wire.Status) bool {
 	return r.retryable[err] && int(p.retries) < r.cfg.Retries && r.hasAttemptsLeft(p) && !op.background &&
 		!(r.cfg.RetryReadsOnly && op.Command.Writes())
 }
@@ -67,7 +69,7 @@ func (r *retryPolicy) hasAttemptsLeft(p *part) bool {
 
 // retryTime returns the time of the nth retry of a command that has just failed
 // with err. drawIndex selects the random jitter.
-func (r *retryPolicy) retryTime(now sim.Time, process uint16, err wire.Verdict, n uint16, drawIndex uint64) sim.Time {
+func (r *retryPolicy) retryTime(now sim.Time, process uint16, err wire.Status, n uint16, drawIndex uint64) sim.Time {
 	if r.groupRetry[process] > now {
 		return r.groupRetry[process]
 	}
@@ -119,18 +121,18 @@ func (b backoff) delay(n uint16, draws sim.Stream, drawIndex uint64) time.Durati
 // follow. The command waits for a reconnect, is retried, or fails for good.
 func (c *Client) handleError(now sim.Time, k *call, ref sim.Ref, m *wire.Message) {
 	p := &k.parts[m.Part]
-	reconnects := m.Verdict == wire.Connection && c.noteDisconnect(now, m.Process, m.From)
+	reconnects := m.Status == wire.ConnectionError && c.noteDisconnect(now, m.Process, m.From)
 	if !reconnects {
-		c.refresher.noteError(now, m.Process, m.Verdict, m.From, p.retries)
+		c.refresher.noteError(now, m.Process, m.Status, m.From, p.retries)
 	}
 	switch {
 	case reconnects && !k.op.background:
 		c.leavePipeline(now, k, m)
 		c.awaitReconnect(now, k, m.From, ref, m)
-	case c.retries.mayRetry(&k.op, p, m.Verdict):
-		k.op.gen.recorder.Refused(now, m.Verdict)
+	case c.retries.mayRetry(&k.op, p, m.Status):
+		k.op.gen.recorder.RecordError(now, m.Status)
 		c.leavePipeline(now, k, m)
-		c.scheduleRetry(now, k, m.Part, m.Verdict, ref, m)
+		c.scheduleRetry(now, k, m.Part, m.Status, ref, m)
 	default:
 		c.completeCommand(now, k, m)
 		c.sched.Free(ref)
@@ -138,28 +140,28 @@ func (c *Client) handleError(now sim.Time, k *call, ref sim.Ref, m *wire.Message
 }
 
 // failUnsent fails a chain of commands that could not get a connection to node.
-func (c *Client) failUnsent(now sim.Time, node sim.ActorID, head sim.Ref, err wire.Verdict) {
+func (c *Client) failUnsent(now sim.Time, node sim.ActorID, head sim.Ref, err wire.Status) {
 	if c.dropIfAbandoned(head) {
 		return
 	}
 	for ref, m := range chain(c.sched, head) {
-		m.From, m.Conn, m.Verdict, m.Sent, m.Wait, m.Work = node, privateConn, err, now, 0, 0
-		if m.Call == noCall {
+		m.From, m.Conn, m.Status, m.Sent, m.QueueTime, m.ExecTime = node, privateConn, err, now, 0, 0
+		if m.Handle == noCall {
 			c.refresher.handleReply(now, m)
 			c.sched.Free(ref)
 			return
 		}
-		if m.First == 0 {
-			m.First = now
+		if m.FirstSent == 0 {
+			m.FirstSent = now
 		}
-		k := c.calls.get(m.Call)
-		k.parts[m.Part].firstSent = m.First
+		k := c.calls.get(m.Handle)
+		k.parts[m.Part].firstSent = m.FirstSent
 		c.handleError(now, k, ref, m)
 	}
 }
 
 // dialFailed is called when a connection attempt that no command was waiting for fails.
-func (c *Client) dialFailed(now sim.Time, process uint16, node sim.ActorID, err wire.Verdict) {
+func (c *Client) dialFailed(now sim.Time, process uint16, node sim.ActorID, err wire.Status) {
 	c.refresher.noteError(now, process, err, node, 0)
 }
 
@@ -182,16 +184,16 @@ func (c *Client) retryInFlight(now sim.Time, k *call) bool {
 }
 
 // scheduleRetry retries the given part of k after a backoff, using m as the timer.
-func (c *Client) scheduleRetry(now sim.Time, k *call, index uint16, err wire.Verdict, ref sim.Ref, m *wire.Message) {
+func (c *Client) scheduleRetry(now sim.Time, k *call, index uint16, err wire.Status, ref sim.Ref, m *wire.Message) {
 	p := k.suspend(index, ref, m)
 	p.retries++
 	if r := k.op.gen.recorder; r.Measuring(now) {
 		r.Measured.Retries++
-		if k.op.Command.Writes() && (err == wire.Connection || err == wire.Timeout) {
-			r.Measured.Repeated++
+		if k.op.Command.Writes() && (err == wire.ConnectionError || err == wire.Timeout) {
+			r.Measured.RetriedWrites++
 		}
 	}
-	c.sched.Post(c.retries.retryTime(now, k.op.process, err, p.retries, m.Draw()), c.id, ref)
+	c.sched.Post(c.retries.retryTime(now, k.op.process, err, p.retries, m.DrawIndex()), c.id, ref)
 }
 
 // suspend abandons a part's current attempt and turns m into a timer for the next one.
@@ -199,21 +201,21 @@ func (k *call) suspend(index uint16, ref sim.Ref, m *wire.Message) *part {
 	p := &k.parts[index]
 	p.hops++
 	p.inFlight, p.reconnecting = false, false
-	*m = wire.Message{Kind: wire.Retry, ID: k.op.ID, Process: k.op.process, Call: k.id, Part: index,
+	*m = wire.Message{Kind: wire.MsgRetry, ID: k.op.ID, Process: k.op.process, Handle: k.id, Part: index,
 		Hops: p.hops, Next: ref}
 	return p
 }
 
 // retry handles a timer created by suspend.
 func (c *Client) retry(now sim.Time, ref sim.Ref, m *wire.Message) {
-	k := c.calls.get(m.Call)
+	k := c.calls.get(m.Handle)
 	switch p := &k.parts[m.Part]; {
 	case !k.live:
 		c.sched.Free(ref)
 		c.calls.unref(k)
 	case p.reconnecting && now >= c.reconnectDeadline(p):
 		c.newAttempt(k, m.Part, ref, m)
-		c.failUnsent(now, p.node, ref, wire.Exhausted)
+		c.failUnsent(now, p.node, ref, wire.PoolExhausted)
 	case c.isStateless(k):
 		c.sendLookup(now, k, lookupForPart|m.Part, ref, m)
 	default:

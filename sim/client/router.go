@@ -32,7 +32,7 @@ type nearestNode struct {
 	round uint16 // 0 if no node has answered yet
 }
 
-func newRouter(cfg *Config, shape *Shape, net *network.Network, seed uint64) router {
+func newRouter(cfg *Config, shape *Topology, net *network.Network, seed uint64) router {
 	initial := slotMap{table: initialTable(cfg.SlotMap, shape), roles: newRoles(shape.PrimaryOf())}
 	r := router{readFrom: cfg.ReadFrom, nodes: shape.Nodes(), seedNodes: initial.known, net: net,
 		primaryOnly: cfg.ReadFrom == FromPrimary || shape.Nodes() == shape.Primaries}

@@ -18,9 +18,9 @@ import (
 
 // newCluster returns a cluster of two primaries that runs for a second. Commands
 // cost nothing and a round trip takes 200 µs.
-func newCluster(c client.Config, workloads ...client.Demand) *cluster.Cluster {
+func newCluster(c client.Config, workloads ...client.Workload) *cluster.Cluster {
 	c.Processes, c.Cores, c.MaxRedirects = max(1, c.Processes), 1, 5
-	return cluster.New(cluster.Config{Shape: client.Shape{Primaries: 2}, Client: c, Demands: workloads,
+	return cluster.New(cluster.Config{Topology: client.Topology{Primaries: 2}, Client: c, Workloads: workloads,
 		Network: network.Config{OneWay: sim.Constant(100 * time.Microsecond)},
 		Keys:    keyspace.Dataset{Count: slots.Count}, Duration: time.Second})
 }
@@ -34,7 +34,7 @@ func run(t *testing.T, cl *cluster.Cluster) *cluster.Cluster {
 }
 
 // scripted returns an open-loop workload of operations in the syntax of TestTranscripts.
-func scripted(t *testing.T, ops ...string) client.Demand {
+func scripted(t *testing.T, ops ...string) client.Workload {
 	t.Helper()
 	s := new(script)
 	for _, op := range ops {
@@ -42,7 +42,7 @@ func scripted(t *testing.T, ops ...string) client.Demand {
 			t.Fatal(err)
 		}
 	}
-	return client.Demand{Source: s, Arrivals: s}
+	return client.Workload{Source: s, Arrivals: s}
 }
 
 // Spending 1 ms on a slot map every 10 ms keeps a process 10% busy.
@@ -56,16 +56,16 @@ func TestSlotMapCPUTime(t *testing.T) {
 // With an 800 µs think time, each worker completes one pipeline per millisecond.
 func TestClosedLoop(t *testing.T) {
 	for _, pipeline := range []int{1, 4} {
-		cl := run(t, newCluster(client.Config{Processes: 2}, client.Demand{Source: new(steadyLoad), Workers: 3,
+		cl := run(t, newCluster(client.Config{Processes: 2}, client.Workload{Source: new(steadyLoad), Workers: 3,
 			Pipeline: pipeline, Think: sim.Constant(800 * time.Microsecond)}))
-		if got, want := int(cl.Recorders[0].Begun), 3*1000*pipeline; got != want {
+		if got, want := int(cl.Recorders[0].Started), 3*1000*pipeline; got != want {
 			t.Errorf("pipeline %d: %d operations started, want %d", pipeline, got, want)
 		}
 	}
 }
 
 func TestThenExpire(t *testing.T) {
-	workload := func() client.Demand {
+	workload := func() client.Workload {
 		d := scripted(t, "1ms:mset:1+1+16000")
 		d.Batch = client.Batching{Split: client.SplitSlot, ThenExpire: true}
 		return d
@@ -82,17 +82,17 @@ func TestThenExpire(t *testing.T) {
 	cl = newCluster(client.Config{}, workload())
 	cl.Sched.Run(sim.Time(1050 * time.Microsecond))
 	cl.Client.Crash(cl.Sched.Now(), 0)
-	if run(t, cl); cl.Client.Unexpired() != 3 || cl.Recorders[0].Failed[wire.Connection] != 1 {
+	if run(t, cl); cl.Client.KeysWithoutTTL() != 3 || cl.Recorders[0].Failed[wire.ConnectionError] != 1 {
 		t.Errorf("after a crash, %d keys have no TTL and %d operations failed, want 3 and 1",
-			cl.Client.Unexpired(), cl.Recorders[0].Failed[wire.Connection])
+			cl.Client.KeysWithoutTTL(), cl.Recorders[0].Failed[wire.ConnectionError])
 	}
 }
 
 func TestSamplers(t *testing.T) {
 	cl := run(t, newCluster(client.Config{Processes: 2, Sampler: cache.Sampler{Counters: 4, Share: 1}},
 		scripted(t, "1ms:get:7", "2ms:get:7", "3ms:get:9")))
-	hottest, share := cl.Client.Samplers.Sampled(1)
-	if want := (client.SampledKey{Key: 7, Seen: 2.0 / 3, Truth: 2.0 / 3}); len(hottest) != 1 || hottest[0] != want || share != want.Truth {
+	hottest, share := cl.Client.Samplers.Hottest(1)
+	if want := (client.SampledKey{Key: 7, Estimated: 2.0 / 3, Actual: 2.0 / 3}); len(hottest) != 1 || hottest[0] != want || share != want.Actual {
 		t.Errorf("Sampled(1) = %v, %v, want %v", hottest, share, want)
 	}
 }

@@ -22,13 +22,13 @@ type Samplers struct {
 
 // SampledKey compares a key's estimated and actual share of all accesses, from 0 to 1.
 type SampledKey struct {
-	Key   wire.Key
-	Seen  float64 // share according to the samplers of all processes
-	Truth float64 // actual share
+	Key       wire.Key
+	Estimated float64 // share according to the samplers of all processes
+	Actual    float64 // actual share
 }
 
-// CountKeys enables the samplers, if Config.Sampler has counters. Keys are numbered from 0 to keys-1.
-func (c *Client) CountKeys(keys int) {
+// EnableSampling enables the samplers, if Config.Sampler has counters. Keys are numbered from 0 to keys-1.
+func (c *Client) EnableSampling(keys int) {
 	cfg := &c.cfg.Sampler
 	if cfg.Counters == 0 || keys == 0 {
 		return
@@ -54,10 +54,10 @@ func (s *Samplers) observe(id wire.OpID, process uint16, keys []wire.KeyRef) {
 	}
 }
 
-// Sampled returns up to n keys that the samplers consider hottest, in descending
+// Hottest returns up to n keys that the samplers consider hottest, in descending
 // order, and the actual share of the key that really is the nth hottest. Counts
 // cover the whole run. A nil Samplers returns no keys.
-func (s *Samplers) Sampled(n int) (hottest []SampledKey, nthShare float64) {
+func (s *Samplers) Hottest(n int) (hottest []SampledKey, nthShare float64) {
 	if s == nil {
 		return nil, 0
 	}
@@ -77,7 +77,7 @@ func (s *Samplers) Sampled(n int) (hottest []SampledKey, nthShare float64) {
 				float64(s.exact[key]) / float64(total)})
 		}
 	}
-	slices.SortStableFunc(hottest, func(a, b SampledKey) int { return cmp.Compare(b.Seen, a.Seen) })
+	slices.SortStableFunc(hottest, func(a, b SampledKey) int { return cmp.Compare(b.Estimated, a.Estimated) })
 	sorted := slices.Sorted(slices.Values(s.exact))
 	return hottest[:min(n, len(hottest))], float64(sorted[max(0, len(sorted)-n)]) / float64(max(1, total))
 }

@@ -116,15 +116,15 @@ func (c *Client) encode(k *call, index uint16, ref sim.Ref, m *wire.Message) {
 	op, p := &k.op, &k.parts[index]
 	key := k.firstKey(p)
 	*m = wire.Message{} // a literal with values would be built on the stack and copied, which is slower
-	m.ID, m.Start, m.First = op.ID, p.start, p.firstSent
-	m.Command, m.Value, m.TTL, m.Flags = op.Command, int64(op.ValueBytes), op.Life, op.flags
-	m.Key, m.Slot, m.Keys, m.Longer = key.Key, key.Slot, p.endKey-p.firstKey, op.gen.Longer
-	m.Process, m.Call, m.Part, m.Hops, m.Next = op.process, k.id, index, p.hops, ref
+	m.ID, m.Start, m.FirstSent = op.ID, p.start, p.firstSent
+	m.Command, m.Size, m.TTL, m.Flags = op.Command, int64(op.ValueBytes), op.TTL, op.flags
+	m.Key, m.Slot, m.Keys, m.KeyLenDelta = key.Key, key.Slot, p.endKey-p.firstKey, op.gen.KeyLenDelta
+	m.Process, m.Handle, m.Part, m.Hops, m.Next = op.process, k.id, index, p.hops, ref
 	if p.crossSlot {
-		m.Flags |= wire.Mixed
+		m.Flags |= wire.FlagCrossSlot
 	}
 	if p.toReplica {
-		m.Flags |= wire.Readonly
+		m.Flags |= wire.FlagReadonly
 	}
 	if c.relay != nil {
 		m.Acks = c.sched.At(op.relayed).Acks
@@ -167,7 +167,7 @@ func (c *Client) borrow(now sim.Time, node sim.ActorID, head sim.Ref, m *wire.Me
 	if c.cfg.Pool.Locked && c.refresher.block(node, head, m) {
 		return
 	}
-	gen := c.generators[m.ID.Load()]
+	gen := c.generators[m.ID.Workload()]
 	queued := c.pools.borrow(now, node, head, m, c.usesPool(gen))
 	if gen != nil && gen.recorder.Measuring(now) {
 		gen.recorder.Measured.Borrows++
@@ -194,9 +194,9 @@ func (c *Client) transmit(now sim.Time, node sim.ActorID, head sim.Ref, conn uin
 	for ref, m := range chain(c.sched, head) {
 		m.Conn = conn
 		if m.Hops == 0 {
-			m.First = depart
+			m.FirstSent = depart
 		}
-		if m.Call == noCall {
+		if m.Handle == noCall {
 			c.refresher.gotConn(now, m.Process, node)
 		} else {
 			c.markInFlight(now, m)
@@ -209,9 +209,9 @@ func (c *Client) transmit(now sim.Time, node sim.ActorID, head sim.Ref, conn uin
 
 // markInFlight records that command m is being transmitted and restarts its call's timeout.
 func (c *Client) markInFlight(now sim.Time, m *wire.Message) {
-	k := c.calls.get(m.Call)
+	k := c.calls.get(m.Handle)
 	p := &k.parts[m.Part]
-	p.inFlight, p.firstSent = true, m.First
+	p.inFlight, p.firstSent = true, m.FirstSent
 	k.pipelines[p.pipeline].conn = m.Conn
 	if c.cfg.Timeout > 0 && !k.op.background {
 		c.startTimeout(now, k)
@@ -221,7 +221,7 @@ func (c *Client) markInFlight(now sim.Time, m *wire.Message) {
 // UsesSharedConn reports whether m travels on a long-lived connection that carries
 // several requests at once, rather than on a pooled or private one.
 func (c *Client) UsesSharedConn(m *wire.Message) bool {
-	return c.sharesConns(c.generators[m.ID.Load()])
+	return c.sharesConns(c.generators[m.ID.Workload()])
 }
 
 func (c *Client) sharesConns(gen *generator) bool {

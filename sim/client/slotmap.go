@@ -32,7 +32,7 @@ type slotMap struct {
 }
 
 // initialTable returns the slot table that name, a value of Config.SlotMap, describes.
-func initialTable(name string, shape *Shape) *slots.Table {
+func initialTable(name string, shape *Topology) *slots.Table {
 	if count, ok := strings.CutPrefix(name, SlotMapPrimaries); ok {
 		if n, err := strconv.Atoi(count); err == nil {
 			return slots.Even(min(n, shape.Primaries))

@@ -112,7 +112,7 @@ func TestInitialTable(t *testing.T) {
 		SlotMapPrimaries + "3": slots.Even(3),
 		SlotMapPrimaries + "9": slots.Even(4), // limited to the four that exist
 	} {
-		if *initialTable(name, &Shape{Primaries: 4}) != *want {
+		if *initialTable(name, &Topology{Primaries: 4}) != *want {
 			t.Errorf("wrong table for %q", name)
 		}
 	}

@@ -39,7 +39,7 @@ func (c *Client) sendLookup(now sim.Time, k *call, tag uint16, ref sim.Ref, m *w
 	k.batch.lookups++
 	l.serial = k.batch.lookups
 	*m = wire.Message{ID: k.op.ID, Command: c.refresher.command, Process: k.op.process, Next: ref,
-		Call: k.id, Part: tag, Hops: l.serial}
+		Handle: k.id, Part: tag, Hops: l.serial}
 	draw := c.refresher.lookupDraw(k.op.process, uint64(k.op.ID)<<8^uint64(l.serial-uint16(l.failures)))
 	seeds := c.shape.Primaries
 	c.startTimeout(now, k)
@@ -48,14 +48,14 @@ func (c *Client) sendLookup(now sim.Time, k *call, tag uint16, ref sim.Ref, m *w
 
 // handleLookupReply sends the commands that were waiting for a slot map.
 func (c *Client) handleLookupReply(now sim.Time, ref sim.Ref, m *wire.Message) {
-	k, tag := c.calls.get(m.Call), m.Part
+	k, tag := c.calls.get(m.Handle), m.Part
 	if !k.awaitsLookup(m) {
 		c.sched.Free(ref)
 		c.calls.unref(k)
 		return
 	}
-	if m.Verdict != wire.OK {
-		c.tryNextSeed(now, k, tag, m.Verdict, ref, m)
+	if m.Status != wire.OK {
+		c.tryNextSeed(now, k, tag, m.Status, ref, m)
 		return
 	}
 	k.batch.slotMap = c.refresher.slotMapFrom(m.From)
@@ -73,7 +73,7 @@ func (c *Client) handleLookupReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 }
 
 // tryNextSeed repeats a failed lookup on the next seed node. If none is left, k fails with err.
-func (c *Client) tryNextSeed(now sim.Time, k *call, tag uint16, err wire.Verdict, ref sim.Ref, m *wire.Message) {
+func (c *Client) tryNextSeed(now sim.Time, k *call, tag uint16, err wire.Status, ref sim.Ref, m *wire.Message) {
 	l := k.lookup(tag)
 	if l.failures++; int(l.failures) < min(c.shape.Primaries, 255) {
 		c.sendLookup(now, k, tag, ref, m)

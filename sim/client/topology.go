@@ -5,25 +5,25 @@ import (
 	"hotslot/sim/slots"
 )
 
-// A Shape describes the nodes of a deployment and how they are numbered. The
+// A Topology describes the nodes of a deployment and how they are numbered. The
 // primaries come first, starting at 0. They are followed by the regular replicas
 // grouped by primary, the extra replicas, the nodes that are added during
 // the run, and finally the Sentinels.
-type Shape struct {
-	Primaries int
-	Replicas  int   // regular replicas per primary
-	More      []int // primary of each extra replica
-	Added     int   // nodes that join during the run
-	Sentinels int
-	By        slots.Distribution // how keys are assigned to primaries
-	Owners    *slots.Table       // initial slot owners; if nil, the default assignment
+type Topology struct {
+	Primaries     int
+	Replicas      int   // regular replicas per primary
+	ExtraReplicas []int // primary of each extra replica
+	Added         int   // nodes that join during the run
+	Sentinels     int
+	Distribution  slots.Distribution // how keys are assigned to primaries
+	Owners        *slots.Table       // initial slot owners; if nil, the default assignment
 }
 
 // Hosts returns the number of nodes and Sentinels, including nodes added during the run.
-func (s *Shape) Hosts() int { return s.Nodes() + s.Sentinels }
+func (s *Topology) Hosts() int { return s.Nodes() + s.Sentinels }
 
 // sentinels returns the actor IDs of the Sentinels.
-func (s *Shape) sentinels() (ids []sim.ActorID) {
+func (s *Topology) sentinels() (ids []sim.ActorID) {
 	for i := range s.Sentinels {
 		ids = append(ids, sim.ActorID(s.Nodes()+i))
 	}
@@ -31,31 +31,31 @@ func (s *Shape) sentinels() (ids []sim.ActorID) {
 }
 
 // Table returns the initial owner of each slot. The caller must not modify it.
-func (s *Shape) Table() *slots.Table {
+func (s *Topology) Table() *slots.Table {
 	if s.Owners != nil {
 		return s.Owners
 	}
-	return slots.Division{Primaries: s.Primaries, By: s.By}.Table()
+	return slots.Division{Primaries: s.Primaries, By: s.Distribution}.Table()
 }
 
 // Nodes returns the number of nodes, including those added during the run.
-func (s *Shape) Nodes() int { return s.Original() + s.Added }
+func (s *Topology) Nodes() int { return s.InitialNodes() + s.Added }
 
-// Original returns the number of nodes at the start of the run.
-func (s *Shape) Original() int { return s.Primaries*(1+s.Replicas) + len(s.More) }
+// InitialNodes returns the number of nodes at the start of the run.
+func (s *Topology) InitialNodes() int { return s.Primaries*(1+s.Replicas) + len(s.ExtraReplicas) }
 
-// Place returns a node's initial primary and its index among that primary's
+// ShardOf returns a node's initial primary and its index among that primary's
 // replicas. It returns (node, -1) for a primary and (-1, -1) for a node added later.
-func (s *Shape) Place(node int) (primary, replica int) {
+func (s *Topology) ShardOf(node int) (primary, replica int) {
 	i := node - s.Primaries
 	switch regular := s.Primaries * s.Replicas; {
 	case i < 0:
 		return node, -1
 	case i < regular:
 		return i / s.Replicas, i % s.Replicas
-	case i < regular+len(s.More):
-		primary, replica = s.More[i-regular], s.Replicas
-		for _, earlier := range s.More[:i-regular] {
+	case i < regular+len(s.ExtraReplicas):
+		primary, replica = s.ExtraReplicas[i-regular], s.Replicas
+		for _, earlier := range s.ExtraReplicas[:i-regular] {
 			if earlier == primary {
 				replica++
 			}
@@ -67,11 +67,11 @@ func (s *Shape) Place(node int) (primary, replica int) {
 
 // PrimaryOf returns the initial primary of each node. The entry is the node itself
 // for a primary, and slots.None for a node added later.
-func (s *Shape) PrimaryOf() []slots.Owner {
+func (s *Topology) PrimaryOf() []slots.Owner {
 	primaries := make([]slots.Owner, s.Nodes())
 	for node := range primaries {
 		primaries[node] = slots.None
-		if primary, _ := s.Place(node); primary >= 0 {
+		if primary, _ := s.ShardOf(node); primary >= 0 {
 			primaries[node] = slots.Owner(primary)
 		}
 	}

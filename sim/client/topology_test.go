@@ -12,13 +12,13 @@ import (
 func TestShape(t *testing.T) {
 	const none = slots.None
 	for _, tt := range []struct {
-		shape Shape
+		shape Topology
 		want  []slots.Owner
 	}{
-		{Shape{Primaries: 2}, []slots.Owner{0, 1}},
-		{Shape{Primaries: 2, Replicas: 2, Added: 1}, []slots.Owner{0, 1, 0, 0, 1, 1, none}},
-		{Shape{Primaries: 3, Replicas: 1, More: []int{2}}, []slots.Owner{0, 1, 2, 0, 1, 2, 2}},
-		{Shape{Primaries: 3, More: []int{0, 2, 2}, Added: 1}, []slots.Owner{0, 1, 2, 0, 2, 2, none}},
+		{Topology{Primaries: 2}, []slots.Owner{0, 1}},
+		{Topology{Primaries: 2, Replicas: 2, Added: 1}, []slots.Owner{0, 1, 0, 0, 1, 1, none}},
+		{Topology{Primaries: 3, Replicas: 1, ExtraReplicas: []int{2}}, []slots.Owner{0, 1, 2, 0, 1, 2, 2}},
+		{Topology{Primaries: 3, ExtraReplicas: []int{0, 2, 2}, Added: 1}, []slots.Owner{0, 1, 2, 0, 2, 2, none}},
 	} {
 		s := tt.shape
 		if got := s.PrimaryOf(); !slices.Equal(got, tt.want) {
@@ -29,17 +29,17 @@ func TestShape(t *testing.T) {
 			if of == none || int(of) == id {
 				continue
 			}
-			if p, r := s.Place(id); p != int(of) || r != seen[of] {
+			if p, r := s.ShardOf(id); p != int(of) || r != seen[of] {
 				t.Errorf("%+v: node %d is replica %d.%d, want %d.%d", s, id, p, r, of, seen[of])
 			}
 			seen[of]++
 			replicas++
 		}
-		if s.Primaries+replicas != s.Original() || s.Original()+s.Added != s.Nodes() {
-			t.Errorf("%+v: %d replicas, %d initial nodes, %d in total", s, replicas, s.Original(), s.Nodes())
+		if s.Primaries+replicas != s.InitialNodes() || s.InitialNodes()+s.Added != s.Nodes() {
+			t.Errorf("%+v: %d replicas, %d initial nodes, %d in total", s, replicas, s.InitialNodes(), s.Nodes())
 		}
 		if s.Added > 0 {
-			if p, _ := s.Place(int(sim.ActorID(s.Original()))); p != -1 {
+			if p, _ := s.ShardOf(int(sim.ActorID(s.InitialNodes()))); p != -1 {
 				t.Errorf("%+v: an added node has primary %d, want -1", s, p)
 			}
 		}

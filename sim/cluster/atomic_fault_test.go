@@ -20,7 +20,7 @@ func atomicMigrationConfig(version string, bytes uint32) Config {
 	tool.Atomic = true
 	x := migrationSpec{slots: []slots.Range{{First: 4000, Last: 4009}}, keys: 1000, value: 1000, tool: tool}
 	c := x.config()
-	c.Version, c.Shape.Replicas = version, 1
+	c.Version, c.Topology.Replicas = version, 1
 	c.Control.NodeTimeout = time.Second
 	c.Node.SlotSnapshotRate = 5_000_000
 	c.Client.Timeout, c.Client.Retries, c.Client.MaxRedirects = time.Second, 3, 5
@@ -36,20 +36,20 @@ func TestAtomicMigrationFaults(t *testing.T) {
 	for _, m := range []struct {
 		name                  string
 		do                    fault.Do // fault injected halfway through the snapshot
-		to                    fault.PlaceKind
+		to                    fault.SelectorKind
 		i                     int
 		valkeyDone, redisDone bool // whether the migration completes in Valkey and in Redis, respectively
 		reason                wire.Reason
 		retries               bool // whether the Redis target retries
 	}{
-		{"no fault", fault.DoThaw, fault.AtPrimary, 0, true, true, wire.NoReason, false},
-		{"target restarts", fault.DoKill, fault.AtPrimary, 1, false, false, wire.Reset, false},
+		{"no fault", fault.DoResume, fault.AtPrimary, 0, true, true, wire.NoReason, false},
+		{"target restarts", fault.DoKill, fault.AtPrimary, 1, false, false, wire.ConnectionReset, false},
 		{"source restarts", fault.DoKill, fault.AtPrimary, 0, false, true, wire.NoReason, true}, // loses its migration state
-		{"target fails over", fault.DoFailover, fault.AtReplica, 1, false, false, wire.NotThere, false},
+		{"target fails over", fault.DoFailover, fault.AtReplica, 1, false, false, wire.PeerUnavailable, false},
 		{"source fails over", fault.DoFailover, fault.AtReplica, 0, false, true, wire.SlotsLost, true},
 		{"source freezes", fault.DoFreeze, fault.AtPrimary, 0, true, true, wire.NoReason, false},
 		{"target freezes", fault.DoFreeze, fault.AtPrimary, 1, true, true, wire.NoReason, false},
-		{"source and target are partitioned", fault.DoPartition, fault.AtPrimary, 0, false, true, wire.Silence, true},
+		{"source and target are partitioned", fault.DoPartition, fault.AtPrimary, 0, false, true, wire.ReplTimeout, true},
 	} {
 		for _, version := range []string{"valkey-9", "redis-8.4"} {
 			c := atomicMigrationConfig(version, 100)
@@ -79,7 +79,7 @@ func TestAtomicMigrationFaults(t *testing.T) {
 				t.Errorf("%s, %s: unexpected outcome: moved %d of %d slots (reason %v)", version, m.name, g.Moved, g.Slots, g.Reason)
 			}
 			bad := cl.OpenSlots() + cl.Outage.Uncovered + int(cl.History.LostWrites)
-			if p := cl.Places(); p != (checker.Places{}) || bad > 0 {
+			if p := cl.LocateKeys(); p != (checker.KeyPlacement{}) || bad > 0 {
 				t.Errorf("%s, %s: got misplaced keys %+v, %d open slots, %d lost writes, %d uncovered slots; want none", version, m.name, p,
 					cl.OpenSlots(), cl.History.LostWrites, cl.Outage.Uncovered)
 			}
@@ -103,10 +103,10 @@ func TestAtomicBufferLimit(t *testing.T) {
 		const buffered = 8_000_000
 		over := limit < buffered
 		if over != (g.Reason == wire.BufferLimit) || over != (g.Moved == 0) ||
-			!over && (g.Peak < 0.85*buffered || g.Peak > 1.15*buffered) {
-			t.Errorf("limit %d: unexpected outcome: moved %d slots, reason %v, peak buffer %d bytes", limit, g.Moved, g.Reason, g.Peak)
+			!over && (g.PeakBuffered < 0.85*buffered || g.PeakBuffered > 1.15*buffered) {
+			t.Errorf("limit %d: unexpected outcome: moved %d slots, reason %v, peak buffer %d bytes", limit, g.Moved, g.Reason, g.PeakBuffered)
 		}
-		if p := cl.Places(); p != (checker.Places{}) || cl.OpenSlots() > 0 {
+		if p := cl.LocateKeys(); p != (checker.KeyPlacement{}) || cl.OpenSlots() > 0 {
 			t.Errorf("limit %d: want no open slots or misplaced keys, got %+v", limit, p)
 		}
 	}
@@ -126,7 +126,7 @@ func TestAtomicPause(t *testing.T) {
 			worst > g.Pause+10*time.Millisecond {
 			t.Errorf("%s: pause = %v, max latency on another slot = %v; want both similar and about 50ms at most", version, g.Pause, worst)
 		}
-		if lost := cl.History.LostWrites; lost > 0 || cl.Recorders[1].Failed != [wire.Verdicts]uint64{} {
+		if lost := cl.History.LostWrites; lost > 0 || cl.Recorders[1].Failed != [wire.NumStatuses]uint64{} {
 			t.Errorf("%s: got %d lost writes and errors %v, want none", version, lost, cl.Recorders[1].Failed)
 		}
 	}
@@ -155,8 +155,8 @@ func TestAtomicSourceMissesHandover(t *testing.T) {
 			if version == "valkey-9" && g.Reason != x.reason {
 				t.Errorf("bus partitioned for %v: unexpected reason %v", x.partition, g.Reason)
 			}
-			if owner := cl.OwnerOf(4000); owner != 1 || cl.Places() != (checker.Places{}) {
-				t.Errorf("%s, bus partitioned for %v: owner of slot 4000 = %d, misplaced keys = %+v; want 1 and none", version, x.partition, owner, cl.Places())
+			if owner := cl.OwnerOf(4000); owner != 1 || cl.LocateKeys() != (checker.KeyPlacement{}) {
+				t.Errorf("%s, bus partitioned for %v: owner of slot 4000 = %d, misplaced keys = %+v; want 1 and none", version, x.partition, owner, cl.LocateKeys())
 			}
 		}
 	}

@@ -40,7 +40,7 @@ func TestPublishedAtomicMigrationTimes(t *testing.T) {
 			e := &c.Events[0]
 			e.Do, e.Tool = m.do, m.tool
 			if m.do == fault.DoDrain {
-				c.Shape.Primaries, c.Events = 4, c.Events[:1]
+				c.Topology.Primaries, c.Events = 4, c.Events[:1]
 				e.Nodes = selectNodes(fault.AtPrimary, 3)
 			}
 			c.Duration = time.Duration((m.seconds*1.3 + 20) * float64(time.Second))
@@ -50,11 +50,11 @@ func TestPublishedAtomicMigrationTimes(t *testing.T) {
 			if g.Ended == sim.Never || g.Stopped || g.Moved != 4096 {
 				t.Fatalf("moved %d slots, want 4096: %+v", g.Moved, g)
 			}
-			took := g.Ended.Sub(g.Began)
+			took := g.Ended.Sub(g.Started)
 			if !near(took, m.seconds*1e6, 0.15) {
 				t.Errorf("migration took %v, want %vs ± 15%%", took, m.seconds)
 			}
-			if p := cl.Places(); p != (checker.Places{}) {
+			if p := cl.LocateKeys(); p != (checker.KeyPlacement{}) {
 				t.Errorf("misplaced keys = %+v, want none", p)
 			}
 		})
@@ -79,9 +79,9 @@ func articleConfig() Config {
 	c.Keys.Count = len(c.Keys.Slots)
 	c.Events = []fault.Event{
 		{Name: "move", When: at(10)},
-		{Name: "add", When: at(1), Do: fault.DoAdd, Nodes: selectNodes(fault.AtAdded, 0)},
+		{Name: "add", When: at(1), Do: fault.DoAddNode, Nodes: selectNodes(fault.AtAdded, 0)},
 	}
-	c.Events[0].Selection.Balancing = migration.Rebalancing{Rules: migration.DefaultRules(),
+	c.Events[0].Selection.Balancing = migration.RebalanceOptions{Rules: migration.DefaultRules(),
 		Threshold: migration.DefaultThreshold, UseEmpty: true}
 	return c
 }
@@ -89,6 +89,6 @@ func articleConfig() Config {
 // articleTool returns the valkey-cli behavior described in the article.
 func articleTool() migration.Tool {
 	tool := migration.RedisCLI()
-	tool.Thrifty = true
+	tool.Minimal = true
 	return tool
 }

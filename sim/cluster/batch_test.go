@@ -13,7 +13,7 @@ import (
 // 13.3 times if the second round trip reused the latencies of the first.
 func TestFollowUpExpireDrawsOwnLatency(t *testing.T) {
 	c := workloadConfig(t, 1, workloads.Spec{Kind: "batch", KeyPattern: "key:%d", Count: 100, Command: "mset", Size: 1, Rate: 5000})
-	c.Demands[0].Batch.ThenExpire = true
+	c.Workloads[0].Batch.ThenExpire = true
 	c.Network.OneWay, c.Duration = sim.Exponential(time.Millisecond), 2*time.Second
 	cl := New(c)
 	run(t, cl)

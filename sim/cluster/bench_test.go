@@ -69,7 +69,7 @@ func BenchmarkThreePrimaries(b *testing.B) {
 // BenchmarkIdle measures the cost of simulating one second of an idle 1,000-node cluster.
 func BenchmarkIdle(b *testing.B) {
 	c := idleConfig(1, 15*time.Second, time.Hour)
-	c.Shape.Primaries = 500
+	c.Topology.Primaries = 500
 	cl := New(c)
 	cl.Sched.Run(sim.Time(20 * time.Second))
 	b.ReportAllocs()

@@ -19,20 +19,20 @@ func (cl *Cluster) addClients() {
 			cl.Seed, cl.Span)
 		cl.Client = cl.Proxy.Applications
 	}
-	cl.Client.Measure(cl.Span)
-	cl.Caller.Measure(cl.Span)
+	cl.Client.SetSpan(cl.Span)
+	cl.Caller.SetSpan(cl.Span)
 	cl.Client.Processors.Elements = cl.Config.Keys.Elements
-	cl.Client.CountKeys(cl.Config.Keys.Count)
+	cl.Client.EnableSampling(cl.Config.Keys.Count)
 	if cl.Config.usesLocalCache() {
-		cl.History.KeepCopies()
-		cl.Client.Trust(cl.History, cl.Config.Keys.Count, cl.Span, cl.Config.Origin)
+		cl.History.TrackCopies()
+		cl.Client.EnableCache(cl.History, cl.Config.Keys.Count, cl.Span, cl.Config.Origin)
 		if cl.Config.hasProxy() {
-			cl.Caller.Trust(cl.History, cl.Config.Keys.Count, cl.Span, cache.Origin{})
+			cl.Caller.EnableCache(cl.History, cl.Config.Keys.Count, cl.Span, cache.Origin{})
 		}
 		cl.trackCachedKeys()
 	}
 	splits := map[int]client.Batching{}
-	for _, d := range cl.Config.Demands {
+	for _, d := range cl.Config.Workloads {
 		if cl.Config.hasProxy() {
 			b := d.Batch
 			splits[d.Number] = client.Batching{Split: b.Split, Chunk: b.Chunk, ChunkFirst: b.ChunkFirst}
@@ -41,7 +41,7 @@ func (cl *Cluster) addClients() {
 		cl.Recorders = append(cl.Recorders, cl.Client.Add(d, cl.Span))
 	}
 	if cl.Config.hasProxy() {
-		cl.Proxy.Serve(func(load int) client.Batching { return splits[load] })
+		cl.Proxy.AttachWorkloads(func(load int) client.Batching { return splits[load] })
 	}
 }
 
@@ -57,9 +57,9 @@ func (cl *Cluster) trackCachedKeys() {
 // addProxyTimes merges the times measured behind the proxy into the applications'
 // recorders.
 func (cl *Cluster) addProxyTimes() {
-	for i := range cl.Config.Demands {
+	for i := range cl.Config.Workloads {
 		if cl.Config.hasProxy() {
-			cl.Recorders[i].Behind(cl.Proxy.Recorders[cl.Config.Demands[i].Number])
+			cl.Recorders[i].MergeProxy(cl.Proxy.Recorders[cl.Config.Workloads[i].Number])
 		}
 	}
 }
@@ -71,9 +71,9 @@ type topology struct{ *system.System }
 // primary that it knows.
 func (t topology) View(node sim.ActorID) *slots.Table {
 	if i := int(node) - len(t.Nodes); i >= 0 {
-		return t.Sentinels[i].View()
+		return t.Sentinels[i].SlotMap()
 	}
-	return t.Nodes[node].View()
+	return t.Nodes[node].SlotMap()
 }
 
 // PrimaryOf returns the primary of other, as node reports it in reply to query, or
@@ -86,13 +86,13 @@ func (t topology) PrimaryOf(node, other sim.ActorID, query wire.Command) slots.O
 		}
 		return slots.None
 	}
-	if n := t.Nodes[node]; n.State() != nil {
+	if n := t.Nodes[node]; n.GossipState() != nil {
 		if !n.ListsNode(query, other) {
 			return slots.None
 		}
-		return n.State().PrimaryOf(slots.Owner(other))
+		return n.GossipState().PrimaryOf(slots.Owner(other))
 	}
-	if primary, _ := t.Shape.Place(int(other)); primary >= 0 {
+	if primary, _ := t.Shape.ShardOf(int(other)); primary >= 0 {
 		return slots.Owner(primary)
 	}
 	return slots.None

@@ -20,10 +20,10 @@ import (
 // withOperations returns a cluster that runs for about 1ms and starts an operation at
 // each of the given times.
 func withOperations(times ...sim.Time) *Cluster {
-	c := Config{Shape: client.Shape{Primaries: 1}, Client: client.Config{Processes: 1},
+	c := Config{Topology: client.Topology{Primaries: 1}, Client: client.Config{Processes: 1},
 		Keys: keyspace.Dataset{Count: 1}, Duration: time.Millisecond - 1}
 	addClosedLoop(&c, 0, 0, func(uint64, *wire.Op) {})
-	c.Demands[0].Arrivals = arrivalFunc(func() sim.Time {
+	c.Workloads[0].Arrivals = arrivalFunc(func() sim.Time {
 		if len(times) == 0 {
 			return sim.Never
 		}
@@ -41,9 +41,9 @@ func TestRunIncludesEndTime(t *testing.T) {
 	cl := withOperations(end-1, end, end+1)
 	run(t, cl)
 	r := cl.Recorders[0]
-	if cl.Sched.Now() != end || r.Begun != 2 || r.Measured.Begun != 1 || r.Done != 1 || r.Late != 1 {
+	if cl.Sched.Now() != end || r.Started != 2 || r.Measured.Started != 1 || r.Succeeded != 1 || r.Late != 1 {
 		t.Errorf("at %v: %d started, %d measured, %d done, %d late; want 2, 1, 1, 1",
-			cl.Sched.Now(), r.Begun, r.Measured.Begun, r.Done, r.Late)
+			cl.Sched.Now(), r.Started, r.Measured.Started, r.Succeeded, r.Late)
 	}
 }
 
@@ -58,7 +58,7 @@ func TestRunStopsWhenCanceled(t *testing.T) {
 	if err := cl.Run(ctx); !errors.Is(err, context.Canceled) {
 		t.Errorf("Run returned unexpected error %v", err)
 	}
-	if got := cl.Recorders[0].Begun; got != 2 {
+	if got := cl.Recorders[0].Started; got != 2 {
 		t.Errorf("started %d operations, want 2", got)
 	}
 }
@@ -69,11 +69,11 @@ func TestViolations(t *testing.T) {
 		want   string
 		tamper func(cl *Cluster)
 	}{
-		{"operations started", func(cl *Cluster) { cl.Recorders[0].Begun++ }},
+		{"operations started", func(cl *Cluster) { cl.Recorders[0].Started++ }},
 		{"messages are in use", func(cl *Cluster) { cl.Sched.New() }},
-		{"negative time", func(cl *Cluster) { cl.Recorders[0].Latency.Record(0, &metrics.Blame{Network: -1}) }},
+		{"negative time", func(cl *Cluster) { cl.Recorders[0].Latency.Record(0, &metrics.Breakdown{Network: -1}) }},
 		{"latencies add up", func(cl *Cluster) {
-			cl.Recorders[0].Latency.Record(0, &metrics.Blame{Network: time.Hour})
+			cl.Recorders[0].Latency.Record(0, &metrics.Breakdown{Network: time.Hour})
 		}},
 		{"was busy for", func(cl *Cluster) { cl.Nodes[0].Usage().Busy = time.Second }},
 	} {
@@ -91,7 +91,7 @@ func TestViolations(t *testing.T) {
 func TestRunTooLarge(t *testing.T) {
 	cl := withOperations(0)
 	cl.Sched.Trace = func(sim.Time, sim.ActorID, *wire.Message) { panic(sim.ErrTooManyMessages) }
-	if err := cl.Run(context.Background()); !errors.Is(err, ErrOverrun) {
+	if err := cl.Run(context.Background()); !errors.Is(err, ErrTooLarge) {
 		t.Errorf("Run returned unexpected error %v", err)
 	}
 	cl = withOperations(0)
@@ -105,7 +105,7 @@ func TestRunTooLarge(t *testing.T) {
 }
 
 func TestNodeName(t *testing.T) {
-	cl := New(Config{Shape: client.Shape{Primaries: 2, Replicas: 2}, Client: client.Config{Processes: 1}, Duration: 1})
+	cl := New(Config{Topology: client.Topology{Primaries: 2, Replicas: 2}, Client: client.Config{Processes: 1}, Duration: 1})
 	for id, want := range []string{
 		"primary 0", "primary 1", "replica 0.0", "replica 0.1", "replica 1.0", "replica 1.1",
 	} {
@@ -137,8 +137,8 @@ func TestRunUntil(t *testing.T) {
 		t.Errorf("at %v: observed FAIL at %v, want it within the last step", now, failed)
 	}
 	run(t, stepped)
-	if a, b := once.Sched.Fingerprint(), stepped.Sched.Fingerprint(); a != b || !slices.Equal(once.Queued,
-		stepped.Queued) {
+	if a, b := once.Sched.Fingerprint(), stepped.Sched.Fingerprint(); a != b || !slices.Equal(once.BufferedWrites,
+		stepped.BufferedWrites) {
 		t.Errorf("stepped run differs from single run: fingerprints %x and %x", b, a)
 	}
 }

@@ -42,7 +42,7 @@ func TestClusterInfoIsConsistent(t *testing.T) {
 				Ranges: []slots.Range{{First: 100, Last: 101}, {First: 9000, Last: 9000}}},
 			{Name: "give", When: at(28), Do: fault.DoAddSlots, Nodes: selectNodes(fault.AtPrimary, 2),
 				Ranges: []slots.Range{{First: 100, Last: 101}}},
-			{Name: "stop", When: at(32), Do: fault.DoKill, Nodes: []fault.Place{
+			{Name: "stop", When: at(32), Do: fault.DoKill, Nodes: []fault.Selector{
 				{Kind: fault.AtPrimary, I: 2}, {Kind: fault.AtReplica, I: 2}}},
 		}
 		cl := New(c)
@@ -53,9 +53,9 @@ func TestClusterInfoIsConsistent(t *testing.T) {
 				if !n.Up() {
 					continue
 				}
-				facts := gossip.Facts{Offset: n.Offset()}
-				info, nodes := n.State().ClusterInfo(), n.State().ClusterNodes()
-				if err := checkReplies(info, nodes, n.State().ClusterSlots(&facts)); err != nil {
+				facts := gossip.ReplStatus{Offset: n.Offset()}
+				info, nodes := n.GossipState().ClusterInfo(), n.GossipState().ClusterNodes()
+				if err := checkReplies(info, nodes, n.GossipState().ClusterSlots(&facts)); err != nil {
 					t.Fatalf("seed %d, node %d at %v: %v\n%s%s", seed, id, cl.Sched.Now(), err, info, nodes)
 				}
 				replies++

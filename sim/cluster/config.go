@@ -23,19 +23,19 @@ import (
 // Config describes a run. It is plain data except for Demands, whose operation and
 // arrival generators may hold state.
 type Config struct {
-	Seed     uint64
-	Shape    client.Shape
-	Node     node.Config
-	Costs    cost.Model
-	Network  network.Config
-	Client   client.Config // settings of the application clients
-	Proxy    proxy.Config  // optional proxy between the applications and the nodes
-	Origin   cache.Origin  // optional database that serves cache misses
-	Demands  []client.Demand
-	Keys     keyspace.Dataset // keys of all workloads
-	Warmup   time.Duration    // simulated time before measurement starts
-	Duration time.Duration    // length of the measured period, after the warm-up
-	Cuts     []sim.Time       // times that split the measurements into separate windows
+	Seed      uint64
+	Topology  client.Topology
+	Node      node.Config
+	Costs     cost.Model
+	Network   network.Config
+	Client    client.Config // settings of the application clients
+	Proxy     proxy.Config  // optional proxy between the applications and the nodes
+	Origin    cache.Origin  // optional database that serves cache misses
+	Workloads []client.Workload
+	Keys      keyspace.Dataset // keys of all workloads
+	Warmup    time.Duration    // simulated time before measurement starts
+	Duration  time.Duration    // length of the measured period, after the warm-up
+	Cuts      []sim.Time       // times that split the measurements into separate windows
 	// StopAt, if positive, ends the run early. Up to that time, the run is identical to a
 	// full-length one.
 	StopAt sim.Time
@@ -69,8 +69,8 @@ func (c *Config) cloneListSizes() {
 // returns nil if no initial key expires.
 func (c *Config) expireAt() []sim.Time {
 	at := slices.Clone(c.Keys.ExpireAt)
-	if c.Origin.On() {
-		at = c.Origin.ExpireAt(c.Seed, c.Keys.Count)
+	if c.Origin.Enabled() {
+		at = c.Origin.InitialExpiry(c.Seed, c.Keys.Count)
 		for _, key := range c.Keys.Permanent {
 			at[key] = sim.Never
 		}
@@ -86,19 +86,19 @@ func (c *Config) expireAt() []sim.Time {
 // usesLocalCache reports whether the run needs the clients' caching layer, because it has
 // a client or proxy cache, an origin database, or a write buffer.
 func (c *Config) usesLocalCache() bool {
-	return c.Client.Cache.On() || c.Origin.On() || c.Proxy.Pods > 0 && c.Proxy.Cache.On() ||
-		slices.ContainsFunc(c.Demands, func(d client.Demand) bool { return d.Buffer.On() })
+	return c.Client.Cache.Enabled() || c.Origin.Enabled() || c.Proxy.Pods > 0 && c.Proxy.Cache.Enabled() ||
+		slices.ContainsFunc(c.Workloads, func(d client.Workload) bool { return d.Buffer.Enabled() })
 }
 
 // movesSlots reports whether any event can migrate slots.
 func (c *Config) movesSlots() bool {
-	return c.Shape.By == slots.HashSlots && slices.ContainsFunc(c.Events, fault.Event.Moves)
+	return c.Topology.Distribution == slots.HashSlots && slices.ContainsFunc(c.Events, fault.Event.MovesSlots)
 }
 
 // assignsSlots reports whether any event can give a node slots without their keys.
 func (c *Config) assignsSlots() bool {
 	return slices.ContainsFunc(c.Events, func(e fault.Event) bool {
-		return e.Do == fault.DoClaim || e.Do == fault.DoAddSlots
+		return e.Do == fault.DoClaimSlots || e.Do == fault.DoAddSlots
 	})
 }
 
@@ -119,14 +119,14 @@ func (c *Config) span() metrics.Span {
 	if c.StopAt > 0 {
 		span = span.StopAt(c.StopAt)
 	}
-	return span.CutAt(c.Cuts)
+	return span.SplitAt(c.Cuts)
 }
 
 // checkerSettings returns the part of the configuration that the checker needs.
 func (c *Config) checkerSettings() checker.Settings {
-	return checker.Settings{Seed: c.Seed, Rules: c.rules(), Gossip: c.Gossip && c.Shape.By == slots.HashSlots,
-		NodeTimeout: c.Control.NodeTimeout, ReplTimeout: c.Node.ReplTimeout, Sentinel: c.Sentinel, Moves: c.movesSlots(),
-		Still: len(c.Events) == 0, Unread: c.primaryReadsOnly(), Backlog: max(c.Node.ReplBacklogSize, c.rules().Backlog)}
+	return checker.Settings{Seed: c.Seed, Rules: c.rules(), Gossip: c.Gossip && c.Topology.Distribution == slots.HashSlots,
+		NodeTimeout: c.Control.NodeTimeout, ReplTimeout: c.Node.ReplTimeout, Sentinel: c.Sentinel, MigratesSlots: c.movesSlots(),
+		NoFaults: len(c.Events) == 0, PrimaryReadsOnly: c.primaryReadsOnly(), Backlog: max(c.Node.ReplBacklogSize, c.rules().Backlog)}
 }
 
 // primaryReadsOnly reports whether every read is served by a primary that never changes,
@@ -142,7 +142,7 @@ func (c *Config) hasProxy() bool { return c.Proxy.Pods > 0 }
 // if there is one, and the applications' otherwise.
 func (c *Config) callerConfig() client.Config {
 	if c.hasProxy() {
-		return c.Proxy.Client(&c.Client)
+		return c.Proxy.ClientConfig(&c.Client)
 	}
 	return c.Client
 }

@@ -20,7 +20,7 @@ const datasetKeys = 300
 // emptyRestartConfig returns a 20s run in which the given node restarts without its data
 // at 5s. Each of 300 keys is accessed about three times per second. Of every 1000
 // operations, perMille use command and the rest use GET.
-func emptyRestartConfig(shape client.Shape, node fault.PlaceKind, command wire.Command, perMille uint64) Config {
+func emptyRestartConfig(shape client.Topology, node fault.SelectorKind, command wire.Command, perMille uint64) Config {
 	c := redisConfig(shape, datasetKeys, 20*time.Second)
 	if shape.Primaries == 1 {
 		clear(c.Keys.Slots)
@@ -56,7 +56,7 @@ func checkInSync(t *testing.T, cl *Cluster) {
 	}
 }
 
-var threePairs = client.Shape{Primaries: 3, Replicas: 1}
+var threePairs = client.Topology{Primaries: 3, Replicas: 1}
 
 // A primary that restarts empty has no keys until they are written again, and its replica
 // loses them when it resynchronizes. A maxmemory that is never reached must not change
@@ -80,7 +80,7 @@ func TestEmptyPrimary(t *testing.T) {
 			c.Node.Maxmemory = maxmemory
 			cl := New(c)
 			run(t, cl)
-			misses, p := totalMisses(cl), cl.Places()
+			misses, p := totalMisses(cl), cl.LocateKeys()
 			if misses < x.least || misses > x.most || (p.Missing > 0) != x.missing {
 				t.Errorf("%s: unexpected result: %d misses, %d missing keys", x.name, misses, p.Missing)
 			}
@@ -100,7 +100,7 @@ func TestEmptyReplica(t *testing.T) {
 	c.Client.ReadFrom = client.FromReplica
 	cl := New(c)
 	run(t, cl)
-	if misses, p := totalMisses(cl), cl.Places(); misses == 0 || misses > 2000 || p != (checker.Places{}) {
+	if misses, p := totalMisses(cl), cl.LocateKeys(); misses == 0 || misses > 2000 || p != (checker.KeyPlacement{}) {
 		t.Errorf("unexpected result: %d misses, final key state %+v", misses, p)
 	}
 	checkInSync(t, cl)
@@ -116,7 +116,7 @@ func TestEmptyReplicaPromoted(t *testing.T) {
 			Nodes: selectNodes(fault.AtReplica, 0)})
 		cl := New(c)
 		run(t, cl)
-		if p := cl.Places(); totalMisses(cl) < 1000 || p.Missing < datasetKeys/5 ||
+		if p := cl.LocateKeys(); totalMisses(cl) < 1000 || p.Missing < datasetKeys/5 ||
 			p.Missing != p.Losses[keyspace.Replaced] {
 			t.Errorf("unexpected result: %d misses, final key state %+v", totalMisses(cl), p)
 		}
@@ -126,10 +126,10 @@ func TestEmptyReplicaPromoted(t *testing.T) {
 // A standalone server that restarts empty also loses its keys, with or without Sentinels.
 func TestEmptyServer(t *testing.T) {
 	for _, sentinels := range []int{0, 3} {
-		cl := New(emptyRestartConfig(client.Shape{Primaries: 1, Replicas: 1, Sentinels: sentinels, By: slots.Modula},
+		cl := New(emptyRestartConfig(client.Topology{Primaries: 1, Replicas: 1, Sentinels: sentinels, Distribution: slots.Modula},
 			fault.AtPrimary, wire.GET, 0))
 		run(t, cl)
-		if misses, p := totalMisses(cl), cl.Places(); misses < 5000 || p.Missing != datasetKeys {
+		if misses, p := totalMisses(cl), cl.LocateKeys(); misses < 5000 || p.Missing != datasetKeys {
 			t.Errorf("%d Sentinels: got %d misses and %d missing keys; want at least 5000 and all keys", sentinels, misses, p.Missing)
 		}
 	}
@@ -143,7 +143,7 @@ func TestDeletedCollectionIsCheap(t *testing.T) {
 			command wire.Command
 			slow    bool // whether any command after the warm-up is slow
 		}{{wire.DEL, false}, {wire.HSET, true}} {
-			c := redisConfig(client.Shape{Primaries: 1, Replicas: 1}, 1, 20*time.Second)
+			c := redisConfig(client.Topology{Primaries: 1, Replicas: 1}, 1, 20*time.Second)
 			c.Gossip, c.Keys.Elements, c.Warmup = gossip, []uint32{1_000_000}, 5*time.Second
 			addClosedLoop(&c, 1, time.Second, func(n uint64, op *wire.Op) {
 				op.Command = []wire.Command{wire.DEL, x.command, wire.HGETALL}[n%3]
@@ -165,7 +165,7 @@ func TestDeletedCollectionIsCheap(t *testing.T) {
 // expiration time.
 func TestRename(t *testing.T) {
 	for _, expiry := range []sim.Time{sim.Never, sim.Time(time.Second)} {
-		c := redisConfig(client.Shape{Primaries: 1, Replicas: 1}, 2, 2*time.Second)
+		c := redisConfig(client.Topology{Primaries: 1, Replicas: 1}, 2, 2*time.Second)
 		clear(c.Keys.Slots)
 		c.Keys.Missing, c.Keys.ExpireAt = []wire.Key{1}, []sim.Time{expiry, sim.Never}
 		addClosedLoop(&c, 1, 10*time.Millisecond, func(n uint64, op *wire.Op) {

@@ -10,13 +10,13 @@ import (
 
 // A Dump is an introspection command to send to the selected nodes at a given time.
 type Dump struct {
-	At   sim.Time
-	Node fault.Place
-	What string // one of the commands that Dumps returns
+	At      sim.Time
+	Node    fault.Selector
+	Command string // one of the commands that Dumps returns
 }
 
-// Dumps returns the supported introspection commands.
-func Dumps() []string {
+// DumpCommands returns the supported introspection commands.
+func DumpCommands() []string {
 	return []string{"cluster info", "cluster nodes", "cluster slots", "cluster shards", "info replication",
 		"info commandstats", "slowlog get", "hotkeys", "bigkeys", "cluster slot-stats slotsrange 0 16383",
 		"cluster slot-stats orderby cpu-usec limit 10"}
@@ -58,23 +58,23 @@ func sortedByTime(dumps []Dump) []Dump {
 // the run.
 func (cl *Cluster) recordUnsentDumps() {
 	for _, d := range cl.pendingDumps {
-		cl.Dumped = append(cl.Dumped, DumpReply{Dump: d, Name: "(none)", Text: "no reply: the run has already ended\r\n"})
+		cl.DumpReplies = append(cl.DumpReplies, DumpReply{Dump: d, Name: "(none)", Text: "no reply: the run has already ended\r\n"})
 	}
 }
 
 // dump sends d to the nodes it selects and records their replies.
 func (cl *Cluster) dump(d Dump) {
-	ids := cl.hosts.NodesAt([]fault.Place{d.Node})
+	ids := cl.hosts.NodesAt([]fault.Selector{d.Node})
 	for _, id := range ids {
 		text := replyNotRunning
 		if n := cl.Nodes[id]; n.Awake() {
-			text = n.Info(d.At, d.What)
+			text = n.Info(d.At, d.Command)
 		} else if n.Up() {
 			text = replyPaused
 		}
-		cl.Dumped = append(cl.Dumped, DumpReply{Dump: d, Name: cl.NodeName(id), Text: text})
+		cl.DumpReplies = append(cl.DumpReplies, DumpReply{Dump: d, Name: cl.NodeName(id), Text: text})
 	}
 	if len(ids) == 0 {
-		cl.Dumped = append(cl.Dumped, DumpReply{Dump: d, Name: "(none)", Text: "no reply: no such node\r\n"})
+		cl.DumpReplies = append(cl.DumpReplies, DumpReply{Dump: d, Name: "(none)", Text: "no reply: no such node\r\n"})
 	}
 }

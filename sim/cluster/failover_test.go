@@ -108,8 +108,8 @@ func TestIsolatedPrimaryRejectsWrites(t *testing.T) {
 		t.Errorf("accepted %d writes and lost %d, want all of them lost", accepted, cl.History.LostWrites)
 	}
 	for i, n := range cl.Nodes {
-		if n.View()[0] != 3 {
-			t.Errorf("node %d: owner of slot 0 = %d, want 3", i, n.View()[0])
+		if n.SlotMap()[0] != 3 {
+			t.Errorf("node %d: owner of slot 0 = %d, want 3", i, n.SlotMap()[0])
 		}
 	}
 }
@@ -120,12 +120,12 @@ func TestFailoverIsDeterministic(t *testing.T) {
 	simulate := func() (uint64, int) {
 		cl := New(idleConfig(7, time.Second, 20*time.Second))
 		cl.Sched.Run(sim.Time(2 * time.Second))
-		cl.Nodes[2].KillAt(sim.Time(2010 * time.Millisecond))
+		cl.Nodes[2].AnnounceKill(sim.Time(2010 * time.Millisecond))
 		cl.Sched.Run(sim.Time(2010 * time.Millisecond))
 		cl.Nodes[2].Kill(cl.Sched.Now())
 		cl.Sched.Run(sim.Time(7 * time.Second))
 		cl.Nodes[2].Restart(cl.Sched.Now(), true)
-		cl.Nodes[1].Lose(cl.Sched.Now())
+		cl.Nodes[1].CrashHost(cl.Sched.Now())
 		run(t, cl)
 		return cl.Sched.Fingerprint(), cl.Nodes[0].Shared().Gossip.InUse()
 	}
@@ -177,7 +177,7 @@ func TestBlockedNodeSuspectsOthers(t *testing.T) {
 	cl.Sched.Run(sim.Time(5 * time.Second))
 	pinged := slots.None
 	cl.Sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
-		if pinged == slots.None && m.Kind == wire.Bus && m.From == 3 && m.Flags&wire.Back == 0 {
+		if pinged == slots.None && m.Kind == wire.MsgBus && m.From == 3 && m.Flags&wire.FlagInboundLink == 0 {
 			pinged = slots.Owner(to)
 			cl.Nodes[3].Block(at, 2100*time.Millisecond)
 		}
@@ -198,7 +198,7 @@ func TestBlockedNodeSuspectsOthers(t *testing.T) {
 			t.Errorf("unexpected %v event %v after the block started", e.Kind, after)
 		}
 	}
-	if !suspected || cl.Nodes[3].State().Flags(pinged)&gossip.PFAIL != 0 {
+	if !suspected || cl.Nodes[3].GossipState().Flags(pinged)&gossip.PFAIL != 0 {
 		t.Errorf("node %d: PFAIL was never set or never cleared", pinged)
 	}
 }
@@ -210,7 +210,7 @@ func TestOldPrimaryRejoinsAsReplica(t *testing.T) {
 		cl := New(idleConfig(5, time.Second, 30*time.Second))
 		cl.Sched.Run(sim.Time(3 * time.Second))
 		n, now := cl.Nodes[1], cl.Sched.Now()
-		map[string]func(sim.Time){"kill": n.Kill, "lose": n.Lose, "freeze": n.Pause}[how](now)
+		map[string]func(sim.Time){"kill": n.Kill, "lose": n.CrashHost, "freeze": n.Pause}[how](now)
 		cl.Sched.Run(sim.Time(12 * time.Second))
 		if how == "freeze" {
 			n.Resume(cl.Sched.Now())
@@ -222,7 +222,7 @@ func TestOldPrimaryRejoinsAsReplica(t *testing.T) {
 			t.Errorf("%s: old primary replicates node %d, want 4", how, n.PrimaryOf())
 		}
 		for i, other := range cl.Nodes {
-			if *other.View() != *n.View() {
+			if *other.SlotMap() != *n.SlotMap() {
 				t.Errorf("%s: node %d has a different slot map", how, i)
 			}
 		}
@@ -261,10 +261,10 @@ func TestBlockedThreadIsAnOutage(t *testing.T) {
 		length, outage time.Duration
 	}{
 		{fault.DoFreeze, 3 * time.Second, 3 * time.Second},
-		{fault.DoSlow, 3 * time.Second, 3 * time.Second},
+		{fault.DoSlowCommand, 3 * time.Second, 3 * time.Second},
 		{fault.DoStall, 3 * time.Second, 3 * time.Second},
 		{fault.DoFork, 3 * time.Second, 3 * time.Second},
-		{fault.DoSlow, 90 * time.Millisecond, 0},
+		{fault.DoSlowCommand, 90 * time.Millisecond, 0},
 	} {
 		c := idleConfig(1, 15*time.Second, 10*time.Second)
 		c.Events = []fault.Event{{Name: "e", When: at(2), Do: x.do, Nodes: selectNodes(fault.AtPrimary, 0), For: x.length,
@@ -285,7 +285,7 @@ func TestBlockedAtEndOfRun(t *testing.T) {
 		uncovered bool
 	}{{3 * time.Second, false}, {time.Hour, true}} {
 		c := idleConfig(1, 15*time.Second, 3*time.Second)
-		c.Events = []fault.Event{{Name: "e", When: at(2), Do: fault.DoSlow, Nodes: selectNodes(fault.AtPrimary, 0),
+		c.Events = []fault.Event{{Name: "e", When: at(2), Do: fault.DoSlowCommand, Nodes: selectNodes(fault.AtPrimary, 0),
 			For: x.length, Length: x.length}}
 		cl := New(c)
 		run(t, cl)
@@ -347,12 +347,12 @@ func TestForget(t *testing.T) {
 		c.Events = []fault.Event{{Name: "forget", When: at(10), Do: fault.DoForget, Nodes: selectNodes(fault.AtPrimary, 1),
 			Others: selectNodes(fault.AtReplica, 0)}}
 		cl := New(c)
-		if err := cl.RunUntil(sim.Time(60 * time.Second)); err != nil || cl.Nodes[1].State().Knows(3) {
+		if err := cl.RunUntil(sim.Time(60 * time.Second)); err != nil || cl.Nodes[1].GossipState().Knows(3) {
 			t.Errorf("%s: the forgotten node returned too early, or RunUntil failed: %v", version, err)
 		}
 		run(t, cl)
 		for _, n := range cl.Nodes[:3] {
-			if n.State().Knows(3) != comesBack {
+			if n.GossipState().Knows(3) != comesBack {
 				t.Errorf("%s: node %d knows the forgotten node = %v, want the opposite", version, n.ID(), !comesBack)
 			}
 		}

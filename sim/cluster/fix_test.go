@@ -31,7 +31,7 @@ var interruptions = []interruption{
 			Ranges: []slots.Range{{First: 4000, Last: 4010}}}}},
 	{"source and target restart", []fault.Event{
 		{Name: "again", When: at(1.2), Do: fault.DoKill, For: 100 * time.Millisecond, KeepData: true,
-			Nodes: []fault.Place{{Kind: fault.AtPrimary, I: 0}, {Kind: fault.AtPrimary, I: 1}}}}},
+			Nodes: []fault.Selector{{Kind: fault.AtPrimary, I: 0}, {Kind: fault.AtPrimary, I: 1}}}}},
 }
 
 // For every interruption and version, at most three runs of redis-cli --cluster fix must
@@ -42,20 +42,20 @@ func TestFix(t *testing.T) {
 		for _, m := range interruptions {
 			t.Run(version+"/"+m.name, func(t *testing.T) {
 				before := runInterrupted(t, version, m, 1, false)
-				if p := before.Places(); p.Doubled > 0 || p.Missing > 0 || p.Stranded == 0 {
+				if p := before.LocateKeys(); p.Duplicated > 0 || p.Missing > 0 || p.Stranded == 0 {
 					t.Errorf("before the fix: got %+v, want only stranded keys", p)
 				}
 				after := runInterrupted(t, version, m, 1, true)
 				all := after.Operator.Migrations()
 				last := all[len(all)-1]
 				if last.Stopped || last.Ended == sim.Never || len(last.Unfixed) > 0 {
-					t.Fatalf("fix did not complete: %+v %+v", last.Failed, last.Unfixed)
+					t.Fatalf("fix did not complete: %+v %+v", last.FirstFailure, last.Unfixed)
 				}
-				want := checker.Places{}
+				want := checker.KeyPlacement{}
 				if before.OpenSlots() == 0 {
-					want = before.Places() // with no open slot, the tool cannot detect stranded keys
+					want = before.LocateKeys() // with no open slot, the tool cannot detect stranded keys
 				}
-				if p := after.Places(); p != want || after.OpenSlots() > 0 || after.Outage.Uncovered > 0 {
+				if p := after.LocateKeys(); p != want || after.OpenSlots() > 0 || after.Outage.Uncovered > 0 {
 					t.Errorf("after the fix: misplaced keys %+v, %d open slots, %d uncovered slots", p, after.OpenSlots(), after.Outage.Uncovered)
 				}
 			})
@@ -71,15 +71,15 @@ func runInterrupted(t *testing.T, version string, m interruption, lanes int, fix
 	tool := migration.RedisCLI()
 	x := migrationSpec{slots: []slots.Range{{First: 4000, Last: 4009}}, keys: 1000, value: 100, tool: tool}
 	c := x.config()
-	c.Version, c.Shape.Replicas = version, 1
+	c.Version, c.Topology.Replicas = version, 1
 	c.Control.NodeTimeout = time.Second
 	c.Events[0].Pace = operator.Pace{Parallel: lanes, Pause: sim.Constant(2 * time.Millisecond)}
-	c.Events = append(c.Events, fault.Event{Name: "stop", When: at(1.15), Do: fault.DoInterrupt, Ends: "move"})
+	c.Events = append(c.Events, fault.Event{Name: "stop", When: at(1.15), Do: fault.DoInterruptMigration, EndsEvent: "move"})
 	c.Events = append(c.Events, m.events...)
 	for i := range 3 {
 		if fix {
 			at := sim.Time(12+i) * sim.Time(time.Second)
-			c.Events = append(c.Events, fault.Event{Name: "fix", When: fault.When{At: at}, Do: fault.DoFix,
+			c.Events = append(c.Events, fault.Event{Name: "fix", When: fault.When{At: at}, Do: fault.DoClusterFix,
 				Tool: migration.RedisCLI()})
 		}
 	}
@@ -93,7 +93,7 @@ func runInterrupted(t *testing.T, version string, m interruption, lanes int, fix
 func TestStartupMarksSlotImporting(t *testing.T) {
 	cl := runInterrupted(t, "redis-7.0", interruptions[4], 1, false)
 	importing := 0
-	for _, o := range cl.Nodes[1].State().Open() {
+	for _, o := range cl.Nodes[1].GossipState().OpenSlots() {
 		if o.Importing {
 			importing++
 		}
@@ -112,8 +112,8 @@ func TestFixBlockedByClusterDown(t *testing.T) {
 	for version, fixable := range map[string]bool{"redis-6.2": false, "redis-7.0": false, "valkey-8.0": true} {
 		cl := runInterrupted(t, version, interruptions[1], 2, true)
 		last := cl.Operator.Migrations()[len(cl.Operator.Migrations())-1]
-		if fixable != (last.Failures == 0) || !fixable && last.Failed.Verdict != wire.ClusterDown {
-			t.Errorf("%s: unexpected outcome: %d failures, reply %v", version, last.Failures, last.Failed.Verdict)
+		if fixable != (last.Failures == 0) || !fixable && last.FirstFailure.Status != wire.ClusterDown {
+			t.Errorf("%s: unexpected outcome: %d failures, reply %v", version, last.Failures, last.FirstFailure.Status)
 		}
 	}
 }
@@ -130,18 +130,18 @@ func TestSetslotWaitsForReplicas(t *testing.T) {
 	} {
 		x := migrationSpec{slots: []slots.Range{{First: 4000, Last: 4000}}, keys: 10, value: 100, tool: migration.RedisCLI()}
 		config := x.config()
-		config.Version, config.Shape.Replicas = c.version, 1
+		config.Version, config.Topology.Replicas = c.version, 1
 		config.Events = append(config.Events, fault.Event{Name: "trouble", When: at(0.9), Do: c.do,
 			Nodes: selectNodes(fault.AtReplica, 1)})
 		cl := New(config)
 		run(t, cl)
 		m := cl.Operator.Migrations()[0]
-		refused := m.Failures > 0 && m.Failed.Verdict == wire.NoReplicas
-		took := m.Ended.Sub(m.Began)
+		refused := m.Failures > 0 && m.FirstFailure.Status == wire.NoReplicas
+		took := m.Ended.Sub(m.Started)
 		if refused != c.refused || refused && !near(took, 2e6, 0.1) || m.Moved == 0 != refused {
-			t.Errorf("%s, %s: unexpected outcome: moved %d slots in %v, reply %v", c.version, c.do, m.Moved, took, m.Failed.Verdict)
+			t.Errorf("%s, %s: unexpected outcome: moved %d slots in %v, reply %v", c.version, c.do, m.Moved, took, m.FirstFailure.Status)
 		}
-		if p := cl.Places(); p != (checker.Places{}) {
+		if p := cl.LocateKeys(); p != (checker.KeyPlacement{}) {
 			t.Errorf("%s, %s: misplaced keys = %+v, want none", c.version, c.do, p)
 		}
 	}
@@ -150,11 +150,11 @@ func TestSetslotWaitsForReplicas(t *testing.T) {
 // A key counts as duplicated when the target has restored it and the source has not yet
 // deleted it.
 func TestRestoredKeyIsDuplicated(t *testing.T) {
-	cl := New(redisConfig(client.Shape{Primaries: 2}, 100, time.Second))
+	cl := New(redisConfig(client.Topology{Primaries: 2}, 100, time.Second))
 	slot := cl.Keys.Slots[0]
-	cl.Index.Move(slot)
+	cl.Index.MarkMoved(slot)
 	cl.Nodes[1-cl.OwnerOf(slot)].DB().Restore(0, 0)
-	if p := cl.Places(); p != (checker.Places{Doubled: 1}) {
+	if p := cl.LocateKeys(); p != (checker.KeyPlacement{Duplicated: 1}) {
 		t.Errorf("got %+v, want one duplicated key", p)
 	}
 }

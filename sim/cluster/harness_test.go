@@ -30,8 +30,8 @@ func workloadConfig(tb testing.TB, primaries int, specs ...workloads.Spec) Confi
 	tb.Helper()
 	costs, _, _ := cost.Profile("round-100k")
 	c := Config{
-		Seed: 1, Shape: client.Shape{Primaries: primaries}, Costs: costs,
-		Node: node.Config{WriteBytesMax: 64 << 10}, Network: network.Config{OneWay: sim.Constant(oneWay)},
+		Seed: 1, Topology: client.Topology{Primaries: primaries}, Costs: costs,
+		Node: node.Config{MaxWritePerCycle: 64 << 10}, Network: network.Config{OneWay: sim.Constant(oneWay)},
 		Client: client.Config{Processes: 1, ReadFrom: client.FromPrimary, MaxRedirects: 5,
 			OnMoved: client.MovedPatch, SlotMap: client.SlotMapCurrent, Cores: 1},
 	}
@@ -41,12 +41,12 @@ func workloadConfig(tb testing.TB, primaries int, specs ...workloads.Spec) Confi
 		if err != nil {
 			tb.Fatal(err)
 		}
-		l := w.Loads(c.Seed, i*workloads.LoadsMax, wire.Key(c.Keys.Count))[0]
-		d := client.Demand{Number: l.Number, Source: l.Source, Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline}
+		l := w.Loads(c.Seed, i*workloads.MaxLoads, wire.Key(c.Keys.Count))[0]
+		d := client.Workload{Number: l.Number, Source: l.Source, Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline}
 		if l.Arrivals != nil {
 			d.Arrivals = l.Arrivals
 		}
-		c.Demands = append(c.Demands, d)
+		c.Workloads = append(c.Workloads, d)
 		c.Keys.Count += w.Keys().Len()
 		c.Keys.Slots = append(c.Keys.Slots, w.Keys().Slots...)
 	}
@@ -55,12 +55,12 @@ func workloadConfig(tb testing.TB, primaries int, specs ...workloads.Spec) Confi
 
 // redisConfig returns a configuration for Redis 7 with gossip and timers enabled. It has
 // the given number of 100-byte keys and no workload.
-func redisConfig(shape client.Shape, keys int, duration time.Duration) Config {
+func redisConfig(shape client.Topology, keys int, duration time.Duration) Config {
 	costs, _, _ := cost.Profile("redis-7.0.15")
 	c := Config{
-		Seed: 1, Shape: shape, Costs: costs, Duration: duration,
+		Seed: 1, Topology: shape, Costs: costs, Duration: duration,
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](),
-		Node:    node.Config{WriteBytesMax: 64 << 10, Replication: schema.Default[node.Replication]()},
+		Node:    node.Config{MaxWritePerCycle: 64 << 10, Replication: schema.Default[node.Replication]()},
 		Network: network.Config{OneWay: sim.Constant(oneWay)},
 		Client: client.Config{Processes: 4, SlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary,
 			MaxRedirects: 5},
@@ -77,7 +77,7 @@ func slotOfKey(key wire.Key) slots.Slot { return slots.Slot(sim.Mix(uint64(key))
 // idleConfig returns a configuration with three primaries, one replica each, and no
 // workload.
 func idleConfig(seed uint64, timeout, duration time.Duration) Config {
-	c := redisConfig(client.Shape{Primaries: 3, Replicas: 1}, 1, duration)
+	c := redisConfig(client.Topology{Primaries: 3, Replicas: 1}, 1, duration)
 	c.Seed, c.Version, c.Control.NodeTimeout, c.Node.ReplDisklessSyncDelay = seed, "redis-7.0", timeout, 0
 	return c
 }
@@ -105,7 +105,7 @@ func (funcSource) Keys(_ wire.Op, keys []wire.KeyRef) []wire.KeyRef {
 // addClosedLoop adds a closed-loop workload whose operations are filled in by set. Each
 // worker pauses for think between operations.
 func addClosedLoop(c *Config, workers int, think time.Duration, set func(n uint64, op *wire.Op)) {
-	c.Demands = append(c.Demands, client.Demand{Number: len(c.Demands), Source: funcSource{len(c.Demands), set},
+	c.Workloads = append(c.Workloads, client.Workload{Number: len(c.Workloads), Source: funcSource{len(c.Workloads), set},
 		Workers: workers, Think: sim.Constant(think)})
 }
 
@@ -117,8 +117,8 @@ func (next arrivalFunc) Next() sim.Time { return next() }
 // addPeriodic adds a workload that sends command for key once every gap, starting at 1s.
 func addPeriodic(c *Config, gap time.Duration, command wire.Command, key wire.Key, bytes uint32) {
 	at, slot := sim.Time(time.Second).Add(-gap), c.Keys.SlotOf(key)
-	c.Demands = append(c.Demands, client.Demand{Number: len(c.Demands),
-		Source: funcSource{len(c.Demands), func(_ uint64, op *wire.Op) {
+	c.Workloads = append(c.Workloads, client.Workload{Number: len(c.Workloads),
+		Source: funcSource{len(c.Workloads), func(_ uint64, op *wire.Op) {
 			op.Command, op.Key, op.Slot, op.ValueBytes = command, key, slot, bytes
 		}},
 		Arrivals: arrivalFunc(func() sim.Time { at = at.Add(gap); return at })})
@@ -127,7 +127,9 @@ func addPeriodic(c *Config, gap time.Duration, command wire.Command, key wire.Ke
 // at returns an event time of s seconds.
 func at(s float64) fault.When { return fault.When{At: sim.Time(s * 1e9)} }
 
-func selectNodes(kind fault.PlaceKind, i int) []fault.Place { return []fault.Place{{Kind: kind, I: i}} }
+func selectNodes(kind fault.SelectorKind, i int) []fault.Selector {
+	return []fault.Selector{{Kind: kind, I: i}}
+}
 
 // run runs cl to completion and fails the test on any error, including a violated
 // invariant.
@@ -164,7 +166,7 @@ func countEvents(t *checker.Timeline, kind wire.EventKind, reason wire.Reason) (
 // reply.
 type rawClient struct {
 	*Cluster
-	statuses   []wire.Verdict
+	statuses   []wire.Status
 	replyTimes []sim.Time
 }
 
@@ -178,12 +180,12 @@ func connect(cl *Cluster) *rawClient {
 // send sends a command for key 0 to the given node.
 func (c *rawClient) send(at sim.Time, to sim.ActorID, command wire.Command) {
 	ref, m := c.Sched.New()
-	*m = wire.Message{Command: command, Keys: 1, Value: 100}
+	*m = wire.Message{Command: command, Keys: 1, Size: 100}
 	c.Net.ToNode(at, to, ref, m)
 }
 
-// Early records a reply.
-func (c *rawClient) Early(at sim.Time, m *wire.Message) bool {
-	c.statuses, c.replyTimes = append(c.statuses, m.Verdict), append(c.replyTimes, at)
+// TryComplete records a reply.
+func (c *rawClient) TryComplete(at sim.Time, m *wire.Message) bool {
+	c.statuses, c.replyTimes = append(c.statuses, m.Status), append(c.replyTimes, at)
 	return true
 }

@@ -133,7 +133,7 @@ func TestTwoLevelHitsMatchCheApproximation(t *testing.T) {
 		missed += m
 		loaded += m / (1 + m*ttl.Seconds())
 	}
-	m, origin := &cl.Recorders[0].Measured, &cl.Client.LocalCache.Origin().Measured
+	m, origin := &cl.Recorders[0].Measured, &cl.Client.LocalCache.OriginRecorder().Measured
 	reads := float64(m.Ops[wire.ReadOp])
 	for _, tt := range []struct {
 		what      string

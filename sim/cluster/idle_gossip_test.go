@@ -21,7 +21,7 @@ func TestIdleGossipMatchesPacketLevel(t *testing.T) {
 	for seed := range uint64(seeds) {
 		for counted := range 2 {
 			c := idleConfig(seed, 15*time.Second, 85*time.Second)
-			c.Demands, c.Shape.Primaries = nil, 50
+			c.Workloads, c.Topology.Primaries = nil, 50
 			c.Events = []fault.Event{{Name: "kill", When: at(60), Do: fault.DoKill, Nodes: selectNodes(fault.AtPrimary, 7)}}
 			cl := New(c)
 			if counted == 0 {
@@ -33,7 +33,7 @@ func TestIdleGossipMatchesPacketLevel(t *testing.T) {
 				u := n.Usage()
 				got[0] += float64(u.Busy)
 				got[1] += float64(u.Bus.BytesOut)
-				got[2] += float64(n.State().Sent[gossip.Ping])
+				got[2] += float64(n.GossipState().Sent[gossip.Ping])
 			}
 			for _, e := range cl.Timeline.Events {
 				if e.Kind == wire.EventPFAIL && e.About == slots.Owner(7) {

@@ -17,14 +17,14 @@ import (
 // ops/s.
 func saturate(t *testing.T, version string, command wire.Command, set func(*Config)) (perSecond float64, cl *Cluster) {
 	t.Helper()
-	c := redisConfig(client.Shape{Primaries: 1}, 1, 300*time.Millisecond)
+	c := redisConfig(client.Topology{Primaries: 1}, 1, 300*time.Millisecond)
 	c.Version, c.Gossip, c.Warmup, c.Client.Processes = version, false, 50*time.Millisecond, 65
 	c.Keys, c.Node = keyspace.Dataset{Count: 1}, node.Config{IOThreads: 1}
 	addClosedLoop(&c, 650, 0, func(_ uint64, op *wire.Op) { op.Command, op.ValueBytes = command, 512 })
 	set(&c)
 	cl = New(c)
 	run(t, cl)
-	return float64(cl.Recorders[0].Done) / 0.35, cl
+	return float64(cl.Recorders[0].Succeeded) / 0.35, cl
 }
 
 // Throughput with I/O threads must follow from the per-stage costs: the work that the I/O
@@ -44,7 +44,7 @@ func TestIOThreads(t *testing.T) {
 	}
 	for _, command := range []wire.Command{wire.GET, wire.SET, wire.EVAL} {
 		singleThreaded := execute(command) + reply(command) + float64(c.Read+c.Write)
-		main := execute(command) - float64(c.Parse) + 2*float64(c.HandOver)
+		main := execute(command) - float64(c.Parse) + 2*float64(c.IOThreadHandoff)
 		ioThread := reply(command) + float64(c.Read+c.Write+c.Parse)
 		for _, x := range []struct {
 			version string
@@ -53,9 +53,9 @@ func TestIOThreads(t *testing.T) {
 			want    float64 // ns per command
 		}{
 			{"redis-7.2", 1, false, singleThreaded},
-			{"redis-7.2", 4, false, singleThreaded - (float64(c.Write)+reply(command))*3/4 + float64(c.ShareOut)},
+			{"redis-7.2", 4, false, singleThreaded - (float64(c.Write)+reply(command))*3/4 + float64(c.IOThreadDispatch)},
 			{"redis-7.2", 4, true,
-				singleThreaded - (float64(c.Read+c.Write+c.Parse)+reply(command))*3/4 + 2*float64(c.ShareOut)},
+				singleThreaded - (float64(c.Read+c.Write+c.Parse)+reply(command))*3/4 + 2*float64(c.IOThreadDispatch)},
 			{"valkey-8.1", 2, false, max(main, ioThread)},
 			{"valkey-8.1", 3, false, max(main, ioThread/2)},
 			{"valkey-8.1", 9, false, max(main, ioThread/8)},
@@ -68,7 +68,7 @@ func TestIOThreads(t *testing.T) {
 			if want := ns / x.want; got > 1.02*want || got < 0.8*want {
 				t.Errorf("%v, %s, %d threads: %.0f ops/s, want %.0f", command, x.version, x.threads, got, want)
 			}
-			if helped := cl.Nodes[0].Usage().Helped > 0; helped != (x.version == "valkey-8.1") {
+			if helped := cl.Nodes[0].Usage().IOThreadBusy > 0; helped != (x.version == "valkey-8.1") {
 				t.Errorf("%s: I/O thread time recorded = %v, want the opposite", x.version, helped)
 			}
 		}
@@ -101,9 +101,9 @@ func TestPrefetch(t *testing.T) {
 	const memory = 500 * time.Nanosecond // out of at least 540ns per GET
 	took := func(batch int) float64 {
 		rate, _ := saturate(t, "valkey-8.1", wire.GET, func(c *Config) {
-			c.Costs.Memory, c.Node.IOThreads, c.Node.PrefetchBatchMax = memory, 9, batch
+			c.Costs.MemoryAccess, c.Node.IOThreads, c.Node.PrefetchBatchMax = memory, 9, batch
 			c.Costs.Parse = 0
-			c.Keys.Count, c.Demands = 1_000_000, nil // far more than fits in the CPU caches
+			c.Keys.Count, c.Workloads = 1_000_000, nil // far more than fits in the CPU caches
 			addClosedLoop(c, 650, 0, func(n uint64, op *wire.Op) {
 				op.Command, op.ValueBytes, op.Key = wire.GET, 512, wire.Key(n%1_000_000)
 			})
@@ -122,9 +122,9 @@ func TestPrefetch(t *testing.T) {
 // Requests and replies held by I/O threads must be accounted for when the node is killed,
 // frozen or crashed.
 func TestIOThreadsUnderFaults(t *testing.T) {
-	for _, do := range []fault.Do{fault.DoKill, fault.DoFreeze, fault.DoLose} {
+	for _, do := range []fault.Do{fault.DoKill, fault.DoFreeze, fault.DoCrashHost} {
 		t.Run(fmt.Sprint(do), func(t *testing.T) {
-			c := redisConfig(client.Shape{Primaries: 3}, 1, 4*time.Second)
+			c := redisConfig(client.Topology{Primaries: 3}, 1, 4*time.Second)
 			c.Version, c.Node.IOThreads, c.Keys.Slots = "valkey-8.1", 3, nil
 			c.Client.Timeout, c.Client.Processes = 200*time.Millisecond, 20
 			addClosedLoop(&c, 100, time.Millisecond, func(_ uint64, op *wire.Op) { op.Command = wire.SET })
@@ -137,8 +137,8 @@ func TestIOThreadsUnderFaults(t *testing.T) {
 			for _, n := range r.Failed {
 				failed += n
 			}
-			if r.Done < 10_000 || failed == 0 {
-				t.Errorf("%d operations done and %d failed; want at least 10000 and 1", r.Done, failed)
+			if r.Succeeded < 10_000 || failed == 0 {
+				t.Errorf("%d operations done and %d failed; want at least 10000 and 1", r.Succeeded, failed)
 			}
 		})
 	}

@@ -83,15 +83,15 @@ func TestStaleCopiesAgainstBruteForce(t *testing.T) {
 	// In this setup, a write executes within 0.2ms of reaching its node, and before any
 	// read that arrives later.
 	cl.Sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
-		if int(to) < len(cl.Nodes) && m.Kind == wire.Request && m.Command.Writes() {
+		if int(to) < len(cl.Nodes) && m.Kind == wire.MsgRequest && m.Command.Writes() {
 			writes[m.Key] = append(writes[m.Key], at)
 		}
-		if m.Kind == wire.Reply && m.Flags&wire.Copied != 0 {
+		if m.Kind == wire.MsgReply && m.Flags&wire.FlagCached != 0 {
 			sent := at.Add(-500 * time.Microsecond)
-			spy.read[m.Copy] = cachedRead{m.Key, sent}
+			spy.read[m.CopyID] = cachedRead{m.Key, sent}
 		}
 	}
-	cl.Client.Trust(spy, 20, cl.Span, cache.Origin{})
+	cl.Client.EnableCache(spy, 20, cl.Span, cache.Origin{})
 	run(t, cl)
 	if spy.stale < 1000 || spy.fresh < 1000 {
 		t.Errorf("checked %d stale and %d fresh values, want at least 1000 of each", spy.stale, spy.fresh)
@@ -161,7 +161,7 @@ func TestRandomCacheConfigs(t *testing.T) {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
 		open := a.Recorders[0].InFlight() + a.Recorders[0].Late
-		kept, cached := a.History.Kept(), a.Client.LocalCache.Cached()
+		kept, cached := a.History.LiveCopies(), a.Client.LocalCache.CachedEntries()
 		if kept < cached || uint64(kept) > uint64(cached)+open {
 			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations", seed, kept,
 				cached, open)
@@ -193,18 +193,18 @@ func randomCacheCluster(t *testing.T, seed uint64, set func(*Config)) *Cluster {
 				Poll: 3 * time.Millisecond,
 				Lock: time.Duration(pick(2)) * 20 * time.Millisecond, Recheck: pick(2) == 1}
 		}
-		c.Demands[0].Buffer = []cache.Buffer{{}, {Every: 5 * time.Millisecond, Count: pick(20)}, {Rate: 2000}}[pick(3)]
+		c.Workloads[0].Buffer = []cache.Buffer{{}, {Every: 5 * time.Millisecond, Count: pick(20)}, {Rate: 2000}}[pick(3)]
 		if pick(3) == 0 {
 			c.Client.Timeout, c.Client.Retries, c.Client.RetryOn = 2*time.Millisecond, 2, []string{"TIMEOUT"}
 		}
-		for part := range cache.Parts {
+		for part := range cache.NumFeatures {
 			c.Events = append(c.Events,
-				fault.Event{Name: fmt.Sprint("off", part), Do: fault.DoTurnOff, Part: part,
+				fault.Event{Name: fmt.Sprint("off", part), Do: fault.DoDisable, Feature: part,
 					When: fault.When{At: sim.Time(time.Duration(pick(300)) * time.Millisecond)}},
-				fault.Event{Name: fmt.Sprint("on", part), Do: fault.DoTurnOn, Part: part,
+				fault.Event{Name: fmt.Sprint("on", part), Do: fault.DoEnable, Feature: part,
 					When: fault.When{At: sim.Time(time.Duration(pick(300)) * time.Millisecond)}},
-				fault.Event{Name: fmt.Sprint("crash", part), Do: fault.DoCrash,
-					Nodes: []fault.Place{{Kind: fault.AtClient, I: pick(4)}},
+				fault.Event{Name: fmt.Sprint("crash", part), Do: fault.DoCrashClient,
+					Nodes: []fault.Selector{{Kind: fault.AtClient, I: pick(4)}},
 					When:  fault.When{At: sim.Time(time.Duration(pick(300)) * time.Millisecond)}})
 		}
 		c.Keys.Values = make([]uint32, c.Keys.Count)
@@ -223,8 +223,8 @@ func BenchmarkLocalHit(b *testing.B) {
 	b.ReportAllocs()
 	run(b, cl)
 	b.StopTimer()
-	if m := &cl.Recorders[0].Measured; m.Hits+10 < m.Begun {
-		b.Fatalf("%d of %d reads hit", m.Hits, m.Begun)
+	if m := &cl.Recorders[0].Measured; m.Hits+10 < m.Started {
+		b.Fatalf("%d of %d reads hit", m.Hits, m.Started)
 	}
 }
 
@@ -265,7 +265,7 @@ func TestTrackingTableIsBounded(t *testing.T) {
 		sum += pairs
 	}
 	// The counts differ by the 30 or so reads and invalidations in flight.
-	if cached := cl.Client.LocalCache.Cached(); cached < sum-40 || cached > sum+40 {
+	if cached := cl.Client.LocalCache.CachedEntries(); cached < sum-40 || cached > sum+40 {
 		t.Errorf("%d entries are cached and %d are tracked, want a difference of at most 40", cached, sum)
 	}
 }

@@ -18,7 +18,7 @@ import (
 // maxmemoryConfig returns a configuration with the given maxmemory and policy. Its
 // clients send a mix of commands that create, read, modify, expire and delete keys.
 func maxmemoryConfig(policy string, keys, workers int, maxmemory int64) Config {
-	c := redisConfig(client.Shape{Primaries: 2, Replicas: 1}, keys, time.Second)
+	c := redisConfig(client.Topology{Primaries: 2, Replicas: 1}, keys, time.Second)
 	c.Node.Memory, c.Node.Maxmemory, c.Node.MaxmemoryPolicy = schema.Default[keyspace.Memory](), maxmemory, policy
 	commands := []wire.Command{wire.SET, wire.GET, wire.INCR, wire.DEL, wire.SET, wire.UNLINK, wire.HSET, wire.EXPIRE,
 		wire.GET, wire.SETEX}
@@ -69,7 +69,7 @@ func TestEvictionTenacity(t *testing.T) {
 		// memory at once.
 		c := maxmemoryConfig("volatile-random", 100_000, 5, 20<<20)
 		c.Keys.ExpireAt = slices.Repeat([]sim.Time{sim.Time(time.Hour)}, c.Keys.Count)
-		c.Version, c.Shape, c.Node.EvictionTenacity = x.version, client.Shape{Primaries: 1}, x.tenacity
+		c.Version, c.Topology, c.Node.EvictionTenacity = x.version, client.Topology{Primaries: 1}, x.tenacity
 		c.Keys.Values[0], c.Keys.Missing = 16<<20, []wire.Key{0}
 		addClosedLoop(&c, 1, time.Minute, func(_ uint64, op *wire.Op) { op.Command, op.Slot = wire.SET, slotOfKey(0) })
 		cl := New(c)
@@ -111,9 +111,9 @@ func TestMigrationAtMaxmemory(t *testing.T) {
 		run(t, cl)
 		g := cl.Operator.Migrations()[0]
 		if fails := g.Moved < g.Slots; fails != x.fails || !fails && g.Keys == 0 {
-			t.Errorf("%s, %s: unexpected outcome: moved %d slots and %d keys, failure %+v", x.version, x.policy, g.Moved, g.Keys, g.Failed)
+			t.Errorf("%s, %s: unexpected outcome: moved %d slots and %d keys, failure %+v", x.version, x.policy, g.Moved, g.Keys, g.FirstFailure)
 		}
-		if a := g.Failed; x.fails && !x.atomic && (!a.Remote || a.Verdict != wire.OutOfMemory) ||
+		if a := g.FirstFailure; x.fails && !x.atomic && (!a.Remote || a.Status != wire.OutOfMemory) ||
 			x.fails && x.atomic && g.Reason != wire.NoMemory {
 			t.Errorf("%s, %s: failed with %+v and reason %v, want out of memory", x.version, x.policy, a, g.Reason)
 		}
@@ -123,8 +123,8 @@ func TestMigrationAtMaxmemory(t *testing.T) {
 				t.Errorf("%s, %s: node %d uses %d bytes, which exceeds maxmemory", x.version, x.policy, i, held)
 			}
 		}
-		if l := cl.History; l.LostWrites > 0 || cl.Places().Missing > 0 {
-			t.Errorf("%s, %s: got %d lost writes and key state %+v, want no losses", x.version, x.policy, l.LostWrites, cl.Places())
+		if l := cl.History; l.LostWrites > 0 || cl.LocateKeys().Missing > 0 {
+			t.Errorf("%s, %s: got %d lost writes and key state %+v, want no losses", x.version, x.policy, l.LostWrites, cl.LocateKeys())
 		}
 	}
 }

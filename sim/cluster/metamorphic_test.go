@@ -33,17 +33,17 @@ func TestIrrelevantSettings(t *testing.T) {
 		{name: "a different MOVED policy without redirects", sameNodes: true,
 			change: func(c *Config) { c.Client.OnMoved = client.MovedRefresh }},
 		{name: "a batch split mode without batches", sameNodes: true,
-			change: func(c *Config) { c.Demands[0].Batch.Split = client.SplitNode }},
+			change: func(c *Config) { c.Workloads[0].Batch.Split = client.SplitNode }},
 		{name: "NICs that never saturate", sameNodes: true,
 			change: func(c *Config) { c.Network.NodeBandwidth = 1e15 }},
 		{name: "a timeout that never expires", change: func(c *Config) { c.Client.Timeout = time.Second }},
 		// Replication is free in the round-100k profile.
-		{name: "replicas that serve no reads", change: func(c *Config) { c.Shape.Replicas = 2 }},
+		{name: "replicas that serve no reads", change: func(c *Config) { c.Topology.Replicas = 2 }},
 		{name: "a node without slots", change: func(c *Config) {
-			c.Shape.Primaries, c.Client.SlotMap = 4, client.SlotMapPrimaries+"3"
+			c.Topology.Primaries, c.Client.SlotMap = 4, client.SlotMapPrimaries+"3"
 		}, before: func(cl *Cluster) {
 			for _, n := range cl.Nodes {
-				n.SetView(slots.Even(3))
+				n.SetSlotMap(slots.Even(3))
 			}
 		}},
 	} {
@@ -62,7 +62,7 @@ func TestIrrelevantSettings(t *testing.T) {
 			}
 			for i := 0; tt.sameNodes && i < len(baseline.Nodes); i++ {
 				a, b := baseline.Nodes[i].Usage(), changed.Nodes[i].Usage()
-				if a.Calls != b.Calls || a.Stay != b.Stay || !slices.Equal(a.Series, b.Series) {
+				if a.Calls != b.Calls || a.ResidenceTime != b.ResidenceTime || !slices.Equal(a.Series, b.Series) {
 					t.Errorf("statistics of node %d differ", i)
 				}
 			}
@@ -100,15 +100,15 @@ type timedReply struct {
 
 func (a timedReply) latency() time.Duration { return a.received.Sub(a.scheduled) }
 
-// Early records a reply and passes it on to the client.
-func (s *replyLog) Early(at sim.Time, m *wire.Message) bool {
-	if m.ID.Load() == 0 {
+// TryComplete records a reply and passes it on to the client.
+func (s *replyLog) TryComplete(at sim.Time, m *wire.Message) bool {
+	if m.ID.Workload() == 0 {
 		for int(m.ID) >= len(s.replies) {
 			s.replies = append(s.replies, timedReply{})
 		}
-		s.replies[m.ID] = timedReply{m.Command, m.Start, m.First, at}
+		s.replies[m.ID] = timedReply{m.Command, m.Start, m.FirstSent, at}
 	}
-	return s.client.Early(at, m)
+	return s.client.TryComplete(at, m)
 }
 
 // recordReplies runs c and returns the replies to workload 0.
@@ -167,11 +167,11 @@ func TestReplicasCost(t *testing.T) {
 		c := workloadConfig(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000,
 			Mix:  []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}},
 			Rate: 10_000, Arrivals: "constant"})
-		c.Costs, c.Shape.Replicas, c.Duration = costs, replicas, 200*time.Millisecond
+		c.Costs, c.Topology.Replicas, c.Duration = costs, replicas, 200*time.Millisecond
 		return recordReplies(t, c)
 	}
 	alone, set := with(0), wire.Message{Command: wire.SET, Keys: 1}
-	want := costs.Feed + 2*(costs.Write+time.Duration(set.RequestBytes()*costs.StreamByte/1000))
+	want := costs.ReplicationFeed + 2*(costs.Write+time.Duration(set.RequestBytes()*costs.StreamByte/1000))
 	for n, a := range with(2) {
 		extra := a.latency() - alone[n].latency()
 		if a.command == wire.SET && extra != want || a.command == wire.GET && extra != 0 {
@@ -207,9 +207,9 @@ func TestWorkloadsAreIndependent(t *testing.T) {
 // arrival order, as soon as a connection is free.
 func TestPoolIsFIFO(t *testing.T) {
 	c := mixedConfig(t)
-	c.Shape.Primaries, c.Client.Processes, c.Client.Connections = 1, 1, 4
-	c.Demands = workloadConfig(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 15_000,
-		Mix: []workloads.Share{{Command: "get", Share: 1}}}).Demands
+	c.Topology.Primaries, c.Client.Processes, c.Client.Connections = 1, 1, 4
+	c.Workloads = workloadConfig(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 1000, Rate: 15_000,
+		Mix: []workloads.Share{{Command: "get", Share: 1}}}).Workloads
 	c.Duration = time.Second
 	free, waited := make([]sim.Time, c.Client.Connections), 0
 	for n, a := range recordReplies(t, c) {

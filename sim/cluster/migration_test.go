@@ -34,7 +34,7 @@ const fieldBytes = 16
 // config returns a configuration with loopback latency in which the migration starts at
 // 1s.
 func (m *migrationSpec) config() Config {
-	c := redisConfig(client.Shape{Primaries: 3}, 0, 20*time.Second)
+	c := redisConfig(client.Topology{Primaries: 3}, 0, 20*time.Second)
 	c.Version, c.Network.OneWay = "redis-7.0", sim.Constant(5*time.Microsecond)
 	c.Client = client.Config{Processes: 1, SlotMap: client.SlotMapCurrent, ReadFrom: client.FromPrimary}
 	c.Events = []fault.Event{{Name: "move", When: at(1), Do: fault.DoMoveSlots,
@@ -72,7 +72,7 @@ func runMigration(t *testing.T, cl *Cluster) *operator.Migration {
 	run(t, cl)
 	m := cl.Operator.Migrations()[0]
 	if m.Ended == sim.Never || m.Stopped || m.Moved != m.Slots {
-		t.Fatalf("migration incomplete: moved %d of %d slots, failure %+v", m.Moved, m.Slots, m.Failed)
+		t.Fatalf("migration incomplete: moved %d of %d slots, failure %+v", m.Moved, m.Slots, m.FirstFailure)
 	}
 	return m
 }
@@ -124,7 +124,7 @@ func TestMigrationSpeed(t *testing.T) {
 		addPeriodic(&c, 4*time.Millisecond, wire.GET, addKey(&c, 4747), 0)
 		cl := New(c)
 		m := runMigration(t, cl)
-		wall, call := m.Ended.Sub(m.Began), m.Work[wire.MIGRATE]/time.Duration(m.Commands[wire.MIGRATE])
+		wall, call := m.Ended.Sub(m.Started), m.ExecTime[wire.MIGRATE]/time.Duration(m.Commands[wire.MIGRATE])
 		if !near(wall, floatColumn(t, row, 5)*1e6, 0.25) || !near(call, floatColumn(t, row, 22), 0.25) {
 			t.Errorf("%s, batch size %d: took %v in total and %v per MIGRATE; want %ss and %sµs ± 25%%", row[0],
 				tool.Batch, wall, call, row[5], row[22])
@@ -156,7 +156,7 @@ func TestMigrateDurationBySize(t *testing.T) {
 		x := migrationSpec{slots: []slots.Range{{First: 4748, Last: 4748}}, keys: 2 * keys, value: uint32(floatColumn(t, row, 0)),
 			elements: uint32(floatColumn(t, row, 1)), tool: tool}
 		m := runMigration(t, New(x.config()))
-		call := m.Work[wire.MIGRATE] / time.Duration(m.Commands[wire.MIGRATE])
+		call := m.ExecTime[wire.MIGRATE] / time.Duration(m.Commands[wire.MIGRATE])
 		if !near(call, took, 0.45) {
 			t.Errorf("%d keys of %s bytes and %s fields: MIGRATE took %v, want %vµs ± 45%%", keys, row[0], row[1], call, took)
 		}
@@ -170,10 +170,10 @@ func TestMigrationRoundTrips(t *testing.T) {
 	const slotsMoved, keys = 100, 100 * 160
 	for minimal, perSlot := range map[bool]int{true: 4, false: 7} {
 		tool := migration.RedisCLI()
-		tool.Thrifty = minimal
+		tool.Minimal = minimal
 		x := migrationSpec{slots: []slots.Range{{First: 0, Last: slotsMoved - 1}}, keys: 160, value: 10, tool: tool}
 		c := x.config()
-		c.Shape.Primaries = 4
+		c.Topology.Primaries = 4
 		m := runMigration(t, New(c))
 		trips := m.Commands[wire.SETSLOT] + m.Commands[wire.GETKEYSINSLOT] + 2*m.Commands[wire.MIGRATE]
 		if want := perSlot*slotsMoved + 3*keys/10; int(trips) != want || m.Keys != keys {

@@ -99,12 +99,12 @@ func TestProxyKeepsRandomNumbers(t *testing.T) {
 func TestProxySplits(t *testing.T) {
 	batches := workloads.Spec{Kind: "batch", Count: 10_000, Size: 20, Rate: 100, Command: "mget", Order: "random"}
 	cl := newCacheCluster(t, batches, 1, time.Second, func(c *Config) {
-		c.Demands[0].Batch.Split = client.SplitSlot
+		c.Workloads[0].Batch.Split = client.SplitSlot
 		addProxy(c, 1, 2, 10*time.Microsecond)
 	})
 	multiKeyRequests := 0
 	cl.Sched.Trace = func(_ sim.Time, to sim.ActorID, m *wire.Message) {
-		if int(to) >= len(cl.Nodes) && m.Kind == wire.Request && m.Keys > 1 {
+		if int(to) >= len(cl.Nodes) && m.Kind == wire.MsgRequest && m.Keys > 1 {
 			multiKeyRequests++
 		}
 	}
@@ -113,8 +113,8 @@ func TestProxySplits(t *testing.T) {
 	if per := float64(r.Measured.Commands[wire.ReadOp]) / float64(r.Latency.Count()); per < 19.5 || per > 20 {
 		t.Errorf("got %v commands per 20-key operation, want 19.5 to 20", per)
 	}
-	if multiKeyRequests < int(r.Done) || r.Failed != [wire.Verdicts]uint64{} {
-		t.Errorf("proxy received %d multi-key requests for %d operations, errors %v; want one each and no errors", multiKeyRequests, r.Done,
+	if multiKeyRequests < int(r.Succeeded) || r.Failed != [wire.NumStatuses]uint64{} {
+		t.Errorf("proxy received %d multi-key requests for %d operations, errors %v; want one each and no errors", multiKeyRequests, r.Succeeded,
 			r.Failed)
 	}
 }
@@ -124,14 +124,14 @@ func TestProxySplits(t *testing.T) {
 func TestProxyCrash(t *testing.T) {
 	cl := newCacheCluster(t, workloads.Spec{Count: 100, Rate: 20_000, Mix: gets}, 1, time.Second, func(c *Config) {
 		addProxy(c, 2, 2, 20*time.Microsecond)
-		c.Events = []fault.Event{{Name: "crash", Do: fault.DoCrash, Nodes: selectNodes(fault.AtProxy, 1), When: at(0.5)}}
+		c.Events = []fault.Event{{Name: "crash", Do: fault.DoCrashClient, Nodes: selectNodes(fault.AtProxy, 1), When: at(0.5)}}
 		c.Keys.Values, c.Keys.SlotBytes = make([]uint32, c.Keys.Count), make([]int64, slots.Count)
 	})
 	run(t, cl)
 	// At 20k ops/s and about 1.3ms each, 26 operations are in flight, half of them in the
 	// crashed pod.
 	r := cl.Recorders[0]
-	if broken := r.Failed[wire.Connection]; broken < 8 || broken > 25 {
+	if broken := r.Failed[wire.ConnectionError]; broken < 8 || broken > 25 {
 		t.Errorf("%d operations failed in the crash, want 8 to 25", broken)
 	}
 	if r.InFlight() > 60 {
@@ -176,8 +176,8 @@ func TestRandomProxyConfigs(t *testing.T) {
 			t.Errorf("seed %d: two runs differ", seed)
 		}
 		open := a.Recorders[0].InFlight() + a.Recorders[0].Late
-		cached := a.Client.LocalCache.Cached() + a.Caller.LocalCache.Cached()
-		if kept := a.History.Kept(); kept < cached || uint64(kept) > uint64(cached)+2*open {
+		cached := a.Client.LocalCache.CachedEntries() + a.Caller.LocalCache.CachedEntries()
+		if kept := a.History.LiveCopies(); kept < cached || uint64(kept) > uint64(cached)+2*open {
 			t.Errorf("seed %d: history tracks %d values for %d cache entries and %d pending operations", seed, kept, cached,
 				open)
 		}
@@ -205,8 +205,8 @@ func randomProxyCluster(t *testing.T, seed uint64) *Cluster {
 		c.Client.Pipelined = pick(3) == 0
 		c.Client.Connections = 2 * pick(3)
 		for pod := range p.Pods {
-			c.Events = append(c.Events, fault.Event{Name: fmt.Sprint("pod", pod), Do: fault.DoCrash,
-				Nodes: []fault.Place{{Kind: fault.AtProxy, I: pod}},
+			c.Events = append(c.Events, fault.Event{Name: fmt.Sprint("pod", pod), Do: fault.DoCrashClient,
+				Nodes: []fault.Selector{{Kind: fault.AtProxy, I: pod}},
 				When:  fault.When{At: sim.Time(time.Duration(pick(300)) * time.Millisecond)}})
 		}
 	})

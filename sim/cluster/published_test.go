@@ -20,7 +20,7 @@ func runIdle(tb testing.TB, version string, seed uint64, primaries, replicas int
 
 	tb.Helper()
 	c := idleConfig(seed, timeout, duration)
-	c.Version, c.Shape.Primaries, c.Shape.Replicas, c.Events = version, primaries, replicas, events
+	c.Version, c.Topology.Primaries, c.Topology.Replicas, c.Events = version, primaries, replicas, events
 	c.Control.ReplPingReplicaPeriod = time.Second
 	cl := New(c)
 	run(tb, cl)
@@ -30,7 +30,7 @@ func runIdle(tb testing.TB, version string, seed uint64, primaries, replicas int
 // primaryFault returns an event that hits the given primary at a random time between 3s
 // and 4s.
 func primaryFault(do fault.Do, primary int) fault.Event {
-	return fault.Event{Name: "loss", Do: do, Nodes: []fault.Place{{Kind: fault.AtPrimary, I: primary}},
+	return fault.Event{Name: "loss", Do: do, Nodes: []fault.Selector{{Kind: fault.AtPrimary, I: primary}},
 		When: fault.When{At: sim.Time(3 * time.Second), Until: sim.Time(4 * time.Second)}}
 }
 
@@ -39,7 +39,7 @@ func primaryFault(do fault.Do, primary int) fault.Event {
 func lastEvent(cl *Cluster, kind wire.EventKind, match func(slots.Owner) bool) (last time.Duration, n int) {
 	for _, e := range cl.Timeline.Events {
 		if e.Kind == kind && match(e.Node) {
-			last, n = e.At.Sub(cl.Timeline.Began[0]), n+1
+			last, n = e.At.Sub(cl.Timeline.StartTimes[0]), n+1
 		}
 	}
 	return last, n
@@ -62,7 +62,7 @@ func TestPublishedElectionDelay(t *testing.T) {
 		scheduled, latest := 0, time.Duration(0)
 		for seed := range uint64(15) {
 			cl := runIdle(t, v.version, seed, 3, 2, v.timeout, 7*time.Second+2*v.timeout, primaryFault(fault.DoKill, 0),
-				fault.Event{Name: "behind", Do: fault.DoCutReplication, Nodes: []fault.Place{{Kind: fault.AtReplica,
+				fault.Event{Name: "behind", Do: fault.DoDisconnectReplica, Nodes: []fault.Selector{{Kind: fault.AtReplica,
 					I: 0, J: 0}}, When: fault.When{At: sim.Time(1500 * ms)}, For: time.Minute})
 			due := map[slots.Owner]sim.Time{}
 			for _, e := range cl.Timeline.Events {
@@ -103,7 +103,7 @@ func TestPublishedElectionDelay(t *testing.T) {
 func TestPublishedDetectionOf96Nodes(t *testing.T) {
 	const primaries = 48
 	for seed := range uint64(3) {
-		cl := runIdle(t, "redis-3.0", seed, primaries, 1, 5*time.Second, 20*time.Second, primaryFault(fault.DoLose, 7))
+		cl := runIdle(t, "redis-3.0", seed, primaries, 1, 5*time.Second, 20*time.Second, primaryFault(fault.DoCrashHost, 7))
 		within := func(who string, published time.Duration, count int, in func(slots.Owner) bool) {
 			got, n := lastEvent(cl, wire.EventFAIL, in)
 			if n != count || got < published*3/4 || got > published*5/4 {
@@ -125,7 +125,7 @@ func TestPublishedFailureReportsExpire(t *testing.T) {
 		failed := 0
 		for seed := range uint64(seeds) {
 			cl := runIdle(t, version, seed, 48, 1, 15*time.Second, 64*time.Second, primaryFault(fault.DoKill, 7))
-			if e, ok := cl.Timeline.First(wire.EventFAIL, 0); ok && e.At.Sub(cl.Timeline.Began[0]) <= time.Minute {
+			if e, ok := cl.Timeline.First(wire.EventFAIL, 0); ok && e.At.Sub(cl.Timeline.StartTimes[0]) <= time.Minute {
 				failed++
 			}
 			if _, n := lastEvent(cl, wire.EventPFAIL, func(slots.Owner) bool { return true }); n < 95 {
@@ -144,7 +144,7 @@ func TestPublishedFailureReportsExpire(t *testing.T) {
 // test adds 3s of bus latency between the surviving primaries to trigger the race.
 func TestPublishedPrematureElection(t *testing.T) {
 	const seeds = 10
-	far := fault.Event{Name: "far", Do: fault.DoLink, Nodes: selectNodes(fault.AtPrimary, 1),
+	far := fault.Event{Name: "far", Do: fault.DoDegradeLink, Nodes: selectNodes(fault.AtPrimary, 1),
 		Others: selectNodes(fault.AtPrimary, 2), Length: 3 * time.Second, BusOnly: true}
 	refused := 0
 	for seed := range uint64(seeds) {
@@ -154,7 +154,7 @@ func TestPublishedPrematureElection(t *testing.T) {
 			continue
 		}
 		refused++
-		won := firstEventTime(t, cl, wire.EventElectionWon, 0).Sub(cl.Timeline.Began[0])
+		won := firstEventTime(t, cl, wire.EventElectionWon, 0).Sub(cl.Timeline.StartTimes[0])
 		if e.Reason != wire.PrimaryUp || won < 150*time.Second || won > 172*time.Second {
 			t.Errorf("seed %d: vote denied (%v), election won after %v; want denial for a live primary and 150s to 172s", seed, e.Reason, won)
 		}
@@ -174,7 +174,7 @@ func TestPublishedEqualEpochs(t *testing.T) {
 		cl := runIdle(t, "redis-7.2", seed, 3, 1, 2*time.Second, 60*time.Second,
 			fault.Event{Name: "apart", Do: fault.DoPartition, Nodes: selectNodes(fault.AtPrimary, 1),
 				Others: selectNodes(fault.AtReplica, 1), When: at(3), For: 1500 * time.Millisecond},
-			fault.Event{Name: "claim", Do: fault.DoClaim, Nodes: selectNodes(fault.AtReplica, 1), Epoch: 2,
+			fault.Event{Name: "claim", Do: fault.DoClaimSlots, Nodes: selectNodes(fault.AtReplica, 1), Epoch: 2,
 				Ranges: []slots.Range{{First: 5461, Last: 10922}}, When: at(3.1)})
 		promoted, loser := slots.Owner(1), slots.Owner(4)
 		if nodeID(cl, 4) < nodeID(cl, 1) {
@@ -191,8 +191,8 @@ func TestPublishedEqualEpochs(t *testing.T) {
 			t.Errorf("seed %d: node %d replicates node %d, want the winner", seed, loser, cl.Nodes[loser].PrimaryOf())
 		}
 		for i, n := range cl.Nodes {
-			if n.View()[5461] != promoted {
-				t.Errorf("seed %d: node %d sees node %d as the slot owner, want the winner", seed, i, n.View()[5461])
+			if n.SlotMap()[5461] != promoted {
+				t.Errorf("seed %d: node %d sees node %d as the slot owner, want the winner", seed, i, n.SlotMap()[5461])
 			}
 		}
 	}
@@ -216,7 +216,7 @@ func TestPublishedConsistency(t *testing.T) {
 		c := idleConfig(seed, 2*time.Second, 15*time.Second)
 		writes := workloadConfig(t, 3, workloads.Spec{Kind: "keys", KeyPattern: "key:%d", Count: 20_000, Rate: rate,
 			Mix: []workloads.Share{{Command: "set", Share: 1}}, ValueSize: 20})
-		c.Demands, c.Client, c.Keys = writes.Demands, writes.Client, writes.Keys
+		c.Workloads, c.Client, c.Keys = writes.Workloads, writes.Client, writes.Keys
 		c.Client.RefreshOnError = true
 		c.Events = []fault.Event{primaryFault(fault.DoKill, 1)}
 		cl := New(c)

@@ -32,7 +32,7 @@ type visitLog struct {
 }
 
 func newVisitLog(cl *Cluster) *visitLog {
-	d := &visitLog{Observer: cl.Nodes[0].Shared().Observer, early: cl.Client.Early}
+	d := &visitLog{Observer: cl.Nodes[0].Shared().Observer, early: cl.Client.TryComplete}
 	cl.Net.SetClient(sim.ActorID(len(cl.Nodes)), d)
 	cl.Nodes[0].Shared().Observer = d
 	return d
@@ -45,10 +45,10 @@ func (d *visitLog) visit(n int) *visit {
 	return &d.visits[n]
 }
 
-// Early records when a reply was sent.
-func (d *visitLog) Early(at sim.Time, m *wire.Message) bool {
+// TryComplete records when a reply was sent.
+func (d *visitLog) TryComplete(at sim.Time, m *wire.Message) bool {
 	v := d.visit(int(m.ID))
-	v.work, v.replied = m.Work, at.Add(-oneWay)
+	v.work, v.replied = m.ExecTime, at.Add(-oneWay)
 	return d.early(at, m)
 }
 
@@ -261,8 +261,8 @@ func checkLittlesLaw(t *testing.T, cl *Cluster) {
 	t.Helper()
 	for i, r := range cl.Recorders {
 		inFlight := float64(r.Latency.Sum().Total()) / float64(r.To.Sub(r.From))
-		if math.Abs(r.Present()/inFlight-1) > 0.005 {
-			t.Errorf("workload %d: %.4f operations in flight, want %.4f by Little's law", i, r.Present(), inFlight)
+		if math.Abs(r.MeanInFlight()/inFlight-1) > 0.005 {
+			t.Errorf("workload %d: %.4f operations in flight, want %.4f by Little's law", i, r.MeanInFlight(), inFlight)
 		}
 	}
 }

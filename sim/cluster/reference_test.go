@@ -298,12 +298,12 @@ func steadyStateConfigs(tb testing.TB) map[string]Config {
 	}
 	return map[string]Config{
 		"open":         with(keys, func(*Config) {}),
-		"batches":      with(batch, func(c *Config) { c.Demands[0].Batch.Split = client.SplitSlot }),
-		"node batches": with(batch, func(c *Config) { c.Demands[0].Batch.Split = client.SplitNode }),
+		"batches":      with(batch, func(c *Config) { c.Workloads[0].Batch.Split = client.SplitSlot }),
+		"node batches": with(batch, func(c *Config) { c.Workloads[0].Batch.Split = client.SplitNode }),
 		"pooled":       with(keys, func(c *Config) { c.Client.Connections = 5 }),
 		"pipelined":    with(keys, func(c *Config) { c.Client.Pipelined, c.Client.Connections = true, 2 }),
 		"timeouts":     with(keys, func(c *Config) { c.Client.Timeout = us(400) }),
-		"replicas":     with(keys, func(c *Config) { c.Shape.Replicas, c.Client.ReadFrom = 1, client.FromAny }),
+		"replicas":     with(keys, func(c *Config) { c.Topology.Replicas, c.Client.ReadFrom = 1, client.FromAny }),
 		// Redirects leave a node in a burst at the end of a cycle and reach the next node
 		// together. At 90% utilization, this makes cycles grow without bound even though
 		// a FIFO queue would be stable, so this case uses cheaper commands.
@@ -340,12 +340,12 @@ func TestNoAllocation(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cl := New(c)
 			cl.Sched.Run(sim.Time(600 * time.Millisecond))
-			before := cl.Recorders[0].Done
+			before := cl.Recorders[0].Succeeded
 			measure := func() float64 {
 				return testing.AllocsPerRun(1, func() { cl.Sched.Run(cl.Sched.Now().Add(60 * time.Millisecond)) })
 			}
 			allocations := min(measure(), measure(), measure())
-			if n := cl.Recorders[0].Done - before; allocations > 0 || n < 2_000 {
+			if n := cl.Recorders[0].Succeeded - before; allocations > 0 || n < 2_000 {
 				t.Errorf("got %v allocations in %d operations, want 0", allocations, n/6)
 			}
 		})

@@ -33,9 +33,9 @@ func runSentinels(t *testing.T, seed uint64, length time.Duration, s sentinel.Co
 func sentinelConfig(t *testing.T, seed uint64, length time.Duration, s sentinel.Config, events ...fault.Event) Config {
 	t.Helper()
 	c := workloadConfig(t, 1, workloads.Spec{Kind: "keys", KeyPattern: "k:%d", Count: 100, Rate: 50, ValueSize: 100,
-		By: slots.Modula, Mix: []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}}})
+		Distribution: slots.Modula, Mix: []workloads.Share{{Command: "get", Share: 0.5}, {Command: "set", Share: 0.5}}})
 	c.Costs, _, _ = cost.Profile("redis-7.0.15")
-	c.Shape = client.Shape{Primaries: 1, Replicas: 2, By: slots.Modula, Sentinels: 3}
+	c.Topology = client.Topology{Primaries: 1, Replicas: 2, Distribution: slots.Modula, Sentinels: 3}
 	c.Node.Replication = schema.Default[node.Replication]()
 	c.Client.Processes, c.Client.Timeout, c.Client.Retries = 4, time.Second, int(seed%3)
 	c.Client.RetryBackoff, c.Client.ListensToSentinels = 100*time.Millisecond, seed%4 > 0
@@ -45,7 +45,7 @@ func sentinelConfig(t *testing.T, seed uint64, length time.Duration, s sentinel.
 }
 
 func TestSentinelsReplaceThePrimary(t *testing.T) {
-	for name, do := range map[string]fault.Do{"killed": fault.DoKill, "lost": fault.DoLose, "frozen": fault.DoFreeze} {
+	for name, do := range map[string]fault.Do{"killed": fault.DoKill, "lost": fault.DoCrashHost, "frozen": fault.DoFreeze} {
 		cl := runSentinels(t, 1, 200*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(5), Do: do,
 			Nodes: selectNodes(fault.AtPrimary, 0), For: 10 * time.Second})
 		promoted := cl.OwnerOf(0)
@@ -81,7 +81,7 @@ func TestSentinelsNeedAMajority(t *testing.T) {
 }
 
 func TestSentinelsFindNoReplica(t *testing.T) {
-	all := []fault.Place{{Kind: fault.AtPrimary}, {Kind: fault.AtReplica}, {Kind: fault.AtReplica, J: 1}}
+	all := []fault.Selector{{Kind: fault.AtPrimary}, {Kind: fault.AtReplica}, {Kind: fault.AtReplica, J: 1}}
 	cl := runSentinels(t, 1, 20*time.Second, sentinel.Config{}, fault.Event{Name: "e", When: at(5), Do: fault.DoKill,
 		Nodes: all})
 	if countEvents(&cl.Timeline, wire.EventFailoverAborted, wire.NoGoodReplica) == 0 {
@@ -94,7 +94,7 @@ func TestSentinelsFindNoReplica(t *testing.T) {
 func TestSentinelsPartitioned(t *testing.T) {
 	cl := runSentinels(t, 1, 200*time.Second, sentinel.Config{}, fault.Event{Name: "cut", When: at(5),
 		Do:    fault.DoPartition,
-		Nodes: []fault.Place{{Kind: fault.AtPrimary}, {Kind: fault.AtSentinel}}, For: 20 * time.Second})
+		Nodes: []fault.Selector{{Kind: fault.AtPrimary}, {Kind: fault.AtSentinel}}, For: 20 * time.Second})
 	primaries := 0
 	for _, e := range cl.Timeline.Events {
 		if e.Kind == wire.EventBecameReplica && e.Node == 0 && e.At < sim.Time(25*time.Second) {
@@ -115,7 +115,7 @@ func TestSentinelTilts(t *testing.T) {
 		fault.Event{Name: "e", When: at(5), Do: fault.DoFreeze, Nodes: selectNodes(fault.AtSentinel, 1),
 			For: 3 * time.Second})
 	tilt, _ := cl.Timeline.First(wire.EventTilt, 0)
-	over, ok := cl.Timeline.First(wire.EventTiltOver, 0)
+	over, ok := cl.Timeline.First(wire.EventTiltEnd, 0)
 	if length := over.At.Sub(tilt.At); !ok || tilt.Node != slots.Owner(len(cl.Nodes)+1) ||
 		length < 30*time.Second || length > 31*time.Second {
 		t.Errorf("TILT from %v to %v on node %d, want 30s on Sentinel 1", tilt.At, over.At, tilt.Node)
@@ -125,9 +125,9 @@ func TestSentinelTilts(t *testing.T) {
 // Random sequences of faults must not violate any invariant, including the checks for
 // recovery at the end of the run.
 func TestSentinelsRecover(t *testing.T) {
-	actions := []fault.Do{fault.DoKill, fault.DoLose, fault.DoFreeze, fault.DoPartition, fault.DoRestart, fault.DoSlow,
-		fault.DoCutReplication}
-	places := []fault.Place{{Kind: fault.AtPrimary}, {Kind: fault.AtReplica}, {Kind: fault.AtReplica, J: 1},
+	actions := []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoFreeze, fault.DoPartition, fault.DoRestart, fault.DoSlowCommand,
+		fault.DoDisconnectReplica}
+	places := []fault.Selector{{Kind: fault.AtPrimary}, {Kind: fault.AtReplica}, {Kind: fault.AtReplica, J: 1},
 		{Kind: fault.AtSentinel},
 		{Kind: fault.AtSentinel, I: 1}, {Kind: fault.AtPrimaryOfSlot}, {Kind: fault.AtSentinels},
 		{Kind: fault.AtClients, I: -1}}
@@ -137,7 +137,7 @@ func TestSentinelsRecover(t *testing.T) {
 		for i := range uint64(6) {
 			e := fault.Event{Name: string(rune('a' + i)), Do: actions[sim.Below(draws.Sub(0).At(i), len(actions))],
 				When:     fault.When{At: sim.Time(sim.Below(draws.Sub(1).At(i), int(time.Minute)))},
-				Nodes:    []fault.Place{places[sim.Below(draws.Sub(2).At(i), len(places))]},
+				Nodes:    []fault.Selector{places[sim.Below(draws.Sub(2).At(i), len(places))]},
 				For:      time.Duration(sim.Below(draws.Sub(3).At(i), int(30*time.Second))) + 1,
 				KeepData: draws.Sub(4).At(i)%2 == 0, Length: 2 * time.Second}
 			events = append(events, e)
@@ -159,7 +159,7 @@ func TestSentinelFailover(t *testing.T) {
 		t.Errorf("started %d failovers, want 1", n)
 	}
 	cl = runSentinels(t, 1, 20*time.Second, sentinel.Config{}, failover,
-		fault.Event{Name: "f", When: at(1), Do: fault.DoKill, Nodes: []fault.Place{{Kind: fault.AtReplica},
+		fault.Event{Name: "f", When: at(1), Do: fault.DoKill, Nodes: []fault.Selector{{Kind: fault.AtReplica},
 			{Kind: fault.AtReplica, J: 1}}})
 	if l := &cl.Timeline; countEvents(l, wire.EventFailoverAborted, wire.NoGoodReplica) != 1 || cl.OwnerOf(0) != 0 {
 		t.Errorf("primary is node %d; want node 0 and one aborted failover, since no replica is up", cl.OwnerOf(0))

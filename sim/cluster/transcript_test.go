@@ -55,7 +55,7 @@ type shell struct {
 	readonly map[string]bool
 	asking   string // node that received ASKING as the previous command, if any
 	multi    transaction
-	order    migration.Order
+	order    migration.AdminCommand
 	keys     []wire.KeyRef // keys of the current command
 	reply    wire.Message
 }
@@ -89,14 +89,14 @@ func newShell(t *testing.T) *shell {
 // Keys returns the keys of the current command.
 func (s *shell) Keys(*wire.Message) []wire.KeyRef { return s.keys }
 
-// Order returns the current administrative command.
-func (s *shell) Order(*wire.Message) *migration.Order { return &s.order }
+// Command returns the current administrative command.
+func (s *shell) Command(*wire.Message) *migration.AdminCommand { return &s.order }
 
 // NewConn allocates a connection ID.
 func (s *shell) NewConn() uint32 { return s.Client.NewConn() }
 
-// Early records the reply.
-func (s *shell) Early(_ sim.Time, m *wire.Message) bool {
+// TryComplete records the reply.
+func (s *shell) TryComplete(_ sim.Time, m *wire.Message) bool {
 	s.reply = *m
 	return true
 }
@@ -127,7 +127,7 @@ func (s *shell) execute(c *golden.Case) string {
 	}
 	to := c.String("to")
 	number := s.nodeIndex(c, to)
-	state := s.Nodes[number].State()
+	state := s.Nodes[number].GossipState()
 	switch c.Cmd {
 	case "setslot", "migrate", "count", "getkeys":
 		s.asking = ""
@@ -200,7 +200,7 @@ func (s *shell) reassign(c *golden.Case, number int) string {
 	slot := slots.Slot(c.Int("slots", 0))
 	list := []slots.Range{{First: slot, Last: slot}}
 	n := s.Nodes[number]
-	free := n.State().Table()[slot] == slots.None
+	free := n.GossipState().Table()[slot] == slots.None
 	switch {
 	case c.Cmd == "addslots" && !free:
 		return fmt.Sprintf("-ERR Slot %d is already busy", slot)
@@ -288,14 +288,14 @@ func (s *shell) send(to sim.ActorID, command wire.Command, keys []string, readon
 		if i == 0 {
 			m.Slot, m.Key = k.Slot, k.Key
 		} else if k.Slot != m.Slot {
-			m.Flags |= wire.Mixed
+			m.Flags |= wire.FlagCrossSlot
 		}
 	}
 	if readonly {
-		m.Flags |= wire.Readonly
+		m.Flags |= wire.FlagReadonly
 	}
 	if s.asking != "" && s.asking == shellNodes[to] {
-		m.Flags |= wire.Asking
+		m.Flags |= wire.FlagAsking
 	}
 	s.asking = ""
 	s.reply = wire.Message{}
@@ -303,15 +303,15 @@ func (s *shell) send(to sim.ActorID, command wire.Command, keys []string, readon
 	s.Sched.Run(s.Sched.Now().Add(5 * time.Millisecond))
 	r := &s.reply
 	switch {
-	case r.Kind != wire.Reply:
+	case r.Kind != wire.MsgReply:
 		return "no reply"
-	case r.Verdict == wire.OK && !command.Writes() && command.Keyed() && !command.Publishes():
+	case r.Status == wire.OK && !command.Writes() && command.HasKeys() && !command.Publishes():
 		return s.readReply(to)
-	case r.Verdict == wire.OK:
+	case r.Status == wire.OK:
 		return "OK"
 	}
-	address := fmt.Sprintf("127.0.0.1:%d", s.port+int(r.Owner))
-	return "-" + r.Verdict.Text(r.Slot, address)
+	address := fmt.Sprintf("127.0.0.1:%d", s.port+int(r.To))
+	return "-" + r.Status.Text(r.Slot, address)
 }
 
 // readReply returns "OK" if the node has every key of the current command. Otherwise it
@@ -335,7 +335,7 @@ func (s *shell) readReply(to sim.ActorID) string {
 // it.
 func (s *shell) sendAdmin(c *golden.Case, to sim.ActorID) string {
 	o := &s.order
-	*o = migration.Order{Slot: slots.Slot(c.Int("slot", 0)), Count: 100, Copy: c.String("copy") == "yes",
+	*o = migration.AdminCommand{Slot: slots.Slot(c.Int("slot", 0)), Count: 100, Copy: c.String("copy") == "yes",
 		Replace: c.String("replace") == "yes", Timeout: c.Duration("timeout", time.Second)}
 	node := c.String("node")
 	switch c.Cmd {
@@ -352,38 +352,38 @@ func (s *shell) sendAdmin(c *golden.Case, to sim.ActorID) string {
 	case "setslot":
 		o.Command = wire.SETSLOT
 		o.Action = map[string]wire.SlotAction{"MIGRATING": wire.Migrating, "IMPORTING": wire.Importing,
-			"STABLE": wire.Stable, "NODE": wire.ToNode}[c.String("action")]
+			"STABLE": wire.Stable, "NODE": wire.AssignToNode}[c.String("action")]
 	}
 	o.Node = slots.None
 	if i := slices.Index(shellNodes, node); i >= 0 {
 		o.Node = slots.Owner(i)
 	}
 	ref, m := s.Sched.New()
-	*m = wire.Message{Command: o.Command, Next: ref, Slot: o.Slot, Keys: uint16(len(o.Keys)), Call: 1}
+	*m = wire.Message{Command: o.Command, Next: ref, Slot: o.Slot, Keys: uint16(len(o.Keys)), Handle: 1}
 	s.reply = wire.Message{}
 	s.Net.ToNode(s.Sched.Now(), to, ref, m)
 	s.Sched.Run(s.Sched.Now().Add(o.Timeout + 5*time.Millisecond))
-	if s.reply.Kind != wire.Reply {
+	if s.reply.Kind != wire.MsgReply {
 		return "no reply"
 	}
-	return s.formatAdminReply(&o.Answer, node)
+	return s.formatAdminReply(&o.Reply, node)
 }
 
 // formatAdminReply formats the reply to an administrative command as Redis would.
-func (s *shell) formatAdminReply(a *migration.Answer, node string) string {
+func (s *shell) formatAdminReply(a *migration.AdminReply, node string) string {
 	address := ""
 	if o := s.order.Node; o != slots.None {
-		address = fmt.Sprintf("127.0.0.1:%d", s.port+int(s.Nodes[o].View()[s.order.Slot]))
+		address = fmt.Sprintf("127.0.0.1:%d", s.port+int(s.Nodes[o].SlotMap()[s.order.Slot]))
 	}
 	switch {
 	case a.Refusal != wire.Accepted:
 		return "-" + a.Refusal.Text(s.order.Slot, node)
-	case a.Verdict == wire.NoKey:
+	case a.Status == wire.NoKey:
 		return "NOKEY"
 	case a.Remote:
-		return "-ERR Target instance replied with error: " + a.Verdict.Text(s.order.Slot, address)
-	case a.Verdict != wire.OK:
-		return "-" + a.Verdict.Text(s.order.Slot, address)
+		return "-ERR Target instance replied with error: " + a.Status.Text(s.order.Slot, address)
+	case a.Status != wire.OK:
+		return "-" + a.Status.Text(s.order.Slot, address)
 	case s.order.Command == wire.COUNTKEYSINSLOT:
 		return fmt.Sprint(a.Count)
 	case s.order.Command == wire.GETKEYSINSLOT:
@@ -400,7 +400,7 @@ func (s *shell) formatAdminReply(a *migration.Answer, node string) string {
 func (s *shell) owners(slot slots.Slot) string {
 	var words []string
 	for i, n := range s.Nodes {
-		words = append(words, shellNodes[i]+":"+shellNodes[n.View()[slot]])
+		words = append(words, shellNodes[i]+":"+shellNodes[n.SlotMap()[slot]])
 	}
 	return strings.Join(words, " ")
 }

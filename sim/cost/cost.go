@@ -30,13 +30,13 @@ type Model struct {
 	Read, Write time.Duration
 	WriteByte   int64
 
-	// Move is the cost per byte of shifting the rest of the query buffer to
+	// QueryBufferMove is the cost per byte of shifting the rest of the query buffer to
 	// the front after each command (sdsrange in processInputBuffer). Only
 	// versions before Redis 5.0 do this.
-	Move int64
+	QueryBufferMove int64
 
 	// Commands holds the execution cost of each command.
-	Commands [wire.Commands]wire.Cost
+	Commands [wire.NumCommands]wire.Cost
 
 	// Shape is the distribution of a command's cost around its mean: constant
 	// or exponential.
@@ -44,7 +44,7 @@ type Model struct {
 
 	// BaseDistribution overrides Shape for individual commands. A non-nil
 	// entry is the distribution of that command's base cost.
-	BaseDistribution [wire.Commands]*sim.Quantiles
+	BaseDistribution [wire.NumCommands]*sim.Quantiles
 
 	// Refuse is the cost of a command that is parsed and then rejected or
 	// redirected.
@@ -54,39 +54,39 @@ type Model struct {
 	keyspace.Costs
 
 	// Parse is the part of a command's cost spent parsing it, which I/O
-	// threads can take over. Memory is the part spent on cache misses for each
+	// threads can take over. MemoryAccess is the part spent on cache misses for each
 	// key, which prefetching can hide.
-	Parse, Memory time.Duration
+	Parse, MemoryAccess time.Duration
 
-	// HandOver is the cost of passing a connection to or from an I/O thread in
+	// IOThreadHandoff is the cost of passing a connection to or from an I/O thread in
 	// Redis 8 and Valkey 8.
-	HandOver time.Duration
+	IOThreadHandoff time.Duration
 
-	// ShareOut is the main thread's overhead for each connection that an I/O
+	// IOThreadDispatch is the main thread's overhead for each connection that an I/O
 	// thread reads or writes in Redis 6 and 7: list handling and cache misses.
-	ShareOut time.Duration
+	IOThreadDispatch time.Duration
 
 	// Monitor is the cost per command of feeding one MONITOR client, and
-	// MonitorCopy is the cost of each additional client.
-	Monitor, MonitorCopy time.Duration
+	// ExtraMonitor is the cost of each additional client.
+	Monitor, ExtraMonitor time.Duration
 
-	// Feed is the cost of appending a write to the replication stream of a
+	// ReplicationFeed is the cost of appending a write to the replication stream of a
 	// node that has replicas. StreamByte is the cost per byte written to each
 	// replica.
-	Feed       time.Duration
-	StreamByte int64
+	ReplicationFeed time.Duration
+	StreamByte      int64
 
-	// Cron is the cost of one serverCron call. CronNode is the cost per known
+	// Cron is the cost of one serverCron call. CronPerNode is the cost per known
 	// node of one clusterCron call.
-	Cron, CronNode time.Duration
+	Cron, CronPerNode time.Duration
 
 	// BusMessage is the cost of sending or receiving one cluster bus packet,
-	// and BusEntry is the cost of each gossip entry in it.
-	BusMessage, BusEntry time.Duration
+	// and GossipEntry is the cost of each gossip entry in it.
+	BusMessage, GossipEntry time.Duration
 
-	// BusCopy is the cost of sending a broadcast message to one more node, and
-	// BusPublish is the cost of receiving such a message.
-	BusCopy, BusPublish time.Duration
+	// PublishSend is the cost of sending a broadcast message to one more node, and
+	// PublishReceive is the cost of receiving such a message.
+	PublishSend, PublishReceive time.Duration
 
 	// Connect is the cost of a connection attempt to another node, and Accept
 	// is the cost of accepting a connection.
@@ -100,12 +100,12 @@ type Model struct {
 	// collection in MIGRATE and RESTORE. See [Model.Dump] and [Model.Restore].
 	DumpElement, RestoreElement time.Duration
 
-	// Save is the time to write and fsync nodes.conf (clusterSaveConfig).
-	Save sim.Distribution
+	// SaveConfig is the time to write and fsync nodes.conf (clusterSaveConfig).
+	SaveConfig sim.Distribution
 
-	// Append is the cost of adding one write to the append-only file, on top
+	// AOFAppend is the cost of adding one write to the append-only file, on top
 	// of the cost of its bytes.
-	Append time.Duration
+	AOFAppend time.Duration
 
 	// CopyPage is the cost of one copy-on-write page fault after a fork.
 	CopyPage time.Duration
@@ -129,7 +129,7 @@ func (c *Model) StreamWrite(bytes int64) time.Duration {
 // BufferShift returns the cost of shifting the given number of unprocessed
 // bytes to the front of a query buffer.
 func (c *Model) BufferShift(bytes int64) time.Duration {
-	return time.Duration(max(0, bytes) * c.Move / 1000)
+	return time.Duration(max(0, bytes) * c.QueryBufferMove / 1000)
 }
 
 // Dump returns the cost of serializing and deleting a collection's elements
@@ -181,7 +181,7 @@ func exponential(mean time.Duration, uniform uint64) time.Duration {
 // GetsPerSecond returns the maximum throughput of the main thread for small,
 // unpipelined GETs.
 func (c *Model) GetsPerSecond() float64 {
-	get := wire.Message{Command: wire.GET, Keys: 1, Value: 3}
+	get := wire.Message{Command: wire.GET, Keys: 1, Size: 3}
 	each := c.Read + c.Commands[wire.GET].Of(&get) + c.SocketWrite(get.ReplyBytes())
 	return 1 / each.Seconds()
 }

@@ -73,17 +73,17 @@ func IsLoopback(name string) bool { return profiles[name].loopback }
 // 0.9 µs longer. Copy-on-write added 4 to 9 µs per page, on a machine that was
 // running at half its usual speed.
 //
-// ShareOut was not measured. It is chosen to reproduce the published result
+// IOThreadDispatch was not measured. It is chosen to reproduce the published result
 // for Redis 6 and 7 that four I/O threads double the throughput.
 func redis7015() Model {
 	c := Model{
 		Cycle: 2400, Read: 1775, Write: 1775, WriteByte: 210, Refuse: 300,
-		Parse: 280, HandOver: 150, ShareOut: 400,
-		Feed: 50, StreamByte: 380,
-		Monitor: 2300, MonitorCopy: 400,
-		Cron: 60 * time.Microsecond, CronNode: 500, TimerSlack: 270 * time.Microsecond,
-		BusMessage: 18 * time.Microsecond, BusEntry: 350, BusCopy: 1300, BusPublish: 1900,
-		Save: sim.Constant(600 * time.Microsecond), Append: 900, CopyPage: 2 * time.Microsecond,
+		Parse: 280, IOThreadHandoff: 150, IOThreadDispatch: 400,
+		ReplicationFeed: 50, StreamByte: 380,
+		Monitor: 2300, ExtraMonitor: 400,
+		Cron: 60 * time.Microsecond, CronPerNode: 500, TimerSlack: 270 * time.Microsecond,
+		BusMessage: 18 * time.Microsecond, GossipEntry: 350, PublishSend: 1300, PublishReceive: 1900,
+		SaveConfig: sim.Constant(600 * time.Microsecond), AOFAppend: 900, CopyPage: 2 * time.Microsecond,
 		MigrateKey: 3400, DumpElement: 1200, RestoreElement: 740,
 		Connect: 50 * time.Microsecond, Accept: 20 * time.Microsecond,
 	}
@@ -97,7 +97,7 @@ func redis7015() Model {
 		c.Elements[t].Read = keyspace.ElementCost{Near: ns[0], Far: ns[1]}
 		c.Elements[t].Free = keyspace.ElementCost{Near: ns[2], Far: ns[3]}
 	}
-	for command := range wire.Commands {
+	for command := range wire.NumCommands {
 		c.Commands[command] = command.Cost()
 	}
 	return c
@@ -111,7 +111,7 @@ func round100k() Model {
 	c.Evict, c.EvictSample, c.Expire, c.Rehash = 0, 0, 0, 0
 	for i := range c.Commands {
 		c.Commands[i].Base = 10 * time.Microsecond
-		if command := wire.Command(i); command.Multi() || command == wire.MIGRATE {
+		if command := wire.Command(i); command.IsMultiKey() || command == wire.MIGRATE {
 			c.Commands[i].Key = time.Microsecond
 		}
 	}

@@ -95,8 +95,8 @@ func TestReplicationCosts(t *testing.T) {
 			withoutReplicas[size] = measured
 			continue
 		}
-		set := wire.Message{Command: wire.SET, Keys: 1, Value: int64(size)}
-		got := withoutReplicas[size] + float64(c.Feed) + replicas*float64(set.RequestBytes()*c.StreamByte)/1000
+		set := wire.Message{Command: wire.SET, Keys: 1, Size: int64(size)}
+		got := withoutReplicas[size] + float64(c.ReplicationFeed) + replicas*float64(set.RequestBytes()*c.StreamByte)/1000
 		if got < 0.85*measured || got > 1.15*measured {
 			t.Errorf("SET of %v bytes with %v replicas takes %.0f ns, measured %v", size, replicas, got, measured)
 		}
@@ -115,10 +115,10 @@ func TestPublishCosts(t *testing.T) {
 				t.Errorf("%d nodes: the %s spends %v, measured %.2f µs", nodes, role, got, measured)
 			}
 		}
-		publisher := c.Cycle/connections + c.Read + c.Write + c.Commands[wire.PUBLISH].Base + (nodes-1)*c.BusCopy
+		publisher := c.Cycle/connections + c.Read + c.Write + c.Commands[wire.PUBLISH].Base + (nodes-1)*c.PublishSend
 		check("publisher", publisher, parseFloat(t, row[1]))
 		if nodes > 1 {
-			check("receiver", c.BusPublish, parseFloat(t, row[2]))
+			check("receiver", c.PublishReceive, parseFloat(t, row[2]))
 		}
 	}
 }

@@ -15,44 +15,44 @@ import (
 // A Spec describes a [Model] in a scenario file: the name of a profile and
 // overrides for it. A nil field keeps the value from the profile.
 type Spec struct {
-	Profile      string                      `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"profile whose CPU times apply where none is given below; node.costs = \"round-100k\" is short for it"`
-	Speed        *float64                    `toml:"speed" range:"0.001 to 1000" about:"speed of the nodes' cores, times that of the core on which the CPU times were measured: 2 halves them"`
-	Cycle        *time.Duration              `toml:"event_loop" about:"each event loop cycle"`
-	Connection   *time.Duration              `toml:"connection" about:"reading from and writing to a connection in a cycle, half each"`
-	Command      *sim.Distribution           `toml:"command" about:"any command with one key, or a distribution"`
-	CommandTime  map[string]sim.Distribution `toml:"commands" about:"single commands with one key, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
-	Key          *time.Duration              `toml:"extra_key" about:"each key of a command after the first"`
-	Byte         *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"nanoseconds for each byte of a value, read or written"`
-	Move         *float64                    `toml:"query_buffer_move_ns" range:"0 to 1000000" about:"nanoseconds for each byte left in the query buffer after a command, as before Redis 5.0"`
-	Cron         *time.Duration              `toml:"cron" about:"periodic work of a node (serverCron)"`
-	CronNode     *time.Duration              `toml:"cron_per_node" about:"checking each other node in it (clusterCron)"`
-	BusMessage   *time.Duration              `toml:"bus_message" about:"sending or receiving a packet of the cluster bus"`
-	BusEntry     *time.Duration              `toml:"gossip_entry" about:"each gossip entry in such a packet"`
-	BusCopy      *time.Duration              `toml:"publish_send" about:"sending a published message to each other node"`
-	BusPublish   *time.Duration              `toml:"publish_receive" about:"receiving a message that was published at another node"`
-	Element      *time.Duration              `toml:"element" about:"reading or freeing an element of a collection"`
-	FarElement   *time.Duration              `toml:"uncached_element" about:"each element after the first 16,384"`
-	LazyFree     *time.Duration              `toml:"lazy_free" about:"passing a collection to the thread that frees it (lazyfree)"`
-	Evict        *time.Duration              `toml:"evict" about:"evicting a key"`
-	EvictSample  *time.Duration              `toml:"evict_sample" about:"sampling a key for eviction"`
-	Expire       *time.Duration              `toml:"expire" about:"deleting an expired key"`
-	Monitor      *time.Duration              `toml:"monitor" about:"each command while a client runs MONITOR"`
-	MonitorCopy  *time.Duration              `toml:"extra_monitor" about:"each command for each further client that runs MONITOR"`
-	Parse        *time.Duration              `toml:"parse" about:"part of a command's time for parsing it, which I/O threads save the main thread"`
-	Memory       *time.Duration              `toml:"memory_access" about:"part of a command's time for memory access to each key, which prefetching saves"`
-	HandOver     *time.Duration              `toml:"io_thread_handoff" about:"passing a connection to an I/O thread, or taking it back"`
-	ShareOut     *time.Duration              `toml:"io_thread_dispatch" about:"reading from or writing to a connection by the I/O threads of Redis 6 and 7"`
-	Save         *sim.Distribution           `toml:"save_config" about:"writing nodes.conf to disk, or a distribution"`
-	Append       *time.Duration              `toml:"aof_append" about:"a write that is added to the append-only file"`
-	CopyPage     *time.Duration              `toml:"copy_on_write" about:"the first write to a page of memory while a forked process shares it"`
-	Scan         *time.Duration              `toml:"slot_scan" about:"a pass over all slots, for CLUSTER SLOTS and similar commands"`
-	Feed         *time.Duration              `toml:"replication_feed" about:"a write that is sent to replicas, however many"`
-	StreamByte   *float64                    `toml:"replication_byte_ns" about:"nanoseconds for each byte of writes, for each replica"`
-	Connect      *time.Duration              `toml:"bus_connect" about:"an attempt to connect to another node"`
-	Accept       *time.Duration              `toml:"accept" about:"accepting a connection"`
-	Dump         *time.Duration              `toml:"dump_element" about:"each element of a large collection that MIGRATE sends"`
-	Restore      *time.Duration              `toml:"restore_element" about:"each element of a large collection that RESTORE receives"`
-	Distribution string                      `toml:"distribution" choices:"constant, exponential" about:"how the time of a command varies; else constant"`
+	Profile          string                      `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"profile whose CPU times apply where none is given below; node.costs = \"round-100k\" is short for it"`
+	Speed            *float64                    `toml:"speed" range:"0.001 to 1000" about:"speed of the nodes' cores, times that of the core on which the CPU times were measured: 2 halves them"`
+	Cycle            *time.Duration              `toml:"event_loop" about:"each event loop cycle"`
+	Connection       *time.Duration              `toml:"connection" about:"reading from and writing to a connection in a cycle, half each"`
+	Command          *sim.Distribution           `toml:"command" about:"any command with one key, or a distribution"`
+	CommandTime      map[string]sim.Distribution `toml:"commands" about:"single commands with one key, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
+	Key              *time.Duration              `toml:"extra_key" about:"each key of a command after the first"`
+	Byte             *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"nanoseconds for each byte of a value, read or written"`
+	QueryBufferMove  *float64                    `toml:"query_buffer_move_ns" range:"0 to 1000000" about:"nanoseconds for each byte left in the query buffer after a command, as before Redis 5.0"`
+	Cron             *time.Duration              `toml:"cron" about:"periodic work of a node (serverCron)"`
+	CronPerNode      *time.Duration              `toml:"cron_per_node" about:"checking each other node in it (clusterCron)"`
+	BusMessage       *time.Duration              `toml:"bus_message" about:"sending or receiving a packet of the cluster bus"`
+	GossipEntry      *time.Duration              `toml:"gossip_entry" about:"each gossip entry in such a packet"`
+	PublishSend      *time.Duration              `toml:"publish_send" about:"sending a published message to each other node"`
+	PublishReceive   *time.Duration              `toml:"publish_receive" about:"receiving a message that was published at another node"`
+	Element          *time.Duration              `toml:"element" about:"reading or freeing an element of a collection"`
+	UncachedElement  *time.Duration              `toml:"uncached_element" about:"each element after the first 16,384"`
+	LazyFree         *time.Duration              `toml:"lazy_free" about:"passing a collection to the thread that frees it (lazyfree)"`
+	Evict            *time.Duration              `toml:"evict" about:"evicting a key"`
+	EvictSample      *time.Duration              `toml:"evict_sample" about:"sampling a key for eviction"`
+	Expire           *time.Duration              `toml:"expire" about:"deleting an expired key"`
+	Monitor          *time.Duration              `toml:"monitor" about:"each command while a client runs MONITOR"`
+	ExtraMonitor     *time.Duration              `toml:"extra_monitor" about:"each command for each further client that runs MONITOR"`
+	Parse            *time.Duration              `toml:"parse" about:"part of a command's time for parsing it, which I/O threads save the main thread"`
+	MemoryAccess     *time.Duration              `toml:"memory_access" about:"part of a command's time for memory access to each key, which prefetching saves"`
+	IOThreadHandoff  *time.Duration              `toml:"io_thread_handoff" about:"passing a connection to an I/O thread, or taking it back"`
+	IOThreadDispatch *time.Duration              `toml:"io_thread_dispatch" about:"reading from or writing to a connection by the I/O threads of Redis 6 and 7"`
+	SaveConfig       *sim.Distribution           `toml:"save_config" about:"writing nodes.conf to disk, or a distribution"`
+	AOFAppend        *time.Duration              `toml:"aof_append" about:"a write that is added to the append-only file"`
+	CopyPage         *time.Duration              `toml:"copy_on_write" about:"the first write to a page of memory while a forked process shares it"`
+	Scan             *time.Duration              `toml:"slot_scan" about:"a pass over all slots, for CLUSTER SLOTS and similar commands"`
+	ReplicationFeed  *time.Duration              `toml:"replication_feed" about:"a write that is sent to replicas, however many"`
+	StreamByte       *float64                    `toml:"replication_byte_ns" about:"nanoseconds for each byte of writes, for each replica"`
+	Connect          *time.Duration              `toml:"bus_connect" about:"an attempt to connect to another node"`
+	Accept           *time.Duration              `toml:"accept" about:"accepting a connection"`
+	Dump             *time.Duration              `toml:"dump_element" about:"each element of a large collection that MIGRATE sends"`
+	Restore          *time.Duration              `toml:"restore_element" about:"each element of a large collection that RESTORE receives"`
+	Distribution     string                      `toml:"distribution" choices:"constant, exponential" about:"how the time of a command varies; else constant"`
 }
 
 // Resolve returns the model that s describes. It returns an error if s names an
@@ -66,24 +66,24 @@ func (s Spec) Resolve() (Model, error) {
 		c.Read, c.Write = *s.Connection/2, *s.Connection-*s.Connection/2
 	}
 	for _, x := range []struct{ to, from *time.Duration }{{&c.Cycle, s.Cycle}, {&c.Cron, s.Cron},
-		{&c.CronNode, s.CronNode}, {&c.BusMessage, s.BusMessage}, {&c.BusEntry, s.BusEntry}, {&c.BusCopy, s.BusCopy},
-		{&c.BusPublish, s.BusPublish}, {&c.Append, s.Append}, {&c.CopyPage, s.CopyPage},
-		{&c.Feed, s.Feed}, {&c.Connect, s.Connect},
+		{&c.CronPerNode, s.CronPerNode}, {&c.BusMessage, s.BusMessage}, {&c.GossipEntry, s.GossipEntry}, {&c.PublishSend, s.PublishSend},
+		{&c.PublishReceive, s.PublishReceive}, {&c.AOFAppend, s.AOFAppend}, {&c.CopyPage, s.CopyPage},
+		{&c.ReplicationFeed, s.ReplicationFeed}, {&c.Connect, s.Connect},
 		{&c.Accept, s.Accept}, {&c.LazyFree, s.LazyFree}, {&c.Evict, s.Evict}, {&c.EvictSample, s.EvictSample},
-		{&c.Expire, s.Expire}, {&c.Monitor, s.Monitor}, {&c.MonitorCopy, s.MonitorCopy}, {&c.Parse, s.Parse},
-		{&c.Memory, s.Memory}, {&c.HandOver, s.HandOver}, {&c.ShareOut, s.ShareOut}, {&c.DumpElement, s.Dump},
+		{&c.Expire, s.Expire}, {&c.Monitor, s.Monitor}, {&c.ExtraMonitor, s.ExtraMonitor}, {&c.Parse, s.Parse},
+		{&c.MemoryAccess, s.MemoryAccess}, {&c.IOThreadHandoff, s.IOThreadHandoff}, {&c.IOThreadDispatch, s.IOThreadDispatch}, {&c.DumpElement, s.Dump},
 		{&c.RestoreElement, s.Restore}} {
 		override(x.to, x.from)
 	}
 	for i := range c.Elements {
 		for _, e := range []*keyspace.ElementCost{&c.Elements[i].Read, &c.Elements[i].Free} {
 			override(&e.Near, s.Element)
-			override(&e.Far, s.FarElement)
+			override(&e.Far, s.UncachedElement)
 		}
 	}
-	override(&c.Save, s.Save)
-	if s.Move != nil {
-		c.Move = picoseconds(*s.Move)
+	override(&c.SaveConfig, s.SaveConfig)
+	if s.QueryBufferMove != nil {
+		c.QueryBufferMove = picoseconds(*s.QueryBufferMove)
 	}
 	if s.StreamByte != nil {
 		c.StreamByte = picoseconds(*s.StreamByte)
@@ -93,9 +93,9 @@ func (s Spec) Resolve() (Model, error) {
 	}
 	err := s.resolveCommands(&c)
 	if s.Speed != nil {
-		save, slack := c.Save, c.TimerSlack // These do not depend on CPU speed.
+		save, slack := c.SaveConfig, c.TimerSlack // These do not depend on CPU speed.
 		divide(reflect.ValueOf(&c).Elem(), *s.Speed)
-		c.Save, c.TimerSlack = save, slack
+		c.SaveConfig, c.TimerSlack = save, slack
 	}
 	return c, err
 }
@@ -130,7 +130,7 @@ func (s Spec) resolveCommands(c *Model) error {
 			cost.Base, c.BaseDistribution[i] = s.Command.Mean(), distribution
 		}
 		override(&cost.Key, s.Key)
-		if wire.Command(i).Surveys() {
+		if wire.Command(i).IsTopologyQuery() {
 			override(&cost.Scan, s.Scan)
 		} else if s.Byte != nil {
 			cost.Byte, c.WriteByte = picoseconds(*s.Byte), 0
@@ -141,7 +141,7 @@ func (s Spec) resolveCommands(c *Model) error {
 		if !ok {
 			return fmt.Errorf("no command is called %q", name)
 		}
-		if command.Surveys() { // The override replaces the size-dependent costs too.
+		if command.IsTopologyQuery() { // The override replaces the size-dependent costs too.
 			c.Commands[command] = wire.Cost{}
 		}
 		c.Commands[command].Base, c.BaseDistribution[command] = d.Mean(), s.quantiles(d)
@@ -179,7 +179,7 @@ func (s *Spec) SlowDown(n float64) {
 	s.Speed = nil
 	c, _ := s.Resolve() // The caller sees any error when it resolves s.
 	scaled := func(d time.Duration) *time.Duration { return new(time.Duration(float64(d) / n)) }
-	s.Cron, s.CronNode = scaled(c.Cron), scaled(c.CronNode)
-	s.BusMessage, s.BusEntry = scaled(c.BusMessage), scaled(c.BusEntry)
+	s.Cron, s.CronPerNode = scaled(c.Cron), scaled(c.CronPerNode)
+	s.BusMessage, s.GossipEntry = scaled(c.BusMessage), scaled(c.GossipEntry)
 	s.Speed = &speed
 }

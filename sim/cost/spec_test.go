@@ -11,7 +11,7 @@ import (
 func TestResolve(t *testing.T) {
 	us := func(n int) *time.Duration { d := time.Duration(n) * time.Microsecond; return &d }
 	bytes := 0.5
-	spec := Spec{Profile: "round-100k", Cycle: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, Key: us(4), Byte: &bytes, Save: &sim.Distribution{A: *us(600)},
+	spec := Spec{Profile: "round-100k", Cycle: us(1), Connection: us(3), Command: &sim.Distribution{A: *us(20)}, Key: us(4), Byte: &bytes, SaveConfig: &sim.Distribution{A: *us(600)},
 		CommandTime: map[string]sim.Distribution{"eval": {A: time.Millisecond}}, Distribution: "exponential"}
 	c, err := spec.Resolve()
 	if err != nil {
@@ -29,7 +29,7 @@ func TestResolve(t *testing.T) {
 	twice := 2.0
 	spec.Speed = &twice
 	halved := wire.Cost{Base: *us(10), Key: *us(2), Byte: 250}
-	if fast, _ := spec.Resolve(); fast.Cycle != 500 || fast.Commands[wire.GET] != halved || fast.Save != c.Save ||
+	if fast, _ := spec.Resolve(); fast.Cycle != 500 || fast.Commands[wire.GET] != halved || fast.SaveConfig != c.SaveConfig ||
 		fast.Shape != c.Shape {
 
 		t.Errorf("on a core twice as fast, costs are %+v", fast)
@@ -53,8 +53,8 @@ func TestSlowDown(t *testing.T) {
 	spec := Spec{Profile: "redis-7.0.15"}
 	spec.SlowDown(10)
 	got, err := spec.Resolve()
-	if want := redis7015(); err != nil || got.Read != 10*want.Read || got.Cron != want.Cron || got.BusEntry != want.BusEntry {
+	if want := redis7015(); err != nil || got.Read != 10*want.Read || got.Cron != want.Cron || got.GossipEntry != want.GossipEntry {
 		t.Errorf("Read = %v, Cron = %v, BusEntry = %v, err = %v; want only Read to be 10 times slower",
-			got.Read, got.Cron, got.BusEntry, err)
+			got.Read, got.Cron, got.GossipEntry, err)
 	}
 }

@@ -32,7 +32,7 @@ func (c *Model) TopologyReply(query wire.Command, r *gossip.Rules, size gossip.T
 		if !r.NodesInOnePass {
 			passes = size.Nodes
 		}
-		if r.NodesTakeLong { // With six nodes, Valkey 9.0.3 took 125 µs and Redis 7.0.15 took 29 µs.
+		if r.SlowClusterNodes { // With six nodes, Valkey 9.0.3 took 125 µs and Redis 7.0.15 took 29 µs.
 			passes *= 5
 		}
 	}

@@ -11,9 +11,9 @@ import (
 // is down, it records a rejected command in the timeline instead.
 func (s *Schedule) sendAdminCommand(now sim.Time, id int, e *Event) {
 	switch {
-	case e.Do != DoAdd && !s.processOf(id).Up():
+	case e.Do != DoAddNode && !s.processOf(id).Up():
 		s.Observer.Happened(wire.Event{At: now, Kind: wire.EventRefused, Node: slots.Owner(id), About: slots.None,
-			A: int64(wire.NoProcess)})
+			A: int64(wire.NodeNotRunning)})
 	case id >= len(s.Nodes): // Sentinels support only SENTINEL FAILOVER
 		s.Sentinels[id-len(s.Nodes)].Failover(now)
 	default:
@@ -33,7 +33,7 @@ func (s *Schedule) runAdminCommand(now sim.Time, id int, e *Event) {
 		n.Admin().Failover(now, e.Mode)
 	case DoTakeover:
 		n.Admin().Failover(now, gossip.FailoverTakeover)
-	case DoAdd:
+	case DoAddNode:
 		n.Restart(now, false)
 		if peer := s.anyPrimary(id); peer != slots.None {
 			n.Admin().Meet(now, peer)
@@ -45,7 +45,7 @@ func (s *Schedule) runAdminCommand(now sim.Time, id int, e *Event) {
 		n.Admin().Replicate(now, other)
 	case DoForget:
 		n.Admin().Forget(now, other)
-	case DoClaim:
+	case DoClaimSlots:
 		n.Admin().Claim(now, e.Ranges, e.Epoch)
 	case DoAddSlots:
 		n.Admin().AddSlots(now, e.Ranges)

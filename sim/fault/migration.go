@@ -22,7 +22,7 @@ func (s *Schedule) moveSlots(now sim.Time, event int) {
 	t.WeightOf = func(node slots.Owner) migration.Decimal {
 		weight := migration.One
 		for _, w := range e.Weights {
-			if s.matches(w.Place, int(node)) {
+			if s.matches(w.Nodes, int(node)) {
 				weight = w.Weight
 			}
 		}
@@ -32,11 +32,11 @@ func (s *Schedule) moveSlots(now sim.Time, event int) {
 		s.Operator.Refuse(now, t, "no node matches the selector")
 		return
 	}
-	s.Operator.Do(now, t)
+	s.Operator.Start(now, t)
 }
 
 // owners is like NodesAt but returns the IDs as slots.Owner values.
-func (s *Schedule) owners(places []Place) (owners []slots.Owner) {
+func (s *Schedule) owners(places []Selector) (owners []slots.Owner) {
 	for _, id := range s.NodesAt(places) {
 		owners = append(owners, slots.Owner(id))
 	}
@@ -50,7 +50,7 @@ func (s *Schedule) continueScaleOut(now sim.Time, event int) {
 	e := &s.Events[event]
 	added, replicas := s.owners(e.Nodes), s.owners(e.Others)
 	for _, node := range slices.Concat(added, replicas) {
-		if !s.Nodes[node].Up() || !s.Operator.KnownToAll(node) {
+		if !s.Nodes[node].Up() || !s.Operator.HasJoined(node) {
 			s.add(step{now.Add(joinPoll), event, stepScaleOut})
 			return
 		}

@@ -13,12 +13,12 @@ import (
 type Random struct {
 	Delay, For, Length sim.Distribution
 	Every              sim.Distribution // interval between occurrences; zero for a one-time event
-	Times              int              // maximum number of occurrences; 0 repeats until the run ends
+	MaxCount           int              // maximum number of occurrences; 0 repeats until the run ends
 }
 
-// OccurrencesMax is the limit on the expected number of occurrences of one event.
+// MaxOccurrences is the limit on the expected number of occurrences of one event.
 // Occurrences generates at most twice as many.
-const OccurrencesMax = 10_000
+const MaxOccurrences = 10_000
 
 // Occurrences expands repeating events and draws their random values for a run that stops
 // at end. The result starts with the first occurrence of each event, in the original
@@ -33,10 +33,10 @@ func Occurrences(events []Event, seed uint64, end sim.Time) []Event {
 		if e.Random.Every == (sim.Distribution{}) || e.When.Never() {
 			continue
 		}
-		for n := 1; (n < e.Random.Times || e.Random.Times == 0) && n < 2*OccurrencesMax; n++ {
+		for n := 1; (n < e.Random.MaxCount || e.Random.MaxCount == 0) && n < 2*MaxOccurrences; n++ {
 			offset = offset.Add(max(time.Nanosecond, every.At(draws.At(uint64(n)))))
 			next := e.draw(draws.Sub(n))
-			next.Name, next.Again = fmt.Sprintf("%s#%d", e.Name, n+1), true
+			next.Name, next.IsRepeat = fmt.Sprintf("%s#%d", e.Name, n+1), true
 			if w := &next.When; w.After == "" && w.Rule == nil {
 				w.At += offset
 				if w.Until > 0 {

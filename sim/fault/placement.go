@@ -8,36 +8,36 @@ import (
 	"hotslot/sim/system"
 )
 
-// A Place selects nodes, Sentinels, client processes or a proxy pod.
-type Place struct {
-	Kind PlaceKind
+// A Selector selects nodes, Sentinels, client processes or a proxy pod.
+type Selector struct {
+	Kind SelectorKind
 	I, J int    // indexes or a slot number, depending on Kind
 	Key  string // if set, the selected slot is that of this key rather than I
 }
 
-// A PlaceKind determines what a Place selects and how its I and J fields are interpreted.
-type PlaceKind uint8
+// A SelectorKind determines what a Place selects and how its I and J fields are interpreted.
+type SelectorKind uint8
 
 // Kinds of selectors. Ranges are inclusive, and "initial" refers to a node's role at the
 // start of the run.
 const (
-	AtPrimary       PlaceKind = iota // initial primary I
-	AtPrimaries                      // initial primaries I to J
-	AtReplicas                       // all initial replicas of primaries I to J
-	AtReplica                        // initial replica J of primary I
-	AtPrimaryOfSlot                  // current primary of slot I, by majority view
-	AtReplicaOfSlot                  // current replica J of that primary
-	AtMachine                        // all nodes and Sentinels on machine I
-	AtZone                           // all nodes and Sentinels in zone I
-	AtAdded                          // node I of those added during the run
-	AtAllAdded                       // added nodes I to J
-	AtClients                        // client processes in zone I, or all of them if I is negative
-	AtAll                            // all nodes that have been started, and all Sentinels
-	AtClient                         // client process I
-	AtSentinels                      // all Sentinels
-	AtSentinel                       // Sentinel I
-	AtProxy                          // proxy pod I
-	AtBusiest                        // the primary with the most main-thread CPU time so far
+	AtPrimary       SelectorKind = iota // initial primary I
+	AtPrimaries                         // initial primaries I to J
+	AtReplicas                          // all initial replicas of primaries I to J
+	AtReplica                           // initial replica J of primary I
+	AtPrimaryOfSlot                     // current primary of slot I, by majority view
+	AtReplicaOfSlot                     // current replica J of that primary
+	AtMachine                           // all nodes and Sentinels on machine I
+	AtZone                              // all nodes and Sentinels in zone I
+	AtAdded                             // node I of those added during the run
+	AtAllAdded                          // added nodes I to J
+	AtClients                           // client processes in zone I, or all of them if I is negative
+	AtAll                               // all nodes that have been started, and all Sentinels
+	AtClient                            // client process I
+	AtSentinels                         // all Sentinels
+	AtSentinel                          // Sentinel I
+	AtProxy                             // proxy pod I
+	AtBusiest                           // the primary with the most main-thread CPU time so far
 )
 
 // Placement assigns nodes to machines and availability zones. By default, primary i runs
@@ -48,13 +48,13 @@ type Placement struct {
 	Machines  int // number of machines; 0 means one per node
 	Zones     int // number of zones; 0 means 1
 	Cores     int // cores per machine, shared by its nodes; 0 means unlimited
-	Elsewhere []Elsewhere
+	Overrides []PlacementOverride
 }
 
-// Elsewhere overrides the default placement of Nodes. At selects a machine or a zone. For
+// PlacementOverride overrides the default placement of Nodes. At selects a machine or a zone. For
 // a zone, each node moves to the next machine in that zone. If several overrides match a
 // node, the last one wins.
-type Elsewhere struct{ Nodes, At Place }
+type PlacementOverride struct{ Nodes, At Selector }
 
 // A Map resolves node locations and selectors for a system.
 type Map struct {
@@ -78,7 +78,7 @@ func (m *Map) Zone(id int) int {
 func (m *Map) locate(id int) (machine, zone int) {
 	p, zones := &m.Placement, max(1, m.Placement.Zones)
 	position := id // position in the round-robin assignment
-	if primary, replica := m.Shape.Place(id); primary >= 0 {
+	if primary, replica := m.Shape.ShardOf(id); primary >= 0 {
 		position = primary + replica + 1
 	}
 	machine = id
@@ -87,8 +87,8 @@ func (m *Map) locate(id int) (machine, zone int) {
 		machine = position
 	}
 	zone = position % zones
-	for i := range p.Elsewhere {
-		e := &p.Elsewhere[i]
+	for i := range p.Overrides {
+		e := &p.Overrides[i]
 		switch {
 		case !m.matches(e.Nodes, id):
 		case e.At.Kind == AtMachine:
@@ -105,22 +105,22 @@ func (m *Map) locate(id int) (machine, zone int) {
 
 // NodesAt returns the IDs of the nodes that currently match any of places, in ascending
 // order. It excludes Sentinels.
-func (m *Map) NodesAt(places []Place) []int {
+func (m *Map) NodesAt(places []Selector) []int {
 	all := m.HostsAt(places)
 	end, _ := slices.BinarySearch(all, len(m.Nodes))
 	return all[:end]
 }
 
 // HostsAt is like NodesAt but includes Sentinels, whose IDs follow those of the nodes.
-func (m *Map) HostsAt(places []Place) (ids []int) {
+func (m *Map) HostsAt(places []Selector) (ids []int) {
 	places = slices.Clone(places)
 	for i, p := range places {
 		if p.Key != "" { // key distribution depends on the kind of deployment
-			places[i].I = int(slots.Division{Primaries: m.Shape.Primaries, By: m.Shape.By}.Finder().Of(p.Key))
+			places[i].I = int(slots.Division{Primaries: m.Shape.Primaries, By: m.Shape.Distribution}.Finder().Of(p.Key))
 		}
 	}
 	for id := range m.Shape.Hosts() {
-		if slices.ContainsFunc(places, func(p Place) bool { return m.matches(p, id) }) {
+		if slices.ContainsFunc(places, func(p Selector) bool { return m.matches(p, id) }) {
 			ids = append(ids, id)
 		}
 	}
@@ -128,17 +128,17 @@ func (m *Map) HostsAt(places []Place) (ids []int) {
 }
 
 // matches reports whether p currently selects the node or Sentinel id.
-func (m *Map) matches(p Place, id int) bool {
+func (m *Map) matches(p Selector, id int) bool {
 	switch p.Kind {
 	case AtPrimary:
 		return id == p.I && p.I < m.Shape.Primaries
 	case AtPrimaries:
 		return id >= p.I && id <= p.J && id < m.Shape.Primaries
 	case AtReplica:
-		primary, replica := m.Shape.Place(id)
+		primary, replica := m.Shape.ShardOf(id)
 		return primary == p.I && replica == p.J
 	case AtReplicas:
-		primary, replica := m.Shape.Place(id)
+		primary, replica := m.Shape.ShardOf(id)
 		return primary >= p.I && primary <= p.J && replica >= 0
 	case AtPrimaryOfSlot:
 		return slots.Owner(id) == m.OwnerOf(slots.Slot(p.I))
@@ -149,9 +149,9 @@ func (m *Map) matches(p Place, id int) bool {
 	case AtZone:
 		return m.Zone(id) == p.I && m.started(id)
 	case AtAdded:
-		return id == m.Shape.Original()+p.I
+		return id == m.Shape.InitialNodes()+p.I
 	case AtAllAdded:
-		return id >= m.Shape.Original()+p.I && id <= m.Shape.Original()+p.J
+		return id >= m.Shape.InitialNodes()+p.I && id <= m.Shape.InitialNodes()+p.J
 	case AtBusiest:
 		return slots.Owner(id) == m.busiest()
 	case AtAll:
@@ -182,4 +182,4 @@ func (m *Map) busiest() slots.Owner {
 
 // started reports whether a node or Sentinel has ever been started, even if it is now
 // down.
-func (m *Map) started(id int) bool { return m.Joined(id) || m.Nodes[id].Begun() }
+func (m *Map) started(id int) bool { return m.IsInitial(id) || m.Nodes[id].EverStarted() }

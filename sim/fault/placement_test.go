@@ -11,22 +11,22 @@ import (
 // An override moves nodes to the given machine, or to the next machine in the given zone.
 // If every node has its own machine, only the zone changes.
 func TestPlacement(t *testing.T) {
-	primaries, replicas := Place{Kind: AtPrimaries, I: 0, J: 2}, Place{Kind: AtReplicas, I: 0, J: 2}
-	zone := func(i int) Place { return Place{Kind: AtZone, I: i} }
+	primaries, replicas := Selector{Kind: AtPrimaries, I: 0, J: 2}, Selector{Kind: AtReplicas, I: 0, J: 2}
+	zone := func(i int) Selector { return Selector{Kind: AtZone, I: i} }
 	for _, tt := range []struct {
 		place           Placement
 		machines, zones []int // for primaries 0 to 2, then their replicas
 	}{
 		{Placement{}, []int{0, 1, 2, 3, 4, 5}, []int{0, 0, 0, 0, 0, 0}},
 		{Placement{Machines: 4, Zones: 2}, []int{0, 1, 2, 1, 2, 3}, []int{0, 1, 0, 1, 0, 1}},
-		{Placement{Machines: 4, Zones: 2, Elsewhere: []Elsewhere{{primaries, zone(0)}, {replicas, zone(1)},
-			{Place{Kind: AtReplica, I: 2}, Place{Kind: AtMachine, I: 0}}}},
+		{Placement{Machines: 4, Zones: 2, Overrides: []PlacementOverride{{primaries, zone(0)}, {replicas, zone(1)},
+			{Selector{Kind: AtReplica, I: 2}, Selector{Kind: AtMachine, I: 0}}}},
 			[]int{0, 2, 2, 1, 3, 0}, []int{0, 0, 0, 1, 1, 0}},
-		{Placement{Zones: 2, Elsewhere: []Elsewhere{{primaries, zone(1)}}}, []int{0, 1, 2, 3, 4, 5},
+		{Placement{Zones: 2, Overrides: []PlacementOverride{{primaries, zone(1)}}}, []int{0, 1, 2, 3, 4, 5},
 			[]int{1, 1, 1, 1, 0, 1}},
 		{Placement{Zones: 3}, []int{0, 1, 2, 3, 4, 5}, []int{0, 1, 2, 1, 2, 0}},
 	} {
-		m := Map{System: &system.System{Shape: client.Shape{Primaries: 3, Replicas: 1}}, Placement: tt.place}
+		m := Map{System: &system.System{Shape: client.Topology{Primaries: 3, Replicas: 1}}, Placement: tt.place}
 		var machines, zones []int
 		for id := range 6 {
 			machines, zones = append(machines, m.Machine(id)), append(zones, m.Zone(id))

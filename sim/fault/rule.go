@@ -68,7 +68,7 @@ func (s *Schedule) checkAlerts(now sim.Time) {
 		alert := &s.alerts[i]
 		rule := s.Events[alert.event].When.Rule
 		switch {
-		case !rule.matches(s.Monitor.Look(now)):
+		case !rule.matches(s.Monitor.Current(now)):
 			alert.since = sim.Never
 			continue
 		case alert.since == sim.Never:
@@ -81,6 +81,6 @@ func (s *Schedule) checkAlerts(now sim.Time) {
 		}
 	}
 	if len(s.alerts) > 0 {
-		s.add(step{now.Add(operator.LookEvery), -1, stepCheckAlerts})
+		s.add(step{now.Add(operator.SampleInterval), -1, stepCheckAlerts})
 	}
 }

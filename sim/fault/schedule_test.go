@@ -24,7 +24,7 @@ const second = sim.Time(time.Second)
 // lasts 10s, and the node timeout is 1s.
 func run(t *testing.T, events ...fault.Event) *cluster.Cluster {
 	t.Helper()
-	c := cluster.Config{Seed: 1, Shape: client.Shape{Primaries: 3, Replicas: 1}, Duration: 10 * time.Second,
+	c := cluster.Config{Seed: 1, Topology: client.Topology{Primaries: 3, Replicas: 1}, Duration: 10 * time.Second,
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](), Events: events,
 		Node: schema.Default[node.Config](), Network: schema.Default[network.Config](),
 		Client: schema.Default[client.Config]()}
@@ -37,16 +37,16 @@ func run(t *testing.T, events ...fault.Event) *cluster.Cluster {
 	return cl
 }
 
-func primary(i int) []fault.Place { return []fault.Place{{Kind: fault.AtPrimary, I: i}} }
+func primary(i int) []fault.Selector { return []fault.Selector{{Kind: fault.AtPrimary, I: i}} }
 
 // A fault with a duration is undone when the duration elapses.
 func TestFaultsEnd(t *testing.T) {
 	for do, kinds := range map[fault.Do][2]wire.EventKind{
-		fault.DoKill:      {wire.EventKill, wire.EventRestart},
-		fault.DoLose:      {wire.EventLose, wire.EventRestart},
-		fault.DoFreeze:    {wire.EventPause, wire.EventResume},
-		fault.DoPartition: {wire.EventPartition, wire.EventHeal},
-		fault.DoLink:      {wire.EventLinkChange, wire.EventHeal},
+		fault.DoKill:        {wire.EventKill, wire.EventRestart},
+		fault.DoCrashHost:   {wire.EventHostCrash, wire.EventRestart},
+		fault.DoFreeze:      {wire.EventPause, wire.EventResume},
+		fault.DoPartition:   {wire.EventPartition, wire.EventHeal},
+		fault.DoDegradeLink: {wire.EventLinkChange, wire.EventHeal},
 	} {
 		cl := run(t, fault.Event{Do: do, Nodes: primary(1), When: fault.When{At: second}, For: 2 * time.Second})
 		began, _ := cl.Timeline.First(kinds[0], 0)
@@ -60,7 +60,7 @@ func TestFaultsEnd(t *testing.T) {
 // An event can be triggered by another event, a timeline event or an alert rule. Its
 // targets are resolved when it starts.
 func TestEventsWait(t *testing.T) {
-	owner := []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: 0}}
+	owner := []fault.Selector{{Kind: fault.AtPrimaryOfSlot, I: 0}}
 	stall := func(when fault.When) fault.Event {
 		return fault.Event{Name: "stall", Do: fault.DoStall, Length: time.Millisecond, Nodes: owner, When: when}
 	}
@@ -75,7 +75,7 @@ func TestEventsWait(t *testing.T) {
 		stall(fault.When{Rule: traffic(false), At: 5 * second}),
 		stall(fault.When{Rule: traffic(true)}))
 	won, _ := cl.Timeline.First(wire.EventElectionWon, 0)
-	want := []sim.Time{second, 8 * second, won.At + second, sim.Never, (7 * second).Add(operator.LookEvery), sim.Never}
+	want := []sim.Time{second, 8 * second, won.At + second, sim.Never, (7 * second).Add(operator.SampleInterval), sim.Never}
 	if !slices.Equal(cl.Faults.StartTimes, want) {
 		t.Errorf("start times = %v, want %v", cl.Faults.StartTimes, want)
 	}
@@ -87,9 +87,9 @@ func TestEventsWait(t *testing.T) {
 // A random start time is known before the run and does not depend on other events.
 func TestScheduledAt(t *testing.T) {
 	events := []fault.Event{
-		{Name: "other", Do: fault.DoThaw, When: fault.When{Until: second}},
+		{Name: "other", Do: fault.DoResume, When: fault.When{Until: second}},
 		{Name: "cut", Do: fault.DoPartition, Nodes: primary(0), When: fault.When{At: second, Until: 2 * second}},
-		{Name: "over", Do: fault.DoHeal, Ends: "cut", When: fault.When{After: "cut", At: second}},
+		{Name: "over", Do: fault.DoHeal, EndsEvent: "cut", When: fault.When{After: "cut", At: second}},
 	}
 	healed, _ := run(t, events...).Timeline.First(wire.EventHeal, 0)
 	if at, known := fault.ScheduledAt(events[1:], 1, "over"); !known || at != healed.At || at <= 2*second {
@@ -101,7 +101,7 @@ func TestScheduledAt(t *testing.T) {
 // own length.
 func TestOccurrences(t *testing.T) {
 	for times, want := range map[int]int{0: 5, 3: 3} {
-		e := fault.Event{Name: "stall", When: fault.When{At: second}, Random: fault.Random{Times: times,
+		e := fault.Event{Name: "stall", When: fault.When{At: second}, Random: fault.Random{MaxCount: times,
 			Every: sim.Constant(2 * time.Second), Length: sim.Distribution{Shape: sim.ShapeUniform, B: time.Second}}}
 		all := fault.Occurrences([]fault.Event{e}, 1, 10*second)
 		if len(all) != want || all[want-1].When.At != sim.Time(2*want-1)*second || all[0].Length == all[1].Length {
@@ -111,10 +111,10 @@ func TestOccurrences(t *testing.T) {
 }
 
 func TestDeadNodeRefusesCommands(t *testing.T) {
-	replica := []fault.Place{{Kind: fault.AtReplica}}
+	replica := []fault.Selector{{Kind: fault.AtReplica}}
 	cl := run(t, fault.Event{Do: fault.DoKill, Nodes: replica, When: fault.When{At: second}},
 		fault.Event{Do: fault.DoTakeover, Nodes: replica, When: fault.When{At: 2 * second}})
-	if e, _ := cl.Timeline.First(wire.EventRefused, 0); e.A != int64(wire.NoProcess) || cl.OwnerOf(0) != 0 {
+	if e, _ := cl.Timeline.First(wire.EventRefused, 0); e.A != int64(wire.NodeNotRunning) || cl.OwnerOf(0) != 0 {
 		t.Errorf("got event %+v and slot 0 owned by node %d; want a rejected command and node 0", e, cl.OwnerOf(0))
 	}
 }

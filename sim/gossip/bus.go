@@ -9,15 +9,15 @@ import (
 // packets on them.
 type bus struct {
 	cluster
-	manual      manual        // kept here because packet headers carry the paused flag
-	blacklist   []blacklisted // forgotten nodes that gossip may not re-add yet
-	Sent, Taken [Types]uint64 // packet counts by type, for CLUSTER INFO
-	Overruns    uint64        // links closed by cluster-link-sendbuf-limit
+	manual         manual           // kept here because packet headers carry the paused flag
+	blacklist      []blacklisted    // forgotten nodes that gossip may not re-add yet
+	Sent, Received [NumTypes]uint64 // packet counts by type, for CLUSTER INFO
+	Overruns       uint64           // links closed by cluster-link-sendbuf-limit
 }
 
 // Publish forwards a pub/sub message of the given size to all other nodes (PUBLISH) or, if
 // shard is true, to the other nodes in this shard (SPUBLISH).
-func (b *bus) Publish(now sim.Time, bytes int, shard bool, f *Facts, out *Out) {
+func (b *bus) Publish(now sim.Time, bytes int, shard bool, f *ReplStatus, out *Out) {
 	b.enter(now, f, out)
 	kind := Publish
 	if shard {
@@ -108,7 +108,7 @@ func (b *bus) freeLink(node slots.Owner) {
 
 // Overrun closes the link to node because its send buffer has exceeded
 // cluster-link-sendbuf-limit (freeClusterLinkOnBufferLimitReached).
-func (b *bus) Overrun(now sim.Time, node slots.Owner, f *Facts, out *Out) {
+func (b *bus) Overrun(now sim.Time, node slots.Owner, f *ReplStatus, out *Out) {
 	b.enter(now, f, out)
 	b.freeLink(node)
 	b.Overruns++
@@ -143,7 +143,7 @@ func (b *bus) sendFirst(node slots.Owner) {
 
 // Connected is called when the outbound link to peer has been established
 // (clusterLinkConnectHandler). It ignores the call if link is not the current link generation.
-func (b *bus) Connected(now sim.Time, peer slots.Owner, link uint8, f *Facts, out *Out) {
+func (b *bus) Connected(now sim.Time, peer slots.Owner, link uint8, f *ReplStatus, out *Out) {
 	b.enter(now, f, out)
 	if b.peer[peer].linkState != linkOpening || b.peer[peer].linkGen != link {
 		return

@@ -16,7 +16,7 @@ func TestClaimsMatchTable(t *testing.T) {
 	const nodes = 5
 	cl := cluster{nodes: newNodes(&Env{Config: schema.Default[Config](), Names: make([]Name, nodes)}, 0)}
 	cl.unassigned = slots.Count
-	cl.table = slots.Whole(slots.None)
+	cl.table = slots.SingleOwner(slots.None)
 	draws := sim.NewStream(1, "test/owners")
 	for i := range uint64(3000) {
 		d := draws.At(i)

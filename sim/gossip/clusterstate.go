@@ -27,7 +27,7 @@ func (cl *cluster) updateClusterState() {
 	}
 	up, reason := true, wire.NoReason
 	if cl.env.RequireFullCoverage && !cl.covered() {
-		up, reason = false, wire.Coverage
+		up, reason = false, wire.NoCoverage
 	}
 	reachable := cl.countVoters()
 	if reachable < cl.quorum() {

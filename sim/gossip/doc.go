@@ -13,7 +13,7 @@
 //   - Call [State.Receive] for each [Packet] that arrives on the cluster bus.
 //   - Call [State.BeforeSleep] at the end of an event loop cycle if [State.Pending] is true.
 //
-// Each call takes the current time and the node's replication status ([Facts]) and appends its
+// Each call takes the current time and the node's replication status ([ReplStatus]) and appends its
 // results to an [Out]: packets to send, actions such as opening a link or promoting the node,
 // and timeline events. The caller is responsible for carrying them out. Other methods execute
 // CLUSTER subcommands, such as [State.SetSlot], or format their replies, such as

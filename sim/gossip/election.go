@@ -76,7 +76,7 @@ func (fo *failover) canStartElection(manual bool) bool {
 		return false
 	}
 	if fo.isDataTooOld() && !manual {
-		fo.logNoElection(wire.DataAge)
+		fo.logNoElection(wire.DataTooOld)
 		return false
 	}
 	return true

@@ -8,7 +8,7 @@ import (
 
 // BumpEpoch executes CLUSTER BUMPEPOCH. The node takes a new configEpoch unless it already has
 // the highest one.
-func (cl *cluster) BumpEpoch(now sim.Time, f *Facts, out *Out) {
+func (cl *cluster) BumpEpoch(now sim.Time, f *ReplStatus, out *Out) {
 	cl.enter(now, f, out)
 	cl.bumpEpoch()
 }

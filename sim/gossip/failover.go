@@ -64,7 +64,7 @@ func (fo *failover) becomePrimary() {
 	} else {
 		fo.broadcastPong(false)
 	}
-	fo.endManualFailover(wire.Won)
+	fo.endManualFailover(wire.FailoverWon)
 	if fo.env.ConfigEpochResetsElection {
 		fo.election.at = longAgo
 	}

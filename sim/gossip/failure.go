@@ -72,7 +72,7 @@ func (d *detector) clearFAILIfNeeded(node slots.Owner) {
 		if d.nowMs-d.timesOf(node).failAt <= 2*d.timeout() {
 			return
 		}
-		reason = wire.NobodyTook
+		reason = wire.NoTakeover
 	}
 	d.setFlag(node, FAIL, false)
 	d.logEvent(wire.Event{Kind: wire.EventFAILCleared, About: node, Reason: reason})

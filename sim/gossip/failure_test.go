@@ -13,7 +13,7 @@ func TestMajorityFlagsFAIL(t *testing.T) {
 	rules, _, _ := Version("redis-7.0")
 	d := detector{}
 	d.nodes = newNodes(&Env{Config: config(5 * time.Second), Rules: rules, Names: make([]Name, 5)}, 0)
-	d.out, d.table = new(Out), slots.Whole(slots.None)
+	d.out, d.table = new(Out), slots.SingleOwner(slots.None)
 	for node := range slots.Owner(5) {
 		d.addNode(node)
 		d.setRole(node, node)

@@ -18,7 +18,7 @@ import (
 type world struct {
 	env     *Env
 	nodes   []*State
-	facts   []Facts
+	facts   []ReplStatus
 	down    []bool
 	lost    []bool // the host is down, so connections time out instead of being refused
 	frozen  []bool
@@ -73,7 +73,7 @@ func newWorld(t failer, version string, seed uint64, primaries, replicas, spare 
 		t.Fatalf("unknown version %q", version)
 	}
 	n := primaries*(1+replicas) + spare
-	w := &world{env: &Env{Config: c, Rules: rules, Seed: seed}, facts: make([]Facts, n), down: make([]bool, n),
+	w := &world{env: &Env{Config: c, Rules: rules, Seed: seed}, facts: make([]ReplStatus, n), down: make([]bool, n),
 		lost: make([]bool, n), frozen: make([]bool, n), inbox: make([][]event, n), side: make([]int, n),
 		delay: 100 * time.Microsecond, ticks: sim.NewStream(seed, "test/ticks"), ticked: make([]uint64, n)}
 	layout := &Layout{Slots: slots.Even(primaries), Epochs: make([]uint64, n)}
@@ -150,14 +150,14 @@ func (w *world) deliver(e event) {
 	s := w.nodes[e.to]
 	switch e.kind {
 	case tick:
-		w.call(e.to, func(f *Facts, out *Out) { s.Tick(w.now, f, out) })
+		w.call(e.to, func(f *ReplStatus, out *Out) { s.Tick(w.now, f, out) })
 	case cycle:
 		if s.Pending() {
-			w.call(e.to, func(*Facts, *Out) {})
+			w.call(e.to, func(*ReplStatus, *Out) {})
 		}
 	case arrive:
 		if w.isLinked(e) {
-			w.call(e.to, func(f *Facts, out *Out) { s.Receive(w.now, e.packet, e.link, e.back, f, out) })
+			w.call(e.to, func(f *ReplStatus, out *Out) { s.Receive(w.now, e.packet, e.link, e.back, f, out) })
 		}
 		w.env.Release(e.packet)
 	case dial:
@@ -174,11 +174,11 @@ func (w *world) deliver(e event) {
 			w.after(w.delay, event{kind: answer, from: e.to, to: e.from, link: e.link})
 		}
 	case connected:
-		w.call(e.to, func(f *Facts, out *Out) { s.Connected(w.now, e.from, e.link, f, out) })
+		w.call(e.to, func(f *ReplStatus, out *Out) { s.Connected(w.now, e.from, e.link, f, out) })
 	case closed:
-		w.call(e.to, func(f *Facts, out *Out) { s.Closed(w.now, e.from, out) })
+		w.call(e.to, func(f *ReplStatus, out *Out) { s.Closed(w.now, e.from, out) })
 	case refused:
-		w.call(e.to, func(f *Facts, out *Out) { s.Refused(w.now, e.from, e.link, out) })
+		w.call(e.to, func(f *ReplStatus, out *Out) { s.Refused(w.now, e.from, e.link, out) })
 	}
 }
 
@@ -194,7 +194,7 @@ func (w *world) isLinked(e event) bool {
 
 // call runs do on node i, finishes the event loop cycle, and performs the resulting actions
 // and sends.
-func (w *world) call(i slots.Owner, do func(*Facts, *Out)) {
+func (w *world) call(i slots.Owner, do func(*ReplStatus, *Out)) {
 	s, f := w.nodes[i], &w.facts[i]
 	if f.LinkUp {
 		primaryID := s.PrimaryOf(i)
@@ -243,7 +243,7 @@ func (w *world) kill(i int) {
 func (w *world) closeLinks(i int) {
 	for j := range w.nodes {
 		if j != i && !w.down[j] {
-			w.call(slots.Owner(j), func(f *Facts, out *Out) { w.nodes[j].Closed(w.now, slots.Owner(i), out) })
+			w.call(slots.Owner(j), func(f *ReplStatus, out *Out) { w.nodes[j].Closed(w.now, slots.Owner(i), out) })
 		}
 	}
 }
@@ -259,7 +259,7 @@ func (w *world) restart(i int) {
 	}
 	w.down[i], w.lost[i], w.frozen[i] = false, false, false
 	w.facts[i].LinkUp = false
-	w.call(slots.Owner(i), func(f *Facts, out *Out) { w.nodes[i].Restart(w.now, out) })
+	w.call(slots.Owner(i), func(f *ReplStatus, out *Out) { w.nodes[i].Restart(w.now, out) })
 }
 
 // thaw resumes a frozen process and delivers the events that arrived in the meantime.

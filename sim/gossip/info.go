@@ -50,8 +50,8 @@ func (s *State) ClusterInfo() string {
 	line("cluster_my_epoch", s.shardEpoch())
 	for _, dir := range []struct {
 		name   string
-		counts *[Types]uint64
-	}{{"sent", &s.Sent}, {"received", &s.Taken}} {
+		counts *[NumTypes]uint64
+	}{{"sent", &s.Sent}, {"received", &s.Received}} {
 		total := uint64(0)
 		for _, m := range messageTypes {
 			if n := dir.counts[m.typ]; n > 0 {

@@ -96,7 +96,7 @@ func (s *State) loadCounters(info string) {
 			case "cluster_stats_messages_" + m.name + "_sent":
 				s.Sent[m.typ] = count
 			case "cluster_stats_messages_" + m.name + "_received":
-				s.Taken[m.typ] = count
+				s.Received[m.typ] = count
 			}
 		}
 	}
@@ -110,7 +110,7 @@ func TestRepliesMatchRedis(t *testing.T) {
 	s.loadCounters(info)
 	shards := sample(t, "cluster_shards_resp2_raw.txt")
 	offsets := regexp.MustCompile(`(?s)id\n([0-9a-f]{40})\n.*?replication-offset\n(\d+)`)
-	facts := Facts{}
+	facts := ReplStatus{}
 	for _, m := range offsets.FindAllStringSubmatch(shards, -1) {
 		offset, _ := strconv.ParseUint(m[2], 10, 64)
 		for _, node := range s.roster {
@@ -142,7 +142,7 @@ func TestTopologySize(t *testing.T) {
 		rapid.Check(t, func(rt *rapid.T) {
 			s := fromSample(t, sample(t, "cluster_nodes.txt"))
 			s.env.Rules, _, _ = Version(version)
-			facts := Facts{Offset: rapid.Uint64Range(0, 1).Draw(rt, "offset")}
+			facts := ReplStatus{Offset: rapid.Uint64Range(0, 1).Draw(rt, "offset")}
 			var primaries []slots.Owner
 			for _, node := range s.roster {
 				s.peer[node].offset = rapid.Uint64Range(0, 1).Draw(rt, "peer offset")

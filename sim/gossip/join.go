@@ -60,7 +60,7 @@ func (b *bus) Forget(now sim.Time, node slots.Owner, out *Out) {
 	case !b.isMember(node):
 		b.refuse(wire.UnknownNode, node, 0)
 	case node == b.self:
-		b.refuse(wire.ForgetsItself, node, 0)
+		b.refuse(wire.ForgetsSelf, node, 0)
 	case b.peer[b.self].primary == node:
 		b.refuse(wire.ForgetsPrimary, node, 0)
 	default:

@@ -55,7 +55,7 @@ func New(env *Env, self slots.Owner, layout *Layout) *State {
 		s.pong[self] = longAgo // in these versions, gossip also updates a node's own pong time
 	}
 	if layout.PrimaryOf[self] == slots.None {
-		s.table = slots.Whole(slots.None)
+		s.table = slots.SingleOwner(slots.None)
 		s.setRole(self, self)
 		s.ok, s.firstCall = false, never
 	} else {

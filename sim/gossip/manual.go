@@ -34,12 +34,12 @@ func noManual() manual { return manual{end: never, replica: slots.None} }
 // Failover executes CLUSTER FAILOVER. The command is refused unless this node is a replica
 // with a known primary. The default mode also requires that the primary has a link and is not
 // flagged FAIL.
-func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *Facts, out *Out) {
+func (fo *failover) Failover(now sim.Time, mode FailoverMode, f *ReplStatus, out *Out) {
 	fo.enter(now, f, out)
 	primary := fo.peer[fo.self].primary
 	switch {
 	case fo.isPrimary(fo.self):
-		fo.refuse(wire.ToReplica, slots.None, 0)
+		fo.refuse(wire.FailoverOnPrimary, slots.None, 0)
 		return
 	case primary == slots.None:
 		fo.refuse(wire.PrimaryUnknown, slots.None, 0)
@@ -113,7 +113,7 @@ func (fo *failover) stepManualFailover() {
 // (manualFailoverCheckTimeout).
 func (fo *failover) checkManualFailover() {
 	if fo.manual.end != never && fo.manual.end < fo.nowMs {
-		fo.endManualFailover(wire.TimedOut)
+		fo.endManualFailover(wire.FailoverTimedOut)
 	}
 }
 

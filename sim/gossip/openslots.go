@@ -53,9 +53,9 @@ func (o *openSlots) close(slot slots.Slot, importing bool) bool {
 	return found
 }
 
-// Open returns this node's migrating and importing slots. The slice aliases internal storage
+// OpenSlots returns this node's migrating and importing slots. The slice aliases internal storage
 // and may be changed by later calls.
-func (cl *cluster) Open() []wire.OpenSlot { return cl.openSlots }
+func (cl *cluster) OpenSlots() []wire.OpenSlot { return cl.openSlots }
 
 // MigratingTo returns the node that slot is migrating to, and whether it is migrating.
 func (cl *cluster) MigratingTo(slot slots.Slot) (slots.Owner, bool) {
@@ -72,7 +72,7 @@ func (cl *cluster) ImportingFrom(slot slots.Slot) (slots.Owner, bool) {
 // (verifyClusterConfigWithData). The holds function reports whether the node has keys in a
 // slot. The node claims such slots if they are unassigned, and marks them as importing if
 // another node owns them.
-func (cl *cluster) VerifyKeys(now sim.Time, holds func(slots.Slot) bool, f *Facts, out *Out) {
+func (cl *cluster) VerifyKeys(now sim.Time, holds func(slots.Slot) bool, f *ReplStatus, out *Out) {
 	cl.enter(now, f, out)
 	if !cl.isPrimary(cl.self) {
 		return
@@ -95,8 +95,8 @@ func (cl *cluster) VerifyKeys(now sim.Time, holds func(slots.Slot) bool, f *Fact
 	r.flush()
 }
 
-// AdoptOpen replaces a replica's open slots with its primary's after a full resync.
-func (cl *cluster) AdoptOpen(now sim.Time, list []wire.OpenSlot) {
+// AdoptOpenSlots replaces a replica's open slots with its primary's after a full resync.
+func (cl *cluster) AdoptOpenSlots(now sim.Time, list []wire.OpenSlot) {
 	cl.enter(now, nil, nil)
 	cl.openSlots = append(cl.openSlots[:0], list...)
 	cl.todo |= todoSave

@@ -6,9 +6,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Facts holds the node's replication status. A State does not track replication itself, so the
+// ReplStatus holds the node's replication status. A State does not track replication itself, so the
 // caller passes this in.
-type Facts struct {
+type ReplStatus struct {
 	// Offset is the node's replication offset, in bytes (replicationGetSlaveOffset).
 	Offset uint64
 	// LinkUp is true if the node is a replica that is connected to its primary and has
@@ -34,15 +34,15 @@ type Out struct {
 type Effort struct {
 	// Numbers of packets and gossip entries built, and of packets and gossip entries received.
 	// Pub/sub messages are excluded.
-	Built, Entries, Taken, TakenEntries int
-	// Copies counts broadcast packets sent, once per recipient. TakenCopies counts pub/sub
+	Built, Entries, Received, ReceivedEntries int
+	// Copies counts broadcast packets sent, once per recipient. ReceivedCopies counts pub/sub
 	// messages received.
-	Copies, TakenCopies int
-	// Uneventful is the number of heartbeats that were counted as built and received during
-	// the quiet period but left out of Send. UneventfulBytes is their total size in one
+	Copies, ReceivedCopies int
+	// ElidedPackets is the number of heartbeats that were counted as built and received during
+	// the quiet period but left out of Send. ElidedBytes is their total size in one
 	// direction.
-	Uneventful      int
-	UneventfulBytes int64
+	ElidedPackets int
+	ElidedBytes   int64
 	// Saved is true if nodes.conf was written with fsync (clusterSaveConfig). The write blocks
 	// the main thread before any packet is sent.
 	Saved bool

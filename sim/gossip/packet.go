@@ -18,7 +18,7 @@ const (
 	Update       // corrects a stale view of the slots owned by About
 	MFStart      // a replica asks its primary to pause for a manual failover
 	AuthNack     // a refused vote
-	Types        // number of message types
+	NumTypes     // number of message types
 )
 
 // A Packet is a cluster bus message (clusterMsg). A broadcast shares one Packet among all its

@@ -19,7 +19,7 @@ type process struct {
 	// Arguments of the current call, set by enter.
 	now   sim.Time
 	nowMs millis
-	facts *Facts
+	facts *ReplStatus
 	out   *Out
 }
 
@@ -58,7 +58,7 @@ const (
 )
 
 // enter stores the arguments of the current call.
-func (pr *process) enter(now sim.Time, f *Facts, out *Out) {
+func (pr *process) enter(now sim.Time, f *ReplStatus, out *Out) {
 	pr.now, pr.facts, pr.out = now, f, out
 	pr.nowMs = millis(now.Sub(pr.env.quietUntil) / time.Millisecond)
 }

@@ -8,19 +8,19 @@ import (
 // Receive processes an incoming packet (clusterProcessPacket). If back is true, p arrived on
 // this node's outbound link; otherwise it arrived on the link that the sender opened. The link
 // argument is that link's generation.
-func (s *State) Receive(now sim.Time, p *Packet, link uint8, back bool, f *Facts, out *Out) {
+func (s *State) Receive(now sim.Time, p *Packet, link uint8, back bool, f *ReplStatus, out *Out) {
 	s.enter(now, f, out)
 	from := p.Sender
 	if back && (s.peer[from].linkState == linkNone || s.peer[from].linkGen != link) {
 		return // the link has since been closed
 	}
 	if p.Type == Publish || p.Type == PublishShard {
-		out.TakenCopies++
+		out.ReceivedCopies++
 	} else {
-		out.Taken++
+		out.Received++
 	}
-	out.TakenEntries += len(p.Entries)
-	s.Taken[p.Type]++
+	out.ReceivedEntries += len(p.Entries)
+	s.Received[p.Type]++
 	knownSender := s.isMember(from)
 	if knownSender {
 		s.peer[from].dataReceived = s.nowMs

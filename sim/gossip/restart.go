@@ -59,7 +59,7 @@ func (s *State) Restart(now sim.Time, out *Out) {
 	s.iteration, s.pfailNodes, s.dueSoonUntil = 0, 0, longAgo
 	s.needsConnect = !s.isPrimary(s.self) && s.peer[s.self].primary != slots.None
 	s.chains, s.draws.hash = chains{}, s.draws.hash.Sub(0) // a new process has a new hash seed
-	s.Sent, s.Taken = [Types]uint64{}, [Types]uint64{}
+	s.Sent, s.Received = [NumTypes]uint64{}, [NumTypes]uint64{}
 }
 
 // reload resets the state of node to what would be loaded from nodes.conf.

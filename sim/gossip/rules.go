@@ -125,9 +125,9 @@ type Rules struct {
 	EpochFromPrimariesOnly bool
 	// ClaimsFromPrimariesOnly ignores the slot claims in packets from replicas.
 	ClaimsFromPrimariesOnly bool
-	// Unclaimed lets any primary take a slot that its owner no longer claims, regardless of
+	// TracksUnclaimedSlots lets any primary take a slot that its owner no longer claims, regardless of
 	// epochs (owner_not_claiming_slot).
-	Unclaimed bool
+	TracksUnclaimedSlots bool
 	// SlotsFollowRole keeps a primary's slots assigned when it becomes a replica in the same
 	// shard. Otherwise they are unassigned until the new primary claims them.
 	SlotsFollowRole bool
@@ -171,9 +171,9 @@ type Rules struct {
 	SlotsInOnePass bool
 	// NodesInOnePass makes CLUSTER NODES scan the slot table once instead of once per primary.
 	NodesInOnePass bool
-	// NodesTakeLong makes CLUSTER NODES cost four times as much as its slot table scans alone
+	// SlowClusterNodes makes CLUSTER NODES cost four times as much as its slot table scans alone
 	// would.
-	NodesTakeLong bool
+	SlowClusterNodes bool
 	// ClusterSlotsOmitsEmpty omits replicas without data from CLUSTER SLOTS.
 	ClusterSlotsOmitsEmpty bool
 	// CachesClusterSlots caches the CLUSTER SLOTS reply until the topology changes.
@@ -196,9 +196,9 @@ type Rules struct {
 	// survives a failover.
 	OpenSlotsReplicate bool
 
-	// KeysScattered is true if each slot has its own hash table, so that its keys are listed
+	// PerSlotHashTables is true if each slot has its own hash table, so that its keys are listed
 	// in hash order instead of insertion order.
-	KeysScattered bool
+	PerSlotHashTables bool
 	// Atomic says whether the version supports atomic slot migration, and which side drives
 	// it.
 	Atomic Atomic
@@ -268,7 +268,7 @@ type Rules struct {
 	ForgetsHistory    bool  // replicas need a full resync after a failover (PSYNC before 4.0)
 	LoadsHistory      bool  // a restarted primary restores its replication ID, allowing partial resync
 	ReplicatesScripts bool  // replicas run whole scripts instead of receiving their writes (before 5.0)
-	Disk              bool  // full resync uses an RDB file and starts immediately, rather than diskless
+	DiskBasedSync     bool  // full resync uses an RDB file and starts immediately, rather than diskless
 	Backlog           int64 // default repl-backlog-size, in bytes
 	ExpiresPaused     bool  // keys expire while clients are paused, which can break a manual failover
 	CompactTables     bool  // hashes, sets and sorted sets use hashtable.c instead of dict.c

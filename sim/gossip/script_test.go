@@ -114,7 +114,7 @@ func execCommand(w *world, c *golden.Case) string {
 		other = slots.Owner(c.Int("other", 0))
 	}
 	s, from := w.nodes[node], len(w.events)
-	w.call(node, func(f *Facts, out *Out) {
+	w.call(node, func(f *ReplStatus, out *Out) {
 		switch c.Cmd {
 		case "offset":
 			f.Offset, f.LinkUp = uint64(c.Int("is", 0)), c.String("link") != "down" && !s.IsPrimary()
@@ -132,7 +132,7 @@ func execCommand(w *world, c *golden.Case) string {
 			s.Claim(w.now, []slots.Range{r}, uint64(c.Int("epoch", 0)), f, out)
 		case "setslot":
 			action := map[string]wire.SlotAction{"migrating": wire.Migrating, "importing": wire.Importing,
-				"node": wire.ToNode}[c.String("action")]
+				"node": wire.AssignToNode}[c.String("action")]
 			s.SetSlot(w.now, SetSlot{Slot: slots.Slot(c.Int("slot", 0)), Action: action, Node: other}, f, out)
 		default:
 			c.Errorf("unknown command")
@@ -151,7 +151,7 @@ func injectVoteRequest(w *world, c *golden.Case) {
 	p.ConfigEpoch = uint64(c.Int("config", int(p.ConfigEpoch)))
 	p.ForceAck = c.String("force") == "yes"
 	gen, _ := s.Link(to)
-	w.call(to, func(f *Facts, out *Out) { w.nodes[to].Receive(w.now, p, gen, false, f, out) })
+	w.call(to, func(f *ReplStatus, out *Out) { w.nodes[to].Receive(w.now, p, gen, false, f, out) })
 }
 
 // formatEvents prints one line per distinct event, listing the nodes that logged it.

@@ -20,9 +20,9 @@ type SetSlot struct {
 
 // SetSlot executes CLUSTER SETSLOT (clusterCommand). It returns wire.Accepted or the reason
 // the command was refused.
-func (s *State) SetSlot(now sim.Time, c SetSlot, f *Facts, out *Out) wire.Refusal {
+func (s *State) SetSlot(now sim.Time, c SetSlot, f *ReplStatus, out *Out) wire.Refusal {
 	s.enter(now, f, out)
-	if r := s.Refuses(c); r != wire.Accepted {
+	if r := s.CheckSetSlot(c); r != wire.Accepted {
 		return r
 	}
 	switch c.Action {
@@ -37,16 +37,16 @@ func (s *State) SetSlot(now sim.Time, c SetSlot, f *Facts, out *Out) wire.Refusa
 		if migrated || imported {
 			s.logEvent(wire.Event{Kind: wire.EventSlotStable, About: slots.None, A: int64(c.Slot), B: int64(c.Slot)})
 		}
-	case wire.ToNode:
+	case wire.AssignToNode:
 		s.assign(c)
 	}
 	s.todo |= todoSave | todoUpdateState
 	return wire.Accepted
 }
 
-// Refuses validates c without executing it, checking in the same order as Redis. It returns
+// CheckSetSlot validates c without executing it, checking in the same order as Redis. It returns
 // wire.Accepted or the reason the command would be refused.
-func (s *State) Refuses(c SetSlot) wire.Refusal {
+func (s *State) CheckSetSlot(c SetSlot) wire.Refusal {
 	known := c.Action == wire.Stable || c.Node != slots.None && s.isMember(c.Node)
 	switch mine := s.table[c.Slot] == s.self; {
 	case !s.isPrimary(s.self) && !c.Replicated:
@@ -59,13 +59,13 @@ func (s *State) Refuses(c SetSlot) wire.Refusal {
 		return wire.NotOwner
 	case c.Action == wire.Importing && mine:
 		return wire.AlreadyOwner
-	case !known && c.Action == wire.ToNode:
+	case !known && c.Action == wire.AssignToNode:
 		return wire.UnknownNode
 	case !known:
 		return wire.UnknownPeer
 	case c.Action != wire.Stable && s.env.SetSlotRefusesReplicas && !s.isPrimary(c.Node):
 		return wire.TargetNotPrimary
-	case c.Action == wire.ToNode && mine && c.Node != s.self && c.HasKeys:
+	case c.Action == wire.AssignToNode && mine && c.Node != s.self && c.HasKeys:
 		return wire.HoldsKeys
 	}
 	return wire.Accepted

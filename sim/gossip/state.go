@@ -46,7 +46,7 @@ type State struct {
 }
 
 // Tick runs clusterCron. It must be called every 100 ms.
-func (s *State) Tick(now sim.Time, f *Facts, out *Out) {
+func (s *State) Tick(now sim.Time, f *ReplStatus, out *Out) {
 	s.enter(now, f, out)
 	if now < s.env.quietUntil {
 		s.countHeartbeats()
@@ -85,7 +85,7 @@ func (s *State) Pending() bool { return s.todo != 0 }
 
 // BeforeSleep runs the work deferred to the end of the event loop cycle (clusterBeforeSleep).
 // Election steps and state updates that it defers in turn wait for the next cycle.
-func (s *State) BeforeSleep(now sim.Time, f *Facts, out *Out) {
+func (s *State) BeforeSleep(now sim.Time, f *ReplStatus, out *Out) {
 	s.enter(now, f, out)
 	do := s.todo
 	s.todo = 0

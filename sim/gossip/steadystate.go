@@ -116,11 +116,11 @@ func (pong pongTimes) ages(now millis) []millis {
 	return ages
 }
 
-// Rest declares, at the start of a run, that nothing will disturb the cluster or depend on
+// SetQuietUntil declares, at the start of a run, that nothing will disturb the cluster or depend on
 // individual heartbeats before until. In a large cluster this starts a quiet period, during
 // which nodes count heartbeats instead of sending them. The quiet period ends one node timeout
 // before until.
-func (e *Env) Rest(until sim.Time) {
+func (e *Env) SetQuietUntil(until sim.Time) {
 	if e.steady != nil {
 		e.quietUntil = max(0, until.Add(-e.NodeTimeout))
 	}
@@ -136,12 +136,12 @@ func (s *State) countHeartbeats() {
 	s.quietTicks++
 	for _, t := range []Type{Ping, Pong} { // on average, a node receives as many as it sends
 		s.Sent[t] += uint64(pings)
-		s.Taken[t] += uint64(pings)
+		s.Received[t] += uint64(pings)
 	}
 	packets, entries := 2*pings, s.env.gossipEntries(nodes)
-	s.out.Built, s.out.Taken, s.out.Uneventful = packets, packets, packets
-	s.out.Entries, s.out.TakenEntries = packets*entries, packets*entries
-	s.out.UneventfulBytes = int64(packets) * s.env.heartbeatBytes(entries, 0)
+	s.out.Built, s.out.Received, s.out.ElidedPackets = packets, packets, packets
+	s.out.Entries, s.out.ReceivedEntries = packets*entries, packets*entries
+	s.out.ElidedBytes = int64(packets) * s.env.heartbeatBytes(entries, 0)
 }
 
 // endQuiet catches up on the replication offsets that heartbeats would have carried during the

@@ -18,7 +18,7 @@ type TopologySize struct {
 }
 
 // TopologySize returns the counts for this node's replies to CLUSTER SLOTS, SHARDS and NODES.
-func (s *State) TopologySize(f *Facts) TopologySize {
+func (s *State) TopologySize(f *ReplStatus) TopologySize {
 	if s.runs == nil {
 		s.runs = make([]int, s.count())
 		slots.Runs(s.table, s.runs)
@@ -30,15 +30,15 @@ func (s *State) TopologySize(f *Facts) TopologySize {
 			c.Primaries++
 			c.Ranges += runs
 			c.Listed += runs
-		} else if primaryID := s.peer[node].primary; primaryID != slots.None && s.Lists(wire.ClusterSlots, node, f) {
+		} else if primaryID := s.peer[node].primary; primaryID != slots.None && s.ListsNode(wire.ClusterSlots, node, f) {
 			c.Listed += s.runs[primaryID]
 		}
 	}
 	return c
 }
 
-// Lists reports whether the reply to c (CLUSTER SLOTS, SHARDS or NODES) shows node as usable.
-func (s *State) Lists(c wire.Command, node slots.Owner, f *Facts) bool {
+// ListsNode reports whether the reply to c (CLUSTER SLOTS, SHARDS or NODES) shows node as usable.
+func (s *State) ListsNode(c wire.Command, node slots.Owner, f *ReplStatus) bool {
 	hides := c == wire.ClusterShards || c == wire.ClusterSlots && s.env.ClusterSlotsOmitsEmpty
 	return !s.isFailed(node) && (s.isPrimary(node) || !hides || s.offsetOf(node, f) != 0)
 }
@@ -47,13 +47,13 @@ func (s *State) Lists(c wire.Command, node slots.Owner, f *Facts) bool {
 // (clusterReplyMultiBulkSlots), as printed by redis-cli --raw: one value per line, with an
 // empty line for an empty array. It omits failed replicas and, depending on the version,
 // replicas without data.
-func (s *State) ClusterSlots(f *Facts) string {
+func (s *State) ClusterSlots(f *ReplStatus) string {
 	var lines []string
 	for r, owner := range s.table.All {
 		if owner != slots.None {
 			lines = append(lines, strconv.Itoa(int(r.First)), strconv.Itoa(int(r.Last)))
 			for i, node := range s.shardOf(owner) {
-				if i == 0 || s.Lists(wire.ClusterSlots, node, f) {
+				if i == 0 || s.ListsNode(wire.ClusterSlots, node, f) {
 					name := &s.env.Names[node]
 					lines = append(lines, name.Host, strconv.Itoa(name.Port), s.id(node), "")
 				}
@@ -65,7 +65,7 @@ func (s *State) ClusterSlots(f *Facts) string {
 
 // ClusterShards returns the RESP2 reply to CLUSTER SHARDS in Redis 7.0 format
 // (clusterReplyShards), as printed by redis-cli --raw.
-func (s *State) ClusterShards(f *Facts) string {
+func (s *State) ClusterShards(f *ReplStatus) string {
 	var lines []string
 	for _, primary := range s.roster {
 		if !s.isPrimary(primary) {
@@ -88,7 +88,7 @@ func (s *State) ClusterShards(f *Facts) string {
 }
 
 // nodeDetails returns node's fields in the CLUSTER SHARDS reply (addNodeDetailsToShardReply).
-func (s *State) nodeDetails(node slots.Owner, f *Facts) []string {
+func (s *State) nodeDetails(node slots.Owner, f *ReplStatus) []string {
 	role, health, offset := "master", "online", s.offsetOf(node, f)
 	if !s.isPrimary(node) {
 		role = "replica"
@@ -111,7 +111,7 @@ func (s *State) shardOf(primary slots.Owner) []slots.Owner {
 
 // offsetOf returns node's replication offset, taken from f for this node and from the last
 // packet for any other.
-func (s *State) offsetOf(node slots.Owner, f *Facts) uint64 {
+func (s *State) offsetOf(node slots.Owner, f *ReplStatus) uint64 {
 	if node == s.self {
 		return f.Offset
 	}

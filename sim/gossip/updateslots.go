@@ -67,7 +67,7 @@ func (cl *cluster) slotsWon(sender slots.Owner, epoch uint64, claim *Claim) (won
 	}
 	for w := range claim {
 		won[w] = claim[w] &^ theirs[w]
-		if cl.unclaimed[w] &^= claim[w] & theirs[w]; cl.env.Unclaimed {
+		if cl.unclaimed[w] &^= claim[w] & theirs[w]; cl.env.TracksUnclaimedSlots {
 			cl.unclaimed[w] |= theirs[w] &^ claim[w]
 		}
 	}

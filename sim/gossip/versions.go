@@ -35,7 +35,7 @@ var versions = []version{
 			*r = Rules{PingsUnconnected: true, ThreeGossipEntries: true,
 				FixedElectionDelay: 500 * time.Millisecond, NeedsSlots: true, OneVotePerShard: true,
 				ImportProtected:      true,
-				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, Disk: true, Backlog: mib,
+				ManualFailoverByCron: true, ForgetsHistory: true, ReplicatesScripts: true, DiskBasedSync: true, Backlog: mib,
 				StreamRead: 16 * kib, LimitsReplicaWrites: true, ForgetsReplDownSince: true,
 				ConnectsInReplicationCron: true, ReplicatesRelativeTTL: true,
 				// Memory use was measured on 7.0.15, except for the slot-to-keys radix tree,
@@ -68,9 +68,9 @@ var versions = []version{
 		r.NodesInOnePass, r.EvictsWithoutTimeLimit, r.PausesReads = true, false, false
 	}},
 	{"redis-7.0", "7.0.15", "writes resume after manual failover; diskless full resync by default", func(r *Rules) {
-		r.Unclaimed, r.NoSubReplicas, r.PauseOutlivesFailover = true, true, false
+		r.TracksUnclaimedSlots, r.NoSubReplicas, r.PauseOutlivesFailover = true, true, false
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
-		r.LoadsHistory, r.Disk, r.StreamRead = true, false, 32*kib // limited by the free space in the query buffer
+		r.LoadsHistory, r.DiskBasedSync, r.StreamRead = true, false, 32*kib // limited by the free space in the query buffer
 		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
 		r.ChildFreesMemory, r.Memory.InCluster = true, 16
 	}},
@@ -80,7 +80,7 @@ var versions = []version{
 		r.PropagatesForget, r.SolePrimaryEscalatesPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
 	{"redis-7.4", "7.4.1", "slots stay assigned during a failover; one hash table per slot", func(r *Rules) {
-		r.SkipsReceiver, r.SlotsFollowRole, r.NewPrimaryGetsSlots, r.KeysScattered = true, true, true, true
+		r.SkipsReceiver, r.SlotsFollowRole, r.NewPrimaryGetsSlots, r.PerSlotHashTables = true, true, true, true
 		r.AcceptsPerCycle, r.Memory.InCluster = 10, 8
 	}},
 	{"redis-8", "commit 14dd59ab of April 2025, near 8.0.0", "each I/O thread owns its connections", func(r *Rules) {
@@ -126,7 +126,7 @@ var versions = []version{
 		r.ReconnectBudget, r.DelayScalesWithTimeout, r.ImmediateElection = true, true, true
 		r.NoReportsAfterFAIL, r.ReportsBySecond, r.PongTimesOfHealthyOnly = true, true, true
 		r.Atomic = AtomicPush
-		r.NewPrimaryGetsSlots, r.UpdatesStateFirst, r.NodesTakeLong = true, true, true
+		r.NewPrimaryGetsSlots, r.UpdatesStateFirst, r.SlowClusterNodes = true, true, true
 		r.StreamRead *= 25
 	}},
 	{"valkey-9.1", "9.1.0", "the best replica skips the election delay",

@@ -52,7 +52,7 @@ func (fo *failover) checkVoteRequest(p *Packet) (reason wire.Reason, newer slots
 	case !fo.isFailed(primary) && !p.ForceAck:
 		return wire.PrimaryUp, slots.None
 	case fo.env.OneVotePerShard && fo.nowMs-fo.timesOf(primary).votedAt < 2*fo.timeout():
-		return wire.VotedShard, slots.None
+		return wire.VotedForShard, slots.None
 	}
 	if newer := fo.newerOwner(p); newer != slots.None {
 		return wire.StaleSlots, newer

@@ -114,8 +114,8 @@ func (c *CopyOnWrite) Write(key wire.Key, bytes uint32, released float64) int64 
 	return copied
 }
 
-// Counts reports whether c is tracking a fork. It is false for the zero value.
-func (c *CopyOnWrite) Counts() bool { return c.db != nil }
+// Active reports whether c is tracking a fork. It is false for the zero value.
+func (c *CopyOnWrite) Active() bool { return c.db != nil }
 
-// Bytes returns the peak memory used by copied pages.
-func (c *CopyOnWrite) Bytes() int64 { return c.peak }
+// PeakBytes returns the peak memory used by copied pages.
+func (c *CopyOnWrite) PeakBytes() int64 { return c.peak }

@@ -33,13 +33,13 @@ func TestCopyOnWrite(t *testing.T) {
 		k := &Keys{Dataset: Dataset{Count: test.keys, Values: slices.Repeat([]uint32{test.value}, test.keys)},
 			Overhead: Overhead{Key: 72}}
 		db := New(k, 0, 0)
-		c, draws := db.Fork(slots.Whole(0), 0), sim.NewStream(1, "keys")
+		c, draws := db.Fork(slots.SingleOwner(0), 0), sim.NewStream(1, "keys")
 		last := slices.Max(slices.Collect(maps.Keys(test.copied)))
 		for i := 1; i <= last; i++ {
 			c.Write(wire.Key(sim.Below(draws.At(uint64(i)), test.keys)), test.value,
 				test.until*float64(i)/float64(last))
 			want, measured := test.copied[i]
-			if got := float64(c.Bytes()) / 1e6; measured && math.Abs(got/want-1) > 0.2 {
+			if got := float64(c.PeakBytes()) / 1e6; measured && math.Abs(got/want-1) > 0.2 {
 				t.Errorf("%d keys of %d bytes: %d SETs copied %.1f MB, want %.1f", test.keys, test.value, i, got, want)
 			}
 		}

@@ -55,22 +55,22 @@ func newTwoShards(count int) (k *Keys, first, second, replica *DB) {
 // them.
 func TestDelete(t *testing.T) {
 	k, first, second, replica := newTwoShards(10)
-	if !first.Has(0, 4) || first.Has(1, 5) || !second.Has(1, 5) || first.KeysIn(0) != 5 || k.Index.Sparse() == false {
+	if !first.Has(0, 4) || first.Has(1, 5) || !second.Has(1, 5) || first.CountKeysInSlot(0) != 5 || k.Index.Sparse() == false {
 		t.Fatal("initial keys are not on the owners of their slots")
 	}
-	if got := first.Write(0, wire.DEL, 0, 4); got != Removed || !first.Lacks(0, 4) || !k.Index.Gone(4) {
+	if got := first.Write(0, wire.DEL, 0, 4); got != Removed || !first.IsMissing(0, 4) || !k.Index.Gone(4) {
 		t.Errorf("DEL returned change %d, want Removed and the key gone", got)
 	}
 	if got := first.Write(0, wire.DEL, 0, 4); got != Unchanged {
 		t.Errorf("second DEL returned change %d, want Unchanged", got)
 	}
-	if first.Differs(replica) != 0 || replica.Put(4, false) != Removed || first.Differs(replica) != slots.Count {
+	if first.FirstDifferentSlot(replica) != 0 || replica.Put(4, false) != Removed || first.FirstDifferentSlot(replica) != slots.Count {
 		t.Error("replica should differ from its primary only until it applies the DEL")
 	}
 	if first.Write(0, wire.EXPIRE, 0, 4) != Unchanged || first.Write(0, wire.SET, 0, 4) != Added || k.Index.Gone(4) {
 		t.Error("SET should recreate a deleted key and EXPIRE should not")
 	}
-	if got := first.Newest(0, 3, nil); len(got) != 3 || got[0] != 8 || got[2] != 4 {
+	if got := first.GetKeysInSlot(0, 3, nil); len(got) != 3 || got[0] != 8 || got[2] != 4 {
 		t.Errorf("GETKEYSINSLOT = %v, want [8 6 4]", got)
 	}
 }
@@ -94,8 +94,8 @@ func TestRename(t *testing.T) {
 func TestLoss(t *testing.T) {
 	k, first, _, replica := newTwoShards(10)
 	snapshot := replica.Snapshot()
-	first.GiveAway(2, true)
-	k.Index.Lose(2, GivenAway)
+	first.RemoveMigrated(2, true)
+	k.Index.RecordLoss(2, Migrated)
 	first.Delete(4)
 	replica.Replace(first.Snapshot(), Replaced)
 	if k.Index.Loss(2) != Replaced || k.Index.Loss(4) != Replaced || k.Index.Loss(6) != NotLost || replica.Has(0, 4) {

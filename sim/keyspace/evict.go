@@ -16,7 +16,7 @@ type Deletion struct {
 	Elements uint32        // length of the value if it was a list
 	Change   Change        // Unchanged if the DB has no Index
 	At       sim.Time      // when the deletion finished
-	Took     time.Duration // CPU time, including the search for an eviction victim
+	Duration time.Duration // CPU time, including the search for an eviction victim
 }
 
 // deleteInternal deletes an expired or evicted key. The deletion starts at from and takes
@@ -29,7 +29,7 @@ func (db *DB) deleteInternal(from sim.Time, work time.Duration, key wire.Key) De
 			d.Elements = db.Elements[key]
 		}
 	}
-	d.At, d.Took = from.Add(work), work
+	d.At, d.Duration = from.Add(work), work
 	d.Change = db.Delete(key)
 	return d
 }
@@ -62,7 +62,7 @@ func (db *DB) PerformEvictions(at sim.Time, bytes int64) (deleted []Deletion, un
 	}
 	db.deleted = db.deleted[:0]
 	limit := sim.Never
-	if !db.EvictsWithoutTimeLimit {
+	if !db.NoEvictionTimeLimit {
 		limit = at.Add(min(db.Memory.timeLimit(), time.Duration(sim.Never-at)))
 	}
 	for u.bytes+db.overheadBytes() > bytes {

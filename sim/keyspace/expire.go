@@ -49,11 +49,11 @@ func (x *Expires) SetExpire(at sim.Time, m *wire.Message, key wire.Key) {
 	switch {
 	case m.Command.Deletes():
 		x.At[key] = 0
-	case m.TTL > 0 && (m.Command == wire.SET || m.Command.Ends()):
-		if exists || m.Command.Grows() {
+	case m.TTL > 0 && (m.Command == wire.SET || m.Command.SetsTTL()):
+		if exists || m.Command.DenyOOM() {
 			x.At[key] = at + min(sim.Time(m.TTL), sim.Never-at)
 		}
-	case m.Command == wire.SET || m.Command == wire.SETEX || m.Command == wire.MSET || !exists && m.Command.Grows():
+	case m.Command == wire.SET || m.Command == wire.SETEX || m.Command == wire.MSET || !exists && m.Command.DenyOOM():
 		x.At[key] = sim.Never
 	}
 }
@@ -62,11 +62,11 @@ func (x *Expires) SetExpire(at sim.Time, m *wire.Message, key wire.Key) {
 // expiry time and whether the command took effect. If the lock is already held, it marks m
 // as a nil reply.
 func (x *Expires) Lock(at sim.Time, m *wire.Message) (until sim.Time, changed bool) {
-	m.Flags &^= wire.Nil
+	m.Flags &^= wire.FlagNil
 	switch {
 	case m.Command.Deletes():
 	case x.locks[m.Key] > at:
-		m.Flags |= wire.Nil
+		m.Flags |= wire.FlagNil
 		return x.locks[m.Key], false
 	default:
 		until = at.Add(m.TTL)
@@ -164,7 +164,7 @@ func (db *DB) expireBatch(at sim.Time, view *slots.Table, owner slots.Owner) (un
 			continue
 		}
 		x.foundKeys = true
-		if e := expires[key]; e == 0 || e == sim.Never || db.Lacks(slot, key) {
+		if e := expires[key]; e == 0 || e == sim.Never || db.IsMissing(slot, key) {
 			skipped++
 			continue
 		}

@@ -24,7 +24,7 @@ type Index struct {
 	absent sim.Bitset[wire.Key] // keys that do not exist initially
 	gone   sim.Bitset[wire.Key] // see Gone
 	holes  []slots.Slot         // slots that contain absent keys
-	losses []Loss               // cause of loss for each key; nil if none were lost
+	losses []LossCause          // cause of loss for each key; nil if none were lost
 	moved  slots.Set            // see Moved
 }
 
@@ -70,7 +70,7 @@ func (x *Index) build() {
 	}
 	var hashed []uint64 // hash in the high half, key in the low; sorts faster than with a comparator
 	for slot := range slots.Slot(slots.Count) {
-		keys := x.In(slot)
+		keys := x.KeysIn(slot)
 		hashed = hashed[:0]
 		for _, key := range keys {
 			hashed = append(hashed, sim.Mix(uint64(key))>>32<<32|uint64(key))
@@ -82,14 +82,14 @@ func (x *Index) build() {
 	}
 }
 
-// Lack marks keys as not existing at the start of the run.
-func (x *Index) Lack(keys []wire.Key) {
+// MarkAbsent marks keys as not existing at the start of the run.
+func (x *Index) MarkAbsent(keys []wire.Key) {
 	for _, key := range keys {
 		x.absent.Put(key, true)
 	}
 	x.gone = slices.Clone(x.absent)
 	for slot := range slots.Slot(slots.Count) {
-		if slices.ContainsFunc(x.In(slot), x.absent.Has) {
+		if slices.ContainsFunc(x.KeysIn(slot), x.absent.Has) {
 			x.holes = append(x.holes, slot)
 		}
 	}
@@ -99,22 +99,22 @@ func (x *Index) Lack(keys []wire.Key) {
 // or it was deleted, expired or evicted.
 func (x *Index) Gone(key wire.Key) bool { return x.gone.Has(key) }
 
-// In returns the keys that hash to slot, ordered by number unless [Index.Scatter] was
+// KeysIn returns the keys that hash to slot, ordered by number unless [Index.Scatter] was
 // called. The caller must not modify the result.
-func (x *Index) In(slot slots.Slot) []wire.Key {
+func (x *Index) KeysIn(slot slots.Slot) []wire.Key {
 	x.build()
 	return x.keys[x.first[slot]:x.first[slot+1]]
 }
 
-// Move records that slot or its keys may have moved to another node.
-func (x *Index) Move(slot slots.Slot) { x.moved.Add(slot) }
+// MarkMoved records that slot or its keys may have moved to another node.
+func (x *Index) MarkMoved(slot slots.Slot) { x.moved.Add(slot) }
 
 // Moved reports whether slot has been opened for migration or has changed owner during the
 // run.
 func (x *Index) Moved(slot slots.Slot) bool { return x.moved.Has(slot) }
 
-// Value returns the size of key's value in bytes.
-func (x *Index) Value(key wire.Key) uint32 { return x.value[key] }
+// ValueSize returns the size of key's value in bytes.
+func (x *Index) ValueSize(key wire.Key) uint32 { return x.value[key] }
 
 // MeanValueSize returns the mean value size of keys in bytes, or 0 if keys is empty.
 func (x *Index) MeanValueSize(keys []wire.Key) uint32 {

@@ -51,11 +51,11 @@ func (k *KeySet) split(x *Index, slot slots.Slot) *slotKeys {
 	if i := k.position[slot]; i > 0 {
 		return &k.slots[i-1]
 	}
-	n := len(x.In(slot))
+	n := len(x.KeysIn(slot))
 	s := slotKeys{slot: slot, has: make([]uint64, (n+63)/64)}
 	if k.whole.Has(slot) {
 		k.whole.Remove(slot)
-		for rank, key := range x.In(slot) {
+		for rank, key := range x.KeysIn(slot) {
 			if !x.absent.Has(key) {
 				s.put(uint32(rank), true)
 			}
@@ -92,7 +92,7 @@ func (k *KeySet) hasNth(slot slots.Slot, rank int) bool {
 // count returns the number of keys that the set contains in slot.
 func (k *KeySet) count(x *Index, slot slots.Slot) int {
 	if k.whole.Has(slot) {
-		return len(x.In(slot))
+		return len(x.KeysIn(slot))
 	}
 	if s := k.splitKeys(slot); s != nil {
 		return int(s.count)
@@ -135,7 +135,7 @@ func (s *slotKeys) put(rank uint32, has bool) bool {
 // newest appends up to count keys in descending rank order, because CLUSTER GETKEYSINSLOT
 // lists the most recently added key first.
 func (s *slotKeys) newest(x *Index, count int, keys []wire.Key) []wire.Key {
-	all := x.In(s.slot)
+	all := x.KeysIn(s.slot)
 	for len(s.has) > 0 && s.has[len(s.has)-1] == 0 { // a migration empties the slot from the end
 		s.has = s.has[:len(s.has)-1]
 	}

@@ -44,8 +44,8 @@ func (db *DB) SetPolicy(policy string) {
 	}
 }
 
-// ForgetFrequencies resets the LFU counters. Call it when the process exits.
-func (db *DB) ForgetFrequencies() {
+// ResetLFU resets the LFU counters. Call it when the process exits.
+func (db *DB) ResetLFU() {
 	if db.lfu != nil {
 		db.trackFrequency(lfuInit)
 	}
@@ -96,9 +96,9 @@ func (l *lfu) touch(at sim.Time, key wire.Key, draw uint64) {
 	l.counter[o], l.minute[o] = c, minuteOf(at)
 }
 
-// TracksUse reports whether the node tracks key accesses, and so whether [DB.Touch] has any
+// TracksAccess reports whether the node tracks key accesses, and so whether [DB.Touch] has any
 // effect.
-func (db *DB) TracksUse() bool { return db.lfu != nil || db.used != nil }
+func (db *DB) TracksAccess() bool { return db.lfu != nil || db.used != nil }
 
 // Touch records an access to key. The draw argument selects the random number for the LFU
 // increment. Only primaries update the LRU clock, which all nodes share.
@@ -111,9 +111,9 @@ func (db *DB) Touch(at sim.Time, key wire.Key, draw uint64, primary bool) {
 	}
 }
 
-// Hottest returns the highest LFU counter among the keys in the slots that view assigns to
+// MaxLFUCounter returns the highest LFU counter among the keys in the slots that view assigns to
 // owner, or 0 without an LFU policy.
-func (db *DB) Hottest(at sim.Time, view *slots.Table, owner slots.Owner) (highest uint8) {
+func (db *DB) MaxLFUCounter(at sim.Time, view *slots.Table, owner slots.Owner) (highest uint8) {
 	if db.lfu != nil {
 		db.EachOwned(view, owner, func(key wire.Key) { highest = max(highest, db.lfu.decayed(at, key)) })
 	}

@@ -64,9 +64,9 @@ func (db *DB) Push(at sim.Time, slot slots.Slot, key wire.Key, bytes uint32) {
 	db.resize(key, db.Elements[key]+1, uint32(min(sum, math.MaxUint32)))
 }
 
-// PopsNothing reports whether m is an LPOP on a missing list. Such a command is not
+// IsEmptyPop reports whether m is an LPOP on a missing list. Such a command is not
 // replicated.
-func (db *DB) PopsNothing(at sim.Time, m *wire.Message) bool {
+func (db *DB) IsEmptyPop(at sim.Time, m *wire.Message) bool {
 	if m.Command != wire.LPOP || !db.IsList(m.Key) {
 		return false
 	}
@@ -116,9 +116,9 @@ func (k *Keys) countLists() *listTotals {
 	return l
 }
 
-// Lists returns the total number of elements in all lists and the greatest length that any
+// ListStats returns the total number of elements in all lists and the greatest length that any
 // list has reached.
-func (k *Keys) Lists() (elements int64, longest uint32) { return k.lists.elements, k.lists.longest }
+func (k *Keys) ListStats() (elements int64, longest uint32) { return k.lists.elements, k.lists.longest }
 
 // LongestList returns the list that is currently longest and its length. The length is 0 if
 // there are no lists.

@@ -34,7 +34,7 @@ func TestLists(t *testing.T) {
 		commands := []wire.Command{wire.LPUSH, wire.LPUSH, wire.LPOP, wire.LPOP, wire.HGETALL, wire.DEL}
 		for i, c := range rapid.SliceOf(rapid.SampledFrom(commands)).Draw(t, "commands") {
 			at := sim.Time(i)
-			if nothing := db.PopsNothing(at, &wire.Message{Command: c}); nothing != (c == wire.LPOP && length == 0) {
+			if nothing := db.IsEmptyPop(at, &wire.Message{Command: c}); nothing != (c == wire.LPOP && length == 0) {
 				t.Fatalf("%v on %d elements: PopsNothing = %v", c, length, nothing)
 			} else if nothing || !c.Writes() {
 				continue
@@ -51,9 +51,9 @@ func TestLists(t *testing.T) {
 		if length > 0 {
 			bytes = clusterOverhead.Key + clusterOverhead.collectionBytes(List, int64(length), element*int64(length))
 		}
-		total, _ := db.Lists()
+		total, _ := db.ListStats()
 		if _, used := db.UsedMemory(); int(db.Elements[0]) != length || int(total) != length ||
-			db.Has(0, 0) != (length > 0) || used != bytes || db.MemoryError(true) != 0 {
+			db.Has(0, 0) != (length > 0) || used != bytes || db.AccountingError(true) != 0 {
 
 			t.Fatalf("got %d elements, %d bytes, exists %v; want %d elements, %d bytes", db.Elements[0], used,
 				db.Has(0, 0), length, bytes)

@@ -5,29 +5,29 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Loss is the reason that a node lost its copy of a key that no client deleted.
-type Loss uint8
+// A LossCause is the reason that a node lost its copy of a key that no client deleted.
+type LossCause uint8
 
-// Causes of loss. [GivenAway] is normally harmless; the later ones lose data unless another
+// Causes of loss. [Migrated] is normally harmless; the later ones lose data unless another
 // node has a copy.
 const (
-	NotLost   Loss = iota
-	GivenAway      // MIGRATE deleted it after the target acknowledged it
-	Dropped        // its slot passed to another node (delKeysInSlot)
-	Replaced       // the node loaded a snapshot without it
-	Erased         // the process restarted without its data
-	Down           // the node that holds it is down
-	Losses         // number of causes
+	NotLost       LossCause = iota
+	Migrated                // MIGRATE deleted it after the target acknowledged it
+	Dropped                 // its slot passed to another node (delKeysInSlot)
+	Replaced                // the node loaded a snapshot without it
+	Erased                  // the process restarted without its data
+	Down                    // the node that holds it is down
+	NumLossCauses           // number of causes
 )
 
-var lossNames = [Losses]string{"untouched", "given-away", "dropped", "replaced", "erased", "down"}
+var lossNames = [NumLossCauses]string{"untouched", "given-away", "dropped", "replaced", "erased", "down"}
 
 // String returns a short name for l.
-func (l Loss) String() string { return lossNames[l] }
+func (l LossCause) String() string { return lossNames[l] }
 
 // Reason returns a phrase for reports that explains why the keys were lost.
-func (l Loss) Reason() string {
-	return [Losses]string{
+func (l LossCause) Reason() string {
+	return [NumLossCauses]string{
 		"the cause is unknown",
 		"no loss was recorded after the migration to the new owner",
 		"a node deleted its copy after losing ownership of the slot",
@@ -37,28 +37,28 @@ func (l Loss) Reason() string {
 	}[l]
 }
 
-// Loss returns the most recent cause of loss for key. [GivenAway] is returned only if no
+// Loss returns the most recent cause of loss for key. [Migrated] is returned only if no
 // other cause was recorded.
-func (x *Index) Loss(key wire.Key) Loss {
+func (x *Index) Loss(key wire.Key) LossCause {
 	if x.losses == nil {
 		return NotLost
 	}
 	return x.losses[key]
 }
 
-// Lose records that a copy of key was lost for reason l.
-func (x *Index) Lose(key wire.Key, l Loss) {
+// RecordLoss records that a copy of key was lost for reason l.
+func (x *Index) RecordLoss(key wire.Key, l LossCause) {
 	if x.losses == nil {
-		x.losses = make([]Loss, len(x.slot))
+		x.losses = make([]LossCause, len(x.slot))
 	}
-	if l > GivenAway || x.losses[key] == NotLost {
+	if l > Migrated || x.losses[key] == NotLost {
 		x.losses[key] = l
 	}
 }
 
 // Replace replaces the node's keys with the given set, and records l as the cause for every
 // key that is lost as a result.
-func (db *DB) Replace(keys KeySet, l Loss) {
+func (db *DB) Replace(keys KeySet, l LossCause) {
 	had, x := db.keys, db.Index
 	db.keys = keys
 	db.ResetTable()
@@ -69,9 +69,9 @@ func (db *DB) Replace(keys KeySet, l Loss) {
 		if had.splitKeys(slot) == nil && keys.splitKeys(slot) == nil && had.primary == keys.primary || had.count(x, slot) == 0 {
 			continue
 		}
-		for rank, key := range x.In(slot) {
+		for rank, key := range x.KeysIn(slot) {
 			if had.hasNth(slot, rank) && !keys.hasNth(slot, rank) {
-				x.Lose(key, l)
+				x.RecordLoss(key, l)
 			}
 		}
 	}

@@ -273,9 +273,9 @@ func (db *DB) UsedMemory() (keys int, bytes int64) {
 	return db.used.all.Len(), db.used.bytes + db.overheadBytes()
 }
 
-// MemoryError returns the difference in bytes between the running memory total and a full
+// AccountingError returns the difference in bytes between the running memory total and a full
 // recount. A nonzero result indicates a bug in the simulator.
-func (db *DB) MemoryError(primary bool) int64 {
+func (db *DB) AccountingError(primary bool) int64 {
 	if db.used == nil {
 		return 0
 	}

@@ -11,10 +11,10 @@ import (
 
 // Overhead holds a server version's memory overheads, in bytes.
 type Overhead struct {
-	Key    int64           // per key with a 15- to 30-byte name, including its hash table entry
-	TTL    int64           // per key with a TTL
-	Slot   int64           // per nonempty slot
-	Tabled [numTypes]int64 // per element of a collection that is not listpack-encoded
+	Key     int64           // per key with a 15- to 30-byte name, including its hash table entry
+	TTL     int64           // per key with a TTL
+	Slot    int64           // per nonempty slot
+	Element [numTypes]int64 // per element of a collection that is not listpack-encoded
 }
 
 // keyBytes returns the memory used by key, excluding its value.
@@ -75,5 +75,5 @@ func (h *Overhead) collectionBytes(kind Type, elements, bytes int64) int64 {
 	if elements <= o.maxEntries && bytes <= maxValue*elements {
 		return bytes + elements*o.entryOverhead
 	}
-	return bytes + elements*h.Tabled[kind]
+	return bytes + elements*h.Element[kind]
 }

@@ -26,4 +26,4 @@ func TestSizesMatchRedis(t *testing.T) {
 }
 
 // clusterOverhead is the memory overhead of Redis 7.0.15 in cluster mode.
-var clusterOverhead = Overhead{Key: 88, TTL: 40, Tabled: [numTypes]int64{Hash: 65, List: 3, Set: 63, ZSet: 117}}
+var clusterOverhead = Overhead{Key: 88, TTL: 40, Element: [numTypes]int64{Hash: 65, List: 3, Set: 63, ZSet: 117}}

@@ -8,16 +8,16 @@ import (
 )
 
 // A Sample is a range of simulated keys, [First, End), in which every key represents
-// [Sample.Each] real keys.
+// [Sample.Weight] real keys.
 type Sample struct {
 	First, End wire.Key
-	Each       float64
+	Weight     float64
 }
 
-// Needed returns the bytes that the fullest primary needs to hold its initial keys,
+// RequiredMemory returns the bytes that the fullest primary needs to hold its initial keys,
 // regardless of maxmemory. The first result extrapolates sampled keys to the full
 // population; the second counts only simulated keys.
-func (k *Keys) Needed(owners *slots.Table) (all, simulated int64) {
+func (k *Keys) RequiredMemory(owners *slots.Table) (all, simulated int64) {
 	primaries := int(slices.Max(owners[:])) + 1
 	total, actual := make([]int64, primaries), make([]int64, primaries)
 	inSlot := make([]int64, slots.Count)
@@ -28,7 +28,7 @@ func (k *Keys) Needed(owners *slots.Table) (all, simulated int64) {
 		}
 		for _, s := range k.Samples {
 			if s.First <= key && key < s.End {
-				weight = s.Each
+				weight = s.Weight
 			}
 		}
 		inSlot[k.SlotOf(key)] += sign

@@ -32,7 +32,7 @@ func (db *DB) snapshotBytesOf(slot slots.Slot) (bytes int64) {
 // EachKeyIn calls f for each key that the node holds in slot. It is safe for f to delete
 // the key it is given.
 func (db *DB) EachKeyIn(slot slots.Slot, f func(wire.Key)) {
-	for rank, key := range db.Index.In(slot) {
+	for rank, key := range db.Index.KeysIn(slot) {
 		if db.HasNth(slot, rank) {
 			f(key)
 		}

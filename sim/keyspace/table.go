@@ -57,7 +57,7 @@ const smallTable = 1 << 18
 // counting the keys is deferred until the next change.
 func (db *DB) ResetTable() {
 	db.table = hashTable{}
-	if db.OneTable && db.used != nil {
+	if db.SingleTable && db.used != nil {
 		db.table.preload(db.used.all.Len())
 	}
 }
@@ -67,14 +67,14 @@ func (db *DB) ResetTable() {
 func (db *DB) resizeTable(change int) {
 	t := &db.table
 	switch {
-	case !db.OneTable:
+	case !db.SingleTable:
 	case db.used != nil:
 		t.grow(db.used.all.Len())
 	case db.Count > smallTable && db.Samples == nil:
 		if t.buckets == 0 {
 			t.keys = -change
 			for slot := range slots.Slot(slots.Count) {
-				t.keys += db.KeysIn(slot)
+				t.keys += db.CountKeysInSlot(slot)
 			}
 			t.grow(max(t.keys, smallTable))
 			t.pending = 0
@@ -90,7 +90,7 @@ const bucketBytes = 8
 // TableBytes returns the memory used by the main hash table beyond one bucket per key. It
 // is 0 unless maxmemory is set and the node uses a single table.
 func (db *DB) TableBytes() int64 {
-	if db.used == nil || !db.OneTable {
+	if db.used == nil || !db.SingleTable {
 		return 0
 	}
 	t := &db.table

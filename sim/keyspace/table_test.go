@@ -14,13 +14,13 @@ import (
 // until it finishes.
 func TestTableGrowsWithoutMaxmemory(t *testing.T) {
 	k, first, second, replica := newTwoShards(2 * smallTable)
-	k.OneTable, k.Costs.Rehash = true, time.Microsecond
+	k.SingleTable, k.Costs.Rehash = true, time.Microsecond
 	first.Write(0, wire.DEL, 0, 0)
 	if first.Restore(0, 1); first.table.pending != 0 {
 		t.Fatal("table grew before the keys outnumbered the buckets")
 	}
 	first.Restore(0, 3)
-	second.GiveAway(3, true)
+	second.RemoveMigrated(3, true)
 	if first.table.pending == 0 || first.RehashStep() == 0 || second.table.pending != 0 || replica.table.pending != 0 {
 		t.Fatal("want the target, and only the target, to be rehashing")
 	}
@@ -35,7 +35,7 @@ func TestTableGrowsWithoutMaxmemory(t *testing.T) {
 // A replica shares its primary's memory accounting but has its own hash table.
 func TestReplicaRehashesItsOwnTable(t *testing.T) {
 	k, _, _, _ := newTwoShards(16)
-	k.OneTable, k.Memory.Maxmemory, k.Costs.Rehash = true, 1<<20, time.Microsecond
+	k.SingleTable, k.Memory.Maxmemory, k.Costs.Rehash = true, 1<<20, time.Microsecond
 	first, second, replica := New(k, 0, 0), New(k, 1, 1), New(k, 2, 0)
 	replica.ShareMemory(&first)
 	Fill([]*DB{&first, &second, &replica}, k.Index.owners)
@@ -51,7 +51,7 @@ func TestReplicaRehashesItsOwnTable(t *testing.T) {
 func TestTableShrinks(t *testing.T) {
 	const keys = 1 << 17
 	k, _, _, _ := newTwoShards(keys)
-	k.OneTable, k.Memory.Maxmemory = true, 1<<30
+	k.SingleTable, k.Memory.Maxmemory = true, 1<<30
 	db := New(k, 0, 0)
 	for key := range wire.Key(keys) {
 		db.Restore(0, key)
@@ -101,8 +101,8 @@ func TestPromotionPreservesTable(t *testing.T) {
 	m := schema.Default[Memory]()
 	m.Maxmemory = 1 << 30
 	db := New(&Keys{Dataset: Dataset{Count: keys, Values: make([]uint32, keys)}, Costs: new(Costs), Memory: m,
-		OneTable: true}, 0, 0)
-	Fill([]*DB{&db}, slots.Whole(0))
+		SingleTable: true}, 0, 0)
+	Fill([]*DB{&db}, slots.SingleOwner(0))
 	if db.Rehash() == 0 {
 		t.Fatal("no rehash in progress just after the table doubled")
 	}

@@ -16,23 +16,23 @@ const (
 	Removed
 )
 
-// Lacks reports whether key, which hashes to slot, is missing from the node. Unlike
+// IsMissing reports whether key, which hashes to slot, is missing from the node. Unlike
 // [DB.Has], it works without an [Index], and it assumes that no key is missing until the
 // index has been built.
-func (db *DB) Lacks(slot slots.Slot, key wire.Key) bool {
+func (db *DB) IsMissing(slot slots.Slot, key wire.Key) bool {
 	return db.Index.Sparse() && !db.keys.has(db.Index, slot, key)
 }
 
 // Has reports whether the node holds key, which hashes to slot. It requires an [Index].
 func (db *DB) Has(slot slots.Slot, key wire.Key) bool { return db.keys.has(db.Index, slot, key) }
 
-// HasNth is a faster [DB.Has] for the key at position rank in [Index.In].
+// HasNth is a faster [DB.Has] for the key at position rank in [Index.KeysIn].
 func (db *DB) HasNth(slot slots.Slot, rank int) bool { return db.keys.hasNth(slot, rank) }
 
 // LookupKey looks up key for a client (lookupKey). An expired key is reported as not found,
 // and the caller should delete it with [DB.DeleteExpired].
 func (db *DB) LookupKey(at sim.Time, slot slots.Slot, key wire.Key) (found, expired bool) {
-	if db.Lacks(slot, key) {
+	if db.IsMissing(slot, key) {
 		return false, false
 	}
 	expired = db.Expires != nil && db.Expires.At[key] <= at
@@ -61,7 +61,7 @@ func (db *DB) Write(at sim.Time, command wire.Command, slot slots.Slot, key wire
 		return db.Delete(key)
 	case command == wire.LPOP && db.IsList(key):
 		return db.pop(key)
-	case command.Grows() || !db.Lacks(slot, key):
+	case command.DenyOOM() || !db.IsMissing(slot, key):
 		db.track(at, key)
 		if db.Index.Sparse() {
 			db.Index.gone.Put(key, false)
@@ -88,7 +88,7 @@ func (db *DB) Delete(key wire.Key) Change {
 // Rename moves a value and its TTL between keys (renameGenericCommand), and returns the
 // change to each key. The destination keeps its own value size unless both keys are lists.
 func (db *DB) Rename(at sim.Time, from, to wire.KeyRef) (old, renamed Change) {
-	if db.Index == nil || from.Key == to.Key || db.Lacks(from.Slot, from.Key) {
+	if db.Index == nil || from.Key == to.Key || db.IsMissing(from.Slot, from.Key) {
 		return Unchanged, Unchanged
 	}
 	if x := db.Expires; x != nil {
@@ -113,21 +113,21 @@ func (db *DB) Restore(at sim.Time, key wire.Key) Change {
 	return db.Put(key, true)
 }
 
-// GiveAway removes a key that now belongs to another node. Memory is released only if
+// RemoveMigrated removes a key that now belongs to another node. Memory is released only if
 // primary is set, because replicas share their primary's accounting.
-func (db *DB) GiveAway(key wire.Key, primary bool) Change {
+func (db *DB) RemoveMigrated(key wire.Key, primary bool) Change {
 	if primary {
 		db.untrack(key)
 	}
 	return db.Put(key, false)
 }
 
-// KeysIn returns the number of keys that the node holds in slot (CLUSTER COUNTKEYSINSLOT).
+// CountKeysInSlot returns the number of keys that the node holds in slot (CLUSTER COUNTKEYSINSLOT).
 // It requires an [Index].
-func (db *DB) KeysIn(slot slots.Slot) int { return db.keys.count(db.Index, slot) }
+func (db *DB) CountKeysInSlot(slot slots.Slot) int { return db.keys.count(db.Index, slot) }
 
 // HasKeysIn reports whether the node holds any key in slot.
-func (db *DB) HasKeysIn(slot slots.Slot) bool { return db.KeysIn(slot) > 0 }
+func (db *DB) HasKeysIn(slot slots.Slot) bool { return db.CountKeysInSlot(slot) > 0 }
 
 // Empty reports whether the node holds no keys. It returns true if the DB has no [Index].
 func (db *DB) Empty() bool {
@@ -139,36 +139,36 @@ func (db *DB) Empty() bool {
 	return true
 }
 
-// Newest appends up to count of the node's keys in slot to keys, in the reverse of their
-// order in [Index.In]. This models CLUSTER GETKEYSINSLOT, which lists the newest key first.
-func (db *DB) Newest(slot slots.Slot, count int, keys []wire.Key) []wire.Key {
+// GetKeysInSlot appends up to count of the node's keys in slot to keys, in the reverse of their
+// order in [Index.KeysIn]. This models CLUSTER GETKEYSINSLOT, which lists the newest key first.
+func (db *DB) GetKeysInSlot(slot slots.Slot, count int, keys []wire.Key) []wire.Key {
 	return db.keys.split(db.Index, slot).newest(db.Index, count, keys)
 }
 
-// Differs returns the first slot in which db and other hold different numbers of keys, or
+// FirstDifferentSlot returns the first slot in which db and other hold different numbers of keys, or
 // slots.Count if there is none.
-func (db *DB) Differs(other *DB) int {
+func (db *DB) FirstDifferentSlot(other *DB) int {
 	if db.keys.whole == other.keys.whole && len(db.keys.slots)+len(other.keys.slots) == 0 {
 		return slots.Count // both hold the same complete slots
 	}
 	for slot := range slots.Slot(slots.Count) {
-		if db.KeysIn(slot) != other.KeysIn(slot) {
+		if db.CountKeysInSlot(slot) != other.CountKeysInSlot(slot) {
 			return int(slot)
 		}
 	}
 	return slots.Count
 }
 
-// Untouched returns the slots in which the node holds every key and needs no per-key
+// CompleteSlots returns the slots in which the node holds every key and needs no per-key
 // tracking. The set is empty if the DB has no [Index].
-func (db *DB) Untouched() *slots.Set { return &db.keys.whole }
+func (db *DB) CompleteSlots() *slots.Set { return &db.keys.whole }
 
 // EachOwned calls f for each key that the node holds in the slots that view assigns to
 // owner.
 func (db *DB) EachOwned(view *slots.Table, owner slots.Owner, f func(wire.Key)) {
 	for i := range db.Count {
 		key := wire.Key(i)
-		if slot := db.SlotOf(key); view[slot] == owner && !db.Lacks(slot, key) {
+		if slot := db.SlotOf(key); view[slot] == owner && !db.IsMissing(slot, key) {
 			f(key)
 		}
 	}

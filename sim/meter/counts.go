@@ -54,8 +54,8 @@ func (c *Counts) Of(key wire.Key) uint64 {
 	return uint64(c.high[key])*255 + uint64(c.low[key])
 }
 
-// Used yields each key that has a nonzero count, with that count, in key order.
-func (c *Counts) Used() iter.Seq2[wire.Key, uint64] {
+// NonZero yields each key that has a nonzero count, with that count, in key order.
+func (c *Counts) NonZero() iter.Seq2[wire.Key, uint64] {
 	return func(yield func(wire.Key, uint64) bool) {
 		c.flush()
 		for key, low := range c.low {

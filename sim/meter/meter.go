@@ -4,7 +4,7 @@
 //
 // Most counters correspond to fields of the Redis INFO command, but they cover
 // only the measurement window. The meter keeps no record of individual
-// commands; use [Meter.Watch] for that. Nodes never read the meter, so
+// commands; use [Meter.OnActivity] for that. Nodes never read the meter, so
 // recording cannot change their behavior.
 package meter
 
@@ -22,9 +22,9 @@ type Meter struct {
 	KeyCommands  Counts  // commands executed by primaries, per key
 	ReplicaReads *Counts // commands executed by replicas, per key; nil if there were none
 
-	// Watch, if not nil, is called for every command that a node executes and
+	// OnActivity, if not nil, is called for every command that a node executes and
 	// for everything else that blocks its main thread, such as a fork.
-	Watch func(node sim.ActorID, a Activity)
+	OnActivity func(node sim.ActorID, a Activity)
 
 	slots, early slotCounts
 	bounds       []sim.Time // bucket boundaries of the per-node time series
@@ -38,10 +38,10 @@ type SlotUsage struct {
 
 // An Activity is one uninterrupted piece of work on a node's main thread.
 type Activity struct {
-	Until sim.Time      // end time
+	End   sim.Time      // end time
 	Took  time.Duration // duration
 	Key   wire.Key      // the key, if the activity is a command
-	By    int32         // the cause, encoded like field B of a [wire.EventBlock]
+	Cause int32         // the cause, encoded like field B of a [wire.EventBlock]
 }
 
 // New returns a meter for the window [from, to) and the given number of keys.
@@ -57,8 +57,8 @@ func New(from, to sim.Time, bucket time.Duration, keys int) *Meter {
 // Slots returns the usage of each slot so far. Call it again to see later commands.
 func (m *Meter) Slots() []SlotUsage { return m.slots.flush() }
 
-// Early is like Slots, for the warm-up before From.
-func (m *Meter) Early() []SlotUsage { return m.early.flush() }
+// WarmUpSlots is like Slots, for the warm-up before From.
+func (m *Meter) WarmUpSlots() []SlotUsage { return m.early.flush() }
 
 // Measuring reports whether at is within the measurement window.
 func (m *Meter) Measuring(at sim.Time) bool { return uint64(at-m.From) < uint64(m.To-m.From) }

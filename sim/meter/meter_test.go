@@ -17,7 +17,7 @@ func TestCounts(t *testing.T) {
 			c.Add(key)
 		}
 	}
-	if got := maps.Collect(c.Used()); !maps.Equal(got, want) || c.Of(0) != 0 {
+	if got := maps.Collect(c.NonZero()); !maps.Equal(got, want) || c.Of(0) != 0 {
 		t.Errorf("counts = %v, want %v", got, want)
 	}
 }
@@ -34,14 +34,14 @@ func TestBusyTime(t *testing.T) {
 
 func TestCommandsAtWindowEdges(t *testing.T) {
 	m := New(100, 200, 100, 1)
-	u, get := m.NewUsage(), &wire.Message{Command: wire.GET, Keys: 1, Slot: 7, Work: 10}
+	u, get := m.NewUsage(), &wire.Message{Command: wire.GET, Keys: 1, Slot: 7, ExecTime: 10}
 	u.RecordCommand(99, get)  // warm-up
 	u.RecordCommand(104, get) // straddles the start
 	u.RecordCommand(200, get) // too late
-	if m.Early()[7] != (SlotUsage{1, 10}) || m.Slots()[7] != (SlotUsage{1, 4}) {
-		t.Errorf("warm-up usage = %v, measured usage = %v; want {1 10ns}, {1 4ns}", m.Early()[7], m.Slots()[7])
+	if m.WarmUpSlots()[7] != (SlotUsage{1, 10}) || m.Slots()[7] != (SlotUsage{1, 4}) {
+		t.Errorf("warm-up usage = %v, measured usage = %v; want {1 10ns}, {1 4ns}", m.WarmUpSlots()[7], m.Slots()[7])
 	}
-	if got, want := u.Calls[wire.GET], (CallUsage{Count: 1, AllKeys: 1, Work: 4, Longest: 10, Keys: 1}); got != want {
+	if got, want := u.Calls[wire.GET], (CallUsage{Count: 1, TotalKeys: 1, Work: 4, Longest: 10, Keys: 1}); got != want {
 		t.Errorf("GET usage = %+v, want %+v", got, want)
 	}
 }
@@ -52,7 +52,7 @@ func TestReplicaReadsAreCountedSeparately(t *testing.T) {
 	u.RecordKeys(0, keys, true)
 	u.RecordKeys(1, keys, false)
 	u.RecordKeys(2, keys, false)
-	if p, r := m.KeyCommands.Of(1), m.ReplicaReads.Of(1); p != 1 || r != 2 || u.AsReplica != 2 {
-		t.Errorf("primary count = %d, replica count = %d, AsReplica = %d; want 1, 2, 2", p, r, u.AsReplica)
+	if p, r := m.KeyCommands.Of(1), m.ReplicaReads.Of(1); p != 1 || r != 2 || u.ReplicaCommands != 2 {
+		t.Errorf("primary count = %d, replica count = %d, AsReplica = %d; want 1, 2, 2", p, r, u.ReplicaCommands)
 	}
 }

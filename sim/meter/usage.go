@@ -14,14 +14,14 @@ type Usage struct {
 	buckets   sim.Buckets
 	importing bool // the current iteration has imported data
 
-	Commands uint64          // commands executed
-	BytesIn  int64           // requests and replication data read
-	BytesOut int64           // bytes written, excluding the cluster bus
-	Busy     time.Duration   // time the main thread was not waiting in the poll
-	OffCore  time.Duration   // part of Busy in which other processes could use a shared core
-	Helped   time.Duration   // total busy time of the I/O threads
-	Stay     time.Duration   // total time from the arrival of a request to the departure of its reply
-	Series   []time.Duration // Busy per bucket, from the start of the run
+	Commands      uint64          // commands executed
+	BytesIn       int64           // requests and replication data read
+	BytesOut      int64           // bytes written, excluding the cluster bus
+	Busy          time.Duration   // time the main thread was not waiting in the poll
+	OffCore       time.Duration   // part of Busy in which other processes could use a shared core
+	IOThreadBusy  time.Duration   // total busy time of the I/O threads
+	ResidenceTime time.Duration   // total time from the arrival of a request to the departure of its reply
+	Series        []time.Duration // Busy per bucket, from the start of the run
 
 	// Work breaks Busy down by category. Work is counted in full when it starts,
 	// so the sum can exceed Busy, for example if the process is killed.
@@ -30,9 +30,9 @@ type Usage struct {
 	// The parts of Series spent loading data, forking, and waiting for fsync.
 	Loading, Forking, Syncing BackgroundWork
 
-	Calls     [wire.Commands]CallUsage // executed commands, by type
-	AsReplica uint64                   // commands with keys that the node executed as a replica
-	Misses    uint64                   // lookups of missing keys (keyspace_misses)
+	Calls           [wire.NumCommands]CallUsage // executed commands, by type
+	ReplicaCommands uint64                      // commands with keys that the node executed as a replica
+	Misses          uint64                      // lookups of missing keys (keyspace_misses)
 
 	Evictions       CallUsage // one call per evicted key
 	EvictedElements uint64    // elements of evicted lists
@@ -43,9 +43,9 @@ type Usage struct {
 
 	// The remaining fields cover the whole run, including the warm-up.
 
-	CopiedMax int64  // peak copy-on-write memory in bytes
-	UnsentMax int64  // peak total size of the client output buffers in bytes
-	Rejected  uint64 // connections rejected because of maxclients (rejected_connections)
+	CopyOnWriteMax  int64  // peak copy-on-write memory in bytes
+	OutputBufferMax int64  // peak total size of the client output buffers in bytes
+	Rejected        uint64 // connections rejected because of maxclients (rejected_connections)
 
 	// Restored describes the keys imported by slot migrations.
 	Restored struct {
@@ -81,13 +81,13 @@ const (
 
 // A CallUsage sums the executions of one command on one node.
 type CallUsage struct {
-	Count   uint64
-	AllKeys uint64        // total number of key arguments
-	Written int64         // reply bytes, except those written by Redis 8 or Valkey 8 I/O threads
-	Work    time.Duration // total execution time
-	Longest time.Duration // execution time of the slowest call
-	Key     wire.Key      // key of the slowest call, if it had exactly one
-	Keys    uint16        // number of keys in the slowest call
+	Count      uint64
+	TotalKeys  uint64        // total number of key arguments
+	ReplyBytes int64         // reply bytes, except those written by Redis 8 or Valkey 8 I/O threads
+	Work       time.Duration // total execution time
+	Longest    time.Duration // execution time of the slowest call
+	Key        wire.Key      // key of the slowest call, if it had exactly one
+	Keys       uint16        // number of keys in the slowest call
 }
 
 // A BackgroundWork sums main-thread time that no client request caused.
@@ -163,21 +163,21 @@ func (u *Usage) AddOffCore(end sim.Time, d time.Duration) {
 }
 
 // AddIOThreadBusy records that an I/O thread is busy during [from, to).
-func (u *Usage) AddIOThreadBusy(from, to sim.Time) { u.Helped += u.meter.overlap(from, to) }
+func (u *Usage) AddIOThreadBusy(from, to sim.Time) { u.IOThreadBusy += u.meter.overlap(from, to) }
 
 // RecordCommand counts command m, which finished executing at time at.
 func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
 	if !u.meter.Measuring(at) {
-		if at < u.meter.From && m.Command.Keyed() {
-			u.meter.early.add(m.Slot, m.Work)
+		if at < u.meter.From && m.Command.HasKeys() {
+			u.meter.early.add(m.Slot, m.ExecTime)
 		}
 		return
 	}
-	work := min(m.Work, at.Sub(u.meter.From)) // The command may have started before the window.
+	work := min(m.ExecTime, at.Sub(u.meter.From)) // The command may have started before the window.
 	u.Commands++
-	u.Calls[m.Command].add(m.Work, m.Key, m.Keys)
-	u.Calls[m.Command].Work -= m.Work - work
-	if m.Command.Keyed() {
+	u.Calls[m.Command].add(m.ExecTime, m.Key, m.Keys)
+	u.Calls[m.Command].Work -= m.ExecTime - work
+	if m.Command.HasKeys() {
 		u.meter.slots.add(m.Slot, work)
 	}
 }
@@ -187,7 +187,7 @@ func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
 func (u *Usage) ExtendCommand(at sim.Time, m *wire.Message, extra time.Duration) {
 	if u.meter.Measuring(at) {
 		u.Calls[m.Command].Work += min(extra, at.Sub(u.meter.From))
-		u.Calls[m.Command].updateLongest(m.Work, m.Key, m.Keys)
+		u.Calls[m.Command].updateLongest(m.ExecTime, m.Key, m.Keys)
 	}
 }
 
@@ -198,7 +198,7 @@ func (u *Usage) RecordKeys(at sim.Time, keys []wire.KeyRef, primary bool) {
 	}
 	counts := &u.meter.KeyCommands
 	if !primary {
-		u.AsReplica++
+		u.ReplicaCommands++
 		if u.meter.ReplicaReads == nil {
 			u.meter.ReplicaReads = new(NewCounts(len(counts.low)))
 		}
@@ -211,7 +211,7 @@ func (u *Usage) RecordKeys(at sim.Time, keys []wire.KeyRef, primary bool) {
 
 // RecordRejection counts a command that was rejected with the given status.
 // Only OOM errors have a counter.
-func (u *Usage) RecordRejection(at sim.Time, status wire.Verdict) {
+func (u *Usage) RecordRejection(at sim.Time, status wire.Status) {
 	if status == wire.OutOfMemory && u.meter.Measuring(at) {
 		u.OutOfMemory++
 	}
@@ -263,14 +263,14 @@ func (u *Usage) RecordRead(at sim.Time, bytes int64) {
 func (u *Usage) RecordWrite(at sim.Time, bytes int64, stay time.Duration) {
 	if u.meter.Measuring(at) {
 		u.BytesOut += bytes
-		u.Stay += stay
+		u.ResidenceTime += stay
 	}
 }
 
 // RecordReplyBytes attributes bytes that RecordWrite also counts to a command's replies.
 func (u *Usage) RecordReplyBytes(at sim.Time, command wire.Command, bytes int64) {
 	if u.meter.Measuring(at) {
-		u.Calls[command].Written += bytes
+		u.Calls[command].ReplyBytes += bytes
 	}
 }
 
@@ -298,7 +298,7 @@ func (u *Usage) RecordConnect(at sim.Time) {
 
 func (c *CallUsage) add(work time.Duration, key wire.Key, keys uint16) {
 	c.Count++
-	c.AllKeys += uint64(keys)
+	c.TotalKeys += uint64(keys)
 	c.Work += work
 	c.updateLongest(work, key, keys)
 }

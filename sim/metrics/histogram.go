@@ -15,9 +15,9 @@ import (
 	"time"
 )
 
-// A Blame breaks down the latency of an operation. The components add up to the
+// A Breakdown breaks down the latency of an operation. The components add up to the
 // latency.
-type Blame struct {
+type Breakdown struct {
 	Client     time.Duration // waiting in the client for a connection or for the CPU
 	Network    time.Duration // in transit
 	ServerWait time.Duration // at the server, waiting to execute and then for the reply to be written
@@ -27,12 +27,12 @@ type Blame struct {
 }
 
 // Total returns the sum of the components.
-func (b Blame) Total() time.Duration {
+func (b Breakdown) Total() time.Duration {
 	return b.Client + b.Network + b.ServerWait + b.Execution + b.Redirect + b.Proxy
 }
 
 // Add adds the components of o to b.
-func (b *Blame) Add(o *Blame) {
+func (b *Breakdown) Add(o *Breakdown) {
 	b.Client += o.Client
 	b.Network += o.Network
 	b.ServerWait += o.ServerWait
@@ -75,7 +75,7 @@ type Histogram struct {
 // A cell is padded to the size of a cache line.
 type cell struct {
 	count uint64
-	sum   Blame
+	sum   Breakdown
 	_     uint64
 }
 
@@ -86,7 +86,7 @@ func NewHistogram() *Histogram { return &Histogram{cells: make([]cell, histogram
 func (h *Histogram) used() []cell { return h.cells[:cellOf(h.max)+1] }
 
 // Record adds an operation with the given latency and breakdown.
-func (h *Histogram) Record(latency time.Duration, b *Blame) {
+func (h *Histogram) Record(latency time.Duration, b *Breakdown) {
 	c := &h.cells[cellOf(latency)]
 	c.count++
 	c.sum.Add(b)
@@ -147,18 +147,18 @@ func (h *Histogram) Quantile(p float64) time.Duration {
 	return h.max
 }
 
-// Above returns the number of latencies above limit, excluding those in the same cell
+// CountAbove returns the number of latencies above limit, excluding those in the same cell
 // as limit.
-func (h *Histogram) Above(limit time.Duration) (n uint64) {
+func (h *Histogram) CountAbove(limit time.Duration) (n uint64) {
 	for i := cellOf(limit) + 1; i < len(h.cells); i++ {
 		n += h.cells[i].count
 	}
 	return n
 }
 
-// Min returns the smallest sum of any latency component in any cell. A negative result
+// MinComponent returns the smallest sum of any latency component in any cell. A negative result
 // indicates a bug in the simulator.
-func (h *Histogram) Min() time.Duration {
+func (h *Histogram) MinComponent() time.Duration {
 	least := time.Duration(math.MaxInt64)
 	for i := range h.cells {
 		b := &h.cells[i].sum
@@ -174,8 +174,8 @@ func Rank(p float64, n uint64) uint64 {
 }
 
 // Sum returns the total latency breakdown of all operations.
-func (h *Histogram) Sum() Blame {
-	var sum Blame
+func (h *Histogram) Sum() Breakdown {
+	var sum Breakdown
 	for i := range h.cells {
 		sum.Add(&h.cells[i].sum)
 	}
@@ -185,8 +185,8 @@ func (h *Histogram) Sum() Blame {
 // Slowest returns the total latency breakdown of the operations above the p-quantile,
 // and their number. Unless h is empty, that number is at least 1. The cell that
 // contains the quantile contributes proportionally.
-func (h *Histogram) Slowest(p float64) (Blame, uint64) {
-	var sum Blame
+func (h *Histogram) Slowest(p float64) (Breakdown, uint64) {
+	var sum Breakdown
 	if h.count == 0 {
 		return sum, 0
 	}
@@ -207,12 +207,12 @@ func (h *Histogram) Slowest(p float64) (Blame, uint64) {
 }
 
 // scale returns b multiplied by n/d.
-func (b *Blame) scale(n, d uint64) Blame {
+func (b *Breakdown) scale(n, d uint64) Breakdown {
 	part := func(t time.Duration) time.Duration {
 		hi, lo := bits.Mul64(uint64(t), n)
 		q, _ := bits.Div64(hi, lo, d)
 		return time.Duration(q)
 	}
-	return Blame{part(b.Client), part(b.Network), part(b.ServerWait), part(b.Execution), part(b.Redirect),
+	return Breakdown{part(b.Client), part(b.Network), part(b.ServerWait), part(b.Execution), part(b.Redirect),
 		part(b.Proxy)}
 }

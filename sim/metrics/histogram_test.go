@@ -17,8 +17,8 @@ func latencies(t *rapid.T) []time.Duration {
 }
 
 // breakdown splits latency d unevenly among five components.
-func breakdown(d time.Duration) *Blame {
-	return &Blame{Client: d / 7, Network: d / 3, ServerWait: d / 5, Execution: d / 11,
+func breakdown(d time.Duration) *Breakdown {
+	return &Breakdown{Client: d / 7, Network: d / 3, ServerWait: d / 5, Execution: d / 11,
 		Redirect: d - d/7 - d/3 - d/5 - d/11}
 }
 
@@ -71,7 +71,7 @@ func TestHistogramAbove(t *testing.T) {
 				atLeast++
 			}
 		}
-		if got := histogramOf(all).Above(limit); got < atLeast || got > atMost {
+		if got := histogramOf(all).CountAbove(limit); got < atLeast || got > atMost {
 			t.Errorf("%d above %v, want %d to %d", got, limit, atLeast, atMost)
 		}
 	})
@@ -81,7 +81,7 @@ func TestHistogramOfOneValue(t *testing.T) {
 	for _, d := range []time.Duration{0, 1, 127, 128, 129, 255, 256, 100_001, 1<<maxBits - 1, 1 << maxBits, 1<<62 - 1} {
 		h := NewHistogram()
 		for range 2 {
-			h.Record(d, &Blame{Network: d})
+			h.Record(d, &Breakdown{Network: d})
 		}
 		for _, p := range []float64{0, 0.5, 0.51, 1} {
 			if got := h.Quantile(p); got != d {
@@ -94,7 +94,7 @@ func TestHistogramOfOneValue(t *testing.T) {
 func TestHistogramEmpty(t *testing.T) {
 	h := NewHistogram()
 	sum, n := h.Slowest(0.5)
-	if h.Quantile(0.5) != 0 || h.Max() != 0 || h.Count() != 0 || h.Sum() != (Blame{}) || sum != (Blame{}) || n != 0 {
+	if h.Quantile(0.5) != 0 || h.Max() != 0 || h.Count() != 0 || h.Sum() != (Breakdown{}) || sum != (Breakdown{}) || n != 0 {
 		t.Errorf("empty histogram: P50 = %v, Max = %v, Sum = %v, Slowest = %v, %d", h.Quantile(0.5), h.Max(), h.Sum(), sum, n)
 	}
 }
@@ -118,38 +118,38 @@ func TestSlowest(t *testing.T) {
 	for i := range 100 {
 		switch {
 		case i < 90:
-			h.Record(time.Microsecond, &Blame{Network: time.Microsecond})
+			h.Record(time.Microsecond, &Breakdown{Network: time.Microsecond})
 		case i < 99:
-			h.Record(time.Millisecond, &Blame{ServerWait: 900 * time.Microsecond, Redirect: 100 * time.Microsecond})
+			h.Record(time.Millisecond, &Breakdown{ServerWait: 900 * time.Microsecond, Redirect: 100 * time.Microsecond})
 		default:
-			h.Record(time.Second, &Blame{Execution: time.Second})
+			h.Record(time.Second, &Breakdown{Execution: time.Second})
 		}
 	}
 	const us, ms = time.Microsecond, time.Millisecond
 	for _, tt := range []struct {
 		p    float64
 		n    uint64
-		want Blame
+		want Breakdown
 	}{
-		{1, 1, Blame{Execution: time.Second}}, // at least one
-		{0.999, 1, Blame{Execution: time.Second}},
-		{0.99, 1, Blame{Execution: time.Second}},
-		{0.98, 2, Blame{Execution: time.Second, ServerWait: 900 * us, Redirect: 100 * us}},
-		{0.97, 3, Blame{Execution: time.Second, ServerWait: 1800 * us, Redirect: 200 * us}},
-		{0.9, 10, Blame{Execution: time.Second, ServerWait: 8100 * us, Redirect: 900 * us}},
-		{0.5, 50, Blame{Execution: time.Second, ServerWait: 8100 * us, Redirect: 900 * us, Network: 40 * us}},
-		{0, 99, Blame{Execution: time.Second, ServerWait: 8100 * us, Redirect: 900 * us, Network: 89 * us}},
+		{1, 1, Breakdown{Execution: time.Second}}, // at least one
+		{0.999, 1, Breakdown{Execution: time.Second}},
+		{0.99, 1, Breakdown{Execution: time.Second}},
+		{0.98, 2, Breakdown{Execution: time.Second, ServerWait: 900 * us, Redirect: 100 * us}},
+		{0.97, 3, Breakdown{Execution: time.Second, ServerWait: 1800 * us, Redirect: 200 * us}},
+		{0.9, 10, Breakdown{Execution: time.Second, ServerWait: 8100 * us, Redirect: 900 * us}},
+		{0.5, 50, Breakdown{Execution: time.Second, ServerWait: 8100 * us, Redirect: 900 * us, Network: 40 * us}},
+		{0, 99, Breakdown{Execution: time.Second, ServerWait: 8100 * us, Redirect: 900 * us, Network: 89 * us}},
 	} {
 		if got, n := h.Slowest(tt.p); got != tt.want || n != tt.n {
 			t.Errorf("Slowest above P%v = %+v, %d; want %+v, %d", 100*tt.p, got, n, tt.want, tt.n)
 		}
 	}
-	if h.Min() != 0 {
-		t.Errorf("Min = %v", h.Min())
+	if h.MinComponent() != 0 {
+		t.Errorf("Min = %v", h.MinComponent())
 	}
-	h.Record(ms, &Blame{Network: -1, ServerWait: ms + 1})
-	if h.Min() != -1 {
-		t.Errorf("Min = %v", h.Min())
+	h.Record(ms, &Breakdown{Network: -1, ServerWait: ms + 1})
+	if h.MinComponent() != -1 {
+		t.Errorf("Min = %v", h.MinComponent())
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 // queue, each operation waits slightly longer than the one before.
 const overdueMargin = 100 * time.Millisecond
 
-// Waits records an operation that is still unfinished at the end of the run.
-func (r *Recorder) Waits(start sim.Time) { r.pending[r.intervalOf(start)]++ }
+// RecordPending records an operation that is still unfinished at the end of the run.
+func (r *Recorder) RecordPending(start sim.Time) { r.pending[r.intervalOf(start)]++ }
 
 // Pending returns the number of operations that started in the given interval and were
 // unfinished at the end of the run.
@@ -21,9 +21,9 @@ func (r *Recorder) Pending(interval int) uint64 { return uint64(r.pending[interv
 
 func (r *Recorder) intervalOf(at sim.Time) int { return min(r.starts.Index(at), len(r.pending)-1) }
 
-// Longest returns the highest latency of any failed operation, or of any operation that
+// MaxLatency returns the highest latency of any failed operation, or of any operation that
 // succeeded within the measurement window.
-func Longest(recorders []*Recorder) (longest time.Duration) {
+func MaxLatency(recorders []*Recorder) (longest time.Duration) {
 	for _, r := range recorders {
 		longest = max(longest, r.Latency.Max(), r.slowestFailure)
 	}
@@ -33,13 +33,13 @@ func Longest(recorders []*Recorder) (longest time.Duration) {
 // Overdue reports whether unfinished operations that started in the given interval have
 // waited clearly longer than longest.
 func (s *Span) Overdue(interval int, longest time.Duration) bool {
-	return s.Waited(interval) > longest+overdueMargin
+	return s.MinWait(interval) > longest+overdueMargin
 }
 
-// Settle counts overdue operations as failed with status wire.Unanswered, in the
+// CountUnanswered counts overdue operations as failed with status wire.Unanswered, in the
 // interval in which they started. Call it at the end of the run with the result of
-// [Longest] for all workloads.
-func (r *Recorder) Settle(longest time.Duration) {
+// [MaxLatency] for all workloads.
+func (r *Recorder) CountUnanswered(longest time.Duration) {
 	for i, n := range r.pending {
 		if !r.Overdue(i, longest) {
 			continue
@@ -50,10 +50,10 @@ func (r *Recorder) Settle(longest time.Duration) {
 	}
 }
 
-// Waited returns the minimum time that an unfinished operation from the given interval
+// MinWait returns the minimum time that an unfinished operation from the given interval
 // has waited at the end of the run. It uses whole buckets, so the result does not
-// depend on CutAt.
-func (s *Span) Waited(interval int) time.Duration {
+// depend on SplitAt.
+func (s *Span) MinWait(interval int) time.Duration {
 	bucket := time.Duration(s.bounds[interval]) / s.Bucket
 	return max(0, time.Duration(s.To)-(bucket+1)*s.Bucket)
 }

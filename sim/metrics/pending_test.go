@@ -14,7 +14,7 @@ func TestUnanswered(t *testing.T) {
 	at := func(ms int) sim.Time { return sim.Time(ms) * sim.Time(time.Millisecond) }
 	for _, test := range []struct {
 		name   string
-		status wire.Verdict
+		status wire.Status
 		took   int // latency in ms of the one operation that finishes
 		want   uint64
 	}{
@@ -27,11 +27,11 @@ func TestUnanswered(t *testing.T) {
 		for _, begin := range []int{0, 100, 600, 950, 999} {
 			r.Begin(at(begin))
 		}
-		r.End(&End{Start: 0, At: at(test.took), Verdict: test.status})
-		r.Waits(at(100))
-		r.Waits(at(600))
-		r.End(&End{Start: at(950), At: at(1100)}) // ends after the run, but is not overdue
-		r.Settle(Longest([]*Recorder{r}))
+		r.End(&Outcome{Start: 0, At: at(test.took), Verdict: test.status})
+		r.RecordPending(at(100))
+		r.RecordPending(at(600))
+		r.End(&Outcome{Start: at(950), At: at(1100)}) // ends after the run, but is not overdue
+		r.CountUnanswered(MaxLatency([]*Recorder{r}))
 		if got := r.Failed[wire.Unanswered]; got != test.want || r.Measured.Failed[wire.Unanswered] != got {
 			t.Errorf("%s: %d are unanswered, want %d", test.name, got, test.want)
 		}

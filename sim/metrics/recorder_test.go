@@ -47,7 +47,7 @@ func TestNewSpanIsRound(t *testing.T) {
 // An operation is the input to a recorder. Its end may be sim.Never.
 type operation struct {
 	start, end sim.Time
-	status     wire.Verdict
+	status     wire.Status
 	kind       wire.OpKind
 }
 
@@ -60,7 +60,7 @@ func operations(t *rapid.T) []operation {
 		if rapid.IntRange(0, 9).Draw(t, "one in ten never ends") == 0 {
 			o.end = sim.Never
 		}
-		o.status = rapid.SampledFrom([]wire.Verdict{wire.OK, wire.OK, wire.Moved, wire.Timeout}).Draw(t, "status")
+		o.status = rapid.SampledFrom([]wire.Status{wire.OK, wire.OK, wire.Moved, wire.Timeout}).Draw(t, "status")
 		o.kind = rapid.SampledFrom([]wire.OpKind{wire.ReadOp, wire.WriteOp}).Draw(t, "kind")
 		return o
 	}), 10, 50).Draw(t, "operations")
@@ -72,7 +72,7 @@ func record(span Span, all []operation) *Recorder {
 		r.Begin(o.start)
 		if o.end != sim.Never {
 			latency := o.end.Sub(o.start)
-			r.End(&End{Start: o.start, At: o.end, Blame: Blame{Network: latency}, Kind: o.kind,
+			r.End(&Outcome{Start: o.start, At: o.end, Breakdown: Breakdown{Network: latency}, Kind: o.kind,
 				Commands: 3, RoundTrips: 2, Verdict: o.status})
 		}
 	}
@@ -93,7 +93,7 @@ func TestMeanInFlight(t *testing.T) {
 			}
 		}
 		r := record(NewSpan(from, runEnd), all)
-		if got, want := r.Present(), float64(present)/float64(runEnd-from); got != want {
+		if got, want := r.MeanInFlight(), float64(present)/float64(runEnd-from); got != want {
 			t.Errorf("mean operations in flight = %v, want %v", got, want)
 		}
 	})
@@ -108,12 +108,12 @@ func TestRecorderCounts(t *testing.T) {
 		inFlight := uint64(0)
 		for _, o := range all {
 			measured := o.end >= from
-			want.Begun++
+			want.Started++
 			if o.start < runEnd {
-				want.Due[o.start/10]++
+				want.Starts[o.start/10]++
 			}
 			if o.start >= from && o.start < runEnd {
-				want.Measured.Begun++
+				want.Measured.Started++
 			}
 			switch {
 			case o.end >= runEnd:
@@ -127,28 +127,28 @@ func TestRecorderCounts(t *testing.T) {
 					want.Measured.Failed[o.status]++
 				}
 			default:
-				want.Done++
+				want.Succeeded++
 				w := &want.Series[o.end/10]
 				w.Record(o.end.Sub(o.start))
 				w.last = max(w.last, o.end)
 				if measured {
-					want.Latency.Record(o.end.Sub(o.start), &Blame{Network: o.end.Sub(o.start)})
+					want.Latency.Record(o.end.Sub(o.start), &Breakdown{Network: o.end.Sub(o.start)})
 					want.Measured.Ops[o.kind]++
 					want.Measured.Commands[o.kind] += 3
 					want.Measured.RoundTrips += 2
 				}
 			}
 		}
-		checkEqual(t, "begun", r.Begun, want.Begun)
-		checkEqual(t, "done", r.Done, want.Done)
+		checkEqual(t, "begun", r.Started, want.Started)
+		checkEqual(t, "done", r.Succeeded, want.Succeeded)
 		checkEqual(t, "failed", r.Failed, want.Failed)
 		checkEqual(t, "late", r.Late, want.Late)
 		checkEqual(t, "in flight", r.InFlight(), inFlight)
 		checkEqual(t, "measured", r.Measured, want.Measured)
 		checkEqual(t, "latencies", r.Latency.Sum(), want.Latency.Sum())
 		checkEqual(t, "succeeded", r.Latency.Count(), want.Latency.Count())
-		for i := range r.Due {
-			checkEqual(t, "due in a bucket", r.Due[i], want.Due[i])
+		for i := range r.Starts {
+			checkEqual(t, "due in a bucket", r.Starts[i], want.Starts[i])
 			if r.Series[i] != want.Series[i] {
 				t.Errorf("the window starting at %d differs", i*10)
 			}
@@ -163,13 +163,13 @@ func TestCutAt(t *testing.T) {
 			return sim.Time(rapid.IntRange(-5, runEnd+5).Draw(t, "time"))
 		}), 2, 9).Draw(t, "times")
 		all := operations(t)
-		r := record(NewSpan(0, runEnd).CutAt(times), all)
+		r := record(NewSpan(0, runEnd).SplitAt(times), all)
 		from, to := times[0], times[1]
 		between := func(at sim.Time) bool { return at >= from && at < min(to, runEnd) }
 		var due, succeeded, failed [2]uint64 // got, want
 		first, end := r.Between(from, to)
 		for i := first; i < end; i++ {
-			due[0] += r.Due[i]
+			due[0] += r.Starts[i]
 			succeeded[0] += r.Series[i].Count()
 			for _, n := range r.Failures[i] {
 				failed[0] += uint64(n)
@@ -189,7 +189,7 @@ func TestCutAt(t *testing.T) {
 		checkEqual(t, "succeeded", succeeded[0], succeeded[1])
 		checkEqual(t, "failed", failed[0], failed[1])
 		for _, at := range times {
-			checkEqual(t, "resolved", r.Resolves(at), true)
+			checkEqual(t, "resolved", r.IsBoundary(at), true)
 		}
 	})
 }
@@ -203,16 +203,16 @@ func checkEqual[T comparable](t *rapid.T, what string, got, want T) {
 
 func TestMeasuredAdd(t *testing.T) {
 	a := Measured{
-		Begun: 1, Failed: [wire.Verdicts]uint64{wire.Timeout: 2}, Replies: [wire.Verdicts]uint64{wire.Moved: 3},
-		Ops: [wire.OpKinds]uint64{4, 5}, Commands: [wire.OpKinds]uint64{6, 7}, RoundTrips: 8, PoolWaits: 9,
+		Started: 1, Failed: [wire.NumStatuses]uint64{wire.Timeout: 2}, Replies: [wire.NumStatuses]uint64{wire.Moved: 3},
+		Ops: [wire.NumOpKinds]uint64{4, 5}, Commands: [wire.NumOpKinds]uint64{6, 7}, RoundTrips: 8, PoolWaits: 9,
 	}
 	b := Measured{
-		Begun: 10, Failed: [wire.Verdicts]uint64{wire.Timeout: 20}, Replies: [wire.Verdicts]uint64{wire.Moved: 30},
-		Ops: [wire.OpKinds]uint64{40, 50}, Commands: [wire.OpKinds]uint64{60, 70}, RoundTrips: 80, PoolWaits: 90,
+		Started: 10, Failed: [wire.NumStatuses]uint64{wire.Timeout: 20}, Replies: [wire.NumStatuses]uint64{wire.Moved: 30},
+		Ops: [wire.NumOpKinds]uint64{40, 50}, Commands: [wire.NumOpKinds]uint64{60, 70}, RoundTrips: 80, PoolWaits: 90,
 	}
 	want := Measured{
-		Begun: 11, Failed: [wire.Verdicts]uint64{wire.Timeout: 22}, Replies: [wire.Verdicts]uint64{wire.Moved: 33},
-		Ops: [wire.OpKinds]uint64{44, 55}, Commands: [wire.OpKinds]uint64{66, 77}, RoundTrips: 88, PoolWaits: 99,
+		Started: 11, Failed: [wire.NumStatuses]uint64{wire.Timeout: 22}, Replies: [wire.NumStatuses]uint64{wire.Moved: 33},
+		Ops: [wire.NumOpKinds]uint64{44, 55}, Commands: [wire.NumOpKinds]uint64{66, 77}, RoundTrips: 88, PoolWaits: 99,
 	}
 	if a.Add(&b); a != want {
 		t.Errorf("sum = %+v, want %+v", a, want)

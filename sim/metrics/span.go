@@ -9,7 +9,7 @@ import (
 
 // A Span defines the measurement window of a run and the resolution of its time series.
 // The whole run, including the warm-up, is divided into buckets of equal width. Each
-// bucket is one interval, unless CutAt has split it into several.
+// bucket is one interval, unless SplitAt has split it into several.
 type Span struct {
 	From, To sim.Time      // measurement window; To is also the end of the run
 	Bucket   time.Duration // bucket width
@@ -45,32 +45,32 @@ func newSpan(from, to sim.Time, limit time.Duration) Span {
 func (s *Span) Buckets() int { return int((time.Duration(s.To)-1)/s.Bucket) + 1 }
 
 // StopAt returns a span with the same bucket width that ends earlier. It discards any
-// splits made by CutAt.
+// splits made by SplitAt.
 func (s Span) StopAt(end sim.Time) Span {
 	s.To, s.bounds = end, sim.EvenBounds(s.Bucket, end)
 	return s
 }
 
-// CutAt returns a span whose intervals are split at the given times, so that results
+// SplitAt returns a span whose intervals are split at the given times, so that results
 // before and after each time can be separated exactly.
-func (s Span) CutAt(times []sim.Time) Span {
+func (s Span) SplitAt(times []sim.Time) Span {
 	s.bounds = slices.Clone(s.bounds)
 	for _, at := range times {
-		if i, _ := slices.BinarySearch(s.bounds, at); !s.Resolves(at) {
+		if i, _ := slices.BinarySearch(s.bounds, at); !s.IsBoundary(at) {
 			s.bounds = slices.Insert(s.bounds, i, at)
 		}
 	}
 	return s
 }
 
-// Resolves reports whether at is an interval boundary or lies outside the run.
-func (s *Span) Resolves(at sim.Time) bool {
+// IsBoundary reports whether at is an interval boundary or lies outside the run.
+func (s *Span) IsBoundary(at sim.Time) bool {
 	_, found := slices.BinarySearch(s.bounds, at)
 	return found || at <= 0 || at >= s.To
 }
 
-// Parts returns the number of intervals.
-func (s *Span) Parts() int { return len(s.bounds) - 1 }
+// Intervals returns the number of intervals.
+func (s *Span) Intervals() int { return len(s.bounds) - 1 }
 
 // Between returns the half-open index range of the intervals that start in [from, to).
 func (s *Span) Between(from, to sim.Time) (first, end int) {

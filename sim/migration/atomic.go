@@ -22,13 +22,13 @@ type AtomicConfig struct {
 type AtomicEnv struct {
 	AtomicConfig
 	Replication replication.Config // supplies repl-timeout and the replica output buffer limits
-	PauseMax    time.Duration      // maximum write pause in Valkey 9
+	MaxPause    time.Duration      // maximum write pause in Valkey 9
 	DialTime    time.Duration      // main-thread CPU time to open a connection
 	ReadTime    time.Duration      // main-thread CPU time to read a reply
 
-	WriteTime func(bytes int64) time.Duration // main-thread CPU time for a socket write
-	Refuses   func(from, to sim.ActorID) bool // reports whether the connection between two nodes is broken
-	NewConn   func() uint32                   // allocates a connection ID
+	WriteTime    func(bytes int64) time.Duration // main-thread CPU time for a socket write
+	Disconnected func(from, to sim.ActorID) bool // reports whether the connection between two nodes is broken
+	NewConn      func() uint32                   // allocates a connection ID
 
 	Tasks []*Task // indexed by task number minus 1
 }
@@ -55,7 +55,7 @@ type Atomic struct {
 
 // An Action is a side effect that an [Atomic] asks its node to perform.
 type Action struct {
-	Do      ActionKind
+	Kind    ActionKind
 	At      sim.Time
 	Message wire.Message // outgoing message for Send; received message for Replicate and TakeSlots
 	Event   wire.Event   // event to record
@@ -69,7 +69,7 @@ type ActionKind uint8
 // Action kinds.
 const (
 	Send         ActionKind = iota // send Message to the peer
-	Happened                       // record Event in the timeline
+	RecordEvent                    // record Event in the timeline
 	PauseWrites                    // pause client writes until at least At
 	ResumeWrites                   // end the write pause
 	Fork                           // fork a snapshot child unless one is running, then call Forked
@@ -79,19 +79,19 @@ const (
 )
 
 func (a *Atomic) addAction(now sim.Time, kind ActionKind, x *Export) {
-	a.Out = append(a.Out, Action{Do: kind, At: now, Export: x})
+	a.Out = append(a.Out, Action{Kind: kind, At: now, Export: x})
 }
 
-// Order executes the atomic migration command in cmd and stores the reply in it. The primary
+// Exec executes the atomic migration command in cmd and stores the reply in it. The primary
 // argument gives the node's role; a replica accepts only CLUSTER GETSLOTMIGRATIONS.
-func (a *Atomic) Order(now sim.Time, cmd *Order, primary bool) sim.Time {
+func (a *Atomic) Exec(now sim.Time, cmd *AdminCommand, primary bool) sim.Time {
 	switch {
 	case cmd.Command == wire.GETSLOTMIGRATIONS:
 		if cmd.Count > 0 && cmd.Count <= len(a.Tasks) {
-			cmd.Answer.Task = *a.Tasks[cmd.Count-1]
+			cmd.Reply.Task = *a.Tasks[cmd.Count-1]
 		}
 	case !primary:
-		cmd.Answer.Refusal = wire.OnlyPrimaries
+		cmd.Reply.Refusal = wire.OnlyPrimaries
 	case cmd.Command == wire.MIGRATESLOTS:
 		return a.migrateSlots(now, cmd)
 	default:
@@ -117,9 +117,9 @@ func (a *Atomic) Cancel(now sim.Time, reason wire.Reason) sim.Time {
 // Stop discards all of the node's migrations when its process exits.
 func (a *Atomic) Stop() {
 	for _, x := range a.exports {
-		x.Task.Fail(wire.Reset)
+		x.Task.Fail(wire.ConnectionReset)
 	}
-	a.cancelPulls(wire.Reset)
+	a.cancelPulls(wire.ConnectionReset)
 	a.exports, a.imports = nil, nil
 }
 

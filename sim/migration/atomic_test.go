@@ -23,9 +23,9 @@ type nodePair struct {
 
 func newNodePair(t *testing.T) *nodePair {
 	env := &AtomicEnv{AtomicConfig: AtomicConfig{SlotHandoffMaxLag: 1 << 20, SlotPauseTimeout: time.Second},
-		Replication: replication.Config{ReplTimeout: time.Minute}, PauseMax: time.Second,
-		WriteTime: func(int64) time.Duration { return time.Microsecond },
-		Refuses:   func(_, _ sim.ActorID) bool { return false }}
+		Replication: replication.Config{ReplTimeout: time.Minute}, MaxPause: time.Second,
+		WriteTime:    func(int64) time.Duration { return time.Microsecond },
+		Disconnected: func(_, _ sim.ActorID) bool { return false }}
 	conn := uint32(0)
 	env.NewConn = func() uint32 { conn++; return conn }
 	connect := func(sim.ActorID) time.Duration { return time.Millisecond }
@@ -38,21 +38,21 @@ func (p *nodePair) runActions(a *Atomic) {
 	for len(a.Out) > 0 {
 		action := a.Out[0]
 		a.Out = a.Out[1:]
-		switch action.Do {
-		case Happened:
+		switch action.Kind {
+		case RecordEvent:
 			p.events = append(p.events, action.Event.Kind)
 		case PauseWrites, ResumeWrites:
-			p.paused = action.Do == PauseWrites
+			p.paused = action.Kind == PauseWrites
 		case Send:
 			p.deliver(a, action.Message)
 		case Fork:
-			a.Snapshot(p.now, action.Export, replication.Part{Bytes: 100 << 10}, 10, 200<<10)
+			a.StartSnapshot(p.now, action.Export, replication.Part{Bytes: 100 << 10}, 10, 200<<10)
 			action.Export.Forked(p.now, time.Millisecond)
-			if _, done := a.Pipe(p.now, action.Export); !done {
+			if _, done := a.ForwardSnapshot(p.now, action.Export); !done {
 				p.t.Error("Pipe did not send the whole snapshot")
 			}
 			p.runActions(a)
-			a.Write(7, p.writes, 0)
+			a.BufferWrite(7, p.writes, 0)
 			p.now = a.SnapshotDone(p.now, action.Export)
 		case TakeSlots:
 			for slot := range slots.In(action.Task.Ranges...) {
@@ -68,10 +68,10 @@ func (p *nodePair) deliver(from *Atomic, m wire.Message) {
 	if from == to {
 		to = &p.source
 	}
-	to.Step(p.now, &m, true)
+	to.HandleSyncSlots(p.now, &m, true)
 	p.runActions(to)
-	if from == &p.source && from.Answered(p.now, &m) {
-		p.now, _ = from.Answer(p.now, &m)
+	if from == &p.source && from.ReplyArrived(p.now, &m) {
+		p.now, _ = from.HandleReply(p.now, &m)
 	}
 }
 
@@ -81,12 +81,12 @@ func TestAtomicMigrationSucceeds(t *testing.T) {
 	for _, command := range []wire.Command{wire.MIGRATESLOTS, wire.MIGRATIONIMPORT} {
 		p := newNodePair(t)
 		p.writes = 1000
-		o := Order{Command: command, Node: 1, Ranges: []slots.Range{{First: 5, Last: 9}}}
+		o := AdminCommand{Command: command, Node: 1, Ranges: []slots.Range{{First: 5, Last: 9}}}
 		initiator := &p.source
 		if command == wire.MIGRATIONIMPORT {
 			initiator, o.Node = &p.target, 0
 		}
-		p.now = initiator.Order(p.now, &o, true)
+		p.now = initiator.Exec(p.now, &o, true)
 		p.runActions(initiator)
 		for range 5 {
 			p.now = p.target.ImportCron(p.now.Add(100 * time.Millisecond))
@@ -109,15 +109,15 @@ func TestAtomicMigrationSucceeds(t *testing.T) {
 // The export fails if a third node takes over its slots.
 func TestAtomicSlotsLost(t *testing.T) {
 	p := newNodePair(t)
-	o := Order{Command: wire.MIGRATESLOTS, Node: 1, Ranges: []slots.Range{{First: 5, Last: 5}}}
-	p.now = p.source.Order(p.now, &o, true)
+	o := AdminCommand{Command: wire.MIGRATESLOTS, Node: 1, Ranges: []slots.Range{{First: 5, Last: 5}}}
+	p.now = p.source.Exec(p.now, &o, true)
 	p.source.View[5] = 2
 	p.now = p.source.BeforeSleep(p.now)
 	p.runActions(&p.source)
 	if task := p.source.Tasks[0]; task.State != Failed || task.Reason != wire.SlotsLost || p.source.Exporting() {
 		t.Errorf("got state %v, reason %v; want the export to fail because its slots were lost", task.State, task.Reason)
 	}
-	if p.source.Order(p.now, &o, true); o.Answer.Refusal != wire.NotOwner {
-		t.Errorf("exporting another node's slot: got %v, want NotOwner", o.Answer.Refusal)
+	if p.source.Exec(p.now, &o, true); o.Reply.Refusal != wire.NotOwner {
+		t.Errorf("exporting another node's slot: got %v, want NotOwner", o.Reply.Refusal)
 	}
 }

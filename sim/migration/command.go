@@ -8,9 +8,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An Order is an administrative command sent to a node by a tool such as redis-cli,
+// An AdminCommand is an administrative command sent to a node by a tool such as redis-cli,
 // together with the node's reply.
-type Order struct {
+type AdminCommand struct {
 	// Command is one of SETSLOT, ADDSLOTS, DELSLOTS, BUMPEPOCH, CLUSTER NODES,
 	// GETKEYSINSLOT, COUNTKEYSINSLOT, MIGRATE, MIGRATESLOTS, MIGRATION IMPORT and
 	// GETSLOTMIGRATIONS.
@@ -28,14 +28,14 @@ type Order struct {
 	// replicas to acknowledge it. Zero selects the node's default.
 	Timeout time.Duration
 
-	Answer Answer
+	Reply AdminReply
 }
 
-// An Answer is a node's reply to an [Order].
-type Answer struct {
-	// Verdict is wire.OK or the reason that the command failed in whole or in part. For
+// An AdminReply is a node's reply to an [AdminCommand].
+type AdminReply struct {
+	// Status is wire.OK or the reason that the command failed in whole or in part. For
 	// MIGRATE it can be the target's error, an I/O error, or NOKEY.
-	Verdict wire.Verdict
+	Status  wire.Status
 	Remote  bool         // the MIGRATE error came from the target
 	Refusal wire.Refusal // why a slot command was rejected
 	Keys    []wire.Key   // keys listed by GETKEYSINSLOT or moved by MIGRATE
@@ -69,6 +69,6 @@ func (v *View) openPeer(slot slots.Slot, importing bool) (peer slots.Owner, ok b
 }
 
 // Failed reports whether the reply is an error. NOKEY is not an error.
-func (a *Answer) Failed() bool {
-	return a.Refusal != wire.Accepted || a.Verdict != wire.OK && a.Verdict != wire.NoKey
+func (a *AdminReply) Failed() bool {
+	return a.Refusal != wire.Accepted || a.Status != wire.OK && a.Status != wire.NoKey
 }

@@ -19,7 +19,7 @@
 //
 // A [Mover] generates the commands that move one slot (clusterManagerMoveSlot). It marks the
 // slot as importing and migrating, alternates GETKEYSINSLOT and MIGRATE until the slot is
-// empty, and announces the new owner. Each command and its reply are held in an [Order]. On
+// empty, and announces the new owner. Each command and its reply are held in an [AdminCommand]. On
 // the source node, a [Transfer] tracks the MIGRATE call that is blocking the main thread.
 //
 // An interrupted move leaves the slot open, with its keys split between two nodes. A [Fixer]

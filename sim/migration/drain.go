@@ -11,7 +11,7 @@ import (
 // behaves like redis-cli --cluster rebalance with those nodes at weight 0, so it also
 // rebalances the remaining primaries according to r. It returns an error if one of the
 // nodes is not in the layout, or if [Rebalance] does.
-func Drain(l *Layout, nodes []slots.Owner, r Rebalancing) (*Plan, error) {
+func Drain(l *Layout, nodes []slots.Owner, r RebalanceOptions) (*Plan, error) {
 	r.Weights = slices.Clone(r.Weights)
 	if r.Weights == nil {
 		r.Weights = slices.Repeat([]Decimal{One}, len(l.Nodes))

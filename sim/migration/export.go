@@ -48,14 +48,14 @@ func (a *Atomic) Exports() []*Export { return slices.Clone(a.exports) }
 func (a *Atomic) Exporting() bool { return len(a.exports) > 0 }
 
 // migrateSlots executes CLUSTER MIGRATESLOTS.
-func (a *Atomic) migrateSlots(now sim.Time, cmd *Order) sim.Time {
+func (a *Atomic) migrateSlots(now sim.Time, cmd *AdminCommand) sim.Time {
 	t := &Task{Source: slots.Owner(a.ID), Target: cmd.Node, Ranges: slices.Clone(cmd.Ranges)}
 	if !a.canExport(t.Ranges) {
-		cmd.Answer.Refusal = wire.NotOwner
+		cmd.Reply.Refusal = wire.NotOwner
 		return now
 	}
 	a.addTask(t)
-	cmd.Answer.Task = *t
+	cmd.Reply.Task = *t
 	return a.startExport(now, t)
 }
 
@@ -95,13 +95,13 @@ func (a *Atomic) startExport(now sim.Time, t *Task) sim.Time {
 
 // recordEvent adds a timeline event for x.
 func (a *Atomic) recordEvent(now sim.Time, x *Export, kind wire.EventKind, count int64) {
-	a.Out = append(a.Out, Action{Do: Happened, At: now, Event: wire.Event{At: now, Kind: kind, Node: slots.Owner(a.ID),
+	a.Out = append(a.Out, Action{Kind: RecordEvent, At: now, Event: wire.Event{At: now, Kind: kind, Node: slots.Owner(a.ID),
 		About: x.Task.Target, A: count, B: int64(x.Task.Number), C: int64(x.Task.Pause), Reason: x.Task.Reason}})
 }
 
 // sendToTarget sends a CLUSTER SYNCSLOTS message and returns the time at which the write
 // completes.
-func (a *Atomic) sendToTarget(now sim.Time, x *Export, kind Sync, part replication.Part) sim.Time {
+func (a *Atomic) sendToTarget(now sim.Time, x *Export, kind SyncKind, part replication.Part) sim.Time {
 	x.inFlight += part.Bytes
 	x.lastSend = now
 	now = now.Add(a.WriteTime(part.Bytes))
@@ -109,16 +109,16 @@ func (a *Atomic) sendToTarget(now sim.Time, x *Export, kind Sync, part replicati
 	return now
 }
 
-func (a *Atomic) send(now sim.Time, to slots.Owner, t *Task, conn uint32, kind Sync, part replication.Part) {
-	a.Out = append(a.Out, Action{Do: Send, At: now, Message: wire.Message{Command: wire.SYNCSLOTS, Owner: to,
-		Key: wire.Key(kind), Keys: 1, Value: part.Bytes, Work: part.Work, Call: uint32(t.Number),
+func (a *Atomic) send(now sim.Time, to slots.Owner, t *Task, conn uint32, kind SyncKind, part replication.Part) {
+	a.Out = append(a.Out, Action{Kind: Send, At: now, Message: wire.Message{Command: wire.SYNCSLOTS, To: to,
+		Key: wire.Key(kind), Keys: 1, Size: part.Bytes, ExecTime: part.Work, Handle: uint32(t.Number),
 		Conn: conn}})
 }
 
-// Write buffers a client write for the target if slot is being exported. The work argument
+// BufferWrite buffers a client write for the target if slot is being exported. The work argument
 // is the CPU time needed to apply the write. Writes made before the fork are skipped
 // because the snapshot includes them.
-func (a *Atomic) Write(slot slots.Slot, bytes int64, work time.Duration) {
+func (a *Atomic) BufferWrite(slot slots.Slot, bytes int64, work time.Duration) {
 	x := a.exportOf(slot)
 	if x == nil || x.Task.State < Snapshotting {
 		return
@@ -162,7 +162,7 @@ func take(p *replication.Part, bytes int64) replication.Part {
 func (a *Atomic) tryPause(now sim.Time, x *Export) sim.Time {
 	t := x.Task
 	if t.State == WaitingToPause {
-		lag, maxLag, timeout := x.output.Bytes, a.SlotMaxFailoverRepl, a.PauseMax
+		lag, maxLag, timeout := x.output.Bytes, a.SlotMaxFailoverRepl, a.MaxPause
 		if t.Pull { // Redis 8.4 also counts bytes that the target has not applied yet
 			lag, maxLag, timeout = lag+x.inFlight, a.SlotHandoffMaxLag, a.SlotPauseTimeout
 		}
@@ -217,7 +217,7 @@ func (a *Atomic) fail(now sim.Time, x *Export, reason wire.Reason) sim.Time {
 	t.Fail(reason)
 	a.recordEvent(now, x, wire.EventAtomicFailed, 0)
 	a.close(now, x)
-	if reason != wire.Reset {
+	if reason != wire.ConnectionReset {
 		now = a.sendToTarget(now, x, Abort, replication.Part{})
 	}
 	return now
@@ -250,11 +250,11 @@ func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 	case x.handedOver():
 		return a.checkOwners(now, x)
 	case now.Sub(x.lastReply) > r.ReplTimeout:
-		return a.fail(now, x, wire.Silence)
+		return a.fail(now, x, wire.ReplTimeout)
 	case t.State == WaitingToSnapshot:
 		a.addAction(now, Fork, x)
 		return now
-	case !t.Pull && replication.Exceeds(now, x.output.Bytes, &x.softLimitSince, r.ReplicaBufferHard, r.ReplicaBufferSoft,
+	case !t.Pull && replication.ExceedsOutputLimit(now, x.output.Bytes, &x.softLimitSince, r.ReplicaBufferHard, r.ReplicaBufferSoft,
 		r.ReplicaBufferSoftTime):
 		return a.fail(now, x, wire.BufferLimit)
 	}
@@ -264,9 +264,9 @@ func (a *Atomic) ExportCron(now sim.Time, x *Export) sim.Time {
 	return a.checkOwners(now, x)
 }
 
-// Snapshot starts the snapshot phase of x. The keys argument is the number of keys in the
+// StartSnapshot starts the snapshot phase of x. The keys argument is the number of keys in the
 // exported slots, and memory is the number of bytes they occupy.
-func (a *Atomic) Snapshot(now sim.Time, x *Export, snapshot replication.Part, keys, memory int64) {
+func (a *Atomic) StartSnapshot(now sim.Time, x *Export, snapshot replication.Part, keys, memory int64) {
 	x.unsent = snapshot
 	if keys > 0 {
 		x.chunkBytes = max(chunkSize, snapshot.Bytes/keys)
@@ -279,9 +279,9 @@ func (a *Atomic) Snapshot(now sim.Time, x *Export, snapshot replication.Part, ke
 // thread for stall.
 func (x *Export) Forked(now sim.Time, stall time.Duration) { x.Task.Fork, x.pipeUpdatedAt = stall, now }
 
-// NextPiece returns the time at which the child will have written the next snapshot chunk
+// NextChunkAt returns the time at which the child will have written the next snapshot chunk
 // to the pipe.
-func (a *Atomic) NextPiece(x *Export) sim.Time {
+func (a *Atomic) NextChunkAt(x *Export) sim.Time {
 	missing, rate := max(0, min(x.unsent.Bytes, x.chunkBytes)-x.pipeBytes), a.SlotSnapshotRate
 	if rate == 0 {
 		return x.pipeUpdatedAt.Add(1)
@@ -303,11 +303,11 @@ func (x *Export) fillPipe(now sim.Time, rate int64) {
 	}
 }
 
-// Pipe forwards snapshot data from the child's pipe to the target until the pipe runs dry
+// ForwardSnapshot forwards snapshot data from the child's pipe to the target until the pipe runs dry
 // or the send window is full (rdbPipeReadHandler). It returns the time at which it stops
 // and whether the whole snapshot has been sent. If data remains and x is not Blocked, call
-// Pipe again at [Atomic.NextPiece].
-func (a *Atomic) Pipe(now sim.Time, x *Export) (until sim.Time, done bool) {
+// Pipe again at [Atomic.NextChunkAt].
+func (a *Atomic) ForwardSnapshot(now sim.Time, x *Export) (until sim.Time, done bool) {
 	x.Blocked = false
 	for x.unsent.Bytes > 0 {
 		x.fillPipe(now, a.SlotSnapshotRate)
@@ -336,19 +336,19 @@ func (a *Atomic) SnapshotDone(now sim.Time, x *Export) sim.Time {
 	return a.sendToTarget(now, x, SnapshotEnd, replication.Part{})
 }
 
-// Answered updates the send window when the reply m arrives from a target. It reports
-// whether the main thread needs to wake up and call [Atomic.Answer].
-func (a *Atomic) Answered(now sim.Time, m *wire.Message) bool {
+// ReplyArrived updates the send window when the reply m arrives from a target. It reports
+// whether the main thread needs to wake up and call [Atomic.HandleReply].
+func (a *Atomic) ReplyArrived(now sim.Time, m *wire.Message) bool {
 	x := a.exportForReply(m)
 	if x == nil {
 		return false
 	}
-	x.inFlight -= m.Value
-	if m.Verdict != wire.OK {
+	x.inFlight -= m.Size
+	if m.Status != wire.OK {
 		return true
 	}
 	x.lastReply = now
-	switch Sync(m.Key) {
+	switch SyncKind(m.Key) {
 	case SnapshotChunk, Writes, Keepalive, Granted:
 		windowOpen := x.inFlight <= maxInFlight/2
 		return windowOpen && (x.Blocked || x.output.Bytes > 0) || x.inFlight == 0 && x.Task.State == WaitingToPause
@@ -359,35 +359,35 @@ func (a *Atomic) Answered(now sim.Time, m *wire.Message) bool {
 // exportForReply returns the export that the reply m belongs to, or nil.
 func (a *Atomic) exportForReply(m *wire.Message) *Export {
 	for _, x := range a.exports {
-		if x.Task.Number == int(m.Call) && x.conn == m.Conn {
+		if x.Task.Number == int(m.Handle) && x.conn == m.Conn {
 			return x
 		}
 	}
 	return nil
 }
 
-// Answer processes a reply from the target on the main thread. It returns the time at which
+// HandleReply processes a reply from the target on the main thread. It returns the time at which
 // it finishes and, if a blocked snapshot can now continue, the export to resume.
-func (a *Atomic) Answer(now sim.Time, m *wire.Message) (until sim.Time, resume *Export) {
+func (a *Atomic) HandleReply(now sim.Time, m *wire.Message) (until sim.Time, resume *Export) {
 	x := a.exportForReply(m)
 	if x == nil {
 		return now, nil
 	}
 	now = now.Add(a.ReadTime)
 	switch t := x.Task; {
-	case m.Verdict != wire.OK && x.handedOver():
-	case m.Verdict == wire.Connection:
-		return a.fail(now, x, wire.Reset), nil
-	case m.Verdict == wire.OutOfMemory:
+	case m.Status != wire.OK && x.handedOver():
+	case m.Status == wire.ConnectionError:
+		return a.fail(now, x, wire.ConnectionReset), nil
+	case m.Status == wire.OutOfMemory:
 		return a.fail(now, x, wire.NoMemory), nil
-	case m.Verdict != wire.OK:
-		return a.fail(now, x, wire.NotThere), nil
-	case Sync(m.Key) == Establish:
+	case m.Status != wire.OK:
+		return a.fail(now, x, wire.PeerUnavailable), nil
+	case SyncKind(m.Key) == Establish:
 		t.State = WaitingToSnapshot
 		a.addAction(now, Fork, x)
-	case Sync(m.Key) == SnapshotEnd:
+	case SyncKind(m.Key) == SnapshotEnd:
 		t.State = WaitingToPause
-	case Sync(m.Key) == Paused && !t.Pull:
+	case SyncKind(m.Key) == Paused && !t.Pull:
 		t.State = FailoverGranted
 		x.pauseDeadline = max(x.pauseDeadline, now.Add(grantTimeout))
 		a.addAction(x.pauseDeadline, PauseWrites, x)

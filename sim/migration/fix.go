@@ -60,7 +60,7 @@ const (
 
 // A repairStep is either a single command or a migration of a slot's keys.
 type repairStep struct {
-	cmd      Order
+	cmd      AdminCommand
 	migrate  bool // migrate keys from cmd.To to cmd.Node
 	cold     bool // migrate the keys without changing the slot's state
 	optional bool // ignore an error reply
@@ -74,13 +74,13 @@ func NewFixer(tool Tool, primaries []slots.Owner) *Fixer {
 }
 
 // Next stores the next command in cmd. It returns false when the Fixer has finished.
-func (f *Fixer) Next(cmd *Order) bool {
-	keys, replyKeys := cmd.Keys[:0], cmd.Answer.Keys[:0]
+func (f *Fixer) Next(cmd *AdminCommand) bool {
+	keys, replyKeys := cmd.Keys[:0], cmd.Reply.Keys[:0]
 	switch f.stage {
 	case listingSlots:
-		*cmd = Order{Command: wire.ClusterNodes, To: f.Primaries[f.queried]}
+		*cmd = AdminCommand{Command: wire.ClusterNodes, To: f.Primaries[f.queried]}
 	case countingOpen, countingUncovered:
-		*cmd = Order{Command: wire.COUNTKEYSINSLOT, To: f.Primaries[f.queried], Slot: f.currentSlot()}
+		*cmd = AdminCommand{Command: wire.COUNTKEYSINSLOT, To: f.Primaries[f.queried], Slot: f.currentSlot()}
 	case closing, covering:
 		if t := &f.steps[0]; t.migrate {
 			return f.mover.Next(cmd)
@@ -90,7 +90,7 @@ func (f *Fixer) Next(cmd *Order) bool {
 	default:
 		return false
 	}
-	cmd.Keys, cmd.Answer.Keys = keys, replyKeys
+	cmd.Keys, cmd.Reply.Keys = keys, replyKeys
 	return true
 }
 
@@ -103,10 +103,10 @@ func (f *Fixer) currentSlot() slots.Slot {
 }
 
 // HandleReply processes the reply stored in cmd.
-func (f *Fixer) HandleReply(cmd *Order) {
-	reply := &cmd.Answer
+func (f *Fixer) HandleReply(cmd *AdminCommand) {
+	reply := &cmd.Reply
 	switch {
-	case reply.Verdict == wire.Connection:
+	case reply.Status == wire.ConnectionError:
 		f.abort(reply)
 		f.stage = finished
 	case f.stage == closing || f.stage == covering:
@@ -150,7 +150,7 @@ func (f *Fixer) nextPrimary() {
 }
 
 // handleStepReply processes a reply for the current repair step.
-func (f *Fixer) handleStepReply(cmd *Order) {
+func (f *Fixer) handleStepReply(cmd *AdminCommand) {
 	t := &f.steps[0]
 	if t.migrate {
 		keys, bytes := f.mover.Keys, f.mover.Bytes
@@ -163,8 +163,8 @@ func (f *Fixer) handleStepReply(cmd *Order) {
 		if !f.mover.Done || f.mover.Failed {
 			return
 		}
-	} else if cmd.Answer.Failed() && !t.optional {
-		f.abort(&cmd.Answer)
+	} else if cmd.Reply.Failed() && !t.optional {
+		f.abort(&cmd.Reply)
 		return
 	}
 	f.steps = f.steps[1:]
@@ -173,7 +173,7 @@ func (f *Fixer) handleStepReply(cmd *Order) {
 
 // abort records that the current step failed. A failure while closing an open slot skips
 // ahead to the uncovered slots; any other failure stops the Fixer.
-func (f *Fixer) abort(reply *Answer) {
+func (f *Fixer) abort(reply *AdminReply) {
 	if !f.Failed {
 		f.fail(reply)
 		f.At = f.currentMove()
@@ -337,7 +337,7 @@ func (f *Fixer) primaryWithMostKeys() int {
 // addStep queues a command. The primary that receives it and the node that it names are
 // indexes into f.Primaries; node is -1 if the command names none.
 func (f *Fixer) addStep(command wire.Command, primary int, slot slots.Slot, action wire.SlotAction, node int) *repairStep {
-	t := repairStep{cmd: Order{Command: command, To: f.Primaries[primary], Slot: slot, Action: action, Node: slots.None}}
+	t := repairStep{cmd: AdminCommand{Command: command, To: f.Primaries[primary], Slot: slot, Action: action, Node: slots.None}}
 	if node >= 0 {
 		t.cmd.Node = f.Primaries[node]
 	}
@@ -375,7 +375,7 @@ func (f *Fixer) planClose(slot slots.Slot, s slotClaims) bool {
 		for _, i := range s.owners {
 			if i != s.owner {
 				f.addStep(wire.DELSLOTS, i, slot, 0, -1).optional = true
-				f.addStep(wire.SETSLOT, i, slot, wire.ToNode, s.owner)
+				f.addStep(wire.SETSLOT, i, slot, wire.AssignToNode, s.owner)
 				f.addStep(wire.SETSLOT, i, slot, wire.Importing, s.owner)
 				s.importing, s.migrating = append(drop(s.importing, i), i), drop(s.migrating, i)
 			}
@@ -408,7 +408,7 @@ func (f *Fixer) returnKeysToOwner(slot slots.Slot, s slotClaims) {
 	}
 	for i := range f.Primaries {
 		if i != s.owner {
-			f.addStep(wire.SETSLOT, i, slot, wire.ToNode, s.owner).optional = true
+			f.addStep(wire.SETSLOT, i, slot, wire.AssignToNode, s.owner).optional = true
 		}
 	}
 }
@@ -454,7 +454,7 @@ func (f *Fixer) cover() {
 	f.setOwner(slot, to)
 	for i, n := range f.counts {
 		if i != to && n > 0 {
-			f.addStep(wire.SETSLOT, i, slot, wire.ToNode, to)
+			f.addStep(wire.SETSLOT, i, slot, wire.AssignToNode, to)
 			f.addStep(wire.SETSLOT, i, slot, wire.Importing, to)
 			f.addMove(slot, i, to, true)
 			f.addStep(wire.SETSLOT, i, slot, wire.Stable, -1)

@@ -11,12 +11,12 @@ import (
 // runFixer runs a Fixer against three empty primaries with the given open slots, and
 // returns the commands it sent. The last primary owns all slots, and every command
 // succeeds.
-func runFixer(open [3][]wire.OpenSlot) (f *Fixer, sent []Order) {
+func runFixer(open [3][]wire.OpenSlot) (f *Fixer, sent []AdminCommand) {
 	f = NewFixer(RedisCLI(), []slots.Owner{0, 1, 2})
-	for o := (Order{}); f.Next(&o); f.HandleReply(&o) {
+	for o := (AdminCommand{}); f.Next(&o); f.HandleReply(&o) {
 		sent = append(sent, o)
-		if o.Answer.View.Open = open[o.To]; o.To == 2 {
-			o.Answer.View.Owned = []slots.Range{{First: 0, Last: slots.Count - 1}}
+		if o.Reply.View.Open = open[o.To]; o.To == 2 {
+			o.Reply.View.Owned = []slots.Range{{First: 0, Last: slots.Count - 1}}
 		}
 	}
 	return f, sent
@@ -45,8 +45,8 @@ func TestFixOpenSlot(t *testing.T) {
 		action wire.SlotAction
 		owner  slots.Owner
 	}{
-		"open on both nodes: finish the move": {[3][]wire.OpenSlot{1: in, 2: out}, wire.ToNode, 1},
-		"open on the target: keep the owner":  {[3][]wire.OpenSlot{1: in}, wire.ToNode, 2},
+		"open on both nodes: finish the move": {[3][]wire.OpenSlot{1: in, 2: out}, wire.AssignToNode, 1},
+		"open on the target: keep the owner":  {[3][]wire.OpenSlot{1: in}, wire.AssignToNode, 2},
 		"open on the source: close the slot":  {[3][]wire.OpenSlot{2: out}, wire.Stable, slots.None},
 	} {
 		f, sent := runFixer(tt.open)

@@ -31,16 +31,16 @@ type pullRequest struct {
 const pullRetryInterval = time.Second
 
 // migrationImport executes CLUSTER MIGRATION IMPORT.
-func (a *Atomic) migrationImport(cmd *Order) {
+func (a *Atomic) migrationImport(cmd *AdminCommand) {
 	t := &Task{Source: cmd.Node, Target: slots.Owner(a.ID), Ranges: slices.Clone(cmd.Ranges), Pull: true}
 	a.addTask(t)
 	a.pulls = append(a.pulls, &pullRequest{task: t})
-	cmd.Answer.Task = *t
+	cmd.Reply.Task = *t
 }
 
-// Arriving returns the bytes received for imports in progress and the memory that their
+// ImportedBytes returns the bytes received for imports in progress and the memory that their
 // keys use.
-func (a *Atomic) Arriving() (bytes, memory int64) {
+func (a *Atomic) ImportedBytes() (bytes, memory int64) {
 	for _, i := range a.imports {
 		bytes += i.bytes
 		memory += i.memory
@@ -48,20 +48,20 @@ func (a *Atomic) Arriving() (bytes, memory int64) {
 	return bytes, memory
 }
 
-// Step handles a CLUSTER SYNCSLOTS message from another node (clusterCommandSyncSlots) and
+// HandleSyncSlots handles a CLUSTER SYNCSLOTS message from another node (clusterCommandSyncSlots) and
 // stores any error status in m. The primary argument gives this node's role.
-func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
-	t, kind := a.Tasks[m.Call-1], Sync(m.Key)
+func (a *Atomic) HandleSyncSlots(now sim.Time, m *wire.Message, primary bool) sim.Time {
+	t, kind := a.Tasks[m.Handle-1], SyncKind(m.Key)
 	switch kind {
-	case Want:
+	case RequestSlots:
 		if !primary || len(a.exports) > 0 || !a.canExport(t.Ranges) {
-			m.Verdict = wire.TryAgain
+			m.Status = wire.TryAgain
 			return now
 		}
 		return a.startExport(now, t)
 	case Establish:
 		if !primary || sim.ActorID(t.Target) != a.ID {
-			m.Verdict = wire.ReadOnly
+			m.Status = wire.ReadOnly
 			return now
 		}
 		a.imports = append(a.imports, &Import{task: t, conn: m.Conn, lastReceived: now})
@@ -70,7 +70,7 @@ func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 	k := slices.IndexFunc(a.imports, func(i *Import) bool { return i.conn == m.Conn })
 	if k < 0 {
 		if kind != Abort {
-			m.Verdict = wire.NoKey
+			m.Status = wire.NoKey
 		}
 		return now
 	}
@@ -79,15 +79,15 @@ func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 	switch {
 	case kind.HasData():
 		if kind == SnapshotChunk {
-			i.memory += replication.Prorate(t.Memory, m.Value, t.Snapshot)
+			i.memory += replication.Prorate(t.Memory, m.Size, t.Snapshot)
 		}
-		i.bytes += m.Value
-		a.Out = append(a.Out, Action{Do: Replicate, At: now, Message: *m})
+		i.bytes += m.Size
+		a.Out = append(a.Out, Action{Kind: Replicate, At: now, Message: *m})
 	case kind == Paused && t.Pull, kind == Granted:
 		a.imports = slices.Delete(a.imports, k, k+1)
 		a.pulls = slices.DeleteFunc(a.pulls, func(w *pullRequest) bool { return w.task == t })
 		t.Keys, t.Bytes, t.Taken = 0, 0, true
-		a.Out = append(a.Out, Action{Do: TakeSlots, At: now, Message: *m, Task: t})
+		a.Out = append(a.Out, Action{Kind: TakeSlots, At: now, Message: *m, Task: t})
 	case kind == Abort:
 		a.imports = slices.Delete(a.imports, k, k+1)
 	}
@@ -98,7 +98,7 @@ func (a *Atomic) Step(now sim.Time, m *wire.Message, primary bool) sim.Time {
 // oldest pending CLUSTER MIGRATION IMPORT. Call it every 100 ms.
 func (a *Atomic) ImportCron(now sim.Time) sim.Time {
 	a.imports = slices.DeleteFunc(a.imports, func(i *Import) bool {
-		return a.Refuses(a.ID, sim.ActorID(i.task.Source)) || now.Sub(i.lastReceived) > a.Replication.ReplTimeout
+		return a.Disconnected(a.ID, sim.ActorID(i.task.Source)) || now.Sub(i.lastReceived) > a.Replication.ReplTimeout
 	})
 	if len(a.pulls) > 0 {
 		return a.requestSlots(now, a.pulls[0])
@@ -116,7 +116,7 @@ func (a *Atomic) requestSlots(now sim.Time, pull *pullRequest) sim.Time {
 		a.pulls = a.pulls[1:]
 	case inProgress, now < pull.retryAt:
 	case pull.sent && t.State > Queued && !t.State.IsFinal():
-		if a.Refuses(a.ID, sim.ActorID(t.Source)) {
+		if a.Disconnected(a.ID, sim.ActorID(t.Source)) {
 			t.State = Queued
 		}
 	default:
@@ -132,7 +132,7 @@ func (a *Atomic) requestSlots(now sim.Time, pull *pullRequest) sim.Time {
 		}
 		pull.sent, pull.retryAt = true, now.Add(pullRetryInterval)
 		now = now.Add(a.DialTime)
-		a.send(now, source, t, a.NewConn(), Want, replication.Part{})
+		a.send(now, source, t, a.NewConn(), RequestSlots, replication.Part{})
 	}
 	return now
 }

@@ -9,16 +9,16 @@ import (
 
 // A Tool configures the program that moves slots, such as redis-cli.
 type Tool struct {
-	Batch   int           // keys per MIGRATE (--cluster-pipeline)
-	Timeout time.Duration // MIGRATE timeout (--cluster-timeout)
-	Atomic  bool          // use atomic slot migration; Batch and Timeout are ignored
-	Answer  time.Duration // how long to wait for a reply; 0 waits forever, like redis-cli
-	Replace bool          // overwrite keys that exist on the target (--cluster-replace)
-	// Thrifty minimizes the number of commands. The tool requests one extra key per batch
+	Batch        int           // keys per MIGRATE (--cluster-pipeline)
+	Timeout      time.Duration // MIGRATE timeout (--cluster-timeout)
+	Atomic       bool          // use atomic slot migration; Batch and Timeout are ignored
+	ReplyTimeout time.Duration // how long to wait for a reply; 0 waits forever, like redis-cli
+	Replace      bool          // overwrite keys that exist on the target (--cluster-replace)
+	// Minimal minimizes the number of commands. The tool requests one extra key per batch
 	// to detect the last batch, and announces the new owner only to the source and the
 	// target; other nodes learn of it through gossip. By contrast, redis-cli sends one more
 	// GETKEYSINSLOT and notifies every primary.
-	Thrifty bool
+	Minimal bool
 	// CommandTime is the tool's own processing time between a reply and its next command.
 	// KeyTime is the additional time per key for GETKEYSINSLOT and MIGRATE.
 	CommandTime, KeyTime time.Duration
@@ -38,11 +38,11 @@ type Result struct {
 	Bytes   int64 // total size of the moved values
 	At      Move  // the move being made; for a Fixer, the first step that failed
 	Failed  bool
-	Failure Answer // the reply that caused the failure, if Failed is set
+	Failure AdminReply // the reply that caused the failure, if Failed is set
 }
 
 // fail marks the result as failed and saves the reply that caused the failure.
-func (r *Result) fail(reply *Answer) { r.Failed, r.Failure = true, *reply }
+func (r *Result) fail(reply *AdminReply) { r.Failed, r.Failure = true, *reply }
 
 // A Mover moves one slot between two primaries key by key (clusterManagerMoveSlot in
 // redis-cli.c). After calling Start, alternate between [Mover.Next], which produces a
@@ -77,7 +77,7 @@ const (
 )
 
 // Start prepares m to move slot from source to target. The primaries in others are notified
-// of the new owner unless [Tool.Thrifty] is set.
+// of the new owner unless [Tool.Minimal] is set.
 func (m *Mover) Start(slot slots.Slot, source, target slots.Owner, others []slots.Owner) {
 	*m = Mover{Tool: m.Tool, Slot: slot, Source: source, Target: target, Others: others, keys: m.keys[:0],
 		Result: Result{At: slotMove(slot, source, target)}}
@@ -91,8 +91,8 @@ func (m *Mover) StartKeysOnly(slot slots.Slot, source, target slots.Owner) {
 }
 
 // Next stores the next command in cmd. It returns false when the move has finished or failed.
-func (m *Mover) Next(cmd *Order) bool {
-	*cmd = Order{Slot: m.Slot, Command: wire.SETSLOT, Keys: cmd.Keys[:0], Answer: Answer{Keys: cmd.Answer.Keys[:0]}}
+func (m *Mover) Next(cmd *AdminCommand) bool {
+	*cmd = AdminCommand{Slot: m.Slot, Command: wire.SETSLOT, Keys: cmd.Keys[:0], Reply: AdminReply{Keys: cmd.Reply.Keys[:0]}}
 	switch m.step {
 	case importing:
 		cmd.To, cmd.Action, cmd.Node = m.Target, wire.Importing, m.Source
@@ -100,7 +100,7 @@ func (m *Mover) Next(cmd *Order) bool {
 		cmd.To, cmd.Action, cmd.Node = m.Source, wire.Migrating, m.Target
 	case listingKeys:
 		cmd.To, cmd.Command, cmd.Count = m.Source, wire.GETKEYSINSLOT, m.Batch
-		if m.Thrifty {
+		if m.Minimal {
 			cmd.Count++
 		}
 	case migratingKeys:
@@ -108,18 +108,18 @@ func (m *Mover) Next(cmd *Order) bool {
 		cmd.Keys = append(cmd.Keys, m.keys...)
 		cmd.Replace, cmd.Timeout = m.Replace, m.Timeout
 	case assignTarget:
-		cmd.To, cmd.Action, cmd.Node = m.Target, wire.ToNode, m.Target
+		cmd.To, cmd.Action, cmd.Node = m.Target, wire.AssignToNode, m.Target
 	case assignSource:
-		cmd.To, cmd.Action, cmd.Node = m.Source, wire.ToNode, m.Target
+		cmd.To, cmd.Action, cmd.Node = m.Source, wire.AssignToNode, m.Target
 	case assignOthers:
-		cmd.To, cmd.Action, cmd.Node = m.Others[m.nextOther], wire.ToNode, m.Target
+		cmd.To, cmd.Action, cmd.Node = m.Others[m.nextOther], wire.AssignToNode, m.Target
 	}
 	return !m.Done
 }
 
 // HandleReply processes the reply stored in cmd.
-func (m *Mover) HandleReply(cmd *Order) {
-	reply := &cmd.Answer
+func (m *Mover) HandleReply(cmd *AdminCommand) {
+	reply := &cmd.Reply
 	if m.step == migratingKeys {
 		m.Keys += len(reply.Keys)
 		m.Bytes += reply.Bytes
@@ -141,7 +141,7 @@ func (m *Mover) HandleReply(cmd *Order) {
 		}
 	case assignSource:
 		m.step = assignOthers
-		if m.Thrifty || len(m.Others) == 0 {
+		if m.Minimal || len(m.Others) == 0 {
 			m.step = done
 		}
 	case assignOthers:
@@ -156,7 +156,7 @@ func (m *Mover) HandleReply(cmd *Order) {
 
 // setBatch selects the next batch from the keys returned by GETKEYSINSLOT.
 func (m *Mover) setBatch(keys []wire.Key) {
-	m.lastBatch = m.Thrifty && len(keys) <= m.Batch
+	m.lastBatch = m.Minimal && len(keys) <= m.Batch
 	m.keys = append(m.keys[:0], keys[:min(len(keys), m.Batch)]...)
 	m.step = migratingKeys
 	if len(m.keys) == 0 {

@@ -57,11 +57,11 @@ const (
 	// Bottleneck means that a single slot exceeds a node's fair share of the load, so its
 	// owner will be overloaded wherever the slot is placed.
 	Bottleneck
-	// Endless means that redis-trib.rb would loop forever without moving anything.
-	Endless
+	// InfiniteLoop means that redis-trib.rb would loop forever without moving anything.
+	InfiniteLoop
 )
 
-var outcomeNames = [...]string{Done: "done", Balanced: "balanced", Bottleneck: "bottleneck", Endless: "endless"}
+var outcomeNames = [...]string{Done: "done", Balanced: "balanced", Bottleneck: "bottleneck", InfiniteLoop: "endless"}
 
 // String returns the outcome's lowercase name.
 func (o Outcome) String() string { return outcomeNames[o] }
@@ -78,9 +78,9 @@ func (p *Plan) Move(slot slots.Slot, source, target slots.Owner) {
 	p.Moves = append(p.Moves, slotMove(slot, source, target))
 }
 
-// After returns the layout that results from applying p to l, leaving l unchanged. It
+// Apply returns the layout that results from applying p to l, leaving l unchanged. It
 // returns an error if the source of a move does not own the slot.
-func (l *Layout) After(p *Plan) (*Layout, error) {
+func (l *Layout) Apply(p *Plan) (*Layout, error) {
 	owners := *l.Owners
 	for _, m := range p.Moves {
 		for slot := range slots.In(m.Range) {

@@ -15,7 +15,7 @@ func checkPlan(t *rapid.T, l *Layout, p *Plan, err error) *Layout {
 	if err != nil {
 		t.Fatal(err)
 	}
-	end, err := l.After(p)
+	end, err := l.Apply(p)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func drawWeights(t *rapid.T, nodes int) []Decimal {
 func TestFairRulesAreExactAndMinimal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := drawLayout(t)
-		r := Rebalancing{Rules: mustRules(t, "fair"), UseEmpty: true, Weights: drawWeights(t, len(l.Nodes))}
+		r := RebalanceOptions{Rules: mustRules(t, "fair"), UseEmpty: true, Weights: drawWeights(t, len(l.Nodes))}
 		p, err := Rebalance(l, r)
 		end := checkPlan(t, l, p, err)
 		total := Decimal(0)
@@ -98,7 +98,7 @@ func TestToolRulesApproachShares(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := drawLayout(t)
 		name := rapid.SampledFrom([]string{"redis-cli", "redis-trib-4", "redis-trib-3"}).Draw(t, "rules")
-		r := Rebalancing{Rules: mustRules(t, name), UseEmpty: rapid.Bool().Draw(t, "empty"),
+		r := RebalanceOptions{Rules: mustRules(t, name), UseEmpty: rapid.Bool().Draw(t, "empty"),
 			Weights: drawWeights(t, len(l.Nodes)), Threshold: Decimal(rapid.IntRange(0, 5).Draw(t, "threshold")) * One}
 		before, total := l.Counts(), Decimal(0)
 		for i, w := range r.Weights {
@@ -146,7 +146,7 @@ func TestDrainLeavesNothing(t *testing.T) {
 		}
 		nodes := rapid.SliceOfNDistinct(rapid.SampledFrom(l.Nodes), 1, len(l.Nodes)-1, rapid.ID).Draw(t, "nodes")
 		rules := rapid.SampledFrom([]string{"redis-cli", "fair"}).Draw(t, "rules")
-		p, err := Drain(l, nodes, Rebalancing{Rules: mustRules(t, rules), Threshold: DefaultThreshold, UseEmpty: true})
+		p, err := Drain(l, nodes, RebalanceOptions{Rules: mustRules(t, rules), Threshold: DefaultThreshold, UseEmpty: true})
 		most := 0
 		empty := func(node slots.Owner) bool { return !slices.Contains(l.Owners[:], node) }
 		if rules == "redis-cli" && slices.ContainsFunc(nodes, empty) {
@@ -206,9 +206,9 @@ func TestPlannersRejectInvalidInput(t *testing.T) {
 	unknownOwner.Owners[77] = 5
 	good := allOnFirst(3)
 	duplicate := &Layout{new(slots.Table), []slots.Owner{0, 0}}
-	defaults := Rebalancing{Rules: DefaultRules(), Threshold: DefaultThreshold}
-	with := func(weights ...Decimal) Rebalancing {
-		return Rebalancing{Rules: DefaultRules(), Weights: weights, UseEmpty: true}
+	defaults := RebalanceOptions{Rules: DefaultRules(), Threshold: DefaultThreshold}
+	with := func(weights ...Decimal) RebalanceOptions {
+		return RebalanceOptions{Rules: DefaultRules(), Weights: weights, UseEmpty: true}
 	}
 	load := new(SlotUsage)
 	negative := new(SlotUsage)

@@ -9,10 +9,10 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Rebalancing holds the options for [Rebalance] and [Drain].
-type Rebalancing struct {
+// RebalanceOptions holds the options for [Rebalance] and [Drain].
+type RebalanceOptions struct {
 	Rules Rules
-	// Weights holds each node's weight, from 0 to [DecimalMax], in the order of
+	// Weights holds each node's weight, from 0 to [MaxDecimal], in the order of
 	// Layout.Nodes. If nil, every node has weight [One].
 	Weights []Decimal
 	// Threshold is the percentage by which some node's share must differ from its current
@@ -39,7 +39,7 @@ type participant struct {
 //
 // It returns an error if the layout is invalid, if the weights are out of range or do not
 // match the nodes, or if all participating nodes have weight 0.
-func Rebalance(l *Layout, r Rebalancing) (*Plan, error) {
+func Rebalance(l *Layout, r RebalanceOptions) (*Plan, error) {
 	if err := l.check(); err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func Rebalance(l *Layout, r Rebalancing) (*Plan, error) {
 		return &Plan{Outcome: Balanced}, nil
 	}
 	if !r.Rules.distributeRemainder(participants) {
-		return &Plan{Outcome: Endless}, nil
+		return &Plan{Outcome: InfiniteLoop}, nil
 	}
 	slices.SortStableFunc(participants, func(a, b participant) int { return cmp.Compare(a.balance, b.balance) })
 	p := new(Plan)
@@ -67,7 +67,7 @@ func Rebalance(l *Layout, r Rebalancing) (*Plan, error) {
 }
 
 // participants returns the nodes included in the rebalance.
-func (r *Rebalancing) participants(l *Layout) ([]participant, error) {
+func (r *RebalanceOptions) participants(l *Layout) ([]participant, error) {
 	if r.Weights != nil && len(r.Weights) != len(l.Nodes) {
 		return nil, fmt.Errorf("got %d weights for %d nodes", len(r.Weights), len(l.Nodes))
 	}
@@ -78,8 +78,8 @@ func (r *Rebalancing) participants(l *Layout) ([]participant, error) {
 		if r.Weights != nil {
 			weight = r.Weights[i]
 		}
-		if weight < 0 || weight > DecimalMax {
-			return nil, fmt.Errorf("the weight of node %d must be between 0 and %d", l.Nodes[i], DecimalMax/One)
+		if weight < 0 || weight > MaxDecimal {
+			return nil, fmt.Errorf("the weight of node %d must be between 0 and %d", l.Nodes[i], MaxDecimal/One)
 		}
 		if count > 0 || r.UseEmpty {
 			participants = append(participants, participant{node: l.Nodes[i], count: count, weight: weight})
@@ -117,7 +117,7 @@ func (d Decimal) float() float64 { return float64(d) / float64(One) }
 
 // exceedsThreshold reports whether p's slot count is far enough from its quota to trigger a
 // rebalance.
-func (r *Rebalancing) exceedsThreshold(p participant) bool {
+func (r *RebalanceOptions) exceedsThreshold(p participant) bool {
 	switch {
 	case r.Threshold == 0:
 		return r.Rules.Fair

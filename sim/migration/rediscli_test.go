@@ -103,14 +103,14 @@ func reshard(sources []slots.Owner, target slots.Owner, count int) func(*Layout)
 // rebalance returns a planner that uses the redis-cli rules. Weights are in layout order.
 func rebalance(threshold Decimal, useEmpty bool, weights ...Decimal) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) {
-		return Rebalance(l, Rebalancing{Rules: DefaultRules(), Weights: weights, Threshold: threshold,
+		return Rebalance(l, RebalanceOptions{Rules: DefaultRules(), Weights: weights, Threshold: threshold,
 			UseEmpty: useEmpty})
 	}
 }
 
 func drain(node slots.Owner) func(*Layout) (*Plan, error) {
 	return func(l *Layout) (*Plan, error) {
-		return Drain(l, []slots.Owner{node}, Rebalancing{Rules: DefaultRules(), Threshold: DefaultThreshold})
+		return Drain(l, []slots.Owner{node}, RebalanceOptions{Rules: DefaultRules(), Threshold: DefaultThreshold})
 	}
 }
 
@@ -193,7 +193,7 @@ func TestAgainstRedisCLI(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			after, err := tt.layout.After(p)
+			after, err := tt.layout.Apply(p)
 			if err != nil {
 				t.Fatal(err)
 			}

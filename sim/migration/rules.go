@@ -10,7 +10,7 @@ type Decimal int64
 const (
 	One              Decimal = 1_000_000
 	DefaultThreshold         = 2 * One // in percent; CLUSTER_MANAGER_REBALANCE_THRESHOLD in redis-cli.c
-	DecimalMax               = 1_000_000 * One
+	MaxDecimal               = 1_000_000 * One
 )
 
 // DecimalOf returns the Decimal nearest to x.
@@ -58,9 +58,9 @@ var rules = []struct {
 // DefaultRules returns the rules that redis-cli uses in Redis 7.
 func DefaultRules() Rules { return rules[0].rules }
 
-// RulesOf returns the named rules and a one-line description. It returns false if the name
+// LookupRules returns the named rules and a one-line description. It returns false if the name
 // is unknown.
-func RulesOf(name string) (r Rules, description string, ok bool) {
+func LookupRules(name string) (r Rules, description string, ok bool) {
 	for _, known := range rules {
 		if known.name == name {
 			return known.rules, known.about, true
@@ -69,7 +69,7 @@ func RulesOf(name string) (r Rules, description string, ok bool) {
 	return Rules{}, "", false
 }
 
-// RulesNames returns the names accepted by [RulesOf].
+// RulesNames returns the names accepted by [LookupRules].
 func RulesNames() []string {
 	var names []string
 	for _, known := range rules {

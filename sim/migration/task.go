@@ -82,25 +82,25 @@ func countSlots(ranges []slots.Range) (n int) {
 	return n
 }
 
-// A Sync is the type of a CLUSTER SYNCSLOTS message.
-type Sync uint8
+// A SyncKind is the type of a CLUSTER SYNCSLOTS message.
+type SyncKind uint8
 
-// SYNCSLOTS message types. The target sends [Want]; the source sends all the others.
+// SYNCSLOTS message types. The target sends [RequestSlots]; the source sends all the others.
 const (
-	Want          Sync = iota // request the slots from the source
-	Establish                 // start a task
-	SnapshotChunk             // a chunk of the snapshot
-	SnapshotEnd               // end of the snapshot; the reply requests the write pause
-	Writes                    // writes made since the snapshot
-	Paused                    // no more writes follow; the reply requests the slots
-	Granted                   // permission to take the slots
-	Keepalive                 // keepalive
-	Abort                     // the task failed
+	RequestSlots  SyncKind = iota // request the slots from the source
+	Establish                     // start a task
+	SnapshotChunk                 // a chunk of the snapshot
+	SnapshotEnd                   // end of the snapshot; the reply requests the write pause
+	Writes                        // writes made since the snapshot
+	Paused                        // no more writes follow; the reply requests the slots
+	Granted                       // permission to take the slots
+	Keepalive                     // keepalive
+	Abort                         // the task failed
 )
 
 // HasData reports whether the message carries keys or writes, which consume memory on the
 // target.
-func (s Sync) HasData() bool { return s == SnapshotChunk || s == Writes }
+func (s SyncKind) HasData() bool { return s == SnapshotChunk || s == Writes }
 
 // An AtomicMover drives an atomic migration from the tool's side (valkey-cli
 // --cluster-use-atomic-slot-migration). It starts one task for all slots that move between
@@ -125,25 +125,25 @@ func (c *AtomicMover) Start(ranges []slots.Range, source, target slots.Owner) {
 }
 
 // Next stores the next command in cmd. It returns false when the task has finished or failed.
-func (c *AtomicMover) Next(cmd *Order) bool {
+func (c *AtomicMover) Next(cmd *AdminCommand) bool {
 	if c.done {
 		return false
 	}
-	keys, replyKeys := cmd.Keys[:0], cmd.Answer.Keys[:0]
-	*cmd = Order{Command: wire.MIGRATESLOTS, To: c.At.Source, Node: c.At.Target, Ranges: c.ranges}
+	keys, replyKeys := cmd.Keys[:0], cmd.Reply.Keys[:0]
+	*cmd = AdminCommand{Command: wire.MIGRATESLOTS, To: c.At.Source, Node: c.At.Target, Ranges: c.ranges}
 	if c.Pull {
 		cmd.Command, cmd.To, cmd.Node = wire.MIGRATIONIMPORT, c.At.Target, c.At.Source
 	}
 	if c.number > 0 {
 		cmd.Command, cmd.Count = wire.GETSLOTMIGRATIONS, c.number
 	}
-	cmd.Keys, cmd.Answer.Keys = keys, replyKeys
+	cmd.Keys, cmd.Reply.Keys = keys, replyKeys
 	return true
 }
 
 // HandleReply processes the reply stored in cmd.
-func (c *AtomicMover) HandleReply(cmd *Order) {
-	reply := &cmd.Answer
+func (c *AtomicMover) HandleReply(cmd *AdminCommand) {
+	reply := &cmd.Reply
 	switch {
 	case reply.Failed():
 		c.fail(reply)

@@ -16,13 +16,13 @@ type Transfer struct {
 	Conn  uint32
 	Since sim.Time // when the source started waiting
 
-	cmd      *Order
+	cmd      *AdminCommand
 	restored []bool // whether the target accepted each of Keys
 	pending  int    // replies still outstanding
 }
 
 // Begin starts waiting for one reply per key on behalf of a MIGRATE command.
-func (t *Transfer) Begin(now sim.Time, cmd *Order) {
+func (t *Transfer) Begin(now sim.Time, cmd *AdminCommand) {
 	t.cmd, t.Since, t.pending = cmd, now, len(t.Keys)
 	t.restored = slices.Grow(t.restored[:0], t.pending)[:t.pending]
 	clear(t.restored)
@@ -39,16 +39,16 @@ func (t *Transfer) Timeout() time.Duration {
 	return time.Second
 }
 
-// Answered records a reply to RESTORE and reports whether it was the last one outstanding.
+// HandleReply records a reply to RESTORE and reports whether it was the last one outstanding.
 // Only the first error is kept.
-func (t *Transfer) Answered(m *wire.Message) (last bool) {
-	switch a := &t.cmd.Answer; {
-	case m.Verdict == wire.OK:
-		t.restored[m.Call-1] = true
-	case a.Verdict == wire.OK && m.Verdict == wire.Connection:
-		a.Verdict = wire.IOError
-	case a.Verdict == wire.OK:
-		a.Verdict, a.Remote = m.Verdict, true
+func (t *Transfer) HandleReply(m *wire.Message) (last bool) {
+	switch a := &t.cmd.Reply; {
+	case m.Status == wire.OK:
+		t.restored[m.Handle-1] = true
+	case a.Status == wire.OK && m.Status == wire.ConnectionError:
+		a.Status = wire.IOError
+	case a.Status == wire.OK:
+		a.Status, a.Remote = m.Status, true
 	}
 	t.pending--
 	return t.pending == 0
@@ -57,23 +57,23 @@ func (t *Transfer) Answered(m *wire.Message) (last bool) {
 // End finishes the transfer and returns the MIGRATE command, whose reply lists the keys
 // that the target accepted. Missing replies are reported as an I/O error unless an earlier
 // error occurred.
-func (t *Transfer) End() *Order {
+func (t *Transfer) End() *AdminCommand {
 	cmd := t.cmd
-	if t.pending > 0 && cmd.Answer.Verdict == wire.OK {
-		cmd.Answer.Verdict = wire.IOError
+	if t.pending > 0 && cmd.Reply.Status == wire.OK {
+		cmd.Reply.Status = wire.IOError
 	}
 	for i, key := range t.Keys {
 		if t.restored[i] {
-			cmd.Answer.Keys = append(cmd.Answer.Keys, key)
+			cmd.Reply.Keys = append(cmd.Reply.Keys, key)
 		}
 	}
 	t.cmd = nil
 	return cmd
 }
 
-// Connections is the cache of connections that MIGRATE keeps open for reuse
+// ConnCache is the cache of connections that MIGRATE keeps open for reuse
 // (migrateGetSocket).
-type Connections []connection
+type ConnCache []connection
 
 type connection struct {
 	peer     slots.Owner
@@ -81,9 +81,9 @@ type connection struct {
 	lastUsed sim.Time
 }
 
-// Open returns the cached connection to peer if it was used within the last 10 seconds
+// Get returns the cached connection to peer if it was used within the last 10 seconds
 // (MIGRATE_SOCKET_CACHE_TTL).
-func (c Connections) Open(now sim.Time, peer slots.Owner) (conn uint32, ok bool) {
+func (c ConnCache) Get(now sim.Time, peer slots.Owner) (conn uint32, ok bool) {
 	for _, k := range c {
 		if k.peer == peer && now.Sub(k.lastUsed) < 10*time.Second {
 			return k.conn, true
@@ -92,13 +92,13 @@ func (c Connections) Open(now sim.Time, peer slots.Owner) (conn uint32, ok bool)
 	return 0, false
 }
 
-// Use caches conn as the connection to peer and resets its idle time.
-func (c *Connections) Use(now sim.Time, peer slots.Owner, conn uint32) {
+// Put caches conn as the connection to peer and resets its idle time.
+func (c *ConnCache) Put(now sim.Time, peer slots.Owner, conn uint32) {
 	c.Close(peer)
 	*c = append(*c, connection{peer, conn, now})
 }
 
 // Close removes the connection to peer from the cache.
-func (c *Connections) Close(peer slots.Owner) {
+func (c *ConnCache) Close(peer slots.Owner) {
 	*c = slices.DeleteFunc(*c, func(k connection) bool { return k.peer == peer })
 }

@@ -13,35 +13,35 @@ import (
 // reported.
 func TestTransfer(t *testing.T) {
 	for _, x := range []struct {
-		answers []wire.Verdict // one per key, in order; missing replies never arrive
-		want    wire.Verdict
+		answers []wire.Status // one per key, in order; missing replies never arrive
+		want    wire.Status
 		moved   []wire.Key
 	}{
-		{[]wire.Verdict{wire.OK, wire.OK, wire.OK}, wire.OK, []wire.Key{5, 6, 7}},
-		{[]wire.Verdict{wire.OK, wire.BusyKey, wire.Connection}, wire.BusyKey, []wire.Key{5}},
-		{[]wire.Verdict{wire.OK, wire.OK}, wire.IOError, []wire.Key{5, 6}},
+		{[]wire.Status{wire.OK, wire.OK, wire.OK}, wire.OK, []wire.Key{5, 6, 7}},
+		{[]wire.Status{wire.OK, wire.BusyKey, wire.ConnectionError}, wire.BusyKey, []wire.Key{5}},
+		{[]wire.Status{wire.OK, wire.OK}, wire.IOError, []wire.Key{5, 6}},
 	} {
 		f := Transfer{Keys: []wire.Key{5, 6, 7}}
-		f.Begin(0, new(Order))
+		f.Begin(0, new(AdminCommand))
 		for i, v := range x.answers {
-			if last := f.Answered(&wire.Message{Call: uint32(i) + 1, Verdict: v}); last != (i == 2) {
+			if last := f.HandleReply(&wire.Message{Handle: uint32(i) + 1, Status: v}); last != (i == 2) {
 				t.Errorf("%v: reply %d: got last = %v", x.answers, i, last)
 			}
 		}
-		if o := f.End(); o.Answer.Verdict != x.want || !slices.Equal(o.Answer.Keys, x.moved) || f.Waiting() {
-			t.Errorf("%v: got %v, moved %v; want %v, moved %v", x.answers, o.Answer.Verdict, o.Answer.Keys, x.want, x.moved)
+		if o := f.End(); o.Reply.Status != x.want || !slices.Equal(o.Reply.Keys, x.moved) || f.Waiting() {
+			t.Errorf("%v: got %v, moved %v; want %v, moved %v", x.answers, o.Reply.Status, o.Reply.Keys, x.want, x.moved)
 		}
 	}
 }
 
 // A connection stays cached for 10 seconds after its last use.
 func TestConnCacheExpiry(t *testing.T) {
-	var c Connections
-	c.Use(0, 3, 8)
-	if conn, ok := c.Open(sim.Time(9*time.Second), 3); !ok || conn != 8 {
+	var c ConnCache
+	c.Put(0, 3, 8)
+	if conn, ok := c.Get(sim.Time(9*time.Second), 3); !ok || conn != 8 {
 		t.Error("connection expired after 9s, want 10s")
 	}
-	if _, ok := c.Open(sim.Time(10*time.Second), 3); ok {
+	if _, ok := c.Get(sim.Time(10*time.Second), 3); ok {
 		t.Error("connection is still cached after 10s")
 	}
 }

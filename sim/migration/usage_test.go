@@ -197,7 +197,7 @@ func TestHottestMoveByMove(t *testing.T) {
 				t.Fatalf("got move %+v, want one with load %d from %d to %d", m, largest, source, target)
 			}
 			moved[m.First] = true
-			if now, err = now.After(&Plan{Moves: []Move{m}}); err != nil {
+			if now, err = now.Apply(&Plan{Moves: []Move{m}}); err != nil {
 				t.Fatal(err)
 			}
 		}

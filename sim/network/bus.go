@@ -36,14 +36,14 @@ func (b *BusLinks) link(from, to sim.ActorID) *busLink { return &b.links[b.index
 // indexOf returns the index of the link that carries packet m.
 func (b *BusLinks) indexOf(m *wire.Message) int {
 	if busDirection(m) == backward {
-		return b.index(sim.ActorID(m.Owner), m.From)
+		return b.index(sim.ActorID(m.To), m.From)
 	}
-	return b.index(m.From, sim.ActorID(m.Owner))
+	return b.index(m.From, sim.ActorID(m.To))
 }
 
 // busDirection returns forward if the sender of packet m opened the link it travels on.
 func busDirection(m *wire.Message) direction {
-	if m.Flags&wire.Back != 0 {
+	if m.Flags&wire.FlagInboundLink != 0 {
 		return backward
 	}
 	return forward
@@ -90,7 +90,7 @@ func (b *BusLinks) enforceOrder() {
 func (n *Network) OpenBusLink(depart sim.Time, from, to sim.ActorID, generation uint8, id wire.OpID) {
 	n.CloseBusLink(from, to)
 	n.setBusLink(from, to, busLink{generation, synSent})
-	n.connect(depart, wire.Message{From: from, Owner: ownerOf(to), Conn: uint32(generation), ID: id})
+	n.connect(depart, wire.Message{From: from, To: ownerOf(to), Conn: uint32(generation), ID: id})
 }
 
 // PreconnectBusLink opens a link without a handshake, for the start of a run.
@@ -116,7 +116,7 @@ func (n *Network) CloseBusLink(from, to sim.ActorID) {
 // CloseInbound makes node reset the link that peer opened to it.
 func (n *Network) CloseInbound(at sim.Time, node, peer sim.ActorID) {
 	if generation, ok := n.Bus.Outbound(peer, node); ok {
-		n.sendReset(at, node, peer, uint32(generation), 0, wire.Reset)
+		n.sendReset(at, node, peer, uint32(generation), 0, wire.ConnectionReset)
 	}
 }
 
@@ -124,7 +124,7 @@ func (n *Network) CloseInbound(at sim.Time, node, peer sim.ActorID) {
 // of generation m.Conn. The packet is dropped if the link is closed, and queued if the
 // link is still being opened.
 func (n *Network) SendBus(depart sim.Time, ref sim.Ref, m *wire.Message) {
-	m.Kind, m.Sent = wire.Bus, depart
+	m.Kind, m.Sent = wire.MsgBus, depart
 	switch i := n.Bus.indexOf(m); {
 	case !n.Bus.Carries(m):
 		n.drop(ref, m)
@@ -140,9 +140,9 @@ func (n *Network) SendBus(depart sim.Time, ref sim.Ref, m *wire.Message) {
 
 // transmitBus sends a packet that no fault has intercepted.
 func (n *Network) transmitBus(depart sim.Time, ref sim.Ref, m *wire.Message) {
-	from, to := host(m.From), host(m.Owner)
+	from, to := host(m.From), host(m.To)
 	latency := n.Hosts.latency(m, forward, from, to) + n.faults.delay(from, to, true)
-	arrive := n.transmit(depart, from, to, latency, m.Value)
+	arrive := n.transmit(depart, from, to, latency, m.Size)
 	if n.Bus.lastArrival != nil {
 		last := &n.Bus.lastArrival[n.Bus.indexOf(m)][busDirection(m)]
 		arrive = max(arrive, *last)

@@ -85,9 +85,9 @@ func (c *Clients) Used(node sim.ActorID) int {
 
 // A Dialer is a client that opens connections explicitly.
 type Dialer interface {
-	// HungUp is called when a node's host has closed all connections from a process. The
+	// ConnectionsClosed is called when a node's host has closed all connections from a process. The
 	// process finds out at the given time.
-	HungUp(at sim.Time, process int, node sim.ActorID)
+	ConnectionsClosed(at sim.Time, process int, node sim.ActorID)
 }
 
 // SetDialer sets the Dialer to notify when a node's connections are closed.
@@ -100,7 +100,7 @@ func (n *Network) SetDialer(d Dialer) { n.endpoints.dialer = d }
 // sets m.Sent to -1, earlier than any real request, so that the node's kernel inspects
 // the message before the event loop does.
 func (n *Network) Dial(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
-	m.Kind, m.From, m.Owner, m.Sent = wire.Dial, n.endpoints.client, ownerOf(node), -1
+	m.Kind, m.From, m.To, m.Sent = wire.MsgDial, n.endpoints.client, ownerOf(node), -1
 	from, to := n.Hosts.requester(m), host(node)
 	if n.faults.blocks(from, to, false) || n.faults.blocks(to, from, false) {
 		n.RetryDial(depart, ref, m)
@@ -130,7 +130,7 @@ func (n *Network) AcceptClient(at sim.Time, node sim.ActorID, ref sim.Ref, m *wi
 	n.Clients.Add(node)
 	from, to := n.Hosts.requester(m), host(node)
 	sent := m.Arrived.Add(n.oneWay(m, backward, to, from))
-	m.Kind, m.Sent, m.Next = wire.Request, sent, ref
+	m.Kind, m.Sent, m.Next = wire.MsgRequest, sent, ref
 	n.sched.Post(max(at, sent.Add(n.oneWay(m, forward, from, to))), n.endpoints.ingress[node], ref)
 }
 
@@ -164,7 +164,7 @@ func (n *Network) RejectIfFull(depart sim.Time, node sim.ActorID, ref sim.Ref, m
 
 // failRequest turns a request for node into a connection error.
 func failRequest(m *wire.Message, node sim.ActorID) {
-	m.Kind, m.Verdict, m.From, m.Wait, m.Work = wire.Reply, wire.Connection, node, 0, 0
+	m.Kind, m.Status, m.From, m.QueueTime, m.ExecTime = wire.MsgReply, wire.ConnectionError, node, 0, 0
 }
 
 // closeClients closes the client connections of a node and notifies the Dialer.
@@ -176,11 +176,11 @@ func (n *Network) closeClients(at sim.Time, node sim.ActorID) {
 		return
 	}
 	c.open = 0
-	const clientBit = 1 << (wire.LoadBits - 1) // keeps these IDs apart from those in sendReset
+	const clientBit = 1 << (wire.WorkloadShift - 1) // keeps these IDs apart from those in sendReset
 	for process := range n.Hosts.processes {
 		id := wire.NewOpID(resetLoad, clientBit|uint64(process)<<16|uint64(node))
 		m := wire.Message{ID: id, Process: uint16(process)}
 		latency := n.oneWay(&m, backward, host(node), n.Hosts.requester(&m))
-		n.endpoints.dialer.HungUp(at.Add(latency), process, node)
+		n.endpoints.dialer.ConnectionsClosed(at.Add(latency), process, node)
 	}
 }

@@ -28,11 +28,11 @@ func (n *Network) ProcessDied(at sim.Time, node sim.ActorID) {
 	n.closeClients(at, node)
 	for peer := range sim.ActorID(n.Hosts.nodes) {
 		if l := n.Bus.link(peer, node); l.state == accepted || l.state == open {
-			n.sendReset(at, node, peer, uint32(l.generation), 0, wire.Reset)
+			n.sendReset(at, node, peer, uint32(l.generation), 0, wire.ConnectionReset)
 		}
 		n.CloseBusLink(node, peer)
 		if l := &n.Replicas.links[peer]; peer == node || l.primary == node {
-			n.CloseReplicaLink(at, node, peer, l.generation, wire.Reset)
+			n.CloseReplicaLink(at, node, peer, l.generation, wire.ConnectionReset)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func (n *Network) ExpectCrashes() { n.unsent = map[sim.Ref]unsentReply{} }
 // crashCanLose reports whether reply m to an application could be lost in a NIC's queue.
 func (n *Network) crashCanLose(m *wire.Message) bool {
 	return n.unsent != nil && n.Hosts.nics[m.From].picosPerByte != 0 &&
-		m.Command < wire.ClusterSlots && m.Verdict != wire.Connection
+		m.Command < wire.ClusterSlots && m.Status != wire.ConnectionError
 }
 
 // holdReply keeps a reply until its node's NIC has sent it.
@@ -88,8 +88,8 @@ func (n *Network) releaseReply(now sim.Time, ref sim.Ref, m *wire.Message, reply
 		return
 	}
 	node := m.From
-	m.Kind, m.From, m.Wait, m.Work = wire.Request, n.endpoints.client, 0, 0
-	m.Flags |= wire.Taken
+	m.Kind, m.From, m.QueueTime, m.ExecTime = wire.MsgRequest, n.endpoints.client, 0, 0
+	m.Flags |= wire.FlagAckedByHost
 	n.Bounce(now, node, ref, m)
 }
 

@@ -144,7 +144,7 @@ func (s *faultSet) drops(r route, m *wire.Message, attempt int) bool {
 	for i := range s.active {
 		f := &s.active[i]
 		if f.lossBelow > 0 && f.affects(r.from, r.to, r.bus) &&
-			s.draws.Sub(f.handle<<8|attempt).At(m.Draw()^uint64(r.dir)) < f.lossBelow {
+			s.draws.Sub(f.handle<<8|attempt).At(m.DrawIndex()^uint64(r.dir)) < f.lossBelow {
 			return true
 		}
 	}

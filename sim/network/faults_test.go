@@ -38,15 +38,15 @@ func (r *rig) at(at sim.Time, do func()) {
 // packet sends bus packet number n.
 func (r *rig) packet(depart sim.Time, from, to sim.ActorID, generation uint8, flags wire.Flags, n int) {
 	ref, m := r.sched.New()
-	*m = wire.Message{ID: wire.NewOpID(63, uint64(n)), From: from, Owner: ownerOf(to), Conn: uint32(generation),
-		Flags: flags, Call: uint32(n), Value: 2256}
+	*m = wire.Message{ID: wire.NewOpID(63, uint64(n)), From: from, To: ownerOf(to), Conn: uint32(generation),
+		Flags: flags, Handle: uint32(n), Size: 2256}
 	r.SendBus(depart, ref, m)
 }
 
 // logKinds makes the rig also log the kind of each message delivered to a node.
 func (r *rig) logKinds() {
-	names := map[wire.Kind]string{wire.Accept: "accept", wire.Opened: "opened", wire.Refused: "refused",
-		wire.Closed: "closed", wire.Bus: "packet", wire.Room: "writable"}
+	names := map[wire.Kind]string{wire.MsgAccept: "accept", wire.MsgOpened: "opened", wire.MsgRefused: "refused",
+		wire.MsgClosed: "closed", wire.MsgBus: "packet", wire.MsgWritable: "writable"}
 	r.sched.Trace = func(at sim.Time, to sim.ActorID, m *wire.Message) {
 		if name, ok := names[m.Kind]; ok && int(to) < 2 {
 			r.log = append(r.log, fmt.Sprintf("%s at node %d at %v", name, to, at))
@@ -73,15 +73,15 @@ func TestLinkOpens(t *testing.T) {
 	r.OpenBusLink(1*ms, 0, 1, 7, 1)
 	r.packet(1*ms, 0, 1, 7, 0, 1)
 	r.checkKinds(t, 5*ms, "accept at node 1 at 1.1ms", "opened at node 0 at 1.2ms")
-	if !r.Established(5*ms, &wire.Message{From: 0, Owner: 1, Conn: 7}) {
+	if !r.Established(5*ms, &wire.Message{From: 0, To: 1, Conn: 7}) {
 		t.Error("Established returned false for a current link")
 	}
 	r.checkKinds(t, 10*ms, "packet at node 1 at 5.1ms")
-	r.packet(10*ms, 1, 0, 7, wire.Back, 2)
+	r.packet(10*ms, 1, 0, 7, wire.FlagInboundLink, 2)
 	r.packet(10*ms, 0, 1, 6, 0, 3) // an earlier generation of the link
 	r.checkKinds(t, 20*ms, "packet at node 0 at 10.1ms")
 	r.CloseBusLink(0, 1)
-	r.packet(20*ms, 1, 0, 7, wire.Back, 4)
+	r.packet(20*ms, 1, 0, 7, wire.FlagInboundLink, 4)
 	r.checkKinds(t, 30*ms)
 }
 
@@ -142,7 +142,7 @@ func TestRetransmission(t *testing.T) {
 		r.at(tt.lift, func() {
 			r.RemoveFault(cut)
 			r.packet(tt.lift, 0, 1, 5, 0, 3)
-			r.packet(tt.lift, 0, 1, 9, wire.Back, 4) // on another connection
+			r.packet(tt.lift, 0, 1, 9, wire.FlagInboundLink, 4) // on another connection
 		})
 		want := fmt.Sprintf("packet at node 1 at %v", tt.again+100*us)
 		r.checkKinds(t, 10_000*ms, fmt.Sprintf("packet at node 1 at %v", tt.lift+100*us), want, want, want)
@@ -273,8 +273,8 @@ func TestReplicaFlowControl(t *testing.T) {
 	for r.Replicas.TryWrite(1, 1<<20) {
 		taken += 1 << 20
 	}
-	if taken != SocketBytes {
-		t.Errorf("socket accepted %d bytes, want %d", taken, SocketBytes)
+	if taken != SocketBufferBytes {
+		t.Errorf("socket accepted %d bytes, want %d", taken, SocketBufferBytes)
 	}
 	r.ReplicaRead(5*ms, 1, 4<<20)
 	r.checkKinds(t, 10*ms)
@@ -287,7 +287,7 @@ func TestBounce(t *testing.T) {
 	r := newConstantRig()
 	r.at(1*ms, func() { r.HostCrashed(1) })
 	ref, m := r.message(4, 0)
-	m.Kind = wire.Request
+	m.Kind = wire.MsgRequest
 	r.Bounce(1*ms, 1, ref, m)
 	r.at(300*ms, func() { r.ProcessStarted(1) })
 	r.check(t, "node 1: 4 at 601.1ms")
@@ -299,7 +299,7 @@ func TestRetransmissionTimesOut(t *testing.T) {
 		r := newConstantRig()
 		r.HostCrashed(1)
 		ref, m := r.message(4, 0)
-		m.Kind, m.Conn = wire.Request, conn
+		m.Kind, m.Conn = wire.MsgRequest, conn
 		r.Bounce(1*ms, 1, ref, m)
 		r.sched.Run(925_000 * ms)
 		r.check(t, "client: 4 at 15m24.6011s")

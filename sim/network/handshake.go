@@ -41,23 +41,23 @@ const resetLoad = 63
 func ownerOf(node sim.ActorID) slots.Owner { return slots.Owner(node) }
 
 // onBus reports whether connection event m concerns a bus link.
-func onBus(m *wire.Message) bool { return m.Flags&wire.OnStream == 0 }
+func onBus(m *wire.Message) bool { return m.Flags&wire.FlagReplicaLink == 0 }
 
 // synTime returns when the next SYN is due, given that m.Hops SYNs have gone unanswered.
-func synTime(m *wire.Message) sim.Time { return m.First.Add(synRTO<<m.Hops - synRTO) }
+func synTime(m *wire.Message) sim.Time { return m.FirstSent.Add(synRTO<<m.Hops - synRTO) }
 
 // connect sends the first SYN of a connection.
 func (n *Network) connect(depart sim.Time, syn wire.Message) {
 	n.register()
 	ref, m := n.sched.New()
 	*m = syn
-	m.Kind, m.First = wire.Syn, depart
+	m.Kind, m.FirstSent = wire.MsgSyn, depart
 	n.sendSyn(depart, ref, m)
 }
 
 // sendSyn sends a SYN, or schedules its retransmission if the peer is unreachable.
 func (n *Network) sendSyn(now sim.Time, ref sim.Ref, m *wire.Message) {
-	if n.faults.blocks(host(m.From), host(m.Owner), onBus(m)) {
+	if n.faults.blocks(host(m.From), host(m.To), onBus(m)) {
 		n.retrySyn(now, ref, m)
 		return
 	}
@@ -75,7 +75,7 @@ func (n *Network) retrySyn(now sim.Time, ref sim.Ref, m *wire.Message) {
 // controlArrival returns the arrival time of a TCP control segment, such as a SYN or RST.
 // The forward direction is from m.From to m.To.
 func (n *Network) controlArrival(depart sim.Time, m *wire.Message, dir direction) sim.Time {
-	from, to := host(m.From), host(m.Owner)
+	from, to := host(m.From), host(m.To)
 	if dir == backward {
 		from, to = to, from
 	}
@@ -92,14 +92,14 @@ func (n *Network) handshake(now sim.Time, ref sim.Ref, m *wire.Message) {
 	case !n.linkInState(m, synSent):
 		n.sched.Free(ref)
 	case m.Part == synWaiting && m.Hops >= maxSyns:
-		m.Kind = wire.Refused
+		m.Kind = wire.MsgRefused
 		n.sched.Post(now, m.From, ref)
 	case m.Part == synWaiting:
 		n.sendSyn(now, ref, m)
-	case n.faults.blocks(host(m.Owner), host(m.From), onBus(m)): // the SYN-ACK is lost
+	case n.faults.blocks(host(m.To), host(m.From), onBus(m)): // the SYN-ACK is lost
 		n.retrySyn(now, ref, m)
-	case n.dead[m.Owner]:
-		m.Kind = wire.Refused
+	case n.dead[m.To]:
+		m.Kind = wire.MsgRefused
 		n.sched.Post(n.controlArrival(now, m, backward), m.From, ref)
 	default:
 		n.acceptSyn(now, ref, m)
@@ -111,9 +111,9 @@ func (n *Network) acceptSyn(now sim.Time, ref sim.Ref, m *wire.Message) {
 	n.setLinkState(m, accepted)
 	acceptRef, accept := n.sched.New()
 	*accept = *m
-	accept.Kind = wire.Accept
-	n.sched.Post(now, sim.ActorID(m.Owner), acceptRef)
-	m.Kind = wire.Opened
+	accept.Kind = wire.MsgAccept
+	n.sched.Post(now, sim.ActorID(m.To), acceptRef)
+	m.Kind = wire.MsgOpened
 	n.sched.Post(n.controlArrival(now, m, backward), m.From, ref)
 }
 
@@ -121,7 +121,7 @@ func (n *Network) acceptSyn(now sim.Time, ref sim.Ref, m *wire.Message) {
 // given state and has not been replaced by a newer one.
 func (n *Network) linkInState(m *wire.Message, state linkState) bool {
 	if onBus(m) {
-		l := n.Bus.link(m.From, sim.ActorID(m.Owner))
+		l := n.Bus.link(m.From, sim.ActorID(m.To))
 		return uint32(l.generation) == m.Conn && l.state == state
 	}
 	l := &n.Replicas.links[m.From]
@@ -131,7 +131,7 @@ func (n *Network) linkInState(m *wire.Message, state linkState) bool {
 // setLinkState sets the state of the link that handshake message m belongs to.
 func (n *Network) setLinkState(m *wire.Message, state linkState) {
 	if onBus(m) {
-		n.Bus.link(m.From, sim.ActorID(m.Owner)).state = state
+		n.Bus.link(m.From, sim.ActorID(m.To)).state = state
 	} else {
 		n.Replicas.links[m.From].state = state
 	}
@@ -146,7 +146,7 @@ func (n *Network) Established(at sim.Time, m *wire.Message) bool {
 	}
 	n.setLinkState(m, open)
 	if onBus(m) {
-		q := n.Bus.takeQueue(m.From, sim.ActorID(m.Owner))
+		q := n.Bus.takeQueue(m.From, sim.ActorID(m.To))
 		q.Each(n.sched, func(ref sim.Ref) { n.SendBus(at, ref, n.sched.At(ref)) })
 	}
 	return true
@@ -159,7 +159,7 @@ func (n *Network) ConnectFailed(m *wire.Message) bool {
 		return false
 	}
 	if onBus(m) {
-		n.CloseBusLink(m.From, sim.ActorID(m.Owner))
+		n.CloseBusLink(m.From, sim.ActorID(m.To))
 	} else {
 		n.setLinkState(m, closed)
 	}
@@ -170,25 +170,25 @@ func (n *Network) ConnectFailed(m *wire.Message) bool {
 // received, by sending a TCP reset to its sender. It does nothing if the link is already
 // closed, or if m is a packet on a bus link that the rejecting node itself opened.
 func (n *Network) Reset(at sim.Time, m *wire.Message) {
-	from, to := sim.ActorID(m.Owner), m.From
-	if (m.Kind == wire.Bus || m.Kind == wire.Accept) && onBus(m) {
-		if m.Flags&wire.Back == 0 && n.Bus.Carries(m) {
-			n.sendReset(at, from, to, m.Conn, 0, wire.Reset)
+	from, to := sim.ActorID(m.To), m.From
+	if (m.Kind == wire.MsgBus || m.Kind == wire.MsgAccept) && onBus(m) {
+		if m.Flags&wire.FlagInboundLink == 0 && n.Bus.Carries(m) {
+			n.sendReset(at, from, to, m.Conn, 0, wire.ConnectionReset)
 		}
 	} else if n.Replicas.Carries(m) {
-		n.sendReset(at, from, to, m.Conn, wire.OnStream, wire.Reset)
+		n.sendReset(at, from, to, m.Conn, wire.FlagReplicaLink, wire.ConnectionReset)
 	}
 }
 
 // sendReset sends a MsgClosed to the other end of a link, if that end is running and
 // reachable. The flags are FlagReplicaLink for a replication link and 0 for a bus link.
 func (n *Network) sendReset(at sim.Time, from, to sim.ActorID, generation uint32, flags wire.Flags, reason wire.Reason) {
-	if n.dead[to] || n.faults.blocks(host(from), host(to), flags&wire.OnStream == 0) {
+	if n.dead[to] || n.faults.blocks(host(from), host(to), flags&wire.FlagReplicaLink == 0) {
 		return
 	}
 	ref, m := n.sched.New()
-	*m = wire.Message{Kind: wire.Closed, ID: wire.NewOpID(resetLoad, uint64(from)<<16|uint64(to)),
-		From: from, Owner: ownerOf(to), Conn: generation, Flags: flags, Part: uint16(reason)}
+	*m = wire.Message{Kind: wire.MsgClosed, ID: wire.NewOpID(resetLoad, uint64(from)<<16|uint64(to)),
+		From: from, To: ownerOf(to), Conn: generation, Flags: flags, Part: uint16(reason)}
 	if onBus(m) {
 		n.sched.Post(n.controlArrival(at, m, forward), to, ref)
 	} else {

@@ -144,7 +144,7 @@ func (h *Hosts) latency(m *wire.Message, dir direction, from, to host) time.Dura
 	if h.multiZone && h.zoneLatency != nil {
 		table = h.zoneLatency[h.zones[from]][h.zones[to]]
 	}
-	return table.Draw(h.draws, m.Draw()^uint64(dir))
+	return table.Draw(h.draws, m.DrawIndex()^uint64(dir))
 }
 
 // canReorder reports whether jitter or queuing at a NIC could let one packet overtake

@@ -36,8 +36,8 @@ func newRig(c Config) *rig {
 	return r
 }
 
-// Early implements Completer.
-func (r *rig) Early(arrival sim.Time, m *wire.Message) bool {
+// TryComplete implements Completer.
+func (r *rig) TryComplete(arrival sim.Time, m *wire.Message) bool {
 	if r.complete {
 		r.record("early", arrival, m)
 	}
@@ -45,8 +45,8 @@ func (r *rig) Early(arrival sim.Time, m *wire.Message) bool {
 }
 
 func (r *rig) record(where string, at sim.Time, m *wire.Message) {
-	r.log = append(r.log, fmt.Sprintf("%s: %d at %v", where, m.Call, at))
-	r.calls, r.last = append(r.calls, m.Call), at
+	r.log = append(r.log, fmt.Sprintf("%s: %d at %v", where, m.Handle, at))
+	r.calls, r.last = append(r.calls, m.Handle), at
 }
 
 // An receiver is an actor that logs and frees the messages it receives.
@@ -66,9 +66,9 @@ func (e receiver) Wake(sim.Time) {
 // positive, the reply has that size.
 func (r *rig) message(n, replyBytes int) (sim.Ref, *wire.Message) {
 	ref, m := r.sched.New()
-	*m = wire.Message{ID: wire.NewOpID(0, uint64(n)), Call: uint32(n), Keys: 1, Command: wire.GET}
+	*m = wire.Message{ID: wire.NewOpID(0, uint64(n)), Handle: uint32(n), Keys: 1, Command: wire.GET}
 	if replyBytes > 0 {
-		m.Value = int64(replyBytes - 7) // less the RESP framing
+		m.Size = int64(replyBytes - 7) // less the RESP framing
 	}
 	return ref, m
 }
@@ -81,7 +81,7 @@ func (r *rig) request(depart sim.Time, node sim.ActorID, process uint16, n int) 
 
 func (r *rig) reply(depart sim.Time, node sim.ActorID, process uint16, n, bytes int) {
 	ref, m := r.message(n, bytes)
-	m.Kind, m.Process = wire.Reply, process
+	m.Kind, m.Process = wire.MsgReply, process
 	r.ToClient(depart, node, ref, m, m.Bytes())
 }
 
@@ -109,7 +109,7 @@ func TestLatency(t *testing.T) {
 func TestReplicationLag(t *testing.T) {
 	r := newRig(Config{OneWay: sim.Constant(100 * time.Microsecond), NodeBandwidth: 1e9})
 	ref, m := r.message(1, 0)
-	m.Value = 1000
+	m.Size = 1000
 	r.SendStream(0, time.Millisecond, 0, 1, ref, m)
 	r.reply(7*us, 0, 0, 2, 1000)
 	r.check(t, "client: 2 at 108µs", "node 1: 1 at 1.101ms")
@@ -123,9 +123,9 @@ func TestSendSetsSenderAndKind(t *testing.T) {
 		kind wire.Kind
 		sent sim.Time
 	}{
-		{func(ref sim.Ref, m *wire.Message) { r.ToNode(5, 0, ref, m) }, 2, wire.Request, 5},
-		{func(ref sim.Ref, m *wire.Message) { m.Kind = wire.Reply; r.ToClient(6, 1, ref, m, 5) }, 1, wire.Reply, 0},
-		{func(ref sim.Ref, m *wire.Message) { r.SendStream(7, 0, 0, 1, ref, m) }, 0, wire.Replicate, 0},
+		{func(ref sim.Ref, m *wire.Message) { r.ToNode(5, 0, ref, m) }, 2, wire.MsgRequest, 5},
+		{func(ref sim.Ref, m *wire.Message) { m.Kind = wire.MsgReply; r.ToClient(6, 1, ref, m, 5) }, 1, wire.MsgReply, 0},
+		{func(ref sim.Ref, m *wire.Message) { r.SendStream(7, 0, 0, 1, ref, m) }, 0, wire.MsgReplicate, 0},
 	} {
 		ref, m := r.message(0, 0)
 		tt.send(ref, m)
@@ -184,7 +184,7 @@ func TestLargeReplyBlocksSmallOne(t *testing.T) {
 // A partial reply occupies the NIC, but only until it has been sent.
 func TestPartialReply(t *testing.T) {
 	r := newRig(Config{NodeBandwidth: 1e8})
-	r.SendPartialReply(10*us, 0, &wire.Message{Kind: wire.Reply}, 1000)
+	r.SendPartialReply(10*us, 0, &wire.Message{Kind: wire.MsgReply}, 1000)
 	r.reply(0, 0, 0, 1, 100)
 	r.reply(50*us, 0, 0, 2, 100)
 	r.check(t, "client: 1 at 21µs", "client: 2 at 51µs")

@@ -9,13 +9,13 @@ import (
 
 // Socket buffer sizes of a replication link, in bytes.
 const (
-	// SendBytes is the largest send buffer in Linux (tcp_wmem), and so the most that a
+	// SendBufferBytes is the largest send buffer in Linux (tcp_wmem), and so the most that a
 	// single write accepts.
-	SendBytes = 4 << 20
+	SendBufferBytes = 4 << 20
 
-	// SocketBytes is how much unread data a link can hold: the largest send buffer plus
+	// SocketBufferBytes is how much unread data a link can hold: the largest send buffer plus
 	// the largest receive buffer (tcp_rmem).
-	SocketBytes = SendBytes + 6<<20
+	SocketBufferBytes = SendBufferBytes + 6<<20
 )
 
 // ReplicaLinks holds each replica's TCP connection to its primary, and models flow
@@ -39,7 +39,7 @@ func (r *ReplicaLinks) Preconnect(replica, primary sim.ActorID, generation uint3
 
 // Carries reports whether the link that m was sent on has been neither closed nor replaced.
 func (r *ReplicaLinks) Carries(m *wire.Message) bool {
-	from, to := m.From, sim.ActorID(m.Owner)
+	from, to := m.From, sim.ActorID(m.To)
 	return r.connected(from, to, m.Conn) || r.connected(to, from, m.Conn)
 }
 
@@ -51,7 +51,7 @@ func (r *ReplicaLinks) connected(replica, primary sim.ActorID, generation uint32
 
 // connOf returns the key of the link and direction that m travels on.
 func (r *ReplicaLinks) connOf(m *wire.Message) connKey {
-	from, to := m.From, sim.ActorID(m.Owner)
+	from, to := m.From, sim.ActorID(m.To)
 	// After two nodes swap roles, the old, closed link can have the same generation as the
 	// new one. In that case the live link decides which end is the replica.
 	if l := &r.links[from]; l.primary == to && l.generation == m.Conn &&
@@ -70,10 +70,10 @@ func toPrimary(replica sim.ActorID) connKey {
 }
 
 // SendWindow returns how many bytes the primary can write to a replica in one call. It
-// is SendBytes as long as the replica keeps up.
+// is SendBufferBytes as long as the replica keeps up.
 func (r *ReplicaLinks) SendWindow(replica sim.ActorID) int64 {
 	if l := &r.links[replica]; !l.full {
-		return min(SocketBytes-l.unread, SendBytes)
+		return min(SocketBufferBytes-l.unread, SendBufferBytes)
 	}
 	return 0
 }
@@ -82,7 +82,7 @@ func (r *ReplicaLinks) SendWindow(replica sim.ActorID) int64 {
 // fit. If they do not, it marks the socket as full.
 func (r *ReplicaLinks) TryWrite(replica sim.ActorID, bytes int64) bool {
 	l := &r.links[replica]
-	if l.full || l.unread+bytes > SocketBytes {
+	if l.full || l.unread+bytes > SocketBufferBytes {
 		l.full = true
 		return false
 	}
@@ -99,10 +99,10 @@ func (r *ReplicaLinks) MarkFull(replica sim.ActorID) { r.links[replica].full = t
 func (n *Network) ReplicaRead(at sim.Time, replica sim.ActorID, bytes int64) {
 	l := &n.Replicas.links[replica]
 	l.unread -= bytes
-	if l.full && l.unread <= SocketBytes/2 {
+	if l.full && l.unread <= SocketBufferBytes/2 {
 		l.full = false
 		ref, m := n.sched.New()
-		*m = wire.Message{Kind: wire.Room, From: replica, Owner: ownerOf(l.primary), Conn: l.generation}
+		*m = wire.Message{Kind: wire.MsgWritable, From: replica, To: ownerOf(l.primary), Conn: l.generation}
 		n.sched.Post(n.controlArrival(at, m, forward), l.primary, ref)
 	}
 }
@@ -111,7 +111,7 @@ func (n *Network) ReplicaRead(at sim.Time, replica sim.ActorID, bytes int64) {
 // reported as for OpenBusLink, in messages with FlagReplicaLink.
 func (n *Network) OpenReplicaLink(depart sim.Time, replica, primary sim.ActorID, generation uint32, id wire.OpID) {
 	n.Replicas.links[replica] = replicaLink{primary: primary, generation: generation, state: synSent}
-	n.connect(depart, wire.Message{From: replica, Owner: ownerOf(primary), Conn: generation, ID: id, Flags: wire.OnStream})
+	n.connect(depart, wire.Message{From: replica, To: ownerOf(primary), Conn: generation, ID: id, Flags: wire.FlagReplicaLink})
 }
 
 // CloseReplicaLink closes a replica's link, if it still has the given generation. The
@@ -129,7 +129,7 @@ func (n *Network) CloseReplicaLink(at sim.Time, closer, replica sim.ActorID, gen
 	wasAccepted := l.state != synSent
 	l.state = closed
 	if wasAccepted {
-		n.sendReset(at, closer, peer, generation, wire.OnStream, reason)
+		n.sendReset(at, closer, peer, generation, wire.FlagReplicaLink, reason)
 	}
 }
 
@@ -144,7 +144,7 @@ func (n *Network) SendReplication(depart sim.Time, ref sim.Ref, m *wire.Message)
 
 // transmitReplication sends a message on a replication link, bypassing fault checks.
 func (n *Network) transmitReplication(depart sim.Time, ref sim.Ref, m *wire.Message) {
-	from, to := host(m.From), host(m.Owner)
+	from, to := host(m.From), host(m.To)
 	latency := n.Hosts.latency(m, forward, from, to)
 	n.sched.Post(n.transmitInOrder(n.Replicas.connOf(m), depart, from, to, latency, m.Bytes()), sim.ActorID(to), ref)
 }
@@ -152,14 +152,14 @@ func (n *Network) transmitReplication(depart sim.Time, ref sim.Ref, m *wire.Mess
 // SendStream sends m.Size bytes of the replication stream from a primary to a replica.
 // The lag is added to the network latency.
 func (n *Network) SendStream(depart sim.Time, lag time.Duration, primary, replica sim.ActorID, ref sim.Ref, m *wire.Message) {
-	m.Kind, m.From = wire.Replicate, primary
+	m.Kind, m.From = wire.MsgReplicate, primary
 	if n.faults.used {
-		m.Owner = ownerOf(replica)
+		m.To = ownerOf(replica)
 		if n.intercept(depart, ref, m) {
 			return
 		}
 	}
 	from, to := host(primary), host(replica)
 	latency := lag + n.Hosts.latency(m, forward, from, to)
-	n.sched.Post(n.transmitInOrder(toReplica(replica), depart, from, to, latency, m.Value), replica, ref)
+	n.sched.Post(n.transmitInOrder(toReplica(replica), depart, from, to, latency, m.Size), replica, ref)
 }

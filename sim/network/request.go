@@ -8,22 +8,22 @@ import (
 // A Completer can process a reply when it is sent rather than when it arrives, which
 // saves a scheduler event for most requests.
 type Completer interface {
-	// Early offers a reply that will arrive at the given time. It returns true if it has
+	// TryComplete offers a reply that will arrive at the given time. It returns true if it has
 	// finished with the reply, which is safe only if nothing that happens before the
 	// arrival could change the outcome. The network then frees the message. Otherwise the
 	// reply is delivered to the client's mailbox.
-	Early(arrival sim.Time, m *wire.Message) bool
+	TryComplete(arrival sim.Time, m *wire.Message) bool
 }
 
 // ClientTimeouts is implemented by a client that stops waiting for slow replies.
 type ClientTimeouts interface {
-	// Until returns the time at which the client will close the connection that carries
+	// Deadline returns the time at which the client will close the connection that carries
 	// reply m, unless the reply has arrived by then.
-	Until(m *wire.Message) sim.Time
+	Deadline(m *wire.Message) sim.Time
 
-	// GaveUp reports whether the client has closed the connection that carries request or
+	// Abandoned reports whether the client has closed the connection that carries request or
 	// reply m. If so, the client forgets the message and the network frees it.
-	GaveUp(m *wire.Message) bool
+	Abandoned(m *wire.Message) bool
 
 	// Awaits reports whether the application is still waiting, at the given time, for the
 	// reply to request m.
@@ -78,9 +78,9 @@ func (n *Network) RouteVia(node, actor sim.ActorID) { n.endpoints.ingress[node] 
 
 // ToNode sends request m from the process named by m.Process to a node.
 func (n *Network) ToNode(depart sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
-	m.Kind, m.From, m.Sent = wire.Request, n.endpoints.client, depart
+	m.Kind, m.From, m.Sent = wire.MsgRequest, n.endpoints.client, depart
 	if n.faults.used {
-		m.Owner = ownerOf(node)
+		m.To = ownerOf(node)
 		if n.intercept(depart, ref, m) {
 			return
 		}
@@ -168,7 +168,7 @@ func (n *Network) deliverReply(depart, arrive sim.Time, ref sim.Ref, m *wire.Mes
 	if n.Watch != nil {
 		n.Watch(depart, arrive, n.endpoints.client, m)
 	}
-	if n.endpoints.completer.Early(arrive, m) {
+	if n.endpoints.completer.TryComplete(arrive, m) {
 		n.sched.Free(ref)
 		return
 	}
@@ -182,7 +182,7 @@ func (n *Network) truncateReply(depart sim.Time, node host, m *wire.Message, byt
 	if n.Hosts.unlimited || !n.canTimeOut(m) {
 		return bytes, 0
 	}
-	deadline := n.endpoints.timeouts.Until(m)
+	deadline := n.endpoints.timeouts.Deadline(m)
 	if sent, all := n.Hosts.nics[node].sendableBy(deadline, depart, bytes); !all {
 		return sent, deadline
 	}

@@ -26,19 +26,19 @@ type route struct {
 
 // routeOf returns the route of m. For a request, m.To must be the destination.
 func (n *Network) routeOf(m *wire.Message) route {
-	r := route{from: host(m.From), to: host(m.Owner)}
+	r := route{from: host(m.From), to: host(m.To)}
 	switch m.Kind {
-	case wire.Request:
+	case wire.MsgRequest:
 		r.from = n.Hosts.requester(m)
 		if m.Conn != 0 {
 			r.conn = newConnKey(clientConn, r.to, m.Conn, forward)
 		}
-	case wire.Reply:
+	case wire.MsgReply:
 		r.to, r.dir = n.Hosts.requester(m), backward
 		if m.Conn != 0 {
 			r.conn = newConnKey(clientConn, r.from, m.Conn, backward)
 		}
-	case wire.Bus:
+	case wire.MsgBus:
 		r.bus = true
 		r.conn = newConnKey(busConn, r.from, uint32(r.to), busDirection(m))
 	default:
@@ -81,7 +81,7 @@ func (n *Network) intercept(depart sim.Time, ref sim.Ref, m *wire.Message) bool 
 // Bounce returns to the network a message that reached a crashed host. The sender got no
 // acknowledgment, so it retransmits the message.
 func (n *Network) Bounce(now sim.Time, node sim.ActorID, ref sim.Ref, m *wire.Message) {
-	m.Owner = ownerOf(node)
+	m.To = ownerOf(node)
 	if !n.intercept(now, ref, m) {
 		n.resend(now, ref, m)
 	}
@@ -146,21 +146,21 @@ func (n *Network) retransmitAlone(now sim.Time, r route, ref sim.Ref, m *wire.Me
 
 // exhausted reports whether the sender of m gives up after the given number of failures.
 func exhausted(m *wire.Message, attempts int) bool {
-	return m.Kind == wire.Request && m.Flags&wire.Taken == 0 && attempts > maxRetransmits
+	return m.Kind == wire.MsgRequest && m.Flags&wire.FlagAckedByHost == 0 && attempts > maxRetransmits
 }
 
 // timeOut fails a request with ETIMEDOUT, as the client's kernel would.
 func (n *Network) timeOut(now sim.Time, ref sim.Ref, m *wire.Message) {
-	failRequest(m, sim.ActorID(m.Owner))
+	failRequest(m, sim.ActorID(m.To))
 	n.transmitReply(now, ref, m, 0)
 }
 
 // connClosed reports whether the connection that carries m has been closed.
 func (n *Network) connClosed(m *wire.Message) bool {
 	switch m.Kind {
-	case wire.Request, wire.Reply:
-		return n.canTimeOut(m) && n.endpoints.timeouts.GaveUp(m)
-	case wire.Bus:
+	case wire.MsgRequest, wire.MsgReply:
+		return n.canTimeOut(m) && n.endpoints.timeouts.Abandoned(m)
+	case wire.MsgBus:
 		return !n.Bus.Carries(m)
 	}
 	return !n.Replicas.Carries(m)
@@ -169,14 +169,14 @@ func (n *Network) connClosed(m *wire.Message) bool {
 // resend transmits a message that can now get through.
 func (n *Network) resend(now sim.Time, ref sim.Ref, m *wire.Message) {
 	switch m.Kind {
-	case wire.Request:
+	case wire.MsgRequest:
 		m.Next = ref
-		m.Flags &^= wire.Taken | wire.Unreplicated
-		n.transmitRequest(now, sim.ActorID(m.Owner), ref, m)
-	case wire.Reply:
+		m.Flags &^= wire.FlagAckedByHost | wire.FlagUnreplicated
+		n.transmitRequest(now, sim.ActorID(m.To), ref, m)
+	case wire.MsgReply:
 		m.Next = ref
 		n.transmitReply(now, ref, m, m.Bytes())
-	case wire.Bus:
+	case wire.MsgBus:
 		n.transmitBus(now, ref, m)
 	default:
 		n.transmitReplication(now, ref, m)

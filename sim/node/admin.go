@@ -16,7 +16,7 @@ type Admin struct {
 	proc     *process
 	bus      *clusterBus
 	keys     *keyspace.DB
-	commands []func(at sim.Time) // indexed by Message.Call
+	commands []func(at sim.Time) // indexed by Message.Handle
 }
 
 // Admin returns the handle for sending CLUSTER commands to the node.
@@ -67,7 +67,7 @@ func (a *Admin) DelSlots(now sim.Time, ranges []slots.Range) {
 func (a *Admin) send(now sim.Time, command func(at sim.Time)) {
 	if a.proc.up() && a.bus.state != nil {
 		a.commands = append(a.commands, command)
-		a.proc.post(now, wire.Message{Kind: wire.Order, Sent: now, Call: uint32(len(a.commands) - 1)})
+		a.proc.post(now, wire.Message{Kind: wire.MsgAdminCommand, Sent: now, Handle: uint32(len(a.commands) - 1)})
 	}
 }
 
@@ -75,12 +75,12 @@ func (a *Admin) send(now sim.Time, command func(at sim.Time)) {
 func (a *Admin) execute(at sim.Time, m *wire.Message) sim.Time {
 	costs := a.proc.env.Costs
 	at = a.proc.spend(at, meter.Commands, costs.Read+costs.Commands[wire.PING].Base+costs.Write)
-	a.commands[m.Call](at)
+	a.commands[m.Handle](at)
 	return at
 }
 
 // retryLater rejects a command because the node is loading, and sends it again in 100 ms.
 func (a *Admin) retryLater(at sim.Time, m *wire.Message) sim.Time {
-	a.send(at.Add(cronPeriod), a.commands[m.Call])
+	a.send(at.Add(cronPeriod), a.commands[m.Handle])
 	return a.proc.spend(at, meter.Commands, a.proc.env.Costs.Refuse)
 }

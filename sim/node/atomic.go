@@ -7,8 +7,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Exports reports whether the node is the source of an atomic slot migration.
-func (n *Node) Exports() bool { return n.migrator.atomic.Exporting() }
+// IsExporting reports whether the node is the source of an atomic slot migration.
+func (n *Node) IsExporting() bool { return n.migrator.atomic.Exporting() }
 
 // applyMigration charges the thread for a call to the atomic migration state machine
 // that ran during [start, end), and then applies the call's effects.
@@ -17,10 +17,10 @@ func (n *Node) applyMigration(start, end sim.Time) sim.Time {
 	actions := n.migrator.atomic.Out
 	n.migrator.atomic.Out = nil // An action can call the state machine again.
 	for i := range actions {
-		switch a := &actions[i]; a.Do {
+		switch a := &actions[i]; a.Kind {
 		case migration.Send:
 			n.migrator.sendSyncSlots(a)
-		case migration.Happened:
+		case migration.RecordEvent:
 			n.env.Observer.Happened(a.Event)
 		case migration.PauseWrites:
 			n.blocked.pauseWrites(a.At)
@@ -31,7 +31,7 @@ func (n *Node) applyMigration(start, end sim.Time) sim.Time {
 				n.child.kill()
 			}
 		case migration.Replicate:
-			n.repl.state.Feed(a.Message.Value, a.Message.Work-n.env.Costs.Commands[wire.PING].Base)
+			n.repl.state.Feed(a.Message.Size, a.Message.ExecTime-n.env.Costs.Commands[wire.PING].Base)
 			n.proc.usage.MarkImport()
 		case migration.TakeSlots:
 			n.repl.state.Feed(a.Message.RequestBytes(), 0)
@@ -53,13 +53,13 @@ func (n *Node) startSlotSnapshot(at sim.Time, export *migration.Export) sim.Time
 	data, keys, memory := n.db.measureSlots(export.Task.Ranges)
 	c.start(exportSlots)
 	c.export = export
-	atomic.Snapshot(at, export, data, keys, memory)
+	atomic.StartSnapshot(at, export, data, keys, memory)
 	end := n.fork(n.applyMigration(at, at), n.db.snapshotBytes())
 	export.Forked(end, end.Sub(at))
 	if data.Bytes == 0 {
 		c.done = end
 	} else {
-		c.notifyParent(max(end, atomic.NextPiece(export)))
+		c.notifyParent(max(end, atomic.NextChunkAt(export)))
 	}
 	return end
 }
@@ -67,12 +67,12 @@ func (n *Node) startSlotSnapshot(at sim.Time, export *migration.Export) sim.Time
 // sendSlotSnapshot forwards the child's next chunk to the target of the export.
 func (n *Node) sendSlotSnapshot(at sim.Time, export *migration.Export) sim.Time {
 	atomic := &n.migrator.atomic
-	end, done := atomic.Pipe(at, export)
+	end, done := atomic.ForwardSnapshot(at, export)
 	at = n.applyMigration(at, end)
 	if done {
 		n.child.done = at
 	} else if !export.Blocked {
-		n.child.notifyParent(max(at, atomic.NextPiece(export)))
+		n.child.notifyParent(max(at, atomic.NextChunkAt(export)))
 	}
 	return at
 }
@@ -82,21 +82,21 @@ func (g *migrator) sendSyncSlots(a *migration.Action) {
 	p := g.proc
 	ref, m := p.env.Sched.New()
 	*m = a.Message
-	m.ID, m.Part, m.Process, m.Next, m.Owner = p.nextMessageID(), migrationPart, p.env.Net.Hosts.NodeProcess(p.id), ref, 0
-	if migration.Sync(m.Key) != migration.Want {
+	m.ID, m.Part, m.Process, m.Next, m.To = p.nextMessageID(), migrationPart, p.env.Net.Hosts.NodeProcess(p.id), ref, 0
+	if migration.SyncKind(m.Key) != migration.RequestSlots {
 		p.usage.RecordWrite(a.At, m.RequestBytes(), 0)
 	}
-	p.env.Net.ToNode(a.At, sim.ActorID(a.Message.Owner), ref, m)
+	p.env.Net.ToNode(a.At, sim.ActorID(a.Message.To), ref, m)
 }
 
 // handleSyncSlotsReply handles the reply to a CLUSTER SYNCSLOTS command. If the migration
 // can now continue, it passes the reply on to the event loop.
 func (g *migrator) handleSyncSlotsReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 	p := g.proc
-	if !p.up() || !g.atomic.Answered(now, m) {
+	if !p.up() || !g.atomic.ReplyArrived(now, m) {
 		p.env.Sched.Free(ref)
 		return
 	}
-	m.Kind = wire.Synced
+	m.Kind = wire.MsgSyncSlotsReply
 	p.env.Sched.Post(now, p.id, ref)
 }

@@ -107,7 +107,7 @@ func (b *blockedClients) releaseWaiters(at sim.Time, sched *sim.Scheduler[wire.M
 			continue
 		}
 		m := sched.At(w.ref)
-		acks := repl.Acked(m.Offset)
+		acks := repl.CountAcks(m.Offset)
 		if acks < b.minAcks && !checkDeadlines {
 			break // Later writes cannot have more acknowledgments.
 		}
@@ -116,7 +116,7 @@ func (b *blockedClients) releaseWaiters(at sim.Time, sched *sim.Scheduler[wire.M
 				b.minDeadline = min(b.minDeadline, w.deadline)
 				continue
 			}
-			m.Flags |= wire.Unreplicated
+			m.Flags |= wire.FlagUnreplicated
 		}
 		w.done = true
 		at = release(at, w.ref, m)
@@ -147,7 +147,7 @@ func (n *Node) waitCommand(at sim.Time, c *readyConn, ref sim.Ref, timeout time.
 	if n.env.Timers && n.env.Rules.GetAckBeforeUnblocking && n.conns.wasUnblocked(c) {
 		n.blocked.ackRequestDeferred = true
 	} else {
-		n.repl.state.AskForAcks()
+		n.repl.state.RequestAcks()
 	}
 	n.conns.block(c)
 }
@@ -156,8 +156,8 @@ func (n *Node) waitCommand(at sim.Time, c *readyConn, ref sim.Ref, timeout time.
 func (n *Node) processClientsWaitingReplicas(at sim.Time) sim.Time {
 	return n.blocked.releaseWaiters(at, n.env.Sched, n.repl.state, func(at sim.Time, ref sim.Ref, m *wire.Message) sim.Time {
 		if m.Command == wire.SETSLOT {
-			if o := n.env.Orders.Order(m); m.Flags&wire.Unreplicated != 0 {
-				m.Verdict, o.Answer.Verdict = wire.NoReplicas, wire.NoReplicas
+			if o := n.env.Orders.Command(m); m.Flags&wire.FlagUnreplicated != 0 {
+				m.Status, o.Reply.Status = wire.NoReplicas, wire.NoReplicas
 			} else {
 				n.bus.setSlot(at, o, &n.db.keys)
 				at = n.applyGossip(at)

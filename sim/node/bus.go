@@ -20,8 +20,8 @@ type clusterBus struct {
 	state *gossip.State // nil if the cluster bus is not simulated
 	links linkQueues
 
-	factsBuf    gossip.Facts    // backs the result of facts
-	cachedSlots topologyVersion // version of the cached CLUSTER SLOTS reply
+	factsBuf    gossip.ReplStatus // backs the result of facts
+	cachedSlots topologyVersion   // version of the cached CLUSTER SLOTS reply
 }
 
 // A topologyVersion changes when a cached CLUSTER SLOTS reply becomes invalid.
@@ -59,9 +59,9 @@ func (b *clusterBus) out() *gossip.Out { return &b.proc.env.Gossip.Out }
 
 // facts returns the replication status that the state machine needs as input. The
 // result is valid until the next call.
-func (b *clusterBus) facts() *gossip.Facts {
+func (b *clusterBus) facts() *gossip.ReplStatus {
 	f := &b.factsBuf
-	*f = gossip.Facts{Offset: b.repl.Offset, LinkUp: b.repl.InSync(), LastIO: b.repl.Link.DownSince}
+	*f = gossip.ReplStatus{Offset: b.repl.Offset, LinkUp: b.repl.InSync(), LastIO: b.repl.Link.DownSince}
 	if f.LinkUp {
 		f.LastIO = b.repl.Link.LastIO
 	}
@@ -80,11 +80,11 @@ func (b *clusterBus) beforeSleep(at sim.Time) bool {
 // processPacket handles a packet (clusterProcessPacket). It returns false if the packet
 // arrived on a link that this node has since closed.
 func (b *clusterBus) processPacket(at sim.Time, m *wire.Message) bool {
-	env, onOutboundLink := b.proc.env, m.Flags&wire.Back != 0
+	env, onOutboundLink := b.proc.env, m.Flags&wire.FlagInboundLink != 0
 	if onOutboundLink && !env.Net.Bus.Carries(m) {
 		return false
 	}
-	b.state.Receive(at, env.Gossip.At(m.Call), uint8(m.Conn), onOutboundLink, b.facts(), b.out())
+	b.state.Receive(at, env.Gossip.At(m.Handle), uint8(m.Conn), onOutboundLink, b.facts(), b.out())
 	return true
 }
 
@@ -93,17 +93,17 @@ func (b *clusterBus) processPacket(at sim.Time, m *wire.Message) bool {
 func (b *clusterBus) handleLinkEvent(at sim.Time, m *wire.Message) bool {
 	net := b.proc.env.Net
 	switch m.Kind {
-	case wire.Opened:
+	case wire.MsgOpened:
 		if !net.Established(at, m) {
 			return false
 		}
-		b.state.Connected(at, m.Owner, uint8(m.Conn), b.facts(), b.out())
-	case wire.Refused:
+		b.state.Connected(at, m.To, uint8(m.Conn), b.facts(), b.out())
+	case wire.MsgRefused:
 		if !net.ConnectFailed(m) {
 			return false
 		}
-		b.state.Refused(at, m.Owner, uint8(m.Conn), b.out())
-	case wire.Closed:
+		b.state.Refused(at, m.To, uint8(m.Conn), b.out())
+	case wire.MsgClosed:
 		peer := slots.Owner(m.From)
 		if generation, open := b.state.Link(peer); !open || uint32(generation) != m.Conn {
 			return false
@@ -122,7 +122,7 @@ func (b *clusterBus) publish(at sim.Time, m *wire.Message) bool {
 	}
 	const channelNameBytes = 20
 	env, out := b.proc.env, b.out()
-	b.state.Publish(at, channelNameBytes+int(m.Value), m.Command == wire.SPUBLISH, b.facts(), out)
+	b.state.Publish(at, channelNameBytes+int(m.Size), m.Command == wire.SPUBLISH, b.facts(), out)
 	if env.Rules.LimitsLinkWrites && len(out.Send) > 0 {
 		if b.links.congested() {
 			out.Copies = 0 // The copies are charged when they are written.
@@ -135,18 +135,18 @@ func (b *clusterBus) publish(at sim.Time, m *wire.Message) bool {
 // charge spends the CPU time for the work that is tallied in out().
 func (b *clusterBus) charge(at sim.Time, extraDiskLatency time.Duration) sim.Time {
 	p, costs, out := b.proc, b.proc.env.Costs, b.out()
-	at = p.spend(at, meter.ClusterBus, time.Duration(out.Built+out.Taken)*costs.BusMessage+
-		time.Duration(out.Entries+out.TakenEntries)*costs.BusEntry+
-		time.Duration(out.Copies)*costs.BusCopy+
-		time.Duration(out.TakenCopies)*costs.BusPublish)
+	at = p.spend(at, meter.ClusterBus, time.Duration(out.Built+out.Received)*costs.BusMessage+
+		time.Duration(out.Entries+out.ReceivedEntries)*costs.GossipEntry+
+		time.Duration(out.Copies)*costs.PublishSend+
+		time.Duration(out.ReceivedCopies)*costs.PublishReceive)
 	if out.Saved {
 		at = p.spend(at, meter.ClusterBus, p.configSaveTime(at)+extraDiskLatency)
 	}
-	if out.Uneventful > 0 {
+	if out.ElidedPackets > 0 {
 		// These heartbeats are counted rather than simulated. Each stands for one
 		// cycle that reads a packet and one that sends a packet.
-		at = p.spend(at, meter.EventLoop, time.Duration(2*out.Uneventful)*costs.Cycle)
-		p.usage.RecordPackets(at, out.Uneventful, out.UneventfulBytes)
+		at = p.spend(at, meter.EventLoop, time.Duration(2*out.ElidedPackets)*costs.Cycle)
+		p.usage.RecordPackets(at, out.ElidedPackets, out.ElidedBytes)
 	}
 	return at
 }

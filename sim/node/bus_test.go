@@ -11,7 +11,7 @@ import (
 )
 
 func TestAutomaticFailover(t *testing.T) {
-	for name, fail := range map[string]func(*Node, sim.Time){"kill": (*Node).Kill, "host crash": (*Node).Lose} {
+	for name, fail := range map[string]func(*Node, sim.Time){"kill": (*Node).Kill, "host crash": (*Node).CrashHost} {
 		t.Run(name, func(t *testing.T) {
 			s := clustered("redis-7.0", 1)
 			s.duration = 20 * time.Second
@@ -42,11 +42,11 @@ func TestManualFailover(t *testing.T) {
 	h := newHarness(t, clustered("redis-7.0", 1))
 	h.nodes[3].Admin().Failover(0, gossip.FailoverDefault)
 	r := h.do(0, set)
-	for r.Verdict == wire.OK {
+	for r.Status == wire.OK {
 		r = h.do(0, set)
 	}
-	if r.Verdict != wire.Moved || r.Owner != 3 {
-		t.Errorf("got %v to node %d, want MOVED to node 3", r.Verdict, r.Owner)
+	if r.Status != wire.Moved || r.To != 3 {
+		t.Errorf("got %v to node %d, want MOVED to node 3", r.Status, r.To)
 	}
 	h.advance(2 * time.Second)
 	if n := h.count(wire.EventFullResync); n != 0 || !h.nodes[0].InSync() {

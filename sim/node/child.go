@@ -86,7 +86,7 @@ func (c *childProcess) writeChunk(at sim.Time, bytes int64) {
 
 // notifyParent makes the pipe from the child readable at the given time.
 func (c *childProcess) notifyParent(at sim.Time) {
-	c.proc.post(at, wire.Message{Kind: wire.Pipe, Call: c.serial})
+	c.proc.post(at, wire.Message{Kind: wire.MsgChildProgress, Handle: c.serial})
 }
 
 // usesDisk reports whether a child is writing a file.
@@ -96,7 +96,7 @@ func (c *childProcess) usesDisk(repl *replication.State) bool {
 
 // copyOnWrite charges for the pages that write m is the first to modify since the fork.
 func (c *childProcess) copyOnWrite(at sim.Time, m *wire.Message, repl *replication.State) sim.Time {
-	if !c.copied.Counts() {
+	if !c.copied.Active() {
 		return at
 	}
 	p := c.proc
@@ -105,9 +105,9 @@ func (c *childProcess) copyOnWrite(at sim.Time, m *wire.Message, repl *replicati
 		released = c.progress(at, repl)
 	}
 	for _, k := range p.keysOf(m) {
-		bytes += c.copied.Write(k.Key, uint32(m.Value), released)
+		bytes += c.copied.Write(k.Key, uint32(m.Size), released)
 	}
-	p.usage.CopiedMax = max(p.usage.CopiedMax, c.copied.Bytes())
+	p.usage.CopyOnWriteMax = max(p.usage.CopyOnWriteMax, c.copied.PeakBytes())
 	return p.spend(at, meter.Forks, time.Duration(bytes*int64(p.env.Costs.CopyPage)/keyspace.PageBytes))
 }
 
@@ -117,7 +117,7 @@ func (c *childProcess) progress(at sim.Time, repl *replication.State) float64 {
 	case c.done != sim.Never:
 		return min(1, float64(at.Sub(c.started))/float64(max(1, c.done.Sub(c.started))))
 	case c.job == syncReplicas:
-		return repl.SnapshotSent()
+		return repl.SnapshotProgress()
 	}
 	return 0
 }
@@ -142,7 +142,7 @@ func (n *Node) startBgsaveForReplication(at sim.Time) sim.Time {
 	n.loop.haltIfPastLimit(at)
 	if repl.Diskless() {
 		c.nextChunk = at
-		c.writeChunk(at, repl.PieceSize())
+		c.writeChunk(at, repl.ChunkSize())
 	} else {
 		c.writeFile(at, bytes)
 	}
@@ -160,8 +160,8 @@ func (n *Node) rdbPipeReadHandler(at sim.Time) sim.Time {
 	switch {
 	case !sentToAll:
 		c.pipeBlocked = true
-	case repl.PieceSent():
-		c.writeChunk(at, repl.PieceSize())
+	case repl.AdvanceChunk():
+		c.writeChunk(at, repl.ChunkSize())
 	default:
 		c.done = at
 	}

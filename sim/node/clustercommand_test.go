@@ -15,26 +15,26 @@ func TestSlotAssignment(t *testing.T) {
 		command wire.Command
 		want    wire.Refusal
 	}{
-		{wire.ADDSLOTS, wire.Busy},
+		{wire.ADDSLOTS, wire.SlotBusy},
 		{wire.DELSLOTS, wire.Accepted},
-		{wire.DELSLOTS, wire.Unassigned},
+		{wire.DELSLOTS, wire.SlotUnassigned},
 		{wire.ADDSLOTS, wire.Accepted},
 		{wire.BUMPEPOCH, wire.Accepted},
 	} {
-		if got := h.order(0, migration.Order{Command: step.command, Slot: slot}).Refusal; got != step.want {
+		if got := h.order(0, migration.AdminCommand{Command: step.command, Slot: slot}).Refusal; got != step.want {
 			t.Errorf("%v returned %v, want %v", step.command, got, step.want)
 		}
 	}
 	h.nodes[0].Admin().DelSlots(h.Sched.Now(), []slots.Range{{First: slot, Last: slot}})
-	h.expect(wire.Unbound, 0, wire.Message{Command: wire.GET, Slot: slot})
+	h.expect(wire.SlotNotServed, 0, wire.Message{Command: wire.GET, Slot: slot})
 }
 
 func TestReplicatedSetSlotTimesOut(t *testing.T) {
 	h := newHarness(t, clustered("valkey-8.0", 1))
 	h.nodes[3].Pause(0)
-	a := h.order(0, migration.Order{Command: wire.SETSLOT, Action: wire.Migrating, Node: 1})
-	if _, migrating := h.nodes[0].State().MigratingTo(0); a.Verdict != wire.NoReplicas || migrating {
-		t.Errorf("SETSLOT returned %v and migrating = %v; want NOREPLICAS and false", a.Verdict, migrating)
+	a := h.order(0, migration.AdminCommand{Command: wire.SETSLOT, Action: wire.Migrating, Node: 1})
+	if _, migrating := h.nodes[0].GossipState().MigratingTo(0); a.Status != wire.NoReplicas || migrating {
+		t.Errorf("SETSLOT returned %v and migrating = %v; want NOREPLICAS and false", a.Status, migrating)
 	}
 }
 
@@ -43,9 +43,9 @@ func TestClusterSlotsReplyIsCached(t *testing.T) {
 		h := newHarness(t, clustered(version, 1))
 		query := wire.Message{Command: wire.ClusterSlots}
 		first, second := h.do(0, query), h.do(0, query)
-		if cached := second.Work < first.Work; cached != wantCached || second.Value != first.Value {
+		if cached := second.ExecTime < first.ExecTime; cached != wantCached || second.Size != first.Size {
 			t.Errorf("%s: the replies take %v and %v and have %d and %d bytes",
-				version, first.Work, second.Work, first.Value, second.Value)
+				version, first.ExecTime, second.ExecTime, first.Size, second.Size)
 		}
 	}
 }

@@ -19,24 +19,24 @@ func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Me
 		n.conns.block(c)
 		return at
 	}
-	m.Verdict = n.router.check(m)
-	if m.Verdict == wire.OK && n.db.keys.Memory.Maxmemory != 0 {
-		at, m.Verdict = n.db.makeRoom(at, m, n.bufferBytes())
+	m.Status = n.router.check(m)
+	if m.Status == wire.OK && n.db.keys.Memory.Maxmemory != 0 {
+		at, m.Status = n.db.makeRoom(at, m, n.bufferBytes())
 	}
-	if m.Verdict != wire.OK { // rejectCommand
-		m.Work = n.env.Costs.Refuse + askingCost(n.env.Costs, m)
-		m.Kind = wire.Reply
+	if m.Status != wire.OK { // rejectCommand
+		m.ExecTime = n.env.Costs.Refuse + askingCost(n.env.Costs, m)
+		m.Kind = wire.MsgReply
 		n.stats.recordRejection(m)
-		n.proc.usage.RecordRejection(at, m.Verdict)
-		return n.proc.spend(at, meter.Commands, m.Work)
+		n.proc.usage.RecordRejection(at, m.Status)
+		return n.proc.spend(at, meter.Commands, m.ExecTime)
 	}
 	if paused && m.Command.Writes() {
 		n.blocked.postpone(ref)
 		n.conns.block(c)
 		return at
 	}
-	m.Work = n.commandCost(m)
-	if at = n.proc.spend(at, meter.Commands, m.Work); at > n.loop.limit {
+	m.ExecTime = n.commandCost(m)
+	if at = n.proc.spend(at, meter.Commands, m.ExecTime); at > n.loop.limit {
 		n.loop.haltOn(ref, m)
 		return at.Add(-n.env.scriptOvertime(m)) // A script resumes at busy-reply-threshold.
 	}
@@ -48,20 +48,20 @@ func (n *Node) processCommand(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Me
 func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim.Time {
 	p := &n.proc
 	p.usage.RecordCommand(at, m)
-	p.reportActivity(at, m.Work, wire.BlockedByCommand(m.Command), m.Key)
+	p.reportActivity(at, m.ExecTime, wire.BlockedByCommand(m.Command), m.Key)
 	if n.stats != nil {
 		n.stats.recordCall(at, m, len(n.repl.state.Replicas))
 	}
-	if !m.Command.Tool() {
+	if !m.Command.IsAdmin() {
 		if n.monitors.clients > 0 {
 			at = n.monitors.feed(p, at, m)
 		}
 		at = n.db.accessKeys(at, m, n.child.active)
 	}
 
-	m.Kind = wire.Reply
+	m.Kind = wire.MsgReply
 	switch {
-	case m.Command.Tool() && m.Command != wire.RESTORE || m.Command == wire.SYNCSLOTS:
+	case m.Command.IsAdmin() && m.Command != wire.RESTORE || m.Command == wire.SYNCSLOTS:
 		return n.clusterCommand(at, c, ref, m)
 	case m.Command.Writes():
 		if n.db.write(at, m) {
@@ -77,10 +77,10 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 		if n.bus.publish(at, m) {
 			at = n.applyGossip(at)
 		}
-	case m.Command.Keyed():
+	case m.Command.HasKeys():
 		n.db.read(at, m)
 		n.out.cycleBytes += max(0, m.ReplyBytes()-replyBufferBytes)
-		if m.Flags&wire.Copied != 0 {
+		if m.Flags&wire.FlagCached != 0 {
 			at = n.db.tracker.trackRead(at, m)
 		}
 	}
@@ -93,28 +93,28 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 	costs := n.env.Costs
 	var mean time.Duration
 	switch {
-	case m.Command.Surveys():
+	case m.Command.IsTopologyQuery():
 		mean = n.bus.topologyQueryCost(m, n.router.view)
 	case m.Command == wire.SYNCSLOTS:
-		return costs.Commands[wire.PING].Base + m.Work
+		return costs.Commands[wire.PING].Base + m.ExecTime
 	default:
 		mean = n.db.baseCost(m)
 	}
 	if n.env.threading.mode != singleThreaded {
 		mean = max(0, mean-n.io.savings(m, &n.conns))
 	}
-	if m.Command.Keyed() {
+	if m.Command.HasKeys() {
 		if n.db.keys.Elements != nil {
 			mean += n.db.elementCost(m)
 		}
 		mean += n.db.keys.RehashStep()
 	}
-	return costs.Sample(m.Command, mean+askingCost(costs, m), n.costRandom, m.Draw())
+	return costs.Sample(m.Command, mean+askingCost(costs, m), n.costRandom, m.DrawIndex())
 }
 
 // askingCost returns the cost of the ASKING command that precedes m, if there is one.
 func askingCost(costs *cost.Model, m *wire.Message) time.Duration {
-	if m.Flags&wire.Asking == 0 {
+	if m.Flags&wire.FlagAsking == 0 {
 		return 0
 	}
 	return costs.Commands[wire.PING].Base

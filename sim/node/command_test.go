@@ -36,7 +36,7 @@ func TestSlowestCallIsRecorded(t *testing.T) {
 	costs.Commands[wire.GET] = wire.Cost{Base: time.Microsecond, Byte: 1000}
 	h := newHarness(t, bare(costs))
 	for key, bytes := range []int64{10, 3000, 20} {
-		h.do(0, wire.Message{Command: wire.GET, Key: wire.Key(key), Value: bytes})
+		h.do(0, wire.Message{Command: wire.GET, Key: wire.Key(key), Size: bytes})
 	}
 	if got := h.nodes[0].Usage().Calls[wire.GET]; got.Count != 3 || got.Longest != 4*time.Microsecond || got.Key != 1 {
 		t.Errorf("GET usage = %+v, want 3 calls, the slowest taking 4µs on key 1", got)
@@ -44,8 +44,8 @@ func TestSlowestCallIsRecorded(t *testing.T) {
 }
 
 func TestMonitorCost(t *testing.T) {
-	h := newHarness(t, bare(cost.Model{Monitor: 2000, MonitorCopy: 300, Write: 40}))
-	h.nodes[0].Monitor(3)
+	h := newHarness(t, bare(cost.Model{Monitor: 2000, ExtraMonitor: 300, Write: 40}))
+	h.nodes[0].AddMonitors(3)
 	h.do(0, get)
 	if got, want := h.nodes[0].Usage().Busy, time.Duration(2000+2*300+(1+3)*40); got != want {
 		t.Errorf("Busy = %v, want %v", got, want)

@@ -19,7 +19,7 @@ import (
 type Config struct {
 	Costs              cost.Spec        `toml:"costs" about:"CPU times: the name of a profile, or a table with the settings below"`
 	ReplicationLag     sim.Distribution `toml:"replication_lag" about:"delay of writes to a replica beyond that of the network, or a distribution"`
-	WriteBytesMax      int64            `toml:"max_write_per_cycle" default:"64KiB" unit:"bytes" about:"most bytes written to a connection in an event loop cycle; 0: no limit (NET_MAX_WRITES_PER_EVENT)"`
+	MaxWritePerCycle   int64            `toml:"max_write_per_cycle" default:"64KiB" unit:"bytes" about:"most bytes written to a connection in an event loop cycle; 0: no limit (NET_MAX_WRITES_PER_EVENT)"`
 	Maxclients         int              `toml:"maxclients" range:"0 to 1000000" about:"clients beyond this are refused; 0: 10000, but a rate without client.connections waits (maxclients)"`
 	MaxConnsPerCycle   int              `toml:"max_connections_per_cycle" range:"0 to 1000000" about:"most connections served in an event loop cycle; 0: the size of its table, which is maxclients and 128"`
 	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, the main thread included; from Redis 6.0 (io-threads)"`

@@ -62,13 +62,13 @@ type readyConn struct {
 // hasReplies reports whether the cycle has anything to write to c.
 func (c *readyConn) hasReplies() bool {
 	if c.msg != nil {
-		return c.msg.Kind == wire.Reply
+		return c.msg.Kind == wire.MsgReply
 	}
 	return c.first < c.last
 }
 
 // isClient reports whether c, which has not been read yet, carries client requests.
-func (c *readyConn) isClient() bool { return c.msg == nil || c.msg.Kind == wire.Request }
+func (c *readyConn) isClient() bool { return c.msg == nil || c.msg.Kind == wire.MsgRequest }
 
 // A sharedConn is the state of a connection that carries several requests at a time.
 type sharedConn struct {
@@ -125,7 +125,7 @@ func (cs *connections) prioritizeNodes(now sim.Time) {
 	for ; len(rest) > 0 && rest[0].Due <= now; rest = rest[1:] {
 		d := rest[0]
 		m := cs.proc.env.Sched.At(d.Ref())
-		if m.Kind == wire.Request || m.Kind == wire.Dial {
+		if m.Kind == wire.MsgRequest || m.Kind == wire.MsgDial {
 			clients = append(clients, d)
 			continue
 		}
@@ -144,8 +144,8 @@ func (cs *connections) pollPrimary(repl *replication.State) {
 	for room := cs.proc.env.Rules.StreamRead; room > 0 && !cs.fromPrimary.empty(); {
 		c := cs.fromPrimary.popFront()
 		cs.ready = append(cs.ready, c)
-		if c.msg.Kind == wire.Replicate && repl.Hears(c.msg.From, c.msg.Conn) {
-			room -= c.msg.Value
+		if c.msg.Kind == wire.MsgReplicate && repl.IsCurrentLink(c.msg.From, c.msg.Conn) {
+			room -= c.msg.Size
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (cs *connections) listReady(now sim.Time) {
 func (cs *connections) receive(d sim.Delivery) {
 	env := cs.proc.env
 	m := env.Sched.At(d.Ref())
-	isRequest := m.Kind == wire.Request
+	isRequest := m.Kind == wire.MsgRequest
 	if m.Sent < cs.proc.connsClosedAt && cs.handleInKernel(d.Ref(), m) {
 		return
 	}
@@ -204,13 +204,13 @@ func (cs *connections) receive(d sim.Delivery) {
 func (cs *connections) handleInKernel(ref sim.Ref, m *wire.Message) bool {
 	env := cs.proc.env
 	switch {
-	case m.Kind == wire.Request:
+	case m.Kind == wire.MsgRequest:
 		cs.proc.refuse(env.Sched.Now(), ref, m)
 		return true
-	case m.Kind == wire.Dial && cs.pendingAccepts > env.TCPBacklog:
+	case m.Kind == wire.MsgDial && cs.pendingAccepts > env.TCPBacklog:
 		env.Net.RetryDial(env.Sched.Now(), ref, m)
 		return true
-	case m.Kind == wire.Dial:
+	case m.Kind == wire.MsgDial:
 		cs.pendingAccepts++
 	}
 	return false
@@ -277,7 +277,7 @@ func (cs *connections) hasUnread() bool { return len(cs.deferred) > 0 || !cs.fro
 func (cs *connections) beginRead(c *readyConn) {
 	c.first = uint32(len(cs.replies))
 	cs.budget = readBudget{remaining: readBufferBytes, firstReply: len(cs.replies)}
-	if env := cs.proc.env; env.Costs.Move != 0 {
+	if env := cs.proc.env; env.Costs.QueryBufferMove != 0 {
 		bytes := int64(0)
 		cs.get(c.conn).queue.Each(env.Sched, func(ref sim.Ref) { bytes += env.Sched.At(ref).Bytes() })
 		cs.budget.buffered = min(bytes, readBufferBytes)
@@ -380,7 +380,7 @@ func (cs *connections) deferFrom(i int) {
 // deferIfJustAccepted postpones c to the next cycle if its connection was accepted in
 // this one, and reports whether it did.
 func (cs *connections) deferIfJustAccepted(c *readyConn) bool {
-	if c.msg.Flags&wire.Back != 0 || !slices.Contains(cs.acceptedPeers, c.msg.From) {
+	if c.msg.Flags&wire.FlagInboundLink != 0 || !slices.Contains(cs.acceptedPeers, c.msg.From) {
 		return false
 	}
 	cs.deferred = append(cs.deferred, *c)
@@ -403,10 +403,10 @@ func (cs *connections) behindUnread(m *wire.Message) bool {
 // replication link.
 func isFromPrimary(m *wire.Message) bool {
 	switch m.Kind {
-	case wire.Replicate, wire.Welcome, wire.NotNow, wire.Continue, wire.FullResync, wire.Snapshot, wire.Newline:
+	case wire.MsgReplicate, wire.MsgHandshakeOK, wire.MsgNotReady, wire.MsgContinue, wire.MsgFullResync, wire.MsgSnapshot, wire.MsgPrimaryKeepalive:
 		return true
-	case wire.Closed:
-		return m.Flags&wire.OnStream != 0
+	case wire.MsgClosed:
+		return m.Flags&wire.FlagReplicaLink != 0
 	}
 	return false
 }
@@ -417,8 +417,8 @@ func isFromPrimary(m *wire.Message) bool {
 func (cs *connections) readStream(c *readyConn, head *wire.Message) *wire.Message {
 	m, env := c.msg, cs.proc.env
 	room := env.Rules.StreamRead - cs.streamBytes
-	cs.streamBytes += m.Value
-	if !env.Timers || m.Value <= room {
+	cs.streamBytes += m.Size
+	if !env.Timers || m.Size <= room {
 		return m
 	}
 	*head = replication.Cut(m, room)
@@ -455,7 +455,7 @@ func (cs *connections) clusterAcceptHandler(at sim.Time, m *wire.Message) sim.Ti
 	at = p.spend(at, meter.Accepts, env.Costs.Accept)
 	switch {
 	case m.Arrived < p.startedAt: // It was meant for an earlier process.
-	case m.Flags&wire.OnStream != 0 && env.Net.Clients.Full(p.id): // Replicas count toward maxclients.
+	case m.Flags&wire.FlagReplicaLink != 0 && env.Net.Clients.Full(p.id): // Replicas count toward maxclients.
 		p.usage.Rejected++
 		env.Net.Reset(at, m)
 	default:
@@ -478,7 +478,7 @@ func (cs *connections) resetQueued(at sim.Time, conn uint32) {
 // or -1 if there is none.
 func (cs *connections) firstWriter() int {
 	wrote := func(m *wire.Message) bool {
-		return m.Kind == wire.Reply && m.Verdict == wire.OK && m.Command.Writes()
+		return m.Kind == wire.MsgReply && m.Status == wire.OK && m.Command.Writes()
 	}
 	for i := range cs.ready {
 		c := &cs.ready[i]

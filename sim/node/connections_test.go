@@ -48,9 +48,9 @@ func TestStreamIsReadOncePerCycle(t *testing.T) {
 	s.replicas = 1
 	h := newHarness(t, s)
 	n, limit := h.nodes[1], uint64(h.Rules.StreamRead)
-	n.readMessage(0, &readyConn{msg: &wire.Message{Kind: wire.Replicate, Conn: 1, Value: size, Offset: size}})
-	n.readMessage(0, &readyConn{msg: &wire.Message{Kind: wire.Replicate, Conn: 1, Value: 10, Offset: size + 10}})
-	if unread := n.conns.fromPrimary.all(); n.Offset() != limit || len(unread) != 2 || uint64(unread[0].msg.Value) != size-limit {
+	n.readMessage(0, &readyConn{msg: &wire.Message{Kind: wire.MsgReplicate, Conn: 1, Size: size, Offset: size}})
+	n.readMessage(0, &readyConn{msg: &wire.Message{Kind: wire.MsgReplicate, Conn: 1, Size: 10, Offset: size + 10}})
+	if unread := n.conns.fromPrimary.all(); n.Offset() != limit || len(unread) != 2 || uint64(unread[0].msg.Size) != size-limit {
 		t.Errorf("offset = %d with %d unread messages, want %d with 2", n.Offset(), len(unread), limit)
 	}
 }
@@ -58,7 +58,7 @@ func TestStreamIsReadOncePerCycle(t *testing.T) {
 // Redis 4 shifts the rest of the query buffer after each command, so deep pipelines take
 // quadratic time.
 func TestQueryBufferShift(t *testing.T) {
-	h := newHarness(t, bare(cost.Model{Move: 1000}))
+	h := newHarness(t, bare(cost.Model{QueryBufferMove: 1000}))
 	for range 4 {
 		h.send(0, 0, wire.Message{Command: wire.GET, Conn: 1})
 	}

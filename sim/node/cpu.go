@@ -28,9 +28,9 @@ func (p *process) spendUntil(at sim.Time, c meter.Category, end sim.Time) sim.Ti
 // cycle. A longer cycle is halted, and resumes when the clock has caught up.
 const maxLookahead = 10 * time.Millisecond
 
-// Announced is how far in advance [Node.KillAt] must be called for the node to
+// KillNotice is how far in advance [Node.AnnounceKill] must be called for the node to
 // stop at exactly the given time.
-const Announced = maxLookahead
+const KillNotice = maxLookahead
 
 // lookaheadLimit returns the time beyond which a cycle that runs now must halt.
 func (p *process) lookaheadLimit(now sim.Time) sim.Time {
@@ -94,8 +94,8 @@ func (p *process) recordCycle(now, end sim.Time, loop *eventLoop) {
 	switch m := loop.pending; {
 	case !loop.halted:
 		e.A, e.B = int64(p.cycleWork), wire.BlockedByCycle
-	case m != nil && m.Work >= longBlock && p.env.scriptOvertime(m) == 0:
-		e.At, e.A, e.B, e.C = end.Add(-m.Work), int64(m.Work), wire.BlockedByCommand(m.Command), int64(m.Key)
+	case m != nil && m.ExecTime >= longBlock && p.env.scriptOvertime(m) == 0:
+		e.At, e.A, e.B, e.C = end.Add(-m.ExecTime), int64(m.ExecTime), wire.BlockedByCommand(m.Command), int64(m.Key)
 	default:
 		return
 	}
@@ -103,10 +103,10 @@ func (p *process) recordCycle(now, end sim.Time, loop *eventLoop) {
 	p.env.Observer.Happened(e)
 }
 
-// reportActivity passes one piece of main-thread work to Meter.Watch, if it is set.
+// reportActivity passes one piece of main-thread work to Meter.OnActivity, if it is set.
 func (p *process) reportActivity(end sim.Time, took time.Duration, cause int64, key wire.Key) {
-	if watch := p.env.Meter.Watch; watch != nil {
-		watch(p.id, meter.Activity{Until: end, Took: took, Key: key, By: int32(cause)})
+	if watch := p.env.Meter.OnActivity; watch != nil {
+		watch(p.id, meter.Activity{End: end, Took: took, Key: key, Cause: int32(cause)})
 	}
 }
 
@@ -133,23 +133,23 @@ func (p *process) cancelWork(now, end sim.Time) {
 func (p *process) injectStall(now sim.Time, kind wire.EventKind, onCore, offCore time.Duration) {
 	p.emit(now, kind, int64(onCore+offCore), 0)
 	if p.up() {
-		p.post(now, wire.Message{Kind: wire.Stall, Work: onCore, Wait: offCore})
+		p.post(now, wire.Message{Kind: wire.MsgStall, ExecTime: onCore, QueueTime: offCore})
 	}
 }
 
 // runStall blocks the main thread as requested by injectStall.
 func (p *process) runStall(at sim.Time, m *wire.Message) sim.Time {
-	took := m.Work + m.Wait
+	took := m.ExecTime + m.QueueTime
 	at = p.spend(at, meter.InjectedStalls, took)
 	p.reportActivity(at, took, wire.BlockedByScenario, 0)
-	p.offCore += m.Wait
+	p.offCore += m.QueueTime
 	p.cycleWork -= took // injectStall has already put it on the timeline.
 	return at
 }
 
 // configSaveTime returns how long it takes to write and fsync a configuration file.
 func (p *process) configSaveTime(at sim.Time) time.Duration {
-	return p.env.Costs.Save.At(p.random("node/save").At(uint64(at)))
+	return p.env.Costs.SaveConfig.At(p.random("node/save").At(uint64(at)))
 }
 
 // CycleTime returns the busy time of the node's latest cycle so far, excluding

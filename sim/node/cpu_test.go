@@ -13,7 +13,7 @@ import (
 
 // Each step of a SET is charged to its category, and the categories add up to the busy time.
 func TestCostOfSet(t *testing.T) {
-	costs := cost.Model{Cycle: 1, Read: 20, Write: 300, Feed: 4000, StreamByte: 2000}
+	costs := cost.Model{Cycle: 1, Read: 20, Write: 300, ReplicationFeed: 4000, StreamByte: 2000}
 	costs.Commands[wire.SET].Base = 50_000
 	s := bare(costs)
 	s.replicas = 2
@@ -23,7 +23,7 @@ func TestCostOfSet(t *testing.T) {
 	stream := costs.Write + time.Duration(2*r.RequestBytes())
 	var want [meter.Categories]time.Duration
 	want[meter.EventLoop], want[meter.Reads], want[meter.Commands] = costs.Cycle, costs.Read, 50_000
-	want[meter.Replication], want[meter.Writes] = costs.Feed+2*stream, costs.Write
+	want[meter.Replication], want[meter.Writes] = costs.ReplicationFeed+2*stream, costs.Write
 	if got := h.nodes[0].Usage().Work; got != want {
 		t.Errorf("primary's work = %v, want %v", got, want)
 	}
@@ -49,7 +49,7 @@ func TestAllBusyTimeHasCategory(t *testing.T) {
 		s.AppendOnly, s.Save, s.Maxmemory, s.MaxmemoryPolicy = true, "1 1", 8000, "allkeys-lru"
 		s.IOThreads, s.IOThreadsDoReads, s.Dataset = 2, true, 50<<20
 		h := newHarness(t, s)
-		h.nodes[0].Monitor(1)
+		h.nodes[0].AddMonitors(1)
 		h.nodes[1].Stall(0, time.Millisecond)
 		for i := range 4000 {
 			m := []wire.Message{get, set, {Command: wire.PUBLISH}}[i%3]
@@ -78,7 +78,7 @@ func TestProcessesShareCore(t *testing.T) {
 		} else {
 			h.nodes[0].Block(0, 50*time.Millisecond)
 		}
-		if got := h.do(1, withFlags(get, wire.Readonly)).at.Add(-oneWay); got != want {
+		if got := h.do(1, withFlags(get, wire.FlagReadonly)).at.Add(-oneWay); got != want {
 			t.Errorf("offCore = %v: the other process replies at %v, want %v", offCore, got, want)
 		}
 	}
@@ -91,7 +91,7 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	s.edit = func(env *Shared) { env.Meter = meter.New(5*us, 40*us, 10*time.Microsecond, 1) }
 	h := newHarness(t, s)
 	h.send(0, 0, wire.Message{Command: wire.GET, Slot: 7})     // runs from 0 to 11 µs
-	h.send(20*us, 0, wire.Message{Flags: wire.Mixed})          // is rejected from 20 to 23 µs
+	h.send(20*us, 0, wire.Message{Flags: wire.FlagCrossSlot})  // is rejected from 20 to 23 µs
 	h.send(35*us, 0, wire.Message{Command: wire.GET, Slot: 7}) // runs from 35 to 46 µs
 	h.run()
 
@@ -99,8 +99,8 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	if u.Busy != (6+3+5)*time.Microsecond || u.Commands != 1 {
 		t.Errorf("Busy = %v, Commands = %d; want 14µs, 1", u.Busy, u.Commands)
 	}
-	if u.BytesIn != 2*40 || u.BytesOut != 7+40 || u.Stay != (11+3)*time.Microsecond {
-		t.Errorf("BytesIn = %d, BytesOut = %d, Stay = %v; want 80, 47, 14µs", u.BytesIn, u.BytesOut, u.Stay)
+	if u.BytesIn != 2*40 || u.BytesOut != 7+40 || u.ResidenceTime != (11+3)*time.Microsecond {
+		t.Errorf("BytesIn = %d, BytesOut = %d, Stay = %v; want 80, 47, 14µs", u.BytesIn, u.BytesOut, u.ResidenceTime)
 	}
 	if want := []time.Duration{10_000, 1000, 3000, 5000}; !slices.Equal(u.Series, want) {
 		t.Errorf("Series = %v, want %v", u.Series, want)
@@ -108,7 +108,7 @@ func TestUsageCoversMeasurementWindow(t *testing.T) {
 	if got, want := h.Meter.Slots()[7], (meter.SlotUsage{Commands: 1, Work: 6 * time.Microsecond}); got != want {
 		t.Errorf("slot 7 usage = %+v, want %+v", got, want)
 	}
-	want := meter.CallUsage{Count: 1, AllKeys: 1, Written: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}
+	want := meter.CallUsage{Count: 1, TotalKeys: 1, ReplyBytes: 7 + 40, Work: 6 * time.Microsecond, Longest: 10 * time.Microsecond, Keys: 1}
 	if got := u.Calls[wire.GET]; got != want {
 		t.Errorf("GET usage = %+v, want %+v", got, want)
 	}

@@ -71,7 +71,7 @@ func (n *Node) clusterCron(at sim.Time) sim.Time {
 	if b.state == nil {
 		return at
 	}
-	at = n.proc.spend(at, meter.Cron, time.Duration(len(n.env.Gossip.Names))*n.env.Costs.CronNode)
+	at = n.proc.spend(at, meter.Cron, time.Duration(len(n.env.Gossip.Names))*n.env.Costs.CronPerNode)
 	for _, peer := range b.links.takeOverLimit() {
 		b.state.Overrun(at, peer, b.facts(), b.out())
 		at = n.applyGossip(at)

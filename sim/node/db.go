@@ -55,7 +55,7 @@ func (db *database) initOtherBytes(view *slots.Table, shard slots.Owner) {
 
 // reset clears the state that is lost when the process exits, other than the keys.
 func (db *database) reset() {
-	db.keys.ForgetFrequencies()
+	db.keys.ResetLFU()
 	db.dirty = 0
 }
 
@@ -70,12 +70,12 @@ func (db *database) erase(now sim.Time) {
 // baseCost returns the mean cost of command m, excluding work on collection elements.
 // If m reads a whole list, baseCost stores the list's current size in m.Value.
 func (db *database) baseCost(m *wire.Message) time.Duration {
-	if m.Command.Whole() && db.keys.IsList(m.Key) {
-		m.Value = int64(db.keys.Values[m.Key])
+	if m.Command.ReadsAll() && db.keys.IsList(m.Key) {
+		m.Size = int64(db.keys.Values[m.Key])
 	}
 	c := &db.proc.env.Costs.Commands[m.Command]
 	mean := c.Of(m)
-	if mean > c.Base && m.Keys == 1 && m.Command.Keyed() && !m.Command.Writes() && db.keys.Lacks(m.Slot, m.Key) {
+	if mean > c.Base && m.Keys == 1 && m.Command.HasKeys() && !m.Command.Writes() && db.keys.IsMissing(m.Slot, m.Key) {
 		return c.Base // There is no value to copy.
 	}
 	return mean
@@ -94,7 +94,7 @@ func (db *database) elementCost(m *wire.Message) time.Duration {
 			sum += keys.FreeCost(k.Key, lazy)
 		}
 	case wire.SET, wire.SETEX: // The old value is freed (dbOverwrite).
-		if m.Flags&wire.NX == 0 {
+		if m.Flags&wire.FlagLock == 0 {
 			return keys.FreeCost(m.Key, keys.LazyFree)
 		}
 	case wire.RENAME:
@@ -104,7 +104,7 @@ func (db *database) elementCost(m *wire.Message) time.Duration {
 	case wire.RESTORE:
 		return env.Costs.Restore(keys.Elements[m.Key])
 	case wire.MIGRATE:
-		for _, key := range env.Orders.Order(m).Keys {
+		for _, key := range env.Orders.Command(m).Keys {
 			if keys.Has(m.Slot, key) {
 				sum += env.Costs.Dump(keys.Elements[key])
 			}
@@ -120,15 +120,15 @@ func (db *database) elementCost(m *wire.Message) time.Duration {
 // Like Redis, it leaves the LRU and LFU state alone while a child process exists, to
 // avoid copy-on-write.
 func (db *database) accessKeys(at sim.Time, m *wire.Message, hasChild bool) sim.Time {
-	keyed := m.Command.Keyed()
+	keyed := m.Command.HasKeys()
 	if !keyed && m.Keys != 1 {
 		return at
 	}
 	keys := db.proc.keysOf(m)
 	db.proc.usage.RecordKeys(at, keys, db.repl.Primary)
-	if keyed && !hasChild && db.keys.TracksUse() {
+	if keyed && !hasChild && db.keys.TracksAccess() {
 		for _, k := range keys {
-			draw := m.Draw()
+			draw := m.DrawIndex()
 			if m.Keys != 1 {
 				draw ^= uint64(k.Key) << 32
 			}
@@ -147,7 +147,7 @@ func (db *database) accessKeys(at sim.Time, m *wire.Message, hasChild bool) sim.
 func (db *database) read(at sim.Time, m *wire.Message) {
 	env := db.proc.env
 	mayBeStale := !db.repl.Primary || env.primariesMayBeStale
-	if !mayBeStale && !db.keys.Index.Sparse() && db.keys.Expires == nil && m.Flags&wire.Copied == 0 {
+	if !mayBeStale && !db.keys.Index.Sparse() && db.keys.Expires == nil && m.Flags&wire.FlagCached == 0 {
 		return // Every key exists and is current.
 	}
 	observe := mayBeStale && env.Net.Awaited(at, m)
@@ -158,14 +158,14 @@ func (db *database) read(at sim.Time, m *wire.Message) {
 		}
 	}
 	if m.Keys != 1 {
-		m.Value = m.Value * found / int64(m.Keys)
+		m.Size = m.Size * found / int64(m.Keys)
 		return
 	}
 	if found == 0 {
-		m.Flags |= wire.Nil
+		m.Flags |= wire.FlagNil
 	}
-	if m.Flags&wire.Copied != 0 {
-		m.Copy = env.Observer.Copied(at, db.proc.id, m.Key)
+	if m.Flags&wire.FlagCached != 0 {
+		m.CopyID = env.Observer.Copied(at, db.proc.id, m.Key)
 	}
 }
 
@@ -190,8 +190,8 @@ func (db *database) lookupKeyRead(at sim.Time, k wire.KeyRef, observe bool) bool
 // should charge for feeding the replicas, which is not the case for RESTORE or for a
 // pop from an empty list.
 func (db *database) write(at sim.Time, m *wire.Message) bool {
-	if db.keys.PopsNothing(at, m) {
-		m.Flags |= wire.Nil
+	if db.keys.IsEmptyPop(at, m) {
+		m.Flags |= wire.FlagNil
 		db.proc.usage.RecordMiss(at)
 		return false
 	}
@@ -203,14 +203,14 @@ func (db *database) write(at sim.Time, m *wire.Message) bool {
 	db.repl.Feed(bytes, work)
 	db.dirty += int64(m.Keys)
 	if m.Command == wire.LPUSH {
-		db.keys.Push(at, m.Slot, m.Key, uint32(m.Value))
+		db.keys.Push(at, m.Slot, m.Key, uint32(m.Size))
 	}
 	isLock := db.setExpire(at, m)
 	m.Offset = db.repl.Offset
 	if !isLock {
 		db.writeKeys(at, m)
 	}
-	db.atomic.Write(m.Slot, bytes, work)
+	db.atomic.BufferWrite(m.Slot, bytes, work)
 	return true
 }
 
@@ -220,10 +220,10 @@ func (db *database) write(at sim.Time, m *wire.Message) bool {
 func (db *database) replicationCost(m *wire.Message) (bytes int64, work time.Duration) {
 	env := db.proc.env
 	if m.Command != wire.EVAL || env.Rules.ReplicatesScripts {
-		return m.RequestBytes(), m.Work
+		return m.RequestBytes(), m.ExecTime
 	}
-	effects := wire.Message{Command: wire.MSET, Keys: m.Keys, Value: m.Value, Longer: m.Longer}
-	return effects.RequestBytes(), min(m.Work, env.Costs.Commands[wire.MSET].Of(m))
+	effects := wire.Message{Command: wire.MSET, Keys: m.Keys, Size: m.Size, KeyLenDelta: m.KeyLenDelta}
+	return effects.RequestBytes(), min(m.ExecTime, env.Costs.Commands[wire.MSET].Of(m))
 }
 
 // writeKeys creates, updates or deletes the keys of write m.
@@ -234,7 +234,7 @@ func (db *database) writeKeys(at sim.Time, m *wire.Message) {
 		db.rename(at, keys[0], keys[1])
 	}
 	for _, k := range keys {
-		if m.Flags&wire.Refill == 0 { // A cache refill cannot be lost, because the origin has the value.
+		if m.Flags&wire.FlagRefill == 0 { // A cache refill cannot be lost, because the origin has the value.
 			p.env.Observer.Wrote(at, p.id, k.Key, m.Offset)
 		}
 		db.tracker.invalidate(k.Key)
@@ -258,13 +258,13 @@ func (db *database) propagateChange(key wire.Key, change keyspace.Change) {
 	if db.keys.IsList(key) {
 		elements, bytes := db.keys.Elements[key], db.keys.Values[key]
 		db.keys.SetListSize(key, keyspace.ListSize{Elements: elements, Bytes: bytes})
-		db.repl.Note(replication.Effect{Kind: replication.ListResized, Key: key, Size: [2]uint32{elements, bytes}})
+		db.repl.RecordEffect(replication.Effect{Kind: replication.ListResized, Key: key, Size: [2]uint32{elements, bytes}})
 	}
 	switch change {
 	case keyspace.Added:
-		db.repl.Note(replication.Effect{Kind: replication.KeyAdded, Key: key})
+		db.repl.RecordEffect(replication.Effect{Kind: replication.KeyAdded, Key: key})
 	case keyspace.Removed:
-		db.repl.Note(replication.Effect{Kind: replication.KeyRemoved, Key: key})
+		db.repl.RecordEffect(replication.Effect{Kind: replication.KeyRemoved, Key: key})
 	}
 }
 
@@ -282,13 +282,13 @@ func (db *database) applyEffect(at sim.Time, e replication.Effect) {
 
 // restoreCommand stores a key that another node has sent with MIGRATE.
 func (db *database) restoreCommand(at sim.Time, m *wire.Message) {
-	if db.keys.Has(m.Slot, m.Key) && m.Flags&wire.Replace == 0 {
-		m.Verdict = wire.BusyKey
+	if db.keys.Has(m.Slot, m.Key) && m.Flags&wire.FlagReplace == 0 {
+		m.Status = wire.BusyKey
 		return
 	}
-	db.proc.usage.RecordRestore(m.Work)
-	m.Offset = db.repl.Feed(m.RequestBytes(), m.Work)
-	db.keys.Index.Move(m.Slot)
+	db.proc.usage.RecordRestore(m.ExecTime)
+	m.Offset = db.repl.Feed(m.RequestBytes(), m.ExecTime)
+	db.keys.Index.MarkMoved(m.Slot)
 	db.importKey(at, m.Key, db.proc.env.Net.Hosts.NodeOf(m))
 }
 
@@ -307,10 +307,10 @@ func (db *database) importKey(at sim.Time, key wire.Key, source sim.ActorID) {
 func (db *database) importSlots(at sim.Time, t *migration.Task) {
 	source := sim.ActorID(t.Source)
 	for slot := range slots.In(t.Ranges...) {
-		db.keys.Index.Move(slot)
+		db.keys.Index.MarkMoved(slot)
 		db.proc.env.payloads[source].keys.EachKeyIn(slot, func(key wire.Key) {
 			t.Keys++
-			t.Bytes += int64(db.keys.Index.Value(key))
+			t.Bytes += int64(db.keys.Index.ValueSize(key))
 			db.importKey(at, key, source)
 		})
 	}
@@ -319,7 +319,7 @@ func (db *database) importSlots(at sim.Time, t *migration.Task) {
 // deleteMigrated deletes a key that no longer belongs on this node and replicates the DEL.
 func (db *database) deleteMigrated(at sim.Time, key wire.Key) {
 	db.feedDel()
-	db.propagateChange(key, db.keys.GiveAway(key, db.repl.Primary))
+	db.propagateChange(key, db.keys.RemoveMigrated(key, db.repl.Primary))
 	db.tracker.invalidate(key)
 	db.proc.env.Observer.Removed(at, db.proc.id, key, db.repl.Offset)
 }
@@ -339,10 +339,10 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 	}
 	p, dropped := db.proc, int64(0)
 	for slot := range lost.All {
-		db.keys.Index.Move(slot)
+		db.keys.Index.MarkMoved(slot)
 		db.keys.EachKeyIn(slot, func(key wire.Key) {
 			dropped++
-			db.keys.Index.Lose(key, keyspace.Dropped)
+			db.keys.Index.RecordLoss(key, keyspace.Dropped)
 			db.deleteMigrated(at, key)
 		})
 	}
@@ -358,7 +358,7 @@ func (db *database) dropSlots(at sim.Time, lost *gossip.Claim) sim.Time {
 // snapshotBytes returns the size of an RDB file of the node's current data, including
 // slots that it is still importing.
 func (db *database) snapshotBytes() int64 {
-	imported, _ := db.atomic.Arriving()
+	imported, _ := db.atomic.ImportedBytes()
 	return db.otherBytes + db.keys.SnapshotBytes() + imported
 }
 
@@ -368,7 +368,7 @@ func (db *database) takeSnapshot(cluster *gossip.State) snapshot {
 	if db.keys.Index != nil {
 		s.keys = db.keys.Snapshot()
 		if cluster != nil {
-			s.openSlots = slices.Clone(cluster.Open())
+			s.openSlots = slices.Clone(cluster.OpenSlots())
 		}
 	}
 	return s
@@ -381,7 +381,7 @@ func (db *database) measureSlots(ranges []slots.Range) (data replication.Part, k
 	for slot := range slots.In(ranges...) {
 		db.keys.EachKeyIn(slot, func(key wire.Key) {
 			data.Bytes += db.keys.SnapshotBytesOf(key)
-			data.Work += costs.Commands[wire.SET].Of(&wire.Message{Keys: 1, Value: int64(db.keys.Index.Value(key))})
+			data.Work += costs.Commands[wire.SET].Of(&wire.Message{Keys: 1, Size: int64(db.keys.Index.ValueSize(key))})
 			if db.keys.Elements != nil {
 				data.Work += costs.Restore(db.keys.Elements[key])
 			}

@@ -21,7 +21,7 @@ func (db *database) setExpire(at sim.Time, m *wire.Message) (isLock bool) {
 	if x == nil {
 		return false
 	}
-	if m.Flags&wire.NX != 0 {
+	if m.Flags&wire.FlagLock != 0 {
 		if expiry, changed := x.Lock(at, m); changed {
 			db.propagateExpire(at, replication.LockExpires, m.Key, expiry)
 		}
@@ -42,12 +42,12 @@ func (db *database) propagateExpire(at sim.Time, kind replication.EffectKind, ke
 	if db.proc.env.Rules.ReplicatesRelativeTTL && expiry > at && expiry < sim.Never {
 		expiry -= at
 	}
-	db.repl.Note(replication.Effect{Kind: kind, Key: key, End: expiry})
+	db.repl.RecordEffect(replication.Effect{Kind: kind, Key: key, Expiry: expiry})
 }
 
 // applyExpire is the replica's side of propagateExpire.
 func (db *database) applyExpire(at sim.Time, e replication.Effect) {
-	expiry := e.End
+	expiry := e.Expiry
 	if db.proc.env.Rules.ReplicatesRelativeTTL && expiry > 0 && expiry < sim.Never {
 		expiry += at
 	}
@@ -91,7 +91,7 @@ func (db *database) activeExpireCycle(at sim.Time, limit time.Duration, view *sl
 // makeRoom enforces maxmemory before command m runs. buffers is the memory used by
 // output buffers. It returns wire.OutOfMemory if m may need more memory and no key can
 // be evicted, and wire.OK otherwise.
-func (db *database) makeRoom(at sim.Time, m *wire.Message, buffers int64) (sim.Time, wire.Verdict) {
+func (db *database) makeRoom(at sim.Time, m *wire.Message, buffers int64) (sim.Time, wire.Status) {
 	isImport := m.Command == wire.SYNCSLOTS
 	if isImport && db.proc.env.Rules.Atomic == gossip.AtomicPull { // isSafeToPerformEvictions in Redis 8.4
 		return at, wire.OK
@@ -100,7 +100,7 @@ func (db *database) makeRoom(at sim.Time, m *wire.Message, buffers int64) (sim.T
 		buffers += bytes
 	}
 	at, full := db.performEvictions(at, buffers)
-	if full && (m.Command.Grows() || isImport && migration.Sync(m.Key).HasData()) {
+	if full && (m.Command.DenyOOM() || isImport && migration.SyncKind(m.Key).HasData()) {
 		return at, wire.OutOfMemory
 	}
 	return at, wire.OK
@@ -113,7 +113,7 @@ func (db *database) performEvictions(at sim.Time, buffers int64) (end sim.Time, 
 	if !db.repl.Primary {
 		return at, false
 	}
-	_, importing := db.atomic.Arriving()
+	_, importing := db.atomic.ImportedBytes()
 	available := db.keys.Memory.Maxmemory - importing - buffers
 	if db.pause.active {
 		available = math.MaxInt64
@@ -121,7 +121,7 @@ func (db *database) performEvictions(at sim.Time, buffers int64) (end sim.Time, 
 	evicted, end, full := db.keys.PerformEvictions(at, available)
 	for _, d := range evicted {
 		db.propagateDeletion(d)
-		db.proc.usage.RecordEviction(d.At, d.Key, d.Elements, d.Took)
+		db.proc.usage.RecordEviction(d.At, d.Key, d.Elements, d.Duration)
 	}
 	return db.proc.spendUntil(at, meter.Eviction, end), full
 }
@@ -138,7 +138,7 @@ func (db *database) propagateDeletion(d keyspace.Deletion) {
 	db.dirty++
 	db.propagateChange(d.Key, d.Change)
 	if db.atomic.Exporting() {
-		db.atomic.Write(db.keys.SlotOf(d.Key), bytes, work)
+		db.atomic.BufferWrite(db.keys.SlotOf(d.Key), bytes, work)
 	}
 	db.tracker.invalidate(d.Key)
 }

@@ -43,7 +43,7 @@ func TestReplicaWaitsForDel(t *testing.T) {
 	h := newHarness(t, clustered("redis-7.0", 1).withExpiry(ms))
 	h.nodes[0].Pause(0)
 	h.advance(500 * time.Millisecond)
-	if r := h.do(3, withFlags(get, wire.Readonly)); r.Flags&wire.Nil == 0 {
+	if r := h.do(3, withFlags(get, wire.FlagReadonly)); r.Flags&wire.FlagNil == 0 {
 		t.Error("the replica returns an expired key")
 	}
 	h.checkKeys(keyCount, 0, 0, keyCount, 0, 0)
@@ -68,7 +68,7 @@ func TestTTLReplication(t *testing.T) {
 func TestLock(t *testing.T) {
 	h := newHarness(t, clustered("redis-7.0", 1).withExpiry(sim.Never))
 	acquire := func() bool {
-		return h.do(0, wire.Message{Command: wire.SET, Flags: wire.NX, TTL: time.Second}).Flags&wire.Nil == 0
+		return h.do(0, wire.Message{Command: wire.SET, Flags: wire.FlagLock, TTL: time.Second}).Flags&wire.FlagNil == 0
 	}
 	first, second := acquire(), acquire()
 	h.advance(time.Second)

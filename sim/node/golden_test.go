@@ -41,16 +41,16 @@ func TestGolden(t *testing.T) {
 //	cycle, read, write, get, set, eval   costs, 0 by default
 func serve(t *testing.T, c *golden.Case) string {
 	s := bare(parseCosts(c))
-	s.replicas, s.WriteBytesMax = c.Int("replicas", 0), int64(c.Int("max_write", 0))
+	s.replicas, s.MaxWritePerCycle = c.Int("replicas", 0), int64(c.Int("max_write", 0))
 	h := newHarness(t, s)
 	for op := range strings.SplitSeq(c.String("ops"), ",") {
 		at, command, args := parseOp(t, op)
-		h.send(at, 0, wire.Message{Command: command, Conn: uint32(args[0]), Value: int64(args[1])})
+		h.send(at, 0, wire.Message{Command: command, Conn: uint32(args[0]), Size: int64(args[1])})
 	}
 	h.run()
 	var lines []logLine
 	for _, r := range h.replies {
-		lines = append(lines, logLine{r.at, fmt.Sprintf("reply %d  %v  waited %v", r.Call, r.Command, r.Wait)})
+		lines = append(lines, logLine{r.at, fmt.Sprintf("reply %d  %v  waited %v", r.Handle, r.Command, r.QueueTime)})
 	}
 	return formatLog(append(lines, h.applied...), 9)
 }
@@ -70,13 +70,13 @@ func simulate(t *testing.T, c *golden.Case) string {
 	isComma := func(r rune) bool { return r == ',' }
 	for _, op := range strings.FieldsFunc(c.String("ops"), isComma) {
 		at, command, args := parseOp(t, op)
-		h.send(at, args[0], wire.Message{Command: command, Flags: wire.Readonly,
-			Conn: uint32(args[1]), Value: int64(args[2]), Acks: uint8(args[3])})
+		h.send(at, args[0], wire.Message{Command: command, Flags: wire.FlagReadonly,
+			Conn: uint32(args[1]), Size: int64(args[2]), Acks: uint8(args[3])})
 	}
 	if rate := c.Int("flood", 0); rate > 0 {
 		const setOverhead = 47
 		for at := sim.Time(0); at < h.end; at += 10 * ms {
-			h.send(at, 0, wire.Message{Command: wire.SET, Value: int64(rate/100 - setOverhead)})
+			h.send(at, 0, wire.Message{Command: wire.SET, Size: int64(rate/100 - setOverhead)})
 		}
 	}
 	for _, do := range strings.FieldsFunc(c.String("do"), isComma) {
@@ -98,7 +98,7 @@ func (h *harness) schedule(at sim.Time, name string, node int, arg string) {
 	do, ok := map[string]func(now sim.Time){
 		"kill":             n.Kill,
 		"kill-unannounced": n.Kill,
-		"crash-host":       n.Lose,
+		"crash-host":       n.CrashHost,
 		"sigstop":          n.Pause,
 		"sigcont":          n.Resume,
 		"restart":          func(now sim.Time) { n.Restart(now, arg == "keep") },
@@ -113,7 +113,7 @@ func (h *harness) schedule(at sim.Time, name string, node int, arg string) {
 		"heal":             func(sim.Time) { h.heal() },
 		"promote": func(now sim.Time) {
 			n.promote(now)
-			*n.View() = *slots.Whole(slots.Owner(node)) // All nodes share this table.
+			*n.SlotMap() = *slots.SingleOwner(slots.Owner(node)) // All nodes share this table.
 		},
 		"info": func(now sim.Time) {
 			info := strings.ReplaceAll(n.Info(now, "info replication"), "\r", "")
@@ -124,7 +124,7 @@ func (h *harness) schedule(at sim.Time, name string, node int, arg string) {
 		h.t.Fatalf("unknown action %q", name)
 	}
 	if name == "kill" {
-		h.at(at.Add(-Announced), func(sim.Time) { n.KillAt(at) })
+		h.at(at.Add(-KillNotice), func(sim.Time) { n.AnnounceKill(at) })
 	}
 	h.at(at, do)
 }
@@ -134,7 +134,7 @@ func parseSetup(c *golden.Case) setup {
 	s.costs, s.replicas = parseCosts(c), c.Int("replicas", 0)
 	s.duration, s.waitTimeout = c.Duration("until", time.Second), c.Duration("wait_timeout", 0)
 	s.network.NodeBandwidth = int64(c.Int("bandwidth", 0))
-	s.WriteBytesMax, s.BusyReplyThreshold = 0, c.Duration("busy", 0)
+	s.MaxWritePerCycle, s.BusyReplyThreshold = 0, c.Duration("busy", 0)
 
 	s.MinReplicasToWrite, s.MinReplicasMaxLag = c.Int("min_replicas", 0), c.Duration("max_lag", s.MinReplicasMaxLag)
 	s.ReplDisklessSyncDelay = c.Duration("delay", s.ReplDisklessSyncDelay)

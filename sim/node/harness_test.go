@@ -91,8 +91,8 @@ type harness struct {
 
 	actions []action // sorted by time once the run has started
 	faults  []int
-	orders  []*migration.Order
-	lists   map[uint32][]wire.KeyRef // keys of multi-key requests, by Message.Call
+	orders  []*migration.AdminCommand
+	lists   map[uint32][]wire.KeyRef // keys of multi-key requests, by Message.Handle
 	conns   uint32
 
 	requests uint32
@@ -167,7 +167,7 @@ func newHarness(t testing.TB, s setup) *harness {
 		dbs = append(dbs, n.DB())
 	}
 	if s.Maxmemory > 0 {
-		keyspace.Fill(dbs, h.nodes[0].View())
+		keyspace.Fill(dbs, h.nodes[0].SlotMap())
 	}
 	return h
 }
@@ -190,16 +190,16 @@ func (h *harness) enableBus(shards, servers int) {
 // send sends request m to a node at the given time and returns the request's number.
 // keys, if given, are the keys of a multi-key command.
 func (h *harness) send(at sim.Time, node int, m wire.Message, keys ...wire.Key) uint32 {
-	m.Call, m.ID, m.Keys = h.requests, wire.NewOpID(0, uint64(h.requests)), uint16(max(1, len(keys)))
+	m.Handle, m.ID, m.Keys = h.requests, wire.NewOpID(0, uint64(h.requests)), uint16(max(1, len(keys)))
 	h.requests++
 	for _, key := range keys {
 		m.Key = keys[0]
-		h.lists[m.Call] = append(h.lists[m.Call], wire.KeyRef{Key: key, Slot: m.Slot})
+		h.lists[m.Handle] = append(h.lists[m.Handle], wire.KeyRef{Key: key, Slot: m.Slot})
 	}
 	ref, sent := h.Sched.New()
 	*sent = m
 	h.Net.ToNode(at, sim.ActorID(node), ref, sent)
-	return m.Call
+	return m.Handle
 }
 
 // do sends a request, advances the clock until the reply has arrived, and returns the reply.
@@ -213,7 +213,7 @@ func (h *harness) await(request uint32) reply {
 	h.t.Helper()
 	for ; h.Sched.Now() < h.end; h.advance(time.Millisecond) {
 		for _, r := range h.replies {
-			if r.Call == request && !r.unsolicited() && r.at <= h.Sched.Now() {
+			if r.Handle == request && !r.unsolicited() && r.at <= h.Sched.Now() {
 				return r
 			}
 		}
@@ -222,21 +222,23 @@ func (h *harness) await(request uint32) reply {
 	return reply{}
 }
 
-func (r *reply) unsolicited() bool { return r.Command == wire.INVALIDATE || r.Flags&wire.Pushed != 0 }
+func (r *reply) unsolicited() bool {
+	return r.Command == wire.INVALIDATE || r.Flags&wire.FlagPushed != 0
+}
 
 // expect sends a request and checks the status of its reply.
-func (h *harness) expect(want wire.Verdict, node int, m wire.Message, keys ...wire.Key) reply {
+func (h *harness) expect(want wire.Status, node int, m wire.Message, keys ...wire.Key) reply {
 	h.t.Helper()
 	r := h.do(node, m, keys...)
-	if r.Verdict != want {
-		h.t.Errorf("%v on node %d: got %v, want %v", m.Command, node, r.Verdict, want)
+	if r.Status != want {
+		h.t.Errorf("%v on node %d: got %v, want %v", m.Command, node, r.Status, want)
 	}
 	return r
 }
 
 // sendOrder sends an admin tool's command and returns the request's number. The node
 // stores its answer in o.
-func (h *harness) sendOrder(node int, o *migration.Order) uint32 {
+func (h *harness) sendOrder(node int, o *migration.AdminCommand) uint32 {
 	h.orders = append(h.orders, o)
 	o.To = slots.Owner(node)
 	return h.send(h.Sched.Now(), node, wire.Message{Command: o.Command, Slot: o.Slot,
@@ -244,10 +246,10 @@ func (h *harness) sendOrder(node int, o *migration.Order) uint32 {
 }
 
 // order runs an admin tool's command and returns the answer.
-func (h *harness) order(node int, o migration.Order) migration.Answer {
+func (h *harness) order(node int, o migration.AdminCommand) migration.AdminReply {
 	h.t.Helper()
 	h.await(h.sendOrder(node, &o))
-	return o.Answer
+	return o.Reply
 }
 
 // at schedules do. It must be called before run.
@@ -299,7 +301,7 @@ func (h *harness) checkNoLeaks() {
 	found := h.Net.Bus.Queued()
 	h.Sched.Pending(func(sim.ActorID, sim.Time, *wire.Message) { found++ })
 	for _, n := range h.nodes {
-		n.Held(func(*wire.Message) { found++ })
+		n.EachHeldMessage(func(*wire.Message) { found++ })
 	}
 	if found != h.Sched.InUse() {
 		h.t.Errorf("%d messages are allocated, but %d are accounted for", h.Sched.InUse(), found)
@@ -313,7 +315,7 @@ func (h *harness) Wake(now sim.Time) {
 		if m == nil {
 			break
 		}
-		h.Early(now, m)
+		h.TryComplete(now, m)
 		h.Sched.Free(ref)
 	}
 	for len(h.actions) > 0 && h.actions[0].at <= now {
@@ -326,19 +328,19 @@ func (h *harness) Wake(now sim.Time) {
 	}
 }
 
-func (h *harness) Early(at sim.Time, m *wire.Message) bool {
+func (h *harness) TryComplete(at sim.Time, m *wire.Message) bool {
 	h.replies = append(h.replies, reply{*m, at})
-	if m.Verdict != wire.OK || !h.quiet {
+	if m.Status != wire.OK || !h.quiet {
 		note := ""
-		if m.Flags&wire.Unreplicated != 0 {
+		if m.Flags&wire.FlagUnreplicated != 0 {
 			note = ", WAIT timed out"
 		}
-		h.logf(at, "client: op %d %v on node %d  %v%s", m.Call, m.Command, m.From, m.Verdict, note)
+		h.logf(at, "client: op %d %v on node %d  %v%s", m.Handle, m.Command, m.From, m.Status, note)
 	}
 	return true
 }
 
-func (h *harness) Order(m *wire.Message) *migration.Order { return h.orders[m.Part] }
+func (h *harness) Command(m *wire.Message) *migration.AdminCommand { return h.orders[m.Part] }
 
 func (h *harness) NewConn() uint32 {
 	h.conns++
@@ -347,7 +349,7 @@ func (h *harness) NewConn() uint32 {
 
 type keyLists map[uint32][]wire.KeyRef
 
-func (l keyLists) Keys(m *wire.Message) []wire.KeyRef { return l[m.Call] }
+func (l keyLists) Keys(m *wire.Message) []wire.KeyRef { return l[m.Handle] }
 
 func (h *harness) logf(at sim.Time, format string, args ...any) {
 	h.log = append(h.log, logLine{at, fmt.Sprintf(format, args...)})
@@ -393,12 +395,12 @@ func (*harness) Copied(sim.Time, sim.ActorID, wire.Key) uint32                 {
 func (*harness) Restored(sim.Time, sim.ActorID, wire.Key, uint64, sim.ActorID) {}
 func (*harness) Removed(sim.Time, sim.ActorID, wire.Key, uint64)               {}
 func (*harness) Snapshot(sim.ActorID, sim.ActorID)                             {}
-func (*harness) LinkClosed(sim.ActorID, replication.Closed)                    {}
+func (*harness) LinkClosed(sim.ActorID, replication.ClosedConn)                {}
 func (*harness) Occupied(sim.Time, sim.ActorID)                                {}
 
 var (
-	get = wire.Message{Command: wire.GET, Value: valueBytes}
-	set = wire.Message{Command: wire.SET, Value: valueBytes}
+	get = wire.Message{Command: wire.GET, Size: valueBytes}
+	set = wire.Message{Command: wire.SET, Size: valueBytes}
 )
 
 // withFlags returns m with the given flags added.

@@ -22,7 +22,7 @@ import (
 //	hotkeys (redis-cli --hotkeys)
 //	bigkeys (redis-cli --bigkeys)
 //
-// SLOT-STATS, commandstats and SLOWLOG require an earlier call to [Node.CountCommands].
+// SLOT-STATS, commandstats and SLOWLOG require an earlier call to [Node.EnableCommandStats].
 // If the cluster bus is not simulated, CLUSTER commands return the same error as a
 // standalone server.
 func (n *Node) Info(now sim.Time, command string) string {

@@ -13,9 +13,9 @@ func TestInfo(t *testing.T) {
 	s.costs.Commands[wire.SET] = wire.Cost{Base: 20 * time.Millisecond}
 	h := newHarness(t, s)
 	n := h.nodes[0]
-	n.CountCommands()
+	n.EnableCommandStats()
 	h.do(0, wire.Message{Command: wire.SET, Slot: 9})
-	h.do(0, withFlags(get, wire.Mixed))
+	h.do(0, withFlags(get, wire.FlagCrossSlot))
 	for _, tt := range [][2]string{
 		{"info commandstats", "cmdstat_set:calls=1,usec=20000,usec_per_call=20000.00,rejected_calls=0"},
 		{"info commandstats", "cmdstat_get:calls=0,usec=0,usec_per_call=0.00,rejected_calls=1"},

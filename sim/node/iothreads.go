@@ -108,9 +108,9 @@ func (t *ioThreads) Wake(now sim.Time) {
 		switch {
 		case m == nil:
 			return
-		case m.Kind == wire.Reply && (!p.up() || m.Sent < p.startedAt):
+		case m.Kind == wire.MsgReply && (!p.up() || m.Sent < p.startedAt):
 			p.resetConnection(now, ref, m)
-		case m.Kind == wire.Reply:
+		case m.Kind == wire.MsgReply:
 			bytes := m.ReplyBytes()
 			p.sendReply(t.run(now, now, m, costs.Write, costs.SocketWrite(bytes)-costs.Write), ref, m, bytes)
 		case !p.up():
@@ -132,7 +132,7 @@ func (t *ioThreads) run(now, readyAt sim.Time, m *wire.Message, syscall, work ti
 		conn = uint64(m.ID)
 	}
 	conn = sim.Mix(conn<<16 | uint64(m.Process))
-	w, writing := &t.workers[conn%uint64(len(t.workers))], m.Kind == wire.Reply
+	w, writing := &t.workers[conn%uint64(len(t.workers))], m.Kind == wire.MsgReply
 	start := max(now, w.end)
 	if w.writing != writing || w.conn != conn || readyAt > w.start {
 		work += syscall
@@ -162,14 +162,14 @@ func (t *ioThreads) readInParallel(at sim.Time, ready []readyConn) sim.Time {
 	}
 	perThread := (clients + env.threading.threads - 1) / env.threading.threads
 	return t.proc.spend(at, meter.Reads,
-		time.Duration(clients)*env.Costs.ShareOut+time.Duration(perThread)*(env.Costs.Read+env.Costs.Parse))
+		time.Duration(clients)*env.Costs.IOThreadDispatch+time.Duration(perThread)*(env.Costs.Read+env.Costs.Parse))
 }
 
 // readCost returns what the main thread pays to get the input of one client.
 func (t *ioThreads) readCost() time.Duration {
 	switch {
 	case t.workers != nil:
-		return t.proc.env.Costs.HandOver
+		return t.proc.env.Costs.IOThreadHandoff
 	case t.preparsed:
 		return 0
 	}
@@ -185,8 +185,8 @@ func (t *ioThreads) savings(m *wire.Message, conns *connections) time.Duration {
 	if t.workers != nil || t.preparsed && firstOfRead {
 		d = env.Costs.Parse
 	}
-	if batch := min(env.threading.prefetchBatch, len(conns.ready)); batch > 1 && m.Command.Keyed() && env.Costs.Memory > 0 {
-		stall := env.Costs.Memory * time.Duration(t.cacheMisses(m))
+	if batch := min(env.threading.prefetchBatch, len(conns.ready)); batch > 1 && m.Command.HasKeys() && env.Costs.MemoryAccess > 0 {
+		stall := env.Costs.MemoryAccess * time.Duration(t.cacheMisses(m))
 		d += stall - stall/time.Duration(batch)
 	}
 	return d
@@ -217,7 +217,7 @@ func (n *Node) writeInParallel(at sim.Time, firstWriter int) sim.Time {
 	p, ready := &n.proc, n.conns.ready
 	for i := range ready {
 		if ready[i].hasReplies() {
-			at = p.spend(at, meter.Writes, n.env.Costs.ShareOut)
+			at = p.spend(at, meter.Writes, n.env.Costs.IOThreadDispatch)
 		}
 	}
 	clocks := slices.Repeat([]sim.Time{at}, n.env.threading.threads) // clocks[0] is the main thread

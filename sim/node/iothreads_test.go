@@ -13,7 +13,7 @@ import (
 // Each phase then takes as long as the thread with the most connections.
 func TestFanOut(t *testing.T) {
 	const read, write, parse, exec = 1000, 20_000, 100, 300
-	costs := cost.Model{Read: read, Write: write, Parse: parse, ShareOut: 1}
+	costs := cost.Model{Read: read, Write: write, Parse: parse, IOThreadDispatch: 1}
 	costs.Commands[wire.GET].Base = exec
 	for _, tt := range []struct {
 		clients, pipeline int
@@ -41,8 +41,8 @@ func TestFanOut(t *testing.T) {
 func TestFanOutIgnoresMessagesFromNodes(t *testing.T) {
 	s := bare(cost.Model{Read: 1000})
 	s.IOThreads, s.IOThreadsDoReads = 4, true
-	ready := slices.Repeat([]readyConn{{msg: &wire.Message{Kind: wire.Request}}}, 7)
-	ready = append(ready, readyConn{msg: &wire.Message{Kind: wire.Bus}})
+	ready := slices.Repeat([]readyConn{{msg: &wire.Message{Kind: wire.MsgRequest}}}, 7)
+	ready = append(ready, readyConn{msg: &wire.Message{Kind: wire.MsgBus}})
 	if got := newHarness(t, s).nodes[0].io.readInParallel(0, ready); got != 0 {
 		t.Errorf("7 clients and a bus packet are read in parallel, in %v", got)
 	}
@@ -50,23 +50,23 @@ func TestFanOutIgnoresMessagesFromNodes(t *testing.T) {
 
 // In Valkey 8, the main thread pays only for the handoffs and for execution.
 func TestOwnedConnections(t *testing.T) {
-	costs := cost.Model{Read: 1000, Write: 20_000, Parse: 100, HandOver: 5}
+	costs := cost.Model{Read: 1000, Write: 20_000, Parse: 100, IOThreadHandoff: 5}
 	costs.Commands[wire.GET].Base = 300
 	s := bare(costs)
 	s.version, s.IOThreads = "valkey-8.0", 3
 	h := newHarness(t, s)
 	r, u := h.do(0, get), h.nodes[0].Usage()
-	if u.Busy != 5+200+5 || u.Helped != 1000+100+20_000 || r.at != 1100+5+200+20_000 {
-		t.Errorf("Busy = %v, Helped = %v, reply at %v; want 210ns, 21.1µs, 21.305µs", u.Busy, u.Helped, r.at)
+	if u.Busy != 5+200+5 || u.IOThreadBusy != 1000+100+20_000 || r.at != 1100+5+200+20_000 {
+		t.Errorf("Busy = %v, Helped = %v, reply at %v; want 210ns, 21.1µs, 21.305µs", u.Busy, u.IOThreadBusy, r.at)
 	}
 	h.nodes[0].Kill(h.Sched.Now())
-	h.expect(wire.Connection, 0, get)
+	h.expect(wire.ConnectionError, 0, get)
 }
 
 // Prefetching speeds up a batch of cold keys, but not repeated reads of one hot key.
 func TestPrefetch(t *testing.T) {
 	const batch, exec, stall = 4, 1000, 400
-	costs := cost.Model{Memory: stall}
+	costs := cost.Model{MemoryAccess: stall}
 	costs.Commands[wire.GET].Base = exec
 	for distinctKeys, want := range map[int]time.Duration{batch: batch*exec - batch*300, 1: batch*exec - 300} {
 		s := bare(costs)

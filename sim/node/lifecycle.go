@@ -14,26 +14,26 @@ func (n *Node) Up() bool { return n.proc.up() }
 // Awake reports whether the process exists and is not paused.
 func (n *Node) Awake() bool { return n.proc.awake() }
 
-// Begun reports whether the process has ever been started.
-func (n *Node) Begun() bool { return n.proc.state != notStarted }
+// EverStarted reports whether the process has ever been started.
+func (n *Node) EverStarted() bool { return n.proc.state != notStarted }
 
 // Serving reports whether the node executes commands for its slots: it is an awake
 // primary that considers the cluster up, is not loading data, and is not blocked
 // by a long task.
 func (n *Node) Serving() bool { return n.router.acceptsCommands() && !n.proc.occupied }
 
-// ServesAgain returns the time at which the node's current long task ends, if that
+// BlockedUntil returns the time at which the node's current long task ends, if that
 // task is the only reason why the node is not serving. Otherwise it returns sim.Never.
-func (n *Node) ServesAgain() sim.Time {
+func (n *Node) BlockedUntil() sim.Time {
 	if !n.proc.occupied || !n.router.acceptsCommands() {
 		return sim.Never
 	}
 	return n.proc.busyUntil
 }
 
-// KillAt announces that Kill or Lose will be called at the given time, so that the
-// node does not compute or send anything beyond it. See [Announced].
-func (n *Node) KillAt(at sim.Time) { n.proc.killAt = at }
+// AnnounceKill announces that Kill or Lose will be called at the given time, so that the
+// node does not compute or send anything beyond it. See [KillNotice].
+func (n *Node) AnnounceKill(at sim.Time) { n.proc.killAt = at }
 
 // Kill ends the process with SIGKILL. The kernel closes its connections, so clients
 // and other nodes notice at once.
@@ -52,21 +52,21 @@ func (n *Node) exit(now sim.Time, cleanShutdown bool) {
 	n.env.Net.ProcessDied(now, n.ID())
 }
 
-// Lose crashes the node's host. No connection is closed, so clients and other nodes
+// CrashHost crashes the node's host. No connection is closed, so clients and other nodes
 // notice only through timeouts.
-func (n *Node) Lose(now sim.Time) {
+func (n *Node) CrashHost(now sim.Time) {
 	if n.proc.state == hostDown {
 		return
 	}
-	n.proc.emit(now, wire.EventLose, 0, 0)
+	n.proc.emit(now, wire.EventHostCrash, 0, 0)
 	n.proc.cancelWork(now, n.migrator.recordedBusyUntil())
 	n.proc.state = hostDown
 	n.env.Net.HostCrashed(n.ID())
 	n.clearMemory(now)
 }
 
-// Absent marks a newly created node as not started yet. Restart starts it.
-func (n *Node) Absent() {
+// MarkNotStarted marks a newly created node as not started yet. Restart starts it.
+func (n *Node) MarkNotStarted() {
 	n.proc.state = notStarted
 	n.env.Net.MarkNotStarted(n.ID())
 	n.clearMemory(0)
@@ -79,7 +79,7 @@ func (n *Node) Restart(now sim.Time, keepData bool) {
 	crashed := !n.Up()
 	n.exit(now, true)
 	n.env.Net.ProcessStarted(n.ID())
-	firstStart := !n.Begun()
+	firstStart := !n.EverStarted()
 	n.proc.start(now)
 	n.proc.emit(now, wire.EventRestart, flag(keepData), flag(firstStart))
 	n.cron = cronTimer{due: now.Add(time.Millisecond)}

@@ -13,7 +13,7 @@ import (
 // requests. Every request must be answered, no message may leak, and the replicas must catch
 // up once the faults are over.
 func TestRandomFaults(t *testing.T) {
-	var statuses [wire.Verdicts]int
+	var statuses [wire.NumStatuses]int
 	resyncs := 0
 	for seed := range uint64(300) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -30,12 +30,12 @@ func TestRandomFaults(t *testing.T) {
 				t.Errorf("got %d replies to %d requests", len(h.replies), h.requests)
 			}
 			for _, r := range h.replies {
-				statuses[r.Verdict]++
+				statuses[r.Status]++
 			}
 			resyncs += h.resyncs
 		})
 	}
-	if resets, busy := statuses[wire.Connection], statuses[wire.BusyScript]; resets < 100 || busy < 1000 || resyncs < 100 {
+	if resets, busy := statuses[wire.ConnectionError], statuses[wire.BusyScript]; resets < 100 || busy < 1000 || resyncs < 100 {
 		t.Errorf("the faults caused only %d resets, %d BUSY errors and %d resyncs", resets, busy, resyncs)
 	}
 }
@@ -61,8 +61,8 @@ func newRandomHarness(t *testing.T, seed uint64) *harness {
 		if intn(100) == 0 {
 			command = wire.EVAL
 		}
-		h.send(at, intn(len(h.nodes)), wire.Message{Command: command, Flags: wire.Readonly,
-			Conn: uint32(intn(3)), Value: int64(intn(2000)), Acks: uint8(intn(8) / 7)})
+		h.send(at, intn(len(h.nodes)), wire.Message{Command: command, Flags: wire.FlagReadonly,
+			Conn: uint32(intn(3)), Size: int64(intn(2000)), Acks: uint8(intn(8) / 7)})
 	}
 	actions := []string{"kill", "kill-unannounced", "crash-host", "sigstop", "block", "fork", "cut-replication",
 		"pause-writes", "isolate", "restart", "sigcont", "heal"}
@@ -88,22 +88,22 @@ func TestServing(t *testing.T) {
 	n := h.nodes[0]
 	n.Stall(0, 300*time.Millisecond)
 	h.advance(100 * time.Millisecond)
-	if n.Serving() || n.ServesAgain() != 300*ms {
-		t.Errorf("during a stall: Serving = %v, ServesAgain = %v; want false, 300ms", n.Serving(), n.ServesAgain())
+	if n.Serving() || n.BlockedUntil() != 300*ms {
+		t.Errorf("during a stall: Serving = %v, ServesAgain = %v; want false, 300ms", n.Serving(), n.BlockedUntil())
 	}
 	h.advance(300 * time.Millisecond)
-	if !n.Serving() || n.ServesAgain() != sim.Never {
-		t.Errorf("after a stall: Serving = %v, ServesAgain = %v; want true, never", n.Serving(), n.ServesAgain())
+	if !n.Serving() || n.BlockedUntil() != sim.Never {
+		t.Errorf("after a stall: Serving = %v, ServesAgain = %v; want true, never", n.Serving(), n.BlockedUntil())
 	}
 }
 
 func TestAbsentNodeRefusesUntilStarted(t *testing.T) {
 	h := newHarness(t, standalone("redis-7.0"))
 	n := h.nodes[0]
-	if n.Absent(); n.Begun() {
+	if n.MarkNotStarted(); n.EverStarted() {
 		t.Error("Begun = true before the first start")
 	}
-	h.expect(wire.Connection, 0, get)
+	h.expect(wire.ConnectionError, 0, get)
 	n.Restart(h.Sched.Now(), false)
 	h.expect(wire.OK, 0, get)
 }

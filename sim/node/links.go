@@ -52,10 +52,10 @@ func (q *linkQueues) clusterSendMessage(o *gossip.Outgoing) {
 	p := q.proc
 	ref, m := p.env.Sched.New()
 	*m = wire.Message{}
-	m.Kind, m.ID, m.Part, m.From, m.Owner = wire.Bus, p.nextMessageID(), busPart, p.id, o.To
-	m.Conn, m.Call, m.Value = uint32(o.Link), o.Packet.Number, p.env.Gossip.Bytes(o.Packet)
+	m.Kind, m.ID, m.Part, m.From, m.To = wire.MsgBus, p.nextMessageID(), busPart, p.id, o.To
+	m.Conn, m.Handle, m.Size = uint32(o.Link), o.Packet.Number, p.env.Gossip.Bytes(o.Packet)
 	if o.Back {
-		m.Flags = wire.Back
+		m.Flags = wire.FlagInboundLink
 	}
 	q.packets = append(q.packets, queuedPacket{ref: ref})
 }
@@ -77,7 +77,7 @@ func (q *linkQueues) clusterWriteHandler(at sim.Time) sim.Time {
 
 func (q *linkQueues) send(at sim.Time, ref sim.Ref) {
 	m := q.proc.env.Sched.At(ref)
-	q.proc.usage.RecordPackets(at, 1, m.Value)
+	q.proc.usage.RecordPackets(at, 1, m.Size)
 	q.proc.env.Net.SendBus(at, ref, m)
 }
 
@@ -86,7 +86,7 @@ func (q *linkQueues) writeUpToLimit(at sim.Time) sim.Time {
 	p, env := q.proc, q.proc.env
 	var copyCost time.Duration
 	if q.longest > 0 { // These messages were not charged when they were published.
-		copyCost = env.Costs.BusCopy
+		copyCost = env.Costs.PublishSend
 	}
 	if q.links == nil {
 		q.links = make([]linkState, len(env.Gossip.Names))
@@ -98,24 +98,24 @@ func (q *linkQueues) writeUpToLimit(at sim.Time) sim.Time {
 	remaining := q.packets[:0]
 	for _, packet := range q.packets {
 		m := env.Sched.At(packet.ref)
-		if m.Flags&wire.Back != 0 || !env.Net.Bus.Carries(m) { // Inbound and closed links have no queue.
+		if m.Flags&wire.FlagInboundLink != 0 || !env.Net.Bus.Carries(m) { // Inbound and closed links have no queue.
 			q.send(at, packet.ref)
 			continue
 		}
-		link := &q.links[m.Owner]
+		link := &q.links[m.To]
 		for packet.merged > 0 && writable(link) {
 			link.written += q.sendMerged(at, &packet)
 			at = p.spend(at, meter.ClusterBus, copyCost)
 		}
 		if packet.merged == 0 && writable(link) {
-			if isPublish(env.Gossip.At(m.Call).Type) {
+			if isPublish(env.Gossip.At(m.Handle).Type) {
 				at = p.spend(at, meter.ClusterBus, copyCost)
 			}
-			link.written += m.Value
+			link.written += m.Size
 			q.send(at, packet.ref)
 			continue
 		}
-		link.queued += m.Value + packet.mergedBytes
+		link.queued += m.Size + packet.mergedBytes
 		q.longest = max(q.longest, link.queued)
 		if link.last == 0 || !q.merge(&remaining[link.last-1], &packet) {
 			remaining = append(remaining, packet)
@@ -138,8 +138,8 @@ func (q *linkQueues) sendMerged(at sim.Time, packet *queuedPacket) int64 {
 	packet.mergedBytes -= bytes
 	ref, m := env.Sched.New()
 	*m = *env.Sched.At(packet.ref)
-	m.ID, m.Value = q.proc.nextMessageID(), bytes
-	env.Gossip.Share(env.Gossip.At(m.Call))
+	m.ID, m.Size = q.proc.nextMessageID(), bytes
+	env.Gossip.Share(env.Gossip.At(m.Handle))
 	q.send(at, ref)
 	return bytes
 }
@@ -149,11 +149,11 @@ func (q *linkQueues) sendMerged(at sim.Time, packet *queuedPacket) int64 {
 func (q *linkQueues) merge(dst, src *queuedPacket) bool {
 	env := q.proc.env
 	a, b := env.Sched.At(dst.ref), env.Sched.At(src.ref)
-	if t := env.Gossip.At(a.Call).Type; a.Conn != b.Conn || !isPublish(t) || t != env.Gossip.At(b.Call).Type {
+	if t := env.Gossip.At(a.Handle).Type; a.Conn != b.Conn || !isPublish(t) || t != env.Gossip.At(b.Handle).Type {
 		return false
 	}
 	dst.merged += 1 + src.merged
-	dst.mergedBytes += b.Value + src.mergedBytes
+	dst.mergedBytes += b.Size + src.mergedBytes
 	env.releasePacket(b)
 	env.Sched.Free(src.ref)
 	return true

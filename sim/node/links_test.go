@@ -22,14 +22,14 @@ func TestPublishedMessagesAreQueued(t *testing.T) {
 	for version, want := range map[string]int64{"redis-7.0": 0, "redis-7.2": (messages - perCycle) * packetBytes} {
 		h := newHarness(t, clustered(version, 1))
 		for range messages {
-			h.send(1000*ms, 0, wire.Message{Command: wire.PUBLISH, Value: valueBytes})
+			h.send(1000*ms, 0, wire.Message{Command: wire.PUBLISH, Size: valueBytes})
 		}
 		h.advance(3 * time.Second)
 		if got := h.nodes[0].Usage().Bus.QueueMax; got < want || got > want+pingBytes || want == 0 && got > 0 {
 			t.Errorf("%s: the longest queue has %d bytes, want %d", version, got, want)
 		}
 		for _, n := range h.nodes[1:] {
-			if got := n.State().Taken[gossip.Publish]; got != messages {
+			if got := n.GossipState().Received[gossip.Publish]; got != messages {
 				t.Errorf("%s: node %d received %d of %d messages", version, n.ID(), got, messages)
 			}
 		}
@@ -43,16 +43,16 @@ func TestLinkSendBufferLimit(t *testing.T) {
 		h := newHarness(t, clustered("redis-7.2", 1))
 		h.quiet, h.Gossip.NodeTimeout, h.Gossip.LinkSendbufLimit = true, 15*time.Second, limit
 		for i := range sim.Time(50 * 4000) {
-			h.send(1000*ms+i/4000*10*ms, 0, wire.Message{Command: wire.PUBLISH, Value: valueBytes})
+			h.send(1000*ms+i/4000*10*ms, 0, wire.Message{Command: wire.PUBLISH, Size: valueBytes})
 		}
 		h.advance(5 * time.Second)
-		state, limited := h.nodes[0].State(), limit > 0
+		state, limited := h.nodes[0].GossipState(), limit > 0
 		if (state.Overruns > 0) != limited || !state.OK() {
 			t.Errorf("limit %d: %d links were closed, cluster up = %v", limit, state.Overruns, state.OK())
 		}
 		sent := state.Sent[gossip.Publish] / uint64(len(h.nodes)-1)
 		for _, n := range h.nodes[1:] {
-			if got := n.State().Taken[gossip.Publish]; (got < sent) != limited {
+			if got := n.GossipState().Received[gossip.Publish]; (got < sent) != limited {
 				t.Errorf("limit %d: node %d received %d of %d messages", limit, n.ID(), got, sent)
 			}
 			if _, open := state.Link(slots.Owner(n.ID())); !open {

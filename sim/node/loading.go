@@ -26,7 +26,7 @@ func (l *loader) ignores(m *wire.Message) bool {
 	if !l.active || l.fromPrimary {
 		return false
 	}
-	return m.Kind == wire.Bus || (m.Kind == wire.Accept || m.Kind == wire.Closed) && m.Flags&wire.OnStream == 0
+	return m.Kind == wire.MsgBus || (m.Kind == wire.MsgAccept || m.Kind == wire.MsgClosed) && m.Flags&wire.FlagReplicaLink == 0
 }
 
 // nextChunk consumes the next chunk of the snapshot and returns its size.
@@ -83,7 +83,7 @@ func (n *Node) finishLoading(at sim.Time) {
 		primary := repl.Adopt()
 		openSlots := n.db.loadSnapshot(l.total)
 		if n.env.Rules.OpenSlotsReplicate && n.bus.state != nil && n.db.keys.Index != nil {
-			n.bus.state.AdoptOpen(at, openSlots)
+			n.bus.state.AdoptOpenSlots(at, openSlots)
 			n.router.clusterChanged()
 		}
 		n.env.Observer.Resynced(at, n.ID(), primary)

@@ -14,8 +14,8 @@ import (
 // A migrator moves keys to other nodes, either with MIGRATE or by atomic slot migration.
 type migrator struct {
 	proc     *process
-	transfer migration.Transfer    // the MIGRATE in progress
-	sockets  migration.Connections // cached connections to MIGRATE targets
+	transfer migration.Transfer  // the MIGRATE in progress
+	sockets  migration.ConnCache // cached connections to MIGRATE targets
 	atomic   migration.Atomic
 }
 
@@ -55,7 +55,7 @@ func (g *migrator) recordedBusyUntil() sim.Time {
 // starts to wait for the replies. The cost of serializing the keys is part of m.Work.
 func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) sim.Time {
 	p, env, t := g.proc, g.proc.env, &g.transfer
-	o := env.Orders.Order(m)
+	o := env.Orders.Command(m)
 	t.Keys = t.Keys[:0]
 	for _, key := range o.Keys {
 		switch {
@@ -66,9 +66,9 @@ func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) si
 			t.Keys = append(t.Keys, key)
 		}
 	}
-	o.Answer = migration.Answer{}
+	o.Reply = migration.AdminReply{}
 	if len(t.Keys) == 0 {
-		o.Answer.Verdict = wire.NoKey
+		o.Reply.Status = wire.NoKey
 		return at
 	}
 
@@ -78,12 +78,12 @@ func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) si
 		ref, restore := env.Sched.New()
 		*restore = wire.Message{
 			ID: p.nextMessageID(), Part: migrationPart, Command: wire.RESTORE,
-			Key: key, Slot: o.Slot, Keys: 1, Value: int64(db.keys.Index.Value(key)),
-			Longer:  int16(db.keys.NameBytes(key) - wire.KeyBytes),
-			Process: env.Net.Hosts.NodeProcess(p.id), Call: uint32(i) + 1, Conn: t.Conn, Next: ref,
+			Key: key, Slot: o.Slot, Keys: 1, Size: int64(db.keys.Index.ValueSize(key)),
+			KeyLenDelta: int16(db.keys.NameBytes(key) - wire.KeyBytes),
+			Process:     env.Net.Hosts.NodeProcess(p.id), Handle: uint32(i) + 1, Conn: t.Conn, Next: ref,
 		}
 		if o.Replace {
-			restore.Flags = wire.Replace
+			restore.Flags = wire.FlagReplace
 		}
 		bytes += restore.RequestBytes()
 		env.Net.ToNode(at, sim.ActorID(o.Node), ref, restore)
@@ -96,12 +96,12 @@ func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) si
 
 // migrateGetSocket connects to target unless a cached connection exists.
 func (g *migrator) migrateGetSocket(at sim.Time, target slots.Owner) sim.Time {
-	conn, open := g.sockets.Open(at, target)
+	conn, open := g.sockets.Get(at, target)
 	if !open {
 		conn = g.proc.env.Orders.NewConn()
 		at = g.proc.spend(at, meter.Migration, connectTime(g.proc, sim.ActorID(target)))
 	}
-	g.sockets.Use(at, target, conn)
+	g.sockets.Put(at, target, conn)
 	g.transfer.Conn = conn
 	return at
 }
@@ -113,7 +113,7 @@ func (g *migrator) handleRestoreReply(now sim.Time, m *wire.Message) {
 	if !p.up() || !t.Waiting() || m.Conn != t.Conn {
 		return
 	}
-	last, remaining := t.Answered(m), t.Timeout()
+	last, remaining := t.HandleReply(m), t.Timeout()
 	if last {
 		remaining = p.env.Costs.MigrateKey * time.Duration(len(t.Keys))
 	}
@@ -136,16 +136,16 @@ func (g *migrator) finish(at sim.Time, m *wire.Message, db *database, stats *com
 	p.spend(since, meter.Migration, waited)
 	p.usage.AddBusy(since, at)
 	p.cycleWork += waited
-	m.Work += waited
+	m.ExecTime += waited
 	p.usage.ExtendCommand(at, m, waited)
 	stats.extendCall(at, m, waited)
-	if o.Answer.Verdict == wire.IOError {
+	if o.Reply.Status == wire.IOError {
 		g.sockets.Close(o.Node)
 	}
-	for _, key := range o.Answer.Keys {
-		o.Answer.Bytes += int64(db.keys.Index.Value(key))
+	for _, key := range o.Reply.Keys {
+		o.Reply.Bytes += int64(db.keys.Index.ValueSize(key))
 		if !o.Copy {
-			db.keys.Index.Lose(key, keyspace.GivenAway)
+			db.keys.Index.RecordLoss(key, keyspace.Migrated)
 			db.deleteMigrated(at, key)
 		}
 	}

@@ -17,14 +17,14 @@ type monitors struct {
 // monitorPrefixBytes is the size of the timestamp and client address on a MONITOR line.
 const monitorPrefixBytes = 45
 
-// Monitor changes the number of clients running MONITOR by delta, down to a minimum of 0.
-func (n *Node) Monitor(delta int) { n.monitors.clients = max(0, n.monitors.clients+delta) }
+// AddMonitors changes the number of clients running MONITOR by delta, down to a minimum of 0.
+func (n *Node) AddMonitors(delta int) { n.monitors.clients = max(0, n.monitors.clients+delta) }
 
 // feed formats command m for the monitors (replicationFeedMonitors). There must be at
 // least one monitor.
 func (ms *monitors) feed(p *process, at sim.Time, m *wire.Message) sim.Time {
 	ms.pending += monitorPrefixBytes + m.RequestBytes()
-	return p.spend(at, meter.Commands, p.env.Costs.Monitor+time.Duration(ms.clients-1)*p.env.Costs.MonitorCopy)
+	return p.spend(at, meter.Commands, p.env.Costs.Monitor+time.Duration(ms.clients-1)*p.env.Costs.ExtraMonitor)
 }
 
 // flush writes the pending output to each monitor.

@@ -31,8 +31,8 @@ func (o *outbox) flush(at sim.Time) sim.Time {
 			o.queue = o.queue[i:]
 			return at
 		}
-		if m := p.env.Sched.At(ref); m.Kind == wire.Bus {
-			p.usage.RecordWrite(at, m.Value, 0)
+		if m := p.env.Sched.At(ref); m.Kind == wire.MsgBus {
+			p.usage.RecordWrite(at, m.Size, 0)
 			p.env.Net.SendBus(at, ref, m)
 		} else {
 			p.env.Net.SendReplication(at, ref, m)

@@ -124,7 +124,7 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 			d.lastFsync = at // Redis counts this as the start of another fsync.
 			at = d.wait(at, d.fsyncUntil.Sub(at))
 		}
-		work := env.Costs.StreamWrite(bytes) + time.Duration(db.dirty-d.aofDirty)*env.Costs.Append
+		work := env.Costs.StreamWrite(bytes) + time.Duration(db.dirty-d.aofDirty)*env.Costs.AOFAppend
 		at = d.proc.spend(at, meter.AppendOnlyFile, work)
 		d.aofOffset, d.aofDirty, d.postponedSince = db.repl.Offset, db.dirty, 0
 		d.aofSize += bytes
@@ -205,8 +205,8 @@ func (d *disk) finishSave(at sim.Time, job childJob, copied *keyspace.CopyOnWrit
 		d.savedDirty, d.lastSave = d.forkDirty, at
 	}
 	copiedBytes := int64(-1) // unknown
-	if copied.Counts() {
-		copiedBytes = copied.Bytes()
+	if copied.Active() {
+		copiedBytes = copied.PeakBytes()
 	}
 	d.proc.emit(at, wire.EventSaved, copiedBytes, flag(job == rewriteAOF))
 }

@@ -42,7 +42,7 @@ func TestAOFRewrite(t *testing.T) {
 		s := standalone("redis-7.0")
 		s.AppendOnly, s.Dataset, s.RewriteMinSize = true, 1_000_000, 0
 		h := newHarness(t, s)
-		h.send(200*ms, 0, wire.Message{Command: wire.SET, Value: bytes})
+		h.send(200*ms, 0, wire.Message{Command: wire.SET, Size: bytes})
 		if h.run(); h.count(wire.EventSaved) != want {
 			t.Errorf("writing %d bytes causes %d rewrites, want %d", bytes, h.count(wire.EventSaved), want)
 		}
@@ -59,8 +59,8 @@ func TestCopyOnWrite(t *testing.T) {
 	}
 	u := h.nodes[0].Usage()
 	h.do(0, set)
-	first := u.CopiedMax
-	if h.do(0, set); first < keyspace.PageBytes || u.CopiedMax != first {
-		t.Errorf("%d bytes are copied after one write and %d after two", first, u.CopiedMax)
+	first := u.CopyOnWriteMax
+	if h.do(0, set); first < keyspace.PageBytes || u.CopyOnWriteMax != first {
+		t.Errorf("%d bytes are copied after one write and %d after two", first, u.CopyOnWriteMax)
 	}
 }

@@ -110,31 +110,31 @@ func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
 		return at
 	}
 	switch m.Kind {
-	case wire.Replicate:
+	case wire.MsgReplicate:
 		return n.applyStream(at, c)
-	case wire.Bus:
+	case wire.MsgBus:
 		return n.clusterReadHandler(at, c)
-	case wire.Accept:
+	case wire.MsgAccept:
 		return n.conns.clusterAcceptHandler(at, m)
-	case wire.Dial:
+	case wire.MsgDial:
 		return n.conns.acceptTCPHandler(at, c)
-	case wire.Opened, wire.Refused, wire.Closed:
-		if m.Flags&wire.OnStream != 0 {
+	case wire.MsgOpened, wire.MsgRefused, wire.MsgClosed:
+		if m.Flags&wire.FlagReplicaLink != 0 {
 			if n.repl.handleLinkEvent(at, m) {
 				at = n.applyReplication(at)
 			}
 		} else if n.bus.handleLinkEvent(at, m) {
 			at = n.applyGossip(at)
 		}
-	case wire.Order:
+	case wire.MsgAdminCommand:
 		if n.loader.active {
 			return n.admin.retryLater(at, m)
 		}
 		return n.applyGossip(n.admin.execute(at, m))
-	case wire.Stall:
+	case wire.MsgStall:
 		at = n.proc.runStall(at, m)
 		n.loop.haltIfPastLimit(at)
-	case wire.Handshake, wire.Psync, wire.Acked, wire.Alive:
+	case wire.MsgHandshake, wire.MsgPsync, wire.MsgReplconfAck, wire.MsgReplicaKeepalive:
 		if n.conns.deferIfJustAccepted(c) {
 			break
 		}
@@ -142,15 +142,15 @@ func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
 		if n.repl.readFromReplica(at, m, n.loader.active) {
 			at = n.applyReplication(at)
 		}
-	case wire.Room:
+	case wire.MsgWritable:
 		return n.replicaWritable(at, m)
-	case wire.Synced:
-		end, export := n.migrator.atomic.Answer(at, m)
+	case wire.MsgSyncSlotsReply:
+		end, export := n.migrator.atomic.HandleReply(at, m)
 		if at = n.applyMigration(at, end); export != nil {
 			at = n.sendSlotSnapshot(at, export)
 		}
-	case wire.Pipe:
-		if n.child.active && m.Call == n.child.serial {
+	case wire.MsgChildProgress:
+		if n.child.active && m.Handle == n.child.serial {
 			at = n.rdbPipeReadHandler(at)
 		}
 	default:

@@ -32,7 +32,7 @@ func (r *replicator) reset() {
 // countWrite adds the cost of replicating one write. It is charged in the write phase.
 func (r *replicator) countWrite() {
 	if len(r.state.Replicas) > 0 {
-		r.feedCost += r.proc.env.Costs.Feed
+		r.feedCost += r.proc.env.Costs.ReplicationFeed
 	}
 }
 
@@ -46,12 +46,12 @@ func (r *replicator) sendControl(at sim.Time) sim.Time {
 		p.env.Observer.LinkClosed(p.id, link)
 	}
 	for _, m := range out.Send {
-		if m.Kind != wire.Syn {
+		if m.Kind != wire.MsgSyn {
 			r.outbox.add(m)
 			continue
 		}
 		at = p.spend(at, meter.Replication, p.env.Costs.Connect)
-		p.env.Net.OpenReplicaLink(at, p.id, sim.ActorID(m.Owner), m.Conn, p.nextMessageID())
+		p.env.Net.OpenReplicaLink(at, p.id, sim.ActorID(m.To), m.Conn, p.nextMessageID())
 	}
 	return at
 }
@@ -60,10 +60,10 @@ func (r *replicator) sendControl(at sim.Time) sim.Time {
 // returns false if the event is about an obsolete link.
 func (r *replicator) handleLinkEvent(at sim.Time, m *wire.Message) bool {
 	net := r.proc.env.Net
-	if m.Kind == wire.Opened && !net.Established(at, m) || m.Kind == wire.Refused && !net.ConnectFailed(m) {
+	if m.Kind == wire.MsgOpened && !net.Established(at, m) || m.Kind == wire.MsgRefused && !net.ConnectFailed(m) {
 		return false
 	}
-	r.state.Step(at, m)
+	r.state.HandleMessage(at, m)
 	return true
 }
 
@@ -75,11 +75,11 @@ func (r *replicator) readFromReplica(at sim.Time, m *wire.Message, loading bool)
 	case m.Sent < r.proc.startedAt || !net.Replicas.Carries(m):
 		net.Reset(at, m)
 		return false
-	case loading && (m.Kind == wire.Handshake || m.Kind == wire.Psync):
-		r.outbox.add(wire.Message{Kind: wire.NotNow, Part: m.Part, Owner: slots.Owner(m.From), Conn: m.Conn})
+	case loading && (m.Kind == wire.MsgHandshake || m.Kind == wire.MsgPsync):
+		r.outbox.add(wire.Message{Kind: wire.MsgNotReady, Part: m.Part, To: slots.Owner(m.From), Conn: m.Conn})
 		return false
 	}
-	r.state.Step(at, m)
+	r.state.HandleMessage(at, m)
 	return true
 }
 
@@ -87,12 +87,12 @@ func (r *replicator) readFromReplica(at sim.Time, m *wire.Message, loading bool)
 func (r *replicator) readFromPrimary(at sim.Time, m *wire.Message) sim.Time {
 	p := r.proc
 	at = p.spend(at, meter.Replication, p.env.Costs.Read)
-	if m.Kind == wire.Snapshot && r.state.Hears(m.From, m.Conn) {
-		p.env.Net.ReplicaRead(at, p.id, m.Value)
-		p.usage.RecordRead(at, m.Value)
-		at = p.spend(at, meter.Replication, p.env.Costs.SocketWrite(m.Value)) // Write it to a temporary file.
+	if m.Kind == wire.MsgSnapshot && r.state.IsCurrentLink(m.From, m.Conn) {
+		p.env.Net.ReplicaRead(at, p.id, m.Size)
+		p.usage.RecordRead(at, m.Size)
+		at = p.spend(at, meter.Replication, p.env.Costs.SocketWrite(m.Size)) // Write it to a temporary file.
 	}
-	r.state.Step(at, m)
+	r.state.HandleMessage(at, m)
 	return at
 }
 
@@ -101,10 +101,10 @@ func (r *replicator) readFromPrimary(at sim.Time, m *wire.Message) sim.Time {
 func (r *replicator) beginApply(at sim.Time, m *wire.Message) (sim.Time, []replication.Effect) {
 	p := r.proc
 	at = p.spend(at, meter.Replication, p.env.Costs.Read)
-	p.usage.RecordRead(at, m.Value)
-	at = p.spend(at, meter.Replication, m.Work)
+	p.usage.RecordRead(at, m.Size)
+	at = p.spend(at, meter.Replication, m.ExecTime)
 	if p.env.Timers {
-		p.env.Net.ReplicaRead(at, p.id, m.Value)
+		p.env.Net.ReplicaRead(at, p.id, m.Size)
 	}
 	r.effects = r.state.Effects(m.Offset, r.effects[:0])
 	return at, r.effects
@@ -115,14 +115,14 @@ func (r *replicator) beginApply(at sim.Time, m *wire.Message) (sim.Time, []repli
 func (r *replicator) feed(at sim.Time) sim.Time {
 	at = r.proc.spend(at, meter.Replication, r.feedCost)
 	r.feedCost = 0
-	written := r.state.TakeWritten()
+	written := r.state.TakePending()
 	for i := range r.state.Replicas {
 		r.state.FeedReplica(at, i, written)
-		if !r.state.Replicas[i].GetsFile() {
+		if !r.state.Replicas[i].ReceivingFile() {
 			at = r.writeToReplica(at, i)
 		}
 	}
-	r.state.Fed(at)
+	r.state.FinishFeed(at)
 	return at
 }
 
@@ -135,28 +135,28 @@ func (r *replicator) writeToReplica(at sim.Time, i int) sim.Time {
 		if !ok {
 			return at
 		}
-		bytes := m.Value
-		if m.Kind == wire.Replicate {
+		bytes := m.Size
+		if m.Kind == wire.MsgReplicate {
 			written += bytes
 		}
-		if env.Timers && written > network.SendBytes {
+		if env.Timers && written > network.SendBufferBytes {
 			env.Net.Replicas.MarkFull(replica)
 		}
 		if env.Timers && !env.Net.Replicas.TryWrite(replica, bytes) {
 			return at
 		}
-		if m.Kind == wire.Snapshot {
+		if m.Kind == wire.MsgSnapshot {
 			at = r.sendSnapshotChunk(at, i, &m)
 			continue
 		}
 		at = p.spend(at, meter.Replication, env.Costs.StreamWrite(bytes))
-		r.state.Wrote(at, i, &m)
+		r.state.MarkSent(at, i, &m)
 		ref, sent := env.Sched.New()
 		*sent = m
-		sent.ID = wire.NewOpID(nodeWorkload, m.Offset&(1<<wire.LoadBits-1))
+		sent.ID = wire.NewOpID(nodeWorkload, m.Offset&(1<<wire.WorkloadShift-1))
 		p.usage.RecordWrite(at, bytes, 0)
 		env.Net.SendStream(at, env.lag.Draw(r.lagRandom, m.Offset), p.id, replica, ref, sent)
-		if r.state.OnePiecePerCycle {
+		if r.state.OneWritePerCycle {
 			_, more := r.state.Next(i)
 			r.state.CatchUp = r.state.CatchUp || more
 			return at
@@ -168,12 +168,12 @@ func (r *replicator) writeToReplica(at sim.Time, i int) sim.Time {
 func (r *replicator) sendSnapshotChunk(at sim.Time, i int, chunk *wire.Message) sim.Time {
 	p := r.proc
 	at = r.outbox.flush(at) // +FULLRESYNC must go first.
-	at = p.spend(at, meter.Replication, p.env.Costs.SocketWrite(chunk.Value))
-	r.state.Wrote(at, i, chunk)
+	at = p.spend(at, meter.Replication, p.env.Costs.SocketWrite(chunk.Size))
+	r.state.MarkSent(at, i, chunk)
 	ref, m := p.env.Sched.New()
 	*m = *chunk
 	m.From, m.ID = p.id, p.nextMessageID()
-	p.usage.RecordWrite(at, m.Value, 0)
+	p.usage.RecordWrite(at, m.Size, 0)
 	p.env.Net.SendReplication(at, ref, m)
 	return at
 }
@@ -182,11 +182,11 @@ func (r *replicator) sendSnapshotChunk(at sim.Time, i int, chunk *wire.Message) 
 // It stops and returns false at the first replica whose socket is full.
 func (r *replicator) sendDisklessChunk(at sim.Time) (end sim.Time, sentToAll bool) {
 	for i := range r.state.Replicas {
-		chunk, ok := r.state.NextPiece(i)
+		chunk, ok := r.state.NextChunk(i)
 		if !ok {
 			continue
 		}
-		if !r.proc.env.Net.Replicas.TryWrite(r.state.Replicas[i].ID, chunk.Value) {
+		if !r.proc.env.Net.Replicas.TryWrite(r.state.Replicas[i].ID, chunk.Size) {
 			return at, false
 		}
 		at = r.sendSnapshotChunk(at, i, &chunk)
@@ -199,7 +199,7 @@ func (r *replicator) sendDisklessChunk(at sim.Time) (end sim.Time, sentToAll boo
 func (r *replicator) snapshotDone(at sim.Time) sim.Time {
 	r.state.SnapshotDone(at)
 	for i := range r.state.Replicas {
-		if r.state.Replicas[i].GetsFile() {
+		if r.state.Replicas[i].ReceivingFile() {
 			at = r.writeToReplica(at, i)
 		}
 	}
@@ -246,7 +246,7 @@ func (n *Node) replicaWritable(at sim.Time, m *wire.Message) sim.Time {
 	if i < 0 {
 		return at
 	}
-	if _, ok := state.NextPiece(i); ok && n.child.pipeBlocked {
+	if _, ok := state.NextChunk(i); ok && n.child.pipeBlocked {
 		n.child.pipeBlocked = false
 		return n.rdbPipeReadHandler(at)
 	}
@@ -276,7 +276,7 @@ func (n *Node) applyStream(at sim.Time, c *readyConn) sim.Time {
 	n.db.dirty = *n.env.payloads[m.From].dirty
 	n.disk.clampDirty(n.db.dirty)
 	n.env.Observer.Applied(n.ID(), m.Offset)
-	if m.Flags&wire.GetAck != 0 {
+	if m.Flags&wire.FlagGetAck != 0 {
 		n.applyReplication(at)
 	}
 	return at
@@ -331,5 +331,5 @@ func (n *Node) InSync() bool { return n.repl.state.Primary || n.repl.state.InSyn
 // ReadsStream reports whether the node is awake and still reads from the given
 // generation of its link to primary.
 func (n *Node) ReadsStream(primary sim.ActorID, conn uint32) bool {
-	return n.Awake() && n.repl.state.Hears(primary, conn)
+	return n.Awake() && n.repl.state.IsCurrentLink(primary, conn)
 }

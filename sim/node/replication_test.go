@@ -13,7 +13,7 @@ func TestCycleWithOver4GiBIsReplicated(t *testing.T) {
 	s.replicas = 1
 	h := newHarness(t, s)
 	for range 10 {
-		h.send(0, 0, wire.Message{Command: wire.SET, Value: 512 << 20})
+		h.send(0, 0, wire.Message{Command: wire.SET, Size: 512 << 20})
 	}
 	h.run()
 	if primary, replica := h.nodes[0].Usage().BytesIn, h.nodes[1].Usage().BytesIn; primary < 5<<30 || replica != primary {

@@ -23,7 +23,7 @@ const replyBufferBytes = 16 << 10
 func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
 	at = n.outbox.flush(at)
 	firstWriter := -1
-	if repl := n.repl.state; repl.Written() || repl.CatchUp {
+	if repl := n.repl.state; repl.HasPending() || repl.CatchUp {
 		if firstWriter = n.conns.firstWriter(); repl.CatchUp || firstWriter < 0 {
 			repl.CatchUp, firstWriter = false, -1
 			at = n.feedReplicas(at)
@@ -84,7 +84,7 @@ type sendWindow struct {
 
 // add records a write whose last byte is delivered at the given time.
 func (w *sendWindow) add(bytes int64, arrival sim.Time) {
-	if w.filled += bytes; w.filled >= network.SocketBytes/2 {
+	if w.filled += bytes; w.filled >= network.SocketBufferBytes/2 {
 		w.filled, w.writableAt, w.lastArrival = 0, w.lastArrival, arrival
 	}
 }
@@ -100,7 +100,7 @@ func (w *replyWriter) writeToClient(at sim.Time, c *readyConn) sim.Time {
 	p, env := w.proc, w.proc.env
 	replies := w.conns.replies[c.first:c.last]
 	if c.msg != nil {
-		if c.msg.Kind != wire.Reply {
+		if c.msg.Kind != wire.MsgReply {
 			env.Sched.Free(c.ref)
 			return at
 		}
@@ -115,7 +115,7 @@ func (w *replyWriter) writeToClient(at sim.Time, c *readyConn) sim.Time {
 		return at
 	}
 
-	fit, total, limit := 0, int64(0), env.WriteBytesMax
+	fit, total, limit := 0, int64(0), env.MaxWritePerCycle
 	for ; fit < len(replies); fit++ {
 		bytes := env.Sched.At(replies[fit]).ReplyBytes()
 		if limit > 0 && total+bytes > limit {
@@ -155,7 +155,7 @@ func (w *replyWriter) handOff(at sim.Time, replies []sim.Ref) sim.Time {
 	} else {
 		w.io.queueReplies(at, replies)
 	}
-	return w.proc.spend(at, meter.Writes, w.proc.env.Costs.HandOver)
+	return w.proc.spend(at, meter.Writes, w.proc.env.Costs.IOThreadHandoff)
 }
 
 // startBuffer creates an output buffer for replies and sends the first written bytes.
@@ -187,7 +187,7 @@ func (w *replyWriter) enqueue(b *outputBuffer, replies []sim.Ref) {
 		w.addUnsent(b, sched.At(ref).ReplyBytes())
 		b.queue.Push(sched, ref)
 	}
-	w.proc.usage.UnsentMax = max(w.proc.usage.UnsentMax, w.unsent)
+	w.proc.usage.OutputBufferMax = max(w.proc.usage.OutputBufferMax, w.unsent)
 }
 
 func (w *replyWriter) addUnsent(b *outputBuffer, bytes int64) {
@@ -210,7 +210,7 @@ func (w *replyWriter) sendPartial(at sim.Time, b *outputBuffer, bytes int64) {
 // and reports whether it did. The caller must then discard b.
 func (w *replyWriter) closeIfOverLimit(at sim.Time, b *outputBuffer) bool {
 	p, limit := w.proc, &w.proc.env.OutputLimit
-	if !replication.Exceeds(at, b.unsent, &b.overSince, limit.Hard, limit.Soft, limit.SoftTime) {
+	if !replication.ExceedsOutputLimit(at, b.unsent, &b.overSince, limit.Hard, limit.Soft, limit.SoftTime) {
 		return false
 	}
 	p.usage.RecordDisconnect(at)
@@ -253,7 +253,7 @@ func (w *replyWriter) flushBuffers(at sim.Time) sim.Time {
 // writeBuffer writes as much of b as one write allows.
 func (w *replyWriter) writeBuffer(at sim.Time, b *outputBuffer) sim.Time {
 	env := w.proc.env
-	room := min(b.unsent, env.WriteBytesMax)
+	room := min(b.unsent, env.MaxWritePerCycle)
 	at = w.proc.spend(at, meter.Writes, env.Costs.SocketWrite(room))
 	for !b.queue.Empty() && room > 0 {
 		m := env.Sched.At(b.queue.First)

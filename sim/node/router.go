@@ -53,13 +53,13 @@ func (r *router) join(cluster *gossip.State) {
 // clusterChanged updates the conditions after a change to the gossip state.
 func (r *router) clusterChanged() {
 	r.set(clusterDown, !r.cluster.OK())
-	r.set(slotsOpen, len(r.cluster.Open()) > 0)
+	r.set(slotsOpen, len(r.cluster.OpenSlots()) > 0)
 	r.set(staleReplica, r.repl.IsStale())
 }
 
 // replicationChanged updates the conditions after a change to the replication state.
 func (r *router) replicationChanged() {
-	r.set(tooFewReplicas, r.repl.TooFew)
+	r.set(tooFewReplicas, r.repl.TooFewReplicas)
 	r.set(staleReplica, r.repl.IsStale())
 }
 
@@ -72,17 +72,17 @@ func (r *router) acceptsCommands() bool {
 // check returns wire.OK if the node can execute m, or else the redirect or error to
 // reply with. The checks are in the order of processCommand in server.c. For example,
 // CLUSTERDOWN takes precedence over MOVED.
-func (r *router) check(m *wire.Message) wire.Verdict {
+func (r *router) check(m *wire.Message) wire.Status {
 	status := wire.OK
-	if m.Command.Keyed() {
+	if m.Command.HasKeys() {
 		status = r.getNodeByQuery(m)
 	}
 	if r.conditions == 0 {
 		return status
 	}
-	down, writes := r.has(clusterDown) && m.Command.Keyed(), m.Command.Writes()
+	down, writes := r.has(clusterDown) && m.Command.HasKeys(), m.Command.Writes()
 	switch {
-	case status == wire.Unbound || status == wire.CrossSlot:
+	case status == wire.SlotNotServed || status == wire.CrossSlot:
 		return status
 	case down && !r.allowedWhenDown(m):
 		return wire.ClusterDown
@@ -98,7 +98,7 @@ func (r *router) check(m *wire.Message) wire.Verdict {
 		return wire.OK
 	case m.Command == wire.InfoReplica && !r.has(scriptBusy): // CMD_LOADING, CMD_STALE
 		return wire.OK
-	case r.has(staleReplica) && !m.Command.Surveys(): // Topology queries have CMD_STALE.
+	case r.has(staleReplica) && !m.Command.IsTopologyQuery(): // Topology queries have CMD_STALE.
 		return wire.PrimaryDown
 	case r.has(loadingData):
 		return wire.Loading
@@ -119,17 +119,17 @@ func (r *router) allowedWhenDown(m *wire.Message) bool {
 
 // getNodeByQuery checks that this node serves the slot of m. For a redirect, it stores
 // the node to try next in m.Owner.
-func (r *router) getNodeByQuery(m *wire.Message) wire.Verdict {
-	owner, crossSlot := r.view[m.Slot], m.Flags&wire.Mixed != 0
+func (r *router) getNodeByQuery(m *wire.Message) wire.Status {
+	owner, crossSlot := r.view[m.Slot], m.Flags&wire.FlagCrossSlot != 0
 	if r.has(slotsOpen) && owner != slots.None && !crossSlot && m.Command != wire.SPUBLISH {
 		if status, decided := r.checkOpenSlot(m, owner); decided {
 			return status
 		}
 	}
-	m.Owner = owner
+	m.To = owner
 	switch {
 	case owner == slots.None:
-		return wire.Unbound
+		return wire.SlotNotServed
 	case crossSlot:
 		return wire.CrossSlot
 	case owner != r.shard:
@@ -139,7 +139,7 @@ func (r *router) getNodeByQuery(m *wire.Message) wire.Verdict {
 	}
 
 	standalone := r.proc.env.Standalone
-	readonly := standalone || m.Flags&wire.Readonly != 0
+	readonly := standalone || m.Flags&wire.FlagReadonly != 0
 	switch {
 	case standalone && m.Command.Writes():
 		return wire.ReadOnly
@@ -153,7 +153,7 @@ func (r *router) getNodeByQuery(m *wire.Message) wire.Verdict {
 
 // checkOpenSlot applies the rules for a migrating or importing slot, which depend on
 // the keys that the node has. If decided is false, the normal rules apply.
-func (r *router) checkOpenSlot(m *wire.Message, owner slots.Owner) (status wire.Verdict, decided bool) {
+func (r *router) checkOpenSlot(m *wire.Message, owner slots.Owner) (status wire.Status, decided bool) {
 	target, migrating := slots.None, false
 	if owner == r.shard {
 		target, migrating = r.cluster.MigratingTo(m.Slot)
@@ -184,9 +184,9 @@ func (r *router) checkOpenSlot(m *wire.Message, owner slots.Owner) (status wire.
 		if existing > 0 && r.proc.env.Rules.PartialKeysTryAgain {
 			return wire.TryAgain, true
 		}
-		m.Owner = target
+		m.To = target
 		return wire.Ask, true
-	case migrating || m.Flags&wire.Asking == 0 && m.Command != wire.RESTORE:
+	case migrating || m.Flags&wire.FlagAsking == 0 && m.Command != wire.RESTORE:
 		return wire.OK, false
 	case multipleKeys && missing > 0:
 		return wire.TryAgain, true

@@ -15,21 +15,21 @@ func TestRedirects(t *testing.T) {
 	for _, tt := range []struct {
 		node int
 		m    wire.Message
-		want wire.Verdict
+		want wire.Status
 	}{
 		{primary, get, wire.OK},
-		{primary, withFlags(get, wire.Mixed), wire.CrossSlot},
+		{primary, withFlags(get, wire.FlagCrossSlot), wire.CrossSlot},
 		{other, get, wire.Moved},
-		{other, withFlags(get, wire.Asking), wire.Moved},
+		{other, withFlags(get, wire.FlagAsking), wire.Moved},
 		{other, wire.Message{Command: wire.PING}, wire.OK},
 		{replica, get, wire.Moved},
-		{replica, withFlags(get, wire.Readonly), wire.OK},
-		{replica, withFlags(set, wire.Readonly), wire.Moved},
-		{replica, wire.Message{Command: wire.EVAL, Flags: wire.Readonly}, wire.ReadOnly},
+		{replica, withFlags(get, wire.FlagReadonly), wire.OK},
+		{replica, withFlags(set, wire.FlagReadonly), wire.Moved},
+		{replica, wire.Message{Command: wire.EVAL, Flags: wire.FlagReadonly}, wire.ReadOnly},
 		{replica, wire.Message{Command: wire.SPUBLISH}, wire.OK},
 	} {
-		if r := h.expect(tt.want, tt.node, tt.m); r.Verdict == wire.Moved && r.Owner != primary {
-			t.Errorf("node %d redirects to node %d, want %d", tt.node, r.Owner, primary)
+		if r := h.expect(tt.want, tt.node, tt.m); r.Status == wire.Moved && r.To != primary {
+			t.Errorf("node %d redirects to node %d, want %d", tt.node, r.To, primary)
 		}
 	}
 }
@@ -38,19 +38,19 @@ func TestRedirectsDuringMigration(t *testing.T) {
 	const source, target = 0, 1
 	const moved, remaining wire.Key = 1, 2
 	mget := wire.Message{Command: wire.MGET}
-	for version, partlyMoved := range map[string]wire.Verdict{"redis-6.2": wire.Ask, "redis-7.0": wire.TryAgain} {
+	for version, partlyMoved := range map[string]wire.Status{"redis-6.2": wire.Ask, "redis-7.0": wire.TryAgain} {
 		h := newHarness(t, clustered(version, 0))
 		h.openSlot(source, target)
-		h.order(source, migration.Order{Command: wire.MIGRATE, Node: target, Keys: []wire.Key{moved}})
+		h.order(source, migration.AdminCommand{Command: wire.MIGRATE, Node: target, Keys: []wire.Key{moved}})
 
 		h.expect(wire.OK, source, get, remaining)
-		if r := h.expect(wire.Ask, source, get, moved); r.Owner != target {
-			t.Errorf("ASK names node %d, want %d", r.Owner, target)
+		if r := h.expect(wire.Ask, source, get, moved); r.To != target {
+			t.Errorf("ASK names node %d, want %d", r.To, target)
 		}
 		h.expect(partlyMoved, source, mget, moved, remaining)
 		h.expect(wire.Moved, target, get, moved)
-		h.expect(wire.OK, target, withFlags(get, wire.Asking), moved)
-		h.expect(wire.TryAgain, target, withFlags(mget, wire.Asking), moved, remaining)
+		h.expect(wire.OK, target, withFlags(get, wire.FlagAsking), moved)
+		h.expect(wire.TryAgain, target, withFlags(mget, wire.FlagAsking), moved, remaining)
 	}
 }
 

@@ -39,7 +39,7 @@ func (c *Config) scriptOvertime(m *wire.Message) time.Duration {
 	if m.Command != wire.EVAL || c.BusyReplyThreshold == 0 {
 		return 0
 	}
-	return max(0, m.Work-c.BusyReplyThreshold)
+	return max(0, m.ExecTime-c.BusyReplyThreshold)
 }
 
 // continueScript runs the busy script until it ends or an interrupt has work to do.

@@ -24,7 +24,7 @@ func NewSentinel(env *Shared) *Sentinel {
 	s := &Sentinel{env: env}
 	s.proc = process{env: env, id: env.Sched.Register(s), killAt: sim.Never}
 	s.state = sentinel.New(env.Sentinels, slots.Owner(s.ID()))
-	s.view = slots.Whole(s.state.Primary())
+	s.view = slots.SingleOwner(s.state.Primary())
 	for peer := range slots.Owner(env.Sentinels.Servers + env.Sentinels.Sentinels) {
 		if generation, open := s.state.Link(peer); open {
 			env.Net.PreconnectBusLink(s.ID(), sim.ActorID(peer), generation)
@@ -47,9 +47,9 @@ func (s *Sentinel) Awake() bool { return s.proc.awake() }
 // State returns the Sentinel's protocol state.
 func (s *Sentinel) State() *sentinel.State { return s.state }
 
-// View returns a slot map that assigns all slots to the primary that the Sentinel reports
+// SlotMap returns a slot map that assigns all slots to the primary that the Sentinel reports
 // to clients.
-func (s *Sentinel) View() *slots.Table { return s.view }
+func (s *Sentinel) SlotMap() *slots.Table { return s.view }
 
 // Wake handles the messages that have arrived, and runs the timer if it is due.
 func (s *Sentinel) Wake(now sim.Time) {
@@ -80,30 +80,30 @@ func (s *Sentinel) receive(now sim.Time, ref sim.Ref, m *wire.Message) {
 	net, peer := s.env.Net, slots.Owner(m.From)
 	connClosed := !s.Up() || m.Sent < s.proc.startedAt
 	switch {
-	case s.proc.state == hostDown && (m.Kind == wire.Request || m.Kind == wire.Bus):
+	case s.proc.state == hostDown && (m.Kind == wire.MsgRequest || m.Kind == wire.MsgBus):
 		net.Bounce(now, s.ID(), ref, m)
 		return
-	case m.Kind == wire.Request: // SENTINEL GET-MASTER-ADDR-BY-NAME
-		m.Kind, m.Wait, m.Work, m.Value = wire.Reply, 0, 0, wire.AddressBytes
+	case m.Kind == wire.MsgRequest: // SENTINEL GET-MASTER-ADDR-BY-NAME
+		m.Kind, m.QueueTime, m.ExecTime, m.Size = wire.MsgReply, 0, 0, wire.AddressBytes
 		if connClosed {
-			m.Verdict = wire.Connection
+			m.Status = wire.ConnectionError
 		}
 		net.ToClient(now, s.ID(), ref, m, m.Bytes())
 		return
-	case m.Kind == wire.Bus:
+	case m.Kind == wire.MsgBus:
 		if connClosed {
 			net.Reset(now, m)
 		} else {
-			s.state.Receive(now, peer, uint8(m.Conn), s.env.Sentinels.At(m.Call), &s.out)
+			s.state.Receive(now, peer, uint8(m.Conn), s.env.Sentinels.At(m.Handle), &s.out)
 			s.applyEffects()
 		}
 		s.env.releasePacket(m)
 	case !s.Up():
-	case m.Kind == wire.Opened:
+	case m.Kind == wire.MsgOpened:
 		net.Established(now, m)
-	case m.Kind == wire.Refused && net.ConnectFailed(m):
-		s.state.Closed(m.Owner, uint8(m.Conn))
-	case m.Kind == wire.Closed:
+	case m.Kind == wire.MsgRefused && net.ConnectFailed(m):
+		s.state.Closed(m.To, uint8(m.Conn))
+	case m.Kind == wire.MsgClosed:
 		if generation, open := s.state.Link(peer); open && uint32(generation) == m.Conn {
 			net.CloseBusLink(s.ID(), m.From)
 			s.state.Closed(peer, generation)
@@ -126,15 +126,15 @@ func (s *Sentinel) applyEffects() sim.Time {
 	}
 	for _, send := range out.Send {
 		ref, m := s.env.Sched.New()
-		*m = wire.Message{Kind: wire.Bus, ID: p.nextMessageID(), Part: busPart, From: p.id, Owner: send.To,
-			Conn: uint32(send.Link), Call: send.Message.Number, Value: int64(send.Message.Bytes())}
+		*m = wire.Message{Kind: wire.MsgBus, ID: p.nextMessageID(), Part: busPart, From: p.id, To: send.To,
+			Conn: uint32(send.Link), Handle: send.Message.Number, Size: int64(send.Message.Bytes())}
 		if send.Back {
-			m.Flags = wire.Back
+			m.Flags = wire.FlagInboundLink
 		}
 		net.SendBus(at, ref, m)
 	}
 	if primary := s.state.Primary(); s.view[0] != primary {
-		s.view = slots.Whole(primary)
+		s.view = slots.SingleOwner(primary)
 	}
 	for _, e := range out.Events {
 		s.env.Observer.Happened(e)
@@ -154,8 +154,8 @@ func (s *Sentinel) Failover(now sim.Time) {
 	}
 }
 
-// KillAt does nothing. Unlike a Node, a Sentinel needs no advance notice of a kill.
-func (s *Sentinel) KillAt(sim.Time) {}
+// AnnounceKill does nothing. Unlike a Node, a Sentinel needs no advance notice of a kill.
+func (s *Sentinel) AnnounceKill(sim.Time) {}
 
 // Kill ends the process with SIGKILL. The kernel closes its connections.
 func (s *Sentinel) Kill(now sim.Time) {
@@ -167,10 +167,10 @@ func (s *Sentinel) Kill(now sim.Time) {
 	}
 }
 
-// Lose crashes the Sentinel's host without closing any connection.
-func (s *Sentinel) Lose(now sim.Time) {
+// CrashHost crashes the Sentinel's host without closing any connection.
+func (s *Sentinel) CrashHost(now sim.Time) {
 	if s.proc.state != hostDown {
-		s.proc.emit(now, wire.EventLose, 0, 0)
+		s.proc.emit(now, wire.EventHostCrash, 0, 0)
 		s.proc.state = hostDown
 		s.proc.stop(now)
 		s.env.Net.HostCrashed(s.ID())

@@ -18,7 +18,7 @@ func newSentinelHarness(t *testing.T) *harness {
 func (h *harness) checkSentinelsReport(want slots.Owner) {
 	h.t.Helper()
 	for _, s := range h.sentinels {
-		if got := s.View()[0]; s.Awake() && got != want {
+		if got := s.SlotMap()[0]; s.Awake() && got != want {
 			h.t.Errorf("Sentinel %d reports node %d as the primary, want %d", s.ID(), got, want)
 		}
 	}
@@ -31,7 +31,7 @@ func TestSentinelFailover(t *testing.T) {
 	h.advance(time.Minute)
 	h.checkSentinelsReport(1)
 	h.expect(wire.OK, 1, set)
-	if !slices.ContainsFunc(h.replies, func(r reply) bool { return r.unsolicited() && r.Verdict == wire.OK }) {
+	if !slices.ContainsFunc(h.replies, func(r reply) bool { return r.unsolicited() && r.Status == wire.OK }) {
 		t.Error("the client did not get +switch-master")
 	}
 
@@ -46,7 +46,7 @@ func TestSentinelFailover(t *testing.T) {
 func TestSentinelFailoverNeedsMajority(t *testing.T) {
 	h := newSentinelHarness(t)
 	a, b := h.sentinels[1], h.sentinels[2]
-	a.Lose(0)
+	a.CrashHost(0)
 	b.Pause(0)
 	h.nodes[0].Kill(0)
 	h.advance(time.Minute)
@@ -72,5 +72,5 @@ func TestSentinelAnswersClients(t *testing.T) {
 	s, query := h.sentinels[0], wire.Message{Command: wire.ClusterSlots}
 	h.expect(wire.OK, int(s.ID()), query)
 	s.Kill(h.Sched.Now())
-	h.expect(wire.Connection, int(s.ID()), query)
+	h.expect(wire.ConnectionError, int(s.ID()), query)
 }

@@ -18,7 +18,7 @@ const infoCost = 70 * time.Microsecond
 // answerSentinel executes a command from a Sentinel.
 func (n *Node) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
 	p, costs := &n.proc, n.env.Costs
-	command := n.env.Sentinels.At(m.Call)
+	command := n.env.Sentinels.At(m.Handle)
 	p.usage.RecordRead(at, int64(command.Bytes()))
 	at = p.spend(at, meter.Reads, costs.Read)
 	reply := sentinel.Message{Kind: sentinel.Pong}
@@ -28,13 +28,13 @@ func (n *Node) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
 		reply.Kind = sentinel.Busy
 	case command.Kind == sentinel.Ping:
 		at = p.spend(at, meter.Commands, costs.Commands[wire.PING].Base)
-	case command.Kind == sentinel.AskInfo:
+	case command.Kind == sentinel.InfoRequest:
 		at = p.spend(at, meter.Commands, infoCost)
-		reply = sentinel.Message{Kind: sentinel.Report, Info: n.repl.sentinelInfo(at, n.router.shard)}
+		reply = sentinel.Message{Kind: sentinel.InfoReply, Info: n.repl.sentinelInfo(at, n.router.shard)}
 	case command.Kind == sentinel.Hello:
 		at = p.spend(at, meter.Commands, costs.Commands[wire.PUBLISH].Base)
 		n.outbox.publishHello(m.From, *command)
-		reply.Kind = sentinel.Published
+		reply.Kind = sentinel.HelloReply
 	case command.Kind == sentinel.ReplicaOf:
 		configRewrite := p.configSaveTime(at)
 		return p.spend(n.replicaOf(at, command.Primary), meter.Commands, configRewrite)
@@ -46,14 +46,14 @@ func (n *Node) answerSentinel(at sim.Time, m *wire.Message) sim.Time {
 // addForSentinel queues m on the given generation of a Sentinel's link to this node.
 func (o *outbox) addForSentinel(to sim.ActorID, link uint8, m sentinel.Message) {
 	packet := o.proc.env.Sentinels.New(m)
-	o.add(wire.Message{Kind: wire.Bus, Part: busPart, Owner: slots.Owner(to), Conn: uint32(link),
-		Call: packet.Number, Value: int64(packet.Bytes()), Flags: wire.Back})
+	o.add(wire.Message{Kind: wire.MsgBus, Part: busPart, To: slots.Owner(to), Conn: uint32(link),
+		Handle: packet.Number, Size: int64(packet.Bytes()), Flags: wire.FlagInboundLink})
 }
 
 // publishHello forwards a Sentinel's hello message to the other connected Sentinels.
 func (o *outbox) publishHello(from sim.ActorID, hello sentinel.Message) {
 	env := o.proc.env
-	hello.Kind, hello.From = sentinel.Heard, slots.Owner(from)
+	hello.Kind, hello.From = sentinel.HelloDelivery, slots.Owner(from)
 	for i := range env.Sentinels.Sentinels {
 		to := sim.ActorID(env.Sentinels.Servers + i)
 		if link, open := env.Net.Bus.Outbound(to, o.proc.id); open && to != from {
@@ -92,22 +92,22 @@ func (n *Node) replicaOf(at sim.Time, primary slots.Owner) sim.Time {
 		at = n.follow(at, primary)
 	}
 	if r.shard != oldPrimary {
-		n.SetView(slots.Whole(r.shard))
+		n.SetSlotMap(slots.SingleOwner(r.shard))
 		n.env.Observer.Happened(wire.Event{At: at, Kind: kind, Node: slots.Owner(n.ID()), About: about})
 	}
 	n.proc.connsClosedAt = at
-	n.proc.notifyClients(at, wire.Connection)
+	n.proc.notifyClients(at, wire.ConnectionError)
 	return at
 }
 
 // notifyClients sends an unsolicited message to every client process. The status is
-// wire.OK for a Sentinel's +switch-master, or wire.Connection for closed connections.
-func (p *process) notifyClients(at sim.Time, status wire.Verdict) {
+// wire.OK for a Sentinel's +switch-master, or wire.ConnectionError for closed connections.
+func (p *process) notifyClients(at sim.Time, status wire.Status) {
 	id := p.nextMessageID()
 	for client := range uint16(p.env.Processes) {
 		ref, m := p.env.Sched.New()
-		*m = wire.Message{ID: id, Part: client, Kind: wire.Reply, Command: wire.ClusterSlots, Verdict: status,
-			Flags: wire.Pushed, Process: client, Value: wire.AddressBytes, Next: ref, Sent: at}
+		*m = wire.Message{ID: id, Part: client, Kind: wire.MsgReply, Command: wire.ClusterSlots, Status: status,
+			Flags: wire.FlagPushed, Process: client, Size: wire.AddressBytes, Next: ref, Sent: at}
 		p.env.Net.ToClient(at, p.id, ref, m, m.Bytes())
 	}
 }

@@ -80,8 +80,8 @@ type KeyLister interface {
 
 // An OrderSource provides the arguments of the commands that admin tools send.
 type OrderSource interface {
-	// Order returns the arguments of command m. The node stores its result in the Order.
-	Order(m *wire.Message) *migration.Order
+	// Command returns the arguments of command m. The node stores its result in the Order.
+	Command(m *wire.Message) *migration.AdminCommand
 
 	// NewConn returns an unused connection number.
 	NewConn() uint32
@@ -114,19 +114,19 @@ func (s *Shared) init() {
 
 func (s *Shared) newReplicationEnv() *replication.Env {
 	e := &replication.Env{
-		Timers: s.Timers, Seed: s.Seed, Address: s.address, PieceBytes: math.MaxUint32,
+		Timers: s.Timers, Seed: s.Seed, Address: s.address, MaxWriteBytes: math.MaxUint32,
 		PingPeriod: cmp.Or(s.PingPeriod, 10*time.Second),
 		Rules: replication.Rules{
-			Backlog: s.Rules.Backlog, Disk: s.Rules.Disk,
+			Backlog: s.Rules.Backlog, DiskSync: s.Rules.DiskBasedSync,
 			ForgetsHistory: s.Rules.ForgetsHistory, LoadsHistory: s.Rules.LoadsHistory,
 			ForgetsReplDownSince:      s.Rules.ForgetsReplDownSince,
 			ConnectsInReplicationCron: s.Rules.ConnectsInReplicationCron,
 		},
 	}
 	if s.Timers {
-		e.Config, e.PieceBytes = s.Replication.Config, 1<<20
-		if s.Rules.LimitsReplicaWrites && s.WriteBytesMax > 0 {
-			e.OnePiecePerCycle, e.PieceBytes = true, s.WriteBytesMax
+		e.Config, e.MaxWriteBytes = s.Replication.Config, 1<<20
+		if s.Rules.LimitsReplicaWrites && s.MaxWritePerCycle > 0 {
+			e.OneWritePerCycle, e.MaxWriteBytes = true, s.MaxWritePerCycle
 		}
 	}
 	return e
@@ -136,11 +136,11 @@ func (s *Shared) newAtomicEnv() *migration.AtomicEnv {
 	e := &migration.AtomicEnv{
 		AtomicConfig: s.AtomicConfig, Replication: s.Replication.Config,
 		DialTime: s.Costs.Connect, ReadTime: s.Costs.Read, WriteTime: s.Costs.SocketWrite,
-		Refuses: s.Net.Refuses,
-		NewConn: func() uint32 { return s.Orders.NewConn() },
+		Disconnected: s.Net.Refuses,
+		NewConn:      func() uint32 { return s.Orders.NewConn() },
 	}
 	if s.Gossip != nil {
-		e.PauseMax = 2 * s.Gossip.ManualFailoverTimeout
+		e.MaxPause = 2 * s.Gossip.ManualFailoverTimeout
 	}
 	return e
 }
@@ -174,8 +174,8 @@ func (s *Shared) staticTopology(view *slots.Table) gossip.TopologySize {
 // releasePacket releases the cluster bus or Sentinel packet that m carries.
 func (s *Shared) releasePacket(m *wire.Message) {
 	if s.Sentinels != nil {
-		s.Sentinels.Release(m.Call)
+		s.Sentinels.Release(m.Handle)
 		return
 	}
-	s.Gossip.Release(s.Gossip.At(m.Call))
+	s.Gossip.Release(s.Gossip.At(m.Handle))
 }

@@ -14,8 +14,8 @@ import (
 
 // commandStats holds the data for INFO commandstats, SLOWLOG and CLUSTER SLOT-STATS.
 type commandStats struct {
-	calls, rejected [wire.Commands]uint64
-	work            [wire.Commands]time.Duration
+	calls, rejected [wire.NumCommands]uint64
+	work            [wire.NumCommands]time.Duration
 	slowlog         []slowlogEntry // oldest first
 	nextSlowlogID   int
 	slots           [slots.Count]slotStats
@@ -39,19 +39,19 @@ const (
 	slotStatsLimit   = 10                    // LIMIT of CLUSTER SLOT-STATS ORDERBY
 )
 
-// CountCommands starts collecting the statistics that [Node.Info] reports.
-func (n *Node) CountCommands() { n.stats = new(commandStats) }
+// EnableCommandStats starts collecting the statistics that [Node.Info] reports.
+func (n *Node) EnableCommandStats() { n.stats = new(commandStats) }
 
 // recordCall counts an executed command on a node with the given number of replicas.
 func (s *commandStats) recordCall(at sim.Time, m *wire.Message, replicas int) {
 	s.calls[m.Command]++
-	s.work[m.Command] += m.Work
+	s.work[m.Command] += m.ExecTime
 	s.logIfSlow(at, m)
-	if !m.Command.Keyed() {
+	if !m.Command.HasKeys() {
 		return
 	}
 	slot := &s.slots[m.Slot]
-	slot.work += m.Work
+	slot.work += m.ExecTime
 	slot.bytesIn += m.RequestBytes()
 	slot.bytesOut += m.ReplyBytes()
 	if m.Command.Writes() {
@@ -74,7 +74,7 @@ func (s *commandStats) extendCall(at sim.Time, m *wire.Message, extra time.Durat
 	}
 	s.work[m.Command] += extra
 	s.slots[m.Slot].work += extra
-	if m.Work-extra >= slowlogThreshold { // Replace the entry that recordCall added.
+	if m.ExecTime-extra >= slowlogThreshold { // Replace the entry that recordCall added.
 		s.slowlog = s.slowlog[:len(s.slowlog)-1]
 		s.nextSlowlogID--
 	}
@@ -82,7 +82,7 @@ func (s *commandStats) extendCall(at sim.Time, m *wire.Message, extra time.Durat
 }
 
 func (s *commandStats) logIfSlow(at sim.Time, m *wire.Message) {
-	if m.Work < slowlogThreshold {
+	if m.ExecTime < slowlogThreshold {
 		return
 	}
 	if s.slowlog = append(s.slowlog, slowlogEntry{s.nextSlowlogID, at, *m}); len(s.slowlog) > slowlogMaxLen {
@@ -116,7 +116,7 @@ func (s *commandStats) formatSlowlog(keyName func(wire.Key) string) string {
 	for i := range min(len(s.slowlog), slowlogGetCount) {
 		c := s.slowlog[len(s.slowlog)-1-i]
 		fmt.Fprintf(&b, "%d) 1) (integer) %d\n   2) (integer) %d\n   3) (integer) %d\n", i+1, c.id,
-			int64(c.at/sim.Time(time.Second)), c.m.Work.Microseconds())
+			int64(c.at/sim.Time(time.Second)), c.m.ExecTime.Microseconds())
 		fmt.Fprintf(&b, "   4) 1) %q\n      2) %q\n", strings.ToLower(c.m.Command.String()), keyName(c.m.Key))
 		fmt.Fprintf(&b, "   5) \"10.255.%d.%d:%d\"\n   6) \"\"\n", c.m.Process/250, c.m.Process%250+1,
 			32_768+c.m.Conn%28_000)

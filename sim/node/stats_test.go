@@ -11,11 +11,11 @@ import (
 func TestSlowlogExtendCall(t *testing.T) {
 	const wait = 30 * time.Millisecond
 	for _, work := range []time.Duration{time.Millisecond, 20 * time.Millisecond} {
-		s, m := new(commandStats), &wire.Message{Command: wire.MIGRATE, Keys: 1, Work: work}
+		s, m := new(commandStats), &wire.Message{Command: wire.MIGRATE, Keys: 1, ExecTime: work}
 		s.recordCall(0, m, 0)
-		m.Work += wait
+		m.ExecTime += wait
 		s.extendCall(0, m, wait)
-		if len(s.slowlog) != 1 || s.slowlog[0].m.Work != work+wait || s.work[wire.MIGRATE] != work+wait || s.nextSlowlogID != 1 {
+		if len(s.slowlog) != 1 || s.slowlog[0].m.ExecTime != work+wait || s.work[wire.MIGRATE] != work+wait || s.nextSlowlogID != 1 {
 			t.Errorf("work = %v, wait = %v: slowlog = %+v", work, wait, s.slowlog)
 		}
 	}

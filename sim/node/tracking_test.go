@@ -8,7 +8,7 @@ import (
 )
 
 func TestTracking(t *testing.T) {
-	cachedGet := withFlags(get, wire.Copied)
+	cachedGet := withFlags(get, wire.FlagCached)
 	for _, tt := range []struct {
 		name   string
 		config Tracking
@@ -56,7 +56,7 @@ func TestTracking(t *testing.T) {
 func TestTrackingTableLimit(t *testing.T) {
 	h := newTrackingHarness(t, Tracking{KeysMax: 3})
 	for key := range wire.Key(10) {
-		h.do(0, withFlags(get, wire.Copied), key)
+		h.do(0, withFlags(get, wire.FlagCached), key)
 	}
 	tracker := h.nodes[0].Tracker()
 	if keys, entries := tracker.Size(); keys != 3 || entries != 3 || tracker.Invalidations() != 7 {

@@ -10,7 +10,7 @@ import (
 func (o *Operator) timeOut(now sim.Time, s *session) {
 	j := s.job
 	if j.Failures++; j.Failures == 1 {
-		j.Failed = migration.Answer{Verdict: wire.Timeout}
+		j.FirstFailure = migration.AdminReply{Status: wire.Timeout}
 	}
 	j.At, j.Stopped, j.moves = s.At, true, nil
 	o.cancel(now, s)
@@ -21,7 +21,7 @@ func (o *Operator) timeOut(now sim.Time, s *session) {
 func (o *Operator) Interrupt(now sim.Time, event string) {
 	for _, s := range o.sessions {
 		if s.job != nil && s.job.Event == event {
-			s.job.Stopped, s.job.Refused, s.job.moves = true, "it was interrupted", nil
+			s.job.Stopped, s.job.StopReason, s.job.moves = true, "it was interrupted", nil
 			o.cancel(now, s)
 		}
 	}

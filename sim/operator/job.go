@@ -23,38 +23,38 @@ type job struct {
 
 // A Migration records the progress and outcome of an operator task.
 type Migration struct {
-	Event        string   // name of the scenario event that started it
-	Began, Ended sim.Time // Ended is sim.Never while the task is running
-	Slots        int      // slots in the plan
-	Moved        int      // slots moved, or repaired in the case of a fix
-	Keys         int64
-	Bytes        int64                 // total size of the moved values
-	Commands     [wire.Commands]uint64 // commands sent by the tool, plus one RESTORE per moved key
-	// Work is the total server execution time of each command, as in INFO commandstats.
-	Work [wire.Commands]time.Duration
-	// Longest is the slowest single call of each command, which blocked its node throughout.
-	Longest [wire.Commands]time.Duration
+	Event          string   // name of the scenario event that started it
+	Started, Ended sim.Time // Ended is sim.Never while the task is running
+	Slots          int      // slots in the plan
+	Moved          int      // slots moved, or repaired in the case of a fix
+	Keys           int64
+	Bytes          int64                    // total size of the moved values
+	Commands       [wire.NumCommands]uint64 // commands sent by the tool, plus one RESTORE per moved key
+	// ExecTime is the total server execution time of each command, as in INFO commandstats.
+	ExecTime [wire.NumCommands]time.Duration
+	// MaxExecTime is the slowest single call of each command, which blocked its node throughout.
+	MaxExecTime [wire.NumCommands]time.Duration
 
-	Waited   time.Duration    // time spent throttled, summed over all sessions
-	Failed   migration.Answer // first reply that caused a move to fail
-	Failures int              // number of failed moves
-	At       migration.Move   // last failed move; only the first range for an atomic move
-	Stopped  bool             // the task ended early
-	Refused  string           // why it was rejected, stopped by its pace or interrupted
+	Throttled    time.Duration        // time spent throttled, summed over all sessions
+	FirstFailure migration.AdminReply // first reply that caused a move to fail
+	Failures     int                  // number of failed moves
+	At           migration.Move       // last failed move; only the first range for an atomic move
+	Stopped      bool                 // the task ended early
+	StopReason   string               // why it was rejected, stopped by its pace or interrupted
 
 	// Statistics for atomic slot migration.
-	Peak        int64         // peak bytes of writes buffered for the target
-	Fork, Pause time.Duration // longest fork stall and longest write pause on a source
-	Retries     int           // number of times a target requested the slots again
-	Reason      wire.Reason   // failure reason reported by the most recent task
+	PeakBuffered int64         // peak bytes of writes buffered for the target
+	Fork, Pause  time.Duration // longest fork stall and longest write pause on a source
+	Retries      int           // number of times a target requested the slots again
+	Reason       wire.Reason   // failure reason reported by the most recent task
 
 	Unfixed []slots.Slot // open slots that redis-cli --cluster fix cannot repair
 }
 
 // recordExecTime adds the execution time reported in reply to the totals.
 func (m *Migration) recordExecTime(reply *wire.Message) {
-	m.Work[reply.Command] += reply.Work
-	m.Longest[reply.Command] = max(m.Longest[reply.Command], reply.Work)
+	m.ExecTime[reply.Command] += reply.ExecTime
+	m.MaxExecTime[reply.Command] = max(m.MaxExecTime[reply.Command], reply.ExecTime)
 }
 
 // RoundTrips returns the number of network round trips: one for each command that the tool
@@ -74,29 +74,29 @@ type Interval struct{ From, To sim.Time }
 // Pace controls how aggressively an operator runs a migration. The zero value moves one
 // slot at a time without throttling, like redis-cli.
 type Pace struct {
-	Parallel int              // number of concurrent sessions; 0 means 1
-	Pause    sim.Distribution // delay after each batch of keys
-	Skip     bool             // continue with the next slot after a failure instead of stopping
+	Parallel   int              // number of concurrent sessions; 0 means 1
+	Pause      sim.Distribution // delay after each batch of keys
+	SkipFailed bool             // continue with the next slot after a failure instead of stopping
 
-	Low    []Interval    // if not empty, migrate only during these windows
-	Below  float64       // pause while client throughput is at or above this, in ops/s; 0 disables
-	SlowAt time.Duration // pause while client P99 is above this; 0 disables
-	StopAt time.Duration // start no more slots once client P99 is above this; 0 disables
+	Windows        []Interval    // if not empty, migrate only during these windows
+	PauseAboveRate float64       // pause while client throughput is at or above this, in ops/s; 0 disables
+	PauseAboveP99  time.Duration // pause while client P99 is above this; 0 disables
+	StopAboveP99   time.Duration // start no more slots once client P99 is above this; 0 disables
 }
 
 // hasConditions reports whether the pace depends on the time or on client metrics.
 func (p *Pace) hasConditions() bool {
-	return len(p.Low) > 0 || p.Below > 0 || p.SlowAt > 0 || p.StopAt > 0
+	return len(p.Windows) > 0 || p.PauseAboveRate > 0 || p.PauseAboveP99 > 0 || p.StopAboveP99 > 0
 }
 
 // allows reports whether the next batch may start now.
 func (p *Pace) allows(now sim.Time, m *Monitor) bool {
-	inWindow := len(p.Low) == 0
-	for _, span := range p.Low {
+	inWindow := len(p.Windows) == 0
+	for _, span := range p.Windows {
 		inWindow = inWindow || span.From <= now && now < span.To
 	}
-	sample := m.Look(now)
-	return inWindow && (p.Below == 0 || sample.Throughput < p.Below) && (p.SlowAt == 0 || sample.P99 <= p.SlowAt)
+	sample := m.Current(now)
+	return inWindow && (p.PauseAboveRate == 0 || sample.Throughput < p.PauseAboveRate) && (p.PauseAboveP99 == 0 || sample.P99 <= p.PauseAboveP99)
 }
 
 // Migrations returns a record of every task, in start order. It returns nil if o is nil.
@@ -114,6 +114,6 @@ func (o *Operator) Migrations() (all []*Migration) {
 // rejected or deliberately stopped counts as complete.
 func (o *Operator) Complete() bool {
 	return !slices.ContainsFunc(o.jobs, func(j *job) bool {
-		return j.Ended == sim.Never || j.Failures > 0 || j.Refused == "" && j.Stopped
+		return j.Ended == sim.Never || j.Failures > 0 || j.StopReason == "" && j.Stopped
 	})
 }

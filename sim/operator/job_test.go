@@ -27,7 +27,7 @@ import (
 func run(t *testing.T, events ...fault.Event) (*cluster.Cluster, []*operator.Migration) {
 	t.Helper()
 	costs, _, _ := cost.Profile("redis-7.0.15")
-	cl := cluster.New(cluster.Config{Shape: client.Shape{Primaries: 3}, Duration: 3 * time.Second, Events: events,
+	cl := cluster.New(cluster.Config{Topology: client.Topology{Primaries: 3}, Duration: 3 * time.Second, Events: events,
 		Keys: keyspace.Dataset{Count: 200, Slots: slices.Repeat([]slots.Slot{0, 1, 2, 3}, 50),
 			Values: slices.Repeat([]uint32{100}, 200)},
 		Gossip: true, Version: "redis-7.2", Control: schema.Default[gossip.Config](), Costs: costs,
@@ -43,8 +43,8 @@ func run(t *testing.T, events ...fault.Event) (*cluster.Cluster, []*operator.Mig
 // events transfer slots 0 to 3.
 func event(ms sim.Time, do fault.Do, pace operator.Pace) fault.Event {
 	return fault.Event{Name: string(do), Do: do, When: fault.When{At: ms * sim.Time(time.Millisecond)},
-		Nodes: []fault.Place{{Kind: fault.AtPrimary, I: 1}}, Ranges: []slots.Range{{First: 0, Last: 3}},
-		Tool: migration.RedisCLI(), Pace: pace, Ends: string(fault.DoMoveSlots)}
+		Nodes: []fault.Selector{{Kind: fault.AtPrimary, I: 1}}, Ranges: []slots.Range{{First: 0, Last: 3}},
+		Tool: migration.RedisCLI(), Pace: pace, EndsEvent: string(fault.DoMoveSlots)}
 }
 
 // The job has 20 batches, each followed by a pause. Parallel sessions overlap their pauses.
@@ -53,7 +53,7 @@ func TestPauseAndParallel(t *testing.T) {
 		cl, jobs := run(t, event(100, fault.DoMoveSlots, operator.Pace{Parallel: parallel,
 			Pause: sim.Constant(time.Second / 10)}))
 		j := jobs[0]
-		if took := j.Ended.Sub(j.Began); took < want || took > want+want/10 {
+		if took := j.Ended.Sub(j.Started); took < want || took > want+want/10 {
 			t.Errorf("%d sessions took %v, want slightly more than %v", parallel, took, want)
 		}
 		if j.Moved != 4 || j.Keys != 200 || j.Commands[wire.MIGRATE] != 20 || cl.OwnerOf(3) != 1 {
@@ -66,15 +66,15 @@ func TestPauseAndParallel(t *testing.T) {
 // completes the moves.
 func TestInterruptAndFix(t *testing.T) {
 	pace := operator.Pace{Parallel: 2, Pause: sim.Constant(100 * time.Millisecond)}
-	cl, jobs := run(t, event(100, fault.DoMoveSlots, pace), event(250, fault.DoInterrupt, pace),
-		event(500, fault.DoRebalance, pace), event(1000, fault.DoFix, pace))
+	cl, jobs := run(t, event(100, fault.DoMoveSlots, pace), event(250, fault.DoInterruptMigration, pace),
+		event(500, fault.DoRebalance, pace), event(1000, fault.DoClusterFix, pace))
 	if j := jobs[0]; !j.Stopped || j.Moved != 0 || j.Keys != 40 {
 		t.Errorf("interrupted job = %+v, want it stopped after 40 keys and 0 slots", j)
 	}
-	if reason := jobs[1].Refused; reason != "slot 0 is open at primary 0" {
+	if reason := jobs[1].StopReason; reason != "slot 0 is open at primary 0" {
 		t.Errorf("rebalance was refused with %q, want an open-slot error", reason)
 	}
-	if j := jobs[2]; j.Moved != 2 || cl.OpenSlots() != 0 || cl.Places().Stranded != 0 {
+	if j := jobs[2]; j.Moved != 2 || cl.OpenSlots() != 0 || cl.LocateKeys().Stranded != 0 {
 		t.Errorf("%d slots are open after fix %+v, want 2 fixed and none open", cl.OpenSlots(), j)
 	}
 }
@@ -86,17 +86,17 @@ func TestTargetFails(t *testing.T) {
 		do       fault.Do
 		skip     bool
 		failures int
-		verdict  wire.Verdict
+		verdict  wire.Status
 	}{
-		{fault.DoKill, false, 1, wire.Connection},
-		{fault.DoKill, true, 4, wire.Connection},
+		{fault.DoKill, false, 1, wire.ConnectionError},
+		{fault.DoKill, true, 4, wire.ConnectionError},
 		{fault.DoFreeze, false, 1, wire.Timeout},
 	} {
-		move := event(500, fault.DoMoveSlots, operator.Pace{Skip: tt.skip})
-		move.Tool.Answer = time.Second
+		move := event(500, fault.DoMoveSlots, operator.Pace{SkipFailed: tt.skip})
+		move.Tool.ReplyTimeout = time.Second
 		cl, jobs := run(t, event(100, tt.do, operator.Pace{}), move)
-		if j := jobs[0]; j.Failures != tt.failures || j.Failed.Verdict != tt.verdict || cl.Operator.Complete() {
-			t.Errorf("%+v: got %d failures, the first with status %v", tt, j.Failures, j.Failed.Verdict)
+		if j := jobs[0]; j.Failures != tt.failures || j.FirstFailure.Status != tt.verdict || cl.Operator.Complete() {
+			t.Errorf("%+v: got %d failures, the first with status %v", tt, j.Failures, j.FirstFailure.Status)
 		}
 	}
 }
@@ -107,7 +107,7 @@ func TestMonitorSeesBusyPrimary(t *testing.T) {
 	stall.Length = 600 * time.Millisecond
 	cl, _ := run(t, stall)
 	for at, want := range map[time.Duration]float64{time.Second: 0, 2 * time.Second: 0.6, 3 * time.Second: 0} {
-		sample := cl.Faults.Monitor.Look(sim.Time(at))
+		sample := cl.Faults.Monitor.Current(sim.Time(at))
 		if math.Abs(sample.UtilizationMax-want) > 0.01 || math.Abs(sample.UtilizationMean-want/3) > 0.01 {
 			t.Errorf("at %v: got %+v, want utilization %v on one of three primaries", at, sample, want)
 		}

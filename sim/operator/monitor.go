@@ -9,11 +9,11 @@ import (
 	"hotslot/sim/system"
 )
 
-// The monitor refreshes at most once per [LookEvery], and each sample covers the preceding
+// The monitor refreshes at most once per [SampleInterval], and each sample covers the preceding
 // sampleWindow.
 const (
-	LookEvery    = 100 * time.Millisecond
-	sampleWindow = time.Second
+	SampleInterval = 100 * time.Millisecond
+	sampleWindow   = time.Second
 )
 
 // A Sample holds the cluster metrics for the last second, or for the last time series
@@ -34,7 +34,7 @@ type Sample struct {
 type Monitor struct {
 	*system.System
 	latest       Sample
-	tick         sim.Time // time of the latest sample, in units of LookEvery
+	tick         sim.Time // time of the latest sample, in units of SampleInterval
 	sum          metrics.Window
 	slotCommands slotCounts // per-slot command counts at the last slot sample
 	slotTick     sim.Time   // time of the last slot sample, in units of sampleWindow
@@ -42,10 +42,10 @@ type Monitor struct {
 
 type slotCounts [slots.Count]uint64
 
-// Look returns the current sample, refreshing it if it is out of date. The next refresh
+// Current returns the current sample, refreshing it if it is out of date. The next refresh
 // overwrites the result.
-func (m *Monitor) Look(now sim.Time) *Sample {
-	if tick := now / sim.Time(LookEvery); tick != m.tick {
+func (m *Monitor) Current(now sim.Time) *Sample {
+	if tick := now / sim.Time(SampleInterval); tick != m.tick {
 		m.tick = tick
 		m.sample(now)
 	}
@@ -112,7 +112,7 @@ func (m *Monitor) sampleSlots(now sim.Time) {
 	m.slotTick = second
 	sum, hottest := uint64(0), uint64(0)
 	for slot := range m.slotCommands {
-		n := m.Meter.Slots()[slot].Commands + m.Meter.Early()[slot].Commands
+		n := m.Meter.Slots()[slot].Commands + m.Meter.WarmUpSlots()[slot].Commands
 		sum += n - m.slotCommands[slot]
 		hottest = max(hottest, n-m.slotCommands[slot])
 		m.slotCommands[slot] = n

@@ -28,11 +28,11 @@ import (
 // sends one command at a time over the network, like any other client.
 type Operator struct {
 	*system.System
-	Rules    gossip.Rules
-	Version  string // server version name, for error messages
-	Monitor  *Monitor
-	Pauses   sim.Stream       // random stream for Pace.Pause
-	Happened func(wire.Event) // records a timeline event
+	Rules       gossip.Rules
+	Version     string // server version name, for error messages
+	Monitor     *Monitor
+	Pauses      sim.Stream       // random stream for Pace.Pause
+	RecordEvent func(wire.Event) // records a timeline event
 
 	id       sim.ActorID
 	sessions []*session
@@ -54,7 +54,7 @@ type session struct {
 	worker            worker
 	mover             migration.Mover
 	atomic            migration.AtomicMover
-	cmd               migration.Order
+	cmd               migration.AdminCommand
 	conns             []uint32 // connection to each node, or 0 if not connected
 
 	pauseSeq    uint64 // sequence number of the current pause, or 0
@@ -64,8 +64,8 @@ type session struct {
 
 // A worker generates a sequence of commands and consumes their replies.
 type worker interface {
-	Next(*migration.Order) bool // returns false when finished
-	HandleReply(*migration.Order)
+	Next(*migration.AdminCommand) bool // returns false when finished
+	HandleReply(*migration.AdminCommand)
 }
 
 // toolWorkload and toolPart are the reserved workload and part numbers that identify the
@@ -75,8 +75,10 @@ const (
 	toolPart     = 3 << 10
 )
 
-// Order returns the full command for a message sent by the operator.
-func (o *Operator) Order(m *wire.Message) *migration.Order { return &o.sessions[m.Call-1].cmd }
+// Command returns the full command for a message sent by the operator.
+func (o *Operator) Command(m *wire.Message) *migration.AdminCommand {
+	return &o.sessions[m.Handle-1].cmd
+}
 
 // NewConn allocates a connection ID.
 func (o *Operator) NewConn() uint32 { return o.Caller.NewConn() }
@@ -121,14 +123,14 @@ func (o *Operator) fix(now sim.Time, t *Task) {
 // Refuse records that t was rejected for the given reason without being started.
 func (o *Operator) Refuse(now sim.Time, t *Task, reason string) {
 	j := o.newJob(now, t)
-	j.Refused, j.Stopped = reason, true
+	j.StopReason, j.Stopped = reason, true
 	o.recordStart(now, j)
 	o.finishJob(now, j)
 }
 
 // newJob creates and registers a job for t.
 func (o *Operator) newJob(now sim.Time, t *Task) *job {
-	j := &job{Migration: Migration{Event: t.Event, Began: now, Ended: sim.Never}, event: t.Number, tool: t.Tool,
+	j := &job{Migration: Migration{Event: t.Event, Started: now, Ended: sim.Never}, event: t.Number, tool: t.Tool,
 		pace: t.Pace}
 	o.jobs = append(o.jobs, j)
 	return j
@@ -136,7 +138,7 @@ func (o *Operator) newJob(now sim.Time, t *Task) *job {
 
 // recordStart adds the start of j to the timeline.
 func (o *Operator) recordStart(now sim.Time, j *job) {
-	o.Happened(wire.Event{At: now, Kind: wire.EventMigrationStarted, Node: slots.None, About: slots.None,
+	o.RecordEvent(wire.Event{At: now, Kind: wire.EventMigrationStarted, Node: slots.None, About: slots.None,
 		A: int64(j.Slots), B: int64(j.event)})
 }
 
@@ -191,7 +193,7 @@ func (o *Operator) others(a, b slots.Owner) []slots.Owner {
 func (o *Operator) proceed(now sim.Time, index int) {
 	s := o.sessions[index]
 	if wait := o.throttle(now, s); wait > 0 {
-		s.job.Waited += wait
+		s.job.Throttled += wait
 		o.pause(now.Add(wait), index)
 		return
 	}
@@ -199,21 +201,21 @@ func (o *Operator) proceed(now sim.Time, index int) {
 }
 
 // throttle returns how long s must wait before its next batch. It also stops the job if P99
-// exceeds [Pace.StopAt].
+// exceeds [Pace.StopAboveP99].
 func (o *Operator) throttle(now sim.Time, s *session) time.Duration {
 	pace := &s.job.pace
 	between := s.worker == &s.mover && s.mover.BetweenBatches() || s.worker == &s.atomic && s.atomic.BetweenBatches()
 	if !between || !pace.hasConditions() {
 		return 0
 	}
-	if pace.StopAt > 0 && o.Monitor.Look(now).P99 > pace.StopAt && !s.job.Stopped {
-		s.job.Stopped, s.job.Refused = true, fmt.Sprintf("P99 is above %v", pace.StopAt)
+	if pace.StopAboveP99 > 0 && o.Monitor.Current(now).P99 > pace.StopAboveP99 && !s.job.Stopped {
+		s.job.Stopped, s.job.StopReason = true, fmt.Sprintf("P99 is above %v", pace.StopAboveP99)
 		s.job.moves = nil // moves already in progress still finish
 	}
 	if pace.allows(now, o.Monitor) || s.job.Stopped {
 		return 0
 	}
-	return LookEvery
+	return SampleInterval
 }
 
 // send sends the session's next command, or finishes its move if there is none.
@@ -230,13 +232,13 @@ func (o *Operator) send(now sim.Time, index int) {
 	o.seq++
 	ref, m := o.Sched.New()
 	*m = wire.Message{ID: wire.NewOpID(toolWorkload, o.seq), Part: toolPart, Start: now, Command: s.cmd.Command,
-		Slot: s.cmd.Slot, Keys: uint16(len(s.cmd.Keys)), Process: o.Net.Hosts.ToolProcess(), Call: uint32(index) + 1,
+		Slot: s.cmd.Slot, Keys: uint16(len(s.cmd.Keys)), Process: o.Net.Hosts.ToolProcess(), Handle: uint32(index) + 1,
 		Conn: s.conns[s.cmd.To], Next: ref}
 	if s.cmd.Command == wire.MIGRATE {
-		m.Value = int64(o.Index.MeanValueSize(s.cmd.Keys))
+		m.Size = int64(o.Index.MeanValueSize(s.cmd.Keys))
 	}
 	s.inFlightSeq = o.seq
-	if timeout := s.job.tool.Answer; timeout > 0 {
+	if timeout := s.job.tool.ReplyTimeout; timeout > 0 {
 		o.setTimer(now.Add(timeout), index, s.inFlightSeq)
 	}
 	o.Net.ToNode(now, sim.ActorID(s.cmd.To), ref, m)
@@ -252,7 +254,7 @@ func (o *Operator) pause(at sim.Time, index int) {
 // setTimer schedules a wakeup for the pause or command with sequence number seq.
 func (o *Operator) setTimer(at sim.Time, index int, seq uint64) {
 	ref, m := o.Sched.New()
-	*m = wire.Message{Kind: wire.Next, Call: uint32(index) + 1, ID: wire.OpID(seq)}
+	*m = wire.Message{Kind: wire.MsgNextStep, Handle: uint32(index) + 1, ID: wire.OpID(seq)}
 	o.Sched.Post(at, o.id, ref)
 }
 
@@ -272,8 +274,8 @@ func (o *Operator) Wake(now sim.Time) {
 		if m == nil {
 			return
 		}
-		if m.Kind == wire.Next {
-			o.handleTimer(now, int(m.Call)-1, uint64(m.ID))
+		if m.Kind == wire.MsgNextStep {
+			o.handleTimer(now, int(m.Handle)-1, uint64(m.ID))
 			o.Sched.Free(ref)
 			continue
 		}
@@ -295,17 +297,17 @@ func (o *Operator) handleTimer(now sim.Time, index int, seq uint64) {
 
 // handleReply passes a reply to the session's worker and schedules the next command.
 func (o *Operator) handleReply(now sim.Time, m *wire.Message) {
-	index := int(m.Call) - 1
+	index := int(m.Handle) - 1
 	s := o.sessions[index]
 	if s.inFlightSeq = 0; s.canceled != nil {
 		s.canceled.recordExecTime(m)
 		s.canceled, s.conns[s.cmd.To] = nil, 0
 		return
 	}
-	if s.cmd.Answer.Verdict == wire.OK {
-		s.cmd.Answer.Verdict = m.Verdict
+	if s.cmd.Reply.Status == wire.OK {
+		s.cmd.Reply.Status = m.Status
 	}
-	if m.Verdict == wire.Connection {
+	if m.Status == wire.ConnectionError {
 		s.conns[s.cmd.To] = 0
 	}
 	s.job.recordExecTime(m)
@@ -328,19 +330,19 @@ func (o *Operator) handleReply(now sim.Time, m *wire.Message) {
 }
 
 // finishMove records the result of the session's move and starts the next one. A failure
-// stops the job unless [Pace.Skip] is set.
+// stops the job unless [Pace.SkipFailed] is set.
 func (o *Operator) finishMove(now sim.Time, index int) {
 	s := o.sessions[index]
 	j, moved := s.job, 1
 	switch s.worker {
 	case &s.mover:
 		if s.Keys > 0 {
-			o.Happened(wire.Event{At: now, Kind: wire.EventKeysMoved, Node: s.At.Source, About: s.At.Target,
+			o.RecordEvent(wire.Event{At: now, Kind: wire.EventKeysMoved, Node: s.At.Source, About: s.At.Target,
 				A: int64(s.Keys), B: s.Bytes, C: int64(s.At.First)})
 		}
 	case &s.atomic:
 		t := &s.atomic.Status
-		j.Peak, j.Fork, j.Pause = max(j.Peak, t.PeakBuffered), max(j.Fork, t.Fork), max(j.Pause, t.Pause)
+		j.PeakBuffered, j.Fork, j.Pause = max(j.PeakBuffered, t.PeakBuffered), max(j.Fork, t.Fork), max(j.Pause, t.Pause)
 		j.Retries, j.Reason, moved = j.Retries+t.Retries, t.Reason, s.atomic.Len()
 	default:
 		j.Moved, j.Unfixed, moved = j.fixer.Fixed, j.fixer.Unfixed, 0
@@ -349,9 +351,9 @@ func (o *Operator) finishMove(now sim.Time, index int) {
 		j.Moved += moved
 	} else {
 		if j.Failures++; j.Failures == 1 {
-			j.Failed = s.Failure
+			j.FirstFailure = s.Failure
 		}
-		if j.At = s.At; !j.pace.Skip {
+		if j.At = s.At; !j.pace.SkipFailed {
 			j.Stopped, j.moves = true, nil
 		}
 	}
@@ -369,6 +371,6 @@ func (o *Operator) finishJob(now sim.Time, j *job) {
 	if j.Stopped {
 		kind = wire.EventMigrationFailed
 	}
-	o.Happened(wire.Event{At: now, Kind: kind, Node: slots.None, About: slots.None, A: int64(j.Moved), B: j.Keys,
+	o.RecordEvent(wire.Event{At: now, Kind: kind, Node: slots.None, About: slots.None, A: int64(j.Moved), B: j.Keys,
 		C: int64(j.event)})
 }

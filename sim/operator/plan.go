@@ -42,8 +42,8 @@ const (
 	Fix       Method = "cluster-fix"    // redis-cli --cluster fix
 )
 
-// Moves reports whether name is a valid [Method].
-func Moves(name string) bool {
+// IsMethod reports whether name is a valid [Method].
+func IsMethod(name string) bool {
 	return slices.Contains([]Method{MoveSlots, Reshard, Rebalance, Drain, ScaleOut, Hottest, Isolate, Balance, Fix},
 		Method(name))
 }
@@ -51,35 +51,35 @@ func Moves(name string) bool {
 // A Selection holds the planning parameters of a [Task]. Each method uses only some of
 // them.
 type Selection struct {
-	Count     int                   // slots per target for Reshard and ScaleOut; move limit for Hottest
-	Balancing migration.Rebalancing // for Rebalance, Drain, and ScaleOut without Count; weights come from the Task
-	By        Quantity              // load metric for Hottest, Isolate and Balance
-	Within    migration.Decimal     // for Balance, the percentage by which a node may exceed the mean
+	Count     int                        // slots per target for Reshard and ScaleOut; move limit for Hottest
+	Balancing migration.RebalanceOptions // for Rebalance, Drain, and ScaleOut without Count; weights come from the Task
+	By        LoadMetric                 // load metric for Hottest, Isolate and Balance
+	Tolerance migration.Decimal          // for Balance, the percentage by which a node may exceed the mean
 }
 
-// Quantity is a measure of the load on a slot.
-type Quantity string
+// LoadMetric is a measure of the load on a slot.
+type LoadMetric string
 
 // Load metrics. CPU time and command counts are cumulative from the start of the run.
 const (
-	ByWork     Quantity = "cpu"      // command execution time
-	ByCommands Quantity = "commands" // number of commands
-	ByBytes    Quantity = "bytes"    // size of the keys and their values
-	ByKeys     Quantity = "keys"     // number of keys
+	ByCPU      LoadMetric = "cpu"      // command execution time
+	ByCommands LoadMetric = "commands" // number of commands
+	ByBytes    LoadMetric = "bytes"    // size of the keys and their values
+	ByKeys     LoadMetric = "keys"     // number of keys
 )
 
-// Quantities returns all valid [Quantity] values.
-func Quantities() []Quantity { return []Quantity{ByWork, ByCommands, ByBytes, ByKeys} }
+// LoadMetrics returns all valid [LoadMetric] values.
+func LoadMetrics() []LoadMetric { return []LoadMetric{ByCPU, ByCommands, ByBytes, ByKeys} }
 
-// Do plans and starts t. The outcome, including any planning error, is reported by
+// Start plans and starts t. The outcome, including any planning error, is reported by
 // [Operator.Migrations].
-func (o *Operator) Do(now sim.Time, t *Task) {
+func (o *Operator) Start(now sim.Time, t *Task) {
 	if t.Method == Fix {
 		o.fix(now, t)
 		return
 	}
 	plan, err := o.plan(t)
-	if err == nil && plan.Outcome == migration.Endless {
+	if err == nil && plan.Outcome == migration.InfiniteLoop {
 		err = errors.New("the tool would loop forever because no node can receive the slots left over by rounding")
 	}
 	if err != nil {
@@ -116,7 +116,7 @@ func (o *Operator) plan(t *Task) (*migration.Plan, error) {
 	case Isolate:
 		return migration.Isolate(l, o.usage(t.By), t.Ranges[0].First)
 	case Balance:
-		return migration.Balance(l, o.usage(t.By), t.Within)
+		return migration.Balance(l, o.usage(t.By), t.Tolerance)
 	default:
 		return migration.Rebalance(l, t.rebalanceOptions(l))
 	}
@@ -136,7 +136,7 @@ func (o *Operator) layout() *migration.Layout {
 // refuses to run in that state (clusterManagerCheckCluster).
 func (o *Operator) checkOpen(primaries []slots.Owner) error {
 	for _, id := range primaries {
-		if open := o.Nodes[id].State().Open(); len(open) > 0 {
+		if open := o.Nodes[id].GossipState().OpenSlots(); len(open) > 0 {
 			return fmt.Errorf("slot %d is open at %s", open[0].Slot, o.NodeName(int(id)))
 		}
 	}
@@ -144,7 +144,7 @@ func (o *Operator) checkOpen(primaries []slots.Owner) error {
 }
 
 // rebalanceOptions returns t.Balancing with a weight for each node in l.
-func (t *Task) rebalanceOptions(l *migration.Layout) migration.Rebalancing {
+func (t *Task) rebalanceOptions(l *migration.Layout) migration.RebalanceOptions {
 	b := t.Balancing
 	b.Weights = nil
 	for _, node := range l.Nodes {
@@ -154,17 +154,17 @@ func (t *Task) rebalanceOptions(l *migration.Layout) migration.Rebalancing {
 }
 
 // usage returns the load on each slot, measured by the given metric.
-func (o *Operator) usage(by Quantity) *migration.SlotUsage {
+func (o *Operator) usage(by LoadMetric) *migration.SlotUsage {
 	usage := new(migration.SlotUsage)
 	for slot := range usage {
-		m, early := &o.Meter.Slots()[slot], &o.Meter.Early()[slot]
+		m, early := &o.Meter.Slots()[slot], &o.Meter.WarmUpSlots()[slot]
 		switch by {
 		case ByCommands:
 			usage[slot] = int64(m.Commands + early.Commands)
 		case ByBytes:
 			usage[slot] = o.Keys.SlotBytes[slot]
 		case ByKeys:
-			usage[slot] = int64(len(o.Index.In(slots.Slot(slot))))
+			usage[slot] = int64(len(o.Index.KeysIn(slots.Slot(slot))))
 		default:
 			usage[slot] = int64(m.Work + early.Work)
 		}
@@ -193,7 +193,7 @@ func reshardToEach(l *migration.Layout, targets []slots.Owner, count int) (*migr
 		if err != nil {
 			return nil, err
 		}
-		if l, err = l.After(p); err != nil {
+		if l, err = l.Apply(p); err != nil {
 			return nil, err
 		}
 		all.Moves = append(all.Moves, p.Moves...)
@@ -201,15 +201,15 @@ func reshardToEach(l *migration.Layout, targets []slots.Owner, count int) (*migr
 	return all, nil
 }
 
-// KnownToAll reports whether node has fully joined the cluster: it and all primaries know
+// HasJoined reports whether node has fully joined the cluster: it and all primaries know
 // each other, its cluster state is ok, and it knows the owner of every slot.
-func (o *Operator) KnownToAll(node slots.Owner) bool {
-	view := o.Nodes[node].View()
-	if !o.Nodes[node].State().OK() || slices.Contains(view[:], slots.None) {
+func (o *Operator) HasJoined(node slots.Owner) bool {
+	view := o.Nodes[node].SlotMap()
+	if !o.Nodes[node].GossipState().OK() || slices.Contains(view[:], slots.None) {
 		return false
 	}
 	for _, other := range o.Primaries() {
-		if other != node && (!o.Nodes[other].State().Knows(node) || !o.Nodes[node].State().Knows(other)) {
+		if other != node && (!o.Nodes[other].GossipState().Knows(node) || !o.Nodes[node].GossipState().Knows(other)) {
 			return false
 		}
 	}

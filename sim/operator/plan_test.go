@@ -35,7 +35,7 @@ func TestReshardToEach(t *testing.T) {
 
 // A migration runs only inside its low-traffic windows.
 func TestPaceHonorsWindows(t *testing.T) {
-	p := Pace{Low: []Interval{{From: 10, To: 20}, {From: 30, To: 40}}}
+	p := Pace{Windows: []Interval{{From: 10, To: 20}, {From: 30, To: 40}}}
 	monitor := &Monitor{System: new(system.System)}
 	for now, want := range map[sim.Time]bool{9: false, 10: true, 19: true, 20: false, 35: true} {
 		if got := p.allows(now, monitor); got != want {

@@ -32,10 +32,10 @@ const (
 	Uneven Assign = "uneven" // at random, as when the kernel wakes any worker that is blocked in accept
 )
 
-// Client returns the configuration of the proxies' cluster client, which has one
+// ClientConfig returns the configuration of the proxies' cluster client, which has one
 // process for each worker. Pods are spread over zones in the same way as the
 // application processes in apps.
-func (c *Config) Client(apps *client.Config) client.Config {
+func (c *Config) ClientConfig(apps *client.Config) client.Config {
 	cfg := c.Config
 	cfg.Processes, cfg.Cores, cfg.Pipelined = c.Pods*c.Workers, 1, true
 	cfg.Zones = nil

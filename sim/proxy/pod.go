@@ -63,7 +63,7 @@ func (pd *pod) Wake(now sim.Time) {
 		switch w := &pd.workers[i]; {
 		case m.Sent < pd.startedAt: // sent on a connection from before the crash
 			pd.resetConn(now, ref, m)
-		case m.Kind == wire.Reply && p.request(ref).cacheHit:
+		case m.Kind == wire.MsgReply && p.request(ref).cacheHit:
 			pd.replyInOrder(now, ref, m)
 		case w.running && ref == w.current:
 			pd.finishMessage(now, i, ref, m)
@@ -76,7 +76,7 @@ func (pd *pod) Wake(now sim.Time) {
 // enqueue gives a request or reply to worker i and wakes the worker.
 func (pd *pod) enqueue(now sim.Time, i uint16, ref sim.Ref, m *wire.Message) {
 	p, w := pd.proxy, &pd.workers[i]
-	if m.Kind == wire.Request {
+	if m.Kind == wire.MsgRequest {
 		*p.request(ref) = requestState{arrived: now}
 		p.pushUnanswered(ref, m)
 		w.requests.Push(p.sched, ref)
@@ -106,7 +106,7 @@ func (pd *pod) startMessage(now sim.Time, w *worker) {
 	w.running, w.current = true, w.nextQueue().Pop(p.sched)
 	m := p.sched.At(w.current)
 	cost := p.serviceTime.At(p.serviceDraws.At(uint64(m.ID))) / 2
-	if m.Kind == wire.Reply {
+	if m.Kind == wire.MsgReply {
 		cost *= time.Duration(p.request(w.current).commands)
 	}
 	p.sched.Post(now.Add(cost), pd.id, w.current)
@@ -117,11 +117,11 @@ func (pd *pod) startMessage(now sim.Time, w *worker) {
 func (pd *pod) finishMessage(now sim.Time, i uint16, ref sim.Ref, m *wire.Message) {
 	p, w := pd.proxy, &pd.workers[i]
 	w.running = false
-	if m.Kind == wire.Request {
+	if m.Kind == wire.MsgRequest {
 		p.request(ref).forwardedIndex = len(pd.forwarded)
 		pd.forwarded = append(pd.forwarded, ref)
 		p.backend.Serve(now, ref, pd.process(int(i)))
-		p.request(ref).cacheHit = m.Kind == wire.Reply // only a hit completes during Serve
+		p.request(ref).cacheHit = m.Kind == wire.MsgReply // only a hit completes during Serve
 	} else {
 		pd.replyInOrder(now, ref, m)
 	}
@@ -159,10 +159,10 @@ func (pd *pod) removeForwarded(i int) {
 
 // resetConn fails m with a connection error.
 func (pd *pod) resetConn(now sim.Time, ref sim.Ref, m *wire.Message) {
-	if m.Kind == wire.Reply && m.Verdict == wire.OK && m.Command == wire.GET && m.Flags&wire.Copied != 0 {
-		pd.proxy.copies.Forget(m.Copy)
+	if m.Kind == wire.MsgReply && m.Status == wire.OK && m.Command == wire.GET && m.Flags&wire.FlagCached != 0 {
+		pd.proxy.copies.Forget(m.CopyID)
 	}
-	m.Kind, m.Verdict, m.Wait, m.Work = wire.Reply, wire.Connection, 0, 0
+	m.Kind, m.Status, m.QueueTime, m.ExecTime = wire.MsgReply, wire.ConnectionError, 0, 0
 	*pd.proxy.request(ref) = requestState{arrived: now}
 	pd.sendReply(now, ref, m)
 }
@@ -186,20 +186,20 @@ func (p *Proxy) Crash(now sim.Time, index int) {
 	}
 	pd.idleCores, pd.runQueue = p.cores(), sim.Ring[uint16]{}
 	for _, ref := range pd.forwarded {
-		if m := p.sched.At(ref); m.Kind != wire.Closed {
+		if m := p.sched.At(ref); m.Kind != wire.MsgClosed {
 			// The cluster client still refers to m, so the error goes out in a copy.
 			errRef, errMsg := p.sched.New()
 			*errMsg = *m
-			m.Kind = wire.Closed
+			m.Kind = wire.MsgClosed
 			pd.resetConn(now, errRef, errMsg)
 		}
 	}
 	p.reassignWorkers(now, index)
 }
 
-// Busy returns the time for which each worker of each pod has been running or
+// WorkerBusyTimes returns the time for which each worker of each pod has been running or
 // waiting for a core within the measured span.
-func (p *Proxy) Busy() (busy []time.Duration) {
+func (p *Proxy) WorkerBusyTimes() (busy []time.Duration) {
 	for _, pd := range p.pods {
 		for _, w := range pd.workers {
 			pd.sleep(p.sched.Now(), &w) // on a copy, to include the current busy period
@@ -209,8 +209,8 @@ func (p *Proxy) Busy() (busy []time.Duration) {
 	return busy
 }
 
-// Held calls f for every message that a pod holds outside the scheduler's mailboxes.
-func (p *Proxy) Held(f func(*wire.Message)) {
+// EachHeld calls f for every message that a pod holds outside the scheduler's mailboxes.
+func (p *Proxy) EachHeld(f func(*wire.Message)) {
 	visit := func(ref sim.Ref) { f(p.sched.At(ref)) }
 	for _, pd := range p.pods {
 		for i := range pd.workers {

@@ -78,14 +78,14 @@ func New(sched *sim.Scheduler[wire.Message], c Config, apps client.Config, links
 		p.pods = append(p.pods, newPod(p, i))
 		p.net.RouteVia(sim.ActorID(i), p.pods[i].id)
 	}
-	p.Applications = client.New(sched, p.net, appClientConfig(apps), client.Shape{Primaries: 1}, seed, nil)
+	p.Applications = client.New(sched, p.net, appClientConfig(apps), client.Topology{Primaries: 1}, seed, nil)
 	p.Applications.SetBalancer(p)
 	return p
 }
 
-// Serve prepares the pods for the workloads that have been added to Applications.
+// AttachWorkloads prepares the pods for the workloads that have been added to Applications.
 // The batching function says how to split each workload's multi-key requests.
-func (p *Proxy) Serve(batching func(workload int) client.Batching) {
+func (p *Proxy) AttachWorkloads(batching func(workload int) client.Batching) {
 	p.Recorders = p.backend.RelayFor(p, p.Applications, batching)
 }
 

@@ -30,14 +30,14 @@ func newHarness(workers, cpus int) *harness {
 	sched, links, apps := sim.NewScheduler[wire.Message](), network.Config{}, client.Config{Processes: 1, Pipelined: true}
 	c := Config{Pods: 1, Workers: workers, CPUs: cpus, Time: sim.Constant(2 * time.Millisecond), Assign: Even,
 		Config: client.Config{ReadFrom: client.FromPrimary, SlotMap: client.SlotMapCurrent}}
-	backendConfig, span := c.Client(&apps), metrics.NewSpan(0, 100*ms)
+	backendConfig, span := c.ClientConfig(&apps), metrics.NewSpan(0, 100*ms)
 	h := &harness{inner: network.New(sched, links, 1, 2, backendConfig.Processes)}
 	sched.Register(&node{h, 0, ms / 10})
 	sched.Register(&node{h, 1, 10 * ms})
-	backend := client.New(sched, h.inner, backendConfig, client.Shape{Primaries: 2}, 1, nil)
+	backend := client.New(sched, h.inner, backendConfig, client.Topology{Primaries: 2}, 1, nil)
 	h.Proxy = New(sched, c, apps, links, backend, nil, 1, span)
-	h.Applications.Add(client.Demand{}, span)
-	h.Serve(func(int) client.Batching { return client.Batching{} })
+	h.Applications.Add(client.Workload{}, span)
+	h.AttachWorkloads(func(int) client.Batching { return client.Batching{} })
 	h.net.SetClient(0, h)
 	return h
 }
@@ -50,8 +50,8 @@ func (h *harness) request(n int, conn uint32, node sim.ActorID) {
 	h.net.ToNode(0, h.Node(conn), ref, m)
 }
 
-// Early logs a reply to the application.
-func (h *harness) Early(at sim.Time, m *wire.Message) bool {
+// TryComplete logs a reply to the application.
+func (h *harness) TryComplete(at sim.Time, m *wire.Message) bool {
 	h.record(at, "reply", m)
 	return true
 }
@@ -79,7 +79,7 @@ type node struct {
 func (n *node) Wake(now sim.Time) {
 	for ref, m, _ := n.sched.Take(n.id); m != nil; ref, m, _ = n.sched.Take(n.id) {
 		n.record(now, "request", m)
-		m.Kind = wire.Reply
+		m.Kind = wire.MsgReply
 		n.inner.ToClient(now+n.delay, n.id, ref, m, m.Bytes())
 	}
 }

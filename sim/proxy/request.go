@@ -40,27 +40,27 @@ func (p *Proxy) Keys(request sim.Ref, buf []wire.KeyRef) []wire.KeyRef {
 
 // Complete implements [client.Relay]. It turns a request into its reply and
 // delivers that to the request's pod at time end.At.
-func (p *Proxy) Complete(request sim.Ref, end *metrics.End, v cache.Value) {
+func (p *Proxy) Complete(request sim.Ref, end *metrics.Outcome, v cache.Value) {
 	m, state := p.sched.At(request), p.request(request)
 	pd := p.pods[p.conns[m.Conn].pod]
 	pd.removeForwarded(state.forwardedIndex)
-	if m.Kind == wire.Closed { // the pod has crashed since
+	if m.Kind == wire.MsgClosed { // the pod has crashed since
 		p.sched.Free(request)
 		return
 	}
-	m.Kind, m.Verdict = wire.Reply, end.Verdict
-	m.Wait, m.Work = end.Blame.ServerWait, end.Blame.Execution
+	m.Kind, m.Status = wire.MsgReply, end.Verdict
+	m.QueueTime, m.ExecTime = end.Breakdown.ServerWait, end.Breakdown.Execution
 	state.commands, state.roundTrips = end.Commands, end.RoundTrips
-	state.redirectTime = end.Blame.Redirect
-	state.clusterTime = end.Blame.Network + end.Blame.ServerWait + end.Blame.Execution
-	if m.Flags&wire.Copied != 0 {
-		m.Flags &^= wire.Nil
+	state.redirectTime = end.Breakdown.Redirect
+	state.clusterTime = end.Breakdown.Network + end.Breakdown.ServerWait + end.Breakdown.Execution
+	if m.Flags&wire.FlagCached != 0 {
+		m.Flags &^= wire.FlagNil
 		if v.Missing {
-			m.Flags |= wire.Nil
+			m.Flags |= wire.FlagNil
 		}
-		m.Copy = 0
+		m.CopyID = 0
 		if m.Command == wire.GET && v.Copy != 0 && end.Verdict == wire.OK {
-			m.Copy = p.copies.Again(v.Copy)
+			m.CopyID = p.copies.Again(v.Copy)
 		}
 	}
 	p.sched.Post(end.At, pd.id, request)
@@ -77,11 +77,11 @@ func (pd *pod) sendReply(now sim.Time, ref sim.Ref, m *wire.Message) {
 // AddProxyTime implements [client.Balancer]. It moves the time spent in the pod
 // and on redirects out of end's network time, and counts the commands that the
 // pod sent in place of the application's one.
-func (p *Proxy) AddProxyTime(m *wire.Message, end *metrics.End) {
+func (p *Proxy) AddProxyTime(m *wire.Message, end *metrics.Outcome) {
 	state := p.request(m.Next)
-	end.Blame.Network -= state.proxyTime + state.redirectTime
-	end.Blame.Redirect += state.redirectTime
-	end.Blame.Proxy = state.proxyTime
+	end.Breakdown.Network -= state.proxyTime + state.redirectTime
+	end.Breakdown.Redirect += state.redirectTime
+	end.Breakdown.Proxy = state.proxyTime
 	end.Commands += state.commands - 1
 	end.RoundTrips += state.roundTrips - 1
 }

@@ -15,7 +15,7 @@ type Effect struct {
 	Kind   EffectKind
 	Slot   slots.Slot
 	Key    wire.Key        // unused for SlotSet
-	End    sim.Time        // for KeyExpires and LockExpires: absolute or relative, as in the command
+	Expiry sim.Time        // for KeyExpires and LockExpires: absolute or relative, as in the command
 	Size   [2]uint32       // for ListResized: element count and total bytes
 	Action wire.SlotAction // for SlotSet
 	Node   slots.Owner     // for SlotSet
@@ -43,8 +43,8 @@ type effectLog struct {
 	list       []Effect
 }
 
-// Note records an effect of the command most recently passed to [State.Feed].
-func (s *State) Note(e Effect) {
+// RecordEffect records an effect of the command most recently passed to [State.Feed].
+func (s *State) RecordEffect(e Effect) {
 	e.offset = s.Offset
 	h := s.currentEffectLog()
 	if len(h.list) == cap(h.list) {

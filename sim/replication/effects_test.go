@@ -24,7 +24,7 @@ func TestEffectsAcrossPromotion(t *testing.T) {
 	late.Join(old)
 	write := func(s *State, key wire.Key) {
 		s.Feed(10, 0)
-		s.Note(Effect{Kind: KeyAdded, Key: key})
+		s.RecordEffect(Effect{Kind: KeyAdded, Key: key})
 	}
 	write(old, 1)
 	write(old, 2)
@@ -49,7 +49,7 @@ func TestEffectsAreTrimmed(t *testing.T) {
 	replica.Join(primary)
 	for key := range wire.Key(100_000) {
 		primary.Feed(10, 0)
-		primary.Note(Effect{Kind: KeyAdded, Key: key})
+		primary.RecordEffect(Effect{Kind: KeyAdded, Key: key})
 		primary.Replicas[0].acked = primary.Offset - 20
 	}
 	if kept := cap(env.effects[primary.history.id].list); kept > 1000 {

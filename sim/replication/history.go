@@ -48,11 +48,11 @@ func (h *history) oldest(offset uint64, size int64) uint64 {
 func (h *history) canPartialResync(id uint32, replicaOffset, offset uint64, size int64) (wire.Reason, bool) {
 	switch {
 	case id == 0:
-		return wire.Empty, false
+		return wire.NeverSynced, false
 	case id != h.id && (id != h.previous || replicaOffset > h.fork), replicaOffset > offset:
-		return wire.OtherHistory, false
+		return wire.HistoryDiverged, false
 	case !h.backlog || replicaOffset < h.oldest(offset, size):
-		return wire.BacklogShort, false
+		return wire.BacklogTooShort, false
 	}
 	return wire.NoReason, true
 }

@@ -21,13 +21,13 @@ func TestPartialResync(t *testing.T) {
 	}{
 		{"up to date", 8, 1500, 1000, wire.NoReason},
 		{"within the backlog", 8, 500, 1000, wire.NoReason},
-		{"one byte before the backlog", 8, 499, 1000, wire.BacklogShort},
-		{"before the backlog was created", 8, 199, 1 << 20, wire.BacklogShort},
+		{"one byte before the backlog", 8, 499, 1000, wire.BacklogTooShort},
+		{"before the backlog was created", 8, 199, 1 << 20, wire.BacklogTooShort},
 		{"old ID at the promotion", 7, 1000, 1000, wire.NoReason},
-		{"old ID past the promotion", 7, 1001, 1000, wire.OtherHistory},
-		{"ahead of the primary", 8, 1501, 1000, wire.OtherHistory},
-		{"unknown ID", 6, 900, 1000, wire.OtherHistory},
-		{"no ID", 0, 0, 1 << 20, wire.Empty},
+		{"old ID past the promotion", 7, 1001, 1000, wire.HistoryDiverged},
+		{"ahead of the primary", 8, 1501, 1000, wire.HistoryDiverged},
+		{"unknown ID", 6, 900, 1000, wire.HistoryDiverged},
+		{"no ID", 0, 0, 1 << 20, wire.NeverSynced},
 	} {
 		reason, ok := promoted.canPartialResync(x.id, x.offset, 1500, x.backlog)
 		if reason != x.want || ok != (x.want == wire.NoReason) {
@@ -39,7 +39,7 @@ func TestPartialResync(t *testing.T) {
 // A partial resync needs a backlog, and creating the backlog again does not reset it.
 func TestBacklog(t *testing.T) {
 	h := history{id: 1}
-	if reason, _ := h.canPartialResync(1, 90, 100, 1000); reason != wire.BacklogShort {
+	if reason, _ := h.canPartialResync(1, 90, 100, 1000); reason != wire.BacklogTooShort {
 		t.Errorf("without a backlog: got %v, want a backlog miss", reason)
 	}
 	h.createBacklog(90)

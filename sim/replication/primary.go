@@ -41,7 +41,7 @@ const (
 // replica is missing, and starts a full sync otherwise.
 func (s *State) syncCommand(now sim.Time, m *wire.Message) {
 	if !s.Primary && !s.InSync() {
-		s.send(m.From, m.Conn, wire.Message{Kind: wire.NotNow})
+		s.send(m.From, m.Conn, wire.Message{Kind: wire.MsgNotReady})
 		return
 	}
 	for i := range s.Replicas {
@@ -51,7 +51,7 @@ func (s *State) syncCommand(now sim.Time, m *wire.Message) {
 	}
 	s.sweep()
 	r := Replica{ID: m.From, conn: m.Conn, ackedAt: now, requestedAt: now, buffered: m.Offset, softSince: sim.Never}
-	reason, ok := s.history.canPartialResync(m.Call, m.Offset, s.Offset, s.backlogSize())
+	reason, ok := s.history.canPartialResync(m.Handle, m.Offset, s.Offset, s.backlogSize())
 	if !ok {
 		r.reason = reason
 		s.Replicas = append(s.Replicas, r)
@@ -61,7 +61,7 @@ func (s *State) syncCommand(now sim.Time, m *wire.Message) {
 	}
 	r.state = online
 	s.Replicas = append(s.Replicas, r)
-	s.send(r.ID, r.conn, wire.Message{Kind: wire.Continue, Call: s.history.id, Offset: s.Offset})
+	s.send(r.ID, r.conn, wire.Message{Kind: wire.MsgContinue, Handle: s.history.id, Offset: s.Offset})
 	s.CatchUp = true
 	s.refreshGoodReplicas(now)
 }
@@ -89,7 +89,7 @@ func (s *State) handleAck(now sim.Time, m *wire.Message) {
 	}
 	r := &s.Replicas[i]
 	r.ackedAt = now
-	if m.Kind == wire.Alive {
+	if m.Kind == wire.MsgReplicaKeepalive {
 		return
 	}
 	r.acked = max(r.acked, m.Offset)
@@ -99,18 +99,18 @@ func (s *State) handleAck(now sim.Time, m *wire.Message) {
 	}
 }
 
-// AskForAcks adds REPLCONF GETACK to the stream on behalf of a client blocked in WAIT
+// RequestAcks adds REPLCONF GETACK to the stream on behalf of a client blocked in WAIT
 // (replicationRequestAckFromSlaves).
-func (s *State) AskForAcks() {
+func (s *State) RequestAcks() {
 	if !s.acksRequested && s.Primary && len(s.Replicas) > 0 {
 		s.acksRequested = true
 		s.Feed(getAckBytes, 0)
 	}
 }
 
-// Acked returns the number of online replicas that have acknowledged offset
+// CountAcks returns the number of online replicas that have acknowledged offset
 // (replicationCountAcksByOffset).
-func (s *State) Acked(offset uint64) (count int) {
+func (s *State) CountAcks(offset uint64) (count int) {
 	for i := range s.Replicas {
 		if r := &s.Replicas[i]; r.state == online && r.acked >= offset {
 			count++
@@ -120,7 +120,7 @@ func (s *State) Acked(offset uint64) (count int) {
 }
 
 // Online returns the number of online replicas.
-func (s *State) Online() int { return s.Acked(0) }
+func (s *State) Online() int { return s.CountAcks(0) }
 
 // refreshGoodReplicas rechecks whether min-replicas-to-write is satisfied
 // (refreshGoodSlavesCount).
@@ -135,7 +135,7 @@ func (s *State) refreshGoodReplicas(now sim.Time) {
 			good++
 		}
 	}
-	s.TooFew = s.Primary && good < s.MinReplicasToWrite
+	s.TooFewReplicas = s.Primary && good < s.MinReplicasToWrite
 }
 
 // replicasCron sends keepalives to replicas that are waiting for a snapshot, and
@@ -145,9 +145,9 @@ func (s *State) replicasCron(now sim.Time) {
 		r := &s.Replicas[i]
 		switch {
 		case r.state == waitStart, r.state == waitEnd && !s.Diskless():
-			s.send(r.ID, r.conn, wire.Message{Kind: wire.Newline})
+			s.send(r.ID, r.conn, wire.Message{Kind: wire.MsgPrimaryKeepalive})
 		case r.state == online && !r.startOnAck && now.Sub(r.ackedAt) > s.ReplTimeout:
-			s.close(r, wire.Silence, true)
+			s.close(r, wire.ReplTimeout, true)
 		case r.state == online:
 			s.checkOutput(now, r)
 		}
@@ -167,7 +167,7 @@ func (s *State) dropReplicas(reason wire.Reason) {
 // notify the replica.
 func (s *State) close(r *Replica, reason wire.Reason, hangUp bool) {
 	r.closed, s.closed = true, true
-	s.Out.Closed = append(s.Out.Closed, Closed{Replica: r.ID, Primary: s.id, Conn: r.conn, HangUp: hangUp,
+	s.Out.Closed = append(s.Out.Closed, ClosedConn{Replica: r.ID, Primary: s.id, Conn: r.conn, HangUp: hangUp,
 		Reason: reason, Sent: r.buffered - uint64(r.output.Bytes)})
 }
 

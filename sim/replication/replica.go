@@ -42,8 +42,8 @@ func (s *State) InSync() bool { return s.Link.state == connected }
 // Idle reports whether the node has no primary set.
 func (s *State) Idle() bool { return s.Link.state == idle }
 
-// Hears reports whether conn is the node's current, established connection to primary.
-func (s *State) Hears(primary sim.ActorID, conn uint32) bool {
+// IsCurrentLink reports whether conn is the node's current, established connection to primary.
+func (s *State) IsCurrentLink(primary sim.ActorID, conn uint32) bool {
 	return conn == s.Link.conn && primary == s.Link.Primary && s.Link.state >= handshake
 }
 
@@ -56,7 +56,7 @@ func (s *State) IsStale() bool { return !s.Primary && !s.InSync() && !s.ReplicaS
 func (s *State) Follow(now sim.Time, primary sim.ActorID) {
 	s.hangUp(now, wire.RoleChange)
 	if s.Primary {
-		s.Primary, s.TooFew, s.Link.DownSince = false, false, 0
+		s.Primary, s.TooFewReplicas, s.Link.DownSince = false, false, 0
 	}
 	if s.ForgetsReplDownSince {
 		s.Link.DownSince = 0
@@ -98,14 +98,14 @@ func (s *State) Connect(now sim.Time) {
 	}
 	l.conn++
 	l.state, l.LastIO = connecting, now
-	s.sendToPrimary(wire.Message{Kind: wire.Syn})
+	s.sendToPrimary(wire.Message{Kind: wire.MsgSyn})
 }
 
 // Break closes the link to the primary and prevents reconnection before until.
 func (s *State) Break(now, until sim.Time) {
 	s.Link.blockedUntil = until
 	if s.Link.state >= connecting {
-		s.hangUp(now, wire.Reset)
+		s.hangUp(now, wire.ConnectionReset)
 	}
 }
 
@@ -130,7 +130,7 @@ func (s *State) linkLost(now sim.Time, reason wire.Reason, hangUp bool) {
 		s.recordEvent(now, wire.EventReplicationLost, s.id, l.Primary, reason, 1)
 	}
 	l.state = toConnect
-	s.Out.Closed = append(s.Out.Closed, Closed{Replica: s.id, Primary: l.Primary, Conn: l.conn, HangUp: hangUp,
+	s.Out.Closed = append(s.Out.Closed, ClosedConn{Replica: s.id, Primary: l.Primary, Conn: l.conn, HangUp: hangUp,
 		Reason: reason})
 }
 
@@ -138,19 +138,19 @@ func (s *State) linkLost(now sim.Time, reason wire.Reason, hangUp bool) {
 func (s *State) sendToPrimary(m wire.Message) { s.send(s.Link.Primary, s.Link.conn, m) }
 
 // sendAck reports the replica's applied offset to the primary (replicationSendAck).
-func (s *State) sendAck() { s.sendToPrimary(wire.Message{Kind: wire.Acked, Offset: s.Offset}) }
+func (s *State) sendAck() { s.sendToPrimary(wire.Message{Kind: wire.MsgReplconfAck, Offset: s.Offset}) }
 
 // handleConnEvent handles the opening, refusal or closing of the link to the primary, and
 // the closing of a replica's connection.
 func (s *State) handleConnEvent(now sim.Time, m *wire.Message) {
 	l := &s.Link
 	switch m.Kind {
-	case wire.Opened:
+	case wire.MsgOpened:
 		l.state, l.LastIO = handshake, now
-		s.sendToPrimary(wire.Message{Kind: wire.Handshake})
-	case wire.Refused:
+		s.sendToPrimary(wire.Message{Kind: wire.MsgHandshake})
+	case wire.MsgRefused:
 		l.state = toConnect
-	case wire.Closed:
+	case wire.MsgClosed:
 		if i := s.Find(m.From, m.Conn); i >= 0 {
 			s.close(&s.Replicas[i], wire.Reason(m.Part), false)
 			s.pruneReplicas(now)
@@ -164,24 +164,24 @@ func (s *State) handleConnEvent(now sim.Time, m *wire.Message) {
 // handlePrimaryMessage handles every message from the primary except stream data.
 func (s *State) handlePrimaryMessage(now sim.Time, m *wire.Message) {
 	l := &s.Link
-	if !s.Hears(m.From, m.Conn) {
+	if !s.IsCurrentLink(m.From, m.Conn) {
 		return
 	}
 	l.LastIO = now
 	switch m.Kind {
-	case wire.Welcome:
+	case wire.MsgHandshakeOK:
 		if step := m.Part + 1; step < handshakeSteps {
-			s.sendToPrimary(wire.Message{Kind: wire.Handshake, Part: step})
+			s.sendToPrimary(wire.Message{Kind: wire.MsgHandshake, Part: step})
 			return
 		}
 		s.sendPsync()
-	case wire.NotNow:
+	case wire.MsgNotReady:
 		s.hangUp(now, wire.NoReason)
-	case wire.Continue:
+	case wire.MsgContinue:
 		s.resume(now, m)
-	case wire.FullResync:
-		l.state, l.received, l.expected, l.snapshot = transfer, 0, m.Value, *m
-	case wire.Snapshot:
+	case wire.MsgFullResync:
+		l.state, l.received, l.expected, l.snapshot = transfer, 0, m.Size, *m
+	case wire.MsgSnapshot:
 		if l.state == transfer {
 			s.receiveSnapshot(m)
 		}
@@ -192,14 +192,14 @@ func (s *State) handlePrimaryMessage(now sim.Time, m *wire.Message) {
 // (slaveTryPartialResynchronization). The primary falls back to a full sync if it cannot
 // supply it.
 func (s *State) sendPsync() {
-	s.sendToPrimary(wire.Message{Kind: wire.Psync, Call: s.history.id, Offset: s.Offset})
+	s.sendToPrimary(wire.Message{Kind: wire.MsgPsync, Handle: s.history.id, Offset: s.Offset})
 }
 
 // resume completes a partial resync after the primary replies +CONTINUE
 // (slaveTryPartialResynchronization).
 func (s *State) resume(now sim.Time, m *wire.Message) {
-	if m.Call != s.history.id {
-		s.history.shiftID(m.Call, s.Offset)
+	if m.Handle != s.history.id {
+		s.history.shiftID(m.Handle, s.Offset)
 	}
 	s.history.createBacklog(s.Offset)
 	s.markLinkUp(now)
@@ -214,8 +214,8 @@ func (s *State) markLinkUp(now sim.Time) {
 // receiveSnapshot handles a snapshot chunk. After the last one, it disconnects the node's
 // own replicas and asks the node to load the snapshot (readSyncBulkPayload).
 func (s *State) receiveSnapshot(m *wire.Message) {
-	s.Link.received += m.Value
-	if m.Flags&wire.Last != 0 {
+	s.Link.received += m.Size
+	if m.Flags&wire.FlagLastPart != 0 {
 		s.dropReplicas(wire.RoleChange)
 		s.snapshot.running, s.Out.Load = false, true
 	}
@@ -229,7 +229,7 @@ func (s *State) Received() int64 { return s.Link.received }
 func (s *State) KeepAlive(now sim.Time) {
 	if SecondsSince(now, s.Link.lastKeepalive) > 0 {
 		s.Link.lastKeepalive = now
-		s.sendToPrimary(wire.Message{Kind: wire.Alive})
+		s.sendToPrimary(wire.Message{Kind: wire.MsgReplicaKeepalive})
 	}
 }
 
@@ -238,7 +238,7 @@ func (s *State) KeepAlive(now sim.Time) {
 func (s *State) Adopt() (from sim.ActorID) {
 	m := &s.Link.snapshot
 	s.Offset = m.Offset
-	s.history.adopt(m.Call, m.Offset)
+	s.history.adopt(m.Handle, m.Offset)
 	return m.From
 }
 
@@ -260,10 +260,10 @@ func (s *State) Loaded(now sim.Time) {
 func (s *State) Apply(now sim.Time, m *wire.Message) {
 	s.Link.LastIO = now
 	if s.Offset = m.Offset; len(s.Replicas) > 0 {
-		s.pending.Bytes += m.Value
-		s.pending.Work += m.Work
+		s.pending.Bytes += m.Size
+		s.pending.Work += m.ExecTime
 	}
-	if m.Flags&wire.GetAck != 0 {
+	if m.Flags&wire.FlagGetAck != 0 {
 		s.sendAck()
 	}
 }
@@ -273,7 +273,7 @@ func (s *State) Apply(now sim.Time, m *wire.Message) {
 func (s *State) replicaCron(now sim.Time) {
 	l := &s.Link
 	if l.state > toConnect && now.Sub(l.LastIO) > s.ReplTimeout {
-		s.hangUp(now, wire.Silence)
+		s.hangUp(now, wire.ReplTimeout)
 	}
 	switch l.state {
 	case toConnect:

@@ -28,8 +28,8 @@ type Env struct {
 	// acknowledgments only on request.
 	Timers           bool
 	PingPeriod       time.Duration // repl-ping-replica-period; must be whole seconds
-	PieceBytes       int64         // maximum stream bytes per write to a replica
-	OnePiecePerCycle bool          // limit each replica to one such write per event loop cycle
+	MaxWriteBytes    int64         // maximum stream bytes per write to a replica
+	OneWritePerCycle bool          // limit each replica to one such write per event loop cycle
 	Seed             uint64
 	Address          func(sim.ActorID) (host string, port int)
 
@@ -42,7 +42,7 @@ type Env struct {
 // Rules holds the replication behavior that varies between server versions.
 type Rules struct {
 	Backlog                   int64 // default repl-backlog-size, in bytes
-	Disk                      bool  // full syncs are disk-based by default
+	DiskSync                  bool  // full syncs are disk-based by default
 	ForgetsHistory            bool  // changing primaries forces a full sync (before Redis 4.0)
 	LoadsHistory              bool  // a primary keeps its replication history across a clean restart
 	ForgetsReplDownSince      bool  // changing primaries resets repl_down_since
@@ -53,17 +53,17 @@ type Rules struct {
 // them in field order and then calls Reset.
 type Out struct {
 	KillChild bool // kill the snapshot child, which no replica needs anymore
-	Closed    []Closed
+	Closed    []ClosedConn
 	// Send holds messages for the replicas and the primary, to be sent before any client
-	// replies. A wire.Syn message opens the connection to the primary.
+	// replies. A wire.MsgSyn message opens the connection to the primary.
 	Send   []wire.Message
 	Events []wire.Event
 	Fork   bool // start a snapshot unless a child is running, then call Forked
 	Load   bool // load the received snapshot, then call Loaded
 }
 
-// A Closed describes a replication connection that has been closed.
-type Closed struct {
+// A ClosedConn describes a replication connection that has been closed.
+type ClosedConn struct {
 	Replica, Primary sim.ActorID
 	Conn             uint32 // connection generation
 	HangUp           bool   // this node closed the connection and must notify the peer
@@ -83,14 +83,14 @@ type State struct {
 	history history
 	Link    Link // connection to the primary, if the node is a replica
 
-	Replicas      []Replica // in connection order
-	closed        bool      // some entries in Replicas are closed
-	CatchUp       bool      // a replica has data pending even if there are no new writes
-	TooFew        bool      // min-replicas-to-write is not met, so writes are rejected
-	acksRequested bool      // REPLCONF GETACK was added in this cycle
-	pending       Part      // added to the stream since the last TakeWritten
-	total         Part      // running total, used to estimate the cost per byte
-	snapshot      snapshot
+	Replicas       []Replica // in connection order
+	closed         bool      // some entries in Replicas are closed
+	CatchUp        bool      // a replica has data pending even if there are no new writes
+	TooFewReplicas bool      // min-replicas-to-write is not met, so writes are rejected
+	acksRequested  bool      // REPLCONF GETACK was added in this cycle
+	pending        Part      // added to the stream since the last TakePending
+	total          Part      // running total, used to estimate the cost per byte
+	snapshot       snapshot
 
 	cronRuns        uint64   // number of replicationCron runs
 	noReplicasSince sim.Time // repl_no_slaves_since
@@ -116,17 +116,17 @@ func (s *State) Join(primary *State) {
 	s.Link = Link{Primary: primary.id, conn: conn, state: connected}
 }
 
-// Step handles a control message or connection event from a replica or from the primary.
+// HandleMessage handles a control message or connection event from a replica or from the primary.
 // Stream data goes to [State.Apply] instead.
-func (s *State) Step(now sim.Time, m *wire.Message) {
+func (s *State) HandleMessage(now sim.Time, m *wire.Message) {
 	switch m.Kind {
-	case wire.Handshake:
-		s.send(m.From, m.Conn, wire.Message{Kind: wire.Welcome, Part: m.Part})
-	case wire.Psync:
+	case wire.MsgHandshake:
+		s.send(m.From, m.Conn, wire.Message{Kind: wire.MsgHandshakeOK, Part: m.Part})
+	case wire.MsgPsync:
 		s.syncCommand(now, m)
-	case wire.Acked, wire.Alive:
+	case wire.MsgReplconfAck, wire.MsgReplicaKeepalive:
 		s.handleAck(now, m)
-	case wire.Opened, wire.Refused, wire.Closed:
+	case wire.MsgOpened, wire.MsgRefused, wire.MsgClosed:
 		s.handleConnEvent(now, m)
 	default:
 		s.handlePrimaryMessage(now, m)
@@ -152,14 +152,14 @@ func (s *State) Cron(now sim.Time, paused bool) {
 // Stop discards the node's connections and in-flight state when its process exits.
 func (s *State) Stop() {
 	for i := range s.Replicas {
-		s.close(&s.Replicas[i], wire.Reset, false)
+		s.close(&s.Replicas[i], wire.ConnectionReset, false)
 	}
 	s.sweep()
 	if !s.Primary {
-		s.Out.Closed = append(s.Out.Closed, Closed{Replica: s.id, Primary: s.Link.Primary})
+		s.Out.Closed = append(s.Out.Closed, ClosedConn{Replica: s.id, Primary: s.Link.Primary})
 	}
 	s.Link = Link{conn: s.Link.conn}
-	s.CatchUp, s.TooFew, s.acksRequested, s.pending, s.snapshot = false, false, false, Part{}, snapshot{}
+	s.CatchUp, s.TooFewReplicas, s.acksRequested, s.pending, s.snapshot = false, false, false, Part{}, snapshot{}
 }
 
 // Restart initializes the state of a restarted process (loadDataFromDisk). The replication
@@ -199,7 +199,7 @@ func (s *State) changeID() {
 
 // send queues m for the peer at the other end of connection conn.
 func (s *State) send(to sim.ActorID, conn uint32, m wire.Message) {
-	m.Owner, m.Conn = slots.Owner(to), conn
+	m.To, m.Conn = slots.Owner(to), conn
 	s.Out.Send = append(s.Out.Send, m)
 }
 

@@ -60,7 +60,7 @@ func (h *harness) exec(c *golden.Case) string {
 	case "write":
 		s.Feed(int64(c.Int("bytes", 100)), time.Microsecond)
 		if c.String("wait") == "yes" {
-			s.AskForAcks()
+			s.RequestAcks()
 		}
 	case "run":
 		for end := h.now.Add(c.Duration("for", time.Second)); h.now < end; {
@@ -95,7 +95,7 @@ func (h *harness) exec(c *golden.Case) string {
 
 func (h *harness) setUp(c *golden.Case) {
 	*h = harness{Env: newEnv(), dataset: int64(c.Int("dataset", 3<<20))}
-	h.ReplBacklogSize, h.Disk = int64(c.Int("backlog", 0)), c.String("disk") == "yes"
+	h.ReplBacklogSize, h.DiskSync = int64(c.Int("backlog", 0)), c.String("disk") == "yes"
 	h.ReplDisklessSyncDelay = c.Duration("delay", h.ReplDisklessSyncDelay)
 	h.ReplicaBufferHard, h.ReplicaBufferSoft = int64(c.Int("hard", 0)), int64(c.Int("soft", 0))
 	h.ReplicaBufferSoftTime = c.Duration("soft_time", h.ReplicaBufferSoftTime)
@@ -113,8 +113,8 @@ func (h *harness) setUp(c *golden.Case) {
 // again.
 func (h *harness) restart(s *State, keep, crashed bool) {
 	for _, other := range h.nodes {
-		if other.Hears(s.id, other.Link.conn) {
-			h.post(s, wire.Message{Kind: wire.Closed, Owner: slots.Owner(other.id), Conn: other.Link.conn})
+		if other.IsCurrentLink(s.id, other.Link.conn) {
+			h.post(s, wire.Message{Kind: wire.MsgClosed, To: slots.Owner(other.id), Conn: other.Link.conn})
 		}
 	}
 	s.Stop()
@@ -139,10 +139,10 @@ func (h *harness) cron() {
 
 // finishSnapshot runs the node's snapshot child to completion.
 func (h *harness) finishSnapshot(s *State) {
-	for more := s.Diskless(); more; more = s.PieceSent() {
+	for more := s.Diskless(); more; more = s.AdvanceChunk() {
 		for i := range s.Replicas {
-			if m, ok := s.NextPiece(i); ok {
-				s.Wrote(h.now, i, &m)
+			if m, ok := s.NextChunk(i); ok {
+				s.MarkSent(h.now, i, &m)
 				h.post(s, m)
 			}
 		}
@@ -158,21 +158,21 @@ func (h *harness) settle() {
 	for busy := true; busy; {
 		busy = false
 		for _, s := range h.nodes {
-			if s.Written() || s.CatchUp {
+			if s.HasPending() || s.CatchUp {
 				s.CatchUp = false
-				part := s.TakeWritten()
+				part := s.TakePending()
 				for i := range s.Replicas {
 					s.FeedReplica(h.now, i, part)
 					h.write(s, i)
 				}
-				s.Fed(h.now)
+				s.FinishFeed(h.now)
 				h.runActions(s)
 			}
 		}
 		if len(h.sent) > 0 {
 			m := h.sent[0]
 			h.sent, busy = h.sent[1:], true
-			h.deliver(h.nodes[m.Owner], &m)
+			h.deliver(h.nodes[m.To], &m)
 		}
 	}
 }
@@ -181,13 +181,13 @@ func (h *harness) write(s *State, i int) {
 	for {
 		m, ok := s.Next(i)
 		space := &h.socketSpace[s.Replicas[i].ID]
-		if !ok || *space >= 0 && *space < m.Value {
+		if !ok || *space >= 0 && *space < m.Size {
 			return
 		}
 		if *space >= 0 {
-			*space -= m.Value
+			*space -= m.Size
 		}
-		s.Wrote(h.now, i, &m)
+		s.MarkSent(h.now, i, &m)
 		h.post(s, m)
 	}
 }
@@ -198,16 +198,16 @@ func (h *harness) post(from *State, m wire.Message) {
 }
 
 func (h *harness) deliver(s *State, m *wire.Message) {
-	if m.Kind == wire.Syn {
-		m.Kind, m.From, m.Owner = wire.Opened, sim.ActorID(m.Owner), slots.Owner(m.From)
-		s = h.nodes[m.Owner]
+	if m.Kind == wire.MsgSyn {
+		m.Kind, m.From, m.To = wire.MsgOpened, sim.ActorID(m.To), slots.Owner(m.From)
+		s = h.nodes[m.To]
 		h.socketSpace[s.id] = -1 // a new socket has no limit
 	} else {
-		fmt.Fprintf(&h.log, "%-5v %d -> %d  %s\n", h.now, m.From, m.Owner, describe(m))
+		fmt.Fprintf(&h.log, "%-5v %d -> %d  %s\n", h.now, m.From, m.To, describe(m))
 	}
-	if m.Kind != wire.Replicate {
-		s.Step(h.now, m)
-	} else if s.Hears(m.From, m.Conn) {
+	if m.Kind != wire.MsgReplicate {
+		s.HandleMessage(h.now, m)
+	} else if s.IsCurrentLink(m.From, m.Conn) {
 		s.Apply(h.now, m)
 	}
 	h.runActions(s)
@@ -222,7 +222,7 @@ func (h *harness) runActions(s *State) {
 			if other == s.id {
 				other = c.Primary
 			}
-			h.post(s, wire.Message{Kind: wire.Closed, Owner: slots.Owner(other), Conn: c.Conn, Part: uint16(c.Reason)})
+			h.post(s, wire.Message{Kind: wire.MsgClosed, To: slots.Owner(other), Conn: c.Conn, Part: uint16(c.Reason)})
 		}
 	}
 	for _, m := range h.Out.Send {
@@ -250,7 +250,7 @@ func (h *harness) state() {
 			role = fmt.Sprintf("replica of %d, in sync: %v", s.Link.Primary, s.InSync())
 		}
 		fmt.Fprintf(&h.log, "node %d  stream %d up to %d, %s", i, s.history.id, s.Offset, role)
-		if s.TooFew {
+		if s.TooFewReplicas {
 			h.log.WriteString(", refuses writes")
 		}
 		h.log.WriteString("\n")
@@ -260,27 +260,27 @@ func (h *harness) state() {
 // describe formats m as an abbreviated version of the Redis protocol message.
 func describe(m *wire.Message) string {
 	switch m.Kind {
-	case wire.Handshake:
+	case wire.MsgHandshake:
 		return [...]string{"PING", "REPLCONF"}[m.Part]
-	case wire.Psync:
-		if m.Call == 0 {
+	case wire.MsgPsync:
+		if m.Handle == 0 {
 			return "PSYNC ? -1"
 		}
-		return fmt.Sprintf("PSYNC stream %d from %d", m.Call, m.Offset)
-	case wire.Continue:
-		return fmt.Sprintf("CONTINUE stream %d", m.Call)
-	case wire.FullResync:
-		return fmt.Sprintf("FULLRESYNC stream %d from %d", m.Call, m.Offset)
-	case wire.Acked:
+		return fmt.Sprintf("PSYNC stream %d from %d", m.Handle, m.Offset)
+	case wire.MsgContinue:
+		return fmt.Sprintf("CONTINUE stream %d", m.Handle)
+	case wire.MsgFullResync:
+		return fmt.Sprintf("FULLRESYNC stream %d from %d", m.Handle, m.Offset)
+	case wire.MsgReplconfAck:
 		return fmt.Sprintf("REPLCONF ACK %d", m.Offset)
-	case wire.Snapshot:
-		return fmt.Sprintf("%d bytes of a snapshot", m.Value)
-	case wire.Replicate:
-		return fmt.Sprintf("%d bytes, up to %d", m.Value, m.Offset)
-	case wire.Closed:
+	case wire.MsgSnapshot:
+		return fmt.Sprintf("%d bytes of a snapshot", m.Size)
+	case wire.MsgReplicate:
+		return fmt.Sprintf("%d bytes, up to %d", m.Size, m.Offset)
+	case wire.MsgClosed:
 		return fmt.Sprintf("closed: %v", wire.Reason(m.Part))
 	}
-	names := map[wire.Kind]string{wire.Welcome: "OK", wire.NotNow: "NOMASTERLINK", wire.Newline: "newline"}
+	names := map[wire.Kind]string{wire.MsgHandshakeOK: "OK", wire.MsgNotReady: "NOMASTERLINK", wire.MsgPrimaryKeepalive: "newline"}
 	return names[m.Kind]
 }
 
@@ -296,9 +296,9 @@ func TestWaitCountsAcks(t *testing.T) {
 	h.nodes[2].Join(primary)
 	offset := primary.Feed(100, 0)
 	h.socketSpace[2] = 0
-	primary.AskForAcks()
+	primary.RequestAcks()
 	h.settle()
-	if got := primary.Acked(offset); got != 1 {
+	if got := primary.CountAcks(offset); got != 1 {
 		t.Errorf("%d replicas acknowledged the write, want 1", got)
 	}
 }
@@ -318,14 +318,14 @@ func TestOutputLimit(t *testing.T) {
 	since := sim.Never
 	var at []int
 	for second, bytes := range []int64{40, 60, 60, 40, 60, 60, 60, 60} {
-		if Exceeds(sim.Time(second), bytes, &since, 100, 50, 2) {
+		if ExceedsOutputLimit(sim.Time(second), bytes, &since, 100, 50, 2) {
 			at = append(at, second)
 		}
 	}
 	if !slices.Equal(at, []int{7}) {
 		t.Errorf("soft limit triggered at %v, want [7]", at)
 	}
-	if !Exceeds(0, 100, &since, 100, 0, 0) {
+	if !ExceedsOutputLimit(0, 100, &since, 100, 0, 0) {
 		t.Error("hard limit did not trigger immediately")
 	}
 }

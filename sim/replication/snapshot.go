@@ -25,7 +25,7 @@ func (s *State) Diskless() bool {
 	if d := s.ReplDisklessSync; d != nil {
 		return *d
 	}
-	return !s.Disk
+	return !s.DiskSync
 }
 
 // fullSync starts a full sync for the newly connected replica i. The replica joins a
@@ -79,27 +79,27 @@ func (s *State) sendFullResync(now sim.Time, r *Replica) {
 	if s.Diskless() {
 		size = 0
 	}
-	s.send(r.ID, r.conn, wire.Message{Kind: wire.FullResync, Call: s.history.id, Offset: r.snapshotOffset, Value: size})
+	s.send(r.ID, r.conn, wire.Message{Kind: wire.MsgFullResync, Handle: s.history.id, Offset: r.snapshotOffset, Size: size})
 	s.recordEvent(now, wire.EventFullResync, r.ID, s.id, r.reason, s.snapshot.bytes)
 }
 
-// GetsFile reports whether a snapshot file is being sent to the replica. If so, the node
+// ReceivingFile reports whether a snapshot file is being sent to the replica. If so, the node
 // should write to its socket whenever the socket is writable.
-func (r *Replica) GetsFile() bool { return r.state == sendBulk }
+func (r *Replica) ReceivingFile() bool { return r.state == sendBulk }
 
 // nextChunk returns the next snapshot chunk for a replica that still needs left bytes.
 func (s *State) nextChunk(r *Replica, left int64) wire.Message {
-	m := wire.Message{Kind: wire.Snapshot, Owner: slots.Owner(r.ID), Conn: r.conn,
-		Value: min(left, snapshotChunkBytes)}
-	if m.Value == left {
-		m.Flags = wire.Last
+	m := wire.Message{Kind: wire.MsgSnapshot, To: slots.Owner(r.ID), Conn: r.conn,
+		Size: min(left, snapshotChunkBytes)}
+	if m.Size == left {
+		m.Flags = wire.FlagLastPart
 	}
 	return m
 }
 
-// NextPiece returns the current chunk of a diskless snapshot, or false if replica i does
+// NextChunk returns the current chunk of a diskless snapshot, or false if replica i does
 // not need it.
-func (s *State) NextPiece(i int) (m wire.Message, ok bool) {
+func (s *State) NextChunk(i int) (m wire.Message, ok bool) {
 	r := &s.Replicas[i]
 	if r.state != waitEnd || r.snapshotLeft != s.snapshot.left {
 		return m, false
@@ -107,18 +107,18 @@ func (s *State) NextPiece(i int) (m wire.Message, ok bool) {
 	return s.nextChunk(r, r.snapshotLeft), true
 }
 
-// SnapshotSent returns the fraction of a diskless snapshot that has been sent, from 0 to 1.
-func (s *State) SnapshotSent() float64 {
+// SnapshotProgress returns the fraction of a diskless snapshot that has been sent, from 0 to 1.
+func (s *State) SnapshotProgress() float64 {
 	return 1 - float64(s.snapshot.left)/float64(max(1, s.snapshot.bytes))
 }
 
-// PieceSize returns the size in bytes of the current chunk of a diskless snapshot.
-func (s *State) PieceSize() int64 { return min(s.snapshot.left, snapshotChunkBytes) }
+// ChunkSize returns the size in bytes of the current chunk of a diskless snapshot.
+func (s *State) ChunkSize() int64 { return min(s.snapshot.left, snapshotChunkBytes) }
 
-// PieceSent advances a diskless snapshot after every replica has been sent the current
+// AdvanceChunk advances a diskless snapshot after every replica has been sent the current
 // chunk. It reports whether more chunks remain.
-func (s *State) PieceSent() bool {
-	s.snapshot.left -= s.PieceSize()
+func (s *State) AdvanceChunk() bool {
+	s.snapshot.left -= s.ChunkSize()
 	return s.snapshot.left > 0
 }
 

@@ -33,7 +33,7 @@ func (s *State) checkSubjectivelyDown(node slots.Owner) {
 		p.downSince = s.now
 		s.logEvent(wire.EventSDown, node, 0, 0)
 	case !down && p.down:
-		s.logEvent(wire.EventSUp, node, 0, 0)
+		s.logEvent(wire.EventSDownCleared, node, 0, 0)
 	}
 	p.down = down
 }
@@ -55,7 +55,7 @@ func (s *State) checkObjectivelyDown() {
 	case down && !s.odown:
 		s.logEvent(wire.EventODown, s.primary, int64(votes), int64(s.env.quorum()))
 	case !down && s.odown:
-		s.logEvent(wire.EventOUp, s.primary, 0, 0)
+		s.logEvent(wire.EventODownCleared, s.primary, 0, 0)
 	}
 	s.odown = down
 }

@@ -70,7 +70,7 @@ func (s *State) Failover(now sim.Time, out *Out) {
 	s.enter(now, out)
 	switch {
 	case s.failover.stage != noFailover:
-		s.logEvent(wire.EventRefused, s.primary, int64(wire.InProgress), 0)
+		s.logEvent(wire.EventRefused, s.primary, int64(wire.FailoverInProgress), 0)
 	case s.chooseReplica() == slots.None:
 		s.abort(wire.NoGoodReplica)
 	default:

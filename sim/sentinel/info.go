@@ -34,7 +34,7 @@ func (s *State) refreshInfo(node slots.Owner, info *Info) {
 	}
 	if !info.IsPrimary && p.reconf == reconfSent && info.Follows == s.failover.promoted {
 		p.reconf = reconfInProgress
-		s.logEvent(wire.EventReconfUnderWay, node, 0, 0)
+		s.logEvent(wire.EventReconfInProgress, node, 0, 0)
 	}
 	if p.reconf == reconfInProgress && info.LinkUp {
 		p.reconf = reconfDone

@@ -91,9 +91,9 @@ func (s *State) Receive(now sim.Time, from slots.Owner, link uint8, m *Message, 
 		return
 	case Hello:
 		s.readHello(from, m)
-		s.reply(from, link, Message{Kind: Published})
+		s.reply(from, link, Message{Kind: HelloReply})
 		return
-	case Heard:
+	case HelloDelivery:
 		s.readHello(m.From, m)
 		return
 	}
@@ -106,9 +106,9 @@ func (s *State) Receive(now sim.Time, from slots.Owner, link uint8, m *Message, 
 		p.lastAvail, p.lastPong, p.pingPendingSince = s.now, s.now, sim.Never
 	case Busy:
 		p.lastPong = s.now // the instance replied but does not count as available
-	case Report:
+	case InfoReply:
 		s.refreshInfo(from, &m.Info)
-	case Published:
+	case HelloReply:
 		p.lastHello = s.now
 	case IsDownReply:
 		s.readVote(from, m)

@@ -31,11 +31,11 @@ const (
 	Ping          Kind = iota // PING
 	Pong                      // a valid reply to PING: PONG, or an error such as LOADING
 	Busy                      // a BUSY error from a server that is running a long script
-	AskInfo                   // INFO
-	Report                    // reply to INFO
+	InfoRequest               // INFO
+	InfoReply                 // reply to INFO
 	Hello                     // PUBLISH __sentinel__:hello
-	Published                 // reply to PUBLISH
-	Heard                     // a hello message as delivered to subscribers
+	HelloReply                // reply to PUBLISH
+	HelloDelivery             // a hello message as delivered to subscribers
 	IsDownRequest             // SENTINEL is-master-down-by-addr
 	IsDownReply               // reply to SENTINEL is-master-down-by-addr
 	ReplicaOf                 // REPLICAOF, CONFIG REWRITE and CLIENT KILL, in one transaction
@@ -43,8 +43,8 @@ const (
 
 // messageBytes holds the size of each kind of message on the wire. The INFO reply was measured
 // on Redis 7.0.15.
-var messageBytes = [...]uint32{Ping: 14, Pong: 7, Busy: 84, AskInfo: 14, Report: 5024, Hello: 170, Published: 4,
-	Heard:         190,
+var messageBytes = [...]uint32{Ping: 14, Pong: 7, Busy: 84, InfoRequest: 14, InfoReply: 5024, Hello: 170, HelloReply: 4,
+	HelloDelivery: 190,
 	IsDownRequest: 150, IsDownReply: 60, ReplicaOf: 280}
 
 // Bytes returns the size of the message on the wire.

@@ -54,10 +54,10 @@ type Env struct {
 	Config
 	Seed    uint64
 	Servers int
-	// Save returns the time it takes to write the configuration to disk, given a random draw
+	// SaveLatency returns the time it takes to write the configuration to disk, given a random draw
 	// (sentinelFlushConfig). The Sentinel blocks for that long. If Save is nil, writes are
 	// instantaneous.
-	Save func(draw uint64) time.Duration
+	SaveLatency func(draw uint64) time.Duration
 	Messages
 }
 

@@ -182,9 +182,9 @@ func (s *State) logEvent(kind wire.EventKind, about slots.Owner, a, b int64) {
 // save advances the clock by the time it takes to write the configuration to disk
 // (sentinelFlushConfig).
 func (s *State) save() {
-	if s.env.Save == nil {
+	if s.env.SaveLatency == nil {
 		return
 	}
 	draw := sim.NewStream(s.env.Seed, "sentinel/save").At(uint64(s.out.At))
-	s.setClock(s.out.At.Add(s.env.Save(draw)))
+	s.setClock(s.out.At.Add(s.env.SaveLatency(draw)))
 }

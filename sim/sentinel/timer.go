@@ -41,7 +41,7 @@ func (s *State) handleInstance(node slots.Owner) {
 			return
 		}
 		s.tiltStart = sim.Never
-		s.logEvent(wire.EventTiltOver, slots.None, 0, 0)
+		s.logEvent(wire.EventTiltEnd, slots.None, 0, 0)
 	}
 	s.checkSubjectivelyDown(node)
 	if node != s.primary {
@@ -67,7 +67,7 @@ func (s *State) sendPeriodic(node slots.Owner) {
 		period = fastInfoPeriod
 	}
 	if s.env.isServer(node) && s.since(p.infoAt) > period {
-		s.send(node, Message{Kind: AskInfo})
+		s.send(node, Message{Kind: InfoRequest})
 	}
 	pingEvery := min(s.env.DownAfter, pingPeriod)
 	if s.since(p.lastPong) > pingEvery && s.since(p.lastPing) > pingEvery/2 {

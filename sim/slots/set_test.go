@@ -6,7 +6,7 @@ import (
 )
 
 func TestSet(t *testing.T) {
-	table, want := Whole(0), []Slot{0, 63, 64, Count - 1}
+	table, want := SingleOwner(0), []Slot{0, 63, 64, Count - 1}
 	for _, slot := range want {
 		table[slot] = 1
 	}
@@ -14,7 +14,7 @@ func TestSet(t *testing.T) {
 	if got := slices.Collect(s.All); !slices.Equal(got, want) || s.Len() != len(want) {
 		t.Errorf("%d slots: %v, want %v", s.Len(), got, want)
 	}
-	if *Whole(0).Owned(0).Without(s) != *table.Owned(0) {
+	if *SingleOwner(0).Owned(0).Without(s) != *table.Owned(0) {
 		t.Error("all slots minus node 1's slots do not equal node 0's slots")
 	}
 	if s.Remove(63); s.Has(63) || !s.Has(64) {

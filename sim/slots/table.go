@@ -42,8 +42,8 @@ func Even(n int) *Table {
 	return t
 }
 
-// Whole returns a table in which every slot belongs to owner.
-func Whole(owner Owner) *Table {
+// SingleOwner returns a table in which every slot belongs to owner.
+func SingleOwner(owner Owner) *Table {
 	t := new(Table)
 	for s := range t {
 		t[s] = owner

@@ -11,8 +11,8 @@ import (
 // primary with a single slot gets plenty of tags.
 const maxTries = 1 << 22
 
-// Found is a hash tag together with its slot and that slot's owner.
-type Found struct {
+// FoundTag is a hash tag together with its slot and that slot's owner.
+type FoundTag struct {
 	Tag   string // without the braces; use it in a key as "{" + Tag + "}"
 	Slot  Slot
 	Owner Owner
@@ -26,7 +26,7 @@ type Found struct {
 // Tags returns an error if template does not contain exactly one %d or contains '}', if either
 // count is not positive, if a primary owns no slots, or if about four million candidates are
 // not enough.
-func Tags(template string, table *Table, primaries, perPrimary int) (tags []Found, tried int, err error) {
+func Tags(template string, table *Table, primaries, perPrimary int) (tags []FoundTag, tried int, err error) {
 	before, after, err := cutTemplate(template)
 	if err != nil {
 		return nil, 0, err
@@ -48,7 +48,7 @@ func Tags(template string, table *Table, primaries, perPrimary int) (tags []Foun
 			continue
 		}
 		found[owner]++
-		tags = append(tags, Found{tag, slot, owner})
+		tags = append(tags, FoundTag{tag, slot, owner})
 	}
 	return tags, tried, nil
 }

@@ -24,7 +24,7 @@ import (
 // A System is a cluster and its clients. It exposes the true state of every component,
 // whereas each node and client has only its own, possibly stale, view.
 type System struct {
-	Shape     client.Shape
+	Shape     client.Topology
 	Span      metrics.Span // measured interval
 	Sched     *sim.Scheduler[wire.Message]
 	Net       *network.Network
@@ -39,15 +39,15 @@ type System struct {
 	Keys      keyspace.Dataset
 }
 
-// Joined reports whether id is an initial node or a Sentinel, as opposed to a node that is
+// IsInitial reports whether id is an initial node or a Sentinel, as opposed to a node that is
 // added during the run.
-func (s *System) Joined(id int) bool { return id < s.Shape.Original() || id >= s.Shape.Nodes() }
+func (s *System) IsInitial(id int) bool { return id < s.Shape.InitialNodes() || id >= s.Shape.Nodes() }
 
 // IsIsolated reports whether node id knows none of the other nodes, for example because its
 // CLUSTER MEET handshake timed out. It returns false in a single-node cluster.
 func (s *System) IsIsolated(id int) bool {
 	for other := range s.Nodes {
-		if other != id && s.Nodes[id].State().Knows(slots.Owner(other)) {
+		if other != id && s.Nodes[id].GossipState().Knows(slots.Owner(other)) {
 			return false
 		}
 	}
@@ -58,7 +58,7 @@ func (s *System) IsIsolated(id int) bool {
 // joined the cluster.
 func (s *System) Primaries() (primaries []slots.Owner) {
 	for id, n := range s.Nodes {
-		if n.Up() && n.PrimaryOf() == slots.Owner(id) && (s.Joined(id) || !s.IsIsolated(id)) {
+		if n.Up() && n.PrimaryOf() == slots.Owner(id) && (s.IsInitial(id) || !s.IsIsolated(id)) {
 			primaries = append(primaries, slots.Owner(id))
 		}
 	}
@@ -77,7 +77,7 @@ func (s *System) OwnerOf(slot slots.Slot) slots.Owner {
 	votes := append(make([]int, 0, 32), make([]int, len(s.Nodes)+1)...) // avoids allocation in small clusters
 	for id, n := range s.Nodes {
 		if n.Up() {
-			owner := min(int(n.View()[slot]), len(s.Nodes))
+			owner := min(int(n.SlotMap()[slot]), len(s.Nodes))
 			if votes[owner]++; owner == id {
 				votes[owner] += len(s.Nodes)
 			}
@@ -126,11 +126,11 @@ func (s *System) ReplicaOf(slot slots.Slot, j int) int {
 // 0.1", "added 0" or "sentinel 2". The name reflects the node's initial role and does not
 // change after a failover.
 func (s *System) NodeName(id int) string {
-	switch primary, replica := s.Shape.Place(id); {
+	switch primary, replica := s.Shape.ShardOf(id); {
 	case id >= s.Shape.Nodes():
 		return fmt.Sprintf("sentinel %d", id-s.Shape.Nodes())
 	case primary < 0:
-		return fmt.Sprintf("added %d", id-s.Shape.Original())
+		return fmt.Sprintf("added %d", id-s.Shape.InitialNodes())
 	case replica < 0:
 		return fmt.Sprintf("primary %d", primary)
 	default:

@@ -19,13 +19,13 @@ type SlotAction uint8
 
 // The actions.
 const (
-	Migrating SlotAction = iota // start migrating the slot to a node
-	Importing                   // start importing the slot from a node
-	Stable                      // clear the migrating or importing state
-	ToNode                      // NODE: assign the slot to a node
+	Migrating    SlotAction = iota // start migrating the slot to a node
+	Importing                      // start importing the slot from a node
+	Stable                         // clear the migrating or importing state
+	AssignToNode                   // NODE: assign the slot to a node
 )
 
-var actionNames = [...]string{Migrating: "MIGRATING", Importing: "IMPORTING", Stable: "STABLE", ToNode: "NODE"}
+var actionNames = [...]string{Migrating: "MIGRATING", Importing: "IMPORTING", Stable: "STABLE", AssignToNode: "NODE"}
 
 // String returns the name of the subcommand.
 func (a SlotAction) String() string { return actionNames[a] }
@@ -36,26 +36,26 @@ type Refusal uint8
 
 // The refusals.
 const (
-	Accepted         Refusal = iota // the command succeeded
-	OnlyPrimaries                   // SETSLOT: the node is a replica
-	NotOwner                        // MIGRATING: the node does not own the slot
-	AlreadyOwner                    // IMPORTING: the node already owns the slot
-	UnknownPeer                     // MIGRATING or IMPORTING: the peer is unknown
-	UnknownNode                     // the node named in the command is unknown
-	TargetNotPrimary                // SETSLOT: the peer is a replica
-	HoldsKeys                       // NODE: the node would give away a slot that still has keys
-	Busy                            // ADDSLOTS: the slot already has an owner
-	Unassigned                      // DELSLOTS: the slot has no owner
-	Itself                          // REPLICATE: the peer is the node itself
-	OfReplica                       // REPLICATE: the peer is a replica
-	HoldsSlots                      // REPLICATE: the node is a primary with slots
-	ForgetsItself                   // FORGET: the peer is the node itself
-	ForgetsPrimary                  // FORGET: the peer is the node's primary
-	ToReplica                       // FAILOVER: the node is a primary
-	PrimaryUnknown                  // FAILOVER: the replica does not know its primary
-	NeedsForce                      // FAILOVER: the primary is unreachable and FORCE was not given
-	InProgress                      // SENTINEL FAILOVER: a failover is already in progress
-	NoProcess                       // the node is not running
+	Accepted           Refusal = iota // the command succeeded
+	OnlyPrimaries                     // SETSLOT: the node is a replica
+	NotOwner                          // MIGRATING: the node does not own the slot
+	AlreadyOwner                      // IMPORTING: the node already owns the slot
+	UnknownPeer                       // MIGRATING or IMPORTING: the peer is unknown
+	UnknownNode                       // the node named in the command is unknown
+	TargetNotPrimary                  // SETSLOT: the peer is a replica
+	HoldsKeys                         // NODE: the node would give away a slot that still has keys
+	SlotBusy                          // ADDSLOTS: the slot already has an owner
+	SlotUnassigned                    // DELSLOTS: the slot has no owner
+	ReplicatesSelf                    // REPLICATE: the peer is the node itself
+	ReplicatesReplica                 // REPLICATE: the peer is a replica
+	HoldsSlots                        // REPLICATE: the node is a primary with slots
+	ForgetsSelf                       // FORGET: the peer is the node itself
+	ForgetsPrimary                    // FORGET: the peer is the node's primary
+	FailoverOnPrimary                 // FAILOVER: the node is a primary
+	PrimaryUnknown                    // FAILOVER: the replica does not know its primary
+	NeedsForce                        // FAILOVER: the primary is unreachable and FORCE was not given
+	FailoverInProgress                // SENTINEL FAILOVER: a failover is already in progress
+	NodeNotRunning                    // the node is not running
 )
 
 // Text returns the Redis error message for r, filling in the slot and node ID where the
@@ -77,29 +77,29 @@ func (r Refusal) Text(slot slots.Slot, id string) string {
 	case HoldsKeys:
 		return fmt.Sprintf("ERR Can't assign hashslot %d to a different node while I still hold keys "+
 			"for this hash slot.", slot)
-	case Busy:
+	case SlotBusy:
 		return fmt.Sprintf("ERR Slot %d is already busy", slot)
-	case Unassigned:
+	case SlotUnassigned:
 		return fmt.Sprintf("ERR Slot %d is already unassigned", slot)
-	case Itself:
+	case ReplicatesSelf:
 		return "ERR Can't replicate myself"
-	case OfReplica:
+	case ReplicatesReplica:
 		return "ERR I can only replicate a master, not a replica."
 	case HoldsSlots:
 		return "ERR To set a master the node must be empty and without assigned slots."
-	case ForgetsItself:
+	case ForgetsSelf:
 		return "ERR I tried hard but I can't forget myself..."
 	case ForgetsPrimary:
 		return "ERR Can't forget my master!"
-	case ToReplica:
+	case FailoverOnPrimary:
 		return "ERR You should send CLUSTER FAILOVER to a replica"
 	case PrimaryUnknown:
 		return "ERR I'm a replica but my master is unknown to me"
 	case NeedsForce:
 		return "ERR Master is down or failed, please use CLUSTER FAILOVER FORCE"
-	case InProgress:
+	case FailoverInProgress:
 		return "INPROG Failover already in progress"
-	case NoProcess:
+	case NodeNotRunning:
 		return "Could not connect to Redis"
 	}
 	return "OK"

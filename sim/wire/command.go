@@ -59,7 +59,7 @@ const (
 	SYNCSLOTS         // CLUSTER SYNCSLOTS: sent between the nodes of an atomic migration
 	MIGRATE           // sends keys to another node and blocks until it has stored them
 	RESTORE           // RESTORE-ASKING: stores one key sent by MIGRATE
-	Commands          // the number of commands
+	NumCommands       // the number of commands
 )
 
 // A flag is a property of a command. Flags that also appear in COMMAND INFO have the same
@@ -142,7 +142,7 @@ var (
 //   - HGET, HSET, EXPIRE and SETEX are based on their time per call relative to GET and SET.
 //   - ZINCRBY is based on its time per call relative to INCR, for a set of 1,000 members.
 //   - EVAL costs an MSET and an MGET of its keys, plus 4 µs for the interpreter.
-var commands = [Commands]commandInfo{
+var commands = [NumCommands]commandInfo{
 	GET:      {"GET", reads, "string", getsValue, Cost{Base: 540, Byte: 240}},
 	SET:      {"SET", writes | overwrites, "string", setsValue, Cost{Base: 740, Byte: 470}},
 	INCR:     {"INCR", writes, "string", getsStatus, Cost{Base: 540}},
@@ -204,7 +204,7 @@ func (c *Cost) Of(m *Message) time.Duration {
 		d += time.Duration(m.Keys-1) * c.Key
 	}
 	if c.Byte > 0 {
-		d += time.Duration(c.Byte * int64(m.Keys) * m.Value / 1000)
+		d += time.Duration(c.Byte * int64(m.Keys) * m.Size / 1000)
 	}
 	return d
 }
@@ -226,24 +226,24 @@ func (c Command) Kind() OpKind {
 	return ReadOp
 }
 
-// Multi reports whether c accepts several keys, which must all be in one slot.
-func (c Command) Multi() bool { return c.is(multiKey) }
+// IsMultiKey reports whether c accepts several keys, which must all be in one slot.
+func (c Command) IsMultiKey() bool { return c.is(multiKey) }
 
-// Grows reports whether c may increase memory use, so that a node rejects it when it is
+// DenyOOM reports whether c may increase memory use, so that a node rejects it when it is
 // out of memory (CMD_DENYOOM).
-func (c Command) Grows() bool { return c.is(denyoom) }
+func (c Command) DenyOOM() bool { return c.is(denyoom) }
 
-// Whole reports whether c reads every element of a collection.
-func (c Command) Whole() bool { return c.is(readsAll) }
+// ReadsAll reports whether c reads every element of a collection.
+func (c Command) ReadsAll() bool { return c.is(readsAll) }
 
 // CarriesValues reports whether the request or the reply contains values.
 func (c Command) CarriesValues() bool {
 	return commands[c].sizes.requestValues+commands[c].sizes.replyValues > 0
 }
 
-// Ends reports whether c can set a TTL. It is false for SET, whose EX option is modeled
+// SetsTTL reports whether c can set a TTL. It is false for SET, whose EX option is modeled
 // as SETEX.
-func (c Command) Ends() bool { return c.is(setsTTL) }
+func (c Command) SetsTTL() bool { return c.is(setsTTL) }
 
 // Deletes reports whether c deletes its keys.
 func (c Command) Deletes() bool { return c.is(deletes) }
@@ -254,32 +254,32 @@ func (c Command) Overwrites() bool { return c.is(overwrites) }
 // Resizes reports whether c changes the length of a collection.
 func (c Command) Resizes() bool { return c.is(resizes) }
 
-// Suits reports whether c works on values of the given type, named as by the TYPE
+// AppliesTo reports whether c works on values of the given type, named as by the TYPE
 // command. Redis rejects other types with WRONGTYPE.
-func (c Command) Suits(valueType string) bool {
+func (c Command) AppliesTo(valueType string) bool {
 	return commands[c].valueType == valueType || commands[c].valueType == "any"
 }
 
 // Cost returns the CPU cost of c in Redis 7.0.15.
 func (c Command) Cost() Cost { return commands[c].cost }
 
-// Keyed reports whether c takes keys. Commands without keys are never redirected.
-func (c Command) Keyed() bool { return c.is(keyed) }
+// HasKeys reports whether c takes keys. Commands without keys are never redirected.
+func (c Command) HasKeys() bool { return c.is(keyed) }
 
-// Aimed reports whether clients send c to the owner of a slot. This holds for commands
+// RoutedBySlot reports whether clients send c to the owner of a slot. This holds for commands
 // with keys and for PUBLISH, which clients route by channel even though any node accepts
 // it.
-func (c Command) Aimed() bool { return c.is(keyed | slotRouted) }
+func (c Command) RoutedBySlot() bool { return c.is(keyed | slotRouted) }
 
 // Publishes reports whether c publishes a message to a channel.
 func (c Command) Publishes() bool { return c.is(pubsub) }
 
-// Surveys reports whether c is a query that client libraries use to discover the
+// IsTopologyQuery reports whether c is a query that client libraries use to discover the
 // topology.
-func (c Command) Surveys() bool { return c-ClusterSlots <= InfoReplica-ClusterSlots }
+func (c Command) IsTopologyQuery() bool { return c-ClusterSlots <= InfoReplica-ClusterSlots }
 
-// Tool reports whether c is sent only by administrative tools or by nodes.
-func (c Command) Tool() bool { return c.is(admin) }
+// IsAdmin reports whether c is sent only by administrative tools or by nodes.
+func (c Command) IsAdmin() bool { return c.is(admin) }
 
 // ParseCommand returns the command with the given name, ignoring case. For a member of
 // one of the [Families], it returns the command that models it.

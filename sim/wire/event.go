@@ -41,7 +41,7 @@ type EventKind uint8
 const (
 	// Faults and actions injected by the scenario.
 	EventKill           EventKind = iota // the process exits; A: 1 for a clean shutdown
-	EventLose                            // the host crashes
+	EventHostCrash                       // the host crashes
 	EventRestart                         // the process starts; A: 1 if it kept its data; B: 1 for its first start
 	EventPause                           // the process is paused
 	EventResume                          // the paused process continues
@@ -117,9 +117,9 @@ const (
 
 	// Sentinel events, named after those in Sentinel's log.
 	EventSDown            // +sdown: the Sentinel considers About down
-	EventSUp              // -sdown
+	EventSDownCleared     // -sdown
 	EventODown            // +odown: a quorum considers the primary down; A: number of votes; B: the quorum
-	EventOUp              // -odown
+	EventODownCleared     // -odown
 	EventNewEpoch         // A: epoch
 	EventTryFailover      // About: the primary
 	EventVoteForLeader    // About: the Sentinel voted for; A: epoch
@@ -127,7 +127,7 @@ const (
 	EventSelectedReplica  // About: the replica chosen for promotion
 	EventPromotedReplica  // About: the replica that now reports itself as a primary; A: configEpoch
 	EventReconfSent       // About has been sent REPLICAOF for the new primary
-	EventReconfUnderWay   // About reports that it replicates the new primary
+	EventReconfInProgress // About reports that it replicates the new primary
 	EventReconfDone       // About is in sync with the new primary
 	EventFailoverEnd      // About: the old primary
 	EventFailoverAborted  // About: the primary; Reason
@@ -135,13 +135,13 @@ const (
 	EventConvertToReplica // About wrongly reports itself as a primary and is sent REPLICAOF
 	EventFixReplicaConfig // About replicates the wrong primary and is sent REPLICAOF
 	EventTilt             // the Sentinel's timer was delayed, so it enters TILT mode and only monitors
-	EventTiltOver         // the Sentinel leaves TILT mode
+	EventTiltEnd          // the Sentinel leaves TILT mode
 
-	EventKinds // the number of kinds
+	NumEventKinds // the number of kinds
 )
 
-var eventNames = [EventKinds]string{
-	EventKill: "kill", EventLose: "host-crash", EventRestart: "restart", EventPause: "pause", EventResume: "resume",
+var eventNames = [NumEventKinds]string{
+	EventKill: "kill", EventHostCrash: "host-crash", EventRestart: "restart", EventPause: "pause", EventResume: "resume",
 	EventBlock: "block", EventPartition: "partition", EventHeal: "heal", EventLinkChange: "link-degraded",
 	EventReplicationCut: "replication-cut", EventDisk: "disk", EventFork: "fork",
 	EventPFAIL: "pfail", EventPFAILCleared: "pfail-cleared", EventFAIL: "fail", EventFAILCleared: "fail-cleared",
@@ -164,14 +164,14 @@ var eventNames = [EventKinds]string{
 	EventAtomicStarted:   "atomic-started", EventAtomicSnapshot: "atomic-snapshot",
 	EventAtomicStreaming: "atomic-streaming", EventAtomicPaused: "atomic-paused", EventAtomicDone: "atomic-done",
 	EventAtomicFailed: "atomic-failed",
-	EventSDown:        "sdown", EventSUp: "sdown-cleared", EventODown: "odown", EventOUp: "odown-cleared",
+	EventSDown:        "sdown", EventSDownCleared: "sdown-cleared", EventODown: "odown", EventODownCleared: "odown-cleared",
 	EventNewEpoch: "new-epoch", EventTryFailover: "try-failover", EventVoteForLeader: "vote-for-leader",
 	EventElectedLeader: "elected-leader", EventSelectedReplica: "selected-slave",
 	EventPromotedReplica: "promoted-slave", EventReconfSent: "slave-reconf-sent",
-	EventReconfUnderWay: "slave-reconf-inprog", EventReconfDone: "slave-reconf-done",
+	EventReconfInProgress: "slave-reconf-inprog", EventReconfDone: "slave-reconf-done",
 	EventFailoverEnd: "failover-end", EventFailoverAborted: "failover-abort", EventSwitchPrimary: "switch-master",
 	EventConvertToReplica: "convert-to-slave", EventFixReplicaConfig: "fix-slave-config", EventTilt: "tilt",
-	EventTiltOver: "tilt-over",
+	EventTiltEnd: "tilt-over",
 }
 
 // String returns the name of the kind as it appears in timelines and thresholds.
@@ -194,54 +194,54 @@ type Reason uint8
 const (
 	NoReason Reason = iota
 	// Why the cluster is down.
-	Coverage // a slot has no owner, or its owner has failed
-	Minority // the node cannot reach a majority of the primaries
+	NoCoverage // a slot has no owner, or its owner has failed
+	Minority   // the node cannot reach a majority of the primaries
 	// Why a FAIL flag is cleared.
 	IsReplica  // a replica, or a primary without slots, is reachable again
-	NobodyTook // a primary is reachable and still owns its slots after twice the node timeout
+	NoTakeover // a primary is reachable and still owns its slots after twice the node timeout
 	// Why a replica does not start an election.
-	DataAge    // its data is older than cluster-replica-validity-factor allows
+	DataTooOld // its data is older than cluster-replica-validity-factor allows
 	NoFailover // cluster-replica-no-failover is set
 	// Why a vote is refused.
-	NotVoting    // the voter is a replica or has no slots
-	OldEpoch     // the request's epoch is older than the voter's
-	AlreadyVoted // the voter has already voted in this epoch
-	NotReplica   // the voter does not know the candidate as a replica
-	PrimaryUp    // the voter does not consider the candidate's primary failed
-	VotedShard   // the voter voted for a replica of the same primary within twice the node timeout
-	StaleSlots   // a claimed slot has an owner with a higher configEpoch
+	NotVoting     // the voter is a replica or has no slots
+	OldEpoch      // the request's epoch is older than the voter's
+	AlreadyVoted  // the voter has already voted in this epoch
+	NotReplica    // the voter does not know the candidate as a replica
+	PrimaryUp     // the voter does not consider the candidate's primary failed
+	VotedForShard // the voter voted for a replica of the same primary within twice the node timeout
+	StaleSlots    // a claimed slot has an owner with a higher configEpoch
 	// How a manual failover ends.
-	Won
-	TimedOut
+	FailoverWon
+	FailoverTimedOut
 	// Why a replication link is lost, or a full resync is needed.
-	Reset        // the peer closed the connection or exited
-	RoleChange   // the primary has changed
-	BufferLimit  // the replica's output buffer exceeded its limit
-	Silence      // nothing was received for repl-timeout
-	BacklogShort // the replica's offset is no longer in the backlog
-	OtherHistory // the replica's replication history has diverged from the primary's
-	Empty        // the replica has never synced
+	ConnectionReset // the peer closed the connection or exited
+	RoleChange      // the primary has changed
+	BufferLimit     // the replica's output buffer exceeded its limit
+	ReplTimeout     // nothing was received for repl-timeout
+	BacklogTooShort // the replica's offset is no longer in the backlog
+	HistoryDiverged // the replica's replication history has diverged from the primary's
+	NeverSynced     // the replica has never synced
 	// Why an atomic migration fails.
-	PauseTimeout // the write pause ended before the slots changed owner
-	SlotsLost    // the source no longer owns the slots
-	NotThere     // the peer is not a primary or does not know the task
-	NoMemory     // the target is out of memory
+	PauseTimeout    // the write pause ended before the slots changed owner
+	SlotsLost       // the source no longer owns the slots
+	PeerUnavailable // the peer is not a primary or does not know the task
+	NoMemory        // the target is out of memory
 	// Why a Sentinel aborts a failover.
 	NotElected     // it did not win a majority in time
 	NoGoodReplica  // no replica is both reachable and recent enough
 	ReplicaTimeout // the chosen replica was not promoted in time
-	Reasons        // the number of reasons
+	NumReasons     // the number of reasons
 )
 
-var reasonNames = [Reasons]string{
-	Coverage: "coverage", Minority: "minority", IsReplica: "replica", NobodyTook: "nobody-took-its-slots",
-	DataAge: "data-age", NoFailover: "no-failover",
+var reasonNames = [NumReasons]string{
+	NoCoverage: "coverage", Minority: "minority", IsReplica: "replica", NoTakeover: "nobody-took-its-slots",
+	DataTooOld: "data-age", NoFailover: "no-failover",
 	NotVoting: "not-voting", OldEpoch: "old-epoch", AlreadyVoted: "already-voted", NotReplica: "not-a-replica",
-	PrimaryUp: "primary-is-up", VotedShard: "voted-for-this-shard", StaleSlots: "stale-slots",
-	Won: "won", TimedOut: "timed-out",
-	Reset: "reset", RoleChange: "role-change", BufferLimit: "output-buffer-limit", Silence: "silence",
-	BacklogShort: "backlog-too-short", OtherHistory: "other-history", Empty: "empty",
-	PauseTimeout: "pause-timeout", SlotsLost: "slots-lost", NotThere: "not-there",
+	PrimaryUp: "primary-is-up", VotedForShard: "voted-for-this-shard", StaleSlots: "stale-slots",
+	FailoverWon: "won", FailoverTimedOut: "timed-out",
+	ConnectionReset: "reset", RoleChange: "role-change", BufferLimit: "output-buffer-limit", ReplTimeout: "silence",
+	BacklogTooShort: "backlog-too-short", HistoryDiverged: "other-history", NeverSynced: "empty",
+	PauseTimeout: "pause-timeout", SlotsLost: "slots-lost", PeerUnavailable: "not-there",
 	NoMemory:   "out-of-memory",
 	NotElected: "not-elected", NoGoodReplica: "no-good-slave", ReplicaTimeout: "slave-timeout",
 }

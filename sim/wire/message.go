@@ -21,45 +21,45 @@ type Kind uint8
 const (
 	// Messages between clients and nodes, and the client's timers.
 
-	Request   Kind = iota // a command sent to a node
-	Reply                 // a request returned with its Status
-	Replicate             // Size bytes of the replication stream, ending at Offset, that take ExecTime to apply
-	Freed                 // timer: check the pool of connections from Process to node From for an idle one
-	Next                  // timer: closed-loop worker Handle, or an operator's job, takes its next step
-	Retry                 // timer: the backoff of command Part of operation Handle is over
-	Refresh               // timer: Process refreshes its slot map
-	Flush                 // timer: Process flushes the write buffer of workload Handle
-	CacheFill             // timer: cache fill Handle takes its next step
-	Dial                  // a client's SYN; it returns to the client when it is due for retransmission
-	Dialing               // timer: connection attempt Handle has timed out, or its backoff is over
+	MsgRequest   Kind = iota // a command sent to a node
+	MsgReply                 // a request returned with its Status
+	MsgReplicate             // Size bytes of the replication stream, ending at Offset, that take ExecTime to apply
+	MsgPoolCheck             // timer: check the pool of connections from Process to node From for an idle one
+	MsgNextStep              // timer: closed-loop worker Handle, or an operator's job, takes its next step
+	MsgRetry                 // timer: the backoff of command Part of operation Handle is over
+	MsgRefresh               // timer: Process refreshes its slot map
+	MsgFlush                 // timer: Process flushes the write buffer of workload Handle
+	MsgCacheFill             // timer: cache fill Handle takes its next step
+	MsgDial                  // a client's SYN; it returns to the client when it is due for retransmission
+	MsgDialTimer             // timer: connection attempt Handle has timed out, or its backoff is over
 
 	// Connections between nodes, and a node's messages to itself. From is the sender, To is
 	// the receiver, and Conn is the generation of the link.
 
-	Bus     // a cluster bus packet; Handle identifies its contents
-	Syn     // internal to the network: a TCP handshake in progress
-	Accept  // an incoming connection is ready to be accepted
-	Opened  // an outgoing connection is established
-	Refused // an outgoing connection was refused or timed out
-	Closed  // the peer has closed the connection; Part is the Reason
-	Stall   // block the main thread, using the CPU for ExecTime and sleeping for QueueTime
-	Order   // execute operator command Handle
+	MsgBus          // a cluster bus packet; Handle identifies its contents
+	MsgSyn          // internal to the network: a TCP handshake in progress
+	MsgAccept       // an incoming connection is ready to be accepted
+	MsgOpened       // an outgoing connection is established
+	MsgRefused      // an outgoing connection was refused or timed out
+	MsgClosed       // the peer has closed the connection; Part is the Reason
+	MsgStall        // block the main thread, using the CPU for ExecTime and sleeping for QueueTime
+	MsgAdminCommand // execute operator command Handle
 
 	// Replication and atomic slot migration.
 
-	Handshake  // replica to primary: step Part of the handshake that precedes PSYNC
-	Psync      // replica to primary: PSYNC from Offset of replication ID Handle, or 0 for a full resync
-	Welcome    // primary to replica: handshake step Part succeeded
-	NotNow     // primary to replica: -LOADING or -NOMASTERLINK
-	Continue   // primary to replica: +CONTINUE, with replication ID Handle
-	FullResync // primary to replica: +FULLRESYNC Handle Offset; Size is the snapshot's size, or 0 if diskless
-	Snapshot   // primary to replica: Size bytes of the snapshot
-	Newline    // primary to replica: a keepalive newline
-	Acked      // replica to primary: REPLCONF ACK Offset
-	Alive      // replica to primary: a keepalive newline while it loads the snapshot
-	Room       // network to primary: the socket to replica From is writable again
-	Pipe       // timer: the forked child has written more of the snapshot
-	Synced     // the reply to CLUSTER SYNCSLOTS, queued for the main thread of the node that sent it
+	MsgHandshake        // replica to primary: step Part of the handshake that precedes PSYNC
+	MsgPsync            // replica to primary: PSYNC from Offset of replication ID Handle, or 0 for a full resync
+	MsgHandshakeOK      // primary to replica: handshake step Part succeeded
+	MsgNotReady         // primary to replica: -LOADING or -NOMASTERLINK
+	MsgContinue         // primary to replica: +CONTINUE, with replication ID Handle
+	MsgFullResync       // primary to replica: +FULLRESYNC Handle Offset; Size is the snapshot's size, or 0 if diskless
+	MsgSnapshot         // primary to replica: Size bytes of the snapshot
+	MsgPrimaryKeepalive // primary to replica: a keepalive newline
+	MsgReplconfAck      // replica to primary: REPLCONF ACK Offset
+	MsgReplicaKeepalive // replica to primary: a keepalive newline while it loads the snapshot
+	MsgWritable         // network to primary: the socket to replica From is writable again
+	MsgChildProgress    // timer: the forked child has written more of the snapshot
+	MsgSyncSlotsReply   // the reply to CLUSTER SYNCSLOTS, queued for the main thread of the node that sent it
 )
 
 // A Message is anything one actor sends to another. As in etcd's raft package, a single
@@ -72,48 +72,48 @@ const (
 type Message struct {
 	ID OpID // operation that the message belongs to; also indexes its random draws
 
-	Start   sim.Time // when the operation was due to start
-	First   sim.Time // when the first attempt was sent, before any redirect or retransmission
-	Sent    sim.Time // when the current attempt was sent
-	Arrived sim.Time // when the current attempt reached the node's socket
+	Start     sim.Time // when the operation was due to start
+	FirstSent sim.Time // when the first attempt was sent, before any redirect or retransmission
+	Sent      sim.Time // when the current attempt was sent
+	Arrived   sim.Time // when the current attempt reached the node's socket
 
-	Wait time.Duration // time spent at the node, excluding ExecTime
-	Work time.Duration // CPU time that the node's main thread spends executing the message
+	QueueTime time.Duration // time spent at the node, excluding ExecTime
+	ExecTime  time.Duration // CPU time that the node's main thread spends executing the message
 
 	TTL    time.Duration // time to live that a write gives its keys; 0 if it sets none
 	Offset uint64        // replication offset; in the reply to a write, the offset after that write
 
-	// Value is the payload size in bytes: the size of each value for a command on keys,
+	// Size is the payload size in bytes: the size of each value for a command on keys,
 	// and of the whole payload for anything else.
-	Value int64
+	Size int64
 
 	Key    Key         // the command's first key
 	From   sim.ActorID // sender
 	Conn   uint32      // connection that carries the message; for a request, 0 is a private one
-	Call   uint32      // handle of the state that the message refers to (see Kind); 0 for none
+	Handle uint32      // handle of the state that the message refers to (see Kind); 0 for none
 	Serial uint32      // generation of Handle, to detect that it has been reused
-	Copy   uint32      // handle of the cached copy created by a read with FlagCached
+	CopyID uint32      // handle of the cached copy created by a read with FlagCached
 	Next   sim.Ref     // next message in the same Queue or pipeline
 
-	Process uint16      // client process that sent the request
-	Slot    slots.Slot  // hash slot of Key
-	Owner   slots.Owner // destination node; a redirect sets it to the node to try next
-	Keys    uint16      // number of keys
-	Part    uint16      // position within a larger exchange, such as a multi-command operation
-	Hops    uint16      // number of earlier attempts, such as redirects followed
-	Longer  int16       // mean length of the key names in bytes, minus TypicalKeyLen
-	Flags   Flags
+	Process     uint16      // client process that sent the request
+	Slot        slots.Slot  // hash slot of Key
+	To          slots.Owner // destination node; a redirect sets it to the node to try next
+	Keys        uint16      // number of keys
+	Part        uint16      // position within a larger exchange, such as a multi-command operation
+	Hops        uint16      // number of earlier attempts, such as redirects followed
+	KeyLenDelta int16       // mean length of the key names in bytes, minus TypicalKeyLen
+	Flags       Flags
 
 	Kind    Kind
 	Command Command
-	Verdict Verdict
+	Status  Status
 	Acks    uint8 // replica acknowledgments to wait for before replying (WAIT); 0 for none
 }
 
-// Draw returns the index to use for random draws about this message. It differs between
+// DrawIndex returns the index to use for random draws about this message. It differs between
 // the commands of an operation and between attempts of a command. The two lowest bits are
 // zero, so that callers can use them to make several independent draws.
-func (m *Message) Draw() uint64 {
+func (m *Message) DrawIndex() uint64 {
 	return uint64(m.ID)<<2 ^ uint64(m.Part)<<(IDBits+2) ^ uint64(m.Hops)<<60
 }
 
@@ -122,26 +122,26 @@ type Flags uint16
 
 // Flags on requests.
 const (
-	Mixed    Flags = 1 << iota // the keys are in more than one slot
-	Readonly                   // the connection has sent READONLY
-	Asking                     // the command is preceded by ASKING
-	Unasked                    // the client has stopped sending ASKING for this command
-	Replace                    // RESTORE with the REPLACE option
-	NX                         // SET NX or DEL of the lock that guards Key, rather than of Key itself
-	Refill                     // the write repopulates a cache or its lock, so losing it loses no data
-	Copied                     // the client's local cache needs to see the reply
-	Taken                      // a host acknowledged the request and then crashed, so TCP never times out
+	FlagCrossSlot   Flags = 1 << iota // the keys are in more than one slot
+	FlagReadonly                      // the connection has sent READONLY
+	FlagAsking                        // the command is preceded by ASKING
+	FlagSkipAsking                    // the client has stopped sending ASKING for this command
+	FlagReplace                       // RESTORE with the REPLACE option
+	FlagLock                          // SET NX or DEL of the lock that guards Key, rather than of Key itself
+	FlagRefill                        // the write repopulates a cache or its lock, so losing it loses no data
+	FlagCached                        // the client's local cache needs to see the reply
+	FlagAckedByHost                   // a host acknowledged the request and then crashed, so TCP never times out
 
 	// Flags on replies.
 
-	Nil          // the key did not exist, or its lock was already held
-	Unreplicated // fewer than Acks replicas acknowledged the write in time
-	Pushed       // an unsolicited notice from a Sentinel, such as +switch-master
+	FlagNil          // the key did not exist, or its lock was already held
+	FlagUnreplicated // fewer than Acks replicas acknowledged the write in time
+	FlagPushed       // an unsolicited notice from a Sentinel, such as +switch-master
 
 	// Flags on messages between nodes.
 
-	Back     // a bus packet sent on the link that its receiver opened, such as a PONG
-	OnStream // a connection event for a replication link rather than a bus link
-	GetAck   // this part of the replication stream ends with REPLCONF GETACK
-	Last     // the final part of a snapshot
+	FlagInboundLink // a bus packet sent on the link that its receiver opened, such as a PONG
+	FlagReplicaLink // a connection event for a replication link rather than a bus link
+	FlagGetAck      // this part of the replication stream ends with REPLCONF GETACK
+	FlagLastPart    // the final part of a snapshot
 )

@@ -14,15 +14,15 @@ type OpID uint64
 // IDBits is the number of bits that an OpID uses.
 const IDBits = 46
 
-// LoadBits is the position of the workload number in an OpID.
-const LoadBits = 40
+// WorkloadShift is the position of the workload number in an OpID.
+const WorkloadShift = 40
 
 // NewOpID returns the ID of operation n of a workload. The workload number must be from 0
 // to 63, and n must be below 2^40.
-func NewOpID(workload int, n uint64) OpID { return OpID(uint64(workload)<<LoadBits | n) }
+func NewOpID(workload int, n uint64) OpID { return OpID(uint64(workload)<<WorkloadShift | n) }
 
-// Load returns the number of the workload that the operation belongs to.
-func (id OpID) Load() int { return int(id>>LoadBits) & (1<<(IDBits-LoadBits) - 1) }
+// Workload returns the number of the workload that the operation belongs to.
+func (id OpID) Workload() int { return int(id>>WorkloadShift) & (1<<(IDBits-WorkloadShift) - 1) }
 
 // A Key is the number of a key. The keys of a run are numbered consecutively; their names
 // matter only for hash slots and sizes.
@@ -42,8 +42,8 @@ type Op struct {
 	Key  Key
 	// ValueBytes is the size of each value read or written.
 	ValueBytes uint32
-	// Life is the time to live that the command sets on its keys, or 0 for none.
-	Life time.Duration
+	// TTL is the time to live that the command sets on its keys, or 0 for none.
+	TTL time.Duration
 }
 
 // OpKind classifies an operation as a read or a write.
@@ -53,7 +53,7 @@ type OpKind uint8
 const (
 	ReadOp OpKind = iota
 	WriteOp
-	OpKinds // the number of kinds
+	NumOpKinds // the number of kinds
 )
 
 // A KeyRef is a key together with its hash slot.

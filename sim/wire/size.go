@@ -14,16 +14,16 @@ const (
 	controlBytes     = 60 // a line of the replication protocol, or an empty TCP segment
 )
 
-// TypicalName is the default length of a key name in bytes.
-const TypicalName = 20
+// TypicalKeyLen is the default length of a key name in bytes.
+const TypicalKeyLen = 20
 
 // KeyBytes is the size of a key name of the default length in a command or a snapshot,
 // including its RESP framing.
-const KeyBytes = TypicalName + 7
+const KeyBytes = TypicalKeyLen + 7
 
-// NameBytes returns the size of a key name of the given length, including its RESP
+// KeyNameBytes returns the size of a key name of the given length, including its RESP
 // framing.
-func NameBytes(length int) int64 { return int64(length + len(strconv.Itoa(length)) + 5) }
+func KeyNameBytes(length int) int64 { return int64(length + len(strconv.Itoa(length)) + 5) }
 
 // AddressBytes is the size of a Sentinel's message that gives the primary's address.
 const AddressBytes = 120
@@ -34,12 +34,12 @@ const InvalidationBytes = 25 + KeyBytes
 // Bytes returns the size of m on the wire.
 func (m *Message) Bytes() int64 {
 	switch m.Kind {
-	case Request:
+	case MsgRequest:
 		return m.RequestBytes()
-	case Reply:
+	case MsgReply:
 		return m.ReplyBytes()
-	case Replicate, Bus, Snapshot:
-		return m.Value
+	case MsgReplicate, MsgBus, MsgSnapshot:
+		return m.Size
 	}
 	return controlBytes
 }
@@ -47,13 +47,13 @@ func (m *Message) Bytes() int64 {
 // ReplyBytes returns the size of the reply to the command.
 func (m *Message) ReplyBytes() int64 {
 	switch {
-	case m.Verdict != OK:
+	case m.Status != OK:
 		return errorBytes
-	case m.Command.Surveys():
-		return m.Value
+	case m.Command.IsTopologyQuery():
+		return m.Size
 	}
-	value := m.Value
-	if m.Flags&Nil != 0 {
+	value := m.Size
+	if m.Flags&FlagNil != 0 {
 		value = 0 // m holds the size that the missing value would have had
 	}
 	s := &commands[m.Command].sizes
@@ -62,16 +62,16 @@ func (m *Message) ReplyBytes() int64 {
 
 // RequestBytes returns the size of the command as it was sent, even if m is now a reply.
 func (m *Message) RequestBytes() int64 {
-	payload := commands[m.Command].sizes.requestValues * (m.Value + valueHeaderBytes)
-	bytes := commandBytes[m.Command] + int64(m.Keys)*(KeyBytes+int64(m.Longer)+payload)
-	if m.Flags&Asking != 0 {
+	payload := commands[m.Command].sizes.requestValues * (m.Size + valueHeaderBytes)
+	bytes := commandBytes[m.Command] + int64(m.Keys)*(KeyBytes+int64(m.KeyLenDelta)+payload)
+	if m.Flags&FlagAsking != 0 {
 		bytes += askingBytes
 	}
 	return bytes
 }
 
 // commandBytes holds the size of each command without its keys and values.
-var commandBytes = func() (sizes [Commands]int64) {
+var commandBytes = func() (sizes [NumCommands]int64) {
 	for c := range commands {
 		sizes[c] = 4 + commands[c].sizes.extraBytes
 		for _, word := range strings.Fields(commands[c].name) {

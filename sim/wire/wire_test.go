@@ -8,13 +8,13 @@ import (
 )
 
 func TestCommands(t *testing.T) {
-	for c := range Commands {
+	for c := range NumCommands {
 		for _, name := range []string{c.String(), strings.ToLower(c.String())} {
 			if got, ok := ParseCommand(name); !ok || got != c {
 				t.Errorf("%q is command %d, %v; want %d", name, got, ok, c)
 			}
 		}
-		if !c.Keyed() && (c.Writes() || c.Multi()) {
+		if !c.HasKeys() && (c.Writes() || c.IsMultiKey()) {
 			t.Errorf("%v has no keys but is marked as a write or multi-key command", c)
 		}
 	}
@@ -28,21 +28,21 @@ func TestBytes(t *testing.T) {
 		m    Message
 		want int64
 	}{
-		{Message{Command: GET, Keys: 1, Value: 100}, 13 + 27},
-		{Message{Command: SET, Keys: 1, Value: 100}, 13 + 27 + 107},
-		{Message{Command: MSET, Keys: 3, Value: 100}, 14 + 3*(27+107)},
-		{Message{Command: GET, Keys: 1, Longer: 2 - TypicalName}, 21 + 1}, // a 2-byte key; the length prefix is still counted as two digits
+		{Message{Command: GET, Keys: 1, Size: 100}, 13 + 27},
+		{Message{Command: SET, Keys: 1, Size: 100}, 13 + 27 + 107},
+		{Message{Command: MSET, Keys: 3, Size: 100}, 14 + 3*(27+107)},
+		{Message{Command: GET, Keys: 1, KeyLenDelta: 2 - TypicalKeyLen}, 21 + 1}, // a 2-byte key; the length prefix is still counted as two digits
 		{Message{Command: PING}, 14},
-		{Message{Kind: Reply, Command: GET, Keys: 1, Value: 100}, 107},
-		{Message{Kind: Reply, Command: MGET, Keys: 3, Value: 100}, 3 * 107},
-		{Message{Kind: Reply, Command: MSET, Keys: 3, Value: 100}, 5},
-		{Message{Kind: Reply, Command: GET, Keys: 1, Value: 100, Verdict: Moved}, 40},
-		{Message{Kind: Reply, Command: ClusterSlots, Value: 360}, 360},
-		{Message{Kind: Replicate, Command: SET, Keys: 1, Value: 1234}, 1234},
-		{Message{Kind: Reply, Command: MGET, Keys: 1000, Value: 1 << 31}, 1000 * (1<<31 + 7)},
+		{Message{Kind: MsgReply, Command: GET, Keys: 1, Size: 100}, 107},
+		{Message{Kind: MsgReply, Command: MGET, Keys: 3, Size: 100}, 3 * 107},
+		{Message{Kind: MsgReply, Command: MSET, Keys: 3, Size: 100}, 5},
+		{Message{Kind: MsgReply, Command: GET, Keys: 1, Size: 100, Status: Moved}, 40},
+		{Message{Kind: MsgReply, Command: ClusterSlots, Size: 360}, 360},
+		{Message{Kind: MsgReplicate, Command: SET, Keys: 1, Size: 1234}, 1234},
+		{Message{Kind: MsgReply, Command: MGET, Keys: 1000, Size: 1 << 31}, 1000 * (1<<31 + 7)},
 	} {
 		if got := tt.m.Bytes(); got != tt.want {
-			t.Errorf("%v of kind %d, %v: %d bytes, want %d", tt.m.Command, tt.m.Kind, tt.m.Verdict, got, tt.want)
+			t.Errorf("%v of kind %d, %v: %d bytes, want %d", tt.m.Command, tt.m.Kind, tt.m.Status, got, tt.want)
 		}
 	}
 }
@@ -56,10 +56,10 @@ func TestDraw(t *testing.T) {
 				for hops := range uint16(6) {
 					m := Message{ID: NewOpID(load, n), Part: part, Hops: hops}
 					for salt := range uint64(4) {
-						if other, ok := seen[m.Draw()^salt]; ok {
+						if other, ok := seen[m.DrawIndex()^salt]; ok {
 							t.Fatalf("%+v and %+v have the same draw index", m, other)
 						}
-						seen[m.Draw()^salt] = m
+						seen[m.DrawIndex()^salt] = m
 					}
 				}
 			}
@@ -68,14 +68,14 @@ func TestDraw(t *testing.T) {
 }
 
 func TestOpID(t *testing.T) {
-	if id := NewOpID(63, 1<<LoadBits-1); id.Load() != 63 || id>>IDBits != 0 || NewOpID(5, 7).Load() != 5 {
-		t.Errorf("operation %d of load %d", id, id.Load())
+	if id := NewOpID(63, 1<<WorkloadShift-1); id.Workload() != 63 || id>>IDBits != 0 || NewOpID(5, 7).Workload() != 5 {
+		t.Errorf("operation %d of load %d", id, id.Workload())
 	}
 }
 
 // The full message of each status must begin with its error code.
 func TestStatusText(t *testing.T) {
-	for s := range Verdicts {
+	for s := range NumStatuses {
 		if text := s.Text(3999, "127.0.0.1:6381"); !strings.HasPrefix(text, s.String()) {
 			t.Errorf("%v: %q", s, text)
 		}
@@ -93,7 +93,7 @@ func TestCost(t *testing.T) {
 		value uint32
 		want  time.Duration
 	}{{0, 0, 1000}, {1, 0, 1000}, {1, 7, 1003}, {3, 0, 1200}, {3, 100, 1350}, {2, 1 << 31, 1100 + 1<<31}} {
-		if got := c.Of(&Message{Keys: tt.keys, Value: int64(tt.value)}); got != tt.want {
+		if got := c.Of(&Message{Keys: tt.keys, Size: int64(tt.value)}); got != tt.want {
 			t.Errorf("%d keys with %d bytes each cost %v, want %v", tt.keys, tt.value, got, tt.want)
 		}
 	}

@@ -18,10 +18,10 @@ const skippedCommands = `acl asking auth bgrewriteaof bgsave client cluster comm
 	readwrite replconf replicaof reset restore-asking role save scan script select shutdown slaveof slowlog ssubscribe
 	subscribe sunsubscribe swapdb sync time unsubscribe unwatch wait waitaof watch xinfo`
 
-// Likes returns the Redis command names that a recording may contain. The first result
+// CommandNames returns the Redis command names that a recording may contain. The first result
 // lists, for each simulated command, the names that are replayed as that command. The
 // second lists the names that are skipped.
-func Likes() (replayed [wire.Commands][]string, skipped []string) {
+func CommandNames() (replayed [wire.NumCommands][]string, skipped []string) {
 	for _, f := range wire.Families {
 		replayed[f.As] = append(replayed[f.As], strings.Fields(f.Names)...)
 	}
@@ -55,15 +55,15 @@ func newCommands() commands {
 // Skip is the substitute that drops a command from the replay.
 const Skip = "skip"
 
-// Plays reports whether name is a valid substitute for an unknown command: either [Skip] or
+// IsValidSubstitute reports whether name is a valid substitute for an unknown command: either [Skip] or
 // a command that can be replayed.
-func Plays(name string) bool {
+func IsValidSubstitute(name string) bool {
 	c := newCommands()[strings.ToLower(name)]
 	return name == Skip || c != nil && !c.skipped
 }
 
 // addSubstitutes registers a substitute for each command name in the map. Every substitute
-// must be valid according to [Plays].
+// must be valid according to [IsValidSubstitute].
 func (c commands) addSubstitutes(substitutes map[string]string) {
 	known := maps.Clone(c)
 	for _, name := range slices.Sorted(maps.Keys(substitutes)) {
@@ -87,7 +87,7 @@ func (c *command) isMultiKey() bool {
 
 // storesValue reports whether the command stores its value arguments in its keys.
 func (c *command) storesValue() bool {
-	return c.Value >= wire.ValueArgument && c.Value < wire.ValueScript
+	return c.Value >= wire.ValueAfterKey && c.Value < wire.ValueNotStored
 }
 
 // findKeys appends the command's keys to keys. The args exclude the command name. It also
@@ -102,13 +102,13 @@ func (c *command) findKeys(args [][]byte, keys [][]byte) (found [][]byte, end in
 		n = 2
 	case wire.KeysAll:
 		n = len(args)
-	case wire.KeysAfterOne:
+	case wire.KeysAllButFirst:
 		from, n = 1, len(args)-1
 	case wire.KeysPairs:
 		n, step = len(args)/2, 2
-	case wire.KeysCount1:
+	case wire.KeysNumkeysFirst:
 		from, n = 1, intArg(args, 0)
-	case wire.KeysCount2, wire.KeysStored:
+	case wire.KeysNumkeysSecond, wire.KeysDestAndNumkeys:
 		from, n = 2, intArg(args, 1)
 	case wire.KeysStreams:
 		for from < len(args) && !bytes.EqualFold(args[from], []byte("streams")) {
@@ -120,7 +120,7 @@ func (c *command) findKeys(args [][]byte, keys [][]byte) (found [][]byte, end in
 	if n < 0 || end > len(args) || c.Keys == wire.KeysPairs && len(args)%2 > 0 {
 		return keys, 0
 	}
-	if c.Keys == wire.KeysStored {
+	if c.Keys == wire.KeysDestAndNumkeys {
 		keys = append(keys, args[0])
 	}
 	for i := from; i < end; i += step {
@@ -145,18 +145,18 @@ func intArg(args [][]byte, i int) int {
 // the index returned by findKeys.
 func (c *command) valueBytes(args [][]byte, end int) (sum int) {
 	switch c.Value {
-	case wire.ValueLater:
+	case wire.ValueSecondAfterKey:
 		end++
 		fallthrough
-	case wire.ValueArgument:
+	case wire.ValueAfterKey:
 		if end < len(args) {
 			sum = len(args[end])
 		}
-	case wire.ValueRest, wire.ValueScript:
+	case wire.ValueRest, wire.ValueNotStored:
 		for _, arg := range args[end:] {
 			sum += len(arg)
 		}
-	case wire.ValueBetween:
+	case wire.ValuePairs:
 		for i := 1; i < len(args); i += 2 {
 			sum += len(args[i])
 		}

@@ -89,7 +89,7 @@ func (p *csv) parse(line []byte, e *entry) error {
 		}
 		e.value = uint32(n)
 	}
-	if c.Value == wire.ValueNothing {
+	if c.Value == wire.ValueNone {
 		e.value = 0
 	}
 	if err := p.parseTTL(e); err != nil {
@@ -109,7 +109,7 @@ func (p *csv) parse(line []byte, e *entry) error {
 func (p *csv) parseTTL(e *entry) error {
 	e.ttl = 0
 	text := p.fields[ttlColumn]
-	if len(text) == 0 || !e.as.Ends() && e.as != wire.SET {
+	if len(text) == 0 || !e.as.SetsTTL() && e.as != wire.SET {
 		return nil
 	}
 	ttl, after, ok := parseSeconds(text)

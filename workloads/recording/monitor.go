@@ -62,7 +62,7 @@ func (p *monitor) parseArgs(e *entry) error {
 		return nil
 	}
 	e.command, e.as, e.value = c, c.As, unknownSize
-	if c.Value != wire.ValueKept {
+	if c.Value != wire.ValueStored {
 		e.value = uint32(c.valueBytes(args, end) / len(e.keys))
 	}
 	if e.ttl = commandTTL(name, args, e.at); e.ttl > 0 && c.As == wire.SET {

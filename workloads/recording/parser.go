@@ -16,14 +16,14 @@ type Parser struct {
 
 // A Line is one parsed command. Its slices are valid until the next call to [Parser.Parse].
 type Line struct {
-	At      time.Duration // timestamp as written in the recording
-	Name    string        // lowercase command name
-	Command wire.Command  // command that it is simulated as; GET if unknown
-	Keys    [][]byte
-	Client  []byte        // database number and client address; MONITOR only
-	Value   int           // mean size in bytes of the values written; 0 if none or unknown
-	Life    time.Duration // TTL that the command sets, or 0
-	Script  bool          // called from a script; if set, Name is the only other valid field
+	At         time.Duration // timestamp as written in the recording
+	Name       string        // lowercase command name
+	Command    wire.Command  // command that it is simulated as; GET if unknown
+	Keys       [][]byte
+	Client     []byte        // database number and client address; MONITOR only
+	ValueBytes int           // mean size in bytes of the values written; 0 if none or unknown
+	TTL        time.Duration // TTL that the command sets, or 0
+	Script     bool          // called from a script; if set, Name is the only other valid field
 }
 
 // NewParser returns a CSV parser if given a CSV header line, and a MONITOR parser if header
@@ -53,12 +53,12 @@ func (p *Parser) Parse(line []byte) (l Line, ok bool, err error) {
 	if err != nil || e.command == nil {
 		return l, false, err
 	}
-	l = Line{At: e.at, Name: e.command.name, Command: e.as, Keys: e.keys, Life: e.ttl}
+	l = Line{At: e.at, Name: e.command.name, Command: e.as, Keys: e.keys, TTL: e.ttl}
 	if isMonitor {
 		l.Client = m.client
 	}
 	if e.command.storesValue() && e.value != unknownSize {
-		l.Value = int(e.value)
+		l.ValueBytes = int(e.value)
 	}
 	return l, true, nil
 }

@@ -27,7 +27,7 @@ type entry struct {
 
 // storedSize returns the size of each key's value after the command, or unknownSize.
 func (e *entry) storedSize() uint32 {
-	if e.command.Value == wire.ValueKept || e.command.storesValue() {
+	if e.command.Value == wire.ValueStored || e.command.storesValue() {
 		return e.value
 	}
 	return unknownSize

@@ -50,14 +50,14 @@ const maxKeysPerOp = math.MaxUint16
 // A Recording is a validated recording file. It is immutable, so any number of runs can
 // play it concurrently.
 type Recording struct {
-	Format   Format
-	Hash     [sha256.Size]byte // SHA-256 of the file's contents
-	Commands int               // number of commands replayed
-	Omitted  int               // number of blank or skipped lines
-	Cut      bool              // the last line was incomplete and is ignored
-	Length   time.Duration     // time from the first command to the last
-	Stands   []Substitution    // commands that are replayed as other commands
-	HasTTL   bool              // at least one command sets a TTL
+	Format        Format
+	Hash          [sha256.Size]byte // SHA-256 of the file's contents
+	Commands      int               // number of commands replayed
+	Omitted       int               // number of blank or skipped lines
+	Truncated     bool              // the last line was incomplete and is ignored
+	Length        time.Duration     // time from the first command to the last
+	Substitutions []Substitution    // commands that are replayed as other commands
+	HasTTL        bool              // at least one command sets a TTL
 
 	file   lineReader // positioned before the first line
 	header []byte
@@ -86,7 +86,7 @@ func (r *Recording) InitialSize(key int) (bytes uint32, known bool) {
 
 // Read reads and validates the recording at path. If format is empty, it is detected from
 // the first line. The substitutes map gives, for each unknown command, a similar command to
-// replay instead or [Skip]; its values must be valid according to [Plays]. Problems with
+// replay instead or [Skip]; its values must be valid according to [IsValidSubstitute]. Problems with
 // the file's contents are returned as [*Error] or [Errors].
 func Read(path string, format Format, substitutes map[string]string) (*Recording, error) {
 	return ReadFS(localFS{}, path, format, substitutes)
@@ -196,13 +196,13 @@ func (r *Recording) scan() error {
 		return &Error{File: in.path, Msg: "the file has no commands with keys"}
 	}
 	in.sum.Sum(r.Hash[:0])
-	r.Length, r.Cut = in.last, in.truncated
+	r.Length, r.Truncated = in.last, in.truncated
 	if r.Omitted = in.number - r.Commands; in.hasHeader {
 		r.Omitted--
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.known)) {
 		if c := r.known[name]; c.count > 0 && !strings.EqualFold(name, c.As.String()) {
-			r.Stands = append(r.Stands, Substitution{name, c.As, c.count})
+			r.Substitutions = append(r.Substitutions, Substitution{name, c.As, c.count})
 		}
 	}
 	return nil

@@ -84,8 +84,8 @@ func TestRealMonitorOutput(t *testing.T) {
 	}
 	substitutions := []Substitution{{"evalsha", wire.EVAL, 1}, {"xadd", wire.HSET, 1}, {"xread", wire.HGET, 1},
 		{"zadd", wire.HSET, 1}}
-	if fmt.Sprint(r.Stands) != fmt.Sprint(substitutions) || r.Commands != 25 || r.Omitted != 7 || r.Format != Monitor {
-		t.Errorf("got substitutions %v, %d commands, %d omitted lines, format %s", r.Stands, r.Commands, r.Omitted, r.Format)
+	if fmt.Sprint(r.Substitutions) != fmt.Sprint(substitutions) || r.Commands != 25 || r.Omitted != 7 || r.Format != Monitor {
+		t.Errorf("got substitutions %v, %d commands, %d omitted lines, format %s", r.Substitutions, r.Commands, r.Omitted, r.Format)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestKeyPositionsMatchRedis(t *testing.T) {
 			continue
 		}
 		if c.As.Writes() != strings.HasPrefix(parts[2], "write") ||
-			c.As.Grows() != strings.HasSuffix(parts[2], "denyoom") {
+			c.As.DenyOOM() != strings.HasSuffix(parts[2], "denyoom") {
 			t.Errorf("%s is simulated as %v, but Redis flags it as %s", args[0], c.As, parts[2])
 		}
 	}
@@ -140,8 +140,8 @@ func TestCSV(t *testing.T) {
 1.5s GET "d" 30
 1.5s GET "d" 30
 `
-	if got != want || r.Format != CSV || r.Cut {
-		t.Errorf("format %s, truncated %v, got\n%swant\n%s", r.Format, r.Cut, got, want)
+	if got != want || r.Format != CSV || r.Truncated {
+		t.Errorf("format %s, truncated %v, got\n%swant\n%s", r.Format, r.Truncated, got, want)
 	}
 	if bytes, known := r.InitialSize(2); !known || bytes != 30 {
 		t.Errorf("initial size of d = %d bytes, want 30", bytes)
@@ -198,8 +198,8 @@ func TestUnknownCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	substitutions := []Substitution{{"json.get", wire.HGETALL, 2}}
-	if r.Commands != 3 || r.Omitted != 1 || !slices.Equal(r.Stands, substitutions) {
-		t.Errorf("got %d commands, %d omitted lines, substitutions %v", r.Commands, r.Omitted, r.Stands)
+	if r.Commands != 3 || r.Omitted != 1 || !slices.Equal(r.Substitutions, substitutions) {
+		t.Errorf("got %d commands, %d omitted lines, substitutions %v", r.Commands, r.Omitted, r.Substitutions)
 	}
 }
 
@@ -207,8 +207,8 @@ func TestUnknownCommands(t *testing.T) {
 func TestTruncatedLastLine(t *testing.T) {
 	const line = "1.5 [0 127.0.0.1:1] \"set\" \"a\" \"12345\"\n"
 	r, got := playAll(t, writeFile(t, "OK\n"+line+line[:len(line)-4]))
-	if got != "0s SET \"a\" 5\n" || !r.Cut || r.Commands != 1 {
-		t.Errorf("got truncated %v and %d commands:\n%s", r.Cut, r.Commands, got)
+	if got != "0s SET \"a\" 5\n" || !r.Truncated || r.Commands != 1 {
+		t.Errorf("got truncated %v and %d commands:\n%s", r.Truncated, r.Commands, got)
 	}
 }
 

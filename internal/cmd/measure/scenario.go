@@ -146,7 +146,7 @@ func (s *setup) run(ctx context.Context, all *clients) error {
 		if err != nil {
 			return err
 		}
-		for _, load := range w.Loads(s.seed, i*workloads.LoadsMax, 0) {
+		for _, load := range w.Loads(s.seed, i*workloads.MaxLoads, 0) {
 			wg.Go(func() { s.runLoad(ctx, all, w.Keys(), &load, start) })
 		}
 	}
@@ -213,7 +213,7 @@ func (s *setup) commands(op *wire.Op, refs []wire.KeyRef, keys *workloads.Keys) 
 	bySlot := map[slots.Slot]int{}
 	for _, ref := range refs {
 		name := keys.Name(int(ref.Key))
-		if i, known := bySlot[ref.Slot]; known && op.Command.Multi() {
+		if i, known := bySlot[ref.Slot]; known && op.Command.IsMultiKey() {
 			cmds[i].text += " " + name
 			cmds[i].hold += cost.Key
 			continue

@@ -60,7 +60,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	switch {
 	case o.Seeds < 1 || o.Duration < 0 || o.Duration > time.Hour || flags.NArg() > 0:
 		return fail(2, "-seeds must be at least 1, -duration must be from 0 to 1h, and arguments are not allowed")
-	case (shard.Of == 0) != (*out == ""), *parts != "" && flags.NFlag() > 1:
+	case (shard.Count == 0) != (*out == ""), *parts != "" && flags.NFlag() > 1:
 		return fail(2, "-shard and -out must be used together, and -merge must be used alone")
 	case *parts != "":
 		all, err := merge(*parts)

@@ -91,7 +91,7 @@ func render(canvas vg.CanvasWriterTo, page []validation.Comparison, rows int) ([
 // newPanel plots both distributions of a comparison. Either sample may be empty.
 func newPanel(c *validation.Comparison) (*plot.Plot, error) {
 	p := plot.New()
-	p.Title.Text = fmt.Sprintf("%s\nKolmogorov-Smirnov D = %.3f, p = %.3f", c.What, c.D, c.P)
+	p.Title.Text = fmt.Sprintf("%s\nKolmogorov-Smirnov D = %.3f, p = %.3f", c.Quantity, c.D, c.P)
 	p.Title.TextStyle = sansSerif(p.Title.TextStyle, 9)
 	p.Legend.TextStyle = sansSerif(p.Legend.TextStyle, 8)
 	p.X.Label.Text, p.Y.Label.Text = c.Unit, "cumulative fraction"

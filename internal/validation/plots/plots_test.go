@@ -14,9 +14,9 @@ import (
 
 func TestWrite(t *testing.T) {
 	r := &validation.Report{Comparisons: []validation.Comparison{
-		{Set: "first", What: "detection", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{1, 2, 3}, D: 0.25},
-		{Set: "first", What: "election", Measured: []float64{1, 2, 3}},
-		{Set: "second", What: "recovery", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{11, 12}},
+		{Set: "first", Quantity: "detection", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{1, 2, 3}, D: 0.25},
+		{Set: "first", Quantity: "election", Measured: []float64{1, 2, 3}},
+		{Set: "second", Quantity: "recovery", Unit: "ms", Measured: []float64{1, 2, 3}, Simulated: []float64{11, 12}},
 	}}
 	dir := t.TempDir()
 	if paths, err := Write(r, dir); err != nil || len(paths) != 4 {

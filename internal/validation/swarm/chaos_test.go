@@ -36,8 +36,8 @@ func TestChaos(t *testing.T) {
 			for _, r := range cl.Recorders {
 				checkLatencies(t, cl, r)
 				retries += r.Measured.Retries
-				repeated += r.Measured.Repeated
-				done += r.Done
+				repeated += r.Measured.RetriedWrites
+				done += r.Succeeded
 			}
 			// A client that waits for a reconnect resends the command regardless of the
 			// limits.
@@ -58,13 +58,13 @@ func runWithChaos(t *testing.T, seed uint64) (*cluster.Cluster, *chaosTap) {
 	d := &rng{Stream: sim.NewStream(seed, "weather")}
 	c := &config.Client
 	c.Retries, c.RetryBackoff, c.RetryBackoffMax = pick(d, 0, 1, 3, 20), pick(d, 0, 20*us), pick(d, 0, 200*us)
-	c.RetryOn = pick(d, nil, nil, []string{"CONNECTION", "TIMEOUT"}, client.RetryKinds())
+	c.RetryOn = pick(d, nil, nil, []string{"CONNECTION", "TIMEOUT"}, client.RetryableErrorNames())
 	c.RefreshOnError, c.RefreshMinInterval = d.below(2) == 0, pick(d, 0, 500*us)
 	c.RefreshEvery, c.Stateless = pick(d, 0, 0, time.Millisecond), d.below(5) == 0
-	config.Demands[0].Acks, c.WaitTimeout = uint8(pick(d, 0, 0, 1)), 500*us
+	config.Workloads[0].Acks, c.WaitTimeout = uint8(pick(d, 0, 0, 1)), 500*us
 	cl := cluster.New(config)
 	for _, n := range cl.Nodes { // give each node its own view to corrupt
-		n.SetView(new(*n.View()))
+		n.SetSlotMap(new(*n.SlotMap()))
 	}
 	w := &chaosTap{Client: cl.Client, cl: cl, draws: d.Sub(1), errorRate: pick(d, 5, 50, 300)}
 	if loss := pick(d, 0, 0.02); loss > 0 {
@@ -87,21 +87,21 @@ type chaosTap struct {
 	maxHops   int // highest number of retries and redirects for one command
 }
 
-// Early forwards a reply to the client, sometimes turning it into an error and reassigning
+// TryComplete forwards a reply to the client, sometimes turning it into an error and reassigning
 // slots in the sender's view.
-func (w *chaosTap) Early(at sim.Time, m *wire.Message) bool {
-	if !m.Command.Surveys() {
+func (w *chaosTap) TryComplete(at sim.Time, m *wire.Message) bool {
+	if !m.Command.IsTopologyQuery() {
 		w.maxHops = max(w.maxHops, int(m.Hops))
 	}
-	draw := w.draws.At(uint64(at)<<8 ^ m.Draw())
+	draw := w.draws.At(uint64(at)<<8 ^ m.DrawIndex())
 	if sim.Below(draw, 1000) < w.errorRate {
-		verdicts := []wire.Verdict{wire.ClusterDown, wire.Connection, wire.TryAgain, wire.Loading, wire.DownReadonly}
-		m.Verdict = verdicts[sim.Mix(draw)%uint64(len(verdicts))]
-		view, primaries := w.cl.Nodes[m.From].View(), uint64(w.cl.Shape.Primaries)
+		verdicts := []wire.Status{wire.ClusterDown, wire.ConnectionError, wire.TryAgain, wire.Loading, wire.DownReadonly}
+		m.Status = verdicts[sim.Mix(draw)%uint64(len(verdicts))]
+		view, primaries := w.cl.Nodes[m.From].SlotMap(), uint64(w.cl.Shape.Primaries)
 		first := sim.Mix(draw+1) % (slots.Count - 100)
 		for s := range uint64(100) {
 			view[first+s] = slots.Owner(sim.Mix(draw+2) % primaries)
 		}
 	}
-	return w.Client.Early(at, m)
+	return w.Client.TryComplete(at, m)
 }

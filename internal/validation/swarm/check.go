@@ -46,7 +46,7 @@ func check(r *result.Result) string {
 func checkShares(s *result.Strategy) string {
 	shares := map[string]float64{"errors": s.Errors.Rate, "stale reads": s.Cost.StaleRate, "clients": s.Client.Utilization,
 		"pool waits": s.Client.PoolWaits, "hit rate": s.Client.HitRate, "proxy": s.Proxy.UtilizationMax,
-		"bottleneck": s.Diagnosis.Bottleneck.Use, "bottleneck commands": s.Diagnosis.Bottleneck.CommandShare}
+		"bottleneck": s.Diagnosis.Bottleneck.Utilization, "bottleneck commands": s.Diagnosis.Bottleneck.CommandShare}
 	for _, n := range s.Nodes {
 		shares[n.ID], shares["NIC of "+n.ID], shares["hottest key of "+n.ID] = n.Utilization, n.NIC, n.KeyShare
 		calls := 0.0

@@ -27,9 +27,9 @@ func (d *rng) time(from, to time.Duration) time.Duration {
 func randomConfig(seed uint64, duration time.Duration) cluster.Config {
 	d, versions := &rng{Stream: sim.NewStream(seed, "swarm")}, gossip.Versions()
 	c := cluster.Config{
-		Seed:  seed,
-		Shape: client.Shape{Primaries: pick(d, 1, 2, 3, 3, 3, 4, 5, 6, 8), Replicas: pick(d, 0, 1, 1, 1, 2, 3)},
-		Node:  nodeConfig(d), Client: clientConfig(d), Network: networkConfig(d),
+		Seed:     seed,
+		Topology: client.Topology{Primaries: pick(d, 1, 2, 3, 3, 3, 4, 5, 6, 8), Replicas: pick(d, 0, 1, 1, 1, 2, 3)},
+		Node:     nodeConfig(d), Client: clientConfig(d), Network: networkConfig(d),
 		Gossip: true, Version: versions[seed%uint64(len(versions))], Control: gossipConfig(d),
 		Warmup: pick(d, 0, time.Second),
 	}
@@ -73,7 +73,7 @@ func gossipConfig(d *rng) gossip.Config {
 }
 
 func nodeConfig(d *rng) node.Config {
-	c := node.Config{WriteBytesMax: pick[int64](d, 0, 64<<10), Replication: schema.Default[node.Replication](),
+	c := node.Config{MaxWritePerCycle: pick[int64](d, 0, 64<<10), Replication: schema.Default[node.Replication](),
 		ReplicationLag: pick(d, sim.Constant(0), sim.Constant(0), sim.Exponential(time.Millisecond))}
 	c.ReplDisklessSyncDelay = pick(d, 0, 0, time.Second, 5*time.Second)
 	c.ReplBacklogSize = pick[int64](d, 0, 0, 16<<10, 1<<20)
@@ -104,7 +104,7 @@ func limitMemory(seed uint64, c *cluster.Config) {
 		c.Node.MaxmemorySamples, c.Node.EvictionTenacity = 1+d.below(10), pick(d, 0, 10, 50, 100)
 	}
 	if d.oneIn(3) {
-		c.Node.WriteBytesMax = 256 // forces many partial writes
+		c.Node.MaxWritePerCycle = 256 // forces many partial writes
 		c.Node.OutputLimit = node.OutputLimit{Hard: pick[int64](d, 0, 500, 5000), Soft: pick[int64](d, 0, 300),
 			SoftTime: pick(d, 0, time.Second)}
 	}
@@ -155,9 +155,9 @@ func setFailureHandling(seed uint64, c *client.Config) {
 	c.Deadline, c.MaxAttempts = pick(d, 0, 0, 50*ms, time.Second), pick(d, 0, 0, 1, 4)
 	c.RefreshAnswer = pick(d, client.AnswerLargest, client.AnswerFirst)
 	if d.oneIn(3) {
-		for _, name := range client.CauseNames() {
-			c.RefreshOn = c.RefreshOn.With(name, client.Cause{Nth: d.below(3),
-				After: pick(d, sim.Constant(0), sim.Constant(100*ms), sim.Exponential(200*ms))})
+		for _, name := range client.TriggerNames() {
+			c.RefreshOn = c.RefreshOn.With(name, client.RefreshTrigger{Nth: d.below(3),
+				Delay: pick(d, sim.Constant(0), sim.Constant(100*ms), sim.Exponential(200*ms))})
 		}
 	}
 }

@@ -21,7 +21,7 @@ func addFaults(d *rng, c *cluster.Config) (last time.Duration) {
 		e := fault.Event{Name: fmt.Sprint("event ", i)}
 		at := d.time(500*time.Millisecond, 8*time.Second+4*c.Control.NodeTimeout)
 		e.When = fault.When{At: sim.Time(at), Until: sim.Time(at + pick(d, 0, time.Second))}
-		setFault(d, &e, c.Shape, c.Control.NodeTimeout, &added)
+		setFault(d, &e, c.Topology, c.Control.NodeTimeout, &added)
 		c.Events = append(c.Events, e)
 		last = max(last, time.Duration(max(e.When.At, e.When.Until))+e.For+e.Length)
 	}
@@ -29,64 +29,64 @@ func addFaults(d *rng, c *cluster.Config) (last time.Duration) {
 }
 
 // setFault gives e a random action and target.
-func setFault(d *rng, e *fault.Event, shape client.Shape, timeout time.Duration, added *int) {
-	e.Nodes = []fault.Place{randomPlace(d, shape)}
+func setFault(d *rng, e *fault.Event, shape client.Topology, timeout time.Duration, added *int) {
+	e.Nodes = []fault.Selector{randomPlace(d, shape)}
 	brief, long := d.time(time.Millisecond, timeout), d.time(timeout/2, 4*timeout+2*time.Second)
 	switch d.below(16) {
 	case 0, 1, 2:
 		e.Do, e.For, e.KeepData = fault.DoKill, long, d.oneIn(2)
 	case 3:
-		e.Do, e.For, e.KeepData = fault.DoLose, long, d.oneIn(2)
+		e.Do, e.For, e.KeepData = fault.DoCrashHost, long, d.oneIn(2)
 	case 4, 5:
 		e.Do, e.For = fault.DoFreeze, pick(d, brief, long)
 	case 6, 7, 8:
 		e.Do, e.For, e.OneWay, e.BusOnly = fault.DoPartition, pick(d, brief, long), d.oneIn(4), d.oneIn(4)
 		if d.oneIn(3) {
-			e.Nodes = append(e.Nodes, randomPlace(d, shape), fault.Place{Kind: fault.AtClients, I: -1})
+			e.Nodes = append(e.Nodes, randomPlace(d, shape), fault.Selector{Kind: fault.AtClients, I: -1})
 		}
 		if d.oneIn(4) {
-			e.Others = []fault.Place{randomPlace(d, shape)}
+			e.Others = []fault.Selector{randomPlace(d, shape)}
 		}
 	case 9:
-		e.Do, e.For, e.Length = fault.DoLink, long, pick(d, 0, 10*time.Millisecond, 400*time.Millisecond)
+		e.Do, e.For, e.Length = fault.DoDegradeLink, long, pick(d, 0, 10*time.Millisecond, 400*time.Millisecond)
 		e.Loss, e.OneWay, e.BusOnly = pick(d, 0, 0.01, 0.3), d.oneIn(4), d.oneIn(4)
 	case 10:
-		e.Do, e.Length = pick(d, fault.DoSlow, fault.DoStall, fault.DoFork), pick(d, brief, long)
+		e.Do, e.Length = pick(d, fault.DoSlowCommand, fault.DoStall, fault.DoFork), pick(d, brief, long)
 	case 11:
-		e.Do, e.For = fault.DoCutReplication, pick(d, brief, long)
-		e.Nodes = []fault.Place{randomReplica(d, shape)}
+		e.Do, e.For = fault.DoDisconnectReplica, pick(d, brief, long)
+		e.Nodes = []fault.Selector{randomReplica(d, shape)}
 	case 12, 13:
 		e.Do, e.Mode = fault.DoFailover, pick(d, gossip.FailoverDefault, gossip.FailoverDefault, gossip.FailoverForce)
-		e.Nodes = []fault.Place{{Kind: fault.AtReplicaOfSlot, I: d.below(slots.Count)}}
+		e.Nodes = []fault.Selector{{Kind: fault.AtReplicaOfSlot, I: d.below(slots.Count)}}
 	case 14:
 		e.Do = fault.DoTakeover
-		e.Nodes = []fault.Place{{Kind: fault.AtReplicaOfSlot, I: d.below(slots.Count)}}
+		e.Nodes = []fault.Selector{{Kind: fault.AtReplicaOfSlot, I: d.below(slots.Count)}}
 	case 15:
-		e.Do = fault.DoAdd
-		e.Nodes = []fault.Place{{Kind: fault.AtAdded, I: *added}}
+		e.Do = fault.DoAddNode
+		e.Nodes = []fault.Selector{{Kind: fault.AtAdded, I: *added}}
 		if *added++; !d.oneIn(3) {
-			e.Others = []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: d.below(slots.Count)}}
+			e.Others = []fault.Selector{{Kind: fault.AtPrimaryOfSlot, I: d.below(slots.Count)}}
 		}
 	}
 }
 
 // randomPlace returns a random node or machine.
-func randomPlace(d *rng, shape client.Shape) fault.Place {
+func randomPlace(d *rng, shape client.Topology) fault.Selector {
 	switch d.below(8) {
 	case 0:
 		return randomReplica(d, shape)
 	case 1:
-		return fault.Place{Kind: fault.AtMachine, I: d.below(3)}
+		return fault.Selector{Kind: fault.AtMachine, I: d.below(3)}
 	case 2:
-		return fault.Place{Kind: fault.AtReplicaOfSlot, I: d.below(slots.Count)}
+		return fault.Selector{Kind: fault.AtReplicaOfSlot, I: d.below(slots.Count)}
 	case 3, 4, 5:
-		return fault.Place{Kind: fault.AtPrimaryOfSlot, I: d.below(slots.Count)}
+		return fault.Selector{Kind: fault.AtPrimaryOfSlot, I: d.below(slots.Count)}
 	}
-	return fault.Place{Kind: fault.AtPrimary, I: d.below(shape.Primaries)}
+	return fault.Selector{Kind: fault.AtPrimary, I: d.below(shape.Primaries)}
 }
 
 // randomReplica returns one of the initial replicas. The place matches no node if the
 // cluster has no replicas.
-func randomReplica(d *rng, shape client.Shape) fault.Place {
-	return fault.Place{Kind: fault.AtReplica, I: d.below(shape.Primaries), J: d.below(max(1, shape.Replicas))}
+func randomReplica(d *rng, shape client.Topology) fault.Selector {
+	return fault.Selector{Kind: fault.AtReplica, I: d.below(shape.Primaries), J: d.below(max(1, shape.Replicas))}
 }

@@ -346,7 +346,7 @@ func randomTrigger(d *rng, table string) draft {
 func randomThresholds(d *rng) draft {
 	var all draft
 	for _, m := range measurement.Metrics() {
-		if m.Needs != "" || !d.oneIn(10) {
+		if m.RequiredSelector != "" || !d.oneIn(10) {
 			continue
 		}
 		limit := map[measurement.Unit]string{measurement.Micros: "12.345ms", measurement.Share: "12.345%",
@@ -355,7 +355,7 @@ func randomThresholds(d *rng) draft {
 			limit = "12.345"
 		}
 		window := ""
-		if m.Window() && d.oneIn(20) {
+		if m.AcceptsWindow() && d.oneIn(20) {
 			window = " from 200ms to 900ms"
 		}
 		all = append(all, setting{thresholdsTable, m.Name, quote.TOML(m.Name + window + " != " + limit)})

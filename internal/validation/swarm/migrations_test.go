@@ -24,7 +24,7 @@ func addMigrations(d *rng, c *cluster.Config) (last time.Duration) {
 	for key := range c.Keys.Values {
 		c.Keys.Values[key] = pick[uint32](d, 10, 1000, 1_000_000)
 	}
-	added := fault.Added(c.Events)
+	added := fault.NumAddedNodes(c.Events)
 	for i := range 1 + d.below(3) {
 		at := d.time(2*time.Second, 8*time.Second)
 		e := fault.Event{Name: fmt.Sprint("move ", i), When: fault.When{At: sim.Time(at)},
@@ -42,7 +42,7 @@ func addMigrations(d *rng, c *cluster.Config) (last time.Duration) {
 	if d.oneIn(3) {
 		last += d.time(0, 5*time.Second)
 		c.Events = append(c.Events, fault.Event{Name: "fix", When: fault.When{At: sim.Time(last)},
-			Do: fault.DoFix, Tool: migration.RedisCLI()})
+			Do: fault.DoClusterFix, Tool: migration.RedisCLI()})
 	}
 	return last
 }
@@ -52,8 +52,8 @@ func randomTool(d *rng, version string) migration.Tool {
 	t := migration.RedisCLI()
 	t.Batch = pick(d, 1, 1, 10, 100)
 	t.Timeout = pick(d, 100*time.Millisecond, time.Second, time.Minute)
-	t.Answer = pick(d, 0, 0, time.Second)
-	t.Thrifty, t.Replace = d.oneIn(3), d.oneIn(3)
+	t.ReplyTimeout = pick(d, 0, 0, time.Second)
+	t.Minimal, t.Replace = d.oneIn(3), d.oneIn(3)
 	rules, _, _ := gossip.Version(version)
 	t.Atomic = rules.Atomic != gossip.NotAtomic && d.oneIn(2)
 	return t
@@ -62,17 +62,17 @@ func randomTool(d *rng, version string) migration.Tool {
 // randomPace returns random migration pacing.
 func randomPace(d *rng) operator.Pace {
 	return operator.Pace{Parallel: pick(d, 1, 1, 2, 5), Pause: sim.Constant(pick(d, 0, 5*time.Millisecond, 100*time.Millisecond)),
-		Skip: d.oneIn(2), SlowAt: pick(d, 0, 0, 10*time.Millisecond), StopAt: pick(d, 0, 0, 0, 100*time.Millisecond)}
+		SkipFailed: d.oneIn(2), PauseAboveP99: pick(d, 0, 0, 10*time.Millisecond), StopAboveP99: pick(d, 0, 0, 0, 100*time.Millisecond)}
 }
 
 // setMigration gives e a random migration action.
 func setMigration(d *rng, c *cluster.Config, e *fault.Event, added *int) {
-	primary := func() []fault.Place {
-		return []fault.Place{{Kind: fault.AtPrimary, I: d.below(c.Shape.Primaries)}}
+	primary := func() []fault.Selector {
+		return []fault.Selector{{Kind: fault.AtPrimary, I: d.below(c.Topology.Primaries)}}
 	}
-	e.Selection = operator.Selection{Count: 1 + d.below(100), Within: migration.One / 10,
-		By:        pick(d, operator.Quantities()...),
-		Balancing: migration.Rebalancing{Rules: migration.DefaultRules(), Threshold: migration.DefaultThreshold}}
+	e.Selection = operator.Selection{Count: 1 + d.below(100), Tolerance: migration.One / 10,
+		By:        pick(d, operator.LoadMetrics()...),
+		Balancing: migration.RebalanceOptions{Rules: migration.DefaultRules(), Threshold: migration.DefaultThreshold}}
 	switch d.below(9) {
 	case 0, 1, 2: // a range of slots, usually including one with keys
 		first := slots.Slot(d.below(slots.Count))
@@ -85,19 +85,19 @@ func setMigration(d *rng, c *cluster.Config, e *fault.Event, added *int) {
 		e.Do, e.Nodes = fault.DoReshard, primary()
 	case 4:
 		e.Do = fault.DoRebalance
-		e.Weights = []fault.Weight{{Place: primary()[0], Weight: migration.One - migration.One/50}}
+		e.Weights = []fault.Weight{{Nodes: primary()[0], Weight: migration.One - migration.One/50}}
 	case 5:
-		e.Do, e.Nodes = fault.DoScaleOut, []fault.Place{{Kind: fault.AtAdded, I: *added}}
+		e.Do, e.Nodes = fault.DoScaleOut, []fault.Selector{{Kind: fault.AtAdded, I: *added}}
 		if *added++; d.oneIn(2) {
-			e.Others = []fault.Place{{Kind: fault.AtAdded, I: *added}}
+			e.Others = []fault.Selector{{Kind: fault.AtAdded, I: *added}}
 			*added++
 		}
 	case 6:
-		e.Do = fault.DoHottest
+		e.Do = fault.DoMoveHotSlots
 	case 7:
-		e.Do, e.Ranges = fault.DoIsolate, []slots.Range{{First: slotOf(0), Last: slotOf(0)}}
+		e.Do, e.Ranges = fault.DoIsolateSlot, []slots.Range{{First: slotOf(0), Last: slotOf(0)}}
 	case 8:
-		e.Do = fault.DoBalance
+		e.Do = fault.DoBalanceLoad
 	}
 }
 
@@ -110,7 +110,7 @@ func faultDuring(d *rng, c *cluster.Config, move *fault.Event, at time.Duration)
 	if len(move.Ranges) > 0 {
 		slot = int(move.Ranges[0].First)
 	}
-	e.Nodes = []fault.Place{{Kind: fault.AtPrimaryOfSlot, I: slot}} // the source before the migration, the target after it
+	e.Nodes = []fault.Selector{{Kind: fault.AtPrimaryOfSlot, I: slot}} // the source before the migration, the target after it
 	if len(move.Nodes) > 0 && d.oneIn(2) {
 		e.Nodes = move.Nodes
 	}
@@ -119,18 +119,18 @@ func faultDuring(d *rng, c *cluster.Config, move *fault.Event, at time.Duration)
 	case 0, 1:
 		e.Do, e.For, e.KeepData = fault.DoKill, long, d.oneIn(2)
 	case 2:
-		e.Do, e.For, e.KeepData = fault.DoLose, long, d.oneIn(2)
+		e.Do, e.For, e.KeepData = fault.DoCrashHost, long, d.oneIn(2)
 	case 3:
 		e.Do, e.For = fault.DoFreeze, pick(d, brief, long)
 	case 4, 5:
 		e.Do, e.For, e.OneWay = fault.DoPartition, pick(d, brief, long), d.oneIn(4)
 	case 6:
 		e.Do, e.Mode = fault.DoFailover, pick(d, gossip.FailoverDefault, gossip.FailoverForce)
-		e.Nodes = []fault.Place{{Kind: fault.AtReplicaOfSlot, I: slot}}
+		e.Nodes = []fault.Selector{{Kind: fault.AtReplicaOfSlot, I: slot}}
 	case 7:
-		e.Do, e.Length = pick(d, fault.DoSlow, fault.DoStall, fault.DoFork), pick(d, brief, long)
+		e.Do, e.Length = pick(d, fault.DoSlowCommand, fault.DoStall, fault.DoFork), pick(d, brief, long)
 	case 8:
-		e.Do, e.Nodes, e.Ends = fault.DoInterrupt, nil, move.Name
+		e.Do, e.Nodes, e.EndsEvent = fault.DoInterruptMigration, nil, move.Name
 	}
 	return e
 }

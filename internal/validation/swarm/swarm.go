@@ -134,7 +134,7 @@ func (o *Options) run(ctx context.Context, seed uint64) (Tally, *Failure) {
 	}
 	r, sum, err := o.simulate(ctx, s)
 	switch {
-	case errors.Is(err, cluster.ErrOverrun):
+	case errors.Is(err, cluster.ErrTooLarge):
 		return Tally{"scenarios": 1, "scenarios that exceeded the queue limit": 1}, nil
 	case err != nil:
 		return Tally{"scenarios": 1, "failures: " + signature(err.Error()): 1}, &Failure{Seed: seed, Message: err.Error()}
@@ -154,7 +154,7 @@ func (o *Options) simulate(ctx context.Context, s *scenario.Scenario) (r *result
 	}()
 	for jobs := range 2 {
 		before := sum
-		r, err = experiment.Run(ctx, s, experiment.Options{Jobs: 1 + jobs, Lines: true})
+		r, err = experiment.Run(ctx, s, experiment.Options{Jobs: 1 + jobs, Events: true})
 		if run := new(experiment.RunError); errors.As(err, &run) {
 			err = run.Err
 		}

@@ -55,14 +55,14 @@ func newTally(d draft, r *result.Result) Tally {
 		}
 		t["rare: TRYAGAIN"] += int(s.Redirects.TryAgain)
 	}
-	for _, run := range splitRuns(r.Lines) {
+	for _, run := range splitRuns(r.Events) {
 		t.addRun(run)
 	}
 	return t
 }
 
 // splitRuns splits timeline entries by strategy and seed.
-func splitRuns(lines []result.Line) (runs [][]result.Line) {
+func splitRuns(lines []result.RunEvent) (runs [][]result.RunEvent) {
 	first := 0
 	for i := range lines {
 		if i+1 == len(lines) || lines[i+1].Seed != lines[i].Seed || lines[i+1].Strategy != lines[i].Strategy {
@@ -74,7 +74,7 @@ func splitRuns(lines []result.Line) (runs [][]result.Line) {
 }
 
 // addRun counts the events and rare states of one run.
-func (t Tally) addRun(lines []result.Line) {
+func (t Tally) addRun(lines []result.RunEvent) {
 	votes := map[int64]string{} // the candidate that received the latest vote in each epoch
 	migrations, partitions, failed := 0, 0, map[string]bool{}
 	for _, l := range lines {

@@ -35,9 +35,9 @@ func TestTraffic(t *testing.T) {
 		checkWorkers(t, cl, traffic)
 		for _, r := range cl.Recorders {
 			checkLatencies(t, cl, r)
-			done += r.Done
+			done += r.Succeeded
 			waits += r.Measured.PoolWaits
-			failed += r.Begun - r.Done - r.InFlight()
+			failed += r.Started - r.Succeeded - r.InFlight()
 		}
 		if t.Failed() {
 			t.Fatalf("with seed %d", seed)
@@ -60,9 +60,9 @@ func faultFreeConfig(seed uint64) cluster.Config {
 	c.Client.Retries, c.Client.RefreshOnError, c.Client.RefreshEvery, c.Client.Stateless = 0, false, 0, false
 	c.Client.SlotMap = pick(d, client.SlotMapCurrent, client.SlotMapCurrent, client.SlotMapShifted,
 		client.SlotMapPrimaries+"2")
-	for i := range c.Demands {
-		c.Demands[i].Acks = 0
-		if w := &c.Demands[i]; w.Workers > 0 {
+	for i := range c.Workloads {
+		c.Workloads[i].Acks = 0
+		if w := &c.Workloads[i]; w.Workers > 0 {
 			w.Workers, w.Think = 1+d.below(40), pick(d, sim.Constant(0), sim.Exponential(100*us))
 		} else {
 			gap := pick(d, sim.Constant(20*us), sim.Exponential(10*us), sim.Exponential(50*us))
@@ -133,12 +133,12 @@ func tap(cl *cluster.Cluster) *trafficTap {
 	return w
 }
 
-// Early records a reply and forwards it to the client.
-func (w *trafficTap) Early(at sim.Time, m *wire.Message) bool {
+// TryComplete records a reply and forwards it to the client.
+func (w *trafficTap) TryComplete(at sim.Time, m *wire.Message) bool {
 	r := route{m.Process, m.From, m.Conn}
 	w.trips[r] = append(w.trips[r],
-		trip{m.Start, m.Sent, at, len(w.trips[r]), at.Sub(m.Sent) - m.Wait - m.Work, m.ID})
-	return w.Client.Early(at, m)
+		trip{m.Start, m.Sent, at, len(w.trips[r]), at.Sub(m.Sent) - m.QueueTime - m.ExecTime, m.ID})
+	return w.Client.TryComplete(at, m)
 }
 
 // checkTraffic checks that no message is faster than the network, that replies on a
@@ -157,8 +157,8 @@ func checkTraffic(t *testing.T, cl *cluster.Cluster, w *trafficTap) {
 		if r.conn == 0 {
 			continue
 		}
-		load := trips[0].op.Load() // out of range for a slot map request
-		pooled := !settings.Pipelined && (load >= len(cl.Config.Demands) || cl.Config.Demands[load].Pipeline <= 1)
+		load := trips[0].op.Workload() // out of range for a slot map request
+		pooled := !settings.Pipelined && (load >= len(cl.Config.Workloads) || cl.Config.Workloads[load].Pipeline <= 1)
 		slices.SortStableFunc(trips, func(a, b trip) int { return cmp.Compare(a.sent, b.sent) })
 		for i, trip := range trips[1:] {
 			before := trips[i]
@@ -191,14 +191,14 @@ func checkWorkers(t *testing.T, cl *cluster.Cluster, w *trafficTap) {
 	type round struct{ load, worker, number int }
 	ends := map[round]sim.Time{}
 	roundOf := func(op wire.OpID) round {
-		d := &cl.Config.Demands[op.Load()]
-		n := int(op & (1<<wire.LoadBits - 1))
-		return round{op.Load(), n % d.Workers, n / d.Workers / max(1, d.Pipeline)}
+		d := &cl.Config.Workloads[op.Workload()]
+		n := int(op & (1<<wire.WorkloadShift - 1))
+		return round{op.Workload(), n % d.Workers, n / d.Workers / max(1, d.Pipeline)}
 	}
 	each := func(f func(r round, trip trip)) {
 		for _, trips := range w.trips {
 			for _, trip := range trips {
-				if trip.op.Load() < len(cl.Config.Demands) && cl.Config.Demands[trip.op.Load()].Workers > 0 {
+				if trip.op.Workload() < len(cl.Config.Workloads) && cl.Config.Workloads[trip.op.Workload()].Workers > 0 {
 					f(roundOf(trip.op), trip)
 				}
 			}

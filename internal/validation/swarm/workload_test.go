@@ -13,7 +13,7 @@ import (
 func addWorkloads(d *rng, c *cluster.Config) {
 	const ms = time.Millisecond
 	for number := range 1 + d.below(2) {
-		demand := client.Demand{
+		demand := client.Workload{
 			Number: number, Name: "swarm", Source: source{d.Sub(number), number, c.Keys.Count, pick[uint32](d, 0, 100, 20_000)},
 			Batch: client.Batching{Split: pick(d, client.SplitNone, client.SplitSlot, client.SplitSlotSequential,
 				client.SplitNode), Chunk: d.below(4), ChunkFirst: d.oneIn(2)},
@@ -26,7 +26,7 @@ func addWorkloads(d *rng, c *cluster.Config) {
 			demand.Arrivals = &arrivals{draws: d.Sub(100 + number),
 				gaps: pick(d, sim.Constant(5*ms), sim.Exponential(2*ms), sim.Exponential(20*ms)).Quantiles()}
 		}
-		c.Demands = append(c.Demands, demand)
+		c.Workloads = append(c.Workloads, demand)
 	}
 }
 
@@ -61,8 +61,8 @@ func (s source) Op(n uint64, op *wire.Op) {
 	if op.Command.Writes() {
 		op.Kind = wire.WriteOp
 	}
-	if op.Command.Ends() {
-		op.Life = d.time(0, 5*time.Second)
+	if op.Command.SetsTTL() {
+		op.TTL = d.time(0, 5*time.Second)
 	}
 	first := s.key(op.ID, 0)
 	op.Key, op.Slot = first.Key, first.Slot
