@@ -30,7 +30,8 @@ const (
 // instead of a verdict. If all is set, no strategies or thresholds are omitted.
 func summary(r *result.Result, all bool) []section {
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return !s.Idle }) {
-		return []section{{lines: verdict(r)}, {table: strategies(r, all)}, thresholds(r, all), autoSeeds(r)}
+		return []section{{lines: verdict(r)}, {table: strategies(r, all)}, {table: subscribers(r).table},
+			thresholds(r, all), autoSeeds(r)}
 	}
 	var t text.Table
 	if len(extraMetrics(r)) > 0 {

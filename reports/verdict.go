@@ -172,6 +172,8 @@ func describeProblem(s *result.Strategy) string {
 		msg = s.Name + ": " + describeFailures(s) + topErrorClause(s)
 	case result.Unavailable:
 		msg = fmt.Sprintf("%s: %s, P99 %s", s.Name, describeOutage(s), formatLatency(s.Latency.P99.Mean))
+	case result.LostMessages:
+		msg = s.Name + ": " + describeLostMessages(s)
 	case result.MissesLimits:
 		msg = describePerformance(s) + ", but violates " + violatedSLOs(s)
 	case result.NearLimit:
@@ -397,6 +399,8 @@ func explainOutcome(s, ref *result.Strategy) string {
 		return describeOutage(s) + ", and 10% of operations take " + formatLatency(s.Latency.P90) + " or longer"
 	case d.Has(result.Unavailable):
 		return describeOutage(s)
+	case d.Has(result.LostMessages):
+		return describeLostMessages(s)
 	case d.Has(result.NearLimit) && ref.Diagnosis.Outcome == result.HasProblem,
 		d.Outcome == result.Worse && d.Bottleneck.Kind != "",
 		d.Outcome == result.Similar && slices.Contains(blockingKinds, d.Bottleneck.Kind) &&

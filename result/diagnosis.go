@@ -58,12 +58,13 @@ type Problem string
 // Values of Problem, most severe first.
 const (
 	NothingSucceeds Problem = "nothing-succeeds"
-	LostWrites      Problem = "lost-writes" // acknowledged writes are lost
-	Overloaded      Problem = "overloaded"  // throughput is below the offered load, or latency keeps growing
-	OperationsFail  Problem = "errors"      // more than 0.1% of operations fail
-	Unavailable     Problem = "outage"      // some slots are unavailable for a second or more
-	MissesLimits    Problem = "limits"      // misses a scenario limit, such as "p99 < 5ms"
-	NearLimit       Problem = "near-limit"  // the bottleneck is more than 90% utilized
+	LostWrites      Problem = "lost-writes"   // acknowledged writes are lost
+	Overloaded      Problem = "overloaded"    // throughput is below the offered load, or latency keeps growing
+	OperationsFail  Problem = "errors"        // more than 0.1% of operations fail
+	Unavailable     Problem = "outage"        // some slots are unavailable for a second or more
+	LostMessages    Problem = "lost-messages" // subscribers miss more than 0.1% of the published messages
+	MissesLimits    Problem = "limits"        // misses a scenario limit, such as "p99 < 5ms"
+	NearLimit       Problem = "near-limit"    // the bottleneck is more than 90% utilized
 )
 
 // A Bottleneck is the resource or fault that limits a strategy's throughput, latency or

@@ -147,6 +147,7 @@ type Strategy struct {
 	Comparison      *Comparison     `json:"against"`                       // ratios to the baseline; nil for the baseline itself
 	Client          Client          `json:"client"`
 	Proxy           Proxy           `json:"proxy,omitzero"`              // zero if there is no proxy
+	PubSub          *PubSub         `json:"pubsub,omitempty"`            // nil if there are no subscribers
 	Control         *Control        `json:"control"`                     // nil if there were no cluster events
 	Timeline        []Step          `json:"timeline" seeds:"first"`      // from the first seed's run
 	Migrations      []Migration     `json:"migrations" seeds:"by Event"` // in order of start time

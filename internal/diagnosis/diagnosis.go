@@ -126,6 +126,7 @@ func diagnose(s *result.Strategy, missed []string) result.Diagnosis {
 	add(2*s.OverloadedSeeds > s.Seeds && !broken || completed < (1-loadTolerance)*s.Offered, result.Overloaded)
 	add(s.Errors.Rate > maxErrorRate || len(d.Failing) > 0, result.OperationsFail)
 	add(s.Control != nil && s.Control.Longest.Mean >= minOutage, result.Unavailable)
+	add(s.MessageLossRate() > maxErrorRate, result.LostMessages)
 	add(len(missed) > 0, result.MissesLimits)
 	add(resource.Utilization >= saturated && !s.IsClosedLoop(), result.NearLimit)
 	var byResource []result.Problem
@@ -289,6 +290,7 @@ func effect(s, ref *result.Strategy, lossy bool, unmet int) result.Outcome {
 		{result.Overloaded, backlogRate(s), backlogRate(ref), float64(loadTolerance * ref.Offered), 2},
 		{result.Unavailable, outage(s), outage(ref), minOutage, noticeable},
 		{result.Unavailable, maxLatency, refMaxLatency, MaxTolerableLatency, noticeable},
+		{result.LostMessages, s.MessageLossRate(), ref.MessageLossRate(), maxErrorRate, noticeable},
 		{result.MissesLimits, float64(unmet), float64(len(ref.Diagnosis.Missed)), 0, noticeable},
 		{result.NearLimit, p99, was, 0, noticeable},
 	} {

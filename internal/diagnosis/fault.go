@@ -23,6 +23,7 @@ var explainingRules = []struct {
 	{"maxclients", result.ByFault},
 	{"growing-queue", result.ByClient},
 	{"slow-readers", result.ByMemory},
+	{"slow-subscribers", result.ByMemory},
 }
 
 // faultCause returns the fault or finding that explains the errors, lost writes or

@@ -21,6 +21,7 @@ import (
 	"hotslot/sim/fault"
 	"hotslot/sim/keyspace"
 	"hotslot/sim/network"
+	"hotslot/sim/pubsub"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
@@ -363,6 +364,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 	if s.Proxy.Pods > 0 {
 		splitter = &s.Proxy.Config
 	}
+	c.Topics = p.topics()
 	for i, w := range p.workloads {
 		for _, l := range w.Loads(seed, i*workloads.MaxLoads, w.First) {
 			d := newDemand(l, s.Workloads[i], splitter)
@@ -372,6 +374,21 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 		}
 	}
 	return cluster.New(c), workloadOf
+}
+
+// topics returns the channels that have subscribers or are tested against patterns.
+func (p *plan) topics() (topics []pubsub.Topic) {
+	for i, w := range p.workloads {
+		settings := &p.strategy.Settings.Workloads[i]
+		if settings.Subscribers == 0 && settings.Patterns == 0 {
+			continue
+		}
+		for _, command := range settings.PublishCommands() {
+			topics = append(topics, pubsub.Topic{Config: settings.SubscriberConfig, Command: command,
+				First: w.First, Slots: w.Keys().Slots})
+		}
+	}
+	return topics
 }
 
 // needsWorkerConnections reports whether nodes must model the connections of closed-loop workers

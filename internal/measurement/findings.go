@@ -29,7 +29,8 @@ func allFindings(r *Run) []result.Finding {
 	return slices.Concat(findFailures(r), findEmptyRestart(r), findLongCycles(r),
 		findBacklogs(r), findSkippedEvents(r), findRejectedCommands(r), found,
 		findConnectionStorm(r), findRejectedClients(r), findTooFewReplicas(r), findMisses(r),
-		findOversizedSlots(r), findBigKeys(r), findFanOut(r), findMemoryPressure(r), findSampledHotKey(r))
+		findOversizedSlots(r), findBigKeys(r), findFanOut(r), findMemoryPressure(r), findLostMessages(r),
+		findSampledHotKey(r))
 }
 
 // finding returns a finding whose text is formatted as by fmt.Sprintf.
@@ -131,6 +132,8 @@ func Rules() []Rule {
 		{"evictions", "a node evicted keys"},
 		{"out-of-memory", "a node rejected writes because it reached maxmemory"},
 		{"slow-readers", "a node disconnected clients that exceeded the output buffer limit"},
+		{"slow-subscribers", "a node disconnected subscribers that fell behind (client-output-buffer-limit)"},
+		{"lost-messages", "published messages never reached some of their subscribers"},
 		{"too-few-replicas", "a primary ends the run with fewer replicas than its writes require (WAIT)"},
 		{"failover", "a replica replaced a primary that was down"},
 		{"false-failover", "a replica replaced a primary that was still running"},

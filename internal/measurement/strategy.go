@@ -34,6 +34,7 @@ func (r *Run) Strategy() *result.Strategy {
 		Findings:        allFindings(r),
 		Series:          r.clients.series(r.cl.Span.Buckets()),
 		OverloadedSeeds: int(indicator(r.overloaded())),
+		PubSub:          r.subscribers(),
 		Migrations:      r.migrations(),
 		Uncovered:       uncoveredSlots(r.cl),
 		MisplacedKeys:   r.keys.misplaced(),
@@ -115,6 +116,9 @@ func (r *Run) Fingerprint() uint64 {
 				fmt.Fprintln(h, command, calls)
 			}
 		}
+	}
+	if hub := r.cl.PubSub; hub != nil {
+		fmt.Fprintln(h, hub.Stats)
 	}
 	var line []byte // fmt is too slow for the millions of events in a large failure
 	for _, e := range r.cl.Timeline.Events {

@@ -1,6 +1,9 @@
 package scenario
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // lacksFor returns the setting without which there is nothing that a metric could be
 // measured of; "" where there is. What is truly 0 then, such as a count, is measured.
@@ -16,6 +19,8 @@ func lacksFor(metric string, s *Settings) string {
 		{"memory.needed", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"memory.max", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"nic.", s.Network.NodeBandwidth > 0, `network.node_bandwidth = "10Gbit/s"`},
+		{"pubsub.", slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.Subscribers > 0 }),
+			"subscribers = 1 or more in a workload"},
 		{"proxy.", s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
 		{"origin.", s.Origin.Enabled(), "origin.concurrency = 1 or more"},
 		{"sampler.", s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},

@@ -13,6 +13,7 @@ import (
 	"hotslot/sim/network"
 	"hotslot/sim/node"
 	"hotslot/sim/proxy"
+	"hotslot/sim/pubsub"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
 	"hotslot/workloads"
@@ -60,9 +61,13 @@ type Cluster struct {
 // SentinelConfig configures the Sentinels of kind sentinel.
 type SentinelConfig = sentinel.Config
 
+// SubscriberConfig configures the subscribers of a workload's channels.
+type SubscriberConfig = pubsub.Config
+
 // A Workload is one offered load, with the client settings that it changes.
 type Workload struct {
 	workloads.Spec
+	SubscriberConfig
 	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" only:"counter, batch, recorded" about:"client.split for this workload"`
 	Chunk      *int         `toml:"chunk_size" range:"0 to 4096" only:"counter, batch, recorded" about:"client.chunk_size for this workload"`
 	ChunkFirst *bool        `toml:"chunk_first" only:"counter, batch, recorded" about:"client.chunk_first for this workload"`

@@ -100,7 +100,7 @@ func (s *Settings) memory() (m memory) {
 	}
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
-		m.keys += 40 * float64(w.StoredKeys())
+		m.keys += 40*float64(w.StoredKeys()) + w.subscriberBytes(s)
 		rate := w.Rate
 		if w.Workers > 0 && w.Think.Mean() > 0 {
 			rate = float64(w.Workers) / w.Think.Mean().Seconds()

@@ -142,6 +142,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 			b.checkOperation(t, w)
 		}
 		b.checkWrites(t, w, s)
+		b.checkSubscribers(t, w, s)
 		if !b.blamed(t) && (w.Kind != "recorded" || w.Recording != nil) { // what only the workload itself knows
 			if err := w.Validate(); err != nil {
 				b.fail(t, "%s", strings.ReplaceAll(err.Error(), "\n", "; "))

@@ -16,6 +16,7 @@ import (
 	"hotslot/sim/network"
 	"hotslot/sim/node"
 	"hotslot/sim/proxy"
+	"hotslot/sim/pubsub"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
 )
@@ -32,6 +33,7 @@ type Config struct {
 	Proxy     proxy.Config  // optional proxy between the applications and the nodes
 	Origin    cache.Origin  // optional database that serves cache misses
 	Workloads []client.Workload
+	Topics    []pubsub.Topic   // channels that have subscribers
 	Keys      keyspace.Dataset // keys of all workloads
 	Warmup    time.Duration    // simulated time before measurement starts
 	Duration  time.Duration    // length of the measured period, after the warm-up

@@ -88,6 +88,10 @@ type Model struct {
 	// PublishReceive is the cost of receiving such a message.
 	PublishSend, PublishReceive time.Duration
 
+	// Deliver is the cost of adding a published message to one subscriber's output
+	// buffer, and PatternMatch is the cost of testing it against one pattern.
+	Deliver, PatternMatch time.Duration
+
 	// Connect is the cost of a connection attempt to another node, and Accept
 	// is the cost of accepting a connection.
 	Connect, Accept time.Duration

@@ -84,6 +84,7 @@ func redis7015() Model {
 		Cron: 60 * time.Microsecond, CronPerNode: 500, TimerSlack: 270 * time.Microsecond,
 		BusMessage: 18 * time.Microsecond, GossipEntry: 350, PublishSend: 1300, PublishReceive: 1900,
 		SaveConfig: sim.Constant(600 * time.Microsecond), AOFAppend: 900, CopyPage: 2 * time.Microsecond,
+		Deliver: 170, PatternMatch: 25,
 		MigrateKey: 3400, DumpElement: 1200, RestoreElement: 740,
 		Connect: 50 * time.Microsecond, Accept: 20 * time.Microsecond,
 	}
@@ -107,7 +108,7 @@ func redis7015() Model {
 // takes 10 µs regardless of its size. Collection elements keep their measured
 // costs, so that big keys are still slow.
 func round100k() Model {
-	c := Model{Refuse: 10 * time.Microsecond, Costs: redis7015().Costs}
+	c := Model{Refuse: 10 * time.Microsecond, Deliver: time.Microsecond, PatternMatch: 25, Costs: redis7015().Costs}
 	c.Evict, c.EvictSample, c.Expire, c.Rehash = 0, 0, 0, 0
 	for i := range c.Commands {
 		c.Commands[i].Base = 10 * time.Microsecond

@@ -30,6 +30,8 @@ type Spec struct {
 	GossipEntry      *time.Duration              `toml:"gossip_entry" about:"each gossip entry in such a packet"`
 	PublishSend      *time.Duration              `toml:"publish_send" about:"sending a published message to each other node"`
 	PublishReceive   *time.Duration              `toml:"publish_receive" about:"receiving a message that was published at another node"`
+	Deliver          *time.Duration              `toml:"publish_deliver" about:"adding a published message to one subscriber's output buffer, without the write"`
+	PatternMatch     *time.Duration              `toml:"pattern_match" about:"testing a published message against one PSUBSCRIBE pattern"`
 	Element          *time.Duration              `toml:"element" about:"reading or freeing an element of a collection"`
 	UncachedElement  *time.Duration              `toml:"uncached_element" about:"each element after the first 16,384"`
 	LazyFree         *time.Duration              `toml:"lazy_free" about:"passing a collection to the thread that frees it (lazyfree)"`
@@ -72,6 +74,7 @@ func (s Spec) Resolve() (Model, error) {
 		{&c.Accept, s.Accept}, {&c.LazyFree, s.LazyFree}, {&c.Evict, s.Evict}, {&c.EvictSample, s.EvictSample},
 		{&c.Expire, s.Expire}, {&c.Monitor, s.Monitor}, {&c.ExtraMonitor, s.ExtraMonitor}, {&c.Parse, s.Parse},
 		{&c.MemoryAccess, s.MemoryAccess}, {&c.IOThreadHandoff, s.IOThreadHandoff}, {&c.IOThreadDispatch, s.IOThreadDispatch}, {&c.DumpElement, s.Dump},
+		{&c.Deliver, s.Deliver}, {&c.PatternMatch, s.PatternMatch},
 		{&c.RestoreElement, s.Restore}} {
 		override(x.to, x.from)
 	}

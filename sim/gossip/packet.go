@@ -1,6 +1,9 @@
 package gossip
 
-import "hotslot/sim/slots"
+import (
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
 
 // A Type is a cluster bus message type.
 type Type uint8
@@ -43,6 +46,9 @@ type Packet struct {
 	Update     *Claim      // About's slots, in an Update
 	ClaimEpoch uint64      // About's configEpoch, in an Update
 	Payload    int         // size of channel and message in bytes, in a Publish or PublishShard
+
+	// Publication is the message in a Publish or PublishShard, if the run has subscribers.
+	Publication wire.Publication
 
 	Entries   []Entry     // gossip section of a Ping, Pong or Meet
 	Forgotten []Forgotten // nodes on the sender's CLUSTER FORGET blacklist

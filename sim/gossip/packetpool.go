@@ -34,3 +34,14 @@ func (s *Packets) Release(p *Packet) {
 
 // InUse returns the number of packets that have not been returned to the pool.
 func (s *Packets) InUse() int { return s.slab.Len() }
+
+// Undelivered returns the number of subscribers that are waiting for the pub/sub messages
+// in the packets that are in use.
+func (s *Packets) Undelivered() (n int64) {
+	for _, p := range s.slab.All {
+		if p != nil && p.refs > 0 {
+			n += int64(max(0, p.Publication.Undelivered))
+		}
+	}
+	return n
+}

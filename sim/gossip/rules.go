@@ -164,6 +164,9 @@ type Rules struct {
 	// IOThreadsOwnConnections assigns each connection to an I/O thread, and prefetches keys
 	// before commands run.
 	IOThreadsOwnConnections bool
+	// IOThreadsWriteToSubscribers lets those threads write to subscribers too. Otherwise
+	// subscribers stay on the main thread (keepClientInMainThread).
+	IOThreadsWriteToSubscribers bool
 
 	// Topology commands (clusterReplyMultiBulkSlots, clusterGenNodesDescription).
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
@@ -188,6 +189,17 @@ func (u *Usage) ExtendCommand(at sim.Time, m *wire.Message, extra time.Duration)
 	if u.meter.Measuring(at) {
 		u.Calls[m.Command].Work += min(extra, at.Sub(u.meter.From))
 		u.Calls[m.Command].updateLongest(m.ExecTime, m.Key, m.Keys)
+	}
+}
+
+// RecordFanOut adds the work of sending a published message to subscribers to the
+// execution time of its command and slot.
+func (u *Usage) RecordFanOut(at sim.Time, command wire.Command, slot slots.Slot, work time.Duration) {
+	if u.meter.Measuring(at) {
+		u.Calls[command].Work += work
+		if command.HasKeys() {
+			u.meter.slots.usage[slot].Work += work
+		}
 	}
 }
 

@@ -114,15 +114,18 @@ func (b *clusterBus) handleLinkEvent(at sim.Time, m *wire.Message) bool {
 	return true
 }
 
-// publish broadcasts PUBLISH or SPUBLISH command m. It returns false if the bus is not
-// simulated.
-func (b *clusterBus) publish(at sim.Time, m *wire.Message) bool {
+// publish broadcasts message p of PUBLISH or SPUBLISH command m. It returns false if the
+// bus is not simulated.
+func (b *clusterBus) publish(at sim.Time, m *wire.Message, p *wire.Publication) bool {
 	if b.state == nil {
 		return false
 	}
 	const channelNameBytes = 20
 	env, out := b.proc.env, b.out()
 	b.state.Publish(at, channelNameBytes+int(m.Size), m.Command == wire.SPUBLISH, b.facts(), out)
+	if len(out.Send) > 0 {
+		out.Send[0].Packet.Publication = *p // All copies share the packet.
+	}
 	if env.Rules.LimitsLinkWrites && len(out.Send) > 0 {
 		if b.links.congested() {
 			out.Copies = 0 // The copies are charged when they are written.
@@ -179,6 +182,9 @@ func (n *Node) clusterReadHandler(at sim.Time, c *readyConn) sim.Time {
 		at = n.answerSentinel(at, m)
 	case n.bus.processPacket(at, m):
 		at = n.applyGossip(at)
+		if packet := n.env.Gossip.At(m.Handle); isPublish(packet.Type) {
+			at = n.subs.deliver(at, &packet.Publication)
+		}
 	}
 	n.proc.discard(at, c.ref)
 	c.msg = nil
@@ -211,6 +217,9 @@ func (n *Node) applyGossip(at sim.Time) sim.Time {
 		n.bus.links.clusterSendMessage(&out.Send[i])
 	}
 	n.router.clusterChanged()
+	if out.Saved || len(out.Events) > 0 {
+		n.subs.slotsChanged(at, n.router.view)
+	}
 	for i := range out.Events {
 		n.env.Observer.Happened(out.Events[i])
 	}

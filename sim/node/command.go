@@ -74,7 +74,8 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 			n.waitCommand(at, c, ref, n.env.WaitTimeout)
 		}
 	case m.Command.Publishes():
-		if n.bus.publish(at, m) {
+		var p wire.Publication
+		if at, p = n.subs.publish(at, m); n.bus.publish(at, m, &p) {
 			at = n.applyGossip(at)
 		}
 	case m.Command.HasKeys():

@@ -11,6 +11,7 @@ import (
 	"hotslot/sim/keyspace"
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
+	"hotslot/sim/pubsub"
 	"hotslot/sim/replication"
 )
 
@@ -29,6 +30,7 @@ type Config struct {
 	BusyReplyThreshold time.Duration    `toml:"busy_reply_threshold" default:"5s" range:"0 or 10ms to 1h" bare:"ms" about:"time after which a running script makes the node answer BUSY; 0: never (busy-reply-threshold)"`
 	keyspace.Memory
 	OutputLimit
+	PubSubLimit
 	Replication
 	Persistence
 }
@@ -56,6 +58,9 @@ type OutputLimit struct {
 	Soft     int64         `toml:"client_output_buffer_limit_normal_soft" unit:"bytes" about:"the same, if it lasts for the soft time; 0: no limit"`
 	SoftTime time.Duration `toml:"client_output_buffer_limit_normal_soft_time" bare:"s" about:"how long a client may exceed the soft limit"`
 }
+
+// PubSubLimit is client-output-buffer-limit for subscribers.
+type PubSubLimit = pubsub.Limit
 
 // Persistence holds the settings for RDB snapshots and the append-only file.
 type Persistence struct {

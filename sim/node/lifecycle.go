@@ -47,6 +47,7 @@ func (n *Node) exit(now sim.Time, cleanShutdown bool) {
 	n.proc.emit(now, wire.EventKill, flag(cleanShutdown), 0)
 	n.proc.cancelWork(now, n.migrator.recordedBusyUntil())
 	n.db.tracker.disconnectAll(now)
+	n.subs.closeAll(now)
 	n.proc.state = exited
 	n.clearMemory(now)
 	n.env.Net.ProcessDied(now, n.ID())
@@ -62,6 +63,7 @@ func (n *Node) CrashHost(now sim.Time) {
 	n.proc.cancelWork(now, n.migrator.recordedBusyUntil())
 	n.proc.state = hostDown
 	n.env.Net.HostCrashed(n.ID())
+	n.subs.crash()
 	n.clearMemory(now)
 }
 
@@ -85,6 +87,7 @@ func (n *Node) Restart(now sim.Time, keepData bool) {
 	n.cron = cronTimer{due: now.Add(time.Millisecond)}
 	n.disk.lastSave = now
 	n.db.tracker.disconnectAll(now) // After a host crash, clients see the resets only now.
+	n.subs.closeAll(now)
 
 	repl := n.repl.state
 	repl.Restart(now, keepData, crashed)

@@ -31,6 +31,10 @@ type queuedPacket struct {
 	ref         sim.Ref
 	merged      uint32 // number of messages merged into this one
 	mergedBytes int64  // their total size
+
+	// followers holds the packets of the merged messages, in order. It is used only if
+	// there are subscribers, because nothing else tells the messages apart.
+	followers []uint32
 }
 
 // A linkState describes the send queue of one outbound link (clusterLink.send_msg_queue).
@@ -40,7 +44,19 @@ type linkState struct {
 	last    int   // 1-based index of the link's last entry in packets; 0 if there is none
 }
 
-func (q *linkQueues) reset() { *q = linkQueues{proc: q.proc} }
+func (q *linkQueues) reset() {
+	for i := range q.packets {
+		q.releaseFollowers(&q.packets[i])
+	}
+	*q = linkQueues{proc: q.proc}
+}
+
+// releaseFollowers discards the messages that are merged into packet.
+func (q *linkQueues) releaseFollowers(packet *queuedPacket) {
+	for _, number := range packet.followers {
+		q.proc.env.Gossip.Release(q.proc.env.Gossip.At(number))
+	}
+}
 
 func (q *linkQueues) hasPackets() bool { return len(q.packets) > 0 }
 
@@ -99,6 +115,7 @@ func (q *linkQueues) writeUpToLimit(at sim.Time) sim.Time {
 	for _, packet := range q.packets {
 		m := env.Sched.At(packet.ref)
 		if m.Flags&wire.FlagInboundLink != 0 || !env.Net.Bus.Carries(m) { // Inbound and closed links have no queue.
+			q.releaseFollowers(&packet)
 			q.send(at, packet.ref)
 			continue
 		}
@@ -139,7 +156,11 @@ func (q *linkQueues) sendMerged(at sim.Time, packet *queuedPacket) int64 {
 	ref, m := env.Sched.New()
 	*m = *env.Sched.At(packet.ref)
 	m.ID, m.Size = q.proc.nextMessageID(), bytes
-	env.Gossip.Share(env.Gossip.At(m.Handle))
+	if len(packet.followers) > 0 {
+		env.Sched.At(packet.ref).Handle, packet.followers = packet.followers[0], packet.followers[1:]
+	} else {
+		env.Gossip.Share(env.Gossip.At(m.Handle))
+	}
 	q.send(at, ref)
 	return bytes
 }
@@ -154,7 +175,11 @@ func (q *linkQueues) merge(dst, src *queuedPacket) bool {
 	}
 	dst.merged += 1 + src.merged
 	dst.mergedBytes += b.Size + src.mergedBytes
-	env.releasePacket(b)
+	if env.PubSub != nil {
+		dst.followers = append(append(dst.followers, b.Handle), src.followers...)
+	} else {
+		env.releasePacket(b)
+	}
 	env.Sched.Free(src.ref)
 	return true
 }

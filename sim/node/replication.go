@@ -294,6 +294,9 @@ func (n *Node) follow(at sim.Time, primary slots.Owner) sim.Time {
 		at = n.applyMigration(at, n.migrator.atomic.Cancel(at, wire.RoleChange))
 		n.blocked.expireWaiters()
 		n.db.tracker.invalidateAll()
+		if n.env.Standalone { // Sentinel sends CLIENT KILL TYPE pubsub with REPLICAOF.
+			n.subs.closeAll(at)
+		}
 	}
 	if n.loader.active {
 		return at

@@ -44,13 +44,18 @@ func (n *Node) handleClientsWithPendingWrites(at sim.Time) sim.Time {
 			}
 		}
 	}
+	if n.subs.pending() {
+		at = n.subs.flush(at)
+	}
 	at = n.monitors.flush(&n.proc, at)
 	return n.db.tracker.flush(at)
 }
 
 // bufferBytes returns the memory in output buffers that counts toward maxmemory.
 // Cluster bus links share their queued messages, so only the longest queue counts.
-func (n *Node) bufferBytes() int64 { return n.out.unsent + n.out.cycleBytes + n.bus.links.longest }
+func (n *Node) bufferBytes() int64 {
+	return n.out.unsent + n.out.cycleBytes + n.bus.links.longest + n.subs.bufferedBytes()
+}
 
 // A replyWriter writes replies to clients and buffers what does not fit in one write.
 type replyWriter struct {

@@ -13,6 +13,7 @@ import (
 	"hotslot/sim/meter"
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
+	"hotslot/sim/pubsub"
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
@@ -38,6 +39,7 @@ type Shared struct {
 	Processes   int           // number of client processes
 	WaitTimeout time.Duration // timeout of the WAIT that follows a write; 0 means no timeout
 	Tracking    *Tracking     // nil unless clients use CLIENT TRACKING
+	PubSub      *pubsub.Hub   // nil unless there are subscribers
 
 	// Timers enables serverCron and the full replication protocol. It must be
 	// set if nodes can fail. Without it, replicas stay connected forever.

@@ -1,0 +1,69 @@
+package measurement
+
+import (
+	"fmt"
+	"time"
+
+	"hotslot/result"
+	"hotslot/sim/cluster"
+	"hotslot/sim/pubsub"
+)
+
+// pubsubStats returns the subscribers' statistics, which are zero if there are no subscribers.
+func pubsubStats(cl *cluster.Cluster) *pubsub.Stats {
+	if cl.PubSub == nil {
+		return new(pubsub.Stats)
+	}
+	return &cl.PubSub.Stats
+}
+
+// deliveryLatency returns the metric for the p-quantile of the delivery latency.
+func deliveryLatency(name string, p float64, meaning string) Metric {
+	return Metric{Name: name, Unit: Micros, Description: meaning,
+		denominator: func(q *query) float64 { return float64(pubsubStats(q.cl).Latency.Count()) },
+		value:       func(q *query) float64 { return micros(pubsubStats(q.cl).Latency.Quantile(p)) }}
+}
+
+func lossRate(cl *cluster.Cluster) float64 {
+	lost, _ := cl.Messages()
+	return ratio(float64(lost), float64(pubsubStats(cl).Expected))
+}
+
+// subscribers returns the pub/sub part of the result, or nil if no channel has subscribers.
+func (r *Run) subscribers() *result.PubSub {
+	for _, topic := range r.cl.Config.Topics {
+		if topic.Subscribers > 0 {
+			part := new(result.PubSub)
+			r.fillMetrics(part, nil)
+			return part
+		}
+	}
+	return nil
+}
+
+// findLostMessages reports subscribers that were disconnected and messages that were lost.
+func findLostMessages(r *Run) (found []result.Finding) {
+	stats := pubsubStats(r.cl)
+	if first := &stats.FirstOverflow; stats.Overflows > 0 {
+		limit, who := "soft", "a subscriber that"
+		if first.Hard {
+			limit = "hard"
+		}
+		if stats.Overflows > 1 {
+			who = fmt.Sprintf("subscribers %d times because they", stats.Overflows)
+		}
+		found = append(found, finding("slow-subscribers", "subscribers", float64(stats.Overflows),
+			"client-output-buffer-limit disconnected %s fell behind; %s first enforced the %s limit at %v, after %d messages",
+			who, nodeName(r.cl, first.Node), limit, time.Duration(first.At).Round(time.Millisecond), first.Messages))
+	}
+	if lost, _ := r.cl.Messages(); lost > 0 {
+		discarded := min(lost, stats.Discarded)
+		cause := "while they were resubscribing or their node was cut off"
+		if discarded > 0 {
+			cause = fmt.Sprintf("%d in output buffers that overflowed, and %d %s", discarded, lost-discarded, cause)
+		}
+		found = append(found, finding("lost-messages", "subscribers", float64(lost),
+			"subscribers missed %d messages (%.3g%%), %s", lost, 100*lossRate(r.cl), cause))
+	}
+	return found
+}

@@ -1,0 +1,49 @@
+package scenario
+
+import (
+	"slices"
+
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// PublishCommands returns which of PUBLISH and SPUBLISH the workload sends.
+func (w *Workload) PublishCommands() (commands []wire.Command) {
+	for _, name := range w.commands() {
+		if c, ok := wire.ParseCommand(name); ok && c.Publishes() && !slices.Contains(commands, c) {
+			commands = append(commands, c)
+		}
+	}
+	return commands
+}
+
+// checkSubscribers reports subscriber settings that have no effect or are not simulated.
+func (b *binder) checkSubscribers(t *value, w *Workload, s *Settings) {
+	c, commands := &s.Cluster, w.PublishCommands()
+	classic, subscribed := slices.Contains(commands, wire.PUBLISH), w.Subscribers > 0
+	b.refuse(subscribed && len(commands) == 0, t.at("subscribers"),
+		`the workload publishes nothing. Use the command "publish" or "spublish", as in mix = { spublish = 1 }`)
+	b.refuse(subscribed && classic && c.HasSlots() && !c.Gossip, t.at("subscribers"), needsGossip)
+	b.refuse(subscribed && s.Proxy.Pods > 0, t.at("subscribers"),
+		"subscribers behind a proxy are not simulated. Remove subscribers or the proxy")
+	b.refuse(subscribed && c.By().IsGrid(), t.at("subscribers"), "the topics of a data grid are not simulated. Remove it")
+	b.refuse(w.Patterns > 0 && !classic, t.at("subscribed_patterns"), "only PUBLISH is tested against patterns. Set it to 0")
+	b.refuse(w.SlowSubscribers > 0 && !subscribed, t.at("slow_subscribers"), "needs subscribers. Set subscribers = 10, for example")
+	pool := w.Pool(s.Client.Processes)
+	b.refuse(subscribed && w.SlowSubscribers > pool, t.at("slow_subscribers"),
+		"only %d processes subscribe. Lower it, or raise client.processes", pool)
+}
+
+// subscriberBytes estimates the memory that the workload's subscribers take in a run.
+func (w *Workload) subscriberBytes(s *Settings) float64 {
+	if w.Subscribers == 0 {
+		return 0
+	}
+	const perSlot, perConnection = 4, 800
+	rows, nodes := 1, 1
+	if !s.Cluster.HasSlots() || slices.Contains(w.PublishCommands(), wire.SPUBLISH) {
+		rows = min(slots.Count, int(w.StoredKeys()))
+		nodes = min(rows, s.Cluster.Primaries)
+	}
+	return float64(w.Pool(s.Client.Processes)) * float64(perSlot*rows+perConnection*nodes)
+}

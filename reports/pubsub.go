@@ -1,0 +1,30 @@
+package reports
+
+import (
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// subscribers shows how published messages reach their subscribers. It is empty if no
+// strategy has any.
+func subscribers(r *result.Result) section {
+	s := newDetail("subscribers", "SUBSCRIBERS", "DELIVERED", "DELIVERY P50", "DELIVERY P99", "LOST", "DISCONNECTED")
+	latency := func(micros float64) string {
+		if micros == 0 {
+			return "none read"
+		}
+		return text.Micros.Number(micros)
+	}
+	for _, st := range r.Strategies {
+		if p := st.PubSub; p != nil {
+			s.table.Add(st.Name, text.Count.Number(p.Delivered)+" msg/s", latency(p.P50), latency(p.P99),
+				text.Percent(p.LossRate), text.Count.Number(p.Disconnected))
+		}
+	}
+	return s
+}
+
+// describeLostMessages states the share of messages that the subscribers of s never receive.
+func describeLostMessages(s *result.Strategy) string {
+	return "subscribers miss " + text.Percent(s.MessageLossRate()) + " of the messages"
+}

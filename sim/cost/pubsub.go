@@ -1,0 +1,37 @@
+package cost
+
+import "time"
+
+// The constants in this file were measured with PUBLISH to between 1 and 1,000 subscribers
+// (internal/experiment/testdata/pubsub/costs.csv).
+const (
+	// pushPercent is the cost of a write to a subscriber relative to that of a reply.
+	// A subscriber sends no next request that could carry its acknowledgment, so the
+	// kernel has one more packet to handle.
+	pushPercent = 140
+
+	// Up to cachedSubscribers connections stay in the CPU cache. Work for the others
+	// costs uncachedPercent more. Only the combined effect at 1,000 subscribers was
+	// measured; the threshold is an estimate.
+	cachedSubscribers = 128
+	uncachedPercent   = 75
+)
+
+// FanOut returns the cost of copying a message into the output buffers of the given
+// number of receivers, on a node with the given number of subscriber connections.
+func (c *Model) FanOut(receivers, connections int) time.Duration {
+	return withCacheMisses(time.Duration(receivers)*c.Deliver, connections)
+}
+
+// SubscriberWrite returns the cost of one write of the given size to a subscriber, on a
+// node with the given number of subscriber connections.
+func (c *Model) SubscriberWrite(bytes int64, connections int) time.Duration {
+	return withCacheMisses(c.SocketWrite(bytes)+c.Write*(pushPercent-100)/100, connections)
+}
+
+func withCacheMisses(work time.Duration, connections int) time.Duration {
+	if connections <= cachedSubscribers {
+		return work
+	}
+	return work + work*uncachedPercent/100*time.Duration(connections-cachedSubscribers)/time.Duration(connections)
+}
