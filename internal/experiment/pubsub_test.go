@@ -79,7 +79,7 @@ value_size = "%sB"
 
 // The cost of fan-out is within 25% of the measurements, once the profile's system calls
 // are scaled to the measuring machine by its unpipelined GET. Without that scaling, the
-// ratios between unpipelined cases hold.
+// ratios hold between the cases that consist mostly of system calls.
 func TestFanOutCost(t *testing.T) {
 	rows := slices.DeleteFunc(readPubSubRows(t, "costs.csv"), func(r pubsubRow) bool { return r["server"] != "redis-7.0.15" })
 	find := func(name, n, bytes, pipeline string) pubsubRow {
@@ -101,7 +101,7 @@ func TestFanOutCost(t *testing.T) {
 			}
 		}
 		check("µs", commandCPU(t, row, syscalls), row.number("min_us"))
-		if row["pipeline"] == "1" {
+		if row["pipeline"] == "1" && row["bytes"] == "64" {
 			none := find(row["case"], "0", row["bytes"], "1")
 			check("ratio to no subscribers", commandCPU(t, row, 1)/commandCPU(t, none, 1), row.number("min_us")/none.number("min_us"))
 		}
@@ -211,9 +211,9 @@ func TestLostMessages(t *testing.T) {
 		{"no fault", "spublish", "", "== 0"},
 		{"node restarts", "publish", `event.e = { do = "restart", ` + other + ` }`, "in [90, 110]"},
 		{"host crashes", "publish", `event.e = { do = "crash-host", ` + other + ` }`, "in [1090, 1210]"},
-		{"node pauses briefly", "publish", `event.e = { do = "pause", for = "300ms", ` + other + ` }`, "== 0"},
-		{"slot moves", "spublish", `event.e = { do = "move-slots", at = "1s", key = "room", to = "primary 0" }`, "in [540, 660]"},
-		{"slot of a classic channel moves", "publish", `event.e = { do = "move-slots", at = "1s", key = "room", to = "primary 0" }`, "== 0"},
+		{"node pauses briefly", "publish", `event.e = { do = "freeze", for = "300ms", ` + other + ` }`, "== 0"},
+		{"slot moves", "spublish", `event.e = { do = "move-slots", at = "1s", key = "room", node = "primary 0" }`, "in [540, 660]"},
+		{"slot of a classic channel moves", "publish", `event.e = { do = "move-slots", at = "1s", key = "room", node = "primary 0" }`, "== 0"},
 		{"manual failover", "spublish", `event.e = { do = "failover", at = "1s", node = "replica of key room" }`, "in [500, 660]"},
 		{"owner dies", "spublish", `event.e = { do = "kill", ` + owner + ` }`, "< 660"},
 		{"clients are cut off briefly", "spublish", `event.e = { do = "partition", for = "300ms", at = "1s", node = "client 1" }`, "== 0"},

@@ -8,7 +8,11 @@ const (
 	// pushPercent is the cost of a write to a subscriber relative to that of a reply.
 	// A subscriber sends no next request that could carry its acknowledgment, so the
 	// kernel has one more packet to handle.
-	pushPercent = 140
+	pushPercent = 133
+
+	// pushBytePercent is the same for each byte. All subscribers get the same message,
+	// which is still in the CPU cache. Redis took 0.12 to 0.19 ns per byte.
+	pushBytePercent = 70
 
 	// Up to cachedSubscribers connections stay in the CPU cache. Work for the others
 	// costs uncachedPercent more. Only the combined effect at 1,000 subscribers was
@@ -26,7 +30,8 @@ func (c *Model) FanOut(receivers, connections int) time.Duration {
 // SubscriberWrite returns the cost of one write of the given size to a subscriber, on a
 // node with the given number of subscriber connections.
 func (c *Model) SubscriberWrite(bytes int64, connections int) time.Duration {
-	return withCacheMisses(c.SocketWrite(bytes)+c.Write*(pushPercent-100)/100, connections)
+	saved := time.Duration(bytes*c.WriteByte/1000) * (100 - pushBytePercent) / 100
+	return withCacheMisses(c.SocketWrite(bytes)+c.Write*(pushPercent-100)/100-saved, connections)
 }
 
 func withCacheMisses(work time.Duration, connections int) time.Duration {
