@@ -18,7 +18,7 @@ const (
 	// costs uncachedPercent more. Only the combined effect at 1,000 subscribers was
 	// measured; the threshold is an estimate.
 	cachedSubscribers = 128
-	uncachedPercent   = 75
+	uncachedPercent   = 70
 )
 
 // FanOut returns the cost of copying a message into the output buffers of the given

@@ -11,7 +11,7 @@ import (
 // Config holds the subscriber settings of a workload. The about tag of each field
 // describes it.
 type Config struct {
-	Subscribers       int              `toml:"subscribers" range:"0 to 100000" only:"keys, burst" about:"client processes that subscribe to each channel: with SUBSCRIBE if the workload sends PUBLISH, with SSUBSCRIBE if it sends SPUBLISH"`
+	Subscribers       int              `toml:"subscribers" range:"0 to 100000" only:"keys, burst" about:"client processes that subscribe to each channel that the workload sends PUBLISH or SPUBLISH to"`
 	Patterns          int              `toml:"subscribed_patterns" range:"0 to 1000000" only:"keys, burst" about:"distinct PSUBSCRIBE patterns on each node; every PUBLISH is tested against all of them, and matches none"`
 	SlowSubscribers   int              `toml:"slow_subscribers" range:"0 to 100000" only:"keys, burst" about:"subscribing processes that read at only slow_subscriber_rate"`
 	SlowRate          int64            `toml:"slow_subscriber_rate" unit:"bytes/s" only:"keys, burst" about:"speed at which a slow subscriber reads each of its connections, such as \"1MB/s\"; 0: it never reads"`
