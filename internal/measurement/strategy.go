@@ -225,7 +225,8 @@ func (r *Run) hottestSlots() []result.Slot {
 		// slot can be identified without them.
 		if key := r.hot.inSlot[s.Slot]; r.hot.keyCommands(key) > 0 || s.Keys == 1 && r.keys.exists(key) {
 			s.Key = r.cl.Config.Keys.Name(key)
-			s.KeyShare = ratio(float64(r.hot.keyCommands(key)), float64(r.cl.Meter.Slots()[s.Slot].Commands))
+			// PUBLISH counts for its channel but not for a slot, so the ratio can exceed 1.
+			s.KeyShare = min(1, ratio(float64(r.hot.keyCommands(key)), float64(r.cl.Meter.Slots()[s.Slot].Commands)))
 		}
 	}
 	return hot

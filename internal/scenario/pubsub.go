@@ -29,6 +29,11 @@ func (b *binder) checkSubscribers(t *value, w *Workload, s *Settings) {
 	b.refuse(subscribed && c.By().IsGrid(), t.at("subscribers"), "the topics of a data grid are not simulated. Remove it")
 	b.refuse(w.Patterns > 0 && !classic, t.at("subscribed_patterns"), "only PUBLISH is tested against patterns. Set it to 0")
 	b.refuse(w.SlowSubscribers > 0 && !subscribed, t.at("slow_subscribers"), "needs subscribers. Set subscribers = 10, for example")
+	b.refuse(t.has("slow_subscriber_rate") && !t.has("slow_subscribers"), t.at("slow_subscriber_rate"),
+		"needs slow_subscribers. Set slow_subscribers = 1, for example")
+	for _, key := range []string{"resubscribe_delay", "subscriber_timeout"} {
+		b.refuse(t.has(key) && !t.has("subscribers"), t.at(key), "needs subscribers. Set subscribers = 10, for example")
+	}
 	pool := w.Pool(s.Client.Processes)
 	b.refuse(subscribed && w.SlowSubscribers > pool, t.at("slow_subscribers"),
 		"only %d processes subscribe. Lower it, or raise client.processes", pool)

@@ -83,7 +83,7 @@ func randomDraft(seed uint64) draft {
 	}
 	all = append(all, randomThresholds(d)...)
 	if workloads > 0 && d.oneIn(4) {
-		all = append(all, publishers(d, "workload.chat")...)
+		all = all.set(publishers(d, "workload.chat")...)
 	}
 	if workloads > 0 && d.oneIn(6) {
 		all = append(all, presetOrRecording(d, "workload.given")...)
