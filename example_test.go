@@ -50,7 +50,7 @@ func ExampleStart() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	run, err := hotslot.Start(scenario, "gives-up-2s", 1)
+	run, err := hotslot.Start(scenario, "no-retry-2s", 1)
 	if err != nil {
 		log.Fatal(err)
 	}

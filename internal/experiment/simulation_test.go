@@ -14,7 +14,7 @@ import (
 func TestSimulation(t *testing.T) {
 	seeds := 1
 	s, err := scenario.Read("../../scenarios/failover.toml",
-		scenario.Options{Seeds: &seeds, Strategies: []string{"gives-up-2s"}})
+		scenario.Options{Seeds: &seeds, Strategies: []string{"no-retry-2s"}})
 	if err != nil {
 		t.Fatal(err)
 	}
