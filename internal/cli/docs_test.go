@@ -15,12 +15,12 @@ import (
 	"hotslot/internal/testutil/golden"
 )
 
-// guides returns the contents of README.md and the pages in docs, keyed by path.
+// guides returns the contents of README.md, CONTRIBUTING.md and docs, keyed by path.
 func guides(t *testing.T) map[string]string {
 	t.Helper()
 	paths, _ := filepath.Glob("../../docs/*/*.md")
 	texts := map[string]string{}
-	for _, path := range append(paths, "../../README.md") {
+	for _, path := range append(paths, "../../README.md", "../../CONTRIBUTING.md", "../../docs/README.md") {
 		if filepath.Base(path) == "cli.md" {
 			continue // generated
 		}

@@ -19,7 +19,7 @@ func pages(t *testing.T) map[string]string {
 		t.Fatal(err)
 	}
 	texts := map[string]string{}
-	for _, file := range append(files, "../../README.md") {
+	for _, file := range append(files, "../../README.md", "../../CONTRIBUTING.md", "../../docs/README.md") {
 		data, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
