@@ -75,7 +75,7 @@ func actions(to, from *result.Strategy) (phrases, settings []string) {
 	return phrases, settings
 }
 
-// leverOf returns the lever for a setting, or the zero Lever if there is none.
+// leverOf returns the knob for a setting, or the zero Knob if there is none.
 // A cache's "entries" setting maps to the lever that enables the cache.
 func leverOf(s *result.Strategy, path string) result.Knob {
 	if s.Recording != nil {

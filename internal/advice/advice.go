@@ -339,7 +339,7 @@ func eventuallySucceeds(s *result.Strategy) bool {
 	return !s.Diagnosis.Has(result.OperationsFail) && !s.Diagnosis.Has(result.Overloaded)
 }
 
-// rank fills in a.Cures from the candidates that were tried. Those that work come first,
+// rank fills in a.Mitigations from the candidates that were tried. Those that work come first,
 // cheapest first. Next come those that help, ordered by the SLOs that they meet and by
 // how much they help, and then the rest.
 func rank(a *result.Advice, tried []candidate) {
@@ -397,7 +397,7 @@ func rank(a *result.Advice, tried []candidate) {
 	sortPartialFixes(a)
 }
 
-// sortPartialFixes reorders the strategies that only help to match a.Cures, so that
+// sortPartialFixes reorders the strategies that only help to match a.Mitigations, so that
 // reports list the best one first.
 func sortPartialFixes(a *result.Advice) {
 	helps := slices.DeleteFunc(slices.Clone(a.Mitigations), func(c result.Mitigation) bool { return c.Outcome != result.Helps })

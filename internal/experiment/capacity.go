@@ -29,7 +29,7 @@ type CapacityOptions struct {
 	Kill  string  // optional nodes to kill before measuring, such as "busiest primary"
 	Shard Shard   // selects the strategies to search
 	// Read reloads the scenario with a single strategy and additional overrides, such as
-	// "cluster.primaries=3". It is required if Vary or Lose is set.
+	// "cluster.primaries=3". It is required if Vary or Kill is set.
 	Read func(strategy string, set ...string) (*scenario.Scenario, error)
 }
 
@@ -60,7 +60,7 @@ var ErrNoOperations = errors.New("no operations fall within the measurement wind
 // it. If ctx is canceled, Capacity returns what it has found so far, marked as partial,
 // along with the context's error.
 //
-// If q.Lose is set, a second search starts from the result of the first. It kills those
+// If q.Kill is set, a second search starts from the result of the first. It kills those
 // nodes and requires the limits to hold after the failover, for which it allows two
 // node timeouts and an election. Capacity after a loss is never reported as higher than
 // capacity without it.

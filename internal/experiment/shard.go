@@ -14,7 +14,7 @@ import (
 // A Shard selects the share of the work that one of several machines does. The zero
 // value selects all of it.
 type Shard struct {
-	Index int `json:"index"` // from 1 to Of
+	Index int `json:"index"` // from 1 to Count
 	Count int `json:"of"`    // number of shards
 }
 

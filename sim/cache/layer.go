@@ -276,7 +276,7 @@ func (l *Layer) Discard(m *wire.Message) {
 	}
 }
 
-// Handle processes and frees a Flush or CacheFill timer, or an invalidation from a node.
+// Handle processes and frees a MsgFlush or MsgCacheFill timer, or an invalidation from a node.
 func (l *Layer) Handle(now sim.Time, ref sim.Ref) {
 	m := *l.env.Sched.At(ref)
 	l.env.Sched.Free(ref)

@@ -30,7 +30,7 @@ type dialer struct {
 	recorder     *metrics.Recorder // nil until Client.SetSpan is called
 }
 
-// Values of Message.Part in a Dialing timer.
+// Values of Message.Part in a MsgDialTimer timer.
 const (
 	dialTimedOut = iota
 	dialBackoffOver
@@ -136,7 +136,7 @@ func (ps *connPools) setDialTimer(at sim.Time, i uint32, event uint16) {
 	ps.sched.Post(at, ps.actor, ref)
 }
 
-// handleDial handles a reply to HELLO, an unanswered SYN or a Dialing timer.
+// handleDial handles a reply to HELLO, an unanswered SYN or a MsgDialTimer timer.
 func (ps *connPools) handleDial(now sim.Time, ref sim.Ref, m *wire.Message) {
 	i, current := m.Handle, ps.dialer.isCurrent(m)
 	if current && m.Kind == wire.MsgDial {

@@ -24,7 +24,7 @@ type connPools struct {
 	cfg   *Config
 	sched *sim.Scheduler[wire.Message]
 	net   *network.Network
-	actor sim.ActorID // receives the Freed and Dialing timers
+	actor sim.ActorID // receives the MsgPoolCheck and MsgDialTimer timers
 	user  poolUser
 
 	// byNode holds the pools by node and process. A node's row is allocated on
@@ -58,7 +58,7 @@ type pool struct {
 type poolOverflow struct {
 	idle    []idleConn        // remaining entries of the heap
 	waiters sim.Ring[sim.Ref] // chains waiting for a connection since their Message.Sent
-	timerAt sim.Time          // time of the pending Freed timer, or 0
+	timerAt sim.Time          // time of the pending MsgPoolCheck timer, or 0
 }
 
 // An idleConn is a connection that has been returned to its pool.
@@ -241,7 +241,7 @@ func (ps *connPools) setWaiterTimer(process uint16, node sim.ActorID) {
 	ps.sched.Post(at, ps.actor, ref)
 }
 
-// serveWaiters handles and frees a Freed timer. It gives idle connections to the
+// serveWaiters handles and frees a MsgPoolCheck timer. It gives idle connections to the
 // oldest waiters and fails those that have waited too long.
 func (ps *connPools) serveWaiters(now sim.Time, timer sim.Ref) {
 	process, node := ps.sched.At(timer).Process, ps.sched.At(timer).From

@@ -15,7 +15,7 @@ const controlWorkload = 62
 // noNode is an ActorID that matches no node.
 const noNode = ^sim.ActorID(0)
 
-// Values of Message.Part in a Refresh timer. Latency probes also carry probeTag.
+// Values of Message.Part in a MsgRefresh timer. Latency probes also carry probeTag.
 const (
 	periodicTag = iota // Config.RefreshEvery has elapsed
 	probeTag           // it is time to find the nearest nodes
@@ -42,7 +42,7 @@ type refresher struct {
 	cfg    *Config
 	sched  *sim.Scheduler[wire.Message]
 	net    *network.Network
-	actor  sim.ActorID // receives the Refresh timers
+	actor  sim.ActorID // receives the MsgRefresh timers
 	user   refreshUser
 	views  ClusterViews
 	router *router
@@ -53,7 +53,7 @@ type refresher struct {
 	sentinels []sim.ActorID  // if not empty, they are queried instead of the nodes
 	command   wire.Command
 	triggers  RefreshTriggers
-	delays    [wire.NumStatuses]*sim.Quantiles // tabulated Cause.Delay of each trigger
+	delays    [wire.NumStatuses]*sim.Quantiles // tabulated RefreshTrigger.Delay of each trigger
 	draws     struct{ source, ownSource, lookup, delay sim.Stream }
 }
 
@@ -151,7 +151,7 @@ func (r *refresher) init(shape *Topology, seed uint64) {
 	}
 }
 
-// setTimer schedules the delivery of timer to handle, as a Refresh message.
+// setTimer schedules the delivery of timer to handle, as a MsgRefresh message.
 func (r *refresher) setTimer(at sim.Time, timer wire.Message) {
 	ref, m := r.sched.New()
 	*m = timer
@@ -159,7 +159,7 @@ func (r *refresher) setTimer(at sim.Time, timer wire.Message) {
 	r.sched.Post(at, r.actor, ref)
 }
 
-// handle processes and frees a Refresh timer, a reply to a query, or a pushed notification.
+// handle processes and frees a MsgRefresh timer, a reply to a query, or a pushed notification.
 func (r *refresher) handle(now sim.Time, ref sim.Ref) {
 	m := *r.sched.At(ref)
 	r.sched.Free(ref)

@@ -9,7 +9,7 @@ import (
 
 // TryComplete implements [network.Completer]. The network calls it when a reply leaves its
 // node, with the time at which the reply will arrive. Most replies only end
-// their command, so Early records them right away and saves an event. It returns
+// their command, so TryComplete records them right away and saves an event. It returns
 // false if the reply must be delivered to Wake instead.
 func (c *Client) TryComplete(at sim.Time, m *wire.Message) bool {
 	if !isOperation(m) {

@@ -20,7 +20,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Config describes a run. It is plain data except for Demands, whose operation and
+// Config describes a run. It is plain data except for Workloads, whose operation and
 // arrival generators may hold state.
 type Config struct {
 	Seed      uint64

@@ -15,7 +15,7 @@ type Selector struct {
 	Key  string // if set, the selected slot is that of this key rather than I
 }
 
-// A SelectorKind determines what a Place selects and how its I and J fields are interpreted.
+// A SelectorKind determines what a Selector selects and how its I and J fields are interpreted.
 type SelectorKind uint8
 
 // Kinds of selectors. Ranges are inclusive, and "initial" refers to a node's role at the

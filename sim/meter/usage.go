@@ -183,7 +183,7 @@ func (u *Usage) RecordCommand(at sim.Time, m *wire.Message) {
 }
 
 // ExtendCommand adds extra execution time to a command that is already counted.
-// m.Work must include the extra time.
+// m.ExecTime must include the extra time.
 func (u *Usage) ExtendCommand(at sim.Time, m *wire.Message, extra time.Duration) {
 	if u.meter.Measuring(at) {
 		u.Calls[m.Command].Work += min(extra, at.Sub(u.meter.From))

@@ -88,7 +88,7 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 }
 
 // commandCost returns the execution time of command m. Where the size of the reply
-// depends on the node's state, it also stores that size in m.Value.
+// depends on the node's state, it also stores that size in m.Size.
 func (n *Node) commandCost(m *wire.Message) time.Duration {
 	costs := n.env.Costs
 	var mean time.Duration

@@ -68,7 +68,7 @@ func (db *database) erase(now sim.Time) {
 }
 
 // baseCost returns the mean cost of command m, excluding work on collection elements.
-// If m reads a whole list, baseCost stores the list's current size in m.Value.
+// If m reads a whole list, baseCost stores the list's current size in m.Size.
 func (db *database) baseCost(m *wire.Message) time.Duration {
 	if m.Command.ReadsAll() && db.keys.IsList(m.Key) {
 		m.Size = int64(db.keys.Values[m.Key])

@@ -31,7 +31,7 @@ func (n *Node) BlockedUntil() sim.Time {
 	return n.proc.busyUntil
 }
 
-// AnnounceKill announces that Kill or Lose will be called at the given time, so that the
+// AnnounceKill announces that Kill or CrashHost will be called at the given time, so that the
 // node does not compute or send anything beyond it. See [KillNotice].
 func (n *Node) AnnounceKill(at sim.Time) { n.proc.killAt = at }
 

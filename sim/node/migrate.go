@@ -52,7 +52,7 @@ func (g *migrator) recordedBusyUntil() sim.Time {
 }
 
 // migrateCommand sends a RESTORE for each key of MIGRATE command m that exists, and
-// starts to wait for the replies. The cost of serializing the keys is part of m.Work.
+// starts to wait for the replies. The cost of serializing the keys is part of m.ExecTime.
 func (g *migrator) migrateCommand(at sim.Time, m *wire.Message, db *database) sim.Time {
 	p, env, t := g.proc, g.proc.env, &g.transfer
 	o := env.Orders.Command(m)

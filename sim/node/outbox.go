@@ -15,7 +15,7 @@ type outbox struct {
 
 func (o *outbox) reset() { o.queue = nil }
 
-// add queues m for the node m.Owner.
+// add queues m for the node m.To.
 func (o *outbox) add(m wire.Message) {
 	ref, queued := o.proc.env.Sched.New()
 	*queued = m

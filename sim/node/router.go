@@ -118,7 +118,7 @@ func (r *router) allowedWhenDown(m *wire.Message) bool {
 }
 
 // getNodeByQuery checks that this node serves the slot of m. For a redirect, it stores
-// the node to try next in m.Owner.
+// the node to try next in m.To.
 func (r *router) getNodeByQuery(m *wire.Message) wire.Status {
 	owner, crossSlot := r.view[m.Slot], m.Flags&wire.FlagCrossSlot != 0
 	if r.has(slotsOpen) && owner != slots.None && !crossSlot && m.Command != wire.SPUBLISH {

@@ -80,7 +80,7 @@ type KeyLister interface {
 
 // An OrderSource provides the arguments of the commands that admin tools send.
 type OrderSource interface {
-	// Command returns the arguments of command m. The node stores its result in the Order.
+	// Command returns the arguments of command m. The node stores its result in the AdminCommand.
 	Command(m *wire.Message) *migration.AdminCommand
 
 	// NewConn returns an unused connection number.

@@ -66,7 +66,7 @@ func (s *commandStats) recordRejection(m *wire.Message) {
 	}
 }
 
-// extendCall adds extra time to m, the most recently recorded command. m.Work must already
+// extendCall adds extra time to m, the most recently recorded command. m.ExecTime must already
 // include the extra time. extendCall does nothing if s is nil.
 func (s *commandStats) extendCall(at sim.Time, m *wire.Message, extra time.Duration) {
 	if s == nil {

@@ -79,7 +79,7 @@ func TestInterruptAndFix(t *testing.T) {
 	}
 }
 
-// A job stops at its first failure unless Skip is set, and a command to a frozen node times
+// A job stops at its first failure unless SkipFailed is set, and a command to a frozen node times
 // out.
 func TestTargetFails(t *testing.T) {
 	for _, tt := range []struct {

@@ -55,7 +55,7 @@ type Env struct {
 	Seed    uint64
 	Servers int
 	// SaveLatency returns the time it takes to write the configuration to disk, given a random draw
-	// (sentinelFlushConfig). The Sentinel blocks for that long. If Save is nil, writes are
+	// (sentinelFlushConfig). The Sentinel blocks for that long. If SaveLatency is nil, writes are
 	// instantaneous.
 	SaveLatency func(draw uint64) time.Duration
 	Messages
