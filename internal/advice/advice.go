@@ -68,7 +68,7 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 		if err != nil {
 			return nil, nil, err
 		}
-		s.Settle()
+		s.FixSeedCount()
 		s.Thresholds = s.Limits // other thresholds are assertions about the file's own strategies
 		r, err := simulate(ctx, s)
 		if r == nil || ctx.Err() != nil {
@@ -236,9 +236,9 @@ func validate(read reader, reference string, all []candidate) (ok []candidate, r
 // optionsFor returns options that select the reference strategy and add the given
 // candidates.
 func optionsFor(reference string, all ...candidate) scenario.Options {
-	o := scenario.Options{Strategies: []string{reference}, More: strategyTOML(reference, nil)}
+	o := scenario.Options{Strategies: []string{reference}, ExtraStrategies: strategyTOML(reference, nil)}
 	for _, c := range all {
-		o.Strategies, o.More = append(o.Strategies, c.name), o.More+strategyTOML(c.name, c.lines)
+		o.Strategies, o.ExtraStrategies = append(o.Strategies, c.name), o.ExtraStrategies+strategyTOML(c.name, c.lines)
 	}
 	return o
 }

@@ -90,7 +90,7 @@ var mitigations = []mitigation{
 			return nil
 		}
 		return []string{`client.read_from = "any"`,
-			quote.TOMLf("cluster.replicas = %d", max(1, p.settings.Cluster.Replicas.Most()))}
+			quote.TOMLf("cluster.replicas = %d", max(1, p.settings.Cluster.Replicas.Max()))}
 	}},
 	{"balance-slots", append(slices.Clone(hotSpot), result.ByNode, result.ByBurst), "", func(p *problem) []string {
 		c := &p.settings.Cluster
@@ -103,7 +103,7 @@ var mitigations = []mitigation{
 		}
 		more := []string{quote.TOMLf("cluster.primaries = %d", p.scaledPrimaries())}
 		if r := p.settings.Cluster.Replicas; len(r) > 1 { // a per-primary list would no longer match
-			more = append(more, quote.TOMLf("cluster.replicas = %d", r.Most()))
+			more = append(more, quote.TOMLf("cluster.replicas = %d", r.Max()))
 		}
 		return more
 	}},
@@ -362,7 +362,7 @@ var mitigations = []mitigation{
 	{"delayed-restart", outages, "restart a primary only after its replica has been promoted", func(p *problem) []string {
 		timeout, _ := p.settings.FailureTimeout()
 		failover := maxFailoverTime(timeout)
-		cond := p.hasFinding("empty-restart") && timeout > 0 && p.settings.Cluster.Replicas.Most() > 0
+		cond := p.hasFinding("empty-restart") && timeout > 0 && p.settings.Cluster.Replicas.Max() > 0
 		return p.forEachEvent(func(e *fault.Event) []string {
 			return linesIf(cond && restartsEmpty(e) && 0 < e.For && e.For < failover, quote.TOMLf("for = %q", failover))
 		})
@@ -370,7 +370,7 @@ var mitigations = []mitigation{
 	{"three-primaries", outages, "", func(p *problem) []string { // with fewer, one failure leaves no majority
 		c := &p.settings.Cluster
 		return linesIf(c.Kind == scenario.KindCluster && c.Primaries < 3 && p.hasFinding("cluster-down"),
-			"cluster.primaries = 3", quote.TOMLf("cluster.replicas = %d", max(1, c.Replicas.Most())))
+			"cluster.primaries = 3", quote.TOMLf("cluster.replicas = %d", max(1, c.Replicas.Max())))
 	}},
 	{"takeover", outages, "run CLUSTER FAILOVER TAKEOVER, because too few primaries are left to hold an election", func(p *problem) []string {
 		c := &p.settings.Cluster
@@ -391,11 +391,11 @@ var mitigations = []mitigation{
 			"node.min_replicas_to_write = 1", `node.min_replicas_max_lag = "1s"`)
 	}},
 	{"promote-stale-replicas", outages, "", func(p *problem) []string {
-		return linesIf(p.settings.Cluster.Replicas.Most() > 0 && p.hasFinding("cluster-down"),
+		return linesIf(p.settings.Cluster.Replicas.Max() > 0 && p.hasFinding("cluster-down"),
 			"cluster.replica_validity_factor = 0")
 	}},
 	{"more-replicas", outages, "", func(p *problem) []string {
-		n := p.settings.Cluster.Replicas.Most() + 1
+		n := p.settings.Cluster.Replicas.Max() + 1
 		// A new replica would escape some faults only because they do not list it.
 		shared := slices.ContainsFunc(p.settings.Events, func(e fault.Event) bool {
 			return (e.Do == fault.DoPartition || targetsWholeShard(&e)) && !e.When.Never()
@@ -420,11 +420,11 @@ var mitigations = []mitigation{
 	}},
 	{"shorter-node-timeout", outages, "", func(p *problem) []string {
 		c := &p.settings.Cluster
-		return linesIf(c.Watching() == 0, p.shortenTimeout("cluster.node_timeout", c.NodeTimeout)...)
+		return linesIf(c.NumSentinels() == 0, p.shortenTimeout("cluster.node_timeout", c.NodeTimeout)...)
 	}},
 	{"shorter-down-after", outages, "", func(p *problem) []string {
 		c := &p.settings.Cluster
-		return linesIf(c.Watching() > 0 && p.hasFinding("failover"), p.shortenTimeout("cluster.down_after", c.DownAfter)...)
+		return linesIf(c.NumSentinels() > 0 && p.hasFinding("failover"), p.shortenTimeout("cluster.down_after", c.DownAfter)...)
 	}},
 	{"retries-and-shorter-node-timeout", outages, "make writes idempotent",
 		func(p *problem) []string {
@@ -437,6 +437,6 @@ var mitigations = []mitigation{
 		// An upgrade can affect failover, replication and eviction, but does not fix a hot key.
 		matters := p.limitedBy(result.ByFault, result.ByBackground, result.ByBlocking) ||
 			p.outcome.Diagnosis.Has(result.MissesLimits) && !p.limitedBy(hotSpot...)
-		return linesIf(matters && p.settings.Cluster.Rules() != newest, quote.TOMLf("cluster.version = %q", newest))
+		return linesIf(matters && p.settings.Cluster.Product() != newest, quote.TOMLf("cluster.version = %q", newest))
 	}},
 }

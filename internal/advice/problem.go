@@ -96,7 +96,7 @@ func (p *problem) ruledOut(tried []candidate) (all []result.RuledOut) {
 // has no Redis version, and no node settings other than those for memory.
 func (p *problem) supports(line string) bool {
 	isRedisSetting := strings.HasPrefix(line, "node.") || strings.HasPrefix(line, "cluster.version")
-	return p.settings.Cluster.Members() == 0 || !isRedisSetting || strings.HasPrefix(line, "node.maxmemory")
+	return p.settings.Cluster.GridMembers() == 0 || !isRedisSetting || strings.HasPrefix(line, "node.maxmemory")
 }
 
 // shortenTimeout returns the line that lowers a failure detection timeout, or nil if it

@@ -236,7 +236,7 @@ func (q adviceCase) advise(t *testing.T) []result.Mitigation {
 func (q adviceCase) read(o scenario.Options) (*scenario.Scenario, error) {
 	o.Set = strings.Fields("seeds=1 " + q.set)
 	if q.slo != "" {
-		o.Keep = []string{q.slo}
+		o.SLO = []string{q.slo}
 	}
 	path := "../../scenarios/" + q.file + ".toml"
 	for _, dir := range []string{"claims", "incidents"} {

@@ -65,10 +65,10 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	simulate := m.simulateWithProgress(file, f.quiet)
 	start, options := time.Now(), experiment.Options{Jobs: f.jobs}
 	reader := func(o scenario.Options) (*scenario.Scenario, error) {
-		o.Set, o.Keep, o.Load = f.set, f.slos, f.load
+		o.Set, o.SLO, o.Load = f.set, f.slos, f.load
 		return readScenario(file, o)
 	}
-	asked := scenario.Options{Set: f.set, Keep: f.slos, Load: f.load}
+	asked := scenario.Options{Set: f.set, SLO: f.slos, Load: f.load}
 	if f.strategy != "" {
 		asked.Strategies = []string{f.strategy}
 	}

@@ -91,7 +91,7 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, text.Key(note))
 	}
 	req := &request.Request{File: file, Options: b.flags.Options, Record: b.writesHTML()}
-	jobs, err := b.flags.budget.Jobs(cmp.Or(b.flags.jobs, runtime.GOMAXPROCS(0)), s.MemoryOfRun())
+	jobs, err := b.flags.budget.Jobs(cmp.Or(b.flags.jobs, runtime.GOMAXPROCS(0)), s.EstimateMemory())
 	if err != nil {
 		b.warn("%s: %v", file, err)
 		return nil, exitInternal

@@ -56,7 +56,7 @@ failover. This takes longer, because every run includes a failover.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return m.capacity(cmd.Context(), args[0], f) },
 	}
 	f.addStrategy("test only the strategies with these comma-separated `NAMES`", appendList(&f.Strategies))
-	f.addSLO(&f.Keep)
+	f.addSLO(&f.SLO)
 	f.addCompleted("vary", "find the smallest sufficient value of a setting, as `PATH=MIN..MAX`, such as cluster.primaries=3..64",
 		f.setVary, completeSettings)
 	f.add("load", "with --vary, multiply the offered load by `FACTOR` (default 1)", parseInto(&f.question.Load, parseFactor))
@@ -91,7 +91,7 @@ func (f *capacityFlags) setKill(value string) error {
 		value = "busiest primary"
 	}
 	f.question.Kill = value
-	_, err := scenario.ParsePlace(value)
+	_, err := scenario.ParseSelector(value)
 	return err
 }
 
@@ -211,7 +211,7 @@ func addNextSteps(c *result.Capacity, file string, o scenario.Options) {
 			}
 			c.RunCommand = runCommandLine([]string{file}, flags...)
 		case c.Vary != "" && !c.Partial:
-			for _, limit := range o.Keep {
+			for _, limit := range o.SLO {
 				flags = append(flags, "--slo", limit)
 			}
 			c.AdviseCommand = commandLine(append([]string{"advise", quote.FileArg(file)}, flags...)...)

@@ -33,8 +33,8 @@ func (m *Main) check(files []string) error {
 	for i, s := range loaded {
 		if s != nil {
 			seeds := english.Plural(s.Seeds, "seed", "seeds")
-			if s.Auto {
-				seeds = fmt.Sprintf("%d to %s", scenario.AutoLeast, seeds)
+			if s.AutoSeeds {
+				seeds = fmt.Sprintf("%d to %s", scenario.MinAutoSeeds, seeds)
 			}
 			fmt.Fprintf(&valid, "%s: valid: %s, %s, %s\n", files[i],
 				english.Plural(len(s.Strategies), "strategy", "strategies"), seeds, english.Plural(len(s.Thresholds), "threshold", "thresholds"))
@@ -53,7 +53,7 @@ func writeNotes(b *strings.Builder, s *scenario.Scenario) {
 	for _, note := range s.Notes() {
 		fmt.Fprintf(b, "  note: %s\n", text.Key(note))
 	}
-	if names := s.Unguarded(); len(names) > 0 {
+	if names := s.UnguardedStrategies(); len(names) > 0 {
 		fmt.Fprintf(b, "  note: latencies count successful operations only; add a threshold for errors.rate to %s\n",
 			text.Key(strings.Join(names, ", ")))
 	}

@@ -39,7 +39,7 @@ func dumpProblem(d cluster.Dump, s *scenario.Settings) string {
 		return fmt.Sprintf("t=%v is after the run ends at %v, including the warm-up. Use an earlier time",
 			time.Duration(d.At), end)
 	}
-	if lacks := s.Lacks(d.Node); lacks != "" {
+	if lacks := s.MissingTarget(d.Node); lacks != "" {
 		return lacks
 	}
 	joins := d.Node.Kind == fault.AtAdded || d.Node.Kind == fault.AtAllAdded
@@ -73,7 +73,7 @@ func (f *runFlags) addDump(value string) error {
 	if err != nil || at < 0 {
 		return fmt.Errorf("t=%s is not a duration. %s", given["t"], example)
 	}
-	place, err := scenario.ParsePlace(given["node"])
+	place, err := scenario.ParseSelector(given["node"])
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func (f *runFlags) addDump(value string) error {
 	if what == "cluster slot-stats" { // Redis requires these arguments
 		what += " orderby cpu-usec limit 10"
 	}
-	if err := schema.Choose("command", what, cluster.DumpCommands()); err != nil {
+	if err := schema.CheckChoice("command", what, cluster.DumpCommands()); err != nil {
 		return err
 	}
 	f.dumps = append(f.dumps, cluster.Dump{At: sim.Time(at), Node: place, Command: what})

@@ -78,7 +78,7 @@ func (f flagSet) addChoice(name, usage string, p *string, choices []string) {
 	usage = fmt.Sprintf("%s: %s (default %s)", usage, strings.Join(choices, ", "), *p)
 	f.addCompleted(name, usage, func(s string) error {
 		*p = s
-		return schema.Choose("value", s, choices)
+		return schema.CheckChoice("value", s, choices)
 	}, cobra.FixedCompletions(choices, cobra.ShellCompDirectiveNoFileComp))
 }
 
@@ -244,7 +244,7 @@ func explainFlagError(cmd *cobra.Command, err error) error {
 	if e, ok := errors.AsType[*pflag.NotExistError](err); ok && e.GetSpecifiedShortnames() == "" {
 		var names []string
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-		return schema.Choose("flag", "--"+e.GetSpecifiedName(), names)
+		return schema.CheckChoice("flag", "--"+e.GetSpecifiedName(), names)
 	}
 	return err
 }

@@ -71,7 +71,7 @@ func resolveExample(args, written []string) error {
 		}
 		return nil
 	}
-	opts := scenario.Options{Set: values("set"), Keep: values("slo")}
+	opts := scenario.Options{Set: values("set"), SLO: values("slo")}
 	for _, names := range values("strategy") {
 		opts.Strategies = append(opts.Strategies, strings.Split(names, ",")...)
 	}

@@ -106,7 +106,7 @@ func (m *Main) initScenario(file, from string) error {
 // suggestBuiltin returns a sentence that helps to find the built-in scenario that
 // name was meant to be.
 func suggestBuiltin(name string) string {
-	if near := schema.Near(name, builtinNames()); near != "" {
+	if near := schema.Nearest(name, builtinNames()); near != "" {
 		return fmt.Sprintf("Did you mean %q?", near)
 	}
 	return "Run 'simulate list scenarios' to see the built-in scenarios"

@@ -40,7 +40,7 @@ func topics() []topic {
 			return []string{name, about}
 		}), ""},
 		{"clusters", "Deployment types: Redis Cluster and its alternatives",
-			rowsOf(scenario.Kinds, func(k scenario.KindInfo) []string { return []string{string(k.Name), k.Meaning} }), ""},
+			rowsOf(scenario.Kinds, func(k scenario.KindInfo) []string { return []string{string(k.Name), k.Description} }), ""},
 		{"libraries", "Client libraries", rowsOf(scenario.Libraries, nameAlone), ""},
 		{"curves", "Key popularity distributions", rowsOf(workloads.Curves, nameAlone), ""},
 		{"presets", "Workload presets",
@@ -50,7 +50,7 @@ func topics() []topic {
 		{"rules", "Diagnostic rules that produce findings",
 			rowsOf(measurement.Rules, func(r measurement.Rule) []string { return []string{r.Name, r.Description} }), ""},
 		{"actions", "Actions that events can perform", rowsOf(scenario.Actions, func(a scenario.Action) []string {
-			return []string{a.Name, a.Meaning + "; settings: " + strings.Join(a.Keys, ", ")}
+			return []string{a.Name, a.Description + "; settings: " + strings.Join(a.Keys, ", ")}
 		}), "events"},
 		{"timeline", "Event types in the timeline", rowsOf(scenario.EventKinds, nameAlone), "kinds"},
 	}
@@ -127,7 +127,7 @@ func (m *Main) list(name string) error {
 			return m.print(text.Columns(rows))
 		}
 	}
-	return schema.Choose("topic", name, topicNames())
+	return schema.CheckChoice("topic", name, topicNames())
 }
 
 // listAll prints every topic under its title.

@@ -20,7 +20,7 @@ func settingsHint() ([][]string, error) {
 // prints the settings whose description mentions name.
 func (m *Main) listSettings(name string) error {
 	tables := formatSettings(func(s *scenario.Setting) bool {
-		return strings.Contains("."+s.Path+".", "."+name+".") || s.Called(name)
+		return strings.Contains("."+s.Path+".", "."+name+".") || s.Matches(name)
 	})
 	if tables == nil {
 		tables = formatSettings(func(s *scenario.Setting) bool {
@@ -80,14 +80,14 @@ func nearestPath(path string, known []string) (near string) {
 	for _, k := range known {
 		tables = append(tables, strings.Split(k, ".")[0])
 	}
-	table = schema.Near(table, tables)
+	table = schema.Nearest(table, tables)
 	byName := map[string]string{}
 	for i, k := range known {
 		if name := lastName(k); tables[i] == table && byName[name] == "" {
 			names, byName[name] = append(names, name), k
 		}
 	}
-	return byName[schema.Near(lastName(path), names)]
+	return byName[schema.Nearest(lastName(path), names)]
 }
 
 func lastName(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }

@@ -91,7 +91,7 @@ func explainFile(file string, err error) error {
 		return inputError("a scenario cannot be read from standard input. Save it to a file")
 	case errors.Is(err, fs.ErrNotExist):
 		hint := suggestSibling(file)
-		if near := schema.Near(scenarioName(file), builtinNames()); hint == "" && near != "" {
+		if near := schema.Nearest(scenarioName(file), builtinNames()); hint == "" && near != "" {
 			hint = fmt.Sprintf(". Did you mean the built-in scenario %q?", near)
 		}
 		return inputError(file + " does not exist" + hint)
@@ -120,7 +120,7 @@ func suggestSibling(file string) string {
 			names = append(names, scenarioName(e.Name()))
 		}
 	}
-	if near := schema.Near(scenarioName(file), names); near != "" {
+	if near := schema.Nearest(scenarioName(file), names); near != "" {
 		return fmt.Sprintf(". Did you mean %q?", filepath.Join(dir, near+scenarioExt))
 	}
 	return ""

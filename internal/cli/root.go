@@ -109,5 +109,5 @@ func unknownCommand(parent *cobra.Command, name string) error {
 			names = append(names, cmd.Name())
 		}
 	}
-	return schema.Choose("command", name, names)
+	return schema.CheckChoice("command", name, names)
 }

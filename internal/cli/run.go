@@ -75,14 +75,14 @@ it again to quit immediately.`,
 	f.addJobs(&f.jobs)
 	f.addCache(&f.cacheDir)
 	f.addBudget(&f.budget)
-	f.addAllowExternalFiles(&f.AnyFile)
+	f.addAllowExternalFiles(&f.AllowExternalFiles)
 	f.addQuiet(&f.quiet)
 	return f.cmd
 }
 
 // setSeeds parses the value of --seeds: a number or "auto".
 func (f *runFlags) setSeeds(value string) error {
-	if f.Auto = value == "auto"; f.Auto {
+	if f.AutoSeeds = value == "auto"; f.AutoSeeds {
 		return nil
 	}
 	return parseOptional(&f.Seeds, intBetween(1, noLimit))(value)

@@ -56,7 +56,7 @@ failover. You can open the perfetto format at ui.perfetto.dev.`,
 	f.addLoad(&f.Load)
 	f.addSet(&f.Set)
 	f.addFormat(&f.format, []string{textFormat, jsonFormat, svgFormat, perfettoFormat})
-	f.addAllowExternalFiles(&f.AnyFile)
+	f.addAllowExternalFiles(&f.AllowExternalFiles)
 	return f.cmd
 }
 

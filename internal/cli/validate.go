@@ -62,7 +62,7 @@ func (m *Main) validate(ctx context.Context, f *validateFlags) error {
 		return fmt.Errorf("--data: %s has no measurements. Expected files such as failover_3x1_2000.csv", f.data)
 	}
 	if f.Only != "" {
-		if err := schema.Choose("experiment", f.Only, experiments); err != nil {
+		if err := schema.CheckChoice("experiment", f.Only, experiments); err != nil {
 			return fmt.Errorf("--experiment: %w", err)
 		}
 	}

@@ -17,12 +17,12 @@ import (
 // Strategies that exceed the simulator's limits are dropped, and their errors are
 // returned in overrun.
 func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
-	if !e.scenario.Auto {
+	if !e.scenario.AutoSeeds {
 		err = e.runAll(ctx, 0)
 		return e.dropOverruns(), err
 	}
 	e.auto = new(result.AutoSeeds)
-	for from, n := 0, scenario.AutoLeast; ; from, n = n, min(scenario.AutoMost, n+max(2, n/4)) {
+	for from, n := 0, scenario.MinAutoSeeds; ; from, n = n, min(scenario.MaxAutoSeeds, n+max(2, n/4)) {
 		s := *e.scenario
 		s.Seeds = n
 		e.scenario = &s
@@ -31,7 +31,7 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 		if err != nil || len(e.plans) == 0 {
 			return overrun, err
 		}
-		if open := e.undecided(); len(open) == 0 || n == scenario.AutoMost {
+		if open := e.undecided(); len(open) == 0 || n == scenario.MaxAutoSeeds {
 			e.auto.Undecided = open
 			return overrun, nil
 		} else {
@@ -43,7 +43,7 @@ func (e *experiment) runSeeds(ctx context.Context) (overrun, err error) {
 // estimator returns the estimator that is valid for the way the number of seeds is
 // chosen.
 func (e *experiment) estimator() estimator {
-	if e.scenario.Auto {
+	if e.scenario.AutoSeeds {
 		return anytimeMean
 	}
 	return studentMean

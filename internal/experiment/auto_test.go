@@ -19,8 +19,8 @@ func TestAnytimeMeanFalsePositiveRate(t *testing.T) {
 		random, found := rand.New(rand.NewPCG(1, 2)), 0
 		for range experiments {
 			var x []float64
-			for n := scenario.AutoLeast; len(x) < scenario.AutoMost; n += max(2, n/4) {
-				for len(x) < min(n, scenario.AutoMost) {
+			for n := scenario.MinAutoSeeds; len(x) < scenario.MaxAutoSeeds; n += max(2, n/4) {
+				for len(x) < min(n, scenario.MaxAutoSeeds) {
 					x = append(x, random.NormFloat64())
 				}
 				if m := mean(x); m.Low > 0 || m.High < 0 {
@@ -74,7 +74,7 @@ func TestAutoSeeds(t *testing.T) {
 	if again := run("19k/s", 5); !reflect.DeepEqual(result.Rounded(again), result.Rounded(hard)) {
 		t.Errorf("the result differs with five jobs: %+v, %d seeds", again.Auto, len(again.Seeds))
 	}
-	if none := run("20k/s", 3); len(none.Seeds) != scenario.AutoMost || len(none.Auto.Undecided) != 1 || none.Thresholds[0].Verdict != result.Inconclusive {
+	if none := run("20k/s", 3); len(none.Seeds) != scenario.MaxAutoSeeds || len(none.Auto.Undecided) != 1 || none.Thresholds[0].Verdict != result.Inconclusive {
 		t.Errorf("a value equal to the limit must stay undecided; got %d seeds: %+v", len(none.Seeds), none.Auto)
 	}
 }

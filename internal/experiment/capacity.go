@@ -65,7 +65,7 @@ var ErrNoOperations = errors.New("no operations fall within the measurement wind
 // node timeouts and an election. Capacity after a loss is never reported as higher than
 // capacity without it.
 func Capacity(ctx context.Context, s *scenario.Scenario, q CapacityOptions) (*result.Capacity, error) {
-	s.Settle()
+	s.FixSeedCount()
 	t := &trialRunner{scenario: s, options: q.Options, keyCache: workloads.NewCache()}
 	out := &result.Capacity{Schema: result.CapacitySchema, Model: modelOf(&s.Strategies[s.Baseline()].Settings),
 		Scenario: scenarioOf(s),
@@ -337,7 +337,7 @@ func (s *search) trial(at float64, full bool) (trial, error) {
 		}
 		strategy = changed.Strategies[0]
 	}
-	strategy.Settings = strategy.Settings.Times(factor)
+	strategy.Settings = strategy.Settings.ScaleLoad(factor)
 	strategy.Settings.SampleAbove(maxKeys)
 	if !s.isTimed() {
 		adjustDuration(&strategy.Settings, factor, full)

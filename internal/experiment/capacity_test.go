@@ -48,7 +48,7 @@ func TestCapacityRespectsLimits(t *testing.T) {
 processes = 7
 [capacity]
 slo = "p99 < 450us"
-`), scenario.Options{Keep: []string{"node.utilization.max < 80%"}, Strategies: []string{"b"}})
+`), scenario.Options{SLO: []string{"node.utilization.max < 80%"}, Strategies: []string{"b"}})
 	if err != nil {
 		t.Fatal(err)
 	}

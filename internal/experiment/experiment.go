@@ -235,7 +235,7 @@ func (e *experiment) runOne(ctx context.Context, p *plan, seed uint64) (*sample,
 	}
 	s, err := interruptibly(ctx, func() (*sample, error) {
 		full, err := p.build()
-		if p.strategy.Settings.Random() {
+		if p.strategy.Settings.IsRandom() {
 			full, err = newPlanForSeed(p.strategy, seed, p.quantities, e.keyCache)
 		}
 		if err != nil {
@@ -311,7 +311,7 @@ func (e *experiment) result(partial bool) *result.Result {
 
 // scenarioOf identifies the scenario and the simulator version for a result.
 func scenarioOf(s *scenario.Scenario) result.Scenario {
-	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.About, SimulatedBy: Version(), Strategies: s.Declared}
+	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.Description, SimulatedBy: Version(), Strategies: s.Declared}
 }
 
 // release is the version of a release build. It is set with the linker's -X flag.
@@ -336,12 +336,12 @@ func modelOf(s *scenario.Settings) result.Model {
 		gets = 0
 	}
 	kind := ""
-	if !s.Cluster.HasSlots() && s.Cluster.Members() == 0 {
+	if !s.Cluster.HasSlots() && s.Cluster.GridMembers() == 0 {
 		kind = string(s.Cluster.Kind)
 	}
-	return result.Model{GetsPerSecond: gets, Kind: kind, Version: s.Cluster.Rules(), Primaries: s.Cluster.Primaries,
-		Replicas: s.Cluster.Replicas.Most(), Costs: profile.Profile, CostsChanged: changed,
-		Members: s.Cluster.Members(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
+	return result.Model{GetsPerSecond: gets, Kind: kind, Version: s.Cluster.Product(), Primaries: s.Cluster.Primaries,
+		Replicas: s.Cluster.Replicas.Max(), Costs: profile.Profile, CostsChanged: changed,
+		Members: s.Cluster.GridMembers(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
 }
 
 // finishedSeeds returns the indexes of the seeds that finished under every strategy.

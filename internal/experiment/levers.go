@@ -38,7 +38,7 @@ func levers(s *scenario.Settings) (all []result.Knob) {
 		all = append(all, result.Knob{Path: "cluster.primaries", Name: "Primaries", Instruction: "use %s primaries", Value: float64(c.Primaries),
 			Low: 1, High: max(16, 2*float64(c.Primaries))},
 			result.Knob{Path: "cluster.replicas", Name: "Replicas per primary", Instruction: "give each primary %s replicas",
-				Value: float64(c.Replicas.Most()), High: 3},
+				Value: float64(c.Replicas.Max()), High: 3},
 			result.Knob{Path: "cluster.node_timeout", Name: "Node timeout", Instruction: "set the node timeout to %s s",
 				Value: c.NodeTimeout.Seconds(), Low: 1, High: 60, Unit: "s"})
 	}

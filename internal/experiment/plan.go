@@ -69,7 +69,7 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 	var types []keyspace.Type
 	for i := range s.Settings.Workloads {
 		spec := s.Settings.Workloads[i].Spec
-		spec.Distribution = s.Settings.Cluster.By()
+		spec.Distribution = s.Settings.Cluster.KeyDistribution()
 		w, err := workloads.Build(spec, s.Settings.Cluster.Primaries, cache)
 		if err != nil {
 			return nil, err
@@ -166,12 +166,12 @@ func (p *plan) smallIntegers() (all []wire.Key) {
 func (p *plan) missingKeys(seed uint64) (keys []wire.Key) {
 	for i, w := range p.workloads {
 		spec := &p.strategy.Settings.Workloads[i]
-		if !spec.LacksKeys() || slices.IndexFunc(p.workloads, func(o measurement.Workload) bool {
+		if !spec.HasMissingKeys() || slices.IndexFunc(p.workloads, func(o measurement.Workload) bool {
 			return o.First == w.First
 		}) < i {
 			continue // all keys exist, or an earlier workload owns them
 		}
-		existsPerMillion := int(math.Round(spec.There() * 1_000_000))
+		existsPerMillion := int(math.Round(spec.PrefillRatio() * 1_000_000))
 		draws := sim.NewStream(seed, "workload/exists/"+spec.Name)
 		for k := range w.Keys().Len() {
 			if sim.Below(draws.At(uint64(k)), 1_000_000) >= existsPerMillion {
@@ -347,7 +347,7 @@ func (p *plan) measure(ctx context.Context, seed uint64, dumps []cluster.Dump, r
 func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl *cluster.Cluster, workloadOf []int) {
 	s := &p.strategy.Settings
 	c := cluster.Config{
-		Seed: seed, Topology: s.Cluster.Shape(), Node: s.Node, Costs: p.costs, Network: s.Network, Client: s.Client,
+		Seed: seed, Topology: s.Cluster.Topology(), Node: s.Node, Costs: p.costs, Network: s.Network, Client: s.Client,
 		Proxy: s.Proxy, Origin: s.Origin,
 		Events: fault.Occurrences(s.Events, seed, sim.Time(s.Warmup+s.Duration)), Warmup: s.Warmup, Duration: s.Duration, StopAt: p.stopAt,
 		Dumps:  dumps,
@@ -413,14 +413,14 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 	if w.Split != "" {
 		d.Batch.Split = w.Split
 	}
-	if w.Chunk != nil {
-		d.Batch.Chunk = *w.Chunk
+	if w.ChunkSize != nil {
+		d.Batch.Chunk = *w.ChunkSize
 	}
 	if w.ChunkFirst != nil {
 		d.Batch.ChunkFirst = *w.ChunkFirst
 	}
 	d.Acks = uint8(w.WaitReplicas)
-	d.Buffer = cache.Buffer{Every: w.BufferEvery, Count: w.BufferCount, Rate: w.QueueRate}
+	d.Buffer = cache.Buffer{Every: w.FlushInterval, Count: w.FlushCount, Rate: w.QueueRate}
 	if w.Zone != nil {
 		d.Zoned, d.Zone = true, *w.Zone
 	}

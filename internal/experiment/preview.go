@@ -25,7 +25,7 @@ func Preview(s *scenario.Scenario, n float64) (slower float64) {
 	}
 	for i := range s.Strategies {
 		to := &s.Strategies[i].Settings
-		*to = to.Times(1 / n)
+		*to = to.ScaleLoad(1 / n)
 		to.Node.SlowDown(n)
 	}
 	return n
@@ -39,6 +39,6 @@ func canRunInSlowMotion(s *scenario.Settings) bool {
 		s.Proxy.Pods == 0 && s.Origin.Servers == 0 && s.Client.Cache.Entries == 0 &&
 		s.Client.CPUPerCommand.Mean() == 0 &&
 		!slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool {
-			return w.Rate == 0 || w.Elements > 0 || w.BufferEvery > 0 || w.Size > 1
+			return w.Rate == 0 || w.Elements > 0 || w.FlushInterval > 0 || w.Size > 1
 		})
 }

@@ -32,7 +32,7 @@ func TestCapacityAgainstSweeps(t *testing.T) {
 		strategy := &s.Strategies[0]
 		for load := 0.5; load < 12; load *= 1.01 {
 			at := *strategy
-			at.Settings = at.Settings.Times(load)
+			at.Settings = at.Settings.ScaleLoad(load)
 			all, loads = append(all, trial{at, limitsOf(s, strategy)}), append(loads, load)
 		}
 		sweep := &trialRunner{scenario: s, keyCache: workloads.NewCache()}

@@ -169,7 +169,7 @@ func (o RebalanceOptions) imitatesRedisCLI() bool {
 func (o RebalanceOptions) resolve(t *Topology) (migration.RebalanceOptions, error) {
 	r := migration.RebalanceOptions{UseEmpty: o.UseEmpty}
 	name := cmp.Or(o.Planner, migration.RulesNames()[0])
-	if err := schema.Choose("planner", name, migration.RulesNames()); err != nil {
+	if err := schema.CheckChoice("planner", name, migration.RulesNames()); err != nil {
 		return r, fmt.Errorf("--planner: %w", err)
 	}
 	r.Rules, _, _ = migration.LookupRules(name)

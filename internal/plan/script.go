@@ -32,7 +32,7 @@ func Tools() []string { return []string{ToolAny, ToolRedisCLI, ToolSetSlot, Tool
 // Script returns an error if tool is unknown, or if it is ToolRedisCLI and the
 // plan moves slots that redis-cli cannot select.
 func (p *Plan) Script(tool string) (string, error) {
-	if err := schema.Choose("tool", tool, Tools()); err != nil {
+	if err := schema.CheckChoice("tool", tool, Tools()); err != nil {
 		return "", fmt.Errorf("--tool: %w", err)
 	}
 	var b strings.Builder

@@ -98,7 +98,7 @@ func (in *Input) cluster() (*importer.Cluster, error) {
 	case hasNodes:
 		return in.Nodes.Cluster()
 	case in.Scenario != nil:
-		shape := in.Scenario.Strategies[in.Scenario.Baseline()].Settings.Cluster.Shape()
+		shape := in.Scenario.Strategies[in.Scenario.Baseline()].Settings.Cluster.Topology()
 		c := importer.NewCluster(shape.Primaries)
 		c.Owners = shape.Table()
 		return c, nil

@@ -123,7 +123,7 @@ func (r *Request) arguments() []string {
 	if r.Seed != nil {
 		args = append(args, "--seed", strconv.FormatUint(*r.Seed, 10))
 	}
-	if r.Auto {
+	if r.AutoSeeds {
 		args = append(args, "--seeds", "auto")
 	} else if r.Seeds != nil {
 		args = append(args, "--seeds", strconv.Itoa(*r.Seeds))
@@ -137,7 +137,7 @@ func (r *Request) arguments() []string {
 	for _, setting := range r.Set {
 		args = append(args, "--set", setting)
 	}
-	if r.AnyFile {
+	if r.AllowExternalFiles {
 		args = append(args, "--allow-external-files")
 	}
 	return args

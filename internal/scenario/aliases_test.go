@@ -43,11 +43,11 @@ s = ["failover.recovered < 2s", "findings{rule: evictions} == 0",
   "timeline.count{kind: host-crash} after host-crash for 1s == 1"]
 `
 
-func TestDeprecatedNamesMeanTheSame(t *testing.T) {
+func TestDeprecatedNamesAreEquivalent(t *testing.T) {
 	old, current := parse(t, "proxy.pods = 1\n"+oldNames), parse(t, "proxy.pods = 1\n"+newNames)
 	got, _ := old.Strategies[0].Settings.Draw(1)
 	want, _ := current.Strategies[0].Settings.Draw(1)
-	if !reflect.DeepEqual(got, want) || old.About != current.About {
+	if !reflect.DeepEqual(got, want) || old.Description != current.Description {
 		t.Errorf("settings = %+v, want %+v", got, want)
 	}
 	for i, want := range current.Thresholds {

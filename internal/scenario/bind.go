@@ -33,36 +33,36 @@ type binder struct {
 // fail notes a mistake at a value. Only tables can have several: of any other value the first one counts.
 func (b *binder) fail(v *value, format string, args ...any) {
 	e := Error{File: v.file, Line: v.line, Path: v.path, Msg: fmt.Sprintf(format, args...)}
-	told := func(other Error) bool { return other.Path == e.Path && other.Line == e.Line }
-	if v.path == "" || isTable(v) || !slices.ContainsFunc(b.errs, told) {
+	reported := func(other Error) bool { return other.Path == e.Path && other.Line == e.Line }
+	if v.path == "" || isTable(v) || !slices.ContainsFunc(b.errs, reported) {
 		b.errs = append(b.errs, e)
 	}
 }
 
-// blamed reports whether a mistake in a table or list has been noted.
-func (b *binder) blamed(t *value) bool {
+// hasErrors reports whether a mistake in a table or list has been noted.
+func (b *binder) hasErrors(t *value) bool {
 	return slices.ContainsFunc(b.errs, func(e Error) bool {
 		within, is := strings.CutPrefix(e.Path, t.path)
 		return is && (within == "" || within[0] == '.' || within[0] == '[')
 	})
 }
 
-// refuse notes a mistake at a value if a condition is true.
-func (b *binder) refuse(wrong bool, v *value, format string, args ...any) {
-	if wrong {
+// failIf notes a mistake at a value if a condition is true.
+func (b *binder) failIf(bad bool, v *value, format string, args ...any) {
+	if bad {
 		b.fail(v, format, args...)
 	}
 }
 
-// note notes an error at a value, if there is one.
-func (b *binder) note(v *value, err error) {
+// failOnError notes an error at a value, if there is one.
+func (b *binder) failOnError(v *value, err error) {
 	if err != nil {
 		b.fail(v, "%v", err)
 	}
 }
 
-// lists returns the names that a topic of "simulate list" has, for settings with that list.
-func lists(topic string) (names []string) {
+// listChoices returns the names that a topic of "simulate list" has, for settings with that list.
+func listChoices(topic string) (names []string) {
 	switch topic {
 	case "clusters":
 		return kindNames()
@@ -100,11 +100,11 @@ func (b *binder) bind(v *value, target any) {
 // table fills the fields of a struct that a table has keys for. Its name says which tags of the fields hold.
 func (b *binder) table(v *value, target any, name string) {
 	if !isTable(v) {
-		b.fail(v, "%s is not a table", schema.Kind(v.data))
+		b.fail(v, "%s is not a table", schema.Describe(v.data))
 		return
 	}
 	fields := reflect.ValueOf(target).Elem()
-	settings := schema.Of(fields.Type(), name)
+	settings := schema.Settings(fields.Type(), name)
 	for _, key := range v.table().keys {
 		i := slices.IndexFunc(settings, func(s schema.Setting) bool { return s.Key == key })
 		if i < 0 {
@@ -120,14 +120,14 @@ func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 	switch p := field.Addr().Interface().(type) {
 	case *time.Duration:
 		if s.Key == "duration" || s.Key == "warmup" { // runs are averaged instant by instant
-			b.note(v, s.Set(field, v.data))
+			b.failOnError(v, s.Set(field, v.data))
 		} else {
-			b.note(v, s.Set(field, b.length(v)))
+			b.failOnError(v, s.Set(field, b.resolveDuration(v)))
 		}
 	case *workloads.Popularity:
 		parseText(b, v, p, parsePopularity)
 	case *fault.Selector:
-		parseText(b, v, p, ParsePlace)
+		parseText(b, v, p, ParseSelector)
 	case *operator.Interval:
 		parseText(b, v, p, parseInterval)
 	case *[]slots.Range:
@@ -141,20 +141,20 @@ func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 	case *client.Config:
 		b.client(v, p)
 	case *client.RefreshTriggers:
-		b.causes(v, p)
+		b.refreshTriggers(v, p)
 	case *client.RetryDelays:
-		b.pauses(v, p)
+		b.retryDelays(v, p)
 	case *[]Workload:
 		b.workloads(v, p)
 	case *[]fault.Event:
 		b.events(v, p)
 	default:
-		b.setKind(v, field, s)
+		b.setByKind(v, field, s)
 	}
 }
 
-// setKind fills a field by the kind of its type. A list may have one element without brackets.
-func (b *binder) setKind(v *value, field reflect.Value, s *schema.Setting) {
+// setByKind fills a field by the kind of its type. A list may have one element without brackets.
+func (b *binder) setByKind(v *value, field reflect.Value, s *schema.Setting) {
 	t := field.Type()
 	switch {
 	case t.Kind() == reflect.Pointer:
@@ -172,7 +172,7 @@ func (b *binder) setKind(v *value, field reflect.Value, s *schema.Setting) {
 			b.set(element, field.Index(i), s)
 		}
 	case t.Kind() == reflect.Map:
-		b.refuse(!isTable(v), v, "%s is not a table", schema.Kind(v.data))
+		b.failIf(!isTable(v), v, "%s is not a table", schema.Describe(v.data))
 		field.Set(reflect.MakeMap(t))
 		for _, key := range v.table().keys {
 			element := reflect.New(t.Elem()).Elem()
@@ -185,10 +185,10 @@ func (b *binder) setKind(v *value, field reflect.Value, s *schema.Setting) {
 		if err == nil && topic == "versions" {
 			field.SetString(gossip.Profile(field.String()))
 		}
-		if known := topic == "libraries" && profileOf(field.String()) != nil; err == nil && topic != "" && !known {
-			err = schema.Choose("value", field.String(), lists(topic))
+		if known := topic == "libraries" && libraryProfile(field.String()) != nil; err == nil && topic != "" && !known {
+			err = schema.CheckChoice("value", field.String(), listChoices(topic))
 		}
-		b.note(v, err)
+		b.failOnError(v, err)
 	}
 }
 
@@ -197,8 +197,8 @@ func parseText[T any](b *binder, v *value, target *T, parse func(string) (T, err
 	text, is := v.data.(string)
 	if !is {
 		_, err := parse(fmt.Sprint(v.data))
-		b.refuse(err != nil && schema.IsNumber(v.data), v, "%v", err) // which says what to write instead
-		b.fail(v, "%s is not text in quotes", schema.Kind(v.data))
+		b.failIf(err != nil && schema.IsNumber(v.data), v, "%v", err) // which says what to write instead
+		b.fail(v, "%s is not text in quotes", schema.Describe(v.data))
 		return
 	}
 	parsed, err := parse(text)
@@ -217,23 +217,23 @@ func nearestSetting(table, key string, settings []schema.Setting) string {
 	}
 	var found, known []string
 	if table == "" && settings != nil {
-		known = append(known, besides...)
+		known = append(known, nonSettingTables...)
 	}
 	for _, s := range slices.Concat(allSettings()...) {
-		if !strings.Contains(s.Path, "NAME") && s.Called(key) {
+		if !strings.Contains(s.Path, "NAME") && s.Matches(key) {
 			found = append(found, s.Path)
 		}
 	}
 	if table == "" {
-		settings = append(settings, schema.Of(reflect.TypeFor[Settings](), "")...)
+		settings = append(settings, schema.Settings(reflect.TypeFor[Settings](), "")...)
 	}
 	for _, s := range settings {
-		if own := (Setting{Path: s.Key, Also: s.Words("also"), Meaning: s.Tag("about")}); own.Called(key) {
+		if own := (Setting{Path: s.Key, Synonyms: s.Words("also"), Description: s.Tag("about")}); own.Matches(key) {
 			found = []string{joinPath(table, s.Key)}
 		}
 		known = append(known, s.Key)
 	}
-	if near := schema.Near(key, known); found == nil && near != "" {
+	if near := schema.Nearest(key, known); found == nil && near != "" {
 		found = []string{joinPath(table, near)}
 	}
 	if found == nil {
@@ -244,7 +244,7 @@ func nearestSetting(table, key string, settings []schema.Setting) string {
 
 // mix reads the shares of commands, in the order of the file.
 func (b *binder) mix(v *value, mix *[]workloads.Share) {
-	b.refuse(!isTable(v), v, "%s is not a table. Write one such as { get = 0.9, set = 0.1 }", schema.Kind(v.data))
+	b.failIf(!isTable(v), v, "%s is not a table. Write one such as { get = 0.9, set = 0.1 }", schema.Describe(v.data))
 	*mix = nil
 	for _, command := range v.table().keys {
 		share := workloads.Share{Command: command}
@@ -253,81 +253,81 @@ func (b *binder) mix(v *value, mix *[]workloads.Share) {
 	}
 }
 
-// haveNames reports whether a table has only tables with names, and not the settings of one, which T has.
-func haveNames[T any](b *binder, v *value) bool {
-	settings := schema.Of(reflect.TypeFor[T](), "")
+// checkNamedTables reports whether a table has only tables with names, and not the settings of one, which T has.
+func checkNamedTables[T any](b *binder, v *value) bool {
+	settings := schema.Settings(reflect.TypeFor[T](), "")
 	bare := slices.ContainsFunc(settings, func(s schema.Setting) bool { return v.has(s.Key) && !isTable(v.get(s.Key)) })
-	b.refuse(bare, v, "it has no name. Write [%s.NAME]", v.path)
+	b.failIf(bare, v, "it has no name. Write [%s.NAME]", v.path)
 	return !bare
 }
 
-// inShort are settings that say in a word what refresh_on says of single errors.
-var inShort = map[string][]string{
+// refreshShorthands are settings that say in a word what refresh_on says of single errors.
+var refreshShorthands = map[string][]string{
 	"refresh_on_error": {"CONNECTION", "TIMEOUT", "CLUSTERDOWN"}, "refresh_on_ask": {"ASK"}, "on_moved": {"MOVED"},
 }
 
 // client reads the settings of a client upon those of its library.
 func (b *binder) client(v *value, c *client.Config) {
-	if profile := profileOf(v.table().text("library")); profile != nil {
+	if profile := libraryProfile(v.table().text("library")); profile != nil {
 		b.table(profile, c, "client")
-		for key, errors := range inShort {
-			cause := client.RefreshTrigger{}
+		for key, errors := range refreshShorthands {
+			trigger := client.RefreshTrigger{}
 			if word := v.get(key); word == nil {
 				continue
 			} else if word.data == true || word.data == string(client.MovedRefresh) {
-				cause.Nth = 1
+				trigger.Nth = 1
 			}
 			for _, name := range errors {
-				c.RefreshOn = c.RefreshOn.With(name, cause)
+				c.RefreshOn = c.RefreshOn.With(name, trigger)
 			}
 		}
 	}
 	b.table(v, c, "client")
 }
 
-// causes reads what makes a process load the slot map, upon what a library has set.
-func (b *binder) causes(v *value, causes *client.RefreshTriggers) {
-	b.refuse(!isTable(v), v, `%s is not a table. Write one such as { MOVED = "0s" }`, schema.Kind(v.data))
-	*causes = causes.With("", client.RefreshTrigger{})
+// refreshTriggers reads what makes a process load the slot map, upon what a library has set.
+func (b *binder) refreshTriggers(v *value, triggers *client.RefreshTriggers) {
+	b.failIf(!isTable(v), v, `%s is not a table. Write one such as { MOVED = "0s" }`, schema.Describe(v.data))
+	*triggers = triggers.With("", client.RefreshTrigger{})
 	for _, name := range v.table().keys {
-		cause := client.RefreshTrigger{}
-		b.note(v.get(name), schema.Choose("error", name, client.TriggerNames()))
-		parseText(b, v.get(name), &cause, parseCause)
-		*causes = causes.With(name, cause)
+		trigger := client.RefreshTrigger{}
+		b.failOnError(v.get(name), schema.CheckChoice("error", name, client.TriggerNames()))
+		parseText(b, v.get(name), &trigger, parseRefreshTrigger)
+		*triggers = triggers.With(name, trigger)
 	}
 }
 
-// pauses reads how long a client waits before it retries after single errors, upon what a library has set.
-func (b *binder) pauses(v *value, pauses *client.RetryDelays) {
-	b.refuse(!isTable(v), v, `%s is not a table. Write one such as { CLUSTERDOWN = "250ms" }`, schema.Kind(v.data))
-	*pauses = pauses.With("", sim.Distribution{})
+// retryDelays reads how long a client waits before it retries after single errors, upon what a library has set.
+func (b *binder) retryDelays(v *value, delays *client.RetryDelays) {
+	b.failIf(!isTable(v), v, `%s is not a table. Write one such as { CLUSTERDOWN = "250ms" }`, schema.Describe(v.data))
+	*delays = delays.With("", sim.Distribution{})
 	for _, name := range v.table().keys {
-		pause := sim.Distribution{}
-		b.note(v.get(name), schema.Choose("error", name, client.RetryableErrorNames()))
-		parseText(b, v.get(name), &pause, schema.ParseDistribution)
-		*pauses = pauses.With(name, pause)
+		delay := sim.Distribution{}
+		b.failOnError(v.get(name), schema.CheckChoice("error", name, client.RetryableErrorNames()))
+		parseText(b, v.get(name), &delay, schema.ParseDistribution)
+		*delays = delays.With(name, delay)
 	}
 }
 
-// parseCause reads when an error makes a process load the slot map: after a pause, every so many times, or never.
-func parseCause(text string) (cause client.RefreshTrigger, err error) {
+// parseRefreshTrigger reads when an error makes a process load the slot map: after a pause, every so many times, or never.
+func parseRefreshTrigger(text string) (trigger client.RefreshTrigger, err error) {
 	if text == "never" {
-		return cause, nil
+		return trigger, nil
 	}
-	cause.Nth = 1
+	trigger.Nth = 1
 	if nth, counts := strings.CutPrefix(text, "every "); counts {
-		nth, cause.PerCommand = strings.CutSuffix(nth, " of a command")
-		if cause.Nth, err = strconv.Atoi(strings.TrimRight(nth, "stndrh")); err != nil || cause.Nth < 1 {
-			return cause, fmt.Errorf(`%q is not a count. Write one such as "every 10th" or "every 2nd of a command"`, text)
+		nth, trigger.PerCommand = strings.CutSuffix(nth, " of a command")
+		if trigger.Nth, err = strconv.Atoi(strings.TrimRight(nth, "stndrh")); err != nil || trigger.Nth < 1 {
+			return trigger, fmt.Errorf(`%q is not a count. Write one such as "every 10th" or "every 2nd of a command"`, text)
 		}
-		return cause, nil
+		return trigger, nil
 	}
-	cause.Delay, err = schema.ParseDistribution(text)
-	return cause, err
+	trigger.Delay, err = schema.ParseDistribution(text)
+	return trigger, err
 }
 
-// acrossZones is network.latency as a table: the latency within each zone, and that between any two of them.
-type acrossZones struct {
+// zoneLatencies is network.latency as a table: the latency within each zone, and that between any two of them.
+type zoneLatencies struct {
 	Within  sim.Distribution `toml:"within" about:"latency within a zone"`
 	Between sim.Distribution `toml:"between" about:"latency between zones"`
 }
@@ -335,23 +335,23 @@ type acrossZones struct {
 // network reads a network, whose latency may be a table. Its two latencies are spread over all zones when it is known
 // how many there are.
 func (b *binder) network(v *value, c *network.Config) {
-	oneWay := v.get("latency")
-	if oneWay == nil || !isTable(oneWay) {
+	latency := v.get("latency")
+	if latency == nil || !isTable(latency) {
 		b.table(v, c, "network")
 		return
 	}
-	b.table(v.keep(func(key string) bool { return key != "latency" }), c, "network")
-	b.refuse(v.has("zone_latency"), v.at("zone_latency"), "latencies between zones are given twice. Remove latency or zone_latency")
-	var across acrossZones
-	b.table(oneWay, &across, "latency")
-	b.require(oneWay, "within", `"50us"`)
-	b.require(oneWay, "between", `"500us"`)
+	b.table(v.filter(func(key string) bool { return key != "latency" }), c, "network")
+	b.failIf(v.has("zone_latency"), v.at("zone_latency"), "latencies between zones are given twice. Remove latency or zone_latency")
+	var across zoneLatencies
+	b.table(latency, &across, "latency")
+	b.require(latency, "within", `"50us"`)
+	b.require(latency, "between", `"500us"`)
 	c.OneWay = across.Within
 	c.Zones = [][]sim.Distribution{{across.Within, across.Between}}
 }
 
-// spread makes the latencies by zone and zone of the two of latency.
-func spread(network *value, s *Settings) {
+// expandZoneLatencies makes the latencies by zone and zone of the two of latency.
+func expandZoneLatencies(network *value, s *Settings) {
 	if !network.has("latency") || !isTable(network.get("latency")) || network.has("zone_latency") ||
 		len(s.Network.Zones) == 0 {
 		return
@@ -367,5 +367,5 @@ func spread(network *value, s *Settings) {
 
 // require notes a setting that is missing in a table.
 func (b *binder) require(t *value, key, example string) {
-	b.refuse(!t.has(key), t, "%s is missing. Write one such as %s = %s", key, key, example)
+	b.failIf(!t.has(key), t, "%s is missing. Write one such as %s = %s", key, key, example)
 }

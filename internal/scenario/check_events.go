@@ -17,14 +17,14 @@ const needsGossip = "needs the cluster bus. Set cluster.gossip = true"
 // What can be done to nodes without a control plane, to a cluster alone (beside the migration of slots), and to
 // Sentinels.
 var (
-	withoutGossip = []fault.Do{fault.DoSlowCommand, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoResume,
+	actionsWithoutGossip = []fault.Do{fault.DoSlowCommand, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoResume,
 		fault.DoPartition, fault.DoHeal, fault.DoDegradeLink, fault.DoKill, fault.DoCrashHost,
 		fault.DoCrashClient, fault.DoDisable, fault.DoEnable, fault.DoMonitor, fault.DoPolicy}
-	clusterOnly = []fault.Do{fault.DoAddNode, fault.DoReplicate, fault.DoForget, fault.DoFailover,
+	clusterOnlyActions = []fault.Do{fault.DoAddNode, fault.DoReplicate, fault.DoForget, fault.DoFailover,
 		fault.DoTakeover, fault.DoClaimSlots, fault.DoAddSlots, fault.DoDelSlots, fault.DoInterruptMigration}
-	atSentinels = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoFreeze, fault.DoResume,
+	sentinelActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoFreeze, fault.DoResume,
 		fault.DoPartition, fault.DoDegradeLink, fault.DoFailover}
-	takesAway = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoPartition}
+	outageActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoPartition}
 )
 
 // isSentinel reports whether a place has Sentinels alone.
@@ -35,25 +35,25 @@ func isSentinel(p fault.Selector) bool {
 // checkEvents notes events that refer to what does not exist, or would do nothing.
 func (b *binder) checkEvents(tree *value, s *Settings) {
 	all := tree.at("event")
-	b.checkWaits(all, s.Events)
+	b.checkTriggerCycles(all, s.Events)
 	names := slices.Sorted(maps.Keys(tree.find("event").table().values)) // with those that are wrong themselves
 	known := append(slices.Clone(names), EventKinds()...)
 	for i := range s.Events {
 		e := &s.Events[i]
 		t := all.at(e.Name)
 		if e.When.After != "" {
-			b.note(t.at("after"), schema.Choose("event", e.When.After, known))
+			b.failOnError(t.at("after"), schema.CheckChoice("event", e.When.After, known))
 		}
 		for _, other := range []struct{ key, name string }{{"of", e.When.AfterEvent}, {"event", e.EndsEvent}} {
 			if other.name != "" {
-				b.note(t.at(other.key), schema.Choose("event", other.name, names))
+				b.failOnError(t.at(other.key), schema.CheckChoice("event", other.name, names))
 			}
 		}
 		if !e.When.Never() { // else nothing need exist for it
-			b.checkPlaces(t, s, e)
+			b.checkSelectors(t, s, e)
 			b.checkAction(t, s, e)
 			b.checkTime(tree, t, s, e)
-			b.checkEnds(t, s.Events, e)
+			b.checkEndedEvent(t, s.Events, e)
 		}
 	}
 }
@@ -82,27 +82,27 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 		itself = itself || slices.Contains(e.Nodes, p)
 	}
 
-	b.refuse(e.Tool.Atomic && rules.Atomic == gossip.NotAtomic, t.at("tool"),
+	b.failIf(e.Tool.Atomic && rules.Atomic == gossip.NotAtomic, t.at("tool"),
 		`%s has no atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
-	b.refuse(!c.Gossip && !slices.Contains(withoutGossip, e.Do), do, needsGossip)
-	b.refuse(!c.Gossip && kills && c.Replicas.Most() > 0, do,
+	b.failIf(!c.Gossip && !slices.Contains(actionsWithoutGossip, e.Do), do, needsGossip)
+	b.failIf(!c.Gossip && kills && c.Replicas.Max() > 0, do,
 		"with replicas it needs the cluster bus. Set cluster.gossip = true, or cluster.replicas = 0")
-	b.refuse(!c.HasSlots() && !failover && (slices.Contains(clusterOnly, e.Do) || migrates(e.Do)), do,
+	b.failIf(!c.HasSlots() && !failover && (slices.Contains(clusterOnlyActions, e.Do) || migrates(e.Do)), do,
 		`%q needs a cluster. With cluster.kind = %q write at = "never"`, string(e.Do), c.Kind)
-	b.refuse(c.threads > 0 && slices.Contains(takesAway, e.Do), do,
+	b.failIf(c.gridThreads > 0 && slices.Contains(outageActions, e.Do), do,
 		`how the backups of cluster.kind = %q take over is not simulated. Write at = "never"`, c.Kind)
-	b.refuse(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Write false", c.Kind)
-	b.refuse(sentinels && !slices.Contains(atSentinels, e.Do), do,
+	b.failIf(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Write false", c.Kind)
+	b.failIf(sentinels && !slices.Contains(sentinelActions, e.Do), do,
 		`a Sentinel does not have this action. Write one such as "kill"`)
-	b.refuse(failover && (!sentinels || !isSentinel(e.Nodes[0])), t.at("node"),
+	b.failIf(failover && (!sentinels || !isSentinel(e.Nodes[0])), t.at("node"),
 		`SENTINEL FAILOVER needs a Sentinel. Write node = "sentinel 0"`)
-	b.refuse(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER has no modes. Remove it")
-	b.refuse(proxies && !cuts && e.Do != fault.DoCrashClient, do,
+	b.failIf(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER has no modes. Remove it")
+	b.failIf(proxies && !cuts && e.Do != fault.DoCrashClient, do,
 		`a proxy does not have this action. Write "crash-client", "partition" or "degrade-link"`)
-	b.refuse(clients && cuts && s.Proxy.Pods > 0, do,
+	b.failIf(clients && cuts && s.Proxy.Pods > 0, do,
 		`with proxies, applications do not talk to nodes. Write one such as node = "proxy 0"`)
-	b.refuse(cuts && len(e.Others) > 0 && !nodes, do, `these places have connections to nodes only. Write from = "all"`)
-	b.refuse(e.MovesSlots() && itself, do, "source and target are the same node. Write two")
+	b.failIf(cuts && len(e.Others) > 0 && !nodes, do, `these places have connections to nodes only. Write from = "all"`)
+	b.failIf(e.MovesSlots() && itself, do, "source and target are the same node. Write two")
 }
 
 // checkTime notes an event after the end of the run. A run that a flag has made shorter may leave events out.
@@ -111,27 +111,27 @@ func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	end := s.Warmup + s.Duration
 	known := e.When.After == "" && e.When.Rule == nil && e.When.At != sim.Never
 	c := &e.Random
-	b.refuse(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `needs every. Set every = "10s", for example`)
-	b.refuse(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "0 is no interval. Write a longer one")
-	b.refuse(c.MaxCount == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.MaxOccurrences, t.at("every"),
+	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `needs every. Set every = "10s", for example`)
+	b.failIf(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "0 is no interval. Write a longer one")
+	b.failIf(c.MaxCount == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.MaxOccurrences, t.at("every"),
 		"the action would be repeated more than %d times. Write a longer interval, or set repeat", fault.MaxOccurrences)
-	b.refuse(known && !flag && e.When.At >= sim.Time(end), t.at("at"),
+	b.failIf(known && !flag && e.When.At >= sim.Time(end), t.at("at"),
 		`%v is not before the end of the run (%v, warm-up included). Write an earlier time, or "never"`,
 		time.Duration(e.When.At), end)
 }
 
-// checkPlaces notes places that the cluster does not have.
-func (b *binder) checkPlaces(t *value, s *Settings, e *fault.Event) {
-	check := func(places []fault.Selector, keys ...string) {
-		for _, p := range places {
-			if lacks := s.Lacks(p); lacks != "" {
+// checkSelectors notes places that the cluster does not have.
+func (b *binder) checkSelectors(t *value, s *Settings, e *fault.Event) {
+	check := func(selectors []fault.Selector, keys ...string) {
+		for _, p := range selectors {
+			if missing := s.MissingTarget(p); missing != "" {
 				at := t
 				for _, key := range keys {
 					if t.has(key) {
 						at = t.get(key)
 					}
 				}
-				b.fail(at, "%s", lacks)
+				b.fail(at, "%s", missing)
 			}
 		}
 	}
@@ -142,41 +142,41 @@ func (b *binder) checkPlaces(t *value, s *Settings, e *fault.Event) {
 	}
 }
 
-// checkWaits notes events that wait for each other, so that none ever happens.
-func (b *binder) checkWaits(t *value, events []fault.Event) {
-	told := map[string]bool{}
+// checkTriggerCycles notes events that wait for each other, so that none ever happens.
+func (b *binder) checkTriggerCycles(t *value, events []fault.Event) {
+	reported := map[string]bool{}
 	for i := range events {
-		circle := waitsFor(events, events[i].Name)
-		if circle == nil || told[events[i].Name] {
+		cycle := triggerCycle(events, events[i].Name)
+		if cycle == nil || reported[events[i].Name] {
 			continue
 		}
-		for _, name := range circle {
-			told[name] = true
+		for _, name := range cycle {
+			reported[name] = true
 		}
 		b.fail(t.at(events[i].Name).at("after"), `events wait for each other: %s. Give one of them a time: at = "5s"`,
-			strings.Join(append(circle, circle[0]), " -> "))
+			strings.Join(append(cycle, cycle[0]), " -> "))
 	}
 }
 
-// waitsFor returns the circle of events that begins with one and in which each waits for the next; nil if there is
+// triggerCycle returns the circle of events that begins with one and in which each waits for the next; nil if there is
 // none.
-func waitsFor(events []fault.Event, name string) []string {
-	var way []string
-	for !slices.Contains(way, name) {
+func triggerCycle(events []fault.Event, name string) []string {
+	var chain []string
+	for !slices.Contains(chain, name) {
 		i := eventIndex(events, name)
 		if i < 0 {
 			return nil // a kind of the timeline, or unknown
 		}
-		way = append(way, name)
+		chain = append(chain, name)
 		// An event that waits for a kind of the timeline may wait for another event before.
 		if name = events[i].When.After; eventIndex(events, name) < 0 {
 			name = events[i].When.AfterEvent
 		}
 	}
-	if name != way[0] {
+	if name != chain[0] {
 		return nil // the circle is further on
 	}
-	return way
+	return chain
 }
 
 // eventIndex returns which event has a name; -1 if none has.
@@ -184,8 +184,8 @@ func eventIndex(events []fault.Event, name string) int {
 	return slices.IndexFunc(events, func(e fault.Event) bool { return e.Name == name })
 }
 
-// checkEnds notes an event that would end nothing: the other event does not last, or comes later.
-func (b *binder) checkEnds(t *value, events []fault.Event, e *fault.Event) {
+// checkEndedEvent notes an event that would end nothing: the other event does not last, or comes later.
+func (b *binder) checkEndedEvent(t *value, events []fault.Event, e *fault.Event) {
 	i := eventIndex(events, e.EndsEvent)
 	if i < 0 {
 		return
@@ -195,21 +195,21 @@ func (b *binder) checkEnds(t *value, events []fault.Event, e *fault.Event) {
 	if e.Do == fault.DoInterruptMigration {
 		lasts, what = migrates(ended.Do), "an event that migrates slots"
 	}
-	b.refuse(!lasts, t.at("event"),
+	b.failIf(!lasts, t.at("event"),
 		"%s does %q, which %q does not end. Write the name of %s", ended.Name, string(ended.Do), string(e.Do), what)
 	late := t.at("at")
 	if late == t {
 		late = t.at("after")
 	}
-	b.refuse(lasts && comesBefore(events, e, ended), late,
+	b.failIf(lasts && comesBefore(events, e, ended), late,
 		"event %s has not started by then. Write a later time, or after = %q with a delay",
 		ended.Name, ended.Name)
 }
 
 // comesBefore reports whether an event certainly happens no later than another one.
 func comesBefore(events []fault.Event, e, other *fault.Event) bool {
-	first, delay := origin(events, e)
-	second, wait := origin(events, other)
+	first, delay := rootTrigger(events, e)
+	second, wait := rootTrigger(events, other)
 	if first == second {
 		return delay <= wait
 	}
@@ -218,8 +218,8 @@ func comesBefore(events []fault.Event, e, other *fault.Event) bool {
 		a.Rule == b.Rule && max(a.At, a.Until)+delay <= b.At+wait
 }
 
-// origin returns the first of the events that wait for one another up to e, and how long after it e happens.
-func origin(events []fault.Event, e *fault.Event) (first *fault.Event, delay sim.Time) {
+// rootTrigger returns the first of the events that wait for one another up to e, and how long after it e happens.
+func rootTrigger(events []fault.Event, e *fault.Event) (first *fault.Event, delay sim.Time) {
 	for range events {
 		i := eventIndex(events, e.When.After)
 		if i < 0 {

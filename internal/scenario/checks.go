@@ -18,8 +18,8 @@ import (
 
 // Limits of a cluster.
 const (
-	primariesMax = 1000
-	replicasMax  = 10
+	maxPrimaries = 1000
+	maxReplicas  = 10
 )
 
 // check notes settings that contradict each other. The tree that they were read from has their places. What concerns
@@ -30,14 +30,14 @@ func (b *binder) check(tree *value, s *Settings) {
 	b.checkVersion(tree, s)
 	b.checkClient(tree.at("client"), &s.Client, s)
 	if s.Proxy.Pods > 0 {
-		b.refuse(s.Proxy.Pods*s.Proxy.Workers > 10_000, tree.at("proxy.workers"),
+		b.failIf(s.Proxy.Pods*s.Proxy.Workers > 10_000, tree.at("proxy.workers"),
 			"%d workers of all pods exceed the limit of 10000", s.Proxy.Pods*s.Proxy.Workers)
 		b.checkClient(tree.at("proxy"), &s.Proxy.Config, s)
-		b.refuse(s.Client.Cache.Tracks(), tree.at("client.cache.invalidate"),
+		b.failIf(s.Client.Cache.Tracks(), tree.at("client.cache.invalidate"),
 			`nodes do not know the clients of a proxy. Set it in [proxy.cache], or write "none"`)
 	}
 	b.checkOrigin(tree.find("origin"), s)
-	s.SampleAbove(simulatedKeysMax)
+	s.SampleAbove(maxSimulatedKeys)
 	b.checkWorkloads(tree, s)
 	b.checkEvents(tree, s)
 	b.checkSize(tree, s)
@@ -45,16 +45,16 @@ func (b *binder) check(tree *value, s *Settings) {
 
 func (b *binder) checkCluster(tree *value, s *Settings) {
 	c, t := &s.Cluster, tree.at("cluster")
-	b.refuse(len(c.Replicas) > 1 && len(c.Replicas) != c.Primaries && c.HasSlots(), t.at("replicas"),
+	b.failIf(len(c.Replicas) > 1 && len(c.Replicas) != c.Primaries && c.HasSlots(), t.at("replicas"),
 		"%d numbers for %d primaries. Write one for each, or one for all", len(c.Replicas), c.Primaries)
-	if len(c.Slots) > 0 && !b.blamed(t.at("slots")) {
+	if len(c.Slots) > 0 && !b.hasErrors(t.at("slots")) {
 		_, err := c.Slots.Table()
-		b.note(t.at("slots"), err)
+		b.failOnError(t.at("slots"), err)
 	}
-	b.refuse(c.Quorum < 0 || c.Quorum > c.Sentinels, t.at("quorum"),
+	b.failIf(c.Quorum < 0 || c.Quorum > c.Sentinels, t.at("quorum"),
 		"%d is out of range (0 to %d, the number of Sentinels)", c.Quorum, c.Sentinels)
 	placed := t.find("placement").table()
-	b.refuse(c.threads > 0 && len(c.Placement) > 0, t.at("placement"),
+	b.failIf(c.gridThreads > 0 && len(c.Placement) > 0, t.at("placement"),
 		"the threads of a data grid are on their member. Remove it")
 	for i, e := range c.Placement {
 		if len(placed.keys) > len(c.Placement) {
@@ -62,22 +62,22 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 		}
 		where := placed.values[placed.keys[i]]
 		for _, p := range []fault.Selector{e.Nodes, e.At} {
-			lacks := s.Lacks(p)
-			b.refuse(lacks != "", where, "%s", lacks)
+			missing := s.MissingTarget(p)
+			b.failIf(missing != "", where, "%s", missing)
 		}
-		b.refuse(e.At.Kind == fault.AtZone && c.Machines > 0 && e.At.I >= c.Machines, where,
+		b.failIf(e.At.Kind == fault.AtZone && c.Machines > 0 && e.At.I >= c.Machines, where,
 			"no machine is in zone %d. Set cluster.machines = %d or more", e.At.I, e.At.I+1)
 	}
 	rows, zones := s.Network.Zones, max(1, c.Zones)
 	short := func(row []sim.Distribution) bool { return len(row) != zones }
-	b.refuse(rows != nil && !tree.has("network.zone_latency") && c.Zones == 0, tree.at("network.latency"),
+	b.failIf(rows != nil && !tree.has("network.zone_latency") && c.Zones == 0, tree.at("network.latency"),
 		"latency between zones needs zones. Set cluster.zones = 2 or more")
-	b.refuse(rows != nil && (len(rows) != zones || slices.ContainsFunc(rows, short)), tree.at("network.zone_latency"),
+	b.failIf(rows != nil && (len(rows) != zones || slices.ContainsFunc(rows, short)), tree.at("network.zone_latency"),
 		"needs %d lists of %d latencies each, one for each zone", zones, zones)
 }
 
-// laterCommands are those that Redis 3.2 lacks, with the first version of each product that has them.
-var laterCommands = []struct{ redis, valkey, names string }{
+// commandVersions are those that Redis 3.2 lacks, with the first version of each product that has them.
+var commandVersions = []struct{ redis, valkey, names string }{
 	{"redis-4.0", "valkey-8.0", "unlink"},
 	{"redis-5.0", "valkey-8.0", `xack xadd xclaim xdel xgroup xlen xpending xrange xread xreadgroup xrevrange xsetid xtrim
 		zpopmin zpopmax bzpopmin bzpopmax`},
@@ -91,9 +91,9 @@ var laterCommands = []struct{ redis, valkey, names string }{
 	{"redis-8", "valkey-9.1", "hgetdel"},
 }
 
-// firstWith returns the first version with a command, of the same product as another one; "" if all have it.
-func firstWith(command, like string) string {
-	for _, later := range laterCommands {
+// minVersion returns the first version with a command, of the same product as another one; "" if all have it.
+func minVersion(command, like string) string {
+	for _, later := range commandVersions {
 		switch {
 		case !slices.Contains(strings.Fields(later.names), strings.ToLower(command)):
 		case strings.HasPrefix(like, "valkey"):
@@ -108,7 +108,7 @@ func firstWith(command, like string) string {
 // checkVersion refuses what came with a later version.
 func (b *binder) checkVersion(tree *value, s *Settings) {
 	needs := func(version string, v *value) {
-		b.refuse(s.Cluster.before(version), v, "%s does not have it. Set cluster.version = %q or later", s.Cluster.Version, version)
+		b.failIf(s.Cluster.olderThan(version), v, "%s does not have it. Set cluster.version = %q or later", s.Cluster.Version, version)
 	}
 	since := func(version, path string, values ...any) {
 		if v := tree.find(path); v != nil && slices.Contains(values, v.data) {
@@ -118,7 +118,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	for _, w := range s.Workloads {
 		t := tree.at("workload").get(w.Name)
 		for _, name := range w.commands() {
-			needs(firstWith(name, s.Cluster.Version), cmp.Or(t.find(joinPath("mix", name)), t.at("command")))
+			needs(minVersion(name, s.Cluster.Version), cmp.Or(t.find(joinPath("mix", name)), t.at("command")))
 		}
 	}
 	since("redis-4.0", "node.maxmemory_policy", "allkeys-lfu", "volatile-lfu")
@@ -138,7 +138,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	}
 	const fixed = 5 * time.Second // CLUSTER_MF_TIMEOUT, until valkey#1690
 	if v := tree.find("cluster.manual_failover_timeout"); v != nil && s.Cluster.ManualFailoverTimeout != fixed {
-		b.refuse(s.Cluster.before("valkey-8.1"), v, `%s always takes 5s. Set cluster.version = "valkey-8.1" or later`,
+		b.failIf(s.Cluster.olderThan("valkey-8.1"), v, `%s always takes 5s. Set cluster.version = "valkey-8.1" or later`,
 			s.Cluster.Version)
 	}
 }
@@ -146,52 +146,52 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 func (b *binder) checkNode(t *value, s *Settings) {
 	c := &s.Node
 	rules, _, _ := gossip.Version(s.Cluster.Version)
-	b.refuse(c.IOThreads > 1 && !rules.IOThreads, t.at("io_threads"),
+	b.failIf(c.IOThreads > 1 && !rules.IOThreads, t.at("io_threads"),
 		`%s has no I/O threads. Set cluster.version = "redis-6.0" or later`, s.Cluster.Version)
-	b.refuse(t.has("maxmemory_eviction_tenacity") && rules.EvictsWithoutTimeLimit, t.at("maxmemory_eviction_tenacity"),
+	b.failIf(t.has("maxmemory_eviction_tenacity") && rules.EvictsWithoutTimeLimit, t.at("maxmemory_eviction_tenacity"),
 		`%s always evicts until there is room. Set cluster.version = "redis-6.2" or later`, s.Cluster.Version)
-	b.refuse(c.Maxmemory > 0 && !s.Cluster.Gossip, t.at("maxmemory"), needsGossip)
-	b.refuse(c.Maxmemory > 0 && c.Dataset >= c.Maxmemory, t.at("extra_data"),
+	b.failIf(c.Maxmemory > 0 && !s.Cluster.Gossip, t.at("maxmemory"), needsGossip)
+	b.failIf(c.Maxmemory > 0 && c.Dataset >= c.Maxmemory, t.at("extra_data"),
 		"so much does not fit into maxmemory. Lower it, or raise maxmemory")
-	b.refuse(c.Soft > 0 && !s.Cluster.Gossip, t.at("client_output_buffer_limit_normal_soft"), needsGossip)
-	b.refuse((c.AppendOnly || c.Save != "") && !s.Cluster.Gossip, t.at("appendonly"), needsGossip)
+	b.failIf(c.Soft > 0 && !s.Cluster.Gossip, t.at("client_output_buffer_limit_normal_soft"), needsGossip)
+	b.failIf((c.AppendOnly || c.Save != "") && !s.Cluster.Gossip, t.at("appendonly"), needsGossip)
 	_, err := node.ParseSave(c.Save)
-	b.note(t.at("save"), err)
+	b.failOnError(t.at("save"), err)
 	unreachable := func(limit int64) bool { return limit > 0 && (limit < c.MaxWritePerCycle || c.MaxWritePerCycle == 0) }
-	b.refuse(unreachable(c.Hard), t.at("client_output_buffer_limit_normal"),
+	b.failIf(unreachable(c.Hard), t.at("client_output_buffer_limit_normal"),
 		"below max_write_per_cycle it is never reached. Raise it")
-	b.refuse(unreachable(c.Soft), t.at("client_output_buffer_limit_normal_soft"),
+	b.failIf(unreachable(c.Soft), t.at("client_output_buffer_limit_normal_soft"),
 		"below max_write_per_cycle it is never reached. Raise it")
 	for _, name := range t.find("costs.commands").table().keys {
-		b.command(t.find("costs.commands").get(name), name, func(wire.Command) bool { return true })
+		b.checkCommand(t.find("costs.commands").get(name), name, func(wire.Command) bool { return true })
 	}
 }
 
 // checkClient checks the settings of applications, or of proxies.
 func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	zones, kind := max(1, s.Cluster.Zones), s.Cluster.Kind
-	b.refuse(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
+	b.failIf(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
 		"%q needs zones. Set cluster.zones = 2 or more", c.ReadFrom)
-	b.refuse(s.Cluster.HasSlots() && c.RefreshWith == client.WithShards && s.Cluster.before("redis-7.0"), t.at("refresh_command"),
+	b.failIf(s.Cluster.HasSlots() && c.RefreshWith == client.WithShards && s.Cluster.olderThan("redis-7.0"), t.at("refresh_command"),
 		"%s has no CLUSTER SHARDS. Write %q", s.Cluster.Version, client.WithSlots)
 	replica := c.ReadFrom == client.FromReplica || c.ReadFrom == client.FromNearestReplica
-	b.refuse(replica && s.Cluster.Replicas.Most() == 0 && s.Cluster.HasSlots(), t.at("read_from"),
+	b.failIf(replica && s.Cluster.Replicas.Max() == 0 && s.Cluster.HasSlots(), t.at("read_from"),
 		"%q needs replicas. Set cluster.replicas = 1 or more", c.ReadFrom)
-	b.refuse(!isSlotMap(c.SlotMap), t.at("initial_slot_map"),
+	b.failIf(!isSlotMap(c.SlotMap), t.at("initial_slot_map"),
 		`unknown value %q. Available: "current", "shifted", "primaries:N" with N from 1 to 1000`, c.SlotMap)
 	for i, zone := range c.Zones {
-		b.refuse(zone < 0 || zone >= zones, t.at(elementPath("zones", i)),
+		b.failIf(zone < 0 || zone >= zones, t.at(elementPath("zones", i)),
 			"%d is out of range (0 to %d). Change it or raise cluster.zones", zone, zones-1)
 	}
 
 	if s.Proxy.Pods == 0 || c == &s.Proxy.Config { // behind proxies, applications know nothing of the servers
-		b.refuse(!s.Cluster.HasSlots() && c.SlotMap != "current", t.at("initial_slot_map"),
+		b.failIf(!s.Cluster.HasSlots() && c.SlotMap != "current", t.at("initial_slot_map"),
 			`cluster.kind = %q has no slots. Write "current"`, kind)
-		b.refuse(!s.Cluster.HasSlots() && c.Stateless, t.at("stateless"),
+		b.failIf(!s.Cluster.HasSlots() && c.Stateless, t.at("stateless"),
 			"cluster.kind = %q has no slots. Write false", kind)
-		b.refuse(kind == KindSentinel && c.Pool.Locked, t.at("pool.lock_during_refresh"),
+		b.failIf(kind == KindSentinel && c.Pool.Locked, t.at("pool.lock_during_refresh"),
 			"Sentinels have connections of their own. Write false")
-		b.refuse(kind == KindSharded && c.Split == client.SplitNone, t.at("split"),
+		b.failIf(kind == KindClientSharded && c.Split == client.SplitNone, t.at("split"),
 			"no command takes keys of several servers. Write %q", client.SplitSlot)
 	}
 	b.checkPool(t, c)
@@ -201,7 +201,7 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 // checkPool checks the connections of a client.
 func (b *binder) checkPool(t *value, c *client.Config) {
 	p := &c.Pool
-	b.refuse(c.Pipelined && c.Connections == 0, t.at("pipelined"), "needs connections. Set connections = 1 or more")
+	b.failIf(c.Pipelined && c.Connections == 0, t.at("pipelined"), "needs connections. Set connections = 1 or more")
 	for _, setting := range []struct {
 		path   string
 		used   bool
@@ -217,13 +217,13 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 			continue
 		}
 		at, waits := t.at(setting.path), c.WhenDisconnected == client.Wait && setting.path == "pool.wait_timeout"
-		b.refuse(c.Pipelined && !waits, at, "has no effect with pipelined = true. Remove one of them")
-		b.refuse(!c.Pipelined && c.Connections == 0 && !waits, at,
+		b.failIf(c.Pipelined && !waits, at, "has no effect with pipelined = true. Remove one of them")
+		b.failIf(!c.Pipelined && c.Connections == 0 && !waits, at,
 			"needs a limit of connections. Set client.connections = 1 or more")
-		b.refuse(setting.opened && p.ConnectTimeout == 0, at,
+		b.failIf(setting.opened && p.ConnectTimeout == 0, at,
 			`needs connections that are opened. Set connect_timeout = "1s"`)
 	}
-	b.refuse(p.Locked && c.RefreshConcurrently, t.at("refresh_concurrently"),
+	b.failIf(p.Locked && c.RefreshConcurrently, t.at("refresh_concurrently"),
 		"pool.lock_during_refresh allows one reload at a time. Write false")
 }
 
@@ -231,13 +231,13 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 func (b *binder) checkCache(t *value, c *client.Config) {
 	local, own := t.at("cache"), &c.Cache
 	for _, key := range []string{"ttl", "jitter", "policy", "warm", "stale_for", "invalidate"} {
-		b.refuse(local.has(key) && !local.has("entries"), local.at(key), "needs a cache. Set entries = 10_000")
+		b.failIf(local.has(key) && !local.has("entries"), local.at(key), "needs a cache. Set entries = 10_000")
 	}
-	b.refuse(own.Jitter > 0 && !local.has("ttl") && own.Entries > 0, local.at("jitter"),
+	b.failIf(own.Jitter > 0 && !local.has("ttl") && own.Entries > 0, local.at("jitter"),
 		`needs a TTL. Set ttl = "30s", for example`)
-	b.refuse(own.Coalesce == cache.CoalesceStale && !(local.has("stale_for") && local.has("ttl")), local.at("coalesce"),
+	b.failIf(own.Coalesce == cache.CoalesceStale && !(local.has("stale_for") && local.has("ttl")), local.at("coalesce"),
 		`"stale" also needs ttl and stale_for, for example ttl = "30s" and stale_for = "1s"`)
-	b.refuse(own.Tracks() && c.ReadFrom != client.FromPrimary, local.at("invalidate"),
+	b.failIf(own.Tracks() && c.ReadFrom != client.FromPrimary, local.at("invalidate"),
 		`replicas send no invalidations here. Set read_from = "primary"`)
 }
 
@@ -246,7 +246,7 @@ func isSlotMap(text string) bool {
 	primaries, is := strings.CutPrefix(text, client.SlotMapPrimaries)
 	n, err := strconv.Atoi(primaries)
 	return text == client.SlotMapCurrent || text == client.SlotMapShifted ||
-		is && err == nil && n >= 1 && n <= primariesMax
+		is && err == nil && n >= 1 && n <= maxPrimaries
 }
 
 // checkOrigin checks the database behind the cluster.
@@ -259,10 +259,10 @@ func (b *binder) checkOrigin(t *value, s *Settings) {
 		b.fail(t, "needs a database. Set concurrency = 20, for example")
 		return
 	}
-	b.refuse(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `needs a TTL. Set ttl = "60s", for example`)
-	b.refuse(o.FilledOver > 0 && !t.has("ttl"), t.at("fill_time"), `needs a TTL. Set ttl = "60s", for example`)
-	b.refuse(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll_interval"), `%v is out of range (from 1ms)`, o.Poll)
+	b.failIf(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `needs a TTL. Set ttl = "60s", for example`)
+	b.failIf(o.FilledOver > 0 && !t.has("ttl"), t.at("fill_time"), `needs a TTL. Set ttl = "60s", for example`)
+	b.failIf(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll_interval"), `%v is out of range (from 1ms)`, o.Poll)
 	// A node has 32 numbers for commands, of which a workload takes one.
-	b.refuse(len(s.Workloads) > 30, t.at("concurrency"),
+	b.failIf(len(s.Workloads) > 30, t.at("concurrency"),
 		"with a database %d workloads exceed the limit of 30", len(s.Workloads))
 }

@@ -20,14 +20,14 @@ import (
 
 // An eventTable is what a file can say of an event.
 type eventTable struct {
-	At    string           `toml:"at" bare:"s" about:"time of the action, warm-up included: \"5s\", \"random(5s, 10s)\" or \"never\""`
-	When  string           `toml:"when" about:"or a rule, such as \"node.utilization.max > 80% for 2s\""`
-	After string           `toml:"after" about:"or the name of another event, or a kind of the timeline; see simulate list timeline"`
-	Of    string           `toml:"of" about:"with after = a kind: the event after which such a timeline entry counts"`
-	Delay sim.Distribution `toml:"delay" about:"with after or when: delay of the action, or a distribution"`
-	Every sim.Distribution `toml:"every" about:"interval at which the action is repeated, or a distribution; without at, the first time is after one interval"`
-	Times int              `toml:"repeat" range:"1 to 10000" about:"with every: how often it happens; else until the run ends"`
-	Do    string           `toml:"do" about:"the action; see simulate list actions"`
+	At     string           `toml:"at" bare:"s" about:"time of the action, warm-up included: \"5s\", \"random(5s, 10s)\" or \"never\""`
+	When   string           `toml:"when" about:"or a rule, such as \"node.utilization.max > 80% for 2s\""`
+	After  string           `toml:"after" about:"or the name of another event, or a kind of the timeline; see simulate list timeline"`
+	Of     string           `toml:"of" about:"with after = a kind: the event after which such a timeline entry counts"`
+	Delay  sim.Distribution `toml:"delay" about:"with after or when: delay of the action, or a distribution"`
+	Every  sim.Distribution `toml:"every" about:"interval at which the action is repeated, or a distribution; without at, the first time is after one interval"`
+	Repeat int              `toml:"repeat" range:"1 to 10000" about:"with every: how often it happens; else until the run ends"`
+	Do     string           `toml:"do" about:"the action; see simulate list actions"`
 
 	Node  []fault.Selector `toml:"node" about:"its target: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\"; or a list"`
 	Nodes []fault.Selector `toml:"nodes" about:"the same as node"`
@@ -35,7 +35,7 @@ type eventTable struct {
 	To    []fault.Selector `toml:"to" about:"add, replicate: the primary to follow; forget: the node that is forgotten; drain: the target, else all other primaries"`
 
 	For       sim.Distribution `toml:"for" range:"above 0" about:"duration, or a distribution; kill, lose: time until the process is restarted; else it lasts until the end"`
-	Length    sim.Distribution `toml:"block_time" about:"how long the node is blocked, or a distribution; slow-disk: what each fsync takes longer"`
+	BlockTime sim.Distribution `toml:"block_time" about:"how long the node is blocked, or a distribution; slow-disk: what each fsync takes longer"`
 	Latency   sim.Distribution `toml:"latency" about:"additional latency of one direction, or a distribution from which each time has one"`
 	Loss      float64          `toml:"loss" unit:"share" range:"0 to below 1" about:"share of the messages that are lost"`
 	Direction string           `toml:"direction" default:"both" choices:"both, one-way" about:"directions that are affected; one-way: from node to from"`
@@ -44,44 +44,44 @@ type eventTable struct {
 	Mode      string           `toml:"mode" default:"default" choices:"default, force, takeover" about:"mode of CLUSTER FAILOVER"`
 	Slots     []slots.Range    `toml:"slots" about:"slots, such as \"0-5460\" or \"7, 12-20\""`
 	Epoch     uint64           `toml:"epoch" about:"configEpoch of the node, unless it has a larger one"`
-	Ends      string           `toml:"event" about:"name of the event that is ended"`
+	Event     string           `toml:"event" about:"name of the event that is ended"`
 	Policy    string           `toml:"policy" list:"policies" about:"new value of maxmemory-policy"`
-	Part      string           `toml:"feature" choices:"cache, coalescing, buffer" about:"what is turned on or off in all processes"`
+	Feature   string           `toml:"feature" choices:"cache, coalescing, buffer" about:"what is turned on or off in all processes"`
 
-	Key       string             `toml:"key" about:"the slot of this key, in place of slots"`
-	Count     int                `toml:"count" range:"1 to 16384" about:"reshard: slots to migrate; scale-out: slots for each new node; hottest: most slots to migrate"`
-	With      []fault.Selector   `toml:"replicas" about:"nodes that join as replicas of the new ones, such as \"added 1\""`
-	Weights   map[string]float64 `toml:"weights" about:"weights of nodes, such as { \"primary 0\" = 2 }; else 1 (--cluster-weight)"`
-	Threshold float64            `toml:"threshold" default:"2" range:"0 to 100" about:"per cent by which a node may miss its share (--cluster-threshold)"`
-	UseEmpty  bool               `toml:"use_empty_primaries" about:"nodes without slots get some (--cluster-use-empty-masters)"`
-	Planner   string             `toml:"planner" default:"redis-cli" list:"planners" about:"rules by which slots are distributed"`
-	By        string             `toml:"by" default:"cpu" list:"loads" about:"what counts as load of a node"`
-	Within    float64            `toml:"tolerance" range:"0 to 100" about:"per cent by which a node's load may exceed the mean"`
+	Key               string             `toml:"key" about:"the slot of this key, in place of slots"`
+	Count             int                `toml:"count" range:"1 to 16384" about:"reshard: slots to migrate; scale-out: slots for each new node; hottest: most slots to migrate"`
+	Replicas          []fault.Selector   `toml:"replicas" about:"nodes that join as replicas of the new ones, such as \"added 1\""`
+	Weights           map[string]float64 `toml:"weights" about:"weights of nodes, such as { \"primary 0\" = 2 }; else 1 (--cluster-weight)"`
+	Threshold         float64            `toml:"threshold" default:"2" range:"0 to 100" about:"per cent by which a node may miss its share (--cluster-threshold)"`
+	UseEmptyPrimaries bool               `toml:"use_empty_primaries" about:"nodes without slots get some (--cluster-use-empty-masters)"`
+	Planner           string             `toml:"planner" default:"redis-cli" list:"planners" about:"rules by which slots are distributed"`
+	By                string             `toml:"by" default:"cpu" list:"loads" about:"what counts as load of a node"`
+	Tolerance         float64            `toml:"tolerance" range:"0 to 100" about:"per cent by which a node's load may exceed the mean"`
 
-	Tool       string              `toml:"tool" default:"redis-cli" choices:"redis-cli, minimal, atomic" about:"migration tool: redis-cli, the same with fewer commands, or atomic slot migration (Valkey 9, Redis 8.4)"`
-	Batch      int                 `toml:"batch_size" default:"10" range:"1 to 100000" about:"keys of one MIGRATE (--cluster-pipeline)"`
-	Timeout    time.Duration       `toml:"timeout" default:"1m" range:"1ms to 24h" bare:"ms" about:"timeout of MIGRATE (--cluster-timeout)"`
-	Answer     time.Duration       `toml:"reply_timeout" range:"1ms to 24h" about:"longest wait of the tool for an answer; else no limit"`
-	Replace    bool                `toml:"replace" about:"keys that the target has are overwritten (--cluster-replace)"`
-	Parallel   int                 `toml:"parallel" default:"1" range:"1 to 1000" about:"slots that migrate at the same time"`
-	Pause      sim.Distribution    `toml:"pause" range:"0s to 24h" about:"pause after each batch of keys, or a distribution"`
-	LowTraffic []operator.Interval `toml:"windows" about:"times in which slots may migrate, such as [\"5s-10s\"]; else always"`
-	Below      float64             `toml:"pause_above_rate" unit:"/s" about:"migration pauses while clients do more operations than this, such as \"50k/s\""`
-	SlowAt     time.Duration       `toml:"pause_above_p99" range:"0s to 24h" about:"migration pauses while the P99 latency of clients is above this"`
-	StopAt     time.Duration       `toml:"stop_above_p99" range:"0s to 24h" about:"no further slot migrates once the P99 latency of clients is above this"`
-	OnError    string              `toml:"on_error" default:"stop" choices:"stop, skip" about:"what happens if a slot cannot migrate"`
+	Tool           string              `toml:"tool" default:"redis-cli" choices:"redis-cli, minimal, atomic" about:"migration tool: redis-cli, the same with fewer commands, or atomic slot migration (Valkey 9, Redis 8.4)"`
+	BatchSize      int                 `toml:"batch_size" default:"10" range:"1 to 100000" about:"keys of one MIGRATE (--cluster-pipeline)"`
+	Timeout        time.Duration       `toml:"timeout" default:"1m" range:"1ms to 24h" bare:"ms" about:"timeout of MIGRATE (--cluster-timeout)"`
+	ReplyTimeout   time.Duration       `toml:"reply_timeout" range:"1ms to 24h" about:"longest wait of the tool for an answer; else no limit"`
+	Replace        bool                `toml:"replace" about:"keys that the target has are overwritten (--cluster-replace)"`
+	Parallel       int                 `toml:"parallel" default:"1" range:"1 to 1000" about:"slots that migrate at the same time"`
+	Pause          sim.Distribution    `toml:"pause" range:"0s to 24h" about:"pause after each batch of keys, or a distribution"`
+	Windows        []operator.Interval `toml:"windows" about:"times in which slots may migrate, such as [\"5s-10s\"]; else always"`
+	PauseAboveRate float64             `toml:"pause_above_rate" unit:"/s" about:"migration pauses while clients do more operations than this, such as \"50k/s\""`
+	PauseAboveP99  time.Duration       `toml:"pause_above_p99" range:"0s to 24h" about:"migration pauses while the P99 latency of clients is above this"`
+	StopAboveP99   time.Duration       `toml:"stop_above_p99" range:"0s to 24h" about:"no further slot migrates once the P99 latency of clients is above this"`
+	OnError        string              `toml:"on_error" default:"stop" choices:"stop, skip" about:"what happens if a slot cannot migrate"`
 }
 
-// eventsMax is how many events a scenario may have.
-const eventsMax = 1000
+// maxEvents is how many events a scenario may have.
+const maxEvents = 1000
 
 // events reads the events, in the order of the file.
 func (b *binder) events(v *value, all *[]fault.Event) {
-	b.refuse(!isTable(v), v, "%s is not a table. Write tables such as [event.NAME]", schema.Kind(v.data))
-	if !haveNames[eventTable](b, v) {
+	b.failIf(!isTable(v), v, "%s is not a table. Write tables such as [event.NAME]", schema.Describe(v.data))
+	if !checkNamedTables[eventTable](b, v) {
 		return
 	}
-	b.refuse(len(v.table().keys) > eventsMax, v, "%d events exceed the limit of %d", len(v.table().keys), eventsMax)
+	b.failIf(len(v.table().keys) > maxEvents, v, "%d events exceed the limit of %d", len(v.table().keys), maxEvents)
 	for _, name := range v.table().keys {
 		before := len(b.errs)
 		if e := b.event(name, v.get(name)); len(b.errs) == before {
@@ -96,34 +96,34 @@ func (b *binder) event(name string, v *value) fault.Event {
 	b.checkName(v, name)
 	t := schema.Default[eventTable]()
 	b.table(v, &t, "")
-	a := actionOf(fault.Do(t.Do))
+	a := lookupAction(fault.Do(t.Do))
 	switch {
 	case !isTable(v):
 	case t.Do == "":
 		b.fail(v, `do is missing. Write one such as do = "kill"`)
 	case a.Name == "":
-		b.note(v.at("do"), unknownAction(t.Do))
+		b.failOnError(v.at("do"), unknownAction(t.Do))
 	default:
 		for _, key := range v.table().keys {
-			b.refuse(!a.has(key), v.get(key), "not a setting of action %q. Remove it", t.Do)
+			b.failIf(!a.hasSetting(key), v.get(key), "not a setting of action %q. Remove it", t.Do)
 		}
 		needed, _, _ := strings.Cut(a.Example, " ")
-		b.refuse(needed != "" && !v.has(needed), v, "%s is missing. Write one such as %s", needed, a.Example)
-		b.refuse(a.has("node") && t.Node == nil && t.Nodes == nil && len(b.errs) == before, v,
+		b.failIf(needed != "" && !v.has(needed), v, "%s is missing. Write one such as %s", needed, a.Example)
+		b.failIf(a.hasSetting("node") && t.Node == nil && t.Nodes == nil && len(b.errs) == before, v,
 			`node is missing. Write one such as node = "primary 0"`)
 	}
 	e := fault.Event{Name: name, Do: fault.Do(t.Do), When: b.when(v, &t),
-		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.With),
-		For: t.For.Mean(), Length: t.Length.Mean() + t.Latency.Mean(), Random: t.random(),
+		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.Replicas),
+		For: t.For.Mean(), Length: t.BlockTime.Mean() + t.Latency.Mean(), Random: t.random(),
 		Loss: t.Loss, OneWay: t.Direction == "one-way", BusOnly: t.BusOnly,
-		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, EndsEvent: t.Ends, Policy: t.Policy}
+		KeepData: t.KeepData, Ranges: t.Slots, Epoch: t.Epoch, EndsEvent: t.Event, Policy: t.Policy}
 	switch t.Mode {
 	case "force":
 		e.Mode = gossip.FailoverForce
 	case "takeover":
 		e.Mode = gossip.FailoverTakeover
 	}
-	switch t.Part {
+	switch t.Feature {
 	case "coalescing":
 		e.Feature = cache.FeatureCoalescing
 	case "buffer":
@@ -143,7 +143,7 @@ func (t *eventTable) random() fault.Random {
 		}
 		return d
 	}
-	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Length: drawn(t.Length), Every: t.Every, MaxCount: t.Times}
+	c := fault.Random{Delay: drawn(t.Delay), For: drawn(t.For), Length: drawn(t.BlockTime), Every: t.Every, MaxCount: t.Repeat}
 	if t.Latency != (sim.Distribution{}) {
 		c.Length = drawn(t.Latency)
 	}
@@ -164,7 +164,7 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"): // as bursts do
 		return fault.When{At: sim.Time(t.Every.Mean())}
 	case given == 0:
-		b.refuse(isTable(v) && !v.has("at") && !v.has("after") && !v.has("when"), v,
+		b.failIf(isTable(v) && !v.has("at") && !v.has("after") && !v.has("when"), v,
 			`at is missing. Write one such as at = "5s"`)
 	case given > 1:
 		b.fail(v.at("after"), "at, after and when exclude each other. Remove all but one")
@@ -172,11 +172,11 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 		return fault.When{At: sim.Time(t.Delay.Mean()), After: t.After, AfterEvent: t.Of}
 	case t.When != "":
 		rule, err := parseRule(t.When)
-		b.note(v.at("when"), err)
+		b.failOnError(v.at("when"), err)
 		return fault.When{At: sim.Time(t.Delay.Mean()), Rule: rule}
 	}
-	b.refuse(v.has("delay"), v.at("delay"), "has no effect without after. Remove it")
-	b.refuse(v.has("of"), v.at("of"), "has no effect without after. Remove it")
+	b.failIf(v.has("delay"), v.at("delay"), "has no effect without after. Remove it")
+	b.failIf(v.has("of"), v.at("of"), "has no effect without after. Remove it")
 	if t.At == "" {
 		return fault.When{At: sim.Never}
 	}
@@ -189,48 +189,48 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 		}
 	}
 	if _, err := schema.ParseDistribution(t.At); err == nil {
-		t.At = b.length(v.get("at")).(string)
+		t.At = b.resolveDuration(v.get("at")).(string)
 	}
 	at, err := schema.ParseDuration(t.At)
-	b.refuse(err != nil, v.at("at"), `%q is not a time. Write one such as "5s", "random(5s, 10s)" or "never"`, t.At)
+	b.failIf(err != nil, v.at("at"), `%q is not a time. Write one such as "5s", "random(5s, 10s)" or "never"`, t.At)
 	return fault.When{At: sim.Time(at)}
 }
 
 // migration reads which slots migrate, by which tool and how fast.
 func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
-	a := actionOf(e.Do)
-	b.refuse(t.Key != "" && t.Slots != nil, v.at("key"), "slots is also given. Remove one of them")
-	b.refuse(a.has("key") && t.Key == "" && !v.has("slots"), v,
+	a := lookupAction(e.Do)
+	b.failIf(t.Key != "" && t.Slots != nil, v.at("key"), "slots is also given. Remove one of them")
+	b.failIf(a.hasSetting("key") && t.Key == "" && !v.has("slots"), v,
 		`slots is missing. Write one such as slots = "0-5460" or key = "user:1"`)
 	if t.Key != "" {
 		e.Ranges = []slots.Range{{First: slots.Of(t.Key), Last: slots.Of(t.Key)}}
 	}
-	b.refuse(e.Do == fault.DoIsolateSlot && len(e.Ranges) > 0 && len(e.Ranges)+e.Ranges[0].Len() > 2, v.at("slots"),
+	b.failIf(e.Do == fault.DoIsolateSlot && len(e.Ranges) > 0 && len(e.Ranges)+e.Ranges[0].Len() > 2, v.at("slots"),
 		"several slots cannot be isolated. Write one")
 	joins := func(p fault.Selector) bool { return p.Kind == fault.AtAdded || p.Kind == fault.AtAllAdded }
 	for _, p := range e.Nodes {
-		b.refuse(e.Do == fault.DoScaleOut && !joins(p), v.at("node"),
+		b.failIf(e.Do == fault.DoScaleOut && !joins(p), v.at("node"),
 			`nodes that join are "added 0" or "added 0 to 2"`)
 	}
 
 	rules, _, _ := migration.LookupRules(t.Planner)
-	e.Selection = operator.Selection{Count: t.Count, By: operator.LoadMetric(t.By), Tolerance: migration.DecimalOf(t.Within),
+	e.Selection = operator.Selection{Count: t.Count, By: operator.LoadMetric(t.By), Tolerance: migration.DecimalOf(t.Tolerance),
 		Balancing: migration.RebalanceOptions{Rules: rules, Threshold: migration.DecimalOf(t.Threshold),
-			UseEmpty: t.UseEmpty || e.Do == fault.DoScaleOut}}
-	most := float64(migration.MaxDecimal / migration.One)
+			UseEmpty: t.UseEmptyPrimaries || e.Do == fault.DoScaleOut}}
+	maxWeight := float64(migration.MaxDecimal / migration.One)
 	for _, name := range v.find("weights").table().keys {
-		p, err := ParsePlace(name)
+		p, err := ParseSelector(name)
 		at, weight := v.find("weights").get(name), t.Weights[name]
-		b.note(at, err)
-		b.refuse(weight < 0 || weight > most, at, "%v is out of range (0 to %v)", weight, most)
-		e.Weights = append(e.Weights, fault.Weight{Nodes: p, Weight: migration.DecimalOf(min(weight, most))})
+		b.failOnError(at, err)
+		b.failIf(weight < 0 || weight > maxWeight, at, "%v is out of range (0 to %v)", weight, maxWeight)
+		e.Weights = append(e.Weights, fault.Weight{Nodes: p, Weight: migration.DecimalOf(min(weight, maxWeight))})
 	}
 
 	e.Tool = migration.RedisCLI()
 	e.Tool.Minimal, e.Tool.Atomic = t.Tool == "minimal", t.Tool == "atomic"
-	e.Tool.Batch, e.Tool.Timeout, e.Tool.ReplyTimeout, e.Tool.Replace = t.Batch, t.Timeout, t.Answer, t.Replace
-	e.Pace = operator.Pace{Parallel: t.Parallel, Pause: t.Pause, SkipFailed: t.OnError == "skip", Windows: t.LowTraffic,
-		PauseAboveRate: t.Below, PauseAboveP99: t.SlowAt, StopAboveP99: t.StopAt}
+	e.Tool.Batch, e.Tool.Timeout, e.Tool.ReplyTimeout, e.Tool.Replace = t.BatchSize, t.Timeout, t.ReplyTimeout, t.Replace
+	e.Pace = operator.Pace{Parallel: t.Parallel, Pause: t.Pause, SkipFailed: t.OnError == "skip", Windows: t.Windows,
+		PauseAboveRate: t.PauseAboveRate, PauseAboveP99: t.PauseAboveP99, StopAboveP99: t.StopAboveP99}
 }
 
 // parseRanges reads slots such as "0-5460, 7", or "none".

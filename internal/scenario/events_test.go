@@ -14,7 +14,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-const idle = "duration = \"60s\"\n[cluster]\nprimaries = 3\nreplicas = 2\nzones = 2\nmachines = 3\n"
+const idleCluster = "duration = \"60s\"\n[cluster]\nprimaries = 3\nreplicas = 2\nzones = 2\nmachines = 3\n"
 
 func parse(t *testing.T, text string) *Scenario {
 	t.Helper()
@@ -27,7 +27,7 @@ func parse(t *testing.T, text string) *Scenario {
 
 // What events can say, and what it means.
 func TestEvents(t *testing.T) {
-	s := parse(t, idle+`
+	s := parse(t, idleCluster+`
 [event.kill]
 at   = "random(5s, 10s)"
 do   = "kill"
@@ -95,7 +95,7 @@ mode = "force"
 
 // A strategy patches an event, adds one, and switches one off, whatever it waits for.
 func TestStrategiesPatchEvents(t *testing.T) {
-	s := parse(t, idle+`
+	s := parse(t, idleCluster+`
 [event.kill]
 at = "5s"
 do = "kill"
@@ -132,8 +132,8 @@ block_time = "2s"
 }
 
 // What moves slots, when, by which tool and how fast.
-func TestReshuffles(t *testing.T) {
-	s := parse(t, idle+`version = "valkey-9"
+func TestMigrationEvents(t *testing.T) {
+	s := parse(t, idleCluster+`version = "valkey-9"
 [event.move]
 at         = "5s"
 do         = "move-slots"
@@ -200,7 +200,7 @@ tolerance = 0.05
 
 // Latencies within and between zones become a table.
 func TestZones(t *testing.T) {
-	n := parse(t, idle+`
+	n := parse(t, idleCluster+`
 gossip = true
 [network]
 latency = { within = "100us", between = "2ms" }
@@ -221,10 +221,10 @@ latency = { within = "100us", between = "2ms" }
 }
 
 // Every place has a name that is read back.
-func TestParsePlace(t *testing.T) {
+func TestParseSelector(t *testing.T) {
 	for _, bad := range []string{"", "primary", "primary -1", "primary 0 ", "replica 1", "replica 1.", "slot 7",
 		"primary of slot", "zone one", "all nodes", "clients in zone"} {
-		if p, err := ParsePlace(bad); err == nil {
+		if p, err := ParseSelector(bad); err == nil {
 			t.Errorf("%q is %+v", bad, p)
 		}
 	}

@@ -80,7 +80,7 @@ func unknownAction(name string) error {
 	if hint := actionHints[strings.ToLower(name)]; hint != "" {
 		return fmt.Errorf("unknown action %q. Did you mean %s?", name, hint)
 	}
-	if near := schema.Near(name, actionNames()); near != "" {
+	if near := schema.Nearest(name, actionNames()); near != "" {
 		return fmt.Errorf("unknown action %q. Did you mean %q?", name, near)
 	}
 	return fmt.Errorf("unknown action %q. Run 'simulate list actions' to see them all", name)

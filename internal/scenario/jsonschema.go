@@ -33,10 +33,10 @@ func JSONSchema() string {
 	}
 	top := maps.Clone(references)
 	maps.Copy(top, properties(reflect.TypeFor[Scenario](), ""))
-	top["strategy"] = named(tableOf(references))
-	top["thresholds"] = named(conditions)
+	top["strategy"] = mapSchema(tableSchema(references))
+	top["thresholds"] = mapSchema(conditions)
 	top["vary"] = object{"type": "object"}
-	whole := tableOf(top)
+	whole := tableSchema(top)
 	whole["$schema"], whole["title"], whole["definitions"] = "http://json-schema.org/draft-07/schema#",
 		"hotslot scenario", settings
 	data, err := json.MarshalIndent(whole, "", " ")
@@ -46,13 +46,13 @@ func JSONSchema() string {
 	return string(data) + "\n"
 }
 
-// tableOf returns the schema of a table that has only the given properties.
-func tableOf(properties object) object {
+// tableSchema returns the schema of a table that has only the given properties.
+func tableSchema(properties object) object {
 	return object{"type": "object", "properties": properties, "additionalProperties": false}
 }
 
-// named returns the schema of a table whose keys the user chooses.
-func named(each object) object { return object{"type": "object", "additionalProperties": each} }
+// mapSchema returns the schema of a table whose keys the user chooses.
+func mapSchema(each object) object { return object{"type": "object", "additionalProperties": each} }
 
 // orReset extends the schema p to accept "", which resets a setting to its default.
 func orReset(p object) object {
@@ -66,12 +66,12 @@ func orReset(p object) object {
 // properties returns the schemas of a table's settings.
 func properties(t reflect.Type, name string) object {
 	all := object{}
-	for _, s := range schema.Of(t, name) {
+	for _, s := range schema.Settings(t, name) {
 		p := orReset(property(&s, s.Field.Type))
 		if about := s.Tag("about"); about != "" {
 			p["description"] = about
 		}
-		if text := writeDefault(&s, "NAME"); text != "" {
+		if text := formatDefault(&s, "NAME"); text != "" {
 			p["default"] = json.RawMessage(text)
 		}
 		all[s.Key] = p
@@ -95,11 +95,11 @@ func property(s *schema.Setting, t reflect.Type) object {
 	case reflect.TypeFor[[]workloads.Share](), reflect.TypeFor[[]fault.PlacementOverride]():
 		return short("object")
 	case reflect.TypeFor[[]Workload]():
-		return named(orReset(tableOf(properties(reflect.TypeFor[workloadTable](), ""))))
+		return mapSchema(orReset(tableSchema(properties(reflect.TypeFor[workloadTable](), ""))))
 	case reflect.TypeFor[[]fault.Event]():
-		return named(orReset(tableOf(properties(reflect.TypeFor[eventTable](), ""))))
+		return mapSchema(orReset(tableSchema(properties(reflect.TypeFor[eventTable](), ""))))
 	}
-	choices, unit := choicesOf(s), s.Tag("unit")
+	choices, unit := settingChoices(s), s.Tag("unit")
 	switch {
 	case choices != nil && t.Kind() == reflect.String:
 		return object{"enum": choices}
@@ -108,14 +108,14 @@ func property(s *schema.Setting, t reflect.Type) object {
 	case t.Kind() == reflect.Pointer:
 		return property(s, t.Elem())
 	case schema.IsTable(t) && (s.Key == "costs" || s.Key == "tags"):
-		return object{"anyOf": []any{short("string", "integer"), tableOf(properties(t, s.Key))}}
+		return object{"anyOf": []any{short("string", "integer"), tableSchema(properties(t, s.Key))}}
 	case schema.IsTable(t):
-		return tableOf(properties(t, s.Key))
+		return tableSchema(properties(t, s.Key))
 	case t.Kind() == reflect.Slice:
 		element := property(s, t.Elem())
 		return object{"anyOf": []any{element, object{"type": "array", "items": element}}}
 	case t.Kind() == reflect.Map:
-		return named(orReset(property(s, t.Elem())))
+		return mapSchema(orReset(property(s, t.Elem())))
 	case unit != "":
 		return short("string", "number")
 	case t.Kind() == reflect.String:

@@ -13,18 +13,18 @@ type Kind string
 
 // The kinds.
 const (
-	KindCluster    Kind = "cluster"
-	KindStandalone Kind = "standalone"
-	KindSentinel   Kind = "sentinel"
-	KindSharded    Kind = "client-sharded"
-	KindHazelcast  Kind = "hazelcast"
-	KindIgnite     Kind = "ignite"
+	KindCluster       Kind = "cluster"
+	KindStandalone    Kind = "standalone"
+	KindSentinel      Kind = "sentinel"
+	KindClientSharded Kind = "client-sharded"
+	KindHazelcast     Kind = "hazelcast"
+	KindIgnite        Kind = "ignite"
 )
 
 // A KindInfo explains a Kind.
 type KindInfo struct {
-	Name    Kind
-	Meaning string // one line
+	Name        Kind
+	Description string // one line
 }
 
 // Kinds returns the values of cluster.kind.
@@ -33,14 +33,14 @@ func Kinds() []KindInfo {
 		{KindCluster, "Redis Cluster: nodes that own slots, redirect clients and fail over by themselves"},
 		{KindStandalone, "one server, whatever primaries and replicas are; commands take any keys"},
 		{KindSentinel, "one primary with its replicas, watched by Sentinels; commands take any keys"},
-		{KindSharded, "independent servers, as many as primaries, without replicas; clients distribute the keys"},
+		{KindClientSharded, "independent servers, as many as primaries, without replicas; clients distribute the keys"},
 		{KindHazelcast, "a Hazelcast data grid of as many members as primaries: 271 partitions, a thread for each core"},
 		{KindIgnite, "an Apache Ignite data grid of as many nodes as primaries: 1024 partitions, 8 threads or more each"},
 	}
 }
 
-// gridCores is how many cores a member of a data grid has, if cluster.cores does not say.
-const gridCores = 4
+// defaultGridCores is how many cores a member of a data grid has, if cluster.cores does not say.
+const defaultGridCores = 4
 
 // grids are the data grids. A write waits for the backups of its partition, or for none.
 var grids = map[Kind]struct {
@@ -55,68 +55,68 @@ var grids = map[Kind]struct {
 // distributions are the ways in which clients distribute keys.
 var distributions = map[string]slots.Distribution{"ketama": slots.Ketama, "modula": slots.Modula}
 
-// By returns how keys are distributed over primaries.
-func (c *Cluster) By() slots.Distribution {
+// KeyDistribution returns how keys are distributed over primaries.
+func (c *Cluster) KeyDistribution() slots.Distribution {
 	switch c.Kind {
 	case KindStandalone, KindSentinel:
 		return slots.Modula // of one
-	case KindSharded:
+	case KindClientSharded:
 		return distributions[c.Distribution]
 	}
 	return grids[c.Kind].by // none: hash slots
 }
 
-// Rules returns by whose rules the servers work: a version of Redis or Valkey, or the name of a data grid.
-func (c *Cluster) Rules() string {
-	if c.threads > 0 {
+// Product returns by whose rules the servers work: a version of Redis or Valkey, or the name of a data grid.
+func (c *Cluster) Product() string {
+	if c.gridThreads > 0 {
 		return string(c.Kind)
 	}
 	return c.Version
 }
 
-// Members returns how many members a data grid has; 0 of any other kind.
-func (c *Cluster) Members() int {
-	if c.threads == 0 {
+// GridMembers returns how many members a data grid has; 0 of any other kind.
+func (c *Cluster) GridMembers() int {
+	if c.gridThreads == 0 {
 		return 0
 	}
-	return c.Primaries / c.threads
+	return c.Primaries / c.gridThreads
 }
 
-// before reports whether the cluster has the rules of an older version.
-func (c *Cluster) before(version string) bool {
+// olderThan reports whether the cluster has the rules of an older version.
+func (c *Cluster) olderThan(version string) bool {
 	all := gossip.Versions()
 	return slices.Index(all, c.Version) < slices.Index(all, version)
 }
 
 // HasSlots reports whether the servers have hash slots, as only a cluster does.
-func (c *Cluster) HasSlots() bool { return c.By() == slots.HashSlots }
+func (c *Cluster) HasSlots() bool { return c.KeyDistribution() == slots.HashSlots }
 
-// Watching returns the number of Sentinels. Without timers they do nothing.
-func (c *Cluster) Watching() int {
+// NumSentinels returns the number of Sentinels. Without timers they do nothing.
+func (c *Cluster) NumSentinels() int {
 	if c.Kind != KindSentinel || !c.Gossip {
 		return 0
 	}
 	return c.Sentinels
 }
 
-// become removes the servers that the kind does not have, so that a strategy can change the kind alone.
-func (c *Cluster) become() {
+// normalize removes the servers that the kind does not have, so that a strategy can change the kind alone.
+func (c *Cluster) normalize() {
 	switch c.Kind {
 	case KindStandalone:
 		c.Primaries, c.Replicas = 1, Replicas{0}
 	case KindSentinel:
 		c.Primaries, c.Replicas = 1, c.Replicas[:min(1, len(c.Replicas))]
-	case KindSharded:
+	case KindClientSharded:
 		c.Replicas = Replicas{0}
 	}
 	// The threads of a member are primaries that share its machine. With them are those that keep backups.
 	if g, ok := grids[c.Kind]; ok {
-		c.Cores = cmp.Or(c.Cores, gridCores)
-		c.threads, c.Machines = max(g.threads, c.Cores), c.Primaries
-		if c.Replicas.Most() >= c.Machines { // a member keeps no backup of its own partitions
+		c.Cores = cmp.Or(c.Cores, defaultGridCores)
+		c.gridThreads, c.Machines = max(g.threads, c.Cores), c.Primaries
+		if c.Replicas.Max() >= c.Machines { // a member keeps no backup of its own partitions
 			c.Replicas = Replicas{max(0, c.Machines-1)}
 		}
-		c.Primaries *= c.threads
+		c.Primaries *= c.gridThreads
 	}
 }
 

@@ -49,16 +49,16 @@ cores = 2
 		{6, 2, slots.Hazelcast}, {24, 2, slots.Ignite}} {
 		st := &s.Strategies[i]
 		c := &st.Settings.Cluster
-		if c.Primaries != want.primaries || c.Replicas.Of(0) != want.replicas || c.By() != want.by {
-			t.Errorf("%s: %d primaries with %d replicas, keys by %v", st.Name, c.Primaries, c.Replicas, c.By())
+		if c.Primaries != want.primaries || c.Replicas.Of(0) != want.replicas || c.KeyDistribution() != want.by {
+			t.Errorf("%s: %d primaries with %d replicas, keys by %v", st.Name, c.Primaries, c.Replicas, c.KeyDistribution())
 		}
-		if n := c.Watching(); n != 0 && c.Kind != KindSentinel || n != 3 && c.Kind == KindSentinel {
+		if n := c.NumSentinels(); n != 0 && c.Kind != KindSentinel || n != 3 && c.Kind == KindSentinel {
 			t.Errorf("%s: %d Sentinels", st.Name, n)
 		}
 	}
 }
 
-func TestKindsRefuse(t *testing.T) {
+func TestKindErrors(t *testing.T) {
 	const kind = "[cluster]\nkind = \"standalone\"\n[workload.a]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
 	for text, want := range map[string]string{
 		"cluster.kind = \"sharding\"": `cluster.kind: unknown value "sharding". Available: cluster, standalone`,
@@ -87,7 +87,7 @@ func TestKindsRefuse(t *testing.T) {
 }
 
 // A mix takes any command that a recording may have, and a node its cost.
-func TestCommandsOfRedis(t *testing.T) {
+func TestRedisCommands(t *testing.T) {
 	for _, f := range wire.Families {
 		for name := range strings.FieldsSeq(f.Names) {
 			_, err := Parse("x.toml", []byte(fmt.Sprintf("[workload.w]\nkind = \"keys\"\nkeys = \"k:%%d\"\ncount = 9\n"+
@@ -100,7 +100,7 @@ func TestCommandsOfRedis(t *testing.T) {
 	}
 }
 
-func TestCommandsOfAVersion(t *testing.T) {
+func TestCommandVersions(t *testing.T) {
 	for _, x := range []struct{ version, workload, want string }{
 		{"redis-3.0", `kind = "keys", mix = { XADD = 1 }`, `mix.XADD: redis-3.0 does not have it. Set cluster.version = "redis-5.0"`},
 		{"redis-3.0", `kind = "batch", size = 2, command = "unlink"`, `w.command: redis-3.0 does not have it`},
@@ -116,7 +116,7 @@ workload.w = { keys = ["a", "b"], rate = "1/s", %s }`, x.version, x.workload), O
 }
 
 // What a version lacks is refused wherever it is written.
-func TestVersionOfEventsAndProxies(t *testing.T) {
+func TestVersionChecksCoverEventsAndProxies(t *testing.T) {
 	for _, settings := range []string{
 		`event.e = { at = "1s", do = "maxmemory-policy", node = "all", policy = "allkeys-lfu" }`,
 		`proxy = { pods = 1, cache = { entries = 10, invalidate = "tracking" } }`,
@@ -131,7 +131,7 @@ workload.w = { kind = "counter", key = "a", rate = "1/s" }
 }
 
 // A time that a version has built in cannot be set to another value.
-func TestTimesThatAreFixed(t *testing.T) {
+func TestManualFailoverTimeoutVersion(t *testing.T) {
 	for settings, want := range map[string]string{
 		`version = "redis-8.6", manual_failover_timeout = "1s"`:  "redis-8.6 always takes 5s",
 		`version = "valkey-8.0", manual_failover_timeout = "1s"`: "valkey-8.0 always takes 5s",

@@ -31,9 +31,9 @@ func Libraries() (names []string) {
 	return names
 }
 
-// profileOf returns the settings of a library; nil if there is none of that name. A release may be named more or less
+// libraryProfile returns the settings of a library; nil if there is none of that name. A release may be named more or less
 // exactly than here: of several the newest is meant, which comes first.
-func profileOf(name string) *value {
+func libraryProfile(name string) *value {
 	for _, release := range libraries().table().keys {
 		library, _, _ := strings.Cut(release, "@")
 		if library == name || strings.HasPrefix(name+".", release+".") || strings.HasPrefix(release, name+".") {

@@ -35,9 +35,9 @@ type memtier struct {
 func (b *binder) memtier(t *value, w *workloadTable) {
 	m := &w.memtier
 	keys, connections := max(0, m.KeyMaximum-m.KeyMinimum)+1, max(1, m.Clients*m.Threads)
-	b.refuse(m.KeyMinimum > m.KeyMaximum, t.at("key_minimum"),
+	b.failIf(m.KeyMinimum > m.KeyMaximum, t.at("key_minimum"),
 		"%d is above key_maximum, which is %d", m.KeyMinimum, m.KeyMaximum)
-	b.refuse(keys > keysMax, t.at("key_maximum"), "%d keys exceed the limit of %d", keys, keysMax)
+	b.failIf(keys > maxKeys, t.at("key_maximum"), "%d keys exceed the limit of %d", keys, maxKeys)
 	w.Kind, w.KeyPattern, w.Count = "keys", strings.ReplaceAll(m.KeyPrefix, "%", "%%")+"%d", keys
 	b.memtierCommands(t, w)
 	b.memtierPatterns(t, w, keys)
@@ -53,12 +53,12 @@ func (b *binder) memtier(t *value, w *workloadTable) {
 func (b *binder) memtierCommands(t *value, w *workloadTable) {
 	m, write := &w.memtier, "set"
 	if m.Expiry != "" {
-		from, to := b.numbers(t.at("expiry_range"), m.Expiry, "-", `range of seconds. Write one such as "10-60"`)
+		from, to := b.parsePair(t.at("expiry_range"), m.Expiry, "-", `range of seconds. Write one such as "10-60"`)
 		write = "setex"
 		w.TTL = sim.Distribution{Shape: sim.ShapeUniform, A: time.Duration(from) * time.Second,
 			B: time.Duration(to) * time.Second}
 	}
-	sets, gets := b.numbers(t.at("ratio"), m.Ratio, ":", `ratio of SET to GET. Write one such as "1:10"`)
+	sets, gets := b.parsePair(t.at("ratio"), m.Ratio, ":", `ratio of SET to GET. Write one such as "1:10"`)
 	share := float64(sets) / float64(max(1, sets+gets))
 	w.Mix = []workloads.Share{{Command: write, Share: share}, {Command: "get", Share: 1 - share}}
 }
@@ -73,8 +73,8 @@ func (b *binder) memtierPatterns(t *value, w *workloadTable, keys int) {
 	} else {
 		written, err1 := parsePopularity(m.popularity(patterns[0], keys))
 		read, err2 := parsePopularity(m.popularity(patterns[1], keys))
-		b.note(t.at("key_pattern"), err1)
-		b.note(t.at("key_pattern"), err2)
+		b.failOnError(t.at("key_pattern"), err1)
+		b.failOnError(t.at("key_pattern"), err2)
 		if w.Popularity = read; written != read {
 			w.WritePopularity = &written
 		}
@@ -89,15 +89,15 @@ func (b *binder) memtierSizes(t *value, w *workloadTable) {
 			sizes++
 		}
 	}
-	b.refuse(sizes > 1, t.at("data_size"), "values have one size, a range or a list. Remove the others")
+	b.failIf(sizes > 1, t.at("data_size"), "values have one size, a range or a list. Remove the others")
 	w.SortSizes = m.SizePattern == "S" && m.SizeRange+m.SizeList != ""
 	switch {
 	case m.SizeRange != "":
-		from, to := b.numbers(t.at("data_size_range"), m.SizeRange, "-", `range of bytes. Write one such as "10-1000"`)
+		from, to := b.parsePair(t.at("data_size_range"), m.SizeRange, "-", `range of bytes. Write one such as "10-1000"`)
 		w.ValueSizes = []workloads.SizeShare{{Bytes: from, BytesMax: to, Weight: 1}}
 	case m.SizeList != "":
 		for entry := range strings.SplitSeq(m.SizeList, ",") {
-			size, weight := b.numbers(t.at("data_size_list"), entry, ":",
+			size, weight := b.parsePair(t.at("data_size_list"), entry, ":",
 				`size with its weight. Write a list such as "32:9,1000:1"`)
 			w.ValueSizes = append(w.ValueSizes, workloads.SizeShare{Bytes: size, BytesMax: size,
 				Weight: float64(weight)})
@@ -107,12 +107,12 @@ func (b *binder) memtierSizes(t *value, w *workloadTable) {
 	}
 }
 
-// numbers reads two whole numbers with something between them, of which a range has the smaller one first.
-func (b *binder) numbers(v *value, text, between, what string) (first, second int64) {
+// parsePair reads two whole numbers with something between them, of which a range has the smaller one first.
+func (b *binder) parsePair(v *value, text, between, what string) (first, second int64) {
 	x, y, _ := strings.Cut(text, between)
 	a, err1 := strconv.ParseUint(x, 10, 31)
 	z, err2 := strconv.ParseUint(y, 10, 31)
-	b.refuse(err1 != nil || err2 != nil || between == "-" && a > z || between == ":" && a+z == 0, v,
+	b.failIf(err1 != nil || err2 != nil || between == "-" && a > z || between == ":" && a+z == 0, v,
 		"%q is not a %s", text, what)
 	return int64(a), int64(z)
 }

@@ -16,27 +16,27 @@ import (
 // strategies, if those are not all.
 func (s *Scenario) Notes() []string {
 	var texts []string
-	under := map[string][]string{}
+	affected := map[string][]string{}
 	for i := range s.Strategies {
 		settings := &s.Strategies[i].Settings
 		for _, text := range append(settings.notes(), settings.random.notes(s.Seed)...) {
-			if under[text] == nil {
+			if affected[text] == nil {
 				texts = append(texts, text)
 			}
-			under[text] = append(under[text], s.Strategies[i].Name)
+			affected[text] = append(affected[text], s.Strategies[i].Name)
 		}
 	}
 	for i, text := range texts {
-		if names := under[text]; len(names) < len(s.Strategies) {
+		if names := affected[text]; len(names) < len(s.Strategies) {
 			texts[i] += " (under " + strings.Join(names, ", ") + ")"
 		}
 	}
 	const long = 10 * time.Minute
-	if took := s.CPU(); took > long {
+	if cpu := s.EstimateCPU(); cpu > long {
 		texts = append(texts, fmt.Sprintf("seeds: all runs together take about %s of one core. Use fewer seeds, a shorter "+
-			"duration, or --max-time", took.Round(time.Minute)))
+			"duration, or --max-time", cpu.Round(time.Minute)))
 	}
-	return append(texts, s.idle()...)
+	return append(texts, s.unusedSettingNotes()...)
 }
 
 // largeValue is the size from which on the bytes of a value cost about as much as its command.
@@ -59,10 +59,10 @@ func (s *Settings) notes() (notes []string) {
 		if ends := w.ReplayEnd(); ends > 0 && ends < run-run/100 {
 			note("workload."+w.Name, "the recording ends after %v, and no commands follow. Set loop = true, or a shorter duration", ends.Round(time.Millisecond))
 		}
-		if ttl := w.TTL.Mean(); ttl >= run && w.There() == 0 {
+		if ttl := w.TTL.Mean(); ttl >= run && w.PrefillRatio() == 0 {
 			note("workload."+w.Name+".ttl", "the TTL of %v is longer than the run, so no key expires", ttl)
 		}
-		if w.Kind == "keys" && w.Count == 1 && !slices.ContainsFunc(w.commands(), isNoCount) {
+		if w.Kind == "keys" && w.Count == 1 && !slices.ContainsFunc(w.commands(), isNonCounterCommand) {
 			notes = append(notes, fmt.Sprintf("workload.%s: a key that is only counted up or down can be split. Set kind = "+
 				"\"counter\", for shards = 16 and simulate advise", w.Name))
 		}
@@ -75,11 +75,11 @@ func (s *Settings) notes() (notes []string) {
 			notes = append(notes, fmt.Sprintf("workload.%s: values of %d bytes cost the nodes no more CPU than small ones under "+
 				"node.costs = %q. Set node.costs.per_byte_ns = 0.5, or use another profile", w.Name, w.ValueSize, s.Node.Costs.Profile))
 		}
-		if w.BufferEvery >= run {
+		if w.FlushInterval >= run {
 			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so no sum is sent by it")
 		}
 	}
-	if n := &s.Node; s.Cluster.Members() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
+	if n := &s.Node; s.Cluster.GridMembers() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
 		notes = append(notes, fmt.Sprintf("node: appendonly, save and io_threads are settings of Redis, which %s lacks. Each of "+
 			"its threads acts as Redis would", s.Cluster.Kind))
 	}
@@ -93,22 +93,22 @@ func (s *Settings) notes() (notes []string) {
 		note("network.latency", "a mean round trip takes %v, so no reply arrives", trip)
 	}
 	for i := range s.Events {
-		if lacking := s.lostFromDisk(&s.Events[i]); lacking != "" {
-			notes = append(notes, "event."+s.Events[i].Name+": "+lacking)
+		if caveat := s.persistenceCaveat(&s.Events[i]); caveat != "" {
+			notes = append(notes, "event."+s.Events[i].Name+": "+caveat)
 		}
 	}
-	if FailureTimeout, path := s.FailureTimeout(); FailureTimeout > 0 {
+	if timeout, path := s.FailureTimeout(); timeout > 0 {
 		for i := range s.Events {
-			if e := &s.Events[i]; silences(e, FailureTimeout) && time.Duration(e.When.At)+FailureTimeout >= run {
-				note("event."+e.Name, "the node is PFAIL only after %s = %v, which is after the run", path, FailureTimeout)
+			if e := &s.Events[i]; outlastsTimeout(e, timeout) && time.Duration(e.When.At)+timeout >= run {
+				note("event."+e.Name, "the node is PFAIL only after %s = %v, which is after the run", path, timeout)
 			}
 		}
 	}
 	return notes
 }
 
-// lostFromDisk says how a real process differs that restarts from files without the last writes; "" if it does not.
-func (s *Settings) lostFromDisk(e *fault.Event) string {
+// persistenceCaveat says how a real process differs that restarts from files without the last writes; "" if it does not.
+func (s *Settings) persistenceCaveat(e *fault.Event) string {
 	switch n := &s.Node; {
 	case !e.Restarts() || e.Do == fault.DoRestart || e.When.Never():
 	case !n.AppendOnly && n.Save != "":
@@ -125,16 +125,16 @@ func resizes(name string) bool {
 	return c.Resizes()
 }
 
-// isNoCount reports whether a command does something else than count.
-func isNoCount(name string) bool {
+// isNonCounterCommand reports whether a command does something else than count.
+func isNonCounterCommand(name string) bool {
 	c, _ := wire.ParseCommand(name)
 	return c != wire.INCR && c != wire.DECR
 }
 
-// silences reports whether an event, at a time that is known, ends a node for longer than others have patience.
-func silences(e *fault.Event, FailureTimeout time.Duration) bool {
+// outlastsTimeout reports whether an event, at a time that is known, ends a node for longer than others have patience.
+func outlastsTimeout(e *fault.Event, timeout time.Duration) bool {
 	w := &e.When
-	return (e.Do == fault.DoKill || e.Do == fault.DoCrashHost) && (e.For == 0 || e.For > FailureTimeout) &&
+	return (e.Do == fault.DoKill || e.Do == fault.DoCrashHost) && (e.For == 0 || e.For > timeout) &&
 		w.After == "" && w.Rule == nil && w.At != sim.Never
 }
 
@@ -142,7 +142,7 @@ func silences(e *fault.Event, FailureTimeout time.Duration) bool {
 // setting that says so; 0 where nobody does.
 func (s *Settings) FailureTimeout() (time.Duration, string) {
 	switch c := &s.Cluster; {
-	case c.Watching() > 0:
+	case c.NumSentinels() > 0:
 		return c.DownAfter, "cluster.down_after"
 	case c.Gossip && c.HasSlots():
 		return c.NodeTimeout, "cluster.node_timeout"
@@ -150,9 +150,9 @@ func (s *Settings) FailureTimeout() (time.Duration, string) {
 	return 0, ""
 }
 
-// Unguarded returns the strategies of which a latency is claimed to be short, and nothing
+// UnguardedStrategies returns the strategies of which a latency is claimed to be short, and nothing
 // that would fail if operations did: latencies are those of operations that succeed.
-func (s *Scenario) Unguarded() (names []string) {
+func (s *Scenario) UnguardedStrategies() (names []string) {
 	guards := []string{"errors.rate", "errors.count", "throughput"}
 	short, guarded := map[string]bool{}, map[string]bool{}
 	for _, t := range s.Thresholds {

@@ -72,7 +72,7 @@ func TestUnguarded(t *testing.T) {
 			t.Errorf("%s: %v", text, err)
 			continue
 		}
-		if got := s.Unguarded(); !reflect.DeepEqual(got, want) {
+		if got := s.UnguardedStrategies(); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
@@ -139,7 +139,7 @@ func TestCacheWithoutGet(t *testing.T) {
 	}
 }
 
-func TestSettingsOfRedisInAGrid(t *testing.T) {
+func TestRedisSettingsInDataGrid(t *testing.T) {
 	const file = "node.appendonly = true\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n" +
 		"[strategy.redis]\n[strategy.grid]\ncluster.kind = \"hazelcast\""
 	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "would (under grid)") {

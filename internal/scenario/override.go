@@ -28,13 +28,13 @@ func (l *loader) checkOverrides(strategy string, patch, final *value, path strin
 		l.scenario.overridden = append(l.scenario.overridden, override{path, strategy})
 		return
 	}
-	if !slices.Contains(l.refusedSweeps, path) {
-		l.refusedSweeps = append(l.refusedSweeps, path)
+	if !slices.Contains(l.reportedSweeps, path) {
+		l.reportedSweeps = append(l.reportedSweeps, path)
 		flag := "--set"
 		if now != nil && strings.HasPrefix(now.file, "--") {
 			flag = now.file
 		}
-		l.reject(flag, "cannot override %s, because the scenario sweeps it in [vary]. "+
+		l.failFlag(flag, "cannot override %s, because the scenario sweeps it in [vary]. "+
 			"Remove it from [vary], or choose other values with --set 'vary.%[1]s=[...]'", path)
 	}
 }

@@ -32,22 +32,22 @@ func merge(base, patch *value) *value {
 	return base.with(merged)
 }
 
-// given returns a table without the settings whose value is "": that takes a setting back, as if the file did not have
+// dropResets returns a table without the settings whose value is "": that takes a setting back, as if the file did not have
 // it. Only an event without a time keeps it, since that says that the event does not happen.
-func given(v *value) *value {
-	kept := v.keep(func(key string) bool {
+func dropResets(v *value) *value {
+	kept := v.filter(func(key string) bool {
 		return v.get(key).data != "" || key == "at" && strings.HasPrefix(v.path, "event.")
 	})
 	for _, key := range kept.table().keys {
 		if inner := kept.get(key); isTable(inner) {
-			kept.table().set(key, given(inner))
+			kept.table().set(key, dropResets(inner))
 		}
 	}
 	return kept
 }
 
-// rivals are settings that exclude each other, each with those that belong to it alone.
-var rivals = [][][]string{
+// exclusiveSettings are settings that exclude each other, each with those that belong to it alone.
+var exclusiveSettings = [][][]string{
 	{{"rate", "arrivals", "steps", "ramp", "on_off"}, {"workers", "think_time", "pipeline"}, {"speed"}},
 	{{"value_size"}, {"value_sizes", "sort_sizes"}},
 	{{"data_size"}, {"data_size_range", "data_size_pattern"}, {"data_size_list", "data_size_pattern"}},
@@ -61,25 +61,25 @@ var rivals = [][][]string{
 // superseded reports whether a patch replaces a key by another one, since no patch can remove a key: a rate replaces
 // workers, a list of keys the count of a pattern, and another kind or action the settings that only the old one has.
 func superseded(key string, patch *table) bool {
-	for _, all := range rivals {
+	for _, all := range exclusiveSettings {
 		if !slices.ContainsFunc(all, func(r []string) bool { return slices.Contains(r, key) }) {
 			continue
 		}
-		for _, rival := range all {
-			if patch.values[rival[0]] != nil && !slices.Contains(rival, key) {
+		for _, group := range all {
+			if patch.values[group[0]] != nil && !slices.Contains(group, key) {
 				return true
 			}
 		}
 	}
-	kind, action := patch.text("kind"), actionOf(fault.Do(patch.text("do")))
-	return replacesNames(key, patch.values["keys"]) ||
+	kind, action := patch.text("kind"), lookupAction(fault.Do(patch.text("do")))
+	return supersededByKeys(key, patch.values["keys"]) ||
 		slices.Contains(workloadKinds(), kind) && !slices.Contains(workloadSettings(kind), key) ||
-		action.Name != "" && !action.has(key)
+		action.Name != "" && !action.hasSetting(key)
 }
 
-// replacesNames reports whether new names of keys make a setting beside them useless: a list all of them, a pattern the
+// supersededByKeys reports whether new names of keys make a setting beside them useless: a list all of them, a pattern the
 // fields or tags that it does not have.
-func replacesNames(key string, keys *value) bool {
+func supersededByKeys(key string, keys *value) bool {
 	if keys == nil || !slices.Contains([]string{"count", "fields", "tags"}, key) {
 		return false
 	}
@@ -87,7 +87,7 @@ func replacesNames(key string, keys *value) bool {
 	case []*value:
 		return true
 	case string:
-		verbs := verbsOf(names)
+		verbs := patternVerbs(names)
 		return key == "tags" && !strings.Contains(verbs, "t") || key == "fields" && !strings.Contains(verbs, "f")
 	}
 	return false
@@ -96,13 +96,13 @@ func replacesNames(key string, keys *value) bool {
 // checkPatch notes what a strategy cannot change, and returns what is left. Unknown settings in its tables
 // are noted when the patched tables are read.
 func (b *binder) checkPatch(patch, base *value) *value {
-	b.refuse(!isTable(patch), patch, "%s is not a table of settings", schema.Kind(patch.data))
+	b.failIf(!isTable(patch), patch, "%s is not a table of settings", schema.Describe(patch.data))
 	left := newTable()
 	for _, key := range patch.table().keys {
 		v := patch.get(key)
 		switch {
 		case key == "workload":
-			left.set(key, b.checkNames(v, base.get(key), key))
+			left.set(key, b.keepKnownNames(v, base.get(key), key))
 		case isSetting(key):
 			left.set(key, v)
 		case slices.Contains([]string{"title", "description", "seed", "seeds", "strategy", "thresholds", "capacity", "prices", "vary"}, key):
@@ -114,17 +114,17 @@ func (b *binder) checkPatch(patch, base *value) *value {
 	return patch.with(left)
 }
 
-// checkNames notes workloads, or strategies, that a patch changes and the base does not have. It returns what is left.
-func (b *binder) checkNames(patch, base *value, what string) *value {
-	return patch.keep(func(name string) bool {
+// keepKnownNames notes workloads, or strategies, that a patch changes and the base does not have. It returns what is left.
+func (b *binder) keepKnownNames(patch, base *value, what string) *value {
+	return patch.filter(func(name string) bool {
 		known := base.get(name) != nil
-		b.refuse(!known, patch.get(name), "unknown %s%s", what, schema.Suggest(name, base.table().keys))
+		b.failIf(!known, patch.get(name), "unknown %s%s", what, schema.Suggest(name, base.table().keys))
 		return known
 	})
 }
 
-// changesOf returns the values of a patch that the final settings have.
-func changesOf(patch, settings *value, path string) []Change {
+// appliedChanges returns the values of a patch that the final settings have.
+func appliedChanges(patch, settings *value, path string) []Change {
 	var changes []Change
 	switch data := patch.data.(type) {
 	case *table:
@@ -132,14 +132,14 @@ func changesOf(patch, settings *value, path string) []Change {
 			value, final := data.values[key], settings.get(key)
 			switch {
 			case final != nil:
-				changes = append(changes, changesOf(value, final, joinPath(path, key))...)
+				changes = append(changes, appliedChanges(value, final, joinPath(path, key))...)
 			case value.data == "": // it is taken back
 				changes = append(changes, Change{Path: joinPath(path, key), Value: ""})
 			}
 		}
 	case []*value:
 		if patch == settings {
-			changes = append(changes, changesOfList(patch, path)...)
+			changes = append(changes, listChanges(patch, path)...)
 		}
 	default:
 		if patch == settings {
@@ -149,20 +149,20 @@ func changesOf(patch, settings *value, path string) []Change {
 	return changes
 }
 
-// changesOfList returns a list as one change, or the values of the tables in it.
-func changesOfList(list *value, path string) []Change {
+// listChanges returns a list as one change, or the values of the tables in it.
+func listChanges(list *value, path string) []Change {
 	var changes []Change
-	var plain []any
+	var scalars []any
 	for i, element := range list.data.([]*value) {
 		switch element.data.(type) {
 		case *table, []*value:
-			changes = append(changes, changesOf(element, element, elementPath(path, i))...)
+			changes = append(changes, appliedChanges(element, element, elementPath(path, i))...)
 		default:
-			plain = append(plain, element.data)
+			scalars = append(scalars, element.data)
 		}
 	}
 	if changes == nil {
-		changes = []Change{{Path: path, Value: plain}}
+		changes = []Change{{Path: path, Value: scalars}}
 	}
 	return changes
 }

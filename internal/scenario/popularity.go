@@ -13,7 +13,7 @@ import (
 // parsePopularity reads how often each key is used: a name, and numbers in parentheses.
 func parsePopularity(text string) (workloads.Popularity, error) {
 	name, args, ok := schema.ParseCall(text)
-	p, takes, fits := workloads.Popularity{Kind: name}, 0, true
+	p, numArgs, valid := workloads.Popularity{Kind: name}, 0, true
 	numbers := make([]float64, max(2, len(args)))
 	for i, arg := range args {
 		x, err := strconv.ParseFloat(arg, 64)
@@ -23,21 +23,21 @@ func parsePopularity(text string) (workloads.Popularity, error) {
 	first, second := numbers[0], numbers[1]
 	switch name {
 	case "zipf", "scrambled-zipf", "latest":
-		p.Theta, takes, fits = first, 1, first <= 5 // above it one key gets everything
+		p.Theta, numArgs, valid = first, 1, first <= 5 // above it one key gets everything
 	case "hot-key":
-		p.Share, takes, fits = first, 1, first > 0 && first < 1
+		p.Share, numArgs, valid = first, 1, first > 0 && first < 1
 	case "hot-set":
-		p.Hot, p.Share, takes, fits = first, second, 2, first > 0 && first < 1 && second > 0 && second < 1
+		p.Hot, p.Share, numArgs, valid = first, second, 2, first > 0 && first < 1 && second > 0 && second < 1
 	case "gaussian":
-		p.Median, p.Stddev, takes, fits = first, second, 2, first <= 1 && second > 1e-6 && second < 1000
+		p.Median, p.Stddev, numArgs, valid = first, second, 2, first <= 1 && second > 1e-6 && second < 1000
 	case "sequential":
-		p.Repeat, takes = int(first), len(args)
-		fits = len(args) == 0 || len(args) == 1 && first == float64(p.Repeat) && p.Repeat >= 1 && p.Repeat <= 1_000_000
+		p.Repeat, numArgs = int(first), len(args)
+		valid = len(args) == 0 || len(args) == 1 && first == float64(p.Repeat) && p.Repeat >= 1 && p.Repeat <= 1_000_000
 	case "uniform":
 	default:
 		ok = ok && slices.Contains(workloads.Curves(), name)
 	}
-	if !ok || !fits || len(args) != takes {
+	if !ok || !valid || len(args) != numArgs {
 		return p, fmt.Errorf(`%q is not a popularity. Available: "uniform", "sequential", "zipf(0 to 5)", `+
 			`"scrambled-zipf(0 to 5)", "latest(0 to 5)", "hot-key(share of operations)", `+
 			`"hot-set(share of keys, share of operations)", "gaussian(median, deviation)" as shares of the keys, `+

@@ -30,7 +30,7 @@ func TestPopularities(t *testing.T) {
 	}
 }
 
-func TestWritesHaveAPopularityOfTheirOwn(t *testing.T) {
+func TestWritePopularity(t *testing.T) {
 	w := parse(t, `
 [workload.a]
 kind             = "keys"

@@ -9,18 +9,18 @@ import (
 
 // Prices are what the user pays. Without them no report speaks of money.
 type Prices struct {
-	Machine      string `toml:"machine" about:"of a machine, such as \"$0.206/h\" or \"150 EUR/month\"; reports then have a column in money"`
-	ZoneTransfer string `toml:"cross_zone_transfer" about:"of data that leaves a zone, such as \"$0.01/GB\""`
+	Machine           string `toml:"machine" about:"of a machine, such as \"$0.206/h\" or \"150 EUR/month\"; reports then have a column in money"`
+	CrossZoneTransfer string `toml:"cross_zone_transfer" about:"of data that leaves a zone, such as \"$0.01/GB\""`
 }
 
-// hoursInMonth is the mean, as cloud providers reckon.
-const hoursInMonth = 730
+// hoursPerMonth is the mean, as cloud providers reckon.
+const hoursPerMonth = 730
 
 // PerMonth returns what machines and a rate of bytes between zones cost; 0 and "" without prices.
 func (p *Prices) PerMonth(machines int, bytesPerSecond float64) (amount float64, currency string) {
 	machine, _ := parsePrice(p.Machine)
-	transfer, _ := parsePrice(p.ZoneTransfer)
-	gigabytes := float64(bytesPerSecond*hoursInMonth*3600) / 1e9
+	transfer, _ := parsePrice(p.CrossZoneTransfer)
+	gigabytes := float64(bytesPerSecond*hoursPerMonth*3600) / 1e9
 	return float64(machine.amount*float64(machines)) + float64(transfer.amount*gigabytes),
 		cmp.Or(machine.currency, transfer.currency)
 }
@@ -32,18 +32,18 @@ type price struct {
 	per      string
 }
 
-var priceText = regexp.MustCompile(`^([^\d\s.]*) ?(\d+(?:\.\d+)?) ?([A-Za-z]*)/(h|month|GB)$`)
+var pricePattern = regexp.MustCompile(`^([^\d\s.]*) ?(\d+(?:\.\d+)?) ?([A-Za-z]*)/(h|month|GB)$`)
 
 // prices checks that each price is of its thing, and both are of one currency.
 func (l *loader) prices() {
 	p := &l.scenario.Prices
 	machine, err := parsePrice(p.Machine)
-	l.note(l.root.at("prices.machine"), err)
-	transfer, err := parsePrice(p.ZoneTransfer)
-	l.note(l.root.at("prices.cross_zone_transfer"), err)
-	l.refuse(machine.per == "GB", l.root.at("prices.machine"), "a machine is paid by the hour (/h) or by the month (/month)")
-	l.refuse(transfer.per == "month", l.root.at("prices.cross_zone_transfer"), "data is paid by the gigabyte (/GB)")
-	l.refuse(machine.currency != transfer.currency && machine.per != "" && transfer.per != "",
+	l.failOnError(l.root.at("prices.machine"), err)
+	transfer, err := parsePrice(p.CrossZoneTransfer)
+	l.failOnError(l.root.at("prices.cross_zone_transfer"), err)
+	l.failIf(machine.per == "GB", l.root.at("prices.machine"), "a machine is paid by the hour (/h) or by the month (/month)")
+	l.failIf(transfer.per == "month", l.root.at("prices.cross_zone_transfer"), "data is paid by the gigabyte (/GB)")
+	l.failIf(machine.currency != transfer.currency && machine.per != "" && transfer.per != "",
 		l.root.at("prices.cross_zone_transfer"), "prices have two currencies, %s and %s. Write one", machine.currency, transfer.currency)
 }
 
@@ -51,13 +51,13 @@ func parsePrice(text string) (p price, err error) {
 	if text == "" {
 		return p, nil
 	}
-	parts := priceText.FindStringSubmatch(text)
+	parts := pricePattern.FindStringSubmatch(text)
 	if parts == nil || (parts[1] == "") == (parts[3] == "") {
 		return p, fmt.Errorf(`%q is not a price. Write one such as "$0.206/h", "150 EUR/month" or, of data, "$0.01/GB"`, text)
 	}
 	p.amount, err = strconv.ParseFloat(parts[2], 64)
 	if p.currency, p.per = parts[1]+parts[3], parts[4]; p.per == "h" {
-		p.amount, p.per = p.amount*hoursInMonth, "month"
+		p.amount, p.per = p.amount*hoursPerMonth, "month"
 	}
 	return p, err
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-const anyLengths = `
+const randomScenario = `
 client = { connections = 1, cache = { entries = 1 } }
 origin = { concurrency = 1, ttl = "1s" }
 event.NAME = { at = "1s", do = "reshard", node = "primary 0", count = 1 }
@@ -19,10 +19,10 @@ strategy.b = {}
 `
 
 // A run has the settings of a file in which the drawn value stands, also after the load has changed.
-func TestEachLengthIsDrawn(t *testing.T) {
+func TestRandomDurationsAreDrawn(t *testing.T) {
 	for _, setting := range slices.Concat(AllSettings()...) {
 		read := func(value any) (*Scenario, error) {
-			return Parse("f", []byte(anyLengths), Options{Load: 2, Set: []string{fmt.Sprintf("%s=%v", setting.Path, value)}})
+			return Parse("f", []byte(randomScenario), Options{Load: 2, Set: []string{fmt.Sprintf("%s=%v", setting.Path, value)}})
 		}
 		if setting.Type != "duration" || !strings.Contains(setting.Path, ".") {
 			continue
@@ -45,8 +45,8 @@ func TestEachLengthIsDrawn(t *testing.T) {
 	}
 }
 
-func TestStrategiesDrawAlike(t *testing.T) {
-	s, err := Parse("f", []byte(anyLengths), Options{Set: []string{"strategy.a.client.timeout=uniform(1s, 2s)",
+func TestStrategiesDrawSameDurations(t *testing.T) {
+	s, err := Parse("f", []byte(randomScenario), Options{Set: []string{"strategy.a.client.timeout=uniform(1s, 2s)",
 		"strategy.b.client.deadline=uniform(1s, 2s)", "strategy.b.client.timeout=uniform(1s, 2s)"}})
 	if err != nil {
 		t.Fatal(err)
@@ -58,14 +58,14 @@ func TestStrategiesDrawAlike(t *testing.T) {
 	}
 }
 
-func TestLengthsThatCannotBeDrawn(t *testing.T) {
+func TestInvalidRandomDurations(t *testing.T) {
 	for set, want := range map[string]string{
 		"duration=uniform(1s, 2s)":              "runs are compared over the same time",
 		"client.timeout=uniform(2s, 1s)":        "Swap them",
 		"cluster.node_timeout=exponential(15s)": "out of range (from 100ms). A distribution can draw that",
 		`workload.NAME.steps=[{at="uniform(1s, 3s)", rate="1/s"}, {at="uniform(2s, 4s)", rate="2/s"}]`: "A distribution can draw that",
 	} {
-		if _, err := Parse("f", []byte(anyLengths), Options{Set: []string{set}}); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := Parse("f", []byte(randomScenario), Options{Set: []string{set}}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %q", set, err, want)
 		}
 	}

@@ -55,13 +55,13 @@ func TestUnreadable(t *testing.T) {
 	if s, err := Read(secret, Options{}); s != nil || err == nil {
 		t.Errorf("of a file that must not be read: got %v, %v", s, err)
 	}
-	if s, err := Parse("long.toml", make([]byte, fileBytesMax+1), Options{}); s != nil || err == nil {
+	if s, err := Parse("long.toml", make([]byte, maxFileBytes+1), Options{}); s != nil || err == nil {
 		t.Errorf("of a file that is too long: got %v, %v", s, err)
 	}
 }
 
 // A file may be long and still not ask for the impossible.
-func TestTooMany(t *testing.T) {
+func TestSizeLimits(t *testing.T) {
 	const workload = "[workload.w%d]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
 	repeat := func(n int, format string) string {
 		var b strings.Builder
@@ -72,11 +72,11 @@ func TestTooMany(t *testing.T) {
 	}
 	one := fmt.Sprintf(workload, 0)
 	tests := []struct{ text, want string }{
-		{repeat(workloadsMax+1, workload), "x:1: workload: 33 workloads exceed the limit of 32"},
-		{one + repeat(strategiesMax+1, "[strategy.s%d]\n"), "x:5: strategy: 101 strategies exceed the limit of 100"},
-		{one + "thresholds.'*' = [" + repeat(thresholdsMax+1, "'p99 < %d', ") + "]",
+		{repeat(maxWorkloads+1, workload), "x:1: workload: 33 workloads exceed the limit of 32"},
+		{one + repeat(maxStrategies+1, "[strategy.s%d]\n"), "x:5: strategy: 101 strategies exceed the limit of 100"},
+		{one + "thresholds.'*' = [" + repeat(maxThresholds+1, "'p99 < %d', ") + "]",
 			`x:5: workload.w0.thresholds: unknown setting. Did you mean workload.w0.threads?`},
-		{one + "[thresholds]\n'*' = [" + repeat(thresholdsMax+1, "'p99 < %d', ") + "]",
+		{one + "[thresholds]\n'*' = [" + repeat(maxThresholds+1, "'p99 < %d', ") + "]",
 			`x:6: thresholds."*": 201 thresholds exceed the limit of 200`},
 	}
 	for _, test := range tests {
@@ -85,10 +85,10 @@ func TestTooMany(t *testing.T) {
 		}
 	}
 	// With enough errors in one strategy, no other is read.
-	text := repeat(errorsMax, "node.a%d = 1\n") + "node.b = 1\n" + one + repeat(2, "[strategy.s%d]\nx = 1\n")
+	text := repeat(maxErrors, "node.a%d = 1\n") + "node.b = 1\n" + one + repeat(2, "[strategy.s%d]\nx = 1\n")
 	var all Errors
-	if _, err := Parse("x", []byte(text), Options{}); !errors.As(err, &all) || len(all) != errorsMax+2 {
-		t.Errorf("got %d errors, want %d", len(all), errorsMax+2)
+	if _, err := Parse("x", []byte(text), Options{}); !errors.As(err, &all) || len(all) != maxErrors+2 {
+		t.Errorf("got %d errors, want %d", len(all), maxErrors+2)
 	}
 }
 
@@ -141,7 +141,7 @@ func TestDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := schema.Default[Settings]()
-	w := schema.DefaultOf[Workload]("keys")
+	w := schema.DefaultFor[Workload]("keys")
 	w.Name, w.Kind, w.KeyPattern, w.Rate, w.Mix = "w", "keys", "k", 1, []workloads.Share{{Command: "get", Share: 1}}
 	want.Workloads = []Workload{w}
 	if got := s.Strategies; len(got) != 1 || got[0].Name != "baseline" || got[0].Changes != nil ||
@@ -154,7 +154,7 @@ func TestDefaults(t *testing.T) {
 }
 
 // Each kind of a curve, each library and each profile that can be listed can be written.
-func TestListedNamesRead(t *testing.T) {
+func TestListedNamesAreAccepted(t *testing.T) {
 	const text = `workload.w = { kind = "keys", keys = "k:%d", count = 10, rate = "1/s" }`
 	var sets []string
 	for _, name := range workloads.Curves() {
@@ -260,7 +260,7 @@ func TestBadOptions(t *testing.T) {
 }
 
 // What the command line sets has to suit the strategies that run, and no others.
-func TestSetSuitsWhoRuns(t *testing.T) {
+func TestSetIgnoresUnselectedStrategies(t *testing.T) {
 	const file = "[event.kill]\nat = \"1s\"\ndo = \"kill\"\nnode = \"primary 0\"\n[strategy.a]\n[strategy.b]\n" +
 		"[strategy.cut.event.kill]\ndo = \"partition\"\n[thresholds]\na = [\"node.commands{node: primary 2} > 0\"]"
 	set := []string{"event.kill.bus_only=true", "cluster.primaries=2"}
@@ -275,7 +275,7 @@ func TestSetSuitsWhoRuns(t *testing.T) {
 }
 
 // Of the thresholds remain those that the chosen strategies can be judged by.
-func TestChooseStrategies(t *testing.T) {
+func TestSelectStrategies(t *testing.T) {
 	s := load(t, Options{Strategies: []string{"closed", "suffix-x16"}})
 	if len(s.Strategies) != 2 || s.Strategies[0].Name != "suffix-x16" || s.Baseline() != 0 {
 		t.Errorf("got %d strategies, first %q", len(s.Strategies), s.Strategies[0].Name)

@@ -16,19 +16,19 @@ import (
 
 // A Setting is something that a scenario file can set.
 type Setting struct {
-	Path    string   // such as "client.cache.ttl"; NAME stands for a name that the file chooses
-	Default string   // as a file has it; "" if there is none
-	Range   string   // such as "1 to 1000", or the choices; "" if any value will do
-	Type    string   // "duration", "distribution", "bytes", "bytes/s", "/s", "share", "bool", "int", "float" or "text"; else ""
-	Choices []string // all of them; nil: it is no name
-	Only    []string // kinds of workloads, or actions of events, that have it; empty: all
-	Also    []string // other words for it
-	Meaning string   // one line
+	Path        string   // such as "client.cache.ttl"; NAME stands for a name that the file chooses
+	Default     string   // as a file has it; "" if there is none
+	Range       string   // such as "1 to 1000", or the choices; "" if any value will do
+	Type        string   // "duration", "distribution", "bytes", "bytes/s", "/s", "share", "bool", "int", "float" or "text"; else ""
+	Choices     []string // all of them; nil: it is no name
+	Only        []string // kinds of workloads, or actions of events, that have it; empty: all
+	Synonyms    []string // other words for it
+	Description string   // one line
 }
 
 // Text returns the meaning with what has the setting before it, if that is not all, and the range behind it.
 func (s *Setting) Text() string {
-	text := s.Meaning
+	text := s.Description
 	if n := len(s.Only); n > 0 && n <= 3 && !strings.HasPrefix(text, s.Only[0]+":") {
 		text = strings.Join(s.Only, ", ") + ": " + text
 	}
@@ -38,15 +38,15 @@ func (s *Setting) Text() string {
 	return text
 }
 
-// Called reports whether a name means the setting: its path or the end of it, another word for it, or the name in
+// Matches reports whether a name means the setting: its path or the end of it, another word for it, or the name in
 // parentheses that Redis has for it. Redis has had "slave" for "replica".
-func (s *Setting) Called(name string) bool {
-	plain := func(text string) string {
+func (s *Setting) Matches(name string) bool {
+	normalize := func(text string) string {
 		return strings.NewReplacer("(--", "(", "-", "_", "slave", "replica").Replace(text)
 	}
-	name = strings.ToLower(plain(strings.TrimLeft(name, "-")))
-	return strings.HasSuffix("."+s.Path, "."+name) || slices.Contains(s.Also, name) ||
-		strings.Contains(plain(s.Meaning), "("+name+")")
+	name = strings.ToLower(normalize(strings.TrimLeft(name, "-")))
+	return strings.HasSuffix("."+s.Path, "."+name) || slices.Contains(s.Synonyms, name) ||
+		strings.Contains(normalize(s.Description), "("+name+")")
 }
 
 // AllSettings returns the settings of a file, table by table.
@@ -61,13 +61,13 @@ var allSettings = sync.OnceValue(func() [][]Setting {
 	}
 	top = append(top,
 		Setting{Path: "strategy.NAME.*",
-			Meaning: "a change of a strategy: any setting below, duration or warmup, by the same path"},
+			Description: "a change of a strategy: any setting below, duration or warmup, by the same path"},
 		Setting{Path: "vary.*",
-			Meaning: "a list of values for any setting below, such as cluster.primaries = [3, 6]: each strategy runs with each"},
+			Description: "a list of values for any setting below, such as cluster.primaries = [3, 6]: each strategy runs with each"},
 		Setting{Path: "thresholds.NAME",
-			Meaning: `conditions that a strategy must meet ("*": each), such as ["p99 < 2ms"]; see simulate list metrics`})
+			Description: `conditions that a strategy must meet ("*": each), such as ["p99 < 2ms"]; see simulate list metrics`})
 	tables := [][]Setting{top}
-	for _, s := range append(schema.Of(reflect.TypeFor[Scenario](), ""), schema.Of(reflect.TypeFor[Settings](), "")...) {
+	for _, s := range append(schema.Settings(reflect.TypeFor[Scenario](), ""), schema.Settings(reflect.TypeFor[Settings](), "")...) {
 		switch t := s.Field.Type; {
 		case t == reflect.TypeFor[[]Workload]():
 			tables = append(tables, describe("workload.NAME.", "", reflect.TypeFor[workloadTable]()))
@@ -83,17 +83,17 @@ var allSettings = sync.OnceValue(func() [][]Setting {
 // describe returns the settings of a table and of those within it. Of a proxy it leaves out what is the same as for
 // clients.
 func describe(path, name string, t reflect.Type) (all []Setting) {
-	for _, s := range schema.Of(t, name) {
+	for _, s := range schema.Settings(t, name) {
 		inner := s.Field.Type
 		if inner.Kind() == reflect.Pointer {
 			inner = inner.Elem()
 		}
 		shared := name == "proxy" && len(s.Field.Index) > 1 && s.Field.Tag.Get("about-proxy") == ""
 		if s.Tag("about") != "" && !shared {
-			all = append(all, Setting{Path: path + s.Key, Default: writeDefault(&s, path), Range: s.Tag("range"),
-				Type: typeOf(&s), Choices: choicesOf(&s), Only: s.Words("only"), Also: s.Words("also"), Meaning: s.Tag("about")})
+			all = append(all, Setting{Path: path + s.Key, Default: formatDefault(&s, path), Range: s.Tag("range"),
+				Type: settingType(&s), Choices: settingChoices(&s), Only: s.Words("only"), Synonyms: s.Words("also"), Description: s.Tag("about")})
 			last := &all[len(all)-1]
-			if choices := choicesOf(&s); len(choices) > 10 {
+			if choices := settingChoices(&s); len(choices) > 10 {
 				last.Range = "simulate list " + s.Tag("list")
 			} else if choices != nil {
 				last.Range = strings.Join(choices, ", ")
@@ -108,13 +108,13 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 	}
 	if name == "proxy" {
 		all = append(all, Setting{Path: "proxy.*",
-			Meaning: "the settings of client that concern nodes, such as read_from, retries or cache"})
+			Description: "the settings of client that concern nodes, such as read_from, retries or cache"})
 	}
 	return all
 }
 
-// typeOf says which values a setting takes; "" if they have a notation of their own.
-func typeOf(s *schema.Setting) string {
+// settingType says which values a setting takes; "" if they have a notation of their own.
+func settingType(s *schema.Setting) string {
 	t := s.Field.Type
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -138,10 +138,10 @@ func typeOf(s *schema.Setting) string {
 	return ""
 }
 
-// choicesOf returns the names of which a setting is one; none if it is no name.
-func choicesOf(s *schema.Setting) []string {
+// settingChoices returns the names of which a setting is one; none if it is no name.
+func settingChoices(s *schema.Setting) []string {
 	if topic := s.Tag("list"); topic != "" {
-		return lists(topic)
+		return listChoices(topic)
 	}
 	return s.Words("choices")
 }
@@ -156,9 +156,9 @@ func actionsWith(key string) (names []string) {
 	return names
 }
 
-// writeDefault returns the default of a setting as a file has it. Named tables have too many settings that are off to
+// formatDefault returns the default of a setting as a file has it. Named tables have too many settings that are off to
 // say so of each.
-func writeDefault(s *schema.Setting, path string) string {
+func formatDefault(s *schema.Setting, path string) string {
 	text, t := s.Tag("default"), s.Field.Type
 	if text == "" && !strings.Contains(path, "NAME") {
 		switch t.Kind() {

@@ -18,7 +18,7 @@ import (
 func TestSchema(t *testing.T) {
 	seen := map[string]bool{}
 	for _, s := range slices.Concat(AllSettings()...) {
-		if n := utf8.RuneCountInString(s.Meaning); n == 0 || n > 130 || seen[s.Path] {
+		if n := utf8.RuneCountInString(s.Description); n == 0 || n > 130 || seen[s.Path] {
 			t.Errorf("%s has a meaning of %d letters, or two rows", s.Path, n)
 		}
 		seen[s.Path] = true
@@ -26,19 +26,19 @@ func TestSchema(t *testing.T) {
 	for _, kind := range append(workloadKinds(), "proxy", "client") {
 		for _, table := range []reflect.Type{reflect.TypeFor[Settings](), reflect.TypeFor[Scenario](),
 			reflect.TypeFor[workloadTable](), reflect.TypeFor[eventTable]()} {
-			checkRows(t, table, kind)
+			checkTags(t, table, kind)
 		}
 	}
 }
 
-func checkRows(t *testing.T, table reflect.Type, name string) {
-	for _, s := range schema.Of(table, name) {
+func checkTags(t *testing.T, table reflect.Type, name string) {
+	for _, s := range schema.Settings(table, name) {
 		inner := s.Field.Type
 		if inner.Kind() == reflect.Pointer {
 			inner = inner.Elem()
 		}
 		if schema.IsTable(inner) {
-			checkRows(t, inner, s.Key)
+			checkTags(t, inner, s.Key)
 			continue
 		}
 		if s.Tag("about") == "" && s.Key != "workload" && s.Key != "event" {
@@ -50,7 +50,7 @@ func checkRows(t *testing.T, table reflect.Type, name string) {
 			}
 		}
 		if text := s.Tag("default"); text != "" {
-			root, err := parseValue("x", s.Key+" = "+writeDefault(&s, ""))
+			root, err := parseValue("x", s.Key+" = "+formatDefault(&s, ""))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -66,12 +66,12 @@ func checkRows(t *testing.T, table reflect.Type, name string) {
 // Each action is explained, and its settings exist.
 func TestActions(t *testing.T) {
 	for _, a := range Actions() {
-		if a.Meaning == "" || len(a.Keys) == 0 {
+		if a.Description == "" || len(a.Keys) == 0 {
 			t.Errorf("%q is not explained", a.Name)
 		}
 		for _, key := range a.Keys {
 			known := func(s schema.Setting) bool { return s.Key == key }
-			if !slices.ContainsFunc(schema.Of(reflect.TypeFor[eventTable](), ""), known) {
+			if !slices.ContainsFunc(schema.Settings(reflect.TypeFor[eventTable](), ""), known) {
 				t.Errorf("%q has %s, which is no setting", a.Name, key)
 			}
 		}
@@ -153,7 +153,7 @@ func TestActionsPage(t *testing.T) {
 	page := "# Actions\n\nWhat `do` of an event can be, as `simulate list actions` prints it. " +
 		"The [settings](settings.md) of `event.NAME` say when.\n\n| action | meaning | settings |\n|---|---|---|\n"
 	for _, a := range Actions() {
-		page += fmt.Sprintf("| `%s` | %s | %s |\n", a.Name, a.Meaning, strings.Join(a.Keys, ", "))
+		page += fmt.Sprintf("| `%s` | %s | %s |\n", a.Name, a.Description, strings.Join(a.Keys, ", "))
 	}
 	golden.File(t, "../../docs/reference/actions.md", page)
 }

@@ -21,7 +21,7 @@ func parseRule(text string) (*fault.Rule, error) {
 	for {
 		name := p.next()
 		metric, _ := measurement.FindMetric(name)
-		if err := schema.Choose("metric of a rule", name, fault.RuleMetrics()); err != nil {
+		if err := schema.CheckChoice("metric of a rule", name, fault.RuleMetrics()); err != nil {
 			return nil, err
 		}
 		op := p.next()

@@ -18,19 +18,19 @@ import (
 
 // A Scenario is one file: a question, the strategies that answer it, and their thresholds.
 type Scenario struct {
-	File       string      // base name of the file
-	Text       string      // its content
-	Hash       string      // of its bytes and those of the recordings that it plays, 16 hexadecimal digits
-	Title      string      `toml:"title" about:"the question that the scenario answers, in a line"`
-	About      string      `toml:"description" about:"what it shows, and why"`
-	Seed       uint64      `toml:"seed" default:"1" about:"seed of the first run; each further run has the next number"`
-	Seeds      int         `toml:"seeds" default:"1" range:"1 to 10000" or:"auto" about:"number of runs, each with a seed of its own; from 2 on, results have confidence intervals; auto: as many as it takes"`
-	Auto       bool        // seeds = "auto"; Seeds is the most then
-	Strategies []Strategy  // in the order of the file; at least one
-	Capacity   Capacity    `toml:"capacity"`
-	Prices     Prices      `toml:"prices"`
-	Thresholds []Threshold // in the order of the file, those of "*" for each strategy
-	Limits     []Threshold // what capacity.slo asks of each strategy; else thresholds that too much load breaks
+	File        string      // base name of the file
+	Text        string      // its content
+	Hash        string      // of its bytes and those of the recordings that it plays, 16 hexadecimal digits
+	Title       string      `toml:"title" about:"the question that the scenario answers, in a line"`
+	Description string      `toml:"description" about:"what it shows, and why"`
+	Seed        uint64      `toml:"seed" default:"1" about:"seed of the first run; each further run has the next number"`
+	Seeds       int         `toml:"seeds" default:"1" range:"1 to 10000" or:"auto" about:"number of runs, each with a seed of its own; from 2 on, results have confidence intervals; auto: as many as it takes"`
+	AutoSeeds   bool        // seeds = "auto"; Seeds is the most then
+	Strategies  []Strategy  // in the order of the file; at least one
+	Capacity    Capacity    `toml:"capacity"`
+	Prices      Prices      `toml:"prices"`
+	Thresholds  []Threshold // in the order of the file, those of "*" for each strategy
+	Limits      []Threshold // what capacity.slo asks of each strategy; else thresholds that too much load breaks
 
 	// Declared lists every strategy, including those that were not selected to run.
 	Declared   []result.Declaration
@@ -42,20 +42,20 @@ type Scenario struct {
 
 // Of seeds = "auto": how many there are at least, and at most.
 const (
-	AutoLeast = 4
-	AutoMost  = 100
+	MinAutoSeeds = 4
+	MaxAutoSeeds = 100
 )
 
-// Settle settles for the fewest seeds if results would decide their number, for searches that try many strategies.
-func (s *Scenario) Settle() {
-	if s.Auto {
-		s.Auto, s.Seeds = false, AutoLeast
+// FixSeedCount settles for the fewest seeds if results would decide their number, for searches that try many strategies.
+func (s *Scenario) FixSeedCount() {
+	if s.AutoSeeds {
+		s.AutoSeeds, s.Seeds = false, MinAutoSeeds
 	}
 }
 
 // Capacity configures the search for the highest load.
 type Capacity struct {
-	Keep []string `toml:"slo" about:"limits that must hold at the highest load, such as [\"p99 < 5ms\"]; else the thresholds that are limits"`
+	SLO []string `toml:"slo" about:"limits that must hold at the highest load, such as [\"p99 < 5ms\"]; else the thresholds that are limits"`
 }
 
 // Baseline returns the index of the strategy that the others are compared with: the one named baseline, else the first.

@@ -33,7 +33,7 @@ type Settings struct {
 
 	Events []fault.Event `toml:"event"` // likewise
 
-	random *randomLengths // nil: all seeds have the same settings
+	random *randomDurations // nil: all seeds have the same settings
 }
 
 // Cluster describes the servers, whether they are a cluster or not.
@@ -54,7 +54,7 @@ type Cluster struct {
 	gossip.Config
 	SentinelConfig
 
-	threads int // of each member of a data grid; see become
+	gridThreads int // of each member of a data grid; see become
 }
 
 // SentinelConfig configures the Sentinels of kind sentinel.
@@ -64,34 +64,34 @@ type SentinelConfig = sentinel.Config
 type Workload struct {
 	workloads.Spec
 	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" only:"counter, batch, recorded" about:"client.split for this workload"`
-	Chunk      *int         `toml:"chunk_size" range:"0 to 4096" only:"counter, batch, recorded" about:"client.chunk_size for this workload"`
+	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" only:"counter, batch, recorded" about:"client.chunk_size for this workload"`
 	ChunkFirst *bool        `toml:"chunk_first" only:"counter, batch, recorded" about:"client.chunk_first for this workload"`
 	ThenExpire bool         `toml:"then_expire" only:"batch" about:"with MSET: EXPIRE of each key after it"`
 
-	Exists *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"share of its keys that exist at the start; else all"`
+	Prefill *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"share of its keys that exist at the start; else all"`
 
-	WaitReplicas int           `toml:"wait_replicas" range:"0 to 10" about:"replicas that must acknowledge a write (WAIT)"`
-	BufferEvery  time.Duration `toml:"flush_interval" about:"write buffer: interval at which a process sends the sum of its increments of a key"`
-	BufferCount  int           `toml:"flush_count" range:"0 to 50000000" about:"write buffer: number of increments after which their sum is sent sooner; 0: no limit"`
-	QueueRate    float64       `toml:"queue_rate" unit:"/s" about:"writes wait in a queue, which all processes together empty at this rate, such as \"5k/s\""`
+	WaitReplicas  int           `toml:"wait_replicas" range:"0 to 10" about:"replicas that must acknowledge a write (WAIT)"`
+	FlushInterval time.Duration `toml:"flush_interval" about:"write buffer: interval at which a process sends the sum of its increments of a key"`
+	FlushCount    int           `toml:"flush_count" range:"0 to 50000000" about:"write buffer: number of increments after which their sum is sent sooner; 0: no limit"`
+	QueueRate     float64       `toml:"queue_rate" unit:"/s" about:"writes wait in a queue, which all processes together empty at this rate, such as \"5k/s\""`
 
 	Zone *int `toml:"zone" about:"only client processes in this zone take part; else all"`
 }
 
-// There returns the share of the keys that exist at the start. A list without elements does not exist.
-func (w *Workload) There() float64 {
+// PrefillRatio returns the share of the keys that exist at the start. A list without elements does not exist.
+func (w *Workload) PrefillRatio() float64 {
 	switch {
-	case w.Exists != nil:
-		return *w.Exists
+	case w.Prefill != nil:
+		return *w.Prefill
 	case w.isList() && w.Elements == 0:
 		return 0
 	}
 	return 1
 }
 
-// lacking returns the setting because of which some keys do not exist.
-func (w *Workload) lacking() string {
-	if w.Exists != nil {
+// missingKeysSetting returns the setting because of which some keys do not exist.
+func (w *Workload) missingKeysSetting() string {
+	if w.Prefill != nil {
 		return "prefill"
 	}
 	return "type"
@@ -100,8 +100,8 @@ func (w *Workload) lacking() string {
 // isList reports whether values are lists, which grow and shrink.
 func (w *Workload) isList() bool { return w.Type == keyspace.List.String() }
 
-// LacksKeys reports whether some keys do not exist at the start.
-func (w *Workload) LacksKeys() bool { return w.There() < 1 }
+// HasMissingKeys reports whether some keys do not exist at the start.
+func (w *Workload) HasMissingKeys() bool { return w.PrefillRatio() < 1 }
 
 // Replicas are the numbers of replicas, 0 to 10: one for all primaries, or one for each; empty: none.
 type Replicas []int
@@ -117,10 +117,10 @@ func (r Replicas) Of(i int) int {
 	return 0
 }
 
-// Most returns the largest number of replicas of a primary.
-func (r Replicas) Most() (n int) {
-	for _, of := range r {
-		n = max(n, of)
+// Max returns the largest number of replicas of a primary.
+func (r Replicas) Max() (n int) {
+	for _, count := range r {
+		n = max(n, count)
 	}
 	return n
 }
@@ -145,14 +145,14 @@ func (s Slots) Table() (*slots.Table, error) {
 	return table, nil
 }
 
-// Shape returns the nodes of the cluster. Its settings must be valid.
-func (c *Cluster) Shape() client.Topology {
-	s := client.Topology{Primaries: c.Primaries, Replicas: c.Replicas.Of(0), Distribution: c.By(), Sentinels: c.Watching()}
+// Topology returns the nodes of the cluster. Its settings must be valid.
+func (c *Cluster) Topology() client.Topology {
+	s := client.Topology{Primaries: c.Primaries, Replicas: c.Replicas.Of(0), Distribution: c.KeyDistribution(), Sentinels: c.NumSentinels()}
 	if len(c.Slots) == c.Primaries && s.Distribution == slots.HashSlots {
 		s.Owners, _ = c.Slots.Table() // which was checked
 	}
-	if c.threads > 0 {
-		s.Owners = slots.Division{Primaries: c.Primaries, By: s.Distribution, Threads: c.threads}.Table()
+	if c.gridThreads > 0 {
+		s.Owners = slots.Division{Primaries: c.Primaries, By: s.Distribution, Threads: c.gridThreads}.Table()
 	}
 	for i := range c.Primaries {
 		s.Replicas = min(s.Replicas, c.Replicas.Of(i))
@@ -165,8 +165,8 @@ func (c *Cluster) Shape() client.Topology {
 	return s
 }
 
-// Times returns the settings with a multiple of the offered load of each workload.
-func (s Settings) Times(factor float64) Settings {
+// ScaleLoad returns the settings with a multiple of the offered load of each workload.
+func (s Settings) ScaleLoad(factor float64) Settings {
 	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {
 		s.Workloads[i].Spec = s.Workloads[i].Spec.Scale(factor)

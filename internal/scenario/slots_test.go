@@ -7,7 +7,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-func TestSlotsOfPrimaries(t *testing.T) {
+func TestSlotAssignment(t *testing.T) {
 	s, err := Parse("x", []byte(`
 [cluster]
 primaries = 3
@@ -23,7 +23,7 @@ cluster.primaries = 4
 	if err != nil {
 		t.Fatal(err)
 	}
-	now, four := s.Strategies[0].Settings.Cluster.Shape(), s.Strategies[1].Settings.Cluster.Shape()
+	now, four := s.Strategies[0].Settings.Cluster.Topology(), s.Strategies[1].Settings.Cluster.Topology()
 	if table := now.Table(); table[99] != 0 || table[100] != 1 || table[199] != 1 || table[200] != 0 {
 		t.Error("slots are not where the scenario says")
 	}
@@ -32,7 +32,7 @@ cluster.primaries = 4
 	}
 }
 
-func TestSlotsOfPrimariesRefused(t *testing.T) {
+func TestInvalidSlotAssignment(t *testing.T) {
 	for list, want := range map[string]string{
 		`["0-99", "99-16383"]`:    "x:3: cluster.slots: slot 99 belongs to primary 0 and to primary 1",
 		`["0-99", "101-16383"]`:   "x:3: cluster.slots: slot 100 belongs to no primary",

@@ -64,7 +64,7 @@ func TestPatches(t *testing.T) {
 }
 
 // The base does not change when a strategy is read.
-func TestPatchesLeaveTheBase(t *testing.T) {
+func TestPatchesDoNotModifyBase(t *testing.T) {
 	s := load(t, Options{})
 	if got := s.Strategies[0].Settings.Workloads[0].Shards; got != 1 {
 		t.Errorf("baseline has %d shards", got)
@@ -85,9 +85,9 @@ func TestBaseline(t *testing.T) {
 	}
 }
 
-// TestNamesThatReplaceTags: a pattern without %t has no use for the tags that
+// TestNewKeysSupersedeTags: a pattern without %t has no use for the tags that
 // stand beside the pattern that it replaces, and so for fields.
-func TestNamesThatReplaceTags(t *testing.T) {
+func TestNewKeysSupersedeTags(t *testing.T) {
 	s, err := Parse("tags.toml", []byte(`
 [workload.w]
 kind   = "keys"

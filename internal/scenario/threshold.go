@@ -17,8 +17,8 @@ import (
 	"hotslot/internal/scenario/schema"
 )
 
-// ownName refers to the strategy that a threshold is about.
-const ownName = "self"
+// selfName refers to the strategy that a threshold is about.
+const selfName = "self"
 
 // A thresholdParser reads a threshold word by word:
 //
@@ -61,7 +61,7 @@ func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
 	if rest := p.peek(); rest != "" {
 		return t, fmt.Errorf("%q follows the threshold. Remove it", rest)
 	}
-	return t, t.sense()
+	return t, t.checkTrivial()
 }
 
 // A report writes a blank between a number and its unit, and commas in long numbers.
@@ -88,7 +88,7 @@ func splitWords(expr string) []string {
 func wordLength(expr string) int {
 	switch first := expr[0]; {
 	case first == '{':
-		return braced(expr)
+		return bracedLength(expr)
 	case strings.IndexByte("<>=!", first) >= 0:
 		if len(expr) > 1 && expr[1] == '=' {
 			return 2
@@ -103,8 +103,8 @@ func wordLength(expr string) int {
 	return len(expr)
 }
 
-// braced returns the length of the selector at the beginning of an expression. It may contain the braces of a hash tag.
-func braced(expr string) int {
+// bracedLength returns the length of the selector at the beginning of an expression. It may contain the braces of a hash tag.
+func bracedLength(expr string) int {
 	depth := 0
 	for i := range len(expr) {
 		switch expr[i] {
@@ -159,7 +159,7 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 	q := measurement.Quantity{Metric: name}
 	if strings.HasPrefix(p.peek(), "{") {
 		var err error
-		if q.Selector, err = parseSelector(p.next(), metric); err != nil {
+		if q.Selector, err = parseMetricSelector(p.next(), metric); err != nil {
 			return q, err
 		}
 		if rule, ok := q.Selector["rule"]; ok {
@@ -177,8 +177,8 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 	return q, p.window(&q, metric)
 }
 
-// parseSelector parses "{key:text, key:text}".
-func parseSelector(text string, metric measurement.Metric) (map[string]string, error) {
+// parseMetricSelector parses "{key:text, key:text}".
+func parseMetricSelector(text string, metric measurement.Metric) (map[string]string, error) {
 	if len(metric.Selectors) == 0 {
 		return nil, fmt.Errorf("%s has no selectors. Remove %s", metric.Name, text)
 	}
@@ -290,14 +290,14 @@ func (p *thresholdParser) isReference(word string) bool {
 func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (err error) {
 	name, metric, named := strings.Cut(word, ".")
 	ref := Reference{Strategy: name, Quantity: t.Quantity}
-	if name == ownName {
+	if name == selfName {
 		ref.Strategy = t.Strategy
 	}
 	if !slices.Contains(p.strategies, ref.Strategy) {
 		if _, is := measurement.FindMetric(word); is {
 			return fmt.Errorf("%s needs a strategy. Write \"self.%s\" for the same one", word, word)
 		}
-		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{ownName},
+		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{selfName},
 			p.strategies...)))
 	}
 	if named {
@@ -326,12 +326,12 @@ func (p *thresholdParser) seeds(t *Threshold) error {
 		return p.expect("seed", "in every seed")
 	}
 	var err error
-	if t.SeedsLow, err = parseShare(word, example); err != nil {
+	if t.SeedsLow, err = parsePercent(word, example); err != nil {
 		return err
 	}
 	if p.peek() == "to" {
 		p.next()
-		if t.SeedsHigh, err = parseShare(p.next(), example); err != nil {
+		if t.SeedsHigh, err = parsePercent(p.next(), example); err != nil {
 			return err
 		}
 	}
@@ -341,8 +341,8 @@ func (p *thresholdParser) seeds(t *Threshold) error {
 	return p.expect("seeds", "in 95% of seeds")
 }
 
-// parseShare parses a percentage.
-func parseShare(word, example string) (float64, error) {
+// parsePercent parses a percentage.
+func parsePercent(word, example string) (float64, error) {
 	share, unit, ok := schema.SplitNumber(word)
 	if !ok || unit != "%" || share < 0 || share > 100 {
 		return 0, fmt.Errorf("%q is not a share. Write one such as %s", word, example)
@@ -419,15 +419,15 @@ func (u valueUnit) units() map[string]float64 {
 	case measurement.Share:
 		return map[string]float64{"%": 0.01}
 	case measurement.Bytes:
-		return withPlain(schema.SizeUnits)
+		return withEmptySuffix(schema.SizeUnits)
 	case measurement.BytesPerSecond:
-		return withPlain(schema.BandwidthUnits)
+		return withEmptySuffix(schema.BandwidthUnits)
 	}
 	return map[string]float64{"": 1, "k": 1e3, "M": 1e6}
 }
 
-// withPlain adds that a number may have no suffix.
-func withPlain(units map[string]float64) map[string]float64 {
+// withEmptySuffix adds that a number may have no suffix.
+func withEmptySuffix(units map[string]float64) map[string]float64 {
 	units = maps.Clone(units)
 	units[""] = 1
 	return units
@@ -445,7 +445,7 @@ func (u valueUnit) parse(text string) (float64, error) {
 	case ok && number == 0 && unit == "":
 		return 0, nil
 	case ok && unit == "" && u == valueUnit(measurement.Share):
-		return 0, fmt.Errorf("%s has no unit. Write %s", text, percent(number))
+		return 0, fmt.Errorf("%s has no unit. Write %s", text, suggestPercent(number))
 	case ok && unit == "" && !known:
 		return 0, fmt.Errorf("%s has no unit. Write %q", text, u.example(number))
 	case !ok || !known:
@@ -454,8 +454,8 @@ func (u valueUnit) parse(text string) (float64, error) {
 	return number * factor, nil
 }
 
-// percent suggests how to write a share without a suffix: 0.2 may mean 20%, or 0.2%.
-func percent(number float64) string {
+// suggestPercent suggests how to write a share without a suffix: 0.2 may mean 20%, or 0.2%.
+func suggestPercent(number float64) string {
 	if number > 1 {
 		return quote.TOML(valueUnit(measurement.Share).example(number))
 	}

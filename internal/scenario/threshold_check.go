@@ -15,21 +15,21 @@ import (
 	"hotslot/sim/wire"
 )
 
-// thresholdsMax limits the thresholds of one key.
-const thresholdsMax = 200
+// maxThresholds limits the thresholds of one key.
+const maxThresholds = 200
 
 // thresholds reads the table [thresholds].
 func (l *loader) thresholds() {
 	all, c := l.root.get("thresholds"), l.checker()
 	for _, key := range all.table().keys {
-		c.list(key, all.get(key))
+		c.addList(key, all.get(key))
 	}
-	l.scenario.Thresholds = c.read
+	l.scenario.Thresholds = c.parsed
 }
 
 // checker returns a checker for the strategies that were read.
 func (l *loader) checker() *thresholdChecker {
-	c := &thresholdChecker{loader: l, refers: map[string][]string{}}
+	c := &thresholdChecker{loader: l, references: map[string][]string{}}
 	for _, st := range l.scenario.Strategies {
 		c.names = append(c.names, st.Name)
 	}
@@ -39,15 +39,15 @@ func (l *loader) checker() *thresholdChecker {
 // A thresholdChecker parses thresholds and checks the names in them.
 type thresholdChecker struct {
 	*loader
-	names  []string // of the strategies
-	read   []Threshold
-	refers map[string][]string // of a quantity of a strategy: the strategies that it is compared with
+	names      []string // of the strategies
+	parsed     []Threshold
+	references map[string][]string // of a quantity of a strategy: the strategies that it is compared with
 }
 
-// list reads the thresholds of one strategy, or of all.
-func (c *thresholdChecker) list(key string, v *value) {
-	meant := func(name string) bool { return key == "*" || key == name || slices.Contains(c.variants[key], name) }
-	if !slices.ContainsFunc(c.names, meant) {
+// addList reads the thresholds of one strategy, or of all.
+func (c *thresholdChecker) addList(key string, v *value) {
+	matches := func(name string) bool { return key == "*" || key == name || slices.Contains(c.variants[key], name) }
+	if !slices.ContainsFunc(c.names, matches) {
 		c.fail(v, `unknown strategy; "*" is each%s`, schema.Suggest(key, c.names))
 		return
 	}
@@ -57,8 +57,8 @@ func (c *thresholdChecker) list(key string, v *value) {
 	switch {
 	case len(c.errs) > before:
 		return
-	case len(exprs) > thresholdsMax:
-		c.fail(v, "%d thresholds exceed the limit of %d", len(exprs), thresholdsMax)
+	case len(exprs) > maxThresholds:
+		c.fail(v, "%d thresholds exceed the limit of %d", len(exprs), maxThresholds)
 		return
 	}
 	for i, expr := range exprs {
@@ -67,16 +67,16 @@ func (c *thresholdChecker) list(key string, v *value) {
 			at = list[i]
 		}
 		for s := range c.names {
-			if meant(c.names[s]) {
-				c.threshold(at, expr, s, key == "*")
+			if matches(c.names[s]) {
+				c.add(at, expr, s, key == "*")
 			}
 		}
 	}
 }
 
-// threshold parses a threshold of strategy number s. If it is meant for all strategies, the one that it refers to is
+// add parses a threshold of strategy number s. If it is meant for all strategies, the one that it refers to is
 // left out.
-func (c *thresholdChecker) threshold(at *value, expr string, s int, forAll bool) {
+func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 	p := thresholdParser{strategies: slices.Concat(c.names, slices.Sorted(maps.Keys(c.variants)))}
 	t, err := p.parse(expr, c.names[s])
 	for _, r := range p.renamed {
@@ -90,46 +90,46 @@ func (c *thresholdChecker) threshold(at *value, expr string, s int, forAll bool)
 		t.Line = at.line
 	}
 	if t.Reference == nil {
-		c.quantity(at, &t.Quantity, &c.scenario.Strategies[s])
-		c.read = append(c.read, t)
+		c.checkQuantity(at, &t.Quantity, &c.scenario.Strategies[s])
+		c.parsed = append(c.parsed, t)
 		return
 	}
 	for _, name := range c.counterparts(t.Reference.Strategy, t.Strategy) {
 		ref, other := &Reference{name, t.Reference.Quantity}, slices.Index(c.names, name)
 		itself := other == s && ref.Quantity.String() == t.Quantity.String()
-		if other < 0 || itself && forAll && !strings.Contains(expr, ownName) {
+		if other < 0 || itself && forAll && !strings.Contains(expr, selfName) {
 			continue
 		}
 		t.Reference = ref
-		c.quantity(at, &ref.Quantity, &c.scenario.Strategies[other])
-		c.acyclic(at, t)
-		c.quantity(at, &t.Quantity, &c.scenario.Strategies[s])
-		c.read = append(c.read, t)
+		c.checkQuantity(at, &ref.Quantity, &c.scenario.Strategies[other])
+		c.checkCycle(at, t)
+		c.checkQuantity(at, &t.Quantity, &c.scenario.Strategies[s])
+		c.parsed = append(c.parsed, t)
 	}
 }
 
-// quantity reports names that the strategy does not have, and metrics that it does not measure.
-func (c *thresholdChecker) quantity(at *value, q *measurement.Quantity, st *Strategy) {
+// checkQuantity reports names that the strategy does not have, and metrics that it does not measure.
+func (c *thresholdChecker) checkQuantity(at *value, q *measurement.Quantity, st *Strategy) {
 	c.applyWindowAliases(at, q, eventNames(&st.Settings))
-	if c.spared(st.Name) {
+	if c.isSkipped(st.Name) {
 		return
 	}
 	if cl := &st.Settings.Cluster; measurement.NeedsSlots(q.Metric) && !cl.HasSlots() {
 		c.fail(at, "strategy %s has no slots (cluster.kind = %q). Move the threshold to other strategies",
 			st.Name, cl.Kind)
 	}
-	if lack := lacksFor(q.Metric, &st.Settings); lack != "" {
+	if missing := missingSetting(q.Metric, &st.Settings); missing != "" {
 		c.fail(at, "%s is not measured under strategy %s. Set %s, or move the threshold to other strategies",
-			q.Metric, st.Name, lack)
+			q.Metric, st.Name, missing)
 	}
 	for _, selector := range []struct {
 		key   string
 		known func(*Settings) []string
 	}{
 		{"workload", workloadNames},
-		{"node", func(s *Settings) []string { return nodesOf(q.Metric, s) }},
-		{"kind", func(*Settings) []string { return kindsOf(q.Metric) }},
-		{"reason", func(*Settings) []string { return reasonsOf(q.Metric) }},
+		{"node", func(s *Settings) []string { return selectableNodes(q.Metric, s) }},
+		{"kind", func(*Settings) []string { return selectableKinds(q.Metric) }},
+		{"reason", func(*Settings) []string { return selectableReasons(q.Metric) }},
 		{"rule", func(*Settings) []string { return measurement.RuleNames() }},
 	} {
 		name, used := q.Selector[selector.key]
@@ -153,13 +153,13 @@ func (c *thresholdChecker) quantity(at *value, q *measurement.Quantity, st *Stra
 	if command := q.Selector["command"]; command != "" && !slices.Contains(toolCommands(), command) {
 		c.fail(at, "unknown command of a tool %q%s", command, schema.Suggest(command, toolCommands()))
 	}
-	if end := st.Settings.Warmup + st.Settings.Duration; earliest(&q.Window, st.Settings.Events) > end {
+	if end := st.Settings.Warmup + st.Settings.Duration; earliestEnd(&q.Window, st.Settings.Events) > end {
 		c.fail(at, "the window ends after the run of %v under strategy %s. Write an earlier end", end, st.Name)
 	}
 }
 
-// earliest returns the earliest end of a window; 0 if the end depends on the run.
-func earliest(w *measurement.Window, events []fault.Event) time.Duration {
+// earliestEnd returns the earliest end of a window; 0 if the end depends on the run.
+func earliestEnd(w *measurement.Window, events []fault.Event) time.Duration {
 	if w.ToEvent == "" {
 		return w.To
 	}
@@ -180,8 +180,8 @@ func toolCommands() (names []string) {
 	return names
 }
 
-// reasonsOf returns the reasons that a metric can select: of timeline events, or of lost keys.
-func reasonsOf(metric string) []string {
+// selectableReasons returns the reasons that a metric can select: of timeline events, or of lost keys.
+func selectableReasons(metric string) []string {
 	if metric != "keys.missing" {
 		return Reasons()
 	}
@@ -192,8 +192,8 @@ func reasonsOf(metric string) []string {
 	return reasons
 }
 
-// kindsOf returns the kinds that a metric can select: of errors, or of timeline events.
-func kindsOf(metric string) []string {
+// selectableKinds returns the kinds that a metric can select: of errors, or of timeline events.
+func selectableKinds(metric string) []string {
 	if metric == "errors.count" || metric == "errors.rate" {
 		return errorKinds()
 	}
@@ -216,8 +216,8 @@ func workloadNames(s *Settings) []string {
 	return names
 }
 
-// nodesOf returns the nodes that a metric can select.
-func nodesOf(metric string, s *Settings) []string {
+// selectableNodes returns the nodes that a metric can select.
+func selectableNodes(metric string, s *Settings) []string {
 	names := nodeNames(s)
 	if m, _ := measurement.FindMetric(metric); slices.Contains(m.Selectors, "kind") {
 		names = append(names, measurement.AllPrimaries, measurement.AllReplicas)
@@ -228,9 +228,9 @@ func nodesOf(metric string, s *Settings) []string {
 // nodeNames returns the names of all nodes, such as "primary 0" and "replica 0.0".
 func nodeNames(s *Settings) []string {
 	var names []string
-	for p := range min(s.Cluster.Primaries, primariesMax) {
+	for p := range min(s.Cluster.Primaries, maxPrimaries) {
 		names = append(names, fmt.Sprintf("primary %d", p))
-		for r := range min(s.Cluster.Replicas.Of(p), replicasMax) {
+		for r := range min(s.Cluster.Replicas.Of(p), maxReplicas) {
 			names = append(names, fmt.Sprintf("replica %d.%d", p, r))
 		}
 	}
@@ -240,66 +240,66 @@ func nodeNames(s *Settings) []string {
 	return names
 }
 
-// acyclic reports thresholds that compare strategies with each other in a circle, and so say nothing about any of them.
-func (c *thresholdChecker) acyclic(at *value, t Threshold) {
+// checkCycle reports thresholds that compare strategies with each other in a circle, and so say nothing about any of them.
+func (c *thresholdChecker) checkCycle(at *value, t Threshold) {
 	quantity := t.Quantity.String()
 	if quantity != t.Reference.Quantity.String() {
 		return
 	}
 	from := t.Strategy + " " + quantity
-	if slices.Contains(c.refers[from], t.Reference.Strategy) {
+	if slices.Contains(c.references[from], t.Reference.Strategy) {
 		return
 	}
-	if way := c.way(t.Reference.Strategy, t.Strategy, quantity, map[string]bool{}); way != nil {
+	if chain := c.findPath(t.Reference.Strategy, t.Strategy, quantity, map[string]bool{}); chain != nil {
 		c.fail(at,
-			"strategies are compared in a circle: %s -> %s. Remove one of the thresholds", t.Strategy, strings.Join(way,
+			"strategies are compared in a circle: %s -> %s. Remove one of the thresholds", t.Strategy, strings.Join(chain,
 				" -> "))
 		return
 	}
-	c.refers[from] = append(c.refers[from], t.Reference.Strategy)
+	c.references[from] = append(c.references[from], t.Reference.Strategy)
 }
 
-// way returns the strategies on the way from one to another along references to a quantity; nil if there is none.
-func (c *thresholdChecker) way(from, to, quantity string, been map[string]bool) []string {
+// findPath returns the strategies on the way from one to another along references to a quantity; nil if there is none.
+func (c *thresholdChecker) findPath(from, to, quantity string, visited map[string]bool) []string {
 	if from == to {
 		return []string{to}
 	}
-	been[from] = true
-	for _, next := range c.refers[from+" "+quantity] {
-		if been[next] {
+	visited[from] = true
+	for _, next := range c.references[from+" "+quantity] {
+		if visited[next] {
 			continue
 		}
-		if way := c.way(next, to, quantity, been); way != nil {
-			return append([]string{from}, way...)
+		if chain := c.findPath(next, to, quantity, visited); chain != nil {
+			return append([]string{from}, chain...)
 		}
 	}
 	return nil
 }
 
-// sense reports a threshold that always passes, or always fails: no value is below 0, and no share above 100%.
-func (t *Threshold) sense() error {
+// checkTrivial reports a threshold that always passes, or always fails: no value is below 0, and no share above 100%.
+func (t *Threshold) checkTrivial() error {
 	if t.Reference != nil || math.IsInf(t.Low, 1) || t.EachSeed && t.SeedsHigh < 1 {
 		return nil // of another strategy, never, or that something is so in few seeds
 	}
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
-	least, most := 0.0, math.Inf(1)
+	lowest, highest := 0.0, math.Inf(1)
 	if metric.Unit == measurement.Share {
-		most = 1
+		highest = 1
 	}
 	always, never := false, false
 	switch t.Op {
 	case "<":
-		always, never = t.Low > most, t.Low <= least
+		always, never = t.Low > highest, t.Low <= lowest
 	case "<=":
-		always, never = t.Low >= most, t.Low < least
+		always, never = t.Low >= highest, t.Low < lowest
 	case ">":
-		always, never = t.Low < least, t.Low >= most
+		always, never = t.Low < lowest, t.Low >= highest
 	case ">=":
-		always, never = t.Low <= least, t.Low > most
+		always, never = t.Low <= lowest, t.Low > highest
 	case "in":
-		always, never = t.Low <= least && t.High >= most, t.High < least || t.Low > most
+		always, never = t.Low <= lowest && t.High >= highest, t.High < lowest || t.Low > highest
 	default: // ==, != and within
-		never = t.Low < least || t.Low > most
+		never = t.Low < lowest || t.Low > highest
 	}
 	switch {
 	case always:

@@ -83,7 +83,7 @@ func TestParseBadThreshold(t *testing.T) {
 }
 
 // A threshold that holds or fails whatever is measured says nothing.
-func TestThresholdsThatSayNothing(t *testing.T) {
+func TestTrivialThresholds(t *testing.T) {
 	for _, expr := range []string{
 		"p99 < -1ms", "p99 < 0", "p99 <= -1ms", "p99 >= 0", "p99 > -1ms", "p99 == -1ms", "p99 in [-2ms, -1ms]",
 		"throughput > -1/s", "errors.rate < 200%", "errors.rate <= 100%", "errors.rate > 100%", "errors.rate >= 101%",
@@ -105,7 +105,7 @@ func TestThresholdsThatSayNothing(t *testing.T) {
 }
 
 // A quantity prints as a threshold writes it.
-func TestQuantityReadsWhatItPrints(t *testing.T) {
+func TestQuantityRoundTrip(t *testing.T) {
 	for _, text := range []string{"p99", "p99{workload:w}", "errors.count{kind:ASK, workload:w}", "p99 from 5s to 9s"} {
 		th, err := parseThreshold(text+" == 0", "a", []string{"a"})
 		if got := th.Quantity.String(); err != nil || got != text {
@@ -115,7 +115,7 @@ func TestQuantityReadsWhatItPrints(t *testing.T) {
 }
 
 // Thresholds of all strategies skip the one that the others are compared with.
-func TestThresholdsOfAll(t *testing.T) {
+func TestWildcardThresholds(t *testing.T) {
 	s := load(t, Options{})
 	var compared []string
 	for _, th := range s.Thresholds {
@@ -129,12 +129,12 @@ func TestThresholdsOfAll(t *testing.T) {
 }
 
 // A card without a bandwidth has no utilization. It was 0, and any limit on it passed.
-func TestCardWithoutBandwidth(t *testing.T) {
+func TestNICMetricRequiresBandwidth(t *testing.T) {
 	var s Settings
-	if lacksFor("nic.utilization.max", &s) == "" {
+	if missingSetting("nic.utilization.max", &s) == "" {
 		t.Error("it is measured without a bandwidth")
 	}
-	if s.Network.NodeBandwidth = 1e9; lacksFor("nic.utilization.max", &s) != "" {
+	if s.Network.NodeBandwidth = 1e9; missingSetting("nic.utilization.max", &s) != "" {
 		t.Error("it is not measured with a bandwidth")
 	}
 }

@@ -109,26 +109,26 @@ func (v *value) with(data any) *value {
 	return &other
 }
 
-// keep returns a table with the keys for which a function is true.
-func (v *value) keep(wanted func(key string) bool) *value {
+// filter returns a table with the keys for which a function is true.
+func (v *value) filter(keep func(key string) bool) *value {
 	if !isTable(v) {
 		return v
 	}
 	kept := newTable()
 	for _, key := range v.table().keys {
-		if wanted(key) {
+		if keep(key) {
 			kept.set(key, v.get(key))
 		}
 	}
 	return v.with(kept)
 }
 
-// fileBytesMax is the most that a file may have: far more than a scenario needs.
-const fileBytesMax = 256 << 10
+// maxFileBytes is the most that a file may have: far more than a scenario needs.
+const maxFileBytes = 256 << 10
 
 // parseValue reads a TOML text.
 func parseValue(file, text string) (*value, error) {
-	if len(text) > fileBytesMax {
+	if len(text) > maxFileBytes {
 		return nil, Errors{{File: file, Msg: "longer than 256 KiB. A scenario is shorter"}}
 	}
 	if !utf8.ValidString(text) {
@@ -141,22 +141,22 @@ func parseValue(file, text string) (*value, error) {
 	}
 	var raw map[string]any
 	if _, err := toml.Decode(text, &raw); err != nil {
-		wrong := Error{File: file, Msg: err.Error()}
+		bad := Error{File: file, Msg: err.Error()}
 		if at := new(toml.ParseError); errors.As(err, at) {
-			wrong.Line, wrong.Msg = at.Position.Line, at.Message
+			bad.Line, bad.Msg = at.Position.Line, at.Message
 		}
-		if isForeign(text, wrong.Line) {
-			wrong.Msg = "this is YAML or JSON. A scenario is TOML, with lines such as: cluster.primaries = 6"
+		if looksLikeJSONOrYAML(text, bad.Line) {
+			bad.Msg = "this is YAML or JSON. A scenario is TOML, with lines such as: cluster.primaries = 6"
 		}
-		return nil, Errors{wrong}
+		return nil, Errors{bad}
 	}
 	root := r.value("", 0, raw)
 	root.line = 0
 	return root, nil
 }
 
-// isForeign reports whether a text is JSON, or one of its lines YAML.
-func isForeign(text string, line int) bool {
+// looksLikeJSONOrYAML reports whether a text is JSON, or one of its lines YAML.
+func looksLikeJSONOrYAML(text string, line int) bool {
 	lines := strings.Split(text, "\n")
 	key, _, colon := strings.Cut(strings.TrimSpace(lines[min(max(line, 1), len(lines))-1]), ":")
 	return strings.HasPrefix(strings.TrimSpace(text), "{") || colon && isName(key)
@@ -178,9 +178,9 @@ func (r *tomlReader) value(path string, offset int, raw any) *value {
 	case map[string]any:
 		v.data = r.table(path, offset, raw)
 	case []any:
-		v.data = listOf(r, path, offset, raw)
+		v.data = readList(r, path, offset, raw)
 	case []map[string]any:
-		v.data = listOf(r, path, offset, raw)
+		v.data = readList(r, path, offset, raw)
 	}
 	return v
 }
@@ -204,7 +204,7 @@ func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
 	return t
 }
 
-func listOf[T any](r *tomlReader, path string, offset int, raw []T) []*value {
+func readList[T any](r *tomlReader, path string, offset int, raw []T) []*value {
 	list := make([]*value, len(raw))
 	for i, element := range raw {
 		list[i] = r.value(elementPath(path, i), offset, element)

@@ -43,19 +43,19 @@ func (l *loader) vary(patches *value) *value {
 			variants = l.combine(variants, s)
 		}
 		for _, variant := range variants.keys {
-			l.refuse(varied.values[variant] != nil, v, "two strategies would be called %s. Rename one", variant)
+			l.failIf(varied.values[variant] != nil, v, "two strategies would be called %s. Rename one", variant)
 			varied.set(variant, variants.values[variant])
 			l.variants[name] = append(l.variants[name], variant)
 		}
 	}
 	var chosen []string
-	for _, name := range l.chosen {
+	for _, name := range l.selected {
 		if l.variants[name] == nil {
 			chosen = append(chosen, name)
 		}
 		chosen = append(chosen, l.variants[name]...)
 	}
-	l.chosen = chosen
+	l.selected = chosen
 	return patches.with(varied)
 }
 
@@ -75,7 +75,7 @@ func (l *loader) declare() {
 			}
 			text := fmt.Sprint(v.data)
 			if _, isList := v.data.([]*value); isList || isTable(v) {
-				text = nameOf(v)
+				text = variantSuffix(v)
 			}
 			d.Varied = append(d.Varied, result.Setting{Path: l.scenario.sweeps[i], Value: text})
 		}
@@ -86,7 +86,7 @@ func (l *loader) declare() {
 // sweeps returns the lists in a table and in those within it.
 func (l *loader) sweeps(v *value, path []string) (all []sweep) {
 	if !isTable(v) {
-		l.fail(v, "%s is not a table of settings with lists of values", schema.Kind(v.data))
+		l.fail(v, "%s is not a table of settings with lists of values", schema.Describe(v.data))
 		return nil
 	}
 	for _, key := range v.table().keys {
@@ -116,7 +116,7 @@ func (l *loader) combine(strategies *table, s sweep) *table {
 			continue
 		}
 		for _, v := range s.values {
-			if len(combined.keys) > strategiesMax {
+			if len(combined.keys) > maxStrategies {
 				return combined
 			}
 			change := v
@@ -125,7 +125,7 @@ func (l *loader) combine(strategies *table, s sweep) *table {
 				inner.set(key, change)
 				change = v.with(inner)
 			}
-			variant := fmt.Sprintf("%s-%s-%s", name, s.name, nameOf(v))
+			variant := fmt.Sprintf("%s-%s-%s", name, s.name, variantSuffix(v))
 			combined.set(variant, merge(strategies.values[name], change))
 			l.swept[variant] = append(slices.Clone(l.swept[name]), v)
 		}
@@ -144,16 +144,16 @@ func (l *loader) counterparts(name, strategy string) []string {
 	})
 }
 
-var unnamed = regexp.MustCompile(`[^A-Za-z0-9_]+`)
+var nonNameChars = regexp.MustCompile(`[^A-Za-z0-9_]+`)
 
-// nameOf returns a value as a part of a name.
-func nameOf(v *value) string {
+// variantSuffix returns a value as a part of a name.
+func variantSuffix(v *value) string {
 	if list, is := v.data.([]*value); is {
 		var parts []string
 		for _, one := range list {
-			parts = append(parts, nameOf(one))
+			parts = append(parts, variantSuffix(one))
 		}
 		return strings.Join(parts, "-")
 	}
-	return strings.Trim(unnamed.ReplaceAllString(cmp.Or(v.oldText, fmt.Sprint(v.data)), "-"), "-")
+	return strings.Trim(nonNameChars.ReplaceAllString(cmp.Or(v.oldText, fmt.Sprint(v.data)), "-"), "-")
 }

@@ -41,15 +41,15 @@ func TestVary(t *testing.T) {
 		s.Strategies[1].Name != "own-latency-1ms" || s.Strategies[1].Settings.Cluster.Primaries != 4 {
 		t.Errorf("a strategy with a value of its own: %+v, %v", s, err)
 	}
-	for want, wrong := range map[string]string{
+	for want, bad := range map[string]string{
 		"not a list of values":  "cluster.primaries = 3",
 		"is not a whole number": "cluster.primaries = [3, 6.5]",
 		"Did you mean":          "cluster.primarys = [3, 6]",
 		"exceed the limit":      "cluster.primaries = [1, 2, 3, 4, 5, 6, 7, 8, 9]\nnode.io_threads = [1, 2, 3, 4, 5, 6, 7, 8]",
 	} {
-		_, err := Parse("f.toml", []byte(strings.Replace(varied, "cluster.primaries = [3, 6]", wrong, 1)), Options{})
+		_, err := Parse("f.toml", []byte(strings.Replace(varied, "cluster.primaries = [3, 6]", bad, 1)), Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: %v, want %q", wrong, err, want)
+			t.Errorf("%s: %v, want %q", bad, err, want)
 		}
 	}
 }

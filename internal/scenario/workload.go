@@ -18,11 +18,11 @@ import (
 
 // Limits of workloads.
 const (
-	workloadsMax = 32
-	keysMax      = 200_000_000
-	keysPerOpMax = 4096 // that one operation may touch
-	// storedMax is the most bytes of a collection: a message counts 32 bits of them, with what a key adds.
-	storedMax = 4<<30 - 1<<10
+	maxWorkloads = 32
+	maxKeys      = 200_000_000
+	maxKeysPerOp = 4096 // that one operation may touch
+	// maxCollectionBytes is the most bytes of a collection: a message counts 32 bits of them, with what a key adds.
+	maxCollectionBytes = 4<<30 - 1<<10
 )
 
 // A workloadTable is what a file can say of a workload.
@@ -34,7 +34,7 @@ type workloadTable struct {
 
 // workloadSettings returns the settings that workloads of a kind have, or with "" those of all kinds.
 func workloadSettings(kind string) (keys []string) {
-	for _, s := range schema.Of(reflect.TypeFor[workloadTable](), kind) {
+	for _, s := range schema.Settings(reflect.TypeFor[workloadTable](), kind) {
 		if only := s.Words("only"); kind == "" || only == nil || slices.Contains(only, kind) ||
 			kind == "memtier" && slices.Contains(only, "keys") {
 			keys = append(keys, s.Key)
@@ -49,16 +49,16 @@ func workloadKinds() []string {
 	return strings.Split(kind.Tag.Get("choices"), ", ")
 }
 
-// collections returns the types of collections.
-func collections() []string {
+// collectionTypes returns the types of collections.
+func collectionTypes() []string {
 	t, _ := reflect.TypeFor[workloads.Spec]().FieldByName("Type")
 	return strings.Split(t.Tag.Get("choices"), ", ")
 }
 
 // workloads reads the workloads, each upon the defaults of its kind.
 func (b *binder) workloads(v *value, all *[]Workload) {
-	b.refuse(!isTable(v), v, "%s is not a table. Write tables such as [workload.NAME]", schema.Kind(v.data))
-	if !haveNames[workloadTable](b, v) {
+	b.failIf(!isTable(v), v, "%s is not a table. Write tables such as [workload.NAME]", schema.Describe(v.data))
+	if !checkNamedTables[workloadTable](b, v) {
 		return
 	}
 	for _, name := range v.table().keys {
@@ -70,28 +70,28 @@ func (b *binder) workload(name string, v *value) Workload {
 	t := v.table()
 	preset, _ := workloads.LookupPreset(t.text("preset"))
 	kind := cmp.Or(t.text("kind"), preset.Spec.Kind)
-	w := schema.DefaultOf[workloadTable](kind)
+	w := schema.DefaultFor[workloadTable](kind)
 	w.Name = name
 	if t.values["value_size"] != nil {
 		preset.Spec.ValueSizes = nil
 	}
 	if preset.Name != "" {
-		w.apply(&preset.Spec)
+		w.applyPreset(&preset.Spec)
 	}
 	if list, is := v.at("keys").data.([]*value); is && t.values["keys"] != nil {
 		b.bind(t.values["keys"], &w.KeyList)
 		w.Count = len(list)
 	}
-	b.refuse(slices.Contains(collections(), kind), v.at("kind"),
+	b.failIf(slices.Contains(collectionTypes(), kind), v.at("kind"),
 		`a %s is a type of value. Write kind = "keys", type = %q and elements = 1000, for example`, kind, kind)
 	if fields := v.get("fields"); fields != nil {
 		n, is := fields.data.(int64)
-		b.refuse(is, fields, "%d is not a list of names. For keys with this many fields write elements = %d", n, n)
+		b.failIf(is, fields, "%d is not a list of names. For keys with this many fields write elements = %d", n, n)
 	}
 	known, allowed := workloadSettings(""), workloadSettings(kind)
-	b.table(v.keep(func(key string) bool {
+	b.table(v.filter(func(key string) bool {
 		other := slices.Contains(workloadKinds(), kind) && slices.Contains(known, key) && !slices.Contains(allowed, key)
-		b.refuse(other, v.get(key), "not a setting of kind %q. Remove it", kind)
+		b.failIf(other, v.get(key), "not a setting of kind %q. Remove it", kind)
 		return !other && (key != "keys" || w.KeyList == nil)
 	}), &w, kind)
 	if kind == "memtier" {
@@ -103,8 +103,8 @@ func (b *binder) workload(name string, v *value) Workload {
 	return w.Workload
 }
 
-// apply takes a preset's keys, values and commands.
-func (w *Workload) apply(preset *workloads.Spec) {
+// applyPreset takes a preset's keys, values and commands.
+func (w *Workload) applyPreset(preset *workloads.Spec) {
 	w.Kind, w.KeyPattern, w.Count, w.Popularity = preset.Kind, preset.KeyPattern, preset.Count, preset.Popularity
 	if w.ValueSizes = preset.ValueSizes; w.ValueSizes == nil {
 		w.ValueSize = preset.ValueSize
@@ -115,9 +115,9 @@ func (w *Workload) apply(preset *workloads.Spec) {
 // checkWorkloads notes workloads that contradict themselves, each other or the cluster.
 func (b *binder) checkWorkloads(tree *value, s *Settings) {
 	all, n := tree.at("workload"), len(s.Workloads)
-	b.refuse(n == 0 && isTable(all) && !b.blamed(all) && !tree.has("event") && !tree.has("cluster.gossip"), all,
+	b.failIf(n == 0 && isTable(all) && !b.hasErrors(all) && !tree.has("event") && !tree.has("cluster.gossip"), all,
 		"no workload. Add a table [workload.NAME], or set cluster.gossip = true to simulate an idle cluster")
-	b.refuse(n > workloadsMax, all, "%d workloads exceed the limit of %d", n, workloadsMax)
+	b.failIf(n > maxWorkloads, all, "%d workloads exceed the limit of %d", n, maxWorkloads)
 	if s.Cluster.Gossip {
 		inferLists(s.Workloads)
 	}
@@ -126,7 +126,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		t := all.get(w.Name)
 		b.checkName(t, w.Name)
 		if !isTable(t) || !slices.Contains(workloadKinds(), w.Kind) {
-			b.refuse(isTable(t) && w.Kind == "", t,
+			b.failIf(isTable(t) && w.Kind == "", t,
 				"kind is missing. Available: %s", strings.Join(workloadKinds(), ", "))
 			continue
 		}
@@ -134,7 +134,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		b.checkLoad(t, w)
 		switch w.Kind {
 		case "counter":
-			b.refuse(w.Key == "", t.at("key"), `key is missing. Write one such as key = "page:view:count"`)
+			b.failIf(w.Key == "", t.at("key"), `key is missing. Write one such as key = "page:view:count"`)
 		case "recorded":
 			b.readRecording(t, w)
 		default:
@@ -142,14 +142,14 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 			b.checkOperation(t, w)
 		}
 		b.checkWrites(t, w, s)
-		if !b.blamed(t) && (w.Kind != "recorded" || w.Recording != nil) { // what only the workload itself knows
+		if !b.hasErrors(t) && (w.Kind != "recorded" || w.Recording != nil) { // what only the workload itself knows
 			if err := w.Validate(); err != nil {
 				b.fail(t, "%s", strings.ReplaceAll(err.Error(), "\n", "; "))
 			}
 		}
 		for j := range s.Workloads[:i] {
 			other := &s.Workloads[j]
-			b.refuse((w.isList() || other.isList()) && w.sameKeys(other) &&
+			b.failIf((w.isList() || other.isList()) && w.sameKeys(other) &&
 				(w.Type != other.Type || w.Elements != other.Elements), t,
 				"%s has the same keys, but another type or number of elements. Give both the same", other.Name)
 		}
@@ -158,24 +158,24 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 
 // checkName notes a name that a threshold could not refer to.
 func (b *binder) checkName(t *value, name string) {
-	b.refuse(!isName(name), t, `%q has other characters than letters, digits, "-" and "_". Rename it`, name)
+	b.failIf(!isName(name), t, `%q has other characters than letters, digits, "-" and "_". Rename it`, name)
 }
 
 // checkValues notes values that do not fit together.
 func (b *binder) checkValues(t *value, w *Workload) {
-	b.refuse(t.has("value_size") && t.has("value_sizes"), t.at("value_sizes"),
+	b.failIf(t.has("value_size") && t.has("value_sizes"), t.at("value_sizes"),
 		"value_size is also given. Remove one of them")
-	b.refuse(float64(w.Elements)*float64(w.ValueSize) > storedMax, t.at("elements"),
+	b.failIf(float64(w.Elements)*float64(w.ValueSize) > maxCollectionBytes, t.at("elements"),
 		"%d elements of %d bytes exceed the limit of 4 GiB. value_size is that of each element",
 		w.Elements, w.ValueSize)
-	b.refuse(w.There() > 0 && w.isList() && w.Elements == 0, t.at("prefill"),
+	b.failIf(w.PrefillRatio() > 0 && w.isList() && w.Elements == 0, t.at("prefill"),
 		"a list without elements does not exist. Set elements = 1000, for example")
 }
 
 // Settings that belong to an open load, which has a rate, and to a closed one, which has workers.
 var (
-	ofOpen   = []string{"arrivals", "steps", "ramp", "on_off"}
-	ofClosed = []string{"think_time", "pipeline"}
+	openLoopKeys   = []string{"arrivals", "steps", "ramp", "on_off"}
+	closedLoopKeys = []string{"think_time", "pipeline"}
 )
 
 // checkLoad notes contradictions in when operations arrive.
@@ -184,29 +184,29 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 	switch {
 	case w.Kind == "burst":
 		b.require(t, "every", `"1s"`)
-		b.refuse(w.Over.Mean() > w.Every.Mean() && !w.Every.IsZero(), t.at("over"),
+		b.failIf(w.Over.Mean() > w.Every.Mean() && !w.Every.IsZero(), t.at("over"),
 			"%v is longer than every. Write at most %v", w.Over, w.Every)
 		return
 	case w.Kind == "recorded":
-		b.refuse(open && t.has("speed"), t.at("speed"),
+		b.failIf(open && t.has("speed"), t.at("speed"),
 			"rate replaces the times of the recording. Remove speed or rate")
 	case open && (closed || t.has("workers")):
 		b.fail(t.at("workers"), "rate is also given. Remove one of them")
 	case !open && !closed && !t.has("workers"):
 		b.fail(t, `no load. Set rate = "1k/s" or workers = 10`)
 	}
-	for _, key := range ofOpen {
-		b.refuse(!open && t.has(key), t.at(key), "has no effect without rate. Remove it")
+	for _, key := range openLoopKeys {
+		b.failIf(!open && t.has(key), t.at(key), "has no effect without rate. Remove it")
 	}
-	for _, key := range ofClosed {
-		b.refuse(open && t.has(key) && t.table().text("kind") != "memtier", t.at(key),
+	for _, key := range closedLoopKeys {
+		b.failIf(open && t.has(key) && t.table().text("kind") != "memtier", t.at(key),
 			"has no effect without workers. Remove it")
 	}
 	for i, step := range w.Steps {
 		at := t.at(elementPath("steps", i))
 		b.require(at, "at", `"5s"`)
 		b.require(at, "rate", `"10k/s"`)
-		b.refuse(i > 0 && at.has("at") && step.At <= w.Steps[i-1].At, at.at("at"),
+		b.failIf(i > 0 && at.has("at") && step.At <= w.Steps[i-1].At, at.at("at"),
 			"not after the step before. Sort them by time")
 	}
 	if w.Ramp != nil {
@@ -222,40 +222,40 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 // checkKeys notes names of keys that do not go with their number, tags and fields.
 func (b *binder) checkKeys(t *value, w *Workload) {
 	if w.KeyPattern == "" {
-		b.refuse(len(w.KeyList) == 0, t.at("keys"), `keys are missing. Write keys = "product:%%d" or a list of names`)
+		b.failIf(len(w.KeyList) == 0, t.at("keys"), `keys are missing. Write keys = "product:%%d" or a list of names`)
 		for _, key := range []string{"count", "fields", "tags"} {
-			b.refuse(w.KeyList != nil && t.has(key), t.at(key),
+			b.failIf(w.KeyList != nil && t.has(key), t.at(key),
 				`needs a pattern such as keys = "product:%%d". Remove it`)
 		}
 		return
 	}
-	keys, tags, verbs := t.at("keys"), t.at("tags"), verbsOf(w.KeyPattern)
+	keys, tags, verbs := t.at("keys"), t.at("tags"), patternVerbs(w.KeyPattern)
 	for _, verb := range []byte(verbs) {
-		b.refuse(strings.IndexByte("dtf", verb) < 0, keys,
+		b.failIf(strings.IndexByte("dtf", verb) < 0, keys,
 			"%%%c is unknown. Available: %%d (number), %%t (tag), %%f (field), %%%%", verb)
 	}
 	numbered, tagged, fielded := strings.Contains(verbs, "d"), strings.Contains(verbs, "t"), strings.Contains(verbs, "f")
 	distinct := numbered || tagged && w.Tags.PerPrimary == 0 && w.Tags.Count >= w.Count
-	b.refuse(w.Count > 1 && !distinct, keys,
+	b.failIf(w.Count > 1 && !distinct, keys,
 		"%d keys have the same name. Add %%d for their number", w.Count)
-	b.refuse(tagged && !t.has("tags"), keys, "%%t needs tags. Set tags = 16, for example")
-	b.refuse(!tagged && t.has("tags"), tags, "keys have no %%t. Add it or remove tags")
-	b.refuse(fielded && !t.has("fields"), keys,
+	b.failIf(tagged && !t.has("tags"), keys, "%%t needs tags. Set tags = 16, for example")
+	b.failIf(!tagged && t.has("tags"), tags, "keys have no %%t. Add it or remove tags")
+	b.failIf(fielded && !t.has("fields"), keys,
 		`%%f needs fields. Set fields = ["a", "b"], for example`)
-	b.refuse(!fielded && t.has("fields"), t.at("fields"),
+	b.failIf(!fielded && t.has("fields"), t.at("fields"),
 		"keys have no %%f. Add it or remove fields")
 	if t.has("tags.template") || t.has("tags.per_primary") {
-		b.refuse(t.has("tags.count"), tags.at("count"), "template and per_primary are also given. Remove them or count")
+		b.failIf(t.has("tags.count"), tags.at("count"), "template and per_primary are also given. Remove them or count")
 		b.require(tags, "template", `"t%d"`)
 		b.require(tags, "per_primary", "4")
-		b.refuse(tags.has("template") && verbsOf(w.Tags.Template) != "d", tags.at("template"),
+		b.failIf(tags.has("template") && patternVerbs(w.Tags.Template) != "d", tags.at("template"),
 			"%q needs %%d once, and no other verb", w.Tags.Template)
 	}
 }
 
-// verbsOf returns the letter of each verb of a pattern; a space stands for one that the end of the text cuts off. %016d
+// patternVerbs returns the letter of each verb of a pattern; a space stands for one that the end of the text cuts off. %016d
 // has the letter d, and %% is no verb.
-func verbsOf(pattern string) string {
+func patternVerbs(pattern string) string {
 	var verbs strings.Builder
 	for {
 		_, rest, found := strings.Cut(pattern, "%")
@@ -281,27 +281,27 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		sum := 0.0
 		for _, share := range w.Mix {
 			v := t.at(joinPath("mix", share.Command))
-			b.command(v, share.Command, wire.Command.RoutedBySlot)
-			b.refuse(!(share.Share >= 0 && share.Share <= 1), v, "%v is out of range (0 to 1)", share.Share)
+			b.checkCommand(v, share.Command, wire.Command.RoutedBySlot)
+			b.failIf(!(share.Share >= 0 && share.Share <= 1), v, "%v is out of range (0 to 1)", share.Share)
 			sum += share.Share
 		}
-		b.refuse(len(b.errs) == before && math.Abs(sum-1) > 1e-9, t.at("mix"),
+		b.failIf(len(b.errs) == before && math.Abs(sum-1) > 1e-9, t.at("mix"),
 			"the shares add up to %.6g, not to 1", sum)
 	case "batch":
-		b.refuse(w.Size == 0 && !t.has("size"), t, "size is missing. Write one such as size = 50")
-		there := w.Count * max(1, len(w.Fields))
-		b.refuse(w.Size > there && w.KeyList == nil, t.at("size"),
-			"%d keys in an operation, but the workload has %d. Set count = 100_000, for example", w.Size, there)
-		b.refuse(w.Size > there && w.KeyList != nil, t.at("size"),
-			"%d keys in an operation, but the workload has %d. Lower size, or add keys", w.Size, there)
-		b.command(t.at("command"), w.Command, wire.Command.HasKeys)
-		b.refuse(w.ThenExpire && w.Command != "mset", t.at("then_expire"),
+		b.failIf(w.Size == 0 && !t.has("size"), t, "size is missing. Write one such as size = 50")
+		available := w.Count * max(1, len(w.Fields))
+		b.failIf(w.Size > available && w.KeyList == nil, t.at("size"),
+			"%d keys in an operation, but the workload has %d. Set count = 100_000, for example", w.Size, available)
+		b.failIf(w.Size > available && w.KeyList != nil, t.at("size"),
+			"%d keys in an operation, but the workload has %d. Lower size, or add keys", w.Size, available)
+		b.checkCommand(t.at("command"), w.Command, wire.Command.HasKeys)
+		b.failIf(w.ThenExpire && w.Command != "mset", t.at("then_expire"),
 			`%s sets no keys. Set command = "mset"`, w.Command)
 	case "burst":
 		b.require(t, "size", "1000")
-		b.command(t.at("command"), w.Command, wire.Command.RoutedBySlot)
+		b.checkCommand(t.at("command"), w.Command, wire.Command.RoutedBySlot)
 	}
-	if b.blamed(t) {
+	if b.hasErrors(t) {
 		return
 	}
 	expires := w.ThenExpire
@@ -309,16 +309,16 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		c, _ := wire.ParseCommand(name)
 		expires = expires || c.SetsTTL()
 		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
-		b.refuse(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
+		b.failIf(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
 	}
-	b.refuse(w.CopyKeys > 0 && w.Copies <= 1, t.at("copied_keys"), "needs copies. Set copies = 4, for example")
+	b.failIf(w.CopyKeys > 0 && w.Copies <= 1, t.at("copied_keys"), "needs copies. Set copies = 4, for example")
 	scattered := slices.Contains([]string{"latest", "scrambled-zipf", "gaussian"}, w.Popularity.Kind)
-	b.refuse(w.CopyKeys > 0 && w.Copies > 1 && scattered, t.at("copied_keys"),
+	b.failIf(w.CopyKeys > 0 && w.Copies > 1 && scattered, t.at("copied_keys"),
 		"the first keys are not the hottest under %s. Remove copied_keys, or use zipf", w.Popularity.Kind)
-	b.refuse(w.TTL != (sim.Distribution{}) && !expires, t.at("ttl"),
+	b.failIf(w.TTL != (sim.Distribution{}) && !expires, t.at("ttl"),
 		`no command sets a TTL. Write "setex" for "set", or then_expire = true with "mset"`)
-	b.refuse(w.Kind == "batch" && w.Size*w.Copies > keysPerOpMax, t.at("copies"),
-		"%d keys in an operation exceed the limit of %d. Lower size or copies", w.Size*w.Copies, keysPerOpMax)
+	b.failIf(w.Kind == "batch" && w.Size*w.Copies > maxKeysPerOp, t.at("copies"),
+		"%d keys in an operation exceed the limit of %d. Lower size or copies", w.Size*w.Copies, maxKeysPerOp)
 }
 
 // commands returns the names of the commands of a workload's operations.
@@ -332,39 +332,39 @@ func (w *Workload) commands() (names []string) {
 	return names
 }
 
-// command notes a command that is unknown, or cannot be used at a place.
-func (b *binder) command(v *value, name string, fits func(wire.Command) bool) {
-	if c, known := wire.ParseCommand(name); known && fits(c) {
+// checkCommand notes a command that is unknown, or cannot be used at a place.
+func (b *binder) checkCommand(v *value, name string, valid func(wire.Command) bool) {
+	if c, known := wire.ParseCommand(name); known && valid(c) {
 		return
 	}
-	var fitting []string
+	var candidates []string
 	for c := range wire.NumCommands {
-		if fits(c) && (!c.IsAdmin() || c.IsTopologyQuery()) {
-			fitting = append(fitting, strings.ToLower(c.String()))
+		if valid(c) && (!c.IsAdmin() || c.IsTopologyQuery()) {
+			candidates = append(candidates, strings.ToLower(c.String()))
 		}
 	}
-	b.note(v, schema.Choose("command", strings.ToLower(name), fitting))
+	b.failOnError(v, schema.CheckChoice("command", strings.ToLower(name), candidates))
 }
 
 // checkWrites notes writes that wait for what never happens, and what the cluster or its clients lack for a workload.
 func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
-	c, buffered := &s.Cluster, w.BufferEvery > 0 || w.QueueRate > 0
-	b.refuse(w.BufferCount > 0 && !t.has("flush_interval"), t.at("flush_count"),
+	c, buffered := &s.Cluster, w.FlushInterval > 0 || w.QueueRate > 0
+	b.failIf(w.FlushCount > 0 && !t.has("flush_interval"), t.at("flush_count"),
 		`needs flush_interval. Set flush_interval = "1s", for example`)
-	b.refuse(w.BufferEvery > 0 && w.QueueRate > 0, t.at("queue_rate"), "flush_interval is also given. Remove one of them")
-	b.refuse(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
+	b.failIf(w.FlushInterval > 0 && w.QueueRate > 0, t.at("queue_rate"), "flush_interval is also given. Remove one of them")
+	b.failIf(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
 		"a buffered write is acknowledged before it is sent. Remove it")
-	more := func(e fault.Event) bool { return e.Do == fault.DoAddNode || e.Do == fault.DoReplicate }
-	b.refuse(w.WaitReplicas > c.Replicas.Most() && s.Client.WaitTimeout == 0 &&
-		(c.Kind == KindStandalone || c.Kind == KindSharded || !slices.ContainsFunc(s.Events, more)),
+	addsReplica := func(e fault.Event) bool { return e.Do == fault.DoAddNode || e.Do == fault.DoReplicate }
+	b.failIf(w.WaitReplicas > c.Replicas.Max() && s.Client.WaitTimeout == 0 &&
+		(c.Kind == KindStandalone || c.Kind == KindClientSharded || !slices.ContainsFunc(s.Events, addsReplica)),
 		t.at("wait_replicas"),
 		"%d is more than the replicas of a primary, so WAIT never succeeds. Lower it or raise cluster.replicas",
 		w.WaitReplicas)
-	b.refuse(w.LacksKeys() && !c.Gossip, t.at(w.lacking()), needsGossip)
-	b.refuse(w.Zone != nil && !slices.ContainsFunc(processZones(&s.Client),
+	b.failIf(w.HasMissingKeys() && !c.Gossip, t.at(w.missingKeysSetting()), needsGossip)
+	b.failIf(w.Zone != nil && !slices.ContainsFunc(processZones(&s.Client),
 		func(zone int) bool { return zone == *w.Zone }),
 		t.at("zone"), "no client process is in this zone. Add it to client.zones")
-	b.refuse(c.Kind == KindSharded && w.Split == client.SplitNone, t.at("split"),
+	b.failIf(c.Kind == KindClientSharded && w.Split == client.SplitNone, t.at("split"),
 		"no command takes keys of several servers. Write %q", client.SplitSlot)
 }
 
@@ -380,11 +380,11 @@ func processZones(c *client.Config) (zones []int) {
 func inferLists(workloads []Workload) {
 	for i := range workloads {
 		w := &workloads[i]
-		plain := w.Type == "" && w.Elements == 0 && w.Exists == nil && w.StoredSize == 0 && w.Kind == "keys"
-		otherwise := func(o Workload) bool {
-			return o.sameKeys(w) && (o.Type != "" && !o.isList() || slices.ContainsFunc(o.commands(), isNotOfLists))
+		untyped := w.Type == "" && w.Elements == 0 && w.Prefill == nil && w.StoredSize == 0 && w.Kind == "keys"
+		conflicts := func(o Workload) bool {
+			return o.sameKeys(w) && (o.Type != "" && !o.isList() || slices.ContainsFunc(o.commands(), isInvalidForLists))
 		}
-		if !plain || !slices.ContainsFunc(w.commands(), isPush) || slices.ContainsFunc(workloads, otherwise) {
+		if !untyped || !slices.ContainsFunc(w.commands(), isPush) || slices.ContainsFunc(workloads, conflicts) {
 			continue
 		}
 		for j := range workloads {
@@ -400,8 +400,8 @@ func isPush(name string) bool {
 	return c == wire.LPUSH
 }
 
-// isNotOfLists reports whether a list refuses a command (WRONGTYPE).
-func isNotOfLists(name string) bool {
+// isInvalidForLists reports whether a list refuses a command (WRONGTYPE).
+func isInvalidForLists(name string) bool {
 	c, _ := wire.ParseCommand(name)
 	return !c.AppliesTo(keyspace.List.String())
 }

@@ -70,7 +70,7 @@ func measureSetup(ctx context.Context, o options, name string) error {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	shape := s.Cluster.Shape()
+	shape := s.Cluster.Topology()
 	o.design = validation.Design{Primaries: shape.Primaries, Replicas: shape.Replicas, Timeout: s.Cluster.NodeTimeout}
 	o.server = append(slices.Clip(o.server), "--enable-debug-command", "local") // Redis 7.0 and later need this for DEBUG SLEEP
 	c, err := newCluster(ctx, o, dir)

@@ -33,18 +33,18 @@ import (
 
 // A Setting is a row of the schema.
 type Setting struct {
-	Key     string // its name in its table
-	Field   reflect.StructField
-	table   string
-	columns map[string]string // the field's tags
+	Key   string // its name in its table
+	Field reflect.StructField
+	table string
+	tags  map[string]string // the field's tags
 }
 
 // Tag returns a column of the row; "" if it is empty.
 func (s *Setting) Tag(column string) string {
-	if own, is := s.columns[column+"-"+s.table]; is {
+	if own, is := s.tags[column+"-"+s.table]; is {
 		return own
 	}
-	return s.columns[column]
+	return s.tags[column]
 }
 
 // Words returns the words of a column, such as those of choices.
@@ -55,17 +55,17 @@ func (s *Setting) Words(column string) []string {
 	return nil
 }
 
-// known are the settings of each table that was asked for: a scenario asks for them in every strategy.
-var known sync.Map
+// settingsCache are the settings of each table that was asked for: a scenario asks for them in every strategy.
+var settingsCache sync.Map
 
-// Of returns the settings that a struct has in the table of a name, in the order of its fields. Embedded structs count
+// Settings returns the settings that a struct has in the table of a name, in the order of its fields. Embedded structs count
 // as their fields.
-func Of(table reflect.Type, name string) []Setting {
+func Settings(table reflect.Type, name string) []Setting {
 	type key struct {
 		reflect.Type
 		name string
 	}
-	if all, is := known.Load(key{table, name}); is {
+	if all, is := settingsCache.Load(key{table, name}); is {
 		return all.([]Setting)
 	}
 	var all []Setting
@@ -73,18 +73,18 @@ func Of(table reflect.Type, name string) []Setting {
 		if field.Tag == "" {
 			continue
 		}
-		s := Setting{Field: field, columns: columnsOf(string(field.Tag)), table: name}
+		s := Setting{Field: field, tags: parseTags(string(field.Tag)), table: name}
 		if s.Key = s.Tag("toml"); s.Key != "" && s.Key != "-" {
 			all = append(all, s)
 		}
 	}
 	all = slices.Clip(all) // or callers that append would write into each other's
-	known.Store(key{table, name}, all)
+	settingsCache.Store(key{table, name}, all)
 	return all
 }
 
-// columnsOf returns the values of a field's tags by their keys.
-func columnsOf(tags string) map[string]string {
+// parseTags returns the values of a field's tags by their keys.
+func parseTags(tags string) map[string]string {
 	columns := map[string]string{}
 	for tags != "" {
 		key, rest, _ := strings.Cut(tags, ":")
@@ -100,20 +100,20 @@ func columnsOf(tags string) map[string]string {
 
 // IsTable reports whether a file has a table for a type.
 func IsTable(t reflect.Type) bool {
-	return t.Kind() == reflect.Struct && t != reflect.TypeFor[sim.Distribution]() && len(Of(t, "")) > 0
+	return t.Kind() == reflect.Struct && t != reflect.TypeFor[sim.Distribution]() && len(Settings(t, "")) > 0
 }
 
 // Default returns a struct with the defaults of its settings.
-func Default[T any]() T { return DefaultOf[T]("") }
+func Default[T any]() T { return DefaultFor[T]("") }
 
-// DefaultOf returns the defaults in the table of a name, or of a workload of a kind.
-func DefaultOf[T any](name string) (table T) {
+// DefaultFor returns the defaults in the table of a name, or of a workload of a kind.
+func DefaultFor[T any](name string) (table T) {
 	setDefaults(reflect.ValueOf(&table).Elem(), name)
 	return table
 }
 
 func setDefaults(table reflect.Value, name string) {
-	for _, s := range Of(table.Type(), name) {
+	for _, s := range Settings(table.Type(), name) {
 		switch field := table.FieldByIndex(s.Field.Index); {
 		case s.Tag("default") != "":
 			if err := s.read(field, literal(s.Tag("default"))); err != nil {
@@ -152,9 +152,9 @@ func (s *Setting) Set(field reflect.Value, data any) error {
 		field = field.Elem()
 	}
 	if choices := s.Words("choices"); choices != nil {
-		return Choose("value", field.String(), choices)
+		return CheckChoice("value", field.String(), choices)
 	}
-	if !s.allows(field) {
+	if !s.inRange(field) {
 		return fmt.Errorf("%v is out of range (%s)", data, s.Tag("range"))
 	}
 	return nil
@@ -163,9 +163,9 @@ func (s *Setting) Set(field reflect.Value, data any) error {
 // read sets a field, whatever its range.
 func (s *Setting) read(field reflect.Value, data any) error {
 	if field.Kind() == reflect.Pointer {
-		pointed := reflect.New(field.Type().Elem())
-		field.Set(pointed)
-		return s.read(pointed.Elem(), data)
+		elem := reflect.New(field.Type().Elem())
+		field.Set(elem)
+		return s.read(elem.Elem(), data)
 	}
 	switch p := field.Addr().Interface().(type) {
 	case *time.Duration:
@@ -192,7 +192,7 @@ func (s *Setting) read(field reflect.Value, data any) error {
 	if bare := s.Tag("bare"); bare != "" && IsNumber(data) { // in a text that may be more than a duration
 		return missingUnit(data, bare)
 	}
-	return readPlain(field, data)
+	return readScalar(field, data)
 }
 
 // readText sets what is written as text in a notation of its own. The units are those that a number without one may
@@ -214,7 +214,7 @@ func readText[T any](s *Setting, target *T, data any, parse func(string) (T, err
 		*target = *new(T)
 		return nil
 	case !IsNumber(data):
-		return fmt.Errorf(`%s is not text. Write one such as "10%s"`, Kind(data), units[0])
+		return fmt.Errorf(`%s is not text. Write one such as "10%s"`, Describe(data), units[0])
 	case strings.HasPrefix(fmt.Sprint(data), "-"):
 		return fmt.Errorf("%v is out of range (%s)", data, cmp.Or(s.Tag("range"), "from 0"))
 	}
@@ -232,17 +232,17 @@ func IsNumber(data any) bool {
 
 // missingUnit returns the error of a number that may have one of the units.
 func missingUnit(data any, units ...string) error {
-	var meant []string
+	var suggestions []string
 	for _, unit := range units {
-		meant = append(meant, fmt.Sprintf(`"%v%s"`, data, unit))
+		suggestions = append(suggestions, fmt.Sprintf(`"%v%s"`, data, unit))
 	}
-	last := len(meant) - 1
+	last := len(suggestions) - 1
 	return fmt.Errorf("%v has no unit. Write %s", data,
-		strings.TrimPrefix(strings.Join(meant[:last], ", ")+" or "+meant[last], " or "))
+		strings.TrimPrefix(strings.Join(suggestions[:last], ", ")+" or "+suggestions[last], " or "))
 }
 
-// readPlain sets a text, a truth or a number without a unit.
-func readPlain(field reflect.Value, data any) error {
+// readScalar sets a text, a truth or a number without a unit.
+func readScalar(field reflect.Value, data any) error {
 	given, want := reflect.ValueOf(data), ""
 	switch field.Kind() {
 	case reflect.String:
@@ -277,11 +277,11 @@ func readPlain(field reflect.Value, data any) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%s is not %s", Kind(data), want)
+	return fmt.Errorf("%s is not %s", Describe(data), want)
 }
 
-// Kind names a value of a file for a message about it: "a list", or a value itself.
-func Kind(data any) string {
+// Describe names a value of a file for a message about it: "a list", or a value itself.
+func Describe(data any) string {
 	switch data := data.(type) {
 	case string:
 		return quote.TOML(data)
@@ -296,8 +296,8 @@ func Kind(data any) string {
 	return "a table"
 }
 
-// allows reports whether a number is in the range of the setting.
-func (s *Setting) allows(field reflect.Value) bool {
+// inRange reports whether a number is in the range of the setting.
+func (s *Setting) inRange(field reflect.Value) bool {
 	text, orZero := strings.CutPrefix(s.Tag("range"), "0 or ")
 	if text == "" || orZero && field.IsZero() {
 		return true
@@ -305,7 +305,7 @@ func (s *Setting) allows(field reflect.Value) bool {
 	low, high, both := strings.Cut(strings.TrimPrefix(text, "from "), " to ")
 	low, above := strings.CutPrefix(low, "above ")
 	high, below := strings.CutPrefix(high, "below ")
-	x, least := number(field), s.bound(low)
+	x, least := numericValue(field), s.bound(low)
 	if x < least || above && x == least {
 		return false
 	}
@@ -325,11 +325,11 @@ func (s *Setting) bound(text string) float64 {
 	if err := s.read(v, literal(text)); err != nil {
 		panic(fmt.Sprintf("range of %s: %v", s.Key, err))
 	}
-	return number(v)
+	return numericValue(v)
 }
 
-// number returns what a range is about: of a distribution, its mean.
-func number(v reflect.Value) float64 {
+// numericValue returns what a range is about: of a distribution, its mean.
+func numericValue(v reflect.Value) float64 {
 	if d, is := v.Interface().(sim.Distribution); is {
 		return float64(d.Mean())
 	}

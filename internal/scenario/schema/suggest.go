@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Choose returns an error if a word is none of the known ones. It suggests the nearest one, or names all.
-func Choose[T ~string](what string, word T, known []T) error {
+// CheckChoice returns an error if a word is none of the known ones. It suggests the nearest one, or names all.
+func CheckChoice[T ~string](what string, word T, known []T) error {
 	if slices.Contains(known, word) {
 		return nil
 	}
@@ -21,7 +21,7 @@ func Choose[T ~string](what string, word T, known []T) error {
 // Suggest returns a sentence to append to a message about an unknown word: the nearest known word, or all if they are
 // few.
 func Suggest(word string, known []string) string {
-	if near := Near(word, known); near != "" {
+	if near := Nearest(word, known); near != "" {
 		return fmt.Sprintf(". Did you mean %q?", near)
 	}
 	if len(known) == 0 || len(known) > 24 {
@@ -30,8 +30,8 @@ func Suggest(word string, known []string) string {
 	return ". Available: " + strings.Join(known, ", ")
 }
 
-// Near returns the known word that is nearest to another one; "" if none is near.
-func Near(word string, known []string) (best string) {
+// Nearest returns the known word that is nearest to another one; "" if none is near.
+func Nearest(word string, known []string) (best string) {
 	least := len(word)/3 + 1
 	for _, k := range known {
 		if d := distance(word, k, least); d <= least && d < len(word) && (best == "" || d < least) {

@@ -13,7 +13,7 @@ func TestDistance(t *testing.T) {
 			t.Errorf("%q to %q: got %d, want %d", test.a, test.b, got, test.want)
 		}
 	}
-	if got := Near("colour", []string{"rate", "workers"}); got != "" {
+	if got := Nearest("colour", []string{"rate", "workers"}); got != "" {
 		t.Errorf("got %q for a word that is near none", got)
 	}
 }

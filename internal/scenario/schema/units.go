@@ -31,8 +31,8 @@ var rateUnits = map[string]float64{
 
 // Limits of amounts: one operation a nanosecond, the resolution of virtual time, and an exbibyte.
 const (
-	rateMax  = 1e9
-	bytesMax = 1 << 60
+	maxRate  = 1e9
+	maxBytes = 1 << 60
 )
 
 // SplitNumber splits a text such as "64 KiB" into number and unit. Digits may be grouped with "_", as in TOML.
@@ -45,11 +45,11 @@ func SplitNumber(text string) (number float64, unit string, ok bool) {
 	return number, strings.TrimSpace(text[end:]), err == nil
 }
 
-// amount reads a number with one of the units, from 0 to most, and returns it in their base.
-func amount(text string, units map[string]float64, most float64, what string) (float64, error) {
+// parseAmount reads a number with one of the units, from 0 to most, and returns it in their base.
+func parseAmount(text string, units map[string]float64, limit float64, what string) (float64, error) {
 	number, unit, ok := SplitNumber(text)
 	factor, known := units[unit]
-	if x := number * factor; ok && known && x >= 0 && x <= most {
+	if x := number * factor; ok && known && x >= 0 && x <= limit {
 		return x, nil
 	}
 	return 0, fmt.Errorf("%q is not a %s", text, what)
@@ -72,7 +72,7 @@ func ParseDuration(text string) (time.Duration, error) {
 
 // ParseSize reads a number of bytes.
 func ParseSize(text string) (int64, error) {
-	x, err := amount(text, SizeUnits, bytesMax, `size. Write one such as "200B" or "64KiB"`)
+	x, err := parseAmount(text, SizeUnits, maxBytes, `size. Write one such as "200B" or "64KiB"`)
 	number, unit, ok := SplitNumber(text)
 	if own := redisUnits[strings.ToLower(unit)]; err != nil && ok && number >= 0 && own != "" {
 		err = fmt.Errorf(`%q has a unit of redis.conf. Write "%v%s"`, text, number, own)
@@ -82,18 +82,18 @@ func ParseSize(text string) (int64, error) {
 
 // ParseBandwidth reads a number of bytes, or of bits, a second.
 func ParseBandwidth(text string) (int64, error) {
-	x, err := amount(text, BandwidthUnits, bytesMax, `bandwidth. Write one such as "10Gbit/s" or "125MB/s"`)
+	x, err := parseAmount(text, BandwidthUnits, maxBytes, `bandwidth. Write one such as "10Gbit/s" or "125MB/s"`)
 	return int64(math.Round(x)), err
 }
 
 // ParseRate reads a number of operations a second.
 func ParseRate(text string) (float64, error) {
-	return amount(text, rateUnits, rateMax, `rate. Write one such as "10/s", "120k/s" or "90/min"`)
+	return parseAmount(text, rateUnits, maxRate, `rate. Write one such as "10/s", "120k/s" or "90/min"`)
 }
 
 // ParseShare reads a share such as "88%".
 func ParseShare(text string) (float64, error) {
-	return amount(text, map[string]float64{"%": 0.01}, math.Inf(1), `share. Write one such as "5%" or 0.05`)
+	return parseAmount(text, map[string]float64{"%": 0.01}, math.Inf(1), `share. Write one such as "5%" or 0.05`)
 }
 
 var shapes = map[string]sim.Shape{
@@ -107,15 +107,15 @@ func ParseDistribution(text string) (sim.Distribution, error) {
 		d, err := ParseDuration(name)
 		return sim.Constant(d), err
 	}
-	d, takes := sim.Distribution{Shape: shapes[name]}, 2
+	d, numArgs := sim.Distribution{Shape: shapes[name]}, 2
 	if d.Shape == sim.ShapeExponential {
-		takes = 1
+		numArgs = 1
 	}
-	if !ok || d.Shape == sim.ShapeConstant || len(args) != takes {
+	if !ok || d.Shape == sim.ShapeConstant || len(args) != numArgs {
 		return d, fmt.Errorf(`%q is not a distribution. Write a duration, "exponential(mean)", "uniform(from, to)", `+
 			`"lognormal(median, p99)" or "shifted(constant, mean)"`, text)
 	}
-	for i, field := range []*time.Duration{&d.A, &d.B}[:takes] {
+	for i, field := range []*time.Duration{&d.A, &d.B}[:numArgs] {
 		var err error
 		if strings.Contains(args[i], "(") {
 			return d, fmt.Errorf("%q has a distribution in a distribution. Write durations in the parentheses", text)

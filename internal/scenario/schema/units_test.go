@@ -66,7 +66,7 @@ func TestDistributions(t *testing.T) {
 }
 
 // What a distribution prints is what a scenario file may say.
-func TestDistributionsReadWhatTheyPrint(t *testing.T) {
+func TestDistributionRoundTrip(t *testing.T) {
 	for _, d := range []sim.Distribution{sim.Constant(time.Second), sim.Exponential(1500),
 		{Shape: sim.ShapeUniform, A: 1, B: 2},
 		{Shape: sim.ShapeLognormal, A: 1, B: 2}, {Shape: sim.ShapeShifted, A: 3, B: 2}} {

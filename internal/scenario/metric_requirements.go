@@ -2,13 +2,13 @@ package scenario
 
 import "strings"
 
-// lacksFor returns the setting without which there is nothing that a metric could be
+// missingSetting returns the setting without which there is nothing that a metric could be
 // measured of; "" where there is. What is truly 0 then, such as a count, is measured.
-func lacksFor(metric string, s *Settings) string {
+func missingSetting(metric string, s *Settings) string {
 	if metric == "failover.recovered" { // whoever brings that about
 		return ""
 	}
-	for _, of := range []struct {
+	for _, req := range []struct {
 		metrics string // the beginning of their names
 		there   bool
 		setting string
@@ -19,15 +19,15 @@ func lacksFor(metric string, s *Settings) string {
 		{"proxy.", s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
 		{"origin.", s.Origin.Enabled(), "origin.concurrency = 1 or more"},
 		{"sampler.", s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},
-		{"replica.", s.Cluster.Replicas.Most() > 0, "cluster.replicas = 1 or more"},
-		{"replication.", s.Cluster.Replicas.Most() > 0, "cluster.replicas = 1 or more"},
+		{"replica.", s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
+		{"replication.", s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
 		{"bus.", s.Cluster.HasSlots(), `cluster.kind = "cluster"`},
 		{"bus.", s.Cluster.Gossip, "cluster.gossip = true"},
 		{"failover.", s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
 		{"failover.", s.Cluster.Gossip, "cluster.gossip = true"},
 	} {
-		if strings.HasPrefix(metric, of.metrics) && !of.there {
-			return of.setting
+		if strings.HasPrefix(metric, req.metrics) && !req.there {
+			return req.setting
 		}
 	}
 	return ""

@@ -7,7 +7,7 @@ import (
 )
 
 // A run that no memory has room for is refused, and what takes the most is blamed.
-func TestRunThatDoesNotFit(t *testing.T) {
+func TestMemoryLimit(t *testing.T) {
 	for _, test := range []struct{ set, want string }{
 		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: 12 GB of memory"},
 		{"cluster.primaries=1000 cluster.replicas=1", ""},
@@ -26,7 +26,7 @@ func TestRunThatDoesNotFit(t *testing.T) {
 }
 
 // Writes that wait count as well, and workers that are acknowledged at once would fill any memory.
-func TestQueuesThatDoNotFit(t *testing.T) {
+func TestQueueMemoryLimit(t *testing.T) {
 	const text = "duration = \"100h\"\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nqueue_rate = \"10/s\"\n"
 	for load, want := range map[string]string{
 		"rate = \"1k/s\"": "", "rate = \"5k/s\"": "duration: 36 GB of memory", "workers = 10": "write without limit",

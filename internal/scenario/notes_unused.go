@@ -11,9 +11,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// idle returns notes on settings that some strategy has changed and none has a use for.
-func (s *Scenario) idle() (notes []string) {
-	usual := schema.Default[Settings]()
+// unusedSettingNotes returns notes on settings that some strategy has changed and none has a use for.
+func (s *Scenario) unusedSettingNotes() (notes []string) {
+	defaults := schema.Default[Settings]()
 	for _, setting := range []struct {
 		path, lacks string
 		changed     func(*Settings) bool
@@ -21,52 +21,52 @@ func (s *Scenario) idle() (notes []string) {
 	}{
 		{"client.read_from", "cluster.replicas = 1 or more",
 			func(s *Settings) bool { return s.Client.ReadFrom != client.FromPrimary },
-			func(s *Settings) bool { return s.Cluster.Replicas.Most() > 0 }},
+			func(s *Settings) bool { return s.Cluster.Replicas.Max() > 0 }},
 		{"client.cache", "GET in a workload: other reads pass it by",
-			func(s *Settings) bool { return s.Client.Cache.Enabled() }, mayGet},
+			func(s *Settings) bool { return s.Client.Cache.Enabled() }, maySendGet},
 		{"origin", "GET in a workload: other reads pass it by",
-			func(s *Settings) bool { return s.Origin.Enabled() }, mayGet},
+			func(s *Settings) bool { return s.Origin.Enabled() }, maySendGet},
 		{"proxy.workers", "proxy.pods = 1 or more",
-			func(s *Settings) bool { return s.Proxy.Workers != usual.Proxy.Workers },
+			func(s *Settings) bool { return s.Proxy.Workers != defaults.Proxy.Workers },
 			func(s *Settings) bool { return s.Proxy.Pods > 0 }},
 		{"client.pool.backoff", "client.pool.keep_open = true",
-			func(s *Settings) bool { return s.Client.Pool.Backoff != usual.Client.Pool.Backoff },
+			func(s *Settings) bool { return s.Client.Pool.Backoff != defaults.Client.Pool.Backoff },
 			func(s *Settings) bool { return s.Client.Pool.Keep }},
 		{"cluster.link_sendbuf_limit", `cluster.version = "redis-7.2" or later: until then the kernel takes all`,
-			func(s *Settings) bool { return s.Cluster.LinkSendbufLimit != usual.Cluster.LinkSendbufLimit },
+			func(s *Settings) bool { return s.Cluster.LinkSendbufLimit != defaults.Cluster.LinkSendbufLimit },
 			func(s *Settings) bool { r, _, _ := gossip.Version(s.Cluster.Version); return r.LimitsLinkWrites }},
 		{"cluster.allow_pubsubshard_when_down", `cluster.version = "redis-7.0" or later`,
 			func(s *Settings) bool { return !s.Cluster.AllowPubsubshardWhenDown },
-			func(s *Settings) bool { return !s.Cluster.before("redis-7.0") }},
+			func(s *Settings) bool { return !s.Cluster.olderThan("redis-7.0") }},
 		{"cluster.version", "Redis or Valkey in cluster.kind",
-			func(s *Settings) bool { return s.Cluster.Version != usual.Cluster.Version },
-			func(s *Settings) bool { return s.Cluster.Members() == 0 }},
+			func(s *Settings) bool { return s.Cluster.Version != defaults.Cluster.Version },
+			func(s *Settings) bool { return s.Cluster.GridMembers() == 0 }},
 		{"node.io_threads_do_reads", "node.io_threads = 2 or more",
 			func(s *Settings) bool { return s.Node.IOThreadsDoReads },
 			func(s *Settings) bool { return s.Node.IOThreads > 1 }},
 		{"node.lfu_log_factor", "an LFU policy in node.maxmemory_policy",
-			func(s *Settings) bool { return s.Node.LFULogFactor != usual.Node.LFULogFactor }, usesLFU},
+			func(s *Settings) bool { return s.Node.LFULogFactor != defaults.Node.LFULogFactor }, usesLFU},
 		{"node.lfu_decay_time", "an LFU policy in node.maxmemory_policy",
-			func(s *Settings) bool { return s.Node.LFUDecayTime != usual.Node.LFUDecayTime }, usesLFU},
+			func(s *Settings) bool { return s.Node.LFUDecayTime != defaults.Node.LFUDecayTime }, usesLFU},
 		{"client.cache.tracking_table_max_keys", `client.cache.invalidate = "tracking"`,
-			func(s *Settings) bool { return s.Client.Cache.TrackingKeysMax != usual.Client.Cache.TrackingKeysMax },
+			func(s *Settings) bool { return s.Client.Cache.TrackingKeysMax != defaults.Client.Cache.TrackingKeysMax },
 			func(s *Settings) bool { return s.Client.Cache.Tracks() }},
 		{"node.slot_migration_max_failover_repl_bytes", `an event with tool = "atomic"`,
-			func(s *Settings) bool { return s.Node.SlotMaxFailoverRepl != usual.Node.SlotMaxFailoverRepl }, migratesAtomically},
+			func(s *Settings) bool { return s.Node.SlotMaxFailoverRepl != defaults.Node.SlotMaxFailoverRepl }, migratesAtomically},
 		{"node.cluster_slot_migration_handoff_max_lag_bytes", `an event with tool = "atomic"`,
-			func(s *Settings) bool { return s.Node.SlotHandoffMaxLag != usual.Node.SlotHandoffMaxLag }, migratesAtomically},
+			func(s *Settings) bool { return s.Node.SlotHandoffMaxLag != defaults.Node.SlotHandoffMaxLag }, migratesAtomically},
 		{"node.cluster_slot_migration_write_pause_timeout", `an event with tool = "atomic"`,
-			func(s *Settings) bool { return s.Node.SlotPauseTimeout != usual.Node.SlotPauseTimeout }, migratesAtomically},
+			func(s *Settings) bool { return s.Node.SlotPauseTimeout != defaults.Node.SlotPauseTimeout }, migratesAtomically},
 		{"cluster.sentinels", `cluster.kind = "sentinel"`,
-			func(s *Settings) bool { return s.Cluster.Sentinels != usual.Cluster.Sentinels },
+			func(s *Settings) bool { return s.Cluster.Sentinels != defaults.Cluster.Sentinels },
 			func(s *Settings) bool { return s.Cluster.Kind == KindSentinel }},
 		{"node.prefetch_batch_max_size", "node.costs.memory_access, the wait that prefetching saves",
-			func(s *Settings) bool { return s.Node.PrefetchBatchMax != usual.Node.PrefetchBatchMax },
+			func(s *Settings) bool { return s.Node.PrefetchBatchMax != defaults.Node.PrefetchBatchMax },
 			func(s *Settings) bool { return s.Node.Costs.MemoryAccess != nil && *s.Node.Costs.MemoryAccess > 0 }},
 		{"node.maxmemory_policy", "a limit in node.maxmemory",
 			func(s *Settings) bool { // with LFU, nodes count how often keys are used even so
 				p := s.Node.MaxmemoryPolicy
-				return p != usual.Node.MaxmemoryPolicy && !strings.HasSuffix(p, "-lfu")
+				return p != defaults.Node.MaxmemoryPolicy && !strings.HasSuffix(p, "-lfu")
 			},
 			func(s *Settings) bool { return s.Node.Maxmemory > 0 }},
 	} {
@@ -93,9 +93,9 @@ func migratesAtomically(s *Settings) bool {
 	return slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Tool.Atomic })
 }
 
-// mayGet reports whether a workload may send GET, the only command whose replies are cached. Workloads that do not
+// maySendGet reports whether a workload may send GET, the only command whose replies are cached. Workloads that do not
 // name their commands may.
-func mayGet(s *Settings) bool {
+func maySendGet(s *Settings) bool {
 	return slices.ContainsFunc(s.Workloads, func(w Workload) bool {
 		return len(w.commands()) == 0 || slices.ContainsFunc(w.commands(), func(name string) bool {
 			c, _ := wire.ParseCommand(name)

@@ -14,14 +14,14 @@ import (
 
 // recordings are the files that a scenario replays. Each is read once for all strategies.
 type recordings struct {
-	folder string // of the scenario, from which paths start
-	any    bool   // they may lie outside of it
-	fsys   fs.FS  // nil for the local file system
-	known  map[recordingName]*recordingFile
-	files  []*recordingFile // in the order in which they were read
+	dir           string // of the scenario, from which paths start
+	allowExternal bool   // they may lie outside of it
+	fsys          fs.FS  // nil for the local file system
+	cache         map[recordingKey]*recordingFile
+	files         []*recordingFile // in the order in which they were read
 }
 
-type recordingName struct {
+type recordingKey struct {
 	path     string
 	format   recording.Format
 	commands string // by which unknown ones are replaced
@@ -33,18 +33,18 @@ type recordingFile struct {
 }
 
 func newRecordings(scenario string, opts Options) *recordings {
-	return &recordings{folder: filepath.Dir(scenario), any: opts.AnyFile, fsys: opts.FS, known: map[recordingName]*recordingFile{}}
+	return &recordings{dir: filepath.Dir(scenario), allowExternal: opts.AllowExternalFiles, fsys: opts.FS, cache: map[recordingKey]*recordingFile{}}
 }
 
-// errOutside is about a recording that is not below the scenario's folder.
-var errOutside = errors.New("outside of the scenario's folder. Move it there, or allow it with --allow-external-files")
+// errExternalFile is about a recording that is not below the scenario's folder.
+var errExternalFile = errors.New("outside of the scenario's folder. Move it there, or allow it with --allow-external-files")
 
-// allows returns errOutside if a file may not be read, wherever links lead.
-func (r *recordings) allows(path string) error {
-	if r.any {
+// checkAllowed returns errExternalFile if a file may not be read, wherever links lead.
+func (r *recordings) checkAllowed(path string) error {
+	if r.allowExternal {
 		return nil
 	}
-	folder, err1 := filepath.EvalSymlinks(r.folder)
+	folder, err1 := filepath.EvalSymlinks(r.dir)
 	file, err2 := filepath.EvalSymlinks(path)
 	if err := cmp.Or(err1, err2); err != nil {
 		return err
@@ -55,7 +55,7 @@ func (r *recordings) allows(path string) error {
 		return err
 	}
 	if below, err := filepath.Rel(folder, file); err != nil || !filepath.IsLocal(below) {
-		return errOutside
+		return errExternalFile
 	}
 	return nil
 }
@@ -64,18 +64,18 @@ func (r *recordings) allows(path string) error {
 func (r *recordings) read(w *Workload) (*recording.Recording, error) {
 	path := filepath.FromSlash(w.File)
 	if !filepath.IsAbs(path) {
-		path = filepath.Join(r.folder, path)
+		path = filepath.Join(r.dir, path)
 	}
-	name := recordingName{path, w.Format, fmt.Sprint(w.Commands)}
-	f, known := r.known[name]
+	name := recordingKey{path, w.Format, fmt.Sprint(w.Commands)}
+	f, known := r.cache[name]
 	if !known {
 		f = new(recordingFile)
 		if r.fsys != nil {
 			f.Recording, f.err = recording.ReadFS(r.fsys, filepath.ToSlash(path), w.Format, w.Commands)
-		} else if f.err = r.allows(path); f.err == nil {
+		} else if f.err = r.checkAllowed(path); f.err == nil {
 			f.Recording, f.err = recording.Read(path, w.Format, w.Commands)
 		}
-		r.known[name] = f
+		r.cache[name] = f
 		r.files = append(r.files, f)
 	}
 	return f.Recording, f.err
@@ -97,10 +97,10 @@ func (r *recordings) hash(scenario []byte) string {
 func (b *binder) readRecording(t *value, w *Workload) {
 	b.require(t, "file", `"monitor.txt"`)
 	for _, name := range t.find("commands").table().keys {
-		b.refuse(!recording.IsValidSubstitute(w.Commands[name]), t.find("commands").get(name),
+		b.failIf(!recording.IsValidSubstitute(w.Commands[name]), t.find("commands").get(name),
 			`unknown command %q. Write "skip", or a command of: simulate list commands`, w.Commands[name])
 	}
-	if b.blamed(t) {
+	if b.hasErrors(t) {
 		return
 	}
 	var err error
@@ -114,7 +114,7 @@ func (b *binder) readRecording(t *value, w *Workload) {
 	case errors.As(err, &inFile):
 		b.errs = append(b.errs, Error{File: inFile.File, Line: inFile.Line, Msg: inFile.Msg})
 	case errors.Is(err, fs.ErrNotExist):
-		b.fail(t.at("file"), "%q does not exist in %s, the folder of the scenario", w.File, b.recordings.folder)
+		b.fail(t.at("file"), "%q does not exist in %s, the folder of the scenario", w.File, b.recordings.dir)
 	case err != nil:
 		b.fail(t.at("file"), "%v", err)
 	}

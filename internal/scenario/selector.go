@@ -11,8 +11,8 @@ import (
 	"hotslot/sim/slots"
 )
 
-// placeForms are the forms of places, with N for a number.
-var placeForms = map[string]fault.SelectorKind{
+// selectorForms are the forms of places, with N for a number.
+var selectorForms = map[string]fault.SelectorKind{
 	"all": fault.AtAll, "sentinels": fault.AtSentinels, "sentinel N": fault.AtSentinel,
 	"primary N": fault.AtPrimary, "primaries N to N": fault.AtPrimaries,
 	"replica N.N": fault.AtReplica, "replicas of primaries N to N": fault.AtReplicas,
@@ -26,11 +26,11 @@ var placeForms = map[string]fault.SelectorKind{
 
 var digits = regexp.MustCompile(`\b(0|[1-9]\d{0,8})\b`)
 
-// ParsePlace reads where something happens, such as "primary 0".
-func ParsePlace(text string) (fault.Selector, error) {
+// ParseSelector reads where something happens, such as "primary 0".
+func ParseSelector(text string) (fault.Selector, error) {
 	for _, role := range []string{"primary", "replica"} {
 		if key, is := strings.CutPrefix(text, role+" of key "); is {
-			return fault.Selector{Kind: placeForms[role+" of slot N"], I: int(slots.Of(key)), Key: key}, nil
+			return fault.Selector{Kind: selectorForms[role+" of slot N"], I: int(slots.Of(key)), Key: key}, nil
 		}
 	}
 	var numbers [2]int
@@ -39,7 +39,7 @@ func ParsePlace(text string) (fault.Selector, error) {
 	}
 	p := fault.Selector{I: numbers[0], J: numbers[1]}
 	form := digits.ReplaceAllString(text, "N")
-	kind, known := placeForms[form]
+	kind, known := selectorForms[form]
 	switch p.Kind = kind; {
 	case !known || strings.Contains(text, "N"):
 		return fault.Selector{}, fmt.Errorf(`unknown place %q. Examples: "primary 0", "primaries 0 to 9", `+
@@ -54,18 +54,18 @@ func ParsePlace(text string) (fault.Selector, error) {
 
 // placement reads the machines or zones of single nodes.
 func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
-	b.refuse(!isTable(v), v,
-		`%s is not a table. Write one such as { "primaries 0 to 2" = "zone 1" }`, schema.Kind(v.data))
+	b.failIf(!isTable(v), v,
+		`%s is not a table. Write one such as { "primaries 0 to 2" = "zone 1" }`, schema.Describe(v.data))
 	*all = nil
 	for _, nodes := range v.table().keys {
 		text, where, before := "", v.get(nodes), len(b.errs)
 		if b.bind(where, &text); len(b.errs) > before {
 			continue
 		}
-		who, err1 := ParsePlace(nodes)
-		at, err2 := ParsePlace(text)
+		who, err1 := ParseSelector(nodes)
+		at, err2 := ParseSelector(text)
 		switch {
-		case err1 != nil || !isFixed(who):
+		case err1 != nil || !isStatic(who):
 			b.fail(where,
 				`%q has no fixed place. Examples: "primary 0", "primaries 0 to 2", "replica 0.1", "added 0"`, nodes)
 		case err2 != nil || at.Kind != fault.AtMachine && at.Kind != fault.AtZone:
@@ -76,8 +76,8 @@ func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
 	}
 }
 
-// isFixed reports whether a place always has the same nodes.
-func isFixed(p fault.Selector) bool {
+// isStatic reports whether a place always has the same nodes.
+func isStatic(p fault.Selector) bool {
 	switch p.Kind {
 	case fault.AtPrimary, fault.AtPrimaries, fault.AtReplica, fault.AtReplicas, fault.AtAdded,
 		fault.AtAllAdded:
@@ -86,55 +86,55 @@ func isFixed(p fault.Selector) bool {
 	return false
 }
 
-// Lacks returns why a place does not exist at the start of a run; "" if it does, or if its node may join later.
-func (s *Settings) Lacks(p fault.Selector) string {
+// MissingTarget returns why a place does not exist at the start of a run; "" if it does, or if its node may join later.
+func (s *Settings) MissingTarget(p fault.Selector) string {
 	c := &s.Cluster
 	if c.Primaries < 1 {
 		return "" // the mistake is there, and has been noted
 	}
-	what, most, i, who := "", 0, p.I, "the cluster"
+	what, count, i, who := "", 0, p.I, "the cluster"
 	switch p.Kind {
 	case fault.AtPrimary:
-		what, most = "primary", c.Primaries
+		what, count = "primary", c.Primaries
 	case fault.AtPrimaries, fault.AtReplicas:
-		what, most, i = "primary", c.Primaries, p.J
+		what, count, i = "primary", c.Primaries, p.J
 	case fault.AtReplica:
-		if what, most = "primary", c.Primaries; p.I < c.Primaries {
-			what, most, i, who = "replica", c.Replicas.Of(p.I), p.J, fmt.Sprintf("primary %d", p.I)
+		if what, count = "primary", c.Primaries; p.I < c.Primaries {
+			what, count, i, who = "replica", c.Replicas.Of(p.I), p.J, fmt.Sprintf("primary %d", p.I)
 		}
 	case fault.AtMachine:
-		what, most = "machine", c.machines()
+		what, count = "machine", c.numMachines()
 	case fault.AtSentinel, fault.AtSentinels:
-		what, most = "sentinel", c.Watching()
+		what, count = "sentinel", c.NumSentinels()
 	case fault.AtClient:
-		what, most = "client", s.Client.Processes
+		what, count = "client", s.Client.Processes
 	case fault.AtProxy:
-		what, most = "proxy", s.Proxy.Pods
+		what, count = "proxy", s.Proxy.Pods
 	case fault.AtZone:
-		what, most = "zone", max(1, c.Zones)
+		what, count = "zone", max(1, c.Zones)
 	case fault.AtPrimaryOfSlot, fault.AtReplicaOfSlot:
-		what, most = "slot", slots.Count
+		what, count = "slot", slots.Count
 	}
 	switch {
-	case what == "" || i < most:
+	case what == "" || i < count:
 		return ""
-	case most == 0:
+	case count == 0:
 		return fmt.Sprintf("%s %d does not exist: %s has none", what, i, who)
 	}
-	return fmt.Sprintf("%s %d does not exist: %s has %d, counted from 0", what, i, who, most)
+	return fmt.Sprintf("%s %d does not exist: %s has %d, counted from 0", what, i, who, count)
 }
 
-// machines returns the number of machines, without those of nodes that join later.
-func (c *Cluster) machines() int {
+// numMachines returns the number of machines, without those of nodes that join later.
+func (c *Cluster) numMachines() int {
 	if c.Machines > 0 {
 		return c.Machines
 	}
-	return c.nodes()
+	return c.numNodes()
 }
 
-// nodes returns the number of nodes, without those that join later.
-func (c *Cluster) nodes() (n int) {
-	for i := range min(c.Primaries, primariesMax) {
+// numNodes returns the number of nodes, without those that join later.
+func (c *Cluster) numNodes() (n int) {
+	for i := range min(c.Primaries, maxPrimaries) {
 		n += 1 + c.Replicas.Of(i)
 	}
 	return n

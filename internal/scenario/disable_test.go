@@ -6,7 +6,7 @@ import (
 )
 
 // Whatever a file says, a strategy can do without it or say it in another way, though no patch can remove a key.
-func TestStrategiesSwitchOff(t *testing.T) {
+func TestStrategiesDisableFeatures(t *testing.T) {
 	const (
 		workload = "[workload.w]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 10\n"
 		open     = workload + "rate = \"1k/s\"\n"
@@ -56,7 +56,7 @@ func TestStrategiesSwitchOff(t *testing.T) {
 }
 
 // What belongs to a cache has no use in a file that says nothing of one.
-func TestCacheIsMissing(t *testing.T) {
+func TestCacheSettingsRequireEntries(t *testing.T) {
 	for _, setting := range []string{`ttl = "1s"`, "jitter = 0.1", `policy = "lru"`, "warm = true", `stale_for = "1s"`,
 		`invalidate = "tracking"`} {
 		const workload = "[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n"

@@ -49,13 +49,13 @@ func flashSale() string {
 // The recording of flash-sale.toml is what flashSale makes up; -rewrite writes it anew.
 func TestFlashSale(t *testing.T) { golden.File(t, "../../scenarios/flash-sale.csv", flashSale()) }
 
-const replaying = `[workload.sale]
+const replayScenario = `[workload.sale]
 kind = "recorded"
 file = "sale.csv"
 `
 
-// parseBeside reads a scenario in whose folder there is a recording.
-func parseBeside(t *testing.T, recorded, text string, opts Options) (*Scenario, error) {
+// parseWithRecording reads a scenario in whose folder there is a recording.
+func parseWithRecording(t *testing.T, recorded, text string, opts Options) (*Scenario, error) {
 	t.Helper()
 	folder := t.TempDir()
 	if err := os.WriteFile(filepath.Join(folder, "sale.csv"), []byte(recorded), 0o666); err != nil {
@@ -87,22 +87,22 @@ func TestRecorded(t *testing.T) {
 		{two + "3,fly,b\n", `commands = { fly = "run" }`,
 			`a.toml:4: workload.sale.commands.fly: unknown command "run". Write "skip"`},
 	} {
-		_, err := parseBeside(t, tt.recorded, replaying+tt.more, Options{})
+		_, err := parseWithRecording(t, tt.recorded, replayScenario+tt.more, Options{})
 		if (err == nil) != (tt.want == "") || err != nil && !strings.HasPrefix(err.Error(), tt.want) {
 			t.Errorf("%s: got %v, want %s", tt.more, err, tt.want)
 		}
 	}
-	if _, err := parseBeside(t, two, strings.ReplaceAll(replaying, "sale.csv", "sail.csv"), Options{}); err == nil ||
+	if _, err := parseWithRecording(t, two, strings.ReplaceAll(replayScenario, "sale.csv", "sail.csv"), Options{}); err == nil ||
 		!strings.HasPrefix(err.Error(), `a.toml:3: workload.sale.file: "sail.csv" does not exist in `) {
 		t.Errorf("a file that is not there: %v", err)
 	}
 }
 
 // Strategies share what was read, and what is in the file is in the scenario's hash.
-func TestRecordingIsPartOfTheScenario(t *testing.T) {
+func TestRecordingAffectsHash(t *testing.T) {
 	const one, other = "time,command,key\n1,get,a\n", "time,command,key\n1,get,b\n"
-	a, err1 := parseBeside(t, one, replaying+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
-	b, err2 := parseBeside(t, other, replaying+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
+	a, err1 := parseWithRecording(t, one, replayScenario+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
+	b, err2 := parseWithRecording(t, other, replayScenario+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
 	if err1 != nil || err2 != nil {
 		t.Fatal(err1, err2)
 	}
@@ -116,7 +116,7 @@ func TestRecordingIsPartOfTheScenario(t *testing.T) {
 }
 
 // A scenario reads recordings from its folder, whatever path or link it gives.
-func TestRecordingElsewhere(t *testing.T) {
+func TestExternalRecording(t *testing.T) {
 	const recorded = "time,command,key,size\n0,get,a,\n1,get,a,\n"
 	folder := t.TempDir()
 	inside := filepath.Join(folder, "inside")
@@ -131,12 +131,12 @@ func TestRecordingElsewhere(t *testing.T) {
 	}
 	for file, allowed := range map[string]bool{"own.csv": true, "../secret.csv": false, "link.csv": false,
 		filepath.Join(folder, "secret.csv"): false, filepath.Join(inside, "own.csv"): true} {
-		text := strings.Replace(replaying, "sale.csv", filepath.ToSlash(file), 1)
+		text := strings.Replace(replayScenario, "sale.csv", filepath.ToSlash(file), 1)
 		_, err := Parse(filepath.Join(inside, "a.toml"), []byte(text), Options{})
 		if allowed != (err == nil) || err != nil && !strings.Contains(err.Error(), "outside of the scenario's folder") {
 			t.Errorf("%s: %v", file, err)
 		}
-		if _, err := Parse(filepath.Join(inside, "a.toml"), []byte(text), Options{AnyFile: true}); err != nil {
+		if _, err := Parse(filepath.Join(inside, "a.toml"), []byte(text), Options{AllowExternalFiles: true}); err != nil {
 			t.Errorf("%s is allowed: %v", file, err)
 		}
 	}

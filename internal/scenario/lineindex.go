@@ -12,7 +12,7 @@ import (
 type lineIndex struct {
 	offsets  map[string]int // by path, in bytes
 	newlines []int          // offsets of all line ends
-	tooDeep  bool           // nested deeper than nestingMax
+	tooDeep  bool           // nested deeper than maxNesting
 }
 
 // line returns the line of an offset, from 1.
@@ -26,13 +26,13 @@ func isNameByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '_'
 }
 
-// nestingMax limits the depth of lists and inline tables and the parts of a key: far more than a scenario needs, and
+// maxNesting limits the depth of lists and inline tables and the parts of a key: far more than a scenario needs, and
 // few enough for the parsers, which recurse.
-const nestingMax = 64
+const maxNesting = 64
 
 // indexLines finds the keys of a TOML text. It checks nothing, and ends on any text.
 func indexLines(text string) *lineIndex {
-	s := scanner{text: text, offsets: map[string]int{}, last: map[string]int{}}
+	s := scanner{text: text, offsets: map[string]int{}, lastIndex: map[string]int{}}
 	s.document()
 	index := &lineIndex{offsets: s.offsets, tooDeep: s.tooDeep}
 	for i := range len(text) {
@@ -45,35 +45,35 @@ func indexLines(text string) *lineIndex {
 
 // A scanner walks over a TOML text and notes where keys stand.
 type scanner struct {
-	text    string
-	pos     int
-	offsets map[string]int
-	last    map[string]int // of an array of tables: its last index
-	depth   int            // of the value that is scanned
-	tooDeep bool
+	text      string
+	pos       int
+	offsets   map[string]int
+	lastIndex map[string]int // of an array of tables: its last index
+	depth     int            // of the value that is scanned
+	tooDeep   bool
 }
 
 // document scans table headers and the keys below them.
 func (s *scanner) document() {
 	table := ""
-	for s.blank(true); s.pos < len(s.text); s.blank(true) {
+	for s.skipSpace(true); s.pos < len(s.text); s.skipSpace(true) {
 		start := s.pos
 		switch {
 		case s.accept("[["):
 			table = s.header(start)
-			n, more := s.last[table]
+			n, more := s.lastIndex[table]
 			if more {
 				n++
 			}
-			s.last[table] = n
+			s.lastIndex[table] = n
 			table = elementPath(table, n)
-			s.note(table, start)
+			s.record(table, start)
 			s.accept("]]")
 		case s.accept("["):
-			table = s.inArrays(s.header(start))
+			table = s.resolveArray(s.header(start))
 			s.accept("]")
 		default:
-			s.pair(table)
+			s.keyValue(table)
 		}
 		if s.pos == start { // not TOML
 			s.pos++
@@ -85,28 +85,28 @@ func (s *scanner) document() {
 func (s *scanner) header(start int) string {
 	path := ""
 	for _, key := range s.key() {
-		path = joinPath(s.inArrays(path), key)
-		s.note(path, start)
+		path = joinPath(s.resolveArray(path), key)
+		s.record(path, start)
 	}
 	return path
 }
 
-// inArrays returns the path with the last index appended where it is an array of tables.
-func (s *scanner) inArrays(path string) string {
-	if n, is := s.last[path]; is {
+// resolveArray returns the path with the last index appended where it is an array of tables.
+func (s *scanner) resolveArray(path string) string {
+	if n, is := s.lastIndex[path]; is {
 		return elementPath(path, n)
 	}
 	return path
 }
 
-// pair scans key = value.
-func (s *scanner) pair(path string) {
+// keyValue scans key = value.
+func (s *scanner) keyValue(path string) {
 	start := s.pos
 	for _, key := range s.key() {
 		path = joinPath(path, key)
-		s.note(path, start)
+		s.record(path, start)
 	}
-	s.blank(false)
+	s.skipSpace(false)
 	if s.accept("=") {
 		s.value(path)
 	}
@@ -114,24 +114,24 @@ func (s *scanner) pair(path string) {
 
 // value scans a value, in which there may be more keys.
 func (s *scanner) value(path string) {
-	s.blank(false)
+	s.skipSpace(false)
 	s.depth++
 	defer func() { s.depth-- }()
 	switch {
-	case s.depth > nestingMax:
-		s.giveUp()
+	case s.depth > maxNesting:
+		s.abortTooDeep()
 	case s.accept("["):
 		s.elements("]", func(i int) {
 			element := elementPath(path, i)
-			s.note(element, s.pos)
+			s.record(element, s.pos)
 			s.value(element)
 		})
 	case s.accept("{"):
-		s.elements("}", func(int) { s.pair(path) })
+		s.elements("}", func(int) { s.keyValue(path) })
 	case strings.HasPrefix(s.text[s.pos:], `"""`), strings.HasPrefix(s.text[s.pos:], "'''"):
-		s.longString()
+		s.multilineString()
 	case strings.HasPrefix(s.text[s.pos:], `"`), strings.HasPrefix(s.text[s.pos:], "'"):
-		s.shortString()
+		s.singleLineString()
 	default:
 		for s.pos < len(s.text) && !strings.ContainsRune(",]}#\n", rune(s.text[s.pos])) {
 			s.pos++
@@ -142,13 +142,13 @@ func (s *scanner) value(path string) {
 // elements scans what stands between commas, up to the closing bracket.
 func (s *scanner) elements(closing string, element func(i int)) {
 	for i := 0; s.pos < len(s.text); i++ {
-		s.blank(true)
+		s.skipSpace(true)
 		if s.accept(closing) {
 			return
 		}
 		start := s.pos
 		element(i)
-		s.blank(true)
+		s.skipSpace(true)
 		s.accept(",")
 		if s.pos == start { // not TOML
 			return
@@ -160,35 +160,35 @@ func (s *scanner) elements(closing string, element func(i int)) {
 func (s *scanner) key() []string {
 	var parts []string
 	for {
-		s.blank(false)
+		s.skipSpace(false)
 		start := s.pos
 		if s.pos < len(s.text) && (s.text[s.pos] == '"' || s.text[s.pos] == '\'') {
-			parts = append(parts, s.shortString())
+			parts = append(parts, s.singleLineString())
 		} else {
 			for s.pos < len(s.text) && isNameByte(s.text[s.pos]) {
 				s.pos++
 			}
 			parts = append(parts, s.text[start:s.pos])
 		}
-		s.blank(false)
+		s.skipSpace(false)
 		if !s.accept(".") {
 			return parts
 		}
-		if len(parts) == nestingMax {
-			s.giveUp()
+		if len(parts) == maxNesting {
+			s.abortTooDeep()
 			return parts
 		}
 	}
 }
 
-// giveUp ends the scan of a text that is nested too deeply.
-func (s *scanner) giveUp() {
+// abortTooDeep ends the scan of a text that is nested too deeply.
+func (s *scanner) abortTooDeep() {
 	s.tooDeep = true
 	s.pos = len(s.text)
 }
 
-// shortString scans a string of one line and returns its content.
-func (s *scanner) shortString() string {
+// singleLineString scans a string of one line and returns its content.
+func (s *scanner) singleLineString() string {
 	start, quote := s.pos, s.text[s.pos]
 	for s.pos++; s.pos < len(s.text) && s.text[s.pos] != '\n'; s.pos++ {
 		if s.text[s.pos] == '\\' && quote == '"' {
@@ -210,8 +210,8 @@ func (s *scanner) shortString() string {
 	return raw
 }
 
-// longString scans a string of several lines. It may end in up to two quotes of its own before the closing three.
-func (s *scanner) longString() {
+// multilineString scans a string of several lines. It may end in up to two quotes of its own before the closing three.
+func (s *scanner) multilineString() {
 	quotes := s.text[s.pos : s.pos+3]
 	for s.pos += 3; s.pos < len(s.text); s.pos++ {
 		if s.text[s.pos] == '\\' && quotes == `"""` {
@@ -225,8 +225,8 @@ func (s *scanner) longString() {
 	s.pos = len(s.text)
 }
 
-// blank skips spaces, and comments and line ends where there may be any.
-func (s *scanner) blank(lines bool) {
+// skipSpace skips spaces, and comments and line ends where there may be any.
+func (s *scanner) skipSpace(lines bool) {
 	for ; s.pos < len(s.text); s.pos++ {
 		switch c := s.text[s.pos]; {
 		case c == ' ' || c == '\t':
@@ -250,8 +250,8 @@ func (s *scanner) accept(token string) bool {
 	return true
 }
 
-// note remembers where a path was first seen.
-func (s *scanner) note(path string, offset int) {
+// record remembers where a path was first seen.
+func (s *scanner) record(path string, offset int) {
 	if _, seen := s.offsets[path]; !seen {
 		s.offsets[path] = offset
 	}
