@@ -44,7 +44,7 @@ func AdviceMarkdown(w io.Writer, a *result.Advice) error {
 func ruledOut(a *result.Advice) (s section) {
 	label := "RULED OUT"
 	for _, r := range a.RuledOut {
-		s.lines, label = append(s.lines, line{label, text.List(r.Mitigations) + ": " + r.Why + "."}), ""
+		s.lines, label = append(s.lines, line{label, text.List(r.Mitigations) + ": " + r.Reason + "."}), ""
 	}
 	return s
 }

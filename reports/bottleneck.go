@@ -23,8 +23,8 @@ func describeBottleneck(s *result.Strategy) string {
 	} else if b.ToS > 0 {
 		cpu += fmt.Sprintf(" from %s to %s", text.Micros.Short(b.FromS*1e6), text.Micros.Short(b.ToS*1e6))
 	}
-	if b.Others > 0 && b.Kind != result.ByAllNodes {
-		cpu += ", along with " + text.Plural(float64(b.Others), "other primary")
+	if b.OtherNodes > 0 && b.Kind != result.ByAllNodes {
+		cpu += ", along with " + text.Plural(float64(b.OtherNodes), "other primary")
 	}
 	onKey := "" // names the key of a slow command
 	if b.Key != "" {
@@ -74,9 +74,9 @@ func describeBottleneck(s *result.Strategy) string {
 			return fmt.Sprintf("The clients are at %s CPU: add client processes.", share(b.Utilization))
 		}
 	}
-	if b.Others > 0 {
+	if b.OtherNodes > 0 {
 		return fmt.Sprintf("%s. This also affects %s.", text.Capitalize(describeResource(b)),
-			text.Plural(float64(b.Others), "other node"))
+			text.Plural(float64(b.OtherNodes), "other node"))
 	}
 	return text.Capitalize(describeResource(b)) + "."
 }
@@ -91,10 +91,10 @@ func describeBlocking(s *result.Strategy) string {
 	}
 	nodes, activity := b.Node, b.Command
 	switch {
-	case b.Others > 0 && b.Others == primaries-1:
+	case b.OtherNodes > 0 && b.OtherNodes == primaries-1:
 		nodes = "each primary"
-	case b.Others > 0:
-		nodes = fmt.Sprintf("%d of %d primaries", b.Others+1, primaries)
+	case b.OtherNodes > 0:
+		nodes = fmt.Sprintf("%d of %d primaries", b.OtherNodes+1, primaries)
 	}
 	switch b.Kind {
 	case result.ByFork:
@@ -159,7 +159,7 @@ func describeResource(b *result.Bottleneck) string {
 func remainingBottleneck(s, ref *result.Strategy) string {
 	b, was := &s.Diagnosis.Bottleneck, &ref.Diagnosis.Bottleneck
 	for _, m := range s.Migrations {
-		if m.Done < m.Seeds {
+		if m.SeedsCompleted < m.Seeds {
 			return "the slot migration did not finish"
 		}
 	}

@@ -25,7 +25,7 @@ func explainLimit(c *result.StrategyCapacity) string {
 		return "Higher loads are too large to simulate"
 	case s == nil:
 		return ""
-	case t != nil && t.Verdict == result.Inconclusive && t.Why != result.WhyLowerBound:
+	case t != nil && t.Verdict == result.Inconclusive && t.Reason != result.ReasonLowerBound:
 		return "The result varies by seed, with a mean of " + formatValue(*t)
 	case t != nil && metricOf(*t) == "memory.needed":
 		return fmt.Sprintf("The fullest primary needs %.1f%% of maxmemory", 100*s.Cost.MemoryNeeded)

@@ -19,7 +19,7 @@ func ExplainChanges(c *result.Changes) {
 		worse := slices.ContainsFunc(s.Metrics, func(m result.MetricChange) bool { return m.Verdict == result.IsWorse })
 		if worse && s.After != nil {
 			if is := describeCause(s.After); is != describeCause(s.Before) {
-				s.Why = is
+				s.Reason = is
 			}
 		}
 	}
@@ -44,8 +44,8 @@ func changesSubtitle(c *result.Changes) string {
 	if c.Before.Hash == c.After.Hash {
 		what = "scenario unchanged"
 	}
-	if c.Before.SimulatedBy != c.After.SimulatedBy {
-		what += fmt.Sprintf(" · hotslot version changed from %s to %s, which may affect the results", c.Before.SimulatedBy, c.After.SimulatedBy)
+	if c.Before.SimulatorVersion != c.After.SimulatorVersion {
+		what += fmt.Sprintf(" · hotslot version changed from %s to %s, which may affect the results", c.Before.SimulatorVersion, c.After.SimulatorVersion)
 	}
 	return fmt.Sprintf("%s · %s · tolerance: %s", c.After.File, what, text.Percent(c.Tolerance))
 }
@@ -74,7 +74,7 @@ func changesSections(c *result.Changes) []section {
 				t.Add(s.Name, m.Metric, formatMean(m.Metric, m.Unit, m.Before), formatMean(m.Metric, m.Unit, m.After), formatChange(&m), changeLabel(&m))
 			}
 		}
-		if len(t.Rows) > rows || len(s.NewFindings)+len(s.GoneFindings) > 0 {
+		if len(t.Rows) > rows || len(s.NewFindings)+len(s.ResolvedFindings) > 0 {
 			different = append(different, s.Name)
 		}
 		if was, is := s.Offered[0], s.Offered[1]; was > 0 && is > 0 && math.Abs(is-was) > loadTolerance*max(is, was) {
@@ -82,10 +82,10 @@ func changesSections(c *result.Changes) []section {
 				s.Name, text.Rate.Short(was), text.Rate.Short(is))})
 		}
 		verdict.lines = append(verdict.lines, labelFindings("NEW", s.Name, s.NewFindings)...)
-		if s.Why != "" {
-			verdict.lines = append(verdict.lines, line{"CAUSE", s.Name + ": " + s.Why})
+		if s.Reason != "" {
+			verdict.lines = append(verdict.lines, line{"CAUSE", s.Name + ": " + s.Reason})
 		}
-		verdict.lines = append(verdict.lines, labelFindings("RESOLVED", s.Name, s.GoneFindings)...)
+		verdict.lines = append(verdict.lines, labelFindings("RESOLVED", s.Name, s.ResolvedFindings)...)
 	}
 	msg := "No differences"
 	if len(c.Added)+len(c.Removed) > 0 {
@@ -154,7 +154,7 @@ func changeLabel(m *result.MetricChange) string {
 		return "within noise"
 	case m.Verdict == result.FollowsOfferedLoad:
 		return "follows offered load"
-	case m.Verdict == result.IsWorse && m.Allowed:
+	case m.Verdict == result.IsWorse && m.WithinTolerance:
 		return "worse, within tolerance"
 	}
 	return string(m.Verdict)

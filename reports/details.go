@@ -47,7 +47,7 @@ func breakdown(r *result.Result) section {
 			breakdown result.Breakdown
 		}{{"successful", st.Breakdown.All}, {"slowest 1%", st.Breakdown.Slowest}} {
 			b := x.breakdown
-			parts := []float64{b.Client, b.Network, b.ServerWait, b.Execution, b.Redirect, b.Proxy}
+			parts := []float64{b.Client, b.Network, b.Queue, b.Execution, b.Redirect, b.Proxy}
 			whole := 0.0
 			for _, p := range parts {
 				whole += p
@@ -92,8 +92,8 @@ func slotProblems(r *result.Result) section {
 	var all messageGroups
 	for _, s := range r.Strategies {
 		for _, m := range s.Migrations {
-			if m.Why != "" {
-				all.add(s.Name, fmt.Sprintf("%s did not finish: %s", m.Event, m.Why))
+			if m.FailureReason != "" {
+				all.add(s.Name, fmt.Sprintf("%s did not finish: %s", m.Event, m.FailureReason))
 			}
 		}
 		for _, u := range s.Uncovered {
@@ -104,9 +104,9 @@ func slotProblems(r *result.Result) section {
 			all.add(s.Name, fmt.Sprintf("%s unavailable from %s until the end of the run", which, text.Micros.Short(u.Since*1e6)))
 		}
 		for _, a := range s.MisplacedKeys {
-			where := map[string]string{"missing": "lost", "doubled": "on two primaries"}[string(a.Where)]
+			where := map[result.Misplacement]string{result.Missing: "lost", result.Duplicated: "on two primaries"}[a.Kind]
 			all.add(s.Name, fmt.Sprintf("%s %s: %s", text.Plural(float64(a.Keys), "key"),
-				cmp.Or(where, "on a primary that does not own the slot"), a.Why))
+				cmp.Or(where, "on a primary that does not own the slot"), a.Reason))
 		}
 	}
 	return all.section("slots and keys", r)
@@ -151,7 +151,7 @@ func failovers(r *result.Result) section {
 			continue
 		}
 		row := []string{st.Name}
-		for _, m := range []result.Mean{c.PFAIL, c.FAIL, c.Election, c.Won, c.Owner, c.OK} {
+		for _, m := range []result.Mean{c.PFAIL, c.FAIL, c.Election, c.Promoted, c.Converged, c.Recovered} {
 			switch m.N {
 			case 0:
 				row = append(row, "never")
@@ -180,8 +180,8 @@ func migrations(r *result.Result) section {
 	for _, st := range r.Strategies {
 		for _, m := range st.Migrations {
 			slots := text.Exact(m.Slots)
-			if m.Slots.Mean < m.SlotsWanted.Mean {
-				slots += " of " + text.Exact(m.SlotsWanted)
+			if m.Slots.Mean < m.SlotsPlanned.Mean {
+				slots += " of " + text.Exact(m.SlotsPlanned)
 			}
 			s.table.Add(st.Name, m.Event, migrationDuration(m), slots, text.Exact(m.Keys), text.Bytes.Mean(m.Bytes),
 				text.Exact(m.RoundTrips), text.Micros.Mean(m.BlockSource), text.Micros.Mean(m.BlockTarget),

@@ -10,7 +10,7 @@ import (
 )
 
 // Events writes the events in results as JSON Lines. Each object has the keys seed,
-// strategy, t_us, node, kind and about, followed by reason and event if they are set,
+// strategy, t_us, node, kind and peer, followed by reason and event if they are set,
 // and by any numeric fields of that kind of event. If there is more than one result,
 // each object starts with a file key.
 func Events(w io.Writer, results ...*result.Result) error {
@@ -48,7 +48,7 @@ func writeLine(b *bufio.Writer, file string, l *result.RunEvent) {
 	field("t_us", strconv.AppendInt(nil, l.Micros, 10))
 	text("node", l.Node)
 	text("kind", l.Kind)
-	text("about", l.About)
+	text("peer", l.Peer)
 	if l.Reason != "" {
 		text("reason", l.Reason)
 	}

@@ -36,11 +36,11 @@ func FailoverStory(r *result.Recording) Story {
 	for _, kind := range []string{"pfail", "fail", "election-won"} {
 		i := slices.IndexFunc(r.Events, func(e result.Event) bool {
 			return e.Kind == kind && slices.ContainsFunc(r.Events, func(p result.Event) bool {
-				return p.Kind == "pfail" && p.About == e.About && p.Micros <= e.Micros
+				return p.Kind == "pfail" && p.Peer == e.Peer && p.Micros <= e.Micros
 			})
 		})
 		if i >= 0 {
-			f.failed = r.Events[i].About
+			f.failed = r.Events[i].Peer
 		}
 	}
 	if f.failed == "" {
@@ -67,7 +67,7 @@ func FailoverStory(r *result.Recording) Story {
 func (f *failoverBuilder) eventsOfKind(kind string) (all []*result.Event) {
 	for i := range f.Events {
 		if e := &f.Events[i]; e.Kind == kind && e.Micros >= f.start && e.Micros < f.end &&
-			(e.About == f.failed || e.About == "") {
+			(e.Peer == f.failed || e.Peer == "") {
 			all = append(all, e)
 		}
 	}
@@ -175,7 +175,7 @@ func (f *failoverBuilder) addDetection() {
 	e := fails[0]
 	for i := len(f.Packets) - 1; i >= 0; i-- { // find the report that completed the quorum
 		p := &f.Packets[i]
-		if p.About == f.failed && p.Flag == "PFAIL" && p.To == e.Node && p.Arrived <= float64(e.Micros)+1 &&
+		if p.Subject == f.failed && p.Flag == "PFAIL" && p.To == e.Node && p.Arrived <= float64(e.Micros)+1 &&
 			!strings.HasPrefix(p.From, "replica ") {
 
 			from, to := slices.Index(f.Actors, p.From), slices.Index(f.Actors, p.To)

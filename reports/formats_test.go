@@ -30,7 +30,7 @@ func TestCSV(t *testing.T) {
 func TestEvents(t *testing.T) {
 	r := &result.Result{Scenario: result.Scenario{File: "a.toml"}, Events: []result.RunEvent{{Seed: 1, Strategy: "one",
 		Micros: 5, Node: "primary 0", Kind: "kill", Event: "k", Numbers: []result.EventValue{{Name: "epoch", Value: 4}}}}}
-	const line = `"seed":1,"strategy":"one","t_us":5,"node":"primary 0","kind":"kill","about":"","event":"k",` +
+	const line = `"seed":1,"strategy":"one","t_us":5,"node":"primary 0","kind":"kill","peer":"","event":"k",` +
 		`"epoch":4}` + "\n"
 	var alone, several strings.Builder
 	if err := errors.Join(Events(&alone, r), Events(&several, r, &result.Result{})); err != nil {

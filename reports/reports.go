@@ -85,7 +85,7 @@ func partialWarning(r *result.Result) string {
 	if !r.Partial {
 		return ""
 	}
-	return fmt.Sprintf("PARTIAL RESULT: interrupted after %d of %s.", len(r.Seeds), text.Plural(float64(r.SeedsWanted),
+	return fmt.Sprintf("PARTIAL RESULT: interrupted after %d of %s.", len(r.Seeds), text.Plural(float64(r.SeedsRequested),
 		"seed"))
 }
 

@@ -74,14 +74,14 @@ const longWait = 100
 // must have at least one hop.
 func OperationStory(o *result.Operation) Story {
 	back := o.Hops[len(o.Hops)-1].Received
-	s := Story{Name: fmt.Sprintf("%s %s: %s", o.Command, text.Clean(o.Key), text.Micros.Number(back-o.Due)), Actors: []string{client}}
-	if wait := o.First - o.Due; wait > shortWait {
+	s := Story{Name: fmt.Sprintf("%s %s: %s", o.Command, text.Clean(o.Key), text.Micros.Number(back-o.Issued)), Actors: []string{client}}
+	if wait := o.FirstSent - o.Issued; wait > shortWait {
 		s.Steps = append(s.Steps, StoryStep{Title: fmt.Sprintf("The command waits %s in the client.", text.Micros.Number(wait)),
 			Text: "It is waiting for a connection or for the client's CPU.", At: []int{0}, Duration: wait})
 	}
-	if first := &o.Hops[0]; first.Sent > o.First {
-		s.Steps = append(s.Steps, StoryStep{Micros: o.First - o.Due, Title: "The client sends the command and gets no reply.",
-			Text: fmt.Sprintf("It retries after %s.", text.Micros.Number(first.Sent-o.First)), At: []int{0}})
+	if first := &o.Hops[0]; first.Sent > o.FirstSent {
+		s.Steps = append(s.Steps, StoryStep{Micros: o.FirstSent - o.Issued, Title: "The client sends the command and gets no reply.",
+			Text: fmt.Sprintf("It retries after %s.", text.Micros.Number(first.Sent-o.FirstSent)), At: []int{0}})
 	}
 	var rejections []string
 	for i := range o.Hops {
@@ -123,7 +123,7 @@ func describeWait(o *result.Operation, b *result.OtherWork) string {
 func (s *Story) addHop(o *result.Operation, i int) {
 	h := &o.Hops[i]
 	node := s.actorIndex(h.Node)
-	sent := StoryStep{Micros: h.Sent - o.Due, Arrows: []StoryArrow{{0, node, o.Command, h.Arrived - h.Sent}}}
+	sent := StoryStep{Micros: h.Sent - o.Issued, Arrows: []StoryArrow{{0, node, o.Command, h.Arrived - h.Sent}}}
 	switch {
 	case h.Asking:
 		sent.Arrows[0].Label = "ASKING, " + o.Command
@@ -135,8 +135,8 @@ func (s *Story) addHop(o *result.Operation, i int) {
 		sent.Title = fmt.Sprintf("The client sends %s %s to %s.", o.Command, text.Clean(o.Key), h.Node)
 		sent.Text = fmt.Sprintf("According to the client's slot map, this node serves slot %d.", o.Slot)
 	}
-	wait := h.Left - h.Arrived - h.Execution
-	waits := StoryStep{Micros: h.Arrived - o.Due, At: []int{node}, Duration: h.Left - h.Arrived,
+	wait := h.Replied - h.Arrived - h.Execution
+	waits := StoryStep{Micros: h.Arrived - o.Issued, At: []int{node}, Duration: h.Replied - h.Arrived,
 		Title: fmt.Sprintf("The main thread executes it in %s.", text.Micros.Number(h.Execution))}
 	if wait > shortWait {
 		waits.Title = fmt.Sprintf("It waits %s for the main thread, which executes it in %s.", text.Micros.Number(wait),
@@ -151,11 +151,11 @@ func (s *Story) addHop(o *result.Operation, i int) {
 	if h.Reply != "OK" {
 		waits.Title = fmt.Sprintf("It spends %s at the node but is not executed.", text.Micros.Number(waits.Duration))
 	}
-	reply := StoryStep{Micros: h.Left - o.Due, Arrows: []StoryArrow{{node, 0, h.Reply, h.Received - h.Left}}}
+	reply := StoryStep{Micros: h.Replied - o.Issued, Arrows: []StoryArrow{{node, 0, h.Reply, h.Received - h.Replied}}}
 	switch h.Reply {
 	case "OK":
 		reply.Arrows[0].Label = "reply" // the actual reply is usually a value, not "OK"
-		reply.Title = fmt.Sprintf("The reply arrives after a total of %s.", text.Micros.Number(h.Received-o.Due))
+		reply.Title = fmt.Sprintf("The reply arrives after a total of %s.", text.Micros.Number(h.Received-o.Issued))
 	case "MOVED":
 		s.actorIndex(h.Owner)
 		reply.Arrows[0].Label = fmt.Sprintf("MOVED %d", o.Slot)
@@ -176,7 +176,7 @@ func (s *Story) addHop(o *result.Operation, i int) {
 		reply.Title = h.Reply + ": the node rejects the command."
 		reply.Text = "The client retries."
 	}
-	if s.Steps = append(s.Steps, sent); h.Left > h.Arrived {
+	if s.Steps = append(s.Steps, sent); h.Replied > h.Arrived {
 		s.Steps = append(s.Steps, waits)
 	}
 	s.Steps = append(s.Steps, reply)

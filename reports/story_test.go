@@ -21,7 +21,7 @@ func TestDescribeWait(t *testing.T) {
 		{900, &result.OtherWork{Cause: "HGETALL of big", CauseMicros: 800}, "Other HGETALL calls on big took 800 µs of the wait."},
 	} {
 		o := result.Operation{Command: "HGETALL", Key: "big", Hops: []result.Hop{{Node: "primary 0", Execution: 1,
-			Left: test.waits + 1, Received: test.waits + 100, Reply: "OK", OtherWork: test.before}}}
+			Replied: test.waits + 1, Received: test.waits + 100, Reply: "OK", OtherWork: test.before}}}
 		if got := OperationStory(&o).Steps[1].Text; got != test.want {
 			t.Errorf("%+v: %q, want %q", test.before, got, test.want)
 		}

@@ -235,13 +235,13 @@ func migrationCells(s *result.Strategy) (took, p99 string) {
 // migrationDuration formats the duration of m. If m finished in only some seeds, it says
 // in how many.
 func migrationDuration(m result.Migration) string {
-	switch m.Done {
+	switch m.SeedsCompleted {
 	case 0:
 		return "not finished"
 	case m.Seeds:
 		return text.Micros.Mean(m.Duration)
 	}
-	return fmt.Sprintf("%s (%d of %d seeds)", text.Micros.Mean(m.Duration), m.Done, m.Seeds)
+	return fmt.Sprintf("%s (%d of %d seeds)", text.Micros.Mean(m.Duration), m.SeedsCompleted, m.Seeds)
 }
 
 // coveredMetrics lists the prefixes of metrics that the report already shows, so that

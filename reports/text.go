@@ -85,7 +85,7 @@ func (p *printer) header(r *result.Result) {
 	if r.Partial {
 		p.WriteString("\n" + p.style.paint("31", partialWarning(r)) + "\n")
 	}
-	if about := strings.TrimSpace(r.Scenario.About); p.style.Details && about != "" {
+	if about := strings.TrimSpace(r.Scenario.Description); p.style.Details && about != "" {
 		for paragraph := range strings.SplitSeq(about, "\n\n") {
 			p.WriteString("\n" + strings.Join(text.Wrap(text.Clean(paragraph), p.style.Width), "\n") + "\n")
 		}

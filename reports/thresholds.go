@@ -120,8 +120,8 @@ func formatValue(t result.Threshold) string {
 // thresholds, it gives the strategy's bottleneck if there is one. Otherwise it says how
 // far the value is from the limit.
 func failureReason(r *result.Result, t result.Threshold) string {
-	if t.Verdict != result.Fail || t.Why != "" {
-		return t.Why
+	if t.Verdict != result.Fail || t.Reason != "" {
+		return t.Reason
 	}
 	for _, bad := range []struct{ op, metrics string }{
 		{"<",

@@ -21,7 +21,7 @@ var outcomeLabels = []struct {
 	label   string
 }{
 	{result.LosesData, "LOSES DATA"}, {result.Helps, "HELPS"}, {result.Better, "BETTER"}, {result.Similar, "SIMILAR"},
-	{result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.OtherFault, "NOT COMPARABLE"},
+	{result.NoHelp, "NO HELP"}, {result.Worse, "WORSE"}, {result.NotComparable, "NOT COMPARABLE"},
 }
 
 // verdict returns the lines at the top of a report. For each offered load, it describes
@@ -51,7 +51,7 @@ func verdict(r *result.Result) (lines []line) {
 				lines = append(lines, line{label, msg})
 			}
 		}
-		if slices.ContainsFunc(g, func(s *result.Strategy) bool { return s.Diagnosis.Outcome == result.OtherFault }) {
+		if slices.ContainsFunc(g, func(s *result.Strategy) bool { return s.Diagnosis.Outcome == result.NotComparable }) {
 			lines = append(lines, line{"", "The injected fault or the measurement window is not the same as in " + ref.Name + "."})
 		}
 	}
@@ -197,7 +197,7 @@ func topErrorClause(s *result.Strategy) string {
 // workloads in which most operations fail.
 func describeFailures(s *result.Strategy) string {
 	msg := text.Percent(s.Errors.Rate) + " of operations fail"
-	if names := s.Diagnosis.Failing; len(names) > 0 && s.Errors.Rate < minNotableShare {
+	if names := s.Diagnosis.FailingWorkloads; len(names) > 0 && s.Errors.Rate < minNotableShare {
 		msg += " (including most of those in " + text.List(names) + ")"
 	}
 	return msg
@@ -207,7 +207,7 @@ func describeFailures(s *result.Strategy) string {
 // two.
 func violatedSLOs(s *result.Strategy) string {
 	const maxListed = 2
-	all := s.Diagnosis.Missed
+	all := s.Diagnosis.MissedSLOs
 	if len(all) > maxListed {
 		return text.Plural(float64(len(all)), "SLO")
 	}
@@ -356,7 +356,7 @@ func keyMetric(s, ref *result.Strategy) string {
 		if p := ref.Diagnosis.Problems; len(p) > 0 && (p[0] == result.NearLimit || p[0] == result.MissesLimits) {
 			return "P99 " + formatLatency(s.Latency.P99.Mean)
 		}
-	case result.OtherFault:
+	case result.NotComparable:
 		if !s.Diagnosis.Severe() {
 			return "P99 " + formatLatency(s.Latency.P99.Mean)
 		}

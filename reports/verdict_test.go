@@ -42,13 +42,13 @@ func TestDescribeCause(t *testing.T) {
 		bottleneck result.Bottleneck
 		want       string
 	}{
-		{result.Bottleneck{Kind: result.ByNode, Node: "primary 0", Utilization: 1, Others: 2},
+		{result.Bottleneck{Kind: result.ByNode, Node: "primary 0", Utilization: 1, OtherNodes: 2},
 			"Primary 0 is at 100% CPU, along with 2 other primaries."},
 		{result.Bottleneck{Kind: result.ByBurst, Node: "primary 0", Utilization: 1, FromS: 1, ToS: 2, Workload: "nightly"},
 			"Primary 0 is at 100% CPU from 1 s to 2 s, during a burst from workload nightly."},
-		{result.Bottleneck{Kind: result.ByFork, Node: "primary 0", LongestUs: 482_000, Others: 1},
+		{result.Bottleneck{Kind: result.ByFork, Node: "primary 0", LongestUs: 482_000, OtherNodes: 1},
 			"Forking for a snapshot blocks each primary for up to 482 ms, which delays all other commands."},
-		{result.Bottleneck{Kind: result.ByFault, Text: "primary 0 is down", Others: 1},
+		{result.Bottleneck{Kind: result.ByFault, Text: "primary 0 is down", OtherNodes: 1},
 			"Primary 0 is down. This also affects 1 other node."},
 	} {
 		if got := describeCause(&result.Strategy{Diagnosis: result.Diagnosis{Bottleneck: tt.bottleneck}, Nodes: two}); got != tt.want {
@@ -109,7 +109,7 @@ func TestSameBurst(t *testing.T) {
 // A strategy that only improved is not listed as a regression.
 func TestRegressionList(t *testing.T) {
 	c := &result.Changes{Verdict: result.Fail, Strategies: []result.StrategyChanges{
-		{Name: "quicker", Metrics: []result.MetricChange{{Metric: "p99", Unit: "us", Verdict: result.IsBetter, Allowed: true}}},
+		{Name: "quicker", Metrics: []result.MetricChange{{Metric: "p99", Unit: "us", Verdict: result.IsBetter, WithinTolerance: true}}},
 		{Name: "slower", Metrics: []result.MetricChange{{Metric: "p99", Unit: "us", Verdict: result.IsWorse}}},
 		{Name: "wider", NewFindings: []result.Finding{{Text: "a slot holds all keys"}}},
 	}}
@@ -153,7 +153,7 @@ func TestDurationChangeIsReported(t *testing.T) {
 // Reports on a data grid refer to members and threads instead of primaries.
 func TestDataGridTerms(t *testing.T) {
 	s := &result.Strategy{Members: 3, Diagnosis: result.Diagnosis{Bottleneck: result.Bottleneck{Kind: result.ByKey,
-		Node: "primary 11", Utilization: 1, Others: 1, CommandShare: 0.5, Key: "db:primary 1", Slot: -1}}}
+		Node: "primary 11", Utilization: 1, OtherNodes: 1, CommandShare: 0.5, Key: "db:primary 1", Slot: -1}}}
 	want := "Thread 3 of member 2 is at 100% CPU, along with 1 other thread: 50% of its commands are for one key, db:primary 1."
 	if got := describeCause(s); got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -186,7 +186,7 @@ func TestNeverInJUnit(t *testing.T) {
 // latency.
 func TestWorseWithSharedSLOViolation(t *testing.T) {
 	var ref result.Strategy
-	ref.Diagnosis = result.Diagnosis{Problems: []result.Problem{result.MissesLimits}, Missed: []string{"memory.max < 1MB"}}
+	ref.Diagnosis = result.Diagnosis{Problems: []result.Problem{result.MissesLimits}, MissedSLOs: []string{"memory.max < 1MB"}}
 	s := ref
 	s.Diagnosis.Outcome, s.Latency.P99 = result.Worse, result.One(950)
 	if got, want := explainOutcome(&s, &ref), "P99 950 µs, and still violates memory.max < 1MB"; got != want {

@@ -1,7 +1,7 @@
 package result
 
 // CapacitySchema identifies the JSON format of a [Capacity].
-const CapacitySchema = "hotslot.capacity/1"
+const CapacitySchema = "hotslot.capacity/2"
 
 // A Capacity is the result of a capacity search: the highest load at which each
 // strategy meets its limits. If Vary is set, it instead holds the smallest value of
@@ -10,19 +10,19 @@ type Capacity struct {
 	Schema        string             `json:"schema"`
 	Scenario      Scenario           `json:"scenario"`
 	Model         Model              `json:"model"`
-	Limits        []string           `json:"keep"` // the limits, as threshold expressions
+	Limits        []string           `json:"slo"` // the limits, as threshold expressions
 	Strategies    []StrategyCapacity `json:"strategies"`
-	Load          float64            `json:"load,omitzero"`     // multiple of the scenario's offered load
-	Vary          string             `json:"vary,omitzero"`     // path of the setting that was varied
-	From          int                `json:"from,omitzero"`     // smallest allowed value of Vary
-	To            int                `json:"to,omitzero"`       // largest allowed value of Vary
-	Killed        string             `json:"lost,omitzero"`     // nodes killed before measuring, such as "busiest primary"
-	Currency      string             `json:"currency,omitzero"` // empty if the scenario has no prices
-	Sampled       bool               `json:"sampled,omitzero"`  // some workload simulated only a sample of its keys
-	Runs          int                `json:"runs"`              // number of runs that the search used
-	Partial       bool               `json:"partial"`           // interrupted, so the intervals are wider than usual
-	RunCommand    string             `json:"shown,omitzero"`    // command that runs a strategy at its highest load; may be empty
-	AdviseCommand string             `json:"advised,omitzero"`  // command that looks for mitigations if no value of Vary is enough; may be empty
+	Load          float64            `json:"load_factor,omitzero"`    // multiple of the scenario's offered load
+	Vary          string             `json:"vary,omitzero"`           // path of the setting that was varied
+	From          int                `json:"from,omitzero"`           // smallest allowed value of Vary
+	To            int                `json:"to,omitzero"`             // largest allowed value of Vary
+	Killed        string             `json:"killed_nodes,omitzero"`   // nodes killed before measuring, such as "busiest primary"
+	Currency      string             `json:"currency,omitzero"`       // empty if the scenario has no prices
+	Sampled       bool               `json:"sampled,omitzero"`        // some workload simulated only a sample of its keys
+	Runs          int                `json:"runs"`                    // number of runs that the search used
+	Partial       bool               `json:"partial"`                 // interrupted, so the intervals are wider than usual
+	RunCommand    string             `json:"run_command,omitzero"`    // command that runs a strategy at its highest load; may be empty
+	AdviseCommand string             `json:"advise_command,omitzero"` // command that looks for mitigations if no value of Vary is enough; may be empty
 }
 
 // A StrategyCapacity is the capacity of one strategy.
@@ -31,16 +31,16 @@ type StrategyCapacity struct {
 	// Factor brackets the capacity, as multiples of the scenario's load. All limits hold
 	// at Factor[0], and one fails at Factor[1]. Factor[0] is 0 if no load passed, and
 	// Factor[1] is unknown if no load failed.
-	Factor        [2]Number     `json:"factor"`
-	Rate          [2]Number     `json:"rate"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
-	Limit         CapacityLimit `json:"limit"`
-	Curve         []LoadPoint   `json:"curve"`                  // sorted by load or value; points added only for plotting come from one short run
-	RequiredValue int           `json:"needs,omitzero"`         // with Vary, the smallest sufficient value; 0 if there is none
-	Outage        float64       `json:"outage_s,omitzero"`      // with Lost, the longest time that a slot had no primary, at the highest load
-	Memory        float64       `json:"memory_needed,omitzero"` // share of maxmemory that the fullest primary needs
+	Factor        [2]Number     `json:"load_factor"`
+	Rate          [2]Number     `json:"ops_per_s"` // throughput at Factor[0] and offered load at Factor[1], in ops/s
+	Limit         CapacityLimit `json:"bottleneck"`
+	Curve         []LoadPoint   `json:"curve"`                   // sorted by load or value; points added only for plotting come from one short run
+	RequiredValue int           `json:"required_value,omitzero"` // with Vary, the smallest sufficient value; 0 if there is none
+	Outage        float64       `json:"outage_s,omitzero"`       // with Killed, the longest time that a slot had no primary, at the highest load
+	Memory        float64       `json:"memory_needed,omitzero"`  // share of maxmemory that the fullest primary needs
 	Cost          CapacityCost  `json:"cost"`
 
-	Limits   []string `json:"keep,omitempty"`        // the limits that apply to this strategy, as written
+	Limits   []string `json:"slo,omitempty"`         // the limits that apply to this strategy, as written
 	P99Limit float64  `json:"p99_limit_us,omitzero"` // its strictest limit on the overall P99, or 0 for none
 }
 
@@ -50,7 +50,7 @@ func (c *StrategyCapacity) NoLoadPasses() bool { return c.Factor[0] == 0 }
 // A CapacityLimit describes the first bottleneck: what fails just above the highest load, or
 // at the largest value if none is enough.
 type CapacityLimit struct {
-	Metric string `json:"metric"` // the limit that fails, as a threshold expression
+	Metric string `json:"expr"` // the limit that fails, as a threshold expression
 	Node   string `json:"node,omitzero"`
 	Slot   int    `json:"slot"` // -1 if no slot stands out
 	Key    string `json:"key,omitzero"`
@@ -63,10 +63,10 @@ type CapacityLimit struct {
 
 // A LoadPoint is the outcome at one load that the search tried.
 type LoadPoint struct {
-	Factor         float64 `json:"factor"`
-	Value          int     `json:"value,omitzero"`   // with Vary, the value of the setting
-	Offered        float64 `json:"offered,omitzero"` // operations per second that open-loop workloads send
-	Rate           float64 `json:"rate"`             // successful operations per second
+	Factor         float64 `json:"load_factor"`
+	Value          int     `json:"value,omitzero"`        // with Vary, the value of the setting
+	Offered        float64 `json:"offered_load,omitzero"` // operations per second that open-loop workloads send
+	Rate           float64 `json:"throughput"`            // successful operations per second
 	P99            Number  `json:"p99_us"`
 	UtilizationMax float64 `json:"utilization_max"` // utilization of the busiest resource
 	Verdict        Verdict `json:"verdict"`

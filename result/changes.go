@@ -3,7 +3,7 @@ package result
 import "slices"
 
 // ChangesSchema identifies the JSON format of [Changes].
-const ChangesSchema = "hotslot.compare/1"
+const ChangesSchema = "hotslot.compare/2"
 
 // Changes holds the differences between two results. The simulation is deterministic,
 // so every difference comes from a change in the scenario, the seeds or the simulator.
@@ -11,8 +11,8 @@ type Changes struct {
 	Schema     string            `json:"schema"`
 	Before     Scenario          `json:"before"`
 	After      Scenario          `json:"after"`
-	Tolerance  float64           `json:"worse_allowed"` // tolerated regression, such as 0.05 for 5%
-	Duration   [2]float64        `json:"duration_s"`    // measured time of each run, before and after
+	Tolerance  float64           `json:"tolerance"`  // tolerated regression, such as 0.05 for 5%
+	Duration   [2]float64        `json:"duration_s"` // measured time of each run, before and after
 	Warmup     [2]float64        `json:"warmup_s"`
 	Strategies []StrategyChanges `json:"strategies"` // strategies in both results
 	Added      []string          `json:"added"`      // strategies only in the second result
@@ -22,12 +22,12 @@ type Changes struct {
 
 // StrategyChanges holds the differences for one strategy.
 type StrategyChanges struct {
-	Name         string         `json:"name"`
-	Offered      [2]float64     `json:"offered"`       // ops/s sent by open-loop workloads, before and after
-	Metrics      []MetricChange `json:"metrics"`       // every compared metric, changed or not
-	NewFindings  []Finding      `json:"new_findings"`  // findings only in the second result
-	GoneFindings []Finding      `json:"gone_findings"` // findings only in the first result
-	Why          string         `json:"why"`           // the new bottleneck; empty if it is unchanged or no metric got worse
+	Name             string         `json:"name"`
+	Offered          [2]float64     `json:"offered_load"`      // ops/s sent by open-loop workloads, before and after
+	Metrics          []MetricChange `json:"metrics"`           // every compared metric, changed or not
+	NewFindings      []Finding      `json:"new_findings"`      // findings only in the second result
+	ResolvedFindings []Finding      `json:"resolved_findings"` // findings only in the first result
+	Reason           string         `json:"reason"`            // the new bottleneck; empty if it is unchanged or no metric got worse
 
 	Before *Strategy `json:"-"` // Before and After are nil after decoding from JSON
 	After  *Strategy `json:"-"`
@@ -37,7 +37,7 @@ type StrategyChanges struct {
 // is harmful.
 func (s *StrategyChanges) Fails() bool {
 	return slices.ContainsFunc(s.NewFindings, s.isHarmful) ||
-		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return !m.Allowed })
+		slices.ContainsFunc(s.Metrics, func(m MetricChange) bool { return !m.WithinTolerance })
 }
 
 // isHarmful reports whether a new finding is a regression regardless of the metrics. A
@@ -47,20 +47,20 @@ func (s *StrategyChanges) isHarmful(f Finding) bool {
 	case "failover", "manual-failover", "client-sampler", "long-cycle":
 		return false
 	case "evictions":
-		return !slices.ContainsFunc(s.GoneFindings, func(gone Finding) bool { return gone.Rule == "out-of-memory" })
+		return !slices.ContainsFunc(s.ResolvedFindings, func(gone Finding) bool { return gone.Rule == "out-of-memory" })
 	}
 	return true
 }
 
 // A MetricChange is the change in one metric.
 type MetricChange struct {
-	Metric  string     `json:"metric"`
-	Unit    string     `json:"unit"` // see Threshold.Unit
-	Before  Mean       `json:"before"`
-	After   Mean       `json:"after"`
-	Change  Number     `json:"change"` // After/Before - 1; unknown if Before is 0
-	Verdict Difference `json:"verdict"`
-	Allowed bool       `json:"allowed"` // false if the metric regressed by more than the tolerance
+	Metric          string     `json:"metric"`
+	Unit            string     `json:"unit"` // see Threshold.Unit
+	Before          Mean       `json:"before"`
+	After           Mean       `json:"after"`
+	Change          Number     `json:"change"` // After/Before - 1; unknown if Before is 0
+	Verdict         Difference `json:"verdict"`
+	WithinTolerance bool       `json:"within_tolerance"` // false if the metric regressed by more than the tolerance
 }
 
 // A Difference says whether a metric got better or worse.
@@ -71,8 +71,8 @@ const (
 	IsBetter           Difference = "better"
 	IsWorse            Difference = "worse"
 	IsSame             Difference = "same"
-	IsUnclear          Difference = "unclear" // within the variation between seeds
-	FollowsOfferedLoad Difference = "offered" // throughput changed only because the offered load did
+	IsUnclear          Difference = "unclear"      // within the variation between seeds
+	FollowsOfferedLoad Difference = "follows-load" // throughput changed only because the offered load did
 )
 
 // A SeedMetrics holds the main metrics of one run, so that two results can be compared
@@ -82,7 +82,7 @@ type SeedMetrics struct {
 	Throughput float64 `json:"throughput"`
 	P50        float64 `json:"p50_us"`
 	P99        float64 `json:"p99_us"`
-	Errors     float64 `json:"errors_rate"`
+	Errors     float64 `json:"error_rate"`
 	CPU        float64 `json:"utilization_max"` // utilization of the busiest primary
 	LostWrites float64 `json:"lost_writes"`
 	StaleRate  float64 `json:"stale_rate"`

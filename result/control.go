@@ -1,7 +1,7 @@
 package result
 
 // Control holds control plane metrics: failovers, outages and elections. The times from
-// PFAIL to OK are measured from the fault. If a step happened in only some runs, its
+// PFAIL to Recovered are measured from the fault. If a step happened in only some runs, its
 // time is the mean over those N runs, and is unknown if N is 0.
 type Control struct {
 	PFAIL          Mean    `json:"pfail_us" metric:"failover.pfail"`                      // the first node flags PFAIL
@@ -9,9 +9,9 @@ type Control struct {
 	FAIL           Mean    `json:"fail_us" metric:"failover.fail"`                        // the first node flags FAIL
 	Scheduled      Mean    `json:"scheduled_us" metric:"failover.scheduled"`              // a replica schedules an election
 	Election       Mean    `json:"election_us" metric:"failover.election"`                // a replica starts an election
-	Won            Mean    `json:"won_us" metric:"failover.promoted"`                     // a replica wins the election
-	Owner          Mean    `json:"owner_us" metric:"failover.converged"`                  // every node knows the new owner
-	OK             Mean    `json:"ok_us" metric:"failover.recovered"`                     // all slots are served and every node reports ok
+	Promoted       Mean    `json:"promoted_us" metric:"failover.promoted"`                // a replica wins the election
+	Converged      Mean    `json:"converged_us" metric:"failover.converged"`              // every node knows the new owner
+	Recovered      Mean    `json:"recovered_us" metric:"failover.recovered"`              // all slots are served and every node reports ok
 	SlotSeconds    Mean    `json:"outage_slot_seconds" metric:"outage.slot_seconds"`      // unavailable time, summed over slots
 	Slots          Mean    `json:"outage_slots" metric:"outage.slots"`                    // slots that were unavailable at some time
 	Longest        Mean    `json:"outage_longest_us" metric:"outage.longest"`             // longest outage of one slot
@@ -25,49 +25,49 @@ type Control struct {
 	LostWrites     Mean    `json:"lost_writes" metric:"lost_writes"`
 	LostKeys       Mean    `json:"lost_keys" metric:"lost_keys"`
 	PrimariesDown  Mean    `json:"primaries_down" metric:"primaries.down"`
-	Marks          []Mark  `json:"marks" seeds:"first"` // from the first seed's run
+	Marks          []Mark  `json:"markers" seeds:"first"` // from the first seed's run
 }
 
 // A Mark labels a time on a chart: a scenario event, or the first election won.
 type Mark struct {
 	Name    string  `json:"name"`
-	Seconds float64 `json:"s"`               // time since the start of the run
+	Seconds float64 `json:"t_s"`             // time since the start of the run
 	Varies  bool    `json:"varies,omitzero"` // the time differs between seeds
 }
 
 // A Step is one entry in a timeline: an event at one node, or the same event at
 // several.
 type Step struct {
-	Seconds float64 `json:"s"`       // time of the first occurrence, since the start of the run
-	Until   float64 `json:"until_s"` // time of the last occurrence
-	Since   Number  `json:"since_s"` // time since the latest fault; unknown before the first fault
+	Seconds float64 `json:"t_s"`           // time of the first occurrence, since the start of the run
+	Until   float64 `json:"until_s"`       // time of the last occurrence
+	Since   Number  `json:"since_fault_s"` // time since the latest fault; unknown before the first fault
 	Kind    string  `json:"kind"`
-	Node    string  `json:"node"`  // one node's name, or up to three for a fault; otherwise empty
-	Nodes   int     `json:"nodes"` // number of distinct nodes
-	Times   int     `json:"times"` // number of occurrences across all nodes
-	Omitted int     `json:"alike"` // number of similar simultaneous steps that were omitted
+	Node    string  `json:"node"`    // one node's name, or up to three for a fault; otherwise empty
+	Nodes   int     `json:"nodes"`   // number of distinct nodes
+	Times   int     `json:"count"`   // number of occurrences across all nodes
+	Omitted int     `json:"omitted"` // number of similar simultaneous steps that were omitted
 	Text    string  `json:"text"`
 }
 
 // A Migration is the outcome of one slot migration, averaged over the seeds in which it
 // started.
 type Migration struct {
-	Event       string `json:"event"`             // name of the scenario event
-	Seeds       int    `json:"seeds" seeds:"sum"` // seeds in which it started
-	Done        int    `json:"done" seeds:"sum"`  // seeds in which all slots arrived
-	Began       Mean   `json:"began_s"`           // time since the start of the run
-	Duration    Mean   `json:"duration_us"`       // mean over the seeds in which it finished
-	Slots       Mean   `json:"slots"`
-	SlotsWanted Mean   `json:"slots_wanted"`
-	Keys        Mean   `json:"keys"`
-	Bytes       Mean   `json:"bytes"`
-	RoundTrips  Mean   `json:"round_trips"`
-	BlockSource Mean   `json:"block_source_us"` // longest time that MIGRATE or a fork blocked a source node
-	BlockTarget Mean   `json:"block_target_us"` // longest time that incoming keys blocked a target node
-	Pause       Mean   `json:"pause_us"`        // longest write pause of an atomic migration
-	P99Before   Mean   `json:"p99_before_us"`   // P99 before the migration, over a period up to the same length
-	P99During   Mean   `json:"p99_during_us"`
-	Why         string `json:"why" seeds:"some"` // reason for the failure in the first seed that failed
+	Event          string `json:"event"`                       // name of the scenario event
+	Seeds          int    `json:"seeds_started" seeds:"sum"`   // seeds in which it started
+	SeedsCompleted int    `json:"seeds_completed" seeds:"sum"` // seeds in which all slots arrived
+	Start          Mean   `json:"start_s"`                     // time since the start of the run
+	Duration       Mean   `json:"duration_us"`                 // mean over the seeds in which it finished
+	Slots          Mean   `json:"slots"`
+	SlotsPlanned   Mean   `json:"slots_planned"`
+	Keys           Mean   `json:"keys"`
+	Bytes          Mean   `json:"bytes"`
+	RoundTrips     Mean   `json:"round_trips"`
+	BlockSource    Mean   `json:"block_source_us"` // longest time that MIGRATE or a fork blocked a source node
+	BlockTarget    Mean   `json:"block_target_us"` // longest time that incoming keys blocked a target node
+	Pause          Mean   `json:"pause_us"`        // longest write pause of an atomic migration
+	P99Before      Mean   `json:"p99_before_us"`   // P99 before the migration, over a period up to the same length
+	P99During      Mean   `json:"p99_during_us"`
+	FailureReason  string `json:"failure_reason" seeds:"some"` // reason for the failure in the first seed that failed
 }
 
 // Uncovered is a set of slots that no node serves.
@@ -80,19 +80,19 @@ type Uncovered struct {
 // MisplacedKeys counts keys that are not stored exactly once, on the owner of their
 // slot.
 type MisplacedKeys struct {
-	Where Misplacement `json:"where"`
-	Keys  int          `json:"keys" seeds:"sum"`
-	Why   string       `json:"why"`
+	Kind   Misplacement `json:"kind"`
+	Keys   int          `json:"keys" seeds:"sum"`
+	Reason string       `json:"reason"`
 }
 
 // Misplacement says in what way a key is misplaced.
 type Misplacement string
 
-// Values of Whereabouts.
+// Values of Misplacement.
 const (
-	Duplicated Misplacement = "doubled"  // on more than one primary
-	Stranded   Misplacement = "stranded" // on a primary that does not own the slot
-	Missing    Misplacement = "missing"  // on no node, although no client deleted it
+	Duplicated Misplacement = "duplicated" // on more than one primary
+	Stranded   Misplacement = "stranded"   // on a primary that does not own the slot
+	Missing    Misplacement = "missing"    // on no node, although no client deleted it
 )
 
 // A Threshold is a condition from the scenario, with its measured value and verdict.
@@ -102,13 +102,13 @@ type Threshold struct {
 	Value    Number    `json:"value"` // mean over seeds
 	Verdict  Verdict   `json:"verdict"`
 	CI95     [2]Number `json:"ci95"`
-	Unit     string    `json:"unit"`              // "us", "/s", "%", "B", "B/s", or empty for a plain number
-	Why      string    `json:"why"`               // optional explanation, such as why the verdict is inconclusive
-	N        int       `json:"n"`                 // number of seeds in Value
-	Never    bool      `json:"never,omitzero"`    // the event never happened, so Value is unknown
-	Line     int       `json:"line,omitzero"`     // line in the scenario file
-	Limit    Number    `json:"limit"`             // what Value is compared with, in the same unit; unknown for "never"
-	IsLimit  bool      `json:"is_limit,omitzero"` // it is a service-level objective, such as "p99 < 5ms"
+	Unit     string    `json:"unit"`            // "us", "/s", "%", "B", "B/s", or empty for a plain number
+	Reason   string    `json:"reason"`          // optional explanation, such as why the verdict is inconclusive
+	N        int       `json:"n"`               // number of seeds in Value
+	Never    bool      `json:"never,omitzero"`  // the event never happened, so Value is unknown
+	Line     int       `json:"line,omitzero"`   // line in the scenario file
+	Limit    Number    `json:"limit"`           // what Value is compared with, in the same unit; unknown for "never"
+	IsLimit  bool      `json:"is_slo,omitzero"` // it is a service-level objective, such as "p99 < 5ms"
 }
 
 // Mean returns the measured value with its confidence interval.
@@ -126,9 +126,9 @@ const (
 	Inconclusive Verdict = "inconclusive"
 )
 
-// WhyLowerBound is the [Threshold.Why] of a threshold that is inconclusive because the run
+// ReasonLowerBound is the [Threshold.Reason] of a threshold that is inconclusive because the run
 // ended first, so that the measured value is only a lower bound.
-const WhyLowerBound = "only a lower bound: still in progress when the run ended"
+const ReasonLowerBound = "only a lower bound: still in progress when the run ended"
 
 // A RunEvent is one event in the timeline of a run.
 type RunEvent struct {
@@ -137,13 +137,13 @@ type RunEvent struct {
 	Micros   int64  // time since the start of the run
 	Node     string // where it happened; empty if not on a node
 	Kind     string
-	About    string       // the other node involved, if any
+	Peer     string       // the other node involved, if any
 	Event    string       // the scenario event that caused it, if known
 	Reason   string       // a keyword, or the message that Redis gives
 	Numbers  []EventValue // details such as the epoch
 }
 
-// A EventValue is a named number attached to an event.
+// An EventValue is a named number attached to an event.
 type EventValue struct {
 	Name  string
 	Value int64

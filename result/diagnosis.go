@@ -5,14 +5,14 @@ import "slices"
 // A Diagnosis describes a strategy's problems and bottleneck, and how it compares with
 // its reference, which is the first strategy that has the same offered load.
 type Diagnosis struct {
-	Reference  string     `json:"reference"` // name of the reference, which may be this strategy
-	Outcome    Outcome    `json:"outcome"`
-	Rank       int        `json:"rank,omitzero"` // rank by cost among the strategies that work; 1 is the cheapest
-	Problems   []Problem  `json:"problems"`      // most severe first
-	Bottleneck Bottleneck `json:"bottleneck,omitzero"`
-	TradeOffs  []TradeOff `json:"costs"`             // trade-offs compared with the reference
-	Failing    []string   `json:"failing,omitempty"` // workloads in which most operations fail
-	Missed     []string   `json:"missed,omitempty"`  // scenario limits that the strategy misses
+	Reference        string     `json:"reference"` // name of the reference, which may be this strategy
+	Outcome          Outcome    `json:"outcome"`
+	Rank             int        `json:"rank,omitzero"` // rank by cost among the strategies that work; 1 is the cheapest
+	Problems         []Problem  `json:"problems"`      // most severe first
+	Bottleneck       Bottleneck `json:"bottleneck,omitzero"`
+	TradeOffs        []TradeOff `json:"trade_offs"`                  // trade-offs compared with the reference
+	FailingWorkloads []string   `json:"failing_workloads,omitempty"` // workloads in which most operations fail
+	MissedSLOs       []string   `json:"missed_slos,omitempty"`       // scenario limits that the strategy misses
 }
 
 // Has reports whether the strategy has problem p.
@@ -40,16 +40,16 @@ type Outcome string
 
 // Values of Outcome. A strategy that was not run has the empty outcome.
 const (
-	HasProblem Outcome = "problem"     // it is the reference and has a problem
-	NoProblem  Outcome = "result"      // it is the reference and has no problem
-	Works      Outcome = "works"       // solves the problem without adding another
-	LosesData  Outcome = "loses-data"  // solves or reduces the problem, but loses acknowledged writes
-	Helps      Outcome = "helps"       // reduces the problem noticeably
-	NoHelp     Outcome = "no-help"     // makes little difference
-	Worse      Outcome = "worse"       // worsens the problem or adds another
-	Better     Outcome = "better"      // there is no problem, and P99 (or closed-loop throughput) is 1.2 times better
-	Similar    Outcome = "similar"     // there is no problem and little difference
-	OtherFault Outcome = "other-fault" // injects a different fault, so the two are not comparable
+	HasProblem    Outcome = "problem"        // it is the reference and has a problem
+	NoProblem     Outcome = "no-problem"     // it is the reference and has no problem
+	Works         Outcome = "works"          // solves the problem without adding another
+	LosesData     Outcome = "loses-data"     // solves or reduces the problem, but loses acknowledged writes
+	Helps         Outcome = "helps"          // reduces the problem noticeably
+	NoHelp        Outcome = "no-help"        // makes little difference
+	Worse         Outcome = "worse"          // worsens the problem or adds another
+	Better        Outcome = "better"         // there is no problem, and P99 (or closed-loop throughput) is 1.2 times better
+	Similar       Outcome = "similar"        // there is no problem and little difference
+	NotComparable Outcome = "not-comparable" // injects a different fault, so the two are not comparable
 )
 
 // A Problem is something that is wrong with a strategy.
@@ -62,7 +62,7 @@ const (
 	Overloaded      Problem = "overloaded"  // throughput is below the offered load, or latency keeps growing
 	OperationsFail  Problem = "errors"      // more than 0.1% of operations fail
 	Unavailable     Problem = "outage"      // some slots are unavailable for a second or more
-	MissesLimits    Problem = "limits"      // misses a scenario limit, such as "p99 < 5ms"
+	MissesLimits    Problem = "misses-slo"  // misses a scenario limit, such as "p99 < 5ms"
 	NearLimit       Problem = "near-limit"  // the bottleneck is more than 90% utilized
 )
 
@@ -71,9 +71,9 @@ const (
 type Bottleneck struct {
 	Kind        BottleneckKind `json:"kind"`
 	Node        string         `json:"node,omitempty"`
-	Utilization float64        `json:"use"` // utilization of the resource
+	Utilization float64        `json:"utilization"` // utilization of the resource
 
-	// For a burst, FromS and ToS bound the period in which Use is above 90%, in seconds
+	// For a burst, FromS and ToS bound the period in which Utilization is above 90%, in seconds
 	// since the start of the run. For a fault, FromS is its time.
 	FromS float64 `json:"from_s,omitempty"`
 	ToS   float64 `json:"to_s,omitempty"`
@@ -82,7 +82,7 @@ type Bottleneck struct {
 	Varies bool `json:"varies,omitempty"`
 
 	Key          string  `json:"key,omitempty"`
-	Others       int     `json:"others,omitempty"`        // number of other primaries in the same state as Node
+	OtherNodes   int     `json:"other_nodes,omitempty"`   // number of other primaries in the same state as Node
 	Workload     string  `json:"workload,omitempty"`      // the workload that sends the burst
 	Slot         int     `json:"slot"`                    // -1 if no slot stands out
 	Keys         int     `json:"keys,omitempty"`          // number of keys in Slot
@@ -119,7 +119,7 @@ const (
 	ByFault       BottleneckKind = "fault"       // a fault, such as a dead primary
 )
 
-// An TradeOff is one trade-off of a strategy: a resource that it needs more of than its
+// A TradeOff is one trade-off of a strategy: a resource that it needs more of than its
 // reference, or a guarantee that it gives up.
 type TradeOff struct {
 	Kind  TradeOffKind `json:"kind"`

@@ -82,7 +82,7 @@ func TestReadAllRejectsMalformedInput(t *testing.T) {
 		"empty object":    "{}",
 		"null":            "null",
 		"null element":    "[" + valid + ", null]",
-		"other schema":    `{"schema": "hotslot.compare/1"}`,
+		"other schema":    `{"schema": "hotslot.compare/2"}`,
 		"truncated":       valid[:len(valid)/2],
 		"concatenated":    valid + valid,
 		"trailing text":   valid + "]",

@@ -7,29 +7,29 @@ package result
 // Lists indexed by bucket use the buckets of [Series], and lists indexed by node follow
 // [Strategy.Nodes].
 type Recording struct {
-	P99        []Number    `json:"p99_us"`     // by bucket of the operations' start time; unknown if too many got no reply
-	Throughput []float64   `json:"throughput"` // by bucket; unlike Series, not averaged over seeds
-	Errors     []float64   `json:"errors"`     // failed operations per second, by bucket
-	CPU        [][]float64 `json:"cpu"`        // main thread utilization, by node and bucket
-	Queues     [][]float64 `json:"queues"`     // requests waiting or executing, by node and bucket
-	Waits      [][]int64   `json:"waits_ms"`   // longest wait of an arriving request, by node and bucket; -1 if unknown
-	SlotCPU    []byte      `json:"slot_cpu"`   // CPU level of each slot; see SlotLevels
-	HotSlots   [][]HotSlot `json:"hot_slots"`  // one list for each of several equal periods of the run
-	Owners     []Ownership `json:"owners"`     // slot ownership and its changes
-	Events     []Event     `json:"events"`     // the timeline, truncated if it is long
-	Operations []Operation `json:"operations"`
-	Packets    []Packet    `json:"packets"` // cluster bus packets that carry news; routine heartbeats are omitted
-	Knobs      []Knob      `json:"levers"`
-	NoKey      bool        `json:"no_key,omitempty"` // no workload uses the key that Operations was filtered by
+	P99         []Number    `json:"p99_us"`     // by bucket of the operations' start time; unknown if too many got no reply
+	Throughput  []float64   `json:"throughput"` // by bucket; unlike Series, not averaged over seeds
+	Errors      []float64   `json:"errors"`     // failed operations per second, by bucket
+	CPU         [][]float64 `json:"cpu"`        // main thread utilization, by node and bucket
+	Queues      [][]float64 `json:"queues"`     // requests waiting or executing, by node and bucket
+	Waits       [][]int64   `json:"waits_ms"`   // longest wait of an arriving request, by node and bucket; -1 if unknown
+	SlotCPU     []byte      `json:"slot_cpu"`   // CPU level of each slot; see SlotLevels
+	HotSlots    [][]HotSlot `json:"hot_slots"`  // one list for each of several equal periods of the run
+	Owners      []Ownership `json:"owners"`     // slot ownership and its changes
+	Events      []Event     `json:"events"`     // the timeline, truncated if it is long
+	Operations  []Operation `json:"operations"`
+	Packets     []Packet    `json:"packets"` // cluster bus packets that carry news; routine heartbeats are omitted
+	Knobs       []Knob      `json:"controls"`
+	KeyNotFound bool        `json:"key_not_found,omitempty"` // no workload uses the key that Operations was filtered by
 }
 
 // A Knob is a setting that the HTML report offers as a slider or switch.
 type Knob struct {
-	Path        string  `json:"path"`         // such as "cluster.primaries"
-	Name        string  `json:"name"`         // display label
-	Instruction string  `json:"do,omitempty"` // the change as an instruction, with %s for the new value
-	Value       float64 `json:"value"`        // current value
-	Low         float64 `json:"low"`          // Low and High bound the range worth trying
+	Path        string  `json:"path"`                  // such as "cluster.primaries"
+	Name        string  `json:"name"`                  // display label
+	Instruction string  `json:"instruction,omitempty"` // the change as an instruction, with %s for the new value
+	Value       float64 `json:"value"`                 // current value
+	Low         float64 `json:"low"`                   // Low and High bound the range worth trying
 	High        float64 `json:"high"`
 	Unit        string  `json:"unit,omitempty"` // "/s", "s", or empty for a plain number
 	On          string  `json:"on,omitempty"`   // for a switch, the setting's value when Value is 1
@@ -48,7 +48,7 @@ type HotSlot struct {
 
 // An Ownership records that a node serves slots First to Last from a given time on.
 type Ownership struct {
-	Seconds float64 `json:"s"`
+	Seconds float64 `json:"t_s"`
 	First   int     `json:"first"`
 	Last    int     `json:"last"`
 	Node    string  `json:"node"`
@@ -59,22 +59,22 @@ type Event struct {
 	Micros  int64            `json:"t_us"`
 	Node    string           `json:"node,omitempty"`
 	Kind    string           `json:"kind"`
-	About   string           `json:"about,omitempty"`
+	Peer    string           `json:"peer,omitempty"`
 	Reason  string           `json:"reason,omitempty"`
-	Numbers map[string]int64 `json:"numbers,omitempty"`
+	Numbers map[string]int64 `json:"values,omitempty"`
 }
 
 // An Operation traces one client command through the cluster. Instants in it and in its
 // hops are microseconds since the start of the run.
 type Operation struct {
-	Command string  `json:"command"`
-	Key     string  `json:"key"`
-	Slot    int     `json:"slot"`
-	Process int     `json:"process"`  // index of the client process
-	Due     float64 `json:"due_us"`   // when the application issued it
-	First   float64 `json:"first_us"` // when it first left the client
-	Hops    []Hop   `json:"hops"`
-	Example bool    `json:"example,omitempty"` // chosen to illustrate a kind of reply, not for being slow
+	Command   string  `json:"command"`
+	Key       string  `json:"key"`
+	Slot      int     `json:"slot"`
+	Process   int     `json:"process"`       // index of the client process
+	Issued    float64 `json:"issued_us"`     // when the application issued it
+	FirstSent float64 `json:"first_sent_us"` // when it first left the client
+	Hops      []Hop   `json:"hops"`
+	Example   bool    `json:"example,omitempty"` // chosen to illustrate a kind of reply, not for being slow
 }
 
 // A Hop is one attempt to execute a command at a node.
@@ -82,23 +82,23 @@ type Hop struct {
 	Node      string     `json:"node"`
 	Sent      float64    `json:"sent_us"`
 	Arrived   float64    `json:"arrived_us"`
-	Execution float64    `json:"execution_us"`     // duration of the execution, which falls between Arrived and Left
-	Left      float64    `json:"left_us"`          // when the reply left the node, at the end of the event loop iteration
-	Received  float64    `json:"back_us"`          // when the reply reached the client
-	Reply     string     `json:"reply"`            // "OK", or an error such as "MOVED"
-	Owner     string     `json:"owner,omitempty"`  // the node that MOVED or ASK points to
-	Asking    bool       `json:"asking,omitempty"` // the command was preceded by ASKING
-	OtherWork *OtherWork `json:"before,omitempty"` // nil if the thread did nothing else meanwhile
+	Execution float64    `json:"execution_us"`         // duration of the execution, which falls between Arrived and Replied
+	Replied   float64    `json:"replied_us"`           // when the reply left the node, at the end of the event loop iteration
+	Received  float64    `json:"received_us"`          // when the reply reached the client
+	Reply     string     `json:"reply"`                // "OK", or an error such as "MOVED"
+	Owner     string     `json:"owner,omitempty"`      // the node that MOVED or ASK points to
+	Asking    bool       `json:"asking,omitempty"`     // the command was preceded by ASKING
+	OtherWork *OtherWork `json:"other_work,omitempty"` // nil if the thread did nothing else meanwhile
 }
 
 // OtherWork summarizes what else a main thread did between the arrival of a command and
 // its reply.
 type OtherWork struct {
-	Commands    int     `json:"commands"`            // commands completed; approximate above 4096
-	Key         string  `json:"key"`                 // their most frequent key
-	KeyShare    float64 `json:"key_share"`           // share of those commands that use Key
-	Cause       string  `json:"by,omitempty"`        // the activity that took most of the time, such as "HGETALL of catalog"; may be empty
-	CauseMicros float64 `json:"by_took_us,omitzero"` // time taken by By
+	Commands    int     `json:"commands"`          // commands completed; approximate above 4096
+	Key         string  `json:"key"`               // their most frequent key
+	KeyShare    float64 `json:"key_share"`         // share of those commands that use Key
+	Cause       string  `json:"cause,omitempty"`   // the activity that took most of the time, such as "HGETALL of catalog"; may be empty
+	CauseMicros float64 `json:"cause_us,omitzero"` // time taken by Cause
 }
 
 // A Packet is a message on the cluster bus.
@@ -107,7 +107,7 @@ type Packet struct {
 	Arrived float64 `json:"arrived_us"`
 	From    string  `json:"from"`
 	To      string  `json:"to"`
-	Type    string  `json:"type"`            // such as "FAILOVER_AUTH_REQUEST"
-	About   string  `json:"about,omitempty"` // the node that it reports on
-	Flag    string  `json:"flag,omitempty"`  // the reported state: "PFAIL" or "FAIL"
+	Type    string  `json:"type"`              // such as "FAILOVER_AUTH_REQUEST"
+	Subject string  `json:"subject,omitempty"` // the node that it reports on
+	Flag    string  `json:"flag,omitempty"`    // the reported state: "PFAIL" or "FAIL"
 }

@@ -1,5 +1,5 @@
 // Package result defines the outcome of a scenario as plain data, and its JSON
-// encoding, hotslot.result/1. Every report is rendered from a [Result], so a saved
+// encoding, hotslot.result/2. Every report is rendered from a [Result], so a saved
 // result can be reported again without a new run. The package also defines the outputs
 // of the capacity search, the advisor and the comparison of two results.
 //
@@ -8,7 +8,7 @@
 //
 // A run is one strategy simulated with one seed. Unless stated otherwise, values are
 // means over seeds, shares and utilizations range from 0 to 1, and times are in
-// microseconds; a time whose JSON key is "s" or ends in "_s" is in seconds. A float64
+// microseconds; a time whose JSON key ends in "_s" is in seconds. A float64
 // field is always finite. A value that may be unknown, such as the time of an event
 // that never happened, is a [Mean] or a [Number].
 //
@@ -26,25 +26,25 @@
 package result
 
 // Schema identifies the JSON format of a [Result].
-const Schema = "hotslot.result/1"
+const Schema = "hotslot.result/2"
 
 // A Result is the outcome of running every strategy of a scenario with every seed.
 type Result struct {
-	Schema      string      `json:"schema"`
-	Scenario    Scenario    `json:"scenario"`
-	Seeds       []uint64    `json:"seeds"` // seeds that finished under every strategy
-	Strategies  []Strategy  `json:"strategies"`
-	Thresholds  []Threshold `json:"thresholds"`
-	Simulated   Simulated   `json:"simulated"`
-	Partial     bool        `json:"partial"`    // interrupted before all seeds finished
-	Duration    float64     `json:"duration_s"` // measured time of each run, excluding the warm-up
-	Warmup      float64     `json:"warmup_s"`
-	Dumps       []Dump      `json:"dumped,omitempty"`
-	SeedsWanted int         `json:"seeds_wanted"`         // number of seeds requested
-	Auto        *AutoSeeds  `json:"seeds_auto,omitempty"` // nil if the number of seeds was fixed
-	Baseline    int         `json:"baseline"`             // index of the baseline in Strategies
-	Model       Model       `json:"model"`
-	Currency    string      `json:"currency,omitzero"` // empty if the scenario has no prices
+	Schema         string      `json:"schema"`
+	Scenario       Scenario    `json:"scenario"`
+	Seeds          []uint64    `json:"seeds"` // seeds that finished under every strategy
+	Strategies     []Strategy  `json:"strategies"`
+	Thresholds     []Threshold `json:"thresholds"`
+	Simulated      Simulated   `json:"simulated"`
+	Partial        bool        `json:"partial"`    // interrupted before all seeds finished
+	Duration       float64     `json:"duration_s"` // measured time of each run, excluding the warm-up
+	Warmup         float64     `json:"warmup_s"`
+	Dumps          []Dump      `json:"dumps,omitempty"`
+	SeedsRequested int         `json:"seeds_requested"`      // number of seeds requested
+	Auto           *AutoSeeds  `json:"auto_seeds,omitempty"` // nil if the number of seeds was fixed
+	Baseline       int         `json:"baseline"`             // index of the baseline in Strategies
+	Model          Model       `json:"model"`
+	Currency       string      `json:"currency,omitzero"` // empty if the scenario has no prices
 
 	Events []RunEvent `json:"-"` // events of every run, if requested; saved in a separate file
 
@@ -55,17 +55,17 @@ type Result struct {
 // until every threshold and comparison is decided or the maximum is reached. The
 // confidence intervals account for this repeated testing.
 type AutoSeeds struct {
-	LastUndecided []string `json:"last"` // thresholds and comparisons that were undecided before the last seeds were added
-	Undecided     []string `json:"open"` // those still undecided at the maximum number of seeds
+	LastUndecided []string `json:"last_undecided"` // thresholds and comparisons that were undecided before the last seeds were added
+	Undecided     []string `json:"undecided"`      // those still undecided at the maximum number of seeds
 }
 
 // A Scenario identifies the scenario file that was run.
 type Scenario struct {
-	Title       string `json:"title"`
-	File        string `json:"file"` // base name of the file
-	Hash        string `json:"hash"` // hash of the file and any traffic that it replays
-	About       string `json:"about"`
-	SimulatedBy string `json:"simulated_by"` // hotslot version
+	Title            string `json:"title"`
+	File             string `json:"file"` // base name of the file
+	Hash             string `json:"hash"` // hash of the file and any traffic that it replays
+	Description      string `json:"description"`
+	SimulatorVersion string `json:"simulator_version"` // hotslot version
 
 	// Strategies lists every strategy of the scenario in order, including those
 	// that were not selected to run.
@@ -76,8 +76,8 @@ type Scenario struct {
 	Text      string   `json:"text,omitempty"`      // content of the scenario file
 	Arguments []string `json:"arguments,omitempty"` // arguments to "simulate run"
 
-	Files        map[string]string `json:"files,omitempty"`  // content of the replayed traffic files, by path
-	OmittedFiles []string          `json:"absent,omitempty"` // traffic files left out because they are too large or may contain user data
+	Files        map[string]string `json:"files,omitempty"`         // content of the replayed traffic files, by path
+	OmittedFiles []string          `json:"omitted_files,omitempty"` // traffic files left out because they are too large or may contain user data
 }
 
 // A Declaration identifies a strategy within its scenario.
@@ -100,7 +100,7 @@ type Model struct {
 	Primaries     int     `json:"primaries"`
 	Members       int     `json:"members,omitzero"`              // data grid members; each of their threads counts as a primary
 	Replicas      int     `json:"replicas"`                      // replicas per primary
-	Costs         string  `json:"costs"`                         // name of the CPU cost profile
+	Costs         string  `json:"cost_profile"`                  // name of the CPU cost profile
 	CostsChanged  bool    `json:"costs_changed"`                 // the scenario overrides part of the profile
 	Loopback      bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which about doubles throughput
 	GetsPerSecond float64 `json:"gets_per_s"`                    // maximum GET rate of one main thread; 0 if GET costs nothing
@@ -110,16 +110,16 @@ type Model struct {
 type Simulated struct {
 	Operations uint64  `json:"operations"`
 	Events     uint64  `json:"events"`
-	Seconds    float64 `json:"virtual_s"`
+	Seconds    float64 `json:"time_s"`
 }
 
 // A Dump is a node's reply to an introspection command, taken from the first seed's
 // run.
 type Dump struct {
 	Strategy string  `json:"strategy"`
-	Seconds  float64 `json:"s"` // time since the start of the run
+	Seconds  float64 `json:"t_s"` // time since the start of the run
 	Node     string  `json:"node"`
-	Command  string  `json:"what"` // the command, such as "cluster nodes"
+	Command  string  `json:"command"` // the command, such as "cluster nodes"
 	Text     string  `json:"text"`
 }
 
@@ -129,32 +129,32 @@ type Strategy struct {
 	Changes         map[string]any  `json:"changes"`                        // settings that the strategy overrides, by path
 	Throughput      Mean            `json:"throughput" metric:"throughput"` // successful operations per second
 	Latency         Latency         `json:"latency"`
-	Breakdown       Breakdowns      `json:"blame"`
+	Breakdown       Breakdowns      `json:"latency_breakdown"`
 	Errors          Errors          `json:"errors"`
 	Redirects       Redirects       `json:"redirects"`
 	Workloads       []Workload      `json:"workloads"`
 	Nodes           []Node          `json:"nodes"`
 	Slots           Slots           `json:"slots"`
-	Cost            Cost            `json:"bill"`
+	Cost            Cost            `json:"cost"`
 	Findings        []Finding       `json:"findings" seeds:"first"`
 	Series          Series          `json:"series"`
 	Fingerprint     string          `json:"fingerprint"` // hash of all runs, as 16 hexadecimal digits
 	Seeds           int             `json:"seeds_finished" seeds:"sum"`
-	Runs            []SeedMetrics   `json:"runs" seeds:"first"`            // main metrics of each seed
-	Offered         float64         `json:"offered" metric:"offered_load"` // ops/s sent by open-loop workloads; 0 if there are none
-	Overloaded      bool            `json:"overloaded"`                    // more than half of the seeds were overloaded
-	OverloadedSeeds int             `json:"overloaded_seeds" seeds:"sum"`  // seeds in which latency or a queue grew until the run ended
-	Comparison      *Comparison     `json:"against"`                       // ratios to the baseline; nil for the baseline itself
+	Runs            []SeedMetrics   `json:"runs" seeds:"first"`                 // main metrics of each seed
+	Offered         float64         `json:"offered_load" metric:"offered_load"` // ops/s sent by open-loop workloads; 0 if there are none
+	Overloaded      bool            `json:"overloaded"`                         // more than half of the seeds were overloaded
+	OverloadedSeeds int             `json:"overloaded_seeds" seeds:"sum"`       // seeds in which latency or a queue grew until the run ended
+	Comparison      *Comparison     `json:"comparison"`                         // ratios to the baseline; nil for the baseline itself
 	Client          Client          `json:"client"`
-	Proxy           Proxy           `json:"proxy,omitzero"`              // zero if there is no proxy
-	Control         *Control        `json:"control"`                     // nil if there were no cluster events
-	Timeline        []Step          `json:"timeline" seeds:"first"`      // from the first seed's run
-	Migrations      []Migration     `json:"migrations" seeds:"by Event"` // in order of start time
-	Uncovered       []Uncovered     `json:"uncovered" seeds:"first"`     // at the end of the first seed's run
-	MisplacedKeys   []MisplacedKeys `json:"keys_astray"`                 // at the end of the run, summed over seeds
-	Idle            bool            `json:"idle,omitzero"`               // the strategy has no workload
-	Slotless        bool            `json:"slotless,omitzero"`           // keys are not distributed by hash slot
-	Members         int             `json:"members,omitzero"`            // data grid members; each of their threads counts as a primary
+	Proxy           Proxy           `json:"proxy,omitzero"`                // zero if there is no proxy
+	Control         *Control        `json:"control_plane"`                 // nil if there were no cluster events
+	Timeline        []Step          `json:"timeline" seeds:"first"`        // from the first seed's run
+	Migrations      []Migration     `json:"migrations" seeds:"by Event"`   // in order of start time
+	Uncovered       []Uncovered     `json:"uncovered_slots" seeds:"first"` // at the end of the first seed's run
+	MisplacedKeys   []MisplacedKeys `json:"misplaced_keys"`                // at the end of the run, summed over seeds
+	Idle            bool            `json:"idle,omitzero"`                 // the strategy has no workload
+	Slotless        bool            `json:"slotless,omitzero"`             // keys are not distributed by hash slot
+	Members         int             `json:"members,omitzero"`              // data grid members; each of their threads counts as a primary
 	Diagnosis       Diagnosis       `json:"diagnosis" seeds:"first"`
 	Recording       *Recording      `json:"recording,omitempty" seeds:"some"`
 }
@@ -188,12 +188,12 @@ type Breakdowns struct {
 
 // A Breakdown divides mean latency into parts that add up to it.
 type Breakdown struct {
-	Client     float64 `json:"client_us" metric:"latency.client"`        // waiting for a connection or for the client's CPU
-	Network    float64 `json:"network_us" metric:"latency.network"`      // in transit
-	ServerWait float64 `json:"server_wait_us" metric:"latency.queue"`    // waiting for the main thread and for the end of its event loop iteration
-	Execution  float64 `json:"execution_us" metric:"latency.execution"`  // executing the command
-	Redirect   float64 `json:"redirect_us" metric:"latency.redirect"`    // lost to redirections and retries
-	Proxy      float64 `json:"proxy_us,omitzero" metric:"latency.proxy"` // waiting for or being handled by the proxy
+	Client    float64 `json:"client_us" metric:"latency.client"`        // waiting for a connection or for the client's CPU
+	Network   float64 `json:"network_us" metric:"latency.network"`      // in transit
+	Queue     float64 `json:"queue_us" metric:"latency.queue"`          // waiting for the main thread and for the end of its event loop iteration
+	Execution float64 `json:"execution_us" metric:"latency.execution"`  // executing the command
+	Redirect  float64 `json:"redirect_us" metric:"latency.redirect"`    // lost to redirections and retries
+	Proxy     float64 `json:"proxy_us,omitzero" metric:"latency.proxy"` // waiting for or being handled by the proxy
 }
 
 // Errors counts operations that failed or were never answered.
@@ -218,36 +218,36 @@ type Workload struct {
 	Throughput       float64 `json:"throughput" metric:"throughput"`
 	Latency          Latency `json:"latency"`
 	Errors           Errors  `json:"errors"`
-	Offered          float64 `json:"offered" metric:"offered_load"`
+	Offered          float64 `json:"offered_load" metric:"offered_load"`
 	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if the workload has no reads
 	CommandsPerWrite float64 `json:"commands_per_write" metric:"commands_per_write"`
 }
 
 // A Node holds the resource usage of one node.
 type Node struct {
-	ID          string           `json:"id"`          // such as "primary 0" or "replica 0.1"
-	Role        string           `json:"role"`        // "primary" or "replica", at the end of the run
-	Utilization float64          `json:"utilization"` // main thread utilization
-	Commands    float64          `json:"commands_per_s"`
-	QueueMean   float64          `json:"queue_mean"` // mean number of requests waiting or executing
-	BytesIn     float64          `json:"bytes_in_per_s"`
-	BytesOut    float64          `json:"bytes_out_per_s"`
-	NIC         float64          `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited
-	Cores       float64          `json:"cores_utilization,omitzero"` // utilization of the machine's cores; 0 if they are unlimited
-	HottestKey  string           `json:"hottest_key"`
-	KeyShare    float64          `json:"hottest_key_share"`                    // share of the node's commands that use HottestKey
-	CPU         []float64        `json:"load"`                                 // main thread utilization in each bucket of the Series
-	Memory      float64          `json:"memory_bytes,omitzero"`                // memory used by keys at the end of the run; 0 if maxmemory is not set
-	Calls       []Call           `json:"calls" seeds:"by Command"`             // sorted by CPU, highest first
-	Background  []BackgroundWork `json:"background,omitempty" seeds:"by Name"` // main thread time not caused by commands
-	Unnoticed   []float64        `json:"unnoticed_cpu,omitempty"`              // the part of CPU, per bucket, that delayed no client
+	ID             string           `json:"id"`          // such as "primary 0" or "replica 0.1"
+	Role           string           `json:"role"`        // "primary" or "replica", at the end of the run
+	Utilization    float64          `json:"utilization"` // main thread utilization
+	Commands       float64          `json:"commands_per_s"`
+	QueueMean      float64          `json:"queue_mean"` // mean number of requests waiting or executing
+	BytesIn        float64          `json:"bytes_in_per_s"`
+	BytesOut       float64          `json:"bytes_out_per_s"`
+	NIC            float64          `json:"nic_utilization"`            // utilization of the busier direction; 0 if bandwidth is unlimited
+	Cores          float64          `json:"cores_utilization,omitzero"` // utilization of the machine's cores; 0 if they are unlimited
+	HottestKey     string           `json:"hottest_key"`
+	KeyShare       float64          `json:"hottest_key_share"`                    // share of the node's commands that use HottestKey
+	CPU            []float64        `json:"cpu"`                                  // main thread utilization in each bucket of the Series
+	Memory         float64          `json:"memory_bytes,omitzero"`                // memory used by keys at the end of the run; 0 if maxmemory is not set
+	Calls          []Call           `json:"calls" seeds:"by Command"`             // sorted by CPU, highest first
+	Background     []BackgroundWork `json:"background,omitempty" seeds:"by Name"` // main thread time not caused by commands
+	NonblockingCPU []float64        `json:"nonblocking_cpu,omitempty"`            // the part of CPU, per bucket, that delayed no client
 }
 
 // A Call summarizes the calls of one command on a node.
 type Call struct {
 	Command    string  `json:"command"` // such as "HGETALL", or "eviction"
-	Rate       float64 `json:"per_s"`
-	CPU        float64 `json:"busy"`                   // main thread utilization from executing the command and writing its replies
+	Rate       float64 `json:"calls_per_s"`
+	CPU        float64 `json:"cpu"`                    // main thread utilization from executing the command and writing its replies
 	Longest    float64 `json:"longest_us" seeds:"max"` // duration of the slowest call
 	LongestKey string  `json:"longest_key"`            // key of the slowest call; empty unless it had exactly one
 	Internal   bool    `json:"internal,omitzero"`      // not sent by a client
@@ -274,7 +274,7 @@ type Slot struct {
 	CPUShare float64 `json:"cpu_share"` // share of all command CPU time
 	Keys     int     `json:"keys"`
 	Key      string  `json:"key"`                // the key with the most commands
-	CPU      float64 `json:"busy"`               // main thread utilization caused by the slot's commands
+	CPU      float64 `json:"cpu"`                // main thread utilization caused by the slot's commands
 	KeyShare float64 `json:"key_share,omitzero"` // share of the slot's commands that use Key
 }
 
@@ -292,16 +292,16 @@ type Cost struct {
 	CrossSlot       float64 `json:"crossslot" metric:"crossslot.count"` // operations rejected with CROSSSLOT
 	CachedKeys      float64 `json:"cached_keys,omitzero" metric:"cache.keys"`
 	CachedBytes     float64 `json:"cached_bytes,omitzero" metric:"cache.bytes"`
-	Invalidations   float64 `json:"invalidations_per_second,omitzero" metric:"invalidations"`
-	OriginRate      float64 `json:"origin_per_second,omitzero"` // reads that reach the database behind the cache
-	Evicted         float64 `json:"evicted_keys_per_second,omitzero"`
-	MemoryNeeded    float64 `json:"memory_needed,omitzero" metric:"memory.needed"` // share of maxmemory that the fullest primary needs; above 1, the keys do not fit
-	IOThreads       int     `json:"io_threads,omitzero"`                           // per node, not counting the main thread
-	Durability      int     `json:"durability,omitzero"`                           // 0: no persistence; 1: snapshots; 2, 3, 4: AOF with appendfsync no, everysec, always
-	Buffered        float64 `json:"withheld_us,omitzero" metric:"buffer.age.max"`  // longest time that a client buffered an acknowledged write
+	Invalidations   float64 `json:"invalidations_per_s,omitzero" metric:"invalidations"`
+	OriginRate      float64 `json:"origin_reads_per_s,omitzero"` // reads that reach the database behind the cache
+	Evicted         float64 `json:"evicted_keys_per_s,omitzero"`
+	MemoryNeeded    float64 `json:"memory_needed,omitzero" metric:"memory.needed"`      // share of maxmemory that the fullest primary needs; above 1, the keys do not fit
+	IOThreads       int     `json:"io_threads,omitzero"`                                // per node, not counting the main thread
+	Durability      int     `json:"durability,omitzero"`                                // 0: no persistence; 1: snapshots; 2, 3, 4: AOF with appendfsync no, everysec, always
+	Buffered        float64 `json:"buffer_age_max_us,omitzero" metric:"buffer.age.max"` // longest time that a client buffered an acknowledged write
 	Proxies         int     `json:"proxies,omitzero"`
-	ZoneBytes       float64 `json:"zone_bytes_per_s,omitzero" metric:"bytes.cross_zone"` // traffic between availability zones
-	PricePerMonth   float64 `json:"price_per_month,omitzero"`                            // 0 if the scenario has no prices
+	ZoneBytes       float64 `json:"cross_zone_bytes_per_s,omitzero" metric:"bytes.cross_zone"` // traffic between availability zones
+	PricePerMonth   float64 `json:"price_per_month,omitzero"`                                  // 0 if the scenario has no prices
 }
 
 // A Finding reports that a run matches one of the rules of thumb that operators use to
@@ -323,14 +323,14 @@ type Series struct {
 	Moved         []float64 `json:"moved"`  // MOVED replies per second; likewise for Ask and TryAgain
 	Ask           []float64 `json:"ask"`
 	TryAgain      []float64 `json:"tryagain"`
-	FirstMeasured int       `json:"measured_from"` // index of the first bucket that is entirely after the warm-up
+	FirstMeasured int       `json:"first_measured_bucket"` // index of the first bucket that is entirely after the warm-up
 }
 
 // A Comparison holds the ratios of a strategy's metrics to the baseline's. Each is the
 // geometric mean of the per-seed ratios, and is unknown if no seed has two positive
 // values.
 type Comparison struct {
-	Baseline   string `json:"with"` // name of the baseline
+	Baseline   string `json:"baseline"` // name of the baseline
 	Throughput Mean   `json:"throughput_ratio"`
 	P99        Mean   `json:"p99_ratio"`
 	P50        Mean   `json:"p50_ratio"`
@@ -341,8 +341,8 @@ type Client struct {
 	Processes   int     `json:"processes"`
 	Utilization float64 `json:"utilization" metric:"client.utilization"`         // CPU utilization; 0 if commands cost the client no CPU
 	PoolWaits   float64 `json:"pool_waits" metric:"client.pool_waits"`           // share of commands that waited for a free connection
-	OriginPeak  float64 `json:"origin_peak,omitzero"`                            // peak utilization of the database behind the cache
-	Queued      float64 `json:"queued,omitzero"`                                 // acknowledged writes left in growing queues at the end of the run
+	OriginPeak  float64 `json:"origin_utilization_max,omitzero"`                 // peak utilization of the database behind the cache
+	Queued      float64 `json:"queued_writes,omitzero"`                          // acknowledged writes left in growing queues at the end of the run
 	HitRate     float64 `json:"cache_hit_rate,omitzero" metric:"cache.hit_rate"` // share of reads served by a local cache
 }
 

@@ -95,7 +95,7 @@ func (r *Result) validate() error {
 	err := cmp.Or(
 		require(len(r.Strategies) > 0, "there are no strategies"),
 		require(r.Baseline >= 0 && r.Baseline < len(r.Strategies), "baseline is not the index of a strategy"),
-		require(len(r.Seeds) == r.SeedsWanted || r.Partial && len(r.Seeds) < r.SeedsWanted, "seeds does not match seeds_wanted"),
+		require(len(r.Seeds) == r.SeedsRequested || r.Partial && len(r.Seeds) < r.SeedsRequested, "seeds does not match seeds_requested"),
 		inRange("duration_s or warmup_s", r.Duration, r.Warmup),
 	)
 	names := map[string]bool{}
@@ -116,15 +116,15 @@ func (r *Result) validate() error {
 func (s *Strategy) validate() error {
 	for _, n := range s.Nodes {
 		if len(n.CPU) != len(s.Series.Throughput) {
-			return fmt.Errorf("the load of node %q and the series differ in length", n.ID)
+			return fmt.Errorf("the cpu list of node %q and the series differ in length", n.ID)
 		}
 	}
 	return cmp.Or(
 		require(s.Name != "", "name is empty"),
 		require(s.Seeds > 0 || len(s.Timeline) == 0, "there is a timeline but no run"),
-		require(s.Control != nil || !s.Diagnosis.Has(Unavailable), "there is an outage but control is null"),
+		require(s.Control != nil || !s.Diagnosis.Has(Unavailable), "there is an outage but control_plane is null"),
 		require(s.Recording == nil || len(s.Recording.CPU) == len(s.Nodes), "recording.cpu and nodes differ in length"),
-		inRange("throughput or offered", s.Throughput.Mean, s.Offered),
+		inRange("throughput or offered_load", s.Throughput.Mean, s.Offered),
 		inRange("members", s.Members),
 	)
 }
@@ -150,7 +150,7 @@ func (p *CurvePoint) validate() error {
 func (e *Errors) validate() error { return require(e.Rate >= 0 && e.Rate <= 1, "rate is out of range") }
 
 func (n *Node) validate() error {
-	return cmp.Or(inRange("utilization", n.Utilization), inRange("load", n.CPU...))
+	return cmp.Or(inRange("utilization", n.Utilization), inRange("cpu", n.CPU...))
 }
 
 func (f *SeedMetrics) validate() error {
@@ -166,7 +166,7 @@ func (s *Series) validate() error {
 	}
 	return cmp.Or(
 		require(n == 0 || s.Bucket >= 1e-9 && s.Bucket <= maxMagnitude, "bucket_s is out of range"),
-		require(s.FirstMeasured >= 0 && s.FirstMeasured <= n, "measured_from is not the index of a bucket"),
+		require(s.FirstMeasured >= 0 && s.FirstMeasured <= n, "first_measured_bucket is not the index of a bucket"),
 	)
 }
 
@@ -183,7 +183,7 @@ func (v Verdict) validate() error { return oneOf(v, Pass, Fail, Inconclusive) }
 func (w Misplacement) validate() error { return oneOf(w, Duplicated, Stranded, Missing) }
 
 func (o Outcome) validate() error {
-	return oneOf(o, "", HasProblem, NoProblem, Works, LosesData, Helps, NoHelp, Worse, Better, Similar, OtherFault)
+	return oneOf(o, "", HasProblem, NoProblem, Works, LosesData, Helps, NoHelp, Worse, Better, Similar, NotComparable)
 }
 
 func (p Problem) validate() error {

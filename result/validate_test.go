@@ -16,7 +16,7 @@ import (
 func validResult() *Result {
 	zeros := []float64{0, 0}
 	return &Result{
-		Seeds: []uint64{1}, SeedsWanted: 1,
+		Seeds: []uint64{1}, SeedsRequested: 1,
 		Thresholds: []Threshold{{Strategy: "a", Expr: "p99 < 1ms", Verdict: Fail}},
 		Strategies: []Strategy{{
 			Name: "a", Seeds: 1, Runs: []SeedMetrics{{Seed: 1}}, Throughput: One(4960),
@@ -40,17 +40,17 @@ func TestReadRejectsInconsistentResults(t *testing.T) {
 		"baseline is not":           func(r *Result, _ *Strategy) { r.Baseline = 5 },
 		"no strategies":             func(r *Result, _ *Strategy) { r.Strategies = nil },
 		"two strategies":            func(r *Result, s *Strategy) { r.Strategies = append(r.Strategies, *s) },
-		"seeds_wanted":              func(r *Result, _ *Strategy) { r.SeedsWanted = 2 },
+		"seeds_requested":           func(r *Result, _ *Strategy) { r.SeedsRequested = 2 },
 		"thresholds[0].verdict":     func(r *Result, _ *Strategy) { r.Thresholds[0].Verdict = "fbil" },
 		"one run for each seed":     func(_ *Result, s *Strategy) { s.Runs = nil },
 		"strategies[0].throughput:": func(_ *Result, s *Strategy) { s.Throughput.Mean = 9960 },
 		"latency is out of range":   func(_ *Result, s *Strategy) { s.Latency.P50 = -1 },
 		"series: the lists differ":  func(_ *Result, s *Strategy) { s.Series.P99 = nil },
 		"bucket_s":                  func(_ *Result, s *Strategy) { s.Series.Bucket = 0 },
-		"measured_from":             func(_ *Result, s *Strategy) { s.Series.FirstMeasured = 3 },
-		"load of node":              func(_ *Result, s *Strategy) { s.Nodes[0].CPU = nil },
+		"first_measured_bucket":     func(_ *Result, s *Strategy) { s.Series.FirstMeasured = 3 },
+		"cpu list of node":          func(_ *Result, s *Strategy) { s.Nodes[0].CPU = nil },
 		"no problems":               func(_ *Result, s *Strategy) { s.Diagnosis.Outcome = HasProblem },
-		"control is null":           func(_ *Result, s *Strategy) { s.Diagnosis.Problems = []Problem{Unavailable} },
+		"control_plane is null":     func(_ *Result, s *Strategy) { s.Diagnosis.Problems = []Problem{Unavailable} },
 		"no hops":                   func(_ *Result, s *Strategy) { s.Recording = &Recording{Operations: []Operation{{}}} },
 	} {
 		r := validResult()

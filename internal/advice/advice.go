@@ -225,7 +225,7 @@ func validate(read reader, reference string, all []candidate) (ok []candidate, r
 			ok = append(ok, c)
 		case errors.As(err, &invalid):
 			problem, _, _ := strings.Cut(invalid[0].Msg, ". ") // the rest tells the user what to write instead
-			rejected = append(rejected, result.RuledOut{Mitigations: []string{c.name}, Why: "not valid in this scenario: " + problem})
+			rejected = append(rejected, result.RuledOut{Mitigations: []string{c.name}, Reason: "not valid in this scenario: " + problem})
 		default:
 			return nil, nil, err
 		}
@@ -275,9 +275,9 @@ func evaluate(run runner, a *result.Advice, reference string, all []candidate) (
 	}
 	diagnosis.Add(r)
 	for i := range r.Strategies { // some mitigations change the fault on purpose
-		if d := &r.Strategies[i].Diagnosis; d.Outcome == result.OtherFault && !d.Severe() {
+		if d := &r.Strategies[i].Diagnosis; d.Outcome == result.NotComparable && !d.Severe() {
 			d.Outcome = result.Works
-		} else if d.Outcome == result.OtherFault {
+		} else if d.Outcome == result.NotComparable {
 			d.Outcome = diagnosis.Judge(r, &r.Strategies[i], &r.Strategies[0])
 		}
 	}
@@ -314,7 +314,7 @@ func improvesOn(s, from *result.Strategy) bool {
 		return noticeable*s.Cost.LostWrites < lost
 	}
 	was, is := &from.Diagnosis.Bottleneck, &s.Diagnosis.Bottleneck
-	keepsMore := len(s.Diagnosis.Missed) < len(from.Diagnosis.Missed)
+	keepsMore := len(s.Diagnosis.MissedSLOs) < len(from.Diagnosis.MissedSLOs)
 	same := is.Kind == was.Kind && is.Key == was.Key && is.Slot == was.Slot
 	return s.Cost.LostWrites == 0 && noticeable*s.Throughput.Mean >= from.Throughput.Mean &&
 		(!same || 2*affectedShare(s) < affectedShare(from) || keepsMore && !eventuallySucceeds(s))
@@ -384,7 +384,7 @@ func rank(a *result.Advice, tried []candidate) {
 		} else if eventuallySucceeds(s) != eventuallySucceeds(t) { // a slow reply is better than none
 			first = cmp.Compare(s.Unanswered(), t.Unanswered())
 		}
-		return cmp.Or(len(s.Diagnosis.Missed)-len(t.Diagnosis.Missed),
+		return cmp.Or(len(s.Diagnosis.MissedSLOs)-len(t.Diagnosis.MissedSLOs),
 			logBucket(s.Cost.LostWrites)-logBucket(t.Cost.LostWrites), first, second,
 			logBucket(outage(s))-logBucket(outage(t)), diagnosis.CompareCost(s, t), len(s.Changes)-len(t.Changes))
 	})

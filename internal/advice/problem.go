@@ -61,7 +61,7 @@ func (p *problem) hasFinding(rules ...string) bool {
 // violates reports whether the strategy violates an SLO whose expression starts with
 // metric.
 func (p *problem) violates(metric string) bool {
-	return slices.ContainsFunc(p.outcome.Diagnosis.Missed,
+	return slices.ContainsFunc(p.outcome.Diagnosis.MissedSLOs,
 		func(limit string) bool { return strings.HasPrefix(limit, metric) })
 }
 
@@ -72,7 +72,7 @@ func (p *problem) ruledOut(tried []candidate) (all []result.RuledOut) {
 			names = slices.DeleteFunc(names, func(name string) bool { return name == c.mitigations[len(c.mitigations)-1].name })
 		}
 		if cond && len(names) > 0 {
-			all = append(all, result.RuledOut{Mitigations: names, Why: why})
+			all = append(all, result.RuledOut{Mitigations: names, Reason: why})
 		}
 	}
 	add(p.limitedBy(busyCPU...) && !p.outcome.Idle && !p.hasOffloadableReads(), "these only offload reads, and "+p.hot.Name+" is write-heavy",

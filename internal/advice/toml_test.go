@@ -41,7 +41,7 @@ func TestInvalidMitigationIsReported(t *testing.T) {
 		{name: "good", lines: []string{"cluster.primaries = 6"}},
 		{name: "bad", lines: []string{"cluster.primaries = -1"}},
 	})
-	if err != nil || len(ok) != 1 || len(rejected) != 1 || !strings.Contains(rejected[0].Why, "out of range") {
+	if err != nil || len(ok) != 1 || len(rejected) != 1 || !strings.Contains(rejected[0].Reason, "out of range") {
 		t.Errorf("got %v, %v, %v", ok, rejected, err)
 	}
 	_, _, err = validate(readBell, "now", []candidate{{name: "broken", lines: []string{`title = "\a"`}}})

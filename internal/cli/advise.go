@@ -101,7 +101,7 @@ func (m *Main) advise(ctx context.Context, file string, f *adviseFlags) error {
 	to.timing = fmt.Sprintf("%s: tried %s in %.1f s\n", text.Key(file),
 		english.Plural(len(a.Mitigations), "mitigation", ""), time.Since(start).Seconds())
 	open := slices.IndexFunc(a.Result.Thresholds,
-		func(t result.Threshold) bool { return t.Why == result.WhyLowerBound })
+		func(t result.Threshold) bool { return t.Reason == result.ReasonLowerBound })
 	switch {
 	case !errors.Is(err, advice.ErrNoProblem):
 	case open >= 0:

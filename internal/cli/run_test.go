@@ -221,7 +221,7 @@ func TestFormats(t *testing.T) {
 			}
 			var results []struct{ Schema string }
 			err := json.Unmarshal([]byte(out), &results)
-			if err == nil && (len(results) != n || results[0].Schema != "hotslot.result/1") {
+			if err == nil && (len(results) != n || results[0].Schema != "hotslot.result/2") {
 				err = fmt.Errorf("results %v", results)
 			}
 			return err

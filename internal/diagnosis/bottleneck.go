@@ -87,7 +87,7 @@ func busiestResource(s *result.Strategy) (b result.Bottleneck, node *result.Node
 // shares are still for the whole run, to match the tables.
 func attributeCPU(s *result.Strategy, n *result.Node, when span, b result.Bottleneck) result.Bottleneck {
 	others, all := otherPrimaries(s, n, when)
-	b.Kind, b.Others = result.ByNode, others
+	b.Kind, b.OtherNodes = result.ByNode, others
 	inSpan := minShareIn(s, n, when)
 	if attributeToBackground(s, n, when, &b) {
 		return b
@@ -201,7 +201,7 @@ func burstWorkload(s *result.Strategy, burst span) string {
 func attributeToBackground(s *result.Strategy, n *result.Node, when span, b *result.Bottleneck) bool {
 	for _, h := range n.Background {
 		if share := fraction(when.mean(h.CPU), when.mean(n.CPU)); share >= dominant && h.Kind != result.ByBackground {
-			b.Kind, b.CPUShare, b.LongestUs, b.Others = h.Kind, share, h.Longest, countBlockedPeers(s, n, &h)
+			b.Kind, b.CPUShare, b.LongestUs, b.OtherNodes = h.Kind, share, h.Longest, countBlockedPeers(s, n, &h)
 			return true
 		}
 	}
@@ -290,9 +290,9 @@ func countBlockedPeers(s *result.Strategy, n *result.Node, w *result.BackgroundW
 // duration, which is proportional to the delay that it causes.
 func blockingWork(s *result.Strategy) result.Bottleneck {
 	b := result.Bottleneck{Slot: -1}
-	wait := s.Breakdown.Slowest.ServerWait
+	wait := s.Breakdown.Slowest.Queue
 	if wait < significant*totalLatency(s.Breakdown.Slowest) { // the slowest operations may be the slow commands themselves
-		wait = s.Breakdown.All.ServerWait
+		wait = s.Breakdown.All.Queue
 		if wait < significant*totalLatency(s.Breakdown.All) {
 			return b
 		}
@@ -306,9 +306,9 @@ func blockingWork(s *result.Strategy) result.Bottleneck {
 			if wait > 0 && h.Longest >= minBlockingRatio*wait && time*h.Longest > worst {
 				worst = time * h.Longest
 				b = result.Bottleneck{Kind: h.Kind, Node: n.ID, Utilization: n.Utilization, Slot: -1, CPUShare: time,
-					LongestUs: h.Longest, Others: countBlockedPeers(s, n, &h)}
+					LongestUs: h.Longest, OtherNodes: countBlockedPeers(s, n, &h)}
 				if h.Kind == result.ByBackground {
-					b.Kind, b.Command, b.Others = result.ByBlocking, h.Name, 0
+					b.Kind, b.Command, b.OtherNodes = result.ByBlocking, h.Name, 0
 				}
 			}
 		}
@@ -357,8 +357,8 @@ func longestBurst(s *result.Strategy) (node *result.Node, longest span) {
 		n := &s.Nodes[i]
 		begin := 0
 		for b, use := range n.CPU {
-			if b < len(n.Unnoticed) {
-				use -= n.Unnoticed[b]
+			if b < len(n.NonblockingCPU) {
+				use -= n.NonblockingCPU[b]
 			}
 			if b < s.Series.FirstMeasured || use < saturated {
 				begin = b + 1
@@ -368,7 +368,7 @@ func longestBurst(s *result.Strategy) (node *result.Node, longest span) {
 			}
 		}
 	}
-	wait := s.Breakdown.Slowest.ServerWait
+	wait := s.Breakdown.Slowest.Queue
 	waits := wait == largestComponent(s.Breakdown.Slowest) && wait >= minBurstWait*float64(length)*s.Series.Bucket*1e6
 	if length == 0 || !waits && float64(length) < longBurst*float64(len(node.CPU)) {
 		return nil, span{}
@@ -399,7 +399,7 @@ func timingVaries(s *result.Strategy, n *result.Node, burst span) bool {
 // unnoticedCPU returns the part of n's utilization that comes from work that delayed no
 // client.
 func unnoticedCPU(s *result.Strategy, n *result.Node) float64 {
-	return span{s.Series.FirstMeasured, len(n.Unnoticed) - 1}.mean(n.Unnoticed)
+	return span{s.Series.FirstMeasured, len(n.NonblockingCPU) - 1}.mean(n.NonblockingCPU)
 }
 
 // commandShare returns c's share of the client commands on n.
@@ -412,7 +412,7 @@ func commandShare(c *result.Call, n *result.Node) float64 {
 
 // components returns the components of a latency breakdown.
 func components(b result.Breakdown) []float64 {
-	return []float64{b.Client, b.Network, b.ServerWait, b.Execution, b.Redirect, b.Proxy}
+	return []float64{b.Client, b.Network, b.Queue, b.Execution, b.Redirect, b.Proxy}
 }
 
 func largestComponent(b result.Breakdown) float64 {

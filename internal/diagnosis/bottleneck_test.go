@@ -11,7 +11,7 @@ import (
 // utilizations.
 func strategy(name string, utilizations ...float64) result.Strategy {
 	s := result.Strategy{Name: name, Seeds: 1, Offered: 100_000, Throughput: one(100_000),
-		Breakdown: result.Breakdowns{All: result.Breakdown{Client: 5, Network: 200, ServerWait: 10, Execution: 8}}}
+		Breakdown: result.Breakdowns{All: result.Breakdown{Client: 5, Network: 200, Queue: 10, Execution: 8}}}
 	s.Latency.P99 = one(216)
 	s.Series.Bucket = 1
 	for i, u := range utilizations {
@@ -72,12 +72,12 @@ func TestBottleneck(t *testing.T) {
 			n.Background = []result.BackgroundWork{{Name: "waiting for the disk", Kind: result.ByDisk, CPU: n.CPU}}
 		}, result.ByDisk, ""},
 		{"forks on a node with spare CPU", func(s *result.Strategy, n *result.Node) {
-			n.Utilization, s.Breakdown.Slowest = 0.02, result.Breakdown{Network: 200, ServerWait: 90_000}
+			n.Utilization, s.Breakdown.Slowest = 0.02, result.Breakdown{Network: 200, Queue: 90_000}
 			n.Background = []result.BackgroundWork{{Kind: result.ByFork, CPU: []float64{0, 0.08}, Longest: 80_000}}
 		}, result.ByFork, ""},
-		{"work that no client notices", func(_ *result.Strategy, n *result.Node) { n.Unnoticed = n.CPU }, "", ""},
+		{"work that no client notices", func(_ *result.Strategy, n *result.Node) { n.NonblockingCPU = n.CPU }, "", ""},
 		{"a long command on a node with spare CPU", func(s *result.Strategy, n *result.Node) {
-			n.Utilization, s.Breakdown.Slowest = 0.5, result.Breakdown{Network: 200, ServerWait: 90_000}
+			n.Utilization, s.Breakdown.Slowest = 0.5, result.Breakdown{Network: 200, Queue: 90_000}
 			n.Calls = calls(result.Call{Command: "GET", Rate: 95_000, CPU: 0.3, Longest: 5},
 				result.Call{Command: "HGETALL", Rate: 1, CPU: 0.2, Longest: 200_000})
 		}, result.ByBlocking, "HGETALL"},
@@ -129,7 +129,7 @@ func TestCauseOfBurst(t *testing.T) {
 		n.CPU = []float64{tt.rest, tt.rest, 1, 1, tt.rest, tt.rest, tt.rest, tt.rest}
 		n.HottestKey, n.KeyShare = "views", tt.share
 		s.Series.Throughput = []float64{10, 10, 90, 90, 10, 10, 10, 10}
-		s.Breakdown.Slowest = result.Breakdown{Network: 100, ServerWait: 1e6}
+		s.Breakdown.Slowest = result.Breakdown{Network: 100, Queue: 1e6}
 		s.Workloads = []result.Workload{{Name: "views", Throughput: 10, Latency: result.Latency{P50: 210}},
 			{Name: "nightly", Throughput: 20, Latency: result.Latency{P50: tt.p50}}}
 		if b := bottleneck(&s); b.Kind != tt.want || b.ToS != 4 || b.Kind == result.ByBurst && b.Workload != "nightly" {
@@ -171,7 +171,7 @@ func TestBurst(t *testing.T) {
 	} {
 		s := strategy("x", 0.3)
 		s.Nodes[0].CPU, s.Series.FirstMeasured = tt.load, tt.measured
-		s.Breakdown.Slowest = result.Breakdown{Network: 100, ServerWait: tt.wait}
+		s.Breakdown.Slowest = result.Breakdown{Network: 100, Queue: tt.wait}
 		if b := bottleneck(&s); b.FromS != tt.from || b.ToS != tt.to {
 			t.Errorf("%s: from %v to %v, want %v to %v", tt.name, b.FromS, b.ToS, tt.from, tt.to)
 		}

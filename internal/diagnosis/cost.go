@@ -25,7 +25,7 @@ func costs(s, ref *result.Strategy) []result.TradeOff {
 	add(result.ClientProcesses, float64(s.Client.Processes-ref.Client.Processes))
 	all = append(all, extraCommands(s, ref)...)
 	lost := slices.ContainsFunc(ref.MisplacedKeys,
-		func(k result.MisplacedKeys) bool { return k.Where == result.Missing })
+		func(k result.MisplacedKeys) bool { return k.Kind == result.Missing })
 	if ref.Cost.StoredKeys > 0 && !lost && ref.Cost.Evicted == 0 { // keeping keys that ref loses is not a cost
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}

@@ -113,7 +113,7 @@ func violatedSLOs(r *result.Result, strategy string) (limits []string) {
 // violates.
 func diagnose(s *result.Strategy, missed []string) result.Diagnosis {
 	resource := bottleneck(s)
-	d := result.Diagnosis{Bottleneck: resource, Failing: failingWorkloads(s), Missed: missed}
+	d := result.Diagnosis{Bottleneck: resource, FailingWorkloads: failingWorkloads(s), MissedSLOs: missed}
 	add := func(cond bool, p result.Problem) {
 		if cond {
 			d.Problems = append(d.Problems, p)
@@ -124,7 +124,7 @@ func diagnose(s *result.Strategy, missed []string) result.Diagnosis {
 	completed := s.Throughput.Mean / (1 - s.Errors.Rate)
 	broken := s.Errors.Rate > maxErrorRate && resource.Utilization < saturated && (resource.Kind == "" || faultSteps(s) != nil)
 	add(2*s.OverloadedSeeds > s.Seeds && !broken || completed < (1-loadTolerance)*s.Offered, result.Overloaded)
-	add(s.Errors.Rate > maxErrorRate || len(d.Failing) > 0, result.OperationsFail)
+	add(s.Errors.Rate > maxErrorRate || len(d.FailingWorkloads) > 0, result.OperationsFail)
 	add(s.Control != nil && s.Control.Longest.Mean >= minOutage, result.Unavailable)
 	add(len(missed) > 0, result.MissesLimits)
 	add(resource.Utilization >= saturated && !s.IsClosedLoop(), result.NearLimit)
@@ -158,8 +158,8 @@ func failingWorkloads(s *result.Strategy) (names []string) {
 
 // breaksWorkload reports whether a workload mostly fails in s but not in ref.
 func breaksWorkload(s, ref *result.Strategy) bool {
-	return slices.ContainsFunc(s.Diagnosis.Failing, func(name string) bool {
-		return !slices.Contains(ref.Diagnosis.Failing, name)
+	return slices.ContainsFunc(s.Diagnosis.FailingWorkloads, func(name string) bool {
+		return !slices.Contains(ref.Diagnosis.FailingWorkloads, name)
 	})
 }
 
@@ -172,7 +172,7 @@ func outcome(r *result.Result, s, ref *result.Strategy) result.Outcome {
 	case s == ref:
 		return result.NoProblem
 	case faultsDiffer(s, ref) || windowDiffers(s, ref):
-		return result.OtherFault
+		return result.NotComparable
 	}
 	return Judge(r, s, ref)
 }
@@ -205,15 +205,15 @@ func Judge(r *result.Result, s, ref *result.Strategy) result.Outcome {
 // most severe problem, the SLOs that ref violates also count, unless s is known to meet
 // them.
 func unmetSLOs(r *result.Result, s, ref *result.Strategy) int {
-	n := len(s.Diagnosis.Missed)
+	n := len(s.Diagnosis.MissedSLOs)
 	if ref.Diagnosis.Problems[0] != result.MissesLimits {
 		return n
 	}
-	for _, limit := range ref.Diagnosis.Missed {
+	for _, limit := range ref.Diagnosis.MissedSLOs {
 		kept := slices.ContainsFunc(r.Thresholds, func(t result.Threshold) bool {
 			return t.Strategy == s.Name && t.Expr == limit && t.Verdict == result.Pass
 		})
-		if !kept && !slices.Contains(s.Diagnosis.Missed, limit) {
+		if !kept && !slices.Contains(s.Diagnosis.MissedSLOs, limit) {
 			n++
 		}
 	}
@@ -289,7 +289,7 @@ func effect(s, ref *result.Strategy, lossy bool, unmet int) result.Outcome {
 		{result.Overloaded, backlogRate(s), backlogRate(ref), float64(loadTolerance * ref.Offered), 2},
 		{result.Unavailable, outage(s), outage(ref), minOutage, noticeable},
 		{result.Unavailable, maxLatency, refMaxLatency, MaxTolerableLatency, noticeable},
-		{result.MissesLimits, float64(unmet), float64(len(ref.Diagnosis.Missed)), 0, noticeable},
+		{result.MissesLimits, float64(unmet), float64(len(ref.Diagnosis.MissedSLOs)), 0, noticeable},
 		{result.NearLimit, p99, was, 0, noticeable},
 	} {
 		switch {

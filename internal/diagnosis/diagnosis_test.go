@@ -66,7 +66,7 @@ func TestOutcome(t *testing.T) {
 			s.Changes = map[string]any{"event.kill.at": "5s"}
 			s.Control, s.Timeline = &result.Control{Marks: []result.Mark{{Name: "kill", Seconds: 5}}},
 				[]result.Step{{Kind: "kill", Seconds: 5}}
-		}, result.OtherFault},
+		}, result.NotComparable},
 	} {
 		s := strategy("x", 0.2, 0.3)
 		tt.change(&s)
@@ -118,7 +118,7 @@ func TestFault(t *testing.T) {
 		t.Errorf("one failover: got %+v, want the failover finding", b)
 	}
 	s.Findings = append(s.Findings, result.Finding{Rule: "failover", Subject: "primary 1"})
-	if b := diagnose(&s, nil).Bottleneck; b.Node != "primary 0" || b.Others != 1 {
+	if b := diagnose(&s, nil).Bottleneck; b.Node != "primary 0" || b.OtherNodes != 1 {
 		t.Errorf("two failovers: got %+v, want primary 0 and one other", b)
 	}
 	s.Findings = append(s.Findings, result.Finding{Rule: "too-few-replicas", Subject: "replica 0.0"})
@@ -213,7 +213,7 @@ func TestFaultInWarmUpIsNotComparable(t *testing.T) {
 	ref := &result.Strategy{Control: &result.Control{Marks: []result.Mark{{Name: "kill", Seconds: 5}}}}
 	hidden := *ref
 	hidden.Changes = map[string]any{"warmup": "8s"}
-	if got := outcome(&result.Result{}, &hidden, ref); got != result.OtherFault {
+	if got := outcome(&result.Result{}, &hidden, ref); got != result.NotComparable {
 		t.Errorf("got outcome %q, want OtherFault", got)
 	}
 }

@@ -54,7 +54,7 @@ func faultCause(s *result.Strategy, resource result.Bottleneck) (result.Bottlene
 		"too-few-replicas": {"TIMEOUT", "UNANSWERED"}}
 	for _, c := range explainingRules {
 		if f, others, ok := find(c.rule); ok && (only[c.rule] == nil || failsMostlyWith(s, only[c.rule]...)) {
-			return result.Bottleneck{Kind: c.kind, Node: f.Subject, Others: others, Slot: -1, Text: f.Text}, true
+			return result.Bottleneck{Kind: c.kind, Node: f.Subject, OtherNodes: others, Slot: -1, Text: f.Text}, true
 		}
 	}
 	if all := faultSteps(s); len(all) > 0 {
@@ -62,7 +62,7 @@ func faultCause(s *result.Strategy, resource result.Bottleneck) (result.Bottlene
 			FromS: all[0].Seconds, Varies: s.Seeds > 1 && !hasFixedTime(s, all[0])}, true
 	}
 	f, others, ok := find("manual-failover")
-	return result.Bottleneck{Kind: result.ByFault, Node: f.Subject, Others: others, Slot: -1, Text: f.Text}, ok
+	return result.Bottleneck{Kind: result.ByFault, Node: f.Subject, OtherNodes: others, Slot: -1, Text: f.Text}, ok
 }
 
 // failsMostlyWith reports whether more than half of the errors in s are of the given

@@ -15,7 +15,7 @@ func TestAverage(t *testing.T) {
 		return &sample{Strategy: result.Strategy{Seeds: 1, OverloadedSeeds: 1, Throughput: result.One(rate),
 			Errors:     result.Errors{Kinds: map[string]float64{"ASK": rate}},
 			Nodes:      []result.Node{{ID: "primary 0", HottestKey: "a", KeyShare: 0.5, Calls: calls}},
-			Control:    &result.Control{Won: result.One(won)},
+			Control:    &result.Control{Promoted: result.One(won)},
 			Migrations: []result.Migration{{Event: "grow", Seeds: 1, Slots: result.One(rate)}}}}
 	}
 	other := one(30, math.Inf(1), result.Call{Command: "GET", CPU: 0.2, Longest: 9, LongestKey: "b"})
@@ -28,8 +28,8 @@ func TestAverage(t *testing.T) {
 	if want := map[string]float64{"ASK": 5, "MOVED": 2}; !reflect.DeepEqual(s.Errors.Kinds, want) {
 		t.Errorf("got errors %v, want %v", s.Errors.Kinds, want)
 	}
-	if s.Control.Won != result.One(7) || s.Migrations[0].Slots != result.One(10) || s.Migrations[0].Seeds != 1 {
-		t.Errorf("got %+v and %+v, want those of the first seed", s.Control.Won, s.Migrations)
+	if s.Control.Promoted != result.One(7) || s.Migrations[0].Slots != result.One(10) || s.Migrations[0].Seeds != 1 {
+		t.Errorf("got %+v and %+v, want those of the first seed", s.Control.Promoted, s.Migrations)
 	}
 	want := []result.Call{{Command: "SET", CPU: 0.3, Longest: 5, LongestKey: "a"},
 		{Command: "GET", CPU: 0.1, Longest: 9, LongestKey: "b"}}

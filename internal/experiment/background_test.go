@@ -103,8 +103,8 @@ mix = { set = 1 }
 %s
 `, tt.node, tt.event, tt.workload)), Options{}).Strategies[0].Nodes
 		i := slices.IndexFunc(n, func(n result.Node) bool { return n.ID == tt.node })
-		if unnoticed := slices.Max(n[i].Unnoticed) > 0.9; unnoticed == tt.noticed || slices.Max(n[i].CPU) < 0.9 {
-			t.Errorf("%s: unnoticed CPU is %.1f out of %.1f", tt.name, n[i].Unnoticed, n[i].CPU)
+		if unnoticed := slices.Max(n[i].NonblockingCPU) > 0.9; unnoticed == tt.noticed || slices.Max(n[i].CPU) < 0.9 {
+			t.Errorf("%s: unnoticed CPU is %.1f out of %.1f", tt.name, n[i].NonblockingCPU, n[i].CPU)
 		}
 	}
 }

@@ -83,7 +83,7 @@ func hashValue(w io.Writer, v reflect.Value) {
 
 // entryKind returns the envelope kind of a cache entry. It includes the key, so an
 // entry that was copied to another name is rejected.
-func entryKind(key string) string { return "hotslot.cache/1 " + key }
+func entryKind(key string) string { return "hotslot.cache/2 " + key }
 
 func (c *Cache) path(key string) string { return filepath.Join(c.Dir, key+".json") }
 

@@ -103,12 +103,12 @@ func Compare(before, after *result.Result, tolerance float64) *result.Changes {
 
 func compareStrategy(mean estimator, old, cur *result.Strategy, tolerance float64) result.StrategyChanges {
 	c := result.StrategyChanges{Name: cur.Name, Before: old, After: cur, Offered: [2]float64{old.Offered, cur.Offered},
-		NewFindings: findingsWithout(cur, old), GoneFindings: findingsWithout(old, cur)}
+		NewFindings: findingsWithout(cur, old), ResolvedFindings: findingsWithout(old, cur)}
 	for _, m := range comparedMetrics {
 		c.Metrics = append(c.Metrics, m.compare(mean, perSeedMetrics(old), perSeedMetrics(cur), tolerance))
 	}
 	if t := &c.Metrics[0]; (t.Verdict == result.IsWorse || t.Verdict == result.IsBetter) && followsLoad(old, cur) {
-		t.Verdict, t.Allowed = result.FollowsOfferedLoad, true
+		t.Verdict, t.WithinTolerance = result.FollowsOfferedLoad, true
 	}
 	return c
 }
@@ -186,7 +186,7 @@ func (m *comparedMetric) compare(mean estimator, old, cur []result.SeedMetrics, 
 	if m.absolute {
 		change = c.After.Mean - c.Before.Mean
 	}
-	c.Allowed = c.Verdict != result.IsWorse || math.Abs(change) <= tolerance
+	c.WithinTolerance = c.Verdict != result.IsWorse || math.Abs(change) <= tolerance
 	return c
 }
 

@@ -35,8 +35,8 @@ func TestCompareReportsNewFindings(t *testing.T) {
 	if c := Compare(before, wide, 0.05); !(c.Strategies[0].Metrics[2].After.High > got.Metrics[2].After.High) {
 		t.Errorf("automatic seeds did not widen the interval: %+v", c.Strategies[0].Metrics[2])
 	}
-	if c := Compare(wide, before, 0.05); c.Verdict != result.Pass || len(c.Strategies[0].GoneFindings) != 1 {
-		t.Errorf("and back: %s, %+v", c.Verdict, c.Strategies[0].GoneFindings)
+	if c := Compare(wide, before, 0.05); c.Verdict != result.Pass || len(c.Strategies[0].ResolvedFindings) != 1 {
+		t.Errorf("and back: %s, %+v", c.Verdict, c.Strategies[0].ResolvedFindings)
 	}
 }
 
@@ -65,7 +65,7 @@ func TestCompareSeedBySeed(t *testing.T) {
 		{"from nothing", p99, of(1, 0), of(1, 1), result.IsWorse, false},
 	} {
 		got := test.of.compare(studentMean, test.was, test.is, 0.05)
-		if got.Verdict != test.want || got.Allowed != test.allowed {
+		if got.Verdict != test.want || got.WithinTolerance != test.allowed {
 			t.Errorf("%s: got %+v", test.name, got)
 		}
 		if math.IsNaN(float64(got.Change)) != (test.was[0].P99 == 0) {

@@ -263,7 +263,7 @@ func (e *experiment) result(partial bool) *result.Result {
 	settings := &s.Strategies[0].Settings
 	r := &result.Result{Schema: result.Schema, Scenario: scenarioOf(s),
 		Duration: settings.Duration.Seconds(), Warmup: settings.Warmup.Seconds(), Partial: partial,
-		SeedsWanted: s.Seeds, Auto: e.auto,
+		SeedsRequested: s.Seeds, Auto: e.auto,
 		Baseline: s.Baseline(), Model: modelOf(&s.Strategies[s.Baseline()].Settings)}
 	if e.options.Record != nil {
 		r.Scenario.Text = s.Text
@@ -311,7 +311,7 @@ func (e *experiment) result(partial bool) *result.Result {
 
 // scenarioOf identifies the scenario and the simulator version for a result.
 func scenarioOf(s *scenario.Scenario) result.Scenario {
-	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, About: s.Description, SimulatedBy: Version(), Strategies: s.Declared}
+	return result.Scenario{Title: s.Title, File: s.File, Hash: s.Hash, Description: s.Description, SimulatorVersion: Version(), Strategies: s.Declared}
 }
 
 // release is the version of a release build. It is set with the linker's -X flag.
@@ -378,7 +378,7 @@ func (e *experiment) judge(t scenario.Threshold, paired [][]*sample) result.Thre
 		undecided = undecided || measured.Verdict == result.Pass && e.judgeAsMeasured(worst, paired).Verdict != result.Pass
 	}
 	if undecided {
-		measured.Verdict, measured.Why = result.Inconclusive, result.WhyLowerBound
+		measured.Verdict, measured.Reason = result.Inconclusive, result.ReasonLowerBound
 	}
 	return measured
 }

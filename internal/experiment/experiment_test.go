@@ -88,7 +88,7 @@ func TestRun(t *testing.T) {
 			want = result.Fail
 		}
 		if th.Verdict != want {
-			t.Errorf("%s: %s is %v: %+v, %s", th.Strategy, th.Expr, th.Verdict, th.Value, th.Why)
+			t.Errorf("%s: %s is %v: %+v, %s", th.Strategy, th.Expr, th.Verdict, th.Value, th.Reason)
 		}
 	}
 	baseline, same, split := &r.Strategies[0], &r.Strategies[1], &r.Strategies[2]
@@ -113,7 +113,7 @@ func TestRun(t *testing.T) {
 func TestLatencyBreakdown(t *testing.T) {
 	for _, s := range run(t, parse(t, small), Options{}).Strategies {
 		b := s.Breakdown.All
-		sum := b.Client + b.Network + b.ServerWait + b.Execution + b.Redirect
+		sum := b.Client + b.Network + b.Queue + b.Execution + b.Redirect
 		if math.Abs(sum/s.Latency.Mean-1) > 1e-9 {
 			t.Errorf("%s: blame adds up to %g of %g µs", s.Name, sum, s.Latency.Mean)
 		}
@@ -226,7 +226,7 @@ func TestJudge(t *testing.T) {
 	} {
 		tt.threshold.Quantity = quantity
 		if got := judge(studentMean, tt.threshold, tt.values, tt.reference); got.Verdict != tt.want {
-			t.Errorf("%s: %s (%s)", tt.name, got.Verdict, got.Why)
+			t.Errorf("%s: %s (%s)", tt.name, got.Verdict, got.Reason)
 		}
 	}
 }
@@ -271,9 +271,9 @@ func TestNever(t *testing.T) {
 			[]float64{never, never}, result.Pass, "", never},
 	} {
 		got := judge(studentMean, tt.threshold, tt.values, tt.reference)
-		if got.Verdict != tt.want || got.Why != tt.why || float64(got.Value) != tt.value {
+		if got.Verdict != tt.want || got.Reason != tt.why || float64(got.Value) != tt.value {
 			t.Errorf("%s %s of %v against %v: %s, %v (%q)", tt.threshold.Quantity, tt.threshold.Op, tt.values,
-				tt.reference, got.Verdict, float64(got.Value), got.Why)
+				tt.reference, got.Verdict, float64(got.Value), got.Reason)
 		}
 	}
 }

@@ -58,13 +58,13 @@ rate = "110k/s"`)
 	}
 	slowest := s.Recording.Operations[0]
 	hop := slowest.Hops[0]
-	if took := hop.Received - slowest.Due; math.Abs(took-s.Latency.Max) > 1 {
+	if took := hop.Received - slowest.Issued; math.Abs(took-s.Latency.Max) > 1 {
 		t.Errorf("the slowest operation took %v µs, not %v", took, s.Latency.Max)
 	}
 	perMicro := s.Nodes[0].Commands / 1e6
 	if b := hop.OtherWork; b == nil || b.Key != "hot" || b.KeyShare != 1 ||
-		math.Abs(float64(b.Commands)/perMicro/(hop.Left-hop.Arrived)-1) > 0.001 {
-		t.Errorf("the slowest operation waited %v µs behind %+v", hop.Left-hop.Arrived, b)
+		math.Abs(float64(b.Commands)/perMicro/(hop.Replied-hop.Arrived)-1) > 0.001 {
+		t.Errorf("the slowest operation waited %v µs behind %+v", hop.Replied-hop.Arrived, b)
 	}
 	p99, most := s.Recording.P99, result.Number(0)
 	for _, now := range p99[10:60] {

@@ -24,7 +24,7 @@ func TestRegressions(t *testing.T) {
 			}
 			for _, threshold := range run(t, s, Options{}).Thresholds {
 				if threshold.Verdict != result.Pass {
-					t.Errorf("%s: %s: %v %s", threshold.Strategy, threshold.Expr, threshold.Value, threshold.Why)
+					t.Errorf("%s: %s: %v %s", threshold.Strategy, threshold.Expr, threshold.Value, threshold.Reason)
 				}
 			}
 		})

@@ -26,7 +26,7 @@ var never, unknowable = math.Inf(1), math.Inf(-1)
 func judge(mean estimator, t scenario.Threshold, values, reference []float64) result.Threshold {
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
 	value, verdict, why := evaluate(mean, t, values, reference)
-	return result.Threshold{Strategy: t.Strategy, Expr: t.Expr, Line: t.Line, Unit: string(metric.Unit), Verdict: verdict, Why: why,
+	return result.Threshold{Strategy: t.Strategy, Expr: t.Expr, Line: t.Line, Unit: string(metric.Unit), Verdict: verdict, Reason: why,
 		Value: result.Number(value.Mean), CI95: [2]result.Number{result.Number(value.Low), result.Number(value.High)},
 		N: value.N, Never: value.Mean == never, Limit: result.Number(limit(t, value.Mean, reference)), IsLimit: t.IsLimit()}
 }

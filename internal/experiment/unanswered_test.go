@@ -81,7 +81,7 @@ workload.w = { kind = "keys", keys = "k:%d", count = 100, rate = "1k/s" }
 event.lose = { at = "500ms", do = "crash-host", node = "primary 0" }
 thresholds."*" = ["`+expr+`"]`), Options{}).Thresholds[0]
 		if got.Verdict != want {
-			t.Errorf("%s: %s (%s), want %s", expr, got.Verdict, got.Why, want)
+			t.Errorf("%s: %s (%s), want %s", expr, got.Verdict, got.Reason, want)
 		}
 	}
 }

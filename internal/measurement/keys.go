@@ -105,12 +105,12 @@ func (ks *keyStats) exists(key wire.Key) bool {
 func (ks *keyStats) misplaced() []result.MisplacedKeys {
 	p := ks.locations()
 	all := []result.MisplacedKeys{
-		{Where: result.Duplicated, Keys: p.Duplicated,
-			Why: "the source copy was not deleted during migration, or the key was written again"},
-		{Where: result.Stranded, Keys: p.Stranded, Why: "the keys and their slot were not migrated together"},
+		{Kind: result.Duplicated, Keys: p.Duplicated,
+			Reason: "the source copy was not deleted during migration, or the key was written again"},
+		{Kind: result.Stranded, Keys: p.Stranded, Reason: "the keys and their slot were not migrated together"},
 	}
 	for f, n := range p.Losses {
-		all = append(all, result.MisplacedKeys{Where: result.Missing, Keys: n, Why: keyspace.LossCause(f).Reason()})
+		all = append(all, result.MisplacedKeys{Kind: result.Missing, Keys: n, Reason: keyspace.LossCause(f).Reason()})
 	}
 	return all
 }

@@ -88,17 +88,17 @@ func (r *Run) migrations() (all []result.Migration) {
 		if r.cl.Span.From < g.Started {
 			before = max(before, r.cl.Span.From)
 		}
-		out := result.Migration{Event: g.Event, Seeds: 1, Began: result.One(seconds(g.Started)),
+		out := result.Migration{Event: g.Event, Seeds: 1, Start: result.One(seconds(g.Started)),
 			Duration: result.One(math.NaN()),
-			Slots:    result.One(float64(g.Moved)), SlotsWanted: result.One(float64(g.Slots)),
+			Slots:    result.One(float64(g.Moved)), SlotsPlanned: result.One(float64(g.Slots)),
 			Keys:  result.One(float64(g.Keys)),
 			Bytes: result.One(float64(g.Bytes)), RoundTrips: result.One(float64(g.RoundTrips())),
 			BlockSource: result.One(longestSourceBlock(g)), BlockTarget: result.One(r.nodes.longestRestore()),
 			Pause:     result.One(micros(g.Pause)),
 			P99Before: r.clients.p99(before, g.Started), P99During: r.clients.p99(g.Started, end),
-			Why: r.timeline.migrationFailure(g)}
+			FailureReason: r.timeline.migrationFailure(g)}
 		if succeeded(g) {
-			out.Done, out.Duration = 1, result.One(micros(g.Ended.Sub(g.Started)))
+			out.SeedsCompleted, out.Duration = 1, result.One(micros(g.Ended.Sub(g.Started)))
 		}
 		all = append(all, out)
 	}

@@ -99,7 +99,7 @@ func (r *Run) Recording() *result.Recording {
 	rec.countPending()
 	out := &result.Recording{P99: p99ByStart(r.cl), SlotCPU: slotLevels(r.cl), HotSlots: rec.slots.intervals(),
 		Owners: ownershipHistory(r.cl), Events: firstEvents(r.Lines()),
-		Operations: rec.calls.operations(), Packets: rec.bus.packets, NoKey: rec.calls.key == noKey}
+		Operations: rec.calls.operations(), Packets: rec.bus.packets, KeyNotFound: rec.calls.key == noKey}
 	buckets := r.cl.Span.Buckets()
 	for _, node := range rec.queues {
 		queue, waits, before := make([]float64, buckets), make([]int64, buckets), int64(0)
@@ -210,7 +210,7 @@ func firstEvents(lines []result.RunEvent) (all []result.Event) {
 		if seen[usage.Kind]++; seen[usage.Kind] > maxEventsPerKind {
 			continue
 		}
-		e := result.Event{Micros: usage.Micros, Node: usage.Node, Kind: usage.Kind, About: usage.About,
+		e := result.Event{Micros: usage.Micros, Node: usage.Node, Kind: usage.Kind, Peer: usage.Peer,
 			Reason: usage.Reason}
 		for _, n := range usage.Numbers {
 			if e.Numbers == nil {

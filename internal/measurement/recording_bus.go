@@ -75,7 +75,7 @@ func (w *busRecorder) add(depart, arrive sim.Time, to sim.ActorID, m *wire.Messa
 	flag gossip.NodeFlags) {
 
 	p := result.Packet{Sent: timeMicros(depart), Arrived: timeMicros(arrive), From: w.cl.NodeName(int(m.From)),
-		To: w.cl.NodeName(int(to)), Type: packetTypes[kind], About: about}
+		To: w.cl.NodeName(int(to)), Type: packetTypes[kind], Subject: about}
 	switch {
 	case flag&gossip.FAIL != 0:
 		p.Flag = "FAIL"

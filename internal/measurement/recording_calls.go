@@ -207,10 +207,10 @@ func (w *callRecorder) operations() (all []result.Operation) {
 func (w *callRecorder) operation(c *call) result.Operation {
 	m := &c.m
 	o := result.Operation{Command: m.Command.String(), Key: w.cl.Config.Keys.Name(m.Key), Slot: int(m.Slot),
-		Process: int(m.Process), Due: timeMicros(m.Start), First: timeMicros(m.FirstSent)}
+		Process: int(m.Process), Issued: timeMicros(m.Start), FirstSent: timeMicros(m.FirstSent)}
 	for _, h := range append(slices.Clone(c.earlier), *c) {
 		hop := result.Hop{Node: w.cl.NodeName(int(h.m.From)), Sent: timeMicros(h.m.Sent), Arrived: timeMicros(h.arrived),
-			Execution: micros(h.m.ExecTime), Left: timeMicros(h.replied), Received: timeMicros(h.received),
+			Execution: micros(h.m.ExecTime), Replied: timeMicros(h.replied), Received: timeMicros(h.received),
 			Reply:  h.m.Status.String(),
 			Asking: h.m.Flags&wire.FlagAsking != 0, OtherWork: h.before}
 		if h.m.Status == wire.Moved || h.m.Status == wire.Ask {

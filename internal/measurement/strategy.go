@@ -158,7 +158,7 @@ func summarizeLatency(h *metrics.Histogram) result.Latency {
 
 func breakdown(b metrics.Breakdown, n uint64) result.Breakdown {
 	part := func(d time.Duration) float64 { return ratio(micros(d), float64(n)) }
-	return result.Breakdown{Client: part(b.Client), Network: part(b.Network), ServerWait: part(b.ServerWait),
+	return result.Breakdown{Client: part(b.Client), Network: part(b.Network), Queue: part(b.ServerWait),
 		Execution: part(b.Execution), Redirect: part(b.Redirect), Proxy: part(b.Proxy)}
 }
 
@@ -184,7 +184,7 @@ func (r *Run) nodeResults() []result.Node {
 			BytesIn:   float64(usage.BytesIn) / measuredSeconds(r.cl),
 			BytesOut:  r.nodes.bytesOut(i) / measuredSeconds(r.cl), NIC: r.nodes.nicUtilization(i),
 			Cores: cores[i], Memory: r.nodes.memory(i), Calls: r.calls(i), Background: background[i],
-			Unnoticed: r.harmlessWork(i, background[i]), CPU: bucketShares(r.cl, usage.Series),
+			NonblockingCPU: r.harmlessWork(i, background[i]), CPU: bucketShares(r.cl, usage.Series),
 		}
 		if r.hot.keyShare(i) > 0 {
 			n.HottestKey, n.KeyShare = r.cl.Config.Keys.Name(r.hot.onNode[i].key), r.hot.keyShare(i)

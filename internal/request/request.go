@@ -85,7 +85,7 @@ func (r *Request) Stories(ctx context.Context, s *scenario.Scenario, simulate Si
 		return nil, fmt.Errorf("%s: %w", r.File, err)
 	}
 	rec := res.Strategies[0].Recording
-	if rec.NoKey {
+	if rec.KeyNotFound {
 		return nil, UsageError{fmt.Errorf("--key: no workload in %s uses the key %q", r.File, r.Trace.Key)}
 	}
 	stories := reports.Stories(rec, r.Trace.Slowest)

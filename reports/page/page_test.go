@@ -82,7 +82,7 @@ func between(t *testing.T, text, start, end string) string {
 
 func TestReportEmbedsResult(t *testing.T) {
 	r := readResult(t)
-	r.Scenario.Title, r.Strategies[0].Name, r.Scenario.About = hostile, hostile, hostile
+	r.Scenario.Title, r.Strategies[0].Name, r.Scenario.Description = hostile, hostile, hostile
 	doc := renderReport(t, r, nil)
 	if strings.Contains(doc, "<img") {
 		t.Error("text from the scenario was not escaped")

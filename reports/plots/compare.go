@@ -57,7 +57,7 @@ func changeChart(c *result.Changes, m comparedMetric) *Chart {
 		mc := s.Metrics[at]
 		changes, byVerdict[mc.Verdict] = append(changes, mc), append(byVerdict[mc.Verdict], s.Name)
 		values = append(values, mc.Before.Mean, mc.Before.High, mc.After.Mean, mc.After.High)
-		rows = append(rows, row{name: s.Name, color: colors[i].Light, valueText: m.formatChange(mc), note: changeNote(mc), alert: !mc.Allowed})
+		rows = append(rows, row{name: s.Name, color: colors[i].Light, valueText: m.formatChange(mc), note: changeNote(mc), alert: !mc.WithinTolerance})
 	}
 	if len(rows) == 0 || !m.always && byVerdict[result.IsWorse] == nil && byVerdict[result.IsBetter] == nil {
 		return nil
@@ -129,7 +129,7 @@ func changeNote(mc result.MetricChange) string {
 		return amount + ", inconclusive"
 	case mc.Verdict == result.FollowsOfferedLoad:
 		return amount + ", follows the load"
-	case mc.Verdict == result.IsWorse && mc.Allowed:
+	case mc.Verdict == result.IsWorse && mc.WithinTolerance:
 		return amount + ", allowed"
 	}
 	return amount + ", " + string(mc.Verdict)

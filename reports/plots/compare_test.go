@@ -10,7 +10,7 @@ import (
 func TestChanges(t *testing.T) {
 	change := func(metric string, before, after float64, verdict result.Difference) result.MetricChange {
 		return result.MetricChange{Metric: metric, Before: result.One(before), After: result.One(after),
-			Change: result.Number(after/before - 1), Verdict: verdict, Allowed: verdict != result.IsWorse}
+			Change: result.Number(after/before - 1), Verdict: verdict, WithinTolerance: verdict != result.IsWorse}
 	}
 	charts := ForChanges(&result.Changes{Strategies: []result.StrategyChanges{{Name: "a", Metrics: []result.MetricChange{
 		change("throughput", 200e3, 100e3, result.IsWorse),

@@ -210,7 +210,7 @@ func TestExtremeInput(t *testing.T) {
 			s.Nodes = newNodes(append(slices.Repeat([]float64{v / 1e6}, 249), 1)...)
 			s.Nodes[249].ID = hostile
 			s.Control = &result.Control{Longest: result.One(v)}
-			s.Migrations = []result.Migration{{Began: result.One(v), Duration: result.One(w)}}
+			s.Migrations = []result.Migration{{Start: result.One(v), Duration: result.One(w)}}
 			for e := range 30 {
 				s.Control.Marks = append(s.Control.Marks, result.Mark{Name: hostile, Seconds: float64(e*e*i) / 100})
 			}

@@ -273,16 +273,16 @@ func means(rows []row) []float64 {
 }
 
 var outcomeNotes = map[result.Outcome]string{
-	result.HasProblem: "before any mitigation",
-	result.NoProblem:  "before any mitigation",
-	result.Works:      "works",
-	result.LosesData:  "loses writes",
-	result.Helps:      "helps, but not enough",
-	result.NoHelp:     "does not help",
-	result.Worse:      "makes it worse",
-	result.Better:     "better",
-	result.Similar:    "no real change",
-	result.OtherFault: "not comparable",
+	result.HasProblem:    "before any mitigation",
+	result.NoProblem:     "before any mitigation",
+	result.Works:         "works",
+	result.LosesData:     "loses writes",
+	result.Helps:         "helps, but not enough",
+	result.NoHelp:        "does not help",
+	result.Worse:         "makes it worse",
+	result.Better:        "better",
+	result.Similar:       "no real change",
+	result.NotComparable: "not comparable",
 }
 
 // mitigationsChart ranks the mitigations. It plots throughput if the problem

@@ -241,7 +241,7 @@ func (t timeline) drawName(f *figure, y, width float64) {
 		add("outage: "+t.outageText(), tickStyle)
 	}
 	if len(t.Migrations) == 1 {
-		if m := t.Migrations[0]; m.Done < m.Seeds {
+		if m := t.Migrations[0]; m.SeedsCompleted < m.Seeds {
 			add("migration unfinished", tickStyle)
 		} else if positive(m.Duration.Mean) {
 			add("migration: "+latency(m.Duration.Mean), tickStyle)
@@ -294,11 +294,11 @@ func (t timeline) drawLine(f *figure, p panel, values []float64, gaps bool) {
 // drawMigrations marks the time that each slot migration takes with a bar along the time axis.
 func (t timeline) drawMigrations(f *figure, p panel) {
 	for _, m := range t.Migrations {
-		end := m.Began.Mean + m.Duration.Mean/1e6
-		if m.Done == 0 {
+		end := m.Start.Mean + m.Duration.Mean/1e6
+		if m.SeedsCompleted == 0 {
 			end = t.length
 		}
-		f.rect(ink, box{p.at(m.Began.Mean, 0).x, p.bottom - 1.5, p.at(end, 0).x, p.bottom + 1.5})
+		f.rect(ink, box{p.at(m.Start.Mean, 0).x, p.bottom - 1.5, p.at(end, 0).x, p.bottom + 1.5})
 	}
 }
 

@@ -1,11 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="hotslot" tests="9" failures="0" errors="0" skipped="0">
-  <testsuite name="A flash sale as it was recorded, and three times as many people next year" tests="9" failures="0" errors="0" skipped="0">
+<testsuites name="hotslot" tests="13" failures="0" errors="0" skipped="0">
+  <testsuite name="Replaying a flash sale at three times the recorded load" tests="13" failures="0" errors="0" skipped="0">
     <properties>
       <property name="file" value="flash-sale.toml"></property>
-      <property name="hash" value="543cbc4d7bbe2544"></property>
+      <property name="hash" value="7b5d72a3a4e030c2"></property>
       <property name="from" value="flash-sale.toml · 1 seed · 1 s after 200 ms of warm-up"></property>
-      <property name="model" value="redis-7.2 · 3 primaries, 0 replicas each · cost profile round-100k"></property>
+      <property name="model" value="redis-7.2 · 3 primaries, 0 replicas each · cost profile round-100k: GET at 100k ops/s per node"></property>
     </properties>
     <testcase classname="baseline" name="errors.rate == 0">
       <system-out>measured 0</system-out>
@@ -34,6 +34,18 @@
     <testcase classname="this-year" name="node.utilization.max &lt; 60%">
       <system-out>measured 41.3%</system-out>
     </testcase>
-    <system-out>LOAD 182k ops/s offered&#xA;PROBLEM baseline serves only 161k ops/s of the 182k ops/s offered. Primary 1 is at 100% CPU: 76% of its commands are for one key, article:4711 (slot 10215).&#xA;WORKS coalescing serves 182k ops/s, P99 260 µs, primary 1 at 61% CPU. No trade-offs.&#xA;Other strategies that work: local-cache and replica-reads.&#xA;NO HELP six-primaries: article:4711 is still on one primary.&#xA;&#xA;LOAD 60.5k ops/s offered&#xA;RESULT this-year serves 60.5k ops/s, P99 248 µs, no errors.&#xA;</system-out>
+    <testcase classname="this-year" name="p99 &lt; 1ms">
+      <system-out>measured 248 µs</system-out>
+    </testcase>
+    <testcase classname="six-primaries" name="node.utilization.max &gt; 99%">
+      <system-out>measured 100%</system-out>
+    </testcase>
+    <testcase classname="replica-reads" name="p99 &lt; 2ms">
+      <system-out>measured 250 µs</system-out>
+    </testcase>
+    <testcase classname="local-cache" name="p99 &lt; 1ms">
+      <system-out>measured 245 µs</system-out>
+    </testcase>
+    <system-out>LOAD 182k ops/s offered&#xA;PROBLEM baseline serves only 161k ops/s of the 182k ops/s offered. Primary 1 is at 100% CPU: 76% of its commands are for one key, article:4711 (slot 10215).&#xA;WORKS coalescing serves 182k ops/s, P99 260 µs, primary 1 at 61% CPU. No trade-offs.&#xA;Other strategies that work: local-cache and replica-reads.&#xA;HELPS six-primaries: article:4711 is still on one primary.&#xA;&#xA;LOAD 60.5k ops/s offered&#xA;RESULT this-year serves 60.5k ops/s, P99 248 µs, no errors.&#xA;</system-out>
   </testsuite>
 </testsuites>

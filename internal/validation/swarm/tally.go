@@ -82,10 +82,10 @@ func (t Tally) addRun(lines []result.RunEvent) {
 		switch l.Kind {
 		case "vote-granted":
 			epoch := l.Numbers[0].Value
-			if other := votes[epoch]; other != "" && other != l.About {
+			if other := votes[epoch]; other != "" && other != l.Peer {
 				t["rare: split vote"]++
 			}
-			votes[epoch] = l.About
+			votes[epoch] = l.Peer
 		case "vote-denied":
 			t["rare: denied vote"]++
 		case "epoch-collision":
@@ -106,9 +106,9 @@ func (t Tally) addRun(lines []result.RunEvent) {
 			migrations--
 			t["rare: failed migration"]++
 		case "fail":
-			failed[l.About] = true
+			failed[l.Peer] = true
 		case "became-primary":
-			delete(failed, l.About)
+			delete(failed, l.Peer)
 			if migrations > 0 {
 				t["rare: failover during a migration"]++
 			}

@@ -211,7 +211,7 @@ export class ClusterView {
     const ownsSlots = owners.includes(bar.node);
     const fault = run.faultState(bar.node, seconds);
     const isDown = fault === "down";
-    const measuredCPU = bar.roleLabel ? run.smoothedCPU(bar.node, bucket) : run.nodes[bar.node].load[bucket];
+    const measuredCPU = bar.roleLabel ? run.smoothedCPU(bar.node, bucket) : run.nodes[bar.node].cpu[bucket];
     const cpu = isDown ? 0 : clamp(measuredCPU || 0, 0, 1);
     const ownHotSlots = hotSlots.filter(({ slot }) => owners[slot] === bar.node);
     const hotSlotCPU = Math.min(cpu, sum(ownHotSlots.map((slot) => slot.cpu)));
@@ -316,6 +316,6 @@ export function describeCluster(run, bucket) {
   return [
     faults,
     run.recording && el("b", {}, "No node has a long queue. "),
-    busiest && `The busiest node is ${busiest.id}, at ${formatPercent(busiest.load[bucket])} CPU.`,
+    busiest && `The busiest node is ${busiest.id}, at ${formatPercent(busiest.cpu[bucket])} CPU.`,
   ];
 }

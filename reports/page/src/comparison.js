@@ -15,7 +15,7 @@ const P99_COLUMN_WIDTH = 150;
 // Labels for the values of result.Outcome.
 const OUTCOME_LABELS = {
   problem: "problem",
-  result: "no problem",
+  "no-problem": "no problem",
   works: "fixes it",
   "loses-data": "loses data",
   helps: "helps",
@@ -23,7 +23,7 @@ const OUTCOME_LABELS = {
   better: "better",
   similar: "similar",
   worse: "worse",
-  "other-fault": "not comparable",
+  "not-comparable": "not comparable",
 };
 
 const SWEEP_METRICS = [
@@ -40,7 +40,7 @@ const SWEEP_METRICS = [
 /** Draws each strategy's throughput with its 95% confidence interval and its offered load. */
 export function drawThroughputChart(container, runs, onSelect) {
   const bars = runs.map((run) => {
-    const { throughput, offered } = run.strategy;
+    const { throughput, offered_load: offered } = run.strategy;
     return {
       name: run.name,
       color: run.color,

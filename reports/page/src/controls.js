@@ -25,7 +25,7 @@ const UNIT_FORMATS = { "/s": formatRate, s: formatSeconds };
  * @returns {Control[]}
  */
 export function controlsFor(run, allRuns) {
-  const { offered, idle } = run.strategy;
+  const { offered_load: offered, idle } = run.strategy;
   const load = {
     kind: "slider",
     path: "load",
@@ -34,7 +34,7 @@ export function controlsFor(run, allRuns) {
     values: LOAD_FACTORS,
     format: (factor) => (offered ? `${factor}× = ${formatRate(factor * offered)}` : `${factor}×`),
   };
-  const suggested = (run.recording?.levers ?? []).map((lever) =>
+  const suggested = (run.recording?.controls ?? []).map((lever) =>
     lever.on
       ? { ...lever, kind: "checkbox", values: [0, 1], toTOML: (checked) => (checked ? lever.on : lever.off) }
       : {

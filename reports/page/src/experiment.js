@@ -62,7 +62,7 @@ export class Experiment {
 
   /** Returns the factor by which to shrink the run for an instant preview, or 1 if it is already small enough. */
   previewFactor() {
-    const { offered, throughput, nodes, errors } = this.run.strategy;
+    const { offered_load: offered, throughput, nodes, errors } = this.run.strategy;
     const rates = this.controls.filter(({ unit }) => unit === "/s");
     const rateFactor =
       sum(rates.map(({ path }) => this.get(path))) / sum(rates.map(({ value }) => value)) || 1;

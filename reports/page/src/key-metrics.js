@@ -24,7 +24,7 @@ export function keyMetrics(runs) {
   const estimate = (run, value) => (run.isPreview ? `≈ ${value}` : value);
   const pending = (run) => (run.outcomes().pending > MIN_PENDING ? run.outcomes().pending : 0);
   const hasErrors = runs.some((run) => run.outcomes().failed > 0);
-  const isOpenLoop = runs.every((run) => run.strategy.offered > 0);
+  const isOpenLoop = runs.every((run) => run.strategy.offered_load > 0);
   const row = (name, format, isHeadline = false) => ({ name, values: runs.map(format), isHeadline });
 
   const formatP99 = (run) => {
@@ -43,7 +43,7 @@ export function keyMetrics(runs) {
     runs.some(pending) && row("Still queued", (run) => estimate(run, formatPercent(pending(run)))),
     row(hasErrors ? "P99 of successes" : "P99 latency", formatP99, true),
     row("Busiest node's CPU", (run) => estimate(run, formatBusiestCPU(run))),
-    row("Machines", (run) => formatCount(run.strategy.bill.machines)),
+    row("Machines", (run) => formatCount(run.strategy.cost.machines)),
   ].filter(Boolean);
 }
 

@@ -18,7 +18,7 @@ const PERCENTILE_TICKS = [
 const COMPONENTS = [
   { field: "client_us", name: "client queue", color: "var(--muted)" },
   { field: "network_us", name: "network", color: "var(--fill)" },
-  { field: "server_wait_us", name: "server queue", color: "var(--hot)" },
+  { field: "queue_us", name: "server queue", color: "var(--hot)" },
   { field: "execution_us", name: "execution", color: "var(--text)" },
   { field: "redirect_us", name: "redirects and retries", color: "var(--fill-strong)" },
   { field: "proxy_us", name: "proxy", color: "var(--border)" },
@@ -79,7 +79,7 @@ export function drawPercentileChart(container, runs, selected, reference) {
 export function drawLatencyBreakdown(container, runs) {
   const width = chartWidth(container);
   const durations = (run, population) =>
-    COMPONENTS.map(({ field }) => run.strategy.blame[population][field] || 0);
+    COMPONENTS.map(({ field }) => run.strategy.latency_breakdown[population][field] || 0);
   const formatTotal = commonMicrosFormatter(
     runs.flatMap((run) => POPULATIONS.map(([population]) => sum(durations(run, population)))),
   );

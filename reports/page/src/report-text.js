@@ -38,7 +38,7 @@ export function renderVerdict(content, baseline, bestFix) {
 /** Renders the recommended settings, the assumptions, the detail tables and the scenario's source. */
 export function renderDetails(content) {
   const { result, recommendations } = content;
-  const { about, text } = result.scenario;
+  const { description, text } = result.scenario;
   byId("recommendations").hidden = !recommendations;
   setChildren(
     byId("recommended-settings"),
@@ -49,7 +49,7 @@ export function renderDetails(content) {
   byId("provenance").textContent = content.provenance;
   setChildren(
     byId("about"),
-    about
+    description
       .trim()
       .split(/\n\n+/)
       .filter(Boolean)

@@ -33,7 +33,7 @@ export class Run {
     this.nodes = strategy.nodes;
     this.series = strategy.series;
     this.recording = strategy.recording;
-    this.markers = strategy.control?.marks ?? [];
+    this.markers = strategy.control_plane?.markers ?? [];
 
     // A preview either stops early (slowdown is 1) or scales down the load and the speed of the
     // nodes by the same factor (slowdown is above 1). See experiment.Preview.
@@ -117,11 +117,11 @@ export class Run {
   queueWait(node, bucket) {
     const measuredMs = this.recording.waits_ms[node][bucket];
     if (measuredMs >= 0) return 1000 * measuredMs;
-    const { commands_per_s: commandRate, load } = this.nodes[node];
+    const { commands_per_s: commandRate, cpu: load } = this.nodes[node];
     if (!commandRate) return 0;
     // Count only buckets with queued requests, since a replica also spends CPU on replication.
     const serving = load.filter(
-      (_, i) => i >= this.series.measured_from && this.recording.queues[node][i] > 0,
+      (_, i) => i >= this.series.first_measured_bucket && this.recording.queues[node][i] > 0,
     );
     const commands = this.slowdown * commandRate * this.measuredSeconds;
     const microsPerCommand = (1e6 * this.series.bucket_s * sum(serving)) / commands;
@@ -133,7 +133,7 @@ export class Run {
    * replicas in large batches, so their raw utilization alternates between 100% and idle.
    */
   smoothedCPU(node, bucket) {
-    return mean(around(this.nodes[node].load, bucket, Math.floor(0.05 / this.series.bucket_s)));
+    return mean(around(this.nodes[node].cpu, bucket, Math.floor(0.05 / this.series.bucket_s)));
   }
 
   /** Returns the fraction of operations that failed during a bucket. */
@@ -147,7 +147,7 @@ export class Run {
    * the run ended. A closed-loop workload has no offered load, so succeeded is null.
    */
   outcomes() {
-    const { offered, throughput, errors } = this.strategy;
+    const { offered_load: offered, throughput, errors } = this.strategy;
     const succeeded = offered ? Math.min(1, throughput.mean / offered) : null;
     const pending = offered && errors.rate < 1 ? Math.max(0, 1 - succeeded / (1 - errors.rate)) : 0;
     return { succeeded, failed: errors.rate * (1 - pending), pending };
@@ -156,7 +156,7 @@ export class Run {
   /** Returns the longest time, in seconds, that any node was continuously saturated. */
   longestSaturation() {
     let longest = 0;
-    for (const { load } of this.nodes) {
+    for (const { cpu: load } of this.nodes) {
       let streak = 0;
       for (const cpu of load) {
         streak = cpu > SATURATED ? streak + 1 : 0;
@@ -168,7 +168,7 @@ export class Run {
 
   /** Returns the node object with the highest CPU utilization in a bucket, or overall if bucket is omitted. */
   busiestNode(bucket) {
-    const cpu = (node) => (bucket === undefined ? node.utilization : node.load[bucket]);
+    const cpu = (node) => (bucket === undefined ? node.utilization : node.cpu[bucket]);
     return this.nodes.reduce((a, b) => (cpu(b) > cpu(a) ? b : a), this.nodes[0]);
   }
 
@@ -191,7 +191,7 @@ export class Run {
       Math.floor((seconds / this.totalSeconds) * intervals.length),
     );
     return intervals[interval]
-      .map(({ slot, share }) => ({ slot, cpu: share * this.nodes[owners[slot]]?.load[bucket] }))
+      .map(({ slot, share }) => ({ slot, cpu: share * this.nodes[owners[slot]]?.cpu[bucket] }))
       .filter(({ cpu }) => cpu > HOT_SLOT_CPU);
   }
 
@@ -226,7 +226,7 @@ export class Run {
   slotOwners(seconds) {
     const changes = this.recording?.owners ?? [];
     let version = 0;
-    while (version < changes.length && changes[version].s <= seconds) version++;
+    while (version < changes.length && changes[version].t_s <= seconds) version++;
     if (this.#slotOwners?.version !== version) {
       const indexById = new Map(this.nodes.map(({ id }, node) => [id, node]));
       const owners = new Int16Array(SLOT_COUNT).fill(-1);
@@ -242,7 +242,7 @@ export class Run {
    * latency spike if there is one, otherwise the middle of the measured period.
    */
   mostInterestingBucket() {
-    const { errors, measured_from: firstMeasured } = this.series;
+    const { errors, first_measured_bucket: firstMeasured } = this.series;
     let remaining = sum(errors) / 2;
     for (let bucket = 0; remaining > 0; bucket++) {
       remaining -= errors[bucket];

@@ -45,7 +45,7 @@ export class SlotMap {
     const run = this.#run;
     const owner = replicas.find((node) => owners.includes(node)) ?? primary;
     if (run.faultState(owner, run.secondsAt(bucket))) return "unavailable";
-    return run.nodes[owner].load[bucket] > SATURATED ? "saturated" : "ok";
+    return run.nodes[owner].cpu[bucket] > SATURATED ? "saturated" : "ok";
   }
 
   #draw(owners, hotSlots, statuses) {

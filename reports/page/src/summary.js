@@ -14,7 +14,7 @@ import { truncate } from "./util.js";
 function drawMaxLoad(container, { strategies }, colors) {
   drawBarChart(container, {
     title: "Maximum load by strategy",
-    bars: strategies.map(({ name, factor }, i) => ({
+    bars: strategies.map(({ name, load_factor: factor }, i) => ({
       name,
       color: colors[i],
       value: factor[0] ?? 0,
@@ -28,7 +28,7 @@ function drawMaxLoad(container, { strategies }, colors) {
 /** Plots P99 latency against the load, or against the setting that the search varied. */
 function drawCapacityCurves(container, { strategies, vary }, colors) {
   const formatX = (x) => (vary ? String(x) : `${trimZeros(x.toFixed(2))}x`);
-  const toPoint = ({ value, factor, p99_us: p99, verdict }) => {
+  const toPoint = ({ value, load_factor: factor, p99_us: p99, verdict }) => {
     const x = vary ? value : factor;
     return { x, y: p99, failed: verdict === "fail", tooltip: `${formatX(x)}: ${formatMicros(p99)}` };
   };

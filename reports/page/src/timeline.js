@@ -178,7 +178,7 @@ function missingDataLabel(run, { x, y, right, bottom }) {
 function eventMarkers(markers, { x, top, bottom, right }) {
   const rowEnds = [0, 0];
   return markers.map((marker) => {
-    const at = x(marker.s);
+    const at = x(marker.t_s);
     const name = MARKER_LABELS.get(marker.name) ?? marker.name;
     const width = textWidth(name) + 4;
     const onLeft = at + width > right;

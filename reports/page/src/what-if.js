@@ -102,7 +102,7 @@ export class WhatIf {
 
   /** The traffic recordings that the scenario replays but the page does not include. */
   get #missingRecordings() {
-    return this.#result.scenario.absent ?? [];
+    return this.#result.scenario.omitted_files ?? [];
   }
 
   /** Returns the files that the engine needs: the scenario and its traffic recordings. */

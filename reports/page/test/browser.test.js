@@ -243,7 +243,7 @@ test("a what-if run matches the command that the page prints", async () => {
   const native = contentOf(
     run("sh", ["-c", `"$0" ${command.replace("simulate ", "")} --format=html --static`, simulate]),
   );
-  inBrowser.result.scenario.simulated_by = native.result.scenario.simulated_by; // The engine has no version stamp.
+  inBrowser.result.scenario.simulator_version = native.result.scenario.simulator_version; // The engine has no version stamp.
   assert.deepEqual(inBrowser, native);
 
   await page.fill("#trace-key", "page:view:count:1");

@@ -1,13 +1,13 @@
 /** Returns report content for one strategy: 1 s of warm-up and 3 s of measurement, in 1 s buckets. */
 export function sampleContent() {
-  const node = (id, load) => ({ id, load, utilization: 0.5, commands_per_s: 500 });
+  const node = (id, cpu) => ({ id, cpu, utilization: 0.5, commands_per_s: 500 });
   const strategy = {
     name: "baseline",
     changes: {},
-    offered: 1000,
+    offered_load: 1000,
     throughput: { mean: 720 },
     errors: { rate: 0.2 },
-    series: { bucket_s: 1, measured_from: 1, throughput: [1000, 1000, 400, 760], errors: [0, 0, 600, 0] },
+    series: { bucket_s: 1, first_measured_bucket: 1, throughput: [1000, 1000, 400, 760], errors: [0, 0, 600, 0] },
     nodes: [
       node("primary 0", [1, 1, 0, 0]),
       node("primary 1", [0.2, 0.2, 0.2, 1]),
@@ -17,11 +17,11 @@ export function sampleContent() {
       p99_us: [200, 200, null, 900],
       events: [{ node: "primary 0", kind: "kill", t_us: 2e6 }],
       owners: [
-        { s: 0, first: 0, last: 8191, node: "primary 0" },
-        { s: 0, first: 8192, last: 16383, node: "primary 1" },
-        { s: 3, first: 0, last: 8191, node: "replica 0.0" },
+        { t_s: 0, first: 0, last: 8191, node: "primary 0" },
+        { t_s: 0, first: 8192, last: 16383, node: "primary 1" },
+        { t_s: 3, first: 0, last: 8191, node: "replica 0.0" },
       ],
-      levers: [
+      controls: [
         { path: "cluster.node_timeout", value: 15, low: 1, high: 60, unit: "s" },
         { path: "client.read_from", value: 0, on: "any", off: "primary" },
       ],
