@@ -12,9 +12,9 @@ import (
 // A SizeShare is one bucket of a value size distribution: a single size, or a range of
 // equally likely sizes.
 type SizeShare struct {
-	Bytes    int64   `toml:"bytes" unit:"bytes" about:"size of the value, or the smallest one"`
-	BytesMax int64   `toml:"bytes_max" unit:"bytes" about:"the largest size, if values differ"`
-	Weight   float64 `toml:"weight" about:"how many keys have such values, relative to the other weights; 0: 1"`
+	Bytes    int64   `toml:"bytes" unit:"bytes" about:"value size, or the lower bound if bytes_max is set"`
+	BytesMax int64   `toml:"bytes_max" unit:"bytes" about:"upper bound of a range of value sizes"`
+	Weight   float64 `toml:"weight" about:"relative share of keys that have this size; 0 is treated as 1"`
 }
 
 func (s SizeShare) maxBytes() int64 { return max(s.Bytes, s.BytesMax) }

@@ -32,65 +32,65 @@ const (
 // to.
 type Spec struct {
 	Name string
-	Kind string `toml:"kind" choices:"counter, keys, batch, burst, recorded, memtier" about:"kind of operations: \"counter\", \"keys\", \"batch\", \"burst\", \"recorded\" or \"memtier\""`
+	Kind string `toml:"kind" choices:"counter, keys, batch, burst, recorded, memtier" about:"type of workload"`
 
 	// Key is the key of a counter. Other kinds name their keys with KeyPattern, in which %d
 	// is the key number from 0 to Count-1 (%016d pads it to 16 digits), %t is the tag, %f
 	// is the field and %% is a percent sign. KeyList replaces the pattern with a list of
 	// literal names.
-	Key        string     `toml:"key" only:"counter" about:"its key, such as \"page:view:count\""`
-	KeyPattern string     `toml:"keys" only:"keys, batch, burst" about:"names of the keys: \"product:%d\", with %d: number, %t: tag, %f: field; or a list of names"`
+	Key        string     `toml:"key" only:"counter" about:"name of the counter's key, such as \"page:view:count\""`
+	KeyPattern string     `toml:"keys" only:"keys, batch, burst" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
 	KeyList    []string   // set if the keys setting is a list
-	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst" about:"%d is a number from 0 to count-1; above 50 million keys, a sample is simulated"`
+	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
 	Sample     int        // simulate only this many key numbers as a sample; 0 simulates all
-	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values of %f, such as [\"name\", \"price\"]; each number has all of them"`
-	Tags       Tags       `toml:"tags" only:"keys, batch, burst" about:"values of %t: a number of tags, or a table"`
-	Popularity Popularity `toml:"popularity" only:"keys, batch" about:"how often each key is used: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\" or one of simulate list curves"`
+	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
+	Tags       Tags       `toml:"tags" only:"keys, batch, burst" about:"values for %t: a number of tags, or a table of the settings below"`
+	Popularity Popularity `toml:"popularity" only:"keys, batch" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
 	// Distribution is the method that maps keys to primaries. It comes from the cluster's settings.
 	Distribution    slots.Distribution
-	WritePopularity *Popularity `toml:"write_popularity" only:"keys" about:"popularity for writes, if it differs"`
+	WritePopularity *Popularity `toml:"write_popularity" only:"keys" about:"key popularity distribution for writes; defaults to popularity"`
 
-	Rate     float64          `toml:"rate" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded" also:"qps, ops, rps" about:"offered load, such as \"120k/s\"; either rate or workers"`
-	Arrivals string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded" about:"with rate: operations arrive at random (poisson) or evenly"`
-	Steps    []Step           `toml:"steps" only:"counter, keys, batch, recorded" about:"with rate: changes of it, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
-	Ramp     *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded" about:"with rate: a linear change to another rate"`
-	OnOff    *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded" about:"with rate: operations arrive and pause in turn"`
-	Workers  int              `toml:"workers" range:"1 to 1000000" only:"counter, keys, batch" about:"clients that each wait for a reply before the next operation; either workers or rate"`
-	Think    sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"with workers: pause after each reply, or a distribution"`
-	Pipeline int              `toml:"pipeline" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"with workers: commands that each sends at once"`
+	Rate     float64          `toml:"rate" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
+	Arrivals string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
+	Steps    []Step           `toml:"steps" only:"counter, keys, batch, recorded" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
+	Ramp     *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded" about:"linear change from rate to another rate"`
+	OnOff    *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded" about:"alternates between periods of traffic at rate and idle periods"`
+	Workers  int              `toml:"workers" range:"1 to 1000000" only:"counter, keys, batch" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
+	Think    sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"how long a worker pauses after each reply; can be a distribution"`
+	Pipeline int              `toml:"pipeline" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"number of commands that a worker sends at once"`
 
-	Mix        []Share          `toml:"mix" only:"keys" about:"shares of commands, which add up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
-	Reads      float64          `toml:"read_rate" unit:"/s" only:"counter" about:"rate of reads of the counter's total, such as \"10/s\""`
-	ValueSize  int64            `toml:"value_size" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of a value; of a collection, that of each element"`
-	ValueSizes []SizeShare      `toml:"value_sizes" only:"keys" about:"sizes with weights, [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
-	SortSizes  bool             `toml:"sort_sizes" only:"keys" about:"the higher a key's number, the larger its value; else at random"`
-	StoredSize int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"size of a key in its node, if commands read or write only a part of it"`
-	Elements   int              `toml:"elements" range:"0 to 4294967295" about:"each key is a collection of this many elements, below 4 GiB in all; 0: a string"`
-	Type       string           `toml:"type" choices:"hash, list, set, zset" about:"type of collections; lists grow by LPUSH, shrink by LPOP, and may start empty; else a hash"`
-	Integers   int              `toml:"distinct_integers" range:"0 to 10000" about:"values are numbers, of which there are this many; nodes may share their objects"`
-	TTL        sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL of keys that SETEX, EXPIRE or a script sets, or a distribution; else they outlive the run"`
-	Command    string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command of each operation, such as \"mset\" or \"del\"; of a burst also \"publish\""`
-	Size       int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys of an operation; burst: operations of a burst"`
-	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"keys by popularity (random), with consecutive numbers (given), or with these shuffled"`
+	Mix        []Share          `toml:"mix" only:"keys" about:"fraction of operations for each command, adding up to 1, such as { get = 0.9, set = 0.1 }; see simulate list commands"`
+	Reads      float64          `toml:"read_rate" unit:"/s" only:"counter" about:"rate at which the counter's total is read, such as \"10/s\""`
+	ValueSize  int64            `toml:"value_size" default:"100B" unit:"bytes" range:"0 to 512MiB" about:"size of each value or, for collections, of each element"`
+	ValueSizes []SizeShare      `toml:"value_sizes" only:"keys" about:"weighted value sizes, such as [{ bytes = \"100B\", bytes_max = \"1KB\", weight = 9 }]"`
+	SortSizes  bool             `toml:"sort_sizes" only:"keys" about:"give higher-numbered keys larger values; by default, sizes are assigned at random"`
+	StoredSize int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
+	Elements   int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
+	Type       string           `toml:"type" choices:"hash, list, set, zset" about:"collection type, hash by default; lists grow with LPUSH, shrink with LPOP and may start empty"`
+	Integers   int              `toml:"distinct_integers" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
+	TTL        sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
+	Command    string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
+	Size       int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
+	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random by popularity, given for consecutive numbers, shuffled for consecutive numbers in random order"`
 
-	Every sim.Distribution `toml:"every" range:"above 0" only:"burst" about:"interval between bursts, or a distribution"`
-	Over  sim.Distribution `toml:"over" only:"burst" about:"time over which the operations of a burst are spread, or a distribution; else all come at once"`
+	Every sim.Distribution `toml:"every" range:"above 0" only:"burst" about:"interval between bursts; can be a distribution"`
+	Over  sim.Distribution `toml:"over" only:"burst" about:"time over which each burst is spread; by default, its operations arrive all at once; can be a distribution"`
 
 	// Recording is the parsed and validated content of File. Its commands are replayed at
 	// their recorded times, or at Rate if that is set.
 	Recording *recording.Recording
-	File      string            `toml:"file" only:"recorded" about:"commands of a real server, as a path from the scenario's folder"`
-	Format    recording.Format  `toml:"format" choices:"monitor, csv" only:"recorded" about:"format of the file, as redis-cli monitor prints it or CSV; else it is recognized"`
-	Commands  map[string]string `toml:"commands" only:"recorded" about:"what unknown commands run as, or \"skip\": { \"json.get\" = \"get\", \"bf.add\" = \"skip\" }"`
-	Speed     float64           `toml:"speed" range:"0.000001 to 1000000" only:"recorded" about:"speed of the replay; 2 is twice as fast as recorded; else 1"`
-	From      *time.Duration    `toml:"from" only:"burst, recorded" about:"burst: time of the first one, else after every; recorded: start of the replay, from the first command on"`
-	For       time.Duration     `toml:"for" range:"above 0" only:"recorded" about:"duration of the replay; else all that is left"`
-	Loop      bool              `toml:"loop" only:"recorded" about:"the replay starts again after its end"`
+	File      string            `toml:"file" only:"recorded" about:"file of commands captured from a real server, relative to the scenario's directory"`
+	Format    recording.Format  `toml:"format" choices:"monitor, csv" only:"recorded" about:"file format, either redis-cli monitor output or CSV; detected automatically by default"`
+	Commands  map[string]string `toml:"commands" only:"recorded" about:"maps unknown commands to simulated ones or to \"skip\", such as { \"json.get\" = \"get\", \"bf.add\" = \"skip\" }"`
+	Speed     float64           `toml:"speed" range:"0.000001 to 1000000" only:"recorded" about:"replay speed, 1 by default; 2 replays twice as fast as recorded"`
+	From      *time.Duration    `toml:"from" only:"burst, recorded" about:"burst: time of the first burst (default: after one interval); recorded: offset into the recording at which the replay starts"`
+	For       time.Duration     `toml:"for" range:"above 0" only:"recorded" about:"length of the recording to replay; by default, the rest of the file"`
+	Loop      bool              `toml:"loop" only:"recorded" about:"restart the replay when it ends"`
 
-	Shards   int  `toml:"shards" default:"1" range:"1 to 4096" only:"counter" about:"number of keys over which the counter is sharded"`
-	KeepTag  bool `toml:"same_slot" only:"counter" about:"these keys share a hash tag, and so a slot"`
-	Copies   int  `toml:"copies" default:"1" range:"1 to 4096" only:"keys, batch" about:"copies of each key; a read uses one of them, a write all"`
-	CopyKeys int  `toml:"copied_keys" range:"0 to 50000000" only:"keys, batch" about:"with copies: only this many keys have them, the hottest under zipf, hot-set and hot-key; 0: all"`
+	Shards   int  `toml:"shards" default:"1" range:"1 to 4096" only:"counter" about:"number of keys that the counter is split across"`
+	KeepTag  bool `toml:"same_slot" only:"counter" about:"give the counter's keys the same hash tag, which keeps them in one slot"`
+	Copies   int  `toml:"copies" default:"1" range:"1 to 4096" only:"keys, batch" about:"number of copies of each key; a read uses one copy and a write updates all of them"`
+	CopyKeys int  `toml:"copied_keys" range:"0 to 50000000" only:"keys, batch" about:"copy only this many keys, which are the hottest with zipf, hot-set and hot-key popularity; 0 copies all keys"`
 }
 
 // StoredBytes returns the size of a key's stored value in bytes.
@@ -130,9 +130,9 @@ func (s Spec) Scale(factor float64) Spec {
 // Tags defines the values of %t in a key pattern. Key number i gets tag i modulo the number
 // of tags.
 type Tags struct {
-	Count      int    `toml:"count" range:"1 to 200000000" about:"%t is a number from 0 to count-1; tags = 16 is short for it"`
-	Template   string `toml:"template" about:"%t is a text such as \"t%d\", with numbers that give each primary the same number of tags"`
-	PerPrimary int    `toml:"per_primary" range:"1 to 4096" about:"number of tags for each primary; with template"`
+	Count      int    `toml:"count" range:"1 to 200000000" about:"number of values for %t, which runs from 0 to count-1; tags = 16 is shorthand for this setting"`
+	Template   string `toml:"template" about:"template for %t, such as \"t%d\"; the numbers are chosen so that every primary gets the same number of tags"`
+	PerPrimary int    `toml:"per_primary" range:"1 to 4096" about:"number of tags per primary; used with template"`
 }
 
 // Popularity is the distribution of accesses over key numbers.
@@ -157,22 +157,22 @@ type Share struct {
 
 // A Step sets a new rate at a given time.
 type Step struct {
-	At   time.Duration `toml:"at" about:"time of the change, warm-up included"`
-	Rate float64       `toml:"rate" unit:"/s" about:"rate from then on"`
+	At   time.Duration `toml:"at" about:"time of the change, counted from the start of the warm-up"`
+	Rate float64       `toml:"rate" unit:"/s" about:"new rate"`
 }
 
 // A Ramp changes the rate linearly.
 type Ramp struct {
 	To   float64          `toml:"to" unit:"/s" about:"rate at the end of the ramp"`
-	From time.Duration    `toml:"from" about:"start of the ramp"`
-	Over sim.Distribution `toml:"over" range:"above 0" about:"duration of the ramp, or a distribution"`
+	From time.Duration    `toml:"from" about:"time at which the ramp starts"`
+	Over sim.Distribution `toml:"over" range:"above 0" about:"duration of the ramp; can be a distribution"`
 }
 
 // OnOff alternates between periods with traffic and pauses. The workload's rate applies
 // during the on periods.
 type OnOff struct {
-	On  sim.Distribution `toml:"on" range:"above 0" about:"duration of each period with operations, or a distribution"`
-	Off sim.Distribution `toml:"off" about:"duration of each pause in between, or a distribution"`
+	On  sim.Distribution `toml:"on" range:"above 0" about:"duration of each active period; can be a distribution"`
+	Off sim.Distribution `toml:"off" about:"duration of each idle period; can be a distribution"`
 }
 
 // fromOr returns s.From, or fallback if it is not set.

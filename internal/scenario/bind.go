@@ -328,8 +328,8 @@ func parseRefreshTrigger(text string) (trigger client.RefreshTrigger, err error)
 
 // zoneLatencies is network.latency as a table: the latency within each zone, and that between any two of them.
 type zoneLatencies struct {
-	Within  sim.Distribution `toml:"within" about:"latency within a zone"`
-	Between sim.Distribution `toml:"between" about:"latency between zones"`
+	Within  sim.Distribution `toml:"within" about:"one-way latency within an availability zone"`
+	Between sim.Distribution `toml:"between" about:"one-way latency between availability zones"`
 }
 
 // network reads a network, whose latency may be a table. Its two latencies are spread over all zones when it is known

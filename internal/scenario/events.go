@@ -20,56 +20,56 @@ import (
 
 // An eventTable is what a file can say of an event.
 type eventTable struct {
-	At     string           `toml:"at" bare:"s" about:"time of the action, warm-up included: \"5s\", \"random(5s, 10s)\" or \"never\""`
-	When   string           `toml:"when" about:"or a rule, such as \"node.utilization.max > 80% for 2s\""`
-	After  string           `toml:"after" about:"or the name of another event, or a kind of the timeline; see simulate list timeline"`
-	Of     string           `toml:"of" about:"with after = a kind: the event after which such a timeline entry counts"`
-	Delay  sim.Distribution `toml:"delay" about:"with after or when: delay of the action, or a distribution"`
-	Every  sim.Distribution `toml:"every" about:"interval at which the action is repeated, or a distribution; without at, the first time is after one interval"`
-	Repeat int              `toml:"repeat" range:"1 to 10000" about:"with every: how often it happens; else until the run ends"`
-	Do     string           `toml:"do" about:"the action; see simulate list actions"`
+	At     string           `toml:"at" bare:"s" about:"when the action runs, counted from the start of the warm-up: \"5s\", \"random(5s, 10s)\" or \"never\""`
+	When   string           `toml:"when" about:"condition that triggers the action, such as \"node.utilization.max > 80% for 2s\"; an alternative to at"`
+	After  string           `toml:"after" about:"event name or timeline entry type that triggers the action; an alternative to at; see simulate list timeline"`
+	Of     string           `toml:"of" about:"if after is a timeline entry type, only entries that follow this event trigger the action"`
+	Delay  sim.Distribution `toml:"delay" about:"time between the trigger (after or when) and the action; can be a distribution"`
+	Every  sim.Distribution `toml:"every" about:"interval at which the action repeats; without at, it first runs after one interval; can be a distribution"`
+	Repeat int              `toml:"repeat" range:"1 to 10000" about:"total number of times that an action with every runs; by default it repeats until the run ends"`
+	Do     string           `toml:"do" about:"action to perform; see simulate list actions"`
 
-	Node  []fault.Selector `toml:"node" about:"its target: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\"; or a list"`
-	Nodes []fault.Selector `toml:"nodes" about:"the same as node"`
-	From  []fault.Selector `toml:"from" about:"partition, link: the other side, else all nodes, but no clients; reshard: the sources, else all primaries"`
-	To    []fault.Selector `toml:"to" about:"add, replicate: the primary to follow; forget: the node that is forgotten; drain: the target, else all other primaries"`
+	Node  []fault.Selector `toml:"node" about:"target of the action: \"primary 0\", \"replica 0.1\", \"primary of key foo\", \"busiest primary\", \"zone 1\", \"all\", or a list"`
+	Nodes []fault.Selector `toml:"nodes" about:"alias for node"`
+	From  []fault.Selector `toml:"from" about:"other side of a network fault (default: all other nodes, but not clients), or reshard sources (default: all primaries)"`
+	To    []fault.Selector `toml:"to" about:"add-node, replicate: the primary to replicate; forget: the node to forget; drain: the target (default: all other primaries)"`
 
-	For       sim.Distribution `toml:"for" range:"above 0" about:"duration, or a distribution; kill, lose: time until the process is restarted; else it lasts until the end"`
-	BlockTime sim.Distribution `toml:"block_time" about:"how long the node is blocked, or a distribution; slow-disk: what each fsync takes longer"`
-	Latency   sim.Distribution `toml:"latency" about:"additional latency of one direction, or a distribution from which each time has one"`
-	Loss      float64          `toml:"loss" unit:"share" range:"0 to below 1" about:"share of the messages that are lost"`
-	Direction string           `toml:"direction" default:"both" choices:"both, one-way" about:"directions that are affected; one-way: from node to from"`
-	BusOnly   bool             `toml:"bus_only" about:"only the cluster bus is affected, neither clients nor replication"`
-	KeepData  bool             `toml:"keep_data" about:"the process restarts with its data; else it does with node.appendonly, and after restart with node.save"`
-	Mode      string           `toml:"mode" default:"default" choices:"default, force, takeover" about:"mode of CLUSTER FAILOVER"`
-	Slots     []slots.Range    `toml:"slots" about:"slots, such as \"0-5460\" or \"7, 12-20\""`
-	Epoch     uint64           `toml:"epoch" about:"configEpoch of the node, unless it has a larger one"`
-	Event     string           `toml:"event" about:"name of the event that is ended"`
-	Policy    string           `toml:"policy" list:"policies" about:"new value of maxmemory-policy"`
-	Feature   string           `toml:"feature" choices:"cache, coalescing, buffer" about:"what is turned on or off in all processes"`
+	For       sim.Distribution `toml:"for" range:"above 0" about:"how long the action lasts (default: the rest of the run); for kill and crash-host, the time until restart; can be a distribution"`
+	BlockTime sim.Distribution `toml:"block_time" about:"how long the node is blocked; for slow-disk, the time added to each fsync; can be a distribution"`
+	Latency   sim.Distribution `toml:"latency" about:"added one-way latency; a distribution is sampled once each time the event occurs"`
+	Loss      float64          `toml:"loss" unit:"share" range:"0 to below 1" about:"fraction of messages that are dropped"`
+	Direction string           `toml:"direction" default:"both" choices:"both, one-way" about:"which traffic is affected; \"one-way\" affects only traffic that the target nodes send to the other side"`
+	BusOnly   bool             `toml:"bus_only" about:"affect only the cluster bus, leaving client and replication traffic intact"`
+	KeepData  bool             `toml:"keep_data" about:"restart with the data intact; defaults to true with node.appendonly and, for the restart action, with node.save"`
+	Mode      string           `toml:"mode" default:"default" choices:"default, force, takeover" about:"CLUSTER FAILOVER option to use"`
+	Slots     []slots.Range    `toml:"slots" about:"hash slots to act on, such as \"0-5460\" or \"7, 12-20\""`
+	Epoch     uint64           `toml:"epoch" about:"configEpoch with which to claim the slots; a node that already has a higher one keeps it"`
+	Event     string           `toml:"event" about:"name of the event to end"`
+	Policy    string           `toml:"policy" list:"policies" about:"eviction policy to switch to"`
+	Feature   string           `toml:"feature" choices:"cache, coalescing, buffer" about:"client feature to turn on or off in all processes"`
 
-	Key               string             `toml:"key" about:"the slot of this key, in place of slots"`
-	Count             int                `toml:"count" range:"1 to 16384" about:"reshard: slots to migrate; scale-out: slots for each new node; hottest: most slots to migrate"`
-	Replicas          []fault.Selector   `toml:"replicas" about:"nodes that join as replicas of the new ones, such as \"added 1\""`
-	Weights           map[string]float64 `toml:"weights" about:"weights of nodes, such as { \"primary 0\" = 2 }; else 1 (--cluster-weight)"`
-	Threshold         float64            `toml:"threshold" default:"2" range:"0 to 100" about:"per cent by which a node may miss its share (--cluster-threshold)"`
-	UseEmptyPrimaries bool               `toml:"use_empty_primaries" about:"nodes without slots get some (--cluster-use-empty-masters)"`
-	Planner           string             `toml:"planner" default:"redis-cli" list:"planners" about:"rules by which slots are distributed"`
-	By                string             `toml:"by" default:"cpu" list:"loads" about:"what counts as load of a node"`
-	Tolerance         float64            `toml:"tolerance" range:"0 to 100" about:"per cent by which a node's load may exceed the mean"`
+	Key               string             `toml:"key" about:"selects the slot that contains this key; an alternative to slots"`
+	Count             int                `toml:"count" range:"1 to 16384" about:"number of slots to migrate: in total for reshard, per new node for scale-out, at most for move-hot-slots"`
+	Replicas          []fault.Selector   `toml:"replicas" about:"nodes that join as replicas of the new primaries, such as \"added 1\""`
+	Weights           map[string]float64 `toml:"weights" about:"relative node weights, such as { \"primary 0\" = 2 }; unlisted nodes have weight 1 (--cluster-weight)"`
+	Threshold         float64            `toml:"threshold" default:"2" range:"0 to 100" about:"percentage by which a node's slot count may deviate from its target (--cluster-threshold)"`
+	UseEmptyPrimaries bool               `toml:"use_empty_primaries" about:"also assign slots to primaries that have none (--cluster-use-empty-masters)"`
+	Planner           string             `toml:"planner" default:"redis-cli" list:"planners" about:"algorithm that decides which slots move where"`
+	By                string             `toml:"by" default:"cpu" list:"loads" about:"how node load is measured"`
+	Tolerance         float64            `toml:"tolerance" range:"0 to 100" about:"percentage by which a node's load may exceed the mean"`
 
-	Tool           string              `toml:"tool" default:"redis-cli" choices:"redis-cli, minimal, atomic" about:"migration tool: redis-cli, the same with fewer commands, or atomic slot migration (Valkey 9, Redis 8.4)"`
-	BatchSize      int                 `toml:"batch_size" default:"10" range:"1 to 100000" about:"keys of one MIGRATE (--cluster-pipeline)"`
-	Timeout        time.Duration       `toml:"timeout" default:"1m" range:"1ms to 24h" bare:"ms" about:"timeout of MIGRATE (--cluster-timeout)"`
-	ReplyTimeout   time.Duration       `toml:"reply_timeout" range:"1ms to 24h" about:"longest wait of the tool for an answer; else no limit"`
-	Replace        bool                `toml:"replace" about:"keys that the target has are overwritten (--cluster-replace)"`
-	Parallel       int                 `toml:"parallel" default:"1" range:"1 to 1000" about:"slots that migrate at the same time"`
-	Pause          sim.Distribution    `toml:"pause" range:"0s to 24h" about:"pause after each batch of keys, or a distribution"`
-	Windows        []operator.Interval `toml:"windows" about:"times in which slots may migrate, such as [\"5s-10s\"]; else always"`
-	PauseAboveRate float64             `toml:"pause_above_rate" unit:"/s" about:"migration pauses while clients do more operations than this, such as \"50k/s\""`
-	PauseAboveP99  time.Duration       `toml:"pause_above_p99" range:"0s to 24h" about:"migration pauses while the P99 latency of clients is above this"`
-	StopAboveP99   time.Duration       `toml:"stop_above_p99" range:"0s to 24h" about:"no further slot migrates once the P99 latency of clients is above this"`
-	OnError        string              `toml:"on_error" default:"stop" choices:"stop, skip" about:"what happens if a slot cannot migrate"`
+	Tool           string              `toml:"tool" default:"redis-cli" choices:"redis-cli, minimal, atomic" about:"migration method: redis-cli, minimal (like redis-cli with fewer commands), or atomic slot migration (Valkey 9, Redis 8.4)"`
+	BatchSize      int                 `toml:"batch_size" default:"10" range:"1 to 100000" about:"keys per MIGRATE command (--cluster-pipeline)"`
+	Timeout        time.Duration       `toml:"timeout" default:"1m" range:"1ms to 24h" bare:"ms" about:"timeout of each MIGRATE command (--cluster-timeout)"`
+	ReplyTimeout   time.Duration       `toml:"reply_timeout" range:"1ms to 24h" about:"how long the migration tool waits for a reply; no limit by default"`
+	Replace        bool                `toml:"replace" about:"overwrite keys that already exist on the target (--cluster-replace)"`
+	Parallel       int                 `toml:"parallel" default:"1" range:"1 to 1000" about:"number of slots migrated concurrently"`
+	Pause          sim.Distribution    `toml:"pause" range:"0s to 24h" about:"pause after each batch of keys; can be a distribution"`
+	Windows        []operator.Interval `toml:"windows" about:"time windows in which slots may migrate, such as [\"5s-10s\"]; unrestricted by default"`
+	PauseAboveRate float64             `toml:"pause_above_rate" unit:"/s" about:"pause the migration while client traffic exceeds this rate, such as \"50k/s\""`
+	PauseAboveP99  time.Duration       `toml:"pause_above_p99" range:"0s to 24h" about:"pause the migration while the clients' P99 latency exceeds this value"`
+	StopAboveP99   time.Duration       `toml:"stop_above_p99" range:"0s to 24h" about:"stop migrating further slots once the clients' P99 latency exceeds this value"`
+	OnError        string              `toml:"on_error" default:"stop" choices:"stop, skip" about:"whether to stop or to skip the slot when a slot fails to migrate"`
 }
 
 // maxEvents is how many events a scenario may have.

@@ -30,12 +30,12 @@ type KindInfo struct {
 // Kinds returns the values of cluster.kind.
 func Kinds() []KindInfo {
 	return []KindInfo{
-		{KindCluster, "Redis Cluster: nodes that own slots, redirect clients and fail over by themselves"},
-		{KindStandalone, "one server, whatever primaries and replicas are; commands take any keys"},
-		{KindSentinel, "one primary with its replicas, watched by Sentinels; commands take any keys"},
-		{KindClientSharded, "independent servers, as many as primaries, without replicas; clients distribute the keys"},
-		{KindHazelcast, "a Hazelcast data grid of as many members as primaries: 271 partitions, a thread for each core"},
-		{KindIgnite, "an Apache Ignite data grid of as many nodes as primaries: 1024 partitions, 8 threads or more each"},
+		{KindCluster, "Redis Cluster: nodes own hash slots, redirect clients and fail over automatically"},
+		{KindStandalone, "a single server, regardless of cluster.primaries and cluster.replicas; no cross-slot restrictions"},
+		{KindSentinel, "one primary and its replicas, monitored by Sentinels; no cross-slot restrictions"},
+		{KindClientSharded, "cluster.primaries independent servers without replicas; clients shard the keys across them"},
+		{KindHazelcast, "a Hazelcast data grid with cluster.primaries members, 271 partitions and one thread per core"},
+		{KindIgnite, "an Apache Ignite data grid with cluster.primaries nodes, 1024 partitions and at least 8 threads per node"},
 	}
 }
 

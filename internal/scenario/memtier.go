@@ -13,22 +13,22 @@ import (
 // A memtier is what else a workload has in the words of memtier_benchmark: its options, with "_" for "-", and its
 // defaults (memtier_benchmark --help, version 2).
 type memtier struct {
-	Ratio       string  `toml:"ratio" default:"1:10" only:"memtier" about:"SET to GET (--ratio)"`
-	Pattern     string  `toml:"key_pattern" default:"R:R" only:"memtier" about:"patterns of SET and of GET: R, G, Z, S or P (--key-pattern)"`
-	KeyStddev   float64 `toml:"key_stddev" only:"memtier" about:"standard deviation of pattern G, in keys; 0: a sixth of them (--key-stddev)"`
-	KeyMedian   float64 `toml:"key_median" only:"memtier" about:"median of pattern G; 0: the middle (--key-median)"`
-	ZipfExp     float64 `toml:"key_zipf_exp" default:"1" only:"memtier" about:"exponent of pattern Z (--key-zipf-exp)"`
-	KeyMinimum  int     `toml:"key_minimum" range:"from 0" only:"memtier" about:"lowest number of a key; keys are named from 0 on (--key-minimum)"`
-	KeyMaximum  int     `toml:"key_maximum" default:"10000000" only:"memtier" about:"highest number of a key (--key-maximum)"`
-	KeyPrefix   string  `toml:"key_prefix" default:"memtier-" only:"memtier" about:"prefix of the keys (--key-prefix)"`
-	DataSize    int64   `toml:"data_size" default:"32B" unit:"bytes" range:"0 to 512MiB" only:"memtier" about:"size of a value (--data-size)"`
-	SizeRange   string  `toml:"data_size_range" only:"memtier" about:"or sizes from a range of bytes, such as \"10-1000\" (--data-size-range)"`
-	SizeList    string  `toml:"data_size_list" only:"memtier" about:"or sizes with weights, such as \"32:9,1000:1\" (--data-size-list)"`
-	SizePattern string  `toml:"data_size_pattern" default:"R" choices:"R, S" only:"memtier" about:"sizes at random (R) or growing from key to key (S) (--data-size-pattern)"`
-	Expiry      string  `toml:"expiry_range" only:"memtier" about:"SET with a TTL from a range of seconds, such as \"10-60\" (--expiry-range)"`
-	Clients     int     `toml:"clients" default:"50" range:"1 to 1000000" only:"memtier" about:"connections of each thread (--clients)"`
+	Ratio       string  `toml:"ratio" default:"1:10" only:"memtier" about:"ratio of SET to GET commands (--ratio)"`
+	Pattern     string  `toml:"key_pattern" default:"R:R" only:"memtier" about:"key patterns for SET and GET: R for random, G for Gaussian, Z for Zipf, S for sequential, P for parallel (--key-pattern)"`
+	KeyStddev   float64 `toml:"key_stddev" only:"memtier" about:"standard deviation of the Gaussian pattern, in keys; 0 means one sixth of the key range (--key-stddev)"`
+	KeyMedian   float64 `toml:"key_median" only:"memtier" about:"median of the Gaussian pattern; 0 means the middle of the key range (--key-median)"`
+	ZipfExp     float64 `toml:"key_zipf_exp" default:"1" only:"memtier" about:"exponent of the Zipf pattern (--key-zipf-exp)"`
+	KeyMinimum  int     `toml:"key_minimum" range:"from 0" only:"memtier" about:"lowest key number; simulated keys are still numbered from 0 (--key-minimum)"`
+	KeyMaximum  int     `toml:"key_maximum" default:"10000000" only:"memtier" about:"highest key number (--key-maximum)"`
+	KeyPrefix   string  `toml:"key_prefix" default:"memtier-" only:"memtier" about:"key name prefix (--key-prefix)"`
+	DataSize    int64   `toml:"data_size" default:"32B" unit:"bytes" range:"0 to 512MiB" only:"memtier" about:"value size (--data-size)"`
+	SizeRange   string  `toml:"data_size_range" only:"memtier" about:"range of value sizes in bytes, such as \"10-1000\"; an alternative to data_size (--data-size-range)"`
+	SizeList    string  `toml:"data_size_list" only:"memtier" about:"weighted value sizes, such as \"32:9,1000:1\"; an alternative to data_size (--data-size-list)"`
+	SizePattern string  `toml:"data_size_pattern" default:"R" choices:"R, S" only:"memtier" about:"R picks value sizes at random; S increases them with the key number (--data-size-pattern)"`
+	Expiry      string  `toml:"expiry_range" only:"memtier" about:"range of TTLs for SET, in seconds, such as \"10-60\" (--expiry-range)"`
+	Clients     int     `toml:"clients" default:"50" range:"1 to 1000000" only:"memtier" about:"connections per thread (--clients)"`
 	Threads     int     `toml:"threads" default:"4" range:"1 to 1024" only:"memtier" about:"number of threads (--threads)"`
-	RateLimit   float64 `toml:"rate_limiting" only:"memtier" about:"commands a second of each connection; 0: no limit (--rate-limiting)"`
+	RateLimit   float64 `toml:"rate_limiting" only:"memtier" about:"maximum commands per second on each connection; 0 means no limit (--rate-limiting)"`
 }
 
 // memtier makes a workload of kind "memtier" one of kind "keys".

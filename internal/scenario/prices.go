@@ -9,8 +9,8 @@ import (
 
 // Prices are what the user pays. Without them no report speaks of money.
 type Prices struct {
-	Machine           string `toml:"machine" about:"of a machine, such as \"$0.206/h\" or \"150 EUR/month\"; reports then have a column in money"`
-	CrossZoneTransfer string `toml:"cross_zone_transfer" about:"of data that leaves a zone, such as \"$0.01/GB\""`
+	Machine           string `toml:"machine" about:"price of one machine, such as \"$0.206/h\" or \"150 EUR/month\"; adds a cost column to reports"`
+	CrossZoneTransfer string `toml:"cross_zone_transfer" about:"price of data transfer between availability zones, such as \"$0.01/GB\""`
 }
 
 // hoursPerMonth is the mean, as cloud providers reckon.

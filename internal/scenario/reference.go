@@ -61,11 +61,11 @@ var allSettings = sync.OnceValue(func() [][]Setting {
 	}
 	top = append(top,
 		Setting{Path: "strategy.NAME.*",
-			Description: "a change of a strategy: any setting below, duration or warmup, by the same path"},
+			Description: "overrides duration, warmup or any setting below for one strategy, using the same path"},
 		Setting{Path: "vary.*",
-			Description: "a list of values for any setting below, such as cluster.primaries = [3, 6]: each strategy runs with each"},
+			Description: "list of values for any setting below, such as cluster.primaries = [3, 6]; every strategy runs with each value"},
 		Setting{Path: "thresholds.NAME",
-			Description: `conditions that a strategy must meet ("*": each), such as ["p99 < 2ms"]; see simulate list metrics`})
+			Description: `conditions that the named strategy must meet ("*" for all strategies), such as ["p99 < 2ms"]; see simulate list metrics`})
 	tables := [][]Setting{top}
 	for _, s := range append(schema.Settings(reflect.TypeFor[Scenario](), ""), schema.Settings(reflect.TypeFor[Settings](), "")...) {
 		switch t := s.Field.Type; {
@@ -108,7 +108,7 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 	}
 	if name == "proxy" {
 		all = append(all, Setting{Path: "proxy.*",
-			Description: "the settings of client that concern nodes, such as read_from, retries or cache"})
+			Description: "client settings that control how the proxy talks to the nodes, such as read_from, retries or cache"})
 	}
 	return all
 }

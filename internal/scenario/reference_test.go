@@ -85,30 +85,31 @@ func TestSettingsPage(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(`# Settings
 
-All settings of a scenario file, as ` + "`simulate list settings`" + ` prints them. Settings that redis.conf
-has too have the same names there, with "-" for "_"; otherwise Redis's name follows in parentheses. NAME is a name that
-you choose.
+This page lists every setting of a scenario file. ` + "`simulate list settings`" + ` prints the same list. Settings that
+also exist in Redis have their Redis name in parentheses; most use the same name with "_" in place of "-". NAME stands
+for a name that you choose.
 
-Each length of time may be a distribution: "uniform(from, to)", "exponential(mean)", "lognormal(median, p99)" or
-"shifted(constant, mean)".
+You can write a duration as a distribution: "uniform(from, to)", "exponential(mean)", "lognormal(median, p99)" or
+"shifted(constant, mean)". How often it is sampled depends on the setting:
 
-- What differs from one time to the next is drawn each time: latencies, stalls, commands, TTLs. The meaning of such a
-  setting says "or a distribution", or shows one.
-- Any other length, such as a timeout, an interval or a small CPU cost, is drawn once for each run. It is the same in
-  all nodes, processes and strategies, so several seeds show how much a result depends on it. A note says so. Draws lie
-  between the quantiles of 0.05% and 99.95%, which must both be allowed values. Estimates and advice use the mean.
-- Runs are compared over the same time, so duration, warmup and the windows of thresholds cannot be drawn. Nor can the
-  times within the texts of when and windows; delay moves an event at random.
+- Durations that vary from one occurrence to the next, such as latencies, stalls, command times and TTLs, are sampled
+  every time they are used. Their descriptions below mention or show a distribution.
+- Other durations, such as timeouts, intervals and small CPU costs, are sampled once per run, and hotslot prints a note
+  when this happens. All nodes, processes and strategies use the same value, so running several seeds shows how
+  sensitive a result is to it. Samples fall between the 0.05th and 99.95th percentiles, both of which must be valid
+  values for the setting. Estimates and advice use the mean.
+- Runs must cover the same period to be comparable, so duration, warmup and threshold windows cannot be distributions.
+  Neither can the times in an event's when and windows settings. To randomize the time of an event, use delay.
 
-Editors with a TOML language server complete and check settings by a JSON Schema. Write it with
-` + "`simulate list schema > schema.json`, and put `#:schema ./schema.json`" + ` into the first line of a scenario.
+Editors with a TOML language server can complete and validate settings using a JSON Schema. Generate it with
+` + "`simulate list schema > schema.json`, and add `#:schema ./schema.json`" + ` as the first line of your scenario.
 `)
 	for _, table := range AllSettings() {
 		name, _, inner := strings.Cut(table[0].Path, ".")
 		if !inner {
-			name = "The top of a file"
+			name = "Top-level settings"
 		}
-		fmt.Fprintf(&b, "\n## %s\n\n| setting | default | values | meaning |\n|---|---|---|---|\n", name)
+		fmt.Fprintf(&b, "\n## %s\n\n| Setting | Default | Values | Description |\n|---|---|---|---|\n", name)
 		for _, s := range table {
 			values := s.Range
 			s.Range = "" // which Text adds
@@ -150,8 +151,9 @@ func TestJSONSchema(t *testing.T) {
 
 // The page of actions has each row of their table.
 func TestActionsPage(t *testing.T) {
-	page := "# Actions\n\nWhat `do` of an event can be, as `simulate list actions` prints it. " +
-		"The [settings](settings.md) of `event.NAME` say when.\n\n| action | meaning | settings |\n|---|---|---|\n"
+	page := "# Actions\n\nAn event's `do` setting names one of the actions below. `simulate list actions` prints the same\n" +
+		"list. The [event settings](settings.md#event) control when an action runs and which nodes it targets.\n\n" +
+		"| Action | Description | Settings |\n|---|---|---|\n"
 	for _, a := range Actions() {
 		page += fmt.Sprintf("| `%s` | %s | %s |\n", a.Name, a.Description, strings.Join(a.Keys, ", "))
 	}

@@ -21,10 +21,10 @@ type Scenario struct {
 	File        string      // base name of the file
 	Text        string      // its content
 	Hash        string      // of its bytes and those of the recordings that it plays, 16 hexadecimal digits
-	Title       string      `toml:"title" about:"the question that the scenario answers, in a line"`
-	Description string      `toml:"description" about:"what it shows, and why"`
-	Seed        uint64      `toml:"seed" default:"1" about:"seed of the first run; each further run has the next number"`
-	Seeds       int         `toml:"seeds" default:"1" range:"1 to 10000" or:"auto" about:"number of runs, each with a seed of its own; from 2 on, results have confidence intervals; auto: as many as it takes"`
+	Title       string      `toml:"title" about:"one-line title, such as the question that the scenario answers"`
+	Description string      `toml:"description" about:"longer explanation of what the scenario shows"`
+	Seed        uint64      `toml:"seed" default:"1" about:"random seed of the first run; later runs use consecutive seeds"`
+	Seeds       int         `toml:"seeds" default:"1" range:"1 to 10000" or:"auto" about:"runs per strategy, each with its own seed; two or more give confidence intervals; \"auto\" adds seeds until results are conclusive"`
 	AutoSeeds   bool        // seeds = "auto"; Seeds is the most then
 	Strategies  []Strategy  // in the order of the file; at least one
 	Capacity    Capacity    `toml:"capacity"`
@@ -55,7 +55,7 @@ func (s *Scenario) FixSeedCount() {
 
 // Capacity configures the search for the highest load.
 type Capacity struct {
-	SLO []string `toml:"slo" about:"limits that must hold at the highest load, such as [\"p99 < 5ms\"]; else the thresholds that are limits"`
+	SLO []string `toml:"slo" about:"objectives that the capacity search must meet, such as [\"p99 < 5ms\"]; defaults to the thresholds that set such limits"`
 }
 
 // Baseline returns the index of the strategy that the others are compared with: the one named baseline, else the first.

@@ -21,8 +21,8 @@ import (
 // Settings are all settings of a run but its seed: the tables of a scenario file with a strategy's patch and all
 // defaults.
 type Settings struct {
-	Duration  time.Duration  `toml:"duration" default:"10s" range:"above 0" about:"simulated time that is measured; with the warm-up at most 240h"`
-	Warmup    time.Duration  `toml:"warmup" default:"1s" about:"simulated time before, which is not measured"`
+	Duration  time.Duration  `toml:"duration" default:"10s" range:"above 0" about:"simulated time to measure; duration and warmup together may not exceed 240h"`
+	Warmup    time.Duration  `toml:"warmup" default:"1s" about:"simulated time to run before measurement starts"`
 	Cluster   Cluster        `toml:"cluster"`
 	Node      node.Config    `toml:"node"`
 	Network   network.Config `toml:"network"`
@@ -38,19 +38,19 @@ type Settings struct {
 
 // Cluster describes the servers, whether they are a cluster or not.
 type Cluster struct {
-	Kind         Kind   `toml:"kind" default:"cluster" list:"clusters" about:"what clients talk to"`
-	Distribution string `toml:"distribution" default:"ketama" choices:"ketama, modula" about:"sharded: how clients distribute keys over the servers"`
+	Kind         Kind   `toml:"kind" default:"cluster" list:"clusters" about:"deployment type; see simulate list clusters"`
+	Distribution string `toml:"distribution" default:"ketama" choices:"ketama, modula" about:"client-sharded: hashing scheme with which clients assign keys to servers"`
 
-	Version   string   `toml:"version" default:"redis-7.2" list:"versions" about:"the Redis or Valkey version whose rules the nodes follow"`
+	Version   string   `toml:"version" default:"redis-7.2" list:"versions" about:"Redis or Valkey version to simulate"`
 	Primaries int      `toml:"primaries" default:"3" range:"1 to 1000" also:"nodes, shards, masters" about:"number of primaries"`
-	Replicas  Replicas `toml:"replicas" range:"0 to 10" also:"replicas_per_shard" about:"number of replicas of each primary, or a list with one number for each: [1, 1, 2]"`
-	Slots     Slots    `toml:"slots" about:"slots of each primary: [\"0-99, 5461-16383\", \"100-5460\", \"none\"]; else the same number for each"`
-	Gossip    bool     `toml:"gossip" default:"true" also:"bus, failover" about:"nodes run the cluster bus and fail over; false: replicas are always in sync and never promoted"`
-	Machines  int      `toml:"machines" range:"0 to 10000" also:"hosts" about:"number of machines that the nodes share; 0: one for each node"`
-	Zones     int      `toml:"zones" range:"0 to 250" about:"number of zones that the machines are in; 0: one"`
-	Cores     int      `toml:"cores" range:"0 to 1024" also:"cpu, cpus" about:"cores of each machine, which its nodes share; 0: one for each node"`
+	Replicas  Replicas `toml:"replicas" range:"0 to 10" also:"replicas_per_shard" about:"replicas per primary, or a list with a count for each primary, such as [1, 1, 2]"`
+	Slots     Slots    `toml:"slots" about:"hash slots of each primary, such as [\"0-99, 5461-16383\", \"100-5460\", \"none\"]; divided evenly by default"`
+	Gossip    bool     `toml:"gossip" default:"true" also:"bus, failover" about:"simulate the cluster bus and failover; if false, replicas are always in sync and are never promoted"`
+	Machines  int      `toml:"machines" range:"0 to 10000" also:"hosts" about:"number of machines that the nodes share; 0 gives each node its own"`
+	Zones     int      `toml:"zones" range:"0 to 250" about:"number of availability zones that the machines are spread across; 0 means a single zone"`
+	Cores     int      `toml:"cores" range:"0 to 1024" also:"cpu, cpus" about:"cores per machine, shared by its nodes; 0 means that nodes never compete for cores"`
 
-	Placement []fault.PlacementOverride `toml:"placement" about:"machines or zones of single nodes, such as { \"primaries 0 to 2\" = \"zone 1\" }"`
+	Placement []fault.PlacementOverride `toml:"placement" about:"assigns specific nodes to machines or zones, such as { \"primaries 0 to 2\" = \"zone 1\" }"`
 	gossip.Config
 	SentinelConfig
 
@@ -63,19 +63,19 @@ type SentinelConfig = sentinel.Config
 // A Workload is one offered load, with the client settings that it changes.
 type Workload struct {
 	workloads.Spec
-	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" only:"counter, batch, recorded" about:"client.split for this workload"`
-	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" only:"counter, batch, recorded" about:"client.chunk_size for this workload"`
-	ChunkFirst *bool        `toml:"chunk_first" only:"counter, batch, recorded" about:"client.chunk_first for this workload"`
-	ThenExpire bool         `toml:"then_expire" only:"batch" about:"with MSET: EXPIRE of each key after it"`
+	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" only:"counter, batch, recorded" about:"overrides client.split for this workload"`
+	ChunkSize  *int         `toml:"chunk_size" range:"0 to 4096" only:"counter, batch, recorded" about:"overrides client.chunk_size for this workload"`
+	ChunkFirst *bool        `toml:"chunk_first" only:"counter, batch, recorded" about:"overrides client.chunk_first for this workload"`
+	ThenExpire bool         `toml:"then_expire" only:"batch" about:"follow each MSET with an EXPIRE for every key"`
 
-	Prefill *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"share of its keys that exist at the start; else all"`
+	Prefill *float64 `toml:"prefill" unit:"share" range:"0 to 1" about:"fraction of the workload's keys that exist at the start; all by default"`
 
-	WaitReplicas  int           `toml:"wait_replicas" range:"0 to 10" about:"replicas that must acknowledge a write (WAIT)"`
-	FlushInterval time.Duration `toml:"flush_interval" about:"write buffer: interval at which a process sends the sum of its increments of a key"`
-	FlushCount    int           `toml:"flush_count" range:"0 to 50000000" about:"write buffer: number of increments after which their sum is sent sooner; 0: no limit"`
-	QueueRate     float64       `toml:"queue_rate" unit:"/s" about:"writes wait in a queue, which all processes together empty at this rate, such as \"5k/s\""`
+	WaitReplicas  int           `toml:"wait_replicas" range:"0 to 10" about:"number of replicas that must acknowledge each write (WAIT)"`
+	FlushInterval time.Duration `toml:"flush_interval" about:"buffer increments in each client process and send each key's total at this interval"`
+	FlushCount    int           `toml:"flush_count" range:"0 to 50000000" about:"flush a key's buffered increments early once there are this many; 0 means no limit"`
+	QueueRate     float64       `toml:"queue_rate" unit:"/s" about:"queue writes in the clients and drain them at this total rate across all processes, such as \"5k/s\""`
 
-	Zone *int `toml:"zone" about:"only client processes in this zone take part; else all"`
+	Zone *int `toml:"zone" about:"run the workload only in the client processes in this zone; all zones by default"`
 }
 
 // PrefillRatio returns the share of the keys that exist at the start. A list without elements does not exist.

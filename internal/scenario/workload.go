@@ -28,7 +28,7 @@ const (
 // A workloadTable is what a file can say of a workload.
 type workloadTable struct {
 	Workload
-	Preset string `toml:"preset" list:"presets" about:"a well-known workload, in place of kind"`
+	Preset string `toml:"preset" list:"presets" about:"predefined workload, such as a YCSB workload; an alternative to kind"`
 	memtier
 }
 

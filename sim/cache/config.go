@@ -27,18 +27,18 @@ import (
 
 // Config describes the local cache and request coalescing in each process.
 type Config struct {
-	Entries int              `toml:"entries" range:"0 to 10000000" about:"values in the local cache of each process; 0: no cache"`
-	TTL     sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long a process keeps a value, or a distribution; 0: until it is evicted or invalidated"`
-	Jitter  float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
-	Policy  Policy           `toml:"policy" default:"lru" choices:"lru, tinylfu" about:"which value is evicted when the cache is full: the least recently used, or tinylfu, which keeps popular keys"`
-	Warm    bool             `toml:"warm" about:"the cache is full at the start, with the first keys of the first workload"`
-	Cost    time.Duration    `toml:"cost" default:"200ns" range:"from 10ns" about:"CPU time of the process for a read that the cache answers"`
+	Entries int              `toml:"entries" range:"0 to 10000000" about:"capacity of each process's local cache, in values; 0 disables the cache"`
+	TTL     sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long a value stays in the local cache; 0 keeps it until it is evicted or invalidated; can be a distribution"`
+	Jitter  float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"random variation of the TTL, as a fraction of the TTL"`
+	Policy  Policy           `toml:"policy" default:"lru" choices:"lru, tinylfu" about:"eviction policy: lru evicts the least recently used value; tinylfu favors frequently used keys"`
+	Warm    bool             `toml:"warm" about:"start with a full cache that holds the first keys of the first workload"`
+	Cost    time.Duration    `toml:"cost" default:"200ns" range:"from 10ns" about:"client CPU time for a cache hit"`
 
-	Coalesce Coalesce      `toml:"coalesce" default:"off" choices:"off, wait, stale" about:"what a read does if the same read is in flight: it is sent too (off), waits for its reply, or takes the stale value"`
-	StaleFor time.Duration `toml:"stale_for" about:"how long after it has expired coalesce = \"stale\" may take a value"`
+	Coalesce Coalesce      `toml:"coalesce" default:"off" choices:"off, wait, stale" about:"what a read does when the same read is already in flight: off sends it anyway, wait shares the reply, stale uses the expired value"`
+	StaleFor time.Duration `toml:"stale_for" about:"how long after expiry a value may still be served with coalesce = \"stale\""`
 
-	Invalidate      Invalidate `toml:"invalidate" default:"none" choices:"none, tracking, broadcast" about:"how processes learn that a value is stale: not at all, by CLIENT TRACKING, or by its BCAST mode"`
-	TrackingKeysMax int        `toml:"tracking_table_max_keys" default:"1000000" range:"0 to 50000000" about:"keys that a node remembers for invalidate = \"tracking\"; 0: no limit (tracking-table-max-keys)"`
+	Invalidate      Invalidate `toml:"invalidate" default:"none" choices:"none, tracking, broadcast" about:"how cached values are invalidated: tracking uses CLIENT TRACKING, broadcast uses its BCAST mode, none relies on expiry"`
+	TrackingKeysMax int        `toml:"tracking_table_max_keys" default:"1000000" range:"0 to 50000000" about:"maximum keys that a node tracks with invalidate = \"tracking\"; 0 means no limit (tracking-table-max-keys)"`
 }
 
 // A Policy decides which entries a full cache keeps.

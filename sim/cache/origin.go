@@ -12,19 +12,19 @@ import (
 // cluster, the process loads the value from the database, returns it to the
 // application and writes it back to the cluster with a TTL.
 type Origin struct {
-	Servers int              `toml:"concurrency" range:"0 to 10000" about:"values that the database behind the cluster loads at the same time; 0: no database"`
-	Load    sim.Distribution `toml:"query_time" default:"5ms" about:"time of the database for a value, or a distribution"`
-	OneWay  sim.Distribution `toml:"latency" default:"100us" about:"latency of one direction between client processes and the database, or a distribution"`
+	Servers int              `toml:"concurrency" range:"0 to 10000" about:"number of queries that the database behind the cache runs concurrently; 0 means there is no database"`
+	Load    sim.Distribution `toml:"query_time" default:"5ms" about:"time that the database takes to load one value; can be a distribution"`
+	OneWay  sim.Distribution `toml:"latency" default:"100us" about:"one-way latency between client processes and the database; can be a distribution"`
 
-	TTL    sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"how long the cluster keeps a value that was loaded, or a distribution; 0: no limit"`
-	Jitter float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"share of the TTL by which it varies at random"`
+	TTL    sim.Distribution `toml:"ttl" default:"0s" bare:"s" about:"TTL of the values that clients load from the database into the cluster; 0 means no expiry; can be a distribution"`
+	Jitter float64          `toml:"jitter" unit:"share" range:"0 to 1" about:"random variation of the TTL, as a fraction of the TTL"`
 
-	Warm       bool          `toml:"warm" default:"true" about:"the cluster has all values at the start, with any part of their TTL left"`
-	FilledOver time.Duration `toml:"fill_time" about:"time over which they were written, from the start of the run; 0: long before it"`
+	Warm       bool          `toml:"warm" default:"true" about:"start with all values already in the cluster, each with a random part of its TTL remaining"`
+	FilledOver time.Duration `toml:"fill_time" about:"with warm, TTLs start at random times within this period from the start of the run; 0 models a long-running cache"`
 
-	Lock    time.Duration `toml:"lock_ttl" bare:"ms" about:"TTL of the stampede lock that a process takes before it loads a value (SET NX PX); 0: no lock"`
-	Poll    time.Duration `toml:"poll_interval" default:"50ms" about:"interval at which the other processes look for the value"`
-	Recheck bool          `toml:"recheck" about:"the process with the lock looks for the value again before it loads it"`
+	Lock    time.Duration `toml:"lock_ttl" bare:"ms" about:"TTL of the stampede lock (SET NX PX) that a process takes before it queries the database; 0 disables locking"`
+	Poll    time.Duration `toml:"poll_interval" default:"50ms" about:"how often processes that did not get the lock check whether the value has arrived"`
+	Recheck bool          `toml:"recheck" about:"after taking the lock, check the cluster again before querying the database"`
 }
 
 // Enabled reports whether a database is configured.

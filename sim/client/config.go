@@ -11,61 +11,61 @@ import (
 // Config describes the application processes and their client library.
 // The about tag of each field documents it.
 type Config struct {
-	Library       string           `toml:"library" list:"libraries" toml-proxy:"-" about:"client library whose behavior applies where no setting is given"`
+	Library       string           `toml:"library" list:"libraries" toml-proxy:"-" about:"client library to model; its profile supplies defaults for the other client settings"`
 	Processes     int              `toml:"processes" default:"10" range:"1 to 10000" also:"clients" toml-proxy:"-" about:"number of application processes"`
-	Connections   int              `toml:"connections" default-proxy:"1" range:"0 to 10000" range-proxy:"1 to 1024" also:"pool_size" about:"connections of each process to each node; 0: one for each request in flight" about-proxy:"connections of each worker to each node, shared by all requests"`
-	Pipelined     bool             `toml:"pipelined" toml-proxy:"-" about:"requests share connections without waiting for each other's replies"`
-	ReadFrom      ReadFrom         `toml:"read_from" default:"primary" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"nodes that serve reads"`
-	Timeout       time.Duration    `toml:"timeout" also:"socket_timeout, command_timeout, read_timeout" bare:"ms" about:"longest duration of a command after it is sent; 0: no limit"`
-	Deadline      time.Duration    `toml:"deadline" bare:"ms" about:"longest duration of an operation with all its retries; 0: no limit"`
-	MaxRedirects  int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"redirections (MOVED, ASK) that a command follows before it fails"`
-	OnMoved       OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what MOVED corrects: its slot (patch), all slots of a shard that failed over (shard), the whole map (refresh) or nothing (ignore)"`
-	RefreshOnAsk  bool             `toml:"refresh_on_ask" about:"ASK makes a process reload the slot map"`
-	Asking        Asking           `toml:"asking" default:"each" choices:"each, once" about:"if ASK redirects several commands together, ASKING precedes each of them or only the first"`
-	SlotMap       string           `toml:"initial_slot_map" default:"current" about:"slot map at the start: \"current\", \"shifted\" (all wrong) or \"primaries:N\" (as with N primaries)"`
-	Split         Split            `toml:"split" default:"per-slot" choices:"none, per-slot, per-slot-sequential, per-node" about:"how an operation on keys of several slots becomes commands"`
-	Chunk         int              `toml:"chunk_size" range:"0 to 4096" about:"most keys of a command; 0: no limit"`
-	ChunkFirst    bool             `toml:"chunk_first" about:"keys are divided into chunks before they are grouped by slot, not after"`
-	CPUPerCommand sim.Distribution `toml:"cpu_per_command" toml-proxy:"-" about:"CPU time of the process for sending a command and reading its reply, or a distribution"`
-	CPUPerValue   time.Duration    `toml:"cpu_per_value" toml-proxy:"-" about:"CPU time of the process for encoding or decoding a value, or each element of a collection that it reads whole"`
-	CPUPerSlotMap time.Duration    `toml:"cpu_per_slot_map" toml-proxy:"-" about:"CPU time of the process for reading a slot map"`
-	Cores         int              `toml:"cores" default:"1" range:"1 to 1024" toml-proxy:"-" about:"cores of each process"`
+	Connections   int              `toml:"connections" default-proxy:"1" range:"0 to 10000" range-proxy:"1 to 1024" also:"pool_size" about:"connections from each process to each node; 0 uses a separate connection for every request in flight" about-proxy:"connections from each worker to each node, shared by all requests"`
+	Pipelined     bool             `toml:"pipelined" toml-proxy:"-" about:"multiplex requests over shared connections without waiting for earlier replies"`
+	ReadFrom      ReadFrom         `toml:"read_from" default:"primary" choices:"primary, replica, any, nearest, nearest-replica, az-affinity, az-affinity-replicas-and-primary" about:"which nodes serve reads"`
+	Timeout       time.Duration    `toml:"timeout" also:"socket_timeout, command_timeout, read_timeout" bare:"ms" about:"how long to wait for a reply after sending a command; 0 means no limit"`
+	Deadline      time.Duration    `toml:"deadline" bare:"ms" about:"time limit for a whole operation, including retries; 0 means no limit"`
+	MaxRedirects  int              `toml:"max_redirects" default:"5" range:"0 to 100" about:"maximum MOVED and ASK redirections that a command follows before it fails"`
+	OnMoved       OnMoved          `toml:"on_moved" default:"update-slot" choices:"update-slot, update-shard, refresh, ignore" about:"what a MOVED reply updates in the slot map: that slot, all slots of a shard that failed over, the whole map, or nothing"`
+	RefreshOnAsk  bool             `toml:"refresh_on_ask" about:"reload the slot map after an ASK redirection"`
+	Asking        Asking           `toml:"asking" default:"each" choices:"each, once" about:"when several commands are redirected by ASK together, send ASKING before each one or only before the first"`
+	SlotMap       string           `toml:"initial_slot_map" default:"current" about:"slot map that clients start with: \"current\", \"shifted\" (every slot is wrong) or \"primaries:N\" (the layout for N primaries)"`
+	Split         Split            `toml:"split" default:"per-slot" choices:"none, per-slot, per-slot-sequential, per-node" about:"how a multi-key operation that spans slots is split into commands"`
+	Chunk         int              `toml:"chunk_size" range:"0 to 4096" about:"maximum keys per command; 0 means no limit"`
+	ChunkFirst    bool             `toml:"chunk_first" about:"divide keys into chunks before grouping them by slot, instead of after"`
+	CPUPerCommand sim.Distribution `toml:"cpu_per_command" toml-proxy:"-" about:"client CPU time to send a command and read its reply; can be a distribution"`
+	CPUPerValue   time.Duration    `toml:"cpu_per_value" toml-proxy:"-" about:"client CPU time to encode or decode one value, or one element when a whole collection is read"`
+	CPUPerSlotMap time.Duration    `toml:"cpu_per_slot_map" toml-proxy:"-" about:"client CPU time to parse a slot map"`
+	Cores         int              `toml:"cores" default:"1" range:"1 to 1024" toml-proxy:"-" about:"CPU cores per process"`
 
-	Retries         int           `toml:"retries" range:"0 to 1000" about:"how often a failed command is retried"`
-	RetryOn         []string      `toml:"retry_on" list:"errors" about:"errors after which a command is retried, such as [\"TIMEOUT\"]; else all but TIMEOUT and POOL"`
-	RetryBackoff    time.Duration `toml:"retry_backoff" default:"10ms" bare:"ms" about:"pause before the first retry; it doubles for each further one, less what retry_jitter takes"`
-	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"longest pause before a retry; 0: no limit"`
-	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"part of each pause that is random: half of it (equal), all of it (full) or nothing"`
+	Retries         int           `toml:"retries" range:"0 to 1000" about:"maximum number of times that a failed command is retried"`
+	RetryOn         []string      `toml:"retry_on" list:"errors" about:"errors that trigger a retry, such as [\"TIMEOUT\"]; by default, all except TIMEOUT and POOL"`
+	RetryBackoff    time.Duration `toml:"retry_backoff" default:"10ms" bare:"ms" about:"delay before the first retry; it doubles with each retry and is shortened at random according to retry_jitter"`
+	RetryBackoffMax time.Duration `toml:"retry_backoff_max" default:"1s" bare:"ms" about:"maximum delay before a retry; 0 means no limit"`
+	RetryJitter     Jitter        `toml:"retry_jitter" default:"equal" choices:"equal, full, none" about:"how much of each retry delay is randomized: half with equal, all of it with full"`
 
-	RetryPauses    RetryDelays `toml:"retry_delays" about:"pause after some errors instead of retry_backoff, or a distribution: { CLUSTERDOWN = \"250ms\" }"`
-	RetryTogether  bool        `toml:"batch_retries" about:"commands that fail during a pause are retried at its end, with those that began it"`
-	MaxAttempts    int         `toml:"max_attempts" range:"0 to 1000" about:"most attempts at a command, with redirections and retries; 0: no further limit"`
-	RetryReadsOnly bool        `toml:"retry_reads_only" about:"writes are not retried"`
+	RetryPauses    RetryDelays `toml:"retry_delays" about:"retry delays for specific errors, overriding retry_backoff, such as { CLUSTERDOWN = \"250ms\" }; can be a distribution"`
+	RetryTogether  bool        `toml:"batch_retries" about:"commands that fail while a retry delay is in progress are all retried together when it ends"`
+	MaxAttempts    int         `toml:"max_attempts" range:"0 to 1000" about:"maximum attempts per command, counting both redirections and retries; 0 means no combined limit"`
+	RetryReadsOnly bool        `toml:"retry_reads_only" about:"retry reads but never writes"`
 
-	WhenDisconnected WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, random-node, wait" about:"a command for a node that broke the connection connects again, goes to a random primary (detour), or waits for retry_backoff"`
-	CloseRemoved     bool             `toml:"close_stale_connections" about:"a new slot map closes connections to nodes that it lacks, or that are disconnected; commands there fail with CONNECTION"`
+	WhenDisconnected WhenDisconnected `toml:"when_disconnected" default:"connect" choices:"connect, random-node, wait" about:"what a command does if its node's connection is broken: reconnect, go to a random primary, or wait for retry_backoff"`
+	CloseRemoved     bool             `toml:"close_stale_connections" about:"after a slot map reload, close connections to removed or disconnected nodes; their commands fail with CONNECTION"`
 
-	RefreshOn          RefreshTriggers `toml:"refresh_on" about:"errors after which a process reloads the slot map, such as { MOVED = \"every 10th\", TIMEOUT = \"every 2nd of a command\" }"`
-	RefreshOnError     bool            `toml:"refresh_on_error" default:"true" about:"a broken connection, a timeout or CLUSTERDOWN makes a process reload the slot map"`
-	RefreshMinInterval time.Duration   `toml:"refresh_min_interval" default:"100ms" about:"shortest time between two reloads of the slot map that errors cause; the second waits for it"`
-	RefreshEvery       time.Duration   `toml:"refresh_interval" about:"age at which the slot map is reloaded without a cause; 0: never"`
+	RefreshOn          RefreshTriggers `toml:"refresh_on" about:"errors that trigger a slot map reload, such as { MOVED = \"every 10th\", TIMEOUT = \"every 2nd of a command\" }"`
+	RefreshOnError     bool            `toml:"refresh_on_error" default:"true" about:"reload the slot map after a broken connection, a timeout or CLUSTERDOWN"`
+	RefreshMinInterval time.Duration   `toml:"refresh_min_interval" default:"100ms" about:"minimum time between error-triggered slot map reloads; a reload requested sooner is delayed"`
+	RefreshEvery       time.Duration   `toml:"refresh_interval" about:"reload the slot map whenever it reaches this age; 0 disables periodic reloads"`
 
-	RefreshWith         RefreshWith   `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command that loads the slot map"`
-	RefreshSources      int           `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes that are asked for it at a time"`
-	RefreshAnswer       RefreshAnswer `toml:"refresh_select" default:"largest" choices:"largest, first" about:"of several answers, the one with the most known nodes counts (largest), or the first"`
-	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to ask first: any, one for all processes, or each one's own; start-nodes: one that redirects, else node 0, even if down"`
-	RefreshConcurrently bool          `toml:"refresh_concurrently" about:"each error causes a reload, even during another one"`
-	RefreshTogether     bool          `toml:"refresh_synchronized" about:"refresh_interval is due for all processes at the same instants"`
+	RefreshWith         RefreshWith   `toml:"refresh_command" default:"cluster slots" choices:"cluster slots, cluster shards, cluster nodes" about:"command used to load the slot map"`
+	RefreshSources      int           `toml:"refresh_sources" default:"1" range:"1 to 11000" about:"number of nodes queried in parallel for the slot map"`
+	RefreshAnswer       RefreshAnswer `toml:"refresh_select" default:"largest" choices:"largest, first" about:"which reply to use when several nodes are queried: the one that lists the most nodes, or the first to arrive"`
+	RefreshFrom         RefreshFrom   `toml:"refresh_from" default:"random" choices:"random, first, per-process, seed-nodes" about:"node to query first: random, the same for all processes, fixed per process, or (seed-nodes) the redirecting node or node 0"`
+	RefreshConcurrently bool          `toml:"refresh_concurrently" about:"start a new slot map reload for every error, even if one is already in progress"`
+	RefreshTogether     bool          `toml:"refresh_synchronized" about:"all processes run their periodic slot map reloads at the same time"`
 
-	CheckReplicas bool `toml:"check_replicas" about:"when the slot map is loaded, replicas that are not in sync (INFO replication) are left out"`
+	CheckReplicas bool `toml:"check_replicas" about:"when loading the slot map, skip replicas that INFO replication shows are not in sync"`
 
-	ListensToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"kind sentinel: processes hear of a new primary at once, not when the old one disconnects"`
+	ListensToSentinels bool `toml:"subscribe_to_sentinels" default:"true" about:"sentinel: subscribe to failover notifications; if false, clients find the new primary only when the old one disconnects"`
 
-	Stateless bool `toml:"stateless" toml-proxy:"-" about:"each operation loads the slot map first, as a new process would"`
+	Stateless bool `toml:"stateless" toml-proxy:"-" about:"load the slot map before every operation, as a short-lived process would"`
 
-	WaitTimeout time.Duration `toml:"wait_timeout" toml-proxy:"-" bare:"ms" about:"longest wait for the replicas of a workload's wait_replicas; 0: no limit"`
+	WaitTimeout time.Duration `toml:"wait_timeout" toml-proxy:"-" bare:"ms" about:"timeout of the WAIT command in workloads that set wait_replicas; 0 means no limit"`
 
-	Zones []int `toml:"zones" toml-proxy:"-" about:"zones of the processes in turn, such as [0, 1]; else all are in zone 0"`
+	Zones []int `toml:"zones" toml-proxy:"-" about:"availability zones assigned to the processes round-robin, such as [0, 1]; by default all are in zone 0"`
 
 	Pool    Pool          `toml:"pool" toml-proxy:"-"`
 	Cache   cache.Config  `toml:"cache"`
@@ -78,13 +78,13 @@ type Config struct {
 // Jedis uses: the pool makes a single attempt to replace a lost connection.
 // Without Forgets, each waiting command makes its own attempt in turn.
 type Pool struct {
-	ConnectTimeout time.Duration `toml:"connect_timeout" bare:"ms" about:"longest attempt to open a connection; 0: connections are open at once and cost nodes nothing"`
-	Keep           bool          `toml:"keep_open" about:"all connections are opened at the start, and lost ones are reopened"`
-	Backoff        time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"keep: pause before the second attempt to connect; it doubles for each further one, less up to a half at random"`
-	BackoffMax     time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"keep: longest pause between attempts to connect; 0: no limit"`
-	Wait           time.Duration `toml:"wait_timeout" bare:"ms" about:"longest wait of a command for a free connection before it fails; 0: no limit"`
-	Forgets        bool          `toml:"strands_waiters" about:"commands that wait are not told if a lost connection cannot be replaced, as in Apache Commons Pool"`
-	Locked         bool          `toml:"lock_during_refresh" about:"a process starts no command while it loads the slot map over a connection of the pool"`
+	ConnectTimeout time.Duration `toml:"connect_timeout" bare:"ms" about:"timeout for opening a connection; with 0, connections open instantly and cost the nodes no CPU"`
+	Keep           bool          `toml:"keep_open" about:"open all connections at the start and reopen any that are lost"`
+	Backoff        time.Duration `toml:"backoff" default:"10ms" bare:"ms" about:"with keep_open, delay before the second connection attempt; it doubles with each attempt, minus up to 50% jitter"`
+	BackoffMax     time.Duration `toml:"backoff_max" default:"1s" bare:"ms" about:"with keep_open, maximum delay between connection attempts; 0 means no limit"`
+	Wait           time.Duration `toml:"wait_timeout" bare:"ms" about:"how long a command waits for a free connection before it fails; 0 means no limit"`
+	Forgets        bool          `toml:"strands_waiters" about:"leave commands waiting when a lost connection cannot be replaced, as Apache Commons Pool does"`
+	Locked         bool          `toml:"lock_during_refresh" about:"block new commands while the process loads the slot map over a pooled connection"`
 }
 
 // Zone returns the availability zone of a process.

@@ -18,7 +18,7 @@ type profile struct {
 
 var profiles = map[string]profile{
 	"redis-7.0.15": {"Redis 7.0.15 on one 2.6 GHz core, loopback; fitted to redis-benchmark", redis7015, true},
-	"round-100k":   {"a node that serves 100,000 simple operations a second; the round figure of textbooks", round100k, false},
+	"round-100k":   {"a node that serves 100k simple ops/s, the usual rule of thumb", round100k, false},
 }
 
 // Profiles returns the sorted names of the built-in profiles.

@@ -15,44 +15,44 @@ import (
 // A Spec describes a [Model] in a scenario file: the name of a profile and
 // overrides for it. A nil field keeps the value from the profile.
 type Spec struct {
-	Profile          string                      `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"profile whose CPU times apply where none is given below; node.costs = \"round-100k\" is short for it"`
-	Speed            *float64                    `toml:"speed" range:"0.001 to 1000" about:"speed of the nodes' cores, times that of the core on which the CPU times were measured: 2 halves them"`
-	Cycle            *time.Duration              `toml:"event_loop" about:"each event loop cycle"`
-	Connection       *time.Duration              `toml:"connection" about:"reading from and writing to a connection in a cycle, half each"`
-	Command          *sim.Distribution           `toml:"command" about:"any command with one key, or a distribution"`
-	CommandTime      map[string]sim.Distribution `toml:"commands" about:"single commands with one key, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
-	Key              *time.Duration              `toml:"extra_key" about:"each key of a command after the first"`
-	Byte             *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"nanoseconds for each byte of a value, read or written"`
-	QueryBufferMove  *float64                    `toml:"query_buffer_move_ns" range:"0 to 1000000" about:"nanoseconds for each byte left in the query buffer after a command, as before Redis 5.0"`
-	Cron             *time.Duration              `toml:"cron" about:"periodic work of a node (serverCron)"`
-	CronPerNode      *time.Duration              `toml:"cron_per_node" about:"checking each other node in it (clusterCron)"`
-	BusMessage       *time.Duration              `toml:"bus_message" about:"sending or receiving a packet of the cluster bus"`
-	GossipEntry      *time.Duration              `toml:"gossip_entry" about:"each gossip entry in such a packet"`
-	PublishSend      *time.Duration              `toml:"publish_send" about:"sending a published message to each other node"`
-	PublishReceive   *time.Duration              `toml:"publish_receive" about:"receiving a message that was published at another node"`
-	Element          *time.Duration              `toml:"element" about:"reading or freeing an element of a collection"`
-	UncachedElement  *time.Duration              `toml:"uncached_element" about:"each element after the first 16,384"`
-	LazyFree         *time.Duration              `toml:"lazy_free" about:"passing a collection to the thread that frees it (lazyfree)"`
-	Evict            *time.Duration              `toml:"evict" about:"evicting a key"`
-	EvictSample      *time.Duration              `toml:"evict_sample" about:"sampling a key for eviction"`
-	Expire           *time.Duration              `toml:"expire" about:"deleting an expired key"`
-	Monitor          *time.Duration              `toml:"monitor" about:"each command while a client runs MONITOR"`
-	ExtraMonitor     *time.Duration              `toml:"extra_monitor" about:"each command for each further client that runs MONITOR"`
-	Parse            *time.Duration              `toml:"parse" about:"part of a command's time for parsing it, which I/O threads save the main thread"`
-	MemoryAccess     *time.Duration              `toml:"memory_access" about:"part of a command's time for memory access to each key, which prefetching saves"`
-	IOThreadHandoff  *time.Duration              `toml:"io_thread_handoff" about:"passing a connection to an I/O thread, or taking it back"`
-	IOThreadDispatch *time.Duration              `toml:"io_thread_dispatch" about:"reading from or writing to a connection by the I/O threads of Redis 6 and 7"`
-	SaveConfig       *sim.Distribution           `toml:"save_config" about:"writing nodes.conf to disk, or a distribution"`
-	AOFAppend        *time.Duration              `toml:"aof_append" about:"a write that is added to the append-only file"`
-	CopyPage         *time.Duration              `toml:"copy_on_write" about:"the first write to a page of memory while a forked process shares it"`
-	Scan             *time.Duration              `toml:"slot_scan" about:"a pass over all slots, for CLUSTER SLOTS and similar commands"`
-	ReplicationFeed  *time.Duration              `toml:"replication_feed" about:"a write that is sent to replicas, however many"`
-	StreamByte       *float64                    `toml:"replication_byte_ns" about:"nanoseconds for each byte of writes, for each replica"`
-	Connect          *time.Duration              `toml:"bus_connect" about:"an attempt to connect to another node"`
-	Accept           *time.Duration              `toml:"accept" about:"accepting a connection"`
-	Dump             *time.Duration              `toml:"dump_element" about:"each element of a large collection that MIGRATE sends"`
-	Restore          *time.Duration              `toml:"restore_element" about:"each element of a large collection that RESTORE receives"`
-	Distribution     string                      `toml:"distribution" choices:"constant, exponential" about:"how the time of a command varies; else constant"`
+	Profile          string                      `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"cost profile that supplies defaults for the CPU times below; node.costs = \"round-100k\" is shorthand for this setting"`
+	Speed            *float64                    `toml:"speed" range:"0.001 to 1000" about:"core speed relative to the machine on which the CPU times were measured; 2 halves all CPU times"`
+	Cycle            *time.Duration              `toml:"event_loop" about:"CPU time per event loop cycle"`
+	Connection       *time.Duration              `toml:"connection" about:"CPU time per connection served in a cycle, half for reading and half for writing"`
+	Command          *sim.Distribution           `toml:"command" about:"CPU time of a single-key command; can be a distribution"`
+	CommandTime      map[string]sim.Distribution `toml:"commands" about:"CPU times of specific single-key commands, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
+	Key              *time.Duration              `toml:"extra_key" about:"CPU time for each key of a command after the first"`
+	Byte             *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"CPU nanoseconds per byte of a value that is read or written"`
+	QueryBufferMove  *float64                    `toml:"query_buffer_move_ns" range:"0 to 1000000" about:"CPU nanoseconds per byte left in the query buffer after a command, which Redis moved before version 5.0"`
+	Cron             *time.Duration              `toml:"cron" about:"CPU time of each run of the node's periodic tasks (serverCron)"`
+	CronPerNode      *time.Duration              `toml:"cron_per_node" about:"CPU time that the periodic tasks spend checking each other node (clusterCron)"`
+	BusMessage       *time.Duration              `toml:"bus_message" about:"CPU time to send or receive a cluster bus packet"`
+	GossipEntry      *time.Duration              `toml:"gossip_entry" about:"CPU time per gossip entry in a cluster bus packet"`
+	PublishSend      *time.Duration              `toml:"publish_send" about:"CPU time to forward a published message to one other node"`
+	PublishReceive   *time.Duration              `toml:"publish_receive" about:"CPU time to receive a message that was published on another node"`
+	Element          *time.Duration              `toml:"element" about:"CPU time to read or free one element of a collection"`
+	UncachedElement  *time.Duration              `toml:"uncached_element" about:"CPU time per collection element after the first 16,384, when elements no longer fit in the CPU cache"`
+	LazyFree         *time.Duration              `toml:"lazy_free" about:"CPU time to hand a collection to the background thread that frees it (lazyfree)"`
+	Evict            *time.Duration              `toml:"evict" about:"CPU time to evict a key"`
+	EvictSample      *time.Duration              `toml:"evict_sample" about:"CPU time to sample one eviction candidate"`
+	Expire           *time.Duration              `toml:"expire" about:"CPU time to delete an expired key"`
+	Monitor          *time.Duration              `toml:"monitor" about:"added CPU time per command while a client runs MONITOR"`
+	ExtraMonitor     *time.Duration              `toml:"extra_monitor" about:"added CPU time per command for each MONITOR client after the first"`
+	Parse            *time.Duration              `toml:"parse" about:"part of a command's CPU time that is spent on parsing, which I/O threads take over from the main thread"`
+	MemoryAccess     *time.Duration              `toml:"memory_access" about:"part of a command's CPU time per key that is spent waiting for memory, which prefetching avoids"`
+	IOThreadHandoff  *time.Duration              `toml:"io_thread_handoff" about:"CPU time to hand a connection to an I/O thread or take it back"`
+	IOThreadDispatch *time.Duration              `toml:"io_thread_dispatch" about:"CPU time to dispatch a connection's read or write to the I/O threads of Redis 6 and 7"`
+	SaveConfig       *sim.Distribution           `toml:"save_config" about:"time to write nodes.conf to disk; can be a distribution"`
+	AOFAppend        *time.Duration              `toml:"aof_append" about:"CPU time to append a write to the AOF"`
+	CopyPage         *time.Duration              `toml:"copy_on_write" about:"CPU time to copy a memory page on the first write after a fork"`
+	Scan             *time.Duration              `toml:"slot_scan" about:"CPU time to scan all hash slots, as CLUSTER SLOTS and similar commands do"`
+	ReplicationFeed  *time.Duration              `toml:"replication_feed" about:"CPU time to add a write to the replication stream, regardless of the number of replicas"`
+	StreamByte       *float64                    `toml:"replication_byte_ns" about:"CPU nanoseconds per byte of the replication stream, for each replica"`
+	Connect          *time.Duration              `toml:"bus_connect" about:"CPU time of an attempt to connect to another node"`
+	Accept           *time.Duration              `toml:"accept" about:"CPU time to accept a connection"`
+	Dump             *time.Duration              `toml:"dump_element" about:"CPU time per element for MIGRATE to serialize a large collection"`
+	Restore          *time.Duration              `toml:"restore_element" about:"CPU time per element for RESTORE to load a large collection"`
+	Distribution     string                      `toml:"distribution" choices:"constant, exponential" about:"distribution of command CPU times; constant by default"`
 }
 
 // Resolve returns the model that s describes. It returns an error if s names an

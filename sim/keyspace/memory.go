@@ -11,14 +11,14 @@ import (
 
 // Memory holds the memory limit and eviction settings, named as in redis.conf.
 type Memory struct {
-	Maxmemory        int64  `toml:"maxmemory" unit:"bytes" range:"0 or 1KiB to 1024TiB" also:"memory" about:"bytes that keys and output buffers may take; 0: no limit (maxmemory)"`
-	MaxmemoryPolicy  string `toml:"maxmemory_policy" default:"noeviction" list:"policies" about:"which keys are evicted when memory is full; noeviction: writes fail (maxmemory-policy)"`
-	MaxmemorySamples int    `toml:"maxmemory_samples" default:"5" range:"1 to 64" about:"keys sampled for each eviction (maxmemory-samples)"`
-	EvictionTenacity int    `toml:"maxmemory_eviction_tenacity" default:"10" range:"0 to 100" about:"how long evictions may delay a command; 100: no limit; from Redis 6.2 (maxmemory-eviction-tenacity)"`
-	LazyEviction     *bool  `toml:"lazyfree_lazy_eviction" about:"another thread frees evicted collections; else as in the version (lazyfree-lazy-eviction)"`
-	LazyDel          *bool  `toml:"lazyfree_lazy_user_del" about:"DEL acts as UNLINK; else as in the version (lazyfree-lazy-user-del)"`
-	LFULogFactor     int    `toml:"lfu_log_factor" default:"10" range:"0 to 1000000" about:"how slowly the access counters of LFU policies grow; larger is slower (lfu-log-factor)"`
-	LFUDecayTime     int    `toml:"lfu_decay_time" default:"1" range:"0 to 65535" about:"minutes after which these counters decrease by one; 0: never (lfu-decay-time)"`
+	Maxmemory        int64  `toml:"maxmemory" unit:"bytes" range:"0 or 1KiB to 1024TiB" also:"memory" about:"memory limit for keys and output buffers; 0 means no limit (maxmemory)"`
+	MaxmemoryPolicy  string `toml:"maxmemory_policy" default:"noeviction" list:"policies" about:"which keys to evict when memory is full; with noeviction, writes fail instead (maxmemory-policy)"`
+	MaxmemorySamples int    `toml:"maxmemory_samples" default:"5" range:"1 to 64" about:"number of keys sampled for each eviction (maxmemory-samples)"`
+	EvictionTenacity int    `toml:"maxmemory_eviction_tenacity" default:"10" range:"0 to 100" about:"higher values let eviction delay commands for longer; 100 means no limit; since Redis 6.2 (maxmemory-eviction-tenacity)"`
+	LazyEviction     *bool  `toml:"lazyfree_lazy_eviction" about:"free evicted collections in a background thread; the default depends on the version (lazyfree-lazy-eviction)"`
+	LazyDel          *bool  `toml:"lazyfree_lazy_user_del" about:"make DEL behave like UNLINK; the default depends on the version (lazyfree-lazy-user-del)"`
+	LFULogFactor     int    `toml:"lfu_log_factor" default:"10" range:"0 to 1000000" about:"higher values make LFU access counters grow more slowly (lfu-log-factor)"`
+	LFUDecayTime     int    `toml:"lfu_decay_time" default:"1" range:"0 to 65535" about:"minutes after which an LFU access counter is decremented; 0 disables decay (lfu-decay-time)"`
 }
 
 // Policies returns the valid values of maxmemory-policy.

@@ -11,15 +11,15 @@ import (
 // embedded client.Config configures their cluster client, in which Connections is
 // the number of pipelined connections from each worker to each node.
 type Config struct {
-	Pods    int `toml:"pods" range:"0 to 10000" about:"number of proxies between applications and cluster; 0: none"`
-	Workers int `toml:"workers" default:"1" range:"1 to 1024" about:"number of threads of each pod"`
-	CPUs    int `toml:"cores" range:"0 to 1024" about:"cores of each pod, which its workers share; 0: one for each worker"`
+	Pods    int `toml:"pods" range:"0 to 10000" about:"number of proxy instances between the applications and the cluster; 0 means there is no proxy"`
+	Workers int `toml:"workers" default:"1" range:"1 to 1024" about:"worker threads per pod"`
+	CPUs    int `toml:"cores" range:"0 to 1024" about:"cores per pod, shared by its workers; 0 gives each worker its own"`
 	// A worker spends half of Time on receiving a request, and half of Time for
 	// each resulting command on handling the reply.
-	Time      sim.Distribution `toml:"cpu_per_request" default:"45us" about:"CPU time of a worker for a request that becomes one command, or a distribution"`
-	Hop       sim.Distribution `toml:"latency" default:"100us" about:"latency of one direction between applications and pods, or a distribution"`
-	Assign    Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"which worker gets a connection: the next in turn (even), or any (uneven)"`
-	Bandwidth int64            `toml:"bandwidth" unit:"bytes/s" about:"bandwidth of each pod to the applications; 0: no limit"`
+	Time      sim.Distribution `toml:"cpu_per_request" default:"45us" about:"worker CPU time for a request that maps to a single command; can be a distribution"`
+	Hop       sim.Distribution `toml:"latency" default:"100us" about:"one-way latency between the applications and the pods; can be a distribution"`
+	Assign    Assign           `toml:"assign" default:"even" choices:"even, uneven" about:"how connections are assigned to workers: round-robin (even) or at random (uneven)"`
+	Bandwidth int64            `toml:"bandwidth" unit:"bytes/s" about:"bandwidth between each pod and the applications; 0 means no limit"`
 	client.Config
 }
 
