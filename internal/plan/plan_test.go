@@ -98,3 +98,54 @@ func TestScriptsQuoteHostileNames(t *testing.T) {
 		}
 	}
 }
+
+// A source deletes the keys of a slot that it loses, so the script must not hand
+// over a slot that may still have any.
+func TestSetSlotScriptLeavesNoKeysBehind(t *testing.T) {
+	if _, err := exec.LookPath("bash"); err != nil {
+		t.Skip("needs bash")
+	}
+	p, err := threeNodes(t).Reshard([]string{"a"}, "c", 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	script, err := p.Script(ToolSetSlot)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The stub keeps the slot's keys in a file, one per line.
+	const stub = `redis-cli() {
+  case "$*" in
+  *GETKEYSINSLOT*) cat keys ;;
+  *COUNTKEYSINSLOT*) grep -c '' keys || true ;;
+  *MIGRATE*) printf '<%s>' "${@:13}"; : >keys ;;
+  *NODE*) echo handed over ;;
+  esac
+}
+`
+	tests := []struct {
+		name, keys, old, new string // old is replaced with new in the stub
+		want                 string
+	}{
+		{"success", "a b\n \\*\n", "", "", `<a b>< \*>handed over`},
+		{"bash 3.2", "a\n", "", "enable -n mapfile readarray 2>/dev/null\n", "<a>handed over"},
+		{"listing fails", "a\n", "cat keys", "return 1", "left open"},
+		{"counting fails", "", "grep -c '' keys || true", "return 1", "left open"},
+		{"no progress", "a\n", ": >keys", "echo NOKEY", "left open"},
+		{"empty key name", "\n", "", "", "left open"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			cmd := exec.Command("bash", "-c", strings.Replace(stub, tt.old, tt.new, 1)+script)
+			cmd.Dir = t.TempDir()
+			if err := os.WriteFile(filepath.Join(cmd.Dir, "keys"), []byte(tt.keys), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			out, err := cmd.CombinedOutput()
+			wantMoved := tt.want != "left open"
+			if !strings.Contains(string(out), tt.want) || strings.Contains(string(out), "handed over") != wantMoved || (err == nil) != wantMoved {
+				t.Errorf("got error %v and output %q, want %q", err, out, tt.want)
+			}
+		})
+	}
+}

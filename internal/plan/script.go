@@ -109,19 +109,31 @@ func (p *Plan) writeRedisCLI(b *strings.Builder) {
 // moveFunction defines a bash function that moves one slot the way
 // clusterManagerMoveSlot in redis-cli.c does.
 //
-// For an empty slot, redis-cli prints one empty line. Errors from the final
-// SETSLOT calls are ignored: the other nodes learn the new owner through gossip
-// anyway, and a source that lost its last slot has become a replica and rejects
-// the command.
+// A node deletes the keys of a slot that it loses, so the slot changes owner only
+// after the source has confirmed that it is empty. The loop also ends if listing
+// the keys fails or makes no progress, as with a key that contains a newline.
+//
+// Errors from the final SETSLOT calls are ignored: the other nodes learn the new
+// owner through gossip anyway, and a source that lost its last slot has become a
+// replica and rejects the command.
+//
+// The function avoids mapfile, which the bash 3.2 of macOS lacks.
 const moveFunction = `
 set -e
 node() { redis-cli -e -h "${HOST[$1]}" -p "${PORT[$1]}" "${@:2}"; }
 move() { # SLOT FROM TO
   node "$3" CLUSTER SETSLOT "$1" IMPORTING "${ID[$2]}"
   node "$2" CLUSTER SETSLOT "$1" MIGRATING "${ID[$3]}"
-  while mapfile -t keys < <(node "$2" CLUSTER GETKEYSINSLOT "$1" 10); [ -n "${keys[*]}" ]; do
+  previous=
+  while batch=$(node "$2" CLUSTER GETKEYSINSLOT "$1" 10) && [ -n "$batch" ] && [ "$batch" != "$previous" ]; do
+    previous=$batch keys=()
+    while IFS= read -r key; do keys+=("$key"); done <<<"$batch"
     node "$2" MIGRATE "${HOST[$3]}" "${PORT[$3]}" "" 0 60000 KEYS "${keys[@]}"
   done
+  if [ "$(node "$2" CLUSTER COUNTKEYSINSLOT "$1")" != 0 ]; then
+    echo "Slot $1 may still have keys on its source, so it was left open. To finish moving it, run redis-cli --cluster fix." >&2
+    exit 1
+  fi
   node "$3" CLUSTER SETSLOT "$1" NODE "${ID[$3]}"
   node "$2" CLUSTER SETSLOT "$1" NODE "${ID[$3]}" || true
   for other in "${!ID[@]}"; do
@@ -131,7 +143,7 @@ move() { # SLOT FROM TO
 `
 
 func (p *Plan) writeSetSlot(b *strings.Builder) {
-	b.WriteString("# Run this with bash. It cannot move keys that contain newlines." + moveFunction)
+	b.WriteString("# Run this with bash. It stops at a key whose name is empty or contains a newline or NUL byte." + moveFunction)
 	for _, s := range p.steps {
 		for _, r := range s.ranges {
 			if r.First == r.Last {
