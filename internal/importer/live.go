@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -90,14 +91,19 @@ type session struct {
 	opts     LiveOptions
 }
 
-// discover returns the addresses of all nodes that are not marked as failed.
+// discover returns the addresses of all nodes that the seed lists and does not
+// mark as failed. The import sends its credentials to these addresses, so they
+// must not come from the other sources in s.evidence.
 func (s *session) discover() (addrs []string, err error) {
-	e, seed := s.evidence, s.pool.seed
-	err = s.query(seed, "CLUSTER", "NODES")
+	e, seed := NewEvidence(), s.pool.seed
+	reply, err := s.pool.do(s.ctx, seed, "CLUSTER", "NODES")
 	if errorCode(err) == "ERR" { // cluster mode is disabled
 		return []string{seed}, nil
 	}
 	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(e.readReply(seed, reply), s.evidence.readReply(seed, reply)); err != nil {
 		return nil, err
 	}
 	for _, n := range e.Nodes {
@@ -210,20 +216,25 @@ func (s *session) query(addr string, command ...string) error {
 	if err != nil {
 		return err
 	}
+	return s.evidence.readReply(addr, reply)
+}
+
+// readReply parses a reply from the node at addr.
+func (e *Evidence) readReply(addr string, reply any) error {
 	if text, ok := reply.([]byte); ok {
-		return s.readText(addr, strings.NewReader(string(text)))
+		return e.readText(addr, strings.NewReader(string(text)))
 	}
 	words := flatten(nil, reply)
 	if len(words) == 0 {
 		return nil
 	}
-	r := &reader{Evidence: s.evidence, sectionStart: position{file: addr, line: 1}}
+	r := &reader{Evidence: e, sectionStart: position{file: addr, line: 1}}
 	return r.parseArrayReply(words)
 }
 
 // readText parses text as if it had been saved below a redis-cli prompt for addr.
-func (s *session) readText(addr string, text io.Reader) error {
-	return s.evidence.ReadFrom(addr, io.MultiReader(strings.NewReader(addr+"> \n"), text))
+func (e *Evidence) readText(addr string, text io.Reader) error {
+	return e.ReadFrom(addr, io.MultiReader(strings.NewReader(addr+"> \n"), text))
 }
 
 // flatten appends the leaves of a possibly nested reply to words, in order.
@@ -253,7 +264,7 @@ func (s *session) monitor(addr string) error {
 	defer context.AfterFunc(s.ctx, func() { conn.Close() })()
 	defer s.startWait("monitoring "+addr, s.opts.Monitor)()
 	stream := &monitorStream{conn: conn, end: time.Now().Add(s.opts.Monitor)}
-	err := s.readText(addr, stream)
+	err := s.evidence.readText(addr, stream)
 	if stream.err != nil {
 		s.evidence.note("%s: MONITOR ended early: %v", addr, stream.err)
 	}

@@ -337,6 +337,27 @@ func TestReadLiveHotKeysAndUnreachableNodes(t *testing.T) {
 	wantContains(t, strings.Join(e.Notes, "\n"), dead+": cannot connect", "a machine that can reach")
 }
 
+// A dump that is imported along with a live cluster must not decide where the password goes.
+func TestReadLiveIgnoresAddressesFromOtherSources(t *testing.T) {
+	stranger := fakeServer(t, nil, func(command string) string {
+		t.Errorf("a host from the dump received %q", command)
+		return ""
+	})
+	seed := fakeServer(t, nil, cannedReplies(map[string]string{
+		"CLUSTER NODES": bulk(nodesLine("1", "192.0.2.1:6379", "myself,master", "connected 0-8191") +
+			nodesLine("2", "127.0.0.1:"+freePort(), "master", "connected 8192-16383")),
+	}))
+	for _, id := range []string{"2", "3"} { // a node that the seed lists at another address, and one that it does not list
+		e := NewEvidence()
+		if err := e.ReadFrom("dump", strings.NewReader(nodesLine(id, stranger, "master", "connected"))); err != nil {
+			t.Fatal(err)
+		}
+		if err := e.ReadLive(t.Context(), "redis://:"+password+"@"+seed, LiveOptions{}); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestReadLiveLeavesOtherHotKeySessionsAlone(t *testing.T) {
 	addr := fakeServer(t, nil, cannedReplies(map[string]string{
 		"CLUSTER NODES": "-ERR This instance has cluster support disabled\r\n",
