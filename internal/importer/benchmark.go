@@ -37,11 +37,11 @@ func (r *reader) parseBenchmarkLine(line []byte) error {
 	} else if m := benchmarkHeading.FindStringSubmatch(text); m != nil {
 		b.command = m[1]
 	} else if m := benchmarkRow.FindStringSubmatch(text); m != nil {
-		r.addBenchmark(m[1], parseCount(m[2])/b.nodes)
+		r.evidence.addBenchmark(m[1], parseCount(m[2])/b.nodes)
 	} else if m := benchmarkSummary.FindStringSubmatch(text); m != nil {
-		r.addBenchmark(b.command, parseCount(m[1])/b.nodes)
+		r.evidence.addBenchmark(b.command, parseCount(m[1])/b.nodes)
 	} else if m := benchmarkShort.FindStringSubmatch(text); m != nil {
-		r.addBenchmark(m[1], parseCount(m[2])/b.nodes)
+		r.evidence.addBenchmark(m[1], parseCount(m[2])/b.nodes)
 	}
 	return nil
 }
@@ -59,8 +59,8 @@ func (r *reader) parseMemtierJSON(document []byte) bool {
 		Rate float64 `json:"Ops/sec"`
 	}
 	if json.Unmarshal(answer.All["Totals"], &totals) == nil {
-		r.addBenchmark("GET", totals.Rate)
-		r.addBenchmark("SET", totals.Rate)
+		r.evidence.addBenchmark("GET", totals.Rate)
+		r.evidence.addBenchmark("SET", totals.Rate)
 	}
 	return true
 }
@@ -88,7 +88,7 @@ func (r *reader) parseLatencyHistogram(words []string) error {
 			usec += (parseCount(words[i+1]) - previousCount) * (lowerBound + upperBound) / 2
 			previousCount, lowerBound = parseCount(words[i+1]), upperBound
 		}
-		r.Histogram[name] = r.Histogram[name].plus(Calls{calls, usec})
+		r.evidence.Histogram[name] = r.evidence.Histogram[name].plus(Calls{calls, usec})
 	}
 	return nil
 }
@@ -100,9 +100,9 @@ func (r *reader) parseMemoryStats(words []string) error {
 		case strings.HasPrefix(words[i], "db.") && isDigits(words[i][len("db."):]):
 			i-- // db.N is followed by nested fields, not by a value
 		case words[i] == "keys.count":
-			r.stored.keys += parseCount(words[i+1])
+			r.evidence.stored.keys += parseCount(words[i+1])
 		case words[i] == "dataset.bytes":
-			r.stored.bytes += parseCount(words[i+1])
+			r.evidence.stored.bytes += parseCount(words[i+1])
 		}
 	}
 	return nil

@@ -169,12 +169,12 @@ func (r *reader) parseClientLine(line []byte) error {
 	if ids == nil || ids[fields["id"]] { // a repeated ID means that another list was appended
 		ids = map[string]bool{}
 		r.state = ids
-		r.ClientLists++
+		r.evidence.ClientLists++
 	}
 	ids[fields["id"]] = true
-	r.Clients[process]++
+	r.evidence.Clients[process]++
 	if library := fields["lib-name"]; library != "" {
-		r.Libraries[library+" "+fields["lib-ver"]]++
+		r.evidence.Libraries[library+" "+fields["lib-ver"]]++
 	}
 	return nil
 }
@@ -189,7 +189,7 @@ func (r *reader) parseLatencyLine(line []byte) error {
 		if parseCount(n[2]) > maxMillis {
 			return fmt.Errorf("%v: a mean round trip of %s ms is not plausible. Run redis-cli --latency again", r.position, truncate(n[2]))
 		}
-		r.Pings = append(r.Pings, Ping{MeanUsec: parseCount(n[2]) * 1000, Count: parseCount(n[3])})
+		r.evidence.Pings = append(r.evidence.Pings, Ping{MeanUsec: parseCount(n[2]) * 1000, Count: parseCount(n[3])})
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func (r *reader) addCloudWatch(all []metricDataResult) {
 			continue
 		}
 		if len(series.Values) == 0 {
-			r.reject(r.sectionStart, "CloudWatch returned no "+metric+" data for this time range")
+			r.evidence.reject(r.sectionStart, "CloudWatch returned no "+metric+" data for this time range")
 			continue
 		}
 		label := metric + series.Label
@@ -75,10 +75,10 @@ func (r *reader) addCloudWatch(all []metricDataResult) {
 			seen[label] = append(seen[label], series.ID)
 		}
 		node = cmp.Or(node, fmt.Sprintf("node-%d", 1+slices.Index(seen[label], series.ID)))
-		if r.cloudWatch[node] == nil {
-			r.cloudWatch[node] = map[string]gauge{}
+		if r.evidence.cloudWatch[node] == nil {
+			r.evidence.cloudWatch[node] = map[string]gauge{}
 		}
-		if old, has := r.cloudWatch[node][metric]; old.statistic == g.statistic && old.period == g.period {
+		if old, has := r.evidence.cloudWatch[node][metric]; old.statistic == g.statistic && old.period == g.period {
 			g = old
 		} else if has && old.yieldsMean() {
 			continue
@@ -86,15 +86,15 @@ func (r *reader) addCloudWatch(all []metricDataResult) {
 		for i, stamp := range series.Timestamps[:min(len(series.Timestamps), len(series.Values))] {
 			at, ok := unixTime(stamp)
 			if !ok {
-				r.reject(r.sectionStart, "CloudWatch: a timestamp is not in the form 2026-12-01T00:00:00Z. Run aws with --output json")
+				r.evidence.reject(r.sectionStart, "CloudWatch: a timestamp is not in the form 2026-12-01T00:00:00Z. Run aws with --output json")
 				return
 			}
 			g.points = append(g.points, point{at, series.Values[i]})
 		}
-		r.cloudWatch[node][metric] = g
+		r.evidence.cloudWatch[node][metric] = g
 	}
 	if len(seen) == 0 && len(all) > 0 {
-		r.note("%v: no series is named after a known metric such as EngineCPUUtilization. Omit the Label, or start the Id "+
+		r.evidence.note("%v: no series is named after a known metric such as EngineCPUUtilization. Omit the Label, or start the Id "+
 			"with the metric name", r.sectionStart)
 	}
 }

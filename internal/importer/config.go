@@ -50,7 +50,7 @@ var settingValue = regexp.MustCompile(`^(\d{1,15}|yes|no|always|everysec|noevict
 // not assumed to be at even positions.
 func (r *reader) parseConfig(words []string) error {
 	for i, value := range words[1:] {
-		r.addConfig(words[i], value)
+		r.evidence.addConfig(words[i], value)
 	}
 	return nil
 }

@@ -107,9 +107,9 @@ func (r *reader) parseErrorLine(line []byte) error {
 	code, _, _ := strings.Cut(text, " ")
 	switch {
 	case code == "NOAUTH":
-		r.reject(r.position, "the server requires a password. Run redis-cli again with REDISCLI_AUTH set")
+		r.evidence.reject(r.position, "the server requires a password. Run redis-cli again with REDISCLI_AUTH set")
 	case code == "NOPERM", strings.HasPrefix(text, "An error occurred "), strings.HasPrefix(text, "Error from server "): // from aws and kubectl
-		r.reject(r.position, text)
+		r.evidence.reject(r.position, text)
 	}
 	return nil
 }
@@ -156,7 +156,7 @@ func (r *reader) parseBlock(block []string) error {
 		return r.parseJSON(strings.Join(block, "\n"))
 	}
 	if !r.recognized && isSlotTable(block) {
-		r.slotTableErr = r.parseSlotTable(block)
+		r.evidence.slotTableErr = r.parseSlotTable(block)
 		return nil
 	}
 	words := replyElements(block)

@@ -22,10 +22,10 @@ func (r *reader) parseSlotStats(words []string) error {
 			continue
 		}
 		if i+1 < len(words) && slot >= 0 {
-			s := r.SlotStats[slot]
+			s := r.evidence.SlotStats[slot]
 			if s == nil {
 				s = map[string]float64{}
-				r.SlotStats[slot] = s
+				r.evidence.SlotStats[slot] = s
 			}
 			s[words[i]] = parseCount(words[i+1])
 		}
@@ -52,8 +52,8 @@ func (r *reader) parseHotKeys(words []string) error {
 			all = parseCount(words[i+1])
 		case "by-cpu-time-us":
 			for i++; i+1 < len(words) && isDigits(words[i+1]); i += 2 {
-				if all > 0 && len(r.HotKeys) < 10_000 {
-					r.HotKeys = append(r.HotKeys, HotKey{Name: words[i], Share: parseCount(words[i+1]) / all, Tool: "HOTKEYS"})
+				if all > 0 && len(r.evidence.HotKeys) < 10_000 {
+					r.evidence.HotKeys = append(r.evidence.HotKeys, HotKey{Name: words[i], Share: parseCount(words[i+1]) / all, Tool: "HOTKEYS"})
 				}
 			}
 			return nil
@@ -68,9 +68,9 @@ func (r *reader) parseValkeyHotKeys(words []string) error {
 	for i := 0; i+1 < len(words); i += 2 {
 		switch words[i] {
 		case "key":
-			r.HotKeys = append(r.HotKeys, HotKey{Name: words[i+1], Tool: "HOTKEYS"})
+			r.evidence.HotKeys = append(r.evidence.HotKeys, HotKey{Name: words[i+1], Tool: "HOTKEYS"})
 		case "qps":
-			r.HotKeys[len(r.HotKeys)-1].Rate = parseCount(words[i+1])
+			r.evidence.HotKeys[len(r.evidence.HotKeys)-1].Rate = parseCount(words[i+1])
 		}
 	}
 	return nil
@@ -93,10 +93,10 @@ var (
 func (r *reader) parseScanLine(line []byte) error {
 	text := string(line)
 	if m := scanHot.FindStringSubmatch(text); m != nil {
-		r.HotKeys = append(r.HotKeys, HotKey{Name: unquote(`"` + m[2] + `"`), Counter: parseCount(m[1]), Tool: "redis-cli --hotkeys"})
+		r.evidence.HotKeys = append(r.evidence.HotKeys, HotKey{Name: unquote(`"` + m[2] + `"`), Counter: parseCount(m[1]), Tool: "redis-cli --hotkeys"})
 	}
 	if m := scanBiggest.FindStringSubmatch(text); m != nil && (m[4] == "bytes") == (m[1] == "string") {
-		r.BigKeys[m[2]] = BigKey{m[1], int(parseCount(m[3]))}
+		r.evidence.BigKeys[m[2]] = BigKey{m[1], int(parseCount(m[3]))}
 	}
 	return nil
 }
@@ -112,7 +112,7 @@ func isSlowLog(w []string) bool {
 func (r *reader) parseSlowLog(words []string) error {
 	for ; len(words) > 4; words = words[1:] {
 		if name := strings.ToLower(words[3]); isSlowLog(words) && commandOf(name) == wire.HGETALL {
-			r.SlowKeys[words[4]] = name
+			r.evidence.SlowKeys[words[4]] = name
 		}
 	}
 	return nil

@@ -61,7 +61,7 @@ func (r *reader) parseInfoLine(line []byte) error {
 	if i == nil || i.startsNextReply(name) {
 		i = &infoReply{server: &Server{Fields: map[string]string{}, file: r.file, hints: []string{r.address, r.file}}, sample: newSample()}
 		r.state, i.sample.source = i, r.position.String()
-		r.infos = append(r.infos, i)
+		r.evidence.infos = append(r.evidence.infos, i)
 	}
 	i.lastField = name
 	switch {
@@ -82,7 +82,7 @@ func (r *reader) parseInfoLine(line []byte) error {
 	case strings.HasPrefix(name, "db") && strings.Contains(value, "keys="):
 		i.sample.setKeys(name, parseCount(parsePairs(value)["keys"]))
 	case name == "maxmemory" || name == "maxmemory_policy":
-		r.addConfig(strings.ReplaceAll(name, "_", "-"), value)
+		r.evidence.addConfig(strings.ReplaceAll(name, "_", "-"), value)
 	case slices.Contains(textFields, name):
 		i.server.Fields[name] = value
 	case value != "" && strings.Trim(value, "0123456789.") == "":

@@ -228,7 +228,7 @@ func (e *Evidence) readReply(addr string, reply any) error {
 	if len(words) == 0 {
 		return nil
 	}
-	r := &reader{Evidence: e, sectionStart: position{file: addr, line: 1}}
+	r := &reader{evidence: e, sectionStart: position{file: addr, line: 1}}
 	return r.parseArrayReply(words)
 }
 

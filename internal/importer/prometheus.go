@@ -90,20 +90,20 @@ func (r *reader) addMetric(name string, labels map[string]string, at, value floa
 	if at > 0 {
 		key = scrapeKey{instance: instance, at: at}
 	}
-	i := r.scrapes[key]
+	i := r.evidence.scrapes[key]
 	if i == nil {
-		server := r.monitored[instance]
+		server := r.evidence.monitored[instance]
 		if server == nil || at == 0 {
 			server = &Server{Fields: map[string]string{}, file: r.file, labels: labels,
 				hints: []string{r.address, instance, r.file}}
 		}
 		if at > 0 { // treat an instance as one server even across restarts
-			r.monitored[instance] = server
+			r.evidence.monitored[instance] = server
 		}
 		i = &infoReply{server: server, sample: newSample()}
 		i.sample.At, i.sample.FromMonitoring, i.sample.source = at, at > 0, r.position.String()
-		r.scrapes[key] = i
-		r.infos = append(r.infos, i)
+		r.evidence.scrapes[key] = i
+		r.evidence.infos = append(r.evidence.infos, i)
 	}
 	switch field := infoFieldByMetric[name]; {
 	case name == "redis_commands_total":
@@ -147,7 +147,7 @@ func (r *reader) parseMonitoringJSON(document []byte) bool {
 	}
 	for _, series := range response.Data.Result {
 		if len(series.Metric) > 0 && series.Metric["__name__"] == "" {
-			r.reject(r.sectionStart, `the series have no metric names, as happens with rate(). Query the raw counters: {__name__=~"redis_.+"}`)
+			r.evidence.reject(r.sectionStart, `the series have no metric names, as happens with rate(). Query the raw counters: {__name__=~"redis_.+"}`)
 			return true
 		}
 		for _, v := range append(series.Values, series.Value) {
@@ -162,9 +162,9 @@ func (r *reader) parseMonitoringJSON(document []byte) bool {
 	found := len(response.Data.Result) + len(response.MetricDataResults)
 	switch {
 	case response.Status == "error":
-		r.reject(r.sectionStart, "Prometheus returned an error: "+response.Error)
+		r.evidence.reject(r.sectionStart, "Prometheus returned an error: "+response.Error)
 	case response.Status == "success" && found == 0:
-		r.reject(r.sectionStart, "the query returned no series. Check its labels and time range")
+		r.evidence.reject(r.sectionStart, "the query returned no series. Check its labels and time range")
 	}
 	return found > 0 || response.Status != ""
 }

@@ -79,9 +79,9 @@ func (p position) String() string { return fmt.Sprintf("%s:%d", p.file, p.line) 
 // A reader splits one file into sections, each the output of one command, and parses
 // them.
 type reader struct {
-	*Evidence
 	position
-	current      *format // format of the current section; nil if not recognized yet
+	evidence     *Evidence // receives what is parsed
+	current      *format   // format of the current section; nil if not recognized yet
 	sectionStart position
 	state        any        // parser state of the current section
 	recording    *Recording // current MONITOR recording, which continues across malformed lines
@@ -105,7 +105,7 @@ const (
 // Unrecognized text is skipped. If recognized output is malformed, ReadFrom returns
 // an error with file and the line number.
 func (e *Evidence) ReadFrom(file string, from io.Reader) error {
-	r := &reader{Evidence: e, position: position{file: file}, empty: true}
+	r := &reader{evidence: e, position: position{file: file}, empty: true}
 	in, err := newTextReader(from)
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
@@ -113,14 +113,14 @@ func (e *Evidence) ReadFrom(file string, from io.Reader) error {
 	for {
 		line, err := in.ReadSlice('\n')
 		if r.line++; !r.recognized && bytes.IndexByte(line, 0) >= 0 {
-			r.reject(r.position, "this is not a text file. If it is an archive, extract it first")
+			e.reject(r.position, "this is not a text file. If it is an archive, extract it first")
 			return nil
 		}
 		if errors.Is(err, bufio.ErrBufferFull) {
 			line, err = readLongLine(in, line)
 		}
 		if errors.Is(err, io.ErrUnexpectedEOF) {
-			r.note("%v: the compressed file is truncated. Using the data before this line", r.position)
+			e.note("%v: the compressed file is truncated. Using the data before this line", r.position)
 			line, err = nil, io.EOF
 		}
 		if err != nil && err != io.EOF {

@@ -127,7 +127,7 @@ func (r *reader) parseRecordedLine(line []byte) error {
 		t = &Recording{pos: r.position, calls: map[string]int{}, scripted: map[string]int{}, keys: map[string]*keyUsage{},
 			patterns: map[string]*pattern{}}
 		r.state = t
-		r.Recordings = append(r.Recordings, t)
+		r.evidence.Recordings = append(r.evidence.Recordings, t)
 		if !isMonitor(line) {
 			t.parser, _ = recording.NewParser(bytes.Clone(line)) // isCSVHeader has already accepted the line
 			return nil

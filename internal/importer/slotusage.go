@@ -89,7 +89,7 @@ func isSlotTable(lines []string) bool {
 // parseSlotTable parses rows of a slot and its load, with an optional header and #
 // comments.
 func (r *reader) parseSlotTable(lines []string) error {
-	r.recognized, r.slotTable = true, new(migration.SlotUsage)
+	r.recognized, r.evidence.slotTable = true, new(migration.SlotUsage)
 	seen := map[int]bool{}
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
@@ -110,7 +110,7 @@ func (r *reader) parseSlotTable(lines []string) error {
 		case seen[slot]:
 			return fmt.Errorf("%v: slot %d occurs twice", at, slot)
 		}
-		r.slotTable[slot], seen[slot] = n, true
+		r.evidence.slotTable[slot], seen[slot] = n, true
 	}
 	return nil
 }

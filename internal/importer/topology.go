@@ -68,23 +68,23 @@ func continuesNodes(line []byte) bool {
 // node returns the node with the given ID, adding it if it is new. It also records
 // that all nodes in the current section belong to one cluster.
 func (r *reader) node(id string) *Node {
-	i := slices.IndexFunc(r.Nodes, func(n *Node) bool { return n.ID == id })
+	i := slices.IndexFunc(r.evidence.Nodes, func(n *Node) bool { return n.ID == id })
 	if i < 0 {
-		i = len(r.Nodes)
-		r.Nodes = append(r.Nodes, &Node{ID: id, order: i, cluster: i, pos: r.position})
+		i = len(r.evidence.Nodes)
+		r.evidence.Nodes = append(r.evidence.Nodes, &Node{ID: id, order: i, cluster: i, pos: r.position})
 	}
 	if r.firstNodeID == "" {
 		r.firstNodeID = id
 	}
-	first := slices.IndexFunc(r.Nodes, func(n *Node) bool { return n.ID == r.firstNodeID })
-	if oldCluster, newCluster := r.Nodes[i].cluster, r.Nodes[first].cluster; oldCluster != newCluster {
-		for _, n := range r.Nodes {
+	first := slices.IndexFunc(r.evidence.Nodes, func(n *Node) bool { return n.ID == r.firstNodeID })
+	if oldCluster, newCluster := r.evidence.Nodes[i].cluster, r.evidence.Nodes[first].cluster; oldCluster != newCluster {
+		for _, n := range r.evidence.Nodes {
 			if n.cluster == oldCluster {
 				n.cluster = newCluster
 			}
 		}
 	}
-	return r.Nodes[i]
+	return r.evidence.Nodes[i]
 }
 
 // checkSingleCluster checks for slots with two owners. It returns an error if the
@@ -128,7 +128,7 @@ func (r *reader) parseNodesLine(line []byte) error {
 	flagList := strings.Split(m[3], ",")
 	hasFlag := func(flag string) bool { return slices.Contains(flagList, flag) }
 	if hasFlag("noaddr") || hasFlag("handshake") {
-		r.note("%v: skipped node %s… because it has no address or is still joining", r.position, m[1][:8])
+		r.evidence.note("%v: skipped node %s… because it has no address or is still joining", r.position, m[1][:8])
 		return nil
 	}
 	n := r.node(m[1])
@@ -140,9 +140,9 @@ func (r *reader) parseNodesLine(line []byte) error {
 		}
 	}
 	if myself {
-		r.myself[r.file] = n.ID
+		r.evidence.myself[r.file] = n.ID
 		if r.address != "" {
-			r.myself[r.address] = n.ID
+			r.evidence.myself[r.address] = n.ID
 		}
 	}
 	n.pos, n.Failed = r.position, hasFlag("fail")
@@ -182,7 +182,7 @@ func (r *reader) parseOpenSlot(node, text string) (err error) {
 	}
 	o.Slot, err = parseSlot(slot)
 	if err = cmp.Or(err, checkID(other)); err == nil {
-		r.addOpenSlot(o)
+		r.evidence.addOpenSlot(o)
 	}
 	return err
 }
@@ -340,10 +340,10 @@ func (r *reader) parseCheckLine(line []byte) error {
 		return nil
 	}
 	if m := checkOpen.FindStringSubmatch(text); m != nil {
-		i := slices.IndexFunc(r.Nodes, func(n *Node) bool { return n.Address() == m[1] })
+		i := slices.IndexFunc(r.evidence.Nodes, func(n *Node) bool { return n.Address() == m[1] })
 		for slot := range strings.SplitSeq(m[3], ",") {
 			if at, err := parseSlot(slot); err == nil && i >= 0 {
-				r.openSlotEnds = append(r.openSlotEnds, OpenSlot{Slot: at, From: r.Nodes[i].ID, To: m[2]})
+				r.evidence.openSlotEnds = append(r.evidence.openSlotEnds, OpenSlot{Slot: at, From: r.evidence.Nodes[i].ID, To: m[2]})
 			}
 		}
 		return nil
