@@ -84,6 +84,17 @@ func (b *batch) notes() io.Writer {
 	return b.Stderr
 }
 
+// jobs returns how many runs of the i-th scenario may be in progress at once. It
+// reports an error if not even one fits in --max-memory.
+func (b *batch) jobs(i int) (int, exitStatus) {
+	jobs, err := b.flags.budget.Jobs(cmp.Or(b.flags.jobs, runtime.GOMAXPROCS(0)), b.scenarios[i].EstimateMemory())
+	if err != nil {
+		b.warn("%s: %v", b.files[i], err)
+		return 0, exitInternal
+	}
+	return jobs, exitPassed
+}
+
 // simulate runs the i-th scenario and reports any error. The result may be nil.
 func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus) {
 	s, file := b.scenarios[i], b.files[i]
@@ -91,14 +102,13 @@ func (b *batch) simulate(ctx context.Context, i int) (*result.Result, exitStatus
 		fmt.Fprintf(b.notes(), "%s: note: %s\n", file, text.Key(note))
 	}
 	req := &request.Request{File: file, Options: b.flags.Options, Record: b.writesHTML()}
-	jobs, err := b.flags.budget.Jobs(cmp.Or(b.flags.jobs, runtime.GOMAXPROCS(0)), s.EstimateMemory())
-	if err != nil {
-		b.warn("%s: %v", file, err)
-		return nil, exitInternal
+	jobs, status := b.jobs(i)
+	if status != exitPassed {
+		return nil, status
 	}
 	start := time.Now()
 	var r *result.Result
-	err = b.recoverPanic(b.commandForSeeds(file, s.Seed, s.Seeds, b.flags.given("strategy")...), func() (err error) {
+	err := b.recoverPanic(b.commandForSeeds(file, s.Seed, s.Seeds, b.flags.given("strategy")...), func() (err error) {
 		r, err = req.Run(ctx, s, b.simulateWithProgress(file, b.flags.quiet), experiment.Options{
 			Jobs:   jobs,
 			Events: b.flags.events != "",

@@ -325,11 +325,13 @@ func TestLimits(t *testing.T) {
 		t.Errorf("--max-time: exit status %d", got.status)
 	}
 	contains(t, "--max-time", got.err, "stopped after 50ms (--max-time)")
-	got = newMain().call(context.Background(), "run", file, "--max-memory", "1KB")
-	if got.status != int(exitInternal) {
-		t.Errorf("--max-memory: exit status %d", got.status)
+	for _, flags := range [][]string{nil, {"--shard", "1/2", "--out", t.TempDir()}} {
+		got = call(append([]string{"run", file, "--max-memory", "1KB"}, flags...)...)
+		if got.status != int(exitInternal) {
+			t.Errorf("--max-memory with %q: exit status %d", flags, got.status)
+		}
+		contains(t, "--max-memory", got.err, "one run needs about", "(--max-memory)")
 	}
-	contains(t, "--max-memory", got.err, "(--max-memory)")
 	for _, args := range [][]string{{"capacity", file}, {"advise", file}, {"compare", file, file}} {
 		got = call(append(args, "--max-time", "1ns")...)
 		if contains(t, args[0], got.err, "(--max-time)"); got.status != int(exitInterrupted) {

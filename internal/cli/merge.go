@@ -46,9 +46,13 @@ func (p *savedPart) invocationKey() string {
 // runPart runs this shard's share of each scenario and saves it for merge.
 func (b *batch) runPart(ctx context.Context) error {
 	for i, s := range b.scenarios {
+		jobs, status := b.jobs(i)
+		if status != exitPassed {
+			return status
+		}
 		progress := b.newProgress(b.files[i], b.flags.quiet)
 		p, err := experiment.RunPart(ctx, s, b.flags.shard,
-			experiment.Options{Jobs: b.flags.jobs, Cache: b.flags.cache, Progress: progress.update})
+			experiment.Options{Jobs: jobs, Cache: b.flags.cache, Progress: progress.update})
 		progress.clear()
 		if ctx.Err() != nil {
 			return b.reportStop(ctx, b.files[i])
