@@ -37,12 +37,6 @@ func (b *Buckets) Index(t Time) int {
 	return b.index
 }
 
-// End returns the end of the bucket that contains t, or [Never] for the last bucket.
-func (b *Buckets) End(t Time) Time {
-	b.Index(t)
-	return b.end
-}
-
 func (b *Buckets) find(t Time) {
 	next := b.index + 2 // usually t is in the following bucket
 	if next >= len(b.bounds) || t < b.bounds[next-1] || t >= b.bounds[next] {

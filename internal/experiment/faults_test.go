@@ -181,7 +181,6 @@ do = "freeze"
 	asked, plain := run(t, s, Options{Dumps: dumps}), run(t, s, Options{})
 	for i := range plain.Strategies {
 		got, want := asked.Strategies[i], plain.Strategies[i]
-		got.Fingerprint = want.Fingerprint               // collecting statistics disables lookahead, which changes the fingerprint
 		got.Cost.BytesPerOp, want.Cost.BytesPerOp = 0, 0 // may be NaN, which is not equal to itself
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("taking dumps changed the result of %s", want.Name)

@@ -69,15 +69,6 @@ func toPrimary(replica sim.ActorID) connKey {
 	return newConnKey(replicaConn, host(replica), 0, backward)
 }
 
-// SendWindow returns how many bytes the primary can write to a replica in one call. It
-// is SendBufferBytes as long as the replica keeps up.
-func (r *ReplicaLinks) SendWindow(replica sim.ActorID) int64 {
-	if l := &r.links[replica]; !l.full {
-		return min(SocketBufferBytes-l.unread, SendBufferBytes)
-	}
-	return 0
-}
-
 // TryWrite reserves space for bytes in the socket to a replica and reports whether they
 // fit. If they do not, it marks the socket as full.
 func (r *ReplicaLinks) TryWrite(replica sim.ActorID, bytes int64) bool {
