@@ -214,7 +214,7 @@ func TestFaultInWarmUpIsNotComparable(t *testing.T) {
 	hidden := *ref
 	hidden.Changes = map[string]any{"warmup": "8s"}
 	if got := outcome(&result.Result{}, &hidden, ref); got != result.NotComparable {
-		t.Errorf("got outcome %q, want OtherFault", got)
+		t.Errorf("got outcome %q, want NotComparable", got)
 	}
 }
 
