@@ -162,6 +162,7 @@ func (s search) curves() []curve {
 		case !c.NoLoadPasses():
 			out.note, out.answer = "max "+maxThroughput(c), float64(c.Rate[0])
 		}
+		out.line = out.answer
 		for _, p := range c.Curve {
 			if !positive(float64(p.P99)) {
 				continue
@@ -171,6 +172,10 @@ func (s search) curves() []curve {
 			next := curvePoint{max(p.Offered, p.Rate), result.One(float64(p.P99)), p.Factor > float64(c.Factor[0])}
 			if s.Vary != "" {
 				next.x, next.failing = float64(p.Value), p.Verdict != result.Pass || c.RequiredValue == 0 || p.Value < c.RequiredValue
+			}
+			// The axis is the offered load, which near saturation exceeds the throughput.
+			if s.Vary == "" && out.answer > 0 && !next.failing {
+				out.line = max(out.line, next.x)
 			}
 			out.points = append(out.points, next)
 		}
@@ -188,7 +193,7 @@ func (s search) curvesChart(curves []curve) *Chart {
 		answers = append(answers, c.answer)
 	}
 	name, xTitle, x := "p99-vs-load", "Offered load (ops/s)", linearAxis(xs, 4, compact)
-	about := "P99 latency on a log scale as load increases. The vertical line marks the maximum throughput; hollow points are beyond it."
+	about := "P99 latency on a log scale as load increases. The vertical line marks the highest passing load; hollow points are beyond it."
 	answer, format := "Capacity", rate
 	if s.Vary != "" {
 		name, xTitle, x = "p99-vs-setting", s.Vary, wholeNumberAxis(xs)

@@ -43,6 +43,18 @@ func TestP99VersusLoad(t *testing.T) {
 	}
 }
 
+func TestPassingPointsAreNotBeyondTheLine(t *testing.T) {
+	found := newCapacity()
+	found.Strategies = found.Strategies[:1]
+	found.Strategies[0].Rate[0] = 49e3 // slightly less than the offered load
+	c := findChart(t, ForCapacity(found), "p99-vs-load")
+	checkTitle(t, c, "Capacity is 49k ops/s")
+	exact := newCapacity()
+	exact.Strategies = exact.Strategies[:1]
+	line := func(c *Chart) float64 { return findShapes(c, pen{fill(0).color, 1, true})[0].left }
+	checkNear(t, "vertical line", line(c), line(findChart(t, ForCapacity(exact), "p99-vs-load")))
+}
+
 func TestRequiredValue(t *testing.T) {
 	search := &result.Capacity{Vary: "cluster.primaries", Load: 3, To: 64, Strategies: []result.StrategyCapacity{
 		{Name: "a", Curve: []result.LoadPoint{{Value: 64, P99: 9e3, Verdict: result.Fail}}},

@@ -12,7 +12,8 @@ type curve struct {
 	color      color.RGBA
 	points     []curvePoint // in order of x
 	limit      float64      // y of a threshold line, or 0 for none
-	answer     float64      // x of a vertical line, or 0 for none
+	answer     float64      // result of a capacity search, or 0 for none
+	line       float64      // x of a vertical line, or 0 for none
 }
 
 type curvePoint struct {
@@ -74,8 +75,8 @@ func (c curve) positions(p panel) []point {
 }
 
 func (c curve) draw(f *figure, p panel) {
-	if c.answer > 0 {
-		x := p.at(c.answer, 0).x
+	if c.line > 0 {
+		x := p.at(c.line, 0).x
 		f.line(pen{c.color, 1, true}, point{x, p.top}, point{x, p.bottom})
 	}
 	points := c.positions(p)
