@@ -11,6 +11,7 @@ import (
 
 	"hotslot/internal/experiment"
 	"hotslot/internal/importer"
+	"hotslot/internal/outdir"
 	"hotslot/internal/scenario"
 	"hotslot/internal/scenario/schema"
 	"hotslot/reports/text"
@@ -83,6 +84,11 @@ func (f *importFlags) addConnectionFlags() {
 func (m *Main) importCluster(ctx context.Context, sources []string, f *importFlags) error {
 	if _, err := os.Lstat(f.out); err == nil { // fail before spending minutes on a live cluster
 		return errExists(f.out)
+	}
+	if f.out != "" {
+		if err := outdir.CheckFile(f.out); err != nil {
+			return m.fail(fmt.Errorf("--out: %w", err))
+		}
 	}
 	for _, name := range []string{"interval", "monitor", "timeout", "cacert", "cert", "key", "sni", "insecure"} {
 		if f.has(name) && !slices.ContainsFunc(sources, importer.IsLive) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -83,7 +84,7 @@ func explainFile(file string, err error) error {
 		if statErr == nil && info.Mode().IsRegular() && info.Size() == 0 {
 			return inputError(file + " is empty")
 		}
-		if text, _ := os.ReadFile(file); isClusterNodes(string(text)) {
+		if isClusterNodes(file) {
 			return inputError(file + " is CLUSTER NODES output, not a scenario. To plan slot migrations: " +
 				commandLine("plan", "rebalance", "--nodes", file))
 		}
@@ -101,9 +102,16 @@ func explainFile(file string, err error) error {
 	return err
 }
 
-func isClusterNodes(text string) bool {
+// isClusterNodes reports whether a file holds CLUSTER NODES output. It does not read
+// pipes and devices, which may block or never end, or files too large to be such output.
+func isClusterNodes(file string) bool {
+	const maxSize = 4 << 20
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() || info.Size() > maxSize {
+		return false
+	}
+	data, err := os.ReadFile(file)
 	e := importer.NewEvidence()
-	return e.ReadFrom("", strings.NewReader(text)) == nil && len(e.Nodes) > 0
+	return err == nil && e.ReadFrom("", bytes.NewReader(data)) == nil && len(e.Nodes) > 0
 }
 
 // suggestSibling returns a "Did you mean" suffix that names a similar scenario in the

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -97,6 +99,9 @@ be in one directory or in several. Missing or duplicate parts are an error.`,
 func readParts(dirs []string) (first *savedPart, parts [][]*experiment.Part, err error) {
 	var paths []string
 	for _, dir := range dirs {
+		if info, err := os.Stat(dir); err == nil && !info.IsDir() {
+			return nil, nil, fmt.Errorf("%s is a file. Pass the directory that holds the parts: %s", dir, commandLine("merge", filepath.Dir(dir)))
+		}
 		found, err := experiment.FindParts(dir)
 		if err != nil {
 			return nil, nil, err

@@ -2,9 +2,11 @@ package cli
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -158,20 +160,44 @@ func (b *batch) checkEventsFile() error {
 	if events == "" {
 		return nil
 	}
+	reserved := append(outputNames(runOutputs(nil, nil), plots.ResultNames), outdir.ManifestName)
+	inOut := false
+	for _, dir := range b.dirs {
+		inDir := samePath(filepath.Dir(events), dir.String())
+		if inDir && slices.Contains(reserved, filepath.Base(events)) || samePath(events, dir.String()) || samePath(events, dir.Path) {
+			return inputError(events + " is also written by --out. Choose another name")
+		}
+		inOut = inOut || inDir || samePath(filepath.Dir(events), dir.Path)
+	}
+	info, err := os.Stat(events)
+	if inOut && errors.Is(err, fs.ErrNotExist) {
+		return outdir.CheckWritable(filepath.Dir(events)) // --out may have yet to create it
+	}
 	if err := outdir.CheckFile(events, inputFiles(b.files, b.scenarios)...); err != nil {
 		return err
 	}
-	// In "--events a.toml b.toml", the user most likely forgot the flag's value.
-	if _, err := os.Stat(events); err == nil && filepath.Ext(events) == scenarioExt {
+	switch {
+	case err != nil: // a new file
+		return nil
+	case filepath.Ext(events) == scenarioExt:
+		// In "--events a.toml b.toml", the user most likely forgot the flag's value.
 		return &outdir.ConflictError{Path: events, Reason: "is a scenario and would be overwritten"}
-	}
-	reserved := append(outputNames(runOutputs(nil, nil), plots.ResultNames), outdir.ManifestName)
-	for _, dir := range b.dirs {
-		if slices.Contains(reserved, filepath.Base(events)) && sameFile(filepath.Dir(events), dir.String()) {
-			return inputError(events + " is also written by --out. Choose another name")
-		}
+	case info.Mode().IsRegular() && info.Size() > 0 && !startsWithEvent(events):
+		return &outdir.ConflictError{Path: events, Reason: "already exists and is not a timeline written by hotslot"}
 	}
 	return nil
+}
+
+// startsWithEvent reports whether a file starts with a line from [reports.Events].
+func startsWithEvent(path string) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	var event map[string]json.RawMessage
+	return json.NewDecoder(io.LimitReader(f, 1<<20)).Decode(&event) == nil &&
+		event["seed"] != nil && event["strategy"] != nil && event["t_us"] != nil
 }
 
 func (b *batch) checkOutputDirs() error {
@@ -204,6 +230,13 @@ func sameFile(a, b string) bool {
 	infoA, errA := os.Stat(a)
 	infoB, errB := os.Stat(b)
 	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+}
+
+// samePath is like sameFile but also compares paths that do not exist yet.
+func samePath(a, b string) bool {
+	absA, errA := filepath.Abs(a)
+	absB, errB := filepath.Abs(b)
+	return errA == nil && errB == nil && absA == absB || sameFile(a, b)
 }
 
 // saveResult writes the reports of the i-th scenario to its output directory, if it
@@ -250,7 +283,9 @@ func (b *batch) saveEvents(results []*result.Result) error {
 	}
 	results = slices.DeleteFunc(slices.Concat(results, b.violated), func(r *result.Result) bool { return r == nil })
 	var events bytes.Buffer
-	if err := errors.Join(reports.Events(&events, results...), outdir.WriteFile(path, events.Bytes())); err != nil {
+	// The file may be in an output directory to which no result was written.
+	mkdirErr := os.MkdirAll(filepath.Dir(path), 0o777)
+	if err := errors.Join(mkdirErr, reports.Events(&events, results...), outdir.WriteFile(path, events.Bytes())); err != nil {
 		return fmt.Errorf("--events: %w", err)
 	}
 	return nil

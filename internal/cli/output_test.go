@@ -74,11 +74,69 @@ func TestOutKeepsOtherFiles(t *testing.T) {
 	}
 }
 
+func TestEventsReplacesOnlyTimelines(t *testing.T) {
+	inScratchDir(t)
+	for _, mine := range []string{"notes", `{"seed":1}`, wantStatus(t, exitPassed, "run a.toml --format json").out} {
+		write(t, ".", "mine", mine)
+		contains(t, "error", wantStatus(t, exitUsage, "run a.toml --events mine").err, "is not a timeline")
+		if fileContent(t, "mine") != mine {
+			t.Errorf("a file that held %.20q was changed", mine)
+		}
+	}
+	write(t, ".", "dying.toml", dying)
+	for range 2 {
+		wantStatus(t, exitPassed, "run dying.toml --out new/out --events new/out/events.jsonl")
+	}
+	contains(t, "timeline", fileContent(t, "new/out/events.jsonl"), "election-won")
+	for _, events := range []string{"out", "out/a", "out/a/report.md"} {
+		got := wantStatus(t, exitUsage, "run a.toml b.toml --out out --events "+events)
+		contains(t, events, got.err, "is also written by --out")
+	}
+}
+
+func TestImportChecksOutputFirst(t *testing.T) {
+	inScratchDir(t)
+	got := wantStatus(t, exitInternal, "import redis://127.0.0.1:1 --out missing/a.toml")
+	contains(t, "error", got.err, "--out: cannot write to missing")
+}
+
+func TestEndlessScenarioIsRefused(t *testing.T) {
+	if _, err := os.Stat("/dev/zero"); err != nil {
+		t.Skip(err)
+	}
+	wantStatus(t, exitUsage, "check /dev/zero")
+}
+
+func TestReportAnnotatesTheScenario(t *testing.T) {
+	inScratchDir(t)
+	want := wantStatus(t, exitFailed, "run b.toml --out out --format github").out
+	write(t, ".", "b.json", wantStatus(t, exitFailed, "run b.toml --format json").out)
+	for _, saved := range []string{"out", "b.json"} {
+		if got := wantStatus(t, exitFailed, "report --format github "+saved).out; got != want {
+			t.Errorf("report of %s:\n%s\nwant:\n%s", saved, got, want)
+		}
+	}
+}
+
+func TestWrongKindOfOutputIsExplained(t *testing.T) {
+	inScratchDir(t)
+	wantStatus(t, exitPassed, "run a.toml --shard 1/1 --out parts")
+	wantStatus(t, exitPassed, "compare a.toml a.toml --out changes")
+	for line, want := range map[string]string{
+		"report parts":                 "simulate merge parts",
+		"merge parts/part-1-of-1.json": "simulate merge parts",
+		"report changes":               "holds comparison.json",
+		"compare changes a.toml":       "holds comparison.json",
+	} {
+		contains(t, line, wantStatus(t, exitUsage, line).err, want)
+	}
+}
+
 func TestInterruptKeepsCompleteResults(t *testing.T) {
 	inScratchDir(t)
 	const line = "run a.toml b.toml --jobs 1 --quiet --out out --events events.jsonl"
 	wantStatus(t, exitFailed, line)
-	write(t, ".", "events.jsonl", "earlier events")
+	write(t, ".", "events.jsonl", `{"seed":1,"strategy":"earlier","t_us":0}`)
 	snapshot := func() string {
 		return fileContent(t, "out/a/result.json") + fileContent(t, "out/b/result.json") + fileContent(t, "events.jsonl")
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"hotslot/internal/experiment"
 	"hotslot/internal/outdir"
 	"hotslot/result"
 )
@@ -52,7 +53,10 @@ func (m *Main) report(args []string, to destination, details bool) error {
 		}
 		for _, r := range saved {
 			name := path
-			if len(saved) > 1 {
+			switch {
+			case to.format == githubFormat && len(r.Scenario.Arguments) > 0:
+				name = r.Scenario.Arguments[0] // annotations point at lines of the scenario
+			case to.format == githubFormat || len(saved) > 1:
 				name = r.Scenario.File
 			}
 			out.files, results, ends = append(out.files, name), append(results, r), append(ends, statusForResult(r))
@@ -85,6 +89,9 @@ func (m *Main) report(args []string, to destination, details bool) error {
 func readResults(path string) ([]*result.Result, error) {
 	modified := false
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		if err := explainOtherOutput(path); err != nil {
+			return nil, err
+		}
 		modified = outdir.Dir{Path: path}.Modified(resultFile)
 		path = filepath.Join(path, resultFile)
 	}
@@ -105,6 +112,28 @@ func readResults(path string) ([]*result.Result, error) {
 		return nil, inputError(fmt.Sprintf("%s: %v. To save a result, use: simulate run FILE --format json", path, err))
 	}
 	return results, nil
+}
+
+// explainOtherOutput returns an error if dir has no result because it holds the output
+// of another command.
+func explainOtherOutput(dir string) error {
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	}
+	if has(resultFile) {
+		return nil
+	}
+	for _, name := range []string{capacityAnswer.jsonFile, adviceAnswer.jsonFile, changesAnswer.jsonFile} {
+		if has(name) {
+			return inputError(fmt.Sprintf("%s holds %s, not the result of a run. Its report is in %s",
+				dir, name, filepath.Join(dir, markdownFile)))
+		}
+	}
+	if parts, _ := experiment.FindParts(dir); parts != nil {
+		return inputError(dir + " holds partial results from --shard. To combine them: " + commandLine("merge", dir))
+	}
+	return nil
 }
 
 // readResult is like readResults but requires exactly one result.
