@@ -12,7 +12,6 @@ linters:
     - depguard
     - forbidigo
     - funlen
-    - gochecknoinits
     - govet
     - ineffassign
     - misspell
@@ -82,6 +81,8 @@ linters:
       statements: -1
     misspell:
       locale: US
+    staticcheck:
+      checks: [all, -QF*, -ST1003] # QF* are refactoring hints, and names follow Redis
     revive:
       rules:
         - name: exported
@@ -93,7 +94,7 @@ linters:
       - path-except: ^(sim|workloads)/
         linters: [forbidigo]
       - path: _test\.go$
-        linters: [forbidigo, funlen]
+        linters: [forbidigo, funlen, misspell] # tests contain deliberate typos
 
 issues:
   max-issues-per-linter: 0

@@ -57,7 +57,7 @@ func TestAction(t *testing.T) {
 	for i, change := range changes {
 		t.Run(change.name, func(t *testing.T) {
 			dir, base := pullRequest(t, strings.Replace(sessions, change.old, change.new, 1))
-			inputs := map[string]string{"scenarios": "capacity plans/*.toml\n", "base": base}
+			inputs := map[string]string{"scenarios": "\ncapacity plans/*.toml\n", "base": base}
 			if i > 0 { // the first case has built it
 				inputs["binary"] = filepath.Join(runnerTemp, "simulate")
 			}

@@ -58,7 +58,7 @@ func TestSimulation(t *testing.T) {
 	cancel()
 	if again, _ := Start(s, "", 1); again != nil {
 		if _, err := again.Result(ctx); err != context.Canceled {
-			t.Errorf("cancelled: %v", err)
+			t.Errorf("canceled: %v", err)
 		}
 	}
 }

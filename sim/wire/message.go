@@ -18,6 +18,7 @@ import (
 // Kind is the type of a Message.
 type Kind uint8
 
+// Message kinds.
 const (
 	// Messages between clients and nodes, and the client's timers.
 
