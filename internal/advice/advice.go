@@ -68,7 +68,7 @@ func Find(ctx context.Context, read reader, strategy string, simulate simulator)
 		if err != nil {
 			return nil, nil, err
 		}
-		s.Settle()
+		s.FixSeedCount()
 		s.Thresholds = s.Limits // other thresholds are assertions about the file's own strategies
 		r, err := simulate(ctx, s)
 		if r == nil || ctx.Err() != nil {
@@ -225,7 +225,7 @@ func validate(read reader, reference string, all []candidate) (ok []candidate, r
 			ok = append(ok, c)
 		case errors.As(err, &invalid):
 			problem, _, _ := strings.Cut(invalid[0].Msg, ". ") // the rest tells the user what to write instead
-			rejected = append(rejected, result.RuledOut{Mitigations: []string{c.name}, Why: "not valid in this scenario: " + problem})
+			rejected = append(rejected, result.RuledOut{Mitigations: []string{c.name}, Reason: "not valid in this scenario: " + problem})
 		default:
 			return nil, nil, err
 		}
@@ -236,9 +236,9 @@ func validate(read reader, reference string, all []candidate) (ok []candidate, r
 // optionsFor returns options that select the reference strategy and add the given
 // candidates.
 func optionsFor(reference string, all ...candidate) scenario.Options {
-	o := scenario.Options{Strategies: []string{reference}, More: strategyTOML(reference, nil)}
+	o := scenario.Options{Strategies: []string{reference}, ExtraStrategies: strategyTOML(reference, nil)}
 	for _, c := range all {
-		o.Strategies, o.More = append(o.Strategies, c.name), o.More+strategyTOML(c.name, c.lines)
+		o.Strategies, o.ExtraStrategies = append(o.Strategies, c.name), o.ExtraStrategies+strategyTOML(c.name, c.lines)
 	}
 	return o
 }
@@ -275,9 +275,9 @@ func evaluate(run runner, a *result.Advice, reference string, all []candidate) (
 	}
 	diagnosis.Add(r)
 	for i := range r.Strategies { // some mitigations change the fault on purpose
-		if d := &r.Strategies[i].Diagnosis; d.Outcome == result.OtherFault && !d.Severe() {
+		if d := &r.Strategies[i].Diagnosis; d.Outcome == result.NotComparable && !d.Severe() {
 			d.Outcome = result.Works
-		} else if d.Outcome == result.OtherFault {
+		} else if d.Outcome == result.NotComparable {
 			d.Outcome = diagnosis.Judge(r, &r.Strategies[i], &r.Strategies[0])
 		}
 	}
@@ -314,7 +314,7 @@ func improvesOn(s, from *result.Strategy) bool {
 		return noticeable*s.Cost.LostWrites < lost
 	}
 	was, is := &from.Diagnosis.Bottleneck, &s.Diagnosis.Bottleneck
-	keepsMore := len(s.Diagnosis.Missed) < len(from.Diagnosis.Missed)
+	keepsMore := len(s.Diagnosis.MissedSLOs) < len(from.Diagnosis.MissedSLOs)
 	same := is.Kind == was.Kind && is.Key == was.Key && is.Slot == was.Slot
 	return s.Cost.LostWrites == 0 && noticeable*s.Throughput.Mean >= from.Throughput.Mean &&
 		(!same || 2*affectedShare(s) < affectedShare(from) || keepsMore && !eventuallySucceeds(s))
@@ -339,7 +339,7 @@ func eventuallySucceeds(s *result.Strategy) bool {
 	return !s.Diagnosis.Has(result.OperationsFail) && !s.Diagnosis.Has(result.Overloaded)
 }
 
-// rank fills in a.Cures from the candidates that were tried. Those that work come first,
+// rank fills in a.Mitigations from the candidates that were tried. Those that work come first,
 // cheapest first. Next come those that help, ordered by the SLOs that they meet and by
 // how much they help, and then the rest.
 func rank(a *result.Advice, tried []candidate) {
@@ -384,7 +384,7 @@ func rank(a *result.Advice, tried []candidate) {
 		} else if eventuallySucceeds(s) != eventuallySucceeds(t) { // a slow reply is better than none
 			first = cmp.Compare(s.Unanswered(), t.Unanswered())
 		}
-		return cmp.Or(len(s.Diagnosis.Missed)-len(t.Diagnosis.Missed),
+		return cmp.Or(len(s.Diagnosis.MissedSLOs)-len(t.Diagnosis.MissedSLOs),
 			logBucket(s.Cost.LostWrites)-logBucket(t.Cost.LostWrites), first, second,
 			logBucket(outage(s))-logBucket(outage(t)), diagnosis.CompareCost(s, t), len(s.Changes)-len(t.Changes))
 	})
@@ -397,7 +397,7 @@ func rank(a *result.Advice, tried []candidate) {
 	sortPartialFixes(a)
 }
 
-// sortPartialFixes reorders the strategies that only help to match a.Cures, so that
+// sortPartialFixes reorders the strategies that only help to match a.Mitigations, so that
 // reports list the best one first.
 func sortPartialFixes(a *result.Advice) {
 	helps := slices.DeleteFunc(slices.Clone(a.Mitigations), func(c result.Mitigation) bool { return c.Outcome != result.Helps })

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -46,9 +48,13 @@ func (p *savedPart) invocationKey() string {
 // runPart runs this shard's share of each scenario and saves it for merge.
 func (b *batch) runPart(ctx context.Context) error {
 	for i, s := range b.scenarios {
+		jobs, status := b.jobs(i)
+		if status != exitPassed {
+			return status
+		}
 		progress := b.newProgress(b.files[i], b.flags.quiet)
 		p, err := experiment.RunPart(ctx, s, b.flags.shard,
-			experiment.Options{Jobs: b.flags.jobs, Cache: b.flags.cache, Progress: progress.update})
+			experiment.Options{Jobs: jobs, Cache: b.flags.cache, Progress: progress.update})
 		progress.clear()
 		if ctx.Err() != nil {
 			return b.reportStop(ctx, b.files[i])
@@ -93,6 +99,9 @@ be in one directory or in several. Missing or duplicate parts are an error.`,
 func readParts(dirs []string) (first *savedPart, parts [][]*experiment.Part, err error) {
 	var paths []string
 	for _, dir := range dirs {
+		if info, err := os.Stat(dir); err == nil && !info.IsDir() {
+			return nil, nil, fmt.Errorf("%s is a file. Pass the directory that holds the parts: %s", dir, commandLine("merge", filepath.Dir(dir)))
+		}
 		found, err := experiment.FindParts(dir)
 		if err != nil {
 			return nil, nil, err

@@ -14,7 +14,7 @@ import (
 // A Shard selects the share of the work that one of several machines does. The zero
 // value selects all of it.
 type Shard struct {
-	Index int `json:"index"` // from 1 to Of
+	Index int `json:"index"` // from 1 to Count
 	Count int `json:"of"`    // number of shards
 }
 
@@ -22,7 +22,7 @@ type Shard struct {
 // dealt round-robin so that all shards take about the same time.
 func (s Shard) Has(i int) bool { return s.Count == 0 || i%s.Count == s.Index-1 }
 
-const partKind = "hotslot.part/1"
+const partKind = "hotslot.part/2"
 
 func (s Shard) fileName() string { return fmt.Sprintf("part-%d-of-%d.json", s.Index, s.Count) }
 

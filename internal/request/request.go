@@ -85,7 +85,7 @@ func (r *Request) Stories(ctx context.Context, s *scenario.Scenario, simulate Si
 		return nil, fmt.Errorf("%s: %w", r.File, err)
 	}
 	rec := res.Strategies[0].Recording
-	if rec.NoKey {
+	if rec.KeyNotFound {
 		return nil, UsageError{fmt.Errorf("--key: no workload in %s uses the key %q", r.File, r.Trace.Key)}
 	}
 	stories := reports.Stories(rec, r.Trace.Slowest)
@@ -123,7 +123,7 @@ func (r *Request) arguments() []string {
 	if r.Seed != nil {
 		args = append(args, "--seed", strconv.FormatUint(*r.Seed, 10))
 	}
-	if r.Auto {
+	if r.AutoSeeds {
 		args = append(args, "--seeds", "auto")
 	} else if r.Seeds != nil {
 		args = append(args, "--seeds", strconv.Itoa(*r.Seeds))
@@ -137,7 +137,7 @@ func (r *Request) arguments() []string {
 	for _, setting := range r.Set {
 		args = append(args, "--set", setting)
 	}
-	if r.AnyFile {
+	if r.AllowExternalFiles {
 		args = append(args, "--allow-external-files")
 	}
 	return args
