@@ -45,25 +45,24 @@ func (r *Run) subscribers() *result.PubSub {
 func findLostMessages(r *Run) (found []result.Finding) {
 	stats := pubsubStats(r.cl)
 	if first := &stats.FirstOverflow; stats.Overflows > 0 {
-		limit, who := "soft", "a subscriber that"
+		limit, who := "soft", "a subscriber fell behind and was disconnected"
 		if first.Hard {
 			limit = "hard"
 		}
 		if stats.Overflows > 1 {
-			who = fmt.Sprintf("subscribers %d times because they", stats.Overflows)
+			who = fmt.Sprintf("subscribers fell behind and were disconnected %d times", stats.Overflows)
 		}
 		found = append(found, finding("slow-subscribers", "subscribers", float64(stats.Overflows),
-			"client-output-buffer-limit disconnected %s fell behind; %s first enforced the %s limit at %v, after %d messages",
+			"%s; %s first enforced the %s client-output-buffer-limit at %v, after %d messages",
 			who, nodeName(r.cl, first.Node), limit, time.Duration(first.At).Round(time.Millisecond), first.Messages))
 	}
 	if lost, _ := r.cl.Messages(); lost > 0 {
-		discarded := min(lost, stats.Discarded)
 		cause := "while they were resubscribing or their node was cut off"
-		if discarded > 0 {
-			cause = fmt.Sprintf("%d in output buffers that overflowed, and %d %s", discarded, lost-discarded, cause)
+		if discarded := min(lost, stats.Discarded); discarded > 0 {
+			cause = fmt.Sprintf("because output buffers overflowed (%d) or %s (%d)", discarded, cause, lost-discarded)
 		}
 		found = append(found, finding("lost-messages", "subscribers", float64(lost),
-			"subscribers missed %d messages (%.3g%%), %s", lost, 100*lossRate(r.cl), cause))
+			"subscribers missed %d messages (%.3g%%) %s", lost, 100*lossRate(r.cl), cause))
 	}
 	return found
 }
