@@ -30,12 +30,12 @@ type choice struct {
 	bound   uint64 // cumulative share, scaled to 2^64; ignored for the last choice
 }
 
-// newMix converts validated shares to choices.
-func newMix(shares []Share) []choice {
+// newMix converts the shares of a valid spec to choices.
+func newMix(spec *Spec) []choice {
 	var mix []choice
 	sum := 0.0
-	for _, s := range shares {
-		command, _ := wire.ParseCommand(s.Command)
+	for _, s := range spec.shares() {
+		command, _ := spec.Lookup(s.Command)
 		sum += s.Share
 		mix = append(mix, choice{command, fixedPoint(sum)})
 	}
@@ -110,8 +110,8 @@ func (s *keyspace) prepare(n uint64, op *wire.Op) int {
 		sequence = s.writeNumbers
 	}
 	key := s.key(sequence, n)
-	if s.sizes != nil && !op.Command.ReadsAll() {
-		op.ValueBytes = s.sizes.valueSize(key)
+	if s.sizes != nil {
+		op.ValueBytes = s.spec.payload(op.Command, op.Count, s.sizes.valueSize(key))
 	}
 	index, copies := s.copies.indexRange(key)
 	switch {

@@ -36,8 +36,8 @@ func newReplay(o sourceBase, spec Spec) *replay {
 	if spec.Rate > 0 {
 		r.arrivals = NewArrivals(spec, o.seed, o.load)
 	}
-	if o.storedBytes > o.valueBytes {
-		r.collectionBytes = o.storedBytes
+	if stored := uint32(spec.StoredBytes()); stored > o.valueBytes {
+		r.collectionBytes = stored
 	}
 	return r
 }
@@ -74,9 +74,11 @@ func (r *replay) advance() bool {
 // Op fills in the current command as operation n.
 func (r *replay) Op(n uint64, op *wire.Op) {
 	r.initOp(op, n, r.Command.Command, len(r.Player.Keys))
-	op.ValueBytes, op.TTL = r.ValueBytes, r.TTL
+	op.ValueBytes, op.Count, op.TTL = r.ValueBytes, r.Count, r.TTL
 	if op.Command.ReadsAll() {
 		op.ValueBytes = max(r.ValueBytes, r.collectionBytes)
+	} else if op.Command.ReturnsValues() {
+		op.ValueBytes = r.spec.payload(op.Command, op.Count, r.ValueBytes)
 	}
 	if op.Keys == 1 {
 		r.setKey(op, r.Player.Keys[0])

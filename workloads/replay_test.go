@@ -22,7 +22,7 @@ func record(t *testing.T, lines ...string) *recording.Recording {
 	if err := os.WriteFile(path, []byte("time,command,key,size\n"+strings.Join(lines, "\n")+"\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	r, err := recording.Read(path, "", nil)
+	r, err := recording.Read(path, "", nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,12 +24,12 @@ type Source interface {
 
 // sourceBase holds the state common to all sources.
 type sourceBase struct {
-	seed        uint64
-	load        int
-	firstKey    wire.Key // run-wide ID of the workload's first key
-	keys        *Keys
-	valueBytes  uint32
-	storedBytes uint32 // size of a whole collection
+	seed       uint64
+	load       int
+	firstKey   wire.Key // run-wide ID of the workload's first key
+	keys       *Keys
+	valueBytes uint32
+	spec       *Spec
 }
 
 // stream returns this load's random stream with the given name.
@@ -40,10 +40,16 @@ func (o *sourceBase) initOp(op *wire.Op, n uint64, command wire.Command, keys in
 	op.ID = wire.NewOpID(o.load, n)
 	op.Command, op.Kind = command, command.Kind()
 	op.Keys, op.Key, op.Slot = uint16(keys), 0, 0
-	op.ValueBytes, op.TTL = o.valueBytes, 0
-	if command.ReadsAll() {
-		op.ValueBytes = o.storedBytes
+	op.ValueBytes, op.Count, op.TTL = o.valueBytes, 0, 0
+	if command.Complexity() == wire.Constant {
+		return
 	}
+	if command.Complexity() == wire.Scripted && o.spec.HasScript() {
+		op.Count = uint32(o.load/MaxLoads + 1)
+	} else if len(o.spec.Counts) > 0 || o.spec.MaxLength > 0 {
+		op.Count = o.spec.CountOf(command)
+	}
+	op.ValueBytes = o.spec.payload(command, op.Count, o.valueBytes)
 }
 
 // keyRef returns the key ID and slot for a key index.

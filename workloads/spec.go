@@ -8,6 +8,7 @@ import (
 
 	"hotslot/sim"
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 	"hotslot/workloads/recording"
 )
 
@@ -66,12 +67,20 @@ type Spec struct {
 	SortSizes  bool             `toml:"sort_sizes" only:"keys" about:"give higher-numbered keys larger values; by default, sizes are assigned at random"`
 	StoredSize int64            `toml:"stored_size" unit:"bytes" range:"0 to 4294966272" about:"total stored size of each key, for commands that read or write only part of the value"`
 	Elements   int              `toml:"elements" range:"0 to 4294967295" about:"makes each key a collection with this many elements, under 4 GiB in total; 0 means a string"`
-	Type       string           `toml:"type" choices:"hash, list, set, zset" about:"collection type, hash by default; lists grow with LPUSH, shrink with LPOP and may start empty"`
+	Type       string           `toml:"type" choices:"hash, list, set, zset, stream" about:"collection type, hash by default; lists and streams always grow and shrink, and may start empty"`
+	Grows      *bool            `toml:"grows" about:"whether writes add new members to a hash, set or zset; by default, only if it starts empty or a command removes members"`
 	Integers   int              `toml:"distinct_integers" range:"0 to 10000" about:"makes values integers with this many distinct values, so that nodes can use shared integer objects"`
 	TTL        sim.Distribution `toml:"ttl" only:"keys, batch, burst, recorded" bare:"s" about:"TTL applied by SETEX, EXPIRE and scripts; by default, keys do not expire during the run; can be a distribution"`
 	Command    string           `toml:"command" default-batch:"mget" default-burst:"set" only:"batch, burst" about:"command that each operation runs, such as \"mset\" or \"del\"; a burst can also use \"publish\""`
 	Size       int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
 	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random by popularity, given for consecutive numbers, shuffled for consecutive numbers in random order"`
+
+	Counts     map[string]int `toml:"counts" only:"keys, batch, burst" about:"number of elements that each command reads, adds, removes or keeps when trimming, such as { zrevrange = 10 }; see simulate list commands"`
+	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" only:"keys, batch, burst" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
+	Script     []string       `toml:"script" only:"keys, batch, burst" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
+	ScriptTime time.Duration  `toml:"script_time" range:"0s to 1h" only:"keys, batch, burst" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
+	// Custom holds the commands that the scenario declares, by lowercase name.
+	Custom map[string]wire.Command
 
 	Every sim.Distribution `toml:"every" range:"above 0" only:"burst" about:"interval between bursts; can be a distribution"`
 	Over  sim.Distribution `toml:"over" only:"burst" about:"time over which each burst is spread; by default, its operations arrive all at once; can be a distribution"`

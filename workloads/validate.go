@@ -6,8 +6,6 @@ import (
 	"math"
 	"slices"
 	"time"
-
-	"hotslot/sim/wire"
 )
 
 // The limits on keys per workload and per operation, set by the widths of wire.Key and
@@ -85,9 +83,9 @@ func (s Spec) checkCommands() error {
 	if len(s.shares()) == 0 {
 		return errors.New("the mix has no commands")
 	}
-	var errs []error
+	errs := []error{s.checkScript()}
 	for _, share := range s.shares() {
-		command, ok := wire.ParseCommand(share.Command)
+		command, ok := s.Lookup(share.Command)
 		switch {
 		case !ok:
 			errs = append(errs, fmt.Errorf("unknown command %q", share.Command))

@@ -101,7 +101,7 @@ func Build(spec Spec, primaries int, cache *Cache) (*Workload, error) {
 		spec:       spec,
 		keys:       cache.namedKeys(names),
 		popularity: spec.sampler(spec.popularity(), cache),
-		mix:        newMix(spec.shares()),
+		mix:        newMix(&spec),
 		sizes:      newSizes(spec),
 		ttl:        ttl,
 	}
@@ -132,11 +132,12 @@ func (w *Workload) StoredBytes(key int) int64 {
 }
 
 // Loads returns the loads for one run, numbered consecutively from first. The base argument
-// is the run-wide ID of the workload's first key.
+// is the run-wide ID of the workload's first key. If the workload describes a script, its
+// operations refer to it by the number first/MaxLoads + 1.
 func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
 	o := sourceBase{seed: seed, load: first, firstKey: base,
 		keys: w.keys, valueBytes: uint32(w.spec.ValueSize),
-		storedBytes: uint32(w.spec.StoredBytes())}
+		spec: &w.spec}
 	switch w.spec.Kind {
 	case counterKind:
 		loads := []Load{w.newLoad(o, newCounterWrites(o))}

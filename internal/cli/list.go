@@ -185,15 +185,32 @@ func listMetrics() ([][]string, error) {
 	return rows, nil
 }
 
-// listCommands lists the Redis commands that map to each simulated command, followed
-// by those that are skipped in recordings.
+// listCommands lists the modeled commands with their complexity, followed by those that
+// are not modeled and those that recordings skip.
 func listCommands() ([][]string, error) {
 	var rows [][]string
-	like, left := recording.CommandNames()
-	for c := range wire.NumCommands {
-		if len(like[c]) > 0 {
-			rows = append(rows, []string{c.String(), strings.Join(like[c], ", ")})
+	for _, name := range wire.Names() {
+		c, _ := wire.ParseCommand(name)
+		if !c.RoutedBySlot() || c.IsAdmin() {
+			continue
 		}
+		about := "read"
+		switch {
+		case !strings.EqualFold(name, c.String()):
+			rows = append(rows, []string{name, "memcached; runs as " + c.String()})
+			continue
+		case c.Writes():
+			about = "write"
+		case c.Publishes():
+			about = "publish"
+		}
+		if about += ", " + c.Complexity().String(); c.TakesCount() {
+			about += fmt.Sprintf("; count %d by default", c.Count(0))
+		}
+		rows = append(rows, []string{name, about})
 	}
-	return append(rows, []string{"skipped", strings.Join(left, ", ")}), nil
+	return append(rows,
+		[]string{"not modeled", strings.Join(strings.Fields(wire.UnmodeledCommands), ", ") +
+			", and those of modules; declare them in node.costs.custom_reads or custom_writes"},
+		[]string{"skipped", "in recordings: " + strings.Join(recording.Skipped(), ", ")}), nil
 }

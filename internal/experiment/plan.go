@@ -65,9 +65,7 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 	}
 	known := map[*workloads.Keys]wire.Key{}
 	collections := slices.ContainsFunc(s.Settings.Workloads,
-		func(w scenario.Workload) bool { return w.Elements > 0 || w.Type == keyspace.List.String() })
-	var elements []uint32
-	var types []keyspace.Type
+		func(w scenario.Workload) bool { return w.Elements > 0 || w.Resizes() })
 	for i := range s.Settings.Workloads {
 		spec := s.Settings.Workloads[i].Spec
 		spec.Distribution = s.Settings.Cluster.KeyDistribution()
@@ -87,19 +85,42 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 			}
 			p.addKeys(w)
 			if collections {
-				elements = append(elements, slices.Repeat([]uint32{uint32(spec.Elements)}, w.Keys().Len())...)
-				kind := keyspace.Type(max(0, slices.Index(keyspace.Types(), spec.Type)))
-				types = append(types, slices.Repeat([]keyspace.Type{kind}, w.Keys().Len())...)
+				p.addCollections(&s.Settings.Workloads[i], w.Keys().Len())
 			}
 		}
 		p.workloads = append(p.workloads, measurement.Workload{Workload: w, Spec: &s.Settings.Workloads[i].Spec,
 			First: base})
 	}
-	if slices.ContainsFunc(elements, func(n uint32) bool { return n > 0 }) || slices.Contains(types, keyspace.List) {
-		p.keys.Elements, p.keys.Types = elements, types
+	if !slices.ContainsFunc(p.keys.Elements, func(n uint32) bool { return n > 0 }) &&
+		!slices.ContainsFunc(s.Settings.Workloads, func(w scenario.Workload) bool { return w.Resizes() }) {
+
+		p.keys.Elements, p.keys.Types = nil, nil
+	}
+	if !slices.Contains(p.keys.Growing, true) {
+		p.keys.Growing = nil
 	}
 	p.keys.Integers, p.keys.Permanent = p.smallIntegers(), p.counterKeys()
 	return p, nil
+}
+
+// addCollections adds the types and lengths of a workload's n keys to the tables.
+func (p *plan) addCollections(w *scenario.Workload, n int) {
+	d, kind := &p.keys, keyspace.Type(max(0, slices.Index(keyspace.Types(), w.Type)))
+	d.Elements = append(d.Elements, slices.Repeat([]uint32{uint32(w.Elements)}, n)...)
+	d.Types = append(d.Types, slices.Repeat([]keyspace.Type{kind}, n)...)
+	d.Growing = append(d.Growing, slices.Repeat([]bool{w.Resizes()}, n)...)
+}
+
+// scripts returns the script of each workload. Like all CPU times, a measured time is
+// scaled by the speed of the cores.
+func (p *plan) scripts() (all []wire.Script) {
+	speed := *cmp.Or(p.strategy.Settings.Node.Costs.Speed, new(1.0))
+	for _, w := range p.workloads {
+		script := w.Spec.Described()
+		script.Time = time.Duration(math.Ceil(float64(script.Time) / speed))
+		all = append(all, script)
+	}
+	return all
 }
 
 // addKeys adds the slots and sizes of a workload's keys to the tables.
@@ -356,7 +377,7 @@ func (p *plan) assemble(seed uint64, dumps []cluster.Dump, cuts []sim.Time) (cl 
 		Sentinel: s.Cluster.SentinelConfig,
 		Placement: fault.Placement{Machines: s.Cluster.Machines, Zones: s.Cluster.Zones, Cores: s.Cluster.Cores,
 			Overrides: s.Cluster.Placement},
-		Keys: p.keys,
+		Keys: p.keys, Scripts: p.scripts(),
 	}
 	c.Keys.Missing, c.Keys.ExpireAt = p.missingKeys(seed), p.expireAt(seed)
 	c.Cuts = append(measurement.BucketBoundaries(&c, p.quantities), cuts...)

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"hotslot/sim/wire"
-	"hotslot/workloads/recording"
 )
 
 // Costs is the CPU cost model of a node's main thread, fitted to the measured nodes.
@@ -98,7 +97,7 @@ func (e *Evidence) executionTimes(work []Workload) (usec map[wire.Command]float6
 	all := map[wire.Command]Calls{}
 	for _, name := range slices.Sorted(maps.Keys(e.calls)) {
 		c := e.calls[name]
-		modeled := modeledAs(commandOf(name), c.Mean())
+		modeled := modeledAs(name, c.Mean())
 		if whole := fullReadRate(work, name); whole > 0 { // assume that the remaining calls take the median time
 			others := max(0, c.Calls-whole)
 			quick := Calls{others, min(others*cmp.Or(e.medianUsec(name), e.meanUsec("get")), c.Usec)}
@@ -121,7 +120,7 @@ func extractPerKeyTime(usec map[wire.Command]float64, work []Workload) (key floa
 	calls, extraKeys := map[wire.Command]float64{}, map[wire.Command]float64{} // per second
 	for _, w := range work {
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-			modeled := commandOf(name)
+			modeled := modeledAs(name, 0)
 			if calls[modeled] += w.Calls[name]; w.Size > 1 && usec[modeled] > 0 {
 				extraKeys[modeled] += w.Calls[name] * float64(w.Size-1)
 			}
@@ -186,22 +185,28 @@ func (e *Evidence) medianUsec(name string) float64 {
 	return sum / max(n, 1)
 }
 
-// commandOf returns the simulator command that models the named Redis command. It
-// returns GET for an unknown name.
-func commandOf(name string) wire.Command { return commandByName[name] }
-
-// commandByName maps lowercase Redis command names to the simulator commands that
-// model them.
-var commandByName = func() map[string]wire.Command {
-	like, _ := recording.CommandNames()
-	all := map[string]wire.Command{}
-	for modeled, names := range like {
-		for _, name := range names {
-			all[name] = wire.Command(modeled)
-		}
+// commandOf returns the basic command that the named Redis command most resembles, which
+// is all that inferring a workload needs to know. It returns GET for an unknown name.
+func commandOf(name string) wire.Command {
+	c, _ := wire.ParseCommand(name)
+	switch multi := c.IsMultiKey() && !c.Blocks(); {
+	case c.IsLua():
+		return wire.EVAL
+	case name == "incrby" || name == "incrbyfloat":
+		return wire.INCR
+	case c <= wire.ZINCRBY || c.Deletes():
+		return c
+	case c.Writes() && multi:
+		return wire.MSET
+	case c.Writes():
+		return wire.HSET
+	case multi:
+		return wire.MGET
+	case c.ReadsAll() || c.Complexity() == wire.Ranged && c.ReturnsValues() && c.ValueType() != "hash":
+		return wire.HGETALL
 	}
-	return all
-}()
+	return wire.HGET
+}
 
 // correct adjusts the costs to close the gap between measured and simulated CPU
 // utilization. Each slice has one element per node, and requests is in requests per

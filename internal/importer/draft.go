@@ -407,7 +407,7 @@ func (d *Draft) rateSource() string {
 
 // modeledAs returns the simulator command that models the named command of w.
 func (d *Draft) modeledAs(w *Workload, name string) wire.Command {
-	modeled := modeledAs(commandOf(name), d.Evidence.meanUsec(name))
+	modeled := modeledAs(name, d.Evidence.meanUsec(name))
 	switch {
 	case slices.Contains(w.FullReads, name):
 		return wire.HGETALL

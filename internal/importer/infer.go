@@ -138,7 +138,7 @@ func (e *Evidence) extractSlowReads(n *Node, from *Workload) (all []Workload) {
 // collection.
 func (l *Load) isSlowRead(name string) bool {
 	c := l.Calls[name]
-	return modeledAs(commandOf(name), c.Mean()) == wire.HGETALL && c.Calls < hotShare*l.Rate()
+	return modeledAs(name, c.Mean()) == wire.HGETALL && c.Calls < hotShare*l.Rate()
 }
 
 // slowReadShare returns the largest fraction of the execution time taken by any one

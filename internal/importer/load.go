@@ -203,7 +203,7 @@ func parentCommand(name string) string {
 	return name
 }
 
-var _, nonApplicationCommands = recording.CommandNames()
+var nonApplicationCommands = recording.Skipped()
 
 // isApplicationCommand reports whether the named command works on keys or channels,
 // as opposed to administration, replication or connection handling.

@@ -52,17 +52,22 @@ func (w Workload) scaled(share float64) Workload {
 // be of a large collection.
 const slowReadUsec = 100
 
-// modeledAs returns the simulator command to use for c, given its measured execution
-// time. Only slow reads are modeled as reading a whole collection. Pushes, pops and
-// field deletions become HSET, so that collections keep their size.
-func modeledAs(c wire.Command, usec float64) wire.Command {
-	switch {
-	case c == wire.HGETALL && usec < slowReadUsec:
+// modeledAs returns the simulator command to use for the named command, given its measured
+// execution time. Commands with a fixed cost stand for themselves. For the others, INFO does
+// not reveal the count or the collection's size, so only slow reads are modeled as reading a
+// whole collection, and writes become HSET, so that collections keep their size.
+func modeledAs(name string, usec float64) wire.Command {
+	c, _ := wire.ParseCommand(name)
+	switch basic := commandOf(name); {
+	case basic == wire.HGETALL && usec < slowReadUsec:
 		return wire.HGET
 	case c == wire.LPUSH || c == wire.LPOP || c == wire.HDEL:
 		return wire.HSET
+	case c.IsLua() || c.Complexity() <= wire.Logarithmic && !c.Adds() && !c.Shrinks() && basic != wire.INCR:
+		return c
+	default:
+		return basic
 	}
-	return c
 }
 
 // add adds calls, multiplied by factor, to w. It removes commands whose rate drops
@@ -240,7 +245,7 @@ func (e *Evidence) markFullReads(all []Workload) {
 		w := &all[i]
 		big := e.BigKeys[w.Keys[0]]
 		for _, name := range slices.Sorted(maps.Keys(w.Calls)) {
-			slow := w.hasLiteralKeys() && modeledAs(commandOf(name), e.meanUsec(name)) == wire.HGETALL ||
+			slow := w.hasLiteralKeys() && modeledAs(name, e.meanUsec(name)) == wire.HGETALL ||
 				e.SlowKeys[w.Keys[0]] == name && e.outlierUsec(name, w.Calls[name]) > slowReadUsec
 			if (slow || big.isLarge() && e.readsInFull(name, w.Calls[name])) && !slices.Contains(w.FullReads, name) {
 				w.FullReads = append(w.FullReads, name)

@@ -22,7 +22,7 @@ func (r *Run) calls(i int) (all []result.Call) {
 	}
 	usage := r.nodes.usage(i)
 	for c := range usage.Calls {
-		add(wire.Command(c).String(), &usage.Calls[c], wire.Command(c).HasKeys(), false)
+		add(r.cl.Config.Costs.CommandName(wire.Command(c)), &usage.Calls[c], wire.Command(c).HasKeys(), false)
 	}
 	add("eviction", &usage.Evictions, true, true)
 	return all

@@ -206,7 +206,7 @@ func (w *callRecorder) operations() (all []result.Operation) {
 
 func (w *callRecorder) operation(c *call) result.Operation {
 	m := &c.m
-	o := result.Operation{Command: m.Command.String(), Key: w.cl.Config.Keys.Name(m.Key), Slot: int(m.Slot),
+	o := result.Operation{Command: w.cl.Config.Costs.CommandName(m.Command), Key: w.cl.Config.Keys.Name(m.Key), Slot: int(m.Slot),
 		Process: int(m.Process), Issued: timeMicros(m.Start), FirstSent: timeMicros(m.FirstSent)}
 	for _, h := range append(slices.Clone(c.earlier), *c) {
 		hop := result.Hop{Node: w.cl.NodeName(int(h.m.From)), Sent: timeMicros(h.m.Sent), Arrived: timeMicros(h.arrived),

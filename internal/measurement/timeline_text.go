@@ -233,7 +233,7 @@ func blockedBy(cl *cluster.Cluster, by int64, key wire.Key) string {
 	case !ok:
 		return "a long event loop cycle"
 	case c.HasKeys():
-		return fmt.Sprintf("%s on %s", c, cl.Config.Keys.Name(key))
+		return fmt.Sprintf("%s on %s", cl.Config.Costs.CommandName(c), cl.Config.Keys.Name(key))
 	}
 	return c.String()
 }

@@ -87,7 +87,7 @@ var commandVersions = []struct{ redis, valkey, names string }{
 	{"redis-7.0", "valkey-8.0", `blmpop bzmpop eval_ro evalsha_ro expiretime fcall fcall_ro lcs lmpop pexpiretime
 		sintercard sort_ro spublish zintercard zmpop`},
 	{"redis-7.4", "valkey-9", "hexpire hexpireat hexpiretime hpersist hpexpire hpexpireat hpexpiretime hpttl httl"},
-	{"redis-8", "valkey-9", "hgetex hsetex"},
+	{"redis-8", "valkey-9", "delex delifeq digest hgetex hsetex increx msetex xackdel xdelex xnack"},
 	{"redis-8", "valkey-9.1", "hgetdel"},
 }
 
@@ -163,8 +163,9 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	b.failIf(unreachable(c.Soft), t.at("client_output_buffer_limit_normal_soft"),
 		"below max_write_per_cycle it is never reached. Raise it")
 	for _, name := range t.find("costs.commands").table().keys {
-		b.checkCommand(t.find("costs.commands").get(name), name, func(wire.Command) bool { return true })
+		b.checkCommand(t.find("costs.commands").get(name), name, nil, func(wire.Command) bool { return true })
 	}
+	b.checkCustomCommands(t.find("costs"))
 }
 
 // checkClient checks the settings of applications, or of proxies.

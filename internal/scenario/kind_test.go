@@ -88,14 +88,15 @@ func TestKindErrors(t *testing.T) {
 
 // A mix takes any command that a recording may have, and a node its cost.
 func TestRedisCommands(t *testing.T) {
-	for _, f := range wire.Families {
-		for name := range strings.FieldsSeq(f.Names) {
-			_, err := Parse("x.toml", []byte(fmt.Sprintf("[workload.w]\nkind = \"keys\"\nkeys = \"k:%%d\"\ncount = 9\n"+
-				"rate = \"1/s\"\nmix = { %s = 1 }\n[node.costs.commands]\n%s = \"1us\"\n", name, name)),
-				Options{Set: []string{"cluster.version=redis-8"}})
-			if err != nil {
-				t.Error(err)
-			}
+	for _, name := range wire.Names() {
+		if c, _ := wire.ParseCommand(name); !c.RoutedBySlot() || c.IsAdmin() || c == wire.EXEC {
+			continue
+		}
+		_, err := Parse("x.toml", []byte(fmt.Sprintf("[workload.w]\nkind = \"keys\"\nkeys = \"k:%%d\"\ncount = 9\n"+
+			"rate = \"1/s\"\nmix = { %s = 1 }\n[node.costs.commands]\n%s = \"1us\"\n", name, name)),
+			Options{Set: []string{"cluster.version=redis-8"}})
+		if err != nil {
+			t.Error(err)
 		}
 	}
 }

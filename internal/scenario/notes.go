@@ -62,13 +62,11 @@ func (s *Settings) notes() (notes []string) {
 		if ttl := w.TTL.Mean(); ttl >= run && w.PrefillRatio() == 0 {
 			note("workload."+w.Name+".ttl", "the TTL of %v is longer than the run, so no key expires", ttl)
 		}
-		if w.Kind == "keys" && w.Count == 1 && !slices.ContainsFunc(w.commands(), isNonCounterCommand) {
+		if w.Kind == "keys" && w.Count == 1 && !slices.ContainsFunc(w.Sent(), isNonCounterCommand) {
 			notes = append(notes, fmt.Sprintf("workload.%s: a key that is only counted up or down can be split. Set kind = "+
 				"\"counter\", for shards = 16 and simulate advise", w.Name))
 		}
-		if !w.isList() && slices.ContainsFunc(w.commands(), resizes) {
-			notes = append(notes, fmt.Sprintf("workload.%s: only lists grow and shrink. Set type = \"list\", or values keep their size", w.Name))
-		}
+		notes = append(notes, w.commandNotes()...)
 		if costs, err := s.Node.Costs.Resolve(); err == nil && w.ValueSize >= largeValue && costs.WriteByte == 0 &&
 			costs.Commands[wire.GET].Byte == 0 && s.Node.Costs.Command == nil && s.Node.Costs.CommandTime == nil {
 
@@ -119,15 +117,8 @@ func (s *Settings) persistenceCaveat(e *fault.Event) string {
 	return ""
 }
 
-// resizes reports whether a command is one after which a collection has another length.
-func resizes(name string) bool {
-	c, _ := wire.ParseCommand(name)
-	return c.Resizes()
-}
-
 // isNonCounterCommand reports whether a command does something else than count.
-func isNonCounterCommand(name string) bool {
-	c, _ := wire.ParseCommand(name)
+func isNonCounterCommand(c wire.Command) bool {
 	return c != wire.INCR && c != wire.DECR
 }
 

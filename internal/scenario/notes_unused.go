@@ -97,9 +97,6 @@ func migratesAtomically(s *Settings) bool {
 // name their commands may.
 func maySendGet(s *Settings) bool {
 	return slices.ContainsFunc(s.Workloads, func(w Workload) bool {
-		return len(w.commands()) == 0 || slices.ContainsFunc(w.commands(), func(name string) bool {
-			c, _ := wire.ParseCommand(name)
-			return c == wire.GET || name == "" && w.Kind != "batch"
-		})
+		return len(w.Sent()) == 0 || slices.Contains(w.Sent(), wire.GET)
 	})
 }

@@ -66,14 +66,14 @@ func (r *recordings) read(w *Workload) (*recording.Recording, error) {
 	if !filepath.IsAbs(path) {
 		path = filepath.Join(r.dir, path)
 	}
-	name := recordingKey{path, w.Format, fmt.Sprint(w.Commands)}
+	name := recordingKey{path, w.Format, fmt.Sprint(w.Commands, w.Custom)}
 	f, known := r.cache[name]
 	if !known {
 		f = new(recordingFile)
 		if r.fsys != nil {
-			f.Recording, f.err = recording.ReadFS(r.fsys, filepath.ToSlash(path), w.Format, w.Commands)
+			f.Recording, f.err = recording.ReadFS(r.fsys, filepath.ToSlash(path), w.Format, w.Commands, w.Custom)
 		} else if f.err = r.checkAllowed(path); f.err == nil {
-			f.Recording, f.err = recording.Read(path, w.Format, w.Commands)
+			f.Recording, f.err = recording.Read(path, w.Format, w.Commands, w.Custom)
 		}
 		r.cache[name] = f
 		r.files = append(r.files, f)

@@ -9,7 +9,6 @@ import (
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
 	"hotslot/sim/gossip"
-	"hotslot/sim/keyspace"
 	"hotslot/sim/network"
 	"hotslot/sim/node"
 	"hotslot/sim/proxy"
@@ -83,12 +82,12 @@ type Workload struct {
 	Zone *int `toml:"zone" about:"run the workload only in the client processes in this zone; all zones by default"`
 }
 
-// PrefillRatio returns the share of the keys that exist at the start. A list without elements does not exist.
+// PrefillRatio returns the share of the keys that exist at the start. A collection without elements does not exist.
 func (w *Workload) PrefillRatio() float64 {
 	switch {
 	case w.Prefill != nil:
 		return *w.Prefill
-	case w.isList() && w.Elements == 0:
+	case w.Resizes() && w.Elements == 0:
 		return 0
 	}
 	return 1
@@ -101,9 +100,6 @@ func (w *Workload) missingKeysSetting() string {
 	}
 	return "type"
 }
-
-// isList reports whether values are lists, which grow and shrink.
-func (w *Workload) isList() bool { return w.Type == keyspace.List.String() }
 
 // HasMissingKeys reports whether some keys do not exist at the start.
 func (w *Workload) HasMissingKeys() bool { return w.PrefillRatio() < 1 }

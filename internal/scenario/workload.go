@@ -11,7 +11,6 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/client"
 	"hotslot/sim/fault"
-	"hotslot/sim/keyspace"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -118,9 +117,10 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 	b.failIf(n == 0 && isTable(all) && !b.hasErrors(all) && !tree.has("event") && !tree.has("cluster.gossip"), all,
 		"no workload. Add a table [workload.NAME], or set cluster.gossip = true to simulate an idle cluster")
 	b.failIf(n > maxWorkloads, all, "%d workloads exceed the limit of %d", n, maxWorkloads)
-	if s.Cluster.Gossip {
-		inferLists(s.Workloads)
+	for i := range s.Workloads {
+		s.Workloads[i].Custom = s.Node.Costs.Custom()
 	}
+	inferCollections(s.Workloads, s.Cluster.Gossip)
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		t := all.get(w.Name)
@@ -150,8 +150,8 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		}
 		for j := range s.Workloads[:i] {
 			other := &s.Workloads[j]
-			b.failIf((w.isList() || other.isList()) && w.sameKeys(other) &&
-				(w.Type != other.Type || w.Elements != other.Elements), t,
+			b.failIf((w.Resizes() || other.Resizes()) && w.sameKeys(other) &&
+				(w.Type != other.Type || w.Elements != other.Elements || w.Resizes() != other.Resizes()), t,
 				"%s has the same keys, but another type or number of elements. Give both the same", other.Name)
 		}
 	}
@@ -169,8 +169,10 @@ func (b *binder) checkValues(t *value, w *Workload) {
 	b.failIf(float64(w.Elements)*float64(w.ValueSize) > maxCollectionBytes, t.at("elements"),
 		"%d elements of %d bytes exceed the limit of 4 GiB. value_size is that of each element",
 		w.Elements, w.ValueSize)
-	b.failIf(w.PrefillRatio() > 0 && w.isList() && w.Elements == 0, t.at("prefill"),
-		"a list without elements does not exist. Set elements = 1000, for example")
+	b.failIf(w.PrefillRatio() > 0 && w.Resizes() && w.Elements == 0, t.at("prefill"),
+		"a %s without elements does not exist. Set elements = 1000, for example", w.Type)
+	b.failIf(t.has("grows") && (w.isSequence() || w.collectionType() == ""), t.at("grows"),
+		`applies only to type = "hash", "set" or "zset". Set one of those, or remove it`)
 }
 
 // Settings that belong to an open load, which has a rate, and to a closed one, which has workers.
@@ -282,7 +284,7 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		sum := 0.0
 		for _, share := range w.Mix {
 			v := t.at(joinPath("mix", share.Command))
-			b.checkCommand(v, share.Command, wire.Command.RoutedBySlot)
+			b.checkCommand(v, share.Command, w.Custom, wire.Command.RoutedBySlot)
 			b.failIf(!(share.Share >= 0 && share.Share <= 1), v, "%v is out of range (0 to 1)", share.Share)
 			sum += share.Share
 		}
@@ -295,20 +297,21 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 			"%d keys in an operation, but the workload has %d. Set count = 100_000, for example", w.Size, available)
 		b.failIf(w.Size > available && w.KeyList != nil, t.at("size"),
 			"%d keys in an operation, but the workload has %d. Lower size, or add keys", w.Size, available)
-		b.checkCommand(t.at("command"), w.Command, wire.Command.HasKeys)
+		b.checkCommand(t.at("command"), w.Command, w.Custom, wire.Command.HasKeys)
 		b.failIf(w.ThenExpire && w.Command != "mset", t.at("then_expire"),
 			`%s sets no keys. Set command = "mset"`, w.Command)
 	case "burst":
 		b.require(t, "size", "1000")
-		b.checkCommand(t.at("command"), w.Command, wire.Command.RoutedBySlot)
+		b.checkCommand(t.at("command"), w.Command, w.Custom, wire.Command.RoutedBySlot)
 	}
 	if b.hasErrors(t) {
 		return
 	}
+	b.checkCounts(t, w)
+	b.checkScript(t, w)
 	expires := w.ThenExpire
-	for _, name := range w.commands() {
-		c, _ := wire.ParseCommand(name)
-		expires = expires || c.SetsTTL()
+	for _, c := range w.Executed() {
+		expires = expires || c.SetsTTL() && (!isScripted(c) || len(w.Script) == 0)
 		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
 		b.failIf(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
 	}
@@ -331,20 +334,6 @@ func (w *Workload) commands() (names []string) {
 		names = append(names, share.Command)
 	}
 	return names
-}
-
-// checkCommand notes a command that is unknown, or cannot be used at a place.
-func (b *binder) checkCommand(v *value, name string, valid func(wire.Command) bool) {
-	if c, known := wire.ParseCommand(name); known && valid(c) {
-		return
-	}
-	var candidates []string
-	for c := range wire.NumCommands {
-		if valid(c) && (!c.IsAdmin() || c.IsTopologyQuery()) {
-			candidates = append(candidates, strings.ToLower(c.String()))
-		}
-	}
-	b.failOnError(v, schema.CheckChoice("command", strings.ToLower(name), candidates))
 }
 
 // checkWrites notes writes that wait for what never happens, and what the cluster or its clients lack for a workload.
@@ -375,36 +364,6 @@ func processZones(c *client.Config) (zones []int) {
 		zones = append(zones, c.Zone(process))
 	}
 	return zones
-}
-
-// inferLists makes values lists if nothing else is said of them, all commands are for lists, and some workload pushes.
-func inferLists(workloads []Workload) {
-	for i := range workloads {
-		w := &workloads[i]
-		untyped := w.Type == "" && w.Elements == 0 && w.Prefill == nil && w.StoredSize == 0 && w.Kind == "keys"
-		conflicts := func(o Workload) bool {
-			return o.sameKeys(w) && (o.Type != "" && !o.isList() || slices.ContainsFunc(o.commands(), isInvalidForLists))
-		}
-		if !untyped || !slices.ContainsFunc(w.commands(), isPush) || slices.ContainsFunc(workloads, conflicts) {
-			continue
-		}
-		for j := range workloads {
-			if other := &workloads[j]; other.sameKeys(w) {
-				other.Type = keyspace.List.String()
-			}
-		}
-	}
-}
-
-func isPush(name string) bool {
-	c, _ := wire.ParseCommand(name)
-	return c == wire.LPUSH
-}
-
-// isInvalidForLists reports whether a list refuses a command (WRONGTYPE).
-func isInvalidForLists(name string) bool {
-	c, _ := wire.ParseCommand(name)
-	return !c.AppliesTo(keyspace.List.String())
 }
 
 // sameKeys reports whether two workloads have the same keys.

@@ -115,7 +115,7 @@ func (l *Layer) queryDatabase(now sim.Time, i uint32) {
 }
 
 func (l *Layer) resumeFillAt(at sim.Time, i uint32) {
-	l.setTimer(at, wire.Message{Kind: wire.MsgCacheFill, Handle: i, Serial: l.fills.slab.All[i].serial})
+	l.setTimer(at, wire.Message{Kind: wire.MsgCacheFill, Handle: i, Arg: l.fills.slab.All[i].serial})
 }
 
 // resumeFill continues fill i after a polling interval or a database query.

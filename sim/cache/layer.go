@@ -284,7 +284,7 @@ func (l *Layer) Handle(now sim.Time, ref sim.Ref) {
 	case wire.MsgFlush:
 		l.flush(now, int(m.Handle), m.Process)
 	case wire.MsgCacheFill:
-		l.resumeFill(now, m.Handle, m.Serial)
+		l.resumeFill(now, m.Handle, m.Arg)
 	default:
 		l.invalidations[m.Process].add(now, m.Key)
 		l.env.Copies.Forget(l.stores[m.Process].remove(m.Key))

@@ -52,8 +52,16 @@ func (p *Processors) run(now sim.Time, process uint16, d time.Duration) sim.Time
 // the time to encode or decode its values.
 func (p *Processors) commandCost(m *wire.Message) time.Duration {
 	cost := p.perCommand.At(p.draws.At(m.DrawIndex()))
-	if m.Command == wire.HGETALL && p.Elements != nil {
+	if m.Command.ReadsAll() && p.Elements != nil {
 		cost += time.Duration(max(1, p.Elements[m.Key])) * p.perValue
+	} else if m.Command.TakesCount() && m.Command.CarriesValues() {
+		n := m.Command.Count(m.Arg)
+		if p.Elements != nil && m.Command.ReturnsValues() {
+			n = min(n, max(1, p.Elements[m.Key]))
+		} else if n == wire.All {
+			n = 1
+		}
+		cost += time.Duration(n) * p.perValue
 	} else if m.Command.CarriesValues() {
 		cost += time.Duration(m.Keys) * p.perValue
 	}

@@ -58,7 +58,7 @@ func (dl *dialer) nextSerial() uint32 {
 }
 
 // isCurrent reports whether m belongs to its dial's current attempt or backoff.
-func (dl *dialer) isCurrent(m *wire.Message) bool { return dl.dials.All[m.Handle].serial == m.Serial }
+func (dl *dialer) isCurrent(m *wire.Message) bool { return dl.dials.All[m.Handle].serial == m.Arg }
 
 // claim assigns a chain to an unclaimed dial from process to node, and reports
 // whether there was one. The chain fails if the dial does. This models the
@@ -125,14 +125,14 @@ func (ps *connPools) attemptDial(at sim.Time, i uint32) {
 	timeoutAt := at.Add(ps.cfg.dialTimeout())
 	ref, m := ps.sched.New()
 	*m = wire.Message{ID: d.id, Command: wire.HELLO, FirstSent: at, Start: timeoutAt,
-		Process: d.process, Next: ref, Handle: i, Serial: d.serial}
+		Process: d.process, Next: ref, Handle: i, Arg: d.serial}
 	ps.net.Dial(at, d.node, ref, m)
 	ps.setDialTimer(timeoutAt, i, dialTimedOut)
 }
 
 func (ps *connPools) setDialTimer(at sim.Time, i uint32, event uint16) {
 	ref, m := ps.sched.New()
-	*m = wire.Message{Kind: wire.MsgDialTimer, Handle: i, Serial: ps.dialer.dials.All[i].serial, Part: event}
+	*m = wire.Message{Kind: wire.MsgDialTimer, Handle: i, Arg: ps.dialer.dials.All[i].serial, Part: event}
 	ps.sched.Post(at, ps.actor, ref)
 }
 

@@ -118,6 +118,7 @@ func (c *Client) encode(k *call, index uint16, ref sim.Ref, m *wire.Message) {
 	*m = wire.Message{} // a literal with values would be built on the stack and copied, which is slower
 	m.ID, m.Start, m.FirstSent = op.ID, p.start, p.firstSent
 	m.Command, m.Size, m.TTL, m.Flags = op.Command, int64(op.ValueBytes), op.TTL, op.flags
+	m.Arg = op.Count
 	m.Key, m.Slot, m.Keys, m.KeyLenDelta = key.Key, key.Slot, p.endKey-p.firstKey, op.gen.KeyLenDelta
 	m.Process, m.Handle, m.Part, m.Hops, m.Next = op.process, k.id, index, p.hops, ref
 	if p.crossSlot {

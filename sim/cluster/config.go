@@ -19,6 +19,7 @@ import (
 	"hotslot/sim/pubsub"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
+	"hotslot/sim/wire"
 )
 
 // Config describes a run. It is plain data except for Workloads, whose operation and
@@ -51,17 +52,18 @@ type Config struct {
 	Placement fault.Placement
 	Events    []fault.Event
 	Dumps     []Dump
+	Scripts   []wire.Script // see [wire.Op.Count]
 }
 
 // cloneListSizes copies the list sizes, which the run modifies, so that the caller's data
 // set stays intact. Lists that do not exist yet start with no elements.
 func (c *Config) cloneListSizes() {
-	if !slices.Contains(c.Keys.Types, keyspace.List) {
+	if c.Keys.Growing == nil && !slices.Contains(c.Keys.Types, keyspace.List) && !slices.Contains(c.Keys.Types, keyspace.Stream) {
 		return
 	}
 	c.Keys.Elements, c.Keys.Values = slices.Clone(c.Keys.Elements), slices.Clone(c.Keys.Values)
 	for _, key := range c.Keys.Missing {
-		if c.Keys.Types[key] == keyspace.List {
+		if c.Keys.Resizes(key) {
 			c.Keys.Elements[key], c.Keys.Values[key] = 0, 0
 		}
 	}

@@ -75,7 +75,7 @@ func TestHitsMatchStackDistances(t *testing.T) {
 	if err := os.WriteFile(path, []byte(b.String()), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	recorded, err := recording.Read(path, "", nil)
+	recorded, err := recording.Read(path, "", nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@
 package cost
 
 import (
+	"cmp"
 	"time"
 
 	"hotslot/sim"
@@ -45,6 +46,14 @@ type Model struct {
 	// BaseDistribution overrides Shape for individual commands. A non-nil
 	// entry is the distribution of that command's base cost.
 	BaseDistribution [wire.NumCommands]*sim.Quantiles
+
+	// customNames holds the names of the declared commands, in order.
+	customNames [2 * wire.MaxCustom]string
+
+	// ScriptStart is the cost of running an empty Lua script. Each redis.call
+	// costs as much as its command without parsing, plus ScriptCall, plus
+	// ScriptArgument for each argument other than a key.
+	ScriptStart, ScriptCall, ScriptArgument time.Duration
 
 	// Refuse is the cost of a command that is parsed and then rejected or
 	// redirected.
@@ -117,6 +126,15 @@ type Model struct {
 	// TimerSlack is how late a poll returns after its timeout: the kernel's
 	// timerslack_ns plus the time to wake the process.
 	TimerSlack time.Duration
+}
+
+// CommandName returns the name of a command, which for a custom command is the
+// one that the scenario declared.
+func (c *Model) CommandName(command wire.Command) string {
+	if command.IsCustom() {
+		return cmp.Or(c.customNames[command-wire.Custom(wire.ReadOp, 0)], command.String())
+	}
+	return command.String()
 }
 
 // SocketWrite returns the cost of one write of the given size to a connection.

@@ -73,12 +73,17 @@ func IsLoopback(name string) bool { return profiles[name].loopback }
 // 0.9 µs longer. Copy-on-write added 4 to 9 µs per page, on a machine that was
 // running at half its usual speed.
 //
+// Scripts were measured with 0 to 20 calls of INCR, and with single calls that
+// have arguments (sim/wire/testdata/costs.csv). An argument costs from 0.1 µs
+// for a string to 0.9 µs for a number that Lua has to format.
+//
 // IOThreadDispatch was not measured. It is chosen to reproduce the published result
 // for Redis 6 and 7 that four I/O threads double the throughput.
 func redis7015() Model {
 	c := Model{
 		Cycle: 2400, Read: 1775, Write: 1775, WriteByte: 210, Refuse: 300,
 		Parse: 280, IOThreadHandoff: 150, IOThreadDispatch: 400,
+		ScriptStart: 1600, ScriptCall: 150, ScriptArgument: 440,
 		ReplicationFeed: 50, StreamByte: 380,
 		Monitor: 2300, ExtraMonitor: 400,
 		Cron: 60 * time.Microsecond, CronPerNode: 500, TimerSlack: 270 * time.Microsecond,
@@ -94,6 +99,7 @@ func redis7015() Model {
 	for t, ns := range [...][4]time.Duration{
 		keyspace.Hash: {130, 370, 130, 440}, keyspace.List: {40, 50, 1, 1},
 		keyspace.Set: {60, 280, 55, 190}, keyspace.ZSet: {50, 280, 100, 260},
+		keyspace.Stream: {40, 50, 1, 1}, // not measured; packed like a list
 	} {
 		c.Elements[t].Read = keyspace.ElementCost{Near: ns[0], Far: ns[1]}
 		c.Elements[t].Free = keyspace.ElementCost{Near: ns[2], Far: ns[3]}
@@ -111,7 +117,8 @@ func round100k() Model {
 	c := Model{Refuse: 10 * time.Microsecond, Deliver: time.Microsecond, PatternMatch: 25, Costs: redis7015().Costs}
 	c.Evict, c.EvictSample, c.Expire, c.Rehash = 0, 0, 0, 0
 	for i := range c.Commands {
-		c.Commands[i].Base = 10 * time.Microsecond
+		measured := wire.Command(i).Cost()
+		c.Commands[i] = wire.Cost{Base: 10 * time.Microsecond, Element: measured.Element, Level: measured.Level}
 		if command := wire.Command(i); command.IsMultiKey() || command == wire.MIGRATE {
 			c.Commands[i].Key = time.Microsecond
 		}

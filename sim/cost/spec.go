@@ -3,8 +3,11 @@ package cost
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"reflect"
+	"slices"
+	"strings"
 	"time"
 
 	"hotslot/sim"
@@ -21,6 +24,8 @@ type Spec struct {
 	Connection       *time.Duration              `toml:"connection" about:"CPU time per connection served in a cycle, half for reading and half for writing"`
 	Command          *sim.Distribution           `toml:"command" about:"CPU time of a single-key command; can be a distribution"`
 	CommandTime      map[string]sim.Distribution `toml:"commands" about:"CPU times of specific single-key commands, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
+	CustomReads      map[string]sim.Distribution `toml:"custom_reads" about:"up to 8 read commands that are not modeled, such as those of modules, with their CPU times: { \"json.get\" = \"5us\" }"`
+	CustomWrites     map[string]sim.Distribution `toml:"custom_writes" about:"up to 8 write commands that are not modeled, with their CPU times: { \"json.set\" = \"12us\" }"`
 	Key              *time.Duration              `toml:"extra_key" about:"CPU time for each key of a command after the first"`
 	Byte             *float64                    `toml:"per_byte_ns" range:"0 to 1000" about:"CPU nanoseconds per byte of a value that is read or written"`
 	QueryBufferMove  *float64                    `toml:"query_buffer_move_ns" range:"0 to 1000000" about:"CPU nanoseconds per byte left in the query buffer after a command, which Redis moved before version 5.0"`
@@ -133,6 +138,9 @@ func (s Spec) resolveCommands(c *Model) error {
 			cost.Base, c.BaseDistribution[i] = s.Command.Mean(), distribution
 		}
 		override(&cost.Key, s.Key)
+		if cost.Element > 0 {
+			override(&cost.Element, s.Element)
+		}
 		if wire.Command(i).IsTopologyQuery() {
 			override(&cost.Scan, s.Scan)
 		} else if s.Byte != nil {
@@ -147,9 +155,36 @@ func (s Spec) resolveCommands(c *Model) error {
 		if command.IsTopologyQuery() { // The override replaces the size-dependent costs too.
 			c.Commands[command] = wire.Cost{}
 		}
+		if command.Complexity() != wire.Linear && command.Complexity() != wire.PerKey { // The time includes the count.
+			c.Commands[command].Element, c.Commands[command].Level = 0, 0
+		}
 		c.Commands[command].Base, c.BaseDistribution[command] = d.Mean(), s.quantiles(d)
 	}
+	custom := s.Custom()
+	for _, times := range []map[string]sim.Distribution{s.CustomReads, s.CustomWrites} {
+		for name, d := range times {
+			if command, ok := custom[strings.ToLower(name)]; ok {
+				c.customNames[command-wire.Custom(wire.ReadOp, 0)] = strings.ToUpper(name)
+				c.Commands[command], c.BaseDistribution[command] = wire.Cost{Base: d.Mean()}, s.quantiles(d)
+			}
+		}
+	}
 	return nil
+}
+
+// Custom returns the commands that s declares, by lowercase name. It ignores
+// those beyond the first [wire.MaxCustom] of each kind.
+func (s Spec) Custom() map[string]wire.Command {
+	if len(s.CustomReads)+len(s.CustomWrites) == 0 {
+		return nil
+	}
+	all := map[string]wire.Command{}
+	for kind, times := range [...]map[string]sim.Distribution{wire.ReadOp: s.CustomReads, wire.WriteOp: s.CustomWrites} {
+		for i, name := range slices.Sorted(maps.Keys(times))[:min(len(times), wire.MaxCustom)] {
+			all[strings.ToLower(name)] = wire.Custom(wire.OpKind(kind), i)
+		}
+	}
+	return all
 }
 
 // quantiles returns the quantile table of d scaled by the core speed, or nil if

@@ -6,7 +6,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A Type is a collection type: hash, list, set or sorted set.
+// A Type is a collection type: hash, list, set, sorted set or stream.
 type Type uint8
 
 // Collection types.
@@ -15,16 +15,20 @@ const (
 	List
 	Set
 	ZSet
+	Stream
 	numTypes
 )
 
-var typeNames = [numTypes]string{Hash: "hash", List: "list", Set: "set", ZSet: "zset"}
+var typeNames = [numTypes]string{Hash: "hash", List: "list", Set: "set", ZSet: "zset", Stream: "stream"}
 
 // Types returns the names of the collection types, indexed by [Type].
 func Types() []string { return typeNames[:] }
 
 // String returns the name that the TYPE command reports.
 func (t Type) String() string { return typeNames[t] }
+
+// isSequence reports whether t packs its elements in order of arrival, as lists and streams do.
+func (t Type) isSequence() bool { return t == List || t == Stream }
 
 // A CollectionCost holds the per-element CPU costs of reading and freeing a collection.
 type CollectionCost struct{ Read, Free ElementCost }
@@ -61,11 +65,36 @@ func (db *DB) ReadCost(key wire.Key) time.Duration {
 	return db.scaleForCompactTables(key, db.Costs.Elements[db.typeOf(key)].Read.Of(db.elementsOf(key)), 45)
 }
 
+// UncachedCost returns the time lost to cache misses in visiting n elements of a collection
+// of type t, beyond what as many cached elements would cost.
+func (c *Costs) UncachedCost(t Type, n uint32) time.Duration {
+	read := c.Elements[t].Read
+	return ElementCost{Far: max(0, read.Far-read.Near)}.Of(n)
+}
+
+// A Collection is the type and current size of a key's value.
+type Collection struct {
+	Type            Type
+	Elements, Bytes uint32
+}
+
+// CollectionAt returns the collection at key, which is empty if the key is missing. It
+// returns false if the key's value is a string.
+func (db *DB) CollectionAt(key wire.Key) (Collection, bool) {
+	if db.Elements == nil || db.Elements[key] == 0 && !db.Resizes(key) {
+		return Collection{}, false
+	}
+	if n := db.elementsOf(key); n > 0 {
+		return Collection{db.typeOf(key), n, db.Values[key]}, true
+	}
+	return Collection{Type: db.typeOf(key)}, true
+}
+
 // scaleForCompactTables reduces cost to the given percentage if key is stored in a compact
 // hash table. With 700,000 elements, Valkey 9.1 freed hashes, sets and sorted sets in 30%,
 // 25% and 39% of the time that Redis 7.0.15 took, and read them in 38%, 33% and 62%.
 func (db *DB) scaleForCompactTables(key wire.Key, cost, percent time.Duration) time.Duration {
-	if !db.CompactTables || db.IsList(key) {
+	if !db.CompactTables || db.typeOf(key).isSequence() {
 		return cost
 	}
 	return cost * percent / 100
@@ -80,9 +109,9 @@ func (db *DB) FreeCost(key wire.Key, lazy bool) time.Duration {
 	const threshold, largeElement = 64, 64
 	elements := db.elementsOf(key)
 	free := db.Costs.Elements[db.typeOf(key)].Free
-	// Large elements are separate allocations scattered in memory. Lists pack their
-	// elements regardless of size.
-	if elements > 0 && db.Values[key]/elements > largeElement && !db.IsList(key) {
+	// Large elements are separate allocations scattered in memory. Lists and streams pack
+	// their elements regardless of size.
+	if elements > 0 && db.Values[key]/elements > largeElement && !db.typeOf(key).isSequence() {
 		free.Far += db.Costs.FreeLong
 	}
 	cost := db.scaleForCompactTables(key, free.Of(elements), 30)

@@ -50,10 +50,10 @@ func (x *Expires) SetExpire(at sim.Time, m *wire.Message, key wire.Key) {
 	case m.Command.Deletes():
 		x.At[key] = 0
 	case m.TTL > 0 && (m.Command == wire.SET || m.Command.SetsTTL()):
-		if exists || m.Command.DenyOOM() {
+		if exists || m.Command.Creates() {
 			x.At[key] = at + min(sim.Time(m.TTL), sim.Never-at)
 		}
-	case m.Command == wire.SET || m.Command == wire.SETEX || m.Command == wire.MSET || !exists && m.Command.DenyOOM():
+	case m.Command.Overwrites() || !exists && m.Command.Creates():
 		x.At[key] = sim.Never
 	}
 }

@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"hotslot/sim"
-	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 )
 
-// Lists grow with LPUSH and shrink with LPOP. As in Redis, an empty list does not exist.
+// This file tracks the collections that grow and shrink (see [Dataset.Resizes]). Most of them
+// are lists, so the names below call them all lists.
 
 // listTotals holds statistics for all lists in a run.
 type listTotals struct {
@@ -51,41 +51,90 @@ func (db *DB) RevertLists() {
 // IsList reports whether key holds a list.
 func (k *Keys) IsList(key wire.Key) bool { return k.Elements != nil && k.typeOf(key) == List }
 
-// Push adds an element of the given size to the list at key, starting a new list if the key
-// is missing or expired. It does nothing if key is not a list.
-func (db *DB) Push(at sim.Time, slot slots.Slot, key wire.Key, bytes uint32) {
-	if !db.IsList(key) {
+// Resizes reports whether commands change the length of the collection at key. This always
+// holds for lists and streams. In other collections, a write may equally well update an
+// existing member, so they keep their length unless [Dataset.Growing] says otherwise.
+func (d *Dataset) Resizes(key wire.Key) bool {
+	return d.Elements != nil && d.Types != nil && (d.Types[key].isSequence() || d.Growing != nil && d.Growing[key])
+}
+
+// resizedBy reports whether command changes the length of the collection at key.
+func (db *DB) resizedBy(command wire.Command, key wire.Key) bool {
+	return db.Resizes(key) && command.ValueType() == db.typeOf(key).String()
+}
+
+// exists reports whether k is present and has not expired.
+func (db *DB) exists(at sim.Time, k wire.KeyRef) bool {
+	found, _ := db.LookupKey(at, k.Slot, k.Key)
+	return found
+}
+
+// IsEmptyPop reports whether command takes elements from collections that are all missing.
+// Such a command is not replicated.
+func (db *DB) IsEmptyPop(at sim.Time, command wire.Command, keys []wire.KeyRef) bool {
+	if command.Moves() {
+		keys = keys[:1]
+	}
+	return command.Shrinks() && db.resizedBy(command, keys[0].Key) &&
+		!slices.ContainsFunc(keys, func(k wire.KeyRef) bool { return db.exists(at, k) })
+}
+
+// Resize adds, removes, moves or trims the elements of write m, which has the given keys.
+// The elements that it removes are of average size. [DB.Write] must follow, to create or
+// delete the keys themselves.
+func (db *DB) Resize(at sim.Time, m *wire.Message, keys []wire.KeyRef) {
+	c, first := m.Command, keys[0]
+	if !db.resizedBy(c, first.Key) {
 		return
 	}
-	if found, _ := db.LookupKey(at, slot, key); !found {
-		db.resize(key, 0, 0)
-	}
-	sum := uint64(db.Values[key]) + uint64(bytes)
-	db.resize(key, db.Elements[key]+1, uint32(min(sum, math.MaxUint32)))
-}
-
-// IsEmptyPop reports whether m is an LPOP on a missing list. Such a command is not
-// replicated.
-func (db *DB) IsEmptyPop(at sim.Time, m *wire.Message) bool {
-	if m.Command != wire.LPOP || !db.IsList(m.Key) {
-		return false
-	}
-	found, _ := db.LookupKey(at, m.Slot, m.Key)
-	return !found
-}
-
-// pop removes an element of average size from the list, and deletes the list if it becomes
-// empty.
-func (db *DB) pop(key wire.Key) Change {
-	elements, bytes := db.Elements[key], db.Values[key]
-	if elements <= 1 {
-		if db.Expires != nil {
-			db.Expires.At[key] = 0
+	count := c.Count(m.Arg)
+	switch {
+	case c.Moves():
+		if len(keys) > 1 && db.resizedBy(c, keys[1].Key) {
+			db.add(at, keys[1], 1, db.remove(first.Key, 1))
 		}
-		return db.Delete(key)
+	case c.Removes():
+		if i := slices.IndexFunc(keys, func(k wire.KeyRef) bool { return db.exists(at, k) }); i >= 0 {
+			db.remove(keys[i].Key, count)
+		}
+	case !c.Creates() && !db.exists(at, first):
+	case c.Complexity() == wire.Trimming:
+		if c.Adds() {
+			db.add(at, first, 1, m.Size)
+		}
+		db.remove(first.Key, db.Elements[first.Key]-min(count, db.Elements[first.Key]))
+	case c.Adds():
+		db.add(at, first, count, m.Size)
+	case !db.exists(at, first): // For example, ZINCRBY creates the first member.
+		db.add(at, first, 1, m.Size)
 	}
-	db.resize(key, elements-1, bytes-bytes/elements)
-	return Unchanged
+}
+
+// add adds n elements with the given total size, starting a new collection if k is missing
+// or expired.
+func (db *DB) add(at sim.Time, k wire.KeyRef, n uint32, bytes int64) {
+	if !db.exists(at, k) {
+		db.resize(k.Key, 0, 0)
+	}
+	db.resize(k.Key, uint32(min(int64(db.Elements[k.Key])+int64(n), math.MaxUint32)),
+		uint32(min(int64(db.Values[k.Key])+bytes, math.MaxUint32)))
+}
+
+// remove removes up to n elements and returns their total size.
+func (db *DB) remove(key wire.Key, n uint32) (bytes int64) {
+	elements := db.Elements[key]
+	if n = min(n, elements); n == 0 {
+		return 0
+	}
+	removed := uint32(uint64(db.Values[key]) * uint64(n) / uint64(elements))
+	db.resize(key, elements-n, db.Values[key]-removed)
+	return int64(removed)
+}
+
+// isEmptiedBy reports whether command has left no elements at key, so that Redis deletes
+// the key. Only streams can exist without elements.
+func (db *DB) isEmptiedBy(command wire.Command, key wire.Key) bool {
+	return command.Shrinks() && db.resizedBy(command, key) && db.Elements[key] == 0 && db.typeOf(key) != Stream
 }
 
 // resize sets the length and total size of the list at key.
@@ -108,7 +157,7 @@ func (db *DB) resize(key wire.Key, elements, bytes uint32) {
 func (k *Keys) countLists() *listTotals {
 	l := &listTotals{initial: ListSizes{}}
 	for key, elements := range k.Elements {
-		if k.IsList(wire.Key(key)) {
+		if k.Resizes(wire.Key(key)) {
 			l.elements += int64(elements)
 			l.longest = max(l.longest, elements)
 		}
@@ -124,7 +173,7 @@ func (k *Keys) ListStats() (elements int64, longest uint32) { return k.lists.ele
 // there are no lists.
 func (k *Keys) LongestList() (longest wire.Key, elements uint32) {
 	for key, e := range k.Elements {
-		if e > elements && k.IsList(wire.Key(key)) {
+		if e > elements && k.Resizes(wire.Key(key)) {
 			longest, elements = wire.Key(key), e
 		}
 	}

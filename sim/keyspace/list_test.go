@@ -34,13 +34,13 @@ func TestLists(t *testing.T) {
 		commands := []wire.Command{wire.LPUSH, wire.LPUSH, wire.LPOP, wire.LPOP, wire.HGETALL, wire.DEL}
 		for i, c := range rapid.SliceOf(rapid.SampledFrom(commands)).Draw(t, "commands") {
 			at := sim.Time(i)
-			if nothing := db.IsEmptyPop(at, &wire.Message{Command: c}); nothing != (c == wire.LPOP && length == 0) {
-				t.Fatalf("%v on %d elements: PopsNothing = %v", c, length, nothing)
+			if nothing := db.IsEmptyPop(at, c, []wire.KeyRef{{}}); nothing != (c == wire.LPOP && length == 0) {
+				t.Fatalf("%v on %d elements: IsEmptyPop = %v", c, length, nothing)
 			} else if nothing || !c.Writes() {
 				continue
 			}
+			db.Resize(at, &wire.Message{Command: c, Size: element}, []wire.KeyRef{{}})
 			if c == wire.LPUSH {
-				db.Push(at, 0, 0, element)
 				length++
 			} else if length--; c == wire.DEL {
 				length = 0

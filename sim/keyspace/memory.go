@@ -213,7 +213,7 @@ func (db *DB) account(u *usedMemory, key wire.Key) (added bool) {
 		bytes := db.SizeOf(key)
 		u.bytes += bytes
 		db.countInSlot(u, key, 1)
-		if db.IsList(key) {
+		if db.Resizes(key) {
 			if u.lists == nil {
 				u.lists = map[wire.Key]int64{}
 			}

@@ -71,6 +71,11 @@ var listpackEncodings = [numTypes]listpackEncoding{Hash: {512, 8}, List: {0, 3},
 // total element size.
 func (h *Overhead) collectionBytes(kind Type, elements, bytes int64) int64 {
 	const maxValue = 64
+	if kind == Stream {
+		// An entry has an ID and flags, and its listpack is rounded up to a size class. In
+		// Redis 7.0.15, entries of 16, 64, 250 and 1,000 bytes took 36, 85, 295 and 1,096.
+		return bytes + bytes/10 + 18*elements
+	}
 	o := &listpackEncodings[kind]
 	if elements <= o.maxEntries && bytes <= maxValue*elements {
 		return bytes + elements*o.entryOverhead

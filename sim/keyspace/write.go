@@ -59,9 +59,12 @@ func (db *DB) Write(at sim.Time, command wire.Command, slot slots.Slot, key wire
 	switch {
 	case command.Deletes():
 		return db.Delete(key)
-	case command == wire.LPOP && db.IsList(key):
-		return db.pop(key)
-	case command.DenyOOM() || !db.IsMissing(slot, key):
+	case db.isEmptiedBy(command, key):
+		if db.Expires != nil {
+			db.Expires.At[key] = 0
+		}
+		return db.Delete(key)
+	case command.Creates() || !db.IsMissing(slot, key):
 		db.track(at, key)
 		if db.Index.Sparse() {
 			db.Index.gone.Put(key, false)
@@ -75,7 +78,7 @@ func (db *DB) Write(at sim.Time, command wire.Command, slot slots.Slot, key wire
 // (dbDelete).
 func (db *DB) Delete(key wire.Key) Change {
 	db.untrack(key)
-	if db.IsList(key) {
+	if db.Resizes(key) {
 		db.resize(key, 0, 0)
 	}
 	if db.Index == nil {
@@ -86,7 +89,7 @@ func (db *DB) Delete(key wire.Key) Change {
 }
 
 // Rename moves a value and its TTL between keys (renameGenericCommand), and returns the
-// change to each key. The destination keeps its own value size unless both keys are lists.
+// change to each key. The destination keeps its own value size unless both keys can resize.
 func (db *DB) Rename(at sim.Time, from, to wire.KeyRef) (old, renamed Change) {
 	if db.Index == nil || from.Key == to.Key || db.IsMissing(from.Slot, from.Key) {
 		return Unchanged, Unchanged
@@ -97,7 +100,7 @@ func (db *DB) Rename(at sim.Time, from, to wire.KeyRef) (old, renamed Change) {
 		}
 		x.At[to.Key], x.At[from.Key] = x.At[from.Key], 0
 	}
-	if db.IsList(from.Key) && db.IsList(to.Key) {
+	if db.Resizes(from.Key) && db.Resizes(to.Key) {
 		db.resize(to.Key, db.Elements[from.Key], db.Values[from.Key])
 	}
 	old = db.Delete(from.Key)
@@ -125,6 +128,19 @@ func (db *DB) RemoveMigrated(key wire.Key, primary bool) Change {
 // CountKeysInSlot returns the number of keys that the node holds in slot (CLUSTER COUNTKEYSINSLOT).
 // It requires an [Index].
 func (db *DB) CountKeysInSlot(slot slots.Slot) int { return db.keys.count(db.Index, slot) }
+
+// CountOwned returns the number of keys that the node holds in the slots that view assigns
+// to owner.
+func (db *DB) CountOwned(view *slots.Table, owner slots.Owner) (n int) {
+	for slot := range slots.In(slots.Ranges(view, owner)...) {
+		if db.Index != nil {
+			n += db.CountKeysInSlot(slot)
+		} else if db.SlotKeys != nil {
+			n += db.SlotKeys[slot]
+		}
+	}
+	return n
+}
 
 // HasKeysIn reports whether the node holds any key in slot.
 func (db *DB) HasKeysIn(slot slots.Slot) bool { return db.CountKeysInSlot(slot) > 0 }

@@ -98,8 +98,12 @@ func (n *Node) commandCost(m *wire.Message) time.Duration {
 		mean = n.bus.topologyQueryCost(m, n.router.view)
 	case m.Command == wire.SYNCSLOTS:
 		return costs.Commands[wire.PING].Base + m.ExecTime
-	default:
+	case m.Command.Complexity() == wire.Constant:
 		mean = n.db.baseCost(m)
+	case m.Command.HasKeys():
+		mean = n.db.variableCost(m)
+	default:
+		mean = n.db.keyspaceCost(m, n.router.view, n.router.shard)
 	}
 	if n.env.threading.mode != singleThreaded {
 		mean = max(0, mean-n.io.savings(m, &n.conns))

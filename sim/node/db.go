@@ -68,11 +68,7 @@ func (db *database) erase(now sim.Time) {
 }
 
 // baseCost returns the mean cost of command m, excluding work on collection elements.
-// If m reads a whole list, baseCost stores the list's current size in m.Size.
 func (db *database) baseCost(m *wire.Message) time.Duration {
-	if m.Command.ReadsAll() && db.keys.IsList(m.Key) {
-		m.Size = int64(db.keys.Values[m.Key])
-	}
 	c := &db.proc.env.Costs.Commands[m.Command]
 	mean := c.Of(m)
 	if mean > c.Base && m.Keys == 1 && m.Command.HasKeys() && !m.Command.Writes() && db.keys.IsMissing(m.Slot, m.Key) {
@@ -84,6 +80,9 @@ func (db *database) baseCost(m *wire.Message) time.Duration {
 // elementCost returns the cost of the collection elements that m reads, frees or migrates.
 func (db *database) elementCost(m *wire.Message) time.Duration {
 	env, keys := db.proc.env, &db.keys
+	if keys.Elements == nil {
+		return 0
+	}
 	var sum time.Duration
 	switch m.Command {
 	case wire.HGETALL:
@@ -121,7 +120,7 @@ func (db *database) elementCost(m *wire.Message) time.Duration {
 // avoid copy-on-write.
 func (db *database) accessKeys(at sim.Time, m *wire.Message, hasChild bool) sim.Time {
 	keyed := m.Command.HasKeys()
-	if !keyed && m.Keys != 1 {
+	if !keyed && (m.Keys != 1 || !m.Command.Publishes()) {
 		return at
 	}
 	keys := db.proc.keysOf(m)
@@ -190,7 +189,10 @@ func (db *database) lookupKeyRead(at sim.Time, k wire.KeyRef, observe bool) bool
 // should charge for feeding the replicas, which is not the case for RESTORE or for a
 // pop from an empty list.
 func (db *database) write(at sim.Time, m *wire.Message) bool {
-	if db.keys.IsEmptyPop(at, m) {
+	if script := db.proc.env.scriptOf(m); script != nil && len(script.Calls) > 0 {
+		return db.writeScript(at, m, script)
+	}
+	if db.isEmptyPop(at, m) {
 		m.Flags |= wire.FlagNil
 		db.proc.usage.RecordMiss(at)
 		return false
@@ -202,16 +204,25 @@ func (db *database) write(at sim.Time, m *wire.Message) bool {
 	bytes, work := db.replicationCost(m)
 	db.repl.Feed(bytes, work)
 	db.dirty += int64(m.Keys)
-	if m.Command == wire.LPUSH {
-		db.keys.Push(at, m.Slot, m.Key, uint32(m.Size))
-	}
-	isLock := db.setExpire(at, m)
 	m.Offset = db.repl.Offset
-	if !isLock {
-		db.writeKeys(at, m)
-	}
+	db.applyWrite(at, m)
 	db.atomic.BufferWrite(m.Slot, bytes, work)
 	return true
+}
+
+// isEmptyPop reports whether m takes elements from collections that are all missing.
+func (db *database) isEmptyPop(at sim.Time, m *wire.Message) bool {
+	return m.Command.Shrinks() && db.keys.IsEmptyPop(at, m.Command, db.proc.keysOf(m))
+}
+
+// applyWrite makes the changes of write m, which is already in the replication stream.
+func (db *database) applyWrite(at sim.Time, m *wire.Message) {
+	if db.keys.Elements != nil {
+		db.keys.Resize(at, m, db.proc.keysOf(m))
+	}
+	if isLock := db.setExpire(at, m); !isLock {
+		db.writeKeys(at, m)
+	}
 }
 
 // replicationCost returns the size of write m in the replication stream, and the time
@@ -219,7 +230,7 @@ func (db *database) write(at sim.Time, m *wire.Message) bool {
 // modeled as an MSET, instead of the script itself.
 func (db *database) replicationCost(m *wire.Message) (bytes int64, work time.Duration) {
 	env := db.proc.env
-	if m.Command != wire.EVAL || env.Rules.ReplicatesScripts {
+	if !m.Command.IsLua() || env.Rules.ReplicatesScripts {
 		return m.RequestBytes(), m.ExecTime
 	}
 	effects := wire.Message{Command: wire.MSET, Keys: m.Keys, Size: m.Size, KeyLenDelta: m.KeyLenDelta}
@@ -253,9 +264,9 @@ func (db *database) rename(at sim.Time, from, to wire.KeyRef) {
 }
 
 // propagateChange records in the replication stream that key was added or removed and,
-// if it is a list, its new size.
+// if it can resize, its new size.
 func (db *database) propagateChange(key wire.Key, change keyspace.Change) {
-	if db.keys.IsList(key) {
+	if db.keys.Resizes(key) {
 		elements, bytes := db.keys.Elements[key], db.keys.Values[key]
 		db.keys.SetListSize(key, keyspace.ListSize{Elements: elements, Bytes: bytes})
 		db.repl.RecordEffect(replication.Effect{Kind: replication.ListResized, Key: key, Size: [2]uint32{elements, bytes}})

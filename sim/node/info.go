@@ -33,9 +33,9 @@ func (n *Node) Info(now sim.Time, command string) string {
 	case "bigkeys":
 		return keys.BigKeys(view, self)
 	case "info commandstats":
-		return n.stats.formatCommandStats()
+		return n.stats.formatCommandStats(n.env.Costs.CommandName)
 	case "slowlog get":
-		return n.stats.formatSlowlog(keys.Name)
+		return n.stats.formatSlowlog(n.env.Costs.CommandName, keys.Name)
 	case "info replication":
 		return n.repl.state.Info(now)
 	}

@@ -90,7 +90,7 @@ func (r *router) check(m *wire.Message) wire.Status {
 		return wire.DownReadonly
 	case status != wire.OK && status != wire.ReadOnly: // MOVED, ASK or TRYAGAIN
 		return status
-	case r.has(tooFewReplicas) && writes && !(r.proc.env.Rules.ScriptsIgnoreMinReplicas && m.Command == wire.EVAL):
+	case r.has(tooFewReplicas) && writes && !(r.proc.env.Rules.ScriptsIgnoreMinReplicas && m.Command.IsLua()):
 		return wire.NoReplicas
 	case status == wire.ReadOnly:
 		return status
@@ -143,7 +143,7 @@ func (r *router) getNodeByQuery(m *wire.Message) wire.Status {
 	switch {
 	case standalone && m.Command.Writes():
 		return wire.ReadOnly
-	case readonly && m.Command == wire.EVAL:
+	case readonly && m.Command.IsLua() && m.Command.Writes():
 		return wire.ReadOnly // The script starts, and fails at its first write.
 	case !readonly && m.Command != wire.SPUBLISH || m.Command.Writes():
 		return wire.Moved

@@ -36,7 +36,7 @@ func (s *busyScript) interruptAfter(now sim.Time) sim.Time {
 // scriptOvertime returns the time by which m exceeds busy-reply-threshold, or 0 if m
 // is not a script.
 func (c *Config) scriptOvertime(m *wire.Message) time.Duration {
-	if m.Command != wire.EVAL || c.BusyReplyThreshold == 0 {
+	if !m.Command.IsLua() || c.BusyReplyThreshold == 0 {
 		return 0
 	}
 	return max(0, m.ExecTime-c.BusyReplyThreshold)

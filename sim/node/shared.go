@@ -35,6 +35,7 @@ type Shared struct {
 	Lists    KeyLister      // needed if there are multi-key commands
 	Orders   OrderSource    // needed if there are slot migrations
 	Keys     *keyspace.Keys // all keys that clients use
+	Scripts  []wire.Script  // see [wire.Op.Count]
 
 	Processes   int           // number of client processes
 	WaitTimeout time.Duration // timeout of the WAIT that follows a write; 0 means no timeout

@@ -92,13 +92,13 @@ func (s *commandStats) logIfSlow(at sim.Time, m *wire.Message) {
 }
 
 // formatCommandStats returns the output of INFO commandstats.
-func (s *commandStats) formatCommandStats() string {
+func (s *commandStats) formatCommandStats(nameOf func(wire.Command) string) string {
 	var b strings.Builder
 	b.WriteString("# Commandstats\r\n")
 	for c, calls := range s.calls {
 		command := wire.Command(c)
 		if rejected := s.rejected[c]; calls+rejected > 0 {
-			name := strings.ToLower(strings.ReplaceAll(command.String(), " ", "|"))
+			name := strings.ToLower(strings.ReplaceAll(nameOf(command), " ", "|"))
 			usec := float64(s.work[c]) / 1e3
 			fmt.Fprintf(&b, "cmdstat_%s:calls=%d,usec=%.0f,usec_per_call=%.2f,rejected_calls=%d,failed_calls=0\r\n",
 				name, calls, usec, usec/max(1, float64(calls)), rejected)
@@ -108,7 +108,7 @@ func (s *commandStats) formatCommandStats() string {
 }
 
 // formatSlowlog returns the output of SLOWLOG GET as redis-cli prints it.
-func (s *commandStats) formatSlowlog(keyName func(wire.Key) string) string {
+func (s *commandStats) formatSlowlog(nameOf func(wire.Command) string, keyName func(wire.Key) string) string {
 	if len(s.slowlog) == 0 {
 		return "(empty array)\n"
 	}
@@ -117,7 +117,7 @@ func (s *commandStats) formatSlowlog(keyName func(wire.Key) string) string {
 		c := s.slowlog[len(s.slowlog)-1-i]
 		fmt.Fprintf(&b, "%d) 1) (integer) %d\n   2) (integer) %d\n   3) (integer) %d\n", i+1, c.id,
 			int64(c.at/sim.Time(time.Second)), c.m.ExecTime.Microseconds())
-		fmt.Fprintf(&b, "   4) 1) %q\n      2) %q\n", strings.ToLower(c.m.Command.String()), keyName(c.m.Key))
+		fmt.Fprintf(&b, "   4) 1) %q\n      2) %q\n", strings.ToLower(nameOf(c.m.Command)), keyName(c.m.Key))
 		fmt.Fprintf(&b, "   5) \"10.255.%d.%d:%d\"\n   6) \"\"\n", c.m.Process/250, c.m.Process%250+1,
 			32_768+c.m.Conn%28_000)
 	}

@@ -1,7 +1,10 @@
 package wire
 
 import (
+	"cmp"
+	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -9,8 +12,8 @@ import (
 // A Command is one of the Redis commands that the simulator models.
 type Command uint8
 
-// The commands. Their order matters: application commands come first, and the topology
-// queries are consecutive.
+// The commands that the simulator refers to by name; [ParseCommand] finds the others. The
+// topology queries must be consecutive.
 const (
 	GET Command = iota
 	SET
@@ -23,17 +26,17 @@ const (
 	EVAL // a script that reads and writes each of its keys
 	HGET
 	HSET
-	HGETALL // also models other reads of a whole collection, such as SMEMBERS
-	UNLINK  // like DEL, but frees collections in a background thread
+	HGETALL
+	UNLINK // like DEL, but frees collections in a background thread
 	EXPIRE
 	SETEX // also models SET with EX
-	LPOP  // also models other removals from a list
-	HDEL  // also models removals from other collections
+	LPOP
+	HDEL
 	RENAME
 	PING
 	PUBLISH  // delivered to subscribers on every node
 	SPUBLISH // delivered only within the shard that owns the channel's slot
-	SMOVE    // also models other commands that move elements between keys
+	SMOVE
 	ZINCRBY
 
 	// Commands that client libraries send to discover the topology and to open
@@ -59,135 +62,102 @@ const (
 	SYNCSLOTS         // CLUSTER SYNCSLOTS: sent between the nodes of an atomic migration
 	MIGRATE           // sends keys to another node and blocks until it has stored them
 	RESTORE           // RESTORE-ASKING: stores one key sent by MIGRATE
-	NumCommands       // the number of commands
+
+	EXEC // a whole transaction, from MULTI to EXEC
+
+	numNamed
 )
+
+// MaxCustom is the number of custom reads, and of custom writes, that a run can declare.
+const MaxCustom = 8
+
+const firstCustom = numNamed + Command(len(otherCommands))
+
+// NumCommands is the number of commands, including the custom ones.
+const NumCommands = firstCustom + 2*MaxCustom
+
+// Custom returns the ith custom command of the given kind, for i below [MaxCustom]. Custom
+// commands stand for those that the table lacks, such as the commands of modules. Each has
+// one key and one value, and gets its name and cost from the scenario.
+func Custom(kind OpKind, i int) Command { return firstCustom + Command(int(kind)*MaxCustom+i) }
 
 // A flag is a property of a command. Flags that also appear in COMMAND INFO have the same
 // names as there.
-type flag uint16
+type flag uint32
 
 const (
-	readonly   flag = 1 << iota
-	write           // may modify data
-	denyoom         // may increase memory use
-	admin           // sent only by administrative tools and nodes
-	pubsub          // publishes a message
-	keyed           // takes keys, or a sharded channel
-	multiKey        // accepts several keys, which must all be in one slot
-	slotRouted      // has no keys, but clients still route it by slot
-	readsAll        // reads every element of a collection
-	setsTTL         // can set a TTL
-	deletes         // deletes its keys
-	overwrites      // replaces its keys regardless of their previous values
-	resizes         // changes the length of a collection
+	readonly    flag = 1 << iota
+	write            // may modify data
+	denyoom          // may increase memory use
+	admin            // sent only by administrative tools and nodes
+	pubsub           // publishes a message
+	keyed            // takes keys, or a sharded channel
+	multiKey         // accepts several keys, which must all be in one slot
+	slotRouted       // has no keys, but clients still route it by slot
+	setsTTL          // can set a TTL
+	deletes          // deletes its keys
+	overwrites       // replaces its keys regardless of their previous values
+	needsKey         // does nothing if its key is missing, although it may increase memory use
+	adds             // adds elements to a collection
+	removes          // removes elements from a collection
+	moves            // moves an element between collections
+	blocks           // can wait for an element to arrive
+	interpreted      // runs Lua code
 )
 
-// What most commands that read or write a key are.
+// Common combinations of flags.
 const (
-	// Common combinations of flags.
-	reads  = keyed | readonly
-	writes = keyed | write | denyoom
+	reads   = keyed | readonly
+	updates = keyed | write
+	writes  = keyed | write | denyoom
+	lua     = interpreted | multiKey | setsTTL
 )
 
-// A commandInfo describes one command.
+// A Complexity describes how the work of a command grows. Below, N is the number of
+// elements in a collection and M is the command's count.
+type Complexity uint8
+
+// The complexity classes. For a sorted set, PerElement and Ranged also have a log N term.
+const (
+	Constant    Complexity = iota // O(1)
+	Logarithmic                   // O(log N)
+	PerElement                    // O(M), with a default count of 1
+	Ranged                        // O(min(M, N)), with a default count of 10
+	Trimming                      // O(N - M): the count is the length to keep
+	Linear                        // O(N), summed over all keys
+	PerKey                        // linear in the number of keys on the node
+	Scripted                      // the sum of the commands in a [Script]
+)
+
+var complexityNames = [...]string{Constant: "O(1)", Logarithmic: "O(log N)", PerElement: "O(count)", Ranged: "O(count)",
+	Trimming: "O(elements trimmed)", Linear: "O(N)", PerKey: "O(keys on the node)", Scripted: "the sum of its script"}
+
+// String describes c for users.
+func (c Complexity) String() string { return complexityNames[c] }
+
+// A commandInfo is one row of the command table.
 type commandInfo struct {
-	name      string
-	flags     flag
-	valueType string // the value type it works on: a TYPE name, "any", or "" if not applicable
-	sizes     sizes
-	cost      Cost
+	name       string
+	flags      flag
+	valueType  string
+	complexity Complexity
+	syntax     Syntax
+	sizes      sizes
+	cost       Cost
 }
 
-// sizes describes a command's size on the wire, excluding its name and keys.
-type sizes struct {
-	requestValues int64 // values per key in the request: 0 or 1
-	replyValues   int64 // values per key in the reply: 0 or 1
-	replyBytes    int64 // bytes in the reply, excluding values
-	extraBytes    int64 // bytes of other arguments, such as a 10-byte field name, a TTL or a script digest
-}
-
-// Common size profiles.
-var (
-	getsValue  = sizes{replyValues: 1}
-	setsValue  = sizes{requestValues: 1, replyBytes: statusBytes}
-	getsStatus = sizes{replyBytes: statusBytes}
-
-	getsField           = sizes{replyValues: 1, extraBytes: 17}
-	setsField           = sizes{requestValues: 1, replyBytes: statusBytes, extraBytes: 17}
-	takesMember         = sizes{replyBytes: statusBytes, extraBytes: 17}
-	takesMemberAndScore = sizes{replyBytes: statusBytes, extraBytes: 34}
-	takesTTL            = sizes{replyBytes: statusBytes, extraBytes: 11}
-	setsValueAndTTL     = sizes{requestValues: 1, replyBytes: statusBytes, extraBytes: 19}
-	runsScript          = sizes{requestValues: 1, replyBytes: statusBytes, extraBytes: 54}
-)
-
-// commands describes every Command. To add a command, add a constant and a row here, and
-// list it in Families so that it is recognized in recorded traffic.
-//
-// Costs are for Redis 7.0.15 on one 2.6 GHz core, and are fitted to these measurements:
-//
-//   - Data commands: server CPU time per command under redis-benchmark
-//     (sim/cost/testdata/redis-7.0.15/bench_single.csv). MGET and MSET were measured
-//     only with ten keys; their cost beyond a GET or SET is split among the other nine.
-//   - MIGRATE and RESTORE: slot migrations by redis-cli
-//     (sim/cluster/testdata/redis-7.0.15/migration_speed.csv).
-//   - PUBLISH: clusters of 1 to 16 nodes (sim/cost/testdata/publish.csv).
-//   - CLUSTER SLOTS, SHARDS and NODES: 1 to 200 primaries with up to 16,384 slot ranges
-//     (sim/cost/testdata/topology.csv).
-//
-// The remaining costs are estimates based on similar commands:
-//
-//   - DECR is based on INCR, and DEL and PING on GET.
-//   - LPOP, HDEL, RENAME and SMOVE are based on LPUSH, HSET and MSET, without the values.
-//   - HGET, HSET, EXPIRE and SETEX are based on their time per call relative to GET and SET.
-//   - ZINCRBY is based on its time per call relative to INCR, for a set of 1,000 members.
-//   - EVAL costs an MSET and an MGET of its keys, plus 4 µs for the interpreter.
-var commands = [NumCommands]commandInfo{
-	GET:      {"GET", reads, "string", getsValue, Cost{Base: 540, Byte: 240}},
-	SET:      {"SET", writes | overwrites, "string", setsValue, Cost{Base: 740, Byte: 470}},
-	INCR:     {"INCR", writes, "string", getsStatus, Cost{Base: 540}},
-	DECR:     {"DECR", writes, "string", getsStatus, Cost{Base: 540}},
-	DEL:      {"DEL", keyed | write | multiKey | deletes, "any", getsStatus, Cost{Base: 540, Key: 200}},
-	LPUSH:    {"LPUSH", writes | resizes, "list", setsValue, Cost{Base: 560, Byte: 810}},
-	MGET:     {"MGET", reads | multiKey, "string", getsValue, Cost{Base: 540, Key: 255, Byte: 630}},
-	MSET:     {"MSET", writes | multiKey | overwrites, "string", setsValue, Cost{Base: 740, Key: 420, Byte: 790}},
-	EVAL:     {"EVAL", writes | multiKey | setsTTL, "", runsScript, Cost{Base: 4740, Key: 675, Byte: 790}},
-	HGET:     {"HGET", reads, "hash", getsField, Cost{Base: 650, Byte: 240}},
-	HSET:     {"HSET", writes, "hash", setsField, Cost{Base: 740, Byte: 470}},
-	HGETALL:  {"HGETALL", reads | readsAll, "any", getsValue, Cost{Base: 650, Byte: 60}},
-	UNLINK:   {"UNLINK", keyed | write | multiKey | deletes, "any", getsStatus, Cost{Base: 540, Key: 200}},
-	EXPIRE:   {"EXPIRE", keyed | write | setsTTL, "any", takesTTL, Cost{Base: 1200}},
-	SETEX:    {"SETEX", writes | setsTTL | overwrites, "string", setsValueAndTTL, Cost{Base: 1150, Byte: 470}},
-	LPOP:     {"LPOP", keyed | write | resizes, "list", getsValue, Cost{Base: 560, Byte: 240}},
-	HDEL:     {"HDEL", keyed | write | resizes, "hash", takesMember, Cost{Base: 740}},
-	RENAME:   {"RENAME", keyed | write | multiKey, "any", getsStatus, Cost{Base: 740, Key: 420}},
-	SMOVE:    {"SMOVE", keyed | write | multiKey | resizes, "set", takesMember, Cost{Base: 740, Key: 420}},
-	ZINCRBY:  {"ZINCRBY", writes, "zset", takesMemberAndScore, Cost{Base: 1850}},
-	PING:     {"PING", readonly, "", getsStatus, Cost{Base: 350}},
-	PUBLISH:  {"PUBLISH", pubsub | slotRouted, "", setsValue, Cost{Base: 800}},
-	SPUBLISH: {"SPUBLISH", pubsub | keyed, "", setsValue, Cost{Base: 800}},
-
-	ClusterSlots:  {"CLUSTER SLOTS", readonly, "", sizes{}, Cost{Base: 8000, Byte: 2000, Scan: 16000}},
-	ClusterShards: {"CLUSTER SHARDS", readonly, "", sizes{}, Cost{Base: 8000, Byte: 5000, Scan: 16000}},
-	ClusterNodes:  {"CLUSTER NODES", readonly | admin, "", sizes{}, Cost{Base: 3000, Byte: 4800, Scan: 22000}},
-	ClusterInfo:   {"CLUSTER INFO", readonly, "", sizes{}, Cost{Base: 29925}}, // 30 µs including the reply
-	InfoReplica:   {"INFO", readonly, "", sizes{}, Cost{Base: 10000}},
-	HELLO:         {"HELLO", readonly, "", sizes{replyBytes: 20 * statusBytes}, Cost{Base: 1500}},
-
-	INVALIDATE:        {"invalidate", admin, "", sizes{replyBytes: InvalidationBytes}, Cost{}},
-	ADDSLOTS:          {"CLUSTER ADDSLOTS", admin, "", getsStatus, Cost{}},
-	DELSLOTS:          {"CLUSTER DELSLOTS", admin, "", getsStatus, Cost{}},
-	BUMPEPOCH:         {"CLUSTER BUMPEPOCH", admin, "", getsStatus, Cost{}},
-	SETSLOT:           {"CLUSTER SETSLOT", admin, "", getsStatus, Cost{Base: 5000}},
-	GETKEYSINSLOT:     {"CLUSTER GETKEYSINSLOT", admin, "", sizes{replyBytes: KeyBytes}, Cost{Base: 1000, Key: 100}},
-	COUNTKEYSINSLOT:   {"CLUSTER COUNTKEYSINSLOT", admin, "", getsStatus, Cost{Base: 600}},
-	MIGRATESLOTS:      {"CLUSTER MIGRATESLOTS", admin, "", getsStatus, Cost{}},
-	MIGRATIONIMPORT:   {"CLUSTER MIGRATION", admin, "", getsStatus, Cost{}},
-	GETSLOTMIGRATIONS: {"CLUSTER GETSLOTMIGRATIONS", admin, "", sizes{replyBytes: 20 * statusBytes}, Cost{}},
-	SYNCSLOTS:         {"CLUSTER SYNCSLOTS", admin, "", setsValue, Cost{}},
-	MIGRATE:           {"MIGRATE", keyed | write | admin, "any", getsStatus, Cost{Base: 3000, Key: 1500, Byte: 200}},
-	RESTORE:           {"RESTORE-ASKING", writes | admin, "any", setsValue, Cost{Base: 1100, Byte: 3000}},
-}
+// commands is the whole table, indexed by Command.
+var commands = func() (all [NumCommands]commandInfo) {
+	copy(all[:], namedCommands[:])
+	copy(all[numNamed:], otherCommands[:])
+	for i := range MaxCustom {
+		all[Custom(ReadOp, i)] = commandInfo{"CUSTOM_READ" + strconv.Itoa(i), reads, "any", Constant,
+			Syntax{KeysFirst, ValueStored, CountNone, 1}, returns(0, valueHeaderBytes), Cost{}}
+		all[Custom(WriteOp, i)] = commandInfo{"CUSTOM_WRITE" + strconv.Itoa(i), writes, "any", Constant,
+			Syntax{KeysFirst, ValueRest, CountNone, 1}, sends(0), Cost{}}
+	}
+	return all
+}()
 
 // A Cost is the CPU time needed to parse and execute a command.
 type Cost struct {
@@ -195,9 +165,13 @@ type Cost struct {
 	Key  time.Duration // for each additional key
 	Byte int64         // picoseconds per byte of the values or of a topology reply
 	Scan time.Duration // for each pass over all slots in CLUSTER SLOTS, SHARDS and NODES
+
+	// Element is the cost of each element that the command visits, and Level is the cost of
+	// each level by which a skip list is deeper than one of 1,000 members. See [Complexity].
+	Element, Level time.Duration
 }
 
-// Of returns the mean CPU time of request m.
+// Of returns the mean CPU time of request m, excluding work on collection elements.
 func (c *Cost) Of(m *Message) time.Duration {
 	d := c.Base
 	if m.Keys > 1 {
@@ -233,8 +207,19 @@ func (c Command) IsMultiKey() bool { return c.is(multiKey) }
 // out of memory (CMD_DENYOOM).
 func (c Command) DenyOOM() bool { return c.is(denyoom) }
 
-// ReadsAll reports whether c reads every element of a collection.
-func (c Command) ReadsAll() bool { return c.is(readsAll) }
+// Creates reports whether c creates its key if it is missing.
+func (c Command) Creates() bool { return c.is(denyoom|moves) && !c.is(needsKey) }
+
+// ReadsAll reports whether c returns every element of a collection.
+func (c Command) ReadsAll() bool { return c.Complexity() == Linear && c.ReturnsValues() }
+
+// ReturnsValues reports whether the reply contains stored values.
+func (c Command) ReturnsValues() bool {
+	return commands[c].sizes.replyValues > 0 && !commands[c].sizes.listing
+}
+
+// SendsValues reports whether the request contains values.
+func (c Command) SendsValues() bool { return commands[c].sizes.requestValues > 0 }
 
 // CarriesValues reports whether the request or the reply contains values.
 func (c Command) CarriesValues() bool {
@@ -251,8 +236,57 @@ func (c Command) Deletes() bool { return c.is(deletes) }
 // Overwrites reports whether c replaces its keys regardless of their previous values.
 func (c Command) Overwrites() bool { return c.is(overwrites) }
 
-// Resizes reports whether c changes the length of a collection.
-func (c Command) Resizes() bool { return c.is(resizes) }
+// Adds reports whether c can add elements to a collection.
+func (c Command) Adds() bool { return c.is(adds) }
+
+// Removes reports whether c removes a given number of elements from a collection. It is
+// false for commands that trim a collection to a given length; see [Trimming].
+func (c Command) Removes() bool { return c.is(removes) }
+
+// Moves reports whether c moves an element from its first key to its second.
+func (c Command) Moves() bool { return c.is(moves) }
+
+// Shrinks reports whether c removes, moves or trims elements, and adds none.
+func (c Command) Shrinks() bool {
+	return c.is(removes|moves) || c.Complexity() == Trimming && !c.Adds()
+}
+
+// Blocks reports whether c can wait for an element to arrive.
+func (c Command) Blocks() bool { return c.is(blocks) }
+
+// IsLua reports whether c runs a Lua script or function.
+func (c Command) IsLua() bool { return c.is(interpreted) }
+
+// IsCustom reports whether c is one of the [Custom] commands.
+func (c Command) IsCustom() bool { return c >= firstCustom }
+
+// Complexity returns how the work of c depends on its count and on the size of its keys.
+func (c Command) Complexity() Complexity { return commands[c].complexity }
+
+// Syntax returns the positions of the arguments of c.
+func (c Command) Syntax() Syntax { return commands[c].syntax }
+
+// ValueType returns the type of value that c works on: a name from the TYPE command,
+// "any", or "" if c does not work on a value.
+func (c Command) ValueType() string { return commands[c].valueType }
+
+// TakesCount reports whether a workload can choose the count of c; see [Op.Count].
+func (c Command) TakesCount() bool {
+	return c.Complexity() == PerElement || c.Complexity() == Ranged || c.Complexity() == Trimming && !c.Adds()
+}
+
+// Count returns count, or the default count of c if count is 0.
+func (c Command) Count(count uint32) uint32 {
+	switch {
+	case c.Complexity() == Ranged:
+		return cmp.Or(count, 10) // the default of the SCAN family
+	case c.Complexity() != Trimming:
+		return cmp.Or(count, 1)
+	case c.Adds():
+		return cmp.Or(count, All)
+	}
+	return cmp.Or(count, 1000)
+}
 
 // AppliesTo reports whether c works on values of the given type, named as by the TYPE
 // command. Redis rejects other types with WRONGTYPE.
@@ -281,18 +315,21 @@ func (c Command) IsTopologyQuery() bool { return c-ClusterSlots <= InfoReplica-C
 // IsAdmin reports whether c is sent only by administrative tools or by nodes.
 func (c Command) IsAdmin() bool { return c.is(admin) }
 
-// ParseCommand returns the command with the given name, ignoring case. For a member of
-// one of the [Families], it returns the command that models it.
+// commandsByName maps lowercase names and aliases to commands.
+var commandsByName = func() map[string]Command {
+	all := maps.Clone(aliases)
+	for c := range firstCustom {
+		all[strings.ToLower(c.String())] = c
+	}
+	return all
+}()
+
+// ParseCommand returns the command with the given name, ignoring case. It also accepts the
+// names of memcached commands. It does not find custom commands.
 func ParseCommand(name string) (Command, bool) {
-	for c, info := range commands {
-		if strings.EqualFold(info.name, name) {
-			return Command(c), true
-		}
-	}
-	for _, f := range Families {
-		if slices.Contains(strings.Fields(f.Names), strings.ToLower(name)) {
-			return f.As, true
-		}
-	}
-	return 0, false
+	c, ok := commandsByName[strings.ToLower(name)]
+	return c, ok
 }
+
+// Names returns all names that [ParseCommand] accepts, in lowercase and sorted.
+func Names() []string { return slices.Sorted(maps.Keys(commandsByName)) }

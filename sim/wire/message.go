@@ -4,8 +4,7 @@
 //
 // Command names, flags and error texts follow Redis, and message sizes follow the RESP
 // protocol. Nothing is actually encoded: a key is a number and a value is only a size.
-// Only a representative set of commands is modeled, and [Families] maps the others onto
-// those.
+// One table describes all commands; see [Command].
 package wire
 
 import (
@@ -92,7 +91,7 @@ type Message struct {
 	From   sim.ActorID // sender
 	Conn   uint32      // connection that carries the message; for a request, 0 is a private one
 	Handle uint32      // handle of the state that the message refers to (see Kind); 0 for none
-	Serial uint32      // generation of Handle, to detect that it has been reused
+	Arg    uint32      // the Op.Count of a command; for a timer or HELLO, the generation of Handle
 	CopyID uint32      // handle of the cached copy created by a read with FlagCached
 	Next   sim.Ref     // next message in the same Queue or pipeline
 

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"math"
 	"time"
 
 	"hotslot/sim/slots"
@@ -40,10 +41,32 @@ type Op struct {
 	Keys uint16
 	Slot slots.Slot
 	Key  Key
-	// ValueBytes is the size of each value read or written.
+	// ValueBytes is the size of the data read or written for each key.
 	ValueBytes uint32
+	// Count is the number of elements that the command reads, adds or removes, or 0 for its
+	// default. For a command that trims, including XADD, it is the length to keep. For a
+	// script or transaction, it is the number of its [Script], or 0 if there is none.
+	Count uint32
 	// TTL is the time to live that the command sets on its keys, or 0 for none.
 	TTL time.Duration
+}
+
+// All is the count that selects every element of a collection.
+const All = math.MaxUint32
+
+// A Script describes what a Lua script or a transaction does. The scripts of a run are
+// numbered from 1.
+type Script struct {
+	Calls []Call
+	// Time is the measured execution time. If it is 0, the time follows from Calls.
+	Time time.Duration
+}
+
+// A Call is one command of a [Script]. Count and ValueBytes are as in an [Op].
+type Call struct {
+	Command    Command
+	Count      uint32
+	ValueBytes uint32
 }
 
 // OpKind classifies an operation as a read or a write.

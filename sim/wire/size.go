@@ -31,6 +31,48 @@ const AddressBytes = 120
 // InvalidationBytes is the size of a RESP3 invalidation message for one tracked key.
 const InvalidationBytes = 25 + KeyBytes
 
+// sizes describes a command's size on the wire, excluding its name and keys.
+type sizes struct {
+	requestValues int64 // values per key in the request: 0 or 1
+	replyValues   int64 // values per key in the reply: 0 or 1
+	replyBytes    int64 // bytes in the reply, excluding values
+	extraBytes    int64 // bytes of other arguments, such as a 10-byte field name, a TTL or a script digest
+	elementBytes  int64 // bytes that accompany each element of the reply, such as its framing, score or ID
+	listing       bool  // the elements of the reply are not stored values
+}
+
+// status returns the sizes of a command that has no value and gets a short reply. Here and
+// below, extra is the size of its other arguments.
+func status(extra int64) sizes { return sizes{replyBytes: statusBytes, extraBytes: extra} }
+
+// sends returns the sizes of a command that sends values.
+func sends(extra int64) sizes {
+	return sizes{requestValues: 1, replyBytes: statusBytes, extraBytes: extra}
+}
+
+// returns returns the sizes of a command that receives values, each with the given overhead.
+func returns(extra, each int64) sizes {
+	return sizes{replyValues: 1, extraBytes: extra, elementBytes: each}
+}
+
+// lists returns the sizes of a command that receives items of a fixed size, such as key names.
+func lists(extra, each int64) sizes {
+	return sizes{replyValues: 1, extraBytes: extra, elementBytes: each, listing: true}
+}
+
+// SetReplyElements sets m.Size for a reply with n elements whose values take the given
+// number of bytes in all. It does nothing if the reply to the command has no elements.
+func (m *Message) SetReplyElements(n uint32, bytes int64) {
+	s := &commands[m.Command].sizes
+	if s.replyValues == 0 {
+		return
+	}
+	if s.listing {
+		bytes = 0
+	}
+	m.Size = max(0, bytes+int64(n)*s.elementBytes-valueHeaderBytes)
+}
+
 // Bytes returns the size of m on the wire.
 func (m *Message) Bytes() int64 {
 	switch m.Kind {
@@ -64,10 +106,23 @@ func (m *Message) ReplyBytes() int64 {
 func (m *Message) RequestBytes() int64 {
 	payload := commands[m.Command].sizes.requestValues * (m.Size + valueHeaderBytes)
 	bytes := commandBytes[m.Command] + int64(m.Keys)*(KeyBytes+int64(m.KeyLenDelta)+payload)
+	if m.Arg > 1 {
+		bytes += m.repeatedBytes()
+	}
 	if m.Flags&FlagAsking != 0 {
 		bytes += askingBytes
 	}
 	return bytes
+}
+
+// repeatedBytes returns the size of the arguments that name the elements after the first,
+// excluding their values.
+func (m *Message) repeatedBytes() int64 {
+	c := &commands[m.Command]
+	if c.syntax.Count < CountArguments || c.syntax.Count > CountAfterGroup {
+		return 0
+	}
+	return int64(m.Arg-1) * (c.sizes.extraBytes + c.sizes.requestValues*valueHeaderBytes)
 }
 
 // commandBytes holds the size of each command without its keys and values.

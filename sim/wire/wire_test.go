@@ -8,7 +8,7 @@ import (
 )
 
 func TestCommands(t *testing.T) {
-	for c := range NumCommands {
+	for c := range firstCustom {
 		for _, name := range []string{c.String(), strings.ToLower(c.String())} {
 			if got, ok := ParseCommand(name); !ok || got != c {
 				t.Errorf("%q is command %d, %v; want %d", name, got, ok, c)

@@ -10,30 +10,34 @@ import (
 	"hotslot/sim/wire"
 )
 
-// skippedCommands lists the commands that are not replayed, mostly because they have no
-// keys or only administer the server.
-const skippedCommands = `acl asking auth bgrewriteaof bgsave client cluster command commandlog config dbsize debug discard echo exec
-	failover flushall flushdb function hello hotkeys info keys lastsave latency lolwut memory migrate module monitor
-	move multi object pfdebug pfselftest ping psubscribe psync publish pubsub punsubscribe quit randomkey readonly
-	readwrite replconf replicaof reset restore-asking role save scan script select shutdown slaveof slowlog ssubscribe
-	subscribe sunsubscribe swapdb sync time unsubscribe unwatch wait waitaof watch xinfo`
+// isReplayed reports whether a recording can contain c. Commands without keys are skipped,
+// and so are MULTI and EXEC, whose commands are replayed one by one.
+func isReplayed(c wire.Command) bool { return c.Syntax().Keys != wire.KeysNone }
 
-// CommandNames returns the Redis command names that a recording may contain. The first result
-// lists, for each simulated command, the names that are replayed as that command. The
-// second lists the names that are skipped.
-func CommandNames() (replayed [wire.NumCommands][]string, skipped []string) {
-	for _, f := range wire.Families {
-		replayed[f.As] = append(replayed[f.As], strings.Fields(f.Names)...)
+// Skipped returns the lowercase names of the commands that are not replayed.
+func Skipped() []string {
+	names := strings.Fields(wire.ServerCommands)
+	for _, name := range wire.Names() {
+		if c, _ := wire.ParseCommand(name); !isReplayed(c) && !c.IsAdmin() && c.RoutedBySlot() {
+			names = append(names, name)
+		}
 	}
-	return replayed, strings.Fields(skippedCommands)
+	slices.Sort(names)
+	return names
 }
 
-// A command is a Redis command and the way it is simulated.
+// A command is a name in a recording and the way it is simulated.
 type command struct {
-	wire.Family
+	wire.Syntax
+	As      wire.Command
 	name    string // lowercase
 	skipped bool   // not replayed
 	count   int    // occurrences in the file
+}
+
+// newCommand returns the command with the given name that is simulated as c.
+func newCommand(name string, c wire.Command) *command {
+	return &command{Syntax: c.Syntax(), As: c, name: name}
 }
 
 // commands maps lowercase names to known commands.
@@ -41,12 +45,12 @@ type commands map[string]*command
 
 func newCommands() commands {
 	known := commands{}
-	for _, name := range strings.Fields(skippedCommands) {
+	for _, name := range Skipped() {
 		known[name] = &command{name: name, skipped: true}
 	}
-	for _, f := range wire.Families {
-		for _, name := range strings.Fields(f.Names) {
-			known[name] = &command{name: name, Family: f}
+	for _, name := range wire.Names() {
+		if c, _ := wire.ParseCommand(name); isReplayed(c) {
+			known[name] = newCommand(name, c)
 		}
 	}
 	return known
@@ -69,7 +73,7 @@ func (c commands) addSubstitutes(substitutes map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(substitutes)) {
 		added := &command{name: name, skipped: true}
 		if substitute := substitutes[name]; substitute != Skip {
-			added = &command{name: name, Family: known[strings.ToLower(substitute)].Family}
+			added = newCommand(name, known[strings.ToLower(substitute)].As)
 		}
 		c[strings.ToLower(name)] = added
 	}
@@ -104,6 +108,10 @@ func (c *command) findKeys(args [][]byte, keys [][]byte) (found [][]byte, end in
 		n = len(args)
 	case wire.KeysAllButFirst:
 		from, n = 1, len(args)-1
+	case wire.KeysAllButLast:
+		n = len(args) - 1
+	case wire.KeysNumkeysPairs:
+		from, n, step = 1, intArg(args, 0), 2
 	case wire.KeysPairs:
 		n, step = len(args)/2, 2
 	case wire.KeysNumkeysFirst:
@@ -157,7 +165,7 @@ func (c *command) valueBytes(args [][]byte, end int) (sum int) {
 			sum += len(arg)
 		}
 	case wire.ValuePairs:
-		for i := 1; i < len(args); i += 2 {
+		for i := 1 + end%2; i < end; i += 2 { // MSETEX has numkeys before its pairs.
 			sum += len(args[i])
 		}
 	}

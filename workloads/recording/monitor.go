@@ -62,6 +62,7 @@ func (p *monitor) parseArgs(e *entry) error {
 		return nil
 	}
 	e.command, e.as, e.value = c, c.As, unknownSize
+	e.count = commandCount(c.Syntax, args, args[end:])
 	if c.Value != wire.ValueStored {
 		e.value = uint32(c.valueBytes(args, end) / len(e.keys))
 	}

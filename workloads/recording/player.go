@@ -25,6 +25,7 @@ type Command struct {
 	Command    wire.Command
 	Keys       []int         // key numbers; valid until the next call to Next
 	ValueBytes uint32        // mean value size per key, in bytes
+	Count      uint32        // see wire.Op.Count
 	TTL        time.Duration // TTL that the command sets, or 0
 }
 
@@ -57,7 +58,7 @@ func (p *Player) Next() bool {
 		}
 		p.Keys = append(p.Keys, key)
 	}
-	p.ValueBytes, p.TTL = p.valueSize(e), e.ttl
+	p.ValueBytes, p.Count, p.TTL = p.valueSize(e), e.count, e.ttl
 	return true
 }
 

@@ -22,12 +22,16 @@ type entry struct {
 	as      wire.Command
 	keys    [][]byte
 	value   uint32        // mean value size in bytes, or unknownSize
+	count   uint32        // see wire.Op.Count
 	ttl     time.Duration // TTL that the command sets, or 0
 }
 
 // storedSize returns the size of each key's value after the command, or unknownSize.
 func (e *entry) storedSize() uint32 {
-	if e.command.Value == wire.ValueStored || e.command.storesValue() {
+	switch {
+	case e.value != unknownSize && e.command.storesValue() && e.as.TakesCount():
+		return e.value / max(1, e.count) // the size of one element
+	case e.command.Value == wire.ValueStored || e.command.storesValue():
 		return e.value
 	}
 	return unknownSize

@@ -88,8 +88,10 @@ func (r *Recording) InitialSize(key int) (bytes uint32, known bool) {
 // the first line. The substitutes map gives, for each unknown command, a similar command to
 // replay instead or [Skip]; its values must be valid according to [IsValidSubstitute]. Problems with
 // the file's contents are returned as [*Error] or [Errors].
-func Read(path string, format Format, substitutes map[string]string) (*Recording, error) {
-	return ReadFS(localFS{}, path, format, substitutes)
+//
+// The custom map holds the commands that the scenario declares, by lowercase name.
+func Read(path string, format Format, substitutes map[string]string, custom map[string]wire.Command) (*Recording, error) {
+	return ReadFS(localFS{}, path, format, substitutes, custom)
 }
 
 // localFS opens operating system paths, which unlike those of an [os.DirFS] may
@@ -110,7 +112,7 @@ func (r *Recording) ReadAll(limit int64) ([]byte, error) {
 
 // ReadFS is like [Read] but reads from fsys, whose files must implement
 // [io.ReaderAt].
-func ReadFS(fsys fs.FS, path string, format Format, substitutes map[string]string) (*Recording, error) {
+func ReadFS(fsys fs.FS, path string, format Format, substitutes map[string]string, custom map[string]wire.Command) (*Recording, error) {
 	info, err := fs.Stat(fsys, path)
 	if err != nil {
 		return nil, err
@@ -119,6 +121,9 @@ func ReadFS(fsys fs.FS, path string, format Format, substitutes map[string]strin
 		return nil, &Error{File: path, Msg: "not a regular file; a recording must be read again for each run"}
 	}
 	r := &Recording{Format: format, file: lineReader{fsys: fsys, path: path, info: info}, known: newCommands()}
+	for name, c := range custom {
+		r.known[name] = newCommand(name, c)
+	}
 	r.known.addSubstitutes(substitutes)
 	if err := r.readHeader(); err != nil {
 		return nil, err
@@ -201,7 +206,7 @@ func (r *Recording) scan() error {
 		r.Omitted--
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.known)) {
-		if c := r.known[name]; c.count > 0 && !strings.EqualFold(name, c.As.String()) {
+		if c := r.known[name]; c.count > 0 && !c.As.IsCustom() && !strings.EqualFold(name, c.As.String()) {
 			r.Substitutions = append(r.Substitutions, Substitution{name, c.As, c.count})
 		}
 	}

@@ -30,7 +30,7 @@ func writeFile(t testing.TB, text string) string {
 // command.
 func playAll(t testing.TB, path string) (*Recording, string) {
 	t.Helper()
-	r, err := Read(path, "", nil)
+	r, err := Read(path, "", nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -170,12 +170,12 @@ func TestErrors(t *testing.T) {
 		{"OK\n1.5 [0 127.0.0.1:1] \"mset\" \"a\"\n", `2: the command "mset" has too few arguments`},
 	} {
 		path := writeFile(t, tt.text)
-		_, err := Read(path, "", nil)
+		_, err := Read(path, "", nil, nil)
 		if err == nil || !strings.HasPrefix(err.Error(), path+":"+tt.want) {
 			t.Errorf("%q: got error %v, want %s", tt.text, err, tt.want)
 		}
 	}
-	if _, err := Read(t.TempDir(), "", nil); err == nil || !strings.Contains(err.Error(), "not a regular file") {
+	if _, err := Read(t.TempDir(), "", nil, nil); err == nil || !strings.Contains(err.Error(), "not a regular file") {
 		t.Errorf("reading a directory: got error %v", err)
 	}
 }
@@ -185,7 +185,7 @@ func TestUnknownCommands(t *testing.T) {
 	const text = "time,command,key,size\n1,get,a,\n2,JSON.GET,a,\n3,bf.add,a,\n4,json.get,b,\n" +
 		"soon,get,a,\n5,get,a\n6,get,a,\n"
 	path := writeFile(t, text)
-	_, err := Read(path, "", nil)
+	_, err := Read(path, "", nil, nil)
 	want := path + `:3: unknown commands: "json.get" (2x), "bf.add" (1x); write commands = { "json.get" = "skip", ` +
 		`"bf.add" = "skip" } in the workload, or replace "skip" with a similar command, such as "get"` + "\n" +
 		path + ":6: invalid time \"soon\"; write seconds, such as 12.25\n" + path + ":7: found 3 values for 4 columns"
@@ -193,7 +193,7 @@ func TestUnknownCommands(t *testing.T) {
 		t.Errorf("got\n%v\nwant\n%s", err, want)
 	}
 	path = writeFile(t, strings.Join(strings.SplitAfter(text, "\n")[:5], ""))
-	r, err := Read(path, "", map[string]string{"JSON.GET": "HGETALL", "bf.add": Skip})
+	r, err := Read(path, "", map[string]string{"JSON.GET": "HGETALL", "bf.add": Skip}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -261,7 +261,7 @@ func escaped(text []byte) string {
 // Modifying or removing the file after it was validated stops the replay with an error.
 func TestFileChanges(t *testing.T) {
 	path := writeFile(t, "time,command,key\n1,get,a\n")
-	r, err := Read(path, "", nil)
+	r, err := Read(path, "", nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -296,7 +296,7 @@ func TestMemoryGrowsWithKeys(t *testing.T) {
 	path := writeLongRecording(t, 200_000, 100)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	r, err := Read(path, "", nil)
+	r, err := Read(path, "", nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -352,7 +352,7 @@ func FuzzRead(f *testing.F) {
 		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		r, err := Read(path, "", nil)
+		r, err := Read(path, "", nil, nil)
 		if err != nil {
 			if !errors.As(err, new(*Error)) && !errors.As(err, new(Errors)) {
 				t.Fatalf("error has no position: %v", err)
@@ -373,7 +373,7 @@ func FuzzRead(f *testing.F) {
 }
 
 func BenchmarkPlay(b *testing.B) {
-	r, err := Read(writeLongRecording(b, 1_000_000, 100_000), "", nil)
+	r, err := Read(writeLongRecording(b, 1_000_000, 100_000), "", nil, nil)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -14,6 +14,12 @@
 //
 //	go run ./internal/cmd/measure -config mitigations -with "chrt -f 10"
 //
+// With -config commands, it measures the CPU time of each command relative to GET on one
+// server, which takes about half a minute. The command table in sim/wire is fitted to the
+// result.
+//
+//	go run ./internal/cmd/measure -config commands -with "chrt -f 10"
+//
 // Servers that have to wait for the CPU fire their timers late. Keep the machine idle
 // while measuring and, as root, give the servers real-time priority with
 // -with "chrt -f 10".
@@ -35,12 +41,13 @@ import (
 
 // options holds the parsed flags.
 type options struct {
-	design validation.Design
-	setups []string // mitigation scenarios to run instead of a design
-	trials int
-	out    string   // output directory
-	port   int      // port of the first server
-	server []string // command that starts a server, before the Redis options
+	design   validation.Design
+	setups   []string // mitigation scenarios to run instead of a design
+	commands bool     // measure the cost of commands instead
+	trials   int
+	out      string   // output directory
+	port     int      // port of the first server
+	server   []string // command that starts a server, before the Redis options
 }
 
 func main() {
@@ -49,6 +56,8 @@ func main() {
 	switch {
 	case errors.Is(err, flag.ErrHelp):
 		return
+	case err == nil && o.commands:
+		err = measureCommands(ctx, o)
 	case err == nil:
 		err = measure(ctx, o)
 	}
@@ -64,7 +73,8 @@ func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("measure", flag.ContinueOnError)
 	config := flags.String("config", "3x1_2000", "`NAME` of the experiment: PRIMARIESxREPLICAS_TIMEOUT, with the node\n"+
 		"timeout in ms and an optional _stop suffix to pause instead of kill; or\n"+
-		"a scenario in scenarios/measured, such as split-4; or mitigations for all of those")
+		"a scenario in scenarios/measured, such as split-4; or mitigations for all of those;\n"+
+		"or commands for the CPU time of each command")
 	flags.IntVar(&o.trials, "trials", 60, "run `N` failovers on one cluster")
 	flags.StringVar(&o.out, "out", "measured", "append the results to files in `DIR`")
 	flags.IntVar(&o.port, "port", 7100, "`PORT` of the first server; the others use the following ports")
@@ -75,7 +85,7 @@ func parse(args []string) (o options, err error) {
 	}
 	o.setups = matchSetups(*config)
 	design, ok := validation.ParseDesign(*config)
-	if len(o.setups) > 0 {
+	if o.commands = *config == "commands"; o.commands || len(o.setups) > 0 {
 		design, ok = validation.Design{Primaries: 12, Replicas: 1}, true // the largest setup, for the port check
 	}
 	last := o.port + design.Primaries*(1+design.Replicas) - 1

@@ -1,0 +1,193 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"hotslot/internal/scenario/schema"
+	"hotslot/sim/client"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/wire"
+	"hotslot/workloads"
+)
+
+// declareHint says how to use a command that is not in the command table.
+const declareHint = `Declare it with its time, in node.costs.custom_reads or custom_writes = { %q = "10us" }`
+
+// checkCommand reports a command that is unknown, or for which fits returns false.
+func (b *binder) checkCommand(v *value, name string, custom map[string]wire.Command, fits func(wire.Command) bool) {
+	name = strings.ToLower(name)
+	c, known := wire.ParseCommand(name)
+	if _, declared := custom[name]; declared || known && fits(c) {
+		return
+	}
+	var fitting []string
+	for c := range wire.NumCommands {
+		if fits(c) && !c.IsCustom() && (!c.IsAdmin() || c.IsTopologyQuery()) {
+			fitting = append(fitting, strings.ToLower(c.String()))
+		}
+	}
+	switch {
+	case known || slices.Contains(strings.Fields(wire.ServerCommands), name):
+		b.fail(v, "%s cannot be used here. See all commands with: simulate list commands", strings.ToUpper(name))
+	case slices.Contains(strings.Fields(wire.UnmodeledCommands), name):
+		b.fail(v, "%s is not modeled. "+declareHint, strings.ToUpper(name), name)
+	case schema.Near(name, fitting) == "" || strings.Contains(name, "."):
+		b.fail(v, "unknown command %q. "+declareHint, name, name)
+	default:
+		b.failOnError(v, schema.CheckChoice("command", name, fitting))
+	}
+}
+
+// checkCustomCommands checks the commands that the table of node costs declares.
+func (b *binder) checkCustomCommands(costs *value) {
+	var seen []string
+	for _, key := range []string{"custom_reads", "custom_writes"} {
+		t := costs.find(key)
+		for i, name := range t.table().keys {
+			_, modeled := wire.ParseCommand(name)
+			b.failIf(modeled, t.get(name), "%s is built in. Set its time in node.costs.commands", strings.ToUpper(name))
+			b.failIf(slices.Contains(seen, strings.ToLower(name)), t.get(name), "it is declared twice. Remove one declaration")
+			b.failIf(i == wire.MaxCustom, t.get(name), "more than %d commands are declared. Combine similar ones", wire.MaxCustom)
+			seen = append(seen, strings.ToLower(name))
+		}
+	}
+}
+
+// checkCounts reports counts and stream lengths that no command of the workload would use.
+func (b *binder) checkCounts(t *value, w *Workload) {
+	executed := w.Executed()
+	for _, name := range t.find("counts").table().keys {
+		v := t.find("counts").get(name)
+		c, known := w.Lookup(name)
+		b.failIf(!known || !slices.Contains(executed, c), v, "the workload does not run %s. Remove it", strings.ToUpper(name))
+		b.failIf(!c.TakesCount(), v, "%s takes no count. See which commands do with: simulate list commands", strings.ToUpper(name))
+		b.failIf(w.Counts[name] < 1 || w.Counts[name] > workloads.MaxCount, v,
+			"%d is out of range (1 to %d)", w.Counts[name], workloads.MaxCount)
+	}
+	capped := slices.ContainsFunc(executed, func(c wire.Command) bool { return c.Adds() && c.Complexity() == wire.Trimming })
+	b.failIf(w.MaxLength > 0 && !capped, t.at("max_length"),
+		"only XADD takes it. For XTRIM or LTRIM, write counts = { ltrim = %d }", w.MaxLength)
+}
+
+// checkScript checks the description of a workload's scripts or transactions.
+func (b *binder) checkScript(t *value, w *Workload) {
+	sent := w.Sent()
+	if !w.HasScript() {
+		b.failIf(slices.Contains(sent, wire.EXEC), t,
+			`EXEC needs the commands of the transaction. Write script = ["incr", "expire"], for example`)
+		return
+	}
+	at := cmp.Or(t.find("script"), t.at("script_time"))
+	b.failIf(!slices.ContainsFunc(sent, isScripted), at,
+		"no command runs it. Use evalsha, eval or fcall for a script, or exec for a transaction")
+	readOnly := slices.IndexFunc(sent, func(c wire.Command) bool { return isScripted(c) && !c.Writes() })
+	for i, text := range w.Script {
+		v := t.at(elementPath("script", i))
+		name, _, _ := strings.Cut(strings.TrimSpace(text), " ")
+		b.checkCommand(v, name, w.Custom, wire.Command.RoutedBySlot)
+		call, err := w.ParseCall(text)
+		if b.failOnError(v, err); err == nil && readOnly >= 0 {
+			b.failIf(call.Command.Writes(), v, "%v may not write. Use evalsha or fcall", sent[readOnly])
+		}
+	}
+	b.failIf(w.ValueSizes != nil, at, "the values of a script have one size. Replace value_sizes with value_size")
+	if w.Kind == "batch" {
+		b.failIf(w.Split != "" && w.Split != client.SplitNone, t.at("split"),
+			"a script is atomic, so its keys cannot be split. Remove split, and give the keys one hash tag")
+		w.Split = client.SplitNone
+	}
+}
+
+func isScripted(c wire.Command) bool { return c.Complexity() == wire.Scripted }
+
+// inferCollections fills in type and grows where the commands of the workloads imply them.
+// A list or stream that starts empty needs the cluster bus, so without it no type is inferred.
+func inferCollections(all []Workload, gossip bool) {
+	for i := range all {
+		w := &all[i]
+		group := []*Workload{w} // the workloads with the same keys
+		commands := w.Executed()
+		for j := range all {
+			if other := &all[j]; j != i && other.sameKeys(w) {
+				group, commands = append(group, other), append(commands, other.Executed()...)
+			}
+		}
+		plain := w.Type == "" && w.Elements == 0 && w.Prefill == nil && w.StoredSize == 0 && w.Kind == "keys" && w.Grows == nil
+		for _, kind := range []string{keyspace.List.String(), keyspace.Stream.String()} {
+			if gossip && plain && slices.ContainsFunc(w.Executed(), ofType(kind, wire.Command.Adds)) &&
+				!slices.ContainsFunc(commands, func(c wire.Command) bool { return !c.AppliesTo(kind) && !isScripted(c) }) &&
+				!slices.ContainsFunc(group, func(o *Workload) bool { return o.Type != "" && o.Type != kind }) {
+
+				for _, o := range group {
+					o.Type = kind
+				}
+			}
+		}
+		kind := w.collectionType()
+		if w.Grows != nil || kind == "" || w.Resizes() {
+			continue
+		}
+		if j := slices.IndexFunc(group, func(o *Workload) bool { return o.Grows != nil }); j >= 0 {
+			w.Grows = group[j].Grows
+		} else if slices.ContainsFunc(commands, ofType(kind, wire.Command.Shrinks)) ||
+			w.Elements == 0 && slices.ContainsFunc(commands, ofType(kind, wire.Command.Adds)) {
+
+			w.Grows = new(true)
+		}
+	}
+}
+
+// ofType returns a predicate for the commands of one value type that have a property.
+func ofType(valueType string, has func(wire.Command) bool) func(wire.Command) bool {
+	return func(c wire.Command) bool { return c.ValueType() == valueType && has(c) }
+}
+
+// collectionType returns the type of the workload's values, or "" if they are strings.
+func (w *Workload) collectionType() string {
+	if w.Type == "" && w.Elements > 0 {
+		return keyspace.Hash.String()
+	}
+	return w.Type
+}
+
+// isSequence reports whether the workload's values are lists or streams.
+func (w *Workload) isSequence() bool {
+	return w.Type == keyspace.List.String() || w.Type == keyspace.Stream.String()
+}
+
+// Resizes reports whether the workload's values are collections that grow and shrink.
+func (w *Workload) Resizes() bool {
+	return w.isSequence() || w.Grows != nil && *w.Grows && w.collectionType() != ""
+}
+
+// commandNotes returns notes on the assumptions that a workload's commands run under.
+func (w *Workload) commandNotes() (notes []string) {
+	note := func(format string, args ...any) {
+		if text := "workload." + w.Name + ": " + fmt.Sprintf(format, args...); !slices.Contains(notes, text) {
+			notes = append(notes, text)
+		}
+	}
+	sent := w.Sent()
+	for _, call := range w.Described().Calls {
+		if call.Count == 0 && call.Command.Complexity() == wire.Ranged {
+			sent = append(sent, call.Command)
+		}
+	}
+	for _, c := range sent {
+		name, kind := strings.ToLower(c.String()), c.ValueType()
+		sequence := kind == keyspace.List.String() || kind == keyspace.Stream.String()
+		switch {
+		case (c.Shrinks() || c.Adds() && sequence) && kind != w.collectionType():
+			note("values keep their size, because %v works on a %s. Set type = %q to let them grow and shrink", c, kind, kind)
+		case w.CountOf(c) > 0 || !c.TakesCount():
+		case c.Complexity() == wire.Ranged:
+			note("%v reads %d elements by default. Set counts = { %s = %[2]d } to choose", c, c.Count(0), name)
+		case c.Complexity() == wire.Trimming:
+			note("%v keeps %d elements by default. Set counts = { %s = %[2]d } to choose", c, c.Count(0), name)
+		}
+	}
+	return notes
+}

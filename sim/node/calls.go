@@ -1,0 +1,111 @@
+package node
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/keyspace"
+	"hotslot/sim/wire"
+)
+
+// A script or transaction that the workload describes runs as one command, which makes it
+// atomic. Its calls work on its first key. If that key is a collection, calls for other
+// types of value work on small keys in the same slot, which are not simulated.
+
+// scriptOf returns the description of the script or transaction m, or nil if it has none.
+func (s *Shared) scriptOf(m *wire.Message) *wire.Script {
+	if m.Command.Complexity() != wire.Scripted || m.Arg == 0 {
+		return nil
+	}
+	return &s.Scripts[m.Arg-1]
+}
+
+// callMessage returns the command that script m sends for call, and whether it works on the
+// first key of m.
+func (db *database) callMessage(m *wire.Message, call wire.Call) (sub wire.Message, onKey bool) {
+	sub = *m
+	sub.Command, sub.Arg, sub.Size, sub.Keys = call.Command, call.Count, int64(call.ValueBytes), 1
+	if sub.Flags &^= wire.FlagAsking; !call.Command.SetsTTL() {
+		sub.TTL = 0
+	}
+	value, isCollection := db.keys.CollectionAt(m.Key)
+	return sub, !isCollection || call.Command.AppliesTo(value.Type.String())
+}
+
+// callCost returns the mean cost of sub, a result of callMessage, as a command of its own.
+func (db *database) callCost(sub *wire.Message, onKey bool) time.Duration {
+	class := sub.Command.Complexity()
+	switch {
+	case class == wire.Constant && onKey:
+		return db.baseCost(sub) + db.elementCost(sub)
+	case onKey:
+		return db.variableCost(sub) + db.elementCost(sub)
+	case class == wire.Constant || class == wire.Linear:
+		return db.proc.env.Costs.Commands[sub.Command].Of(sub)
+	}
+	return db.countedCost(sub, keyspace.Collection{}, false)
+}
+
+// scriptCost returns the mean cost of the script or transaction m.
+func (db *database) scriptCost(m *wire.Message, script *wire.Script) time.Duration {
+	if script.Time > 0 {
+		return script.Time
+	}
+	costs := db.proc.env.Costs
+	sum := costs.ScriptStart
+	if !m.Command.IsLua() {
+		sum = costs.Commands[m.Command].Base
+	}
+	for _, call := range script.Calls {
+		sub, onKey := db.callMessage(m, call)
+		cost := db.callCost(&sub, onKey)
+		if m.Command.IsLua() {
+			arguments := time.Duration(call.Command.Syntax().Arguments)
+			if call.Command.SendsValues() && call.Command.TakesCount() {
+				arguments *= time.Duration(call.Command.Count(call.Count))
+			}
+			cost = max(0, cost-costs.Parse) + costs.ScriptCall + arguments*costs.ScriptArgument
+		}
+		sum += cost
+	}
+	return sum
+}
+
+// writeScript applies the writes of script m in order and propagates them. It reports
+// whether there were any.
+//
+// Redis replicates the writes wrapped in MULTI and EXEC, so a replica applies all of them
+// or none. Versions before 5.0 replicate a Lua script itself.
+func (db *database) writeScript(at sim.Time, m *wire.Message, script *wire.Script) bool {
+	const wrapperBytes = int64(len("*1\r\n$5\r\nMULTI\r\n*1\r\n$4\r\nEXEC\r\n"))
+	var bytes int64
+	var work time.Duration
+	writes := 0
+	for _, call := range script.Calls {
+		if call.Command.Writes() {
+			sub, onKey := db.callMessage(m, call)
+			work += db.callCost(&sub, onKey)
+			bytes += sub.RequestBytes()
+			writes++
+		}
+	}
+	switch {
+	case writes == 0:
+		return false
+	case m.Command.IsLua() && db.proc.env.Rules.ReplicatesScripts:
+		bytes, work = m.RequestBytes(), m.ExecTime
+	case writes > 1:
+		bytes += wrapperBytes
+	}
+	work = min(work, m.ExecTime)
+	m.Offset = db.repl.Feed(bytes, work)
+	db.dirty += int64(writes)
+	for _, call := range script.Calls {
+		sub, onKey := db.callMessage(m, call)
+		if onKey && call.Command.Writes() && !db.isEmptyPop(at, &sub) {
+			db.applyWrite(at, &sub)
+		}
+	}
+	db.atomic.BufferWrite(m.Slot, bytes, work)
+	return true
+}

@@ -1,0 +1,89 @@
+package node
+
+import (
+	"math/bits"
+	"time"
+
+	"hotslot/sim/keyspace"
+	"hotslot/sim/slots"
+	"hotslot/sim/wire"
+)
+
+// variableCost returns the mean cost of a command whose work depends on its count or on
+// the size of its keys. It stores the size of a reply with elements in m.Size.
+func (db *database) variableCost(m *wire.Message) time.Duration {
+	switch m.Command.Complexity() {
+	case wire.Scripted:
+		if script := db.proc.env.scriptOf(m); script != nil {
+			return db.scriptCost(m, script)
+		}
+		return db.baseCost(m)
+	case wire.Linear:
+		return db.linearCost(m)
+	}
+	value, isCollection := db.keys.CollectionAt(m.Key)
+	return db.countedCost(m, value, isCollection)
+}
+
+// linearCost returns the cost of a command that visits every element of its keys.
+func (db *database) linearCost(m *wire.Message) time.Duration {
+	if m.Command.ReadsAll() && db.keys.Resizes(m.Key) {
+		m.Size = int64(db.keys.Values[m.Key])
+	}
+	costs, mean := db.proc.env.Costs, db.baseCost(m)
+	if m.Command == wire.HGETALL { // Its cost per element is that of the collection's type.
+		return mean
+	}
+	for _, k := range db.proc.keysOf(m) {
+		value, _ := db.keys.CollectionAt(k.Key)
+		mean += time.Duration(value.Elements)*costs.Commands[m.Command].Element + costs.UncachedCost(value.Type, value.Elements)
+	}
+	return mean
+}
+
+// countedCost returns the cost of a command that visits as many elements of value as its
+// count asks for. If isCollection is false, the size of the value is unknown, and it is
+// assumed to have enough elements.
+func (db *database) countedCost(m *wire.Message, value keyspace.Collection, isCollection bool) time.Duration {
+	costs, class := db.proc.env.Costs, m.Command.Complexity()
+	c, n := &costs.Commands[m.Command], m.Command.Count(m.Arg)
+	if class == wire.Trimming {
+		length := int64(value.Elements)
+		if m.Command.Adds() {
+			length++
+		}
+		return c.Of(m) + time.Duration(max(0, length-int64(n)))*c.Element
+	}
+	switch {
+	case isCollection && (class == wire.Ranged || m.Command.ReturnsValues() || m.Command.Removes()):
+		if n = min(n, value.Elements); m.Command.ReturnsValues() {
+			m.Size = int64(uint64(value.Bytes) * uint64(n) / uint64(max(1, value.Elements)))
+		}
+	case n == wire.All:
+		n = 1
+	}
+	const baseSize = 1024 // Base is measured with 1,000 elements.
+	search := time.Duration(bits.Len32(value.Elements/baseSize)) * c.Level
+	mean := db.baseCost(m) + search
+	if n > 1 {
+		mean += time.Duration(n-1)*c.Element + costs.UncachedCost(value.Type, n)
+		if class == wire.PerElement { // A range needs only one search.
+			mean += time.Duration(n-1) * search
+		}
+	}
+	m.SetReplyElements(n, m.Size)
+	return mean
+}
+
+// keyspaceCost returns the cost of KEYS or SCAN on a node that serves the given shard, and
+// stores the size of the reply in m.Size. KEYS is assumed to match few keys.
+func (db *database) keyspaceCost(m *wire.Message, view *slots.Table, shard slots.Owner) time.Duration {
+	keys := keyspace.Collection{Type: keyspace.Set, Elements: uint32(db.keys.CountOwned(view, shard))}
+	if m.Command.Complexity() != wire.PerKey {
+		return db.countedCost(m, keys, true)
+	}
+	costs := db.proc.env.Costs
+	c := &costs.Commands[m.Command]
+	m.SetReplyElements(1, 0)
+	return c.Base + time.Duration(keys.Elements)*c.Element + costs.UncachedCost(keys.Type, keys.Elements)
+}

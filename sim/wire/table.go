@@ -1,0 +1,313 @@
+package wire
+
+// The command table. Each row gives a command's name, flags, value type, complexity,
+// syntax, size on the wire and cost. To add a command, add a row to otherCommands.
+
+// Syntax and cost of the commands that run a script. The cost applies if the workload does
+// not describe the script; see [Script].
+var (
+	scriptSyntax = Syntax{KeysNumkeysSecond, ValueNotStored, CountNone, 0}
+	scriptCost   = Cost{Base: 4740, Key: 675, Byte: 790}
+)
+
+// namedCommands describes the commands that have a constant, because the simulator
+// refers to them.
+//
+// Costs are for Redis 7.0.15 on one 2.6 GHz core, and are fitted to these measurements:
+//
+//   - Data commands: server CPU time per command under redis-benchmark
+//     (sim/cost/testdata/redis-7.0.15/bench_single.csv). MGET and MSET were measured
+//     only with ten keys; their cost beyond a GET or SET is split among the other nine.
+//   - MIGRATE and RESTORE: slot migrations by redis-cli
+//     (sim/cluster/testdata/redis-7.0.15/migration_speed.csv).
+//   - PUBLISH: clusters of 1 to 16 nodes (sim/cost/testdata/publish.csv).
+//   - CLUSTER SLOTS, SHARDS and NODES: 1 to 200 primaries with up to 16,384 slot ranges
+//     (sim/cost/testdata/topology.csv).
+//
+// The remaining costs are estimates based on similar commands:
+//
+//   - DECR is based on INCR, and DEL and PING on GET.
+//   - LPOP, HDEL, RENAME and SMOVE are based on LPUSH, HSET and MSET, without the values.
+//   - HGET, HSET, EXPIRE and SETEX are based on their time per call relative to GET and SET.
+//   - ZINCRBY is based on its time per call relative to INCR, for a set of 1,000 members.
+//   - EVAL costs an MSET and an MGET of its keys, plus 4 µs for the interpreter.
+//
+// EXEC, and the Element and Level costs, are measured like those of otherCommands.
+var namedCommands = [numNamed]commandInfo{
+	GET:      {"GET", reads, "string", Constant, Syntax{KeysFirst, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 540, Byte: 240}},
+	SET:      {"SET", writes | overwrites, "string", Constant, Syntax{KeysFirst, ValueAfterKey, CountNone, 1}, sends(0), Cost{Base: 740, Byte: 470}},
+	INCR:     {"INCR", writes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 540}},
+	DECR:     {"DECR", writes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 540}},
+	DEL:      {"DEL", updates | multiKey | deletes, "any", Constant, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 540, Key: 200}},
+	LPUSH:    {"LPUSH", writes | adds, "list", PerElement, Syntax{KeysFirst, ValueRest, CountArguments, 1}, sends(0), Cost{Base: 560, Byte: 810, Element: 140}},
+	MGET:     {"MGET", reads | multiKey, "string", Constant, Syntax{KeysAll, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 540, Key: 255, Byte: 630}},
+	MSET:     {"MSET", writes | multiKey | overwrites, "string", Constant, Syntax{KeysPairs, ValuePairs, CountNone, 1}, sends(0), Cost{Base: 740, Key: 420, Byte: 790}},
+	EVAL:     {"EVAL", writes | lua, "", Scripted, scriptSyntax, sends(54), scriptCost},
+	HGET:     {"HGET", reads, "hash", Constant, Syntax{KeysFirst, ValueStored, CountNone, 1}, returns(17, 7), Cost{Base: 650, Byte: 240}},
+	HSET:     {"HSET", writes | adds, "hash", PerElement, Syntax{KeysFirst, ValueRest, CountPairs, 2}, sends(17), Cost{Base: 740, Byte: 470, Element: 260}},
+	HGETALL:  {"HGETALL", reads, "any", Linear, Syntax{KeysFirst, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 650, Byte: 60}},
+	UNLINK:   {"UNLINK", updates | multiKey | deletes, "any", Constant, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 540, Key: 200}},
+	EXPIRE:   {"EXPIRE", updates | setsTTL, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(11), Cost{Base: 1200}},
+	SETEX:    {"SETEX", writes | setsTTL | overwrites, "string", Constant, Syntax{KeysFirst, ValueSecondAfterKey, CountNone, 2}, sends(19), Cost{Base: 1150, Byte: 470}},
+	LPOP:     {"LPOP", updates | removes, "list", PerElement, Syntax{KeysFirst, ValueNone, CountAfterKey, 0}, returns(0, 7), Cost{Base: 560, Byte: 240, Element: 82}},
+	HDEL:     {"HDEL", updates | removes, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountArguments, 1}, status(17), Cost{Base: 740, Element: 220}},
+	RENAME:   {"RENAME", updates | multiKey, "any", Constant, Syntax{KeysFirstTwo, ValueNone, CountNone, 0}, status(0), Cost{Base: 740, Key: 420}},
+	SMOVE:    {"SMOVE", updates | multiKey | moves, "set", Constant, Syntax{KeysFirstTwo, ValueNone, CountNone, 1}, status(17), Cost{Base: 740, Key: 420}},
+	ZINCRBY:  {"ZINCRBY", writes, "zset", Logarithmic, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(34), Cost{Base: 1850, Level: 170}},
+	PING:     {"PING", readonly, "", Constant, Syntax{}, status(0), Cost{Base: 350}},
+	PUBLISH:  {"PUBLISH", pubsub | slotRouted, "", Constant, Syntax{KeysFirst, ValueNotStored, CountNone, 1}, sends(0), Cost{Base: 800}},
+	SPUBLISH: {"SPUBLISH", pubsub | keyed, "", Constant, Syntax{KeysFirst, ValueNotStored, CountNone, 1}, sends(0), Cost{Base: 800}},
+
+	ClusterSlots:  {"CLUSTER SLOTS", readonly, "", Constant, Syntax{}, sizes{}, Cost{Base: 8000, Byte: 2000, Scan: 16000}},
+	ClusterShards: {"CLUSTER SHARDS", readonly, "", Constant, Syntax{}, sizes{}, Cost{Base: 8000, Byte: 5000, Scan: 16000}},
+	ClusterNodes:  {"CLUSTER NODES", readonly | admin, "", Constant, Syntax{}, sizes{}, Cost{Base: 3000, Byte: 4800, Scan: 22000}},
+	ClusterInfo:   {"CLUSTER INFO", readonly, "", Constant, Syntax{}, sizes{}, Cost{Base: 29925}}, // 30 µs including the reply
+	InfoReplica:   {"INFO", readonly, "", Constant, Syntax{}, sizes{}, Cost{Base: 10000}},
+	HELLO:         {"HELLO", readonly, "", Constant, Syntax{}, sizes{replyBytes: 20 * statusBytes}, Cost{Base: 1500}},
+
+	INVALIDATE:        {"invalidate", admin, "", Constant, Syntax{}, sizes{replyBytes: InvalidationBytes}, Cost{}},
+	ADDSLOTS:          {"CLUSTER ADDSLOTS", admin, "", Constant, Syntax{}, status(0), Cost{}},
+	DELSLOTS:          {"CLUSTER DELSLOTS", admin, "", Constant, Syntax{}, status(0), Cost{}},
+	BUMPEPOCH:         {"CLUSTER BUMPEPOCH", admin, "", Constant, Syntax{}, status(0), Cost{}},
+	SETSLOT:           {"CLUSTER SETSLOT", admin, "", Constant, Syntax{}, status(0), Cost{Base: 5000}},
+	GETKEYSINSLOT:     {"CLUSTER GETKEYSINSLOT", admin, "", Constant, Syntax{}, sizes{replyBytes: KeyBytes}, Cost{Base: 1000, Key: 100}},
+	COUNTKEYSINSLOT:   {"CLUSTER COUNTKEYSINSLOT", admin, "", Constant, Syntax{}, status(0), Cost{Base: 600}},
+	MIGRATESLOTS:      {"CLUSTER MIGRATESLOTS", admin, "", Constant, Syntax{}, status(0), Cost{}},
+	MIGRATIONIMPORT:   {"CLUSTER MIGRATION", admin, "", Constant, Syntax{}, status(0), Cost{}},
+	GETSLOTMIGRATIONS: {"CLUSTER GETSLOTMIGRATIONS", admin, "", Constant, Syntax{}, sizes{replyBytes: 20 * statusBytes}, Cost{}},
+	SYNCSLOTS:         {"CLUSTER SYNCSLOTS", admin, "", Constant, Syntax{}, sends(0), Cost{}},
+	MIGRATE:           {"MIGRATE", keyed | write | admin, "any", Constant, Syntax{}, status(0), Cost{Base: 3000, Key: 1500, Byte: 200}},
+	RESTORE:           {"RESTORE-ASKING", writes | admin, "any", Constant, Syntax{}, sends(0), Cost{Base: 1100, Byte: 3000}},
+
+	EXEC: {"EXEC", writes | multiKey | setsTTL, "", Scripted, Syntax{}, sends(15), Cost{Base: 570}},
+}
+
+// otherCommands describes the remaining commands.
+//
+// Base, Element and Level are fitted to testdata/costs.csv, which holds the CPU time of
+// each command as a multiple of a reference GET (go run ./internal/cmd/measure -config
+// commands). The unit is chosen so that GET, SET, HGET, HSET, LPUSH and ZINCRBY match their
+// costs above on average. Commands that Redis 7.0.15 lacks were measured on Redis 8.8 or
+// Valkey 9.1. Key and Byte are those of similar commands above, except that Byte is
+// measured for BITCOUNT, BITOP and DIGEST. Trimming a stream costs as much per element as
+// LTRIM.
+//
+// SORT and GEORADIUS are modeled without their STORE option, and so are reads.
+var otherCommands = [...]commandInfo{
+	// Scripts and functions.
+	{"EVALSHA", writes | lua, "", Scripted, scriptSyntax, sends(54), scriptCost},
+	{"EVAL_RO", reads | lua, "", Scripted, scriptSyntax, sends(54), scriptCost},
+	{"EVALSHA_RO", reads | lua, "", Scripted, scriptSyntax, sends(54), scriptCost},
+	{"FCALL", writes | lua, "", Scripted, scriptSyntax, sends(54), scriptCost},
+	{"FCALL_RO", reads | lua, "", Scripted, scriptSyntax, sends(54), scriptCost},
+
+	// Strings.
+	{"APPEND", writes, "string", Constant, Syntax{KeysFirst, ValueAfterKey, CountNone, 1}, sends(0), Cost{Base: 840, Byte: 470}},
+	{"DECRBY", writes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(7), Cost{Base: 500}},
+	{"DELEX", updates | deletes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(21), Cost{Base: 780}},
+	{"DELIFEQ", updates | deletes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(11), Cost{Base: 660}},
+	{"DIGEST", reads, "string", Constant, Syntax{KeysFirst, ValueStored, CountNone, 0}, status(0), Cost{Base: 790, Byte: 38}},
+	{"GETDEL", updates | deletes, "string", Constant, Syntax{KeysFirst, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 740, Byte: 240}},
+	{"GETEX", updates | setsTTL, "string", Constant, Syntax{KeysFirst, ValueStored, CountNone, 2}, returns(18, 7), Cost{Base: 1100, Byte: 240}},
+	{"GETRANGE", reads, "string", Constant, Syntax{KeysFirst, ValueStored, CountNone, 2}, returns(15, 7), Cost{Base: 660, Byte: 240}},
+	{"GETSET", writes | overwrites, "string", Constant, Syntax{KeysFirst, ValueAfterKey, CountNone, 1}, sends(0), Cost{Base: 870, Byte: 470}},
+	{"INCRBY", writes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(7), Cost{Base: 610}},
+	{"INCRBYFLOAT", writes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(9), Cost{Base: 1500}},
+	{"INCREX", writes | setsTTL, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 660}},
+	{"MSETEX", writes | multiKey | setsTTL | overwrites, "string", Constant, Syntax{KeysNumkeysPairs, ValuePairs, CountNone, 4}, sends(25), Cost{Base: 1300, Key: 420, Byte: 470}},
+	{"MSETNX", writes | multiKey, "string", Constant, Syntax{KeysPairs, ValuePairs, CountNone, 1}, sends(0), Cost{Base: 870, Key: 420, Byte: 470}},
+	{"PSETEX", writes | setsTTL | overwrites, "string", Constant, Syntax{KeysFirst, ValueSecondAfterKey, CountNone, 2}, sends(13), Cost{Base: 1100, Byte: 470}},
+	{"SETNX", writes, "string", Constant, Syntax{KeysFirst, ValueAfterKey, CountNone, 1}, sends(0), Cost{Base: 980, Byte: 470}},
+	{"SETRANGE", writes, "string", Constant, Syntax{KeysFirst, ValueSecondAfterKey, CountNone, 2}, sends(7), Cost{Base: 850, Byte: 470}},
+	{"STRLEN", reads, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 550}},
+	{"SUBSTR", reads, "string", Constant, Syntax{KeysFirst, ValueStored, CountNone, 2}, returns(15, 7), Cost{Base: 670, Byte: 240}},
+
+	// Bitmaps.
+	{"BITCOUNT", reads, "string", Constant, Syntax{KeysFirst, ValueStored, CountNone, 0}, status(0), Cost{Base: 570, Byte: 200}},
+	{"BITFIELD", writes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 4}, status(34), Cost{Base: 1200}},
+	{"BITFIELD_RO", reads, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 3}, status(24), Cost{Base: 830}},
+	{"BITOP", writes | multiKey, "string", Constant, Syntax{KeysAllButFirst, ValueNone, CountNone, 1}, status(8), Cost{Base: 1100, Key: 420, Byte: 630}},
+	{"BITPOS", reads, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(7), Cost{Base: 660}},
+	{"GETBIT", reads, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(7), Cost{Base: 570}},
+	{"SETBIT", writes, "string", Constant, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(14), Cost{Base: 810}},
+
+	// HyperLogLogs.
+	{"PFADD", writes, "string", PerElement, Syntax{KeysFirst, ValueRest, CountArguments, 1}, sends(0), Cost{Base: 1400, Byte: 470, Element: 1200}},
+	{"PFCOUNT", reads | multiKey, "string", Constant, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 490, Key: 260}},
+	{"PFMERGE", writes | multiKey, "string", Constant, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 780000, Key: 420}},
+
+	// Keys of any type.
+	{"COPY", writes | multiKey, "any", Linear, Syntax{KeysFirstTwo, ValueNone, CountNone, 0}, status(0), Cost{Base: 900, Key: 420, Element: 150}},
+	{"DUMP", reads, "any", Linear, Syntax{KeysFirst, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 650, Byte: 60, Element: 110}},
+	{"EXISTS", reads | multiKey, "any", Constant, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 510, Key: 260}},
+	{"EXPIREAT", updates | setsTTL, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(17), Cost{Base: 980}},
+	{"EXPIRETIME", reads, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 510}},
+	{"KEYS", readonly | slotRouted, "", PerKey, Syntax{KeysNone, ValueNone, CountNone, 1}, lists(14, KeyBytes), Cost{Base: 650, Element: 10}},
+	{"PERSIST", updates | setsTTL, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 530}},
+	{"PEXPIRE", updates | setsTTL, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(13), Cost{Base: 1000}},
+	{"PEXPIREAT", updates | setsTTL, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(20), Cost{Base: 900}},
+	{"PEXPIRETIME", reads, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 470}},
+	{"PTTL", reads, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 490}},
+	{"RANDOMKEY", readonly | slotRouted, "", Constant, Syntax{KeysNone, ValueNone, CountNone, 0}, status(0), Cost{Base: 600}},
+	{"RENAMENX", updates | multiKey, "any", Constant, Syntax{KeysFirstTwo, ValueNone, CountNone, 0}, status(0), Cost{Base: 960, Key: 420}},
+	{"SCAN", readonly | slotRouted, "", Ranged, Syntax{KeysNone, ValueNone, CountOption, 3}, lists(26, 13), Cost{Base: 660, Element: 140}},
+	{"RESTORE", writes | overwrites, "any", Constant, Syntax{KeysFirst, ValueSecondAfterKey, CountNone, 2}, sends(7), Cost{Base: 1100, Byte: 3000}},
+	{"SORT", reads, "any", Linear, Syntax{KeysFirst, ValueStored, CountNone, 1}, returns(11, 7), Cost{Base: 650, Byte: 60, Element: 180}},
+	{"SORT_RO", reads, "any", Linear, Syntax{KeysFirst, ValueStored, CountNone, 1}, returns(11, 7), Cost{Base: 650, Byte: 60, Element: 180}},
+	{"TOUCH", reads | multiKey, "any", Constant, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 560, Key: 260}},
+	{"TTL", reads, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 460}},
+	{"TYPE", reads, "any", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 550}},
+
+	// Hashes.
+	{"HEXISTS", reads, "hash", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(17), Cost{Base: 710}},
+	{"HEXPIRE", updates, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 4}, status(47), Cost{Base: 1400, Element: 400}},
+	{"HEXPIREAT", updates, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 4}, status(54), Cost{Base: 1300, Element: 360}},
+	{"HEXPIRETIME", reads, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 3}, lists(37, 5), Cost{Base: 830, Element: 180}},
+	{"HGETDEL", updates | removes, "hash", PerElement, Syntax{KeysFirst, ValueStored, CountOption, 3}, returns(37, 7), Cost{Base: 1200, Byte: 240, Element: 240}},
+	{"HGETEX", updates, "hash", PerElement, Syntax{KeysFirst, ValueStored, CountOption, 5}, returns(55, 7), Cost{Base: 1400, Byte: 240, Element: 440}},
+	{"HINCRBY", writes, "hash", Constant, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(20), Cost{Base: 710}},
+	{"HINCRBYFLOAT", writes, "hash", Constant, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(22), Cost{Base: 1500}},
+	{"HKEYS", reads, "hash", Linear, Syntax{KeysFirst, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 650, Byte: 60, Element: 58}},
+	{"HLEN", reads, "hash", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 390}},
+	{"HMGET", reads, "hash", Ranged, Syntax{KeysFirst, ValueStored, CountArguments, 1}, returns(17, 7), Cost{Base: 760, Byte: 60, Element: 240}},
+	{"HMSET", writes | adds, "hash", PerElement, Syntax{KeysFirst, ValueRest, CountPairs, 2}, sends(17), Cost{Base: 770, Byte: 470, Element: 250}},
+	{"HPERSIST", updates, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 3}, status(37), Cost{Base: 900, Element: 240}},
+	{"HPEXPIRE", updates, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 4}, status(50), Cost{Base: 1400, Element: 450}},
+	{"HPEXPIREAT", updates, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 4}, status(57), Cost{Base: 1400, Element: 470}},
+	{"HPEXPIRETIME", reads, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 3}, lists(37, 5), Cost{Base: 860, Element: 260}},
+	{"HPTTL", reads, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 3}, lists(37, 5), Cost{Base: 910, Element: 220}},
+	{"HRANDFIELD", reads, "hash", PerElement, Syntax{KeysFirst, ValueStored, CountAfterKey, 1}, returns(8, 7), Cost{Base: 960, Byte: 240, Element: 310}},
+	{"HSCAN", reads, "hash", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 3}, returns(26, 7), Cost{Base: 1400, Byte: 60, Element: 270}},
+	{"HSETEX", writes | adds, "hash", PerElement, Syntax{KeysFirst, ValueRest, CountOption, 6}, sends(55), Cost{Base: 1700, Byte: 470, Element: 580}},
+	{"HSETNX", writes | adds, "hash", Constant, Syntax{KeysFirst, ValueRest, CountNone, 2}, sends(17), Cost{Base: 1100, Byte: 470}},
+	{"HSTRLEN", reads, "hash", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(17), Cost{Base: 770}},
+	{"HTTL", reads, "hash", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 3}, lists(37, 5), Cost{Base: 860, Element: 270}},
+	{"HVALS", reads, "hash", Linear, Syntax{KeysFirst, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 650, Byte: 60, Element: 63}},
+
+	// Lists.
+	{"BLMOVE", writes | multiKey | blocks | moves, "list", Constant, Syntax{KeysFirstTwo, ValueNone, CountNone, 3}, returns(28, 7), Cost{Base: 1500, Key: 420, Byte: 240}},
+	{"BLMPOP", updates | multiKey | blocks | removes, "list", PerElement, Syntax{KeysNumkeysSecond, ValueNone, CountOption, 5}, returns(43, 7), Cost{Base: 1600, Key: 420, Byte: 240, Element: 88}},
+	{"BLPOP", updates | multiKey | blocks | removes, "list", Constant, Syntax{KeysAllButLast, ValueNone, CountNone, 1}, returns(7, 7), Cost{Base: 1100, Key: 420, Byte: 240}},
+	{"BRPOP", updates | multiKey | blocks | removes, "list", Constant, Syntax{KeysAllButLast, ValueNone, CountNone, 1}, returns(7, 7), Cost{Base: 1100, Key: 420, Byte: 240}},
+	{"BRPOPLPUSH", writes | multiKey | blocks | moves, "list", Constant, Syntax{KeysFirstTwo, ValueNone, CountNone, 1}, returns(7, 7), Cost{Base: 1400, Key: 420, Byte: 240}},
+	{"LINDEX", reads, "list", Constant, Syntax{KeysFirst, ValueStored, CountNone, 1}, returns(8, 7), Cost{Base: 680, Byte: 240}},
+	{"LINSERT", writes | adds | needsKey, "list", Linear, Syntax{KeysFirst, ValueRest, CountNone, 3}, sends(29), Cost{Base: 900, Byte: 810, Element: 11}},
+	{"LLEN", reads, "list", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 420}},
+	{"LMOVE", writes | multiKey | moves, "list", Constant, Syntax{KeysFirstTwo, ValueNone, CountNone, 2}, returns(21, 7), Cost{Base: 1100, Key: 420, Byte: 240}},
+	{"LMPOP", updates | multiKey | removes, "list", PerElement, Syntax{KeysNumkeysFirst, ValueNone, CountOption, 4}, returns(36, 7), Cost{Base: 1400, Key: 420, Byte: 240, Element: 83}},
+	{"LPOS", reads, "list", Linear, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(17), Cost{Base: 650, Element: 12}},
+	{"LPUSHX", writes | adds | needsKey, "list", PerElement, Syntax{KeysFirst, ValueRest, CountArguments, 1}, sends(0), Cost{Base: 580, Byte: 810, Element: 140}},
+	{"LRANGE", reads, "list", Ranged, Syntax{KeysFirst, ValueStored, CountRange, 2}, returns(15, 7), Cost{Base: 600, Byte: 60, Element: 74}},
+	{"LREM", updates | removes, "list", Linear, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(24), Cost{Base: 900, Element: 10}},
+	{"LSET", writes | needsKey, "list", Constant, Syntax{KeysFirst, ValueRest, CountNone, 2}, sends(8), Cost{Base: 730, Byte: 810}},
+	{"LTRIM", updates, "list", Trimming, Syntax{KeysFirst, ValueNone, CountRange, 2}, status(16), Cost{Base: 910, Element: 24}},
+	{"RPOP", updates | removes, "list", PerElement, Syntax{KeysFirst, ValueNone, CountAfterKey, 1}, returns(8, 7), Cost{Base: 820, Byte: 240, Element: 87}},
+	{"RPOPLPUSH", writes | multiKey | moves, "list", Constant, Syntax{KeysFirstTwo, ValueNone, CountNone, 0}, returns(0, 7), Cost{Base: 1000, Key: 420, Byte: 240}},
+	{"RPUSH", writes | adds, "list", PerElement, Syntax{KeysFirst, ValueRest, CountArguments, 1}, sends(0), Cost{Base: 570, Byte: 810, Element: 110}},
+	{"RPUSHX", writes | adds | needsKey, "list", PerElement, Syntax{KeysFirst, ValueRest, CountArguments, 1}, sends(0), Cost{Base: 650, Byte: 810, Element: 110}},
+
+	// Sets.
+	{"SADD", writes | adds, "set", PerElement, Syntax{KeysFirst, ValueRest, CountArguments, 1}, sends(0), Cost{Base: 810, Byte: 470, Element: 290}},
+	{"SCARD", reads, "set", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 440}},
+	{"SDIFF", reads | multiKey, "set", Linear, Syntax{KeysAll, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 650, Key: 260, Byte: 60, Element: 240}},
+	{"SDIFFSTORE", writes | multiKey, "set", Linear, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 900, Key: 420, Element: 190}},
+	{"SINTER", reads | multiKey, "set", Linear, Syntax{KeysAll, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 650, Key: 260, Byte: 60, Element: 47}},
+	{"SINTERCARD", reads | multiKey, "set", Linear, Syntax{KeysNumkeysFirst, ValueNone, CountNone, 1}, status(7), Cost{Base: 650, Key: 260, Element: 19}},
+	{"SINTERSTORE", writes | multiKey, "set", Linear, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 900, Key: 420, Element: 96}},
+	{"SISMEMBER", reads, "set", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(17), Cost{Base: 760}},
+	{"SMEMBERS", reads, "set", Linear, Syntax{KeysFirst, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 650, Byte: 60, Element: 79}},
+	{"SMISMEMBER", reads, "set", Ranged, Syntax{KeysFirst, ValueNone, CountArguments, 1}, lists(17, 4), Cost{Base: 870, Element: 270}},
+	{"SPOP", updates | removes, "set", PerElement, Syntax{KeysFirst, ValueNone, CountAfterKey, 1}, returns(8, 7), Cost{Base: 1100, Byte: 240, Element: 440}},
+	{"SRANDMEMBER", reads, "set", PerElement, Syntax{KeysFirst, ValueStored, CountAfterKey, 1}, returns(8, 7), Cost{Base: 810, Byte: 240, Element: 360}},
+	{"SREM", updates | removes, "set", PerElement, Syntax{KeysFirst, ValueNone, CountArguments, 1}, status(17), Cost{Base: 860, Element: 210}},
+	{"SSCAN", reads, "set", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 3}, returns(26, 7), Cost{Base: 1100, Byte: 60, Element: 130}},
+	{"SUNION", reads | multiKey, "set", Linear, Syntax{KeysAll, ValueStored, CountNone, 0}, returns(0, 7), Cost{Base: 650, Key: 260, Byte: 60, Element: 130}},
+	{"SUNIONSTORE", writes | multiKey, "set", Linear, Syntax{KeysAll, ValueNone, CountNone, 0}, status(0), Cost{Base: 900, Key: 420, Element: 100}},
+
+	// Sorted sets.
+	{"BZMPOP", updates | multiKey | blocks | removes, "zset", PerElement, Syntax{KeysNumkeysSecond, ValueNone, CountOption, 5}, returns(42, 20), Cost{Base: 1900, Key: 420, Byte: 240, Element: 550, Level: 32}},
+	{"BZPOPMAX", updates | multiKey | blocks | removes, "zset", Constant, Syntax{KeysAllButLast, ValueNone, CountNone, 1}, returns(7, 7), Cost{Base: 2000, Key: 420, Byte: 240}},
+	{"BZPOPMIN", updates | multiKey | blocks | removes, "zset", Constant, Syntax{KeysAllButLast, ValueNone, CountNone, 1}, returns(7, 7), Cost{Base: 1800, Key: 420, Byte: 240}},
+	{"ZADD", writes | adds, "zset", PerElement, Syntax{KeysFirst, ValueRest, CountPairs, 2}, sends(17), Cost{Base: 1500, Byte: 470, Element: 690, Level: 250}},
+	{"ZCARD", reads, "zset", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 410}},
+	{"ZCOUNT", reads, "zset", Logarithmic, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(24), Cost{Base: 1100, Level: 110}},
+	{"ZDIFF", reads | multiKey, "zset", Linear, Syntax{KeysNumkeysFirst, ValueStored, CountNone, 1}, returns(7, 7), Cost{Base: 650, Key: 260, Byte: 60, Element: 220}},
+	{"ZDIFFSTORE", writes | multiKey, "zset", Linear, Syntax{KeysDestAndNumkeys, ValueNone, CountNone, 1}, status(7), Cost{Base: 900, Key: 420, Element: 260}},
+	{"ZINTER", reads | multiKey, "zset", Linear, Syntax{KeysNumkeysFirst, ValueStored, CountNone, 1}, returns(7, 7), Cost{Base: 650, Key: 260, Byte: 60, Element: 160}},
+	{"ZINTERCARD", reads | multiKey, "zset", Linear, Syntax{KeysNumkeysFirst, ValueNone, CountNone, 1}, status(7), Cost{Base: 650, Key: 260, Element: 23}},
+	{"ZINTERSTORE", writes | multiKey, "zset", Linear, Syntax{KeysDestAndNumkeys, ValueNone, CountNone, 1}, status(7), Cost{Base: 900, Key: 420, Element: 180}},
+	{"ZLEXCOUNT", reads, "zset", Logarithmic, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(24), Cost{Base: 860, Level: 16}},
+	{"ZMPOP", updates | multiKey | removes, "zset", PerElement, Syntax{KeysNumkeysFirst, ValueNone, CountOption, 4}, returns(35, 20), Cost{Base: 1600, Key: 420, Byte: 240, Element: 550, Level: 28}},
+	{"ZMSCORE", reads, "zset", Ranged, Syntax{KeysFirst, ValueNone, CountArguments, 1}, lists(17, 9), Cost{Base: 1100, Element: 500, Level: 45}},
+	{"ZPOPMAX", updates | removes, "zset", PerElement, Syntax{KeysFirst, ValueNone, CountAfterKey, 1}, returns(8, 16), Cost{Base: 1500, Byte: 240, Element: 650, Level: 18}},
+	{"ZPOPMIN", updates | removes, "zset", PerElement, Syntax{KeysFirst, ValueNone, CountAfterKey, 1}, returns(8, 16), Cost{Base: 1400, Byte: 240, Element: 490}},
+	{"ZRANDMEMBER", reads, "zset", PerElement, Syntax{KeysFirst, ValueStored, CountAfterKey, 1}, returns(8, 7), Cost{Base: 1100, Byte: 240, Element: 400, Level: 110}},
+	{"ZRANGE", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountRange, 2}, returns(15, 7), Cost{Base: 610, Byte: 60, Element: 57}},
+	{"ZRANGEBYLEX", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 5}, returns(40, 7), Cost{Base: 1300, Byte: 60, Element: 74}},
+	{"ZRANGEBYSCORE", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 5}, returns(43, 7), Cost{Base: 1300, Byte: 60, Element: 59}},
+	{"ZRANGESTORE", writes | multiKey, "zset", Ranged, Syntax{KeysFirstTwo, ValueNone, CountRange, 2}, status(15), Cost{Base: 1400, Key: 420, Element: 840, Level: 22}},
+	{"ZRANK", reads, "zset", Logarithmic, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(17), Cost{Base: 970, Level: 240}},
+	{"ZREM", updates | removes, "zset", PerElement, Syntax{KeysFirst, ValueNone, CountArguments, 1}, status(17), Cost{Base: 1400, Element: 520, Level: 260}},
+	{"ZREMRANGEBYLEX", updates | removes, "zset", PerElement, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(24), Cost{Base: 1000, Element: 140}},
+	{"ZREMRANGEBYRANK", updates | removes, "zset", PerElement, Syntax{KeysFirst, ValueNone, CountRange, 2}, status(15), Cost{Base: 900, Element: 140, Level: 15}},
+	{"ZREMRANGEBYSCORE", updates | removes, "zset", PerElement, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(24), Cost{Base: 970, Element: 160, Level: 31}},
+	{"ZREVRANGE", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountRange, 2}, returns(15, 7), Cost{Base: 590, Byte: 60, Element: 78}},
+	{"ZREVRANGEBYLEX", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 5}, returns(40, 7), Cost{Base: 1300, Byte: 60, Element: 46}},
+	{"ZREVRANGEBYSCORE", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 5}, returns(43, 7), Cost{Base: 1300, Byte: 60, Element: 55}},
+	{"ZREVRANK", reads, "zset", Logarithmic, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(17), Cost{Base: 1100, Level: 120}},
+	{"ZSCAN", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 3}, returns(26, 15), Cost{Base: 2100, Byte: 60, Element: 450}},
+	{"ZSCORE", reads, "zset", Logarithmic, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(17), Cost{Base: 1200, Level: 20}},
+	{"ZUNION", reads | multiKey, "zset", Linear, Syntax{KeysNumkeysFirst, ValueStored, CountNone, 1}, returns(7, 7), Cost{Base: 650, Key: 260, Byte: 60, Element: 160}},
+	{"ZUNIONSTORE", writes | multiKey, "zset", Linear, Syntax{KeysDestAndNumkeys, ValueNone, CountNone, 1}, status(7), Cost{Base: 900, Key: 420, Element: 160}},
+
+	// Geospatial indexes, which are sorted sets.
+	{"GEOADD", writes | adds, "zset", PerElement, Syntax{KeysFirst, ValueRest, CountTriples, 3}, sends(20), Cost{Base: 2000, Byte: 470, Element: 1000}},
+	{"GEODIST", reads, "zset", Constant, Syntax{KeysFirst, ValueNone, CountNone, 2}, status(34), Cost{Base: 1500}},
+	{"GEOHASH", reads, "zset", PerElement, Syntax{KeysFirst, ValueNone, CountArguments, 1}, lists(17, 18), Cost{Base: 940, Element: 340}},
+	{"GEOPOS", reads, "zset", PerElement, Syntax{KeysFirst, ValueNone, CountArguments, 1}, lists(17, 57), Cost{Base: 1800, Element: 1300}},
+	{"GEORADIUS", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 7}, returns(61, 7), Cost{Base: 1400, Byte: 60, Element: 140}},
+	{"GEORADIUSBYMEMBER", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 6}, returns(62, 7), Cost{Base: 1600, Byte: 60, Element: 150}},
+	{"GEORADIUSBYMEMBER_RO", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 6}, returns(62, 7), Cost{Base: 1600, Byte: 60, Element: 150}},
+	{"GEORADIUS_RO", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 7}, returns(61, 7), Cost{Base: 1400, Byte: 60, Element: 140}},
+	{"GEOSEARCH", reads, "zset", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 9}, returns(92, 7), Cost{Base: 1700, Byte: 60, Element: 160}},
+	{"GEOSEARCHSTORE", writes | multiKey, "zset", Ranged, Syntax{KeysFirstTwo, ValueNone, CountOption, 9}, status(92), Cost{Base: 2700, Key: 420, Element: 310}},
+
+	// Streams.
+	{"XACK", updates, "stream", PerElement, Syntax{KeysFirst, ValueNone, CountAfterGroup, 2}, status(30), Cost{Base: 1100, Element: 410}},
+	{"XACKDEL", updates | removes, "stream", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 4}, status(47), Cost{Base: 3800, Element: 2500}},
+	{"XADD", writes | adds, "stream", Trimming, Syntax{KeysFirst, ValueRest, CountMaxLen, 3}, sends(18), Cost{Base: 1200, Byte: 470, Element: 24}},
+	{"XAUTOCLAIM", updates, "stream", PerElement, Syntax{KeysFirst, ValueStored, CountOption, 6}, returns(57, 48), Cost{Base: 3100, Byte: 240, Element: 2900}},
+	{"XCLAIM", updates, "stream", PerElement, Syntax{KeysFirst, ValueStored, CountNone, 4}, returns(48, 48), Cost{Base: 5600, Byte: 240, Element: 5200}},
+	{"XDEL", updates | removes, "stream", PerElement, Syntax{KeysFirst, ValueNone, CountArguments, 1}, status(17), Cost{Base: 4700, Element: 2400}},
+	{"XDELEX", updates | removes, "stream", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 3}, status(34), Cost{Base: 2800, Element: 1900}},
+	{"XGROUP", updates, "stream", Constant, Syntax{KeysSecond, ValueNone, CountNone, 3}, status(50), Cost{Base: 1200}},
+	{"XLEN", reads, "stream", Constant, Syntax{KeysFirst, ValueNone, CountNone, 0}, status(0), Cost{Base: 330}},
+	{"XNACK", updates, "stream", PerElement, Syntax{KeysFirst, ValueNone, CountOption, 5}, status(57), Cost{Base: 1100, Element: 270}},
+	{"XPENDING", reads, "stream", Ranged, Syntax{KeysFirst, ValueNone, CountNone, 4}, lists(35, 49), Cost{Base: 1700, Element: 260}},
+	{"XRANGE", reads, "stream", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 4}, returns(33, 48), Cost{Base: 2300, Byte: 60, Element: 350}},
+	{"XREAD", reads | blocks, "stream", PerElement, Syntax{KeysStreams, ValueStored, CountOption, 4}, returns(39, 48), Cost{Base: 2200, Byte: 240, Element: 340}},
+	{"XREADGROUP", updates | blocks, "stream", PerElement, Syntax{KeysStreams, ValueStored, CountOption, 7}, returns(74, 48), Cost{Base: 5100, Byte: 240, Element: 1300}},
+	{"XREVRANGE", reads, "stream", Ranged, Syntax{KeysFirst, ValueStored, CountOption, 4}, returns(33, 48), Cost{Base: 1800, Byte: 60, Element: 440}},
+	{"XSETID", writes | needsKey, "stream", Constant, Syntax{KeysFirst, ValueNone, CountNone, 1}, status(22), Cost{Base: 750}},
+	{"XTRIM", updates, "stream", Trimming, Syntax{KeysFirst, ValueNone, CountMaxLen, 2}, status(22), Cost{Base: 4800, Element: 24}},
+}
+
+// aliases maps the memcached commands found in published cache traces to Redis commands.
+var aliases = map[string]Command{
+	"gets": GET, "add": SET, "replace": SET, "cas": SET, "prepend": SET, "delete": DEL,
+}
+
+// ServerCommands lists the commands that manage a server, a connection or a subscription.
+// They put no load on any key, so workloads do not send them and recordings skip them.
+const ServerCommands = `acl asking auth bgrewriteaof bgsave client cluster clusterscan command commandlog config dbsize
+	debug discard echo failover flushall flushdb function hello hotkeys info lastsave latency lolwut memory migrate module
+	monitor move multi object pfdebug pfselftest ping psubscribe psync pubsub punsubscribe quit readonly readwrite
+	replconf replicaof reset restore-asking role save script select shutdown slaveof slowlog ssubscribe subscribe
+	sunsubscribe swapdb sync time trimslots unsubscribe unwatch wait waitaof watch xcfgset xidmprecord xinfo`
+
+// UnmodeledCommands lists the built-in commands whose cost is not modeled: LCS, and those
+// of the array and vector set types. A scenario declares them like module commands; see
+// [Custom].
+const UnmodeledCommands = `lcs arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems arlen armget
+	armset arnext arop arring arscan arseek arset vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange
+	vrem vsetattr vsim`

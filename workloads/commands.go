@@ -1,0 +1,137 @@
+package workloads
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hotslot/sim/wire"
+)
+
+// MaxCount is the largest count of a command.
+const MaxCount = 1_000_000_000
+
+// Lookup returns the command with the given name, which may be a custom one.
+func (s *Spec) Lookup(name string) (wire.Command, bool) {
+	if c, ok := s.Custom[strings.ToLower(name)]; ok {
+		return c, true
+	}
+	return wire.ParseCommand(name)
+}
+
+// Sent returns the commands that the workload's clients send. It omits unknown commands,
+// and is empty for counters and recordings.
+func (s *Spec) Sent() (all []wire.Command) {
+	for _, share := range s.shares() {
+		if c, ok := s.Lookup(share.Command); ok {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// Executed returns the commands of [Spec.Sent], followed by those that its script calls.
+func (s *Spec) Executed() []wire.Command {
+	all := s.Sent()
+	for _, text := range s.Script {
+		if call, err := s.ParseCall(text); err == nil {
+			all = append(all, call.Command)
+		}
+	}
+	return all
+}
+
+// CountOf returns the [wire.Op.Count] that the spec gives to c, or 0 for its default.
+func (s *Spec) CountOf(c wire.Command) uint32 {
+	if c.Complexity() == wire.Trimming && c.Adds() {
+		return uint32(s.MaxLength)
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Counts)) {
+		if named, ok := s.Lookup(name); ok && named == c {
+			return uint32(s.Counts[name])
+		}
+	}
+	return 0
+}
+
+// ParseCall parses one entry of Script: the name of a command, optionally followed by its
+// count.
+func (s *Spec) ParseCall(text string) (wire.Call, error) {
+	name, number, counted := strings.Cut(strings.TrimSpace(text), " ")
+	c, ok := s.Lookup(name)
+	switch {
+	case !ok:
+		return wire.Call{}, fmt.Errorf("unknown command %q", name)
+	case !c.HasKeys() || c.IsAdmin() || c.Publishes() || c.Complexity() == wire.Scripted:
+		return wire.Call{}, fmt.Errorf("%v is not modeled inside a script. Remove it, and set script_time to include its cost", c)
+	}
+	call := wire.Call{Command: c, Count: s.CountOf(c)}
+	if counted {
+		n, err := strconv.Atoi(strings.TrimSpace(number))
+		switch {
+		case !c.TakesCount():
+			return call, fmt.Errorf("%s takes no count. Write %q", strings.ToUpper(name), name)
+		case err != nil || n < 1 || n > MaxCount:
+			return call, fmt.Errorf("%q is not a command and its count. Write one such as \"%s 10\"", text, name)
+		}
+		call.Count = uint32(n)
+	}
+	call.ValueBytes = s.payload(c, call.Count, uint32(s.ValueSize))
+	return call, nil
+}
+
+// HasScript reports whether the spec describes what its scripts or transactions do.
+func (s *Spec) HasScript() bool { return len(s.Script) > 0 || s.ScriptTime > 0 }
+
+// Described returns the description of the scripts or transactions of a valid spec.
+func (s *Spec) Described() wire.Script {
+	script := wire.Script{Time: s.ScriptTime}
+	for _, text := range s.Script {
+		call, _ := s.ParseCall(text)
+		script.Calls = append(script.Calls, call)
+	}
+	return script
+}
+
+// payload returns the bytes that c reads or writes for each key, given its count and the
+// size of one value. A node corrects the size of a reply if the collection has changed.
+func (s *Spec) payload(c wire.Command, count, valueBytes uint32) uint32 {
+	switch {
+	case c.ReadsAll():
+		return uint32(s.StoredBytes())
+	case c == wire.EXEC:
+		return s.transactionBytes()
+	case !c.TakesCount() || c.Complexity() == wire.Trimming || !c.SendsValues() && !c.ReturnsValues():
+		return valueBytes
+	}
+	n := uint64(c.Count(count))
+	if c.ReturnsValues() && (s.Elements > 0 || s.Type != "" || n == wire.All) {
+		n = min(n, uint64(max(1, s.Elements)))
+	}
+	return uint32(min(n*uint64(valueBytes), math.MaxUint32))
+}
+
+// transactionBytes returns the size of the commands between MULTI and EXEC.
+func (s *Spec) transactionBytes() uint32 {
+	var sum int64
+	for _, call := range s.Described().Calls {
+		m := wire.Message{Command: call.Command, Keys: 1, Arg: call.Count, Size: int64(call.ValueBytes)}
+		sum += m.RequestBytes()
+	}
+	return uint32(min(cmp.Or(sum, s.ValueSize), math.MaxUint32))
+}
+
+// checkScript validates the calls of the script.
+func (s *Spec) checkScript() error {
+	var errs []error
+	for _, text := range s.Script {
+		_, err := s.ParseCall(text)
+		errs = append(errs, err)
+	}
+	return errors.Join(errs...)
+}
