@@ -77,7 +77,7 @@ func (r *replay) Op(n uint64, op *wire.Op) {
 	op.ValueBytes, op.Count, op.TTL = r.ValueBytes, r.Count, r.TTL
 	if op.Command.ReadsAll() {
 		op.ValueBytes = max(r.ValueBytes, r.collectionBytes)
-	} else if op.Command.ReturnsValues() {
+	} else if op.Command.ReturnsValues() && op.Command.ValueType() != "hash" {
 		op.ValueBytes = r.spec.payload(op.Command, op.Count, r.ValueBytes)
 	}
 	if op.Keys == 1 {

@@ -29,8 +29,8 @@ type entry struct {
 // storedSize returns the size of each key's value after the command, or unknownSize.
 func (e *entry) storedSize() uint32 {
 	switch {
-	case e.value != unknownSize && e.command.storesValue() && e.as.TakesCount():
-		return e.value / max(1, e.count) // the size of one element
+	case e.value != unknownSize && e.command.storesValue() && e.as.TakesCount() && e.as.ValueType() != "hash":
+		return e.value / max(1, e.count) // Ranges read elements of this size. A hash is read as it was written.
 	case e.command.Value == wire.ValueStored || e.command.storesValue():
 		return e.value
 	}

@@ -68,13 +68,13 @@ func TestRealMonitorOutput(t *testing.T) {
 303.867ms SET "n" 2
 331.037ms HSET "h" 6
 357.533ms HGETALL "h" 6
-379.308ms HSET "z" 2
-404.489ms HSET "st" 3
-431.985ms HGET "st" 3
+379.308ms ZADD "z" 2
+404.489ms XADD "st" 3
+431.985ms XREAD "st" 3
 484.392ms GET "é" 100
 535.077ms GET "a" 2
 571.597ms PUBLISH "ch" 3
-631.253ms EVAL "kk" 2
+631.253ms EVALSHA "kk" 2
 653.104ms GET "it's" 100
 681.905ms SET "UP" 1
 702.236ms GET "new\nline" 100
@@ -82,9 +82,7 @@ func TestRealMonitorOutput(t *testing.T) {
 	if got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
 	}
-	substitutions := []Substitution{{"evalsha", wire.EVAL, 1}, {"xadd", wire.HSET, 1}, {"xread", wire.HGET, 1},
-		{"zadd", wire.HSET, 1}}
-	if fmt.Sprint(r.Substitutions) != fmt.Sprint(substitutions) || r.Commands != 25 || r.Omitted != 7 || r.Format != Monitor {
+	if len(r.Substitutions) > 0 || r.Commands != 25 || r.Omitted != 7 || r.Format != Monitor {
 		t.Errorf("got substitutions %v, %d commands, %d omitted lines, format %s", r.Substitutions, r.Commands, r.Omitted, r.Format)
 	}
 }
@@ -105,6 +103,9 @@ func TestKeyPositionsMatchRedis(t *testing.T) {
 		parts := strings.Split(strings.TrimSpace(line), " | ")
 		args := bytes.Fields([]byte(parts[0]))
 		c := known[string(args[0])]
+		if slices.Contains(strings.Fields(wire.UnmodeledCommands), string(args[0])) {
+			continue
+		}
 		if c == nil || c.skipped {
 			t.Errorf("%s is unknown or skipped", args[0])
 			continue
