@@ -34,7 +34,7 @@ func (b *binder) checkCommand(v *value, name string, custom map[string]wire.Comm
 		b.fail(v, "%s cannot be used here. See all commands with: simulate list commands", strings.ToUpper(name))
 	case slices.Contains(strings.Fields(wire.UnmodeledCommands), name):
 		b.fail(v, "%s is not modeled. "+declareHint, strings.ToUpper(name), name)
-	case schema.Near(name, fitting) == "" || strings.Contains(name, "."):
+	case schema.Nearest(name, fitting) == "" || strings.Contains(name, "."):
 		b.fail(v, "unknown command %q. "+declareHint, name, name)
 	default:
 		b.failOnError(v, schema.CheckChoice("command", name, fitting))

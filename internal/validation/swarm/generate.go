@@ -167,7 +167,10 @@ func randomWorkload(d *rng, table string) draft {
 		all = append(all, draft{{table, "key_maximum", count}, {table, "clients", pick(d, "1", "5")}, {table, "threads", "2"},
 			{table, "rate_limiting", "50"}}...)
 	}
-	if kind == "keys" && d.oneIn(2) {
+	drawn := commandSettings
+	if kind == "keys" && d.oneIn(3) {
+		all, drawn = append(all, randomCommands(d, table)...), append([]string{"type", "elements"}, drawn...)
+	} else if kind == "keys" && d.oneIn(2) {
 		one, two := pick(d, "get", "hgetall", "lpop", "mget"), pick(d, "set", "setex", "incr", "del", "lpush", "expire", "eval")
 		all = append(all, setting{table, "mix", fmt.Sprintf("{ %s = 0.7, %s = 0.3 }", one, two)})
 	}
@@ -183,6 +186,7 @@ func randomWorkload(d *rng, table string) draft {
 		key := strings.TrimPrefix(s.Path, "workload.NAME.")
 		excluded := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think_time", "preset",
 			"clients", "threads", "rate_limiting", "tags.count", "tags.template", "tags.per_primary"}
+		excluded = append(excluded, drawn...)
 		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(excluded, key) && d.oneIn(12) {
 			all = all.withRandomValue(d, table, key, &s)
 		}

@@ -8,6 +8,8 @@ var examples = map[string][]string{
 	"cluster.cores":              {"0", "1", "3"}, // data grids simulate each core as a node
 	"cluster.slots":              {`["0-99, 5461-16383", "100-5460", "none"]`, `["0", "1-16382", "16383"]`},
 	"cluster.placement":          {`{ "primaries 0 to 1" = "machine 0" }`, `{ "primary 0" = "zone 1" }`},
+	"node.costs.custom_reads":    {`{ "json.get" = "5us" }`},
+	"node.costs.custom_writes":   {`{ "json.set" = "exponential(20us)" }`},
 	"node.costs.commands":        {`{ get = "5us", eval = "20ms" }`, `{ set = "lognormal(100us, 20ms)" }`},
 	"node.save":                  {`"1 1"`, `"3 100 1 5000"`},
 	"network.zone_latency":       {`[["50us", "1ms"], ["30ms", "50us"]]`},
