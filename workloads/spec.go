@@ -75,7 +75,7 @@ type Spec struct {
 	Size       int              `toml:"size" range-batch:"1 to 4096" range-burst:"1 to 200000000" only:"batch, burst" about:"batch: keys per operation; burst: operations per burst"`
 	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random by popularity, given for consecutive numbers, shuffled for consecutive numbers in random order"`
 
-	Counts     map[string]int `toml:"counts" only:"keys, batch, burst" about:"number of elements that each command reads, adds, removes or keeps when trimming, such as { zrevrange = 10 }; see simulate list commands"`
+	Counts     map[string]int `toml:"counts" only:"keys, batch, burst" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
 	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" only:"keys, batch, burst" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
 	Script     []string       `toml:"script" only:"keys, batch, burst" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
 	ScriptTime time.Duration  `toml:"script_time" range:"0s to 1h" only:"keys, batch, burst" about:"measured execution time of the script or transaction; by default, the sum of its commands"`

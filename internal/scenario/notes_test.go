@@ -37,7 +37,7 @@ func TestNotes(t *testing.T) {
 		"[network]\none_way = \"5s\"\n":                                     {"network.latency: a mean round trip takes 10s, so no reply arrives" + whole},
 		keys + "mix = { setex = 1 }\nttl = \"10s\"\nexists = 0\n":           {"workload.k.ttl: the TTL of 10s is longer than the run, so no key expires" + whole},
 		keys + "mix = { setex = 1 }\nttl = \"10s\"\n":                       nil,
-		keys + "mix = { lpush = 1 }\nelements = 3\n":                        {"workload.k: only lists grow and shrink. Set type = \"list\", or values keep their size"},
+		keys + "mix = { lpush = 1 }\nelements = 3\n":                        {"workload.k: values keep their size, because LPUSH works on a list. Set type = \"list\" to let them grow and shrink"},
 		keys + "mix = { lpush = 1 }\ntype = \"list\"\n":                     nil,
 		keys + "mix = { hget = 1 }\nelements = 3\n":                         nil,
 		kill + "at = \"8s\"\n":                                              {unseen},
