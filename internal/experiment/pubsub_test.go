@@ -50,6 +50,13 @@ func runPubSub(t *testing.T, format string, args ...any) *result.Strategy {
 			t.Errorf("threshold does not hold: %+v", th)
 		}
 	}
+	for _, s := range r.Strategies {
+		for _, n := range s.Nodes {
+			if len(n.Calls) > 0 && n.Calls[0].CPU > 1.01*n.Utilization {
+				t.Errorf("%s: %s is at %.2f CPU, but %+v", s.Name, n.ID, n.Utilization, n.Calls[0])
+			}
+		}
+	}
 	return &r.Strategies[0]
 }
 

@@ -192,14 +192,13 @@ func (u *Usage) ExtendCommand(at sim.Time, m *wire.Message, extra time.Duration)
 	}
 }
 
-// RecordFanOut adds the work of sending a published message to subscribers to the
-// execution time of its command and slot.
-func (u *Usage) RecordFanOut(at sim.Time, command wire.Command, slot slots.Slot, work time.Duration) {
-	if u.meter.Measuring(at) {
-		u.Calls[command].Work += work
-		if command.HasKeys() {
-			u.meter.slots.usage[slot].Work += work
-		}
+// RecordFanOut adds the main-thread time [from, to), spent on sending a published
+// message to subscribers, to the execution time of its command and slot.
+func (u *Usage) RecordFanOut(from, to sim.Time, command wire.Command, slot slots.Slot) {
+	work := u.meter.overlap(from, to)
+	u.Calls[command].Work += work
+	if command.HasKeys() {
+		u.meter.slots.usage[slot].Work += work
 	}
 }
 

@@ -61,13 +61,13 @@ func (s *subscribers) flush(at sim.Time) sim.Time {
 		return s.flushInParallel(at)
 	}
 	offload := s.io.workers != nil && env.Rules.IOThreadsWriteToSubscribers
-	env.PubSub.Flush(at, s.node(), func(subscriber int, work time.Duration) sim.Time {
+	env.PubSub.Flush(at, s.node(), func(subscriber int, work time.Duration) (sim.Time, time.Duration) {
 		if offload {
 			at = p.spend(at, meter.Writes, env.Costs.IOThreadHandoff)
-			return s.unlessKilled(s.io.write(at, subscriber, work))
+			return s.unlessKilled(s.io.write(at, subscriber, work)), env.Costs.IOThreadHandoff
 		}
 		at = p.spend(at, meter.Writes, work)
-		return s.unlessKilled(at)
+		return s.unlessKilled(at), work
 	})
 	return at
 }
@@ -79,12 +79,12 @@ func (s *subscribers) flushInParallel(at sim.Time) sim.Time {
 	clocks := slices.Repeat([]sim.Time{at}, env.threading.threads)
 	writes := 0
 	var dispatch time.Duration // The main thread spends this before any thread starts.
-	env.PubSub.Flush(at, s.node(), func(_ int, work time.Duration) sim.Time {
+	env.PubSub.Flush(at, s.node(), func(_ int, work time.Duration) (sim.Time, time.Duration) {
 		clock := &clocks[writes%len(clocks)]
 		*clock = clock.Add(work)
 		writes++
 		dispatch += env.Costs.IOThreadDispatch
-		return s.unlessKilled(clock.Add(dispatch))
+		return s.unlessKilled(clock.Add(dispatch)), env.Costs.IOThreadDispatch + work/time.Duration(len(clocks))
 	})
 	return p.spendUntil(at, meter.Writes, slices.Max(clocks).Add(dispatch))
 }

@@ -51,7 +51,7 @@ func (h *Hub) Deliver(at sim.Time, node slots.Owner, p *wire.Publication) time.D
 	if p.Command == wire.PUBLISH {
 		work += time.Duration(h.patterns) * h.env.Costs.PatternMatch
 	}
-	s.usage.RecordFanOut(at, p.Command, p.Slot, work)
+	s.usage.RecordFanOut(at, at.Add(work), p.Command, p.Slot)
 	return work
 }
 
@@ -125,8 +125,9 @@ func (h *Hub) NextWritable(node slots.Owner) sim.Time {
 }
 
 // A Writer runs a write system call, which takes the given CPU time, for a subscriber. It
-// returns when the call completes, or sim.Never if the process is killed before then.
-type Writer func(subscriber int, work time.Duration) sim.Time
+// returns when the call completes, or sim.Never if the process is killed before then,
+// and the main thread's share of the work.
+type Writer func(subscriber int, work time.Duration) (sent sim.Time, mainThread time.Duration)
 
 // Flush writes once to each of node's subscribers that has unsent messages and a socket
 // that is writable at the given time (handleClientsWithPendingWrites).
@@ -148,8 +149,7 @@ func (h *Hub) writeConn(at sim.Time, node slots.Owner, c *conn, write Writer) {
 		return
 	}
 	bytes := min(c.buffer.bytes, c.socket.room(at), cmp.Or(h.env.MaxWrite, socketBytes))
-	work := h.env.Costs.SubscriberWrite(bytes, s.open)
-	sent := write(c.subscriber, work)
+	sent, work := write(c.subscriber, h.env.Costs.SubscriberWrite(bytes, s.open))
 	if sent == sim.Never {
 		c.socket.writableAt = sim.Never
 		return
@@ -158,10 +158,12 @@ func (h *Hub) writeConn(at sim.Time, node slots.Owner, c *conn, write Writer) {
 	arrival := net.Push(sent, sim.ActorID(node), process, h.writes, bytes)
 	s.usage.RecordWrite(sent, bytes, 0)
 	s.buffered -= bytes
-	for left := bytes; left > 0; {
+	for left, from := bytes, sent.Add(-work); left > 0; {
 		part := c.buffer.take(left)
 		left -= part.bytes
-		s.usage.RecordFanOut(sent, c.group.Command, part.slot, work*time.Duration(part.bytes)/time.Duration(bytes))
+		to := sent.Add(-work * time.Duration(left) / time.Duration(bytes)) // Messages share the work by size.
+		s.usage.RecordFanOut(from, to, c.group.Command, part.slot)
+		from = to
 		h.recordDelivery(c.socket.add(arrival, part.bytes), &part)
 	}
 }
