@@ -27,7 +27,7 @@ archives:
     files: [LICENSE, README.md, CHANGELOG.md, completions/*]
 
 snapshot:
-  version_template: 0.0.0-snapshot-{{ .ShortCommit }}
+  version_template: 0.0.0-snapshot
 
 # Release notes are written by hand in CHANGELOG.md.
 changelog:
