@@ -14,7 +14,7 @@ type OwnershipPeriod struct {
 	Slot         slots.Slot
 	Commands     uint64       // commands for the slot, on any node
 	HotKey       wire.Key     // key with the most commands on primaries
-	KeyCommands  uint64       // commands for Key
+	KeyCommands  uint64       // commands for HotKey
 	NodeCommands uint64       // commands that Node executed for any slot
 	Replicas     ReplicaReads // corresponding counts for Node's replicas
 }
@@ -22,7 +22,7 @@ type OwnershipPeriod struct {
 // ReplicaReads describes the reads that a node's replicas served while it owned a slot.
 type ReplicaReads struct {
 	HotKey   wire.Key // most frequently read key
-	KeyReads uint64   // reads of Key
+	KeyReads uint64   // reads of HotKey
 	Total    uint64   // reads for any slot
 }
 

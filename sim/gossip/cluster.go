@@ -14,12 +14,12 @@ type cluster struct {
 	// copy replaces the Layout's shared table when a slot first changes owner.
 	TableCopied func(*slots.Table)
 
-	table      *slots.Table
-	shared     bool // table is still the Layout's; sharing it keeps it in the CPU cache
-	openSlots  openSlots
-	unclaimed  Claim // slots that their owner no longer claims (owner_not_claiming_slot)
-	unassigned int   // number of slots without an owner
-	runs       []int // number of slot ranges per node; nil if out of date
+	table       *slots.Table
+	shared      bool // table is still the Layout's; sharing it keeps it in the CPU cache
+	openSlots   openSlots
+	unclaimed   Claim // slots that their owner no longer claims (owner_not_claiming_slot)
+	unassigned  int   // number of slots without an owner
+	rangeCounts []int // number of slot ranges per node; nil if out of date
 
 	currentEpoch uint64
 	ok           bool   // cluster_state
@@ -46,7 +46,7 @@ func (cl *cluster) setOwner(r slots.Range, to slots.Owner) {
 		owners[i] = to
 	}
 	cl.unclaimed.Put(r, false)
-	cl.runs, cl.replicaCountsOutdated = nil, true
+	cl.rangeCounts, cl.replicaCountsOutdated = nil, true
 	if from == slots.None {
 		cl.unassigned -= n
 	} else {

@@ -19,19 +19,19 @@ type TopologySize struct {
 
 // TopologySize returns the counts for this node's replies to CLUSTER SLOTS, SHARDS and NODES.
 func (s *State) TopologySize(f *ReplStatus) TopologySize {
-	if s.runs == nil {
-		s.runs = make([]int, s.count())
-		slots.Runs(s.table, s.runs)
+	if s.rangeCounts == nil {
+		s.rangeCounts = make([]int, s.count())
+		slots.Runs(s.table, s.rangeCounts)
 	}
 	var c TopologySize
 	for _, node := range s.roster {
 		c.Nodes++
-		if runs := s.runs[node]; runs > 0 {
+		if runs := s.rangeCounts[node]; runs > 0 {
 			c.Primaries++
 			c.Ranges += runs
 			c.Listed += runs
 		} else if primaryID := s.peer[node].primary; primaryID != slots.None && s.ListsNode(wire.ClusterSlots, node, f) {
-			c.Listed += s.runs[primaryID]
+			c.Listed += s.rangeCounts[primaryID]
 		}
 	}
 	return c

@@ -115,7 +115,7 @@ func (db *database) elementCost(m *wire.Message) time.Duration {
 
 // accessKeys does the per-key work that reads and writes have in common (lookupKey).
 // It updates the LRU or LFU state and the hot-key counters. If the data set has
-// collections, which can take long to free, it also deletes expired keys.
+// collections, it also deletes expired keys, because freeing one can be slow.
 //
 // Like Redis, it leaves the LRU and LFU state alone while a child process exists, to
 // avoid copy-on-write.

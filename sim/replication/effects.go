@@ -66,7 +66,7 @@ func (s *State) currentEffectLog() *effectLog {
 	return h
 }
 
-// trimOffset returns the offset up to which no replica can need the stream again.
+// trimOffset returns the oldest offset that a replica might still need.
 func (s *State) trimOffset() uint64 {
 	needed := s.Offset
 	if s.Timers {
