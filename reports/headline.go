@@ -65,7 +65,7 @@ func actions(to, from *result.Strategy) (phrases, settings []string) {
 			continue
 		}
 		if l := leverOf(to, path); l.Instruction == "" || l.Value == 0 || l.Value == leverOf(from, path).Value {
-			encoded, _ := json.Marshal(value) // a TOML value always encodes
+			encoded, _ := json.Marshal(value) // of all TOML values, only nan and inf fail to encode
 			settings = append(settings, path+" = "+string(encoded))
 		} else {
 			phrase := strings.ReplaceAll(l.Instruction, "%s", text.Count.Short(l.Value))

@@ -32,7 +32,7 @@ func checkGuide(t *testing.T, r *Report) {
 		}
 		if planned := slices.Index([]string{"failover", "half-moved", "resharded"}, event); planned >= 0 {
 			name = "| " + c.Set + " |"
-			ok, column = column == requests, planned // these tables list only slot map requests
+			ok, column = column == requests, planned // this table lists only slot map requests
 		}
 		if !ok {
 			continue

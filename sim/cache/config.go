@@ -65,7 +65,7 @@ type Invalidate string
 
 // Invalidation modes.
 const (
-	InvalidateNone      Invalidate = "none"      // entries stay until they expire or are evicted
+	InvalidateNone      Invalidate = "none"      // writes by other processes do not invalidate entries
 	InvalidateTracking  Invalidate = "tracking"  // nodes notify the processes that read the key (CLIENT TRACKING)
 	InvalidateBroadcast Invalidate = "broadcast" // nodes notify every process of every write (BCAST)
 )
