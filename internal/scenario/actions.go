@@ -8,22 +8,22 @@ import (
 	"hotslot/sim/fault"
 )
 
-// An Action is something that an event can do.
+// An Action describes one value of an event's do setting.
 type Action struct {
 	Name        string
-	Keys        []string // settings of the event that it has, beside those for the time
-	Example     string   // of a setting that it needs, if any
-	Description string   // one line
+	Keys        []string // event settings that the action accepts, apart from the timing settings
+	Example     string   // example of the action's required setting, if it has one
+	Description string   // one-line summary
 }
 
-// What several actions have: a target, and how slots migrate.
+// Groups of settings shared by several actions.
 const (
 	targetKeys    = "node nodes "
 	linkKeys      = targetKeys + "from for direction bus_only "
 	migrationKeys = " tool batch_size timeout reply_timeout replace parallel pause windows pause_above_rate pause_above_p99 stop_above_p99 on_error"
 )
 
-// Actions returns what events can do.
+// Actions returns all actions. The caller must not modify the result.
 func Actions() []Action { return actions() }
 
 var actions = sync.OnceValue(func() []Action {
@@ -106,7 +106,7 @@ var actions = sync.OnceValue(func() []Action {
 	}
 })
 
-// lookupAction returns an action by its name; its name is "" if there is none.
+// lookupAction returns the named action, or the zero Action if there is none.
 func lookupAction(do fault.Do) Action {
 	all := Actions()
 	if i := slices.IndexFunc(all, func(a Action) bool { return a.Name == string(do) }); i >= 0 {
@@ -115,7 +115,7 @@ func lookupAction(do fault.Do) Action {
 	return Action{}
 }
 
-// hasSetting reports whether events with an action have a setting.
+// hasSetting reports whether the action accepts the event setting key.
 func (a *Action) hasSetting(key string) bool {
 	return slices.Contains(a.Keys, key) || slices.Contains([]string{"at", "when", "after", "of", "delay", "every", "repeat", "do"}, key)
 }

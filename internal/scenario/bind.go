@@ -22,15 +22,17 @@ import (
 	"hotslot/workloads"
 )
 
-// A binder fills structs from values and collects all mistakes on the way.
+// A binder decodes values into structs. It accumulates errors instead of stopping at
+// the first one.
 type binder struct {
 	errs       Errors
 	recordings *recordings
-	random     []*value                 // distributions in settings that have one value for a whole run
-	drawn      map[*value]time.Duration // in place of those; nil: their means
+	random     []*value                 // distributions found in settings that take a single duration per run
+	drawn      map[*value]time.Duration // durations to substitute for those distributions; if nil, means are used
 }
 
-// fail notes a mistake at a value. Only tables can have several: of any other value the first one counts.
+// fail records an error at v. A table can have several errors, but any other value
+// keeps only its first.
 func (b *binder) fail(v *value, format string, args ...any) {
 	e := Error{File: v.file, Line: v.line, Path: v.path, Msg: fmt.Sprintf(format, args...)}
 	reported := func(other Error) bool { return other.Path == e.Path && other.Line == e.Line }
@@ -39,7 +41,7 @@ func (b *binder) fail(v *value, format string, args ...any) {
 	}
 }
 
-// hasErrors reports whether a mistake in a table or list has been noted.
+// hasErrors reports whether an error has been recorded at or below t.
 func (b *binder) hasErrors(t *value) bool {
 	return slices.ContainsFunc(b.errs, func(e Error) bool {
 		within, is := strings.CutPrefix(e.Path, t.path)
@@ -47,21 +49,22 @@ func (b *binder) hasErrors(t *value) bool {
 	})
 }
 
-// failIf notes a mistake at a value if a condition is true.
+// failIf records an error at v if bad is true.
 func (b *binder) failIf(bad bool, v *value, format string, args ...any) {
 	if bad {
 		b.fail(v, format, args...)
 	}
 }
 
-// failOnError notes an error at a value, if there is one.
+// failOnError records err at v unless err is nil.
 func (b *binder) failOnError(v *value, err error) {
 	if err != nil {
 		b.fail(v, "%v", err)
 	}
 }
 
-// listChoices returns the names that a topic of "simulate list" has, for settings with that list.
+// listChoices returns the names that "simulate list" prints for topic. They are the
+// valid values of a setting with that list tag.
 func listChoices(topic string) (names []string) {
 	switch topic {
 	case "clusters":
@@ -92,12 +95,13 @@ func listChoices(topic string) (names []string) {
 	panic("no list " + topic)
 }
 
-// bind fills what target points to.
+// bind decodes v into target, which must be a pointer.
 func (b *binder) bind(v *value, target any) {
 	b.set(v, reflect.ValueOf(target).Elem(), &schema.Setting{})
 }
 
-// table fills the fields of a struct that a table has keys for. Its name says which tags of the fields hold.
+// table decodes the table v into the struct that target points to. The table's name
+// selects table-specific tags such as default-proxy.
 func (b *binder) table(v *value, target any, name string) {
 	if !isTable(v) {
 		b.fail(v, "%s is not a table", schema.Describe(v.data))
@@ -115,11 +119,12 @@ func (b *binder) table(v *value, target any, name string) {
 	}
 }
 
-// set fills a field: first by the types that have a notation of their own, then by the kind of the type.
+// set decodes v into field. Types with their own syntax are handled here, and all
+// others by setByKind.
 func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 	switch p := field.Addr().Interface().(type) {
 	case *time.Duration:
-		if s.Key == "duration" || s.Key == "warmup" { // runs are averaged instant by instant
+		if s.Key == "duration" || s.Key == "warmup" { // time series are averaged across seeds, so all runs must be equally long
 			b.failOnError(v, s.Set(field, v.data))
 		} else {
 			b.failOnError(v, s.Set(field, b.resolveDuration(v)))
@@ -153,7 +158,8 @@ func (b *binder) set(v *value, field reflect.Value, s *schema.Setting) {
 	}
 }
 
-// setByKind fills a field by the kind of its type. A list may have one element without brackets.
+// setByKind decodes v according to the field's reflect.Kind. A single value is
+// accepted in place of a one-element list.
 func (b *binder) setByKind(v *value, field reflect.Value, s *schema.Setting) {
 	t := field.Type()
 	switch {
@@ -192,12 +198,12 @@ func (b *binder) setByKind(v *value, field reflect.Value, s *schema.Setting) {
 	}
 }
 
-// parseText fills what is written as text in a notation of its own.
+// parseText decodes the string v into target using parse.
 func parseText[T any](b *binder, v *value, target *T, parse func(string) (T, error)) {
 	text, is := v.data.(string)
 	if !is {
 		_, err := parse(fmt.Sprint(v.data))
-		b.failIf(err != nil && schema.IsNumber(v.data), v, "%v", err) // which says what to write instead
+		b.failIf(err != nil && schema.IsNumber(v.data), v, "%v", err) // the parser's error includes an example
 		b.fail(v, "%s is not text in quotes", schema.Describe(v.data))
 		return
 	}
@@ -209,8 +215,9 @@ func parseText[T any](b *binder, v *value, target *T, parse func(string) (T, err
 	*target = parsed
 }
 
-// nearestSetting returns a sentence to append to a message about an unknown setting: the same name in another table, a
-// synonym, or the nearest name of the table.
+// nearestSetting returns a suggestion to append to the error about an unknown setting.
+// It looks for a common guess, a synonym, the same name in another table, and finally
+// a misspelling.
 func nearestSetting(table, key string, settings []schema.Setting) string {
 	if path := settingHints[strings.ToLower(key)]; path != "" {
 		return ". Did you mean " + path + "?"
@@ -242,7 +249,7 @@ func nearestSetting(table, key string, settings []schema.Setting) string {
 	return ". Did you mean " + strings.Join(found, " or ") + "?"
 }
 
-// mix reads the shares of commands, in the order of the file.
+// mix decodes a command mix, preserving file order.
 func (b *binder) mix(v *value, mix *[]workloads.Share) {
 	b.failIf(!isTable(v), v, "%s is not a table. Write one such as { get = 0.9, set = 0.1 }", schema.Describe(v.data))
 	*mix = nil
@@ -253,7 +260,8 @@ func (b *binder) mix(v *value, mix *[]workloads.Share) {
 	}
 }
 
-// checkNamedTables reports whether a table has only tables with names, and not the settings of one, which T has.
+// checkNamedTables reports whether v consists of named subtables, such as
+// [workload.NAME]. It records an error if a setting of T appears directly in v.
 func checkNamedTables[T any](b *binder, v *value) bool {
 	settings := schema.Settings(reflect.TypeFor[T](), "")
 	bare := slices.ContainsFunc(settings, func(s schema.Setting) bool { return v.has(s.Key) && !isTable(v.get(s.Key)) })
@@ -261,12 +269,12 @@ func checkNamedTables[T any](b *binder, v *value) bool {
 	return !bare
 }
 
-// refreshShorthands are settings that say in a word what refresh_on says of single errors.
+// refreshShorthands maps each shorthand setting to the refresh_on entries it controls.
 var refreshShorthands = map[string][]string{
 	"refresh_on_error": {"CONNECTION", "TIMEOUT", "CLUSTERDOWN"}, "refresh_on_ask": {"ASK"}, "on_moved": {"MOVED"},
 }
 
-// client reads the settings of a client upon those of its library.
+// client decodes client settings on top of the selected library's profile.
 func (b *binder) client(v *value, c *client.Config) {
 	if profile := libraryProfile(v.table().text("library")); profile != nil {
 		b.table(profile, c, "client")
@@ -285,7 +293,7 @@ func (b *binder) client(v *value, c *client.Config) {
 	b.table(v, c, "client")
 }
 
-// refreshTriggers reads what makes a process load the slot map, upon what a library has set.
+// refreshTriggers decodes refresh_on on top of the library's triggers.
 func (b *binder) refreshTriggers(v *value, triggers *client.RefreshTriggers) {
 	b.failIf(!isTable(v), v, `%s is not a table. Write one such as { MOVED = "0s" }`, schema.Describe(v.data))
 	*triggers = triggers.With("", client.RefreshTrigger{})
@@ -297,7 +305,7 @@ func (b *binder) refreshTriggers(v *value, triggers *client.RefreshTriggers) {
 	}
 }
 
-// retryDelays reads how long a client waits before it retries after single errors, upon what a library has set.
+// retryDelays decodes the per-error retry delays on top of the library's.
 func (b *binder) retryDelays(v *value, delays *client.RetryDelays) {
 	b.failIf(!isTable(v), v, `%s is not a table. Write one such as { CLUSTERDOWN = "250ms" }`, schema.Describe(v.data))
 	*delays = delays.With("", sim.Distribution{})
@@ -309,7 +317,8 @@ func (b *binder) retryDelays(v *value, delays *client.RetryDelays) {
 	}
 }
 
-// parseRefreshTrigger reads when an error makes a process load the slot map: after a pause, every so many times, or never.
+// parseRefreshTrigger parses the value of a refresh_on entry: a delay, "every Nth", or
+// "never".
 func parseRefreshTrigger(text string) (trigger client.RefreshTrigger, err error) {
 	if text == "never" {
 		return trigger, nil
@@ -326,14 +335,14 @@ func parseRefreshTrigger(text string) (trigger client.RefreshTrigger, err error)
 	return trigger, err
 }
 
-// zoneLatencies is network.latency as a table: the latency within each zone, and that between any two of them.
+// zoneLatencies is the table form of network.latency.
 type zoneLatencies struct {
 	Within  sim.Distribution `toml:"within" about:"one-way latency within an availability zone"`
 	Between sim.Distribution `toml:"between" about:"one-way latency between availability zones"`
 }
 
-// network reads a network, whose latency may be a table. Its two latencies are spread over all zones when it is known
-// how many there are.
+// network decodes the network settings. If latency is a table, its two values are
+// stored in c.Zones until expandZoneLatencies builds the full matrix.
 func (b *binder) network(v *value, c *network.Config) {
 	latency := v.get("latency")
 	if latency == nil || !isTable(latency) {
@@ -350,7 +359,8 @@ func (b *binder) network(v *value, c *network.Config) {
 	c.Zones = [][]sim.Distribution{{across.Within, across.Between}}
 }
 
-// expandZoneLatencies makes the latencies by zone and zone of the two of latency.
+// expandZoneLatencies builds the zone-to-zone latency matrix from the table form of
+// network.latency, once the number of zones is known.
 func expandZoneLatencies(network *value, s *Settings) {
 	if !network.has("latency") || !isTable(network.get("latency")) || network.has("zone_latency") ||
 		len(s.Network.Zones) == 0 {
@@ -365,7 +375,7 @@ func expandZoneLatencies(network *value, s *Settings) {
 	}
 }
 
-// require notes a setting that is missing in a table.
+// require records an error if the table t does not contain key.
 func (b *binder) require(t *value, key, example string) {
 	b.failIf(!t.has(key), t, "%s is missing. Write one such as %s = %s", key, key, example)
 }

@@ -14,8 +14,8 @@ import (
 
 const needsGossip = "needs the cluster bus. Set cluster.gossip = true"
 
-// What can be done to nodes without a control plane, to a cluster alone (beside the migration of slots), and to
-// Sentinels.
+// Actions that work without the cluster bus, that require Redis Cluster (in addition
+// to migrations), that can target a Sentinel, and that make a node unreachable.
 var (
 	actionsWithoutGossip = []fault.Do{fault.DoSlowCommand, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoResume,
 		fault.DoPartition, fault.DoHeal, fault.DoDegradeLink, fault.DoKill, fault.DoCrashHost,
@@ -27,16 +27,17 @@ var (
 	outageActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoPartition}
 )
 
-// isSentinel reports whether a place has Sentinels alone.
+// isSentinel reports whether p selects only Sentinels.
 func isSentinel(p fault.Selector) bool {
 	return p.Kind == fault.AtSentinel || p.Kind == fault.AtSentinels
 }
 
-// checkEvents notes events that refer to what does not exist, or would do nothing.
+// checkEvents rejects events that refer to something that does not exist or that would
+// have no effect.
 func (b *binder) checkEvents(tree *value, s *Settings) {
 	all := tree.at("event")
 	b.checkTriggerCycles(all, s.Events)
-	names := slices.Sorted(maps.Keys(tree.find("event").table().values)) // with those that are wrong themselves
+	names := slices.Sorted(maps.Keys(tree.find("event").table().values)) // includes events that failed to decode
 	known := append(slices.Clone(names), EventKinds()...)
 	for i := range s.Events {
 		e := &s.Events[i]
@@ -49,7 +50,7 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 				b.failOnError(t.at(other.key), schema.CheckChoice("event", other.name, names))
 			}
 		}
-		if !e.When.Never() { // else nothing need exist for it
+		if !e.When.Never() { // a disabled event may refer to nodes that do not exist
 			b.checkSelectors(t, s, e)
 			b.checkAction(t, s, e)
 			b.checkTime(tree, t, s, e)
@@ -58,7 +59,8 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 	}
 }
 
-// checkAction notes an action that the cluster, or the place, does not have.
+// checkAction rejects an action that the cluster or the event's target does not
+// support.
 func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	c, do := &s.Cluster, t.at("do")
 	rules, _, _ := gossip.Version(c.Version)
@@ -105,7 +107,8 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	b.failIf(e.MovesSlots() && itself, do, "source and target are the same node. Write two")
 }
 
-// checkTime notes an event after the end of the run. A run that a flag has made shorter may leave events out.
+// checkTime validates an event's repetition and rejects an event scheduled after the
+// run ends. Late events are allowed if a flag set the duration or warm-up.
 func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	flag := strings.HasPrefix(tree.at("duration").file, "--") || strings.HasPrefix(tree.at("warmup").file, "--")
 	end := s.Warmup + s.Duration
@@ -120,7 +123,7 @@ func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 		time.Duration(e.When.At), end)
 }
 
-// checkSelectors notes places that the cluster does not have.
+// checkSelectors rejects selectors that refer to nonexistent targets.
 func (b *binder) checkSelectors(t *value, s *Settings, e *fault.Event) {
 	check := func(selectors []fault.Selector, keys ...string) {
 		for _, p := range selectors {
@@ -142,7 +145,7 @@ func (b *binder) checkSelectors(t *value, s *Settings, e *fault.Event) {
 	}
 }
 
-// checkTriggerCycles notes events that wait for each other, so that none ever happens.
+// checkTriggerCycles rejects events that wait for each other and so would never fire.
 func (b *binder) checkTriggerCycles(t *value, events []fault.Event) {
 	reported := map[string]bool{}
 	for i := range events {
@@ -158,33 +161,34 @@ func (b *binder) checkTriggerCycles(t *value, events []fault.Event) {
 	}
 }
 
-// triggerCycle returns the circle of events that begins with one and in which each waits for the next; nil if there is
-// none.
+// triggerCycle returns the cycle of events that starts at name, each waiting for the
+// next. It returns nil if name is not part of a cycle.
 func triggerCycle(events []fault.Event, name string) []string {
 	var chain []string
 	for !slices.Contains(chain, name) {
 		i := eventIndex(events, name)
 		if i < 0 {
-			return nil // a kind of the timeline, or unknown
+			return nil // a timeline kind or an unknown name
 		}
 		chain = append(chain, name)
-		// An event that waits for a kind of the timeline may wait for another event before.
+		// If after names a timeline kind, the dependency is the event named by of.
 		if name = events[i].When.After; eventIndex(events, name) < 0 {
 			name = events[i].When.AfterEvent
 		}
 	}
 	if name != chain[0] {
-		return nil // the circle is further on
+		return nil // name leads to a cycle but is not part of it
 	}
 	return chain
 }
 
-// eventIndex returns which event has a name; -1 if none has.
+// eventIndex returns the index of the named event, or -1 if there is none.
 func eventIndex(events []fault.Event, name string) int {
 	return slices.IndexFunc(events, func(e fault.Event) bool { return e.Name == name })
 }
 
-// checkEndedEvent notes an event that would end nothing: the other event does not last, or comes later.
+// checkEndedEvent rejects a heal or interrupt-migration event whose target event has
+// the wrong action or has not started yet.
 func (b *binder) checkEndedEvent(t *value, events []fault.Event, e *fault.Event) {
 	i := eventIndex(events, e.EndsEvent)
 	if i < 0 {
@@ -206,7 +210,7 @@ func (b *binder) checkEndedEvent(t *value, events []fault.Event, e *fault.Event)
 		ended.Name, ended.Name)
 }
 
-// comesBefore reports whether an event certainly happens no later than another one.
+// comesBefore reports whether e is guaranteed to fire no later than other.
 func comesBefore(events []fault.Event, e, other *fault.Event) bool {
 	first, delay := rootTrigger(events, e)
 	second, wait := rootTrigger(events, other)
@@ -218,7 +222,8 @@ func comesBefore(events []fault.Event, e, other *fault.Event) bool {
 		a.Rule == b.Rule && max(a.At, a.Until)+delay <= b.At+wait
 }
 
-// rootTrigger returns the first of the events that wait for one another up to e, and how long after it e happens.
+// rootTrigger follows e's after settings back to the first event in the chain. It
+// returns that event and the total delay from it to e.
 func rootTrigger(events []fault.Event, e *fault.Event) (first *fault.Event, delay sim.Time) {
 	for range events {
 		i := eventIndex(events, e.When.After)

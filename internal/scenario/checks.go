@@ -16,14 +16,14 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Limits of a cluster.
+// Cluster size limits.
 const (
 	maxPrimaries = 1000
 	maxReplicas  = 10
 )
 
-// check notes settings that contradict each other. The tree that they were read from has their places. What concerns
-// one setting alone stands in its row of the schema.
+// check rejects settings that contradict each other, using tree for error positions.
+// Constraints on a single setting belong in its struct tags instead.
 func (b *binder) check(tree *value, s *Settings) {
 	b.checkCluster(tree, s)
 	b.checkNode(tree.at("node"), s)
@@ -58,7 +58,7 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 		"the threads of a data grid are on their member. Remove it")
 	for i, e := range c.Placement {
 		if len(placed.keys) > len(c.Placement) {
-			break // a mistake in one of them has been noted
+			break // an entry failed to decode, so the indexes do not line up
 		}
 		where := placed.values[placed.keys[i]]
 		for _, p := range []fault.Selector{e.Nodes, e.At} {
@@ -76,7 +76,8 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 		"needs %d lists of %d latencies each, one for each zone", zones, zones)
 }
 
-// commandVersions are those that Redis 3.2 lacks, with the first version of each product that has them.
+// commandVersions lists the commands added after Redis 3.2, with the first Redis and
+// Valkey versions that support them.
 var commandVersions = []struct{ redis, valkey, names string }{
 	{"redis-4.0", "valkey-8.0", "unlink"},
 	{"redis-5.0", "valkey-8.0", `xack xadd xclaim xdel xgroup xlen xpending xrange xread xreadgroup xrevrange xsetid xtrim
@@ -91,7 +92,8 @@ var commandVersions = []struct{ redis, valkey, names string }{
 	{"redis-8", "valkey-9.1", "hgetdel"},
 }
 
-// minVersion returns the first version with a command, of the same product as another one; "" if all have it.
+// minVersion returns the first version that supports command, for the same product
+// (Redis or Valkey) as the version like. It returns "" if every version does.
 func minVersion(command, like string) string {
 	for _, later := range commandVersions {
 		switch {
@@ -105,7 +107,7 @@ func minVersion(command, like string) string {
 	return ""
 }
 
-// checkVersion refuses what came with a later version.
+// checkVersion rejects commands and settings that are newer than cluster.version.
 func (b *binder) checkVersion(tree *value, s *Settings) {
 	needs := func(version string, v *value) {
 		b.failIf(s.Cluster.olderThan(version), v, "%s does not have it. Set cluster.version = %q or later", s.Cluster.Version, version)
@@ -136,7 +138,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	if v := tree.find("cluster.ping_interval"); v != nil && s.Cluster.PingInterval > 0 {
 		needs("redis-7.2", v)
 	}
-	const fixed = 5 * time.Second // CLUSTER_MF_TIMEOUT, until valkey#1690
+	const fixed = 5 * time.Second // CLUSTER_MF_TIMEOUT, made configurable by valkey#1690
 	if v := tree.find("cluster.manual_failover_timeout"); v != nil && s.Cluster.ManualFailoverTimeout != fixed {
 		b.failIf(s.Cluster.olderThan("valkey-8.1"), v, `%s always takes 5s. Set cluster.version = "valkey-8.1" or later`,
 			s.Cluster.Version)
@@ -167,7 +169,7 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	}
 }
 
-// checkClient checks the settings of applications, or of proxies.
+// checkClient validates the client settings of applications or proxies.
 func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	zones, kind := max(1, s.Cluster.Zones), s.Cluster.Kind
 	b.failIf(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
@@ -184,7 +186,7 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 			"%d is out of range (0 to %d). Change it or raise cluster.zones", zone, zones-1)
 	}
 
-	if s.Proxy.Pods == 0 || c == &s.Proxy.Config { // behind proxies, applications know nothing of the servers
+	if s.Proxy.Pods == 0 || c == &s.Proxy.Config { // applications behind a proxy never see the topology
 		b.failIf(!s.Cluster.HasSlots() && c.SlotMap != "current", t.at("initial_slot_map"),
 			`cluster.kind = %q has no slots. Write "current"`, kind)
 		b.failIf(!s.Cluster.HasSlots() && c.Stateless, t.at("stateless"),
@@ -198,14 +200,14 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	b.checkCache(t, c)
 }
 
-// checkPool checks the connections of a client.
+// checkPool validates a client's connection pool settings.
 func (b *binder) checkPool(t *value, c *client.Config) {
 	p := &c.Pool
 	b.failIf(c.Pipelined && c.Connections == 0, t.at("pipelined"), "needs connections. Set connections = 1 or more")
 	for _, setting := range []struct {
 		path   string
 		used   bool
-		opened bool // it concerns connections that are opened
+		opened bool // applies only to a pool with a connect_timeout
 	}{
 		{"pool.connect_timeout", p.ConnectTimeout > 0, false},
 		{"pool.keep_open", p.Keep, true},
@@ -213,7 +215,7 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 		{"pool.wait_timeout", p.Wait > 0, false},
 		{"pool.lock_during_refresh", p.Locked, false},
 	} {
-		if !setting.used || !t.has(setting.path) { // or it is the library's
+		if !setting.used || !t.has(setting.path) { // values from a library profile are not checked
 			continue
 		}
 		at, waits := t.at(setting.path), c.WhenDisconnected == client.Wait && setting.path == "pool.wait_timeout"
@@ -227,7 +229,8 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 		"pool.lock_during_refresh allows one reload at a time. Write false")
 }
 
-// checkCache checks a local cache. With entries = 0 a strategy turns it off, whatever else is set.
+// checkCache validates the local cache settings. A strategy may disable the cache with
+// entries = 0 and leave the other settings in place.
 func (b *binder) checkCache(t *value, c *client.Config) {
 	local, own := t.at("cache"), &c.Cache
 	for _, key := range []string{"ttl", "jitter", "policy", "warm", "stale_for", "invalidate"} {
@@ -241,7 +244,7 @@ func (b *binder) checkCache(t *value, c *client.Config) {
 		`replicas send no invalidations here. Set read_from = "primary"`)
 }
 
-// isSlotMap reports whether a client can start with a slot map.
+// isSlotMap reports whether text is a valid value for initial_slot_map.
 func isSlotMap(text string) bool {
 	primaries, is := strings.CutPrefix(text, client.SlotMapPrimaries)
 	n, err := strconv.Atoi(primaries)
@@ -249,7 +252,7 @@ func isSlotMap(text string) bool {
 		is && err == nil && n >= 1 && n <= maxPrimaries
 }
 
-// checkOrigin checks the database behind the cluster.
+// checkOrigin validates the settings of the origin database.
 func (b *binder) checkOrigin(t *value, s *Settings) {
 	o := &s.Origin
 	if t == nil || !isTable(t) {
@@ -262,7 +265,7 @@ func (b *binder) checkOrigin(t *value, s *Settings) {
 	b.failIf(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `needs a TTL. Set ttl = "60s", for example`)
 	b.failIf(o.FilledOver > 0 && !t.has("ttl"), t.at("fill_time"), `needs a TTL. Set ttl = "60s", for example`)
 	b.failIf(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll_interval"), `%v is out of range (from 1ms)`, o.Poll)
-	// A node has 32 numbers for commands, of which a workload takes one.
+	// A node supports at most 32 command tags, and each workload uses one.
 	b.failIf(len(s.Workloads) > 30, t.at("concurrency"),
 		"with a database %d workloads exceed the limit of 30", len(s.Workloads))
 }

@@ -7,15 +7,15 @@ import (
 	"strings"
 )
 
-// An Error is a mistake in a scenario.
+// An Error describes one problem in a scenario.
 type Error struct {
-	File string // as it was asked for, or the flag that the value came from
-	Line int    // from 1; 0: none
-	Path string // of the setting, such as "workload.page-views.rate"
-	Msg  string // what is wrong, and what to do
+	File string // file name as given, or the flag that supplied the value
+	Line int    // 1-based line number, or 0 if unknown
+	Path string // setting path, such as "workload.page-views.rate"
+	Msg  string // what is wrong and how to fix it
 }
 
-// Error returns the error as compilers print theirs.
+// Error formats e as "file:line: path: message", omitting the parts that are unknown.
 func (e Error) Error() string {
 	text := e.File
 	if e.Line > 0 && !strings.HasPrefix(e.File, "--") {
@@ -27,10 +27,10 @@ func (e Error) Error() string {
 	return text + ": " + e.Msg
 }
 
-// Errors is all mistakes in a scenario, in the order of its lines.
+// Errors lists the problems in a scenario, ordered by file and line.
 type Errors []Error
 
-// Error returns the errors, one a line.
+// Error returns one line per error.
 func (e Errors) Error() string {
 	lines := make([]string, len(e))
 	for i, one := range e {

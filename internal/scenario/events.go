@@ -18,7 +18,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// An eventTable is what a file can say of an event.
+// An eventTable holds the settings of an [event.NAME] table.
 type eventTable struct {
 	At     string           `toml:"at" bare:"s" about:"when the action runs, counted from the start of the warm-up: \"5s\", \"random(5s, 10s)\" or \"never\""`
 	When   string           `toml:"when" about:"condition that triggers the action, such as \"node.utilization.max > 80% for 2s\"; an alternative to at"`
@@ -72,10 +72,10 @@ type eventTable struct {
 	OnError        string              `toml:"on_error" default:"stop" choices:"stop, skip" about:"whether to stop or to skip the slot when a slot fails to migrate"`
 }
 
-// maxEvents is how many events a scenario may have.
+// maxEvents is the maximum number of events in a scenario.
 const maxEvents = 1000
 
-// events reads the events, in the order of the file.
+// events decodes the events in file order, skipping those with errors.
 func (b *binder) events(v *value, all *[]fault.Event) {
 	b.failIf(!isTable(v), v, "%s is not a table. Write tables such as [event.NAME]", schema.Describe(v.data))
 	if !checkNamedTables[eventTable](b, v) {
@@ -90,7 +90,7 @@ func (b *binder) events(v *value, all *[]fault.Event) {
 	}
 }
 
-// event reads one event.
+// event decodes one event.
 func (b *binder) event(name string, v *value) fault.Event {
 	before := len(b.errs)
 	b.checkName(v, name)
@@ -135,7 +135,7 @@ func (b *binder) event(name string, v *value) fault.Event {
 	return e
 }
 
-// random returns what is drawn each time that the event happens.
+// random returns the distributions that are sampled each time the event fires.
 func (t *eventTable) random() fault.Random {
 	drawn := func(d sim.Distribution) sim.Distribution {
 		if d.Shape == sim.ShapeConstant {
@@ -150,7 +150,7 @@ func (t *eventTable) random() fault.Random {
 	return c
 }
 
-// when reads the time of an event.
+// when decodes the settings that determine when an event fires.
 func (b *binder) when(v *value, t *eventTable) fault.When {
 	given := 0
 	for _, text := range []string{t.At, t.After, t.When} {
@@ -159,9 +159,9 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 		}
 	}
 	switch {
-	case t.At == "never": // a strategy may say so of an event that has an after
+	case t.At == "never": // overrides after and when, so that a strategy can disable any event
 		return fault.When{At: sim.Never}
-	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"): // as bursts do
+	case given == 0 && !v.has("at") && !t.Every.IsZero() && !v.has("delay") && !v.has("of"): // like a burst, it first fires after one interval
 		return fault.When{At: sim.Time(t.Every.Mean())}
 	case given == 0:
 		b.failIf(isTable(v) && !v.has("at") && !v.has("after") && !v.has("when"), v,
@@ -196,7 +196,7 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 	return fault.When{At: sim.Time(at)}
 }
 
-// migration reads which slots migrate, by which tool and how fast.
+// migration decodes the slot selection, tool and pacing of a migration event.
 func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 	a := lookupAction(e.Do)
 	b.failIf(t.Key != "" && t.Slots != nil, v.at("key"), "slots is also given. Remove one of them")
@@ -233,7 +233,7 @@ func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 		PauseAboveRate: t.PauseAboveRate, PauseAboveP99: t.PauseAboveP99, StopAboveP99: t.StopAboveP99}
 }
 
-// parseRanges reads slots such as "0-5460, 7", or "none".
+// parseRanges parses slot ranges such as "0-5460, 7", or "none".
 func parseRanges(text string) (all []slots.Range, err error) {
 	if text == "none" {
 		return nil, nil
@@ -254,7 +254,7 @@ func parseRanges(text string) (all []slots.Range, err error) {
 	return all, nil
 }
 
-// parseInterval reads a time such as "5s-10s".
+// parseInterval parses a time interval such as "5s-10s".
 func parseInterval(text string) (operator.Interval, error) {
 	from, to, _ := strings.Cut(text, "-")
 	a, err1 := schema.ParseDuration(from)
@@ -265,7 +265,7 @@ func parseInterval(text string) (operator.Interval, error) {
 	return operator.Interval{From: sim.Time(a), To: sim.Time(z)}, nil
 }
 
-// EventKinds returns the kinds of the timeline.
+// EventKinds returns the names of all kinds of timeline entries.
 func EventKinds() []string {
 	var kinds []string
 	for k := range wire.NumEventKinds {
@@ -274,7 +274,7 @@ func EventKinds() []string {
 	return kinds
 }
 
-// Reasons returns the reasons that the timeline gives.
+// Reasons returns the names of all reasons that a timeline entry can have.
 func Reasons() []string {
 	var reasons []string
 	for r := wire.NoReason + 1; r < wire.NumReasons; r++ {

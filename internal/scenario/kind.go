@@ -8,10 +8,10 @@ import (
 	"hotslot/sim/slots"
 )
 
-// Kind is the kind of servers that clients talk to.
+// A Kind is a type of deployment, selected by cluster.kind.
 type Kind string
 
-// The kinds.
+// The supported deployment types.
 const (
 	KindCluster       Kind = "cluster"
 	KindStandalone    Kind = "standalone"
@@ -21,10 +21,10 @@ const (
 	KindIgnite        Kind = "ignite"
 )
 
-// A KindInfo explains a Kind.
+// A KindInfo describes a Kind.
 type KindInfo struct {
 	Name        Kind
-	Description string // one line
+	Description string // one-line summary
 }
 
 // Kinds returns the values of cluster.kind.
@@ -39,34 +39,37 @@ func Kinds() []KindInfo {
 	}
 }
 
-// defaultGridCores is how many cores a member of a data grid has, if cluster.cores does not say.
+// defaultGridCores is the number of cores per data grid member when cluster.cores is
+// not set.
 const defaultGridCores = 4
 
-// grids are the data grids. A write waits for the backups of its partition, or for none.
+// grids describes the supported data grids. If syncs is set, a write waits for all
+// backups of its partition; otherwise it waits for none.
 var grids = map[Kind]struct {
 	by      slots.Distribution
-	threads int // the least, else one for each core: hazelcast.operation.thread.count, or the striped pool's size
+	threads int // minimum thread count; otherwise one per core (hazelcast.operation.thread.count, Ignite's striped pool)
 	syncs   bool
 }{
-	KindHazelcast: {slots.Hazelcast, 2, true}, // backup-count is of synchronous ones
+	KindHazelcast: {slots.Hazelcast, 2, true}, // backup-count backups are synchronous
 	KindIgnite:    {slots.Ignite, 8, false},   // PRIMARY_SYNC
 }
 
-// distributions are the ways in which clients distribute keys.
+// distributions maps the values of cluster.distribution to client-side sharding
+// algorithms.
 var distributions = map[string]slots.Distribution{"ketama": slots.Ketama, "modula": slots.Modula}
 
 // KeyDistribution returns how keys are distributed over primaries.
 func (c *Cluster) KeyDistribution() slots.Distribution {
 	switch c.Kind {
 	case KindStandalone, KindSentinel:
-		return slots.Modula // of one
+		return slots.Modula // there is only one primary
 	case KindClientSharded:
 		return distributions[c.Distribution]
 	}
-	return grids[c.Kind].by // none: hash slots
+	return grids[c.Kind].by // the zero value means hash slots
 }
 
-// Product returns by whose rules the servers work: a version of Redis or Valkey, or the name of a data grid.
+// Product returns the Redis or Valkey version, or the name of the data grid.
 func (c *Cluster) Product() string {
 	if c.gridThreads > 0 {
 		return string(c.Kind)
@@ -74,7 +77,7 @@ func (c *Cluster) Product() string {
 	return c.Version
 }
 
-// GridMembers returns how many members a data grid has; 0 of any other kind.
+// GridMembers returns the number of data grid members, or 0 if c is not a data grid.
 func (c *Cluster) GridMembers() int {
 	if c.gridThreads == 0 {
 		return 0
@@ -82,16 +85,18 @@ func (c *Cluster) GridMembers() int {
 	return c.Primaries / c.gridThreads
 }
 
-// olderThan reports whether the cluster has the rules of an older version.
+// olderThan reports whether c.Version precedes version in [gossip.Versions].
 func (c *Cluster) olderThan(version string) bool {
 	all := gossip.Versions()
 	return slices.Index(all, c.Version) < slices.Index(all, version)
 }
 
-// HasSlots reports whether the servers have hash slots, as only a cluster does.
+// HasSlots reports whether keys map to hash slots, which is true only for Redis
+// Cluster.
 func (c *Cluster) HasSlots() bool { return c.KeyDistribution() == slots.HashSlots }
 
-// NumSentinels returns the number of Sentinels. Without timers they do nothing.
+// NumSentinels returns the number of simulated Sentinels. It is 0 unless the kind is
+// sentinel and cluster.gossip is enabled.
 func (c *Cluster) NumSentinels() int {
 	if c.Kind != KindSentinel || !c.Gossip {
 		return 0
@@ -99,7 +104,8 @@ func (c *Cluster) NumSentinels() int {
 	return c.Sentinels
 }
 
-// normalize removes the servers that the kind does not have, so that a strategy can change the kind alone.
+// normalize adjusts the primary and replica counts to fit the kind, so that a strategy
+// can change cluster.kind without changing anything else.
 func (c *Cluster) normalize() {
 	switch c.Kind {
 	case KindStandalone:
@@ -109,11 +115,12 @@ func (c *Cluster) normalize() {
 	case KindClientSharded:
 		c.Replicas = Replicas{0}
 	}
-	// The threads of a member are primaries that share its machine. With them are those that keep backups.
+	// Each thread of a grid member is modeled as a primary on that member's machine, and
+	// backups are modeled as replicas.
 	if g, ok := grids[c.Kind]; ok {
 		c.Cores = cmp.Or(c.Cores, defaultGridCores)
 		c.gridThreads, c.Machines = max(g.threads, c.Cores), c.Primaries
-		if c.Replicas.Max() >= c.Machines { // a member keeps no backup of its own partitions
+		if c.Replicas.Max() >= c.Machines { // a member never backs up its own partitions
 			c.Replicas = Replicas{max(0, c.Machines-1)}
 		}
 		c.Primaries *= c.gridThreads

@@ -10,7 +10,7 @@ import (
 //go:embed libraries.txt
 var librariesText string
 
-// libraries returns the settings of the client libraries, a table for each release that was read.
+// libraries returns the client library profiles, with one table per release.
 var libraries = sync.OnceValue(func() *value {
 	all, err := parseValue("libraries.txt", librariesText)
 	if err != nil {
@@ -19,8 +19,8 @@ var libraries = sync.OnceValue(func() *value {
 	return all
 })
 
-// Libraries returns the names of the client libraries that have a profile: a library alone, which is its newest release
-// here, and each of its releases.
+// Libraries returns the valid values of client.library: each release that has a
+// profile, and each bare library name, which stands for its newest such release.
 func Libraries() (names []string) {
 	for _, release := range libraries().table().keys {
 		if library, _, _ := strings.Cut(release, "@"); !slices.Contains(names, library) {
@@ -31,8 +31,9 @@ func Libraries() (names []string) {
 	return names
 }
 
-// libraryProfile returns the settings of a library; nil if there is none of that name. A release may be named more or less
-// exactly than here: of several the newest is meant, which comes first.
+// libraryProfile returns the settings of the named library, or nil if it is unknown.
+// The version in name may have more or fewer components than the profile's. If several
+// releases match, the newest wins because it is listed first.
 func libraryProfile(name string) *value {
 	for _, release := range libraries().table().keys {
 		library, _, _ := strings.Cut(release, "@")

@@ -5,13 +5,14 @@ import (
 	"strings"
 )
 
-// loadSensitiveMetrics are the metrics that get worse with the load, by their beginnings.
+// loadSensitiveMetrics lists name prefixes of the metrics that worsen as load
+// increases.
 var loadSensitiveMetrics = strings.Fields(`p50 p9 mean max errors. unanswered overloaded lost_ counter.lost stale. node.utilization
 	replica.utilization io_threads.utilization client.utilization client.pool_waits proxy.utilization nic.utilization
 	memory.max memory.needed evicted_keys output_buffers. origin. outage. recovery_time`)
 
-// limits reads what must hold at any load: capacity.slo with what the command line adds to it, for every strategy. If
-// there is neither, it takes the thresholds of each strategy that too much load breaks.
+// limits sets Scenario.Limits by applying capacity.slo and the extra --slo expressions
+// to every strategy. If there are none, it uses the load-sensitive thresholds instead.
 func (l *loader) limits(extra []string) {
 	s := l.scenario
 	var exprs []*value
@@ -32,7 +33,7 @@ func (l *loader) limits(extra []string) {
 	c := l.checker()
 	for _, one := range exprs {
 		for i := range c.names {
-			if expr, is := one.data.(string); is { // or the header has complained
+			if expr, is := one.data.(string); is { // header has already reported other types
 				before := len(c.parsed)
 				c.add(one, expr, i, true)
 				if len(c.parsed) == before {
@@ -48,13 +49,13 @@ func (l *loader) limits(extra []string) {
 	s.Limits = c.parsed
 }
 
-// IsLimit reports whether a threshold holds under little load and may break under much.
+// IsLimit reports whether t is a fixed upper bound on a metric that worsens with load.
 func (t *Threshold) IsLimit() bool {
 	return t.isUpperBound() && t.Reference == nil &&
 		slices.ContainsFunc(loadSensitiveMetrics, func(begin string) bool { return strings.HasPrefix(t.Quantity.Metric, begin) })
 }
 
-// isUpperBound reports whether a threshold holds below some value.
+// isUpperBound reports whether t has the form "< x", "<= x" or "== 0".
 func (t *Threshold) isUpperBound() bool {
 	return t.Op == "<" || t.Op == "<=" || t.Op == "==" && t.Reference == nil && t.Low == 0
 }

@@ -7,30 +7,33 @@ import (
 	"github.com/BurntSushi/toml"
 )
 
-// A lineIndex has the place of each key and each list element in a TOML text, which the TOML library does not tell.
-// Paths are written as in errors: keys joined by dots, quoted if necessary, elements as name[0].
+// A lineIndex records the position of every key and list element in a TOML document,
+// which the TOML library does not expose. Paths have the same form as in errors: keys
+// joined by dots and quoted if necessary, with elements written as name[0].
 type lineIndex struct {
-	offsets  map[string]int // by path, in bytes
-	newlines []int          // offsets of all line ends
-	tooDeep  bool           // nested deeper than maxNesting
+	offsets  map[string]int // byte offset of each path
+	newlines []int          // byte offset of each newline
+	tooDeep  bool           // nesting exceeds maxNesting
 }
 
-// line returns the line of an offset, from 1.
+// line returns the 1-based line number of a byte offset.
 func (x *lineIndex) line(offset int) int {
 	n, _ := slices.BinarySearch(x.newlines, offset)
 	return n + 1
 }
 
-// isNameByte reports whether a bare key of TOML may have the byte.
+// isNameByte reports whether c may appear in a bare TOML key.
 func isNameByte(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '_'
 }
 
-// maxNesting limits the depth of lists and inline tables and the parts of a key: far more than a scenario needs, and
-// few enough for the parsers, which recurse.
+// maxNesting limits the depth of lists and inline tables, and the number of parts in a
+// dotted key. It protects the recursive parsers and is far more than any scenario
+// needs.
 const maxNesting = 64
 
-// indexLines finds the keys of a TOML text. It checks nothing, and ends on any text.
+// indexLines locates the keys in a TOML document. It does not validate the document
+// and terminates on any input.
 func indexLines(text string) *lineIndex {
 	s := scanner{text: text, offsets: map[string]int{}, lastIndex: map[string]int{}}
 	s.document()
@@ -43,13 +46,13 @@ func indexLines(text string) *lineIndex {
 	return index
 }
 
-// A scanner walks over a TOML text and notes where keys stand.
+// A scanner walks a TOML document and records the offset of each key.
 type scanner struct {
 	text      string
 	pos       int
 	offsets   map[string]int
-	lastIndex map[string]int // of an array of tables: its last index
-	depth     int            // of the value that is scanned
+	lastIndex map[string]int // index of the latest element of each array of tables
+	depth     int            // current nesting depth
 	tooDeep   bool
 }
 
@@ -75,13 +78,13 @@ func (s *scanner) document() {
 		default:
 			s.keyValue(table)
 		}
-		if s.pos == start { // not TOML
+		if s.pos == start { // invalid TOML; skip a byte to make progress
 			s.pos++
 		}
 	}
 }
 
-// header scans the key of a table that starts at an offset.
+// header scans the key of the table header at offset start and returns its path.
 func (s *scanner) header(start int) string {
 	path := ""
 	for _, key := range s.key() {
@@ -91,7 +94,8 @@ func (s *scanner) header(start int) string {
 	return path
 }
 
-// resolveArray returns the path with the last index appended where it is an array of tables.
+// resolveArray returns the path of the latest element if path is an array of tables,
+// and path itself otherwise.
 func (s *scanner) resolveArray(path string) string {
 	if n, is := s.lastIndex[path]; is {
 		return elementPath(path, n)
@@ -99,7 +103,7 @@ func (s *scanner) resolveArray(path string) string {
 	return path
 }
 
-// keyValue scans key = value.
+// keyValue scans a key = value pair in the table at path.
 func (s *scanner) keyValue(path string) {
 	start := s.pos
 	for _, key := range s.key() {
@@ -112,7 +116,7 @@ func (s *scanner) keyValue(path string) {
 	}
 }
 
-// value scans a value, in which there may be more keys.
+// value scans a value, including any keys nested in it.
 func (s *scanner) value(path string) {
 	s.skipSpace(false)
 	s.depth++
@@ -139,7 +143,7 @@ func (s *scanner) value(path string) {
 	}
 }
 
-// elements scans what stands between commas, up to the closing bracket.
+// elements scans comma-separated elements up to the closing bracket.
 func (s *scanner) elements(closing string, element func(i int)) {
 	for i := 0; s.pos < len(s.text); i++ {
 		s.skipSpace(true)
@@ -150,7 +154,7 @@ func (s *scanner) elements(closing string, element func(i int)) {
 		element(i)
 		s.skipSpace(true)
 		s.accept(",")
-		if s.pos == start { // not TOML
+		if s.pos == start { // invalid TOML
 			return
 		}
 	}
@@ -181,13 +185,13 @@ func (s *scanner) key() []string {
 	}
 }
 
-// abortTooDeep ends the scan of a text that is nested too deeply.
+// abortTooDeep stops the scan because the document is nested too deeply.
 func (s *scanner) abortTooDeep() {
 	s.tooDeep = true
 	s.pos = len(s.text)
 }
 
-// singleLineString scans a string of one line and returns its content.
+// singleLineString scans a single-line string and returns its contents.
 func (s *scanner) singleLineString() string {
 	start, quote := s.pos, s.text[s.pos]
 	for s.pos++; s.pos < len(s.text) && s.text[s.pos] != '\n'; s.pos++ {
@@ -210,7 +214,8 @@ func (s *scanner) singleLineString() string {
 	return raw
 }
 
-// multilineString scans a string of several lines. It may end in up to two quotes of its own before the closing three.
+// multilineString scans a multiline string. TOML allows up to two extra quotes just
+// before the closing delimiter.
 func (s *scanner) multilineString() {
 	quotes := s.text[s.pos : s.pos+3]
 	for s.pos += 3; s.pos < len(s.text); s.pos++ {
@@ -225,7 +230,8 @@ func (s *scanner) multilineString() {
 	s.pos = len(s.text)
 }
 
-// skipSpace skips spaces, and comments and line ends where there may be any.
+// skipSpace skips spaces and tabs. If lines is true, it also skips newlines and
+// comments.
 func (s *scanner) skipSpace(lines bool) {
 	for ; s.pos < len(s.text); s.pos++ {
 		switch c := s.text[s.pos]; {
@@ -241,7 +247,7 @@ func (s *scanner) skipSpace(lines bool) {
 	}
 }
 
-// accept skips the token if it comes next.
+// accept consumes token if it is next in the input and reports whether it did.
 func (s *scanner) accept(token string) bool {
 	if !strings.HasPrefix(s.text[s.pos:], token) {
 		return false
@@ -250,7 +256,7 @@ func (s *scanner) accept(token string) bool {
 	return true
 }
 
-// record remembers where a path was first seen.
+// record stores the offset of the first occurrence of path.
 func (s *scanner) record(path string, offset int) {
 	if _, seen := s.offsets[path]; !seen {
 		s.offsets[path] = offset

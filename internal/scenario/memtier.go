@@ -10,8 +10,8 @@ import (
 	"hotslot/workloads"
 )
 
-// A memtier is what else a workload has in the words of memtier_benchmark: its options, with "_" for "-", and its
-// defaults (memtier_benchmark --help, version 2).
+// A holds the settings of a workload of kind "memtier". The names and defaults are
+// those of memtier_benchmark 2 (see its --help), with "_" in place of "-".
 type memtier struct {
 	Ratio       string  `toml:"ratio" default:"1:10" only:"memtier" about:"ratio of SET to GET commands (--ratio)"`
 	Pattern     string  `toml:"key_pattern" default:"R:R" only:"memtier" about:"key patterns for SET and GET: R for random, G for Gaussian, Z for Zipf, S for sequential, P for parallel (--key-pattern)"`
@@ -31,7 +31,7 @@ type memtier struct {
 	RateLimit   float64 `toml:"rate_limiting" only:"memtier" about:"maximum commands per second on each connection; 0 means no limit (--rate-limiting)"`
 }
 
-// memtier makes a workload of kind "memtier" one of kind "keys".
+// memtier converts a workload of kind "memtier" to the equivalent one of kind "keys".
 func (b *binder) memtier(t *value, w *workloadTable) {
 	m := &w.memtier
 	keys, connections := max(0, m.KeyMaximum-m.KeyMinimum)+1, max(1, m.Clients*m.Threads)
@@ -49,7 +49,7 @@ func (b *binder) memtier(t *value, w *workloadTable) {
 	}
 }
 
-// memtierCommands reads how many SETs there are for each GET, and their TTL.
+// memtierCommands derives the command mix and TTL from ratio and expiry_range.
 func (b *binder) memtierCommands(t *value, w *workloadTable) {
 	m, write := &w.memtier, "set"
 	if m.Expiry != "" {
@@ -63,7 +63,7 @@ func (b *binder) memtierCommands(t *value, w *workloadTable) {
 	w.Mix = []workloads.Share{{Command: write, Share: share}, {Command: "get", Share: 1 - share}}
 }
 
-// memtierPatterns reads how often each key is set, and got.
+// memtierPatterns derives the key popularity of reads and writes from key_pattern.
 func (b *binder) memtierPatterns(t *value, w *workloadTable, keys int) {
 	m := &w.memtier
 	patterns := strings.Split(m.Pattern, ":")
@@ -81,7 +81,7 @@ func (b *binder) memtierPatterns(t *value, w *workloadTable, keys int) {
 	}
 }
 
-// memtierSizes reads the sizes of values.
+// memtierSizes derives the value sizes from the data_size settings.
 func (b *binder) memtierSizes(t *value, w *workloadTable) {
 	m, sizes := &w.memtier, 0
 	for _, key := range []string{"data_size", "data_size_range", "data_size_list"} {
@@ -107,7 +107,8 @@ func (b *binder) memtierSizes(t *value, w *workloadTable) {
 	}
 }
 
-// parsePair reads two whole numbers with something between them, of which a range has the smaller one first.
+// parsePair parses two non-negative integers separated by between. A range ("-") must
+// not be descending, and a ratio (":") must not be 0:0.
 func (b *binder) parsePair(v *value, text, between, what string) (first, second int64) {
 	x, y, _ := strings.Cut(text, between)
 	a, err1 := strconv.ParseUint(x, 10, 31)
@@ -117,8 +118,10 @@ func (b *binder) parsePair(v *value, text, between, what string) (first, second 
 	return int64(a), int64(z)
 }
 
-// popularity returns what a pattern such as "R" means; "" if it means nothing. With S, each client goes through all
-// keys, so a key has its turn with all of them at the same time; with P, each goes through a part.
+// popularity translates a memtier key pattern such as "R" to a popularity, or returns
+// "" if the pattern is unknown. With S every client iterates over all keys, so each
+// key is accessed once per client in a row. With P each client iterates over its own
+// range.
 func (m *memtier) popularity(pattern string, keys int) string {
 	switch pattern {
 	case "R":

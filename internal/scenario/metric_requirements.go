@@ -2,14 +2,15 @@ package scenario
 
 import "strings"
 
-// missingSetting returns the setting without which there is nothing that a metric could be
-// measured of; "" where there is. What is truly 0 then, such as a count, is measured.
+// missingSetting returns the setting that s needs for metric to be measurable, or ""
+// if nothing is missing. Metrics that are legitimately zero without a feature, such as
+// most counts, have no requirement.
 func missingSetting(metric string, s *Settings) string {
-	if metric == "failover.recovered" { // whoever brings that about
+	if metric == "failover.recovered" { // meaningful for every kind of deployment
 		return ""
 	}
 	for _, req := range []struct {
-		metrics string // the beginning of their names
+		metrics string // metric name prefix
 		there   bool
 		setting string
 	}{

@@ -12,8 +12,9 @@ import (
 	"hotslot/sim/wire"
 )
 
-// Notes returns what is valid but probably not meant, such as a TTL that is longer than the run. Each note names its
-// strategies, if those are not all.
+// Notes returns warnings about settings that are valid but probably unintended, such
+// as a TTL longer than the run. A note that applies to only some strategies names
+// them.
 func (s *Scenario) Notes() []string {
 	var texts []string
 	affected := map[string][]string{}
@@ -39,10 +40,11 @@ func (s *Scenario) Notes() []string {
 	return append(texts, s.unusedSettingNotes()...)
 }
 
-// largeValue is the size from which on the bytes of a value cost about as much as its command.
+// largeValue is the value size, in bytes, at which handling the bytes costs about as
+// much CPU as the command itself.
 const largeValue = 10_000
 
-// notes returns the notes on one strategy, each with the path of the setting.
+// notes returns the notes for one strategy, each prefixed with a setting path.
 func (s *Settings) notes() (notes []string) {
 	run := s.Warmup + s.Duration
 	note := func(path, format string, args ...any) {
@@ -55,7 +57,7 @@ func (s *Settings) notes() (notes []string) {
 			notes = append(notes, fmt.Sprintf("workload.%s.count: a sample of %d stands for %d. Memory and the shares of hot keys "+
 				"are those of all; stored keys are extrapolated; expiries, misses and hits of local caches are those of the sample", w.Name, w.Sample, w.Count))
 		}
-		// What is lacking at the end may be no more than the pause after the last command.
+		// Allow a 1% shortfall, which may just be the gap after the last command.
 		if ends := w.ReplayEnd(); ends > 0 && ends < run-run/100 {
 			note("workload."+w.Name, "the recording ends after %v, and no commands follow. Set loop = true, or a shorter duration", ends.Round(time.Millisecond))
 		}
@@ -107,7 +109,8 @@ func (s *Settings) notes() (notes []string) {
 	return notes
 }
 
-// persistenceCaveat says how a real process differs that restarts from files without the last writes; "" if it does not.
+// persistenceCaveat explains how a real process would differ when e restarts it from
+// files that lack the latest writes. It returns "" if there is no difference.
 func (s *Settings) persistenceCaveat(e *fault.Event) string {
 	switch n := &s.Node; {
 	case !e.Restarts() || e.Do == fault.DoRestart || e.When.Never():
@@ -119,27 +122,30 @@ func (s *Settings) persistenceCaveat(e *fault.Event) string {
 	return ""
 }
 
-// resizes reports whether a command is one after which a collection has another length.
+// resizes reports whether the named command changes the length of a collection.
 func resizes(name string) bool {
 	c, _ := wire.ParseCommand(name)
 	return c.Resizes()
 }
 
-// isNonCounterCommand reports whether a command does something else than count.
+// isNonCounterCommand reports whether the named command is neither an increment nor a
+// decrement.
 func isNonCounterCommand(name string) bool {
 	c, _ := wire.ParseCommand(name)
 	return c != wire.INCR && c != wire.DECR
 }
 
-// outlastsTimeout reports whether an event, at a time that is known, ends a node for longer than others have patience.
+// outlastsTimeout reports whether e is scheduled by time and takes a node down for
+// longer than timeout.
 func outlastsTimeout(e *fault.Event, timeout time.Duration) bool {
 	w := &e.When
 	return (e.Do == fault.DoKill || e.Do == fault.DoCrashHost) && (e.For == 0 || e.For > timeout) &&
 		w.After == "" && w.Rule == nil && w.At != sim.Never
 }
 
-// FailureTimeout returns for how long a node may be silent before another suspects it, and the
-// setting that says so; 0 where nobody does.
+// FailureTimeout returns how long a node may be unresponsive before it is suspected to
+// have failed, and the path of the setting that controls it. It returns 0 if there is
+// no failure detection.
 func (s *Settings) FailureTimeout() (time.Duration, string) {
 	switch c := &s.Cluster; {
 	case c.NumSentinels() > 0:
@@ -150,8 +156,9 @@ func (s *Settings) FailureTimeout() (time.Duration, string) {
 	return 0, ""
 }
 
-// UnguardedStrategies returns the strategies of which a latency is claimed to be short, and nothing
-// that would fail if operations did: latencies are those of operations that succeed.
+// UnguardedStrategies returns the strategies that have an upper bound on latency but
+// no threshold on errors or throughput. Latency covers only successful operations, so
+// such a strategy could pass while most operations fail.
 func (s *Scenario) UnguardedStrategies() (names []string) {
 	guards := []string{"errors.rate", "errors.count", "throughput"}
 	short, guarded := map[string]bool{}, map[string]bool{}

@@ -11,7 +11,8 @@ import (
 	"hotslot/sim/wire"
 )
 
-// unusedSettingNotes returns notes on settings that some strategy has changed and none has a use for.
+// unusedSettingNotes returns a note for each setting that some strategy changes but
+// that has no effect in any strategy.
 func (s *Scenario) unusedSettingNotes() (notes []string) {
 	defaults := schema.Default[Settings]()
 	for _, setting := range []struct {
@@ -64,7 +65,7 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 			func(s *Settings) bool { return s.Node.PrefetchBatchMax != defaults.Node.PrefetchBatchMax },
 			func(s *Settings) bool { return s.Node.Costs.MemoryAccess != nil && *s.Node.Costs.MemoryAccess > 0 }},
 		{"node.maxmemory_policy", "a limit in node.maxmemory",
-			func(s *Settings) bool { // with LFU, nodes count how often keys are used even so
+			func(s *Settings) bool { // LFU policies track access frequency even without maxmemory
 				p := s.Node.MaxmemoryPolicy
 				return p != defaults.Node.MaxmemoryPolicy && !strings.HasSuffix(p, "-lfu")
 			},
@@ -82,7 +83,7 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 	return notes
 }
 
-// usesLFU reports whether nodes count how often keys are used, at any time.
+// usesLFU reports whether an LFU policy is active at any point in the run.
 func usesLFU(s *Settings) bool {
 	return strings.HasSuffix(s.Node.MaxmemoryPolicy, "-lfu") ||
 		slices.ContainsFunc(s.Events, func(e fault.Event) bool { return strings.HasSuffix(e.Policy, "-lfu") })
@@ -93,8 +94,9 @@ func migratesAtomically(s *Settings) bool {
 	return slices.ContainsFunc(s.Events, func(e fault.Event) bool { return e.Tool.Atomic })
 }
 
-// maySendGet reports whether a workload may send GET, the only command whose replies are cached. Workloads that do not
-// name their commands may.
+// maySendGet reports whether any workload might send GET, the only command whose
+// replies are cached. Workloads that do not list their commands are assumed to send
+// it.
 func maySendGet(s *Settings) bool {
 	return slices.ContainsFunc(s.Workloads, func(w Workload) bool {
 		return len(w.commands()) == 0 || slices.ContainsFunc(w.commands(), func(name string) bool {

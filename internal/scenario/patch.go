@@ -8,8 +8,8 @@ import (
 	"hotslot/sim/fault"
 )
 
-// merge returns a table with a patch applied: tables are merged key by key, other values are replaced. Neither argument
-// changes.
+// merge returns base with patch applied. Tables are merged key by key, and other
+// values are replaced. Neither argument is modified.
 func merge(base, patch *value) *value {
 	below, isTable := base.data.(*table)
 	above, patchIsTable := patch.data.(*table)
@@ -24,7 +24,7 @@ func merge(base, patch *value) *value {
 	}
 	for _, key := range above.keys {
 		v := above.values[key]
-		if old := merged.values[key]; old != nil && key != "mix" { // a mix is one value: its shares add up to 1
+		if old := merged.values[key]; old != nil && key != "mix" { // a mix is replaced as a whole because it must sum to 1
 			v = merge(old, v)
 		}
 		merged.set(key, v)
@@ -32,8 +32,8 @@ func merge(base, patch *value) *value {
 	return base.with(merged)
 }
 
-// dropResets returns a table without the settings whose value is "": that takes a setting back, as if the file did not have
-// it. Only an event without a time keeps it, since that says that the event does not happen.
+// dropResets returns v without the settings whose value is "", which resets a setting
+// to its default. An event's at = "" is kept because it disables the event.
 func dropResets(v *value) *value {
 	kept := v.filter(func(key string) bool {
 		return v.get(key).data != "" || key == "at" && strings.HasPrefix(v.path, "event.")
@@ -46,7 +46,8 @@ func dropResets(v *value) *value {
 	return kept
 }
 
-// exclusiveSettings are settings that exclude each other, each with those that belong to it alone.
+// exclusiveSettings lists sets of mutually exclusive alternatives. Each alternative
+// starts with its main setting, followed by the settings that depend on it.
 var exclusiveSettings = [][][]string{
 	{{"rate", "arrivals", "steps", "ramp", "on_off"}, {"workers", "think_time", "pipeline"}, {"speed"}},
 	{{"value_size"}, {"value_sizes", "sort_sizes"}},
@@ -58,8 +59,9 @@ var exclusiveSettings = [][][]string{
 	{{"zone_latency"}, {"latency"}},
 }
 
-// superseded reports whether a patch replaces a key by another one, since no patch can remove a key: a rate replaces
-// workers, a list of keys the count of a pattern, and another kind or action the settings that only the old one has.
+// superseded reports whether patch makes the base setting key obsolete. For example,
+// rate supersedes workers, a key list supersedes count, and a new kind or action
+// supersedes the settings that it does not accept.
 func superseded(key string, patch *table) bool {
 	for _, all := range exclusiveSettings {
 		if !slices.ContainsFunc(all, func(r []string) bool { return slices.Contains(r, key) }) {
@@ -77,8 +79,9 @@ func superseded(key string, patch *table) bool {
 		action.Name != "" && !action.hasSetting(key)
 }
 
-// supersededByKeys reports whether new names of keys make a setting beside them useless: a list all of them, a pattern the
-// fields or tags that it does not have.
+// supersededByKeys reports whether a new value for keys makes the setting key
+// obsolete. A list supersedes count, fields and tags. A pattern supersedes fields and
+// tags unless it uses them.
 func supersededByKeys(key string, keys *value) bool {
 	if keys == nil || !slices.Contains([]string{"count", "fields", "tags"}, key) {
 		return false
@@ -93,8 +96,9 @@ func supersededByKeys(key string, keys *value) bool {
 	return false
 }
 
-// checkPatch notes what a strategy cannot change, and returns what is left. Unknown settings in its tables
-// are noted when the patched tables are read.
+// checkPatch rejects the top-level keys that a strategy may not set and returns the
+// rest of patch. Unknown settings inside tables are reported later, when the merged
+// tables are decoded.
 func (b *binder) checkPatch(patch, base *value) *value {
 	b.failIf(!isTable(patch), patch, "%s is not a table of settings", schema.Describe(patch.data))
 	left := newTable()
@@ -114,7 +118,8 @@ func (b *binder) checkPatch(patch, base *value) *value {
 	return patch.with(left)
 }
 
-// keepKnownNames notes workloads, or strategies, that a patch changes and the base does not have. It returns what is left.
+// keepKnownNames rejects the workloads or strategies in patch that base does not
+// define and returns the rest of patch.
 func (b *binder) keepKnownNames(patch, base *value, what string) *value {
 	return patch.filter(func(name string) bool {
 		known := base.get(name) != nil
@@ -123,7 +128,8 @@ func (b *binder) keepKnownNames(patch, base *value, what string) *value {
 	})
 }
 
-// appliedChanges returns the values of a patch that the final settings have.
+// appliedChanges returns the values in patch that are still in effect in the final
+// settings.
 func appliedChanges(patch, settings *value, path string) []Change {
 	var changes []Change
 	switch data := patch.data.(type) {
@@ -133,7 +139,7 @@ func appliedChanges(patch, settings *value, path string) []Change {
 			switch {
 			case final != nil:
 				changes = append(changes, appliedChanges(value, final, joinPath(path, key))...)
-			case value.data == "": // it is taken back
+			case value.data == "": // reset to the default
 				changes = append(changes, Change{Path: joinPath(path, key), Value: ""})
 			}
 		}
@@ -149,7 +155,8 @@ func appliedChanges(patch, settings *value, path string) []Change {
 	return changes
 }
 
-// listChanges returns a list as one change, or the values of the tables in it.
+// listChanges returns a list of scalars as a single change, and a list of tables or
+// lists as one change per nested value.
 func listChanges(list *value, path string) []Change {
 	var changes []Change
 	var scalars []any

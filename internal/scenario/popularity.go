@@ -10,7 +10,7 @@ import (
 	"hotslot/workloads"
 )
 
-// parsePopularity reads how often each key is used: a name, and numbers in parentheses.
+// parsePopularity parses a key popularity distribution such as "zipf(0.99)".
 func parsePopularity(text string) (workloads.Popularity, error) {
 	name, args, ok := schema.ParseCall(text)
 	p, numArgs, valid := workloads.Popularity{Kind: name}, 0, true
@@ -23,7 +23,7 @@ func parsePopularity(text string) (workloads.Popularity, error) {
 	first, second := numbers[0], numbers[1]
 	switch name {
 	case "zipf", "scrambled-zipf", "latest":
-		p.Theta, numArgs, valid = first, 1, first <= 5 // above it one key gets everything
+		p.Theta, numArgs, valid = first, 1, first <= 5 // above 5, one key gets nearly all traffic
 	case "hot-key":
 		p.Share, numArgs, valid = first, 1, first > 0 && first < 1
 	case "hot-set":

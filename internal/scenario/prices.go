@@ -7,16 +7,17 @@ import (
 	"strconv"
 )
 
-// Prices are what the user pays. Without them no report speaks of money.
+// Prices holds the user's unit prices. Reports show costs only if a price is set.
 type Prices struct {
 	Machine           string `toml:"machine" about:"price of one machine, such as \"$0.206/h\" or \"150 EUR/month\"; adds a cost column to reports"`
 	CrossZoneTransfer string `toml:"cross_zone_transfer" about:"price of data transfer between availability zones, such as \"$0.01/GB\""`
 }
 
-// hoursPerMonth is the mean, as cloud providers reckon.
+// hoursPerMonth is the average month length that cloud providers use for billing.
 const hoursPerMonth = 730
 
-// PerMonth returns what machines and a rate of bytes between zones cost; 0 and "" without prices.
+// PerMonth returns the monthly cost of the given number of machines and rate of
+// cross-zone traffic. It returns 0 and "" if no prices are set.
 func (p *Prices) PerMonth(machines int, bytesPerSecond float64) (amount float64, currency string) {
 	machine, _ := parsePrice(p.Machine)
 	transfer, _ := parsePrice(p.CrossZoneTransfer)
@@ -25,7 +26,7 @@ func (p *Prices) PerMonth(machines int, bytesPerSecond float64) (amount float64,
 		cmp.Or(machine.currency, transfer.currency)
 }
 
-// A price is an amount of a currency: of a machine for a month, or of a gigabyte.
+// A price is the cost of one machine-month or one gigabyte.
 type price struct {
 	amount   float64
 	currency string
@@ -34,7 +35,8 @@ type price struct {
 
 var pricePattern = regexp.MustCompile(`^([^\d\s.]*) ?(\d+(?:\.\d+)?) ?([A-Za-z]*)/(h|month|GB)$`)
 
-// prices checks that each price is of its thing, and both are of one currency.
+// prices checks that each price has the right unit and that both use the same
+// currency.
 func (l *loader) prices() {
 	p := &l.scenario.Prices
 	machine, err := parsePrice(p.Machine)

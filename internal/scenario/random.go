@@ -9,36 +9,40 @@ import (
 	"hotslot/sim"
 )
 
-// randomDurations are distributions in settings that have one value for a whole run, such as timeouts. Settings have
-// their means, for estimates and advice. A run reads the settings again, with the lengths that its seed draws.
+// randomDurations tracks the distributions given for settings that are fixed during a
+// run, such as timeouts. Settings holds their means, which estimates and advice use.
+// Each run decodes the settings again with durations drawn from its seed.
 type randomDurations struct {
 	all  []randomDuration
 	read func(picker) (Settings, Errors)
 }
 
-// A randomDuration is one of them.
+// A randomDuration is a duration setting given as a distribution.
 type randomDuration struct {
-	path string // the same in all strategies
+	path string // has no strategy prefix, so all strategies draw the same value
 	sim.Distribution
 }
 
-// A picker returns a value for the i-th random length.
+// A picker chooses a value for the i'th random duration.
 type picker func(i int, l randomDuration) time.Duration
 
-// quantiles is how many values a random length has. So it has a shortest and a longest one, which can be checked.
+// quantiles is the number of values that a random duration can take. Discretizing
+// gives it a minimum and a maximum that can be validated up front.
 const quantiles = 1000
 
-// quantile returns the n-th value. It is never 0, which turns many settings off.
+// quantile returns the n'th value. It never returns 0, which would disable many
+// settings.
 func (l randomDuration) quantile(n int) time.Duration {
 	return max(1, l.At(uint64(2*n+1)*((1<<63)/quantiles)))
 }
 
-// draw returns the value in the run of a seed.
+// draw returns the value for the given seed.
 func (l randomDuration) draw(seed uint64) time.Duration {
 	return l.quantile(sim.Below(sim.NewStream(seed, "setting/"+originalPath(l.path)).At(0), quantiles))
 }
 
-// resolveDuration returns what the file has for a duration, or one value in place of a distribution.
+// resolveDuration returns v's data, replacing a distribution with the drawn duration
+// or, if there is none, with its mean.
 func (b *binder) resolveDuration(v *value) any {
 	text, _ := v.data.(string)
 	if _, args, _ := schema.ParseCall(text); args == nil {
@@ -55,7 +59,9 @@ func (b *binder) resolveDuration(v *value) any {
 	return d.Mean().String()
 }
 
-// randomDurations returns those that were read from a tree, and refuses any that can take a value that is not allowed.
+// randomDurations returns the random durations found while decoding tree, or nil if
+// there are none or there are errors. It rejects any distribution whose extremes are
+// invalid for its setting.
 func (b *binder) randomDurations(tree *value) *randomDurations {
 	if len(b.random) == 0 || len(b.errs) > 0 {
 		return nil
@@ -63,7 +69,7 @@ func (b *binder) randomDurations(tree *value) *randomDurations {
 	r, paths := new(randomDurations), map[*value]string{}
 	tree.collectPaths("", paths)
 	for _, v := range b.random {
-		d, _ := schema.ParseDistribution(v.data.(string)) // as before
+		d, _ := schema.ParseDistribution(v.data.(string)) // already validated by resolveDuration
 		r.all = append(r.all, randomDuration{paths[v], d})
 	}
 	r.read = func(pick picker) (Settings, Errors) {
@@ -77,7 +83,8 @@ func (b *binder) randomDurations(tree *value) *randomDurations {
 		}
 		return s, again.errs
 	}
-	// Try opposite ends too: neighbors, such as the steps of a rate, must keep their order.
+	// Also try alternating extremes, because adjacent values such as the times of rate
+	// steps must stay in order.
 	for _, ends := range [][2]int{{0, 0}, {1, 1}, {0, 1}, {1, 0}} {
 		_, b.errs = r.read(func(i int, l randomDuration) time.Duration { return l.quantile(ends[i%2] * (quantiles - 1)) })
 		if len(b.errs) > 0 {
@@ -87,7 +94,8 @@ func (b *binder) randomDurations(tree *value) *randomDurations {
 	return r
 }
 
-// collectPaths notes where in a tree each value is, whichever patch has put it there.
+// collectPaths records the path of each value in the merged tree, regardless of which
+// patch it came from.
 func (v *value) collectPaths(path string, paths map[*value]string) {
 	paths[v] = path
 	for _, key := range v.table().keys {
@@ -99,21 +107,23 @@ func (v *value) collectPaths(path string, paths map[*value]string) {
 	}
 }
 
-// IsRandom reports whether the settings differ from seed to seed.
+// IsRandom reports whether the settings vary by seed.
 func (s *Settings) IsRandom() bool { return s.random != nil }
 
-// Draw returns the settings of the run with a seed.
+// Draw returns the settings for the run with the given seed. It returns an error if
+// the drawn durations contradict each other.
 func (s Settings) Draw(seed uint64) (Settings, error) {
 	return s.withDurations(func(_ int, l randomDuration) time.Duration { return l.draw(seed) })
 }
 
-// Longest returns the settings with the longest lengths that a seed can draw.
+// Longest returns the settings with every random duration at its maximum.
 func (s Settings) Longest() Settings {
-	s, _ = s.withDurations(func(_ int, l randomDuration) time.Duration { return l.quantile(quantiles - 1) }) // which were checked
+	s, _ = s.withDurations(func(_ int, l randomDuration) time.Duration { return l.quantile(quantiles - 1) }) // validated at load time
 	return s
 }
 
-// withDurations replaces the means of random lengths. It keeps what has changed since the file was read, such as the load.
+// withDurations replaces the mean of each random duration with the value that pick
+// chooses. It preserves changes made since the file was loaded, such as a scaled load.
 func (s Settings) withDurations(pick picker) (Settings, error) {
 	if s.random == nil {
 		return s, nil
@@ -127,7 +137,8 @@ func (s Settings) withDurations(pick picker) (Settings, error) {
 	return s, errs.orNil()
 }
 
-// applyDiff makes the changes from one value to another in a third one. It copies lists first, since runs share them.
+// applyDiff updates in with the differences between from and to. It copies slices and
+// pointers before modifying them because runs share them.
 func applyDiff(in, from, to reflect.Value) {
 	switch {
 	case !in.CanSet() || reflect.DeepEqual(from.Interface(), to.Interface()):
@@ -150,7 +161,8 @@ func applyDiff(in, from, to reflect.Value) {
 	}
 }
 
-// notes say that a length does not vary within a run, and what a seed draws.
+// notes returns a note for each random duration, saying that it is fixed within a run
+// and giving its value for seed.
 func (r *randomDurations) notes(seed uint64) (notes []string) {
 	for i := 0; r != nil && i < len(r.all); i++ {
 		notes = append(notes, fmt.Sprintf("%s: drawn once for each run, %v with seed %d. Only several seeds show how it varies",

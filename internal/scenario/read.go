@@ -38,21 +38,23 @@ type Options struct {
 	FS fs.FS `json:"-"`
 }
 
-// Read reads and checks a scenario file. An error in its content is of type Errors and has all mistakes.
+// Read reads and validates a scenario file. Problems with the file's contents are
+// returned together as [Errors].
 func Read(path string, opts Options) (*Scenario, error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, err // which names the file
+		return nil, err // already includes the path
 	}
 	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1)) // one more, which Parse refuses
+	data, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1)) // one extra byte lets Parse detect an oversized file
 	if err != nil {
 		return nil, err
 	}
 	return Parse(path, data, opts)
 }
 
-// Parse is Read for a file's content. Errors have the name, and the scenario its last part.
+// Parse is like [Read] but takes the file's contents. The name appears in errors, and
+// recordings are resolved relative to its directory.
 func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	root, err := parseValue(name, string(data))
 	if err != nil {
@@ -88,33 +90,33 @@ func Parse(name string, data []byte, opts Options) (*Scenario, error) {
 	return &s, nil
 }
 
-// A loader makes a scenario of a file and the command line.
+// A loader builds a Scenario from a file and command-line options.
 type loader struct {
 	binder
 	scenario  *Scenario
 	root      *value
-	extra     *value // strategies beside those of the file
-	overrides *value // settings of the command line; nil: none
+	extra     *value // strategies from Options.ExtraStrategies
+	overrides *value // settings from the command line, or nil
 	selected  []string
-	variants  map[string][]string // by strategy: what [vary] makes of it
-	swept     map[string][]*value // by variant: its value in each sweep; nil if it has its own
+	variants  map[string][]string // variants that [vary] generates from each strategy
+	swept     map[string][]*value // each variant's value per sweep; nil where the strategy sets its own
 
 	reportedSweeps []string // swept settings already reported as overridden
 }
 
-// isSkipped reports whether mistakes of a strategy do not matter: it does not run, and may not fit what the command line
-// sets for others.
+// isSkipped reports whether a strategy's errors should be ignored. A strategy that is
+// not selected may conflict with overrides intended for the others.
 func (l *loader) isSkipped(strategy string) bool {
 	return l.overrides != nil && len(l.selected) > 0 && !slices.Contains(l.selected, strategy)
 }
 
-// isSetting reports whether a key at the top of a file is a setting, which strategies can change.
+// isSetting reports whether a top-level key is one that strategies can change.
 func isSetting(key string) bool {
 	return slices.ContainsFunc(schema.Settings(reflect.TypeFor[Settings](), ""),
 		func(s schema.Setting) bool { return s.Key == key })
 }
 
-// applyOverrides puts the values of the command line over those of the file.
+// applyOverrides applies the command-line options on top of the file.
 func (l *loader) applyOverrides(opts Options) {
 	for _, set := range opts.Set {
 		l.applyOverride("--set", set)
@@ -130,8 +132,9 @@ func (l *loader) applyOverrides(opts Options) {
 	}
 }
 
-// applyOverride puts one path=value over the file's. A value that is not TOML is text, so that no shell needs two kinds of
-// quotes. No value at all is a mistake, such as a variable of the shell that is not set.
+// applyOverride applies one path=value override. A value that is not valid TOML is
+// treated as a string, which avoids nested quotes in the shell. An empty value is an
+// error because it usually comes from an unset shell variable.
 func (l *loader) applyOverride(flag, text string) {
 	path, setting, ok := strings.Cut(text, "=")
 	if !ok || strings.Trim(setting, " \t'\"") == "" || strings.ContainsAny(text, "\r\n") {
@@ -160,15 +163,16 @@ func (l *loader) applyOverride(flag, text string) {
 	l.overrides = settings
 }
 
-// failFlag notes a mistake in a flag.
+// failFlag records an error in a command-line flag.
 func (l *loader) failFlag(flag, format string, args ...any) {
 	l.fail(&value{file: flag}, format, args...)
 }
 
-// nonSettingTables are the tables at the top of a file that are no settings.
+// nonSettingTables lists the top-level tables that are not decoded through struct
+// tags.
 var nonSettingTables = []string{"strategy", "thresholds", "vary"}
 
-// header reads what all strategies share.
+// header decodes the top-level settings that all strategies share.
 func (l *loader) header(opts Options) {
 	for _, key := range []string{"strategy", "thresholds"} {
 		v := l.root.at(key)
@@ -185,16 +189,17 @@ func (l *loader) header(opts Options) {
 	}
 }
 
-// Limits of a scenario.
+// Scenario size limits.
 const (
 	maxStrategies = 100
-	maxErrors     = 1000 // after which no further strategy is read
+	maxErrors     = 1000 // no more strategies are read after this many errors
 )
 
-// baselineName is the strategy of a file that has none.
+// baselineName is the name of the default strategy in a file that defines none.
 const baselineName = "baseline"
 
-// strategies reads the settings as each strategy has them.
+// strategies builds the settings of every strategy. An error in the shared settings is
+// reported once, naming the affected strategies unless it affects all of them.
 func (l *loader) strategies() {
 	base, patches := l.root.filter(isSetting), l.root.get("strategy")
 	if len(patches.table().keys) == 0 {
@@ -206,8 +211,8 @@ func (l *loader) strategies() {
 		l.fail(patches, "%d strategies exceed the limit of %d", n, maxStrategies)
 		return
 	}
-	affected := map[Error][]string{} // strategies that have a mistake outside of their own lines
-	var shared Errors                // these mistakes, in their order
+	affected := map[Error][]string{} // strategies affected by each error in the shared settings
+	var shared Errors                // the keys of affected, in order of discovery
 	running := 0
 	for _, name := range patches.table().keys {
 		patch := patches.get(name)
@@ -240,7 +245,8 @@ func (l *loader) strategies() {
 	}
 }
 
-// strategy adds a strategy: the base with its patch, and with what the command line sets. It returns the mistakes.
+// strategy merges base, patch and the command-line overrides, adds the resulting
+// strategy to the scenario, and returns its errors.
 func (l *loader) strategy(name string, base, patch *value) Errors {
 	tree := merge(base, patch)
 	if l.overrides != nil {
@@ -262,7 +268,7 @@ func (l *loader) strategy(name string, base, patch *value) Errors {
 	return own.errs
 }
 
-// settings reads and checks the settings of a strategy.
+// settings decodes and validates one strategy's settings.
 func (b *binder) settings(tree *value) Settings {
 	s := schema.Default[Settings]()
 	b.table(tree, &s, "")
@@ -273,7 +279,7 @@ func (b *binder) settings(tree *value) Settings {
 			w.WaitReplicas = s.Cluster.Replicas.Max()
 		}
 	}
-	for i := range s.Events { // a shutdown writes a snapshot if there are save points; a crash does not
+	for i := range s.Events { // a clean shutdown saves a snapshot if save points are set; a crash does not
 		if e := &s.Events[i]; e.Restarts() && !tree.at("event").at(e.Name).has("keep_data") {
 			e.KeepData = s.Node.AppendOnly || s.Node.Save != "" && e.Do == fault.DoRestart
 		}
@@ -283,7 +289,8 @@ func (b *binder) settings(tree *value) Settings {
 	return s
 }
 
-// selectStrategies keeps the named strategies, in the order of the file, and the thresholds that need no others.
+// selectStrategies keeps only the named strategies, in file order, and drops the
+// thresholds that involve any other strategy.
 func (l *loader) selectStrategies(names []string) {
 	if len(names) == 0 {
 		return

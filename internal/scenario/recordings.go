@@ -12,19 +12,20 @@ import (
 	"hotslot/workloads/recording"
 )
 
-// recordings are the files that a scenario replays. Each is read once for all strategies.
+// recordings caches the traffic recordings that a scenario replays, so that strategies
+// share a single copy.
 type recordings struct {
-	dir           string // of the scenario, from which paths start
-	allowExternal bool   // they may lie outside of it
+	dir           string // the scenario's directory, the base for relative paths
+	allowExternal bool   // allow files outside dir
 	fsys          fs.FS  // nil for the local file system
 	cache         map[recordingKey]*recordingFile
-	files         []*recordingFile // in the order in which they were read
+	files         []*recordingFile // in the order they were read
 }
 
 type recordingKey struct {
 	path     string
 	format   recording.Format
-	commands string // by which unknown ones are replaced
+	commands string // substitutes for unknown commands
 }
 
 type recordingFile struct {
@@ -36,10 +37,11 @@ func newRecordings(scenario string, opts Options) *recordings {
 	return &recordings{dir: filepath.Dir(scenario), allowExternal: opts.AllowExternalFiles, fsys: opts.FS, cache: map[recordingKey]*recordingFile{}}
 }
 
-// errExternalFile is about a recording that is not below the scenario's folder.
+// errExternalFile is returned for a recording outside the scenario's directory.
 var errExternalFile = errors.New("outside of the scenario's folder. Move it there, or allow it with --allow-external-files")
 
-// checkAllowed returns errExternalFile if a file may not be read, wherever links lead.
+// checkAllowed returns errExternalFile if path, after resolving symbolic links, is
+// outside the scenario's directory and external files are not allowed.
 func (r *recordings) checkAllowed(path string) error {
 	if r.allowExternal {
 		return nil
@@ -60,7 +62,7 @@ func (r *recordings) checkAllowed(path string) error {
 	return nil
 }
 
-// read returns the recording of a workload, checked as a whole.
+// read returns w's recording, reading and validating it on first use.
 func (r *recordings) read(w *Workload) (*recording.Recording, error) {
 	path := filepath.FromSlash(w.File)
 	if !filepath.IsAbs(path) {
@@ -81,7 +83,7 @@ func (r *recordings) read(w *Workload) (*recording.Recording, error) {
 	return f.Recording, f.err
 }
 
-// hash returns the hash of a scenario and its recordings.
+// hash returns a hash of the scenario text and its recordings.
 func (r *recordings) hash(scenario []byte) string {
 	sum := sha256.New()
 	sum.Write(scenario)
@@ -93,7 +95,7 @@ func (r *recordings) hash(scenario []byte) string {
 	return hex.EncodeToString(sum.Sum(nil)[:8])
 }
 
-// readRecording reads the recording of a workload.
+// readRecording loads w's recording and reports any errors in it.
 func (b *binder) readRecording(t *value, w *Workload) {
 	b.require(t, "file", `"monitor.txt"`)
 	for _, name := range t.find("commands").table().keys {

@@ -14,19 +14,20 @@ import (
 	"hotslot/sim/fault"
 )
 
-// A Setting is something that a scenario file can set.
+// A Setting documents one setting of a scenario file.
 type Setting struct {
-	Path        string   // such as "client.cache.ttl"; NAME stands for a name that the file chooses
-	Default     string   // as a file has it; "" if there is none
-	Range       string   // such as "1 to 1000", or the choices; "" if any value will do
-	Type        string   // "duration", "distribution", "bytes", "bytes/s", "/s", "share", "bool", "int", "float" or "text"; else ""
-	Choices     []string // all of them; nil: it is no name
-	Only        []string // kinds of workloads, or actions of events, that have it; empty: all
-	Synonyms    []string // other words for it
-	Description string   // one line
+	Path        string   // such as "client.cache.ttl"; NAME stands for a user-chosen name
+	Default     string   // in TOML syntax, or "" if there is no default
+	Range       string   // valid range such as "1 to 1000", or the choices; "" if unrestricted
+	Type        string   // "duration", "distribution", "bytes", "bytes/s", "/s", "share", "bool", "int", "float", "text" or ""
+	Choices     []string // valid values, or nil if the setting is not an enumeration
+	Only        []string // workload kinds or event actions that accept the setting; empty means all
+	Synonyms    []string // other names that users might try
+	Description string   // one-line summary
 }
 
-// Text returns the meaning with what has the setting before it, if that is not all, and the range behind it.
+// Text returns the description followed by the valid range. If at most three kinds or
+// actions accept the setting, they are listed first.
 func (s *Setting) Text() string {
 	text := s.Description
 	if n := len(s.Only); n > 0 && n <= 3 && !strings.HasPrefix(text, s.Only[0]+":") {
@@ -38,8 +39,9 @@ func (s *Setting) Text() string {
 	return text
 }
 
-// Matches reports whether a name means the setting: its path or the end of it, another word for it, or the name in
-// parentheses that Redis has for it. Redis has had "slave" for "replica".
+// Matches reports whether name refers to s. It accepts a suffix of the path, a
+// synonym, or the Redis name given in parentheses in the description, and treats
+// "slave" as "replica".
 func (s *Setting) Matches(name string) bool {
 	normalize := func(text string) string {
 		return strings.NewReplacer("(--", "(", "-", "_", "slave", "replica").Replace(text)
@@ -49,7 +51,7 @@ func (s *Setting) Matches(name string) bool {
 		strings.Contains(normalize(s.Description), "("+name+")")
 }
 
-// AllSettings returns the settings of a file, table by table.
+// AllSettings returns all scenario settings, grouped by table.
 func AllSettings() [][]Setting { return slices.Clone(allSettings()) }
 
 var allSettings = sync.OnceValue(func() [][]Setting {
@@ -80,8 +82,8 @@ var allSettings = sync.OnceValue(func() [][]Setting {
 	return tables
 })
 
-// describe returns the settings of a table and of those within it. Of a proxy it leaves out what is the same as for
-// clients.
+// describe returns the settings of a table and its subtables. For the proxy table it
+// omits the settings inherited unchanged from the client table.
 func describe(path, name string, t reflect.Type) (all []Setting) {
 	for _, s := range schema.Settings(t, name) {
 		inner := s.Field.Type
@@ -113,7 +115,8 @@ func describe(path, name string, t reflect.Type) (all []Setting) {
 	return all
 }
 
-// settingType says which values a setting takes; "" if they have a notation of their own.
+// settingType returns the value of Setting.Type for s, which is "" if s has its own
+// syntax.
 func settingType(s *schema.Setting) string {
 	t := s.Field.Type
 	if t.Kind() == reflect.Pointer {
@@ -138,7 +141,7 @@ func settingType(s *schema.Setting) string {
 	return ""
 }
 
-// settingChoices returns the names of which a setting is one; none if it is no name.
+// settingChoices returns the valid values of s, or nil if s is not an enumeration.
 func settingChoices(s *schema.Setting) []string {
 	if topic := s.Tag("list"); topic != "" {
 		return listChoices(topic)
@@ -146,7 +149,8 @@ func settingChoices(s *schema.Setting) []string {
 	return s.Words("choices")
 }
 
-// actionsWith returns the actions that have a setting of events; none if all have it.
+// actionsWith returns the actions that accept the event setting key, or nil if the
+// setting is common to all actions.
 func actionsWith(key string) (names []string) {
 	for _, a := range Actions() {
 		if slices.Contains(a.Keys, key) {
@@ -156,8 +160,8 @@ func actionsWith(key string) (names []string) {
 	return names
 }
 
-// formatDefault returns the default of a setting as a file has it. Named tables have too many settings that are off to
-// say so of each.
+// formatDefault returns the default of s in TOML syntax. Zero defaults are omitted for
+// workloads and events, where most settings are off by default.
 func formatDefault(s *schema.Setting, path string) string {
 	text, t := s.Tag("default"), s.Field.Type
 	if text == "" && !strings.Contains(path, "NAME") {

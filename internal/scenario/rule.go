@@ -9,12 +9,12 @@ import (
 	"hotslot/sim/fault"
 )
 
-// parseRule reads the rule that an event waits for:
+// parseRule parses the condition in an event's when setting:
 //
 //	rule = term { "and" term } [ "for" duration ] .
 //	term = metric ( "<" | ">" ) number .
 //
-// Metrics and numbers are those of thresholds.
+// Metrics and numbers use the same syntax as in thresholds.
 func parseRule(text string) (*fault.Rule, error) {
 	const example = `"node.utilization.max > 80% and node.utilization.mean < 40% for 2s"`
 	p, r := thresholdParser{words: splitWords(text)}, new(fault.Rule)

@@ -11,7 +11,7 @@ import (
 	"hotslot/sim/slots"
 )
 
-// selectorForms are the forms of places, with N for a number.
+// selectorForms maps each selector syntax to its kind. N stands for a number.
 var selectorForms = map[string]fault.SelectorKind{
 	"all": fault.AtAll, "sentinels": fault.AtSentinels, "sentinel N": fault.AtSentinel,
 	"primary N": fault.AtPrimary, "primaries N to N": fault.AtPrimaries,
@@ -26,7 +26,7 @@ var selectorForms = map[string]fault.SelectorKind{
 
 var digits = regexp.MustCompile(`\b(0|[1-9]\d{0,8})\b`)
 
-// ParseSelector reads where something happens, such as "primary 0".
+// ParseSelector parses the target of an event or placement, such as "primary 0".
 func ParseSelector(text string) (fault.Selector, error) {
 	for _, role := range []string{"primary", "replica"} {
 		if key, is := strings.CutPrefix(text, role+" of key "); is {
@@ -35,7 +35,7 @@ func ParseSelector(text string) (fault.Selector, error) {
 	}
 	var numbers [2]int
 	for i, number := range digits.FindAllString(text, 2) {
-		numbers[i], _ = strconv.Atoi(number) // it has nine digits at most
+		numbers[i], _ = strconv.Atoi(number) // at most nine digits, so it cannot fail
 	}
 	p := fault.Selector{I: numbers[0], J: numbers[1]}
 	form := digits.ReplaceAllString(text, "N")
@@ -45,14 +45,14 @@ func ParseSelector(text string) (fault.Selector, error) {
 		return fault.Selector{}, fmt.Errorf(`unknown place %q. Examples: "primary 0", "primaries 0 to 9", `+
 			`"replica 0.1", "primary of key foo", "zone 1", "all"`, text)
 	case form == "clients":
-		p.I = -1 // in any zone
+		p.I = -1 // all zones
 	case form == "replica N of slot N":
 		p.I, p.J = p.J, p.I
 	}
 	return p, nil
 }
 
-// placement reads the machines or zones of single nodes.
+// placement decodes cluster.placement, which assigns nodes to machines or zones.
 func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
 	b.failIf(!isTable(v), v,
 		`%s is not a table. Write one such as { "primaries 0 to 2" = "zone 1" }`, schema.Describe(v.data))
@@ -76,7 +76,7 @@ func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
 	}
 }
 
-// isStatic reports whether a place always has the same nodes.
+// isStatic reports whether p selects the same nodes throughout a run.
 func isStatic(p fault.Selector) bool {
 	switch p.Kind {
 	case fault.AtPrimary, fault.AtPrimaries, fault.AtReplica, fault.AtReplicas, fault.AtAdded,
@@ -86,11 +86,12 @@ func isStatic(p fault.Selector) bool {
 	return false
 }
 
-// MissingTarget returns why a place does not exist at the start of a run; "" if it does, or if its node may join later.
+// MissingTarget returns an error message if p refers to something that does not exist
+// at the start of the run. It returns "" if the target exists or may be added later.
 func (s *Settings) MissingTarget(p fault.Selector) string {
 	c := &s.Cluster
 	if c.Primaries < 1 {
-		return "" // the mistake is there, and has been noted
+		return "" // already reported for cluster.primaries
 	}
 	what, count, i, who := "", 0, p.I, "the cluster"
 	switch p.Kind {
@@ -124,7 +125,7 @@ func (s *Settings) MissingTarget(p fault.Selector) string {
 	return fmt.Sprintf("%s %d does not exist: %s has %d, counted from 0", what, i, who, count)
 }
 
-// numMachines returns the number of machines, without those of nodes that join later.
+// numMachines returns the number of machines at the start of the run.
 func (c *Cluster) numMachines() int {
 	if c.Machines > 0 {
 		return c.Machines
@@ -132,7 +133,7 @@ func (c *Cluster) numMachines() int {
 	return c.numNodes()
 }
 
-// numNodes returns the number of nodes, without those that join later.
+// numNodes returns the number of nodes at the start of the run.
 func (c *Cluster) numNodes() (n int) {
 	for i := range min(c.Primaries, maxPrimaries) {
 		n += 1 + c.Replicas.Of(i)

@@ -18,8 +18,8 @@ import (
 	"hotslot/workloads"
 )
 
-// Settings are all settings of a run but its seed: the tables of a scenario file with a strategy's patch and all
-// defaults.
+// Settings holds everything that defines a run except its seed: the scenario's tables
+// with a strategy's patch and all defaults applied.
 type Settings struct {
 	Duration  time.Duration  `toml:"duration" default:"10s" range:"above 0" about:"simulated time to measure; duration and warmup together may not exceed 240h"`
 	Warmup    time.Duration  `toml:"warmup" default:"1s" about:"simulated time to run before measurement starts"`
@@ -29,14 +29,14 @@ type Settings struct {
 	Client    client.Config  `toml:"client"`
 	Proxy     proxy.Config   `toml:"proxy"`
 	Origin    cache.Origin   `toml:"origin"`
-	Workloads []Workload     `toml:"workload"` // a table by name; here in the order of the file
+	Workloads []Workload     `toml:"workload"` // in file order
 
-	Events []fault.Event `toml:"event"` // likewise
+	Events []fault.Event `toml:"event"` // in file order
 
-	random *randomDurations // nil: all seeds have the same settings
+	random *randomDurations // nil if the settings are the same for every seed
 }
 
-// Cluster describes the servers, whether they are a cluster or not.
+// Cluster describes the deployment, which need not be a Redis Cluster.
 type Cluster struct {
 	Kind         Kind   `toml:"kind" default:"cluster" list:"clusters" about:"deployment type; see simulate list clusters"`
 	Distribution string `toml:"distribution" default:"ketama" choices:"ketama, modula" about:"client-sharded: hashing scheme with which clients assign keys to servers"`
@@ -54,13 +54,13 @@ type Cluster struct {
 	gossip.Config
 	SentinelConfig
 
-	gridThreads int // of each member of a data grid; see become
+	gridThreads int // threads per data grid member, or 0 for other kinds; see normalize
 }
 
-// SentinelConfig configures the Sentinels of kind sentinel.
+// SentinelConfig configures the Sentinels when cluster.kind is "sentinel".
 type SentinelConfig = sentinel.Config
 
-// A Workload is one offered load, with the client settings that it changes.
+// A Workload is a source of traffic, along with the client settings that it overrides.
 type Workload struct {
 	workloads.Spec
 	Split      client.Split `toml:"split" choices:"none, per-slot, per-slot-sequential, per-node" only:"counter, batch, recorded" about:"overrides client.split for this workload"`
@@ -78,7 +78,8 @@ type Workload struct {
 	Zone *int `toml:"zone" about:"run the workload only in the client processes in this zone; all zones by default"`
 }
 
-// PrefillRatio returns the share of the keys that exist at the start. A list without elements does not exist.
+// PrefillRatio returns the fraction of keys that exist at the start of the run. As in
+// Redis, an empty list does not exist.
 func (w *Workload) PrefillRatio() float64 {
 	switch {
 	case w.Prefill != nil:
@@ -89,7 +90,8 @@ func (w *Workload) PrefillRatio() float64 {
 	return 1
 }
 
-// missingKeysSetting returns the setting because of which some keys do not exist.
+// missingKeysSetting returns the name of the setting that causes keys to be missing at
+// the start.
 func (w *Workload) missingKeysSetting() string {
 	if w.Prefill != nil {
 		return "prefill"
@@ -97,13 +99,14 @@ func (w *Workload) missingKeysSetting() string {
 	return "type"
 }
 
-// isList reports whether values are lists, which grow and shrink.
+// isList reports whether the workload's values are lists.
 func (w *Workload) isList() bool { return w.Type == keyspace.List.String() }
 
-// HasMissingKeys reports whether some keys do not exist at the start.
+// HasMissingKeys reports whether some keys do not exist at the start of the run.
 func (w *Workload) HasMissingKeys() bool { return w.PrefillRatio() < 1 }
 
-// Replicas are the numbers of replicas, 0 to 10: one for all primaries, or one for each; empty: none.
+// Replicas holds replica counts from 0 to 10: either one count for all primaries or
+// one per primary. An empty slice means no replicas.
 type Replicas []int
 
 // Of returns the number of replicas of primary i.
@@ -117,7 +120,7 @@ func (r Replicas) Of(i int) int {
 	return 0
 }
 
-// Max returns the largest number of replicas of a primary.
+// Max returns the highest replica count of any primary.
 func (r Replicas) Max() (n int) {
 	for _, count := range r {
 		n = max(n, count)
@@ -125,10 +128,12 @@ func (r Replicas) Max() (n int) {
 	return n
 }
 
-// Slots are the slots of each primary; empty: redis-cli --cluster create assigns them.
+// Slots lists the slot ranges of each primary. If it is empty, slots are assigned as
+// by redis-cli --cluster create.
 type Slots [][]slots.Range
 
-// Table returns the owner of each slot. It returns an error if a slot has none, or two.
+// Table returns the owner of each slot. It returns an error if a slot is unassigned or
+// assigned twice.
 func (s Slots) Table() (*slots.Table, error) {
 	table := slots.SingleOwner(slots.None)
 	for primary, ranges := range s {
@@ -145,11 +150,11 @@ func (s Slots) Table() (*slots.Table, error) {
 	return table, nil
 }
 
-// Topology returns the nodes of the cluster. Its settings must be valid.
+// Topology returns the initial layout of the cluster. The settings must be valid.
 func (c *Cluster) Topology() client.Topology {
 	s := client.Topology{Primaries: c.Primaries, Replicas: c.Replicas.Of(0), Distribution: c.KeyDistribution(), Sentinels: c.NumSentinels()}
 	if len(c.Slots) == c.Primaries && s.Distribution == slots.HashSlots {
-		s.Owners, _ = c.Slots.Table() // which was checked
+		s.Owners, _ = c.Slots.Table() // validated at load time
 	}
 	if c.gridThreads > 0 {
 		s.Owners = slots.Division{Primaries: c.Primaries, By: s.Distribution, Threads: c.gridThreads}.Table()
@@ -165,7 +170,8 @@ func (c *Cluster) Topology() client.Topology {
 	return s
 }
 
-// ScaleLoad returns the settings with a multiple of the offered load of each workload.
+// ScaleLoad returns a copy of s with each workload's offered load multiplied by
+// factor.
 func (s Settings) ScaleLoad(factor float64) Settings {
 	s.Workloads = slices.Clone(s.Workloads)
 	for i := range s.Workloads {

@@ -8,16 +8,17 @@ import (
 	"hotslot/sim/fault"
 )
 
-// Limits of a run.
+// Limits on the size of a single run.
 const (
 	maxRunTime       = 10 * 24 * time.Hour
-	maxOperations    = 1e10 // of open loads: about an hour of one core
+	maxOperations    = 1e10 // open-loop operations; about an hour of CPU time
 	maxRunBytes      = 8e9
-	maxSimulatedKeys = 50_000_000 // of a workload; of more, a sample is simulated
+	maxSimulatedKeys = 50_000_000 // per workload; larger key spaces are sampled
 )
 
-// SampleAbove takes a sample of the keys of each workload that has more than some. If slots migrate, each key
-// takes its time, so all are simulated.
+// SampleAbove enables key sampling for each workload with more than the given number
+// of keys. It does nothing if slots migrate, because migration time depends on every
+// key.
 func (s *Settings) SampleAbove(keys int) {
 	if slices.ContainsFunc(s.Events, fault.Event.MovesSlots) {
 		return
@@ -27,7 +28,8 @@ func (s *Settings) SampleAbove(keys int) {
 	}
 }
 
-// checkSize notes a run that would take too long, or more memory than most machines have.
+// checkSize rejects a run that would take too long or need more memory than most
+// machines have.
 func (b *binder) checkSize(tree *value, s *Settings) {
 	length := s.runTime()
 	b.failIf(length > maxRunTime || length < 0, tree.at("duration"), "%v with the warm-up exceed the limit of 240h", length)
@@ -56,7 +58,7 @@ func (b *binder) checkSize(tree *value, s *Settings) {
 
 func (s *Settings) runTime() time.Duration { return s.Warmup + s.Duration }
 
-// operations returns how many operations open loads send.
+// operations estimates the number of operations that open-loop workloads send.
 func (s *Settings) operations() (n float64) {
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
@@ -69,20 +71,21 @@ func (s *Settings) operations() (n float64) {
 	return n
 }
 
-// A memoryEstimate is the bytes that a run takes, as measured with Go's runtime.
+// A memoryEstimate breaks down the simulator's memory use for one run, in bytes. The
+// per-item sizes were measured with the Go runtime.
 type memoryEstimate struct {
-	nodes  float64 // with what each knows of each other one
-	conns  float64 // that are open from the start, with their order at each node
+	nodes  float64 // nodes, including each node's view of the others
+	conns  float64 // connections that are open from the start
 	keys   float64
-	queues float64 // operations and writes that wait for as long as the run lasts
+	queues float64 // backlog of operations and queued writes that builds up during the run
 }
 
 func (m *memoryEstimate) sum() float64 { return m.nodes + m.conns + m.keys + m.queues }
 
-// estimateMemory estimates what a run takes.
+// estimateMemory estimates the simulator's memory use for one run.
 func (s *Settings) estimateMemory() (m memoryEstimate) {
 	const (
-		maxInFlight         = 1 << 24 // under way at once: with more the run ends
+		maxInFlight         = 1 << 24 // a run is aborted if more messages are in flight
 		bytesPerMessage     = 140
 		bytesPerQueuedWrite = 20
 	)
@@ -94,7 +97,7 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 	if c := &s.Client; c.Pool.Keep || c.Pipelined {
 		ends := nodes
 		if s.Proxy.Pods > 0 {
-			ends = 1 // all nodes are behind one address
+			ends = 1 // clients connect to a single proxy address
 		}
 		m.conns = float64(c.Processes) * float64(c.Connections) * ends * (90 + ends*70)
 	}
@@ -116,8 +119,8 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 	return m
 }
 
-// estimateCPU estimates how long a run takes on one core: by its operations, and by the packets of its cluster bus. Each node
-// hears of each other one twice in every node timeout.
+// estimateCPU estimates the CPU time of one run from its operations and cluster bus
+// packets. Each node pings every other node twice per node timeout.
 func (s *Settings) estimateCPU() time.Duration {
 	const perOperation, perPacket = 200 * time.Nanosecond, 230 * time.Nanosecond
 	packets := 0.0
@@ -128,7 +131,8 @@ func (s *Settings) estimateCPU() time.Duration {
 	return time.Duration(min(s.operations()*float64(perOperation)+packets*float64(perPacket), 1<<62))
 }
 
-// EstimateMemory estimates how many bytes the largest run takes. Runs at the same time take as much each.
+// EstimateMemory returns the estimated memory use of the largest run, in bytes.
+// Concurrent runs each need their own memory.
 func (s *Scenario) EstimateMemory() int64 {
 	most := 0.0
 	for i := range s.Strategies {
@@ -138,7 +142,8 @@ func (s *Scenario) EstimateMemory() int64 {
 	return int64(most)
 }
 
-// EstimateCPU estimates how long all runs take on one core. It leaves out closed loads, which are as fast as the cluster.
+// EstimateCPU returns the estimated total CPU time of all runs. It ignores closed-loop
+// workloads, whose rate is not known in advance.
 func (s *Scenario) EstimateCPU() time.Duration {
 	sum := 0.0
 	for i := range s.Strategies {

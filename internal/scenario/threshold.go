@@ -17,10 +17,10 @@ import (
 	"hotslot/internal/scenario/schema"
 )
 
-// selfName refers to the strategy that a threshold is about.
+// selfName is how a threshold refers to its own strategy.
 const selfName = "self"
 
-// A thresholdParser reads a threshold word by word:
+// A thresholdParser parses threshold expressions, which have this grammar:
 //
 //	threshold = quantity ( op value | "in" "[" number "," number "]"
 //	                     | "within" percent "of" value ) [ seeds ] .
@@ -36,15 +36,16 @@ const selfName = "self"
 //	unit      = "ns" | "us" | "ms" | "s" | "%" | ( "k" | "M" ) [ "/s" ] | "/s"
 //	          | ( "B" | "KB" | "kB" | "KiB" | "MB" | "MiB" | "GB" | "GiB" ) [ "/s" ] .
 //
-// A reference without a quantity is to the threshold's own quantity. A window counts from the beginning of the run, or
-// from an event of the scenario or a kind of the timeline; one during an event reaches until what that began is over.
+// A reference without a quantity uses the quantity on the left-hand side. A window is
+// relative to the start of the run, a scenario event or a kind of timeline entry. A
+// "during" window lasts until the event's effect ends.
 type thresholdParser struct {
 	words      []string
-	strategies []string       // that there are
+	strategies []string       // valid strategy names
 	renamed    []alias.Rename // deprecated names found so far
 }
 
-// parse parses a threshold of one strategy.
+// parse parses expr as a threshold for the given strategy.
 func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
 	p.words = splitWords(expr)
 	t := Threshold{Strategy: strategy, Expr: expr}
@@ -64,7 +65,8 @@ func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
 	return t, t.checkTrivial()
 }
 
-// A report writes a blank between a number and its unit, and commas in long numbers.
+// These patterns let users paste numbers from reports, which have a space before the
+// unit and commas as thousands separators.
 var (
 	spacedUnit = regexp.MustCompile(`(\d) ((?:[nuµm]?s|%|[kM]?/s|(?:[kKMG]i?)?B(?:/s)?)(?:[\s,\]]|$))`)
 	thousands  = regexp.MustCompile(`,(\d{3})\b`)
@@ -74,7 +76,7 @@ var (
 func splitWords(expr string) []string {
 	var words []string
 	expr = spacedUnit.ReplaceAllString(expr, "$1$2")
-	if !strings.Contains(expr, "[") { // of an interval, the comma parts its ends
+	if !strings.Contains(expr, "[") { // in an interval, the comma separates the bounds
 		expr = thousands.ReplaceAllString(expr, "$1")
 	}
 	for expr = strings.TrimSpace(expr); expr != ""; expr = strings.TrimSpace(expr) {
@@ -103,7 +105,8 @@ func wordLength(expr string) int {
 	return len(expr)
 }
 
-// bracedLength returns the length of the selector at the beginning of an expression. It may contain the braces of a hash tag.
+// bracedLength returns the length of the {selector} at the start of expr. The selector
+// may contain nested braces, as in a hash tag.
 func bracedLength(expr string) int {
 	depth := 0
 	for i := range len(expr) {
@@ -120,7 +123,7 @@ func bracedLength(expr string) int {
 	return len(expr)
 }
 
-// peek returns the next word, "" at the end.
+// peek returns the next word without consuming it, or "" at the end.
 func (p *thresholdParser) peek() string {
 	if len(p.words) == 0 {
 		return ""
@@ -128,7 +131,7 @@ func (p *thresholdParser) peek() string {
 	return p.words[0]
 }
 
-// next returns the next word and moves on.
+// next consumes and returns the next word.
 func (p *thresholdParser) next() string {
 	word := p.peek()
 	if word != "" {
@@ -137,7 +140,7 @@ func (p *thresholdParser) next() string {
 	return word
 }
 
-// expect skips a word that must come now.
+// expect consumes the next word and returns an error if it is not word.
 func (p *thresholdParser) expect(word, example string) error {
 	if got := p.next(); got != word {
 		return fmt.Errorf("%q is missing. Write one such as %q", word, example)
@@ -145,7 +148,7 @@ func (p *thresholdParser) expect(word, example string) error {
 	return nil
 }
 
-// quantity parses the selector and window of a metric.
+// quantity parses the optional selector and window that follow the metric name.
 func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 	name = p.resolve(alias.Metric, name)
 	metric, known := measurement.FindMetric(name)
@@ -203,7 +206,7 @@ func parseMetricSelector(text string, metric measurement.Metric) (map[string]str
 	return selector, nil
 }
 
-// comparison parses the operator and its right side.
+// comparison parses the operator and the right-hand side.
 func (p *thresholdParser) comparison(t *Threshold) (err error) {
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
 	switch t.Op = p.next(); t.Op {
@@ -267,7 +270,7 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 	}
 	if !factors && !p.isReference(word) {
 		if word == "never" && t.Quantity.Window != (measurement.Window{}) {
-			t.Low = math.Inf(1) // what the window is about does not happen
+			t.Low = math.Inf(1) // the window's event never occurs
 			return nil
 		}
 		t.Low, err = in.parse(word)
@@ -276,8 +279,8 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 	return p.reference(t, word, in)
 }
 
-// isReference reports whether a word refers to a strategy. A word that begins with a digit is a number unless a
-// strategy has that name.
+// isReference reports whether word refers to a strategy. A word that starts with a
+// digit is a number unless a strategy has that name.
 func (p *thresholdParser) isReference(word string) bool {
 	name, _, _ := strings.Cut(word, ".")
 	if word == "never" && !slices.Contains(p.strategies, word) {
@@ -313,7 +316,7 @@ func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (er
 	return nil
 }
 
-// seeds parses for which seeds a threshold must hold.
+// seeds parses the optional "in every seed" or "in N% of seeds" clause.
 func (p *thresholdParser) seeds(t *Threshold) error {
 	const example = `"in every seed" or "in 95% of seeds"`
 	if p.peek() != "in" {
@@ -341,7 +344,7 @@ func (p *thresholdParser) seeds(t *Threshold) error {
 	return p.expect("seeds", "in 95% of seeds")
 }
 
-// parsePercent parses a percentage.
+// parsePercent parses a percentage and returns it as a fraction.
 func parsePercent(word, example string) (float64, error) {
 	share, unit, ok := schema.SplitNumber(word)
 	if !ok || unit != "%" || share < 0 || share > 100 {
@@ -350,7 +353,7 @@ func parsePercent(word, example string) (float64, error) {
 	return share / 100, nil
 }
 
-// window parses the part of the run that a quantity is about.
+// window parses the optional time window of a quantity.
 func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Metric) (err error) {
 	word := p.peek()
 	if word != "after" && word != "before" && word != "from" && word != "during" {
@@ -406,10 +409,11 @@ func parseEdge(word string) (event string, d time.Duration, err error) {
 	return "", d, err
 }
 
-// A valueUnit parses values of a metric.
+// A valueUnit parses numbers in a metric's unit.
 type valueUnit measurement.Unit
 
-// units returns the suffixes of a number, with the factor to the unit of the metric.
+// units returns the accepted suffixes and their conversion factors to the metric's
+// unit.
 func (u valueUnit) units() map[string]float64 {
 	switch measurement.Unit(u) {
 	case measurement.Micros:
@@ -426,7 +430,7 @@ func (u valueUnit) units() map[string]float64 {
 	return map[string]float64{"": 1, "k": 1e3, "M": 1e6}
 }
 
-// withEmptySuffix adds that a number may have no suffix.
+// withEmptySuffix returns a copy of units that also accepts a bare number.
 func withEmptySuffix(units map[string]float64) map[string]float64 {
 	units = maps.Clone(units)
 	units[""] = 1
@@ -454,7 +458,8 @@ func (u valueUnit) parse(text string) (float64, error) {
 	return number * factor, nil
 }
 
-// suggestPercent suggests how to write a share without a suffix: 0.2 may mean 20%, or 0.2%.
+// suggestPercent suggests how to write a bare number as a percentage. A number up to 1
+// is ambiguous: 0.2 could mean 0.2% or 20%.
 func suggestPercent(number float64) string {
 	if number > 1 {
 		return quote.TOML(valueUnit(measurement.Share).example(number))

@@ -15,10 +15,10 @@ import (
 	"hotslot/sim/wire"
 )
 
-// maxThresholds limits the thresholds of one key.
+// maxThresholds is the maximum number of thresholds per entry in [thresholds].
 const maxThresholds = 200
 
-// thresholds reads the table [thresholds].
+// thresholds parses and validates the [thresholds] table.
 func (l *loader) thresholds() {
 	all, c := l.root.get("thresholds"), l.checker()
 	for _, key := range all.table().keys {
@@ -27,7 +27,7 @@ func (l *loader) thresholds() {
 	l.scenario.Thresholds = c.parsed
 }
 
-// checker returns a checker for the strategies that were read.
+// checker returns a thresholdChecker for the loaded strategies.
 func (l *loader) checker() *thresholdChecker {
 	c := &thresholdChecker{loader: l, references: map[string][]string{}}
 	for _, st := range l.scenario.Strategies {
@@ -39,12 +39,12 @@ func (l *loader) checker() *thresholdChecker {
 // A thresholdChecker parses thresholds and checks the names in them.
 type thresholdChecker struct {
 	*loader
-	names      []string // of the strategies
+	names      []string // strategy names
 	parsed     []Threshold
-	references map[string][]string // of a quantity of a strategy: the strategies that it is compared with
+	references map[string][]string // maps "strategy quantity" to the strategies it is compared with
 }
 
-// addList reads the thresholds of one strategy, or of all.
+// addList adds the thresholds listed under key, which is a strategy name or "*".
 func (c *thresholdChecker) addList(key string, v *value) {
 	matches := func(name string) bool { return key == "*" || key == name || slices.Contains(c.variants[key], name) }
 	if !slices.ContainsFunc(c.names, matches) {
@@ -74,8 +74,8 @@ func (c *thresholdChecker) addList(key string, v *value) {
 	}
 }
 
-// add parses a threshold of strategy number s. If it is meant for all strategies, the one that it refers to is
-// left out.
+// add parses expr and adds it as a threshold of the strategy with index s. If forAll
+// is set, a comparison of that strategy with itself is skipped.
 func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 	p := thresholdParser{strategies: slices.Concat(c.names, slices.Sorted(maps.Keys(c.variants)))}
 	t, err := p.parse(expr, c.names[s])
@@ -108,7 +108,8 @@ func (c *thresholdChecker) add(at *value, expr string, s int, forAll bool) {
 	}
 }
 
-// checkQuantity reports names that the strategy does not have, and metrics that it does not measure.
+// checkQuantity rejects a quantity that uses unknown names or that cannot be measured
+// for st.
 func (c *thresholdChecker) checkQuantity(at *value, q *measurement.Quantity, st *Strategy) {
 	c.applyWindowAliases(at, q, eventNames(&st.Settings))
 	if c.isSkipped(st.Name) {
@@ -158,7 +159,8 @@ func (c *thresholdChecker) checkQuantity(at *value, q *measurement.Quantity, st 
 	}
 }
 
-// earliestEnd returns the earliest end of a window; 0 if the end depends on the run.
+// earliestEnd returns the earliest time at which w can end, or 0 if that is not known
+// before the run.
 func earliestEnd(w *measurement.Window, events []fault.Event) time.Duration {
 	if w.ToEvent == "" {
 		return w.To
@@ -170,7 +172,7 @@ func earliestEnd(w *measurement.Window, events []fault.Event) time.Duration {
 	return time.Duration(events[i].When.At) + w.To
 }
 
-// toolCommands returns the commands of redis-cli that thresholds can select.
+// toolCommands returns the admin commands that the command selector accepts.
 func toolCommands() (names []string) {
 	for c := range wire.NumCommands {
 		if c.IsAdmin() {
@@ -180,7 +182,8 @@ func toolCommands() (names []string) {
 	return names
 }
 
-// selectableReasons returns the reasons that a metric can select: of timeline events, or of lost keys.
+// selectableReasons returns the values of the reason selector for metric: causes of
+// key loss for keys.missing, and timeline reasons otherwise.
 func selectableReasons(metric string) []string {
 	if metric != "keys.missing" {
 		return Reasons()
@@ -192,7 +195,8 @@ func selectableReasons(metric string) []string {
 	return reasons
 }
 
-// selectableKinds returns the kinds that a metric can select: of errors, or of timeline events.
+// selectableKinds returns the values of the kind selector for metric: error kinds for
+// the error metrics, and timeline kinds otherwise.
 func selectableKinds(metric string) []string {
 	if metric == "errors.count" || metric == "errors.rate" {
 		return errorKinds()
@@ -216,7 +220,7 @@ func workloadNames(s *Settings) []string {
 	return names
 }
 
-// selectableNodes returns the nodes that a metric can select.
+// selectableNodes returns the values of the node selector for metric.
 func selectableNodes(metric string, s *Settings) []string {
 	names := nodeNames(s)
 	if m, _ := measurement.FindMetric(metric); slices.Contains(m.Selectors, "kind") {
@@ -240,7 +244,8 @@ func nodeNames(s *Settings) []string {
 	return names
 }
 
-// checkCycle reports thresholds that compare strategies with each other in a circle, and so say nothing about any of them.
+// checkCycle rejects t if it completes a cycle of strategies that are compared with
+// each other on the same quantity.
 func (c *thresholdChecker) checkCycle(at *value, t Threshold) {
 	quantity := t.Quantity.String()
 	if quantity != t.Reference.Quantity.String() {
@@ -259,7 +264,8 @@ func (c *thresholdChecker) checkCycle(at *value, t Threshold) {
 	c.references[from] = append(c.references[from], t.Reference.Strategy)
 }
 
-// findPath returns the strategies on the way from one to another along references to a quantity; nil if there is none.
+// findPath returns a chain of strategies that leads from one strategy to another
+// through comparisons of quantity, or nil if there is none.
 func (c *thresholdChecker) findPath(from, to, quantity string, visited map[string]bool) []string {
 	if from == to {
 		return []string{to}
@@ -276,10 +282,11 @@ func (c *thresholdChecker) findPath(from, to, quantity string, visited map[strin
 	return nil
 }
 
-// checkTrivial reports a threshold that always passes, or always fails: no value is below 0, and no share above 100%.
+// checkTrivial returns an error if t always passes or always fails, given that no
+// metric is negative and no percentage exceeds 100%.
 func (t *Threshold) checkTrivial() error {
 	if t.Reference != nil || math.IsInf(t.Low, 1) || t.EachSeed && t.SeedsHigh < 1 {
-		return nil // of another strategy, never, or that something is so in few seeds
+		return nil // relative thresholds, "never" and bounded seed fractions are exempt
 	}
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
 	lowest, highest := 0.0, math.Inf(1)
@@ -310,7 +317,7 @@ func (t *Threshold) checkTrivial() error {
 	return nil
 }
 
-// errorKinds returns the words that an operation can fail with.
+// errorKinds returns the error codes that an operation can fail with.
 func errorKinds() []string {
 	var kinds []string
 	for v := wire.OK + 1; v < wire.NumStatuses; v++ {

@@ -15,19 +15,19 @@ import (
 	"hotslot/internal/quote"
 )
 
-// A value is one value of a scenario file and its place. It keeps both through all patches, so that an error names the
-// line that is wrong.
+// A value is a TOML value with its source position. The position survives merging, so
+// errors point to the line where the value was written.
 type value struct {
 	file string
-	line int    // from 1; 0: none
-	path string // as written: that of a strategy's value begins with "strategy."
+	line int    // 1-based, or 0 if unknown
+	path string // as written, so it starts with "strategy." for a value in a strategy
 	data any    // *table, []*value, string, int64, float64, bool or time.Time
 
 	// The deprecated spellings that applyAliases replaced; empty if there were none.
 	oldKey, oldText string
 }
 
-// A table is the values of a TOML table in the order of the file.
+// A table is a TOML table that preserves key order.
 type table struct {
 	keys   []string
 	values map[string]*value
@@ -35,7 +35,7 @@ type table struct {
 
 func newTable() *table { return &table{values: map[string]*value{}} }
 
-// set puts a value at a key, behind all others if the key is new.
+// set stores v under key. A new key is added at the end.
 func (t *table) set(key string, v *value) {
 	if _, is := t.values[key]; !is {
 		t.keys = append(t.keys, key)
@@ -43,7 +43,7 @@ func (t *table) set(key string, v *value) {
 	t.values[key] = v
 }
 
-// text returns the text at a key; "" if there is none.
+// text returns the string stored under key, or "" if there is none.
 func (t *table) text(key string) string {
 	if v := t.values[key]; v != nil {
 		text, _ := v.data.(string)
@@ -58,7 +58,7 @@ func isTable(v *value) bool {
 	return is
 }
 
-// table returns the table that v is, or an empty one.
+// table returns v as a table, or an empty table if v is nil or has another type.
 func (v *value) table() *table {
 	if v != nil {
 		if t, is := v.data.(*table); is {
@@ -68,10 +68,11 @@ func (v *value) table() *table {
 	return newTable()
 }
 
-// get returns the value at a key; nil if there is none.
+// get returns the value stored under key, or nil.
 func (v *value) get(key string) *value { return v.table().values[key] }
 
-// find returns the value at a path such as "client.cache.ttl" or "retry_on[1]"; nil if there is none.
+// find returns the value at a path such as "client.cache.ttl" or "retry_on[1]", or
+// nil.
 func (v *value) find(path string) *value {
 	for key := range strings.SplitSeq(path, ".") {
 		key, index, _ := strings.Cut(key, "[")
@@ -92,7 +93,8 @@ func (v *value) find(path string) *value {
 // has reports whether there is a value at a path.
 func (v *value) has(path string) bool { return v.find(path) != nil }
 
-// at returns the place to blame for a path: the value there or, if there is none, the innermost table that lacks it.
+// at returns the best position for an error about path: the value itself if it exists,
+// and otherwise its closest existing ancestor.
 func (v *value) at(path string) *value {
 	for ; path != ""; path = path[:max(0, strings.LastIndexAny(path, ".["))] {
 		if found := v.find(path); found != nil {
@@ -102,14 +104,15 @@ func (v *value) at(path string) *value {
 	return v
 }
 
-// with returns a value at the same place that holds something else.
+// with returns a value with v's position and the given data.
 func (v *value) with(data any) *value {
 	other := *v
 	other.data = data
 	return &other
 }
 
-// filter returns a table with the keys for which a function is true.
+// filter returns a copy of the table v with only the keys that satisfy keep. If v is
+// not a table, it is returned unchanged.
 func (v *value) filter(keep func(key string) bool) *value {
 	if !isTable(v) {
 		return v
@@ -123,10 +126,10 @@ func (v *value) filter(keep func(key string) bool) *value {
 	return v.with(kept)
 }
 
-// maxFileBytes is the most that a file may have: far more than a scenario needs.
+// maxFileBytes is the maximum size of a scenario file.
 const maxFileBytes = 256 << 10
 
-// parseValue reads a TOML text.
+// parseValue parses a TOML document.
 func parseValue(file, text string) (*value, error) {
 	if len(text) > maxFileBytes {
 		return nil, Errors{{File: file, Msg: "longer than 256 KiB. A scenario is shorter"}}
@@ -155,20 +158,22 @@ func parseValue(file, text string) (*value, error) {
 	return root, nil
 }
 
-// looksLikeJSONOrYAML reports whether a text is JSON, or one of its lines YAML.
+// looksLikeJSONOrYAML reports whether text looks like JSON or the given line looks
+// like YAML.
 func looksLikeJSONOrYAML(text string, line int) bool {
 	lines := strings.Split(text, "\n")
 	key, _, colon := strings.Cut(strings.TrimSpace(lines[min(max(line, 1), len(lines))-1]), ":")
 	return strings.HasPrefix(strings.TrimSpace(text), "{") || colon && isName(key)
 }
 
-// A tomlReader turns what the TOML library returns into values with their lines.
+// A tomlReader converts the TOML library's output to values with line numbers.
 type tomlReader struct {
 	file  string
 	index *lineIndex
 }
 
-// value returns the value of a path. If its own place is unknown, it has that of the table or list around it.
+// value converts the raw value at path. If the path is not in the index, the value
+// gets offset, the position of the enclosing table or list.
 func (r *tomlReader) value(path string, offset int, raw any) *value {
 	if own, ok := r.index.offsets[path]; ok {
 		offset = own
@@ -185,7 +190,7 @@ func (r *tomlReader) value(path string, offset int, raw any) *value {
 	return v
 }
 
-// table returns a table with its keys in the order of the file.
+// table converts a raw table, restoring the key order of the file.
 func (r *tomlReader) table(path string, offset int, raw map[string]any) *table {
 	keys := slices.Sorted(maps.Keys(raw))
 	slices.SortStableFunc(keys, func(a, b string) int {
@@ -212,8 +217,9 @@ func readList[T any](r *tomlReader, path string, offset int, raw []T) []*value {
 	return list
 }
 
-// longForm returns the setting that a value means which stands in place of a table: node.costs = "round-100k" is short
-// for node.costs.profile, and tags = 16 for tags.count.
+// longForm returns the setting that v stands for when it is given in place of a table,
+// or "" if v is not such a shorthand. For example, node.costs = "round-100k" sets
+// node.costs.profile, and tags = 16 sets tags.count.
 func longForm(key string, v *value) string {
 	_, text := v.data.(string)
 	_, number := v.data.(int64)
@@ -237,10 +243,10 @@ func joinPath(path, key string) string {
 	return path + "." + key
 }
 
-// elementPath returns the path of a list's element.
+// elementPath returns the path of element i of the list at path.
 func elementPath(path string, i int) string { return fmt.Sprintf("%s[%d]", path, i) }
 
-// isName reports whether s is what TOML takes as a bare key.
+// isName reports whether s is a valid bare TOML key.
 func isName(s string) bool {
 	return s != "" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_") == ""
 }

@@ -11,15 +11,16 @@ import (
 	"hotslot/result"
 )
 
-// A sweep is a setting with the values that it takes in turn.
+// A sweep is a setting in [vary] and the values to try for it.
 type sweep struct {
-	path   []string // its keys
-	name   string   // the last key as written, for the names of variants
+	path   []string // keys leading to the setting
+	name   string   // last key as written, used in variant names
 	values []*value
 }
 
-// vary returns the strategies with each combination of the values in [vary]: baseline becomes baseline-primaries-3 and
-// baseline-primaries-6. Their old names stand for all of them, in thresholds and on the command line.
+// vary expands each strategy into one variant per combination of the values in [vary].
+// For example, baseline becomes baseline-primaries-3 and baseline-primaries-6. In
+// thresholds and on the command line, the original name refers to all of its variants.
 func (l *loader) vary(patches *value) *value {
 	v := l.root.get("vary")
 	if v == nil {
@@ -34,7 +35,7 @@ func (l *loader) vary(patches *value) *value {
 	for _, name := range patches.table().keys {
 		patch := patches.get(name)
 		if !isTable(patch) {
-			varied.set(name, patch) // which is told later
+			varied.set(name, patch) // checkPatch reports the error
 			continue
 		}
 		variants := newTable()
@@ -83,7 +84,7 @@ func (l *loader) declare() {
 	}
 }
 
-// sweeps returns the lists in a table and in those within it.
+// sweeps returns the sweeps in the table v and its subtables.
 func (l *loader) sweeps(v *value, path []string) (all []sweep) {
 	if !isTable(v) {
 		l.fail(v, "%s is not a table of settings with lists of values", schema.Describe(v.data))
@@ -105,8 +106,9 @@ func (l *loader) sweeps(v *value, path []string) (all []sweep) {
 	return all
 }
 
-// combine returns each strategy with each value of a sweep, up to one strategy more than there may be. A strategy that
-// sets the value itself keeps it.
+// combine returns the cross product of strategies and the values of s. It stops early
+// once maxStrategies is exceeded. A strategy that sets the swept setting itself is
+// left unchanged.
 func (l *loader) combine(strategies *table, s sweep) *table {
 	combined := newTable()
 	for _, name := range strategies.keys {
@@ -133,7 +135,8 @@ func (l *loader) combine(strategies *table, s sweep) *table {
 	return combined
 }
 
-// counterparts returns what a name stands for in a threshold of a strategy: its variants with the same values.
+// counterparts resolves name in one of strategy's thresholds. If name was expanded by
+// [vary], it returns the variants whose swept values match those of strategy.
 func (l *loader) counterparts(name, strategy string) []string {
 	if l.variants[name] == nil {
 		return []string{name}
@@ -146,7 +149,7 @@ func (l *loader) counterparts(name, strategy string) []string {
 
 var nonNameChars = regexp.MustCompile(`[^A-Za-z0-9_]+`)
 
-// variantSuffix returns a value as a part of a name.
+// variantSuffix formats v for use in a variant name.
 func variantSuffix(v *value) string {
 	if list, is := v.data.([]*value); is {
 		var parts []string

@@ -16,23 +16,25 @@ import (
 	"hotslot/workloads"
 )
 
-// Limits of workloads.
+// Workload size limits.
 const (
 	maxWorkloads = 32
 	maxKeys      = 200_000_000
-	maxKeysPerOp = 4096 // that one operation may touch
-	// maxCollectionBytes is the most bytes of a collection: a message counts 32 bits of them, with what a key adds.
+	maxKeysPerOp = 4096
+	// maxCollectionBytes keeps a collection and its key within a message's 32-bit size
+	// field.
 	maxCollectionBytes = 4<<30 - 1<<10
 )
 
-// A workloadTable is what a file can say of a workload.
+// A workloadTable holds the settings of a [workload.NAME] table.
 type workloadTable struct {
 	Workload
 	Preset string `toml:"preset" list:"presets" about:"predefined workload, such as a YCSB workload; an alternative to kind"`
 	memtier
 }
 
-// workloadSettings returns the settings that workloads of a kind have, or with "" those of all kinds.
+// workloadSettings returns the settings that a workload of the given kind accepts, or
+// all workload settings if kind is "".
 func workloadSettings(kind string) (keys []string) {
 	for _, s := range schema.Settings(reflect.TypeFor[workloadTable](), kind) {
 		if only := s.Words("only"); kind == "" || only == nil || slices.Contains(only, kind) ||
@@ -43,19 +45,19 @@ func workloadSettings(kind string) (keys []string) {
 	return keys
 }
 
-// workloadKinds returns the kinds of workloads.
+// workloadKinds returns the valid values of a workload's kind setting.
 func workloadKinds() []string {
 	kind, _ := reflect.TypeFor[workloads.Spec]().FieldByName("Kind")
 	return strings.Split(kind.Tag.Get("choices"), ", ")
 }
 
-// collectionTypes returns the types of collections.
+// collectionTypes returns the valid values of a workload's type setting.
 func collectionTypes() []string {
 	t, _ := reflect.TypeFor[workloads.Spec]().FieldByName("Type")
 	return strings.Split(t.Tag.Get("choices"), ", ")
 }
 
-// workloads reads the workloads, each upon the defaults of its kind.
+// workloads decodes each workload on top of the defaults for its kind.
 func (b *binder) workloads(v *value, all *[]Workload) {
 	b.failIf(!isTable(v), v, "%s is not a table. Write tables such as [workload.NAME]", schema.Describe(v.data))
 	if !checkNamedTables[workloadTable](b, v) {
@@ -103,7 +105,7 @@ func (b *binder) workload(name string, v *value) Workload {
 	return w.Workload
 }
 
-// applyPreset takes a preset's keys, values and commands.
+// applyPreset copies the keys, value sizes and commands from preset.
 func (w *Workload) applyPreset(preset *workloads.Spec) {
 	w.Kind, w.KeyPattern, w.Count, w.Popularity = preset.Kind, preset.KeyPattern, preset.Count, preset.Popularity
 	if w.ValueSizes = preset.ValueSizes; w.ValueSizes == nil {
@@ -112,7 +114,8 @@ func (w *Workload) applyPreset(preset *workloads.Spec) {
 	w.Command, w.Size, w.Order, w.Mix = preset.Command, preset.Size, preset.Order, preset.Mix
 }
 
-// checkWorkloads notes workloads that contradict themselves, each other or the cluster.
+// checkWorkloads rejects workloads that are inconsistent with themselves, each other
+// or the cluster.
 func (b *binder) checkWorkloads(tree *value, s *Settings) {
 	all, n := tree.at("workload"), len(s.Workloads)
 	b.failIf(n == 0 && isTable(all) && !b.hasErrors(all) && !tree.has("event") && !tree.has("cluster.gossip"), all,
@@ -142,7 +145,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 			b.checkOperation(t, w)
 		}
 		b.checkWrites(t, w, s)
-		if !b.hasErrors(t) && (w.Kind != "recorded" || w.Recording != nil) { // what only the workload itself knows
+		if !b.hasErrors(t) && (w.Kind != "recorded" || w.Recording != nil) { // remaining checks belong to package workloads
 			if err := w.Validate(); err != nil {
 				b.fail(t, "%s", strings.ReplaceAll(err.Error(), "\n", "; "))
 			}
@@ -156,12 +159,12 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 	}
 }
 
-// checkName notes a name that a threshold could not refer to.
+// checkName rejects a name that could not be used in a threshold.
 func (b *binder) checkName(t *value, name string) {
 	b.failIf(!isName(name), t, `%q has other characters than letters, digits, "-" and "_". Rename it`, name)
 }
 
-// checkValues notes values that do not fit together.
+// checkValues validates the settings that describe a workload's values.
 func (b *binder) checkValues(t *value, w *Workload) {
 	b.failIf(t.has("value_size") && t.has("value_sizes"), t.at("value_sizes"),
 		"value_size is also given. Remove one of them")
@@ -172,13 +175,14 @@ func (b *binder) checkValues(t *value, w *Workload) {
 		"a list without elements does not exist. Set elements = 1000, for example")
 }
 
-// Settings that belong to an open load, which has a rate, and to a closed one, which has workers.
+// Settings that apply only to an open-loop workload (with rate) or only to a
+// closed-loop one (with workers).
 var (
 	openLoopKeys   = []string{"arrivals", "steps", "ramp", "on_off"}
 	closedLoopKeys = []string{"think_time", "pipeline"}
 )
 
-// checkLoad notes contradictions in when operations arrive.
+// checkLoad validates the settings that control when operations arrive.
 func (b *binder) checkLoad(t *value, w *Workload) {
 	closed, open := w.Workers > 0, t.has("rate") || w.Rate > 0
 	switch {
@@ -219,7 +223,8 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 	}
 }
 
-// checkKeys notes names of keys that do not go with their number, tags and fields.
+// checkKeys checks that the key pattern or list is consistent with count, tags and
+// fields.
 func (b *binder) checkKeys(t *value, w *Workload) {
 	if w.KeyPattern == "" {
 		b.failIf(len(w.KeyList) == 0, t.at("keys"), `keys are missing. Write keys = "product:%%d" or a list of names`)
@@ -253,8 +258,8 @@ func (b *binder) checkKeys(t *value, w *Workload) {
 	}
 }
 
-// patternVerbs returns the letter of each verb of a pattern; a space stands for one that the end of the text cuts off. %016d
-// has the letter d, and %% is no verb.
+// patternVerbs returns the verb letters in a key pattern. For example, %016d yields
+// "d", %% yields nothing, and a trailing % yields a space.
 func patternVerbs(pattern string) string {
 	var verbs strings.Builder
 	for {
@@ -273,7 +278,8 @@ func patternVerbs(pattern string) string {
 	}
 }
 
-// checkOperation notes commands that do not exist, or do not fit what else is said of them.
+// checkOperation rejects unknown commands and commands that conflict with the
+// workload's other settings.
 func (b *binder) checkOperation(t *value, w *Workload) {
 	before := len(b.errs)
 	switch w.Kind {
@@ -321,7 +327,7 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		"%d keys in an operation exceed the limit of %d. Lower size or copies", w.Size*w.Copies, maxKeysPerOp)
 }
 
-// commands returns the names of the commands of a workload's operations.
+// commands returns the names of the commands that the workload sends.
 func (w *Workload) commands() (names []string) {
 	if w.Kind != "keys" {
 		return []string{w.Command}
@@ -332,7 +338,7 @@ func (w *Workload) commands() (names []string) {
 	return names
 }
 
-// checkCommand notes a command that is unknown, or cannot be used at a place.
+// checkCommand rejects a command that is unknown or does not satisfy fits.
 func (b *binder) checkCommand(v *value, name string, valid func(wire.Command) bool) {
 	if c, known := wire.ParseCommand(name); known && valid(c) {
 		return
@@ -346,7 +352,8 @@ func (b *binder) checkCommand(v *value, name string, valid func(wire.Command) bo
 	b.failOnError(v, schema.CheckChoice("command", strings.ToLower(name), candidates))
 }
 
-// checkWrites notes writes that wait for what never happens, and what the cluster or its clients lack for a workload.
+// checkWrites validates write buffering and WAIT, and checks that the cluster and
+// clients provide what the workload needs.
 func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 	c, buffered := &s.Cluster, w.FlushInterval > 0 || w.QueueRate > 0
 	b.failIf(w.FlushCount > 0 && !t.has("flush_interval"), t.at("flush_count"),
@@ -368,7 +375,7 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 		"no command takes keys of several servers. Write %q", client.SplitSlot)
 }
 
-// processZones returns the zones that client processes are in.
+// processZones returns the zones that contain client processes.
 func processZones(c *client.Config) (zones []int) {
 	for process := range min(c.Processes, max(1, len(c.Zones))) {
 		zones = append(zones, c.Zone(process))
@@ -376,7 +383,8 @@ func processZones(c *client.Config) (zones []int) {
 	return zones
 }
 
-// inferLists makes values lists if nothing else is said of them, all commands are for lists, and some workload pushes.
+// inferLists sets the type of untyped keys to list if some workload pushes to them and
+// no workload uses them as another type.
 func inferLists(workloads []Workload) {
 	for i := range workloads {
 		w := &workloads[i]
@@ -400,7 +408,7 @@ func isPush(name string) bool {
 	return c == wire.LPUSH
 }
 
-// isInvalidForLists reports whether a list refuses a command (WRONGTYPE).
+// isInvalidForLists reports whether the named command fails with WRONGTYPE on a list.
 func isInvalidForLists(name string) bool {
 	c, _ := wire.ParseCommand(name)
 	return !c.AppliesTo(keyspace.List.String())

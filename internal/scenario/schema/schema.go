@@ -1,19 +1,21 @@
-// Package schema reads the rows of the schema of scenario files. A setting is a field of a struct, and the tags of the
-// field are its row:
+// Package schema interprets the struct tags that define scenario settings, and parses
+// values with units. Each setting is a struct field with these tags:
 //
-//	toml     name in the file; "-": the file has none
-//	default  value if the file says nothing
-//	unit     of a number: "bytes", "bytes/s", "/s" or "share"
-//	bare     unit of a number without one in redis.conf, Redis's commands or client libraries, for errors
-//	or       a word in place of a number; the number is 0 then
+//	toml     TOML key, or "-" if the field cannot be set
+//	default  value used when the setting is omitted
+//	unit     unit of a number: "bytes", "bytes/s", "/s" or "share"
+//	bare     unit to suggest for a bare number, as implied by Redis or the client library
+//	or       keyword accepted in place of a number, and stored as 0
 //	range    "1 to 10", "from 10ms", "above 0", "0 to below 1" or "0 or 1KiB to 1GiB"
-//	choices  names, of which it is one
-//	list     topic of "simulate list" that has the choices
-//	only     kinds of workloads that have the setting
-//	also     other words for it, which unknown names are compared with
-//	about    meaning, in a line
+//	choices  valid values
+//	list     "simulate list" topic that provides the valid values
+//	only     workload kinds that accept the setting
+//	also     synonyms, used to suggest the setting for an unknown name
+//	about    one-line description
 //
-// A tag such as default-proxy replaces default in the table proxy, and default-batch in a workload of kind batch.
+// A suffixed tag overrides the plain one in a specific context. For example,
+// default-proxy applies in the proxy table, and default-batch in a workload of kind
+// batch.
 package schema
 
 import (
@@ -31,35 +33,36 @@ import (
 	"hotslot/sim"
 )
 
-// A Setting is a row of the schema.
+// A Setting is a struct field that a scenario file can set.
 type Setting struct {
-	Key   string // its name in its table
+	Key   string // TOML key within its table
 	Field reflect.StructField
 	table string
-	tags  map[string]string // the field's tags
+	tags  map[string]string // parsed struct tags
 }
 
-// Tag returns a column of the row; "" if it is empty.
-func (s *Setting) Tag(column string) string {
-	if own, is := s.tags[column+"-"+s.table]; is {
+// Tag returns the value of the named tag, preferring the table-specific variant. It
+// returns "" if the tag is absent.
+func (s *Setting) Tag(tag string) string {
+	if own, is := s.tags[tag+"-"+s.table]; is {
 		return own
 	}
-	return s.tags[column]
+	return s.tags[tag]
 }
 
-// Words returns the words of a column, such as those of choices.
-func (s *Setting) Words(column string) []string {
-	if text := s.Tag(column); text != "" {
+// Words returns the comma-separated items of the named tag.
+func (s *Setting) Words(tag string) []string {
+	if text := s.Tag(tag); text != "" {
 		return strings.Split(text, ", ")
 	}
 	return nil
 }
 
-// settingsCache are the settings of each table that was asked for: a scenario asks for them in every strategy.
+// settingsCache memoizes Settings, which is called repeatedly for every strategy.
 var settingsCache sync.Map
 
-// Settings returns the settings that a struct has in the table of a name, in the order of its fields. Embedded structs count
-// as their fields.
+// Settings returns the settings of a struct type in field order, including those of
+// embedded structs. The name selects table-specific tags.
 func Settings(table reflect.Type, name string) []Setting {
 	type key struct {
 		reflect.Type
@@ -78,35 +81,36 @@ func Settings(table reflect.Type, name string) []Setting {
 			all = append(all, s)
 		}
 	}
-	all = slices.Clip(all) // or callers that append would write into each other's
+	all = slices.Clip(all) // callers may append to the cached slice
 	settingsCache.Store(key{table, name}, all)
 	return all
 }
 
-// parseTags returns the values of a field's tags by their keys.
+// parseTags parses a struct tag string into a map.
 func parseTags(tags string) map[string]string {
-	columns := map[string]string{}
+	parsed := map[string]string{}
 	for tags != "" {
 		key, rest, _ := strings.Cut(tags, ":")
 		quoted, err := strconv.QuotedPrefix(rest)
 		if err != nil {
 			panic(fmt.Sprintf("tag %s: %v", tags, err))
 		}
-		columns[key], _ = strconv.Unquote(quoted)
+		parsed[key], _ = strconv.Unquote(quoted)
 		tags = strings.TrimLeft(rest[len(quoted):], " ")
 	}
-	return columns
+	return parsed
 }
 
-// IsTable reports whether a file has a table for a type.
+// IsTable reports whether t is written as a TOML table.
 func IsTable(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && t != reflect.TypeFor[sim.Distribution]() && len(Settings(t, "")) > 0
 }
 
-// Default returns a struct with the defaults of its settings.
+// Default returns a T with every setting at its default.
 func Default[T any]() T { return DefaultFor[T]("") }
 
-// DefaultFor returns the defaults in the table of a name, or of a workload of a kind.
+// DefaultFor is like [Default] but uses the defaults for the named table or workload
+// kind.
 func DefaultFor[T any](name string) (table T) {
 	setDefaults(reflect.ValueOf(&table).Elem(), name)
 	return table
@@ -125,7 +129,8 @@ func setDefaults(table reflect.Value, name string) {
 	}
 }
 
-// literal returns what a file means by a text without quotes.
+// literal interprets unquoted text as an integer, float or boolean if possible, and
+// otherwise as a string.
 func literal(text string) any {
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
 		return n
@@ -139,7 +144,9 @@ func literal(text string) any {
 	return text
 }
 
-// Set sets a field to a value of a file: a string, bool, int64 or float64. The error says what is wrong with it.
+// Set stores a TOML value (string, bool, int64 or float64) in field. It returns an
+// error if the value has the wrong type or unit, is out of range, or is not a valid
+// choice.
 func (s *Setting) Set(field reflect.Value, data any) error {
 	if word := s.Tag("or"); word != "" && data == word {
 		field.SetZero()
@@ -160,7 +167,7 @@ func (s *Setting) Set(field reflect.Value, data any) error {
 	return nil
 }
 
-// read sets a field, whatever its range.
+// read stores data in field without checking its range.
 func (s *Setting) read(field reflect.Value, data any) error {
 	if field.Kind() == reflect.Pointer {
 		elem := reflect.New(field.Type().Elem())
@@ -189,14 +196,14 @@ func (s *Setting) read(field reflect.Value, data any) error {
 			return readText(s, field.Addr().Interface().(*float64), data, ParseShare, "%")
 		}
 	}
-	if bare := s.Tag("bare"); bare != "" && IsNumber(data) { // in a text that may be more than a duration
+	if bare := s.Tag("bare"); bare != "" && IsNumber(data) { // a string setting, such as at, that usually holds a duration
 		return missingUnit(data, bare)
 	}
 	return readScalar(field, data)
 }
 
-// readText sets what is written as text in a notation of its own. The units are those that a number without one may
-// mean.
+// readText parses a value that is written as a string with a unit. The units are
+// suggested in the error if the value is a bare number other than 0.
 func readText[T any](s *Setting, target *T, data any, parse func(string) (T, error), units ...string) error {
 	text, is := data.(string)
 	if is {
@@ -224,13 +231,14 @@ func readText[T any](s *Setting, target *T, data any, parse func(string) (T, err
 	return missingUnit(data, units...)
 }
 
-// IsNumber reports whether a value of a file is a number.
+// IsNumber reports whether data is an integer or a float.
 func IsNumber(data any) bool {
 	v := reflect.ValueOf(data)
 	return v.IsValid() && (v.CanInt() || v.CanFloat())
 }
 
-// missingUnit returns the error of a number that may have one of the units.
+// missingUnit returns an error that suggests writing the number data with one of
+// units.
 func missingUnit(data any, units ...string) error {
 	var suggestions []string
 	for _, unit := range units {
@@ -241,7 +249,7 @@ func missingUnit(data any, units ...string) error {
 		strings.TrimPrefix(strings.Join(suggestions[:last], ", ")+" or "+suggestions[last], " or "))
 }
 
-// readScalar sets a text, a truth or a number without a unit.
+// readScalar stores a string, boolean or unitless number in field.
 func readScalar(field reflect.Value, data any) error {
 	given, want := reflect.ValueOf(data), ""
 	switch field.Kind() {
@@ -257,7 +265,7 @@ func readScalar(field reflect.Value, data any) error {
 			field.SetBool(is)
 			return nil
 		}
-		if data == "yes" || data == "no" { // as in redis.conf
+		if data == "yes" || data == "no" { // redis.conf syntax
 			want += fmt.Sprintf(". Write %v", data == "yes")
 		}
 	case reflect.Float64:
@@ -280,7 +288,8 @@ func readScalar(field reflect.Value, data any) error {
 	return fmt.Errorf("%s is not %s", Describe(data), want)
 }
 
-// Describe names a value of a file for a message about it: "a list", or a value itself.
+// Describe formats a TOML value for an error message. Strings, numbers and booleans
+// are printed as is, and other values as "a date", "a list" or "a table".
 func Describe(data any) string {
 	switch data := data.(type) {
 	case string:
@@ -296,7 +305,7 @@ func Describe(data any) string {
 	return "a table"
 }
 
-// inRange reports whether a number is in the range of the setting.
+// inRange reports whether field satisfies the setting's range tag.
 func (s *Setting) inRange(field reflect.Value) bool {
 	text, orZero := strings.CutPrefix(s.Tag("range"), "0 or ")
 	if text == "" || orZero && field.IsZero() {
@@ -312,7 +321,7 @@ func (s *Setting) inRange(field reflect.Value) bool {
 	return !both || x < s.bound(high) || !below && x == s.bound(high)
 }
 
-// bound returns the number that a bound of the range means.
+// bound parses one bound of the range tag.
 func (s *Setting) bound(text string) float64 {
 	if text == "0" {
 		return 0
@@ -328,7 +337,8 @@ func (s *Setting) bound(text string) float64 {
 	return numericValue(v)
 }
 
-// numericValue returns what a range is about: of a distribution, its mean.
+// numericValue returns the number to check against a range. For a distribution, that
+// is its mean.
 func numericValue(v reflect.Value) float64 {
 	if d, is := v.Interface().(sim.Distribution); is {
 		return float64(d.Mean())

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// CheckChoice returns an error if a word is none of the known ones. It suggests the nearest one, or names all.
+// CheckChoice returns an error if word is not in known. The error includes a
+// suggestion from [Suggest].
 func CheckChoice[T ~string](what string, word T, known []T) error {
 	if slices.Contains(known, word) {
 		return nil
@@ -18,8 +19,9 @@ func CheckChoice[T ~string](what string, word T, known []T) error {
 	return fmt.Errorf("unknown %s %q%s", what, string(word), Suggest(string(word), words))
 }
 
-// Suggest returns a sentence to append to a message about an unknown word: the nearest known word, or all if they are
-// few.
+// Suggest returns a sentence to append to an error about an unknown word. It offers
+// the closest known word or, failing that, lists all of them. It returns "" if there
+// are none or too many to list.
 func Suggest(word string, known []string) string {
 	if near := Nearest(word, known); near != "" {
 		return fmt.Sprintf(". Did you mean %q?", near)
@@ -30,7 +32,8 @@ func Suggest(word string, known []string) string {
 	return ". Available: " + strings.Join(known, ", ")
 }
 
-// Nearest returns the known word that is nearest to another one; "" if none is near.
+// Nearest returns the known word with the smallest edit distance to word, or "" if
+// none is close enough.
 func Nearest(word string, known []string) (best string) {
 	least := len(word)/3 + 1
 	for _, k := range known {
@@ -41,13 +44,14 @@ func Nearest(word string, known []string) (best string) {
 	return best
 }
 
-// distance returns how many letters must be inserted, deleted, replaced or swapped with their neighbor to turn a into b
-// (optimal string alignment), or a number above limit if that many are not enough.
+// distance returns the optimal string alignment distance between a and b: the number
+// of insertions, deletions, substitutions and adjacent transpositions. If the distance
+// exceeds limit or a is very long, it may return any value above limit.
 func distance(a, b string, limit int) int {
 	if max(len(a)-len(b), len(b)-len(a)) > limit || len(a) > 64 {
 		return limit + 1
 	}
-	var before []int // the row above the one above
+	var before []int // row i-2
 	above := make([]int, len(b)+1)
 	for j := range above {
 		above[j] = j

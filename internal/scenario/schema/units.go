@@ -10,16 +10,17 @@ import (
 	"hotslot/sim"
 )
 
-// SizeUnits are the bytes of each unit of a size.
+// SizeUnits maps each size unit to its number of bytes.
 var SizeUnits = map[string]float64{
 	"B": 1, "KB": 1e3, "kB": 1e3, "MB": 1e6, "GB": 1e9, "TB": 1e12,
 	"KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "TiB": 1 << 40,
 }
 
-// redisUnits are the units of redis.conf, where case does not matter, as they are written here.
+// redisUnits maps the case-insensitive units of redis.conf to their equivalents in
+// SizeUnits.
 var redisUnits = map[string]string{"k": "KB", "m": "MB", "g": "GB", "kb": "KiB", "mb": "MiB", "gb": "GiB"}
 
-// BandwidthUnits are the bytes a second of each unit of a bandwidth.
+// BandwidthUnits maps each bandwidth unit to its number of bytes per second.
 var BandwidthUnits = map[string]float64{
 	"bit/s": 1. / 8, "kbit/s": 1e3 / 8, "Mbit/s": 1e6 / 8, "Gbit/s": 1e9 / 8,
 	"B/s": 1, "KB/s": 1e3, "kB/s": 1e3, "MB/s": 1e6, "GB/s": 1e9, "KiB/s": 1 << 10, "MiB/s": 1 << 20, "GiB/s": 1 << 30,
@@ -29,13 +30,15 @@ var rateUnits = map[string]float64{
 	"/s": 1, "k/s": 1e3, "M/s": 1e6, "/min": 1. / 60, "k/min": 1e3 / 60, "M/min": 1e6 / 60,
 }
 
-// Limits of amounts: one operation a nanosecond, the resolution of virtual time, and an exbibyte.
+// The maximum rate is one operation per nanosecond, the resolution of simulated time.
+// The maximum size is one exbibyte.
 const (
 	maxRate  = 1e9
 	maxBytes = 1 << 60
 )
 
-// SplitNumber splits a text such as "64 KiB" into number and unit. Digits may be grouped with "_", as in TOML.
+// SplitNumber splits text such as "64 KiB" into a number and a unit. Digits may be
+// grouped with "_", as in TOML.
 func SplitNumber(text string) (number float64, unit string, ok bool) {
 	end := 0
 	for end < len(text) && strings.IndexByte("+-._0123456789", text[end]) >= 0 {
@@ -45,7 +48,8 @@ func SplitNumber(text string) (number float64, unit string, ok bool) {
 	return number, strings.TrimSpace(text[end:]), err == nil
 }
 
-// parseAmount reads a number with one of the units, from 0 to most, and returns it in their base.
+// parseAmount parses a number followed by one of units and converts it to the base
+// unit. The result must be between 0 and limit.
 func parseAmount(text string, units map[string]float64, limit float64, what string) (float64, error) {
 	number, unit, ok := SplitNumber(text)
 	factor, known := units[unit]
@@ -55,7 +59,8 @@ func parseAmount(text string, units map[string]float64, limit float64, what stri
 	return 0, fmt.Errorf("%q is not a %s", text, what)
 }
 
-// ParseDuration reads a duration as Go or a report writes it, such as "1.5ms" or "370 µs".
+// ParseDuration parses a non-negative duration in Go syntax or as printed in reports,
+// such as "1.5ms" or "370 µs".
 func ParseDuration(text string) (time.Duration, error) {
 	d, err := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
 	if days, unit, ok := SplitNumber(text); ok && unit == "d" {
@@ -70,7 +75,7 @@ func ParseDuration(text string) (time.Duration, error) {
 	return d, nil
 }
 
-// ParseSize reads a number of bytes.
+// ParseSize parses a size such as "64KiB" and returns it in bytes.
 func ParseSize(text string) (int64, error) {
 	x, err := parseAmount(text, SizeUnits, maxBytes, `size. Write one such as "200B" or "64KiB"`)
 	number, unit, ok := SplitNumber(text)
@@ -80,18 +85,19 @@ func ParseSize(text string) (int64, error) {
 	return int64(math.Round(x)), err
 }
 
-// ParseBandwidth reads a number of bytes, or of bits, a second.
+// ParseBandwidth parses a bandwidth such as "10Gbit/s" and returns it in bytes per
+// second.
 func ParseBandwidth(text string) (int64, error) {
 	x, err := parseAmount(text, BandwidthUnits, maxBytes, `bandwidth. Write one such as "10Gbit/s" or "125MB/s"`)
 	return int64(math.Round(x)), err
 }
 
-// ParseRate reads a number of operations a second.
+// ParseRate parses a rate such as "120k/s" and returns it in operations per second.
 func ParseRate(text string) (float64, error) {
 	return parseAmount(text, rateUnits, maxRate, `rate. Write one such as "10/s", "120k/s" or "90/min"`)
 }
 
-// ParseShare reads a share such as "88%".
+// ParseShare parses a percentage such as "88%" and returns it as a fraction.
 func ParseShare(text string) (float64, error) {
 	return parseAmount(text, map[string]float64{"%": 0.01}, math.Inf(1), `share. Write one such as "5%" or 0.05`)
 }
@@ -100,7 +106,8 @@ var shapes = map[string]sim.Shape{
 	"exponential": sim.ShapeExponential, "uniform": sim.ShapeUniform, "lognormal": sim.ShapeLognormal, "shifted": sim.ShapeShifted,
 }
 
-// ParseDistribution reads a duration, or a distribution of durations.
+// ParseDistribution parses a constant duration or a distribution such as "uniform(1ms,
+// 2ms)".
 func ParseDistribution(text string) (sim.Distribution, error) {
 	name, args, ok := ParseCall(text)
 	if ok && args == nil {
@@ -133,7 +140,8 @@ func ParseDistribution(text string) (sim.Distribution, error) {
 	return d, nil
 }
 
-// ParseCall splits a text such as "uniform(1ms, 2ms)" into name and arguments. A name alone has none.
+// ParseCall splits text such as "uniform(1ms, 2ms)" into a name and arguments. For a
+// bare name, args is nil. ok is false if the closing parenthesis is missing.
 func ParseCall(text string) (name string, args []string, ok bool) {
 	name, rest, called := strings.Cut(strings.TrimSpace(text), "(")
 	if !called {
