@@ -177,7 +177,7 @@ func TestDump(t *testing.T) {
 		"t=1s,node=prim 0,what=cluster info": `unknown place "prim 0"`, "t=1s,node=all,what=cluster infos": `Did you mean "cluster info"?`,
 		"t=1s,t=2s,node=all,what=cluster info": `repeated field "t=2s"`, "now": `repeated field "now"`,
 		"t=7s,node=all,what=cluster info":       "t=7s is after the run ends at 6s, including the warm-up",
-		"t=1s,node=primary 3,what=cluster info": "primary 3 does not exist: the cluster has 3, counted from 0",
+		"t=1s,node=primary 3,what=cluster info": "primary 3 does not exist: the cluster has 3, numbered from 0",
 		"t=1s,node=added 0,what=cluster info":   `unknown node "added 0": the scenario's events add 0 nodes`,
 		"t=1s,node=clients,what=cluster info":   "clients is not a node",
 	} {

@@ -92,7 +92,7 @@ func listChoices(topic string) (names []string) {
 		}
 		return names
 	}
-	panic("no list " + topic)
+	panic("scenario: unknown list topic " + topic)
 }
 
 // bind decodes v into target, which must be a pointer.
@@ -204,7 +204,7 @@ func parseText[T any](b *binder, v *value, target *T, parse func(string) (T, err
 	if !is {
 		_, err := parse(fmt.Sprint(v.data))
 		b.failIf(err != nil && schema.IsNumber(v.data), v, "%v", err) // the parser's error includes an example
-		b.fail(v, "%s is not text in quotes", schema.Describe(v.data))
+		b.fail(v, "%s is not a quoted string", schema.Describe(v.data))
 		return
 	}
 	parsed, err := parse(text)
@@ -244,14 +244,14 @@ func nearestSetting(table, key string, settings []schema.Setting) string {
 		found = []string{joinPath(table, near)}
 	}
 	if found == nil {
-		return ". See all with: simulate list settings"
+		return ". Run 'simulate list settings' to see them all"
 	}
 	return ". Did you mean " + strings.Join(found, " or ") + "?"
 }
 
 // mix decodes a command mix, preserving file order.
 func (b *binder) mix(v *value, mix *[]workloads.Share) {
-	b.failIf(!isTable(v), v, "%s is not a table. Write one such as { get = 0.9, set = 0.1 }", schema.Describe(v.data))
+	b.failIf(!isTable(v), v, "%s is not a table. For example: { get = 0.9, set = 0.1 }", schema.Describe(v.data))
 	*mix = nil
 	for _, command := range v.table().keys {
 		share := workloads.Share{Command: command}
@@ -265,7 +265,7 @@ func (b *binder) mix(v *value, mix *[]workloads.Share) {
 func checkNamedTables[T any](b *binder, v *value) bool {
 	settings := schema.Settings(reflect.TypeFor[T](), "")
 	bare := slices.ContainsFunc(settings, func(s schema.Setting) bool { return v.has(s.Key) && !isTable(v.get(s.Key)) })
-	b.failIf(bare, v, "it has no name. Write [%s.NAME]", v.path)
+	b.failIf(bare, v, "the table needs a name. Write [%s.NAME]", v.path)
 	return !bare
 }
 
@@ -295,7 +295,7 @@ func (b *binder) client(v *value, c *client.Config) {
 
 // refreshTriggers decodes refresh_on on top of the library's triggers.
 func (b *binder) refreshTriggers(v *value, triggers *client.RefreshTriggers) {
-	b.failIf(!isTable(v), v, `%s is not a table. Write one such as { MOVED = "0s" }`, schema.Describe(v.data))
+	b.failIf(!isTable(v), v, `%s is not a table. For example: { MOVED = "0s" }`, schema.Describe(v.data))
 	*triggers = triggers.With("", client.RefreshTrigger{})
 	for _, name := range v.table().keys {
 		trigger := client.RefreshTrigger{}
@@ -307,7 +307,7 @@ func (b *binder) refreshTriggers(v *value, triggers *client.RefreshTriggers) {
 
 // retryDelays decodes the per-error retry delays on top of the library's.
 func (b *binder) retryDelays(v *value, delays *client.RetryDelays) {
-	b.failIf(!isTable(v), v, `%s is not a table. Write one such as { CLUSTERDOWN = "250ms" }`, schema.Describe(v.data))
+	b.failIf(!isTable(v), v, `%s is not a table. For example: { CLUSTERDOWN = "250ms" }`, schema.Describe(v.data))
 	*delays = delays.With("", sim.Distribution{})
 	for _, name := range v.table().keys {
 		delay := sim.Distribution{}
@@ -327,7 +327,7 @@ func parseRefreshTrigger(text string) (trigger client.RefreshTrigger, err error)
 	if nth, counts := strings.CutPrefix(text, "every "); counts {
 		nth, trigger.PerCommand = strings.CutSuffix(nth, " of a command")
 		if trigger.Nth, err = strconv.Atoi(strings.TrimRight(nth, "stndrh")); err != nil || trigger.Nth < 1 {
-			return trigger, fmt.Errorf(`%q is not a count. Write one such as "every 10th" or "every 2nd of a command"`, text)
+			return trigger, fmt.Errorf(`%q is not a valid frequency. For example: "every 10th" or "every 2nd of a command"`, text)
 		}
 		return trigger, nil
 	}
@@ -350,7 +350,7 @@ func (b *binder) network(v *value, c *network.Config) {
 		return
 	}
 	b.table(v.filter(func(key string) bool { return key != "latency" }), c, "network")
-	b.failIf(v.has("zone_latency"), v.at("zone_latency"), "latencies between zones are given twice. Remove latency or zone_latency")
+	b.failIf(v.has("zone_latency"), v.at("zone_latency"), "cross-zone latency is set in both latency and zone_latency. Remove one of them")
 	var across zoneLatencies
 	b.table(latency, &across, "latency")
 	b.require(latency, "within", `"50us"`)
@@ -377,5 +377,5 @@ func expandZoneLatencies(network *value, s *Settings) {
 
 // require records an error if the table t does not contain key.
 func (b *binder) require(t *value, key, example string) {
-	b.failIf(!t.has(key), t, "%s is missing. Write one such as %s = %s", key, key, example)
+	b.failIf(!t.has(key), t, "%s is missing. For example: %s = %s", key, key, example)
 }

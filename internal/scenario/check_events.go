@@ -12,7 +12,7 @@ import (
 	"hotslot/sim/gossip"
 )
 
-const needsGossip = "needs the cluster bus. Set cluster.gossip = true"
+const needsGossip = "requires the cluster bus. Set cluster.gossip = true"
 
 // Actions that work without the cluster bus, that require Redis Cluster (in addition
 // to migrations), that can target a Sentinel, and that make a node unreachable.
@@ -85,26 +85,26 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	}
 
 	b.failIf(e.Tool.Atomic && rules.Atomic == gossip.NotAtomic, t.at("tool"),
-		`%s has no atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
+		`%s does not support atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
 	b.failIf(!c.Gossip && !slices.Contains(actionsWithoutGossip, e.Do), do, needsGossip)
 	b.failIf(!c.Gossip && kills && c.Replicas.Max() > 0, do,
-		"with replicas it needs the cluster bus. Set cluster.gossip = true, or cluster.replicas = 0")
+		"this action requires the cluster bus when there are replicas. Set cluster.gossip = true, or cluster.replicas = 0")
 	b.failIf(!c.HasSlots() && !failover && (slices.Contains(clusterOnlyActions, e.Do) || migrates(e.Do)), do,
-		`%q needs a cluster. With cluster.kind = %q write at = "never"`, string(e.Do), c.Kind)
+		`%q requires Redis Cluster, but cluster.kind is %q. Disable the event with at = "never"`, string(e.Do), c.Kind)
 	b.failIf(c.gridThreads > 0 && slices.Contains(outageActions, e.Do), do,
-		`how the backups of cluster.kind = %q take over is not simulated. Write at = "never"`, c.Kind)
-	b.failIf(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Write false", c.Kind)
+		`failover is not simulated for cluster.kind = %q. Disable the event with at = "never"`, c.Kind)
+	b.failIf(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Set bus_only = false", c.Kind)
 	b.failIf(sentinels && !slices.Contains(sentinelActions, e.Do), do,
-		`a Sentinel does not have this action. Write one such as "kill"`)
+		`this action cannot target a Sentinel. Use another action, such as "kill"`)
 	b.failIf(failover && (!sentinels || !isSentinel(e.Nodes[0])), t.at("node"),
-		`SENTINEL FAILOVER needs a Sentinel. Write node = "sentinel 0"`)
-	b.failIf(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER has no modes. Remove it")
+		`SENTINEL FAILOVER must be sent to a Sentinel. Set node = "sentinel 0"`)
+	b.failIf(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER does not take a mode. Remove this setting")
 	b.failIf(proxies && !cuts && e.Do != fault.DoCrashClient, do,
-		`a proxy does not have this action. Write "crash-client", "partition" or "degrade-link"`)
+		`this action cannot target a proxy. Use "crash-client", "partition" or "degrade-link"`)
 	b.failIf(clients && cuts && s.Proxy.Pods > 0, do,
-		`with proxies, applications do not talk to nodes. Write one such as node = "proxy 0"`)
-	b.failIf(cuts && len(e.Others) > 0 && !nodes, do, `these places have connections to nodes only. Write from = "all"`)
-	b.failIf(e.MovesSlots() && itself, do, "source and target are the same node. Write two")
+		`applications connect to the proxies, not to the nodes. Target a proxy instead, such as node = "proxy 0"`)
+	b.failIf(cuts && len(e.Others) > 0 && !nodes, do, `clients and proxies can only be cut off from nodes. Set from = "all"`)
+	b.failIf(e.MovesSlots() && itself, do, "the source and target are the same node. Choose different nodes")
 }
 
 // checkTime validates an event's repetition and rejects an event scheduled after the
@@ -114,12 +114,12 @@ func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	end := s.Warmup + s.Duration
 	known := e.When.After == "" && e.When.Rule == nil && e.When.At != sim.Never
 	c := &e.Random
-	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `needs every. Set every = "10s", for example`)
-	b.failIf(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "0 is no interval. Write a longer one")
+	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `requires a repeat interval. Set every = "10s", for example`)
+	b.failIf(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "the interval must be greater than 0")
 	b.failIf(c.MaxCount == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.MaxOccurrences, t.at("every"),
-		"the action would be repeated more than %d times. Write a longer interval, or set repeat", fault.MaxOccurrences)
+		"the action would repeat more than %d times. Use a longer interval, or set repeat", fault.MaxOccurrences)
 	b.failIf(known && !flag && e.When.At >= sim.Time(end), t.at("at"),
-		`%v is not before the end of the run (%v, warm-up included). Write an earlier time, or "never"`,
+		`%v is not before the end of the run (%v including warm-up). Use an earlier time, or "never"`,
 		time.Duration(e.When.At), end)
 }
 
@@ -156,7 +156,7 @@ func (b *binder) checkTriggerCycles(t *value, events []fault.Event) {
 		for _, name := range cycle {
 			reported[name] = true
 		}
-		b.fail(t.at(events[i].Name).at("after"), `events wait for each other: %s. Give one of them a time: at = "5s"`,
+		b.fail(t.at(events[i].Name).at("after"), `events wait for each other: %s. Give one of them a fixed time, such as at = "5s"`,
 			strings.Join(append(cycle, cycle[0]), " -> "))
 	}
 }
@@ -195,18 +195,18 @@ func (b *binder) checkEndedEvent(t *value, events []fault.Event, e *fault.Event)
 		return
 	}
 	ended := &events[i]
-	lasts, what := ended.Do == fault.DoPartition || ended.Do == fault.DoDegradeLink, "a partition or a link"
+	lasts, what := ended.Do == fault.DoPartition || ended.Do == fault.DoDegradeLink, "a partition or degrade-link event"
 	if e.Do == fault.DoInterruptMigration {
 		lasts, what = migrates(ended.Do), "an event that migrates slots"
 	}
 	b.failIf(!lasts, t.at("event"),
-		"%s does %q, which %q does not end. Write the name of %s", ended.Name, string(ended.Do), string(e.Do), what)
+		"event %s is a %q action, which %q cannot end. Name %s instead", ended.Name, string(ended.Do), string(e.Do), what)
 	late := t.at("at")
 	if late == t {
 		late = t.at("after")
 	}
 	b.failIf(lasts && comesBefore(events, e, ended), late,
-		"event %s has not started by then. Write a later time, or after = %q with a delay",
+		"event %s has not started at that point. Use a later time, or after = %q with a delay",
 		ended.Name, ended.Name)
 }
 

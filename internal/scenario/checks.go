@@ -31,10 +31,10 @@ func (b *binder) check(tree *value, s *Settings) {
 	b.checkClient(tree.at("client"), &s.Client, s)
 	if s.Proxy.Pods > 0 {
 		b.failIf(s.Proxy.Pods*s.Proxy.Workers > 10_000, tree.at("proxy.workers"),
-			"%d workers of all pods exceed the limit of 10000", s.Proxy.Pods*s.Proxy.Workers)
+			"%d workers across all pods exceed the limit of 10000", s.Proxy.Pods*s.Proxy.Workers)
 		b.checkClient(tree.at("proxy"), &s.Proxy.Config, s)
 		b.failIf(s.Client.Cache.Tracks(), tree.at("client.cache.invalidate"),
-			`nodes do not know the clients of a proxy. Set it in [proxy.cache], or write "none"`)
+			`nodes cannot track clients behind a proxy. Set invalidate in [proxy.cache] instead, or use "none"`)
 	}
 	b.checkOrigin(tree.find("origin"), s)
 	s.SampleAbove(maxSimulatedKeys)
@@ -46,7 +46,7 @@ func (b *binder) check(tree *value, s *Settings) {
 func (b *binder) checkCluster(tree *value, s *Settings) {
 	c, t := &s.Cluster, tree.at("cluster")
 	b.failIf(len(c.Replicas) > 1 && len(c.Replicas) != c.Primaries && c.HasSlots(), t.at("replicas"),
-		"%d numbers for %d primaries. Write one for each, or one for all", len(c.Replicas), c.Primaries)
+		"found %d replica counts for %d primaries. Give one count per primary, or a single count for all", len(c.Replicas), c.Primaries)
 	if len(c.Slots) > 0 && !b.hasErrors(t.at("slots")) {
 		_, err := c.Slots.Table()
 		b.failOnError(t.at("slots"), err)
@@ -55,7 +55,7 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 		"%d is out of range (0 to %d, the number of Sentinels)", c.Quorum, c.Sentinels)
 	placed := t.find("placement").table()
 	b.failIf(c.gridThreads > 0 && len(c.Placement) > 0, t.at("placement"),
-		"the threads of a data grid are on their member. Remove it")
+		"a data grid does not support custom placement. Remove this setting")
 	for i, e := range c.Placement {
 		if len(placed.keys) > len(c.Placement) {
 			break // an entry failed to decode, so the indexes do not line up
@@ -71,9 +71,9 @@ func (b *binder) checkCluster(tree *value, s *Settings) {
 	rows, zones := s.Network.Zones, max(1, c.Zones)
 	short := func(row []sim.Distribution) bool { return len(row) != zones }
 	b.failIf(rows != nil && !tree.has("network.zone_latency") && c.Zones == 0, tree.at("network.latency"),
-		"latency between zones needs zones. Set cluster.zones = 2 or more")
+		"cross-zone latency requires multiple zones. Set cluster.zones = 2 or more")
 	b.failIf(rows != nil && (len(rows) != zones || slices.ContainsFunc(rows, short)), tree.at("network.zone_latency"),
-		"needs %d lists of %d latencies each, one for each zone", zones, zones)
+		"must be %d lists of %d latencies, with one list per zone", zones, zones)
 }
 
 // commandVersions lists the commands added after Redis 3.2, with the first Redis and
@@ -110,7 +110,7 @@ func minVersion(command, like string) string {
 // checkVersion rejects commands and settings that are newer than cluster.version.
 func (b *binder) checkVersion(tree *value, s *Settings) {
 	needs := func(version string, v *value) {
-		b.failIf(s.Cluster.olderThan(version), v, "%s does not have it. Set cluster.version = %q or later", s.Cluster.Version, version)
+		b.failIf(s.Cluster.olderThan(version), v, "not supported by %s. Set cluster.version = %q or later", s.Cluster.Version, version)
 	}
 	since := func(version, path string, values ...any) {
 		if v := tree.find(path); v != nil && slices.Contains(values, v.data) {
@@ -140,7 +140,7 @@ func (b *binder) checkVersion(tree *value, s *Settings) {
 	}
 	const fixed = 5 * time.Second // CLUSTER_MF_TIMEOUT, made configurable by valkey#1690
 	if v := tree.find("cluster.manual_failover_timeout"); v != nil && s.Cluster.ManualFailoverTimeout != fixed {
-		b.failIf(s.Cluster.olderThan("valkey-8.1"), v, `%s always takes 5s. Set cluster.version = "valkey-8.1" or later`,
+		b.failIf(s.Cluster.olderThan("valkey-8.1"), v, `the timeout is fixed at 5s in %s. Set cluster.version = "valkey-8.1" or later`,
 			s.Cluster.Version)
 	}
 }
@@ -149,21 +149,21 @@ func (b *binder) checkNode(t *value, s *Settings) {
 	c := &s.Node
 	rules, _, _ := gossip.Version(s.Cluster.Version)
 	b.failIf(c.IOThreads > 1 && !rules.IOThreads, t.at("io_threads"),
-		`%s has no I/O threads. Set cluster.version = "redis-6.0" or later`, s.Cluster.Version)
+		`%s does not support I/O threads. Set cluster.version = "redis-6.0" or later`, s.Cluster.Version)
 	b.failIf(t.has("maxmemory_eviction_tenacity") && rules.EvictsWithoutTimeLimit, t.at("maxmemory_eviction_tenacity"),
-		`%s always evicts until there is room. Set cluster.version = "redis-6.2" or later`, s.Cluster.Version)
+		`%s has no time limit on eviction. Set cluster.version = "redis-6.2" or later`, s.Cluster.Version)
 	b.failIf(c.Maxmemory > 0 && !s.Cluster.Gossip, t.at("maxmemory"), needsGossip)
 	b.failIf(c.Maxmemory > 0 && c.Dataset >= c.Maxmemory, t.at("extra_data"),
-		"so much does not fit into maxmemory. Lower it, or raise maxmemory")
+		"must be less than maxmemory. Lower it or raise maxmemory")
 	b.failIf(c.Soft > 0 && !s.Cluster.Gossip, t.at("client_output_buffer_limit_normal_soft"), needsGossip)
 	b.failIf((c.AppendOnly || c.Save != "") && !s.Cluster.Gossip, t.at("appendonly"), needsGossip)
 	_, err := node.ParseSave(c.Save)
 	b.failOnError(t.at("save"), err)
 	unreachable := func(limit int64) bool { return limit > 0 && (limit < c.MaxWritePerCycle || c.MaxWritePerCycle == 0) }
 	b.failIf(unreachable(c.Hard), t.at("client_output_buffer_limit_normal"),
-		"below max_write_per_cycle it is never reached. Raise it")
+		"a limit below max_write_per_cycle is never reached. Raise the limit")
 	b.failIf(unreachable(c.Soft), t.at("client_output_buffer_limit_normal_soft"),
-		"below max_write_per_cycle it is never reached. Raise it")
+		"a limit below max_write_per_cycle is never reached. Raise the limit")
 	for _, name := range t.find("costs.commands").table().keys {
 		b.checkCommand(t.find("costs.commands").get(name), name, func(wire.Command) bool { return true })
 	}
@@ -173,12 +173,12 @@ func (b *binder) checkNode(t *value, s *Settings) {
 func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 	zones, kind := max(1, s.Cluster.Zones), s.Cluster.Kind
 	b.failIf(c.ReadFrom.Zonal() && s.Cluster.Zones < 2, t.at("read_from"),
-		"%q needs zones. Set cluster.zones = 2 or more", c.ReadFrom)
+		"%q requires multiple zones. Set cluster.zones = 2 or more", c.ReadFrom)
 	b.failIf(s.Cluster.HasSlots() && c.RefreshWith == client.WithShards && s.Cluster.olderThan("redis-7.0"), t.at("refresh_command"),
-		"%s has no CLUSTER SHARDS. Write %q", s.Cluster.Version, client.WithSlots)
+		"%s does not support CLUSTER SHARDS. Use %q", s.Cluster.Version, client.WithSlots)
 	replica := c.ReadFrom == client.FromReplica || c.ReadFrom == client.FromNearestReplica
 	b.failIf(replica && s.Cluster.Replicas.Max() == 0 && s.Cluster.HasSlots(), t.at("read_from"),
-		"%q needs replicas. Set cluster.replicas = 1 or more", c.ReadFrom)
+		"%q requires replicas. Set cluster.replicas = 1 or more", c.ReadFrom)
 	b.failIf(!isSlotMap(c.SlotMap), t.at("initial_slot_map"),
 		`unknown value %q. Available: "current", "shifted", "primaries:N" with N from 1 to 1000`, c.SlotMap)
 	for i, zone := range c.Zones {
@@ -188,13 +188,13 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 
 	if s.Proxy.Pods == 0 || c == &s.Proxy.Config { // applications behind a proxy never see the topology
 		b.failIf(!s.Cluster.HasSlots() && c.SlotMap != "current", t.at("initial_slot_map"),
-			`cluster.kind = %q has no slots. Write "current"`, kind)
+			`cluster.kind = %q has no hash slots. Use "current"`, kind)
 		b.failIf(!s.Cluster.HasSlots() && c.Stateless, t.at("stateless"),
-			"cluster.kind = %q has no slots. Write false", kind)
+			"cluster.kind = %q has no hash slots. Set stateless = false", kind)
 		b.failIf(kind == KindSentinel && c.Pool.Locked, t.at("pool.lock_during_refresh"),
-			"Sentinels have connections of their own. Write false")
+			"does not apply with Sentinel, which is queried over separate connections. Set it to false")
 		b.failIf(kind == KindClientSharded && c.Split == client.SplitNone, t.at("split"),
-			"no command takes keys of several servers. Write %q", client.SplitSlot)
+			"with client-side sharding, a command cannot span servers. Use %q", client.SplitSlot)
 	}
 	b.checkPool(t, c)
 	b.checkCache(t, c)
@@ -203,7 +203,7 @@ func (b *binder) checkClient(t *value, c *client.Config, s *Settings) {
 // checkPool validates a client's connection pool settings.
 func (b *binder) checkPool(t *value, c *client.Config) {
 	p := &c.Pool
-	b.failIf(c.Pipelined && c.Connections == 0, t.at("pipelined"), "needs connections. Set connections = 1 or more")
+	b.failIf(c.Pipelined && c.Connections == 0, t.at("pipelined"), "requires a fixed number of connections. Set connections = 1 or more")
 	for _, setting := range []struct {
 		path   string
 		used   bool
@@ -221,12 +221,12 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 		at, waits := t.at(setting.path), c.WhenDisconnected == client.Wait && setting.path == "pool.wait_timeout"
 		b.failIf(c.Pipelined && !waits, at, "has no effect with pipelined = true. Remove one of them")
 		b.failIf(!c.Pipelined && c.Connections == 0 && !waits, at,
-			"needs a limit of connections. Set client.connections = 1 or more")
+			"requires a connection limit. Set client.connections = 1 or more")
 		b.failIf(setting.opened && p.ConnectTimeout == 0, at,
-			`needs connections that are opened. Set connect_timeout = "1s"`)
+			`requires a connect timeout. Set connect_timeout = "1s", for example`)
 	}
 	b.failIf(p.Locked && c.RefreshConcurrently, t.at("refresh_concurrently"),
-		"pool.lock_during_refresh allows one reload at a time. Write false")
+		"pool.lock_during_refresh allows only one topology refresh at a time. Set refresh_concurrently = false")
 }
 
 // checkCache validates the local cache settings. A strategy may disable the cache with
@@ -234,14 +234,14 @@ func (b *binder) checkPool(t *value, c *client.Config) {
 func (b *binder) checkCache(t *value, c *client.Config) {
 	local, own := t.at("cache"), &c.Cache
 	for _, key := range []string{"ttl", "jitter", "policy", "warm", "stale_for", "invalidate"} {
-		b.failIf(local.has(key) && !local.has("entries"), local.at(key), "needs a cache. Set entries = 10_000")
+		b.failIf(local.has(key) && !local.has("entries"), local.at(key), "requires a cache size. Set entries = 10_000, for example")
 	}
 	b.failIf(own.Jitter > 0 && !local.has("ttl") && own.Entries > 0, local.at("jitter"),
-		`needs a TTL. Set ttl = "30s", for example`)
+		`requires a TTL. Set ttl = "30s", for example`)
 	b.failIf(own.Coalesce == cache.CoalesceStale && !(local.has("stale_for") && local.has("ttl")), local.at("coalesce"),
-		`"stale" also needs ttl and stale_for, for example ttl = "30s" and stale_for = "1s"`)
+		`"stale" requires ttl and stale_for, for example ttl = "30s" and stale_for = "1s"`)
 	b.failIf(own.Tracks() && c.ReadFrom != client.FromPrimary, local.at("invalidate"),
-		`replicas send no invalidations here. Set read_from = "primary"`)
+		`invalidation messages from replicas are not simulated. Set read_from = "primary"`)
 }
 
 // isSlotMap reports whether text is a valid value for initial_slot_map.
@@ -259,13 +259,13 @@ func (b *binder) checkOrigin(t *value, s *Settings) {
 		return
 	}
 	if !t.has("concurrency") {
-		b.fail(t, "needs a database. Set concurrency = 20, for example")
+		b.fail(t, "concurrency is missing. Set concurrency = 20, for example")
 		return
 	}
-	b.failIf(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `needs a TTL. Set ttl = "60s", for example`)
-	b.failIf(o.FilledOver > 0 && !t.has("ttl"), t.at("fill_time"), `needs a TTL. Set ttl = "60s", for example`)
-	b.failIf(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll_interval"), `%v is out of range (from 1ms)`, o.Poll)
-	// A node supports at most 32 command tags, and each workload uses one.
+	b.failIf(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `requires a TTL. Set ttl = "60s", for example`)
+	b.failIf(o.FilledOver > 0 && !t.has("ttl"), t.at("fill_time"), `requires a TTL. Set ttl = "60s", for example`)
+	b.failIf(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll_interval"), `%v is out of range (at least 1ms)`, o.Poll)
+	// A node distinguishes only 32 command sources, and each workload is one of them.
 	b.failIf(len(s.Workloads) > 30, t.at("concurrency"),
-		"with a database %d workloads exceed the limit of 30", len(s.Workloads))
+		"%d workloads exceed the limit of 30 for a scenario with an origin database", len(s.Workloads))
 }

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Whatever a file says, a strategy can do without it or say it in another way, though no patch can remove a key.
+// A strategy can disable or replace any base setting, even though a patch cannot
+// delete keys.
 func TestStrategiesDisableFeatures(t *testing.T) {
 	const (
 		workload = "[workload.w]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 10\n"
@@ -55,13 +56,13 @@ func TestStrategiesDisableFeatures(t *testing.T) {
 	}
 }
 
-// What belongs to a cache has no use in a file that says nothing of one.
+// Cache settings are rejected unless cache.entries is set.
 func TestCacheSettingsRequireEntries(t *testing.T) {
 	for _, setting := range []string{`ttl = "1s"`, "jitter = 0.1", `policy = "lru"`, "warm = true", `stale_for = "1s"`,
 		`invalidate = "tracking"`} {
 		const workload = "[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n"
 		_, err := Parse("f", []byte(workload+"[client.cache]\n"+setting), Options{})
-		if err == nil || !strings.Contains(err.Error(), "needs a cache") {
+		if err == nil || !strings.Contains(err.Error(), "requires a cache size") {
 			t.Errorf("%s: %v", setting, err)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// pages returns the text of each page that people read.
+// pages returns the text of each documentation page.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
 	files, err := filepath.Glob("../../docs/*/*.md")
@@ -29,7 +29,7 @@ func pages(t *testing.T) map[string]string {
 	return texts
 }
 
-// fragments returns what a page tells to write into a scenario.
+// fragments returns the scenario snippets on a page.
 func fragments(text string) (all []string) {
 	block, fenced := "", false
 	flush := func() {
@@ -56,12 +56,12 @@ func fragments(text string) (all []string) {
 	return all
 }
 
-// What pages tell to write is accepted as it is printed, though it may lack a workload.
-func TestPagesAreRight(t *testing.T) {
+// Every snippet in the documentation must load, except that it may omit the workload.
+func TestDocSnippetsLoad(t *testing.T) {
 	for page, text := range pages(t) {
 		found := fragments(text)
 		if len(found) == 0 && strings.Contains(text, "```toml") {
-			t.Errorf("%s: nothing is found", page)
+			t.Errorf("%s: no snippets found", page)
 		}
 		for _, block := range found {
 			_, err := Parse("../../scenarios/page", []byte(block), Options{})
@@ -78,8 +78,7 @@ func TestPagesAreRight(t *testing.T) {
 	}
 }
 
-// What pages refer to is there.
-func TestPagesReferToWhatIsThere(t *testing.T) {
+func TestDocReferencesExist(t *testing.T) {
 	for page, text := range pages(t) {
 		for _, link := range regexp.MustCompile(`\]\(([^)]+)\)`).FindAllStringSubmatch(text, -1) {
 			file, heading, _ := strings.Cut(link[1], "#")
@@ -109,7 +108,7 @@ func TestPagesReferToWhatIsThere(t *testing.T) {
 	}
 }
 
-// headings returns the headings of a page, as links to them are written.
+// headings returns the link anchors of a page's headings.
 func headings(t *testing.T, page string) (all []string) {
 	t.Helper()
 	data, err := os.ReadFile(page)
@@ -123,7 +122,8 @@ func headings(t *testing.T, page string) (all []string) {
 	return all
 }
 
-// Whatever a strategy of the comparison of strategies sets is explained in a guide.
+// Every setting used by a strategy in the strategy comparison must be explained in a
+// guide.
 func TestGuidesAreComplete(t *testing.T) {
 	var blocks []string
 	for _, page := range pages(t) {

@@ -77,7 +77,7 @@ const maxEvents = 1000
 
 // events decodes the events in file order, skipping those with errors.
 func (b *binder) events(v *value, all *[]fault.Event) {
-	b.failIf(!isTable(v), v, "%s is not a table. Write tables such as [event.NAME]", schema.Describe(v.data))
+	b.failIf(!isTable(v), v, "%s is not a table. Define each one as [event.NAME]", schema.Describe(v.data))
 	if !checkNamedTables[eventTable](b, v) {
 		return
 	}
@@ -100,17 +100,17 @@ func (b *binder) event(name string, v *value) fault.Event {
 	switch {
 	case !isTable(v):
 	case t.Do == "":
-		b.fail(v, `do is missing. Write one such as do = "kill"`)
+		b.fail(v, `do is missing. For example: do = "kill"`)
 	case a.Name == "":
 		b.failOnError(v.at("do"), unknownAction(t.Do))
 	default:
 		for _, key := range v.table().keys {
-			b.failIf(!a.hasSetting(key), v.get(key), "not a setting of action %q. Remove it", t.Do)
+			b.failIf(!a.hasSetting(key), v.get(key), "does not apply to action %q. Remove it", t.Do)
 		}
 		needed, _, _ := strings.Cut(a.Example, " ")
-		b.failIf(needed != "" && !v.has(needed), v, "%s is missing. Write one such as %s", needed, a.Example)
+		b.failIf(needed != "" && !v.has(needed), v, "%s is missing. For example: %s", needed, a.Example)
 		b.failIf(a.hasSetting("node") && t.Node == nil && t.Nodes == nil && len(b.errs) == before, v,
-			`node is missing. Write one such as node = "primary 0"`)
+			`node is missing. For example: node = "primary 0"`)
 	}
 	e := fault.Event{Name: name, Do: fault.Do(t.Do), When: b.when(v, &t),
 		Nodes: append(t.Node, t.Nodes...), Others: slices.Concat(t.From, t.To, t.Replicas),
@@ -165,9 +165,9 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 		return fault.When{At: sim.Time(t.Every.Mean())}
 	case given == 0:
 		b.failIf(isTable(v) && !v.has("at") && !v.has("after") && !v.has("when"), v,
-			`at is missing. Write one such as at = "5s"`)
+			`at is missing. For example: at = "5s"`)
 	case given > 1:
-		b.fail(v.at("after"), "at, after and when exclude each other. Remove all but one")
+		b.fail(v.at("after"), "at, after and when are mutually exclusive. Keep only one")
 	case t.After != "":
 		return fault.When{At: sim.Time(t.Delay.Mean()), After: t.After, AfterEvent: t.Of}
 	case t.When != "":
@@ -192,25 +192,25 @@ func (b *binder) when(v *value, t *eventTable) fault.When {
 		t.At = b.resolveDuration(v.get("at")).(string)
 	}
 	at, err := schema.ParseDuration(t.At)
-	b.failIf(err != nil, v.at("at"), `%q is not a time. Write one such as "5s", "random(5s, 10s)" or "never"`, t.At)
+	b.failIf(err != nil, v.at("at"), `%q is not a time. For example: "5s", "random(5s, 10s)" or "never"`, t.At)
 	return fault.When{At: sim.Time(at)}
 }
 
 // migration decodes the slot selection, tool and pacing of a migration event.
 func (b *binder) migration(v *value, t *eventTable, e *fault.Event) {
 	a := lookupAction(e.Do)
-	b.failIf(t.Key != "" && t.Slots != nil, v.at("key"), "slots is also given. Remove one of them")
+	b.failIf(t.Key != "" && t.Slots != nil, v.at("key"), "slots is also set. Remove one of the two")
 	b.failIf(a.hasSetting("key") && t.Key == "" && !v.has("slots"), v,
-		`slots is missing. Write one such as slots = "0-5460" or key = "user:1"`)
+		`slots is missing. For example: slots = "0-5460" or key = "user:1"`)
 	if t.Key != "" {
 		e.Ranges = []slots.Range{{First: slots.Of(t.Key), Last: slots.Of(t.Key)}}
 	}
 	b.failIf(e.Do == fault.DoIsolateSlot && len(e.Ranges) > 0 && len(e.Ranges)+e.Ranges[0].Len() > 2, v.at("slots"),
-		"several slots cannot be isolated. Write one")
+		"only one slot can be isolated at a time. Specify a single slot")
 	joins := func(p fault.Selector) bool { return p.Kind == fault.AtAdded || p.Kind == fault.AtAllAdded }
 	for _, p := range e.Nodes {
 		b.failIf(e.Do == fault.DoScaleOut && !joins(p), v.at("node"),
-			`nodes that join are "added 0" or "added 0 to 2"`)
+			`scale-out must target new nodes, such as "added 0" or "added 0 to 2"`)
 	}
 
 	rules, _, _ := migration.LookupRules(t.Planner)
@@ -246,7 +246,7 @@ func parseRanges(text string) (all []slots.Range, err error) {
 		a, err1 := strconv.Atoi(first)
 		z, err2 := strconv.Atoi(last)
 		if err1 != nil || err2 != nil || a < 0 || z < a || z >= slots.Count {
-			return nil, fmt.Errorf(`%q is not a range of slots. Write one such as "5461-10922"`,
+			return nil, fmt.Errorf(`%q is not a slot range. For example: "5461-10922"`,
 				strings.TrimSpace(part))
 		}
 		all = append(all, slots.Range{First: slots.Slot(a), Last: slots.Slot(z)})
@@ -260,7 +260,7 @@ func parseInterval(text string) (operator.Interval, error) {
 	a, err1 := schema.ParseDuration(from)
 	z, err2 := schema.ParseDuration(to)
 	if err1 != nil || err2 != nil || z <= a {
-		return operator.Interval{}, fmt.Errorf(`%q is not an interval. Write one such as "5s-10s"`, text)
+		return operator.Interval{}, fmt.Errorf(`%q is not an interval. For example: "5s-10s"`, text)
 	}
 	return operator.Interval{From: sim.Time(a), To: sim.Time(z)}, nil
 }

@@ -25,7 +25,6 @@ func parse(t *testing.T, text string) *Scenario {
 	return s
 }
 
-// What events can say, and what it means.
 func TestEvents(t *testing.T) {
 	s := parse(t, idleCluster+`
 [event.kill]
@@ -93,7 +92,7 @@ mode = "force"
 	}
 }
 
-// A strategy patches an event, adds one, and switches one off, whatever it waits for.
+// A strategy can modify an event, add one, or disable one regardless of its trigger.
 func TestStrategiesPatchEvents(t *testing.T) {
 	s := parse(t, idleCluster+`
 [event.kill]
@@ -131,7 +130,6 @@ block_time = "2s"
 	}
 }
 
-// What moves slots, when, by which tool and how fast.
 func TestMigrationEvents(t *testing.T) {
 	s := parse(t, idleCluster+`version = "valkey-9"
 [event.move]
@@ -198,7 +196,7 @@ tolerance = 0.05
 	}
 }
 
-// Latencies within and between zones become a table.
+// The within and between latencies expand to a zone-to-zone matrix.
 func TestZones(t *testing.T) {
 	n := parse(t, idleCluster+`
 gossip = true
@@ -211,8 +209,8 @@ latency = { within = "100us", between = "2ms" }
 	}
 	one := "[cluster]\ngossip = true\n[network]\none_way = { within = \"1us\", between = \"2ms\" }\n"
 	_, err := Parse("x", []byte(one), Options{})
-	if err == nil || !strings.Contains(err.Error(), "needs zones") {
-		t.Errorf("of one zone: %v", err)
+	if err == nil || !strings.Contains(err.Error(), "requires multiple zones") {
+		t.Errorf("single zone: unexpected result: %v", err)
 	}
 	_, err = Parse("x", []byte("cluster.gossip = true\nnetwork.zones = []\n"), Options{})
 	if err == nil || !strings.Contains(err.Error(), "1 lists of 1 latencies") {
@@ -220,7 +218,7 @@ latency = { within = "100us", between = "2ms" }
 	}
 }
 
-// Every place has a name that is read back.
+// Every selector round-trips through its string form.
 func TestParseSelector(t *testing.T) {
 	for _, bad := range []string{"", "primary", "primary -1", "primary 0 ", "replica 1", "replica 1.", "slot 7",
 		"primary of slot", "zone one", "all nodes", "clients in zone"} {

@@ -9,7 +9,7 @@ import (
 	"hotslot/sim/wire"
 )
 
-// A strategy that says no more than the kind works, whatever the cluster is like.
+// A strategy that changes only cluster.kind is valid for any base cluster.
 func TestKinds(t *testing.T) {
 	for _, replicas := range []string{"2", "[2, 2, 2]", "[2, 0, 1]"} {
 		testKinds(t, replicas)
@@ -62,21 +62,21 @@ func TestKindErrors(t *testing.T) {
 	const kind = "[cluster]\nkind = \"standalone\"\n[workload.a]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
 	for text, want := range map[string]string{
 		"cluster.kind = \"sharding\"": `cluster.kind: unknown value "sharding". Available: cluster, standalone`,
-		kind + "[strategy.a]\ncluster.version = \"redis-5\"\nnode.lazyfree_lazy_user_del = true": `redis-5.0 does not have it`,
+		kind + "[strategy.a]\ncluster.version = \"redis-5\"\nnode.lazyfree_lazy_user_del = true": `not supported by redis-5.0`,
 		"cluster.distribution = \"jump\"":                                                                                 `unknown value "jump"`,
-		kind + "[client]\ninitial_slot_map = \"shifted\"":                                                                 `client.initial_slot_map: cluster.kind = "standalone" has no slots`,
-		kind + "[event.e]\nat = \"1s\"\ndo = \"takeover\"\nnode = \"primary 0\"":                                          `event.e.do: "takeover" needs a cluster`,
-		kind + "[event.e]\nat = \"1s\"\ndo = \"rebalance\"":                                                               `event.e.do: "rebalance" needs a cluster`,
+		kind + "[client]\ninitial_slot_map = \"shifted\"":                                                                 `client.initial_slot_map: cluster.kind = "standalone" has no hash slots`,
+		kind + "[event.e]\nat = \"1s\"\ndo = \"takeover\"\nnode = \"primary 0\"":                                          `event.e.do: "takeover" requires Redis Cluster`,
+		kind + "[event.e]\nat = \"1s\"\ndo = \"rebalance\"":                                                               `event.e.do: "rebalance" requires Redis Cluster`,
 		kind + "[event.e]\nat = \"1s\"\ndo = \"partition\"\nnode = \"primary 0\"\nbus_only = true":                        `has no cluster bus`,
-		kind + "[thresholds]\n\"*\" = [\"slots.used == 1\"]":                                                              `strategy baseline has no slots`,
+		kind + "[thresholds]\n\"*\" = [\"slots.used == 1\"]":                                                              `strategy baseline has no hash slots`,
 		"[cluster]\nkind = \"sentinel\"\nquorum = 4":                                                                      `cluster.quorum: 4 is out of range`,
 		kind + "[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"sentinel 0\"":                                             `sentinel 0 does not exist`,
 		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nnode = \"primary 0\"":                    `Write node = "sentinel 0"`,
-		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nmode = \"force\"\nnode = \"sentinel 0\"": `has no modes`,
-		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\nlength = \"1s\"\ndo = \"slow\"\nnode = \"sentinels\"":       `a Sentinel does not have this action`,
-		"[cluster]\nkind = \"sentinel\"\n[client]\nconnections = 1\npool.lock_during_refresh = true":                      `client.pool.lock_during_refresh: Sentinels have connections`,
-		"[cluster]\nkind = \"sharded\"\n[client]\nsplit = \"none\"":                                                       `no command takes keys of several servers`,
-		"cluster.kind = \"ignite\"\n[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"primary 0\"":                          `how the backups of cluster.kind = "ignite" take over is not simulated`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nmode = \"force\"\nnode = \"sentinel 0\"": `does not take a mode`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\nlength = \"1s\"\ndo = \"slow\"\nnode = \"sentinels\"":       `this action cannot target a Sentinel`,
+		"[cluster]\nkind = \"sentinel\"\n[client]\nconnections = 1\npool.lock_during_refresh = true":                      `client.pool.lock_during_refresh: does not apply with Sentinel`,
+		"[cluster]\nkind = \"sharded\"\n[client]\nsplit = \"none\"":                                                       `a command cannot span servers`,
+		"cluster.kind = \"ignite\"\n[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"primary 0\"":                          `failover is not simulated for cluster.kind = "ignite"`,
 		kind + "[event.e]\nat = \"never\"\ndo = \"rebalance\"\n[thresholds]\n\"*\" = [\"p99 < 1ms\"]":                     "",
 	} {
 		_, err := Parse("x", []byte(text+"\n"), Options{})
@@ -86,7 +86,8 @@ func TestKindErrors(t *testing.T) {
 	}
 }
 
-// A mix takes any command that a recording may have, and a node its cost.
+// Any command that a recording can contain is accepted in a mix and in
+// node.costs.commands.
 func TestRedisCommands(t *testing.T) {
 	for _, f := range wire.Families {
 		for name := range strings.FieldsSeq(f.Names) {
@@ -102,8 +103,8 @@ func TestRedisCommands(t *testing.T) {
 
 func TestCommandVersions(t *testing.T) {
 	for _, x := range []struct{ version, workload, want string }{
-		{"redis-3.0", `kind = "keys", mix = { XADD = 1 }`, `mix.XADD: redis-3.0 does not have it. Set cluster.version = "redis-5.0"`},
-		{"redis-3.0", `kind = "batch", size = 2, command = "unlink"`, `w.command: redis-3.0 does not have it`},
+		{"redis-3.0", `kind = "keys", mix = { XADD = 1 }`, `mix.XADD: not supported by redis-3.0. Set cluster.version = "redis-5.0"`},
+		{"redis-3.0", `kind = "batch", size = 2, command = "unlink"`, `w.command: not supported by redis-3.0`},
 		{"redis-7.4", `kind = "keys", mix = { hexpire = 1 }`, ""},
 		{"valkey-8.1", `kind = "keys", mix = { hexpire = 1 }`, `"valkey-9" or later`},
 	} {
@@ -115,7 +116,6 @@ workload.w = { keys = ["a", "b"], rate = "1/s", %s }`, x.version, x.workload), O
 	}
 }
 
-// What a version lacks is refused wherever it is written.
 func TestVersionChecksCoverEventsAndProxies(t *testing.T) {
 	for _, settings := range []string{
 		`event.e = { at = "1s", do = "maxmemory-policy", node = "all", policy = "allkeys-lfu" }`,
@@ -124,20 +124,20 @@ func TestVersionChecksCoverEventsAndProxies(t *testing.T) {
 		_, err := Parse("x", []byte(`cluster.version = "redis-3.0"
 workload.w = { kind = "counter", key = "a", rate = "1/s" }
 `+settings), Options{})
-		if err == nil || !strings.Contains(err.Error(), "redis-3.0 does not have it") {
+		if err == nil || !strings.Contains(err.Error(), "not supported by redis-3.0") {
 			t.Errorf("%s: %v", settings, err)
 		}
 	}
 }
 
-// A time that a version has built in cannot be set to another value.
+// Versions with a hard-coded manual failover timeout reject any other value.
 func TestManualFailoverTimeoutVersion(t *testing.T) {
 	for settings, want := range map[string]string{
-		`version = "redis-8.6", manual_failover_timeout = "1s"`:  "redis-8.6 always takes 5s",
-		`version = "valkey-8.0", manual_failover_timeout = "1s"`: "valkey-8.0 always takes 5s",
+		`version = "redis-8.6", manual_failover_timeout = "1s"`:  "fixed at 5s in redis-8.6",
+		`version = "valkey-8.0", manual_failover_timeout = "1s"`: "fixed at 5s in valkey-8.0",
 		`version = "valkey-8.1", manual_failover_timeout = "1s"`: "",
 		`version = "redis-7.0", manual_failover_timeout = "5s"`:  "",
-		`version = "redis-7.0", ping_interval = "1s"`:            "redis-7.0 does not have it",
+		`version = "redis-7.0", ping_interval = "1s"`:            "not supported by redis-7.0",
 		`version = "redis-7.2", ping_interval = "1s"`:            "",
 	} {
 		_, err := Parse("x", []byte(`workload.w = { kind = "counter", key = "a", rate = "1/s" }

@@ -40,7 +40,7 @@ func (l *loader) limits(extra []string) {
 					continue
 				}
 				if t := &c.parsed[before]; !t.isUpperBound() || t.Reference != nil {
-					c.fail(one, `%q is no fixed limit that more load breaks. Write one with <, <= or == 0, such as "p99 < 5ms"`, expr)
+					c.fail(one, `%q is not a fixed upper limit. Use <, <= or == 0, such as "p99 < 5ms"`, expr)
 					break
 				}
 			}

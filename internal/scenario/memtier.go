@@ -36,7 +36,7 @@ func (b *binder) memtier(t *value, w *workloadTable) {
 	m := &w.memtier
 	keys, connections := max(0, m.KeyMaximum-m.KeyMinimum)+1, max(1, m.Clients*m.Threads)
 	b.failIf(m.KeyMinimum > m.KeyMaximum, t.at("key_minimum"),
-		"%d is above key_maximum, which is %d", m.KeyMinimum, m.KeyMaximum)
+		"%d is greater than key_maximum (%d)", m.KeyMinimum, m.KeyMaximum)
 	b.failIf(keys > maxKeys, t.at("key_maximum"), "%d keys exceed the limit of %d", keys, maxKeys)
 	w.Kind, w.KeyPattern, w.Count = "keys", strings.ReplaceAll(m.KeyPrefix, "%", "%%")+"%d", keys
 	b.memtierCommands(t, w)
@@ -53,12 +53,12 @@ func (b *binder) memtier(t *value, w *workloadTable) {
 func (b *binder) memtierCommands(t *value, w *workloadTable) {
 	m, write := &w.memtier, "set"
 	if m.Expiry != "" {
-		from, to := b.parsePair(t.at("expiry_range"), m.Expiry, "-", `range of seconds. Write one such as "10-60"`)
+		from, to := b.parsePair(t.at("expiry_range"), m.Expiry, "-", `range of seconds. For example: "10-60"`)
 		write = "setex"
 		w.TTL = sim.Distribution{Shape: sim.ShapeUniform, A: time.Duration(from) * time.Second,
 			B: time.Duration(to) * time.Second}
 	}
-	sets, gets := b.parsePair(t.at("ratio"), m.Ratio, ":", `ratio of SET to GET. Write one such as "1:10"`)
+	sets, gets := b.parsePair(t.at("ratio"), m.Ratio, ":", `SET:GET ratio. For example: "1:10"`)
 	share := float64(sets) / float64(max(1, sets+gets))
 	w.Mix = []workloads.Share{{Command: write, Share: share}, {Command: "get", Share: 1 - share}}
 }
@@ -69,7 +69,7 @@ func (b *binder) memtierPatterns(t *value, w *workloadTable, keys int) {
 	patterns := strings.Split(m.Pattern, ":")
 	if len(patterns) != 2 || m.popularity(patterns[0], keys) == "" || m.popularity(patterns[1], keys) == "" {
 		b.fail(t.at("key_pattern"),
-			`%q is not a pattern of SET and GET. Write two of R, G, Z, S and P, such as "R:R"`, m.Pattern)
+			`%q is not a SET:GET key pattern. Use two of R, G, Z, S and P, such as "R:R"`, m.Pattern)
 	} else {
 		written, err1 := parsePopularity(m.popularity(patterns[0], keys))
 		read, err2 := parsePopularity(m.popularity(patterns[1], keys))
@@ -89,16 +89,16 @@ func (b *binder) memtierSizes(t *value, w *workloadTable) {
 			sizes++
 		}
 	}
-	b.failIf(sizes > 1, t.at("data_size"), "values have one size, a range or a list. Remove the others")
+	b.failIf(sizes > 1, t.at("data_size"), "data_size, data_size_range and data_size_list are mutually exclusive. Keep only one")
 	w.SortSizes = m.SizePattern == "S" && m.SizeRange+m.SizeList != ""
 	switch {
 	case m.SizeRange != "":
-		from, to := b.parsePair(t.at("data_size_range"), m.SizeRange, "-", `range of bytes. Write one such as "10-1000"`)
+		from, to := b.parsePair(t.at("data_size_range"), m.SizeRange, "-", `range of bytes. For example: "10-1000"`)
 		w.ValueSizes = []workloads.SizeShare{{Bytes: from, BytesMax: to, Weight: 1}}
 	case m.SizeList != "":
 		for entry := range strings.SplitSeq(m.SizeList, ",") {
 			size, weight := b.parsePair(t.at("data_size_list"), entry, ":",
-				`size with its weight. Write a list such as "32:9,1000:1"`)
+				`size:weight pair. Use a list such as "32:9,1000:1"`)
 			w.ValueSizes = append(w.ValueSizes, workloads.SizeShare{Bytes: size, BytesMax: size,
 				Weight: float64(weight)})
 		}

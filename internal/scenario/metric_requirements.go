@@ -10,9 +10,9 @@ func missingSetting(metric string, s *Settings) string {
 		return ""
 	}
 	for _, req := range []struct {
-		metrics string // metric name prefix
-		there   bool
-		setting string
+		metrics   string // metric name prefix
+		available bool
+		setting   string
 	}{
 		{"memory.needed", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"memory.max", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
@@ -27,7 +27,7 @@ func missingSetting(metric string, s *Settings) string {
 		{"failover.", s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
 		{"failover.", s.Cluster.Gossip, "cluster.gossip = true"},
 	} {
-		if strings.HasPrefix(metric, req.metrics) && !req.there {
+		if strings.HasPrefix(metric, req.metrics) && !req.available {
 			return req.setting
 		}
 	}

@@ -29,12 +29,12 @@ func (s *Scenario) Notes() []string {
 	}
 	for i, text := range texts {
 		if names := affected[text]; len(names) < len(s.Strategies) {
-			texts[i] += " (under " + strings.Join(names, ", ") + ")"
+			texts[i] += " (applies to " + strings.Join(names, ", ") + ")"
 		}
 	}
 	const long = 10 * time.Minute
 	if cpu := s.EstimateCPU(); cpu > long {
-		texts = append(texts, fmt.Sprintf("seeds: all runs together take about %s of one core. Use fewer seeds, a shorter "+
+		texts = append(texts, fmt.Sprintf("seeds: the runs need about %s of CPU time in total. Use fewer seeds, a shorter "+
 			"duration, or --max-time", cpu.Round(time.Minute)))
 	}
 	return append(texts, s.unusedSettingNotes()...)
@@ -49,41 +49,41 @@ func (s *Settings) notes() (notes []string) {
 	run := s.Warmup + s.Duration
 	note := func(path, format string, args ...any) {
 		text := fmt.Sprintf(format, args...)
-		notes = append(notes, fmt.Sprintf("%s: %s. The run takes %v, warm-up included", path, text, run))
+		notes = append(notes, fmt.Sprintf("%s: %s. The run lasts %v including warm-up", path, text, run))
 	}
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
 		if w.Sample > 0 {
-			notes = append(notes, fmt.Sprintf("workload.%s.count: a sample of %d stands for %d. Memory and the shares of hot keys "+
-				"are those of all; stored keys are extrapolated; expiries, misses and hits of local caches are those of the sample", w.Name, w.Sample, w.Count))
+			notes = append(notes, fmt.Sprintf("workload.%s.count: simulating a sample of %d out of %d keys. Memory and hot-key shares "+
+				"reflect all keys, and key counts are extrapolated. Expirations, misses and local cache hits reflect only the sample", w.Name, w.Sample, w.Count))
 		}
 		// Allow a 1% shortfall, which may just be the gap after the last command.
 		if ends := w.ReplayEnd(); ends > 0 && ends < run-run/100 {
-			note("workload."+w.Name, "the recording ends after %v, and no commands follow. Set loop = true, or a shorter duration", ends.Round(time.Millisecond))
+			note("workload."+w.Name, "the recording ends after %v, and the workload is idle from then on. Set loop = true or shorten the duration", ends.Round(time.Millisecond))
 		}
 		if ttl := w.TTL.Mean(); ttl >= run && w.PrefillRatio() == 0 {
 			note("workload."+w.Name+".ttl", "the TTL of %v is longer than the run, so no key expires", ttl)
 		}
 		if w.Kind == "keys" && w.Count == 1 && !slices.ContainsFunc(w.commands(), isNonCounterCommand) {
-			notes = append(notes, fmt.Sprintf("workload.%s: a key that is only counted up or down can be split. Set kind = "+
-				"\"counter\", for shards = 16 and simulate advise", w.Name))
+			notes = append(notes, fmt.Sprintf("workload.%s: a key that is only incremented or decremented can be sharded. Set kind = "+
+				"\"counter\" to use shards = 16 or have simulate advise try sharding", w.Name))
 		}
 		if !w.isList() && slices.ContainsFunc(w.commands(), resizes) {
-			notes = append(notes, fmt.Sprintf("workload.%s: only lists grow and shrink. Set type = \"list\", or values keep their size", w.Name))
+			notes = append(notes, fmt.Sprintf("workload.%s: values keep a fixed size, because growth is simulated only for lists. Set type = \"list\" to simulate it", w.Name))
 		}
 		if costs, err := s.Node.Costs.Resolve(); err == nil && w.ValueSize >= largeValue && costs.WriteByte == 0 &&
 			costs.Commands[wire.GET].Byte == 0 && s.Node.Costs.Command == nil && s.Node.Costs.CommandTime == nil {
 
-			notes = append(notes, fmt.Sprintf("workload.%s: values of %d bytes cost the nodes no more CPU than small ones under "+
+			notes = append(notes, fmt.Sprintf("workload.%s: values of %d bytes cost no more server CPU than small ones with "+
 				"node.costs = %q. Set node.costs.per_byte_ns = 0.5, or use another profile", w.Name, w.ValueSize, s.Node.Costs.Profile))
 		}
 		if w.FlushInterval >= run {
-			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so no sum is sent by it")
+			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so the timer never flushes the buffer")
 		}
 	}
 	if n := &s.Node; s.Cluster.GridMembers() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
-		notes = append(notes, fmt.Sprintf("node: appendonly, save and io_threads are settings of Redis, which %s lacks. Each of "+
-			"its threads acts as Redis would", s.Cluster.Kind))
+		notes = append(notes, fmt.Sprintf("node: appendonly, save and io_threads are Redis settings that %s does not have. Each of "+
+			"its threads is simulated as a Redis server with these settings", s.Cluster.Kind))
 	}
 	if c := &s.Client.Cache; c.Entries > 0 && !c.Tracks() && c.TTL.At(0) >= run {
 		note("client.cache.ttl", "the TTL of %v is longer than the run, so no entry expires", c.TTL)
@@ -92,7 +92,7 @@ func (s *Settings) notes() (notes []string) {
 		note("origin.ttl", "the TTL of %v is longer than the run, so no value expires", ttl)
 	}
 	if trip := 2 * s.Network.OneWay.Mean(); trip >= run {
-		note("network.latency", "a mean round trip takes %v, so no reply arrives", trip)
+		note("network.latency", "the mean round trip takes %v, so no reply arrives", trip)
 	}
 	for i := range s.Events {
 		if caveat := s.persistenceCaveat(&s.Events[i]); caveat != "" {
@@ -102,7 +102,7 @@ func (s *Settings) notes() (notes []string) {
 	if timeout, path := s.FailureTimeout(); timeout > 0 {
 		for i := range s.Events {
 			if e := &s.Events[i]; outlastsTimeout(e, timeout) && time.Duration(e.When.At)+timeout >= run {
-				note("event."+e.Name, "the node is PFAIL only after %s = %v, which is after the run", path, timeout)
+				note("event."+e.Name, "with %s = %v, the run ends before the failure is detected", path, timeout)
 			}
 		}
 	}
@@ -115,9 +115,9 @@ func (s *Settings) persistenceCaveat(e *fault.Event) string {
 	switch n := &s.Node; {
 	case !e.Restarts() || e.Do == fault.DoRestart || e.When.Never():
 	case !n.AppendOnly && n.Save != "":
-		return "the process restarts empty, or with all its data if keep_data = true. A real one has its last snapshot"
+		return "the simulated node restarts empty, or with all its data if keep_data = true. A real node would load its last snapshot"
 	case n.AppendOnly && n.AppendFsync != "always" && e.Do == fault.DoCrashHost && e.KeepData:
-		return "the process restarts with all its data. A real one lacks the writes since its last fsync"
+		return "the simulated node restarts with all its data. A real node would lose the writes since its last fsync"
 	}
 	return ""
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// What is valid and cannot show what it is about is noted, under the strategies where it is so.
+// Valid but ineffective settings produce a note that names the affected strategies.
 func TestNotes(t *testing.T) {
 	folder := t.TempDir()
 	commands := "time,command,key\n0,get,a\n1,get,b\n4,get,a\n"
@@ -21,23 +21,23 @@ func TestNotes(t *testing.T) {
 	const cached = "[client.cache]\nentries = 10\n"
 	const keys = "[workload.k]\nkind = \"keys\"\nkeys = \"k:%d\"\nrate = \"1/s\"\n"
 	const kill = "[event.kill]\ndo = \"kill\"\nnode = \"primary 0\"\n"
-	const whole = ". The run takes 10s, warm-up included"
-	const over = "workload.rec: the recording ends after 4s, and no commands follow. Set loop = true, or a shorter duration" + whole
-	const unseen = "event.kill: the node is PFAIL only after cluster.node_timeout = 2s, which is after the run" + whole
+	const whole = ". The run lasts 10s including warm-up"
+	const over = "workload.rec: the recording ends after 4s, and the workload is idle from then on. Set loop = true or shorten the duration" + whole
+	const unseen = "event.kill: with cluster.node_timeout = 2s, the run ends before the failure is detected" + whole
 	for text, want := range map[string][]string{
 		played: {over},
-		kill + "at = \"1s\"\nfor = \"1s\"\n[node]\nsave = \"60 1\"\n": {"event.kill: the process restarts empty, or with all its data if keep_data = true. A real one has its last snapshot"},
+		kill + "at = \"1s\"\nfor = \"1s\"\n[node]\nsave = \"60 1\"\n": {"event.kill: the simulated node restarts empty, or with all its data if keep_data = true. A real node would load its last snapshot"},
 		played + "loop = true\n":                                            nil,
 		played + "speed = 0.4\n":                                            nil,
 		played + "rate = \"0.3/s\"\n":                                       nil,
-		played + "[strategy.a]\n[strategy.b]\nduration = \"3s\"\n":          {over + " (under a)"},
+		played + "[strategy.a]\n[strategy.b]\nduration = \"3s\"\n":          {over + " (applies to a)"},
 		cached + "ttl = \"10s\"\n":                                          {"client.cache.ttl: the TTL of 10s is longer than the run, so no entry expires" + whole},
 		cached + "ttl = \"10s\"\ninvalidate = \"tracking\"\n":               nil,
 		cached + "ttl = \"9s\"\n":                                           nil,
-		"[network]\none_way = \"5s\"\n":                                     {"network.latency: a mean round trip takes 10s, so no reply arrives" + whole},
+		"[network]\none_way = \"5s\"\n":                                     {"network.latency: the mean round trip takes 10s, so no reply arrives" + whole},
 		keys + "mix = { setex = 1 }\nttl = \"10s\"\nexists = 0\n":           {"workload.k.ttl: the TTL of 10s is longer than the run, so no key expires" + whole},
 		keys + "mix = { setex = 1 }\nttl = \"10s\"\n":                       nil,
-		keys + "mix = { lpush = 1 }\nelements = 3\n":                        {"workload.k: only lists grow and shrink. Set type = \"list\", or values keep their size"},
+		keys + "mix = { lpush = 1 }\nelements = 3\n":                        {"workload.k: values keep a fixed size, because growth is simulated only for lists. Set type = \"list\" to simulate it"},
 		keys + "mix = { lpush = 1 }\ntype = \"list\"\n":                     nil,
 		keys + "mix = { hget = 1 }\nelements = 3\n":                         nil,
 		kill + "at = \"8s\"\n":                                              {unseen},
@@ -57,7 +57,8 @@ func TestNotes(t *testing.T) {
 	}
 }
 
-// Latencies say nothing of operations that fail, so a limit on them wants another on those.
+// Latency excludes failed operations, so a latency threshold needs an error threshold
+// too.
 func TestUnguarded(t *testing.T) {
 	const head = "workload.w = { kind = \"counter\", key = \"k\", rate = \"1k/s\" }\n" +
 		"duration = \"1s\"\n[strategy.a]\n[strategy.b]\n[thresholds]\n"
@@ -78,7 +79,7 @@ func TestUnguarded(t *testing.T) {
 	}
 }
 
-// What no strategy has a use for is noted; what one of them switches on is not.
+// A setting is reported as unused only if it has no effect in any strategy.
 func TestSettingsWithoutEffect(t *testing.T) {
 	for _, test := range []struct{ setting, on string }{
 		{"client.read_from = \"any\"", "cluster.replicas = 1"},
@@ -106,7 +107,8 @@ func TestSettingsWithoutEffect(t *testing.T) {
 	}
 }
 
-// Keys are lists where somebody pushes to them and nobody does what lists refuse, or says otherwise.
+// Keys default to lists if a workload pushes to them and none uses them as another
+// type.
 func TestInferredLists(t *testing.T) {
 	const push = "[workload.push]\nkind = \"keys\"\nkeys = \"q:%d\"\nrate = \"1/s\"\nmix = { lpush = 1 }\n"
 	const other = "[workload.other]\nkind = \"keys\"\nkeys = \"q:%d\"\nrate = \"1/s\"\n"
@@ -123,7 +125,8 @@ func TestInferredLists(t *testing.T) {
 	}
 }
 
-// Only GET is cached. A strategy with a cache for other reads would look as if caches were no help.
+// Only GET is cached. Without a note, a workload with other reads would suggest that
+// caching does not help.
 func TestCacheWithoutGet(t *testing.T) {
 	const head = "client.cache.entries = 10\n[workload.k]\nkeys = \"k:%d\"\ncount = 9\nrate = \"1/s\"\n"
 	for text, notes := range map[string]int{
@@ -142,7 +145,7 @@ func TestCacheWithoutGet(t *testing.T) {
 func TestRedisSettingsInDataGrid(t *testing.T) {
 	const file = "node.appendonly = true\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n" +
 		"[strategy.redis]\n[strategy.grid]\ncluster.kind = \"hazelcast\""
-	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "would (under grid)") {
+	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "would (applies to grid)") {
 		t.Errorf("%q", notes)
 	}
 }

@@ -16,16 +16,16 @@ import (
 func (s *Scenario) unusedSettingNotes() (notes []string) {
 	defaults := schema.Default[Settings]()
 	for _, setting := range []struct {
-		path, lacks string
-		changed     func(*Settings) bool
-		used        func(*Settings) bool
+		path, requires string
+		changed        func(*Settings) bool
+		used           func(*Settings) bool
 	}{
 		{"client.read_from", "cluster.replicas = 1 or more",
 			func(s *Settings) bool { return s.Client.ReadFrom != client.FromPrimary },
 			func(s *Settings) bool { return s.Cluster.Replicas.Max() > 0 }},
-		{"client.cache", "GET in a workload: other reads pass it by",
+		{"client.cache", "GET in a workload; other reads bypass it",
 			func(s *Settings) bool { return s.Client.Cache.Enabled() }, maySendGet},
-		{"origin", "GET in a workload: other reads pass it by",
+		{"origin", "GET in a workload; other reads bypass it",
 			func(s *Settings) bool { return s.Origin.Enabled() }, maySendGet},
 		{"proxy.workers", "proxy.pods = 1 or more",
 			func(s *Settings) bool { return s.Proxy.Workers != defaults.Proxy.Workers },
@@ -33,13 +33,13 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 		{"client.pool.backoff", "client.pool.keep_open = true",
 			func(s *Settings) bool { return s.Client.Pool.Backoff != defaults.Client.Pool.Backoff },
 			func(s *Settings) bool { return s.Client.Pool.Keep }},
-		{"cluster.link_sendbuf_limit", `cluster.version = "redis-7.2" or later: until then the kernel takes all`,
+		{"cluster.link_sendbuf_limit", `cluster.version = "redis-7.2" or later; for older versions, the kernel is assumed to accept every write`,
 			func(s *Settings) bool { return s.Cluster.LinkSendbufLimit != defaults.Cluster.LinkSendbufLimit },
 			func(s *Settings) bool { r, _, _ := gossip.Version(s.Cluster.Version); return r.LimitsLinkWrites }},
 		{"cluster.allow_pubsubshard_when_down", `cluster.version = "redis-7.0" or later`,
 			func(s *Settings) bool { return !s.Cluster.AllowPubsubshardWhenDown },
 			func(s *Settings) bool { return !s.Cluster.olderThan("redis-7.0") }},
-		{"cluster.version", "Redis or Valkey in cluster.kind",
+		{"cluster.version", "a cluster.kind that runs Redis or Valkey",
 			func(s *Settings) bool { return s.Cluster.Version != defaults.Cluster.Version },
 			func(s *Settings) bool { return s.Cluster.GridMembers() == 0 }},
 		{"node.io_threads_do_reads", "node.io_threads = 2 or more",
@@ -61,7 +61,7 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 		{"cluster.sentinels", `cluster.kind = "sentinel"`,
 			func(s *Settings) bool { return s.Cluster.Sentinels != defaults.Cluster.Sentinels },
 			func(s *Settings) bool { return s.Cluster.Kind == KindSentinel }},
-		{"node.prefetch_batch_max_size", "node.costs.memory_access, the wait that prefetching saves",
+		{"node.prefetch_batch_max_size", "node.costs.memory_access, the memory stall that prefetching avoids",
 			func(s *Settings) bool { return s.Node.PrefetchBatchMax != defaults.Node.PrefetchBatchMax },
 			func(s *Settings) bool { return s.Node.Costs.MemoryAccess != nil && *s.Node.Costs.MemoryAccess > 0 }},
 		{"node.maxmemory_policy", "a limit in node.maxmemory",
@@ -77,7 +77,7 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 			changed, used = changed || setting.changed(settings), used || setting.used(settings)
 		}
 		if changed && !used {
-			notes = append(notes, setting.path+": has no effect without "+setting.lacks)
+			notes = append(notes, setting.path+": has no effect without "+setting.requires)
 		}
 	}
 	return notes

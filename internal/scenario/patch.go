@@ -110,7 +110,7 @@ func (b *binder) checkPatch(patch, base *value) *value {
 		case isSetting(key):
 			left.set(key, v)
 		case slices.Contains([]string{"title", "description", "seed", "seeds", "strategy", "thresholds", "capacity", "prices", "vary"}, key):
-			b.fail(v, "all strategies share it. Remove it here")
+			b.fail(v, "this is shared by all strategies and cannot be set in one. Move it to the top level")
 		default:
 			b.fail(v, "unknown setting%s", nearestSetting("", key, nil))
 		}

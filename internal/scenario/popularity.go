@@ -38,9 +38,9 @@ func parsePopularity(text string) (workloads.Popularity, error) {
 		ok = ok && slices.Contains(workloads.Curves(), name)
 	}
 	if !ok || !valid || len(args) != numArgs {
-		return p, fmt.Errorf(`%q is not a popularity. Available: "uniform", "sequential", "zipf(0 to 5)", `+
+		return p, fmt.Errorf(`%q is not a valid popularity distribution. Available: "uniform", "sequential", "zipf(0 to 5)", `+
 			`"scrambled-zipf(0 to 5)", "latest(0 to 5)", "hot-key(share of operations)", `+
-			`"hot-set(share of keys, share of operations)", "gaussian(median, deviation)" as shares of the keys, `+
+			`"hot-set(share of keys, share of operations)", "gaussian(median, deviation)" with both as fractions of the key count, `+
 			`and the measured curves %s`, text, strings.Join(workloads.Curves(), ", "))
 	}
 	return p, nil

@@ -11,7 +11,8 @@ import (
 	"hotslot/workloads"
 )
 
-// A preset is what its source says, but for what the file says itself, and a strategy may take another.
+// A preset supplies defaults that the file can override, and a strategy can select a
+// different preset.
 func TestPreset(t *testing.T) {
 	s := parse(t, `
 [workload.a]
@@ -38,7 +39,6 @@ preset = "ycsb-e"
 	}
 }
 
-// A workload in memtier_benchmark's words.
 func TestMemtier(t *testing.T) {
 	s := parse(t, `
 [workload.a]
@@ -92,10 +92,10 @@ data_size_pattern = "S"
 	}
 	for text, want := range map[string]string{
 		`ratio = "1-3"`:         "is not a ratio",
-		`key_pattern = "R"`:     "is not a pattern of SET and GET",
-		`key_pattern = "R:X"`:   "is not a pattern of SET and GET",
+		`key_pattern = "R"`:     "is not a SET:GET key pattern",
+		`key_pattern = "R:X"`:   "is not a SET:GET key pattern",
 		`data_size_range = "9"`: "is not a range of bytes",
-		`data_size_list = "9"`:  "is not a size with its weight",
+		`data_size_list = "9"`:  "is not a size:weight pair",
 		`expiry_range = "9-8"`:  "is not a range of seconds",
 		`clients = 0`:           "0 is out of range",
 		`client = 3`:            `Did you mean workload.a.clients`,

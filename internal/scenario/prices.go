@@ -43,10 +43,10 @@ func (l *loader) prices() {
 	l.failOnError(l.root.at("prices.machine"), err)
 	transfer, err := parsePrice(p.CrossZoneTransfer)
 	l.failOnError(l.root.at("prices.cross_zone_transfer"), err)
-	l.failIf(machine.per == "GB", l.root.at("prices.machine"), "a machine is paid by the hour (/h) or by the month (/month)")
-	l.failIf(transfer.per == "month", l.root.at("prices.cross_zone_transfer"), "data is paid by the gigabyte (/GB)")
+	l.failIf(machine.per == "GB", l.root.at("prices.machine"), "a machine price must be per hour (/h) or per month (/month)")
+	l.failIf(transfer.per == "month", l.root.at("prices.cross_zone_transfer"), "a data transfer price must be per gigabyte (/GB)")
 	l.failIf(machine.currency != transfer.currency && machine.per != "" && transfer.per != "",
-		l.root.at("prices.cross_zone_transfer"), "prices have two currencies, %s and %s. Write one", machine.currency, transfer.currency)
+		l.root.at("prices.cross_zone_transfer"), "the prices are in different currencies, %s and %s. Use the same one for both", machine.currency, transfer.currency)
 }
 
 func parsePrice(text string) (p price, err error) {
@@ -55,7 +55,7 @@ func parsePrice(text string) (p price, err error) {
 	}
 	parts := pricePattern.FindStringSubmatch(text)
 	if parts == nil || (parts[1] == "") == (parts[3] == "") {
-		return p, fmt.Errorf(`%q is not a price. Write one such as "$0.206/h", "150 EUR/month" or, of data, "$0.01/GB"`, text)
+		return p, fmt.Errorf(`%q is not a price. For example: "$0.206/h", "150 EUR/month" or, for data transfer, "$0.01/GB"`, text)
 	}
 	p.amount, err = strconv.ParseFloat(parts[2], 64)
 	if p.currency, p.per = parts[1]+parts[3], parts[4]; p.per == "h" {

@@ -18,8 +18,8 @@ func TestPrices(t *testing.T) {
 	for bad, want := range map[string]string{
 		`machine = "0.2/h"`:                                  "is not a price",
 		`machine = "$0.2"`:                                   "is not a price",
-		`machine = "$0.2/GB"`:                                "by the hour",
-		`cross_zone_transfer = "$1/h"`:                       "by the gigabyte",
+		`machine = "$0.2/GB"`:                                "per hour",
+		`cross_zone_transfer = "$1/h"`:                       "per gigabyte",
 		"machine = \"$0.2/h\"\nzone_transfer = \"1 EUR/GB\"": "two currencies",
 	} {
 		_, err := Parse("f.toml", []byte("[prices]\n"+bad), Options{})

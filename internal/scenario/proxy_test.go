@@ -10,7 +10,7 @@ import (
 	"hotslot/sim/proxy"
 )
 
-// A proxy has a client of its own, with its settings among the proxy's, and leaves that of the applications alone.
+// A proxy has its own client settings, independent of the applications'.
 func TestProxy(t *testing.T) {
 	s := parse(t, `
 [client]
@@ -55,17 +55,17 @@ func TestProxyErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"[proxy]\npods = -1":                     "proxy.pods: -1 is out of range",
 		"[proxy]\npods = 1\nworkers = 0":         "proxy.workers: 0 is out of range",
-		"[proxy]\npods = 100\nworkers = 101":     "proxy.workers: 10100 workers of all pods",
+		"[proxy]\npods = 100\nworkers = 101":     "proxy.workers: 10100 workers across all pods",
 		"[proxy]\npod = 1":                       `Did you mean proxy.pods`,
 		"[proxy]\nassign = \"evn\"":              `Did you mean "even"`,
 		"[proxy]\npods = 1\nlibrary = \"jedis\"": "proxy.library: unknown setting. Did you mean client.library",
 		"[proxy]\npods = 1\nread_from = \"x\"":   "proxy.read_from: unknown value",
 		"[network]\nhop = \"1ms\"":               "network.hop: unknown setting",
-		"proxy.pods = 1\nclient.cache = { entries = 9, invalidate = \"tracking\" }": "nodes do not know the clients of a proxy",
-		event("kill", "proxy 0"):                               `event.x.do: a proxy does not have this action`,
+		"proxy.pods = 1\nclient.cache = { entries = 9, invalidate = \"tracking\" }": "nodes cannot track clients behind a proxy",
+		event("kill", "proxy 0"):                               `event.x.do: this action cannot target a proxy`,
 		event("crash-client", "proxy 1"):                       "proxy 1 does not exist",
-		event("partition", "client 0"):                         "applications do not talk to nodes",
-		event("partition", "clients") + "\nfrom = \"proxy 0\"": "event.x.do: these places have connections to nodes only",
+		event("partition", "client 0"):                         "applications connect to the proxies",
+		event("partition", "clients") + "\nfrom = \"proxy 0\"": "event.x.do: clients and proxies can only be cut off from nodes",
 	} {
 		_, err := Parse("x", []byte("cluster.gossip = true\n"+text+"\n"), Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -79,7 +79,7 @@ func (b *binder) randomDurations(tree *value) *randomDurations {
 		}
 		s := again.settings(tree)
 		for i := range again.errs {
-			again.errs[i].Msg += `. A distribution can draw that: narrow it, for example with "uniform(from, to)"`
+			again.errs[i].Msg += `. The distribution can produce this value, so narrow it, for example with "uniform(from, to)"`
 		}
 		return s, again.errs
 	}
@@ -165,7 +165,7 @@ func applyDiff(in, from, to reflect.Value) {
 // and giving its value for seed.
 func (r *randomDurations) notes(seed uint64) (notes []string) {
 	for i := 0; r != nil && i < len(r.all); i++ {
-		notes = append(notes, fmt.Sprintf("%s: drawn once for each run, %v with seed %d. Only several seeds show how it varies",
+		notes = append(notes, fmt.Sprintf("%s: drawn once per run (%v with seed %d). Run several seeds to see the effect of its variation",
 			r.all[i].path, r.all[i].draw(seed), seed))
 	}
 	return notes

@@ -18,7 +18,8 @@ strategy.a = {}
 strategy.b = {}
 `
 
-// A run has the settings of a file in which the drawn value stands, also after the load has changed.
+// Drawing a duration gives the same settings as writing the drawn value in the file,
+// even after the load is scaled.
 func TestRandomDurationsAreDrawn(t *testing.T) {
 	for _, setting := range slices.Concat(AllSettings()...) {
 		read := func(value any) (*Scenario, error) {
@@ -28,7 +29,7 @@ func TestRandomDurationsAreDrawn(t *testing.T) {
 			continue
 		}
 		if _, err := read("1s"); err != nil && strings.HasPrefix(setting.Path, "workload.") {
-			continue // of another kind
+			continue // not a duration setting for this kind
 		}
 		s, err := read("uniform(1s, 2s)")
 		if err != nil {
@@ -39,7 +40,7 @@ func TestRandomDurationsAreDrawn(t *testing.T) {
 			got, err := mean.Draw(seed)
 			want, _ := read(mean.random.all[0].draw(seed))
 			if err != nil || !reflect.DeepEqual(got, want.Strategies[0].Settings) {
-				t.Errorf("%s is not as drawn with seed %d: %v", setting.Path, seed, err)
+				t.Errorf("%s does not match the value drawn with seed %d: %v", setting.Path, seed, err)
 			}
 		}
 	}
@@ -60,10 +61,10 @@ func TestStrategiesDrawSameDurations(t *testing.T) {
 
 func TestInvalidRandomDurations(t *testing.T) {
 	for set, want := range map[string]string{
-		"duration=uniform(1s, 2s)":              "runs are compared over the same time",
+		"duration=uniform(1s, 2s)":              "all runs must cover the same period",
 		"client.timeout=uniform(2s, 1s)":        "Swap them",
-		"cluster.node_timeout=exponential(15s)": "out of range (from 100ms). A distribution can draw that",
-		`workload.NAME.steps=[{at="uniform(1s, 3s)", rate="1/s"}, {at="uniform(2s, 4s)", rate="2/s"}]`: "A distribution can draw that",
+		"cluster.node_timeout=exponential(15s)": "out of range (from 100ms). The distribution can produce this value",
+		`workload.NAME.steps=[{at="uniform(1s, 3s)", rate="1/s"}, {at="uniform(2s, 4s)", rate="2/s"}]`: "The distribution can produce this value",
 	} {
 		if _, err := Parse("f", []byte(randomScenario), Options{Set: []string{set}}); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %q", set, err, want)

@@ -138,7 +138,7 @@ func (l *loader) applyOverrides(opts Options) {
 func (l *loader) applyOverride(flag, text string) {
 	path, setting, ok := strings.Cut(text, "=")
 	if !ok || strings.Trim(setting, " \t'\"") == "" || strings.ContainsAny(text, "\r\n") {
-		l.failFlag(flag, "%q has no value. Write one such as cluster.primaries=6", text)
+		l.failFlag(flag, "%q has no value. Use path=value, such as cluster.primaries=6", text)
 		return
 	}
 	patch, err := parseValue(flag, path+" = "+setting)
@@ -146,7 +146,7 @@ func (l *loader) applyOverride(flag, text string) {
 		patch, err = parseValue(flag, path+" = "+quote.TOML(setting))
 	}
 	if err != nil {
-		l.failFlag(flag, "%q is not a setting. Write one such as cluster.primaries", path)
+		l.failFlag(flag, "%q is not a valid setting path. For example: cluster.primaries", path)
 		return
 	}
 	l.applyAliases(patch, nil)
@@ -217,7 +217,7 @@ func (l *loader) strategies() {
 	for _, name := range patches.table().keys {
 		patch := patches.get(name)
 		l.checkName(patch, name)
-		l.failIf(name == selfName, patch, "thresholds use this name for the strategy itself. Rename it")
+		l.failIf(name == selfName, patch, "this name is reserved for use in thresholds. Rename the strategy")
 		for _, e := range l.strategy(name, base, l.checkPatch(patch, base)) {
 			if strings.HasPrefix(e.Path, "strategy.") {
 				l.errs = append(l.errs, e)

@@ -19,7 +19,7 @@ import (
 	"hotslot/workloads"
 )
 
-// Each file in testdata/bad has beside it what is to be said of it.
+// Each file in testdata/bad has a golden .errors file with the expected messages.
 func TestBadFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/bad/*.toml")
 	if err != nil || len(files) == 0 {
@@ -43,24 +43,23 @@ func TestBadFiles(t *testing.T) {
 
 func TestUnreadable(t *testing.T) {
 	if s, err := Read(t.TempDir(), Options{}); s != nil || err == nil {
-		t.Errorf("of a directory: got %v, %v", s, err)
+		t.Errorf("directory: got %v, %v; want an error", s, err)
 	}
 	if s, err := Read("testdata/none.toml", Options{}); s != nil || !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("of a file that is not there: got %v, %v", s, err)
+		t.Errorf("missing file: got %v, %v; want fs.ErrNotExist", s, err)
 	}
 	secret := filepath.Join(t.TempDir(), "secret.toml")
 	if err := os.WriteFile(secret, nil, 0); err != nil {
 		t.Fatal(err)
 	}
 	if s, err := Read(secret, Options{}); s != nil || err == nil {
-		t.Errorf("of a file that must not be read: got %v, %v", s, err)
+		t.Errorf("unreadable file: got %v, %v; want an error", s, err)
 	}
 	if s, err := Parse("long.toml", make([]byte, maxFileBytes+1), Options{}); s != nil || err == nil {
-		t.Errorf("of a file that is too long: got %v, %v", s, err)
+		t.Errorf("oversized file: got %v, %v; want an error", s, err)
 	}
 }
 
-// A file may be long and still not ask for the impossible.
 func TestSizeLimits(t *testing.T) {
 	const workload = "[workload.w%d]\nkind = \"counter\"\nkey = \"a\"\nrate = \"1/s\"\n"
 	repeat := func(n int, format string) string {
@@ -84,7 +83,7 @@ func TestSizeLimits(t *testing.T) {
 			t.Errorf("got %v, want %s", err, test.want)
 		}
 	}
-	// With enough errors in one strategy, no other is read.
+	// Loading stops after the first strategy if it has too many errors.
 	text := repeat(maxErrors, "node.a%d = 1\n") + "node.b = 1\n" + one + repeat(2, "[strategy.s%d]\nx = 1\n")
 	var all Errors
 	if _, err := Parse("x", []byte(text), Options{}); !errors.As(err, &all) || len(all) != maxErrors+2 {
@@ -133,7 +132,7 @@ func TestRead(t *testing.T) {
 	}
 }
 
-// Without strategies a scenario runs once, as it stands, on the defaults.
+// A scenario without strategies gets a single baseline with the default settings.
 func TestDefaults(t *testing.T) {
 	const text = `workload.w = { kind = "keys", keys = "k", rate = "1/s" }`
 	s, err := Parse("dir/w.toml", []byte(text), Options{})
@@ -153,7 +152,7 @@ func TestDefaults(t *testing.T) {
 	}
 }
 
-// Each kind of a curve, each library and each profile that can be listed can be written.
+// Every listed popularity curve, library and cost profile is accepted in a file.
 func TestListedNamesAreAccepted(t *testing.T) {
 	const text = `workload.w = { kind = "keys", keys = "k:%d", count = 10, rate = "1/s" }`
 	var sets []string
@@ -201,12 +200,12 @@ func TestOptions(t *testing.T) {
 		}
 	}
 	if got := s.Strategies[1].Changes; got != nil {
-		t.Errorf("a change that the command line overrides is one: %v", got)
+		t.Errorf("an overridden setting is still listed as a change: %v", got)
 	}
 	if got := s.Strategies[3].Settings.Client.Library; got != "lettuce" {
 		t.Errorf("library of a strategy: got %q", got)
 	}
-	if len(s.Thresholds) != 5 { // p50 of four strategies, and one of the baseline
+	if len(s.Thresholds) != 5 { // p50 for four strategies, plus one for the baseline
 		t.Errorf("got thresholds %v", s.Thresholds)
 	}
 }
@@ -217,12 +216,12 @@ func TestBadOptions(t *testing.T) {
 		opts Options
 		want string
 	}{
-		{Options{Set: []string{"primaries"}}, `--set: "primaries" has no value. Write one such as cluster.primaries=6`},
+		{Options{Set: []string{"primaries"}}, `--set: "primaries" has no value. Use path=value, such as cluster.primaries=6`},
 		{Options{Set: []string{"cluster.replicas="}},
-			`--set: "cluster.replicas=" has no value. Write one such as cluster.primaries=6`},
+			`--set: "cluster.replicas=" has no value. Use path=value, such as cluster.primaries=6`},
 		{Options{Set: []string{`cluster.replicas=""`}},
-			`--set: "cluster.replicas=\"\"" has no value. Write one such as cluster.primaries=6`},
-		{Options{Set: []string{"a b=1"}}, `--set: "a b" is not a setting. Write one such as cluster.primaries`},
+			`--set: "cluster.replicas=\"\"" has no value. Use path=value, such as cluster.primaries=6`},
+		{Options{Set: []string{"a b=1"}}, `--set: "a b" is not a valid setting path. For example: cluster.primaries`},
 		{Options{Set: []string{"cluster.primary=6"}}, `--set: cluster.primary: unknown setting. Did you mean cluster.primaries?`},
 		{Options{Set: []string{"workload.page-view.rate=1/s"}},
 			`--set: workload.page-view: unknown workload. Did you mean "page-views"?`},
@@ -235,8 +234,8 @@ func TestBadOptions(t *testing.T) {
 		{Options{Set: []string{"workload.catalogue.ttl=1800"}}, `--set: workload.catalogue.ttl: 1800 has no unit. Write "1800s"`},
 		{Options{Set: []string{"network.latency=15"}}, `--set: network.latency: 15 has no unit. Write "15s", "15ms" or "15us"`},
 		{Options{Set: []string{"node.maxmemory=-1"}}, "--set: node.maxmemory: -1 is out of range (0 or 1KiB to 1024TiB)"},
-		{Options{Set: []string{"node.maxmemory=12gb"}}, `--set: node.maxmemory: "12gb" has a unit of redis.conf. Write "12GiB"`},
-		{Options{Set: []string{"node.maxmemory=500m"}}, `--set: node.maxmemory: "500m" has a unit of redis.conf. Write "500MB"`},
+		{Options{Set: []string{"node.maxmemory=12gb"}}, `--set: node.maxmemory: "12gb" uses a redis.conf unit. Write "12GiB"`},
+		{Options{Set: []string{"node.maxmemory=500m"}}, `--set: node.maxmemory: "500m" uses a redis.conf unit. Write "500MB"`},
 		{Options{Set: []string{"cluster.maxmemory-policy=noeviction"}},
 			"--set: cluster.maxmemory-policy: unknown setting. Did you mean node.maxmemory_policy?"},
 		{Options{Set: []string{"cluster.cluster-node-timeout=15s"}},
@@ -248,7 +247,7 @@ func TestBadOptions(t *testing.T) {
 		{Options{Set: []string{"node.appendonly=yes"}}, `--set: node.appendonly: "yes" is not true or false. Write true`},
 		{Options{Set: []string{"event.x={at=5, do='kill', node='primary 0'}"}}, `--set: event.x.at: 5 has no unit. Write "5s"`},
 		{Options{Seeds: &zero}, "--seeds: seeds: 0 is out of range (1 to 10000)"},
-		{Options{Duration: &negative}, `--duration: duration: "-1s" is not a duration. Write one such as "10s" or "1.5ms"`},
+		{Options{Duration: &negative}, `--duration: duration: "-1s" is not a duration. For example: "10s" or "1.5ms"`},
 		{Options{Strategies: []string{"baselin"}}, `--strategy: unknown strategy "baselin". Did you mean "baseline"?`},
 	}
 	for _, test := range tests {
@@ -259,7 +258,7 @@ func TestBadOptions(t *testing.T) {
 	}
 }
 
-// What the command line sets has to suit the strategies that run, and no others.
+// Overrides need to be valid only for the selected strategies.
 func TestSetIgnoresUnselectedStrategies(t *testing.T) {
 	const file = "[event.kill]\nat = \"1s\"\ndo = \"kill\"\nnode = \"primary 0\"\n[strategy.a]\n[strategy.b]\n" +
 		"[strategy.cut.event.kill]\ndo = \"partition\"\n[thresholds]\na = [\"node.commands{node: primary 2} > 0\"]"
@@ -268,13 +267,13 @@ func TestSetIgnoresUnselectedStrategies(t *testing.T) {
 		t.Error(err)
 	}
 	_, err := Parse("f", []byte(file), Options{Set: set[:1]})
-	const want = `--set: event.kill.bus_only: not a setting of action "kill". Remove it (strategy a, b)`
+	const want = `--set: event.kill.bus_only: does not apply to action "kill". Remove it (strategy a, b)`
 	if err == nil || err.Error() != want {
 		t.Errorf("got  %v\nwant %s", err, want)
 	}
 }
 
-// Of the thresholds remain those that the chosen strategies can be judged by.
+// Thresholds that involve an unselected strategy are dropped.
 func TestSelectStrategies(t *testing.T) {
 	s := load(t, Options{Strategies: []string{"closed", "suffix-x16"}})
 	if len(s.Strategies) != 2 || s.Strategies[0].Name != "suffix-x16" || s.Baseline() != 0 {

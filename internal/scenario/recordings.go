@@ -38,7 +38,7 @@ func newRecordings(scenario string, opts Options) *recordings {
 }
 
 // errExternalFile is returned for a recording outside the scenario's directory.
-var errExternalFile = errors.New("outside of the scenario's folder. Move it there, or allow it with --allow-external-files")
+var errExternalFile = errors.New("the file is outside the scenario's directory. Move it there, or pass --allow-external-files")
 
 // checkAllowed returns errExternalFile if path, after resolving symbolic links, is
 // outside the scenario's directory and external files are not allowed.
@@ -100,7 +100,7 @@ func (b *binder) readRecording(t *value, w *Workload) {
 	b.require(t, "file", `"monitor.txt"`)
 	for _, name := range t.find("commands").table().keys {
 		b.failIf(!recording.IsValidSubstitute(w.Commands[name]), t.find("commands").get(name),
-			`unknown command %q. Write "skip", or a command of: simulate list commands`, w.Commands[name])
+			`unknown command %q. Use "skip" or a command from 'simulate list commands'`, w.Commands[name])
 	}
 	if b.hasErrors(t) {
 		return
@@ -116,7 +116,7 @@ func (b *binder) readRecording(t *value, w *Workload) {
 	case errors.As(err, &inFile):
 		b.errs = append(b.errs, Error{File: inFile.File, Line: inFile.Line, Msg: inFile.Msg})
 	case errors.Is(err, fs.ErrNotExist):
-		b.fail(t.at("file"), "%q does not exist in %s, the folder of the scenario", w.File, b.recordings.dir)
+		b.fail(t.at("file"), "%q does not exist in the scenario's directory, %s", w.File, b.recordings.dir)
 	case err != nil:
 		b.fail(t.at("file"), "%v", err)
 	}

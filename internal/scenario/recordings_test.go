@@ -13,8 +13,8 @@ import (
 	"hotslot/sim"
 )
 
-// flashSale makes up what a shop's servers are asked in a twelfth of a second of a sale: half of it is the page of one
-// article, a tenth buys it, and the rest is what people do in a shop.
+// flashSale generates a synthetic recording of 1/12 s of a flash sale. Half of the
+// requests view one product, 10% buy it, and the rest are ordinary shop traffic.
 func flashSale() string {
 	const commands, perSecond = 5000, 60_000
 	var b strings.Builder
@@ -46,7 +46,8 @@ func flashSale() string {
 	return b.String()
 }
 
-// The recording of flash-sale.toml is what flashSale makes up; -rewrite writes it anew.
+// The recording for flash-sale.toml must match flashSale. Use -rewrite to regenerate
+// it.
 func TestFlashSale(t *testing.T) { golden.File(t, "../../scenarios/flash-sale.csv", flashSale()) }
 
 const replayScenario = `[workload.sale]
@@ -54,7 +55,8 @@ kind = "recorded"
 file = "sale.csv"
 `
 
-// parseWithRecording reads a scenario in whose folder there is a recording.
+// parseWithRecording parses a scenario from a directory that contains the given
+// recording.
 func parseWithRecording(t *testing.T, recorded, text string, opts Options) (*Scenario, error) {
 	t.Helper()
 	folder := t.TempDir()
@@ -74,10 +76,10 @@ func TestRecorded(t *testing.T) {
 		{two, "", ""},
 		{two, "speed = 2\nfrom = \"500ms\"\nfor = \"1s\"\nloop = true\nformat = \"csv\"", ""},
 		{two, "rate = \"1k/s\"\nsteps = [{at = \"1s\", rate = \"2k/s\"}]", ""},
-		{two, "rate = \"1k/s\"\nspeed = 2", "a.toml:5: workload.sale.speed: rate replaces the times of the recording"},
+		{two, "rate = \"1k/s\"\nspeed = 2", "a.toml:5: workload.sale.speed: speed has no effect because rate replaces the recording's timestamps"},
 		{two, "arrivals = \"constant\"",
 			"a.toml:4: workload.sale.arrivals: has no effect without rate. Remove it"},
-		{two, "workers = 5", `a.toml:4: workload.sale.workers: not a setting of kind "recorded"`},
+		{two, "workers = 5", `a.toml:4: workload.sale.workers: does not apply to kind "recorded"`},
 		{two, "speed = 0", "a.toml:4: workload.sale.speed: 0 is out of range (0.000001 to 1000000)"},
 		{two, "from = \"5s\"", "a.toml:1: workload.sale: from is 5s: the recording is 1s long"},
 		{two, "format = \"json\"", `a.toml:4: workload.sale.format: unknown value "json"`},
@@ -94,11 +96,12 @@ func TestRecorded(t *testing.T) {
 	}
 	if _, err := parseWithRecording(t, two, strings.ReplaceAll(replayScenario, "sale.csv", "sail.csv"), Options{}); err == nil ||
 		!strings.HasPrefix(err.Error(), `a.toml:3: workload.sale.file: "sail.csv" does not exist in `) {
-		t.Errorf("a file that is not there: %v", err)
+		t.Errorf("missing file: unexpected result: %v", err)
 	}
 }
 
-// Strategies share what was read, and what is in the file is in the scenario's hash.
+// Strategies share one copy of a recording, and its contents are part of the
+// scenario's hash.
 func TestRecordingAffectsHash(t *testing.T) {
 	const one, other = "time,command,key\n1,get,a\n", "time,command,key\n1,get,b\n"
 	a, err1 := parseWithRecording(t, one, replayScenario+"[strategy.x]\n[strategy.y.workload.sale]\nspeed = 2", Options{})
@@ -107,15 +110,16 @@ func TestRecordingAffectsHash(t *testing.T) {
 		t.Fatal(err1, err2)
 	}
 	if a.Hash == b.Hash {
-		t.Error("scenarios that play different recordings have one hash")
+		t.Error("scenarios with different recordings have the same hash")
 	}
 	x, y := &a.Strategies[0].Settings.Workloads[0], &a.Strategies[1].Settings.Workloads[0]
 	if x.Recording != y.Recording {
-		t.Error("two strategies have read the same file twice")
+		t.Error("the strategies do not share the recording")
 	}
 }
 
-// A scenario reads recordings from its folder, whatever path or link it gives.
+// Neither paths nor symbolic links let a scenario read outside its directory by
+// default.
 func TestExternalRecording(t *testing.T) {
 	const recorded = "time,command,key,size\n0,get,a,\n1,get,a,\n"
 	folder := t.TempDir()
@@ -133,7 +137,7 @@ func TestExternalRecording(t *testing.T) {
 		filepath.Join(folder, "secret.csv"): false, filepath.Join(inside, "own.csv"): true} {
 		text := strings.Replace(replayScenario, "sale.csv", filepath.ToSlash(file), 1)
 		_, err := Parse(filepath.Join(inside, "a.toml"), []byte(text), Options{})
-		if allowed != (err == nil) || err != nil && !strings.Contains(err.Error(), "outside of the scenario's folder") {
+		if allowed != (err == nil) || err != nil && !strings.Contains(err.Error(), "outside the scenario's directory") {
 			t.Errorf("%s: %v", file, err)
 		}
 		if _, err := Parse(filepath.Join(inside, "a.toml"), []byte(text), Options{AllowExternalFiles: true}); err != nil {

@@ -13,13 +13,13 @@ import (
 	"hotslot/internal/testutil/golden"
 )
 
-// Each row of the schema is complete: it has a meaning of one line, its range and its choices can be read, and its
-// default is one of them.
+// Every setting has a one-line description, a parsable range and choices, and a valid
+// default.
 func TestSchema(t *testing.T) {
 	seen := map[string]bool{}
 	for _, s := range slices.Concat(AllSettings()...) {
 		if n := utf8.RuneCountInString(s.Description); n == 0 || n > 130 || seen[s.Path] {
-			t.Errorf("%s has a meaning of %d letters, or two rows", s.Path, n)
+			t.Errorf("%s is defined twice or has a description of invalid length %d", s.Path, n)
 		}
 		seen[s.Path] = true
 	}
@@ -42,11 +42,11 @@ func checkTags(t *testing.T, table reflect.Type, name string) {
 			continue
 		}
 		if s.Tag("about") == "" && s.Key != "workload" && s.Key != "event" {
-			t.Errorf("%s in %v has no meaning", s.Key, table)
+			t.Errorf("%s in %v has no description", s.Key, table)
 		}
 		for _, kind := range s.Words("only") {
 			if !slices.Contains(workloadKinds(), kind) {
-				t.Errorf("%s is only for %q, which is no kind", s.Key, kind)
+				t.Errorf("%s is only for %q, which is not a workload kind", s.Key, kind)
 			}
 		}
 		if text := s.Tag("default"); text != "" {
@@ -63,16 +63,16 @@ func checkTags(t *testing.T, table reflect.Type, name string) {
 	}
 }
 
-// Each action is explained, and its settings exist.
+// Every action has a description and refers only to existing settings.
 func TestActions(t *testing.T) {
 	for _, a := range Actions() {
 		if a.Description == "" || len(a.Keys) == 0 {
-			t.Errorf("%q is not explained", a.Name)
+			t.Errorf("%q has no description", a.Name)
 		}
 		for _, key := range a.Keys {
 			known := func(s schema.Setting) bool { return s.Key == key }
 			if !slices.ContainsFunc(schema.Settings(reflect.TypeFor[eventTable](), ""), known) {
-				t.Errorf("%q has %s, which is no setting", a.Name, key)
+				t.Errorf("%q has %s, which is not an event setting", a.Name, key)
 			}
 		}
 	}
@@ -80,7 +80,7 @@ func TestActions(t *testing.T) {
 
 // The reference page shows the schema. After a change of it run:
 //
-//	go test ./scenarios -run Page -rewrite
+//	go test ./internal/scenario -run Page -rewrite
 func TestSettingsPage(t *testing.T) {
 	var b strings.Builder
 	b.WriteString(`# Settings
@@ -112,7 +112,7 @@ Editors with a TOML language server can complete and validate settings using a J
 		fmt.Fprintf(&b, "\n## %s\n\n| Setting | Default | Values | Description |\n|---|---|---|---|\n", name)
 		for _, s := range table {
 			values := s.Range
-			s.Range = "" // which Text adds
+			s.Range = "" // otherwise Text would append it
 			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", s.Path, s.Default, values,
 				strings.ReplaceAll(s.Text(), "|", `\|`))
 		}
@@ -120,20 +120,20 @@ Editors with a TOML language server can complete and validate settings using a J
 	golden.File(t, "../../docs/reference/settings.md", b.String())
 }
 
-// The JSON Schema has each setting.
+// The JSON Schema covers every setting.
 func TestJSONSchema(t *testing.T) {
 	var whole map[string]any
 	if err := json.Unmarshal([]byte(JSONSchema()), &whole); err != nil {
 		t.Fatal(err)
 	}
-	definitions, _ := whole["definitions"].(map[string]any) // of what strategies may change
+	definitions, _ := whole["definitions"].(map[string]any) // settings that strategies can change
 	top, _ := whole["properties"].(map[string]any)
 	definitions["capacity"], definitions["prices"] = top["capacity"], top["prices"]
 	for _, s := range slices.Concat(AllSettings()[1:]...) {
 		at := any(definitions)
 		for i, key := range strings.Split(s.Path, ".") {
 			table, _ := at.(map[string]any)
-			if either, is := table["anyOf"].([]any); is { // a table, or what is short for it
+			if either, is := table["anyOf"].([]any); is { // a table or its shorthand
 				table, _ = either[len(either)-1].(map[string]any)
 			}
 			if inner, is := table["properties"].(map[string]any); is {
@@ -143,13 +143,13 @@ func TestJSONSchema(t *testing.T) {
 				at = table["additionalProperties"]
 			}
 			if at == nil && key != "*" {
-				t.Fatalf("%s is missing from part %d on", s.Path, i)
+				t.Fatalf("%s is missing from the schema at path element %d", s.Path, i)
 			}
 		}
 	}
 }
 
-// The page of actions has each row of their table.
+// The actions reference page lists every action.
 func TestActionsPage(t *testing.T) {
 	page := "# Actions\n\nAn event's `do` setting names one of the actions below. `simulate list actions` prints the same\n" +
 		"list. The [event settings](settings.md#event) control when an action runs and which nodes it targets.\n\n" +

@@ -21,12 +21,12 @@ func parseRule(text string) (*fault.Rule, error) {
 	for {
 		name := p.next()
 		metric, _ := measurement.FindMetric(name)
-		if err := schema.CheckChoice("metric of a rule", name, fault.RuleMetrics()); err != nil {
+		if err := schema.CheckChoice("trigger metric", name, fault.RuleMetrics()); err != nil {
 			return nil, err
 		}
 		op := p.next()
 		if op != ">" && op != "<" {
-			return nil, fmt.Errorf("%q is not a comparison. Write a rule such as %s", op, example)
+			return nil, fmt.Errorf("%q is not a comparison operator. Write a condition such as %s", op, example)
 		}
 		limit, err := valueUnit(metric.Unit).parse(p.next())
 		if err != nil {
@@ -38,16 +38,16 @@ func parseRule(text string) (*fault.Rule, error) {
 			continue
 		case "for":
 			if r.For, err = schema.ParseDuration(p.next()); strings.Contains(text, "(") {
-				return nil, fmt.Errorf(`%q: a rule watches for a fixed time. Write one such as "for 2s", and the distribution as delay`, text)
+				return nil, fmt.Errorf(`%q: the duration after "for" must be fixed, such as "for 2s". Put the distribution in delay instead`, text)
 			} else if err != nil {
 				return nil, err
 			}
 		case "":
 		default:
-			return nil, fmt.Errorf("%q does not belong to a rule. Write one such as %s", word, example)
+			return nil, fmt.Errorf("unexpected %q in the condition. For example: %s", word, example)
 		}
 		if rest := p.words; len(rest) > 0 {
-			return nil, fmt.Errorf("%q follows the rule. Remove it", strings.Join(rest, " "))
+			return nil, fmt.Errorf("unexpected %q after the condition. Remove it", strings.Join(rest, " "))
 		}
 		return r, nil
 	}

@@ -42,7 +42,7 @@ func ParseSelector(text string) (fault.Selector, error) {
 	kind, known := selectorForms[form]
 	switch p.Kind = kind; {
 	case !known || strings.Contains(text, "N"):
-		return fault.Selector{}, fmt.Errorf(`unknown place %q. Examples: "primary 0", "primaries 0 to 9", `+
+		return fault.Selector{}, fmt.Errorf(`unknown target %q. Examples: "primary 0", "primaries 0 to 9", `+
 			`"replica 0.1", "primary of key foo", "zone 1", "all"`, text)
 	case form == "clients":
 		p.I = -1 // all zones
@@ -55,7 +55,7 @@ func ParseSelector(text string) (fault.Selector, error) {
 // placement decodes cluster.placement, which assigns nodes to machines or zones.
 func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
 	b.failIf(!isTable(v), v,
-		`%s is not a table. Write one such as { "primaries 0 to 2" = "zone 1" }`, schema.Describe(v.data))
+		`%s is not a table. For example: { "primaries 0 to 2" = "zone 1" }`, schema.Describe(v.data))
 	*all = nil
 	for _, nodes := range v.table().keys {
 		text, where, before := "", v.get(nodes), len(b.errs)
@@ -67,7 +67,7 @@ func (b *binder) placement(v *value, all *[]fault.PlacementOverride) {
 		switch {
 		case err1 != nil || !isStatic(who):
 			b.fail(where,
-				`%q has no fixed place. Examples: "primary 0", "primaries 0 to 2", "replica 0.1", "added 0"`, nodes)
+				`%q does not name a fixed set of nodes. Examples: "primary 0", "primaries 0 to 2", "replica 0.1", "added 0"`, nodes)
 		case err2 != nil || at.Kind != fault.AtMachine && at.Kind != fault.AtZone:
 			b.fail(where, `%q is not a machine or a zone. Examples: "zone 1", "machine 3"`, text)
 		default:
@@ -122,7 +122,7 @@ func (s *Settings) MissingTarget(p fault.Selector) string {
 	case count == 0:
 		return fmt.Sprintf("%s %d does not exist: %s has none", what, i, who)
 	}
-	return fmt.Sprintf("%s %d does not exist: %s has %d, counted from 0", what, i, who, count)
+	return fmt.Sprintf("%s %d does not exist: %s has %d, numbered from 0", what, i, who, count)
 }
 
 // numMachines returns the number of machines at the start of the run.

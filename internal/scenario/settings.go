@@ -139,13 +139,13 @@ func (s Slots) Table() (*slots.Table, error) {
 	for primary, ranges := range s {
 		for slot := range slots.In(ranges...) {
 			if table[slot] != slots.None {
-				return nil, fmt.Errorf("slot %d belongs to primary %d and to primary %d", slot, table[slot], primary)
+				return nil, fmt.Errorf("slot %d is assigned to both primary %d and primary %d", slot, table[slot], primary)
 			}
 			table[slot] = slots.Owner(primary)
 		}
 	}
 	if slot := slices.Index(table[:], slots.None); slot >= 0 {
-		return nil, fmt.Errorf("slot %d belongs to no primary", slot)
+		return nil, fmt.Errorf("slot %d is not assigned to any primary", slot)
 	}
 	return table, nil
 }

@@ -32,7 +32,7 @@ func (s *Settings) SampleAbove(keys int) {
 // machines have.
 func (b *binder) checkSize(tree *value, s *Settings) {
 	length := s.runTime()
-	b.failIf(length > maxRunTime || length < 0, tree.at("duration"), "%v with the warm-up exceed the limit of 240h", length)
+	b.failIf(length > maxRunTime || length < 0, tree.at("duration"), "the run lasts %v including warm-up, which exceeds the limit of 240h", length)
 	operations := s.operations()
 	b.failIf(operations > maxOperations, tree.at("duration"),
 		"%.0f billion operations exceed the limit of 10 billion. Shorten the run or lower the rates", operations/1e9)
@@ -40,7 +40,7 @@ func (b *binder) checkSize(tree *value, s *Settings) {
 		w := &s.Workloads[i]
 		b.failIf(w.Workers > 0 && w.Think.Mean() == 0 && (w.QueueRate > 0 || w.FlushInterval > 0),
 			tree.at("workload."+w.Name).at("workers"),
-			"a buffered write is acknowledged at once, so workers that do not think write without limit. Set rate, or think")
+			"buffered writes are acknowledged immediately, so workers without think time would write at an unbounded rate. Set rate or think_time")
 	}
 	m := s.estimateMemory()
 	culprit, fewer := tree.at("workload"), "keys"
@@ -50,10 +50,10 @@ func (b *binder) checkSize(tree *value, s *Settings) {
 	case m.conns:
 		culprit, fewer = tree.at("client.connections"), "client processes or connections"
 	case m.queues:
-		culprit, fewer = tree.at("duration"), "operations than can be served, or a shorter run"
+		culprit, fewer = tree.at("duration"), "operations than the cluster can serve, or shorten the run"
 	}
 	b.failIf(m.sum() > maxRunBytes, culprit,
-		"%.0f GB of memory exceed the limit of %.0f GB. Use fewer %s", math.Ceil(m.sum()/1e9), maxRunBytes/1e9, fewer)
+		"the simulation would need %.0f GB of memory, which exceeds the limit of %.0f GB. Use fewer %s", math.Ceil(m.sum()/1e9), maxRunBytes/1e9, fewer)
 }
 
 func (s *Settings) runTime() time.Duration { return s.Warmup + s.Duration }

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// A run that no memory has room for is refused, and what takes the most is blamed.
+// A run that needs too much memory is rejected, and the error points to the largest
+// contributor.
 func TestMemoryLimit(t *testing.T) {
 	for _, test := range []struct{ set, want string }{
 		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: 12 GB of memory"},
@@ -25,11 +26,12 @@ func TestMemoryLimit(t *testing.T) {
 	}
 }
 
-// Writes that wait count as well, and workers that are acknowledged at once would fill any memory.
+// Queued writes count toward the limit, and workers with buffered writes and no think
+// time are rejected as unbounded.
 func TestQueueMemoryLimit(t *testing.T) {
 	const text = "duration = \"100h\"\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nqueue_rate = \"10/s\"\n"
 	for load, want := range map[string]string{
-		"rate = \"1k/s\"": "", "rate = \"5k/s\"": "duration: 36 GB of memory", "workers = 10": "write without limit",
+		"rate = \"1k/s\"": "", "rate = \"5k/s\"": "duration: the simulation would need 36 GB of memory", "workers = 10": "unbounded rate",
 		"workers = 10\nthink = \"10ms\"": "",
 	} {
 		_, err := Parse("f", []byte(text+load), Options{})

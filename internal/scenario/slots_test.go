@@ -25,20 +25,20 @@ cluster.primaries = 4
 	}
 	now, four := s.Strategies[0].Settings.Cluster.Topology(), s.Strategies[1].Settings.Cluster.Topology()
 	if table := now.Table(); table[99] != 0 || table[100] != 1 || table[199] != 1 || table[200] != 0 {
-		t.Error("slots are not where the scenario says")
+		t.Error("slot owners differ from cluster.slots")
 	}
 	if *four.Table() != *slots.Even(4) {
-		t.Error("slots for three primaries count for four")
+		t.Error("a slot list for three primaries was applied to four")
 	}
 }
 
 func TestInvalidSlotAssignment(t *testing.T) {
 	for list, want := range map[string]string{
-		`["0-99", "99-16383"]`:    "x:3: cluster.slots: slot 99 belongs to primary 0 and to primary 1",
-		`["0-99", "101-16383"]`:   "x:3: cluster.slots: slot 100 belongs to no primary",
-		`["0-99", "100-16384"]`:   `x:3: cluster.slots[1]: "100-16384" is not a range of slots`,
-		`["0-99", 3]`:             "x:3: cluster.slots[1]: 3 is not text",
-		`{ a = "0-99", b = "1" }`: "x:3: cluster.slots: a table is not text",
+		`["0-99", "99-16383"]`:    "x:3: cluster.slots: slot 99 is assigned to both primary 0 and primary 1",
+		`["0-99", "101-16383"]`:   "x:3: cluster.slots: slot 100 is not assigned to any primary",
+		`["0-99", "100-16384"]`:   `x:3: cluster.slots[1]: "100-16384" is not a slot range`,
+		`["0-99", 3]`:             "x:3: cluster.slots[1]: 3 is not a quoted string",
+		`{ a = "0-99", b = "1" }`: "x:3: cluster.slots: a table is not a quoted string",
 	} {
 		_, err := Parse("x", []byte("[cluster]\nprimaries = 2\nslots = "+list+"\n[workload.w]\nkind='counter'\nkey='a'\nrate='1/s'"), Options{})
 		if err == nil || !strings.HasPrefix(err.Error(), want) ||

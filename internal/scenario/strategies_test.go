@@ -17,7 +17,8 @@ rate  = "1k/s"
 mix   = { get = 0.9, set = 0.1 }
 `
 
-// A patch merges tables, replaces the rest, and what it sets drives out what cannot stand beside it.
+// A patch merges tables, replaces other values, and removes settings that conflict
+// with its own.
 func TestPatches(t *testing.T) {
 	tests := []struct {
 		patch   string
@@ -63,7 +64,6 @@ func TestPatches(t *testing.T) {
 	}
 }
 
-// The base does not change when a strategy is read.
 func TestPatchesDoNotModifyBase(t *testing.T) {
 	s := load(t, Options{})
 	if got := s.Strategies[0].Settings.Workloads[0].Shards; got != 1 {
@@ -85,8 +85,8 @@ func TestBaseline(t *testing.T) {
 	}
 }
 
-// TestNewKeysSupersedeTags: a pattern without %t has no use for the tags that
-// stand beside the pattern that it replaces, and so for fields.
+// A new key pattern without %t drops the base's tags, and one without %f drops its
+// fields.
 func TestNewKeysSupersedeTags(t *testing.T) {
 	s, err := Parse("tags.toml", []byte(`
 [workload.w]

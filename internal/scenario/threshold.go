@@ -60,7 +60,7 @@ func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
 		return t, err
 	}
 	if rest := p.peek(); rest != "" {
-		return t, fmt.Errorf("%q follows the threshold. Remove it", rest)
+		return t, fmt.Errorf("unexpected %q after the threshold. Remove it", rest)
 	}
 	return t, t.checkTrivial()
 }
@@ -143,7 +143,7 @@ func (p *thresholdParser) next() string {
 // expect consumes the next word and returns an error if it is not word.
 func (p *thresholdParser) expect(word, example string) error {
 	if got := p.next(); got != word {
-		return fmt.Errorf("%q is missing. Write one such as %q", word, example)
+		return fmt.Errorf("expected %q, as in %q", word, example)
 	}
 	return nil
 }
@@ -154,9 +154,9 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 	metric, known := measurement.FindMetric(name)
 	switch {
 	case name == "":
-		return measurement.Quantity{}, fmt.Errorf(`a threshold is missing. Write one such as "p99 < 10ms"`)
+		return measurement.Quantity{}, fmt.Errorf(`the threshold is empty. For example: "p99 < 10ms"`)
 	case !known:
-		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". See all with: simulate list metrics")
+		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". Run 'simulate list metrics' to see them all")
 		return measurement.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
 	q := measurement.Quantity{Metric: name}
@@ -174,7 +174,7 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 	}
 	if metric.RequiredSelector != "" && q.Selector[metric.RequiredSelector] == "" {
 		example := map[string]string{"node": "primary 0", "kind": "pfail"}[metric.RequiredSelector]
-		return q, fmt.Errorf("%s needs a %s. Write one such as \"%s{%s:%s}\"",
+		return q, fmt.Errorf("%s requires a %s selector. For example: \"%s{%s:%s}\"",
 			name, metric.RequiredSelector, name, metric.RequiredSelector, example)
 	}
 	return q, p.window(&q, metric)
@@ -183,11 +183,11 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 // parseMetricSelector parses "{key:text, key:text}".
 func parseMetricSelector(text string, metric measurement.Metric) (map[string]string, error) {
 	if len(metric.Selectors) == 0 {
-		return nil, fmt.Errorf("%s has no selectors. Remove %s", metric.Name, text)
+		return nil, fmt.Errorf("%s does not take selectors. Remove %s", metric.Name, text)
 	}
 	inside, closed := strings.CutSuffix(text[1:], "}")
 	if !closed {
-		return nil, fmt.Errorf(`%q has no "}". Add it`, text)
+		return nil, fmt.Errorf(`%q is missing its closing "}"`, text)
 	}
 	selector := map[string]string{}
 	for pair := range strings.SplitSeq(inside, ",") {
@@ -195,11 +195,11 @@ func parseMetricSelector(text string, metric measurement.Metric) (map[string]str
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
 		switch {
 		case !is || value == "":
-			return nil, fmt.Errorf(`%q is not a selector. Write one such as "{%s:NAME}"`, text, metric.Selectors[0])
+			return nil, fmt.Errorf(`%q is not a selector. For example: "{%s:NAME}"`, text, metric.Selectors[0])
 		case !slices.Contains(metric.Selectors, key):
 			return nil, fmt.Errorf("%s has no selector %q%s", metric.Name, key, schema.Suggest(key, metric.Selectors))
 		case selector[key] != "":
-			return nil, fmt.Errorf("%q is given twice in %q. Remove one", key, text)
+			return nil, fmt.Errorf("%q appears twice in %q. Remove one", key, text)
 		}
 		selector[key] = value
 	}
@@ -222,7 +222,7 @@ func (p *thresholdParser) comparison(t *Threshold) (err error) {
 		percent := p.next()
 		share, unit, ok := schema.SplitNumber(percent)
 		if !ok || unit != "%" || share < 0 || share > 100 {
-			return fmt.Errorf(`%q is not a tolerance. Write one such as "within 5%% of"`, percent)
+			return fmt.Errorf(`%q is not a tolerance. For example: "within 5%% of"`, percent)
 		}
 		t.Tolerance = share / 100
 		if err := p.expect("of", "within 5% of"); err != nil {
@@ -230,7 +230,7 @@ func (p *thresholdParser) comparison(t *Threshold) (err error) {
 		}
 		return p.value(t, valueUnit(metric.Unit))
 	}
-	return fmt.Errorf(`%q is not a comparison. Available: "<", "<=", ">", ">=", "==", "!=", `+
+	return fmt.Errorf(`%q is not a comparison operator. Available: "<", "<=", ">", ">=", "==", "!=", `+
 		`"in [low, high]" or "within 5%% of"`, t.Op)
 }
 
@@ -250,7 +250,7 @@ func (p *thresholdParser) interval(t *Threshold, in valueUnit) (err error) {
 		return err
 	}
 	if t.High < t.Low {
-		return fmt.Errorf("the interval ends below its beginning. Swap the two")
+		return fmt.Errorf("the upper bound is less than the lower bound. Swap them")
 	}
 	return p.expect("]", example)
 }
@@ -264,7 +264,7 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 		p.next()
 		factor, err := strconv.ParseFloat(word, 64)
 		if t.Factor *= factor; err != nil || !(factor > 0 && t.Factor > 0 && t.Factor < 1e12) {
-			return fmt.Errorf(`%q is not a factor. Write one such as "1.2 * baseline"`, word)
+			return fmt.Errorf(`%q is not a factor. For example: "1.2 * baseline"`, word)
 		}
 		word = p.next()
 	}
@@ -298,7 +298,7 @@ func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (er
 	}
 	if !slices.Contains(p.strategies, ref.Strategy) {
 		if _, is := measurement.FindMetric(word); is {
-			return fmt.Errorf("%s needs a strategy. Write \"self.%s\" for the same one", word, word)
+			return fmt.Errorf("%s needs a strategy prefix. Write \"self.%s\" to refer to the same strategy", word, word)
 		}
 		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{selfName},
 			p.strategies...)))
@@ -348,7 +348,7 @@ func (p *thresholdParser) seeds(t *Threshold) error {
 func parsePercent(word, example string) (float64, error) {
 	share, unit, ok := schema.SplitNumber(word)
 	if !ok || unit != "%" || share < 0 || share > 100 {
-		return 0, fmt.Errorf("%q is not a share. Write one such as %s", word, example)
+		return 0, fmt.Errorf("%q is not a percentage. For example: %s", word, example)
 	}
 	return share / 100, nil
 }
@@ -360,7 +360,7 @@ func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Met
 		return nil
 	}
 	if !metric.AcceptsWindow() {
-		return fmt.Errorf("%s is about an event, or the whole run. Remove the window", metric.Name)
+		return fmt.Errorf("%s describes an event or the whole run and does not take a time window. Remove the window", metric.Name)
 	}
 	p.next()
 	w := &q.Window
@@ -377,7 +377,7 @@ func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Met
 		}
 		length, err := schema.ParseDuration(p.next())
 		if err == nil && length == 0 {
-			return fmt.Errorf("the window has no length. Write one such as %q", word+" "+w.FromEvent+" for 5s")
+			return fmt.Errorf("the window is empty. For example: %q", word+" "+w.FromEvent+" for 5s")
 		}
 		if w.To = length; word == "before" {
 			w.From, w.To = -length, 0
@@ -395,7 +395,7 @@ func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Met
 		return err
 	}
 	if w.FromEvent == "" && w.ToEvent == "" && w.To <= w.From {
-		return fmt.Errorf("the window ends before it begins. Write one such as %q", example)
+		return fmt.Errorf("the window must end after it starts. For example: %q", example)
 	}
 	return nil
 }
@@ -445,7 +445,7 @@ func (u valueUnit) parse(text string) (float64, error) {
 	case text == "never" && u == valueUnit(measurement.Micros):
 		return math.Inf(1), nil
 	case text == "":
-		return 0, fmt.Errorf("a value is missing. Write one such as %q", u.example(10))
+		return 0, fmt.Errorf("a value is missing. For example: %q", u.example(10))
 	case ok && number == 0 && unit == "":
 		return 0, nil
 	case ok && unit == "" && u == valueUnit(measurement.Share):
@@ -453,7 +453,7 @@ func (u valueUnit) parse(text string) (float64, error) {
 	case ok && unit == "" && !known:
 		return 0, fmt.Errorf("%s has no unit. Write %q", text, u.example(number))
 	case !ok || !known:
-		return 0, fmt.Errorf("%q does not fit the metric. Write one such as %q", text, u.example(10))
+		return 0, fmt.Errorf("%q is not a valid value for this metric. For example: %q", text, u.example(10))
 	}
 	return number * factor, nil
 }
@@ -464,7 +464,7 @@ func suggestPercent(number float64) string {
 	if number > 1 {
 		return quote.TOML(valueUnit(measurement.Share).example(number))
 	}
-	return fmt.Sprintf("%q, or %q", valueUnit(measurement.Share).example(number),
+	return fmt.Sprintf("%q or %q", valueUnit(measurement.Share).example(number),
 		valueUnit(measurement.Share).example(math.Round(number*1e8)/1e6))
 }
 

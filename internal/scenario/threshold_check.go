@@ -48,7 +48,7 @@ type thresholdChecker struct {
 func (c *thresholdChecker) addList(key string, v *value) {
 	matches := func(name string) bool { return key == "*" || key == name || slices.Contains(c.variants[key], name) }
 	if !slices.ContainsFunc(c.names, matches) {
-		c.fail(v, `unknown strategy; "*" is each%s`, schema.Suggest(key, c.names))
+		c.fail(v, `unknown strategy (use "*" for all strategies)%s`, schema.Suggest(key, c.names))
 		return
 	}
 	var exprs []string
@@ -116,11 +116,11 @@ func (c *thresholdChecker) checkQuantity(at *value, q *measurement.Quantity, st 
 		return
 	}
 	if cl := &st.Settings.Cluster; measurement.NeedsSlots(q.Metric) && !cl.HasSlots() {
-		c.fail(at, "strategy %s has no slots (cluster.kind = %q). Move the threshold to other strategies",
+		c.fail(at, "strategy %s has no hash slots (cluster.kind = %q). Move the threshold to other strategies",
 			st.Name, cl.Kind)
 	}
 	if missing := missingSetting(q.Metric, &st.Settings); missing != "" {
-		c.fail(at, "%s is not measured under strategy %s. Set %s, or move the threshold to other strategies",
+		c.fail(at, "%s is not measured in strategy %s. Set %s, or move the threshold to other strategies",
 			q.Metric, st.Name, missing)
 	}
 	for _, selector := range []struct {
@@ -138,24 +138,24 @@ func (c *thresholdChecker) checkQuantity(at *value, q *measurement.Quantity, st 
 			continue
 		}
 		if known := selector.known(&st.Settings); !slices.Contains(known, name) {
-			c.fail(at, "unknown %s %q under strategy %s%s", selector.key, name, st.Name, schema.Suggest(name, known))
+			c.fail(at, "unknown %s %q in strategy %s%s", selector.key, name, st.Name, schema.Suggest(name, known))
 		}
 	}
 	for _, event := range []string{q.Selector["event"], q.Window.FromEvent, q.Window.ToEvent} {
 		if known := append(eventNames(&st.Settings), EventKinds()...); event != "" && !slices.Contains(known, event) {
-			c.fail(at, "unknown event %q under strategy %s%s", event, st.Name,
+			c.fail(at, "unknown event %q in strategy %s%s", event, st.Name,
 				schema.Suggest(event, known))
 		}
 	}
 	if known := eventNames(&st.Settings); q.Window.ToEnd && !slices.Contains(known, q.Window.ToEvent) {
-		c.fail(at, "%q is not an event of the scenario, and others have no end%s", q.Window.ToEvent,
+		c.fail(at, "%q is not a scenario event, and \"during\" requires one%s", q.Window.ToEvent,
 			schema.Suggest(q.Window.ToEvent, known))
 	}
 	if command := q.Selector["command"]; command != "" && !slices.Contains(toolCommands(), command) {
-		c.fail(at, "unknown command of a tool %q%s", command, schema.Suggest(command, toolCommands()))
+		c.fail(at, "unknown admin command %q%s", command, schema.Suggest(command, toolCommands()))
 	}
 	if end := st.Settings.Warmup + st.Settings.Duration; earliestEnd(&q.Window, st.Settings.Events) > end {
-		c.fail(at, "the window ends after the run of %v under strategy %s. Write an earlier end", end, st.Name)
+		c.fail(at, "the window extends past the end of the %v run in strategy %s. Use an earlier end time", end, st.Name)
 	}
 }
 
@@ -257,7 +257,7 @@ func (c *thresholdChecker) checkCycle(at *value, t Threshold) {
 	}
 	if chain := c.findPath(t.Reference.Strategy, t.Strategy, quantity, map[string]bool{}); chain != nil {
 		c.fail(at,
-			"strategies are compared in a circle: %s -> %s. Remove one of the thresholds", t.Strategy, strings.Join(chain,
+			"the thresholds compare strategies in a cycle: %s -> %s. Remove one of the thresholds", t.Strategy, strings.Join(chain,
 				" -> "))
 		return
 	}
@@ -310,9 +310,9 @@ func (t *Threshold) checkTrivial() error {
 	}
 	switch {
 	case always:
-		return fmt.Errorf("always true, whatever %s is. Write another limit", metric.Name)
+		return fmt.Errorf("always true for any value of %s. Use a different limit", metric.Name)
 	case never:
-		return fmt.Errorf("never true, whatever %s is. Write another limit", metric.Name)
+		return fmt.Errorf("never true for any value of %s. Use a different limit", metric.Name)
 	}
 	return nil
 }

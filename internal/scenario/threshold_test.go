@@ -32,7 +32,7 @@ func TestParseThreshold(t *testing.T) {
 			Factor: 1}},
 		{"bytes.out < 8Mbit/s", Threshold{Quantity: measurement.Quantity{Metric: "bytes.out"}, Op: "<", Low: 1e6,
 			Factor: 1}},
-		{"p99 < 370 µs", Threshold{Quantity: p99, Op: "<", Low: 370, Factor: 1}}, // as reports write it
+		{"p99 < 370 µs", Threshold{Quantity: p99, Op: "<", Low: 370, Factor: 1}}, // as printed in reports
 		{"moved.count < 1,230,000", Threshold{Quantity: measurement.Quantity{Metric: "moved.count"}, Op: "<",
 			Low:    1_230_000,
 			Factor: 1}},
@@ -58,7 +58,7 @@ func TestParseThreshold(t *testing.T) {
 	for _, test := range tests {
 		names := strategies
 		if test.expr == "p99 < 10ms" {
-			names = strategies[:3] // or else it would be the strategy
+			names = strategies[:3] // otherwise the word would name a strategy
 		}
 		test.want.Strategy, test.want.Expr = "a", test.expr
 		got, err := parseThreshold(test.expr, "a", names)
@@ -68,7 +68,7 @@ func TestParseThreshold(t *testing.T) {
 	}
 }
 
-// What is wrong with thresholds stands in testdata/bad/thresholds.toml; here is what that file has no room for.
+// These cases supplement testdata/bad/thresholds.toml.
 func TestParseBadThreshold(t *testing.T) {
 	for _, expr := range []string{
 		"{", "p99{", "p99{}", "p99{workload}", "p99{workload:}", "p99 from", "p99 from 5s", "p99 from 5s until 6s",
@@ -77,12 +77,12 @@ func TestParseBadThreshold(t *testing.T) {
 		"p99 < self.p99{node:x}", "p99 < 1e9ms", "p99 < -", "p99 = 1ms", "p99 ! 1ms", "p99 < [", "throughput < 5%",
 	} {
 		if _, err := parseThreshold(expr, "a", []string{"a", "b"}); err == nil {
-			t.Errorf("%q is accepted", expr)
+			t.Errorf("%q was accepted, want an error", expr)
 		}
 	}
 }
 
-// A threshold that holds or fails whatever is measured says nothing.
+// A threshold that always passes or always fails is rejected.
 func TestTrivialThresholds(t *testing.T) {
 	for _, expr := range []string{
 		"p99 < -1ms", "p99 < 0", "p99 <= -1ms", "p99 >= 0", "p99 > -1ms", "p99 == -1ms", "p99 in [-2ms, -1ms]",
@@ -91,7 +91,7 @@ func TestTrivialThresholds(t *testing.T) {
 		"p99 < -1ms in every seed",
 	} {
 		if _, err := parseThreshold(expr, "a", []string{"a"}); err == nil {
-			t.Errorf("%q is accepted", expr)
+			t.Errorf("%q was accepted, want an error", expr)
 		}
 	}
 	for _, expr := range []string{
@@ -104,7 +104,6 @@ func TestTrivialThresholds(t *testing.T) {
 	}
 }
 
-// A quantity prints as a threshold writes it.
 func TestQuantityRoundTrip(t *testing.T) {
 	for _, text := range []string{"p99", "p99{workload:w}", "errors.count{kind:ASK, workload:w}", "p99 from 5s to 9s"} {
 		th, err := parseThreshold(text+" == 0", "a", []string{"a"})
@@ -114,7 +113,7 @@ func TestQuantityRoundTrip(t *testing.T) {
 	}
 }
 
-// Thresholds of all strategies skip the one that the others are compared with.
+// A "*" threshold is not applied to the strategy that it compares with.
 func TestWildcardThresholds(t *testing.T) {
 	s := load(t, Options{})
 	var compared []string
@@ -128,14 +127,15 @@ func TestWildcardThresholds(t *testing.T) {
 	}
 }
 
-// A card without a bandwidth has no utilization. It was 0, and any limit on it passed.
+// NIC utilization is undefined without a bandwidth. Reporting 0 would make any limit
+// pass.
 func TestNICMetricRequiresBandwidth(t *testing.T) {
 	var s Settings
 	if missingSetting("nic.utilization.max", &s) == "" {
-		t.Error("it is measured without a bandwidth")
+		t.Error("the NIC threshold was accepted without a bandwidth")
 	}
 	if s.Network.NodeBandwidth = 1e9; missingSetting("nic.utilization.max", &s) != "" {
-		t.Error("it is not measured with a bandwidth")
+		t.Error("the NIC threshold was rejected despite a bandwidth")
 	}
 }
 

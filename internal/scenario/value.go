@@ -132,15 +132,15 @@ const maxFileBytes = 256 << 10
 // parseValue parses a TOML document.
 func parseValue(file, text string) (*value, error) {
 	if len(text) > maxFileBytes {
-		return nil, Errors{{File: file, Msg: "longer than 256 KiB. A scenario is shorter"}}
+		return nil, Errors{{File: file, Msg: "the file exceeds the size limit of 256 KiB"}}
 	}
 	if !utf8.ValidString(text) {
-		return nil, Errors{{File: file, Msg: "not a text file. A scenario is TOML in UTF-8"}}
+		return nil, Errors{{File: file, Msg: "not a text file. A scenario must be UTF-8 encoded TOML"}}
 	}
 	text = strings.TrimPrefix(text, "\ufeff")
 	r := tomlReader{file, indexLines(text)}
 	if r.index.tooDeep {
-		return nil, Errors{{File: file, Msg: "nested too deeply"}}
+		return nil, Errors{{File: file, Msg: "tables or lists are nested too deeply"}}
 	}
 	var raw map[string]any
 	if _, err := toml.Decode(text, &raw); err != nil {
@@ -149,7 +149,7 @@ func parseValue(file, text string) (*value, error) {
 			bad.Line, bad.Msg = at.Position.Line, at.Message
 		}
 		if looksLikeJSONOrYAML(text, bad.Line) {
-			bad.Msg = "this is YAML or JSON. A scenario is TOML, with lines such as: cluster.primaries = 6"
+			bad.Msg = "this looks like YAML or JSON. A scenario must be TOML, with lines such as: cluster.primaries = 6"
 		}
 		return nil, Errors{bad}
 	}

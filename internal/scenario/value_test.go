@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Each value knows its line, in all the ways that TOML has to write it.
+// Values get the right line number in every TOML syntax.
 func TestLines(t *testing.T) {
 	const text = "\ufeff# [none]\r\n" + // line 1
 		"a = 1_000\r\n" +
@@ -55,7 +55,7 @@ func TestLines(t *testing.T) {
 	}
 }
 
-// What is nested too deeply is refused before it takes much time or memory.
+// Excessive nesting is rejected before it uses much time or memory.
 func TestNesting(t *testing.T) {
 	const deep = 9000
 	for _, text := range []string{

@@ -44,7 +44,7 @@ func (l *loader) vary(patches *value) *value {
 			variants = l.combine(variants, s)
 		}
 		for _, variant := range variants.keys {
-			l.failIf(varied.values[variant] != nil, v, "two strategies would be called %s. Rename one", variant)
+			l.failIf(varied.values[variant] != nil, v, "two strategies would be named %s. Rename one", variant)
 			varied.set(variant, variants.values[variant])
 			l.variants[name] = append(l.variants[name], variant)
 		}
@@ -98,7 +98,7 @@ func (l *loader) sweeps(v *value, path []string) (all []sweep) {
 		case isTable(inner):
 			all = append(all, l.sweeps(inner, at)...)
 		case !is || len(list) == 0:
-			l.fail(inner, "not a list of values. Write one such as [3, 6, 12]")
+			l.fail(inner, "expected a non-empty list of values. For example: [3, 6, 12]")
 		default:
 			all = append(all, sweep{at, cmp.Or(inner.oldKey, key), list})
 		}

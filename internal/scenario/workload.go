@@ -59,7 +59,7 @@ func collectionTypes() []string {
 
 // workloads decodes each workload on top of the defaults for its kind.
 func (b *binder) workloads(v *value, all *[]Workload) {
-	b.failIf(!isTable(v), v, "%s is not a table. Write tables such as [workload.NAME]", schema.Describe(v.data))
+	b.failIf(!isTable(v), v, "%s is not a table. Define each one as [workload.NAME]", schema.Describe(v.data))
 	if !checkNamedTables[workloadTable](b, v) {
 		return
 	}
@@ -85,15 +85,15 @@ func (b *binder) workload(name string, v *value) Workload {
 		w.Count = len(list)
 	}
 	b.failIf(slices.Contains(collectionTypes(), kind), v.at("kind"),
-		`a %s is a type of value. Write kind = "keys", type = %q and elements = 1000, for example`, kind, kind)
+		`%s is a value type, not a workload kind. Set kind = "keys", type = %q and elements = 1000, for example`, kind, kind)
 	if fields := v.get("fields"); fields != nil {
 		n, is := fields.data.(int64)
-		b.failIf(is, fields, "%d is not a list of names. For keys with this many fields write elements = %d", n, n)
+		b.failIf(is, fields, "%d is not a list of names. To give each key that many fields, set elements = %d", n, n)
 	}
 	known, allowed := workloadSettings(""), workloadSettings(kind)
 	b.table(v.filter(func(key string) bool {
 		other := slices.Contains(workloadKinds(), kind) && slices.Contains(known, key) && !slices.Contains(allowed, key)
-		b.failIf(other, v.get(key), "not a setting of kind %q. Remove it", kind)
+		b.failIf(other, v.get(key), "does not apply to kind %q. Remove it", kind)
 		return !other && (key != "keys" || w.KeyList == nil)
 	}), &w, kind)
 	if kind == "memtier" {
@@ -137,7 +137,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 		b.checkLoad(t, w)
 		switch w.Kind {
 		case "counter":
-			b.failIf(w.Key == "", t.at("key"), `key is missing. Write one such as key = "page:view:count"`)
+			b.failIf(w.Key == "", t.at("key"), `key is missing. For example: key = "page:view:count"`)
 		case "recorded":
 			b.readRecording(t, w)
 		default:
@@ -154,25 +154,25 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 			other := &s.Workloads[j]
 			b.failIf((w.isList() || other.isList()) && w.sameKeys(other) &&
 				(w.Type != other.Type || w.Elements != other.Elements), t,
-				"%s has the same keys, but another type or number of elements. Give both the same", other.Name)
+				"%s has the same keys, but a different type or number of elements. Make them match", other.Name)
 		}
 	}
 }
 
 // checkName rejects a name that could not be used in a threshold.
 func (b *binder) checkName(t *value, name string) {
-	b.failIf(!isName(name), t, `%q has other characters than letters, digits, "-" and "_". Rename it`, name)
+	b.failIf(!isName(name), t, `%q is not a valid name. Use only letters, digits, "-" and "_"`, name)
 }
 
 // checkValues validates the settings that describe a workload's values.
 func (b *binder) checkValues(t *value, w *Workload) {
 	b.failIf(t.has("value_size") && t.has("value_sizes"), t.at("value_sizes"),
-		"value_size is also given. Remove one of them")
+		"value_size is also set. Remove one of the two")
 	b.failIf(float64(w.Elements)*float64(w.ValueSize) > maxCollectionBytes, t.at("elements"),
-		"%d elements of %d bytes exceed the limit of 4 GiB. value_size is that of each element",
+		"%d elements of %d bytes exceed the limit of 4 GiB. Note that value_size is per element",
 		w.Elements, w.ValueSize)
 	b.failIf(w.PrefillRatio() > 0 && w.isList() && w.Elements == 0, t.at("prefill"),
-		"a list without elements does not exist. Set elements = 1000, for example")
+		"an empty list cannot be prefilled. Set elements = 1000, for example")
 }
 
 // Settings that apply only to an open-loop workload (with rate) or only to a
@@ -189,15 +189,15 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 	case w.Kind == "burst":
 		b.require(t, "every", `"1s"`)
 		b.failIf(w.Over.Mean() > w.Every.Mean() && !w.Every.IsZero(), t.at("over"),
-			"%v is longer than every. Write at most %v", w.Over, w.Every)
+			"%v is longer than the burst interval (every). Use at most %v", w.Over, w.Every)
 		return
 	case w.Kind == "recorded":
 		b.failIf(open && t.has("speed"), t.at("speed"),
-			"rate replaces the times of the recording. Remove speed or rate")
+			"speed has no effect because rate replaces the recording's timestamps. Remove speed or rate")
 	case open && (closed || t.has("workers")):
-		b.fail(t.at("workers"), "rate is also given. Remove one of them")
+		b.fail(t.at("workers"), "rate is also set. Remove one of the two")
 	case !open && !closed && !t.has("workers"):
-		b.fail(t, `no load. Set rate = "1k/s" or workers = 10`)
+		b.fail(t, `the workload has no load. Set rate = "1k/s" or workers = 10`)
 	}
 	for _, key := range openLoopKeys {
 		b.failIf(!open && t.has(key), t.at(key), "has no effect without rate. Remove it")
@@ -211,7 +211,7 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 		b.require(at, "at", `"5s"`)
 		b.require(at, "rate", `"10k/s"`)
 		b.failIf(i > 0 && at.has("at") && step.At <= w.Steps[i-1].At, at.at("at"),
-			"not after the step before. Sort them by time")
+			"must be later than the previous step. Sort the steps by time")
 	}
 	if w.Ramp != nil {
 		b.require(t.at("ramp"), "to", `"10k/s"`)
@@ -227,34 +227,34 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 // fields.
 func (b *binder) checkKeys(t *value, w *Workload) {
 	if w.KeyPattern == "" {
-		b.failIf(len(w.KeyList) == 0, t.at("keys"), `keys are missing. Write keys = "product:%%d" or a list of names`)
+		b.failIf(len(w.KeyList) == 0, t.at("keys"), `keys is missing. Set keys = "product:%%d" or a list of names`)
 		for _, key := range []string{"count", "fields", "tags"} {
 			b.failIf(w.KeyList != nil && t.has(key), t.at(key),
-				`needs a pattern such as keys = "product:%%d". Remove it`)
+				`applies only to a key pattern such as keys = "product:%%d", not to a list. Remove it`)
 		}
 		return
 	}
 	keys, tags, verbs := t.at("keys"), t.at("tags"), patternVerbs(w.KeyPattern)
 	for _, verb := range []byte(verbs) {
 		b.failIf(strings.IndexByte("dtf", verb) < 0, keys,
-			"%%%c is unknown. Available: %%d (number), %%t (tag), %%f (field), %%%%", verb)
+			"unknown placeholder %%%c. Available: %%d (number), %%t (tag), %%f (field), %%%%", verb)
 	}
 	numbered, tagged, fielded := strings.Contains(verbs, "d"), strings.Contains(verbs, "t"), strings.Contains(verbs, "f")
 	distinct := numbered || tagged && w.Tags.PerPrimary == 0 && w.Tags.Count >= w.Count
 	b.failIf(w.Count > 1 && !distinct, keys,
-		"%d keys have the same name. Add %%d for their number", w.Count)
-	b.failIf(tagged && !t.has("tags"), keys, "%%t needs tags. Set tags = 16, for example")
-	b.failIf(!tagged && t.has("tags"), tags, "keys have no %%t. Add it or remove tags")
+		"the pattern does not give %d distinct key names. Add %%d for the key number", w.Count)
+	b.failIf(tagged && !t.has("tags"), keys, "%%t requires tags. Set tags = 16, for example")
+	b.failIf(!tagged && t.has("tags"), tags, "the key pattern has no %%t. Add it or remove tags")
 	b.failIf(fielded && !t.has("fields"), keys,
-		`%%f needs fields. Set fields = ["a", "b"], for example`)
+		`%%f requires fields. Set fields = ["a", "b"], for example`)
 	b.failIf(!fielded && t.has("fields"), t.at("fields"),
-		"keys have no %%f. Add it or remove fields")
+		"the key pattern has no %%f. Add it or remove fields")
 	if t.has("tags.template") || t.has("tags.per_primary") {
-		b.failIf(t.has("tags.count"), tags.at("count"), "template and per_primary are also given. Remove them or count")
+		b.failIf(t.has("tags.count"), tags.at("count"), "template and per_primary are also set. Remove them or remove count")
 		b.require(tags, "template", `"t%d"`)
 		b.require(tags, "per_primary", "4")
 		b.failIf(tags.has("template") && patternVerbs(w.Tags.Template) != "d", tags.at("template"),
-			"%q needs %%d once, and no other verb", w.Tags.Template)
+			"%q must contain exactly one %%d and no other placeholder", w.Tags.Template)
 	}
 }
 
@@ -292,17 +292,17 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 			sum += share.Share
 		}
 		b.failIf(len(b.errs) == before && math.Abs(sum-1) > 1e-9, t.at("mix"),
-			"the shares add up to %.6g, not to 1", sum)
+			"the shares add up to %.6g instead of 1", sum)
 	case "batch":
-		b.failIf(w.Size == 0 && !t.has("size"), t, "size is missing. Write one such as size = 50")
+		b.failIf(w.Size == 0 && !t.has("size"), t, "size is missing. For example: size = 50")
 		available := w.Count * max(1, len(w.Fields))
 		b.failIf(w.Size > available && w.KeyList == nil, t.at("size"),
-			"%d keys in an operation, but the workload has %d. Set count = 100_000, for example", w.Size, available)
+			"each operation uses %d keys, but the workload has only %d. Set count = 100_000, for example", w.Size, available)
 		b.failIf(w.Size > available && w.KeyList != nil, t.at("size"),
-			"%d keys in an operation, but the workload has %d. Lower size, or add keys", w.Size, available)
+			"each operation uses %d keys, but the workload has only %d. Lower size, or add keys", w.Size, available)
 		b.checkCommand(t.at("command"), w.Command, wire.Command.HasKeys)
 		b.failIf(w.ThenExpire && w.Command != "mset", t.at("then_expire"),
-			`%s sets no keys. Set command = "mset"`, w.Command)
+			`then_expire does not apply to %s. Set command = "mset"`, w.Command)
 	case "burst":
 		b.require(t, "size", "1000")
 		b.checkCommand(t.at("command"), w.Command, wire.Command.RoutedBySlot)
@@ -317,14 +317,14 @@ func (b *binder) checkOperation(t *value, w *Workload) {
 		same := !c.Writes() || c.Deletes() || c.Overwrites() || c == wire.EXPIRE
 		b.failIf(w.Copies > 1 && !same, t.at("copies"), "%s would change each copy differently. Set copies = 1", c)
 	}
-	b.failIf(w.CopyKeys > 0 && w.Copies <= 1, t.at("copied_keys"), "needs copies. Set copies = 4, for example")
+	b.failIf(w.CopyKeys > 0 && w.Copies <= 1, t.at("copied_keys"), "requires more than one copy. Set copies = 4, for example")
 	scattered := slices.Contains([]string{"latest", "scrambled-zipf", "gaussian"}, w.Popularity.Kind)
 	b.failIf(w.CopyKeys > 0 && w.Copies > 1 && scattered, t.at("copied_keys"),
-		"the first keys are not the hottest under %s. Remove copied_keys, or use zipf", w.Popularity.Kind)
+		"the first keys are not the hottest with %s popularity. Remove copied_keys, or use zipf", w.Popularity.Kind)
 	b.failIf(w.TTL != (sim.Distribution{}) && !expires, t.at("ttl"),
-		`no command sets a TTL. Write "setex" for "set", or then_expire = true with "mset"`)
+		`no command sets a TTL. Use "setex" instead of "set", or then_expire = true with "mset"`)
 	b.failIf(w.Kind == "batch" && w.Size*w.Copies > maxKeysPerOp, t.at("copies"),
-		"%d keys in an operation exceed the limit of %d. Lower size or copies", w.Size*w.Copies, maxKeysPerOp)
+		"%d keys per operation exceed the limit of %d. Lower size or copies", w.Size*w.Copies, maxKeysPerOp)
 }
 
 // commands returns the names of the commands that the workload sends.
@@ -357,22 +357,22 @@ func (b *binder) checkCommand(v *value, name string, valid func(wire.Command) bo
 func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 	c, buffered := &s.Cluster, w.FlushInterval > 0 || w.QueueRate > 0
 	b.failIf(w.FlushCount > 0 && !t.has("flush_interval"), t.at("flush_count"),
-		`needs flush_interval. Set flush_interval = "1s", for example`)
-	b.failIf(w.FlushInterval > 0 && w.QueueRate > 0, t.at("queue_rate"), "flush_interval is also given. Remove one of them")
+		`requires a flush interval. Set flush_interval = "1s", for example`)
+	b.failIf(w.FlushInterval > 0 && w.QueueRate > 0, t.at("queue_rate"), "flush_interval is also set. Remove one of the two")
 	b.failIf(buffered && w.WaitReplicas > 0, t.at("wait_replicas"),
-		"a buffered write is acknowledged before it is sent. Remove it")
+		"cannot be used with buffered writes, which are acknowledged before they are sent. Remove it")
 	addsReplica := func(e fault.Event) bool { return e.Do == fault.DoAddNode || e.Do == fault.DoReplicate }
 	b.failIf(w.WaitReplicas > c.Replicas.Max() && s.Client.WaitTimeout == 0 &&
 		(c.Kind == KindStandalone || c.Kind == KindClientSharded || !slices.ContainsFunc(s.Events, addsReplica)),
 		t.at("wait_replicas"),
-		"%d is more than the replicas of a primary, so WAIT never succeeds. Lower it or raise cluster.replicas",
+		"no primary has %d replicas, so WAIT never succeeds. Lower it or raise cluster.replicas",
 		w.WaitReplicas)
 	b.failIf(w.HasMissingKeys() && !c.Gossip, t.at(w.missingKeysSetting()), needsGossip)
 	b.failIf(w.Zone != nil && !slices.ContainsFunc(processZones(&s.Client),
 		func(zone int) bool { return zone == *w.Zone }),
-		t.at("zone"), "no client process is in this zone. Add it to client.zones")
+		t.at("zone"), "no client process runs in this zone. Add the zone to client.zones")
 	b.failIf(c.Kind == KindClientSharded && w.Split == client.SplitNone, t.at("split"),
-		"no command takes keys of several servers. Write %q", client.SplitSlot)
+		"with client-side sharding, a command cannot span servers. Use %q", client.SplitSlot)
 }
 
 // processZones returns the zones that contain client processes.

@@ -221,7 +221,7 @@ func readText[T any](s *Setting, target *T, data any, parse func(string) (T, err
 		*target = *new(T)
 		return nil
 	case !IsNumber(data):
-		return fmt.Errorf(`%s is not text. Write one such as "10%s"`, Describe(data), units[0])
+		return fmt.Errorf(`%s is not a string. For example: "10%s"`, Describe(data), units[0])
 	case strings.HasPrefix(fmt.Sprint(data), "-"):
 		return fmt.Errorf("%v is out of range (%s)", data, cmp.Or(s.Tag("range"), "from 0"))
 	}
@@ -254,7 +254,7 @@ func readScalar(field reflect.Value, data any) error {
 	given, want := reflect.ValueOf(data), ""
 	switch field.Kind() {
 	case reflect.String:
-		want = "text in quotes"
+		want = "a quoted string"
 		if text, is := data.(string); is {
 			field.SetString(text)
 			return nil

@@ -14,6 +14,6 @@ func TestDistance(t *testing.T) {
 		}
 	}
 	if got := Nearest("colour", []string{"rate", "workers"}); got != "" {
-		t.Errorf("got %q for a word that is near none", got)
+		t.Errorf("got suggestion %q, want none", got)
 	}
 }

@@ -64,23 +64,23 @@ func parseAmount(text string, units map[string]float64, limit float64, what stri
 func ParseDuration(text string) (time.Duration, error) {
 	d, err := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
 	if days, unit, ok := SplitNumber(text); ok && unit == "d" {
-		return 0, fmt.Errorf(`%q: the longest unit is the hour. Write "%gh"`, text, 24*days)
+		return 0, fmt.Errorf(`%q: the largest supported unit is hours. Write "%gh"`, text, 24*days)
 	}
 	if name, _, called := strings.Cut(text, "("); called && shapes[name] != sim.ShapeConstant {
-		return 0, fmt.Errorf(`%s(…) is not allowed: runs are compared over the same time. Write a duration such as "10s"`, name)
+		return 0, fmt.Errorf(`%s(…) is not allowed here, because all runs must cover the same period. Use a fixed duration such as "10s"`, name)
 	}
 	if err != nil || d < 0 {
-		return 0, fmt.Errorf(`%q is not a duration. Write one such as "10s" or "1.5ms"`, text)
+		return 0, fmt.Errorf(`%q is not a duration. For example: "10s" or "1.5ms"`, text)
 	}
 	return d, nil
 }
 
 // ParseSize parses a size such as "64KiB" and returns it in bytes.
 func ParseSize(text string) (int64, error) {
-	x, err := parseAmount(text, SizeUnits, maxBytes, `size. Write one such as "200B" or "64KiB"`)
+	x, err := parseAmount(text, SizeUnits, maxBytes, `size. For example: "200B" or "64KiB"`)
 	number, unit, ok := SplitNumber(text)
 	if own := redisUnits[strings.ToLower(unit)]; err != nil && ok && number >= 0 && own != "" {
-		err = fmt.Errorf(`%q has a unit of redis.conf. Write "%v%s"`, text, number, own)
+		err = fmt.Errorf(`%q uses a redis.conf unit. Write "%v%s"`, text, number, own)
 	}
 	return int64(math.Round(x)), err
 }
@@ -88,18 +88,18 @@ func ParseSize(text string) (int64, error) {
 // ParseBandwidth parses a bandwidth such as "10Gbit/s" and returns it in bytes per
 // second.
 func ParseBandwidth(text string) (int64, error) {
-	x, err := parseAmount(text, BandwidthUnits, maxBytes, `bandwidth. Write one such as "10Gbit/s" or "125MB/s"`)
+	x, err := parseAmount(text, BandwidthUnits, maxBytes, `bandwidth. For example: "10Gbit/s" or "125MB/s"`)
 	return int64(math.Round(x)), err
 }
 
 // ParseRate parses a rate such as "120k/s" and returns it in operations per second.
 func ParseRate(text string) (float64, error) {
-	return parseAmount(text, rateUnits, maxRate, `rate. Write one such as "10/s", "120k/s" or "90/min"`)
+	return parseAmount(text, rateUnits, maxRate, `rate. For example: "10/s", "120k/s" or "90/min"`)
 }
 
 // ParseShare parses a percentage such as "88%" and returns it as a fraction.
 func ParseShare(text string) (float64, error) {
-	return parseAmount(text, map[string]float64{"%": 0.01}, math.Inf(1), `share. Write one such as "5%" or 0.05`)
+	return parseAmount(text, map[string]float64{"%": 0.01}, math.Inf(1), `percentage or fraction. For example: "5%" or 0.05`)
 }
 
 var shapes = map[string]sim.Shape{
@@ -125,7 +125,7 @@ func ParseDistribution(text string) (sim.Distribution, error) {
 	for i, field := range []*time.Duration{&d.A, &d.B}[:numArgs] {
 		var err error
 		if strings.Contains(args[i], "(") {
-			return d, fmt.Errorf("%q has a distribution in a distribution. Write durations in the parentheses", text)
+			return d, fmt.Errorf("%q nests one distribution in another. The arguments must be plain durations", text)
 		}
 		if *field, err = ParseDuration(args[i]); err != nil {
 			return d, err
@@ -133,7 +133,7 @@ func ParseDistribution(text string) (sim.Distribution, error) {
 	}
 	switch {
 	case d.Shape == sim.ShapeLognormal && d.A == 0:
-		return d, fmt.Errorf("%q: the median is 0. Write a longer one", text)
+		return d, fmt.Errorf("%q: the median must be greater than 0", text)
 	case (d.Shape == sim.ShapeUniform || d.Shape == sim.ShapeLognormal) && d.B < d.A:
 		return d, fmt.Errorf("%q: the second duration is less than the first. Swap them", text)
 	}

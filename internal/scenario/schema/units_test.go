@@ -7,7 +7,8 @@ import (
 	"hotslot/sim"
 )
 
-// check parses a text; ok tells whether it may be written.
+// check verifies that parse accepts text and returns want or, if ok is false, that it
+// rejects text.
 func check[T comparable](t *testing.T, parse func(string) (T, error), text string, want T, ok bool) {
 	t.Helper()
 	got, err := parse(text)
@@ -19,7 +20,7 @@ func check[T comparable](t *testing.T, parse func(string) (T, error), text strin
 func TestUnits(t *testing.T) {
 	check(t, ParseDuration, "1.5ms", 1500*time.Microsecond, true)
 	check(t, ParseDuration, "0s", 0, true)
-	check(t, ParseDuration, "370 µs", 370*time.Microsecond, true) // as reports have it
+	check(t, ParseDuration, "370 µs", 370*time.Microsecond, true) // as printed in reports
 	for _, bad := range []string{"", "10", "-1s", "1e9h", "ten"} {
 		check(t, ParseDuration, bad, 0, false)
 	}
@@ -65,7 +66,6 @@ func TestDistributions(t *testing.T) {
 	}
 }
 
-// What a distribution prints is what a scenario file may say.
 func TestDistributionRoundTrip(t *testing.T) {
 	for _, d := range []sim.Distribution{sim.Constant(time.Second), sim.Exponential(1500),
 		{Shape: sim.ShapeUniform, A: 1, B: 2},
