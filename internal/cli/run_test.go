@@ -174,7 +174,7 @@ func TestDump(t *testing.T) {
 	}
 	for word, want := range map[string]string{
 		"t=1s,node=all": "what= is missing", "t=1,node=all,what=cluster info": "t=1 is not a duration",
-		"t=1s,node=prim 0,what=cluster info": `unknown place "prim 0"`, "t=1s,node=all,what=cluster infos": `Did you mean "cluster info"?`,
+		"t=1s,node=prim 0,what=cluster info": `unknown target "prim 0"`, "t=1s,node=all,what=cluster infos": `Did you mean "cluster info"?`,
 		"t=1s,t=2s,node=all,what=cluster info": `repeated field "t=2s"`, "now": `repeated field "now"`,
 		"t=7s,node=all,what=cluster info":       "t=7s is after the run ends at 6s, including the warm-up",
 		"t=1s,node=primary 3,what=cluster info": "primary 3 does not exist: the cluster has 3, numbered from 0",

@@ -44,8 +44,8 @@ func (b *binder) fail(v *value, format string, args ...any) {
 // hasErrors reports whether an error has been recorded at or below t.
 func (b *binder) hasErrors(t *value) bool {
 	return slices.ContainsFunc(b.errs, func(e Error) bool {
-		within, is := strings.CutPrefix(e.Path, t.path)
-		return is && (within == "" || within[0] == '.' || within[0] == '[')
+		within, ok := strings.CutPrefix(e.Path, t.path)
+		return ok && (within == "" || within[0] == '.' || within[0] == '[')
 	})
 }
 
@@ -169,8 +169,8 @@ func (b *binder) setByKind(v *value, field reflect.Value, s *schema.Setting) {
 	case schema.IsTable(t):
 		b.table(v, field.Addr().Interface(), s.Key)
 	case t.Kind() == reflect.Slice:
-		list, is := v.data.([]*value)
-		if !is {
+		list, ok := v.data.([]*value)
+		if !ok {
 			list = []*value{v}
 		}
 		field.Set(reflect.MakeSlice(t, len(list), len(list)))
@@ -200,8 +200,8 @@ func (b *binder) setByKind(v *value, field reflect.Value, s *schema.Setting) {
 
 // parseText decodes the string v into target using parse.
 func parseText[T any](b *binder, v *value, target *T, parse func(string) (T, error)) {
-	text, is := v.data.(string)
-	if !is {
+	text, ok := v.data.(string)
+	if !ok {
 		_, err := parse(fmt.Sprint(v.data))
 		b.failIf(err != nil && schema.IsNumber(v.data), v, "%v", err) // the parser's error includes an example
 		b.fail(v, "%s is not a quoted string", schema.Describe(v.data))

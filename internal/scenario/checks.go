@@ -246,10 +246,10 @@ func (b *binder) checkCache(t *value, c *client.Config) {
 
 // isSlotMap reports whether text is a valid value for initial_slot_map.
 func isSlotMap(text string) bool {
-	primaries, is := strings.CutPrefix(text, client.SlotMapPrimaries)
+	primaries, ok := strings.CutPrefix(text, client.SlotMapPrimaries)
 	n, err := strconv.Atoi(primaries)
 	return text == client.SlotMapCurrent || text == client.SlotMapShifted ||
-		is && err == nil && n >= 1 && n <= maxPrimaries
+		ok && err == nil && n >= 1 && n <= maxPrimaries
 }
 
 // checkOrigin validates the settings of the origin database.
@@ -265,7 +265,6 @@ func (b *binder) checkOrigin(t *value, s *Settings) {
 	b.failIf(o.Jitter > 0 && !t.has("ttl"), t.at("jitter"), `requires a TTL. Set ttl = "60s", for example`)
 	b.failIf(o.FilledOver > 0 && !t.has("ttl"), t.at("fill_time"), `requires a TTL. Set ttl = "60s", for example`)
 	b.failIf(o.Lock > 0 && o.Poll < time.Millisecond, t.at("poll_interval"), `%v is out of range (at least 1ms)`, o.Poll)
-	// A node distinguishes only 32 command sources, and each workload is one of them.
 	b.failIf(len(s.Workloads) > 30, t.at("concurrency"),
 		"%d workloads exceed the limit of 30 for a scenario with an origin database", len(s.Workloads))
 }

@@ -71,7 +71,7 @@ func TestKindErrors(t *testing.T) {
 		kind + "[thresholds]\n\"*\" = [\"slots.used == 1\"]":                                                              `strategy baseline has no hash slots`,
 		"[cluster]\nkind = \"sentinel\"\nquorum = 4":                                                                      `cluster.quorum: 4 is out of range`,
 		kind + "[event.e]\nat = \"1s\"\ndo = \"kill\"\nnode = \"sentinel 0\"":                                             `sentinel 0 does not exist`,
-		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nnode = \"primary 0\"":                    `Write node = "sentinel 0"`,
+		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nnode = \"primary 0\"":                    `SENTINEL FAILOVER must be sent to a Sentinel`,
 		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\ndo = \"failover\"\nmode = \"force\"\nnode = \"sentinel 0\"": `does not take a mode`,
 		"cluster.kind = \"sentinel\"\n[event.e]\nat = \"1s\"\nlength = \"1s\"\ndo = \"slow\"\nnode = \"sentinels\"":       `this action cannot target a Sentinel`,
 		"[cluster]\nkind = \"sentinel\"\n[client]\nconnections = 1\npool.lock_during_refresh = true":                      `client.pool.lock_during_refresh: does not apply with Sentinel`,

@@ -17,7 +17,7 @@ func (l *loader) limits(extra []string) {
 	s := l.scenario
 	var exprs []*value
 	if own := l.root.find("capacity.slo"); own != nil {
-		if list, is := own.data.([]*value); is {
+		if list, ok := own.data.([]*value); ok {
 			exprs = append(exprs, list...)
 		} else {
 			exprs = append(exprs, own)
@@ -33,7 +33,7 @@ func (l *loader) limits(extra []string) {
 	c := l.checker()
 	for _, one := range exprs {
 		for i := range c.names {
-			if expr, is := one.data.(string); is { // header has already reported other types
+			if expr, ok := one.data.(string); ok { // header has already reported other types
 				before := len(c.parsed)
 				c.add(one, expr, i, true)
 				if len(c.parsed) == before {

@@ -97,7 +97,7 @@ func (s *scanner) header(start int) string {
 // resolveArray returns the path of the latest element if path is an array of tables,
 // and path itself otherwise.
 func (s *scanner) resolveArray(path string) string {
-	if n, is := s.lastIndex[path]; is {
+	if n, ok := s.lastIndex[path]; ok {
 		return elementPath(path, n)
 	}
 	return path

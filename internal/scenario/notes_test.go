@@ -145,7 +145,7 @@ func TestCacheWithoutGet(t *testing.T) {
 func TestRedisSettingsInDataGrid(t *testing.T) {
 	const file = "node.appendonly = true\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nrate = \"1/s\"\n" +
 		"[strategy.redis]\n[strategy.grid]\ncluster.kind = \"hazelcast\""
-	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "would (applies to grid)") {
-		t.Errorf("%q", notes)
+	if notes := parse(t, file).Notes(); len(notes) != 1 || !strings.HasSuffix(notes[0], "these settings (applies to grid)") {
+		t.Errorf("got notes %q, want one for strategy grid", notes)
 	}
 }

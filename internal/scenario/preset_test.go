@@ -91,7 +91,7 @@ data_size_pattern = "S"
 		t.Errorf("d is %+v", c[1].Spec)
 	}
 	for text, want := range map[string]string{
-		`ratio = "1-3"`:         "is not a ratio",
+		`ratio = "1-3"`:         "is not a SET:GET ratio",
 		`key_pattern = "R"`:     "is not a SET:GET key pattern",
 		`key_pattern = "R:X"`:   "is not a SET:GET key pattern",
 		`data_size_range = "9"`: "is not a range of bytes",

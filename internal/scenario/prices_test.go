@@ -20,7 +20,7 @@ func TestPrices(t *testing.T) {
 		`machine = "$0.2"`:                                   "is not a price",
 		`machine = "$0.2/GB"`:                                "per hour",
 		`cross_zone_transfer = "$1/h"`:                       "per gigabyte",
-		"machine = \"$0.2/h\"\nzone_transfer = \"1 EUR/GB\"": "two currencies",
+		"machine = \"$0.2/h\"\nzone_transfer = \"1 EUR/GB\"": "different currencies",
 	} {
 		_, err := Parse("f.toml", []byte("[prices]\n"+bad), Options{})
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "f.toml:") {

@@ -50,7 +50,7 @@ func (b *binder) resolveDuration(v *value) any {
 	}
 	d, err := schema.ParseDistribution(text)
 	b.failOnError(v, err)
-	if drawn, is := b.drawn[v]; is {
+	if drawn, ok := b.drawn[v]; ok {
 		return drawn.String()
 	}
 	if err == nil && !d.IsZero() {

@@ -87,7 +87,7 @@ func TestRecorded(t *testing.T) {
 		{two + "3,fly,b\n", "", `sale.csv:4: unknown commands: "fly" (1x); write commands = { "fly" = "skip" }`},
 		{two + "3,fly,b\n", `commands = { fly = "hget" }`, ""},
 		{two + "3,fly,b\n", `commands = { fly = "run" }`,
-			`a.toml:4: workload.sale.commands.fly: unknown command "run". Write "skip"`},
+			`a.toml:4: workload.sale.commands.fly: unknown command "run". Use "skip"`},
 	} {
 		_, err := parseWithRecording(t, tt.recorded, replayScenario+tt.more, Options{})
 		if (err == nil) != (tt.want == "") || err != nil && !strings.HasPrefix(err.Error(), tt.want) {

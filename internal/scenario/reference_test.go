@@ -133,10 +133,10 @@ func TestJSONSchema(t *testing.T) {
 		at := any(definitions)
 		for i, key := range strings.Split(s.Path, ".") {
 			table, _ := at.(map[string]any)
-			if either, is := table["anyOf"].([]any); is { // a table or its shorthand
+			if either, ok := table["anyOf"].([]any); ok { // a table or its shorthand
 				table, _ = either[len(either)-1].(map[string]any)
 			}
-			if inner, is := table["properties"].(map[string]any); is {
+			if inner, ok := table["properties"].(map[string]any); ok {
 				table = inner
 			}
 			if at = table[key]; key == "NAME" {

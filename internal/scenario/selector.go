@@ -29,7 +29,7 @@ var digits = regexp.MustCompile(`\b(0|[1-9]\d{0,8})\b`)
 // ParseSelector parses the target of an event or placement, such as "primary 0".
 func ParseSelector(text string) (fault.Selector, error) {
 	for _, role := range []string{"primary", "replica"} {
-		if key, is := strings.CutPrefix(text, role+" of key "); is {
+		if key, ok := strings.CutPrefix(text, role+" of key "); ok {
 			return fault.Selector{Kind: selectorForms[role+" of slot N"], I: int(slots.Of(key)), Key: key}, nil
 		}
 	}

@@ -10,13 +10,13 @@ import (
 // contributor.
 func TestMemoryLimit(t *testing.T) {
 	for _, test := range []struct{ set, want string }{
-		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: 12 GB of memory"},
+		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: the simulation would need 12 GB of memory"},
 		{"cluster.primaries=1000 cluster.replicas=1", ""},
 		{"client.processes=10000 client.connections=10000 client.pool.connect_timeout=1s client.pool.keep_open=true",
-			"client.connections: 91 GB of memory"},
+			"client.connections: the simulation would need 91 GB of memory"},
 		{"client.processes=10000 client.connections=10000", ""},
 		{"workload.w.count=50000000", ""},
-		{"workload.w.count=50000000 workload.w.copies=8", "workload: 17 GB of memory"},
+		{"workload.w.count=50000000 workload.w.copies=8", "workload: the simulation would need 17 GB of memory"},
 	} {
 		const text = "[workload.w]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 10\nrate = \"1k/s\"\n"
 		_, err := Parse("f", []byte(text), Options{Set: strings.Fields(test.set)})

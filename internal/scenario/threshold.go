@@ -191,10 +191,10 @@ func parseMetricSelector(text string, metric measurement.Metric) (map[string]str
 	}
 	selector := map[string]string{}
 	for pair := range strings.SplitSeq(inside, ",") {
-		key, value, is := strings.Cut(pair, ":")
+		key, value, ok := strings.Cut(pair, ":")
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
 		switch {
-		case !is || value == "":
+		case !ok || value == "":
 			return nil, fmt.Errorf(`%q is not a selector. For example: "{%s:NAME}"`, text, metric.Selectors[0])
 		case !slices.Contains(metric.Selectors, key):
 			return nil, fmt.Errorf("%s has no selector %q%s", metric.Name, key, schema.Suggest(key, metric.Selectors))
@@ -297,7 +297,7 @@ func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (er
 		ref.Strategy = t.Strategy
 	}
 	if !slices.Contains(p.strategies, ref.Strategy) {
-		if _, is := measurement.FindMetric(word); is {
+		if _, ok := measurement.FindMetric(word); ok {
 			return fmt.Errorf("%s needs a strategy prefix. Write \"self.%s\" to refer to the same strategy", word, word)
 		}
 		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{selfName},

@@ -63,7 +63,7 @@ func (c *thresholdChecker) addList(key string, v *value) {
 	}
 	for i, expr := range exprs {
 		at := v
-		if list, is := v.data.([]*value); is {
+		if list, ok := v.data.([]*value); ok {
 			at = list[i]
 		}
 		for s := range c.names {

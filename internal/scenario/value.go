@@ -37,7 +37,7 @@ func newTable() *table { return &table{values: map[string]*value{}} }
 
 // set stores v under key. A new key is added at the end.
 func (t *table) set(key string, v *value) {
-	if _, is := t.values[key]; !is {
+	if _, ok := t.values[key]; !ok {
 		t.keys = append(t.keys, key)
 	}
 	t.values[key] = v
@@ -54,14 +54,14 @@ func (t *table) text(key string) string {
 
 // isTable reports whether v is a table.
 func isTable(v *value) bool {
-	_, is := v.data.(*table)
-	return is
+	_, ok := v.data.(*table)
+	return ok
 }
 
 // table returns v as a table, or an empty table if v is nil or has another type.
 func (v *value) table() *table {
 	if v != nil {
-		if t, is := v.data.(*table); is {
+		if t, ok := v.data.(*table); ok {
 			return t
 		}
 	}

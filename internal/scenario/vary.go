@@ -93,11 +93,11 @@ func (l *loader) sweeps(v *value, path []string) (all []sweep) {
 	for _, key := range v.table().keys {
 		at := append(slices.Clone(path), key)
 		inner := v.get(key)
-		list, is := inner.data.([]*value)
+		list, ok := inner.data.([]*value)
 		switch {
 		case isTable(inner):
 			all = append(all, l.sweeps(inner, at)...)
-		case !is || len(list) == 0:
+		case !ok || len(list) == 0:
 			l.fail(inner, "expected a non-empty list of values. For example: [3, 6, 12]")
 		default:
 			all = append(all, sweep{at, cmp.Or(inner.oldKey, key), list})
@@ -151,7 +151,7 @@ var nonNameChars = regexp.MustCompile(`[^A-Za-z0-9_]+`)
 
 // variantSuffix formats v for use in a variant name.
 func variantSuffix(v *value) string {
-	if list, is := v.data.([]*value); is {
+	if list, ok := v.data.([]*value); ok {
 		var parts []string
 		for _, one := range list {
 			parts = append(parts, variantSuffix(one))

@@ -42,10 +42,10 @@ func TestVary(t *testing.T) {
 		t.Errorf("a strategy with a value of its own: %+v, %v", s, err)
 	}
 	for want, bad := range map[string]string{
-		"not a list of values":  "cluster.primaries = 3",
-		"is not a whole number": "cluster.primaries = [3, 6.5]",
-		"Did you mean":          "cluster.primarys = [3, 6]",
-		"exceed the limit":      "cluster.primaries = [1, 2, 3, 4, 5, 6, 7, 8, 9]\nnode.io_threads = [1, 2, 3, 4, 5, 6, 7, 8]",
+		"expected a non-empty list of values": "cluster.primaries = 3",
+		"is not a whole number":               "cluster.primaries = [3, 6.5]",
+		"Did you mean":                        "cluster.primarys = [3, 6]",
+		"exceed the limit":                    "cluster.primaries = [1, 2, 3, 4, 5, 6, 7, 8, 9]\nnode.io_threads = [1, 2, 3, 4, 5, 6, 7, 8]",
 	} {
 		_, err := Parse("f.toml", []byte(strings.Replace(varied, "cluster.primaries = [3, 6]", bad, 1)), Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -80,15 +80,15 @@ func (b *binder) workload(name string, v *value) Workload {
 	if preset.Name != "" {
 		w.applyPreset(&preset.Spec)
 	}
-	if list, is := v.at("keys").data.([]*value); is && t.values["keys"] != nil {
+	if list, ok := v.at("keys").data.([]*value); ok && t.values["keys"] != nil {
 		b.bind(t.values["keys"], &w.KeyList)
 		w.Count = len(list)
 	}
 	b.failIf(slices.Contains(collectionTypes(), kind), v.at("kind"),
 		`%s is a value type, not a workload kind. Set kind = "keys", type = %q and elements = 1000, for example`, kind, kind)
 	if fields := v.get("fields"); fields != nil {
-		n, is := fields.data.(int64)
-		b.failIf(is, fields, "%d is not a list of names. To give each key that many fields, set elements = %d", n, n)
+		n, ok := fields.data.(int64)
+		b.failIf(ok, fields, "%d is not a list of names. To give each key that many fields, set elements = %d", n, n)
 	}
 	known, allowed := workloadSettings(""), workloadSettings(kind)
 	b.table(v.filter(func(key string) bool {

@@ -34,7 +34,7 @@ func ParseSave(text string) (points []SavePoint, err error) {
 				pair[j], err = strconv.Atoi(fields[i+j])
 			}
 			if err != nil || pair[j] < 1 || pair[j] > math.MaxInt32 {
-				return nil, fmt.Errorf(`%q is no list of seconds and changes. Write one such as "60 10000"`, text)
+				return nil, fmt.Errorf(`%q is not a list of seconds and changes. For example: "60 10000"`, text)
 			}
 		}
 		points = append(points, SavePoint{time.Duration(pair[0]) * time.Second, int64(pair[1])})

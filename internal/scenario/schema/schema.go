@@ -44,7 +44,7 @@ type Setting struct {
 // Tag returns the value of the named tag, preferring the table-specific variant. It
 // returns "" if the tag is absent.
 func (s *Setting) Tag(tag string) string {
-	if own, is := s.tags[tag+"-"+s.table]; is {
+	if own, ok := s.tags[tag+"-"+s.table]; ok {
 		return own
 	}
 	return s.tags[tag]
@@ -68,7 +68,7 @@ func Settings(table reflect.Type, name string) []Setting {
 		reflect.Type
 		name string
 	}
-	if all, is := settingsCache.Load(key{table, name}); is {
+	if all, ok := settingsCache.Load(key{table, name}); ok {
 		return all.([]Setting)
 	}
 	var all []Setting
@@ -138,8 +138,8 @@ func literal(text string) any {
 	if x, err := strconv.ParseFloat(text, 64); err == nil {
 		return x
 	}
-	if is, err := strconv.ParseBool(text); err == nil && len(text) > 1 {
-		return is
+	if b, err := strconv.ParseBool(text); err == nil && len(text) > 1 {
+		return b
 	}
 	return text
 }
@@ -192,7 +192,7 @@ func (s *Setting) read(field reflect.Value, data any) error {
 	case "/s":
 		return readText(s, field.Addr().Interface().(*float64), data, ParseRate, "/s")
 	case "share":
-		if _, is := data.(string); is {
+		if _, ok := data.(string); ok {
 			return readText(s, field.Addr().Interface().(*float64), data, ParseShare, "%")
 		}
 	}
@@ -205,8 +205,8 @@ func (s *Setting) read(field reflect.Value, data any) error {
 // readText parses a value that is written as a string with a unit. The units are
 // suggested in the error if the value is a bare number other than 0.
 func readText[T any](s *Setting, target *T, data any, parse func(string) (T, error), units ...string) error {
-	text, is := data.(string)
-	if is {
+	text, ok := data.(string)
+	if ok {
 		parsed, err := parse(text)
 		if err == nil {
 			*target = parsed
@@ -340,7 +340,7 @@ func (s *Setting) bound(text string) float64 {
 // numericValue returns the number to check against a range. For a distribution, that
 // is its mean.
 func numericValue(v reflect.Value) float64 {
-	if d, is := v.Interface().(sim.Distribution); is {
+	if d, ok := v.Interface().(sim.Distribution); ok {
 		return float64(d.Mean())
 	}
 	if v.CanFloat() {
