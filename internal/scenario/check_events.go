@@ -12,10 +12,10 @@ import (
 	"hotslot/sim/gossip"
 )
 
-const needsGossip = "needs the cluster bus. Set cluster.gossip = true"
+const needsGossip = "requires the cluster bus. Set cluster.gossip = true"
 
-// What can be done to nodes without a control plane, to a cluster alone (beside the migration of slots), and to
-// Sentinels.
+// Actions that work without the cluster bus, that require Redis Cluster (in addition
+// to migrations), that can target a Sentinel, and that make a node unreachable.
 var (
 	actionsWithoutGossip = []fault.Do{fault.DoSlowCommand, fault.DoStall, fault.DoFork, fault.DoFreeze, fault.DoResume,
 		fault.DoPartition, fault.DoHeal, fault.DoDegradeLink, fault.DoKill, fault.DoCrashHost,
@@ -27,16 +27,17 @@ var (
 	outageActions = []fault.Do{fault.DoKill, fault.DoCrashHost, fault.DoRestart, fault.DoPartition}
 )
 
-// isSentinel reports whether a place has Sentinels alone.
+// isSentinel reports whether p selects only Sentinels.
 func isSentinel(p fault.Selector) bool {
 	return p.Kind == fault.AtSentinel || p.Kind == fault.AtSentinels
 }
 
-// checkEvents notes events that refer to what does not exist, or would do nothing.
+// checkEvents rejects events that refer to something that does not exist or that would
+// have no effect.
 func (b *binder) checkEvents(tree *value, s *Settings) {
 	all := tree.at("event")
 	b.checkTriggerCycles(all, s.Events)
-	names := slices.Sorted(maps.Keys(tree.find("event").table().values)) // with those that are wrong themselves
+	names := slices.Sorted(maps.Keys(tree.find("event").table().values)) // includes events that failed to decode
 	known := append(slices.Clone(names), EventKinds()...)
 	for i := range s.Events {
 		e := &s.Events[i]
@@ -49,7 +50,7 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 				b.failOnError(t.at(other.key), schema.CheckChoice("event", other.name, names))
 			}
 		}
-		if !e.When.Never() { // else nothing need exist for it
+		if !e.When.Never() { // a disabled event may refer to nodes that do not exist
 			b.checkSelectors(t, s, e)
 			b.checkAction(t, s, e)
 			b.checkTime(tree, t, s, e)
@@ -58,7 +59,8 @@ func (b *binder) checkEvents(tree *value, s *Settings) {
 	}
 }
 
-// checkAction notes an action that the cluster, or the place, does not have.
+// checkAction rejects an action that the cluster or the event's target does not
+// support.
 func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	c, do := &s.Cluster, t.at("do")
 	rules, _, _ := gossip.Version(c.Version)
@@ -83,44 +85,45 @@ func (b *binder) checkAction(t *value, s *Settings, e *fault.Event) {
 	}
 
 	b.failIf(e.Tool.Atomic && rules.Atomic == gossip.NotAtomic, t.at("tool"),
-		`%s has no atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
+		`%s does not support atomic slot migration. Set cluster.version = "valkey-9" or "redis-8.4"`, c.Version)
 	b.failIf(!c.Gossip && !slices.Contains(actionsWithoutGossip, e.Do), do, needsGossip)
 	b.failIf(!c.Gossip && kills && c.Replicas.Max() > 0, do,
-		"with replicas it needs the cluster bus. Set cluster.gossip = true, or cluster.replicas = 0")
+		"this action requires the cluster bus when there are replicas. Set cluster.gossip = true, or cluster.replicas = 0")
 	b.failIf(!c.HasSlots() && !failover && (slices.Contains(clusterOnlyActions, e.Do) || migrates(e.Do)), do,
-		`%q needs a cluster. With cluster.kind = %q write at = "never"`, string(e.Do), c.Kind)
+		`%q requires Redis Cluster, but cluster.kind is %q. Disable the event with at = "never"`, string(e.Do), c.Kind)
 	b.failIf(c.gridThreads > 0 && slices.Contains(outageActions, e.Do), do,
-		`how the backups of cluster.kind = %q take over is not simulated. Write at = "never"`, c.Kind)
-	b.failIf(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Write false", c.Kind)
+		`failover is not simulated for cluster.kind = %q. Disable the event with at = "never"`, c.Kind)
+	b.failIf(!c.HasSlots() && e.BusOnly, t.at("bus_only"), "cluster.kind = %q has no cluster bus. Set bus_only = false", c.Kind)
 	b.failIf(sentinels && !slices.Contains(sentinelActions, e.Do), do,
-		`a Sentinel does not have this action. Write one such as "kill"`)
+		`this action cannot target a Sentinel. Use another action, such as "kill"`)
 	b.failIf(failover && (!sentinels || !isSentinel(e.Nodes[0])), t.at("node"),
-		`SENTINEL FAILOVER needs a Sentinel. Write node = "sentinel 0"`)
-	b.failIf(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER has no modes. Remove it")
+		`SENTINEL FAILOVER must be sent to a Sentinel. Set node = "sentinel 0"`)
+	b.failIf(failover && t.has("mode"), t.at("mode"), "SENTINEL FAILOVER does not take a mode. Remove this setting")
 	b.failIf(proxies && !cuts && e.Do != fault.DoCrashClient, do,
-		`a proxy does not have this action. Write "crash-client", "partition" or "degrade-link"`)
+		`this action cannot target a proxy. Use "crash-client", "partition" or "degrade-link"`)
 	b.failIf(clients && cuts && s.Proxy.Pods > 0, do,
-		`with proxies, applications do not talk to nodes. Write one such as node = "proxy 0"`)
-	b.failIf(cuts && len(e.Others) > 0 && !nodes, do, `these places have connections to nodes only. Write from = "all"`)
-	b.failIf(e.MovesSlots() && itself, do, "source and target are the same node. Write two")
+		`applications connect to the proxies, not to the nodes. Target a proxy instead, such as node = "proxy 0"`)
+	b.failIf(cuts && len(e.Others) > 0 && !nodes, do, `clients and proxies can only be cut off from nodes. Set from = "all"`)
+	b.failIf(e.MovesSlots() && itself, do, "the source and target are the same node. Choose different nodes")
 }
 
-// checkTime notes an event after the end of the run. A run that a flag has made shorter may leave events out.
+// checkTime validates an event's repetition and rejects an event scheduled after the
+// run ends. Late events are allowed if a flag set the duration or warm-up.
 func (b *binder) checkTime(tree, t *value, s *Settings, e *fault.Event) {
 	flag := strings.HasPrefix(tree.at("duration").file, "--") || strings.HasPrefix(tree.at("warmup").file, "--")
 	end := s.Warmup + s.Duration
 	known := e.When.After == "" && e.When.Rule == nil && e.When.At != sim.Never
 	c := &e.Random
-	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `needs every. Set every = "10s", for example`)
-	b.failIf(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "0 is no interval. Write a longer one")
+	b.failIf(c.MaxCount > 0 && !t.has("every"), t.at("repeat"), `requires a repeat interval. Set every = "10s", for example`)
+	b.failIf(t.has("every") && c.Every.Mean() <= 0, t.at("every"), "the interval must be greater than 0")
 	b.failIf(c.MaxCount == 0 && c.Every.Mean() > 0 && end/c.Every.Mean() > fault.MaxOccurrences, t.at("every"),
-		"the action would be repeated more than %d times. Write a longer interval, or set repeat", fault.MaxOccurrences)
+		"the action would repeat more than %d times. Use a longer interval, or set repeat", fault.MaxOccurrences)
 	b.failIf(known && !flag && e.When.At >= sim.Time(end), t.at("at"),
-		`%v is not before the end of the run (%v, warm-up included). Write an earlier time, or "never"`,
+		`%v is not before the end of the run (%v including warm-up). Use an earlier time, or "never"`,
 		time.Duration(e.When.At), end)
 }
 
-// checkSelectors notes places that the cluster does not have.
+// checkSelectors rejects selectors that refer to nonexistent targets.
 func (b *binder) checkSelectors(t *value, s *Settings, e *fault.Event) {
 	check := func(selectors []fault.Selector, keys ...string) {
 		for _, p := range selectors {
@@ -142,7 +145,7 @@ func (b *binder) checkSelectors(t *value, s *Settings, e *fault.Event) {
 	}
 }
 
-// checkTriggerCycles notes events that wait for each other, so that none ever happens.
+// checkTriggerCycles rejects events that wait for each other and so would never fire.
 func (b *binder) checkTriggerCycles(t *value, events []fault.Event) {
 	reported := map[string]bool{}
 	for i := range events {
@@ -153,60 +156,61 @@ func (b *binder) checkTriggerCycles(t *value, events []fault.Event) {
 		for _, name := range cycle {
 			reported[name] = true
 		}
-		b.fail(t.at(events[i].Name).at("after"), `events wait for each other: %s. Give one of them a time: at = "5s"`,
+		b.fail(t.at(events[i].Name).at("after"), `events wait for each other: %s. Give one of them a fixed time, such as at = "5s"`,
 			strings.Join(append(cycle, cycle[0]), " -> "))
 	}
 }
 
-// triggerCycle returns the circle of events that begins with one and in which each waits for the next; nil if there is
-// none.
+// triggerCycle returns the cycle of events that starts at name, each waiting for the
+// next. It returns nil if name is not part of a cycle.
 func triggerCycle(events []fault.Event, name string) []string {
 	var chain []string
 	for !slices.Contains(chain, name) {
 		i := eventIndex(events, name)
 		if i < 0 {
-			return nil // a kind of the timeline, or unknown
+			return nil // a timeline kind or an unknown name
 		}
 		chain = append(chain, name)
-		// An event that waits for a kind of the timeline may wait for another event before.
+		// If after names a timeline kind, the dependency is the event named by of.
 		if name = events[i].When.After; eventIndex(events, name) < 0 {
 			name = events[i].When.AfterEvent
 		}
 	}
 	if name != chain[0] {
-		return nil // the circle is further on
+		return nil // name leads to a cycle but is not part of it
 	}
 	return chain
 }
 
-// eventIndex returns which event has a name; -1 if none has.
+// eventIndex returns the index of the named event, or -1 if there is none.
 func eventIndex(events []fault.Event, name string) int {
 	return slices.IndexFunc(events, func(e fault.Event) bool { return e.Name == name })
 }
 
-// checkEndedEvent notes an event that would end nothing: the other event does not last, or comes later.
+// checkEndedEvent rejects a heal or interrupt-migration event whose target event has
+// the wrong action or has not started yet.
 func (b *binder) checkEndedEvent(t *value, events []fault.Event, e *fault.Event) {
 	i := eventIndex(events, e.EndsEvent)
 	if i < 0 {
 		return
 	}
 	ended := &events[i]
-	lasts, what := ended.Do == fault.DoPartition || ended.Do == fault.DoDegradeLink, "a partition or a link"
+	lasts, what := ended.Do == fault.DoPartition || ended.Do == fault.DoDegradeLink, "a partition or degrade-link event"
 	if e.Do == fault.DoInterruptMigration {
 		lasts, what = migrates(ended.Do), "an event that migrates slots"
 	}
 	b.failIf(!lasts, t.at("event"),
-		"%s does %q, which %q does not end. Write the name of %s", ended.Name, string(ended.Do), string(e.Do), what)
+		"event %s is a %q action, which %q cannot end. Name %s instead", ended.Name, string(ended.Do), string(e.Do), what)
 	late := t.at("at")
 	if late == t {
 		late = t.at("after")
 	}
 	b.failIf(lasts && comesBefore(events, e, ended), late,
-		"event %s has not started by then. Write a later time, or after = %q with a delay",
+		"event %s has not started at that point. Use a later time, or after = %q with a delay",
 		ended.Name, ended.Name)
 }
 
-// comesBefore reports whether an event certainly happens no later than another one.
+// comesBefore reports whether e is guaranteed to fire no later than other.
 func comesBefore(events []fault.Event, e, other *fault.Event) bool {
 	first, delay := rootTrigger(events, e)
 	second, wait := rootTrigger(events, other)
@@ -218,7 +222,8 @@ func comesBefore(events []fault.Event, e, other *fault.Event) bool {
 		a.Rule == b.Rule && max(a.At, a.Until)+delay <= b.At+wait
 }
 
-// rootTrigger returns the first of the events that wait for one another up to e, and how long after it e happens.
+// rootTrigger follows e's after settings back to the first event in the chain. It
+// returns that event and the total delay from it to e.
 func rootTrigger(events []fault.Event, e *fault.Event) (first *fault.Event, delay sim.Time) {
 	for range events {
 		i := eventIndex(events, e.When.After)

@@ -10,8 +10,8 @@ import (
 	"hotslot/workloads"
 )
 
-// A memtier is what else a workload has in the words of memtier_benchmark: its options, with "_" for "-", and its
-// defaults (memtier_benchmark --help, version 2).
+// A holds the settings of a workload of kind "memtier". The names and defaults are
+// those of memtier_benchmark 2 (see its --help), with "_" in place of "-".
 type memtier struct {
 	Ratio       string  `toml:"ratio" default:"1:10" only:"memtier" about:"ratio of SET to GET commands (--ratio)"`
 	Pattern     string  `toml:"key_pattern" default:"R:R" only:"memtier" about:"key patterns for SET and GET: R for random, G for Gaussian, Z for Zipf, S for sequential, P for parallel (--key-pattern)"`
@@ -31,12 +31,12 @@ type memtier struct {
 	RateLimit   float64 `toml:"rate_limiting" only:"memtier" about:"maximum commands per second on each connection; 0 means no limit (--rate-limiting)"`
 }
 
-// memtier makes a workload of kind "memtier" one of kind "keys".
+// memtier converts a workload of kind "memtier" to the equivalent one of kind "keys".
 func (b *binder) memtier(t *value, w *workloadTable) {
 	m := &w.memtier
 	keys, connections := max(0, m.KeyMaximum-m.KeyMinimum)+1, max(1, m.Clients*m.Threads)
 	b.failIf(m.KeyMinimum > m.KeyMaximum, t.at("key_minimum"),
-		"%d is above key_maximum, which is %d", m.KeyMinimum, m.KeyMaximum)
+		"%d is greater than key_maximum (%d)", m.KeyMinimum, m.KeyMaximum)
 	b.failIf(keys > maxKeys, t.at("key_maximum"), "%d keys exceed the limit of %d", keys, maxKeys)
 	w.Kind, w.KeyPattern, w.Count = "keys", strings.ReplaceAll(m.KeyPrefix, "%", "%%")+"%d", keys
 	b.memtierCommands(t, w)
@@ -49,27 +49,27 @@ func (b *binder) memtier(t *value, w *workloadTable) {
 	}
 }
 
-// memtierCommands reads how many SETs there are for each GET, and their TTL.
+// memtierCommands derives the command mix and TTL from ratio and expiry_range.
 func (b *binder) memtierCommands(t *value, w *workloadTable) {
 	m, write := &w.memtier, "set"
 	if m.Expiry != "" {
-		from, to := b.parsePair(t.at("expiry_range"), m.Expiry, "-", `range of seconds. Write one such as "10-60"`)
+		from, to := b.parsePair(t.at("expiry_range"), m.Expiry, "-", `range of seconds. For example: "10-60"`)
 		write = "setex"
 		w.TTL = sim.Distribution{Shape: sim.ShapeUniform, A: time.Duration(from) * time.Second,
 			B: time.Duration(to) * time.Second}
 	}
-	sets, gets := b.parsePair(t.at("ratio"), m.Ratio, ":", `ratio of SET to GET. Write one such as "1:10"`)
+	sets, gets := b.parsePair(t.at("ratio"), m.Ratio, ":", `SET:GET ratio. For example: "1:10"`)
 	share := float64(sets) / float64(max(1, sets+gets))
 	w.Mix = []workloads.Share{{Command: write, Share: share}, {Command: "get", Share: 1 - share}}
 }
 
-// memtierPatterns reads how often each key is set, and got.
+// memtierPatterns derives the key popularity of reads and writes from key_pattern.
 func (b *binder) memtierPatterns(t *value, w *workloadTable, keys int) {
 	m := &w.memtier
 	patterns := strings.Split(m.Pattern, ":")
 	if len(patterns) != 2 || m.popularity(patterns[0], keys) == "" || m.popularity(patterns[1], keys) == "" {
 		b.fail(t.at("key_pattern"),
-			`%q is not a pattern of SET and GET. Write two of R, G, Z, S and P, such as "R:R"`, m.Pattern)
+			`%q is not a SET:GET key pattern. Use two of R, G, Z, S and P, such as "R:R"`, m.Pattern)
 	} else {
 		written, err1 := parsePopularity(m.popularity(patterns[0], keys))
 		read, err2 := parsePopularity(m.popularity(patterns[1], keys))
@@ -81,7 +81,7 @@ func (b *binder) memtierPatterns(t *value, w *workloadTable, keys int) {
 	}
 }
 
-// memtierSizes reads the sizes of values.
+// memtierSizes derives the value sizes from the data_size settings.
 func (b *binder) memtierSizes(t *value, w *workloadTable) {
 	m, sizes := &w.memtier, 0
 	for _, key := range []string{"data_size", "data_size_range", "data_size_list"} {
@@ -89,16 +89,16 @@ func (b *binder) memtierSizes(t *value, w *workloadTable) {
 			sizes++
 		}
 	}
-	b.failIf(sizes > 1, t.at("data_size"), "values have one size, a range or a list. Remove the others")
+	b.failIf(sizes > 1, t.at("data_size"), "data_size, data_size_range and data_size_list are mutually exclusive. Keep only one")
 	w.SortSizes = m.SizePattern == "S" && m.SizeRange+m.SizeList != ""
 	switch {
 	case m.SizeRange != "":
-		from, to := b.parsePair(t.at("data_size_range"), m.SizeRange, "-", `range of bytes. Write one such as "10-1000"`)
+		from, to := b.parsePair(t.at("data_size_range"), m.SizeRange, "-", `range of bytes. For example: "10-1000"`)
 		w.ValueSizes = []workloads.SizeShare{{Bytes: from, BytesMax: to, Weight: 1}}
 	case m.SizeList != "":
 		for entry := range strings.SplitSeq(m.SizeList, ",") {
 			size, weight := b.parsePair(t.at("data_size_list"), entry, ":",
-				`size with its weight. Write a list such as "32:9,1000:1"`)
+				`size:weight pair. Use a list such as "32:9,1000:1"`)
 			w.ValueSizes = append(w.ValueSizes, workloads.SizeShare{Bytes: size, BytesMax: size,
 				Weight: float64(weight)})
 		}
@@ -107,7 +107,8 @@ func (b *binder) memtierSizes(t *value, w *workloadTable) {
 	}
 }
 
-// parsePair reads two whole numbers with something between them, of which a range has the smaller one first.
+// parsePair parses two non-negative integers separated by between. A range ("-") must
+// not be descending, and a ratio (":") must not be 0:0.
 func (b *binder) parsePair(v *value, text, between, what string) (first, second int64) {
 	x, y, _ := strings.Cut(text, between)
 	a, err1 := strconv.ParseUint(x, 10, 31)
@@ -117,8 +118,10 @@ func (b *binder) parsePair(v *value, text, between, what string) (first, second 
 	return int64(a), int64(z)
 }
 
-// popularity returns what a pattern such as "R" means; "" if it means nothing. With S, each client goes through all
-// keys, so a key has its turn with all of them at the same time; with P, each goes through a part.
+// popularity translates a memtier key pattern such as "R" to a popularity, or returns
+// "" if the pattern is unknown. With S every client iterates over all keys, so each
+// key is accessed once per client in a row. With P each client iterates over its own
+// range.
 func (m *memtier) popularity(pattern string, keys int) string {
 	switch pattern {
 	case "R":

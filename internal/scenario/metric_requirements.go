@@ -5,16 +5,17 @@ import (
 	"strings"
 )
 
-// missingSetting returns the setting without which there is nothing that a metric could be
-// measured of; "" where there is. What is truly 0 then, such as a count, is measured.
+// missingSetting returns the setting that s needs for metric to be measurable, or ""
+// if nothing is missing. Metrics that are legitimately zero without a feature, such as
+// most counts, have no requirement.
 func missingSetting(metric string, s *Settings) string {
-	if metric == "failover.recovered" { // whoever brings that about
+	if metric == "failover.recovered" { // meaningful for every kind of deployment
 		return ""
 	}
 	for _, req := range []struct {
-		metrics string // the beginning of their names
-		there   bool
-		setting string
+		metrics   string // metric name prefix
+		available bool
+		setting   string
 	}{
 		{"memory.needed", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
 		{"memory.max", s.Node.Maxmemory > 0, `node.maxmemory = "1GB"`},
@@ -31,7 +32,7 @@ func missingSetting(metric string, s *Settings) string {
 		{"failover.", s.Cluster.HasSlots() || s.Cluster.Kind == KindSentinel, `cluster.kind = "cluster"`},
 		{"failover.", s.Cluster.Gossip, "cluster.gossip = true"},
 	} {
-		if strings.HasPrefix(metric, req.metrics) && !req.there {
+		if strings.HasPrefix(metric, req.metrics) && !req.available {
 			return req.setting
 		}
 	}

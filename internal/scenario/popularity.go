@@ -10,7 +10,7 @@ import (
 	"hotslot/workloads"
 )
 
-// parsePopularity reads how often each key is used: a name, and numbers in parentheses.
+// parsePopularity parses a key popularity distribution such as "zipf(0.99)".
 func parsePopularity(text string) (workloads.Popularity, error) {
 	name, args, ok := schema.ParseCall(text)
 	p, numArgs, valid := workloads.Popularity{Kind: name}, 0, true
@@ -23,7 +23,7 @@ func parsePopularity(text string) (workloads.Popularity, error) {
 	first, second := numbers[0], numbers[1]
 	switch name {
 	case "zipf", "scrambled-zipf", "latest":
-		p.Theta, numArgs, valid = first, 1, first <= 5 // above it one key gets everything
+		p.Theta, numArgs, valid = first, 1, first <= 5 // above 5, one key gets nearly all traffic
 	case "hot-key":
 		p.Share, numArgs, valid = first, 1, first > 0 && first < 1
 	case "hot-set":
@@ -38,9 +38,9 @@ func parsePopularity(text string) (workloads.Popularity, error) {
 		ok = ok && slices.Contains(workloads.Curves(), name)
 	}
 	if !ok || !valid || len(args) != numArgs {
-		return p, fmt.Errorf(`%q is not a popularity. Available: "uniform", "sequential", "zipf(0 to 5)", `+
+		return p, fmt.Errorf(`%q is not a valid popularity distribution. Available: "uniform", "sequential", "zipf(0 to 5)", `+
 			`"scrambled-zipf(0 to 5)", "latest(0 to 5)", "hot-key(share of operations)", `+
-			`"hot-set(share of keys, share of operations)", "gaussian(median, deviation)" as shares of the keys, `+
+			`"hot-set(share of keys, share of operations)", "gaussian(median, deviation)" with both as fractions of the key count, `+
 			`and the measured curves %s`, text, strings.Join(workloads.Curves(), ", "))
 	}
 	return p, nil

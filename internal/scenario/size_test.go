@@ -6,16 +6,17 @@ import (
 	"testing"
 )
 
-// A run that no memory has room for is refused, and what takes the most is blamed.
+// A run that needs too much memory is rejected, and the error points to the largest
+// contributor.
 func TestMemoryLimit(t *testing.T) {
 	for _, test := range []struct{ set, want string }{
-		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: 12 GB of memory"},
+		{"cluster.primaries=1000 cluster.replicas=10", "cluster.primaries: the simulation would need 12 GB of memory"},
 		{"cluster.primaries=1000 cluster.replicas=1", ""},
 		{"client.processes=10000 client.connections=10000 client.pool.connect_timeout=1s client.pool.keep_open=true",
-			"client.connections: 91 GB of memory"},
+			"client.connections: the simulation would need 91 GB of memory"},
 		{"client.processes=10000 client.connections=10000", ""},
 		{"workload.w.count=50000000", ""},
-		{"workload.w.count=50000000 workload.w.copies=8", "workload: 17 GB of memory"},
+		{"workload.w.count=50000000 workload.w.copies=8", "workload: the simulation would need 17 GB of memory"},
 	} {
 		const text = "[workload.w]\nkind = \"keys\"\nkeys = \"k:%d\"\ncount = 10\nrate = \"1k/s\"\n"
 		_, err := Parse("f", []byte(text), Options{Set: strings.Fields(test.set)})
@@ -25,11 +26,12 @@ func TestMemoryLimit(t *testing.T) {
 	}
 }
 
-// Writes that wait count as well, and workers that are acknowledged at once would fill any memory.
+// Queued writes count toward the limit, and workers with buffered writes and no think
+// time are rejected as unbounded.
 func TestQueueMemoryLimit(t *testing.T) {
 	const text = "duration = \"100h\"\n[workload.w]\nkind = \"counter\"\nkey = \"k\"\nqueue_rate = \"10/s\"\n"
 	for load, want := range map[string]string{
-		"rate = \"1k/s\"": "", "rate = \"5k/s\"": "duration: 36 GB of memory", "workers = 10": "write without limit",
+		"rate = \"1k/s\"": "", "rate = \"5k/s\"": "duration: the simulation would need 36 GB of memory", "workers = 10": "unbounded rate",
 		"workers = 10\nthink = \"10ms\"": "",
 	} {
 		_, err := Parse("f", []byte(text+load), Options{})

@@ -17,10 +17,10 @@ import (
 	"hotslot/internal/scenario/schema"
 )
 
-// selfName refers to the strategy that a threshold is about.
+// selfName is how a threshold refers to its own strategy.
 const selfName = "self"
 
-// A thresholdParser reads a threshold word by word:
+// A thresholdParser parses threshold expressions, which have this grammar:
 //
 //	threshold = quantity ( op value | "in" "[" number "," number "]"
 //	                     | "within" percent "of" value ) [ seeds ] .
@@ -36,15 +36,16 @@ const selfName = "self"
 //	unit      = "ns" | "us" | "ms" | "s" | "%" | ( "k" | "M" ) [ "/s" ] | "/s"
 //	          | ( "B" | "KB" | "kB" | "KiB" | "MB" | "MiB" | "GB" | "GiB" ) [ "/s" ] .
 //
-// A reference without a quantity is to the threshold's own quantity. A window counts from the beginning of the run, or
-// from an event of the scenario or a kind of the timeline; one during an event reaches until what that began is over.
+// A reference without a quantity uses the quantity on the left-hand side. A window is
+// relative to the start of the run, a scenario event or a kind of timeline entry. A
+// "during" window lasts until the event's effect ends.
 type thresholdParser struct {
 	words      []string
-	strategies []string       // that there are
+	strategies []string       // valid strategy names
 	renamed    []alias.Rename // deprecated names found so far
 }
 
-// parse parses a threshold of one strategy.
+// parse parses expr as a threshold for the given strategy.
 func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
 	p.words = splitWords(expr)
 	t := Threshold{Strategy: strategy, Expr: expr}
@@ -59,12 +60,13 @@ func (p *thresholdParser) parse(expr, strategy string) (Threshold, error) {
 		return t, err
 	}
 	if rest := p.peek(); rest != "" {
-		return t, fmt.Errorf("%q follows the threshold. Remove it", rest)
+		return t, fmt.Errorf("unexpected %q after the threshold. Remove it", rest)
 	}
 	return t, t.checkTrivial()
 }
 
-// A report writes a blank between a number and its unit, and commas in long numbers.
+// These patterns let users paste numbers from reports, which have a space before the
+// unit and commas as thousands separators.
 var (
 	spacedUnit = regexp.MustCompile(`(\d) ((?:[nuµm]?s|%|[kM]?/s|(?:[kKMG]i?)?B(?:/s)?)(?:[\s,\]]|$))`)
 	thousands  = regexp.MustCompile(`,(\d{3})\b`)
@@ -74,7 +76,7 @@ var (
 func splitWords(expr string) []string {
 	var words []string
 	expr = spacedUnit.ReplaceAllString(expr, "$1$2")
-	if !strings.Contains(expr, "[") { // of an interval, the comma parts its ends
+	if !strings.Contains(expr, "[") { // in an interval, the comma separates the bounds
 		expr = thousands.ReplaceAllString(expr, "$1")
 	}
 	for expr = strings.TrimSpace(expr); expr != ""; expr = strings.TrimSpace(expr) {
@@ -103,7 +105,8 @@ func wordLength(expr string) int {
 	return len(expr)
 }
 
-// bracedLength returns the length of the selector at the beginning of an expression. It may contain the braces of a hash tag.
+// bracedLength returns the length of the {selector} at the start of expr. The selector
+// may contain nested braces, as in a hash tag.
 func bracedLength(expr string) int {
 	depth := 0
 	for i := range len(expr) {
@@ -120,7 +123,7 @@ func bracedLength(expr string) int {
 	return len(expr)
 }
 
-// peek returns the next word, "" at the end.
+// peek returns the next word without consuming it, or "" at the end.
 func (p *thresholdParser) peek() string {
 	if len(p.words) == 0 {
 		return ""
@@ -128,7 +131,7 @@ func (p *thresholdParser) peek() string {
 	return p.words[0]
 }
 
-// next returns the next word and moves on.
+// next consumes and returns the next word.
 func (p *thresholdParser) next() string {
 	word := p.peek()
 	if word != "" {
@@ -137,23 +140,23 @@ func (p *thresholdParser) next() string {
 	return word
 }
 
-// expect skips a word that must come now.
+// expect consumes the next word and returns an error if it is not word.
 func (p *thresholdParser) expect(word, example string) error {
 	if got := p.next(); got != word {
-		return fmt.Errorf("%q is missing. Write one such as %q", word, example)
+		return fmt.Errorf("expected %q, as in %q", word, example)
 	}
 	return nil
 }
 
-// quantity parses the selector and window of a metric.
+// quantity parses the optional selector and window that follow the metric name.
 func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 	name = p.resolve(alias.Metric, name)
 	metric, known := measurement.FindMetric(name)
 	switch {
 	case name == "":
-		return measurement.Quantity{}, fmt.Errorf(`a threshold is missing. Write one such as "p99 < 10ms"`)
+		return measurement.Quantity{}, fmt.Errorf(`the threshold is empty. For example: "p99 < 10ms"`)
 	case !known:
-		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". See all with: simulate list metrics")
+		hint := cmp.Or(metricHint(name), schema.Suggest(name, measurement.Names()), ". Run 'simulate list metrics' to see them all")
 		return measurement.Quantity{}, fmt.Errorf("unknown metric %q%s", name, hint)
 	}
 	q := measurement.Quantity{Metric: name}
@@ -171,7 +174,7 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 	}
 	if metric.RequiredSelector != "" && q.Selector[metric.RequiredSelector] == "" {
 		example := map[string]string{"node": "primary 0", "kind": "pfail"}[metric.RequiredSelector]
-		return q, fmt.Errorf("%s needs a %s. Write one such as \"%s{%s:%s}\"",
+		return q, fmt.Errorf("%s requires a %s selector. For example: \"%s{%s:%s}\"",
 			name, metric.RequiredSelector, name, metric.RequiredSelector, example)
 	}
 	return q, p.window(&q, metric)
@@ -180,30 +183,30 @@ func (p *thresholdParser) quantity(name string) (measurement.Quantity, error) {
 // parseMetricSelector parses "{key:text, key:text}".
 func parseMetricSelector(text string, metric measurement.Metric) (map[string]string, error) {
 	if len(metric.Selectors) == 0 {
-		return nil, fmt.Errorf("%s has no selectors. Remove %s", metric.Name, text)
+		return nil, fmt.Errorf("%s does not take selectors. Remove %s", metric.Name, text)
 	}
 	inside, closed := strings.CutSuffix(text[1:], "}")
 	if !closed {
-		return nil, fmt.Errorf(`%q has no "}". Add it`, text)
+		return nil, fmt.Errorf(`%q is missing its closing "}"`, text)
 	}
 	selector := map[string]string{}
 	for pair := range strings.SplitSeq(inside, ",") {
-		key, value, is := strings.Cut(pair, ":")
+		key, value, ok := strings.Cut(pair, ":")
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
 		switch {
-		case !is || value == "":
-			return nil, fmt.Errorf(`%q is not a selector. Write one such as "{%s:NAME}"`, text, metric.Selectors[0])
+		case !ok || value == "":
+			return nil, fmt.Errorf(`%q is not a selector. For example: "{%s:NAME}"`, text, metric.Selectors[0])
 		case !slices.Contains(metric.Selectors, key):
 			return nil, fmt.Errorf("%s has no selector %q%s", metric.Name, key, schema.Suggest(key, metric.Selectors))
 		case selector[key] != "":
-			return nil, fmt.Errorf("%q is given twice in %q. Remove one", key, text)
+			return nil, fmt.Errorf("%q appears twice in %q. Remove one", key, text)
 		}
 		selector[key] = value
 	}
 	return selector, nil
 }
 
-// comparison parses the operator and its right side.
+// comparison parses the operator and the right-hand side.
 func (p *thresholdParser) comparison(t *Threshold) (err error) {
 	metric, _ := measurement.FindMetric(t.Quantity.Metric)
 	switch t.Op = p.next(); t.Op {
@@ -219,7 +222,7 @@ func (p *thresholdParser) comparison(t *Threshold) (err error) {
 		percent := p.next()
 		share, unit, ok := schema.SplitNumber(percent)
 		if !ok || unit != "%" || share < 0 || share > 100 {
-			return fmt.Errorf(`%q is not a tolerance. Write one such as "within 5%% of"`, percent)
+			return fmt.Errorf(`%q is not a tolerance. For example: "within 5%% of"`, percent)
 		}
 		t.Tolerance = share / 100
 		if err := p.expect("of", "within 5% of"); err != nil {
@@ -227,7 +230,7 @@ func (p *thresholdParser) comparison(t *Threshold) (err error) {
 		}
 		return p.value(t, valueUnit(metric.Unit))
 	}
-	return fmt.Errorf(`%q is not a comparison. Available: "<", "<=", ">", ">=", "==", "!=", `+
+	return fmt.Errorf(`%q is not a comparison operator. Available: "<", "<=", ">", ">=", "==", "!=", `+
 		`"in [low, high]" or "within 5%% of"`, t.Op)
 }
 
@@ -247,7 +250,7 @@ func (p *thresholdParser) interval(t *Threshold, in valueUnit) (err error) {
 		return err
 	}
 	if t.High < t.Low {
-		return fmt.Errorf("the interval ends below its beginning. Swap the two")
+		return fmt.Errorf("the upper bound is less than the lower bound. Swap them")
 	}
 	return p.expect("]", example)
 }
@@ -261,13 +264,13 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 		p.next()
 		factor, err := strconv.ParseFloat(word, 64)
 		if t.Factor *= factor; err != nil || !(factor > 0 && t.Factor > 0 && t.Factor < 1e12) {
-			return fmt.Errorf(`%q is not a factor. Write one such as "1.2 * baseline"`, word)
+			return fmt.Errorf(`%q is not a factor. For example: "1.2 * baseline"`, word)
 		}
 		word = p.next()
 	}
 	if !factors && !p.isReference(word) {
 		if word == "never" && t.Quantity.Window != (measurement.Window{}) {
-			t.Low = math.Inf(1) // what the window is about does not happen
+			t.Low = math.Inf(1) // the window's event never occurs
 			return nil
 		}
 		t.Low, err = in.parse(word)
@@ -276,8 +279,8 @@ func (p *thresholdParser) value(t *Threshold, in valueUnit) (err error) {
 	return p.reference(t, word, in)
 }
 
-// isReference reports whether a word refers to a strategy. A word that begins with a digit is a number unless a
-// strategy has that name.
+// isReference reports whether word refers to a strategy. A word that starts with a
+// digit is a number unless a strategy has that name.
 func (p *thresholdParser) isReference(word string) bool {
 	name, _, _ := strings.Cut(word, ".")
 	if word == "never" && !slices.Contains(p.strategies, word) {
@@ -294,8 +297,8 @@ func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (er
 		ref.Strategy = t.Strategy
 	}
 	if !slices.Contains(p.strategies, ref.Strategy) {
-		if _, is := measurement.FindMetric(word); is {
-			return fmt.Errorf("%s needs a strategy. Write \"self.%s\" for the same one", word, word)
+		if _, ok := measurement.FindMetric(word); ok {
+			return fmt.Errorf("%s needs a strategy prefix. Write \"self.%s\" to refer to the same strategy", word, word)
 		}
 		return fmt.Errorf("unknown strategy %q%s", name, schema.Suggest(name, append([]string{selfName},
 			p.strategies...)))
@@ -313,7 +316,7 @@ func (p *thresholdParser) reference(t *Threshold, word string, in valueUnit) (er
 	return nil
 }
 
-// seeds parses for which seeds a threshold must hold.
+// seeds parses the optional "in every seed" or "in N% of seeds" clause.
 func (p *thresholdParser) seeds(t *Threshold) error {
 	const example = `"in every seed" or "in 95% of seeds"`
 	if p.peek() != "in" {
@@ -341,23 +344,23 @@ func (p *thresholdParser) seeds(t *Threshold) error {
 	return p.expect("seeds", "in 95% of seeds")
 }
 
-// parsePercent parses a percentage.
+// parsePercent parses a percentage and returns it as a fraction.
 func parsePercent(word, example string) (float64, error) {
 	share, unit, ok := schema.SplitNumber(word)
 	if !ok || unit != "%" || share < 0 || share > 100 {
-		return 0, fmt.Errorf("%q is not a share. Write one such as %s", word, example)
+		return 0, fmt.Errorf("%q is not a percentage. For example: %s", word, example)
 	}
 	return share / 100, nil
 }
 
-// window parses the part of the run that a quantity is about.
+// window parses the optional time window of a quantity.
 func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Metric) (err error) {
 	word := p.peek()
 	if word != "after" && word != "before" && word != "from" && word != "during" {
 		return nil
 	}
 	if !metric.AcceptsWindow() {
-		return fmt.Errorf("%s is about an event, or the whole run. Remove the window", metric.Name)
+		return fmt.Errorf("%s describes an event or the whole run and does not take a time window. Remove the window", metric.Name)
 	}
 	p.next()
 	w := &q.Window
@@ -374,7 +377,7 @@ func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Met
 		}
 		length, err := schema.ParseDuration(p.next())
 		if err == nil && length == 0 {
-			return fmt.Errorf("the window has no length. Write one such as %q", word+" "+w.FromEvent+" for 5s")
+			return fmt.Errorf("the window is empty. For example: %q", word+" "+w.FromEvent+" for 5s")
 		}
 		if w.To = length; word == "before" {
 			w.From, w.To = -length, 0
@@ -392,7 +395,7 @@ func (p *thresholdParser) window(q *measurement.Quantity, metric measurement.Met
 		return err
 	}
 	if w.FromEvent == "" && w.ToEvent == "" && w.To <= w.From {
-		return fmt.Errorf("the window ends before it begins. Write one such as %q", example)
+		return fmt.Errorf("the window must end after it starts. For example: %q", example)
 	}
 	return nil
 }
@@ -406,10 +409,11 @@ func parseEdge(word string) (event string, d time.Duration, err error) {
 	return "", d, err
 }
 
-// A valueUnit parses values of a metric.
+// A valueUnit parses numbers in a metric's unit.
 type valueUnit measurement.Unit
 
-// units returns the suffixes of a number, with the factor to the unit of the metric.
+// units returns the accepted suffixes and their conversion factors to the metric's
+// unit.
 func (u valueUnit) units() map[string]float64 {
 	switch measurement.Unit(u) {
 	case measurement.Micros:
@@ -426,7 +430,7 @@ func (u valueUnit) units() map[string]float64 {
 	return map[string]float64{"": 1, "k": 1e3, "M": 1e6}
 }
 
-// withEmptySuffix adds that a number may have no suffix.
+// withEmptySuffix returns a copy of units that also accepts a bare number.
 func withEmptySuffix(units map[string]float64) map[string]float64 {
 	units = maps.Clone(units)
 	units[""] = 1
@@ -441,7 +445,7 @@ func (u valueUnit) parse(text string) (float64, error) {
 	case text == "never" && u == valueUnit(measurement.Micros):
 		return math.Inf(1), nil
 	case text == "":
-		return 0, fmt.Errorf("a value is missing. Write one such as %q", u.example(10))
+		return 0, fmt.Errorf("a value is missing. For example: %q", u.example(10))
 	case ok && number == 0 && unit == "":
 		return 0, nil
 	case ok && unit == "" && u == valueUnit(measurement.Share):
@@ -449,17 +453,18 @@ func (u valueUnit) parse(text string) (float64, error) {
 	case ok && unit == "" && !known:
 		return 0, fmt.Errorf("%s has no unit. Write %q", text, u.example(number))
 	case !ok || !known:
-		return 0, fmt.Errorf("%q does not fit the metric. Write one such as %q", text, u.example(10))
+		return 0, fmt.Errorf("%q is not a valid value for this metric. For example: %q", text, u.example(10))
 	}
 	return number * factor, nil
 }
 
-// suggestPercent suggests how to write a share without a suffix: 0.2 may mean 20%, or 0.2%.
+// suggestPercent suggests how to write a bare number as a percentage. A number up to 1
+// is ambiguous: 0.2 could mean 0.2% or 20%.
 func suggestPercent(number float64) string {
 	if number > 1 {
 		return quote.TOML(valueUnit(measurement.Share).example(number))
 	}
-	return fmt.Sprintf("%q, or %q", valueUnit(measurement.Share).example(number),
+	return fmt.Sprintf("%q or %q", valueUnit(measurement.Share).example(number),
 		valueUnit(measurement.Share).example(math.Round(number*1e8)/1e6))
 }
 
