@@ -102,7 +102,7 @@ func NewContent(r *result.Result) *Content {
 	if len(r.Thresholds) > 0 {
 		c.ThresholdSummary = thresholdTally(r)
 	}
-	for _, s := range append([]section{thresholds(r, true)}, details(r)...) {
+	for _, s := range append([]section{thresholds(r, true), queues(r)}, details(r)...) {
 		if s.table.DropEmpty(); len(s.table.Rows) > 0 {
 			c.Details = append(c.Details, exportTable(cmp.Or(s.name, "thresholds"), s.table))
 		}

@@ -31,7 +31,7 @@ const (
 func summary(r *result.Result, all bool) []section {
 	if slices.ContainsFunc(r.Strategies, func(s result.Strategy) bool { return !s.Idle }) {
 		return []section{{lines: verdict(r)}, {table: strategies(r, all)}, {table: subscribers(r).table},
-			thresholds(r, all), autoSeeds(r)}
+			queues(r), thresholds(r, all), autoSeeds(r)}
 	}
 	var t text.Table
 	if len(extraMetrics(r)) > 0 {
@@ -249,7 +249,8 @@ func migrationDuration(m result.Migration) string {
 // they need no extra column.
 var coveredMetrics = []string{"throughput", "offered_load", "overloaded", "p50", "p9", "mean", "max", "errors", "unanswered",
 	"node.utilization", "outage", "migration", "lost_writes", "stale", "commands_per", "machines", "stored_keys",
-	"evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate", "findings", "crossslot", "failover."}
+	"evicted_keys", "cache.bytes", "cache.hit_rate", "invalidations", "origin.rate", "findings", "crossslot", "failover.",
+	"queue.", "consumers."}
 
 // maxExtraColumns limits the number of columns added for threshold metrics.
 const maxExtraColumns = 3

@@ -162,7 +162,9 @@ func describeProblem(s *result.Strategy) string {
 		if s.Throughput.Mean*noChangeAbove > s.Offered {
 			msg = fmt.Sprintf("%s serves %s, but its latency keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
-		if s.Client.Queued > 0 {
+		if hasJobBacklog(s) {
+			msg = fmt.Sprintf("%s accepts %s, but its job queue keeps growing", s.Name, text.Rate.Mean(s.Throughput))
+		} else if s.Client.Queued > 0 {
 			msg = fmt.Sprintf("%s accepts %s, but its write queue keeps growing", s.Name, text.Rate.Mean(s.Throughput))
 		}
 		if s.OverloadedSeeds > 0 && s.OverloadedSeeds < s.Seeds {

@@ -114,6 +114,7 @@ const (
 	ByNetwork     BottleneckKind = "network"     // a node's network interface
 	ByClient      BottleneckKind = "client"      // the clients' CPU
 	ByConnections BottleneckKind = "connections" // the connection pool
+	ByConsumers   BottleneckKind = "consumers"   // the consumers of a job queue
 	ByProxy       BottleneckKind = "proxy"       // the proxy's workers
 	ByDatabase    BottleneckKind = "database"    // the database behind the cache
 	ByMemory      BottleneckKind = "memory"      // a node's memory

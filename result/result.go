@@ -222,6 +222,18 @@ type Workload struct {
 	Offered          float64 `json:"offered_load" metric:"offered_load"`
 	CommandsPerRead  float64 `json:"commands_per_read" metric:"commands_per_read"` // 0 if the workload has no reads
 	CommandsPerWrite float64 `json:"commands_per_write" metric:"commands_per_write"`
+	Queue            *Queue  `json:"queue,omitempty"` // nil unless the workload has consumers
+}
+
+// A Queue describes the consumers of a workload and the job queues that they serve.
+type Queue struct {
+	Throughput  float64 `json:"jobs_per_s" metric:"queue.throughput"` // jobs that consumers take
+	DepthMean   float64 `json:"depth_mean" metric:"queue.depth.mean"` // jobs waiting in all of the queues
+	DepthMax    float64 `json:"depth_max" metric:"queue.depth.max"`
+	WaitP50     float64 `json:"wait_p50_us" metric:"queue.wait.p50"` // time from adding a job until a consumer takes it
+	WaitP99     float64 `json:"wait_p99_us" metric:"queue.wait.p99"`
+	Utilization float64 `json:"consumer_utilization" metric:"consumers.utilization"`
+	Errors      float64 `json:"consumer_errors" metric:"consumers.errors"`
 }
 
 // A Node holds the resource usage of one node.

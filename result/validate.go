@@ -192,7 +192,7 @@ func (p Problem) validate() error {
 
 func (k BottleneckKind) validate() error {
 	return oneOf(k, "", ByNode, ByAllNodes, ByKey, BySlot, ByCommand, ByBurst, ByBackground, ByBlocking, ByFork,
-		ByDisk, ByCores, ByNetwork, ByClient, ByConnections, ByProxy, ByDatabase, ByMemory, ByFault)
+		ByDisk, ByCores, ByNetwork, ByClient, ByConnections, ByConsumers, ByProxy, ByDatabase, ByMemory, ByFault)
 }
 
 func (k TradeOffKind) validate() error {

@@ -17,7 +17,7 @@ var twitterCommands = [4]string{"get", "set", "del", "incr"}
 
 // Presets returns all presets: the YCSB core workloads (brianfrankcooper/YCSB, Apache
 // License 2.0), Twitter's cache clusters, and Meta's caches (facebook/CacheLib, cachebench
-// test configurations, Apache License 2.0).
+// test configurations, Apache License 2.0), followed by job queues.
 //
 // The YCSB and Twitter presets use the mean value size for every key, and no preset
 // reproduces the original key lengths. YCSB's read-modify-write (F) is modeled as separate
@@ -27,7 +27,7 @@ func Presets() []Preset {
 	for i := range twitterClusters {
 		all = append(all, twitterClusters[i].preset())
 	}
-	return append(all, meta()...)
+	return append(append(all, meta()...), queuePresets()...)
 }
 
 // LookupPreset returns the preset with the given name and reports whether it exists.

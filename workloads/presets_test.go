@@ -48,7 +48,7 @@ func TestPresets(t *testing.T) {
 		}
 	}
 	if len(names) != 6+53+6 {
-		t.Errorf("got %d presets, want 65", len(names))
+		t.Errorf("got %d presets, want 67", len(names))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hotslot/sim"
+	"hotslot/sim/queue"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
 	"hotslot/workloads/recording"
@@ -18,6 +19,7 @@ const (
 	keysKind    = "keys"
 	batchKind   = "batch"
 	burstKind   = "burst"
+	queueKind   = "queue"
 
 	recordedKind = "recorded"
 )
@@ -33,29 +35,29 @@ const (
 // to.
 type Spec struct {
 	Name string
-	Kind string `toml:"kind" choices:"counter, keys, batch, burst, recorded, memtier" about:"type of workload"`
+	Kind string `toml:"kind" choices:"counter, keys, batch, burst, queue, recorded, memtier" about:"type of workload"`
 
 	// Key is the key of a counter. Other kinds name their keys with KeyPattern, in which %d
 	// is the key number from 0 to Count-1 (%016d pads it to 16 digits), %t is the tag, %f
 	// is the field and %% is a percent sign. KeyList replaces the pattern with a list of
 	// literal names.
 	Key        string     `toml:"key" only:"counter" about:"name of the counter's key, such as \"page:view:count\""`
-	KeyPattern string     `toml:"keys" only:"keys, batch, burst" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
+	KeyPattern string     `toml:"keys" only:"keys, batch, burst, queue" about:"key name template, such as \"product:%d\", where %d is a number, %t a tag and %f a field; or a list of key names"`
 	KeyList    []string   // set if the keys setting is a list
-	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
+	Count      int        `toml:"count" default:"1" range:"1 to 100000000000" only:"keys, batch, burst, queue" about:"number of values for %d, which runs from 0 to count-1; above 50 million keys, only a sample is simulated"`
 	Sample     int        // simulate only this many key numbers as a sample; 0 simulates all
 	Fields     []string   `toml:"fields" only:"keys, batch, burst" about:"values for %f, such as [\"name\", \"price\"]; every key number is combined with every field"`
-	Tags       Tags       `toml:"tags" only:"keys, batch, burst" about:"values for %t: a number of tags, or a table of the settings below"`
-	Popularity Popularity `toml:"popularity" only:"keys, batch" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
+	Tags       Tags       `toml:"tags" only:"keys, batch, burst, queue" about:"values for %t: a number of tags, or a table of the settings below"`
+	Popularity Popularity `toml:"popularity" only:"keys, batch, queue" about:"key popularity distribution: \"uniform\" (the default), \"zipf(0.99)\", \"hot-key(0.6)\", or a name from simulate list curves"`
 	// Distribution is the method that maps keys to primaries. It comes from the cluster's settings.
 	Distribution    slots.Distribution
 	WritePopularity *Popularity `toml:"write_popularity" only:"keys" about:"key popularity distribution for writes; defaults to popularity"`
 
-	Rate     float64          `toml:"rate" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
-	Arrivals string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
-	Steps    []Step           `toml:"steps" only:"counter, keys, batch, recorded" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
-	Ramp     *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded" about:"linear change from rate to another rate"`
-	OnOff    *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded" about:"alternates between periods of traffic at rate and idle periods"`
+	Rate     float64          `toml:"rate" unit:"/s" range-recorded:"above 0" only:"counter, keys, batch, recorded, queue" also:"qps, ops, rps" about:"offered load of an open-loop workload, such as \"120k/s\"; set either rate or workers"`
+	Arrivals string           `toml:"arrivals" default:"poisson" choices:"poisson, constant" only:"counter, keys, batch, recorded, queue" about:"with rate, whether operations arrive at random (poisson) or at fixed intervals"`
+	Steps    []Step           `toml:"steps" only:"counter, keys, batch, recorded, queue" about:"scheduled changes to rate, such as [{ at = \"5s\", rate = \"10k/s\" }]"`
+	Ramp     *Ramp            `toml:"ramp" only:"counter, keys, batch, recorded, queue" about:"linear change from rate to another rate"`
+	OnOff    *OnOff           `toml:"on_off" only:"counter, keys, batch, recorded, queue" about:"alternates between periods of traffic at rate and idle periods"`
 	Workers  int              `toml:"workers" range:"1 to 1000000" only:"counter, keys, batch" about:"number of closed-loop clients, each of which waits for a reply before its next operation; set either workers or rate"`
 	Think    sim.Distribution `toml:"think_time" only:"counter, keys, batch" about:"how long a worker pauses after each reply; can be a distribution"`
 	Pipeline int              `toml:"pipeline" default:"1" range:"1 to 4096" only:"counter, keys, batch" about:"number of commands that a worker sends at once"`
@@ -76,7 +78,7 @@ type Spec struct {
 	Order      string           `toml:"order" default-batch:"random" choices:"random, given, shuffled" only:"batch" about:"how a batch picks its keys: random by popularity, given for consecutive numbers, shuffled for consecutive numbers in random order"`
 
 	Counts     map[string]int `toml:"counts" only:"keys, batch, burst" about:"number of elements that a command reads, adds, removes, or keeps when it trims, such as { zrevrange = 10 }"`
-	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" only:"keys, batch, burst" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
+	MaxLength  int            `toml:"max_length" range:"0 to 1000000000" only:"keys, batch, burst, queue" also:"maxlen" about:"number of entries to which XADD trims its stream (MAXLEN); 0 means no limit"`
 	Script     []string       `toml:"script" only:"keys, batch, burst" also:"transaction, lua" about:"commands that EVAL, EVALSHA, FCALL or EXEC runs, each with an optional count, such as [\"zadd\", \"zrange 10\"]"`
 	ScriptTime time.Duration  `toml:"script_time" range:"0s to 1h" only:"keys, batch, burst" about:"measured execution time of the script or transaction; by default, the sum of its commands"`
 	// Custom holds the commands that the scenario declares, by lowercase name.
@@ -84,6 +86,11 @@ type Spec struct {
 
 	Every sim.Distribution `toml:"every" range:"above 0" only:"burst" about:"interval between bursts; can be a distribution"`
 	Over  sim.Distribution `toml:"over" only:"burst" about:"time over which each burst is spread; by default, its operations arrive all at once; can be a distribution"`
+
+	Protocol       string           `toml:"protocol" default-queue:"list" choices:"list, reliable-list, sorted-set, stream, bullmq" only:"queue" about:"commands that add, take and finish a job; the default, list, uses LPUSH and BRPOP"`
+	Consumers      int              `toml:"consumers" default-queue:"10" range:"1 to 100000" only:"queue" about:"number of consumers, 10 by default, divided evenly among the queues; each processes one job at a time"`
+	ProcessingTime sim.Distribution `toml:"processing_time" only:"queue" about:"time that a consumer needs for each job; can be a distribution"`
+	BlockTimeout   time.Duration    `toml:"block_timeout" only:"keys, batch, queue" about:"timeout of a consumer's blocking command, after which the consumer sends it again; 0 means no timeout"`
 
 	// Recording is the parsed and validated content of File. Its commands are replayed at
 	// their recorded times, or at Rate if that is set.
@@ -123,7 +130,7 @@ func (s Spec) Scale(factor float64) Spec {
 		s.Ramp = &ramp
 	}
 	scale := func(n int) int { return max(1, int(math.Round(float64(n)*factor))) }
-	if s.Workers > 0 {
+	if s.Workers > 0 && s.ConsumerProtocol() == nil { // Consumers add no load of their own.
 		s.Workers = scale(s.Workers)
 	}
 	if s.Kind == burstKind {
@@ -237,6 +244,10 @@ func (s Spec) shares() []Share {
 		return s.Mix
 	case batchKind, burstKind:
 		return []Share{{s.Command, 1}}
+	case queueKind:
+		if p := queue.LookupProtocol(s.Protocol); p != nil {
+			return []Share{{p.Requests[queue.Add].Command, 1}}
+		}
 	}
 	return nil
 }

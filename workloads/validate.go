@@ -23,10 +23,12 @@ func (s Spec) Validate() error {
 		return errors.Join(s.checkCounter(), s.checkRates())
 	case keysKind:
 		return errors.Join(s.checkKeys(), s.checkCommands(), s.Popularity.check(), s.writePopularity().check(),
-			s.checkSizes(), checkAtMost("copies", s.Copies, maxKeysPerOp), s.checkRates())
+			s.checkSizes(), checkAtMost("copies", s.Copies, maxKeysPerOp), s.checkRates(), s.checkConsumers())
 	case batchKind:
 		return errors.Join(s.checkKeys(), s.checkCommands(), s.Popularity.check(),
-			s.checkBatch(), s.checkRates())
+			s.checkBatch(), s.checkRates(), s.checkConsumers())
+	case queueKind:
+		return errors.Join(s.checkKeys(), s.Popularity.check(), s.checkRates(), s.checkConsumers())
 	case burstKind:
 		return errors.Join(s.checkKeys(), s.checkCommands(), s.checkBurst())
 	case recordedKind:

@@ -24,7 +24,7 @@ func TestInvalidSpecs(t *testing.T) {
 		change func(s *Spec)
 		want   []string // substrings of the error message
 	}{
-		{Spec{}, func(s *Spec) { s.Kind = "queue" }, []string{`kind "queue"`}},
+		{Spec{}, func(s *Spec) { s.Kind = "stack" }, []string{`kind "stack"`}},
 
 		{counter, func(s *Spec) { s.Key = "" }, []string{"needs a key"}},
 		{counter, func(s *Spec) { s.Shards = 70_000 }, []string{"70000 shards"}},

@@ -19,6 +19,7 @@
 //   - keys: single-key operations with a configurable popularity and command mix.
 //   - batch: multi-key operations such as MGET.
 //   - burst: periodic spikes of operations, as a batch job produces.
+//   - queue: producers that add jobs, and consumers that block until there is one.
 //   - recorded: a replay of traffic captured from a real server; see package [recording].
 //
 // # Key popularity
@@ -38,6 +39,7 @@ package workloads
 
 import (
 	"hotslot/sim"
+	"hotslot/sim/queue"
 	"hotslot/sim/wire"
 )
 
@@ -63,6 +65,7 @@ type Load struct {
 	Workers  int              // 0 for an open loop
 	Think    sim.Distribution // closed loop: pause between a reply and the worker's next operation
 	Pipeline int              // closed loop: operations that a worker sends at once
+	Queue    *queue.Group     // set if the load is a pool of consumers; Think is then their processing time
 	Err      func() error     // returns the error that ended the load early; nil if the load cannot fail
 }
 
@@ -138,7 +141,14 @@ func (w *Workload) Loads(seed uint64, first int, base wire.Key) []Load {
 	o := sourceBase{seed: seed, load: first, firstKey: base,
 		keys: w.keys, valueBytes: uint32(w.spec.ValueSize),
 		spec: &w.spec}
+	if w.spec.Kind != queueKind && w.spec.ConsumerProtocol() != nil {
+		return []Load{w.consumerLoad(o, queue.NoProducer)}
+	}
 	switch w.spec.Kind {
+	case queueKind:
+		producers := w.newLoad(o, newKeyspace(o, w))
+		o.load++
+		return []Load{producers, w.consumerLoad(o, producers.Number)}
 	case counterKind:
 		loads := []Load{w.newLoad(o, newCounterWrites(o))}
 		if w.spec.Reads > 0 {

@@ -53,6 +53,23 @@ var mitigations = []mitigation{
 	{"split-key", hotSpot, "split the key by content, for example into one leaderboard per league", func(p *problem) []string {
 		return p.set(p.hot.Kind == "keys" && p.hot.Count == 1 && placeholder.MatchString(p.hot.KeyPattern), "count = 16")
 	}},
+	{"more-queues", append([]result.BottleneckKind{result.ByCommand}, hotSpot...),
+		"add each job to one of several queues; jobs are then no longer taken in one order", func(p *problem) []string {
+			queues := min(p.hot.Consumers, 4*max(p.hot.Count, p.settings.Cluster.Primaries))
+			return p.set(p.hot.Kind == "queue" && queues > p.hot.Count && placeholder.MatchString(p.hot.KeyPattern), "count = %d", queues)
+		}},
+	{"more-consumers", []result.BottleneckKind{result.ByConsumers}, "", func(p *problem) []string {
+		for _, w := range p.settings.Workloads {
+			if p.outcome.Diagnosis.Bottleneck.Node != "workload "+w.Name {
+				continue
+			}
+			if w.Kind == "queue" {
+				return []string{"workload." + w.Name + "." + quote.TOMLf("consumers = %d", 2*w.Consumers)}
+			}
+			return []string{"workload." + w.Name + "." + quote.TOMLf("workers = %d", 2*w.Workers)}
+		}
+		return nil
+	}},
 	{"buffered-counter", hotSpot, "buffer increments in each client process for 10 ms; a crash loses the buffered increments", func(p *problem) []string {
 		return p.set(p.hot.Kind == "counter", `flush_interval = "10ms"`)
 	}},

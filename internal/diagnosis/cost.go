@@ -26,7 +26,9 @@ func costs(s, ref *result.Strategy) []result.TradeOff {
 	all = append(all, extraCommands(s, ref)...)
 	lost := slices.ContainsFunc(ref.MisplacedKeys,
 		func(k result.MisplacedKeys) bool { return k.Kind == result.Missing })
-	if ref.Cost.StoredKeys > 0 && !lost && ref.Cost.Evicted == 0 { // keeping keys that ref loses is not a cost
+	// Queues exist only while they hold jobs, so their number at the end of a run means little.
+	hasQueues := slices.ContainsFunc(ref.Workloads, func(w result.Workload) bool { return w.Queue != nil })
+	if ref.Cost.StoredKeys > 0 && !lost && !hasQueues && ref.Cost.Evicted == 0 { // keeping keys that ref loses is not a cost
 		add(result.StoredKeys, ifHigher(s.Cost.StoredKeys/ref.Cost.StoredKeys, 1))
 	}
 	if was := primaryMemory(ref); was > 0 && !sameChanges(s, ref, "node.maxmemory", "") {

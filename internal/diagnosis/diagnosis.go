@@ -142,6 +142,9 @@ func diagnose(s *result.Strategy, missed []string) result.Diagnosis {
 		if f.Rule == "growing-queue" && d.Bottleneck.Kind == "" {
 			d.Bottleneck = result.Bottleneck{Kind: result.ByClient, Node: f.Subject, Slot: -1, Text: f.Text}
 		}
+		if f.Rule == "job-backlog" && (d.Bottleneck.Kind == "" || d.Bottleneck.Kind == result.ByBlocking) {
+			d.Bottleneck = result.Bottleneck{Kind: result.ByConsumers, Node: f.Subject, Slot: -1, Text: f.Text}
+		}
 	}
 	return d
 }

@@ -4,6 +4,7 @@ import (
 	"hotslot/internal/scenario"
 	"hotslot/result"
 	"hotslot/sim/client"
+	"strings"
 )
 
 // maxKeysToCopy is the largest key count for which copying every key is worth offering.
@@ -28,8 +29,15 @@ func levers(s *scenario.Settings) (all []result.Knob) {
 			number("shards", "Keys to split "+w.Key+" across", "split "+w.Key+" across %s keys", float64(w.Shards), 1, 64)
 		case "batch", "burst":
 			number("size", "Batch size of "+w.Name, "request %s keys per batch in "+w.Name, float64(w.Size), 1, 4*float64(w.Size))
+		case "queue":
+			number("consumers", "Consumers in "+w.Name, "run %s consumers in "+w.Name, float64(w.Consumers), float64(w.Count),
+				4*float64(w.Consumers))
+			if strings.Contains(w.KeyPattern, "%d") {
+				number("count", "Queues in "+w.Name, "split "+w.Name+" across %s queues", float64(w.Count), 1,
+					float64(max(w.Count, min(w.Consumers, 64))))
+			}
 		case "keys":
-			if w.Count <= maxKeysToCopy || w.Copies > 1 {
+			if (w.Count <= maxKeysToCopy || w.Copies > 1) && w.ConsumerProtocol() == nil {
 				number("copies", "Copies of each key in "+w.Name, "keep %s copies of each key in "+w.Name, float64(w.Copies), 1, 16)
 			}
 		}

@@ -425,7 +425,7 @@ func (p *plan) needsWorkerConnections() bool {
 	}
 	workers, writing := 0, 0.0
 	for _, w := range p.workloads {
-		if w.Spec.Workers > 0 {
+		if w.Spec.Workers > 0 && w.Spec.ConsumerProtocol() == nil {
 			bytes := int64(slices.Max(p.keys.Values[w.First:][:w.Keys().Len()])) * int64(max(1, w.Spec.Size))
 			workers += w.Spec.Workers
 			reply := p.costs.Write + time.Duration(bytes*p.costs.WriteByte/1000)
@@ -445,7 +445,7 @@ func extraKeyBytes(keys *workloads.Keys) int16 {
 // override those in c.
 func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.Workload {
 	d := client.Workload{Name: l.Name, Number: l.Number, Source: l.Source, Arrivals: l.Arrivals, Err: l.Err,
-		Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline,
+		Workers: l.Workers, Think: l.Think, Pipeline: l.Pipeline, Queue: l.Queue,
 		Batch: client.Batching{Split: c.Split, Chunk: c.Chunk, ChunkFirst: c.ChunkFirst,
 			ThenExpire: w.ThenExpire}}
 	if w.Split != "" {
@@ -456,6 +456,9 @@ func newDemand(l workloads.Load, w scenario.Workload, c *client.Config) client.W
 	}
 	if w.ChunkFirst != nil {
 		d.Batch.ChunkFirst = *w.ChunkFirst
+	}
+	if l.Queue != nil { // One blocking command waits for all of a consumer's queues.
+		d.Batch = client.Batching{Split: client.SplitNone}
 	}
 	d.Acks = uint8(w.WaitReplicas)
 	d.Buffer = cache.Buffer{Every: w.FlushInterval, Count: w.FlushCount, Rate: w.QueueRate}

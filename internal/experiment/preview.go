@@ -39,6 +39,6 @@ func canRunInSlowMotion(s *scenario.Settings) bool {
 		s.Proxy.Pods == 0 && s.Origin.Servers == 0 && s.Client.Cache.Entries == 0 &&
 		s.Client.CPUPerCommand.Mean() == 0 &&
 		!slices.ContainsFunc(s.Workloads, func(w scenario.Workload) bool {
-			return w.Rate == 0 || w.Elements > 0 || w.FlushInterval > 0 || w.Size > 1
+			return w.Rate == 0 || w.Elements > 0 || w.FlushInterval > 0 || w.Size > 1 || w.ConsumerProtocol() != nil
 		})
 }

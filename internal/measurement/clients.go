@@ -8,6 +8,7 @@ import (
 	"hotslot/sim"
 	"hotslot/sim/cluster"
 	"hotslot/sim/metrics"
+	"hotslot/sim/queue"
 	"hotslot/sim/wire"
 	"hotslot/workloads"
 )
@@ -28,6 +29,9 @@ func newClientStats(cl *cluster.Cluster, all []Workload, workloadOf []int) *clie
 		cs.groups[i].latency = metrics.NewHistogram()
 	}
 	for i, r := range cl.Recorders {
+		if g := cl.Config.Workloads[i].Queue; g != nil && g.Producer != queue.NoProducer {
+			continue // The operations of a queue workload are its jobs; see queueStats for the rest.
+		}
 		cs.groups[workloadOf[i]].add(r)
 		cs.all.add(r)
 	}

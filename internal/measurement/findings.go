@@ -27,7 +27,7 @@ func allFindings(r *Run) []result.Finding {
 		}
 	}
 	return slices.Concat(findFailures(r), findEmptyRestart(r), findLongCycles(r),
-		findBacklogs(r), findSkippedEvents(r), findRejectedCommands(r), found,
+		findBacklogs(r), findJobBacklogs(r), findSkippedEvents(r), findRejectedCommands(r), found,
 		findConnectionStorm(r), findRejectedClients(r), findTooFewReplicas(r), findMisses(r),
 		findOversizedSlots(r), findBigKeys(r), findFanOut(r), findMemoryPressure(r), findLostMessages(r),
 		findSampledHotKey(r))
@@ -127,6 +127,7 @@ func Rules() []Rule {
 		{"keys-in-few-slots", "all keys are in three or fewer slots"},
 		{"big-key", "a value is at least 1 MiB or has at least 10,000 elements"},
 		{"growing-list", "lists keep growing until the end of the run"},
+		{"job-backlog", "consumers take fewer jobs than are added, so a job queue keeps growing until the end of the run"},
 		{"batch-fan-out", "each operation fans out to ten or more commands"},
 		{"client-sampler", "the key that the client samplers identify as the hottest"},
 		{"evictions", "a node evicted keys"},

@@ -106,7 +106,7 @@ func findBacklogs(r *Run) []result.Finding {
 			"%s still unsent at the end of the run, and writes waited up to %s: "+
 				"queue_rate is below the offered load", pluralIs(n, "buffered write"), formatDuration(oldest)))
 	}
-	if finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0 {
+	if finalLengthIfGrowing(r.cl, r.cl.ListElements, r.clients.all.Ops[wire.WriteOp]) > 0 && r.queues.growingJobs(r.cl) == 0 {
 		longest, elements := r.cl.Nodes[0].DB().LongestList()
 		found = append(found, finding("growing-list", "lists", float64(elements),
 			"lists keep growing because producers outpace consumers: the longest, %s, ends the run with %d elements",

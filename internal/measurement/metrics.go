@@ -61,7 +61,7 @@ var (
 )
 
 // table defines all metrics, in the order in which "simulate list metrics" prints them.
-var table = []Metric{
+var table = append([]Metric{
 	{Name: "throughput", Unit: PerSecond, Selectors: byWorkload, Description: "successful operations per second",
 		value: func(q *query) float64 { return float64(q.ops.latency.Count()) / measuredSeconds(q.cl) },
 		windowValue: func(q *query) float64 {
@@ -612,7 +612,7 @@ var table = []Metric{
 		value: func(q *query) float64 {
 			return q.clients.samplerAccuracy().recall
 		}},
-}
+}, queueMetrics...)
 
 // overMigrations returns a metric function that merges value over the selected migrations.
 func overMigrations(merge func([]float64) float64, value func(*operator.Migration) float64) func(*query) float64 {

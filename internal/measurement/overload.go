@@ -39,7 +39,8 @@ func finalLengthIfGrowing(cl *cluster.Cluster, samples []int, added uint64) int 
 // overloaded reports whether the cluster fails to keep up with the load: latency or a
 // write queue keeps growing until the end of the run, or would if clients did not give up.
 func (r *Run) overloaded() bool {
-	return r.clients.all.overloaded() || r.clients.growingWriteQueue() > 0 || r.clientsGiveUp() ||
+	return r.clients.all.overloaded() || r.clients.growingWriteQueue() > 0 || r.queues.growingJobs(r.cl) > 0 ||
+		r.clientsGiveUp() ||
 		r.clients.poolsExhausted() || r.clients.stalled()
 }
 

@@ -32,6 +32,7 @@ type Run struct {
 	keys     *keyStats
 	hot      *hotspots
 	timeline *timeline
+	queues   queueStats
 
 	Recorder *Recorder // nil unless the run was recorded
 }
@@ -56,6 +57,7 @@ func New(strategy string, cl *cluster.Cluster, all []Workload, workloadOf []int)
 		keys:     newKeyStats(cl, owners),
 		hot:      newHotspots(cl, nodes, owners, all),
 		timeline: &timeline{cl},
+		queues:   newQueueStats(cl),
 	}
 }
 

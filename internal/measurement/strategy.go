@@ -28,7 +28,7 @@ func (r *Run) Strategy() *result.Strategy {
 		Nodes:   r.nodeResults(),
 		Slots:   result.Slots{Hottest: r.hottestSlots()},
 		Client: result.Client{Processes: c.Client.Processes, OriginPeak: r.clients.originPeak(),
-			Queued: float64(r.clients.growingWriteQueue())},
+			Queued: float64(r.clients.growingWriteQueue()) + r.queues.growingJobs(r.cl)},
 		Proxy:           result.Proxy{Pods: c.Proxy.Pods, Workers: c.Proxy.Workers},
 		Cost:            r.cost(),
 		Findings:        allFindings(r),
@@ -59,6 +59,10 @@ func (r *Run) Strategy() *result.Strategy {
 		selector := map[string]string{"workload": w.Name}
 		r.fillMetrics(&w, selector)
 		r.fillMetrics(&w.Errors, selector)
+		if len(r.queues.of(w.Name)) > 0 {
+			w.Queue = new(result.Queue)
+			r.fillMetrics(w.Queue, selector)
+		}
 		s.Workloads = append(s.Workloads, w)
 	}
 	return s

@@ -24,6 +24,8 @@ func missingSetting(metric string, s *Settings) string {
 		{"proxy.", s.Proxy.Pods > 0, "proxy.pods = 1 or more"},
 		{"origin.", s.Origin.Enabled(), "origin.concurrency = 1 or more"},
 		{"sampler.", s.Client.Sampler.Counters > 0, "client.sampler.counters = 100"},
+		{"queue.", s.hasConsumers(), `a workload with kind = "queue"`},
+		{"consumers.", s.hasConsumers(), `a workload with kind = "queue"`},
 		{"replica.", s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
 		{"replication.", s.Cluster.Replicas.Max() > 0, "cluster.replicas = 1 or more"},
 		{"bus.", s.Cluster.HasSlots(), `cluster.kind = "cluster"`},

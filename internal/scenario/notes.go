@@ -77,6 +77,7 @@ func (s *Settings) notes() (notes []string) {
 			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so no sum is sent by it")
 		}
 	}
+	notes = append(notes, s.queueNotes()...)
 	if n := &s.Node; s.Cluster.GridMembers() > 0 && (n.AppendOnly || n.Save != "" || n.IOThreads > 1) {
 		notes = append(notes, fmt.Sprintf("node: appendonly, save and io_threads are settings of Redis, which %s lacks. Each of "+
 			"its threads acts as Redis would", s.Cluster.Kind))

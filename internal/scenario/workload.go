@@ -109,6 +109,7 @@ func (w *Workload) applyPreset(preset *workloads.Spec) {
 		w.ValueSize = preset.ValueSize
 	}
 	w.Command, w.Size, w.Order, w.Mix = preset.Command, preset.Size, preset.Order, preset.Mix
+	w.Protocol, w.Consumers, w.BlockTimeout = preset.Protocol, preset.Consumers, preset.BlockTimeout
 }
 
 // checkWorkloads notes workloads that contradict themselves, each other or the cluster.
@@ -120,6 +121,7 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 	for i := range s.Workloads {
 		s.Workloads[i].Custom = s.Node.Costs.Custom()
 	}
+	inferQueueTypes(s.Workloads)
 	inferCollections(s.Workloads, s.Cluster.Gossip)
 	for i := range s.Workloads {
 		w := &s.Workloads[i]
@@ -137,10 +139,14 @@ func (b *binder) checkWorkloads(tree *value, s *Settings) {
 			b.failIf(w.Key == "", t.at("key"), `key is missing. Write one such as key = "page:view:count"`)
 		case "recorded":
 			b.readRecording(t, w)
+		case "queue":
+			b.checkKeys(t, w)
+			b.checkCounts(t, w)
 		default:
 			b.checkKeys(t, w)
 			b.checkOperation(t, w)
 		}
+		b.checkConsumers(t, w, s)
 		b.checkWrites(t, w, s)
 		b.checkSubscribers(t, w, s)
 		if !b.hasErrors(t) && (w.Kind != "recorded" || w.Recording != nil) { // what only the workload itself knows
@@ -193,6 +199,8 @@ func (b *binder) checkLoad(t *value, w *Workload) {
 	case w.Kind == "recorded":
 		b.failIf(open && t.has("speed"), t.at("speed"),
 			"rate replaces the times of the recording. Remove speed or rate")
+	case w.Kind == "queue":
+		b.require(t, "rate", `"1k/s"`)
 	case open && (closed || t.has("workers")):
 		b.fail(t.at("workers"), "rate is also given. Remove one of them")
 	case !open && !closed && !t.has("workers"):
@@ -350,7 +358,7 @@ func (b *binder) checkWrites(t *value, w *Workload, s *Settings) {
 		t.at("wait_replicas"),
 		"%d is more than the replicas of a primary, so WAIT never succeeds. Lower it or raise cluster.replicas",
 		w.WaitReplicas)
-	b.failIf(w.HasMissingKeys() && !c.Gossip, t.at(w.missingKeysSetting()), needsGossip)
+	b.failIf(w.HasMissingKeys() && !c.Gossip && !w.hasConsumers(), t.at(w.missingKeysSetting()), needsGossip)
 	b.failIf(w.Zone != nil && !slices.ContainsFunc(processZones(&s.Client),
 		func(zone int) bool { return zone == *w.Zone }),
 		t.at("zone"), "no client process is in this zone. Add it to client.zones")

@@ -102,7 +102,8 @@ func (d Data) experiments() (all []experiment) {
 		all = append(all, experiment{design.Name(), design.compare})
 	}
 	others := []experiment{{partitionSet, comparePartitions}, {migrationSet, compareMigrations},
-		{rateSet, compareRates}, {mitigationSet, compareMitigations}, {librarySet, compareLibraries}}
+		{rateSet, compareRates}, {mitigationSet, compareMitigations}, {librarySet, compareLibraries},
+		{bullmqSet, compareBullMQ}}
 	for _, w := range sentinelDesigns {
 		others = append(others, experiment{w.name, w.compare})
 	}

@@ -133,9 +133,12 @@ func (c *Client) endCall(k *call, end *metrics.Outcome, reply *wire.Message) {
 		end.RoundTrips += uint32(k.batch.lookups)
 	}
 	k.live = false
-	if c.LocalCache != nil {
+	switch {
+	case k.op.gen.consumers != nil:
+		k.op.gen.consumers.finish(k.op.ID, end, reply)
+	case c.LocalCache != nil:
 		c.LocalCache.Complete(k.op.cacheRequest(), end, reply)
-	} else {
+	default:
 		c.finish(&k.op, end, cache.Value{})
 	}
 	c.calls.recycle(k)

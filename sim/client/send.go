@@ -9,16 +9,20 @@ import (
 
 // start begins an operation. Unless the cache layer takes it over, it becomes a call.
 func (c *Client) start(now sim.Time, op *operation) {
-	op.gen.recorder.Begin(now)
+	consumes := op.gen.consumers != nil
+	if !consumes { // see consumerPool.finish
+		op.gen.recorder.Begin(now)
+	}
 	if s := c.Samplers; s != nil && !op.background {
 		s.keys = c.appendKeys(s.keys[:0], op)
 		s.observe(op.ID, op.process, s.keys)
 	}
-	if c.LocalCache != nil && !op.background && c.LocalCache.Intercept(now, op.cacheRequest(), &op.gen.Buffer) {
+	if c.LocalCache != nil && !op.background && !consumes &&
+		c.LocalCache.Intercept(now, op.cacheRequest(), &op.gen.Buffer) {
 		return
 	}
 	k := c.calls.add(now, op)
-	if c.cfg.Deadline > 0 && !op.background {
+	if c.cfg.Deadline > 0 && !op.background && !op.blocks() {
 		k.deadline = now.Add(c.cfg.Deadline)
 		c.timers.addDeadline(timer{at: k.deadline, call: k.id})
 	}
@@ -132,7 +136,7 @@ func (c *Client) encode(k *call, index uint16, ref sim.Ref, m *wire.Message) {
 	} else if op.gen.Acks > 0 && op.Command.Writes() {
 		m.Acks = op.gen.Acks
 	}
-	if c.LocalCache != nil && !op.background {
+	if c.LocalCache != nil && !op.background && op.gen.consumers == nil {
 		c.LocalCache.Annotate(m)
 	}
 }
@@ -145,6 +149,8 @@ func (c *Client) send(now sim.Time, k *call, node sim.ActorID, head sim.Ref, m *
 			k.pipelines[k.parts[m.Part].pipeline].pending--
 			c.awaitReconnect(now, k, node, ref, m)
 		}
+	case gen.consumers != nil:
+		c.transmit(now, node, head, privateConn)
 	case gen.firstConn != 0:
 		c.transmit(now, node, head, gen.firstConn+uint32(gen.workerOf(m.ID)))
 	case c.cfg.Pipelined:
@@ -222,7 +228,7 @@ func (c *Client) markInFlight(now sim.Time, m *wire.Message) {
 // UsesSharedConn reports whether m travels on a long-lived connection that carries
 // several requests at once, rather than on a pooled or private one.
 func (c *Client) UsesSharedConn(m *wire.Message) bool {
-	return c.sharesConns(c.generators[m.ID.Workload()])
+	return m.Conn != privateConn && c.sharesConns(c.generators[m.ID.Workload()])
 }
 
 func (c *Client) sharesConns(gen *generator) bool {

@@ -102,6 +102,10 @@ func (q *timerQueue) fire(now sim.Time, owner timerOwner) sim.Time {
 
 // startTimeout restarts the timeout for k's commands in flight.
 func (c *Client) startTimeout(now sim.Time, k *call) {
+	if k.op.blocks() {
+		k.op.gen.consumers.startTimeout(now, k, c.cfg.replyTimeout())
+		return
+	}
 	k.timeoutAt = now.Add(c.cfg.replyTimeout())
 	c.timers.addTimeout(timer{at: k.timeoutAt, call: k.id})
 }

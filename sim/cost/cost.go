@@ -62,6 +62,9 @@ type Model struct {
 	// Costs covers eviction, expiration, rehashing and collection elements.
 	keyspace.Costs
 
+	// Queues covers blocked clients and the scripts of queue libraries.
+	Queues QueueCosts
+
 	// Parse is the part of a command's cost spent parsing it, which I/O
 	// threads can take over. MemoryAccess is the part spent on cache misses for each
 	// key, which prefetching can hide.

@@ -91,6 +91,7 @@ func redis7015() Model {
 		SaveConfig: sim.Constant(600 * time.Microsecond), AOFAppend: 900, CopyPage: 2 * time.Microsecond,
 		Deliver: 170, PatternMatch: 25,
 		MigrateKey: 3400, DumpElement: 1200, RestoreElement: 740,
+		Queues:  measuredQueueCosts,
 		Connect: 50 * time.Microsecond, Accept: 20 * time.Microsecond,
 	}
 	c.Costs = keyspace.Costs{Evict: 1400, EvictSample: 150, Expire: 1900, FreeLong: 500,
@@ -114,7 +115,8 @@ func redis7015() Model {
 // takes 10 µs regardless of its size. Collection elements keep their measured
 // costs, so that big keys are still slow.
 func round100k() Model {
-	c := Model{Refuse: 10 * time.Microsecond, Deliver: time.Microsecond, PatternMatch: 25, Costs: redis7015().Costs}
+	c := Model{Refuse: 10 * time.Microsecond, Deliver: time.Microsecond, PatternMatch: 25, Costs: redis7015().Costs,
+		Queues: measuredQueueCosts}
 	c.Evict, c.EvictSample, c.Expire, c.Rehash = 0, 0, 0, 0
 	for i := range c.Commands {
 		measured := wire.Command(i).Cost()

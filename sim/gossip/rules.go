@@ -249,6 +249,14 @@ type Rules struct {
 	// it then stalls until something else wakes the event loop.
 	GetAckBeforeUnblocking bool
 
+	// ReprocessesBlockedCommands checks every client that is blocked on a key when the key
+	// becomes ready, and runs its command again if the key exists (handleClientsBlockedOnKey).
+	ReprocessesBlockedCommands bool
+
+	// RedirectsBlockedClients makes a demoted primary answer clients that are blocked on keys with
+	// MOVED instead of UNBLOCKED (disconnectOrRedirectAllBlockedClients).
+	RedirectsBlockedClients bool
+
 	// LimitsReplicaWrites caps the writes to a replica at 64 KiB per cycle (writeToClient,
 	// Redis 3.2 and earlier). Otherwise the primary writes as much as the socket accepts.
 	LimitsReplicaWrites bool

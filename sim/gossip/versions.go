@@ -75,7 +75,7 @@ var versions = []version{
 		r.ChildFreesMemory, r.Memory.InCluster = true, 16
 	}},
 	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Rules) {
-		r.LimitsLinkWrites = true
+		r.LimitsLinkWrites, r.ReprocessesBlockedCommands = true, true
 		r.Memory.Set = 29 // set entries have no value field (redis#11595); measured on 7.2.11 and 7.4.7
 		r.PropagatesForget, r.SolePrimaryEscalatesPFAIL, r.ExtensionBytes = true, true, shardIDBytes
 	}},
@@ -129,6 +129,7 @@ var versions = []version{
 		r.Atomic = AtomicPush
 		r.NewPrimaryGetsSlots, r.UpdatesStateFirst, r.SlowClusterNodes = true, true, true
 		r.StreamRead *= 25
+		r.RedirectsBlockedClients = true // observed on 9.1.0
 	}},
 	{"valkey-9.1", "9.1.0", "the best replica skips the election delay",
 		func(r *Rules) { r.BestReplicaWithoutDelay = true }},

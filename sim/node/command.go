@@ -63,16 +63,14 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 	switch {
 	case m.Command.IsAdmin() && m.Command != wire.RESTORE || m.Command == wire.SYNCSLOTS:
 		return n.clusterCommand(at, c, ref, m)
+	case m.Command.Writes() && n.env.Queues == nil:
+		return n.finishWrite(at, c, ref, m, n.db.write(at, m))
 	case m.Command.Writes():
-		if n.db.write(at, m) {
-			n.repl.countWrite()
+		if n.queues.blockIfEmpty(at, ref, m) {
+			n.conns.block(c)
+			return at
 		}
-		if n.child.active {
-			at = n.child.copyOnWrite(at, m, n.repl.state)
-		}
-		if m.Acks > 0 {
-			n.waitCommand(at, c, ref, n.env.WaitTimeout)
-		}
+		return n.handleClientsBlockedOnKeys(n.finishWrite(at, c, ref, m, n.queues.write(at, m)), m)
 	case m.Command.Publishes():
 		var p wire.Publication
 		if at, p = n.subs.publish(at, m); n.bus.publish(at, m, &p) {
@@ -88,12 +86,32 @@ func (n *Node) call(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message) sim
 	return at
 }
 
+// finishWrite does the work that follows write m. replicated reports whether m was added to
+// the replication stream.
+func (n *Node) finishWrite(at sim.Time, c *readyConn, ref sim.Ref, m *wire.Message, replicated bool) sim.Time {
+	if replicated {
+		n.repl.countWrite()
+	}
+	if n.child.active {
+		at = n.child.copyOnWrite(at, m, n.repl.state)
+	}
+	if m.Acks > 0 {
+		n.waitCommand(at, c, ref, n.env.WaitTimeout)
+	}
+	return at
+}
+
 // commandCost returns the execution time of command m. Where the size of the reply
 // depends on the node's state, it also stores that size in m.Size.
 func (n *Node) commandCost(m *wire.Message) time.Duration {
 	costs := n.env.Costs
 	var mean time.Duration
+	isQueueStep := false
+	if n.env.Queues != nil {
+		mean, isQueueStep = n.queues.commandCost(m)
+	}
 	switch {
+	case isQueueStep:
 	case m.Command.IsTopologyQuery():
 		mean = n.bus.topologyQueryCost(m, n.router.view)
 	case m.Command == wire.SYNCSLOTS:

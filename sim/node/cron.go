@@ -47,6 +47,7 @@ func (n *Node) serverCron(at sim.Time) sim.Time {
 	at = n.proc.spend(at, meter.Cron, n.db.keys.Rehash())
 	n.out.enforceLimits(at)
 	n.subs.enforceLimits(at)
+	n.queues.redirectStranded(at, &n.router)
 	at = n.checkChildrenDone(at)
 	if !n.child.active {
 		if job, due := n.disk.nextJob(at, &n.db); due {

@@ -14,6 +14,7 @@ import (
 	"hotslot/sim/migration"
 	"hotslot/sim/network"
 	"hotslot/sim/pubsub"
+	"hotslot/sim/queue"
 	"hotslot/sim/replication"
 	"hotslot/sim/sentinel"
 	"hotslot/sim/slots"
@@ -36,6 +37,8 @@ type Shared struct {
 	Orders   OrderSource    // needed if there are slot migrations
 	Keys     *keyspace.Keys // all keys that clients use
 	Scripts  []wire.Script  // see [wire.Op.Count]
+
+	Queues *queue.Registry // nil unless a workload has consumers
 
 	Processes   int           // number of client processes
 	WaitTimeout time.Duration // timeout of the WAIT that follows a write; 0 means no timeout

@@ -29,6 +29,7 @@ const (
 	BusyKey                // RESTORE: the key already exists
 	IOError                // MIGRATE: the target failed or timed out
 	NoKey                  // MIGRATE: none of the keys exist, which is not an error
+	Unblocked              // a blocking command ended because its node became a replica
 	ConnectionError        // the connection was refused or lost
 	Timeout                // client-side: no reply arrived in time
 	PoolExhausted          // client-side: no pooled connection became free in time
@@ -39,7 +40,7 @@ const (
 var statusCodes = [NumStatuses]string{OK: "OK", Moved: "MOVED", Ask: "ASK", TryAgain: "TRYAGAIN",
 	CrossSlot: "CROSSSLOT", ClusterDown: "CLUSTERDOWN", SlotNotServed: "CLUSTERDOWN", DownReadonly: "CLUSTERDOWN",
 	ReadOnly: "READONLY", PrimaryDown: "MASTERDOWN", Loading: "LOADING", BusyScript: "BUSY", NoReplicas: "NOREPLICAS", OutOfMemory: "OOM",
-	BusyKey: "BUSYKEY", IOError: "IOERR", NoKey: "NOKEY", ConnectionError: "CONNECTION", Timeout: "TIMEOUT", PoolExhausted: "POOL",
+	BusyKey: "BUSYKEY", IOError: "IOERR", NoKey: "NOKEY", Unblocked: "UNBLOCKED", ConnectionError: "CONNECTION", Timeout: "TIMEOUT", PoolExhausted: "POOL",
 	Unanswered: "UNANSWERED"}
 
 // String returns "OK", the Redis error code, or a similar code for a client-side failure.
@@ -58,6 +59,7 @@ var statusMessages = [NumStatuses]string{
 	BusyScript:    "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.",
 	NoReplicas:    "NOREPLICAS Not enough good replicas to write.",
 	OutOfMemory:   "OOM command not allowed when used memory > 'maxmemory'.",
+	Unblocked:     "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)",
 	BusyKey:       "BUSYKEY Target key name already exists.",
 	IOError:       "IOERR error or timeout reading to target instance",
 }

@@ -88,6 +88,9 @@ func randomDraft(seed uint64) draft {
 	if workloads > 0 && d.oneIn(6) {
 		all = append(all, presetOrRecording(d, "workload.given")...)
 	}
+	if workloads > 0 && d.oneIn(3) {
+		all = append(all, randomQueue(d)...)
+	}
 	return all
 }
 
@@ -185,7 +188,7 @@ func randomWorkload(d *rng, table string) draft {
 	for _, s := range settingsWithPrefix("workload.NAME.") {
 		key := strings.TrimPrefix(s.Path, "workload.NAME.")
 		excluded := []string{"kind", "key", "keys", "count", "size", "every", "mix", "rate", "workers", "think_time", "preset",
-			"clients", "threads", "rate_limiting", "tags.count", "tags.template", "tags.per_primary"}
+			"clients", "threads", "rate_limiting", "tags.count", "tags.template", "tags.per_primary", "block_timeout"}
 		excluded = append(excluded, drawn...)
 		if (s.Only == nil || slices.Contains(s.Only, kind)) && !slices.Contains(excluded, key) && d.oneIn(12) {
 			all = all.withRandomValue(d, table, key, &s)

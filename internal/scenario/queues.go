@@ -1,0 +1,78 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"hotslot/sim/queue"
+)
+
+// maxWorkloadsWithConsumers keeps the workload numbers of consumers below those that the
+// simulator reserves for its own messages.
+const maxWorkloadsWithConsumers = 30
+
+// hasConsumers reports whether the workload has consumers that block on a queue.
+func (w *Workload) hasConsumers() bool { return w.ConsumerProtocol() != nil }
+
+// hasConsumers reports whether any workload has consumers.
+func (s *Settings) hasConsumers() bool {
+	return slices.ContainsFunc(s.Workloads, func(w Workload) bool { return w.hasConsumers() })
+}
+
+// inferQueueTypes sets the type of the keys that consumers block on, in every workload that
+// uses these keys and does not name a type.
+func inferQueueTypes(workloads []Workload) {
+	for i := range workloads {
+		w := &workloads[i]
+		for j := 0; w.hasConsumers() && j < len(workloads); j++ {
+			if other := &workloads[j]; other.sameKeys(w) {
+				other.Type = cmp.Or(other.Type, w.ConsumerProtocol().Type)
+				if !other.isSequence() {
+					other.Grows = cmp.Or(other.Grows, new(true))
+				}
+			}
+		}
+	}
+}
+
+// checkConsumers reports settings that do not work with blocked consumers.
+func (b *binder) checkConsumers(t *value, w *Workload, s *Settings) {
+	if !w.hasConsumers() {
+		return
+	}
+	want := w.ConsumerProtocol().Type
+	b.failIf(w.Type != want, t.at("type"), "these consumers need type = %q", want)
+	b.failIf(w.Type == want && !w.Resizes(), t.at("grows"), "a queue always grows and shrinks. Remove it")
+	b.failIf(!s.Cluster.Gossip, t, "blocked consumers need the nodes' timers. Set cluster.gossip = true")
+	b.failIf(s.Proxy.Pods > 0, t,
+		"blocking commands cannot pass through a proxy that shares connections. Set proxy.pods = 0")
+	b.failIf(s.Origin.Enabled(), t, "with an origin database, every key is a cache entry and not a queue. Remove [origin]")
+	b.failIf(len(s.Workloads) > maxWorkloadsWithConsumers, t,
+		"a scenario with consumers can have at most %d workloads", maxWorkloadsWithConsumers)
+	b.failIf(w.Sample > 0, t.at("count"), "%d queues are too many to simulate. Lower count", w.Count)
+	for _, key := range []string{"flush_interval", "queue_rate", "stored_size", "distinct_integers", "then_expire", "split",
+		"chunk_size", "chunk_first", "order", "value_sizes", "write_popularity"} {
+		b.failIf(t.has(key), t.at(key), "has no effect on consumers. Remove it")
+	}
+	b.failIf(w.Kind != "queue" && t.has("popularity"), t.at("popularity"),
+		"each consumer stays with its queue. Set popularity on the workload that adds the jobs")
+}
+
+// queueNotes returns notes about workloads that do not form the queue that they seem to.
+func (s *Settings) queueNotes() (notes []string) {
+	for i := range s.Workloads {
+		w := &s.Workloads[i]
+		blocks := slices.ContainsFunc(w.commands(), func(name string) bool { return queue.ForCommand(name) != nil })
+		shared := slices.ContainsFunc(s.Workloads, func(o Workload) bool { return o.Name != w.Name && o.sameKeys(w) })
+		switch {
+		case blocks && !w.hasConsumers():
+			notes = append(notes, fmt.Sprintf("workload.%s: blocking commands wait only when workers send them. "+
+				"At a fixed rate, they return at once", w.Name))
+		case blocks && !shared && w.Elements == 0:
+			notes = append(notes, fmt.Sprintf("workload.%s: no other workload has the same keys and count, "+
+				"so these consumers never get a job", w.Name))
+		}
+	}
+	return notes
+}

@@ -1,0 +1,41 @@
+package reports
+
+import (
+	"slices"
+
+	"hotslot/reports/text"
+	"hotslot/result"
+)
+
+// queues shows the depth and the wait times of each strategy's job queues. It is empty
+// unless a workload has consumers.
+func queues(r *result.Result) section {
+	s := newDetail("job queues", "JOB QUEUES", "WORKLOAD", "JOBS TAKEN", "DEPTH", "MAX DEPTH", "WAIT P50", "WAIT P99",
+		"CONSUMERS BUSY", "CONSUMER ERRORS")
+	for _, st := range baselineFirst(r) {
+		name := st.Name
+		for _, w := range st.Workloads {
+			if q := w.Queue; q != nil {
+				s.table.Add(name, w.Name, text.Count.Number(q.Throughput)+"/s", text.Count.Number(q.DepthMean),
+					text.Count.Number(q.DepthMax), formatWait(q.WaitP50), formatWait(q.WaitP99), text.Percent(q.Utilization),
+					text.Count.Number(q.Errors))
+				name = ""
+			}
+		}
+	}
+	return s
+}
+
+// formatWait formats a wait time in microseconds. A job that finds a blocked consumer waits
+// for almost no time, and sub-millisecond digits would only distract.
+func formatWait(us float64) string {
+	if us < 100 {
+		return "<0.1 ms"
+	}
+	return text.Micros.Number(us)
+}
+
+// hasJobBacklog reports whether jobs pile up in one of the strategy's queues.
+func hasJobBacklog(s *result.Strategy) bool {
+	return slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Rule == "job-backlog" })
+}

@@ -1,0 +1,138 @@
+package client
+
+import (
+	"slices"
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/metrics"
+	"hotslot/sim/queue"
+	"hotslot/sim/wire"
+)
+
+// consumerErrorDelay is how long a consumer sleeps after a request has failed for good.
+// Sidekiq sleeps for one second after a failed fetch.
+const consumerErrorDelay = time.Second
+
+// A consumerPool is the actor that drives the consumers of one [queue.Group]. Each of its
+// messages tells one consumer to take its next step.
+//
+// A consumer has a connection of its own, because a blocked connection cannot be shared.
+type consumerPool struct {
+	sched  *sim.Scheduler[wire.Message]
+	id     sim.ActorID
+	client starter
+	gen    *generator
+
+	consumers      []consumer
+	processingTime *sim.Quantiles
+	processing     float64 // seconds of the measurement window spent on jobs, summed over consumers
+	blockTimers    timers  // timeouts of the blocking command, which are longer than all others
+
+	due []uint32  // scratch space
+	op  operation // scratch space
+}
+
+// A consumer is one thread that processes one job at a time.
+type consumer struct {
+	started uint64 // operations started so far
+	next    queue.Step
+}
+
+// newConsumerPool starts g's consumers at random times in the first millisecond.
+func newConsumerPool(sched *sim.Scheduler[wire.Message], g *generator, client starter, owner timerOwner,
+	seed uint64) *consumerPool {
+
+	p := &consumerPool{sched: sched, client: client, gen: g, consumers: make([]consumer, g.Queue.Consumers),
+		processingTime: g.Think.Quantiles()}
+	p.id = sched.Register(p)
+	p.blockTimers = timers{sched: sched, actor: p.id, owner: owner}
+	offsets := sim.NewStream(seed, "load/start").Sub(g.Number)
+	for i := range p.consumers {
+		p.resumeAt(sim.Time(sim.Below(offsets.At(uint64(i)), int(time.Millisecond))), i, g.Queue.Protocol.First())
+	}
+	return p
+}
+
+func (p *consumerPool) resumeAt(at sim.Time, i int, step queue.Step) {
+	p.consumers[i].next = step
+	ref, m := p.sched.New()
+	*m = wire.Message{Kind: wire.MsgNextStep, Handle: uint32(i)}
+	p.sched.Post(at, p.id, ref)
+}
+
+// Wake handles expired timeouts and starts the next step of each consumer that is due.
+func (p *consumerPool) Wake(now sim.Time) {
+	p.blockTimers.fire(now)
+	p.due = p.due[:0]
+	for ref, m, _ := p.sched.Take(p.id); m != nil; ref, m, _ = p.sched.Take(p.id) {
+		p.due = append(p.due, m.Handle)
+		p.sched.Free(ref)
+	}
+	slices.Sort(p.due) // see closedLoop.Wake
+	g := p.gen
+	for _, i := range p.due {
+		c := &p.consumers[i]
+		g.Source.Op(g.Queue.OpNumber(int(i), c.started, c.next), &p.op.Op)
+		c.started++
+		p.op.gen, p.op.process = g, g.processes[int(i)%len(g.processes)]
+		p.client.start(now, &p.op)
+	}
+}
+
+// finish records the outcome of an operation and schedules its consumer's next step.
+// reply is nil if the consumer gave up.
+//
+// Waiting for a job is not latency. The node leaves the time that a command was blocked
+// out of the reply's timestamps, and the operation is recorded as having started that
+// much later. A consumer that is still blocked has therefore not started any operation.
+func (p *consumerPool) finish(id wire.OpID, end *metrics.Outcome, reply *wire.Message) {
+	group, recorder := p.gen.Queue, p.gen.recorder
+	i, step := group.Decode(id)
+	if step == queue.Wait { // Earlier attempts may have been blocked too.
+		end.Breakdown.Client, end.Breakdown.Redirect = 0, 0
+		if end.Start = end.At; end.Verdict == wire.OK {
+			end.Start = end.At.Add(-end.Breakdown.Total())
+		}
+	}
+	recorder.Begin(end.Start)
+	recorder.End(end)
+	if end.Verdict != wire.OK {
+		p.resumeAt(end.At.Add(consumerErrorDelay), i, group.Protocol.First())
+		return
+	}
+	done := end.At
+	gotJob := group.Protocol.TakesJob(step) && reply.Flags&wire.FlagNil == 0
+	if gotJob {
+		for job := range uint64(max(1, reply.Arg)) { // The node leaves the number of jobs in Arg.
+			done = done.Add(p.processingTime.Draw(p.gen.draws.think, uint64(id)^job<<wire.IDBits))
+		}
+		p.processing += max(0, min(done, recorder.To).Sub(max(end.At, recorder.From))).Seconds()
+	}
+	p.resumeAt(done, i, group.Protocol.Next(step, gotJob))
+}
+
+// blocks reports whether op is a consumer's blocking command.
+func (op *operation) blocks() bool {
+	if op.gen.Queue == nil {
+		return false
+	}
+	_, step := op.gen.Queue.Decode(op.ID)
+	return step == queue.Wait
+}
+
+// startTimeout restarts the timeout of blocking call k. As in most libraries, the usual
+// timeout begins when the command's own timeout ends.
+func (p *consumerPool) startTimeout(now sim.Time, k *call, usual time.Duration) {
+	if block := p.gen.Queue.BlockTimeout; block > 0 {
+		k.timeoutAt = now.Add(block + usual)
+		p.blockTimers.addTimeout(timer{at: k.timeoutAt, call: k.id})
+	}
+}
+
+// ConsumerUtilization returns the share of the measurement window that the consumers of
+// the workload with the given number spent processing jobs.
+func (c *Client) ConsumerUtilization(workload int) float64 {
+	p := c.generators[workload].consumers
+	return p.processing / p.gen.recorder.To.Sub(p.gen.recorder.From).Seconds() / float64(len(p.consumers))
+}

@@ -1,0 +1,108 @@
+package node
+
+import (
+	"container/list"
+
+	"hotslot/sim"
+	"hotslot/sim/wire"
+)
+
+// keyWaiters holds the clients that are blocked on keys (db->blocking_keys in blocked.c).
+// The zero value is empty.
+type keyWaiters struct {
+	byKey       map[wire.Key]*list.List // of *keyWaiter, longest-waiting first; never iterated over
+	all         list.List               // of *keyWaiter, in the order in which clientsCron visits them
+	minDeadline sim.Time                // lower bound on the deadlines
+	peak        int                     // most waiters at once, which stands in for the number of their connections
+}
+
+// A keyWaiter is a client that is blocked on one or more keys.
+type keyWaiter struct {
+	ref      sim.Ref  // the blocking command
+	since    sim.Time // when it blocked
+	deadline sim.Time // when it times out, or sim.Never
+
+	inAll *list.Element
+	keys  []waiterEntry
+}
+
+// A waiterEntry is a waiter's place in the line for one key.
+type waiterEntry struct {
+	line  *list.List
+	place *list.Element
+}
+
+func (ws *keyWaiters) len() int { return ws.all.Len() }
+
+// add puts w at the back of the line for each of the keys (blockForKeys).
+func (ws *keyWaiters) add(w *keyWaiter, keys []wire.KeyRef) {
+	if ws.byKey == nil {
+		ws.byKey = map[wire.Key]*list.List{}
+	}
+	ws.minDeadline = min(ws.minDeadline, w.deadline)
+	w.inAll = ws.all.PushBack(w)
+	ws.peak = max(ws.peak, ws.len())
+	for _, k := range keys {
+		line := ws.byKey[k.Key]
+		if line == nil {
+			line = list.New()
+			ws.byKey[k.Key] = line
+		}
+		w.keys = append(w.keys, waiterEntry{line, line.PushBack(w)})
+	}
+}
+
+// remove takes w out of every line.
+func (ws *keyWaiters) remove(w *keyWaiter) {
+	ws.all.Remove(w.inAll)
+	for _, e := range w.keys {
+		e.line.Remove(e.place)
+	}
+}
+
+// first returns the client that has waited longest for key, and the number of clients
+// that are waiting for it. It returns nil and 0 if there are none.
+func (ws *keyWaiters) first(key wire.Key) (w *keyWaiter, count int) {
+	line := ws.byKey[key]
+	if line == nil || line.Len() == 0 {
+		return nil, 0
+	}
+	return line.Front().Value.(*keyWaiter), line.Len()
+}
+
+// each calls f for every waiter. f may remove that waiter.
+func (ws *keyWaiters) each(f func(*keyWaiter)) {
+	for e := ws.all.Front(); e != nil; {
+		w := e.Value.(*keyWaiter)
+		e = e.Next()
+		f(w)
+	}
+}
+
+// timedOut returns the waiters whose deadline has passed. The caller must remove them.
+func (ws *keyWaiters) timedOut(at sim.Time) (expired []*keyWaiter) {
+	if at < ws.minDeadline {
+		return nil
+	}
+	ws.minDeadline = sim.Never
+	ws.each(func(w *keyWaiter) {
+		if w.deadline <= at {
+			expired = append(expired, w)
+		} else {
+			ws.minDeadline = min(ws.minDeadline, w.deadline)
+		}
+	})
+	return expired
+}
+
+// nextForCron returns the waiters that one call of clientsCron visits. It takes a tenth of
+// the clients in turn, but at least five, so each is visited at least once per second.
+func (ws *keyWaiters) nextForCron() (visited []*keyWaiter) {
+	const minVisits, callsPerSecond = 5, 10
+	for range min(ws.len(), max(minVisits, ws.peak/callsPerSecond)) {
+		e := ws.all.Front()
+		ws.all.MoveToBack(e)
+		visited = append(visited, e.Value.(*keyWaiter))
+	}
+	return visited
+}

@@ -1,0 +1,151 @@
+package queue
+
+import (
+	"time"
+
+	"hotslot/sim"
+	"hotslot/sim/metrics"
+	"hotslot/sim/wire"
+)
+
+// A Backlog tracks the jobs that are waiting in a set of queues, to measure the depth
+// of the queues and how long jobs wait. It assumes that jobs leave in the order in
+// which they were added.
+type Backlog struct {
+	Stream bool // the queues are streams, which keep their entries after delivery
+
+	// Results for the measurement window.
+	Added, Taken uint64
+	Waits        *metrics.Histogram // time from adding a job to taking it; see also [Backlog.Finish]
+	MaxDepth     int
+
+	Depth   int   // number of jobs that are waiting now
+	Samples []int // values of Depth recorded by Sample
+
+	span     metrics.Span
+	firstKey wire.Key
+	queues   []jobs
+	jobTime  float64 // seconds of the measurement window spent waiting, summed over the jobs that have left
+}
+
+// jobs is the state of one queue.
+type jobs struct {
+	addedAt   []sim.Time // of the waiting jobs, oldest first
+	lastTaken sim.Time   // when the most recently taken job had been added
+	marker    bool
+}
+
+func newBacklog(g *Group, span metrics.Span) *Backlog {
+	return &Backlog{Stream: g.Protocol.UsesStream(), Waits: metrics.NewHistogram(), span: span, firstKey: g.FirstKey,
+		queues: make([]jobs, g.Keys)}
+}
+
+func (b *Backlog) queue(key wire.Key) *jobs { return &b.queues[key-b.firstKey] }
+
+func (b *Backlog) measuring(at sim.Time) bool { return b.span.From <= at && at < b.span.To }
+
+// Len returns the number of jobs that are waiting in the queue at key.
+func (b *Backlog) Len(key wire.Key) int { return len(b.queue(key).addedAt) }
+
+// Marker reports whether the marker of the queue at key is set.
+func (b *Backlog) Marker(key wire.Key) bool { return b.queue(key).marker }
+
+// SetMarker sets or clears the marker of the queue at key.
+func (b *Backlog) SetMarker(key wire.Key, set bool) { b.queue(key).marker = set }
+
+// Add records a new job in the queue at key.
+func (b *Backlog) Add(at sim.Time, key wire.Key) {
+	q := b.queue(key)
+	q.addedAt = append(q.addedAt, at)
+	b.changeDepth(at, 1)
+	if b.measuring(at) {
+		b.Added++
+	}
+}
+
+// Take records that a consumer has taken the oldest job from the queue at key, which
+// must not be empty.
+func (b *Backlog) Take(at sim.Time, key wire.Key) {
+	q := b.queue(key)
+	q.lastTaken, q.addedAt = q.addedAt[0], q.addedAt[1:]
+	b.leave(at, q.lastTaken)
+	if b.measuring(at) {
+		b.Taken++
+		b.recordWait(at, q.lastTaken)
+	}
+}
+
+// Sync adjusts the queue at key to the number of elements that the key holds, after changes
+// other than Add and Take. A shorter queue has lost its newest jobs, as in a failover, or has
+// been deleted. A longer one holds jobs from before the run, or jobs whose removal was never
+// replicated. A stream is trimmed at its old end, and its other entries count as delivered.
+func (b *Backlog) Sync(at sim.Time, key wire.Key, length int) {
+	q := b.queue(key)
+	if b.Stream {
+		for ; len(q.addedAt) > length; q.addedAt = q.addedAt[1:] {
+			b.leave(at, q.addedAt[0])
+		}
+		return
+	}
+	if missing := length - len(q.addedAt); missing > 0 {
+		restored := make([]sim.Time, missing, length)
+		for i := range restored {
+			restored[i] = q.lastTaken
+		}
+		q.addedAt = append(restored, q.addedAt...)
+		b.changeDepth(at, missing)
+	}
+	for _, addedAt := range q.addedAt[length:] {
+		b.leave(at, addedAt)
+	}
+	q.addedAt = q.addedAt[:length]
+}
+
+func (b *Backlog) changeDepth(at sim.Time, by int) {
+	if b.measuring(at) {
+		b.MaxDepth = max(b.MaxDepth, b.Depth, b.Depth+by)
+	}
+	b.Depth += by
+}
+
+// leave records that a job is no longer waiting.
+func (b *Backlog) leave(at, addedAt sim.Time) {
+	b.changeDepth(at, -1)
+	b.jobTime += b.secondsInWindow(addedAt, at)
+}
+
+func (b *Backlog) secondsInWindow(from, to sim.Time) float64 {
+	return max(0, min(to, b.span.To).Sub(max(from, b.span.From))).Seconds()
+}
+
+func (b *Backlog) recordWait(at, addedAt sim.Time) {
+	wait := max(time.Duration(0), at.Sub(addedAt)) // Nodes run ahead of the clock by different amounts.
+	b.Waits.Record(wait, &metrics.Breakdown{ServerWait: wait})
+}
+
+// SyncAll calls Sync for every queue. lengths is indexed by key.
+func (b *Backlog) SyncAll(at sim.Time, lengths []uint32) {
+	for i := range b.queues {
+		key := b.firstKey + wire.Key(i)
+		b.Sync(at, key, int(lengths[key]))
+	}
+}
+
+// Sample appends the current depth to Samples.
+func (b *Backlog) Sample() { b.Samples = append(b.Samples, b.Depth) }
+
+// Finish ends the measurement. Each job that is still waiting counts with its wait so far,
+// so that a queue that nobody serves does not appear to have short waits.
+func (b *Backlog) Finish() {
+	for i := range b.queues {
+		for _, addedAt := range b.queues[i].addedAt {
+			b.jobTime += b.secondsInWindow(addedAt, b.span.To)
+			b.recordWait(b.span.To, addedAt)
+		}
+	}
+	b.MaxDepth = max(b.MaxDepth, b.Depth)
+}
+
+// MeanDepth returns the time average of Depth over the measurement window. Call it after
+// [Backlog.Finish].
+func (b *Backlog) MeanDepth() float64 { return b.jobTime / b.span.To.Sub(b.span.From).Seconds() }

@@ -1,0 +1,75 @@
+package queue
+
+import (
+	"time"
+
+	"hotslot/sim/metrics"
+	"hotslot/sim/wire"
+)
+
+// NoProducer is the Group.Producer of consumers whose jobs come from other workloads.
+const NoProducer = -1
+
+// A Group is a pool of consumers and the queues that they serve.
+type Group struct {
+	Protocol     *Protocol
+	Consumers    int           // number of consumers
+	BlockTimeout time.Duration // timeout of the blocking command; 0 means no timeout
+
+	FirstKey wire.Key // the queues are consecutive keys
+	Keys     int
+
+	Workload int // workload number in the IDs of the consumers' operations
+	Producer int // workload number of the Add requests, or NoProducer
+}
+
+// OpNumber returns the number within the workload of a consumer's kth operation. The
+// number encodes the consumer and the step.
+func (g *Group) OpNumber(consumer int, k uint64, step Step) uint64 {
+	return (k*uint64(g.Consumers)+uint64(consumer))*uint64(numSteps) + uint64(step)
+}
+
+// Decode is the inverse of [Group.OpNumber]. It also accepts a whole operation ID.
+func (g *Group) Decode(id wire.OpID) (consumer int, step Step) {
+	n := uint64(id) & (1<<wire.WorkloadShift - 1)
+	return int(n / uint64(numSteps) % uint64(g.Consumers)), Step(n % uint64(numSteps))
+}
+
+// A Registry holds the queues of a run. All nodes share it. The zero value has no queues.
+type Registry struct {
+	Backlogs []*Backlog // one for each distinct set of keys
+
+	groups [1 << (wire.IDBits - wire.WorkloadShift)]*Group // by workload number
+}
+
+// Add registers a group. Groups with the same keys compete for the same jobs.
+func (r *Registry) Add(g *Group, span metrics.Span) {
+	r.groups[g.Workload] = g
+	if g.Producer != NoProducer {
+		r.groups[g.Producer] = g
+	}
+	if r.BacklogOf(g.FirstKey) == nil {
+		r.Backlogs = append(r.Backlogs, newBacklog(g, span))
+	}
+}
+
+// BacklogOf returns the backlog that key belongs to, or nil if key is not a queue.
+func (r *Registry) BacklogOf(key wire.Key) *Backlog {
+	for _, b := range r.Backlogs {
+		if uint(key-b.firstKey) < uint(len(b.queues)) {
+			return b
+		}
+	}
+	return nil
+}
+
+// StepOf returns the group that sent an operation and the operation's purpose. The group
+// is nil if the operation comes from any other workload.
+func (r *Registry) StepOf(id wire.OpID) (*Group, Step) {
+	g := r.groups[id.Workload()]
+	if g == nil || id.Workload() == g.Producer {
+		return g, Add
+	}
+	_, step := g.Decode(id)
+	return g, step
+}
