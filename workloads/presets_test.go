@@ -47,7 +47,7 @@ func TestPresets(t *testing.T) {
 			}
 		}
 	}
-	if len(names) != 6+53+6 {
+	if len(names) != 6+53+6+2 {
 		t.Errorf("got %d presets, want 67", len(names))
 	}
 }
