@@ -1,0 +1,218 @@
+package experiment
+
+import (
+	"encoding/csv"
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"hotslot/result"
+)
+
+// runCommands runs a scenario, checks its thresholds and returns its first strategy.
+func runCommands(t *testing.T, text string) *result.Strategy {
+	t.Helper()
+	r := run(t, parse(t, "title = \"x\"\nnode.costs.profile = \"redis-7.0.15\"\n"+text), Options{})
+	for _, th := range r.Thresholds {
+		if th.Verdict != result.Pass {
+			t.Errorf("threshold does not hold: %+v", th)
+		}
+	}
+	return &r.Strategies[0]
+}
+
+// pipelinedCPU returns the main-thread time in µs per operation of a workload that
+// saturates one server with pipelines of the given depth.
+func pipelinedCPU(t *testing.T, workload, depth string) float64 {
+	t.Helper()
+	s := runCommands(t, `duration = "20ms"
+warmup = "0s"
+cluster = { kind = "standalone", primaries = 1, gossip = false }
+network.latency = "1us"
+[workload.w]
+kind = "keys"
+keys = "k"
+value_size = "64B"
+workers = 1
+pipeline = `+depth+"\n"+workload)
+	return s.Nodes[0].Utilization / s.Throughput.Mean * 1e6
+}
+
+// measuredWorkload returns the workload settings for a case in costs.csv.
+func measuredWorkload(name, n string) string {
+	command := strings.ToLower(strings.Fields(name)[0])
+	mix := "mix = { " + command + " = 1 }\n"
+	switch {
+	case name == "XADD MAXLEN ~ 1000":
+		return mix + "type = \"stream\"\nelements = 1000\nmax_length = 1000"
+	case command == "xreadgroup" || command == "xack":
+		return mix + "type = \"stream\"\nelements = 1000\ncounts = { " + command + " = " + n + " }"
+	case command == "brpop":
+		return mix + "type = \"list\"\nelements = 1_000_000"
+	case command == "zadd" || command == "bzpopmin":
+		return mix + "type = \"zset\"\ngrows = false\nelements = " + n
+	case command == "evalsha":
+		calls, _ := strconv.Atoi(n)
+		return mix + "script = [" + strings.Repeat(`"incr", `, calls) + "]"
+	}
+	return mix
+}
+
+// The CPU time of each command must be within 25% of that on a real server.
+func TestCommandCPU(t *testing.T) {
+	data, err := os.ReadFile("testdata/commands/costs.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	rows, err := csv.NewReader(strings.NewReader(string(data))).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range rows[1:] {
+		name, n, depth := row[1], row[2], row[4]
+		if n == "0" {
+			continue // A script without calls cannot be described.
+		}
+		want, _ := strconv.ParseFloat(row[6], 64)
+		got := pipelinedCPU(t, measuredWorkload(name, n), depth)
+		t.Logf("%s, n = %s: %.2f µs, measured %.2f µs", name, n, got, want)
+		if math.Abs(got/want-1) > 0.25 {
+			t.Errorf("%s, n = %s: %.2f µs, want %.2f µs", name, n, got, want)
+		}
+	}
+}
+
+// A range costs what it returns, and a command on a whole collection what it visits.
+func TestCostFollowsComplexity(t *testing.T) {
+	const zset = "type = \"zset\"\nmix = { zrange = 1 }\nelements = %d\ncounts = { zrange = %d }"
+	cpu := func(format string, args ...any) float64 { return pipelinedCPU(t, fmt.Sprintf(format, args...), "4") }
+	for _, tt := range []struct {
+		name      string
+		ratio     float64
+		low, high float64
+	}{
+		{"a range of a larger set", cpu(zset, 100_000, 10) / cpu(zset, 1000, 10), 1, 1.3},
+		{"a range ten times as long", cpu(zset, 5000, 1000) / cpu(zset, 5000, 100), 7, 10},
+		{"a range beyond the end", cpu(zset, 100, 1_000_000) / cpu(zset, 100, 100), 0.99, 1.01},
+		{"SMEMBERS of ten times the members", cpu("type = \"set\"\nmix = { smembers = 1 }\nelements = 1000") /
+			cpu("type = \"set\"\nmix = { smembers = 1 }\nelements = 100"), 7, 10},
+	} {
+		if tt.ratio < tt.low || tt.ratio > tt.high {
+			t.Errorf("%s costs %.2f times as much, want %v to %v", tt.name, tt.ratio, tt.low, tt.high)
+		}
+	}
+}
+
+// commandNames returns the names of the commands that the nodes executed.
+func commandNames(s *result.Strategy) (names []string) {
+	for _, n := range s.Nodes {
+		for _, c := range n.Calls {
+			names = append(names, c.Command)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func TestTopTenOfLargeLeaderboard(t *testing.T) {
+	s := runCommands(t, `duration = "500ms"
+warmup = "100ms"
+[workload.boards]
+kind = "keys"
+keys = "board:%d"
+count = 10
+type = "zset"
+elements = 100_000
+value_size = "16B"
+rate = "8k/s"
+mix = { zincrby = 0.6, zrevrange = 0.4 }
+counts = { zrevrange = 10 }
+[thresholds]
+"*" = ["overloaded == 0", "p99 < 1ms", "node.utilization.max < 20%"]`)
+	if got := commandNames(s); !slices.Equal(got, []string{"ZINCRBY", "ZREVRANGE"}) {
+		t.Errorf("nodes executed %v, want ZINCRBY and ZREVRANGE", got)
+	}
+}
+
+// A stream keeps acknowledged entries until they are trimmed or deleted.
+func TestStreamGrowsUntilTrimmed(t *testing.T) {
+	runCommands(t, `duration = "20s"
+node.maxmemory = "4MB"
+[workload.tasks]
+kind = "keys"
+keys = ["tasks"]
+value_size = "250B"
+rate = "3k/s"
+mix = { xadd = 0.34, xreadgroup = 0.33, xack = 0.33 }
+[strategy.untrimmed]
+[strategy.maxlen]
+workload.tasks.max_length = 1000
+[strategy.xtrim.workload.tasks]
+mix = { xadd = 0.34, xreadgroup = 0.33, xack = 0.32, xtrim = 0.01 }
+counts = { xtrim = 1000 }
+[thresholds]
+untrimmed = ["memory.max > 2.5MB", "findings{rule: out-of-memory} >= 1"]
+maxlen = ["memory.max > 250KB", "memory.max < 400KB", "errors.count == 0"]
+xtrim = ["memory.max > 250KB", "memory.max < 500KB", "errors.count == 0"]`)
+}
+
+// A script's calls change its key, and its keys are never split over slots.
+func TestScriptEffects(t *testing.T) {
+	runCommands(t, `duration = "2s"
+warmup = "0s"
+node.maxmemory = "100MB"
+cluster.replicas = 1
+[workload.w]
+kind = "batch"
+keys = "{a}%d"
+count = 2
+size = 2
+order = "given"
+type = "set"
+value_size = "1KB"
+rate = "1k/s"
+command = "evalsha"
+script = ["incr", "sadd 2"]
+[strategy.adds]
+[strategy.balanced]
+workload.w.script = ["sadd 2", "spop 2"]
+[strategy.two-slots]
+workload.w.keys = "a%d"
+[thresholds]
+adds = ["memory.max > 3.5MB", "memory.max < 4.6MB", "errors.count == 0"]
+balanced = ["memory.max < 100KB", "errors.count == 0"]
+two-slots = ["errors.rate > 99%"]`)
+}
+
+// Declared commands, scripts with a measured time, and KEYS keep their own names and costs.
+func TestOwnNamesAndCosts(t *testing.T) {
+	s := runCommands(t, `duration = "1s"
+cluster.primaries = 1
+node.costs.custom_writes = { "json.set" = "70us" }
+[workload.a]
+kind = "keys"
+keys = "a:%d"
+count = 100_000
+rate = "200/s"
+mix = { "json.set" = 0.4, fcall = 0.4, keys = 0.2 }
+script_time = "300us"
+[workload.b]
+kind = "keys"
+keys = "b"
+rate = "100/s"
+mix = { exec = 1 }
+script = ["incr", "expire"]`)
+	want := map[string][2]float64{"JSON.SET": {70, 73}, "FCALL": {300, 303}, "EXEC": {2, 5}, "KEYS": {4000, 40_000}}
+	for _, c := range s.Nodes[0].Calls {
+		if r := want[c.Command]; c.Longest < r[0] || c.Longest > r[1] {
+			t.Errorf("%s took %v µs, want %v", c.Command, c.Longest, r)
+		}
+	}
+	if got := commandNames(s); len(got) != len(want) {
+		t.Errorf("nodes executed %v", got)
+	}
+}
