@@ -94,7 +94,7 @@ func (ns *nodeStats) memory(i int) float64 {
 // keyspace_misses).
 func (ns *nodeStats) lookups(i int) (keys float64) {
 	for c := range wire.NumCommands {
-		if c.HasKeys() && !c.Publishes() && (!c.Writes() || c.Removes() && c.ReturnsValues()) {
+		if c.HasKeys() && !c.Publishes() && (!c.Writes() || c.Shrinks()) {
 			keys += float64(ns.usage(i).Calls[c].TotalKeys)
 		}
 	}

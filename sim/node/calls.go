@@ -100,8 +100,12 @@ func (db *database) writeScript(at sim.Time, m *wire.Message, script *wire.Scrip
 	work = min(work, m.ExecTime)
 	m.Offset = db.repl.Feed(bytes, work)
 	db.dirty += int64(writes)
+	for _, k := range db.proc.keysOf(m) {
+		db.proc.env.Observer.Wrote(at, db.proc.id, k.Key, m.Offset)
+	}
 	for _, call := range script.Calls {
 		sub, onKey := db.callMessage(m, call)
+		sub.Flags |= wire.FlagRefill // The script is acknowledged or lost as a whole, not call by call.
 		if onKey && call.Command.Writes() && !db.isEmptyPop(at, &sub) {
 			db.applyWrite(at, &sub)
 		}
