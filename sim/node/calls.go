@@ -91,6 +91,7 @@ func (db *database) writeScript(at sim.Time, m *wire.Message, script *wire.Scrip
 	}
 	switch {
 	case writes == 0:
+		m.Flags |= wire.FlagNil // Like an empty pop, it has changed nothing.
 		return false
 	case m.Command.IsLua() && db.proc.env.Rules.ReplicatesScripts:
 		bytes, work = m.RequestBytes(), m.ExecTime
