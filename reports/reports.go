@@ -71,11 +71,14 @@ func modelOf(m *result.Model) string {
 	if m.CostsChanged {
 		msg += " (modified)"
 	}
+	if m.TLS {
+		msg += " with TLS"
+	}
 	if m.GetsPerSecond > 0 {
 		msg += fmt.Sprintf(": GET at %s per %s", text.Rate.Number(m.GetsPerSecond), server)
 	}
 	if m.Loopback {
-		msg += " on loopback (about half that over a network)"
+		msg += " on loopback (less over a network)"
 	}
 	return msg
 }

@@ -102,7 +102,8 @@ type Model struct {
 	Replicas      int     `json:"replicas"`                      // replicas per primary
 	Costs         string  `json:"cost_profile"`                  // name of the CPU cost profile
 	CostsChanged  bool    `json:"costs_changed"`                 // the scenario overrides part of the profile
-	Loopback      bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which about doubles throughput
+	Loopback      bool    `json:"costs_over_loopback,omitempty"` // the profile was measured over loopback, which is faster than a network
+	TLS           bool    `json:"tls,omitempty"`                 // connections are encrypted
 	GetsPerSecond float64 `json:"gets_per_s"`                    // maximum GET rate of one main thread; 0 if GET costs nothing
 }
 

@@ -107,6 +107,7 @@ mix   = { set = 1.0 }`, "more-memory", "node.maxmemory"},
 		"two counters": {`
 [cluster]
 primaries = 8
+version   = "redis-5.0" # has no I/O threads, which would help both counters at once
 [workload.a]
 kind = "counter"
 key  = "a"

@@ -329,7 +329,7 @@ func Version() string {
 // modelOf summarizes the simulated cluster.
 func modelOf(s *scenario.Settings) result.Model {
 	profile := cost.Spec{Profile: s.Node.Costs.Profile}
-	costs, _ := s.Node.Costs.Resolve() // already checked when the scenario was loaded
+	costs, _ := s.Node.CostModel() // already checked when the scenario was loaded
 	changed := !reflect.DeepEqual(s.Node.Costs, profile)
 	gets := costs.GetsPerSecond()
 	if math.IsInf(gets, 0) {
@@ -340,7 +340,7 @@ func modelOf(s *scenario.Settings) result.Model {
 		kind = string(s.Cluster.Kind)
 	}
 	return result.Model{GetsPerSecond: gets, Kind: kind, Version: s.Cluster.Product(), Primaries: s.Cluster.Primaries,
-		Replicas: s.Cluster.Replicas.Max(), Costs: profile.Profile, CostsChanged: changed,
+		Replicas: s.Cluster.Replicas.Max(), Costs: profile.Profile, CostsChanged: changed, TLS: s.Node.TLS,
 		Members: s.Cluster.GridMembers(), Loopback: !changed && cost.IsLoopback(profile.Profile)}
 }
 

@@ -18,6 +18,8 @@ import (
 const threeShards = `
 duration = "19s"
 warmup   = "1s"
+[node]
+costs = "redis-7.0.15"
 [cluster]
 primaries    = 3
 replicas     = 1

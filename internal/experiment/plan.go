@@ -60,7 +60,7 @@ func newPlan(s scenario.Strategy, wanted []measurement.Quantity, cache *workload
 		keys: keyspace.Dataset{SlotKeys: make([]int, slots.Count), SlotBytes: make([]int64, slots.Count)}}
 	p.keys.Names = p.keyName
 	var err error
-	if p.costs, err = s.Settings.Node.Costs.Resolve(); err != nil {
+	if p.costs, err = s.Settings.Node.CostModel(); err != nil {
 		return nil, err
 	}
 	known := map[*workloads.Keys]wire.Key{}

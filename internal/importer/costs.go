@@ -3,19 +3,60 @@ package importer
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
+	"time"
 
+	"hotslot/sim/cost"
 	"hotslot/sim/wire"
 )
 
 // Costs is the CPU cost model of a node's main thread, fitted to the measured nodes.
 type Costs struct {
 	Idle        float64                  // fraction of a core used when there are no commands
-	Request     float64                  // microseconds of event loop and kernel overhead per request
+	Request     float64                  // microseconds of event loop and kernel overhead per request, at the measured load
 	Commands    map[wire.Command]float64 // microseconds to execute each command with a single key
 	Key         float64                  // microseconds per additional key; 0 if unknown
 	Element     float64                  // microseconds per collection element read; 0 if unknown
 	FittedNodes int                      // number of nodes that the fit is based on
+
+	// WakeUp is the cost of waking from a long sleep, as a multiple of the overhead
+	// of a request on a busy node (node.costs.wake_up).
+	WakeUp float64
+
+	coldness float64 // mean fraction of that cost that a request paid at the measured load
+}
+
+// busyRequest returns the microseconds of overhead per request on a node that never sleeps.
+func (c *Costs) busyRequest() float64 { return c.Request / (1 + c.WakeUp*c.coldness) }
+
+// typical is the cost model that the wake-up cost of an imported node is taken from.
+var typical, _, _ = cost.Profile(cost.Network)
+
+// coldness returns the fraction of the wake-up cost that a request pays on a node with
+// the given CPU utilization and requests per second.
+func coldness(cpu, requests float64) float64 {
+	return typical.Coldness(time.Duration((1 - cpu) / max(1, requests) * float64(time.Second)))
+}
+
+// maxWakeUp returns the largest plausible wake-up cost: that of a typical node, or less
+// if a busy node would otherwise have less overhead than a typical one.
+func (c *Costs) maxWakeUp() float64 {
+	floor := (typical.Cycle + typical.Read + typical.Write).Seconds() * 1e6
+	if c.Request <= floor || c.coldness <= 0 {
+		return 0
+	}
+	return min(typical.WakeUp, (c.Request/floor-1)/c.coldness)
+}
+
+// weighRequests scales each node's request rate by the overhead of its requests relative
+// to c.Request. Requests cost more on nodes that sleep longer.
+func (c *Costs) weighRequests(cpu, requests []float64) []float64 {
+	weighted := make([]float64, len(requests))
+	for i, rate := range requests {
+		weighted[i] = rate * (1 + c.WakeUp*coldness(cpu[i], rate)) / (1 + c.WakeUp*c.coldness)
+	}
+	return weighted
 }
 
 // Priors for the fit. An idle node's timers use 0.13% to 0.18% of a core (measured
@@ -28,6 +69,7 @@ const (
 	idleCPU       = 0.0015
 	idleSigma     = 0.0007
 	relativeNoise = 0.05
+	wakeUpSigma   = 2 // machines differ widely in what waking up costs
 )
 
 // fitCosts fits cpu = idle + request*requests by weighted least squares, with one
@@ -55,7 +97,7 @@ func fitCosts(cpu, requests, weight []float64, constant, sigma float64) (idle, r
 // estimateCosts fits the cost model to the INFO counters. It returns false if no
 // node reports its CPU usage under load.
 func (e *Evidence) estimateCosts(work []Workload) (c Costs, ok bool) {
-	var cpu, requests, weight []float64
+	var total, cpu, requests, weight []float64
 	for _, n := range e.Primaries() {
 		const minCalls = 100 // calls; with fewer, the CPU time says nothing about the cost of a command
 		l := n.Load
@@ -63,6 +105,7 @@ func (e *Evidence) estimateCosts(work []Workload) (c Costs, ok bool) {
 			continue
 		}
 		execution := l.usec() / 1e6
+		total = append(total, l.CPU)
 		cpu = append(cpu, l.CPU-min(execution, 0.9*l.CPU))
 		requests = append(requests, l.simulatedReads(work))
 		weight = append(weight, relativeNoise*l.CPU+0.0005)
@@ -84,11 +127,48 @@ func (e *Evidence) estimateCosts(work []Workload) (c Costs, ok bool) {
 	if len(cpu) == 0 {
 		return c, false
 	}
-	idle, request := fitCosts(cpu, requests, weight, idleCPU, idleSigma)
-	c.Idle, c.Request = max(0, idle), max(0.5, request*1e6)
-	c.FittedNodes = len(cpu)
+	inBursts := slices.ContainsFunc(work, func(w Workload) bool { return max(w.Size, w.Pipeline) > 1 })
+	c.fitOverhead(total, cpu, requests, weight, inBursts)
 	return c, true
 }
+
+// fitOverhead fits the idle and per-request costs. Each slice has one element per node:
+// total is its CPU utilization, and overhead is the part that is not spent in commands.
+// If requests arrive in bursts, their rate does not show how long a node sleeps, so the
+// fit has no wake-up cost.
+func (c *Costs) fitOverhead(total, overhead, requests, weight []float64, inBursts bool) {
+	cold, all := 0.0, 0.0
+	for i, rate := range requests {
+		cold, all = cold+rate*coldness(total[i], rate), all+rate
+	}
+	c.coldness, c.FittedNodes = cold/max(1, all), len(total)
+	fit := func(wakeUp float64) (squaredError float64) {
+		c.WakeUp = wakeUp
+		weighted := c.weighRequests(total, requests)
+		idle, request := fitCosts(overhead, weighted, weight, idleCPU, idleSigma)
+		c.Idle, c.Request = max(0, idle), max(0.5, request*1e6)
+		squaredError = square((idle - idleCPU) / idleSigma)
+		for i := range weighted {
+			squaredError += square((overhead[i] - idle - request*weighted[i]) / weight[i])
+		}
+		return squaredError
+	}
+	if fit(0); inBursts {
+		return
+	}
+	// Nodes with different loads show how much of the overhead is waking up. If the
+	// loads are similar, the prior decides.
+	limit, best, least := c.maxWakeUp(), 0.0, math.Inf(1)
+	for tenths := range int(10*limit) + 1 {
+		wakeUp := float64(tenths) / 10
+		if e := fit(wakeUp) + square((limit-wakeUp)/wakeUpSigma); e < least {
+			best, least = wakeUp, e
+		}
+	}
+	fit(best)
+}
+
+func square(x float64) float64 { return x * x }
 
 // executionTimes returns the execution time in microseconds of each simulator
 // command, averaged over the usec_per_call of the real commands that it models. It
@@ -217,7 +297,7 @@ func (c *Costs) correct(measured, simulated, requests []float64) {
 		gap[i] = measured[i] - simulated[i]
 		weight[i] = relativeNoise*measured[i] + 0.0005
 	}
-	idle, request := fitCosts(gap, requests, weight, 0, idleSigma/2)
+	idle, request := fitCosts(gap, c.weighRequests(measured, requests), weight, 0, idleSigma/2)
 	c.Idle = max(0, c.Idle+idle)
 	c.Request = max(0.5, c.Request+request*1e6)
 }

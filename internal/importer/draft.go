@@ -13,6 +13,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hotslot/internal/quote"
+	"hotslot/sim/cost"
 	"hotslot/sim/gossip"
 	"hotslot/sim/slots"
 	"hotslot/sim/wire"
@@ -275,8 +276,12 @@ func (d *Draft) writeCosts(p *tomlWriter) {
 		return
 	}
 	p.startTable("node.costs")
-	p.setString("event_loop", formatMicros(c.Request*0.4), fmt.Sprintf("fitted to the CPU usage of %s: %s µs of overhead per request", english.Plural(c.FittedNodes, "node", "nodes"), formatNumber(c.Request, 3)))
-	p.setString("connection", formatMicros(c.Request*0.6), "the overhead is split 40:60 between event loop and connection, as on Redis 7.0.15")
+	p.setString("profile", cost.Loopback, "for the costs that INFO does not show")
+	p.setString("event_loop", formatMicros(c.busyRequest()*0.4), fmt.Sprintf("fitted to the CPU usage of %s: %s µs of overhead per request", english.Plural(c.FittedNodes, "node", "nodes"), formatNumber(c.Request, 3)))
+	p.setString("connection", formatMicros(c.busyRequest()*0.6), "the overhead is split 40:60 between event loop and connection, as on Redis 7.0.15")
+	if c.WakeUp > 0 {
+		p.set("wake_up", strconv.FormatFloat(c.WakeUp, 'f', -1, 64), "an estimate: the rest of the overhead is waking from idle, which shrinks as the load rises")
+	}
 	p.setString("cron", formatMicros(c.Idle*1e5), fmt.Sprintf("an idle node uses %s%% of a core", formatNumber(100*c.Idle, 2)))
 	if c.Key > 0 {
 		p.setString("key", formatMicros(c.Key), "INFO commandstats: time per additional key of a batch")

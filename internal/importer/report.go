@@ -45,6 +45,13 @@ func (r *Report) findings(byCPU []nodeComparison) (rows [][]string) {
 	}
 	rows = append(rows, r.hotSpotRow(byCPU))
 	add("HEADROOM", "%s", r.headroom(byCPU))
+	if c := &d.Costs; c.WakeUp > 0 {
+		add("SCALING", "the scenario assumes that the overhead per request falls from %s µs to %s µs as nodes get busy and stop "+
+			"sleeping. To check that, import again at a higher load", formatNumber(c.Request, 2), formatNumber(c.busyRequest(), 2))
+	} else if d.CostsFitted && c.maxWakeUp() > 0 {
+		add("SCALING", "the scenario may overstate CPU at higher loads, because requests get cheaper as nodes stop sleeping. "+
+			"Import at peak load if you can")
+	}
 	if d.CostsFitted {
 		add("LATENCY", "%s", r.latency())
 	}

@@ -35,7 +35,7 @@ func findMisses(r *Run) []result.Finding {
 // noticeably. Each connection costs the main thread an accept and a HELLO.
 func findConnectionStorm(r *Run) []result.Finding {
 	costs := &r.cl.Config.Costs
-	each := costs.Accept + costs.Read + costs.Commands[wire.HELLO].Base + costs.Write
+	each := costs.Accept + costs.Handshake + costs.Read + costs.Commands[wire.HELLO].Base + costs.Write
 	peak := r.clients.peakConnectRate()
 	if peak*each.Seconds() < highConnectLoad {
 		return nil

@@ -39,9 +39,6 @@ func (s *Scenario) Notes() []string {
 	return append(texts, s.unusedSettingNotes()...)
 }
 
-// largeValue is the size from which on the bytes of a value cost about as much as its command.
-const largeValue = 10_000
-
 // notes returns the notes on one strategy, each with the path of the setting.
 func (s *Settings) notes() (notes []string) {
 	run := s.Warmup + s.Duration
@@ -67,12 +64,6 @@ func (s *Settings) notes() (notes []string) {
 				"\"counter\", for shards = 16 and simulate advise", w.Name))
 		}
 		notes = append(notes, w.commandNotes()...)
-		if costs, err := s.Node.Costs.Resolve(); err == nil && w.ValueSize >= largeValue && costs.WriteByte == 0 &&
-			costs.Commands[wire.GET].Byte == 0 && s.Node.Costs.Command == nil && s.Node.Costs.CommandTime == nil {
-
-			notes = append(notes, fmt.Sprintf("workload.%s: values of %d bytes cost the nodes no more CPU than small ones under "+
-				"node.costs = %q. Set node.costs.per_byte_ns = 0.5, or use another profile", w.Name, w.ValueSize, s.Node.Costs.Profile))
-		}
 		if w.FlushInterval >= run {
 			note("workload."+w.Name+".flush_interval", "the interval is longer than the run, so no sum is sent by it")
 		}

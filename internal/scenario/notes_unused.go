@@ -62,7 +62,10 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 			func(s *Settings) bool { return s.Cluster.Kind == KindSentinel }},
 		{"node.prefetch_batch_max_size", "node.costs.memory_access, the wait that prefetching saves",
 			func(s *Settings) bool { return s.Node.PrefetchBatchMax != defaults.Node.PrefetchBatchMax },
-			func(s *Settings) bool { return s.Node.Costs.MemoryAccess != nil && *s.Node.Costs.MemoryAccess > 0 }},
+			waitsForMemory},
+		{"node.tls_certificate", "node.tls = true",
+			func(s *Settings) bool { return s.Node.TLSCertificate != defaults.Node.TLSCertificate }, usesTLS},
+		{"node.tls_auth_clients", "node.tls = true", func(s *Settings) bool { return s.Node.TLSAuthClients }, usesTLS},
 		{"node.maxmemory_policy", "a limit in node.maxmemory",
 			func(s *Settings) bool { // with LFU, nodes count how often keys are used even so
 				p := s.Node.MaxmemoryPolicy
@@ -80,6 +83,14 @@ func (s *Scenario) unusedSettingNotes() (notes []string) {
 		}
 	}
 	return notes
+}
+
+func usesTLS(s *Settings) bool { return s.Node.TLS }
+
+// waitsForMemory reports whether part of a command's cost is a cache miss.
+func waitsForMemory(s *Settings) bool {
+	costs, _ := s.Node.Costs.Resolve() // already checked when the scenario was loaded
+	return costs.MemoryAccess > 0
 }
 
 // usesLFU reports whether nodes count how often keys are used, at any time.

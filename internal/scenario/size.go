@@ -109,7 +109,7 @@ func (s *Settings) estimateMemory() (m memoryEstimate) {
 			m.queues += bytesPerQueuedWrite * max(0, rate-w.QueueRate) * s.runTime().Seconds()
 		}
 	}
-	if costs, err := s.Node.Costs.Resolve(); err == nil {
+	if costs, err := s.Node.CostModel(); err == nil {
 		served := nodes * costs.GetsPerSecond() * s.runTime().Seconds()
 		m.queues += bytesPerMessage * min(maxInFlight, max(0, s.operations()-served))
 	}

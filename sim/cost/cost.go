@@ -3,11 +3,11 @@
 // replication, the cluster bus and persistence.
 //
 // A [Model] holds the times. [Profile] returns a built-in model, and a [Spec]
-// is a profile with a scenario's overrides. The default profile is fitted to
-// measurements of redis-server 7.0.15, which are in testdata.
+// is a profile with a scenario's overrides. The profiles are derived from
+// measurements of redis-server 7.0.15, which are in testdata, and from published
+// benchmarks. See docs/design/costs.md.
 //
-// The model leaves out TLS and contention with other processes for CPU caches
-// and memory bandwidth.
+// The model leaves out contention with other processes for memory bandwidth.
 package cost
 
 import (
@@ -26,10 +26,22 @@ type Model struct {
 	// hooks that run before and after it.
 	Cycle time.Duration
 
+	// WakeUp is the cost of running with cold CPU caches after a long sleep, as
+	// a multiple of Cycle + Read + Write. A sleep of CoolDown costs half of
+	// that. See [Model.AfterSleep].
+	WakeUp   float64
+	CoolDown time.Duration
+
 	// Read and Write are the costs of one read or write system call on a
 	// connection. WriteByte is the additional cost per byte written.
 	Read, Write time.Duration
 	WriteByte   int64
+
+	// TLS holds the costs of encryption. [Model.EnableTLS] adds them to the
+	// other fields, and sets Encrypted and the cost of one Handshake.
+	TLS       TLS
+	Encrypted bool
+	Handshake time.Duration
 
 	// QueryBufferMove is the cost per byte of shifting the rest of the query buffer to
 	// the front after each command (sdsrange in processInputBuffer). Only
@@ -69,6 +81,13 @@ type Model struct {
 	// threads can take over. MemoryAccess is the part spent on cache misses for each
 	// key, which prefetching can hide.
 	Parse, MemoryAccess time.Duration
+
+	// Reply and LargeByte are for models whose commands have a flat cost that
+	// includes their I/O. Reply is the part of that cost spent writing the
+	// reply, which I/O threads can take over. LargeByte is the cost of each
+	// byte that the flat cost does not cover. See [Model.LargeValues].
+	Reply     time.Duration
+	LargeByte int64
 
 	// IOThreadHandoff is the cost of passing a connection to or from an I/O thread in
 	// Redis 8 and Valkey 8.
@@ -149,6 +168,39 @@ func (c *Model) SocketWrite(bytes int64) time.Duration {
 // replication stream to a replica or to the append-only file.
 func (c *Model) StreamWrite(bytes int64) time.Duration {
 	return c.Write + time.Duration(uint64(bytes*c.StreamByte)/1000)
+}
+
+// AfterSleep returns the extra cost of the event loop iteration that follows a
+// sleep of the given length. While the thread sleeps, the core enters an idle
+// state or runs other work, and loses the contents of its caches and branch
+// predictors. This is why a request costs more on a lightly loaded node.
+// An iteration that only reads, such as a replica's, has less code to reload.
+func (c *Model) AfterSleep(sleep time.Duration, writes bool) time.Duration {
+	warm := c.Cycle + c.Read
+	if writes {
+		warm += c.Write
+	}
+	return time.Duration(float64(warm) * c.WakeUp * c.Coldness(sleep))
+}
+
+// Coldness returns the fraction of the full wake-up cost, from 0 to 1, that the
+// thread pays after a sleep of the given length.
+func (c *Model) Coldness(sleep time.Duration) float64 {
+	if sleep <= 0 {
+		return 0
+	}
+	return float64(sleep) / float64(sleep+c.CoolDown)
+}
+
+// packetBytes is the size of an Ethernet packet. The Redis documentation on
+// benchmarks reports that throughput barely depends on values smaller than this.
+const packetBytes = 1500
+
+// LargeValues returns the cost of the bytes that command m and its reply carry
+// beyond one packet per key.
+func (c *Model) LargeValues(m *wire.Message) time.Duration {
+	bytes := m.RequestBytes() + m.ReplyBytes() - packetBytes*max(1, int64(m.Keys))
+	return time.Duration(max(0, bytes) * c.LargeByte / 1000)
 }
 
 // BufferShift returns the cost of shifting the given number of unprocessed

@@ -16,9 +16,17 @@ type profile struct {
 	loopback    bool
 }
 
+// Names of the built-in profiles.
+const (
+	Network  = "network"      // a cloud node with clients on other machines
+	Loopback = "redis-7.0.15" // measured with clients on the same machine
+	Round    = "round-100k"   // 10 µs per command, for teaching
+)
+
 var profiles = map[string]profile{
-	"redis-7.0.15": {"Redis 7.0.15 on one 2.6 GHz core, loopback; fitted to redis-benchmark", redis7015, true},
-	"round-100k":   {"a node that serves 100k simple ops/s, the usual rule of thumb", round100k, false},
+	Network:  {"a cloud node with clients on other machines; derived from published benchmarks", network, false},
+	Loopback: {"Redis 7.0.15 on one 2.6 GHz core, loopback; fitted to redis-benchmark", redis7015, true},
+	Round:    {"a node that serves 100k simple ops/s, the usual rule of thumb", round100k, false},
 }
 
 // Profiles returns the sorted names of the built-in profiles.
@@ -35,8 +43,7 @@ func Profile(name string) (c Model, description string, ok bool) {
 }
 
 // IsLoopback reports whether the named profile was measured over the loopback
-// interface, where a node reaches about twice the throughput that it does over
-// a real network.
+// interface, where a node reaches a higher throughput than over a real network.
 func IsLoopback(name string) bool { return profiles[name].loopback }
 
 // redis7015 returns the model fitted to redis-server 7.0.15. The files named
@@ -93,6 +100,7 @@ func redis7015() Model {
 		MigrateKey: 3400, DumpElement: 1200, RestoreElement: 740,
 		Queues:  measuredQueueCosts,
 		Connect: 50 * time.Microsecond, Accept: 20 * time.Microsecond,
+		CoolDown: 300 * time.Microsecond, TLS: measuredTLS,
 	}
 	c.Costs = keyspace.Costs{Evict: 1400, EvictSample: 150, Expire: 1900, FreeLong: 500,
 		Rehash: 2500, LazyFree: 35 * time.Microsecond}
@@ -111,12 +119,36 @@ func redis7015() Model {
 	return c
 }
 
-// round100k returns a model suited to mental arithmetic: a simple command
-// takes 10 µs regardless of its size. Collection elements keep their measured
-// costs, so that big keys are still slow.
+// network returns the model of a node in a public cloud. It differs from
+// redis7015 in three ways, each derived in docs/design/costs.md: socket calls
+// go through a network card, looking up a key misses the CPU cache, and the
+// thread wakes up with cold caches.
+func network() Model {
+	const cacheMiss = 280 * time.Nanosecond
+	c := redis7015()
+	c.Read, c.Write, c.MemoryAccess, c.WakeUp = 700, 4000, 470, 4
+	for i := range c.Commands {
+		if command := wire.Command(i); command.HasKeys() {
+			c.Commands[i].Base += cacheMiss
+			if command.IsMultiKey() {
+				c.Commands[i].Key += cacheMiss
+			}
+		}
+	}
+	return c
+}
+
+// round100k returns a model suited to mental arithmetic: a simple command takes
+// 10 µs, of which I/O threads can take over 2 µs for reading and 5 µs for
+// writing. Bytes beyond the first packet cost 0.5 µs per KB. Collection elements
+// keep their measured costs, so that big keys are still slow.
 func round100k() Model {
-	c := Model{Refuse: 10 * time.Microsecond, Deliver: time.Microsecond, PatternMatch: 25, Costs: redis7015().Costs,
-		Queues: measuredQueueCosts}
+	loopback := redis7015()
+	c := Model{
+		Refuse: 10 * time.Microsecond, Parse: 2 * time.Microsecond, Reply: 5 * time.Microsecond, LargeByte: 500,
+		Deliver: time.Microsecond, PatternMatch: 25, Queues: measuredQueueCosts,
+		Costs: loopback.Costs, CoolDown: loopback.CoolDown, TLS: loopback.TLS,
+	}
 	c.Evict, c.EvictSample, c.Expire, c.Rehash = 0, 0, 0, 0
 	for i := range c.Commands {
 		measured := wire.Command(i).Cost()

@@ -18,9 +18,10 @@ import (
 // A Spec describes a [Model] in a scenario file: the name of a profile and
 // overrides for it. A nil field keeps the value from the profile.
 type Spec struct {
-	Profile          string                      `toml:"profile" default:"redis-7.0.15" list:"profiles" about:"cost profile that supplies defaults for the CPU times below; node.costs = \"round-100k\" is shorthand for this setting"`
+	Profile          string                      `toml:"profile" default:"network" list:"profiles" about:"cost profile that supplies defaults for the CPU times below; node.costs = \"round-100k\" is shorthand for this setting"`
 	Speed            *float64                    `toml:"speed" range:"0.001 to 1000" about:"core speed relative to the machine on which the CPU times were measured; 2 halves all CPU times"`
 	Cycle            *time.Duration              `toml:"event_loop" about:"CPU time per event loop cycle"`
+	WakeUp           *float64                    `toml:"wake_up" range:"0 to 100" about:"added CPU time after a long sleep, when CPU caches are cold, as a multiple of event_loop plus connection"`
 	Connection       *time.Duration              `toml:"connection" about:"CPU time per connection served in a cycle, half for reading and half for writing"`
 	Command          *sim.Distribution           `toml:"command" about:"CPU time of a single-key command; can be a distribution"`
 	CommandTime      map[string]sim.Distribution `toml:"commands" about:"CPU times of specific single-key commands, such as { get = \"5us\", eval = \"lognormal(1ms, 20ms)\" }"`
@@ -57,6 +58,9 @@ type Spec struct {
 	StreamByte       *float64                    `toml:"replication_byte_ns" about:"CPU nanoseconds per byte of the replication stream, for each replica"`
 	Connect          *time.Duration              `toml:"bus_connect" about:"CPU time of an attempt to connect to another node"`
 	Accept           *time.Duration              `toml:"accept" about:"CPU time to accept a connection"`
+	TLSHandshake     *time.Duration              `toml:"tls_handshake" about:"CPU time of a TLS handshake, regardless of the certificates"`
+	TLSConnection    *time.Duration              `toml:"tls_connection" about:"CPU time that TLS adds per connection served in a cycle, half for reading and half for writing"`
+	TLSByte          *float64                    `toml:"tls_byte_ns" range:"0 to 1000" about:"CPU nanoseconds to encrypt or decrypt a byte"`
 	Dump             *time.Duration              `toml:"dump_element" about:"CPU time per element for MIGRATE to serialize a large collection"`
 	Restore          *time.Duration              `toml:"restore_element" about:"CPU time per element for RESTORE to load a large collection"`
 	Distribution     string                      `toml:"distribution" choices:"constant, exponential" about:"distribution of command CPU times; constant by default"`
@@ -72,6 +76,11 @@ func (s Spec) Resolve() (Model, error) {
 	if s.Connection != nil {
 		c.Read, c.Write = *s.Connection/2, *s.Connection-*s.Connection/2
 	}
+	if c.Reply > 0 && (s.Connection != nil || s.Command != nil) {
+		c.Parse, c.Reply = 0, 0 // They are parts of a flat cost that s replaces.
+	}
+	override(&c.WakeUp, s.WakeUp)
+	s.resolveTLS(&c.TLS)
 	for _, x := range []struct{ to, from *time.Duration }{{&c.Cycle, s.Cycle}, {&c.Cron, s.Cron},
 		{&c.CronPerNode, s.CronPerNode}, {&c.BusMessage, s.BusMessage}, {&c.GossipEntry, s.GossipEntry}, {&c.PublishSend, s.PublishSend},
 		{&c.PublishReceive, s.PublishReceive}, {&c.AOFAppend, s.AOFAppend}, {&c.CopyPage, s.CopyPage},
@@ -106,6 +115,19 @@ func (s Spec) Resolve() (Model, error) {
 		c.SaveConfig, c.TimerSlack = save, slack
 	}
 	return c, err
+}
+
+// resolveTLS applies the overrides for the costs of TLS.
+func (s Spec) resolveTLS(t *TLS) {
+	if d := s.TLSHandshake; d != nil {
+		t.RSA, t.ECDSA, t.ClientCertificate = *d, *d, 0
+	}
+	if s.TLSConnection != nil {
+		t.Call = *s.TLSConnection / 2
+	}
+	if s.TLSByte != nil {
+		t.Byte = picoseconds(*s.TLSByte)
+	}
 }
 
 // divide divides every int64 in v, which covers durations and per-byte costs,
@@ -144,7 +166,7 @@ func (s Spec) resolveCommands(c *Model) error {
 		if wire.Command(i).IsTopologyQuery() {
 			override(&cost.Scan, s.Scan)
 		} else if s.Byte != nil {
-			cost.Byte, c.WriteByte = picoseconds(*s.Byte), 0
+			cost.Byte, c.WriteByte, c.LargeByte = picoseconds(*s.Byte), 0, 0
 		}
 	}
 	for name, d := range s.CommandTime {

@@ -26,6 +26,9 @@ type Rules struct {
 	// AcceptsPerCycle is the maximum number of client connections accepted per event loop
 	// cycle (MAX_ACCEPTS_PER_CALL, or max-new-connections-per-cycle since 7.4).
 	AcceptsPerCycle int
+	// FillsQueryBuffer lets a read from a client use all the space that the allocator gave
+	// the query buffer. Otherwise it takes at most 16 KiB (readQueryFromClient).
+	FillsQueryBuffer bool
 
 	// Gossip sections (clusterSendPing, clusterProcessGossipSection).
 

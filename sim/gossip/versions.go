@@ -72,7 +72,7 @@ var versions = []version{
 		r.PartialKeysTryAgain, r.DemotesWhenEmpty, r.SetSlotRefusesReplicas = true, true, true
 		r.LoadsHistory, r.DiskBasedSync, r.StreamRead = true, false, 32*kib // limited by the free space in the query buffer
 		r.SlotsInOnePass, r.ClusterSlotsOmitsEmpty, r.ReplicatesRelativeTTL = true, true, false
-		r.ChildFreesMemory, r.Memory.InCluster = true, 16
+		r.ChildFreesMemory, r.Memory.InCluster, r.FillsQueryBuffer = true, 16, true
 	}},
 	{"redis-7.2", "7.2.6", "shard IDs in pings; CLUSTER FORGET propagates", func(r *Rules) {
 		r.LimitsLinkWrites, r.ReprocessesBlockedCommands = true, true

@@ -29,7 +29,7 @@ func (k *Keys) keyBytes(key wire.Key) int64 {
 	default:
 		length += 5
 	}
-	return k.Key + allocSize(length) - typical
+	return k.Key + AllocSize(length) - typical
 }
 
 // objectBytes is the size of a value's object header (robj). Strings of up to embstrLimit
@@ -41,18 +41,18 @@ const objectBytes, embstrLimit = 16, 44
 func stringBytes(length int64) int64 {
 	switch {
 	case length <= embstrLimit:
-		return allocSize(objectBytes + 4 + length)
+		return AllocSize(objectBytes + 4 + length)
 	case length < 1<<8:
-		return objectBytes + allocSize(4+length)
+		return objectBytes + AllocSize(4+length)
 	case length < 1<<16:
-		return objectBytes + allocSize(6+length)
+		return objectBytes + AllocSize(6+length)
 	}
-	return objectBytes + allocSize(10+length)
+	return objectBytes + AllocSize(10+length)
 }
 
-// allocSize rounds size up to a jemalloc size class: a multiple of 16 up to 128 bytes, and
+// AllocSize rounds size up to a jemalloc size class: a multiple of 16 up to 128 bytes, and
 // four classes per power of two above that.
-func allocSize(size int64) int64 {
+func AllocSize(size int64) int64 {
 	step := int64(16)
 	if size > 128 {
 		step = 1 << (bits.Len64(uint64(size-1)) - 3)

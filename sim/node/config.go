@@ -26,6 +26,9 @@ type Config struct {
 	IOThreads          int              `toml:"io_threads" default:"1" range:"1 to 256" also:"threads" about:"number of I/O threads, including the main thread; since Redis 6.0 (io-threads)"`
 	IOThreadsDoReads   bool             `toml:"io_threads_do_reads" about:"Redis 6 and 7: use I/O threads for reads as well as writes (io-threads-do-reads)"`
 	PrefetchBatchMax   int              `toml:"prefetch_batch_max_size" default:"16" range:"0 to 128" about:"maximum keys prefetched together when I/O threads are enabled; since Redis 8 and Valkey 8 (prefetch-batch-max-size)"`
+	TLS                bool             `toml:"tls" also:"ssl, encryption" about:"use TLS for clients, replication and the cluster bus (tls-port, tls-replication, tls-cluster)"`
+	TLSCertificate     string           `toml:"tls_certificate" default:"rsa-2048" choices:"rsa-2048, ecdsa-p256" about:"type of the nodes' certificates, which determines the cost of a handshake"`
+	TLSAuthClients     bool             `toml:"tls_auth_clients" also:"mtls" about:"require clients to present certificates (tls-auth-clients)"`
 	TCPBacklog         int              `toml:"tcp_backlog" default:"511" range:"1 to 65535" about:"maximum connections waiting to be accepted; further connection attempts get no response (tcp-backlog)"`
 	BusyReplyThreshold time.Duration    `toml:"busy_reply_threshold" default:"5s" range:"0 or 10ms to 1h" bare:"ms" about:"how long a script may run before the node starts replying BUSY; 0 means never (busy-reply-threshold)"`
 	keyspace.Memory
@@ -84,6 +87,16 @@ func (p *Persistence) Durability() int {
 		return 1
 	}
 	return 0
+}
+
+// CostModel returns the CPU costs of a node with these settings, including TLS. It returns
+// an error if c.Costs names an unknown profile or command.
+func (c *Config) CostModel() (cost.Model, error) {
+	model, err := c.Costs.Resolve()
+	if c.TLS {
+		model.EnableTLS(c.TLSCertificate, c.TLSAuthClients)
+	}
+	return model, err
 }
 
 // SlowDown adapts c to a run with 1/n of the real load. The core becomes n times slower,

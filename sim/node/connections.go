@@ -10,9 +10,6 @@ import (
 )
 
 const (
-	// readBufferBytes is the most that one read takes from a connection (PROTO_IOBUF_LEN).
-	readBufferBytes = 16 << 10
-
 	// bigArgBytes is the size from which a request is read in one piece (PROTO_MBULK_BIG_ARG).
 	bigArgBytes = 32 << 10
 
@@ -73,15 +70,16 @@ func (c *readyConn) isClient() bool { return c.msg == nil || c.msg.Kind == wire.
 // A sharedConn is the state of a connection that carries several requests at a time.
 type sharedConn struct {
 	queue     wire.Queue // requests that have arrived and are not executed yet
-	partial   int64      // bytes of the first request that have been read
-	scheduled bool       // the connection is ready, deferred or blocked
-	unblocked bool       // the connection was blocked and has not been read since
-	position  uint32     // 1-based index in the ready list; used by restoreOrder
+	buffer    queryBuffer
+	partial   int64  // bytes of the first request that have been read
+	scheduled bool   // the connection is ready, deferred or blocked
+	unblocked bool   // the connection was blocked and has not been read since
+	position  uint32 // 1-based index in the ready list; used by restoreOrder
 }
 
 // idle reports whether c has no state that needs to be kept.
 func (c *sharedConn) idle() bool {
-	return !c.scheduled && !c.unblocked && c.queue.Empty() && c.partial == 0
+	return !c.scheduled && !c.unblocked && c.queue.Empty() && c.partial == 0 && c.buffer.size == 0
 }
 
 // get returns the state of a shared connection. The pointer is valid until the next call.
@@ -270,17 +268,24 @@ func (cs *connections) prefetchReply(i int) {
 // endCycle clears the ready list.
 func (cs *connections) endCycle() { cs.ready, cs.replies = cs.ready[:0], cs.replies[:0] }
 
+// wokenByTraffic reports whether the cycle begins with a request or with writes from the
+// primary.
+func (cs *connections) wokenByTraffic() bool {
+	return len(cs.ready) > 0 && (cs.ready[0].isClient() || cs.ready[0].msg.Kind == wire.MsgReplicate)
+}
+
 // hasUnread reports whether the cycle has left data for the next one to read.
 func (cs *connections) hasUnread() bool { return len(cs.deferred) > 0 || !cs.fromPrimary.empty() }
 
 // beginRead starts a read from shared connection c.
-func (cs *connections) beginRead(c *readyConn) {
+func (cs *connections) beginRead(at sim.Time, c *readyConn) {
+	conn := cs.get(c.conn)
 	c.first = uint32(len(cs.replies))
-	cs.budget = readBudget{remaining: readBufferBytes, firstReply: len(cs.replies)}
+	cs.budget = readBudget{remaining: conn.buffer.beginRead(at, conn.partial), firstReply: len(cs.replies)}
 	if env := cs.proc.env; env.Costs.QueryBufferMove != 0 {
 		bytes := int64(0)
-		cs.get(c.conn).queue.Each(env.Sched, func(ref sim.Ref) { bytes += env.Sched.At(ref).Bytes() })
-		cs.budget.buffered = min(bytes, readBufferBytes)
+		conn.queue.Each(env.Sched, func(ref sim.Ref) { bytes += env.Sched.At(ref).Bytes() })
+		cs.budget.buffered = min(bytes, cs.budget.remaining)
 	}
 }
 
@@ -310,11 +315,14 @@ func (cs *connections) nextCommand(at sim.Time, c *readyConn) (sim.Ref, *wire.Me
 
 // endRead finishes the read from shared connection c. Any requests that remain are
 // read in the next cycle.
-func (cs *connections) endRead(c *readyConn) {
+func (cs *connections) endRead(at sim.Time, c *readyConn) {
 	c.last = uint32(len(cs.replies))
 	conn := cs.get(c.conn)
 	conn.scheduled, conn.unblocked = !conn.queue.Empty(), false
 	if conn.scheduled {
+		if cs.proc.env.Rules.FillsQueryBuffer {
+			conn.buffer.filled(at)
+		}
 		cs.deferred = append(cs.deferred, readyConn{conn: c.conn})
 	}
 }
@@ -444,6 +452,7 @@ func (cs *connections) acceptTCPHandler(at sim.Time, c *readyConn) sim.Time {
 		p.usage.Rejected++
 		p.refuse(at, dial.ref, dial.msg)
 	} else {
+		at = p.spend(at, meter.Accepts, env.Costs.Handshake)
 		env.Net.AcceptClient(at, p.id, dial.ref, dial.msg)
 	}
 	return at
@@ -460,6 +469,7 @@ func (cs *connections) clusterAcceptHandler(at sim.Time, m *wire.Message) sim.Ti
 		env.Net.Reset(at, m)
 	default:
 		cs.acceptedPeers = append(cs.acceptedPeers, m.From)
+		at = p.spend(at, meter.Accepts, env.Costs.Handshake)
 	}
 	return at
 }

@@ -71,6 +71,9 @@ func (db *database) erase(now sim.Time) {
 func (db *database) baseCost(m *wire.Message) time.Duration {
 	c := &db.proc.env.Costs.Commands[m.Command]
 	mean := c.Of(m)
+	if costs := db.proc.env.Costs; costs.LargeByte > 0 {
+		mean += costs.LargeValues(m)
+	}
 	if mean > c.Base && m.Keys == 1 && m.Command.HasKeys() && !m.Command.Writes() && db.keys.IsMissing(m.Slot, m.Key) {
 		return c.Base // There is no value to copy.
 	}

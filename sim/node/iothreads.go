@@ -112,12 +112,12 @@ func (t *ioThreads) Wake(now sim.Time) {
 			p.resetConnection(now, ref, m)
 		case m.Kind == wire.MsgReply:
 			bytes := m.ReplyBytes()
-			p.sendReply(t.run(now, now, m, costs.Write, costs.SocketWrite(bytes)-costs.Write), ref, m, bytes)
+			p.sendReply(t.run(now, now, m, costs.Write, costs.SocketWrite(bytes)-costs.Write+costs.Reply), ref, m, bytes)
 		case !p.up():
 			sched.Post(now, p.id, ref)
 		default:
 			m.Arrived = due
-			sched.Post(t.run(now, due, m, costs.Read, costs.Parse), p.id, ref)
+			sched.Post(t.run(now, due, m, costs.Read, costs.Parse+costs.Decrypt(m.RequestBytes())), p.id, ref)
 		}
 	}
 }
@@ -176,14 +176,36 @@ func (t *ioThreads) readCost() time.Duration {
 	return t.proc.env.Costs.Read
 }
 
+// decrypt spends the main thread's share of the time to decrypt request m.
+func (t *ioThreads) decrypt(at sim.Time, m *wire.Message) sim.Time {
+	if !t.proc.env.Costs.Encrypted {
+		return at
+	}
+	return t.proc.spend(at, meter.Reads, t.decryptCost(m))
+}
+
+func (t *ioThreads) decryptCost(m *wire.Message) time.Duration {
+	d := t.proc.env.Costs.Decrypt(m.RequestBytes())
+	switch {
+	case t.workers != nil:
+		return 0
+	case t.preparsed:
+		return d / time.Duration(t.proc.env.threading.threads)
+	}
+	return d
+}
+
 // savings returns the part of the cost of command m that the main thread avoids because
-// an I/O thread has parsed the command, or because its keys were prefetched.
+// I/O threads parse the command or write its reply, or because its keys were prefetched.
 func (t *ioThreads) savings(m *wire.Message, conns *connections) time.Duration {
 	env := t.proc.env
 	var d time.Duration
 	firstOfRead := m.Conn == 0 || len(conns.replies) == conns.budget.firstReply+1
 	if t.workers != nil || t.preparsed && firstOfRead {
 		d = env.Costs.Parse
+	}
+	if t.workers != nil || env.threading.fansOut(len(conns.ready)) {
+		d += env.Costs.Reply
 	}
 	if batch := min(env.threading.prefetchBatch, len(conns.ready)); batch > 1 && m.Command.HasKeys() && env.Costs.MemoryAccess > 0 {
 		stall := env.Costs.MemoryAccess * time.Duration(t.cacheMisses(m))
@@ -228,6 +250,10 @@ func (n *Node) writeInParallel(at sim.Time, firstWriter int) sim.Time {
 		}
 		hasReplies := ready[i].hasReplies()
 		p.offloaded = thread != 0
+		if hasReplies {
+			replies := max(1, ready[i].last-ready[i].first)
+			clocks[thread] = p.spend(clocks[thread], meter.Writes, time.Duration(replies)*n.env.Costs.Reply)
+		}
 		clocks[thread] = n.out.writeToClient(clocks[thread], &ready[i])
 		p.offloaded = false
 		if hasReplies {

@@ -28,7 +28,7 @@ func newMigrator(p *process) migrator {
 
 // connectTime returns the duration of a blocking connect from p to another node.
 func connectTime(p *process, to sim.ActorID) time.Duration {
-	return p.env.Costs.Connect + p.env.Net.RoundTrip(p.id, to, p.nextMessageID())
+	return p.env.Costs.Connect + p.env.Costs.Handshake + p.env.Net.RoundTrip(p.id, to, p.nextMessageID())
 }
 
 func (g *migrator) reset() {

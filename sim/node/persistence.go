@@ -124,7 +124,7 @@ func (d *disk) flushAppendOnlyFile(at sim.Time, db *database, child *childProces
 			d.lastFsync = at // Redis counts this as the start of another fsync.
 			at = d.wait(at, d.fsyncUntil.Sub(at))
 		}
-		work := env.Costs.StreamWrite(bytes) + time.Duration(db.dirty-d.aofDirty)*env.Costs.AOFAppend
+		work := env.Costs.StreamWrite(bytes) - env.Costs.Encryption(bytes) + time.Duration(db.dirty-d.aofDirty)*env.Costs.AOFAppend
 		at = d.proc.spend(at, meter.AppendOnlyFile, work)
 		d.aofOffset, d.aofDirty, d.postponedSince = db.repl.Offset, db.dirty, 0
 		d.aofSize += bytes

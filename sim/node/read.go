@@ -48,11 +48,11 @@ func (n *Node) readQueries(at sim.Time) sim.Time {
 func (n *Node) readQueryFromClient(at sim.Time, c *readyConn) sim.Time {
 	at = n.proc.spend(at, meter.Reads, n.io.readCost())
 	if c.msg == nil {
-		n.conns.beginRead(c)
+		n.conns.beginRead(at, c)
 		return n.processInputBuffer(at, c)
 	}
 	n.proc.usage.RecordRead(at, c.msg.RequestBytes())
-	return n.processCommand(at, c, c.ref, c.msg)
+	return n.processCommand(n.io.decrypt(at, c.msg), c, c.ref, c.msg)
 }
 
 // processInputBuffer processes the commands of the current read from a shared
@@ -61,11 +61,11 @@ func (n *Node) processInputBuffer(at sim.Time, c *readyConn) sim.Time {
 	for {
 		ref, m := n.conns.nextCommand(at, c)
 		if m == nil {
-			n.conns.endRead(c)
+			n.conns.endRead(at, c)
 			return at
 		}
 		n.env.Net.PrefetchReply(n.proc.id, m)
-		at = n.processCommand(at, c, ref, m)
+		at = n.processCommand(n.io.decrypt(at, m), c, ref, m)
 		if n.conns.takeBlocked() || n.loop.halted {
 			return at
 		}
@@ -119,6 +119,9 @@ func (n *Node) readMessage(at sim.Time, c *readyConn) sim.Time {
 	case wire.MsgDial:
 		return n.conns.acceptTCPHandler(at, c)
 	case wire.MsgOpened, wire.MsgRefused, wire.MsgClosed:
+		if m.Kind == wire.MsgOpened {
+			at = n.proc.spend(at, meter.Accepts, n.env.Costs.Handshake)
+		}
 		if m.Flags&wire.FlagReplicaLink != 0 {
 			if n.repl.handleLinkEvent(at, m) {
 				at = n.applyReplication(at)

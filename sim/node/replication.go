@@ -90,7 +90,9 @@ func (r *replicator) readFromPrimary(at sim.Time, m *wire.Message) sim.Time {
 	if m.Kind == wire.MsgSnapshot && r.state.IsCurrentLink(m.From, m.Conn) {
 		p.env.Net.ReplicaRead(at, p.id, m.Size)
 		p.usage.RecordRead(at, m.Size)
-		at = p.spend(at, meter.Replication, p.env.Costs.SocketWrite(m.Size)) // Write it to a temporary file.
+		costs := p.env.Costs
+		toFile := costs.SocketWrite(m.Size) - costs.Encryption(m.Size)
+		at = p.spend(at, meter.Replication, costs.Decrypt(m.Size)+toFile)
 	}
 	r.state.HandleMessage(at, m)
 	return at
@@ -100,7 +102,7 @@ func (r *replicator) readFromPrimary(at sim.Time, m *wire.Message) sim.Time {
 // returns its effects. They are valid until the next call.
 func (r *replicator) beginApply(at sim.Time, m *wire.Message) (sim.Time, []replication.Effect) {
 	p := r.proc
-	at = p.spend(at, meter.Replication, p.env.Costs.Read)
+	at = p.spend(at, meter.Replication, p.env.Costs.Read+p.env.Costs.Decrypt(m.Size))
 	p.usage.RecordRead(at, m.Size)
 	at = p.spend(at, meter.Replication, m.ExecTime)
 	if p.env.Timers {

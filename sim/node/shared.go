@@ -25,7 +25,7 @@ import (
 // fields before creating the first node.
 type Shared struct {
 	*Config
-	Costs *cost.Model  // resolved from Config.Costs
+	Costs *cost.Model  // from Config.CostModel
 	Rules gossip.Rules // behavior that depends on the server version
 	Seed  uint64
 

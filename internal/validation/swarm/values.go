@@ -62,5 +62,6 @@ var features = []draft{
 	{{"node", "maxmemory", `"200KB"`}, {"node", "maxmemory_policy", `"allkeys-lru"`}},
 	{{"cluster", "primaries", "3"}, {"cluster", "replicas", "[1, 1, 3]"}}, // spare replicas for replica migration
 	{{"cluster", "zones", "2"}},
+	{{"node", "tls", "true"}},
 	{{"", "seeds", "2"}},
 }
